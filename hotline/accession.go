@@ -8,8 +8,8 @@ import (
 // A convention that names a depositary is open: a state joins by its own signature and that of the
 // depositary (SPEC §5.1 rule 13).
 
-// accedes reports whether c adds a member by accession to the version before.
-func (c *Convention) accedes(before *SignedConvention) bool {
+// addsMemberByAccession reports whether c adds a member by accession to the version before.
+func (c *Convention) addsMemberByAccession(before *SignedConvention) bool {
 	return before != nil && slices.ContainsFunc(c.Parties, func(m Member) bool {
 		return m.Acceded && before.Member(m.Party) == nil
 	})
@@ -19,7 +19,7 @@ func (c *Convention) accedes(before *SignedConvention) bool {
 // and how many of them must sign. That is the agreed share of the voters, or only the depositary if
 // next is an accession.
 func (c *SignedConvention) Deciders(next *Convention) (list []Party, need int) {
-	if next.accedes(c) {
+	if next.addsMemberByAccession(c) {
 		return []Party{c.Depositary}, 1
 	}
 	list = c.Voters()
@@ -35,7 +35,7 @@ func (c *Convention) checkAccession(before *SignedConvention) error {
 				m.Party, old.Type())
 		}
 	}
-	if !c.accedes(before) {
+	if !c.addsMemberByAccession(before) {
 		return nil
 	}
 	if before.Depositary == "" {

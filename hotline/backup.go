@@ -42,11 +42,13 @@ type signedBackup struct {
 	Signature []byte `cbor:"2,keyasint"`
 }
 
-func (b *Backup) message() []byte { return MustMarshal([]any{DomainBackup, uint64(Protocol), *b}) }
+func (b *Backup) signedMessage() []byte {
+	return MustMarshal([]any{DomainBackup, uint64(Protocol), *b})
+}
 
 // SignBackup returns the signed manifest of a backup.
 func SignBackup(b *Backup, log keys.Signer) ([]byte, error) {
-	sig, err := log.Sign(b.message())
+	sig, err := log.Sign(b.signedMessage())
 	if err != nil {
 		return nil, err
 	}
@@ -63,7 +65,7 @@ func OpenBackup(raw []byte, log keys.Public) (*Backup, error) {
 	if !b.Party.Valid() || b.Generation == 0 || b.Size == 0 || b.Size >= tlog.MaxSize {
 		return nil, Refuse(CodeMalformed, "manifest of a backup: a field is out of range")
 	}
-	if err := log.Verify(b.message(), s.Signature); err != nil {
+	if err := log.Verify(b.signedMessage(), s.Signature); err != nil {
 		return nil, Refuse(CodeBadSignature, "manifest of a backup: the log key has not signed it")
 	}
 	return b, nil

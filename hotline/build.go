@@ -29,12 +29,12 @@ func ThisBuild() Build {
 	if !ok {
 		return Build{Version: development}
 	}
-	return buildOf(info)
+	return buildFromVCSInfo(info)
 }
 
-// buildOf extracts the commit and date from the VCS settings in info. A build by `go install
-// MODULE@VERSION` has no such settings, but a pseudo-version contains both.
-func buildOf(info *debug.BuildInfo) Build {
+// buildFromVCSInfo extracts the commit and date from the VCS settings in info. A build by `go
+// install MODULE@VERSION` has no such settings, but a pseudo-version contains both.
+func buildFromVCSInfo(info *debug.BuildInfo) Build {
 	b := Build{Version: info.Main.Version}
 	if b.Version == "" || b.Version == "(devel)" {
 		b.Version = development

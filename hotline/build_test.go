@@ -25,7 +25,7 @@ func TestBuildNamesItsSource(t *testing.T) {
 	} {
 		info := &debug.BuildInfo{Settings: c.settings}
 		info.Main.Version = c.version
-		if got := buildOf(info).String(); got != c.want {
+		if got := buildFromVCSInfo(info).String(); got != c.want {
 			t.Errorf("%q: %s, want %s", c.version, got, c.want)
 		}
 	}

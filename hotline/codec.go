@@ -114,8 +114,8 @@ func unmarshalAny(b []byte, v any) error {
 	return nil
 }
 
-// wrap prefixes an error with context and preserves its code.
-func wrap(err error, format string, args ...any) error {
+// wrapError prefixes an error with context and preserves its code.
+func wrapError(err error, format string, args ...any) error {
 	if err == nil {
 		return nil
 	}

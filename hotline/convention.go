@@ -13,7 +13,7 @@ import (
 // version 1, with 32 zero bytes in place of the convention's id. The id is the SHA-256 of version
 // 1's payload. A later version needs the signatures of the share in Amend, and of every root key
 // that is new in it. A convention travels as a document, not as a delivered statement.
-var KindConvention = register(Rules{
+var KindConvention = registerKind(Rules{
 	Kind: 17, Name: "convention", Class: ByRoots,
 	ActualOnly: true,
 	Body:       func() Body { return new(Convention) },
@@ -379,7 +379,7 @@ func (c *Convention) WitnessesAmong(p Party, keepsLog func(Party) bool) []Party 
 	if at < 0 {
 		return nil
 	}
-	list := slices.DeleteFunc(append(c.allowed(at, ActSpeak, false), c.allowed(at, ActSpeak, true)...),
+	list := slices.DeleteFunc(append(c.membersByPermission(at, ActSpeak, false), c.membersByPermission(at, ActSpeak, true)...),
 		func(q Party) bool {
 			return q == p || !c.May(q, ActWitness) || !keepsLog(q)
 		})
@@ -429,7 +429,7 @@ func parseConvention(raw []byte, before *SignedConvention) (*SignedConvention, e
 
 // RereadConvention parses a version that ParseConvention accepted before. It skips the signatures.
 func RereadConvention(raw []byte, before *SignedConvention) (*SignedConvention, error) {
-	if c := provenConventions.find(keyOf(raw, before)); c != nil {
+	if c := provenConventions.find(documentCacheKey(raw, before)); c != nil {
 		return c, nil
 	}
 	c, _, err := readConvention(raw, before)

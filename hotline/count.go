@@ -124,7 +124,7 @@ func CountPositions(question *Statement, asks *Question, c *Convention, said []S
 		case last != nil && last.State == StandUnread:
 			unread++
 		case last != nil || p == h.From:
-		case n.delivered(p, parts, said):
+		case n.wasDeliveredInTime(p, parts, said):
 			n.Silent = append(n.Silent, p)
 		default:
 			n.Unreached = append(n.Unreached, p)
@@ -141,9 +141,10 @@ func CountPositions(question *Statement, asks *Question, c *Convention, said []S
 	return n
 }
 
-// delivered reports whether p provably had the question before it closed: p logged it, or another
-// party logged p's answer. A party without a log gives no receipts, so only its answer can tell.
-func (n *Count) delivered(p Party, parts map[ID]bool, said []Said) bool {
+// wasDeliveredInTime reports whether p provably had the question before it closed: p logged it, or
+// another party logged p's answer. A party without a log gives no receipts, so only its answer can
+// tell.
+func (n *Count) wasDeliveredInTime(p Party, parts map[ID]bool, said []Said) bool {
 	if !slices.ContainsFunc(said, func(s Said) bool { return parts[s.Statement.ID] }) {
 		return true
 	}
@@ -154,7 +155,7 @@ func (n *Count) delivered(p Party, parts map[ID]bool, said []Said) bool {
 			return slices.ContainsFunc(s.Seen, logged)
 		}
 		return h.From == p && (h.Kind == KindAcknowledgement || h.Kind.IsPosition()) &&
-			h.Re != nil && parts[*h.Re] && s.firstSighting() != nil && s.firstSighting().Time < n.Closes
+			h.Re != nil && parts[*h.Re] && s.earliestPeerRecord() != nil && s.earliestPeerRecord().Time < n.Closes
 	})
 }
 
@@ -169,7 +170,7 @@ func (n *Count) addPositions(p Party, votes bool, question *Statement, parts map
 		if h.From != p || h.Re == nil || in == nil || *in != *question.InCase() || h.Status != question.Header.Status {
 			continue
 		}
-		first := s.firstSighting()
+		first := s.earliestPeerRecord()
 		inTime := first != nil && first.Time < n.Closes
 		if h.Kind == KindRetract && inTime {
 			back[h.Re.String()] = true
@@ -206,7 +207,7 @@ func (n *Count) addPositions(p Party, votes bool, question *Statement, parts map
 	switch {
 	case last == nil:
 	case votes:
-		last.State = n.stateOf(last, list)
+		last.State = n.positionState(last, list)
 	default:
 		last.State = StandNoVote
 	}
@@ -214,8 +215,8 @@ func (n *Count) addPositions(p Party, votes bool, question *Statement, parts map
 	return last
 }
 
-// stateOf decides whether x, the position that represents its party, counts.
-func (n *Count) stateOf(x *Stand, list []Stand) StandState {
+// positionState decides whether x, the position that represents its party, counts.
+func (n *Count) positionState(x *Stand, list []Stand) StandState {
 	twice := slices.ContainsFunc(list, func(y Stand) bool {
 		return y.Statement != x.Statement && y.Generation == x.Generation && y.Index == x.Index && y.issued == x.issued
 	})
@@ -228,8 +229,8 @@ func (n *Count) stateOf(x *Stand, list []Stand) StandState {
 	return StandCounted
 }
 
-// firstSighting returns the earliest record of the statement in another party's log, or nil.
-func (s *Said) firstSighting() (first *Sighting) {
+// earliestPeerRecord returns the earliest record of the statement in another party's log, or nil.
+func (s *Said) earliestPeerRecord() (first *Sighting) {
 	for i := range s.Seen {
 		x := &s.Seen[i]
 		if x.Party == s.Statement.Header.From {

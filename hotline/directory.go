@@ -11,7 +11,7 @@ import (
 
 // KindDirectory carries one party's directory (SPEC §5.3). The party's root key signs it, and its
 // numbers only increase. It is distributed as a document, not delivered as a statement.
-var KindDirectory = register(Rules{
+var KindDirectory = registerKind(Rules{
 	Kind: 16, Name: "directory", Class: ByRoots,
 	ActualOnly: true,
 	Body:       func() Body { return new(Directory) },
@@ -401,7 +401,7 @@ func parseDirectory(raw []byte, c *SignedConvention) (*SignedDirectory, error) {
 // RereadDirectory parses a directory that ParseDirectory accepted before, such as one from a
 // snapshot. It skips the proofs of possession, which take most of the time.
 func RereadDirectory(raw []byte, c *SignedConvention) (*SignedDirectory, error) {
-	if d := provenDirectories.find(keyOf(raw, c)); d != nil {
+	if d := provenDirectories.find(documentCacheKey(raw, c)); d != nil {
 		return d, nil
 	}
 	st, err := Parse(raw)
@@ -452,7 +452,7 @@ func (st *Statement) decodeDirectory(c *SignedConvention) (*SignedDirectory, err
 	case !d.KeepsLog() && !m.Type().May(ActSpeak):
 		return nil, Refuse(CodeDocument, "%s only observes, and an observer keeps a log", d.Party)
 	case !m.Type().May(ActSpeak):
-		if o := d.officerBarredForObservers(); o != nil {
+		if o := d.officerWithNonObserverRole(); o != nil {
 			return nil, Refuse(CodeDocument,
 				"%s has the roles %v, but officers of the observer %s may only be auditors and technicians",
 				o.Name, o.Roles, d.Party)
@@ -497,7 +497,7 @@ func NewestNaming(p Party, versions []*SignedConvention) *SignedConvention {
 // whether the party is still a member.
 func ProveDirectory(raw []byte, versions []*SignedConvention) (*SignedDirectory, error) {
 	for i := len(versions) - 1; i >= 0; i-- {
-		if d := provenDirectories.find(keyOf(raw, versions[i])); d != nil &&
+		if d := provenDirectories.find(documentCacheKey(raw, versions[i])); d != nil &&
 			NewestNaming(d.Party, versions) == versions[i] {
 			return d, nil
 		}
@@ -513,8 +513,8 @@ func ProveDirectory(raw []byte, versions []*SignedConvention) (*SignedDirectory,
 	return ParseDirectory(raw, c)
 }
 
-// officerBarredForObservers returns an officer with a role that observers must not have, or nil.
-func (d *Directory) officerBarredForObservers() *Officer {
+// officerWithNonObserverRole returns an officer with a role that observers must not have, or nil.
+func (d *Directory) officerWithNonObserverRole() *Officer {
 	i := slices.IndexFunc(d.Officers, func(o Officer) bool {
 		return slices.ContainsFunc(o.Roles, func(r Role) bool { return r != Auditor && r != Technician })
 	})

@@ -371,7 +371,7 @@ func DecodeEntry(b []byte) (*Entry, any, error) {
 		return nil, nil, Refuse(CodeMalformed, "entry type %d is not known", uint64(e.Type))
 	}
 	if err := Unmarshal(e.Content, c, MaxEntry); err != nil {
-		return nil, nil, wrap(err, "content of entry type %d", uint64(e.Type))
+		return nil, nil, wrapError(err, "content of entry type %d", uint64(e.Type))
 	}
 	if err := e.validate(); err != nil {
 		return nil, nil, err
@@ -383,7 +383,7 @@ func DecodeEntry(b []byte) (*Entry, any, error) {
 		err = c.Validate()
 	}
 	if err != nil {
-		return nil, nil, wrap(err, "content of entry type %d", uint64(e.Type))
+		return nil, nil, wrapError(err, "content of entry type %d", uint64(e.Type))
 	}
 	return &e, c, nil
 }
@@ -407,21 +407,21 @@ func (s *Scope) validate() error {
 		return Refuse(CodeMalformed, "scope of a case without party or statement")
 	}
 	// A case can have all addressees and the party that opened the case.
-	return malformed(checkParties("scope", s.Parties, MaxAddressees+1))
+	return malformedError(checkParties("scope", s.Parties, MaxAddressees+1))
 }
 
 // Common returns the scope of an entry that concerns the whole log.
 func Common() Scope { return Scope{Class: ScopeCommon, Parties: []Party{}} }
 
 // PairScope returns the scope of an entry that concerns two parties and no case.
-func PairScope(a, b Party) Scope { return Scope{Class: ScopePair, Parties: sorted(a, b)} }
+func PairScope(a, b Party) Scope { return Scope{Class: ScopePair, Parties: sortedParties(a, b)} }
 
 // CaseScope returns the scope of an entry that concerns a case.
 func CaseScope(c CaseID, parties ...Party) Scope {
-	return Scope{Class: ScopeCase, Case: &c, Parties: sorted(parties...)}
+	return Scope{Class: ScopeCase, Case: &c, Parties: sortedParties(parties...)}
 }
 
-func sorted(parties ...Party) []Party {
+func sortedParties(parties ...Party) []Party {
 	list := slices.Clone(parties)
 	slices.Sort(list)
 	return slices.Compact(list)
@@ -445,17 +445,17 @@ func SenderEntryOf(e *Entry, s *Sent) *SenderEntry {
 func ParseSenderEntry(b []byte) (*SenderEntry, error) {
 	var s SenderEntry
 	if err := Unmarshal(b, &s, MaxReceipt); err != nil {
-		return nil, wrap(err, "sender's entry")
+		return nil, wrapError(err, "sender's entry")
 	}
 	if len(s.Sent.Statement) != 0 {
 		return nil, Refuse(CodeMalformed, "sender's entry repeats the statement")
 	}
 	e := Entry{Type: EntrySent, Time: s.Time, Scope: s.Scope, Cause: s.Cause}
 	if err := e.validate(); err != nil {
-		return nil, wrap(err, "sender's entry")
+		return nil, wrapError(err, "sender's entry")
 	}
 	if err := s.Sent.check(); err != nil {
-		return nil, wrap(err, "sender's entry")
+		return nil, wrapError(err, "sender's entry")
 	}
 	return &s, nil
 }

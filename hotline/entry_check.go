@@ -20,16 +20,16 @@ func (e *Entry) validate() error {
 	return e.Scope.validate()
 }
 
-// malformed gives a refusal the code CodeMalformed.
-func malformed(err error) error {
+// malformedError gives a refusal the code CodeMalformed.
+func malformedError(err error) error {
 	if err == nil {
 		return nil
 	}
 	return Refuse(CodeMalformed, "%v", err)
 }
 
-// known reports whether m holds only the marks of SPEC §3.7.
-func (m Marks) known() bool { return m <= MarkTimeUnproven|MarkSkewed|MarkRevokedSince }
+// allKnown reports whether m holds only the marks of SPEC §3.7.
+func (m Marks) allKnown() bool { return m <= MarkTimeUnproven|MarkSkewed|MarkRevokedSince }
 
 // Validate requires every field.
 func (g *Genesis) Validate() error {
@@ -49,7 +49,7 @@ func (s *Sent) Validate() error {
 
 // check is Validate for a Sent without its statement, as in a SenderEntry.
 func (s *Sent) check() error {
-	if !s.Marks.known() {
+	if !s.Marks.allKnown() {
 		return Refuse(CodeMalformed, "marks %d are not known", uint64(s.Marks))
 	}
 	to := make([]Party, 0, len(s.Sequences))
@@ -64,7 +64,7 @@ func (s *Sent) check() error {
 			return err
 		}
 	}
-	return malformed(checkParties("sequences", to, MaxAddressees))
+	return malformedError(checkParties("sequences", to, MaxAddressees))
 }
 
 // Validate checks all fields, and the form of the sender's entry and the tender.
@@ -77,16 +77,16 @@ func (r *Received) parts() (p Parts, err error) {
 	switch {
 	case len(r.Statement) == 0:
 		return p, Refuse(CodeMalformed, "a received entry needs its statement")
-	case r.Code != "" && !r.Code.wellFormed():
+	case r.Code != "" && !r.Code.isWellFormed():
 		return p, Refuse(CodeMalformed, "code is not 1 to 32 lower-case letters, digits and hyphens")
-	case !r.Marks.known():
+	case !r.Marks.allKnown():
 		return p, Refuse(CodeMalformed, "marks %d are not known", uint64(r.Marks))
 	}
 	if p.Sender, err = ParseSenderEntry(r.Sender); err != nil {
 		return p, err
 	}
 	p.Tender, err = ParseReceipt(r.Tender)
-	return p, wrap(err, "tender")
+	return p, wrapError(err, "tender")
 }
 
 // Validate requires a statement's id, and checks the form of tender and receipt.
@@ -100,7 +100,7 @@ func (r *Receipted) parts() (p Parts, err error) {
 		return p, Refuse(CodeMalformed, "a receipted entry needs the id of its statement")
 	}
 	if p.Tender, err = ParseReceipt(r.Tender); err != nil {
-		return p, wrap(err, "tender")
+		return p, wrapError(err, "tender")
 	}
 	p.Receipt, err = ParseReceipt(r.Receipt)
 	return p, err

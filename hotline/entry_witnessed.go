@@ -52,7 +52,7 @@ func (w *Witnessed) Validate() error {
 		}
 		parties = append(parties, w.Heads[i].Party)
 	}
-	return malformed(checkParties("checkpoints", parties, MaxParties))
+	return malformedError(checkParties("checkpoints", parties, MaxParties))
 }
 
 // SplitOrigin parses the origin of a party's log (SPEC §7.5).

@@ -93,15 +93,15 @@ func SealEnvelope(h EnvelopeHead, c *EnvelopeContent, to keys.SealingPublic) ([]
 	if len(padded) > maxEnvelope {
 		return nil, Refuse(CodeTooLarge, "content of an envelope: %d bytes, at most %d", len(padded), maxEnvelope)
 	}
-	sealed, err := to.Seal(h.info(), padded)
+	sealed, err := to.Seal(h.hpkeInfo(), padded)
 	if err != nil {
-		return nil, wrap(err, "envelope to %s", h.To)
+		return nil, wrapError(err, "envelope to %s", h.To)
 	}
 	return Marshal(&Envelope{Format: envelopeFormat, Head: h, Sealed: sealed})
 }
 
-// info returns the HPKE info string, which binds the sealed content to its head.
-func (h *EnvelopeHead) info() []byte { return MustMarshal([]any{domainEnvelope, *h}) }
+// hpkeInfo returns the HPKE info string, which binds the sealed content to its head.
+func (h *EnvelopeHead) hpkeInfo() []byte { return MustMarshal([]any{domainEnvelope, *h}) }
 
 // ParseEnvelope decodes an envelope without decrypting it. The head is not authenticated until Open
 // succeeds.
@@ -143,7 +143,7 @@ func EnvelopesIn(b []byte) (list [][]byte, err error) {
 // Open decrypts an envelope. The error has CodeUnreadable if the key is wrong or the envelope was
 // modified.
 func (e *Envelope) Open(key *keys.SealingPrivate) (*EnvelopeContent, error) {
-	padded, err := key.Open(e.Head.info(), e.Sealed)
+	padded, err := key.Open(e.Head.hpkeInfo(), e.Sealed)
 	if err != nil {
 		return nil, Refuse(CodeUnreadable,
 			"envelope: a byte was changed on its way, or it is sealed to another key than that of the group")
@@ -183,7 +183,7 @@ func (c *EnvelopeContent) check(h *EnvelopeHead) error {
 	for _, raw := range c.Receipts {
 		r, err := ParseReceipt(raw)
 		if err != nil {
-			return wrap(err, "envelope")
+			return wrapError(err, "envelope")
 		}
 		if r.Of == nil || r.Of.Party != h.To || r.Party != h.From {
 			return Refuse(CodeWrongSender, "envelope from %s to %s: a receipt is of another pair", h.From, h.To)
@@ -206,7 +206,7 @@ func (h *EnvelopeHead) checkStatement(statement []byte) error {
 	st, err := Parse(statement)
 	switch {
 	case err != nil:
-		return wrap(err, "envelope")
+		return wrapError(err, "envelope")
 	case st.Header.From != h.From:
 		return Refuse(CodeWrongSender, "envelope from %s: its statement is of %s", h.From, st.Header.From)
 	case !slices.Contains(st.Header.To, h.To):

@@ -82,9 +82,9 @@ const (
 	CodeInternal     Code = "internal" // internal error of this node: see its log
 )
 
-// wellFormed reports whether c consists of 1 to 32 characters from a-z, 0-9 and hyphen. A newer
+// isWellFormed reports whether c consists of 1 to 32 characters from a-z, 0-9 and hyphen. A newer
 // peer may send an unknown code, but never one with terminal control characters.
-func (c Code) wellFormed() bool {
+func (c Code) isWellFormed() bool {
 	for _, b := range []byte(c) {
 		if (b < 'a' || b > 'z') && (b < '0' || b > '9') && b != '-' {
 			return false

@@ -70,7 +70,7 @@ func (h *ProvenHead) Form() string {
 func ParseForkProof(raw []byte) (*ForkProof, error) {
 	p := new(ForkProof)
 	if err := Unmarshal(raw, p, MaxForkProof); err != nil {
-		return nil, wrap(err, "fork proof")
+		return nil, wrapError(err, "fork proof")
 	}
 	switch {
 	case p.Magic != forkMagic:
@@ -85,7 +85,7 @@ func ParseForkProof(raw []byte) (*ForkProof, error) {
 	}
 	for _, h := range []*SignedHead{&p.Older, &p.Newer} {
 		if _, err := h.claim(); err != nil {
-			return nil, wrap(err, "fork proof")
+			return nil, wrapError(err, "fork proof")
 		}
 	}
 	return p, nil
@@ -133,8 +133,8 @@ func (h *SignedHead) claim() (*headClaim, error) {
 	return &headClaim{party, generation, c.Size, c.Root, nil}, nil
 }
 
-// signedBy verifies the head's signature with a log key.
-func (h *SignedHead) signedBy(c *headClaim, convention ID, log keys.Public) error {
+// verifySignature verifies the head's signature with a log key.
+func (h *SignedHead) verifySignature(c *headClaim, convention ID, log keys.Public) error {
 	if c.receipt != nil {
 		return c.receipt.VerifyRoot(c.root, convention, log)
 	}
@@ -169,7 +169,7 @@ func (p *ForkProof) Check(pin ID) (*Fork, error) {
 		proven *ProvenHead
 	}{{&p.Older, older, &f.Older}, {&p.Newer, newer, &f.Newer}} {
 		at := slices.IndexFunc(directories, func(d *SignedDirectory) bool {
-			return h.signed.signedBy(h.claim, f.Convention.ID, d.Log) == nil
+			return h.signed.verifySignature(h.claim, f.Convention.ID, d.Log) == nil
 		})
 		if at < 0 {
 			return nil, Refuse(CodeBadSignature,
@@ -194,11 +194,11 @@ func (f *Fork) readDocuments(list [][]byte, pin ID) (directories []*SignedDirect
 	for i, raw := range list {
 		st, err := Parse(raw)
 		if err != nil {
-			return nil, wrap(err, "document %d", i+1)
+			return nil, wrapError(err, "document %d", i+1)
 		}
 		if i == 0 || st.Header.Kind == KindConvention {
 			if f.Convention, err = ParseConvention(raw, f.Convention); err != nil {
-				return nil, wrap(err, "document %d", i+1)
+				return nil, wrapError(err, "document %d", i+1)
 			}
 			if i == 0 && !pin.IsZero() && f.Convention.ID != pin {
 				return nil, Refuse(CodeConvention, "the proof is about convention %s, not about %s, which was demanded",
@@ -208,7 +208,7 @@ func (f *Fork) readDocuments(list [][]byte, pin ID) (directories []*SignedDirect
 		}
 		d, err := ParseDirectory(raw, f.Convention)
 		if err != nil {
-			return nil, wrap(err, "document %d", i+1)
+			return nil, wrapError(err, "document %d", i+1)
 		}
 		if d.Party != f.Party {
 			return nil, Refuse(CodeDocument, "document %d is a directory of %s; the heads are of %s",
@@ -302,7 +302,7 @@ func documentChain(conventions []*SignedConvention, directories []*SignedDirecto
 			_, err = ParseDirectory(d.Raw, conventions[next])
 		}
 		if err != nil {
-			return nil, wrap(err, "directory %d of %s", d.Number, d.Party)
+			return nil, wrapError(err, "directory %d of %s", d.Number, d.Party)
 		}
 		list = append(list, d.Raw)
 	}
@@ -325,7 +325,7 @@ func (h *SignedHead) findSigner(convention ID, directories []*SignedDirectory) (
 			continue
 		}
 		for _, d := range directories {
-			if d.Party == c.party && forms[i].signedBy(c, convention, d.Log) == nil {
+			if d.Party == c.party && forms[i].verifySignature(c, convention, d.Log) == nil {
 				*h = forms[i]
 				return d, c, nil
 			}

@@ -59,11 +59,11 @@ const (
 
 // String returns the direction as one word, such as "outbound".
 func (d HitDirection) String() string {
-	return nameOf(d, "direction-%d", "outbound", "inbound", "internal", "foreign", "unconfirmed")
+	return enumName(d, "direction-%d", "outbound", "inbound", "internal", "foreign", "unconfirmed")
 }
 
 // HitDirectionByName returns the direction with this word, or 0.
-func HitDirectionByName(word string) HitDirection { return byName(word, HitUnconfirmed) }
+func HitDirectionByName(word string) HitDirection { return enumByName(word, HitUnconfirmed) }
 
 // HitEvidence separates observed traffic from entries of an address list.
 type HitEvidence uint
@@ -76,7 +76,7 @@ const (
 )
 
 // String returns the evidence as one word: "observed" or "listed".
-func (e HitEvidence) String() string { return nameOf(e, "evidence-%d", "observed", "listed") }
+func (e HitEvidence) String() string { return enumName(e, "evidence-%d", "observed", "listed") }
 
 // HitNature separates a possible attack from traffic that only looks like one. The codes are signed
 // and keep their meaning forever.
@@ -237,7 +237,7 @@ func (h *Hit) validateIdentity() error {
 		}
 	}
 	if h.Reporter != "" && !validRoleName(h.Reporter) {
-		return fmt.Errorf("reporter %q is no role name", clip(h.Reporter))
+		return fmt.Errorf("reporter %q is no role name", truncateHitName(h.Reporter))
 	}
 	for _, name := range []string{h.Source, h.Sensor, h.Protocol} {
 		if err := checkHitText(name, MaxHitName); err != nil {
@@ -320,13 +320,13 @@ func (t *HitHint) validate() error {
 		addr, err := netip.ParseAddr(text)
 		if err != nil || addr.Zone() != "" || addr.Unmap().String() != text || len(country) != 2 ||
 			strings.Trim(country, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") != "" {
-			return fmt.Errorf("hint %q is not ADDRESS=CC", clip(c))
+			return fmt.Errorf("hint %q is not ADDRESS=CC", truncateHitName(c))
 		}
 	}
 	return nil
 }
 
-func clip(text string) string { return text[:min(len(text), MaxHitName)] }
+func truncateHitName(text string) string { return text[:min(len(text), MaxHitName)] }
 
 // checkHitAddresses checks one end of a hit: between least and MaxHitAddresses distinct, canonical
 // addresses, and a total no smaller than their number. The list may be empty in a report that

@@ -36,7 +36,7 @@ type signedHitReceipt struct {
 	Signature []byte     `cbor:"2,keyasint"`
 }
 
-func (r *HitReceipt) message() []byte {
+func (r *HitReceipt) signedMessage() []byte {
 	return MustMarshal([]any{DomainHitReceipt, uint64(Protocol), *r})
 }
 
@@ -45,7 +45,7 @@ func HitsDigest(hits []Hit) [32]byte { return sha256.Sum256(MustMarshal(hits)) }
 
 // SignHitReceipt returns a signed receipt for hits.
 func SignHitReceipt(r *HitReceipt, service keys.Signer) ([]byte, error) {
-	sig, err := service.Sign(r.message())
+	sig, err := service.Sign(r.signedMessage())
 	if err != nil {
 		return nil, fmt.Errorf("receipt for hits: %w", err)
 	}
@@ -65,10 +65,10 @@ func OpenHitReceipt(raw []byte, service keys.Public) (*HitReceipt, error) {
 	}
 	for _, key := range r.Keys {
 		if len(key) != HitKeyLength || strings.Trim(key, "0123456789abcdef") != "" {
-			return nil, Refuse(CodeMalformed, "receipt for hits: %q is no key of a hit", clip(key))
+			return nil, Refuse(CodeMalformed, "receipt for hits: %q is no key of a hit", truncateHitName(key))
 		}
 	}
-	if err := service.Verify(r.message(), s.Signature); err != nil {
+	if err := service.Verify(r.signedMessage(), s.Signature); err != nil {
 		return nil, Refuse(CodeBadSignature, "receipt for hits: the service key has not signed it")
 	}
 	return r, nil

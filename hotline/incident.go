@@ -43,7 +43,7 @@ type Indicator struct {
 
 // String returns the word of the type and the value, such as "domain example.org".
 func (i Indicator) String() string {
-	return nameOf(i.Type, "type(%d)", indicatorTypes...) + " " + i.Value
+	return enumName(i.Type, "type(%d)", indicatorTypes...) + " " + i.Value
 }
 
 // Validate refuses an unknown type, and a value that does not have the one form of its type.
@@ -54,13 +54,13 @@ func (i Indicator) Validate() error {
 	if err := checkLine("indicator", i.Value, 512); err != nil {
 		return err
 	}
-	if name := indicatorTypes[i.Type-1]; !hasForm(name, i.Value) {
-		return Refuse(CodeMalformed, "indicator %q does not have the form of type %s", clip(i.Value), name)
+	if name := indicatorTypes[i.Type-1]; !isValidIndicatorValue(name, i.Value) {
+		return Refuse(CodeMalformed, "indicator %q does not have the form of type %s", truncateHitName(i.Value), name)
 	}
 	return nil
 }
 
-func hasForm(indicatorType, v string) bool {
+func isValidIndicatorValue(indicatorType, v string) bool {
 	const digits = "0123456789"
 	only := func(s, set string) bool { return s != "" && strings.Trim(s, set) == "" }
 	switch indicatorType {
@@ -138,9 +138,9 @@ func (d description) validate() error {
 		return Refuse(CodeMalformed, "incident code %d, known are 1 to %d", d.incident, len(incidentTypes))
 	case int(d.severity) > len(severities):
 		return Refuse(CodeMalformed, "severity code %d, known are 1 to %d", d.severity, len(severities))
-	case !risingCodes(d.advice, len(adviceCodes)):
+	case !areSortedUniqueCodes(d.advice, len(adviceCodes)):
 		return Refuse(CodeMalformed, "advice must be sorted codes of 1 to %d", len(adviceCodes))
-	case !risingCodes(d.taken, len(takenCodes)):
+	case !areSortedUniqueCodes(d.taken, len(takenCodes)):
 		return Refuse(CodeMalformed, "measures taken must be sorted codes of 1 to %d", len(takenCodes))
 	}
 	for _, i := range d.typed {
@@ -154,8 +154,9 @@ func (d description) validate() error {
 	return checkLine("ticket", d.ticket, MaxTicket)
 }
 
-// risingCodes reports whether a list holds codes of 1 to last, sorted and without duplicates.
-func risingCodes[N ~uint16 | ~uint64](list []N, last int) bool {
+// areSortedUniqueCodes reports whether a list holds codes of 1 to last, sorted and without
+// duplicates.
+func areSortedUniqueCodes[N ~uint16 | ~uint64](list []N, last int) bool {
 	var before N
 	for _, n := range list {
 		if n <= before || n > N(last) {

@@ -115,7 +115,7 @@ const (
 // afterwards.
 var table = map[Kind]*Rules{}
 
-func register(r Rules) Kind {
+func registerKind(r Rules) Kind {
 	if _, ok := table[r.Kind]; ok || r.Kind == 0 || r.Name == "" || r.Body == nil {
 		panic(fmt.Sprintf("hotline: kind %d (%s) is registered wrongly", r.Kind, r.Name))
 	}
@@ -168,7 +168,7 @@ func (r *Rules) checkHeader(h *Header) error {
 		{"reason", r.Reason, h.Reason != ""},
 		{"detected", r.Detected, h.Detected != 0},
 		{"assessed", r.Assessed, h.Assessed != 0},
-		{"disposition", presence(r.Dispositions != nil), h.Disposition != 0},
+		{"disposition", presenceFromBool(r.Dispositions != nil), h.Disposition != 0},
 		{"answers", r.Answers, len(h.Answers) > 0},
 		{"always", r.Answers, h.Always != 0},
 		{"seats", r.Seats, h.Seats != 0},
@@ -178,11 +178,11 @@ func (r *Rules) checkHeader(h *Header) error {
 		{"digest", r.Digest, h.Digest != nil},
 		{"duty", r.Duty, h.Duty != 0},
 		{"parts", r.Parts, len(h.Parts) > 0},
-		{"to", presence(r.Delivered), len(h.To) > 0},
-		{"commitment", presence(r.Sealed), h.Commitment != [32]byte{}},
-		{"convention", presence(r.Kind != KindConvention || h.ConventionVersion > 1), h.Convention != ID{}},
+		{"to", presenceFromBool(r.Delivered), len(h.To) > 0},
+		{"commitment", presenceFromBool(r.Sealed), h.Commitment != [32]byte{}},
+		{"convention", presenceFromBool(r.Kind != KindConvention || h.ConventionVersion > 1), h.Convention != ID{}},
 		{"convention version", Must, h.ConventionVersion != 0},
-		{"directory", presence(r.Kind != KindConvention), h.Directory != 0},
+		{"directory", presenceFromBool(r.Kind != KindConvention), h.Directory != 0},
 	}
 	for _, f := range fields {
 		if f.rule == Must && !f.here {
@@ -215,7 +215,7 @@ func (r *Rules) checkHeader(h *Header) error {
 	return r.checkAuthors(h)
 }
 
-func presence(b bool) Presence {
+func presenceFromBool(b bool) Presence {
 	if b {
 		return Must
 	}
@@ -245,7 +245,7 @@ func (r *Rules) checkPayload(h *Header, payload []byte) error {
 	if r.Sealed {
 		return nil
 	}
-	body, err := r.decode(payload)
+	body, err := r.decodeBody(payload)
 	if err != nil || r.CheckBody == nil {
 		return err
 	}
@@ -264,7 +264,7 @@ func (r *Rules) checkSize(n int) error {
 	return nil
 }
 
-func (r *Rules) decode(b []byte) (Body, error) {
+func (r *Rules) decodeBody(b []byte) (Body, error) {
 	body := r.Body()
 	err := Unmarshal(b, body, MaxStatement)
 	if err != nil && r.extended != nil {
@@ -272,10 +272,10 @@ func (r *Rules) decode(b []byte) (Body, error) {
 		err = Unmarshal(b, body, MaxStatement)
 	}
 	if err != nil {
-		return nil, wrap(err, "%s body", r.Name)
+		return nil, wrapError(err, "%s body", r.Name)
 	}
 	if err := body.Validate(); err != nil {
-		return nil, wrap(err, "%s body", r.Name)
+		return nil, wrapError(err, "%s body", r.Name)
 	}
 	return body, nil
 }
@@ -286,7 +286,7 @@ func (s *Statement) OpenBody() (Body, error) {
 	if r.Sealed {
 		return nil, Refuse(CodeUnreadable, "the body of %s is sealed", r.Name)
 	}
-	return r.decode(s.Payload)
+	return r.decodeBody(s.Payload)
 }
 
 // DecodeBody decodes a body of kind k that was opened or disclosed.
@@ -295,5 +295,5 @@ func DecodeBody(k Kind, b []byte) (Body, error) {
 	if r == nil {
 		return nil, Refuse(CodeUnknownKind, "kind %d", uint64(k))
 	}
-	return r.decode(b)
+	return r.decodeBody(b)
 }

@@ -4,16 +4,16 @@ import "slices"
 
 // KindAdmission lets an adviser into one case, and passes earlier statements of the case on to it
 // (SPEC §4.44). It also goes to the parties whose words it holds, and wakes no one.
-var KindAdmission = register(Rules{
+var KindAdmission = registerKind(Rules{
 	Kind: 44, Name: "admission", Class: ByOfficers, Suite: Suite3, Act: ActAsk,
-	Authors: [][]Role{{Operator, Releaser}, {Releaser}}, OneOfficer: notActual,
+	Authors: [][]Role{{Operator, Releaser}, {Releaser}}, OneOfficer: isExerciseOrTest,
 	Delivered: true, Sealed: true, Undeliver: true, Rejects: true,
 	Case: Must, Re: May,
 	Body: func() Body { return new(Admission) },
 })
 
 // KindFinding is the signed opinion of an adviser on a case (SPEC §4.45). It binds no one.
-var KindFinding = register(Rules{
+var KindFinding = registerKind(Rules{
 	Kind: 45, Name: "finding", Class: ByOfficers, Suite: Suite3, Act: ActInform,
 	Authors:   [][]Role{{Authority}},
 	Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
@@ -74,7 +74,7 @@ func (a *Admission) check(h *Header) error {
 			_, _, err = a.Excerpts[i].Open()
 		}
 		if err != nil {
-			return wrap(err, "excerpt %d", i+1)
+			return wrapError(err, "excerpt %d", i+1)
 		}
 	}
 	return nil

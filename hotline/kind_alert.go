@@ -10,7 +10,7 @@ import (
 
 // KindDetection fixes T0, the time of detection: an operator adopts a sensor's hit or enters an
 // observation (SPEC §4.1). It is sealed to the party itself and stays in the party's own ledger.
-var KindDetection = register(Rules{
+var KindDetection = registerKind(Rules{
 	Kind: 1, Name: "detection", Class: ByOfficers, Act: ActAlert,
 	Authors: [][]Role{{Operator}},
 	Opens:   true, Sealed: true, Detected: Must,
@@ -22,7 +22,8 @@ type Detection struct {
 	Text string `cbor:"1,keyasint,omitempty" json:"text,omitempty"`
 	Hit  *Hit   `cbor:"2,keyasint,omitempty" json:"hit,omitempty"`
 
-	Traffic *Traffic `cbor:"10,keyasint,omitempty" json:"observations,omitempty"` // suite 3; see TrafficOf
+	// suite 3; see TrafficOf
+	Traffic *Traffic `cbor:"10,keyasint,omitempty" json:"observations,omitempty"`
 }
 
 // Validate checks the text and the hit, and refuses a detection without either.
@@ -47,7 +48,7 @@ func (d *Detection) Validate() error {
 // KindAssessment answers the decision questions with NOTIFIABLE or BELOW-THRESHOLD (SPEC §4.2). It
 // stays in the party's own ledger. Its body is sealed to the parties in Notify all the same,
 // because an automatic alert carries the whole assessment to them.
-var KindAssessment = register(Rules{
+var KindAssessment = registerKind(Rules{
 	Kind: 2, Name: "assessment", Class: ByOfficers, Act: ActAlert,
 	Authors: [][]Role{{Operator}},
 	Sealed:  true, Case: Must, Re: Must, Verdict: Must, Notify: May, Assessed: Must, Answers: May,
@@ -75,7 +76,8 @@ type Assessment struct {
 	Facts Facts  `cbor:"1,keyasint" json:"facts"`
 	Note  string `cbor:"2,keyasint,omitempty" json:"note,omitempty"`
 
-	Traffic *Traffic `cbor:"10,keyasint,omitempty" json:"observations,omitempty"` // suite 3; see TrafficOf
+	// suite 3; see TrafficOf
+	Traffic *Traffic `cbor:"10,keyasint,omitempty" json:"observations,omitempty"`
 }
 
 // Validate checks the note and the facts.
@@ -92,7 +94,7 @@ func (a *Assessment) Validate() error {
 // KindAlert is the obligatory first notice: coded facts and at most 200 words (SPEC §4.3). An
 // ACTUAL alert needs two officers. One releaser is enough for a FLASH alert if the terms allow it;
 // an authority ratifies it later.
-var KindAlert = register(Rules{
+var KindAlert = registerKind(Rules{
 	Kind: 3, Name: "alert", Class: ByOfficers, Act: ActAlert,
 	Authors:    [][]Role{{Operator, Releaser}, {Releaser}},
 	OneOfficer: func(h *Header) bool { return h.Status != Actual || h.Precedence == Flash },
@@ -107,7 +109,8 @@ type Alert struct {
 	Language string `cbor:"2,keyasint,omitempty" json:"language,omitempty"` // BCP 47 tag of Text
 	Text     string `cbor:"3,keyasint,omitempty" json:"text,omitempty"`
 
-	Traffic *Traffic `cbor:"10,keyasint,omitempty" json:"observations,omitempty"` // suite 3; see TrafficOf
+	// suite 3; see TrafficOf
+	Traffic *Traffic `cbor:"10,keyasint,omitempty" json:"observations,omitempty"`
 }
 
 // Validate checks the facts and the text, with the word limit of ACP 121.
@@ -130,7 +133,7 @@ func (a *Alert) Validate() error {
 
 // KindRatification confirms an ACTUAL FLASH alert that one officer released alone (SPEC §4.4). An
 // authority signs it. It goes to the alert's addressees.
-var KindRatification = register(Rules{
+var KindRatification = registerKind(Rules{
 	Kind: 4, Name: "ratification", Class: ByOfficers, Act: ActAlert,
 	Authors:   [][]Role{{Authority}},
 	Delivered: true, Sealed: true, Undeliver: true, Rejects: true,
@@ -141,7 +144,7 @@ var KindRatification = register(Rules{
 // KindAutomaticAlert is sent when an officer has signed NOTIFIABLE and no alert was released in
 // time (SPEC §4.8). It carries only the officer's signed assessment. The group signs it, so it
 // cannot be mistaken for an alert that an officer released.
-var KindAutomaticAlert = register(Rules{
+var KindAutomaticAlert = registerKind(Rules{
 	Kind: 8, Name: "automatic-alert", Class: ByGroup, Act: ActAlert,
 	Delivered: true, OpensAck: true, Undeliver: true, Rejects: true,
 	Case: Must, Re: Must, Cause: Must,
@@ -179,7 +182,7 @@ type AutomaticAlert struct {
 func (a *AutomaticAlert) Open() (*Statement, error) {
 	s, err := Parse(a.Assessment)
 	if err != nil {
-		return nil, wrap(err, "embedded assessment")
+		return nil, wrapError(err, "embedded assessment")
 	}
 	if s.Header.Kind != KindAssessment || s.Header.Verdict != Notifiable || !s.Complete() {
 		return nil, Refuse(CodeMalformed, "the embedded statement is no signed NOTIFIABLE assessment")

@@ -4,7 +4,7 @@ import "unicode/utf8"
 
 // KindContacts tells other parties how to reach the party by voice when its line is dead (SPEC
 // §4.40). It is sealed, and no person acknowledges it.
-var KindContacts = register(Rules{
+var KindContacts = registerKind(Rules{
 	Kind: 40, Name: "contacts", Class: ByOfficers, Suite: Suite2,
 	Authors:   [][]Role{{Liaison, Authority, Technician}},
 	Delivered: true, Sealed: true, Undeliver: true, Rejects: true,
@@ -37,7 +37,7 @@ func (c *Contacts) Validate() error {
 	}
 	for i := range c.Points {
 		if err := c.Points[i].validate(); err != nil {
-			return wrap(err, "contact point %d", i+1)
+			return wrapError(err, "contact point %d", i+1)
 		}
 	}
 	return nil

@@ -9,7 +9,7 @@ import (
 // hold only text.
 
 // KindText is free text in the officer's own language (SPEC §4.5).
-var KindText = register(Rules{
+var KindText = registerKind(Rules{
 	Kind: 5, Name: "text", Class: ByOfficers, Act: ActAsk,
 	Authors:   [][]Role{{Operator, Releaser, Liaison, Authority, Technician}},
 	Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
@@ -19,7 +19,7 @@ var KindText = register(Rules{
 
 // KindAcknowledgement is a liaison officer's personal signature over the id of one statement (SPEC
 // §4.6). It proves that this person has the statement, and never means agreement or admission.
-var KindAcknowledgement = register(Rules{
+var KindAcknowledgement = registerKind(Rules{
 	Kind: 6, Name: "acknowledgement", Class: ByOfficers,
 	Authors:   [][]Role{{Liaison}},
 	Delivered: true, Sealed: true, Undeliver: true, Rejects: true,
@@ -30,7 +30,7 @@ var KindAcknowledgement = register(Rules{
 // KindHandover passes the desk from its first author to the second: two liaisons or two operators
 // (SPEC §4.31). With a case, it passes that case to the seat of the second author. It stays in the
 // party's own ledger.
-var KindHandover = register(Rules{
+var KindHandover = registerKind(Rules{
 	Kind: 31, Name: "handover", Class: ByOfficers,
 	Authors: [][]Role{{Operator, Liaison}, {Operator, Liaison}}, SameRole: true,
 	Sealed: true, ActualOnly: true, Case: May, Seats: May,
@@ -46,7 +46,7 @@ var KindHandover = register(Rules{
 // KindLateReason explains an overdue duty (SPEC §4.32). An operator signs it; it stays in the
 // party's own ledger. Cause refers to the entry that recorded the missed deadline, which no
 // statement can undo.
-var KindLateReason = register(Rules{
+var KindLateReason = registerKind(Rules{
 	Kind: 32, Name: "late-reason", Class: ByOfficers,
 	Authors: [][]Role{{Operator}},
 	Sealed:  true, Case: May, Re: Must, Cause: Must, Reason: Must,
@@ -60,7 +60,7 @@ var LateReasons = []Code{"facts-unclear", "staff", "technical", "legal", "overlo
 // KindSuspension suspends or resumes a party's participation in a case or its dealings with one
 // party (SPEC §4.34). An authority signs it. Deadlines keep running, so it cannot be used to keep
 // lapses off the record.
-var KindSuspension = register(Rules{
+var KindSuspension = registerKind(Rules{
 	Kind: 34, Name: "suspension", Class: ByOfficers,
 	Authors:   [][]Role{{Authority}},
 	Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,

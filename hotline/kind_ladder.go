@@ -9,7 +9,7 @@ import (
 
 // KindLadder sets the party's own ladder (SPEC §4.7, §6.5). An authority signs it; it stays in the
 // party's own ledger.
-var KindLadder = register(Rules{
+var KindLadder = registerKind(Rules{
 	Kind: 7, Name: "ladder", Class: ByOfficers,
 	Authors:    [][]Role{{Authority}},
 	ActualOnly: true, Seats: May,
@@ -262,9 +262,9 @@ func (l *Ladder) People(targets []string) []string {
 	var list []string
 	for _, name := range targets {
 		if r := l.rota(name); r != nil {
-			list = appendNew(list, r.People...)
+			list = appendUnique(list, r.People...)
 		} else {
-			list = appendNew(list, name)
+			list = appendUnique(list, name)
 		}
 	}
 	return list
@@ -278,16 +278,16 @@ func (l *Ladder) OnCall(targets []string, t Time) []string {
 	for _, name := range targets {
 		switch r := l.rota(name); {
 		case r != nil:
-			list = appendNew(list, r.onWatchAt(t-l.From)...)
+			list = appendUnique(list, r.officersOnWatchAt(t-l.From)...)
 		case validRoleName(name):
-			list = appendNew(list, name)
+			list = appendUnique(list, name)
 		}
 	}
 	return list
 }
 
-// onWatchAt returns the officers on watch at the given offset from the start of the rota.
-func (r *Rota) onWatchAt(since Time) []string {
+// officersOnWatchAt returns the officers on watch at the given offset from the start of the rota.
+func (r *Rota) officersOnWatchAt(since Time) []string {
 	if since < 0 {
 		return r.People
 	}
@@ -307,7 +307,7 @@ func (r *Rota) onWatchAt(since Time) []string {
 	return list
 }
 
-func appendNew(list []string, names ...string) []string {
+func appendUnique(list []string, names ...string) []string {
 	for _, n := range names {
 		if !slices.Contains(list, n) {
 			list = append(list, n)

@@ -6,7 +6,7 @@ import "slices"
 
 // KindEscalation tells the sender that the receiver missed its own deadline to acknowledge, and
 // names the rung of the receiver's ladder that was reached (SPEC §4.9).
-var KindEscalation = register(Rules{
+var KindEscalation = registerKind(Rules{
 	Kind: 9, Name: "escalation", Class: ByGroup,
 	Delivered: true, Undeliver: true, Rejects: true,
 	Case: May, Re: Must, Cause: Must, Seats: May,
@@ -33,7 +33,7 @@ func (e *Escalation) Validate() error {
 // KindNonDelivery is the sender's signed claim that no receipt came in time (SPEC §4.10). It cannot
 // be delivered, so it stays in the party's own ledger. The node asks the operator to use the other
 // channel.
-var KindNonDelivery = register(Rules{
+var KindNonDelivery = registerKind(Rules{
 	Kind: 10, Name: "non-delivery", Class: ByGroup,
 	Case: May, Re: Must, Cause: Must, Reason: Must,
 	Body: func() Body { return new(NonDelivery) },
@@ -55,7 +55,7 @@ func (n *NonDelivery) Validate() error {
 
 // KindReject refuses a verified statement with a stable code (SPEC §4.13). A reject itself is never
 // rejected.
-var KindReject = register(Rules{
+var KindReject = registerKind(Rules{
 	Kind: 13, Name: "reject", Class: ByGroup,
 	Delivered: true, Undeliver: true, Case: May, Re: Must, Cause: Must, Reason: Must,
 	Body: func() Body { return new(Reject) },
@@ -77,7 +77,7 @@ func (r *Reject) Validate() error {
 
 // KindUnreadable reports that the sealed body of an accepted statement does not open, or breaks a
 // rule of its kind (SPEC §4.14).
-var KindUnreadable = register(Rules{
+var KindUnreadable = registerKind(Rules{
 	Kind: 14, Name: "unreadable", Class: ByGroup,
 	Delivered: true, Undeliver: true, Case: May, Re: Must, Cause: Must, Reason: Must,
 	Body: func() Body { return new(Service) },
@@ -85,7 +85,7 @@ var KindUnreadable = register(Rules{
 
 // KindService informs the other side's technicians about the line itself: maintenance, degradation
 // (SPEC §4.15).
-var KindService = register(Rules{
+var KindService = registerKind(Rules{
 	Kind: 15, Name: "service", Class: ByGroup,
 	Delivered: true, Undeliver: true, Rejects: true, Reason: May, Re: May,
 	Body: func() Body { return new(Service) },
@@ -101,14 +101,14 @@ func (s *Service) Validate() error { return checkText("text", s.Text, 2000) }
 
 // KindLineTest tests a quiet line from signature to receipt (SPEC §4.11). The two parties test in
 // turns.
-var KindLineTest = register(Rules{
+var KindLineTest = registerKind(Rules{
 	Kind: 11, Name: "line-test", Class: ByGroup,
 	Delivered: true, Undeliver: true, Rejects: true, Cause: Must,
 	Body: func() Body { return new(LineTest) },
 })
 
 // KindLineReply answers a line test, and so tests the return path (SPEC §4.12).
-var KindLineReply = register(Rules{
+var KindLineReply = registerKind(Rules{
 	Kind: 12, Name: "line-reply", Class: ByGroup,
 	Delivered: true, Undeliver: true, Rejects: true, Re: Must, Cause: Must,
 	Body: func() Body { return new(LineTest) },
@@ -116,7 +116,7 @@ var KindLineReply = register(Rules{
 
 // KindWatchTest asks the officer on watch to acknowledge by name, because a line test proves
 // nothing about people (SPEC §4.35).
-var KindWatchTest = register(Rules{
+var KindWatchTest = registerKind(Rules{
 	Kind: 35, Name: "watch-test", Class: ByGroup,
 	Delivered: true, OpensAck: true, Undeliver: true, Rejects: true, Cause: Must,
 	TestOnly: true,
@@ -145,7 +145,7 @@ func (l *LineTest) Validate() error {
 }
 
 // KindPassedOn tells the sender of an envelope that this party relayed it (SPEC §4.39).
-var KindPassedOn = register(Rules{
+var KindPassedOn = registerKind(Rules{
 	Kind: 39, Name: "passed-on", Class: ByGroup, Suite: Suite2,
 	Delivered: true, Rejects: true,
 	Body: func() Body { return new(PassedOn) },
@@ -170,7 +170,7 @@ type PassedOn struct {
 
 // Validate checks the addressee and the code.
 func (p *PassedOn) Validate() error {
-	if !p.To.Valid() || p.Code != "" && !p.Code.wellFormed() {
+	if !p.To.Valid() || p.Code != "" && !p.Code.isWellFormed() {
 		return Refuse(CodeMalformed,
 			"a passed-on needs the addressee of the envelope, and a code that is well-formed or absent")
 	}

@@ -7,7 +7,7 @@ import (
 
 // KindPicture tells other parties how much the sensors of a party saw in a week (SPEC §4.42). It is
 // sealed, and no person acknowledges it.
-var KindPicture = register(Rules{
+var KindPicture = registerKind(Rules{
 	Kind: 42, Name: "picture", Class: ByOfficers, Act: ActInform, Suite: Suite2,
 	Authors:   [][]Role{{Releaser, Authority}},
 	Delivered: true, Sealed: true, Undeliver: true, Rejects: true,
@@ -55,14 +55,14 @@ func (p *Picture) Validate() error {
 			return Refuse(CodeMalformed, "count %d has an unknown nature or sector, or is not from %d to %d",
 				i+1, LeastSeen, MaxSeen)
 		}
-		if i > 0 && compareSeen(p.Seen[i-1], s) >= 0 {
+		if i > 0 && compareSeenCounts(p.Seen[i-1], s) >= 0 {
 			return Refuse(CodeMalformed, "count %d is out of order", i+1)
 		}
 	}
 	return nil
 }
 
-func compareSeen(a, b SeenCount) int {
+func compareSeenCounts(a, b SeenCount) int {
 	return cmp.Or(cmp.Compare(a.Nature, b.Nature), cmp.Compare(a.Sector, b.Sector))
 }
 
@@ -86,7 +86,7 @@ func PictureOf(week Time, list []SeenCount) *Picture {
 			p.Seen = append(p.Seen, key)
 		}
 	}
-	slices.SortFunc(p.Seen, compareSeen)
+	slices.SortFunc(p.Seen, compareSeenCounts)
 	return p
 }
 

@@ -6,7 +6,7 @@ import "slices"
 // statement holds the outcome; CountPositions computes it from the positions.
 
 // KindQuestion asks parties for a position (SPEC §4.36). An authority signs it.
-var KindQuestion = register(Rules{
+var KindQuestion = registerKind(Rules{
 	Kind: 36, Name: "question", Class: ByOfficers, Suite: Suite2, Act: ActAsk,
 	Authors: [][]Role{{Authority}},
 	Opens:   true, Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
@@ -16,7 +16,7 @@ var KindQuestion = register(Rules{
 })
 
 // KindPosition is the position of a party on a question (SPEC §4.37). An authority signs it.
-var KindPosition = register(Rules{
+var KindPosition = registerKind(Rules{
 	Kind: 37, Name: "position", Class: ByOfficers, Suite: Suite2, Act: ActAsk,
 	Authors:   [][]Role{{Authority}},
 	Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
@@ -25,9 +25,9 @@ var KindPosition = register(Rules{
 })
 
 // KindEvidence shows facts, indicators or the hash of a file to the parties of a case (SPEC §4.38).
-var KindEvidence = register(Rules{
+var KindEvidence = registerKind(Rules{
 	Kind: 38, Name: "evidence", Class: ByOfficers, Suite: Suite2, Act: ActInform,
-	Authors: [][]Role{{Operator, Releaser}, {Releaser}}, OneOfficer: notActual,
+	Authors: [][]Role{{Operator, Releaser}, {Releaser}}, OneOfficer: isExerciseOrTest,
 	Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
 	Case: Must, Re: May,
 	Body: func() Body { return new(Evidence) },
@@ -76,7 +76,7 @@ func (q *Question) Validate() error {
 	if s := q.Share; s.Num == 0 || s.Num > s.Den || s.Den > MaxParties {
 		return Refuse(CodeMalformed, "share %d/%d is not above 0 and at most 1", s.Num, s.Den)
 	}
-	if err := malformed(checkParties("concerned", q.Concerned, MaxAddressees)); err != nil {
+	if err := malformedError(checkParties("concerned", q.Concerned, MaxAddressees)); err != nil {
 		return err
 	}
 	if q.Record != nil {

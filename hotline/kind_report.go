@@ -4,14 +4,15 @@ import "slices"
 
 // The kinds that report on a case after its alert, and those that report without an obligation.
 
-// notActual lets one officer release an exercise or a test of a kind that otherwise needs two.
-func notActual(h *Header) bool { return h.Status != Actual }
+// isExerciseOrTest lets one officer release an exercise or a test of a kind that otherwise needs
+// two.
+func isExerciseOrTest(h *Header) bool { return h.Status != Actual }
 
 // KindSupplement is the second of the staged reports: course, impact and outlook of the event (SPEC
 // §4.18).
-var KindSupplement = register(Rules{
+var KindSupplement = registerKind(Rules{
 	Kind: 18, Name: "supplement", Class: ByOfficers, Act: ActAlert,
-	Authors: [][]Role{{Operator, Releaser}, {Releaser}}, OneOfficer: notActual,
+	Authors: [][]Role{{Operator, Releaser}, {Releaser}}, OneOfficer: isExerciseOrTest,
 	Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
 	Case: Must, Re: May, Detected: May, Assessed: May,
 	Body: func() Body { return new(Supplement) },
@@ -28,7 +29,8 @@ type Supplement struct {
 	// assumed cause and foreseeable development
 	Outlook string `cbor:"6,keyasint,omitempty" json:"outlook,omitempty"`
 
-	Traffic *Traffic `cbor:"10,keyasint,omitempty" json:"observations,omitempty"` // suite 3; see TrafficOf
+	// suite 3; see TrafficOf
+	Traffic *Traffic `cbor:"10,keyasint,omitempty" json:"observations,omitempty"`
 }
 
 // Validate checks the facts, the time and the texts.
@@ -48,9 +50,9 @@ func (s *Supplement) Validate() error {
 
 // KindProgress reports the state of a case: periodically while a FLASH case is open, or on request
 // (SPEC §4.19).
-var KindProgress = register(Rules{
+var KindProgress = registerKind(Rules{
 	Kind: 19, Name: "progress", Class: ByOfficers, Act: ActAlert,
-	Authors: [][]Role{{Operator, Releaser}, {Releaser}}, OneOfficer: notActual,
+	Authors: [][]Role{{Operator, Releaser}, {Releaser}}, OneOfficer: isExerciseOrTest,
 	Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
 	Case: Must, Re: May,
 	Body: func() Body { return new(Progress) },
@@ -63,7 +65,8 @@ type Progress struct {
 	Text     string `cbor:"3,keyasint" json:"text"`
 	Measures string `cbor:"4,keyasint,omitempty" json:"measures,omitempty"`
 
-	Traffic *Traffic `cbor:"10,keyasint,omitempty" json:"observations,omitempty"` // suite 3; see TrafficOf
+	// suite 3; see TrafficOf
+	Traffic *Traffic `cbor:"10,keyasint,omitempty" json:"observations,omitempty"`
 }
 
 // Validate checks the state and the texts, and refuses an empty text.
@@ -81,9 +84,9 @@ func (p *Progress) Validate() error {
 }
 
 // KindFinal ends the staged reports of a case (SPEC §4.20).
-var KindFinal = register(Rules{
+var KindFinal = registerKind(Rules{
 	Kind: 20, Name: "final", Class: ByOfficers, Act: ActAlert,
-	Authors: [][]Role{{Operator, Releaser}, {Releaser}}, OneOfficer: notActual,
+	Authors: [][]Role{{Operator, Releaser}, {Releaser}}, OneOfficer: isExerciseOrTest,
 	Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
 	Case: Must, Re: May, Detected: May, Assessed: May,
 	Body: func() Body { return new(Final) },
@@ -99,7 +102,8 @@ type Final struct {
 	// measures taken to prevent a recurrence
 	Measures string `cbor:"6,keyasint,omitempty" json:"measures,omitempty"`
 
-	Traffic *Traffic `cbor:"10,keyasint,omitempty" json:"observations,omitempty"` // suite 3; see TrafficOf
+	// suite 3; see TrafficOf
+	Traffic *Traffic `cbor:"10,keyasint,omitempty" json:"observations,omitempty"`
 }
 
 // Validate checks the facts, the time and the texts, and refuses an empty text.
@@ -123,9 +127,9 @@ func (f *Final) Validate() error {
 // KindRetract withdraws an earlier statement, which nevertheless stays in every log (SPEC §4.21).
 // Only the original sender can retract, and must address all the original addressees. They
 // acknowledge the retraction.
-var KindRetract = register(Rules{
+var KindRetract = registerKind(Rules{
 	Kind: 21, Name: "retract", Class: ByOfficers,
-	Authors: [][]Role{{Operator, Releaser}, {Releaser}}, OneOfficer: notActual,
+	Authors: [][]Role{{Operator, Releaser}, {Releaser}}, OneOfficer: isExerciseOrTest,
 	Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
 	Case: Must, Re: Must, Reason: Must,
 	Check: func(h *Header) error { return checkReason(h, RetractReasons) },
@@ -144,7 +148,7 @@ func checkReason(h *Header, known []Code) error {
 
 // KindDispute objects to a statement of another party (SPEC §4.33). An authority signs it. It
 // changes no clock; its retraction ends it.
-var KindDispute = register(Rules{
+var KindDispute = registerKind(Rules{
 	Kind: 33, Name: "dispute", Class: ByOfficers, Act: ActAsk,
 	Authors:   [][]Role{{Authority}},
 	Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
@@ -153,7 +157,7 @@ var KindDispute = register(Rules{
 })
 
 // KindInformation reports something without an obligation to report (SPEC §4.22).
-var KindInformation = register(Rules{
+var KindInformation = registerKind(Rules{
 	Kind: 22, Name: "information", Class: ByOfficers, Act: ActInform,
 	Authors: [][]Role{{Operator}},
 	Opens:   true, Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
@@ -168,7 +172,8 @@ type Information struct {
 	Language string `cbor:"2,keyasint,omitempty" json:"language,omitempty"`
 	Text     string `cbor:"3,keyasint" json:"text"`
 
-	Traffic *Traffic `cbor:"10,keyasint,omitempty" json:"observations,omitempty"` // suite 3; see TrafficOf
+	// suite 3; see TrafficOf
+	Traffic *Traffic `cbor:"10,keyasint,omitempty" json:"observations,omitempty"`
 }
 
 // Validate checks the text and the facts, and refuses an empty text.
@@ -187,7 +192,7 @@ func (i *Information) Validate() error {
 
 // KindAdvanceNotice announces an activity that could be mistaken for an attack: a scan, a takedown,
 // an exercise (SPEC §4.23).
-var KindAdvanceNotice = register(Rules{
+var KindAdvanceNotice = registerKind(Rules{
 	Kind: 23, Name: "advance-notice", Class: ByOfficers, Act: ActAlert,
 	Authors: [][]Role{{Operator}},
 	Opens:   true, Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
@@ -226,7 +231,7 @@ func (a *AdvanceNotice) Validate() error {
 
 // KindThirdPartyReport reports an observation that concerns others: from the territory of one
 // against another (SPEC §4.26).
-var KindThirdPartyReport = register(Rules{
+var KindThirdPartyReport = registerKind(Rules{
 	Kind: 26, Name: "third-party-report", Class: ByOfficers, Act: ActInform,
 	Authors: [][]Role{{Operator}},
 	Opens:   true, Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
@@ -243,7 +248,8 @@ type ThirdPartyReport struct {
 	Language  string  `cbor:"3,keyasint,omitempty" json:"language,omitempty"`
 	Text      string  `cbor:"4,keyasint,omitempty" json:"text,omitempty"`
 
-	Traffic *Traffic `cbor:"10,keyasint,omitempty" json:"observations,omitempty"` // suite 3; see TrafficOf
+	// suite 3; see TrafficOf
+	Traffic *Traffic `cbor:"10,keyasint,omitempty" json:"observations,omitempty"`
 }
 
 // Validate checks the facts, the states and the text, and refuses a report that concerns no state.
@@ -254,7 +260,7 @@ func (r *ThirdPartyReport) Validate() error {
 	if len(r.Concerned) == 0 {
 		return Refuse(CodeMalformed, "the third-party report names no state that it concerns: add one")
 	}
-	if err := malformed(checkParties("concerned", r.Concerned, MaxAddressees)); err != nil {
+	if err := malformedError(checkParties("concerned", r.Concerned, MaxAddressees)); err != nil {
 		return err
 	}
 	if err := checkTexts(r.Language, field{"text", r.Text}); err != nil {

@@ -4,18 +4,18 @@ package hotline
 
 // KindInquiry asks another party to explain or to confirm (SPEC §4.24). It opens that party's duty
 // to reply.
-var KindInquiry = register(Rules{
+var KindInquiry = registerKind(Rules{
 	Kind: 24, Name: "inquiry", Class: ByOfficers, Act: ActAsk,
-	Authors: [][]Role{{Operator, Releaser}, {Releaser}}, OneOfficer: notActual,
+	Authors: [][]Role{{Operator, Releaser}, {Releaser}}, OneOfficer: isExerciseOrTest,
 	Opens: true, Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
 	Case: May, Re: May, Requests: May,
 	Body: func() Body { return new(Inquiry) },
 })
 
 // KindReply answers an inquiry or a consult: INTERIM or FINAL (SPEC §4.25).
-var KindReply = register(Rules{
+var KindReply = registerKind(Rules{
 	Kind: 25, Name: "reply", Class: ByOfficers, Act: ActAsk,
-	Authors: [][]Role{{Operator, Releaser, Authority}, {Releaser, Authority}}, OneOfficer: notActual,
+	Authors: [][]Role{{Operator, Releaser, Authority}, {Releaser, Authority}}, OneOfficer: isExerciseOrTest,
 	Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
 	Case: Must, Re: Must, Dispositions: []Disposition{Interim, Conclusive}, Outcomes: May,
 	Body: func() Body { return new(Words) }, CheckBody: checkParticulars,
@@ -77,7 +77,7 @@ func (i *Inquiry) Validate() error {
 }
 
 // KindConsult calls for a meeting (SPEC §4.30). It opens the other side's duty to reply.
-var KindConsult = register(Rules{
+var KindConsult = registerKind(Rules{
 	Kind: 30, Name: "consult", Class: ByOfficers, Act: ActAsk,
 	Authors: [][]Role{{Authority}},
 	Opens:   true, Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
@@ -103,7 +103,7 @@ func (c *Consult) Validate() error {
 }
 
 // KindAssistanceRequest asks for help (SPEC §4.27). It opens the other side's duty to respond.
-var KindAssistanceRequest = register(Rules{
+var KindAssistanceRequest = registerKind(Rules{
 	Kind: 27, Name: "assistance-request", Class: ByOfficers, Act: ActAsk,
 	Authors: [][]Role{{Operator, Authority}},
 	Opens:   true, Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
@@ -113,7 +113,7 @@ var KindAssistanceRequest = register(Rules{
 
 // KindAssistanceResponse answers an assistance request: APPROVED, DENIED or PENDING, with the
 // reason as text (SPEC §4.28).
-var KindAssistanceResponse = register(Rules{
+var KindAssistanceResponse = registerKind(Rules{
 	Kind: 28, Name: "assistance-response", Class: ByOfficers, Act: ActAsk,
 	Authors:   [][]Role{{Operator, Authority}},
 	Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
@@ -122,7 +122,7 @@ var KindAssistanceResponse = register(Rules{
 })
 
 // KindAssistanceDelivered describes the help given on an approved request (SPEC §4.29).
-var KindAssistanceDelivered = register(Rules{
+var KindAssistanceDelivered = registerKind(Rules{
 	Kind: 29, Name: "assistance-delivered", Class: ByOfficers, Act: ActAsk,
 	Authors:   [][]Role{{Operator, Authority}},
 	Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,

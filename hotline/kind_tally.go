@@ -6,7 +6,7 @@ import "crypto/sha256"
 // parts. The positions go to the asker, which reports them in a tally (SPEC §6.14).
 
 // KindQuietPosition is a position that no person acknowledges, so it wakes no one (SPEC §4.46).
-var KindQuietPosition = register(Rules{
+var KindQuietPosition = registerKind(Rules{
 	Kind: 46, Name: "quiet-position", Class: ByOfficers, Suite: Suite3, Act: ActAsk,
 	Authors:   [][]Role{{Authority}},
 	Delivered: true, Sealed: true, Undeliver: true, Rejects: true,
@@ -15,7 +15,7 @@ var KindQuietPosition = register(Rules{
 })
 
 // KindTally is the asker's signed list of the positions on its question to all (SPEC §4.47).
-var KindTally = register(Rules{
+var KindTally = registerKind(Rules{
 	Kind: 47, Name: "tally", Class: ByOfficers, Suite: Suite3, Act: ActAsk,
 	Authors:   [][]Role{{Authority}},
 	Delivered: true, Sealed: true, Undeliver: true, Rejects: true,
@@ -48,7 +48,7 @@ func (t *Tally) Validate() error {
 		}
 		parties = append(parties, row.Party)
 	}
-	return malformed(checkParties("tally", parties, MaxParties))
+	return malformedError(checkParties("tally", parties, MaxParties))
 }
 
 // Digest returns the value of Header.Digest in each part of a question to all.

@@ -14,7 +14,8 @@ const (
 	SecretariatBody // a secretariat tests the lines and leads exercises
 	// a response team or a forum of teams: exchanges information in cases that others opened to it
 	TechnicalBody
-	AdviserBody // an expert, a panel or a court: reads and advises on cases to which it was admitted
+	// an expert, a panel or a court: reads and advises on cases to which it was admitted
+	AdviserBody
 )
 
 func (t MemberType) String() string {
@@ -52,7 +53,8 @@ var allowed = [...][]Act{
 	ObserverMember:  {ActWitness},
 	SecretariatBody: {ActSpeak, ActAlert, ActAsk, ActInform, ActOpenCase, ActWitness},
 	TechnicalBody:   {ActSpeak, ActInform, ActActual, ActWitness},
-	AdviserBody:     {ActSpeak, ActAsk, ActInform, ActActual}, // narrowed by adviserSends and adviserReceives
+	// narrowed by adviserSends and adviserReceives
+	AdviserBody: {ActSpeak, ActAsk, ActInform, ActActual},
 }
 
 // May reports whether a member of this type may do a.
@@ -117,14 +119,14 @@ func (c *Convention) Observes(p Party) bool {
 }
 
 // Speakers lists the members that exchange statements, in order.
-func (c *Convention) Speakers() []Party { return c.allowed(0, ActSpeak, true) }
+func (c *Convention) Speakers() []Party { return c.membersByPermission(0, ActSpeak, true) }
 
 // Voters lists the members that vote on amendments, in order.
-func (c *Convention) Voters() []Party { return c.allowed(0, ActVote, true) }
+func (c *Convention) Voters() []Party { return c.membersByPermission(0, ActVote, true) }
 
-// allowed lists the members for which May(a) equals may. The list starts at index at and wraps
-// around.
-func (c *Convention) allowed(at int, a Act, may bool) (list []Party) {
+// membersByPermission lists the members for which May(a) equals may. The list starts at index at
+// and wraps around.
+func (c *Convention) membersByPermission(at int, a Act, may bool) (list []Party) {
 	for i := range c.Parties {
 		if m := &c.Parties[(at+i)%len(c.Parties)]; m.Type().May(a) == may {
 			list = append(list, m.Party)

@@ -46,9 +46,9 @@ var (
 	groundCodes       = []string{"needs-legal-request", "law-forbids", "too-little-information", "no-capacity", "other"}
 )
 
-func (r Request) String() string      { return nameOf(r, "request(%d)", requestCodes...) }
-func (r Result) String() string       { return nameOf(r, "result(%d)", resultCodes...) }
-func (c Confirmation) String() string { return nameOf(c, "confirmation(%d)", confirmationCodes...) }
+func (r Request) String() string      { return enumName(r, "request(%d)", requestCodes...) }
+func (r Result) String() string       { return enumName(r, "result(%d)", resultCodes...) }
+func (c Confirmation) String() string { return enumName(c, "confirmation(%d)", confirmationCodes...) }
 
 // Outcome is the result of one request.
 type Outcome struct {
@@ -72,7 +72,7 @@ func (h *Header) hasResult(r Result) bool {
 // checkActions checks the range and order of requests, outcomes, the confirmation and the duty.
 func (h *Header) checkActions() error {
 	switch {
-	case !risingCodes(h.Requests, len(requestCodes)), !risingCodes(h.Answered(), len(requestCodes)):
+	case !areSortedUniqueCodes(h.Requests, len(requestCodes)), !areSortedUniqueCodes(h.Answered(), len(requestCodes)):
 		return Refuse(CodeHeader, "requests must be sorted codes of 1 to %d, none twice", len(requestCodes))
 	case slices.ContainsFunc(h.Outcomes, func(o Outcome) bool { return o.Result < 1 || o.Result > ResultRefused }):
 		return Refuse(CodeHeader, "results must be codes of 1 to %d", ResultRefused)
@@ -122,7 +122,7 @@ func (r *Reply) Validate() error {
 	case r.Preserved < 0 || r.Preserved > LastTime:
 		return Refuse(CodeMalformed, "the time until which logs are preserved must be between 1970 and 9999")
 	case r.LeadsTo != "" && !r.LeadsTo.Valid():
-		return Refuse(CodeMalformed, "%q is no party code", clip(string(r.LeadsTo)))
+		return Refuse(CodeMalformed, "%q is no party code", truncateHitName(string(r.LeadsTo)))
 	case int(r.Ground) > len(groundCodes):
 		return Refuse(CodeMalformed, "ground code %d, known are 1 to %d", r.Ground, len(groundCodes))
 	}

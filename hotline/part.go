@@ -23,10 +23,10 @@ const (
 
 var bodyParts = [...]BodyPart{PartFacts, PartObservations, PartText}
 
-func (p BodyPart) String() string { return nameOf(p, "part(%d)", "facts", "observations", "text") }
+func (p BodyPart) String() string { return enumName(p, "part(%d)", "facts", "observations", "text") }
 
 // BodyPartByName returns the part with this name, or 0.
-func BodyPartByName(name string) BodyPart { return byName(name, PartText) }
+func BodyPartByName(name string) BodyPart { return enumByName(name, PartText) }
 
 // A layout assigns the fields of a map to parts, by key. A field that it does not list is text.
 type layout struct {
@@ -165,7 +165,8 @@ func (c *Convention) Commit(h *Header, blind [32]byte, body []byte) (err error) 
 	return err
 }
 
-// checkParts keeps a sender from showing its addressees one body and outsiders the parts of another.
+// checkParts keeps a sender from showing its addressees one body and outsiders the parts of
+// another.
 func checkParts(h *Header, blind [32]byte, body []byte) error {
 	if h.Parts == nil {
 		return nil

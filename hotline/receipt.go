@@ -67,12 +67,12 @@ func ParseReceipt(raw []byte) (*Receipt, error) {
 	}
 	r := &Receipt{Raw: raw, proof: p}
 	if err := Unmarshal(p.Claims, &r.Claims, MaxReceipt); err != nil {
-		return nil, wrap(err, "receipt")
+		return nil, wrapError(err, "receipt")
 	}
 	if !r.Party.Valid() || r.Generation == 0 || r.Time <= 0 || r.Voters == 0 {
 		return nil, Refuse(CodeMalformed, "receipt: a claim is out of range")
 	}
-	if r.Of != nil && (!r.Of.Party.Valid() || r.Of.Generation == 0 || r.Of.Sequence == 0 || !r.Of.Marks.known()) {
+	if r.Of != nil && (!r.Of.Party.Valid() || r.Of.Generation == 0 || r.Of.Sequence == 0 || !r.Of.Marks.allKnown()) {
 		return nil, Refuse(CodeMalformed, "receipt: a claim about the sender is out of range")
 	}
 	if p.Proof.Index != r.Index || p.Proof.Size != r.Index+1 {

@@ -12,7 +12,7 @@ const (
 	BothSeats        = Diplomatic | Technical
 )
 
-func (s Seats) String() string { return nameOf(s, "seats(%d)", "diplomatic", "technical", "both") }
+func (s Seats) String() string { return enumName(s, "seats(%d)", "diplomatic", "technical", "both") }
 
 // InWords returns the seats for a sentence: "the technical seat".
 func (s Seats) InWords() string {
@@ -26,7 +26,7 @@ func (s Seats) InWords() string {
 }
 
 // SeatsByName returns the seats with this name, or 0.
-func SeatsByName(name string) Seats { return byName(name, BothSeats) }
+func SeatsByName(name string) Seats { return enumByName(name, BothSeats) }
 
 // MarshalText returns the name of the seats, for JSON.
 func (s Seats) MarshalText() ([]byte, error) { return []byte(s.String()), nil }
@@ -71,7 +71,7 @@ func (o *Officer) Serves(seats Seats) bool { return o.Among(seats) == seats }
 // VacantSeats returns the seats without a liaison in force at t. Every officer of the party acts
 // for a vacant seat (SPEC §6.15). An observer acknowledges nothing and has no vacant seat.
 func (d *Directory) VacantSeats(t Time) Seats {
-	if d.officerBarredForObservers() == nil {
+	if d.officerWithNonObserverRole() == nil {
 		return 0
 	}
 	left := BothSeats

@@ -20,7 +20,7 @@ var (
 // for the first version).
 type documentKey struct{ document, under ID }
 
-func keyOf(raw []byte, under *SignedConvention) documentKey {
+func documentCacheKey(raw []byte, under *SignedConvention) documentKey {
 	k := documentKey{document: sha256.Sum256(raw)}
 	if under != nil {
 		k.under = under.Hash
@@ -37,7 +37,7 @@ type documentCache[T any] struct {
 // getOrVerify returns the cached document, or verifies raw and caches the result.
 func (s *documentCache[T]) getOrVerify(raw []byte, under *SignedConvention,
 	verify func([]byte, *SignedConvention) (*T, error)) (*T, error) {
-	k := keyOf(raw, under)
+	k := documentCacheKey(raw, under)
 	if d := s.find(k); d != nil {
 		return d, nil
 	}
@@ -62,11 +62,11 @@ func (s *documentCache[T]) add(k documentKey, d *T) {
 		s.by = map[documentKey]weak.Pointer[T]{}
 	}
 	s.by[k] = weak.Make(d)
-	runtime.AddCleanup(d, s.forget, k)
+	runtime.AddCleanup(d, s.evict, k)
 }
 
-// forget evicts a document that was garbage collected, unless it has been added again since.
-func (s *documentCache[T]) forget(k documentKey) {
+// evict evicts a document that was garbage collected, unless it has been added again since.
+func (s *documentCache[T]) evict(k documentKey) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.by[k].Value() == nil {

@@ -81,18 +81,18 @@ const (
 	Test     Status = 3
 )
 
-func (s Status) String() string { return nameOf(s, "status(%d)", "ACTUAL", "EXERCISE", "TEST") }
+func (s Status) String() string { return enumName(s, "status(%d)", "ACTUAL", "EXERCISE", "TEST") }
 
-// nameOf returns names[n-1], or n formatted with unknown if there is no such name.
-func nameOf[N ~uint | ~uint8 | ~uint64](n N, unknown string, names ...string) string {
+// enumName returns names[n-1], or n formatted with unknown if there is no such name.
+func enumName[N ~uint | ~uint8 | ~uint64](n N, unknown string, names ...string) string {
 	if n > 0 && uint64(n) <= uint64(len(names)) {
 		return names[n-1]
 	}
 	return fmt.Sprintf(unknown, n)
 }
 
-// byName returns the number from 1 to last with this name, or 0.
-func byName[N interface {
+// enumByName returns the number from 1 to last with this name, or 0.
+func enumByName[N interface {
 	~uint | ~uint8
 	fmt.Stringer
 }](name string, last N) N {
@@ -105,7 +105,7 @@ func byName[N interface {
 }
 
 // StatusByName returns the status with this name, or 0.
-func StatusByName(name string) Status { return byName(name, Test) }
+func StatusByName(name string) Status { return enumByName(name, Test) }
 
 // Precedence is the urgency of a statement. It determines delivery order and deadlines (ACP 121).
 type Precedence uint8
@@ -119,11 +119,11 @@ const (
 )
 
 func (p Precedence) String() string {
-	return nameOf(p, "precedence(%d)", "FLASH", "IMMEDIATE", "PRIORITY", "ROUTINE")
+	return enumName(p, "precedence(%d)", "FLASH", "IMMEDIATE", "PRIORITY", "ROUTINE")
 }
 
 // PrecedenceByName returns the precedence with this name, or 0.
-func PrecedenceByName(name string) Precedence { return byName(name, Routine) }
+func PrecedenceByName(name string) Precedence { return enumByName(name, Routine) }
 
 // TLP is a label of the Traffic Light Protocol 2.0.
 type TLP uint8
@@ -138,7 +138,7 @@ const (
 )
 
 func (t TLP) String() string {
-	return nameOf(t, "tlp(%d)", "TLP:RED", "TLP:AMBER+STRICT", "TLP:AMBER", "TLP:GREEN", "TLP:CLEAR")
+	return enumName(t, "tlp(%d)", "TLP:RED", "TLP:AMBER+STRICT", "TLP:AMBER", "TLP:GREEN", "TLP:CLEAR")
 }
 
 // Verdict is the outcome of an assessment.
@@ -150,7 +150,7 @@ const (
 	BelowThreshold Verdict = 2
 )
 
-func (v Verdict) String() string { return nameOf(v, "verdict(%d)", "NOTIFIABLE", "BELOW-THRESHOLD") }
+func (v Verdict) String() string { return enumName(v, "verdict(%d)", "NOTIFIABLE", "BELOW-THRESHOLD") }
 
 // Disposition is a decision about the statement in Re, or about a case or line.
 type Disposition uint8
@@ -167,7 +167,7 @@ const (
 )
 
 func (d Disposition) String() string {
-	return nameOf(d, "disposition(%d)", "INTERIM", "FINAL", "APPROVED", "DENIED", "PENDING", "SUSPENDED", "RESUMED")
+	return enumName(d, "disposition(%d)", "INTERIM", "FINAL", "APPROVED", "DENIED", "PENDING", "SUSPENDED", "RESUMED")
 }
 
 // Concludes reports whether the request needs no further answer.
@@ -421,7 +421,7 @@ func (h *Header) check() error {
 		return Refuse(CodeExtraAuthor, "%d authors, at most %d", len(h.Authors), MaxAuthors)
 	case h.Issued <= 0 || h.Detected < 0 || h.Assessed < 0:
 		return Refuse(CodeHeader, "times must be positive")
-	case h.Reason != "" && !h.Reason.wellFormed():
+	case h.Reason != "" && !h.Reason.isWellFormed():
 		return Refuse(CodeHeader, "reason is not 1 to 32 lower-case letters, digits and hyphens")
 	case h.Disposition > Resumed || len(h.Answers) > maxQuestions || h.Always > maxAlways:
 		return Refuse(CodeHeader, "disposition, answers or always-notifiable item out of range")

@@ -23,7 +23,7 @@ var headerAdditions = []addition[Header]{
 
 // The particulars of a reply need no row: they come only with outcomes.
 var bodyAdditions = []addition[Body]{
-	{Suite3, "field for observations", func(b *Body) bool { return typedTraffic(*b) != nil }},
+	{Suite3, "field for observations", func(b *Body) bool { return structuredTrafficField(*b) != nil }},
 	{Suite3, "title", func(b *Body) bool { return descriptionOf(*b).title != "" }},
 	{Suite3, "incident type", func(b *Body) bool { return descriptionOf(*b).incident != 0 }},
 	{Suite3, "severity", func(b *Body) bool { return descriptionOf(*b).severity != 0 }},
@@ -73,9 +73,9 @@ func (c *Convention) CheckSuite(h *Header) error {
 	return checkAdditions(c, CodeHeader, headerAdditions, h)
 }
 
-// CheckBody refuses a valid body with a field that this version of the convention lacks, or one that
-// does not agree with its header. No ledger reads a sealed body, so the author must call CheckBody
-// before sealing, and the reader after opening (SPEC §3.6 rule 7).
+// CheckBody refuses a valid body with a field that this version of the convention lacks, or one
+// that does not agree with its header. No ledger reads a sealed body, so the author must call
+// CheckBody before sealing, and the reader after opening (SPEC §3.6 rule 7).
 func (c *Convention) CheckBody(h *Header, b Body) error {
 	if err := checkAdditions(c, CodeMalformed, bodyAdditions, &b); err != nil || !h.Kind.Rules().Sealed {
 		return err
@@ -93,30 +93,30 @@ func checkSealedBody(h *Header, b Body) error {
 			return err
 		}
 	}
-	return checkVictim(typedTraffic(b), len(h.To)+len(h.Notify))
+	return checkVictim(structuredTrafficField(b), len(h.To)+len(h.Notify))
 }
 
 func (c *Convention) checkDirectorySuite(d *Directory) error {
 	for _, o := range d.Officers {
 		for _, role := range o.Roles {
 			if roleSuites[role] > c.Suite {
-				return c.lacks(CodeDocument, "role "+string(role), roleSuites[role])
+				return c.missingFeatureError(CodeDocument, "role "+string(role), roleSuites[role])
 			}
 		}
 	}
-	return wrap(checkAdditions(c, CodeDocument, directoryAdditions, d), "directory of %s", d.Party)
+	return wrapError(checkAdditions(c, CodeDocument, directoryAdditions, d), "directory of %s", d.Party)
 }
 
 func checkAdditions[T any](c *Convention, code Code, additions []addition[T], v *T) error {
 	for _, a := range additions {
 		if a.suite > c.Suite && a.in(v) {
-			return c.lacks(code, a.name, a.suite)
+			return c.missingFeatureError(code, a.name, a.suite)
 		}
 	}
 	return nil
 }
 
-func (c *Convention) lacks(code Code, name string, suite uint64) error {
+func (c *Convention) missingFeatureError(code Code, name string, suite uint64) error {
 	return Refuse(code, "version %d of the convention has suite %d, which has no %s: that needs suite %d, "+
 		"so amend the convention first", c.Version, c.Suite, name, suite)
 }

@@ -50,7 +50,7 @@ func (t *Traffic) Validate() error {
 	}
 	for i := range t.Rows {
 		if err := t.Rows[i].Validate(); err != nil {
-			return wrap(err, "observation %d", i+1)
+			return wrapError(err, "observation %d", i+1)
 		}
 	}
 	return nil
@@ -68,13 +68,13 @@ func (r TrafficRow) Validate() error {
 	case len(r.Protocol) > maxProtocol || strings.HasPrefix(r.Protocol, "-") ||
 		strings.Trim(r.Protocol, "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-") != "":
 		return Refuse(CodeMalformed, "protocol %q is not up to %d upper-case letters, digits and hyphens",
-			clip(r.Protocol), maxProtocol)
+			truncateHitName(r.Protocol), maxProtocol)
 	case r.Count > maxCount:
 		return Refuse(CodeMalformed, "count %d, at most %d", r.Count, uint64(maxCount))
 	}
 	for _, text := range []string{r.Source, r.Target} {
 		if text != "" && !isAddress(text) {
-			return Refuse(CodeMalformed, "%q is not an IP address in the form of RFC 5952", clip(text))
+			return Refuse(CodeMalformed, "%q is not an IP address in the form of RFC 5952", truncateHitName(text))
 		}
 	}
 	return nil
@@ -96,7 +96,7 @@ func (t Traffic) WithoutTargets() Traffic {
 	out := Traffic{Omitted: t.Omitted}
 	for _, r := range t.Rows {
 		if r.Target = ""; r.Source == "" {
-			out.omit(1)
+			out.addOmitted(1)
 		} else {
 			out.Rows = append(out.Rows, r)
 		}
@@ -104,56 +104,56 @@ func (t Traffic) WithoutTargets() Traffic {
 	return out
 }
 
-func (t *Traffic) omit(n uint64) { t.Omitted = min(min(t.Omitted, maxCount)+n, maxCount) }
+func (t *Traffic) addOmitted(n uint64) { t.Omitted = min(min(t.Omitted, maxCount)+n, maxCount) }
 
 // first returns the first n rows, and counts the others as left out.
 func (t Traffic) first(n int) Traffic {
 	if len(t.Rows) > n {
-		t.omit(uint64(len(t.Rows) - n))
+		t.addOmitted(uint64(len(t.Rows) - n))
 		t.Rows = t.Rows[:n]
 	}
 	t.Rows = slices.Clone(t.Rows)
 	return t
 }
 
-// trafficPlaces are the fields in which a body can hold observations: typed from suite 3 on, and
+// trafficFields are the fields in which a body can hold observations: typed from suite 3 on, and
 // before that as lines in one of the other two.
-type trafficPlaces struct {
+type trafficFields struct {
 	typed      **Traffic
 	indicators *[]string
 	text       *string
 }
 
-func placesOf(b Body) trafficPlaces {
+func trafficFieldsOf(b Body) trafficFields {
 	switch b := b.(type) {
 	case *Detection:
-		return trafficPlaces{&b.Traffic, nil, &b.Text}
+		return trafficFields{&b.Traffic, nil, &b.Text}
 	case *Assessment:
-		return trafficPlaces{&b.Traffic, &b.Facts.Indicators, nil}
+		return trafficFields{&b.Traffic, &b.Facts.Indicators, nil}
 	case *Alert:
-		return trafficPlaces{&b.Traffic, &b.Facts.Indicators, nil}
+		return trafficFields{&b.Traffic, &b.Facts.Indicators, nil}
 	case *Supplement:
-		return trafficPlaces{&b.Traffic, &b.Facts.Indicators, nil}
+		return trafficFields{&b.Traffic, &b.Facts.Indicators, nil}
 	case *Progress:
-		return trafficPlaces{&b.Traffic, nil, &b.Text}
+		return trafficFields{&b.Traffic, nil, &b.Text}
 	case *Final:
-		return trafficPlaces{&b.Traffic, &b.Facts.Indicators, nil}
+		return trafficFields{&b.Traffic, &b.Facts.Indicators, nil}
 	case *Information:
 		if b.Facts != nil {
-			return trafficPlaces{&b.Traffic, &b.Facts.Indicators, &b.Text}
+			return trafficFields{&b.Traffic, &b.Facts.Indicators, &b.Text}
 		}
-		return trafficPlaces{&b.Traffic, nil, &b.Text}
+		return trafficFields{&b.Traffic, nil, &b.Text}
 	case *Inquiry:
-		return trafficPlaces{&b.Traffic, &b.Indicators, nil}
+		return trafficFields{&b.Traffic, &b.Indicators, nil}
 	case *ThirdPartyReport:
-		return trafficPlaces{&b.Traffic, &b.Facts.Indicators, nil}
+		return trafficFields{&b.Traffic, &b.Facts.Indicators, nil}
 	}
-	return trafficPlaces{}
+	return trafficFields{}
 }
 
-// typedTraffic returns the field that suite 3 adds to a body, or nil.
-func typedTraffic(b Body) *Traffic {
-	if p := placesOf(b); p.typed != nil {
+// structuredTrafficField returns the field that suite 3 adds to a body, or nil.
+func structuredTrafficField(b Body) *Traffic {
+	if p := trafficFieldsOf(b); p.typed != nil {
 		return *p.typed
 	}
 	return nil
@@ -162,11 +162,11 @@ func typedTraffic(b Body) *Traffic {
 // TrafficOf returns the observations of a body, in whichever form its suite has them. A detection
 // without observations of its own has those of its hit.
 func TrafficOf(b Body) Traffic {
-	if t := typedTraffic(b); t != nil {
+	if t := structuredTrafficField(b); t != nil {
 		return t.first(len(t.Rows))
 	}
 	var lines []string
-	p := placesOf(b)
+	p := trafficFieldsOf(b)
 	if p.indicators != nil {
 		lines = append(lines, *p.indicators...)
 	}
@@ -181,10 +181,11 @@ func TrafficOf(b Body) Traffic {
 }
 
 // SetTraffic replaces the observations of a body, in the form that the convention's suite allows.
-// Rows that do not fit are counted as left out. readers are the parties in to or notify: under every
-// suite, the addresses of targets go to one of them at most. After an error the body is unchanged.
+// Rows that do not fit are counted as left out. readers are the parties in to or notify: under
+// every suite, the addresses of targets go to one of them at most. After an error the body is
+// unchanged.
 func (c *Convention) SetTraffic(b Body, t Traffic, readers []Party) error {
-	p := placesOf(b)
+	p := trafficFieldsOf(b)
 	t = t.first(MaxTrafficRows)
 	empty := len(t.Rows) == 0 && t.Omitted == 0
 	if !empty {
@@ -213,7 +214,7 @@ func (c *Convention) SetTraffic(b Body, t Traffic, readers []Party) error {
 	case p.indicators == nil:
 		text = append(text, t.lines()...)
 	default:
-		lines, ok := t.fit(MaxIndicators-len(indicators), Traffic.lines)
+		lines, ok := t.linesThatFit(MaxIndicators-len(indicators), Traffic.lines)
 		if !ok {
 			return Refuse(CodeTooLarge, "%d indicators leave no room for observations: remove some", len(indicators))
 		}
@@ -223,7 +224,7 @@ func (c *Convention) SetTraffic(b Body, t Traffic, readers []Party) error {
 	return nil
 }
 
-func (p trafficPlaces) set(typed *Traffic, indicators []string, text string) {
+func (p trafficFields) set(typed *Traffic, indicators []string, text string) {
 	if p.typed != nil {
 		*p.typed = typed
 	}
@@ -261,7 +262,7 @@ func (h *Hit) SetTraffic(t Traffic) error {
 		}
 	}
 	_, notes := SplitTraffic(h.Notes)
-	packed, ok := t.fit(max(MaxHitNotes-1-len(notes), 0), Traffic.notes)
+	packed, ok := t.linesThatFit(max(MaxHitNotes-1-len(notes), 0), Traffic.toNotes)
 	if !ok {
 		return Refuse(CodeTooLarge, "%d notes leave no room for observations", len(notes))
 	}

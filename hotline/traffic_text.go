@@ -64,7 +64,7 @@ func ParseTrafficRow(text string) (TrafficRow, error) {
 	r.Count, _ = strconv.ParseUint(count, 10, 64)
 	if r.String() != text {
 		return TrafficRow{}, Refuse(CodeMalformed,
-			"%q is not of the form: observed TIME[/TIME] [PROTOCOL] SOURCE[:PORT] -> TARGET[:PORT] [xCOUNT]", clip(text))
+			"%q is not of the form: observed TIME[/TIME] [PROTOCOL] SOURCE[:PORT] -> TARGET[:PORT] [xCOUNT]", truncateHitName(text))
 	}
 	if err := r.Validate(); err != nil {
 		return TrafficRow{}, err
@@ -104,8 +104,8 @@ func (t Traffic) lines() (lines []string) {
 	return lines
 }
 
-// notes joins the lines into as few notes of a hit as their order allows.
-func (t Traffic) notes() (notes []string) {
+// toNotes joins the lines into as few notes of a hit as their order allows.
+func (t Traffic) toNotes() (notes []string) {
 	for _, line := range t.lines() {
 		if last := len(notes) - 1; last >= 0 && len(notes[last])+len(rowSeparator)+len(line) <= MaxHitText {
 			notes[last] += rowSeparator + line
@@ -116,8 +116,8 @@ func (t Traffic) notes() (notes []string) {
 	return notes
 }
 
-// fit formats as many rows as fit into room texts. It fails if not even their number fits.
-func (t Traffic) fit(room int, format func(Traffic) []string) ([]string, bool) {
+// linesThatFit formats as many rows as fit into room texts. It fails if not even their number fits.
+func (t Traffic) linesThatFit(room int, format func(Traffic) []string) ([]string, bool) {
 	for n := len(t.Rows); n >= 0; n-- {
 		if texts := format(t.first(n)); len(texts) <= room {
 			return texts, true
@@ -126,13 +126,13 @@ func (t Traffic) fit(room int, format func(Traffic) []string) ([]string, bool) {
 	return nil, false
 }
 
-// SplitTraffic separates the observations in notes, indicators or lines from the other texts. A text
-// counts only if all of it has the one text form, so nothing that a person wrote is lost.
+// SplitTraffic separates the observations in notes, indicators or lines from the other texts. A
+// text counts only if all of it has the one text form, so nothing that a person wrote is lost.
 func SplitTraffic(texts []string) (t Traffic, rest []string) {
 	for _, text := range texts {
 		if part, ok := parseTraffic(text); ok {
 			t.Rows = slices.Concat(t.Rows, part.Rows)
-			t.omit(part.Omitted)
+			t.addOmitted(part.Omitted)
 		} else {
 			rest = append(rest, text)
 		}
@@ -147,7 +147,7 @@ func parseTraffic(text string) (t Traffic, ok bool) {
 			if n == 0 || n > maxCount || strconv.FormatUint(n, 10) != digits {
 				return t, false
 			}
-			t.omit(n)
+			t.addOmitted(n)
 			continue
 		}
 		row, err := ParseTrafficRow(part)

@@ -103,10 +103,10 @@ func (w *Wire) head(major byte, n uint64) uint64 {
 		w.b = w.b[1:]
 		return uint64(info)
 	}
-	return w.longHead(info)
+	return w.readLongHead(info)
 }
 
-func (w *Wire) longHead(info byte) (n uint64) {
+func (w *Wire) readLongHead(info byte) (n uint64) {
 	size := 1 << (info - 24)
 	if info > 27 || len(w.b) < 1+size {
 		w.fail("it ends too early, or is of indefinite length")

@@ -35,7 +35,7 @@ func (w *Network) HoldBack() (admit func() (*Party, [][]byte, error), err error)
 			return nil, nil, err
 		}
 		err = w.Documents.Add(signed.Raw)
-		directory, unsigned := w.signDirectory(late, late.directory(1), c.ValidFrom-hotline.Time(backdated.Milliseconds()))
+		directory, unsigned := w.signDirectory(late, late.directoryDraft(1), c.ValidFrom-hotline.Time(backdated.Milliseconds()))
 		return late, [][]byte{signed.Raw, directory},
 			errors.Join(err, unsigned, w.Documents.Store(filepath.Join(w.Dir, "documents")), w.rewriteSettings(late))
 	}, err

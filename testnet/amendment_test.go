@@ -95,7 +95,7 @@ func startMixed(t *testing.T) *amendment {
 		oldDesk: filepath.Join(old, "hotline"), newDesk: filepath.Join(current, "hotline")}
 	a.must(buildCommit(ctx, old, lastOfSuite2, "testnet", "hotline"))
 	a.must(os.Mkdir(current, 0o700))
-	a.must(buildModified(ctx, current, nil, "hotline"))
+	a.must(buildWithEdits(ctx, current, nil, "hotline"))
 	begin := time.Now()
 	w, err := New(Options{Dir: filepath.Join(dir, "net"), Parties: 2, Nodes: 3, Terms: faultTerms(),
 		Suite: hotline.Suite2, Territory: SampleTerritory, Sensor: true})
@@ -151,7 +151,7 @@ func (a *amendment) openCases() (inquiry, alert, unalerted string) {
 		}
 	}
 	a.until("an old node has the hit", func() error {
-		o := xb.Officer("O1").connectedTo(xb.Nodes[2])
+		o := xb.Officer("O1").withNodes(xb.Nodes[2])
 		defer o.close()
 		if s, err := o.Status(a.t.Context()); err != nil || s.Triage == 0 {
 			return fmt.Errorf("no hit yet: %v", err)
@@ -267,13 +267,14 @@ func (a *amendment) importAt(p *Party, file string) {
 	})
 }
 
-// amendmentFindings returns the texts of a party's findings about amendments, as its leader has them.
+// amendmentFindings returns the texts of a party's findings about amendments, as its leader has
+// them.
 func (a *amendment) amendmentFindings(p *Party) (text string, err error) {
 	leader, err := p.Leader(a.t.Context(), nil)
 	if err != nil {
 		return "", err
 	}
-	o := p.Officer("T1").connectedTo(leader)
+	o := p.Officer("T1").withNodes(leader)
 	defer o.close()
 	r, err := o.Ask(a.t.Context(), &desk.Request{Ready: &desk.ReadyRequest{}})
 	if err != nil {

@@ -156,8 +156,8 @@ func Bench(ctx context.Context, opt BenchOptions) (*BenchReport, error) {
 	if opt.Quick {
 		b.count = quickCounts
 	}
-	for _, step := range []func(context.Context) error{b.measureFloor, b.measureBare, b.measureGroups,
-		b.measureSingles, b.measureRestart, b.measureAge} {
+	for _, step := range []func(context.Context) error{b.measureMachineLimits, b.measureBaselineGroups, b.measureGroups,
+		b.measureSingleNodeGroups, b.measureRestart, b.measureAgedLogs} {
 		if err := step(ctx); err != nil {
 			return nil, err
 		}
@@ -180,8 +180,8 @@ var benchNotes = []string{
 	"failover: groups with the shipped heartbeat and election of 400 ms; requests go to a node that lives on",
 }
 
-// wants reports whether one of the named sections must run.
-func (b *bench) wants(names ...string) bool {
+// shouldRun reports whether one of the named sections must run.
+func (b *bench) shouldRun(names ...string) bool {
 	return len(b.opt.Only) == 0 ||
 		slices.ContainsFunc(names, func(n string) bool { return slices.Contains(b.opt.Only, n) })
 }
@@ -196,27 +196,28 @@ func (b *bench) add(name, unit string, samples int, values []float64) *BenchFigu
 	return &b.report.Figures[len(b.report.Figures)-1]
 }
 
-// withFloor sets the baseline with which a result is compared.
-func (f *BenchFigure) withFloor(on string, floor float64) *BenchFigure {
+// withBaseline sets the baseline with which a result is compared.
+func (f *BenchFigure) withBaseline(on string, floor float64) *BenchFigure {
 	f.On, f.Floor, f.Ratio = on, floor, f.Median/floor
 	return f
 }
 
-// withCeiling sets the machine's maximum as the baseline of a result for which higher is better.
-func (f *BenchFigure) withCeiling(on string, ceiling float64) *BenchFigure {
+// withMaxBaseline sets the machine's maximum as the baseline of a result for which higher is
+// better.
+func (f *BenchFigure) withMaxBaseline(on string, ceiling float64) *BenchFigure {
 	f.On, f.Floor, f.Ratio = on, ceiling, ceiling/f.Median
 	return f
 }
 
-func (f *BenchFigure) ratioAtMost(most float64) {
+func (f *BenchFigure) setMaxRatio(most float64) {
 	f.Promise = &BenchPromise{Of: "ratio", Most: most, Kept: f.Ratio <= most}
 }
 
-func (f *BenchFigure) atMost(most float64) {
+func (f *BenchFigure) setUpperLimit(most float64) {
 	f.Promise = &BenchPromise{Of: "median", Most: most, Kept: f.Median <= most}
 }
 
-func (f *BenchFigure) atLeast(least float64) {
+func (f *BenchFigure) setLowerLimit(least float64) {
 	f.Promise = &BenchPromise{Of: "median", Least: least, Kept: f.Median >= least}
 }
 
@@ -262,7 +263,7 @@ func (n *Node) useShippedSettings() error {
 
 // measureGroups measures two groups of three nodes.
 func (b *bench) measureGroups(ctx context.Context) (err error) {
-	if !b.wants("idle", "load", "failover", "audit") {
+	if !b.shouldRun("idle", "load", "failover", "audit") {
 		return nil
 	}
 	b.logf("two parties of three nodes")
@@ -271,27 +272,27 @@ func (b *bench) measureGroups(ctx context.Context) (err error) {
 		return err
 	}
 	defer func() { err = w.end(err) }()
-	return w.whileUp(ctx, func(ctx context.Context) error { return b.measureIn(ctx, w) })
+	return w.runWhileNodesUp(ctx, func(ctx context.Context) error { return b.measureInNetwork(ctx, w) })
 }
 
-// measureIn runs the measurements in two groups of three nodes.
-func (b *bench) measureIn(ctx context.Context, w *Network) error {
-	if b.wants("idle") {
+// measureInNetwork runs the measurements in two groups of three nodes.
+func (b *bench) measureInNetwork(ctx context.Context, w *Network) error {
+	if b.shouldRun("idle") {
 		if err := b.measureIdle(ctx, w); err != nil {
 			return fmt.Errorf("idle: %w", err)
 		}
 	}
-	if b.wants("load", "audit") {
+	if b.shouldRun("load", "audit") {
 		if err := b.measureLoad(ctx, w, "3+3", floorOfGroups); err != nil {
 			return fmt.Errorf("load: %w", err)
 		}
 	}
-	if b.wants("audit") {
+	if b.shouldRun("audit") {
 		if err := b.measureAudit(ctx, w); err != nil {
 			return fmt.Errorf("audit: %w", err)
 		}
 	}
-	if b.wants("failover") {
+	if b.shouldRun("failover") {
 		if err := b.measureFailover(ctx, w); err != nil {
 			return fmt.Errorf("failover: %w", err)
 		}
@@ -299,9 +300,9 @@ func (b *bench) measureIn(ctx context.Context, w *Network) error {
 	return nil
 }
 
-// measureSingles measures two groups of one node.
-func (b *bench) measureSingles(ctx context.Context) error {
-	if !b.wants("single") {
+// measureSingleNodeGroups measures two groups of one node.
+func (b *bench) measureSingleNodeGroups(ctx context.Context) error {
+	if !b.shouldRun("single") {
 		return nil
 	}
 	b.logf("two parties of one node")
@@ -309,7 +310,7 @@ func (b *bench) measureSingles(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	err = w.whileUp(ctx, func(ctx context.Context) error { return b.measureLoad(ctx, w, "1+1", floorOfSingles) })
+	err = w.runWhileNodesUp(ctx, func(ctx context.Context) error { return b.measureLoad(ctx, w, "1+1", floorOfSingles) })
 	if err != nil {
 		err = fmt.Errorf("load of single nodes: %w", err)
 	}
@@ -339,9 +340,9 @@ func (b *bench) measureIdle(ctx context.Context, w *Network) error {
 		}
 		memory, processor = append(memory, most), append(processor, spent)
 	}
-	b.add("memory of an idle node", "MiB", 1, memory).withFloor("this program before it does anything",
-		b.floor["memory"]).atMost(32)
-	b.add("processor time of an idle node", "% of a core", 1, processor).atMost(1)
+	b.add("memory of an idle node", "MiB", 1, memory).withBaseline("this program before it does anything",
+		b.floor["memory"]).setUpperLimit(32)
+	b.add("processor time of an idle node", "% of a core", 1, processor).setUpperLimit(1)
 	return nil
 }
 

@@ -22,9 +22,9 @@ const ageNote = "age: one hotlined of a convention of 20, its peers stopped; the
 // The range of log lengths: from one page of the inbox to about 50 GB.
 const minAged, maxAged = 6000, 60_000_000
 
-// measureAge measures the real programs on logs of many years. It runs only when it is named: it
-// takes minutes and gigabytes.
-func (b *bench) measureAge(ctx context.Context) error {
+// measureAgedLogs measures the real programs on logs of many years. It runs only when it is named:
+// it takes minutes and gigabytes.
+func (b *bench) measureAgedLogs(ctx context.Context) error {
 	if !slices.Contains(b.opt.Only, "age") {
 		return nil
 	}
@@ -45,7 +45,7 @@ func (b *bench) measureAge(ctx context.Context) error {
 		sizes = b.count.aged
 	}
 	for _, size := range sizes {
-		r := &ageRun{bench: b, programs: programs, size: size}
+		r := &agedLogBench{bench: b, programs: programs, size: size}
 		if err := r.run(ctx); err != nil {
 			return fmt.Errorf("age at %d entries: %w", size, err)
 		}
@@ -53,8 +53,8 @@ func (b *bench) measureAge(ctx context.Context) error {
 	return nil
 }
 
-// ageRun measures one length of log.
-type ageRun struct {
+// agedLogBench measures one length of log.
+type agedLogBench struct {
 	*bench
 	*agedLog
 	programs string
@@ -63,11 +63,11 @@ type ageRun struct {
 	peaks    []float64 // peak memory of each run of the node
 }
 
-func (r *ageRun) addFigure(what, unit string, values ...float64) *BenchFigure {
+func (r *agedLogBench) addFigure(what, unit string, values ...float64) *BenchFigure {
 	return r.add(fmt.Sprintf("age, %d entries: %s", r.size, what), unit, 1, values)
 }
 
-func (r *ageRun) run(ctx context.Context) (err error) {
+func (r *agedLogBench) run(ctx context.Context) (err error) {
 	r.logf("a log of %d entries", r.size)
 	w, err := New(Options{Dir: filepath.Join(r.opt.Dir, fmt.Sprintf("age-%d", r.size)), Parties: agedParties, Nodes: 1,
 		Terms: quietTerms(), Age: agedSpan + time.Hour,
@@ -101,13 +101,13 @@ func (r *ageRun) run(ctx context.Context) (err error) {
 	if err := r.measureRestarts(ctx, "restart after a stop", r.node.Stop); err != nil {
 		return err
 	}
-	r.addFigure("memory of the node, peak of all runs", "MiB", slices.Max(r.peaks)).atMost(150)
+	r.addFigure("memory of the node, peak of all runs", "MiB", slices.Max(r.peaks)).setUpperLimit(150)
 	return nil
 }
 
 // start runs the node until it leads, finds its oldest statement, and has indexed its whole log:
 // only then does it say that an unknown id is not there.
-func (r *ageRun) start(ctx context.Context) (err error) {
+func (r *agedLogBench) start(ctx context.Context) (err error) {
 	n := r.node
 	n.mu.Lock()
 	n.running, err = n.spawn() // hotlined does not say when it is up
@@ -118,7 +118,7 @@ func (r *ageRun) start(ctx context.Context) (err error) {
 	if err := n.awaitServing(ctx, r.size, r.oldest, true); err != nil {
 		return err
 	}
-	o := n.party.Officer("A1").connectedTo(n)
+	o := n.party.Officer("A1").withNodes(n)
 	defer o.close()
 	return pollEvery(ctx, answerPause, "the index is complete", func() error {
 		_, _, err := o.Show(ctx, hotline.ID{1})
@@ -129,13 +129,13 @@ func (r *ageRun) start(ctx context.Context) (err error) {
 	})
 }
 
-func (r *ageRun) end(how func() error) error {
+func (r *agedLogBench) end(how func() error) error {
 	u, err := usageOf(r.node.PID())
 	r.peaks = append(r.peaks, mebibytes(u.peak))
 	return errors.Join(err, how())
 }
 
-func (r *ageRun) measureRestarts(ctx context.Context, what string, end func() error) error {
+func (r *agedLogBench) measureRestarts(ctx context.Context, what string, end func() error) error {
 	var took, processor, read []float64
 	for range r.opt.Repeats {
 		r.logf("%s", what)
@@ -150,7 +150,7 @@ func (r *ageRun) measureRestarts(ctx context.Context, what string, end func() er
 		}
 		processor, read = append(processor, millis(u.processor)), append(read, mebibytes(u.read))
 	}
-	r.addFigure(what+", until it serves", "ms", took...).atMost(5000)
+	r.addFigure(what+", until it serves", "ms", took...).setUpperLimit(5000)
 	r.addFigure(what+", processor time", "ms", processor...)
 	r.addFigure(what+", read", "MiB", read...)
 	return nil
@@ -158,7 +158,7 @@ func (r *ageRun) measureRestarts(ctx context.Context, what string, end func() er
 
 // runHotline runs the officers' program. It returns the output, the time, and the processor time of
 // program and node together.
-func (r *ageRun) runHotline(ctx context.Context, post string,
+func (r *agedLogBench) runHotline(ctx context.Context, post string,
 	args ...string) (out []byte, took, processor float64, err error) {
 	cmd := exec.CommandContext(ctx, filepath.Join(r.programs, "hotline"), args...)
 	var trouble bytes.Buffer
@@ -177,7 +177,7 @@ func (r *ageRun) runHotline(ctx context.Context, post string,
 	return out, took, millis(spent), err
 }
 
-func (r *ageRun) measureCommands(ctx context.Context) error {
+func (r *agedLogBench) measureCommands(ctx context.Context) error {
 	old := r.oldest.String()[:8]
 	for _, c := range []struct {
 		what, shows string
@@ -201,14 +201,14 @@ func (r *ageRun) measureCommands(ctx context.Context) error {
 			}
 			times, processor = append(times, took), append(processor, spent)
 		}
-		r.addFigure(c.what, "ms", times[1:]...).atMost(200)
+		r.addFigure(c.what, "ms", times[1:]...).setUpperLimit(200)
 		r.addFigure(c.what+", processor time", "ms", processor[1:]...)
 	}
 	return nil
 }
 
 // measureBackupAndExport measures one backup, and one incremental export of a day's entries.
-func (r *ageRun) measureBackupAndExport(ctx context.Context, dir string) error {
+func (r *agedLogBench) measureBackupAndExport(ctx context.Context, dir string) error {
 	for _, verb := range []string{"backup", "export"} {
 		r.logf("hotline %s after a day", verb)
 		out, took, spent, err := r.runHotline(ctx, "T1", verb, filepath.Join(dir, verb), "--previous",
@@ -220,7 +220,7 @@ func (r *ageRun) measureBackupAndExport(ctx context.Context, dir string) error {
 		if err := json.Unmarshal(out, &told); err != nil {
 			return err
 		}
-		r.addFigure(verb+" after a day, fetched", "entries", float64(told.Size-told.Reused)).atMost(2 * agedDay)
+		r.addFigure(verb+" after a day, fetched", "entries", float64(told.Size-told.Reused)).setUpperLimit(2 * agedDay)
 		r.addFigure(verb+" after a day, verified whole", "ms", took)
 		r.addFigure(verb+" after a day, processor time", "ms", spent)
 	}

@@ -20,7 +20,7 @@ func (b *bench) measureAudit(ctx context.Context, w *Network) error {
 	if err != nil {
 		return err
 	}
-	signatures, err := signaturesIn(entries)
+	signatures, err := countSignatures(entries)
 	if err != nil {
 		return err
 	}
@@ -53,18 +53,18 @@ func (b *bench) measureAudit(ctx context.Context, w *Network) error {
 		rates, lines = append(rates, float64(signatures)/took.Seconds()), append(lines, float64(size)/took.Seconds())
 		memory = append(memory, mebibytes(own.peak))
 	}
-	f := b.add("audit: signatures verified", "1/s", signatures, rates).withCeiling("plain verification on all cores",
+	f := b.add("audit: signatures verified", "1/s", signatures, rates).withMaxBaseline("plain verification on all cores",
 		b.floor["Ed25519 verify on all cores"])
-	f.ratioAtMost(1 / 0.85)
+	f.setMaxRatio(1 / 0.85)
 	b.add("audit: entries replayed", "1/s", size, lines)
 	b.add("audit: memory, with that of the bench itself", "MiB", 1,
-		memory).withFloor("this program before it does anything", b.floor["memory"]).atMost(150)
+		memory).withBaseline("this program before it does anything", b.floor["memory"]).setUpperLimit(150)
 	return nil
 }
 
-// signaturesIn counts the signatures that an auditor of a log must verify: the author's of each
+// countSignatures counts the signatures that an auditor of a log must verify: the author's of each
 // sent statement, the author's and the tender of each received one, and each receipt.
-func signaturesIn(entries [][]byte) (n int, err error) {
+func countSignatures(entries [][]byte) (n int, err error) {
 	for i, raw := range entries {
 		e, _, err := hotline.DecodeEntry(raw)
 		if err != nil {

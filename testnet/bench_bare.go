@@ -60,8 +60,8 @@ type bareConfig struct {
 	Members []replica.Server
 }
 
-// bareNode is one process of the bare run, a member of the senders' or the receivers' group.
-type bareNode struct {
+// baselineNode is one process of the bare run, a member of the senders' or the receivers' group.
+type baselineNode struct {
 	transport *quic.Transport
 	cert      tls.Certificate
 	group     chan *quic.Conn // accepted connections of members
@@ -85,8 +85,8 @@ func RunBare(addr string) (err error) {
 		return err
 	}
 	defer socket.Close()
-	n := &bareNode{transport: &quic.Transport{Conn: socket}, group: make(chan *quic.Conn)}
-	if n.cert, err = floorCertificate(); err != nil {
+	n := &baselineNode{transport: &quic.Transport{Conn: socket}, group: make(chan *quic.Conn)}
+	if n.cert, err = echoCertificate(); err != nil {
 		return err
 	}
 	ln, err := n.transport.Listen(keys.ServerTLS(n.cert, []string{replica.ALPN, floorALPN}, acceptAnyKey),
@@ -105,7 +105,7 @@ func RunBare(addr string) (err error) {
 }
 
 // run reports the process's address, and follows the orders on standard input.
-func (n *bareNode) run(ctx context.Context, addr string, wg *sync.WaitGroup) (err error) {
+func (n *baselineNode) run(ctx context.Context, addr string, wg *sync.WaitGroup) (err error) {
 	fmt.Println(addr)
 	stdin := json.NewDecoder(os.Stdin)
 	var orders bareConfig
@@ -113,7 +113,7 @@ func (n *bareNode) run(ctx context.Context, addr string, wg *sync.WaitGroup) (er
 		return fmt.Errorf("orders: %w", err)
 	}
 	member, err := replica.Open(replica.Config{ID: orders.ID, Address: addr, Dir: orders.Dir, Network: n,
-		Machine: bareMachine{},
+		Machine: baselineMachine{},
 		Timing:  bareTiming, Bootstrap: orders.Members, Logger: slog.New(slog.DiscardHandler), Stop: func(err error) {
 			// the process must stop; the request gets no answer
 			fmt.Fprintln(os.Stderr, "bare:", err)
@@ -162,7 +162,7 @@ func announceLeadership(ctx context.Context, member *replica.Member) {
 
 // dial connects to another process. No process proves its identity: this network carries no
 // secrets. Members give their names as the TLS server name.
-func (n *bareNode) dial(ctx context.Context, addr, alpn, name string) (*quic.Conn, error) {
+func (n *baselineNode) dial(ctx context.Context, addr, alpn, name string) (*quic.Conn, error) {
 	udp, err := net.ResolveUDPAddr("udp", addr)
 	if err != nil {
 		return nil, err
@@ -172,13 +172,13 @@ func (n *bareNode) dial(ctx context.Context, addr, alpn, name string) (*quic.Con
 	return n.transport.Dial(ctx, udp, c, replica.QUICConfig())
 }
 
-// Dial makes bareNode a replica.Network.
-func (n *bareNode) Dial(ctx context.Context, member, addr string) (*quic.Conn, error) {
+// Dial makes baselineNode a replica.Network.
+func (n *baselineNode) Dial(ctx context.Context, member, addr string) (*quic.Conn, error) {
 	return n.dial(ctx, addr, replica.ALPN, member)
 }
 
-// Accept makes bareNode a replica.Network.
-func (n *bareNode) Accept(ctx context.Context) (*quic.Conn, string, error) {
+// Accept makes baselineNode a replica.Network.
+func (n *baselineNode) Accept(ctx context.Context) (*quic.Conn, string, error) {
 	select {
 	case c := <-n.group:
 		return c, c.ConnectionState().TLS.ServerName, nil
@@ -187,7 +187,7 @@ func (n *bareNode) Accept(ctx context.Context) (*quic.Conn, string, error) {
 	}
 }
 
-func (n *bareNode) accept(ctx context.Context, ln *quic.Listener, wg *sync.WaitGroup) {
+func (n *baselineNode) accept(ctx context.Context, ln *quic.Listener, wg *sync.WaitGroup) {
 	for {
 		conn, err := ln.Accept(ctx)
 		if err != nil {
@@ -204,7 +204,7 @@ func (n *bareNode) accept(ctx context.Context, ln *quic.Listener, wg *sync.WaitG
 	}
 }
 
-func (n *bareNode) serve(ctx context.Context, conn *quic.Conn, wg *sync.WaitGroup) {
+func (n *baselineNode) serve(ctx context.Context, conn *quic.Conn, wg *sync.WaitGroup) {
 	for {
 		s, err := conn.AcceptStream(ctx)
 		if err != nil {
@@ -218,7 +218,7 @@ func (n *bareNode) serve(ctx context.Context, conn *quic.Conn, wg *sync.WaitGrou
 	}
 }
 
-func (n *bareNode) answer(ctx context.Context, s *quic.Stream) error {
+func (n *baselineNode) answer(ctx context.Context, s *quic.Stream) error {
 	// one byte more than a message, to read the end of the stream too
 	msg, err := io.ReadAll(io.LimitReader(s, 2+bareStatement+2*bareProof))
 	if err != nil || len(msg) == 0 {
@@ -237,7 +237,7 @@ func (n *bareNode) answer(ctx context.Context, s *quic.Stream) error {
 }
 
 // deliver sends a committed statement to the other group and commits the receipt.
-func (n *bareNode) deliver(ctx context.Context, s *quic.Stream, msg []byte) error {
+func (n *baselineNode) deliver(ctx context.Context, s *quic.Stream, msg []byte) error {
 	if _, err := s.Write([]byte{bareSubmit}); err != nil {
 		return err
 	}
@@ -261,23 +261,23 @@ func (n *bareNode) deliver(ctx context.Context, s *quic.Stream, msg []byte) erro
 	return s.Close()
 }
 
-// bareMachine is a Raft state machine without state.
-type bareMachine struct{}
+// baselineMachine is a Raft state machine without state.
+type baselineMachine struct{}
 
-func (bareMachine) Apply(commands []replica.Command) []any { return make([]any, len(commands)) }
-func (bareMachine) Snapshot() (func(w io.Writer) error, error) {
+func (baselineMachine) Apply(commands []replica.Command) []any { return make([]any, len(commands)) }
+func (baselineMachine) Snapshot() (func(w io.Writer) error, error) {
 	return func(io.Writer) error { return nil }, nil
 }
-func (bareMachine) Restore(r io.Reader) error { return nil }
+func (baselineMachine) Restore(r io.Reader) error { return nil }
 
-// bareGroups holds two groups, and the connection to the first.
-type bareGroups struct {
+// baselineGroups holds two groups, and the connection to the first.
+type baselineGroups struct {
 	all  []*helper
 	conn *quic.Conn // connection to the leader of the sending group
 }
 
-func (b *bench) newBareGroups(ctx context.Context) (g *bareGroups, err error) {
-	g = &bareGroups{}
+func (b *bench) newBaselineGroups(ctx context.Context) (g *baselineGroups, err error) {
+	g = &baselineGroups{}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, g.close())
@@ -297,7 +297,7 @@ func (b *bench) newBareGroups(ctx context.Context) (g *bareGroups, err error) {
 	if _, err := senders.readLine(); err != nil {
 		return g, fmt.Errorf("the groups do not meet: %w", err)
 	}
-	cert, err := floorCertificate()
+	cert, err := echoCertificate()
 	if err != nil {
 		return g, err
 	}
@@ -307,7 +307,7 @@ func (b *bench) newBareGroups(ctx context.Context) (g *bareGroups, err error) {
 }
 
 // startGroup starts three processes and returns the leader.
-func (g *bareGroups) startGroup(ctx context.Context, b *bench, name string) (*helper, error) {
+func (g *baselineGroups) startGroup(ctx context.Context, b *bench, name string) (*helper, error) {
 	var list []*helper
 	var members []replica.Server
 	for i := range 3 {
@@ -341,7 +341,7 @@ func (g *bareGroups) startGroup(ctx context.Context, b *bench, name string) (*he
 	}
 }
 
-func (g *bareGroups) close() error {
+func (g *baselineGroups) close() error {
 	if g.conn != nil {
 		_ = g.conn.CloseWithError(0, "")
 	}
@@ -357,7 +357,7 @@ func (g *bareGroups) close() error {
 
 // sendOne sends one statement to the senders' leader, and returns the times until its commit and
 // until the commit of its receipt.
-func (g *bareGroups) sendOne(ctx context.Context) (p latencies, err error) {
+func (g *baselineGroups) sendOne(ctx context.Context) (p latencies, err error) {
 	msg := make([]byte, 1+bareStatement)
 	msg[0] = bareSubmit
 	began := time.Now()
@@ -375,7 +375,7 @@ func (g *bareGroups) sendOne(ctx context.Context) (p latencies, err error) {
 	return p, err
 }
 
-func (g *bareGroups) cpuTime() (sum time.Duration, err error) {
+func (g *baselineGroups) cpuTime() (sum time.Duration, err error) {
 	for _, h := range g.all {
 		u, err := usageOf(h.cmd.Process.Pid)
 		if err != nil {
@@ -386,18 +386,19 @@ func (g *bareGroups) cpuTime() (sum time.Duration, err error) {
 	return sum, nil
 }
 
-// measureBare starts both groups of the bare benchmark and adds their results to the report.
-func (b *bench) measureBare(ctx context.Context) (err error) {
-	if !b.wants("load") {
+// measureBaselineGroups starts both groups of the bare benchmark and adds their results to the
+// report.
+func (b *bench) measureBaselineGroups(ctx context.Context) (err error) {
+	if !b.shouldRun("load") {
 		return nil
 	}
 	b.logf("two groups of three processes, Raft and QUIC alone")
-	g, err := b.newBareGroups(ctx)
+	g, err := b.newBaselineGroups(ctx)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, g.close()) }()
-	for _, part := range b.loads() {
+	for _, part := range b.loadParts() {
 		s := &loadSeries{}
 		for i := range 1 + b.opt.Repeats {
 			before, err := g.cpuTime()
@@ -417,17 +418,17 @@ func (b *bench) measureBare(ctx context.Context) (err error) {
 				s.add(passed, took, part.count, resourceUse{all: micros(after-before) / float64(part.count)})
 			}
 		}
-		b.addBare(part, s)
+		b.addBaselineResults(part, s)
 	}
 	return nil
 }
 
-func (b *bench) addBare(part benchPart, s *loadSeries) {
+func (b *bench) addBaselineResults(part benchPart, s *loadSeries) {
 	name := fmt.Sprintf("%s%d outstanding: ", bareName, part.outstanding)
 	f := b.add(name+"submit to settled, p50", "us", part.count, s.settled)
 	if part.outstanding == 1 {
 		b.bare = f.Median
-		f.withFloor(b.criticalPathTime(floorOfGroups, "QUIC round trip"))
+		f.withBaseline(b.criticalPathTime(floorOfGroups, "QUIC round trip"))
 	}
 	b.add(name+"throughput", "1/s", part.count, s.rate)
 	b.add(name+"processor time of all nodes a statement", "us", part.count, s.all)

@@ -33,8 +33,8 @@ const (
 	restingPause = time.Millisecond
 )
 
-// floorCertificate returns the common certificate of both ends.
-func floorCertificate() (cert tls.Certificate, err error) {
+// echoCertificate returns the common certificate of both ends.
+func echoCertificate() (cert tls.Certificate, err error) {
 	key, err := keys.Generate(keys.Ed25519)
 	if err != nil {
 		return cert, err
@@ -44,7 +44,7 @@ func floorCertificate() (cert tls.Certificate, err error) {
 
 // listenEcho returns the listener for echo.
 func listenEcho(addr string) (*quic.Listener, error) {
-	cert, err := floorCertificate()
+	cert, err := echoCertificate()
 	if err != nil {
 		return nil, err
 	}
@@ -53,8 +53,8 @@ func listenEcho(addr string) (*quic.Listener, error) {
 		replica.QUICConfig())
 }
 
-// echo serves one connection until it ends.
-func echo(ctx context.Context, ln *quic.Listener) {
+// serveEcho serves one connection until it ends.
+func serveEcho(ctx context.Context, ln *quic.Listener) {
 	conn, err := ln.Accept(ctx)
 	if err != nil {
 		return
@@ -80,7 +80,7 @@ func RunEcho(addr string) error {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	var wg sync.WaitGroup
-	wg.Go(func() { echo(ctx, ln) })
+	wg.Go(func() { serveEcho(ctx, ln) })
 	fmt.Println(ln.Addr())
 	_, err = io.Copy(io.Discard, os.Stdin)
 	cancel()
@@ -89,26 +89,26 @@ func RunEcho(addr string) error {
 	return err
 }
 
-// quicTrips returns the times of n round trips, each on a new stream, as between nodes.
-func (b *bench) quicTrips(ctx context.Context, n int) ([]float64, error) {
+// timeQUICRoundTrips returns the times of n round trips, each on a new stream, as between nodes.
+func (b *bench) timeQUICRoundTrips(ctx context.Context, n int) ([]float64, error) {
 	ln, err := listenEcho(loopback.String())
 	if err != nil {
 		return nil, err
 	}
 	var wg sync.WaitGroup
-	wg.Go(func() { echo(ctx, ln) }) // the goroutine ends with the connection
+	wg.Go(func() { serveEcho(ctx, ln) }) // the goroutine ends with the connection
 	defer wg.Wait()
 	defer ln.Close()
-	return roundTrips(ctx, ln.Addr().String(), n, 0)
+	return timeRoundTrips(ctx, ln.Addr().String(), n, 0)
 }
 
-// idleRoundTrips is quicTrips to another process, with a pause before each message.
-func (b *bench) idleRoundTrips(ctx context.Context, n int) (list []float64, err error) {
+// timeIdleRoundTrips is timeQUICRoundTrips to another process, with a pause before each message.
+func (b *bench) timeIdleRoundTrips(ctx context.Context, n int) (list []float64, err error) {
 	h, err := b.startHelper(ctx, EchoRole)
 	if err != nil {
 		return nil, err
 	}
-	list, err = roundTrips(ctx, h.addr, n, restingPause)
+	list, err = timeRoundTrips(ctx, h.addr, n, restingPause)
 	return list, errors.Join(err, h.stop())
 }
 
@@ -160,9 +160,9 @@ func (h *helper) stop() error {
 	return h.cmd.Wait()
 }
 
-// roundTrips times n exchanges with the echo at addr.
-func roundTrips(ctx context.Context, addr string, n int, rest time.Duration) ([]float64, error) {
-	cert, err := floorCertificate()
+// timeRoundTrips times n exchanges with the echo at addr.
+func timeRoundTrips(ctx context.Context, addr string, n int, rest time.Duration) ([]float64, error) {
+	cert, err := echoCertificate()
 	if err != nil {
 		return nil, err
 	}
@@ -174,7 +174,7 @@ func roundTrips(ctx context.Context, addr string, n int, rest time.Duration) ([]
 	// closing the connection also stops the echo server
 	defer func() { _ = conn.CloseWithError(0, "") }()
 	msg := make([]byte, floorBytes)
-	return timedWithPause(ctx, n, rest, func() error {
+	return timeRunsWithPause(ctx, n, rest, func() error {
 		s, err := send(ctx, conn, msg)
 		if err != nil {
 			return err

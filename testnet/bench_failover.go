@@ -30,7 +30,7 @@ func (b *bench) measureFailover(ctx context.Context, w *Network) error {
 	}
 	for i := range b.count.failovers {
 		b.logf("failover %d of %d", i+1, b.count.failovers)
-		first, own, next, err := w.failOver(ctx, leader, i < failoverAsked)
+		first, own, next, err := w.timeFailover(ctx, leader, i < failoverAsked)
 		if err != nil {
 			return err
 		}
@@ -42,20 +42,20 @@ func (b *bench) measureFailover(ctx context.Context, w *Network) error {
 	}
 	const on = "the election time-out"
 	timeout := millis(config.Default().Group.Election.Duration)
-	b.add("failover: kill -9 of the leader to the next commit", "ms", 1, group).withFloor(on, timeout)
-	b.add("failover: the same, p99", "ms", len(group), []float64{quantile(group, 0.99)}).withFloor(on,
-		timeout).atMost(2000)
-	b.add("failover: a request made at that moment, until its answer", "ms", 1, caller).withFloor(on, timeout)
+	b.add("failover: kill -9 of the leader to the next commit", "ms", 1, group).withBaseline(on, timeout)
+	b.add("failover: the same, p99", "ms", len(group), []float64{quantile(group, 0.99)}).withBaseline(on,
+		timeout).setUpperLimit(2000)
+	b.add("failover: a request made at that moment, until its answer", "ms", 1, caller).withBaseline(on, timeout)
 	return nil
 }
 
-// failOver kills the leader, waits until a statement is committed, and starts the killed node
+// timeFailover kills the leader, waits until a statement is committed, and starts the killed node
 // again. It returns the time to the first answer and the new leader. With both it also returns the
 // time to the answer of the request made at the moment of the kill. No request uses a connection to
 // the killed node, because it would wait for that connection's end.
-func (w *Network) failOver(ctx context.Context, leader *Node,
+func (w *Network) timeFailover(ctx context.Context, leader *Node,
 	both bool) (first, own time.Duration, next *Node, err error) {
-	st, desk, err := w.survivorDesk(ctx, leader)
+	st, desk, err := w.connectToSurvivors(ctx, leader)
 	if err != nil {
 		return 0, 0, nil, err
 	}
@@ -74,10 +74,10 @@ func (w *Network) failOver(ctx context.Context, leader *Node,
 	return first, own, next, err
 }
 
-// survivorDesk signs a statement and connects its author to the nodes that will survive.
-func (w *Network) survivorDesk(ctx context.Context, dies *Node) (*hotline.Statement, *Officer, error) {
+// connectToSurvivors signs a statement and connects its author to the nodes that will survive.
+func (w *Network) connectToSurvivors(ctx context.Context, dies *Node) (*hotline.Statement, *Officer, error) {
 	o := w.Parties[0].Officer("O1")
-	o = o.connectedTo(o.Party.others(dies)...)
+	o = o.withNodes(o.Party.otherNodes(dies)...)
 	st, err := o.Sign(Letter{Kind: hotline.KindText, Precedence: hotline.Routine,
 		To: []hotline.Party{w.Parties[1].Code}, Body: &hotline.Note{Text: "The leader ends."}})
 	if err == nil {
@@ -96,8 +96,8 @@ type hedgedSubmit struct {
 	wg    sync.WaitGroup
 }
 
-// ask makes one request and returns the time to its answer; 0: no answer.
-func (h *hedgedSubmit) ask(ctx context.Context) time.Duration {
+// timeRequest makes one request and returns the time to its answer; 0: no answer.
+func (h *hedgedSubmit) timeRequest(ctx context.Context) time.Duration {
 	if _, err := h.desk.Submit(ctx, h.st, ""); err != nil {
 		return 0
 	}
@@ -113,7 +113,7 @@ func (h *hedgedSubmit) run(ctx context.Context, both bool) (first, own time.Dura
 	ctx, cancel := context.WithTimeoutCause(ctx, waitLimit,
 		errors.New("the group commits nothing after its leader's death"))
 	defer cancel()
-	h.wg.Go(func() { own = h.ask(ctx) })
+	h.wg.Go(func() { own = h.timeRequest(ctx) })
 	again := time.NewTicker(failoverHedge)
 	defer again.Stop()
 	for first == 0 && err == nil {
@@ -125,7 +125,7 @@ func (h *hedgedSubmit) run(ctx context.Context, both bool) (first, own time.Dura
 			h.wg.Go(func() {
 				ctx, cancel := context.WithTimeout(ctx, failoverPatience)
 				defer cancel()
-				h.ask(ctx)
+				h.timeRequest(ctx)
 			})
 		}
 	}

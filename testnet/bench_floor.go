@@ -20,15 +20,15 @@ import (
 // floorBytes is the message size in the baseline measurements: that of a small statement.
 const floorBytes = 600
 
-// measureFloor measures the baseline: costs that no design can avoid on this machine. Each repeat
-// yields the median of its samples.
-func (b *bench) measureFloor(ctx context.Context) error {
+// measureMachineLimits measures the baseline: costs that no design can avoid on this machine. Each
+// repeat yields the median of its samples.
+func (b *bench) measureMachineLimits(ctx context.Context) error {
 	b.logf("the floor of this machine")
 	own, err := usageOf(os.Getpid())
 	if err != nil {
 		return err
 	}
-	b.addFloor("memory", "MiB", 1, []float64{mebibytes(own.resident)})
+	b.addMachineLimit("memory", "MiB", 1, []float64{mebibytes(own.resident)})
 	for _, part := range []struct {
 		name  string
 		count int
@@ -37,9 +37,9 @@ func (b *bench) measureFloor(ctx context.Context) error {
 		{"append and fdatasync", b.count.syncs, b.timeSyncs},
 		{"Ed25519 sign", b.count.signatures, b.timeSigning},
 		{"Ed25519 verify", b.count.signatures, b.timeVerifying},
-		{"UDP round trip", b.count.trips, b.udpTrips},
-		{"QUIC round trip", b.count.trips, b.quicTrips},
-		{restingTrip, b.count.syncs, b.idleRoundTrips},
+		{"UDP round trip", b.count.trips, b.timeUDPRoundTrips},
+		{"QUIC round trip", b.count.trips, b.timeQUICRoundTrips},
+		{restingTrip, b.count.syncs, b.timeIdleRoundTrips},
 	} {
 		var medians []float64
 		for range b.opt.Repeats {
@@ -49,7 +49,7 @@ func (b *bench) measureFloor(ctx context.Context) error {
 			}
 			medians = append(medians, quantile(each, 0.5))
 		}
-		b.addFloor(part.name, "us", part.count, medians)
+		b.addMachineLimit(part.name, "us", part.count, medians)
 	}
 	var rates, starts []float64
 	for range b.opt.Repeats {
@@ -57,28 +57,28 @@ func (b *bench) measureFloor(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		start, err := b.processStart(ctx)
+		start, err := b.timeProcessStart(ctx)
 		if err != nil {
 			return err
 		}
 		rates, starts = append(rates, rate), append(starts, start)
 	}
-	b.addFloor("Ed25519 verify on all cores", "1/s", b.count.signatures, rates)
-	b.addFloor("start of a process", "ms", 1, starts)
+	b.addMachineLimit("Ed25519 verify on all cores", "1/s", b.count.signatures, rates)
+	b.addMachineLimit("start of a process", "ms", 1, starts)
 	return nil
 }
 
-func (b *bench) addFloor(name, unit string, samples int, values []float64) {
+func (b *bench) addMachineLimit(name, unit string, samples int, values []float64) {
 	b.floor[name] = b.add("floor: "+name, unit, samples, values).Median
 }
 
-// timed measures n runs of f, in microseconds.
-func timed(ctx context.Context, n int, f func() error) ([]float64, error) {
-	return timedWithPause(ctx, n, 0, f)
+// timeRuns measures n runs of f, in microseconds.
+func timeRuns(ctx context.Context, n int, f func() error) ([]float64, error) {
+	return timeRunsWithPause(ctx, n, 0, f)
 }
 
-// timedWithPause is timed with a pause before each run.
-func timedWithPause(ctx context.Context, n int, rest time.Duration, f func() error) ([]float64, error) {
+// timeRunsWithPause is timed with a pause before each run.
+func timeRunsWithPause(ctx context.Context, n int, rest time.Duration, f func() error) ([]float64, error) {
 	list := make([]float64, 0, n)
 	for range n {
 		if rest > 0 {
@@ -103,7 +103,7 @@ func (b *bench) timeSyncs(ctx context.Context, n int) (list []float64, err error
 	}
 	defer func() { err = errors.Join(err, f.Close(), os.Remove(f.Name())) }()
 	block := make([]byte, floorBytes)
-	return timed(ctx, n, func() error {
+	return timeRuns(ctx, n, func() error {
 		if _, err := f.Write(block); err != nil {
 			return err
 		}
@@ -116,7 +116,7 @@ func (b *bench) timeSigning(ctx context.Context, n int) ([]float64, error) {
 	if err != nil {
 		return nil, err
 	}
-	return timed(ctx, n, func() error {
+	return timeRuns(ctx, n, func() error {
 		_, err := key.Sign(make([]byte, floorBytes))
 		return err
 	})
@@ -140,7 +140,7 @@ func (b *bench) timeVerifying(ctx context.Context, n int) ([]float64, error) {
 	if err != nil {
 		return nil, err
 	}
-	return timed(ctx, n, func() error {
+	return timeRuns(ctx, n, func() error {
 		if !ed25519.Verify(key, msg, sig) {
 			return errFloor
 		}
@@ -167,9 +167,9 @@ func verifyRate(n int) (float64, error) {
 	return float64(workers*n) / time.Since(began).Seconds(), err
 }
 
-// processStart returns the time for a node's program to start, and to end again because its
+// timeProcessStart returns the time for a node's program to start, and to end again because its
 // configuration is missing.
-func (b *bench) processStart(ctx context.Context) (float64, error) {
+func (b *bench) timeProcessStart(ctx context.Context) (float64, error) {
 	args := append(b.opt.Program[1:len(b.opt.Program):len(b.opt.Program)], filepath.Join(b.opt.Dir, "no such file"))
 	began := time.Now()
 	err := exec.CommandContext(ctx, b.opt.Program[0], args...).Run()
@@ -183,7 +183,7 @@ func (b *bench) processStart(ctx context.Context) (float64, error) {
 
 var loopback = &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)}
 
-func (b *bench) udpTrips(ctx context.Context, n int) ([]float64, error) {
+func (b *bench) timeUDPRoundTrips(ctx context.Context, n int) ([]float64, error) {
 	far, err := net.ListenUDP("udp", loopback)
 	if err != nil {
 		return nil, err
@@ -207,7 +207,7 @@ func (b *bench) udpTrips(ctx context.Context, n int) ([]float64, error) {
 	}
 	defer near.Close()
 	buf := make([]byte, floorBytes)
-	return timed(ctx, n, func() error {
+	return timeRuns(ctx, n, func() error {
 		// setting a deadline fails only on a closed socket
 		_ = near.SetDeadline(time.Now().Add(waitLimit))
 		if _, err := near.Write(buf); err != nil {
@@ -231,7 +231,7 @@ type criticalPath struct{ syncs, signs, verifies, trips int }
 // before it sends; the ratio shows this cost.
 //
 // These round trips are between goroutines of one busy process, whereas nodes sleep until a message
-// arrives. restingTrip measures that case, and addLoad reports it next to the target.
+// arrives. restingTrip measures that case, and addLoadResults reports it next to the target.
 var (
 	floorOfGroups  = criticalPath{syncs: 4, signs: 2, verifies: 4, trips: 5}
 	floorOfSingles = criticalPath{syncs: 3, signs: 2, verifies: 4, trips: 2}

@@ -46,11 +46,11 @@ func (g *logGrower) apply(c *ledger.Command) error {
 	if err != nil {
 		return err
 	}
-	return rejectionOf(g.store.Apply([]replica.Command{{Data: b}})[0])
+	return resultError(g.store.Apply([]replica.Command{{Data: b}})[0])
 }
 
-// rejectionOf returns the refusal in the result of a command, or nil.
-func rejectionOf(result any) error {
+// resultError returns the refusal in the result of a command, or nil.
+func resultError(result any) error {
 	if r := result.(*ledger.Result); r.Code != "" {
 		return &hotline.Refusal{Code: r.Code, Text: r.Text}
 	}
@@ -140,7 +140,7 @@ func (g *logGrower) bootstrap(documents *ceremony.Documents) error {
 		list = append(list, &ledger.Command{Type: ledger.Document, Document: raw})
 	}
 	for _, c := range list {
-		g.stamp(c)
+		g.setLeaderFields(c)
 		if err := g.apply(c); err != nil {
 			return fmt.Errorf("command of type %d: %w", c.Type, err)
 		}
@@ -148,8 +148,8 @@ func (g *logGrower) bootstrap(documents *ceremony.Documents) error {
 	return nil
 }
 
-// stamp sets the fields of a command that a leader would set.
-func (g *logGrower) stamp(c *ledger.Command) {
+// setLeaderFields sets the fields of a command that a leader would set.
+func (g *logGrower) setLeaderFields(c *ledger.Command) {
 	g.at += hotline.Time(growthStep.Milliseconds())
 	if t := now(); g.at > t {
 		g.at = t
@@ -166,7 +166,7 @@ func (g *logGrower) stamp(c *ledger.Command) {
 // nextLadder returns the command with the next ladder.
 func (g *logGrower) nextLadder() (*ledger.Command, error) {
 	c := new(ledger.Command)
-	g.stamp(c)
+	g.setLeaderFields(c)
 	g.made++
 	convention, directory := g.author.documents.Convention(), g.author.documents.Directory(g.node.party.Code)
 	rung := []hotline.Rung{{Permille: hotline.Deadline, Office: "director", Targets: []string{g.author.Name}}}
@@ -216,5 +216,5 @@ func (g *logGrower) propose(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return rejectionOf(result)
+	return resultError(result)
 }

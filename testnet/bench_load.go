@@ -46,17 +46,17 @@ func (w *Network) newLoad(ctx context.Context) (l *benchLoad, err error) {
 		return l, err
 	}
 	for _, post := range benchPosts {
-		l.desks = append(l.desks, l.from.Officer(post).connectedTo(l.leader))
+		l.desks = append(l.desks, l.from.Officer(post).withNodes(l.leader))
 	}
 	for _, post := range []string{"L1", "L2"} {
-		l.answers = append(l.answers, l.to.Officer(post).connectedTo(l.far))
+		l.answers = append(l.answers, l.to.Officer(post).withNodes(l.far))
 	}
-	return l, l.listen(ctx)
+	return l, l.watchSettled(ctx)
 }
 
-// listen starts to record the settled statements.
-func (l *benchLoad) listen(ctx context.Context) (err error) {
-	l.ears = l.from.Officer("U1").connectedTo(l.leader)
+// watchSettled starts to record the settled statements.
+func (l *benchLoad) watchSettled(ctx context.Context) (err error) {
+	l.ears = l.from.Officer("U1").withNodes(l.leader)
 	ctx, l.deaf = context.WithCancel(ctx)
 	begun, ended := make(chan struct{}), make(chan error, 1)
 	l.wg.Go(func() {
@@ -90,7 +90,7 @@ func (l *benchLoad) markSettled(id hotline.ID) {
 	}
 }
 
-func (l *benchLoad) await(id hotline.ID) <-chan time.Time {
+func (l *benchLoad) settledSignal(id hotline.ID) <-chan time.Time {
 	c := make(chan time.Time, 1)
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -136,7 +136,7 @@ const missedWait = 3 * time.Second
 var errMissed = errors.New("the moment of settlement was not heard")
 
 func (l *benchLoad) sendOne(ctx context.Context, o *Officer, st *hotline.Statement) (p latencies, err error) {
-	heard := l.await(st.ID)
+	heard := l.settledSignal(st.ID)
 	began := time.Now()
 	if _, err := o.Submit(ctx, st, ""); err != nil {
 		return p, err
@@ -237,8 +237,8 @@ func isStatementDuty(d desk.DutyView) bool {
 	return true
 }
 
-// roles returns the role of each node during a load, by name.
-func (l *benchLoad) roles() map[string]string {
+// nodeRoles returns the role of each node during a load, by name.
+func (l *benchLoad) nodeRoles() map[string]string {
 	m := map[string]string{}
 	for _, p := range []struct {
 		party  *Party
@@ -325,7 +325,7 @@ func (s *loadSeries) add(passed []latencies, took time.Duration, count int, c re
 // benchPart is one load test: the number of statements, and how many are in flight.
 type benchPart struct{ outstanding, count int }
 
-func (b *bench) loads() []benchPart {
+func (b *bench) loadParts() []benchPart {
 	return []benchPart{{1, b.count.alone}, {benchOutstanding, b.count.crowd}}
 }
 
@@ -336,7 +336,7 @@ func (b *bench) measureLoad(ctx context.Context, w *Network, name string, floor 
 		return err
 	}
 	defer l.close()
-	for _, part := range b.loads() {
+	for _, part := range b.loadParts() {
 		b.logf("%s: %d statements with %d outstanding", name, part.count, part.outstanding)
 		s := &loadSeries{processor: map[string][]float64{}}
 		for i := range 1 + b.opt.Repeats {
@@ -349,7 +349,7 @@ func (b *bench) measureLoad(ctx context.Context, w *Network, name string, floor 
 			}
 			var passed []latencies
 			var took time.Duration
-			c, err := w.measureUsage(l.roles(), len(list), func() (err error) {
+			c, err := w.measureUsage(l.nodeRoles(), len(list), func() (err error) {
 				passed, took, err = l.run(ctx, list, part.outstanding)
 				return err
 			})
@@ -364,58 +364,58 @@ func (b *bench) measureLoad(ctx context.Context, w *Network, name string, floor 
 				s.add(passed, took, part.count, c)
 			}
 		}
-		if b.wants("load") || name != "3+3" {
-			b.addLoad(fmt.Sprintf("%s nodes, %d outstanding: ", name, part.outstanding), part.outstanding,
+		if b.shouldRun("load") || name != "3+3" {
+			b.addLoadResults(fmt.Sprintf("%s nodes, %d outstanding: ", name, part.outstanding), part.outstanding,
 				part.count, len(w.Parties)*len(l.from.Nodes), floor, s)
 		}
 	}
 	return nil
 }
 
-// addLoad adds the results of a load test to the report.
-func (b *bench) addLoad(prefix string, outstanding, count, nodes int, floor criticalPath, s *loadSeries) {
+// addLoadResults adds the results of a load test to the report.
+func (b *bench) addLoadResults(prefix string, outstanding, count, nodes int, floor criticalPath, s *loadSeries) {
 	on, way := b.criticalPathTime(floor, "QUIC round trip")
 	settled := func(name string, values []float64) *BenchFigure {
 		f := b.add(prefix+name, "us", count, values)
 		if outstanding == 1 {
-			f.withFloor(on, way)
+			f.withBaseline(on, way)
 		}
 		return f
 	}
 	settled("submit to accepted, p50", s.accepted)
 	f := settled("submit to settled, p50", s.settled)
 	if outstanding == 1 && nodes == 6 {
-		f.ratioAtMost(2.5)
+		f.setMaxRatio(2.5)
 	}
 	settled("submit to settled, p99", s.late)
 	if outstanding == 1 {
 		b.add(prefix+"the same p50 beside processes at rest", "us", count,
-			s.settled).withFloor(b.criticalPathTime(floor, restingTrip))
+			s.settled).withBaseline(b.criticalPathTime(floor, restingTrip))
 		if b.bare > 0 && nodes == 6 {
 			b.add(prefix+"the same p50 beside Raft and QUIC alone", "us", count,
-				s.settled).withFloor(strings.TrimSuffix(bareName, ", "), b.bare)
+				s.settled).withBaseline(strings.TrimSuffix(bareName, ", "), b.bare)
 		}
 	}
 	crypto := b.signatureTime(floor)
 	f = b.add(prefix+"throughput", "1/s", count,
-		s.rate).withCeiling(fmt.Sprintf("the signatures alone on %d cores", b.report.Cores),
+		s.rate).withMaxBaseline(fmt.Sprintf("the signatures alone on %d cores", b.report.Cores),
 		float64(b.report.Cores)*1e6/crypto)
 	if outstanding == benchOutstanding && nodes == 6 {
-		f.atLeast(1500)
+		f.setLowerLimit(1500)
 	}
 	b.add(prefix+"processor time of all nodes a statement", "us", count,
-		s.all).withFloor("the signatures alone", crypto)
+		s.all).withBaseline("the signatures alone", crypto)
 	for _, role := range benchRoles {
 		if values := s.processor[role]; len(values) > 0 {
 			b.add(prefix+"processor time of "+role+" a statement", "us", count, values)
 		}
 	}
-	b.add(prefix+"wire a statement", "bytes", count, s.wire).withFloor("the statement", float64(b.report.Statement))
+	b.add(prefix+"wire a statement", "bytes", count, s.wire).withBaseline("the statement", float64(b.report.Statement))
 	copies := fmt.Sprintf("the statement on %d nodes", nodes)
-	b.add(prefix+"written a statement", "bytes", count, s.wrote).withFloor(copies, float64(b.report.Statement*nodes))
-	b.add(prefix+"dirtied a statement", "bytes", count, s.dirtied).withFloor(copies, float64(b.report.Statement*nodes))
+	b.add(prefix+"written a statement", "bytes", count, s.wrote).withBaseline(copies, float64(b.report.Statement*nodes))
+	b.add(prefix+"dirtied a statement", "bytes", count, s.dirtied).withBaseline(copies, float64(b.report.Statement*nodes))
 	if outstanding > 1 {
-		b.add(prefix+"memory of a busy node, peak", "MiB", 1, s.peak).withFloor("this program before it does anything",
+		b.add(prefix+"memory of a busy node, peak", "MiB", 1, s.peak).withBaseline("this program before it does anything",
 			b.floor["memory"])
 	}
 }

@@ -17,12 +17,12 @@ type restartTimes struct{ snapshot, edge, up, ready, memory []float64 }
 
 // measureRestart starts a node on a short log and on a long one.
 func (b *bench) measureRestart(ctx context.Context) error {
-	if !b.wants("restart") {
+	if !b.shouldRun("restart") {
 		return nil
 	}
 	var of [2]*restartTimes
 	for i, size := range []uint64{b.count.small, b.count.large} {
-		r, err := b.restart(ctx, size)
+		r, err := b.timeRestarts(ctx, size)
 		if err != nil {
 			return fmt.Errorf("restart at %d entries: %w", size, err)
 		}
@@ -50,19 +50,19 @@ func (b *bench) measureRestart(ctx context.Context) error {
 		{"memory after the restart", "MiB", short.memory, long.memory, "this program before it does anything",
 			b.floor["memory"], false},
 	} {
-		f := b.add(name(b.count.small, part.what), part.unit, 1, part.short).withFloor(part.on, part.floor)
+		f := b.add(name(b.count.small, part.what), part.unit, 1, part.short).withBaseline(part.on, part.floor)
 		base := f.Median
-		f = b.add(name(b.count.large, part.what), part.unit, 1, part.long).withFloor(beside, base)
+		f = b.add(name(b.count.large, part.what), part.unit, 1, part.long).withBaseline(beside, base)
 		if part.promised {
-			f.ratioAtMost(1.5)
+			f.setMaxRatio(1.5)
 		}
 	}
 	return nil
 }
 
-// restart writes a log of size entries and starts a node on it, first without measuring and then
-// once for each repeat.
-func (b *bench) restart(ctx context.Context, size uint64) (r *restartTimes, err error) {
+// timeRestarts writes a log of size entries and starts a node on it, first without measuring and
+// then once for each repeat.
+func (b *bench) timeRestarts(ctx context.Context, size uint64) (r *restartTimes, err error) {
 	b.logf("a log of %d entries", size)
 	w, err := New(Options{Dir: filepath.Join(b.opt.Dir, fmt.Sprintf("log-%d", size)), Parties: 2,
 		Nodes: 1, Terms: quietTerms(), Program: b.opt.Program})
@@ -155,7 +155,7 @@ const answerPause = 5 * time.Millisecond
 // awaitServing waits until the node leads with a log of at least size entries. With indexed it also
 // waits until the node finds the newest statement, because the first start builds the index.
 func (n *Node) awaitServing(ctx context.Context, size uint64, newest hotline.ID, indexed bool) error {
-	o := n.party.Officer("A1").connectedTo(n)
+	o := n.party.Officer("A1").withNodes(n)
 	defer o.close()
 	return pollEvery(ctx, answerPause, "node "+n.Name+" is ready", func() error {
 		s, err := o.Status(ctx)

@@ -114,7 +114,7 @@ func (a *syntheticLog) sign(kind hotline.Kind, from, to *Party, at hotline.Time,
 }
 
 // addresseeCopy returns a line test or reply with the present time, and so with a new id.
-func (a *syntheticLog) copyOf(kind hotline.Kind, from, to *Party, re *hotline.ID) []byte {
+func (a *syntheticLog) freshCopy(kind hotline.Kind, from, to *Party, re *hotline.ID) []byte {
 	key := copyKey{kind, from.Code, to.Code}
 	if a.copies[key] == nil {
 		a.copies[key] = a.sign(kind, from, to, copyTime, re)
@@ -147,8 +147,8 @@ func (a *syntheticLog) addLineTests() {
 		Clock: a.size(), Permille: hotline.Deadline, Office: "line"})
 	for _, ends := range [][2]*Party{{a.self, peer}, {peer, a.self}} {
 		from, to := ends[0], ends[1]
-		a.deliver(a.copyOf(hotline.KindLineTest, from, to, nil), from, to)
-		a.deliver(a.copyOf(hotline.KindLineReply, to, from, &hotline.ID{1}), to, from)
+		a.deliver(a.freshCopy(hotline.KindLineTest, from, to, nil), from, to)
+		a.deliver(a.freshCopy(hotline.KindLineReply, to, from, &hotline.ID{1}), to, from)
 		if a.rounds%(watchRounds+1) != 0 {
 			continue
 		}
@@ -234,12 +234,12 @@ func (w *Network) writeAgedLog(ctx context.Context, size uint64) (*agedLog, erro
 		return nil, err
 	}
 	result.yesterday = filepath.Join(w.Dir, "yesterday")
-	return result, errors.Join(n.seed(state, tree, a.at), n.exportByLink(result.yesterday, yesterday))
+	return result, errors.Join(n.seedRaftState(state, tree, a.at), n.hardLinkExport(result.yesterday, yesterday))
 }
 
-// seed initialises the node's Raft group with a ledger state that is moved to the end of a longer
-// log. All entries count as verified, as on a node that had been running all along.
-func (n *Node) seed(state []byte, tree tlog.Frontier, at hotline.Time) error {
+// seedRaftState initialises the node's Raft group with a ledger state that is moved to the end of a
+// longer log. All entries count as verified, as on a node that had been running all along.
+func (n *Node) seedRaftState(state []byte, tree tlog.Frontier, at hotline.Time) error {
 	var fields map[string]cbor.RawMessage
 	err := cbor.Unmarshal(state, &fields)
 	if err != nil {
@@ -258,9 +258,9 @@ func (n *Node) seed(state []byte, tree tlog.Frontier, at hotline.Time) error {
 		replica.Server{ID: n.Name, Address: n.Addr}, bytes.NewReader(state), slog.New(slog.DiscardHandler)))
 }
 
-// exportByLink makes a directory that serves as an earlier export, without a second copy of the
+// hardLinkExport makes a directory that serves as an earlier export, without a second copy of the
 // log.
-func (n *Node) exportByLink(dir string, c tlog.Checkpoint) error {
+func (n *Node) hardLinkExport(dir string, c tlog.Checkpoint) error {
 	file := filepath.Join(n.party.dir, ceremony.GroupDir, keys.PurposeLog+ceremony.KeyExt)
 	key, err := keys.Load(file, keys.PurposeLog, []byte(Passphrase))
 	if err != nil {

@@ -34,13 +34,13 @@ func (l Logs) CheckDuties() error {
 		}
 		fired := map[dutyTimer][]uint64{}
 		for _, e := range log {
-			if c, ok := e.Content.(*hotline.Due); ok && d.models(c.Duty, e.Entry.Scope.Case) {
+			if c, ok := e.Content.(*hotline.Due); ok && d.tracksDuty(c.Duty, e.Entry.Scope.Case) {
 				k := dutyTimer{c.Duty, c.Subject, c.Peer, c.Due, c.Permille}
 				fired[k] = append(fired[k], e.Index)
 			}
 		}
 		for _, o := range d.All {
-			if !d.models(o.Class, o.Case) {
+			if !d.tracksDuty(o.Class, o.Case) {
 				continue
 			}
 			for _, k := range o.expectedTimers(d.End) {
@@ -77,9 +77,9 @@ func (o *Owed) expectedTimers(end hotline.Time) (list []dutyTimer) {
 	return list
 }
 
-// models reports whether Duties models duties of this class and case. It omits duties that no
+// tracksDuty reports whether Duties models duties of this class and case. It omits duties that no
 // statement opens, such as line tests.
-func (d *DutyBook) models(class hotline.Duty, in *hotline.CaseID) bool {
+func (d *DutyBook) tracksDuty(class hotline.Duty, in *hotline.CaseID) bool {
 	staged := class >= hotline.DutySupplement && class <= hotline.DutyAwaitConsult
 	return class >= hotline.DutyAssess && class <= hotline.DutyAwait || staged && (in == nil || !d.retracted[*in])
 }

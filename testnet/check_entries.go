@@ -13,8 +13,8 @@ func (l Logs) Check() error {
 	return errors.Join(l.CheckOnce(), l.CheckTimers(), l.CheckTime(), l.CheckReceipts(), l.CheckDuties())
 }
 
-// each calls check with every entry, log by log and in order, and joins the errors.
-func (l Logs) each(check func(party hotline.Party, e *Logged) error) error {
+// forEachEntry calls check with every entry, log by log and in order, and joins the errors.
+func (l Logs) forEachEntry(check func(party hotline.Party, e *Logged) error) error {
 	var errs []error
 	for party, log := range l {
 		for i := range log {
@@ -37,7 +37,7 @@ type deliveryKey struct {
 // that the sender used twice, and a receipted statement that the addressee lacks.
 func (l Logs) CheckOnce() error {
 	sent, got := map[deliveryKey]hotline.ID{}, map[deliveryKey]hotline.ID{}
-	counted := l.each(func(party hotline.Party, e *Logged) error {
+	counted := l.forEachEntry(func(party hotline.Party, e *Logged) error {
 		switch c := e.Content.(type) {
 		case *hotline.Sent:
 			for _, q := range c.Sequences {
@@ -56,7 +56,7 @@ func (l Logs) CheckOnce() error {
 		}
 		return nil
 	})
-	return errors.Join(counted, l.each(func(party hotline.Party, e *Logged) error {
+	return errors.Join(counted, l.forEachEntry(func(party hotline.Party, e *Logged) error {
 		var k deliveryKey
 		var id hotline.ID
 		switch c := e.Content.(type) {
@@ -84,7 +84,7 @@ func (l Logs) CheckReceipts() error {
 		of        uint64 // index in our log
 	}
 	seen := map[answer]uint64{}
-	return l.each(func(party hotline.Party, e *Logged) error {
+	return l.forEachEntry(func(party hotline.Party, e *Logged) error {
 		r, ok := e.Content.(*hotline.Receipted)
 		if !ok {
 			return nil
@@ -129,7 +129,7 @@ func checkReceipt(r *hotline.Receipted, receipt *hotline.Receipt, log []Logged) 
 // it.
 func (l Logs) CheckTime() error {
 	last := map[hotline.Party]hotline.Time{}
-	return l.each(func(party hotline.Party, e *Logged) error {
+	return l.forEachEntry(func(party hotline.Party, e *Logged) error {
 		before := last[party]
 		if last[party] = e.Entry.Time; e.Entry.Time < before {
 			return fmt.Errorf("the time is %d, that of the one before %d", e.Entry.Time, before)
@@ -151,7 +151,7 @@ func (l Logs) CheckTimers() error {
 		number uint64
 	}
 	fired, overdue := map[clock]uint64{}, map[clock]uint64{}
-	return l.each(func(party hotline.Party, e *Logged) error {
+	return l.forEachEntry(func(party hotline.Party, e *Logged) error {
 		d, ok := e.Content.(*hotline.Due)
 		if !ok {
 			return nil

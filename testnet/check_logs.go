@@ -126,9 +126,9 @@ func (w *Network) anyLogGrew(ctx context.Context, all Logs) (grown bool, err err
 
 // export writes a full export of the log from this node alone.
 func (n *Node) export(ctx context.Context, dir string) ([][]byte, error) {
-	auditor := n.party.Officer("U1").connectedTo(n)
+	auditor := n.party.Officer("U1").withNodes(n)
 	defer auditor.close()
-	return n.party.exportBy(ctx, auditor, dir)
+	return n.party.exportLogAs(ctx, auditor, dir)
 }
 
 // audit audits exports. A broken rule or proof is an error; a lapse is not, since officers may stay

@@ -113,7 +113,7 @@ func (d *departureScenario) playWarning(ctx context.Context) error {
 	if d.departure == "backdate" { // the officers use the same false date as the log
 		letter.Issued = now() - hotline.Time(time.Hour.Milliseconds())
 	}
-	if d.alert, err = o.sayJointly(ctx, letter); err != nil {
+	if d.alert, err = o.submitJointly(ctx, letter); err != nil {
 		return err
 	}
 	for _, p := range []*Party{d.xa, d.xc} {
@@ -133,7 +133,7 @@ func (d *departureScenario) playWarning(ctx context.Context) error {
 
 // playInquiry lets XA ask about the case, by its name and by the observed attack, and XB reply.
 func (d *departureScenario) playInquiry(ctx context.Context) error {
-	inquiry, err := d.xa.Officer("O1").sayJointly(ctx,
+	inquiry, err := d.xa.Officer("O1").submitJointly(ctx,
 		Letter{Kind: hotline.KindInquiry, Precedence: hotline.Priority, To: []hotline.Party{d.xb.Code},
 			Case: &d.inCase, Re: &d.alert.ID, With: d.xa.Officer("R1"),
 			Body: &hotline.Inquiry{Questions: []string{"Since when was this seen?"},
@@ -144,7 +144,7 @@ func (d *departureScenario) playInquiry(ctx context.Context) error {
 	if err := d.awaitReceipt(ctx, inquiry, d.xb); err != nil {
 		return err
 	}
-	reply, err := d.xb.Officer("O1").sayJointly(ctx,
+	reply, err := d.xb.Officer("O1").submitJointly(ctx,
 		Letter{Kind: hotline.KindReply, Precedence: hotline.Priority, To: []hotline.Party{d.xa.Code},
 			Case: &d.inCase, Re: &inquiry.ID, With: d.xb.Officer("R1"), Disposition: hotline.Conclusive,
 			Body: &hotline.Words{Text: "Since this morning."}})
@@ -184,12 +184,12 @@ func (d *departureScenario) playOfflineParty(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	xa, err := d.xa.Officer("L1").session(ctx)
+	xa, err := d.xa.Officer("L1").openSession(ctx)
 	if err != nil {
 		return err
 	}
 	defer xa.Close()
-	xd, err := d.w.Offline.Officer("L1").session(ctx)
+	xd, err := d.w.Offline.Officer("L1").openSession(ctx)
 	if err != nil {
 		return err
 	}
@@ -231,8 +231,8 @@ func (d *departureScenario) sendTextToXB(ctx context.Context) error {
 	return err
 }
 
-// forgeStatement returns a letter of one officer with another officer's signature.
-func forgeStatement(of, by *Officer, l Letter) (*hotline.Statement, error) {
+// statementWithWrongSigner returns a letter of one officer with another officer's signature.
+func statementWithWrongSigner(of, by *Officer, l Letter) (*hotline.Statement, error) {
 	st, err := of.Sign(l)
 	if err != nil {
 		return nil, err
@@ -255,7 +255,7 @@ func (d *departureScenario) playLateAck(ctx context.Context) error {
 	l, o := d.xb.Officer("L1"), d.xb.Officer("O1")
 	letter := Letter{Kind: hotline.KindAcknowledgement, Precedence: hotline.Flash, To: []hotline.Party{d.xa.Code},
 		Re: &st.ID, Body: &hotline.Note{}}
-	untrue, err := forgeStatement(l, o, letter)
+	untrue, err := statementWithWrongSigner(l, o, letter)
 	if err != nil {
 		return err
 	}
@@ -293,7 +293,7 @@ func (d *departureScenario) submit(ctx context.Context, o *Officer, st *hotline.
 // signed with this key.
 func (d *departureScenario) playRevocation(ctx context.Context) error {
 	l, at := d.xb.Officer("L2"), time.Now()
-	draft, old := d.xb.directory(2), d.w.Documents.Directory(d.xb.Code)
+	draft, old := d.xb.directoryDraft(2), d.w.Documents.Directory(d.xb.Code)
 	for i := range draft.Officers {
 		if draft.Officers[i].From = time.UnixMilli(int64(old.Officers[0].From)); d.xb.Officers[i] == l {
 			draft.Officers[i].Revoked = at

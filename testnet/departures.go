@@ -77,7 +77,7 @@ type DepartureRun struct {
 // BuildDeparting builds the daemon with all departures into dir and returns its path. It needs the
 // go command and the sources of this module, and does not change them.
 func BuildDeparting(ctx context.Context, dir string) (string, error) {
-	if err := buildModified(ctx, dir, departureEdits, "hotlined"); err != nil {
+	if err := buildWithEdits(ctx, dir, departureEdits, "hotlined"); err != nil {
 		return "", err
 	}
 	return filepath.Join(dir, "hotlined"), nil
@@ -126,7 +126,7 @@ func (d *Departure) Try(ctx context.Context, r DepartureRun) (err error) {
 	if err := w.startAndAwaitReady(ctx); err != nil {
 		return err
 	}
-	if err := w.whileUp(ctx, func(ctx context.Context) error { return w.playDeparture(ctx, d.Name) }); err != nil {
+	if err := w.runWhileNodesUp(ctx, func(ctx context.Context) error { return w.playDeparture(ctx, d.Name) }); err != nil {
 		return err
 	}
 	return d.auditExports(ctx, w, r.Tell)
@@ -134,7 +134,7 @@ func (d *Departure) Try(ctx context.Context, r DepartureRun) (err error) {
 
 // archive returns the archive that XD hands to the auditor.
 func (d *Departure) archive(w *Network) (string, error) {
-	whole, shown, number := w.Offline.archive(), filepath.Join(w.Dir, "exports", "XD"), 0
+	whole, shown, number := w.Offline.archiveDir(), filepath.Join(w.Dir, "exports", "XD"), 0
 	files, err := filepath.Glob(filepath.Join(whole, "[0-9]*"))
 	if err != nil || d.Party() != w.Offline.Code {
 		return whole, err
@@ -175,7 +175,7 @@ func (d *Departure) auditExports(ctx context.Context, w *Network, tell func(stri
 	}
 	if d.Name == "two-logs" { // the log that XB shows to XC
 		dir := filepath.Join(w.Dir, "exports", "XB-second")
-		if _, err := w.Party(departing).exportBy(ctx, w.Party(departing).Officer("A1"), dir); err != nil {
+		if _, err := w.Party(departing).exportLogAs(ctx, w.Party(departing).Officer("A1"), dir); err != nil {
 			return err
 		}
 		shown = append(shown, dir)

@@ -72,11 +72,11 @@ func (b *DutyBook) applyEntry(e *Logged) error {
 	case *hotline.Document:
 		return b.applyDocument(c.Raw)
 	case *hotline.Sent:
-		b.remember(e.Statement)
+		b.recordStatement(e.Statement)
 		return b.applyLocal(e.Statement)
 	case *hotline.Received:
 		if c.Code == "" {
-			b.remember(e.Statement)
+			b.recordStatement(e.Statement)
 			b.applyReceived(e.Statement)
 		}
 	case *hotline.Receipted:
@@ -113,26 +113,26 @@ func (b *DutyBook) terms() *hotline.Terms {
 	return &in.Terms
 }
 
-func (b *DutyBook) remember(st *hotline.Statement) {
+func (b *DutyBook) recordStatement(st *hotline.Statement) {
 	b.known[st.ID] = &st.Header
 	if in := st.InCase(); in != nil && b.cases[*in] == nil {
 		b.cases[*in] = &caseHistory{opened: b.End}
 	}
 }
 
-func (b *DutyBook) start(class hotline.Duty, subject hotline.ID, peer hotline.Party, in *hotline.CaseID,
+func (b *DutyBook) openDuty(class hotline.Duty, subject hotline.ID, peer hotline.Party, in *hotline.CaseID,
 	term int64, rungs []uint64) {
-	b.startUntil(class, subject, peer, in, b.End+hotline.Time(term), rungs)
+	b.openDutyUntil(class, subject, peer, in, b.End+hotline.Time(term), rungs)
 }
 
-func (b *DutyBook) startUntil(class hotline.Duty, subject hotline.ID, peer hotline.Party, in *hotline.CaseID,
+func (b *DutyBook) openDutyUntil(class hotline.Duty, subject hotline.ID, peer hotline.Party, in *hotline.CaseID,
 	deadline hotline.Time, rungs []uint64) {
 	o := &Owed{Class: class, Subject: subject, Peer: peer, Case: in, Opened: b.End, Deadline: deadline, rungs: rungs}
 	b.All, b.open = append(b.All, o), append(b.open, o)
 }
 
-// finish closes the open duties that match fits.
-func (b *DutyBook) finish(fits func(*Owed) bool) {
+// closeDuties closes the open duties that match fits.
+func (b *DutyBook) closeDuties(fits func(*Owed) bool) {
 	b.open = slices.DeleteFunc(b.open, func(o *Owed) bool {
 		if fits(o) {
 			o.Closed = b.End
@@ -142,8 +142,8 @@ func (b *DutyBook) finish(fits func(*Owed) bool) {
 	})
 }
 
-func (b *DutyBook) finishOne(class hotline.Duty, subject hotline.ID, peer hotline.Party) {
-	b.finish(func(o *Owed) bool { return o.Class == class && o.Subject == subject && o.Peer == peer })
+func (b *DutyBook) closeDuty(class hotline.Duty, subject hotline.ID, peer hotline.Party) {
+	b.closeDuties(func(o *Owed) bool { return o.Class == class && o.Subject == subject && o.Peer == peer })
 }
 
 // overdueRungs returns the rungs from the deadline on, since a waiting party gets no reminder
@@ -163,20 +163,20 @@ func (b *DutyBook) applyLocal(st *hotline.Statement) error {
 	h, in, terms := &st.Header, st.InCase(), b.terms()
 	for _, p := range h.To {
 		if h.Kind.Rules().Undeliver {
-			b.start(hotline.DutyDeliver, st.ID, p, in, terms.NonDelivery.At(h.Precedence), []uint64{hotline.Deadline})
+			b.openDuty(hotline.DutyDeliver, st.ID, p, in, terms.NonDelivery.At(h.Precedence), []uint64{hotline.Deadline})
 		}
 	}
 	switch {
 	case h.Kind == hotline.KindDetection:
-		b.start(hotline.DutyAssess, st.ID, "", in, terms.Assess, b.owing)
+		b.openDuty(hotline.DutyAssess, st.ID, "", in, terms.Assess, b.owing)
 	case h.Kind == hotline.KindAssessment:
 		b.applyAssessment(st, in)
 	case isAlert(h.Kind):
 		b.applyAlert(st, in)
 	case h.Kind == hotline.KindRatification:
-		b.finishOne(hotline.DutyRatify, *h.Re, "")
+		b.closeDuty(hotline.DutyRatify, *h.Re, "")
 	case h.Kind == hotline.KindAcknowledgement:
-		b.finishOne(hotline.DutyAcknowledge, *h.Re, h.To[0])
+		b.closeDuty(hotline.DutyAcknowledge, *h.Re, h.To[0])
 	case isReport(h.Kind):
 		for _, p := range h.To {
 			b.applyReport(st, in, b.self, p)
@@ -209,11 +209,11 @@ func (b *DutyBook) applyLadder(st *hotline.Statement) error {
 
 func (b *DutyBook) applyAssessment(st *hotline.Statement, in *hotline.CaseID) {
 	h, k, terms := &st.Header, b.cases[*in], b.terms()
-	b.finishOne(hotline.DutyAssess, in.ID, "")
+	b.closeDuty(hotline.DutyAssess, in.ID, "")
 	if h.Verdict == hotline.Notifiable {
 		k.naming = append(k.naming, &pendingAlerts{st.ID, slices.Clone(h.Notify)})
 		deadline := min(b.End+hotline.Time(terms.Alert.At(h.Precedence)), k.opened+hotline.Time(terms.AlertCap))
-		b.startUntil(hotline.DutyAlert, st.ID, "", in, deadline, b.owing)
+		b.openDutyUntil(hotline.DutyAlert, st.ID, "", in, deadline, b.owing)
 	}
 }
 
@@ -222,15 +222,15 @@ func (b *DutyBook) applyAlert(st *hotline.Statement, in *hotline.CaseID) {
 	for _, n := range k.naming {
 		n.untold = slices.DeleteFunc(n.untold, func(p hotline.Party) bool { return slices.Contains(h.To, p) })
 		if len(n.untold) == 0 {
-			b.finishOne(hotline.DutyAlert, n.assessment, "")
+			b.closeDuty(hotline.DutyAlert, n.assessment, "")
 		}
 	}
 	for _, p := range h.To {
-		b.reportsDue(st, in, b.self, p)
+		b.openReportDuties(st, in, b.self, p)
 	}
 	k.told = append(k.told, h)
 	if h.Kind == hotline.KindAlert && h.Status == hotline.Actual && len(h.Authors) == 1 {
-		b.start(hotline.DutyRatify, st.ID, "", in, b.terms().Ratify, b.owing)
+		b.openDuty(hotline.DutyRatify, st.ID, "", in, b.terms().Ratify, b.owing)
 	}
 }
 
@@ -255,31 +255,32 @@ func isKind(kind hotline.Kind) func(hotline.Kind) bool {
 	return func(k hotline.Kind) bool { return k == kind }
 }
 
-// reportsDue starts the timers for the reports that follow an alert. Running timers are not reset.
-func (b *DutyBook) reportsDue(st *hotline.Statement, in *hotline.CaseID, teller, told hotline.Party) {
+// openReportDuties starts the timers for the reports that follow an alert. Running timers are not
+// reset.
+func (b *DutyBook) openReportDuties(st *hotline.Statement, in *hotline.CaseID, teller, told hotline.Party) {
 	k, terms := b.cases[*in], b.terms()
 	if st.Header.Status == hotline.Test || len(k.headersBetween(teller, told, isKind(hotline.KindFinal))) > 0 {
 		return
 	}
 	if len(k.headersBetween(teller, told, isKind(hotline.KindSupplement))) == 0 {
-		b.reportDue(hotline.DutySupplement, st, in, teller, told, terms.Supplement)
+		b.openReportDuty(hotline.DutySupplement, st, in, teller, told, terms.Supplement)
 	}
-	b.reportDue(hotline.DutyProgress, st, in, teller, told, terms.Progress.At(st.Header.Precedence))
-	b.reportDue(hotline.DutyFinal, st, in, teller, told, terms.Final)
+	b.openReportDuty(hotline.DutyProgress, st, in, teller, told, terms.Progress.At(st.Header.Precedence))
+	b.openReportDuty(hotline.DutyFinal, st, in, teller, told, terms.Final)
 }
 
-func (b *DutyBook) reportDue(owed hotline.Duty, st *hotline.Statement, in *hotline.CaseID,
+func (b *DutyBook) openReportDuty(owed hotline.Duty, st *hotline.Statement, in *hotline.CaseID,
 	teller, told hotline.Party, term int64) {
 	class, rungs, peer := b.dutyForOurSide(owed, teller, told)
 	runs := func(o *Owed) bool { return o.Class == class && o.Peer == peer && o.Case != nil && *o.Case == *in }
 	if term > 0 && !slices.ContainsFunc(b.open, runs) {
-		b.start(class, st.ID, peer, in, term, rungs)
+		b.openDuty(class, st.ID, peer, in, term, rungs)
 	}
 }
 
-func (b *DutyBook) reportDone(owed hotline.Duty, in *hotline.CaseID, teller, told hotline.Party) {
+func (b *DutyBook) closeReportDuty(owed hotline.Duty, in *hotline.CaseID, teller, told hotline.Party) {
 	class, _, peer := b.dutyForOurSide(owed, teller, told)
-	b.finish(func(o *Owed) bool { return o.Class == class && o.Peer == peer && o.Case != nil && *o.Case == *in })
+	b.closeDuties(func(o *Owed) bool { return o.Class == class && o.Peer == peer && o.Case != nil && *o.Case == *in })
 }
 
 // applyReport updates the duties for a supplement, a progress report or a final report.
@@ -288,11 +289,11 @@ func (b *DutyBook) applyReport(st *hotline.Statement, in *hotline.CaseID, teller
 	switch st.Header.Kind {
 	case hotline.KindFinal:
 		for owed := hotline.DutySupplement; owed <= hotline.DutyFinal; owed++ {
-			b.reportDone(owed, in, teller, told)
+			b.closeReportDuty(owed, in, teller, told)
 		}
 		return
 	case hotline.KindSupplement:
-		b.reportDone(hotline.DutySupplement, in, teller, told)
+		b.closeReportDuty(hotline.DutySupplement, in, teller, told)
 	}
 	alerts := k.headersBetween(teller, told, isAlert)
 	if len(alerts) == 0 || st.Header.Status == hotline.Test ||
@@ -300,8 +301,8 @@ func (b *DutyBook) applyReport(st *hotline.Statement, in *hotline.CaseID, teller
 		return
 	}
 	urgent := slices.MinFunc(alerts, func(a, b *hotline.Header) int { return int(a.Precedence) - int(b.Precedence) })
-	b.reportDone(hotline.DutyProgress, in, teller, told)
-	b.reportDue(hotline.DutyProgress, st, in, teller, told, b.terms().Progress.At(urgent.Precedence))
+	b.closeReportDuty(hotline.DutyProgress, in, teller, told)
+	b.openReportDuty(hotline.DutyProgress, st, in, teller, told, b.terms().Progress.At(urgent.Precedence))
 }
 
 // dutyOfRequest returns the duty that a request opens for the asked party, and its term; 0: none.
@@ -332,13 +333,13 @@ func (b *DutyBook) applyAnswer(st *hotline.Statement, in *hotline.CaseID, peer h
 	if owed == 0 {
 		return
 	}
-	b.finish(func(o *Owed) bool {
+	b.closeDuties(func(o *Owed) bool {
 		by := b.known[o.Subject] // the request, or an interim answer to it
 		return o.Class == owed+away && o.Peer == peer &&
 			(o.Subject == *h.Re || by != nil && by.Re != nil && *by.Re == *h.Re)
 	})
 	if !h.Disposition.Concludes() && !concluded && term > 0 {
-		b.start(owed+away, st.ID, peer, in, term, rungs)
+		b.openDuty(owed+away, st.ID, peer, in, term, rungs)
 	}
 }
 
@@ -349,11 +350,11 @@ const away = hotline.DutyAwaitSupplement - hotline.DutySupplement
 func (b *DutyBook) applyReceived(st *hotline.Statement) {
 	h, in := &st.Header, st.InCase()
 	if h.Kind.Rules().OpensAck {
-		b.start(hotline.DutyAcknowledge, st.ID, h.From, in, b.terms().Acknowledge.At(h.Precedence), b.receiving)
+		b.openDuty(hotline.DutyAcknowledge, st.ID, h.From, in, b.terms().Acknowledge.At(h.Precedence), b.receiving)
 	}
 	switch {
 	case isAlert(h.Kind):
-		b.reportsDue(st, in, h.From, b.self)
+		b.openReportDuties(st, in, h.From, b.self)
 		b.cases[*in].told = append(b.cases[*in].told, h)
 	case isReport(h.Kind):
 		b.applyReport(st, in, h.From, b.self)
@@ -362,21 +363,21 @@ func (b *DutyBook) applyReceived(st *hotline.Statement) {
 		b.applyAnswer(st, in, h.From, b.known[*h.Re], away, overdueRungs(b.receiving))
 	case h.Kind == hotline.KindAcknowledgement:
 		b.acknowledged[addresseeCopy{*h.Re, h.From}] = true
-		b.finishOne(hotline.DutyAwait, *h.Re, h.From)
+		b.closeDuty(hotline.DutyAwait, *h.Re, h.From)
 	case h.Kind == hotline.KindReject:
-		b.finishOne(hotline.DutyDeliver, *h.Re, h.From)
+		b.closeDuty(hotline.DutyDeliver, *h.Re, h.From)
 	case h.Kind == hotline.KindRetract:
 		b.retracted[*in] = true
 	default:
 		if owed, term := b.dutyOfRequest(h); owed > 0 && term > 0 {
-			b.start(owed, st.ID, h.From, in, term, b.owing)
+			b.openDuty(owed, st.ID, h.From, in, term, b.owing)
 		}
 	}
 }
 
 // applyReceipt updates the duties for a peer's receipt of one of our statements.
 func (b *DutyBook) applyReceipt(h *hotline.Header, id hotline.ID, from hotline.Party) {
-	b.finishOne(hotline.DutyDeliver, id, from)
+	b.closeDuty(hotline.DutyDeliver, id, from)
 	if h == nil {
 		return
 	}
@@ -385,11 +386,11 @@ func (b *DutyBook) applyReceipt(h *hotline.Header, id hotline.ID, from hotline.P
 		in = &hotline.CaseID{Party: b.self, ID: id}
 	}
 	if h.Kind.Rules().OpensAck && !b.acknowledged[addresseeCopy{id, from}] {
-		b.start(hotline.DutyAwait, id, from, in, b.terms().Acknowledge.At(h.Precedence), overdueRungs(b.receiving))
+		b.openDuty(hotline.DutyAwait, id, from, in, b.terms().Acknowledge.At(h.Precedence), overdueRungs(b.receiving))
 	}
 	answered := in != nil &&
 		slices.ContainsFunc(b.cases[*in].answers, func(x *hotline.Header) bool { return x.From == from && *x.Re == id })
 	if owed, term := b.dutyOfRequest(h); owed > 0 && term > 0 && !answered {
-		b.start(owed+away, id, from, in, term, overdueRungs(b.receiving))
+		b.openDuty(owed+away, id, from, in, term, overdueRungs(b.receiving))
 	}
 }

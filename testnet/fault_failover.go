@@ -2,10 +2,10 @@ package testnet
 
 import "context"
 
-// tryFailover kills XA's leader and submits a statement at another node at the same moment. The
+// testFailover kills XA's leader and submits a statement at another node at the same moment. The
 // group has the default timing of a configuration, and there is no relay between the nodes.
-func tryFailover(ctx context.Context, x *trial) error {
-	err := rounds(func(ctx context.Context, x *trial, _ int) error {
+func testFailover(ctx context.Context, x *trial) error {
+	err := repeatRounds(func(ctx context.Context, x *trial, _ int) error {
 		leader, err := x.xa.Leader(ctx, nil)
 		if err != nil {
 			return err

@@ -26,34 +26,34 @@ const (
 	flipAsked    = 4  // receipts requested again after each flip
 )
 
-// snapshotOften sets a configuration to take a snapshot after few commands.
-func snapshotOften(c *config.Config) { c.Group.SnapshotEvery = flipSnapshot }
+// useFrequentSnapshots sets a configuration to take a snapshot after few commands.
+func useFrequentSnapshots(c *config.Config) { c.Group.SnapshotEvery = flipSnapshot }
 
-// flipTrial counts the outcomes of all flips by kind of file.
-type flipTrial struct {
+// bitFlipTrial counts the outcomes of all flips by kind of file.
+type bitFlipTrial struct {
 	*trial
 	knocked []Logged // receipted statements from XA to XB
 	logs    Logs
 	came    map[string]map[string]int
 }
 
-// tryFlip flips one bit in a file of a stopped node of XB, a different bit each round, and starts
-// the node. The other nodes keep running and their log grows. The node's files are restored before
-// the next round.
-func tryFlip(ctx context.Context, x *trial) error {
+// testBitFlip flips one bit in a file of a stopped node of XB, a different bit each round, and
+// starts the node. The other nodes keep running and their log grows. The node's files are restored
+// before the next round.
+func testBitFlip(ctx context.Context, x *trial) error {
 	if err := x.w.startAndAwaitReady(ctx); err != nil {
 		return err
 	}
 	if err := x.fillLog(ctx); err != nil {
 		return err
 	}
-	f := &flipTrial{trial: x, came: map[string]map[string]int{}}
+	f := &bitFlipTrial{trial: x, came: map[string]map[string]int{}}
 	if err := f.saveLogs(ctx); err != nil {
 		return err
 	}
 	for i := range x.Rounds {
 		n := x.xb.Nodes[x.chance.IntN(len(x.xb.Nodes))]
-		if err := f.round(ctx, n); err != nil {
+		if err := f.runRound(ctx, n); err != nil {
 			return fmt.Errorf("round %d: %w", i+1, err)
 		}
 	}
@@ -86,7 +86,7 @@ func (x *trial) sendText(ctx context.Context) error {
 }
 
 // saveLogs saves both logs and stops XA's last node. From then on the test impersonates XA.
-func (f *flipTrial) saveLogs(ctx context.Context) (err error) {
+func (f *bitFlipTrial) saveLogs(ctx context.Context) (err error) {
 	if f.logs, err = f.w.exportAndAudit(ctx, filepath.Join(f.Dir, "exports")); err != nil {
 		return err
 	}
@@ -108,8 +108,8 @@ type flip struct {
 
 func (p flip) String() string { return fmt.Sprintf("%s, byte %d, bit %d", p.file, p.at, p.bit) }
 
-// round corrupts a node, checks its behaviour, and restores it.
-func (f *flipTrial) round(ctx context.Context, n *Node) error {
+// runRound corrupts a node, checks its behaviour, and restores it.
+func (f *bitFlipTrial) runRound(ctx context.Context, n *Node) error {
 	if err := n.Stop(); err != nil {
 		return err
 	}
@@ -125,7 +125,7 @@ func (f *flipTrial) round(ctx context.Context, n *Node) error {
 	if err != nil {
 		return err
 	}
-	came, err := f.observeDamaged(ctx, n, logged)
+	came, err := f.observeDamagedNode(ctx, n, logged)
 	if err != nil {
 		return fmt.Errorf("%s: %s: %w", n.Name, p, err)
 	}
@@ -138,7 +138,7 @@ func (f *flipTrial) round(ctx context.Context, n *Node) error {
 	}
 	// The other nodes must have all entries that the damaged node helped to commit, before the
 	// damaged node gets its old files back.
-	if err := f.othersAgree(ctx, n); err != nil {
+	if err := f.awaitOthersAgree(ctx, n); err != nil {
 		return err
 	}
 	if err := errors.Join(os.RemoveAll(n.data()), os.Rename(sound, n.data())); err != nil {
@@ -152,12 +152,12 @@ func (f *flipTrial) round(ctx context.Context, n *Node) error {
 
 // flipBit flips one bit of a byte that is not zero, since unwritten bytes are never read. Each kind
 // of file is equally likely.
-func (f *flipTrial) flipBit(dir string) (p flip, err error) {
+func (f *bitFlipTrial) flipBit(dir string) (p flip, err error) {
 	kinds := map[string][]string{}
 	err = filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
 		if err == nil && d.Type().IsRegular() {
 			if info, err := d.Info(); err == nil && info.Size() > 0 {
-				kind := kindOf(strings.TrimPrefix(path, dir+"/"))
+				kind := dataFileKind(strings.TrimPrefix(path, dir+"/"))
 				kinds[kind] = append(kinds[kind], path)
 			}
 		}
@@ -185,8 +185,8 @@ func (f *flipTrial) flipBit(dir string) (p flip, err error) {
 	return p, os.WriteFile(path, b, 0o600)
 }
 
-// kindOf returns the kind of a file below a node's data directory.
-func kindOf(path string) string {
+// dataFileKind returns the kind of a file below a node's data directory.
+func dataFileKind(path string) string {
 	parts := strings.Split(path, "/")
 	if ext := filepath.Ext(path); len(parts) > 2 && parts[1] == "log" && ext != "" {
 		return "raft/log" + ext
@@ -197,10 +197,10 @@ func kindOf(path string) string {
 	return strings.Join(parts[:min(2, len(parts))], "/")
 }
 
-// observeDamaged starts a corrupted node and classifies its behaviour: it either exits with a
+// observeDamagedNode starts a corrupted node and classifies its behaviour: it either exits with a
 // reason, or runs and serves only correct data. In the second case only its log output tells a
 // repaired flip from one in bytes that were never read.
-func (f *flipTrial) observeDamaged(ctx context.Context, n *Node, logged int64) (string, error) {
+func (f *bitFlipTrial) observeDamagedNode(ctx context.Context, n *Node, logged int64) (string, error) {
 	if err := n.Start(ctx); err != nil {
 		said, err := n.logSince(logged)
 		if err == nil && (strings.TrimSpace(said) == "" || strings.Contains(said, "goroutine ")) {
@@ -245,7 +245,7 @@ func (f *flipTrial) observeDamaged(ctx context.Context, n *Node, logged int64) (
 }
 
 // checkLogsEqual returns an error unless the nodes have a leader and the same log.
-func (f *flipTrial) checkLogsEqual(ctx context.Context, nodes ...*Node) error {
+func (f *bitFlipTrial) checkLogsEqual(ctx context.Context, nodes ...*Node) error {
 	return checkLogsEqual(ctx, nodes, func(s *desk.StatusView) error {
 		if s.Leader == "" {
 			return errors.New("it has no leader")
@@ -254,14 +254,14 @@ func (f *flipTrial) checkLogsEqual(ctx context.Context, nodes ...*Node) error {
 	})
 }
 
-// othersAgree waits until the two undamaged nodes have the same log.
-func (f *flipTrial) othersAgree(ctx context.Context, but *Node) error {
-	return pollUntil(ctx, "the others have one log", func() error { return f.checkLogsEqual(ctx, f.xb.others(but)...) })
+// awaitOthersAgree waits until the two undamaged nodes have the same log.
+func (f *bitFlipTrial) awaitOthersAgree(ctx context.Context, but *Node) error {
+	return pollUntil(ctx, "the others have one log", func() error { return f.checkLogsEqual(ctx, f.xb.otherNodes(but)...) })
 }
 
 // checkServedData fetches the whole log and some receipts from a corrupted node and compares them
 // with the correct ones. A refusal is acceptable; wrong data is not.
-func (f *flipTrial) checkServedData(ctx context.Context, n *Node) error {
+func (f *bitFlipTrial) checkServedData(ctx context.Context, n *Node) error {
 	dir := filepath.Join(f.w.Dir, "damaged")
 	defer os.RemoveAll(dir)
 	var entries [][]byte
@@ -290,7 +290,7 @@ func (f *flipTrial) checkServedData(ctx context.Context, n *Node) error {
 }
 
 // checkReceipts requests some receipts again from one node.
-func (f *flipTrial) checkReceipts(ctx context.Context, n *Node) error {
+func (f *bitFlipTrial) checkReceipts(ctx context.Context, n *Node) error {
 	k, err := newFakePeer(f.w, f.xa.Nodes[2])
 	if err != nil {
 		return err

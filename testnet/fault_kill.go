@@ -15,17 +15,17 @@ import (
 
 // killSender kills XA's leader after it commits an alert and before the delivery.
 func killSender(ctx context.Context, x *trial, round int) error {
-	return x.killBetween(ctx, x.xa, x.xb, round, desk.EventAccepted)
+	return x.killLeaderAfterCommit(ctx, x.xa, x.xb, round, desk.EventAccepted)
 }
 
 // killReceiver kills XB's leader after it commits an alert and before the receipt leaves.
 func killReceiver(ctx context.Context, x *trial, round int) error {
-	return x.killBetween(ctx, x.xb, x.xa, round, desk.EventReceived)
+	return x.killLeaderAfterCommit(ctx, x.xb, x.xa, round, desk.EventReceived)
 }
 
-// killBetween kills the leader of a party after the commit that the event reports, and before the
-// next message to the other party.
-func (x *trial) killBetween(ctx context.Context, from, to *Party, round int, on desk.EventType) error {
+// killLeaderAfterCommit kills the leader of a party after the commit that the event reports, and
+// before the next message to the other party.
+func (x *trial) killLeaderAfterCommit(ctx context.Context, from, to *Party, round int, on desk.EventType) error {
 	leader, err := from.Leader(ctx, nil)
 	if err != nil {
 		return err
@@ -35,13 +35,13 @@ func (x *trial) killBetween(ctx context.Context, from, to *Party, round int, on 
 		return err
 	}
 	if round%2 == 0 {
-		x.cutBetween(from, to)
+		x.dropPacketsBetween(from, to)
 	}
 	return x.killOnEvent(ctx, leader, from.otherNode(leader), on, st)
 }
 
-// cutBetween drops every packet from one party to another.
-func (x *trial) cutBetween(from, to *Party) {
+// dropPacketsBetween drops every packet from one party to another.
+func (x *trial) dropPacketsBetween(from, to *Party) {
 	for _, a := range from.Nodes {
 		for _, b := range to.Nodes {
 			x.w.Cut(a, b)
@@ -57,7 +57,7 @@ func (x *trial) killOnEvent(ctx context.Context, victim, ear *Node, on desk.Even
 		return err
 	}
 	defer end()
-	err = x.whileSubmitted(ctx, st, func() error {
+	err = x.runDuringSubmit(ctx, st, func() error {
 		defer x.w.Mend()
 		if _, err := w.Wait(ctx, fmt.Sprintf("%s says %s", ear.Name, on), matchEvent(on, st.ID)); err != nil {
 			return err

@@ -27,21 +27,21 @@ type step struct {
 	do func(*matrixCase, context.Context) error
 }
 
-func ofXA(x *trial) *Party { return x.xa }
-func ofXB(x *trial) *Party { return x.xb }
+func partyXA(x *trial) *Party { return x.xa }
+func partyXB(x *trial) *Party { return x.xb }
 
 var steps = []step{
-	{"detect", ofXA, nil, (*matrixCase).detect},
-	{"assess", ofXA, nil, (*matrixCase).assess},
-	{"draft", ofXA, nil, (*matrixCase).draft},
-	{"submit", ofXA, nil, (*matrixCase).submit},
-	{"deliver", ofXA, (*matrixCase).awaitAccepted, nil},
-	{"receive", ofXB, (*matrixCase).awaitAccepted, nil},
-	{"receipt", ofXA, (*matrixCase).awaitReceived, nil},
-	{"alarm", ofXB, (*matrixCase).awaitReceived, nil},
-	{"acknowledge", ofXB, nil, (*matrixCase).acknowledge},
-	{"escalate", ofXB, (*matrixCase).awaitDeputyPaged, (*matrixCase).awaitOverdue},
-	{"replay", ofXB, nil, (*matrixCase).exportAndAudit},
+	{"detect", partyXA, nil, (*matrixCase).detect},
+	{"assess", partyXA, nil, (*matrixCase).assess},
+	{"draft", partyXA, nil, (*matrixCase).draft},
+	{"submit", partyXA, nil, (*matrixCase).submit},
+	{"deliver", partyXA, (*matrixCase).awaitAccepted, nil},
+	{"receive", partyXB, (*matrixCase).awaitAccepted, nil},
+	{"receipt", partyXA, (*matrixCase).awaitReceived, nil},
+	{"alarm", partyXB, (*matrixCase).awaitReceived, nil},
+	{"acknowledge", partyXB, nil, (*matrixCase).acknowledge},
+	{"escalate", partyXB, (*matrixCase).awaitDeputyPaged, (*matrixCase).awaitOverdue},
+	{"replay", partyXB, nil, (*matrixCase).exportAndAudit},
 }
 
 // faultKind is one kind of fault that can be injected into a node.
@@ -57,14 +57,14 @@ var faultKinds = []faultKind{
 		func(context.Context, *trial, *Node) error { return nil }},
 	{"freeze", func(_ context.Context, _ *trial, n *Node) error { return n.Freeze() },
 		func(_ context.Context, _ *trial, n *Node) error { return n.Thaw() }},
-	{"mute", func(_ context.Context, x *trial, n *Node) error { x.isolate(n, true); return nil },
+	{"mute", func(_ context.Context, x *trial, n *Node) error { x.isolateNode(n, true); return nil },
 		func(_ context.Context, x *trial, _ *Node) error { x.w.Mend(); return nil }},
-	{"deafen", func(_ context.Context, x *trial, n *Node) error { x.isolate(n, false); return nil },
+	{"deafen", func(_ context.Context, x *trial, n *Node) error { x.isolateNode(n, false); return nil },
 		func(_ context.Context, x *trial, _ *Node) error { x.w.Mend(); return nil }},
 }
 
-// isolate drops all packets from a node if says is true, otherwise all packets to it.
-func (x *trial) isolate(n *Node, says bool) {
+// isolateNode drops all packets from a node if says is true, otherwise all packets to it.
+func (x *trial) isolateNode(n *Node, says bool) {
 	for _, other := range x.w.nodes() {
 		switch {
 		case other == n:
@@ -80,9 +80,9 @@ func (x *trial) isolate(n *Node, says bool) {
 // on a follower.
 var fullMatrix = len(steps) * len(faultKinds) * 2
 
-// tryMatrix plays one case in each round, each with another combination of the matrix, in random
-// order.
-func tryMatrix(ctx context.Context, x *trial, round int) error {
+// testFaultMatrix plays one case in each round, each with another combination of the matrix, in
+// random order.
+func testFaultMatrix(ctx context.Context, x *trial, round int) error {
 	if round%fullMatrix == 0 {
 		x.order = x.chance.Perm(fullMatrix)
 	}

@@ -11,11 +11,11 @@ import (
 	"example.org/hotline/hotline/sleep"
 )
 
-// tryPower repeatedly cuts the power of all three nodes of a party at once, alternating between the
-// parties. Their shared disk loses all unsynced data, and the nodes are killed. The cut comes, in
-// turn: after an alert's receipt is committed, after its reception is committed, after its
+// testPowerCut repeatedly cuts the power of all three nodes of a party at once, alternating between
+// the parties. Their shared disk loses all unsynced data, and the nodes are killed. The cut comes,
+// in turn: after an alert's receipt is committed, after its reception is committed, after its
 // acceptance, and a few milliseconds after its submission.
-func tryPower(ctx context.Context, x *trial) error {
+func testPowerCut(ctx context.Context, x *trial) error {
 	disks := map[*Party]*disk{}
 	for _, p := range x.w.Parties {
 		d, err := x.newDisk(ctx, "disk-"+string(p.Code), p.Nodes...)
@@ -24,7 +24,7 @@ func tryPower(ctx context.Context, x *trial) error {
 		}
 		disks[p] = d
 	}
-	return rounds(func(ctx context.Context, x *trial, round int) error {
+	return repeatRounds(func(ctx context.Context, x *trial, round int) error {
 		p := x.w.Parties[(x.Rounds-1-round)%2] // the last round is XA's, which holds the receipts
 		return x.cutPowerDuringAlert(ctx, p, disks[p], round/2%4)
 	})(ctx, x)
@@ -49,7 +49,7 @@ func (x *trial) cutPowerDuringAlert(ctx context.Context, p *Party, d *disk, mome
 		return err
 	}
 	defer end()
-	err = x.whileSubmitted(ctx, st, func() error {
+	err = x.runDuringSubmit(ctx, st, func() error {
 		if moment == 3 {
 			sleep.For(ctx, time.Duration(x.chance.Int64N(int64(20*time.Millisecond))))
 		} else if _, err := w.Wait(ctx, fmt.Sprintf("%s says %s", ear.Name, on), matchEvent(on, st.ID)); err != nil {

@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline/sleep"
 )
 
-// Limits of tryReach.
+// Limits of testReceiverFailover.
 const (
 	// target for 99% of FLASH alerts, from submission to the committed receipt
 	reachWithin = 2 * time.Second
@@ -21,12 +21,12 @@ const (
 	reachJudged = 50                    // with fewer rounds the 99th percentile is not judged
 )
 
-// tryReach kills XB's leader around the moment at which XA submits a FLASH alert, and measures the
-// time until XA's log holds the receipt. In even rounds the leader dies before the submission, in
-// odd rounds during the delivery.
-func tryReach(ctx context.Context, x *trial) error {
+// testReceiverFailover kills XB's leader around the moment at which XA submits a FLASH alert, and
+// measures the time until XA's log holds the receipt. In even rounds the leader dies before the
+// submission, in odd rounds during the delivery.
+func testReceiverFailover(ctx context.Context, x *trial) error {
 	var before, during []time.Duration
-	err := rounds(func(ctx context.Context, x *trial, round int) error {
+	err := repeatRounds(func(ctx context.Context, x *trial, round int) error {
 		list, kill := &before, -time.Duration(x.chance.Int64N(int64(reachBefore)))
 		if round%2 == 1 {
 			list, kill = &during, time.Duration(x.chance.Int64N(int64(reachDuring)))

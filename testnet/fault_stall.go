@@ -15,9 +15,9 @@ import (
 // leader.
 const replacedWithin = 5 * time.Second
 
-// tryStall blocks the disk of XA's leader and submits a statement at another node. Each node has a
-// disk of its own.
-func tryStall(ctx context.Context, x *trial) error {
+// testDiskStall blocks the disk of XA's leader and submits a statement at another node. Each node
+// has a disk of its own.
+func testDiskStall(ctx context.Context, x *trial) error {
 	disks := map[*Node]*disk{}
 	for _, n := range x.xa.Nodes {
 		d, err := x.newDisk(ctx, "disk-"+n.Name, n)
@@ -26,7 +26,7 @@ func tryStall(ctx context.Context, x *trial) error {
 		}
 		disks[n] = d
 	}
-	err := rounds(func(ctx context.Context, x *trial, _ int) error {
+	err := repeatRounds(func(ctx context.Context, x *trial, _ int) error {
 		leader, err := x.xa.Leader(ctx, nil)
 		if err != nil {
 			return err
@@ -35,7 +35,7 @@ func tryStall(ctx context.Context, x *trial) error {
 	})(ctx, x)
 	if err == nil {
 		x.Tell("from the stall of the leader's disk to the next commit: %s; %s; each stalled leader stopped itself",
-			formatPercentiles(x.commits), describeSlower(x.commits, replacedWithin))
+			formatPercentiles(x.commits), describeOverLimit(x.commits, replacedWithin))
 	}
 	return err
 }
@@ -72,7 +72,7 @@ func (x *trial) stallLeader(ctx context.Context, n *Node, d *disk) error {
 
 // commitViaOtherNode lets XA commit a statement through another node than n, and records the time.
 func (x *trial) commitViaOtherNode(ctx context.Context, n *Node) error {
-	o := x.xa.Officer("O1").connectedTo(x.xa.otherNode(n))
+	o := x.xa.Officer("O1").withNodes(x.xa.otherNode(n))
 	defer o.close()
 	st, err := o.Sign(Letter{Kind: hotline.KindText, Precedence: hotline.Routine, To: []hotline.Party{x.xb.Code},
 		Body: &hotline.Note{Text: "Are you there?"}})

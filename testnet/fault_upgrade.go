@@ -16,8 +16,8 @@ import (
 // repository.
 const releasedCommit = "fc86785"
 
-// needsReleased returns an error unless the sources of the released version are here.
-func needsReleased() error { return needsCommit(releasedCommit) }
+// checkReleasedSources returns an error unless the sources of the released version are here.
+func checkReleasedSources() error { return needsCommit(releasedCommit) }
 
 func needsCommit(commit string) error {
 	ctx := context.Background()
@@ -59,9 +59,9 @@ func buildCommit(ctx context.Context, dir, commit string, programs ...string) er
 	return nil
 }
 
-// tryUpgrade tests a rolling upgrade and rollback. XA starts on the released version; under traffic
-// each node is moved to this version, the leader last, and then back.
-func tryUpgrade(ctx context.Context, x *trial) error {
+// testRollingUpgrade tests a rolling upgrade and rollback. XA starts on the released version; under
+// traffic each node is moved to this version, the leader last, and then back.
+func testRollingUpgrade(ctx context.Context, x *trial) error {
 	released := filepath.Join(x.Dir, "released", "testnet")
 	if err := buildCommit(ctx, filepath.Dir(released), releasedCommit, "testnet"); err != nil {
 		return err
@@ -72,7 +72,7 @@ func tryUpgrade(ctx context.Context, x *trial) error {
 			return err
 		}
 	}
-	return x.w.whileUp(ctx, func(ctx context.Context) error {
+	return x.w.runWhileNodesUp(ctx, func(ctx context.Context) error {
 		if err := x.w.startAndAwaitReady(ctx); err != nil {
 			return err
 		}
@@ -82,7 +82,7 @@ func tryUpgrade(ctx context.Context, x *trial) error {
 				program []string
 			}{{"this version", nil}, {"the released version", []string{released, "node"}}} {
 				x.Tell("round %d: XA changes to %s", i+1, version.name)
-				if err := x.underTraffic(ctx, func() error {
+				if err := x.runUnderTraffic(ctx, func() error {
 					return x.rollingRestart(ctx, version.program)
 				}); err != nil {
 					return fmt.Errorf("round %d, change to %s: %w", i+1, version.name, err)
@@ -95,7 +95,7 @@ func tryUpgrade(ctx context.Context, x *trial) error {
 
 // writeReleasedConfig writes a configuration with keys that every release knows.
 func (n *Node) writeReleasedConfig() error {
-	c := n.network.configOf(n.party, n)
+	c := n.network.nodeConfig(n.party, n)
 	return writeTOML(n.config,
 		map[string]any{"party": c.Party, "node": c.Node, "data": c.Data, "listen": c.Listen, "documents": c.Documents,
 			"keys":  map[string]any{"dir": c.Keys.Dir, "passphrase": c.Keys.Passphrase},
@@ -109,7 +109,7 @@ func (x *trial) rollingRestart(ctx context.Context, program []string) error {
 	if err != nil {
 		return err
 	}
-	for _, n := range append(x.xa.others(leader), leader) {
+	for _, n := range append(x.xa.otherNodes(leader), leader) {
 		if err := n.Stop(); err != nil {
 			return err
 		}
@@ -138,8 +138,9 @@ func (x *trial) checkCaughtUp(ctx context.Context, n *Node) error {
 	return err
 }
 
-// underTraffic submits one alert after the other while act runs, and returns when both have ended.
-func (x *trial) underTraffic(ctx context.Context, act func() error) error {
+// runUnderTraffic submits one alert after the other while act runs, and returns when both have
+// ended.
+func (x *trial) runUnderTraffic(ctx context.Context, act func() error) error {
 	stop, sent := make(chan struct{}), make(chan error, 1)
 	go func() { // this goroutine ends soon after being stopped, and is awaited below
 		for {

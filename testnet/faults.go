@@ -31,21 +31,21 @@ type Fault struct {
 // Faults lists all fault-injection tests.
 var Faults = []Fault{
 	{Name: "sender", Promise: "an alert that XA committed reaches XB once, whoever of XA is killed before it is delivered",
-		Rounds: 50, run: rounds(killSender)},
-	{Name: "receiver", Promise: "an alert that XB committed stands there once, with one receipt, whoever of XB is killed before the receipt leaves", Rounds: 50, run: rounds(killReceiver)},
+		Rounds: 50, run: repeatRounds(killSender)},
+	{Name: "receiver", Promise: "an alert that XB committed stands there once, with one receipt, whoever of XB is killed before the receipt leaves", Rounds: 50, run: repeatRounds(killReceiver)},
 	{Name: "matrix", Promise: "whatever befalls one node at whatever step of a case, the case goes on, and all is well soon after",
-		Rounds: fullMatrix, run: rounds(tryMatrix)},
+		Rounds: fullMatrix, run: repeatRounds(testFaultMatrix)},
 	{Name: "power", Promise: "what a party has receipted, or holds a receipt for, survives that all its nodes lose power at once",
-		Rounds: 50, Needs: needsDisk, run: tryPower},
+		Rounds: 50, Needs: needsDisk, run: testPowerCut},
 	{Name: "stall", Promise: "a leader whose disk stalls stops itself, and another commits within 5 s",
-		Rounds: 20, Needs: needsDisk, tune: useDefaultTiming, run: tryStall},
+		Rounds: 20, Needs: needsDisk, tune: useDefaultTiming, run: testDiskStall},
 	{Name: "flip", Promise: "a bit that flips in a file of one node reaches no other node, is never signed, and is told of",
-		Rounds: 500, direct: true, tune: snapshotOften, run: tryFlip},
-	{Name: "reach", Promise: "a FLASH alert has XB's receipt within 2 s, although XB's leader dies up to 3 s before it is submitted, or while it is delivered", Rounds: 50, direct: true, tune: useDefaultTiming, run: tryReach},
+		Rounds: 500, direct: true, tune: useFrequentSnapshots, run: testBitFlip},
+	{Name: "reach", Promise: "a FLASH alert has XB's receipt within 2 s, although XB's leader dies up to 3 s before it is submitted, or while it is delivered", Rounds: 50, direct: true, tune: useDefaultTiming, run: testReceiverFailover},
 	{Name: "failover", Promise: "a group whose leader dies commits again; how soon is measured",
-		Rounds: 30, direct: true, tune: useDefaultTiming, run: tryFailover},
+		Rounds: 30, direct: true, tune: useDefaultTiming, run: testFailover},
 	{Name: "upgrade", Promise: "a group changes from the released version to this one and back, node by node under traffic, and loses no alert",
-		Rounds: 1, Needs: needsReleased, direct: true, run: tryUpgrade},
+		Rounds: 1, Needs: checkReleasedSources, direct: true, run: testRollingUpgrade},
 }
 
 // FaultRun holds the settings of one trial.
@@ -131,11 +131,11 @@ func (x *trial) cleanUp() error {
 	return errors.Join(errs...)
 }
 
-// rounds returns a trial that repeats one round on a running network and checks the logs at the
-// end.
-func rounds(round func(context.Context, *trial, int) error) func(context.Context, *trial) error {
+// repeatRounds returns a trial that repeats one round on a running network and checks the logs at
+// the end.
+func repeatRounds(round func(context.Context, *trial, int) error) func(context.Context, *trial) error {
 	return func(ctx context.Context, x *trial) error {
-		return x.w.whileUp(ctx, func(ctx context.Context) error {
+		return x.w.runWhileNodesUp(ctx, func(ctx context.Context) error {
 			if err := x.w.startAndAwaitReady(ctx); err != nil {
 				return err
 			}
@@ -223,7 +223,7 @@ const requestTimeout = 3 * time.Second
 func (n *Node) status(ctx context.Context) (*desk.StatusView, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, requestTimeout, fmt.Errorf("%s does not answer", n.Name))
 	defer cancel()
-	auditor := n.party.Officer("U1").connectedTo(n)
+	auditor := n.party.Officer("U1").withNodes(n)
 	defer auditor.close()
 	return auditor.Status(ctx)
 }
@@ -264,9 +264,9 @@ func (o *Officer) submitWithRetry(ctx context.Context, st *hotline.Statement) (r
 	return errors.Join(refused, err)
 }
 
-// whileSubmitted submits a statement of XA in the background, calls f meanwhile, and waits for
+// runDuringSubmit submits a statement of XA in the background, calls f meanwhile, and waits for
 // both.
-func (x *trial) whileSubmitted(ctx context.Context, st *hotline.Statement, f func() error) error {
+func (x *trial) runDuringSubmit(ctx context.Context, st *hotline.Statement, f func() error) error {
 	submitted := make(chan error, 1)
 	go func() { submitted <- x.xa.Officer("O1").submitWithRetry(ctx, st) }()
 	err := f()
@@ -332,17 +332,17 @@ func (x *trial) countersign(st *hotline.Statement) (*hotline.Statement, error) {
 	return hotline.Parse(raw)
 }
 
-// others returns the nodes of the party without n.
-func (p *Party) others(n *Node) []*Node {
+// otherNodes returns the nodes of the party without n.
+func (p *Party) otherNodes(n *Node) []*Node {
 	return slices.DeleteFunc(slices.Clone(p.Nodes), func(other *Node) bool { return other == n })
 }
 
 // otherNode returns a node of the party other than n. The party must have one.
-func (p *Party) otherNode(n *Node) *Node { return p.others(n)[0] }
+func (p *Party) otherNode(n *Node) *Node { return p.otherNodes(n)[0] }
 
 // startWatch starts a watch at a node that no fault will hit.
 func (x *trial) startWatch(ctx context.Context, n *Node) (w *Watch, end func(), err error) {
-	o := n.party.Officer("U1").connectedTo(n)
+	o := n.party.Officer("U1").withNodes(n)
 	if w, err = o.Watch(ctx); err != nil {
 		o.close()
 		return nil, nil, err
@@ -442,11 +442,11 @@ func (x *trial) report(l Logs, again int) {
 	}
 	x.Tell("%d rounds: %d alerts, each stored and receipted once; %d receipts asked for again, the same to the byte; %d clocks fired once and not early; logs of %d and %d entries agree on all nodes and with the auditor",
 		x.Rounds, len(x.alerts), again, due, len(l[x.xa.Code]), len(l[x.xb.Code]))
-	x.Tell("well again after a fault: %s; %s", formatPercentiles(x.took), describeSlower(x.took, healthyWithin))
+	x.Tell("well again after a fault: %s; %s", formatPercentiles(x.took), describeOverLimit(x.took, healthyWithin))
 }
 
-// describeSlower describes how many of the durations exceed a limit.
-func describeSlower(list []time.Duration, than time.Duration) string {
+// describeOverLimit describes how many of the durations exceed a limit.
+func describeOverLimit(list []time.Duration, than time.Duration) string {
 	n := 0
 	for _, d := range list {
 		if d > than {

@@ -28,20 +28,20 @@ type Lifetime struct {
 // other job.
 type lifetimeJob struct {
 	name, what string
-	play       func(*lifetimeRun)
+	play       func(*lifetimeScenario)
 }
 
 var lifetimeJobs = []lifetimeJob{
-	{"renew", "all officers' keys near their end, end, and are renewed", (*lifetimeRun).renewKeys},
-	{"ceremony", "the ceremony machine's clock is a day fast", (*lifetimeRun).ceremonyWithFastClock},
-	{"officer", "an officer on the ladder is added, suspended and removed", (*lifetimeRun).officerComesAndGoes},
-	{"replace", "the leader's machine is lost, and replaced at the same address", (*lifetimeRun).replaceMachine},
-	{"move", "a machine is replaced at a new address, and the new node leads", (*lifetimeRun).moveMachine},
-	{"rotate", "the group's keys are rotated, and a retired key is destroyed", (*lifetimeRun).rotateKeys},
-	{"recover", "all disks are lost, and the backup is old", (*lifetimeRun).recoverFromLoss},
-	{"clock", "a single node's clock jumps 30 days ahead", (*lifetimeRun).clockJumps},
-	{"disk", "a node's disk fills", (*lifetimeRun).diskFills},
-	{"flood", "1,400 FLASH alerts hide no true FLASH of a third party", (*lifetimeRun).flood},
+	{"renew", "all officers' keys near their end, end, and are renewed", (*lifetimeScenario).renewKeys},
+	{"ceremony", "the ceremony machine's clock is a day fast", (*lifetimeScenario).ceremonyWithFastClock},
+	{"officer", "an officer on the ladder is added, suspended and removed", (*lifetimeScenario).addAndRemoveOfficer},
+	{"replace", "the leader's machine is lost, and replaced at the same address", (*lifetimeScenario).replaceMachine},
+	{"move", "a machine is replaced at a new address, and the new node leads", (*lifetimeScenario).moveMachine},
+	{"rotate", "the group's keys are rotated, and a retired key is destroyed", (*lifetimeScenario).rotateKeys},
+	{"recover", "all disks are lost, and the backup is old", (*lifetimeScenario).recoverFromLoss},
+	{"clock", "a single node's clock jumps 30 days ahead", (*lifetimeScenario).playClockJump},
+	{"disk", "a node's disk fills", (*lifetimeScenario).playFullDisk},
+	{"flood", "1,400 FLASH alerts hide no true FLASH of a third party", (*lifetimeScenario).playFlood},
 }
 
 // Jobs returns a line for each job, with its name.
@@ -78,19 +78,19 @@ func (t *Lifetime) Play(ctx context.Context, out io.Writer) error {
 	}
 	ctx, cancel := context.WithTimeoutCause(ctx, lifetimeLimit, fmt.Errorf("not over after %v", lifetimeLimit))
 	defer cancel()
-	l := &lifetimeRun{dir: dir, out: out, begun: time.Now(), directory: 1}
+	l := &lifetimeScenario{dir: dir, out: out, begun: time.Now(), directory: 1}
 	l.ctx, l.fail = context.WithCancelCause(ctx)
 	defer l.fail(nil)
 	if err := l.open(); err != nil {
 		return errors.Join(err, l.close())
 	}
-	l.job("install", "three parties sign a convention, and start their nodes", (*lifetimeRun).install)
+	l.runJob("install", "three parties sign a convention, and start their nodes", (*lifetimeScenario).install)
 	for _, j := range lifetimeJobs {
 		if len(t.Only) == 0 || slices.Contains(t.Only, j.name) {
-			l.job(j.name, j.what, j.play)
+			l.runJob(j.name, j.what, j.play)
 		}
 	}
-	l.heading("audit", "both verifiers check all logs")
+	l.printHeading("audit", "both verifiers check all logs")
 	l.audit()
 	if err := errors.Join(context.Cause(l.ctx), l.close()); err != nil {
 		return err
@@ -99,9 +99,10 @@ func (t *Lifetime) Play(ctx context.Context, out io.Writer) error {
 	return nil
 }
 
-// lifetimeRun is one run of a Lifetime. Its first failure cancels ctx and turns all later steps
-// into no-ops, so that a job can be written without error checks, like its section of the runbook.
-type lifetimeRun struct {
+// lifetimeScenario is one run of a Lifetime. Its first failure cancels ctx and turns all later
+// steps into no-ops, so that a job can be written without error checks, like its section of the
+// runbook.
+type lifetimeScenario struct {
 	ctx   context.Context
 	fail  context.CancelCauseFunc
 	dir   string // the working directory of every command
@@ -109,7 +110,7 @@ type lifetimeRun struct {
 	begun time.Time
 
 	transcript *os.File
-	daemons    *lifelines
+	daemons    *daemonMonitor
 	pager      *pageInbox
 	disk       *disk // the test disk; nil until one is mounted
 
@@ -120,7 +121,7 @@ type lifetimeRun struct {
 	unplayed  string   // the skipped steps, for the final line of output
 }
 
-func (l *lifetimeRun) open() (err error) {
+func (l *lifetimeScenario) open() (err error) {
 	for _, name := range []string{"bin", "machines", "desks", "stick", "exports"} {
 		if err := os.Mkdir(l.path(name), 0o700); err != nil {
 			return err
@@ -129,18 +130,18 @@ func (l *lifetimeRun) open() (err error) {
 	if l.transcript, err = os.Create(l.path("commands.log")); err != nil {
 		return err
 	}
-	l.heading("build", "the programs, with clocks that this run can move")
-	if err := buildModified(l.ctx, l.path("bin"), lifetimeEdits, "hotline", "hotlined", "hotline-audit"); err != nil {
+	l.printHeading("build", "the programs, with clocks that this run can move")
+	if err := buildWithEdits(l.ctx, l.path("bin"), lifetimeEdits, "hotline", "hotlined", "hotline-audit"); err != nil {
 		return err
 	}
-	if l.daemons, err = newLifelines(l.daemonEnded); err != nil {
+	if l.daemons, err = newDaemonMonitor(l.failOnDaemonExit); err != nil {
 		return err
 	}
 	l.pager, err = newPageInbox()
 	return err
 }
 
-func (l *lifetimeRun) close() error {
+func (l *lifetimeScenario) close() error {
 	var errs []error
 	if l.daemons != nil {
 		errs = append(errs, l.daemons.close())
@@ -157,40 +158,40 @@ func (l *lifetimeRun) close() error {
 	return errors.Join(errs...)
 }
 
-func (l *lifetimeRun) job(name, what string, play func(*lifetimeRun)) {
+func (l *lifetimeScenario) runJob(name, what string, play func(*lifetimeScenario)) {
 	if l.failed() {
 		return
 	}
-	l.heading(name, what)
+	l.printHeading(name, what)
 	play(l)
 	l.awaitAllReady()
-	l.flashBothWays()
+	l.exchangeFlashWarnings()
 }
 
-func (l *lifetimeRun) path(names ...string) string {
+func (l *lifetimeScenario) path(names ...string) string {
 	return filepath.Join(l.dir, filepath.Join(names...))
 }
 
-func (l *lifetimeRun) failed() bool { return l.ctx.Err() != nil }
+func (l *lifetimeScenario) failed() bool { return l.ctx.Err() != nil }
 
-func (l *lifetimeRun) check(err error) {
+func (l *lifetimeScenario) failOnError(err error) {
 	if err != nil {
 		l.fail(err)
 	}
 }
 
-func (l *lifetimeRun) write(name, text string) {
-	l.check(os.WriteFile(l.path(name), []byte(text), 0o600))
+func (l *lifetimeScenario) writeFile(name, text string) {
+	l.failOnError(os.WriteFile(l.path(name), []byte(text), 0o600))
 }
 
-func (l *lifetimeRun) heading(name, what string) {
+func (l *lifetimeScenario) printHeading(name, what string) {
 	if !l.failed() {
 		fmt.Fprintf(io.MultiWriter(l.out, l.transcript), "%s: %s\n", name, what)
 	}
 }
 
 // printStep prints a step that has succeeded.
-func (l *lifetimeRun) printStep(format string, args ...any) {
+func (l *lifetimeScenario) printStep(format string, args ...any) {
 	if !l.failed() {
 		fmt.Fprintf(io.MultiWriter(l.out, l.transcript), "%5.0f s  %s\n", time.Since(l.begun).Seconds(),
 			fmt.Sprintf(format, args...))
@@ -198,15 +199,15 @@ func (l *lifetimeRun) printStep(format string, args ...any) {
 }
 
 // await asks until ask returns nil, for at most waitLimit.
-func (l *lifetimeRun) await(what string, ask func() error) {
+func (l *lifetimeScenario) await(what string, ask func() error) {
 	if !l.failed() {
-		l.check(pollEvery(l.ctx, 200*time.Millisecond, what, ask))
+		l.failOnError(pollEvery(l.ctx, 200*time.Millisecond, what, ask))
 	}
 }
 
 // skipIfMissing reports whether a step must be skipped because of the error missing, and says so.
 // If the environment variable named by required is set, the run fails instead.
-func (l *lifetimeRun) skipIfMissing(step, required string, missing error) bool {
+func (l *lifetimeScenario) skipIfMissing(step, required string, missing error) bool {
 	if missing == nil {
 		return false
 	}
@@ -219,12 +220,12 @@ func (l *lifetimeRun) skipIfMissing(step, required string, missing error) bool {
 }
 
 // install runs the runbook's "Install a group" and "Wake people".
-func (l *lifetimeRun) install() {
+func (l *lifetimeScenario) install() {
 	addrs, err := freePorts(5)
-	if l.check(err); l.failed() {
+	if l.failOnError(err); l.failed() {
 		return
 	}
-	l.write("passphrase", Passphrase+"\n")
+	l.writeFile("passphrase", Passphrase+"\n")
 	for _, args := range []string{
 		"--party XB --node " + addrs[3],
 		"--party XC --node " + addrs[4],
@@ -233,21 +234,21 @@ func (l *lifetimeRun) install() {
 		"XB --from XA/public", "XC --from XB/public", "XB --from XC/public",
 		"XA --from XB/public", "XB --from XA/public", "XC --from XA/public",
 	} {
-		l.must(l.command(safe, "hotline setup --no-start "+args))
+		l.mustRun(l.command(safe, "hotline setup --no-start "+args))
 	}
 	l.printStep("hotline setup has made XA, XB and XC")
 	l.xa = []string{"XA-1", "XA-2", "XA-3"}
 	for _, party := range []string{"XA", "XB", "XC"} {
-		l.giveHome(party + "-O1")
-		l.giveHome(party + "-R1")
+		l.moveHomeToDesk(party + "-O1")
+		l.moveHomeToDesk(party + "-R1")
 	}
 	for _, node := range l.nodes() {
 		l.moveToMachine(node)
-		settings, err := os.ReadFile(l.path(configOf(node)))
-		l.check(err)
-		l.write(filepath.Join(folderOf(node), "page-secret"), l.pager.secret+"\n")
-		l.write(configOf(node), string(settings)+fmt.Sprintf(addedSettings, l.pager.url))
-		l.runbook(node, "hotline node start XA-1 --new-group", "XA-1", folderOf(node)).succeeds()
+		settings, err := os.ReadFile(l.path(nodeConfigPath(node)))
+		l.failOnError(err)
+		l.writeFile(filepath.Join(nodeFolder(node), "page-secret"), l.pager.secret+"\n")
+		l.writeFile(nodeConfigPath(node), string(settings)+fmt.Sprintf(addedSettings, l.pager.url))
+		l.runbookCommand(node, "hotline node start XA-1 --new-group", "XA-1", nodeFolder(node)).expectSuccess()
 	}
 	l.awaitGroup()
 	l.setLadder("XA-O1")
@@ -268,17 +269,17 @@ secret = "file:page-secret"
 `
 
 // audit runs both verifiers on every log and expects no observations.
-func (l *lifetimeRun) audit() {
+func (l *lifetimeScenario) audit() {
 	logs := l.oldLogs
 	for _, party := range []string{"XA", "XB", "XC"} {
 		logs = append(logs, filepath.Join("exports", party))
-		l.must(l.command(party+"-R1", "hotline export "+logs[len(logs)-1]))
+		l.mustRun(l.command(party+"-R1", "hotline export "+logs[len(logs)-1]))
 	}
-	l.must(l.command("auditor", "hotline-audit replay "+strings.Join(logs, " ")))
+	l.mustRun(l.command("auditor", "hotline-audit replay "+strings.Join(logs, " ")))
 	l.printStep("hotline-audit has nothing to observe in %d logs", len(logs))
 
 	root, err := moduleDir(l.ctx)
-	l.check(err)
+	l.failOnError(err)
 	verifier := filepath.Join(root, "hotline", "testdata", "verifier")
 	node, err := exec.LookPath("node")
 	if err == nil {
@@ -290,7 +291,7 @@ func (l *lifetimeRun) audit() {
 	if l.skipIfMissing("the second verifier", "HOTLINE_VERIFIER_REQUIRED", err) {
 		return
 	}
-	l.check(forEachConcurrently(l.ctx, len(logs), len(logs), func(_ context.Context, i int) error {
+	l.failOnError(forEachConcurrently(l.ctx, len(logs), len(logs), func(_ context.Context, i int) error {
 		c := &programCall{life: l, where: "auditor", program: node,
 			args: []string{filepath.Join(verifier, "verify.mjs"), "export", logs[i]}}
 		_, err := c.run()

@@ -71,7 +71,7 @@ func (p *pageInbox) find(event page.Event, officer string, match func(receivedPa
 }
 
 // awaitPage waits for a page to an officer, and returns the node that sent it. statement may be "".
-func (l *lifetimeRun) awaitPage(event page.Event, officer, statement string) (node string) {
+func (l *lifetimeScenario) awaitPage(event page.Event, officer, statement string) (node string) {
 	l.await(officer+" is paged", func() error {
 		list := l.pager.find(event, officer, func(x receivedPage) bool { return x.Statement == statement })
 		if len(list) == 0 {
@@ -86,19 +86,19 @@ func (l *lifetimeRun) awaitPage(event page.Event, officer, statement string) (no
 // warning is a FLASH that was sent.
 type warning struct{ id, from, to, text string }
 
-// warn has the operator of a party send a FLASH.
-func (l *lifetimeRun) warn(from, to string) warning {
+// sendFlashWarning has the operator of a party send a FLASH.
+func (l *lifetimeScenario) sendFlashWarning(from, to string) warning {
 	w := warning{from: from, to: to, text: "Warning-" + rand.Text()[:8]}
 	sent, err := jsonOutput[struct{ ID string }](l.command(from+"-O1",
 		"hotline send text --precedence FLASH --language en",
 		"--to", to, "--text", w.text))
-	l.check(err)
+	l.failOnError(err)
 	w.id = sent.ID
 	return w
 }
 
-// awaitShown waits until a desk shows a statement with the given words.
-func (l *lifetimeRun) awaitShown(officer, id string, words ...string) {
+// awaitStatementAtDesk waits until a desk shows a statement with the given words.
+func (l *lifetimeScenario) awaitStatementAtDesk(officer, id string, words ...string) {
 	l.await(officer+" sees a statement", func() error {
 		return l.command(officer, "hotline show", id).expect(true, words...)
 	})
@@ -107,31 +107,31 @@ func (l *lifetimeRun) awaitShown(officer, id string, words ...string) {
 // answerWarning checks that an officer is paged about a warning, has the officer read and
 // acknowledge it, and waits until the sender has the acknowledgement. It returns the node that
 // paged.
-func (l *lifetimeRun) answerWarning(w warning, officer string) (node string) {
+func (l *lifetimeScenario) answerWarning(w warning, officer string) (node string) {
 	node = l.awaitPage(page.Due, officer, w.id)
-	l.awaitShown(officer, w.id, w.text)
-	l.must(l.command(officer, "hotline ack", w.id))
-	l.awaitShown(w.from+"-O1", w.id, "ACKNOWLEDGED")
+	l.awaitStatementAtDesk(officer, w.id, w.text)
+	l.mustRun(l.command(officer, "hotline ack", w.id))
+	l.awaitStatementAtDesk(w.from+"-O1", w.id, "ACKNOWLEDGED")
 	return node
 }
 
-// flash plays a FLASH from XB to an officer of XA, and returns it.
-func (l *lifetimeRun) flash(officer string) warning {
-	w := l.warn("XB", "XA")
+// playFlashWarning plays a FLASH from XB to an officer of XA, and returns it.
+func (l *lifetimeScenario) playFlashWarning(officer string) warning {
+	w := l.sendFlashWarning("XB", "XA")
 	node := l.answerWarning(w, officer)
 	l.printStep("FLASH from XB: %s pages %s, who reads and acknowledges it", node, officer)
 	return w
 }
 
-func (l *lifetimeRun) flashBothWays() {
-	l.answerWarning(l.warn("XA", "XB"), "XB-O1")
-	node := l.answerWarning(l.warn("XB", "XA"), "XA-O1")
+func (l *lifetimeScenario) exchangeFlashWarnings() {
+	l.answerWarning(l.sendFlashWarning("XA", "XB"), "XB-O1")
+	node := l.answerWarning(l.sendFlashWarning("XB", "XA"), "XA-O1")
 	l.printStep("a FLASH each way is paged, read and acknowledged; %s pages for XA", node)
 }
 
 // readiness returns what hotlined ready says on a node's machine.
-func (l *lifetimeRun) readiness(node string) (ready.Report, error) {
-	r, err := jsonOutput[ready.Report](l.runbook(node, "sudo hotlined ready"))
+func (l *lifetimeScenario) readiness(node string) (ready.Report, error) {
+	r, err := jsonOutput[ready.Report](l.runbookCommand(node, "sudo hotlined ready"))
 	switch {
 	case r.Party == "":
 		return r, err
@@ -142,7 +142,7 @@ func (l *lifetimeRun) readiness(node string) (ready.Report, error) {
 }
 
 // awaitFinding waits until a node has a finding whose text has all the words.
-func (l *lifetimeRun) awaitFinding(node string, code ready.Code, words ...string) {
+func (l *lifetimeScenario) awaitFinding(node string, code ready.Code, words ...string) {
 	var found ready.Finding
 	l.await(fmt.Sprintf("%s finds %s %q", node, code, words), func() error {
 		r, err := l.readiness(node)
@@ -158,7 +158,7 @@ func (l *lifetimeRun) awaitFinding(node string, code ready.Code, words ...string
 }
 
 // awaitAllReady waits until no node of any party has a finding, and asks at a desk too.
-func (l *lifetimeRun) awaitAllReady() {
+func (l *lifetimeScenario) awaitAllReady() {
 	for _, node := range l.nodes() {
 		l.await(node+" is ready", func() error {
 			r, err := l.readiness(node)
@@ -169,13 +169,13 @@ func (l *lifetimeRun) awaitAllReady() {
 		})
 	}
 	l.await("XA's desk sees no finding", func() error {
-		return l.runbook("XA-O1", "hotline ready").expect(true, "XA is ready")
+		return l.runbookCommand("XA-O1", "hotline ready").expect(true, "XA is ready")
 	})
 	l.printStep("all nodes are ready")
 }
 
 // awaitGroup waits until XA has a leader and exactly its nodes vote. It returns the leader.
-func (l *lifetimeRun) awaitGroup() (leader string) {
+func (l *lifetimeScenario) awaitGroup() (leader string) {
 	l.await("XA has a leader, and its nodes vote", func() error {
 		status, err := jsonOutput[struct {
 			Leader string

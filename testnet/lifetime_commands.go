@@ -29,14 +29,14 @@ func partyOfName(name string) string {
 	return party
 }
 
-func folderOf(node string) string { return filepath.Join("machines", node) }
-func configOf(node string) string { return filepath.Join(folderOf(node), "hotlined.toml") }
-func dataOf(node string) string   { return filepath.Join(folderOf(node), "data") }
-func homeOf(name string) string   { return filepath.Join("desks", name) }
+func nodeFolder(node string) string     { return filepath.Join("machines", node) }
+func nodeConfigPath(node string) string { return filepath.Join(nodeFolder(node), "hotlined.toml") }
+func nodeDataDir(node string) string    { return filepath.Join(nodeFolder(node), "data") }
+func officerHome(name string) string    { return filepath.Join("desks", name) }
 
 // programCall is one call of a program.
 type programCall struct {
-	life    *lifetimeRun
+	life    *lifetimeScenario
 	where   string
 	line    string // the command line as the run prints it
 	program string
@@ -47,7 +47,7 @@ type programCall struct {
 
 // command builds the command for a line, adding the flags that select its location and answer its
 // prompts.
-func (l *lifetimeRun) command(where, line string, more ...string) *programCall {
+func (l *lifetimeScenario) command(where, line string, more ...string) *programCall {
 	words := strings.Fields(line)
 	c := &programCall{life: l, where: where, line: line, program: l.path("bin", words[0]),
 		args: append(words[1:], more...)}
@@ -55,16 +55,16 @@ func (l *lifetimeRun) command(where, line string, more ...string) *programCall {
 	case where == safe:
 		c.args = append(c.args, "--yes", "--passphrase", "file:"+l.path("passphrase"), "--kdf", "testnet")
 	case officerName.MatchString(where) && !slices.Contains(words, "--home"):
-		c.args = append(c.args, "--home", homeOf(where))
+		c.args = append(c.args, "--home", officerHome(where))
 	case nodeName.MatchString(where) && words[0] == "hotlined" && !slices.Contains(words, "--config"):
-		c.args = append(c.args, "--config", configOf(where))
+		c.args = append(c.args, "--config", nodeConfigPath(where))
 	}
 	return c
 }
 
-// runbook builds the command for a line of ops/RUNBOOK.md; a test keeps the two in sync. examples
-// holds pairs: a word of the line, and its replacement in this run.
-func (l *lifetimeRun) runbook(where, line string, examples ...string) *programCall {
+// runbookCommand builds the command for a line of ops/RUNBOOK.md; a test keeps the two in sync.
+// examples holds pairs: a word of the line, and its replacement in this run.
+func (l *lifetimeScenario) runbookCommand(where, line string, examples ...string) *programCall {
 	words := strings.Fields(strings.TrimPrefix(line, "sudo "))
 	for i := 0; i < len(examples); i += 2 {
 		at := slices.Index(words, examples[i])
@@ -77,8 +77,8 @@ func (l *lifetimeRun) runbook(where, line string, examples ...string) *programCa
 	return l.command(where, strings.Join(words, " "))
 }
 
-// with adds arguments.
-func (c *programCall) with(args ...string) *programCall {
+// withArgs adds arguments.
+func (c *programCall) withArgs(args ...string) *programCall {
 	c.args = append(c.args, args...)
 	return c
 }
@@ -127,30 +127,32 @@ func (c *programCall) expect(ok bool, words ...string) error {
 	return nil
 }
 
-// succeeds runs a step that must exit with 0 and print the words.
-func (c *programCall) succeeds(words ...string) {
-	c.life.check(c.expect(true, words...))
+// expectSuccess runs a step that must exit with 0 and print the words.
+func (c *programCall) expectSuccess(words ...string) {
+	c.life.failOnError(c.expect(true, words...))
 	c.life.printStep("%s$ %s", c.where, c.line)
 }
 
-// succeedsSoon retries a step until it succeeds, as the runbook says to.
-func (c *programCall) succeedsSoon(words ...string) {
+// retryUntilSuccess retries a step until it succeeds, as the runbook says to.
+func (c *programCall) retryUntilSuccess(words ...string) {
 	c.life.await("a command succeeds", func() error { return c.expect(true, words...) })
 	c.life.printStep("%s$ %s", c.where, c.line)
 }
 
-// fails is a step that must fail, and say why.
-func (c *programCall) fails(why string) {
-	c.life.check(c.expect(false, why))
+// expectFailure is a step that must fail, and say why.
+func (c *programCall) expectFailure(why string) {
+	c.life.failOnError(c.expect(false, why))
 	c.life.printStep("%s$ %s: stops with %q", c.where, c.line, why)
 }
 
-// must runs a supporting command, which is not printed as a step.
-func (l *lifetimeRun) must(c *programCall, words ...string) { l.check(c.expect(true, words...)) }
+// mustRun runs a supporting command, which is not printed as a step.
+func (l *lifetimeScenario) mustRun(c *programCall, words ...string) {
+	l.failOnError(c.expect(true, words...))
+}
 
 // jsonOutput returns the JSON that a command prints, whatever its exit code.
 func jsonOutput[T any](c *programCall) (v T, err error) {
-	out, err := c.with("--json").run()
+	out, err := c.withArgs("--json").run()
 	if bad := json.Unmarshal([]byte(out.stdout), &v); bad != nil {
 		return v, errors.Join(err, bad)
 	}
@@ -158,57 +160,57 @@ func jsonOutput[T any](c *programCall) (v T, err error) {
 }
 
 // nodes returns the nodes of all parties.
-func (l *lifetimeRun) nodes() []string { return append(slices.Clone(l.xa), "XB-1", "XC-1") }
+func (l *lifetimeScenario) nodes() []string { return append(slices.Clone(l.xa), "XB-1", "XC-1") }
 
-// others returns the nodes of XA but one, oldest first.
-func (l *lifetimeRun) others(but string) []string {
+// otherNodes returns the nodes of XA but one, oldest first.
+func (l *lifetimeScenario) otherNodes(but string) []string {
 	return slices.DeleteFunc(slices.Clone(l.xa), func(n string) bool { return n == but })
 }
 
 // moveToMachine moves a node's folder from its party's folder to its machine.
-func (l *lifetimeRun) moveToMachine(node string) {
-	l.check(os.Rename(l.path(partyOfName(node), node), l.path(folderOf(node))))
+func (l *lifetimeScenario) moveToMachine(node string) {
+	l.failOnError(os.Rename(l.path(partyOfName(node), node), l.path(nodeFolder(node))))
 }
 
-// giveHome moves an officer's folder from the party's folder to the desk, and keeps no copy.
-func (l *lifetimeRun) giveHome(name string) {
-	l.check(os.RemoveAll(l.path(homeOf(name))))
-	l.check(os.Rename(l.path(partyOfName(name), name), l.path(homeOf(name))))
+// moveHomeToDesk moves an officer's folder from the party's folder to the desk, and keeps no copy.
+func (l *lifetimeScenario) moveHomeToDesk(name string) {
+	l.failOnError(os.RemoveAll(l.path(officerHome(name))))
+	l.failOnError(os.Rename(l.path(partyOfName(name), name), l.path(officerHome(name))))
 }
 
-func (l *lifetimeRun) start(node string) {
-	l.runbook(node, "hotline node start XA-1", "XA-1", folderOf(node)).succeeds("node " + node + " runs")
+func (l *lifetimeScenario) startNode(node string) {
+	l.runbookCommand(node, "hotline node start XA-1", "XA-1", nodeFolder(node)).expectSuccess("node " + node + " runs")
 }
 
-// stop stops a node as systemctl stop would.
-func (l *lifetimeRun) stop(node string) {
-	l.check(l.daemons.end(node, syscall.SIGTERM))
+// stopNode stops a node as systemctl stop would.
+func (l *lifetimeScenario) stopNode(node string) {
+	l.failOnError(l.daemons.end(node, syscall.SIGTERM))
 	l.printStep("%s is stopped", node)
 }
 
-func (l *lifetimeRun) kill(node string) {
-	l.check(l.daemons.end(node, os.Kill))
+func (l *lifetimeScenario) killNode(node string) {
+	l.failOnError(l.daemons.end(node, os.Kill))
 	l.printStep("%s is killed", node)
 }
 
-func (l *lifetimeRun) daemonEnded(node string) {
-	log := &Node{Log: l.path(folderOf(node), "hotlined.log")}
+func (l *lifetimeScenario) failOnDaemonExit(node string) {
+	log := &Node{Log: l.path(nodeFolder(node), "hotlined.log")}
 	l.fail(fmt.Errorf("node %s has ended by itself; its log ends:\n%s", node, log.Tail()))
 }
 
 // noteSignedDirectory notes that a job has signed XA's next directory, and returns the file.
-func (l *lifetimeRun) noteSignedDirectory() string {
+func (l *lifetimeScenario) noteSignedDirectory() string {
 	l.directory++
 	return l.newestDirectory()
 }
 
-func (l *lifetimeRun) newestDirectory() string {
+func (l *lifetimeScenario) newestDirectory() string {
 	return filepath.Join("XA", "public", fmt.Sprintf("directory-XA-%d.cbor", l.directory))
 }
 
 // importDirectory runs the runbook's "Change the directory" with XA's next directory. It needs no
 // officer.
-func (l *lifetimeRun) importDirectory(words ...string) {
-	l.runbook(l.xa[0], "sudo hotlined import directory-XA-2.cbor", "directory-XA-2.cbor", l.noteSignedDirectory()).
-		succeeds(append(words, "published")...)
+func (l *lifetimeScenario) importDirectory(words ...string) {
+	l.runbookCommand(l.xa[0], "sudo hotlined import directory-XA-2.cbor", "directory-XA-2.cbor", l.noteSignedDirectory()).
+		expectSuccess(append(words, "published")...)
 }

@@ -76,31 +76,31 @@ func init() {
 }
 `
 
-// lifelines holds a control connection from each daemon. Daemons are started detached, so this is
+// daemonMonitor holds a control connection from each daemon. Daemons are started detached, so this is
 // how a run notices that one has exited, and how a daemon exits when the run is killed.
-type lifelines struct {
+type daemonMonitor struct {
 	listener net.Listener
 	unasked  func(node string) // called when a daemon exits unexpectedly
 	wg       sync.WaitGroup
 
 	mu      sync.Mutex
-	running map[string]*lifeline
+	running map[string]*daemonConn
 	closed  bool
 }
 
-type lifeline struct {
+type daemonConn struct {
 	conn   net.Conn
 	pid    int
 	ended  chan struct{}
 	mayEnd bool // guarded by lifelines.mu
 }
 
-func newLifelines(unasked func(node string)) (*lifelines, error) {
+func newDaemonMonitor(unasked func(node string)) (*daemonMonitor, error) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return nil, err
 	}
-	s := &lifelines{listener: listener, unasked: unasked, running: map[string]*lifeline{}}
+	s := &daemonMonitor{listener: listener, unasked: unasked, running: map[string]*daemonConn{}}
 	s.wg.Go(func() {
 		for {
 			c, err := listener.Accept()
@@ -114,10 +114,10 @@ func newLifelines(unasked func(node string)) (*lifelines, error) {
 }
 
 // serve returns when the daemon at the other end of c has ended.
-func (s *lifelines) serve(c net.Conn) {
+func (s *daemonMonitor) serve(c net.Conn) {
 	defer c.Close()
 	var node string
-	d, r := &lifeline{conn: c, ended: make(chan struct{})}, bufio.NewReader(c)
+	d, r := &daemonConn{conn: c, ended: make(chan struct{})}, bufio.NewReader(c)
 	_ = c.SetReadDeadline(time.Now().Add(waitLimit))
 	if _, err := fmt.Fscanln(r, &node, &d.pid); err != nil {
 		return
@@ -140,8 +140,8 @@ func (s *lifelines) serve(c net.Conn) {
 	}
 }
 
-// expectEnd allows a node to end, and returns its lifeline, or nil if it does not run.
-func (s *lifelines) expectEnd(node string) *lifeline {
+// allowExit allows a node to end, and returns its lifeline, or nil if it does not run.
+func (s *daemonMonitor) allowExit(node string) *daemonConn {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	d := s.running[node]
@@ -152,8 +152,8 @@ func (s *lifelines) expectEnd(node string) *lifeline {
 }
 
 // end sends a signal to a node that runs, and waits for its end.
-func (s *lifelines) end(node string, signal os.Signal) error {
-	d := s.expectEnd(node)
+func (s *daemonMonitor) end(node string, signal os.Signal) error {
+	d := s.allowExit(node)
 	if d == nil {
 		return nil
 	}
@@ -175,7 +175,7 @@ func (s *lifelines) end(node string, signal os.Signal) error {
 }
 
 // shiftClock sets how far a node's wall clock is ahead. Its monotonic time stays right.
-func (s *lifelines) shiftClock(node string, ahead time.Duration) error {
+func (s *daemonMonitor) shiftClock(node string, ahead time.Duration) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	d := s.running[node]
@@ -187,7 +187,7 @@ func (s *lifelines) shiftClock(node string, ahead time.Duration) error {
 }
 
 // close kills all daemons.
-func (s *lifelines) close() error {
+func (s *daemonMonitor) close() error {
 	errs := []error{s.listener.Close()}
 	s.mu.Lock()
 	s.closed = true

@@ -21,8 +21,8 @@ const (
 	rareText   = "Our water works are under attack."
 )
 
-// flood follows "A party floods us". XC floods XA, and XB sends a true FLASH meanwhile.
-func (l *lifetimeRun) flood() {
+// playFlood follows "A party floods us". XC floods XA, and XB sends a true FLASH meanwhile.
+func (l *lifetimeScenario) playFlood() {
 	operator, releaser := l.scriptedOfficer("XC-O1"), l.scriptedOfficer("XC-R1")
 	defer operator.close()
 	defer releaser.close()
@@ -31,13 +31,13 @@ func (l *lifetimeRun) flood() {
 	}
 	begun := time.Now()
 	var genuine warning
-	l.check(forEachConcurrently(l.ctx, floodAlerts, 16, func(ctx context.Context, i int) error {
+	l.failOnError(forEachConcurrently(l.ctx, floodAlerts, 16, func(ctx context.Context, i int) error {
 		text := "The scanner saw a hostile flow."
 		switch i {
 		case floodAlerts / 3:
 			text = rareText
 		case floodAlerts / 2:
-			genuine = l.warn("XB", "XA")
+			genuine = l.sendFlashWarning("XB", "XA")
 			l.awaitPage(page.Due, "XA-O1", genuine.id)
 		}
 		return alertXA(ctx, operator, releaser, text)
@@ -45,18 +45,18 @@ func (l *lifetimeRun) flood() {
 	l.printStep("XC has sent %d FLASH alerts; XB's FLASH among them has paged XA-O1", floodAlerts)
 	l.awaitFinding(l.xa[0], ready.Flood, fmt.Sprint(floodAlerts, " statements of XC"))
 	short := genuine.id[:min(len(genuine.id), 12)]
-	l.runbook("XA-O1", "hotline status").succeeds("XC", short)
-	l.command("XA-O1", "hotline inbox").succeeds(short)
+	l.runbookCommand("XA-O1", "hotline status").expectSuccess("XC", short)
+	l.command("XA-O1", "hotline inbox").expectSuccess(short)
 	l.answerWarning(genuine, "XA-O1")
 	l.printStep("XB's FLASH is on XA's screens, and is read and acknowledged")
 
 	const number = "+00 0 0100"
-	l.write(filepath.Join(homeOf("XA-O1"), "contacts.toml"),
+	l.writeFile(filepath.Join(officerHome("XA-O1"), "contacts.toml"),
 		fmt.Sprintf("[[contact]]\nparty = \"XC\"\noffice = \"duty desk\"\nnumber = %q\n", number))
-	l.runbook("XA-O1", "hotline card XB", "XB", "XC").succeeds(number)
-	ack := l.runbook("XA-O1", "hotline ack --from XB", "XB", "XC")
+	l.runbookCommand("XA-O1", "hotline card XB", "XB", "XC").expectSuccess(number)
+	ack := l.runbookCommand("XA-O1", "hotline ack --from XB", "XB", "XC")
 	ack.input = "y\n"
-	ack.succeeds(rareText, fmt.Sprintf("Acknowledged statements from XC: %d.", floodAlerts))
+	ack.expectSuccess(rareText, fmt.Sprintf("Acknowledged statements from XC: %d.", floodAlerts))
 	pages := len(l.pager.find(page.Due, "XA-O1", func(x receivedPage) bool { return x.Peer == "XC" }))
 	if most := floodPages * (1 + int(time.Since(begun).Minutes())); pages == 0 || pages > most {
 		l.fail(fmt.Errorf("the flood has paged XA-O1 %d times, want 1 to %d", pages, most))
@@ -66,9 +66,9 @@ func (l *lifetimeRun) flood() {
 
 // scriptedOfficer returns an officer whose key a script uses, with one connection for all
 // statements.
-func (l *lifetimeRun) scriptedOfficer(name string) *Officer {
+func (l *lifetimeScenario) scriptedOfficer(name string) *Officer {
 	o := &Officer{Name: name, Party: &Party{Code: hotline.Party(partyOfName(name))}}
-	s, err := officer.Open(l.ctx, officer.Options{Home: l.path(homeOf(name)), Now: time.Now})
+	s, err := officer.Open(l.ctx, officer.Options{Home: l.path(officerHome(name)), Now: time.Now})
 	if err != nil {
 		l.fail(err)
 		return o
@@ -93,7 +93,7 @@ func alertXA(ctx context.Context, o, releaser *Officer, text string) error {
 	if err != nil {
 		return err
 	}
-	_, err = o.sayJointly(ctx, Letter{Kind: hotline.KindAlert, Precedence: hotline.Flash, To: to,
+	_, err = o.submitJointly(ctx, Letter{Kind: hotline.KindAlert, Precedence: hotline.Flash, To: to,
 		Case: d.InCase(), Re: &a.ID, With: releaser,
 		Detected: detected, Assessed: a.Header.Assessed,
 		Body: &hotline.Alert{Facts: faultFacts, Language: "en", Text: text}})

@@ -8,32 +8,32 @@ import (
 )
 
 // rotateKeys follows "Rotate the group's keys" and "Destroy a retired key".
-func (l *lifetimeRun) rotateKeys() {
-	old := l.flash("XA-O1")
-	open := l.warn("XB", "XA")
-	l.awaitShown("XB-O1", open.id, "RECEIVED")
+func (l *lifetimeScenario) rotateKeys() {
+	old := l.playFlashWarning("XA-O1")
+	open := l.sendFlashWarning("XB", "XA")
+	l.awaitStatementAtDesk("XB-O1", open.id, "RECEIVED")
 
-	l.runbook(safe, "hotline key rotate --dir XA").succeeds()
-	handIn := l.runbook(l.xa[0], "sudo hotlined import directory-XA-2.cbor", "directory-XA-2.cbor",
+	l.runbookCommand(safe, "hotline key rotate --dir XA").expectSuccess()
+	handIn := l.runbookCommand(l.xa[0], "sudo hotlined import directory-XA-2.cbor", "directory-XA-2.cbor",
 		l.noteSignedDirectory())
-	handIn.fails("lack")
+	handIn.expectFailure("lack")
 	for _, node := range l.xa {
-		l.runbook(node, "sudo hotlined keys add 2", "2", filepath.Join("XA", "group", strconv.Itoa(l.directory))).
-			succeeds("node " + node + " holds the 5 keys")
+		l.runbookCommand(node, "sudo hotlined keys add 2", "2", filepath.Join("XA", "group", strconv.Itoa(l.directory))).
+			expectSuccess("node " + node + " holds the 5 keys")
 	}
-	handIn.succeeds("published")
+	handIn.expectSuccess("published")
 	l.awaitAllReady()
-	l.flashBothWays()
-	l.awaitShown("XA-O1", old.id, old.text)
+	l.exchangeFlashWarnings()
+	l.awaitStatementAtDesk("XA-O1", old.id, old.text)
 	l.printStep("XA reads a body from before the rotation")
 
-	l.runbook(safe, "hotline key destroy 1 --dir XA").succeeds()
-	handIn = l.runbook(l.xa[0], "sudo hotlined import directory-XA-3.cbor", "directory-XA-3.cbor",
+	l.runbookCommand(safe, "hotline key destroy 1 --dir XA").expectSuccess()
+	handIn = l.runbookCommand(l.xa[0], "sudo hotlined import directory-XA-3.cbor", "directory-XA-3.cbor",
 		l.noteSignedDirectory())
-	handIn.fails(open.id[:min(len(open.id), 12)])
+	handIn.expectFailure(open.id[:min(len(open.id), 12)])
 	l.answerWarning(open, "XA-O1")
 	l.printStep("the FLASH that needed the retired key is read and acknowledged")
-	handIn.succeedsSoon("published")
+	handIn.retryUntilSuccess("published")
 	l.await("XA's copy is unreadable", func() error {
 		out, _ := l.command("XA-O1", "hotline show", old.id).run()
 		if text := out.String(); strings.Contains(text, old.text) || !strings.Contains(text, "destroyed") {
@@ -41,8 +41,8 @@ func (l *lifetimeRun) rotateKeys() {
 		}
 		return nil
 	})
-	l.awaitShown("XB-O1", old.id, old.text)
+	l.awaitStatementAtDesk("XB-O1", old.id, old.text)
 	l.printStep("XA no longer reads the old body; XB reads its own copy")
 	l.awaitAllReady()
-	l.runbook(safe, "hotline key destroy 1 --finish --dir XA").succeeds()
+	l.runbookCommand(safe, "hotline key destroy 1 --finish --dir XA").expectSuccess()
 }

@@ -73,7 +73,7 @@ func commandsBySection(book string) map[string][]string {
 	return blocks
 }
 
-// playedCommands returns the command line of each call of lifetimeRun.runbook.
+// playedCommands returns the command line of each call of lifetimeScenario.runbook.
 func playedCommands(t *testing.T) (lines []string) {
 	files, err := filepath.Glob("lifetime*.go")
 	if err != nil {

@@ -188,7 +188,7 @@ func (w *Network) makeParties(opt Options) error {
 	if err := w.writeSensorFiles(); err != nil {
 		return err
 	}
-	return w.sign(opt.Terms, opt.Suite, now()-hotline.Time(cmp.Or(opt.Age, backdated).Milliseconds()))
+	return w.signAndWriteSettings(opt.Terms, opt.Suite, now()-hotline.Time(cmp.Or(opt.Age, backdated).Milliseconds()))
 }
 
 func emptyDir(dir string) (string, error) {
@@ -294,9 +294,9 @@ func (w *Network) members() []*Party {
 	return append(slices.Clone(w.Parties), w.Offline)
 }
 
-// sign lets every party sign the convention and its own directory, both valid from at, and writes
-// the settings of nodes and officers.
-func (w *Network) sign(terms hotline.Terms, suite uint64, at hotline.Time) error {
+// signAndWriteSettings lets every party sign the convention and its own directory, both valid from
+// at, and writes the settings of nodes and officers.
+func (w *Network) signAndWriteSettings(terms hotline.Terms, suite uint64, at hotline.Time) error {
 	c := hotline.Convention{Name: "Convention on early warning, test network", Overlap: time.Hour.Milliseconds(),
 		Amend: hotline.Share{Num: 2, Den: 3}, Terms: terms, Suite: suite, Witnesses: 7,
 		Questions: DemoQuestions(), Always: []string{"health", "nuclear"}}
@@ -336,7 +336,7 @@ func (w *Network) signDocuments(c hotline.Convention, at hotline.Time) error {
 		return err
 	}
 	for _, p := range w.members() {
-		if _, err := w.signDirectory(p, p.directory(1), at); err != nil {
+		if _, err := w.signDirectory(p, p.directoryDraft(1), at); err != nil {
 			return fmt.Errorf("directory of %s: %w", p.Code, err)
 		}
 	}
@@ -344,8 +344,8 @@ func (w *Network) signDocuments(c hotline.Convention, at hotline.Time) error {
 	return errors.Join(os.RemoveAll(dir), w.Documents.Store(dir))
 }
 
-// directory returns the party's directory with this number as an unsigned draft.
-func (p *Party) directory(number uint64) *ceremony.Page {
+// directoryDraft returns the party's directory with this number as an unsigned draft.
+func (p *Party) directoryDraft(number uint64) *ceremony.Page {
 	draft := &ceremony.Page{Party: string(p.Code), Number: number, Group: filepath.Join(p.dir, ceremony.GroupDir)}
 	if len(p.Nodes) == 0 {
 		draft.Post = "embassy of " + string(p.Code)
@@ -361,9 +361,9 @@ func (p *Party) directory(number uint64) *ceremony.Page {
 	return draft
 }
 
-// archive returns the directory in which the officers of a party without a log keep their
+// archiveDir returns the directory in which the officers of a party without a log keep their
 // statements.
-func (p *Party) archive() string { return filepath.Join(p.dir, "archive") }
+func (p *Party) archiveDir() string { return filepath.Join(p.dir, "archive") }
 
 // signDirectory lets the party sign a draft with the time at, and adds the directory to the
 // documents.
@@ -382,7 +382,7 @@ func (w *Network) signDirectory(p *Party, draft *ceremony.Page, at hotline.Time)
 // writeSettings writes the configuration of a party's nodes and the settings of its officers.
 func (w *Network) writeSettings(p *Party) error {
 	for _, n := range p.Nodes {
-		c := w.configOf(p, n)
+		c := w.nodeConfig(p, n)
 		if len(p.Nodes) > 1 {
 			if err := node.Found(c); err != nil {
 				return err
@@ -419,7 +419,7 @@ func (w *Network) writeSettings(p *Party) error {
 			Convention: w.Documents.Convention().ID.String(), Prefixes: p.territory}
 		if p == w.Offline {
 			profile.Sealing, profile.SealedPass, profile.Archive = filepath.Join(p.dir, ceremony.GroupDir,
-				"sealing"+ceremony.KeyExt), profile.Passphrase, p.archive()
+				"sealing"+ceremony.KeyExt), profile.Passphrase, p.archiveDir()
 		}
 		if err := writeTOML(filepath.Join(o.Home, "profile.toml"), profile); err != nil {
 			return err
@@ -436,7 +436,7 @@ const (
 	diskTimeout     = time.Minute
 )
 
-func (w *Network) configOf(p *Party, n *Node) *config.Config {
+func (w *Network) nodeConfig(p *Party, n *Node) *config.Config {
 	c := config.Default()
 	c.Party, c.Node, c.Data, c.Listen = string(p.Code), n.Name, n.data(), n.listen
 	c.Documents = filepath.Join(w.Dir, "documents")
@@ -543,9 +543,9 @@ func (w *Network) fail(err error) {
 	}
 }
 
-// whileUp runs f, and cancels it if a node exits unexpectedly; the error then starts with the
-// node's reason. Otherwise f would wait for the dead node and report only a timeout.
-func (w *Network) whileUp(ctx context.Context, f func(ctx context.Context) error) error {
+// runWhileNodesUp runs f, and cancels it if a node exits unexpectedly; the error then starts with
+// the node's reason. Otherwise f would wait for the dead node and report only a timeout.
+func (w *Network) runWhileNodesUp(ctx context.Context, f func(ctx context.Context) error) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	done := make(chan error, 1)

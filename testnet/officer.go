@@ -49,9 +49,9 @@ func (o *Officer) desk(ctx context.Context) (*desk.Client, error) {
 	return c, nil
 }
 
-// connectedTo returns the same officer with a connection to these nodes alone. The caller must
+// withNodes returns the same officer with a connection to these nodes alone. The caller must
 // close it.
-func (o *Officer) connectedTo(nodes ...*Node) *Officer {
+func (o *Officer) withNodes(nodes ...*Node) *Officer {
 	only := &Officer{Name: o.Name, Role: o.Role, Party: o.Party, Home: o.Home, key: o.key, documents: o.documents}
 	for _, d := range o.nodes {
 		if slices.ContainsFunc(nodes, func(n *Node) bool { return n.Name == d.Name }) {
@@ -228,8 +228,8 @@ func (o *Officer) Say(ctx context.Context, l Letter) (*hotline.Statement, *desk.
 	return st, v, err
 }
 
-// sayJointly signs a letter with both officers at once and submits it.
-func (o *Officer) sayJointly(ctx context.Context, l Letter) (*hotline.Statement, error) {
+// submitJointly signs a letter with both officers at once and submits it.
+func (o *Officer) submitJointly(ctx context.Context, l Letter) (*hotline.Statement, error) {
 	st, err := o.Sign(l)
 	if err != nil {
 		return nil, err

@@ -19,9 +19,9 @@ type edit struct {
 	new  string
 }
 
-// buildModified builds programs with edits into dir. The sources stay unchanged: the build reads
+// buildWithEdits builds programs with edits into dir. The sources stay unchanged: the build reads
 // the edited files through an overlay. It needs the go command and the sources of this module.
-func buildModified(ctx context.Context, dir string, edits []edit, programs ...string) error {
+func buildWithEdits(ctx context.Context, dir string, edits []edit, programs ...string) error {
 	root, err := moduleDir(ctx)
 	if err != nil {
 		return err

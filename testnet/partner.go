@@ -49,7 +49,7 @@ func (p *Partner) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	party := setup.Ceremony{Dir: filepath.Join(p.Dir, code), People: agreeablePeople{}, Now: time.Now,
+	party := setup.Ceremony{Dir: filepath.Join(p.Dir, code), People: autoPrompter{}, Now: time.Now,
 		Cost: keys.TestnetCost(),
 		Given: setup.Answers{Party: code, Nodes: ports, From: []string{p.Public}, Source: "file:" + pass,
 			NoStart: true}}
@@ -174,11 +174,11 @@ func (p *Partner) acknowledgeAll(ctx context.Context, s *officer.Session) error 
 	return nil
 }
 
-// agreeablePeople accepts every default answer and agrees to everything. It is only for practice
+// autoPrompter accepts every default answer and agrees to everything. It is only for practice
 // parties.
-type agreeablePeople struct{}
+type autoPrompter struct{}
 
-func (agreeablePeople) Answer(q setup.Question) (string, error) { return q.Usual, nil }
-func (agreeablePeople) Agree(string) (bool, error)              { return true, nil }
-func (agreeablePeople) Secret(string, bool) ([]byte, error)     { return []byte(Passphrase), nil }
-func (agreeablePeople) Tell(string, ...any)                     {}
+func (autoPrompter) Answer(q setup.Question) (string, error) { return q.Usual, nil }
+func (autoPrompter) Agree(string) (bool, error)              { return true, nil }
+func (autoPrompter) Secret(string, bool) ([]byte, error)     { return []byte(Passphrase), nil }
+func (autoPrompter) Tell(string, ...any)                     {}

@@ -122,7 +122,7 @@ func (n *Node) spawn() (*process, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := n.network.spawner.do(cmd.Start); err != nil {
+	if err := n.network.spawner.runOnThread(cmd.Start); err != nil {
 		return nil, err
 	}
 	p := &process{cmd: cmd, stdin: stdin, up: make(chan struct{}), done: make(chan struct{})}
@@ -294,7 +294,7 @@ func newSpawner() *spawner {
 	return s
 }
 
-func (s *spawner) do(start func() error) (err error) {
+func (s *spawner) runOnThread(start func() error) (err error) {
 	finished := make(chan struct{})
 	s.work <- func() {
 		defer close(finished)

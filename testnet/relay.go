@@ -86,8 +86,8 @@ func (r *relays) close() error {
 	return errors.Join(errs...)
 }
 
-// passes reports whether datagrams of from reach to. A nil from is an officer.
-func (r *relays) passes(from, to *Node) bool {
+// allowsTraffic reports whether datagrams of from reach to. A nil from is an officer.
+func (r *relays) allowsTraffic(from, to *Node) bool {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	return from == nil || !r.cut[[2]*Node{from, to}]
@@ -111,15 +111,15 @@ func (x *relay) forwardToNode() {
 			continue // the receiver of an earlier datagram is gone
 		}
 		from = netip.AddrPortFrom(from.Addr().Unmap(), from.Port())
-		flow := x.flow(from)
-		if flow != nil && x.of.passes(x.of.nodeAt(from), x.node) {
+		flow := x.socketFor(from)
+		if flow != nil && x.of.allowsTraffic(x.of.nodeAt(from), x.node) {
 			_, _ = flow.Write(b[:n]) // lost if the node does not run
 		}
 	}
 }
 
-// flow returns the socket for datagrams from one address to the node, nil beyond maxFlows.
-func (x *relay) flow(from netip.AddrPort) *net.UDPConn {
+// socketFor returns the socket for datagrams from one address to the node, nil beyond maxFlows.
+func (x *relay) socketFor(from netip.AddrPort) *net.UDPConn {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	if f := x.flows[from]; f != nil || x.closed || len(x.flows) == maxFlows {
@@ -145,7 +145,7 @@ func (x *relay) forwardFromNode(f *net.UDPConn, to netip.AddrPort) {
 		if err != nil {
 			continue // the node does not run
 		}
-		if x.of.passes(x.node, x.of.nodeAt(to)) {
+		if x.of.allowsTraffic(x.node, x.of.nodeAt(to)) {
 			_, _ = x.public.WriteToUDPAddrPort(b[:n], to)
 		}
 	}

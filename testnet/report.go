@@ -15,8 +15,8 @@ import (
 )
 
 // Report is the result of the demonstration. All fields except Nodes, Hits, Steps and AbuseReport
-// come from the exported logs. Times are Unix milliseconds, and 0 or absent if not in the logs. Ids are 64
-// hexadecimal digits.
+// come from the exported logs. Times are Unix milliseconds, and 0 or absent if not in the logs. Ids
+// are 64 hexadecimal digits.
 type Report struct {
 	// Dir holds keys, documents, logs and exports of the network. A run with --once and without
 	// --keep removes it.
@@ -127,10 +127,10 @@ type ObservationLine struct {
 // Export writes a full export of the party's log to the new directory dir and returns its entries.
 // The node of the party's auditor gives the log.
 func (p *Party) Export(ctx context.Context, dir string) ([][]byte, error) {
-	return p.exportBy(ctx, p.Officer("U1"), dir)
+	return p.exportLogAs(ctx, p.Officer("U1"), dir)
 }
 
-func (p *Party) exportBy(ctx context.Context, auditor *Officer, dir string) ([][]byte, error) {
+func (p *Party) exportLogAs(ctx context.Context, auditor *Officer, dir string) ([][]byte, error) {
 	var entries [][]byte
 	var checkpoint, cosigned []byte
 	err := auditor.Stream(ctx, &desk.Request{Export: &desk.ExportRequest{}}, func(r *desk.Reply) error {
@@ -219,13 +219,13 @@ type addresseeCopy struct {
 func (r *Report) read(logs Logs) error {
 	r.Statements, r.Rungs = []StatementLine{}, []RungLine{}
 	received, acknowledged := map[addresseeCopy]hotline.Time{}, map[addresseeCopy]hotline.Time{}
-	_ = logs.each(func(party hotline.Party, e *Logged) error { // no entry gives an error
+	_ = logs.forEachEntry(func(party hotline.Party, e *Logged) error { // no entry gives an error
 		switch c := e.Content.(type) {
 		case *hotline.Sent:
 			if h := &e.Statement.Header; h.Kind == hotline.KindAcknowledgement {
 				acknowledged[addresseeCopy{*h.Re, party}] = e.Entry.Time
 			}
-			r.Statements = append(r.Statements, linesOf(party, e)...)
+			r.Statements = append(r.Statements, statementLines(party, e)...)
 		case *hotline.Received:
 			if c.Code == "" {
 				received[addresseeCopy{e.Statement.ID, party}] = e.Entry.Time
@@ -257,9 +257,9 @@ func (r *Report) read(logs Logs) error {
 	return nil
 }
 
-// linesOf returns one line for each addressee of a local statement, and one for a statement without
-// addressees.
-func linesOf(party hotline.Party, e *Logged) (list []StatementLine) {
+// statementLines returns one line for each addressee of a local statement, and one for a statement
+// without addressees.
+func statementLines(party hotline.Party, e *Logged) (list []StatementLine) {
 	st, h := e.Statement, &e.Statement.Header
 	line := StatementLine{ID: st.ID.String(), Kind: h.Kind.String(), From: party, Tendered: e.Entry.Time,
 		Entry: e.Index, Precedence: h.Precedence.String()}

@@ -31,8 +31,8 @@ type Story struct {
 	Tell func(Step)
 }
 
-// story is the state of one run of a Story. Parties after XC only test their lines.
-type story struct {
+// demoScenario is the state of one run of a Story. Parties after XC only test their lines.
+type demoScenario struct {
 	Story
 	w              *Network
 	xa, xb         *Party
@@ -47,7 +47,7 @@ type story struct {
 // and an audit of all logs. The first part needs Options.Sensor and suite 3. Run fails if any fact
 // differs from the story, including the auditor's observations, or if a process ends.
 func (w *Network) Run(ctx context.Context, how Story) (report *Report, err error) {
-	err = w.whileUp(ctx, func(ctx context.Context) (err error) {
+	err = w.runWhileNodesUp(ctx, func(ctx context.Context) (err error) {
 		report, err = w.playStory(ctx, how)
 		return err
 	})
@@ -56,7 +56,7 @@ func (w *Network) Run(ctx context.Context, how Story) (report *Report, err error
 
 func (w *Network) playStory(ctx context.Context, how Story) (*Report, error) {
 	c := w.Documents.Convention()
-	s := &story{Story: how, w: w, xa: w.Parties[0], xb: w.Parties[1],
+	s := &demoScenario{Story: how, w: w, xa: w.Parties[0], xb: w.Parties[1],
 		report: &Report{Dir: w.Dir, Convention: c.ID.String(), Terms: c.Terms.Profile}}
 	for _, place := range []struct {
 		watch **Watch
@@ -70,8 +70,8 @@ func (w *Network) playStory(ctx context.Context, how Story) (*Report, error) {
 		defer heard.Close()
 		*place.watch = heard
 	}
-	for _, chapter := range []func(context.Context) error{s.reportOpening, s.playStoppedAttack, s.playAnswered,
-		s.playUnanswered, s.playUnreleased, s.lineTest, s.acknowledgeLate, s.auditLogs, s.reportOutcomes} {
+	for _, chapter := range []func(context.Context) error{s.reportInitialState, s.playStoppedAttack, s.playAnsweredAlert,
+		s.playUnansweredAlert, s.playUnreleasedAlert, s.awaitLineTest, s.acknowledgeLate, s.auditLogs, s.reportOutcomes} {
 		if err := chapter(ctx); err != nil {
 			return nil, err
 		}
@@ -80,8 +80,9 @@ func (w *Network) playStory(ctx context.Context, how Story) (*Report, error) {
 	return s.report, nil
 }
 
-// addStep adds to the report an action in one short line, its recorded result, and what that proves.
-func (s *story) addStep(p *Party, did, fact, proves string) {
+// addStep adds to the report an action in one short line, its recorded result, and what that
+// proves.
+func (s *demoScenario) addStep(p *Party, did, fact, proves string) {
 	line := Step{At: time.Since(s.Begin).Milliseconds(), Did: did, Fact: fact, Proves: proves}
 	if p != nil {
 		line.Party = p.Code
@@ -92,8 +93,8 @@ func (s *story) addStep(p *Party, did, fact, proves string) {
 	}
 }
 
-// reportOpening reports the state before the first act.
-func (s *story) reportOpening(ctx context.Context) error {
+// reportInitialState reports the state before the first act.
+func (s *demoScenario) reportInitialState(ctx context.Context) error {
 	c := s.w.Documents.Convention()
 	var leaders, inForce []string
 	voters := 0
@@ -126,7 +127,7 @@ type storyCase struct {
 }
 
 // detect adopts a hit, or submits a detection with an operator's text.
-func (s *story) detect(ctx context.Context, precedence hotline.Precedence, hit *hotline.Hit,
+func (s *demoScenario) detect(ctx context.Context, precedence hotline.Precedence, hit *hotline.Hit,
 	text string) (*storyCase, *desk.SubmitView, error) {
 	m := &storyCase{precedence: precedence, detected: now(),
 		facts: hotline.Facts{Nature: 3, Category: 5, Relation: 1, Actor: 1, State: 1}}
@@ -135,7 +136,7 @@ func (s *story) detect(ctx context.Context, precedence hotline.Precedence, hit *
 		adopts = hit.Key
 		m.detected = min(hotline.Time(hit.First), m.detected)
 		m.facts.Indicators = hit.Signatures
-		m.facts.Networks = networksOf(hit)
+		m.facts.Networks = hitSourceNetworks(hit)
 	}
 	o := s.xa.Officer("O1")
 	st, err := o.Sign(Letter{Kind: hotline.KindDetection, Precedence: precedence, Detected: m.detected,
@@ -148,8 +149,8 @@ func (s *story) detect(ctx context.Context, precedence hotline.Precedence, hit *
 	return m, v, err
 }
 
-// networksOf returns each source of a hit as a network of one address.
-func networksOf(hit *hotline.Hit) []string {
+// hitSourceNetworks returns each source of a hit as a network of one address.
+func hitSourceNetworks(hit *hotline.Hit) []string {
 	var list []string
 	for _, text := range hit.From {
 		if a, err := netip.ParseAddr(text); err == nil {
@@ -160,7 +161,7 @@ func networksOf(hit *hotline.Hit) []string {
 }
 
 // assess submits an assessment that requires an alert to XB, with a note.
-func (s *story) assess(ctx context.Context, m *storyCase, note string) (*desk.SubmitView, error) {
+func (s *demoScenario) assess(ctx context.Context, m *storyCase, note string) (*desk.SubmitView, error) {
 	st, v, err := s.xa.Officer("O1").Say(ctx,
 		Letter{Kind: hotline.KindAssessment, Precedence: m.precedence, Case: &m.id, Re: &m.id.ID,
 			Assessed: now(), Verdict: hotline.Notifiable, Notify: []hotline.Party{s.xb.Code},
@@ -170,7 +171,7 @@ func (s *story) assess(ctx context.Context, m *storyCase, note string) (*desk.Su
 }
 
 // alert lets one officer write the alert and another release it.
-func (s *story) alert(ctx context.Context, m *storyCase, text string) (*hotline.Statement, *desk.SubmitView, error) {
+func (s *demoScenario) alert(ctx context.Context, m *storyCase, text string) (*hotline.Statement, *desk.SubmitView, error) {
 	id, err := s.xa.Officer("O1").Draft(ctx,
 		Letter{Kind: hotline.KindAlert, Precedence: m.precedence, To: []hotline.Party{s.xb.Code},
 			Case: &m.id, Re: &m.assessment.ID, Detected: m.detected, Assessed: m.assessment.Header.Assessed,
@@ -193,8 +194,8 @@ func formatInterval(from, at hotline.Time) string {
 	return (time.Duration(at-from) * time.Millisecond).String()
 }
 
-// feed opens the sensor's feed.
-func (s *story) feed() (io.ReadCloser, error) {
+// openFeed opens the sensor's feed.
+func (s *demoScenario) openFeed() (io.ReadCloser, error) {
 	if s.Detections == "" {
 		return io.NopCloser(bytes.NewReader(sampleFeed)), nil
 	}
@@ -207,8 +208,8 @@ const maxTriage = 256
 
 // triageFeed reads the sensor's feed and submits its hits for triage. It returns the outbound ones,
 // strongest evidence first.
-func (s *story) triageFeed(ctx context.Context) ([]hotline.Hit, error) {
-	in, err := s.feed()
+func (s *demoScenario) triageFeed(ctx context.Context) ([]hotline.Hit, error) {
+	in, err := s.openFeed()
 	if err != nil {
 		return nil, fmt.Errorf("sensor feed: %w", err)
 	}
@@ -287,8 +288,8 @@ func explainHit(h *hotline.Hit) string {
 	return text + "whose network it reached can be looked up, and is in no line of the feed"
 }
 
-// playAnswered plays a warning with a timely answer.
-func (s *story) playAnswered(ctx context.Context) error {
+// playAnsweredAlert plays a warning with a timely answer.
+func (s *demoScenario) playAnsweredAlert(ctx context.Context) error {
 	hits, err := s.triageFeed(ctx)
 	if err != nil {
 		return err
@@ -332,7 +333,7 @@ func (s *story) playAnswered(ctx context.Context) error {
 }
 
 // awaitDelivery follows a statement into XB's log and its receipt back into XA's.
-func (s *story) awaitDelivery(ctx context.Context, st *hotline.Statement, tendered hotline.Time, text string) error {
+func (s *demoScenario) awaitDelivery(ctx context.Context, st *hotline.Statement, tendered hotline.Time, text string) error {
 	e, err := s.heardB.Wait(ctx, "XB receives the alert", func(e *desk.Event) bool {
 		return e.Type == desk.EventReceived && e.ID == st.ID
 	})
@@ -364,7 +365,7 @@ func (s *story) awaitDelivery(ctx context.Context, st *hotline.Statement, tender
 }
 
 // acknowledge waits until XB's desk rings, and lets an officer acknowledge.
-func (s *story) acknowledge(ctx context.Context, st *hotline.Statement) error {
+func (s *demoScenario) acknowledge(ctx context.Context, st *hotline.Statement) error {
 	page, err := s.desk.Wait(ctx, "XB's desk rings", func(e *desk.Event) bool {
 		return e.Type == desk.EventPage && e.ID == st.ID && e.Office == "desk"
 	})

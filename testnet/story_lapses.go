@@ -12,7 +12,7 @@ import (
 )
 
 // awaitRungs waits for the rungs of a duty one after the other.
-func (s *story) awaitRungs(ctx context.Context, heard *Watch, subject hotline.ID, duty hotline.Duty,
+func (s *demoScenario) awaitRungs(ctx context.Context, heard *Watch, subject hotline.ID, duty hotline.Duty,
 	offices ...string) (last *desk.Event, text string, err error) {
 	var steps []string
 	for _, office := range offices {
@@ -27,8 +27,8 @@ func (s *story) awaitRungs(ctx context.Context, heard *Watch, subject hotline.ID
 	return last, strings.Join(steps, ", "), nil
 }
 
-// playUnanswered plays an alert that no officer of XB acknowledges.
-func (s *story) playUnanswered(ctx context.Context) error {
+// playUnansweredAlert plays an alert that no officer of XB acknowledges.
+func (s *demoScenario) playUnansweredAlert(ctx context.Context) error {
 	m, _, err := s.detect(ctx, hotline.Flash, nil,
 		"A network operator reports by telephone that hosts in our territory flood a service of XB.")
 	if err != nil {
@@ -78,8 +78,8 @@ func (s *story) playUnanswered(ctx context.Context) error {
 	return nil
 }
 
-// playUnreleased plays a case that needs an alert, which no officer of XA releases.
-func (s *story) playUnreleased(ctx context.Context) error {
+// playUnreleasedAlert plays a case that needs an alert, which no officer of XA releases.
+func (s *demoScenario) playUnreleasedAlert(ctx context.Context) error {
 	m, _, err := s.detect(ctx, hotline.Immediate, nil,
 		"An operator of ours finds that a supplier's update server was used against clients in XB.")
 	if err != nil {
@@ -125,8 +125,8 @@ func (s *story) playUnreleased(ctx context.Context) error {
 	return s.acknowledge(ctx, alert)
 }
 
-// lineTest waits for a line test and its reply, which prove that the quiet line works.
-func (s *story) lineTest(ctx context.Context) error {
+// awaitLineTest waits for a line test and its reply, which prove that the quiet line works.
+func (s *demoScenario) awaitLineTest(ctx context.Context) error {
 	sent, err := s.heardA.Wait(ctx, "XA's group tests the line to XB", func(e *desk.Event) bool {
 		return e.Type == desk.EventSettled && e.Kind == hotline.KindLineTest && e.Peer == s.xb.Code
 	})
@@ -167,7 +167,7 @@ func (s *story) lineTest(ctx context.Context) error {
 }
 
 // acknowledgeLate acknowledges the unanswered alert after its deadline; the duty stays overdue.
-func (s *story) acknowledgeLate(ctx context.Context) error {
+func (s *demoScenario) acknowledgeLate(ctx context.Context) error {
 	ack, v, err := s.xb.Officer("L2").Acknowledge(ctx, s.unread)
 	if err != nil {
 		return err
@@ -202,7 +202,7 @@ type lapse struct {
 }
 
 // auditLogs exports and audits all logs.
-func (s *story) auditLogs(ctx context.Context) error {
+func (s *demoScenario) auditLogs(ctx context.Context) error {
 	if err := s.w.exportAndReport(ctx, s.report); err != nil {
 		return err
 	}

@@ -46,8 +46,8 @@ func (w *Network) appendToFeed(lines string) error {
 	return errors.Join(err, f.Close())
 }
 
-// session opens a session in the officer's home, as every hotline command does.
-func (o *Officer) session(ctx context.Context) (*officer.Session, error) {
+// openSession opens a session in the officer's home, as every hotline command does.
+func (o *Officer) openSession(ctx context.Context) (*officer.Session, error) {
 	s, err := officer.Open(ctx, officer.Options{Home: o.Home, Now: time.Now})
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", o.Name, err)
@@ -58,7 +58,7 @@ func (o *Officer) session(ctx context.Context) (*officer.Session, error) {
 // submitForm fills a form about a hit or a statement, signs it and sends it.
 func (o *Officer) submitForm(ctx context.Context, kind hotline.Kind, about string,
 	a officer.Answers) (*view.Sent, error) {
-	s, err := o.session(ctx)
+	s, err := o.openSession(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -76,7 +76,7 @@ func (o *Officer) submitForm(ctx context.Context, kind hotline.Kind, about strin
 
 // playStoppedAttack plays an attack from XA's networks that only its victim XB sees. XB asks to
 // stop it, and confirms its end. With a third party the trail leads on to XC; else XA stops it.
-func (s *story) playStoppedAttack(ctx context.Context) error {
+func (s *demoScenario) playStoppedAttack(ctx context.Context) error {
 	if !s.hasStoppedAttack() {
 		return nil
 	}
@@ -103,12 +103,12 @@ func (s *story) playStoppedAttack(ctx context.Context) error {
 	return err
 }
 
-func (s *story) hasStoppedAttack() bool {
+func (s *demoScenario) hasStoppedAttack() bool {
 	return s.w.sensor && s.w.Documents.Convention().Suite >= hotline.Suite3
 }
 
 // passOn lets XA follow the trail to XC, and tell XB what came of it.
-func (s *story) passOn(ctx context.Context, inquiry *hotline.Statement) error {
+func (s *demoScenario) passOn(ctx context.Context, inquiry *hotline.Statement) error {
 	xc, id := s.w.Parties[2], inquiry.ID.String()
 	_, err := s.send(ctx, s.xa, s.xb, hotline.KindReply, id,
 		officer.Answers{"outcome": {"stop=leads-on"}, "leads-to": {string(xc.Code)}},
@@ -132,8 +132,8 @@ func (s *story) passOn(ctx context.Context, inquiry *hotline.Statement) error {
 }
 
 // stopAttack lets p write the abuse report for its provider, and tell the asker that it is done.
-func (s *story) stopAttack(ctx context.Context, p, asker *Party, inquiry *hotline.Statement) error {
-	o, err := p.Officer("O1").session(ctx)
+func (s *demoScenario) stopAttack(ctx context.Context, p, asker *Party, inquiry *hotline.Statement) error {
+	o, err := p.Officer("O1").openSession(ctx)
 	if err != nil {
 		return err
 	}
@@ -164,7 +164,7 @@ func (s *story) stopAttack(ctx context.Context, p, asker *Party, inquiry *hotlin
 
 // send plays one step: an operator fills a form, a releaser signs too if the kind needs one, and
 // the addressee receives the statement and acknowledges it if it must.
-func (s *story) send(ctx context.Context, from, to *Party, kind hotline.Kind, about string, a officer.Answers,
+func (s *demoScenario) send(ctx context.Context, from, to *Party, kind hotline.Kind, about string, a officer.Answers,
 	did, proves string) (*hotline.Statement, error) {
 	if len(kind.Rules().Authors) == 2 {
 		a["releaser"] = []string{from.Officer("R1").Name}
@@ -195,8 +195,8 @@ func (s *story) send(ctx context.Context, from, to *Party, kind hotline.Kind, ab
 	return st, nil
 }
 
-// guessingLine is Suricata's alert for one of many connections that try passwords. Its arguments are
-// the time, the flow and the source port.
+// guessingLine is Suricata's alert for one of many connections that try passwords. Its arguments
+// are the time, the flow and the source port.
 const guessingLine = `{"timestamp":%[1]q,"flow_id":%[2]d,"in_iface":"eth1","event_type":"alert",` +
 	`"src_ip":"198.51.100.77","src_port":%[3]d,"dest_ip":"203.0.113.60","dest_port":22,"proto":"TCP",` +
 	`"alert":{"action":"allowed","gid":1,"signature_id":2001219,"rev":21,"signature":"ET SCAN Potential SSH Scan",` +
@@ -204,7 +204,7 @@ const guessingLine = `{"timestamp":%[1]q,"flow_id":%[2]d,"in_iface":"eth1","even
 	`"flow":{"pkts_toserver":1,"pkts_toclient":0,"bytes_toserver":60,"bytes_toclient":0,"start":%[1]q}}` + "\n"
 
 // detectAttack lets XB's sensor see an attack, and returns the hit that waits in XB's triage.
-func (s *story) detectAttack(ctx context.Context) (*hotline.Hit, error) {
+func (s *demoScenario) detectAttack(ctx context.Context) (*hotline.Hit, error) {
 	const events, pause = sensor.DefaultPartyThreshold, 50 * time.Millisecond
 	var lines strings.Builder
 	first := time.Now().UTC().Add(-events * pause)
@@ -220,7 +220,7 @@ func (s *story) detectAttack(ctx context.Context) (*hotline.Hit, error) {
 	if err != nil {
 		return nil, err
 	}
-	o, err := s.xb.Officer("O1").session(ctx)
+	o, err := s.xb.Officer("O1").openSession(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -236,7 +236,7 @@ func (s *story) detectAttack(ctx context.Context) (*hotline.Hit, error) {
 }
 
 // reportOutcomes reports what the auditor has counted of the requests to stop the attack.
-func (s *story) reportOutcomes(context.Context) error {
+func (s *demoScenario) reportOutcomes(context.Context) error {
 	if !s.hasStoppedAttack() {
 		return nil
 	}

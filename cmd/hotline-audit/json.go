@@ -21,7 +21,7 @@ func newJSONCmd(code *int) *cobra.Command {
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, dirs []string) error {
 			return in.withReport(cmd, dirs, code, func(r *audit.Report) error {
-				return writeEverything(cmd.OutOrStdout(), r)
+				return writeFullJSON(cmd.OutOrStdout(), r)
 			})
 		},
 	}
@@ -29,7 +29,7 @@ func newJSONCmd(code *int) *cobra.Command {
 	return c
 }
 
-func writeEverything(out io.Writer, r *audit.Report) error {
+func writeFullJSON(out io.Writer, r *audit.Report) error {
 	figures, err := r.Statistics()
 	if err != nil {
 		return err

@@ -35,7 +35,7 @@ func newReportCmd(code *int) *cobra.Command {
 			}
 			language, ok := codebook.ParseLanguage(lang)
 			if !ok {
-				return fmt.Errorf("--lang: %q is not one of %s", lang, languages())
+				return fmt.Errorf("--lang: %q is not one of %s", lang, languageList())
 			}
 			return in.withReport(cmd, dirs, code, func(r *audit.Report) error {
 				if err := r.Disclose(dirs, disclosed); err != nil {
@@ -50,15 +50,15 @@ func newReportCmd(code *int) *cobra.Command {
 		},
 	}
 	c.Flags().StringVar(&html, "html", "", "file to write, - is standard output; one that is there is replaced")
-	c.Flags().StringVar(&lang, "lang", string(codebook.English), "language of the page: "+languages())
+	c.Flags().StringVar(&lang, "lang", string(codebook.English), "language of the page: "+languageList())
 	c.Flags().Var((*disclosures)(&disclosed), "disclose",
 		"file of a disclosed body to show in its case, or a folder of them; may be given several times")
 	in.register(c)
 	return c
 }
 
-// languages lists the languages of the page.
-func languages() string { return strings.Join(hotline.Strings(codebook.Languages), ", ") }
+// languageList lists the languages of the page.
+func languageList() string { return strings.Join(hotline.Strings(codebook.Languages), ", ") }
 
 // writeFile writes a file with access for its owner only. The file appears under its name only when
 // it is complete.

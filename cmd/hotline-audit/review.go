@@ -49,7 +49,7 @@ func newReviewCmd(code *int) *cobra.Command {
 			}
 			language, ok := codebook.ParseLanguage(flags.lang)
 			if !ok {
-				return fmt.Errorf("--lang: %q is not one of %s", flags.lang, languages())
+				return fmt.Errorf("--lang: %q is not one of %s", flags.lang, languageList())
 			}
 			return in.withReport(cmd, dirs, code, func(r *audit.Report) error {
 				s, err := r.Review(articles, from, until)
@@ -66,7 +66,7 @@ func newReviewCmd(code *int) *cobra.Command {
 	f.StringVar(&flags.articles, "articles", "",
 		"file of the articles with their duties (default: each duty by itself)")
 	f.StringVar(&flags.html, "html", "", "write a page of HTML to this file, - is standard output")
-	f.StringVar(&flags.lang, "lang", string(codebook.English), "language of the page: "+languages())
+	f.StringVar(&flags.lang, "lang", string(codebook.English), "language of the page: "+languageList())
 	f.BoolVar(&flags.csv, "csv", false, "print a table for a spreadsheet")
 	f.BoolVar(&flags.json, "json", false, "print one JSON object")
 	c.MarkFlagsMutuallyExclusive("html", "csv", "json")

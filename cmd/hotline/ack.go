@@ -30,14 +30,14 @@ func newAckCmd(a *app) *cobra.Command {
 	}
 	cmd.PreRunE = func(cmd *cobra.Command, args []string) error {
 		if seats = hotline.SeatsByName(seat); seat != "" && seats == 0 {
-			return usage("--seat: %q is no seat: choose diplomatic, technical or both", seat)
+			return newUsageError("--seat: %q is no seat: choose diplomatic, technical or both", seat)
 		}
 		if cmd.Flags().Changed("from") {
 			if from = strict.Party(from); !hotline.Party(from).Valid() {
-				return usage("--from: %q is no party code", from)
+				return newUsageError("--from: %q is no party code", from)
 			}
 			if len(args) > 0 || seat != "" {
-				return usage("--from takes no ID and no --seat: it shows all that waits for your seats")
+				return newUsageError("--from takes no ID and no --seat: it shows all that waits for your seats")
 			}
 		}
 		return checkIDs(cmd, args)
@@ -90,11 +90,11 @@ func (s *session) acknowledgeAll(ctx context.Context, from hotline.Party, note *
 		return err
 	}
 	result := map[string]any{"from": string(from), "statements": view.Plain(ids)}
-	return s.show(result, func(w io.Writer) { s.newPrinter(w).Line(s.acknowledgedLine(r, ids)) })
+	return s.printJSONOrText(result, func(w io.Writer) { s.newPrinter(w).Line(s.acknowledgedLine(r, ids)) })
 }
 
 func (s *session) acknowledgedLine(r *officer.Review, ids []hotline.ID) string {
-	return s.book().Say("review-done", "party", string(r.From), "count", strconv.Itoa(len(ids)))
+	return s.readerCodebook().Say("review-done", "party", string(r.From), "count", strconv.Itoa(len(ids)))
 }
 
 // acknowledge signs and sends the acknowledgement of a statement, and names the statement. With
@@ -124,11 +124,11 @@ func (s *session) acknowledge(ctx context.Context, id string, note *hotline.Note
 	if err != nil {
 		return err
 	}
-	result := sentFields(sent)
+	result := sentJSONFields(sent)
 	result["acknowledged"] = map[string]any{"id": st.ID.String(), "kind": view.Plain(h.Kind),
 		"from": string(h.From), "status": view.Plain(h.Status),
 		"precedence": view.Plain(h.Precedence), "words": s.newPrinter(s.out).Formatter().FirstWords(body)}
-	return s.show(result, func(w io.Writer) {
+	return s.printJSONOrText(result, func(w io.Writer) {
 		p := s.newPrinter(w)
 		p.WriteSent(sent)
 		p.Line("  "+p.Say("acknowledged"), p.Title(h, body))

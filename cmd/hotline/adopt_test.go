@@ -47,11 +47,11 @@ func TestWatchAdoptsAnInquiry(t *testing.T) {
 	d := desk.DutyView{Class: hotline.DutyAcknowledge, Status: hotline.Actual, Precedence: hotline.Immediate, Peer: "XB", Subject: st.ID}
 	w := &screen{watch: &watch{session: s, open: []desk.DutyView{d}}}
 	w.selectStatement(t.Context(), 0)
-	if text := strings.Join(w.frame(79, 24), "\n"); !strings.Contains(text, "d adopt") {
+	if text := strings.Join(w.renderFrame(79, 24), "\n"); !strings.Contains(text, "d adopt") {
 		t.Errorf("the key is not shown:\n%s", text)
 	}
 	w.handleInput(t.Context(), "d")
-	if text := strings.Join(w.frame(79, 24), "\n"); len(sent) != 0 || !strings.Contains(text, "sign this detection") ||
+	if text := strings.Join(w.renderFrame(79, 24), "\n"); len(sent) != 0 || !strings.Contains(text, "sign this detection") ||
 		!strings.Contains(text, "198.51.100.7") {
 		t.Errorf("%d statements were sent:\n%s", len(sent), text)
 	}

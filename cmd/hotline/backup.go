@@ -29,7 +29,7 @@ func newBackupCmd(a *app) *cobra.Command {
 		Args: cobra.ExactArgs(1),
 	}
 	files := cmd.Flags().Bool("files", false, "the files that follow evidence too, up to some GiB")
-	previous := previousFlag(cmd)
+	previous := addPreviousFlag(cmd)
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, args []string) error {
 		b, err := s.backup(ctx, args[0], previous)
 		if err != nil {
@@ -45,10 +45,10 @@ func newBackupCmd(a *app) *cobra.Command {
 		}
 		told := map[string]any{"dir": args[0], "size": b.Size, "root": view.Plain(b.Root), "files": len(kept),
 			"reused": previous.reused}
-		return s.show(told, func(w io.Writer) {
+		return s.printJSONOrText(told, func(w io.Writer) {
 			fmt.Fprintf(w, "%s holds %d entries of %s and the state behind them, root %s\n", args[0],
 				b.Size, b.Party, hotline.ID(b.Root).Short())
-			previous.write(w, b.Size)
+			previous.printReuseCount(w, b.Size)
 			if len(kept) > 0 {
 				fmt.Fprintf(w, "files that follow evidence: %d in %s\n", len(kept), filepath.Join(args[0], "files"))
 			}
@@ -74,6 +74,6 @@ func (s *session) backup(ctx context.Context, dir string, previous *previousLog)
 		documents[name] = raw
 	}
 	return s.Client.BackupAfter(ctx, dir, s.Directory().Log, documents, func(w *tlog.ArchiveWriter) error {
-		return previous.reuse(ctx, s, w)
+		return previous.copyEntries(ctx, s, w)
 	})
 }

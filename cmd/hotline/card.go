@@ -43,9 +43,9 @@ func newCardCmd(a *app) *cobra.Command {
 			return err
 		}
 		if *page && !a.json {
-			return d.WriteSheets(a.out, cards, a.book())
+			return d.WriteSheets(a.out, cards, a.readerCodebook())
 		}
-		return a.show(cards, func(w io.Writer) {
+		return a.printJSONOrText(cards, func(w io.Writer) {
 			for i, c := range cards {
 				if i > 0 {
 					fmt.Fprint(w, "\f")

@@ -20,19 +20,19 @@ func newCodebookCmd(a *app) *cobra.Command {
 			"down as reviewed in the language's file of the program; a text that changes later ends the review.",
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			keys := a.book().Keys()
+			keys := a.readerCodebook().Keys()
 			if len(args) == 1 {
-				keys = keysOf(keys, args[0])
+				keys = keysInGroup(keys, args[0])
 			}
 			if len(keys) == 0 {
-				return usage("%q is not one of %s", args[0], strings.Join(codebookGroups(a.book().Keys()), ", "))
+				return newUsageError("%q is not one of %s", args[0], strings.Join(codebookGroups(a.readerCodebook().Keys()), ", "))
 			}
 			return a.showCodebook(keys)
 		},
 	}
 }
 
-func keysOf(keys []codebook.Key, group string) []codebook.Key {
+func keysInGroup(keys []codebook.Key, group string) []codebook.Key {
 	var list []codebook.Key
 	for _, k := range keys {
 		if strings.HasPrefix(string(k), group+".") {
@@ -55,13 +55,13 @@ func codebookGroups(keys []codebook.Key) []string {
 }
 
 func (a *app) showCodebook(keys []codebook.Key) error {
-	b, english := a.book(), codebook.Open(codebook.English)
+	b, english := a.readerCodebook(), codebook.Open(codebook.English)
 	texts := map[codebook.Key]string{}
 	for _, k := range keys {
 		texts[k] = b.Text(k)
 	}
 	view := map[string]any{"language": b.Language(), "texts": texts, "digest": b.Digest(), "reviewed": b.Reviewed()}
-	return a.show(view, func(w io.Writer) {
+	return a.printJSONOrText(view, func(w io.Writer) {
 		p := a.newPrinter(w)
 		for _, k := range keys {
 			fmt.Fprintf(w, "%s\n  %s\n", k, p.Isolate(b.Text(k)))

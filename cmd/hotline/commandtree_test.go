@@ -31,7 +31,7 @@ func TestVerbsRefuseBadCommandLinesBeforeTheyAskAnybody(t *testing.T) {
 			t.Errorf("%s: accepted", line)
 			continue
 		}
-		if f, code := failureOf(root, err); code != exitUsage || !strings.Contains(f.Text, want) {
+		if f, code := classifyFailure(root, err); code != exitUsage || !strings.Contains(f.Text, want) {
 			t.Errorf("%s: exit %d, %q; want %d, %q", line, code, f.Text, exitUsage, want)
 		}
 	}

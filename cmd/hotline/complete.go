@@ -22,7 +22,7 @@ func (a *app) completeAnswers(cmd *cobra.Command, f *officer.Form) {
 		a.complete(cmd, field.Name, func(s *officer.Session) (list []cobra.Completion) {
 			for _, q := range s.Composer().Choices(f, answersFromFlags(cmd)) {
 				for _, c := range q.Choices {
-					text := a.book().Text(c.Text)
+					text := a.readerCodebook().Text(c.Text)
 					switch {
 					case q.Name != field.Name:
 					case c.Text == "" || strings.EqualFold(text, c.Answer):

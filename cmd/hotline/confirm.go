@@ -32,7 +32,7 @@ func newConfirmCmd(a *app) *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		given := answersFromFlags(cmd)
 		if given.Text("traffic") == "" {
-			return usage("give --traffic ended or --traffic continues")
+			return newUsageError("give --traffic ended or --traffic continues")
 		}
 		return a.withSession(func(ctx context.Context, s *session, args []string) error {
 			return s.sendForm(ctx, officer.FormOf(hotline.KindInformation), args[0], given)

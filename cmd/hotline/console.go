@@ -34,7 +34,7 @@ func newConsoleCmd(a *app) *cobra.Command {
 	cmd.Flags().BoolVar(&noBrowser, "no-browser", false, "only print the path of the entry file")
 	cmd.PreRunE = func(*cobra.Command, []string) error {
 		if port < 0 || port > 65535 || lock <= 0 {
-			return usage("--port is 0 to 65535, and --lock more than 0")
+			return newUsageError("--port is 0 to 65535, and --lock more than 0")
 		}
 		return nil
 	}
@@ -58,11 +58,11 @@ func newConsoleCmd(a *app) *cobra.Command {
 			fmt.Fprint(a.err, hotline.ErrorLine("hotline", err.Error()))
 		}
 		c, err := console.Open(console.Options{Home: a.home, Sessions: open, Closed: failed,
-			Language: a.book().Language(), Port: port, Lock: lock, Now: a.now, Warn: warn})
+			Language: a.readerCodebook().Language(), Port: port, Lock: lock, Now: a.now, Warn: warn})
 		if err != nil {
 			return officer.Explain(err)
 		}
-		if err := a.show(map[string]string{"entry": c.Entry()}, func(w io.Writer) {
+		if err := a.printJSONOrText(map[string]string{"entry": c.Entry()}, func(w io.Writer) {
 			fmt.Fprintf(w, "open %s in your browser\n", c.Entry())
 		}); err != nil {
 			return err

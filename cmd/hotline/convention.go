@@ -30,7 +30,7 @@ type proposalFlags struct {
 	witnesses, suite                                                   uint64
 }
 
-func (f *proposalFlags) add(cmd *cobra.Command) {
+func (f *proposalFlags) register(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.StringVar(&f.name, "name", "", "name of the convention")
 	flags.StringVar(&f.profile, "profile", "", "terms to begin with: crisis (minutes) or standard (hours)")
@@ -74,8 +74,8 @@ func (f *proposalFlags) add(cmd *cobra.Command) {
 	flags.StringSliceVar(&f.signers, "signers", nil, "which parties of the version before sign an amendment (all)")
 }
 
-// proposal reads the flags.
-func (f *proposalFlags) proposal(cmd *cobra.Command) (*ceremony.Proposal, error) {
+// toProposal reads the flags.
+func (f *proposalFlags) toProposal(cmd *cobra.Command) (*ceremony.Proposal, error) {
 	p := &ceremony.Proposal{Name: f.name, Profile: f.profile, Settings: f.settings, Questions: f.questions,
 		Always: f.always, Suite: f.suite,
 		Remove: partyCodes(f.remove), Observers: partyCodes(f.observers), Speakers: partyCodes(f.speakers),
@@ -110,10 +110,10 @@ func (f *proposalFlags) proposal(cmd *cobra.Command) (*ceremony.Proposal, error)
 	if cmd.Flags().Changed("witnesses") {
 		p.Witnesses = &f.witnesses
 	}
-	return p, f.times(p)
+	return p, f.applyTimes(p)
 }
 
-func (f *proposalFlags) times(p *ceremony.Proposal) error {
+func (f *proposalFlags) applyTimes(p *ceremony.Proposal) error {
 	if f.overlap != "" {
 		ms, err := ceremony.ParseDuration(f.overlap)
 		if err != nil {
@@ -148,16 +148,16 @@ func newConventionNewCmd(a *app) *cobra.Command {
 			"  hotline convention new --amends documents --set acknowledge.FLASH=5m --signers XA,XB -o draft-2.toml",
 		Args: cobra.NoArgs,
 	}
-	f.add(cmd)
+	f.register(cmd)
 	out := cmd.Flags().StringP("output", "o", "", "the draft to write")
 	markRequired(cmd, "output")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		p, err := f.proposal(cmd)
+		p, err := f.toProposal(cmd)
 		if err != nil {
 			return err
 		}
 		now := hotline.Time(a.now().UnixMilli())
-		before, err := lastVersion(f.amends)
+		before, err := verifyEarlierVersions(f.amends)
 		if err != nil {
 			return err
 		}
@@ -178,9 +178,9 @@ func newConventionNewCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-// lastVersion verifies the earlier versions of the convention and returns the newest, or nil if
-// paths is empty.
-func lastVersion(paths []string) (*hotline.SignedConvention, error) {
+// verifyEarlierVersions verifies the earlier versions of the convention and returns the newest, or
+// nil if paths is empty.
+func verifyEarlierVersions(paths []string) (*hotline.SignedConvention, error) {
 	documents, err := ceremony.LoadChain(paths, hotline.ID{})
 	if err != nil {
 		return nil, err
@@ -209,7 +209,7 @@ func (a *app) showDraft(d *ceremony.ConventionDraft, path, document string) erro
 	}
 	v := draftView{Draft: path, Document: document, Version: d.Convention.Version, Hash: hash.String(),
 		From: int64(d.Convention.ValidFrom), Missing: d.WaitsFor()}
-	return a.show(v, func(w io.Writer) {
+	return a.printJSONOrText(v, func(w io.Writer) {
 		fmt.Fprintf(w, "version %d, hash of the content %s\nvalid from %s\n", v.Version, v.Hash,
 			view.Clock(d.Convention.ValidFrom))
 		if document != "" {
@@ -241,15 +241,15 @@ type finishFlags struct {
 	out    string
 }
 
-func (f *finishFlags) add(cmd *cobra.Command) {
+func (f *finishFlags) register(cmd *cobra.Command) {
 	cmd.Flags().StringArrayVar(&f.before, "before", nil,
 		"for an amendment, the versions before: files, or a directory of documents (repeat)")
 	cmd.Flags().StringVarP(&f.out, "output", "o", "", "the document (convention-VERSION.cbor beside the draft)")
 }
 
-// finish writes the document of a completely signed draft.
-func (f *finishFlags) finish(d *ceremony.ConventionDraft, draft string) (string, error) {
-	before, err := lastVersion(f.before)
+// writeDocument writes the document of a completely signed draft.
+func (f *finishFlags) writeDocument(d *ceremony.ConventionDraft, draft string) (string, error) {
+	before, err := verifyEarlierVersions(f.before)
 	if err != nil {
 		return "", err
 	}
@@ -275,7 +275,7 @@ func newConventionSignCmd(a *app) *cobra.Command {
 	}
 	key := cmd.Flags().String("key", "", "the root key file of the party")
 	markRequired(cmd, "key")
-	f.add(cmd)
+	f.register(cmd)
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
 		d, err := loadConventionDraft(args[0])
 		if err != nil {
@@ -294,7 +294,7 @@ func newConventionSignCmd(a *app) *cobra.Command {
 		if len(d.Missing()) > 0 {
 			return a.showDraft(d, args[0], "")
 		}
-		document, err := f.finish(d, args[0])
+		document, err := f.writeDocument(d, args[0])
 		if err != nil {
 			return errors.Join(fmt.Errorf("%s has every signature, but no document was written (hotline convention finish)",
 				args[0]), err)
@@ -311,13 +311,13 @@ func newConventionFinishCmd(a *app) *cobra.Command {
 		Short: "Write the document of a completely signed draft",
 		Args:  cobra.ExactArgs(1),
 	}
-	f.add(cmd)
+	f.register(cmd)
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
 		d, err := loadConventionDraft(args[0])
 		if err != nil {
 			return err
 		}
-		document, err := f.finish(d, args[0])
+		document, err := f.writeDocument(d, args[0])
 		if err != nil {
 			return fmt.Errorf("%s: %w", args[0], err)
 		}

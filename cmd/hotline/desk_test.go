@@ -500,7 +500,7 @@ func TestDrillStepIsEnteredOnce(t *testing.T) {
 		if err := p.refresh(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		if _, over, err := p.playNext(t.Context()); err != nil || over {
+		if _, over, err := p.playNextStep(t.Context()); err != nil || over {
 			t.Fatalf("%v, over %t", err, over)
 		}
 	}
@@ -540,7 +540,7 @@ func TestDrillPlaysNoStepWithoutLeave(t *testing.T) {
 		p.known = drill.Record{Party: "XA", Case: *p.in, T0: s.Time() - hotline.Time(x.Last()),
 			Now: s.Time(), Statements: []drill.Statement{
 				{ID: detection, Script: x.Short(), Step: first.ID, Kind: first.Do.Kind(), From: "XA"}}}
-		_, over, err := p.playNext(t.Context())
+		_, over, err := p.playNextStep(t.Context())
 		if f := (*officer.Failure)(nil); over != c.over || (err != nil) != (c.code != "") ||
 			errors.As(err, &f) && f.Code != string(c.code) || len(submitted) > 0 {
 			t.Errorf("%s: over %t, %v, %d statements", name, over, err, len(submitted))

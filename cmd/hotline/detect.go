@@ -46,14 +46,14 @@ func newDetectCmd(a *app) *cobra.Command {
 	addFieldFlags(cmd, form.Fields())
 	ofText := map[string]bool{}
 	cmd.Flags().VisitAll(func(x *pflag.Flag) { ofText[x.Name] = true })
-	f.flags(cmd)
+	f.register(cmd)
 	cmd.PreRunE = func(_ *cobra.Command, args []string) (err error) {
 		for name := range answersFromFlags(cmd) {
 			switch own := cmd.LocalFlags().Lookup(name) != nil; {
 			case own && !ofText[name] && name != "from" && f.from == "":
-				return usage("--%s applies only to a feed: leave it out, or give --from and a file", name)
+				return newUsageError("--%s applies only to a feed: leave it out, or give --from and a file", name)
 			case ofText[name] && name != "text" && f.from != "":
-				return usage("--%s does not apply to a feed: give it to hotline adopt KEY", name)
+				return newUsageError("--%s does not apply to a feed: give it to hotline adopt KEY", name)
 			}
 		}
 		given := answersFromFlags(cmd)
@@ -61,7 +61,7 @@ func newDetectCmd(a *app) *cobra.Command {
 		case f.from == "" && len(args) == 0 && given.Text("text")+given.Text("observation") != "":
 			return form.Check("", answersFromFlags(cmd))
 		case f.from == "" || answersFromFlags(cmd).Text("text") != "" || len(args) != 1:
-			return usage("give either --text, or --from and a file")
+			return newUsageError("give either --text, or --from and a file")
 		}
 		return f.validate()
 	}
@@ -82,7 +82,7 @@ type feedFlags struct {
 	opt                          sensor.Options
 }
 
-func (f *feedFlags) flags(cmd *cobra.Command) {
+func (f *feedFlags) register(cmd *cobra.Command) {
 	set := cmd.Flags()
 	set.StringVar(&f.from, "from", "", "kind of feed: "+strings.Join(sensor.Sources(), ", "))
 	set.StringVar(&f.place, "private", "", "private addresses in the feed are inside or outside the territory")
@@ -104,11 +104,11 @@ func (f *feedFlags) shouldQueue(h *hotline.Hit) bool { return f.all || f.opt.Rin
 // validate validates the flags and derives the sensor options from them.
 func (f *feedFlags) validate() error {
 	if !slices.Contains(sensor.Sources(), f.from) {
-		return usage("--from: %q is no feed that is known; known are %s", f.from, strings.Join(sensor.Sources(), ", "))
+		return newUsageError("--from: %q is no feed that is known; known are %s", f.from, strings.Join(sensor.Sources(), ", "))
 	}
 	var ok bool
 	if f.opt.Place, ok = sensor.PlaceByName(f.place); !ok {
-		return usage("--private: %q is neither inside nor outside", f.place)
+		return newUsageError("--private: %q is neither inside nor outside", f.place)
 	}
 	if f.from == sensor.SourceNfdump {
 		f.opt.Zone = time.Local // nfdump writes the local time of its machine
@@ -116,13 +116,13 @@ func (f *feedFlags) validate() error {
 	if f.zone != "" {
 		var err error
 		if f.opt.Zone, err = time.LoadLocation(f.zone); err != nil {
-			return usage("--zone: %q is no zone: write UTC, or a name such as Europe/Zurich", f.zone)
+			return newUsageError("--zone: %q is no zone: write UTC, or a name such as Europe/Zurich", f.zone)
 		}
 	}
 	for _, word := range f.natures {
 		n, ok := hotline.HitNatureByName(word)
 		if !ok {
-			return usage("--nature: %q is none of attack, reflector, infected, exposure, other", word)
+			return newUsageError("--nature: %q is none of attack, reflector, infected, exposure, other", word)
 		}
 		f.opt.Natures = append(f.opt.Natures, n)
 	}
@@ -133,7 +133,7 @@ func (f *feedFlags) validate() error {
 		}
 	}
 	if err := f.opt.Settle(); err != nil {
-		return usage("%v", err)
+		return newUsageError("%v", err)
 	}
 	return nil
 }
@@ -171,7 +171,7 @@ func (s *session) importFeed(ctx context.Context, path string, how *feedFlags) e
 		"left_out": len(report.Hits) - len(list), "no_offset": report.NoOffset, "zone": how.opt.Zone.String(),
 		"problems": view.Plain(report.Problems), "receipts": view.Plain(receipts),
 		"omitted": view.Plain(report.Omitted)}
-	err = s.show(view, func(w io.Writer) { writeFeed(s.newPrinter(w), &report, how, list, taken, receipts) })
+	err = s.printJSONOrText(view, func(w io.Writer) { writeFeed(s.newPrinter(w), &report, how, list, taken, receipts) })
 	if sendErr == nil && err == nil {
 		return checkFeedReadable(&report, how.from)
 	}
@@ -209,7 +209,7 @@ func writeFeed(p *terminal.Sheet, r *sensor.Report, how *feedFlags, list []hotli
 		p.Line(key[:12], mark, p.Formatter().HitLine(&list[i]))
 	}
 	writeLeftOut(p, r.Hits, how)
-	writeOmitted(p, r.Omitted)
+	printOmittedAddresses(p, r.Omitted)
 	for _, broken := range r.Problems {
 		if broken.Line > 0 { // errors in a report's sections have no line number
 			fmt.Fprintf(p, "line %d: ", broken.Line)
@@ -259,8 +259,8 @@ func writeLeftOut(p *terminal.Sheet, hits []hotline.Hit, how *feedFlags) {
 	}
 }
 
-// writeOmitted names the addresses of a report that gave no hit.
-func writeOmitted(w io.Writer, list []sensor.Omission) {
+// printOmittedAddresses names the addresses of a report that gave no hit.
+func printOmittedAddresses(w io.Writer, list []sensor.Omission) {
 	for _, o := range list[:min(len(list), omittedShown)] {
 		where := ""
 		if o.Own {

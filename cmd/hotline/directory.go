@@ -29,7 +29,7 @@ type directoryFlags struct {
 	nodes, officers                                            []string
 }
 
-func (f *directoryFlags) add(cmd *cobra.Command) {
+func (f *directoryFlags) register(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.StringVar(&f.party, "party", "", "code of the party")
 	flags.Uint64Var(&f.number, "number", 1, "number of the directory; each is above the one before")
@@ -50,7 +50,7 @@ func (f *directoryFlags) add(cmd *cobra.Command) {
 		"until when the officers' keys are good (as before; for a new key, in five years)")
 }
 
-func (f *directoryFlags) draft() (*ceremony.Page, error) {
+func (f *directoryFlags) toDraft() (*ceremony.Page, error) {
 	p := &ceremony.Page{Party: f.party, Number: f.number, Generation: f.generation, Closed: f.closed,
 		Group: f.group, Nodes: f.nodes, Post: f.post}
 	if f.post != "" && f.generation == 1 { // generation 1 is the flag's default
@@ -111,7 +111,7 @@ func newDirectoryNewCmd(a *app) *cobra.Command {
 		Long:  pageHelp,
 		Args:  cobra.MaximumNArgs(1),
 	}
-	f.add(cmd)
+	f.register(cmd)
 	out := cmd.Flags().StringP("output", "o", "", "the draft to write")
 	documents := cmd.Flags().StringArray("convention", nil,
 		"documents with the directory before, whose dates are kept (repeat; the folder public beside PAGE)")
@@ -121,18 +121,18 @@ func newDirectoryNewCmd(a *app) *cobra.Command {
 		var err error
 		switch {
 		case len(args) == 1 && (f.party != "" || f.group != "" || len(f.nodes)+len(f.officers) > 0):
-			return usage("give a directory file or flags, not both")
+			return newUsageError("give a directory file or flags, not both")
 		case len(args) == 1:
 			p, err = ceremony.LoadPage(args[0])
 		case f.party == "" || f.group == "":
-			return usage("give a directory file, or --party and --group")
+			return newUsageError("give a directory file, or --party and --group")
 		default:
-			p, err = f.draft()
+			p, err = f.toDraft()
 		}
 		if err != nil {
 			return err
 		}
-		held, err := previousDirectory(p, *documents, args)
+		held, err := loadPreviousDirectory(p, *documents, args)
 		if err != nil {
 			return err
 		}
@@ -153,9 +153,9 @@ func newDirectoryNewCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-// previousDirectory returns the directory that the draft p succeeds, or nil. If no documents are
-// given, it looks in the public folder next to the draft, where setup keeps them.
-func previousDirectory(p *ceremony.Page, documents, pageFile []string) (*hotline.SignedDirectory, error) {
+// loadPreviousDirectory returns the directory that the draft p succeeds, or nil. If no documents
+// are given, it looks in the public folder next to the draft, where setup keeps them.
+func loadPreviousDirectory(p *ceremony.Page, documents, pageFile []string) (*hotline.SignedDirectory, error) {
 	if len(documents) == 0 && len(pageFile) == 1 {
 		public := filepath.Join(filepath.Dir(pageFile[0]), setup.PublicDir)
 		if info, err := os.Stat(public); err == nil && info.IsDir() {
@@ -194,7 +194,7 @@ func (a *app) showDirectory(d *hotline.Directory, path, state string) error {
 	}
 	v := directoryView{File: path, Party: string(d.Party), Number: d.Number, Nodes: len(d.Nodes),
 		Officers: len(d.Officers), Hash: hash}
-	return a.show(v, func(w io.Writer) {
+	return a.printJSONOrText(v, func(w io.Writer) {
 		fmt.Fprintf(w, "%s: %s of directory %d of %s: %d node(s), %d officer(s)\nhash of the content %s\n",
 			path, state, v.Number, v.Party, v.Nodes, v.Officers, v.Hash)
 	})
@@ -325,10 +325,10 @@ func newDirectoryShowCmd(a *app) *cobra.Command {
 			if !v.Draft {
 				v.Signed = []string{string(d.Party)}
 			}
-			if err := v.fill(ceremony.DirectoryContent(d)); err != nil {
+			if err := v.setContent(ceremony.DirectoryContent(d)); err != nil {
 				return err
 			}
-			return a.show(v, v.write)
+			return a.printJSONOrText(v, v.write)
 		},
 	}
 }

@@ -56,7 +56,7 @@ func TestOptionWithoutEffectIsRefused(t *testing.T) {
 		err := root.Execute()
 		if err == nil {
 			t.Errorf("%s: accepted", line)
-		} else if f, code := failureOf(root, err); code != exitUsage || !strings.Contains(f.Text, want) {
+		} else if f, code := classifyFailure(root, err); code != exitUsage || !strings.Contains(f.Text, want) {
 			t.Errorf("%s: exit %d, %q; want %q", line, code, f.Text, want)
 		}
 	}
@@ -112,7 +112,7 @@ func TestQuestionListSaysThatItIsCut(t *testing.T) {
 	s := sessionAt(t, hostFunc(func(_ context.Context, _ *desk.Request, send func(*desk.Reply) error) error {
 		return send(&desk.Reply{Inbox: v})
 	}))
-	err := s.noteOlderQuestions(t.Context())
+	err := s.warnIfListTruncated(t.Context())
 	if got := fmt.Sprint(s.err); err != nil || !strings.Contains(got, "--kind question --before 71") {
 		t.Errorf("%q, %v", got, err)
 	}

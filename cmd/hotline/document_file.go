@@ -48,16 +48,16 @@ func newConventionShowCmd(a *app) *cobra.Command {
 		Short: "Show a convention or a draft of one, without verifying it",
 		Args:  cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
-			v, err := viewConvention(args[0])
+			v, err := newConventionView(args[0])
 			if err != nil {
 				return fmt.Errorf("%s: %w", args[0], err)
 			}
-			return a.show(v, v.write)
+			return a.printJSONOrText(v, v.write)
 		},
 	}
 }
 
-func viewConvention(path string) (*documentView, error) {
+func newConventionView(path string) (*documentView, error) {
 	data, err := ceremony.ReadFile(path, ceremony.MaxDraft)
 	if err != nil {
 		return nil, err
@@ -88,10 +88,10 @@ func viewConvention(path string) (*documentView, error) {
 	if strangers > 0 {
 		v.Signed = append(v.Signed, fmt.Sprintf("%d root key(s) that are not in this version", strangers))
 	}
-	return v, v.fill(d.Content())
+	return v, v.setContent(d.Content())
 }
 
-func (v *documentView) fill(text []byte, err error) error {
+func (v *documentView) setContent(text []byte, err error) error {
 	if err != nil {
 		return err
 	}
@@ -178,7 +178,7 @@ type verifiedView struct {
 }
 
 func (a *app) showVerified(v verifiedView) error {
-	return a.show(v, func(w io.Writer) {
+	return a.printJSONOrText(v, func(w io.Writer) {
 		if v.Kind == "directory" {
 			fmt.Fprintf(w, "%s: good: directory %d of %s\nconvention %s\n", v.File, v.Number, v.Party, v.Convention)
 			return

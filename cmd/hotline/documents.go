@@ -20,7 +20,7 @@ func newDocumentsCmd(a *app) *cobra.Command {
 		Short: "Get newer documents from the group, verify them, and show those in force",
 		Args:  cobra.NoArgs,
 		RunE: a.withSession(func(_ context.Context, s *session, _ []string) error {
-			return s.show(s.documents(), s.writeDocuments)
+			return s.printJSONOrText(s.documents(), s.writeDocuments)
 		}),
 	}
 	cmd.AddCommand(newImportCmd(a))

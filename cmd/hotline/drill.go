@@ -44,8 +44,8 @@ cases and duties of its own. People are woken as by the real thing, and told so 
 	return cmd
 }
 
-// errUnusable returns the error for a script or case that cannot be evaluated.
-func errUnusable(next, format string, args ...any) error {
+// unusableScriptError returns the error for a script or case that cannot be evaluated.
+func unusableScriptError(next, format string, args ...any) error {
 	return &officer.Failure{Effect: officer.Invalid, Code: string(codeUnusable), Text: fmt.Sprintf(format, args...),
 		Next: next}
 }
@@ -54,11 +54,11 @@ func errUnusable(next, format string, args ...any) error {
 func loadScript(path string) (*drill.Script, error) {
 	text, err := ceremony.ReadFile(path, drill.MaxFile)
 	if err != nil {
-		return nil, errUnusable("check the name", "%v", err)
+		return nil, unusableScriptError("check the name", "%v", err)
 	}
 	s, err := drill.Read(text)
 	if err != nil {
-		return nil, errUnusable("correct the script", "%s: %v", path, err)
+		return nil, unusableScriptError("correct the script", "%s: %v", path, err)
 	}
 	return s, nil
 }
@@ -74,7 +74,7 @@ func newDrillCheckCmd(a *app) *cobra.Command {
 			view := map[string]any{"name": s.Name, "lead": s.Lead, "with": s.With,
 				"digest": fmt.Sprintf("%x", s.Digest), "lasts_ms": int64(s.Lasts),
 				"steps": view.Plain(s.Steps), "expect": view.Plain(s.Expect), "pass": view.Plain(s.Pass)}
-			return a.show(view, func(w io.Writer) { a.writeScript(a.newPrinter(w), s) })
+			return a.printJSONOrText(view, func(w io.Writer) { a.writeScript(a.newPrinter(w), s) })
 		},
 	}
 }
@@ -135,7 +135,7 @@ func newDrillAnnounceCmd(a *app) *cobra.Command {
 		}
 		begins, err := a.parseTime(from)
 		if err != nil || begins == 0 {
-			return usage("--from %q is no time as 2026-12-01T09:00:00Z", from)
+			return newUsageError("--from %q is no time as 2026-12-01T09:00:00Z", from)
 		}
 		urgency, err := officer.ParsePrecedence(precedence)
 		if err != nil {
@@ -208,14 +208,14 @@ func newDrillEvaluateCmd(a *app) *cobra.Command {
 				return err
 			}
 			if st.Header.Status != hotline.Exercise {
-				return errUnusable("name a case of an EXERCISE", "case %s is %s", in, st.Header.Status)
+				return unusableScriptError("name a case of an EXERCISE", "case %s is %s", in, st.Header.Status)
 			}
 			o := &drillRecord{session: s, script: x, in: in}
 			if err := o.refresh(ctx); err != nil {
 				return err
 			}
 			if x != nil && !o.hasScriptMark(x) {
-				return errUnusable("give the file that was announced",
+				return unusableScriptError("give the file that was announced",
 					"no statement of case %s carries the mark of this script, %s", in, x.Short())
 			}
 			return s.showEvaluation(o.evaluate())
@@ -226,7 +226,7 @@ func newDrillEvaluateCmd(a *app) *cobra.Command {
 
 // showEvaluation prints an evaluation. It returns an error unless every expectation is met.
 func (s *session) showEvaluation(v *drill.Evaluation) error {
-	err := s.show(view.Plain(v), func(w io.Writer) { writeEvaluation(s.newPrinter(w), v) })
+	err := s.printJSONOrText(view.Plain(v), func(w io.Writer) { writeEvaluation(s.newPrinter(w), v) })
 	if err == nil && !v.AllMet {
 		err = officer.Refuse(codeNotMet, "read the evaluation, and talk about it with the others",
 			"%d of %d expectations are met", v.OnTime, v.Judged)

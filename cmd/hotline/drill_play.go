@@ -49,7 +49,7 @@ func (s *session) playDrill(ctx context.Context, x *drill.Script, n *notice, yes
 		if err := p.refresh(ctx); err != nil {
 			return err
 		}
-		wait, over, err := p.playNext(ctx)
+		wait, over, err := p.playNextStep(ctx)
 		if err != nil {
 			return err
 		}
@@ -92,9 +92,9 @@ func (s *session) subscribe(ctx context.Context) (heard <-chan struct{}, stop fu
 	}
 }
 
-// playNext performs the first of our steps that is due. It returns the time until the following
+// playNextStep performs the first of our steps that is due. It returns the time until the following
 // step, and whether the exercise is over.
-func (p *player) playNext(ctx context.Context) (wait time.Duration, over bool, err error) {
+func (p *player) playNextStep(ctx context.Context) (wait time.Duration, over bool, err error) {
 	now, wait := p.Time(), pollInterval
 	if now >= p.notice.until {
 		return 0, true, nil
@@ -176,7 +176,7 @@ func (p *player) submitStep(ctx context.Context, x *drill.Step) error {
 			"the window ends at %s, before the last step", view.Clock(p.notice.until))
 	}
 	if !p.yes {
-		h := p.message(x).Header()
+		h := p.stepMessage(x).Header()
 		p.writeReaders(ctx, p.newPrinter(p.err), &h, nil)
 		if err := p.confirmYes(fmt.Sprintf("%s: sign this %s of the EXERCISE %s as %s? [y/N] ", x.ID, x.Do,
 			p.script.Name, p.Self.Name)); err != nil {
@@ -187,7 +187,7 @@ func (p *player) submitStep(ctx context.Context, x *drill.Step) error {
 	if err := p.consent(ctx); err != nil {
 		return err
 	}
-	sent, err := p.Signer().Deliver(ctx, p.message(x))
+	sent, err := p.Signer().Deliver(ctx, p.stepMessage(x))
 	if err != nil {
 		return err
 	}
@@ -196,8 +196,8 @@ func (p *player) submitStep(ctx context.Context, x *drill.Step) error {
 	return nil
 }
 
-// message returns the message of a step, with the mark of the script.
-func (p *player) message(x *drill.Step) *officer.Message {
+// stepMessage returns the message of a step, with the mark of the script.
+func (p *player) stepMessage(x *drill.Step) *officer.Message {
 	s := p.script
 	words := s.Mark(x.Text, x.ID)
 	m := &officer.Message{Kind: x.Do.Kind(), Status: hotline.Exercise, Precedence: x.Precedence,

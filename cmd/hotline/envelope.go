@@ -51,7 +51,7 @@ func newEnvelopeWriteCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return s.show(view.Plain(list), func(w io.Writer) { s.newPrinter(w).WriteOutgoing(to, list, s.Time()) })
+		return s.printJSONOrText(view.Plain(list), func(w io.Writer) { s.newPrinter(w).WriteOutgoing(to, list, s.Time()) })
 	})
 	return cmd
 }
@@ -71,7 +71,7 @@ func newEnvelopeReadCmd(a *app) *cobra.Command {
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, args []string) error {
 		dir := answers
 		if dir == "" {
-			dir = dirOf(args[0])
+			dir = dirOrParent(args[0])
 		}
 		list, files, err := s.Courier().ReadEnvelopes(ctx, args, dir)
 		tried := slices.DeleteFunc(slices.Clone(list),
@@ -84,7 +84,7 @@ func newEnvelopeReadCmd(a *app) *cobra.Command {
 			return err
 		}
 		view := map[string]any{"envelopes": view.Plain(list), "answers": append([]string{}, files...)}
-		return errors.Join(s.show(view, func(w io.Writer) {
+		return errors.Join(s.printJSONOrText(view, func(w io.Writer) {
 			p := s.newPrinter(w)
 			p.WriteIncoming(list, files)
 			if s.Profile().Offline() {
@@ -95,8 +95,8 @@ func newEnvelopeReadCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-// dirOf returns path if it is a directory, or else its parent.
-func dirOf(path string) string {
+// dirOrParent returns path if it is a directory, or else its parent.
+func dirOrParent(path string) string {
 	if info, err := os.Stat(path); err == nil && info.IsDir() {
 		return path
 	}
@@ -168,7 +168,7 @@ func newEnvelopeStatusCmd(a *app) *cobra.Command {
 					"waiting": view.Plain(list)})
 				p.WriteOutgoing(peers[i].Party, list, s.Time())
 			}
-			return s.show(all, func(w io.Writer) { fmt.Fprint(w, text.String()) })
+			return s.printJSONOrText(all, func(w io.Writer) { fmt.Fprint(w, text.String()) })
 		}),
 	}
 }

@@ -21,9 +21,9 @@ const (
 var exitCodes = map[officer.Effect]int{officer.Refused: exitRefused, officer.Invalid: exitUsage,
 	officer.Unreachable: exitUnreachable, officer.Unknown: exitUnknown}
 
-// failureOf maps a command's error to a Failure and an exit code. For a usage error, it names the
-// offending flag and points to the command's help.
-func failureOf(cmd *cobra.Command, err error) (*officer.Failure, int) {
+// classifyFailure maps a command's error to a Failure and an exit code. For a usage error, it names
+// the offending flag and points to the command's help.
+func classifyFailure(cmd *cobra.Command, err error) (*officer.Failure, int) {
 	f := *officer.ExplainFile(err)
 	if text := err.Error(); strings.HasPrefix(text, "unknown command") || strings.HasPrefix(text, "required flag") {
 		// cobra's usage errors have no type of their own
@@ -38,11 +38,11 @@ func failureOf(cmd *cobra.Command, err error) (*officer.Failure, int) {
 	return &f, exitCodes[f.Effect]
 }
 
-// usage returns a usage error.
-func usage(format string, args ...any) error { return officer.Wrong("", format, args...) }
+// newUsageError returns a usage error.
+func newUsageError(format string, args ...any) error { return officer.Wrong("", format, args...) }
 
-// inFile adds the file name, if there is one, to an error about a statement's body.
-func inFile(path string, err error) error {
+// addFileToError adds the file name, if there is one, to an error about a statement's body.
+func addFileToError(path string, err error) error {
 	var f *officer.Failure
 	if path == "" || !errors.As(err, &f) || f.Field != "" {
 		return err

@@ -34,19 +34,19 @@ func newExportCmd(a *app) *cobra.Command {
 	}
 	cmd.Flags().StringVar(&pair, "pair", "", "show only entries of this party and the own one")
 	cmd.Flags().StringVar(&inCase, "case", "", "show only entries of this case")
-	previous := previousFlag(cmd)
+	previous := addPreviousFlag(cmd)
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, args []string) error {
 		var write func(full, dir string) error
 		switch {
 		case pair != "" && inCase != "":
-			return usage("--pair and --case: give one of them")
+			return newUsageError("--pair and --case: give one of them")
 		case pair != "":
 			other := hotline.Party(pair)
 			if !other.Valid() {
 				return officer.Wrong("pair", "%q is no party code", pair)
 			}
 			if other == s.Party() {
-				return usage("--pair: %s is your own party: name the other one", pair)
+				return newUsageError("--pair: %s is your own party: name the other one", pair)
 			}
 			if !slices.ContainsFunc(s.Documents.Conventions,
 				func(c *hotline.SignedConvention) bool { return c.Member(other) != nil }) {
@@ -69,10 +69,10 @@ func newExportCmd(a *app) *cobra.Command {
 		told := map[string]any{"dir": args[0], "size": c.Size, "root": view.Plain(c.Root),
 			"pair": pair, "case": inCase, "cosigned": view.Plain(by),
 			"reused": previous.reused}
-		return s.show(told, func(w io.Writer) {
+		return s.printJSONOrText(told, func(w io.Writer) {
 			fmt.Fprintf(w, "%s holds %d entries of %s, root %s\n", args[0], c.Size, c.Origin,
 				hotline.ID(c.Root).Short())
-			previous.write(w, c.Size)
+			previous.printReuseCount(w, c.Size)
 			s.newPrinter(w).WriteWitnesses(by, c.Size, uint64(len(s.Convention().Parties)), s.Time())
 		})
 	})
@@ -88,14 +88,14 @@ func (s *session) export(ctx context.Context, dir string, previous *previousLog,
 	if _, err := os.Lstat(dir); err == nil {
 		return c, nil, &os.PathError{Op: "create", Path: dir, Err: os.ErrExist}
 	}
-	tmp, err := tempBeside(dir)
+	tmp, err := makeSiblingTempDir(dir)
 	if err != nil {
 		return c, nil, err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(tmp)) }()
 	full := filepath.Join(tmp, "full")
 	tiles := tlog.NewArchiveWriter(full)
-	if err := previous.reuse(ctx, s, tiles); err != nil {
+	if err := previous.copyEntries(ctx, s, tiles); err != nil {
 		return c, nil, err
 	}
 	log, err := s.logVerifier().Fetch(ctx, s.Client, tiles)
@@ -125,8 +125,8 @@ func (s *session) export(ctx context.Context, dir string, previous *previousLog,
 	return c, by, os.Rename(full, dir)
 }
 
-// tempBeside makes a temporary directory beside dir, and dir's parents if they are missing.
-func tempBeside(dir string) (string, error) {
+// makeSiblingTempDir makes a temporary directory beside dir, and dir's parents if they are missing.
+func makeSiblingTempDir(dir string) (string, error) {
 	parent := filepath.Dir(filepath.Clean(dir))
 	if err := os.MkdirAll(parent, 0o700); err != nil {
 		return "", err

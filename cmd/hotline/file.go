@@ -23,7 +23,7 @@ func newFileListCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return s.show(map[string]any{"files": view.Plain(files)}, func(w io.Writer) {
+		return s.printJSONOrText(map[string]any{"files": view.Plain(files)}, func(w io.Writer) {
 			p := s.newPrinter(w)
 			for i := range files {
 				fmt.Fprintln(p, p.FileLine(&files[i]))
@@ -55,7 +55,7 @@ func newFileSaveCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return s.show(view.Plain(f), func(w io.Writer) {
+		return s.printJSONOrText(view.Plain(f), func(w io.Writer) {
 			p := s.newPrinter(w)
 			fmt.Fprintln(p, p.Say("file-saved", "file", p.Isolate(f.Path), "size", view.Bytes(f.Size),
 				"party", p.Isolate(string(f.From)), "id", f.Statement.Short()))

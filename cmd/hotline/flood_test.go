@@ -164,7 +164,7 @@ func TestWatchShowsAllOfAReview(t *testing.T) {
 	press := func(keys ...string) {
 		for _, key := range keys {
 			w.screen.handleInput(t.Context(), key)
-			seen.WriteString(strings.Join(w.screen.frame(79, 24), "\n"))
+			seen.WriteString(strings.Join(w.screen.renderFrame(79, 24), "\n"))
 		}
 	}
 	if press("n", "m", "a"); w.screen.panel != panelPages {

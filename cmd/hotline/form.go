@@ -29,7 +29,7 @@ func newFormCmds(a *app) []*cobra.Command {
 		".\n\nOn a terminal, send alone asks which kind you want to send, and each kind asks for the answers that you do not give."
 	help := send.RunE
 	send.RunE = func(cmd *cobra.Command, args []string) error {
-		if !a.interactive() {
+		if !a.isInteractive() {
 			return help(cmd, args)
 		}
 		return a.withSession(func(ctx context.Context, s *session, _ []string) error {
@@ -79,23 +79,23 @@ func newFormCmd(a *app, verb string, f *officer.Form) *cobra.Command {
 			// An empty value, as from an unset shell variable, must not send evidence without its
 			// file.
 			if list, set := given[name]; set && list[0] == "" {
-				return usage("--%s names no file", name)
+				return newUsageError("--%s names no file", name)
 			}
 		}
 		if v := given.Text("verdict"); below && v != "" && !strings.EqualFold(v, "below-threshold") {
-			return usage("--below contradicts --verdict %s", v)
+			return newUsageError("--below contradicts --verdict %s", v)
 		} else if below {
 			given["verdict"] = []string{"below-threshold"}
 		}
 		for _, x := range f.Fields() {
 			if file != "" && x.Body && given.Text(x.Name) != "" {
-				return usage("--file holds the whole body: leave out --%s and every other flag of the body", x.Name)
+				return newUsageError("--file holds the whole body: leave out --%s and every other flag of the body", x.Name)
 			}
 		}
 		return checkIDs(cmd, args)
 	}
 	run := a.withSession(func(ctx context.Context, s *session, args []string) error {
-		return s.sendOrPrompt(ctx, f, strings.Join(args, ""), given, file == "" && a.interactive())
+		return s.sendOrPrompt(ctx, f, strings.Join(args, ""), given, file == "" && a.isInteractive())
 	})
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if file != "" {
@@ -106,11 +106,11 @@ func newFormCmd(a *app, verb string, f *officer.Form) *cobra.Command {
 			given["body"] = []string{string(text)}
 		}
 		err := f.Check(strings.Join(args, ""), given) // Validate before asking for a passphrase.
-		if a.interactive() && file == "" && (err == nil || isMissingAnswer(err, given)) {
+		if a.isInteractive() && file == "" && (err == nil || isMissingAnswer(err, given)) {
 			err = a.checkChoices(f, given)
 		}
 		if err != nil {
-			return inFile(file, err)
+			return addFileToError(file, err)
 		}
 		return run(cmd, args)
 	}
@@ -128,7 +128,7 @@ func (a *app) addSubjectArg(cmd *cobra.Command, f *officer.Form) {
 	case f.About != "":
 		cmd.Use += " " + f.About
 		cmd.Args = func(cmd *cobra.Command, args []string) error {
-			if len(args) == 0 && a.interactive() {
+			if len(args) == 0 && a.isInteractive() {
 				return nil
 			}
 			return cobra.ExactArgs(1)(cmd, args)
@@ -165,7 +165,7 @@ func (s *session) sendForm(ctx context.Context, f *officer.Form, about string, g
 	}
 	m, err := s.Composer().Fill(ctx, f, about, given)
 	assumed := f.Kind == hotline.KindAssessment && given.Text("state") == ""
-	if !s.interactive() && assumesState(f, given, err) {
+	if !s.isInteractive() && defaultsToOngoing(f, given, err) {
 		given["state"], assumed = []string{"ongoing"}, true
 		m, err = s.Composer().Fill(ctx, f, about, given)
 	}
@@ -181,13 +181,13 @@ func (s *session) sendForm(ctx context.Context, f *officer.Form, about string, g
 	if m.Cosigner != nil {
 		h.Authors = []keys.ID{s.Self.Key.ID(), m.Cosigner.Key.ID()}
 	}
-	if s.interactive() && officer.Alone(p.Book, &h)+s.Reader().Unnamed(ctx, p.Book, &h) != "" {
+	if s.isInteractive() && officer.Alone(p.Book, &h)+s.Reader().Unnamed(ctx, p.Book, &h) != "" {
 		return s.confirmRisky(ctx, m)
 	}
-	if err := s.confirmLabel(ctx, &h, m.Hit); err != nil {
+	if err := s.confirmWiderTLP(ctx, &h, m.Hit); err != nil {
 		return err
 	}
-	if err := s.confirmRepeat(ctx, &h, m.Body, m.Hit, s.interactive()); err != nil {
+	if err := s.confirmDuplicateReport(ctx, &h, m.Body, m.Hit, s.isInteractive()); err != nil {
 		return err
 	}
 	if err := s.signAndSend(ctx, m); err != nil {
@@ -218,9 +218,10 @@ func (s *session) confirmRisky(ctx context.Context, m *officer.Message) error {
 	return s.sendReviewed(ctx, u, m.Hit)
 }
 
-// assumesState reports whether a form lacks only the state, in a command line for which released
-// versions sent the facts as ongoing. Scripts rely on that, so they get a warning and no refusal.
-func assumesState(f *officer.Form, given officer.Answers, err error) bool {
+// defaultsToOngoing reports whether a form lacks only the state, in a command line for which
+// released versions sent the facts as ongoing. Scripts rely on that, so they get a warning and no
+// refusal.
+func defaultsToOngoing(f *officer.Form, given officer.Answers, err error) bool {
 	var wrong *officer.Failure
 	if !errors.As(err, &wrong) || wrong.Field != "state" || given.Text("state") != "" {
 		return false

@@ -63,7 +63,7 @@ func (s *session) writeUnsigned(ctx context.Context, p *terminal.Sheet, u *offic
 
 // sendReviewed signs and sends a statement that the officer has agreed to.
 func (s *session) sendReviewed(ctx context.Context, u *officer.Unsigned, hit *hotline.Hit) error {
-	if err := s.confirmRepeat(ctx, &u.Whole().Header, u.Body, hit, true); err != nil {
+	if err := s.confirmDuplicateReport(ctx, &u.Whole().Header, u.Body, hit, true); err != nil {
 		return err
 	}
 	signed, err := s.Signer().SignAll(u)
@@ -94,7 +94,7 @@ func (s *session) promptAnswers(ctx context.Context, p *terminal.Sheet, f *offic
 		}
 		i := slices.IndexFunc(g.Questions, func(q officer.Question) bool {
 			_, known := given[q.Name]
-			return q.Name == refused || !asked[q.Name] && (more || !known && alwaysAsked(g, &q))
+			return q.Name == refused || !asked[q.Name] && (more || !known && isAlwaysAsked(g, &q))
 		})
 		if i >= 0 {
 			q := &g.Questions[i]
@@ -140,9 +140,9 @@ func (s *session) buildStatement(ctx context.Context, g *officer.Guide, about st
 	return u, m.Hit, err
 }
 
-// alwaysAsked reports whether q is always asked: it is required, takes the officer's free text, or
-// opens an exchange.
-func alwaysAsked(g *officer.Guide, q *officer.Question) bool {
+// isAlwaysAsked reports whether q is always asked: it is required, takes the officer's free text,
+// or opens an exchange.
+func isAlwaysAsked(g *officer.Guide, q *officer.Question) bool {
 	return q.Must || q.Name == "text" || q.Name == "note" || q.Name == "precedence" && g.Subject == nil ||
 		q.Name == "case" && g.Kind == hotline.KindHandover ||
 		q.Name == "request" || q.Name == "tell" || isOutcome(q.Name)

@@ -43,7 +43,7 @@ func (s *session) writeFormat(ctx context.Context, v *desk.ShowView, st *hotline
 	report := reportOf(st, body, facts)
 	if r := v.Item.Retracted; r != nil {
 		report.Retracted = time.UnixMilli(int64(r.Issued))
-	} else if alertsRetracted(v) {
+	} else if allAlertsRetracted(v) {
 		fmt.Fprintf(s.err, "hotline: %s retracted its alert in this case, but not this %s: ask before you block\n",
 			v.Item.From, v.Item.Kind)
 	}
@@ -84,9 +84,9 @@ func reportOf(st *hotline.Statement, body hotline.Body, facts *hotline.Facts) *i
 	return r
 }
 
-// alertsRetracted reports whether a statement's author retracted all its alerts to some party in
+// allAlertsRetracted reports whether a statement's author retracted all its alerts to some party in
 // the statement's case.
-func alertsRetracted(v *desk.ShowView) bool {
+func allAlertsRetracted(v *desk.ShowView) bool {
 	return v.Case != nil && slices.ContainsFunc(v.Case.Lives, func(l desk.LifeView) bool {
 		return l.Teller == v.Item.From && slices.Contains(l.Marks, "RETRACTED")
 	})

@@ -31,7 +31,7 @@ func (s *session) writeAbuseReports(r *indicators.Report, o abuseOptions) error 
 			"the statement has no observation with a source address")
 	}
 	if r.Reporter = cmp.Or(o.reporter, s.Settings.Reporter); r.Reporter == "" {
-		return usage(`the provider must know who reports: give --reporter "TEAM <MAIL ADDRESS>", or set reporter in %s`,
+		return newUsageError(`the provider must know who reports: give --reporter "TEAM <MAIL ADDRESS>", or set reporter in %s`,
 			officer.SettingsFile)
 	}
 	if err := keepSource(&r.Traffic, o.source); err != nil {
@@ -39,7 +39,7 @@ func (s *session) writeAbuseReports(r *indicators.Report, o abuseOptions) error 
 	}
 	data, err := indicators.Write(indicators.XARF, r)
 	if err != nil {
-		return usage("%v", err)
+		return newUsageError("%v", err)
 	}
 	if n := bytes.Count(data, []byte("\n")); n > 1 {
 		fmt.Fprintf(s.err, "hotline: %d reports, one on each line: give each provider only its own; "+
@@ -60,7 +60,7 @@ func keepSource(t *hotline.Traffic, source string) error {
 	}
 	addr, err := netip.ParseAddr(strings.Trim(source, " []"))
 	if err != nil {
-		return usage("--source %q is not an IP address", source)
+		return newUsageError("--source %q is not an IP address", source)
 	}
 	t.Rows = slices.DeleteFunc(t.Rows, func(row hotline.TrafficRow) bool { return row.Source != addr.Unmap().String() })
 	if len(t.Rows) == 0 {

@@ -79,7 +79,7 @@ func (s *session) publish(ctx context.Context, list []ceremony.Gathered, lockOut
 	for _, f := range list {
 		r, err := importResult{File: f.Path}, f.Err
 		if err == nil {
-			if err = s.publishOne(ctx, f.Statement.Raw, known, lockOut, &r); err != nil {
+			if err = s.publishDocument(ctx, f.Statement.Raw, known, lockOut, &r); err != nil {
 				err = fmt.Errorf("%s: %w", f.Path, err)
 			}
 		}
@@ -95,10 +95,10 @@ func (s *session) publish(ctx context.Context, list []ceremony.Gathered, lockOut
 			break // the remaining documents would fail in the same way
 		}
 	}
-	return cmp.Or(s.show(results, func(w io.Writer) { writeImported(w, results) }), failed)
+	return cmp.Or(s.printJSONOrText(results, func(w io.Writer) { printImportResults(w, results) }), failed)
 }
 
-func (s *session) publishOne(ctx context.Context, raw []byte, known [][]byte, lockOut bool, r *importResult) (err error) {
+func (s *session) publishDocument(ctx context.Context, raw []byte, known [][]byte, lockOut bool, r *importResult) (err error) {
 	if r.Document, err = ceremony.DocumentName(raw); err != nil {
 		return err
 	}
@@ -111,7 +111,7 @@ func (s *session) publishOne(ctx context.Context, raw []byte, known [][]byte, lo
 	return err
 }
 
-func writeImported(w io.Writer, results []importResult) {
+func printImportResults(w io.Writer, results []importResult) {
 	for _, r := range results {
 		outcome := r.Outcome
 		if r.Why != "" {

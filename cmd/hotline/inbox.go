@@ -40,12 +40,12 @@ func newInboxCmd(a *app) *cobra.Command {
 		Example: "  hotline inbox --kind alert,inquiry --party XB --since 2h",
 		Args:    cobra.NoArgs,
 	}
-	by.flags(a, cmd)
+	by.register(a, cmd)
 	cmd.Flags().Uint64Var(&limit, "limit", 30, fmt.Sprintf("how many, at most %d", hotline.MaxDeskInbox))
 	cmd.Flags().Uint64Var(&before, "before", 0, "only those before this entry of the log")
 	cmd.PreRunE = func(*cobra.Command, []string) (err error) {
 		if limit < 1 || limit > hotline.MaxDeskInbox {
-			return usage("--limit: 1 to %d", hotline.MaxDeskInbox)
+			return newUsageError("--limit: 1 to %d", hotline.MaxDeskInbox)
 		}
 		if chosen := by.kinds != nil || by.party+by.since != ""; chosen || !a.json {
 			filter, err = by.filter(a.now())
@@ -82,9 +82,9 @@ func newInboxCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		s.markRetracted(ctx, pointers(items)...)
-		s.Reader().AddTitles(ctx, pointers(items)...)
-		return s.show(view.Plain(result), func(w io.Writer) {
+		s.markRetracted(ctx, itemPointers(items)...)
+		s.Reader().AddTitles(ctx, itemPointers(items)...)
+		return s.printJSONOrText(view.Plain(result), func(w io.Writer) {
 			p := s.newPrinter(w)
 			for _, line := range lines {
 				p.Line(line)
@@ -101,7 +101,7 @@ func newInboxCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-func (c *inboxFlags) flags(a *app, cmd *cobra.Command) {
+func (c *inboxFlags) register(a *app, cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.StringSliceVar(&c.kinds, "kind", nil, "only these kinds, as alert,inquiry")
 	flags.StringVar(&c.party, "party", "", "only those from or to this party")
@@ -125,12 +125,12 @@ func (c *inboxFlags) filter(now time.Time) (*officer.Filter, error) {
 	for _, name := range c.kinds {
 		k, ok := hotline.KindByName(strings.ToLower(strings.TrimSpace(name)))
 		if !ok {
-			return nil, usage("--kind: %q is no kind of statement; hotline send --help lists them", name)
+			return nil, newUsageError("--kind: %q is no kind of statement; hotline send --help lists them", name)
 		}
 		f.Kinds = append(f.Kinds, k)
 	}
 	if c.party != "" && !f.Party.Valid() {
-		return nil, usage("--party: %q is no party code", c.party)
+		return nil, newUsageError("--party: %q is no party code", c.party)
 	}
 	if c.since == "" {
 		return f, nil
@@ -140,7 +140,7 @@ func (c *inboxFlags) filter(now time.Time) (*officer.Filter, error) {
 		from, err = now.Add(-ago), nil
 	}
 	if err != nil {
-		return nil, usage("--since: %q is neither a time, as 2026-01-31T12:00:00Z, nor a duration, as 8h or 2d",
+		return nil, newUsageError("--since: %q is neither a time, as 2026-01-31T12:00:00Z, nor a duration, as 8h or 2d",
 			c.since)
 	}
 	f.Since = hotline.Time(from.UnixMilli())

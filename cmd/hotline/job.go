@@ -14,9 +14,9 @@ const jobHelp = `
 Run it in the party's folder, on the machine with the root key. It shows what changes and asks
 before it signs. If it is interrupted, run the same command again. It ends with the next commands.`
 
-// guidedJob turns cmd into a guided job on a party's setup folder. It adds the flags that all jobs
-// share, and prints the result of do with the next steps.
-func (a *app) guidedJob(cmd *cobra.Command,
+// makeGuidedJob turns cmd into a guided job on a party's setup folder. It adds the flags that all
+// jobs share, and prints the result of do with the next steps.
+func (a *app) makeGuidedJob(cmd *cobra.Command,
 	do func(c *setup.Ceremony, args []string) (*setup.Changed, error)) *cobra.Command {
 	c := &setup.Ceremony{}
 	p := &prompter{app: a}
@@ -26,7 +26,7 @@ func (a *app) guidedJob(cmd *cobra.Command,
 	flags.BoolVar(&p.yes, "yes", false, "ask nothing")
 	flags.BoolVar(&c.Given.LockOut, "lock-out", false,
 		"sign even if no officer could then report, release or acknowledge")
-	cost := kdfFlag(cmd)
+	cost := addKDFFlag(cmd)
 	cmd.Long += jobHelp
 	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
 		c.People, c.Now = p, a.now
@@ -34,7 +34,7 @@ func (a *app) guidedJob(cmd *cobra.Command,
 			return err
 		}
 		if cmd.Flags().Changed("passphrase") {
-			if c.Given.Source, err = absoluteSource(a.passphrase); err != nil {
+			if c.Given.Source, err = absPassphraseSource(a.passphrase); err != nil {
 				return err
 			}
 		}
@@ -42,12 +42,12 @@ func (a *app) guidedJob(cmd *cobra.Command,
 		if err != nil {
 			return err
 		}
-		return a.show(result, func(w io.Writer) { p.writeChanged(w, result) })
+		return a.printJSONOrText(result, func(w io.Writer) { p.printChanges(w, result) })
 	}
 	return cmd
 }
 
-func (p *prompter) writeChanged(w io.Writer, r *setup.Changed) {
+func (p *prompter) printChanges(w io.Writer, r *setup.Changed) {
 	fmt.Fprintf(w, "\nDirectory %d of %s is signed. Next:\n", r.Number, r.Party)
 	for i, step := range r.Next {
 		fmt.Fprintf(w, "\n%s\n", p.wrap(fmt.Sprintf("%d. %s", i+1, step.Text)))

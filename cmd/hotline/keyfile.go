@@ -23,7 +23,7 @@ type keyView struct {
 	Private     bool   `json:"private,omitempty"`
 }
 
-func viewKey(k *ceremony.PublicKey) keyView {
+func newKeyView(k *ceremony.PublicKey) keyView {
 	id := k.Signing.ID()
 	if !k.Sealing.IsZero() {
 		id = k.Sealing.ID()
@@ -46,14 +46,14 @@ func (v keyView) print(w io.Writer) {
 
 // showNewKey prints a newly generated key and what its owner should do next.
 func (a *app) showNewKey(k *ceremony.PublicKey, next string, args ...any) error {
-	return a.show(viewKey(k), func(w io.Writer) {
-		viewKey(k).print(w)
+	return a.printJSONOrText(newKeyView(k), func(w io.Writer) {
+		newKeyView(k).print(w)
 		fmt.Fprintf(w, "\n"+next, args...)
 	})
 }
 
-// kdfFlag adds --kdf, and returns a function for its value.
-func kdfFlag(cmd *cobra.Command) func() (keys.Cost, error) {
+// addKDFFlag adds --kdf, and returns a function for its value.
+func addKDFFlag(cmd *cobra.Command) func() (keys.Cost, error) {
 	kdf := cmd.Flags().String("kdf", "standard",
 		"cost of one guess at the passphrase: standard (64 MiB, RFC 9106), or testnet, which protects nothing")
 	return func() (keys.Cost, error) {
@@ -63,7 +63,7 @@ func kdfFlag(cmd *cobra.Command) func() (keys.Cost, error) {
 		case "testnet":
 			return keys.TestnetCost(), nil
 		}
-		return keys.Cost{}, usage("--kdf is standard or testnet, not %q", *kdf)
+		return keys.Cost{}, newUsageError("--kdf is standard or testnet, not %q", *kdf)
 	}
 }
 
@@ -94,11 +94,11 @@ func newKeyShowCmd(a *app) *cobra.Command {
 				if err != nil {
 					return err
 				}
-				v := viewKey(k)
+				v := newKeyView(k)
 				v.Private = private
 				views = append(views, v)
 			}
-			return a.show(views, func(w io.Writer) {
+			return a.printJSONOrText(views, func(w io.Writer) {
 				for _, v := range views {
 					v.print(w)
 				}
@@ -117,7 +117,7 @@ func readTokenKey(address string) (keyView, error) {
 	if err != nil {
 		return keyView{}, err
 	}
-	v := viewKey(&ceremony.PublicKey{Signing: public, Purpose: fmt.Sprintf("key %q in token %q", a.Object, a.Token)})
+	v := newKeyView(&ceremony.PublicKey{Signing: public, Purpose: fmt.Sprintf("key %q in token %q", a.Object, a.Token)})
 	v.Private = true
 	return v, nil
 }
@@ -132,7 +132,7 @@ func newKeyPassphraseCmd(a *app) *cobra.Command {
 	}
 	out := cmd.Flags().StringP("output", "o", "", "the new key file")
 	next := cmd.Flags().String("new-passphrase", "prompt", "where the new passphrase comes from")
-	cost := kdfFlag(cmd)
+	cost := addKDFFlag(cmd)
 	markRequired(cmd, "output")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		c, err := cost()
@@ -150,7 +150,7 @@ func newKeyPassphraseCmd(a *app) *cobra.Command {
 		if err := ceremony.Relock(args[0], *out, old, pass, c); err != nil {
 			return err
 		}
-		return a.show(map[string]string{"file": *out}, func(w io.Writer) {
+		return a.printJSONOrText(map[string]string{"file": *out}, func(w io.Writer) {
 			fmt.Fprintf(w, "%s opens with the new passphrase\n", *out)
 		})
 	}

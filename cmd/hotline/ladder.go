@@ -45,9 +45,9 @@ hotline status warns two weeks before.`
 	return cmd
 }
 
-// ladderSetting returns our directory and the convention's terms, against which a ladder file is
-// checked. It returns the zero value on a machine without a profile.
-func (a *app) ladderSetting(t hotline.Time, seat string) (in ladder.Setting, err error) {
+// loadLadderContext returns our directory and the convention's terms, against which a ladder file
+// is checked. It returns the zero value on a machine without a profile.
+func (a *app) loadLadderContext(t hotline.Time, seat string) (in ladder.Setting, err error) {
 	in.Now, in.Seat = t, hotline.SeatsByName(seat)
 	if _, err := os.Stat(filepath.Join(a.home, officer.SettingsFile)); errors.Is(err, fs.ErrNotExist) {
 		return in, nil // a ladder can be checked without settings
@@ -84,10 +84,10 @@ func newLadderCheckCmd(a *app) *cobra.Command {
 		Long: "Refuses an empty rung, a person without a channel, a hole or an overlap in a rota, delays longer than the term that\n" +
 			"they serve, and more, each with its line. Shows the ladder that an authority would sign.",
 	}
-	watches := watchesFlag(cmd)
-	seat := seatFlag(cmd, "the seat that the ladder serves: diplomatic or technical")
+	watches := addWatchesFlag(cmd)
+	seat := addSeatFlag(cmd, "the seat that the ladder serves: diplomatic or technical")
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
-		in, err := a.ladderSetting(hotline.Time(a.now().UnixMilli()), *seat)
+		in, err := a.loadLadderContext(hotline.Time(a.now().UnixMilli()), *seat)
 		if err != nil {
 			return err
 		}
@@ -95,7 +95,7 @@ func newLadderCheckCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return a.show(view.Plain(l), func(w io.Writer) {
+		return a.printJSONOrText(view.Plain(l), func(w io.Writer) {
 			writeLadder(w, l, *watches)
 			if in.Directory == nil {
 				fmt.Fprintln(w, "officers and terms were not checked: there are no settings here")
@@ -105,7 +105,7 @@ func newLadderCheckCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-func watchesFlag(cmd *cobra.Command) *bool {
+func addWatchesFlag(cmd *cobra.Command) *bool {
 	return cmd.Flags().Bool("watches", false, "list every watch of every rota, in UTC")
 }
 
@@ -117,8 +117,8 @@ func newLadderShowCmd(a *app) *cobra.Command {
 			"each duty and precedence on both sides, if the duty opened at that time and stayed undone. A statement without a receipt wakes\n" +
 			"the operators of the directory, with any ladder.",
 	}
-	watches := watchesFlag(cmd)
-	seat := seatFlag(cmd, "the ladder of this seat: diplomatic or technical")
+	watches := addWatchesFlag(cmd)
+	seat := addSeatFlag(cmd, "the ladder of this seat: diplomatic or technical")
 	at := cmd.Flags().String("at", "", "the time at which the duties open, as 2026-12-24T22:00:00Z, or now")
 	desked := a.withSession(func(ctx context.Context, s *session, _ []string) error {
 		l, err := s.Connection().LadderOf(ctx, hotline.SeatsByName(*seat))
@@ -129,12 +129,12 @@ func newLadderShowCmd(a *app) *cobra.Command {
 	})
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if _, err := a.parseTime(*at); err != nil {
-			return usage("--at %q is no time as 2026-12-24T22:00:00Z", *at)
+			return newUsageError("--at %q is no time as 2026-12-24T22:00:00Z", *at)
 		}
 		if len(args) == 0 {
 			return desked(cmd, args)
 		}
-		in, err := a.ladderSetting(hotline.Time(a.now().UnixMilli()), *seat)
+		in, err := a.loadLadderContext(hotline.Time(a.now().UnixMilli()), *seat)
 		if err != nil {
 			return err
 		}
@@ -161,14 +161,14 @@ func (a *app) parseTime(text string) (hotline.Time, error) {
 
 func (a *app) showLadder(l *hotline.Ladder, terms *hotline.Terms, at string, watches bool) error {
 	if at == "" {
-		return a.show(view.Plain(l), func(w io.Writer) { writeLadder(w, l, watches) })
+		return a.printJSONOrText(view.Plain(l), func(w io.Writer) { writeLadder(w, l, watches) })
 	}
 	t, err := a.parseTime(at)
 	if err != nil {
 		return err
 	}
 	climbs := ladder.Preview(l, terms, t)
-	return a.show(view.Plain(climbs), func(w io.Writer) {
+	return a.printJSONOrText(view.Plain(climbs), func(w io.Writer) {
 		fmt.Fprintf(w, "duties that open at %s and stay undone\n", view.Clock(t))
 		for i := range climbs {
 			writeClimb(w, &climbs[i])
@@ -182,7 +182,7 @@ func newLadderSubmitCmd(a *app) *cobra.Command {
 		Args: cobra.ExactArgs(1),
 		Long: "Signs a ladder, as an authority, and puts it in force. A seat without a ladder of its own wakes all officers of the seat.",
 	}
-	name := seatFlag(cmd, "the ladder of this seat alone: diplomatic or technical")
+	name := addSeatFlag(cmd, "the ladder of this seat alone: diplomatic or technical")
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, args []string) error {
 		seat := hotline.SeatsByName(*name)
 		l, err := loadLadder(args[0],
@@ -204,12 +204,12 @@ func newLadderSubmitCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-// seatFlag adds a --seat flag, which is validated before the command runs.
-func seatFlag(cmd *cobra.Command, help string) *string {
+// addSeatFlag adds a --seat flag, which is validated before the command runs.
+func addSeatFlag(cmd *cobra.Command, help string) *string {
 	name := cmd.Flags().String("seat", "", help)
 	cmd.PreRunE = func(*cobra.Command, []string) error {
 		if seat := hotline.SeatsByName(*name); *name != "" && seat != hotline.Diplomatic && seat != hotline.Technical {
-			return usage("--seat: %q is no seat: choose diplomatic or technical", *name)
+			return newUsageError("--seat: %q is no seat: choose diplomatic or technical", *name)
 		}
 		return nil
 	}

@@ -44,7 +44,7 @@ func newLineCmd(a *app) *cobra.Command {
 						"there is no line to %q", args[0])
 				}
 			}
-			return s.show(view.Plain(&lines), func(w io.Writer) { s.newPrinter(w).WriteLines(&lines) })
+			return s.printJSONOrText(view.Plain(&lines), func(w io.Writer) { s.newPrinter(w).WriteLines(&lines) })
 		}),
 	}
 	cmd.Flags().BoolVar(&test, "test", false, "send a TEST to PARTY and wait for its receipt")
@@ -56,7 +56,7 @@ const testLineWait = 30 * time.Second
 
 func (s *session) testLine(ctx context.Context, args []string) error {
 	if len(args) != 1 {
-		return usage("--test needs the party")
+		return newUsageError("--test needs the party")
 	}
 	ctx, cancel := context.WithTimeout(ctx, testLineWait)
 	defer cancel()
@@ -66,7 +66,7 @@ func (s *session) testLine(ctx context.Context, args []string) error {
 	}
 	view := map[string]any{"party": t.Party, "id": t.ID.String(), "receipt": t.Receipt,
 		"milliseconds": t.Took.Milliseconds()}
-	return s.show(view, func(w io.Writer) {
+	return s.printJSONOrText(view, func(w io.Writer) {
 		fmt.Fprintf(w, "the line to %s works: test %s is entry %d of its log, and the receipt was here after %v\n",
 			t.Party, t.ID.Short(), t.Receipt, t.Took.Round(time.Millisecond))
 	})

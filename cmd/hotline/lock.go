@@ -33,7 +33,7 @@ func newLockCmd(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return a.show(map[string]bool{"was_open": open}, func(w io.Writer) {
+			return a.printJSONOrText(map[string]bool{"was_open": open}, func(w io.Writer) {
 				if open {
 					fmt.Fprintln(w, "the key is locked")
 				} else {

@@ -53,14 +53,14 @@ func run(args []string) int {
 		return exitOK
 	}
 	asJSON, flagErr := cmd.Flags().GetBool("json")
-	f, code := failureOf(cmd, err)
+	f, code := classifyFailure(cmd, err)
 	f.Write(os.Stderr, asJSON && flagErr == nil)
 	return code
 }
 
 // newRoot returns the command tree, connected to the standard streams.
 func newRoot() *cobra.Command {
-	a := &app{in: os.Stdin, out: os.Stdout, err: os.Stderr, now: time.Now, secret: askTerminal}
+	a := &app{in: os.Stdin, out: os.Stdout, err: os.Stderr, now: time.Now, secret: promptPassphrase}
 	root := &cobra.Command{
 		Use:   "hotline",
 		Short: "Warn another party, be warned, and keep a record that both can prove",
@@ -108,7 +108,7 @@ func newRoot() *cobra.Command {
 	root.PersistentPreRunE = func(*cobra.Command, []string) error { return a.checkLanguage() }
 	flags.StringVar(&a.passphrase, "passphrase", "prompt",
 		"where the passphrase comes from: prompt, file:PATH or credential:NAME")
-	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error { return usage("%v", err) })
+	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error { return newUsageError("%v", err) })
 	root.AddCommand(newSetupCmd(a), newPartyCmd(a), newOfficerCmd(a), newNodeCmd(a), newConventionCmd(a),
 		newDirectoryCmd(a), newKeyCmd(a), newRecoverCmd(a), newCodebookCmd(a), newManCmd(a))
 	root.AddCommand(newWarnCmd(a))
@@ -125,11 +125,11 @@ func newRoot() *cobra.Command {
 // checkArguments makes wrong arguments and unknown subcommands exit as usage errors, for cmd and
 // all commands below it.
 func checkArguments(cmd *cobra.Command) {
-	refuseSecondValues(cmd)
+	rejectRepeatedFlags(cmd)
 	if check := cmd.Args; check != nil {
 		cmd.Args = func(cmd *cobra.Command, args []string) error {
 			if err := check(cmd, args); err != nil {
-				return usage("%v", err)
+				return newUsageError("%v", err)
 			}
 			return normalizeFlags(cmd, os.Stdin, os.Stderr)
 		}
@@ -161,8 +161,8 @@ func defaultHome() string {
 	return ".hotline"
 }
 
-// show prints v as JSON, or calls text.
-func (a *app) show(v any, text func(w io.Writer)) error {
+// printJSONOrText prints v as JSON, or calls text.
+func (a *app) printJSONOrText(v any, text func(w io.Writer)) error {
 	if !a.json {
 		text(a.out)
 		return nil

@@ -20,7 +20,7 @@ func newManCmd(a *app) *cobra.Command {
 			if err := manual.Write(cmd.Root(), "1", dir); err != nil {
 				return err
 			}
-			return a.show(map[string]string{"dir": dir}, func(w io.Writer) {
+			return a.printJSONOrText(map[string]string{"dir": dir}, func(w io.Writer) {
 				fmt.Fprintf(w, "man pages are in %s\n", dir)
 			})
 		},

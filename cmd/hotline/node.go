@@ -33,7 +33,7 @@ func newNodeReplaceCmd(a *app) *cobra.Command {
 	flags.StringVar(&r.Address, "addr", "", "IP:port of the new machine; with --yes the default is that of NODE")
 	flags.StringVar(&r.Settings, "settings", "", "folder or hotlined.toml of a node, as it is on its machine")
 	flags.BoolVar(&r.WithoutChannels, "without-channels", false, "accept settings without a page channel")
-	return a.guidedJob(cmd, func(c *setup.Ceremony, args []string) (*setup.Changed, error) {
+	return a.makeGuidedJob(cmd, func(c *setup.Ceremony, args []string) (*setup.Changed, error) {
 		r.Node = args[0]
 		return c.ReplaceNode(r)
 	})
@@ -51,7 +51,7 @@ func newNodeNewCmd(a *app) *cobra.Command {
 	addr := cmd.Flags().String("addr", "", "IP address and UDP port under which others reach the node")
 	group := cmd.Flags().String("group", "", "directory with the keys of the group, as hotline party init makes it")
 	dir := cmd.Flags().String("dir", "", "the key directory to make")
-	cost := kdfFlag(cmd)
+	cost := addKDFFlag(cmd)
 	markRequired(cmd, "addr", "group", "dir")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		c, err := cost()

@@ -51,7 +51,7 @@ func (s *session) promptRows(first string) ([]string, error) {
 	var text strings.Builder
 	for line := first; line != ""; {
 		if text.WriteString(line + "\n"); text.Len() > maxRowsText {
-			return nil, usage("more than %d bytes of observations: keep only the rows that matter", maxRowsText)
+			return nil, newUsageError("more than %d bytes of observations: keep only the rows that matter", maxRowsText)
 		}
 		var err error
 		if line, err = s.promptLine("> "); err != nil {

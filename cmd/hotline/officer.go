@@ -34,11 +34,11 @@ func newOfficerNewCmd(a *app) *cobra.Command {
 	place := cmd.Flags().String("token", "",
 		"make the key in a token: pkcs11:token=LABEL;object=LABEL?module-path=FILE; the passphrase is its PIN")
 	existing := cmd.Flags().Bool("existing", false, "with --token: use the key that the token already holds")
-	cost := kdfFlag(cmd)
+	cost := addKDFFlag(cmd)
 	markRequired(cmd, "dir")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if *existing && (*place == "" || cmd.Flags().Changed("alg")) {
-			return usage("--existing needs --token, and takes no --alg: the key has its algorithm")
+			return newUsageError("--existing needs --token, and takes no --alg: the key has its algorithm")
 		}
 		c, err := cost()
 		if err != nil {

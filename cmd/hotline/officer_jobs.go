@@ -24,7 +24,7 @@ func newOfficerAddCmd(a *app) *cobra.Command {
 		Args:    cobra.ExactArgs(1),
 	}
 	public := cmd.Flags().String("public", "", "public file of a key that the officer has made")
-	return a.guidedJob(cmd, func(c *setup.Ceremony, args []string) (*setup.Changed, error) {
+	return a.makeGuidedJob(cmd, func(c *setup.Ceremony, args []string) (*setup.Changed, error) {
 		return c.AddOfficer(args[0], *public)
 	})
 }
@@ -37,7 +37,7 @@ func newOfficerRemoveCmd(a *app) *cobra.Command {
 		Example: "  hotline officer remove XA-L2 --dir XA",
 		Args:    cobra.MinimumNArgs(1),
 	}
-	return a.guidedJob(cmd, func(c *setup.Ceremony, args []string) (*setup.Changed, error) {
+	return a.makeGuidedJob(cmd, func(c *setup.Ceremony, args []string) (*setup.Changed, error) {
 		return c.RemoveOfficers(args)
 	})
 }
@@ -55,9 +55,9 @@ func newOfficerRenewCmd(a *app) *cobra.Command {
 	cmd.Flags().StringVar(&given.Until, "until", "", "end of the keys, like 2031-06-30 (in five years)")
 	cmd.Flags().BoolVar(&given.NewKey, "new-key", false, "make new keys; the old ones stop working")
 	cmd.Flags().StringVar(&given.Public, "public", "", "public file of a new key that the officer has made")
-	return a.guidedJob(cmd, func(c *setup.Ceremony, args []string) (*setup.Changed, error) {
+	return a.makeGuidedJob(cmd, func(c *setup.Ceremony, args []string) (*setup.Changed, error) {
 		if given.Names = args; given.Public != "" && len(args) != 1 {
-			return nil, usage("--public is the key of one officer: name exactly one")
+			return nil, newUsageError("--public is the key of one officer: name exactly one")
 		}
 		return c.RenewOfficers(given)
 	})
@@ -75,7 +75,7 @@ func newOfficerSuspendCmd(a *app) *cobra.Command {
 		Args:    cobra.ExactArgs(1),
 		RunE: a.withSession(func(ctx context.Context, s *session, args []string) error {
 			name := strict.Party(args[0])
-			if !yes && s.interactive() {
+			if !yes && s.isInteractive() {
 				p := s.newPrinter(s.err)
 				writeSentence(p, p.Say("suspend-means", "officer", name))
 				if err := s.confirmYes(p.Say("suspend-confirm") + " "); err != nil {
@@ -85,7 +85,7 @@ func newOfficerSuspendCmd(a *app) *cobra.Command {
 			if err := s.Suspend(ctx, name); err != nil {
 				return err
 			}
-			return s.show(map[string]string{"suspended": name}, func(w io.Writer) {
+			return s.printJSONOrText(map[string]string{"suspended": name}, func(w io.Writer) {
 				fmt.Fprintf(w, "The key of %[1]s is suspended.\nNext, where the root key is, run one of:\n\n"+
 					"    hotline officer renew %[1]s --new-key\n    hotline officer remove %[1]s\n", name)
 			})

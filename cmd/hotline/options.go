@@ -72,7 +72,7 @@ func normalizeFlags(cmd *cobra.Command, in io.Reader, notes io.Writer) error {
 		}
 	})
 	if err := errors.Join(all...); err != nil {
-		return usage("%v", err)
+		return newUsageError("%v", err)
 	}
 	return nil
 }
@@ -126,9 +126,9 @@ func (v *singleValue) Set(text string) error {
 	return v.Value.Set(text)
 }
 
-// refuseSecondValues applies singleValue to the options of a command. The options of all commands,
+// rejectRepeatedFlags applies singleValue to the options of a command. The options of all commands,
 // such as --home, stay as they are, so that a command line can override a shell alias.
-func refuseSecondValues(cmd *cobra.Command) {
+func rejectRepeatedFlags(cmd *cobra.Command) {
 	if !cmd.HasParent() {
 		return
 	}

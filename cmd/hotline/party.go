@@ -28,7 +28,7 @@ func newPartyInitCmd(a *app) *cobra.Command {
 	dir := cmd.Flags().String("dir", "", "where the keys are written")
 	group := cmd.Flags().String("group-passphrase", "",
 		"where the passphrase of the group's keys comes from, if not from --passphrase")
-	cost := kdfFlag(cmd)
+	cost := addKDFFlag(cmd)
 	markRequired(cmd, "dir")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		c, err := cost()
@@ -51,11 +51,11 @@ func newPartyInitCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		views := []keyView{viewKey(root)}
+		views := []keyView{newKeyView(root)}
 		for _, k := range keys {
-			views = append(views, viewKey(k))
+			views = append(views, newKeyView(k))
 		}
-		return a.show(views, func(w io.Writer) {
+		return a.printJSONOrText(views, func(w io.Writer) {
 			for _, v := range views {
 				v.print(w)
 			}

@@ -24,11 +24,11 @@ func newPictureCmd(a *app) *cobra.Command {
 	cmd.PersistentFlags().StringVar(&week, "week", "",
 		"a day of the week, as 2026-01-05 (default: the last week that is over)")
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, _ []string) error {
-		of, err := s.ownPicture(ctx, week)
+		of, err := s.buildWeeklyPicture(ctx, week)
 		if err != nil {
 			return err
 		}
-		return s.show(map[string]any{"picture": view.PlainBody(of)},
+		return s.printJSONOrText(map[string]any{"picture": view.PlainBody(of)},
 			func(w io.Writer) { s.newPrinter(w).WriteBody(of) })
 	})
 	return cmd
@@ -44,7 +44,7 @@ func newPictureSendCmd(a *app, week *string) *cobra.Command {
 	}
 	to := cmd.Flags().StringSlice("to", []string{officer.Everybody}, "addressees, or all")
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, _ []string) error {
-		of, err := s.ownPicture(ctx, *week)
+		of, err := s.buildWeeklyPicture(ctx, *week)
 		if err != nil {
 			return err
 		}
@@ -82,7 +82,7 @@ func newPictureShowCmd(a *app, week *string) *cobra.Command {
 			}
 			parties = append(parties, result)
 		}
-		return s.show(map[string]any{"week": int64(of), "parties": parties}, func(w io.Writer) {
+		return s.printJSONOrText(map[string]any{"week": int64(of), "parties": parties}, func(w io.Writer) {
 			p := s.newPrinter(w)
 			for i := range list {
 				p.Line(p.PictureLine(&list[i]))
@@ -93,8 +93,8 @@ func newPictureShowCmd(a *app, week *string) *cobra.Command {
 	return cmd
 }
 
-// ownPicture counts our events in the week that contains day.
-func (s *session) ownPicture(ctx context.Context, day string) (*hotline.Picture, error) {
+// buildWeeklyPicture counts our events in the week that contains day.
+func (s *session) buildWeeklyPicture(ctx context.Context, day string) (*hotline.Picture, error) {
 	week, err := officer.WeekOf(day, s.Time())
 	if err != nil {
 		return nil, err

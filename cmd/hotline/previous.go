@@ -19,14 +19,14 @@ type previousLog struct {
 	reused uint64 // number of entries reused from the earlier export
 }
 
-func previousFlag(cmd *cobra.Command) *previousLog {
+func addPreviousFlag(cmd *cobra.Command) *previousLog {
 	p := new(previousLog)
 	cmd.Flags().StringVar(&p.dir, "previous", "", "an earlier backup or full export: fetch only what is new")
 	return p
 }
 
-// reuse copies the undamaged entries of the earlier directory to w.
-func (p *previousLog) reuse(ctx context.Context, s *session, w *tlog.ArchiveWriter) error {
+// copyEntries copies the undamaged entries of the earlier directory to w.
+func (p *previousLog) copyEntries(ctx context.Context, s *session, w *tlog.ArchiveWriter) error {
 	if p.dir == "" {
 		return nil
 	}
@@ -43,8 +43,8 @@ func (p *previousLog) reuse(ctx context.Context, s *session, w *tlog.ArchiveWrit
 	return nil
 }
 
-// write tells how many of size entries were reused.
-func (p *previousLog) write(w io.Writer, size uint64) {
+// printReuseCount tells how many of size entries were reused.
+func (p *previousLog) printReuseCount(w io.Writer, size uint64) {
 	if p.dir != "" {
 		fmt.Fprintf(w, "%d entries are from %s (only full blocks of 256 are reused), %d were fetched; all are verified\n",
 			p.reused, p.dir, size-p.reused)

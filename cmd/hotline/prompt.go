@@ -19,9 +19,9 @@ import (
 	"example.org/hotline/ops/officer/terminal"
 )
 
-// askTerminal reads a passphrase from the terminal that started the program, without showing it.
-// Input and output may be pipes.
-func askTerminal(label string) ([]byte, error) {
+// promptPassphrase reads a passphrase from the terminal that started the program, without showing
+// it. Input and output may be pipes.
+func promptPassphrase(label string) ([]byte, error) {
 	tty, err := os.OpenFile("/dev/tty", os.O_RDWR, 0)
 	if err != nil {
 		return nil, errors.New("there is no terminal to ask on, use --passphrase file:PATH or credential:NAME")
@@ -139,16 +139,16 @@ func (a *app) readLine(question string) (string, error) {
 		for errors.Is(err, bufio.ErrBufferFull) {
 			_, err = read()
 		}
-		fmt.Fprintln(a.err, a.book().Text("terminal.line-too-long"))
+		fmt.Fprintln(a.err, a.readerCodebook().Text("terminal.line-too-long"))
 		if err != nil {
 			return "", err
 		}
 	}
 }
 
-// interactive reports whether a person can answer questions: input and errors are a terminal, and
+// isInteractive reports whether a person can answer questions: input and errors are a terminal, and
 // no program reads the output as JSON.
-func (a *app) interactive() bool {
+func (a *app) isInteractive() bool {
 	for _, stream := range []any{a.in, a.err} {
 		if f, ok := stream.(*os.File); !ok || !term.IsTerminal(int(f.Fd())) {
 			return false

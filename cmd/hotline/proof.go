@@ -42,7 +42,7 @@ func newProofCmd(a *app) *cobra.Command {
 	cmd.Flags().StringVar(&f.entry, "entry", "", "write the bytes of the entry to this file")
 	cmd.Flags().BoolVar(&f.wait, "wait", false, "ask again until a cosigned checkpoint covers the entry")
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, args []string) error {
-		v, err := s.proof(ctx, args[0], f.wait)
+		v, err := s.fetchProof(ctx, args[0], f.wait)
 		if err != nil {
 			return err
 		}
@@ -50,14 +50,14 @@ func newProofCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return s.handOut(v, log, &f)
+		return s.writeProofFiles(v, log, &f)
 	})
 	return cmd
 }
 
-// proof asks the node for the inclusion proof of a statement. With wait it retries until a cosigned
-// checkpoint covers the entry.
-func (s *session) proof(ctx context.Context, id string, wait bool) (*desk.ProofView, error) {
+// fetchProof asks the node for the inclusion proof of a statement. With wait it retries until a
+// cosigned checkpoint covers the entry.
+func (s *session) fetchProof(ctx context.Context, id string, wait bool) (*desk.ProofView, error) {
 	for {
 		v, err := s.Connection().LogProof(ctx, id)
 		switch {
@@ -76,9 +76,9 @@ func (s *session) proof(ctx context.Context, id string, wait bool) (*desk.ProofV
 	}
 }
 
-// handOut writes the proof, and the entry if a file is named for it. Words for people go to
+// writeProofFiles writes the proof, and the entry if a file is named for it. Words for people go to
 // standard error where the proof goes to standard output.
-func (s *session) handOut(v *desk.ProofView, log *officer.VerifiedLog, f *proofFile) error {
+func (s *session) writeProofFiles(v *desk.ProofView, log *officer.VerifiedLog, f *proofFile) error {
 	head, leaf := log.Checkpoint, tlog.LeafHash(v.Entry)
 	for _, file := range []struct {
 		path string
@@ -103,7 +103,7 @@ func (s *session) handOut(v *desk.ProofView, log *officer.VerifiedLog, f *proofF
 	}
 	told := map[string]any{"origin": head.Origin, "index": v.Index, "size": head.Size,
 		"leaf": hex.EncodeToString(leaf[:]), "witnesses": view.Plain(log.Witnesses), "proof": string(v.Proof)}
-	return s.show(told, func(io.Writer) {
+	return s.printJSONOrText(told, func(io.Writer) {
 		p := s.newPrinter(words)
 		p.Line(p.Say("proven", "index", strconv.FormatUint(v.Index, 10), "log", head.Origin, "size",
 			strconv.FormatUint(head.Size, 10)))

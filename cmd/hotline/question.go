@@ -39,7 +39,7 @@ func newQuestionCmd(a *app, ask *cobra.Command) *cobra.Command {
 		}
 		view := map[string]any{"header": view.Plain(st.Header), "body": view.PlainBody(asks),
 			"signatures": s.Profile().Proof(st), "count": count}
-		return s.show(view, func(w io.Writer) {
+		return s.printJSONOrText(view, func(w io.Writer) {
 			p := s.newPrinter(w)
 			p.WriteStatement(s.Documents, st, asks)
 			p.WriteProof(s.Profile().Proof(st))
@@ -74,7 +74,7 @@ func (s *session) discloseCount(ctx context.Context, n *hotline.Count, dir strin
 			return err
 		}
 	}
-	return s.show(map[string]any{"disclosed": ids, "folder": dir}, func(w io.Writer) {
+	return s.printJSONOrText(map[string]any{"disclosed": ids, "folder": dir}, func(w io.Writer) {
 		fmt.Fprintf(w, "%s holds the texts of %d statements; hotline-audit question EXPORT --disclose %s counts them\n",
 			dir, len(ids), strict.Shell(dir))
 	})
@@ -83,8 +83,8 @@ func (s *session) discloseCount(ctx context.Context, n *hotline.Count, dir strin
 // maxQuestionsListed limits how many questions are listed.
 const maxQuestionsListed = 30
 
-// noteOlderQuestions tells the officer if the list of questions was truncated.
-func (s *session) noteOlderQuestions(ctx context.Context) error {
+// warnIfListTruncated tells the officer if the list of questions was truncated.
+func (s *session) warnIfListTruncated(ctx context.Context) error {
 	v, err := s.Connection().List(ctx, &officer.Filter{Kinds: []hotline.Kind{hotline.KindQuestion}}, maxQuestionsListed, 0)
 	if err == nil && v.More {
 		p := s.newPrinter(s.err)
@@ -101,14 +101,14 @@ func newQuestionListCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		if err := s.noteOlderQuestions(ctx); err != nil {
+		if err := s.warnIfListTruncated(ctx); err != nil {
 			return err
 		}
 		counts := make([]*hotline.Count, 0, len(questions))
 		for i := range questions {
 			counts = append(counts, questions[i].Count)
 		}
-		return s.show(map[string]any{"questions": counts}, func(w io.Writer) {
+		return s.printJSONOrText(map[string]any{"questions": counts}, func(w io.Writer) {
 			p := s.newPrinter(w)
 			for i := range questions {
 				for _, line := range p.QuestionLines(&questions[i]) {

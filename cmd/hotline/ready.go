@@ -30,7 +30,7 @@ func newReadyCmd(a *app) *cobra.Command {
 					return err
 				}
 			}
-			if err := a.show(report, func(w io.Writer) { fmt.Fprint(w, report) }); err != nil || report.Ready {
+			if err := a.printJSONOrText(report, func(w io.Writer) { fmt.Fprint(w, report) }); err != nil || report.Ready {
 				return err
 			}
 			return officer.Refuse("not-ready", "fix the first, then run hotline ready again",

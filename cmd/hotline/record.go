@@ -10,8 +10,8 @@ import (
 	"example.org/hotline/hotline/audit"
 )
 
-// record returns the duties of a party in a period, by an audit of the own log.
-func (s *session) record(ctx context.Context, of hotline.Party,
+// auditDutyRecord returns the duties of a party in a period, by an audit of the own log.
+func (s *session) auditDutyRecord(ctx context.Context, of hotline.Party,
 	from, until hotline.Time) (list *hotline.Record, err error) {
 	tmp, err := os.MkdirTemp("", "hotline-record-")
 	if err != nil {

@@ -39,7 +39,7 @@ func newRecoverSignCmd(a *app) *cobra.Command {
 	}
 	names := cmd.Flags().StringSlice("absent", nil,
 		"a party that has not answered, and for which we do not wait (repeat)")
-	return a.guidedJob(cmd, func(c *setup.Ceremony, args []string) (*setup.Changed, error) {
+	return a.makeGuidedJob(cmd, func(c *setup.Ceremony, args []string) (*setup.Changed, error) {
 		var absent []hotline.Party
 		for _, name := range *names {
 			absent = append(absent, hotline.Party(strict.Party(name)))
@@ -70,10 +70,10 @@ func newRecoverFinishCmd(a *app) *cobra.Command {
 				r.Party, own.Generation, own.Party)
 		}
 		// An outdated ladder must not prevent telling the other parties about the loss.
-		if err := errors.Join(s.setLaddersAgain(ctx, p, r), s.reportLoss(ctx, p, r, args[0])); err != nil {
+		if err := errors.Join(s.restoreLadders(ctx, p, r), s.reportLostEntries(ctx, p, r, args[0])); err != nil {
 			return err
 		}
-		return s.show(map[string]any{"generation": own.Generation, "told": hotline.Strings(r.Told)}, func(w io.Writer) {
+		return s.printJSONOrText(map[string]any{"generation": own.Generation, "told": hotline.Strings(r.Told)}, func(w io.Writer) {
 			fmt.Fprintf(w, "Generation %d of %s runs. Told: %s. Next: hotline ready\n",
 				own.Generation, own.Party, strings.Join(hotline.Strings(r.Told), " "))
 		})
@@ -81,7 +81,7 @@ func newRecoverFinishCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-func (s *session) setLaddersAgain(ctx context.Context, p *prompter, r *recovery.Record) error {
+func (s *session) restoreLadders(ctx context.Context, p *prompter, r *recovery.Record) error {
 	// Set the seats' ladders first: afterwards, the party's ladder would be shown for a seat
 	// without one.
 	for _, old := range slices.Backward(r.Ladders) {
@@ -102,7 +102,7 @@ func (s *session) setLaddersAgain(ctx context.Context, p *prompter, r *recovery.
 		var text strings.Builder
 		writeLadder(&text, l, false)
 		p.Tell("%s", text.String())
-		if err := p.mustAgree("This is the ladder of the backup. Do you put it in force again?"); err != nil {
+		if err := p.requireConsent("This is the ladder of the backup. Do you put it in force again?"); err != nil {
 			return err
 		}
 		m := &officer.Message{Kind: hotline.KindLadder, Status: hotline.Actual, Precedence: hotline.Routine,
@@ -115,7 +115,7 @@ func (s *session) setLaddersAgain(ctx context.Context, p *prompter, r *recovery.
 	return nil
 }
 
-func (p *prompter) mustAgree(text string) error {
+func (p *prompter) requireConsent(text string) error {
 	yes, err := p.Agree(text)
 	if err == nil && !yes {
 		return officer.Refuse(officer.CodeStopped, "run the same command again to go on from here", "not confirmed")
@@ -123,9 +123,9 @@ func (p *prompter) mustAgree(text string) error {
 	return err
 }
 
-// reportLoss sends the range of lost log entries to each party that accepts texts and has not been
-// told yet.
-func (s *session) reportLoss(ctx context.Context, p *prompter, r *recovery.Record, file string) error {
+// reportLostEntries sends the range of lost log entries to each party that accepts texts and has
+// not been told yet.
+func (s *session) reportLostEntries(ctx context.Context, p *prompter, r *recovery.Record, file string) error {
 	own, c := s.Directory(), s.Convention()
 	loss := r.String()
 	if own.Generation > r.Generation {
@@ -147,7 +147,7 @@ func (s *session) reportLoss(ctx context.Context, p *prompter, r *recovery.Recor
 		return nil
 	}
 	p.Tell("%s", text)
-	if err := p.mustAgree("Do you send this text to " + strings.Join(hotline.Strings(to), ", ") + "?"); err != nil {
+	if err := p.requireConsent("Do you send this text to " + strings.Join(hotline.Strings(to), ", ") + "?"); err != nil {
 		return err
 	}
 	var failed error
@@ -177,7 +177,7 @@ func newRecoverExportCmd(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return a.show(map[string]any{"dir": args[1], "size": c.Size, "root": view.Plain(c.Root)},
+			return a.printJSONOrText(map[string]any{"dir": args[1], "size": c.Size, "root": view.Plain(c.Root)},
 				func(w io.Writer) {
 					fmt.Fprintf(w, "%s holds %d entries of %s, root %s\n", args[1], c.Size, c.Origin,
 						hotline.ID(c.Root).Short())

@@ -26,7 +26,7 @@ func newReleaseCmd(a *app) *cobra.Command {
 	}
 	cmd.PreRunE = func(cmd *cobra.Command, args []string) error {
 		if yes && len(args) == 0 {
-			return usage("--yes releases no draft without its ID; hotline release lists the drafts that wait")
+			return newUsageError("--yes releases no draft without its ID; hotline release lists the drafts that wait")
 		}
 		return checkIDs(cmd, args)
 	}
@@ -38,7 +38,7 @@ func newReleaseCmd(a *app) *cobra.Command {
 		switch {
 		case len(args) == 1:
 			list, err = s.findDrafts(ctx, args[0])
-		case a.interactive():
+		case a.isInteractive():
 			list, err = s.chooseDrafts(ctx)
 		}
 		if err != nil {
@@ -86,7 +86,7 @@ func (s *session) release(ctx context.Context, list []*view.Draft, yes bool) err
 		}
 	}
 	for _, d := range list {
-		if err := s.confirmRepeat(ctx, &d.Statement.Header, d.Body, nil, !yes && s.interactive()); err != nil {
+		if err := s.confirmDuplicateReport(ctx, &d.Statement.Header, d.Body, nil, !yes && s.isInteractive()); err != nil {
 			return err
 		}
 	}
@@ -133,7 +133,7 @@ func (s *session) listDrafts(ctx context.Context) error {
 			"expired":   d.Expired(s.Time())})
 	}
 	list = slices.DeleteFunc(list, func(d view.Draft) bool { return d.Expired(s.Time()) })
-	return s.show(result, func(w io.Writer) {
+	return s.printJSONOrText(result, func(w io.Writer) {
 		p := s.newPrinter(w)
 		for i := range list {
 			d := &list[i]

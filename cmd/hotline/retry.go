@@ -24,7 +24,7 @@ func newRetryCmd(a *app) *cobra.Command {
 
 func (s *session) retry(ctx context.Context) error {
 	places, tried, failed := s.Signer().Retry(ctx)
-	err := s.show(view.Plain(places), func(w io.Writer) {
+	err := s.printJSONOrText(view.Plain(places), func(w io.Writer) {
 		for _, v := range places {
 			if v.Index == 0 {
 				fmt.Fprintf(w, "%s is a draft: hotline release lists the drafts that wait\n", v.ID)

@@ -98,15 +98,15 @@ func openScreen(ctx context.Context, w *watch, out *os.File) (*screen, error) {
 			if err != nil {
 				return
 			}
-			sendCtx(ctx, s.keys, string(b[:n]))
+			sendUnlessCanceled(ctx, s.keys, string(b[:n]))
 		}
 	})
 	return s, nil
 }
 
-// firstKey returns the first keystroke of the input. The rest is discarded, so that pasted text
-// cannot sign anything.
-func firstKey(typed string) string {
+// firstKeystroke returns the first keystroke of the input. The rest is discarded, so that pasted
+// text cannot sign anything.
+func firstKeystroke(typed string) string {
 	if strings.HasPrefix(typed, escape) {
 		return typed
 	}
@@ -136,7 +136,7 @@ func (s *screen) addLine(line string) {
 // addEvent adds a line for an event, with the local time. An acknowledgement's line names its
 // officer.
 func (s *screen) addEvent(ctx context.Context, e *desk.Event) {
-	p := terminal.NewSheet(s.out, s.book())
+	p := terminal.NewSheet(s.out, s.readerCodebook())
 	p.Zone = time.Local
 	shown := *e
 	if e.Type == desk.EventPage { // leaves room for the names of the woken officers
@@ -187,7 +187,7 @@ func (s *screen) selectStatement(ctx context.Context, i int) {
 
 // handleInput handles keyboard input. It returns false if the officer quits.
 func (s *screen) handleInput(ctx context.Context, typed string) bool {
-	key := firstKey(typed)
+	key := firstKeystroke(typed)
 	if key == "\x03" {
 		return false
 	}
@@ -202,14 +202,14 @@ func (s *screen) handleInput(ctx context.Context, typed string) bool {
 		if key == "\r" {
 			return false
 		}
-		s.back(ctx)
+		s.goBack(ctx)
 	default:
 		s.handleAlarmKey(ctx, key)
 	}
 	return true
 }
 
-func (s *screen) back(ctx context.Context) {
+func (s *screen) goBack(ctx context.Context) {
 	s.panel, s.review = panelAlarm, nil
 	s.selectMostUrgent(ctx)
 }
@@ -239,7 +239,7 @@ func (s *screen) handleAlarmKey(ctx context.Context, key string) {
 		}
 		h := m.Header()
 		if first := s.Reader().Reported(ctx, &h, m.Body); first != nil {
-			s.lastResult, _, _ = officer.Explain(first).In(s.book())
+			s.lastResult, _, _ = officer.Explain(first).In(s.readerCodebook())
 		}
 		s.showForSigning(ctx, m)
 	case "o":
@@ -262,13 +262,13 @@ func (s *screen) handleAlarmKey(ctx context.Context, key string) {
 // showForSigning shows a message for the officer's signature.
 func (s *screen) showForSigning(ctx context.Context, m *officer.Message) {
 	h := m.Header()
-	s.panel, s.pending, s.readers = panelSign, m, s.Reader().Readers(ctx, s.book(), &h)
+	s.panel, s.pending, s.readers = panelSign, m, s.Reader().Readers(ctx, s.readerCodebook(), &h)
 }
 
 // handleSignKey handles a key on the signing panel: Enter signs and sends, any other key goes back.
 func (s *screen) handleSignKey(ctx context.Context, key string) {
 	if key != "\r" {
-		s.back(ctx)
+		s.goBack(ctx)
 		return
 	}
 	s.send(ctx)
@@ -283,10 +283,10 @@ func (s *screen) send(ctx context.Context) {
 	sent, err := s.Signer().Deliver(ctx, s.pending)
 	switch {
 	case err == nil && s.pending.Kind == hotline.KindDetection:
-		s.lastResult = s.book().Kind(s.pending.Kind) + " " + sent.Statement.ID.Short() + ": " +
-			s.book().Text("console.step-logged", "index", strconv.FormatUint(sent.Place.Index, 10))
+		s.lastResult = s.readerCodebook().Kind(s.pending.Kind) + " " + sent.Statement.ID.Short() + ": " +
+			s.readerCodebook().Text("console.step-logged", "index", strconv.FormatUint(sent.Place.Index, 10))
 	case err == nil:
-		s.lastResult = s.book().Text("terminal.acknowledged", "id", s.chosen.duty.Subject.Short(), "party",
+		s.lastResult = s.readerCodebook().Text("terminal.acknowledged", "id", s.chosen.duty.Subject.Short(), "party",
 			string(s.chosen.duty.Peer), "index",
 			strconv.FormatUint(sent.Place.Index, 10), "time", s.newPrinter(s.out).Clock(sent.Place.Time))
 	case officer.Explain(err).Code == string(officer.CodeLocked):
@@ -317,7 +317,7 @@ func (s *screen) handlePassphraseInput(ctx context.Context, typed string) {
 		case '\x1b':
 			clear(s.pass)
 			s.pass, s.pending = nil, nil
-			s.back(ctx)
+			s.goBack(ctx)
 			return
 		case '\x7f', '\b':
 			_, n := utf8.DecodeLastRune(s.pass)
@@ -349,7 +349,7 @@ func (s *screen) handlePagerKey(ctx context.Context, key string) {
 	case "k", escape + "[A":
 		s.from--
 	default:
-		s.back(ctx)
+		s.goBack(ctx)
 	}
 	s.from = max(0, min(s.from, len(s.pages)-page))
 }
@@ -360,7 +360,7 @@ func (s *screen) detailLines(ctx context.Context) []string {
 	var out strings.Builder
 	p := s.newPrinter(&out)
 	list, err := s.Reader().History(ctx, s.chosen.view)
-	err = cmp.Or(err, s.Reader().MarkRetracted(ctx, append(pointers(list), &s.chosen.view.Item)...))
+	err = cmp.Or(err, s.Reader().MarkRetracted(ctx, append(itemPointers(list), &s.chosen.view.Item)...))
 	p.WriteEntry(s.Documents, s.chosen.view, s.chosen.st, s.chosen.body)
 	p.Line()
 	for i := range list {
@@ -378,10 +378,10 @@ var helpKeys = []codebook.Key{"acknowledge", "review", "open", "next", "adopt", 
 func (s *screen) helpLines() []string {
 	var lines []string
 	for _, k := range helpKeys {
-		lines = append(lines, terminal.Wrap(s.book().Text("terminal.help-"+k, "commands",
+		lines = append(lines, terminal.Wrap(s.readerCodebook().Text("terminal.help-"+k, "commands",
 			"hotline inbox, hotline assess, hotline send, hotline lock"), s.panelWidth())...)
 	}
-	return append(lines, s.book().Notice()...)
+	return append(lines, s.readerCodebook().Notice()...)
 }
 
 // newPrinter returns a printer that wraps lines at the screen's width.
@@ -408,7 +408,7 @@ func (s *screen) panelWidth() int {
 // nothing flickers.
 func (s *screen) draw() {
 	width, height := s.size()
-	lines := s.frame(width-1, height)
+	lines := s.renderFrame(width-1, height)
 	var out strings.Builder
 	out.WriteString(escape + "[H")
 	for i, line := range lines {
@@ -421,9 +421,9 @@ func (s *screen) draw() {
 	fmt.Fprint(s.out, out.String())
 }
 
-// frame returns the lines of the screen: the time, the panel, and the keys that it takes.
-func (s *screen) frame(width, height int) []string {
-	b := s.book()
+// renderFrame returns the lines of the screen: the time, the panel, and the keys that it takes.
+func (s *screen) renderFrame(width, height int) []string {
+	b := s.readerCodebook()
 	say := func(name string) string { return b.Text(codebook.Key("terminal." + name)) }
 	p := s.newPrinter(s.out)
 	p.Columns = width
@@ -472,7 +472,7 @@ func (s *screen) frame(width, height int) []string {
 		if s.chosen != nil && s.chosen.st != nil && s.Profile().Adoptable(s.chosen.st) {
 			help = say("key-adopt") + "  " + help
 		}
-		if s.foldedRow() != nil {
+		if s.selectedAggregateRow() != nil {
 			help = say("key-review") + "  " + help
 		}
 		lines = s.alarmLines(p, width, room)
@@ -485,7 +485,7 @@ func (s *screen) frame(width, height int) []string {
 // signingLines returns the text shown before signing: what an acknowledgement does and does not
 // mean, or for a detection, its sentence and the hit.
 func (s *screen) signingLines(width int) []string {
-	b := s.book()
+	b := s.readerCodebook()
 	if s.review != nil {
 		signs := s.Profile().Describe(*s.newPrinter(io.Discard).Formatter(), s.review).Signs
 		return terminal.Wrap(signs+"\n\n"+b.Fixed("acknowledgement"), width)
@@ -516,7 +516,7 @@ func (s *screen) alarmLines(p *terminal.Sheet, width, room int) []string {
 	title := p.Isolate(codebook.MarkOf(d.Status).Sign) + " " + p.Status(d.Status) + " " +
 		p.Precedence(d.Precedence) + " " + p.Say("of", "party", string(d.Peer)) +
 		"  " + p.Isolate(d.Subject.Short()) + "  " + p.Isolate(fmt.Sprintf("%d/%d", s.dutyIndex(d.Subject)+1, len(s.open)))
-	lines := append([]string{p.Paint(d.Status, p.Short(title, 0))}, s.foldedLines(p)...)
+	lines := append([]string{p.Paint(d.Status, p.Short(title, 0))}, s.aggregateRowLines(p)...)
 	lines = append(append(lines,
 		terminal.Wrap(codebook.Sentence(p.Say("acknowledge-by", "time", p.Clock(d.Deadline)))+", "+s.timeLeft(d),
 			width)...), "")

@@ -56,9 +56,9 @@ func (s *screen) sendReview(ctx context.Context) {
 	s.refresh(ctx)
 }
 
-// foldedRow returns the selected statement's row if that row aggregates several statements, or else
-// nil.
-func (s *screen) foldedRow() *desk.DutyRow {
+// selectedAggregateRow returns the selected statement's row if that row aggregates several
+// statements, or else nil.
+func (s *screen) selectedAggregateRow() *desk.DutyRow {
 	if s.chosen == nil {
 		return nil
 	}
@@ -68,10 +68,10 @@ func (s *screen) foldedRow() *desk.DutyRow {
 	return nil
 }
 
-// foldedLines describes a row that aggregates several statements: the selected one, or else the
-// first.
-func (s *screen) foldedLines(p *terminal.Sheet) []string {
-	if row := s.foldedRow(); row != nil {
+// aggregateRowLines describes a row that aggregates several statements: the selected one, or else
+// the first.
+func (s *screen) aggregateRowLines(p *terminal.Sheet) []string {
+	if row := s.selectedAggregateRow(); row != nil {
 		return []string{p.Short(p.Formatter().Folded(row), 0)}
 	}
 	for _, row := range s.rows {

@@ -41,7 +41,7 @@ func (a *app) withSession(run func(ctx context.Context, s *session,
 		}
 		defer s.Close()
 		own := &session{a, s}
-		s.Record = own.record
+		s.Record = own.auditDutyRecord
 		if err := run(ctx, own, args); err != nil {
 			return officer.Explain(err)
 		}
@@ -58,9 +58,9 @@ func (s *session) signAndSend(ctx context.Context, m *officer.Message) error {
 	return s.showSent(sent)
 }
 
-// confirmRepeat warns if the same event was reported before. If asks is set, the officer must
-// confirm again.
-func (s *session) confirmRepeat(ctx context.Context, h *hotline.Header, body hotline.Body, hit *hotline.Hit,
+// confirmDuplicateReport warns if the same event was reported before. If asks is set, the officer
+// must confirm again.
+func (s *session) confirmDuplicateReport(ctx context.Context, h *hotline.Header, body hotline.Body, hit *hotline.Hit,
 	asks bool) error {
 	first := s.Reader().Reported(ctx, h, body)
 	if first == nil {
@@ -76,12 +76,12 @@ func (s *session) confirmRepeat(ctx context.Context, h *hotline.Header, body hot
 	return s.confirm(ctx, p, h, hit)
 }
 
-// confirmLabel warns if a statement's TLP label is less restrictive than that of its source
+// confirmWiderTLP warns if a statement's TLP label is less restrictive than that of its source
 // material. At a terminal the officer must confirm.
-func (s *session) confirmLabel(ctx context.Context, h *hotline.Header, hit *hotline.Hit) error {
+func (s *session) confirmWiderTLP(ctx context.Context, h *hotline.Header, hit *hotline.Hit) error {
 	p := s.newPrinter(s.err)
 	wider := s.Reader().WiderLabel(ctx, p.Book, h, hit)
-	if wider != "" && s.interactive() {
+	if wider != "" && s.isInteractive() {
 		return s.confirm(ctx, p, h, hit)
 	}
 	writeSentence(p, wider)
@@ -92,7 +92,7 @@ func (s *session) showSent(x *view.Sent) error {
 	all := append([]*view.Sent{x}, x.Further...)
 	var views []any
 	for _, part := range all {
-		result := sentFields(part)
+		result := sentJSONFields(part)
 		views = append(views, result)
 	}
 	result := any(views[0])
@@ -106,7 +106,7 @@ func (s *session) showSent(x *view.Sent) error {
 	if requests != nil {
 		result.(map[string]any)["requests"] = view.Plain(requests)
 	}
-	return s.show(result, func(w io.Writer) {
+	return s.printJSONOrText(result, func(w io.Writer) {
 		p := s.newPrinter(w)
 		for _, part := range all {
 			p.WriteSent(part)
@@ -115,9 +115,9 @@ func (s *session) showSent(x *view.Sent) error {
 	})
 }
 
-// sentFields returns the JSON fields that say where a sent statement now is: its log entry, the
+// sentJSONFields returns the JSON fields that say where a sent statement now is: its log entry, the
 // next signer of a draft, or the envelope files of a party without a log.
-func sentFields(x *view.Sent) map[string]any {
+func sentJSONFields(x *view.Sent) map[string]any {
 	if x.Place == nil {
 		return map[string]any{"draft": x.Statement.ID.String(), "waits_for": x.WaitsFor.Name}
 	}
@@ -131,8 +131,8 @@ func sentFields(x *view.Sent) map[string]any {
 // languageVariable names the environment variable with the reader's language. --lang overrides it.
 const languageVariable = "HOTLINE_LANG"
 
-// book returns the texts in the reader's language.
-func (a *app) book() *codebook.Book {
+// readerCodebook returns the texts in the reader's language.
+func (a *app) readerCodebook() *codebook.Book {
 	if l, ok := codebook.ParseLanguage(a.lang); ok {
 		return codebook.Open(l)
 	}
@@ -153,7 +153,7 @@ func languageList() string { return strings.Join(hotline.Strings(codebook.Langua
 
 // newPrinter returns a printer for w. It uses colour on a terminal, unless NO_COLOR is set.
 func (a *app) newPrinter(w io.Writer) *terminal.Sheet {
-	p := terminal.NewSheet(w, a.book())
+	p := terminal.NewSheet(w, a.readerCodebook())
 	if f, ok := w.(*os.File); ok && term.IsTerminal(int(f.Fd())) {
 		p.Colour = os.Getenv("NO_COLOR") == ""
 		p.Columns, _, _ = term.GetSize(int(f.Fd())) // 0 if the size is unknown

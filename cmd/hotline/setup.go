@@ -61,14 +61,14 @@ func newSetupCmd(a *app) *cobra.Command {
 	flags.BoolVar(&given.LockOut, "lock-out", false, lockOutHelp)
 	flags.BoolVar(&given.NoStart, "no-start", false, "start no node on this machine")
 	flags.BoolVar(&yes, "yes", false, "ask nothing")
-	cost := kdfFlag(cmd)
+	cost := addKDFFlag(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		c, err := cost()
 		if err != nil {
 			return err
 		}
 		if cmd.Flags().Changed("passphrase") {
-			if given.Source, err = absoluteSource(a.passphrase); err != nil {
+			if given.Source, err = absPassphraseSource(a.passphrase); err != nil {
 				return err
 			}
 		}
@@ -82,7 +82,7 @@ func newSetupCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return a.show(result, func(w io.Writer) {
+		return a.printJSONOrText(result, func(w io.Writer) {
 			if result.Waits != "" {
 				fmt.Fprintf(w, "\n%s\n%s\n", result.Waits, result.Next)
 				return
@@ -98,9 +98,9 @@ func commandContext(cmd *cobra.Command) (context.Context, context.CancelFunc) {
 	return signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM)
 }
 
-// absoluteSource makes the path in a passphrase source absolute, because the settings are later
-// read from another working directory.
-func absoluteSource(source string) (string, error) {
+// absPassphraseSource makes the path in a passphrase source absolute, because the settings are
+// later read from another working directory.
+func absPassphraseSource(source string) (string, error) {
 	file, ok := strings.CutPrefix(source, "file:")
 	if !ok {
 		return source, nil
@@ -151,7 +151,7 @@ func (p *prompter) wrap(text string) string {
 func (p *prompter) Answer(q setup.Question) (string, error) {
 	if p.yes {
 		if q.Usual == "" {
-			return "", usage("--yes needs --%s: %s", q.Flag, q.Text)
+			return "", newUsageError("--yes needs --%s: %s", q.Flag, q.Text)
 		}
 		return q.Usual, nil
 	}

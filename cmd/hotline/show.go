@@ -54,7 +54,7 @@ func newShowCmd(a *app) *cobra.Command {
 			return err
 		}
 		if disclose != "" {
-			return s.disclose(v, st, disclose, &withhold)
+			return s.writeDisclosure(v, st, disclose, &withhold)
 		}
 		if format != "" {
 			return s.writeFormat(ctx, v, st, format, abuse)
@@ -64,19 +64,19 @@ func newShowCmd(a *app) *cobra.Command {
 	})
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if (disclosed != "") == (len(args) == 1) || disclosed != "" && disclose != "" {
-			return usage("give either an id or --disclosed FILE")
+			return newUsageError("give either an id or --disclosed FILE")
 		}
 		if format != "" && (!slices.Contains(formats, format) || disclose+disclosed != "") {
-			return usage("--format: write stix, misp or xarf, without --disclose and --disclosed")
+			return newUsageError("--format: write stix, misp or xarf, without --disclose and --disclosed")
 		}
 		if format != indicators.XARF && abuse != (abuseOptions{}) {
-			return usage("--reporter and --source apply only to --format xarf: leave them out")
+			return newUsageError("--reporter and --source apply only to --format xarf: leave them out")
 		}
 		if err := withhold.parse(disclose != ""); err != nil {
 			return err
 		}
 		if documents != "" && disclosed == "" {
-			return usage("--documents applies only to --disclosed FILE: leave it out")
+			return newUsageError("--documents applies only to --disclosed FILE: leave it out")
 		}
 		if disclosed != "" {
 			return a.checkDisclosure(disclosed, documents)
@@ -94,8 +94,8 @@ func (s *session) markRetracted(ctx context.Context, items ...*desk.InboxItem) {
 	}
 }
 
-// pointers returns the address of each item.
-func pointers(items []desk.InboxItem) (list []*desk.InboxItem) {
+// itemPointers returns the address of each item.
+func itemPointers(items []desk.InboxItem) (list []*desk.InboxItem) {
 	for i := range items {
 		list = append(list, &items[i])
 	}
@@ -139,14 +139,14 @@ func (s *session) showStatement(v *desk.ShowView, st *hotline.Statement) error {
 	if requests != nil {
 		result["requests"] = view.Plain(requests)
 	}
-	return s.show(result, func(w io.Writer) {
+	return s.printJSONOrText(result, func(w io.Writer) {
 		s.newPrinter(w).WriteEntry(s.Documents, v, st, body)
 		s.writeRequests(w, requests)
 	})
 }
 
-// disclose writes a file with which a third person can verify this statement's body.
-func (s *session) disclose(v *desk.ShowView, st *hotline.Statement, path string, withhold *withholding) error {
+// writeDisclosure writes a file with which a third person can verify this statement's body.
+func (s *session) writeDisclosure(v *desk.ShowView, st *hotline.Statement, path string, withhold *withholding) error {
 	if len(v.Blind) != 32 {
 		return officer.Refuse(hotline.CodeUnreadable,
 			"ask an officer whose role reads bodies: hotline documents lists the roles",
@@ -158,7 +158,7 @@ func (s *session) disclose(v *desk.ShowView, st *hotline.Statement, path string,
 	sealed := st.SealedPart()
 	d, err := audit.Disclose(sealed.Raw, v.Blind, v.Body).Without(withhold.parts, withhold.despite)
 	if err != nil {
-		return usage("%v", err)
+		return newUsageError("%v", err)
 	}
 	if err := keys.Write(path, d.Encode()); err != nil {
 		return err
@@ -167,7 +167,7 @@ func (s *session) disclose(v *desk.ShowView, st *hotline.Statement, path string,
 	if parts := d.Withheld(); parts != nil {
 		result["withheld"], what = view.Plain(parts), "%s %s without its "+audit.JoinParts(parts)
 	}
-	return s.show(result, func(w io.Writer) {
+	return s.printJSONOrText(result, func(w io.Writer) {
 		fmt.Fprintf(w, "%s holds "+what+"; hotline show --disclosed %s checks it\n", path,
 			sealed.Header.Kind, sealed.ID.Short(), strict.Shell(path))
 	})
@@ -199,7 +199,7 @@ func (a *app) checkDisclosure(path, documents string) error {
 	if parts := d.Withheld(); parts != nil {
 		result["withheld"] = view.Plain(parts)
 	}
-	return a.show(result, func(w io.Writer) {
+	return a.printJSONOrText(result, func(w io.Writer) {
 		p := a.newPrinter(w)
 		p.WriteStatement(s.Documents, st, body)
 		p.WriteRows(p.Formatter().Fields().AddWithheld(d.Withheld()).Rows...)

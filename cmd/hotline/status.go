@@ -29,7 +29,7 @@ func newStatusCmd(a *app) *cobra.Command {
 			}
 			v.Findings, v.Programs = report.Findings, report.Programs
 			v.Suite = s.Convention().Suite
-			return s.show(view.Plain(v), func(w io.Writer) { s.newPrinter(w).WriteStatus(v) })
+			return s.printJSONOrText(view.Plain(v), func(w io.Writer) { s.newPrinter(w).WriteStatus(v) })
 		}),
 	}
 }

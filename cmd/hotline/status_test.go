@@ -154,7 +154,7 @@ func TestWatchFitsTheTerminal(t *testing.T) {
 					w.addLine(strings.Repeat("an event ", 30))
 				}
 				for _, w.panel = range []panel{panelAlarm, panelSign, panelUnlock, panelPages, panelLeave} {
-					frame := w.frame(width, 24)
+					frame := w.renderFrame(width, 24)
 					if len(frame) != 24 {
 						t.Errorf("%s, %d columns, panel %d: %d lines", l, width, w.panel, len(frame))
 					}
@@ -165,8 +165,8 @@ func TestWatchFitsTheTerminal(t *testing.T) {
 					}
 				}
 				w.panel = panelAlarm
-				text := strings.Join(w.frame(width, 24), "\n")
-				for _, part := range []string{codebook.MarkOf(d.Status).Sign, s.book().Status(d.Status),
+				text := strings.Join(w.renderFrame(width, 24), "\n")
+				for _, part := range []string{codebook.MarkOf(d.Status).Sign, s.readerCodebook().Status(d.Status),
 					view.Span(time.Duration(max(left, -left)) * time.Millisecond), "XA"} {
 					if !strings.Contains(text, part) {
 						t.Errorf("%s, %d columns: no %q in %q", l, width, part, text)

@@ -28,7 +28,7 @@ func newTriageCmd(a *app) *cobra.Command {
 			for key, d := range asked {
 				drafts[key] = d.Statement.ID.String()
 			}
-			return s.show(map[string]any{"hits": view.Plain(hits), "lost": lost, "asked": drafts},
+			return s.printJSONOrText(map[string]any{"hits": view.Plain(hits), "lost": lost, "asked": drafts},
 				func(w io.Writer) {
 					p := s.newPrinter(w)
 					for i := range hits {
@@ -52,7 +52,7 @@ func newTriageCmd(a *app) *cobra.Command {
 			if _, err := s.Client.Do(ctx, &desk.Request{Dismiss: &desk.DismissRequest{Key: h.Key}}); err != nil {
 				return err
 			}
-			return s.show(map[string]string{"dismissed": h.Key}, func(w io.Writer) {
+			return s.printJSONOrText(map[string]string{"dismissed": h.Key}, func(w io.Writer) {
 				fmt.Fprintf(w, "dismissed %s\n", h.Key[:12])
 			})
 		}),

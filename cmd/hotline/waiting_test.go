@@ -161,7 +161,7 @@ func TestShownTimesAreLocalToo(t *testing.T) {
 	utc := regexp.MustCompile(`\d\d:\d\d:\d\dZ`)
 	for _, zone := range []*time.Location{nil, time.FixedZone("DESK", 3600)} {
 		var out strings.Builder
-		p := terminal.NewSheet(&out, s.book())
+		p := terminal.NewSheet(&out, s.readerCodebook())
 		p.Zone = zone
 		p.WriteEntry(s.Documents, v, st, nil)
 		times, local := len(utc.FindAllString(out.String(), -1)), strings.Count(out.String(), " DESK)")

@@ -63,8 +63,8 @@ func newWarnCmd(a *app) *cobra.Command {
 		return s.showWarning(w, sent)
 	})
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		if !*yes && !a.interactive() {
-			return usage("no one can be asked here: give the answers as options, and --yes")
+		if !*yes && !a.isInteractive() {
+			return newUsageError("no one can be asked here: give the answers as options, and --yes")
 		}
 		return run(cmd, args)
 	}
@@ -269,7 +269,7 @@ func (s *session) showWarning(w *officer.Warning, sent []*view.Sent) error {
 		h := &step.Statement.Header
 		fields := map[string]any{}
 		if i >= len(w.Done) {
-			fields = sentFields(sent[i-len(w.Done)])
+			fields = sentJSONFields(sent[i-len(w.Done)])
 		}
 		if step.WaitsFor != nil {
 			fields["draft"], fields["waits_for"] = step.Statement.ID.String(), step.WaitsFor.Name
@@ -283,7 +283,7 @@ func (s *session) showWarning(w *officer.Warning, sent []*view.Sent) error {
 	if w.Automatic && len(drafts) > 0 {
 		result["automatic_alert"] = int64(w.Due)
 	}
-	return s.show(result, func(out io.Writer) {
+	return s.printJSONOrText(result, func(out io.Writer) {
 		p := s.newPrinter(out)
 		if len(sent) == 0 {
 			writeSentence(p, p.Text("write.warn-complete"))

@@ -35,7 +35,7 @@ func newWatchCmd(a *app) *cobra.Command {
 		Args: cobra.NoArgs,
 		RunE: a.withSession(func(ctx context.Context, s *session, _ []string) error {
 			w := &watch{session: s, tick: time.NewTicker(time.Second).C}
-			if out, ok := s.out.(*os.File); ok && s.interactive() && term.IsTerminal(int(out.Fd())) {
+			if out, ok := s.out.(*os.File); ok && s.isInteractive() && term.IsTerminal(int(out.Fd())) {
 				screen, err := openScreen(ctx, w, out)
 				if err != nil {
 					return err
@@ -72,7 +72,7 @@ func (w *watch) run(ctx context.Context) error {
 	defer wg.Wait()
 	defer cancel()
 	wg.Go(func() {
-		w.Connection().Watch(ctx, func(e *desk.Event) { sendCtx(ctx, events, e) }, func(err error) { sendCtx(ctx, broken, err) })
+		w.Connection().Watch(ctx, func(e *desk.Event) { sendUnlessCanceled(ctx, events, e) }, func(err error) { sendUnlessCanceled(ctx, broken, err) })
 	})
 	var keys <-chan string
 	if w.screen != nil {
@@ -90,7 +90,7 @@ func (w *watch) run(ctx context.Context) error {
 			}
 			if w.lost == nil {
 				w.printError("line-lost", err)
-				w.bell()
+				w.ringBell()
 			}
 			w.lost = err
 		case <-w.tick:
@@ -111,8 +111,8 @@ func (w *watch) run(ctx context.Context) error {
 	}
 }
 
-// sendCtx sends a value unless ctx ends first.
-func sendCtx[V any](ctx context.Context, to chan<- V, v V) {
+// sendUnlessCanceled sends a value unless ctx ends first.
+func sendUnlessCanceled[V any](ctx context.Context, to chan<- V, v V) {
 	select {
 	case to <- v:
 	case <-ctx.Done():
@@ -123,7 +123,7 @@ func sendCtx[V any](ctx context.Context, to chan<- V, v V) {
 // changed them.
 func (w *watch) handleEvent(ctx context.Context, e *desk.Event) {
 	w.lost = nil
-	folded := w.inFlood(e)
+	folded := w.isFloodEvent(e)
 	if w.json {
 		if err := json.NewEncoder(w.out).Encode(view.Plain(e)); err != nil {
 			// print one JSON event per line
@@ -139,7 +139,7 @@ func (w *watch) handleEvent(ctx context.Context, e *desk.Event) {
 		return
 	}
 	if e.Type == desk.EventPage || e.Type == desk.EventWake {
-		w.bell()
+		w.ringBell()
 	}
 	w.printFacts(ctx, e)
 	// The group's nodes may have changed, possibly while no stream was open.
@@ -154,9 +154,9 @@ func (w *watch) handleEvent(ctx context.Context, e *desk.Event) {
 	}
 }
 
-// inFlood reports whether e belongs to a flood of statements from one party, which is shown as a
-// single row.
-func (w *watch) inFlood(e *desk.Event) bool {
+// isFloodEvent reports whether e belongs to a flood of statements from one party, which is shown as
+// a single row.
+func (w *watch) isFloodEvent(e *desk.Event) bool {
 	return (e.Duty == 0 || e.Duty == hotline.DutyAcknowledge) && slices.ContainsFunc(w.rows, func(r desk.DutyRow) bool {
 		d := &r.Duty
 		inRow := r.AllCases || r.Count > 1 && d.Case != nil && e.Case != nil && *d.Case == *e.Case
@@ -218,12 +218,12 @@ func (w *watch) ringIfDue() {
 	if w.screen == nil {
 		w.printLine("%s", w.newPrinter(w.out).Paint(w.open[0].Status, w.countdown()))
 	}
-	w.bell()
+	w.ringBell()
 }
 
 // countdown returns the most urgent open acknowledgement as one line.
 func (w *watch) countdown() string {
-	d, b := &w.open[0], w.book()
+	d, b := &w.open[0], w.readerCodebook()
 	seat := ""
 	if d.Seat != 0 {
 		seat = b.Word(codebook.Seats, d.Seat.String()) + ": "
@@ -242,19 +242,19 @@ func (w *watch) groupTime() hotline.Time { return w.Time() + w.drift }
 // urgent statement.
 func (w *watch) statusLabel() string {
 	status := w.open[0].Status
-	return w.book().Isolate(codebook.MarkOf(status).Sign) + " " + w.book().Status(status)
+	return w.readerCodebook().Isolate(codebook.MarkOf(status).Sign) + " " + w.readerCodebook().Status(status)
 }
 
 // timeLeft formats the time remaining until a duty's deadline, or how long it is overdue.
 func (w *watch) timeLeft(d *desk.DutyView) string {
 	left := time.Duration(d.Deadline-w.groupTime()) * time.Millisecond
 	if left < 0 {
-		return w.book().Say("overdue-by", "span", view.Span(-left))
+		return w.readerCodebook().Say("overdue-by", "span", view.Span(-left))
 	}
-	return w.book().Say("in", "span", view.Span(left))
+	return w.readerCodebook().Say("in", "span", view.Span(left))
 }
 
-func (w *watch) bell() {
+func (w *watch) ringBell() {
 	w.rang = w.Now()
 	if w.json {
 		return // no bell in output that a program reads
@@ -276,6 +276,6 @@ func (w *watch) printLine(format string, args ...any) {
 
 // printError prints an error of the watch itself, using the codebook sentence called name.
 func (w *watch) printError(name string, err error) {
-	b := w.book()
+	b := w.readerCodebook()
 	w.printLine("%s  %s", b.Isolate(w.newPrinter(w.out).Hour(w.Time())), b.Say(name, "why", view.OneLine(err.Error())))
 }

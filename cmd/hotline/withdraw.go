@@ -28,7 +28,7 @@ func newWithdrawCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return s.show(map[string]string{"withdrawn": id.String()}, func(w io.Writer) {
+		return s.printJSONOrText(map[string]string{"withdrawn": id.String()}, func(w io.Writer) {
 			p := s.newPrinter(w)
 			overtaken := ""
 			for i := range drafts {

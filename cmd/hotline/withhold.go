@@ -23,9 +23,9 @@ func (w *withholding) register(cmd *cobra.Command) {
 func (w *withholding) parse(discloses bool) (err error) {
 	switch {
 	case w.words != nil && len(w.words) == 0: // as from an unset shell variable
-		return usage("--withhold names no part: write observations, text, or both")
+		return newUsageError("--withhold names no part: write observations, text, or both")
 	case w.words != nil && !discloses, w.despite && w.words == nil:
-		return usage("--withhold needs --disclose FILE, and --despite-addresses needs --withhold")
+		return newUsageError("--withhold needs --disclose FILE, and --despite-addresses needs --withhold")
 	}
 	w.parts, err = officer.ParseWithheld(w.words)
 	return err

@@ -27,14 +27,14 @@ func newKeysCmd(path *string) *cobra.Command {
 }
 
 func addKeys(out io.Writer, path, folder string) error {
-	cfg, path, err := packaged.load(path)
+	cfg, path, err := packaged.loadConfig(path)
 	if err != nil {
 		return err
 	}
-	if _, err := borrowCredentials(cfg, path); err != nil {
+	if _, err := useLocalCredentialFiles(cfg, path); err != nil {
 		return err
 	}
-	pass, err := passphrase(cfg.Keys.Passphrase)
+	pass, err := readPassphrase(cfg.Keys.Passphrase)
 	if err != nil {
 		return err
 	}

@@ -86,12 +86,12 @@ func newRoot() *cobra.Command {
 			RunE: func(*cobra.Command, []string) error { return run(path) }},
 		&cobra.Command{Use: "check", Short: "check configuration, documents and keys without starting",
 			Args: cobra.NoArgs,
-			RunE: func(c *cobra.Command, _ []string) error { return check(c.OutOrStdout(), path) }},
+			RunE: func(c *cobra.Command, _ []string) error { return checkConfig(c.OutOrStdout(), path) }},
 		&cobra.Command{Use: "found",
 			Short: "say that the group is new; once on each node of a group of several, before its first run",
 			Args:  cobra.NoArgs,
 			RunE: func(c *cobra.Command, _ []string) error {
-				return markDataDir(c.OutOrStdout(), path, node.Found, "may found its group when it runs")
+				return writeDataDirMarker(c.OutOrStdout(), path, node.Found, "may found its group when it runs")
 			}},
 		newReadyCmd(&path), newImportCmd(&path), newKeysCmd(&path), newRecoverCmd(&path),
 		newRestoreCmd(&path), manual.Command("8"),
@@ -106,17 +106,17 @@ func version() string {
 		hotline.Suites(hotline.MaxSuite))
 }
 
-// check reads the configuration, documents and keys as run does, and prints the result.
-func check(out io.Writer, path string) error {
-	cfg, path, err := packaged.load(path)
+// checkConfig reads the configuration, documents and keys as run does, and prints the result.
+func checkConfig(out io.Writer, path string) error {
+	cfg, path, err := packaged.loadConfig(path)
 	if err != nil {
 		return err
 	}
-	borrowed, err := borrowCredentials(cfg, path)
+	borrowed, err := useLocalCredentialFiles(cfg, path)
 	if err != nil {
 		return err
 	}
-	packaged.warn(out, cfg, path, borrowed)
+	packaged.warnAboutServiceAccess(out, cfg, path, borrowed)
 	docs, err := node.OpenDocuments(cfg)
 	if err != nil {
 		return err
@@ -124,7 +124,7 @@ func check(out io.Writer, path string) error {
 	if err := docs.Fault(); err != nil {
 		fmt.Fprintln(out, err)
 	}
-	pass, err := passphrase(cfg.Keys.Passphrase)
+	pass, err := readPassphrase(cfg.Keys.Passphrase)
 	if err != nil {
 		return err
 	}
@@ -195,10 +195,10 @@ func printFiles(out io.Writer, cfg *config.Config) error {
 	return nil
 }
 
-// markDataDir loads the configuration, calls by to write a marker into the node's data directory,
-// and prints effect.
-func markDataDir(out io.Writer, path string, by func(*config.Config) error, effect string) error {
-	cfg, _, err := packaged.load(path)
+// writeDataDirMarker loads the configuration, calls by to write a marker into the node's data
+// directory, and prints effect.
+func writeDataDirMarker(out io.Writer, path string, by func(*config.Config) error, effect string) error {
+	cfg, _, err := packaged.loadConfig(path)
 	if err != nil {
 		return err
 	}
@@ -209,7 +209,7 @@ func markDataDir(out io.Writer, path string, by func(*config.Config) error, effe
 	return nil
 }
 
-func passphrase(source string) ([]byte, error) {
+func readPassphrase(source string) ([]byte, error) {
 	return keys.Passphrase(source, func(label string) ([]byte, error) {
 		if !term.IsTerminal(int(os.Stdin.Fd())) {
 			return nil, errors.New("there is no terminal to ask on, write file:PATH or credential:NAME in keys.passphrase")
@@ -220,7 +220,7 @@ func passphrase(source string) ([]byte, error) {
 	})
 }
 
-func logger(c config.Log) *slog.Logger {
+func newLogger(c config.Log) *slog.Logger {
 	var level slog.Level
 	_ = level.UnmarshalText([]byte(c.Level)) // config.Load has validated the log level
 	opt := &slog.HandlerOptions{Level: level}
@@ -235,11 +235,11 @@ func run(path string) error {
 	if err != nil {
 		return err
 	}
-	pass, err := passphrase(cfg.Keys.Passphrase)
+	pass, err := readPassphrase(cfg.Keys.Passphrase)
 	if err != nil {
 		return err
 	}
-	log := logger(cfg.Log)
+	log := newLogger(cfg.Log)
 	n, err := node.Open(cfg,
 		node.Options{Passphrase: pass, Logger: log, Fatal: func(err error) { exitFatal(log, err, os.Exit) }})
 	if err != nil {
@@ -260,7 +260,7 @@ func run(path string) error {
 	log.Info("node is up", "party", cfg.Party, "node", cfg.Node, "listen", cfg.Listen)
 	// notifying fails harmlessly outside systemd
 	_, _ = daemon.SdNotify(false, daemon.SdNotifyReady)
-	watchdog(ctx, n, log)
+	runSystemdWatchdog(ctx, n, log)
 	log.Info("stopping; leadership is handed over")
 	_, _ = daemon.SdNotify(false, daemon.SdNotifyStopping)
 	stopHTTP()
@@ -282,8 +282,9 @@ func exitFatal(log *slog.Logger, why error, exit func(code int)) {
 	exit(exitStopped)
 }
 
-// watchdog reports to systemd, until ctx ends, that the ledger of this node still answers.
-func watchdog(ctx context.Context, n *node.Node, log *slog.Logger) {
+// runSystemdWatchdog reports to systemd, until ctx ends, that the ledger of this node still
+// answers.
+func runSystemdWatchdog(ctx context.Context, n *node.Node, log *slog.Logger) {
 	every, err := daemon.SdWatchdogEnabled(false)
 	if err != nil {
 		log.Warn("systemd's watchdog setting cannot be read", "why", err)

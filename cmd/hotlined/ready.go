@@ -23,7 +23,7 @@ func newReadyCmd(path *string) *cobra.Command {
 	}
 	asJSON := cmd.Flags().Bool("json", false, "print one JSON value instead of text")
 	cmd.RunE = func(c *cobra.Command, _ []string) error {
-		report, err := readiness(c.Context(), *path)
+		report, err := fetchReadiness(c.Context(), *path)
 		if err != nil {
 			return err
 		}
@@ -43,8 +43,8 @@ func newReadyCmd(path *string) *cobra.Command {
 	return cmd
 }
 
-func readiness(ctx context.Context, path string) (*ready.Report, error) {
-	cfg, _, err := packaged.load(path)
+func fetchReadiness(ctx context.Context, path string) (*ready.Report, error) {
+	cfg, _, err := packaged.loadConfig(path)
 	if err != nil {
 		return nil, err
 	}

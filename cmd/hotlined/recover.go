@@ -76,7 +76,7 @@ func newRecoverCmd(path *string) *cobra.Command {
 	cmd.RunE = func(c *cobra.Command, _ []string) (err error) {
 		ctx, stop := signal.NotifyContext(c.Context(), os.Interrupt, syscall.SIGTERM)
 		defer stop()
-		if j.cfg, j.path, err = packaged.load(*path); err != nil {
+		if j.cfg, j.path, err = packaged.loadConfig(*path); err != nil {
 			return err
 		}
 		if j.noLadder {
@@ -125,7 +125,7 @@ func (j *recoverJob) run(ctx context.Context, progress io.Writer) (*recoverResul
 		return nil, fmt.Errorf("node %s runs: if the party has lost all disks, stop it first: %s",
 			j.cfg.Node, j.stopCommand())
 	default:
-		if err := j.advance(ctx, r, progress); err != nil {
+		if err := j.advanceRecovery(ctx, r, progress); err != nil {
 			return nil, err
 		}
 	}
@@ -134,22 +134,22 @@ func (j *recoverJob) run(ctx context.Context, progress io.Writer) (*recoverResul
 			return nil, err
 		}
 	}
-	r.Next = j.steps(r)
+	r.Next = j.nextSteps(r)
 	if running {
 		r.Next = r.Next[1:] // the first step, starting the node, is done
 	}
 	return r, nil
 }
 
-func (j *recoverJob) advance(ctx context.Context, r *recoverResult, progress io.Writer) error {
+func (j *recoverJob) advanceRecovery(ctx context.Context, r *recoverResult, progress io.Writer) error {
 	if j.order.Wait <= 0 {
 		return errors.New("--wait must be a time such as 30s or 10m")
 	}
 	j.cfg.Pages = nil // the command wakes no one, so it must not wait for the channels' secrets
-	if _, err := borrowCredentials(j.cfg, j.path); err != nil {
+	if _, err := useLocalCredentialFiles(j.cfg, j.path); err != nil {
 		return err
 	}
-	pass, err := passphrase(j.cfg.Keys.Passphrase)
+	pass, err := readPassphrase(j.cfg.Keys.Passphrase)
 	if err != nil {
 		return err
 	}
@@ -165,7 +165,7 @@ func (j *recoverJob) advance(ctx context.Context, r *recoverResult, progress io.
 	if failed != nil {
 		return failed
 	}
-	packaged.warn(progress, j.cfg, j.path, nil)
+	packaged.warnAboutServiceAccess(progress, j.cfg, j.path, nil)
 	return err
 }
 
@@ -198,21 +198,21 @@ func (j *recoverJob) stopCommand() string {
 	return "kill $(cat " + strict.Shell(filepath.Join(filepath.Dir(j.path), "hotlined.pid")) + ")"
 }
 
-// startedPath returns the configuration's path after hotline node start, which installs the folder
-// where systemd runs.
-func (j *recoverJob) startedPath() string {
+// installedConfigPath returns the configuration's path after hotline node start, which installs the
+// folder where systemd runs.
+func (j *recoverJob) installedConfigPath() string {
 	if fileMissing("/run/systemd/system") {
 		return j.path
 	}
 	return filepath.Join(filepath.Dir(packaged.config), j.cfg.Node, filepath.Base(packaged.config))
 }
 
-func (j *recoverJob) steps(r *recoverResult) []step {
+func (j *recoverJob) nextSteps(r *recoverResult) []step {
 	again := "hotlined recover --config " + strict.Shell(j.path)
 	start := step{"Start this node:", "hotline node start " + strict.Shell(filepath.Dir(j.path))}
 	join := step{"On each other node of the group, if there are any (a folder from before a key rotation first needs " +
 		"hotlined keys add FOLDER):", "hotlined recover --join --documents PUBLIC"}
-	check := step{"When all nodes run, check the party:", "hotlined ready --config " + strict.Shell(j.startedPath())}
+	check := step{"When all nodes run, check the party:", "hotlined ready --config " + strict.Shell(j.installedConfigPath())}
 	file := strict.Shell(filepath.Base(r.File))
 	sign := []step{
 		{"Carry " + r.File + " to the root key, and run in the party's folder:", "hotline recover sign " + file},

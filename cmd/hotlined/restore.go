@@ -30,7 +30,7 @@ func newRestoreCmd(path *string) *cobra.Command {
 	cmd.MarkFlagsOneRequired("from", "confirm-without-peers")
 	cmd.RunE = func(c *cobra.Command, _ []string) error {
 		if confirm {
-			return markDataDir(c.OutOrStdout(), *path, node.ConfirmWithoutPeers,
+			return writeDataDirMarker(c.OutOrStdout(), *path, node.ConfirmWithoutPeers,
 				"signs from its next start on without having heard every party")
 		}
 		return restore(c.OutOrStdout(), *path, from)
@@ -39,21 +39,21 @@ func newRestoreCmd(path *string) *cobra.Command {
 }
 
 func restore(out io.Writer, path, from string) error {
-	cfg, path, err := packaged.load(path)
+	cfg, path, err := packaged.loadConfig(path)
 	if err != nil {
 		return err
 	}
 	cfg.Pages = nil // a restore wakes nobody, so it must not wait for the channels' secrets
-	if _, err := borrowCredentials(cfg, path); err != nil {
+	if _, err := useLocalCredentialFiles(cfg, path); err != nil {
 		return err
 	}
-	pass, err := passphrase(cfg.Keys.Passphrase)
+	pass, err := readPassphrase(cfg.Keys.Passphrase)
 	if err != nil {
 		return err
 	}
 	var b *hotline.Backup
 	err = packaged.writeData(cfg, func(cfg *config.Config) (err error) {
-		b, err = node.Restore(cfg, from, pass, logger(cfg.Log))
+		b, err = node.Restore(cfg, from, pass, newLogger(cfg.Log))
 		return err
 	})
 	if err != nil {
@@ -61,6 +61,6 @@ func restore(out io.Writer, path, from string) error {
 	}
 	fmt.Fprintf(out, "%s holds %d entries of %s, root %s; the node signs after every other party has reported which entries of this log it holds\n",
 		cfg.Data, b.Size, b.Party, hotline.ID(b.Root).Short())
-	packaged.warn(out, cfg, path, nil)
+	packaged.warnAboutServiceAccess(out, cfg, path, nil)
 	return nil
 }

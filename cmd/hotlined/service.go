@@ -34,9 +34,9 @@ var packaged = layout{config: defaultConfig, data: "/var/lib/hotline", user: "ho
 // owner is a user and a group.
 type owner struct{ uid, gid int }
 
-// load reads a configuration and returns it with its path. If the default file does not exist, it
-// uses that of the machine's only node.
-func (l layout) load(path string) (*config.Config, string, error) {
+// loadConfig reads a configuration and returns it with its path. If the default file does not
+// exist, it uses that of the machine's only node.
+func (l layout) loadConfig(path string) (*config.Config, string, error) {
 	if path == l.config && fileMissing(path) {
 		// if no node is found, config.Load reports the missing file
 		nodes, _ := os.ReadDir(filepath.Dir(path))
@@ -67,9 +67,10 @@ func fileMissing(path string) bool {
 	return errors.Is(err, fs.ErrNotExist)
 }
 
-// borrowCredentials makes each credential:NAME of cfg read the file NAME beside the configuration,
-// from where the unit loads it, and returns those files. Under systemd it changes nothing.
-func borrowCredentials(cfg *config.Config, path string) (files []string, err error) {
+// useLocalCredentialFiles makes each credential:NAME of cfg read the file NAME beside the
+// configuration, from where the unit loads it, and returns those files. Under systemd it changes
+// nothing.
+func useLocalCredentialFiles(cfg *config.Config, path string) (files []string, err error) {
 	if os.Getenv("CREDENTIALS_DIRECTORY") != "" {
 		return nil, nil
 	}
@@ -173,8 +174,9 @@ func chownRootFiles(dir string, o owner) error {
 	})
 }
 
-// warn prints what works in this shell but may not work in the service of a packaged node.
-func (l layout) warn(out io.Writer, cfg *config.Config, path string, credentials []string) {
+// warnAboutServiceAccess prints what works in this shell but may not work in the service of a
+// packaged node.
+func (l layout) warnAboutServiceAccess(out io.Writer, cfg *config.Config, path string, credentials []string) {
 	o, ok := l.service(cfg)
 	if !ok {
 		return
@@ -188,7 +190,7 @@ func (l layout) warn(out io.Writer, cfg *config.Config, path string, credentials
 	}
 	const read, readWrite = 4, 6
 	report := func(top string, need fs.FileMode) {
-		if name := firstDenied(top, o, need); name != "" {
+		if name := firstInaccessibleFile(top, o, need); name != "" {
 			fmt.Fprintf(out, "warning: the service cannot use %s: run chown -R %s: %s\n",
 				name, l.user, strict.Shell(top))
 		}
@@ -205,8 +207,9 @@ func (l layout) warn(out io.Writer, cfg *config.Config, path string, credentials
 	report(cfg.Data, readWrite)
 }
 
-// firstDenied returns the first file at or below top whose mode denies o the rights in need.
-func firstDenied(top string, o owner, need fs.FileMode) (denied string) {
+// firstInaccessibleFile returns the first file at or below top whose mode denies o the rights in
+// need.
+func firstInaccessibleFile(top string, o owner, need fs.FileMode) (denied string) {
 	_ = filepath.WalkDir(top, func(name string, _ fs.DirEntry, _ error) error {
 		if info, err := os.Stat(name); err == nil && !modeAllows(info, o, need) {
 			denied = name

@@ -66,11 +66,11 @@ func TestOnlyNodeIsFound(t *testing.T) {
 	l := layout{config: filepath.Join(etc, "hotlined.toml")}
 	first := filepath.Join(etc, "XA-1", "hotlined.toml")
 	writeFile(t, first, text)
-	if _, path, err := l.load(l.config); err != nil || path != first {
+	if _, path, err := l.loadConfig(l.config); err != nil || path != first {
 		t.Errorf("one node: %s, %v", path, err)
 	}
 	writeFile(t, filepath.Join(etc, "XA-2", "hotlined.toml"), text)
-	if _, _, err := l.load(l.config); err == nil || !strings.Contains(err.Error(), "several nodes") {
+	if _, _, err := l.loadConfig(l.config); err == nil || !strings.Contains(err.Error(), "several nodes") {
 		t.Errorf("two nodes: %v", err)
 	}
 }
@@ -103,13 +103,13 @@ func TestRootWritesForTheService(t *testing.T) {
 			}
 		}
 	}
-	if name := firstDenied(home, service, 6); name != "" {
+	if name := firstInaccessibleFile(home, service, 6); name != "" {
 		t.Errorf("the node's user cannot use %s", name)
 	}
 	stray := filepath.Join(cfg.Data, "stray")
 	writeFile(t, stray, "")
 	var out strings.Builder
-	l.warn(&out, cfg, filepath.Join(home, "hotlined.toml"), []string{"/x/passphrase", "/x/hook"})
+	l.warnAboutServiceAccess(&out, cfg, filepath.Join(home, "hotlined.toml"), []string{"/x/passphrase", "/x/hook"})
 	if got := out.String(); strings.Count(got, "\n") != 2 || !strings.Contains(got, "cannot use "+stray) ||
 		!strings.Contains(got, "LoadCredential=hook:/x/hook") {
 		t.Errorf("check says:\n%s", got)
@@ -122,7 +122,7 @@ func TestReadyFindsTheOnlyNode(t *testing.T) {
 	t.Cleanup(func() { packaged = usual })
 	packaged.config = filepath.Join(etc, "hotlined.toml")
 	writeFile(t, filepath.Join(etc, "XA-1", "hotlined.toml"), text)
-	if r, err := readiness(t.Context(), packaged.config); err != nil || r.Party != "XA" {
+	if r, err := fetchReadiness(t.Context(), packaged.config); err != nil || r.Party != "XA" {
 		t.Errorf("%v, %v", r, err)
 	}
 }

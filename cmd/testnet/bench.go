@@ -23,7 +23,7 @@ type bench struct {
 	entries           []uint
 }
 
-func newBench() *cobra.Command {
+func newBenchCmd() *cobra.Command {
 	var b bench
 	cmd := &cobra.Command{
 		Use: "bench", Short: "measure what networks on this machine do, compared with what the machine allows",

@@ -21,7 +21,7 @@ type departures struct {
 	dir string
 }
 
-func newDepartures() *cobra.Command {
+func newDeparturesCmd() *cobra.Command {
 	var d departures
 	cmd := &cobra.Command{
 		Use:   "departures [NAME...]",

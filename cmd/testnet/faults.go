@@ -24,7 +24,7 @@ type faults struct {
 	dir    string
 }
 
-func newFaults() *cobra.Command {
+func newFaultsCmd() *cobra.Command {
 	var f faults
 	cmd := &cobra.Command{
 		Use: "faults", Short: "kill, freeze, cut off and damage nodes, and see whether what is promised holds",
@@ -79,7 +79,7 @@ func (f *faults) run(ctx context.Context, out io.Writer) (err error) {
 	var errs []error
 	for i := range testnet.Faults {
 		if x := &testnet.Faults[i]; len(f.only) == 0 || slices.Contains(f.only, x.Name) {
-			errs = append(errs, f.try(ctx, out, x, dir))
+			errs = append(errs, f.runFault(ctx, out, x, dir))
 		}
 	}
 	if err := errors.Join(errs...); err != nil {
@@ -88,7 +88,7 @@ func (f *faults) run(ctx context.Context, out io.Writer) (err error) {
 	return nil
 }
 
-func (f *faults) try(ctx context.Context, out io.Writer, x *testnet.Fault, dir string) error {
+func (f *faults) runFault(ctx context.Context, out io.Writer, x *testnet.Fault, dir string) error {
 	rounds := x.Rounds
 	if f.rounds > 0 {
 		rounds = f.rounds

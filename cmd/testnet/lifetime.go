@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/testnet"
 )
 
-func newLifetime() *cobra.Command {
+func newLifetimeCmd() *cobra.Command {
 	var l testnet.Lifetime
 	cmd := &cobra.Command{
 		Use: "lifetime", Short: "play the jobs of ten years in service", Args: cobra.NoArgs,

@@ -96,7 +96,7 @@ func newRoot() *cobra.Command {
 		root.AddCommand(&cobra.Command{Use: role.use, Short: role.short, Args: cobra.ExactArgs(1), Hidden: true,
 			RunE: func(_ *cobra.Command, args []string) error { return role.run(args[0]) }})
 	}
-	root.AddCommand(cmd, newPartner(), newFaults(), newDepartures(), newLifetime(), newBench())
+	root.AddCommand(cmd, newPartnerCmd(), newFaultsCmd(), newDeparturesCmd(), newLifetimeCmd(), newBenchCmd())
 	return root
 }
 

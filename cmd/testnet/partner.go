@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/testnet"
 )
 
-func newPartner() *cobra.Command {
+func newPartnerCmd() *cobra.Command {
 	return &cobra.Command{
 		Use: "partner PUBLIC", Short: "be the other party for people who practise hotline setup",
 		Args: cobra.ExactArgs(1),

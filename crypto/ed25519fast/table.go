@@ -51,8 +51,8 @@ func (p *extended) add(q *affine, subtract bool) {
 	p.t.Multiply(&e, &h)
 }
 
-// affine converts p, given 1/z.
-func (p *extended) affine(inverse *field.Element) (q affine) {
+// toAffine converts p, given 1/z.
+func (p *extended) toAffine(inverse *field.Element) (q affine) {
 	var x, y field.Element
 	x.Multiply(&p.x, inverse)
 	y.Multiply(&p.y, inverse)
@@ -73,8 +73,8 @@ func (p *extended) bytes() []byte {
 	return b
 }
 
-// neutral returns the neutral element of the group.
-func neutral() *extended {
+// identityPoint returns the neutral element of the group.
+func identityPoint() *extended {
 	p := new(extended)
 	p.y.One()
 	p.z.One()
@@ -88,7 +88,7 @@ type builder struct {
 	next  *extended // the point P multiplied by 256^rows
 }
 
-func builderOf(p *edwards25519.Point) *builder {
+func newBuilderForPoint(p *edwards25519.Point) *builder {
 	x, y, z, t := p.ExtendedCoordinates()
 	return &builder{table: new(table), next: &extended{*x, *y, *z, *t}}
 }
@@ -99,14 +99,14 @@ func newBuilder(key string) (*builder, error) {
 	if err != nil {
 		return nil, err
 	}
-	return builderOf(p.Negate(p)), nil
+	return newBuilderForPoint(p.Negate(p)), nil
 }
 
 // addRow adds one row, and reports whether the table is complete.
 func (b *builder) addRow() bool {
-	base := b.next.affine(new(field.Element).Invert(&b.next.z))
+	base := b.next.toAffine(new(field.Element).Invert(&b.next.z))
 	var row [128]extended
-	p := neutral()
+	p := identityPoint()
 	for j := range row {
 		p.add(&base, false)
 		row[j] = *p
@@ -119,8 +119,8 @@ func (b *builder) addRow() bool {
 	return b.rows == len(b.table)
 }
 
-// complete adds the missing rows.
-func (b *builder) complete() *table {
+// addRemainingRows adds the missing rows.
+func (b *builder) addRemainingRows() *table {
 	for !b.addRow() {
 	}
 	return b.table
@@ -140,15 +140,15 @@ func batchToAffine(to *[128]affine, row *[128]extended) {
 	for j := len(row) - 1; j >= 0; j-- {
 		var z field.Element
 		z.Multiply(&all, &before[j])
-		to[j] = row[j].affine(&z)
+		to[j] = row[j].toAffine(&z)
 		all.Multiply(&all, &row[j].z)
 	}
 }
 
-// addTo adds k·P to p. k is below 2^253 and little-endian. A byte above 128 becomes a negative
-// digit and a carry, so every digit is from -127 to 128; the last byte is below 32 and leaves no
-// carry.
-func (t *table) addTo(p *extended, k []byte) {
+// addScalarMult adds k·P to p. k is below 2^253 and little-endian. A byte above 128 becomes a
+// negative digit and a carry, so every digit is from -127 to 128; the last byte is below 32 and
+// leaves no carry.
+func (t *table) addScalarMult(p *extended, k []byte) {
 	carry := 0
 	for i := range t {
 		digit := int(k[i]) + carry
@@ -179,10 +179,10 @@ func (t *table) verify(key string, msg, sig []byte) bool {
 	if err != nil {
 		return false
 	}
-	r := neutral()
-	baseTable().addTo(r, s.Bytes())
-	t.addTo(r, k.Bytes())
+	r := identityPoint()
+	baseTable().addScalarMult(r, s.Bytes())
+	t.addScalarMult(r, k.Bytes())
 	return bytes.Equal(r.bytes(), sig[:32])
 }
 
-var baseTable = sync.OnceValue(func() *table { return builderOf(edwards25519.NewGeneratorPoint()).complete() })
+var baseTable = sync.OnceValue(func() *table { return newBuilderForPoint(edwards25519.NewGeneratorPoint()).addRemainingRows() })

@@ -8,8 +8,8 @@
 //  2. A table accepts (R, s) if s is reduced and the encoding of [s]B - [k]A is R to the byte. The
 //     library does the same (RFC 8032 section 5.1.7 without the cofactor). Both decode points and
 //     scalars with the same code, which filippo.io/edwards25519 republishes.
-//  3. The table computes [s]B - [k]A exactly: the digits in addTo add up to the scalar, and the
-//     formula in add holds for every pair of points, including those of small order (RFC 8032
+//  3. The table computes [s]B - [k]A exactly: the digits in addScalarMult add up to the scalar, and
+//     the formula in add holds for every pair of points, including those of small order (RFC 8032
 //     section 5.1.4).
 package ed25519fast
 
@@ -63,14 +63,14 @@ func Verify(key string, msg, sig []byte) bool {
 	ok := ed25519.Verify(ed25519.PublicKey(key), msg, sig)
 	if ok && t == nil {
 		// count only valid signatures, so that strangers cannot trigger table building
-		countUse(key)
+		recordKeyUse(key)
 	}
 	return ok
 }
 
-// countUse begins a table after enough uses of a key, and adds one row at each further use, so that
-// no verification waits for a whole table.
-func countUse(key string) {
+// recordKeyUse begins a table after enough uses of a key, and adds one row at each further use, so
+// that no verification waits for a whole table.
+func recordKeyUse(key string) {
 	cache.Lock()
 	defer cache.Unlock()
 	if cache.tables[key] != nil {
@@ -89,7 +89,7 @@ func countUse(key string) {
 		return
 	}
 	if c.builder == nil {
-		if cache.waited++; len(cache.building) == maxBuilders && !dropIdle() {
+		if cache.waited++; len(cache.building) == maxBuilders && !evictIdleTable() {
 			return
 		}
 		b, err := newBuilder(key)
@@ -114,9 +114,9 @@ func countUse(key string) {
 	cache.tables[key] = c.builder.table
 }
 
-// dropIdle removes one long-idle unfinished table and reports whether there was one. Otherwise keys
-// that are no longer used would hold all slots.
-func dropIdle() bool {
+// evictIdleTable removes one long-idle unfinished table and reports whether there was one.
+// Otherwise keys that are no longer used would hold all slots.
+func evictIdleTable() bool {
 	for key, c := range cache.building {
 		if cache.waited-c.last > idleUses {
 			delete(cache.building, key)

@@ -48,7 +48,7 @@ func tableOf(raw []byte) *table {
 	if err != nil {
 		return nil
 	}
-	return b.complete()
+	return b.addRemainingRows()
 }
 
 // Promise: a table gives the verdict of crypto/ed25519 for good and damaged signatures. A hostile
@@ -140,10 +140,10 @@ func TestTableOfSmallOrder(t *testing.T) {
 	}
 }
 
-// Promise: addTo multiplies correctly, also with the greatest digits and with carries.
+// Promise: addScalarMult multiplies correctly, also with the greatest digits and with carries.
 func TestTableMultipliesEveryScalar(t *testing.T) {
 	p := new(edwards25519.Point).Set(edwards25519.NewGeneratorPoint())
-	table := builderOf(p).complete()
+	table := newBuilderForPoint(p).addRemainingRows()
 	chance := mathrand.New(mathrand.NewPCG(3, 4))
 	for i := range 300 {
 		var wide [64]byte
@@ -158,8 +158,8 @@ func TestTableMultipliesEveryScalar(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got := neutral()
-		table.addTo(got, k.Bytes())
+		got := identityPoint()
+		table.addScalarMult(got, k.Bytes())
 		if want := new(edwards25519.Point).ScalarBaseMult(k); !bytes.Equal(got.bytes(), want.Bytes()) {
 			t.Fatalf("%x·B is wrong", k.Bytes())
 		}
@@ -212,7 +212,7 @@ func TestCacheIsBounded(t *testing.T) {
 			t.Fatal(err)
 		}
 		for range enoughUses + 1 {
-			countUse(string(public))
+			recordKeyUse(string(public))
 		}
 	}
 	begun := 0
@@ -229,13 +229,13 @@ func TestCacheIsBounded(t *testing.T) {
 		t.Fatal(err)
 	}
 	for range idleUses + 2*enoughUses + len(table{}) {
-		countUse(string(public))
+		recordKeyUse(string(public))
 	}
 	if cache.tables[string(public)] == nil {
 		t.Error("idle keys keep their places, and a key in use gets none")
 	}
 	for i := range maxCounted + 2 {
-		countUse(string(rune(i)))
+		recordKeyUse(string(rune(i)))
 	}
 	if len(cache.building) != 0 {
 		t.Errorf("%d unfinished tables of keys without a count", len(cache.building))

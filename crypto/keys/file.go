@@ -191,10 +191,10 @@ func Decrypt(file, passphrase []byte) (Key, error) {
 	if err != nil {
 		return Key{}, err
 	}
-	return h.open(c, passphrase)
+	return h.decryptKey(c, passphrase)
 }
 
-func (h header) open(c container, passphrase []byte) (Key, error) {
+func (h header) decryptKey(c container, passphrase []byte) (Key, error) {
 	if len(passphrase) > MaxPassphrase {
 		return Key{}, ErrDecrypt
 	}
@@ -295,9 +295,9 @@ func checkPurpose(purpose string) error {
 
 // cborEncode and cborDecode are the strict CBOR modes for key files. Decoding is only fully strict
 // through decodeExact.
-var cborEncode, cborDecode = fileModes()
+var cborEncode, cborDecode = keyFileCBORModes()
 
-func fileModes() (cbor.EncMode, cbor.DecMode) {
+func keyFileCBORModes() (cbor.EncMode, cbor.DecMode) {
 	enc, err := cbor.EncOptions{
 		Sort: cbor.SortBytewiseLexical, IndefLength: cbor.IndefLengthForbidden, TagsMd: cbor.TagsForbidden,
 	}.EncMode()

@@ -45,7 +45,7 @@ func fingerprint(id ID) string {
 		}
 		symbols := make([]byte, 0, fingerprintData+1)
 		for range fingerprintData {
-			symbols = append(symbols, fiveBits(id, bit))
+			symbols = append(symbols, fiveBitsAt(id, bit))
 			bit += 5
 		}
 		symbols = append(symbols, checkSymbol(symbols, line))
@@ -59,7 +59,7 @@ func fingerprint(id ID) string {
 	return string(out)
 }
 
-func fiveBits(id ID, bit int) byte {
+func fiveBitsAt(id ID, bit int) byte {
 	word := uint16(id[bit/8]) << 8
 	if bit/8+1 < len(id) {
 		word |= uint16(id[bit/8+1])

@@ -146,7 +146,7 @@ func signES256(key *ecdsa.PrivateKey, msg []byte) ([]byte, error) {
 	if _, err := asn1.Unmarshal(der, &sig); err != nil {
 		return nil, fmt.Errorf("sign with ES256: %w", err)
 	}
-	if sig.S.Cmp(halfOrder()) > 0 {
+	if sig.S.Cmp(halfCurveOrder()) > 0 {
 		sig.S.Sub(elliptic.P256().Params().N, sig.S)
 	}
 	out := make([]byte, 64)

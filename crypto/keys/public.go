@@ -88,9 +88,9 @@ func (a Algorithm) rawSize() int {
 	return 0
 }
 
-// prefix returns the bytes before the raw key in the deterministic CBOR array [alg, bstr] (RFC 8949
-// section 4.2.1).
-func (a Algorithm) prefix() string {
+// cborPrefix returns the bytes before the raw key in the deterministic CBOR array [alg, bstr] (RFC
+// 8949 section 4.2.1).
+func (a Algorithm) cborPrefix() string {
 	switch a {
 	case Ed25519:
 		return "\x82\x32\x58\x20"
@@ -149,7 +149,7 @@ func NewPublic(alg Algorithm, raw []byte) (Public, error) {
 // error wraps ErrKey.
 func ParsePublic(b []byte) (Public, error) {
 	for _, alg := range [...]Algorithm{Ed25519, ES256, MLDSA44} {
-		p := alg.prefix()
+		p := alg.cborPrefix()
 		if len(b) == len(p)+alg.rawSize() && string(b[:len(p)]) == p {
 			return NewPublic(alg, b[len(p):])
 		}
@@ -163,11 +163,11 @@ func (p Public) Bytes() []byte {
 	if p.IsZero() {
 		return nil
 	}
-	return p.appendTo(make([]byte, 0, len(p.alg.prefix())+len(p.raw)))
+	return p.appendTo(make([]byte, 0, len(p.alg.cborPrefix())+len(p.raw)))
 }
 
 func (p Public) appendTo(b []byte) []byte {
-	return append(append(b, p.alg.prefix()...), p.raw...)
+	return append(append(b, p.alg.cborPrefix()...), p.raw...)
 }
 
 // Algorithm returns the algorithm of the key; 0 for the zero value.
@@ -239,12 +239,12 @@ func (p Public) Verify(msg, sig []byte) error {
 func verifyES256(raw string, msg, sig []byte) bool {
 	pub, err := decompressPoint([]byte(raw))
 	r, s := new(big.Int).SetBytes(sig[:32]), new(big.Int).SetBytes(sig[32:])
-	if err != nil || s.Cmp(halfOrder()) > 0 {
+	if err != nil || s.Cmp(halfCurveOrder()) > 0 {
 		return false
 	}
 	digest := sha256.Sum256(msg)
 	return ecdsa.Verify(pub, digest[:], r, s)
 }
 
-// halfOrder returns floor(n/2) for the order n of P-256, the largest accepted s.
-func halfOrder() *big.Int { return new(big.Int).Rsh(elliptic.P256().Params().N, 1) }
+// halfCurveOrder returns floor(n/2) for the order n of P-256, the largest accepted s.
+func halfCurveOrder() *big.Int { return new(big.Int).Rsh(elliptic.P256().Params().N, 1) }

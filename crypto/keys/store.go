@@ -117,5 +117,5 @@ func load(path, purpose string, passphrase []byte) (Key, error) {
 	if h.Purpose != purpose {
 		return Key{}, fmt.Errorf("%w: this file is for %q, want %q", ErrPurpose, h.Purpose, purpose)
 	}
-	return h.open(c, passphrase)
+	return h.decryptKey(c, passphrase)
 }

@@ -110,7 +110,7 @@ func PeerKey(cs tls.ConnectionState) (Public, error) {
 // allow at once.
 func ServerTLS(cert tls.Certificate, alpn []string, allow func(cs tls.ConnectionState, peer Public) error) *tls.Config {
 	alpn = slices.Clone(alpn)
-	cfg := baseTLS(cert, alpn)
+	cfg := baseTLSConfig(cert, alpn)
 	cfg.ClientAuth = tls.RequireAnyClientCert
 	cfg.VerifyConnection = func(cs tls.ConnectionState) error {
 		if !slices.Contains(alpn, cs.NegotiatedProtocol) {
@@ -131,7 +131,7 @@ func ClientTLS(cert tls.Certificate, alpn string, allow func(peer Public) error)
 // another one is refused. No name is checked, because the key identifies the server.
 func ClientTLSFor(cert tls.Certificate, alpn []string, allow func(peer Public) error) *tls.Config {
 	alpn = slices.Clone(alpn)
-	cfg := baseTLS(cert, alpn)
+	cfg := baseTLSConfig(cert, alpn)
 	// The chain and name checks of crypto/tls have no meaning for self-signed
 	// certificates without names; VerifyConnection pins the key instead.
 	cfg.InsecureSkipVerify = true
@@ -145,7 +145,7 @@ func ClientTLSFor(cert tls.Certificate, alpn []string, allow func(peer Public) e
 	return cfg
 }
 
-func baseTLS(cert tls.Certificate, alpn []string) *tls.Config {
+func baseTLSConfig(cert tls.Certificate, alpn []string) *tls.Config {
 	return &tls.Config{
 		Certificates: []tls.Certificate{cert},
 		NextProtos:   alpn,

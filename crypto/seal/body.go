@@ -140,7 +140,7 @@ func sealKeys(contentKey, context []byte, to []Recipient) ([]byte, error) {
 		if !validParty([]byte(recipient.Party)) {
 			return nil, fmt.Errorf("%w: party %d is empty, too long or not UTF-8", ErrRecipients, i+1)
 		}
-		sealed, err := recipient.Key.Seal(keyInfo(context, []byte(recipient.Party)), contentKey)
+		sealed, err := recipient.Key.Seal(hpkeInfo(context, []byte(recipient.Party)), contentKey)
 		if err != nil {
 			return nil, fmt.Errorf("%w: key of %s: %w", ErrRecipients, recipient.Party, err)
 		}
@@ -173,8 +173,8 @@ func bodyCipher(key []byte) (cipher.AEAD, error) {
 	return cipher.NewGCM(block)
 }
 
-// keyInfo returns the HPKE info of a sealed key: [domain, context, party].
-func keyInfo(context, party []byte) []byte {
+// hpkeInfo returns the HPKE info of a sealed key: [domain, context, party].
+func hpkeInfo(context, party []byte) []byte {
 	b := make([]byte, 0, 64+len(context)+len(party))
 	b = appendBytes(appendText(AppendHead(b, majorArray, 3), domainKey), context)
 	return append(AppendHead(b, majorText, uint64(len(party))), party...)
@@ -204,52 +204,52 @@ func parseBody(payload []byte) (sealedBody, error) {
 		return body, fmt.Errorf("%w: sealed body of %d bytes, at most %d", ErrTooLarge, len(payload), maxSealed)
 	}
 	r := reader{payload}
-	if err := r.expect(majorMap, 2, "a map of 2"); err != nil {
+	if err := r.expectHead(majorMap, 2, "a map of 2"); err != nil {
 		return body, err
 	}
-	if err := r.expect(majorUint, 1, "key 1"); err != nil {
+	if err := r.expectHead(majorUint, 1, "key 1"); err != nil {
 		return body, err
 	}
 	var err error
-	if body.ciphertext, err = r.str(majorBytes, "a ciphertext"); err != nil {
+	if body.ciphertext, err = r.readString(majorBytes, "a ciphertext"); err != nil {
 		return body, err
 	}
 	if n := len(body.ciphertext) - gcmTag; n < minPadded || n > maxPadded || n != sizeClass(n) {
-		return body, malformed("the ciphertext is not of a size class")
+		return body, malformedError("the ciphertext is not of a size class")
 	}
-	if err := r.expect(majorUint, 2, "key 2"); err != nil {
+	if err := r.expectHead(majorUint, 2, "key 2"); err != nil {
 		return body, err
 	}
 	body.list = r.b
-	n, err := r.arrayLen(1, MaxRecipients, "1 to 64 addressees")
+	n, err := r.readArrayLen(1, MaxRecipients, "1 to 64 addressees")
 	if err != nil {
 		return body, err
 	}
 	body.entries = make([]addresseeEntry, n)
 	for i := range body.entries {
-		if err := r.addressee(&body.entries[i]); err != nil {
+		if err := r.readAddressee(&body.entries[i]); err != nil {
 			return body, err
 		}
 	}
 	return body, r.expectEnd()
 }
 
-func (r *reader) addressee(e *addresseeEntry) error {
-	if err := r.expect(majorArray, 3, "an addressee as an array of 3"); err != nil {
+func (r *reader) readAddressee(e *addresseeEntry) error {
+	if err := r.expectHead(majorArray, 3, "an addressee as an array of 3"); err != nil {
 		return err
 	}
 	var err error
-	if e.party, err = r.str(majorText, "a party"); err != nil {
+	if e.party, err = r.readString(majorText, "a party"); err != nil {
 		return err
 	}
-	if e.id, err = r.str(majorBytes, "a key id"); err != nil {
+	if e.id, err = r.readString(majorBytes, "a key id"); err != nil {
 		return err
 	}
-	if e.sealed, err = r.str(majorBytes, "a sealed key"); err != nil {
+	if e.sealed, err = r.readString(majorBytes, "a sealed key"); err != nil {
 		return err
 	}
 	if !validParty(e.party) || len(e.id) != len(keys.ID{}) || len(e.sealed) != sealedKeySize {
-		return malformed("the party, key id or sealed key of an addressee is out of bounds")
+		return malformedError("the party, key id or sealed key of an addressee is out of bounds")
 	}
 	return nil
 }
@@ -284,7 +284,7 @@ func OpenBody(payload, context []byte, commitment [32]byte,
 		return blind, nil, ErrNotAddressee
 	}
 	entry := parsed.entries[i]
-	contentKey, err := key.Open(keyInfo(context, entry.party), entry.sealed)
+	contentKey, err := key.Open(hpkeInfo(context, entry.party), entry.sealed)
 	if err != nil {
 		return blind, nil, fmt.Errorf("%w: %w", ErrUnreadable, err)
 	}

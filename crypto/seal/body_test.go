@@ -89,8 +89,8 @@ func TestBodyIsFresh(t *testing.T) {
 	if c1 == c2 || bytes.Equal(s1.ciphertext, s2.ciphertext) || bytes.Equal(s1.entries[0].sealed, s2.entries[0].sealed) {
 		t.Error("two sealings share a part")
 	}
-	k1, err1 := k.Open(keyInfo(testContext, []byte("XA")), s1.entries[0].sealed)
-	k2, err2 := k.Open(keyInfo(testContext, []byte("XA")), s2.entries[0].sealed)
+	k1, err1 := k.Open(hpkeInfo(testContext, []byte("XA")), s1.entries[0].sealed)
+	k2, err2 := k.Open(hpkeInfo(testContext, []byte("XA")), s2.entries[0].sealed)
 	if err := errors.Join(err1, err2); err != nil {
 		t.Fatal(err)
 	}

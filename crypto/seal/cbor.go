@@ -40,16 +40,16 @@ const (
 	simpleNull  = 22
 )
 
-func malformed(what string) error { return fmt.Errorf("%w: %s", ErrMalformed, what) }
+func malformedError(what string) error { return fmt.Errorf("%w: %s", ErrMalformed, what) }
 
 // reader decodes CBOR items from the front of b. Each method refuses an item that is not in its
 // shortest form.
 type reader struct{ b []byte }
 
-// head reads the head of an item: its major type and argument.
-func (r *reader) head() (major byte, arg uint64, err error) {
+// readHead reads the head of an item: its major type and argument.
+func (r *reader) readHead() (major byte, arg uint64, err error) {
 	if len(r.b) == 0 {
-		return 0, 0, malformed("it ends too early")
+		return 0, 0, malformedError("it ends too early")
 	}
 	major, info := r.b[0]>>5, r.b[0]&31
 	if info < 24 {
@@ -57,11 +57,11 @@ func (r *reader) head() (major byte, arg uint64, err error) {
 		return major, uint64(info), nil
 	}
 	if info > 27 {
-		return 0, 0, malformed("indefinite length or reserved head")
+		return 0, 0, malformedError("indefinite length or reserved head")
 	}
 	size := 1 << (info - 24)
 	if len(r.b) < 1+size {
-		return 0, 0, malformed("it ends too early")
+		return 0, 0, malformedError("it ends too early")
 	}
 	for _, c := range r.b[1 : 1+size] {
 		arg = arg<<8 | uint64(c)
@@ -71,53 +71,53 @@ func (r *reader) head() (major byte, arg uint64, err error) {
 		shortest = arg>>(4*size) != 0
 	}
 	if !shortest {
-		return 0, 0, malformed("a head is not in its shortest form")
+		return 0, 0, malformedError("a head is not in its shortest form")
 	}
 	r.b = r.b[1+size:]
 	return major, arg, nil
 }
 
-// expect reads a head that must have this type and argument.
-func (r *reader) expect(major byte, arg uint64, what string) error {
-	m, a, err := r.head()
+// expectHead reads a head that must have this type and argument.
+func (r *reader) expectHead(major byte, arg uint64, what string) error {
+	m, a, err := r.readHead()
 	if err != nil {
 		return err
 	}
 	if m != major || a != arg {
-		return malformed("want " + what)
+		return malformedError("want " + what)
 	}
 	return nil
 }
 
-// str reads a byte or text string, and returns a part of the input.
-func (r *reader) str(major byte, what string) ([]byte, error) {
-	m, n, err := r.head()
+// readString reads a byte or text string, and returns a part of the input.
+func (r *reader) readString(major byte, what string) ([]byte, error) {
+	m, n, err := r.readHead()
 	if err != nil {
 		return nil, err
 	}
 	if m != major {
-		return nil, malformed("want " + what)
+		return nil, malformedError("want " + what)
 	}
-	return r.take(n)
+	return r.readBytes(n)
 }
 
-func (r *reader) take(n uint64) ([]byte, error) {
+func (r *reader) readBytes(n uint64) ([]byte, error) {
 	if n > uint64(len(r.b)) {
-		return nil, malformed("it ends too early")
+		return nil, malformedError("it ends too early")
 	}
 	s := r.b[:n:n]
 	r.b = r.b[n:]
 	return s, nil
 }
 
-// integer reads a signed integer that fits 64 bits.
-func (r *reader) integer(what string) (int64, error) {
-	m, n, err := r.head()
+// readInt reads a signed integer that fits 64 bits.
+func (r *reader) readInt(what string) (int64, error) {
+	m, n, err := r.readHead()
 	if err != nil {
 		return 0, err
 	}
 	if m > majorNint || n > math.MaxInt64 {
-		return 0, malformed("want " + what)
+		return 0, malformedError("want " + what)
 	}
 	if m == majorNint {
 		return -1 - int64(n), nil
@@ -125,21 +125,21 @@ func (r *reader) integer(what string) (int64, error) {
 	return int64(n), nil
 }
 
-// arrayLen reads the head of an array of at least low and at most high elements.
-func (r *reader) arrayLen(low, high uint64, what string) (int, error) {
-	m, n, err := r.head()
+// readArrayLen reads the head of an array of at least low and at most high elements.
+func (r *reader) readArrayLen(low, high uint64, what string) (int, error) {
+	m, n, err := r.readHead()
 	if err != nil {
 		return 0, err
 	}
 	if m != majorArray || n < low || n > high {
-		return 0, malformed("want " + what)
+		return 0, malformedError("want " + what)
 	}
 	return int(n), nil
 }
 
 func (r *reader) expectEnd() error {
 	if len(r.b) != 0 {
-		return malformed("bytes follow the end")
+		return malformedError("bytes follow the end")
 	}
 	return nil
 }
@@ -149,7 +149,7 @@ func (r *reader) expectEnd() error {
 func checkMap(b []byte, what string) error {
 	r := reader{b}
 	if len(b) == 0 || b[0]>>5 != majorMap || b[0] == majorMap<<5 {
-		return malformed(what + " is not a map with content")
+		return malformedError(what + " is not a map with content")
 	}
 	if err := r.skip(MaxNesting); err != nil {
 		return fmt.Errorf("%s: %w", what, err)
@@ -159,23 +159,23 @@ func checkMap(b []byte, what string) error {
 
 // skip reads one item and checks its form; depth is the number of levels left.
 func (r *reader) skip(depth int) error {
-	major, arg, err := r.head()
+	major, arg, err := r.readHead()
 	if err != nil {
 		return err
 	}
 	switch major {
 	case majorUint, majorNint:
 		if arg > math.MaxInt64 {
-			return malformed("integer does not fit 64 bits with sign")
+			return malformedError("integer does not fit 64 bits with sign")
 		}
 		return nil
 	case majorBytes:
-		_, err = r.take(arg)
+		_, err = r.readBytes(arg)
 		return err
 	case majorText:
-		text, err := r.take(arg)
+		text, err := r.readBytes(arg)
 		if err == nil && !utf8.Valid(text) {
-			return malformed("text is not UTF-8")
+			return malformedError("text is not UTF-8")
 		}
 		return err
 	case majorArray:
@@ -187,12 +187,12 @@ func (r *reader) skip(depth int) error {
 			return nil
 		}
 	}
-	return malformed("tag, floating point number or unassigned value")
+	return malformedError("tag, floating point number or unassigned value")
 }
 
 func (r *reader) skipArray(n uint64, depth int) error {
 	if depth == 0 || n > MaxElements {
-		return malformed("too deep or too many elements")
+		return malformedError("too deep or too many elements")
 	}
 	for range n {
 		if err := r.skip(depth - 1); err != nil {
@@ -206,20 +206,20 @@ func (r *reader) skipArray(n uint64, depth int) error {
 // Keys are integers or text.
 func (r *reader) skipMap(n uint64, depth int) error {
 	if depth == 0 || n > MaxPairs {
-		return malformed("too deep or too many pairs")
+		return malformedError("too deep or too many pairs")
 	}
 	var last []byte
 	for range n {
 		start := r.b
 		if len(start) > 0 && start[0]>>5 != majorUint && start[0]>>5 != majorNint && start[0]>>5 != majorText {
-			return malformed("map key is neither integer nor text")
+			return malformedError("map key is neither integer nor text")
 		}
 		if err := r.skip(depth - 1); err != nil {
 			return err
 		}
 		key := start[:len(start)-len(r.b)]
 		if last != nil && bytes.Compare(last, key) >= 0 {
-			return malformed("map keys are not in order or stand twice")
+			return malformedError("map keys are not in order or stand twice")
 		}
 		last = key
 		if err := r.skip(depth - 1); err != nil {

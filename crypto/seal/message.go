@@ -66,7 +66,7 @@ func Sign(protected, payload, aad []byte, signers ...keys.Signer) ([]byte, error
 	signatures := make([]Signature, len(signers))
 	for i, s := range signers {
 		var err error
-		if signatures[i], err = signOne(&tbs, s); err != nil {
+		if signatures[i], err = makeSignature(&tbs, s); err != nil {
 			return nil, err
 		}
 	}
@@ -86,7 +86,7 @@ func AddSignature(raw, aad []byte, s keys.Signer) ([]byte, error) {
 		return nil, fmt.Errorf("%w: there are %d signatures already", ErrSigners, MaxSignatures)
 	}
 	tbs := newSigStructure(contextSignature, m.Protected, aad, m.Payload)
-	added, err := signOne(&tbs, s)
+	added, err := makeSignature(&tbs, s)
 	if err != nil {
 		return nil, err
 	}
@@ -98,7 +98,7 @@ func AddSignature(raw, aad []byte, s keys.Signer) ([]byte, error) {
 	return encodeMessage(m.Protected, m.Payload, append(m.Signatures, added)), nil
 }
 
-func signOne(tbs *sigStructure, s keys.Signer) (Signature, error) {
+func makeSignature(tbs *sigStructure, s keys.Signer) (Signature, error) {
 	public := s.Public()
 	alg := public.Algorithm()
 	if !alg.Valid() {
@@ -130,7 +130,7 @@ func encodeMessage(protected, payload []byte, signatures []Signature) []byte {
 	b = AppendHead(b, majorArray, uint64(len(signatures)))
 	for _, s := range signatures {
 		b = AppendHead(b, majorArray, 3)
-		b = append(b, algorithmString(s.Algorithm)...)
+		b = append(b, encodedAlgorithmHeader(s.Algorithm)...)
 		b = AppendHead(b, majorMap, 0)
 		b = appendBytes(b, s.Bytes)
 	}
@@ -148,32 +148,32 @@ func Parse(raw []byte, maxBytes int) (*Message, error) {
 	}
 	m := &Message{Raw: raw}
 	r := reader{raw}
-	if err := r.expect(majorTag, tagSign, "tag 98 (COSE_Sign)"); err != nil {
+	if err := r.expectHead(majorTag, tagSign, "tag 98 (COSE_Sign)"); err != nil {
 		return nil, err
 	}
-	if err := r.expect(majorArray, 4, "an array of 4"); err != nil {
+	if err := r.expectHead(majorArray, 4, "an array of 4"); err != nil {
 		return nil, err
 	}
 	var err error
-	if m.Protected, err = r.str(majorBytes, "the protected header as bytes"); err != nil {
+	if m.Protected, err = r.readString(majorBytes, "the protected header as bytes"); err != nil {
 		return nil, err
 	}
 	if err := checkMap(m.Protected, "protected header"); err != nil {
 		return nil, err
 	}
-	if err := r.expect(majorMap, 0, "an empty unprotected header"); err != nil {
+	if err := r.expectHead(majorMap, 0, "an empty unprotected header"); err != nil {
 		return nil, err
 	}
-	if m.Payload, err = r.str(majorBytes, "a payload of bytes"); err != nil {
+	if m.Payload, err = r.readString(majorBytes, "a payload of bytes"); err != nil {
 		return nil, err
 	}
-	n, err := r.arrayLen(1, MaxSignatures, "1 to 256 signatures")
+	n, err := r.readArrayLen(1, MaxSignatures, "1 to 256 signatures")
 	if err != nil {
 		return nil, err
 	}
 	m.Signatures = make([]Signature, n)
 	for i := range m.Signatures {
-		if err := r.signature(&m.Signatures[i]); err != nil {
+		if err := r.readSignature(&m.Signatures[i]); err != nil {
 			return nil, err
 		}
 	}
@@ -183,29 +183,29 @@ func Parse(raw []byte, maxBytes int) (*Message, error) {
 	return m, nil
 }
 
-func (r *reader) signature(s *Signature) error {
-	if err := r.expect(majorArray, 3, "a signature as an array of 3"); err != nil {
+func (r *reader) readSignature(s *Signature) error {
+	if err := r.expectHead(majorArray, 3, "a signature as an array of 3"); err != nil {
 		return err
 	}
-	header, err := r.str(majorBytes, "a signature's protected header as bytes")
+	header, err := r.readString(majorBytes, "a signature's protected header as bytes")
 	if err != nil {
 		return err
 	}
 	if s.Algorithm, err = parseAlgorithmHeader(header); err != nil {
 		return err
 	}
-	if err := r.expect(majorMap, 0, "an empty unprotected header"); err != nil {
+	if err := r.expectHead(majorMap, 0, "an empty unprotected header"); err != nil {
 		return err
 	}
-	s.Bytes, err = r.signatureBytes(s.Algorithm)
+	s.Bytes, err = r.readSignatureBytes(s.Algorithm)
 	return err
 }
 
-// signatureBytes reads a signature of the algorithm's length.
-func (r *reader) signatureBytes(alg keys.Algorithm) ([]byte, error) {
-	sig, err := r.str(majorBytes, "a signature of bytes")
+// readSignatureBytes reads a signature of the algorithm's length.
+func (r *reader) readSignatureBytes(alg keys.Algorithm) ([]byte, error) {
+	sig, err := r.readString(majorBytes, "a signature of bytes")
 	if err == nil && len(sig) != alg.SignatureSize() {
-		return nil, malformed("a signature's length is not that of its algorithm")
+		return nil, malformedError("a signature's length is not that of its algorithm")
 	}
 	return sig, err
 }
@@ -282,9 +282,9 @@ func ID(domain string, protected, payload []byte) [32]byte {
 	return id
 }
 
-// algorithmString returns the encoded byte string that holds {1: alg}, as in a message and in a
-// Sig_structure.
-func algorithmString(alg keys.Algorithm) string {
+// encodedAlgorithmHeader returns the encoded byte string that holds {1: alg}, as in a message and
+// in a Sig_structure.
+func encodedAlgorithmHeader(alg keys.Algorithm) string {
 	switch alg {
 	case keys.Ed25519:
 		return "\x43\xa1\x01\x32"
@@ -297,7 +297,7 @@ func algorithmString(alg keys.Algorithm) string {
 }
 
 // algorithmHeader returns the map {1: alg}.
-func algorithmHeader(alg keys.Algorithm) string { return algorithmString(alg)[1:] }
+func algorithmHeader(alg keys.Algorithm) string { return encodedAlgorithmHeader(alg)[1:] }
 
 func parseAlgorithmHeader(b []byte) (keys.Algorithm, error) {
 	for _, alg := range [...]keys.Algorithm{keys.Ed25519, keys.ES256, keys.MLDSA44} {
@@ -305,7 +305,7 @@ func parseAlgorithmHeader(b []byte) (keys.Algorithm, error) {
 			return alg, nil
 		}
 	}
-	return 0, malformed("a signature's protected header is not {1: alg} with a known algorithm")
+	return 0, malformedError("a signature's protected header is not {1: alg} with a known algorithm")
 }
 
 // sigStructure builds the Sig_structure of RFC 9052 section 4.4, in one buffer for all signatures.

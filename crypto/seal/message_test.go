@@ -422,7 +422,7 @@ func widened(t testing.TB, raw []byte) (out [][]byte) {
 	var walk func(at int) int
 	walk = func(at int) int {
 		r := reader{raw[at:]}
-		major, arg, err := r.head()
+		major, arg, err := r.readHead()
 		if err != nil {
 			t.Fatal(err)
 		}

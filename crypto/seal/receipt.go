@@ -52,10 +52,10 @@ type Receipt struct {
 // check demands the one length that a path has for this index and size (RFC 9162 section 2.1.3.1).
 func (p InclusionProof) check() error {
 	if p.Size == 0 || p.Size > math.MaxInt64 || p.Index >= p.Size {
-		return malformed("index is not inside the tree")
+		return malformedError("index is not inside the tree")
 	}
 	if len(p.Path) != pathLength(p.Index, p.Size) {
-		return malformed("the path has the wrong length for its index and size")
+		return malformedError("the path has the wrong length for its index and size")
 	}
 	return nil
 }
@@ -83,7 +83,7 @@ func SignReceipt(claims []byte, root [32]byte, proof InclusionProof, aad []byte,
 	if !alg.Valid() {
 		return nil, fmt.Errorf("%w: zero key", ErrSigners)
 	}
-	protected := append(receiptPrefix(make([]byte, 0, 32+len(claims)), alg), claims...)
+	protected := append(appendReceiptPrefix(make([]byte, 0, 32+len(claims)), alg), claims...)
 	tbs := newSigStructure(contextSignature1, protected, aad, root[:])
 	msg := tbs.bytes("")
 	sig, err := s.Sign(msg)
@@ -110,8 +110,8 @@ func encodeReceipt(protected []byte, proof InclusionProof, sig []byte) []byte {
 	return appendBytes(b, sig)
 }
 
-// receiptPrefix appends the protected header of a receipt up to the claims.
-func receiptPrefix(b []byte, alg keys.Algorithm) []byte {
+// appendReceiptPrefix appends the protected header of a receipt up to the claims.
+func appendReceiptPrefix(b []byte, alg keys.Algorithm) []byte {
 	b = appendInt(appendInt(AppendHead(b, majorMap, 3), 1), int64(alg))
 	b = appendInt(appendInt(b, labelVDS), vdsRFC9162)
 	return appendInt(b, ClaimsLabel)
@@ -139,30 +139,30 @@ func ParseReceipt(raw []byte, maxBytes int) (*Receipt, error) {
 	}
 	receipt := &Receipt{Raw: raw}
 	r := reader{raw}
-	if err := r.expect(majorTag, tagSign1, "tag 18 (COSE_Sign1)"); err != nil {
+	if err := r.expectHead(majorTag, tagSign1, "tag 18 (COSE_Sign1)"); err != nil {
 		return nil, err
 	}
-	if err := r.expect(majorArray, 4, "an array of 4"); err != nil {
+	if err := r.expectHead(majorArray, 4, "an array of 4"); err != nil {
 		return nil, err
 	}
 	var err error
-	if receipt.protected, err = r.str(majorBytes, "the protected header as bytes"); err != nil {
+	if receipt.protected, err = r.readString(majorBytes, "the protected header as bytes"); err != nil {
 		return nil, err
 	}
 	if err := receipt.parseProtected(); err != nil {
 		return nil, err
 	}
-	proof, err := r.proofHeader()
+	proof, err := r.readProofHeader()
 	if err != nil {
 		return nil, err
 	}
 	if receipt.Proof, err = parseProof(proof); err != nil {
 		return nil, err
 	}
-	if err := r.expect(majorSimple, simpleNull, "a detached payload (null)"); err != nil {
+	if err := r.expectHead(majorSimple, simpleNull, "a detached payload (null)"); err != nil {
 		return nil, err
 	}
-	if receipt.Signature, err = r.signatureBytes(receipt.Algorithm); err != nil {
+	if receipt.Signature, err = r.readSignatureBytes(receipt.Algorithm); err != nil {
 		return nil, err
 	}
 	if err := r.expectEnd(); err != nil {
@@ -174,66 +174,66 @@ func ParseReceipt(raw []byte, maxBytes int) (*Receipt, error) {
 func (receipt *Receipt) parseProtected() error {
 	var space [32]byte
 	for _, alg := range [...]keys.Algorithm{keys.Ed25519, keys.ES256, keys.MLDSA44} {
-		prefix := receiptPrefix(space[:0], alg)
+		prefix := appendReceiptPrefix(space[:0], alg)
 		if len(receipt.protected) > len(prefix) && string(receipt.protected[:len(prefix)]) == string(prefix) {
 			receipt.Algorithm = alg
 			receipt.Claims = receipt.protected[len(prefix):]
 			return checkMap(receipt.Claims, "claims")
 		}
 	}
-	return malformed("a receipt's protected header is not {1: alg, 395: 1, -70002: claims} with a known algorithm")
+	return malformedError("a receipt's protected header is not {1: alg, 395: 1, -70002: claims} with a known algorithm")
 }
 
-// proofHeader reads the unprotected header {396: {-1: [bstr]}}.
-func (r *reader) proofHeader() ([]byte, error) {
+// readProofHeader reads the unprotected header {396: {-1: [bstr]}}.
+func (r *reader) readProofHeader() ([]byte, error) {
 	const want = "the unprotected header {396: {-1: [proof]}}"
 	for _, label := range [...]int64{labelVDP, proofInclusion} {
-		if err := r.expect(majorMap, 1, want); err != nil {
+		if err := r.expectHead(majorMap, 1, want); err != nil {
 			return nil, err
 		}
-		got, err := r.integer(want)
+		got, err := r.readInt(want)
 		if err != nil {
 			return nil, err
 		}
 		if got != label {
-			return nil, malformed("want " + want)
+			return nil, malformedError("want " + want)
 		}
 	}
-	if err := r.expect(majorArray, 1, want); err != nil {
+	if err := r.expectHead(majorArray, 1, want); err != nil {
 		return nil, err
 	}
-	return r.str(majorBytes, want)
+	return r.readString(majorBytes, want)
 }
 
 func parseProof(b []byte) (InclusionProof, error) {
 	const want = "a proof [size, index, path]"
 	var p InclusionProof
 	r := reader{b}
-	if err := r.expect(majorArray, 3, want); err != nil {
+	if err := r.expectHead(majorArray, 3, want); err != nil {
 		return p, err
 	}
 	for _, field := range [...]*uint64{&p.Size, &p.Index} {
-		major, n, err := r.head()
+		major, n, err := r.readHead()
 		if err != nil {
 			return p, err
 		}
 		if major != majorUint {
-			return p, malformed("want " + want)
+			return p, malformedError("want " + want)
 		}
 		*field = n
 	}
-	n, err := r.arrayLen(0, MaxPath, want)
+	n, err := r.readArrayLen(0, MaxPath, want)
 	if err != nil {
 		return p, err
 	}
 	p.Path = make([][32]byte, n)
 	for i := range p.Path {
-		hash, err := r.str(majorBytes, want)
+		hash, err := r.readString(majorBytes, want)
 		if err != nil {
 			return p, err
 		}
 		if len(hash) != hashSize {
-			return p, malformed("a hash of the path does not have 32 bytes")
+			return p, malformedError("a hash of the path does not have 32 bytes")
 		}
 		p.Path[i] = [32]byte(hash)
 	}

@@ -39,7 +39,7 @@ func OpenArchive(fsys fs.FS, size uint64) (*Archive, error) {
 		return nil, fmt.Errorf("open archive: %w", err)
 	}
 	if want := archiveFileCount(size); found != want {
-		return nil, fmt.Errorf("open archive: %w", a.firstMissing(want-found))
+		return nil, fmt.Errorf("open archive: %w", a.missingFileError(want-found))
 	}
 	return a, nil
 }
@@ -48,18 +48,18 @@ func OpenArchive(fsys fs.FS, size uint64) (*Archive, error) {
 func archiveFileCount(size uint64) uint64 {
 	n := uint64(0)
 	for level := entriesLevel; level < maxLevels; level++ {
-		n += tilesAt(size, max(level, 0))
-		if widthAt(size, max(level, 0)) > 0 {
+		n += fullTileCount(size, max(level, 0))
+		if partialTileWidth(size, max(level, 0)) > 0 {
 			n++
 		}
 	}
 	return n
 }
 
-// firstMissing returns an error that names the first missing file.
-func (a *Archive) firstMissing(missing uint64) error {
+// missingFileError returns an error that names the first missing file.
+func (a *Archive) missingFileError(missing uint64) error {
 	for level := entriesLevel; level < maxLevels; level++ {
-		full, w := tilesAt(a.size, max(level, 0)), widthAt(a.size, max(level, 0))
+		full, w := fullTileCount(a.size, max(level, 0)), partialTileWidth(a.size, max(level, 0))
 		for n := uint64(0); n <= full; n++ {
 			width := tileWidth
 			if n == full {
@@ -70,11 +70,11 @@ func (a *Archive) firstMissing(missing uint64) error {
 			}
 			name := tilePath(level, n, width)
 			if _, err := fs.Stat(a.fsys, name); err != nil {
-				return corrupt(name, "missing (%d files are)", missing)
+				return corruptionError(name, "missing (%d files are)", missing)
 			}
 		}
 	}
-	return corrupt(tileDir, "the files changed while they were counted")
+	return corruptionError(tileDir, "the files changed while they were counted")
 }
 
 // countFiles counts the files below dir, and refuses a file that does not belong to this log.
@@ -83,11 +83,11 @@ func (a *Archive) countFiles(dir string) (uint64, error) {
 	info, err := fs.Lstat(a.fsys, dir)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return 0, corrupt(dir, "missing")
+		return 0, corruptionError(dir, "missing")
 	case err != nil:
 		return 0, err
 	case !info.IsDir(): // opening a pipe would wait for a writer
-		return 0, corrupt(dir, "is no directory")
+		return 0, corruptionError(dir, "is no directory")
 	}
 	f, err := a.fsys.Open(dir)
 	if err != nil {
@@ -96,7 +96,7 @@ func (a *Archive) countFiles(dir string) (uint64, error) {
 	defer f.Close()
 	d, ok := f.(fs.ReadDirFile)
 	if !ok {
-		return 0, corrupt(dir, "is not a directory")
+		return 0, corruptionError(dir, "is not a directory")
 	}
 	total := uint64(0)
 	for {
@@ -120,17 +120,17 @@ func (a *Archive) countFiles(dir string) (uint64, error) {
 func (a *Archive) countEntry(p string, e fs.DirEntry) (uint64, error) {
 	if e.IsDir() {
 		if bytes.Count([]byte(p), []byte("/")) > 8 {
-			return 0, corrupt(p, "does not belong to a log of size %d, remove it", a.size)
+			return 0, corruptionError(p, "does not belong to a log of size %d, remove it", a.size)
 		}
 		return a.countFiles(p)
 	}
 	level, n, width, ok := parseTilePath(p)
 	if ok {
-		full := tilesAt(a.size, max(level, 0))
-		ok = n < full && width == tileWidth || n == full && width == widthAt(a.size, max(level, 0))
+		full := fullTileCount(a.size, max(level, 0))
+		ok = n < full && width == tileWidth || n == full && width == partialTileWidth(a.size, max(level, 0))
 	}
 	if !ok || !e.Type().IsRegular() {
-		return 0, corrupt(p, "does not belong to a log of size %d, remove it", a.size)
+		return 0, corruptionError(p, "does not belong to a log of size %d, remove it", a.size)
 	}
 	return 1, nil
 }
@@ -179,14 +179,14 @@ func (a *Archive) Leaves(from, to uint64) iter.Seq2[Leaf, error] {
 			yield(Leaf{}, fmt.Errorf("read entries %d to %d: the archive has %d", from, to, a.size))
 			return
 		}
-		err := a.stream(from, to, yield)
+		err := a.streamEntries(from, to, yield)
 		if err != nil && err != errStop {
 			yield(Leaf{}, err)
 		}
 	}
 }
 
-func (a *Archive) stream(from, to uint64, yield func(Leaf, error) bool) error {
+func (a *Archive) streamEntries(from, to uint64, yield func(Leaf, error) bool) error {
 	var e *edge
 	if from == 0 {
 		e = &edge{}
@@ -203,7 +203,7 @@ func (a *Archive) stream(from, to uint64, yield func(Leaf, error) bool) error {
 		if len(hashes) == 0 {
 			continue
 		}
-		if err := a.compareTile(level, tilesAt(a.size, level), hashes); err != nil {
+		if err := a.compareTile(level, fullTileCount(a.size, level), hashes); err != nil {
 			return err
 		}
 	}
@@ -240,13 +240,13 @@ func (a *Archive) streamBundle(e *edge, from, to uint64, yield func(Leaf, error)
 		}
 		leaf := LeafHash(entry)
 		if leaf != want[index%tileWidth] {
-			return corrupt(name, "entry %d does not have the leaf hash in %s", index, tilePath(0, n, width))
+			return corruptionError(name, "entry %d does not have the leaf hash in %s", index, tilePath(0, n, width))
 		}
 		if !yield(Leaf{entry, leaf}, nil) {
 			return errStop
 		}
 		if e != nil {
-			if err := e.add(leaf, a.compareTile); err != nil {
+			if err := e.appendLeaf(leaf, a.compareTile); err != nil {
 				return err
 			}
 		}
@@ -257,7 +257,7 @@ func (a *Archive) streamBundle(e *edge, from, to uint64, yield func(Leaf, error)
 	if end, err := r.atEnd(); err != nil {
 		return readError(name, to, err)
 	} else if !end {
-		return corrupt(name, "bytes after the last entry of the bundle")
+		return corruptionError(name, "bytes after the last entry of the bundle")
 	}
 	return nil
 }
@@ -274,7 +274,7 @@ func (a *Archive) compareTile(level int, n uint64, hashes []Hash) error {
 	}
 	for i := range hashes {
 		if got[i] != hashes[i] {
-			return corrupt(tilePath(level, n, len(hashes)), "hash %d is not that of the tile below", i)
+			return corruptionError(tilePath(level, n, len(hashes)), "hash %d is not that of the tile below", i)
 		}
 	}
 	return nil

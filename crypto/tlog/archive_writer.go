@@ -58,7 +58,7 @@ func (w *ArchiveWriter) Reuse(ctx context.Context, earlier, origin string) (dama
 		return nil, fmt.Errorf("%s holds the log %q, not %q", earlier, w.base.Origin, origin)
 	}
 	w.earlier = earlier
-	for n := range tilesAt(w.base.Size, 0) {
+	for n := range fullTileCount(w.base.Size, 0) {
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
@@ -70,7 +70,7 @@ func (w *ArchiveWriter) Reuse(ctx context.Context, earlier, origin string) (dama
 			return nil, err
 		}
 		for _, leaf := range leaves {
-			if err := w.edge.add(leaf, w.reuseTile); err != nil {
+			if err := w.edge.appendLeaf(leaf, w.reuseTile); err != nil {
 				return nil, err
 			}
 		}
@@ -98,7 +98,7 @@ func readBundle(dir string, n uint64) (bundle []byte, leaves []Hash, err error) 
 		leaves, rest = append(leaves, LeafHash(rest[2:end])), rest[end:]
 	}
 	if len(rest) > 0 || len(leaves) < tileWidth || !bytes.Equal(appendHashes(nil, leaves), want) {
-		return nil, nil, corrupt(name, "does not have the leaf hashes in %s", tile)
+		return nil, nil, corruptionError(name, "does not have the leaf hashes in %s", tile)
 	}
 	return bundle, leaves, nil
 }
@@ -185,7 +185,7 @@ func (w *ArchiveWriter) Append(entries ...[]byte) error {
 			return fmt.Errorf("append: entry of %d bytes, at most %d are possible", len(e), MaxEntry)
 		}
 		w.bundle = appendEntry(w.bundle, e)
-		if err := w.edge.add(LeafHash(e), w.writeTile); err != nil {
+		if err := w.edge.appendLeaf(LeafHash(e), w.writeTile); err != nil {
 			return err
 		}
 	}
@@ -199,13 +199,13 @@ func (w *ArchiveWriter) RootAt(size uint64) (Hash, error) {
 	}
 	e, written := edge{size: size}, Archive{fsys: os.DirFS(w.dir)}
 	for level, hashes := range w.edge.tiles {
-		if n := tilesAt(size, level); n < tilesAt(w.edge.size, level) {
+		if n := fullTileCount(size, level); n < fullTileCount(w.edge.size, level) {
 			var err error
 			if hashes, err = written.readTile(level, n, tileWidth); err != nil {
 				return Hash{}, err
 			}
 		}
-		e.tiles[level] = hashes[:widthAt(size, level)]
+		e.tiles[level] = hashes[:partialTileWidth(size, level)]
 	}
 	return e.root(), nil
 }
@@ -235,7 +235,7 @@ func (w *ArchiveWriter) Finish() error {
 		if len(hashes) == 0 {
 			continue
 		}
-		if err := w.writeTile(level, tilesAt(w.edge.size, level), hashes); err != nil {
+		if err := w.writeTile(level, fullTileCount(w.edge.size, level), hashes); err != nil {
 			return err
 		}
 	}

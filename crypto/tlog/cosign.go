@@ -56,11 +56,11 @@ func Cosign(c Checkpoint, name string, seconds uint64, s keys.Signer) ([]byte, e
 		return nil, fmt.Errorf("cosign: %w: the time is 0", ErrCosignature)
 	}
 	w := Cosigner{Name: name, Key: s.Public()}
-	hash, err := w.hash()
+	hash, err := w.keyID()
 	if err != nil {
 		return nil, fmt.Errorf("cosign: %w", err)
 	}
-	msg := w.message(c, seconds)
+	msg := w.signedMessage(c, seconds)
 	sig, err := s.Sign(msg)
 	if err == nil {
 		err = w.Key.Verify(msg, sig)
@@ -72,8 +72,8 @@ func Cosign(c Checkpoint, name string, seconds uint64, s keys.Signer) ([]byte, e
 	return fmt.Appendf(nil, "— %s %s\n", name, base64.StdEncoding.EncodeToString(append(b, sig...))), nil
 }
 
-// hash returns the key ID of signed-note: SHA-256(name || 0x0A || type || key)[:4].
-func (w Cosigner) hash() (uint32, error) {
+// keyID returns the key ID of signed-note: SHA-256(name || 0x0A || type || key)[:4].
+func (w Cosigner) keyID() (uint32, error) {
 	var form byte
 	switch w.Key.Algorithm() {
 	case keys.Ed25519:
@@ -91,8 +91,8 @@ func (w Cosigner) hash() (uint32, error) {
 	return binary.BigEndian.Uint32(sum[:4]), nil
 }
 
-// message returns the signed bytes.
-func (w Cosigner) message(c Checkpoint, seconds uint64) []byte {
+// signedMessage returns the signed bytes.
+func (w Cosigner) signedMessage(c Checkpoint, seconds uint64) []byte {
 	if w.Key.Algorithm() == keys.Ed25519 {
 		return []byte("cosignature/v1\ntime " + strconv.FormatUint(seconds, 10) + "\n" + c.Text())
 	}
@@ -119,7 +119,7 @@ func VerifyCosignatures(b []byte, c Checkpoint, list []Cosigner) (found []Cosign
 	}
 	signed, faults := make([]bool, len(lines)), make([]error, len(lines))
 	for _, w := range list {
-		hash, err := w.hash()
+		hash, err := w.keyID()
 		if err != nil {
 			return nil, 0, err
 		}
@@ -163,7 +163,7 @@ func (w Cosigner) verify(c Checkpoint, line note.Signature) (seconds uint64, err
 	if seconds = binary.BigEndian.Uint64(b[4:]); seconds == 0 {
 		return 0, fmt.Errorf("%w: %s: the time is 0", ErrCosignature, w.Name)
 	}
-	if err := w.Key.Verify(w.message(c, seconds), b[4+stampSize:]); err != nil {
+	if err := w.Key.Verify(w.signedMessage(c, seconds), b[4+stampSize:]); err != nil {
 		return 0, fmt.Errorf("%w: %s: %w", ErrCosignature, w.Name, err)
 	}
 	return seconds, nil

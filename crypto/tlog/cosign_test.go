@@ -35,7 +35,7 @@ func witness(t testing.TB, party string, c Checkpoint) (list []Cosigner, lines [
 // vkey is a key as the other implementation takes it.
 func vkey(t testing.TB, w Cosigner) string {
 	t.Helper()
-	hash, err := w.hash()
+	hash, err := w.keyID()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -95,7 +95,7 @@ func TestCosignatureOfOtherImplementationVerifies(t *testing.T) {
 	var list []Cosigner
 	for form, alg := range map[byte]keys.Algorithm{noteCosignEd25519: keys.Ed25519, noteCosignMLDSA44: keys.MLDSA44} {
 		w := Cosigner{WitnessName("XC"), testKey(t, alg, 7).Public()}
-		hash, _ := w.hash()
+		hash, _ := w.keyID()
 		skey := fmt.Sprintf("PRIVATE+KEY+%s+%08x+%s", w.Name, hash,
 			base64.StdEncoding.EncodeToString(append([]byte{form, 7}, make([]byte, keys.SeedSize-1)...)))
 		s, err := fnote.NewSignerForCosignatureV1(skey)
@@ -147,7 +147,7 @@ func TestCosignaturesAreCountedByKeyAndName(t *testing.T) {
 	// ML-DSA-44 form signs it.
 	for i, w := range xb {
 		renamed := Cosigner{WitnessName("XD"), w.Key}
-		hash, _ := renamed.hash()
+		hash, _ := renamed.keyID()
 		line := strings.Split(string(lines), "\n")[i]
 		sig, _ := base64.StdEncoding.DecodeString(strings.Fields(line)[2])
 		for n := range 4 {
@@ -175,8 +175,8 @@ func TestTwoKeysOfOneHash(t *testing.T) {
 		two[i] = k
 	}
 	first, second := Cosigner{WitnessName("XC"), two[0].Public()}, Cosigner{WitnessName("XC"), two[1].Public()}
-	h1, _ := first.hash()
-	if h2, _ := second.hash(); h1 != h2 {
+	h1, _ := first.keyID()
+	if h2, _ := second.keyID(); h1 != h2 {
 		t.Fatalf("two hashes, %08x and %08x", h1, h2)
 	}
 	line, err := Cosign(c, first.Name, cosignedAt, two[0])

@@ -362,7 +362,7 @@ func TestOpenSyncsWhatACrashLeft(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			for _, p := range []string{"..", ".", edgeDir, edgePath(tilesAt(s.Size(), 0))} {
+			for _, p := range []string{"..", ".", edgeDir, edgePath(fullTileCount(s.Size(), 0))} {
 				if !synced[p] {
 					t.Errorf("truncate to %d, crash at change %d: Open leaves %s unsynced", target, n, p)
 				}

@@ -21,7 +21,7 @@ const (
 // fetch the history from another node.
 var ErrCorrupt = errors.New("log file is corrupt")
 
-func corrupt(path, format string, args ...any) error {
+func corruptionError(path, format string, args ...any) error {
 	return fmt.Errorf("%w: %s: %s", ErrCorrupt, path, fmt.Sprintf(format, args...))
 }
 
@@ -33,9 +33,9 @@ type edge struct {
 	tiles [maxLevels][]Hash
 }
 
-// add appends a leaf, and calls full for each tile that becomes full, lowest level first. full must
-// not change the hashes.
-func (e *edge) add(leaf Hash, full func(level int, n uint64, hashes []Hash) error) error {
+// appendLeaf appends a leaf, and calls full for each tile that becomes full, lowest level first.
+// full must not change the hashes.
+func (e *edge) appendLeaf(leaf Hash, full func(level int, n uint64, hashes []Hash) error) error {
 	h := leaf
 	e.size++
 	for level := range e.tiles {
@@ -48,7 +48,7 @@ func (e *edge) add(leaf Hash, full func(level int, n uint64, hashes []Hash) erro
 		}
 		tile := e.tiles[level]
 		e.tiles[level] = nil
-		if err := full(level, tilesAt(e.size, level)-1, tile); err != nil {
+		if err := full(level, fullTileCount(e.size, level)-1, tile); err != nil {
 			return err
 		}
 		h = subtreeRoot(tile)
@@ -99,11 +99,11 @@ func subtreeRoot(hashes []Hash) Hash {
 	return buf[0]
 }
 
-// tilesAt returns the number of full tiles at a level of a tree.
-func tilesAt(size uint64, level int) uint64 { return size >> (tileHeight * (level + 1)) }
+// fullTileCount returns the number of full tiles at a level of a tree.
+func fullTileCount(size uint64, level int) uint64 { return size >> (tileHeight * (level + 1)) }
 
-// widthAt returns the width of the partial tile at a level: floor(size/256^level) mod 256.
-func widthAt(size uint64, level int) int {
+// partialTileWidth returns the width of the partial tile at a level: floor(size/256^level) mod 256.
+func partialTileWidth(size uint64, level int) int {
 	return int(size >> (tileHeight * level) % tileWidth)
 }
 
@@ -134,21 +134,21 @@ func encodeMark(e *edge) []byte {
 func parseMark(b []byte) (*edge, error) {
 	head := len(markMagic) + 8
 	if len(b) < head+sha256.Size || len(b) > maxMark || !bytes.HasPrefix(b, []byte(markMagic)) {
-		return nil, corrupt(markPath, "not a mark file")
+		return nil, corruptionError(markPath, "not a mark file")
 	}
 	body, sum := b[:len(b)-sha256.Size], b[len(b)-sha256.Size:]
 	if got := sha256.Sum256(body); !bytes.Equal(got[:], sum) {
-		return nil, corrupt(markPath, "wrong checksum")
+		return nil, corruptionError(markPath, "wrong checksum")
 	}
 	e := &edge{size: binary.BigEndian.Uint64(body[len(markMagic):])}
 	if e.size >= MaxSize {
-		return nil, corrupt(markPath, "size %d is not below %d", e.size, uint64(MaxSize))
+		return nil, corruptionError(markPath, "size %d is not below %d", e.size, uint64(MaxSize))
 	}
 	rest := body[head:]
 	for level := range e.tiles {
-		n := widthAt(e.size, level) * sha256.Size
+		n := partialTileWidth(e.size, level) * sha256.Size
 		if len(rest) < n {
-			return nil, corrupt(markPath, "too short for size %d", e.size)
+			return nil, corruptionError(markPath, "too short for size %d", e.size)
 		}
 		if n > 0 {
 			e.tiles[level] = append(make([]Hash, 0, tileWidth), parseHashes(rest[:n])...)
@@ -156,7 +156,7 @@ func parseMark(b []byte) (*edge, error) {
 		rest = rest[n:]
 	}
 	if len(rest) != 0 {
-		return nil, corrupt(markPath, "%d bytes too long for size %d", len(rest), e.size)
+		return nil, corruptionError(markPath, "%d bytes too long for size %d", len(rest), e.size)
 	}
 	return e, nil
 }

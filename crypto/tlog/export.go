@@ -19,7 +19,7 @@ func (s *Store) Export(w func(path string, data []byte) error, size uint64) erro
 		buf = buf[:0]
 		err := s.scanBundle(v, n, 0, width, func(_ uint64, entry []byte) error {
 			buf = appendEntry(buf, entry)
-			return e.add(LeafHash(entry), func(level int, n uint64, hashes []Hash) error {
+			return e.appendLeaf(LeafHash(entry), func(level int, n uint64, hashes []Hash) error {
 				return w(tilePath(level, n, tileWidth), appendHashes(nil, hashes))
 			})
 		})
@@ -35,13 +35,13 @@ func (s *Store) Export(w func(path string, data []byte) error, size uint64) erro
 		return err
 	}
 	if e.root() != want {
-		return corrupt(tileDir, "the entries do not lead to the root of size %d", size)
+		return corruptionError(tileDir, "the entries do not lead to the root of size %d", size)
 	}
 	for level, hashes := range e.tiles {
 		if len(hashes) == 0 {
 			continue
 		}
-		if err := w(tilePath(level, tilesAt(size, level), len(hashes)), appendHashes(nil, hashes)); err != nil {
+		if err := w(tilePath(level, fullTileCount(size, level), len(hashes)), appendHashes(nil, hashes)); err != nil {
 			return err
 		}
 	}
@@ -66,7 +66,7 @@ func (s *Store) Scrub(from, to uint64) (read int64, err error) {
 		return 0, err
 	}
 	if root != mark.root() {
-		return 0, corrupt(markPath, "does not have the root of size %d", mark.size)
+		return 0, corruptionError(markPath, "does not have the root of size %d", mark.size)
 	}
 	if from == to {
 		return 0, nil

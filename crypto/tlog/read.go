@@ -33,7 +33,7 @@ func (s *Store) Entry(index uint64) ([]byte, error) {
 // cachedBundle returns a bundle's leaf hashes and record offsets if they are in memory, which they
 // are for the growing bundle and the last maxBundles.
 func (v *view) cachedBundle(n uint64) (leaves []Hash, offsets []int64) {
-	if n == tilesAt(v.edge.size, 0) {
+	if n == fullTileCount(v.edge.size, 0) {
 		return v.edge.tiles[0], v.offsets
 	}
 	for i := range v.bundles {
@@ -48,10 +48,10 @@ func (v *view) cachedBundle(n uint64) (leaves []Hash, offsets []int64) {
 // may since have moved to a bundle, whose records have no trailing hashes.
 func (s *Store) readOne(v *view, index uint64, want Hash, offsets []int64) ([]byte, error) {
 	start, end := offsets[0], offsets[1]
-	if index/tileWidth == tilesAt(v.edge.size, 0) {
+	if index/tileWidth == fullTileCount(v.edge.size, 0) {
 		b := make([]byte, end-start)
 		if _, err := v.file.ReadAt(b, start); err == nil {
-			if entry := entryIn(b, want, true); entry != nil {
+			if entry := entryInRecord(b, want, true); entry != nil {
 				return entry, nil
 			}
 		} // else the bundle is complete and the file closed
@@ -69,16 +69,16 @@ func (s *Store) readOne(v *view, index uint64, want Hash, offsets []int64) ([]by
 	if _, err := f.ReadAt(b, start); err != nil {
 		return nil, readError(name, index, err)
 	}
-	entry := entryIn(b, want, records)
+	entry := entryInRecord(b, want, records)
 	if entry == nil {
-		return nil, corrupt(name, "entry %d does not have the leaf hash of the tree", index)
+		return nil, corruptionError(name, "entry %d does not have the leaf hash of the tree", index)
 	}
 	return entry, nil
 }
 
-// entryIn returns the entry in a record of an edge file, or in its part of a bundle. It returns nil
-// unless the entry has the leaf hash want.
-func entryIn(b []byte, want Hash, record bool) []byte {
+// entryInRecord returns the entry in a record of an edge file, or in its part of a bundle. It
+// returns nil unless the entry has the leaf hash want.
+func entryInRecord(b []byte, want Hash, record bool) []byte {
 	entry, leaf := b[2:], want
 	if record {
 		entry, leaf = b[2:len(b)-sha256.Size], Hash(b[len(b)-sha256.Size:])
@@ -158,7 +158,7 @@ func (s *Store) scanBundle(v *view, n uint64, lo, hi int, fn func(index uint64, 
 			return readError(name, index, err)
 		}
 		if got := LeafHash(entry); got != want[i] || records && leaf != got {
-			return corrupt(name, "entry %d does not have the leaf hash of the tree", index)
+			return corruptionError(name, "entry %d does not have the leaf hash of the tree", index)
 		}
 		if err := fn(index, entry); err != nil {
 			return err
@@ -170,7 +170,7 @@ func (s *Store) scanBundle(v *view, n uint64, lo, hi int, fn func(index uint64, 
 	if end, err := r.atEnd(); err != nil {
 		return readError(name, n*tileWidth+tileWidth, err)
 	} else if !end {
-		return corrupt(name, "bytes after the last entry of the bundle")
+		return corruptionError(name, "bytes after the last entry of the bundle")
 	}
 	return nil
 }
@@ -178,7 +178,7 @@ func (s *Store) scanBundle(v *view, n uint64, lo, hi int, fn func(index uint64, 
 // openBundle opens the file with the entries of bundle n: the edge file if the bundle was growing
 // in v and is not complete yet.
 func (s *Store) openBundle(v *view, n uint64) (f *os.File, name string, records bool, err error) {
-	if n == tilesAt(v.edge.size, 0) {
+	if n == fullTileCount(v.edge.size, 0) {
 		f, err = os.Open(s.path(edgePath(n)))
 		if !errors.Is(err, os.ErrNotExist) {
 			return f, edgePath(n), true, err
@@ -187,7 +187,7 @@ func (s *Store) openBundle(v *view, n uint64) (f *os.File, name string, records 
 	name = tilePath(entriesLevel, n, tileWidth)
 	f, err = os.Open(s.path(name))
 	if errors.Is(err, os.ErrNotExist) {
-		err = corrupt(name, "missing")
+		err = corruptionError(name, "missing")
 	}
 	return f, name, false, err
 }
@@ -196,7 +196,7 @@ func (s *Store) openBundle(v *view, n uint64) (f *os.File, name string, records 
 // corruption; any other error comes from the disk.
 func readError(name string, index uint64, err error) error {
 	if err == io.EOF || err == io.ErrUnexpectedEOF {
-		return corrupt(name, "ends before or within entry %d", index)
+		return corruptionError(name, "ends before or within entry %d", index)
 	}
 	return fmt.Errorf("read entry %d from %s: %w", index, name, err)
 }
@@ -205,8 +205,8 @@ func readError(name string, index uint64, err error) error {
 // from disk. It checks a full tile against its parent, and the parent first, so that an error names
 // the damaged tile.
 func (s *Store) loadTile(v *view, level int, n uint64) ([]Hash, error) {
-	if n >= tilesAt(v.edge.size, level) {
-		if n > tilesAt(v.edge.size, level) {
+	if n >= fullTileCount(v.edge.size, level) {
+		if n > fullTileCount(v.edge.size, level) {
 			return nil, nil
 		}
 		return v.edge.tiles[level], nil
@@ -220,7 +220,7 @@ func (s *Store) loadTile(v *view, level int, n uint64) ([]Hash, error) {
 		return nil, err
 	}
 	if subtreeRoot(hashes) != parent[n%tileWidth] {
-		return nil, corrupt(tilePath(level, n, tileWidth), "does not have the hash in its parent tile")
+		return nil, corruptionError(tilePath(level, n, tileWidth), "does not have the hash in its parent tile")
 	}
 	return hashes, nil
 }
@@ -230,7 +230,7 @@ func (s *Store) readTile(level int, n uint64) ([]Hash, error) {
 	name := tilePath(level, n, tileWidth)
 	f, err := os.Open(s.path(name))
 	if errors.Is(err, os.ErrNotExist) {
-		return nil, corrupt(name, "missing")
+		return nil, corruptionError(name, "missing")
 	}
 	if err != nil {
 		return nil, err
@@ -247,7 +247,7 @@ func readHashes(f io.Reader, name string, n int) ([]Hash, error) {
 		return nil, fmt.Errorf("read %s: %w", name, err)
 	}
 	if len(b) != size {
-		return nil, corrupt(name, "is not %d bytes long", size)
+		return nil, corruptionError(name, "is not %d bytes long", size)
 	}
 	return parseHashes(b), nil
 }
@@ -329,8 +329,8 @@ func plainHashes(p []sumdb.Hash) []Hash {
 	return out
 }
 
-// frontierOf reads the Frontier of the tree of v.
-func (s *Store) frontierOf(v *view) (Frontier, error) {
+// readFrontier reads the Frontier of the tree of v.
+func (s *Store) readFrontier(v *view) (Frontier, error) {
 	size := v.edge.size
 	if size == 0 {
 		return Frontier{}, nil
@@ -350,15 +350,15 @@ func (s *Store) frontierOf(v *view) (Frontier, error) {
 	return Frontier{Size: size, Nodes: plainHashes(nodes)}, nil
 }
 
-// edgeAt reads the edge of the tree of v at an earlier size.
-func (s *Store) edgeAt(v *view, size uint64) (edge, error) {
+// readEdgeAt reads the edge of the tree of v at an earlier size.
+func (s *Store) readEdgeAt(v *view, size uint64) (edge, error) {
 	e := edge{size: size}
 	for level := range e.tiles {
-		w := widthAt(size, level)
+		w := partialTileWidth(size, level)
 		if w == 0 {
 			continue
 		}
-		hashes, err := s.loadTile(v, level, tilesAt(size, level))
+		hashes, err := s.loadTile(v, level, fullTileCount(size, level))
 		if err != nil {
 			return edge{}, err
 		}

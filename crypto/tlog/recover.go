@@ -53,36 +53,36 @@ func open(dir string, hook func(op, path string) error) (_ *Store, err error) {
 // finishRecovery completes recovery: it removes files beyond the end of the log, publishes the
 // view, and syncs.
 func (s *Store) finishRecovery() error {
-	if err := s.removeBeyond(s.next.edge.size); err != nil {
+	if err := s.removeFilesBeyondEnd(s.next.edge.size); err != nil {
 		return err
 	}
-	f, err := s.frontierOf(&s.next)
+	f, err := s.readFrontier(&s.next)
 	if err != nil {
 		return err
 	}
 	if f.Root() != s.next.edge.root() {
-		return corrupt(tileDir, "the tiles do not lead to one root")
+		return corruptionError(tileDir, "the tiles do not lead to one root")
 	}
 	s.next.frontier = f
-	s.publish()
+	s.publishView()
 	if err := s.Sync(); err != nil {
 		return err
 	}
 	// An earlier process may have ended before it could sync its changes: new directories, a
 	// shorter edge file, removed edge files.
-	for _, p := range []string{edgePath(tilesAt(s.next.edge.size, 0)), edgeDir, ".", ".."} {
+	for _, p := range []string{edgePath(fullTileCount(s.next.edge.size, 0)), edgeDir, ".", ".."} {
 		if err := s.syncPath(p); err != nil {
 			return err
 		}
 	}
-	return s.removeEdges(func(n uint64) bool { return n < tilesAt(s.mark, 0) })
+	return s.removeEdges(func(n uint64) bool { return n < fullTileCount(s.mark, 0) })
 }
 
 // readMark reads the mark file, which records the durable size. For a new log it creates one.
 func (s *Store) readMark() (*edge, error) {
 	f, err := os.Open(s.path(markPath))
 	if errors.Is(err, os.ErrNotExist) {
-		return s.firstMark()
+		return s.initSyncMark()
 	}
 	if err != nil {
 		return nil, err
@@ -95,7 +95,7 @@ func (s *Store) readMark() (*edge, error) {
 	return parseMark(b)
 }
 
-func (s *Store) firstMark() (*edge, error) {
+func (s *Store) initSyncMark() (*edge, error) {
 	for _, d := range []string{edgeDir, tileDir} {
 		list, err := os.ReadDir(s.path(d))
 		if err != nil {
@@ -103,7 +103,7 @@ func (s *Store) firstMark() (*edge, error) {
 		}
 		for _, e := range list {
 			if !strings.HasSuffix(e.Name(), ".tmp") {
-				return nil, corrupt(markPath, "missing, but there is %s", path.Join(d, e.Name()))
+				return nil, corruptionError(markPath, "missing, but there is %s", path.Join(d, e.Name()))
 			}
 		}
 	}
@@ -112,7 +112,7 @@ func (s *Store) firstMark() (*edge, error) {
 }
 
 func (s *Store) writeMark(e *edge) error {
-	return s.replace(markPath, edgeDir+"/mark.tmp", true, func(w io.Writer) error {
+	return s.writeFileAtomically(markPath, edgeDir+"/mark.tmp", true, func(w io.Writer) error {
 		_, err := w.Write(encodeMark(e))
 		return err
 	})
@@ -121,14 +121,14 @@ func (s *Store) writeMark(e *edge) error {
 // checkMark checks the tiles under the partial tiles of the mark.
 func (s *Store) checkMark(mark *edge) error {
 	for level := 1; level < maxLevels; level++ {
-		first := tilesAt(mark.size, level) * tileWidth
+		first := fullTileCount(mark.size, level) * tileWidth
 		for i, want := range mark.tiles[level] {
 			hashes, err := s.readTile(level-1, first+uint64(i))
 			if err != nil {
 				return err
 			}
 			if subtreeRoot(hashes) != want {
-				return corrupt(tilePath(level-1, first+uint64(i), tileWidth),
+				return corruptionError(tilePath(level-1, first+uint64(i), tileWidth),
 					"does not have the hash in its parent tile")
 			}
 		}
@@ -144,7 +144,7 @@ func (s *Store) rollForward(mark *edge) error {
 	s.next.edge.size -= uint64(len(promised))
 	s.next.edge.tiles[0] = nil
 	for {
-		n := tilesAt(s.next.edge.size, 0)
+		n := fullTileCount(s.next.edge.size, 0)
 		leaves, whole := s.readFullBundle(n, promised)
 		if whole != nil && !errors.Is(whole, ErrCorrupt) {
 			return whole // an error of the disk, not of the log
@@ -171,7 +171,7 @@ func (s *Store) readFullBundle(n uint64, promised []Hash) ([]Hash, error) {
 	name := tilePath(entriesLevel, n, tileWidth)
 	f, err := os.Open(s.path(name))
 	if errors.Is(err, os.ErrNotExist) {
-		err = corrupt(name, "missing")
+		err = corruptionError(name, "missing")
 	}
 	if err != nil {
 		return nil, err
@@ -184,11 +184,11 @@ func (s *Store) readFullBundle(n uint64, promised []Hash) ([]Hash, error) {
 			return nil, readError(name, n*tileWidth+uint64(i), err)
 		}
 		if LeafHash(entry) != tile[i] || i < len(promised) && promised[i] != tile[i] {
-			return nil, corrupt(name, "entry %d does not have the leaf hash of the tree", n*tileWidth+uint64(i))
+			return nil, corruptionError(name, "entry %d does not have the leaf hash of the tree", n*tileWidth+uint64(i))
 		}
 	}
 	if end, err := r.atEnd(); err != nil || !end {
-		return nil, errors.Join(err, corrupt(name, "bytes after the last entry of the bundle"))
+		return nil, errors.Join(err, corruptionError(name, "bytes after the last entry of the bundle"))
 	}
 	return tile, nil
 }
@@ -197,7 +197,7 @@ func (s *Store) readFullBundle(n uint64, promised []Hash) ([]Hash, error) {
 // tile of level 0 exist already.
 func (s *Store) replayLeaves(leaves []Hash, bundled bool) error {
 	for _, leaf := range leaves {
-		err := s.next.edge.add(leaf, func(level int, n uint64, hashes []Hash) error {
+		err := s.next.edge.appendLeaf(leaf, func(level int, n uint64, hashes []Hash) error {
 			if level == 0 && bundled {
 				return nil
 			}
@@ -216,10 +216,10 @@ func (s *Store) replayEdge(n uint64, promised []Hash, unbundled error) (bool, er
 	f, err := os.OpenFile(s.path(edgePath(n)), os.O_RDWR, 0)
 	if errors.Is(err, os.ErrNotExist) {
 		if len(promised) > 0 {
-			return true, corrupt(edgePath(n), "missing, with %d entries that were made durable (%v)",
+			return true, corruptionError(edgePath(n), "missing, with %d entries that were made durable (%v)",
 				len(promised), unbundled)
 		}
-		return true, s.startEdge(n)
+		return true, s.createEdgeFile(n)
 	}
 	if err != nil {
 		return true, err
@@ -231,7 +231,7 @@ func (s *Store) replayEdge(n uint64, promised []Hash, unbundled error) (bool, er
 	}
 	for i, want := range promised {
 		if i >= len(leaves) || leaves[i] != want {
-			return true, corrupt(edgePath(n), "entry %d, which was made durable, is damaged", n*tileWidth+uint64(i))
+			return true, corruptionError(edgePath(n), "entry %d, which was made durable, is damaged", n*tileWidth+uint64(i))
 		}
 	}
 	s.next.offsets = offsets
@@ -280,16 +280,16 @@ func scanEdge(r io.Reader) (leaves []Hash, offsets []int64, err error) {
 	return leaves, offsets, nil
 }
 
-// removeBeyond durably removes every tile, bundle and edge file beyond a log of this size.
+// removeFilesBeyondEnd durably removes every tile, bundle and edge file beyond a log of this size.
 // Otherwise a stale file could become part of the log when it grows again. An edge file with synced
 // entries stays until their bundle is durable.
-func (s *Store) removeBeyond(size uint64) error {
+func (s *Store) removeFilesBeyondEnd(size uint64) error {
 	err := fs.WalkDir(os.DirFS(s.dir), tileDir, func(p string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
 			return err
 		}
 		level, n, width, ok := parseTilePath(p)
-		if !ok || width != tileWidth || n < tilesAt(size, max(level, 0)) {
+		if !ok || width != tileWidth || n < fullTileCount(size, max(level, 0)) {
 			return nil
 		}
 		if err := s.remove(p); err != nil {
@@ -300,5 +300,5 @@ func (s *Store) removeBeyond(size uint64) error {
 	if err != nil {
 		return err
 	}
-	return s.removeEdges(func(n uint64) bool { return n > tilesAt(size, 0) })
+	return s.removeEdges(func(n uint64) bool { return n > fullTileCount(size, 0) })
 }

@@ -122,7 +122,7 @@ func (s *Store) appendChunk(entries [][]byte) (int, error) {
 	buf, leaves := s.buf[:0], s.leaves[:0]
 	start := s.next.offsets[len(s.next.offsets)-1]
 	offsets := s.next.offsets
-	room := tileWidth - widthAt(s.next.edge.size, 0)
+	room := tileWidth - partialTileWidth(s.next.edge.size, 0)
 	for _, e := range entries {
 		if len(leaves) == room || len(leaves) > 0 && len(buf)+len(e) > maxWrite {
 			break
@@ -133,7 +133,7 @@ func (s *Store) appendChunk(entries [][]byte) (int, error) {
 		offsets = append(offsets, start+int64(len(buf)))
 	}
 	s.buf, s.leaves = buf, leaves
-	n := tilesAt(s.next.edge.size, 0)
+	n := fullTileCount(s.next.edge.size, 0)
 	if err := s.callHook("write", edgePath(n)); err != nil {
 		return 0, err
 	}
@@ -144,16 +144,16 @@ func (s *Store) appendChunk(entries [][]byte) (int, error) {
 	s.cacheEntries(entries[:len(leaves)])
 	for _, leaf := range leaves {
 		s.next.frontier.Append(leaf)
-		if err := s.next.edge.add(leaf, s.writeTile); err != nil {
+		if err := s.next.edge.appendLeaf(leaf, s.writeTile); err != nil {
 			return 0, err
 		}
 	}
 	if len(leaves) == room {
-		if err := s.startEdge(n + 1); err != nil {
+		if err := s.createEdgeFile(n + 1); err != nil {
 			return 0, err
 		}
 	}
-	s.publish()
+	s.publishView()
 	if len(leaves) == room && n*tileWidth >= s.promised {
 		// No entry of the old edge file was ever synced, so it can be removed before its bundle is
 		// durable. Readers find the bundle through the new view.
@@ -184,15 +184,15 @@ func (s *Store) cacheEntries(entries [][]byte) {
 	}
 }
 
-// publish makes the current state visible to readers.
-func (s *Store) publish() {
+// publishView makes the current state visible to readers.
+func (s *Store) publishView() {
 	v := s.next
 	v.frontier, v.file = v.frontier.Clone(), s.file
 	s.view.Store(&v)
 }
 
-// startEdge creates the empty edge file of bundle n. This bundle grows from now on.
-func (s *Store) startEdge(n uint64) error {
+// createEdgeFile creates the empty edge file of bundle n. This bundle grows from now on.
+func (s *Store) createEdgeFile(n uint64) error {
 	if err := s.callHook("create", edgePath(n)); err != nil {
 		return err
 	}
@@ -221,7 +221,7 @@ func (s *Store) writeTile(level int, n uint64, hashes []Hash) error {
 		old := s.next.bundles[max(0, len(s.next.bundles)+1-maxBundles):]
 		s.next.bundles = append(slices.Clone(old), bundle{n, hashes, s.next.offsets})
 	}
-	return s.replace(tilePath(level, n, tileWidth), edgeDir+"/tile.tmp", false, func(w io.Writer) error {
+	return s.writeFileAtomically(tilePath(level, n, tileWidth), edgeDir+"/tile.tmp", false, func(w io.Writer) error {
 		_, err := w.Write(appendHashes(make([]byte, 0, tileBytes), hashes))
 		return err
 	})
@@ -232,7 +232,7 @@ func (s *Store) writeTile(level int, n uint64, hashes []Hash) error {
 // first.
 func (s *Store) writeBundle(n uint64) error {
 	if s.held != nil && crc32.Checksum(s.held, castagnoli) == s.sum {
-		return s.replace(tilePath(entriesLevel, n, tileWidth), edgeDir+"/tile.tmp", false, func(w io.Writer) error {
+		return s.writeFileAtomically(tilePath(entriesLevel, n, tileWidth), edgeDir+"/tile.tmp", false, func(w io.Writer) error {
 			_, err := w.Write(s.held)
 			return err
 		})
@@ -242,12 +242,12 @@ func (s *Store) writeBundle(n uint64) error {
 		return err
 	}
 	defer in.Close()
-	return s.replace(tilePath(entriesLevel, n, tileWidth), edgeDir+"/tile.tmp", false, func(w io.Writer) error {
+	return s.writeFileAtomically(tilePath(entriesLevel, n, tileWidth), edgeDir+"/tile.tmp", false, func(w io.Writer) error {
 		r := newBundleReader(in, true)
 		for i := range tileWidth {
 			entry, leaf, err := r.next()
 			if err != nil || LeafHash(entry) != leaf {
-				return corrupt(edgePath(n), "record %d is damaged", i)
+				return corruptionError(edgePath(n), "record %d is damaged", i)
 			}
 			if _, err := w.Write(appendEntry(nil, entry)); err != nil {
 				return err
@@ -257,9 +257,9 @@ func (s *Store) writeBundle(n uint64) error {
 	})
 }
 
-// replace writes a file under a temporary name and renames it, so the file is whole or missing.
-// With durable it also syncs the file and its directory.
-func (s *Store) replace(path, tmp string, durable bool, write func(io.Writer) error) error {
+// writeFileAtomically writes a file under a temporary name and renames it, so the file is whole or
+// missing. With durable it also syncs the file and its directory.
+func (s *Store) writeFileAtomically(path, tmp string, durable bool, write func(io.Writer) error) error {
 	if err := s.callHook("write", path); err != nil {
 		return err
 	}

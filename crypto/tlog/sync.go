@@ -25,10 +25,10 @@ func (s *Store) Sync() error {
 	if err != nil || v.edge.size == s.mark {
 		return err
 	}
-	if err = s.syncTo(v); err == nil {
+	if err = s.syncUpTo(v); err == nil {
 		s.mark = v.edge.size
 		// The bundles are durable now, so their edge files are no longer needed.
-		err = s.removeEdges(func(n uint64) bool { return n < tilesAt(s.mark, 0) })
+		err = s.removeEdges(func(n uint64) bool { return n < fullTileCount(s.mark, 0) })
 	}
 	if err == nil {
 		return nil
@@ -38,8 +38,8 @@ func (s *Store) Sync() error {
 	return s.fail(fmt.Errorf("sync log: %w", err))
 }
 
-// syncTo syncs the files written between the mark and v, then moves the mark.
-func (s *Store) syncTo(v *view) error {
+// syncUpTo syncs the files written between the mark and v, then moves the mark.
+func (s *Store) syncUpTo(v *view) error {
 	if err := s.syncTiles(entriesLevel, s.mark, v.edge.size); err != nil {
 		return err
 	}
@@ -49,8 +49,8 @@ func (s *Store) syncTo(v *view) error {
 		}
 	}
 	// An edge file without entries may be complete and removed by now.
-	err := s.syncPath(edgePath(tilesAt(v.edge.size, 0)))
-	if err != nil && (!errors.Is(err, os.ErrNotExist) || widthAt(v.edge.size, 0) > 0) {
+	err := s.syncPath(edgePath(fullTileCount(v.edge.size, 0)))
+	if err != nil && (!errors.Is(err, os.ErrNotExist) || partialTileWidth(v.edge.size, 0) > 0) {
 		return err
 	}
 	if err := s.syncPath(edgeDir); err != nil {
@@ -63,7 +63,7 @@ func (s *Store) syncTo(v *view) error {
 // them.
 func (s *Store) syncTiles(level int, from, to uint64) error {
 	last := ""
-	for n := tilesAt(from, max(level, 0)); n < tilesAt(to, max(level, 0)); n++ {
+	for n := fullTileCount(from, max(level, 0)); n < fullTileCount(to, max(level, 0)); n++ {
 		p := tilePath(level, n, tileWidth)
 		if err := s.syncPath(p); err != nil {
 			return err
@@ -144,7 +144,7 @@ func (s *Store) Truncate(size uint64) error {
 	}
 	// Read before the first change, so that a corrupt tile fails here and leaves the files
 	// unchanged.
-	e, err := s.edgeAt(v, size)
+	e, err := s.readEdgeAt(v, size)
 	if err != nil {
 		return fmt.Errorf("truncate log to %d: %w", size, err)
 	}
@@ -162,9 +162,9 @@ func (s *Store) truncate(v *view, e edge) error {
 		s.mark = e.size
 	}
 	s.promised, s.held = s.mark, nil
-	n, w := tilesAt(e.size, 0), widthAt(e.size, 0)
+	n, w := fullTileCount(e.size, 0), partialTileWidth(e.size, 0)
 	offsets := append(make([]int64, 0, tileWidth+1), 0)
-	if n == tilesAt(v.edge.size, 0) {
+	if n == fullTileCount(v.edge.size, 0) {
 		offsets = append(offsets, v.offsets[1:w+1]...)
 		if err := s.truncateEdge(n, offsets[w]); err != nil {
 			return err
@@ -172,23 +172,23 @@ func (s *Store) truncate(v *view, e edge) error {
 		if err := s.syncPath(edgePath(n)); err != nil {
 			return err
 		}
-	} else if err := s.edgeFromBundle(v, n, w, &offsets); err != nil {
+	} else if err := s.writeEdgeFromBundle(v, n, w, &offsets); err != nil {
 		return err
 	}
 	s.next = view{edge: e, offsets: offsets}
-	f, err := s.frontierOf(&s.next)
+	f, err := s.readFrontier(&s.next)
 	if err != nil {
 		return err
 	}
 	s.next.frontier = f
-	s.publish()
-	return s.removeBeyond(e.size)
+	s.publishView()
+	return s.removeFilesBeyondEnd(e.size)
 }
 
-// edgeFromBundle writes the edge file n with the first w entries of bundle n. This bundle grows
-// from now on.
-func (s *Store) edgeFromBundle(v *view, n uint64, w int, offsets *[]int64) error {
-	err := s.replace(edgePath(n), edgeDir+"/edge.tmp", true, func(out io.Writer) error {
+// writeEdgeFromBundle writes the edge file n with the first w entries of bundle n. This bundle
+// grows from now on.
+func (s *Store) writeEdgeFromBundle(v *view, n uint64, w int, offsets *[]int64) error {
+	err := s.writeFileAtomically(edgePath(n), edgeDir+"/edge.tmp", true, func(out io.Writer) error {
 		return s.scanBundle(v, n, 0, w, func(_ uint64, entry []byte) error {
 			*offsets = append(*offsets, (*offsets)[len(*offsets)-1]+recordSize(entry))
 			_, err := out.Write(appendRecord(nil, entry, LeafHash(entry)))

@@ -23,7 +23,7 @@ func (s *Store) HashTile(path string, size uint64) ([]byte, error) {
 	if !ok || level == entriesLevel {
 		return nil, fmt.Errorf("%w: %q", ErrNoTile, path)
 	}
-	if last := tilesAt(size, level); n > last || n == last && width > widthAt(size, level) {
+	if last := fullTileCount(size, level); n > last || n == last && width > partialTileWidth(size, level) {
 		return nil, fmt.Errorf("%w: %q is beyond the tree of size %d", ErrNoTile, path, size)
 	}
 	hashes, err := s.loadTile(v, level, n)

@@ -134,7 +134,7 @@ func TestEdgeRoot(t *testing.T) {
 			t.Fatalf("size %d: wrong root", size)
 		}
 		if size < 70000 {
-			if err := e.add(ref.leaves[size], func(int, uint64, []Hash) error { return nil }); err != nil {
+			if err := e.appendLeaf(ref.leaves[size], func(int, uint64, []Hash) error { return nil }); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -49,7 +49,7 @@ func generate(names []string) error {
 		text = append(text, "\nimport \"example.org/hotline/hotline\"\n"...)
 	}
 	for _, name := range names {
-		method, err := g.method(name)
+		method, err := g.methodSource(name)
 		if err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
@@ -88,9 +88,9 @@ func load() (*types.Package, error) {
 	return pkg, nil
 }
 
-// method returns the source of a struct's Written method. The fields must be declared in the order
-// of their keys.
-func (g *generator) method(name string) (string, error) {
+// methodSource returns the source of a struct's Written method. The fields must be declared in the
+// order of their keys.
+func (g *generator) methodSource(name string) (string, error) {
 	object := g.pkg.Scope().Lookup(name)
 	if object == nil {
 		return "", errors.New("the package has no such type")
@@ -111,11 +111,11 @@ func (g *generator) method(name string) (string, error) {
 		case !field.Exported() || key == "-":
 			continue
 		case array:
-			line = g.element(field.Type(), value, "w")
+			line = g.elementCall(field.Type(), value, "w")
 		case strings.Contains(options, "omit"):
-			line = g.optional(field.Type(), value, key)
+			line = g.optionalFieldCall(field.Type(), value, key)
 		default:
-			line = g.required(field.Type(), value, key)
+			line = g.requiredFieldCall(field.Type(), value, key)
 		}
 		if line == "" || !array && key == "" {
 			return "", fmt.Errorf("%s: cborgen has no call for a %s with the tag %q", field.Name(), field.Type(), tag)
@@ -165,8 +165,8 @@ func (g *generator) hasWrittenMethod(t types.Type) bool {
 	return method != nil || named.Obj().Pkg() == g.pkg && slices.Contains(g.names, named.Obj().Name())
 }
 
-// element returns the call for an element of an array, or for a required field after its key.
-func (g *generator) element(t types.Type, value, wire string) string {
+// elementCall returns the call for an element of an array, or for a required field after its key.
+func (g *generator) elementCall(t types.Type, value, wire string) string {
 	if item := g.codecFunc(t); item != "" {
 		return fmt.Sprintf("%s(%s, %s)", item, value, wire)
 	}
@@ -179,9 +179,9 @@ func (g *generator) element(t types.Type, value, wire string) string {
 	return ""
 }
 
-func (g *generator) required(t types.Type, value, key string) string {
+func (g *generator) requiredFieldCall(t types.Type, value, key string) string {
 	if g.home {
-		return g.element(t, value, "f.must("+key+")")
+		return g.elementCall(t, value, "f.must("+key+")")
 	}
 	call := map[string]string{"number": "hotline.Number(&f, ", "integer": "hotline.Integer(&f, ",
 		"byteString": "f.Bytes("}[g.codecFunc(t)]
@@ -191,7 +191,7 @@ func (g *generator) required(t types.Type, value, key string) string {
 	return call + key + ", " + value + ")"
 }
 
-func (g *generator) optional(t types.Type, value, key string) string {
+func (g *generator) optionalFieldCall(t types.Type, value, key string) string {
 	item := g.codecFunc(t)
 	call := map[string]string{"number": "MayNumber", "integer": "MayInteger", "text": "MayText",
 		"hash": "MayHash"}[item]

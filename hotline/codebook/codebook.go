@@ -203,7 +203,7 @@ const (
 // not reorder the surrounding text. A right-to-left book wraps every value, other books only
 // right-to-left values.
 func (b *Book) Isolate(s string) string {
-	if s == "" || b.language != Arabic && !strings.ContainsFunc(s, rightToLeft) {
+	if s == "" || b.language != Arabic && !strings.ContainsFunc(s, isRightToLeft) {
 		return s
 	}
 	return isolate + strings.ReplaceAll(s, "\n", endIsolate+"\n"+isolate) + endIsolate
@@ -225,9 +225,9 @@ func (b *Book) List(texts []string) string {
 	return strings.Join(texts, ", ")
 }
 
-// rightToLeft reports whether r is in a block of a right-to-left script (Unicode 16,
+// isRightToLeft reports whether r is in a block of a right-to-left script (Unicode 16,
 // DerivedBidiClass: the defaults R and AL).
-func rightToLeft(r rune) bool {
+func isRightToLeft(r rune) bool {
 	return r >= 0x0590 && r <= 0x08ff || r >= 0xfb1d && r <= 0xfdff || r >= 0xfe70 && r <= 0xfeff ||
 		r >= 0x10800 && r <= 0x10fff || r >= 0x1e800 && r <= 0x1efff
 }

@@ -29,7 +29,7 @@ func coded(t *testing.T) map[Key]string {
 			t.Errorf("%s: no code was found", from)
 		}
 		for _, c := range codes {
-			want[key(g, c)] = from
+			want[keyForCode(g, c)] = from
 		}
 	}
 	for _, r := range hotline.Kinds() {
@@ -240,7 +240,7 @@ func TestEveryFieldOfABodyHasALabel(t *testing.T) {
 		}
 		for _, name := range fields(reflect.TypeOf(r.Body())) {
 			for _, l := range Languages {
-				if name != "-" && Open(l).texts[key("label", name)] == "" {
+				if name != "-" && Open(l).texts[keyForCode("label", name)] == "" {
 					t.Errorf("%s has no label for %s of %s", l, name, r.Name)
 				}
 			}

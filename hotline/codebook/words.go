@@ -35,7 +35,7 @@ const (
 // Word renders a code of a group. A code without a text, such as one of a later version, is
 // rendered as the code.
 func (b *Book) Word(g Group, code string) string {
-	if text, ok := b.texts[key(g, code)]; ok {
+	if text, ok := b.texts[keyForCode(g, code)]; ok {
 		return text
 	}
 	return b.Isolate(code)
@@ -57,9 +57,9 @@ func Sentence(text string) string {
 	return string(unicode.ToUpper(first)) + text[n:]
 }
 
-// key returns the key of a code's text: the code in lower case, with a hyphen for every run of
-// other characters than letters and digits.
-func key(g Group, code string) Key {
+// keyForCode returns the key of a code's text: the code in lower case, with a hyphen for every run
+// of other characters than letters and digits.
+func keyForCode(g Group, code string) Key {
 	return Key(string(g) + "." + strings.Map(func(r rune) rune {
 		switch {
 		case r >= 'A' && r <= 'Z':
@@ -106,14 +106,16 @@ func (b *Book) Fact(field string, n int) string {
 }
 
 // Label returns the name of a field for display before its value.
-func (b *Book) Label(name string) string { return b.Text(key("label", name)) }
+func (b *Book) Label(name string) string { return b.Text(keyForCode("label", name)) }
 
 // Fixed returns an unchanging text, such as the meaning and the limits of a receipt or an
 // acknowledgement.
-func (b *Book) Fixed(name string) string { return b.Text(key("fixed", name)) }
+func (b *Book) Fixed(name string) string { return b.Text(keyForCode("fixed", name)) }
 
 // Say renders a sentence and fills in its placeholders, as Text does.
-func (b *Book) Say(name string, args ...string) string { return b.Text(key("say", name), args...) }
+func (b *Book) Say(name string, args ...string) string {
+	return b.Text(keyForCode("say", name), args...)
+}
 
 // Length renders the absolute value of a duration in its two largest units, as in "2 h 5 min".
 func (b *Book) Length(d time.Duration) string {

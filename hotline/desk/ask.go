@@ -32,7 +32,7 @@ func (c *Client) Do(ctx context.Context, req *Request) (*Reply, error) {
 	defer cancel()
 	var failed *quic.Conn
 	var sent bool
-	for left := c.size(); ; {
+	for left := c.nodeCount(); ; {
 		reply, conn, err := c.doOnce(ctx, req, failed)
 		left--
 		sent = sent || errors.Is(err, errSent) || errors.Is(err, ErrAnswer)
@@ -105,7 +105,7 @@ func (c *Client) doOnce(ctx context.Context, req *Request, failed *quic.Conn) (*
 	ctx, cancel := context.WithTimeout(ctx, attempt)
 	defer cancel()
 	var reply *Reply
-	err = ask(ctx, conn, req, func(r *Reply) error {
+	err = streamRequest(ctx, conn, req, func(r *Reply) error {
 		if reply != nil {
 			return fmt.Errorf("%w: a second reply where one belongs", ErrAnswer)
 		}
@@ -116,7 +116,7 @@ func (c *Client) doOnce(ctx context.Context, req *Request, failed *quic.Conn) (*
 		err = fmt.Errorf("%w: none came", ErrAnswer)
 	}
 	if err != nil {
-		return nil, conn, fmt.Errorf("node %s: %w", name, explainClose(err))
+		return nil, conn, fmt.Errorf("node %s: %w", name, errorFromCloseCode(err))
 	}
 	return reply, conn, nil
 }
@@ -133,7 +133,7 @@ func (c *Client) Stream(ctx context.Context, req *Request, fn func(*Reply) error
 	}
 	var failed *quic.Conn
 	fault := ErrUnreachable
-	for range 1 + c.size() {
+	for range 1 + c.nodeCount() {
 		conn, name, err := c.connect(ctx, failed)
 		if err != nil {
 			return err
@@ -142,7 +142,7 @@ func (c *Client) Stream(ctx context.Context, req *Request, fn func(*Reply) error
 		var own, refusal error
 		one, cancel := context.WithCancel(ctx)
 		patience := time.AfterFunc(attempt, cancel)
-		err = ask(one, conn, req, func(r *Reply) error {
+		err = streamRequest(one, conn, req, func(r *Reply) error {
 			begun = true
 			patience.Stop() // time spent in fn does not count towards the timeout
 			if req.Watch == nil {
@@ -166,10 +166,10 @@ func (c *Client) Stream(ctx context.Context, req *Request, fn func(*Reply) error
 			return ctx.Err()
 		case errors.Is(err, ErrAnswer):
 			return err
-		case denied(err):
-			return explainClose(err)
+		case isKeyRejected(err):
+			return errorFromCloseCode(err)
 		case begun:
-			return fmt.Errorf("%w: node %s: %s", ErrNoAnswer, name, oneLine(explainClose(err)))
+			return fmt.Errorf("%w: node %s: %s", ErrNoAnswer, name, oneLine(errorFromCloseCode(err)))
 		case errors.Is(err, errSent):
 			fault = ErrNoAnswer
 		}
@@ -178,11 +178,12 @@ func (c *Client) Stream(ctx context.Context, req *Request, fn func(*Reply) error
 	return fmt.Errorf("%w: every node was asked", fault)
 }
 
-// ask sends one request on a new stream and calls fn for each reply until the end of the stream.
-func ask(ctx context.Context, conn *quic.Conn, req *Request, fn func(*Reply) error) error {
+// streamRequest sends one request on a new stream and calls fn for each reply until the end of the
+// stream.
+func streamRequest(ctx context.Context, conn *quic.Conn, req *Request, fn func(*Reply) error) error {
 	out := *req
 	out.Version = hotline.Protocol
-	b, err := frame(&out)
+	b, err := encodeFrame(&out)
 	if err != nil {
 		return err
 	}
@@ -291,9 +292,10 @@ func withCause(ctx context.Context, err error) error {
 	return err
 }
 
-// explainClose translates a node's close code into an error. It leaves out the node's own text.
-func explainClose(err error) error {
-	if denied(err) {
+// errorFromCloseCode translates a node's close code into an error. It leaves out the node's own
+// text.
+func errorFromCloseCode(err error) error {
+	if isKeyRejected(err) {
 		return ErrKeyRefused
 	}
 	var app *quic.ApplicationError

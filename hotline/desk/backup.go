@@ -147,7 +147,7 @@ func (f *backupFiles) write(build *hotline.Build, documents map[string][]byte) e
 		files[hotline.BackupDocuments+"/"+name] = raw
 	}
 	for _, name := range slices.Sorted(maps.Keys(files)) {
-		if err := f.put(name, files[name]); err != nil {
+		if err := f.writeFile(name, files[name]); err != nil {
 			return err
 		}
 	}
@@ -159,8 +159,8 @@ func (f *backupFiles) write(build *hotline.Build, documents map[string][]byte) e
 	return nil
 }
 
-// put writes and syncs one file. Its directories are synced at the end of the backup.
-func (f *backupFiles) put(name string, data []byte) error {
+// writeFile writes and syncs one file. Its directories are synced at the end of the backup.
+func (f *backupFiles) writeFile(name string, data []byte) error {
 	path := filepath.Join(f.dir, filepath.FromSlash(name))
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return err

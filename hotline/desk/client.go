@@ -152,8 +152,8 @@ func (c *Client) Use(nodes []Node) {
 	}
 }
 
-// size returns the number of nodes.
-func (c *Client) size() int {
+// nodeCount returns the number of nodes.
+func (c *Client) nodeCount() int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return len(c.nodes)
@@ -200,11 +200,11 @@ func (c *Client) connect(ctx context.Context, failed *quic.Conn) (*quic.Conn, st
 		_ = conn.CloseWithError(CloseEnd, "")
 		first++ // try the failed node last
 		var err error
-		if so, err = c.reopen(); err != nil {
+		if so, err = c.reopenSocket(); err != nil {
 			return nil, "", err
 		}
 	}
-	conn, at, err := c.dialFirst(ctx, so, slices.Concat(nodes[first%len(nodes):], nodes[:first%len(nodes)]))
+	conn, at, err := c.dialFirstReachable(ctx, so, slices.Concat(nodes[first%len(nodes):], nodes[:first%len(nodes)]))
 	if err != nil {
 		return nil, "", err
 	}
@@ -214,9 +214,9 @@ func (c *Client) connect(ctx context.Context, failed *quic.Conn) (*quic.Conn, st
 	return conn, at.Name, nil
 }
 
-// reopen opens a new socket. The old one may have stopped working, since an officer's machine
+// reopenSocket opens a new socket. The old one may have stopped working, since an officer's machine
 // sleeps and changes networks.
-func (c *Client) reopen() (*socket, error) {
+func (c *Client) reopenSocket() (*socket, error) {
 	so, err := openSocket()
 	if err != nil {
 		return nil, err
@@ -241,9 +241,9 @@ type dialResult struct {
 	err  error
 }
 
-// dialFirst dials the nodes in order and returns the first connection that succeeds. Each dial
-// starts after stagger, or as soon as the previous one fails.
-func (c *Client) dialFirst(ctx context.Context, so *socket, nodes []Node) (*quic.Conn, Node, error) {
+// dialFirstReachable dials the nodes in order and returns the first connection that succeeds. Each
+// dial starts after stagger, or as soon as the previous one fails.
+func (c *Client) dialFirstReachable(ctx context.Context, so *socket, nodes []Node) (*quic.Conn, Node, error) {
 	ctx, cancel := context.WithTimeout(ctx, hotline.DeskHandshake)
 	results := make(chan dialResult, len(nodes))
 	var wg sync.WaitGroup
@@ -283,7 +283,7 @@ func (c *Client) dialFirst(ctx context.Context, so *socket, nodes []Node) (*quic
 			timer.Reset(stagger)
 		}
 	}
-	return nil, Node{}, unreachable(errs)
+	return nil, Node{}, unreachableError(errs)
 }
 
 func (c *Client) dial(ctx context.Context, so *socket, n Node) (*quic.Conn, error) {
@@ -305,18 +305,18 @@ func (c *Client) dial(ctx context.Context, so *socket, n Node) (*quic.Conn, erro
 // ErrKeyRefused means that a node accepts no request at all from this key. Its code is denied.
 var ErrKeyRefused error = hotline.Refuse(hotline.CodeDenied, "the node knows no officer in force with this key")
 
-// unreachable joins the errors of all nodes. A refused key comes first.
-func unreachable(errs []error) error {
+// unreachableError joins the errors of all nodes. A refused key comes first.
+func unreachableError(errs []error) error {
 	err := errors.Join(errs...)
-	if denied(err) {
+	if isKeyRejected(err) {
 		return fmt.Errorf("%w: %s", ErrKeyRefused, oneLine(err))
 	}
 	return fmt.Errorf("%w: %s", ErrUnreachable, oneLine(err))
 }
 
-// denied reports whether the node ended the handshake or the connection because of our key. In TLS
-// 1.3 the refusal may come after our own handshake is complete.
-func denied(err error) bool {
+// isKeyRejected reports whether the node ended the handshake or the connection because of our key.
+// In TLS 1.3 the refusal may come after our own handshake is complete.
+func isKeyRejected(err error) bool {
 	var transport *quic.TransportError
 	var app *quic.ApplicationError
 	return errors.As(err, &transport) && transport.Remote && transport.ErrorCode.IsCryptoError() ||

@@ -31,7 +31,7 @@ type fakeHost struct {
 }
 
 func (h *fakeHost) Handle(ctx context.Context, who Officer, req *Request, send func(*Reply) error) error {
-	right, err := rightOf(req)
+	right, err := requiredRight(req)
 	if err != nil {
 		return err
 	}

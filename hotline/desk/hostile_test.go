@@ -20,7 +20,7 @@ func framed(content []byte) []byte {
 
 func mustFrame(t *testing.T, r *Request) []byte {
 	t.Helper()
-	b, err := frame(r)
+	b, err := encodeFrame(r)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -29,7 +29,7 @@ func (l *local) stream(ctx context.Context, req *Request, fn func(*Reply) error)
 	if err != nil {
 		return err
 	}
-	if err := right.allow(&l.who); err != nil {
+	if err := right.checkOfficer(&l.who); err != nil {
 		return err
 	}
 	return l.host.Handle(ctx, l.who, asked, func(r *Reply) error { return fn(redact(&l.who, r)) })

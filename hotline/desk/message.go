@@ -51,8 +51,8 @@ func readMessage(r io.Reader) ([]byte, error) {
 	return b.Bytes(), nil
 }
 
-// frame encodes a message with its length.
-func frame(v any) ([]byte, error) {
+// encodeFrame encodes a message with its length.
+func encodeFrame(v any) ([]byte, error) {
 	b, err := hotline.Marshal(v)
 	if err != nil {
 		return nil, err
@@ -67,7 +67,7 @@ func frame(v any) ([]byte, error) {
 // decodeRequest decodes b and returns the right that the request needs. It refuses unknown fields
 // and values over their limits.
 func decodeRequest(b []byte) (*Request, *right, error) {
-	if otherVersion(b) {
+	if hasOtherProtocolVersion(b) {
 		return nil, nil, hotline.Refuse(hotline.CodeVersion, "this node speaks version %d", hotline.Protocol)
 	}
 	r := new(Request)
@@ -77,7 +77,7 @@ func decodeRequest(b []byte) (*Request, *right, error) {
 	if r.Version != hotline.Protocol {
 		return nil, nil, hotline.Refuse(hotline.CodeVersion, "this node speaks version %d", hotline.Protocol)
 	}
-	right, err := rightOf(r)
+	right, err := requiredRight(r)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -86,7 +86,7 @@ func decodeRequest(b []byte) (*Request, *right, error) {
 
 // decodeReply returns the reply in b. Unknown fields are refused.
 func decodeReply(b []byte) (*Reply, error) {
-	if otherVersion(b) {
+	if hasOtherProtocolVersion(b) {
 		return nil, hotline.Refuse(hotline.CodeVersion,
 			"the node speaks another version than %d: bring one of the two up to date", hotline.Protocol)
 	}
@@ -191,10 +191,10 @@ func isHex(s string, low, high int) bool {
 	return len(s) >= low && len(s) <= high && strings.Trim(s, "0123456789abcdef") == ""
 }
 
-// otherVersion reports whether b begins with a protocol version other than hotline.Protocol.
-// Deterministic CBOR puts key 1, the version, first, and writes a small version as one byte. So a
-// later version gets the right refusal even if its fields are unknown here.
-func otherVersion(b []byte) bool {
+// hasOtherProtocolVersion reports whether b begins with a protocol version other than
+// hotline.Protocol. Deterministic CBOR puts key 1, the version, first, and writes a small version
+// as one byte. So a later version gets the right refusal even if its fields are unknown here.
+func hasOtherProtocolVersion(b []byte) bool {
 	const mapOf, mapEnd, uintEnd = 0xa0, 0xb8, 0x18
 	return len(b) > 2 && b[0] >= mapOf && b[0] < mapEnd && b[1] == 1 && b[2] < uintEnd && b[2] != hotline.Protocol
 }

@@ -50,7 +50,7 @@ func (r *Request) Changes() bool { return r.effect() >= writes }
 
 // effect classifies the request. A malformed request counts as a read.
 func (r *Request) effect() effect {
-	right, err := rightOf(r)
+	right, err := requiredRight(r)
 	if err != nil {
 		return reads
 	}
@@ -113,8 +113,8 @@ var requestFields = func() (list []int) {
 	return list
 }()
 
-// rightOf returns the right for a request. A request has exactly one pointer set.
-func rightOf(r *Request) (*right, error) {
+// requiredRight returns the right for a request. A request has exactly one pointer set.
+func requiredRight(r *Request) (*right, error) {
 	var found *right
 	v := reflect.ValueOf(r).Elem()
 	for i, field := range requestFields {
@@ -133,8 +133,8 @@ func rightOf(r *Request) (*right, error) {
 	return found, nil
 }
 
-// allow returns a refusal with CodeDenied for an officer without the right.
-func (r *right) allow(who *Officer) error {
+// checkOfficer returns a refusal with CodeDenied for an officer without the right.
+func (r *right) checkOfficer(who *Officer) error {
 	if who.Has(r.roles...) {
 		return nil
 	}

@@ -109,9 +109,9 @@ func (x *exchange) serve(ctx context.Context) {
 	defer cancel()
 	// If no events are sent, the stream's context is the only sign that a watching client has left.
 	defer context.AfterFunc(x.s.Context(), cancel)()
-	err := x.answer(ctx)
+	err := x.handleRequest(ctx)
 	if err != nil && !errors.Is(err, errCut) {
-		err = x.send(refusal(err))
+		err = x.sendReply(errorReply(err))
 	}
 	if err != nil {
 		x.s.CancelWrite(StreamGone)
@@ -122,14 +122,14 @@ func (x *exchange) serve(ctx context.Context) {
 	_ = x.s.Close() // Close fails only if the stream has already ended
 }
 
-// answer reads the request and passes it to the host. Any error except errCut must be sent to the
-// client.
-func (x *exchange) answer(ctx context.Context) error {
-	req, right, err := x.request()
+// handleRequest reads the request and passes it to the host. Any error except errCut must be sent
+// to the client.
+func (x *exchange) handleRequest(ctx context.Context) error {
+	req, right, err := x.readRequest()
 	if err != nil {
 		return err
 	}
-	if err := right.allow(&x.who); err != nil {
+	if err := right.checkOfficer(&x.who); err != nil {
 		return err
 	}
 	if right.effect != streams {
@@ -140,7 +140,7 @@ func (x *exchange) answer(ctx context.Context) error {
 	var sendErr error
 	err = x.host.Handle(ctx, x.who, req, func(r *Reply) error {
 		if sendErr == nil {
-			sendErr = x.send(redact(&x.who, r))
+			sendErr = x.sendReply(redact(&x.who, r))
 		}
 		return sendErr
 	})
@@ -150,8 +150,8 @@ func (x *exchange) answer(ctx context.Context) error {
 	return err
 }
 
-// request reads one message, and fails if more bytes follow.
-func (x *exchange) request() (*Request, *right, error) {
+// readRequest reads one message, and fails if more bytes follow.
+func (x *exchange) readRequest() (*Request, *right, error) {
 	if err := x.s.SetReadDeadline(time.Now().Add(hotline.DeskExchange)); err != nil {
 		return nil, nil, errCut
 	}
@@ -172,15 +172,15 @@ func (x *exchange) request() (*Request, *right, error) {
 	return decodeRequest(b)
 }
 
-// send writes one reply. An error that wraps errCut means that the client has left or does not
+// sendReply writes one reply. An error that wraps errCut means that the client has left or does not
 // read. Any other error means a reply over a limit, a fault of this node.
-func (x *exchange) send(r *Reply) error {
+func (x *exchange) sendReply(r *Reply) error {
 	out := *r
 	out.Version = hotline.Protocol
 	if len(out.Text) > maxText {
 		out.Text = strings.ToValidUTF8(out.Text[:maxText], "")
 	}
-	b, err := frame(&out)
+	b, err := encodeFrame(&out)
 	if err != nil {
 		return hotline.Refuse(hotline.CodeInternal, "the answer does not fit a message: %v", err)
 	}
@@ -193,8 +193,8 @@ func (x *exchange) send(r *Reply) error {
 	return nil
 }
 
-// refusal returns the reply for an error. Only the text of a Refusal is sent.
-func refusal(err error) *Reply {
+// errorReply returns the reply for an error. Only the text of a Refusal is sent.
+func errorReply(err error) *Reply {
 	var r *hotline.Refusal
 	if !errors.As(err, &r) {
 		if errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) {

@@ -77,13 +77,13 @@ func (d *DutyView) Urgency() hotline.Urgency {
 // those of the same status and precedence, the parties take turns.
 func (v *StatusView) Waiting() []DutyView {
 	other := func(d DutyView) bool { return d.Class != hotline.DutyAcknowledge }
-	return flatten(interleave(oneGroupEach(slices.DeleteFunc(slices.Clone(v.Duties), other))))
+	return flatten(sortRoundRobin(singletonGroups(slices.DeleteFunc(slices.Clone(v.Duties), other))))
 }
 
 // Fold returns the duties as rows, the most urgent first. Many similar duties of one case or one
 // party are folded into one row. Rows of the same status and precedence are interleaved round-robin
 // by party, with folded rows last in each round.
-func Fold(all []DutyView) []DutyRow { return rowsOf(interleave(fold(all))) }
+func Fold(all []DutyView) []DutyRow { return groupsToRows(sortRoundRobin(groupSimilarDuties(all))) }
 
 // SetDuties fills Duties and MoreDuties from all open duties.
 //
@@ -93,11 +93,11 @@ func (v *StatusView) SetDuties(all []DutyView) {
 	kept := all
 	if len(all) > hotline.MaxDeskDuties {
 		kept = nil
-		for _, g := range fold(all) {
+		for _, g := range groupSimilarDuties(all) {
 			kept = append(kept, g.duties[:min(len(g.duties), keptOfRow)]...)
 		}
 	}
-	kept = flatten(interleave(oneGroupEach(kept)))
+	kept = flatten(sortRoundRobin(singletonGroups(kept)))
 	v.Duties = kept[:min(len(kept), hotline.MaxDeskDuties)]
 	v.MoreDuties = uint64(len(all) - len(v.Duties))
 }
@@ -114,7 +114,7 @@ func (r *DutiesRequest) Answer(all []DutyView, send func(*Reply) error) error {
 		return send(&Reply{Duties: v})
 	}
 	other := func(d DutyView) bool { return d.Class != hotline.DutyAcknowledge || d.Peer != r.From }
-	rows := rowsOf(oneGroupEach(slices.DeleteFunc(slices.Clone(all), other)))
+	rows := groupsToRows(singletonGroups(slices.DeleteFunc(slices.Clone(all), other)))
 	for {
 		n := min(len(rows), hotline.MaxDeskDuties)
 		if err := send(&Reply{Duties: &DutiesView{Rows: rows[:n]}}); err != nil || n == len(rows) {
@@ -133,7 +133,7 @@ type queue struct {
 	precedence hotline.Precedence
 }
 
-func (d *DutyView) queue() queue { return queue{d.Class, d.Peer, d.Seat, d.Status, d.Precedence} }
+func (d *DutyView) queueKey() queue { return queue{d.Class, d.Peer, d.Seat, d.Status, d.Precedence} }
 
 // group holds the duties of one row, oldest first.
 type group struct {
@@ -142,7 +142,7 @@ type group struct {
 	turn     int // rows of the same queue that come before it
 }
 
-func oneGroupEach(list []DutyView) []group {
+func singletonGroups(list []DutyView) []group {
 	groups := make([]group, len(list))
 	for i := range list {
 		groups[i].duties = list[i : i+1]
@@ -157,7 +157,7 @@ func flatten(groups []group) (list []DutyView) {
 	return list
 }
 
-func rowsOf(groups []group) []DutyRow {
+func groupsToRows(groups []group) []DutyRow {
 	rows := make([]DutyRow, len(groups))
 	for i, g := range groups {
 		rows[i] = DutyRow{Duty: g.duties[0], Count: uint64(len(g.duties)), AllCases: g.allCases}
@@ -170,9 +170,9 @@ func rowsOf(groups []group) []DutyRow {
 	return rows
 }
 
-// split groups a list by key. It preserves the order within each group, and orders the groups by
+// groupBy groups a list by key. It preserves the order within each group, and orders the groups by
 // their first duty.
-func split[K comparable](list []DutyView, key func(*DutyView) K) (parts [][]DutyView) {
+func groupBy[K comparable](list []DutyView, key func(*DutyView) K) (parts [][]DutyView) {
 	index := map[K]int{}
 	for i := range list {
 		k := key(&list[i])
@@ -184,22 +184,22 @@ func split[K comparable](list []DutyView, key func(*DutyView) K) (parts [][]Duty
 	return parts
 }
 
-func (d *DutyView) inCase() (c hotline.CaseID) {
+func (d *DutyView) caseID() (c hotline.CaseID) {
 	if d.Case != nil {
 		c = *d.Case
 	}
 	return c
 }
 
-func fold(all []DutyView) (groups []group) {
-	for _, like := range split(all, (*DutyView).queue) {
+func groupSimilarDuties(all []DutyView) (groups []group) {
+	for _, like := range groupBy(all, (*DutyView).queueKey) {
 		slices.SortStableFunc(like, func(a, b DutyView) int { return cmp.Compare(a.Opened, b.Opened) })
 		var rows []group
-		for _, part := range split(like, (*DutyView).inCase) {
+		for _, part := range groupBy(like, (*DutyView).caseID) {
 			if part[0].Case != nil && len(part) >= foldCase {
 				rows = append(rows, group{duties: part})
 			} else {
-				rows = append(rows, oneGroupEach(part)...)
+				rows = append(rows, singletonGroups(part)...)
 			}
 		}
 		if len(rows) >= foldOwn || like[0].Peer != "" && len(rows) >= foldSender {
@@ -210,13 +210,13 @@ func fold(all []DutyView) (groups []group) {
 	return groups
 }
 
-// interleave sorts rows by status and precedence, then round-robin across queues, newest first.
-func interleave(groups []group) []group {
+// sortRoundRobin sorts rows by status and precedence, then round-robin across queues, newest first.
+func sortRoundRobin(groups []group) []group {
 	urgency := func(g group) hotline.Urgency { return g.duties[0].Urgency() }
 	slices.SortStableFunc(groups, func(a, b group) int { return urgency(a).Compare(urgency(b)) })
 	turns := map[queue]int{}
 	for i := range groups {
-		q := groups[i].duties[0].queue()
+		q := groups[i].duties[0].queueKey()
 		groups[i].turn = turns[q]
 		turns[q]++
 	}

@@ -74,7 +74,7 @@ func TestAnswerAccountsForEveryDuty(t *testing.T) {
 			for _, row := range r.Duties.Rows {
 				got += int(row.Count)
 			}
-			_, err := frame(r)
+			_, err := encodeFrame(r)
 			return err
 		})
 		if err != nil || got != want {

@@ -94,12 +94,12 @@ func (f *Folder) Add(name hotline.ID, size, offset uint64, piece []byte) (held u
 	if held = max(held, offset+uint64(len(piece))); held < size {
 		return held, nil
 	}
-	return f.finish(name, held, file)
+	return f.verifyAndRename(name, held, file)
 }
 
-// finish renames a completed file to its final name, or deletes it if the hash is wrong.
-func (f *Folder) finish(name hotline.ID, held uint64, file *os.File) (uint64, error) {
-	if same, err := hasHash(file, name); err != nil {
+// verifyAndRename renames a completed file to its final name, or deletes it if the hash is wrong.
+func (f *Folder) verifyAndRename(name hotline.ID, held uint64, file *os.File) (uint64, error) {
+	if same, err := matchesHash(file, name); err != nil {
 		return held, err
 	} else if !same {
 		return 0, errors.Join(ErrOther, os.Remove(file.Name()))
@@ -110,8 +110,8 @@ func (f *Folder) finish(name hotline.ID, held uint64, file *os.File) (uint64, er
 	return held, os.Rename(file.Name(), f.path(name))
 }
 
-// hasHash reports whether a file has the hash of its name.
-func hasHash(file *os.File, name hotline.ID) (bool, error) {
+// matchesHash reports whether a file has the hash of its name.
+func matchesHash(file *os.File, name hotline.ID) (bool, error) {
 	h := sha256.New()
 	_, err := io.Copy(h, io.NewSectionReader(file, 0, math.MaxInt64))
 	return hotline.ID(h.Sum(nil)) == name, err
@@ -129,7 +129,7 @@ func (f *Folder) Verify(name hotline.ID) error {
 		return err
 	}
 	defer file.Close()
-	same, err := hasHash(file, name)
+	same, err := matchesHash(file, name)
 	if same {
 		return nil
 	}

@@ -47,11 +47,11 @@ func PrintedCommands(dir, program string) (list []PrintedCommand, err error) {
 			return err
 		}
 		if filepath.Ext(path) == ".go" {
-			found, err := find.inGo(path, text)
+			found, err := find.findInGoSource(path, text)
 			list = append(list, found...)
 			return err
 		}
-		list = append(list, find.inText(path, 1, strings.ReplaceAll(string(text), "\\\n", " "),
+		list = append(list, find.findInText(path, 1, strings.ReplaceAll(string(text), "\\\n", " "),
 			filepath.Ext(path) == ".md")...)
 		return nil
 	})
@@ -70,9 +70,9 @@ func newFinder(program string) *finder {
 	}
 }
 
-// inText finds command lines in text, which starts at line first of the file. A command on a line
-// of its own must be in a code block in Markdown, and indented in other text.
-func (f *finder) inText(path string, first int, text string, markdown bool) (list []PrintedCommand) {
+// findInText finds command lines in text, which starts at line first of the file. A command on a
+// line of its own must be in a code block in Markdown, and indented in other text.
+func (f *finder) findInText(path string, first int, text string, markdown bool) (list []PrintedCommand) {
 	fenced := false
 	for i, line := range strings.Split(text, "\n") {
 		add := func(command string, whole bool) {
@@ -97,9 +97,9 @@ func (f *finder) inText(path string, first int, text string, markdown bool) (lis
 	return list
 }
 
-// inGo returns the command lines in the strings of a Go file, with %s for each part that the
-// program fills in.
-func (f *finder) inGo(path string, source []byte) (list []PrintedCommand, err error) {
+// findInGoSource returns the command lines in the strings of a Go file, with %s for each part that
+// the program fills in.
+func (f *finder) findInGoSource(path string, source []byte) (list []PrintedCommand, err error) {
 	set := token.NewFileSet()
 	file, err := parser.ParseFile(set, path, source, parser.SkipObjectResolution)
 	if err != nil {
@@ -110,25 +110,25 @@ func (f *finder) inGo(path string, source []byte) (list []PrintedCommand, err er
 		if !ok {
 			return true
 		}
-		text, isText := textOf(e)
+		text, isText := stringLiteralText(e)
 		if isText {
 			text = strings.ReplaceAll(text, "\\\n", " ")
-			list = append(list, f.inText(path, set.Position(e.Pos()).Line, text, false)...)
+			list = append(list, f.findInText(path, set.Position(e.Pos()).Line, text, false)...)
 		}
 		return !isText
 	})
 	return list, nil
 }
 
-// textOf returns the text of a string literal, or of a concatenation that contains one.
-func textOf(e ast.Expr) (string, bool) {
+// stringLiteralText returns the text of a string literal, or of a concatenation that contains one.
+func stringLiteralText(e ast.Expr) (string, bool) {
 	switch e := e.(type) {
 	case *ast.BasicLit:
 		text, err := strconv.Unquote(e.Value)
 		return text, err == nil && e.Kind == token.STRING
 	case *ast.BinaryExpr:
-		left, ok := textOf(e.X)
-		right, also := textOf(e.Y)
+		left, ok := stringLiteralText(e.X)
+		right, also := stringLiteralText(e.Y)
 		if e.Op != token.ADD || !ok && !also {
 			return "", false
 		}
@@ -148,7 +148,7 @@ func textOf(e ast.Expr) (string, bool) {
 func (p *PrintedCommand) Try(root *cobra.Command) error {
 	root.InitDefaultHelpCmd()
 	root.InitDefaultCompletionCmd()
-	words, open := commandWords(p.Line)
+	words, open := splitCommandLine(p.Line)
 	if len(words) == 0 || words[0] == "VERB" {
 		return nil
 	}
@@ -193,10 +193,10 @@ var named = regexp.MustCompile(`^(\$?(ID|CASE|ALERT|DRAFT|KEY|HIT|STATEMENT|REQU
 // bundle/1.
 var format = regexp.MustCompile(`^[a-z ]+/[0-9]+$`)
 
-// commandWords splits a command line as a shell does, up to the end of the command, and replaces
-// words like ID by an id. open is true if an ellipsis or a backslash shows that the command
-// continues.
-func commandWords(line string) (words []string, open bool) {
+// splitCommandLine splits a command line as a shell does, up to the end of the command, and
+// replaces words like ID by an id. open is true if an ellipsis or a backslash shows that the
+// command continues.
+func splitCommandLine(line string) (words []string, open bool) {
 	for _, w := range shellWords.FindAllString(line, -1) {
 		switch {
 		case strings.HasPrefix(w, "#"), slices.Contains([]string{"|", "||", "&&", ";", "&", ">", "2>", "<"}, w):

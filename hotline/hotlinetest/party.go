@@ -74,9 +74,9 @@ type held struct {
 	proofs  map[keys.ID][]byte
 }
 
-// proof returns the party's proof of possession of a key, nil for a key that the party does not
-// hold.
-func (p *Party) proof(id keys.ID) []byte {
+// possessionProof returns the party's proof of possession of a key, nil for a key that the party
+// does not hold.
+func (p *Party) possessionProof(id keys.ID) []byte {
 	p.held.Lock()
 	defer p.held.Unlock()
 	if key := p.held.private[id]; key != nil && p.held.proofs[id] == nil {
@@ -242,7 +242,7 @@ func Amend(before *hotline.SignedConvention, c *hotline.Convention, signers ...*
 // Page returns the party's unsigned directory with the given number.
 func (p *Party) Page(number uint64) *hotline.Directory {
 	if p.OfficersOnly {
-		return p.pageWithoutLog(number)
+		return p.directoryWithoutLog(number)
 	}
 	d := &hotline.Directory{
 		Party: p.Code, Number: number, Issued: Epoch + hotline.Time(number), Generation: 1,
@@ -260,7 +260,7 @@ func (p *Party) Page(number uint64) *hotline.Directory {
 	return d
 }
 
-func (p *Party) pageWithoutLog(number uint64) *hotline.Directory {
+func (p *Party) directoryWithoutLog(number uint64) *hotline.Directory {
 	d := &hotline.Directory{Party: p.Code, Number: number, Issued: Epoch + hotline.Time(number),
 		Sealing:  p.Sealing.Public(),
 		Officers: p.officers(), Post: "hotline@" + string(p.Code) + ".example"}
@@ -285,10 +285,10 @@ func (p *Party) officers() (list []hotline.Officer) {
 func (p *Party) Possession(d *hotline.Directory) [][]byte {
 	var list [][]byte
 	for _, k := range d.ListedKeys() {
-		proof := p.proof(k.Key.ID())
+		proof := p.possessionProof(k.Key.ID())
 		for _, peer := range p.peers {
 			if proof == nil {
-				proof = peer.proof(k.Key.ID())
+				proof = peer.possessionProof(k.Key.ID())
 			}
 		}
 		if proof == nil {

@@ -13,7 +13,7 @@ type Option func(*hotline.Header)
 
 // To sets the addressees.
 func To(parties ...hotline.Party) Option {
-	return func(h *hotline.Header) { h.To = sorted(parties) }
+	return func(h *hotline.Header) { h.To = sortedParties(parties) }
 }
 
 // In puts the statement into a case.
@@ -39,7 +39,7 @@ func Assessed(t hotline.Time) Option { return func(h *hotline.Header) { h.Assess
 
 // Judged sets the verdict and the parties to notify.
 func Judged(v hotline.Verdict, notify ...hotline.Party) Option {
-	return func(h *hotline.Header) { h.Verdict, h.Notify = v, sorted(notify) }
+	return func(h *hotline.Header) { h.Verdict, h.Notify = v, sortedParties(notify) }
 }
 
 // Answers sets the answers to the decision questions.
@@ -55,7 +55,7 @@ func Cause(c uint64) Option { return func(h *hotline.Header) { h.Cause = c } }
 // Reason sets the reason.
 func Reason(c hotline.Code) Option { return func(h *hotline.Header) { h.Reason = c } }
 
-func sorted(parties []hotline.Party) []hotline.Party {
+func sortedParties(parties []hotline.Party) []hotline.Party {
 	list := slices.Clone(parties)
 	slices.Sort(list)
 	return list
@@ -147,7 +147,7 @@ func (p *Party) Assessment(issued hotline.Time, detection *hotline.Statement, no
 		verdict = hotline.Notifiable
 	}
 	all := append([]Option{In(CaseOf(detection)), Re(detection.ID), Assessed(issued), Judged(verdict, notify...),
-		like(detection)}, options...)
+		withSameUrgency(detection)}, options...)
 	yes := verdict == hotline.Notifiable
 	h := p.Header(hotline.KindAssessment, issued, append([]Option{Answers(yes, yes, false, false)}, all...)...)
 	return p.By(h, &hotline.Assessment{Facts: Facts()}, "O1")
@@ -169,7 +169,7 @@ func (p *Party) FlashAlert(issued hotline.Time, re *hotline.Statement, to []hotl
 
 func (p *Party) alertHeader(issued hotline.Time, re *hotline.Statement, to []hotline.Party,
 	options ...Option) hotline.Header {
-	all := append([]Option{like(re), In(CaseOf(re)), Re(re.ID), To(to...)}, options...)
+	all := append([]Option{withSameUrgency(re), In(CaseOf(re)), Re(re.ID), To(to...)}, options...)
 	return p.Header(hotline.KindAlert, issued, all...)
 }
 
@@ -181,7 +181,7 @@ func AlertBody() *hotline.Alert {
 
 // Ratification returns a ratification signed by A1.
 func (p *Party) Ratification(issued hotline.Time, alert *hotline.Statement, options ...Option) *hotline.Statement {
-	all := append([]Option{like(alert), In(CaseOf(alert)), Re(alert.ID), To(alert.Header.To...)}, options...)
+	all := append([]Option{withSameUrgency(alert), In(CaseOf(alert)), Re(alert.ID), To(alert.Header.To...)}, options...)
 	return p.By(p.Header(hotline.KindRatification, issued, all...), &hotline.Note{}, "A1")
 }
 
@@ -193,7 +193,7 @@ func (p *Party) Text(issued hotline.Time, to hotline.Party, text string, options
 
 // Acknowledgement returns an acknowledgement to the sender of a statement, signed by L1.
 func (p *Party) Acknowledgement(issued hotline.Time, of *hotline.Statement, options ...Option) *hotline.Statement {
-	all := append([]Option{about(of), To(of.Header.From)}, options...)
+	all := append([]Option{referringTo(of), To(of.Header.From)}, options...)
 	return p.By(p.Header(hotline.KindAcknowledgement, issued, all...), &hotline.Note{}, "L1")
 }
 
@@ -236,7 +236,7 @@ func (p *Party) Ladder(issued hotline.Time, number uint64, options ...Option) *h
 // assessment notifies.
 func (p *Party) AutomaticAlert(issued hotline.Time, assessment *hotline.Statement, cause uint64,
 	options ...Option) *hotline.Statement {
-	all := append([]Option{about(assessment), To(assessment.Header.Notify...), Cause(cause)}, options...)
+	all := append([]Option{referringTo(assessment), To(assessment.Header.Notify...), Cause(cause)}, options...)
 	return p.ByGroup(p.Header(hotline.KindAutomaticAlert, issued, all...),
 		&hotline.AutomaticAlert{Assessment: assessment.Raw})
 }
@@ -244,7 +244,7 @@ func (p *Party) AutomaticAlert(issued hotline.Time, assessment *hotline.Statemen
 // Escalation returns a report to the sender of a statement that no person has acknowledged in time.
 func (p *Party) Escalation(issued hotline.Time, of *hotline.Statement, cause uint64,
 	options ...Option) *hotline.Statement {
-	all := append([]Option{about(of), To(of.Header.From), Cause(cause)}, options...)
+	all := append([]Option{referringTo(of), To(of.Header.From), Cause(cause)}, options...)
 	return p.ByGroup(p.Header(hotline.KindEscalation, issued, all...),
 		&hotline.Escalation{Due: issued, Office: "director"})
 }
@@ -252,7 +252,7 @@ func (p *Party) Escalation(issued hotline.Time, of *hotline.Statement, cause uin
 // NonDelivery returns a record that no receipt for a local statement came from to.
 func (p *Party) NonDelivery(issued hotline.Time, of *hotline.Statement, to hotline.Party, cause uint64,
 	options ...Option) *hotline.Statement {
-	all := append([]Option{about(of), Cause(cause), Reason(hotline.CodeNoReceipt)}, options...)
+	all := append([]Option{referringTo(of), Cause(cause), Reason(hotline.CodeNoReceipt)}, options...)
 	return p.ByGroup(p.Header(hotline.KindNonDelivery, issued, all...), &hotline.NonDelivery{To: to, Due: issued})
 }
 
@@ -268,7 +268,7 @@ func (p *Party) LineTest(issued hotline.Time, to hotline.Party, serial, cause ui
 func (p *Party) LineReply(issued hotline.Time, test *hotline.Statement, cause uint64,
 	options ...Option) *hotline.Statement {
 	body := must(test.OpenBody()).(*hotline.LineTest)
-	all := append([]Option{like(test), Re(test.ID), To(test.Header.From), Cause(cause)}, options...)
+	all := append([]Option{withSameUrgency(test), Re(test.ID), To(test.Header.From), Cause(cause)}, options...)
 	return p.ByGroup(p.Header(hotline.KindLineReply, issued, all...),
 		&hotline.LineTest{Serial: body.Serial, Node: p.Name("1")})
 }
@@ -276,14 +276,14 @@ func (p *Party) LineReply(issued hotline.Time, test *hotline.Statement, cause ui
 // Reject returns a rejection with a code, to the sender of a statement that used a sequence number.
 func (p *Party) Reject(issued hotline.Time, of *hotline.Statement, sequence, cause uint64, code hotline.Code,
 	options ...Option) *hotline.Statement {
-	all := append([]Option{about(of), To(of.Header.From), Cause(cause), Reason(code)}, options...)
+	all := append([]Option{referringTo(of), To(of.Header.From), Cause(cause), Reason(code)}, options...)
 	return p.ByGroup(p.Header(hotline.KindReject, issued, all...), &hotline.Reject{Sequence: sequence})
 }
 
 // Unreadable returns a report to the sender that the sealed body cannot be read.
 func (p *Party) Unreadable(issued hotline.Time, of *hotline.Statement, cause uint64,
 	options ...Option) *hotline.Statement {
-	all := append([]Option{about(of), To(of.Header.From), Cause(cause), Reason(hotline.CodeUnreadable)}, options...)
+	all := append([]Option{referringTo(of), To(of.Header.From), Cause(cause), Reason(hotline.CodeUnreadable)}, options...)
 	return p.ByGroup(p.Header(hotline.KindUnreadable, issued, all...), &hotline.Service{})
 }
 
@@ -294,15 +294,15 @@ func (p *Party) ServiceMessage(issued hotline.Time, to hotline.Party, text strin
 	return p.ByGroup(h, &hotline.Service{Text: text})
 }
 
-// like copies status and precedence from another statement.
-func like(st *hotline.Statement) Option {
+// withSameUrgency copies status and precedence from another statement.
+func withSameUrgency(st *hotline.Statement) Option {
 	return func(h *hotline.Header) { h.Status, h.Precedence = st.Header.Status, st.Header.Precedence }
 }
 
-// about makes the statement refer to another one, with the same case, status and precedence.
-func about(st *hotline.Statement) Option {
+// referringTo makes the statement refer to another one, with the same case, status and precedence.
+func referringTo(st *hotline.Statement) Option {
 	return func(h *hotline.Header) {
-		like(st)(h)
+		withSameUrgency(st)(h)
 		Re(st.ID)(h)
 		if in := st.InCase(); in != nil {
 			In(*in)(h)

@@ -9,8 +9,8 @@ import (
 // This file ends duties that an amendment made obsolete: either their term was removed (SPEC
 // §6.12), or the other party has left or become an observer (SPEC §6.3 rules 12 and 13).
 
-// takesPart reports whether p exchanges statements by the convention in force at t.
-func (s *State) takesPart(p hotline.Party, t hotline.Time) bool {
+// isParticipant reports whether p exchanges statements by the convention in force at t.
+func (s *State) isParticipant(p hotline.Party, t hotline.Time) bool {
 	return s.Convention(t).May(p, hotline.ActSpeak)
 }
 
@@ -22,30 +22,30 @@ func awaitsPeer(d *Duty) bool { return d.Class == hotline.DutyDeliver || d.Class
 func (s *State) lacksCounterpart(d *Duty, t hotline.Time) bool {
 	switch {
 	case d.Class == hotline.DutyAlert:
-		k := s.caseOf(d.Case)
-		return k != nil && len(s.takingPart(k.notifiableByID(d.Subject).Untold, t)) == 0
+		k := s.caseByID(d.Case)
+		return k != nil && len(s.filterParticipants(k.findNotifiableAssessment(d.Subject).Untold, t)) == 0
 	case d.Class == hotline.DutyRatify:
-		alert := s.caseOf(d.Case).statement(d.Subject)
-		return alert != nil && !slices.ContainsFunc(alert.To, func(p hotline.Party) bool { return s.takesPart(p, t) })
-	case d.Class.Provisional() && !s.takesPart(s.self, t):
+		alert := s.caseByID(d.Case).statement(d.Subject)
+		return alert != nil && !slices.ContainsFunc(alert.To, func(p hotline.Party) bool { return s.isParticipant(p, t) })
+	case d.Class.Provisional() && !s.isParticipant(s.self, t):
 		return true
 	}
-	return d.Peer != "" && !s.takesPart(d.Peer, t)
+	return d.Peer != "" && !s.isParticipant(d.Peer, t)
 }
 
-// endedByAmendment reports whether an amendment ended the duty before its next clock, which then
+// isEndedByAmendment reports whether an amendment ended the duty before its next clock, which then
 // makes no entry. The answer may depend only on the clock's due time, because a replay knows
 // nothing else.
-func (s *State) endedByAmendment(d *Duty) bool {
+func (s *State) isEndedByAmendment(d *Duty) bool {
 	clock := &d.Clocks[d.Next]
 	c := s.Convention(clock.Due)
 	switch d.Class {
 	case hotline.DutyLineTest, hotline.DutyLineReply:
 		return false // these duties end when their only clock fires
 	case hotline.DutyLineAnswered, hotline.DutyLineHeard:
-		return !s.testsLine(c, d.Peer) || c.Terms.LineAlarm == 0
+		return !s.requiresLineTests(c, d.Peer) || c.Terms.LineAlarm == 0
 	case hotline.DutyWatchTest:
-		return !s.testsLine(c, d.Peer) || c.Terms.WatchTest == 0
+		return !s.requiresLineTests(c, d.Peer) || c.Terms.WatchTest == 0
 	case hotline.DutyContacts:
 		return c.Terms.Contacts == 0 || c.Observes(s.self)
 	case hotline.DutyAlert:
@@ -55,21 +55,21 @@ func (s *State) endedByAmendment(d *Duty) bool {
 		return clock.Permille >= hotline.Deadline && s.lacksCounterpart(d, clock.Due)
 	}
 	if awaitsPeer(d) { // keep waiting until the deadline, so that a missing answer is recorded
-		return (d.Overdue || d.Class.Provisional() && !s.takesPart(s.self, clock.Due)) &&
+		return (d.Overdue || d.Class.Provisional() && !s.isParticipant(s.self, clock.Due)) &&
 			s.lacksCounterpart(d, clock.Due)
 	}
 	return s.lacksCounterpart(d, clock.Due)
 }
 
-// replaceEnded drops a duty that an amendment ended and opens its replacement under the new version
-// of the convention. Like endedByAmendment, it may depend only on the clock's due time.
-func (r *run) replaceEnded(d *Duty) {
+// replaceAmendedDuty drops a duty that an amendment ended and opens its replacement under the new
+// version of the convention. Like isEndedByAmendment, it may depend only on the clock's due time.
+func (r *run) replaceAmendedDuty(d *Duty) {
 	then := &run{s: r.s, c: r.c, t: d.Clocks[d.Next].Due, res: r.res}
 	r.advanceWithoutEntry(then.t)
-	r.s.cancel(d)
+	r.s.cancelDuty(d)
 	switch d.Class {
 	case hotline.DutyLineAnswered, hotline.DutyLineHeard:
-		then.awaitLine(r.s.pairs[d.Peer], d.Class, hotline.ID{})
+		then.startLineAlarmTimer(r.s.pairs[d.Peer], d.Class, hotline.ID{})
 	case hotline.DutyWatchTest:
 		then.scheduleWatchTest(r.s.pairs[d.Peer])
 	case hotline.DutyContacts:
@@ -81,7 +81,7 @@ func (r *run) replaceEnded(d *Duty) {
 // still take part at t. A party that has left must not block a follow-up to the others (SPEC §4.4,
 // §4.21).
 func (s *State) sameAddressees(to []hotline.Party, what *Known, t hotline.Time) bool {
-	return slices.Equal(to, what.To) || slices.Equal(to, s.takingPart(what.To, t))
+	return slices.Equal(to, what.To) || slices.Equal(to, s.filterParticipants(what.To, t))
 }
 
 // earlierAddressees returns the addressees of the statement that a local retraction or ratification
@@ -90,15 +90,16 @@ func (s *State) earlierAddressees(h *hotline.Header) []hotline.Party {
 	if h.Kind != hotline.KindRetract && h.Kind != hotline.KindRatification {
 		return nil
 	}
-	if what := s.caseOf(h.Case).statement(*h.Re); what != nil {
+	if what := s.caseByID(h.Case).statement(*h.Re); what != nil {
 		return what.To
 	}
 	return nil
 }
 
-// endObsolete runs when a new version of the convention comes into force. It ends the duties whose
-// other side is gone and whose clocks have all fired. Those with a clock left end when it fires.
-func (r *run) endObsolete() {
+// endObsoleteDuties runs when a new version of the convention comes into force. It ends the duties
+// whose other side is gone and whose clocks have all fired. Those with a clock left end when it
+// fires.
+func (r *run) endObsoleteDuties() {
 	s := r.s
 	c := s.Convention(r.t)
 	if c == nil || c.Version <= s.amendedTo {
@@ -108,7 +109,7 @@ func (r *run) endObsolete() {
 	r.advanceWithoutEntry(min(r.t, c.ValidFrom))
 	for _, d := range s.OpenDuties() {
 		if d.Next == len(d.Clocks) && s.lacksCounterpart(d, r.t) {
-			s.cancel(d)
+			s.cancelDuty(d)
 		}
 	}
 }

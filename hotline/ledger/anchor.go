@@ -42,7 +42,7 @@ func (s *State) AtWork(t hotline.Time) bool {
 		return true
 	}
 	for _, c := range s.cases {
-		if c.keptByDuty() {
+		if c.hasDutyBlockingExpiry() {
 			return true
 		}
 	}

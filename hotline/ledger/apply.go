@@ -41,23 +41,23 @@ func (s *State) Apply(c *Command) *Result {
 
 func (r *run) apply() {
 	if r.c.Type == Genesis {
-		r.refuseIf(r.applyGenesis())
+		r.refuseOnError(r.applyGenesis())
 		return
 	}
 	if r.s.self == "" {
-		r.refuseIf(hotline.Refuse(hotline.CodeInternal, "the log has no genesis yet"))
+		r.refuseOnError(hotline.Refuse(hotline.CodeInternal, "the log has no genesis yet"))
 		return
 	}
 	if r.c.Time > hotline.LastTime {
-		r.refuseIf(hotline.Refuse(hotline.CodeMalformed, "time %d is after the year 9999: set the clock of this node",
+		r.refuseOnError(hotline.Refuse(hotline.CodeMalformed, "time %d is after the year 9999: set the clock of this node",
 			r.c.Time))
 		return
 	}
 	r.setTime()
-	r.fire()
-	r.s.forget(r.s.time)
-	r.refuseIf(r.dispatchCommand())
-	r.fire() // a duty that the command opened may have a rung that is due at once
+	r.fireDueClocks()
+	r.s.evictExpired(r.s.time)
+	r.refuseOnError(r.dispatchCommand())
+	r.fireDueClocks() // a duty that the command opened may have a rung that is due at once
 }
 
 func (r *run) dispatchCommand() error {
@@ -77,13 +77,13 @@ func (r *run) dispatchCommand() error {
 	case Document:
 		return r.applyDocument()
 	case Paged:
-		return r.applyPaged()
+		return r.applyPageCommand()
 	case Witness:
 		return r.applyWitness()
 	case Bring:
-		return r.applyBring()
+		return r.applyOfflineStatement()
 	case Hand:
-		return r.applyHand()
+		return r.applyEnvelopeHandover()
 	case Hit, Dismiss, Draft, Cosign, Suspend:
 		return r.applyToWorkingState()
 	}
@@ -91,7 +91,7 @@ func (r *run) dispatchCommand() error {
 		"command type %d is unknown to version %d of the rules: update this node", uint64(r.c.Type), r.s.rules)
 }
 
-func (r *run) refuseIf(err error) {
+func (r *run) refuseOnError(err error) {
 	if err == nil {
 		return
 	}
@@ -113,7 +113,7 @@ func (r *run) setTime() {
 	if r.t <= limit {
 		return
 	}
-	if s.quorumConfirms(r.c.Readings, r.t) {
+	if s.quorumConfirmsTime(r.c.Readings, r.t) {
 		r.clock = true
 		return
 	}
@@ -121,9 +121,9 @@ func (r *run) setTime() {
 	r.unproven = true
 }
 
-// quorumConfirms reports whether the clock readings of a quorum of voters are within MaxClockSkew
-// of t.
-func (s *State) quorumConfirms(readings []hotline.Reading, t hotline.Time) bool {
+// quorumConfirmsTime reports whether the clock readings of a quorum of voters are within
+// MaxClockSkew of t.
+func (s *State) quorumConfirmsTime(readings []hotline.Reading, t hotline.Time) bool {
 	if (&hotline.Clock{Readings: readings}).Validate() != nil {
 		return false // invalid readings could not be logged
 	}
@@ -186,7 +186,7 @@ func (r *run) append(t hotline.EntryType, scope hotline.Scope, cause hotline.Cau
 		r.made = append(r.made, made{r.newest, content})
 		return index
 	}
-	r.newest.Salt = r.salt(index)
+	r.newest.Salt = r.deriveSalt(index)
 	b, err := hotline.EncodeEntry(t, r.t, r.newest.Salt, scope, cause, content)
 	if err != nil {
 		// Sizes are checked before this point (for statements, in checkOutbox), so an encoding
@@ -200,9 +200,9 @@ func (r *run) append(t hotline.EntryType, scope hotline.Scope, cause hotline.Cau
 	return index
 }
 
-// salt derives an entry's salt by HMAC from the command's seed, which is never logged. The salt
-// keeps a leaf hash from revealing anything about its leaf.
-func (r *run) salt(index uint64) (salt [16]byte) {
+// deriveSalt derives an entry's salt by HMAC from the command's seed, which is never logged. The
+// salt keeps a leaf hash from revealing anything about its leaf.
+func (r *run) deriveSalt(index uint64) (salt [16]byte) {
 	m := hmac.New(sha256.New, r.c.Seed)
 	var b [8]byte
 	binary.BigEndian.PutUint64(b[:], index)
@@ -222,7 +222,7 @@ func (r *run) setResultEntry(id hotline.ID, index uint64) {
 	}
 }
 
-func (r *run) effect(e Effect) { r.res.Effects = append(r.res.Effects, e) }
+func (r *run) addEffect(e Effect) { r.res.Effects = append(r.res.Effects, e) }
 
 func (r *run) applyGenesis() error {
 	s, g := r.s, r.c.Genesis

@@ -40,15 +40,15 @@ func compareAsks(a, b *Ask) int {
 	return cmp.Or(cmp.Compare(a.Cause, b.Cause), cmp.Compare(a.Kind, b.Kind))
 }
 
-// ask requests that the group sign a statement.
-func (r *run) ask(a *Ask) {
+// requestGroupStatement requests that the group sign a statement.
+func (r *run) requestGroupStatement(a *Ask) {
 	if a.Kind == hotline.KindLineTest || a.Kind == hotline.KindWatchTest {
-		r.supersedeTestAsk(a)
+		r.closePreviousTestAsk(a)
 	}
 	r.s.addAsk(a)
 	now := a.clone()
-	now.To = r.s.addressees(a, r.t)
-	r.effect(Effect{Type: Compose, Kind: a.Kind, ID: a.Re, Index: a.Cause, Case: a.Case, Time: r.t,
+	now.To = r.s.askAddressees(a, r.t)
+	r.addEffect(Effect{Type: Compose, Kind: a.Kind, ID: a.Re, Index: a.Cause, Case: a.Case, Time: r.t,
 		Precedence: a.Precedence, Status: a.Status, Ask: now})
 }
 
@@ -58,9 +58,9 @@ func (a *Ask) clone() *Ask {
 	return &c
 }
 
-// supersedeTestAsk closes the ask for the previous test when the next one is due. A leader may be
-// about to submit the old test, so the ask is remembered for a while, like an answered one.
-func (r *run) supersedeTestAsk(next *Ask) {
+// closePreviousTestAsk closes the ask for the previous test when the next one is due. A leader may
+// be about to submit the old test, so the ask is remembered for a while, like an answered one.
+func (r *run) closePreviousTestAsk(next *Ask) {
 	s := r.s
 	for key, a := range s.openAsks {
 		if a.Kind == next.Kind && a.To[0] == next.To[0] {
@@ -135,7 +135,7 @@ func (s *State) Asks(t hotline.Time) []*Ask {
 	room := map[roomKey]int{}
 	var now []*Ask
 	for _, a := range slices.SortedFunc(maps.Values(s.openAsks), compareAsks) {
-		if c := s.resolveAsk(a, t); c != nil && s.reserveRoom(room, c) {
+		if c := s.resolveAsk(a, t); c != nil && s.reserveOutboxSlots(room, c) {
 			now = append(now, c)
 		}
 	}
@@ -149,7 +149,7 @@ func (s *State) Ask(cause uint64, kind hotline.Kind, t hotline.Time) *Ask {
 	if a != nil {
 		a = s.resolveAsk(a, t)
 	}
-	if a == nil || !s.reserveRoom(map[roomKey]int{}, a) {
+	if a == nil || !s.reserveOutboxSlots(map[roomKey]int{}, a) {
 		return nil
 	}
 	return a
@@ -160,8 +160,8 @@ func (s *State) Ask(cause uint64, kind hotline.Kind, t hotline.Time) *Ask {
 // become an observer (SPEC §6.8).
 func (s *State) resolveAsk(a *Ask, t hotline.Time) *Ask {
 	now := a.clone()
-	now.To = s.addressees(a, t)
-	gone := len(s.takingPart(now.To, t)) < len(now.To)
+	now.To = s.askAddressees(a, t)
+	gone := len(s.filterParticipants(now.To, t)) < len(now.To)
 	if s.Convention(t).Observes(s.self) || gone || len(a.To) > 0 && len(now.To) == 0 {
 		return nil
 	}
@@ -176,9 +176,9 @@ type roomKey struct {
 	answers bool
 }
 
-// reserveRoom takes outbox slots for an ask from room, the count of free slots, and reports whether
-// there were enough.
-func (s *State) reserveRoom(room map[roomKey]int, a *Ask) bool {
+// reserveOutboxSlots takes outbox slots for an ask from room, the count of free slots, and reports
+// whether there were enough.
+func (s *State) reserveOutboxSlots(room map[roomKey]int, a *Ask) bool {
 	if a.Kind == hotline.KindAutomaticAlert {
 		return true
 	}
@@ -189,7 +189,7 @@ func (s *State) reserveRoom(room map[roomKey]int, a *Ask) bool {
 		}
 		for _, key := range keys {
 			if _, ok := room[key]; !ok {
-				room[key] = s.roomOf(key)
+				room[key] = s.freeOutboxSlots(key)
 			}
 			if room[key] <= 0 {
 				return false
@@ -202,64 +202,64 @@ func (s *State) reserveRoom(room map[roomKey]int, a *Ask) bool {
 	return true
 }
 
-func (s *State) roomOf(key roomKey) int {
+func (s *State) freeOutboxSlots(key roomKey) int {
 	pair := s.pairs[key.peer]
 	switch {
 	case pair == nil:
 		return key.limit
 	case key.answers:
-		return pair.answerRoom()
+		return pair.answerSlotsLeft()
 	}
-	return pair.room(key.limit)
+	return pair.outboxSlotsLeft(key.limit)
 }
 
-// addressees returns the addressees of an ask at t. An automatic alert is meant for every party not
-// yet alerted, but goes only to those that take part at t: a party that has left does not block it,
-// and one that came back gets it (SPEC §4.8, §6.8).
-func (s *State) addressees(a *Ask, t hotline.Time) []hotline.Party {
+// askAddressees returns the addressees of an ask at t. An automatic alert is meant for every party
+// not yet alerted, but goes only to those that take part at t: a party that has left does not block
+// it, and one that came back gets it (SPEC §4.8, §6.8).
+func (s *State) askAddressees(a *Ask, t hotline.Time) []hotline.Party {
 	if a.Kind == hotline.KindAutomaticAlert {
-		return s.takingPart(a.To, t)
+		return s.filterParticipants(a.To, t)
 	}
 	return a.To
 }
 
-// takingPart filters list to the parties that take part at t. It returns none if this party itself
-// does not (SPEC §6.3 rule 12).
-func (s *State) takingPart(list []hotline.Party, t hotline.Time) []hotline.Party {
-	if !s.takesPart(s.self, t) {
+// filterParticipants filters list to the parties that take part at t. It returns none if this party
+// itself does not (SPEC §6.3 rule 12).
+func (s *State) filterParticipants(list []hotline.Party, t hotline.Time) []hotline.Party {
+	if !s.isParticipant(s.self, t) {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(list), func(p hotline.Party) bool { return !s.takesPart(p, t) })
+	return slices.DeleteFunc(slices.Clone(list), func(p hotline.Party) bool { return !s.isParticipant(p, t) })
 }
 
-// askAutomaticAlert requests an automatic alert when a case that an officer signed as NOTIFIABLE
-// misses its deadline to alert. If the terms or a reservation rule out automatic alerts, only the
-// missed deadline is recorded.
-func (r *run) askAutomaticAlert(d *Duty, index uint64) {
+// requestAutomaticAlert requests an automatic alert when a case that an officer signed as
+// NOTIFIABLE misses its deadline to alert. If the terms or a reservation rule out automatic alerts,
+// only the missed deadline is recorded.
+func (r *run) requestAutomaticAlert(d *Duty, index uint64) {
 	s := r.s
-	k := s.caseOf(d.Case)
+	k := s.caseByID(d.Case)
 	c := s.Convention(r.t)
 	if k == nil || !c.Terms.Automatic || c.Reserves(s.self, hotline.ReserveAutomaticAlert) {
 		return
 	}
-	n := k.notifiableByID(d.Subject)
+	n := k.findNotifiableAssessment(d.Subject)
 	a := &Ask{Kind: hotline.KindAutomaticAlert, Cause: index, Case: d.Case, Re: d.Subject, To: slices.Clone(n.Untold),
 		Status: d.Status, Precedence: d.Precedence, Due: d.Deadline, Source: n.AssessedAt}
-	if len(s.addressees(a, r.t)) == 0 {
+	if len(s.askAddressees(a, r.t)) == 0 {
 		s.addAsk(a) // a party may come back while the duty is open
 		return
 	}
-	r.ask(a)
+	r.requestGroupStatement(a)
 }
 
-// localGroupStatement checks a statement signed by our group against the ask that requested it.
-func (r *run) localGroupStatement(st *hotline.Statement) (func(uint64), error) {
+// handleGroupStatement checks a statement signed by our group against the ask that requested it.
+func (r *run) handleGroupStatement(st *hotline.Statement) (func(uint64), error) {
 	s, h := r.s, &st.Header
 	switch h.Kind {
 	case hotline.KindService, hotline.KindPassedOn:
 		return nil, nil
 	case hotline.KindUnreadable:
-		return r.localUnreadable(st)
+		return r.handleLocalUnreadableNotice(st)
 	}
 	a := s.asks[askKey{h.Cause - 1, h.Kind}]
 	switch {
@@ -267,7 +267,7 @@ func (r *run) localGroupStatement(st *hotline.Statement) (func(uint64), error) {
 		return nil, hotline.Refuse(hotline.CodeNotOwed, "entry %d asks for no %s", h.Cause-1, h.Kind)
 	case a.Answered != 0:
 		return nil, hotline.Refuse(hotline.CodeDuplicate, "entry %d already holds this statement", a.Answered-1)
-	case !slices.Equal(s.addressees(a, r.t), h.To) || a.Status != h.Status || a.Precedence != h.Precedence ||
+	case !slices.Equal(s.askAddressees(a, r.t), h.To) || a.Status != h.Status || a.Precedence != h.Precedence ||
 		a.Reason != h.Reason || a.Seat != h.Seats:
 		return nil, hotline.Refuse(hotline.CodeHeader, "the %s differs from the one that entry %d asks for",
 			h.Kind, a.Cause)
@@ -281,10 +281,10 @@ func (r *run) localGroupStatement(st *hotline.Statement) (func(uint64), error) {
 			return nil, err
 		}
 	}
-	return func(index uint64) { r.markAnswered(a, st, index) }, nil
+	return func(index uint64) { r.markAskAnswered(a, st, index) }, nil
 }
 
-func (r *run) markAnswered(a *Ask, st *hotline.Statement, index uint64) {
+func (r *run) markAskAnswered(a *Ask, st *hotline.Statement, index uint64) {
 	s := r.s
 	key := askKey{a.Cause, a.Kind}
 	s.closeAsk(a)
@@ -295,26 +295,26 @@ func (r *run) markAnswered(a *Ask, st *hotline.Statement, index uint64) {
 	s.closedAsks = append(s.closedAsks, key)
 	switch a.Kind {
 	case hotline.KindAutomaticAlert:
-		if k := s.caseOf(a.Case); k != nil {
+		if k := s.caseByID(a.Case); k != nil {
 			r.markAlerted(k, st.Header.To)
 			for _, p := range st.Header.To {
-				r.startReports(s.toPeer(k, p), st)
+				r.openReportDuties(s.relationToPeer(k, p), st)
 			}
 		}
 	case hotline.KindLineTest:
 		peer := a.To[0]
 		s.pairs[peer].Asked = r.t
 		c := s.Convention(r.t)
-		s.open(&Duty{Class: hotline.DutyLineReply, Subject: st.ID, Peer: peer, Status: a.Status,
+		s.openDuty(&Duty{Class: hotline.DutyLineReply, Subject: st.ID, Peer: peer, Status: a.Status,
 			Precedence: a.Precedence,
-			Opened:     r.t, Deadline: r.t + hotline.Time(c.Terms.LineReply)}, oneClock("technician", nil))
+			Opened:     r.t, Deadline: r.t + hotline.Time(c.Terms.LineReply)}, deadlineOnlyLadder("technician", nil))
 	}
 }
 
-// localUnreadable handles our notice that the body of a peer's statement cannot be decrypted. Only
-// the leader can detect this, so there is no ask. The notice must refer to a statement that we
-// accepted from its addressee.
-func (r *run) localUnreadable(st *hotline.Statement) (func(uint64), error) {
+// handleLocalUnreadableNotice handles our notice that the body of a peer's statement cannot be
+// decrypted. Only the leader can detect this, so there is no ask. The notice must refer to a
+// statement that we accepted from its addressee.
+func (r *run) handleLocalUnreadableNotice(st *hotline.Statement) (func(uint64), error) {
 	s, h := r.s, &st.Header
 	key := askKey{h.Cause - 1, h.Kind}
 	if a := s.asks[key]; a != nil && a.Until >= r.t {
@@ -325,7 +325,7 @@ func (r *run) localUnreadable(st *hotline.Statement) (func(uint64), error) {
 			"the notice of an unreadable body needs one addressee, the sender")
 	}
 	index, ok := uint64(0), false
-	if k := s.caseOf(h.Case); k != nil {
+	if k := s.caseByID(h.Case); k != nil {
 		if e := k.statement(*h.Re); e != nil && e.From == h.To[0] {
 			index, ok = e.Index, true
 		}

@@ -18,14 +18,14 @@ type Naming struct {
 	Untold     []hotline.Party // parties that the assessment names and that are not yet alerted
 }
 
-// notifiable returns the NOTIFIABLE assessments of the case, oldest first, each with the parties
-// still to alert.
-func (c *Case) notifiable() []Naming {
+// notifiableAssessments returns the NOTIFIABLE assessments of the case, oldest first, each with the
+// parties still to alert.
+func (c *Case) notifiableAssessments() []Naming {
 	return append(slices.Clone(c.Earlier), Naming{c.Assessment, c.AssessedAt, c.Untold})
 }
 
-// notifiableByID returns the case's assessment with this id.
-func (c *Case) notifiableByID(assessment hotline.ID) Naming {
+// findNotifiableAssessment returns the case's assessment with this id.
+func (c *Case) findNotifiableAssessment(assessment hotline.ID) Naming {
 	for _, n := range c.Earlier {
 		if n.Assessment == assessment {
 			return n
@@ -34,8 +34,8 @@ func (c *Case) notifiableByID(assessment hotline.ID) Naming {
 	return Naming{c.Assessment, c.AssessedAt, c.Untold}
 }
 
-// setUntold replaces the parties still to alert for element i of c.notifiable().
-func (c *Case) setUntold(i int, untold []hotline.Party) {
+// setPartiesToAlert replaces the parties still to alert for element i of c.notifiable().
+func (c *Case) setPartiesToAlert(i int, untold []hotline.Party) {
 	if i < len(c.Earlier) {
 		c.Earlier[i].Untold = untold
 	} else {
@@ -45,17 +45,17 @@ func (c *Case) setUntold(i int, untold []hotline.Party) {
 
 // alertDuty returns the open duty to alert after an assessment, or nil.
 func (c *Case) alertDuty(assessment hotline.ID) *Duty {
-	return find(c.Duties, hotline.DutyAlert, assessment, "")
+	return findDuty(c.Duties, hotline.DutyAlert, assessment, "")
 }
 
-// localAssessment handles our assessment, which discharges the duty to assess. NOTIFIABLE opens the
-// duty to alert, due no later than AlertCap after the detection was adopted.
+// handleLocalAssessment handles our assessment, which discharges the duty to assess. NOTIFIABLE
+// opens the duty to alert, due no later than AlertCap after the detection was adopted.
 //
 // A case may be reassessed after BELOW-THRESHOLD, or once every alert was retracted. If parties are
 // still waiting for an alert then, the verdict must be BELOW-THRESHOLD, which ends the duty to
 // alert where every party can see it (SPEC §6.9). Under suite 2 an assessment may also name further
 // parties.
-func (r *run) localAssessment(st *hotline.Statement, k *Case) (func(uint64), error) {
+func (r *run) handleLocalAssessment(st *hotline.Statement, k *Case) (func(uint64), error) {
 	s, h := r.s, &st.Header
 	switch {
 	case k.ID.Party != s.self:
@@ -70,14 +70,14 @@ func (r *run) localAssessment(st *hotline.Statement, k *Case) (func(uint64), err
 		return nil, hotline.Refuse(hotline.CodeHeader, "verdict %d is unknown: choose NOTIFIABLE or BELOW-THRESHOLD",
 			h.Verdict)
 	}
-	if err := s.mayAssess(k, h); err != nil {
+	if err := s.checkAssessmentAllowed(k, h); err != nil {
 		return nil, err
 	}
 	if err := s.checkVerdict(h); err != nil {
 		return nil, err
 	}
 	return func(index uint64) {
-		r.discharge(hotline.DutyAssess, k.Duties, k.ID.ID, "")
+		r.findAndDischargeDuty(hotline.DutyAssess, k.Duties, k.ID.ID, "")
 		if h.Verdict == hotline.BelowThreshold {
 			r.endAlertDuties(k)
 		} else if k.alertDuty(k.Assessment) != nil {
@@ -85,30 +85,30 @@ func (r *run) localAssessment(st *hotline.Statement, k *Case) (func(uint64), err
 		}
 		k.Assessment, k.AssessedAt, k.Assessed, k.Precedence = st.ID, index, r.t, h.Precedence
 		if h.Verdict == hotline.BelowThreshold {
-			s.touch(k, r.t)
+			s.markCaseChanged(k, r.t)
 			return
 		}
-		if k.Untold = slices.Clone(h.Notify); len(k.Earlier) == 0 && !k.hasStandingAlert(s.self) {
+		if k.Untold = slices.Clone(h.Notify); len(k.Earlier) == 0 && !k.hasUnretractedAlert(s.self) {
 			k.Stage = NotifiableCase
 		}
 		terms := &s.Convention(r.t).Terms
 		deadline := min(r.t+hotline.Time(terms.Alert.At(h.Precedence)), k.Opened+hotline.Time(terms.AlertCap))
 		id := k.ID
-		s.openWithLadder(&Duty{Class: hotline.DutyAlert, Subject: st.ID, Case: &id, Status: h.Status, Precedence: h.Precedence,
+		s.openDutyWithLadder(&Duty{Class: hotline.DutyAlert, Subject: st.ID, Case: &id, Status: h.Status, Precedence: h.Precedence,
 			Opened: r.t, Deadline: deadline})
 	}, nil
 }
 
-// mayAssess refuses an assessment that the stage of its case does not permit.
-func (s *State) mayAssess(k *Case, h *hotline.Header) error {
-	further := s.mayNameFurther(k, h)
-	named := s.alreadyNamed(k, h)
+// checkAssessmentAllowed refuses an assessment that the stage of its case does not permit.
+func (s *State) checkAssessmentAllowed(k *Case, h *hotline.Header) error {
+	further := s.mayAddPartiesToNotify(k, h)
+	named := s.partiesAlreadyNamed(k, h)
 	if further && len(named) == 0 {
 		return nil
 	}
 	waits := h.Verdict == hotline.Notifiable && k.alertDuty(k.Assessment) != nil
 	late := k.Stage != Detected && k.Stage != BelowThreshold && k.Stage != Retracted &&
-		(k.Stage != Tendered || k.hasStandingAlert(s.self))
+		(k.Stage != Tendered || k.hasUnretractedAlert(s.self))
 	switch {
 	case (waits || late) && further:
 		return hotline.Refuse(hotline.CodeNotOwed,
@@ -123,38 +123,38 @@ func (s *State) mayAssess(k *Case, h *hotline.Header) error {
 	return nil
 }
 
-// mayNameFurther reports whether an assessment may add parties to notify at any stage of the case,
-// as suite 2 permits.
-func (s *State) mayNameFurther(k *Case, h *hotline.Header) bool {
+// mayAddPartiesToNotify reports whether an assessment may add parties to notify at any stage of the
+// case, as suite 2 permits.
+func (s *State) mayAddPartiesToNotify(k *Case, h *hotline.Header) bool {
 	return h.Verdict == hotline.Notifiable && k.Stage != Opened && h.ConventionVersion <= uint64(len(s.conventions)) &&
 		s.conventions[h.ConventionVersion-1].Suite >= hotline.Suite2
 }
 
-// alreadyNamed returns those parties of an assessment that were already alerted in the case or are
-// waiting for an alert. A projection considers only the visible parties.
-func (s *State) alreadyNamed(k *Case, h *hotline.Header) (list []hotline.Party) {
+// partiesAlreadyNamed returns those parties of an assessment that were already alerted in the case
+// or are waiting for an alert. A projection considers only the visible parties.
+func (s *State) partiesAlreadyNamed(k *Case, h *hotline.Header) (list []hotline.Party) {
 	for _, p := range h.Notify {
-		waits := slices.ContainsFunc(k.notifiable(), func(n Naming) bool {
+		waits := slices.ContainsFunc(k.notifiableAssessments(), func(n Naming) bool {
 			return slices.Contains(n.Untold, p) && k.alertDuty(n.Assessment) != nil
 		})
-		if s.shows(p) && (waits || k.standingAlert(s.self, p) != nil) {
+		if s.shows(p) && (waits || k.unretractedAlert(s.self, p) != nil) {
 			list = append(list, p)
 		}
 	}
 	return list
 }
 
-// namesFurther reports whether an assessment names only new parties, neither alerted nor waiting
-// for an alert, and is allowed to.
-func (s *State) namesFurther(k *Case, h *hotline.Header) bool {
-	return s.mayNameFurther(k, h) && len(s.alreadyNamed(k, h)) == 0
+// namesOnlyNewParties reports whether an assessment names only new parties, neither alerted nor
+// waiting for an alert, and is allowed to.
+func (s *State) namesOnlyNewParties(k *Case, h *hotline.Header) bool {
+	return s.mayAddPartiesToNotify(k, h) && len(s.partiesAlreadyNamed(k, h)) == 0
 }
 
 // endAlertDuties ends every duty to alert in a case that was assessed as below the threshold.
 func (r *run) endAlertDuties(k *Case) {
-	for _, n := range k.notifiable() {
+	for _, n := range k.notifiableAssessments() {
 		if d := k.alertDuty(n.Assessment); d != nil {
-			r.withdraw(d)
+			r.withdrawDuty(d)
 		}
 	}
 	k.Stage, k.Untold, k.Earlier = BelowThreshold, nil, nil
@@ -195,9 +195,9 @@ func (s *State) checkVerdict(h *hotline.Header) error {
 // alert that is now complete.
 func (r *run) markAlerted(k *Case, to []hotline.Party) {
 	k.Stage = Tendered
-	for i, n := range k.notifiable() {
+	for i, n := range k.notifiableAssessments() {
 		n.Untold = slices.DeleteFunc(n.Untold, func(p hotline.Party) bool { return slices.Contains(to, p) })
-		k.setUntold(i, n.Untold)
+		k.setPartiesToAlert(i, n.Untold)
 		r.dischargeIfAllAlerted(k, n)
 	}
 	k.Earlier = slices.DeleteFunc(k.Earlier, func(n Naming) bool { return k.alertDuty(n.Assessment) == nil })
@@ -208,13 +208,13 @@ func (r *run) markAlerted(k *Case, to []hotline.Party) {
 func (r *run) dischargeIfAllAlerted(k *Case, n Naming) {
 	left := n.Untold
 	if d := k.alertDuty(n.Assessment); d != nil && d.Overdue {
-		left = r.s.takingPart(left, r.t)
+		left = r.s.filterParticipants(left, r.t)
 	}
 	if len(left) > 0 {
 		r.narrowAutomaticAlert(n)
 		return
 	}
-	r.discharge(hotline.DutyAlert, k.Duties, n.Assessment, "")
+	r.findAndDischargeDuty(hotline.DutyAlert, k.Duties, n.Assessment, "")
 	r.s.dropAsksAbout(hotline.KindAutomaticAlert, n.Assessment)
 }
 
@@ -224,7 +224,7 @@ func (r *run) narrowAutomaticAlert(n Naming) {
 	for _, a := range r.s.openAsks { // at most one matches: an assessment has one deadline
 		if a.Kind == hotline.KindAutomaticAlert && a.Re == n.Assessment && !slices.Equal(a.To, n.Untold) {
 			a.To = slices.Clone(n.Untold)
-			r.ask(a)
+			r.requestGroupStatement(a)
 		}
 	}
 }

@@ -5,8 +5,9 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// revokedSince reports whether the newest directory no longer allows one of the authors to sign.
-func revokedSince(st *hotline.Statement, newest *hotline.SignedDirectory) bool {
+// hasRevokedAuthor reports whether the newest directory no longer allows one of the authors to
+// sign.
+func hasRevokedAuthor(st *hotline.Statement, newest *hotline.SignedDirectory) bool {
 	if st.Header.Kind.Rules().Class == hotline.ByGroup {
 		return st.Header.Authors[0] != newest.ServiceID()
 	}

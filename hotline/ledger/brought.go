@@ -14,10 +14,10 @@ func (s *State) KeepsLog(p hotline.Party) bool {
 	return d == nil || d.KeepsLog()
 }
 
-// applyBring handles a statement from a party without a log. It has no sequence number or tender,
-// so duplicates are detected by id. A refusal makes no entry, and the same envelope may be
-// submitted again.
-func (r *run) applyBring() error {
+// applyOfflineStatement handles a statement from a party without a log. It has no sequence number
+// or tender, so duplicates are detected by id. A refusal makes no entry, and the same envelope may
+// be submitted again.
+func (r *run) applyOfflineStatement() error {
 	s := r.s
 	st, err := r.c.ParseStatement()
 	if err != nil {
@@ -43,14 +43,14 @@ func (r *run) applyBring() error {
 	}
 	judgedBy := &hotline.SenderEntry{Time: r.t,
 		Sent: hotline.Sent{Directory: s.Directory(h.From).Number, Convention: s.Convention(r.t).Version}}
-	then, err := r.accept(st, judgedBy)
+	then, err := r.checkPeerStatement(st, judgedBy)
 	if err != nil {
 		return err
 	}
 	b := &hotline.Brought{Statement: st.Raw, By: r.c.By, Directory: judgedBy.Sent.Directory,
 		Convention: judgedBy.Sent.Convention,
 		// envelopes take hours, so only a time in the future counts as skew
-		Marks: r.marks(max(h.Issued, r.t), r.t)}
+		Marks: r.entryMarks(max(h.Issued, r.t), r.t)}
 	if err := b.Validate(); err != nil {
 		return err
 	}
@@ -58,7 +58,7 @@ func (r *run) applyBring() error {
 	r.setResultEntry(st.ID, index)
 	pair.Seen.add(st.ID, index, r.t, max(r.t, h.Issued)+settledMemory)
 	then(index)
-	r.effect(Effect{Type: Received, Peer: h.From, ID: st.ID, Kind: h.Kind, Index: index,
+	r.addEffect(Effect{Type: Received, Peer: h.From, ID: st.ID, Kind: h.Kind, Index: index,
 		Precedence: h.Precedence, Status: h.Status, Time: r.t, Case: st.InCase()})
 	return nil
 }
@@ -79,9 +79,9 @@ func (s *State) checkBrought(st *hotline.Statement) error {
 	return s.checkAddressedToUs(st)
 }
 
-// applyHand records that a local statement was dispatched to a party without a log. This entry
-// substitutes for the receipt.
-func (r *run) applyHand() error {
+// applyEnvelopeHandover records that a local statement was dispatched to a party without a log.
+// This entry substitutes for the receipt.
+func (r *run) applyEnvelopeHandover() error {
 	s, x := r.s, r.c.Handed
 	if x == nil {
 		return hotline.Refuse(hotline.CodeMalformed, "the command names no statement")
@@ -89,7 +89,7 @@ func (r *run) applyHand() error {
 	if err := x.Validate(); err != nil {
 		return err
 	}
-	o := s.sentTo(x.To, x.Statement)
+	o := s.findDelivery(x.To, x.Statement)
 	switch {
 	case s.KeepsLog(x.To):
 		return hotline.Refuse(hotline.CodeWrongAddressee, "%s keeps a log: only its receipt ends a delivery", x.To)
@@ -99,7 +99,7 @@ func (r *run) applyHand() error {
 		return hotline.Refuse(hotline.CodeReference, "the statement is at entry %d, not %d", o.Index, x.Index)
 	}
 	r.add(hotline.EntryHanded, lineScope(s.self, x.To, o.Case), hotline.Outside, x)
-	r.discharge(hotline.DutyDeliver, s.Duties(o.Case, x.To), o.ID, x.To)
+	r.findAndDischargeDuty(hotline.DutyDeliver, s.Duties(o.Case, x.To), o.ID, x.To)
 	r.markDelivered(o, x.To, ToldHanded, hotline.Routine)
 	return nil
 }

@@ -13,7 +13,7 @@ type partyState struct {
 	Confirmed hotline.Time // when the contact data was last checked, according to our directory
 }
 
-func (h *partyState) owner() owner { return owner{"~", &h.NextClock, &h.Duties} }
+func (h *partyState) dutyOwner() owner { return owner{"~", &h.NextClock, &h.Duties} }
 
 // PartyDuties returns the open duties of this party that concern no peer and no case.
 func (s *State) PartyDuties() []*Duty { return slices.Clone(s.partyDuties.Duties) }
@@ -29,7 +29,7 @@ func (r *run) scheduleContactCheck() {
 	knows := func(c *hotline.SignedConvention) bool {
 		return c.Terms.Contacts != 0 && !c.Observes(s.self) && !c.Advises(s.self)
 	}
-	c, at := r.versionWith(knows)
+	c, at := r.findConventionVersion(knows)
 	d := s.Directory(s.self)
 	if c == nil || d == nil {
 		return
@@ -42,15 +42,15 @@ func (r *run) scheduleContactCheck() {
 	}
 	from, term := at, hotline.Time(c.Terms.Contacts)
 	if s.partyDuties.Confirmed = d.Confirmed; d.Confirmed != 0 {
-		from = max(d.Confirmed, s.knownSince(at, knows)-term)
+		from = max(d.Confirmed, s.supportedSince(at, knows)-term)
 	}
-	targets := s.onDuty(hotline.Authority)
+	targets := s.officersOnDuty(hotline.Authority)
 	rungs := []hotline.Rung{{Permille: 900, Office: "contacts", Targets: targets},
 		{Permille: hotline.Deadline, Office: "contacts", Targets: targets, Repeat: contactRepeat}}
 	if from+term*900/hotline.Deadline < at {
 		rungs = rungs[1:]
 	}
-	s.open(&Duty{Class: hotline.DutyContacts, Status: hotline.Actual, Precedence: hotline.Routine,
+	s.openDuty(&Duty{Class: hotline.DutyContacts, Status: hotline.Actual, Precedence: hotline.Routine,
 		Opened: from, Deadline: from + term}, rungs)
 }
 

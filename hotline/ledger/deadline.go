@@ -76,7 +76,7 @@ func (h *clockHeap) Pop() any {
 func (s *State) NextDeadline() (hotline.Time, bool) {
 	for s.heap.Len() > 0 {
 		top := s.heap[0]
-		if top.live() {
+		if top.isPending() {
 			return top.due, true
 		}
 		heap.Pop(&s.heap)
@@ -84,9 +84,9 @@ func (s *State) NextDeadline() (hotline.Time, bool) {
 	return 0, false
 }
 
-// live reports whether c is the next clock to fire for a duty that is still open. Stale clocks stay
-// in the heap and are discarded when they reach the top.
-func (c *clockRef) live() bool {
+// isPending reports whether c is the next clock to fire for a duty that is still open. Stale clocks
+// stay in the heap and are discarded when they reach the top.
+func (c *clockRef) isPending() bool {
 	return !c.duty.done && c.duty.Next < len(c.duty.Clocks) && c.duty.Clocks[c.duty.Next].Number == c.number
 }
 
@@ -97,39 +97,39 @@ type owner struct {
 	duties *[]*Duty
 }
 
-func (c *Case) owner() owner { return owner{c.ID.Key(), &c.NextClock, &c.Duties} }
-func (p *Pair) owner() owner { return owner{"~" + string(p.Peer), &p.NextClock, &p.Duties} }
+func (c *Case) dutyOwner() owner { return owner{c.ID.Key(), &c.NextClock, &c.Duties} }
+func (p *Pair) dutyOwner() owner { return owner{"~" + string(p.Peer), &p.NextClock, &p.Duties} }
 
-func (s *State) ownerOf(d *Duty) owner {
+func (s *State) dutyOwnerOf(d *Duty) owner {
 	if d.Case == nil && d.Peer == "" {
-		return s.partyDuties.owner()
+		return s.partyDuties.dutyOwner()
 	}
 	if d.Case != nil {
-		return s.cases[d.Case.Key()].owner()
+		return s.cases[d.Case.Key()].dutyOwner()
 	}
-	return s.pairs[d.Peer].owner()
+	return s.pairs[d.Peer].dutyOwner()
 }
 
-// openWithLadder opens a duty that escalates along its ladder.
-func (s *State) openWithLadder(d *Duty) { s.open(d, s.rungsFor(d)) }
+// openDutyWithLadder opens a duty that escalates along its ladder.
+func (s *State) openDutyWithLadder(d *Duty) { s.openDuty(d, s.rungsForDuty(d)) }
 
-// open starts a duty with these rungs.
-func (s *State) open(d *Duty, rungs []hotline.Rung) {
+// openDuty starts a duty with these rungs.
+func (s *State) openDuty(d *Duty, rungs []hotline.Rung) {
 	if !s.showsDuty(d) {
 		return
 	}
 	s.addClocks(d, rungs, 0)
-	o := s.ownerOf(d)
+	o := s.dutyOwnerOf(d)
 	*o.duties = append(*o.duties, d)
 	s.trackDuty(d, o.key)
-	s.noteChange(d, DutyOpened)
+	s.recordDutyChange(d, DutyOpened)
 }
 
 // addClocks adds a clock for each rung that is due later than after. It skips rungs that were due
 // before the duty opened, so that no reminder is in the past. Only the deadline may be in the past
 // (for an alert limited by AlertCap), and then fires at once.
 func (s *State) addClocks(d *Duty, rungs []hotline.Rung, after hotline.Time) {
-	o := s.ownerOf(d)
+	o := s.dutyOwnerOf(d)
 	term := d.Deadline - d.Opened
 	for _, r := range rungs {
 		due := d.Opened + hotline.Time(int64(term)*int64(r.Permille)/hotline.Deadline)
@@ -159,19 +159,19 @@ func (s *State) trackDuty(d *Duty, key string) {
 	s.queueClocks(d, key)
 }
 
-// drop ends a duty without a result: none of its clocks fires any more.
-func (s *State) drop(d *Duty) { s.end(d, DutyDropped) }
+// dropDuty ends a duty without a result: none of its clocks fires any more.
+func (s *State) dropDuty(d *Duty) { s.end(d, DutyDropped) }
 
-// cancel drops an obsolete duty and its open asks. It queues the case for expiry again, because no
-// further statement may arrive to do so.
-func (s *State) cancel(d *Duty) {
-	s.cancelAs(d, DutyDropped)
+// cancelDuty drops an obsolete duty and its open asks. It queues the case for expiry again, because
+// no further statement may arrive to do so.
+func (s *State) cancelDuty(d *Duty) {
+	s.cancelDutyAs(d, DutyDropped)
 	if d.Case != nil {
 		s.expiring = append(s.expiring, expiringCase{d.Case.Key(), s.time + settledMemory})
 	}
 }
 
-func (s *State) cancelAs(d *Duty, how TurnType) {
+func (s *State) cancelDutyAs(d *Duty, how TurnType) {
 	s.end(d, how)
 	switch d.Class {
 	case hotline.DutyAlert:
@@ -191,14 +191,14 @@ func (s *State) end(d *Duty, how TurnType) {
 	if d.Class == hotline.DutyAcknowledge {
 		s.unacknowledged[d.Peer]--
 	}
-	s.endPages(d)
-	o := s.ownerOf(d)
+	s.stopPaging(d)
+	o := s.dutyOwnerOf(d)
 	*o.duties = slices.DeleteFunc(*o.duties, func(x *Duty) bool { return x == d })
-	s.noteChange(d, how)
+	s.recordDutyChange(d, how)
 }
 
-// find returns the open duty of a class for a subject and peer, or nil.
-func find(duties []*Duty, class hotline.Duty, subject hotline.ID, peer hotline.Party) *Duty {
+// findDuty returns the open duty of a class for a subject and peer, or nil.
+func findDuty(duties []*Duty, class hotline.Duty, subject hotline.ID, peer hotline.Party) *Duty {
 	for _, d := range duties {
 		if d.Class == class && d.Subject == subject && d.Peer == peer {
 			return d
@@ -233,10 +233,10 @@ func (s *State) OpenDuties() []*Duty {
 	return append(list, s.partyDuties.Duties...)
 }
 
-// fire fires every clock that is due by r.t, ordered by due time, case and clock number. Each makes
-// a due entry and has its consequences. After an outage all missed entries are made, but only the
-// highest rung of a duty pages.
-func (r *run) fire() {
+// fireDueClocks fires every clock that is due by r.t, ordered by due time, case and clock number.
+// Each makes a due entry and has its consequences. After an outage all missed entries are made, but
+// only the highest rung of a duty pages.
+func (r *run) fireDueClocks() {
 	s := r.s
 	pages := map[*Duty]int{}
 	for {
@@ -247,12 +247,12 @@ func (r *run) fire() {
 		ref := heap.Pop(&s.heap).(clockRef)
 		r.fireNextClock(ref.duty, pages)
 	}
-	r.endObsolete()
+	r.endObsoleteDuties()
 }
 
 func (r *run) fireNextClock(d *Duty, pages map[*Duty]int) {
-	if r.s.endedByAmendment(d) {
-		r.replaceEnded(d)
+	if r.s.isEndedByAmendment(d) {
+		r.replaceAmendedDuty(d)
 		return
 	}
 	c := d.Clocks[d.Next]
@@ -278,21 +278,21 @@ func (r *run) fireNextClock(d *Duty, pages map[*Duty]int) {
 			r.res.Effects[i] = page
 		} else {
 			pages[d] = len(r.res.Effects)
-			r.effect(page)
+			r.addEffect(page)
 		}
-		r.s.startPages(d, scope, page)
+		r.s.startPaging(d, scope, page)
 	}
 	if overdue {
-		r.s.noteLate(d, c.Due, index)
+		r.s.recordOverdueDuty(d, c.Due, index)
 	}
-	if d.waitsInVain() {
-		r.s.touch(r.s.caseOf(d.Case), r.t)
+	if d.isAbandonedByPeer() {
+		r.s.markCaseChanged(r.s.caseByID(d.Case), r.t)
 	}
 	if d.Class.Recurs() || overdue {
-		r.deadlinePassed(d, c, index)
+		r.handleMissedDeadline(d, c, index)
 	}
 	if last {
-		r.s.cancel(d)
+		r.s.cancelDuty(d)
 	}
 }
 
@@ -312,53 +312,53 @@ func (s *State) dutyScope(d *Duty) hotline.Scope {
 	return hotline.PairScope(s.self, d.Peer)
 }
 
-// deadlinePassed carries out the consequences of a missed deadline.
-func (r *run) deadlinePassed(d *Duty, c Rung, index uint64) {
+// handleMissedDeadline carries out the consequences of a missed deadline.
+func (r *run) handleMissedDeadline(d *Duty, c Rung, index uint64) {
 	s := r.s
 	switch d.Class {
 	case hotline.DutyAlert:
-		r.askAutomaticAlert(d, index)
+		r.requestAutomaticAlert(d, index)
 	case hotline.DutyAcknowledge:
-		r.ask(&Ask{Kind: hotline.KindEscalation, Cause: index, Case: d.Case, Re: d.Subject, To: []hotline.Party{d.Peer},
+		r.requestGroupStatement(&Ask{Kind: hotline.KindEscalation, Cause: index, Case: d.Case, Re: d.Subject, To: []hotline.Party{d.Peer},
 			Status: d.Status, Precedence: d.Precedence, Due: c.Due, Office: c.Office, Seat: d.Seat})
 	case hotline.DutyDeliver:
 		if o := s.pairs[d.Peer].Sent[d.Subject]; o != nil {
 			o.Undelivered = true
 		}
-		if k := s.caseOf(d.Case); k != nil && !s.hasAcknowledged(d.Peer, d.Subject) {
-			k.setTold(d.Peer, d.Subject, ToldUndelivered)
+		if k := s.caseByID(d.Case); k != nil && !s.hasAcknowledged(d.Peer, d.Subject) {
+			k.setNotificationStage(d.Peer, d.Subject, ToldUndelivered)
 		}
-		r.ask(&Ask{Kind: hotline.KindNonDelivery, Cause: index, Case: d.Case, Re: d.Subject, Peer: d.Peer,
+		r.requestGroupStatement(&Ask{Kind: hotline.KindNonDelivery, Cause: index, Case: d.Case, Re: d.Subject, Peer: d.Peer,
 			Status: d.Status, Precedence: d.Precedence, Due: c.Due, Reason: hotline.CodeNoReceipt})
 	case hotline.DutyLineTest:
 		pair := s.pairs[d.Peer]
-		s.drop(d)
+		s.dropDuty(d)
 		r.scheduleLineTest(pair)
-		if !s.testsLine(s.Convention(r.t), d.Peer) {
+		if !s.requiresLineTests(s.Convention(r.t), d.Peer) {
 			return // an amendment of the convention has ended the tests
 		}
-		r.ask(&Ask{Kind: hotline.KindLineTest, Cause: index, To: []hotline.Party{d.Peer},
+		r.requestGroupStatement(&Ask{Kind: hotline.KindLineTest, Cause: index, To: []hotline.Party{d.Peer},
 			Status: hotline.Test, Precedence: hotline.Routine, Due: c.Due})
 	case hotline.DutyWatchTest:
-		s.drop(d)
+		s.dropDuty(d)
 		r.scheduleWatchTest(s.pairs[d.Peer])
-		r.ask(&Ask{Kind: hotline.KindWatchTest, Cause: index, To: []hotline.Party{d.Peer},
+		r.requestGroupStatement(&Ask{Kind: hotline.KindWatchTest, Cause: index, To: []hotline.Party{d.Peer},
 			Status: hotline.Test, Precedence: hotline.Immediate, Due: c.Due})
 	case hotline.DutyLineReply:
 		s.pairs[d.Peer].Missed++
-		s.drop(d)
+		s.dropDuty(d)
 	}
 }
 
-func (s *State) caseOf(id *hotline.CaseID) *Case {
+func (s *State) caseByID(id *hotline.CaseID) *Case {
 	if id == nil {
 		return nil
 	}
 	return s.cases[id.Key()]
 }
 
-// oneClock returns a ladder with the deadline as its only rung.
-func oneClock(office string, targets []string) []hotline.Rung {
+// deadlineOnlyLadder returns a ladder with the deadline as its only rung.
+func deadlineOnlyLadder(office string, targets []string) []hotline.Rung {
 	return []hotline.Rung{{Permille: hotline.Deadline, Office: office, Targets: targets}}
 }
 
@@ -375,7 +375,7 @@ func defaultLadder(d *hotline.SignedDirectory, seat hotline.Seats) *hotline.Ladd
 				continue // reporters only submit hits and are never paged
 			}
 			for _, of := range []hotline.Seats{seat, 0} {
-				if names := officersWith(d, role, of); len(names) > 0 {
+				if names := officersWithRole(d, role, of); len(names) > 0 {
 					return names
 				}
 			}

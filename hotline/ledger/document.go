@@ -50,10 +50,10 @@ func (r *run) applyConvention() error {
 		s.keyUses[m.Root.ID()] = hotline.KeyUse{Party: m.Party, Place: "root key"}
 	}
 	for _, p := range s.Peers() {
-		r.scheduleLine(s.pair(p))
+		r.scheduleMissingTests(s.pair(p))
 	}
 	r.scheduleContactCheck()
-	r.effect(Effect{Type: Published, Kind: hotline.KindConvention, Sequence: c.Version, Time: r.t})
+	r.addEffect(Effect{Type: Published, Kind: hotline.KindConvention, Sequence: c.Version, Time: r.t})
 	return nil
 }
 
@@ -75,15 +75,15 @@ func (r *run) applyDirectory() error {
 	if d.Party != s.self {
 		p := s.pair(d.Party)
 		p.Paced = max(p.Paced, r.t) + directoryPace
-		r.scheduleLine(p)
+		r.scheduleMissingTests(p)
 	} else {
 		s.pruneSuspensions()
 		for _, p := range s.Peers() {
-			r.scheduleLine(s.pair(p))
+			r.scheduleMissingTests(s.pair(p))
 		}
 		r.scheduleContactCheck()
 	}
-	r.effect(Effect{Type: Published, Kind: hotline.KindDirectory, Peer: d.Party, Sequence: d.Number, Time: r.t})
+	r.addEffect(Effect{Type: Published, Kind: hotline.KindDirectory, Peer: d.Party, Sequence: d.Number, Time: r.t})
 	return nil
 }
 

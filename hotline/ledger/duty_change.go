@@ -34,8 +34,8 @@ const (
 // next entry.
 func (r *Replay) DutyChanges() []DutyChange { return r.changes }
 
-// noteChange records a change for Replay.DutyChanges.
-func (s *State) noteChange(d *Duty, what TurnType) {
+// recordDutyChange records a change for Replay.DutyChanges.
+func (s *State) recordDutyChange(d *Duty, what TurnType) {
 	if s.changes != nil {
 		*s.changes = append(*s.changes, DutyChange{Duty: d, What: what, Entry: s.size - 1, Time: s.time,
 			Unseen: awaitsPeer(d) && !s.KeepsLog(d.Peer)})

@@ -15,7 +15,7 @@ import (
 // after its deadline, the page is not repeated.
 func (s *State) newClock(d *Duty, rung hotline.Rung, due hotline.Time, number uint64) Rung {
 	c := Rung{Due: due, Number: number, Permille: rung.Permille, Office: rung.Office}
-	if c.Targets = s.ladderFor(d).OnCall(rung.Targets, due); !slices.Equal(c.Targets, rung.Targets) {
+	if c.Targets = s.ladderForDuty(d).OnCall(rung.Targets, due); !slices.Equal(c.Targets, rung.Targets) {
 		c.Posts = rung.Targets
 	}
 	if term := d.Deadline - d.Opened; rung.Repeat > 0 && term > 0 {
@@ -33,7 +33,7 @@ var minRepeat = hotline.Time(hotline.MinRepeatPause.Milliseconds())
 func (s *State) Repeats(after, until hotline.Time, limit int) (pages []Effect, more int) {
 	again := func(duties []*Duty) {
 		for _, d := range duties {
-			if at, n := d.lastRepeat(until); n > 0 && at > after {
+			if at, n := d.lastRepeatedPage(until); n > 0 && at > after {
 				pages = append(pages, s.repeatedPage(d, at, n))
 			}
 		}
@@ -59,9 +59,9 @@ func (e *Effect) urgency() hotline.Urgency {
 	return hotline.Urgency{Status: e.Status, Precedence: e.Precedence, Since: e.Time}
 }
 
-// lastRepeat returns the time and number of the duty's latest repeated page up to t, or 0 if there
-// is none.
-func (d *Duty) lastRepeat(t hotline.Time) (at hotline.Time, n int64) {
+// lastRepeatedPage returns the time and number of the duty's latest repeated page up to t, or 0 if
+// there is none.
+func (d *Duty) lastRepeatedPage(t hotline.Time) (at hotline.Time, n int64) {
 	if d.Next == 0 || d.Clocks[d.Next-1].Repeat == 0 {
 		return 0, 0
 	}
@@ -74,7 +74,7 @@ func (d *Duty) lastRepeat(t hotline.Time) (at hotline.Time, n int64) {
 func (s *State) repeatedPage(d *Duty, at hotline.Time, n int64) Effect {
 	c := d.Clocks[d.Next-1]
 	if len(c.Posts) > 0 {
-		if now := s.ladderFor(d).OnCall(c.Posts, at); len(now) > 0 {
+		if now := s.ladderForDuty(d).OnCall(c.Posts, at); len(now) > 0 {
 			c.Targets = now
 		}
 	}

@@ -48,7 +48,7 @@ func (r *recents) add(id hotline.ID, index uint64, t, until hotline.Time) {
 	r.queue = slices.Insert(r.queue, i, recent{id, index, until})
 }
 
-func (r *recents) forget(t hotline.Time) {
+func (r *recents) evictExpired(t hotline.Time) {
 	n := 0
 	for n < len(r.queue) && r.queue[n].Until < t {
 		delete(r.at, r.queue[n].ID)
@@ -67,23 +67,23 @@ type expiringCase struct {
 
 var settledMemory = hotline.Time(hotline.SettledMemory.Milliseconds())
 
-// touch records that a case changed at t, which postpones its expiry.
-func (s *State) touch(c *Case, t hotline.Time) {
+// markCaseChanged records that a case changed at t, which postpones its expiry.
+func (s *State) markCaseChanged(c *Case, t hotline.Time) {
 	c.Touched = t
 	s.expiring = append(s.expiring, expiringCase{c.ID.Key(), t + settledMemory})
 }
 
-// forget evicts expired state. t is the time of the newest entry, not of the command, because a
-// refused command makes no entry and must not change the state. Decisions check expiry against
+// evictExpired evicts expired state. t is the time of the newest entry, not of the command, because
+// a refused command makes no entry and must not change the state. Decisions check expiry against
 // their own time, which is never earlier, so eviction affects only the limits on memory. A
 // projection evicts no case, because it cannot see the duties towards third parties that may keep
 // the case alive.
-func (s *State) forget(t hotline.Time) {
-	s.ownRecent.forget(t)
+func (s *State) evictExpired(t hotline.Time) {
+	s.ownRecent.evictExpired(t)
 	for _, p := range s.pairs {
-		p.Seen.forget(t)
-		p.Done.forget(t)
-		p.forgetLate(t)
+		p.Seen.evictExpired(t)
+		p.Done.evictExpired(t)
+		p.pruneOverdueDuties(t)
 	}
 	n := 0
 	for ; n < len(s.closedAsks); n++ {
@@ -100,7 +100,7 @@ func (s *State) forget(t hotline.Time) {
 	var over []string
 	for n = 0; n < len(s.expiring) && s.expiring[n].Until < t; n++ {
 		c := s.cases[s.expiring[n].Key]
-		if c != nil && s.part == nil && s.caseExpired(c, t) {
+		if c != nil && s.part == nil && s.isCaseExpired(c, t) {
 			over = append(over, s.expiring[n].Key)
 		}
 	}
@@ -109,30 +109,31 @@ func (s *State) forget(t hotline.Time) {
 	s.expiring = s.expiring[n:]
 }
 
-// keptByDuty reports whether an open duty keeps the case from expiring. A duty that the peer owes
-// does so only until its last rung, so that a peer that never closes its cases cannot exhaust our
-// memory.
-func (c *Case) keptByDuty() bool {
-	return slices.ContainsFunc(c.Duties, func(d *Duty) bool { return !d.waitsInVain() })
+// hasDutyBlockingExpiry reports whether an open duty keeps the case from expiring. A duty that the
+// peer owes does so only until its last rung, so that a peer that never closes its cases cannot
+// exhaust our memory.
+func (c *Case) hasDutyBlockingExpiry() bool {
+	return slices.ContainsFunc(c.Duties, func(d *Duty) bool { return !d.isAbandonedByPeer() })
 }
 
-// waitsInVain reports whether the peer owes a report or an answer and all the duty's clocks have
-// fired.
-func (d *Duty) waitsInVain() bool {
+// isAbandonedByPeer reports whether the peer owes a report or an answer and all the duty's clocks
+// have fired.
+func (d *Duty) isAbandonedByPeer() bool {
 	return d.Class.AwaitsReport() && d.Next == len(d.Clocks)
 }
 
-// inTransit reports whether a statement of the case still waits for its receipt or acknowledgement.
-func (s *State) inTransit(c *Case) bool {
+// hasStatementInTransit reports whether a statement of the case still waits for its receipt or
+// acknowledgement.
+func (s *State) hasStatementInTransit(c *Case) bool {
 	for _, p := range s.pairs {
-		if p.inTransit(c) {
+		if p.hasStatementInTransit(c) {
 			return true
 		}
 	}
 	return false
 }
 
-func (p *Pair) inTransit(c *Case) bool {
+func (p *Pair) hasStatementInTransit(c *Case) bool {
 	for _, o := range p.Sent {
 		if o.Case != nil && *o.Case == c.ID {
 			return true
@@ -141,51 +142,51 @@ func (p *Pair) inTransit(c *Case) bool {
 	return false
 }
 
-// caseExpired reports whether a case counts as forgotten at t: it is settled and has not changed
+// isCaseExpired reports whether a case counts as forgotten at t: it is settled and has not changed
 // for SettledMemory. In a projection by party, the replayed entry reveals whether hidden statements
 // kept the case alive.
-func (s *State) caseExpired(c *Case, t hotline.Time) bool {
-	open := slices.ContainsFunc(c.Duties, func(d *Duty) bool { return !d.waitsInVain() && !s.mayBeDone(d, t) })
-	return !open && c.Touched+settledMemory < t && !s.inTransit(c) && (!s.part.filtersByParty() || s.caseGone)
+func (s *State) isCaseExpired(c *Case, t hotline.Time) bool {
+	open := slices.ContainsFunc(c.Duties, func(d *Duty) bool { return !d.isAbandonedByPeer() && !s.mayBeDoneByHiddenEntry(d, t) })
+	return !open && c.Touched+settledMemory < t && !s.hasStatementInTransit(c) && (!s.part.filtersByParty() || s.caseGone)
 }
 
-// pairSettled reports whether the part of a case between this party and p is forgotten at t:
-// nothing is open, and the last event is older than SettledMemory.
-func (s *State) pairSettled(c *Case, p hotline.Party, t hotline.Time) bool {
+// isCaseSettledWithPeer reports whether the part of a case between this party and p is forgotten at
+// t: nothing is open, and the last event is older than SettledMemory.
+func (s *State) isCaseSettledWithPeer(c *Case, p hotline.Party, t hotline.Time) bool {
 	last := hotline.Time(0)
 	for i := range c.Known {
-		if x := &c.Known[i]; x.From == p || x.isTo(p) && x.From == s.self {
+		if x := &c.Known[i]; x.From == p || x.isAddressedTo(p) && x.From == s.self {
 			last = max(last, x.Time)
 		}
 	}
 	for _, d := range c.Duties {
 		switch {
 		case d.Peer != p:
-		case !d.waitsInVain():
+		case !d.isAbandonedByPeer():
 			return false
 		case d.Next > 0:
 			last = max(last, d.Clocks[d.Next-1].Due)
 		}
 	}
-	return last+settledMemory < t && (s.pairs[p] == nil || !s.pairs[p].inTransit(c))
+	return last+settledMemory < t && (s.pairs[p] == nil || !s.pairs[p].hasStatementInTransit(c))
 }
 
-// pairExpired is pairSettled for a case that another party opened. That party may reopen a case it
-// has forgotten, and whether it has depends on the logs of all parties in the case. So each pair's
-// part of the case expires independently, which both sides can compute.
-func (s *State) pairExpired(c *Case, p hotline.Party, t hotline.Time) bool {
-	return c.ID.Party != s.self && s.pairSettled(c, p, t)
+// isPeerCaseExpired is isCaseSettledWithPeer for a case that another party opened. That party may
+// reopen a case it has forgotten, and whether it has depends on the logs of all parties in the
+// case. So each pair's part of the case expires independently, which both sides can compute.
+func (s *State) isPeerCaseExpired(c *Case, p hotline.Party, t hotline.Time) bool {
+	return c.ID.Party != s.self && s.isCaseSettledWithPeer(c, p, t)
 }
 
-// withoutPair returns the statements of a case without those between self and p. A statement that
-// also went to others stays, for them.
-func withoutPair(known []Known, self, p hotline.Party) []Known {
+// excludePairStatements returns the statements of a case without those between self and p. A
+// statement that also went to others stays, for them.
+func excludePairStatements(known []Known, self, p hotline.Party) []Known {
 	left := make([]Known, 0, len(known))
 	for _, x := range known {
 		switch {
 		case x.From == p:
 			continue
-		case x.From == self && x.isTo(p):
+		case x.From == self && x.isAddressedTo(p):
 			x.Past = append(slices.Clone(x.Past), p)
 		}
 		left = append(left, x)
@@ -193,16 +194,16 @@ func withoutPair(known []Known, self, p hotline.Party) []Known {
 	return left
 }
 
-// dropPairDuties drops the duties between this party and p for which waitsInVain holds, with their
-// pages, and forgets the overdue ones.
-func (s *State) dropPairDuties(c *Case, p hotline.Party) {
+// dropAbandonedDuties drops the duties between this party and p for which isAbandonedByPeer holds,
+// with their pages, and forgets the overdue ones.
+func (s *State) dropAbandonedDuties(c *Case, p hotline.Party) {
 	c.Late = slices.DeleteFunc(c.Late, func(l Late) bool { return l.Peer == p })
 	c.Duties = slices.DeleteFunc(c.Duties, func(d *Duty) bool {
-		if d.Peer != p || !d.waitsInVain() {
+		if d.Peer != p || !d.isAbandonedByPeer() {
 			return false
 		}
 		d.done = true
-		s.endPages(d)
+		s.stopPaging(d)
 		return true
 	})
 }

@@ -14,7 +14,7 @@ func (s *State) FillCases(opener hotline.Party, n int) {
 func (s *State) FillUnanswered(p hotline.Party, n int) {
 	s.pair(p)
 	for i := 0; s.unacknowledged[p] < n; i++ {
-		s.open(&Duty{Class: hotline.DutyAcknowledge, Subject: hotline.ID{4, byte(i), byte(i >> 8)},
+		s.openDuty(&Duty{Class: hotline.DutyAcknowledge, Subject: hotline.ID{4, byte(i), byte(i >> 8)},
 			Peer: p, Status: hotline.Actual, Precedence: hotline.Routine,
 			Opened: s.time, Deadline: s.time + 1}, nil)
 	}
@@ -23,7 +23,7 @@ func (s *State) FillUnanswered(p hotline.Party, n int) {
 // FillKnown adds statements of a peer to a case up to the limit.
 func (s *State) FillKnown(id hotline.CaseID, from hotline.Party) {
 	k := s.cases[id.Key()]
-	for i := 0; k.countFrom(from) < hotline.MaxInCase; i++ {
+	for i := 0; k.countStatementsFrom(from) < hotline.MaxInCase; i++ {
 		k.Known = append(k.Known, Known{ID: hotline.ID{2, byte(i), byte(i >> 8)}, Kind: hotline.KindText, From: from, Time: s.time})
 	}
 }

@@ -20,8 +20,8 @@ type Post struct {
 // Posts returns the officer on duty in each role for which a handover was recorded.
 func (s *State) Posts() []Post { return slices.Clone(s.posts) }
 
-// localHandover puts the second author on duty in each role that both authors have.
-func (r *run) localHandover(st *hotline.Statement) func(uint64) {
+// handleLocalHandover puts the second author on duty in each role that both authors have.
+func (r *run) handleLocalHandover(st *hotline.Statement) func(uint64) {
 	s, h := r.s, &st.Header
 	d := s.Directory(s.self)
 	return func(index uint64) {
@@ -39,8 +39,8 @@ func (r *run) localHandover(st *hotline.Statement) func(uint64) {
 	}
 }
 
-// localDispute handles a local objection to a statement of its addressee.
-func (r *run) localDispute(st *hotline.Statement, k *Case) (func(uint64), error) {
+// handleLocalDispute handles a local objection to a statement of its addressee.
+func (r *run) handleLocalDispute(st *hotline.Statement, k *Case) (func(uint64), error) {
 	h := &st.Header
 	if len(h.To) != 1 {
 		return nil, hotline.Refuse(hotline.CodeWrongAddressee,
@@ -53,11 +53,11 @@ func (r *run) localDispute(st *hotline.Statement, k *Case) (func(uint64), error)
 	return nil, nil
 }
 
-// peerDispute handles a peer's objection to a local statement.
-func (r *run) peerDispute(st *hotline.Statement, k *Case) error {
+// handlePeerDispute handles a peer's objection to a local statement.
+func (r *run) handlePeerDispute(st *hotline.Statement, k *Case) error {
 	h := &st.Header
 	if k != nil {
-		if x := k.statement(*h.Re); x != nil && x.From == r.s.self && x.isTo(h.From) {
+		if x := k.statement(*h.Re); x != nil && x.From == r.s.self && x.isAddressedTo(h.From) {
 			return nil
 		}
 	}
@@ -75,7 +75,7 @@ func (r *run) handleSuspension(st *hotline.Statement, k *Case) (func(uint64), er
 			pair := s.pairs[p]
 			now := k == nil && pair != nil && pair.SuspendedHere
 			if x := k.lastSuspension(s.self, p); x != nil {
-				if s.pairExpired(k, p, r.t) {
+				if s.isPeerCaseExpired(k, p, r.t) {
 					continue // the last suspension expires with this statement
 				}
 				now = x.Disposition == hotline.Suspended

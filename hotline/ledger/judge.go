@@ -41,15 +41,15 @@ func (j *Judge) Entry(raw []byte, own func(index uint64) (*Own, error)) (judged 
 		// Apply verifies documents by their root keys; other entries have no signature
 		return true, nil
 	}
-	c, _ := commandFor(e, content)
-	if err = j.s.Verify(c, own); err != nil && j.directoryEvicted(content) {
+	c, _ := commandForEntry(e, content)
+	if err = j.s.Verify(c, own); err != nil && j.needsEvictedDirectory(content) {
 		return false, nil
 	}
 	return true, err
 }
 
-// directoryEvicted reports whether an entry depends on a directory older than those retained.
-func (j *Judge) directoryEvicted(content any) bool {
+// needsEvictedDirectory reports whether an entry depends on a directory older than those retained.
+func (j *Judge) needsEvictedDirectory(content any) bool {
 	older := func(p hotline.Party, number uint64) bool {
 		list := j.s.directories[p]
 		return len(list) == hotline.DirectoryMemory && number < list[0].Number

@@ -7,12 +7,12 @@ import (
 // Left returns the first version of the convention, in force by t, that no longer lists p. It
 // returns nil if p is a member at t, or never was one.
 func (s *State) Left(p hotline.Party, t hotline.Time) *hotline.SignedConvention {
-	return s.versionThatEnded(t, func(c *hotline.SignedConvention) bool { return c.Member(p) != nil })
+	return s.firstVersionWithout(t, func(c *hotline.SignedConvention) bool { return c.Member(p) != nil })
 }
 
-// versionThatEnded returns the version of the convention from which holds has been false up to t.
-// It returns nil if holds is true at t, or never was.
-func (s *State) versionThatEnded(t hotline.Time, holds func(*hotline.SignedConvention) bool) (since *hotline.SignedConvention) {
+// firstVersionWithout returns the version of the convention from which holds has been false up to
+// t. It returns nil if holds is true at t, or never was.
+func (s *State) firstVersionWithout(t hotline.Time, holds func(*hotline.SignedConvention) bool) (since *hotline.SignedConvention) {
 	held := false
 	for _, c := range s.conventions {
 		switch {
@@ -44,7 +44,7 @@ func overlapEnd(c *hotline.SignedConvention) hotline.Time {
 func (s *State) StillGives(h *hotline.Header, logged, t hotline.Time) error {
 	c := s.Left(h.From, t)
 	if c == nil {
-		c = s.versionThatEnded(t, func(c *hotline.SignedConvention) bool { return c.May(h.From, hotline.ActSpeak) })
+		c = s.firstVersionWithout(t, func(c *hotline.SignedConvention) bool { return c.May(h.From, hotline.ActSpeak) })
 		if c != nil && t >= overlapEnd(c) {
 			return hotline.Refuse(hotline.CodeObserver,
 				"%s only observes since version %d of the convention, and the overlap is over", h.From, c.Version)

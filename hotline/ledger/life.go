@@ -57,8 +57,8 @@ func (l *Life) Marks() []string {
 // One of them must be this party. Only the statements in the case are considered.
 func (s *State) Life(k *Case, teller, told hotline.Party) Life {
 	l := Life{Inquiry: k.hasOpenRequest(teller, told) || k.hasOpenRequest(told, teller),
-		Disputed: k.hasTold(told, teller, hotline.KindDispute) || k.hasTold(teller, told, hotline.KindDispute)}
-	l.Suspended = k.suspended(teller, told) || k.suspended(told, teller)
+		Disputed: k.hasSentKind(told, teller, hotline.KindDispute) || k.hasSentKind(teller, told, hotline.KindDispute)}
+	l.Suspended = k.isSuspendedTowards(teller, told) || k.isSuspendedTowards(told, teller)
 	peer := told
 	if peer == s.self {
 		peer = teller
@@ -75,7 +75,7 @@ func (s *State) Life(k *Case, teller, told hotline.Party) Life {
 			l.Rejected = l.Rejected || t.Stage == ToldRejected && isAlert(x.Kind)
 		}
 	}
-	alert := k.standingAlert(teller, told)
+	alert := k.unretractedAlert(teller, told)
 	l.Retracted = alert == nil && slices.ContainsFunc(k.Known, func(x Known) bool {
 		return isAlert(x.Kind) && x.From == teller && slices.Contains(x.To, told)
 	})
@@ -97,15 +97,15 @@ func (s *State) lifeStage(k *Case, alert *Known, told hotline.Party, inquiry boo
 		switch {
 		case after(hotline.KindSupplement):
 			return LifeSupplemented // a later supplement opens the case again
-		case !inquiry && k.acknowledgedBy(told, final.ID):
+		case !inquiry && k.isAcknowledgedBy(told, final.ID):
 			return LifeClosed
 		}
 		return LifeFinal
 	}
 	switch {
-	case k.hasTold(teller, told, hotline.KindSupplement):
+	case k.hasSentKind(teller, told, hotline.KindSupplement):
 		return LifeSupplemented
-	case k.acknowledgedBy(told, alert.ID):
+	case k.isAcknowledgedBy(told, alert.ID):
 		return LifeAcknowledged
 	case told == s.self || slices.ContainsFunc(k.Told, func(t Told) bool {
 		return t.Party == told && t.Statement == alert.ID && (t.Stage == ToldReceived || t.Stage == ToldAcknowledged)
@@ -115,9 +115,9 @@ func (s *State) lifeStage(k *Case, alert *Known, told hotline.Party, inquiry boo
 	return LifeTendered
 }
 
-// acknowledgedBy reports whether p has acknowledged a statement of the case, with each addressed
+// isAcknowledgedBy reports whether p has acknowledged a statement of the case, with each addressed
 // seat.
-func (c *Case) acknowledgedBy(p hotline.Party, id hotline.ID) bool {
+func (c *Case) isAcknowledgedBy(p hotline.Party, id hotline.ID) bool {
 	acknowledged, by := false, hotline.Seats(0)
 	for i := range c.Known {
 		if x := &c.Known[i]; x.Kind == hotline.KindAcknowledgement && x.From == p && x.Re == id {
@@ -130,14 +130,14 @@ func (c *Case) acknowledgedBy(p hotline.Party, id hotline.ID) bool {
 
 // hasOpenRequest reports whether a request of one party to another waits for its last answer.
 func (c *Case) hasOpenRequest(asker, asked hotline.Party) bool {
-	back := c.retractions(asker)
+	back := c.retractedIDs(asker)
 	return slices.ContainsFunc(c.Known, func(x Known) bool {
-		return answerRules[x.Kind] != nil && x.From == asker && x.isTo(asked) && !back[x.ID] &&
-			!c.hasLastAnswer(asked, asker, &x)
+		return answerRules[x.Kind] != nil && x.From == asker && x.isAddressedTo(asked) && !back[x.ID] &&
+			!c.hasFinalAnswer(asked, asker, &x)
 	})
 }
 
-func (c *Case) suspended(by, towards hotline.Party) bool {
+func (c *Case) isSuspendedTowards(by, towards hotline.Party) bool {
 	x := c.lastSuspension(by, towards)
 	return x != nil && x.Disposition == hotline.Suspended
 }

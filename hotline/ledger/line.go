@@ -15,24 +15,24 @@ import (
 func (r *run) scheduleLineTest(pair *Pair) {
 	s := r.s
 	c, at := r.lineTestVersion(pair.Peer, func(t *hotline.Terms) bool { return t.LineTest != 0 })
-	if c == nil || pair.has(hotline.DutyLineTest) {
+	if c == nil || pair.hasDuty(hotline.DutyLineTest) {
 		return
 	}
-	s.open(&Duty{Class: hotline.DutyLineTest, Peer: pair.Peer, Status: hotline.Test, Precedence: hotline.Routine,
-		Opened: r.t, Deadline: lineSlot(c, s.self < pair.Peer, at, 1)}, oneClock("line", nil))
+	s.openDuty(&Duty{Class: hotline.DutyLineTest, Peer: pair.Peer, Status: hotline.Test, Precedence: hotline.Routine,
+		Opened: r.t, Deadline: lineTestSlot(c, s.self < pair.Peer, at, 1)}, deadlineOnlyLadder("line", nil))
 }
 
 // lineTestVersion returns the version of the convention under which the line to p is tested with
 // the given term, and the time from which it applies. It returns nil if there is none.
 func (r *run) lineTestVersion(p hotline.Party,
 	has func(*hotline.Terms) bool) (*hotline.SignedConvention, hotline.Time) {
-	return r.versionWith(func(c *hotline.SignedConvention) bool { return r.s.testsLine(c, p) && has(&c.Terms) })
+	return r.findConventionVersion(func(c *hotline.SignedConvention) bool { return r.s.requiresLineTests(c, p) && has(&c.Terms) })
 }
 
-// versionWith returns the current version of the convention if it satisfies knows, or else the
-// first future one that does, or nil. It also returns the time from which that applies. An
+// findConventionVersion returns the current version of the convention if it satisfies knows, or
+// else the first future one that does, or nil. It also returns the time from which that applies. An
 // amendment's duties can thus be scheduled when it is logged, and start when it comes into force.
-func (r *run) versionWith(knows func(*hotline.SignedConvention) bool) (*hotline.SignedConvention, hotline.Time) {
+func (r *run) findConventionVersion(knows func(*hotline.SignedConvention) bool) (*hotline.SignedConvention, hotline.Time) {
 	if c := r.s.Convention(r.t); knows(c) {
 		return c, r.t
 	}
@@ -46,9 +46,9 @@ func (r *run) versionWith(knows func(*hotline.SignedConvention) bool) (*hotline.
 	return nil, 0
 }
 
-// knownSince returns the time since which every version of the convention, up to the one in force
-// at t, satisfies knows. 0 means since the beginning of the log.
-func (s *State) knownSince(t hotline.Time, knows func(*hotline.SignedConvention) bool) (since hotline.Time) {
+// supportedSince returns the time since which every version of the convention, up to the one in
+// force at t, satisfies knows. 0 means since the beginning of the log.
+func (s *State) supportedSince(t hotline.Time, knows func(*hotline.SignedConvention) bool) (since hotline.Time) {
 	i := int(s.Convention(t).Version) - 1
 	for i > 0 && knows(s.conventions[i]) {
 		since = s.conventions[i].ValidFrom
@@ -60,9 +60,9 @@ func (s *State) knownSince(t hotline.Time, knows func(*hotline.SignedConvention)
 	return since
 }
 
-// lineSlot returns the time of the n-th slot after at, for the party with the lower code (first) or
-// the other.
-func lineSlot(c *hotline.SignedConvention, first bool, at hotline.Time, n uint64) hotline.Time {
+// lineTestSlot returns the time of the n-th slot after at, for the party with the lower code
+// (first) or the other.
+func lineTestSlot(c *hotline.SignedConvention, first bool, at hotline.Time, n uint64) hotline.Time {
 	interval := hotline.Time(c.Terms.LineTest)
 	slot, parity := at/interval+1, hotline.Time(1)
 	if first {
@@ -74,10 +74,10 @@ func lineSlot(c *hotline.SignedConvention, first bool, at hotline.Time, n uint64
 	return (slot + 2*hotline.Time(n-1)) * interval
 }
 
-func (p *Pair) has(class hotline.Duty) bool { return p.duty(class) != nil }
+func (p *Pair) hasDuty(class hotline.Duty) bool { return p.dutyOfClass(class) != nil }
 
-// duty returns the pair's open duty of this class, for classes that allow only one.
-func (p *Pair) duty(class hotline.Duty) *Duty {
+// dutyOfClass returns the pair's open duty of this class, for classes that allow only one.
+func (p *Pair) dutyOfClass(class hotline.Duty) *Duty {
 	i := slices.IndexFunc(p.Duties, func(d *Duty) bool { return d.Class == class })
 	if i < 0 {
 		return nil
@@ -85,19 +85,19 @@ func (p *Pair) duty(class hotline.Duty) *Duty {
 	return p.Duties[i]
 }
 
-// scheduleLine opens any missing test duties of a line. The line alarm needs our directory, which
-// names whom to page. An active alarm stops if the newest convention no longer has one.
-func (r *run) scheduleLine(pair *Pair) {
+// scheduleMissingTests opens any missing test duties of a line. The line alarm needs our directory,
+// which names whom to page. An active alarm stops if the newest convention no longer has one.
+func (r *run) scheduleMissingTests(pair *Pair) {
 	s := r.s
 	r.scheduleLineTest(pair)
 	r.scheduleWatchTest(pair)
 	newest := s.conventions[len(s.conventions)-1]
 	for _, class := range []hotline.Duty{hotline.DutyLineAnswered, hotline.DutyLineHeard} {
-		d := pair.duty(class)
+		d := pair.dutyOfClass(class)
 		switch {
 		case d == nil && s.Directory(s.self) != nil:
-			r.awaitLine(pair, class, hotline.ID{})
-		case d != nil && d.Overdue && (newest.Terms.LineAlarm == 0 || !s.testsLine(newest, pair.Peer)):
+			r.startLineAlarmTimer(pair, class, hotline.ID{})
+		case d != nil && d.Overdue && (newest.Terms.LineAlarm == 0 || !s.requiresLineTests(newest, pair.Peer)):
 			r.dischargeDuty(d)
 		}
 	}
@@ -106,21 +106,21 @@ func (r *run) scheduleLine(pair *Pair) {
 // markLineAlive records that one direction of the line works. It restarts that direction's timeout
 // and ends an active alarm.
 func (r *run) markLineAlive(pair *Pair, class hotline.Duty, by hotline.ID) {
-	switch d := pair.duty(class); {
+	switch d := pair.dutyOfClass(class); {
 	case d == nil:
 		return
 	case d.Overdue:
 		r.dischargeDuty(d)
 	default:
-		r.s.drop(d)
+		r.s.dropDuty(d)
 	}
-	r.awaitLine(pair, class, by)
+	r.startLineAlarmTimer(pair, class, by)
 }
 
-// awaitLine starts the timeout that raises an alarm after LineAlarm consecutive tests in one
-// direction have failed. Both sides know the test schedule, so the side that received no tests
+// startLineAlarmTimer starts the timeout that raises an alarm after LineAlarm consecutive tests in
+// one direction have failed. Both sides know the test schedule, so the side that received no tests
 // raises the alarm too.
-func (r *run) awaitLine(pair *Pair, class hotline.Duty, since hotline.ID) {
+func (r *run) startLineAlarmTimer(pair *Pair, class hotline.Duty, since hotline.ID) {
 	s := r.s
 	c, at := r.lineTestVersion(pair.Peer, func(t *hotline.Terms) bool { return t.LineAlarm != 0 })
 	if c == nil {
@@ -132,8 +132,8 @@ func (r *run) awaitLine(pair *Pair, class hotline.Duty, since hotline.ID) {
 	if class == hotline.DutyLineHeard {
 		first, at = !first, at+reply
 	}
-	deadline := lineSlot(c, first, at, c.Terms.LineAlarm) + reply
-	s.open(&Duty{Class: class, Subject: since, Peer: pair.Peer, Status: hotline.Actual,
+	deadline := lineTestSlot(c, first, at, c.Terms.LineAlarm) + reply
+	s.openDuty(&Duty{Class: class, Subject: since, Peer: pair.Peer, Status: hotline.Actual,
 		Precedence: hotline.Priority, Opened: r.t, Deadline: deadline},
 		[]hotline.Rung{{Permille: hotline.Deadline, Office: "line", Targets: s.deskTargets(), Repeat: lineRepeat}})
 }
@@ -157,7 +157,7 @@ func (s *State) deskTargets() []string {
 func (r *run) scheduleWatchTest(pair *Pair) {
 	s := r.s
 	c, at := r.lineTestVersion(pair.Peer, func(t *hotline.Terms) bool { return t.WatchTest != 0 })
-	if c == nil || pair.has(hotline.DutyWatchTest) {
+	if c == nil || pair.hasDuty(hotline.DutyWatchTest) {
 		return
 	}
 	interval := hotline.Time(c.Terms.WatchTest)
@@ -166,8 +166,8 @@ func (r *run) scheduleWatchTest(pair *Pair) {
 		offset = interval / 2
 	}
 	slot := nextWatchSlot(c, s.self, pair.Peer, (at-offset)/interval+1)
-	s.open(&Duty{Class: hotline.DutyWatchTest, Peer: pair.Peer, Status: hotline.Test, Precedence: hotline.Immediate,
-		Opened: r.t, Deadline: slot*interval + offset}, oneClock("line", nil))
+	s.openDuty(&Duty{Class: hotline.DutyWatchTest, Peer: pair.Peer, Status: hotline.Test, Precedence: hotline.Immediate,
+		Opened: r.t, Deadline: slot*interval + offset}, deadlineOnlyLadder("line", nil))
 }
 
 // nextWatchSlot returns the first time slot, at or after from, in which a and b test each other's
@@ -186,16 +186,17 @@ func nextWatchSlot(c *hotline.SignedConvention, a, b hotline.Party, from hotline
 	return from + (hotline.Time(i+j)%n-from%n+n)%n
 }
 
-// record notes which officer acknowledged a TEST, and when.
-func (m *Manned) record(d *hotline.SignedDirectory, st *hotline.Statement, t hotline.Time) {
+// recordAcknowledgement notes which officer acknowledged a TEST, and when.
+func (m *Manned) recordAcknowledgement(d *hotline.SignedDirectory, st *hotline.Statement, t hotline.Time) {
 	if o := d.Officer(st.Header.Authors[0]); o != nil {
 		m.At, m.By = t, o.Name
 	}
 }
 
-// testsLine reports whether version c of the convention requires tests of the line to p. It does
-// not for a party that has left, is an observer or adviser, has made a reservation, or has no log.
-func (s *State) testsLine(c *hotline.SignedConvention, p hotline.Party) bool {
+// requiresLineTests reports whether version c of the convention requires tests of the line to p. It
+// does not for a party that has left, is an observer or adviser, has made a reservation, or has no
+// log.
+func (s *State) requiresLineTests(c *hotline.SignedConvention, p hotline.Party) bool {
 	if c.Advises(s.self) || c.Advises(p) {
 		return false
 	}
@@ -203,16 +204,16 @@ func (s *State) testsLine(c *hotline.SignedConvention, p hotline.Party) bool {
 		!c.Reserves(s.self, hotline.ReserveLineTest) && !c.Reserves(p, hotline.ReserveLineTest)
 }
 
-func (r *run) peerLineReply(st *hotline.Statement) (func(uint64), error) {
+func (r *run) handlePeerLineReply(st *hotline.Statement) (func(uint64), error) {
 	s, h := r.s, &st.Header
 	pair := s.pairs[h.From]
-	if pair == nil || find(pair.Duties, hotline.DutyLineReply, *h.Re, h.From) == nil {
+	if pair == nil || findDuty(pair.Duties, hotline.DutyLineReply, *h.Re, h.From) == nil {
 		return nil, hotline.Refuse(hotline.CodeNotOwed, "no line test with this id waits for a reply")
 	}
 	return func(uint64) {
-		d := find(pair.Duties, hotline.DutyLineReply, *h.Re, h.From)
+		d := findDuty(pair.Duties, hotline.DutyLineReply, *h.Re, h.From)
 		pair.Missed, pair.Tested, pair.RoundTrip = 0, r.t, r.t-d.Opened
 		r.markLineAlive(pair, hotline.DutyLineAnswered, st.ID)
-		r.discharge(hotline.DutyLineReply, pair.Duties, *h.Re, h.From)
+		r.findAndDischargeDuty(hotline.DutyLineReply, pair.Duties, *h.Re, h.From)
 	}, nil
 }

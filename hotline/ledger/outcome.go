@@ -6,8 +6,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// checkOutcomes compares the outcomes of an answer with the requests of its inquiry: the last answer
-// has one for each, and an interim answer may leave some open (SPEC §6.17).
+// checkOutcomes compares the outcomes of an answer with the requests of its inquiry: the last
+// answer has one for each, and an interim answer may leave some open (SPEC §6.17).
 func checkOutcomes(h *hotline.Header, request *Known) error {
 	answered := h.Answered()
 	for _, r := range answered {
@@ -36,7 +36,7 @@ func checkConfirmation(h *hotline.Header, k *Case) error {
 	if k != nil {
 		x = k.statement(*h.Re)
 	}
-	if x == nil || x.Kind != hotline.KindInquiry || x.From != h.From || !x.isTo(asked) {
+	if x == nil || x.Kind != hotline.KindInquiry || x.From != h.From || !x.isAddressedTo(asked) {
 		return hotline.Refuse(hotline.CodeReference,
 			"statement %s is no inquiry of %s to %s: only the party that asked confirms", h.Re.Short(), h.From, asked)
 	}
@@ -49,11 +49,11 @@ func checkConfirmation(h *hotline.Header, k *Case) error {
 	return nil
 }
 
-// explanation takes a late reason that goes to the party concerned. It may repeat an earlier
-// reason, but not contradict it (SPEC §4.43).
-func (r *run) explanation(st *hotline.Statement) (func(uint64), error) {
+// handleLateExplanation takes a late reason that goes to the party concerned. It may repeat an
+// earlier reason, but not contradict it (SPEC §4.43).
+func (r *run) handleLateExplanation(st *hotline.Statement) (func(uint64), error) {
 	h := &st.Header
-	l := r.s.lateDuty(h, r.t)
+	l := r.s.findOverdueDuty(h, r.t)
 	switch {
 	case l == nil || l.Class != h.Duty || l.Peer != h.To[0]:
 		return nil, hotline.Refuse(hotline.CodeNotOwed, "entry %d shows no overdue duty %s towards %s about %s",
@@ -64,7 +64,7 @@ func (r *run) explanation(st *hotline.Statement) (func(uint64), error) {
 	}
 	return func(uint64) {
 		// Look again: this statement may have dropped the expired duties towards its addressee.
-		if l := r.s.lateDuty(h, r.t); l != nil {
+		if l := r.s.findOverdueDuty(h, r.t); l != nil {
 			l.Reason = h.Reason
 		}
 	}, nil

@@ -6,29 +6,29 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// localStatement checks a local statement. It returns a function that updates the state once the
-// entry is logged.
-func (r *run) localStatement(st *hotline.Statement) (func(index uint64), error) {
+// checkLocalStatement checks a local statement. It returns a function that updates the state once
+// the entry is logged.
+func (r *run) checkLocalStatement(st *hotline.Statement) (func(index uint64), error) {
 	h := &st.Header
 	if h.Case == nil {
-		return r.localByKind(nil, st)
+		return r.dispatchLocalStatement(nil, st)
 	}
 	k, err := r.s.usableCase(h.Case, h, r.t)
 	if err != nil {
 		return nil, err
 	}
-	then, err := r.localByKind(k, st)
+	then, err := r.dispatchLocalStatement(k, st)
 	if err != nil {
 		return nil, err
 	}
 	lapsed := slices.DeleteFunc(slices.Clone(h.To), func(p hotline.Party) bool {
-		return !r.s.shows(p) || !r.s.pairExpired(k, p, r.t)
+		return !r.s.shows(p) || !r.s.isPeerCaseExpired(k, p, r.t)
 	})
 	return func(index uint64) {
 		for _, p := range lapsed {
 			before, said := k.Known[:len(k.Known)-1], k.Known[len(k.Known)-1]
-			k.Known = append(withoutPair(before, r.s.self, p), said)
-			r.s.dropPairDuties(k, p)
+			k.Known = append(excludePairStatements(before, r.s.self, p), said)
+			r.s.dropAbandonedDuties(k, p)
 		}
 		if then != nil {
 			then(index)
@@ -36,77 +36,77 @@ func (r *run) localStatement(st *hotline.Statement) (func(index uint64), error) 
 	}, nil
 }
 
-// localByKind dispatches a local statement to the handler for its kind; k is nil if it has no case.
-// A kind without a handler needs only the stateless rules in package hotline: it is delivered, and
-// acknowledged if those rules say so.
-func (r *run) localByKind(k *Case, st *hotline.Statement) (func(index uint64), error) {
+// dispatchLocalStatement dispatches a local statement to the handler for its kind; k is nil if it
+// has no case. A kind without a handler needs only the stateless rules in package hotline: it is
+// delivered, and acknowledged if those rules say so.
+func (r *run) dispatchLocalStatement(k *Case, st *hotline.Statement) (func(index uint64), error) {
 	h := &st.Header
 	if h.Case == nil && h.Kind.Rules().Opens && len(r.s.cases) >= hotline.MaxOpenCases {
 		return nil, hotline.Refuse(hotline.CodeBusy, "%d cases are open", len(r.s.cases))
 	}
 	if h.Kind.Rules().Class == hotline.ByGroup {
-		return r.localGroupStatement(st)
+		return r.handleGroupStatement(st)
 	}
 	switch h.Kind {
 	case hotline.KindDetection:
-		return r.localDetection(st), nil
+		return r.handleLocalDetection(st), nil
 	case hotline.KindAssessment:
-		return r.localAssessment(st, k)
+		return r.handleLocalAssessment(st, k)
 	case hotline.KindAlert:
-		return r.localAlert(st, k)
+		return r.handleLocalAlert(st, k)
 	case hotline.KindRatification:
-		return r.ratification(st, k)
+		return r.handleLocalRatification(st, k)
 	case hotline.KindAcknowledgement:
-		return r.localAcknowledgement(st)
+		return r.handleLocalAcknowledgement(st)
 	case hotline.KindLadder:
 		return r.setLadder(st)
 	case hotline.KindSupplement, hotline.KindProgress, hotline.KindFinal:
-		return r.localReport(st, k)
+		return r.handleLocalReport(st, k)
 	case hotline.KindRetract:
-		return r.localRetraction(st, k)
+		return r.handleLocalRetraction(st, k)
 	case hotline.KindReply, hotline.KindAssistanceResponse:
-		return r.localAnswer(st, k)
+		return r.handleLocalAnswer(st, k)
 	case hotline.KindAssistanceDelivered:
-		return r.localAssistance(st, k)
+		return r.handleLocalAssistance(st, k)
 	case hotline.KindHandover:
 		if k != nil {
-			return r.passCase(st, k)
+			return r.assignCaseToSeat(st, k)
 		}
-		return r.localHandover(st), nil
+		return r.handleLocalHandover(st), nil
 	case hotline.KindLateReason:
-		return r.localLateReason(st)
+		return r.handleLocalLateReason(st)
 	case hotline.KindExplanation:
-		return r.explanation(st)
+		return r.handleLateExplanation(st)
 	case hotline.KindInformation:
 		return nil, checkConfirmation(h, k)
 	case hotline.KindDispute:
-		return r.localDispute(st, k)
+		return r.handleLocalDispute(st, k)
 	case hotline.KindSuspension:
 		return r.handleSuspension(st, k)
 	}
 	return nil, nil
 }
 
-// localDetection opens a case: it fixes T0 and opens the duty to assess.
-func (r *run) localDetection(st *hotline.Statement) func(uint64) {
+// handleLocalDetection opens a case: it fixes T0 and opens the duty to assess.
+func (r *run) handleLocalDetection(st *hotline.Statement) func(uint64) {
 	s, h := r.s, &st.Header
 	return func(uint64) {
-		s.openWithLadder(&Duty{Class: hotline.DutyAssess, Subject: st.ID, Case: st.InCase(), Status: h.Status,
+		s.openDutyWithLadder(&Duty{Class: hotline.DutyAssess, Subject: st.ID, Case: st.InCase(), Status: h.Status,
 			Precedence: h.Precedence,
 			Opened:     r.t, Deadline: r.t + hotline.Time(s.Convention(r.t).Terms.Assess)})
 	}
 }
 
-// withdraw ends a duty that no longer needs to be done, and its pages. The duty does not count as
-// done.
-func (r *run) withdraw(d *Duty) {
-	r.s.cancelAs(d, DutyWithdrawn)
-	r.effect(Effect{Type: Stop, ID: d.Subject, Peer: d.Peer, Duty: d.Class, Seat: d.Seat, Case: d.Case, Time: r.t})
+// withdrawDuty ends a duty that no longer needs to be done, and its pages. The duty does not count
+// as done.
+func (r *run) withdrawDuty(d *Duty) {
+	r.s.cancelDutyAs(d, DutyWithdrawn)
+	r.addEffect(Effect{Type: Stop, ID: d.Subject, Peer: d.Peer, Duty: d.Class, Seat: d.Seat, Case: d.Case, Time: r.t})
 }
 
-// localAlert handles our alert. The duty to alert ends when every party named in the assessment has
-// been alerted.
-func (r *run) localAlert(st *hotline.Statement, k *Case) (func(uint64), error) {
+// handleLocalAlert handles our alert. The duty to alert ends when every party named in the
+// assessment has been alerted.
+func (r *run) handleLocalAlert(st *hotline.Statement, k *Case) (func(uint64), error) {
 	s, h := r.s, &st.Header
 	terms := &s.Convention(r.t).Terms
 	alone := len(h.Authors) == 1 && h.Status == hotline.Actual
@@ -120,31 +120,31 @@ func (r *run) localAlert(st *hotline.Statement, k *Case) (func(uint64), error) {
 	return func(uint64) {
 		r.markAlerted(k, h.To)
 		for _, p := range h.To {
-			r.startReports(s.toPeer(k, p), st)
+			r.openReportDuties(s.relationToPeer(k, p), st)
 		}
 		if alone {
 			id := k.ID
-			s.openWithLadder(&Duty{Class: hotline.DutyRatify, Subject: st.ID, Case: &id, Status: h.Status,
+			s.openDutyWithLadder(&Duty{Class: hotline.DutyRatify, Subject: st.ID, Case: &id, Status: h.Status,
 				Precedence: h.Precedence,
 				Opened:     r.t, Deadline: r.t + hotline.Time(terms.Ratify)})
 		}
 	}, nil
 }
 
-func (r *run) ratification(st *hotline.Statement, k *Case) (func(uint64), error) {
+func (r *run) handleLocalRatification(st *hotline.Statement, k *Case) (func(uint64), error) {
 	h := &st.Header
 	alert := k.statement(*h.Re)
-	if alert == nil || find(k.Duties, hotline.DutyRatify, *h.Re, "") == nil {
+	if alert == nil || findDuty(k.Duties, hotline.DutyRatify, *h.Re, "") == nil {
 		return nil, hotline.Refuse(hotline.CodeNotOwed, "no alert with this id waits for a ratification")
 	}
 	if !r.s.sameAddressees(h.To, alert, r.t) {
 		return nil, hotline.Refuse(hotline.CodeWrongAddressee, "a ratification goes to the addressees of its alert: %v",
-			r.s.takingPart(alert.To, r.t))
+			r.s.filterParticipants(alert.To, r.t))
 	}
 	if err := checkRatifier(r.s.Directory(r.s.self), h, alert); err != nil {
 		return nil, err
 	}
-	return func(uint64) { r.discharge(hotline.DutyRatify, k.Duties, *h.Re, "") }, nil
+	return func(uint64) { r.findAndDischargeDuty(hotline.DutyRatify, k.Duties, *h.Re, "") }, nil
 }
 
 // checkRatifier refuses a ratification by the person who released the alert, under any key or role.
@@ -158,10 +158,10 @@ func checkRatifier(d *hotline.SignedDirectory, h *hotline.Header, alert *Known) 
 	return nil
 }
 
-// peerRatification checks a peer's ratification against its alert, unless the alert has not arrived
-// yet. Third parties' statements in the case must not affect the result, because a projection hides
-// them.
-func peerRatification(d *hotline.SignedDirectory, h *hotline.Header, k *Case) error {
+// checkPeerRatification checks a peer's ratification against its alert, unless the alert has not
+// arrived yet. Third parties' statements in the case must not affect the result, because a
+// projection hides them.
+func checkPeerRatification(d *hotline.SignedDirectory, h *hotline.Header, k *Case) error {
 	if h.Case.Party != h.From {
 		return hotline.Refuse(hotline.CodeReference, "%s cannot have released an alert in a case of %s",
 			h.From, h.Case.Party)
@@ -176,17 +176,17 @@ func peerRatification(d *hotline.SignedDirectory, h *hotline.Header, k *Case) er
 	return checkRatifier(d, h, alert)
 }
 
-// localAcknowledgement handles our acknowledgement, which discharges the duty that a peer's
+// handleLocalAcknowledgement handles our acknowledgement, which discharges the duty that a peer's
 // statement opened.
-func (r *run) localAcknowledgement(st *hotline.Statement) (func(uint64), error) {
+func (r *run) handleLocalAcknowledgement(st *hotline.Statement) (func(uint64), error) {
 	h := &st.Header
 	if len(h.To) != 1 {
 		return nil, hotline.Refuse(hotline.CodeWrongAddressee,
 			"an acknowledgement needs one addressee, the sender of the acknowledged statement")
 	}
 	owed := r.s.Duties(h.Case, h.To[0])
-	done := findForSeats(owed, hotline.DutyAcknowledge, *h.Re, h.To[0], h.Seats)
-	switch d := find(owed, hotline.DutyAcknowledge, *h.Re, h.To[0]); {
+	done := findDutiesForSeats(owed, hotline.DutyAcknowledge, *h.Re, h.To[0], h.Seats)
+	switch d := findDuty(owed, hotline.DutyAcknowledge, *h.Re, h.To[0]); {
 	case d == nil:
 		return nil, hotline.Refuse(hotline.CodeNotOwed,
 			"no statement of %s with id %s waits for an acknowledgement here", h.To[0], h.Re.Short())
@@ -204,24 +204,24 @@ func (r *run) localAcknowledgement(st *hotline.Statement) (func(uint64), error) 
 			r.s.dropEscalation(d)
 		}
 		if h.Status == hotline.Test {
-			r.s.pair(h.To[0]).Here.record(r.s.Directory(r.s.self), st, r.t)
+			r.s.pair(h.To[0]).Here.recordAcknowledgement(r.s.Directory(r.s.self), st, r.t)
 		}
 	}, nil
 }
 
-// discharge ends an open duty as done and stops its pages. If it was overdue, the log still shows
-// that.
-func (r *run) discharge(class hotline.Duty, duties []*Duty, subject hotline.ID, peer hotline.Party) {
-	if d := find(duties, class, subject, peer); d != nil {
+// findAndDischargeDuty ends an open duty as done and stops its pages. If it was overdue, the log
+// still shows that.
+func (r *run) findAndDischargeDuty(class hotline.Duty, duties []*Duty, subject hotline.ID, peer hotline.Party) {
+	if d := findDuty(duties, class, subject, peer); d != nil {
 		r.dischargeDuty(d)
 	}
 }
 
 func (r *run) dischargeDuty(d *Duty) {
 	if r.s.end(d, DutyDischarged); d.Overdue {
-		r.s.markLateDone(d, r.t)
+		r.s.markOverdueDutyDone(d, r.t)
 	}
-	r.effect(Effect{Type: Stop, ID: d.Subject, Peer: d.Peer, Duty: d.Class, Seat: d.Seat, Overdue: d.Overdue,
+	r.addEffect(Effect{Type: Stop, ID: d.Subject, Peer: d.Peer, Duty: d.Class, Seat: d.Seat, Overdue: d.Overdue,
 		Case: d.Case, Time: r.t})
 }
 

@@ -27,7 +27,7 @@ type paging struct {
 	duty *Duty
 }
 
-func (p *paging) intended() bool { return len(p.Routes) > 0 }
+func (p *paging) hasRoutes() bool { return len(p.Routes) > 0 }
 
 // PagingStage is the next step for a page.
 type PagingStage uint8
@@ -70,14 +70,14 @@ func (p *paging) at(s *State, t hotline.Time) Paging {
 	switch {
 	case p.duty == nil:
 		x.Stage = PageBreak
-	case !p.intended():
+	case !p.hasRoutes():
 		x.Stage = PageIntend
 	case !p.Ended:
-		_, n := p.duty.lastRepeat(t)
+		_, n := p.duty.lastRepeatedPage(t)
 		x.Stage, x.Again = PageTry, n > 0 && uint64(n) > p.Repeat
 	default:
 		x.Stage = PageRest
-		if at, n := p.duty.lastRepeat(t); n > 0 && uint64(n) > p.Repeat {
+		if at, n := p.duty.lastRepeatedPage(t); n > 0 && uint64(n) > p.Repeat {
 			again := s.repeatedPage(p.duty, at, n)
 			again.Index, again.Time = p.Page.Index, p.Page.Time
 			x.Stage, x.Page, x.Repeat = PageIntend, again, uint64(n)
@@ -86,17 +86,17 @@ func (p *paging) at(s *State, t hotline.Time) Paging {
 	return x
 }
 
-// startPages starts paging for a rung, and stops paging for the duty's lower rungs.
-func (s *State) startPages(d *Duty, scope hotline.Scope, e Effect) {
-	s.endPages(d)
+// startPaging starts paging for a rung, and stops paging for the duty's lower rungs.
+func (s *State) startPaging(d *Duty, scope hotline.Scope, e Effect) {
+	s.stopPaging(d)
 	d.Paged = e.Index + 1
 	s.pagings[e.Index] = &paging{Page: e, Key: hotline.PageKeyOf(s.convention, s.self, s.generation, e.Index),
 		Scope: scope, duty: d}
 }
 
-// endPages stops paging for a duty that was done or has reached its next rung. A logged intent is
+// stopPaging stops paging for a duty that was done or has reached its next rung. A logged intent is
 // kept until its result is logged too.
-func (s *State) endPages(d *Duty) {
+func (s *State) stopPaging(d *Duty) {
 	if d.Paged == 0 {
 		return
 	}
@@ -107,13 +107,13 @@ func (s *State) endPages(d *Duty) {
 		return
 	}
 	p.duty = nil
-	if !p.intended() || p.Ended {
+	if !p.hasRoutes() || p.Ended {
 		delete(s.pagings, index)
 	}
 }
 
-// applyPaged handles an intent to page, or its result.
-func (r *run) applyPaged() error {
+// applyPageCommand handles an intent to page, or its result.
+func (r *run) applyPageCommand() error {
 	x := r.c.Page
 	if x == nil {
 		return hotline.Refuse(hotline.CodeMalformed, "the command carries no page")
@@ -129,19 +129,19 @@ func (r *run) applyPaged() error {
 		return hotline.Refuse(hotline.CodeHeader, "the key is not that of the page for entry %d", x.Due)
 	}
 	if x.Intent() {
-		return r.pageIntent(p, x)
+		return r.recordPageIntent(p, x)
 	}
-	return r.pageResult(p, x)
+	return r.recordPageResult(p, x)
 }
 
-func (r *run) pageIntent(p *paging, x *hotline.Page) error {
+func (r *run) recordPageIntent(p *paging, x *hotline.Page) error {
 	switch {
 	case p.duty == nil:
 		return hotline.Refuse(hotline.CodeNotOwed, "the page for entry %d is no longer needed", x.Due)
-	case p.intended() && (!p.Ended || x.Repeat <= p.Repeat):
+	case p.hasRoutes() && (!p.Ended || x.Repeat <= p.Repeat):
 		return hotline.Refuse(hotline.CodeDuplicate, "the intent for page %d of entry %d is already recorded",
 			p.Repeat, x.Due)
-	case !p.intended() && x.Repeat != 0:
+	case !p.hasRoutes() && x.Repeat != 0:
 		return hotline.Refuse(hotline.CodeReference, "the first alarm is not recorded: it comes before a repetition")
 	}
 	targets, ok := r.s.pageTargets(p, x.Repeat, r.t)
@@ -165,16 +165,16 @@ func (s *State) pageTargets(p *paging, repeat uint64, t hotline.Time) (targets [
 	if len(p.duty.Clocks) == 0 {
 		return nil, true
 	}
-	if _, newest := p.duty.lastRepeat(t); newest < 0 || repeat > uint64(newest) {
+	if _, newest := p.duty.lastRepeatedPage(t); newest < 0 || repeat > uint64(newest) {
 		return nil, false
 	}
 	c := &p.duty.Clocks[p.duty.Next-1]
 	return s.repeatedPage(p.duty, c.Due+hotline.Time(repeat)*c.Repeat, int64(repeat)).Targets, true
 }
 
-func (r *run) pageResult(p *paging, x *hotline.Page) error {
+func (r *run) recordPageResult(p *paging, x *hotline.Page) error {
 	switch {
-	case !p.intended() || x.Repeat != p.Repeat:
+	case !p.hasRoutes() || x.Repeat != p.Repeat:
 		return hotline.Refuse(hotline.CodeReference, "page %d of entry %d has no recorded intent", x.Repeat, x.Due)
 	case p.Ended:
 		return hotline.Refuse(hotline.CodeDuplicate, "the result of page %d of entry %d is already recorded",

@@ -60,44 +60,44 @@ func (s *State) sequenceFromLog(p hotline.Party, next, given uint64) uint64 {
 	return next
 }
 
-// replayProjected replays one entry of a projection.
-func (r *Replay) replayProjected(index uint64, e *hotline.Entry, content any, verify func(*Command) error) error {
+// replayPartialLogEntry replays one entry of a projection.
+func (r *Replay) replayPartialLogEntry(index uint64, e *hotline.Entry, content any, verify func(*Command) error) error {
 	switch x := content.(type) {
 	case *hotline.Clock:
-		return r.projectClock(index, e, x)
+		return r.replayClockEntry(index, e, x)
 	case *hotline.Due:
-		return r.projectDue(index, e, x)
+		return r.replayDueEntry(index, e, x)
 	}
 	if err := r.checkClocksFired(index, e.Time); err != nil {
 		return err
 	}
-	c, given := commandFor(e, content)
+	c, given := commandForEntry(e, content)
 	if verify != nil {
 		if err := verify(c); err != nil {
 			return &Difference{Index: index, Text: err.Error()}
 		}
 	}
-	if r.outsideCase(&e.Scope) {
-		return r.projectReject(index, e, content, c)
+	if r.isOutsideCase(&e.Scope) {
+		return r.replayOutOfCaseReject(index, e, content, c)
 	}
-	forget := r.assume(e, content)
+	forget := r.inferHiddenState(e, content)
 	err := r.apply(c, given)
 	forget()
 	if err != nil {
 		return &Difference{Index: index, Text: err.Error()}
 	}
-	return r.match(index, e)
+	return r.matchNextEntry(index, e)
 }
 
-// outsideCase reports whether an entry is neither common nor of the replayed case.
-func (r *Replay) outsideCase(s *hotline.Scope) bool {
+// isOutsideCase reports whether an entry is neither common nor of the replayed case.
+func (r *Replay) isOutsideCase(s *hotline.Scope) bool {
 	return r.s.part.filtersByCase() && s.Class != hotline.ScopeCommon && (s.Case == nil || *s.Case != *r.s.part.Case)
 }
 
-// projectReject replays a reject that is logged outside the case of the rejected statement. Whether
-// it was made or accepted depends on hidden entries and is taken on trust. Only the effect of a
-// peer's reject on the case is recomputed.
-func (r *Replay) projectReject(index uint64, e *hotline.Entry, content any, c *Command) error {
+// replayOutOfCaseReject replays a reject that is logged outside the case of the rejected statement.
+// Whether it was made or accepted depends on hidden entries and is taken on trust. Only the effect
+// of a peer's reject on the case is recomputed.
+func (r *Replay) replayOutOfCaseReject(index uint64, e *hotline.Entry, content any, c *Command) error {
 	st, err := c.ParseStatement()
 	if err != nil || st.Header.Kind != hotline.KindReject {
 		return &Difference{Index: index, Text: "belongs to nothing that is shown"}
@@ -109,22 +109,22 @@ func (r *Replay) projectReject(index uint64, e *hotline.Entry, content any, c *C
 		if err != nil {
 			return &Difference{Index: index, Text: err.Error()}
 		}
-		run.endDelivery(&st.Header, o)
+		run.endRejectedDelivery(&st.Header, o)
 	}
-	r.expect(run)
+	r.queueExpectedEntries(run)
 	r.s.size++
 	r.s.time = run.t
 	return nil
 }
 
-// projectClock applies a clock entry immediately, because the command that it belongs to may be
+// replayClockEntry applies a clock entry immediately, because the command that it belongs to may be
 // hidden.
-func (r *Replay) projectClock(index uint64, e *hotline.Entry, c *hotline.Clock) error {
+func (r *Replay) replayClockEntry(index uint64, e *hotline.Entry, c *hotline.Clock) error {
 	s := r.s
 	switch {
 	case e.Time < s.time || !s.NeedsReadings(e.Time):
 		return &Difference{Index: index, Text: "clock readings where time does not step"}
-	case !s.quorumConfirms(c.Readings, e.Time):
+	case !s.quorumConfirmsTime(c.Readings, e.Time):
 		return &Difference{Index: index, Text: "the readings do not back the time of their entry"}
 	case e.Cause != hotline.Outside || !sameScope(e.Scope, hotline.Common()):
 		return &Difference{Index: index, Text: "scope or cause differ from the decisions"}
@@ -134,9 +134,9 @@ func (r *Replay) projectClock(index uint64, e *hotline.Entry, c *hotline.Clock) 
 	return nil
 }
 
-// projectDue fires the clock of a due entry. The projection shows every clock of a visible duty, so
-// none may be left out.
-func (r *Replay) projectDue(index uint64, e *hotline.Entry, due *hotline.Due) error {
+// replayDueEntry fires the clock of a due entry. The projection shows every clock of a visible
+// duty, so none may be left out.
+func (r *Replay) replayDueEntry(index uint64, e *hotline.Entry, due *hotline.Due) error {
 	run := r.newRun(&Command{Type: Tick, Time: e.Time})
 	run.setTime()
 	for {
@@ -144,25 +144,25 @@ func (r *Replay) projectDue(index uint64, e *hotline.Entry, due *hotline.Due) er
 		if ok && next <= run.t && r.s.heap[0].matches(due) {
 			break
 		}
-		if r.owedToHidden(e, due) {
+		if r.isOwedToHiddenParties(e, due) {
 			r.startHiddenPage(index, e, due)
-			if k := r.s.caseOf(e.Scope.Case); k != nil && due.Overdue {
-				r.s.noteLate(&Duty{Class: due.Duty, Subject: due.Subject, Case: e.Scope.Case}, due.Due, index)
+			if k := r.s.caseByID(e.Scope.Case); k != nil && due.Overdue {
+				r.s.recordOverdueDuty(&Duty{Class: due.Duty, Subject: due.Subject, Case: e.Scope.Case}, due.Due, index)
 			}
 			r.s.size++
 			r.s.time = run.t
 			return nil
 		}
-		if !ok || next > run.t || !r.s.mayBeDone(r.s.heap[0].duty, next) && !r.s.endedByAmendment(r.s.heap[0].duty) {
+		if !ok || next > run.t || !r.s.mayBeDoneByHiddenEntry(r.s.heap[0].duty, next) && !r.s.isEndedByAmendment(r.s.heap[0].duty) {
 			return &Difference{Index: index, Text: "no clock of what is shown is due here in this order"}
 		}
-		run.replaceEnded(r.s.heap[0].duty)
+		run.replaceAmendedDuty(r.s.heap[0].duty)
 	}
 	ref := heap.Pop(&r.s.heap).(clockRef)
 	run.fireNextClock(ref.duty, map[*Duty]int{})
-	r.expect(run)
-	r.s.forget(run.t)
-	return r.match(index, e)
+	r.queueExpectedEntries(run)
+	r.s.evictExpired(run.t)
+	return r.matchNextEntry(index, e)
 }
 
 // matches reports whether a due entry belongs to this clock.
@@ -181,17 +181,17 @@ func (r *Replay) checkClocksFired(index uint64, t hotline.Time) error {
 			return nil
 		}
 		d := r.s.heap[0].duty
-		if !r.s.mayBeDone(d, next) && !r.s.endedByAmendment(d) {
+		if !r.s.mayBeDoneByHiddenEntry(d, next) && !r.s.isEndedByAmendment(d) {
 			return &Difference{Index: index, Missing: hotline.EntryDue,
 				Text: fmt.Sprintf("the clock of the duty %s that was due at %d did not fire before it", d.Class, next)}
 		}
-		r.newRun(&Command{Type: Tick, Time: t}).replaceEnded(d)
+		r.newRun(&Command{Type: Tick, Time: t}).replaceAmendedDuty(d)
 	}
 }
 
-// mayBeDone reports whether a hidden statement may have discharged the duty by t: an assessment
-// that names third parties alone, or the last missing alerts to third parties.
-func (s *State) mayBeDone(d *Duty, t hotline.Time) bool {
+// mayBeDoneByHiddenEntry reports whether a hidden statement may have discharged the duty by t: an
+// assessment that names third parties alone, or the last missing alerts to third parties.
+func (s *State) mayBeDoneByHiddenEntry(d *Duty, t hotline.Time) bool {
 	if !s.part.filtersByParty() {
 		return false
 	}
@@ -199,26 +199,26 @@ func (s *State) mayBeDone(d *Duty, t hotline.Time) bool {
 	case hotline.DutyAssess:
 		return true
 	case hotline.DutyAlert:
-		k := s.caseOf(d.Case)
-		return k != nil && s.onlyHiddenUnalerted(k, d, t)
+		k := s.caseByID(d.Case)
+		return k != nil && s.onlyHiddenPartiesToAlert(k, d, t)
 	}
 	return false
 }
 
-// onlyHiddenUnalerted reports whether the only parties still to alert at t are hidden by the
+// onlyHiddenPartiesToAlert reports whether the only parties still to alert at t are hidden by the
 // projection.
-func (s *State) onlyHiddenUnalerted(k *Case, d *Duty, t hotline.Time) bool {
-	untold := k.notifiableByID(d.Subject).Untold
+func (s *State) onlyHiddenPartiesToAlert(k *Case, d *Duty, t hotline.Time) bool {
+	untold := k.findNotifiableAssessment(d.Subject).Untold
 	left := untold
 	if d.Overdue {
-		left = s.takingPart(left, t)
+		left = s.filterParticipants(left, t)
 	}
 	return len(untold) > 0 && !slices.ContainsFunc(left, s.shows)
 }
 
-// owedToHidden reports whether a due entry belongs to a duty towards third parties alone. A hidden
-// statement opened such a duty.
-func (r *Replay) owedToHidden(e *hotline.Entry, due *hotline.Due) bool {
+// isOwedToHiddenParties reports whether a due entry belongs to a duty towards third parties alone.
+// A hidden statement opened such a duty.
+func (r *Replay) isOwedToHiddenParties(e *hotline.Entry, due *hotline.Due) bool {
 	if !r.s.part.filtersByParty() {
 		return false
 	}
@@ -226,22 +226,22 @@ func (r *Replay) owedToHidden(e *hotline.Entry, due *hotline.Due) bool {
 		e.Scope.Case == nil || e.Cause != hotline.Derived {
 		return false
 	}
-	k := r.s.caseOf(e.Scope.Case)
-	return k == nil || (k.statement(due.Subject) == nil && find(k.Duties, due.Duty, due.Subject, "") == nil)
+	k := r.s.caseByID(e.Scope.Case)
+	return k == nil || (k.statement(due.Subject) == nil && findDuty(k.Duties, due.Duty, due.Subject, "") == nil)
 }
 
-// assume applies the state changes that hidden entries must have made before this entry. The
-// returned function undoes those that hold only for this entry.
-func (r *Replay) assume(e *hotline.Entry, content any) (forget func()) {
+// inferHiddenState applies the state changes that hidden entries must have made before this entry.
+// The returned function undoes those that hold only for this entry.
+func (r *Replay) inferHiddenState(e *hotline.Entry, content any) (forget func()) {
 	forget = func() {}
 	switch x := content.(type) {
 	case *hotline.Sent:
 		if st, err := hotline.Parse(x.Statement); err == nil && r.s.part.filtersByParty() {
-			r.assumeSent(e, st)
+			r.inferStateForSent(e, st)
 		}
 	case *hotline.Brought:
 		if st, err := hotline.Parse(x.Statement); err == nil {
-			forget = r.assumeBrought(e, st)
+			forget = r.inferStateForOfflineStatement(e, st)
 		}
 	case *hotline.Received:
 		st, err := hotline.Parse(x.Statement)
@@ -250,42 +250,43 @@ func (r *Replay) assume(e *hotline.Entry, content any) (forget func()) {
 		}
 		r.s.atBound = x.Code == hotline.CodeBusy
 		if st.InCase() != nil && r.s.part.filtersByParty() {
-			forget = r.assumeReceived(e, st, x.Code)
+			forget = r.inferStateForReceived(e, st, x.Code)
 		}
 		if r.s.part.filtersByCase() {
-			r.assumeUsed(st, e.Parts.Sender)
-			elsewhere, more := r.assumeElsewhere(st, x.Code, e.Time), forget
+			r.inferUsedSequences(st, e.Parts.Sender)
+			elsewhere, more := r.inferStatementInHiddenCase(st, x.Code, e.Time), forget
 			forget = func() { elsewhere(); more() }
 		}
 	}
 	return forget
 }
 
-// assumeBrought is assume for a statement of a party without a log, which is never rejected.
-func (r *Replay) assumeBrought(e *hotline.Entry, st *hotline.Statement) (forget func()) {
+// inferStateForOfflineStatement is assume for a statement of a party without a log, which is never
+// rejected.
+func (r *Replay) inferStateForOfflineStatement(e *hotline.Entry, st *hotline.Statement) (forget func()) {
 	forget = func() {}
 	if st.InCase() != nil && r.s.part.filtersByParty() {
-		forget = r.assumeReceived(e, st, "")
+		forget = r.inferStateForReceived(e, st, "")
 	}
 	if r.s.part.filtersByCase() {
-		elsewhere, more := r.assumeElsewhere(st, "", e.Time), forget
+		elsewhere, more := r.inferStatementInHiddenCase(st, "", e.Time), forget
 		forget = func() { elsewhere(); more() }
 	}
 	return forget
 }
 
-// assumeElsewhere lets a peer's statement refer to a local statement in another, hidden case, if
-// the entry shows that it exists. Such a reference changes nothing in the visible case.
-func (r *Replay) assumeElsewhere(st *hotline.Statement, code hotline.Code, t hotline.Time) (forget func()) {
+// inferStatementInHiddenCase lets a peer's statement refer to a local statement in another, hidden
+// case, if the entry shows that it exists. Such a reference changes nothing in the visible case.
+func (r *Replay) inferStatementInHiddenCase(st *hotline.Statement, code hotline.Code, t hotline.Time) (forget func()) {
 	h := &st.Header
 	switch {
-	case h.Re == nil || r.s.sentTo(h.From, *h.Re) != nil,
+	case h.Re == nil || r.s.findDelivery(h.From, *h.Re) != nil,
 		h.Kind != hotline.KindAcknowledgement && h.Kind != hotline.KindReject && h.Kind != hotline.KindEscalation &&
 			h.Kind != hotline.KindUnreadable,
 		code != "" && code != hotline.CodeStatus && code != hotline.CodeCase:
 		return func() {}
 	}
-	if k := r.s.caseOf(st.InCase()); k != nil && !r.s.caseExpired(k, t) && k.statement(*h.Re) != nil &&
+	if k := r.s.caseByID(st.InCase()); k != nil && !r.s.isCaseExpired(k, t) && k.statement(*h.Re) != nil &&
 		h.Kind != hotline.KindAcknowledgement {
 		return func() {}
 	}
@@ -301,24 +302,24 @@ func (r *Replay) assumeElsewhere(st *hotline.Statement, code hotline.Code, t hot
 	return func() { delete(pair.Sent, o.ID) }
 }
 
-// assumeReceived is assume for a peer's statement in a case with hidden entries. If the case may
-// have been forgotten, its part between the two parties has expired, so the decision is the same
-// either way. Only the status, the limit on open cases and the parties of the case may differ.
-func (r *Replay) assumeReceived(e *hotline.Entry, st *hotline.Statement, code hotline.Code) (forget func()) {
+// inferStateForReceived is assume for a peer's statement in a case with hidden entries. If the case
+// may have been forgotten, its part between the two parties has expired, so the decision is the
+// same either way. Only the status, the limit on open cases and the parties of the case may differ.
+func (r *Replay) inferStateForReceived(e *hotline.Entry, st *hotline.Statement, code hotline.Code) (forget func()) {
 	s, h, in := r.s, &st.Header, st.InCase()
 	s.caseGone = code == hotline.CodeCase || code == hotline.CodeBusy && (in.Party == h.From || s.admitsSelf(h))
 	if code == hotline.CodeCase {
 		return func() {}
 	}
-	before := s.caseOf(in)
+	before := s.caseByID(in)
 	was := Case{}
 	if before != nil {
 		was.Status, was.Parties = before.Status, slices.Clone(before.Parties)
 	}
-	r.assumeCase(e, st, code)
-	if k := s.caseOf(in); k != nil && s.pairExpired(k, h.From, e.Time) &&
+	r.inferHiddenCase(e, st, code)
+	if k := s.caseByID(in); k != nil && s.isPeerCaseExpired(k, h.From, e.Time) &&
 		(k.Status == h.Status) != (code != hotline.CodeStatus) {
-		k.Status = caseStatusFor(h, code) // the party that opened the case has reopened it
+		k.Status = inferCaseStatus(h, code) // the party that opened the case has reopened it
 	}
 	return func() {
 		switch {
@@ -331,20 +332,20 @@ func (r *Replay) assumeReceived(e *hotline.Entry, st *hotline.Statement, code ho
 	}
 }
 
-// caseStatusFor infers the status of a case from a statement in it that was accepted, or rejected
+// inferCaseStatus infers the status of a case from a statement in it that was accepted, or rejected
 // with CodeStatus.
-func caseStatusFor(h *hotline.Header, code hotline.Code) hotline.Status {
+func inferCaseStatus(h *hotline.Header, code hotline.Code) hotline.Status {
 	if code == hotline.CodeStatus {
 		return hotline.Actual + hotline.Exercise - min(h.Status, hotline.Exercise)
 	}
 	return h.Status
 }
 
-// assumeUsed marks enough of a peer's earlier sequence numbers as used for this one to fall within
-// the window. An auditor of one case does not see the entries that used them.
-func (r *Replay) assumeUsed(st *hotline.Statement, sender *hotline.SenderEntry) {
+// inferUsedSequences marks enough of a peer's earlier sequence numbers as used for this one to fall
+// within the window. An auditor of one case does not see the entries that used them.
+func (r *Replay) inferUsedSequences(st *hotline.Statement, sender *hotline.SenderEntry) {
 	d := r.s.DirectoryNumber(st.Header.From, sender.Sent.Directory)
-	if d == nil || r.s.startedLate() {
+	if d == nil || r.s.startedAfterPeers() {
 		return
 	}
 	w, n := &r.s.pair(st.Header.From).In, sender.Sent.SequenceFor(r.s.self)
@@ -357,40 +358,40 @@ func (r *Replay) assumeUsed(st *hotline.Statement, sender *hotline.SenderEntry) 
 	}
 }
 
-func (r *Replay) assumeSent(e *hotline.Entry, st *hotline.Statement) {
+func (r *Replay) inferStateForSent(e *hotline.Entry, st *hotline.Statement) {
 	s, h := r.s, &st.Header
 	if h.Case == nil {
 		return
 	}
-	r.assumeCase(e, st, "")
-	k := s.caseOf(h.Case)
+	r.inferHiddenCase(e, st, "")
+	k := s.caseByID(h.Case)
 	if k == nil {
 		return
 	}
 	if h.Kind == hotline.KindAssessment && (k.Stage == NotifiableCase || k.Stage == Tendered) &&
-		!k.hasStandingAlert(s.self) && !s.namesFurther(k, h) {
+		!k.hasUnretractedAlert(s.self) && !s.namesOnlyNewParties(k, h) {
 		// Every alert was retracted, the last one in a hidden entry. Before that, a hidden alert
 		// may have reached the remaining parties.
-		if d := k.alertDuty(k.Assessment); d != nil && s.onlyHiddenUnalerted(k, d, e.Time) {
-			s.cancel(d)
+		if d := k.alertDuty(k.Assessment); d != nil && s.onlyHiddenPartiesToAlert(k, d, e.Time) {
+			s.cancelDuty(d)
 		}
 		k.Stage = Tendered
 	}
 	if h.Kind == hotline.KindAlert && (k.Stage == Detected || k.Stage == BelowThreshold || k.Stage == Retracted) {
-		if d := find(k.Duties, hotline.DutyAssess, k.ID.ID, ""); d != nil {
-			s.drop(d)
+		if d := findDuty(k.Duties, hotline.DutyAssess, k.ID.ID, ""); d != nil {
+			s.dropDuty(d)
 		}
 		k.Stage = NotifiableCase
 	}
 	if a := s.asks[askKey{h.Cause - 1, h.Kind}]; a != nil && h.Kind == hotline.KindAutomaticAlert &&
-		r.lacksOnlyHidden(s.addressees(a, e.Time), h.To) {
+		r.omitsOnlyHiddenParties(s.askAddressees(a, e.Time), h.To) {
 		a.To = slices.Clone(h.To)
 	}
 }
 
-// lacksOnlyHidden reports whether all parties that are in asked but not in to are hidden. A hidden
-// alert may have reached them first.
-func (r *Replay) lacksOnlyHidden(asked, to []hotline.Party) bool {
+// omitsOnlyHiddenParties reports whether all parties that are in asked but not in to are hidden. A
+// hidden alert may have reached them first.
+func (r *Replay) omitsOnlyHiddenParties(asked, to []hotline.Party) bool {
 	for _, p := range asked {
 		if r.s.shows(p) && !slices.Contains(to, p) {
 			return false
@@ -399,12 +400,12 @@ func (r *Replay) lacksOnlyHidden(asked, to []hotline.Party) bool {
 	return !slices.ContainsFunc(to, func(p hotline.Party) bool { return !slices.Contains(asked, p) })
 }
 
-// assumeCase opens a case, or adds the sender to it, as a hidden statement must have done, since
-// the entry's code shows that the case was found. If the code is CodeStatus, the case gets a
+// inferHiddenCase opens a case, or adds the sender to it, as a hidden statement must have done,
+// since the entry's code shows that the case was found. If the code is CodeStatus, the case gets a
 // different status from the statement.
-func (r *Replay) assumeCase(e *hotline.Entry, st *hotline.Statement, code hotline.Code) {
+func (r *Replay) inferHiddenCase(e *hotline.Entry, st *hotline.Statement, code hotline.Code) {
 	s, h, in := r.s, &st.Header, st.InCase()
-	if k := s.caseOf(in); k != nil {
+	if k := s.caseByID(in); k != nil {
 		k.addParties(h.From)
 		return
 	}
@@ -422,7 +423,7 @@ func (r *Replay) assumeCase(e *hotline.Entry, st *hotline.Statement, code hotlin
 	if in.Party == s.self {
 		stage = Opened
 	}
-	s.addCase(&Case{ID: *in, Status: caseStatusFor(h, code), Precedence: h.Precedence, Stage: stage, Opened: e.Time,
+	s.addCase(&Case{ID: *in, Status: inferCaseStatus(h, code), Precedence: h.Precedence, Stage: stage, Opened: e.Time,
 		Touched: e.Time, Parties: []hotline.Party{h.From}})
 }
 

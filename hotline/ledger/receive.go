@@ -35,15 +35,15 @@ func (r *run) receive() error {
 	}
 	from, n := st.Header.From, sender.Sent.SequenceFor(s.self)
 	pair := s.pair(from)
-	if err := pair.In.checkSequence(generation, n, s.startedLate()); err != nil {
+	if err := pair.In.checkSequence(generation, n, s.startedAfterPeers()); err != nil {
 		return err
 	}
-	then, reject := r.accept(st, sender)
+	then, reject := r.checkPeerStatement(st, sender)
 	if err := r.checkAnswerBacklog(&st.Header, reject); err != nil {
 		return err
 	}
-	marks := sender.Sent.Marks | r.marks(st.Header.Issued, sender.Time)
-	if reject == nil && revokedSince(st, s.Directory(from)) {
+	marks := sender.Sent.Marks | r.entryMarks(st.Header.Issued, sender.Time)
+	if reject == nil && hasRevokedAuthor(st, s.Directory(from)) {
 		marks |= hotline.MarkRevokedSince
 	}
 	code := hotline.CodeOf(reject)
@@ -57,7 +57,7 @@ func (r *run) receive() error {
 		pair.Head.advance(&t.Claims, index)
 	}
 	if reject != nil {
-		r.askReject(st, n, index, code, reject)
+		r.requestRejectStatement(st, n, index, code, reject)
 		return nil
 	}
 	in := st.InCase()
@@ -65,7 +65,7 @@ func (r *run) receive() error {
 		pair.Seen.add(st.ID, index, r.t, r.t+window)
 	}
 	then(index)
-	r.effect(Effect{Type: Received, Peer: from, ID: st.ID, Kind: st.Header.Kind, Index: index, Sequence: n,
+	r.addEffect(Effect{Type: Received, Peer: from, ID: st.ID, Kind: st.Header.Kind, Index: index, Sequence: n,
 		Precedence: st.Header.Precedence, Status: st.Header.Status, Time: r.t, Case: in})
 	return nil
 }
@@ -128,10 +128,10 @@ func (s *State) Missing(from hotline.Party, sender *hotline.SenderEntry) (direct
 	return directory, convention
 }
 
-// startedLate reports whether this log began after its peers had already used sequence numbers.
-// Those that an earlier generation receipted are never resent, so the watermark must not wait for
-// them.
-func (s *State) startedLate() bool { return s.generation > 1 && s.rules >= rulesLateStart }
+// startedAfterPeers reports whether this log began after its peers had already used sequence
+// numbers. Those that an earlier generation receipted are never resent, so the watermark must not
+// wait for them.
+func (s *State) startedAfterPeers() bool { return s.generation > 1 && s.rules >= rulesLateStart }
 
 // maxAbove limits the used sequence numbers above the watermark in a log that started late. It
 // exceeds a full outbox, so that urgent statements can overtake all others.
@@ -173,10 +173,10 @@ func (w *Window) markUsed(generation, n uint64) {
 	}
 }
 
-// accept decides whether to accept a verified statement. Convention version and keys are judged as
-// of the sender's entry, by its time and the documents in force there, so a later change cannot
-// invalidate a statement in flight (SPEC §3.5).
-func (r *run) accept(st *hotline.Statement, sender *hotline.SenderEntry) (func(uint64), error) {
+// checkPeerStatement decides whether to accept a verified statement. Convention version and keys
+// are judged as of the sender's entry, by its time and the documents in force there, so a later
+// change cannot invalidate a statement in flight (SPEC §3.5).
+func (r *run) checkPeerStatement(st *hotline.Statement, sender *hotline.SenderEntry) (func(uint64), error) {
 	s, h := r.s, &st.Header
 	d := s.DirectoryNumber(h.From, sender.Sent.Directory)
 	if h.Directory > d.Number {
@@ -206,15 +206,15 @@ func (r *run) accept(st *hotline.Statement, sender *hotline.SenderEntry) (func(u
 	if err != nil {
 		return nil, err
 	}
-	if err := s.checkUnacknowledged(h); err != nil {
+	if err := s.checkUnacknowledgedLimit(h); err != nil {
 		return nil, err
 	}
-	lapsed := k != nil && s.pairExpired(k, h.From, r.t)
+	lapsed := k != nil && s.isPeerCaseExpired(k, h.From, r.t)
 	var known []Known
 	if lapsed {
-		known, k.Known = k.Known, withoutPair(k.Known, s.self, h.From)
+		known, k.Known = k.Known, excludePairStatements(k.Known, s.self, h.From)
 	}
-	then, err := r.peerStatement(st, k, d)
+	then, err := r.dispatchPeerStatement(st, k, d)
 	if err != nil {
 		if lapsed {
 			k.Known = known // a rejected statement changes nothing in the case
@@ -223,7 +223,7 @@ func (r *run) accept(st *hotline.Statement, sender *hotline.SenderEntry) (func(u
 	}
 	return func(index uint64) {
 		if lapsed {
-			s.dropPairDuties(k, h.From)
+			s.dropAbandonedDuties(k, h.From)
 		}
 		if st.InCase() != nil {
 			r.addPeerStatement(st, k, index)
@@ -234,8 +234,8 @@ func (r *run) accept(st *hotline.Statement, sender *hotline.SenderEntry) (func(u
 		if then != nil {
 			then(index)
 		}
-		if k := s.caseOf(st.InCase()); k != nil {
-			s.touch(k, r.t)
+		if k := s.caseByID(st.InCase()); k != nil {
+			s.markCaseChanged(k, r.t)
 		}
 	}, nil
 }
@@ -245,14 +245,14 @@ func (r *run) accept(st *hotline.Statement, sender *hotline.SenderEntry) (func(u
 func (r *run) alreadyAccepted(st *hotline.Statement) bool {
 	s, from := r.s, st.Header.From
 	if in := st.InCase(); in != nil {
-		k := s.caseOf(in)
-		return k != nil && !s.caseExpired(k, r.t) && !s.pairExpired(k, from, r.t) && k.statement(st.ID) != nil
+		k := s.caseByID(in)
+		return k != nil && !s.isCaseExpired(k, r.t) && !s.isPeerCaseExpired(k, from, r.t) && k.statement(st.ID) != nil
 	}
 	// Go by the time of the statement's entry, not by what is still in memory, so that a projection
 	// without the earlier entry reaches the same result.
 	pair := s.pair(from)
 	_, seen := pair.Seen.find(st.ID, r.t)
-	return seen || find(pair.Duties, hotline.DutyAcknowledge, st.ID, from) != nil
+	return seen || findDuty(pair.Duties, hotline.DutyAcknowledge, st.ID, from) != nil
 }
 
 // peerCase returns the case of a peer's statement. The party that opened a case may open it here;
@@ -263,8 +263,8 @@ func (s *State) peerCase(st *hotline.Statement, t hotline.Time) (*Case, error) {
 	if in == nil {
 		return nil, nil
 	}
-	k, admits := s.caseOf(in), s.admitsSelf(h)
-	if (in.Party == h.From || admits) && (k == nil || s.caseExpired(k, t)) {
+	k, admits := s.caseByID(in), s.admitsSelf(h)
+	if (in.Party == h.From || admits) && (k == nil || s.isCaseExpired(k, t)) {
 		if s.limitReached(len(s.cases), hotline.MaxOpenCases) ||
 			s.limitReached(s.openCases[in.Party], hotline.MaxCasesOfOne) {
 			return nil, hotline.Refuse(hotline.CodeBusy, "%d cases are open here, %d of them by %s",
@@ -287,9 +287,9 @@ func (s *State) limitReached(n, bound int) bool {
 	return n >= bound
 }
 
-// checkUnacknowledged refuses a statement if too many from the same sender are waiting for an
+// checkUnacknowledgedLimit refuses a statement if too many from the same sender are waiting for an
 // acknowledgement, so that one party's flood cannot crowd out the others.
-func (s *State) checkUnacknowledged(h *hotline.Header) error {
+func (s *State) checkUnacknowledgedLimit(h *hotline.Header) error {
 	bound := hotline.MaxUnanswered
 	if h.Precedence != hotline.Flash {
 		bound -= hotline.FlashReserve
@@ -325,7 +325,7 @@ func (s *State) dropCases(keys ...string) {
 		s.openCases[k.ID.Party]--
 		for _, d := range k.Duties {
 			d.done = true
-			s.endPages(d)
+			s.stopPaging(d)
 		}
 		delete(s.cases, key)
 	}
@@ -352,36 +352,36 @@ func (r *run) openAcknowledgeDuties(st *hotline.Statement) {
 	s, h := r.s, &st.Header
 	term := hotline.Time(s.Convention(r.t).Terms.Acknowledge.At(h.Precedence))
 	for _, seat := range h.Seats.Each() {
-		s.openWithLadder(&Duty{Class: hotline.DutyAcknowledge, Subject: st.ID, Peer: h.From, Case: st.InCase(), Status: h.Status,
+		s.openDutyWithLadder(&Duty{Class: hotline.DutyAcknowledge, Subject: st.ID, Peer: h.From, Case: st.InCase(), Status: h.Status,
 			Precedence: h.Precedence, Opened: r.t, Deadline: r.t + term, Seat: seat})
 	}
 }
 
-// peerStatement dispatches a peer's statement to the handler for its kind. It returns a function
-// that updates the state once the entry is logged.
-func (r *run) peerStatement(st *hotline.Statement, k *Case, d *hotline.SignedDirectory) (func(uint64), error) {
+// dispatchPeerStatement dispatches a peer's statement to the handler for its kind. It returns a
+// function that updates the state once the entry is logged.
+func (r *run) dispatchPeerStatement(st *hotline.Statement, k *Case, d *hotline.SignedDirectory) (func(uint64), error) {
 	h := &st.Header
 	switch h.Kind {
 	case hotline.KindAcknowledgement:
-		return r.peerAcknowledgement(st, k, d)
+		return r.handlePeerAcknowledgement(st, k, d)
 	case hotline.KindRatification:
-		return nil, peerRatification(d, h, k)
+		return nil, checkPeerRatification(d, h, k)
 	case hotline.KindAlert:
-		return r.peerAlert(st), nil
+		return r.handlePeerAlert(st), nil
 	case hotline.KindAutomaticAlert:
-		return r.peerAlert(st), r.checkAutomaticAlert(st, d)
+		return r.handlePeerAlert(st), r.checkAutomaticAlert(st, d)
 	case hotline.KindSupplement, hotline.KindProgress, hotline.KindFinal:
-		return r.peerReport(st), nil
+		return r.handlePeerReport(st), nil
 	case hotline.KindRetract:
-		return r.peerRetraction(st), nil
+		return r.handlePeerRetraction(st), nil
 	case hotline.KindInquiry, hotline.KindAssistanceRequest, hotline.KindConsult:
-		return r.peerRequest(st), nil
+		return r.handlePeerRequest(st), nil
 	case hotline.KindReply, hotline.KindAssistanceResponse:
-		return r.peerAnswer(st, k)
+		return r.handlePeerAnswer(st, k)
 	case hotline.KindInformation:
 		return nil, checkConfirmation(h, k)
 	case hotline.KindDispute:
-		return nil, r.peerDispute(st, k)
+		return nil, r.handlePeerDispute(st, k)
 	case hotline.KindSuspension:
 		return r.handleSuspension(st, k)
 	case hotline.KindEscalation:
@@ -393,13 +393,13 @@ func (r *run) peerStatement(st *hotline.Statement, k *Case, d *hotline.SignedDir
 			id, pair := st.ID, r.s.pairs[h.From]
 			pair.Heard = r.t
 			r.markLineAlive(pair, hotline.DutyLineHeard, id)
-			r.ask(&Ask{Kind: hotline.KindLineReply, Cause: index, Re: id, To: []hotline.Party{h.From},
+			r.requestGroupStatement(&Ask{Kind: hotline.KindLineReply, Cause: index, Re: id, To: []hotline.Party{h.From},
 				Status: h.Status, Precedence: h.Precedence, Due: r.t})
 		}, nil
 	case hotline.KindLineReply:
-		return r.peerLineReply(st)
+		return r.handlePeerLineReply(st)
 	case hotline.KindReject:
-		return r.peerReject(st)
+		return r.handlePeerRejection(st)
 	case hotline.KindUnreadable:
 		if !r.s.wasSentTo(h.From, *h.Re, k, r.t) {
 			return nil, hotline.Refuse(hotline.CodeReference, "no statement with this id was sent to %s", h.From)
@@ -408,7 +408,7 @@ func (r *run) peerStatement(st *hotline.Statement, k *Case, d *hotline.SignedDir
 	return nil, nil
 }
 
-func (s *State) sentTo(p hotline.Party, id hotline.ID) *Sent {
+func (s *State) findDelivery(p hotline.Party, id hotline.ID) *Sent {
 	if pair := s.pairs[p]; pair != nil {
 		return pair.Sent[id]
 	}
@@ -416,7 +416,7 @@ func (s *State) sentTo(p hotline.Party, id hotline.ID) *Sent {
 }
 
 func (s *State) hasAcknowledged(p hotline.Party, id hotline.ID) bool {
-	o := s.sentTo(p, id)
+	o := s.findDelivery(p, id)
 	return o != nil && o.Acknowledged
 }
 
@@ -424,11 +424,11 @@ func (s *State) hasAcknowledged(p hotline.Party, id hotline.ID) bool {
 // complete. p's receipt or acknowledgement may overtake another of its statements about the same
 // one.
 func (s *State) wasSentTo(p hotline.Party, id hotline.ID, k *Case, t hotline.Time) bool {
-	if s.sentTo(p, id) != nil {
+	if s.findDelivery(p, id) != nil {
 		return true
 	}
 	if k != nil {
-		if x := k.statement(id); x != nil && x.From == s.self && x.isTo(p) {
+		if x := k.statement(id); x != nil && x.From == s.self && x.isAddressedTo(p) {
 			return true
 		}
 	}
@@ -472,11 +472,11 @@ func (r *run) checkAutomaticAlert(st *hotline.Statement, d *hotline.SignedDirect
 	return nil
 }
 
-// peerAcknowledgement handles a peer's acknowledgement of a local statement. It may arrive before
-// the receipt, which then opens no duty.
-func (r *run) peerAcknowledgement(st *hotline.Statement, k *Case, d *hotline.SignedDirectory) (func(uint64), error) {
+// handlePeerAcknowledgement handles a peer's acknowledgement of a local statement. It may arrive
+// before the receipt, which then opens no duty.
+func (r *run) handlePeerAcknowledgement(st *hotline.Statement, k *Case, d *hotline.SignedDirectory) (func(uint64), error) {
 	s, h := r.s, &st.Header
-	o := s.sentTo(h.From, *h.Re)
+	o := s.findDelivery(h.From, *h.Re)
 	switch {
 	case o == nil || !o.Kind.Rules().OpensAck || o.Acknowledged:
 		return nil, hotline.Refuse(hotline.CodeNotOwed, "no statement with id %s waits for an acknowledgement of %s",
@@ -494,17 +494,17 @@ func (r *run) peerAcknowledgement(st *hotline.Statement, k *Case, d *hotline.Sig
 		o.AckedBy |= h.Seats
 		o.Acknowledged = o.AckedBy == o.Seats
 		if o.Status == hotline.Test {
-			s.pairs[h.From].There.record(d, st, r.t)
+			s.pairs[h.From].There.recordAcknowledgement(d, st, r.t)
 		}
 		if k != nil && o.Acknowledged {
-			k.setTold(h.From, *h.Re, ToldAcknowledged)
+			k.setNotificationStage(h.From, *h.Re, ToldAcknowledged)
 		}
-		for _, d := range findForSeats(s.Duties(h.Case, h.From), hotline.DutyAwait, *h.Re, h.From, h.Seats) {
+		for _, d := range findDutiesForSeats(s.Duties(h.Case, h.From), hotline.DutyAwait, *h.Re, h.From, h.Seats) {
 			r.dischargeDuty(d)
 		}
 		if !o.Receipted && !s.KeepsLog(h.From) {
 			// no receipt will follow, because the sender keeps no log
-			r.discharge(hotline.DutyDeliver, s.Duties(h.Case, h.From), *h.Re, h.From)
+			r.findAndDischargeDuty(hotline.DutyDeliver, s.Duties(h.Case, h.From), *h.Re, h.From)
 			r.markDelivered(o, h.From, ToldReceived, hotline.Routine)
 			return
 		}
@@ -514,21 +514,21 @@ func (r *run) peerAcknowledgement(st *hotline.Statement, k *Case, d *hotline.Sig
 	}, nil
 }
 
-// peerReject handles a peer's reject: the peer verified a local statement but does not accept it.
-// Its delivery ends.
-func (r *run) peerReject(st *hotline.Statement) (func(uint64), error) {
+// handlePeerRejection handles a peer's reject: the peer verified a local statement but does not
+// accept it. Its delivery ends.
+func (r *run) handlePeerRejection(st *hotline.Statement) (func(uint64), error) {
 	o, err := r.s.rejectedDelivery(st)
 	if err != nil {
 		return nil, err
 	}
-	return func(uint64) { r.endDelivery(&st.Header, o) }, nil
+	return func(uint64) { r.endRejectedDelivery(&st.Header, o) }, nil
 }
 
 // rejectedDelivery returns the delivery that a peer's reject refers to. The sequence number must
 // match, so that a reject of another copy cannot end a delivery in progress.
 func (s *State) rejectedDelivery(st *hotline.Statement) (*Sent, error) {
 	h := &st.Header
-	o := s.sentTo(h.From, *h.Re)
+	o := s.findDelivery(h.From, *h.Re)
 	if o == nil || o.Receipted {
 		return nil, hotline.Refuse(hotline.CodeReference, "no statement with this id waits for a receipt of %s", h.From)
 	}
@@ -547,24 +547,25 @@ func (s *State) rejectedDelivery(st *hotline.Statement) (*Sent, error) {
 	return o, nil
 }
 
-// endDelivery ends the delivery of a local statement that a peer rejected.
-func (r *run) endDelivery(h *hotline.Header, o *Sent) {
+// endRejectedDelivery ends the delivery of a local statement that a peer rejected.
+func (r *run) endRejectedDelivery(h *hotline.Header, o *Sent) {
 	s := r.s
 	delete(s.pairs[h.From].Sent, *h.Re)
-	r.discharge(hotline.DutyDeliver, s.Duties(o.Case, h.From), *h.Re, h.From)
-	if k := s.caseOf(o.Case); k != nil {
-		k.setTold(h.From, *h.Re, ToldRejected)
-		s.touch(k, r.t) // a reject outside the case may be the last answer that the case waits for
+	r.findAndDischargeDuty(hotline.DutyDeliver, s.Duties(o.Case, h.From), *h.Re, h.From)
+	if k := s.caseByID(o.Case); k != nil {
+		k.setNotificationStage(h.From, *h.Re, ToldRejected)
+		// a reject outside the case may be the last answer that the case waits for
+		s.markCaseChanged(k, r.t)
 	}
-	r.effect(Effect{Type: Settled, Peer: h.From, ID: *h.Re, Kind: o.Kind, Sequence: o.Sequence, Text: string(h.Reason)})
-	r.effect(Effect{Type: Page, Peer: h.From, ID: *h.Re, Precedence: o.Precedence, Status: o.Status,
+	r.addEffect(Effect{Type: Settled, Peer: h.From, ID: *h.Re, Kind: o.Kind, Sequence: o.Sequence, Text: string(h.Reason)})
+	r.addEffect(Effect{Type: Page, Peer: h.From, ID: *h.Re, Precedence: o.Precedence, Status: o.Status,
 		Time: r.t, Case: o.Case,
-		Duty: hotline.DutyDeliver, Office: "operator", Targets: s.onDuty(hotline.Operator),
+		Duty: hotline.DutyDeliver, Office: "operator", Targets: s.officersOnDuty(hotline.Operator),
 		Text: "rejected: " + string(h.Reason)})
 }
 
-// askReject asks the group to sign a reject. A reject is never rejected.
-func (r *run) askReject(st *hotline.Statement, n, index uint64, code hotline.Code, why error) {
+// requestRejectStatement asks the group to sign a reject. A reject is never rejected.
+func (r *run) requestRejectStatement(st *hotline.Statement, n, index uint64, code hotline.Code, why error) {
 	h := &st.Header
 	r.res.Reject, r.res.Text = code, why.Error()
 	if !h.Kind.Rules().Rejects {
@@ -574,11 +575,11 @@ func (r *run) askReject(st *hotline.Statement, n, index uint64, code hotline.Cod
 	if h.Case != nil {
 		// A reject must not add a party to a case. It belongs to the case only if the sender is
 		// already in it and the part between our two parties has not expired.
-		if k, err := r.s.usableCase(h.Case, h, r.t); err == nil && !r.s.pairSettled(k, h.From, r.t) {
+		if k, err := r.s.usableCase(h.Case, h, r.t); err == nil && !r.s.isCaseSettledWithPeer(k, h.From, r.t) {
 			c = h.Case
 		}
 	}
-	r.ask(&Ask{Kind: hotline.KindReject, Cause: index, Case: c, Re: st.ID, To: []hotline.Party{h.From},
+	r.requestGroupStatement(&Ask{Kind: hotline.KindReject, Cause: index, Case: c, Re: st.ID, To: []hotline.Party{h.From},
 		Status: h.Status, Precedence: h.Precedence, Due: r.t, Reason: code, Sequence: n})
 }
 
@@ -590,7 +591,7 @@ func (r *run) applyReceipt() error {
 	if err != nil {
 		return err
 	}
-	o := s.sentTo(rc.Party, rc.Statement)
+	o := s.findDelivery(rc.Party, rc.Statement)
 	switch {
 	case o == nil || o.Receipted:
 		return hotline.Refuse(hotline.CodeDuplicate, "no statement with this id waits for a receipt of %s", rc.Party)
@@ -601,8 +602,8 @@ func (r *run) applyReceipt() error {
 	index := r.add(hotline.EntryReceipted, lineScope(s.self, rc.Party, o.Case), hotline.Outside, &hotline.Receipted{
 		Statement: rc.Statement, Index: o.Index, Tender: r.c.Tender, Receipt: r.c.Receipt})
 	s.pair(rc.Party).Head.advance(&rc.Claims, index)
-	r.discharge(hotline.DutyDeliver, s.Duties(o.Case, rc.Party), o.ID, rc.Party)
-	r.effect(Effect{Type: Settled, Peer: rc.Party, ID: o.ID, Kind: o.Kind, Sequence: o.Sequence,
+	r.findAndDischargeDuty(hotline.DutyDeliver, s.Duties(o.Case, rc.Party), o.ID, rc.Party)
+	r.addEffect(Effect{Type: Settled, Peer: rc.Party, ID: o.ID, Kind: o.Kind, Sequence: o.Sequence,
 		Index: o.Index, Time: rc.Time})
 	r.markDelivered(o, rc.Party, ToldReceived, o.Precedence)
 	return nil
@@ -621,22 +622,22 @@ func lineScope(self, peer hotline.Party, in *hotline.CaseID) hotline.Scope {
 func (r *run) markDelivered(o *Sent, to hotline.Party, stage TellStage, term hotline.Precedence) {
 	s := r.s
 	o.Receipted = true
-	k := s.caseOf(o.Case)
+	k := s.caseByID(o.Case)
 	if k != nil && !o.Acknowledged {
-		k.setTold(to, o.ID, stage)
+		k.setNotificationStage(to, o.ID, stage)
 	}
 	if !o.Kind.Rules().OpensAck || o.Acknowledged {
 		r.finishDelivery(to, o)
 	} else {
 		wait := hotline.Time(s.Convention(r.t).Terms.Acknowledge.At(term))
 		for _, seat := range (o.Seats &^ o.AckedBy).Each() {
-			s.openWithLadder(&Duty{Class: hotline.DutyAwait, Subject: o.ID, Peer: to, Case: o.Case, Status: o.Status,
+			s.openDutyWithLadder(&Duty{Class: hotline.DutyAwait, Subject: o.ID, Peer: to, Case: o.Case, Status: o.Status,
 				Precedence: o.Precedence,
 				Opened:     r.t, Deadline: r.t + wait, Seat: seat})
 		}
 	}
-	r.awaitAnswer(o, to)
+	r.startAnswerTimer(o, to)
 	if k != nil {
-		s.touch(k, r.t)
+		s.markCaseChanged(k, r.t)
 	}
 }

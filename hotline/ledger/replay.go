@@ -78,21 +78,21 @@ func (r *Replay) Next(index uint64, raw []byte, verify func(*Command) error) err
 func (r *Replay) Feed(index uint64, e *hotline.Entry, content any, verify func(*Command) error) error {
 	r.effects, r.changes = r.effects[:0], r.changes[:0]
 	if len(r.pending) > 0 {
-		return r.match(index, e)
+		return r.matchNextEntry(index, e)
 	}
 	if index != r.s.size {
 		return &Difference{Index: index, Text: fmt.Sprintf("entry %d was expected next", r.s.size)}
 	}
 	if r.s.part != nil {
-		err := r.replayProjected(index, e, content, verify)
+		err := r.replayPartialLogEntry(index, e, content, verify)
 		r.s.atBound, r.s.caseGone = false, false
 		return err
 	}
-	return r.replayComplete(index, e, content, verify)
+	return r.replayFullLogEntry(index, e, content, verify)
 }
 
-// replayComplete replays one entry of a complete log.
-func (r *Replay) replayComplete(index uint64, e *hotline.Entry, content any, verify func(*Command) error) error {
+// replayFullLogEntry replays one entry of a complete log.
+func (r *Replay) replayFullLogEntry(index uint64, e *hotline.Entry, content any, verify func(*Command) error) error {
 	if c, ok := content.(*hotline.Clock); ok {
 		// A clock entry precedes the first entry of its command, or is the only one that the
 		// command made.
@@ -108,7 +108,7 @@ func (r *Replay) replayComplete(index uint64, e *hotline.Entry, content any, ver
 			return err
 		}
 	}
-	c, given := commandFor(e, content)
+	c, given := commandForEntry(e, content)
 	if c.Type != Tick && verify != nil {
 		if err := verify(c); err != nil {
 			return &Difference{Index: index, Text: err.Error()}
@@ -124,11 +124,11 @@ func (r *Replay) replayComplete(index uint64, e *hotline.Entry, content any, ver
 		return &Difference{Index: index, Text: err.Error()}
 	}
 	if clock != nil {
-		if err := r.match(index-1, clock); err != nil {
+		if err := r.matchNextEntry(index-1, clock); err != nil {
 			return err
 		}
 	}
-	return r.match(index, e)
+	return r.matchNextEntry(index, e)
 }
 
 // flushClockEntry replays a held-back clock entry, just before index, whose command made no other
@@ -144,7 +144,7 @@ func (r *Replay) flushClockEntry(index uint64) error {
 	if err := r.apply(c, nil); err != nil {
 		return &Difference{Index: index - 1, Text: err.Error()}
 	}
-	if err := r.match(index-1, clock); err != nil {
+	if err := r.matchNextEntry(index-1, clock); err != nil {
 		return err
 	}
 	if len(r.pending) > 0 {
@@ -158,7 +158,7 @@ func (r *Replay) apply(c *Command, given []hotline.Sequence) error {
 	run := r.newRun(c)
 	run.given = given
 	run.apply()
-	r.expect(run)
+	r.queueExpectedEntries(run)
 	if run.res.Code != "" {
 		return hotline.Refuse(run.res.Code, "the ledger refuses this: %s", run.res.Text)
 	}
@@ -174,14 +174,14 @@ func (r *Replay) newRun(c *Command) *run {
 	return &run{s: r.s, c: c, res: &Result{First: r.s.size, Effects: r.effects[:0]}, replays: true, made: r.space[:0]}
 }
 
-// expect queues the entries of a run to be matched against the log.
-func (r *Replay) expect(run *run) {
+// queueExpectedEntries queues the entries of a run to be matched against the log.
+func (r *Replay) queueExpectedEntries(run *run) {
 	r.pending, r.space = run.made, run.made
 	r.effects = run.res.Effects
 }
 
-// match compares a logged entry with the next expected one, ignoring the salt.
-func (r *Replay) match(index uint64, e *hotline.Entry) error {
+// matchNextEntry compares a logged entry with the next expected one, ignoring the salt.
+func (r *Replay) matchNextEntry(index uint64, e *hotline.Entry) error {
 	if len(r.pending) == 0 {
 		return &Difference{Index: index, Text: "the decisions make no entry here"}
 	}
@@ -232,9 +232,9 @@ func (r *Replay) End() error {
 	return nil
 }
 
-// commandFor reconstructs the command that caused an entry. For a local statement it also returns
-// the sequence numbers.
-func commandFor(e *hotline.Entry, content any) (*Command, []hotline.Sequence) {
+// commandForEntry reconstructs the command that caused an entry. For a local statement it also
+// returns the sequence numbers.
+func commandForEntry(e *hotline.Entry, content any) (*Command, []hotline.Sequence) {
 	c := &Command{Time: e.Time}
 	unproven := func(m hotline.Marks) {
 		if m&hotline.MarkTimeUnproven != 0 {

@@ -33,13 +33,13 @@ func (r *run) openAnswerDuty(k *Case, kind hotline.Kind, class hotline.Duty, pee
 		return
 	}
 	id := k.ID
-	r.s.openWithLadder(&Duty{Class: class, Subject: by, Peer: peer, Case: &id, Status: k.Status, Precedence: p,
+	r.s.openDutyWithLadder(&Duty{Class: class, Subject: by, Peer: peer, Case: &id, Status: k.Status, Precedence: p,
 		Opened: r.t, Deadline: r.t + hotline.Time(term)})
 }
 
-// answerDuty returns the open duty to answer a request. Its subject is the request or the newest
-// interim answer.
-func (c *Case) answerDuty(class hotline.Duty, peer hotline.Party, request hotline.ID) *Duty {
+// findAnswerDuty returns the open duty to answer a request. Its subject is the request or the
+// newest interim answer.
+func (c *Case) findAnswerDuty(class hotline.Duty, peer hotline.Party, request hotline.ID) *Duty {
 	for _, d := range c.Duties {
 		if d.Class != class || d.Peer != peer {
 			continue
@@ -51,20 +51,20 @@ func (c *Case) answerDuty(class hotline.Duty, peer hotline.Party, request hotlin
 	return nil
 }
 
-// hasLastAnswer reports whether a party has given the last answer to a request.
-func (c *Case) hasLastAnswer(asked, asker hotline.Party, request *Known) bool {
-	a, back := answerRules[request.Kind], c.retractions(asked)
+// hasFinalAnswer reports whether a party has given the last answer to a request.
+func (c *Case) hasFinalAnswer(asked, asker hotline.Party, request *Known) bool {
+	a, back := answerRules[request.Kind], c.retractedIDs(asked)
 	return slices.ContainsFunc(c.Known, func(x Known) bool {
-		return x.Kind == a.by && x.From == asked && x.Re == request.ID && x.isTo(asker) &&
+		return x.Kind == a.by && x.From == asked && x.Re == request.ID && x.isAddressedTo(asker) &&
 			x.Disposition.Concludes() && !back[x.ID]
 	})
 }
 
-// request returns the request that an answer refers to.
-func (c *Case) request(st *hotline.Statement, asker, asked hotline.Party) (*Known, error) {
+// findRequest returns the request that an answer refers to.
+func (c *Case) findRequest(st *hotline.Statement, asker, asked hotline.Party) (*Known, error) {
 	x := c.statement(*st.Header.Re)
 	if x == nil || answerRules[x.Kind] == nil || answerRules[x.Kind].by != st.Header.Kind ||
-		x.From != asker || !x.isTo(asked) {
+		x.From != asker || !x.isAddressedTo(asked) {
 		return nil, hotline.Refuse(hotline.CodeReference,
 			"statement %s is no request of %s to %s, or needs another answer than %s", st.Header.Re.Short(),
 			asker, asked, st.Header.Kind)
@@ -72,31 +72,31 @@ func (c *Case) request(st *hotline.Statement, asker, asked hotline.Party) (*Know
 	return x, nil
 }
 
-// peerRequest opens the duty to answer a peer's request.
-func (r *run) peerRequest(st *hotline.Statement) func(uint64) {
+// handlePeerRequest opens the duty to answer a peer's request.
+func (r *run) handlePeerRequest(st *hotline.Statement) func(uint64) {
 	return func(uint64) {
-		h, k := &st.Header, r.s.caseOf(st.InCase())
-		if !k.retracted(h.From, st.ID) {
+		h, k := &st.Header, r.s.caseByID(st.InCase())
+		if !k.isRetracted(h.From, st.ID) {
 			r.openAnswerDuty(k, h.Kind, answerRules[h.Kind].owe, h.From, st.ID, h.Precedence)
 		}
 	}
 }
 
-// localAnswer handles a local answer, interim or last.
-func (r *run) localAnswer(st *hotline.Statement, k *Case) (func(uint64), error) {
+// handleLocalAnswer handles a local answer, interim or last.
+func (r *run) handleLocalAnswer(st *hotline.Statement, k *Case) (func(uint64), error) {
 	s, h := r.s, &st.Header
 	if len(h.To) != 1 {
 		return nil, hotline.Refuse(hotline.CodeWrongAddressee,
 			"kind %s needs one addressee, the party that asked", h.Kind)
 	}
 	asker := h.To[0]
-	x, err := k.request(st, asker, s.self)
+	x, err := k.findRequest(st, asker, s.self)
 	switch {
 	case err != nil:
 		return nil, err
-	case k.retracted(asker, x.ID):
+	case k.isRetracted(asker, x.ID):
 		return nil, hotline.Refuse(hotline.CodeNotOwed, "%s has retracted the request: no answer is needed", asker)
-	case k.hasLastAnswer(s.self, asker, x):
+	case k.hasFinalAnswer(s.self, asker, x):
 		return nil, hotline.Refuse(hotline.CodeNotOwed, "statement %s already has its last answer", h.Re.Short())
 	}
 	if err := checkOutcomes(h, x); err != nil {
@@ -104,7 +104,7 @@ func (r *run) localAnswer(st *hotline.Statement, k *Case) (func(uint64), error) 
 	}
 	kind, p := x.Kind, x.Precedence
 	return func(uint64) {
-		if d := k.answerDuty(answerRules[kind].owe, asker, *h.Re); d != nil {
+		if d := k.findAnswerDuty(answerRules[kind].owe, asker, *h.Re); d != nil {
 			r.dischargeDuty(d)
 		}
 		if !h.Disposition.Concludes() {
@@ -113,23 +113,23 @@ func (r *run) localAnswer(st *hotline.Statement, k *Case) (func(uint64), error) 
 	}, nil
 }
 
-// peerAnswer handles a peer's answer to a local request. Answers may arrive in any order: an
+// handlePeerAnswer handles a peer's answer to a local request. Answers may arrive in any order: an
 // interim one after the last opens no duty.
-func (r *run) peerAnswer(st *hotline.Statement, k *Case) (func(uint64), error) {
+func (r *run) handlePeerAnswer(st *hotline.Statement, k *Case) (func(uint64), error) {
 	s, h := r.s, &st.Header
 	if k == nil {
 		return nil, hotline.Refuse(hotline.CodeReference, "the case has no request with this id")
 	}
-	x, err := k.request(st, s.self, h.From)
+	x, err := k.findRequest(st, s.self, h.From)
 	if err != nil {
 		return nil, err
 	}
 	if err := checkOutcomes(h, x); err != nil {
 		return nil, err
 	}
-	kind, p, done := x.Kind, x.Precedence, k.hasLastAnswer(h.From, s.self, x) || k.retracted(s.self, x.ID)
+	kind, p, done := x.Kind, x.Precedence, k.hasFinalAnswer(h.From, s.self, x) || k.isRetracted(s.self, x.ID)
 	return func(uint64) {
-		if d := k.answerDuty(answerRules[kind].await, h.From, *h.Re); d != nil {
+		if d := k.findAnswerDuty(answerRules[kind].await, h.From, *h.Re); d != nil {
 			r.dischargeDuty(d)
 		}
 		if !h.Disposition.Concludes() && !done {
@@ -138,10 +138,10 @@ func (r *run) peerAnswer(st *hotline.Statement, k *Case) (func(uint64), error) {
 	}, nil
 }
 
-// awaitAnswer starts timing the peer's answer when the receipt of our request arrives, unless the
-// answer came first.
-func (r *run) awaitAnswer(o *Sent, peer hotline.Party) {
-	k := r.s.caseOf(o.Case)
+// startAnswerTimer starts timing the peer's answer when the receipt of our request arrives, unless
+// the answer came first.
+func (r *run) startAnswerTimer(o *Sent, peer hotline.Party) {
+	k := r.s.caseByID(o.Case)
 	a := answerRules[o.Kind]
 	if k == nil || a == nil {
 		return
@@ -150,18 +150,18 @@ func (r *run) awaitAnswer(o *Sent, peer hotline.Party) {
 	answered := slices.ContainsFunc(k.Known, func(y Known) bool {
 		return y.Kind == a.by && y.From == peer && y.Re == o.ID
 	})
-	if x == nil || answered || k.retracted(r.s.self, o.ID) {
+	if x == nil || answered || k.isRetracted(r.s.self, o.ID) {
 		return
 	}
 	r.openAnswerDuty(k, o.Kind, a.await, peer, o.ID, o.Precedence)
 }
 
-// localAssistance handles the local statement that help was delivered; the request must have been
-// approved.
-func (r *run) localAssistance(st *hotline.Statement, k *Case) (func(uint64), error) {
+// handleLocalAssistance handles the local statement that help was delivered; the request must have
+// been approved.
+func (r *run) handleLocalAssistance(st *hotline.Statement, k *Case) (func(uint64), error) {
 	h := &st.Header
 	for _, p := range h.To {
-		if r.s.shows(p) && !k.approved(r.s.self, p, *h.Re) {
+		if r.s.shows(p) && !k.isRequestApproved(r.s.self, p, *h.Re) {
 			return nil, hotline.Refuse(hotline.CodeNotOwed, "no assistance request %s of %s was approved",
 				h.Re.Short(), p)
 		}
@@ -169,10 +169,10 @@ func (r *run) localAssistance(st *hotline.Statement, k *Case) (func(uint64), err
 	return nil, nil
 }
 
-func (c *Case) approved(asked, asker hotline.Party, request hotline.ID) bool {
-	back := c.retractions(asked)
+func (c *Case) isRequestApproved(asked, asker hotline.Party, request hotline.ID) bool {
+	back := c.retractedIDs(asked)
 	return slices.ContainsFunc(c.Known, func(x Known) bool {
-		return x.Kind == hotline.KindAssistanceResponse && x.From == asked && x.isTo(asker) && x.Re == request &&
+		return x.Kind == hotline.KindAssistanceResponse && x.From == asked && x.isAddressedTo(asker) && x.Re == request &&
 			x.Disposition == hotline.Approved && !back[x.ID]
 	})
 }

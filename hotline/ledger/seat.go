@@ -58,25 +58,25 @@ func (s *State) Channels(officer string) []string {
 	return nil
 }
 
-// ladderFor returns the ladder that a duty escalates along.
-func (s *State) ladderFor(d *Duty) *hotline.Ladder { return s.LadderOf(s.seatOf(d)) }
+// ladderForDuty returns the ladder that a duty escalates along.
+func (s *State) ladderForDuty(d *Duty) *hotline.Ladder { return s.LadderOf(s.responsibleSeat(d)) }
 
-// seatOf returns the seat that owes a duty, or else the seat that has the case; 0: the party as a
-// whole.
-func (s *State) seatOf(d *Duty) hotline.Seats {
+// responsibleSeat returns the seat that owes a duty, or else the seat that has the case; 0: the
+// party as a whole.
+func (s *State) responsibleSeat(d *Duty) hotline.Seats {
 	if d.Class == hotline.DutyAcknowledge && d.Seat != 0 {
 		return d.Seat
 	}
-	if k := s.caseOf(d.Case); k != nil {
+	if k := s.caseByID(d.Case); k != nil {
 		return k.Seat
 	}
 	return 0
 }
 
-// rungsFor returns the rungs of a duty's ladder. If the peer owes the duty, rungs before the
+// rungsForDuty returns the rungs of a duty's ladder. If the peer owes the duty, rungs before the
 // deadline are left out.
-func (s *State) rungsFor(d *Duty) []hotline.Rung {
-	l := s.ladderFor(d)
+func (s *State) rungsForDuty(d *Duty) []hotline.Rung {
+	l := s.ladderForDuty(d)
 	switch {
 	case d.Class == hotline.DutyAcknowledge:
 		return l.Receiving
@@ -89,8 +89,8 @@ func (s *State) rungsFor(d *Duty) []hotline.Rung {
 	return nil
 }
 
-// passCase passes a case to a seat, or back to the party as a whole.
-func (r *run) passCase(st *hotline.Statement, k *Case) (func(uint64), error) {
+// assignCaseToSeat passes a case to a seat, or back to the party as a whole.
+func (r *run) assignCaseToSeat(st *hotline.Statement, k *Case) (func(uint64), error) {
 	seat := st.Header.Seats.AsOne()
 	if k.Seat == seat {
 		return nil, hotline.Refuse(hotline.CodeNotOwed, "case %s is already with %s", k.ID, seat.InWords())
@@ -109,7 +109,7 @@ func (r *run) passCase(st *hotline.Statement, k *Case) (func(uint64), error) {
 // whole.
 func (r *run) reassignVacantSeats(vacant hotline.Seats) {
 	for _, d := range r.s.OpenDuties() {
-		if r.s.seatOf(d)&vacant != 0 {
+		if r.s.responsibleSeat(d)&vacant != 0 {
 			r.s.changeLadder(d, r.t)
 		}
 	}
@@ -119,7 +119,7 @@ func (r *run) reassignVacantSeats(vacant hotline.Seats) {
 // stay the same. If the duty had already reached a rung, an extra rung at t pages the new ladder's
 // officers at once, instead of those paged so far.
 func (s *State) changeLadder(d *Duty, t hotline.Time) {
-	rungs := s.rungsFor(d)
+	rungs := s.rungsForDuty(d)
 	if rungs == nil {
 		return
 	}
@@ -128,7 +128,7 @@ func (s *State) changeLadder(d *Duty, t hotline.Time) {
 		s.addCatchUpRung(d, rungs, t)
 	}
 	s.addClocks(d, rungs, t)
-	s.queueClocks(d, s.ownerOf(d).key)
+	s.queueClocks(d, s.dutyOwnerOf(d).key)
 }
 
 // addCatchUpRung adds a rung at t for the officers of the highest of rungs that the duty has
@@ -149,17 +149,17 @@ func (s *State) addCatchUpRung(d *Duty, rungs []hotline.Rung, t hotline.Time) {
 		last.Posts = now.Posts
 		return
 	}
-	if now.Permille = d.permille(t); now.Permille == hotline.Deadline {
+	if now.Permille = d.elapsedPermille(t); now.Permille == hotline.Deadline {
 		now.Permille++ // the missed deadline is already logged and must not be logged twice
 	}
-	next := s.ownerOf(d).next
+	next := s.dutyOwnerOf(d).next
 	*next++
 	now.Number = *next
 	d.Clocks = append(d.Clocks, now)
 }
 
-// permille returns the elapsed part of the duty's term at t, in thousandths.
-func (d *Duty) permille(t hotline.Time) uint64 {
+// elapsedPermille returns the elapsed part of the duty's term at t, in thousandths.
+func (d *Duty) elapsedPermille(t hotline.Time) uint64 {
 	term := d.Deadline - d.Opened
 	if term <= 0 {
 		return hotline.MaxPermille
@@ -175,9 +175,9 @@ func (s *State) queueClocks(d *Duty, key string) {
 	}
 }
 
-// findForSeats returns, for each of seats, the open duty with this class, subject and peer. It
-// returns nil if any is missing.
-func findForSeats(duties []*Duty, class hotline.Duty, subject hotline.ID, peer hotline.Party,
+// findDutiesForSeats returns, for each of seats, the open duty with this class, subject and peer.
+// It returns nil if any is missing.
+func findDutiesForSeats(duties []*Duty, class hotline.Duty, subject hotline.ID, peer hotline.Party,
 	seats hotline.Seats) (list []*Duty) {
 	for _, seat := range seats.Each() {
 		i := slices.IndexFunc(duties, func(d *Duty) bool {

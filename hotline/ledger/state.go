@@ -248,8 +248,8 @@ type Known struct {
 	Requests []hotline.Request `cbor:",omitempty"`
 }
 
-// isTo reports whether the statement went to p and has not expired for p.
-func (x *Known) isTo(p hotline.Party) bool {
+// isAddressedTo reports whether the statement went to p and has not expired for p.
+func (x *Known) isAddressedTo(p hotline.Party) bool {
 	return slices.Contains(x.To, p) && !slices.Contains(x.Past, p)
 }
 
@@ -448,7 +448,7 @@ func (c *Case) statement(id hotline.ID) *Known {
 	return nil
 }
 
-func (c *Case) setTold(p hotline.Party, id hotline.ID, stage TellStage) {
+func (c *Case) setNotificationStage(p hotline.Party, id hotline.ID, stage TellStage) {
 	for i := range c.Told {
 		if c.Told[i].Party == p && c.Told[i].Statement == id {
 			c.Told[i].Stage = stage

@@ -23,7 +23,7 @@ func (r *run) submit() error {
 	if err := r.checkSubmit(st); err != nil {
 		return err
 	}
-	then, err := r.localStatement(st)
+	then, err := r.checkLocalStatement(st)
 	if err != nil {
 		return err
 	}
@@ -35,10 +35,10 @@ func (r *run) submit() error {
 	s.ownRecent.add(st.ID, index, r.t, max(r.t, st.Header.Issued)+window)
 	s.dropDraft(st.ID)
 	s.dropHit(r.c.Key)
-	r.effect(Effect{Type: Accepted, ID: st.ID, Kind: st.Header.Kind, Index: index, Precedence: st.Header.Precedence,
+	r.addEffect(Effect{Type: Accepted, ID: st.ID, Kind: st.Header.Kind, Index: index, Precedence: st.Header.Precedence,
 		Status: st.Header.Status, Case: st.InCase(), Time: r.t})
-	r.addOwnStatement(st, index)
-	r.dispatch(st, sent, index)
+	r.addLocalStatement(st, index)
+	r.enqueueDeliveries(st, sent, index)
 	if then != nil {
 		then(index)
 	}
@@ -133,13 +133,13 @@ func (r *run) checkOutbox(h *hotline.Header) error {
 		}
 		limit := outboxLimit(h.Precedence)
 		switch {
-		case isAutomaticAnswer(h.Kind) && pair.answerRoom() <= 0:
+		case isAutomaticAnswer(h.Kind) && pair.answerSlotsLeft() <= 0:
 			return hotline.Refuse(hotline.CodeBusy, "%d answers of the group wait for a receipt of %s",
 				hotline.AnswerPlaces, p)
-		case pair.room(limit) > 0:
+		case pair.outboxSlotsLeft(limit) > 0:
 			continue
 		}
-		if n := pair.unreceipted(); n >= limit {
+		if n := pair.countUnreceipted(); n >= limit {
 			return hotline.Refuse(hotline.CodeBusy, "%d statements wait for a receipt of %s", n, p)
 		}
 		return hotline.Refuse(hotline.CodeBusy, "%d statements wait for a receipt or an acknowledgement of %s",
@@ -161,12 +161,13 @@ func outboxLimit(p hotline.Precedence) int {
 	return hotline.MaxOutbox - hotline.FlashReserve
 }
 
-// room returns how many more statements fit in the outbox under limit; 0 or less means full.
-func (p *Pair) room(limit int) int {
+// outboxSlotsLeft returns how many more statements fit in the outbox under limit; 0 or less means
+// full.
+func (p *Pair) outboxSlotsLeft(limit int) int {
 	if n := len(p.Sent); n < limit {
 		return limit - n
 	}
-	return min(limit-p.unreceipted(), hotline.MaxAwaiting-len(p.Sent))
+	return min(limit-p.countUnreceipted(), hotline.MaxAwaiting-len(p.Sent))
 }
 
 // isAutomaticAnswer reports whether the group sends this kind only in response to the addressee,
@@ -176,9 +177,9 @@ func isAutomaticAnswer(k hotline.Kind) bool {
 		k == hotline.KindUnreadable
 }
 
-// answerRoom returns how many more automatic answers fit in the outbox. They have a separate limit
-// so that they cannot crowd out statements that we owe the peer.
-func (p *Pair) answerRoom() int {
+// answerSlotsLeft returns how many more automatic answers fit in the outbox. They have a separate
+// limit so that they cannot crowd out statements that we owe the peer.
+func (p *Pair) answerSlotsLeft() int {
 	room := hotline.AnswerPlaces - len(p.Sent)
 	if room > 0 {
 		return room
@@ -192,9 +193,9 @@ func (p *Pair) answerRoom() int {
 	return room
 }
 
-// unreceipted counts the statements still to be delivered. One that only awaits an acknowledgement
-// takes no outbox slot.
-func (p *Pair) unreceipted() (n int) {
+// countUnreceipted counts the statements still to be delivered. One that only awaits an
+// acknowledgement takes no outbox slot.
+func (p *Pair) countUnreceipted() (n int) {
 	for _, o := range p.Sent {
 		if !o.Receipted {
 			n++
@@ -208,7 +209,7 @@ func (p *Pair) unreceipted() (n int) {
 func (r *run) sentContent(st *hotline.Statement) *hotline.Sent {
 	s, h := r.s, &st.Header
 	sent := &hotline.Sent{Directory: s.Directory(s.self).Number, Convention: s.Convention(r.t).Version,
-		Voters: uint64(len(s.voters)), Statement: st.Raw, Marks: r.marks(h.Issued, r.t), Anchor: r.validAnchor()}
+		Voters: uint64(len(s.voters)), Statement: st.Raw, Marks: r.entryMarks(h.Issued, r.t), Anchor: r.validAnchor()}
 	for i, p := range h.To {
 		n := s.pair(p).NextOut
 		if i < len(r.given) {
@@ -219,7 +220,7 @@ func (r *run) sentContent(st *hotline.Statement) *hotline.Sent {
 	return sent
 }
 
-func (r *run) marks(issued, logged hotline.Time) (m hotline.Marks) {
+func (r *run) entryMarks(issued, logged hotline.Time) (m hotline.Marks) {
 	skew := hotline.Time(hotline.SkewMark.Milliseconds())
 	if r.unproven {
 		m |= hotline.MarkTimeUnproven
@@ -230,8 +231,9 @@ func (r *run) marks(issued, logged hotline.Time) (m hotline.Marks) {
 	return m
 }
 
-// dispatch puts the statement into each addressee's outbox and starts the clock for its receipt.
-func (r *run) dispatch(st *hotline.Statement, sent *hotline.Sent, index uint64) {
+// enqueueDeliveries puts the statement into each addressee's outbox and starts the clock for its
+// receipt.
+func (r *run) enqueueDeliveries(st *hotline.Statement, sent *hotline.Sent, index uint64) {
 	s, h, in := r.s, &st.Header, st.InCase()
 	terms := &s.Convention(r.t).Terms
 	for _, q := range sent.Sequences {
@@ -246,29 +248,29 @@ func (r *run) dispatch(st *hotline.Statement, sent *hotline.Sent, index uint64) 
 		pair.Sent[st.ID] = &Sent{ID: st.ID, Kind: h.Kind, Status: h.Status, Precedence: h.Precedence, Case: in,
 			Index: index, Sequence: q.N, Time: r.t, Seats: h.Seats}
 		if h.Kind.Rules().Undeliver {
-			r.s.open(&Duty{Class: hotline.DutyDeliver, Subject: st.ID, Peer: q.To, Case: in, Status: h.Status,
+			r.s.openDuty(&Duty{Class: hotline.DutyDeliver, Subject: st.ID, Peer: q.To, Case: in, Status: h.Status,
 				Precedence: h.Precedence, Opened: r.t,
 				Deadline: r.t + hotline.Time(terms.NonDelivery.At(h.Precedence))},
-				oneClock("operator", s.onDuty(hotline.Operator)))
+				deadlineOnlyLadder("operator", s.officersOnDuty(hotline.Operator)))
 		}
-		if k := s.caseOf(in); k != nil {
-			k.setTold(q.To, st.ID, ToldTendered)
+		if k := s.caseByID(in); k != nil {
+			k.setNotificationStage(q.To, st.ID, ToldTendered)
 		}
 		if !s.KeepsLog(q.To) {
 			continue // a person or a program delivers it in an envelope
 		}
-		r.effect(Effect{Type: Deliver, Peer: q.To, ID: st.ID, Kind: h.Kind, Index: index, Sequence: q.N,
+		r.addEffect(Effect{Type: Deliver, Peer: q.To, ID: st.ID, Kind: h.Kind, Index: index, Sequence: q.N,
 			Precedence: h.Precedence, Status: h.Status, Time: r.t, Case: in})
 	}
 }
 
-// onDuty returns the officers with a role, or else the first rung of the owing ladder.
-func (s *State) onDuty(role hotline.Role) []string {
+// officersOnDuty returns the officers with a role, or else the first rung of the owing ladder.
+func (s *State) officersOnDuty(role hotline.Role) []string {
 	d := s.Directory(s.self)
 	if d == nil {
 		return nil
 	}
-	names := officersWith(d, role, 0)
+	names := officersWithRole(d, role, 0)
 	if len(names) == 0 {
 		if l := s.Ladder(); len(l.Owing) > 0 {
 			return l.Owing[0].Targets
@@ -277,9 +279,9 @@ func (s *State) onDuty(role hotline.Role) []string {
 	return names
 }
 
-// officersWith returns the names of officers of a seat (0: of any) with a role and no revocation,
-// at most MaxTargets.
-func officersWith(d *hotline.SignedDirectory, role hotline.Role, seat hotline.Seats) (names []string) {
+// officersWithRole returns the names of officers of a seat (0: of any) with a role and no
+// revocation, at most MaxTargets.
+func officersWithRole(d *hotline.SignedDirectory, role hotline.Role, seat hotline.Seats) (names []string) {
 	for i := range d.Officers {
 		if o := &d.Officers[i]; o.Has(role) && o.Serves(seat) && o.Revoked == 0 && len(names) < hotline.MaxTargets {
 			names = append(names, o.Name)
@@ -298,7 +300,7 @@ func (s *State) ownScope(st *hotline.Statement, at hotline.Time) hotline.Scope {
 		}
 	}
 	if h.Kind == hotline.KindLateReason {
-		if l := s.lateDuty(h, at); l != nil && l.Peer != "" {
+		if l := s.findOverdueDuty(h, at); l != nil && l.Peer != "" {
 			parties = append(parties, l.Peer)
 		}
 	}
@@ -311,10 +313,10 @@ func (s *State) ownScope(st *hotline.Statement, at hotline.Time) hotline.Scope {
 	return hotline.Common()
 }
 
-// addOwnStatement puts the statement into its case, and opens the case if it is new.
-func (r *run) addOwnStatement(st *hotline.Statement, index uint64) {
+// addLocalStatement puts the statement into its case, and opens the case if it is new.
+func (r *run) addLocalStatement(st *hotline.Statement, index uint64) {
 	h, in := &st.Header, st.InCase()
-	k := r.s.caseOf(in)
+	k := r.s.caseByID(in)
 	if k == nil && in != nil {
 		k = &Case{ID: *in, Status: h.Status, Precedence: h.Precedence, Stage: Opened, Opened: r.t}
 		if h.Kind == hotline.KindDetection {
@@ -325,7 +327,7 @@ func (r *run) addOwnStatement(st *hotline.Statement, index uint64) {
 	if k != nil {
 		k.addStatement(st, index, r.t)
 		k.addParties(slices.Concat([]hotline.Party{h.From}, h.To)...)
-		r.s.touch(k, r.t)
+		r.s.markCaseChanged(k, r.t)
 	}
 }
 
@@ -345,25 +347,25 @@ func (c *Case) addStatement(st *hotline.Statement, index uint64, t hotline.Time)
 
 // usableCase returns the case of a statement at t, or an error if the author may not use that case.
 func (s *State) usableCase(id *hotline.CaseID, h *hotline.Header, t hotline.Time) (*Case, error) {
-	k := s.caseOf(id)
+	k := s.caseByID(id)
 	switch {
-	case k == nil || s.caseExpired(k, t):
+	case k == nil || s.isCaseExpired(k, t):
 		return nil, hotline.Refuse(hotline.CodeCase, "case %s is unknown here", id)
 	case !slices.Contains(k.Parties, h.From):
 		return nil, hotline.Refuse(hotline.CodeCase, "%s takes no part in case %s", h.From, id)
 	case k.Status != h.Status:
 		return nil, hotline.Refuse(hotline.CodeStatus, "the statement has status %s, but its case has status %s",
 			h.Status, k.Status)
-	case h.From != s.self && k.countFrom(h.From) >= hotline.MaxInCase && !s.pairExpired(k, h.From, t):
+	case h.From != s.self && k.countStatementsFrom(h.From) >= hotline.MaxInCase && !s.isPeerCaseExpired(k, h.From, t):
 		return nil, hotline.Refuse(hotline.CodeBusy, "case %s already has %d statements of %s: open another case",
 			id, hotline.MaxInCase, h.From)
 	}
 	return k, nil
 }
 
-// countFrom counts a party's statements in a case. The limit is per party, so that one party cannot
-// silence the others by filling the case.
-func (c *Case) countFrom(p hotline.Party) (n int) {
+// countStatementsFrom counts a party's statements in a case. The limit is per party, so that one
+// party cannot silence the others by filling the case.
+func (c *Case) countStatementsFrom(p hotline.Party) (n int) {
 	for i := range c.Known {
 		if c.Known[i].From == p {
 			n++

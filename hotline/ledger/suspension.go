@@ -39,8 +39,8 @@ func (s *State) Authorities() (names []string) {
 	return names
 }
 
-// canAct reports whether an officer's key is in force and not suspended.
-func (r *run) canAct(o *hotline.Officer) bool {
+// officerCanAct reports whether an officer's key is in force and not suspended.
+func (r *run) officerCanAct(o *hotline.Officer) bool {
 	return o != nil && o.Revoked == 0 && o.InForce(r.t) && !r.s.isSuspended(o)
 }
 
@@ -48,8 +48,8 @@ func (s *State) isSuspended(o *hotline.Officer) bool {
 	return slices.ContainsFunc(s.working.Suspensions, func(x Suspension) bool { return x.Officer == o.Name })
 }
 
-// suspend suspends the officer c.Key for the authority c.By.
-func (r *run) suspend() error {
+// suspendOfficer suspends the officer c.Key for the authority c.By.
+func (r *run) suspendOfficer() error {
 	s := r.s
 	d := s.Directory(s.self)
 	if d == nil {
@@ -57,7 +57,7 @@ func (r *run) suspend() error {
 	}
 	o, by := d.OfficerByName(r.c.Key), d.OfficerByName(r.c.By)
 	switch {
-	case !r.canAct(by) || !by.Has(hotline.Authority):
+	case !r.officerCanAct(by) || !by.Has(hotline.Authority):
 		return hotline.Refuse(hotline.CodeDenied, "%s is no authority in force", r.c.By)
 	case o == nil:
 		return hotline.Refuse(hotline.CodeNotFound, "directory %d has no officer %q", d.Number, r.c.Key)
@@ -66,7 +66,7 @@ func (r *run) suspend() error {
 	case s.isSuspended(o):
 		return nil
 	}
-	if role := r.soleRoleOf(d, o); role != "" {
+	if role := r.roleHeldOnlyBy(d, o); role != "" {
 		return hotline.Refuse(hotline.CodeDenied, "%s is the last %s, and a suspension never leaves a role empty",
 			o.Name, role)
 	}
@@ -79,27 +79,27 @@ func (r *run) suspend() error {
 	for _, draft := range s.Drafts() {
 		if st, err := hotline.Parse(draft.Raw); err == nil && slices.Contains(st.Header.Authors, key) {
 			s.dropDraft(draft.ID)
-			r.effect(Effect{Type: Wake, ID: draft.ID, Time: r.c.Time,
+			r.addEffect(Effect{Type: Wake, ID: draft.ID, Time: r.c.Time,
 				Text: "draft dropped: the key of " + o.Name + " is suspended"})
 		}
 	}
-	r.effect(Effect{Type: Suspended, Time: r.c.Time})
-	r.effect(Effect{Type: Wake, Time: r.c.Time, Office: "authority", Targets: s.Authorities(),
+	r.addEffect(Effect{Type: Suspended, Time: r.c.Time})
+	r.addEffect(Effect{Type: Wake, Time: r.c.Time, Office: "authority", Targets: s.Authorities(),
 		Text: by.Name + " has suspended the key of " + o.Name})
 	return nil
 }
 
-// soleRoleOf returns a role that only o holds, or "". Seats are checked separately: the ledger's
-// rules ignore suspensions, so the other seat could not act for a seat that a suspension has
-// emptied.
-func (r *run) soleRoleOf(d *hotline.SignedDirectory, o *hotline.Officer) string {
-	if !r.canAct(o) {
+// roleHeldOnlyBy returns a role that only o holds, or "". Seats are checked separately: the
+// ledger's rules ignore suspensions, so the other seat could not act for a seat that a suspension
+// has emptied.
+func (r *run) roleHeldOnlyBy(d *hotline.SignedDirectory, o *hotline.Officer) string {
+	if !r.officerCanAct(o) {
 		return ""
 	}
 	for _, role := range o.Roles {
 		var covered hotline.Seats
 		for i := range d.Officers {
-			if other := &d.Officers[i]; other != o && other.Has(role) && r.canAct(other) {
+			if other := &d.Officers[i]; other != o && other.Has(role) && r.officerCanAct(other) {
 				covered |= cmp.Or(other.Seat, hotline.BothSeats)
 			}
 		}

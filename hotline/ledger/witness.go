@@ -23,7 +23,7 @@ type Cosigned struct {
 	Note       []byte // the signed checkpoint; kept only in the working state
 }
 
-func (c *Cosigned) newer(than *Cosigned) bool {
+func (c *Cosigned) isNewerThan(than *Cosigned) bool {
 	return c.Generation > than.Generation || c.Generation == than.Generation && c.Size > than.Size
 }
 
@@ -31,7 +31,7 @@ func (c *Cosigned) newer(than *Cosigned) bool {
 func (s *State) Cosigned(p hotline.Party) Cosigned {
 	known := s.witnessed[p]
 	for i := range s.working.Cosigned {
-		if w := &s.working.Cosigned[i]; w.Party == p && !known.newer(w) {
+		if w := &s.working.Cosigned[i]; w.Party == p && !known.isNewerThan(w) {
 			known = *w
 		}
 	}
@@ -62,7 +62,7 @@ func (s *State) ToWitness(t hotline.Time) *hotline.Witnessed {
 	w := new(hotline.Witnessed)
 	for i := range s.working.Cosigned {
 		known := s.witnessed[s.working.Cosigned[i].Party]
-		if c := &s.working.Cosigned[i]; c.newer(&known) {
+		if c := &s.working.Cosigned[i]; c.isNewerThan(&known) {
 			w.Heads = append(w.Heads, hotline.WitnessedHead{Party: c.Party, Checkpoint: c.Note})
 		}
 	}
@@ -76,8 +76,8 @@ func (s *State) mayWitness(t hotline.Time) bool {
 	return s.witnessedAt == 0 || t >= s.witnessedAt+hotline.Time(hotline.WitnessInterval.Milliseconds())
 }
 
-// extension returns the checkpoint that a peer asks to have cosigned.
-func (c *Command) extension() (x *tlog.Extension, head Cosigned, err error) {
+// checkpointToCosign returns the checkpoint that a peer asks to have cosigned.
+func (c *Command) checkpointToCosign() (x *tlog.Extension, head Cosigned, err error) {
 	if x, err = tlog.ParseExtension(c.Extension); err != nil {
 		return nil, head, hotline.Refuse(hotline.CodeMalformed, "%v", err)
 	}
@@ -96,7 +96,7 @@ func (c *Command) extension() (x *tlog.Extension, head Cosigned, err error) {
 // MayCosign returns the reason not to cosign the checkpoint in a cosign command, or nil. Verify
 // checks its signature.
 func (s *State) MayCosign(c *Command) (head Cosigned, err error) {
-	x, head, err := c.extension()
+	x, head, err := c.checkpointToCosign()
 	if err != nil {
 		return head, err
 	}
@@ -165,7 +165,7 @@ func (r *run) applyWitness() error {
 		switch {
 		case h.Party == s.self:
 			return hotline.Refuse(hotline.CodeWrongSender, "a party cannot witness its own log")
-		case !head.newer(&known):
+		case !head.isNewerThan(&known):
 			return hotline.Refuse(hotline.CodeOldNumber,
 				"size %d of generation %d is already recorded for the log of %s", known.Size, known.Generation, h.Party)
 		}
@@ -196,7 +196,7 @@ func (s *State) verifyCheckpoint(p hotline.Party, note []byte, generation uint64
 
 // verifyCosign checks the signature of a checkpoint to cosign, and its generation.
 func (s *State) verifyCosign(c *Command) error {
-	x, head, err := c.extension()
+	x, head, err := c.checkpointToCosign()
 	if err != nil {
 		return err
 	}

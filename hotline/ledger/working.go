@@ -65,7 +65,7 @@ func (r *run) applyToWorkingState() error {
 	case Cosign:
 		return r.applyCosign()
 	case Suspend:
-		return r.suspend()
+		return r.suspendOfficer()
 	default:
 		return r.applyDraft()
 	}
@@ -93,7 +93,7 @@ func (r *run) applyHit() error {
 	if slices.Contains(w.Settled, h.Key) {
 		return nil
 	}
-	if h.Reporter != "" && w.hitsFrom(h.Reporter) >= hotline.MaxTriageOfOne {
+	if h.Reporter != "" && w.countHitsFrom(h.Reporter) >= hotline.MaxTriageOfOne {
 		return hotline.Refuse(hotline.CodeBusy, "%d hits of %s wait in triage: adopt or dismiss some first",
 			hotline.MaxTriageOfOne, h.Reporter)
 	}
@@ -102,7 +102,7 @@ func (r *run) applyHit() error {
 		return hotline.Refuse(hotline.CodeBusy, "%d hits wait in triage: adopt or dismiss some first", len(w.Hits))
 	}
 	w.Hits = append(w.Hits, *h)
-	r.effect(Effect{Type: Wake, Time: r.c.Time, Office: "operator", Targets: r.s.onDuty(hotline.Operator), Text: h.Key})
+	r.addEffect(Effect{Type: Wake, Time: r.c.Time, Office: "operator", Targets: r.s.officersOnDuty(hotline.Operator), Text: h.Key})
 	return nil
 }
 
@@ -114,7 +114,7 @@ func (r *run) withdrawDraft() error {
 	}
 	id := r.s.working.Drafts[i].ID
 	r.s.dropDraft(id)
-	r.effect(Effect{Type: Wake, ID: id, Time: r.c.Time, Text: "draft withdrawn by " + r.c.By})
+	r.addEffect(Effect{Type: Wake, ID: id, Time: r.c.Time, Text: "draft withdrawn by " + r.c.By})
 	return nil
 }
 
@@ -133,8 +133,8 @@ func (s *State) dropHit(key string) bool {
 	return true
 }
 
-// hitsFrom counts the waiting hits from one reporter.
-func (w *Working) hitsFrom(reporter string) (n int) {
+// countHitsFrom counts the waiting hits from one reporter.
+func (w *Working) countHitsFrom(reporter string) (n int) {
 	for i := range w.Hits {
 		if w.Hits[i].Reporter == reporter {
 			n++
@@ -172,7 +172,7 @@ func (r *run) applyDraft() error {
 		}
 		return nil
 	}
-	if w.draftsOf(st.Header.Authors[0]) >= hotline.MaxDraftsOfOne {
+	if w.countDraftsBy(st.Header.Authors[0]) >= hotline.MaxDraftsOfOne {
 		// one officer's machine must not fill the queue and block the others
 		return hotline.Refuse(hotline.CodeBusy, "%d drafts of this officer wait: release some, or let them expire",
 			hotline.MaxDraftsOfOne)
@@ -181,13 +181,13 @@ func (r *run) applyDraft() error {
 		return hotline.Refuse(hotline.CodeBusy, "%d drafts wait: release some, or let them expire", len(w.Drafts))
 	}
 	w.Drafts = append(w.Drafts, DraftItem{ID: st.ID, Raw: st.Raw, Since: r.t})
-	r.effect(Effect{Type: Wake, ID: st.ID, Kind: st.Header.Kind, Time: r.c.Time, Office: "releaser", Text: "draft"})
+	r.addEffect(Effect{Type: Wake, ID: st.ID, Kind: st.Header.Kind, Time: r.c.Time, Office: "releaser", Text: "draft"})
 	return nil
 }
 
-// draftsOf counts the waiting drafts with this first author. As a shortcut it returns 0 if there
-// are too few drafts in all to reach the limit.
-func (w *Working) draftsOf(author keys.ID) (n int) {
+// countDraftsBy counts the waiting drafts with this first author. As a shortcut it returns 0 if
+// there are too few drafts in all to reach the limit.
+func (w *Working) countDraftsBy(author keys.ID) (n int) {
 	if len(w.Drafts) < hotline.MaxDraftsOfOne {
 		return 0
 	}

@@ -43,35 +43,37 @@ func newCircuit(t *path, conn *quic.Conn, inbound bool) *circuit {
 	return c
 }
 
-// hasALPN2 reports whether both sides support envelopes and files.
-func (c *circuit) hasALPN2() bool { return c.conn.ConnectionState().TLS.NegotiatedProtocol == ALPN2 }
+// supportsEnvelopes reports whether both sides support envelopes and files.
+func (c *circuit) supportsEnvelopes() bool {
+	return c.conn.ConnectionState().TLS.NegotiatedProtocol == ALPN2
+}
 
 // run serves the circuit until the connection ends. It waits for all its goroutines and returns the
 // cause.
 func (c *circuit) run() error {
 	gone := context.AfterFunc(c.conn.Context(), func() { c.stop(nil) })
 	defer gone()
-	c.path.attach(c)
+	c.path.attachCircuit(c)
 	c.work.Go(c.serve)
-	err := c.greetLoop()
+	err := c.helloLoop()
 	if ended := context.Cause(c.conn.Context()); ended != nil {
-		err = explainClose(ended)
+		err = errorFromCloseCode(ended)
 	}
 	c.stop(&closeCause{CloseRefused})
-	closeWith(c.conn, codeOf(context.Cause(c.ctx)))
+	closeWithCode(c.conn, closeCodeFor(context.Cause(c.ctx)))
 	c.work.Wait()
 	c.path.setReady(c, false)
 	return err
 }
 
-// greetLoop sends a hello at once and then every HelloInterval until the circuit ends. The peer
+// helloLoop sends a hello at once and then every HelloInterval until the circuit ends. The peer
 // must accept the first hello. An unanswered later hello only changes the state to StateSilent; a
 // refused one ends the circuit.
-func (c *circuit) greetLoop() error {
+func (c *circuit) helloLoop() error {
 	greeted := false
 	l := c.path.peer.line
 	for c.ctx.Err() == nil {
-		a, roundTrip, err := c.greet()
+		a, roundTrip, err := c.sendHello()
 		var refused *hotline.Refusal
 		if err != nil && (!greeted || errors.As(err, &refused)) {
 			return err
@@ -92,9 +94,10 @@ func (c *circuit) greetLoop() error {
 	return context.Cause(c.ctx)
 }
 
-// greet sends one hello and returns the answer and the round-trip time. A Refusal means that the
-// peer, or our node, refuses the connection. After any other error the peer's decision is unknown.
-func (c *circuit) greet() (a *Answer, roundTrip time.Duration, err error) {
+// sendHello sends one hello and returns the answer and the round-trip time. A Refusal means that
+// the peer, or our node, refuses the connection. After any other error the peer's decision is
+// unknown.
+func (c *circuit) sendHello() (a *Answer, roundTrip time.Duration, err error) {
 	p := c.path.peer
 	l := p.line
 	h := l.cfg.Host.Greeting(c.ctx, p.party)
@@ -108,7 +111,7 @@ func (c *circuit) greet() (a *Answer, roundTrip time.Duration, err error) {
 		return nil, 0, err
 	}
 	begun := time.Now()
-	a, err = exchange(c.ctx, c.conn, frame, true)
+	a, err = sendQuestion(c.ctx, c.conn, frame, true)
 	switch {
 	case errors.Is(err, ErrAnswer):
 		l.cfg.Host.Count(EventBadAnswer, p.party)
@@ -141,7 +144,7 @@ func (c *circuit) serve() {
 		return
 	}
 	for {
-		p.pause(c.ctx)
+		p.waitForToken(c.ctx)
 		select {
 		case p.reading <- struct{}{}:
 		case <-c.ctx.Done():
@@ -152,7 +155,7 @@ func (c *circuit) serve() {
 			<-p.reading
 			return
 		}
-		p.arrive()
+		p.countArrival()
 		c.work.Go(func() {
 			defer func() { <-p.reading }()
 			hotline.Deep()
@@ -175,9 +178,9 @@ func (c *circuit) awaitHello() bool {
 			}
 			return false
 		}
-		c.path.peer.arrive()
+		c.path.peer.countArrival()
 		q, err := c.readQuestion(s, until)
-		charged := c.path.peer.charge(true)
+		charged := c.path.peer.takeToken(true)
 		switch {
 		case hotline.CodeOf(err) == hotline.CodeVersion:
 			c.reject(CloseVersion)
@@ -186,7 +189,7 @@ func (c *circuit) awaitHello() bool {
 			c.reject(CloseNoHello)
 			return false
 		case !charged:
-			c.count(EventFlooded)
+			c.countEvent(EventFlooded)
 			c.reject(CloseNoHello)
 			return false
 		}
@@ -199,11 +202,11 @@ func (c *circuit) awaitHello() bool {
 }
 
 func (c *circuit) reject(code quic.ApplicationErrorCode) {
-	c.count(EventNoHello)
+	c.countEvent(EventNoHello)
 	c.stop(&closeCause{code})
 }
 
-func (c *circuit) count(event string) {
+func (c *circuit) countEvent(event string) {
 	c.path.peer.line.cfg.Host.Count(event, c.path.peer.party)
 }
 
@@ -212,17 +215,17 @@ func (c *circuit) serveStream(s *quic.Stream) {
 	q, err := c.readQuestion(s, time.Now().Add(hotline.LinkExchange))
 	// Hellos may use the capacity reserved for FLASH, so that a backlog does not look like silence.
 	urgent := q != nil && (q.Flash || q.Hello != nil)
-	charged := c.path.peer.charge(urgent)
+	charged := c.path.peer.takeToken(urgent)
 	var a *Answer
 	switch {
 	case errors.Is(err, errUnread):
 		s.CancelWrite(StreamAborted)
 		return
 	case !charged:
-		c.count(EventFlooded)
+		c.countEvent(EventFlooded)
 		a = &Answer{Code: hotline.CodeBusy, Text: "rate of this link exceeded"}
 	case err != nil:
-		a = refusalOf(err)
+		a = errorAnswer(err)
 	default:
 		a = c.askHost(s.Context(), q)
 	}
@@ -241,13 +244,13 @@ func (c *circuit) readQuestion(s *quic.Stream, until time.Time) (*Question, erro
 	switch {
 	case err == nil:
 	case errors.Is(err, errUnread):
-		c.count(EventUnread)
+		c.countEvent(EventUnread)
 	case hotline.CodeOf(err) == hotline.CodeTooLarge:
-		c.count(EventTooLarge)
+		c.countEvent(EventTooLarge)
 	case hotline.CodeOf(err) == hotline.CodeVersion:
-		c.count(EventVersion)
+		c.countEvent(EventVersion)
 	default:
-		c.count(EventMalformed)
+		c.countEvent(EventMalformed)
 	}
 	return q, err
 }
@@ -266,7 +269,7 @@ func (c *circuit) askHost(asking context.Context, q *Question) *Answer {
 	}
 	p := c.path.peer
 	if !p.admit(q.Flash) {
-		c.count(EventCrowded)
+		c.countEvent(EventCrowded)
 		return &Answer{Code: hotline.CodeBusy, Text: "too many deliveries of this link at work"}
 	}
 	defer p.release(q.Flash)
@@ -280,12 +283,12 @@ func (c *circuit) askHost(asking context.Context, q *Question) *Answer {
 	case len(q.Document) != 0:
 		return cfg.Host.Document(ctx, p.party, q.Document)
 	case len(q.Envelope) != 0:
-		if cfg.Carrier == nil || !c.hasALPN2() {
+		if cfg.Carrier == nil || !c.supportsEnvelopes() {
 			return &Answer{Code: hotline.CodeDenied, Text: "this connection carries no envelopes"}
 		}
 		return cfg.Carrier.Carry(ctx, p.party, q)
 	case q.File != nil:
-		if cfg.Keeper == nil || !c.hasALPN2() {
+		if cfg.Keeper == nil || !c.supportsEnvelopes() {
 			return &Answer{Code: hotline.CodeDenied, Text: "this connection carries no files"}
 		}
 		return cfg.Keeper.Piece(ctx, p.party, q.File)
@@ -340,9 +343,9 @@ func (c *circuit) reply(s *quic.Stream, urgent bool, a *Answer) {
 }
 
 // internalAnswer is the frame sent instead of an answer that cannot be encoded.
-var internalAnswer = mustAnswer(&Answer{Code: hotline.CodeInternal})
+var internalAnswer = mustEncodeAnswer(&Answer{Code: hotline.CodeInternal})
 
-func mustAnswer(a *Answer) []byte {
+func mustEncodeAnswer(a *Answer) []byte {
 	frame, err := EncodeAnswer(a)
 	if err != nil {
 		panic("link: cannot encode our answer: " + err.Error())
@@ -350,7 +353,7 @@ func mustAnswer(a *Answer) []byte {
 	return frame
 }
 
-func refusalOf(err error) *Answer {
+func errorAnswer(err error) *Answer {
 	var r *hotline.Refusal
 	if errors.As(err, &r) {
 		return &Answer{Code: r.Code, Text: r.Text}

@@ -54,7 +54,7 @@ func TestNewerConnectionSupersedes(t *testing.T) {
 	if err := context.Cause(older.Context()); !errors.As(err, &app) || app.ErrorCode != CloseSuperseded {
 		t.Fatalf("closed with %v", err)
 	}
-	closeWith(newer, CloseEnd)
+	closeWithCode(newer, CloseEnd)
 }
 
 // Promise: a connection that does not begin with a valid hello is closed with a code.

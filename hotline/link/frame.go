@@ -126,11 +126,11 @@ func EncodeQuestion(q *Question) ([]byte, error) {
 // or CodeVersion. Another protocol version is recognized even if the rest of the question is
 // unknown here.
 func DecodeQuestion(frame []byte) (*Question, error) {
-	content, err := unpad(frame)
+	content, err := unpadFrame(frame)
 	if err != nil {
 		return nil, err
 	}
-	if otherVersion(content) {
+	if hasOtherProtocolVersion(content) {
 		return nil, hotline.Refuse(hotline.CodeVersion, "protocol version %d is spoken here", hotline.Protocol)
 	}
 	q := new(Question)
@@ -156,7 +156,7 @@ func EncodeAnswer(a *Answer) ([]byte, error) {
 
 // DecodeAnswer returns the answer in a frame.
 func DecodeAnswer(frame []byte) (*Answer, error) {
-	content, err := unpad(frame)
+	content, err := unpadFrame(frame)
 	if err != nil {
 		return nil, err
 	}
@@ -205,11 +205,11 @@ func (q *Question) check() error {
 	case q.Statement != nil && len(q.Envelope) == 0:
 		return hotline.Refuse(hotline.CodeMalformed, "only an envelope has a statement to name")
 	case len(q.Checkpoint) > MaxCheckpoint:
-		return tooLarge("checkpoint", len(q.Checkpoint), MaxCheckpoint)
+		return tooLargeError("checkpoint", len(q.Checkpoint), MaxCheckpoint)
 	case len(q.Envelope) > MaxEnvelope:
-		return tooLarge("envelope", len(q.Envelope), MaxEnvelope)
+		return tooLargeError("envelope", len(q.Envelope), MaxEnvelope)
 	case len(q.Document) > hotline.MaxDocument:
-		return tooLarge("document", len(q.Document), hotline.MaxDocument)
+		return tooLargeError("document", len(q.Document), hotline.MaxDocument)
 	case q.Hello != nil:
 		return q.Hello.check()
 	case q.Deliver != nil:
@@ -230,11 +230,11 @@ func (h *Hello) check() error {
 	case h.Proof != nil && (h.Head == nil || len(h.Proof.Receipt) == 0):
 		return hotline.Refuse(hotline.CodeMalformed, "hello: a proof without head or receipt")
 	case h.Proof != nil && len(h.Proof.Receipt) > hotline.MaxReceipt:
-		return tooLarge("proof of a head", len(h.Proof.Receipt), hotline.MaxReceipt)
+		return tooLargeError("proof of a head", len(h.Proof.Receipt), hotline.MaxReceipt)
 	case len(h.Checkpoint) > 0 && (h.Head == nil || h.Proof != nil):
 		return hotline.Refuse(hotline.CodeMalformed, "hello: a checkpoint without head, or together with another proof")
 	case len(h.Checkpoint) > hotline.MaxOwnCheckpoint:
-		return tooLarge("checkpoint of a head", len(h.Checkpoint), hotline.MaxOwnCheckpoint)
+		return tooLargeError("checkpoint of a head", len(h.Checkpoint), hotline.MaxOwnCheckpoint)
 	}
 	return checkHead(h.Head)
 }
@@ -246,13 +246,13 @@ func (a *Answer) check() error {
 	case a.Text != Sanitize(a.Text):
 		return hotline.Refuse(hotline.CodeMalformed, "answer: text is not up to %d printable bytes", MaxAnswerText)
 	case len(a.Receipt) > hotline.MaxReceipt:
-		return tooLarge("receipt", len(a.Receipt), hotline.MaxReceipt)
+		return tooLargeError("receipt", len(a.Receipt), hotline.MaxReceipt)
 	case len(a.Cosignature) > MaxCheckpoint:
-		return tooLarge("cosignature", len(a.Cosignature), MaxCheckpoint)
+		return tooLargeError("cosignature", len(a.Cosignature), MaxCheckpoint)
 	case len(a.Envelope) > MaxEnvelope:
-		return tooLarge("envelope", len(a.Envelope), MaxEnvelope)
+		return tooLargeError("envelope", len(a.Envelope), MaxEnvelope)
 	case len(a.Piece) > hotline.MaxPiece:
-		return tooLarge("piece of a file", len(a.Piece), hotline.MaxPiece)
+		return tooLargeError("piece of a file", len(a.Piece), hotline.MaxPiece)
 	case len(a.Leader) > hotline.MaxRoleName || a.Leader != Sanitize(a.Leader):
 		return hotline.Refuse(hotline.CodeMalformed, "answer: leader is not up to %d printable bytes",
 			hotline.MaxRoleName)
@@ -271,13 +271,14 @@ func checkHead(h *hotline.PeerHead) error {
 	return nil
 }
 
-func tooLarge(what string, n, max int) error {
+func tooLargeError(what string, n, max int) error {
 	return hotline.Refuse(hotline.CodeTooLarge, "%s of %d bytes, at most %d", what, n, max)
 }
 
-// otherVersion reports whether content begins with a protocol version other than hotline.Protocol.
-// Deterministic CBOR puts key 1, the version, first, and writes a small version as one byte.
-func otherVersion(content []byte) bool {
+// hasOtherProtocolVersion reports whether content begins with a protocol version other than
+// hotline.Protocol. Deterministic CBOR puts key 1, the version, first, and writes a small version
+// as one byte.
+func hasOtherProtocolVersion(content []byte) bool {
 	const mapOf, mapEnd, uintEnd = 0xa0, 0xb8, 0x1c
 	return len(content) > 2 && content[0] >= mapOf && content[0] < mapEnd &&
 		content[1] == 1 && content[2] < uintEnd && content[2] != hotline.Protocol
@@ -288,15 +289,15 @@ func encodeFrame(v any) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return pad(content)
+	return padFrame(content)
 }
 
-// pad returns a frame of the smallest fitting size class: the length of content in four bytes, big
-// endian, then content, then zeros.
-func pad(content []byte) ([]byte, error) {
-	n := classFor(prefixSize + len(content))
+// padFrame returns a frame of the smallest fitting size class: the length of content in four bytes,
+// big endian, then content, then zeros.
+func padFrame(content []byte) ([]byte, error) {
+	n := sizeClassFor(prefixSize + len(content))
 	if n == 0 {
-		return nil, tooLarge("frame", prefixSize+len(content), hotline.MaxFrame)
+		return nil, tooLargeError("frame", prefixSize+len(content), hotline.MaxFrame)
 	}
 	frame := make([]byte, n)
 	binary.BigEndian.PutUint32(frame, uint32(len(content)))
@@ -304,20 +305,20 @@ func pad(content []byte) ([]byte, error) {
 	return frame, nil
 }
 
-// unpad returns the content of a frame. It refuses a larger size class than necessary and non-zero
-// padding, so that each content has exactly one frame.
-func unpad(frame []byte) ([]byte, error) {
+// unpadFrame returns the content of a frame. It refuses a larger size class than necessary and
+// non-zero padding, so that each content has exactly one frame.
+func unpadFrame(frame []byte) ([]byte, error) {
 	if len(frame) > hotline.MaxFrame {
-		return nil, tooLarge("frame", len(frame), hotline.MaxFrame)
+		return nil, tooLargeError("frame", len(frame), hotline.MaxFrame)
 	}
 	if len(frame) < sizeClasses[0] {
 		return nil, hotline.Refuse(hotline.CodeMalformed, "frame of %d bytes is of no size class", len(frame))
 	}
 	n := binary.BigEndian.Uint32(frame)
 	if n > hotline.MaxFrame-prefixSize {
-		return nil, tooLarge("content", int(n), hotline.MaxFrame-prefixSize)
+		return nil, tooLargeError("content", int(n), hotline.MaxFrame-prefixSize)
 	}
-	if classFor(prefixSize+int(n)) != len(frame) {
+	if sizeClassFor(prefixSize+int(n)) != len(frame) {
 		return nil, hotline.Refuse(hotline.CodeMalformed, "frame of %d bytes does not fit its content of %d",
 			len(frame), n)
 	}
@@ -330,8 +331,8 @@ func unpad(frame []byte) ([]byte, error) {
 	return content, nil
 }
 
-// classFor returns the smallest size class of at least n bytes, or 0.
-func classFor(n int) int {
+// sizeClassFor returns the smallest size class of at least n bytes, or 0.
+func sizeClassFor(n int) int {
 	for _, c := range sizeClasses {
 		if n <= c {
 			return c

@@ -119,11 +119,11 @@ func TestSizeClasses(t *testing.T) {
 		t.Fatal("the last class is not the largest frame")
 	}
 	for i, class := range sizeClasses {
-		full, err := pad(make([]byte, class-prefixSize))
+		full, err := padFrame(make([]byte, class-prefixSize))
 		if err != nil || len(full) != class {
 			t.Fatalf("content that fills class %d: %d bytes, %v", class, len(full), err)
 		}
-		next, err := pad(make([]byte, class-prefixSize+1))
+		next, err := padFrame(make([]byte, class-prefixSize+1))
 		if i == len(sizeClasses)-1 {
 			if hotline.CodeOf(err) != hotline.CodeTooLarge {
 				t.Fatalf("content over the largest class: %v", err)
@@ -149,7 +149,7 @@ func TestSizeClasses(t *testing.T) {
 // Promise: each content has one frame: a larger class or other padding is refused.
 func TestOneFramePerContent(t *testing.T) {
 	content := hotline.MustMarshal(&Question{Version: hotline.Protocol, Document: []byte("d")})
-	frame, err := pad(content)
+	frame, err := padFrame(content)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -252,7 +252,7 @@ func TestBoundsOfMessages(t *testing.T) {
 			t.Errorf("%s: encoded: %v", name, err)
 		}
 		c.q.Version = hotline.Protocol
-		frame, err := pad(hotline.MustMarshal(c.q))
+		frame, err := padFrame(hotline.MustMarshal(c.q))
 		if err != nil {
 			t.Fatal(name, err)
 		}
@@ -271,7 +271,7 @@ func TestBoundsOfMessages(t *testing.T) {
 		if _, err := EncodeAnswer(a); err == nil {
 			t.Errorf("%s: encoded", name)
 		}
-		frame, err := pad(hotline.MustMarshal(a))
+		frame, err := padFrame(hotline.MustMarshal(a))
 		if err != nil {
 			t.Fatal(name, err)
 		}
@@ -301,7 +301,7 @@ func TestTextIsSanitized(t *testing.T) {
 			t.Fatalf("%q", once)
 		}
 	})
-	frame, err := pad(hotline.MustMarshal(&Answer{Code: hotline.CodeBusy, Text: "a\x07b"}))
+	frame, err := padFrame(hotline.MustMarshal(&Answer{Code: hotline.CodeBusy, Text: "a\x07b"}))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -336,7 +336,7 @@ func seedFrames(f *testing.F) {
 // so that mutations reach the decoder; the raw bytes are also tried as a frame.
 func checkOneFrame[T any](t *testing.T, content []byte, decode func([]byte) (*T, error), encode func(*T) ([]byte, error)) {
 	frames := [][]byte{content}
-	if framed, err := pad(content); err == nil {
+	if framed, err := padFrame(content); err == nil {
 		frames = append(frames, framed)
 	}
 	for _, frame := range frames {

@@ -35,7 +35,7 @@ func (b *Inbox) Arrive() { b.unread++ }
 // Charge takes one token for an arrived stream, readable or not, and returns false if the peer has
 // no token left.
 func (b *Inbox) Charge(flash bool, now hotline.Time) bool {
-	b.refill(now)
+	b.refillTokens(now)
 	b.unread--
 	floor := b.reserve
 	if flash {
@@ -53,7 +53,7 @@ func (b *Inbox) Charge(flash bool, now hotline.Time) bool {
 // connection is thus read at about twice the rate at most, and half of its streams are answered
 // busy at once.
 func (b *Inbox) Pause(now hotline.Time) int64 {
-	b.refill(now)
+	b.refillTokens(now)
 	missing := b.reserve + int64(b.unread+1)*token - b.level
 	if missing <= 0 {
 		return 0
@@ -65,7 +65,7 @@ func (b *Inbox) Pause(now hotline.Time) int64 {
 // hotline.LinkInFlight slots for ordinary deliveries and hotline.FlashInFlight for FLASH. Every
 // successful Enter must be followed by one Leave.
 func (b *Inbox) Enter(flash bool) bool {
-	l, bound := laneOf(flash)
+	l, bound := laneIndexAndLimit(flash)
 	if b.working[l] >= bound {
 		return false
 	}
@@ -75,19 +75,19 @@ func (b *Inbox) Enter(flash bool) bool {
 
 // Leave releases a slot taken by Enter.
 func (b *Inbox) Leave(flash bool) {
-	l, _ := laneOf(flash)
+	l, _ := laneIndexAndLimit(flash)
 	b.working[l]--
 }
 
-func laneOf(flash bool) (index, bound int) {
+func laneIndexAndLimit(flash bool) (index, bound int) {
 	if flash {
 		return 1, hotline.FlashInFlight
 	}
 	return 0, hotline.LinkInFlight
 }
 
-// refill adds the tokens for the time since the last call. A clock that went back adds none.
-func (b *Inbox) refill(now hotline.Time) {
+// refillTokens adds the tokens for the time since the last call. A clock that went back adds none.
+func (b *Inbox) refillTokens(now hotline.Time) {
 	elapsed := int64(now - b.last)
 	if b.begun && elapsed > 0 {
 		if elapsed >= b.full/b.rate+1 {

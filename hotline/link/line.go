@@ -207,10 +207,10 @@ func (l *Line) Serve(conn *quic.Conn, from hotline.Party, node string) {
 		err := newCircuit(t, conn, true).run()
 		l.log.Debug("accepted connection ended", "peer", from, "node", node, "err", err)
 	case ended:
-		closeWith(conn, CloseEnd)
+		closeWithCode(conn, CloseEnd)
 	default:
 		l.cfg.Host.Count(EventUnauthenticated, from)
-		closeWith(conn, CloseRemoved)
+		closeWithCode(conn, CloseRemoved)
 	}
 }
 
@@ -257,11 +257,11 @@ func (l *Line) Ask(ctx context.Context, to hotline.Party, path int, flash bool, 
 		return nil, err
 	}
 	defer leave()
-	conn := l.openConn(t, len(q.Envelope) != 0 || q.File != nil)
+	conn := l.usableConn(t, len(q.Envelope) != 0 || q.File != nil)
 	if conn == nil {
 		return nil, fmt.Errorf("%w: %s path %d", ErrDown, to, path)
 	}
-	a, err := exchange(ctx, conn, frame, flash)
+	a, err := sendQuestion(ctx, conn, frame, flash)
 	if errors.Is(err, ErrAnswer) {
 		l.cfg.Host.Count(EventBadAnswer, to)
 	}
@@ -284,12 +284,12 @@ func (l *Line) pathTo(to hotline.Party, i int) (*path, error) {
 	return p.paths[i], nil
 }
 
-// openConn returns a usable connection of a path, or nil. If second is set, it must be an ALPN2
+// usableConn returns a usable connection of a path, or nil. If second is set, it must be an ALPN2
 // connection.
-func (l *Line) openConn(t *path, second bool) *quic.Conn {
+func (l *Line) usableConn(t *path, second bool) *quic.Conn {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return t.usable(second)
+	return t.readyConn(second)
 }
 
 // Close closes every connection with CloseEnd and waits for all goroutines of the Line.
@@ -301,7 +301,7 @@ func (l *Line) Close() {
 	l.wg.Wait()
 }
 
-func closeWith(conn *quic.Conn, code quic.ApplicationErrorCode) {
+func closeWithCode(conn *quic.Conn, code quic.ApplicationErrorCode) {
 	// An error means that the connection is closed already.
 	_ = conn.CloseWithError(code, closeText(code))
 }
@@ -311,7 +311,7 @@ type closeCause struct{ code quic.ApplicationErrorCode }
 
 func (c *closeCause) Error() string { return closeText(c.code) }
 
-func codeOf(cause error) quic.ApplicationErrorCode {
+func closeCodeFor(cause error) quic.ApplicationErrorCode {
 	var c *closeCause
 	if errors.As(cause, &c) {
 		return c.code

@@ -101,7 +101,7 @@ func send(t testing.TB, conn *quic.Conn, raw []byte) *Answer {
 }
 
 func framed(content string) []byte {
-	frame := make([]byte, classFor(prefixSize+len(content)))
+	frame := make([]byte, sizeClassFor(prefixSize+len(content)))
 	binary.BigEndian.PutUint32(frame, uint32(len(content)))
 	copy(frame[prefixSize:], content)
 	return frame
@@ -389,7 +389,7 @@ func TestFloodOfOnePeerLeavesAnotherAlone(t *testing.T) {
 	for range 32 {
 		flood.Go(func() {
 			for ctx.Err() == nil {
-				_, _ = exchange(ctx, conn, good, false)
+				_, _ = sendQuestion(ctx, conn, good, false)
 			}
 		})
 	}
@@ -476,9 +476,9 @@ func TestLastErrorIsFitToBeShown(t *testing.T) {
 		name string
 		err  error
 	}{
-		{"transport", explainClose(fmt.Errorf("dial: %w",
+		{"transport", errorFromCloseCode(fmt.Errorf("dial: %w",
 			&quic.TransportError{Remote: true, ErrorCode: quic.ConnectionRefused, ErrorMessage: "act now\xff\x1b[2J"}))},
-		{"application", explainClose(&quic.ApplicationError{Remote: true, ErrorCode: 77, ErrorMessage: "act now\xff\x1b[2J"})},
+		{"application", errorFromCloseCode(&quic.ApplicationError{Remote: true, ErrorCode: 77, ErrorMessage: "act now\xff\x1b[2J"})},
 		{"long", hotline.Refuse(hotline.CodeConvention, "%s", strings.Repeat("\u00e9", 1000))},
 		{"any", errors.New("\xff\x1b[2J")},
 	} {

@@ -129,8 +129,8 @@ func NewOutbox(terms hotline.Terms, paths int) *Outbox {
 	for i := range o.lanes {
 		l := &o.lanes[i]
 		l.share = laneShare[i]
-		l.fresh.by = bySequence
-		l.waiting.by, l.flying.by = byDue, byDue
+		l.fresh.by = lessBySequence
+		l.waiting.by, l.flying.by = lessByDueTime, lessByDueTime
 	}
 	o.Configure(terms, paths)
 	return o
@@ -165,7 +165,7 @@ func (o *Outbox) Add(it Item) error {
 	if !flash {
 		o.ordinary++
 	}
-	o.lane(p).fresh.put(p)
+	o.laneFor(p).fresh.put(p)
 	return nil
 }
 
@@ -177,9 +177,9 @@ func (o *Outbox) Next(now hotline.Time) []Attempt {
 	var out []Attempt
 	for i := range o.lanes {
 		l := &o.lanes[i]
-		out = o.appendHedges(l, out)
+		out = o.appendHedgedAttempts(l, out)
 		for l.flying.Len() < l.share {
-			p := l.pick(now)
+			p := l.popReady(now)
 			if p == nil {
 				break
 			}
@@ -224,7 +224,7 @@ func (o *Outbox) Answered(a Attempt, outcome Outcome, now hotline.Time) {
 	if p == nil {
 		return
 	}
-	current := p.try == a.Try && p.in == &o.lane(p).flying
+	current := p.try == a.Try && p.in == &o.laneFor(p).flying
 	if !current && outcome != Receipted {
 		return
 	}
@@ -300,7 +300,7 @@ func (o *Outbox) PathFailed(path int, now hotline.Time) {
 		return
 	}
 	o.avoid[path] = now + millis(PathPenalty)
-	next := o.pathAfter(path)
+	next := o.nextUsablePath(path)
 	other := o.avoid[next] <= now
 	if o.first == path {
 		o.first = next
@@ -343,7 +343,7 @@ func (o *Outbox) PathOpened(path int, now hotline.Time) {
 	}
 }
 
-func (o *Outbox) lane(p *pendingItem) *lane { return &o.lanes[p.Precedence-hotline.Flash] }
+func (o *Outbox) laneFor(p *pendingItem) *lane { return &o.lanes[p.Precedence-hotline.Flash] }
 
 // roundTimeout returns the time after which a round without an answer ends.
 func (o *Outbox) roundTimeout(p *pendingItem) hotline.Time {
@@ -365,23 +365,23 @@ func (o *Outbox) setNow(now hotline.Time) {
 	o.now = now
 }
 
-// appendHedges appends to out an attempt on another node for each item whose node is silent. Items
-// whose round has timed out go back to waiting.
-func (o *Outbox) appendHedges(l *lane, out []Attempt) []Attempt {
+// appendHedgedAttempts appends to out an attempt on another node for each item whose node is
+// silent. Items whose round has timed out go back to waiting.
+func (o *Outbox) appendHedgedAttempts(l *lane, out []Attempt) []Attempt {
 	for l.flying.Len() > 0 && l.flying.list[0].due <= o.now {
 		p := l.flying.list[0]
 		if o.first == p.path {
-			o.first = o.pathAfter(p.path)
+			o.first = o.nextUsablePath(p.path)
 		}
 		end := p.started + o.roundTimeout(p)
-		next, ok := o.hedgePath(p)
+		next, ok := o.nextUntriedPath(p)
 		switch {
 		case o.now >= end:
 			p.last = Failed
 			o.scheduleRetry(p, end)
 		case ok:
 			l.flying.remove(p)
-			out = append(out, o.attempt(l, p, next))
+			out = append(out, o.newAttempt(l, p, next))
 		default: // the peer's other node has become unreachable meanwhile
 			l.flying.remove(p)
 			p.due = end
@@ -391,8 +391,9 @@ func (o *Outbox) appendHedges(l *lane, out []Attempt) []Attempt {
 	return out
 }
 
-// hedgePath returns the next path that is not being avoided and was not yet tried in p's round.
-func (o *Outbox) hedgePath(p *pendingItem) (path int, ok bool) {
+// nextUntriedPath returns the next path that is not being avoided and was not yet tried in p's
+// round.
+func (o *Outbox) nextUntriedPath(p *pendingItem) (path int, ok bool) {
 	for i := 1; i < len(o.avoid); i++ {
 		if path = (p.path + i) % len(o.avoid); o.avoid[path] <= o.now && p.asked&(1<<path) == 0 {
 			return path, true
@@ -405,7 +406,7 @@ func (o *Outbox) hedgePath(p *pendingItem) (path int, ok bool) {
 func (o *Outbox) scheduleRetry(p *pendingItem, due hotline.Time) {
 	p.in.remove(p)
 	p.due = due
-	o.lane(p).waiting.put(p)
+	o.laneFor(p).waiting.put(p)
 }
 
 // capAtRoundEnd caps due at Terms.NextPath after the start of p's last round, as the terms require.
@@ -415,7 +416,7 @@ func (o *Outbox) capAtRoundEnd(p *pendingItem, now, due hotline.Time) hotline.Ti
 
 // startRound begins a new round of attempts for p.
 func (o *Outbox) startRound(l *lane, p *pendingItem) Attempt {
-	path := o.pathAfter(p.path)
+	path := o.nextUsablePath(p.path)
 	switch {
 	case p.again:
 		p.again = false
@@ -426,20 +427,20 @@ func (o *Outbox) startRound(l *lane, p *pendingItem) Attempt {
 			path = int((p.Turn - 1) % uint64(len(o.avoid)))
 		}
 		if o.avoid[path] > o.now {
-			path = o.pathAfter(path)
+			path = o.nextUsablePath(path)
 		}
 	}
 	p.started, p.asked = o.now, 0
-	return o.attempt(l, p, path)
+	return o.newAttempt(l, p, path)
 }
 
-// attempt returns an attempt over a path, and sets the time at which to hedge it. That is after
+// newAttempt returns an attempt over a path, and sets the time at which to hedge it. That is after
 // SilentFirst or twice the usual receipt latency, whichever is longer, and doubles for each further
 // node.
-func (o *Outbox) attempt(l *lane, p *pendingItem, path int) Attempt {
+func (o *Outbox) newAttempt(l *lane, p *pendingItem, path int) Attempt {
 	wait := max(millis(SilentFirst), 2*o.usual) << bits.OnesCount64(p.asked)
 	p.path, p.due, p.asked = path, p.started+o.roundTimeout(p), p.asked|1<<path
-	if _, ok := o.hedgePath(p); ok {
+	if _, ok := o.nextUntriedPath(p); ok {
 		p.due = min(p.due, o.now+wait)
 	}
 	p.try++
@@ -447,9 +448,9 @@ func (o *Outbox) attempt(l *lane, p *pendingItem, path int) Attempt {
 	return Attempt{Item: p.Item, Path: p.path, Try: p.try, sent: o.now}
 }
 
-// pathAfter returns the next path in rotation that is not avoided, possibly path itself. If all
-// paths are avoided, it returns the next path.
-func (o *Outbox) pathAfter(path int) int {
+// nextUsablePath returns the next path in rotation that is not avoided, possibly path itself. If
+// all paths are avoided, it returns the next path.
+func (o *Outbox) nextUsablePath(path int) int {
 	n := len(o.avoid)
 	for i := 1; i <= n; i++ {
 		if next := (path + i) % n; o.avoid[next] <= o.now {
@@ -459,8 +460,8 @@ func (o *Outbox) pathAfter(path int) int {
 	return (path + 1) % n
 }
 
-// pick removes and returns the next item of the lane that may go now, or nil.
-func (l *lane) pick(now hotline.Time) *pendingItem {
+// popReady removes and returns the next item of the lane that may go now, or nil.
+func (l *lane) popReady(now hotline.Time) *pendingItem {
 	ready := l.waiting.Len() > 0 && l.waiting.list[0].due <= now
 	from := &l.fresh
 	switch {
@@ -497,9 +498,9 @@ type queue struct {
 	by   func(a, b *pendingItem) bool
 }
 
-func bySequence(a, b *pendingItem) bool { return a.Sequence < b.Sequence }
+func lessBySequence(a, b *pendingItem) bool { return a.Sequence < b.Sequence }
 
-func byDue(a, b *pendingItem) bool {
+func lessByDueTime(a, b *pendingItem) bool {
 	if a.due != b.due {
 		return a.due < b.due
 	}

@@ -34,13 +34,13 @@ func newPeer(l *Line, party hotline.Party) *peer {
 	}
 }
 
-func (p *peer) arrive() {
+func (p *peer) countArrival() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.inbox.Arrive()
 }
 
-func (p *peer) charge(flash bool) bool {
+func (p *peer) takeToken(flash bool) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.inbox.Charge(flash, wallClock())
@@ -58,8 +58,8 @@ func (p *peer) release(flash bool) {
 	p.inbox.Leave(flash)
 }
 
-// pause delays reading the peer's next stream while its token bucket is empty.
-func (p *peer) pause(ctx context.Context) {
+// waitForToken delays reading the peer's next stream while its token bucket is empty.
+func (p *peer) waitForToken(ctx context.Context) {
 	p.mu.Lock()
 	wait := p.inbox.Pause(wallClock())
 	p.mu.Unlock()
@@ -110,11 +110,11 @@ func (t *path) acquireSlot(ctx context.Context, flash bool) (leave func(), err e
 	}
 }
 
-// usable returns a connection on which the peer has accepted our hello, or nil. If second is set,
-// it must be an ALPN2 connection. line.mu is held.
-func (t *path) usable(second bool) *quic.Conn {
+// readyConn returns a connection on which the peer has accepted our hello, or nil. If second is
+// set, it must be an ALPN2 connection. line.mu is held.
+func (t *path) readyConn(second bool) *quic.Conn {
 	for _, c := range []*circuit{t.dialled, t.accepted} {
-		if c != nil && c.ready && c.conn.Context().Err() == nil && (!second || c.hasALPN2()) {
+		if c != nil && c.ready && c.conn.Context().Err() == nil && (!second || c.supportsEnvelopes()) {
 			return c.conn
 		}
 	}
@@ -147,10 +147,10 @@ func (t *path) dialOnce() error {
 	defer cancel()
 	conn, err := t.peer.line.cfg.Dialer.Dial(ctx, t.node)
 	if err != nil {
-		return fmt.Errorf("dial %s at %s: %w", t.node.Name, t.node.Addr, explainClose(err))
+		return fmt.Errorf("dial %s at %s: %w", t.node.Name, t.node.Addr, errorFromCloseCode(err))
 	}
 	if !hasPeerKey(conn, t.node.Key) {
-		closeWith(conn, CloseRemoved)
+		closeWithCode(conn, CloseRemoved)
 		return fmt.Errorf("dial %s at %s: it shows another key than its directory says", t.node.Name, t.node.Addr)
 	}
 	return newCircuit(t, conn, false).run()
@@ -165,9 +165,9 @@ func (t *path) recordError(err error) {
 	l.log.Debug("connection ended", "peer", t.peer.party, "node", t.node.Name, "err", err)
 }
 
-// attach makes c the path's dialled or accepted connection. It closes the previous one, which is
-// left over from a restart or a second dial.
-func (t *path) attach(c *circuit) {
+// attachCircuit makes c the path's dialled or accepted connection. It closes the previous one,
+// which is left over from a restart or a second dial.
+func (t *path) attachCircuit(c *circuit) {
 	l := t.peer.line
 	l.mu.Lock()
 	place := t.circuitField(c)
@@ -195,7 +195,7 @@ func (t *path) setReady(c *circuit, ready bool) {
 	if !ready && *t.circuitField(c) == c {
 		*t.circuitField(c) = nil
 	}
-	up := t.usable(false) != nil
+	up := t.readyConn(false) != nil
 	changed := up != t.up
 	if changed {
 		t.up, t.since = up, time.Now()

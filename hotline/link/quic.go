@@ -97,7 +97,7 @@ func readFrame(s *quic.Stream, usual int) ([]byte, error) {
 	}
 	if frame.Len() > hotline.MaxFrame {
 		s.CancelRead(StreamTooLarge)
-		return nil, tooLarge("frame", frame.Len(), hotline.MaxFrame)
+		return nil, tooLargeError("frame", frame.Len(), hotline.MaxFrame)
 	}
 	return frame.Bytes(), nil
 }
@@ -116,14 +116,14 @@ func writeFrame(s *quic.Stream, frame []byte) error {
 	return s.Close()
 }
 
-// exchange sends one question on a new stream of conn and returns the answer, within
+// sendQuestion sends one question on a new stream of conn and returns the answer, within
 // hotline.LinkExchange and ctx.
-func exchange(ctx context.Context, conn *quic.Conn, frame []byte, urgent bool) (*Answer, error) {
+func sendQuestion(ctx context.Context, conn *quic.Conn, frame []byte, urgent bool) (*Answer, error) {
 	ctx, cancel := context.WithTimeout(ctx, hotline.LinkExchange)
 	defer cancel()
 	s, err := conn.OpenStreamSync(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("open stream: %w", explainClose(err))
+		return nil, fmt.Errorf("open stream: %w", errorFromCloseCode(err))
 	}
 	stop := context.AfterFunc(ctx, func() {
 		s.CancelWrite(StreamLate)
@@ -135,7 +135,7 @@ func exchange(ctx context.Context, conn *quic.Conn, frame []byte, urgent bool) (
 	var cut *quic.StreamError
 	if writeErr != nil && !errors.As(writeErr, &cut) {
 		s.CancelRead(StreamAborted)
-		return nil, fmt.Errorf("send question: %w", explainClose(writeErr))
+		return nil, fmt.Errorf("send question: %w", errorFromCloseCode(writeErr))
 	}
 	// If the peer refused the rest of our question, its answer still holds the reason.
 	raw, err := readFrame(s, usualAnswer)
@@ -143,7 +143,7 @@ func exchange(ctx context.Context, conn *quic.Conn, frame []byte, urgent bool) (
 		if ctx.Err() != nil {
 			err = fmt.Errorf("%w: %w", err, context.Cause(ctx))
 		}
-		return nil, fmt.Errorf("read answer: %w", explainClose(err))
+		return nil, fmt.Errorf("read answer: %w", errorFromCloseCode(err))
 	}
 	var a *Answer
 	if err == nil {
@@ -156,9 +156,9 @@ func exchange(ctx context.Context, conn *quic.Conn, frame []byte, urgent bool) (
 	return a, nil
 }
 
-// explainClose translates a peer's close code into an error. It leaves out the peer's own text,
-// which is untrusted.
-func explainClose(err error) error {
+// errorFromCloseCode translates a peer's close code into an error. It leaves out the peer's own
+// text, which is untrusted.
+func errorFromCloseCode(err error) error {
 	var transport *quic.TransportError
 	if errors.As(err, &transport) && transport.Remote {
 		code := *transport

@@ -229,7 +229,7 @@ func TestBusyHelloKeepsTheConnection(t *testing.T) {
 			t.Fatal(err)
 		}
 		for begun := time.Now(); time.Since(begun) < 2*HelloInterval; {
-			if _, err := exchange(t.Context(), conn, frame, false); err != nil {
+			if _, err := sendQuestion(t.Context(), conn, frame, false); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -339,7 +339,7 @@ func TestFloodIsSlowed(t *testing.T) {
 		begun := time.Now()
 		busy := 0
 		for range streams {
-			got, err := exchange(t.Context(), a.conn(b.node), frame, false)
+			got, err := sendQuestion(t.Context(), a.conn(b.node), frame, false)
 			if err != nil {
 				t.Fatal(err)
 			}

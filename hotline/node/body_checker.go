@@ -32,7 +32,7 @@ const recheckSpan = 1024
 // to slow down deliveries.
 func (b *bodyChecker) run(ctx context.Context) {
 	at := b.store.Size()
-	b.recheck(ctx, at)
+	b.recheckRecent(ctx, at)
 	for b.store.Await(ctx, at+1) {
 		integrity.AwaitQuiet(ctx, b.store)
 		for size := b.store.Size(); at < size && ctx.Err() == nil; at++ {
@@ -41,19 +41,19 @@ func (b *bodyChecker) run(ctx context.Context) {
 	}
 }
 
-// recheck checks the last recheckSpan entries below size. It skips bodies whose key we no longer
-// hold: they were checked on arrival, and a failure now would not be the sender's fault.
-func (b *bodyChecker) recheck(ctx context.Context, size uint64) {
+// recheckRecent checks the last recheckSpan entries below size. It skips bodies whose key we no
+// longer hold: they were checked on arrival, and a failure now would not be the sender's fault.
+func (b *bodyChecker) recheckRecent(ctx context.Context, size uint64) {
 	for i := size - min(size, recheckSpan); i < size && ctx.Err() == nil; i++ {
-		if st, err := b.store.Accepted(i); err != nil || !b.sealedToLostKey(st) {
+		if st, err := b.store.Accepted(i); err != nil || !b.isSealedToLostKey(st) {
 			b.checkReadable(ctx, i)
 		}
 	}
 }
 
-// sealedToLostKey reports whether a statement is sealed to a key of ours that this node no longer
+// isSealedToLostKey reports whether a statement is sealed to a key of ours that this node no longer
 // holds.
-func (b *bodyChecker) sealedToLostKey(st *hotline.Statement) bool {
+func (b *bodyChecker) isSealedToLostKey(st *hotline.Statement) bool {
 	sealed := st.SealedPart()
 	if sealed == nil {
 		return false

@@ -56,15 +56,15 @@ func (h *commandHandler) handle(ctx context.Context, a *group.Request) *group.Re
 		}
 	}
 	if c.Type == ledger.Submit && c.Key != "" {
-		return h.adopt(ctx, c)
+		return h.adoptHit(ctx, c)
 	}
 	return h.propose(ctx, c)
 }
 
-// adopt proposes a detection that adopts a hit, unless another detection has adopted it. Desks
+// adoptHit proposes a detection that adopts a hit, unless another detection has adopted it. Desks
 // check this too, but two officers may sign in the same second, and two cases would look like two
 // attacks.
-func (h *commandHandler) adopt(ctx context.Context, c *ledger.Command) *group.Reply {
+func (h *commandHandler) adoptHit(ctx context.Context, c *ledger.Command) *group.Reply {
 	st, err := c.ParseStatement()
 	if err != nil {
 		return group.Refusal(err)

@@ -22,19 +22,20 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// wireBase builds the components that must exist before the store and the keys are opened.
-func (n *Node) wireBase() {
+// initBaseComponents builds the components that must exist before the store and the keys are
+// opened.
+func (n *Node) initBaseComponents() {
 	n.docs = &documents.View{Party: hotline.Party(n.cfg.Party), Now: n.now}
 	n.roster = &roster.Tracker{Docs: n.docs, Cache: documents.OpenCache(n.cfg.Data, n.log), Changed: n.applyRoster}
 	n.local.watchers, n.peers.lines = desks.NewWatchers(), newLineStats(n.now)
 	n.metrics = newMetrics(n)
-	n.group = group.New(group.Config{Self: n.cfg.Node, Log: n.log, Now: n.now, Answer: n.answerGroup,
+	n.group = group.New(group.Config{Self: n.cfg.Node, Log: n.log, Now: n.now, Answer: n.routeGroupRequest,
 		Started: n.awaitStarted, Prepare: n.commands.prepare, CountUnproven: n.metrics.unproven.Inc})
 }
 
-// wireSigning builds the components that decide whether and what the group signs. The store and the
+// initSigning builds the components that decide whether and what the group signs. The store and the
 // keys must be open.
-func (n *Node) wireSigning() error {
+func (n *Node) initSigning() error {
 	n.docs.Store = n.store
 	n.composer = &composer.Composer{Self: n.cfg.Node, Docs: n.docs, Keys: n.keys, Store: n.store, Group: n.group,
 		Log: n.log, Now: n.now}
@@ -45,8 +46,8 @@ func (n *Node) wireSigning() error {
 	return err
 }
 
-// wireLeader builds the components that change the group or act for it. All others must exist.
-func (n *Node) wireLeader() {
+// initLeader builds the components that change the group or act for it. All others must exist.
+func (n *Node) initLeader() {
 	n.rotation = &keyring.Rotation{Self: n.cfg.Node, Keys: n.keys, Docs: n.docs, Store: n.store, Group: n.group,
 		Log: n.log, Now: n.now, Lines: n.peers.line.Status, LinkState: n.peers.lines.linkState}
 	n.members = &membership.Manager{Self: n.cfg.Node, Docs: n.docs, Store: n.store, Group: n.group, Roster: n.roster,

@@ -128,7 +128,7 @@ func (s *senders) add(e *ledger.Effect) {
 	}
 	item := link.Item{Sequence: e.Sequence, ID: e.ID, Precedence: e.Precedence, Index: e.Index}
 	if e.Kind == hotline.KindLineTest {
-		item.Turn = s.lineTurn(e.Time)
+		item.Turn = s.nextLineTestTurn(e.Time)
 	}
 	x.mu.Lock()
 	err := x.outbox.Add(item)
@@ -176,9 +176,9 @@ func notify(c chan<- struct{}) {
 	}
 }
 
-// lineTurn returns a counter, starting at 1, that rotates line tests over the peer's nodes. The two
-// parties take turns, so our tests are two intervals apart.
-func (dl *deliverer) lineTurn(at hotline.Time) (turn uint64) {
+// nextLineTestTurn returns a counter, starting at 1, that rotates line tests over the peer's nodes.
+// The two parties take turns, so our tests are two intervals apart.
+func (dl *deliverer) nextLineTestTurn(at hotline.Time) (turn uint64) {
 	dl.store.View(func(s *ledger.State) {
 		if c := s.Convention(at); c != nil && c.Terms.LineTest > 0 {
 			turn = uint64(at/hotline.Time(2*c.Terms.LineTest)) + 1
@@ -218,12 +218,13 @@ func (x *sender) startAttempts() {
 	x.mu.Unlock()
 	for _, a := range list {
 		// The outbox limits the number of concurrent attempts.
-		x.pool.wg.Go(func() { hotline.Deep(); x.attempt(a) })
+		x.pool.wg.Go(func() { hotline.Deep(); x.attemptDelivery(a) })
 	}
 }
 
-// attempt sends one statement to one node of the peer, and reports the outcome to the outbox.
-func (x *sender) attempt(a link.Attempt) {
+// attemptDelivery sends one statement to one node of the peer, and reports the outcome to the
+// outbox.
+func (x *sender) attemptDelivery(a link.Attempt) {
 	out, leader := x.sendStatement(a)
 	x.recordLineTest(a, out)
 	x.mu.Lock()
@@ -315,9 +316,9 @@ func outcomeName(o link.Outcome) string {
 	return names[o]
 }
 
-// pathChanged tells a peer's sender that the connection to one of the peer's nodes came up or went
-// down.
-func (dl *deliverer) pathChanged(to hotline.Party, path int, up bool) {
+// notifyPathChange tells a peer's sender that the connection to one of the peer's nodes came up or
+// went down.
+func (dl *deliverer) notifyPathChange(to hotline.Party, path int, up bool) {
 	s := dl.current.Load()
 	if s == nil {
 		return

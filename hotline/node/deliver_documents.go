@@ -69,7 +69,7 @@ func (x *sender) offerDocuments() {
 		case <-x.pool.ctx.Done():
 			return
 		}
-		for _, raw := range x.documentsFor(x.peer) {
+		for _, raw := range x.documentsToOffer(x.peer) {
 			id := sha256.Sum256(raw)
 			if x.accepted[id] {
 				continue
@@ -83,9 +83,9 @@ func (x *sender) offerDocuments() {
 	}
 }
 
-// documentsFor returns the documents to offer a peer (SPEC §5.4): the newest convention, our newest
-// directory, and the newest directory of each third party.
-func (dl *deliverer) documentsFor(peer hotline.Party) (list [][]byte) {
+// documentsToOffer returns the documents to offer a peer (SPEC §5.4): the newest convention, our
+// newest directory, and the newest directory of each third party.
+func (dl *deliverer) documentsToOffer(peer hotline.Party) (list [][]byte) {
 	dl.store.View(func(s *ledger.State) {
 		versions := s.Conventions()
 		if len(versions) == 0 {

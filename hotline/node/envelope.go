@@ -155,7 +155,7 @@ func (ev *envelopes) Seal(to hotline.Party, i uint64, documents bool) ([]byte, e
 // Import commits the documents, receipts and statement in an envelope. by names the officer who
 // brought it, or this node if the gateway did.
 func (ev *envelopes) Import(ctx context.Context, by string, raw []byte) (*desk.IncomingView, error) {
-	from, c, err := ev.open(raw)
+	from, c, err := ev.decrypt(raw)
 	if err != nil {
 		return nil, err
 	}
@@ -168,14 +168,14 @@ func (ev *envelopes) Import(ctx context.Context, by string, raw []byte) (*desk.I
 	case c.Delivery != nil:
 		v.Statement, v.Receipt, err = ev.importDelivery(ctx, from, c.Delivery)
 	case len(c.Statement) > 0:
-		v.Statement, err = ev.importUnlogged(ctx, by, c.Statement)
+		v.Statement, err = ev.importOfflineStatement(ctx, by, c.Statement)
 	}
 	return v, err
 }
 
-// importUnlogged commits a statement from a party that keeps no log. An error means that the
-// statement is not in our log.
-func (ev *envelopes) importUnlogged(ctx context.Context, by string, raw []byte) (*desk.EnvelopeItem, error) {
+// importOfflineStatement commits a statement from a party that keeps no log. An error means that
+// the statement is not in our log.
+func (ev *envelopes) importOfflineStatement(ctx context.Context, by string, raw []byte) (*desk.EnvelopeItem, error) {
 	c := &ledger.Command{Type: ledger.Bring, Statement: raw, By: by}
 	st, err := c.ParseStatement()
 	if err != nil {
@@ -191,8 +191,8 @@ func (ev *envelopes) importUnlogged(ctx context.Context, by string, raw []byte) 
 		Known: t.Existing}, t.Err()
 }
 
-// open decrypts an envelope addressed to us, and returns its claimed sender and its content.
-func (ev *envelopes) open(raw []byte) (from hotline.Party, c *hotline.EnvelopeContent, err error) {
+// decrypt decrypts an envelope addressed to us, and returns its claimed sender and its content.
+func (ev *envelopes) decrypt(raw []byte) (from hotline.Party, c *hotline.EnvelopeContent, err error) {
 	e, err := hotline.ParseEnvelope(raw)
 	if err == nil {
 		err = ev.checkHead(&e.Head)
@@ -263,7 +263,7 @@ func (ev *envelopes) importDelivery(ctx context.Context, from hotline.Party,
 	if a.Need != nil {
 		return nil, nil, missingDocumentsError(from, a.Need)
 	}
-	if ev.loggedAsRejected(ctx, st.ID, a.Code) {
+	if ev.isLoggedAsRejected(ctx, st.ID, a.Code) {
 		item.Code, item.Text = a.Code, a.Text
 		return item, nil, nil
 	}
@@ -276,8 +276,8 @@ func missingDocumentsError(from hotline.Party, have *link.Need) error {
 		have.Directory, from, have.Convention)
 }
 
-// loggedAsRejected reports whether the log holds the statement, rejected with this code.
-func (ev *envelopes) loggedAsRejected(ctx context.Context, id hotline.ID, code hotline.Code) bool {
+// isLoggedAsRejected reports whether the log holds the statement, rejected with this code.
+func (ev *envelopes) isLoggedAsRejected(ctx context.Context, id hotline.ID, code hotline.Code) bool {
 	wait, cancel := context.WithTimeout(ctx, desks.ReadTimeout)
 	defer cancel()
 	// If this fails we find nothing, which is safe: the envelope can be imported again.

@@ -41,10 +41,10 @@ func (n *Node) ProposeUnverified(ctx context.Context, c *ledger.Command) (*ledge
 }
 
 // SetProcessors sets the number of processors for a load, as after a garbage collection.
-var SetProcessors = setProcessors
+var SetProcessors = adjustMaxProcs
 
 // Recheck opens the newest bodies again, as a new leader does.
-func (n *Node) Recheck(ctx context.Context) { n.peers.bodies.recheck(ctx, n.store.Size()) }
+func (n *Node) Recheck(ctx context.Context) { n.peers.bodies.recheckRecent(ctx, n.store.Size()) }
 
 // Verified returns the number of entries with verified signatures.
 func (n *Node) Verified() uint64 { return n.local.verifier.Progress.Load() }

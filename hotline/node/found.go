@@ -48,10 +48,10 @@ func hasRaftState(cfg *config.Config) (bool, error) {
 	return err == nil, nil
 }
 
-// mayFound reports whether this start may bootstrap the Raft group, and returns an error if it
+// mayBootstrap reports whether this start may bootstrap the Raft group, and returns an error if it
 // would have to but may not. The mark means that no start has completed; if Raft state exists
 // nevertheless, Raft ignores the bootstrap.
-func mayFound(cfg *config.Config, restart bool, nodes int) (bool, error) {
+func mayBootstrap(cfg *config.Config, restart bool, nodes int) (bool, error) {
 	_, err := os.Stat(filepath.Join(cfg.Data, foundMark))
 	switch {
 	case cfg.Group.Join:
@@ -75,7 +75,7 @@ func writeFoundMark(cfg *config.Config) error {
 	return keys.SyncDir(cfg.Data)
 }
 
-func removeFoundMark(cfg *config.Config) error {
+func removeBootstrapMarker(cfg *config.Config) error {
 	err := os.Remove(filepath.Join(cfg.Data, foundMark))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil

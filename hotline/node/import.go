@@ -67,9 +67,9 @@ func (n *Node) Import(ctx context.Context, raw []byte, lockOut bool) error {
 	return t.Err()
 }
 
-// folderLocksOut returns an alarm text if our newest directory in the documents folder is refused
+// lockoutAlarm returns an alarm text if our newest directory in the documents folder is refused
 // because it would leave no officer able to act.
-func (n *Node) folderLocksOut() string {
+func (n *Node) lockoutAlarm() string {
 	d, newer := n.docs.OwnInFolder(), false
 	n.store.View(func(s *ledger.State) {
 		newer = s.Directory(d.Party) != nil && s.Directory(d.Party).Number < d.Number

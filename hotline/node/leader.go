@@ -117,9 +117,9 @@ func (l *leader) effectLoop(ctx context.Context, senders *senders, queue *compos
 		case <-l.overflow:
 			l.resumeWork(senders, queue)
 		case <-asks.C:
-			l.queueAsks(queue)
+			l.queueGroupStatements(queue)
 			if senders.full.Swap(false) {
-				l.dispatch(senders, queue, l.undelivered())
+				l.dispatch(senders, queue, l.pendingDeliveries())
 			}
 			continue
 		}
@@ -177,12 +177,12 @@ func (l *leader) bootstrap(ctx context.Context) error {
 	if err := l.recordVoters(ctx); err != nil {
 		return err
 	}
-	return l.publishFiles(ctx)
+	return l.proposeFolderDocuments(ctx)
 }
 
-// publishFiles proposes the documents in the folder that the ledger lacks. A refused document is
-// logged and skipped, so that the node can still work.
-func (l *leader) publishFiles(ctx context.Context) error {
+// proposeFolderDocuments proposes the documents in the folder that the ledger lacks. A refused
+// document is logged and skipped, so that the node can still work.
+func (l *leader) proposeFolderDocuments(ctx context.Context) error {
 	for _, raw := range l.docs.Unpublished() {
 		err := cmp.Or(l.checkLockOut(raw), l.checkSuite(raw))
 		if err == nil {
@@ -296,13 +296,13 @@ func (l *leader) resumeWork(s *senders, x *composeQueue) {
 		}
 	})
 	// dispatch takes the store's read lock, so calling it inside View could deadlock with Apply.
-	l.dispatch(s, x, append(open, l.undelivered()...))
-	l.queueAsks(x)
+	l.dispatch(s, x, append(open, l.pendingDeliveries()...))
+	l.queueGroupStatements(x)
 	s.reconfigure()
 }
 
-// undelivered returns a Deliver effect for each of our statements that has no receipt yet.
-func (l *leader) undelivered() (list []ledger.Effect) {
+// pendingDeliveries returns a Deliver effect for each of our statements that has no receipt yet.
+func (l *leader) pendingDeliveries() (list []ledger.Effect) {
 	l.store.View(func(st *ledger.State) {
 		for _, p := range st.Peers() {
 			if !st.KeepsLog(p) {
@@ -317,8 +317,8 @@ func (l *leader) undelivered() (list []ledger.Effect) {
 	return list
 }
 
-// queueAsks queues the statements of the group that are due.
-func (l *leader) queueAsks(x *composeQueue) {
+// queueGroupStatements queues the statements of the group that are due.
+func (l *leader) queueGroupStatements(x *composeQueue) {
 	var asks []*ledger.Ask
 	l.store.View(func(st *ledger.State) { asks = st.Asks(l.now()) })
 	for _, a := range asks {

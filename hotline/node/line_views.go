@@ -14,7 +14,7 @@ import (
 // working connections are reported as silent.
 func (n *Node) lineStatus() []link.PeerStatus {
 	lines := n.peers.line.Status()
-	if n.takesStatements() {
+	if n.canAcceptStatements() {
 		return lines
 	}
 	for _, p := range lines {
@@ -30,10 +30,10 @@ func (n *Node) lineStatus() []link.PeerStatus {
 // stallLimit is how long statements may wait for any receipt before a line stops counting as up.
 const stallLimit = 15 * time.Second
 
-// linkState returns the state of the line to a peer. Answered hellos are not enough: a peer may answer
-// them and still refuse every statement.
+// linkState returns the state of the line to a peer. Answered hellos are not enough: a peer may
+// answer them and still refuse every statement.
 func (b *lineStats) linkState(s *ledger.State, p link.PeerStatus) desk.LinkState {
-	state := bestPath(p)
+	state := bestPathState(p)
 	if waiting := s.Outbox(p.Party); state == desk.LinkUp && len(waiting) > 0 &&
 		b.now()-max(waiting[0].Time, b.lastReceipt(p.Party)) > group.Millis(stallLimit) {
 		return desk.LinkSilent
@@ -41,7 +41,7 @@ func (b *lineStats) linkState(s *ledger.State, p link.PeerStatus) desk.LinkState
 	return state
 }
 
-func bestPath(p link.PeerStatus) desk.LinkState {
+func bestPathState(p link.PeerStatus) desk.LinkState {
 	best := desk.LinkDown
 	for _, node := range p.Nodes {
 		switch node.State {

@@ -59,8 +59,8 @@ func (b *lineStats) statsOf(p hotline.Party, name string) nodeStats {
 	return b.nodes[nodeKey{p, name}]
 }
 
-// retain forgets the nodes that are no longer among the peers.
-func (b *lineStats) retain(peers []link.Peer) {
+// pruneUnknownNodes forgets the nodes that are no longer among the peers.
+func (b *lineStats) pruneUnknownNodes(peers []link.Peer) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	nodes := map[nodeKey]nodeStats{}
@@ -166,33 +166,33 @@ type lineCollector struct {
 	read func() (peers []desk.PeerView, confirmed hotline.Time)
 }
 
-func lineDesc(name, help string, labels ...string) *prometheus.Desc {
+func newLineMetricDesc(name, help string, labels ...string) *prometheus.Desc {
 	return prometheus.NewDesc("hotline_"+name, help, labels, nil)
 }
 
 var (
-	descUp = lineDesc("line_up",
+	descUp = newLineMetricDesc("line_up",
 		"1 while this node has a connection to the peer's node on which hellos are answered.", "peer", "node")
-	descSilent = lineDesc("line_silent",
+	descSilent = newLineMetricDesc("line_silent",
 		"1 while this node has a connection to the peer's node on which hellos are not answered.", "peer", "node")
-	descSince = lineDesc("line_since_seconds",
+	descSince = newLineMetricDesc("line_since_seconds",
 		"When the connection to the peer's node came or went, in seconds since 1970.", "peer", "node")
-	descRTT = lineDesc("line_rtt_seconds", "Smoothed round trip of packets to the peer's node; 0 while down.",
+	descRTT = newLineMetricDesc("line_rtt_seconds", "Smoothed round trip of packets to the peer's node; 0 while down.",
 		"peer", "node")
-	descAhead = lineDesc("line_clock_ahead_seconds",
+	descAhead = newLineMetricDesc("line_clock_ahead_seconds",
 		"How far the clock of the peer's node is ahead of this one's, by its newest hello.", "peer", "node")
-	descTested = lineDesc("line_tested_seconds",
+	descTested = newLineMetricDesc("line_tested_seconds",
 		"Our newest line test that was answered, in seconds since 1970; 0 if none.", "peer")
-	descTrip = lineDesc("line_round_trip_seconds",
+	descTrip = newLineMetricDesc("line_round_trip_seconds",
 		"From that test to its reply, through both ledgers.", "peer")
-	descHeard = lineDesc("line_heard_seconds",
+	descHeard = newLineMetricDesc("line_heard_seconds",
 		"Newest line test of the peer, in seconds since 1970; 0 if none.", "peer")
-	descMissed = lineDesc("line_missed", "Consecutive line tests of ours without a reply.", "peer")
-	descRings  = lineDesc("line_alarm",
+	descMissed = newLineMetricDesc("line_missed", "Consecutive line tests of ours without a reply.", "peer")
+	descRings  = newLineMetricDesc("line_alarm",
 		"1 while the alarm of a direction rings: answered (our tests) or heard (the peer's).", "peer", "direction")
-	descManned = lineDesc("watch_test_seconds",
+	descManned = newLineMetricDesc("watch_test_seconds",
 		"When a person here, or there, last acknowledged a TEST, in seconds since 1970; 0 if never.", "peer", "side")
-	descConfirmed = lineDesc("contacts_confirmed_seconds",
+	descConfirmed = newLineMetricDesc("contacts_confirmed_seconds",
 		"When a party's directory last confirmed its contact data, in seconds since 1970; 0 if never.", "party")
 )
 
@@ -213,11 +213,11 @@ func (c *lineCollector) Collect(out chan<- prometheus.Metric) {
 	peers, own := c.read()
 	gauge(descConfirmed, seconds(own), c.party)
 	for i := range peers {
-		collectPeer(&peers[i], gauge)
+		collectPeerMetrics(&peers[i], gauge)
 	}
 }
 
-func collectPeer(p *desk.PeerView, gauge func(*prometheus.Desc, float64, ...string)) {
+func collectPeerMetrics(p *desk.PeerView, gauge func(*prometheus.Desc, float64, ...string)) {
 	peer := string(p.Party)
 	for _, x := range p.Nodes {
 		gauge(descUp, boolGauge(x.Link == desk.LinkUp && p.Link == desk.LinkUp), peer, x.Node)

@@ -57,7 +57,7 @@ func newMetrics(n *Node) *metrics {
 	m.lineTests = counter("line_tests_total",
 		"Attempts of this node to deliver a line test, by peer, node of the peer and outcome.", "peer",
 		"node", "outcome")
-	m.registry.MustRegister(&lineCollector{n.cfg.Party, n.lineSnapshot}, findingCollector(n.Ready))
+	m.registry.MustRegister(&lineCollector{n.cfg.Party, n.lineMetricsSnapshot}, findingCollector(n.Ready))
 	m.witnessed = counter("witnessed_total", "Checkpoints that peers asked this node to cosign, by peer and outcome.",
 		"peer", "outcome")
 	m.cosignatures = counter("cosignatures_total",
@@ -128,7 +128,7 @@ func (m *metrics) registerGauges(n *Node) {
 		})
 	gauge("ladder_until_seconds", "When the rotas of the ladder in force end, in seconds since 1970; 0 if it has none.",
 		func() float64 {
-			return float64(n.rotasUntil()) / 1000
+			return float64(n.earliestRotaEnd()) / 1000
 		})
 	gauge("checkpoint_seconds", "When this node last made a checkpoint as leader, in seconds since 1970; 0 if never.",
 		func() float64 {

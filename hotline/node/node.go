@@ -94,10 +94,10 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 	n := &Node{cfg: cfg, opt: opt, clock: clock, log: opt.Logger.With("node", cfg.Node), started: make(chan struct{})}
 	n.ctx, n.cancel = context.WithCancel(context.Background())
 	n.stop = sync.OnceValue(n.shutdown)
-	n.wireBase()
+	n.initBaseComponents()
 	bootstrap, err := n.load()
 	if err == nil {
-		err = n.join(bootstrap)
+		err = n.joinGroup(bootstrap)
 	}
 	if err != nil {
 		return nil, errors.Join(err, n.Close())
@@ -124,7 +124,7 @@ func (n *Node) load() (bootstrap bool, err error) {
 		go openStore() // concurrently, because a long log takes as long to open as the keys
 	}
 	if err = n.loadCredentials(); err == nil {
-		bootstrap, err = mayFound(n.cfg, restart, len(n.docs.OwnInFolder().Nodes))
+		bootstrap, err = mayBootstrap(n.cfg, restart, len(n.docs.OwnInFolder().Nodes))
 	}
 	if restart || err == nil { // a refused first start writes no file
 		err = errors.Join(err, openStore())
@@ -150,9 +150,9 @@ func (n *Node) loadCredentials() (err error) {
 	return err
 }
 
-// join wires the components, opens the socket, and joins or founds the group.
-func (n *Node) join(bootstrap bool) error {
-	if err := n.wireSigning(); err != nil {
+// joinGroup wires the components, opens the socket, and joins or founds the group.
+func (n *Node) joinGroup(bootstrap bool) error {
+	if err := n.initSigning(); err != nil {
 		return err
 	}
 	// The socket opens before Raft starts: an unreachable member calls elections that it cannot
@@ -168,13 +168,13 @@ func (n *Node) join(bootstrap bool) error {
 	if err := n.group.Join(n.store, n.replicaConfig(bootstrap)); err != nil {
 		return err
 	}
-	if err := removeFoundMark(n.cfg); err != nil {
+	if err := removeBootstrapMarker(n.cfg); err != nil {
 		return fmt.Errorf("data directory: %w", err)
 	}
 	if err := n.openServices(); err != nil {
 		return err
 	}
-	n.wireLeader()
+	n.initLeader()
 	return nil
 }
 

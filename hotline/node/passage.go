@@ -15,9 +15,9 @@ type passage struct {
 	body hotline.PassedOn
 }
 
-// passageRecorder tells the sender of each envelope that we forwarded it, with a statement of our
+// relayRecorder tells the sender of each envelope that we forwarded it, with a statement of our
 // group (SPEC §4.39). It works in the background so that forwarding never waits for a commit.
-type passageRecorder struct {
+type relayRecorder struct {
 	log    *slog.Logger
 	header func(hotline.Kind) hotline.Header
 	sign   func(hotline.Header, hotline.Body) ([]byte, error)
@@ -31,7 +31,7 @@ type passageRecorder struct {
 const passageQueueSize = 256
 
 // add queues a passage, unless the queue is full or its sender exceeds the rate limit.
-func (p *passageRecorder) add(x passage) {
+func (p *relayRecorder) add(x passage) {
 	if !p.rate.allow(x.from) {
 		return
 	}
@@ -43,7 +43,7 @@ func (p *passageRecorder) add(x passage) {
 
 // run submits a statement for each queued passage until ctx ends. It does not retry, so nothing is
 // recorded while the group has no leader.
-func (p *passageRecorder) run(ctx context.Context) {
+func (p *relayRecorder) run(ctx context.Context) {
 	for {
 		select {
 		case <-ctx.Done():

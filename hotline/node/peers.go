@@ -31,7 +31,7 @@ type peerServices struct {
 	deliverer deliverer
 	envelopes envelopes
 	relay     relay
-	passages  passageRecorder
+	passages  relayRecorder
 	bodies    bodyChecker
 	gateway   *gateway.Gateway // nil if the envelope gateway is disabled
 	files     *filestore.Store
@@ -49,8 +49,8 @@ func (n *Node) openPeers() (err error) {
 	}
 	p.line = link.New(link.Config{Party: hotline.Party(n.cfg.Party), Node: n.cfg.Node, Host: n, Witness: n,
 		Carrier: n, Keeper: n, Dialer: p.endpoint, Logger: n.log, Rate: n.cfg.Limits.PeerRate,
-		Burst: n.cfg.Limits.PeerBurst, Changed: p.deliverer.pathChanged, Greeted: p.lines.recordHello,
-		Taking: n.takesStatements})
+		Burst: n.cfg.Limits.PeerBurst, Changed: p.deliverer.notifyPathChange, Greeted: p.lines.recordHello,
+		Taking: n.canAcceptStatements})
 	n.wirePeers()
 	return p.endpoint.Start(n.serveConn)
 }
@@ -75,7 +75,7 @@ func (n *Node) wirePeers() {
 		unseal: func(use func(*keys.SealingPrivate) error) error {
 			return n.keys.Group.Unseal(n.docs.Own().Sealing.ID(), use)
 		}}
-	p.passages = passageRecorder{log: n.log, header: n.composer.Header, sign: n.composer.Sign, group: n.group,
+	p.passages = relayRecorder{log: n.log, header: n.composer.Header, sign: n.composer.Sign, group: n.group,
 		rate:  peerLimiter{pace: rate.Every(hotline.PassedOnPause), burst: hotline.PassedOnBurst},
 		queue: make(chan passage, passageQueueSize)}
 	p.relay = relay{party: party, forwards: n.cfg.Envelopes.PassOn, store: n.store, envelopes: &p.envelopes,
@@ -96,8 +96,8 @@ func (n *Node) openGateway(c config.Envelopes) (*gateway.Gateway, error) {
 		Node: n.cfg.Node, Envelopes: &n.peers.envelopes, Store: n.store, Log: n.log, Now: n.opt.Now})
 }
 
-// lineSnapshot returns the input of the line metrics.
-func (n *Node) lineSnapshot() (peers []desk.PeerView, confirmed hotline.Time) {
+// lineMetricsSnapshot returns the input of the line metrics.
+func (n *Node) lineMetricsSnapshot() (peers []desk.PeerView, confirmed hotline.Time) {
 	lines := n.lineStatus()
 	n.store.View(func(s *ledger.State) {
 		for _, p := range lines {

@@ -16,11 +16,11 @@ import (
 	"example.org/hotline/hotline/ready"
 )
 
-// report returns this node's part of the readiness check: version, disk, channels, lines and
-// faults.
-func (n *Node) report() ready.Node {
+// readinessReport returns this node's part of the readiness check: version, disk, channels, lines
+// and faults.
+func (n *Node) readinessReport() ready.Node {
 	r := ready.Node{Name: n.cfg.Node, Build: hotline.ThisBuild(), Suite: hotline.MaxSuite,
-		Channels: n.local.channels.Names(), Faults: n.faults()}
+		Channels: n.local.channels.Names(), Faults: n.componentFindings()}
 	r.DiskFree, r.DiskSize = files.Space(n.cfg.Data)
 	for _, a := range n.local.channels.Last() {
 		if a.Result != hotline.PageTaken {
@@ -40,8 +40,8 @@ func (n *Node) report() ready.Node {
 	return r
 }
 
-func (n *Node) reportReply() *group.Reply {
-	b, err := json.Marshal(n.report())
+func (n *Node) readinessReply() *group.Reply {
+	b, err := json.Marshal(n.readinessReport())
 	if err != nil {
 		return group.Refusal(err)
 	}
@@ -54,8 +54,9 @@ const (
 	maxFaultText = 1000
 )
 
-// faults collects the problems that this node's components report. No other node can see them.
-func (n *Node) faults() (list []ready.Finding) {
+// componentFindings collects the problems that this node's components report. No other node can see
+// them.
+func (n *Node) componentFindings() (list []ready.Finding) {
 	add := func(code ready.Code, texts ...string) {
 		for _, text := range texts {
 			if text != "" {
@@ -63,21 +64,21 @@ func (n *Node) faults() (list []ready.Finding) {
 			}
 		}
 	}
-	lags := textOf(n.store.Complete())
+	lags := errorText(n.store.Complete())
 	switch err := n.heads.MaySign(); {
 	case n.heads.Recovery.Unfinished():
 		add(ready.Recovering, n.heads.Recovery.State())
 	case hotline.CodeOf(err) == hotline.CodeBusy: // the node is only temporarily unable to sign
 		lags = cmp.Or(lags, "this node is still reading its group's log")
 	default:
-		add(ready.CannotSign, textOf(err))
+		add(ready.CannotSign, errorText(err))
 	}
 	add(ready.NodeLags, lags)
-	add(ready.LadderLost, textOf(n.heads.LadderLost()))
-	add(ready.ClosedEarly, textOf(n.heads.ClosedEarly()))
+	add(ready.LadderLost, errorText(n.heads.LadderLost()))
+	add(ready.ClosedEarly, errorText(n.heads.ClosedEarly()))
 	add(ready.PeerLostLog, n.peers.deliverer.redeliveryAlarms()...)
-	add(ready.SendAgain, n.peers.deliverer.sendAgainAlarms()...)
-	add(ready.WrongKeys, textOf(n.keysFit()))
+	add(ready.SendAgain, n.peers.deliverer.resendAlarms()...)
+	add(ready.WrongKeys, errorText(n.checkGroupKeys()))
 	add(ready.RetiredKeyMissing, n.keys.MissingRetiredKeys())
 	add(ready.KeyNotDestroyed, n.rotation.Undestroyed())
 	if jump, _ := n.clock.Held(); jump != 0 {
@@ -87,8 +88,8 @@ func (n *Node) faults() (list []ready.Finding) {
 	if n.group.TimeUnproven() {
 		add(ready.ClockWrong, "time is not proven: no majority of the group's clocks agrees with this node's, and deadlines wait")
 	}
-	add(ready.BadDocument, textOf(n.docs.Folder.Fault()))
-	add(ready.BadDocument, n.roster.Cache.Fault(), n.folderLocksOut())
+	add(ready.BadDocument, errorText(n.docs.Folder.Fault()))
+	add(ready.BadDocument, n.roster.Cache.Fault(), n.lockoutAlarm())
 	add(ready.AmendmentWaits, n.local.checker.HeldBack(), n.peers.deliverer.amendmentAlarm())
 	if n.group.Leading.Load() { // only the leader collects cosignatures
 		add(ready.NotWitnessed, n.local.cosigned.Alarm())
@@ -103,16 +104,16 @@ func (n *Node) faults() (list []ready.Finding) {
 	return list
 }
 
-func textOf(err error) string {
+func errorText(err error) string {
 	if err == nil {
 		return ""
 	}
 	return err.Error()
 }
 
-// keysFit returns an error if the directory in force names group keys that this node lacks: peers
-// would refuse what it signs, and it could not open what they send.
-func (n *Node) keysFit() error {
+// checkGroupKeys returns an error if the directory in force names group keys that this node lacks:
+// peers would refuse what it signs, and it could not open what they send.
+func (n *Node) checkGroupKeys() error {
 	d := n.docs.Own()
 	if err := n.keys.Holds(keyring.KeysOf(d)); err != nil {
 		return fmt.Errorf("the group's keys in %s differ from those in directory %d: %w", n.cfg.Keys.Dir, d.Number, err)
@@ -138,15 +139,15 @@ func (n *Node) Healthy() error {
 	return n.heads.MaySign()
 }
 
-// takesStatements reports whether a peer's statement would get a receipt now. Peers learn nothing
-// else about our readiness.
-func (n *Node) takesStatements() bool {
-	return n.isStarted() && n.Healthy() == nil && n.keysFit() == nil
+// canAcceptStatements reports whether a peer's statement would get a receipt now. Peers learn
+// nothing else about our readiness.
+func (n *Node) canAcceptStatements() bool {
+	return n.isStarted() && n.Healthy() == nil && n.checkGroupKeys() == nil
 }
 
-// reportSilentNodes logs the unreachable nodes of our group, and alerts the desks that watch this
-// node.
-func (n *Node) reportSilentNodes() {
+// reportUnreachableNodes logs the unreachable nodes of our group, and alerts the desks that watch
+// this node.
+func (n *Node) reportUnreachableNodes() {
 	var list []ledger.Effect
 	for _, text := range n.SilentNodes() {
 		n.log.Error(text)
@@ -165,9 +166,9 @@ func (n *Node) SilentNodes() (list []string) {
 	return list
 }
 
-// confirmClock accepts a jump of the system clock, which the node has ignored so far, if the clocks
-// of the group's other nodes and of the peers agree with it.
-func (n *Node) confirmClock() {
+// confirmClockJump accepts a jump of the system clock, which the node has ignored so far, if the
+// clocks of the group's other nodes and of the peers agree with it.
+func (n *Node) confirmClockJump() {
 	jump, age := n.clock.Held()
 	if jump == 0 {
 		return
@@ -183,8 +184,9 @@ func (n *Node) confirmClock() {
 	}
 }
 
-// rotasUntil returns when the first duty rota in the current ladders runs out, or 0 if none does.
-func (n *Node) rotasUntil() (t hotline.Time) {
+// earliestRotaEnd returns when the first duty rota in the current ladders runs out, or 0 if none
+// does.
+func (n *Node) earliestRotaEnd() (t hotline.Time) {
 	n.store.View(func(s *ledger.State) {
 		for _, l := range s.Ladders() {
 			if t == 0 || l.Until != 0 && l.Until < t {

@@ -39,7 +39,7 @@ type proof struct {
 	self       hotline.Party
 }
 
-func (pr *prover) proofOf(i uint64) (*proof, error) {
+func (pr *prover) inclusionProof(i uint64) (*proof, error) {
 	if err := pr.checkReady(); err != nil {
 		return nil, err
 	}
@@ -57,7 +57,7 @@ func (pr *prover) proofOf(i uint64) (*proof, error) {
 // signTender returns our statement at entry i with a tender, the signed proof that it is in our
 // log. Each call returns the same bytes.
 func (pr *prover) signTender(i uint64) (*hotline.Delivery, error) {
-	p, err := pr.proofOf(i)
+	p, err := pr.inclusionProof(i)
 	if err != nil {
 		return nil, err
 	}
@@ -82,7 +82,7 @@ func (pr *prover) signTender(i uint64) (*hotline.Delivery, error) {
 // signReceipt returns the signed proof that entry i holds a statement that we accepted from a peer.
 // Each call returns the same bytes until the log key is replaced.
 func (pr *prover) signReceipt(i uint64) ([]byte, error) {
-	p, err := pr.proofOf(i)
+	p, err := pr.inclusionProof(i)
 	if err != nil {
 		return nil, err
 	}

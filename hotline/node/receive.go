@@ -35,7 +35,7 @@ type receiver struct {
 // counted under source, which is the connected party or "envelope": an envelope does not
 // authenticate its sender.
 func (rv *receiver) deliver(ctx context.Context, from hotline.Party, source string, d *link.Delivery) *link.Answer {
-	c := receiveCommand(d)
+	c := newReceiveCommand(d)
 	st, err := c.ParseStatement()
 	if err != nil {
 		return rv.refuseDelivery(source, err)
@@ -118,9 +118,9 @@ func newestDocuments(st *store.Store, from hotline.Party, t *group.Reply) *link.
 	return need
 }
 
-// needReply returns a refusal that names the document we lack, even if we have a newer one.
-// Otherwise the sender would keep sending only later documents.
-func (rv *receiver) needReply(from hotline.Party, c *ledger.Command, err error) *group.Reply {
+// missingDocumentReply returns a refusal that names the document we lack, even if we have a newer
+// one. Otherwise the sender would keep sending only later documents.
+func (rv *receiver) missingDocumentReply(from hotline.Party, c *ledger.Command, err error) *group.Reply {
 	t := group.Refusal(err)
 	if sender, err := c.ParseSender(); err == nil {
 		rv.store.View(func(s *ledger.State) { t.NeedDirectory, t.NeedConvention = s.Missing(from, sender) })
@@ -128,8 +128,8 @@ func (rv *receiver) needReply(from hotline.Party, c *ledger.Command, err error) 
 	return t
 }
 
-// receiveCommand returns the ledger command that logs a delivery.
-func receiveCommand(d *link.Delivery) *ledger.Command {
+// newReceiveCommand returns the ledger command that logs a delivery.
+func newReceiveCommand(d *link.Delivery) *ledger.Command {
 	return &ledger.Command{Type: ledger.Receive, Statement: d.Statement, Sender: d.Sender, Tender: d.Tender}
 }
 
@@ -137,7 +137,7 @@ func receiveCommand(d *link.Delivery) *ledger.Command {
 func (rv *receiver) commit(ctx context.Context, from hotline.Party, c *ledger.Command) *group.Reply {
 	r, err := rv.group.Propose(ctx, c)
 	if hotline.CodeOf(err) == hotline.CodeNeed {
-		return rv.needReply(from, c, err)
+		return rv.missingDocumentReply(from, c, err)
 	}
 	if err != nil {
 		return group.Refusal(err)

@@ -66,12 +66,12 @@ func (r *recoverer) run(ctx context.Context, o recovery.Order) (recovery.Stage, 
 	if err := r.initData(o); err != nil {
 		return "", err
 	}
-	r.listAbsent(r.record) // new documents may have added or removed a party
+	r.recordAbsentParties(r.record) // new documents may have added or removed a party
 	if len(r.record.Absent) > 0 {
 		if o.Asking != nil {
 			o.Asking()
 		}
-		if err := r.collectHeads(ctx, o.Wait); err != nil {
+		if err := r.collectHeadsFromPeers(ctx, o.Wait); err != nil {
 			return "", err
 		}
 	}
@@ -93,7 +93,7 @@ func (r *recoverer) run(ctx context.Context, o recovery.Order) (recovery.Stage, 
 	case recovery.Opened:
 		opened := *r.record
 		opened.Opened = r.ownDirectory().Generation
-		return stage, r.replaceData(nil, &opened)
+		return stage, r.replaceDataDir(nil, &opened)
 	}
 	return stage, nil
 }
@@ -120,7 +120,7 @@ func (r *recoverer) importDocuments(paths ...string) (err error) {
 
 // prepareJoin prepares a node to be added by the one that has recovered.
 func (r *recoverer) prepareJoin(documents []string) error {
-	if err := mustBeEmpty(r.cfg.Data); err != nil && !recovery.Joins(r.cfg.Data) {
+	if err := requireEmptyDir(r.cfg.Data); err != nil && !recovery.Joins(r.cfg.Data) {
 		return err
 	}
 	if err := r.importDocuments(documents...); err != nil {
@@ -139,7 +139,7 @@ func (r *recoverer) prepareJoin(documents []string) error {
 func (r *recoverer) initData(o recovery.Order) error {
 	// A restored node has signed nothing, so its directory may be replaced.
 	if _, err := os.Stat(filepath.Join(r.cfg.Data, recovery.RestoredFile)); r.record == nil && err != nil {
-		if err := mustBeEmpty(r.cfg.Data); err != nil {
+		if err := requireEmptyDir(r.cfg.Data); err != nil {
 			return err
 		}
 	}
@@ -154,18 +154,18 @@ func (r *recoverer) initData(o recovery.Order) error {
 	if err := CheckKeys(r.cfg, r.docs, r.passphrase); err != nil {
 		return err
 	}
-	return r.replaceData(nil, r.newRecord())
+	return r.replaceDataDir(nil, r.newRecord())
 }
 
 func (r *recoverer) newRecord() *recovery.Record {
 	own := r.ownDirectory()
 	record := &recovery.Record{Party: own.Party, Generation: own.Generation, Heads: map[hotline.Party]*recovery.Head{}}
-	r.listAbsent(record)
+	r.recordAbsentParties(record)
 	return record
 }
 
-// listAbsent sets record.Absent to the parties that have not answered, or were unsure.
-func (r *recoverer) listAbsent(record *recovery.Record) {
+// recordAbsentParties sets record.Absent to the parties that have not answered, or were unsure.
+func (r *recoverer) recordAbsentParties(record *recovery.Record) {
 	var absent []hotline.Party
 	for _, m := range r.docs.Convention().Parties {
 		if _, heard := record.Heads[m.Party]; m.Party != record.Party &&
@@ -188,7 +188,7 @@ func (r *recoverer) initFromBackup(dir string, documents []string) error {
 		filepath.Join(dir, hotline.BackupDocuments))...); err != nil {
 		return err
 	}
-	b, err := openBackupFor(r.cfg, r.docs, dir, r.passphrase, r.log)
+	b, err := openBackupForNode(r.cfg, r.docs, dir, r.passphrase, r.log)
 	if err != nil {
 		return err
 	}
@@ -201,21 +201,22 @@ func (r *recoverer) initFromBackup(dir string, documents []string) error {
 	if err != nil {
 		return err
 	}
-	if err := r.saveDocumentsOf(s); err != nil {
+	if err := r.saveBackupDocuments(s); err != nil {
 		return err
 	}
 	record := r.newRecord()
 	record.Generation = m.Generation
 	record.Backup = &recovery.Head{Generation: m.Generation, Size: m.Size, Root: m.Root[:], Checkpoint: note}
-	record.Ladders, record.Open = heads.CustomLadders(s), openDuties(s)
+	record.Ladders, record.Open = heads.CustomLadders(s), describeOpenDuties(s)
 	for _, x := range s.Suspensions() {
 		record.Suspended = append(record.Suspended, x.Officer)
 	}
-	return r.replaceData(b, record)
+	return r.replaceDataDir(b, record)
 }
 
-// saveDocumentsOf stores the documents of a backup's state, since a new log starts from the folder.
-func (r *recoverer) saveDocumentsOf(s *ledger.State) error {
+// saveBackupDocuments stores the documents of a backup's state, since a new log starts from the
+// folder.
+func (r *recoverer) saveBackupDocuments(s *ledger.State) error {
 	var list [][]byte
 	for _, c := range s.Conventions() {
 		list = append(list, c.Raw)
@@ -233,9 +234,9 @@ func (r *recoverer) saveDocumentsOf(s *ledger.State) error {
 	return r.importDocuments()
 }
 
-// openDuties describes the open duties about statements, because a new generation will not know
-// them.
-func openDuties(s *ledger.State) (list []string) {
+// describeOpenDuties describes the open duties about statements, because a new generation will not
+// know them.
+func describeOpenDuties(s *ledger.State) (list []string) {
 	var v desk.StatusView
 	v.SetDuties(desks.OpenDuties(s))
 	for _, d := range v.Duties {
@@ -250,9 +251,9 @@ func openDuties(s *ledger.State) (list []string) {
 	return list
 }
 
-// replaceData creates the data directory of a one-node group from a backup, or with an empty log if
-// b is nil. An existing directory that holds entries is renamed, not deleted.
-func (r *recoverer) replaceData(b *openedBackup, record *recovery.Record) error {
+// replaceDataDir creates the data directory of a one-node group from a backup, or with an empty log
+// if b is nil. An existing directory that holds entries is renamed, not deleted.
+func (r *recoverer) replaceDataDir(b *openedBackup, record *recovery.Record) error {
 	data := filepath.Clean(r.cfg.Data)
 	next := data + ".next"
 	if err := os.RemoveAll(next); err != nil { // remove what an interrupted run left behind
@@ -265,14 +266,14 @@ func (r *recoverer) replaceData(b *openedBackup, record *recovery.Record) error 
 		}
 		b = &openedBackup{state: state}
 	}
-	if err := b.writeTo(next, serverOf(r.ownDirectory(), r.cfg.Node), r.log); err != nil {
+	if err := b.writeTo(next, raftServerByName(r.ownDirectory(), r.cfg.Node), r.log); err != nil {
 		return err
 	}
 	if err := record.Write(filepath.Join(next, recovery.File)); err != nil {
 		return err
 	}
 	aside := data + ".before-" + time.Now().UTC().Format("20060102T150405.000Z")
-	disposable := mustBeEmpty(data) == nil || r.record != nil && r.record.Backup == nil
+	disposable := requireEmptyDir(data) == nil || r.record != nil && r.record.Backup == nil
 	if err := os.Rename(data, aside); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
@@ -285,9 +286,9 @@ func (r *recoverer) replaceData(b *openedBackup, record *recovery.Record) error 
 	return nil
 }
 
-// collectHeads runs the node until each party with nodes has said which head of our log it holds.
-// The answers stay valid, because nothing is signed before the recovery ends.
-func (r *recoverer) collectHeads(ctx context.Context, wait time.Duration) error {
+// collectHeadsFromPeers runs the node until each party with nodes has said which head of our log it
+// holds. The answers stay valid, because nothing is signed before the recovery ends.
+func (r *recoverer) collectHeadsFromPeers(ctx context.Context, wait time.Duration) error {
 	cfg := *r.cfg
 	cfg.Pages, cfg.Sensors, cfg.Record, cfg.Envelopes = nil, nil, config.Record{}, config.Envelopes{}
 	ctx, stop := context.WithCancelCause(ctx)

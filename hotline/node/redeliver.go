@@ -101,7 +101,7 @@ func (x *sender) redeliverAll(opened *hotline.SignedDirectory, list []ledger.Sen
 			if !reachable {
 				return false
 			}
-			out := x.deliverAgain(&o, opened.Generation)
+			out := x.redeliverStatement(&o, opened.Generation)
 			if out == link.Refused {
 				refused = append(refused, o.ID)
 			}
@@ -115,7 +115,7 @@ func (x *sender) redeliverAll(opened *hotline.SignedDirectory, list []ledger.Sen
 	}
 }
 
-func (x *sender) deliverAgain(o *ledger.Sent, generation uint64) link.Outcome {
+func (x *sender) redeliverStatement(o *ledger.Sent, generation uint64) link.Outcome {
 	p, err := x.prover.signTender(o.Index)
 	if err != nil {
 		return link.Failed
@@ -162,7 +162,7 @@ func (dl *deliverer) eachRedelivery(f func(opened *hotline.SignedDirectory, wait
 	}
 }
 
-func lossText(opened *hotline.SignedDirectory) string {
+func describeLogLoss(opened *hotline.SignedDirectory) string {
 	return fmt.Sprintf("%s lost its log, and closed generation %d at %d entries",
 		opened.Party, opened.Generation-1, opened.Closed.Size)
 }
@@ -171,7 +171,7 @@ func (dl *deliverer) redeliveryAlarms() (list []string) {
 	dl.eachRedelivery(func(opened *hotline.SignedDirectory, waiting int, _ []hotline.ID) {
 		if waiting > 0 && dl.now() < opened.Issued+group.Millis(lossWindow) {
 			list = append(list, fmt.Sprintf("%s; unacknowledged statements that are being delivered again: %d",
-				lossText(opened), waiting))
+				describeLogLoss(opened), waiting))
 		}
 	})
 	return list
@@ -180,7 +180,7 @@ func (dl *deliverer) redeliveryAlarms() (list []string) {
 // maxSendAgain limits how many statements one readiness finding lists.
 const maxSendAgain = 16
 
-func (dl *deliverer) sendAgainAlarms() (list []string) {
+func (dl *deliverer) resendAlarms() (list []string) {
 	dl.eachRedelivery(func(opened *hotline.SignedDirectory, _ int, refused []hotline.ID) {
 		var ids []string
 		dl.store.View(func(s *ledger.State) {
@@ -197,7 +197,7 @@ func (dl *deliverer) sendAgainAlarms() (list []string) {
 		}
 		if len(ids) > 0 {
 			list = append(list, fmt.Sprintf("%s; it no longer has, and does not take again: %s",
-				lossText(opened), strings.Join(ids, ", ")))
+				describeLogLoss(opened), strings.Join(ids, ", ")))
 		}
 	})
 	return list

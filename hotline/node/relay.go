@@ -28,7 +28,7 @@ type relay struct {
 	store     *store.Store
 	envelopes *envelopes
 	line      *link.Line
-	passages  *passageRecorder
+	passages  *relayRecorder
 	log       *slog.Logger
 	now       func() hotline.Time
 	peers     func() []link.Peer
@@ -61,7 +61,7 @@ func (rl *relay) run(ctx context.Context) {
 	slots := make(chan struct{}, maxConcurrentRelays)
 	backoffs := map[addressedID]relayBackoff{}
 	for sleep.Second(ctx) {
-		late := rl.lateStatements()
+		late := rl.overdueStatements()
 		// the map is rebuilt to drop statements that have a receipt
 		waiting := map[addressedID]relayBackoff{}
 		for _, o := range late {
@@ -73,7 +73,7 @@ func (rl *relay) run(ctx context.Context) {
 			slots <- struct{}{}
 			wg.Go(func() {
 				defer func() { <-slots }()
-				rl.sendViaOthers(ctx, o, d.attempts)
+				rl.sendViaThirdParties(ctx, o, d.attempts)
 			})
 			wait := min(o.wait<<min(d.attempts, 10), group.Millis(link.RetryMax))
 			waiting[o.addressedID] = relayBackoff{d.attempts + 1, rl.now() + wait}
@@ -90,8 +90,8 @@ type lateStatement struct {
 	wait  hotline.Time // the NextPath timeout, at least a second
 }
 
-// lateStatements returns the statements that are due for relaying, most urgent first.
-func (rl *relay) lateStatements() (list []lateStatement) {
+// overdueStatements returns the statements that are due for relaying, most urgent first.
+func (rl *relay) overdueStatements() (list []lateStatement) {
 	now := rl.now()
 	rl.store.View(func(s *ledger.State) {
 		c := s.Convention(now)
@@ -118,10 +118,10 @@ const (
 	relayTimeout      = 3 * time.Second
 )
 
-// sendViaOthers asks third parties in turn to forward a statement, until one returns the receipt.
-// Each attempt starts after the parties that the previous one asked, and skips those that we are
-// not connected to.
-func (rl *relay) sendViaOthers(ctx context.Context, o lateStatement, attempt int) {
+// sendViaThirdParties asks third parties in turn to forward a statement, until one returns the
+// receipt. Each attempt starts after the parties that the previous one asked, and skips those that
+// we are not connected to.
+func (rl *relay) sendViaThirdParties(ctx context.Context, o lateStatement, attempt int) {
 	raw, err := rl.envelopes.Seal(o.to, o.index, false)
 	if err != nil || len(raw) > link.MaxEnvelope { // too large to relay; wait for the direct line
 		return
@@ -180,7 +180,7 @@ func supportsKind(st *store.Store, t hotline.Time, k hotline.Kind) (has bool) {
 // acceptReceipt imports the envelope that a third party returned, and reports whether it held a
 // valid receipt for the statement.
 func (rl *relay) acceptReceipt(ctx context.Context, o lateStatement, by hotline.Party, envelope []byte) bool {
-	from, c, err := rl.envelopes.open(envelope)
+	from, c, err := rl.envelopes.decrypt(envelope)
 	if err == nil {
 		err = hotline.Refuse(hotline.CodeReceipt, "the envelope holds no receipt of %s for this statement", o.to)
 		if from == o.to && len(c.Receipts) == 1 {
@@ -264,7 +264,7 @@ func (rl *relay) forward(ctx context.Context, h *hotline.EnvelopeHead, raw []byt
 // envelope for the sender. It ignores documents, which would bypass their rate limit, and refuses
 // receipts, each of which would cost a commit.
 func (rl *relay) receiveRelayed(ctx context.Context, raw []byte) ([]byte, error) {
-	from, c, err := rl.envelopes.open(raw)
+	from, c, err := rl.envelopes.decrypt(raw)
 	if err == nil && c.Delivery == nil {
 		err = hotline.Refuse(hotline.CodeMalformed, "only statements pass through another party")
 	}

@@ -39,21 +39,21 @@ func Restore(cfg *config.Config, dir string, passphrase []byte, log *slog.Logger
 	if err := docs.Fault(); err != nil {
 		log.Warn(err.Error())
 	}
-	kept, err := openBackupFor(cfg, docs, dir, passphrase, log)
+	kept, err := openBackupForNode(cfg, docs, dir, passphrase, log)
 	if err != nil {
 		return nil, err
 	}
-	if err := mustBeEmpty(cfg.Data); err != nil {
+	if err := requireEmptyDir(cfg.Data); err != nil {
 		return nil, err
 	}
-	if err := kept.writeTo(cfg.Data, serverOf(docs.Directory(hotline.Party(cfg.Party)), cfg.Node), log); err != nil {
+	if err := kept.writeTo(cfg.Data, raftServerByName(docs.Directory(hotline.Party(cfg.Party)), cfg.Node), log); err != nil {
 		return nil, fmt.Errorf("restore: %w", err)
 	}
 	return kept.manifest, nil
 }
 
-// openBackupFor verifies a backup with the keys and documents of a node.
-func openBackupFor(cfg *config.Config, docs *ceremony.Documents, dir string, passphrase []byte,
+// openBackupForNode verifies a backup with the keys and documents of a node.
+func openBackupForNode(cfg *config.Config, docs *ceremony.Documents, dir string, passphrase []byte,
 	log *slog.Logger) (*openedBackup, error) {
 	own := docs.Directory(hotline.Party(cfg.Party))
 	k, err := loadCheckedKeys(cfg, &documents.View{Party: hotline.Party(cfg.Party), Folder: docs}, passphrase)
@@ -79,7 +79,7 @@ func openBackupFor(cfg *config.Config, docs *ceremony.Documents, dir string, pas
 	return kept, nil
 }
 
-func mustBeEmpty(data string) error {
+func requireEmptyDir(data string) error {
 	if list, err := os.ReadDir(data); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("data directory: %w", err)
 	} else if len(list) > 0 {
@@ -88,8 +88,8 @@ func mustBeEmpty(data string) error {
 	return nil
 }
 
-// serverOf returns the member of the group with this name, which d must list.
-func serverOf(d *hotline.SignedDirectory, name string) replica.Server {
+// raftServerByName returns the member of the group with this name, which d must list.
+func raftServerByName(d *hotline.SignedDirectory, name string) replica.Server {
 	return replica.Server{ID: name, Address: d.Node(name).Addr}
 }
 

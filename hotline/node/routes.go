@@ -30,8 +30,8 @@ func (n *Node) serveConn(alpn string, conn *quic.Conn, who endpoint.Caller) {
 	}
 }
 
-// answerGroup routes a request from a node of our group, or from this node, to its component.
-func (n *Node) answerGroup(ctx context.Context, a *group.Request) *group.Reply {
+// routeGroupRequest routes a request from a node of our group, or from this node, to its component.
+func (n *Node) routeGroupRequest(ctx context.Context, a *group.Request) *group.Reply {
 	if a.Command != nil || a.Deliver != nil {
 		if err := n.heads.MaySign(); err != nil {
 			return group.Refusal(err)
@@ -46,7 +46,7 @@ func (n *Node) answerGroup(ctx context.Context, a *group.Request) *group.Reply {
 	case a.Deliver != nil:
 		c := a.Parsed
 		if c == nil {
-			c = receiveCommand(a.Deliver)
+			c = newReceiveCommand(a.Deliver)
 		}
 		return n.peers.receiver.commit(ctx, a.From, c)
 	case len(a.Clock) > 0:
@@ -60,7 +60,7 @@ func (n *Node) answerGroup(ctx context.Context, a *group.Request) *group.Reply {
 	case a.Keys != nil:
 		return n.keys.AnswerHolds(*a.Keys)
 	case a.Report:
-		return n.reportReply()
+		return n.readinessReply()
 	case a.Cosigned:
 		return &group.Reply{Cosigned: n.local.collector.Newest()}
 	case a.Size:
@@ -104,7 +104,7 @@ func (n *Node) applyRoster() {
 	defer n.peers.rosterMu.Unlock()
 	r := n.roster.Get()
 	n.peers.line.SetPeers(r.Peers)
-	n.peers.lines.retain(r.Peers)
+	n.peers.lines.pruneUnknownNodes(r.Peers)
 	n.peers.endpoint.Reauthorize()
 }
 

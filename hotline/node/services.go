@@ -45,14 +45,14 @@ type localServices struct {
 func (n *Node) openServices() error {
 	party, m := hotline.Party(n.cfg.Party), n.metrics
 	n.local.pager = pager.New(pager.Config{Party: party, Node: n.cfg.Node, Channels: n.local.channels, Store: n.store,
-		Log: n.log, Now: n.now, Commit: n.group.ProposeWithRetry, Substitutes: n.substitutes,
+		Log: n.log, Now: n.now, Commit: n.group.ProposeWithRetry, Substitutes: n.substituteOfficers,
 		Pages: m.pages, Attempts: m.pageAttempts, Ends: m.pageEnds, Failing: m.pageFailing})
 	n.local.verifier = integrity.Verifier{Store: n.store, Log: n.log, Fatal: n.fatal,
 		Progress: store.OpenNumber(filepath.Join(n.cfg.Data, "verified"))}
 	n.local.scrubber = integrity.Scrubber{Store: n.store, Log: n.log, Now: n.now, Fatal: n.fatal, Pace: n.opt.scrub,
 		LastPass: store.OpenNumber(filepath.Join(n.cfg.Data, "scrubbed")), ScrubFiles: n.peers.files.Scrub}
-	n.wireReadiness(party)
-	n.wireDesks(party)
+	n.initReadiness(party)
+	n.initDesks(party)
 	if err := n.openWitnessing(party); err != nil {
 		return err
 	}
@@ -76,14 +76,14 @@ func (n *Node) startServices() {
 	n.spawn(func(ctx context.Context) {
 		n.local.poller.Run(ctx, func(newlySilent bool) {
 			if newlySilent {
-				n.reportSilentNodes()
+				n.reportUnreachableNodes()
 			}
-			n.confirmClock()
+			n.confirmClockJump()
 		})
 	})
 }
 
-func (n *Node) wireReadiness(party hotline.Party) {
+func (n *Node) initReadiness(party hotline.Party) {
 	n.local.poller = readiness.Poller{Node: n.cfg.Node, Store: n.store, Now: n.now, Others: n.group.OtherNodes,
 		Up: n.metrics.nodeUp,
 		Ask: func(ctx context.Context, node string) ([]byte, bool) {
@@ -91,7 +91,7 @@ func (n *Node) wireReadiness(party hotline.Party) {
 			return reply.Report, !group.Transient(reply.Err())
 		}}
 	n.local.checker = readiness.Checker{Party: party, Node: n.cfg.Node, Store: n.store, Log: n.log, Now: n.now,
-		Member: n.group.Member, Poller: &n.local.poller, Self: n.report, Directory: n.docs.NewestOwn,
+		Member: n.group.Member, Poller: &n.local.poller, Self: n.readinessReport, Directory: n.docs.NewestOwn,
 		Page: func(ctx context.Context, due []ready.Finding) bool {
 			return len(n.cfg.Pages) == 0 || n.local.pager.PageTechnicians(ctx, due, n.roster.Get().Technicians(n.now()))
 		}}
@@ -121,7 +121,7 @@ func (n *Node) openWitnessing(party hotline.Party) error {
 	return n.local.collector.Open(n.cfg.Data)
 }
 
-func (n *Node) wireDesks(party hotline.Party) {
+func (n *Node) initDesks(party hotline.Party) {
 	n.local.desks = desks.Dispatcher{Now: n.now, CatchUp: n.catchUp,
 		Reader: &desks.Reader{Store: n.store, Now: n.now, OpenBody: n.keys.OpenStatement,
 			Receipt:         n.peers.prover.signReceipt,
@@ -147,7 +147,7 @@ func (n *Node) wireDesks(party hotline.Party) {
 		Exporter: &desks.Exporter{Store: n.store, Heads: &n.local.cosigned, MaySign: n.heads.MaySign,
 			LogKey:     n.keys.LogKey,
 			Checkpoint: n.peers.prover.signCheckpoint, CheckRoot: n.peers.prover.checkRoot, Directory: n.docs.OwnIn},
-		Events:    &desks.Events{Watchers: n.local.watchers, Store: n.store, Now: n.now, Substitutes: n.substitutes},
+		Events:    &desks.Events{Watchers: n.local.watchers, Store: n.store, Now: n.now, Substitutes: n.substituteOfficers},
 		Envelopes: desks.Envelopes{Outgoing: n.peers.envelopes.export, Incoming: n.peers.envelopes.Import},
 		Files:     desks.Files{Upload: n.peers.files.Upload, Download: n.peers.files.Read, List: n.peers.files.List},
 	}
@@ -157,7 +157,7 @@ func (n *Node) commitViaLeader(ctx context.Context, c *ledger.Command) error {
 	return n.group.AskLeader(ctx, &group.Request{Command: c}).Err()
 }
 
-func (n *Node) substitutes(duty hotline.Duty, targets []string) []string {
+func (n *Node) substituteOfficers(duty hotline.Duty, targets []string) []string {
 	return n.roster.Get().Substitutes(duty, targets, n.now())
 }
 

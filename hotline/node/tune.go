@@ -26,7 +26,7 @@ const (
 func Tune() {
 	debug.FreeOSMemory()
 	// The pointer is unreachable, so the cleanup runs after the next collection.
-	runtime.AddCleanup(new(*int), tune, sampleCPU())
+	runtime.AddCleanup(new(*int), tuneRuntime, sampleCPU())
 }
 
 // cpuSample is the CPU time that the process had used at some point.
@@ -41,9 +41,9 @@ func sampleCPU() cpuSample {
 	return cpuSample{time.Now(), sample[0].Value.Float64() - sample[1].Value.Float64()}
 }
 
-// tune adjusts the runtime to the live heap and to the CPU load since the last collection, and
-// schedules itself for the next one.
-func tune(last cpuSample) {
+// tuneRuntime adjusts the runtime to the live heap and to the CPU load since the last collection,
+// and schedules itself for the next one.
+func tuneRuntime(last cpuSample) {
 	now := sampleCPU()
 	if os.Getenv("GOMEMLIMIT") == "" {
 		live := []runtimemetrics.Sample{{Name: "/gc/heap/live:bytes"}}
@@ -51,14 +51,14 @@ func tune(last cpuSample) {
 		debug.SetMemoryLimit(max(memoryLimit, 2*int64(live[0].Value.Uint64())))
 	}
 	if os.Getenv("GOMAXPROCS") == "" {
-		setProcessors((now.busy - last.busy) / now.at.Sub(last.at).Seconds())
+		adjustMaxProcs((now.busy - last.busy) / now.at.Sub(last.at).Seconds())
 	}
-	runtime.AddCleanup(new(*int), tune, now)
+	runtime.AddCleanup(new(*int), tuneRuntime, now)
 }
 
-// setProcessors sets GOMAXPROCS for a load, given in CPUs. Between the two thresholds it changes
+// adjustMaxProcs sets GOMAXPROCS for a load, given in CPUs. Between the two thresholds it changes
 // nothing.
-func setProcessors(load float64) {
+func adjustMaxProcs(load float64) {
 	switch {
 	case load < lowLoad:
 		runtime.GOMAXPROCS(1)

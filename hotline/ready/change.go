@@ -18,7 +18,7 @@ type Preview struct {
 
 // Preview judges next as the successor of f.Directory, which may be nil.
 func (f Facts) Preview(next *hotline.Directory) Preview {
-	p := Preview{Changes: changes(f.Directory, next), Findings: []Finding{}, LocksOut: f.locksOut(next)}
+	p := Preview{Changes: diffDirectories(f.Directory, next), Findings: []Finding{}, LocksOut: f.locksOutAllOfficers(next)}
 	f.Directory, f.Nodes = next, nil
 	for _, found := range Check(&f).Findings {
 		if !slices.Contains(aboutOthers, found.Code) {
@@ -32,10 +32,10 @@ func (f Facts) Preview(next *hotline.Directory) Preview {
 // affect.
 var aboutOthers = []Code{NoDirectory, PeerNoLiaison, ContactsOld}
 
-// locksOut reports whether next leaves no officer able to act. A party that exchanges statements
-// needs someone who can read and sign a warning. An observer has only auditors and technicians, and
-// may never have had any.
-func (f *Facts) locksOut(next *hotline.Directory) bool {
+// locksOutAllOfficers reports whether next leaves no officer able to act. A party that exchanges
+// statements needs someone who can read and sign a warning. An observer has only auditors and
+// technicians, and may never have had any.
+func (f *Facts) locksOutAllOfficers(next *hotline.Directory) bool {
 	if f.Directory == nil || len(f.Directory.Officers)+len(next.Officers) == 0 {
 		return false // there is nobody to lock out
 	}
@@ -43,7 +43,7 @@ func (f *Facts) locksOut(next *hotline.Directory) bool {
 	if f.Convention != nil && !f.Convention.May(next.Party, hotline.ActSpeak) {
 		roles = hotline.Roles
 	}
-	return !staffed(f.withoutSuspended(next).Officers, [][]hotline.Role{roles}, f.Now)
+	return !hasEnoughSigners(f.revokeSuspendedKeys(next).Officers, [][]hotline.Role{roles}, f.Now)
 }
 
 // Err returns the refusal of a directory that locks the party out, or nil.
@@ -83,7 +83,7 @@ func (l *changeList) addIfChanged(what, before, after string) {
 	}
 }
 
-func changes(old, next *hotline.Directory) []string {
+func diffDirectories(old, next *hotline.Directory) []string {
 	var l changeList
 	if old == nil {
 		old = new(hotline.Directory)
@@ -127,7 +127,7 @@ func (l *changeList) diffGroup(old, next *hotline.Directory) {
 		l.add("the list of network prefixes changes")
 	}
 	if old.Confirmed != next.Confirmed && next.Confirmed != 0 {
-		l.add("contact data confirmed on %s", date(next.Confirmed))
+		l.add("contact data confirmed on %s", formatDate(next.Confirmed))
 	}
 }
 
@@ -154,19 +154,19 @@ func (l *changeList) diffOfficers(old, next *hotline.Directory) {
 	for _, o := range next.Officers {
 		was := old.OfficerByName(o.Name)
 		if was == nil {
-			l.add("officer %s is added (%s), valid until %s", o.Name, duties(&o), date(o.Until))
+			l.add("officer %s is added (%s), valid until %s", o.Name, describeOfficerRoles(&o), formatDate(o.Until))
 			continue
 		}
 		if was.Key != o.Key {
-			l.add("officer %s has a new key, valid until %s", o.Name, date(o.Until))
+			l.add("officer %s has a new key, valid until %s", o.Name, formatDate(o.Until))
 		} else {
-			l.addIfChanged("officer "+o.Name+" is valid from", date(was.From), date(o.From))
-			l.addIfChanged("officer "+o.Name+" is valid until", date(was.Until), date(o.Until))
+			l.addIfChanged("officer "+o.Name+" is valid from", formatDate(was.From), formatDate(o.From))
+			l.addIfChanged("officer "+o.Name+" is valid until", formatDate(was.Until), formatDate(o.Until))
 		}
-		l.addIfChanged("roles of officer "+o.Name, duties(was), duties(&o))
+		l.addIfChanged("roles of officer "+o.Name, describeOfficerRoles(was), describeOfficerRoles(&o))
 		switch {
 		case o.Revoked != 0 && o.Revoked != was.Revoked:
-			l.add("the key of officer %s is revoked as of %s", o.Name, date(o.Revoked))
+			l.add("the key of officer %s is revoked as of %s", o.Name, formatDate(o.Revoked))
 		case o.Revoked == 0 && was.Revoked != 0 && was.Key == o.Key:
 			l.add("the key of officer %s is no longer revoked", o.Name)
 		}
@@ -178,7 +178,7 @@ func (l *changeList) diffOfficers(old, next *hotline.Directory) {
 	}
 }
 
-func duties(o *hotline.Officer) string {
+func describeOfficerRoles(o *hotline.Officer) string {
 	text := strings.Join(hotline.Strings(o.Roles), ", ")
 	if o.Seat != 0 {
 		text += "; " + o.Seat.InWords()

@@ -12,7 +12,7 @@ const floodSize = 50
 func (c *checker) checkFloods() {
 	for _, p := range slices.Sorted(maps.Keys(c.Waiting)) {
 		if n := c.Waiting[p]; n >= floodSize {
-			f := c.add(Flood, []string{string(p)}, "%d statements of %s wait for an acknowledgement", n, p)
+			f := c.addFinding(Flood, []string{string(p)}, "%d statements of %s wait for an acknowledgement", n, p)
 			f.Fix = "a liaison reads them together with hotline ack --from " + string(p) +
 				"; hotline card " + string(p) + " has the telephone numbers"
 		}

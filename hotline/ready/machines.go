@@ -13,8 +13,8 @@ func (c *checker) checkGroup() {
 		c.checkNoLeader()
 	}
 	if lead := c.LogTime - c.Now; lead > hotline.Time(hotline.SkewMark.Milliseconds()) {
-		c.add(LogTimeAhead, []string{c.Self}, "the log's time, %s, is %v ahead of the clock of %s",
-			date(c.LogTime), (time.Duration(lead) * time.Millisecond).Round(time.Minute), c.Self)
+		c.addFinding(LogTimeAhead, []string{c.Self}, "the log's time, %s, is %v ahead of the clock of %s",
+			formatDate(c.LogTime), (time.Duration(lead) * time.Millisecond).Round(time.Minute), c.Self)
 	}
 	var mute, builds []string
 	versions := map[hotline.Build]bool{}
@@ -22,8 +22,8 @@ func (c *checker) checkGroup() {
 		n := &c.Nodes[i]
 		switch {
 		case n.Silent != 0:
-			c.add(NodeSilent, []string{n.Name}, "node %s of this group has not answered since %s",
-				n.Name, date(n.Silent))
+			c.addFinding(NodeSilent, []string{n.Name}, "node %s of this group has not answered since %s",
+				n.Name, formatDate(n.Silent))
 			continue
 		case n.Unreported:
 			builds = append(builds, n.Name+" runs an older version, which reports nothing about itself")
@@ -37,14 +37,14 @@ func (c *checker) checkGroup() {
 		versions[n.Build] = true
 	}
 	if len(versions) > 1 {
-		c.add(MixedVersions, nil, "the nodes differ: %s", list(builds))
+		c.addFinding(MixedVersions, nil, "the nodes differ: %s", joinNames(builds))
 	}
 	neverPaged := c.Directory != nil && c.Convention != nil &&
 		(c.Convention.Observes(c.Directory.Party) || c.Convention.Advises(c.Directory.Party))
 	if len(mute) > 0 && !neverPaged {
-		f := c.add(NoChannel, mute,
+		f := c.addFinding(NoChannel, mute,
 			"no page channel is configured on %s: while such a node leads, only an open console wakes people",
-			list(mute))
+			joinNames(mute))
 		if slices.Contains(mute, c.Leader) {
 			f.Severity = Broken
 		}
@@ -54,7 +54,7 @@ func (c *checker) checkGroup() {
 	}
 	for _, n := range c.Directory.Nodes {
 		if !slices.Contains(c.Voters, n.Name) {
-			c.add(NodeNotVoting, []string{n.Name}, "node %s is in the directory, but has not joined the group", n.Name)
+			c.addFinding(NodeNotVoting, []string{n.Name}, "node %s is in the directory, but has not joined the group", n.Name)
 		}
 	}
 }
@@ -64,37 +64,37 @@ func (c *checker) checkGroup() {
 func (c *checker) checkNoLeader() {
 	switch {
 	case c.Removed:
-		f := c.add(NoLeader, nil, "node %s has left the directory, and sees no leader", c.Self)
+		f := c.addFinding(NoLeader, nil, "node %s has left the directory, and sees no leader", c.Self)
 		f.Fix = "run hotlined ready on a node of the directory; if that has a leader, stop this node for good"
 	case c.Unjoined:
-		f := c.add(NoLeader, nil, "node %s has not joined its group: no leader has sent it the log", c.Self)
+		f := c.addFinding(NoLeader, nil, "node %s has not joined its group: no leader has sent it the log", c.Self)
 		f.Fix = "on a running node, run hotlined import FILE with the directory that lists this node; " +
 			"check its address and the firewalls"
 	default:
-		c.add(NoLeader, nil, "node %s sees no leader", c.Self)
+		c.addFinding(NoLeader, nil, "node %s sees no leader", c.Self)
 	}
 }
 
 func (c *checker) checkNode(n *Node) {
 	about := []string{n.Name}
 	if n.Lagging {
-		c.add(NodeLags, about, "node %s is behind its group, at %d entries", n.Name, n.Size)
+		c.addFinding(NodeLags, about, "node %s is behind its group, at %d entries", n.Name, n.Size)
 	}
 	if n.Ahead.Abs() > hotline.MaxClockSkew {
-		c.add(ClockWrong, []string{n.Name, c.Self}, "the clocks of %s and %s differ by %v", n.Name,
+		c.addFinding(ClockWrong, []string{n.Name, c.Self}, "the clocks of %s and %s differ by %v", n.Name,
 			c.Self, n.Ahead.Abs().Round(time.Second))
 	}
 	// A percentage alone would give false alarms on a large disk, and a fixed size alone on a small
 	// one.
 	if n.DiskFree < min(n.DiskSize/10, 20<<30) {
-		f := c.add(DiskFull, about, "the disk of %s has %d MiB free, %d %% of its size", n.Name,
+		f := c.addFinding(DiskFull, about, "the disk of %s has %d MiB free, %d %% of its size", n.Name,
 			n.DiskFree>>20, n.DiskFree*100/n.DiskSize)
 		if n.DiskFree < min(n.DiskSize/50, 256<<20) {
 			f.Severity = Broken
 		}
 	}
 	if len(n.Failing) > 0 {
-		f := c.add(ChannelFails, about, "the page channel %s of %s fails", list(n.Failing), n.Name)
+		f := c.addFinding(ChannelFails, about, "the page channel %s of %s fails", joinNames(n.Failing), n.Name)
 		if n.Name == c.Leader && len(n.Failing) == len(n.Channels) {
 			f.Severity = Broken
 		}
@@ -105,9 +105,9 @@ func (c *checker) checkNode(n *Node) {
 			absent = append(absent, r.Channels...)
 		}
 	}
-	absent = slices.DeleteFunc(distinct(absent), func(name string) bool { return slices.Contains(n.Channels, name) })
+	absent = slices.DeleteFunc(uniqueNames(absent), func(name string) bool { return slices.Contains(n.Channels, name) })
 	if len(absent) > 0 && len(n.Channels) > 0 {
-		c.add(ChannelMissing, about, "the ladder names the page channel %s, which %s lacks", list(absent), n.Name)
+		c.addFinding(ChannelMissing, about, "the ladder names the page channel %s, which %s lacks", joinNames(absent), n.Name)
 	}
 }
 
@@ -130,7 +130,7 @@ func (c *checker) checkLines() {
 		}
 	}
 	for _, state := range slices.Sorted(maps.Keys(byState)) {
-		f := c.add(LineDown, byState[state], "the line to %s is %s", list(byState[state]), state)
+		f := c.addFinding(LineDown, byState[state], "the line to %s is %s", joinNames(byState[state]), state)
 		if state == "silent" {
 			f.Text += ": it is connected, but takes no statements"
 		}
@@ -143,8 +143,8 @@ func (c *checker) checkLines() {
 			}
 		}
 		if len(parties) > 0 {
-			f := c.add(LineDown, append([]string{n.Name}, parties...),
-				"node %s has no line to %s, and needs one when it leads", n.Name, list(parties))
+			f := c.addFinding(LineDown, append([]string{n.Name}, parties...),
+				"node %s has no line to %s, and needs one when it leads", n.Name, joinNames(parties))
 			f.Severity = Degraded
 		}
 	}
@@ -169,7 +169,7 @@ func (c *checker) checkFaults() {
 		}
 	}
 	for _, f := range order {
-		c.add(f.code, nodes[f], "%s: %s", list(nodes[f]), f.text)
+		c.addFinding(f.code, nodes[f], "%s: %s", joinNames(nodes[f]), f.text)
 	}
 }
 

@@ -28,34 +28,35 @@ var jobs = []job{
 // advise is the only job of an adviser.
 var advise = job{hotline.ActInform, "give a finding (authority)", hotline.KindFinding.Rules().Authors, Degraded}
 
-// active reports whether an officer can work at t. Nodes disconnect a key as soon as a directory
-// revokes it, whatever the date of the revocation.
-func active(o *hotline.Officer, t hotline.Time) bool { return o.Revoked == 0 && o.InForce(t) }
+// isOfficerActive reports whether an officer can work at t. Nodes disconnect a key as soon as a
+// directory revokes it, whatever the date of the revocation.
+func isOfficerActive(o *hotline.Officer, t hotline.Time) bool { return o.Revoked == 0 && o.InForce(t) }
 
-// staffed reports whether different officers, none of them in taken, can give the signatures at t.
-func staffed(officers []hotline.Officer, signers [][]hotline.Role, t hotline.Time, taken ...int) bool {
+// hasEnoughSigners reports whether different officers, none of them in taken, can give the
+// signatures at t.
+func hasEnoughSigners(officers []hotline.Officer, signers [][]hotline.Role, t hotline.Time, taken ...int) bool {
 	if len(signers) == 0 {
 		return true
 	}
 	for i := range officers {
-		if o := &officers[i]; active(o, t) && o.Has(signers[0]...) && !slices.Contains(taken, i) &&
-			staffed(officers, signers[1:], t, append(taken, i)...) {
+		if o := &officers[i]; isOfficerActive(o, t) && o.Has(signers[0]...) && !slices.Contains(taken, i) &&
+			hasEnoughSigners(officers, signers[1:], t, append(taken, i)...) {
 			return true
 		}
 	}
 	return false
 }
 
-// unstaffed returns our jobs that no officers can do at t.
-func (c *checker) unstaffed(t hotline.Time) (list []job) {
+// unstaffedJobs returns our jobs that no officers can do at t.
+func (c *checker) unstaffedJobs(t hotline.Time) (list []job) {
 	if c.Convention.Advises(c.Directory.Party) {
-		if !staffed(c.Directory.Officers, advise.signers, t) {
+		if !hasEnoughSigners(c.Directory.Officers, advise.signers, t) {
 			return []job{advise}
 		}
 		return nil
 	}
 	for _, j := range jobs {
-		if c.Convention.May(c.Directory.Party, j.act) && !staffed(c.Directory.Officers, j.signers, t) {
+		if c.Convention.May(c.Directory.Party, j.act) && !hasEnoughSigners(c.Directory.Officers, j.signers, t) {
 			list = append(list, j)
 		}
 	}
@@ -67,15 +68,15 @@ func (c *checker) unstaffed(t hotline.Time) (list []job) {
 func (c *checker) checkSuspensions() {
 	for _, x := range c.Suspended {
 		if o := c.Directory.Officer(x.Key); o != nil && o.Revoked == 0 {
-			c.add(KeySuspended, []string{x.Officer}, "%s suspended the key of %s on %s", x.By, x.Officer, date(x.Since))
+			c.addFinding(KeySuspended, []string{x.Officer}, "%s suspended the key of %s on %s", x.By, x.Officer, formatDate(x.Since))
 		}
 	}
 	facts := *c.Facts
-	facts.Directory, c.Facts = c.withoutSuspended(c.Directory), &facts
+	facts.Directory, c.Facts = c.revokeSuspendedKeys(c.Directory), &facts
 }
 
-// withoutSuspended returns a copy of d in which the suspended keys are revoked.
-func (f *Facts) withoutSuspended(d *hotline.Directory) *hotline.Directory {
+// revokeSuspendedKeys returns a copy of d in which the suspended keys are revoked.
+func (f *Facts) revokeSuspendedKeys(d *hotline.Directory) *hotline.Directory {
 	out := *d
 	out.Officers = slices.Clone(d.Officers)
 	for _, x := range f.Suspended {
@@ -106,21 +107,21 @@ func (c *checker) checkOfficers() {
 			ends[o.Until/day] = max(ends[o.Until/day], o.Until)
 		}
 	}
-	lost := c.unstaffed(c.Now)
+	lost := c.unstaffedJobs(c.Now)
 	for _, j := range lost {
-		f := c.add(NoOfficer, nil, "no officer of %s can %s", c.Directory.Party, j.what)
+		f := c.addFinding(NoOfficer, nil, "no officer of %s can %s", c.Directory.Party, j.what)
 		if f.Severity = j.severity; len(early) > 0 {
-			f.Text += ": the keys of " + list(early) + " are not valid before " + date(first)
+			f.Text += ": the keys of " + joinNames(early) + " are not valid before " + formatDate(first)
 			f.About = early
 		}
 	}
 	if len(ended) > 0 {
-		c.add(KeysEnded, ended, "the keys of %s have ended", list(ended))
+		c.addFinding(KeysEnded, ended, "the keys of %s have ended", joinNames(ended))
 	}
 	for _, d := range slices.Sorted(maps.Keys(ending)) {
-		f := c.add(KeysEnd, ending[d], "the keys of %s end on %s", list(ending[d]), date(ends[d]))
+		f := c.addFinding(KeysEnd, ending[d], "the keys of %s end on %s", joinNames(ending[d]), formatDate(ends[d]))
 		f.Date = ends[d]
-		if then := c.unstaffed(f.Date); len(then) > len(lost) {
+		if then := c.unstaffedJobs(f.Date); len(then) > len(lost) {
 			f.Text += ", and then no officer can " + then[0].what
 		}
 	}
@@ -149,17 +150,17 @@ func (c *checker) checkLadders() {
 			}
 		}
 	}
-	if gone = distinct(gone); len(gone) > 0 {
-		f := c.add(LadderStale, gone, "the ladder names %s, who can no longer act", list(gone))
+	if gone = uniqueNames(gone); len(gone) > 0 {
+		f := c.addFinding(LadderStale, gone, "the ladder names %s, who can no longer act", joinNames(gone))
 		f.Fix = "if they stay, give them valid keys; otherwise " + f.Fix
 	}
 	switch {
 	case until == 0 || until > c.Now+rotaWarning:
 	case until <= c.Now:
-		f := c.add(RotasEnd, nil, "the ladder's rotas ended at %s and everybody in them is woken", date(until))
+		f := c.addFinding(RotasEnd, nil, "the ladder's rotas ended at %s and everybody in them is woken", formatDate(until))
 		f.Severity = Degraded
 	default:
-		f := c.add(RotasEnd, nil, "the ladder's rotas end at %s, in %d days", date(until), (until-c.Now)/day)
+		f := c.addFinding(RotasEnd, nil, "the ladder's rotas end at %s, in %d days", formatDate(until), (until-c.Now)/day)
 		f.Date = until
 	}
 }
@@ -175,7 +176,7 @@ func (c *checker) checkOtherParties() {
 			c.Convention.Advises(c.Directory.Party) {
 			continue
 		}
-		if d != c.Directory && !staffed(d.Officers, jobs[0].signers, c.Now) {
+		if d != c.Directory && !hasEnoughSigners(d.Officers, jobs[0].signers, c.Now) {
 			deaf = append(deaf, string(d.Party))
 		}
 		confirmed := d.Confirmed
@@ -192,20 +193,20 @@ func (c *checker) checkOtherParties() {
 		}
 	}
 	if len(missing) > 0 {
-		c.add(NoDirectory, missing, "the directory of %s is missing", list(missing))
+		c.addFinding(NoDirectory, missing, "the directory of %s is missing", joinNames(missing))
 	}
 	if len(deaf) > 0 {
-		c.add(PeerNoLiaison, deaf, "no officer of %s has a valid key to acknowledge our warnings", list(deaf))
+		c.addFinding(PeerNoLiaison, deaf, "no officer of %s has a valid key to acknowledge our warnings", joinNames(deaf))
 	}
 	if joined := hotline.Strings(c.Joined); len(joined) > 0 {
-		c.add(ListsUnsent, joined, "%s joined after we last sent our contacts or networks", list(joined))
+		c.addFinding(ListsUnsent, joined, "%s joined after we last sent our contacts or networks", joinNames(joined))
 	}
 	if len(old) > 0 {
-		c.add(ContactsOld, old, "the contact data of %s were not confirmed in the last %d days", list(old), term/day)
+		c.addFinding(ContactsOld, old, "the contact data of %s were not confirmed in the last %d days", joinNames(old), term/day)
 	}
 }
 
-func distinct(names []string) []string {
+func uniqueNames(names []string) []string {
 	slices.Sort(names)
 	return slices.Compact(names)
 }

@@ -79,7 +79,8 @@ type Facts struct {
 	Ladders    []*hotline.Ladder
 	Suspended  []Suspension
 	Waiting    map[hotline.Party]int // statements without our acknowledgement, by sender
-	Joined     []hotline.Party       // parties that joined after we last sent our contacts or networks
+	// parties that joined after we last sent our contacts or networks
+	Joined []hotline.Party
 
 	Self    string // the node that gathered the facts
 	Leader  string
@@ -159,7 +160,7 @@ func Check(f *Facts) Report {
 	})
 	if more := len(c.found) - maxFindings; more > 0 {
 		c.found = c.found[:maxFindings]
-		c.add(More, nil, "%d more findings are not shown", more)
+		c.addFinding(More, nil, "%d more findings are not shown", more)
 	}
 	r := Report{Node: f.Self, Ready: len(c.found) == 0, Findings: c.found}
 	for _, n := range f.Nodes {
@@ -178,22 +179,22 @@ type checker struct {
 	found []Finding
 }
 
-// add records a finding with the usual severity and fix of its code. The caller may adjust the
-// result until the next call.
-func (c *checker) add(code Code, about []string, format string, args ...any) *Finding {
+// addFinding records a finding with the usual severity and fix of its code. The caller may adjust
+// the result until the next call.
+func (c *checker) addFinding(code Code, about []string, format string, args ...any) *Finding {
 	f := code.Finding(fmt.Sprintf(format, args...))
 	f.About = about
 	c.found = append(c.found, f)
 	return &c.found[len(c.found)-1]
 }
 
-func list(names []string) string {
+func joinNames(names []string) string {
 	if more := len(names) - maxNamed; more > 0 {
 		return fmt.Sprintf("%s and %d more", strings.Join(names[:maxNamed], ", "), more)
 	}
 	return strings.Join(names, ", ")
 }
 
-func date(t hotline.Time) string {
+func formatDate(t hotline.Time) string {
 	return time.UnixMilli(int64(t)).UTC().Format("2006-01-02 15:04Z")
 }

@@ -14,23 +14,23 @@ import (
 // leader cuts it short.
 const retryPause = 50 * time.Millisecond
 
-// gates holds one gate per member.
-type gates struct {
+// concurrencyLimiters holds one gate per member.
+type concurrencyLimiters struct {
 	inside, waiting int64
 
 	mu       sync.Mutex
-	byMember map[string]*gate
+	byMember map[string]*concurrencyLimiter
 }
 
-func (g *gates) of(member string) *gate {
+func (g *concurrencyLimiters) forMember(member string) *concurrencyLimiter {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.byMember == nil {
-		g.byMember = make(map[string]*gate)
+		g.byMember = make(map[string]*concurrencyLimiter)
 	}
 	one := g.byMember[member]
 	if one == nil {
-		one = newGate(g.inside, g.waiting)
+		one = newConcurrencyLimiter(g.inside, g.waiting)
 		g.byMember[member] = one
 	}
 	return one
@@ -49,9 +49,9 @@ func (m *Member) Ask(ctx context.Context, request []byte) ([]byte, error) {
 		if leader, ok := m.Leader(); ok {
 			var response []byte
 			asking, done := m.contextWhileLeader(ctx, leader)
-			response, err = m.askOne(asking, leader, kindLeader, request)
+			response, err = m.askMemberOnce(asking, leader, kindLeader, request)
 			done()
-			if !retriable(err) {
+			if !isRetriable(err) {
 				return response, err
 			}
 		}
@@ -109,8 +109,8 @@ func (m *Member) contextWhileLeader(ctx context.Context, leader string) (_ conte
 	return ctx, func() { cancel(); <-ended }
 }
 
-// retriable reports whether the request was certainly not delivered and a retry may succeed.
-func retriable(err error) bool {
+// isRetriable reports whether the request was certainly not delivered and a retry may succeed.
+func isRetriable(err error) bool {
 	return errors.Is(err, ErrUnreachable) || errors.Is(err, ErrNotLeader) || errors.Is(err, ErrNotMember)
 }
 
@@ -120,12 +120,12 @@ func retriable(err error) bool {
 // ErrUnreachable, ErrNotMember, ErrBusy, ErrTooLarge (of the request) and ErrStopped mean that the
 // request was not delivered. ErrUnknown means that the member may have served it.
 func (m *Member) AskMember(ctx context.Context, member string, request []byte) ([]byte, error) {
-	return m.askOne(ctx, member, kindRequest, request)
+	return m.askMemberOnce(ctx, member, kindRequest, request)
 }
 
-func (m *Member) askOne(ctx context.Context, member string, kind byte, request []byte) ([]byte, error) {
+func (m *Member) askMemberOnce(ctx context.Context, member string, kind byte, request []byte) ([]byte, error) {
 	switch {
-	case m.stopped():
+	case m.isStopped():
 		return nil, ErrStopped
 	case len(request) > MaxRequest:
 		return nil, fmt.Errorf("%w: request of %d bytes, at most %d", ErrTooLarge, len(request), MaxRequest)
@@ -136,25 +136,25 @@ func (m *Member) askOne(ctx context.Context, member string, kind byte, request [
 	if err != nil {
 		return nil, err
 	}
-	g := m.askGates.of(member)
-	if err := g.enter(ctx); err != nil {
-		return nil, notDelivered(err)
+	g := m.askGates.forMember(member)
+	if err := g.acquireSlot(ctx); err != nil {
+		return nil, notDeliveredError(err)
 	}
-	defer g.leave()
-	return m.exchange(ctx, member, addr, kind, request)
+	defer g.releaseSlot()
+	return m.roundTrip(ctx, member, addr, kind, request)
 }
 
 // Here runs f if this member is the leader, in one of the slots for the leader's own requests. If
 // it returns ErrNotLeader, ErrBusy, ErrStopped or ctx's error, f did not run.
 func (m *Member) Here(ctx context.Context, f func(ctx context.Context)) error {
-	if m.stopped() {
+	if m.isStopped() {
 		return ErrStopped
 	}
-	g := m.serveGates.of(m.cfg.ID)
-	if err := g.enter(ctx); err != nil {
+	g := m.serveGates.forMember(m.cfg.ID)
+	if err := g.acquireSlot(ctx); err != nil {
 		return err
 	}
-	defer g.leave()
+	defer g.releaseSlot()
 	if !m.IsLeader() {
 		return ErrNotLeader
 	}
@@ -165,7 +165,7 @@ func (m *Member) Here(ctx context.Context, f func(ctx context.Context)) error {
 	return nil
 }
 
-func notDelivered(err error) error {
+func notDeliveredError(err error) error {
 	if errors.Is(err, ErrBusy) || errors.Is(err, ErrStopped) {
 		return err
 	}
@@ -176,11 +176,11 @@ func (m *Member) askSelf(ctx context.Context, kind byte, request []byte) ([]byte
 	if m.cfg.Serve == nil {
 		return nil, fmt.Errorf("%w: this member serves nothing", ErrUnreachable)
 	}
-	g := m.serveGates.of(m.cfg.ID)
-	if err := g.enter(ctx); err != nil {
-		return nil, notDelivered(err)
+	g := m.serveGates.forMember(m.cfg.ID)
+	if err := g.acquireSlot(ctx); err != nil {
+		return nil, notDeliveredError(err)
 	}
-	defer g.leave()
+	defer g.releaseSlot()
 	if kind == kindLeader && !m.IsLeader() {
 		return nil, ErrNotLeader
 	}
@@ -196,12 +196,12 @@ func (m *Member) askSelf(ctx context.Context, kind byte, request []byte) ([]byte
 	return response, nil
 }
 
-// exchange sends one request on a new stream and returns the answer. The other member serves only
+// roundTrip sends one request on a new stream and returns the answer. The other member serves only
 // complete requests, so one whose stream was not closed was certainly not served.
-func (m *Member) exchange(ctx context.Context, member, addr string, kind byte, request []byte) ([]byte, error) {
+func (m *Member) roundTrip(ctx context.Context, member, addr string, kind byte, request []byte) ([]byte, error) {
 	s, _, err := m.links.open(ctx, member, addr, kind)
 	if err != nil {
-		return nil, notDelivered(err)
+		return nil, notDeliveredError(err)
 	}
 	defer s.CancelRead(noReason)
 	defer context.AfterFunc(ctx, func() { _ = s.SetDeadline(time.Unix(1, 0)) })()
@@ -217,12 +217,12 @@ func (m *Member) exchange(ctx context.Context, member, addr string, kind byte, r
 		s.CancelWrite(noReason)
 	}
 	if err != nil || len(answer) == 0 {
-		return nil, exchangeError(finished, member, errors.Join(ctx.Err(), sendErr, noAnswer(err)))
+		return nil, exchangeError(finished, member, errors.Join(ctx.Err(), sendErr, noAnswerError(err)))
 	}
 	return parseAnswer(member, answer)
 }
 
-func noAnswer(err error) error {
+func noAnswerError(err error) error {
 	if err == nil {
 		return io.ErrUnexpectedEOF
 	}

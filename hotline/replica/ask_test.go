@@ -52,7 +52,7 @@ func TestHereRunsOnTheLeaderAlone(t *testing.T) {
 		t.Errorf("on a follower: %v", err)
 	}
 	l.serveGates.mu.Lock()
-	l.serveGates.byMember = map[string]*gate{l.cfg.ID: newGate(0, 0)}
+	l.serveGates.byMember = map[string]*concurrencyLimiter{l.cfg.ID: newConcurrencyLimiter(0, 0)}
 	l.serveGates.mu.Unlock()
 	if err := l.Here(ctx, never); !errors.Is(err, ErrBusy) {
 		t.Errorf("without a place: %v", err)
@@ -209,7 +209,7 @@ func TestBusyMemberRefuses(t *testing.T) {
 	l := g.leader(ctx)
 	f := without(g.nodes, l)[0]
 	l.serveGates.mu.Lock()
-	l.serveGates.byMember = map[string]*gate{f.cfg.ID: newGate(1, 0)}
+	l.serveGates.byMember = map[string]*concurrencyLimiter{f.cfg.ID: newConcurrencyLimiter(1, 0)}
 	l.serveGates.mu.Unlock()
 	answers := make(chan error, 1)
 	go func() { _, err := f.Ask(ctx, nil); answers <- err }()
@@ -245,26 +245,26 @@ func TestStreamsDoNotRunOut(t *testing.T) {
 		if _, err := f.AskMember(ctx, l.cfg.ID, []byte("hello")); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := f.askOne(ctx, other.cfg.ID, kindLeader, make([]byte, 4096)); !errors.Is(err, ErrNotLeader) {
+		if _, err := f.askMemberOnce(ctx, other.cfg.ID, kindLeader, make([]byte, 4096)); !errors.Is(err, ErrNotLeader) {
 			t.Fatalf("asked a follower as leader: %v", err)
 		}
 		// A request with a body (here empty) that the other member does not read.
-		if _, err := f.exchange(ctx, l.cfg.ID, l.cfg.Address, kindStatus, nil); err != nil {
+		if _, err := f.roundTrip(ctx, l.cfg.ID, l.cfg.Address, kindStatus, nil); err != nil {
 			t.Fatal(err)
 		}
 	}
-	setGate := func(g *gate) {
+	setGate := func(g *concurrencyLimiter) {
 		l.serveGates.mu.Lock()
 		defer l.serveGates.mu.Unlock()
 		l.serveGates.byMember[f.cfg.ID] = g
 	}
-	setGate(newGate(1, -1)) // refuses every request without reading it
+	setGate(newConcurrencyLimiter(1, -1)) // refuses every request without reading it
 	for range rounds {
 		if _, err := f.AskMember(ctx, l.cfg.ID, make([]byte, 4096)); !errors.Is(err, ErrBusy) {
 			t.Fatalf("asked a full member: %v", err)
 		}
 	}
-	setGate(newGate(1, 0))
+	setGate(newConcurrencyLimiter(1, 0))
 	if _, err := f.AskMember(ctx, l.cfg.ID, nil); err != nil {
 		t.Fatal(err)
 	}
@@ -433,25 +433,25 @@ func TestInboundConnectionsAreBounded(t *testing.T) {
 func TestGate(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
-	g := newGate(1, 1)
-	if err := g.enter(ctx); err != nil {
+	g := newConcurrencyLimiter(1, 1)
+	if err := g.acquireSlot(ctx); err != nil {
 		t.Fatal(err)
 	}
 	given, cancel := context.WithCancel(ctx)
 	cancel()
-	if err := g.enter(given); !errors.Is(err, context.Canceled) {
+	if err := g.acquireSlot(given); !errors.Is(err, context.Canceled) {
 		t.Fatalf("waited behind the end: %v", err)
 	}
 	g.present.Add(1) // simulates a waiting caller
-	if err := g.enter(ctx); !errors.Is(err, ErrBusy) {
+	if err := g.acquireSlot(ctx); !errors.Is(err, ErrBusy) {
 		t.Fatalf("entered beyond the bound: %v", err)
 	}
 	g.present.Add(-1)
-	g.leave()
-	if err := g.enter(ctx); err != nil {
+	g.releaseSlot()
+	if err := g.acquireSlot(ctx); err != nil {
 		t.Fatal(err)
 	}
-	g.leave()
+	g.releaseSlot()
 }
 
 // Promise: proposals beyond the limits on number and bytes are refused and not proposed, and every
@@ -470,7 +470,7 @@ func TestProposalBounds(t *testing.T) {
 	<-log.stalled
 	var places []func()
 	for range MaxProposals - 1 {
-		place, err := l.reserve(1)
+		place, err := l.reserveProposalSlot(1)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -482,7 +482,7 @@ func TestProposalBounds(t *testing.T) {
 	for _, free := range places {
 		free()
 	}
-	free, err := l.reserve(MaxProposalBytes - 1)
+	free, err := l.reserveProposalSlot(MaxProposalBytes - 1)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -81,8 +81,8 @@ type decision struct {
 	err    error
 }
 
-// answer sends the decision to the proposer, once.
-func (p *proposal) answer(d decision) {
+// sendResult sends the decision to the proposer, once.
+func (p *proposal) sendResult(d decision) {
 	p.decided <- d
 	p.release()
 }
@@ -105,24 +105,24 @@ func (w *proposalQueue) put(p *proposal) []*proposal {
 		return nil
 	}
 	w.away = true
-	return w.take()
+	return w.takeBatch()
 }
 
-// next is called when the entry in flight is decided. It returns the proposals for the next entry,
-// or nil if there are none.
-func (w *proposalQueue) next() []*proposal {
+// nextBatch is called when the entry in flight is decided. It returns the proposals for the next
+// entry, or nil if there are none.
+func (w *proposalQueue) nextBatch() []*proposal {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if len(w.list) == 0 {
 		w.away = false
 		return nil
 	}
-	return w.take()
+	return w.takeBatch()
 }
 
-// take removes and returns as many of the oldest proposals as fit one entry, at least one. w.mu is
-// held.
-func (w *proposalQueue) take() []*proposal {
+// takeBatch removes and returns as many of the oldest proposals as fit one entry, at least one.
+// w.mu is held.
+func (w *proposalQueue) takeBatch() []*proposal {
 	n, size := 1, bundledSize(w.list[0])
 	for n < min(len(w.list), maxBundle) && size+bundledSize(w.list[n]) <= maxBundleBytes {
 		size += bundledSize(w.list[n])
@@ -133,8 +133,8 @@ func (w *proposalQueue) take() []*proposal {
 	return list
 }
 
-// withdraw removes a waiting proposal. It returns false if Raft has the proposal already.
-func (w *proposalQueue) withdraw(p *proposal) bool {
+// remove removes a waiting proposal. It returns false if Raft has the proposal already.
+func (w *proposalQueue) remove(p *proposal) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	i := slices.Index(w.list, p)
@@ -144,21 +144,21 @@ func (w *proposalQueue) withdraw(p *proposal) bool {
 	return i >= 0
 }
 
-// send gives proposals to Raft as one entry. After each decision it sends the proposals that have
-// arrived in the meantime.
-func (m *Member) send(list []*proposal) {
-	f := m.raft.ApplyLog(entryOf(list), enqueueWait)
+// submitBatch gives proposals to Raft as one entry. After each decision it sends the proposals that
+// have arrived in the meantime.
+func (m *Member) submitBatch(list []*proposal) {
+	f := m.raft.ApplyLog(entryFromProposals(list), enqueueWait)
 	// Nothing waits for this goroutine, because a Raft future cannot be cancelled. Raft resolves
 	// every future while it runs, at the latest when leadership is lost.
 	go func() {
 		m.awaitResults(list, f)
-		for list := m.waiting.next(); list != nil; list = m.waiting.next() {
-			m.awaitResults(list, m.raft.ApplyLog(entryOf(list), enqueueWait))
+		for list := m.waiting.nextBatch(); list != nil; list = m.waiting.nextBatch() {
+			m.awaitResults(list, m.raft.ApplyLog(entryFromProposals(list), enqueueWait))
 		}
 	}()
 }
 
-func entryOf(list []*proposal) raft.Log {
+func entryFromProposals(list []*proposal) raft.Log {
 	if len(list) == 1 {
 		return raft.Log{Data: list[0].command}
 	}
@@ -168,8 +168,8 @@ func entryOf(list []*proposal) raft.Log {
 // awaitResults waits until an entry is decided and sends each proposer the result of its command.
 func (m *Member) awaitResults(list []*proposal, f raft.ApplyFuture) {
 	err := f.Error()
-	m.failIfHandOverStuck(err)
-	err = classify(err)
+	m.failIfTransferStuck(err)
+	err = classifyProposalError(err)
 	var results []any
 	if err == nil {
 		switch r := f.Response().(type) {
@@ -184,6 +184,6 @@ func (m *Member) awaitResults(list []*proposal, f raft.ApplyFuture) {
 		if err == nil {
 			d.result = results[i]
 		}
-		p.answer(d)
+		p.sendResult(d)
 	}
 }

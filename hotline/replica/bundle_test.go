@@ -77,10 +77,10 @@ func TestWithdrawnProposalIsNotProposed(t *testing.T) {
 	}
 	staying := proposalsOf([]byte("stays"))[0]
 	m.waiting.put(staying)
-	if list := m.waiting.next(); len(list) != 1 || list[0] != staying {
+	if list := m.waiting.nextBatch(); len(list) != 1 || list[0] != staying {
 		t.Fatalf("%d proposals are given to Raft, and not the one that waits", len(list))
 	}
-	if m.waiting.withdraw(staying) {
+	if m.waiting.remove(staying) {
 		t.Error("a proposal in Raft's hands was withdrawn")
 	}
 }
@@ -127,7 +127,7 @@ func TestBundlesAreBounded(t *testing.T) {
 		w.put(proposalsOf([]byte("y"))[0])
 	}
 	var sizes []int
-	for list := w.next(); list != nil; list = w.next() {
+	for list := w.nextBatch(); list != nil; list = w.nextBatch() {
 		if len(list) > 1 && len(encodeBundle(list)) > maxBundleBytes {
 			t.Fatalf("a bundle of %d bytes", len(encodeBundle(list)))
 		}
@@ -148,8 +148,8 @@ func TestMalformedBundleStops(t *testing.T) {
 	for _, data := range [][]byte{nil, {0, 0, 0, 1}, {0, 0, 0, 1, 7}, {0, 0, 0, 0, 0, 0, 0, 2, 1},
 		bytes.Repeat([]byte{0, 0, 0, 0}, maxBundle+1)} {
 		l := &raft.Log{Index: 1, Type: raft.LogCommand, Data: data, Extensions: []byte{bundleForm}}
-		l.Extensions = sealOf(l)
-		if list, err := commandsOf(l); !errors.Is(err, errBundle) {
+		l.Extensions = entryChecksum(l)
+		if list, err := commandsInEntry(l); !errors.Is(err, errBundle) {
 			t.Errorf("%x is read as %d commands: %v", data, len(list), err)
 		}
 	}

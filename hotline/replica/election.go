@@ -43,7 +43,7 @@ func (t *serialTransport) RequestVote(id raft.ServerID, at raft.ServerAddress, m
 // between elections, and a restart of the other member closes them.
 func retryOnEOF(request func() error) (err error) {
 	for range raftPool + 1 {
-		if err = request(); err == nil || !errors.Is(err, io.EOF) && !farEndGone(err) {
+		if err = request(); err == nil || !errors.Is(err, io.EOF) && !isRemoteClosed(err) {
 			return err
 		}
 	}

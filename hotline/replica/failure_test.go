@@ -243,7 +243,7 @@ func TestFlippedBitInMetadataIsContained(t *testing.T) {
 			return err
 		}
 		defer func() { _ = catchPanic(disk.Close) }()
-		s := &sealedLog{disk: disk, brk: &breaker{trip: func(error) {}}, bound: time.Minute}
+		s := &checksummedLog{disk: disk, brk: &breaker{trip: func(error) {}}, bound: time.Minute}
 		_, err = s.Get([]byte("CurrentTerm"))
 		return errors.Join(err, s.write("storing something", func() error { return disk.Set([]byte("other"), make([]byte, 8)) }))
 	}

@@ -7,20 +7,20 @@ import (
 	"golang.org/x/sync/semaphore"
 )
 
-// gate is a FIFO semaphore that also limits the number of waiting callers.
-type gate struct {
+// concurrencyLimiter is a FIFO semaphore that also limits the number of waiting callers.
+type concurrencyLimiter struct {
 	places  *semaphore.Weighted
 	present atomic.Int64 // callers admitted or waiting
 	limit   int64
 }
 
-func newGate(inside, waiting int64) *gate {
-	return &gate{places: semaphore.NewWeighted(inside), limit: inside + waiting}
+func newConcurrencyLimiter(inside, waiting int64) *concurrencyLimiter {
+	return &concurrencyLimiter{places: semaphore.NewWeighted(inside), limit: inside + waiting}
 }
 
-// enter returns nil when the caller is admitted, and the caller must call leave. It returns ErrBusy
-// at once if too many wait, and ctx's error if ctx ends first.
-func (g *gate) enter(ctx context.Context) error {
+// acquireSlot returns nil when the caller is admitted, and the caller must call leave. It returns
+// ErrBusy at once if too many wait, and ctx's error if ctx ends first.
+func (g *concurrencyLimiter) acquireSlot(ctx context.Context) error {
 	if g.present.Add(1) > g.limit {
 		g.present.Add(-1)
 		return ErrBusy
@@ -32,7 +32,7 @@ func (g *gate) enter(ctx context.Context) error {
 	return nil
 }
 
-func (g *gate) leave() {
+func (g *concurrencyLimiter) releaseSlot() {
 	g.places.Release(1)
 	g.present.Add(-1)
 }

@@ -48,10 +48,10 @@ type serialTransport struct {
 func newSerialTransport(inner *raft.NetworkTransport, m *Member, log raft.LogStore) *serialTransport {
 	t := &serialTransport{NetworkTransport: inner, messages: make(chan raft.RPC), answered: make(chan raft.RPC, 1),
 		raft:    m.startedRaft,
-		durable: m.log.awaitDurable, holds: m.holds, log: log, trip: m.fail, beat: m.cfg.Timing.Lease * 2 / 3,
+		durable: m.log.awaitDurable, holds: m.hasEntry, log: log, trip: m.fail, beat: m.cfg.Timing.Lease * 2 / 3,
 		id: m.cfg.ID, dir: m.cfg.Dir, silence: (m.cfg.Timing.Lease + m.cfg.Timing.Heartbeat) / 2,
 		ended: make(chan struct{})}
-	inner.SetHeartbeatHandler(t.heartbeat)
+	inner.SetHeartbeatHandler(t.handleHeartbeat)
 	return t
 }
 
@@ -81,9 +81,9 @@ func (t *serialTransport) forward() {
 				})
 				continue
 			case *raft.AppendEntriesRequest:
-				limitCommit(m)
+				capCommitIndex(m)
 				if offered.Load() == 0 { // otherwise Raft may refuse, and the leader tries again
-					t.trimOverlap(m)
+					t.trimAppliedEntries(m)
 				}
 			}
 			if !t.interceptVote(rpc) {
@@ -106,9 +106,9 @@ func (t *serialTransport) passToRaft(rpc raft.RPC) {
 	}
 }
 
-// heartbeat answers a heartbeat of the member's own term, and passes any other one to the main
-// loop.
-func (t *serialTransport) heartbeat(rpc raft.RPC) {
+// handleHeartbeat answers a heartbeat of the member's own term, and passes any other one to the
+// main loop.
+func (t *serialTransport) handleHeartbeat(rpc raft.RPC) {
 	if t.refuseIfLogEmpty(rpc) {
 		return
 	}
@@ -149,7 +149,7 @@ func (t *serialTransport) AppendEntries(id raft.ServerID, at raft.ServerAddress,
 		return nil
 	}
 	*answer = raft.AppendEntriesResponse{}
-	r := t.awaitBeat()
+	r := t.awaitHeartbeatTick()
 	if r == nil || r.State() != raft.Leader || r.CurrentTerm() != m.Term {
 		return nil // a late heartbeat would delay the next election
 	}
@@ -177,10 +177,10 @@ func (t *serialTransport) checkSent(m *raft.AppendEntriesRequest) error {
 	return nil
 }
 
-// awaitBeat waits until the clock reaches the next multiple of t.beat, and returns nil if the
-// transport closes first. Raft asks for the next heartbeat at least a fifth of t.beat after the
+// awaitHeartbeatTick waits until the clock reaches the next multiple of t.beat, and returns nil if
+// the transport closes first. Raft asks for the next heartbeat at least a fifth of t.beat after the
 // last answer, so a call that comes sooner after a multiple is late for that one and does not wait.
-func (t *serialTransport) awaitBeat() *raft.Raft {
+func (t *serialTransport) awaitHeartbeatTick() *raft.Raft {
 	now := time.Now()
 	if late := now.Sub(now.Truncate(t.beat)); late >= t.beat/5 {
 		timer := time.NewTimer(t.beat - late)

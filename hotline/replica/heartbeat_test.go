@@ -46,7 +46,7 @@ func TestHeartbeatsPassASlowDisk(t *testing.T) {
 	release := make(chan struct{})
 	log.set(func() { log.stall = release })
 	entry := &raft.Log{Index: n.raft.LastIndex() + 1, Term: term, Data: []byte("slow")}
-	entry.Extensions = sealOf(entry)
+	entry.Extensions = entryChecksum(entry)
 	written := make(chan error, 1)
 	go func() {
 		var before raft.Log
@@ -187,7 +187,7 @@ func TestHandOverThatNeverEndsStops(t *testing.T) {
 	late := <-held
 	to := Server{ID: other.id, Address: other.id}
 	for taken := 0; taken < 2; {
-		err := n.handOver(to).Error()
+		err := n.startLeadershipTransfer(to).Error()
 		if err == nil {
 			t.Fatal("leadership went to a follower without the log")
 		}

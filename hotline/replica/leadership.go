@@ -13,7 +13,7 @@ func (m *Member) followLeadership(notify <-chan bool, moved <-chan raft.Observat
 	for {
 		select {
 		case leading := <-notify:
-			m.publish(leading)
+			m.publishLeadership(leading)
 		case <-moved:
 			m.mu.Lock()
 			m.signalLeaderChange()
@@ -24,8 +24,8 @@ func (m *Member) followLeadership(notify <-chan bool, moved <-chan raft.Observat
 	}
 }
 
-// publish tells every watcher whether this member is the leader.
-func (m *Member) publish(leading bool) {
+// publishLeadership tells every watcher whether this member is the leader.
+func (m *Member) publishLeadership(leading bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.leading = leading && m.failure == nil

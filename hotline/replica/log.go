@@ -22,7 +22,7 @@ import (
 // errCorrupt is the cause of Stop after damage to stored bytes.
 var errCorrupt = errors.New("corrupt Raft log")
 
-// diskLog is the store on disk below sealedLog.
+// diskLog is the store on disk below checksummedLog.
 type diskLog interface {
 	raft.LogStore
 	raft.StableStore
@@ -49,10 +49,10 @@ const (
 	bundleDomain = "hotline/replica/bundle/1\x00"
 )
 
-// sealOf returns the Extensions of an entry: its format byte, and a hash (the seal) over format,
-// index, term, type and data. The leader computes the hash once. Followers check it before storing
-// the entry, and every member checks it on every read from disk and before Apply.
-func sealOf(l *raft.Log) []byte {
+// entryChecksum returns the Extensions of an entry: its format byte, and a hash (the seal) over
+// format, index, term, type and data. The leader computes the hash once. Followers check it before
+// storing the entry, and every member checks it on every read from disk and before Apply.
+func entryChecksum(l *raft.Log) []byte {
 	h := sha256.New()
 	domain, form := sealDomain, []byte(nil)
 	if isBundle(l) {
@@ -73,29 +73,29 @@ func isBundle(l *raft.Log) bool {
 	return len(l.Extensions)%sha256.Size == 1 && l.Extensions[0] == bundleForm
 }
 
-// unsealed reports whether an entry still lacks its leader's hash.
-func unsealed(l *raft.Log) bool {
+// lacksChecksum reports whether an entry still lacks its leader's hash.
+func lacksChecksum(l *raft.Log) bool {
 	return len(l.Extensions) == 0 || len(l.Extensions) == 1 && isBundle(l)
 }
 
 // checkSeal returns an error unless l matches the hash of its leader.
 func checkSeal(l *raft.Log) error {
-	if !bytes.Equal(l.Extensions, sealOf(l)) {
+	if !bytes.Equal(l.Extensions, entryChecksum(l)) {
 		return fmt.Errorf("%w: entry %d does not match its hash", errCorrupt, l.Index)
 	}
 	return nil
 }
 
-// sealedLog is Raft's LogStore and StableStore. It adds a hash to every entry and a timeout to
+// checksummedLog is Raft's LogStore and StableStore. It adds a hash to every entry and a timeout to
 // every write.
 //
 // A leader replicates a command while its own disk is still writing it: StoreLogs returns before
 // the write ends, and the transport holds back the followers' answers until it has (see
 // awaitDurable). A commit thus takes one disk write's time instead of two, and still means that a
 // quorum, including the leader, has the command on disk.
-type sealedLog struct {
+type checksummedLog struct {
 	disk  diskLog
-	tail  *tailMark
+	tail  *lastIndexFile
 	brk   *breaker
 	bound time.Duration // timeout of one write to the Raft log
 	votes atomic.Bool   // term and vote have been initialized, so a missing one means corruption
@@ -107,13 +107,13 @@ type sealedLog struct {
 	pending atomic.Uint64
 }
 
-func (s *sealedLog) FirstIndex() (uint64, error) { return s.disk.FirstIndex() }
-func (s *sealedLog) LastIndex() (uint64, error)  { return s.disk.LastIndex() }
-func (s *sealedLog) IsMonotonic() bool           { return s.disk.IsMonotonic() }
+func (s *checksummedLog) FirstIndex() (uint64, error) { return s.disk.FirstIndex() }
+func (s *checksummedLog) LastIndex() (uint64, error)  { return s.disk.LastIndex() }
+func (s *checksummedLog) IsMonotonic() bool           { return s.disk.IsMonotonic() }
 
 // read returns raft.ErrLogNotFound for an entry outside the log, types.ErrClosed after Close, and
 // errCorrupt for every other fault.
-func (s *sealedLog) read(index uint64, l *raft.Log) (err error) {
+func (s *checksummedLog) read(index uint64, l *raft.Log) (err error) {
 	defer func() {
 		// The decoder below panics on a damaged length.
 		if p := recover(); p != nil {
@@ -133,7 +133,7 @@ func (s *sealedLog) read(index uint64, l *raft.Log) (err error) {
 	case errors.Is(err, types.ErrClosed):
 		return err
 	case errors.Is(err, raft.ErrLogNotFound):
-		return s.classifyMissing(index, err)
+		return s.missingEntryError(index, err)
 	case err != nil:
 		if first, gone := s.disk.FirstIndex(); gone == nil && index < first {
 			// the read met the closed file of entries that were compacted away meanwhile
@@ -146,9 +146,9 @@ func (s *sealedLog) read(index uint64, l *raft.Log) (err error) {
 	return checkSeal(l)
 }
 
-// classifyMissing returns notFound for an entry that was compacted or never written, and errCorrupt
-// for one that should exist.
-func (s *sealedLog) classifyMissing(index uint64, notFound error) error {
+// missingEntryError returns notFound for an entry that was compacted or never written, and
+// errCorrupt for one that should exist.
+func (s *checksummedLog) missingEntryError(index uint64, notFound error) error {
 	first, err := s.disk.FirstIndex()
 	if err != nil {
 		return notFound
@@ -171,7 +171,7 @@ func (s *sealedLog) classifyMissing(index uint64, notFound error) error {
 // GetLog reads an entry, first waiting for any write of it to finish. Compaction empties Raft's
 // cache, and Raft would then mistake an entry still being written for a compacted one. A corrupt
 // entry is never returned, and stops the process.
-func (s *sealedLog) GetLog(index uint64, l *raft.Log) error {
+func (s *checksummedLog) GetLog(index uint64, l *raft.Log) error {
 	if err := s.awaitDurable(index); err != nil {
 		return err
 	}
@@ -183,19 +183,19 @@ func (s *sealedLog) GetLog(index uint64, l *raft.Log) error {
 	return err
 }
 
-func (s *sealedLog) StoreLog(l *raft.Log) error { return s.StoreLogs([]*raft.Log{l}) }
+func (s *checksummedLog) StoreLog(l *raft.Log) error { return s.StoreLogs([]*raft.Log{l}) }
 
 // StoreLogs seals this member's proposals and checks the leader's entries. A wrong hash from the
 // leader fails this request only. A failed write stops the process: the content of the disk is then
 // unknown until it is read again.
-func (s *sealedLog) StoreLogs(logs []*raft.Log) error {
+func (s *checksummedLog) StoreLogs(logs []*raft.Log) error {
 	proposed := s.shared != nil && len(logs) > 0
 	for _, l := range logs {
 		// A membership change may leave this member as the only voter, so it is written
 		// synchronously.
-		proposed = proposed && unsealed(l) && l.Type == raft.LogCommand
-		if unsealed(l) {
-			l.Extensions = sealOf(l)
+		proposed = proposed && lacksChecksum(l) && l.Type == raft.LogCommand
+		if lacksChecksum(l) {
+			l.Extensions = entryChecksum(l)
 		} else if err := checkSeal(l); err != nil {
 			err = fmt.Errorf("refused entry from the leader: %w", err)
 			if s.cut.Load() {
@@ -232,7 +232,7 @@ func (s *sealedLog) StoreLogs(logs []*raft.Log) error {
 
 // awaitDurable waits until this member's disk holds the entry with the given index. It returns an
 // error if the write failed.
-func (s *sealedLog) awaitDurable(index uint64) error {
+func (s *checksummedLog) awaitDurable(index uint64) error {
 	missing := func() bool { first := s.pending.Load(); return first > 0 && first <= index }
 	if !missing() {
 		return nil
@@ -249,7 +249,7 @@ var errUnwritten = errors.New("this member's disk did not take the entry")
 
 // DeleteRange removes a prefix of the log (compaction) or a suffix: the uncommitted entries of a
 // former leader, or all entries that a snapshot from the leader replaces.
-func (s *sealedLog) DeleteRange(low, high uint64) error {
+func (s *checksummedLog) DeleteRange(low, high uint64) error {
 	return s.write("deleting log entries", func() error {
 		first, err := s.disk.FirstIndex()
 		if err != nil {
@@ -264,7 +264,7 @@ func (s *sealedLog) DeleteRange(low, high uint64) error {
 			if low > first {
 				rest = low - 1
 			}
-			if err := s.tail.lower(rest); err != nil {
+			if err := s.tail.lowerAndSync(rest); err != nil {
 				return err
 			}
 			// deleting the whole log is no truncation: a snapshot replaces it
@@ -274,7 +274,7 @@ func (s *sealedLog) DeleteRange(low, high uint64) error {
 	})
 }
 
-func (s *sealedLog) write(what string, f func() error) error {
+func (s *checksummedLog) write(what string, f func() error) error {
 	s.writing.Lock()
 	defer s.writing.Unlock()
 	if s.pending.Load() > 0 {
@@ -284,8 +284,8 @@ func (s *sealedLog) write(what string, f func() error) error {
 }
 
 // writeNow runs a write. The caller holds s.writing.
-func (s *sealedLog) writeNow(what string, f func() error) error {
-	err := s.brk.watch(what, s.bound, func() error { return catchPanic(f) })
+func (s *checksummedLog) writeNow(what string, f func() error) error {
+	err := s.brk.runWithTimeout(what, s.bound, func() error { return catchPanic(f) })
 	if err != nil && !errors.Is(err, types.ErrClosed) {
 		err = fmt.Errorf("%s failed, check the disk of this node: %w", what, err)
 		s.brk.trip(err)
@@ -309,7 +309,7 @@ func catchPanic(f func() error) (err error) {
 // could vote twice in one term.
 const stableDomain = "hotline/replica/stable/1\x00"
 
-func sealOfStable(key, val []byte) []byte {
+func stableValueChecksum(key, val []byte) []byte {
 	b := binary.BigEndian.AppendUint32([]byte(stableDomain), uint32(len(key)))
 	sum := sha256.Sum256(append(append(b, key...), val...))
 	return sum[:]
@@ -317,8 +317,8 @@ func sealOfStable(key, val []byte) []byte {
 
 // Set stores the term or vote. Raft would panic on an error, so Set exits the goroutine instead;
 // see breaker.abort.
-func (s *sealedLog) Set(key, val []byte) error {
-	sealed := append(bytes.Clone(val), sealOfStable(key, val)...)
+func (s *checksummedLog) Set(key, val []byte) error {
+	sealed := append(bytes.Clone(val), stableValueChecksum(key, val)...)
 	err := s.write("storing term or vote", func() error { return s.disk.Set(key, sealed) })
 	if err != nil && !errors.Is(err, types.ErrClosed) {
 		s.brk.abort(err)
@@ -327,7 +327,7 @@ func (s *sealedLog) Set(key, val []byte) error {
 }
 
 // SetUint64 stores a term; see Set.
-func (s *sealedLog) SetUint64(key []byte, val uint64) error {
+func (s *checksummedLog) SetUint64(key []byte, val uint64) error {
 	return s.Set(key, binary.BigEndian.AppendUint64(nil, val))
 }
 
@@ -343,7 +343,7 @@ var (
 
 // initVotes writes any missing term and vote keys before Raft starts. An empty vote in term 0 means
 // no vote.
-func (s *sealedLog) initVotes() error {
+func (s *checksummedLog) initVotes() error {
 	said, err := s.Get(keyVotes)
 	if err != nil {
 		return err
@@ -372,7 +372,7 @@ func (s *sealedLog) initVotes() error {
 }
 
 // Get returns the value of a key, nil for a key that was never set.
-func (s *sealedLog) Get(key []byte) ([]byte, error) {
+func (s *checksummedLog) Get(key []byte) ([]byte, error) {
 	var sealed []byte
 	err := catchPanic(func() (err error) {
 		sealed, err = s.disk.Get(key)
@@ -393,7 +393,7 @@ func (s *sealedLog) Get(key []byte) ([]byte, error) {
 		return nil, nil
 	}
 	at := len(sealed) - sha256.Size
-	if at < 0 || !bytes.Equal(sealed[at:], sealOfStable(key, sealed[:at])) {
+	if at < 0 || !bytes.Equal(sealed[at:], stableValueChecksum(key, sealed[:at])) {
 		err := fmt.Errorf("%w: %s does not match its hash; %s", errCorrupt, key, rebuildAdvice)
 		s.brk.trip(err)
 		return nil, err
@@ -402,7 +402,7 @@ func (s *sealedLog) Get(key []byte) ([]byte, error) {
 }
 
 // GetUint64 returns the value of a key, 0 for a key that was never set.
-func (s *sealedLog) GetUint64(key []byte) (uint64, error) {
+func (s *checksummedLog) GetUint64(key []byte) (uint64, error) {
 	val, err := s.Get(key)
 	if err != nil || len(val) != 8 {
 		return 0, err
@@ -411,7 +411,7 @@ func (s *sealedLog) GetUint64(key []byte) (uint64, error) {
 }
 
 // verifyAll reads and checks the whole log once, before this member may vote.
-func (s *sealedLog) verifyAll() error {
+func (s *checksummedLog) verifyAll() error {
 	first, err := s.disk.FirstIndex()
 	if err != nil {
 		return err

@@ -64,7 +64,7 @@ func (a *machine) applyLogs(logs []*raft.Log) (results []any, counts []int, err 
 	commands := make([]Command, 0, len(logs))
 	counts = make([]int, len(logs))
 	for i, l := range logs {
-		list, err := commandsOf(l)
+		list, err := commandsInEntry(l)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -80,8 +80,8 @@ func (a *machine) applyLogs(logs []*raft.Log) (results []any, counts []int, err 
 	return results, counts, err
 }
 
-// commandsOf returns the commands of an entry. Raft's own entries have none.
-func commandsOf(l *raft.Log) ([][]byte, error) {
+// commandsInEntry returns the commands of an entry. Raft's own entries have none.
+func commandsInEntry(l *raft.Log) ([][]byte, error) {
 	if l.Type != raft.LogCommand {
 		return nil, nil
 	}

@@ -45,17 +45,17 @@ type Member struct {
 
 	lock  *os.File
 	disk  diskLog
-	tail  *tailMark
-	log   *sealedLog
+	tail  *lastIndexFile
+	log   *checksummedLog
 	trans *serialTransport
 	raft  *raft.Raft
 	state *machine
 	links *connPool
 	layer *raftLayer
 
-	serveGates, askGates gates
-	changing             *gate // limits concurrent membership changes
-	reading              *gate // limits concurrent callers of CatchUp
+	serveGates, askGates concurrencyLimiters
+	changing             *concurrencyLimiter // limits concurrent membership changes
+	reading              *concurrencyLimiter // limits concurrent callers of CatchUp
 
 	closing   atomic.Bool
 	waiting   proposalQueue  // proposals that Raft does not have yet
@@ -91,10 +91,10 @@ func Open(cfg Config) (*Member, error) {
 	ctx, cancel := context.WithCancel(context.Background())
 	m := &Member{
 		cfg: cfg, ctx: ctx, cancel: cancel,
-		serveGates: gates{inside: MaxServing, waiting: MaxServeQueue},
-		askGates:   gates{inside: MaxAsking, waiting: MaxAskQueue},
-		changing:   newGate(1, maxChanges),
-		reading:    newGate(maxReaders, maxWaitingReaders),
+		serveGates: concurrencyLimiters{inside: MaxServing, waiting: MaxServeQueue},
+		askGates:   concurrencyLimiters{inside: MaxAsking, waiting: MaxAskQueue},
+		changing:   newConcurrencyLimiter(1, maxChanges),
+		reading:    newConcurrencyLimiter(maxReaders, maxWaitingReaders),
 		watchers:   make(map[chan bool]struct{}),
 		changed:    make(chan struct{}),
 		started:    make(chan struct{}),
@@ -164,11 +164,11 @@ func (m *Member) start() error {
 	if m.disk, err = m.cfg.openLog(filepath.Join(m.cfg.Dir, logFolder), &m.cfg); err != nil {
 		return fmt.Errorf("opening the log in %s failed: %w", m.cfg.Dir, err)
 	}
-	if m.tail, err = openTailMark(m.cfg.Dir); err != nil {
+	if m.tail, err = openLastIndexFile(m.cfg.Dir); err != nil {
 		return err
 	}
 	brk := &breaker{trip: m.fail}
-	log := &sealedLog{disk: m.disk, tail: m.tail, brk: brk, bound: m.cfg.Timing.Write, shared: m.hasOtherVoter}
+	log := &checksummedLog{disk: m.disk, tail: m.tail, brk: brk, bound: m.cfg.Timing.Write, shared: m.hasOtherVoter}
 	m.log = log
 	if err := log.verifyAll(); err != nil {
 		return err
@@ -181,7 +181,7 @@ func (m *Member) start() error {
 	if err != nil {
 		return err
 	}
-	if err := dropSuperseded(log, snapshots); err != nil {
+	if err := removeSupersededLog(log, snapshots); err != nil {
 		return err
 	}
 	// The log syncs only the content of its files. Their directory entries must also be durable
@@ -257,7 +257,7 @@ func (m *Member) runRaft(fsm raft.FSM, logs raft.LogStore, stable raft.StableSto
 		}
 	}
 	if !known && len(m.cfg.Bootstrap) > 0 {
-		err := raft.BootstrapCluster(c, logs, stable, snapshots, trans, configurationOf(m.cfg.Bootstrap))
+		err := raft.BootstrapCluster(c, logs, stable, snapshots, trans, raftConfiguration(m.cfg.Bootstrap))
 		if err != nil {
 			return fmt.Errorf("first configuration: %w", err)
 		}
@@ -297,9 +297,9 @@ func (m *Member) hasState(logs raft.LogStore, stable raft.StableStore, snapshots
 	return false, stable.SetUint64(keyTerm, 0)
 }
 
-// dropSuperseded removes a log that ends before the newest snapshot. Such a log remains if the
+// removeSupersededLog removes a log that ends before the newest snapshot. Such a log remains if the
 // process ended while it installed the leader's snapshot, and later entries would leave a gap.
-func dropSuperseded(log *sealedLog, snapshots *snapshotStore) error {
+func removeSupersededLog(log *checksummedLog, snapshots *snapshotStore) error {
 	list, err := snapshots.List()
 	if err != nil || len(list) == 0 {
 		return err
@@ -322,7 +322,7 @@ func dropSuperseded(log *sealedLog, snapshots *snapshotStore) error {
 	return log.DeleteRange(first, last)
 }
 
-func configurationOf(servers []Server) raft.Configuration {
+func raftConfiguration(servers []Server) raft.Configuration {
 	var c raft.Configuration
 	for _, s := range servers {
 		suffrage := raft.Nonvoter
@@ -349,14 +349,14 @@ func (m *Member) fail(err error) {
 	opened := m.opened
 	m.mu.Unlock()
 	m.cancel()
-	m.publish(false)
+	m.publishLeadership(false)
 	if opened {
 		go m.cfg.Stop(err) // call Stop in a goroutine, because it may call Close
 	}
 }
 
-// stopped reports whether the member refuses new requests.
-func (m *Member) stopped() bool { return m.closing.Load() || m.ctx.Err() != nil }
+// isStopped reports whether the member refuses new requests.
+func (m *Member) isStopped() bool { return m.closing.Load() || m.ctx.Err() != nil }
 
 // Close transfers leadership if possible, waits for undecided proposals, and stops the member's
 // goroutines, except those waiting on requests that Raft never answers. Each step has a timeout,
@@ -401,7 +401,7 @@ func (m *Member) shutdown() error {
 	// Raft's goroutines may be blocked on another member; closing the streams unblocks them.
 	m.cancel()
 	_ = m.layer.Close()
-	defer m.publish(false)
+	defer m.publishLeadership(false)
 	stopped := returnsWithin(stopWait, func() { m.stopRaft(stopping) })
 	close(m.quit)
 	if !stopped {

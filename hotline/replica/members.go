@@ -41,7 +41,7 @@ func (m *Member) hasOtherVoter() bool {
 	return err == nil && slices.ContainsFunc(all, func(s Server) bool { return s.Voter && s.ID != m.cfg.ID })
 }
 
-func (m *Member) member(id string) (Server, error) {
+func (m *Member) findServer(id string) (Server, error) {
 	all, err := m.Members()
 	if err != nil {
 		return Server{}, err
@@ -55,7 +55,7 @@ func (m *Member) member(id string) (Server, error) {
 }
 
 func (m *Member) addressOf(id string) (string, error) {
-	s, err := m.member(id)
+	s, err := m.findServer(id)
 	return s.Address, err
 }
 
@@ -109,7 +109,7 @@ func (m *Member) Promote(ctx context.Context, id string) error {
 func (m *Member) checkCaughtUp(ctx context.Context, s Server) error {
 	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
-	p, err := m.progressOf(ctx, s.ID, s.Address)
+	p, err := m.fetchProgress(ctx, s.ID, s.Address)
 	if err != nil {
 		return err
 	}
@@ -153,13 +153,13 @@ type submission func(wait time.Duration) raft.Future
 // members and can validate its change. Raft validates too, but its refusal cannot be told from an
 // unknown outcome.
 func (m *Member) changeMembers(ctx context.Context, prepare func(all []Server) (submission, error)) error {
-	if m.stopped() {
+	if m.isStopped() {
 		return ErrStopped
 	}
-	if err := m.changing.enter(ctx); err != nil {
+	if err := m.changing.acquireSlot(ctx); err != nil {
 		return err
 	}
-	defer m.changing.leave()
+	defer m.changing.releaseSlot()
 	if !m.IsLeader() {
 		return ErrNotLeader
 	}
@@ -195,11 +195,11 @@ func (m *Member) TransferLeadership(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return m.submitAndWait(ctx, func() {}, func(time.Duration) raft.Future { return m.handOver(to) })
+	return m.submitAndWait(ctx, func() {}, func(time.Duration) raft.Future { return m.startLeadershipTransfer(to) })
 }
 
-// handOver starts Raft's leadership transfer to a member.
-func (m *Member) handOver(to Server) raft.Future {
+// startLeadershipTransfer starts Raft's leadership transfer to a member.
+func (m *Member) startLeadershipTransfer(to Server) raft.Future {
 	m.mu.Lock()
 	m.handedOver = time.Now()
 	m.mu.Unlock()
@@ -209,10 +209,10 @@ func (m *Member) handOver(to Server) raft.Future {
 // errHandOver is the cause of Stop when Raft never ends a hand-over.
 var errHandOver = errors.New("handing over leadership never ended")
 
-// failIfHandOverStuck stops the member if Raft refuses proposals because of a leadership transfer
+// failIfTransferStuck stops the member if Raft refuses proposals because of a leadership transfer
 // that should have ended long ago. Raft can block on a follower forever, and then refuses every
 // proposal, even after this member is elected again.
-func (m *Member) failIfHandOverStuck(err error) {
+func (m *Member) failIfTransferStuck(err error) {
 	if !errors.Is(err, raft.ErrLeadershipTransferInProgress) {
 		return
 	}
@@ -270,10 +270,10 @@ func (m *Member) Snapshot(ctx context.Context) error {
 	return err
 }
 
-// applied returns the index of the last entry whose commands the Machine has finished. Raft's
+// appliedIndex returns the index of the last entry whose commands the Machine has finished. Raft's
 // applied index also counts entries that are only queued, and the Machine's leaves out Raft's
 // internal entries, so applied inspects the entries in between.
-func (m *Member) applied() uint64 {
+func (m *Member) appliedIndex() uint64 {
 	queued, at := m.raft.AppliedIndex(), m.state.done.Load()
 	if at < queued {
 		// Raft writes this number itself
@@ -294,7 +294,7 @@ func (m *Member) applied() uint64 {
 // catches up.
 func (m *Member) Current() bool {
 	_, known := m.Leader()
-	return known && m.applied() >= m.raft.LastIndex()
+	return known && m.appliedIndex() >= m.raft.LastIndex()
 }
 
 // Stats returns this member's view of the group: the leader, the members, and the progress of the
@@ -302,7 +302,7 @@ func (m *Member) Current() bool {
 func (m *Member) Stats() Stats {
 	s := Stats{
 		ID: m.cfg.ID, IsLeader: m.IsLeader(),
-		Term: m.raft.CurrentTerm(), Applied: m.applied(), Committed: m.raft.CommitIndex(),
+		Term: m.raft.CurrentTerm(), Applied: m.appliedIndex(), Committed: m.raft.CommitIndex(),
 		Last: m.raft.LastIndex(), Proposals: int(m.proposals.Load()),
 	}
 	s.Leader, _ = m.Leader()

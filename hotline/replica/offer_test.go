@@ -35,7 +35,7 @@ func (s *scripted) leads(t *testing.T, n *node, term uint64, committed int, line
 
 func sealedEntry(index, term uint64, line string) *raft.Log {
 	l := &raft.Log{Index: index, Term: term, Data: []byte(line)}
-	l.Extensions = sealOf(l)
+	l.Extensions = entryChecksum(l)
 	return l
 }
 
@@ -56,7 +56,7 @@ func (s *scripted) install(n *node, index, term uint64, lines ...string) (raft.I
 		return answer, err
 	}
 	var state bytes.Buffer
-	frames, err := newFrameWriter(&state, firstLink(index, term, members.Configuration(), 1))
+	frames, err := newFrameWriter(&state, hashSnapshotMeta(index, term, members.Configuration(), 1))
 	if err != nil {
 		return answer, err
 	}

@@ -24,7 +24,7 @@ func (m *Member) Propose(ctx context.Context, command []byte) (any, error) {
 	switch {
 	case size > MaxCommand:
 		return nil, fmt.Errorf("%w: command of %d bytes, at most %d", ErrTooLarge, size, MaxCommand)
-	case m.stopped():
+	case m.isStopped():
 		return nil, ErrStopped
 	case !m.IsLeader():
 		return nil, ErrNotLeader
@@ -36,7 +36,7 @@ func (m *Member) Propose(ctx context.Context, command []byte) (any, error) {
 
 // enqueueAndWait queues a command and returns the group's decision.
 func (m *Member) enqueueAndWait(ctx context.Context, command []byte) (any, error) {
-	free, err := m.reserve(int64(len(command)))
+	free, err := m.reserveProposalSlot(int64(len(command)))
 	if err != nil {
 		return nil, err
 	}
@@ -46,7 +46,7 @@ func (m *Member) enqueueAndWait(ctx context.Context, command []byte) (any, error
 	}
 	p := &proposal{command: command, decided: make(chan decision, 1), release: func() { free(); m.undecided.Done() }}
 	if list := m.waiting.put(p); list != nil {
-		m.send(list)
+		m.submitBatch(list)
 	}
 	select {
 	case d := <-p.decided:
@@ -54,7 +54,7 @@ func (m *Member) enqueueAndWait(ctx context.Context, command []byte) (any, error
 	case <-ctx.Done():
 	case <-m.ctx.Done():
 	}
-	if m.waiting.withdraw(p) {
+	if m.waiting.remove(p) {
 		p.release()
 		if err := ctx.Err(); err != nil {
 			return nil, fmt.Errorf("%w: %w", ErrBusy, err)
@@ -74,7 +74,7 @@ func (m *Member) enqueueAndWait(ctx context.Context, command []byte) (any, error
 func (m *Member) beginRequest() bool {
 	m.mu.Lock() // Close sets closing under mu: prevents undecided.Add after undecided.Wait
 	defer m.mu.Unlock()
-	if m.stopped() {
+	if m.isStopped() {
 		return false
 	}
 	m.undecided.Add(1)
@@ -89,9 +89,9 @@ func (m *Member) unknownOutcome(ctx context.Context) error {
 	return fmt.Errorf("%w: %w", ErrUnknown, ErrStopped)
 }
 
-// reserve takes a slot for one proposal. The slot is held until Raft has decided, even if the
-// proposer gives up.
-func (m *Member) reserve(size int64) (release func(), err error) {
+// reserveProposalSlot takes a slot for one proposal. The slot is held until Raft has decided, even
+// if the proposer gives up.
+func (m *Member) reserveProposalSlot(size int64) (release func(), err error) {
 	release = func() {
 		m.proposals.Add(-1)
 		m.proposalBytes.Add(-size)
@@ -107,7 +107,7 @@ func (m *Member) reserve(size int64) (release func(), err error) {
 // Barrier waits until this member's Machine has applied every command that was committed before the
 // call, and proves that this member still leads. It works only on the leader.
 func (m *Member) Barrier(ctx context.Context) error {
-	release, err := m.reserve(0)
+	release, err := m.reserveProposalSlot(0)
 	if err != nil {
 		return err
 	}
@@ -138,27 +138,27 @@ func (m *Member) submitAndWait(ctx context.Context, release func(), submit func(
 		defer m.undecided.Done()
 		defer release()
 		err := submit(wait).Error()
-		m.failIfHandOverStuck(err)
+		m.failIfTransferStuck(err)
 		answered <- err
 	}()
 	select {
 	case err := <-answered:
-		return classify(err)
+		return classifyProposalError(err)
 	case <-ctx.Done():
 	case <-m.ctx.Done():
 	}
 	select {
 	case err := <-answered: // if both are ready, prefer the answer
-		return classify(err)
+		return classifyProposalError(err)
 	default:
 		return m.unknownOutcome(ctx)
 	}
 }
 
-// classify returns ErrNotLeader or ErrBusy for a command that was certainly not proposed, and
-// ErrUnknown after any other error: a failed write may have reached the disk, and an entry of a
-// lost leader may survive.
-func classify(err error) error {
+// classifyProposalError returns ErrNotLeader or ErrBusy for a command that was certainly not
+// proposed, and ErrUnknown after any other error: a failed write may have reached the disk, and an
+// entry of a lost leader may survive.
+func classifyProposalError(err error) error {
 	switch {
 	case err == nil:
 		return nil

@@ -19,10 +19,10 @@ const (
 	applyPause = time.Millisecond
 )
 
-// progressOf returns another member's progress. The errors are those of AskMember, without
+// fetchProgress returns another member's progress. The errors are those of AskMember, without
 // ErrUnknown.
-func (m *Member) progressOf(ctx context.Context, id, address string) (progress, error) {
-	answer, err := m.exchange(ctx, id, address, kindStatus, nil)
+func (m *Member) fetchProgress(ctx context.Context, id, address string) (progress, error) {
+	answer, err := m.roundTrip(ctx, id, address, kindStatus, nil)
 	if errors.Is(err, ErrUnknown) { // this request changes nothing, so it has no unknown outcome
 		return progress{}, fmt.Errorf("%w: %s did not say how far it is: %v", ErrUnreachable, id, err)
 	}
@@ -38,7 +38,7 @@ func (m *Member) Answers(ctx context.Context, id string) error {
 	if err != nil {
 		return err
 	}
-	_, err = m.progressOf(ctx, id, address)
+	_, err = m.fetchProgress(ctx, id, address)
 	return err
 }
 
@@ -47,10 +47,10 @@ func (m *Member) Answers(ctx context.Context, id string) error {
 // ErrNoLeader means that no leader could be asked, and the Machine may lack commands. In a group
 // without a leader only the first caller waits for an election.
 func (m *Member) CatchUp(ctx context.Context) error {
-	if err := m.reading.enter(ctx); err != nil {
+	if err := m.reading.acquireSlot(ctx); err != nil {
 		return fmt.Errorf("%w: %w", ErrNoLeader, err)
 	}
-	defer m.reading.leave()
+	defer m.reading.releaseSlot()
 	for {
 		changed := m.leaderChanged()
 		id, known := m.Leader()
@@ -93,14 +93,14 @@ func (m *Member) catchUpWith(ctx context.Context, leader string) bool {
 		if err != nil {
 			return false
 		}
-		if said, err = m.progressOf(ctx, leader, address); err != nil {
+		if said, err = m.fetchProgress(ctx, leader, address); err != nil {
 			return false
 		}
 		m.learnCommitIndex(leader, said)
 	}
 	look := time.NewTicker(applyPause)
 	defer look.Stop()
-	for m.applied() < said.applied {
+	for m.appliedIndex() < said.applied {
 		select {
 		case <-look.C:
 		case <-ctx.Done():
@@ -119,7 +119,7 @@ func (m *Member) catchUpWith(ctx context.Context, leader string) bool {
 // message would. Having an entry of a term means knowing that term's leader, so another member's
 // answer is never mistaken for the leader's.
 func (m *Member) learnCommitIndex(leader string, said progress) {
-	if !m.holds(said.applied, said.term) {
+	if !m.hasEntry(said.applied, said.term) {
 		return
 	}
 	if now, known := m.Leader(); !known || now != leader {
@@ -130,9 +130,9 @@ func (m *Member) learnCommitIndex(leader string, said progress) {
 		Term: said.term, PrevLogEntry: said.applied, PrevLogTerm: said.term, LeaderCommitIndex: said.applied})
 }
 
-// holds reports whether this member's log has an entry with this index and term. By Raft's log
+// hasEntry reports whether this member's log has an entry with this index and term. By Raft's log
 // matching property, that entry is the same on every member.
-func (m *Member) holds(index, term uint64) bool {
+func (m *Member) hasEntry(index, term uint64) bool {
 	var l raft.Log
 	return m.log.read(index, &l) == nil && l.Term == term
 }

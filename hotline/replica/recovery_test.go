@@ -507,7 +507,7 @@ func TestAppliedIsNeverAhead(t *testing.T) {
 					return
 				default:
 				}
-				if at := l.applied(); at > c.finished.Load() {
+				if at := l.appliedIndex(); at > c.finished.Load() {
 					t.Errorf("entry %d counts as applied, %d is", at, c.finished.Load())
 					return
 				}
@@ -520,7 +520,7 @@ func TestAppliedIsNeverAhead(t *testing.T) {
 	close(stop)
 	wg.Wait()
 	l.finishAll(t, ctx)
-	if at, want := l.applied(), l.raft.LastIndex(); at != want {
+	if at, want := l.appliedIndex(), l.raft.LastIndex(); at != want {
 		t.Errorf("all is applied to entry %d, and %d counts", want, at)
 	}
 }
@@ -542,7 +542,7 @@ func TestSnapshotCountsAsApplied(t *testing.T) {
 	g.restart(n)
 	g.hurry()
 	g.leader(ctx).finishAll(t, ctx) // without any command
-	if at, want := n.applied(), n.raft.LastIndex(); at != want || !n.Current() {
+	if at, want := n.appliedIndex(), n.raft.LastIndex(); at != want || !n.Current() {
 		t.Errorf("all is applied to entry %d, and %d counts; current: %t", want, at, n.Current())
 	}
 	added := g.prepare("XA-N2")
@@ -584,7 +584,7 @@ func TestRefusalBehindACutStops(t *testing.T) {
 		t.Fatal(err)
 	}
 	damaged := entries(5, 5)
-	damaged[0].Extensions = sealOf(damaged[0])
+	damaged[0].Extensions = entryChecksum(damaged[0])
 	damaged[0].Data = []byte("other")
 	if err := s.StoreLogs(damaged); err == nil || len(tripped.errs) > 0 {
 		t.Fatalf("a damaged entry alone fails its request: %v %v", err, tripped.errs)
@@ -602,7 +602,7 @@ func TestRefusalBehindACutStops(t *testing.T) {
 		t.Fatal(err)
 	}
 	damaged = entries(6, 6)
-	damaged[0].Extensions = sealOf(damaged[0])
+	damaged[0].Extensions = entryChecksum(damaged[0])
 	damaged[0].Data = []byte("other")
 	if err := s.StoreLogs(damaged); err == nil || len(tripped.errs) != 1 {
 		t.Errorf("when the whole log went, or something was written behind the cut, it does not: %v %v", err, tripped.errs)

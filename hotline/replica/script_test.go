@@ -75,7 +75,7 @@ func acceptStreams(ctx context.Context, wg *sync.WaitGroup, net *testNetwork, la
 				}
 				var kind [1]byte
 				if _, err := io.ReadFull(stream, kind[:]); err != nil || kind[0] != kindRaft || layer.passToTransport(stream, conn) != nil {
-					refuse(stream)
+					cancelStream(stream)
 				}
 			}
 		})

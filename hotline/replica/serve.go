@@ -49,13 +49,13 @@ func (m *Member) acceptLoop() {
 			continue
 		}
 		pause = acceptPause
-		inbound[from] = keepNewest(append(inbound[from], conn))
+		inbound[from] = closeOldestConns(append(inbound[from], conn))
 		m.wg.Go(func() { m.serveConn(conn, from) })
 	}
 }
 
-// keepNewest returns the open connections, and closes the oldest beyond maxInbound.
-func keepNewest(conns []*quic.Conn) []*quic.Conn {
+// closeOldestConns returns the open connections, and closes the oldest beyond maxInbound.
+func closeOldestConns(conns []*quic.Conn) []*quic.Conn {
 	alive := conns[:0]
 	for _, c := range conns {
 		if c.Context().Err() == nil {
@@ -88,7 +88,7 @@ func (m *Member) serveStream(s *quic.Stream, conn *quic.Conn, from string) {
 	var kind [1]byte
 	_ = s.SetReadDeadline(time.Now().Add(headerTimeout))
 	if _, err := io.ReadFull(s, kind[:]); err != nil {
-		refuse(s)
+		cancelStream(s)
 		return
 	}
 	_ = s.SetReadDeadline(time.Time{})
@@ -100,12 +100,12 @@ func (m *Member) serveStream(s *quic.Stream, conn *quic.Conn, from string) {
 	case kindRequest, kindLeader, kindStatus:
 		m.serveRequest(s, from, kind[0])
 	default:
-		refuse(s)
+		cancelStream(s)
 	}
 }
 
-// refuse ends both directions of a stream at once.
-func refuse(s *quic.Stream) {
+// cancelStream ends both directions of a stream at once.
+func cancelStream(s *quic.Stream) {
 	s.CancelRead(noReason)
 	s.CancelWrite(noReason)
 }
@@ -119,7 +119,7 @@ func (m *Member) serveRequest(s *quic.Stream, from string, kind byte) {
 	// After a complete request this has no effect; otherwise it frees the stream.
 	defer s.CancelRead(noReason)
 
-	answer, body := m.answer(ctx, s, from, kind)
+	answer, body := m.handleRequest(ctx, s, from, kind)
 	_ = s.SetWriteDeadline(time.Now().Add(transferTimeout))
 	if _, err := s.Write(append([]byte{answer}, body...)); err != nil {
 		s.CancelWrite(noReason)
@@ -128,18 +128,18 @@ func (m *Member) serveRequest(s *quic.Stream, from string, kind byte) {
 	_ = s.Close()
 }
 
-func (m *Member) answer(ctx context.Context, s *quic.Stream, from string, kind byte) (byte, []byte) {
+func (m *Member) handleRequest(ctx context.Context, s *quic.Stream, from string, kind byte) (byte, []byte) {
 	if kind == kindStatus {
 		return answerOK, m.status().append(nil)
 	}
-	if m.cfg.Serve == nil || m.stopped() {
+	if m.cfg.Serve == nil || m.isStopped() {
 		return answerStopped, nil
 	}
-	g := m.serveGates.of(from)
-	if err := g.enter(ctx); err != nil {
+	g := m.serveGates.forMember(from)
+	if err := g.acquireSlot(ctx); err != nil {
 		return answerBusy, nil
 	}
-	defer g.leave()
+	defer g.releaseSlot()
 	_ = s.SetReadDeadline(time.Now().Add(transferTimeout))
 	request, err := io.ReadAll(io.LimitReader(s, MaxRequest+1))
 	switch {
@@ -185,7 +185,7 @@ func parseProgress(b []byte) (progress, error) {
 }
 
 func (m *Member) status() progress {
-	p := progress{term: m.raft.CurrentTerm(), applied: m.applied()}
+	p := progress{term: m.raft.CurrentTerm(), applied: m.appliedIndex()}
 	if m.cfg.CaughtUp != nil {
 		if err := m.cfg.CaughtUp(); err != nil {
 			p.unfit = err.Error()

@@ -24,8 +24,8 @@ import (
 //	frame    = length (4 bytes, big-endian, at most maxFrame) || data || link
 //	link     = SHA-256(previous link || length || data)
 //
-// The first link is the hash of the metadata (see firstLink), which Raft stores without a check of
-// its own. The last frame has length 0.
+// The first link is the hash of the metadata (see hashSnapshotMeta), which Raft stores without a
+// check of its own. The last frame has length 0.
 const (
 	maxFrame       = 64 << 10
 	snapshotDomain = "hotline/replica/snapshot/1\x00"
@@ -37,10 +37,11 @@ const (
 
 var errSnapshot = errors.New("corrupt snapshot")
 
-type chain [sha256.Size]byte
+type hashChain [sha256.Size]byte
 
-// firstLink returns the hash of a snapshot's metadata: its last entry and the members of the group.
-func firstLink(index, term uint64, members raft.Configuration, membersIndex uint64) chain {
+// hashSnapshotMeta returns the hash of a snapshot's metadata: its last entry and the members of the
+// group.
+func hashSnapshotMeta(index, term uint64, members raft.Configuration, membersIndex uint64) hashChain {
 	b := []byte(snapshotDomain)
 	for _, n := range []uint64{index, term, membersIndex, uint64(len(members.Servers))} {
 		b = binary.BigEndian.AppendUint64(b, n)
@@ -55,7 +56,7 @@ func firstLink(index, term uint64, members raft.Configuration, membersIndex uint
 	return sha256.Sum256(b)
 }
 
-func (c *chain) add(length [4]byte, data []byte) {
+func (c *hashChain) add(length [4]byte, data []byte) {
 	h := sha256.New()
 	h.Write(c[:])
 	h.Write(length[:])
@@ -66,11 +67,11 @@ func (c *chain) add(length [4]byte, data []byte) {
 // frameWriter writes a snapshot's chain. The caller must call finish at the end.
 type frameWriter struct {
 	w    io.Writer
-	link chain
+	link hashChain
 	buf  []byte
 }
 
-func newFrameWriter(w io.Writer, first chain) (*frameWriter, error) {
+func newFrameWriter(w io.Writer, first hashChain) (*frameWriter, error) {
 	_, err := w.Write(first[:])
 	return &frameWriter{w: w, link: first, buf: make([]byte, 0, maxFrame)}, err
 }
@@ -116,7 +117,7 @@ func (f *frameWriter) finish() error {
 // frameReader returns the verified data of a chain, and io.EOF only after its last frame.
 type frameReader struct {
 	r    io.Reader
-	link chain
+	link hashChain
 	rest []byte
 	buf  []byte
 	err  error
@@ -125,7 +126,7 @@ type frameReader struct {
 func newFrameReader(r io.Reader) *frameReader {
 	f := &frameReader{r: r, buf: make([]byte, maxFrame)}
 	if _, err := io.ReadFull(r, f.link[:]); err != nil {
-		f.err = fmt.Errorf("%w: ends too early: %w", errSnapshot, noEOF(err))
+		f.err = fmt.Errorf("%w: ends too early: %w", errSnapshot, toUnexpectedEOF(err))
 	}
 	return f
 }
@@ -145,19 +146,19 @@ func (f *frameReader) Read(p []byte) (int, error) {
 func (f *frameReader) next() ([]byte, error) {
 	var length [4]byte
 	if _, err := io.ReadFull(f.r, length[:]); err != nil {
-		return nil, fmt.Errorf("%w: ends too early: %w", errSnapshot, noEOF(err))
+		return nil, fmt.Errorf("%w: ends too early: %w", errSnapshot, toUnexpectedEOF(err))
 	}
 	n := binary.BigEndian.Uint32(length[:])
 	if n > maxFrame {
 		return nil, fmt.Errorf("%w: frame of %d bytes", errSnapshot, n)
 	}
 	data := f.buf[:n]
-	var link chain
+	var link hashChain
 	if _, err := io.ReadFull(f.r, data); err != nil {
-		return nil, fmt.Errorf("%w: ends too early: %w", errSnapshot, noEOF(err))
+		return nil, fmt.Errorf("%w: ends too early: %w", errSnapshot, toUnexpectedEOF(err))
 	}
 	if _, err := io.ReadFull(f.r, link[:]); err != nil {
-		return nil, fmt.Errorf("%w: ends too early: %w", errSnapshot, noEOF(err))
+		return nil, fmt.Errorf("%w: ends too early: %w", errSnapshot, toUnexpectedEOF(err))
 	}
 	if f.link.add(length, data); f.link != link {
 		return nil, fmt.Errorf("%w: a frame does not match its hash", errSnapshot)
@@ -168,8 +169,8 @@ func (f *frameReader) next() ([]byte, error) {
 	return data, nil
 }
 
-// noEOF replaces io.EOF, so that a premature end is an error.
-func noEOF(err error) error {
+// toUnexpectedEOF replaces io.EOF, so that a premature end is an error.
+func toUnexpectedEOF(err error) error {
 	if errors.Is(err, io.EOF) {
 		return io.ErrUnexpectedEOF
 	}
@@ -296,9 +297,9 @@ func (s *snapshotStore) failDamaged(id string, why error) error {
 }
 
 // checkMetadata returns an error unless a snapshot's metadata, name and content belong together.
-func checkMetadata(id string, meta *raft.SnapshotMeta, first chain) error {
+func checkMetadata(id string, meta *raft.SnapshotMeta, first hashChain) error {
 	if meta.ID != id || meta.Version != raft.SnapshotVersionMax ||
-		first != firstLink(meta.Index, meta.Term, meta.Configuration, meta.ConfigurationIndex) {
+		first != hashSnapshotMeta(meta.Index, meta.Term, meta.Configuration, meta.ConfigurationIndex) {
 		return fmt.Errorf("%w: its metadata is not that of its state", errSnapshot)
 	}
 	return nil
@@ -308,11 +309,11 @@ func checkMetadata(id string, meta *raft.SnapshotMeta, first chain) error {
 // the file's checksum and the hash of the metadata.
 func (s *snapshotStore) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
 	meta, r, err := s.files.Open(id)
-	if errors.Is(err, fs.ErrNotExist) && s.superseded(id) {
+	if errors.Is(err, fs.ErrNotExist) && s.isSuperseded(id) {
 		// the snapshot was replaced between List and Open
 		return nil, nil, err
 	}
-	var first chain
+	var first hashChain
 	if err == nil {
 		if _, err = io.ReadFull(r, first[:]); err == nil {
 			err = checkMetadata(id, meta, first)
@@ -327,8 +328,8 @@ func (s *snapshotStore) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, erro
 	return meta, rawSnapshot{io.MultiReader(bytes.NewReader(first[:]), r), r}, nil
 }
 
-// superseded reports whether a snapshot was removed because newer ones exist.
-func (s *snapshotStore) superseded(id string) bool {
+// isSuperseded reports whether a snapshot was removed because newer ones exist.
+func (s *snapshotStore) isSuperseded(id string) bool {
 	newest, _, err := s.scanDir()
 	_, gone := os.Stat(filepath.Join(s.dir, id))
 	return err == nil && parseSnapshotName(id).less(newest) && errors.Is(gone, fs.ErrNotExist)
@@ -346,7 +347,7 @@ func (s *snapshotStore) Create(version raft.SnapshotVersion, index, term uint64,
 	if err != nil {
 		return nil, err
 	}
-	first := firstLink(index, term, configuration, configurationIndex)
+	first := hashSnapshotMeta(index, term, configuration, configurationIndex)
 	return &verifiedSink{SnapshotSink: sink, store: s, first: first, written: sha256.New()}, nil
 }
 
@@ -354,7 +355,7 @@ func (s *snapshotStore) Create(version raft.SnapshotVersion, index, term uint64,
 type verifiedSink struct {
 	raft.SnapshotSink
 	store   *snapshotStore
-	first   chain
+	first   hashChain
 	written hash.Hash
 	closed  atomic.Bool
 }
@@ -376,7 +377,7 @@ func (v *verifiedSink) Close() error {
 		return err
 	}
 	raw, err := v.store.verify(v.ID())
-	if errors.Is(err, fs.ErrNotExist) && v.store.superseded(v.ID()) {
+	if errors.Is(err, fs.ErrNotExist) && v.store.isSuperseded(v.ID()) {
 		return err // snapshots from the leader have replaced this one
 	}
 	if raw == nil || !bytes.Equal(raw, v.written.Sum(nil)) {

@@ -34,7 +34,7 @@ func TestFramesRoundTrip(t *testing.T) {
 			want[i] = byte(i * 31)
 		}
 		var stored bytes.Buffer
-		w, err := newFrameWriter(&stored, chain{1})
+		w, err := newFrameWriter(&stored, hashChain{1})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -61,7 +61,7 @@ func TestFramesNoticeDamage(t *testing.T) {
 	t.Parallel()
 	want := bytes.Repeat([]byte("state "), 3)
 	var stored bytes.Buffer
-	w, err := newFrameWriter(&stored, chain{1})
+	w, err := newFrameWriter(&stored, hashChain{1})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -190,14 +190,14 @@ func (c compacted) GetLog(index uint64, _ *raft.Log) error {
 	return errors.Join(c.DeleteRange(1, index), os.ErrClosed)
 }
 
-func newSealedLog(t *testing.T) (*sealedLog, *faultyLog, *trips) {
+func newSealedLog(t *testing.T) (*checksummedLog, *faultyLog, *trips) {
 	t.Helper()
 	cfg := &Config{Logger: slog.New(slog.DiscardHandler)}
 	disk, err := openDiskLog(t.TempDir(), cfg)
 	if err != nil {
 		t.Fatal(err)
 	}
-	tail, err := openTailMark(t.TempDir())
+	tail, err := openLastIndexFile(t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -205,7 +205,7 @@ func newSealedLog(t *testing.T) (*sealedLog, *faultyLog, *trips) {
 	var tr trips
 	faulty := newFaultyLog()
 	faulty.diskLog = disk
-	return &sealedLog{disk: faulty, tail: tail, brk: tr.breaker(), bound: time.Minute}, faulty, &tr
+	return &checksummedLog{disk: faulty, tail: tail, brk: tr.breaker(), bound: time.Minute}, faulty, &tr
 }
 
 func entries(low, high uint64) (logs []*raft.Log) {
@@ -237,7 +237,7 @@ func TestSealBindsEveryField(t *testing.T) {
 		for _, form := range [][]byte{nil, {bundleForm}} {
 			l := entries(1, 1)[0]
 			l.Extensions = form
-			l.Extensions = sealOf(l)
+			l.Extensions = entryChecksum(l)
 			if err := checkSeal(l); err != nil {
 				t.Fatal(err)
 			}
@@ -261,7 +261,7 @@ func TestLeaderChecksRefusedEntries(t *testing.T) {
 		log := raft.NewInmemStore()
 		list := entries(1, 2)
 		for i, l := range list {
-			l.Extensions = sealOf(l)
+			l.Extensions = entryChecksum(l)
 			if i+1 == damaged {
 				l.Term++
 			}

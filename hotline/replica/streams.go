@@ -58,7 +58,7 @@ type pooledConn struct {
 	err   error
 }
 
-func (l *pooledConn) dead() bool {
+func (l *pooledConn) isDead() bool {
 	select {
 	case <-l.ready:
 		return l.err != nil || l.conn.Context().Err() != nil
@@ -102,7 +102,7 @@ func (p *connPool) get(ctx context.Context, member, addr string) (*pooledConn, e
 		return nil, ErrStopped
 	}
 	l := p.peers[member]
-	if l == nil || l.dead() {
+	if l == nil || l.isDead() {
 		l = &pooledConn{ready: make(chan struct{})}
 		p.peers[member] = l
 		p.wg.Go(func() { p.dial(l, member, addr) })
@@ -200,13 +200,13 @@ func (s *streamConn) Write(p []byte) (int, error) {
 // Read returns io.EOF however the other side ended the stream, because Raft logs every other error.
 func (s *streamConn) Read(p []byte) (int, error) {
 	n, err := s.Stream.Read(p)
-	if err != nil && farEndGone(err) {
+	if err != nil && isRemoteClosed(err) {
 		err = io.EOF
 	}
 	return n, err
 }
 
-func farEndGone(err error) bool {
+func isRemoteClosed(err error) bool {
 	var stream *quic.StreamError
 	var app *quic.ApplicationError
 	var idle *quic.IdleTimeoutError

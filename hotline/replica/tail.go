@@ -10,13 +10,13 @@ import (
 	"path/filepath"
 )
 
-// tailMark records the log's last index in a separate file. raft-wal mistakes a corrupt last batch
-// for a torn write and silently drops it, and the member would then vote without entries that it
-// had acknowledged.
+// lastIndexFile records the log's last index in a separate file. raft-wal mistakes a corrupt last
+// batch for a torn write and silently drops it, and the member would then vote without entries that
+// it had acknowledged.
 //
 // The mark is written after each write to the log, without a sync, so on disk it is never ahead of
 // the log. It is synced before the log is deliberately truncated.
-type tailMark struct {
+type lastIndexFile struct {
 	f *os.File
 }
 
@@ -26,12 +26,12 @@ const (
 	tailSize   = 8 + sha256.Size
 )
 
-func openTailMark(dir string) (*tailMark, error) {
+func openLastIndexFile(dir string) (*lastIndexFile, error) {
 	f, err := os.OpenFile(filepath.Join(dir, tailFile), os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
 		return nil, err
 	}
-	return &tailMark{f: f}, nil
+	return &lastIndexFile{f: f}, nil
 }
 
 func encodeTail(last uint64) []byte {
@@ -41,19 +41,19 @@ func encodeTail(last uint64) []byte {
 }
 
 // set stores last as the index of the log's last entry.
-func (t *tailMark) set(last uint64) error {
+func (t *lastIndexFile) set(last uint64) error {
 	_, err := t.f.WriteAt(encodeTail(last), 0)
 	return err
 }
 
-// lower stores and syncs a lower last index, before the log is cut.
-func (t *tailMark) lower(last uint64) error {
+// lowerAndSync stores and syncs a lower last index, before the log is cut.
+func (t *lastIndexFile) lowerAndSync(last uint64) error {
 	return errors.Join(t.set(last), t.f.Sync())
 }
 
 // check returns an error for a log that ends before the mark. An absent mark is no error; a damaged
 // one is, since the same disk holds the log.
-func (t *tailMark) check(last uint64) error {
+func (t *lastIndexFile) check(last uint64) error {
 	b := make([]byte, tailSize)
 	n, err := t.f.ReadAt(b, 0)
 	switch {
@@ -72,4 +72,4 @@ func (t *tailMark) check(last uint64) error {
 	return nil
 }
 
-func (t *tailMark) close() error { return t.f.Close() }
+func (t *lastIndexFile) close() error { return t.f.Close() }

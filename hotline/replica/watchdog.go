@@ -26,10 +26,10 @@ func (b *breaker) abort(err error) {
 	runtime.Goexit()
 }
 
-// watch runs one disk write, and trips the breaker if it takes longer than bound; the write itself
-// cannot be interrupted. Without this, a leader with a stalled disk would lead forever, since its
-// heartbeats continue.
-func (b *breaker) watch(what string, bound time.Duration, write func() error) error {
+// runWithTimeout runs one disk write, and trips the breaker if it takes longer than bound; the
+// write itself cannot be interrupted. Without this, a leader with a stalled disk would lead
+// forever, since its heartbeats continue.
+func (b *breaker) runWithTimeout(what string, bound time.Duration, write func() error) error {
 	p := &watchdog{left: watchParts, part: bound / watchParts, over: func() {
 		b.trip(fmt.Errorf("%w: %s took longer than %v, check the disk of this node", errStalled, what, bound))
 	}}

@@ -50,14 +50,14 @@ func (s *Store) apply(commands []replica.Command) (results []any, effects []ledg
 		if r.Placed && r.Index >= r.First { // a duplicate statement is already indexed
 			if st, err := c.ParseStatement(); err == nil {
 				// the result is cached: Apply has already parsed the statement
-				placed = append(placed, rowsOf(st, r.Index)...)
+				placed = append(placed, rowsForStatement(st, r.Index)...)
 			}
 		}
 	}
 	if err := s.write(first, entries, placed); err != nil {
 		panic("ledger files: " + err.Error()) // tenders and receipts are read back from these files
 	}
-	s.wake()
+	s.notifyGrowth()
 	return results, effects
 }
 
@@ -90,7 +90,7 @@ func (s *Store) write(first uint64, entries [][]byte, placed []row) error {
 		return nil
 	}
 	if s.behind || s.Size() < first {
-		if err := s.beginFetch(); err != nil {
+		if err := s.beginHistoryFetch(); err != nil {
 			return err
 		}
 		for _, e := range entries {
@@ -108,7 +108,7 @@ func (s *Store) write(first uint64, entries [][]byte, placed []row) error {
 	if s.files.Root() != s.state.Root() {
 		return fmt.Errorf("files and state of size %d disagree on the root", s.Size())
 	}
-	if err := s.endFetch(); err != nil {
+	if err := s.endHistoryFetch(); err != nil {
 		return err
 	}
 	return s.index.add(first, uint64(len(entries)), placed)
@@ -152,17 +152,17 @@ func (s *Store) Restore(r io.Reader) error {
 	if err != nil {
 		return err
 	}
-	if err := s.replace(state); err != nil {
+	if err := s.replaceState(state); err != nil {
 		return err
 	}
 	s.restored() // the snapshot may hold documents that no command will publish again
 	return nil
 }
 
-func (s *Store) replace(state *ledger.State) error {
+func (s *Store) replaceState(state *ledger.State) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	defer s.wake()
+	defer s.notifyGrowth()
 	s.state, s.backlog, s.size = state, nil, 0
 	s.recents.clear()
 	s.judge.Store(nil)
@@ -174,7 +174,7 @@ func (s *Store) replace(state *ledger.State) error {
 	whole := s.Size() == state.Size() && (state.Size() == 0 || s.files.Root() == state.Root())
 	switch {
 	case whole:
-		return s.endFetch()
+		return s.endHistoryFetch()
 	case s.marked && s.Size() > s.checked.Load() && (!s.behind || s.Size() == state.Size()):
 		// The fetched entries are wrong, or the last process ended before their check.
 		if err := s.files.Truncate(s.checked.Load()); err != nil {
@@ -184,5 +184,5 @@ func (s *Store) replace(state *ledger.State) error {
 		return fmt.Errorf("ledger files of size %d do not have the root of the snapshot: restore this node from its group",
 			state.Size())
 	}
-	return s.beginFetch()
+	return s.beginHistoryFetch()
 }

@@ -18,10 +18,10 @@ func (s *Store) Missing() (from, to uint64, behind bool) {
 	return s.Size(), s.state.Size() - uint64(len(s.backlog)), s.behind
 }
 
-// beginFetch starts fetching history. Fetched entries can be checked against the root only at the
-// end, so the file "fetching" records how many entries were already verified. After a crash, the
-// next process truncates the rest. mu is held.
-func (s *Store) beginFetch() error {
+// beginHistoryFetch starts fetching history. Fetched entries can be checked against the root only
+// at the end, so the file "fetching" records how many entries were already verified. After a crash,
+// the next process truncates the rest. mu is held.
+func (s *Store) beginHistoryFetch() error {
 	if s.behind {
 		// a second snapshot arrived mid-fetch; the entries fetched so far are still unverified
 		return nil
@@ -34,8 +34,8 @@ func (s *Store) beginFetch() error {
 	return nil
 }
 
-// endFetch records that the files are complete and verified. mu is held.
-func (s *Store) endFetch() error {
+// endHistoryFetch records that the files are complete and verified. mu is held.
+func (s *Store) endHistoryFetch() error {
 	if !s.behind && !s.marked {
 		return nil
 	}
@@ -71,8 +71,8 @@ func (s *Store) Fill(from uint64, entries [][]byte) error {
 	if err := s.files.Sync(); err != nil {
 		return err
 	}
-	defer s.wake()
-	return s.endFetch()
+	defer s.notifyGrowth()
+	return s.endHistoryFetch()
 }
 
 // syncEntries is the most entries written between two syncs, which limits how many must be reread
@@ -83,7 +83,7 @@ const syncEntries = 8192
 // One goroutine calls it every second, concurrently with Apply. An error means that the disk is
 // failing, and the process must stop.
 func (s *Store) Flush() error {
-	due := s.index.unflushed() >= flushEntries
+	due := s.index.unflushedCount() >= flushEntries
 	// Sync the files first: any part of the index that is ahead of them is dropped at startup.
 	if size, last := s.Size(), s.synced.Load(); due || size >= last+syncEntries || size < last {
 		s.synced.Store(size)
@@ -96,7 +96,7 @@ func (s *Store) Flush() error {
 			return err
 		}
 	}
-	return s.index.maintain()
+	return s.index.repairAndCompact()
 }
 
 // Index indexes the entries that Apply has not: those from before startup, and fetched history. It
@@ -106,7 +106,7 @@ func (s *Store) Index() error { return s.IndexUntil(context.Background()) }
 // IndexUntil is Index, but returns nil early when ctx ends: a long log takes minutes.
 func (s *Store) IndexUntil(ctx context.Context) (err error) {
 	for more := true; more && err == nil && ctx.Err() == nil; {
-		if err = s.index.maintain(); err == nil {
+		if err = s.index.repairAndCompact(); err == nil {
 			more, err = s.indexBatch()
 		}
 	}
@@ -121,7 +121,7 @@ func (s *Store) indexBatch() (more bool, err error) {
 	if err != nil || len(list) == 0 {
 		return false, err
 	}
-	return true, s.index.add(first, uint64(len(list)), rowsIn(first, list))
+	return true, s.index.add(first, uint64(len(list)), rowsForEntries(first, list))
 }
 
 // committedSize returns the size of the files, and whether they are complete. An id that is not
@@ -164,14 +164,14 @@ func (s *Store) Newest(kinds []hotline.Kind, inCases bool, before uint64) (list 
 	if before = min(before, size); before == 0 {
 		return nil, 0, nil
 	}
-	list, rest, ok := s.index.newest(keys, before)
+	list, rest, ok := s.index.findNewest(keys, before)
 	if ok {
 		return list, rest, nil
 	}
 	// scan the log itself while the index is being built
 	rest = (before - 1) / readBatch * readBatch
 	entries, err := s.readEntries(rest, before)
-	for _, r := range slices.Backward(rowsIn(rest, entries)) {
+	for _, r := range slices.Backward(rowsForEntries(rest, entries)) {
 		if keys[r.key] {
 			list = append(list, r.at)
 		}

@@ -101,8 +101,8 @@ func (x *index) flushedSize() uint64 {
 	return x.segments[len(x.segments)-1].to
 }
 
-// unflushed returns the number of entries that are indexed only in memory.
-func (x *index) unflushed() uint64 {
+// unflushedCount returns the number of entries that are indexed only in memory.
+func (x *index) unflushedCount() uint64 {
 	x.mu.RLock()
 	defer x.mu.RUnlock()
 	return x.next - x.flushedSize()
@@ -124,8 +124,8 @@ func kindKey(k hotline.Kind, inCase bool) (key hotline.ID) {
 // leastID is the smallest key that sorts after the keys of all kinds.
 var leastID = hotline.ID{kindPrefix - 1: 1}
 
-// rowsOf returns the rows of a statement at an entry.
-func rowsOf(st *hotline.Statement, at uint64) []row {
+// rowsForStatement returns the rows of a statement at an entry.
+func rowsForStatement(st *hotline.Statement, at uint64) []row {
 	rows := []row{{st.ID, at}, {kindKey(st.Header.Kind, st.InCase() != nil), at}}
 	if in := st.Carried(); in != nil {
 		rows = append(rows, row{in.ID, at})
@@ -133,11 +133,11 @@ func rowsOf(st *hotline.Statement, at uint64) []row {
 	return rows
 }
 
-// rowsIn returns the rows of the statements in entries that begin at first.
-func rowsIn(first uint64, entries [][]byte) (rows []row) {
+// rowsForEntries returns the rows of the statements in entries that begin at first.
+func rowsForEntries(first uint64, entries [][]byte) (rows []row) {
 	for i, raw := range entries {
 		if _, st, err := hotline.StatementIn(raw); err == nil {
-			rows = append(rows, rowsOf(st, first+uint64(i))...)
+			rows = append(rows, rowsForStatement(st, first+uint64(i))...)
 		}
 	}
 	return rows
@@ -150,7 +150,7 @@ func (x *index) add(first, count uint64, rows []row) error {
 	if first <= x.next {
 		for _, r := range rows {
 			if r.at >= x.next {
-				x.remember(r)
+				x.addToMemory(r)
 			}
 		}
 		x.next = max(x.next, first+count)
@@ -163,8 +163,8 @@ func (x *index) add(first, count uint64, rows []row) error {
 	return nil
 }
 
-// remember adds a row to memory. mu is held.
-func (x *index) remember(r row) {
+// addToMemory adds a row to memory. mu is held.
+func (x *index) addToMemory(r row) {
 	x.fresh = append(x.fresh, r)
 	if _, known := x.first[r.key]; !known && bytes.Compare(r.key[:], leastID[:]) >= 0 {
 		x.first[r.key] = r.at
@@ -199,9 +199,9 @@ func (x *index) flush() error {
 	return nil
 }
 
-// maintain drops a damaged segment, and merges the newest segments until each is longer than all
-// newer ones together. This keeps their number logarithmic in the size of the log.
-func (x *index) maintain() error {
+// repairAndCompact drops a damaged segment, and merges the newest segments until each is longer
+// than all newer ones together. This keeps their number logarithmic in the size of the log.
+func (x *index) repairAndCompact() error {
 	x.merging.Lock()
 	defer x.merging.Unlock()
 	if err := x.repair(); err != nil {
@@ -214,8 +214,8 @@ func (x *index) maintain() error {
 	if i < 0 {
 		return nil
 	}
-	s, err := writeSegment(x.dir, list[i].from, to, merged(list[i:]))
-	if x.noteDamage(err) {
+	s, err := writeSegment(x.dir, list[i].from, to, mergeSegmentRows(list[i:]))
+	if x.markIfDamaged(err) {
 		return x.repair()
 	}
 	if err != nil {
@@ -227,8 +227,8 @@ func (x *index) maintain() error {
 	return removeSegments(list[i:])
 }
 
-// noteDamage reports whether err is about a damaged segment, and if so marks it for repair.
-func (x *index) noteDamage(err error) bool {
+// markIfDamaged reports whether err is about a damaged segment, and if so marks it for repair.
+func (x *index) markIfDamaged(err error) bool {
 	damage, is := errors.AsType[*damageError](err)
 	if is {
 		x.damage.Store(damage)
@@ -269,7 +269,7 @@ func (x *index) find(id hotline.ID) (at uint64, ok bool, searched uint64) {
 			at, ok = r.at, r.key == id
 			return false
 		})
-		if x.noteDamage(err) {
+		if x.markIfDamaged(err) {
 			return 0, false, s.from
 		}
 		if ok {
@@ -300,7 +300,7 @@ func (x *index) findPrefix(p []byte, limit int) (list []hotline.ID, searched uin
 			}
 			return more
 		})
-		if x.noteDamage(err) {
+		if x.markIfDamaged(err) {
 			searched = min(searched, s.from)
 		}
 	}
@@ -315,9 +315,9 @@ func (x *index) findPrefix(p []byte, limit int) (list []hotline.ID, searched uin
 // listBatch limits the entries in one result of newest.
 const listBatch = 128
 
-// newest returns the entries from rest up to before that have one of these keys, newest first. ok
-// is false if the index does not reach before yet, or is damaged there.
-func (x *index) newest(keys map[hotline.ID]bool, before uint64) (list []uint64, rest uint64, ok bool) {
+// findNewest returns the entries from rest up to before that have one of these keys, newest first.
+// ok is false if the index does not reach before yet, or is damaged there.
+func (x *index) findNewest(keys map[hotline.ID]bool, before uint64) (list []uint64, rest uint64, ok bool) {
 	x.mu.RLock()
 	defer x.mu.RUnlock()
 	if before > x.next {
@@ -340,7 +340,7 @@ func (x *index) newest(keys map[hotline.ID]bool, before uint64) (list []uint64, 
 				}
 				return r.key == key && len(list) < end
 			})
-			if x.noteDamage(err) {
+			if x.markIfDamaged(err) {
 				return nil, 0, false
 			}
 		}

@@ -68,7 +68,7 @@ func holds(t *testing.T, x *index, size uint64) {
 			}
 		}
 		for before := size; before > 0; {
-			list, rest, ok := x.newest(keys, before)
+			list, rest, ok := x.findNewest(keys, before)
 			if !ok || rest >= before {
 				t.Fatalf("no progress before entry %d", before)
 			}
@@ -89,7 +89,7 @@ func TestIndexHasNoGapsAndSurvivesAKill(t *testing.T) {
 	must(t, addRange(x, 0, 2), addRange(x, 4, 6)) // Apply went on while history was being fetched
 	holds(t, x, 2)
 	for size := uint64(100); size <= 700; size += 100 {
-		must(t, addRange(x, max(size, 101)-101, size), x.flush(), x.maintain())
+		must(t, addRange(x, max(size, 101)-101, size), x.flush(), x.repairAndCompact())
 	}
 	must(t, addRange(x, 700, 1000))
 	holds(t, x, 1000)
@@ -98,7 +98,7 @@ func TestIndexHasNoGapsAndSurvivesAKill(t *testing.T) {
 	}
 	// Simulate a kill during two merges: one has not removed its inputs, the other has not
 	// finished.
-	s, err := writeSegment(x.dir, 400, 700, merged(x.segments[1:]))
+	s, err := writeSegment(x.dir, 400, 700, mergeSegmentRows(x.segments[1:]))
 	must(t, err, s.file.Close(), os.WriteFile(filepath.Join(x.dir, "tmp-1"), []byte("half"), 0o600))
 	must(t, os.WriteFile(filepath.Join(dir, "index.db"), nil, 0o600))
 	x = opened(t, dir, 1000)
@@ -131,7 +131,7 @@ func TestDamagedIndexIsMadeAgain(t *testing.T) {
 				t.Fatalf("byte %d: entry %d is found at %d (%v) among %d", at, i, got, ok, searched)
 			}
 		}
-		must(t, addRange(x, 12, 16), x.flush(), x.maintain()) // a merge reads every row
+		must(t, addRange(x, 12, 16), x.flush(), x.repairAndCompact()) // a merge reads every row
 		holds(t, x, 8)
 		must(t, addRange(x, 8, 12), x.flush())
 	}

@@ -22,12 +22,12 @@ type Number struct {
 
 // OpenNumber reads a number from its file. A file that is absent or cannot be read counts as 0.
 func OpenNumber(path string) *Number {
-	n, _, _ := openNumber(path)
+	n, _, _ := openNumberFile(path)
 	return n
 }
 
-// openNumber also reports whether the file exists, and why it cannot be read.
-func openNumber(path string) (n *Number, exists bool, err error) {
+// openNumberFile also reports whether the file exists, and why it cannot be read.
+func openNumberFile(path string) (n *Number, exists bool, err error) {
 	n = &Number{path: path}
 	b, err := os.ReadFile(path)
 	if err != nil {

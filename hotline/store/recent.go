@@ -22,10 +22,10 @@ type Applied struct {
 
 // Recent returns the command that made entry i, or nil if it is no longer cached. The files hold
 // every entry.
-func (s *Store) Recent(i uint64) *Applied { return s.recents.at(i) }
+func (s *Store) Recent(i uint64) *Applied { return s.recents.commandAt(i) }
 
-// recents caches the most recently applied commands, contiguously and in log order.
-type recents struct {
+// recentCommands caches the most recently applied commands, contiguously and in log order.
+type recentCommands struct {
 	mu    sync.Mutex
 	list  []*Applied
 	bytes int
@@ -39,7 +39,7 @@ const (
 )
 
 // add appends a command. After a gap, the earlier commands are dropped.
-func (x *recents) add(a *Applied) {
+func (x *recentCommands) add(a *Applied) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	if n := len(x.list); n > 0 && x.list[n-1].End() != a.Result.First {
@@ -59,14 +59,14 @@ func (x *recents) add(a *Applied) {
 }
 
 // clear drops all commands, after the state was replaced.
-func (x *recents) clear() {
+func (x *recentCommands) clear() {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.list, x.bytes = nil, 0
 }
 
-// at returns the command that made an entry, or nil.
-func (x *recents) at(index uint64) *Applied {
+// commandAt returns the command that made an entry, or nil.
+func (x *recentCommands) commandAt(index uint64) *Applied {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	i := sort.Search(len(x.list), func(i int) bool { return x.list[i].End() > index })
@@ -121,10 +121,10 @@ type proposals struct {
 // Expect caches a verified command for Apply. Call it before proposing raw, and call done once the
 // proposal has finished or been abandoned.
 func (s *Store) Expect(raw []byte, c *ledger.Command) (done func()) {
-	return s.proposals.expect(raw, c)
+	return s.proposals.register(raw, c)
 }
 
-func (p *proposals) expect(raw []byte, c *ledger.Command) (done func()) {
+func (p *proposals) register(raw []byte, c *ledger.Command) (done func()) {
 	key := string(raw)
 	p.mu.Lock()
 	defer p.mu.Unlock()

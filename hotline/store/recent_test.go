@@ -11,7 +11,7 @@ import (
 // drops the earlier commands.
 func TestRecentsAreBoundedAndWithoutGaps(t *testing.T) {
 	t.Parallel()
-	var x recents
+	var x recentCommands
 	made := func(first uint64, sizes ...int) *Applied {
 		w := &Applied{Command: &ledger.Command{}, Result: &ledger.Result{First: first}}
 		for _, n := range sizes {
@@ -21,7 +21,7 @@ func TestRecentsAreBoundedAndWithoutGaps(t *testing.T) {
 	}
 	find := func(index uint64, want *Applied) {
 		t.Helper()
-		if got := x.at(index); got != want {
+		if got := x.commandAt(index); got != want {
 			t.Errorf("entry %d: found %v, want %v", index, got, want)
 		}
 	}
@@ -62,7 +62,7 @@ func TestProposalsAreKnownByTheirBytes(t *testing.T) {
 	t.Parallel()
 	var p proposals
 	c := &ledger.Command{}
-	done := p.expect([]byte("proposed"), c)
+	done := p.register([]byte("proposed"), c)
 	if p.take([]byte("another")) != nil {
 		t.Error("other bytes were taken for the proposed ones")
 	}
@@ -70,7 +70,7 @@ func TestProposalsAreKnownByTheirBytes(t *testing.T) {
 		t.Error("the proposal was not known once")
 	}
 	done()
-	p.expect([]byte("given up"), c)()
+	p.register([]byte("given up"), c)()
 	if p.take([]byte("given up")) != nil {
 		t.Error("a proposal is known whose proposer has gone")
 	}

@@ -82,8 +82,8 @@ func (s *segment) checksum(i int, b []byte) uint32 {
 	return crc32.Update(uint32(s.from*31+s.to)+uint32(i), castagnoli, b[:rowData])
 }
 
-// decode returns row i from b, the result of a read that returned err.
-func (s *segment) decode(i int, b []byte, err error) (row, error) {
+// decodeRow returns row i from b, the result of a read that returned err.
+func (s *segment) decodeRow(i int, b []byte, err error) (row, error) {
 	if err == nil && binary.BigEndian.Uint32(b[rowData:]) != s.checksum(i, b) {
 		err = fmt.Errorf("row %d has a wrong checksum", i)
 	}
@@ -93,23 +93,23 @@ func (s *segment) decode(i int, b []byte, err error) (row, error) {
 	return row{hotline.ID(b[:keySize]), binary.BigEndian.Uint64(b[keySize:])}, nil
 }
 
-func (s *segment) row(i int) (row, error) {
+func (s *segment) readRow(i int) (row, error) {
 	b := make([]byte, rowSize)
 	_, err := s.file.ReadAt(b, int64(i)*int64(rowSize))
-	return s.decode(i, b, err)
+	return s.decodeRow(i, b, err)
 }
 
 // walk calls visit for the rows from pivot upwards (step 1), or for those below pivot downwards
 // (step -1), until visit returns false.
 func (s *segment) walk(pivot row, step int, visit func(row) bool) (err error) {
 	i := sort.Search(s.rows, func(i int) bool {
-		r, failed := s.row(i)
+		r, failed := s.readRow(i)
 		err = cmp.Or(err, failed)
 		return err != nil || compareRows(r, pivot) >= 0
 	})
 	for i += min(step, 0); err == nil && 0 <= i && i < s.rows; i += step {
 		var r row
-		if r, err = s.row(i); err == nil && !visit(r) {
+		if r, err = s.readRow(i); err == nil && !visit(r) {
 			break
 		}
 	}
@@ -127,13 +127,13 @@ type cursor struct {
 
 func (c *cursor) advance() (err error) {
 	_, err = io.ReadFull(c.in, c.buf[:])
-	c.head, err = c.decode(c.read, c.buf[:], err)
+	c.head, err = c.decodeRow(c.read, c.buf[:], err)
 	c.read++
 	return err
 }
 
-// merged yields the rows of several segments in order, and stops after the first error.
-func merged(list []*segment) iter.Seq2[row, error] {
+// mergeSegmentRows yields the rows of several segments in order, and stops after the first error.
+func mergeSegmentRows(list []*segment) iter.Seq2[row, error] {
 	return func(yield func(row, error) bool) {
 		var open []*cursor
 		for _, s := range list {
@@ -176,7 +176,7 @@ func writeSegment(dir string, from, to uint64, rows iter.Seq2[row, error]) (*seg
 		return nil, err
 	}
 	s := &segment{from: from, to: to, file: f}
-	if err = errors.Join(s.fill(rows), f.Close()); err == nil {
+	if err = errors.Join(s.writeRows(rows), f.Close()); err == nil {
 		err = os.Rename(f.Name(), filepath.Join(dir, s.name()))
 	}
 	if err != nil {
@@ -188,7 +188,7 @@ func writeSegment(dir string, from, to uint64, rows iter.Seq2[row, error]) (*seg
 	return openSegment(dir, s.name())
 }
 
-func (s *segment) fill(rows iter.Seq2[row, error]) error {
+func (s *segment) writeRows(rows iter.Seq2[row, error]) error {
 	out := bufio.NewWriterSize(s.file, 1<<16)
 	b := make([]byte, rowSize)
 	for r, err := range rows {

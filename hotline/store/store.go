@@ -60,7 +60,7 @@ type Store struct {
 
 	// These fields need no lock.
 	synced    atomic.Uint64 // size of the files at the last sync
-	recents   recents
+	recents   recentCommands
 	proposals proposals
 	// verifier built from the state's documents; nil when outdated
 	judge atomic.Pointer[ledger.Judge]
@@ -75,7 +75,7 @@ func Open(dir string, log *slog.Logger, emit func([]ledger.Effect), restored fun
 	}
 	s := &Store{Files: files, files: files, emit: emit, restored: restored, before: files.Size(),
 		grown: make(chan struct{}), state: ledger.New()}
-	if s.checked, s.marked, err = openNumber(filepath.Join(dir, "fetching")); err != nil {
+	if s.checked, s.marked, err = openNumberFile(filepath.Join(dir, "fetching")); err != nil {
 		return nil, errors.Join(fmt.Errorf("mark of fetched history: %w", err), files.Close())
 	}
 	if s.index, err = openIndex(dir, s.before, log); err != nil {
@@ -178,8 +178,8 @@ func (s *Store) Await(ctx context.Context, size uint64) bool {
 	return false
 }
 
-// wake wakes the goroutines that wait on Grown. mu is held.
-func (s *Store) wake() {
+// notifyGrowth wakes the goroutines that wait on Grown. mu is held.
+func (s *Store) notifyGrowth() {
 	close(s.grown)
 	s.grown = make(chan struct{})
 }

@@ -55,7 +55,7 @@ func (d *Deck) dutyCard() Card {
 		"",
 		"NEVER answer for another officer, and never use a key that is not yours.",
 		"", "In our own house:")
-	return Card{Title: title, Lines: append(lines, d.numberLines(d.Self)...)}
+	return Card{Title: title, Lines: append(lines, d.phoneNumberLines(d.Self)...)}
 }
 
 func (d *Deck) outageCard(p hotline.Party) Card {
@@ -69,7 +69,7 @@ func (d *Deck) outageCard(p hotline.Party) Card {
 		"",
 		fmt.Sprintf("2. CALL %s, in this order, at these numbers only. If they call you: hang up", p),
 		"   and call back here. Never a number that the caller gives.")
-	lines = append(lines, d.numberLines(p)...)
+	lines = append(lines, d.phoneNumberLines(p)...)
 	lines = append(lines, d.officerLines(p)...)
 	lines = append(lines,
 		"",
@@ -87,7 +87,7 @@ func (d *Deck) outageCard(p hotline.Party) Card {
 		"     hotline show ID",
 		"",
 		"In our own house:")
-	return Card{Title: title, Lines: append(lines, d.numberLines(d.Self)...), about: p}
+	return Card{Title: title, Lines: append(lines, d.phoneNumberLines(d.Self)...), about: p}
 }
 
 // formatLimits formats a time limit for each precedence.
@@ -114,8 +114,8 @@ func formatDuration(ms int64) string {
 	return fmt.Sprintf("%d s", d/time.Second)
 }
 
-// numberLines returns the card lines with a party's telephone numbers, in file order.
-func (d *Deck) numberLines(p hotline.Party) []string {
+// phoneNumberLines returns the card lines with a party's telephone numbers, in file order.
+func (d *Deck) phoneNumberLines(p hotline.Party) []string {
 	var list []string
 	for _, c := range d.Contacts {
 		if c.Party != string(p) {
@@ -132,8 +132,8 @@ func (d *Deck) numberLines(p hotline.Party) []string {
 	return list
 }
 
-// isStale reports whether a number has gone untested for longer than the convention allows.
-func (d *Deck) isStale(c Contact) bool {
+// isNumberStale reports whether a number has gone untested for longer than the convention allows.
+func (d *Deck) isNumberStale(c Contact) bool {
 	term := d.terms().Contacts
 	return term != 0 && c.Tried.UnixMilli()+term <= int64(d.Now)
 }
@@ -142,7 +142,7 @@ func (d *Deck) staleMark(c Contact) string {
 	if c.Tried.IsZero() {
 		return "NEVER TRIED: try it today."
 	}
-	if d.isStale(c) {
+	if d.isNumberStale(c) {
 		return fmt.Sprintf("LAST TRIED %s: try it today.", c.Tried.Format(time.DateOnly))
 	}
 	return ""

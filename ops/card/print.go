@@ -87,7 +87,7 @@ func (d *Deck) WriteSheets(w io.Writer, cards []Card, b *codebook.Book) error {
 }
 
 func (d *Deck) printedDutyCard(b *codebook.Book) *printedCard {
-	t, say := d.terms(), translator(b)
+	t, say := d.terms(), newTranslator(b)
 	limits := func(duty hotline.Duty, by hotline.Durations) term {
 		row := term{Duty: b.Duty(duty)}
 		for _, ms := range by {
@@ -116,7 +116,7 @@ func (d *Deck) printedDutyCard(b *codebook.Book) *printedCard {
 }
 
 func (d *Deck) printedOutageCard(b *codebook.Book, p hotline.Party) *printedCard {
-	say, party := translator(b), string(p)
+	say, party := newTranslator(b), string(p)
 	var fields []string
 	for _, name := range []string{"nature", "category", "relation", "sectors", "networks", "state"} {
 		fields = append(fields, b.Label(name))
@@ -154,20 +154,20 @@ func (s *printedCard) Full() bool {
 	return n > 3
 }
 
-// translator returns a function that renders the codebook's "card" texts.
-func translator(b *codebook.Book) func(name string, slots ...string) string {
+// newTranslator returns a function that renders the codebook's "card" texts.
+func newTranslator(b *codebook.Book) func(name string, slots ...string) string {
 	return func(name string, slots ...string) string { return b.Text(codebook.Key("card."+name), slots...) }
 }
 
 func (d *Deck) printedAtLine(b *codebook.Book) string {
-	return translator(b)("printed", "date", formatDate(time.UnixMilli(int64(d.Now))), "party", string(d.Self),
+	return newTranslator(b)("printed", "date", formatDate(time.UnixMilli(int64(d.Now))), "party", string(d.Self),
 		"directory", strconv.FormatUint(d.Docs.Directory(d.Self).Number, 10), "version",
 		strconv.FormatUint(d.convention().Version, 10))
 }
 
 // contactsOf returns the numbers of a party in the order of the file.
 func (d *Deck) contactsOf(b *codebook.Book, p hotline.Party) partyContacts {
-	say := translator(b)
+	say := newTranslator(b)
 	list := partyContacts{Title: say("call", "party", string(p))}
 	for _, c := range d.Contacts {
 		if c.Party != string(p) {
@@ -180,7 +180,7 @@ func (d *Deck) contactsOf(b *codebook.Book, p hotline.Party) partyContacts {
 		switch {
 		case c.Tried.IsZero():
 			n.Mark = say("untried")
-		case d.isStale(c):
+		case d.isNumberStale(c):
 			n.Mark = say("tried", "date", formatDate(c.Tried))
 		}
 		list.Contacts = append(list.Contacts, n)

@@ -41,7 +41,7 @@ const maxKnown = 256 * MaxDocumentFiles
 // An attacker who can write the cache can add documents. Store it next to the settings that hold
 // the pin, which need the same protection.
 func LoadKnown(dir string, pin hotline.ID, known string) (*Documents, error) {
-	if d := loadCached(dir, pin, known); d != nil {
+	if d := loadCachedDocuments(dir, pin, known); d != nil {
 		return d, nil
 	}
 	d, err := OpenDocuments(dir, pin)
@@ -66,8 +66,9 @@ func LoadKnown(dir string, pin hotline.ID, known string) (*Documents, error) {
 	return d, nil
 }
 
-// loadCached returns the documents in dir if they match the cache exactly, and nil otherwise.
-func loadCached(dir string, pin hotline.ID, known string) *Documents {
+// loadCachedDocuments returns the documents in dir if they match the cache exactly, and nil
+// otherwise.
+func loadCachedDocuments(dir string, pin hotline.ID, known string) *Documents {
 	text, err := ReadFile(known, maxKnown)
 	if err != nil {
 		return nil
@@ -156,9 +157,9 @@ func (u *lazyDirectories) directoriesOf(p hotline.Party,
 	return list
 }
 
-// verifyCached fully verifies documents that were loaded from the cache, because a new document
-// must be checked against all others.
-func (d *Documents) verifyCached() error {
+// verifyCachedDocuments fully verifies documents that were loaded from the cache, because a new
+// document must be checked against all others.
+func (d *Documents) verifyCachedDocuments() error {
 	if d.unread == nil {
 		return nil
 	}

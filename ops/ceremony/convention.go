@@ -175,7 +175,7 @@ func SignConvention(d *ConventionDraft, key keys.Signer) error {
 	if len(d.Signers[i].Signature) > 0 {
 		return hotline.Refuse(hotline.CodeSameOfficer, "this key of %s has signed already", d.Signers[i].Party)
 	}
-	m, err := d.signAlone(key)
+	m, err := d.signWithOneKey(key)
 	if err != nil {
 		return err
 	}
@@ -190,10 +190,10 @@ type protectedHeader struct {
 	Header hotline.Header `cbor:"-70001,keyasint"`
 }
 
-// signAlone returns the content with the signature of one key. A COSE signature covers header,
+// signWithOneKey returns the content with the signature of one key. A COSE signature covers header,
 // content and its own algorithm, but no other signature (RFC 9052 §4.4), so each party can sign
 // alone.
-func (d *ConventionDraft) signAlone(key keys.Signer) (*seal.Message, error) {
+func (d *ConventionDraft) signWithOneKey(key keys.Signer) (*seal.Message, error) {
 	h, err := d.header()
 	if err != nil {
 		return nil, err
@@ -222,7 +222,7 @@ func (d *ConventionDraft) Check() error {
 		if len(s.Signature) == 0 {
 			continue
 		}
-		if _, err := d.signAlone(storedSigner{s}); err != nil {
+		if _, err := d.signWithOneKey(storedSigner{s}); err != nil {
 			return err
 		}
 	}
@@ -262,7 +262,7 @@ func (d *ConventionDraft) Finish(before *hotline.SignedConvention) (*hotline.Sig
 // are the root keys in this version. strangers counts the other signatures; in a valid document
 // they come from root keys of the version before.
 func InspectConvention(raw []byte) (d *ConventionDraft, strangers int, err error) {
-	st, c, err := inspect[*hotline.Convention](raw, "convention")
+	st, c, err := decodeUnverified[*hotline.Convention](raw, "convention")
 	if err != nil {
 		return nil, 0, err
 	}
@@ -370,7 +370,7 @@ func (d *ConventionDraft) encode(head string) ([]byte, error) {
 		Version: c.Version, Name: c.Name, Issued: toStdTime(d.Issued), ValidFrom: toStdTime(c.ValidFrom),
 		Overlap: millis(c.Overlap), Suite: c.Suite,
 		Amend: fmt.Sprintf("%d/%d", c.Amend.Num, c.Amend.Den), Witnesses: &c.Witnesses,
-		Depositary: string(c.Depositary), Questions: notNil(c.Questions), Always: notNil(c.Always),
+		Depositary: string(c.Depositary), Questions: emptyIfNil(c.Questions), Always: emptyIfNil(c.Always),
 		Terms: termsTextOf(c.Terms),
 	}
 	if !d.ID.IsZero() {
@@ -383,7 +383,7 @@ func (d *ConventionDraft) encode(head string) ([]byte, error) {
 		}
 		t.Parties = append(t.Parties, memberText{Party: string(m.Party), Observer: m.Observer,
 			Secretariat: m.Secretariat, Technical: m.Technical, Adviser: m.Adviser, Acceded: m.Acceded,
-			Reservations: notNil(m.Reservations),
+			Reservations: emptyIfNil(m.Reservations),
 			Fingerprint:  oneLine(m.Root.Fingerprint()), Root: string(root)})
 	}
 	for _, s := range d.Signers {
@@ -407,7 +407,7 @@ func encodeText(head string, v any) ([]byte, error) {
 	return text.Bytes(), nil
 }
 
-func notNil(list []string) []string {
+func emptyIfNil(list []string) []string {
 	if list == nil {
 		return []string{}
 	}
@@ -418,7 +418,7 @@ func notNil(list []string) []string {
 // unknown key is refused, and so is a fingerprint that does not fit its key. Check verifies the
 // signatures.
 func ParseConventionDraft(text []byte) (*ConventionDraft, error) {
-	t := conventionText{Overlap: missing, Terms: unsetTerms()}
+	t := conventionText{Overlap: missing, Terms: blankTermsText()}
 	if _, err := strict.Read(text, MaxDraft, &t); err != nil {
 		return nil, hotline.Refuse(hotline.CodeDocument, "draft of a convention: %v", err)
 	}
@@ -435,14 +435,14 @@ func ParseConventionDraft(text []byte) (*ConventionDraft, error) {
 	}
 	c := hotline.Convention{Version: t.Version, Name: t.Name, ValidFrom: fromStdTime(t.ValidFrom),
 		Overlap: int64(t.Overlap), Suite: t.Suite,
-		Questions: orNil(t.Questions), Always: orNil(t.Always), Witnesses: *t.Witnesses,
+		Questions: nilIfEmpty(t.Questions), Always: nilIfEmpty(t.Always), Witnesses: *t.Witnesses,
 		Depositary: hotline.Party(strict.Party(t.Depositary))}
 	d := &ConventionDraft{Issued: fromStdTime(t.Issued)}
 	var err error
 	if c.Amend.Num, c.Amend.Den, err = ParseFraction(t.Amend); err != nil {
 		return nil, err
 	}
-	if c.Terms, err = t.Terms.terms(); err != nil {
+	if c.Terms, err = t.Terms.toTerms(); err != nil {
 		return nil, err
 	}
 	if d.ID, err = ParseID(t.Convention); err != nil {
@@ -481,7 +481,7 @@ func (t *conventionText) members() (list []hotline.Member, err error) {
 		list = append(list, hotline.Member{Party: hotline.Party(strict.Party(m.Party)), Root: root,
 			Observer:    m.Observer,
 			Secretariat: m.Secretariat, Technical: m.Technical, Adviser: m.Adviser, Acceded: m.Acceded,
-			Reservations: orNil(m.Reservations)})
+			Reservations: nilIfEmpty(m.Reservations)})
 	}
 	return list, nil
 }
@@ -500,7 +500,7 @@ func (t *conventionText) signers() (list []ConventionSigner, err error) {
 	return list, nil
 }
 
-func orNil(list []string) []string {
+func nilIfEmpty(list []string) []string {
 	if len(list) == 0 {
 		return nil
 	}

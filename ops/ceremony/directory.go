@@ -195,8 +195,8 @@ func (p proofs) appendTo(d *hotline.Directory) {
 	}
 }
 
-// proofsOf returns the proofs of possession in d.
-func proofsOf(d *hotline.Directory) proofs {
+// possessionProofs returns the proofs of possession in d.
+func possessionProofs(d *hotline.Directory) proofs {
 	p := proofs{}
 	for i, k := range d.ListedKeys() {
 		if i < len(d.Possession) {
@@ -209,7 +209,7 @@ func proofsOf(d *hotline.Directory) proofs {
 // ListedIn returns the public key of the named node or officer in d, with everything that its
 // public file holds, or nil.
 func ListedIn(d *hotline.Directory, name string) *PublicKey {
-	proved := proofsOf(d)
+	proved := possessionProofs(d)
 	if n := d.Node(name); n != nil {
 		return &PublicKey{Purpose: keys.PurposeTLS, Name: n.Name, Address: n.Addr, Signing: n.Key,
 			Possession: proved[n.Key]}
@@ -220,8 +220,8 @@ func ListedIn(d *hotline.Directory, name string) *PublicKey {
 	return nil
 }
 
-// linesOf returns the lines of a key with its proof in a draft.
-func (p proofs) linesOf(k PublicKey) (keyLines, error) {
+// draftLinesForKey returns the lines of a key with its proof in a draft.
+func (p proofs) draftLinesForKey(k PublicKey) (keyLines, error) {
 	text, err := k.hexKey()
 	return keyLines{Fingerprint: k.Fingerprint(), Key: text, Possession: hex.EncodeToString(p[k.Signing])}, err
 }
@@ -392,7 +392,7 @@ const directoryHead = `# Draft of a directory. The keeper of the root key reads 
 // EncodeDirectory returns a draft as TOML, with every key and its proof of possession. The same
 // directory always gives the same text.
 func EncodeDirectory(d *hotline.Directory) ([]byte, error) {
-	return encodeDirectory(directoryHead, d, proofsOf(d))
+	return encodeDirectory(directoryHead, d, possessionProofs(d))
 }
 
 // DirectoryContent returns the text of EncodeDirectory for readers: without the instructions at its
@@ -401,12 +401,12 @@ func DirectoryContent(d *hotline.Directory) ([]byte, error) { return encodeDirec
 
 // InspectDirectory returns a signed directory without verification, for people to read.
 func InspectDirectory(raw []byte) (*hotline.Directory, error) {
-	_, d, err := inspect[*hotline.Directory](raw, "directory")
+	_, d, err := decodeUnverified[*hotline.Directory](raw, "directory")
 	return d, err
 }
 
-// inspect returns a signed document and its body without verification.
-func inspect[B hotline.Body](raw []byte, kind string) (st *hotline.Statement, b B, err error) {
+// decodeUnverified returns a signed document and its body without verification.
+func decodeUnverified[B hotline.Body](raw []byte, kind string) (st *hotline.Statement, b B, err error) {
 	if st, err = hotline.Parse(raw); err != nil {
 		return nil, b, err
 	}
@@ -433,21 +433,21 @@ func encodeDirectory(head string, d *hotline.Directory, proved proofs) ([]byte, 
 		t.Closed = fmt.Sprintf("%d:%s", c.Size, c.Root)
 	}
 	for _, k := range groupKeys(d) {
-		lines, err := proved.linesOf(k)
+		lines, err := proved.draftLinesForKey(k)
 		if err != nil {
 			return nil, err
 		}
 		t.Group = append(t.Group, keyText{k.Purpose, lines})
 	}
 	for _, n := range d.Nodes {
-		lines, err := proved.linesOf(PublicKey{Name: n.Name, Signing: n.Key})
+		lines, err := proved.draftLinesForKey(PublicKey{Name: n.Name, Signing: n.Key})
 		if err != nil {
 			return nil, err
 		}
 		t.Nodes = append(t.Nodes, nodeText{n.Name, n.Addr, lines})
 	}
 	for _, o := range d.Officers {
-		lines, err := proved.linesOf(PublicKey{Name: o.Name, Signing: o.Key})
+		lines, err := proved.draftLinesForKey(PublicKey{Name: o.Name, Signing: o.Key})
 		if err != nil {
 			return nil, err
 		}
@@ -510,7 +510,7 @@ func ParseDirectoryDraft(text []byte) (*hotline.Directory, error) {
 		d.Nodes = append(d.Nodes, hotline.Node{Name: n.Name, Addr: n.Address, Key: key})
 	}
 	for _, o := range t.Officers {
-		officer, err := o.officer(proved)
+		officer, err := o.toOfficer(proved)
 		if err != nil {
 			return nil, err
 		}
@@ -556,7 +556,7 @@ func (t *directoryText) parseGroupKeys(d *hotline.Directory, proved proofs) erro
 	return nil
 }
 
-func (o *officerText) officer(proved proofs) (hotline.Officer, error) {
+func (o *officerText) toOfficer(proved proofs) (hotline.Officer, error) {
 	officer := hotline.Officer{Name: o.Name, Seat: o.Seat, From: fromStdTime(o.From), Until: fromStdTime(o.Until)}
 	if o.Revoked != nil {
 		officer.Revoked = fromStdTime(*o.Revoked)

@@ -188,7 +188,7 @@ func (d *Documents) Add(raw []byte) error {
 }
 
 func (d *Documents) add(st *hotline.Statement) error {
-	if err := d.verifyCached(); err != nil {
+	if err := d.verifyCachedDocuments(); err != nil {
 		return err
 	}
 	if st.Header.Kind == hotline.KindConvention {
@@ -217,7 +217,7 @@ func (d *Documents) addConvention(st *hotline.Statement) error {
 	for _, m := range c.Parties {
 		uses[m.Root.ID()] = hotline.KeyUse{Party: m.Party, Place: "root key"}
 	}
-	if err := d.claimKeys(uses); err != nil {
+	if err := d.checkKeyUniqueness(uses); err != nil {
 		return err
 	}
 	d.Conventions = append(d.Conventions, c)
@@ -262,7 +262,7 @@ func (d *Documents) addDirectory(next *hotline.SignedDirectory, version uint64) 
 	for id, places := range next.Uses() {
 		uses[id] = places[0]
 	}
-	if err := d.claimKeys(uses); err != nil {
+	if err := d.checkKeyUniqueness(uses); err != nil {
 		return err
 	}
 	if d.Directories == nil {
@@ -274,7 +274,7 @@ func (d *Documents) addDirectory(next *hotline.SignedDirectory, version uint64) 
 
 // With returns a copy of d with one more document, as Add takes it.
 func (d *Documents) With(raw []byte) (*Documents, error) {
-	if err := d.verifyCached(); err != nil {
+	if err := d.verifyCachedDocuments(); err != nil {
 		return nil, err
 	}
 	next := d.clone()
@@ -374,9 +374,9 @@ func verifyAll(found []documentFile, pin hotline.ID) *Documents {
 	return d
 }
 
-// claimKeys enforces SPEC §5.3 rule 3 across all documents: a key has one owner and one use, for
-// ever.
-func (d *Documents) claimKeys(uses map[keys.ID]hotline.KeyUse) error {
+// checkKeyUniqueness enforces SPEC §5.3 rule 3 across all documents: a key has one owner and one
+// use, for ever.
+func (d *Documents) checkKeyUniqueness(uses map[keys.ID]hotline.KeyUse) error {
 	var clashes []string
 	for id, use := range uses {
 		if other, ok := d.keyof[id]; ok && other != use {

@@ -50,12 +50,12 @@ type keyFile struct {
 // OpenKeyring lists the keys in dir. An unreadable file is reported only when a lookup fails.
 func OpenKeyring(dir string, passphrase []byte) *Keyring {
 	r := &Keyring{dir: dir, passphrase: bytes.Clone(passphrase), destroyed: map[keys.ID]bool{}}
-	r.scan()
+	r.scanForNewKeys()
 	return r
 }
 
-// read returns the group's key files that are on the disk now.
-func (r *Keyring) read() (files []*keyFile, err error) {
+// readKeyFiles returns the group's key files that are on the disk now.
+func (r *Keyring) readKeyFiles() (files []*keyFile, err error) {
 	paths, err := keyPaths(r.dir, 1)
 	if len(paths) > maxKeyFiles {
 		paths, err = paths[:maxKeyFiles], fmt.Errorf("%s holds more than %d key files", r.dir, maxKeyFiles)
@@ -111,13 +111,13 @@ func (r *Keyring) readFile(path string) (*keyFile, error) {
 	return f, nil
 }
 
-// scan looks for new key files. It never drops a key, so a running node keeps one whose file was
-// replaced.
-func (r *Keyring) scan() {
+// scanForNewKeys looks for new key files. It never drops a key, so a running node keeps one whose
+// file was replaced.
+func (r *Keyring) scanForNewKeys() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	var found []*keyFile
-	found, r.fault = r.read()
+	found, r.fault = r.readKeyFiles()
 	for _, f := range found {
 		known := func(k *keyFile) bool { return bytes.Equal(k.data, f.data) }
 		if len(r.files) < maxKeyFiles && !slices.ContainsFunc(r.files, known) {
@@ -138,11 +138,11 @@ func (r *Keyring) cachedFiles(purpose string, id keys.ID) (files []*keyFile) {
 	return files
 }
 
-func (r *Keyring) file(purpose string, id keys.ID) (*keyFile, error) {
+func (r *Keyring) findKeyFile(purpose string, id keys.ID) (*keyFile, error) {
 	var cause error
 	for again := range 2 {
 		if again > 0 {
-			r.scan()
+			r.scanForNewKeys()
 		}
 		for _, f := range r.cachedFiles(purpose, id) {
 			if _, cause = f.open(); cause == nil {
@@ -164,7 +164,7 @@ func (r *Keyring) file(purpose string, id keys.ID) (*keyFile, error) {
 
 // Key decrypts the key with this purpose and ID.
 func (r *Keyring) Key(purpose string, id keys.ID) (keys.Key, error) {
-	f, err := r.file(purpose, id)
+	f, err := r.findKeyFile(purpose, id)
 	if err != nil {
 		return keys.Key{}, err
 	}
@@ -174,7 +174,7 @@ func (r *Keyring) Key(purpose string, id keys.ID) (keys.Key, error) {
 // IDs returns the keys of a purpose. With fresh, it looks for new files first.
 func (r *Keyring) IDs(purpose string, fresh bool) (ids []keys.ID) {
 	if fresh {
-		r.scan()
+		r.scanForNewKeys()
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -204,7 +204,7 @@ func (r *Keyring) OpenSealed(st *hotline.Statement) (blind [32]byte, body []byte
 	failure := hotline.Refuse(hotline.CodeUnreadable, "%v", seal.ErrNotAddressee)
 	for again := range 2 {
 		if again > 0 {
-			r.scan()
+			r.scanForNewKeys()
 		}
 		for _, reader := range readers {
 			key, err := r.sealingKey(reader.Key)
@@ -282,7 +282,7 @@ func (r *Keyring) add(from *Keyring, purpose string, id keys.ID) (string, error)
 			return "", nil
 		}
 	}
-	f, err := from.file(purpose, id)
+	f, err := from.findKeyFile(purpose, id)
 	if err != nil {
 		return "", err
 	}
@@ -303,7 +303,7 @@ func (r *Keyring) Destroy(id keys.ID) error {
 	defer r.mu.Unlock()
 	r.destroyed[id] = true
 	isKey := func(f *keyFile) bool { return f.id == id && f.purpose == keys.PurposeSealing }
-	files, _ := r.read() // reread: a known path may hold another key by now
+	files, _ := r.readKeyFiles() // reread: a known path may hold another key by now
 	for _, f := range files {
 		if !isKey(f) {
 			continue

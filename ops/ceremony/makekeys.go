@@ -50,7 +50,7 @@ func InitParty(dir string, party hotline.Party, rootPass, groupPass []byte,
 	if err := checkParty(string(party)); err != nil {
 		return nil, nil, err
 	}
-	root, private, err := generateSigning(PublicKey{Purpose: keys.PurposeRoot, Name: string(party)}, keys.Ed25519)
+	root, private, err := generateSigningKey(PublicKey{Purpose: keys.PurposeRoot, Name: string(party)}, keys.Ed25519)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -73,7 +73,7 @@ func NewGroup(dir string, party hotline.Party, passphrase []byte, cost keys.Cost
 func initGroup(dir string, party hotline.Party, files []newFile, passphrase []byte,
 	cost keys.Cost) (group []*PublicKey, err error) {
 	for _, purpose := range GroupPurposes {
-		public, private, err := generate(purpose, string(party))
+		public, private, err := generateKey(purpose, string(party))
 		if err != nil {
 			return nil, err
 		}
@@ -86,7 +86,7 @@ func initGroup(dir string, party hotline.Party, files []newFile, passphrase []by
 	return group, writeAllOrNone(files)
 }
 
-func generate(purpose, name string) (*PublicKey, secret, error) {
+func generateKey(purpose, name string) (*PublicKey, secret, error) {
 	public := &PublicKey{Purpose: purpose, Name: name}
 	if purpose == keys.PurposeSealing {
 		k, err := keys.GenerateSealing()
@@ -100,19 +100,19 @@ func generate(purpose, name string) (*PublicKey, secret, error) {
 	if purpose == keys.PurposeWitnessPQ {
 		alg = keys.MLDSA44
 	}
-	return generateSigning(*public, alg)
+	return generateSigningKey(*public, alg)
 }
 
-// generateSigning generates a signing key for the given name and purpose, with a proof of
+// generateSigningKey generates a signing key for the given name and purpose, with a proof of
 // possession if directories require one.
-func generateSigning(public PublicKey, alg keys.Algorithm) (*PublicKey, *keys.Private, error) {
+func generateSigningKey(public PublicKey, alg keys.Algorithm) (*PublicKey, *keys.Private, error) {
 	private, err := keys.Generate(alg)
 	if err != nil {
 		return nil, nil, err
 	}
 	public.Signing = private.Public()
 	if public.needsProof() {
-		public.Possession, err = hotline.ProvePossession(partyOf(public.Name), private)
+		public.Possession, err = hotline.ProvePossession(partyOfRoleName(public.Name), private)
 	}
 	return &public, private, err
 }
@@ -126,7 +126,7 @@ func NewOfficer(dir, name string, alg keys.Algorithm, passphrase []byte, cost ke
 	if alg != keys.Ed25519 && alg != keys.ES256 {
 		return nil, hotline.Refuse(hotline.CodeDocument, "an officer's key is Ed25519 or ES256, not %s", alg)
 	}
-	public, private, err := generateSigning(PublicKey{Purpose: keys.PurposeOfficer, Name: name}, alg)
+	public, private, err := generateSigningKey(PublicKey{Purpose: keys.PurposeOfficer, Name: name}, alg)
 	if err != nil {
 		return nil, err
 	}
@@ -148,7 +148,7 @@ func NewNode(dir, name, addr, group string, passphrase []byte, cost keys.Cost) (
 	if err := checkAddress(addr); err != nil {
 		return nil, err
 	}
-	public, private, err := generateSigning(PublicKey{Purpose: keys.PurposeTLS, Name: name, Address: addr},
+	public, private, err := generateSigningKey(PublicKey{Purpose: keys.PurposeTLS, Name: name, Address: addr},
 		keys.Ed25519)
 	if err != nil {
 		return nil, err
@@ -164,7 +164,7 @@ func NewNode(dir, name, addr, group string, passphrase []byte, cost keys.Cost) (
 	files := []newFile{{filepath.Join(dir, TLSKeyFile), locked, 0o600},
 		{filepath.Join(dir, name+PublicExt), text, 0o644}}
 	for _, purpose := range GroupPurposes {
-		file, err := groupFile(group, purpose, partyOf(name), passphrase)
+		file, err := encodeGroupFile(group, purpose, partyOfRoleName(name), passphrase)
 		if err != nil {
 			return nil, err
 		}
@@ -173,9 +173,9 @@ func NewNode(dir, name, addr, group string, passphrase []byte, cost keys.Cost) (
 	return public, writeAllOrNone(files)
 }
 
-// groupFile returns the bytes of a group key file. It decrypts them first, so that a wrong
+// encodeGroupFile returns the bytes of a group key file. It decrypts them first, so that a wrong
 // passphrase is noticed now and not when the node starts.
-func groupFile(group, purpose string, party hotline.Party, passphrase []byte) ([]byte, error) {
+func encodeGroupFile(group, purpose string, party hotline.Party, passphrase []byte) ([]byte, error) {
 	path := filepath.Join(group, purpose+KeyExt)
 	file, err := ReadFile(path, keys.MaxFile)
 	if err != nil {

@@ -156,14 +156,14 @@ func (k *PublicKey) readPossession(text string) (err error) {
 	}
 	if text == "" {
 		return fmt.Errorf("there is no proof that %s holds the key: take the public file that was made with it",
-			partyOf(k.Name))
+			partyOfRoleName(k.Name))
 	}
 	if k.Possession, err = parseProof(text); err != nil {
 		return err
 	}
-	if !hotline.VerifyPossession(partyOf(k.Name), k.Signing, k.Possession) {
+	if !hotline.VerifyPossession(partyOfRoleName(k.Name), k.Signing, k.Possession) {
 		return fmt.Errorf("the key does not prove that %s holds it: take the public file that was made with it, for %s",
-			partyOf(k.Name), partyOf(k.Name))
+			partyOfRoleName(k.Name), partyOfRoleName(k.Name))
 	}
 	return nil
 }
@@ -223,8 +223,8 @@ func checkAddress(addr string) error {
 	return nil
 }
 
-// partyOf returns the party's code in a role name, the part before the hyphen.
-func partyOf(name string) hotline.Party {
+// partyOfRoleName returns the party's code in a role name, the part before the hyphen.
+func partyOfRoleName(name string) hotline.Party {
 	party, _, _ := strings.Cut(name, "-")
 	return hotline.Party(party)
 }

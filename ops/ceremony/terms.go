@@ -81,7 +81,7 @@ type termsText struct {
 func termsTextOf(t hotline.Terms) termsText {
 	text := termsText{Profile: t.Profile, OneOfficer: &t.OneOfficer, Automatic: &t.Automatic,
 		Threshold: &t.Threshold, LineAlarm: &t.LineAlarm}
-	for _, c := range pairTimeLimits(&text, &t) {
+	for _, c := range linkTimeLimitFields(&text, &t) {
 		for i, d := range c.lanes {
 			*c.text[i] = millis(*d)
 		}
@@ -89,9 +89,9 @@ func termsTextOf(t hotline.Terms) termsText {
 	return text
 }
 
-// unsetTerms returns the terms before a text is read, with every duration missing.
-func unsetTerms() (text termsText) {
-	for _, c := range pairTimeLimits(&text, new(hotline.Terms)) {
+// blankTermsText returns the terms before a text is read, with every duration missing.
+func blankTermsText() (text termsText) {
+	for _, c := range linkTimeLimitFields(&text, new(hotline.Terms)) {
 		for _, m := range c.text {
 			*m = missing
 		}
@@ -99,7 +99,7 @@ func unsetTerms() (text termsText) {
 	return text
 }
 
-func (t termsText) terms() (hotline.Terms, error) {
+func (t termsText) toTerms() (hotline.Terms, error) {
 	if t.OneOfficer == nil || t.Automatic == nil {
 		return hotline.Terms{}, hotline.Refuse(hotline.CodeDocument,
 			"terms: one_officer_flash and automatic_alert must both be there")
@@ -110,7 +110,7 @@ func (t termsText) terms() (hotline.Terms, error) {
 	}
 	terms := hotline.Terms{Profile: t.Profile, OneOfficer: *t.OneOfficer, Automatic: *t.Automatic,
 		Threshold: *t.Threshold, LineAlarm: *t.LineAlarm}
-	for _, c := range pairTimeLimits(&t, &terms) {
+	for _, c := range linkTimeLimitFields(&t, &terms) {
 		for i, d := range c.lanes {
 			*d = int64(*c.text[i])
 		}
@@ -125,11 +125,11 @@ type timeLimit struct {
 	text  []*millis // the same durations in the draft
 }
 
-func timeLimits(t *hotline.Terms) []timeLimit { return pairTimeLimits(new(termsText), t) }
+func timeLimits(t *hotline.Terms) []timeLimit { return linkTimeLimitFields(new(termsText), t) }
 
-// pairTimeLimits links each time limit in t to the field of the same name in the draft, in the
+// linkTimeLimitFields links each time limit in t to the field of the same name in the draft, in the
 // draft's order.
-func pairTimeLimits(text *termsText, t *hotline.Terms) (list []timeLimit) {
+func linkTimeLimitFields(text *termsText, t *hotline.Terms) (list []timeLimit) {
 	drafted, terms := reflect.ValueOf(text).Elem(), reflect.ValueOf(t).Elem()
 	for field, value := range drafted.Fields() {
 		name, _, _ := strings.Cut(field.Tag.Get("toml"), ",")

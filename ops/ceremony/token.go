@@ -65,7 +65,7 @@ func ShowOfficer(dir, name string, key keys.Signer) (*PublicKey, error) {
 	}
 	public := &PublicKey{Purpose: keys.PurposeOfficer, Name: name, Signing: key.Public()}
 	var err error
-	if public.Possession, err = hotline.ProvePossession(partyOf(name), key); err != nil {
+	if public.Possession, err = hotline.ProvePossession(partyOfRoleName(name), key); err != nil {
 		return nil, err
 	}
 	text, err := public.Encode()

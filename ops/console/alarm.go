@@ -28,14 +28,14 @@ func (a *alarm) Flash() bool {
 	return a.Duty.Status == hotline.Actual && a.Duty.Precedence == hotline.Flash
 }
 
-// mostUrgent returns the most urgent statement of all instruments, or nil. Those that a seat of
-// other officers owes come last, as on the board.
-func (c *Console) mostUrgent(b *codebook.Book) *alarm {
+// mostUrgentAlarm returns the most urgent statement of all instruments, or nil. Those that a seat
+// of other officers owes come last, as on the board.
+func (c *Console) mostUrgentAlarm(b *codebook.Book) *alarm {
 	var first *received
-	var of *instrument
+	var of *conventionDesk
 	var row desk.DutyRow
 	var count uint64
-	for _, i := range c.instruments() {
+	for _, i := range c.conventionDesks() {
 		p := i.currentSnapshot()
 		if p.Status == nil || p.Urgent == nil {
 			continue
@@ -57,7 +57,7 @@ func (c *Console) mostUrgent(b *codebook.Book) *alarm {
 		a.Letter = newStatementCard(first.ID, &first.Header, first.Body,
 			newFields(b).AddEntry(of.Documents, first.Show, first.Statement, first.Body).
 				AddMeaning(&first.Header, first.Body, first.Show))
-		a.Letter.Retracted = of.retracted(first.Statement.InCase(), first.Header.From, first.ID)
+		a.Letter.Retracted = of.isRetracted(first.Statement.InCase(), first.Header.From, first.ID)
 	}
 	return a
 }
@@ -72,10 +72,10 @@ func compareRows(a, b *desk.DutyRow) int {
 
 // alarmView shows the most urgent statement that waits, or else the board.
 func alarmView(r *request) (*response, error) {
-	if r.console.mostUrgent(r.Book) == nil {
+	if r.console.mostUrgentAlarm(r.Book) == nil {
 		return redirect("/board"), nil
 	}
-	return &response{Name: "alarm", Title: r.say("alarm")}, nil
+	return &response{Name: "alarm", Title: r.translate("alarm")}, nil
 }
 
 // acknowledgeView prepares the acknowledgement of a statement.
@@ -92,6 +92,6 @@ func acknowledgeView(r *request) (*response, error) {
 	if err != nil {
 		return nil, err
 	}
-	return r.confirm(i, m, r.say("sign-acknowledgement", "officer", i.Self.Name, "kind",
+	return r.redirectToConfirmation(i, m, r.translate("sign-acknowledgement", "officer", i.Self.Name, "kind",
 		r.Kind(st.Header.Kind), "id", st.ID.Short(), "party", string(st.Header.From)), nil)
 }

@@ -98,8 +98,8 @@ func (d *authenticator) login(w http.ResponseWriter, r *http.Request) {
 		`<p><a href="/">hotline console</a></p></html>`)
 }
 
-// guard passes on same-origin requests from the officer's browser, and refuses all others.
-func (d *authenticator) guard(next http.Handler) http.Handler {
+// requireSession passes on same-origin requests from the officer's browser, and refuses all others.
+func (d *authenticator) requireSession(next http.Handler) http.Handler {
 	inside := http.NewCrossOriginProtection().Handler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		site := r.Header.Get("Sec-Fetch-Site")
 		cookie, err := r.Cookie(cookieName)

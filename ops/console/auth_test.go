@@ -154,11 +154,11 @@ func TestLockAsksForThePassphrase(t *testing.T) {
 		t.Errorf("%d, %d sent", s.Status, b.Group.submits.Load())
 	}
 	b.Browser.Post(sheet, "passphrase", passphrase).Has("acknowledgement from XA")
-	if b.Console.lock.isClosed() {
+	if b.Console.lock.isLocked() {
 		t.Error("the passphrase does not open the lock")
 	}
 	b.Pass(b.Console.Lock)
-	if !b.Console.lock.isClosed() {
+	if !b.Console.lock.isLocked() {
 		t.Error("the lock stays open without use")
 	}
 }

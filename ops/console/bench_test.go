@@ -45,7 +45,7 @@ func BenchmarkViews(b *testing.B) {
 		at, place = at+1000, "/case/hotline/"+alert.InCase().Key()
 	}
 	for total := 0; total < cases+2*casesPerView; { // wait until the index has all cases
-		_, total = t.Console.instruments()[0].cases.Newest(0, 1)
+		_, total = t.Console.conventionDesks()[0].cases.Newest(0, 1)
 		sleep.For(b.Context(), 10*time.Millisecond)
 	}
 	for name, path := range map[string]string{"alarm": "/", "board": "/board", "cases": "/cases",

@@ -90,7 +90,7 @@ func (g *group) WaitsSince(p hotline.Party) hotline.Time {
 // boardView shows all that is owed, the most urgent first.
 func boardView(r *request) (*response, error) {
 	b := new(board)
-	for _, i := range r.console.instruments() {
+	for _, i := range r.console.conventionDesks() {
 		if p := i.currentSnapshot(); p.Status != nil {
 			b.add(r, i, &p)
 		} else {
@@ -104,12 +104,12 @@ func boardView(r *request) (*response, error) {
 		slices.SortStableFunc(b.Ours, urgent)
 		slices.SortStableFunc(b.Theirs, urgent)
 	}
-	return &response{Name: "board", Title: r.say("board"), Data: b}, nil
+	return &response{Name: "board", Title: r.translate("board"), Data: b}, nil
 }
 
 // add adds one convention's duties, drafts and hits. If no node answers, it shows only the last
 // snapshot.
-func (b *board) add(r *request, i *instrument, p *snapshot) {
+func (b *board) add(r *request, i *conventionDesk, p *snapshot) {
 	g := group{Instrument: i.Name, StatusView: p.Status, Share: i.Profile().HasPicture(), documents: i.Documents}
 	answers := p.Lost == nil
 	for n, row := range p.Status.Rows.Rows {
@@ -142,15 +142,15 @@ func (b *board) add(r *request, i *instrument, p *snapshot) {
 }
 
 // loadTitle reads the subject of a duty.
-func (d *openDuty) loadTitle(r *request, i *instrument) {
+func (d *openDuty) loadTitle(r *request, i *conventionDesk) {
 	if o := i.cachedStatement(r.Context(), d.Subject); o != nil {
-		d.Kind, d.Words = o.Header.Kind, r.format().FirstWords(o.Body)
-		d.Retracted = i.retracted(d.Case, o.Header.From, d.Subject)
+		d.Kind, d.Words = o.Header.Kind, r.formatter().FirstWords(o.Body)
+		d.Retracted = i.isRetracted(d.Case, o.Header.From, d.Subject)
 	}
 }
 
 // actionPath returns the path of the view with which this officer can fulfil a duty, or "".
-func actionPath(i *instrument, d *desk.DutyView) string {
+func actionPath(i *conventionDesk, d *desk.DutyView) string {
 	if d.Class == hotline.DutyAcknowledge {
 		if !i.mayAcknowledge(d.Seat) {
 			return ""
@@ -165,7 +165,7 @@ func actionPath(i *instrument, d *desk.DutyView) string {
 
 // mayAcknowledge reports whether this officer may acknowledge a statement for one of the seats that
 // still owe it; 0 means the party as a whole.
-func (i *instrument) mayAcknowledge(seats hotline.Seats) bool {
+func (i *conventionDesk) mayAcknowledge(seats hotline.Seats) bool {
 	return i.Self.Has(hotline.Liaison) && (seats == 0 || i.Self.Among(seats) != 0)
 }
 
@@ -174,7 +174,7 @@ const maxHits = 10
 
 // addDraftsAndHits adds the drafts and the hits that wait in a group, as far as this officer may
 // see them.
-func (b *board) addDraftsAndHits(r *request, i *instrument, v *desk.StatusView) {
+func (b *board) addDraftsAndHits(r *request, i *conventionDesk, v *desk.StatusView) {
 	if v.Drafts > 0 {
 		drafts, unread := i.waitingDrafts(r)
 		b.Drafts, b.Unread = append(b.Drafts, drafts...), append(b.Unread, unread...)
@@ -189,7 +189,7 @@ func (b *board) addDraftsAndHits(r *request, i *instrument, v *desk.StatusView) 
 		return
 	}
 	asked := i.Reader().Asked(r.Context(), hits)
-	p := r.format()
+	p := r.formatter()
 	for n := range hits[:min(len(hits), maxHits)] {
 		h := waitingHit{i.Name, hits[n].Key, p.TriageLine(i.Documents, &hits[n], asked[hits[n].Key]),
 			view.JoinParties(hits[n].SeenFrom()), hotline.Time(hits[n].Last), ""}
@@ -203,7 +203,7 @@ func (b *board) addDraftsAndHits(r *request, i *instrument, v *desk.StatusView) 
 
 // waitingDrafts returns the drafts of a group, and why some cannot be shown. An officer without the
 // right to see drafts gets none.
-func (i *instrument) waitingDrafts(r *request) (drafts []waitingDraft, unread []*officer.Failure) {
+func (i *conventionDesk) waitingDrafts(r *request) (drafts []waitingDraft, unread []*officer.Failure) {
 	list, bad, err := i.Reader().StoredDrafts(r.Context())
 	if err != nil && hotline.CodeOf(err) != hotline.CodeDenied {
 		unread = append(unread, officer.Explain(err))
@@ -211,7 +211,7 @@ func (i *instrument) waitingDrafts(r *request) (drafts []waitingDraft, unread []
 	for _, d := range bad {
 		unread = append(unread, d.Failure)
 	}
-	p := r.format()
+	p := r.formatter()
 	for n := range list {
 		d := &list[n]
 		if d.Expired(i.Time()) {
@@ -235,7 +235,7 @@ const maxOpened = 128
 
 // cachedStatement returns a statement from the cache or the log, or nil. It does not wait for a
 // group that is known to be unreachable.
-func (i *instrument) cachedStatement(ctx context.Context, id hotline.ID) *opened {
+func (i *conventionDesk) cachedStatement(ctx context.Context, id hotline.ID) *opened {
 	i.mu.Lock()
 	known := i.read[id]
 	i.mu.Unlock()

@@ -56,8 +56,8 @@ func newStatementCard(id hotline.ID, h *hotline.Header, body hotline.Body, b *vi
 	return l
 }
 
-// retracted reports whether a statement was retracted, as far as the list of cases knows.
-func (i *instrument) retracted(in *hotline.CaseID, author hotline.Party, id hotline.ID) bool {
+// isRetracted reports whether a statement was retracted, as far as the list of cases knows.
+func (i *conventionDesk) isRetracted(in *hotline.CaseID, author hotline.Party, id hotline.ID) bool {
 	if in == nil {
 		return false
 	}

@@ -90,11 +90,11 @@ func caseView(r *request) (*response, error) {
 			}
 		}
 	}
-	return &response{Name: "case", Title: r.say("case", "party", string(in.Party)), Data: s}, nil
+	return &response{Name: "case", Title: r.translate("case", "party", string(in.Party)), Data: s}, nil
 }
 
 // loadSteps asks for the statements of a case, several at a time.
-func (s *casePage) loadSteps(r *request, i *instrument, entries []officer.CaseEntry) {
+func (s *casePage) loadSteps(r *request, i *conventionDesk, entries []officer.CaseEntry) {
 	steps := make([]*step, len(entries))
 	places := make(chan struct{}, stepsAtOnce)
 	var wg sync.WaitGroup
@@ -137,7 +137,7 @@ func affectsCount(x *step) bool {
 
 // countQuestions counts the positions on each question in the case. said holds the statements that
 // affect the counts.
-func (s *casePage) countQuestions(r *request, i *instrument, said []hotline.Said) {
+func (s *casePage) countQuestions(r *request, i *conventionDesk, said []hotline.Said) {
 	var counted []*hotline.Statement
 	for _, x := range s.Steps {
 		asks, ok := x.body.(*hotline.Question)
@@ -158,12 +158,12 @@ func (s *casePage) countQuestions(r *request, i *instrument, said []hotline.Said
 }
 
 // mayAnswer reports whether this officer can take a position that still counts.
-func (i *instrument) mayAnswer(n *hotline.Count, now hotline.Time) bool {
+func (i *conventionDesk) mayAnswer(n *hotline.Count, now hotline.Time) bool {
 	return now < n.Closes && i.Profile().MaySign(officer.FormOf(hotline.KindPosition))
 }
 
 // loadStep reads one statement. It returns nil if the group does not show the statement.
-func (i *instrument) loadStep(ctx context.Context, b *codebook.Book, id hotline.ID) *step {
+func (i *conventionDesk) loadStep(ctx context.Context, b *codebook.Book, id hotline.ID) *step {
 	v, st, body, err := i.Reader().Read(ctx, id.String())
 	if st == nil || err != nil {
 		return nil
@@ -171,7 +171,7 @@ func (i *instrument) loadStep(ctx context.Context, b *codebook.Book, id hotline.
 	x := &step{Ours: st.Header.From == i.Party(), Item: &v.Item, view: v, st: st, body: body}
 	x.Letter = newStatementCard(st.ID, &st.Header, body,
 		newFields(b).AddContent(&st.Header, body).AddExcerpts(i.Documents, body).AddProofs(i.Documents, v, st))
-	x.Letter.Retracted = i.retracted(st.InCase(), st.Header.From, st.ID)
+	x.Letter.Retracted = i.isRetracted(st.InCase(), st.Header.From, st.ID)
 	x.Letter.Fields = slices.DeleteFunc(x.Letter.Fields, func(row view.Row) bool {
 		if !slices.Contains(proofLabels, row.Label) && row.Label != "" {
 			return x.Letter.Summary != "" && slices.Contains(summaryLabels, row.Label)
@@ -205,14 +205,14 @@ func casesView(r *request) (*response, error) {
 	skip, _ := strconv.Atoi(r.FormValue("skip")) // an invalid value shows the first page
 	skip = max(0, skip)
 	l := &caseList{Newer: -1, Older: -1}
-	p := r.format()
-	for _, i := range r.console.instruments() {
+	p := r.formatter()
+	for _, i := range r.console.conventionDesks() {
 		list, total := i.cases.Newest(skip, casesPerView)
 		l.Total += total
 		for _, f := range list {
 			line := caseLine{Instrument: i.Name, CaseFile: f}
 			if o := i.cachedStatement(r.Context(), f.Entries[0].ID); o != nil {
-				line.Words = firstWords(p, o.Body)
+				line.Words = bodyExcerpt(p, o.Body)
 			}
 			l.Cases = append(l.Cases, line)
 		}
@@ -220,15 +220,15 @@ func casesView(r *request) (*response, error) {
 			l.Older = skip + casesPerView
 		}
 	}
-	slices.SortStableFunc(l.Cases, func(x, y caseLine) int { return int(int64(y.last()) - int64(x.last())) })
+	slices.SortStableFunc(l.Cases, func(x, y caseLine) int { return int(int64(y.lastUpdateTime()) - int64(x.lastUpdateTime())) })
 	if skip > 0 {
 		l.Newer = max(0, skip-casesPerView)
 	}
-	return &response{Name: "cases", Title: r.say("cases"), Data: l}, nil
+	return &response{Name: "cases", Title: r.translate("cases"), Data: l}, nil
 }
 
-// last returns the time of the newest statement.
-func (c *caseLine) last() hotline.Time { return c.Entries[len(c.Entries)-1].Time }
+// lastUpdateTime returns the time of the newest statement.
+func (c *caseLine) lastUpdateTime() hotline.Time { return c.Entries[len(c.Entries)-1].Time }
 
 // Urgent returns the most urgent statement: its precedence is that of the case.
 func (c caseLine) Urgent() officer.CaseEntry {

@@ -23,7 +23,7 @@ const (
 type confirmation struct {
 	Key    string // random id, used in URLs
 	Says   string // one sentence that says what the officer is about to sign
-	in     *instrument
+	in     *conventionDesk
 	made   time.Time
 	hit    *hotline.Hit      // the sensor hit that the statement is about, or nil
 	after  func()            // if set, runs once when the statement is sent
@@ -67,9 +67,9 @@ func (l *confirmations) find(key string) (*confirmation, error) {
 	return nil, officer.Say(hotline.CodeStale, "", "sheet-gone")
 }
 
-// confirm prepares a message and redirects to its confirmation page. says describes the act in one
-// sentence. after, if not nil, runs once when the statement is sent.
-func (r *request) confirm(i *instrument, m *officer.Message, says string, after func()) (*response, error) {
+// redirectToConfirmation prepares a message and redirects to its confirmation page. says describes
+// the act in one sentence. after, if not nil, runs once when the statement is sent.
+func (r *request) redirectToConfirmation(i *conventionDesk, m *officer.Message, says string, after func()) (*response, error) {
 	if err := i.Courier().SendFile(r.Context(), m); err != nil {
 		return nil, err
 	}
@@ -82,7 +82,7 @@ func (r *request) confirm(i *instrument, m *officer.Message, says string, after 
 }
 
 // confirmDraft redirects to the confirmation page for releasing another officer's draft.
-func (r *request) confirmDraft(i *instrument, d *view.Draft, says string) (*response, error) {
+func (r *request) confirmDraft(i *conventionDesk, d *view.Draft, says string) (*response, error) {
 	return redirect("/sheet/" + r.console.confirmations.add(&confirmation{in: i, Says: says, draft: d}).Key), nil
 }
 
@@ -130,9 +130,9 @@ func renderConfirmation(r *request, s *confirmation, failure *officer.Failure) *
 	}
 	l := newStatementCard(st.ID, &st.Header, body, fields.AddMeaning(&st.Header, body, nil))
 	ctx, h := r.Context(), &st.Header
-	v := &response{Name: "sheet", Title: r.say("sign"), Data: &confirmationPage{
-		confirmation: s, Instrument: s.in.Name, Letter: l, Answers: r.repliedToWords(s.in, h),
-		Locked: r.console.lock.isClosedFor(s.in.Name), Failure: failure, Readers: s.in.Reader().Readers(ctx, r.Book, h),
+	v := &response{Name: "sheet", Title: r.translate("sign"), Data: &confirmationPage{
+		confirmation: s, Instrument: s.in.Name, Letter: l, Answers: r.repliedToExcerpt(s.in, h),
+		Locked: r.console.lock.isLockedFor(s.in.Name), Failure: failure, Readers: s.in.Reader().Readers(ctx, r.Book, h),
 		Cautions: []string{s.in.Reader().Overtaken(ctx, r.Book, h), s.in.Reader().WiderLabel(ctx, r.Book, h, s.hit),
 			s.in.Reader().Voteless(ctx, r.Book, h)},
 	}}
@@ -142,8 +142,9 @@ func renderConfirmation(r *request, s *confirmation, failure *officer.Failure) *
 	return v
 }
 
-// repliedToWords returns the first words of another party's statement that a header answers, or "".
-func (r *request) repliedToWords(i *instrument, h *hotline.Header) string {
+// repliedToExcerpt returns the first words of another party's statement that a header answers, or
+// "".
+func (r *request) repliedToExcerpt(i *conventionDesk, h *hotline.Header) string {
 	if h.Re == nil {
 		return ""
 	}
@@ -151,22 +152,22 @@ func (r *request) repliedToWords(i *instrument, h *hotline.Header) string {
 	if o == nil || o.Body == nil || o.Header.From == i.Party() {
 		return ""
 	}
-	return r.format().FirstWords(o.Body)
+	return r.formatter().FirstWords(o.Body)
 }
 
-// signConfirmed signs and sends what the officer has confirmed, and redirects to the statement.
+// handleSignAndSend signs and sends what the officer has confirmed, and redirects to the statement.
 // Posting twice sends the same statement.
-func signConfirmed(r *request) (*response, error) {
+func handleSignAndSend(r *request) (*response, error) {
 	s, err := r.console.confirmations.find(r.PathValue("sheet"))
 	if err != nil {
 		return nil, err
 	}
-	if r.console.lock.isClosedFor(s.in.Name) {
+	if r.console.lock.isLockedFor(s.in.Name) {
 		if err := s.in.CheckPassphrase([]byte(r.PostFormValue("passphrase"))); err != nil {
 			return renderConfirmation(r, s, officer.Explain(err)), nil
 		}
 	}
-	r.console.lock.use(s.in.Name)
+	r.console.lock.unlockFor(s.in.Name)
 	if s.review != nil {
 		if err := s.acknowledgeAll(r.Context()); err != nil {
 			return renderConfirmation(r, s, officer.Explain(err)), nil

@@ -53,10 +53,10 @@ type Options struct {
 // Console serves the desk of one officer.
 type Console struct {
 	Options
-	current       []*atomic.Pointer[instrument]
+	current       []*atomic.Pointer[conventionDesk]
 	listeners     []net.Listener // one port on each loopback address
 	auth          *authenticator
-	lock          *lock
+	lock          *idleLock
 	confirmations *confirmations
 	subscribers   subscribers
 	unsent        *unsentForms
@@ -68,7 +68,7 @@ func Open(o Options) (*Console, error) {
 	if len(o.Sessions) == 0 {
 		return nil, errors.New("a console needs a session")
 	}
-	c := &Console{Options: o, lock: newLock(o.Lock, o.Now), confirmations: newConfirmations(o.Now),
+	c := &Console{Options: o, lock: newIdleLock(o.Lock, o.Now), confirmations: newConfirmations(o.Now),
 		unsent: newUnsentForms(o.Home), books: loadTemplates()}
 	names := map[string]bool{}
 	for _, s := range o.Sessions {
@@ -78,15 +78,15 @@ func Open(o Options) (*Console, error) {
 				"two instruments have the name %s", name)
 		}
 		names[name] = true
-		c.lock.use(name)
-		c.current = append(c.current, newInstrument(s, c.subscribers.notify))
+		c.lock.unlockFor(name)
+		c.current = append(c.current, newConventionDesk(s, c.subscribers.notify))
 	}
 	var err error
 	if c.listeners, err = listenLoopback(listenTCP, o.Port); err != nil {
 		return nil, officer.Refuse(officer.CodeFile,
 			"choose another --port, or leave it out to get a free one", "%v", err)
 	}
-	if c.auth, err = newAuthenticator(o.Home, portOf(c.listeners[0]), c.bookOf); err != nil {
+	if c.auth, err = newAuthenticator(o.Home, portOf(c.listeners[0]), c.codebookFor); err != nil {
 		for _, l := range c.listeners {
 			err = errors.Join(err, l.Close())
 		}
@@ -95,9 +95,9 @@ func Open(o Options) (*Console, error) {
 	return c, nil
 }
 
-// instruments returns the desk of each convention with its newest documents.
-func (c *Console) instruments() []*instrument {
-	list := make([]*instrument, len(c.current))
+// conventionDesks returns the desk of each convention with its newest documents.
+func (c *Console) conventionDesks() []*conventionDesk {
+	list := make([]*conventionDesk, len(c.current))
 	for n, i := range c.current {
 		list[n] = i.Load()
 	}
@@ -113,7 +113,7 @@ func (c *Console) Run(ctx context.Context) error {
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	defer cancel()
-	for _, i := range c.instruments() {
+	for _, i := range c.conventionDesks() {
 		wg.Go(func() { i.refreshLoop(ctx) })
 	}
 	server := &http.Server{Handler: c.handler(), ReadHeaderTimeout: 10 * time.Second, IdleTimeout: time.Minute,

@@ -54,8 +54,8 @@ func (w *subscribers) remove(window chan struct{}) {
 	delete(w.open, window)
 }
 
-// stream sends an event for each change until the browser or the console goes.
-func (c *Console) stream(w http.ResponseWriter, r *http.Request) {
+// streamEvents sends an event for each change until the browser or the console goes.
+func (c *Console) streamEvents(w http.ResponseWriter, r *http.Request) {
 	window := c.subscribers.add()
 	if window == nil {
 		c.auth.refuse(w, r, http.StatusTooManyRequests, "windows")

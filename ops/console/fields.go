@@ -55,7 +55,7 @@ type asked struct {
 
 // renderForm shows a form with its present answers. failure is the refusal of the last attempt, or
 // nil.
-func (r *request) renderForm(i *instrument, f *officer.Form, u *unsent, failure *officer.Failure) (*response, error) {
+func (r *request) renderForm(i *conventionDesk, f *officer.Form, u *unsent, failure *officer.Failure) (*response, error) {
 	answers := nonEmptyAnswers(u.Answers)
 	if _, answered := u.Answers["language"]; !answered {
 		answers["language"] = []string{string(r.Language())}
@@ -77,7 +77,7 @@ func (r *request) renderForm(i *instrument, f *officer.Form, u *unsent, failure 
 		h = of.Hit
 	}
 	if h != nil {
-		d.Hit = r.format().HitLine(h)
+		d.Hit = r.formatter().HitLine(h)
 	}
 	now := officer.Answers{}
 	for _, q := range g.Questions {
@@ -131,12 +131,12 @@ func (r *request) newField(q *officer.Question, answer []string) *field {
 			if n < len(answer) {
 				value = answer[n]
 			}
-			x.Asks = append(x.Asks, asked{text, r.options(q, []string{value})})
+			x.Asks = append(x.Asks, asked{text, r.questionOptions(q, []string{value})})
 		}
 	case q.Choices != nil && q.Many:
-		x.Shape, x.Options = "boxes", r.options(q, answer)
+		x.Shape, x.Options = "boxes", r.questionOptions(q, answer)
 	case q.Choices != nil:
-		x.Shape, x.Options = "select", r.options(q, answer)
+		x.Shape, x.Options = "select", r.questionOptions(q, answer)
 		if q.Name == "precedence" && len(q.Usual) > 0 {
 			x.Hints = append(x.Hints, r.formText("proposed", "answer", r.Word("precedence", q.Usual[0])))
 		}
@@ -175,8 +175,8 @@ var always = []string{"status", "precedence", "tlp"}
 var brief = []string{"case", "re", "language", "means", "share", "attached", "named", "onward", "leads-to",
 	"title", "ticket"}
 
-// options returns the choices of a question in the reader's language.
-func (r *request) options(q *officer.Question, answer []string) (list []option) {
+// questionOptions returns the choices of a question in the reader's language.
+func (r *request) questionOptions(q *officer.Question, answer []string) (list []option) {
 	for _, c := range q.Choices {
 		o := option{Value: c.Answer, Text: c.Answer,
 			Chosen: slices.ContainsFunc(answer, func(a string) bool { return strings.EqualFold(a, c.Answer) })}

@@ -25,9 +25,10 @@ const (
 	maxAnswers = 8
 )
 
-// instrument is the console's session for one convention, with its cached state. A newer document
-// creates a new instrument that shares the state, so a request sees the same documents throughout.
-type instrument struct {
+// conventionDesk is the console's session for one convention, with its cached state. A newer
+// document creates a new instrument that shares the state, so a request sees the same documents
+// throughout.
+type conventionDesk struct {
 	*officer.Session
 	*state
 }
@@ -37,7 +38,7 @@ type state struct {
 	Name string // the convention's short name, used in URLs
 
 	changed func() // notifies the browsers
-	current *atomic.Pointer[instrument]
+	current *atomic.Pointer[conventionDesk]
 	stale   chan struct{} // signals that the snapshot needs a refresh
 	grown   chan struct{} // signals that the log may have new statements
 	cases   officer.Cases
@@ -79,21 +80,21 @@ type answer struct {
 	From    hotline.Party
 }
 
-func newInstrument(s *officer.Session, changed func()) *atomic.Pointer[instrument] {
-	current := new(atomic.Pointer[instrument])
-	current.Store(&instrument{s, &state{Name: s.Settings.Instrument(), changed: changed, current: current,
+func newConventionDesk(s *officer.Session, changed func()) *atomic.Pointer[conventionDesk] {
+	current := new(atomic.Pointer[conventionDesk])
+	current.Store(&conventionDesk{s, &state{Name: s.Settings.Instrument(), changed: changed, current: current,
 		stale: make(chan struct{}, 1), grown: make(chan struct{}, 1), published: true}})
 	return current
 }
 
-func (i *instrument) currentSnapshot() snapshot {
+func (i *conventionDesk) currentSnapshot() snapshot {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	return i.snapshot
 }
 
 // refreshLoop keeps the snapshot and the case index up to date until ctx ends.
-func (i *instrument) refreshLoop(ctx context.Context) {
+func (i *conventionDesk) refreshLoop(ctx context.Context) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	wg.Go(func() { i.Connection().Watch(ctx, i.onEvent, i.onConnectionLost) })
@@ -118,7 +119,7 @@ func (i *instrument) refreshLoop(ctx context.Context) {
 }
 
 // withNewDocuments returns the instrument with the newest documents.
-func (i *instrument) withNewDocuments(ctx context.Context) *instrument {
+func (i *conventionDesk) withNewDocuments(ctx context.Context) *conventionDesk {
 	i.mu.Lock()
 	published := i.published
 	i.published = false
@@ -137,7 +138,7 @@ func (i *instrument) withNewDocuments(ctx context.Context) *instrument {
 		}
 		return i
 	}
-	next := &instrument{s, i.state}
+	next := &conventionDesk{s, i.state}
 	i.current.Store(next)
 	return next
 }
@@ -146,7 +147,7 @@ func (i *instrument) withNewDocuments(ctx context.Context) *instrument {
 const readPause = 5 * time.Millisecond
 
 // indexCasesLoop keeps the case index up to date until ctx ends.
-func (i *instrument) indexCasesLoop(ctx context.Context) {
+func (i *conventionDesk) indexCasesLoop(ctx context.Context) {
 	for sleep.For(ctx, readPause) {
 		if done, err := i.cases.Read(ctx, i.Session); !done && err == nil {
 			continue
@@ -161,7 +162,7 @@ func (i *instrument) indexCasesLoop(ctx context.Context) {
 }
 
 // onEvent records what an event changes, and schedules a refresh.
-func (i *instrument) onEvent(e *desk.Event) {
+func (i *conventionDesk) onEvent(e *desk.Event) {
 	if e.Type == desk.EventAccepted && e.Kind == hotline.KindAcknowledgement {
 		i.mu.Lock()
 		i.acks = append(i.acks, e.ID)
@@ -182,22 +183,22 @@ func (i *instrument) onEvent(e *desk.Event) {
 	i.scheduleRefresh()
 }
 
-// isOpen reports whether the duty behind a page event is still open. An event without a duty counts
-// as open.
-func (p *snapshot) isOpen(page *desk.Event) bool {
+// isDutyOpen reports whether the duty behind a page event is still open. An event without a duty
+// counts as open.
+func (p *snapshot) isDutyOpen(page *desk.Event) bool {
 	return page.Duty == 0 || p.Status != nil && slices.ContainsFunc(p.Status.Duties, func(d desk.DutyView) bool {
 		return d.Class == page.Duty && d.Subject == page.ID
 	})
 }
 
-func (i *instrument) onConnectionLost(err error) {
+func (i *conventionDesk) onConnectionLost(err error) {
 	i.mu.Lock()
 	i.snapshot.Lost = err
 	i.mu.Unlock()
 	i.scheduleRefresh()
 }
 
-func (i *instrument) scheduleRefresh() {
+func (i *conventionDesk) scheduleRefresh() {
 	for _, to := range []chan struct{}{i.stale, i.grown} {
 		select {
 		case to <- struct{}{}:
@@ -207,7 +208,7 @@ func (i *instrument) scheduleRefresh() {
 }
 
 // refresh fetches a new snapshot. After a failure the old one stays, marked with the error.
-func (i *instrument) refresh(ctx context.Context) {
+func (i *conventionDesk) refresh(ctx context.Context) {
 	next := i.currentSnapshot()
 	// first, so that no statement shows as both acknowledged and waiting
 	i.resolveAcknowledgers(ctx, &next)
@@ -218,7 +219,7 @@ func (i *instrument) refresh(ctx context.Context) {
 	i.snapshot = next
 }
 
-func (i *instrument) fetchStatus(ctx context.Context, next *snapshot) error {
+func (i *conventionDesk) fetchStatus(ctx context.Context, next *snapshot) error {
 	status, err := i.Reader().Overview(ctx)
 	if err != nil {
 		return err
@@ -235,13 +236,13 @@ func (i *instrument) fetchStatus(ctx context.Context, next *snapshot) error {
 		next.Urgent = &urgent
 		return nil
 	}
-	next.Urgent, err = i.loadWaiting(ctx, waiting[0].Duty)
+	next.Urgent, err = i.loadWaitingStatement(ctx, waiting[0].Duty)
 	return err
 }
 
-// loadWaiting reads the statement of a duty to acknowledge. The alarm continues without the
-// statement if the group does not show it.
-func (i *instrument) loadWaiting(ctx context.Context, d desk.DutyView) (*received, error) {
+// loadWaitingStatement reads the statement of a duty to acknowledge. The alarm continues without
+// the statement if the group does not show it.
+func (i *conventionDesk) loadWaitingStatement(ctx context.Context, d desk.DutyView) (*received, error) {
 	v, st, body, err := i.Reader().Read(ctx, d.Subject.String())
 	if st == nil {
 		return &received{Duty: d}, err
@@ -250,7 +251,7 @@ func (i *instrument) loadWaiting(ctx context.Context, d desk.DutyView) (*receive
 }
 
 // resolveAcknowledgers looks up which officers signed the newest acknowledgements.
-func (i *instrument) resolveAcknowledgers(ctx context.Context, next *snapshot) {
+func (i *conventionDesk) resolveAcknowledgers(ctx context.Context, next *snapshot) {
 	i.mu.Lock()
 	acks := i.acks
 	i.acks = nil

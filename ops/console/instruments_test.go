@@ -32,7 +32,7 @@ func TestNewDocumentsNeedNoRestart(t *testing.T) {
 	if shift := b.Until("/shift", "<option>XA-L9</option>"); strings.Contains(shift.Text, "<option>XA-L2</option>") {
 		t.Error("an officer with a revoked key is offered the desk")
 	}
-	i := b.Console.instruments()[0]
+	i := b.Console.conventionDesks()[0]
 	if _, err := i.Connection().Status(t.Context()); err != nil || i.Client.Node() != node.Name {
 		t.Errorf("%s answers, %v; the newest directory names %s alone", i.Client.Node(), err, node.Name)
 	}
@@ -66,11 +66,11 @@ func TestOwnSeatRingsFirst(t *testing.T) {
 		d.Class, d.Status = hotline.DutyAcknowledge, hotline.Actual
 		s := &officer.Session{Settings: &officer.Settings{Name: d.Seat.String()},
 			Self: &hotline.Officer{Seat: hotline.Technical, Roles: []hotline.Role{hotline.Liaison}}}
-		i := newInstrument(s, func() {})
+		i := newConventionDesk(s, func() {})
 		i.Load().snapshot = snapshot{Status: &desk.StatusView{Duties: []desk.DutyView{d}}, Urgent: &received{Duty: d}}
 		c.current = append(c.current, i)
 	}
-	if a := c.mostUrgent(nil); a.Duty.Seat != hotline.Technical || !a.Mine || a.More != 1 {
+	if a := c.mostUrgentAlarm(nil); a.Duty.Seat != hotline.Technical || !a.Mine || a.More != 1 {
 		t.Errorf("%+v", a)
 	}
 }
@@ -82,7 +82,7 @@ func TestOneSilentInstrumentHidesNoOther(t *testing.T) {
 	b.Second.silent.Store(true)
 	b.closed = []error{&officer.Closed{Name: "space", Err: errors.New("no profile")}}
 	var open []*officer.Session
-	for _, i := range b.Console.instruments() {
+	for _, i := range b.Console.conventionDesks() {
 		open = append(open, i.Session)
 	}
 	b.run(open...)

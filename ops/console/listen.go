@@ -23,7 +23,7 @@ func listenLoopback(listen listenFunc, port int) ([]net.Listener, error) {
 	var err error
 	for range portTries {
 		var both []net.Listener
-		if both, err = listenBoth(listen, port); err == nil {
+		if both, err = listenIPv4AndIPv6(listen, port); err == nil {
 			return both, nil
 		}
 		if port != 0 {
@@ -33,7 +33,7 @@ func listenLoopback(listen listenFunc, port int) ([]net.Listener, error) {
 	return nil, fmt.Errorf("the console needs its port on both 127.0.0.1 and [::1]: %w", err)
 }
 
-func listenBoth(listen listenFunc, port int) ([]net.Listener, error) {
+func listenIPv4AndIPv6(listen listenFunc, port int) ([]net.Listener, error) {
 	v4, err := listen("tcp4", net.JoinHostPort("127.0.0.1", strconv.Itoa(port)))
 	if err != nil {
 		return nil, err

@@ -42,28 +42,28 @@ func pictureView(r *request) (*response, error) {
 		return nil, err
 	}
 	of := &hotline.Picture{Week: week}
-	p := &weekPicture{First: dayOf(week), Last: dayOf(of.End() - 1), Older: dayOf(week - 1), Least: hotline.LeastSeen}
+	p := &weekPicture{First: utcDay(week), Last: utcDay(of.End() - 1), Older: utcDay(week - 1), Least: hotline.LeastSeen}
 	if of.End() <= hotline.LastWeek(now) {
-		p.Newer = dayOf(of.End())
+		p.Newer = utcDay(of.End())
 	}
-	for _, i := range r.console.instruments() {
+	for _, i := range r.console.conventionDesks() {
 		if !i.Profile().HasPicture() {
 			continue
 		}
 		shared := sharedPicture{Instrument: i.Name, Share: i.Profile().MayShare()}
-		if list, err := i.pictures(r.Context(), week); err != nil {
+		if list, err := i.fetchPictures(r.Context(), week); err != nil {
 			shared.Failure = officer.Explain(err)
 		} else {
-			shared.Rows = pictureRows(r.format(), list)
+			shared.Rows = pictureRows(r.formatter(), list)
 		}
 		p.Instruments = append(p.Instruments, shared)
 	}
-	return &response{Name: "picture", Title: r.say("picture"), Data: p}, nil
+	return &response{Name: "picture", Title: r.translate("picture"), Data: p}, nil
 }
 
-// pictures asks the group for the pictures of a week. It does not wait for a group that is known to
-// be silent.
-func (i *instrument) pictures(ctx context.Context, week hotline.Time) ([]view.PartyPicture, error) {
+// fetchPictures asks the group for the pictures of a week. It does not wait for a group that is
+// known to be silent.
+func (i *conventionDesk) fetchPictures(ctx context.Context, week hotline.Time) ([]view.PartyPicture, error) {
 	if lost := i.currentSnapshot().Lost; lost != nil {
 		return nil, lost
 	}
@@ -99,8 +99,8 @@ func pictureRows(p *view.Formatter, list []view.PartyPicture) (rows []pictureRow
 	return append(rows, pictureRow{Lines: lines[:len(lines)-1], Sum: sum.Sum()})
 }
 
-// sharePicture counts our events of a week, and asks the officer to confirm sending them.
-func sharePicture(r *request) (*response, error) {
+// handleSharePicture counts our events of a week, and asks the officer to confirm sending them.
+func handleSharePicture(r *request) (*response, error) {
 	i, err := r.instrument()
 	if err != nil {
 		return nil, err
@@ -116,8 +116,8 @@ func sharePicture(r *request) (*response, error) {
 	m := i.Composer().Share(of, officer.Everybody)
 	says := r.Text("write.sign-send", "officer", i.Self.Name, "kind", r.Kind(m.Kind), "parties",
 		view.JoinParties(m.To))
-	return r.confirm(i, m, says, nil)
+	return r.redirectToConfirmation(i, m, says, nil)
 }
 
-// dayOf returns the UTC day of a time.
-func dayOf(t hotline.Time) string { return time.UnixMilli(int64(t)).UTC().Format(time.DateOnly) }
+// utcDay returns the UTC day of a time.
+func utcDay(t hotline.Time) string { return time.UnixMilli(int64(t)).UTC().Format(time.DateOnly) }

@@ -7,8 +7,8 @@ import (
 	"example.org/hotline/hotline/codebook"
 )
 
-// chooseLanguage stores the reader's language in the browser.
-func chooseLanguage(r *request) (*response, error) {
+// handleSetLanguage stores the reader's language in the browser.
+func handleSetLanguage(r *request) (*response, error) {
 	v := redirect(returnPath(r))
 	if l, ok := codebook.ParseLanguage(r.PostFormValue("language")); ok {
 		v.cookie = &http.Cookie{Name: languageCookie, Value: string(l), Path: "/", MaxAge: 365 * 24 * 3600,
@@ -17,8 +17,8 @@ func chooseLanguage(r *request) (*response, error) {
 	return v, nil
 }
 
-// closeLock makes the next signature ask for the passphrase.
-func closeLock(r *request) (*response, error) {
+// handleLock makes the next signature ask for the passphrase.
+func handleLock(r *request) (*response, error) {
 	r.console.lock.close()
 	return redirect(returnPath(r)), nil
 }

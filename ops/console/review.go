@@ -32,9 +32,9 @@ type reviewPage struct {
 }
 
 func renderReview(r *request, s *confirmation, failure *officer.Failure) *response {
-	text := s.in.Profile().Describe(*r.format(), s.review)
-	v := &response{Name: "review", Title: r.say("review"),
-		Data: &reviewPage{text, s.Key, s.in.Name, r.console.lock.isClosedFor(s.in.Name), failure}}
+	text := s.in.Profile().Describe(*r.formatter(), s.review)
+	v := &response{Name: "review", Title: r.translate("review"),
+		Data: &reviewPage{text, s.Key, s.in.Name, r.console.lock.isLockedFor(s.in.Name), failure}}
 	if failure != nil {
 		v.Status = 422
 	}

@@ -19,7 +19,7 @@ type shift struct {
 // shiftView shows the officer at the desk, and the form of a handover.
 func shiftView(r *request) (*response, error) {
 	var list []shift
-	for _, i := range r.console.instruments() {
+	for _, i := range r.console.conventionDesks() {
 		p := i.currentSnapshot()
 		if p.Status == nil {
 			continue
@@ -37,11 +37,11 @@ func shiftView(r *request) (*response, error) {
 		}
 		list = append(list, s)
 	}
-	return &response{Name: "shift", Title: r.say("shift"), Data: list}, nil
+	return &response{Name: "shift", Title: r.translate("shift"), Data: list}, nil
 }
 
-// handOver prepares the handover of the desk. The other officer signs the same text.
-func handOver(r *request) (*response, error) {
+// handleHandover prepares the handover of the desk. The other officer signs the same text.
+func handleHandover(r *request) (*response, error) {
 	i, err := r.instrument()
 	if err != nil {
 		return nil, err
@@ -53,5 +53,5 @@ func handOver(r *request) (*response, error) {
 	if err != nil {
 		return nil, err
 	}
-	return r.confirm(i, m, r.say("sign-handover", "officer", i.Self.Name, "successor", to), nil)
+	return r.redirectToConfirmation(i, m, r.translate("sign-handover", "officer", i.Self.Name, "successor", to), nil)
 }

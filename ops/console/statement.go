@@ -37,12 +37,12 @@ type arrival struct {
 }
 
 // fileProgress returns the state of the file that a body names, or nil.
-func (r *request) fileProgress(i *instrument, body hotline.Body) *arrival {
+func (r *request) fileProgress(i *conventionDesk, body hotline.Body) *arrival {
 	f := i.Reader().Arrived(r.Context(), body)
 	if f == nil {
 		return nil
 	}
-	return &arrival{f.Whole, r.format().Part(f)}
+	return &arrival{f.Whole, r.formatter().Part(f)}
 }
 
 // statementView shows a statement and its progress. The URL stays the same from draft to
@@ -63,7 +63,7 @@ func statementView(r *request) (*response, error) {
 	if err := i.Reader().MarkRetracted(r.Context(), &v.Item); err != nil && i.Warn != nil {
 		i.Warn(err)
 	}
-	f := &statementPage{Instrument: i.Name, Item: &v.Item, Answers: r.repliedToWords(i, &st.Header),
+	f := &statementPage{Instrument: i.Name, Item: &v.Item, Answers: r.repliedToExcerpt(i, &st.Header),
 		Adoptable: i.Profile().Adoptable(st), File: r.fileProgress(i, body)}
 	f.Owed = v.Item.Ack != nil && !v.Item.Ack.Acknowledged && i.mayAcknowledge(v.Item.Ack.Seats)
 	var count *hotline.Count
@@ -90,7 +90,7 @@ func statementView(r *request) (*response, error) {
 }
 
 // draftView shows a draft that waits for another signature. missing is the error if there is none.
-func draftView(r *request, i *instrument, id string, missing error) (*response, error) {
+func draftView(r *request, i *conventionDesk, id string, missing error) (*response, error) {
 	list, err := i.Reader().Drafts(r.Context())
 	if err != nil {
 		return nil, err
@@ -106,7 +106,7 @@ func draftView(r *request, i *instrument, id string, missing error) (*response, 
 	f.File, f.Overtaken = r.fileProgress(i, d.Body), i.Reader().Overtaken(r.Context(), r.Book, &d.Statement.Header)
 	f.Letter = newStatementCard(d.Statement.ID, &d.Statement.Header, d.Body,
 		newFields(r.Book).AddStatement(i.Documents, d.Statement, d.Body).AddMeaning(&d.Statement.Header, d.Body, nil))
-	return &response{Name: "statement", Title: r.say("draft"), Data: f}, nil
+	return &response{Name: "statement", Title: r.translate("draft"), Data: f}, nil
 }
 
 // withdrawDraft takes a draft out of the group and goes to the board.
@@ -136,5 +136,5 @@ func releaseView(r *request) (*response, error) {
 	if len(d.Statement.Header.To) == 0 {
 		return r.confirmDraft(i, d, r.formText("sign-log", args...))
 	}
-	return r.confirmDraft(i, d, r.say("sign-release", args...))
+	return r.confirmDraft(i, d, r.translate("sign-release", args...))
 }

@@ -95,14 +95,14 @@ type answered struct {
 // shownFor is the time for which every console names the officer of the last acknowledgement.
 const shownFor = 10 * time.Minute
 
-func (c *Console) frame(r *request, v *response) *frame {
+func (c *Console) newFrame(r *request, v *response) *frame {
 	f := &frame{response: v, Language: r.Language(), Notice: r.Notice(), Path: r.URL.Path,
-		Several: len(c.current) > 1, Locked: c.lock.isClosed(), Closed: c.Closed,
+		Several: len(c.current) > 1, Locked: c.lock.isLocked(), Closed: c.Closed,
 		Now: hotline.Time(c.Now().UnixMilli())}
 	for _, l := range codebook.Languages {
 		f.Languages = append(f.Languages, language{l, languageNames[l]})
 	}
-	for _, i := range c.instruments() {
+	for _, i := range c.conventionDesks() {
 		f.Self = i.Self.Name
 		p := i.currentSnapshot()
 		if p.Drift != 0 && f.Drift == 0 {
@@ -114,7 +114,7 @@ func (c *Console) frame(r *request, v *response) *frame {
 			f.Lost = append(f.Lost, lostGroup{i.Name, hotline.Time(max(0, p.At.UnixMilli())), officer.Explain(p.Lost)})
 		}
 		for _, e := range p.Calls {
-			if f.Now-e.Time < hotline.Time(shownFor.Milliseconds()) && p.isOpen(&e) {
+			if f.Now-e.Time < hotline.Time(shownFor.Milliseconds()) && p.isDutyOpen(&e) {
 				f.Calls = append(f.Calls, e)
 			}
 		}
@@ -125,7 +125,7 @@ func (c *Console) frame(r *request, v *response) *frame {
 		}
 	}
 	// Read this last, so that no statement shows as both acknowledged and waiting.
-	f.Urgent = c.mostUrgent(r.Book)
+	f.Urgent = c.mostUrgentAlarm(r.Book)
 	f.trimAcknowledgements()
 	return f
 }

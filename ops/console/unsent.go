@@ -98,7 +98,7 @@ func (l *unsentForms) put(u *unsent) error {
 	if err := keys.Replace(l.path(u), b, 0o600); err != nil {
 		return fmt.Errorf("keep the form: %w", err)
 	}
-	list := l.all()
+	list := l.readAll()
 	for _, old := range list[min(len(list), maxUnsent):] {
 		err = errors.Join(err, os.Remove(l.path(old)))
 	}
@@ -119,11 +119,11 @@ func (l *unsentForms) remove(u *unsent) error {
 func (l *unsentForms) list() []*unsent {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.all()
+	return l.readAll()
 }
 
-// all reads every stored form. It leaves out files that hold none.
-func (l *unsentForms) all() (list []*unsent) {
+// readAll reads every stored form. It leaves out files that hold none.
+func (l *unsentForms) readAll() (list []*unsent) {
 	entries, _ := os.ReadDir(l.dir) // a missing directory means that there are no forms
 	for _, e := range entries {
 		if strings.HasPrefix(e.Name(), ".") {

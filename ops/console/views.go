@@ -37,17 +37,17 @@ type request struct {
 	console *Console
 }
 
-// format returns a formatter for the reader's language.
-func (r *request) format() *view.Formatter { return &view.Formatter{Book: r.Book, Compact: true} }
+// formatter returns a formatter for the reader's language.
+func (r *request) formatter() *view.Formatter { return &view.Formatter{Book: r.Book, Compact: true} }
 
-// say returns a text of the console.
-func (r *request) say(name string, args ...string) string {
+// translate returns a text of the console.
+func (r *request) translate(name string, args ...string) string {
 	return r.Text(codebook.Key("console."+name), args...)
 }
 
 // instrument returns the instrument that the path names.
-func (r *request) instrument() (*instrument, error) {
-	for _, i := range r.console.instruments() {
+func (r *request) instrument() (*conventionDesk, error) {
+	for _, i := range r.console.conventionDesks() {
 		if i.Name == r.PathValue("instrument") {
 			return i, nil
 		}
@@ -55,21 +55,21 @@ func (r *request) instrument() (*instrument, error) {
 	return nil, officer.Say(hotline.CodeNotFound, "", "unknown-instrument", "name", r.PathValue("instrument"))
 }
 
-// views lists the function of each view by its pattern.
-func (c *Console) views() map[string]func(*request) (*response, error) {
+// routes lists the function of each view by its pattern.
+func (c *Console) routes() map[string]func(*request) (*response, error) {
 	return map[string]func(*request) (*response, error){
 		"GET /{$}":                            alarmView,
 		"GET /board":                          boardView,
 		"GET /cases":                          casesView,
 		"GET /case/{instrument}/{party}/{id}": caseView,
 		"GET /picture":                        pictureView,
-		"POST /picture/{instrument}":          sharePicture,
+		"POST /picture/{instrument}":          handleSharePicture,
 		"GET /shift":                          shiftView,
-		"POST /shift/{instrument}":            handOver,
+		"POST /shift/{instrument}":            handleHandover,
 		"GET /acknowledge/{instrument}/{id}":  acknowledgeView,
 		"GET /review/{instrument}/{party}":    reviewView,
 		"GET /sheet/{sheet}":                  confirmationView,
-		"POST /sheet/{sheet}":                 signConfirmed,
+		"POST /sheet/{sheet}":                 handleSignAndSend,
 		"GET /statement/{instrument}/{id}":    statementView,
 		"GET /file/{instrument}/{id}":         fileView,
 		"GET /release/{instrument}/{id}":      releaseView,
@@ -77,17 +77,17 @@ func (c *Console) views() map[string]func(*request) (*response, error) {
 		"GET /write":                          writeView,
 		"GET /write/{instrument}/{kind}":      formView,
 		"POST /write/{instrument}/{kind}":     submitForm,
-		"POST /language":                      chooseLanguage,
-		"POST /lock":                          closeLock,
+		"POST /language":                      handleSetLanguage,
+		"POST /lock":                          handleLock,
 	}
 }
 
 func (c *Console) handler() http.Handler {
 	mux := http.NewServeMux()
-	for pattern, show := range c.views() {
+	for pattern, show := range c.routes() {
 		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) { c.respond(w, r, show) })
 	}
-	mux.HandleFunc("GET /events", c.stream)
+	mux.HandleFunc("GET /events", c.streamEvents)
 	files, err := fs.Sub(embedded, "files")
 	if err != nil {
 		panic("console: " + err.Error())
@@ -98,12 +98,12 @@ func (c *Console) handler() http.Handler {
 			return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
 		})
 	})
-	return c.auth.guard(mux)
+	return c.auth.requireSession(mux)
 }
 
 // respond runs a view and writes its response, or an error page.
 func (c *Console) respond(w http.ResponseWriter, r *http.Request, show func(*request) (*response, error)) {
-	in := &request{Request: r, Book: c.bookOf(r), console: c}
+	in := &request{Request: r, Book: c.codebookFor(r), console: c}
 	v, err := show(in)
 	if err != nil {
 		v = errorView(in, err)
@@ -120,7 +120,7 @@ func (c *Console) respond(w http.ResponseWriter, r *http.Request, show func(*req
 		return
 	}
 	var page strings.Builder
-	if err := c.books[in.Language()].write(&page, c.frame(in, v)); err != nil {
+	if err := c.books[in.Language()].write(&page, c.newFrame(in, v)); err != nil {
 		c.Warn(err)
 		c.auth.refuse(w, r, http.StatusInternalServerError, "broken-view")
 		return
@@ -129,12 +129,12 @@ func (c *Console) respond(w http.ResponseWriter, r *http.Request, show func(*req
 	if v.Status != 0 {
 		w.WriteHeader(v.Status)
 	}
-	_, _ = io.WriteString(w, printable(page.String()))
+	_, _ = io.WriteString(w, escapeUnprintable(page.String()))
 }
 
-// printable escapes characters that could move, hide or reverse the surrounding text. Bidi isolates
-// stay: they come from the codebook, since a party's text cannot contain them (SPEC §1).
-func printable(page string) string {
+// escapeUnprintable escapes characters that could move, hide or reverse the surrounding text. Bidi
+// isolates stay: they come from the codebook, since a party's text cannot contain them (SPEC §1).
+func escapeUnprintable(page string) string {
 	const isolates = "\u2066\u2067\u2068\u2069"
 	page = strings.ReplaceAll(page, "\t", " ")
 	var b strings.Builder
@@ -162,14 +162,14 @@ func errorView(r *request, err error) *response {
 	if f.Code == string(hotline.CodeNotFound) {
 		status = http.StatusNotFound
 	}
-	return &response{Name: "error", Title: r.say("refused"), Status: status, Data: f}
+	return &response{Name: "error", Title: r.translate("refused"), Status: status, Data: f}
 }
 
 // languageCookie holds the language that the reader has chosen.
 const languageCookie = "language"
 
-// bookOf returns the codebook of the reader's chosen language, or of the default one.
-func (c *Console) bookOf(r *http.Request) *codebook.Book {
+// codebookFor returns the codebook of the reader's chosen language, or of the default one.
+func (c *Console) codebookFor(r *http.Request) *codebook.Book {
 	if cookie, err := r.Cookie(languageCookie); err == nil {
 		if l, ok := codebook.ParseLanguage(cookie.Value); ok {
 			return codebook.Open(l)

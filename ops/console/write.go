@@ -27,7 +27,7 @@ type formsOf struct {
 // writeView lists the forms: those left open, then all others.
 func writeView(r *request) (*response, error) {
 	w := &formListPage{Open: r.console.unsent.list()}
-	for _, i := range r.console.instruments() {
+	for _, i := range r.console.conventionDesks() {
 		of := formsOf{Instrument: i.Name}
 		for n := range officer.Forms {
 			if f := &officer.Forms[n]; i.Profile().MaySign(f) {
@@ -45,7 +45,7 @@ func (r *request) formText(name string, args ...string) string {
 }
 
 // form returns the form that the path names, for a subject in the field about.
-func (r *request) form() (*instrument, *officer.Form, *unsent, error) {
+func (r *request) form() (*conventionDesk, *officer.Form, *unsent, error) {
 	i, err := r.instrument()
 	if err != nil {
 		return nil, nil, nil, err
@@ -102,8 +102,8 @@ type subject struct {
 // maxSubjects limits the statements that a list of subjects opens to show their first words.
 const maxSubjects = 20
 
-func subjectsView(r *request, i *instrument, f *officer.Form) (*response, error) {
-	d, p := &subjects{Instrument: i.Name, Form: f}, r.format()
+func subjectsView(r *request, i *conventionDesk, f *officer.Form) (*response, error) {
+	d, p := &subjects{Instrument: i.Name, Form: f}, r.formatter()
 	v := &response{Name: "subjects", Title: r.Kind(f.Kind), Data: d}
 	if f.Kind == hotline.KindDetection {
 		hits, _, err := i.Reader().Hits(r.Context())
@@ -117,7 +117,7 @@ func subjectsView(r *request, i *instrument, f *officer.Form) (*response, error)
 		x := subject{Subject: s}
 		if n < maxSubjects {
 			if _, _, body, err := i.Reader().Read(r.Context(), s.ID.String()); err == nil {
-				x.Words = firstWords(p, body)
+				x.Words = bodyExcerpt(p, body)
 			}
 		}
 		d.List = append(d.List, x)
@@ -125,8 +125,8 @@ func subjectsView(r *request, i *instrument, f *officer.Form) (*response, error)
 	return v, err
 }
 
-// firstWords returns the beginning of a body, or the hit of a detection without words.
-func firstWords(p *view.Formatter, body hotline.Body) string {
+// bodyExcerpt returns the beginning of a body, or the hit of a detection without words.
+func bodyExcerpt(p *view.Formatter, body hotline.Body) string {
 	if d, ok := body.(*hotline.Detection); ok && d.Text == "" && d.Hit != nil {
 		return p.HitLine(d.Hit)
 	}
@@ -154,7 +154,7 @@ func submitForm(r *request) (*response, error) {
 	m, err := i.Composer().Fill(r.Context(), f, u.About, u.Answers)
 	if err == nil {
 		var v *response
-		if v, err = r.confirm(i, m, r.describeSigning(i, m), func() { r.console.deleteForm(u) }); err == nil {
+		if v, err = r.redirectToConfirmation(i, m, r.describeSigning(i, m), func() { r.console.deleteForm(u) }); err == nil {
 			return v, nil
 		}
 	}
@@ -169,7 +169,7 @@ func (c *Console) deleteForm(u *unsent) {
 }
 
 // describeSigning names the act of signing a message in one sentence.
-func (r *request) describeSigning(i *instrument, m *officer.Message) string {
+func (r *request) describeSigning(i *conventionDesk, m *officer.Message) string {
 	args := []string{"officer", i.Self.Name, "kind", r.Kind(m.Kind), "parties", view.JoinParties(m.To)}
 	switch {
 	case len(m.To) == 0:
@@ -226,7 +226,7 @@ func nonEmptyAnswers(a officer.Answers) officer.Answers {
 }
 
 // preview shows a message as its reader will see it, in a language of the officer's choice.
-func (r *request) preview(i *instrument, m *officer.Message, l codebook.Language) (template.HTML, error) {
+func (r *request) preview(i *conventionDesk, m *officer.Message, l codebook.Language) (template.HTML, error) {
 	u, err := i.Composer().Prepare(r.Context(), m)
 	if err != nil {
 		return "", err

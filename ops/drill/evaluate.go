@@ -149,7 +149,7 @@ func evaluateByTerms(r *Record, terms *hotline.Terms) []Result {
 				is = append(is, Replied)
 			}
 			for _, e.Is = range is {
-				list = append(list, r.judge(e, x, terms))
+				list = append(list, r.judgeExpectation(e, x, terms))
 			}
 		}
 	}
@@ -163,7 +163,7 @@ func (r *Record) judgeStep(s *Script, x Expectation, terms *hotline.Terms) Resul
 		return Result{Expectation: x, Outcome: Unseen, Why: "neither side is " + string(r.Party)}
 	}
 	if st := r.Find(s, of); st != nil {
-		return r.judge(x, st, terms)
+		return r.judgeExpectation(x, st, terms)
 	}
 	// A missing statement can still come until its time and the allowed delay are over.
 	res := Result{Expectation: x, Outcome: Open, Why: of.ID + " is not in this ledger"}
@@ -212,8 +212,8 @@ func timeLimit(is Event, p hotline.Precedence, terms *hotline.Terms) int64 {
 	return 0
 }
 
-// judge judges one expectation of a statement that is in the ledger.
-func (r *Record) judge(x Expectation, st *Statement, terms *hotline.Terms) Result {
+// judgeExpectation judges one expectation of a statement that is in the ledger.
+func (r *Record) judgeExpectation(x Expectation, st *Statement, terms *hotline.Terms) Result {
 	res := Result{Expectation: x, Statement: st.ID}
 	if x.Precedence != 0 && st.Precedence != x.Precedence {
 		res.Outcome, res.Why = Missing, "it is "+st.Precedence.String()+", not "+x.Precedence.String()
@@ -226,11 +226,11 @@ func (r *Record) judge(x Expectation, st *Statement, terms *hotline.Terms) Resul
 	case Received:
 		from, res.At = st.At, from
 	case Acknowledged:
-		res.At = r.answeredAt(st, x.From, hotline.KindAcknowledgement)
+		res.At = r.finalAnswerTime(st, x.From, hotline.KindAcknowledgement)
 	case Replied:
-		res.At = r.answeredAt(st, x.From, hotline.KindReply)
+		res.At = r.finalAnswerTime(st, x.From, hotline.KindReply)
 	case Escalated:
-		res.At = r.answeredAt(st, x.From, hotline.KindEscalation)
+		res.At = r.finalAnswerTime(st, x.From, hotline.KindEscalation)
 	}
 	within := int64(x.Within)
 	if within == 0 {
@@ -261,9 +261,9 @@ func (r *Record) judge(x Expectation, st *Statement, terms *hotline.Terms) Resul
 	return res
 }
 
-// answeredAt returns the time of a party's first final answer of a kind, in that party's ledger; 0
-// without an answer.
-func (r *Record) answeredAt(st *Statement, from hotline.Party, kind hotline.Kind) hotline.Time {
+// finalAnswerTime returns the time of a party's first final answer of a kind, in that party's
+// ledger; 0 without an answer.
+func (r *Record) finalAnswerTime(st *Statement, from hotline.Party, kind hotline.Kind) hotline.Time {
 	for i := range r.Statements {
 		a := &r.Statements[i]
 		if a.Kind == kind && a.From == from && !a.Interim && a.Re != nil && *a.Re == st.ID {
@@ -285,7 +285,7 @@ func deliveryTimelines(r *Record) []Way {
 			}
 			list = append(list, Way{Step: st.Step, ID: st.ID, Kind: st.Kind, Precedence: st.Precedence,
 				From: st.From, To: to, Tendered: st.At,
-				Received: st.Received[to], Acknowledged: r.answeredAt(st, to, hotline.KindAcknowledgement)})
+				Received: st.Received[to], Acknowledged: r.finalAnswerTime(st, to, hotline.KindAcknowledgement)})
 		}
 	}
 	slices.SortStableFunc(list, func(a, b Way) int { return cmp.Compare(a.Tendered, b.Tendered) })

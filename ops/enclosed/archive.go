@@ -23,52 +23,52 @@ var unsupported = []struct{ magic, name string }{
 
 const zipMagic = "PK\x03\x04"
 
-// openArchive searches b if it is a binary container, and reports whether it is one.
-func (s *search) openArchive(b []byte, at partPath) bool {
+// scanArchive searches b if it is a binary container, and reports whether it is one.
+func (s *envelopeFinder) scanArchive(b []byte, at partPath) bool {
 	has := func(offset int, magic string) bool {
 		return len(b) >= offset && bytes.HasPrefix(b[offset:], []byte(magic))
 	}
 	switch {
 	case has(0, zipMagic):
-		s.openZip(b, at)
+		s.scanZip(b, at)
 	case has(257, "ustar"):
-		s.openTar(b, at)
+		s.scanTar(b, at)
 	case has(0, "\x1f\x8b\x08"):
 		if r, err := gzip.NewReader(bytes.NewReader(b)); err != nil {
 			s.addFault(at, "the gzip file is incomplete or damaged")
 		} else {
-			s.openMember(r, "", at)
+			s.scanArchiveMember(r, "", at)
 		}
 	case has(0, "BZh") && has(4, "1AY&SY"):
-		s.openMember(bzip2.NewReader(bytes.NewReader(b)), "", at)
+		s.scanArchiveMember(bzip2.NewReader(bytes.NewReader(b)), "", at)
 	case has(0, tnefMagic):
-		s.openTNEF(b, at)
+		s.scanTNEF(b, at)
 	case has(0, compoundMagic):
-		s.openCompound(b, at)
+		s.scanCompoundFile(b, at)
 	case has(0, "age-encryption.org/"):
 		s.addFault(at, encrypted, "age")
 	default:
-		return s.openCMS(b, at) || s.openUnsupported(b, at)
+		return s.scanCMS(b, at) || s.scanUnsupportedArchive(b, at)
 	}
 	return true
 }
 
-// openUnsupported reports an archive that cannot be opened, and scans its raw bytes. Such formats
-// mostly store an envelope uncompressed, so this may still rescue an urgent one, though it cannot
-// be sure to find all.
-func (s *search) openUnsupported(b []byte, at partPath) bool {
+// scanUnsupportedArchive reports an archive that cannot be opened, and scans its raw bytes. Such
+// formats mostly store an envelope uncompressed, so this may still rescue an urgent one, though it
+// cannot be sure to find all.
+func (s *envelopeFinder) scanUnsupportedArchive(b []byte, at partPath) bool {
 	for _, format := range unsupported {
 		if bytes.HasPrefix(b, []byte(format.magic)) {
 			s.addFault(at, "hotline cannot open %s archives: unpack it, and read its files", format.name)
-			s.scan(b, at)
+			s.scanRawBytes(b, at)
 			return true
 		}
 	}
 	return false
 }
 
-// openTrailingZip searches b if it ends with a ZIP archive, as a self-extracting one does.
-func (s *search) openTrailingZip(b []byte, at partPath) bool {
+// scanTrailingZip searches b if it ends with a ZIP archive, as a self-extracting one does.
+func (s *envelopeFinder) scanTrailingZip(b []byte, at partPath) bool {
 	i := bytes.Index(b, []byte(zipMagic))
 	if i < 0 {
 		return false
@@ -76,12 +76,12 @@ func (s *search) openTrailingZip(b []byte, at partPath) bool {
 	if _, err := zip.NewReader(bytes.NewReader(b), int64(len(b))); err != nil {
 		return false
 	}
-	s.scan(b[:i], at)
-	s.openZip(b, at)
+	s.scanRawBytes(b[:i], at)
+	s.scanZip(b, at)
 	return true
 }
 
-func (s *search) openZip(b []byte, at partPath) {
+func (s *envelopeFinder) scanZip(b []byte, at partPath) {
 	archive, err := zip.NewReader(bytes.NewReader(b), int64(len(b)))
 	if err != nil && !errors.Is(err, zip.ErrInsecurePath) {
 		// insecure names are harmless, because none is used as a path
@@ -108,12 +108,12 @@ func (s *search) openZip(b []byte, at partPath) {
 			s.addFault(at.child(f.Name), "%v: unpack the archive with another program, and read its files", err)
 			continue
 		}
-		s.openMember(r, f.Name, at)
+		s.scanArchiveMember(r, f.Name, at)
 		_ = r.Close() // the file was only read, so a close error does not matter
 	}
 }
 
-func (s *search) openTar(b []byte, at partPath) {
+func (s *envelopeFinder) scanTar(b []byte, at partPath) {
 	archive := tar.NewReader(bytes.NewReader(b))
 	for !s.stopped {
 		h, err := archive.Next()
@@ -124,7 +124,7 @@ func (s *search) openTar(b []byte, at partPath) {
 			s.addFault(at, "the tar archive is incomplete or damaged: ask the sender for it again")
 			return
 		case h.Typeflag != tar.TypeLink && h.FileInfo().Mode().IsRegular():
-			s.openMember(archive, h.Name, at)
+			s.scanArchiveMember(archive, h.Name, at)
 		}
 	}
 }

@@ -26,14 +26,14 @@ const (
 	tagConstructed = 0x20 // the tag bit that marks a constructed BER value
 )
 
-// openCMS searches b if it is an S/MIME body, and reports whether it is one. The signature is not
+// scanCMS searches b if it is an S/MIME body, and reports whether it is one. The signature is not
 // checked, because an envelope's content has its own.
 //
 // The CMS libraries for Go parse BER recursively and without a depth limit, so one mail could
 // overflow the stack of a node. Finding the content takes only a flat pass.
-func (s *search) openCMS(b []byte, at partPath) bool {
-	outer, _, rest := nextBER(b)
-	tag, oid, rest := nextBER(rest)
+func (s *envelopeFinder) scanCMS(b []byte, at partPath) bool {
+	outer, _, rest := nextBERElement(b)
+	tag, oid, rest := nextBERElement(rest)
 	if outer != tagSequence || tag != tagOID {
 		return false
 	}
@@ -41,7 +41,7 @@ func (s *search) openCMS(b []byte, at partPath) bool {
 	case oidSigned:
 		content, complete := signedContent(rest)
 		before := len(s.Faults)
-		s.openMember(bytes.NewReader(content), "", at)
+		s.scanArchiveMember(bytes.NewReader(content), "", at)
 		if !complete && len(s.Faults) == before {
 			s.addFault(at, "the signed mail is incomplete or damaged: ask the sender for it again")
 		}
@@ -61,7 +61,7 @@ func signedContent(b []byte) (content []byte, complete bool) {
 	for len(b) > 0 {
 		var tag byte
 		var value []byte
-		switch tag, value, b = nextBER(b); {
+		switch tag, value, b = nextBERElement(b); {
 		case !inContent:
 			inContent = tag == tagOID && string(value) == oidData
 		case tag == tagOctets:
@@ -73,9 +73,9 @@ func signedContent(b []byte) (content []byte, complete bool) {
 	return content, false
 }
 
-// nextBER returns the first element of b. It steps into a constructed element: rest then starts
-// with the first child. The value of a truncated element is what is left of it.
-func nextBER(b []byte) (tag byte, value, rest []byte) {
+// nextBERElement returns the first element of b. It steps into a constructed element: rest then
+// starts with the first child. The value of a truncated element is what is left of it.
+func nextBERElement(b []byte) (tag byte, value, rest []byte) {
 	if len(b) < 2 {
 		return 0, nil, nil
 	}

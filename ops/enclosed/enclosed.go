@@ -64,16 +64,16 @@ func Envelopes(path string) ([][]byte, error) {
 }
 
 func contentOf(raw []byte) Content {
-	s := search{left: maxBytes}
-	s.open(raw, partPath{})
+	s := envelopeFinder{left: maxBytes}
+	s.scanByType(raw, partPath{})
 	if s.results == 0 {
 		s.None = hotline.Refuse(hotline.CodeMalformed, "no envelope in %s", describeMail(raw, s.others))
 	}
 	return s.Content
 }
 
-// search collects the content of one file.
-type search struct {
+// envelopeFinder collects the content of one file.
+type envelopeFinder struct {
 	Content
 	results int      // envelopes and faults so far, including repeated ones
 	others  []string // names of attachments without an envelope
@@ -106,7 +106,7 @@ func (p partPath) String() string {
 }
 
 // addFault reports a part that cannot be read.
-func (s *search) addFault(at partPath, format string, args ...any) {
+func (s *envelopeFinder) addFault(at partPath, format string, args ...any) {
 	s.results++
 	text := fmt.Sprintf(format, args...)
 	if len(at.names) > 0 {
@@ -121,7 +121,7 @@ func (s *search) addFault(at partPath, format string, args ...any) {
 }
 
 // stopAtLimit ends the search at a limit for the whole file.
-func (s *search) stopAtLimit(limit int, unit string) {
+func (s *envelopeFinder) stopAtLimit(limit int, unit string) {
 	if !s.stopped {
 		s.stopped = true
 		s.results++
@@ -131,8 +131,8 @@ func (s *search) stopAtLimit(limit int, unit string) {
 	}
 }
 
-// open searches a file or a part according to its type.
-func (s *search) open(b []byte, at partPath) {
+// scanByType searches a file or a part according to its type.
+func (s *envelopeFinder) scanByType(b []byte, at partPath) {
 	if s.parts++; s.parts > maxParts {
 		s.stopAtLimit(maxParts, "parts")
 	}
@@ -141,18 +141,18 @@ func (s *search) open(b []byte, at partPath) {
 	case at.depth > maxDepth:
 		s.addFault(at, "packed more than %d levels deep: unpack it, and read its files", maxDepth)
 	case bytes.HasPrefix(b[min(1, len(b)):], marker):
-		s.scan(b, at)
-	case damagedStart(b):
+		s.scanRawBytes(b, at)
+	case looksLikeDamagedEnvelope(b):
 		s.addFault(at, "an envelope is incomplete or damaged")
-		s.scan(b, at)
-	case s.openArchive(b, at), s.openMail(b, at), s.openTrailingZip(b, at):
+		s.scanRawBytes(b, at)
+	case s.scanArchive(b, at), s.scanMail(b, at), s.scanTrailingZip(b, at):
 	default:
-		s.openText(b, at)
+		s.scanText(b, at)
 	}
 }
 
 // unpack reads a part within the limits. With an error it returns the bytes before the damage.
-func (s *search) unpack(r io.Reader) ([]byte, error) {
+func (s *envelopeFinder) unpack(r io.Reader) ([]byte, error) {
 	if s.stopped {
 		return nil, nil
 	}
@@ -165,25 +165,25 @@ func (s *search) unpack(r io.Reader) ([]byte, error) {
 	return b, err
 }
 
-// openMember searches one file of a container.
-func (s *search) openMember(r io.Reader, name string, container partPath) {
+// scanArchiveMember searches one file of a container.
+func (s *envelopeFinder) scanArchiveMember(r io.Reader, name string, container partPath) {
 	at := container.child(name)
 	b, err := s.unpack(r)
 	before := len(s.Faults)
-	s.openFile(b, name, at)
+	s.scanFile(b, name, at)
 	if err != nil && len(s.Faults) == before {
 		s.addFault(at, "cannot be unpacked to its end: %v", err)
 	}
 }
 
-// openFile searches an unpacked file, and reports it if it is named like an envelope but holds
+// scanFile searches an unpacked file, and reports it if it is named like an envelope but holds
 // none.
-func (s *search) openFile(b []byte, name string, at partPath) {
+func (s *envelopeFinder) scanFile(b []byte, name string, at partPath) {
 	if bytes.HasPrefix(b, []byte("\x00\x05\x16\x07")) {
 		return // AppleDouble: macOS adds such metadata under the name of the real file
 	}
 	before := s.results
-	s.open(b, at)
+	s.scanByType(b, at)
 	switch name = strings.ToLower(name); {
 	case s.results > before || s.stopped:
 	case strings.HasSuffix(name, ".sealed"):
@@ -193,12 +193,13 @@ func (s *search) openFile(b []byte, name string, at partPath) {
 	case strings.Contains(path.Base(name), hotline.EnvelopeSuffix) && !slices.Contains(companions, path.Ext(name)):
 		s.addFault(at, "named like an envelope, but holds none: ask the sender for it again")
 	case name != "" && !strings.HasSuffix(name, "/"):
-		s.skip(at)
+		s.recordEmptyPart(at)
 	}
 }
 
-// skip records a part in which no envelope was found, in case it is one damaged beyond recognition.
-func (s *search) skip(at partPath) {
+// recordEmptyPart records a part in which no envelope was found, in case it is one damaged beyond
+// recognition.
+func (s *envelopeFinder) recordEmptyPart(at partPath) {
 	switch n := len(s.Skipped); {
 	case n < maxFaults:
 		s.Skipped = append(s.Skipped, hotline.Refuse(hotline.CodeMalformed, "%s holds no envelope", at))
@@ -207,8 +208,8 @@ func (s *search) skip(at partPath) {
 	}
 }
 
-// damagedStart reports whether b begins like an envelope, but for a few changed bytes.
-func damagedStart(b []byte) bool {
+// looksLikeDamagedEnvelope reports whether b begins like an envelope, but for a few changed bytes.
+func looksLikeDamagedEnvelope(b []byte) bool {
 	const mostChanged = 3
 	if len(b) <= len(marker) {
 		return false
@@ -230,9 +231,9 @@ var companions = []string{".asc", ".sig", ".p7s", ".md5", ".sha1", ".sha256", ".
 // envelope which a program has converted as text is still noticed.
 var marker = hotline.MustMarshal("hotline-envelope/1")
 
-// scan finds envelopes among other bytes. It cuts at each marker first: an incomplete envelope
-// would otherwise swallow the start of the next one.
-func (s *search) scan(b []byte, at partPath) {
+// scanRawBytes finds envelopes among other bytes. It cuts at each marker first: an incomplete
+// envelope would otherwise swallow the start of the next one.
+func (s *envelopeFinder) scanRawBytes(b []byte, at partPath) {
 	for i := bytes.Index(b, marker); i >= 0 && !s.stopped; {
 		start, end, next := max(i-1, 0), len(b), -1
 		if n := bytes.Index(b[i+len(marker):], marker); n >= 0 {
@@ -240,7 +241,7 @@ func (s *search) scan(b []byte, at partPath) {
 			end = next - 1
 		}
 		if list, _ := hotline.EnvelopesIn(b[start:end]); len(list) > 0 {
-			s.add(list[0])
+			s.addEnvelope(list[0])
 		} else {
 			s.addFault(at, "an envelope is incomplete or damaged")
 		}
@@ -251,7 +252,7 @@ func (s *search) scan(b []byte, at partPath) {
 	}
 }
 
-func (s *search) add(raw []byte) {
+func (s *envelopeFinder) addEnvelope(raw []byte) {
 	s.results++
 	switch {
 	case slices.ContainsFunc(s.Envelopes, func(e []byte) bool { return bytes.Equal(e, raw) }):

@@ -20,23 +20,23 @@ const maxHeader = 1 << 20 // size limit of a mail header, in bytes
 // field after it, because not every program escapes "From " in a body.
 var mboxStart = regexp.MustCompile(`\AFrom [^\n]*\n[!-9;-~]+:`)
 
-// openMail searches b if it is a mail or an mbox file, and reports whether it is one.
-func (s *search) openMail(b []byte, at partPath) bool {
-	b = trimStart(b)
+// scanMail searches b if it is a mail or an mbox file, and reports whether it is one.
+func (s *envelopeFinder) scanMail(b []byte, at partPath) bool {
+	b = trimBOMAndNewlines(b)
 	if mboxStart.Match(b) {
-		s.openMbox(b, at)
+		s.scanMbox(b, at)
 		return true
 	}
 	h, body, ok := splitMail(b)
 	if ok {
-		s.openEntity(h, body, at)
+		s.scanMIMEEntity(h, body, at)
 	}
 	return ok
 }
 
-func trimStart(b []byte) []byte { return bytes.TrimLeft(b, "\ufeff\r\n") }
+func trimBOMAndNewlines(b []byte) []byte { return bytes.TrimLeft(b, "\ufeff\r\n") }
 
-func (s *search) openMbox(b []byte, at partPath) {
+func (s *envelopeFinder) scanMbox(b []byte, at partPath) {
 	for number := 1; len(b) > 0 && !s.stopped; number++ {
 		_, b, _ = bytes.Cut(b, []byte("\n"))
 		end := 0
@@ -46,7 +46,7 @@ func (s *search) openMbox(b []byte, at partPath) {
 			}
 			end += len(line)
 		}
-		s.open(b[:end], at.child(fmt.Sprintf("mail %d", number)))
+		s.scanByType(b[:end], at.child(fmt.Sprintf("mail %d", number)))
 		b = b[end:]
 	}
 }
@@ -63,8 +63,8 @@ func splitMail(b []byte) (h message.Header, body []byte, ok bool) {
 	return message.Header{Header: fields}, b[int(head.Size())-head.Len()-r.Buffered():], true
 }
 
-// openEntity searches a mail or one of its MIME parts.
-func (s *search) openEntity(h message.Header, body []byte, at partPath) {
+// scanMIMEEntity searches a mail or one of its MIME parts.
+func (s *envelopeFinder) scanMIMEEntity(h message.Header, body []byte, at partPath) {
 	kind, params, _ := h.ContentType()
 	_, disposition, _ := h.ContentDisposition()
 	name := cmp.Or(disposition["filename"], params["name"])
@@ -73,7 +73,7 @@ func (s *search) openEntity(h message.Header, body []byte, at partPath) {
 		s.addFault(at, "the mail was split into several: join them with a mail program, and read the result")
 		return
 	case strings.HasPrefix(kind, "multipart/") && params["boundary"] != "":
-		s.openMultipart(body, params["boundary"], at.child(""))
+		s.scanMultipart(body, params["boundary"], at.child(""))
 		return
 	}
 	// With an unknown charset or encoding New fails, but returns the body as it is.
@@ -81,10 +81,10 @@ func (s *search) openEntity(h message.Header, body []byte, at partPath) {
 	before, faults := s.results, len(s.Faults)
 	b, err := s.unpack(e.Body)
 	at = at.child(name)
-	s.openFile(b, name, at)
+	s.scanFile(b, name, at)
 	if err != nil && len(s.Faults) == faults {
 		// A list server's footer or another mail follows the encoded body, or the body is damaged.
-		s.open(body, at)
+		s.scanByType(body, at)
 		if s.results == before && (name != "" || !strings.HasPrefix(kind, "text/")) {
 			s.addFault(at, "a part of the mail cannot be decoded: %v", err)
 		}
@@ -92,25 +92,25 @@ func (s *search) openEntity(h message.Header, body []byte, at partPath) {
 	if s.results == before && kind != "" && !strings.HasPrefix(kind, "text/") {
 		s.others = append(s.others, fmt.Sprintf("%.60q", cmp.Or(name, kind)))
 		if name == "" {
-			s.skip(at.child(kind))
+			s.recordEmptyPart(at.child(kind))
 		}
 	}
 }
 
-// openMultipart searches the parts of a MIME body, and also the text around them, which a MIME
+// scanMultipart searches the parts of a MIME body, and also the text around them, which a MIME
 // reader discards. That text holds the next of several concatenated mails, or the whole body if the
 // boundary is wrong.
-func (s *search) openMultipart(body []byte, boundary string, at partPath) {
+func (s *envelopeFinder) scanMultipart(body []byte, boundary string, at partPath) {
 	if at.depth > maxDepth {
-		s.open(body, at) // this call reports that the nesting is too deep
+		s.scanByType(body, at) // this call reports that the nesting is too deep
 		return
 	}
 	first := bytes.Index(body, []byte("--"+boundary))
 	if first < 0 {
-		s.open(body, at)
+		s.scanByType(body, at)
 		return
 	}
-	s.open(body[:first], at)
+	s.scanByType(body[:first], at)
 	faults := len(s.Faults)
 	parts := textproto.NewMultipartReader(bytes.NewReader(body), boundary)
 	var err error
@@ -119,7 +119,7 @@ func (s *search) openMultipart(body []byte, boundary string, at partPath) {
 		if part, err = parts.NextPart(); err == nil {
 			var b []byte
 			b, err = s.unpack(part)
-			s.openEntity(message.Header{Header: part.Header}, b, at)
+			s.scanMIMEEntity(message.Header{Header: part.Header}, b, at)
 		}
 	}
 	_, epilogue, closed := bytes.Cut(body, []byte("\n--"+boundary+"--"))
@@ -127,12 +127,12 @@ func (s *search) openMultipart(body []byte, boundary string, at partPath) {
 	if err != io.EOF && !s.stopped && (closed || len(s.Faults) == faults) {
 		s.addFault(at, "the mail is incomplete or damaged, and envelopes may be missing: ask the sender for it again")
 	}
-	s.open(epilogue, at)
+	s.scanByType(epilogue, at)
 }
 
 // describeMail names a mail by its sender and subject, and the files attached to it.
 func describeMail(raw []byte, others []string) string {
-	if raw = trimStart(raw); mboxStart.Match(raw) {
+	if raw = trimBOMAndNewlines(raw); mboxStart.Match(raw) {
 		_, raw, _ = bytes.Cut(raw, []byte("\n"))
 	}
 	h, _, ok := splitMail(raw)

@@ -14,9 +14,9 @@ const (
 	compoundMagic = "\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1" // a saved mail (.msg), or an old Office file
 )
 
-// openTNEF searches the attributes of a winmail.dat (MS-OXTNEF). After the signature and a key of
+// scanTNEF searches the attributes of a winmail.dat (MS-OXTNEF). After the signature and a key of
 // two bytes, each attribute has a level, an id, a length, its data and a checksum.
-func (s *search) openTNEF(b []byte, at partPath) {
+func (s *envelopeFinder) scanTNEF(b []byte, at partPath) {
 	const head, checksum = 9, 2
 	const attachTitle, attachData = 0x00018010, 0x0006800f
 	name := ""
@@ -24,7 +24,7 @@ func (s *search) openTNEF(b []byte, at partPath) {
 	for b = b[min(len(b), len(tnefMagic)+2):]; len(b) > len("\r\n") && !s.stopped; {
 		if len(b) < head || int64(binary.LittleEndian.Uint32(b[5:])) > int64(len(b)-head) {
 			s.addFault(at, "the winmail.dat is incomplete or damaged: ask the sender for it again")
-			s.scan(b, at)
+			s.scanRawBytes(b, at)
 			return
 		}
 		id, data := binary.LittleEndian.Uint32(b[1:]), b[head:head+int(binary.LittleEndian.Uint32(b[5:]))]
@@ -33,12 +33,12 @@ func (s *search) openTNEF(b []byte, at partPath) {
 		case id == attachTitle:
 			name = strings.TrimRight(string(data), "\x00")
 		case id == attachData:
-			s.openFile(data, name, at.child(name))
+			s.scanFile(data, name, at.child(name))
 			name = ""
 		case nested >= 0: // an attached mail, among other properties
-			s.open(nestedTNEF(data, nested), at.child(name))
+			s.scanByType(nestedTNEF(data, nested), at.child(name))
 		default:
-			s.open(data, at.child(""))
+			s.scanByType(data, at.child(""))
 		}
 	}
 }
@@ -56,8 +56,9 @@ func nestedTNEF(data []byte, offset int) []byte {
 	return stream
 }
 
-// openCompound searches the streams of a compound file (MS-CFB), whose sectors may be in any order.
-func (s *search) openCompound(b []byte, at partPath) {
+// scanCompoundFile searches the streams of a compound file (MS-CFB), whose sectors may be in any
+// order.
+func (s *envelopeFinder) scanCompoundFile(b []byte, at partPath) {
 	file, err := mscfb.New(bytes.NewReader(b))
 	if err != nil {
 		s.addFault(at, "the Outlook or Office file is incomplete or damaged: save its attachments, and read those")
@@ -65,7 +66,7 @@ func (s *search) openCompound(b []byte, at partPath) {
 	}
 	for _, stream := range file.File {
 		if stream.Size > 0 && !stream.FileInfo().IsDir() {
-			s.openMember(stream, "", at)
+			s.scanArchiveMember(stream, "", at)
 		}
 	}
 }

@@ -8,18 +8,18 @@ import (
 
 var uuStart = regexp.MustCompile(`\Abegin [0-7]{3,4} (.+)`)
 
-// openText searches bytes of no known type. They may end with the source of a mail, as a bounce or
+// scanText searches bytes of no known type. They may end with the source of a mail, as a bounce or
 // an inline forward quotes it.
-func (s *search) openText(b []byte, at partPath) {
+func (s *envelopeFinder) scanText(b []byte, at partPath) {
 	start := quotedMailOffset(b)
 	h, body, isMail := splitMail(b[start:])
 	if isMail {
 		b = b[:start]
 	}
-	s.scan(b, at)
-	s.openEncoded(b, at)
+	s.scanRawBytes(b, at)
+	s.scanEncodedFiles(b, at)
 	if isMail {
-		s.openEntity(h, body, at.child(""))
+		s.scanMIMEEntity(h, body, at.child(""))
 	}
 }
 
@@ -34,8 +34,8 @@ func quotedMailOffset(b []byte) int {
 	return len(b)
 }
 
-// openEncoded searches the files that are written out in a text, uuencoded or as base64.
-func (s *search) openEncoded(b []byte, at partPath) {
+// scanEncodedFiles searches the files that are written out in a text, uuencoded or as base64.
+func (s *envelopeFinder) scanEncodedFiles(b []byte, at partPath) {
 	for len(b) > 0 && !s.stopped {
 		line, rest := cutLine(b)
 		switch {
@@ -43,11 +43,11 @@ func (s *search) openEncoded(b []byte, at partPath) {
 			var file []byte
 			name := string(uuStart.FindSubmatch(line)[1])
 			file, rest = uudecode(rest)
-			s.openMember(bytes.NewReader(file), name, at)
+			s.scanArchiveMember(bytes.NewReader(file), name, at)
 		case len(line) >= 40 && isBase64(line):
 			var file []byte
-			file, rest = base64Block(b)
-			s.openMember(bytes.NewReader(file), "", at)
+			file, rest = decodeBase64Block(b)
+			s.scanArchiveMember(bytes.NewReader(file), "", at)
 		case string(line) == "-----BEGIN PGP MESSAGE-----":
 			s.addFault(at, encrypted, "OpenPGP")
 		case bytes.HasPrefix(line, []byte("(This file must be converted with BinHex")):
@@ -69,8 +69,8 @@ func isBase64(line []byte) bool {
 	})
 }
 
-// base64Block decodes the lines of base64 at the start of b, up to the first damage.
-func base64Block(b []byte) (file, rest []byte) {
+// decodeBase64Block decodes the lines of base64 at the start of b, up to the first damage.
+func decodeBase64Block(b []byte) (file, rest []byte) {
 	var text []byte
 	for !bytes.HasSuffix(text, []byte("=")) {
 		line, next := cutLine(b)

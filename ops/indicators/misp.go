@@ -69,7 +69,7 @@ var mispExercise = map[string]string{"exercise": "exercise:generic", "test": `ex
 // encodeMISP returns the report as a MISP event. Its Attribute list has every indicator, and the
 // author's text as a comment. Each observation is an object.
 func (r *Report) encodeMISP() ([]byte, error) {
-	at := strconv.FormatInt(r.modified(time.Second).Unix(), 10)
+	at := strconv.FormatInt(r.modifiedTime(time.Second).Unix(), 10)
 	e := mispEvent{UUID: r.partUUID("event"), Info: r.title(), Date: r.Time.UTC().Format("2006-01-02"),
 		Timestamp: at, ThreatLevel: cmp.Or(mispThreatLevels[r.label("severity")], mispUndefined),
 		Analysis: mispOngoing, Distribution: mispOwnTeam, Author: mispTeam{r.Party, uuid("hotline:party:" + r.Party)},

@@ -63,7 +63,7 @@ type Content struct {
 type formatReader interface {
 	// collect stores raw, and reports whether it is in the reader's format.
 	collect(raw json.RawMessage, depth int) bool
-	interpret()
+	buildClaims()
 }
 
 // Read returns the content of reports in a format: JSON values one after the other, plain or in
@@ -81,7 +81,7 @@ func Read(format string, in io.Reader) (*Content, error) {
 	}
 	some, cause := false, error(nil)
 	for _, f := range files {
-		values, err := jsonValues(f.data)
+		values, err := splitJSONValues(f.data)
 		if err != nil {
 			if f.name != "" {
 				err = fmt.Errorf("%q: %w", f.name, err)
@@ -104,13 +104,13 @@ func Read(format string, in io.Reader) (*Content, error) {
 	case !some:
 		return nil, errNone
 	}
-	r.interpret()
+	r.buildClaims()
 	return c.finish()
 }
 
-// jsonValues splits a file into its JSON values. It refuses a name that occurs twice in an object:
-// a second "Tag" would hide the first.
-func jsonValues(data []byte) ([]json.RawMessage, error) {
+// splitJSONValues splits a file into its JSON values. It refuses a name that occurs twice in an
+// object: a second "Tag" would hide the first.
+func splitJSONValues(data []byte) ([]json.RawMessage, error) {
 	if start := bytes.TrimLeft(data, "\xef\xbb\xbf\xff\xfe\x00 \t\r\n"); bytes.HasPrefix(start, []byte("<")) {
 		if bytes.Contains(start, []byte("STIX_Package")) {
 			return nil, errors.New("the file is STIX 1 in XML: ask for STIX 2 in JSON")
@@ -181,9 +181,9 @@ func (m *oneOrMany[T]) UnmarshalJSON(raw []byte) error {
 	return json.Unmarshal(raw, &(*m)[0])
 }
 
-// firstTime returns the first of the texts that is a time, or the zero time. A time without an
+// firstValidTime returns the first of the texts that is a time, or the zero time. A time without an
 // offset is UTC, and a number counts seconds, milliseconds or microseconds since 1970.
-func firstTime(texts ...looseString) time.Time {
+func firstValidTime(texts ...looseString) time.Time {
 	for _, text := range texts {
 		if text == "" {
 			continue

@@ -67,15 +67,15 @@ type origin struct {
 	void           string // the reason to ignore all its addresses, if any
 }
 
-// setSeen sets the time of the activity, unless at is zero.
-func (o *origin) setSeen(at time.Time) {
+// setSeenTime sets the time of the activity, unless at is zero.
+func (o *origin) setSeenTime(at time.Time) {
 	if !at.IsZero() {
 		o.at, o.seen = at, true
 	}
 }
 
-// setEdited sets the time of the last edit, unless a time of the activity is known.
-func (o *origin) setEdited(at time.Time) {
+// setEditedTime sets the time of the last edit, unless a time of the activity is known.
+func (o *origin) setEditedTime(at time.Time) {
 	if !at.IsZero() && !o.seen {
 		o.at = at
 	}
@@ -111,7 +111,7 @@ func (c *collector) addProblem(format string, args ...any) {
 	c.Problems = append(c.Problems, fmt.Sprintf(format, args...))
 }
 
-func (c *collector) add(k claim) {
+func (c *collector) addClaim(k claim) {
 	c.size += len(k.ends)
 	switch {
 	case c.size > maxFindings:
@@ -123,8 +123,9 @@ func (c *collector) add(k claim) {
 	}
 }
 
-// address parses a value that must be an address or a network, and records a problem otherwise.
-func (c *collector) address(text string) (netip.Prefix, bool) {
+// parseAddressOrNetwork parses a value that must be an address or a network, and records a problem
+// otherwise.
+func (c *collector) parseAddressOrNetwork(text string) (netip.Prefix, bool) {
 	net, _ := parseAddress(text)
 	if !net.IsValid() {
 		c.addProblem("%.80q is not an address", text)
@@ -142,7 +143,7 @@ func (c *collector) finish() (*Content, error) {
 			if k.void == whySuperseded || !e.net.IsValid() {
 				continue
 			}
-			c.labels[e.net] = stricter(c.labels[e.net], stricter(k.tlp, e.tlp))
+			c.labels[e.net] = stricterTLP(c.labels[e.net], stricterTLP(k.tlp, e.tlp))
 			if e.role == roleVictim && k.void == "" && e.void == "" {
 				c.victims[reportAddress{k.report, e.net}] = true
 			}
@@ -152,19 +153,19 @@ func (c *collector) finish() (*Content, error) {
 		if k := &c.claims[i]; k.weak && named[k.ends[0].net] {
 			c.Other++
 		} else {
-			c.resolve(k)
+			c.classifyClaimAddresses(k)
 		}
 	}
 	if c.overflow {
 		return nil, fmt.Errorf("the report names more than %d addresses or pairs: split it", maxFindings)
 	}
-	c.dropRepeatedOmissions()
+	c.dedupeSkippedAddresses()
 	return &c.Content, nil
 }
 
-// dropRepeatedOmissions keeps one omission per address, and none for an address that another claim
+// dedupeSkippedAddresses keeps one omission per address, and none for an address that another claim
 // made the source of a finding.
-func (c *collector) dropRepeatedOmissions() {
+func (c *collector) dedupeSkippedAddresses() {
 	told, targets := map[netip.Prefix]bool{}, map[netip.Addr]bool{}
 	for i := range c.Findings {
 		told[hostPrefix(c.Findings[i].From)], targets[c.Findings[i].To] = true, true
@@ -190,8 +191,8 @@ func (c *collector) dropRepeatedOmissions() {
 	c.Omitted = slices.DeleteFunc(c.Omitted, func(o Omission) bool { return o.Reason == "" })
 }
 
-// resolve makes a finding or an omission of every address in a claim.
-func (c *collector) resolve(k *claim) {
+// classifyClaimAddresses makes a finding or an omission of every address in a claim.
+func (c *collector) classifyClaimAddresses(k *claim) {
 	var sources, targets, alone []endpoint
 	attacked := false // the claim has a source, even if that gives no finding
 	calls := slices.ContainsFunc(k.ends, func(e endpoint) bool {
@@ -200,19 +201,19 @@ func (c *collector) resolve(k *claim) {
 	for _, e := range k.ends {
 		switch why := cmp.Or(k.void, e.void); {
 		case e.void == whyMentioned:
-			c.omit(k, e, whyMentioned)
+			c.skipAddress(k, e, whyMentioned)
 		case why != "":
 			attacked = attacked || e.role == roleSource
-			c.omit(k, e, why)
+			c.skipAddress(k, e, why)
 		case e.role >= roleDestination:
 			targets = append(targets, e)
 		case e.role == roleListed:
 			alone = append(alone, e)
 		case e.unmarked:
-			c.omit(k, e, whyUnmarked)
+			c.skipAddress(k, e, whyUnmarked)
 		case calls && c.victims[reportAddress{k.report, e.net}]:
 			// a victim that contacts the attacker's server
-			c.omit(k, e, whyTarget)
+			c.skipAddress(k, e, whyTarget)
 		default:
 			sources, attacked = append(sources, e), true
 		}
@@ -229,7 +230,7 @@ func (c *collector) resolve(k *claim) {
 		case paired && e.net.IsSingleIP():
 			to = append(to, e)
 		default:
-			c.omit(k, e, whyTarget)
+			c.skipAddress(k, e, whyTarget)
 		}
 	}
 	for _, e := range sources {
@@ -238,9 +239,9 @@ func (c *collector) resolve(k *claim) {
 	for _, e := range alone {
 		switch {
 		case c.victims[reportAddress{k.report, e.net}]:
-			c.omit(k, e, whyTarget)
+			c.skipAddress(k, e, whyTarget)
 		case e.unmarked:
-			c.omit(k, e, whyUnmarked)
+			c.skipAddress(k, e, whyUnmarked)
 		default:
 			c.addFindings(&claim{origin: k.origin}, e, nil)
 		}
@@ -250,7 +251,7 @@ func (c *collector) resolve(k *claim) {
 // addFindings adds the findings of one source.
 func (c *collector) addFindings(k *claim, from endpoint, targets []endpoint) {
 	if !from.net.IsSingleIP() {
-		c.omit(k, from, whyNetwork)
+		c.skipAddress(k, from, whyNetwork)
 		return
 	}
 	ports := k.ports
@@ -267,7 +268,7 @@ func (c *collector) addFindings(k *claim, from endpoint, targets []endpoint) {
 		f := Finding{
 			At: k.at, Seen: k.seen, Until: k.until, From: from.net.Addr(), FromPort: from.port, Traffic: k.traffic,
 			Protocol: cmp.Or(k.protocol, "UNKNOWN"), Title: k.title, Author: k.author,
-			Label: tlpText(stricter(c.labels[from.net], to.tlp)), UnknownMarking: k.unknownMarking,
+			Label: tlpText(stricterTLP(c.labels[from.net], to.tlp)), UnknownMarking: k.unknownMarking,
 		}
 		if to.net != from.net {
 			f.To = to.net.Addr()
@@ -281,9 +282,9 @@ func (c *collector) addFindings(k *claim, from endpoint, targets []endpoint) {
 	}
 }
 
-func (c *collector) omit(k *claim, e endpoint, why string) {
+func (c *collector) skipAddress(k *claim, e endpoint, why string) {
 	if e.net.IsValid() {
-		label := tlpText(stricter(c.labels[e.net], stricter(k.tlp, e.tlp)))
+		label := tlpText(stricterTLP(c.labels[e.net], stricterTLP(k.tlp, e.tlp)))
 		c.Omitted = append(c.Omitted, Omission{e.net, why, k.title, label})
 	}
 }
@@ -379,14 +380,14 @@ func (k *claim) addProtocol(name string) {
 var tlpPattern = regexp.MustCompile(`(?i)(?:^|[^a-z])(?:tlp|traffic[ -]light[ -]protocol)` +
 	`(?:[ _v-]*[12](?:\.0)?)?[\s:="_-]*(red|amber[\s:+_-]*strict|amber|green|clear|white)\b`)
 
-// tlpIn returns the strictest label in the texts, or 0.
-func tlpIn(texts ...string) (tlp hotline.TLP) {
+// strictestTLP returns the strictest label in the texts, or 0.
+func strictestTLP(texts ...string) (tlp hotline.TLP) {
 	for _, text := range texts {
 		if lower := strings.ToLower(text); !strings.Contains(lower, "tlp") && !strings.Contains(lower, "light") {
 			continue
 		}
 		for _, match := range tlpPattern.FindAllStringSubmatch(text, -1) {
-			tlp = stricter(tlp, cmp.Or(tlpColours[strings.ToLower(match[1])], hotline.TLPAmberStrict))
+			tlp = stricterTLP(tlp, cmp.Or(tlpColours[strings.ToLower(match[1])], hotline.TLPAmberStrict))
 		}
 	}
 	return tlp
@@ -397,8 +398,8 @@ var tlpColours = map[string]hotline.TLP{
 	"clear": hotline.TLPClear, "white": hotline.TLPClear,
 }
 
-// stricter returns the label with fewer readers; 0 is no label.
-func stricter(a, b hotline.TLP) hotline.TLP {
+// stricterTLP returns the label with fewer readers; 0 is no label.
+func stricterTLP(a, b hotline.TLP) hotline.TLP {
 	if a == 0 || b != 0 && b < a {
 		return b
 	}
@@ -421,9 +422,9 @@ var (
 		`([ _-](ip|address|host|server|system|machine|network))*)$`)
 )
 
-// excludedByTags returns the reason why these tags exclude a part of a report from detection, or
+// exclusionReason returns the reason why these tags exclude a part of a report from detection, or
 // "".
-func excludedByTags(tags []string) string {
+func exclusionReason(tags []string) string {
 	switch {
 	case slices.ContainsFunc(tags, exerciseTag.MatchString):
 		return whyExercise
@@ -433,7 +434,7 @@ func excludedByTags(tags []string) string {
 	return ""
 }
 
-func namesVictim(tags ...string) bool { return slices.ContainsFunc(tags, victimTag.MatchString) }
+func hasVictimTag(tags ...string) bool { return slices.ContainsFunc(tags, victimTag.MatchString) }
 
 // Relationship types that mark their target, or their source, as a victim.
 var (

@@ -85,7 +85,7 @@ func (p *mispPart) excludeReason() string {
 	if p.Deleted.isTrue() {
 		return whyWithdrawn
 	}
-	return excludedByTags(p.tags())
+	return exclusionReason(p.tags())
 }
 
 // mispGroup is an object with its attributes, or an attribute that belongs to no object.
@@ -170,8 +170,8 @@ func eventOrigin(e *mispPart) origin {
 	return origin{
 		report: fmt.Sprintf("%.200s", cmp.Or(e.UUID, e.ID, e.Info)),
 		title:  string(e.Info), author: string(e.Author),
-		tlp: tlpIn(append(e.tags(), string(e.Info))...), void: e.excludeReason(),
-		at: firstTime(e.Date, e.Timestamp),
+		tlp: strictestTLP(append(e.tags(), string(e.Info))...), void: e.excludeReason(),
+		at: firstValidTime(e.Date, e.Timestamp),
 	}
 }
 
@@ -184,7 +184,7 @@ func (r *mispReader) originOf(p *mispPart) origin {
 }
 
 func (r *mispReader) addEvent(e *mispPart) {
-	if at := firstTime(e.Timestamp); e.UUID != "" && at.After(r.newest[e.UUID]) {
+	if at := firstValidTime(e.Timestamp); e.UUID != "" && at.After(r.newest[e.UUID]) {
 		r.newest[e.UUID] = at
 	}
 	o := eventOrigin(e)
@@ -221,7 +221,7 @@ func (r *mispReader) addAttribute(o origin, event, a *mispPart) {
 		key := [2]looseString{looseString(o.report), a.ObjectID}
 		if known := r.found[key]; known != nil && known.event == event {
 			known.attributes = append(known.attributes, a)
-			known.tlp, known.void = stricter(known.tlp, o.tlp), cmp.Or(known.void, o.void)
+			known.tlp, known.void = stricterTLP(known.tlp, o.tlp), cmp.Or(known.void, o.void)
 			return
 		}
 		r.found[key], g.object = g, new(mispPart)
@@ -233,36 +233,36 @@ func (r *mispReader) addAttribute(o origin, event, a *mispPart) {
 	r.groups = append(r.groups, g)
 }
 
-func (r *mispReader) interpret() {
+func (r *mispReader) buildClaims() {
 	delete(r.attacked, "")
 	for _, g := range r.groups {
-		if e := g.event; e != nil && firstTime(e.Timestamp).Before(r.newest[e.UUID]) {
+		if e := g.event; e != nil && firstValidTime(e.Timestamp).Before(r.newest[e.UUID]) {
 			g.void = whySuperseded
 		}
-		r.add(g.toClaim(r.collector, r.attacked))
+		r.addClaim(g.toClaim(r.collector, r.attacked))
 	}
 }
 
 // toClaim interprets the attributes of a group by their relations.
 func (g *mispGroup) toClaim(c *collector, victims map[looseString]bool) claim {
 	k, object := claim{origin: g.origin}, cmp.Or(g.object, new(mispPart))
-	k.tlp, k.void = stricter(k.tlp, tlpIn(append(object.tags(), string(object.Comment))...)),
+	k.tlp, k.void = stricterTLP(k.tlp, strictestTLP(append(object.tags(), string(object.Comment))...)),
 		cmp.Or(k.void, object.excludeReason())
-	k.setEdited(firstTime(object.Timestamp))
-	k.setSeen(firstTime(object.FirstSeen))
+	k.setEditedTime(firstValidTime(object.Timestamp))
+	k.setSeenTime(firstValidTime(object.FirstSeen))
 	var began, other time.Time
 	for _, a := range g.attributes {
-		relation := wordsOf(a.Relation)
-		ends := a.endpoints(c, &k, g.roleOf(a, relation, victims))
+		relation := splitWords(a.Relation)
+		ends := a.endpoints(c, &k, g.addressRole(a, relation, victims))
 		if len(ends) > 0 && (len(k.ends) == 0 || ends[0].role == roleSource) {
-			k.setEdited(firstTime(a.Timestamp))
-			began = earlier(began, firstTime(a.FirstSeen))
+			k.setEditedTime(firstValidTime(a.Timestamp))
+			began = earlierTime(began, firstValidTime(a.FirstSeen))
 		}
 		k.ends = append(k.ends, ends...)
 		if len(ends) > 0 || a.Deleted.isTrue() {
 			continue
 		}
-		k.tlp = stricter(k.tlp, tlpIn(append(a.tags(), string(a.Comment), string(a.Value))...))
+		k.tlp = stricterTLP(k.tlp, strictestTLP(append(a.tags(), string(a.Comment), string(a.Value))...))
 		switch {
 		case relation.has("port") && !relation.has(sourceWords...):
 			k.addPort(string(a.Value))
@@ -272,15 +272,15 @@ func (g *mispGroup) toClaim(c *collector, victims map[looseString]bool) claim {
 			k.addProtocol(string(a.Value))
 		case relation.has("first", "start") && (a.Type.lower() == "datetime" || relation.has("seen")),
 			a.Relation == "time.source":
-			began = earlier(began, firstTime(a.Value))
+			began = earlierTime(began, firstValidTime(a.Value))
 		case relation.has("time", "timestamp", "seen") && a.Type.lower() == "datetime":
-			other = earlier(other, firstTime(a.Value))
+			other = earlierTime(other, firstValidTime(a.Value))
 		}
 	}
 	if !k.seen {
-		k.setSeen(other)
+		k.setSeenTime(other)
 	}
-	k.setSeen(began)
+	k.setSeenTime(began)
 	k.traffic = slices.ContainsFunc(k.ends, func(e endpoint) bool {
 		return e.role >= roleDestination && e.void == "" && e.net.IsValid()
 	})
@@ -290,7 +290,7 @@ func (g *mispGroup) toClaim(c *collector, victims map[looseString]bool) claim {
 	return k
 }
 
-func earlier(a, b time.Time) time.Time {
+func earlierTime(a, b time.Time) time.Time {
 	if a.IsZero() || !b.IsZero() && b.Before(a) {
 		return b
 	}
@@ -300,7 +300,7 @@ func earlier(a, b time.Time) time.Time {
 // words are the parts of a name such as "src_ip" or "destination.ip".
 type words []string
 
-func wordsOf(name looseString) words {
+func splitWords(name looseString) words {
 	return strings.FieldsFunc(name.lower(), func(r rune) bool { return !unicode.IsLetter(r) })
 }
 
@@ -316,11 +316,11 @@ var (
 	attackTemplates = []string{"ddos", "cowrie", "fail2ban", "scan-result"}
 )
 
-// roleOf returns the role of the address in an attribute. The relation counts before the type,
+// addressRole returns the role of the address in an attribute. The relation counts before the type,
 // because templates such as network-traffic give both ends the type ip-dst.
-func (g *mispGroup) roleOf(a *mispPart, relation words, victims map[looseString]bool) role {
+func (g *mispGroup) addressRole(a *mispPart, relation words, victims map[looseString]bool) role {
 	object, kind := cmp.Or(g.object, new(mispPart)), a.Type.lower()
-	name := wordsOf(object.Name)
+	name := splitWords(object.Name)
 	attack := slices.Contains(attackTemplates, object.Name.lower()) || name.has("ddos", "attack")
 	switch {
 	case relation.has("attacker"):
@@ -328,7 +328,7 @@ func (g *mispGroup) roleOf(a *mispPart, relation words, victims map[looseString]
 	case name.has(victimWords...), relation.has(victimWords...), relation.has("sensor", "honeypot"),
 		strings.HasPrefix(kind, "target-"), a.Category.lower() == "targeting data",
 		victims[a.UUID], victims[object.UUID],
-		namesVictim(append(a.tags(), string(a.Comment))...),
+		hasVictimTag(append(a.tags(), string(a.Comment))...),
 		// Search results omit the object's name; "ip-address" is the relation in the victim
 		// template.
 		object.Name == "" && a.Relation == "ip-address":
@@ -336,11 +336,11 @@ func (g *mispGroup) roleOf(a *mispPart, relation words, victims map[looseString]
 	case relation.has(sourceWords...):
 		return roleSource
 	case !relation.has(destinationWords...) && strings.HasPrefix(kind, "ip-src"):
-		if namesVictim(string(object.Comment)) {
+		if hasVictimTag(string(object.Comment)) {
 			return roleVictim
 		}
 		return roleSource
-	case attack, namesVictim(string(object.Comment)):
+	case attack, hasVictimTag(string(object.Comment)):
 		return roleVictim
 	case relation.has(destinationWords...), strings.HasPrefix(kind, "ip-dst"),
 		object.Name.lower() == "http-request":
@@ -358,13 +358,13 @@ func (a *mispPart) endpoints(c *collector, k *claim, part role) []endpoint {
 	switch kind := a.Type.lower(); kind {
 	case "ip-src", "ip-dst", "ip-src|port", "ip-dst|port":
 		if net, port = parseAddress(first); !net.IsValid() {
-			c.address(value)
+			c.parseAddressOrNetwork(value)
 		}
 		if part >= roleDestination && !a.Deleted.isTrue() {
 			k.addPort(cmp.Or(second, strconv.Itoa(int(port))))
 		}
 	case "domain|ip":
-		net, _ = c.address(cmp.Or(second, first))
+		net, _ = c.parseAddressOrNetwork(cmp.Or(second, first))
 	case "domain", "hostname", "hostname|port", "url", "uri":
 		if net = hostAddress(first); !net.IsValid() && part != roleSource {
 			return nil
@@ -373,9 +373,9 @@ func (a *mispPart) endpoints(c *collector, k *claim, part role) []endpoint {
 		if net, _ = parseAddress(value); !net.IsValid() || part == roleListed {
 			ends := addressesInText(value)
 			for i := range ends {
-				ends[i].tlp = tlpIn(a.tags()...)
+				ends[i].tlp = strictestTLP(a.tags()...)
 			}
-			k.tlp = stricter(k.tlp, tlpIn(a.tags()...))
+			k.tlp = stricterTLP(k.tlp, strictestTLP(a.tags()...))
 			return ends
 		}
 	}
@@ -384,7 +384,7 @@ func (a *mispPart) endpoints(c *collector, k *claim, part role) []endpoint {
 	}
 	// An absent to_ids means yes: that is the default of the types above.
 	return []endpoint{{
-		net: net, port: port, role: part, tlp: tlpIn(append(a.tags(), string(a.Comment))...), void: a.excludeReason(),
+		net: net, port: port, role: part, tlp: strictestTLP(append(a.tags(), string(a.Comment))...), void: a.excludeReason(),
 		unmarked: a.ToIDS != "" && !a.ToIDS.isTrue(),
 	}}
 }

@@ -51,11 +51,11 @@ func (u *unpacker) read(name string, in io.Reader, depth int) error {
 	var open func(name string, data []byte, depth int) error
 	switch {
 	case bytes.HasPrefix(data, []byte("\x1f\x8b")):
-		open = u.gzip
+		open = u.readGzip
 	case bytes.HasPrefix(data, []byte("PK\x03\x04")), bytes.HasPrefix(data, []byte("PK\x05\x06")):
-		open = u.zip
+		open = u.readZip
 	case len(data) > 262 && string(data[257:262]) == "ustar" && bytes.IndexByte(data[:257], 0) >= 0:
-		open = u.tar
+		open = u.readTar
 	default:
 		u.left -= int64(len(data))
 		u.files = append(u.files, reportFile{name, data})
@@ -75,7 +75,7 @@ func damagedArchiveError(err error) error {
 	return fmt.Errorf("the packed file cannot be opened (%w): unpack it first, or ask for it again", err)
 }
 
-func (u *unpacker) gzip(name string, data []byte, depth int) error {
+func (u *unpacker) readGzip(name string, data []byte, depth int) error {
 	in, err := gzip.NewReader(bytes.NewReader(data))
 	if err != nil {
 		return damagedArchiveError(err)
@@ -83,7 +83,7 @@ func (u *unpacker) gzip(name string, data []byte, depth int) error {
 	return u.read(name, in, depth)
 }
 
-func (u *unpacker) zip(_ string, data []byte, depth int) error {
+func (u *unpacker) readZip(_ string, data []byte, depth int) error {
 	archive, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
 	if err != nil {
 		return damagedArchiveError(err)
@@ -99,14 +99,14 @@ func (u *unpacker) zip(_ string, data []byte, depth int) error {
 		if err != nil {
 			return damagedArchiveError(err)
 		}
-		if err := errors.Join(u.entry(f.Name, in, depth), in.Close()); err != nil {
+		if err := errors.Join(u.readEntry(f.Name, in, depth), in.Close()); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (u *unpacker) tar(_ string, data []byte, depth int) error {
+func (u *unpacker) readTar(_ string, data []byte, depth int) error {
 	archive := tar.NewReader(bytes.NewReader(data))
 	for {
 		h, err := archive.Next()
@@ -116,15 +116,15 @@ func (u *unpacker) tar(_ string, data []byte, depth int) error {
 		case err != nil:
 			return damagedArchiveError(err)
 		case h.Typeflag == tar.TypeReg:
-			if err := u.entry(h.Name, archive, depth); err != nil {
+			if err := u.readEntry(h.Name, archive, depth); err != nil {
 				return err
 			}
 		}
 	}
 }
 
-// entry reads a file of an archive, unless it is an index of a MISP feed or metadata of macOS.
-func (u *unpacker) entry(name string, in io.Reader, depth int) error {
+// readEntry reads a file of an archive, unless it is an index of a MISP feed or metadata of macOS.
+func (u *unpacker) readEntry(name string, in io.Reader, depth int) error {
 	if u.entries++; u.entries > maxPackedFiles {
 		return fmt.Errorf("the archive has more than %d files: split it", maxPackedFiles)
 	}

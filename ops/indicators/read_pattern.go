@@ -13,14 +13,14 @@ import (
 func (r *stixReader) addIndicator(o *inputObject) {
 	from, text := r.originOf(o, 0), string(o.Pattern)
 	if language := o.PatternType.lower(); language != "" && language != "stix" {
-		r.add(claim{origin: from, ends: addressesInText(text)})
+		r.addClaim(claim{origin: from, ends: addressesInText(text)})
 		return
 	}
 	tree, err := stixpattern.Parse(text)
 	var terms []term
 	if err == nil {
 		x := expansion{budget: 4096 + 16*len(text)}
-		terms, err = x.terms(tree)
+		terms, err = x.expandToTerms(tree)
 	}
 	if err != nil {
 		r.addProblem("a pattern cannot be read%s: %v, in %.60q", describeAddresses(text), err, o.ID)
@@ -31,7 +31,7 @@ func (r *stixReader) addIndicator(o *inputObject) {
 		if r.overflow {
 			return
 		}
-		k := r.claimOf(t, from)
+		k := r.claimFromTerm(t, from)
 		if len(k.ends) == 1 {
 			e := endpoint{net: k.ends[0].net, void: k.ends[0].void}
 			if listed[e] {
@@ -44,7 +44,7 @@ func (r *stixReader) addIndicator(o *inputObject) {
 				k.ends[i].role = roleVictim
 			}
 		}
-		r.add(k)
+		r.addClaim(k)
 	}
 }
 
@@ -108,7 +108,7 @@ type expansion struct{ budget int }
 
 var errTooManyTerms = errors.New("it has too many combinations")
 
-func (x *expansion) terms(n *stixpattern.Node) ([]term, error) {
+func (x *expansion) expandToTerms(n *stixpattern.Node) ([]term, error) {
 	if n.Op == stixpattern.Compare {
 		if p := propertyOf(&n.Comparison); p != propertyOther {
 			return []term{{{&n.Comparison, p}}}, nil
@@ -117,14 +117,14 @@ func (x *expansion) terms(n *stixpattern.Node) ([]term, error) {
 	}
 	var all []term
 	for i, child := range n.Children {
-		next, err := x.terms(child)
+		next, err := x.expandToTerms(child)
 		switch {
 		case err != nil:
 			return nil, err
 		case i == 0:
 			all = next
-		case n.Op == stixpattern.And, n.Op == stixpattern.Sequence && areOppositeEnds(all, next):
-			if all, err = x.product(all, next); err != nil {
+		case n.Op == stixpattern.And, n.Op == stixpattern.Sequence && areSourceAndDestination(all, next):
+			if all, err = x.crossProduct(all, next); err != nil {
 				return nil, err
 			}
 		case len(next) > 1 || len(next[0]) > 0 || len(all[len(all)-1]) > 0:
@@ -134,9 +134,9 @@ func (x *expansion) terms(n *stixpattern.Node) ([]term, error) {
 	return all, nil
 }
 
-// areOppositeEnds reports whether one observation names only sources and the other only
+// areSourceAndDestination reports whether one observation names only sources and the other only
 // destinations. Producers split one connection in this way.
-func areOppositeEnds(a, b []term) bool {
+func areSourceAndDestination(a, b []term) bool {
 	only := func(terms []term, with, without property) bool {
 		return !slices.ContainsFunc(terms, func(t term) bool { return !t.has(with) || t.has(without) })
 	}
@@ -144,7 +144,7 @@ func areOppositeEnds(a, b []term) bool {
 		only(b, propertySource, propertyDestination) && only(a, propertyDestination, propertySource)
 }
 
-func (x *expansion) product(left, right []term) (all []term, err error) {
+func (x *expansion) crossProduct(left, right []term) (all []term, err error) {
 	for _, a := range left {
 		for _, b := range right {
 			t := slices.Concat(a, b)
@@ -161,7 +161,7 @@ func (x *expansion) product(left, right []term) (all []term, err error) {
 	return all, nil
 }
 
-func (r *stixReader) claimOf(t term, from origin) claim {
+func (r *stixReader) claimFromTerm(t term, from origin) claim {
 	k := claim{origin: from}
 	directed := t.has(propertyDestination) && !t.has(propertySource)
 	for _, c := range t {
@@ -192,7 +192,7 @@ func (r *stixReader) claimOf(t term, from origin) claim {
 				}
 			case propertyStart:
 				if equal {
-					k.setSeen(firstTime(looseString(value)))
+					k.setSeenTime(firstValidTime(looseString(value)))
 				}
 			}
 		}
@@ -216,7 +216,7 @@ func (r *stixReader) endpointOfCondition(c condition, value string, part role) e
 	}
 	numeric := strings.Trim(value, "0123456789.") == "" && strings.Count(value, ".") == 3
 	if e.net = hostAddress(value); !e.net.IsValid() && (c.property == propertyAddress || numeric) {
-		r.address(value)
+		r.parseAddressOrNetwork(value)
 	}
 	return e
 }

@@ -126,7 +126,7 @@ func (r *stixReader) collect(raw json.RawMessage, depth int) bool {
 	}
 	r.objects = append(r.objects, o)
 	if o.Type == "observed-data" && o.Objects != nil {
-		r.addEmbedded(o)
+		r.addEmbeddedObjects(o)
 	}
 	return true
 }
@@ -148,8 +148,8 @@ func decodeObject(raw json.RawMessage) *inputObject {
 		o.mentioned = addressesInText(unescape.Replace(string(raw)))
 	}
 	o.tags = tagTexts(o.Labels, o.IndicatorTypes, o.CustomLabels, o.OpenCTILabels)
-	o.tlp = stricter(tlpIn(o.tags...), tlpIn(string(o.Name), string(o.Description)))
-	o.version = firstTime(o.Modified, o.Created)
+	o.tlp = stricterTLP(strictestTLP(o.tags...), strictestTLP(string(o.Name), string(o.Description)))
+	o.version = firstValidTime(o.Modified, o.Created)
 	for _, tag := range o.tags {
 		if rest, ok := strings.CutPrefix(strings.ToLower(tag), "misp:"); ok {
 			if o.misp == nil {
@@ -161,13 +161,13 @@ func decodeObject(raw json.RawMessage) *inputObject {
 	}
 	if o.Type == "marking-definition" {
 		// The label may be in the name, a statement, an extension or a custom property.
-		o.tlp = tlpIn(strings.ReplaceAll(unescape.Replace(string(raw)), `"tlp_2_0"`, "tlp"))
+		o.tlp = strictestTLP(strings.ReplaceAll(unescape.Replace(string(raw)), `"tlp_2_0"`, "tlp"))
 	}
 	return o
 }
 
-// addEmbedded gives ids to the objects inside observed data of STIX 2.0, as STIX 2.1 does.
-func (r *stixReader) addEmbedded(parent *inputObject) {
+// addEmbeddedObjects gives ids to the objects inside observed data of STIX 2.0, as STIX 2.1 does.
+func (r *stixReader) addEmbeddedObjects(parent *inputObject) {
 	var inner map[looseString]json.RawMessage
 	if err := json.Unmarshal(parent.Objects, &inner); err != nil {
 		r.addProblem("observed data cannot be read%s: %v", describeAddresses(string(parent.Objects)), err)
@@ -190,7 +190,7 @@ func (r *stixReader) addEmbedded(parent *inputObject) {
 	}
 }
 
-func (r *stixReader) interpret() {
+func (r *stixReader) buildClaims() {
 	r.indexVersions()
 	r.applyMarkings()
 	r.findVictims()
@@ -203,7 +203,7 @@ func (r *stixReader) interpret() {
 		case "ipv4-addr", "ipv6-addr", "domain-name", "url", "hostname", "x-opencti-hostname":
 			k := claim{origin: r.originOf(o, 0), weak: true, ends: []endpoint{r.endpoint(o, roleListed)}}
 			k.ends[0].unmarked = o.lacksIDSFlag(false)
-			r.add(k)
+			r.addClaim(k)
 		case "x-misp-object", "x-misp-attribute", "misp-object", "misp-attribute":
 			r.addWrappedMISP(o)
 		case "identity", "marking-definition", "extension-definition":
@@ -211,7 +211,7 @@ func (r *stixReader) interpret() {
 			r.Other++
 		}
 		if o.mentioned != nil {
-			r.add(claim{origin: r.originOf(o, 0), ends: o.mentioned})
+			r.addClaim(claim{origin: r.originOf(o, 0), ends: o.mentioned})
 		}
 	}
 }
@@ -235,7 +235,7 @@ func (r *stixReader) indexVersions() {
 	}
 }
 
-func (r *stixReader) superseded(o *inputObject) bool {
+func (r *stixReader) isSuperseded(o *inputObject) bool {
 	return o.version.Before(r.current[o.ID][0].version)
 }
 
@@ -249,7 +249,7 @@ func (r *stixReader) applyMarkings() {
 	}
 	for _, o := range r.objects {
 		if id := looseString(o.ID.lower()); o.Type == "marking-definition" {
-			defined[id] = stricter(defined[id], o.tlp)
+			defined[id] = stricterTLP(defined[id], o.tlp)
 		}
 	}
 	children, links := map[*inputObject][]*inputObject{}, 0
@@ -259,8 +259,8 @@ func (r *stixReader) applyMarkings() {
 		}
 		for _, id := range o.Markings {
 			tlp, ok := defined[looseString(id.lower())]
-			o.tlp = stricter(o.tlp, stricter(tlp, tlpIn(string(id))))
-			o.unknown = o.unknown || !ok && id != "" && tlpIn(string(id)) == 0
+			o.tlp = stricterTLP(o.tlp, stricterTLP(tlp, strictestTLP(string(id))))
+			o.unknown = o.unknown || !ok && id != "" && strictestTLP(string(id)) == 0
 		}
 		if o.Type == "note" || o.Type == "opinion" {
 			// notes and opinions comment on objects and contain none
@@ -278,14 +278,14 @@ func (r *stixReader) applyMarkings() {
 	}
 	for _, o := range r.objects {
 		// Use an old version of a containing report only if no current version contains the object.
-		if current := slices.DeleteFunc(slices.Clone(o.parents), r.superseded); len(current) > 0 {
+		if current := slices.DeleteFunc(slices.Clone(o.parents), r.isSuperseded); len(current) > 0 {
 			o.parents = current
 		}
 	}
 	for queue := slices.Clone(r.objects); len(queue) > 0; queue = queue[1:] {
 		o := queue[0]
 		for _, child := range children[o] {
-			tlp, unknown := stricter(child.tlp, o.tlp), child.unknown || o.unknown
+			tlp, unknown := stricterTLP(child.tlp, o.tlp), child.unknown || o.unknown
 			if tlp != child.tlp || unknown != child.unknown {
 				child.tlp, child.unknown, queue = tlp, unknown, append(queue, child)
 			}
@@ -298,7 +298,7 @@ func (r *stixReader) findVictims() {
 	r.attacked = map[looseString]bool{}
 	var relationships []*inputObject
 	for _, o := range r.objects {
-		if r.revoked[o.ID] || r.superseded(o) {
+		if r.revoked[o.ID] || r.isSuperseded(o) {
 			continue
 		}
 		switch kind := o.Relationship.lower(); {
@@ -308,7 +308,7 @@ func (r *stixReader) findVictims() {
 			r.attacked[o.Source] = true
 		case kind != "":
 			relationships = append(relationships, o)
-		case o.Type != "report" && o.Type != "grouping" && namesVictim(o.tags...):
+		case o.Type != "report" && o.Type != "grouping" && hasVictimTag(o.tags...):
 			r.attacked[o.ID] = true
 		}
 	}
@@ -336,7 +336,7 @@ func (r *stixReader) originOf(o *inputObject, depth int) origin {
 		if o.Type == "indicator" && parent.void != whyExercise {
 			parent.void = ""
 		}
-		if r.superseded(o.parents[i]) && o.Type != "indicator" {
+		if r.isSuperseded(o.parents[i]) && o.Type != "indicator" {
 			parent.void = whySuperseded
 		}
 		if i == 0 || from.void != "" && parent.void == "" || !from.seen && parent.seen && parent.void == "" {
@@ -352,16 +352,16 @@ func (r *stixReader) originOf(o *inputObject, depth int) origin {
 		from.author = string(author.Name)
 		break
 	}
-	from.setEdited(firstTime(o.ValidFrom, o.Created))
-	from.setSeen(firstTime(o.Start, o.FirstObserved))
-	from.until = firstTime(o.ValidUntil)
+	from.setEditedTime(firstValidTime(o.ValidFrom, o.Created))
+	from.setSeenTime(firstValidTime(o.Start, o.FirstObserved))
+	from.until = firstValidTime(o.ValidUntil)
 	switch {
 	case r.revoked[o.ID]:
 		from.void = whyWithdrawn
-	case r.superseded(o):
+	case r.isSuperseded(o):
 		from.void = whySuperseded
 	default:
-		from.void = cmp.Or(excludedByTags(o.tags), from.void)
+		from.void = cmp.Or(exclusionReason(o.tags), from.void)
 	}
 	return from
 }
@@ -391,7 +391,7 @@ func (o *inputObject) lacksIDSFlag(traffic bool) bool {
 func (r *stixReader) endpoint(o *inputObject, part role) endpoint {
 	e := endpoint{net: hostAddress(string(o.Value)), role: part, tlp: o.tlp}
 	if part == roleListed && strings.HasSuffix(string(o.Type), "-addr") {
-		e.net, _ = r.address(string(o.Value))
+		e.net, _ = r.parseAddressOrNetwork(string(o.Value))
 	}
 	inVictim := func(p *inputObject) bool { return p.Type == "observed-data" && r.attacked[p.ID] }
 	if r.attacked[o.ID] || part == roleListed && slices.ContainsFunc(o.parents, inVictim) {
@@ -419,7 +419,7 @@ func (r *stixReader) addTraffic(o *inputObject) {
 			k.ends = append(k.ends, e)
 		}
 	}
-	r.add(k)
+	r.addClaim(k)
 }
 
 // addWrappedMISP reads a MISP object or attribute inside STIX. The converter omits a false to_ids.
@@ -435,5 +435,5 @@ func (r *stixReader) addWrappedMISP(o *inputObject) {
 	for _, a := range g.attributes {
 		a.ToIDS = cmp.Or(a.ToIDS, "false")
 	}
-	r.add(g.toClaim(r.collector, nil))
+	r.addClaim(g.toClaim(r.collector, nil))
 }

@@ -77,9 +77,9 @@ var (
 	ambiguousTLDs = []string{"zip", "mov", "sh", "py", "so", "md", "ps", "one", "cab", "pub", "java"}
 )
 
-// recognise returns the values in an indicator. Unless it recognises every part, it returns the
-// whole as plain text: an address in a sentence may be the victim's.
-func recognise(text string) []observable {
+// parseObservables returns the values in an indicator. Unless it recognises every part, it returns
+// the whole as plain text: an address in a sentence may be the victim's.
+func parseObservables(text string) []observable {
 	tidy := width.Fold.String(strict.Bare(strings.Join(strings.Fields(text), " ")))
 	rest := refang(tidy)
 	defanged := rest != tidy
@@ -88,9 +88,9 @@ func recognise(text string) []observable {
 		m := listItem.FindStringSubmatch(rest)
 		var found []observable
 		if m != nil && namesAttackerRole(m[3]+m[4]) {
-			found = recogniseWord(m[2], strings.ToLower(m[1]), defanged)
+			found = parseWordObservables(m[2], strings.ToLower(m[1]), defanged)
 		}
-		if found == nil || slices.ContainsFunc(found, observable.unsafeToBlock) {
+		if found == nil || slices.ContainsFunc(found, observable.isUnsafeToBlock) {
 			return []observable{{value: text, kind: "text", category: "Other"}}
 		}
 		for _, o := range found {
@@ -133,23 +133,23 @@ func (o observable) network() netip.Prefix {
 	return hostAddress(strings.SplitN(o.value, "|", 2)[0])
 }
 
-// unsafeToBlock reports whether blocking the value would cut the recipient off from a large part of
-// the Internet, or from its internal hosts.
-func (o observable) unsafeToBlock() bool {
+// isUnsafeToBlock reports whether blocking the value would cut the recipient off from a large part
+// of the Internet, or from its internal hosts.
+func (o observable) isUnsafeToBlock() bool {
 	p := o.network()
 	a := p.Addr()
 	return p.IsValid() && (!a.IsGlobalUnicast() || a.IsPrivate() || slices.ContainsFunc(notRouted, p.Overlaps) ||
 		p.Bits() < widestIPv4 || a.Is6() && p.Bits() < widestIPv6)
 }
 
-// recogniseWord returns the values in a text without spaces, or nil.
-func recogniseWord(word, label string, defanged bool) []observable {
+// parseWordObservables returns the values in a text without spaces, or nil.
+func parseWordObservables(word, label string, defanged bool) []observable {
 	word = strings.TrimRight(word, ",;")
 	if !strings.Contains(word, "?") { // a URL's query may hold a list of its own
 		var all []observable
 		parts := strings.FieldsFunc(word, func(r rune) bool { return r == ',' || r == ';' })
 		for _, part := range parts {
-			if o, ok := recogniseValue(part, label, defanged); ok {
+			if o, ok := parseObservable(part, label, defanged); ok {
 				all = append(all, o)
 			}
 		}
@@ -157,15 +157,15 @@ func recogniseWord(word, label string, defanged bool) []observable {
 			return all
 		}
 	}
-	if o, ok := recogniseValue(word, label, defanged); ok {
+	if o, ok := parseObservable(word, label, defanged); ok {
 		return []observable{o}
 	}
 	return nil
 }
 
-// recogniseValue determines the type of one value. label is the word that the author put before it,
-// in lower case.
-func recogniseValue(v, label string, defanged bool) (observable, bool) {
+// parseObservable determines the type of one value. label is the word that the author put before
+// it, in lower case.
+func parseObservable(v, label string, defanged bool) (observable, bool) {
 	if strings.IndexAny(v, "\"'`<“‘«") == 0 {
 		v = strings.Trim(v, "\"'`<>“”‘’«»")
 	}
@@ -173,7 +173,7 @@ func recogniseValue(v, label string, defanged bool) (observable, bool) {
 	if name, ok := hashNames[len(v)]; ok && hexOnly.MatchString(v) {
 		kind := strings.ToLower(strings.ReplaceAll(name, "-", ""))
 		if name != "MD5" {
-			name = quote(name)
+			name = quoteSTIXString(name)
 		}
 		return newObservable("file:hashes."+name, kind, payloadDelivery, strings.ToLower(v)),
 			label == "" || label == "hash" || label == kind
@@ -189,7 +189,7 @@ func recogniseValue(v, label string, defanged bool) (observable, bool) {
 			return observable{}, false
 		}
 		v = p.String()
-		pattern := "[" + addressType(p.Addr()) + ":value ISSUBSET " + quote(v) + "]"
+		pattern := "[" + addressType(p.Addr()) + ":value ISSUBSET " + quoteSTIXString(v) + "]"
 		return observable{value: v, pattern: pattern, kind: "ip-src", category: networkActivity}, true
 	}
 	if host, kind := parseHost(v, defanged || label != ""); kind == domainType {
@@ -248,8 +248,8 @@ func parseHostPort(v string) (observable, bool) {
 	if kind == domainType {
 		o.kind = "hostname|port"
 	}
-	o.pattern = "[network-traffic:dst_ref.type = " + quote(kind) + " AND network-traffic:dst_ref.value = " +
-		quote(host) + " AND network-traffic:dst_port = " + port + "]"
+	o.pattern = "[network-traffic:dst_ref.type = " + quoteSTIXString(kind) + " AND network-traffic:dst_ref.value = " +
+		quoteSTIXString(host) + " AND network-traffic:dst_port = " + port + "]"
 	return o, true
 }
 
@@ -277,7 +277,7 @@ func parseURL(v string) (observable, bool) {
 		return newObservable("url:value", "url", networkActivity, u.Scheme+"://"+rest), true
 	}
 	// A URL in STIX needs a scheme.
-	pattern := "[url:value = " + quote("http://"+rest) + " OR url:value = " + quote("https://"+rest) + "]"
+	pattern := "[url:value = " + quoteSTIXString("http://"+rest) + " OR url:value = " + quoteSTIXString("https://"+rest) + "]"
 	return observable{value: rest, pattern: pattern, kind: "url", category: networkActivity}, true
 }
 
@@ -292,11 +292,13 @@ func parseMail(v string) (observable, bool) {
 
 // newObservable returns an observable whose STIX pattern compares the property at path with value.
 func newObservable(path, kind, category, value string) observable {
-	return observable{value: value, pattern: "[" + path + " = " + quote(value) + "]", kind: kind, category: category}
+	return observable{value: value, pattern: "[" + path + " = " + quoteSTIXString(value) + "]", kind: kind, category: category}
 }
 
-// quote returns a string literal of a STIX pattern.
-func quote(s string) string { return "'" + strings.NewReplacer(`\`, `\\`, `'`, `\'`).Replace(s) + "'" }
+// quoteSTIXString returns a string literal of a STIX pattern.
+func quoteSTIXString(s string) string {
+	return "'" + strings.NewReplacer(`\`, `\\`, `'`, `\'`).Replace(s) + "'"
+}
 
 func addressType(a netip.Addr) string {
 	if a.Is4() {
@@ -308,7 +310,7 @@ func addressType(a netip.Addr) string {
 // Untyped returns the indicators that an export holds as plain text, which no tool detects.
 func Untyped(indicators []string) []string {
 	return slices.DeleteFunc(slices.Clone(indicators), func(text string) bool {
-		return recognise(text)[0].pattern != ""
+		return parseObservables(text)[0].pattern != ""
 	})
 }
 
@@ -316,7 +318,7 @@ func Untyped(indicators []string) []string {
 // address is a network of one.
 func Networks(indicators []string) (list []netip.Prefix) {
 	for _, text := range indicators {
-		for _, o := range recognise(text) {
+		for _, o := range parseObservables(text) {
 			if p := o.network(); p.IsValid() {
 				list = append(list, p)
 			}

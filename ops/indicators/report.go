@@ -96,9 +96,9 @@ func (r *Report) exerciseLabel() string {
 	return ""
 }
 
-// modified returns the time of this version of the report. Tools keep the version that they have
-// unless the new one is later, so a retraction is at least one unit of the format later.
-func (r *Report) modified(unit time.Duration) time.Time {
+// modifiedTime returns the time of this version of the report. Tools keep the version that they
+// have unless the new one is later, so a retraction is at least one unit of the format later.
+func (r *Report) modifiedTime(unit time.Duration) time.Time {
 	if r.Retracted.IsZero() {
 		return r.Time
 	}
@@ -143,13 +143,13 @@ func (r *Report) observables() (list []observable) {
 		}
 	}
 	for _, text := range r.Indicators {
-		add(recognise(text), "")
+		add(parseObservables(text), "")
 	}
 	for _, i := range r.Typed {
 		add(typedObservables(i), "")
 	}
 	for _, text := range r.Networks {
-		add(recognise(text), "origin network")
+		add(parseObservables(text), "origin network")
 	}
 	return list
 }

@@ -83,7 +83,8 @@ var stixMarkings = map[hotline.TLP]string{
 }
 
 // encodeSTIX returns the report as a bundle: the author, the marking, an indicator for each value
-// that STIX has a pattern for, the observations, and a report that refers to them and has all texts.
+// that STIX has a pattern for, the observations, and a report that refers to them and has all
+// texts.
 func (r *Report) encodeSTIX() ([]byte, error) {
 	at := r.Time.UTC().Format(stixTime)
 	author := stixObject{Type: "identity", SpecVersion: stixVersion, ID: "identity--" + uuid("hotline:party:"+r.Party),
@@ -96,7 +97,7 @@ func (r *Report) encodeSTIX() ([]byte, error) {
 	own := func(kind, part string) stixObject {
 		return stixObject{Type: kind, SpecVersion: stixVersion, ID: kind + "--" + r.partUUID(part),
 			CreatedBy: author.ID, Created: at,
-			Modified: r.modified(time.Millisecond).UTC().Format(stixTime), Revoked: !r.Retracted.IsZero(),
+			Modified: r.modifiedTime(time.Millisecond).UTC().Format(stixTime), Revoked: !r.Retracted.IsZero(),
 			Markings: []string{marking.ID}}
 	}
 	report := own("report", "report")

@@ -129,7 +129,7 @@ func (r *Report) mispConnection(row hotline.TrafficRow, at string, marks []mispT
 	number := func(n uint64) string { return strings.TrimPrefix(strconv.FormatUint(n, 10), "0") }
 	for _, a := range []mispAttribute{
 		{Relation: "ip-src", Type: "ip-src", Category: networkActivity, Value: row.Source,
-			ToIDS: marks == nil && !source.unsafeToBlock() && !r.coversTarget(source)},
+			ToIDS: marks == nil && !source.isUnsafeToBlock() && !r.coversTarget(source)},
 		{Relation: "src-port", Type: "port", Category: networkActivity, Value: number(uint64(row.SourcePort))},
 		{Relation: "ip-dst", Type: "ip-dst", Category: networkActivity, Value: row.Target, Comment: "victim"},
 		{Relation: "dst-port", Type: "port", Category: networkActivity, Value: number(uint64(row.TargetPort))},

@@ -27,7 +27,7 @@ func Typed(indicators []string) (list []hotline.Indicator) {
 	}
 	for _, text := range indicators {
 		add("cve", strings.ToUpper(strings.TrimSpace(text)))
-		for _, o := range recognise(text) {
+		for _, o := range parseObservables(text) {
 			if o.kind == "ip-src" && strings.Contains(o.value, "/") {
 				add("network", o.value)
 			} else {
@@ -51,7 +51,7 @@ func typedObservables(i hotline.Indicator) []observable {
 			return []observable{newObservable(kind+":value", "domain", networkActivity, host)}
 		}
 	}
-	return recognise(i.Value)
+	return parseObservables(i.Value)
 }
 
 // rsitClasses holds each class of the Reference Security Incident Taxonomy with its last code in

@@ -33,9 +33,9 @@ type calendar struct {
 func (r *reader) expandRota(i int, from, until int64) hotline.Rota {
 	x := &r.Rotas[i]
 	zone, _ := time.LoadLocation(x.Zone) // the time zone was validated earlier
-	c := &calendar{r: r, x: x, path: fmt.Sprintf("rota[%d]", i), zone: zone, people: x.people(),
+	c := &calendar{r: r, x: x, path: fmt.Sprintf("rota[%d]", i), zone: zone, people: x.officerNames(),
 		from: from, until: until}
-	slots := c.slots()
+	slots := c.shiftsInRange()
 	if !c.checkCoverage(slots) {
 		return hotline.Rota{}
 	}
@@ -48,9 +48,9 @@ func (r *reader) expandRota(i int, from, until int64) hotline.Rota {
 	return out
 }
 
-// slots returns the shifts that overlap the calendar's range, in order. The day before the range is
-// included, because its last shift may still be in handover.
-func (c *calendar) slots() []slot {
+// shiftsInRange returns the shifts that overlap the calendar's range, in order. The day before the
+// range is included, because its last shift may still be in handover.
+func (c *calendar) shiftsInRange() []slot {
 	var list []slot
 	first := time.Unix(c.from*60, 0).In(c.zone)
 	day := time.Date(first.Year(), first.Month(), first.Day()-2, 0, 0, 0, 0, time.UTC)
@@ -58,10 +58,10 @@ func (c *calendar) slots() []slot {
 	for ; day.Unix()/60 < c.until+2*24*60; day = day.AddDate(0, 0, 1) {
 		for j := range c.x.Shifts {
 			s := &c.x.Shifts[j]
-			if !slices.Contains(s.Days, weekdays[(int(day.Weekday())+6)%7]) || s.Week != 0 && s.Week != c.week(day) {
+			if !slices.Contains(s.Days, weekdays[(int(day.Weekday())+6)%7]) || s.Week != 0 && s.Week != c.weekNumber(day) {
 				continue
 			}
-			from, until := s.minutes()
+			from, until := s.minuteRange()
 			path := fmt.Sprintf("%s.shift[%d]", c.path, j)
 			x := slot{c.toUTCMinute(path+".from", day, from, told), c.toUTCMinute(path+".until", day, until, told),
 				c.officerMask(s.Officers), j}
@@ -74,8 +74,8 @@ func (c *calendar) slots() []slot {
 	return list
 }
 
-// week returns the number of a day's week in the rota, from 1.
-func (c *calendar) week(day time.Time) int64 {
+// weekNumber returns the number of a day's week in the rota, from 1.
+func (c *calendar) weekNumber(day time.Time) int64 {
 	if c.x.Weeks == 1 {
 		return 1
 	}

@@ -176,7 +176,7 @@ func (r *reader) checkRota(i int) {
 	for j := range x.Covers {
 		r.checkCover(x, fmt.Sprintf("%s.cover[%d]", path, j), &x.Covers[j])
 	}
-	if n := len(x.people()); n > hotline.MaxTargets {
+	if n := len(x.officerNames()); n > hotline.MaxTargets {
 		r.Fault(path, "rota %s has %d people, at most %d", x.Name, n, hotline.MaxTargets)
 	}
 }
@@ -215,13 +215,13 @@ func (r *reader) checkShift(x *rotaFile, path string, s *shiftFile) (length time
 	if !good {
 		return 0
 	}
-	from, until := s.minutes()
+	from, until := s.minuteRange()
 	return time.Duration(until-from) * time.Minute
 }
 
-// minutes returns the beginning and end of a shift in minutes after midnight of its first day. An
-// end on the next day is above 24 hours.
-func (s *shiftFile) minutes() (from, until int) {
+// minuteRange returns the beginning and end of a shift in minutes after midnight of its first day.
+// An end on the next day is above 24 hours.
+func (s *shiftFile) minuteRange() (from, until int) {
 	of := func(t string) int {
 		var h, m int
 		_, _ = fmt.Sscanf(t, "%d:%d", &h, &m) // the shift's time was validated earlier
@@ -233,8 +233,8 @@ func (s *shiftFile) minutes() (from, until int) {
 	return from, until
 }
 
-// people returns the officers of the rota's shifts and covers, in the order of the file.
-func (x *rotaFile) people() []string {
+// officerNames returns the officers of the rota's shifts and covers, in the order of the file.
+func (x *rotaFile) officerNames() []string {
 	var list []string
 	add := func(name string) {
 		if !slices.Contains(list, name) {
@@ -268,7 +268,7 @@ func (r *reader) checkUse() {
 			r.Fault(fmt.Sprintf("rota[%d].name", i),
 				"rota %s stands on no rung: name it in targets or remove it", x.Name)
 		}
-		for _, name := range x.people() {
+		for _, name := range x.officerNames() {
 			used[name] = true
 		}
 		for _, c := range x.Covers {

@@ -41,7 +41,7 @@ func Compile(text []byte, in Setting) (*hotline.Ladder, error) {
 	if err := r.Err(); err != nil {
 		return nil, err
 	}
-	r.expand(l, in)
+	r.expandContactsAndRotas(l, in)
 	if r.Sound() {
 		r.checkEscalates(l, "owing", l.Owing)
 		r.checkEscalates(l, "receiving", l.Receiving)
@@ -73,13 +73,13 @@ func (r *reader) markEndedCovers(now hotline.Time) {
 		}
 		for j := range r.Rotas[i].Covers {
 			c := &r.Rotas[i].Covers[j]
-			c.over = !c.Until.at.IsZero() && !c.Until.in(zone).After(begins)
+			c.over = !c.Until.at.IsZero() && !c.Until.inZone(zone).After(begins)
 		}
 	}
 }
 
-// expand adds the contacts to l, and expands its rotas into explicit watches.
-func (r *reader) expand(l *hotline.Ladder, in Setting) {
+// expandContactsAndRotas adds the contacts to l, and expands its rotas into explicit watches.
+func (r *reader) expandContactsAndRotas(l *hotline.Ladder, in Setting) {
 	for _, o := range r.Officers {
 		l.Contacts = append(l.Contacts, hotline.Reach{Officer: o.Name, Channels: o.Channels})
 	}
@@ -183,15 +183,15 @@ func (r *reader) checkEscalates(l *hotline.Ladder, side string, rungs []hotline.
 			if same(t) && (len(r.Rotas) == 0 || times[j+1]-since > hotline.Time(handover.Milliseconds())) {
 				r.Fault(fmt.Sprintf("%s[%d].targets", side, i),
 					"%s rung %d: %s wakes only officers of the rung before: name a further officer, or let that rung repeat",
-					side, i+1, faultPrefix(l, since))
+					side, i+1, errorPrefix(l, since))
 				break
 			}
 		}
 	}
 }
 
-// faultPrefix returns the opening words of an error message, with the time if the ladder has rotas.
-func faultPrefix(l *hotline.Ladder, t hotline.Time) string {
+// errorPrefix returns the opening words of an error message, with the time if the ladder has rotas.
+func errorPrefix(l *hotline.Ladder, t hotline.Time) string {
 	if len(l.Rotas) == 0 {
 		return "it"
 	}

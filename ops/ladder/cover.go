@@ -25,14 +25,14 @@ func (t *coverTime) UnmarshalText(text []byte) (err error) {
 	return nil
 }
 
-// includeDay moves a date to the end of its day: leave until the 15th includes the 15th.
-func (t *coverTime) includeDay() {
+// extendToEndOfDay moves a date to the end of its day: leave until the 15th includes the 15th.
+func (t *coverTime) extendToEndOfDay() {
 	if t.day {
 		t.at = t.at.AddDate(0, 0, 1)
 	}
 }
 
-func (t coverTime) in(zone *time.Location) time.Time {
+func (t coverTime) inZone(zone *time.Location) time.Time {
 	if t.zoned {
 		return t.at
 	}
@@ -50,11 +50,11 @@ func (r *reader) checkCover(x *rotaFile, path string, c *coverFile) {
 		zone = time.UTC // the invalid time zone is reported elsewhere
 	}
 	switch {
-	case !slices.Contains(x.people(), c.Absent):
+	case !slices.Contains(x.officerNames(), c.Absent):
 		r.Fault(path+".absent", "%q has no shift in rota %s", c.Absent, x.Name)
 	case c.Absent == c.By:
 		r.Fault(path+".by", "%s cannot stand in for themselves", c.By)
-	case !c.From.in(zone).Before(c.Until.in(zone)):
+	case !c.From.inZone(zone).Before(c.Until.inZone(zone)):
 		r.Fault(path+".until", "the cover does not end after it begins")
 	case !c.From.at.Truncate(time.Minute).Equal(c.From.at) || !c.Until.at.Truncate(time.Minute).Equal(c.Until.at):
 		r.Fault(path, "the cover is not of whole minutes")
@@ -72,7 +72,7 @@ type cover struct {
 // applyCovers returns the slots with all substitutions applied. Concurrent ones apply together, so
 // their order in the file does not matter.
 func (c *calendar) applyCovers(slots []slot) (out []slot) {
-	covers := c.covers()
+	covers := c.pendingCovers()
 	for _, s := range slots {
 		cuts := []int64{s.from, s.until}
 		for _, x := range covers {
@@ -84,20 +84,20 @@ func (c *calendar) applyCovers(slots []slot) (out []slot) {
 			active := slices.DeleteFunc(slices.Clone(covers),
 				func(x *cover) bool { return from < x.from || from >= x.until })
 			part := slot{from: from, until: cuts[i+1], shift: s.shift}
-			part.people = c.onCall(part, active)
+			part.people = c.officersOnCall(part, active)
 			out = append(out, part)
 		}
 	}
 	for _, x := range covers {
 		if !x.used {
-			c.refuse(x, "", "the cover changes nothing: %s has no watch then in the time that is written out", x.Absent)
+			c.reportCoverError(x, "", "the cover changes nothing: %s has no watch then in the time that is written out", x.Absent)
 		}
 	}
 	return out
 }
 
-// covers returns the rota's covers that are not over.
-func (c *calendar) covers() (list []*cover) {
+// pendingCovers returns the rota's covers that are not over.
+func (c *calendar) pendingCovers() (list []*cover) {
 	told := map[string]bool{}
 	minute := func(path string, t coverTime) int64 {
 		if t.zoned {
@@ -115,16 +115,17 @@ func (c *calendar) covers() (list []*cover) {
 	return list
 }
 
-// refuse records an error about a cover, unless it already has one.
-func (c *calendar) refuse(x *cover, key, format string, args ...any) {
+// reportCoverError records an error about a cover, unless it already has one.
+func (c *calendar) reportCoverError(x *cover, key, format string, args ...any) {
 	if !x.faulted {
 		x.faulted = true
 		c.r.Fault(x.path+key, format, args...)
 	}
 }
 
-// onCall returns who is on call in a part of a shift during which the active covers do not change.
-func (c *calendar) onCall(s slot, active []*cover) (people uint64) {
+// officersOnCall returns who is on call in a part of a shift during which the active covers do not
+// change.
+func (c *calendar) officersOnCall(s slot, active []*cover) (people uint64) {
 	var last []*cover // for each absent officer, the cover that names the final stand-in
 	for _, name := range c.x.Shifts[s.shift].Officers {
 		if x := c.finalCover(name, s, active); x != nil {
@@ -136,7 +137,7 @@ func (c *calendar) onCall(s slot, active []*cover) (people uint64) {
 	for _, x := range last {
 		by := c.officerMask([]string{x.By})
 		if people&by != 0 {
-			c.refuse(x, ".by", "%s is already in the shift of %s that begins on %s", x.By, x.Absent,
+			c.reportCoverError(x, ".by", "%s is already in the shift of %s that begins on %s", x.By, x.Absent,
 				c.formatMinute(s.from))
 		}
 		people |= by
@@ -157,7 +158,7 @@ func (c *calendar) finalCover(name string, s slot, active []*cover) (last *cover
 			if next == nil {
 				next = x
 			} else if x.By != next.By && s.until > c.from {
-				c.refuse(x, ".by", "%s already covers %s on %s (line %d): let one cover end before the other begins",
+				c.reportCoverError(x, ".by", "%s already covers %s on %s (line %d): let one cover end before the other begins",
 					next.By, name, c.formatMinute(s.from), c.r.Line(next.path))
 			}
 		}
@@ -169,7 +170,7 @@ func (c *calendar) finalCover(name string, s slot, active []*cover) (last *cover
 			return last
 		}
 	}
-	c.refuse(last, ".by", "%s and %s are both absent on %s: name an officer who is there", last.Absent,
+	c.reportCoverError(last, ".by", "%s and %s are both absent on %s: name an officer who is there", last.Absent,
 		last.By, c.formatMinute(s.from))
 	return last
 }

@@ -147,7 +147,7 @@ func (r *reader) normalizeCase() {
 		for j := range x.Covers {
 			r.normalizeOfficer(&x.Covers[j].Absent)
 			r.normalizeOfficer(&x.Covers[j].By)
-			x.Covers[j].Until.includeDay()
+			x.Covers[j].Until.extendToEndOfDay()
 		}
 	}
 	for _, side := range [][]rungFile{r.Owing, r.Receiving} {

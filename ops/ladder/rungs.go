@@ -10,8 +10,9 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// side is one of the two rung lists of a ladder file, "owing" or "receiving", while it is checked.
-type side struct {
+// rungList is one of the two rung lists of a ladder file, "owing" or "receiving", while it is
+// checked.
+type rungList struct {
 	r     *reader
 	name  string
 	in    []rungFile
@@ -22,7 +23,7 @@ type side struct {
 
 // parseRungs checks one side of the file and returns its rungs.
 func (r *reader) parseRungs(name string, in []rungFile, t *termFile, duties []hotline.Duty) []hotline.Rung {
-	s := &side{r: r, name: name, in: in}
+	s := &rungList{r: r, name: name, in: in}
 	if len(in) == 0 || len(in) > hotline.MaxRungs {
 		r.Fault(name+"[0]", "%s has %d rungs: give 1 to %d, each with the officers to wake", name,
 			len(in), hotline.MaxRungs)
@@ -43,13 +44,15 @@ func (r *reader) parseRungs(name string, in []rungFile, t *termFile, duties []ho
 	return out
 }
 
-func (s *side) path(i int, key string) string { return fmt.Sprintf("%s[%d].%s", s.name, i, key) }
-
-func (s *side) fault(i int, key, format string, args ...any) {
-	s.r.Fault(s.path(i, key), "%s rung %d: %s", s.name, i+1, fmt.Sprintf(format, args...))
+func (s *rungList) fieldPath(i int, key string) string {
+	return fmt.Sprintf("%s[%d].%s", s.name, i, key)
 }
 
-func (s *side) checkTerm(t *termFile, duties []hotline.Duty) {
+func (s *rungList) reportError(i int, key, format string, args ...any) {
+	s.r.Fault(s.fieldPath(i, key), "%s rung %d: %s", s.name, i+1, fmt.Sprintf(format, args...))
+}
+
+func (s *rungList) checkTerm(t *termFile, duties []hotline.Duty) {
 	path := "term." + s.name
 	if !slices.ContainsFunc(duties, func(d hotline.Duty) bool { return d.String() == t.Duty }) {
 		var names []string
@@ -71,22 +74,22 @@ func (s *side) checkTerm(t *termFile, duties []hotline.Duty) {
 	s.term = d
 }
 
-func (s *side) parseRung(i int, before []hotline.Rung) hotline.Rung {
+func (s *rungList) parseRung(i int, before []hotline.Rung) hotline.Rung {
 	in := &s.in[i]
-	place, placed := s.position(i)
+	place, placed := s.rungPosition(i)
 	out := hotline.Rung{Office: in.Office, Targets: in.Targets, Permille: place}
 	switch {
 	case in.Office == "":
-		s.fault(i, "office", "office is missing: name the office that the rung wakes, such as desk or director")
+		s.reportError(i, "office", "office is missing: name the office that the rung wakes, such as desk or director")
 	case len(in.Office) > hotline.MaxRoleName:
-		s.fault(i, "office", "the office has %d letters, at most %d", len(in.Office), hotline.MaxRoleName)
+		s.reportError(i, "office", "the office has %d letters, at most %d", len(in.Office), hotline.MaxRoleName)
 	}
 	switch {
 	case !placed:
 	case place > hotline.MaxPermille:
-		s.fault(i, s.key(i), "it stands at %d permille of the term, at most %d", place, hotline.MaxPermille)
+		s.reportError(i, s.key(i), "it stands at %d permille of the term, at most %d", place, hotline.MaxPermille)
 	case i > 0 && before[i-1].Permille >= place:
-		s.fault(i, s.key(i), "it stands at %d permille, not above the %d of the rung before",
+		s.reportError(i, s.key(i), "it stands at %d permille, not above the %d of the rung before",
 			out.Permille, before[i-1].Permille)
 	}
 	s.checkTargets(i)
@@ -94,24 +97,24 @@ func (s *side) parseRung(i int, before []hotline.Rung) hotline.Rung {
 	return out
 }
 
-func (s *side) key(i int) string {
+func (s *rungList) key(i int) string {
 	if s.in[i].Permille != nil {
 		return "permille"
 	}
 	return "delay"
 }
 
-// position returns the position of rung i in thousandths of the time limit; ok is false if the file
-// gives no valid one.
-func (s *side) position(i int) (permille uint64, ok bool) {
+// rungPosition returns the position of rung i in thousandths of the time limit; ok is false if the
+// file gives no valid one.
+func (s *rungList) rungPosition(i int) (permille uint64, ok bool) {
 	in := &s.in[i]
-	given := s.r.Has(s.path(i, "delay"))
+	given := s.r.Has(s.fieldPath(i, "delay"))
 	switch {
 	case (in.Permille != nil) == given:
-		s.fault(i, "", "give either permille or delay")
+		s.reportError(i, "", "give either permille or delay")
 		return 0, false
 	case i > 0 && given == (s.in[0].Permille != nil):
-		s.fault(i, s.key(i), "this side's first rung has no %s: use one way throughout", s.key(i))
+		s.reportError(i, s.key(i), "this side's first rung has no %s: use one way throughout", s.key(i))
 		return 0, false
 	case !given:
 		return *in.Permille, true
@@ -121,7 +124,7 @@ func (s *side) position(i int) (permille uint64, ok bool) {
 	}
 	d, err := parseDuration(in.Delay)
 	if err != nil || in.Delay == "" {
-		s.fault(i, "delay", "delay %q is no length of time, as 3m or 90s", in.Delay)
+		s.reportError(i, "delay", "delay %q is no length of time, as 3m or 90s", in.Delay)
 		return 0, false
 	}
 	if len(s.after) > 0 {
@@ -133,58 +136,58 @@ func (s *side) position(i int) (permille uint64, ok bool) {
 
 // reportMissingTerm records, once, the error that a delay is given without a time limit to measure
 // it against.
-func (s *side) reportMissingTerm(i int, key string) {
+func (s *rungList) reportMissingTerm(i int, key string) {
 	if !s.told {
 		s.told = true
-		s.fault(i, key, "the %s is a length of time, which needs the term of the duty: give [term.%s]", key, s.name)
+		s.reportError(i, key, "the %s is a length of time, which needs the term of the duty: give [term.%s]", key, s.name)
 	}
 }
 
-func (s *side) checkTargets(i int) {
+func (s *rungList) checkTargets(i int) {
 	in := &s.in[i]
 	if len(in.Targets) == 0 {
-		s.fault(i, "targets", "it has no targets: give officers by role name and rotas by name")
+		s.reportError(i, "targets", "it has no targets: give officers by role name and rotas by name")
 		return
 	}
 	var people []string
 	for j, name := range in.Targets {
 		if slices.Contains(in.Targets[:j], name) {
-			s.fault(i, "targets", "%s stands there twice", name)
+			s.reportError(i, "targets", "%s stands there twice", name)
 		}
 		if k := slices.IndexFunc(s.r.Rotas, func(x rotaFile) bool { return x.Name == name }); k >= 0 {
-			people = append(people, s.r.Rotas[k].people()...)
+			people = append(people, s.r.Rotas[k].officerNames()...)
 			continue
 		}
 		people = append(people, name)
 		if plainName.MatchString(name) {
-			s.fault(i, "targets", "there is no rota %s", name)
+			s.reportError(i, "targets", "there is no rota %s", name)
 		} else {
-			s.r.checkReachable(s.path(i, "targets"), name)
+			s.r.checkReachable(s.fieldPath(i, "targets"), name)
 		}
 	}
 	slices.Sort(people)
 	if n := len(slices.Compact(people)); n > hotline.MaxTargets {
-		s.fault(i, "targets", "with its rotas %d people stand on it, at most %d", n, hotline.MaxTargets)
+		s.reportError(i, "targets", "with its rotas %d people stand on it, at most %d", n, hotline.MaxTargets)
 	}
 }
 
-func (s *side) repeatInterval(i int) uint64 {
+func (s *rungList) repeatInterval(i int) uint64 {
 	in := &s.in[i]
-	if !s.r.Has(s.path(i, "repeat")) {
+	if !s.r.Has(s.fieldPath(i, "repeat")) {
 		return 0
 	}
 	d, err := parseDuration(in.Repeat)
 	permille := math.Round(float64(d) * hotline.Deadline / float64(max(s.term, 1)))
 	switch {
 	case err != nil || in.Repeat == "":
-		s.fault(i, "repeat", "repeat %q is no length of time, as 60s", in.Repeat)
+		s.reportError(i, "repeat", "repeat %q is no length of time, as 60s", in.Repeat)
 	case d < hotline.MinRepeatPause:
-		s.fault(i, "repeat", "repeat %s is shorter than %s: people could not answer between", formatDuration(d),
+		s.reportError(i, "repeat", "repeat %s is shorter than %s: people could not answer between", formatDuration(d),
 			hotline.MinRepeatPause)
 	case s.term == 0:
 		s.reportMissingTerm(i, "repeat")
 	case permille < hotline.MinRepeat || permille > hotline.MaxPermille:
-		s.fault(i, "repeat", "repeat %s is not between a hundredth of the term of %s and ten times as much",
+		s.reportError(i, "repeat", "repeat %s is not between a hundredth of the term of %s and ten times as much",
 			formatDuration(d), formatDuration(s.term))
 	default:
 		return uint64(permille)
@@ -194,31 +197,31 @@ func (s *side) repeatInterval(i int) uint64 {
 
 // checkDeadline records a fault unless exactly one rung is at the deadline: the delays up to that
 // rung must add up to the term.
-func (s *side) checkDeadline(rungs []hotline.Rung) {
+func (s *rungList) checkDeadline(rungs []hotline.Rung) {
 	marked := -1
 	for i := range s.in {
 		switch {
 		case !s.in[i].Overdue:
 		case marked >= 0:
-			s.fault(i, "overdue", "rung %d is marked overdue already", marked+1)
+			s.reportError(i, "overdue", "rung %d is marked overdue already", marked+1)
 			return
 		default:
 			marked = i
 		}
 	}
 	if marked < 0 && len(s.after) > 0 {
-		s.fault(len(s.in)-1, "", "no rung of this side is marked: write overdue = true on the one at the deadline")
+		s.reportError(len(s.in)-1, "", "no rung of this side is marked: write overdue = true on the one at the deadline")
 		return
 	}
 	if marked >= 0 && len(s.after) > 0 {
 		switch d := s.after[marked]; {
 		case d > s.term:
-			s.fault(marked, "delay",
+			s.reportError(marked, "delay",
 				"the delays up to the deadline come to %s, longer than the term of %s that they serve",
 				formatDuration(d), formatDuration(s.term))
 			return
 		case d < s.term:
-			s.fault(marked, "delay",
+			s.reportError(marked, "delay",
 				"the delays up to the deadline come to %s, and the term that they serve is %s: %s are missing",
 				formatDuration(d), formatDuration(s.term), formatDuration(s.term-d))
 			return
@@ -227,27 +230,27 @@ func (s *side) checkDeadline(rungs []hotline.Rung) {
 	at := slices.IndexFunc(rungs, func(r hotline.Rung) bool { return r.Permille == hotline.Deadline })
 	switch {
 	case at < 0:
-		s.fault(len(s.in)-1, "permille", "no rung of this side stands at the deadline, 1000 permille")
+		s.reportError(len(s.in)-1, "permille", "no rung of this side stands at the deadline, 1000 permille")
 	case marked >= 0 && marked != at:
-		s.fault(marked, "overdue", "it is marked overdue, but the deadline is 1000 permille")
+		s.reportError(marked, "overdue", "it is marked overdue, but the deadline is 1000 permille")
 	}
 }
 
 // checkFirstRung records a fault unless the first rung wakes an officer in time: at once on the
 // receiving side, before the deadline on the owing side.
-func (s *side) checkFirstRung(rungs []hotline.Rung) {
+func (s *rungList) checkFirstRung(rungs []hotline.Rung) {
 	switch {
 	case s.name == "receiving" && rungs[0].Permille != 0:
-		s.fault(0, s.key(0), "no officer is woken when a statement arrives: let the first rung stand at 0")
+		s.reportError(0, s.key(0), "no officer is woken when a statement arrives: let the first rung stand at 0")
 	case s.name == "owing" && rungs[0].Permille >= hotline.Deadline:
-		s.fault(0, s.key(0), "no officer is reminded before the deadline: add a rung before it")
+		s.reportError(0, s.key(0), "no officer is reminded before the deadline: add a rung before it")
 	}
 }
 
-func (s *side) checkRepeats(rungs []hotline.Rung) {
+func (s *rungList) checkRepeats(rungs []hotline.Rung) {
 	for i := range rungs[:len(rungs)-1] {
 		if wait := rungs[i+1].Permille - rungs[i].Permille; rungs[i].Repeat >= wait {
-			s.fault(i, "repeat", "it never repeats: the next rung follows after %s",
+			s.reportError(i, "repeat", "it never repeats: the next rung follows after %s",
 				formatDuration(s.term*time.Duration(wait)/hotline.Deadline))
 		}
 	}

@@ -21,8 +21,9 @@ import (
 // actsDir is the subdirectory of home that has one file per act of several statements.
 const actsDir = "acts"
 
-// act lists the statements of one act. It is stored on disk so that an interrupted act can resume.
-type act struct {
+// sendBatch lists the statements of one act. It is stored on disk so that an interrupted act can
+// resume.
+type sendBatch struct {
 	Issued     hotline.Time `cbor:"1,keyasint"`
 	Statements []actPart    `cbor:"2,keyasint"`
 	// Question and Case are what all parts of a question to all share.
@@ -39,18 +40,18 @@ type actPart struct {
 	Parties []hotline.Party `cbor:"2,keyasint"`
 }
 
-// reachedParties returns the parties of the listed statements.
-func (a *act) reachedParties() (list []hotline.Party) {
+// partiesAlreadySent returns the parties of the listed statements.
+func (a *sendBatch) partiesAlreadySent() (list []hotline.Party) {
 	for _, part := range a.Statements {
 		list = append(list, part.Parties...)
 	}
-	return partySet(list)
+	return uniqueSortedParties(list)
 }
 
-// remaining returns the message restricted to the parties that the act has not reached, or nil if
-// there are none.
-func (a *act) remaining(m *Message) *Message {
-	known := a.reachedParties()
+// remainingMessage returns the message restricted to the parties that the act has not reached, or
+// nil if there are none.
+func (a *sendBatch) remainingMessage(m *Message) *Message {
+	known := a.partiesAlreadySent()
 	for _, u := range a.left {
 		known = append(known, u.Header.To...)
 		known = append(known, u.Header.Notify...)
@@ -65,9 +66,9 @@ func (a *act) remaining(m *Message) *Message {
 	return &part
 }
 
-// actPath returns the path of an act's file. It is a hash of content and addressees, so a repeated
-// command finds the same file.
-func (s *Composer) actPath(m *Message) string {
+// batchPath returns the path of an act's file. It is a hash of content and addressees, so a
+// repeated command finds the same file.
+func (s *Composer) batchPath(m *Message) string {
 	h := m.Header()
 	if m.toAll { // "all" may expand to other parties on a retry
 		h.To, h.Notify = nil, nil
@@ -91,10 +92,10 @@ func (s *Composer) actPath(m *Message) string {
 	return filepath.Join(s.Settings.Home, actsDir, name.String())
 }
 
-// resumeAct loads the interrupted act for a message, keeping only the statements that the group
+// resumeBatch loads the interrupted act for a message, keeping only the statements that the group
 // has. Without one it returns an empty act.
-func (s *Composer) resumeAct(ctx context.Context, m *Message) (*act, error) {
-	fresh := &act{path: s.actPath(m), Question: m.questionToAll(), Case: m.Case}
+func (s *Composer) resumeBatch(ctx context.Context, m *Message) (*sendBatch, error) {
+	fresh := &sendBatch{path: s.batchPath(m), Question: m.questionToAll(), Case: m.Case}
 	if fresh.Question == nil {
 		fresh.Case = nil // older desks refuse the field
 	}
@@ -102,7 +103,7 @@ func (s *Composer) resumeAct(ctx context.Context, m *Message) (*act, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return fresh, nil
 	}
-	before := act{path: fresh.path}
+	before := sendBatch{path: fresh.path}
 	if err == nil {
 		err = hotline.Unmarshal(b, &before, hotline.MaxDeskMessage)
 	}
@@ -162,7 +163,7 @@ func (s *Composer) pendingStatement(id hotline.ID, body hotline.Body) (*Unsigned
 }
 
 // save records the signed statements on disk. Call it before sending them.
-func (a *act) save(signed [][]byte) error {
+func (a *sendBatch) save(signed [][]byte) error {
 	for _, raw := range signed {
 		st, err := hotline.Parse(raw)
 		if err != nil {
@@ -174,11 +175,11 @@ func (a *act) save(signed [][]byte) error {
 	if err := os.MkdirAll(filepath.Dir(a.path), 0o700); err != nil {
 		return err
 	}
-	return errors.Join(a.removeOld(), ceremony.ReplaceDraft(a.path, hotline.MustMarshal(a)))
+	return errors.Join(a.removeExpiredFiles(), ceremony.ReplaceDraft(a.path, hotline.MustMarshal(a)))
 }
 
-// removeOld removes the files of acts that are too old to resume.
-func (a *act) removeOld() (failed error) {
+// removeExpiredFiles removes the files of acts that are too old to resume.
+func (a *sendBatch) removeExpiredFiles() (failed error) {
 	dir := filepath.Dir(a.path)
 	entries, err := os.ReadDir(dir)
 	for _, e := range entries {

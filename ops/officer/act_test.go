@@ -12,7 +12,7 @@ import (
 
 // Promise: the files of acts stay few, and an act of today can still continue.
 func TestOldActsAreForgotten(t *testing.T) {
-	a := act{path: filepath.Join(t.TempDir(), actsDir, "new"), Issued: hotline.Time(time.Now().UnixMilli())}
+	a := sendBatch{path: filepath.Join(t.TempDir(), actsDir, "new"), Issued: hotline.Time(time.Now().UnixMilli())}
 	for name, age := range map[string]time.Duration{"old": 2 * hotline.SubmitWindow, "today": time.Hour} {
 		path := filepath.Join(filepath.Dir(a.path), name)
 		at := time.Now().Add(-age)

@@ -20,13 +20,13 @@ var withholdWords = []string{"observations", "text", "nothing"}
 // ParseWithheld reads the names of the parts of a body that are to be withheld, or "nothing".
 func ParseWithheld(words []string) (parts []hotline.BodyPart, err error) {
 	for _, word := range words {
-		n, err := codeOf("withhold", word, withholdWords)
+		n, err := codeForWord("withhold", word, withholdWords)
 		if err != nil {
 			return nil, err
 		}
 		part := hotline.BodyPartByName(withholdWords[n-1])
 		if part == 0 && len(words) > 1 {
-			return nil, notOneOf("withhold", strings.Join(words, ","), withholdWords)
+			return nil, invalidChoiceError("withhold", strings.Join(words, ","), withholdWords)
 		}
 		if part != 0 {
 			parts = append(parts, part)
@@ -139,8 +139,8 @@ type sealedStatement struct {
 	whole *hotline.Excerpt
 }
 
-// excerpts returns the sealed statements in the case of a statement, oldest first. passed holds what
-// earlier admissions showed the adviser of each.
+// excerpts returns the sealed statements in the case of a statement, oldest first. passed holds
+// what earlier admissions showed the adviser of each.
 func (s *Reader) excerpts(ctx context.Context, of *hotline.ID,
 	adviser hotline.Party) (list []sealedStatement, passed map[hotline.ID][]hotline.Excerpt, err error) {
 	v, _, err := s.conn.Find(ctx, of.String())

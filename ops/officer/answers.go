@@ -32,26 +32,26 @@ var (
 	verdictWords    = []string{"notifiable", "below-threshold"}
 )
 
-// codeOf returns the 1-based position of word in words, ignoring case. name is the field to blame
-// in the error.
-func codeOf(name, word string, words []string) (uint8, error) {
+// codeForWord returns the 1-based position of word in words, ignoring case. name is the field to
+// blame in the error.
+func codeForWord(name, word string, words []string) (uint8, error) {
 	i := slices.IndexFunc(words, func(w string) bool { return strings.EqualFold(w, strings.TrimSpace(word)) })
 	if i < 0 {
-		return 0, notOneOf(name, word, words)
+		return 0, invalidChoiceError(name, word, words)
 	}
 	return uint8(i + 1), nil
 }
 
-// notOneOf refuses an answer that is none of the choices. A console shows the choices next to the
-// question.
-func notOneOf(name, answer string, choices []string) error {
+// invalidChoiceError refuses an answer that is none of the choices. A console shows the choices
+// next to the question.
+func invalidChoiceError(name, answer string, choices []string) error {
 	return &Failure{Effect: Invalid, Field: name, Code: CodeUsage,
 		Text: fmt.Sprintf("%q is not one of %s", answer, strings.Join(choices, ", ")), name: "choose"}
 }
 
 // ParsePrecedence reads the word of a precedence.
 func ParsePrecedence(word string) (hotline.Precedence, error) {
-	n, err := codeOf("precedence", word, precedenceWords)
+	n, err := codeForWord("precedence", word, precedenceWords)
 	return hotline.Precedence(n), err
 }
 
@@ -62,7 +62,7 @@ func setCode[T ~uint8 | ~uint64](a Answers, name string, words []string, to *T) 
 	if given == "" {
 		return nil
 	}
-	n, err := codeOf(name, given, words)
+	n, err := codeForWord(name, given, words)
 	*to = T(n)
 	return err
 }
@@ -118,11 +118,11 @@ func (a Answers) checkTimes(now hotline.Time) error {
 func (f *Form) readBody(a Answers, named hotline.Body) (hotline.Body, error) {
 	b := f.Kind.Rules().Body()
 	if text := a.Text("body"); text != "" {
-		return b, fromJSON([]byte(text), b)
+		return b, bodyFromJSON([]byte(text), b)
 	}
 	if f.Kind == hotline.KindPosition {
 		var err error
-		if a, err = a.numberOption(named); err != nil {
+		if a, err = a.replaceOptionWithNumber(named); err != nil {
 			return b, err
 		}
 	}
@@ -188,11 +188,11 @@ func (a Answers) setField(v reflect.Value, name string) (err error) {
 		if name == "choice" {
 			words = optionNumbers
 		}
-		*to, err = codeOf(name, a.Text(name), words)
+		*to, err = codeForWord(name, a.Text(name), words)
 	case *[]uint16:
 		*to = nil
 		for _, word := range given {
-			n, err := codeOf(name, word, codeWords[name])
+			n, err := codeForWord(name, word, codeWords[name])
 			if err != nil {
 				return err
 			}
@@ -209,11 +209,11 @@ func (a Answers) setField(v reflect.Value, name string) (err error) {
 		}
 	case *[]hotline.Party:
 		*to, err = a.parties(name)
-		*to = partySet(*to)
+		*to = uniqueSortedParties(*to)
 	case *hotline.Share:
-		*to, err = shareOf(a.Text(name))
+		*to, err = parseShare(a.Text(name))
 	case **hotline.Record:
-		*to, err = a.recordStart(name)
+		*to, err = a.parseRecordStart(name)
 	case **hotline.File:
 		*to, err = describeFile(name, a.Text(name))
 	default:
@@ -222,14 +222,14 @@ func (a Answers) setField(v reflect.Value, name string) (err error) {
 	return err
 }
 
-// fromJSON decodes a whole body from JSON, in which codes may be given as words.
-func fromJSON(text []byte, b hotline.Body) error {
+// bodyFromJSON decodes a whole body from JSON, in which codes may be given as words.
+func bodyFromJSON(text []byte, b hotline.Body) error {
 	var loose map[string]any
 	if err := json.Unmarshal(text, &loose); err != nil {
 		return Refuse(hotline.CodeMalformed, "write the body as one JSON object: hotline show ID --json prints one",
 			"%v", err)
 	}
-	if err := numberCodes(loose); err != nil {
+	if err := replaceWordsWithCodes(loose); err != nil {
 		return Refuse(hotline.CodeMalformed, "correct the word: hotline codebook lists the codes", "%v", err)
 	}
 	strict, err := json.Marshal(loose)
@@ -244,8 +244,9 @@ func fromJSON(text []byte, b hotline.Body) error {
 	return nil
 }
 
-// numberCodes replaces each coded word in a JSON object and its facts by the code's number.
-func numberCodes(object map[string]any) error {
+// replaceWordsWithCodes replaces each coded word in a JSON object and its facts by the code's
+// number.
+func replaceWordsWithCodes(object map[string]any) error {
 	number := func(name string, v any) (any, error) {
 		word, ok := v.(string)
 		set := codeWords[name]
@@ -268,7 +269,7 @@ func numberCodes(object map[string]any) error {
 		switch v := value.(type) {
 		case map[string]any:
 			if name == "facts" {
-				err = numberCodes(v)
+				err = replaceWordsWithCodes(v)
 			}
 		case []any:
 			for i := range v {

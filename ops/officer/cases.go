@@ -30,7 +30,7 @@ type CaseFile struct {
 // Retracted reports whether a statement of the case was retracted by its author.
 func (f *CaseFile) Retracted(author hotline.Party, id hotline.ID) bool {
 	it := &desk.InboxItem{ID: id, From: author, Case: &f.ID}
-	return slices.ContainsFunc(f.retractions, func(by desk.InboxItem) bool { return retracts(&by, it) })
+	return slices.ContainsFunc(f.retractions, func(by desk.InboxItem) bool { return isRetractionOf(&by, it) })
 }
 
 // AllRetracted reports whether each alert of the case was retracted. In a case without alerts, the
@@ -176,7 +176,7 @@ func (c *Cases) Newest(skip, limit int) (list []CaseFile, total int) {
 	for _, f := range c.files {
 		all = append(all, f)
 	}
-	slices.SortFunc(all, func(x, y *CaseFile) int { return int(int64(y.last()) - int64(x.last())) })
+	slices.SortFunc(all, func(x, y *CaseFile) int { return int(int64(y.lastIndex()) - int64(x.lastIndex())) })
 	for _, f := range all[min(skip, len(all)):min(skip+limit, len(all))] {
 		copied := *f
 		copied.Entries = slices.Clone(f.Entries)
@@ -185,4 +185,4 @@ func (c *Cases) Newest(skip, limit int) (list []CaseFile, total int) {
 	return list, len(all)
 }
 
-func (f *CaseFile) last() uint64 { return f.Entries[len(f.Entries)-1].Index }
+func (f *CaseFile) lastIndex() uint64 { return f.Entries[len(f.Entries)-1].Index }

@@ -20,7 +20,7 @@ func (s *Reader) Readers(ctx context.Context, b *codebook.Book, h *hotline.Heade
 	var abroad string
 	switch last := len(h.Authors) - 1; {
 	case len(h.Notify) > 0:
-		abroad = s.notifiedReaders(ctx, b, h)
+		abroad = s.notifiedPartiesCaution(ctx, b, h)
 	case !rules.Delivered:
 		abroad = b.Text("write.readers-none")
 	case last > 0 && h.Authors[last] != s.Self.Key.ID():
@@ -33,8 +33,8 @@ func (s *Reader) Readers(ctx context.Context, b *codebook.Book, h *hotline.Heade
 	return []string{abroad, b.Text("write.readers-own", "tlp", label)}
 }
 
-// notifiedReaders says when the parties to notify get a NOTIFIABLE assessment (SPEC §4.8).
-func (s *Reader) notifiedReaders(ctx context.Context, b *codebook.Book, h *hotline.Header) string {
+// notifiedPartiesCaution says when the parties to notify get a NOTIFIABLE assessment (SPEC §4.8).
+func (s *Reader) notifiedPartiesCaution(ctx context.Context, b *codebook.Book, h *hotline.Header) string {
 	parties := b.List(hotline.Strings(h.Notify))
 	if !s.sendsAutomaticAlerts() {
 		return b.Text("write.readers-sealed", "parties", parties)
@@ -77,7 +77,7 @@ func (s *Reader) Overtaken(ctx context.Context, b *codebook.Book, h *hotline.Hea
 	if err == nil {
 		r := desk.InboxRequest{Kinds: []hotline.Kind{hotline.KindAutomaticAlert}, Since: opening.Item.Time}
 		err = s.conn.search(ctx, r, func(it *desk.InboxItem) (bool, error) {
-			if it.Kind == hotline.KindAutomaticAlert && it.From == s.Party() && inCase(it, h.Case) {
+			if it.Kind == hotline.KindAutomaticAlert && it.From == s.Party() && isInCase(it, h.Case) {
 				first, told = it, append(told, it.To...)
 			}
 			return it.Time >= r.Since, nil
@@ -86,14 +86,14 @@ func (s *Reader) Overtaken(ctx context.Context, b *codebook.Book, h *hotline.Hea
 	switch {
 	case first != nil:
 		return b.Text("write.overtaken", "id", first.ID.Short(), "time", view.Clock(first.Time),
-			"parties", b.List(hotline.Strings(partySet(told))))
+			"parties", b.List(hotline.Strings(uniqueSortedParties(told))))
 	case err != nil:
 		return b.Text("write.overtaken-unknown")
 	}
 	return ""
 }
 
-// inCase reports whether an accepted statement belongs to a case.
-func inCase(it *desk.InboxItem, in *hotline.CaseID) bool {
+// isInCase reports whether an accepted statement belongs to a case.
+func isInCase(it *desk.InboxItem, in *hotline.CaseID) bool {
 	return it.Code == "" && it.Case != nil && *it.Case == *in
 }

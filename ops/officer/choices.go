@@ -19,7 +19,8 @@ func (s *Composer) Choices(f *Form, given Answers) []Question {
 // key nor network.
 func (s *Composer) CheckChoices(f *Form, given Answers) error {
 	for _, q := range s.Choices(f, given) {
-		if len(q.Choices) == 0 || isRequestField(f.Kind, q.Name) { // Form.Check knows the short forms
+		if len(q.Choices) == 0 || isRequestField(f.Kind, q.Name) {
+			// Form.Check knows the short forms
 			continue
 		}
 		var words []string
@@ -29,7 +30,7 @@ func (s *Composer) CheckChoices(f *Form, given Answers) error {
 		for _, answer := range given[q.Name] {
 			plain := strings.TrimPrefix(strings.ToUpper(strings.TrimSpace(answer)), "TLP:")
 			if plain != "" && !slices.ContainsFunc(words, func(w string) bool { return strings.EqualFold(w, plain) }) {
-				return notOneOf(q.Name, answer, words)
+				return invalidChoiceError(q.Name, answer, words)
 			}
 		}
 	}

@@ -103,13 +103,13 @@ func (s *Composer) Fill(ctx context.Context, f *Form, about string, a Answers) (
 		return nil, err
 	}
 	if int(m.TLP) > len(labels) {
-		return nil, notOneOf("tlp", a.Text("tlp"), labels)
+		return nil, invalidChoiceError("tlp", a.Text("tlp"), labels)
 	}
 	s.expandEverybody(m)
 	if err := s.dropAlreadyNotified(ctx, m); err != nil {
 		return nil, err
 	}
-	if len(partySet(m.Notify)) > hotline.MaxAddressees && s.Convention().Suite < hotline.Suite2 {
+	if len(uniqueSortedParties(m.Notify)) > hotline.MaxAddressees && s.Convention().Suite < hotline.Suite2 {
 		return nil, SayWrong("notify", "many-named", "most", hotline.MaxAddressees)
 	}
 	if m.Cosigner, err = s.findCosigner(a.Text("releaser")); err != nil {
@@ -134,7 +134,7 @@ func (s *Composer) Fill(ctx context.Context, f *Form, about string, a Answers) (
 	if err := s.describe(m, a); err != nil {
 		return nil, err
 	}
-	if err := m.attach(a); err != nil {
+	if err := m.attachFile(a); err != nil {
 		return nil, err
 	}
 	if err := s.completeBody(ctx, m, named); err != nil {
@@ -145,7 +145,7 @@ func (s *Composer) Fill(ctx context.Context, f *Form, about string, a Answers) (
 			return nil, err
 		}
 	}
-	m.noteUnlisted()
+	m.noteOmittedAddresses()
 	if err := s.observe(ctx, f, m, about, a, record, named); err != nil {
 		return nil, err
 	}
@@ -154,11 +154,11 @@ func (s *Composer) Fill(ctx context.Context, f *Form, about string, a Answers) (
 	}
 	if err := m.Body.Validate(); err != nil && m.Kind != hotline.KindDetection {
 		// A detection is exempt, because its hit is only set below.
-		return nil, f.blameAnswer(a, named, err)
+		return nil, f.findInvalidAnswer(a, named, err)
 	}
 	if d, ok := m.Body.(*hotline.Detection); ok {
 		d.Hit = m.Hit
-		return m, s.dateDetection(m, a)
+		return m, s.setDetectionTime(m, a)
 	}
 	if err := checkState(m, a, named); err != nil {
 		return nil, err
@@ -166,10 +166,10 @@ func (s *Composer) Fill(ctx context.Context, f *Form, about string, a Answers) (
 	return m, nil
 }
 
-// blameAnswer finds the field responsible for an invalid body: a required one that is missing, or
-// one whose removal changes the error.
-func (f *Form) blameAnswer(a Answers, named hotline.Body, broken error) error {
-	failure := invalidBody(broken)
+// findInvalidAnswer finds the field responsible for an invalid body: a required one that is
+// missing, or one whose removal changes the error.
+func (f *Form) findInvalidAnswer(a Answers, named hotline.Body, broken error) error {
+	failure := invalidBodyFailure(broken)
 	if a.Text("body") != "" {
 		return failure
 	}
@@ -209,11 +209,11 @@ func (s *Composer) inheritFromSubject(ctx context.Context, f *Form, m *Message, 
 		if m.Hit, err = s.reader.Hit(ctx, name); isNotFound(err) {
 			if other := s.adoptInquiry(ctx, m, name); !isNotFound(other) {
 				err = other
-			} else if first := s.reader.findAdoption(ctx, name); first != nil {
+			} else if first := s.reader.checkHitNotAdopted(ctx, name); first != nil {
 				err = first
 			}
 		} else if err == nil {
-			s.reader.relabelByAdopted(ctx, m.Hit)
+			s.reader.applyAdoptedHitLabels(ctx, m.Hit)
 		}
 		return nil, err
 	case f.Kind == hotline.KindInquiry && name != "":
@@ -244,7 +244,7 @@ func (s *Composer) inheritFromSubject(ctx context.Context, f *Form, m *Message, 
 
 // inheritFromStatement is inheritFromSubject for a form whose subject is one statement.
 func (s *Composer) inheritFromStatement(ctx context.Context, f *Form, m *Message, name string) (hotline.Body, error) {
-	v, st, body, err := s.reader.Read(ctx, statementOf(name))
+	v, st, body, err := s.reader.Read(ctx, statementIDPart(name))
 	if err != nil {
 		return nil, err
 	}
@@ -369,7 +369,7 @@ func (s *Reader) partiesToNotify(ctx context.Context,
 			}
 			return it.ID != in.ID, nil
 		})
-	return newest, partySet(to), err
+	return newest, uniqueSortedParties(to), err
 }
 
 // dropAlreadyNotified removes, from an assessment that notifies "all", the parties named by earlier
@@ -422,20 +422,20 @@ func (f *Form) fillHeader(m *Message, a Answers) (err error) {
 		}
 	}
 	if rules.Reason == hotline.Must {
-		list := reasons(f.Kind)
+		list := reasonChoices(f.Kind)
 		if m.Reason = hotline.Code(a.Text("reason")); !slices.Contains(list, string(m.Reason)) {
-			return notOneOf("reason", string(m.Reason), list)
+			return invalidChoiceError("reason", string(m.Reason), list)
 		}
 	}
 	if rules.Dispositions != nil {
-		n, err := codeOf("disposition", a.Text("disposition"), dispositions(rules))
+		n, err := codeForWord("disposition", a.Text("disposition"), dispositionChoices(rules))
 		if err != nil {
 			return err
 		}
 		m.Disposition = rules.Dispositions[n-1]
 	}
 	if f.Kind == hotline.KindAssessment {
-		verdict, err := codeOf("verdict", a.Text("verdict"), verdictWords)
+		verdict, err := codeForWord("verdict", a.Text("verdict"), verdictWords)
 		if err != nil {
 			return err
 		}
@@ -470,7 +470,7 @@ func (s *Composer) fillDecisions(m *Message, a Answers) error {
 	if item := a.Text("always"); item != "" {
 		i := slices.Index(c.Always, item)
 		if i < 0 {
-			return notOneOf("always", item, c.Always)
+			return invalidChoiceError("always", item, c.Always)
 		}
 		m.Always = uint64(i) + 1
 	}
@@ -484,7 +484,7 @@ func (s *Composer) fillDecisions(m *Message, a Answers) error {
 			"list", strings.TrimSpace(list.String()))
 	}
 	for _, text := range given {
-		n, err := codeOf("answer", text, []string{"yes", "no"})
+		n, err := codeForWord("answer", text, []string{"yes", "no"})
 		if err != nil {
 			return err
 		}
@@ -493,9 +493,9 @@ func (s *Composer) fillDecisions(m *Message, a Answers) error {
 	return nil
 }
 
-// dateDetection sets the time of a detection: the given one, or the hit's first event, or now. It
-// is never in the future.
-func (s *Composer) dateDetection(m *Message, a Answers) (err error) {
+// setDetectionTime sets the time of a detection: the given one, or the hit's first event, or now.
+// It is never in the future.
+func (s *Composer) setDetectionTime(m *Message, a Answers) (err error) {
 	m.Detected = s.Time()
 	if m.Hit != nil && m.Hit.First > 0 {
 		m.Detected = min(hotline.Time(m.Hit.First), m.Detected) // the sensor's clock may be ahead

@@ -28,7 +28,7 @@ func (s *Reader) Contacts(ctx context.Context) (map[hotline.Party]*hotline.Conta
 // contacts is like Contacts, and includes our party.
 func (s *Reader) contacts(ctx context.Context) (map[hotline.Party]*hotline.Contacts, error) {
 	found := map[hotline.Party]*hotline.Contacts{}
-	err := s.latest(ctx, hotline.KindContacts, 0, func(it *desk.InboxItem, body hotline.Body) bool {
+	err := s.forEachRecent(ctx, hotline.KindContacts, 0, func(it *desk.InboxItem, body hotline.Body) bool {
 		found[it.From] = body.(*hotline.Contacts)
 		return true
 	})

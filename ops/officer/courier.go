@@ -54,7 +54,7 @@ func (s *Courier) WriteEnvelopes(ctx context.Context, to hotline.Party,
 	})
 	for i := range list {
 		if w := &list[i]; err == nil && w.Statement.Kind == hotline.KindEvidence {
-			w.Sealed, err = s.writeSealed(ctx, w.Statement.ID, dir)
+			w.Sealed, err = s.writeSealedFile(ctx, w.Statement.ID, dir)
 		}
 	}
 	if s.postalAddress(to) == nil || s.Offline() {
@@ -109,11 +109,11 @@ func (s *Courier) ReadEnvelopes(ctx context.Context, paths []string,
 		handErr = s.update(ctx)
 	}
 	for _, f := range opened {
-		list = append(list, s.outcomes(f)...)
+		list = append(list, s.envelopeOutcomes(f)...)
 	}
 	for _, path := range findSealedFiles(paths) {
 		if handErr == nil {
-			list = append(list, s.uploadSealed(ctx, path))
+			list = append(list, s.uploadSealedFile(ctx, path))
 		}
 	}
 	files, err = s.writeReceipts(opened, answers)
@@ -163,10 +163,10 @@ func explainEnvelopeFailure(err error) error {
 func scanEnvelopeFiles(paths []string) (list []*envelopeSource, err error) {
 	var names []string
 	for _, path := range paths {
-		if isSealed(path) {
+		if isSealedFileName(path) {
 			continue
 		}
-		found, err := filesAt(path)
+		found, err := listFilesAt(path)
 		if err != nil {
 			return nil, err
 		}
@@ -223,24 +223,24 @@ func scanEnvelopeFile(path string, expected bool) (list []*envelopeSource) {
 	return list
 }
 
-// filesAt returns the path of a file, or the entries of a directory that are neither hidden nor
+// listFilesAt returns the path of a file, or the entries of a directory that are neither hidden nor
 // sealed files. Mail programs rename attachments, so a name does not rule out an envelope.
-func filesAt(path string) (names []string, err error) {
+func listFilesAt(path string) (names []string, err error) {
 	info, err := os.Stat(path)
 	if err != nil || !info.IsDir() {
 		return []string{path}, err
 	}
 	found, err := os.ReadDir(path)
 	for _, f := range found {
-		if !strings.HasPrefix(f.Name(), ".") && !isSealed(f.Name()) {
+		if !strings.HasPrefix(f.Name(), ".") && !isSealedFileName(f.Name()) {
 			names = append(names, filepath.Join(path, f.Name()))
 		}
 	}
 	return names, err
 }
 
-// outcomes returns the result for the statement, or for each receipt, in one envelope.
-func (s *Courier) outcomes(f *envelopeSource) (list []view.EnvelopeOutcome) {
+// envelopeOutcomes returns the result for the statement, or for each receipt, in one envelope.
+func (s *Courier) envelopeOutcomes(f *envelopeSource) (list []view.EnvelopeOutcome) {
 	o := view.EnvelopeOutcome{File: f.path, Party: f.head.From}
 	switch {
 	case f.skipped:

@@ -19,15 +19,15 @@ import (
 // sealedSuffix is the extension of a sealed file that travels with envelopes.
 const sealedSuffix = ".sealed"
 
-// writeSealed writes the sealed file of one of our statements to a directory, and returns its path.
-// Without a file that follows, or where the officer's role reads no bodies, the path is "".
-func (s *Courier) writeSealed(ctx context.Context, id hotline.ID, dir string) (string, error) {
+// writeSealedFile writes the sealed file of one of our statements to a directory, and returns its
+// path. Without a file that follows, or where the officer's role reads no bodies, the path is "".
+func (s *Courier) writeSealedFile(ctx context.Context, id hotline.ID, dir string) (string, error) {
 	_, _, body, err := s.reader.Read(ctx, id.String())
 	e, ok := body.(*hotline.Evidence)
 	if err != nil || !ok || e.File == nil || e.File.Sealed == nil {
 		return "", err
 	}
-	return s.copySealed(ctx, e.File.Sealed, dir)
+	return s.copySealedFile(ctx, e.File.Sealed, dir)
 }
 
 // BackUpFiles copies the group's sealed files into dir, from which hotline envelope read can
@@ -52,8 +52,8 @@ func (s *Courier) BackUpNewFiles(ctx context.Context, dir, previous string,
 			left = append(left, f)
 			continue
 		}
-		if previous == "" || !reuseSealed(f.Sealed, previous, dir) {
-			if _, err := s.copySealed(ctx, &hotline.SealedFile{Hash: f.Sealed, Size: f.Total}, dir); err != nil {
+		if previous == "" || !reuseSealedFile(f.Sealed, previous, dir) {
+			if _, err := s.copySealedFile(ctx, &hotline.SealedFile{Hash: f.Sealed, Size: f.Total}, dir); err != nil {
 				return kept, left, err
 			}
 		}
@@ -62,9 +62,9 @@ func (s *Courier) BackUpNewFiles(ctx context.Context, dir, previous string,
 	return kept, left, nil
 }
 
-// reuseSealed links or copies a sealed file from one directory to another if it has the hash, and
-// reports whether it did.
-func reuseSealed(hash hotline.ID, from, to string) bool {
+// reuseSealedFile links or copies a sealed file from one directory to another if it has the hash,
+// and reports whether it did.
+func reuseSealedFile(hash hotline.ID, from, to string) bool {
 	from, to = filepath.Join(from, hash.String()+sealedSuffix), filepath.Join(to, hash.String()+sealedSuffix)
 	if info, err := os.Lstat(from); err != nil || !info.Mode().IsRegular() {
 		return false
@@ -91,8 +91,8 @@ func reuseSealed(hash hotline.ID, from, to string) bool {
 	return errors.Join(err, out.Close()) == nil
 }
 
-// copySealed writes a sealed file of the group to a directory, and returns its path.
-func (s *Courier) copySealed(ctx context.Context, f *hotline.SealedFile, dir string) (string, error) {
+// copySealedFile writes a sealed file of the group to a directory, and returns its path.
+func (s *Courier) copySealedFile(ctx context.Context, f *hotline.SealedFile, dir string) (string, error) {
 	path := filepath.Join(dir, f.Hash.String()+sealedSuffix)
 	to, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o644)
 	if err != nil {
@@ -104,18 +104,18 @@ func (s *Courier) copySealed(ctx context.Context, f *hotline.SealedFile, dir str
 	return path, nil
 }
 
-func isSealed(name string) bool { return strings.EqualFold(filepath.Ext(name), sealedSuffix) }
+func isSealedFileName(name string) bool { return strings.EqualFold(filepath.Ext(name), sealedSuffix) }
 
 // findSealedFiles returns the sealed files at the paths, and in the directories among them.
 func findSealedFiles(paths []string) (names []string) {
 	for _, path := range paths {
-		if isSealed(path) {
+		if isSealedFileName(path) {
 			names = append(names, path)
 			continue
 		}
 		found, _ := os.ReadDir(path) // fails for a plain file, which is then not a sealed one
 		for _, f := range found {
-			if isSealed(f.Name()) && !strings.HasPrefix(f.Name(), ".") {
+			if isSealedFileName(f.Name()) && !strings.HasPrefix(f.Name(), ".") {
 				names = append(names, filepath.Join(path, f.Name()))
 			}
 		}
@@ -123,8 +123,8 @@ func findSealedFiles(paths []string) (names []string) {
 	return names
 }
 
-// uploadSealed uploads a sealed file that came with the envelopes.
-func (s *Courier) uploadSealed(ctx context.Context, path string) view.EnvelopeOutcome {
+// uploadSealedFile uploads a sealed file that came with the envelopes.
+func (s *Courier) uploadSealedFile(ctx context.Context, path string) view.EnvelopeOutcome {
 	o := view.EnvelopeOutcome{File: path, Result: view.EnvelopeFile}
 	f, err := os.Open(path)
 	if err == nil {

@@ -67,7 +67,7 @@ func (l *deskLog) add(st *hotline.Statement) *hotline.Statement {
 	v := l.list[len(l.list)-1]
 	v.Item.Verdict = st.Header.Verdict
 	if in := st.InCase(); in != nil {
-		i := slices.IndexFunc(l.list, func(x *desk.ShowView) bool { return inCase(&x.Item, in) })
+		i := slices.IndexFunc(l.list, func(x *desk.ShowView) bool { return isInCase(&x.Item, in) })
 		v.Case = &desk.CaseView{ID: *in, Opened: l.list[i].Item.Time}
 	}
 	return st
@@ -329,7 +329,7 @@ func TestCutListOfSourcesSaysSo(t *testing.T) {
 	m := l.fill(t, hotline.KindInquiry, h.Key,
 		Answers{"to": {"XB"}, "question": {"Yours?"}, "network": hostPrefixes(h.From), "releaser": {"XA-R1"}})
 	proposed := Answers{}
-	proposed.proposeHit(&h)
+	proposed.addHitDefaults(&h)
 	for _, text := range []string{TextOf(m.Body), proposed.Text("note")} {
 		if !strings.Contains(text, "it holds 16 of 20") {
 			t.Errorf("%q", text)

@@ -86,7 +86,7 @@ func (s *Reader) findDraft(ctx context.Context, id string) (*view.Draft, error) 
 	if err != nil {
 		return nil, err
 	}
-	collectParts(d, list)
+	collectDraftParts(d, list)
 	return d, nil
 }
 

@@ -31,7 +31,7 @@ var reports = []hotline.Kind{hotline.KindDetection, hotline.KindAlert, hotline.K
 // Header returns the choices of a message as the header that Prepare completes.
 func (m *Message) Header() hotline.Header {
 	return hotline.Header{Kind: m.Kind, Status: m.Status, Precedence: m.Precedence, TLP: m.TLP,
-		To: partySet(m.To), Notify: partySet(m.Notify), Case: m.Case, Re: m.Re,
+		To: uniqueSortedParties(m.To), Notify: uniqueSortedParties(m.Notify), Case: m.Case, Re: m.Re,
 		Detected: m.Detected, Verdict: m.Verdict, Answers: m.Answers, Always: m.Always, Reason: m.Reason,
 		Disposition: m.Disposition, Seats: m.Seats, Requests: m.Requests, Outcomes: m.Outcomes, Confirms: m.Confirms}
 }
@@ -46,19 +46,19 @@ func (s *Reader) Reported(ctx context.Context, h *hotline.Header, body hotline.B
 	ctx, cancel := context.WithTimeout(ctx, reportsWait)
 	defer cancel()
 	same := func(x *hotline.Header, text hotline.Body) bool {
-		return !reflect.DeepEqual(x, h) && shareAddressee(x, h) && s.sameEvent(x, text, h, body)
+		return !reflect.DeepEqual(x, h) && shareAddressee(x, h) && s.isSameEvent(x, text, h, body)
 	}
 	drafts, _ := s.Drafts(ctx)
 	for i := range drafts {
 		d := &drafts[i]
 		if x := &d.Statement.Header; x.Kind == h.Kind && same(x, d.Body) {
-			return alreadyReported("hotline release lists the drafts that wait", h.Kind, d.Statement.ID, d.Since)
+			return alreadyReportedError("hotline release lists the drafts that wait", h.Kind, d.Statement.ID, d.Since)
 		}
 	}
 	return s.findRecentReport(ctx, h.Kind, same)
 }
 
-func alreadyReported(next string, k hotline.Kind, id hotline.ID, t hotline.Time) error {
+func alreadyReportedError(next string, k hotline.Kind, id hotline.ID, t hotline.Time) error {
 	return Say(CodeRepeated, next, "reported-already", "kind", k, "id", id.Short(), "time", view.Clock(t))
 }
 
@@ -69,10 +69,10 @@ func shareAddressee(x, h *hotline.Header) bool {
 		(len(h.To) == 0 || slices.ContainsFunc(x.To, func(p hotline.Party) bool { return slices.Contains(h.To, p) }))
 }
 
-// sameEvent reports whether h is probably a second report of the event of x: the same words or
+// isSameEvent reports whether h is probably a second report of the event of x: the same words or
 // sensor's hit, an alert in the same case that is no more urgent, or an observation a few minutes
 // after one of another officer.
-func (s *Reader) sameEvent(x *hotline.Header, text hotline.Body, h *hotline.Header, body hotline.Body) bool {
+func (s *Reader) isSameEvent(x *hotline.Header, text hotline.Body, h *hotline.Header, body hotline.Body) bool {
 	switch d := body.(type) {
 	case *hotline.Alert:
 		if reflect.DeepEqual(x.Case, h.Case) && x.Precedence <= h.Precedence {
@@ -102,16 +102,16 @@ func (s *Reader) findRecentReport(ctx context.Context, k hotline.Kind,
 			opened++
 			_, st, body, err := s.Read(ctx, it.ID.String())
 			if err == nil && same(&st.Header, body) {
-				found = alreadyReported("hotline show "+it.ID.Short()+" shows the first one", k, it.ID, it.Time)
+				found = alreadyReportedError("hotline show "+it.ID.Short()+" shows the first one", k, it.ID, it.Time)
 			}
 			return found == nil && opened < mostReports && it.Time >= since, nil
 		})
 	return found
 }
 
-// findAdoption returns a failure that names the detection which adopted the hit with this key; nil
-// means there is none.
-func (s *Reader) findAdoption(ctx context.Context, key string) error {
+// checkHitNotAdopted returns a failure that names the detection which adopted the hit with this
+// key; nil means there is none.
+func (s *Reader) checkHitNotAdopted(ctx context.Context, key string) error {
 	return s.findRecentReport(ctx, hotline.KindDetection, func(_ *hotline.Header, body hotline.Body) bool {
 		d, ok := body.(*hotline.Detection)
 		return ok && d.Hit != nil && strings.HasPrefix(d.Hit.Key, key)

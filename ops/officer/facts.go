@@ -76,7 +76,7 @@ func (s *Reader) lastReportedFacts(ctx context.Context, m *Message, named hotlin
 	err := s.conn.search(ctx, r, func(it *desk.InboxItem) (bool, error) {
 		untold := func(p hotline.Party) bool { return !slices.Contains(it.To, p) }
 		switch {
-		case !inCase(it, m.Case) || it.From != s.Party() || retracted[it.ID]:
+		case !isInCase(it, m.Case) || it.From != s.Party() || retracted[it.ID]:
 		case it.Kind == hotline.KindRetract && it.Re != nil:
 			retracted[*it.Re] = true
 		case slices.Contains(reportKinds, it.Kind) && !slices.ContainsFunc(m.To, untold):
@@ -107,22 +107,22 @@ func omittedAddressesNote(h *hotline.Hit, language string) string {
 	if h.FromTotal <= uint(len(h.From)) {
 		return ""
 	}
-	text := bookOf(language).Text("write.seen-some", "listed", strconv.Itoa(len(h.From)),
+	text := codebookFor(language).Text("write.seen-some", "listed", strconv.Itoa(len(h.From)),
 		"total", strconv.FormatUint(uint64(h.FromTotal), 10))
 	return codebook.WithoutIsolates(text)
 }
 
-// bookOf returns the codebook of a language, or the English one.
-func bookOf(language string) *codebook.Book {
+// codebookFor returns the codebook of a language, or the English one.
+func codebookFor(language string) *codebook.Book {
 	if tag, ok := codebook.ParseLanguage(language); ok {
 		return codebook.Open(tag)
 	}
 	return codebook.Open(codebook.English)
 }
 
-// noteUnlisted tells the reader of an inquiry about a hit that its list of addresses is
+// noteOmittedAddresses tells the reader of an inquiry about a hit that its list of addresses is
 // incomplete, unless the officer has replaced that list.
-func (m *Message) noteUnlisted() {
+func (m *Message) noteOmittedAddresses() {
 	q, ok := m.Body.(*hotline.Inquiry)
 	if !ok || m.Hit == nil || !slices.Equal(q.Networks, hostPrefixes(m.Hit.From)) {
 		return

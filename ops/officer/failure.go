@@ -214,7 +214,7 @@ func Explain(err error) *Failure {
 		return &Failure{Effect: Unknown, Code: string(r.Code), Text: view.OneLine(r.Text),
 			Next: "look whether it was done; for a statement run hotline retry: it asks again with the same id"}
 	case errors.Is(err, desk.ErrKeyRefused):
-		return keyRefused("the group does not accept this key: it was suspended, removed or replaced, has ended, " +
+		return keyRefusedFailure("the group does not accept this key: it was suspended, removed or replaced, has ended, " +
 			"or its directory is not imported yet")
 	case errors.Is(err, desk.ErrNoAnswer):
 		return &Failure{Effect: Unreachable, Code: string(codeUnreachable), Text: view.OneLine(err.Error()),

@@ -23,8 +23,8 @@ import (
 // A file attached to evidence travels separately, encrypted (SPEC §9.9). The officer's machine
 // encrypts and decrypts it; the group sees only ciphertext.
 
-// attach reads the answers that attach a file to evidence, or name one that is not sent.
-func (m *Message) attach(a Answers) (err error) {
+// attachFile reads the answers that attach a file to evidence, or name one that is not sent.
+func (m *Message) attachFile(a Answers) (err error) {
 	e, ok := m.Body.(*hotline.Evidence)
 	if !ok {
 		return nil
@@ -46,7 +46,7 @@ func (s *Courier) SendFile(ctx context.Context, m *Message) error {
 		return nil
 	}
 	if err := m.Body.Validate(); err != nil {
-		return invalidBody(err)
+		return invalidBodyFailure(err)
 	}
 	sealed, err := os.CreateTemp(s.Settings.Home, "sealed-*")
 	if err != nil {
@@ -68,7 +68,7 @@ func (s *Courier) SendFile(ctx context.Context, m *Message) error {
 // sealFile writes the sealed form of a file. It refuses a file that has changed since the message
 // named it.
 func sealFile(to *os.File, path string, f *hotline.File) (*hotline.SealedFile, error) {
-	src, err := openRegular(path)
+	src, err := openRegularFile(path)
 	if err != nil {
 		return nil, err
 	}
@@ -101,7 +101,7 @@ type SavedFile struct {
 // a directory or "". An existing file stays. The bytes are those that the signed statement names,
 // or nothing is stored.
 func (s *Courier) SaveFile(ctx context.Context, id, path string) (*SavedFile, error) {
-	st, f, err := s.reader.fileOf(ctx, id)
+	st, f, err := s.reader.findAttachedFile(ctx, id)
 	if err != nil {
 		return nil, err
 	}
@@ -120,7 +120,7 @@ func (s *Courier) SaveFile(ctx context.Context, id, path string) (*SavedFile, er
 	if err := s.conn.download(ctx, sealed, f.Sealed); err != nil {
 		return nil, err
 	}
-	return &SavedFile{File: f, Statement: st.ID, From: st.Header.From, Path: path}, openSealed(sealed, f, path)
+	return &SavedFile{File: f, Statement: st.ID, From: st.Header.From, Path: path}, decryptSealedFile(sealed, f, path)
 }
 
 // checkPathFree returns an error unless a new file can be created at path.
@@ -132,9 +132,9 @@ func checkPathFree(path string) error {
 	return err
 }
 
-// fileOf returns the file that a statement or a draft names: a releaser looks at the file before
-// the second signature.
-func (s *Reader) fileOf(ctx context.Context, id string) (*hotline.Statement, *hotline.File, error) {
+// findAttachedFile returns the file that a statement or a draft names: a releaser looks at the file
+// before the second signature.
+func (s *Reader) findAttachedFile(ctx context.Context, id string) (*hotline.Statement, *hotline.File, error) {
 	v, st, body, err := s.Read(ctx, id)
 	if err == nil && body == nil && st.Header.Kind == hotline.KindEvidence {
 		return nil, nil, Say(hotline.CodeUnreadable, "hotline send text --to PARTY asks another party for the file",
@@ -187,15 +187,15 @@ func (s *Reader) fileProgress(ctx context.Context, f *hotline.File) *desk.FileVi
 
 // AwaitFile waits until the file of a statement has arrived.
 func (s *Reader) AwaitFile(ctx context.Context, id string) error {
-	_, f, err := s.fileOf(ctx, id)
+	_, f, err := s.findAttachedFile(ctx, id)
 	for err == nil && !s.fileProgress(ctx, f).Whole && sleep.For(ctx, time.Second) {
 	}
 	return errors.Join(err, ctx.Err())
 }
 
-// openSealed decrypts a sealed file to a new path. It removes the result if size or hash differ
-// from those signed.
-func openSealed(sealed io.Reader, f *hotline.File, path string) (err error) {
+// decryptSealedFile decrypts a sealed file to a new path. It removes the result if size or hash
+// differ from those signed.
+func decryptSealedFile(sealed io.Reader, f *hotline.File, path string) (err error) {
 	plain, err := seal.OpenFile(sealed, f.Sealed.Key)
 	if err != nil {
 		return err

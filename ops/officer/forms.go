@@ -166,7 +166,7 @@ func (f *Form) Fields() []Field {
 	case f.Kind == hotline.KindText:
 		add(true, "precedence", "PRIORITY", precedence)
 	case f.To != OwnLog || judges:
-		add(true, "precedence", "", precedence+"; default: "+f.usualPrecedence())
+		add(true, "precedence", "", precedence+"; default: "+f.describeDefaultPrecedence())
 	}
 	add(chosen && rules.Case == hotline.May, "case", "", "id of any statement of the case it belongs to")
 	add(f.Kind == hotline.KindHandover, "case", "",
@@ -174,9 +174,9 @@ func (f *Form) Fields() []Field {
 	add(rules.Seats != hotline.Never, "seat", "", seatHelp(f.Kind))
 	add(chosen && rules.Re == hotline.May, "re", "", "id of the statement it answers")
 	add(len(rules.Authors) == 2, "releaser", "", "role name of the officer who signs after you")
-	add(rules.Reason == hotline.Must, "reason", "", "one of "+strings.Join(reasons(f.Kind), ", "))
+	add(rules.Reason == hotline.Must, "reason", "", "one of "+strings.Join(reasonChoices(f.Kind), ", "))
 	list = append(list, requestFields(f.Kind)...)
-	add(rules.Dispositions != nil, "disposition", "", "one of "+strings.Join(dispositions(rules), ", "))
+	add(rules.Dispositions != nil, "disposition", "", "one of "+strings.Join(dispositionChoices(rules), ", "))
 	add(judges, "answer", "", "yes or no to each decision question, in order: yes,no,yes")
 	add(judges, "always", "", "item of the convention's list that is always notifiable")
 	add(judges, "verdict", "", strings.Join(verdictWords, " or "))
@@ -298,8 +298,8 @@ var answerHelps = map[string]string{
 	"attached":     "file on this machine that follows the evidence, sealed to its readers",
 }
 
-// usualPrecedence describes the precedence of a statement whose author chooses none.
-func (f *Form) usualPrecedence() string {
+// describeDefaultPrecedence describes the precedence of a statement whose author chooses none.
+func (f *Form) describeDefaultPrecedence() string {
 	switch usual := hotline.UsualPrecedence(f.Kind, hotline.Flash); {
 	case f.Kind == hotline.KindAssessment:
 		return "that of the detection"
@@ -316,14 +316,14 @@ func (f *Form) usualPrecedence() string {
 	}
 }
 
-func reasons(k hotline.Kind) []string {
+func reasonChoices(k hotline.Kind) []string {
 	if k == hotline.KindRetract {
 		return hotline.Strings(hotline.RetractReasons)
 	}
 	return hotline.Strings(hotline.LateReasons)
 }
 
-func dispositions(r *hotline.Rules) (words []string) {
+func dispositionChoices(r *hotline.Rules) (words []string) {
 	for _, d := range r.Dispositions {
 		words = append(words, strings.ToLower(d.String()))
 	}

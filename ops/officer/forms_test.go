@@ -32,9 +32,9 @@ func sampleOf(f *Form, x Field) string {
 	case strings.Contains(x.Help, "T12:00:00Z"), x.Name == "until", x.Name == "wanted", x.Name == "proposed":
 		return "2026-03-01T12:00:00Z"
 	case x.Name == "reason":
-		return reasons(f.Kind)[0]
+		return reasonChoices(f.Kind)[0]
 	case x.Name == "disposition":
-		return dispositions(f.Kind.Rules())[0]
+		return dispositionChoices(f.Kind.Rules())[0]
 	}
 	return "words"
 }

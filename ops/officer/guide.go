@@ -85,7 +85,7 @@ func (s *Composer) buildQuestions(g *Guide, named hotline.Body, given Answers) {
 		if slices.Contains(incidentAnswers, field.Name) && s.Convention().Suite < hotline.Suite3 {
 			continue
 		}
-		q := Question{Field: field, Label: labelOf(g.Kind, field.Name), Usual: usual[field.Name]}
+		q := Question{Field: field, Label: questionLabel(g.Kind, field.Name), Usual: usual[field.Name]}
 		if q.Usual == nil && field.Default != "" {
 			q.Usual = []string{field.Default}
 		}
@@ -103,8 +103,8 @@ func (s *Composer) buildQuestions(g *Guide, named hotline.Body, given Answers) {
 	}
 }
 
-// labelOf returns the words of a question in the form of a kind.
-func labelOf(k hotline.Kind, name string) codebook.Key {
+// questionLabel returns the words of a question in the form of a kind.
+func questionLabel(k hotline.Kind, name string) codebook.Key {
 	switch {
 	case k == hotline.KindQuestion && name == "text":
 		return "write.ask-one-question"
@@ -123,7 +123,7 @@ func (s *Composer) loadSubject(ctx context.Context, g *Guide, about string) (err
 	case g.Message.Re != nil:
 		id = g.Message.Re.String()
 	default:
-		id = statementOf(about)
+		id = statementIDPart(about)
 	}
 	_, g.Subject, g.Body, err = s.reader.Read(ctx, id)
 	if g.Subject == nil {
@@ -154,21 +154,21 @@ func (s *Composer) defaultAnswers(g *Guide, named hotline.Body, given Answers) A
 		a["to"] = append(a["to"], string(p))
 	}
 	if f := view.FactsOf(named); f != nil {
-		a.proposeFacts(f)
+		a.addFactDefaults(f)
 		a.proposeIncident(f)
 	}
 	if g.Kind == hotline.KindFinal {
-		a.proposeFinal(given)
+		a.adjustFinalReportDefaults(given)
 	}
 	if note, ok := named.(*hotline.Assessment); ok && note.Note != "" {
 		a["text"] = []string{note.Note} // the officer wrote it for the parties to notify
 	}
 	if d, ok := g.Body.(*hotline.Detection); ok && d.Hit != nil && g.Kind == hotline.KindAssessment {
-		a.proposeHit(d.Hit)
+		a.addHitDefaults(d.Hit)
 		a.proposeClass(d.Hit)
 	}
 	if h := m.Hit; h != nil && g.Kind == hotline.KindInquiry {
-		a.proposeInquiry(h, given.Text("language"))
+		a.addInquiryDefaults(h, given.Text("language"))
 		a.proposeClass(h)
 	} else if h != nil {
 		a["detected"] = []string{view.Clock(hotline.Time(h.First))}
@@ -176,8 +176,8 @@ func (s *Composer) defaultAnswers(g *Guide, named hotline.Body, given Answers) A
 	return a
 }
 
-// proposeFacts adds the answers for coded facts.
-func (a Answers) proposeFacts(f *hotline.Facts) {
+// addFactDefaults adds the answers for coded facts.
+func (a Answers) addFactDefaults(f *hotline.Facts) {
 	for name, code := range map[string]uint8{"nature": f.Nature, "category": f.Category,
 		"relation": f.Relation, "actor": f.Actor, "state": f.State} {
 		if words := codeWords[name]; code > 0 && int(code) <= len(words) {
@@ -195,9 +195,9 @@ func (a Answers) proposeFacts(f *hotline.Facts) {
 	}
 }
 
-// proposeFinal removes the defaults that would mean something else in a final report: the state
-// "ongoing", and the initial measures, which would read as measures against a recurrence.
-func (a Answers) proposeFinal(given Answers) {
+// adjustFinalReportDefaults removes the defaults that would mean something else in a final report:
+// the state "ongoing", and the initial measures, which would read as measures against a recurrence.
+func (a Answers) adjustFinalReportDefaults(given Answers) {
 	delete(a, "measures")
 	states := codeWords["state"]
 	if given.Text("ended") != "" {
@@ -207,8 +207,8 @@ func (a Answers) proposeFinal(given Answers) {
 	}
 }
 
-// proposeHit adds the answers that a sensor's hit supports. The officer judges the rest.
-func (a Answers) proposeHit(h *hotline.Hit) {
+// addHitDefaults adds the answers that a sensor's hit supports. The officer judges the rest.
+func (a Answers) addHitDefaults(h *hotline.Hit) {
 	a["indicator"] = ruleTexts(h)
 	if h.Source == sensor.SourceInquiry {
 		a["notify"] = []string{h.Sensor} // propose notifying the party that asked
@@ -270,9 +270,9 @@ func (s *Composer) setChoices(g *Guide, q *Question, given Answers) {
 	case "releaser":
 		q.Choices, q.Must = s.releaserChoices(rules), !s.oneSignerSuffices(g, given)
 	case "reason":
-		q.Choices = codeChoices("reason", reasons(g.Kind))
+		q.Choices = codeChoices("reason", reasonChoices(g.Kind))
 	case "disposition":
-		q.Choices = codeChoices("disposition", dispositions(rules))
+		q.Choices = codeChoices("disposition", dispositionChoices(rules))
 	case "verdict":
 		q.Choices = codeChoices("verdict", verdictWords)
 		if s.mustNotify(given) {
@@ -284,7 +284,7 @@ func (s *Composer) setChoices(g *Guide, q *Question, given Answers) {
 		q.Must = len(q.Asks) > 0
 	case "choice":
 		if of, ok := g.Body.(*hotline.Question); ok {
-			q.Choices = optionsOf(of)
+			q.Choices = questionOptions(of)
 		}
 	case "adviser":
 		q.Choices = s.adviserChoices()

@@ -122,14 +122,14 @@ func TestGuideNamesReleasers(t *testing.T) {
 // Promise: a sensor's hit proposes only facts that it supports.
 func TestHitProposesFacts(t *testing.T) {
 	a := Answers{}
-	a.proposeHit(&hotline.Hit{Nature: hotline.HitAttack, Direction: hotline.HitOutbound,
+	a.addHitDefaults(&hotline.Hit{Nature: hotline.HitAttack, Direction: hotline.HitOutbound,
 		From: []string{"198.51.100.7"}, Signatures: []string{"ET SCAN"}})
 	if a.Text("nature") != "attack" || a.Text("relation") != "origin" || a.Text("network") != "198.51.100.7/32" ||
 		a.Text("indicator") != "ET SCAN" || a["category"] != nil {
 		t.Errorf("%v", a)
 	}
 	a = Answers{}
-	a.proposeHit(&hotline.Hit{Direction: hotline.HitInbound, From: []string{"203.0.113.7"}, Signatures: []string{"ET SCAN"}})
+	a.addHitDefaults(&hotline.Hit{Direction: hotline.HitInbound, From: []string{"203.0.113.7"}, Signatures: []string{"ET SCAN"}})
 	if a["nature"] != nil || a["relation"] != nil || a["network"] != nil {
 		t.Errorf("an attack from abroad proposes %v", a)
 	}

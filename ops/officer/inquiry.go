@@ -58,14 +58,14 @@ func (s *Composer) withDefaults(ctx context.Context, f *Form, about string, give
 	return all, nil
 }
 
-// proposeInquiry adds the answers with which a victim asks about a hit: the asked party and the
+// addInquiryDefaults adds the answers with which a victim asks about a hit: the asked party and the
 // coded facts. Fill adds the rows.
-func (a Answers) proposeInquiry(h *hotline.Hit, language string) {
+func (a Answers) addInquiryDefaults(h *hotline.Hit, language string) {
 	if from := h.SeenFrom(); len(from) == 1 {
 		a["to"] = []string{string(from[0])}
 	}
-	a["indicator"], a["network"] = append(ruleTexts(h), tallyOf(h).String()), hostPrefixes(h.From)
-	b := bookOf(language)
+	a["indicator"], a["network"] = append(ruleTexts(h), tallyFromHit(h).String()), hostPrefixes(h.From)
+	b := codebookFor(language)
 	traffic := h.Protocol
 	if h.Port != 0 {
 		traffic += " " + b.Say("hit-port", "port", strconv.Itoa(int(h.Port)))
@@ -117,8 +117,9 @@ func notAdoptable(st *hotline.Statement) error {
 		st.Header.Kind, "id", st.ID.Short())
 }
 
-// asksAbout reports whether a draft asks a party of a hit about each shown source of the hit.
-func asksAbout(d *view.Draft, h *hotline.Hit) bool {
+// draftAsksAboutHit reports whether a draft asks a party of a hit about each shown source of the
+// hit.
+func draftAsksAboutHit(d *view.Draft, h *hotline.Hit) bool {
 	q, ok := d.Body.(*hotline.Inquiry)
 	from := h.SeenFrom()
 	if !ok || len(from) == 0 ||
@@ -139,7 +140,7 @@ func (s *Reader) Asked(ctx context.Context, hits []hotline.Hit) map[string]*view
 	s.warn(err)
 	for i := range hits {
 		for j := range drafts {
-			if asksAbout(&drafts[j], &hits[i]) {
+			if draftAsksAboutHit(&drafts[j], &hits[i]) {
 				asked[hits[i].Key] = &drafts[j]
 			}
 		}
@@ -147,12 +148,12 @@ func (s *Reader) Asked(ctx context.Context, hits []hotline.Hit) map[string]*view
 	return asked
 }
 
-// dismissAskedHits takes the hits out of triage about which a released draft asks.
-func (s *Signer) dismissAskedHits(ctx context.Context, d *view.Draft) {
+// dismissInquiredHits takes the hits out of triage about which a released draft asks.
+func (s *Signer) dismissInquiredHits(ctx context.Context, d *view.Draft) {
 	hits, _, err := s.reader.Hits(ctx)
 	s.warn(err)
 	for i := range hits {
-		if asksAbout(d, &hits[i]) {
+		if draftAsksAboutHit(d, &hits[i]) {
 			s.conn.dismissHit(ctx, hits[i].Key)
 		}
 	}

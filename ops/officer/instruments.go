@@ -66,13 +66,13 @@ func OpenAll(ctx context.Context, o Options) (open []*Session, failed []error, e
 	if err != nil {
 		return nil, nil, err
 	}
-	typed := typedSecrets{}
-	defer typed.forget()
+	typed := secretCache{}
+	defer typed.erase()
 	for _, home := range homes {
-		one, in := o, tokenOf(home)
-		one.Home, one.Ask = home, typed.asker(in, o.Ask)
+		one, in := o, tokenAddress(home)
+		one.Home, one.Ask = home, typed.cachingPrompt(in, o.Ask)
 		if in != (token.Address{}) && o.Passphrase != "" && o.Passphrase != "prompt" &&
-			slices.ContainsFunc(homes, func(other string) bool { return tokenOf(other) != in }) {
+			slices.ContainsFunc(homes, func(other string) bool { return tokenAddress(other) != in }) {
 			one.Passphrase = ""
 			if o.Warn != nil {
 				o.Warn(Refuse(codePassphrase, "its PIN comes from passphrase in "+filepath.Join(home, SettingsFile),
@@ -82,7 +82,7 @@ func OpenAll(ctx context.Context, o Options) (open []*Session, failed []error, e
 		s, err := Open(ctx, one)
 		if err != nil {
 			if errors.Is(err, token.ErrPIN) {
-				typed.forget() // one typo must not use up two of the token's attempts
+				typed.erase() // one typo must not use up two of the token's attempts
 			}
 			failed = append(failed, &Closed{filepath.Base(home), err})
 			continue

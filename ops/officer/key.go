@@ -31,7 +31,7 @@ func openKey(settings *Settings, o *Options) (keys.Signer, error) {
 			return key, nil
 		}
 	}
-	key, pass, err := unlock(settings.Key, source, o.Ask)
+	key, pass, err := unlockKeyFile(settings.Key, source, o.Ask)
 	defer clear(pass)
 	if err != nil {
 		return nil, err // a literal nil: a nil *Private would make a non-nil interface
@@ -68,9 +68,9 @@ func openToken(address, source string, ask func(string) ([]byte, error)) (keys.S
 	return ceremony.OpenKey(address, keys.PurposeOfficer, pin)
 }
 
-// tokenOf returns the token with the key of a home directory, as an address without an object. It
-// is zero for a key file, and for settings that Open will refuse.
-func tokenOf(home string) token.Address {
+// tokenAddress returns the token with the key of a home directory, as an address without an object.
+// It is zero for a key file, and for settings that Open will refuse.
+func tokenAddress(home string) token.Address {
 	settings, err := loadSettings(home)
 	if err != nil || !token.IsAddress(settings.Key) {
 		return token.Address{}
@@ -80,18 +80,18 @@ func tokenOf(home string) token.Address {
 	return a
 }
 
-// typedSecrets holds what an officer has typed while several conventions are opened. A token
+// secretCache holds what an officer has typed while several conventions are opened. A token
 // locks itself after a few wrong PINs, so it is offered only what was typed for it.
-type typedSecrets map[secretFor][]byte
+type secretCache map[secretFor][]byte
 
 type secretFor struct {
 	token token.Address // the hardware token; zero means key files
 	label string
 }
 
-// asker returns a function that answers its first question with an earlier answer to the same
-// question for the same token, and passes all others to ask.
-func (t typedSecrets) asker(in token.Address, ask func(string) ([]byte, error)) func(string) ([]byte, error) {
+// cachingPrompt returns a function that answers its first question with an earlier answer to the
+// same question for the same token, and passes all others to ask.
+func (t secretCache) cachingPrompt(in token.Address, ask func(string) ([]byte, error)) func(string) ([]byte, error) {
 	if ask == nil {
 		return nil
 	}
@@ -110,16 +110,16 @@ func (t typedSecrets) asker(in token.Address, ask func(string) ([]byte, error)) 
 	}
 }
 
-// forget erases all secrets.
-func (t typedSecrets) forget() {
+// erase erases all secrets.
+func (t secretCache) erase() {
 	for _, secret := range t {
 		clear(secret)
 	}
 	clear(t)
 }
 
-// unlock opens a key file. After a wrong passphrase it asks again.
-func unlock(path, source string, ask func(string) ([]byte, error)) (key *keys.Private, pass []byte, err error) {
+// unlockKeyFile opens a key file. After a wrong passphrase it asks again.
+func unlockKeyFile(path, source string, ask func(string) ([]byte, error)) (key *keys.Private, pass []byte, err error) {
 	for range passphraseAttempts {
 		if pass, err = keys.Passphrase(source, ask); err != nil {
 			return nil, nil, err

@@ -49,8 +49,8 @@ func (l sourceLabels) apply(h *hotline.Hit) {
 	}
 }
 
-// relabel gives each waiting hit the strictest label of its sources.
-func relabel(hits []hotline.Hit) {
+// applyStrictestLabels gives each waiting hit the strictest label of its sources.
+func applyStrictestLabels(hits []hotline.Hit) {
 	labels := sourceLabels{}
 	for i := range hits {
 		labels.add(&hits[i])
@@ -60,9 +60,9 @@ func relabel(hits []hotline.Hit) {
 	}
 }
 
-// relabelByAdopted narrows the TLP label of a hit to that of hits with the same sources that recent
-// detections adopted.
-func (s *Reader) relabelByAdopted(ctx context.Context, h *hotline.Hit) {
+// applyAdoptedHitLabels narrows the TLP label of a hit to that of hits with the same sources that
+// recent detections adopted.
+func (s *Reader) applyAdoptedHitLabels(ctx context.Context, h *hotline.Hit) {
 	if !isImportedReport(h) {
 		return
 	}
@@ -101,7 +101,7 @@ func (s *Reader) sourceLabel(ctx context.Context, h *hotline.Header, hit *hotlin
 	for _, id := range slices.Compact(ids) {
 		_, st, body, err := s.Read(ctx, id.String())
 		if isNotFound(err) && h.Case != nil && id == h.Case.ID {
-			st, err = s.newestOfOpener(ctx, h.Case)
+			st, err = s.newestFromCaseOpener(ctx, h.Case)
 		}
 		if err != nil && !affectsOneStatement(err) {
 			return 0, err
@@ -120,12 +120,12 @@ func (s *Reader) sourceLabel(ctx context.Context, h *hotline.Header, hit *hotlin
 	return label, nil
 }
 
-// newestOfOpener returns the newest statement with content by the party that opened a case, or
-// nil. It tells the label of a case whose detection stays in that party's log.
-func (s *Reader) newestOfOpener(ctx context.Context, in *hotline.CaseID) (st *hotline.Statement, err error) {
+// newestFromCaseOpener returns the newest statement with content by the party that opened a case,
+// or nil. It tells the label of a case whose detection stays in that party's log.
+func (s *Reader) newestFromCaseOpener(ctx context.Context, in *hotline.CaseID) (st *hotline.Statement, err error) {
 	err = s.conn.search(ctx, desk.InboxRequest{Kinds: caseKinds(), InCases: true},
 		func(it *desk.InboxItem) (more bool, err error) {
-			if !inCase(it, in) || it.From != in.Party {
+			if !isInCase(it, in) || it.From != in.Party {
 				return true, nil
 			}
 			if r := it.Kind.Rules(); r == nil || !r.Sealed && it.Kind != hotline.KindAutomaticAlert || !r.OpensAck {

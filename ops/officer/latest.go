@@ -10,17 +10,17 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// latest calls take for each accepted, verified statement of a kind logged since a time, newest
-// first. Once take returns true, statements that the same party signed earlier are skipped. Signing
-// time decides, because an envelope can deliver an old statement late.
-func (s *Reader) latest(ctx context.Context, k hotline.Kind, since hotline.Time,
+// forEachRecent calls take for each accepted, verified statement of a kind logged since a time,
+// newest first. Once take returns true, statements that the same party signed earlier are skipped.
+// Signing time decides, because an envelope can deliver an old statement late.
+func (s *Reader) forEachRecent(ctx context.Context, k hotline.Kind, since hotline.Time,
 	take func(it *desk.InboxItem, body hotline.Body) (replaces bool)) error {
-	return s.latestOrSkipped(ctx, k, since, func(*desk.InboxItem, error) {}, take)
+	return s.forEachRecentWithSkips(ctx, k, since, func(*desk.InboxItem, error) {}, take)
 }
 
-// latestOrSkipped is like latest, and calls skip for each statement that was rejected or cannot be
-// read.
-func (s *Reader) latestOrSkipped(ctx context.Context, k hotline.Kind, since hotline.Time,
+// forEachRecentWithSkips is like latest, and calls skip for each statement that was rejected or
+// cannot be read.
+func (s *Reader) forEachRecentWithSkips(ctx context.Context, k hotline.Kind, since hotline.Time,
 	skip func(it *desk.InboxItem, why error), take func(it *desk.InboxItem, body hotline.Body) (replaces bool),
 ) error {
 	// per party, the signing time of the newest statement taken

@@ -32,21 +32,21 @@ type VerifiedLog struct {
 func (v LogVerifier) VerifyProof(id string, p *desk.ProofView) (*VerifiedLog, error) {
 	_, st, err := hotline.StatementIn(p.Entry)
 	if err != nil {
-		return nil, badAnswer(err)
+		return nil, badAnswerError(err)
 	}
 	proof, err := tlog.ParseProof(p.Proof)
 	if err != nil {
-		return nil, badAnswer(err)
+		return nil, badAnswerError(err)
 	}
 	if !view.HasID(st, id) || proof.Index != p.Index {
-		return nil, badAnswer(fmt.Errorf("it is of %s at entry %d", st.ID, proof.Index))
+		return nil, badAnswerError(fmt.Errorf("it is of %s at entry %d", st.ID, proof.Index))
 	}
 	log := &VerifiedLog{Note: proof.Checkpoint, Cosigned: proof.Checkpoint}
 	if log.Checkpoint, err = proof.Verify(tlog.LeafHash(p.Entry), v.origin(), v.Directory.Log); err == nil {
 		err = v.addWitnesses(log, log.Checkpoint)
 	}
 	if err != nil {
-		return nil, badAnswer(err)
+		return nil, badAnswerError(err)
 	}
 	return log, nil
 }
@@ -60,7 +60,7 @@ func (v LogVerifier) Fetch(ctx context.Context, node *desk.Client, tiles *tlog.A
 	}
 	c, err := tlog.ParseCheckpoint(log.Note, v.origin(), v.Directory.Log)
 	if err != nil {
-		return nil, badAnswer(err)
+		return nil, badAnswerError(err)
 	}
 	if c.Size != tiles.Size() || c.Root != tiles.Root() {
 		return nil, fmt.Errorf("%w: %d entries are not the tree of size %d that the log key signed",
@@ -121,4 +121,4 @@ func (v LogVerifier) origin() string {
 	return tlog.Origin(string(v.Directory.Party), v.Directory.Generation)
 }
 
-func badAnswer(err error) error { return fmt.Errorf("%w: %w", desk.ErrAnswer, err) }
+func badAnswerError(err error) error { return fmt.Errorf("%w: %w", desk.ErrAnswer, err) }

@@ -61,24 +61,24 @@ type Unsigned struct {
 	Told    []hotline.Party
 	message *Message
 	payload []byte
-	signed  []byte // set if an interrupted attempt has already signed it
-	act     *act   // nil if one statement suffices
+	signed  []byte     // set if an interrupted attempt has already signed it
+	act     *sendBatch // nil if one statement suffices
 }
 
 // Prepare builds the unsigned statement for a message, and encrypts its body to our party, the
 // addressees and the parties to notify. If an earlier attempt was interrupted, the result addresses
 // only the parties that it did not reach.
 func (s *Composer) Prepare(ctx context.Context, m *Message) (*Unsigned, error) {
-	parts := m.split()
+	parts := m.splitByAddressees()
 	if len(parts) == 1 && (!m.toAll || len(m.Notify) == 0) {
 		// An assessment to all is excluded here, because it may be resuming an act.
 		u, err := s.prepare(ctx, m, s.Time())
 		if err == nil && m.Cosigner != nil {
-			err = s.refuseDrafted(ctx, u)
+			err = s.rejectIfAlreadyDrafted(ctx, u)
 		}
 		return u, err
 	}
-	a, err := s.resumeAct(ctx, m)
+	a, err := s.resumeBatch(ctx, m)
 	if err != nil {
 		return nil, err
 	}
@@ -86,8 +86,8 @@ func (s *Composer) Prepare(ctx context.Context, m *Message) (*Unsigned, error) {
 	if m.Cosigner != nil && a.Issued != 0 {
 		issued = a.Issued // drafts with the same issue time are released together
 	}
-	if m = a.remaining(m); m != nil {
-		for _, part := range m.split() {
+	if m = a.remainingMessage(m); m != nil {
+		for _, part := range m.splitByAddressees() {
 			a.link(part)
 			u, err := s.prepare(ctx, part, issued)
 			if err == nil {
@@ -103,7 +103,7 @@ func (s *Composer) Prepare(ctx context.Context, m *Message) (*Unsigned, error) {
 		return nil, Say(hotline.CodeDuplicate, groupHints[hotline.CodeDuplicate], "all-told")
 	}
 	first := list[0]
-	first.Further, first.act, first.Told, first.message = list[1:], a, a.reachedParties(), whole
+	first.Further, first.act, first.Told, first.message = list[1:], a, a.partiesAlreadySent(), whole
 	if len(first.Told) > 0 {
 		s.warn(Say(hotline.CodeDuplicate, "", "goes-on", "count", len(first.Told), "parties",
 			view.JoinParties(first.Told)))
@@ -113,7 +113,7 @@ func (s *Composer) Prepare(ctx context.Context, m *Message) (*Unsigned, error) {
 
 func (s *Composer) prepare(ctx context.Context, m *Message, issued hotline.Time) (*Unsigned, error) {
 	if err := m.Body.Validate(); err != nil {
-		return nil, invalidBody(err)
+		return nil, invalidBodyFailure(err)
 	}
 	if slices.Contains(m.To, s.Party()) || slices.Contains(m.Notify, s.Party()) {
 		return nil, Say(hotline.CodeWrongAddressee, "hotline documents lists the other parties",
@@ -121,11 +121,11 @@ func (s *Composer) prepare(ctx context.Context, m *Message, issued hotline.Time)
 	}
 	convention, rules := s.Convention(), m.Kind.Rules()
 	h := hotline.Header{Kind: m.Kind, Status: m.Status, Precedence: m.Precedence,
-		TLP: cmp.Or(m.TLP, hotline.TLPAmber), From: s.Party(), To: partySet(m.To),
+		TLP: cmp.Or(m.TLP, hotline.TLPAmber), From: s.Party(), To: uniqueSortedParties(m.To),
 		Authors: []keys.ID{s.Self.Key.ID()}, Convention: convention.ID, ConventionVersion: convention.Version,
 		Directory: s.Directory().Number,
 		Case:      m.Case, Re: m.Re, Issued: issued, Detected: m.Detected, Assessed: m.Assessed,
-		Verdict: m.Verdict, Notify: partySet(m.Notify),
+		Verdict: m.Verdict, Notify: uniqueSortedParties(m.Notify),
 		Answers: m.Answers, Always: m.Always, Reason: m.Reason, Disposition: m.Disposition, Cause: m.Cause,
 		Seats: m.Seats, Requests: m.Requests, Outcomes: m.Outcomes, Confirms: m.Confirms, Duty: m.Duty,
 		Digest: m.digest}
@@ -133,14 +133,14 @@ func (s *Composer) prepare(ctx context.Context, m *Message, issued hotline.Time)
 		h.Authors = append(h.Authors, m.Cosigner.Key.ID())
 	}
 	if err := convention.CheckBody(&h, m.Body); err != nil {
-		return nil, invalidBody(err)
+		return nil, invalidBodyFailure(err)
 	}
 	payload, err := hotline.Marshal(m.Body)
 	if err != nil {
 		return nil, err
 	}
 	if rules.Sealed {
-		if payload, err = s.seal(&h, payload); err != nil {
+		if payload, err = s.encryptBody(&h, payload); err != nil {
 			return nil, err
 		}
 	}
@@ -152,9 +152,9 @@ func (s *Composer) prepare(ctx context.Context, m *Message, issued hotline.Time)
 	return &Unsigned{Header: h, Body: m.Body, message: m, payload: payload}, nil
 }
 
-// refuseDrafted refuses a statement that duplicates a waiting draft: if both were released, one
-// event would look like two.
-func (s *Composer) refuseDrafted(ctx context.Context, u *Unsigned) error {
+// rejectIfAlreadyDrafted refuses a statement that duplicates a waiting draft: if both were
+// released, one event would look like two.
+func (s *Composer) rejectIfAlreadyDrafted(ctx context.Context, u *Unsigned) error {
 	drafts, _ := s.reader.Drafts(ctx) // an error here must not block a warning
 	for i := range drafts {
 		if d := &drafts[i]; hasSameContent(d, &u.Header, u.Body) {
@@ -165,8 +165,8 @@ func (s *Composer) refuseDrafted(ctx context.Context, u *Unsigned) error {
 	return nil
 }
 
-// invalidBody is the failure of a body that this officer has written.
-func invalidBody(err error) *Failure {
+// invalidBodyFailure is the failure of a body that this officer has written.
+func invalidBodyFailure(err error) *Failure {
 	f := *ExplainFile(err)
 	if f.Code == string(hotline.CodeMalformed) {
 		f.Next = "correct your answers and try again"
@@ -174,11 +174,11 @@ func invalidBody(err error) *Failure {
 	return &f
 }
 
-// seal encrypts a body for the readers of a header, and sets the header's commitment.
-func (s *Composer) seal(h *hotline.Header, body []byte) ([]byte, error) {
+// encryptBody encrypts a body for the readers of a header, and sets the header's commitment.
+func (s *Composer) encryptBody(h *hotline.Header, body []byte) ([]byte, error) {
 	readers := []seal.Recipient{{Party: string(h.From), Key: s.Directory().Sealing}}
 	c := s.Convention()
-	for _, p := range partySet(slices.Concat(h.To, h.Notify)) {
+	for _, p := range uniqueSortedParties(slices.Concat(h.To, h.Notify)) {
 		directory := s.Documents.Directory(p)
 		switch {
 		case c.Member(p) == nil && h.Kind == hotline.KindAcknowledgement:
@@ -211,8 +211,8 @@ func (s *Composer) seal(h *hotline.Header, body []byte) ([]byte, error) {
 	return payload, c.Commit(h, blind, body)
 }
 
-// partySet returns the parties of a list once each, sorted.
-func partySet(list []hotline.Party) []hotline.Party {
+// uniqueSortedParties returns the parties of a list once each, sorted.
+func uniqueSortedParties(list []hotline.Party) []hotline.Party {
 	if len(list) == 0 {
 		return nil
 	}

@@ -45,13 +45,13 @@ func (s *Composer) expandEverybody(m *Message) {
 	}
 }
 
-// split divides a message into copies whose addressees, or parties to notify, each fit in one
-// statement.
-func (m *Message) split() (list []*Message) {
+// splitByAddressees divides a message into copies whose addressees, or parties to notify, each fit
+// in one statement.
+func (m *Message) splitByAddressees() (list []*Message) {
 	if len(m.shares) > 0 {
 		return m.sharedParts()
 	}
-	if notify := partySet(m.Notify); len(notify) > hotline.MaxAddressees {
+	if notify := uniqueSortedParties(m.Notify); len(notify) > hotline.MaxAddressees {
 		for some := range slices.Chunk(notify, hotline.MaxAddressees) {
 			part := *m
 			part.Notify = some
@@ -59,7 +59,7 @@ func (m *Message) split() (list []*Message) {
 		}
 		return list
 	}
-	to, most := partySet(m.To), policy.MostAddressees(m.Kind, m.Case)
+	to, most := uniqueSortedParties(m.To), policy.MostAddressees(m.Kind, m.Case)
 	if len(to) <= most {
 		return []*Message{m}
 	}
@@ -165,9 +165,9 @@ func (u *Unsigned) Whole() *hotline.Statement {
 	return st
 }
 
-// collectParts sets the further parts of a draft: the drafts of the same authors with the same
+// collectDraftParts sets the further parts of a draft: the drafts of the same authors with the same
 // content for other addressees.
-func collectParts(d *view.Draft, list []view.Draft) {
+func collectDraftParts(d *view.Draft, list []view.Draft) {
 	for i := range list {
 		if x := &list[i]; x.Statement.ID != d.Statement.ID && differsOnlyInAddressees(d, x) {
 			d.Further = append(d.Further, x)

@@ -16,7 +16,7 @@ import (
 // to may be Everybody.
 func (s *Signer) SendNetworks(ctx context.Context, list []netip.Prefix,
 	to []hotline.Party) (all *view.Sent, err error) {
-	parts, id := networkParts(sensor.Summarise(list))
+	parts, id := splitNetworkList(sensor.Summarise(list))
 	if len(parts) == 0 || len(parts) > hotline.MaxNetworkParts {
 		return nil, SayWrong("", "networks-size", "count", len(list), "most", hotline.MaxNetworkParts)
 	}
@@ -33,8 +33,8 @@ func (s *Signer) SendNetworks(ctx context.Context, list []netip.Prefix,
 	return all, nil
 }
 
-// networkParts returns the texts of a list, and the id of the list.
-func networkParts(list []netip.Prefix) (parts []hotline.NetworkText, id hotline.ID) {
+// splitNetworkList returns the texts of a list, and the id of the list.
+func splitNetworkList(list []netip.Prefix) (parts []hotline.NetworkText, id hotline.ID) {
 	var text strings.Builder
 	whole := sha256.New()
 	for _, p := range list {
@@ -74,7 +74,7 @@ func (s *Reader) networks(ctx context.Context) (map[hotline.Party]*NetworkList, 
 	}
 	found := map[hotline.Party]*NetworkList{}
 	parts, newest := map[list]map[uint64]hotline.NetworkText{}, map[list]hotline.Time{}
-	err := s.latest(ctx, hotline.KindNetworks, 0, func(it *desk.InboxItem, body hotline.Body) bool {
+	err := s.forEachRecent(ctx, hotline.KindNetworks, 0, func(it *desk.InboxItem, body hotline.Body) bool {
 		n := body.(*hotline.Networks)
 		of := list{it.From, n.List}
 		if parts[of] == nil {

@@ -24,7 +24,7 @@ type onward struct {
 
 // readOnward reads the received inquiry with an id.
 func (s *Composer) readOnward(ctx context.Context, id string) (*onward, error) {
-	v, st, body, err := s.reader.Read(ctx, statementOf(PlainID(id)))
+	v, st, body, err := s.reader.Read(ctx, statementIDPart(PlainID(id)))
 	if err != nil {
 		return nil, err
 	}
@@ -64,7 +64,7 @@ func (s *Composer) loadOnward(ctx context.Context, g *Guide, given Answers) (err
 // proposeOnward returns the answers that pass an inquiry on. Free text may name the victim, so the
 // questions never go on, and the indicators only with the victim's permission.
 func (s *Composer) proposeOnward(ctx context.Context, o *onward, language string) (Answers, error) {
-	h, b := &o.st.Header, bookOf(language)
+	h, b := &o.st.Header, codebookFor(language)
 	a := Answers{"onward": {o.st.ID.String()}, "status": {h.Status.String()}, "precedence": {h.Precedence.String()},
 		"question": {codebook.WithoutIsolates(b.Text("write.onward-question"))}, "language": {string(b.Language())}}
 	for _, r := range h.Requests {

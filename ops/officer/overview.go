@@ -38,7 +38,7 @@ func (s *Reader) InboxRows(ctx context.Context, page []desk.InboxItem, limit uin
 	for _, row := range rows {
 		open = append(open, row.Duty)
 	}
-	items, err := s.putFirst(ctx, open, page, limit)
+	items, err := s.moveWaitingToFront(ctx, open, page, limit)
 	if err != nil {
 		return nil, err
 	}
@@ -51,7 +51,7 @@ func (s *Reader) InboxRows(ctx context.Context, page []desk.InboxItem, limit uin
 	var list []view.InboxRow
 	for i := range items {
 		it := &items[i]
-		switch n := slices.IndexFunc(rows, func(row desk.DutyRow) bool { return rowCovers(&row, it) }); {
+		switch n := slices.IndexFunc(rows, func(row desk.DutyRow) bool { return rowIncludesStatement(&row, it) }); {
 		case n < 0:
 			list = append(list, view.InboxRow{Item: it})
 		case rows[n].Duty.Subject == it.ID:
@@ -61,11 +61,11 @@ func (s *Reader) InboxRows(ctx context.Context, page []desk.InboxItem, limit uin
 	return list, nil
 }
 
-// rowCovers reports whether a waiting statement is one of the many in a row.
-func rowCovers(row *desk.DutyRow, it *desk.InboxItem) bool {
+// rowIncludesStatement reports whether a waiting statement is one of the many in a row.
+func rowIncludesStatement(row *desk.DutyRow, it *desk.InboxItem) bool {
 	d := &row.Duty
 	return row.Count > 1 && it.Ack != nil && !it.Ack.Acknowledged &&
 		it.From == d.Peer && it.Status == d.Status && it.Precedence == d.Precedence &&
 		(it.Ack.Seats == d.Seat || it.Ack.Seats&d.Seat != 0) &&
-		(row.AllCases || d.Case != nil && inCase(it, d.Case))
+		(row.AllCases || d.Case != nil && isInCase(it, d.Case))
 }

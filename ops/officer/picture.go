@@ -45,7 +45,7 @@ func (s *Reader) Picture(ctx context.Context, week hotline.Time) (*hotline.Pictu
 		return nil, err
 	}
 	for i := range hits {
-		list = append(list, sightingOf(&hits[i]))
+		list = append(list, sightingFromHit(&hits[i]))
 	}
 	for _, x := range asked { // a hit can be asked about twice, or be adopted as well
 		if !slices.ContainsFunc(list, x.sameHit) {
@@ -90,12 +90,12 @@ func (s *Reader) loggedSightings(ctx context.Context, since hotline.Time) (detec
 		case *hotline.Detection:
 			x := sighting{tally: tally{count: 1, first: st.Header.Detected}}
 			if b.Hit != nil {
-				x = sightingOf(b.Hit)
+				x = sightingFromHit(b.Hit)
 			}
 			x.sectors = assessed[*st.InCase()]
 			detected = append(detected, x)
 		case *hotline.Inquiry:
-			if t, ok := tallyIn(b); ok {
+			if t, ok := tallyFromIndicators(b); ok {
 				asked = append(asked, sighting{tally: t, sources: b.Networks})
 			}
 		}
@@ -131,7 +131,7 @@ func (s *Reader) Pictures(ctx context.Context, week hotline.Time) ([]view.PartyP
 			of.Unreadable = view.OneLine(why.Error())
 		}
 	}
-	err := s.latestOrSkipped(ctx, hotline.KindPicture, week, skip, func(it *desk.InboxItem, body hotline.Body) bool {
+	err := s.forEachRecentWithSkips(ctx, hotline.KindPicture, week, skip, func(it *desk.InboxItem, body hotline.Body) bool {
 		of, p := at[it.From], body.(*hotline.Picture)
 		if of == nil || p.Week != week {
 			return false

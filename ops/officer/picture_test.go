@@ -32,7 +32,7 @@ func TestPictureCountsEachEventOnce(t *testing.T) {
 	}
 	inquire := func(to hotline.Party) {
 		a := Answers{}
-		a.proposeInquiry(&hit, "")
+		a.addInquiryDefaults(&hit, "")
 		body := &hotline.Inquiry{Questions: []string{"Is this yours?"}, Indicators: a["indicator"], Networks: a["network"]}
 		l.take(at, "", l.of.By(l.of.Header(hotline.KindInquiry, at, hotlinetest.To(to)), body, "O1", "R1"))
 	}

@@ -39,7 +39,7 @@ func (s *Session) Import(ctx context.Context, raw []byte, lockOut bool) (*ready.
 		_, err = s.Client.Do(ctx, &desk.Request{Publish: req})
 	}
 	after := *s
-	if after.Documents = next; err != nil && (desk.Decided(err) || !after.tookEffect(ctx, raw, err)) {
+	if after.Documents = next; err != nil && (desk.Decided(err) || !after.wasDocumentAccepted(ctx, raw, err)) {
 		return preview, err
 	}
 	*s.Documents = *next
@@ -81,22 +81,23 @@ func (s *Session) preview(ctx context.Context, documents *ceremony.Documents, ra
 	return &p
 }
 
-// tookEffect reports whether the group took a document although its answer was lost. A directory
-// that takes a role or time from this officer closes the connection before the answer.
-func (s *Session) tookEffect(ctx context.Context, raw []byte, lost error) bool {
+// wasDocumentAccepted reports whether the group took a document although its answer was lost. A
+// directory that takes a role or time from this officer closes the connection before the answer.
+func (s *Session) wasDocumentAccepted(ctx context.Context, raw []byte, lost error) bool {
 	if code := hotline.CodeOf(lost); code != hotline.CodeUnknown && code != hotline.CodeDenied {
 		return false
 	}
 	list, err := s.Connection().Published(ctx)
 	if hotline.CodeOf(err) == hotline.CodeDenied {
 		// Our key worked a moment ago, so the denial shows that this directory took effect.
-		return bytes.Equal(s.Directory().Raw, raw) && s.lockedOut()
+		return bytes.Equal(s.Directory().Raw, raw) && s.isLockedOut()
 	}
 	return slices.ContainsFunc(list, func(have []byte) bool { return bytes.Equal(have, raw) })
 }
 
-// lockedOut reports whether our newest directory leaves this officer no right to ask for documents.
-func (s *Session) lockedOut() bool {
+// isLockedOut reports whether our newest directory leaves this officer no right to ask for
+// documents.
+func (s *Session) isLockedOut() bool {
 	o, now := s.Directory().Officer(s.Key.Public().ID()), s.Time()
 	return o == nil || o.Revoked != 0 || now < o.From || now >= o.Until || o.Has(hotline.Reporter)
 }

@@ -20,17 +20,17 @@ import (
 // optionNumbers lists the answers to the choice of an option.
 var optionNumbers = []string{"1", "2", "3", "4", "5", "6", "7", "8"}
 
-// optionsOf returns the options of a question as choices.
-func optionsOf(q *hotline.Question) (list []Choice) {
+// questionOptions returns the options of a question as choices.
+func questionOptions(q *hotline.Question) (list []Choice) {
 	for i, words := range q.Options {
 		list = append(list, Choice{Answer: strconv.Itoa(i + 1), Words: words})
 	}
 	return list
 }
 
-// numberOption replaces the text of a chosen option by its number. If the question is unknown, text
-// cannot be checked and is dropped.
-func (a Answers) numberOption(question hotline.Body) (Answers, error) {
+// replaceOptionWithNumber replaces the text of a chosen option by its number. If the question is
+// unknown, text cannot be checked and is dropped.
+func (a Answers) replaceOptionWithNumber(question hotline.Body) (Answers, error) {
 	answer := a.Text("choice")
 	if answer == "" || question == nil && slices.Contains(optionNumbers, answer) {
 		return a, nil
@@ -42,14 +42,14 @@ func (a Answers) numberOption(question hotline.Body) (Answers, error) {
 		return numbered, nil
 	}
 	var options []string
-	for _, c := range optionsOf(of) {
+	for _, c := range questionOptions(of) {
 		if answer == c.Answer || strings.EqualFold(answer, c.Words) {
 			numbered["choice"] = []string{c.Answer}
 			return numbered, nil
 		}
 		options = append(options, c.Answer+" ("+c.Words+")")
 	}
-	return nil, notOneOf("choice", answer, options)
+	return nil, invalidChoiceError("choice", answer, options)
 }
 
 // recordPeriod is the default period of a record of duties, in milliseconds.
@@ -64,7 +64,7 @@ func (s *Composer) completeBody(ctx context.Context, m *Message, named hotline.B
 		if err := s.checkAsked(m, b); err != nil {
 			return err
 		}
-		return s.addRecord(ctx, b)
+		return s.addDutyRecord(ctx, b)
 	case *hotline.Position:
 		if of, ok := named.(*hotline.Question); ok && int(b.Choice) > len(of.Options) {
 			return SayWrong("choice", "no-option", "most", len(of.Options))
@@ -82,8 +82,8 @@ func (s *Composer) completeBody(ctx context.Context, m *Message, named hotline.B
 	return nil
 }
 
-// addRecord puts the duties of the party concerned into a question about repeated lapses.
-func (s *Composer) addRecord(ctx context.Context, q *hotline.Question) (err error) {
+// addDutyRecord puts the duties of the party concerned into a question about repeated lapses.
+func (s *Composer) addDutyRecord(ctx context.Context, q *hotline.Question) (err error) {
 	if q.Matter != hotline.RepeatedLapses || len(q.Concerned) != 1 || s.record == nil ||
 		q.Record != nil && len(q.Record.Duties) > 0 {
 		return nil
@@ -100,14 +100,14 @@ func (s *Composer) addRecord(ctx context.Context, q *hotline.Question) (err erro
 	return err
 }
 
-// recordStart parses the start of a record of duties. Fill computes the record itself.
-func (a Answers) recordStart(name string) (*hotline.Record, error) {
+// parseRecordStart parses the start of a record of duties. Fill computes the record itself.
+func (a Answers) parseRecordStart(name string) (*hotline.Record, error) {
 	from, err := a.time(name)
 	return &hotline.Record{From: from, Until: from + 1}, err
 }
 
-// shareOf reads a share like 2/3.
-func shareOf(text string) (s hotline.Share, err error) {
+// parseShare reads a share like 2/3.
+func parseShare(text string) (s hotline.Share, err error) {
 	num, den, ok := strings.Cut(strings.TrimSpace(text), "/")
 	if s.Num, err = strconv.ParseUint(num, 10, 8); err == nil && ok {
 		s.Den, err = strconv.ParseUint(den, 10, 8)
@@ -120,7 +120,7 @@ func shareOf(text string) (s hotline.Share, err error) {
 
 // describeFile returns the name, the hash and the size of a file on this machine.
 func describeFile(answer, path string) (*hotline.File, error) {
-	f, err := openRegular(path)
+	f, err := openRegularFile(path)
 	if err != nil {
 		return nil, SayWrong(answer, "no-file", "file", path)
 	}
@@ -133,11 +133,11 @@ func describeFile(answer, path string) (*hotline.File, error) {
 	case size == 0 || size > hotline.MaxFile:
 		return nil, SayWrong(answer, "file-size", "file", path, "most", view.Bytes(hotline.MaxFile))
 	}
-	return &hotline.File{Name: plainName(path), Hash: hotline.ID(h.Sum(nil)), Size: uint64(size)}, nil
+	return &hotline.File{Name: sanitizeFileName(path), Hash: hotline.ID(h.Sum(nil)), Size: uint64(size)}, nil
 }
 
-// openRegular opens a file of a disk. A pipe or a device could make the officer wait for ever.
-func openRegular(path string) (*os.File, error) {
+// openRegularFile opens a file of a disk. A pipe or a device could make the officer wait for ever.
+func openRegularFile(path string) (*os.File, error) {
 	if about, err := os.Stat(path); err != nil {
 		return nil, err
 	} else if !about.Mode().IsRegular() {
@@ -146,9 +146,9 @@ func openRegular(path string) (*os.File, error) {
 	return os.Open(path)
 }
 
-// plainName returns the name of a file as a statement may hold it: one visible line, without the
-// beginning of a name that is too long.
-func plainName(path string) string {
+// sanitizeFileName returns the name of a file as a statement may hold it: one visible line, without
+// the beginning of a name that is too long.
+func sanitizeFileName(path string) string {
 	name := []rune(view.OneLine(filepath.Base(path)))
 	for len(string(name)) > hotline.MaxName {
 		name = name[1:]

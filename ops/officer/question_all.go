@@ -16,10 +16,10 @@ import (
 // checkAsked refuses a question that cannot reach its share or its addressees, and gives a question
 // to all its salt.
 func (s *Composer) checkAsked(m *Message, q *hotline.Question) error {
-	c, to := s.Convention(), partySet(m.To)
+	c, to := s.Convention(), uniqueSortedParties(m.To)
 	voters := c.Voters()
 	votes := 0
-	for _, p := range partySet(append(slices.Clone(to), s.Party())) {
+	for _, p := range uniqueSortedParties(append(slices.Clone(to), s.Party())) {
 		if c.Member(p) == nil {
 			return nil // Prepare names the unknown party
 		}
@@ -39,7 +39,7 @@ func (s *Composer) checkAsked(m *Message, q *hotline.Question) error {
 	}
 	if !m.toAll { // the officer may have named every party
 		all := &Message{Kind: m.Kind, Status: m.Status, To: []hotline.Party{Everybody}}
-		if s.expandEverybody(all); !slices.Equal(partySet(all.To), to) {
+		if s.expandEverybody(all); !slices.Equal(uniqueSortedParties(all.To), to) {
 			return SayWrong("to", "ask-all", "most", hotline.MaxAddressees)
 		}
 	}
@@ -57,14 +57,14 @@ func (m *Message) questionToAll() *hotline.Question {
 }
 
 // link makes m a part of the act's question to all, if it has one: the same body in the same case.
-func (a *act) link(m *Message) {
+func (a *sendBatch) link(m *Message) {
 	if a.Question != nil {
 		m.Body, m.Case, m.digest = a.Question, a.Case, new(a.Question.Digest())
 	}
 }
 
 // noteCase records the case that the first part of a question to all opens.
-func (a *act) noteCase(u *Unsigned) error {
+func (a *sendBatch) noteCase(u *Unsigned) error {
 	if a.Question == nil || a.Case != nil {
 		return nil
 	}

@@ -37,12 +37,12 @@ func (s *Reader) UrgentFirst(ctx context.Context, list []desk.InboxItem, limit u
 	if err != nil {
 		return nil, err
 	}
-	return s.putFirst(ctx, open, list, limit)
+	return s.moveWaitingToFront(ctx, open, list, limit)
 }
 
-// putFirst moves the statements of open duties to the front of list, and fetches at most limit that
-// it lacks.
-func (s *Reader) putFirst(ctx context.Context, open []desk.DutyView, list []desk.InboxItem,
+// moveWaitingToFront moves the statements of open duties to the front of list, and fetches at most
+// limit that it lacks.
+func (s *Reader) moveWaitingToFront(ctx context.Context, open []desk.DutyView, list []desk.InboxItem,
 	limit uint64) ([]desk.InboxItem, error) {
 	var first []desk.InboxItem
 	rest := slices.Clone(list)
@@ -102,7 +102,7 @@ func (s *Reader) Read(ctx context.Context, id string) (*desk.ShowView, *hotline.
 // statement too. A case has the id of its detection, which only the detecting party holds; other
 // parties get the newest statement of the case instead.
 func (s *Reader) FindCase(ctx context.Context, name string) (*hotline.Statement, *hotline.CaseID, error) {
-	id := statementOf(name)
+	id := statementIDPart(name)
 	_, st, err := s.conn.Find(ctx, id)
 	if hotline.CodeOf(err) == hotline.CodeNotFound && len(id) == 2*len(hotline.ID{}) {
 		// Only a full id is searched for: a prefix could match several cases.
@@ -149,7 +149,7 @@ func (s *Reader) Hits(ctx context.Context) (list []hotline.Hit, lost uint64, err
 		lost = r.Triage.Lost
 		return nil
 	})
-	relabel(list)
+	applyStrictestLabels(list)
 	return list, lost, err
 }
 
@@ -188,8 +188,8 @@ func findByPrefix[E any](list []E, prefix, next string, key func(*E) string) (*E
 
 func isLowerHex(s string) bool { return strings.Trim(s, "0123456789abcdef") == "" }
 
-// statementOf returns the id in PARTY/ID, or name itself.
-func statementOf(name string) string {
+// statementIDPart returns the id in PARTY/ID, or name itself.
+func statementIDPart(name string) string {
 	if _, id, ok := strings.Cut(name, "/"); ok {
 		return id
 	}
@@ -210,7 +210,7 @@ func PlainID(text string) string {
 
 // CheckID refuses a text that is neither an id, nor a long enough beginning of one, nor PARTY/ID.
 func CheckID(text string) error {
-	id := statementOf(text)
+	id := statementIDPart(text)
 	if n := len(id); n < hotline.MinIDDigits || n > 2*len(hotline.ID{}) || !isLowerHex(id) {
 		return withHint(SayWrong("", "no-id", "answer", id, "least", hotline.MinIDDigits, "most", 2*len(hotline.ID{})),
 			"hotline inbox lists the ids")

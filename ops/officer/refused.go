@@ -9,29 +9,30 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-func keyRefused(text string) *Failure {
+func keyRefusedFailure(text string) *Failure {
 	return &Failure{Code: string(hotline.CodeDenied), Text: text,
 		Next: "tell a technician: hotlined ready on a node shows ended and suspended keys, and " +
 			"hotline officer renew or add, with the root key, restores access"}
 }
 
-// whyRefused adds the cause to a node's refusal of the key, if the local documents show one. The
-// node itself tells such a key nothing.
-func (s *Session) whyRefused(err error) error {
+// explainKeyRefusal adds the cause to a node's refusal of the key, if the local documents show one.
+// The node itself tells such a key nothing.
+func (s *Session) explainKeyRefusal(err error) error {
 	if !errors.Is(err, desk.ErrKeyRefused) {
 		return err
 	}
 	own := s.Directory()
-	cause := keyFault(own.Officer(s.Key.Public().ID()), s.Time())
+	cause := whyKeyUnusable(own.Officer(s.Key.Public().ID()), s.Time())
 	if cause == "" {
 		return err
 	}
 	text := fmt.Sprintf("the key of %s %s, by directory %d", s.Settings.Officer, cause, own.Number)
-	return fmt.Errorf("%w: %w", keyRefused(text), err)
+	return fmt.Errorf("%w: %w", keyRefusedFailure(text), err)
 }
 
-// keyFault says why an entry of a directory, which may be nil, cannot act at now; "" if it can.
-func keyFault(o *hotline.Officer, now hotline.Time) string {
+// whyKeyUnusable says why an entry of a directory, which may be nil, cannot act at now; "" if it
+// can.
+func whyKeyUnusable(o *hotline.Officer, now hotline.Time) string {
 	switch {
 	case o == nil:
 		return "is not listed"

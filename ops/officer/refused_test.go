@@ -18,7 +18,7 @@ func TestRefusedKeyNamesCauseAndRemedy(t *testing.T) {
 		}
 	}
 	for at, want := range map[hotline.Time]string{999: "is not valid before", 1000: "", 2000: "ended at"} {
-		got := keyFault(&hotline.Officer{From: 1000, Until: 2000}, at)
+		got := whyKeyUnusable(&hotline.Officer{From: 1000, Until: 2000}, at)
 		if !strings.HasPrefix(got, want) || (got == "") != (want == "") {
 			t.Errorf("at %d: %q, want %q", at, got, want)
 		}

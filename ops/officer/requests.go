@@ -78,9 +78,9 @@ func (a Answers) with(name, value string) Answers {
 	return all
 }
 
-// codeOrShort is codeOf for a word that may be one of shortWords.
+// codeOrShort is codeForWord for a word that may be one of shortWords.
 func codeOrShort(name, word string, words []string) (uint8, error) {
-	return codeOf(name, cmp.Or(shortWords[strings.ToLower(strings.TrimSpace(word))], word), words)
+	return codeForWord(name, cmp.Or(shortWords[strings.ToLower(strings.TrimSpace(word))], word), words)
 }
 
 // requests returns the answered requests, sorted.
@@ -137,7 +137,7 @@ func (a Answers) outcomes() (list []hotline.Outcome, err error) {
 func (f *Form) fillRequests(m *Message, a Answers) (err error) {
 	for _, x := range requestFields(f.Kind) {
 		if x.Switch && a.Text(x.Name) != "" {
-			if _, err := codeOf(x.Name, a.Text(x.Name), []string{"yes", "no"}); err != nil {
+			if _, err := codeForWord(x.Name, a.Text(x.Name), []string{"yes", "no"}); err != nil {
 				return err
 			}
 		}
@@ -177,7 +177,7 @@ func (f *Form) withImplied(a Answers) Answers {
 	if f.fillRequests(&m, a) != nil || len(m.Outcomes) == 0 && m.Confirms == 0 {
 		return a // fillHeader reports the error
 	}
-	b := bookOf(a.Text("language"))
+	b := codebookFor(a.Text("language"))
 	var lines []string
 	for _, o := range m.Outcomes {
 		lines = append(lines, b.Say("outcome", "request", b.Fact("request", int(o.Request)),
@@ -295,7 +295,7 @@ func (s *Composer) addParticulars(m *Message, words *hotline.Words, a Answers) (
 // proposeConfirmation adds the inquiry and the asked party to the answers of a confirmation. about
 // names our inquiry, or a reply to it.
 func (s *Composer) proposeConfirmation(ctx context.Context, about string, a Answers) (Answers, error) {
-	_, st, err := s.conn.Find(ctx, statementOf(about))
+	_, st, err := s.conn.Find(ctx, statementIDPart(about))
 	if err != nil {
 		return nil, err
 	}

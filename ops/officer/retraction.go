@@ -43,7 +43,7 @@ func (s *Reader) MarkRetracted(ctx context.Context, items ...*desk.InboxItem) er
 				"retraction-unsearched", "most", searchDepth)
 		}
 		for _, it := range items {
-			if !retracts(by, it) {
+			if !isRetractionOf(by, it) {
 				continue
 			}
 			it.Retracted = &desk.Retraction{ID: by.ID, Issued: by.Time}
@@ -57,9 +57,9 @@ func (s *Reader) MarkRetracted(ctx context.Context, items ...*desk.InboxItem) er
 	})
 }
 
-// retracts reports whether the statement "by" is an accepted retraction of "it" by the same party
-// (SPEC §4.21).
-func retracts(by, it *desk.InboxItem) bool {
+// isRetractionOf reports whether the statement "by" is an accepted retraction of "it" by the same
+// party (SPEC §4.21).
+func isRetractionOf(by, it *desk.InboxItem) bool {
 	return by.Kind == hotline.KindRetract && by.Code == "" && by.From == it.From &&
 		by.Re != nil && *by.Re == it.ID && by.Case != nil && *by.Case == *it.Case
 }

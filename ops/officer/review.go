@@ -92,7 +92,7 @@ func (s *Composer) Review(ctx context.Context, from hotline.Party, note *hotline
 	if err := g.Wait(); err != nil {
 		return nil, err
 	}
-	s.warn(s.markContents(ctx, read))
+	s.warn(s.markRetractedContents(ctx, read))
 	causes = slices.DeleteFunc(causes, func(err error) bool { return err == nil })
 	r := &Review{From: from, contents: mergeEqualContents(read), causes: causes[:min(len(causes), maxCauses)]}
 	r.later = waiting.More + uint64(len(duties)-r.Count())
@@ -121,12 +121,12 @@ func (s *Composer) readContent(ctx context.Context, d *desk.DutyView, note *hotl
 	}
 	c := &contentGroup{statement: *st, body: body, item: v.Item, last: v.Item.Time, acks: []*ack{{message: m}}}
 	c.issued = st.Header.Issued
-	c.statement.ID, c.statement.Header = hotline.ID{}, commonPart(st.Header)
+	c.statement.ID, c.statement.Header = hotline.ID{}, commonHeader(st.Header)
 	return c, nil
 }
 
-// markContents marks the statements that their author has retracted.
-func (s *Composer) markContents(ctx context.Context, read []*contentGroup) error {
+// markRetractedContents marks the statements that their author has retracted.
+func (s *Composer) markRetractedContents(ctx context.Context, read []*contentGroup) error {
 	read = slices.DeleteFunc(slices.Clone(read), func(c *contentGroup) bool { return c == nil })
 	var items []*desk.InboxItem
 	for _, c := range read {
@@ -142,9 +142,9 @@ func (s *Composer) markContents(ctx context.Context, read []*contentGroup) error
 	return err
 }
 
-// commonPart returns a header without the fields that differ between copies of one message. Alerts
-// each open their own case, so their case is removed too.
-func commonPart(h hotline.Header) hotline.Header {
+// commonHeader returns a header without the fields that differ between copies of one message.
+// Alerts each open their own case, so their case is removed too.
+func commonHeader(h hotline.Header) hotline.Header {
 	h.Issued, h.Detected, h.Assessed, h.Commitment, h.Parts = 0, 0, 0, [32]byte{}, nil
 	h.Peer, h.Cause, h.Directory, h.ConventionVersion = nil, 0, 0, 0
 	switch h.Kind {
@@ -162,7 +162,7 @@ func (c *contentGroup) key() string {
 		key = append(key, hotline.MustMarshal(r.Reason)...)
 	}
 	if body, ok := c.body.(*view.CarriedBody); ok {
-		carried, bare := commonPart(c.statement.Carried().Header), *body
+		carried, bare := commonHeader(c.statement.Carried().Header), *body
 		bare.Raw = nil
 		return string(slices.Concat(key, hotline.MustMarshal(&carried), hotline.MustMarshal(&bare)))
 	}
@@ -253,7 +253,7 @@ func (s *Profile) Describe(p view.Formatter, r *Review) *view.ReviewText {
 		x := view.ContentText{Header: &c.statement.Header, Fields: rows,
 			Count: p.Say("review-content", "count", strconv.Itoa(len(c.acks)), "id", c.acks[0].message.Re.Short(),
 				"first", p.Clock(c.item.Time), "last", p.Clock(c.last))}
-		if changed := differences(before, rows); len(changed) > 0 {
+		if changed := changedRows(before, rows); len(changed) > 0 {
 			x.Same, x.Fields = p.Say("review-same"), changed
 		}
 		text.Contents, before = append(text.Contents, x), rows
@@ -268,9 +268,9 @@ func (s *Profile) Describe(p view.Formatter, r *Review) *view.ReviewText {
 	return text
 }
 
-// differences returns the rows whose values changed. It returns nil unless both lists have the same
+// changedRows returns the rows whose values changed. It returns nil unless both lists have the same
 // fields, because a missing field would go unnoticed.
-func differences(before, rows []view.Row) (changed []view.Row) {
+func changedRows(before, rows []view.Row) (changed []view.Row) {
 	if !slices.EqualFunc(before, rows, func(a, b view.Row) bool { return a.Name == b.Name }) {
 		return nil
 	}

@@ -98,12 +98,12 @@ func Open(ctx context.Context, o Options) (*Session, error) {
 	} else {
 		s.Client, err = connect(ctx, s.Key, s.nodes())
 	}
-	if err != nil && own.KeepsLog() && s.addBroughtDocuments(o.Brought) {
+	if err != nil && own.KeepsLog() && s.addEnvelopeDocuments(o.Brought) {
 		s.Client, err = connect(ctx, s.Key, s.nodes())
 	}
 	if err != nil {
 		defer s.Close()
-		return nil, s.whyRefused(err)
+		return nil, s.explainKeyRefusal(err)
 	}
 	// Nodes send a reporter nothing, not even documents, so it uses the local ones.
 	if err = s.Identify(); err != nil || !o.Later && !s.Self.Has(hotline.Reporter) {
@@ -111,7 +111,7 @@ func Open(ctx context.Context, o Options) (*Session, error) {
 	}
 	if err != nil {
 		defer s.Close()
-		return nil, s.whyRefused(err)
+		return nil, s.explainKeyRefusal(err)
 	}
 	return s, nil
 }
@@ -158,9 +158,9 @@ func (s *Session) warn(err error) {
 	}
 }
 
-// addBroughtDocuments adds the documents that verify, in memory only, and reports whether our
+// addEnvelopeDocuments adds the documents that verify, in memory only, and reports whether our
 // directory is newer then. Publish says what is wrong with the others.
-func (s *Session) addBroughtDocuments(list [][]byte) bool {
+func (s *Session) addEnvelopeDocuments(list [][]byte) bool {
 	before := s.Directory()
 	for _, raw := range list {
 		_ = s.Documents.Add(raw)

@@ -191,7 +191,7 @@ func (s *Signer) Release(ctx context.Context, d *view.Draft) (*view.Sent, error)
 	}
 	sent, err := s.SendAll(ctx, signed, "")
 	if err == nil && d.Statement.Header.Kind == hotline.KindInquiry && s.MayTriage() {
-		s.dismissAskedHits(ctx, d)
+		s.dismissInquiredHits(ctx, d)
 	}
 	return sent, err
 }

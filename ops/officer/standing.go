@@ -60,7 +60,7 @@ func (s *Reader) standings(ctx context.Context, v *desk.ShowView, inquiry *hotli
 	for _, it := range slices.Backward(items) {
 		if it.Kind != hotline.KindReply && it.Kind != hotline.KindInformation || it.Re == nil ||
 			*it.Re != inquiry.ID || it.Code != "" ||
-			slices.ContainsFunc(items, func(by desk.InboxItem) bool { return retracts(&by, &it) }) {
+			slices.ContainsFunc(items, func(by desk.InboxItem) bool { return isRetractionOf(&by, &it) }) {
 			continue
 		}
 		_, st, body, err := s.Read(ctx, it.ID.String())

@@ -58,7 +58,7 @@ func (s *Reader) Subjects(ctx context.Context, f *Form) ([]Subject, error) {
 		}
 	}
 	if f.Kind == hotline.KindEvidence || f.Kind == hotline.KindAdmission {
-		list = onePerCase(list)
+		list = keepOldestPerCase(list)
 	}
 	return list, nil
 }
@@ -104,16 +104,16 @@ func (s *Reader) candidateSubjects(ctx context.Context, f *Form, duties []desk.D
 	if err := walk(desk.InboxRequest{Kinds: caseKinds(), InCases: true, Since: recent}, hotline.LastTime); err != nil {
 		return nil, err
 	}
-	since, err := s.earliestOpening(ctx, live, recent)
+	since, err := s.oldestCaseTime(ctx, live, recent)
 	if err == nil && since < recent {
 		err = walk(desk.InboxRequest{Kinds: caseKinds(), InCases: true, Since: since}, recent)
 	}
 	return list, err
 }
 
-// earliestOpening returns the time when the oldest of some cases was opened, or limit if that is
+// oldestCaseTime returns the time when the oldest of some cases was opened, or limit if that is
 // earlier. cases holds a statement of each case, or zero for one that was opened after limit.
-func (s *Reader) earliestOpening(ctx context.Context, cases map[hotline.CaseID]hotline.ID,
+func (s *Reader) oldestCaseTime(ctx context.Context, cases map[hotline.CaseID]hotline.ID,
 	limit hotline.Time) (hotline.Time, error) {
 	for _, id := range cases {
 		if id.IsZero() {
@@ -158,8 +158,9 @@ func (s *Reader) History(ctx context.Context, v *desk.ShowView) (list []desk.Inb
 	return list, err
 }
 
-// onePerCase keeps the oldest subject of each case in a list that begins with the newest one.
-func onePerCase(list []Subject) []Subject {
+// keepOldestPerCase keeps the oldest subject of each case in a list that begins with the newest
+// one.
+func keepOldestPerCase(list []Subject) []Subject {
 	seen := map[hotline.CaseID]bool{}
 	slices.Reverse(list)
 	list = slices.DeleteFunc(list, func(x Subject) bool {
@@ -188,7 +189,8 @@ func (f *Form) acceptsSubject(it *desk.InboxItem, own bool) bool {
 	case hotline.KindPosition:
 		return it.Kind == hotline.KindQuestion
 	case hotline.KindTally:
-		return own && it.Kind == hotline.KindQuestion && len(it.To) == hotline.MaxAddressees // a full part
+		// a full part
+		return own && it.Kind == hotline.KindQuestion && len(it.To) == hotline.MaxAddressees
 	case hotline.KindFinding:
 		return it.Kind == hotline.KindAdmission
 	case hotline.KindEvidence, hotline.KindAdmission:

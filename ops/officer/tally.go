@@ -20,7 +20,7 @@ type tally struct {
 // tallyFormat is stored in logs (SPEC §4.42), and must stay readable.
 const tallyFormat = "sensor events: %d %s since %s"
 
-func tallyOf(h *hotline.Hit) tally {
+func tallyFromHit(h *hotline.Hit) tally {
 	return tally{h.Count, h.Nature, hotline.Time(h.First - h.First%1000)}
 }
 
@@ -28,8 +28,8 @@ func (t tally) String() string {
 	return fmt.Sprintf(tallyFormat, t.count, t.nature, time.UnixMilli(int64(t.first)).UTC().Format(time.RFC3339))
 }
 
-// tallyIn returns the tally among the indicators of an inquiry.
-func tallyIn(q *hotline.Inquiry) (t tally, ok bool) {
+// tallyFromIndicators returns the tally among the indicators of an inquiry.
+func tallyFromIndicators(q *hotline.Inquiry) (t tally, ok bool) {
 	for _, text := range q.Indicators {
 		var nature, since string
 		if _, err := fmt.Sscanf(text, tallyFormat, &t.count, &nature, &since); err != nil {
@@ -53,8 +53,8 @@ type sighting struct {
 	sectors []uint16
 }
 
-func sightingOf(h *hotline.Hit) sighting {
-	return sighting{tally: tallyOf(h), sources: hostPrefixes(h.From)}
+func sightingFromHit(h *hotline.Hit) sighting {
+	return sighting{tally: tallyFromHit(h), sources: hostPrefixes(h.From)}
 }
 
 // sameHit reports whether two sightings are of one hit. Its count may have grown in between.

@@ -48,7 +48,8 @@ func trafficFields(k hotline.Kind) []Field {
 
 // checkTraffic refuses rows and targets that cannot be read.
 func (a Answers) checkTraffic() error {
-	now := time.Date(2096, time.December, 31, 0, 0, 0, 0, time.UTC) // in any leap year, every day exists
+	// in any leap year, every day exists
+	now := time.Date(2096, time.December, 31, 0, 0, 0, 0, time.UTC)
 	if err := a.paste(&indicators.Paste{At: now, Now: now}); err != nil {
 		return err
 	}
@@ -132,7 +133,7 @@ func (s *Reader) readCase(ctx context.Context, m *Message) (*caseRecord, error) 
 	}
 	return c, s.conn.search(ctx, desk.InboxRequest{Kinds: caseKinds(), InCases: true},
 		func(it *desk.InboxItem) (more bool, err error) {
-			if inCase(it, m.Case) && it.From == s.Party() && it.Kind == hotline.KindAssessment &&
+			if isInCase(it, m.Case) && it.From == s.Party() && it.Kind == hotline.KindAssessment &&
 				it.Verdict == hotline.Notifiable {
 				err = read(it.Kind, it.ID)
 			}
@@ -192,7 +193,7 @@ func (s *Composer) observe(ctx context.Context, f *Form, m *Message, about strin
 	if err := s.candidates(r, m, a, named); err != nil {
 		return err
 	}
-	readers := partySet(slices.Concat(m.To, m.Notify))
+	readers := uniqueSortedParties(slices.Concat(m.To, m.Notify))
 	if len(readers) == 0 || len(r.knownTargets()) == 0 && a.Text("target") == "" {
 		return s.setTraffic(m, r.traffic, readers)
 	}
@@ -243,7 +244,8 @@ func (s *Composer) candidates(r *routing, m *Message, a Answers, named hotline.B
 	}
 	r.traffic, r.chosen = p.Traffic, given
 	switch {
-	case m.Kind == hotline.KindDetection && len(r.traffic.Rows) > 0: // its rows replace those of the hit
+	case m.Kind == hotline.KindDetection && len(r.traffic.Rows) > 0:
+		// its rows replace those of the hit
 		r.traffic = joinTraffic(r.traffic, r.record.traffic)
 	case m.Kind == hotline.KindDetection && len(m.asked.Rows) > len(r.record.traffic.Rows):
 		r.traffic = m.asked
@@ -384,7 +386,8 @@ type share struct {
 	body    hotline.Body
 }
 
-// sharedParts is Message.split for a split message. It skips readers that the message no longer has.
+// sharedParts is Message.split for a split message. It skips readers that the message no longer
+// has.
 func (m *Message) sharedParts() (list []*Message) {
 	for _, x := range m.shares {
 		other := func(p hotline.Party) bool { return !slices.Contains(x.readers, p) }
@@ -393,7 +396,7 @@ func (m *Message) sharedParts() (list []*Message) {
 		part.To, part.Notify = slices.DeleteFunc(slices.Clone(m.To), other),
 			slices.DeleteFunc(slices.Clone(m.Notify), other)
 		if len(part.To)+len(part.Notify) > 0 {
-			list = append(list, part.split()...)
+			list = append(list, part.splitByAddressees()...)
 		}
 	}
 	return list
@@ -402,7 +405,8 @@ func (m *Message) sharedParts() (list []*Message) {
 // setTraffic writes the rows into the body. If there are too many, each target keeps a row before
 // any keeps a second one.
 func (s *Composer) setTraffic(m *Message, t hotline.Traffic, readers []hotline.Party) error {
-	if len(t.Rows) > hotline.MaxTrafficRows/2 { // before suite 3, rows share their room with indicators
+	if len(t.Rows) > hotline.MaxTrafficRows/2 {
+		// before suite 3, rows share their room with indicators
 		rank, seen := map[hotline.TrafficRow]int{}, map[string]int{}
 		for _, row := range t.Rows {
 			rank[row] = seen[row.Target]
@@ -413,7 +417,7 @@ func (s *Composer) setTraffic(m *Message, t hotline.Traffic, readers []hotline.P
 		})
 	}
 	if err := s.Convention().SetTraffic(m.Body, t, readers); err != nil {
-		return invalidBody(err)
+		return invalidBodyFailure(err)
 	}
 	if cut := len(t.Rows) - len(hotline.TrafficOf(m.Body).Rows); cut > 0 {
 		m.remark("rows-cut", "count", strconv.Itoa(cut))

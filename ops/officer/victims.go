@@ -140,7 +140,7 @@ func (c *claims) of(addr netip.Addr) (parties []hotline.Party) {
 	for _, more := range c.lists.Supernets(netip.PrefixFrom(addr, addr.BitLen())) {
 		parties = append(parties, more...)
 	}
-	return partySet(parties)
+	return uniqueSortedParties(parties)
 }
 
 // only reports whether p, and no other party, claims an address.

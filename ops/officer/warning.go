@@ -22,7 +22,8 @@ type Warning struct {
 	// Missing holds the unanswered questions that an officer should see. Steps uses their proposed
 	// answers. If one must be answered and has none, Steps is empty and Err says so.
 	Missing []Question
-	// Victims says whose the targets are by the lists of networks. It is nil if there are no targets.
+	// Victims says whose the targets are by the lists of networks. It is nil if there are no
+	// targets.
 	Victims *Victims
 	NoLists bool // no other party's list of networks is in our log
 
@@ -247,7 +248,7 @@ func (p *warningPlanner) address(ctx context.Context) error {
 		return err
 	}
 	q := Question{Field: Field{Name: "to", Many: true, Commas: true}, Label: "write.warn-ask-to",
-		Usual:   hotline.Strings(partySet(slices.Concat(proposed, src.notified))),
+		Usual:   hotline.Strings(uniqueSortedParties(slices.Concat(proposed, src.notified))),
 		Choices: p.addresseeChoices(hotline.KindAlert)}
 	if len(q.Choices) == 1 {
 		q.Usual = []string{q.Choices[0].Answer}
@@ -270,7 +271,7 @@ func (p *warningPlanner) address(ctx context.Context) error {
 		m.Status = p.w.messages[0].Status
 	}
 	p.expandEverybody(m)
-	if p.to = partySet(m.To); len(p.to) == 1 && !below && len(without(p.to, src.notified)) == 1 {
+	if p.to = uniqueSortedParties(m.To); len(p.to) == 1 && !below && len(without(p.to, src.notified)) == 1 {
 		p.askTargets()
 	}
 	return nil
@@ -289,7 +290,7 @@ func (p *warningPlanner) proposeParties(ctx context.Context) (list []hotline.Par
 	}
 	if d.Hit != nil {
 		usual := Answers{}
-		usual.proposeHit(d.Hit)
+		usual.addHitDefaults(d.Hit)
 		if list, err = usual.parties("notify"); err != nil {
 			return nil, err
 		}

@@ -66,7 +66,7 @@ func (s *Composer) rememberedCase(ctx context.Context, path string) (none hotlin
 	if errors.Is(err, fs.ErrNotExist) {
 		return none, nil
 	}
-	var before act
+	var before sendBatch
 	if err == nil {
 		err = hotline.Unmarshal(b, &before, hotline.MaxDeskMessage)
 	}
@@ -84,11 +84,11 @@ func (s *Composer) rememberedCase(ctx context.Context, path string) (none hotlin
 // zero for a hit or an inquiry that no one has adopted. named is set for a statement of the case.
 func (s *Composer) caseOf(ctx context.Context, about string) (id hotline.ID, named bool, err error) {
 	since, key := s.Time()-hotline.Time(repeatSpan.Milliseconds()), about
-	_, noHit := s.reader.Hit(ctx, statementOf(about))
+	_, noHit := s.reader.Hit(ctx, statementIDPart(about))
 	if !isNotFound(noHit) {
 		return id, false, noHit // a hit leaves triage when it is adopted
 	}
-	v, st, err := s.conn.Find(ctx, statementOf(about))
+	v, st, err := s.conn.Find(ctx, statementIDPart(about))
 	switch {
 	case isNotFound(err):
 	case err != nil:
@@ -146,7 +146,7 @@ func (s *Composer) readProgress(ctx context.Context, src *warningSource, id hotl
 		return err
 	}
 	for _, it := range slices.Backward(history) {
-		retracted := slices.ContainsFunc(history, func(by desk.InboxItem) bool { return retracts(&by, &it) })
+		retracted := slices.ContainsFunc(history, func(by desk.InboxItem) bool { return isRetractionOf(&by, &it) })
 		if it.From != s.Party() || it.Code != "" || retracted || !slices.Contains(warningKinds, it.Kind) {
 			continue
 		}
@@ -156,7 +156,7 @@ func (s *Composer) readProgress(ctx context.Context, src *warningSource, id hotl
 		}
 		src.done, src.alerted = append(src.done, WarningStep{Statement: st}), append(src.alerted, st.Header.To...)
 		if h := &st.Header; h.Kind == hotline.KindAssessment {
-			src.newest, src.facts, src.notified = h, view.FactsOf(body), partySet(append(src.notified, h.Notify...))
+			src.newest, src.facts, src.notified = h, view.FactsOf(body), uniqueSortedParties(append(src.notified, h.Notify...))
 			if h.Verdict == hotline.BelowThreshold {
 				src.notified = nil
 			}
@@ -203,7 +203,7 @@ func (src *warningSource) judgement(c *hotline.SignedConvention) Answers {
 		return a
 	}
 	facts := Answers{}
-	facts.proposeFacts(src.facts)
+	facts.addFactDefaults(src.facts)
 	for name, list := range facts {
 		if codeWords[name] != nil {
 			a[name] = list
@@ -271,7 +271,7 @@ func (s *Signer) Warn(ctx context.Context, w *Warning) (list []*view.Sent, err e
 		if m := w.messages[i]; m.Kind == hotline.KindDetection && m.Hit != nil {
 			hit = m.Hit.Key
 		} else if m.Kind == hotline.KindDetection {
-			if err := (&act{path: w.source.path}).save(signed); err != nil {
+			if err := (&sendBatch{path: w.source.path}).save(signed); err != nil {
 				return list, err
 			}
 		}
@@ -284,8 +284,8 @@ func (s *Signer) Warn(ctx context.Context, w *Warning) (list []*view.Sent, err e
 	return list, nil
 }
 
-// DraftsInCase returns the alerts of a case that wait for this officer, such as one for each victim.
-// id is the beginning of the case's id.
+// DraftsInCase returns the alerts of a case that wait for this officer, such as one for each
+// victim. id is the beginning of the case's id.
 func (s *Reader) DraftsInCase(ctx context.Context, id string) (list []*view.Draft, err error) {
 	all, err := s.Drafts(ctx)
 	if err != nil {
@@ -295,7 +295,7 @@ func (s *Reader) DraftsInCase(ctx context.Context, id string) (list []*view.Draf
 	seen := map[hotline.ID]bool{}
 	for _, d := range all {
 		h := &d.Statement.Header
-		if in == nil && h.Case != nil && strings.HasPrefix(h.Case.ID.String(), statementOf(id)) {
+		if in == nil && h.Case != nil && strings.HasPrefix(h.Case.ID.String(), statementIDPart(id)) {
 			in = h.Case
 		}
 		if in == nil || !isAlertIn(h, in) || d.Next() != s.Self.Key.ID() || seen[d.Statement.ID] {

@@ -17,14 +17,14 @@ func (w *Warning) Consequences(p *view.Formatter) (list []string) {
 	var notify string
 	for _, u := range w.unsigned {
 		h := &u.Whole().Header
-		to := p.List(hotline.Strings(partySet(h.To)))
+		to := p.List(hotline.Strings(uniqueSortedParties(h.To)))
 		switch last := w.Steps[len(w.Steps)-1]; {
 		case h.Kind == hotline.KindDetection:
 			say("write.warn-detects")
 		case h.Verdict == hotline.BelowThreshold:
 			say("write.warn-below")
 		case h.Kind == hotline.KindAssessment:
-			notify = p.List(hotline.Strings(partySet(h.Notify)))
+			notify = p.List(hotline.Strings(uniqueSortedParties(h.Notify)))
 			say("write.warn-assesses", "parties", notify, "time", p.Clock(w.Due))
 		case last.WaitsFor != nil:
 			say("write.warn-drafts", "parties", to, "releaser", last.WaitsFor.Name)
@@ -94,8 +94,8 @@ func (s *Reader) Unnamed(ctx context.Context, b *codebook.Book, h *hotline.Heade
 	return ""
 }
 
-// Alone returns a sentence if a statement that usually takes two officers leaves with one signature.
-// Otherwise it returns "".
+// Alone returns a sentence if a statement that usually takes two officers leaves with one
+// signature. Otherwise it returns "".
 func Alone(b *codebook.Book, h *hotline.Header) string {
 	if rules := h.Kind.Rules(); len(h.Authors) > 1 || len(rules.Authors) < 2 || !rules.Delivered {
 		return ""

@@ -60,7 +60,7 @@ func newAlertmanager(c *config.Page, trust *x509.CertPool) (Channel, error) {
 func (a *alertmanager) Lasting() (bool, time.Duration) { return true, alertAgain }
 
 func (a *alertmanager) Send(ctx context.Context, n *Notice) error {
-	body, err := json.Marshal(alertsOf(n))
+	body, err := json.Marshal(alertsForNotice(n))
 	if err != nil {
 		return err
 	}
@@ -71,24 +71,24 @@ func (a *alertmanager) Send(ctx context.Context, n *Notice) error {
 	})
 }
 
-// alertsOf returns the alert of a notice, and the ended alerts of the same page's earlier
+// alertsForNotice returns the alert of a notice, and the ended alerts of the same page's earlier
 // repetitions.
-func alertsOf(n *Notice) []alert {
-	list := []alert{alertOf(n)}
+func alertsForNotice(n *Notice) []alert {
+	list := []alert{alertForNotice(n)}
 	for i := range min(n.Repeat, earlierRings+1) {
 		before := *n
 		before.Event, before.Repeat = Over, n.Repeat-1-i
 		if i == earlierRings {
 			before.Repeat = 0
 		}
-		list = append(list, alertOf(&before))
+		list = append(list, alertForNotice(&before))
 	}
 	return list
 }
 
-// alertOf returns the alert of a notice. Labels hold the facts that identify the page and never
-// change; annotations hold the other facts.
-func alertOf(n *Notice) alert {
+// alertForNotice returns the alert of a notice. Labels hold the facts that identify the page and
+// never change; annotations hold the other facts.
+func alertForNotice(n *Notice) alert {
 	begins, ends := n.Since, n.At.Add(alertLife)
 	if begins.IsZero() || begins.After(n.At) {
 		begins = n.At

@@ -43,7 +43,7 @@ func (p *Pager) KeepTesting(ctx context.Context, t Tests) {
 	for len(next) > 0 {
 		i := 0
 		for j, l := range p.channels {
-			if failed, ok := l.failedAt(); ok && failed.Add(retestAfter).Before(next[j]) {
+			if failed, ok := l.lastFailureTime(); ok && failed.Add(retestAfter).Before(next[j]) {
 				// a page failed, and the channel may be repaired by then
 				next[j] = failed.Add(retestAfter)
 			}
@@ -58,7 +58,7 @@ func (p *Pager) KeepTesting(ctx context.Context, t Tests) {
 		if wait > retestAfter {
 			continue
 		}
-		a := p.test(ctx, t, p.channels[i].name)
+		a := p.testChannel(ctx, t, p.channels[i].name)
 		if ctx.Err() != nil {
 			return
 		}
@@ -69,14 +69,14 @@ func (p *Pager) KeepTesting(ctx context.Context, t Tests) {
 	}
 }
 
-// failedAt returns the end of the channel's last attempt, if that failed.
-func (l *channelState) failedAt() (time.Time, bool) {
+// lastFailureTime returns the end of the channel's last attempt, if that failed.
+func (l *channelState) lastFailureTime() (time.Time, bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.last.At.Add(l.last.Took), l.last.Result != 0 && l.last.Result != hotline.PageTaken
 }
 
-func (p *Pager) test(ctx context.Context, t Tests, name string) (a Attempt) {
+func (p *Pager) testChannel(ctx context.Context, t Tests, name string) (a Attempt) {
 	for try := 1; ; try++ {
 		a = p.Try(ctx, t.Notice(Test, name), name)
 		if a.Result == hotline.PageTaken || try == testAttempts || !sleep.For(ctx, testPause) {

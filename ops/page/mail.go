@@ -86,7 +86,7 @@ func newMail(c *config.Page, trust *x509.CertPool) (Channel, error) {
 func (m *mailer) Lasting() (bool, time.Duration) { return false, 0 }
 
 func (m *mailer) Send(ctx context.Context, n *Notice) error {
-	msg, err := m.message(n, m.to...)
+	msg, err := m.buildMessage(n, m.to...)
 	if err != nil {
 		return err
 	}
@@ -97,7 +97,7 @@ func (m *mailer) Send(ctx context.Context, n *Notice) error {
 	defer done()
 	// A mail that the server has accepted is delivered, even if the connection fails afterwards.
 	if err := client.Send(msg); err != nil && !msg.IsDelivered() {
-		return errors.Join(err, m.sendToEach(client, n, err))
+		return errors.Join(err, m.sendToEachRecipient(client, n, err))
 	}
 	_ = client.Close()
 	return nil
@@ -111,7 +111,7 @@ func (m *mailer) connect(ctx context.Context) (client *mail.Client, done func(),
 	}
 	client, err = mail.NewClient(m.host,
 		append(m.options[:len(m.options):len(m.options)], mail.WithHELO(heloName(conn)), mail.WithDialContextFunc(
-			func(ctx context.Context, _, _ string) (net.Conn, error) { return m.implicitTLS(ctx, conn) }))...)
+			func(ctx context.Context, _, _ string) (net.Conn, error) { return m.handshakeIfImplicitTLS(ctx, conn) }))...)
 	if err == nil {
 		err = client.DialWithContext(ctx)
 	}
@@ -139,15 +139,15 @@ func heloName(conn net.Conn) string {
 	}
 }
 
-// sendToEach retries each recipient separately after the server refused one of several, in which
-// case the library sends to none. The attempt still counts as failed.
-func (m *mailer) sendToEach(client *mail.Client, n *Notice, why error) error {
+// sendToEachRecipient retries each recipient separately after the server refused one of several, in
+// which case the library sends to none. The attempt still counts as failed.
+func (m *mailer) sendToEachRecipient(client *mail.Client, n *Notice, why error) error {
 	var at *mail.SendError
 	if len(m.to) < 2 || !errors.As(why, &at) || at.Reason != mail.ErrSMTPRcptTo {
 		return nil
 	}
 	for _, to := range m.to {
-		msg, err := m.message(n, to)
+		msg, err := m.buildMessage(n, to)
 		if err != nil {
 			return err
 		}
@@ -157,9 +157,9 @@ func (m *mailer) sendToEach(client *mail.Client, n *Notice, why error) error {
 	return nil
 }
 
-// implicitTLS performs the TLS handshake if the channel uses implicit TLS, and otherwise returns
-// conn unchanged.
-func (m *mailer) implicitTLS(ctx context.Context, conn net.Conn) (net.Conn, error) {
+// handshakeIfImplicitTLS performs the TLS handshake if the channel uses implicit TLS, and otherwise
+// returns conn unchanged.
+func (m *mailer) handshakeIfImplicitTLS(ctx context.Context, conn net.Conn) (net.Conn, error) {
 	if !m.direct {
 		return conn, nil
 	}
@@ -167,9 +167,9 @@ func (m *mailer) implicitTLS(ctx context.Context, conn net.Conn) (net.Conn, erro
 	return c, c.HandshakeContext(ctx)
 }
 
-// message returns the mail of a notice in plain ASCII, because a server may lack 8BITMIME. The same
-// notice always has the same Message-ID, and all mails of one key form one thread.
-func (m *mailer) message(n *Notice, to ...string) (*mail.Msg, error) {
+// buildMessage returns the mail of a notice in plain ASCII, because a server may lack 8BITMIME. The
+// same notice always has the same Message-ID, and all mails of one key form one thread.
+func (m *mailer) buildMessage(n *Notice, to ...string) (*mail.Msg, error) {
 	msg := mail.NewMsg(mail.WithCharset(mail.CharsetASCII), mail.WithEncoding(mail.EncodingUSASCII))
 	if err := msg.From(m.from); err != nil {
 		return nil, err

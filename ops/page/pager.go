@@ -59,13 +59,13 @@ func (p *Pager) Names() []string {
 
 // Lasting returns Channel.Lasting of the named channel.
 func (p *Pager) Lasting(name string) (lasting bool, again time.Duration) {
-	if l := p.channelNamed(name); l != nil {
+	if l := p.findChannel(name); l != nil {
 		return l.channel.Lasting()
 	}
 	return false, 0
 }
 
-func (p *Pager) channelNamed(name string) *channelState {
+func (p *Pager) findChannel(name string) *channelState {
 	if i := slices.IndexFunc(p.channels, func(l *channelState) bool { return l.name == name }); i >= 0 {
 		return p.channels[i]
 	}
@@ -108,7 +108,7 @@ func (p *Pager) Deliver(ctx context.Context, enough <-chan struct{}, n Notice, o
 			}
 		}
 		if round == maxRounds ||
-			!slices.ContainsFunc(order, func(name string) bool { return p.channelNamed(name) != nil }) {
+			!slices.ContainsFunc(order, func(name string) bool { return p.findChannel(name) != nil }) {
 			return ""
 		}
 		pause := time.NewTimer(wait)
@@ -129,7 +129,7 @@ func (p *Pager) Deliver(ctx context.Context, enough <-chan struct{}, n Notice, o
 // attempt's time, or at the end of ctx.
 func (p *Pager) Try(ctx context.Context, n Notice, name string) Attempt {
 	a := Attempt{Channel: name, At: time.Now()}
-	l := p.channelNamed(name)
+	l := p.findChannel(name)
 	if l == nil {
 		a.Result, a.Err = hotline.PageAbsent, errAbsent
 		return a
@@ -150,7 +150,7 @@ func (p *Pager) Try(ctx context.Context, n Notice, name string) Attempt {
 		n.At = a.At
 		n.Overdue = n.Overdue || n.Event == Due && !n.Due.IsZero() && !n.Due.After(n.At)
 		a.Err = p.send(ctx, l, &n, leave)
-		a.Result = resultOf(ctx, a.Err)
+		a.Result = resultFromError(ctx, a.Err)
 		a.Err = truncateError(a.Err)
 	}
 	a.Took = time.Since(a.At)
@@ -228,7 +228,7 @@ func truncateError(err error) error {
 	return err
 }
 
-func resultOf(ctx context.Context, err error) hotline.PageResult {
+func resultFromError(ctx context.Context, err error) hotline.PageResult {
 	switch {
 	case err == nil:
 		return hotline.PageTaken

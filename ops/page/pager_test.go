@@ -193,12 +193,12 @@ func TestDeafChannelIsLeftAlone(t *testing.T) {
 		if got := strings.Join(tried, ", "); got != "a timed-out, b taken" {
 			t.Error(got)
 		}
-		if len(p.channelNamed("a").slots)+len(p.channelNamed("a").flash) != 1 {
+		if len(p.findChannel("a").slots)+len(p.findChannel("a").flash) != 1 {
 			t.Error("its place is free though it is still under way")
 		}
 		close(wake)
 		p.Close()
-		if len(p.channelNamed("a").slots)+len(p.channelNamed("a").flash) != 0 {
+		if len(p.findChannel("a").slots)+len(p.findChannel("a").flash) != 0 {
 			t.Error("its place is taken though it has ended")
 		}
 	})

@@ -56,7 +56,7 @@ func (s *syslog) Send(ctx context.Context, n *Notice) error {
 		}
 		stream = c
 	}
-	msg := s.message(n)
+	msg := s.formatMessage(n)
 	if _, err := fmt.Fprintf(stream, "%d %s", len(msg), msg); err != nil {
 		return err
 	}
@@ -81,7 +81,7 @@ const (
 	syslogInfo    = 6
 )
 
-func severity(n *Notice) int {
+func syslogSeverity(n *Notice) int {
 	switch {
 	case n.Event == Test:
 		return syslogInfo
@@ -95,12 +95,12 @@ func severity(n *Notice) int {
 	return syslogAlert
 }
 
-// message returns the message without its length. The free text holds the facts as name="value":
-// structured data would need a private enterprise number. Values are printable ASCII with escaped
-// quotation marks and backslashes.
-func (s *syslog) message(n *Notice) string {
+// formatMessage returns the message without its length. The free text holds the facts as
+// name="value": structured data would need a private enterprise number. Values are printable ASCII
+// with escaped quotation marks and backslashes.
+func (s *syslog) formatMessage(n *Notice) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "<%d>1 %s %s hotlined - %s -", s.facility*8+severity(n), formatUTC(n.At),
+	fmt.Fprintf(&b, "<%d>1 %s %s hotlined - %s -", s.facility*8+syslogSeverity(n), formatUTC(n.At),
 		toPrintableASCII(n.Node), n.Event)
 	for _, f := range n.fields() {
 		fmt.Fprintf(&b, " %s=%q", f.name, f.value)

@@ -28,7 +28,7 @@ type packetID struct {
 	fromPort, toPort uint16
 }
 
-func (o *observation) packet() packetID {
+func (o *observation) packetKey() packetID {
 	id := packetID{sensor: o.sensor, flow: o.flow, at: o.at.UnixNano()}
 	if o.flow == 0 {
 		id.from, id.to, id.fromPort, id.toPort = o.sender, o.addressee, o.fromPort, o.destPort
@@ -99,16 +99,16 @@ func newAggregator(source string, territory *Prefixes, opt *Options) *aggregator
 	}
 }
 
-// observe takes one observation, and merges the lines of one packet. Only Suricata writes several
-// lines for one packet.
-func (g *aggregator) observe(o *observation) {
+// addObservation takes one observation, and merges the lines of one packet. Only Suricata writes
+// several lines for one packet.
+func (g *aggregator) addObservation(o *observation) {
 	if g.source != SourceSuricata {
 		e := &event{observation: *o}
 		e.setFrom(o)
 		g.addEvent(e)
 		return
 	}
-	id := o.packet()
+	id := o.packetKey()
 	e, waiting := g.pending[id]
 	if !waiting {
 		if len(g.queue) == maxPending {
@@ -170,10 +170,10 @@ func (g *aggregator) flushPacket(id packetID) {
 // addEvent adds an event to its hit, creating the hit if needed. If the quota is full, the event is
 // counted as refused.
 func (g *aggregator) addEvent(e *event) {
-	group := g.classify(e)
+	group := g.groupForEvent(e)
 	a := g.findHit(group, e.at)
 	if a == nil {
-		if r := g.quotaFor(&group); r.hits >= g.opt.MaxHits && !g.evict(r) {
+		if r := g.quotaForGroup(&group); r.hits >= g.opt.MaxHits && !g.evictHits(r) {
 			g.refused += e.lines
 			if r == &g.quotas[0] {
 				g.lost += e.lines
@@ -211,8 +211,8 @@ func (g *aggregator) findHit(id groupID, at time.Time) *aggregate {
 	return nil
 }
 
-// quotaFor returns the quota that applies to a group's hits.
-func (g *aggregator) quotaFor(id *groupID) *quota {
+// quotaForGroup returns the quota that applies to a group's hits.
+func (g *aggregator) quotaForGroup(id *groupID) *quota {
 	if id.Measure == measureParty || g.opt.Rings(&hotline.Hit{Direction: id.Direction, Nature: id.Nature}) {
 		return &g.quotas[0]
 	}
@@ -235,7 +235,7 @@ func inWindow(anchor, at time.Time, window time.Duration) bool {
 func (g *aggregator) newAggregate(id groupID, e *event) *aggregate {
 	at := e.at.UnixMilli()
 	return &aggregate{
-		id: id, room: g.quotaFor(&id), anchor: e.at,
+		id: id, room: g.quotaForGroup(&id), anchor: e.at,
 		from: make(map[netip.Addr]struct{}), to: make(map[netip.Addr]struct{}), ports: make(map[uint16]struct{}),
 		hit: hotline.Hit{
 			Key: id.key(g.source, at), Source: g.source, Sensor: id.Sensor, First: at, Last: at, Nature: id.Nature,
@@ -260,7 +260,7 @@ func (g *aggregator) addToHit(a *aggregate, e *event) {
 		h.Signatures = addSignature(h.Signatures, text, &a.remarks)
 	}
 	if e.flow != 0 {
-		h.Flows = appendNew(h.Flows, e.flow, hotline.MaxHitFlows)
+		h.Flows = appendUnique(h.Flows, e.flow, hotline.MaxHitFlows)
 	}
 	a.remarks |= e.remarks
 	a.sample.add(e)
@@ -291,7 +291,7 @@ func (g *aggregator) addAddress(a *aggregate, list []string, set map[netip.Addr]
 		}
 		a.hints[addr] = hint
 	}
-	return appendNew(list, addr.String(), hotline.MaxHitAddresses)
+	return appendUnique(list, addr.String(), hotline.MaxHitAddresses)
 }
 
 // addDistinct adds a value to a set. It returns false if the set is full or the quota is used up.
@@ -364,7 +364,7 @@ func (g *aggregator) buildHit(a *aggregate) hotline.Hit {
 	if a.id.Measure == measureParty {
 		h.Hint = partyHint(a.id.Family, h.From)
 	} else {
-		h.Hint = g.opt.Countries.hint(&h, a.hints)
+		h.Hint = g.opt.Countries.countryHint(&h, a.hints)
 	}
 	for _, r := range remarkTexts {
 		if a.remarks&r.flag != 0 && len(h.Notes) < hotline.MaxHitNotes {
@@ -381,11 +381,11 @@ func addSignature(list []string, text string, remarks *remark) []string {
 	if len(list) >= hotline.MaxHitSignatures && !slices.Contains(list, text) {
 		*remarks |= remarkSignatures
 	}
-	return appendNew(list, text, hotline.MaxHitSignatures)
+	return appendUnique(list, text, hotline.MaxHitSignatures)
 }
 
-// appendNew appends value if it is new and the list is below its limit.
-func appendNew[T comparable](list []T, value T, bound int) []T {
+// appendUnique appends value if it is new and the list is below its limit.
+func appendUnique[T comparable](list []T, value T, bound int) []T {
 	if len(list) >= bound || slices.Contains(list, value) {
 		return list
 	}

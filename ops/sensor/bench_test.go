@@ -162,7 +162,7 @@ func BenchmarkNoise(b *testing.B) {
 	}
 	b.Run("lines", func(b *testing.B) {
 		read(b, func(in io.Reader) (n int) {
-			if err := new(recordSplitter).each(bufio.NewReaderSize(in, MaxLine), func([]byte, bool) {}); err != nil {
+			if err := new(recordSplitter).forEachRecord(bufio.NewReaderSize(in, MaxLine), func([]byte, bool) {}); err != nil {
 				b.Fatal(err)
 			}
 			return 0

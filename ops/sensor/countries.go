@@ -69,21 +69,21 @@ func (c *Countries) countryOf(addr netip.Addr) string {
 	for _, path := range [][]any{{"country", "iso_code"}, {"country_code"}, {"country"},
 		{"registered_country", "iso_code"}} {
 		var code string
-		if found.DecodePath(&code, path...) == nil && isCountry(code) {
+		if found.DecodePath(&code, path...) == nil && isCountryCode(code) {
 			return code
 		}
 	}
 	return ""
 }
 
-// isCountry reports whether text has the form of an ISO 3166-1 alpha-2 code.
-func isCountry(text string) bool {
+// isCountryCode reports whether text has the form of an ISO 3166-1 alpha-2 code.
+func isCountryCode(text string) bool {
 	return len(text) == 2 && strings.Trim(text, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") == ""
 }
 
-// hint returns the countries of the addresses listed in h, or nil. Without a database it uses the
-// countries that the feed reported.
-func (c *Countries) hint(h *hotline.Hit, feed map[netip.Addr]string) *hotline.HitHint {
+// countryHint returns the countries of the addresses listed in h, or nil. Without a database it
+// uses the countries that the feed reported.
+func (c *Countries) countryHint(h *hotline.Hit, feed map[netip.Addr]string) *hotline.HitHint {
 	if c == nil && len(feed) == 0 {
 		return nil
 	}

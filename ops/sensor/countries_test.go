@@ -156,7 +156,7 @@ func FuzzCountries(f *testing.F) {
 			return
 		}
 		for _, addr := range []string{"198.51.100.5", "2001:db8::1"} {
-			if code := c.countryOf(netip.MustParseAddr(addr)); code != "" && !isCountry(code) {
+			if code := c.countryOf(netip.MustParseAddr(addr)); code != "" && !isCountryCode(code) {
 				t.Errorf("%s is in %q", addr, code)
 			}
 		}

@@ -64,11 +64,11 @@ var (
 	wordEscape    = []byte(`\u`)
 )
 
-// isOtherEvent reports, without decoding the line, that it is not an alert: it is an object with an
-// event type that lacks the text "alert", plain or escaped (only \u can encode a letter). The rest
-// may be invalid JSON. This is a fast path: nine lines in ten are flow, DNS and file records, which
-// are only counted.
-func isOtherEvent(raw []byte) bool {
+// isNonAlertEvent reports, without decoding the line, that it is not an alert: it is an object with
+// an event type that lacks the text "alert", plain or escaped (only \u can encode a letter). The
+// rest may be invalid JSON. This is a fast path: nine lines in ten are flow, DNS and file records,
+// which are only counted.
+func isNonAlertEvent(raw []byte) bool {
 	return raw[0] == '{' && raw[len(raw)-1] == '}' && bytes.Contains(raw, wordEventType) &&
 		!bytes.Contains(raw, wordAlert) && !bytes.Contains(raw, wordEscape)
 }
@@ -76,7 +76,7 @@ func isOtherEvent(raw []byte) bool {
 // decode reads one line. It returns errNothing for other event types and for rules that the options
 // filter out.
 func (d *eveDecoder) decode(raw []byte) (*observation, error) {
-	if isOtherEvent(raw) {
+	if isNonAlertEvent(raw) {
 		return nil, errNothing
 	}
 	if err := d.parseMembers(raw, maxEnvelopes); err != nil {
@@ -105,7 +105,7 @@ func (d *eveDecoder) parseMembers(raw []byte, envelopes int) error {
 	if k := d.line.eventType.kind; envelopes == 0 || k != 0 && k != 'n' {
 		return nil
 	}
-	unwrap := d.line.unwrap
+	unwrap := d.line.innerEvent
 	if d.line.log.kind == '"' {
 		unwrap = func() ([]byte, error) { return d.eventFromStdout(unquote(d.line.log.raw)) }
 	} else if d.line.journal.kind == '"' {
@@ -145,8 +145,8 @@ func (d *eveDecoder) eventFromStdout(text string) ([]byte, error) {
 	return nil, errNothing
 }
 
-// unwrap returns the event in an envelope, or nil.
-func (l *eveLine) unwrap() ([]byte, error) {
+// innerEvent returns the event in an envelope, or nil.
+func (l *eveLine) innerEvent() ([]byte, error) {
 	holder := l.message
 	if l.event.kind == '{' {
 		var original member
@@ -302,7 +302,7 @@ func (d *eveDecoder) classifyRule(a *eveAlert, r *memberReader) rule {
 		signature = fmt.Sprintf("rule %d:%d", gid, id)
 	}
 	m := rule{signature: signature, family: ruleFamily(signature, category),
-		counts:   d.opt.usesRule(signature, category),
+		counts:   d.opt.allowsRule(signature, category),
 		listed:   hasWordPrefix(signature, d.opt.Lists) || hasWordPrefix(category, d.opt.Lists),
 		reflects: containsWord(signature, "amplif", "reflect", "monlist"), called: containsWord(signature, "sinkhole")}
 	if !nameless {

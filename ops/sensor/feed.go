@@ -83,9 +83,9 @@ func OpenFeed(c FeedConfig) (*Feed, error) {
 	if err := c.Options.Settle(); err != nil {
 		return nil, err
 	}
-	f := &Feed{cfg: c, tail: tailer(newFollower(c.Path))}
-	if isPattern(c.Path) {
-		f.tail = newGlobFollower(c.Path)
+	f := &Feed{cfg: c, tail: tailer(newFileTailer(c.Path))}
+	if isGlobPattern(c.Path) {
+		f.tail = newGlobTailer(c.Path)
 	}
 	f.g = newAggregator(c.Source, c.Territory, &f.cfg.Options)
 	f.g.follow = true
@@ -113,7 +113,7 @@ func (f *Feed) Poll(now time.Time) (hits []hotline.Hit, more bool, err error) {
 		})
 		f.g.flush()
 		f.updateStats()
-		f.told = f.dueHits(now)
+		f.told = f.hitsToCommit(now)
 	}
 	for _, a := range f.told {
 		hits = append(hits, f.g.buildHit(a))
@@ -124,8 +124,8 @@ func (f *Feed) Poll(now time.Time) (hits []hotline.Hit, more bool, err error) {
 // followThreadFiles switches to Suricata's per-thread log files if the configured file never
 // existed.
 func (f *Feed) followThreadFiles() {
-	if one, ok := f.tail.(*follower); ok && !one.isOpen() && f.saved.Position.Offset == 0 {
-		if threads := threadFilesOf(f.cfg.Path); threads != nil {
+	if one, ok := f.tail.(*fileTailer); ok && !one.isOpen() && f.saved.Position.Offset == 0 {
+		if threads := newThreadFilesTailer(f.cfg.Path); threads != nil {
 			f.tail, f.saved = threads, tailState{}
 		}
 	}
@@ -153,21 +153,21 @@ func (f *Feed) updateStats() {
 	f.stats.Events += uint64(r.Events)
 	f.stats.Skipped += uint64(r.Skipped)
 	f.stats.Broken += uint64(r.Broken)
-	f.stats.Gaps += uint64(f.tail.takeGaps())
+	f.stats.Gaps += uint64(f.tail.takeGapCount())
 	if n := len(r.Problems); n > 0 {
 		f.stats.Problem = r.Problems[n-1].Text
 	}
 	*r = Report{}
 }
 
-// dueHits returns the hits that the node must commit now: new ones, grown ones at most every
+// hitsToCommit returns the hits that the node must commit now: new ones, grown ones at most every
 // updateInterval, and those that ended or were evicted.
-func (f *Feed) dueHits(now time.Time) (due []*aggregate) {
+func (f *Feed) hitsToCommit(now time.Time) (due []*aggregate) {
 	consider := func(a *aggregate, last bool) {
 		switch {
 		case !a.dirty || !a.reachedThreshold(f.g.opt):
 		case a.room == &f.g.quotas[1]:
-			f.g.countExcluded(a)
+			f.g.countExcludedHit(a)
 		case !a.told || last || now.Sub(a.toldAt) >= updateInterval:
 			due = append(due, a)
 		}
@@ -220,10 +220,10 @@ func (f *Feed) Living() bool { return f.tail.isOpen() }
 // Stats returns the counts.
 func (f *Feed) Stats() Stats { return f.stats }
 
-// evict evicts hits from a full quota and reports whether a slot is now free. Among hits that
+// evictHits evicts hits from a full quota and reports whether a slot is now free. Among hits that
 // ring it evicts the one idle for longest. The other hits are all evicted, because a followed feed
 // only reports their number. A one-off read evicts nothing and refuses new hits.
-func (g *aggregator) evict(r *quota) bool {
+func (g *aggregator) evictHits(r *quota) bool {
 	if !g.follow {
 		return false
 	}
@@ -232,7 +232,7 @@ func (g *aggregator) evict(r *quota) bool {
 			if a.room != r {
 				return false
 			}
-			g.countExcluded(a)
+			g.countExcludedHit(a)
 			g.removeHit(a)
 			return true
 		})
@@ -254,8 +254,8 @@ func (g *aggregator) evict(r *quota) bool {
 	return true
 }
 
-// countExcluded counts, once, a hit that is excluded from the triage queue.
-func (g *aggregator) countExcluded(a *aggregate) {
+// countExcludedHit counts, once, a hit that is excluded from the triage queue.
+func (g *aggregator) countExcludedHit(a *aggregate) {
 	if a.dirty && !a.told && a.reachedThreshold(g.opt) {
 		g.left++
 	}
@@ -354,9 +354,9 @@ func (f *Feed) loadState() error {
 			f.cfg.State, err)
 	}
 	f.saved = st.tailState
-	if one, ok := f.tail.(*follower); ok && len(st.Files) > 0 {
+	if one, ok := f.tail.(*fileTailer); ok && len(st.Files) > 0 {
 		ext := filepath.Ext(one.path)
-		f.tail = newGlobFollower(one.path, strings.TrimSuffix(one.path, ext)+".[0-9]*"+ext)
+		f.tail = newGlobTailer(one.path, strings.TrimSuffix(one.path, ext)+".[0-9]*"+ext)
 	}
 	return f.tail.resume(st.tailState)
 }
@@ -369,7 +369,7 @@ func (g *aggregator) restoreHit(s *savedHit) error {
 		remarks: s.Remarks, hit: s.Hit,
 		from: make(map[netip.Addr]struct{}), to: make(map[netip.Addr]struct{}), ports: make(map[uint16]struct{}),
 	}
-	a.room = g.quotaFor(&a.id)
+	a.room = g.quotaForGroup(&a.id)
 	for text, set := range map[*[]string]map[netip.Addr]struct{}{&a.hit.From: a.from, &a.hit.To: a.to} {
 		for _, t := range *text {
 			addr, err := netip.ParseAddr(t)

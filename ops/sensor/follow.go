@@ -41,9 +41,9 @@ type Position struct {
 	Since time.Time `json:"since"`
 }
 
-// follower tails one file, across rotation by rename or by copy and truncate. It starts no
+// fileTailer tails one file, across rotation by rename or by copy and truncate. It starts no
 // goroutine: the caller polls read.
-type follower struct {
+type fileTailer struct {
 	path   string
 	file   *os.File
 	info   fs.FileInfo
@@ -56,14 +56,16 @@ type follower struct {
 	since  time.Time // as in Position
 	// path now names another non-empty file, and the last read of this one found nothing
 	left  bool
-	gaps  int  // possible losses of lines since the last call of takeGaps
+	gaps  int  // possible losses of lines since the last call of takeGapCount
 	alone bool // the file was matched by a glob, so rotation neither renames nor copies it
 }
 
-func newFollower(path string) *follower { return &follower{path: path, buf: make([]byte, MaxLine)} }
+func newFileTailer(path string) *fileTailer {
+	return &fileTailer{path: path, buf: make([]byte, MaxLine)}
+}
 
-// digestOf returns the hash of both ends of the part that was read.
-func digestOf(head, tail []byte) string {
+// hashHeadAndTail returns the hash of both ends of the part that was read.
+func hashHeadAndTail(head, tail []byte) string {
 	h := sha256.New()
 	h.Write(head)
 	h.Write(tail)
@@ -84,14 +86,14 @@ func readHeadAndTail(f *os.File, at int64) (head, tail []byte, err error) {
 // resume reopens the file of a saved position, under its own name or a rotated one. If the original
 // inode is gone, a copy with the same bytes is used. If there is none, the unread lines are lost
 // and the follower starts at the beginning of the current file.
-func (t *follower) resume(old tailState) error {
+func (t *fileTailer) resume(old tailState) error {
 	p := &old.Position
 	t.since = p.Since
 	if p.Offset == 0 {
-		_, err := t.openUnreadRotated()
+		_, err := t.openNextRotatedFile()
 		return err
 	}
-	names, err := t.newestRotated()
+	names, err := t.newestRotatedFiles()
 	if err != nil {
 		return err
 	}
@@ -115,7 +117,7 @@ func (t *follower) resume(old tailState) error {
 // matchesPosition reports whether the file holds the bytes before a position, and whether it is the
 // same file by identity.
 func matchesPosition(name string, p *Position) (same, ok bool) {
-	f, info, err := openRegular(name)
+	f, info, err := openRegularFile(name)
 	if err != nil {
 		return false, false
 	}
@@ -125,13 +127,13 @@ func matchesPosition(name string, p *Position) (same, ok bool) {
 	}
 	device, inode := deviceAndInode(info)
 	head, tail, err := readHeadAndTail(f, p.Offset)
-	return device == p.Device && inode == p.Inode, err == nil && digestOf(head, tail) == p.Digest
+	return device == p.Device && inode == p.Inode, err == nil && hashHeadAndTail(head, tail) == p.Digest
 }
 
-// isRotated reports whether name is a rotated version of base: base followed by a number, a date or
-// ".old", or with a number or date before its extension (logrotate's "extension"). Compressed files
-// and the sensor's other logs do not match.
-func isRotated(name, base string) bool {
+// isRotatedName reports whether name is a rotated version of base: base followed by a number, a
+// date or ".old", or with a number or date before its extension (logrotate's "extension").
+// Compressed files and the sensor's other logs do not match.
+func isRotatedName(name, base string) bool {
 	ext := filepath.Ext(base)
 	stem := strings.TrimSuffix(base, ext)
 	mark, ok := strings.CutPrefix(name, base)
@@ -143,7 +145,7 @@ func isRotated(name, base string) bool {
 }
 
 // rotatedFiles returns the rotated files of path that changed after a time, oldest first.
-func (t *follower) rotatedFiles(after time.Time) ([]string, error) {
+func (t *fileTailer) rotatedFiles(after time.Time) ([]string, error) {
 	if t.alone {
 		return nil, nil
 	}
@@ -159,7 +161,7 @@ func (t *follower) rotatedFiles(after time.Time) ([]string, error) {
 	base := filepath.Base(t.path)
 	for _, entry := range list {
 		name := entry.Name()
-		if !isRotated(name, base) {
+		if !isRotatedName(name, base) {
 			continue
 		}
 		info, err := entry.Info()
@@ -175,15 +177,15 @@ func (t *follower) rotatedFiles(after time.Time) ([]string, error) {
 	return names, nil
 }
 
-// newestRotated returns the newest siblings, at most maxRotatedFiles, oldest first.
-func (t *follower) newestRotated() ([]string, error) {
+// newestRotatedFiles returns the newest siblings, at most maxRotatedFiles, oldest first.
+func (t *fileTailer) newestRotatedFiles() ([]string, error) {
 	names, err := t.rotatedFiles(time.Time{})
 	return names[max(0, len(names)-maxRotatedFiles):], err
 }
 
 // begin opens the file for the first time, and sets the time after which rotated files count as
 // unread: just before the last change of this file, or now if the file does not exist yet.
-func (t *follower) begin(now time.Time) error {
+func (t *fileTailer) begin(now time.Time) error {
 	since := now
 	switch err := t.open(t.path, nil); {
 	case err == nil:
@@ -197,9 +199,9 @@ func (t *follower) begin(now time.Time) error {
 	return nil
 }
 
-// openRegular opens a regular file. It checks the type first, because opening a pipe waits for a
-// writer.
-func openRegular(name string) (*os.File, fs.FileInfo, error) {
+// openRegularFile opens a regular file. It checks the type first, because opening a pipe waits for
+// a writer.
+func openRegularFile(name string) (*os.File, fs.FileInfo, error) {
 	info, err := os.Stat(name)
 	if err != nil {
 		return nil, nil, err
@@ -218,8 +220,8 @@ func openRegular(name string) (*os.File, fs.FileInfo, error) {
 }
 
 // open replaces the open file by another one, at a position or at its beginning.
-func (t *follower) open(name string, p *Position) error {
-	f, info, err := openRegular(name)
+func (t *fileTailer) open(name string, p *Position) error {
+	f, info, err := openRegularFile(name)
 	if err != nil {
 		return fmt.Errorf("sensor feed: %w", err)
 	}
@@ -232,17 +234,17 @@ func (t *follower) open(name string, p *Position) error {
 	return nil
 }
 
-func (t *follower) positions() tailState { return tailState{Position: t.position()} }
+func (t *fileTailer) positions() tailState { return tailState{Position: t.position()} }
 
-func (t *follower) takeGaps() int {
+func (t *fileTailer) takeGapCount() int {
 	n := t.gaps
 	t.gaps = 0
 	return n
 }
 
-func (t *follower) isOpen() bool { return t.file != nil }
+func (t *fileTailer) isOpen() bool { return t.file != nil }
 
-func (t *follower) close() {
+func (t *fileTailer) close() {
 	if t.file != nil {
 		_ = t.file.Close() // the file was only read, so a close error does not matter
 		t.file = nil
@@ -251,7 +253,7 @@ func (t *follower) close() {
 
 // position returns where the next line starts. A position without an offset means the start of the
 // first file modified after Since.
-func (t *follower) position() Position {
+func (t *fileTailer) position() Position {
 	if t.file == nil || t.at == 0 {
 		return Position{Since: t.since}
 	}
@@ -263,7 +265,7 @@ func (t *follower) position() Position {
 // read passes new lines to take, up to about most bytes, and moves on to the next file at the end
 // of a rotated one. more reports whether more lines may be ready. A missing file is not an error:
 // the sensor may not have started.
-func (t *follower) read(most int64, take func(line []byte, long bool)) (more bool, err error) {
+func (t *fileTailer) read(most int64, take func(line []byte, long bool)) (more bool, err error) {
 	if t.file == nil {
 		if err := t.open(t.path, nil); errors.Is(err, fs.ErrNotExist) {
 			return false, nil
@@ -272,13 +274,13 @@ func (t *follower) read(most int64, take func(line []byte, long bool)) (more boo
 		}
 	}
 	if t.at == 0 {
-		if found, err := t.openUnreadRotated(); found || err != nil {
+		if found, err := t.openNextRotatedFile(); found || err != nil {
 			return found, err
 		}
 	}
 	if t.at > 0 {
 		head, tail, err := readHeadAndTail(t.file, t.at)
-		if err != nil || digestOf(head, tail) != t.digest {
+		if err != nil || hashHeadAndTail(head, tail) != t.digest {
 			return true, t.resumeAfterTruncate()
 		}
 		t.head, t.tail = head, tail
@@ -301,7 +303,7 @@ func (t *follower) read(most int64, take func(line []byte, long bool)) (more boo
 
 // emitLines passes the complete lines in b to take and advances past them. It reports whether there
 // were any.
-func (t *follower) emitLines(b []byte, take func([]byte, bool)) bool {
+func (t *fileTailer) emitLines(b []byte, take func([]byte, bool)) bool {
 	last := bytes.LastIndexByte(b, '\n')
 	if last < 0 {
 		if len(b) < len(t.buf) {
@@ -323,19 +325,19 @@ func (t *follower) emitLines(b []byte, take func([]byte, bool)) bool {
 // advance advances the position over read bytes, and updates head, tail and digest from these
 // bytes. The file may be truncated meanwhile, so reading the bytes again could give a digest that
 // no copy has.
-func (t *follower) advance(b []byte) {
+func (t *fileTailer) advance(b []byte) {
 	t.at += int64(len(b))
 	t.head = append(t.head, b[:min(len(b), digestSpan-len(t.head))]...)
 	t.tail = append(t.tail, b[max(0, len(b)-digestSpan):]...)
 	t.tail = t.tail[max(0, len(t.tail)-digestSpan):]
-	t.digest, t.left = digestOf(t.head, t.tail), false
+	t.digest, t.left = hashHeadAndTail(t.head, t.tail), false
 }
 
 // switchToNextFile switches to the next file once this one is exhausted and the sensor writes
 // elsewhere: the current path has content, or a newer rotated file exists. Another thread may still
 // be writing here, so it reads once more and only then takes the modification time; an older time
 // would make the finished file look unread.
-func (t *follower) switchToNextFile(take func([]byte, bool)) (more bool, err error) {
+func (t *fileTailer) switchToNextFile(take func([]byte, bool)) (more bool, err error) {
 	live, err := os.Stat(t.path)
 	if err == nil && os.SameFile(live, t.info) {
 		return false, nil
@@ -352,7 +354,7 @@ func (t *follower) switchToNextFile(take func([]byte, bool)) (more bool, err err
 		return true, nil // more was appended: the next read gets it
 	}
 	if err != nil || live.Size() == 0 {
-		if name, err := t.oldestRotated(info.ModTime()); err != nil || name == "" {
+		if name, err := t.oldestRotatedFile(info.ModTime()); err != nil || name == "" {
 			return false, err
 		}
 	}
@@ -364,7 +366,7 @@ func (t *follower) switchToNextFile(take func([]byte, bool)) (more bool, err err
 		take(bytes.TrimSpace(t.buf[:n]), t.long) // a final line without a newline
 	}
 	t.since = info.ModTime()
-	if found, err := t.openUnreadRotated(); found || err != nil {
+	if found, err := t.openNextRotatedFile(); found || err != nil {
 		return true, err
 	}
 	if live == nil {
@@ -373,9 +375,9 @@ func (t *follower) switchToNextFile(take func([]byte, bool)) (more bool, err err
 	return true, t.open(t.path, nil)
 }
 
-// oldestRotated returns the name of the oldest sibling that changed after a time; "": there is
+// oldestRotatedFile returns the name of the oldest sibling that changed after a time; "": there is
 // none.
-func (t *follower) oldestRotated(after time.Time) (string, error) {
+func (t *fileTailer) oldestRotatedFile(after time.Time) (string, error) {
 	names, err := t.rotatedFiles(after)
 	if err != nil || len(names) == 0 {
 		return "", err
@@ -383,14 +385,14 @@ func (t *follower) oldestRotated(after time.Time) (string, error) {
 	return names[0], nil
 }
 
-// openUnreadRotated opens the oldest unread rotated file, unless it is already open, and reports
+// openNextRotatedFile opens the oldest unread rotated file, unless it is already open, and reports
 // whether it did. This is also needed before the first line of a file, which may have been copied
 // and truncated. The directory is listed each time, because rotation may rename the files.
-func (t *follower) openUnreadRotated() (bool, error) {
+func (t *fileTailer) openNextRotatedFile() (bool, error) {
 	if t.since.IsZero() {
 		return false, nil
 	}
-	name, err := t.oldestRotated(t.since)
+	name, err := t.oldestRotatedFile(t.since)
 	if err != nil || name == "" {
 		return false, err
 	}
@@ -409,9 +411,9 @@ func (t *follower) openUnreadRotated() (bool, error) {
 
 // resumeAfterTruncate continues in the copy of a truncated file, which holds the unread lines.
 // Without a copy these lines are lost.
-func (t *follower) resumeAfterTruncate() error {
+func (t *fileTailer) resumeAfterTruncate() error {
 	p := t.position()
-	names, err := t.newestRotated()
+	names, err := t.newestRotatedFiles()
 	if err != nil {
 		return err
 	}

@@ -364,11 +364,11 @@ func TestFollowReadsAllBeforeItLeaves(t *testing.T) {
 			s.rename()
 			s.write(1)
 			s.poll(true)
-			if !s.feed.tail.(*follower).left {
+			if !s.feed.tail.(*fileTailer).left {
 				t.Fatal("the renamed file is not about to be left")
 			}
 			s.append(s.path+".1", late(s))
-			if _, err := s.feed.tail.(*follower).switchToNextFile(func(line []byte, long bool) {
+			if _, err := s.feed.tail.(*fileTailer).switchToNextFile(func(line []byte, long bool) {
 				s.feed.report.addRecord(1, line, long, s.feed.d, s.feed.g)
 			}); err != nil {
 				t.Fatal(err)
@@ -386,7 +386,7 @@ func TestFollowStoppedInAReading(t *testing.T) {
 		for _, fails := range []bool{false, true} {
 			s := newRotation(t)
 			s.write(n)
-			f, lines := newFollower(s.path), 0
+			f, lines := newFileTailer(s.path), 0
 			read := func(during func()) error {
 				_, err := f.read(pollBytes, func([]byte, bool) {
 					lines++
@@ -404,7 +404,7 @@ func TestFollowStoppedInAReading(t *testing.T) {
 					t.Fatal("a closed file was read on")
 				}
 				p := f.position()
-				f = newFollower(s.path)
+				f = newFileTailer(s.path)
 				if err := f.resume(tailState{Position: p}); err != nil {
 					t.Fatal(err)
 				}
@@ -479,7 +479,7 @@ func TestFollowAmongManyFiles(t *testing.T) {
 	s.start()
 	s.settle()
 	s.check()
-	if name, err := s.feed.tail.(*follower).oldestRotated(time.Time{}); err != nil || name != dated(0) {
+	if name, err := s.feed.tail.(*fileTailer).oldestRotatedFile(time.Time{}); err != nil || name != dated(0) {
 		t.Errorf("the oldest is %s, %v", name, err)
 	}
 }
@@ -623,11 +623,11 @@ func TestOnlyRotatedFilesAreTakenForThem(t *testing.T) {
 		"eve.json": false, "eve.json.1.gz": false, "eve.json.lock": false, "eve-stats.json": false,
 		"eve.json-": false, "eve2.json": false, "fast.log.1": false, "eve.jsonT": false,
 	} {
-		if isRotated(name, "eve.json") != want {
+		if isRotatedName(name, "eve.json") != want {
 			t.Errorf("%s is taken for a rotated eve.json: %v", name, !want)
 		}
 	}
-	if isRotated("eve", "eve") || !isRotated("eve.1", "eve") {
+	if isRotatedName("eve", "eve") || !isRotatedName("eve.1", "eve") {
 		t.Error("a name without an ending")
 	}
 }

@@ -23,9 +23,9 @@ const (
 // directives matches the directives of strftime(3). Sensors name files by time with them.
 var directives = regexp.MustCompile(`%[a-zA-Z]`)
 
-// isPattern reports whether a path names many files: with the wildcards of a shell, or with
+// isGlobPattern reports whether a path names many files: with the wildcards of a shell, or with
 // directives of strftime.
-func isPattern(path string) bool {
+func isGlobPattern(path string) bool {
 	return strings.ContainsAny(path, "*?[") || directives.MatchString(path)
 }
 
@@ -35,7 +35,7 @@ type tailer interface {
 	read(most int64, take func(line []byte, long bool)) (more bool, err error)
 	positions() tailState
 	resume(p tailState) error
-	takeGaps() int // number of gaps since the last call
+	takeGapCount() int // number of gaps since the last call
 	isOpen() bool
 	close()
 }
@@ -51,44 +51,44 @@ func (p tailState) equal(q tailState) bool {
 	return p.Position == q.Position && maps.Equal(p.Files, q.Files)
 }
 
-// globFollower tails all files that match a glob, such as per-thread or timestamped logs. It
+// globTailer tails all files that match a glob, such as per-thread or timestamped logs. It
 // assumes that rotation never renames them.
-type globFollower struct {
+type globTailer struct {
 	globs []string
-	files map[string]*follower
+	files map[string]*fileTailer
 	since time.Time // a file modified after this is new, unless it is already in files
 }
 
-func newGlobFollower(paths ...string) *globFollower {
-	p := &globFollower{files: map[string]*follower{}}
+func newGlobTailer(paths ...string) *globTailer {
+	p := &globTailer{files: map[string]*fileTailer{}}
 	for _, path := range paths {
 		p.globs = append(p.globs, directives.ReplaceAllString(path, "*"))
 	}
 	return p
 }
 
-// threadFilesOf returns the pattern for the files that Suricata's threads write in place of path,
-// such as eve.1.json and eve.2.json for eve.json. It returns nil if path itself exists, or if there
-// is no such file.
-func threadFilesOf(path string) *globFollower {
+// newThreadFilesTailer returns the pattern for the files that Suricata's threads write in place of
+// path, such as eve.1.json and eve.2.json for eve.json. It returns nil if path itself exists, or if
+// there is no such file.
+func newThreadFilesTailer(path string) *globTailer {
 	if _, err := os.Stat(path); !errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
 	ext := filepath.Ext(path)
-	p := newGlobFollower(path, strings.TrimSuffix(path, ext)+".[0-9]*"+ext)
-	if found, err := p.changedSince(time.Time{}); err != nil || len(found) == 0 {
+	p := newGlobTailer(path, strings.TrimSuffix(path, ext)+".[0-9]*"+ext)
+	if found, err := p.filesChangedSince(time.Time{}); err != nil || len(found) == 0 {
 		return nil
 	}
 	return p
 }
 
 // begin starts with the files that have changed in the last hour, or with the newest one.
-func (p *globFollower) begin(now time.Time) error {
+func (p *globTailer) begin(now time.Time) error {
 	if !p.since.IsZero() {
 		return nil
 	}
 	p.since = now.Add(-freshFor)
-	found, err := p.changedSince(time.Time{})
+	found, err := p.filesChangedSince(time.Time{})
 	if n := len(found); n > 0 && !found[n-1].changed.After(p.since) {
 		p.since = found[n-1].changed.Add(-1)
 	}
@@ -101,8 +101,8 @@ type globMatch struct {
 	changed time.Time
 }
 
-// changedSince returns the files that changed after a time, the oldest first.
-func (p *globFollower) changedSince(after time.Time) (found []globMatch, err error) {
+// filesChangedSince returns the files that changed after a time, the oldest first.
+func (p *globTailer) filesChangedSince(after time.Time) (found []globMatch, err error) {
 	var names []string
 	for _, glob := range p.globs {
 		list, err := filepath.Glob(glob)
@@ -122,14 +122,14 @@ func (p *globFollower) changedSince(after time.Time) (found []globMatch, err err
 
 // read passes the added lines of every file to take, also of new files. Beyond MaxFiles it stops
 // following the file with the oldest change.
-func (p *globFollower) read(most int64, take func(line []byte, long bool)) (more bool, err error) {
-	found, err := p.changedSince(p.since)
+func (p *globTailer) read(most int64, take func(line []byte, long bool)) (more bool, err error) {
+	found, err := p.filesChangedSince(p.since)
 	if err != nil {
 		return false, err
 	}
 	for _, m := range found {
 		if p.files[m.name] == nil {
-			p.files[m.name] = newFollower(m.name)
+			p.files[m.name] = newFileTailer(m.name)
 			p.files[m.name].alone = true
 		}
 	}
@@ -142,14 +142,14 @@ func (p *globFollower) read(most int64, take func(line []byte, long bool)) (more
 		}
 	}
 	for len(p.files) > MaxFiles && !more {
-		p.dropOldest()
+		p.dropOldestFile()
 	}
 	return more, err
 }
 
-// dropOldest stops following the file with the oldest change. Only files with a later change are
-// new from then on.
-func (p *globFollower) dropOldest() {
+// dropOldestFile stops following the file with the oldest change. Only files with a later change
+// are new from then on.
+func (p *globTailer) dropOldestFile() {
 	oldest, at := "", time.Time{}
 	for name := range p.files {
 		changed := time.Time{}
@@ -167,7 +167,7 @@ func (p *globFollower) dropOldest() {
 	}
 }
 
-func (p *globFollower) positions() tailState {
+func (p *globTailer) positions() tailState {
 	list := tailState{Position: Position{Since: p.since}, Files: map[string]Position{}}
 	for name, f := range p.files {
 		list.Files[name] = f.position()
@@ -177,10 +177,10 @@ func (p *globFollower) positions() tailState {
 
 // resume restores saved positions. A file that has vanished does not count as a gap, since sensors
 // remove old files.
-func (p *globFollower) resume(old tailState) error {
+func (p *globTailer) resume(old tailState) error {
 	p.since = old.Position.Since
 	for name, place := range old.Files {
-		f := newFollower(name)
+		f := newFileTailer(name)
 		f.alone = true
 		if _, err := os.Stat(name); errors.Is(err, fs.ErrNotExist) {
 			continue
@@ -193,15 +193,15 @@ func (p *globFollower) resume(old tailState) error {
 	return nil
 }
 
-func (p *globFollower) takeGaps() (n int) {
+func (p *globTailer) takeGapCount() (n int) {
 	for _, f := range p.files {
-		n += f.takeGaps()
+		n += f.takeGapCount()
 	}
 	return n
 }
 
 // isOpen reports whether a file is open.
-func (p *globFollower) isOpen() bool {
+func (p *globTailer) isOpen() bool {
 	for _, f := range p.files {
 		if f.isOpen() {
 			return true
@@ -210,7 +210,7 @@ func (p *globFollower) isOpen() bool {
 	return false
 }
 
-func (p *globFollower) close() {
+func (p *globTailer) close() {
 	for _, f := range p.files {
 		f.close()
 	}

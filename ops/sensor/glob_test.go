@@ -51,7 +51,7 @@ func TestFilesNamedByTimeAreFollowed(t *testing.T) {
 		s.settle()
 		s.tick(time.Minute)
 	}
-	if n := len(s.feed.tail.(*globFollower).files); n > MaxFiles {
+	if n := len(s.feed.tail.(*globTailer).files); n > MaxFiles {
 		t.Errorf("%d files are followed", n)
 	}
 	s.check()

@@ -31,8 +31,8 @@ type groupID struct {
 	Known bool `json:"known"`
 }
 
-// classify returns the group of an event, and adds remarks about the limits of the event.
-func (g *aggregator) classify(e *event) groupID {
+// groupForEvent returns the group of an event, and adds remarks about the limits of the event.
+func (g *aggregator) groupForEvent(e *event) groupID {
 	id := groupID{
 		Sensor: e.sensor, Protocol: e.protocol, From: e.from, Named: e.named, Evidence: hotline.HitObserved,
 		Nature: e.nature, Measure: e.measure,
@@ -69,9 +69,9 @@ func (g *aggregator) classify(e *event) groupID {
 
 // setDirection sets the direction of a group from the sides of source and destination.
 func (g *aggregator) setDirection(e *event, id *groupID) {
-	from, to := g.sideOf(e.from), g.sideOf(e.to)
-	id.Known = e.to.IsValid() && (isPublic(e.to) || to == sideInside)
-	id.Direction = direction(from, to)
+	from, to := g.locateAddress(e.from), g.locateAddress(e.to)
+	id.Known = e.to.IsValid() && (isPublicAddress(e.to) || to == sideInside)
+	id.Direction = trafficDirection(from, to)
 	switch {
 	case e.nature == hotline.HitExposure && from == sideInside:
 		id.Direction = hotline.HitInternal // an exposed service of ours involves no outside traffic
@@ -81,13 +81,13 @@ func (g *aggregator) setDirection(e *event, id *groupID) {
 	if g.territory.Len() == 0 {
 		e.remarks |= remarkNoTerritory
 	}
-	if from == sideUnknown && !isPublic(e.from) {
+	if from == sideUnknown && !isPublicAddress(e.from) {
 		e.remarks |= remarkPrivateFrom
 	}
 	switch {
 	case !e.to.IsValid():
 		e.remarks |= remarkNobody
-	case to == sideUnknown && !isPublic(e.to):
+	case to == sideUnknown && !isPublicAddress(e.to):
 		e.remarks |= remarkPrivateTo
 	}
 }
@@ -101,9 +101,9 @@ const (
 	sideOutside
 )
 
-// sideOf locates an address. The party's prefixes take precedence; for other private addresses,
-// Options.Place decides.
-func (g *aggregator) sideOf(addr netip.Addr) side {
+// locateAddress locates an address. The party's prefixes take precedence; for other private
+// addresses, Options.Place decides.
+func (g *aggregator) locateAddress(addr netip.Addr) side {
 	switch {
 	case !addr.IsValid():
 		return sideUnknown
@@ -111,9 +111,9 @@ func (g *aggregator) sideOf(addr netip.Addr) side {
 		return sideOutside // the report does not know the attacker
 	case g.territory.Contains(addr):
 		return sideInside
-	case isPublic(addr) && g.territory.Len() == 0:
+	case isPublicAddress(addr) && g.territory.Len() == 0:
 		return sideUnknown
-	case isPublic(addr) || g.opt.Place == PlaceOutside:
+	case isPublicAddress(addr) || g.opt.Place == PlaceOutside:
 		return sideOutside
 	case g.opt.Place == PlaceInside:
 		return sideInside
@@ -121,9 +121,9 @@ func (g *aggregator) sideOf(addr netip.Addr) side {
 	return sideUnknown
 }
 
-// direction returns the direction between two sides. Traffic from inside to an unknown side counts
-// as outbound: a needless warning costs less than a missing one.
-func direction(from, to side) hotline.HitDirection {
+// trafficDirection returns the direction between two sides. Traffic from inside to an unknown side
+// counts as outbound: a needless warning costs less than a missing one.
+func trafficDirection(from, to side) hotline.HitDirection {
 	switch {
 	case from == sideInside && to == sideInside:
 		return hotline.HitInternal

@@ -33,7 +33,7 @@ func FromInquiry(from hotline.Party, id hotline.ID, arrived hotline.Time, q *hot
 	_, texts := hotline.SplitTraffic(q.Indicators)
 	for _, text := range texts {
 		if text = sanitize(text, hotline.MaxHitText); text != "" {
-			h.Signatures = appendNew(h.Signatures, text, hotline.MaxHitTotal)
+			h.Signatures = appendUnique(h.Signatures, text, hotline.MaxHitTotal)
 		}
 	}
 	if n := len(h.Signatures); n == 0 {
@@ -77,9 +77,9 @@ func takeRows(h *hotline.Hit, t hotline.Traffic) {
 	var targets, protocols []string
 	for _, row := range t.Rows {
 		if row.Target != "" {
-			targets = appendNew(targets, row.Target, hotline.MaxHitTotal)
+			targets = appendUnique(targets, row.Target, hotline.MaxHitTotal)
 		}
-		protocols = appendNew(protocols, row.Protocol, 2)
+		protocols = appendUnique(protocols, row.Protocol, 2)
 	}
 	h.To, h.ToTotal = append(h.To, targets[:min(len(targets), hotline.MaxHitAddresses)]...), uint(len(targets))
 	if len(protocols) == 1 && protocols[0] != "" {
@@ -88,20 +88,21 @@ func takeRows(h *hotline.Hit, t hotline.Traffic) {
 	addTraffic(h, t)
 }
 
-// bySide holds distinct addresses or networks, split by whether they overlap the territory.
-type bySide struct{ own, other []string }
+// addressesBySide holds distinct addresses or networks, split by whether they overlap the
+// territory.
+type addressesBySide struct{ own, other []string }
 
-func (s *bySide) add(text string, own bool) {
+func (s *addressesBySide) add(text string, own bool) {
 	list := &s.other
 	if own {
 		list = &s.own
 	}
-	*list = appendNew(*list, text, hotline.MaxHitTotal)
+	*list = appendUnique(*list, text, hotline.MaxHitTotal)
 }
 
 // inquiryAddresses returns the single addresses and the wider networks of an inquiry.
 func inquiryAddresses(q *hotline.Inquiry, texts []string, t hotline.Traffic,
-	territory *Prefixes) (hosts, wide bySide) {
+	territory *Prefixes) (hosts, wide addressesBySide) {
 	var networks []netip.Prefix
 	for _, text := range q.Networks {
 		if p, err := netip.ParsePrefix(text); err == nil {

@@ -111,7 +111,7 @@ func (d *intelMQDecoder) decode(raw []byte) (*observation, error) {
 	if err := o.setAddresses(from, to); err != nil {
 		return nil, err
 	}
-	if to == "" && isVictim(kind, identifier) {
+	if to == "" && isDoSVictim(kind, identifier) {
 		// Shadowserver reports the attacked host as the source, and the attacker nowhere.
 		o.from, o.to, o.port = netip.IPv4Unspecified(), o.from, 0
 		o.remarks |= remarkNoAttacker
@@ -128,13 +128,13 @@ func (o *observation) setAddresses(from, to string) (err error) {
 	return err
 }
 
-// isVictim reports whether an event is about the target of a denial of service.
-func isVictim(kind, identifier string) bool {
+// isDoSVictim reports whether an event is about the target of a denial of service.
+func isDoSVictim(kind, identifier string) bool {
 	return (kind == "ddos" || kind == "dos") && containsWord(identifier, "victim")
 }
 
 func countryCode(text string) string {
-	if isCountry(text) {
+	if isCountryCode(text) {
 		return text
 	}
 	return ""
@@ -156,7 +156,7 @@ func (d *intelMQDecoder) setNature(o *observation, kind, identifier string) erro
 	if identifier != "" {
 		o.signature = kind + ": " + identifier
 	}
-	if !d.opt.usesRule(kind, identifier) {
+	if !d.opt.allowsRule(kind, identifier) {
 		return errNothing
 	}
 	is := func(list []string) bool { return slices.Contains(list, kind) }

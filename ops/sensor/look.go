@@ -19,11 +19,11 @@ func Look(c FeedConfig) (string, error) {
 	if err := c.Options.Settle(); err != nil {
 		return "", err
 	}
-	newest := newGlobFollower(c.Path)
-	if threads := threadFilesOf(c.Path); threads != nil {
+	newest := newGlobTailer(c.Path)
+	if threads := newThreadFilesTailer(c.Path); threads != nil {
 		newest = threads
 	}
-	found, err := newest.changedSince(time.Time{})
+	found, err := newest.filesChangedSince(time.Time{})
 	if err != nil {
 		return "", err
 	}
@@ -38,7 +38,7 @@ func Look(c FeedConfig) (string, error) {
 }
 
 func readEnd(name string, c *FeedConfig) (r Report, err error) {
-	f, info, err := openRegular(name)
+	f, info, err := openRegularFile(name)
 	if err != nil {
 		return r, err
 	}

@@ -64,7 +64,7 @@ func readNetworks(name string, party hotline.Party, visit func(netip.Prefix) err
 	at := 0
 	for line := range strings.Lines(string(text)) {
 		at++
-		networks, err := networksOfLine(line, party)
+		networks, err := parseNetworkLine(line, party)
 		for i := 0; err == nil && i < len(networks); i++ {
 			err = visit(networks[i])
 		}
@@ -75,10 +75,10 @@ func readNetworks(name string, party hotline.Party, visit func(netip.Prefix) err
 	return nil
 }
 
-func networksOfLine(line string, party hotline.Party) ([]netip.Prefix, error) {
+func parseNetworkLine(line string, party hotline.Party) ([]netip.Prefix, error) {
 	line, _, _ = strings.Cut(line, "#")
 	if row := strings.Split(line, "|"); len(row) >= 6 && !strings.Contains(line, ";") {
-		return networksOfRow(row, party)
+		return parseRIRRow(row, party)
 	}
 	line, comment, _ := strings.Cut(line, ";")
 	if line = strings.Trim(strict.Bare(line), `"', `); line == "" {
@@ -93,10 +93,10 @@ func networksOfLine(line string, party hotline.Party) ([]netip.Prefix, error) {
 	return strict.Networks(line)
 }
 
-// networksOfRow reads a row of the RIR statistics exchange format, plain or extended:
+// parseRIRRow reads a row of the RIR statistics exchange format, plain or extended:
 // registry|country|type|start|value|date|status. The value is a number of addresses for IPv4, and a
 // prefix length for IPv6.
-func networksOfRow(row []string, party hotline.Party) ([]netip.Prefix, error) {
+func parseRIRRow(row []string, party hotline.Party) ([]netip.Prefix, error) {
 	for i := range row {
 		row[i] = strings.ToLower(strings.TrimSpace(row[i]))
 	}
@@ -129,7 +129,7 @@ func networksOfRow(row []string, party hotline.Party) ([]netip.Prefix, error) {
 // Summarise returns the shortest sorted list of networks that covers the same public addresses.
 // Private ranges are dropped, since they mean something different at every site.
 func Summarise(list []netip.Prefix) (out []netip.Prefix) {
-	list = slices.DeleteFunc(slices.Clone(list), func(p netip.Prefix) bool { return !isPublic(p.Addr()) })
+	list = slices.DeleteFunc(slices.Clone(list), func(p netip.Prefix) bool { return !isPublicAddress(p.Addr()) })
 	slices.SortFunc(list, netip.Prefix.Compare)
 	for _, p := range list {
 		if n := len(out); n > 0 && out[n-1].Overlaps(p) {
@@ -157,7 +157,7 @@ const receivedMark = "# sent by "
 // KeepNetworks stores the networks that a party has sent in dir, in the format that OpenParties
 // reads. If it leaves dir unchanged instead, left gives the reason.
 func KeepNetworks(dir string, p hotline.Party, sent string, list hotline.NetworkText) (left string, err error) {
-	if !isCountry(string(p)) {
+	if !isCountryCode(string(p)) {
 		return "only a party with a code of two letters can have a list", nil
 	}
 	name := filepath.Join(dir, string(p)+partyExt)

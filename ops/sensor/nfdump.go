@@ -56,7 +56,7 @@ func (d *flowDecoder) decode(raw []byte) (*observation, error) {
 	if err := o.setFlowTime(rec.first, rec.received, d.g.opt.Zone); err != nil {
 		return nil, err
 	}
-	if d.g.sideOf(o.from) == sideOutside {
+	if d.g.locateAddress(o.from) == sideOutside {
 		return nil, errNothing
 	}
 	switch {
@@ -65,7 +65,7 @@ func (d *flowDecoder) decode(raw []byte) (*observation, error) {
 	case rec.proto == "TCP" && strings.Contains(rec.flags, "S") && !strings.Contains(rec.flags, "A"):
 		d.markScanAttempt(o)
 	case rec.proto == "UDP" && d.g.opt.isReflectorPort(rec.fromPort) && rec.packets > 0 &&
-		rec.bytes/rec.packets >= minReply && d.g.sideOf(o.to) != sideInside:
+		rec.bytes/rec.packets >= minReply && d.g.locateAddress(o.to) != sideInside:
 		d.markAmplifiedReply(o)
 	default:
 		return nil, errNothing
@@ -107,7 +107,7 @@ func (d *flowDecoder) parseRecord(raw []byte) (rec flowRecord, err error) {
 	}
 	var r memberReader
 	rec = flowRecord{typ: r.text(&typ), first: r.text(&first), received: r.text(&received),
-		proto: transport(&proto, &r), flags: r.text(&flags),
+		proto: transportProtocolName(&proto, &r), flags: r.text(&flags),
 		from: cmp.Or(r.text(&from4), r.text(&from6)), to: cmp.Or(r.text(&to4), r.text(&to6)),
 		fromPort: uint16(r.number(&fromPort, math.MaxUint16)), toPort: uint16(r.number(&toPort, math.MaxUint16)),
 		packets: r.number(&packets, math.MaxUint64), bytes: r.number(&size, math.MaxUint64)}
@@ -120,8 +120,9 @@ func (d *flowDecoder) parseRecord(raw []byte) (rec flowRecord, err error) {
 	return rec, r.err
 }
 
-// transport returns the protocol, which nfdump writes as a number or, with some options, as a word.
-func transport(m *member, r *memberReader) string {
+// transportProtocolName returns the protocol, which nfdump writes as a number or, with some
+// options, as a word.
+func transportProtocolName(m *member, r *memberReader) string {
 	if m.kind == '"' && len(bytes.Trim(m.raw, `" 0123456789`)) > 0 {
 		return strings.ToUpper(r.text(m))
 	}

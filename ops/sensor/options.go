@@ -186,29 +186,29 @@ func (o *Options) setDefaults() {
 	if o.Zone == nil {
 		o.Zone = time.UTC
 	}
-	orElse(&o.Window, DefaultWindow)
-	orElse(&o.MaxHits, DefaultMaxHits)
-	orElse(&o.Threshold, 1)
-	orElse(&o.PartyThreshold, DefaultPartyThreshold)
-	orElse(&o.Sweep, DefaultSweep)
-	orElse(&o.Reflectors, DefaultReflectors)
-	listOrElse(&o.Lists, DefaultLists)
-	listOrElse(&o.Attacks, DefaultAttacks)
-	listOrElse(&o.ReflectorPorts, DefaultReflectorPorts)
-	listOrElse(&o.Merge, func() []string { return []string{MergeFamily} })
-	listOrElse(&o.Directions, func() []hotline.HitDirection {
+	setIfZero(&o.Window, DefaultWindow)
+	setIfZero(&o.MaxHits, DefaultMaxHits)
+	setIfZero(&o.Threshold, 1)
+	setIfZero(&o.PartyThreshold, DefaultPartyThreshold)
+	setIfZero(&o.Sweep, DefaultSweep)
+	setIfZero(&o.Reflectors, DefaultReflectors)
+	setIfNil(&o.Lists, DefaultLists)
+	setIfNil(&o.Attacks, DefaultAttacks)
+	setIfNil(&o.ReflectorPorts, DefaultReflectorPorts)
+	setIfNil(&o.Merge, func() []string { return []string{MergeFamily} })
+	setIfNil(&o.Directions, func() []hotline.HitDirection {
 		return []hotline.HitDirection{hotline.HitOutbound, hotline.HitUnconfirmed}
 	})
-	listOrElse(&o.Natures, func() []hotline.HitNature { return []hotline.HitNature{hotline.HitAttack} })
+	setIfNil(&o.Natures, func() []hotline.HitNature { return []hotline.HitNature{hotline.HitAttack} })
 }
 
-func orElse[T int | time.Duration](v *T, def T) {
+func setIfZero[T int | time.Duration](v *T, def T) {
 	if *v == 0 {
 		*v = def
 	}
 }
 
-func listOrElse[T any](list *[]T, def func() []T) {
+func setIfNil[T any](list *[]T, def func() []T) {
 	if *list == nil {
 		*list = def()
 	}
@@ -219,8 +219,8 @@ func (o *Options) Rings(h *hotline.Hit) bool {
 	return (slices.Contains(o.Directions, h.Direction) || len(h.SeenFrom()) > 0) && slices.Contains(o.Natures, h.Nature)
 }
 
-// usesRule reports whether Signatures and Ignore let a rule's events through.
-func (o *Options) usesRule(signature, category string) bool {
+// allowsRule reports whether Signatures and Ignore let a rule's events through.
+func (o *Options) allowsRule(signature, category string) bool {
 	if hasWordPrefix(signature, o.Ignore) || hasWordPrefix(category, o.Ignore) {
 		return false
 	}

@@ -62,7 +62,7 @@ func OpenParties(dir string, self hotline.Party) (*Parties, error) {
 		case strings.HasPrefix(f.Name(), "."):
 		case hotline.Party(code) == self || !strings.EqualFold(ext, partyExt):
 			p.skipped = append(p.skipped, f.Name())
-		case !isCountry(code):
+		case !isCountryCode(code):
 			err = fmt.Errorf("%s is not named after a party: rename it to a code of two capital letters and %s",
 				name, partyExt)
 		default:
@@ -157,9 +157,9 @@ func joinCodes(a, b string) string {
 	return strings.Join(slices.Compact(list), " ")
 }
 
-// partiesOf returns the codes of all parties that list a network with this address, with spaces
-// between them; "": none does.
-func (p *Parties) partiesOf(addr netip.Addr) (codes string) {
+// partiesForAddress returns the codes of all parties that list a network with this address, with
+// spaces between them; "": none does.
+func (p *Parties) partiesForAddress(addr netip.Addr) (codes string) {
 	if p == nil || !addr.IsValid() || !p.table.Contains(addr) {
 		return ""
 	}
@@ -177,7 +177,7 @@ func (g *aggregator) groupByParty(e *event, id *groupID) {
 		!slices.Contains(g.opt.Natures, id.Nature) {
 		return
 	}
-	if codes := g.opt.Parties.partiesOf(e.from); codes != "" {
+	if codes := g.opt.Parties.partiesForAddress(e.from); codes != "" {
 		id.Family, id.From, id.Dest, id.Port, id.Measure = codes, netip.Addr{}, netip.Addr{}, 0, measureParty
 	}
 }

@@ -151,7 +151,7 @@ func TestNetworksOfPartiesNameTheirFaults(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want %q", err, want)
 		}
-		if files["XC.txt"] != "" && p.partiesOf(netip.MustParseAddr("192.0.2.1")) != "XC" {
+		if files["XC.txt"] != "" && p.partiesForAddress(netip.MustParseAddr("192.0.2.1")) != "XC" {
 			t.Error("a bad file keeps a good one back")
 		}
 	}

@@ -93,9 +93,10 @@ var localUse = []netip.Prefix{
 	netip.MustParsePrefix("240.0.0.0/4"),
 }
 
-// isPublic reports whether addr identifies one network of the public Internet. The documentation
-// networks of RFC 5737 and RFC 3849 count as public, so that exercises behave like the real thing.
-func isPublic(addr netip.Addr) bool {
+// isPublicAddress reports whether addr identifies one network of the public Internet. The
+// documentation networks of RFC 5737 and RFC 3849 count as public, so that exercises behave like
+// the real thing.
+func isPublicAddress(addr netip.Addr) bool {
 	if addr.IsPrivate() || addr.IsLoopback() || addr.IsMulticast() || addr.IsLinkLocalUnicast() ||
 		addr.IsUnspecified() {
 		return false

@@ -136,7 +136,7 @@ func Read(source string, r io.Reader, territory *Prefixes, opt Options) (Report,
 	isReport := source == SourceSTIX || source == SourceMISP
 	in := bufio.NewReaderSize(&stickyReader{in: r}, MaxLine)
 	head, _ := in.Peek(8) // a Peek error recurs on the next read
-	if err := refusePacked(head, isReport); err != nil {
+	if err := rejectArchiveFile(head, isReport); err != nil {
 		return report, err
 	}
 	if isReport {
@@ -149,7 +149,7 @@ func Read(source string, r io.Reader, territory *Prefixes, opt Options) (Report,
 		return report, err
 	}
 	var found recordSplitter
-	err = found.each(utf8Reader(in), func(raw []byte, long bool) { report.addRecord(found.first, raw, long, d, g) })
+	err = found.forEachRecord(utf8Reader(in), func(raw []byte, long bool) { report.addRecord(found.first, raw, long, d, g) })
 	if err != nil {
 		err = fmt.Errorf("sensor feed: line %d: %w", found.line+1, err)
 	}
@@ -189,7 +189,7 @@ func ReadSuricata(r io.Reader, territory *Prefixes, opt Options) (Report, error)
 func (r *Report) addRecord(line int, raw []byte, long bool, d decoder, g *aggregator) {
 	r.Lines++
 	if long {
-		r.addBroken(line, fmt.Sprintf("longer than %d bytes", MaxLine))
+		r.addBrokenLine(line, fmt.Sprintf("longer than %d bytes", MaxLine))
 		return
 	}
 	if len(raw) == 0 {
@@ -203,14 +203,14 @@ func (r *Report) addRecord(line int, raw []byte, long bool, d decoder, g *aggreg
 		if o.remarks&(remarkNoOffset|remarkZone) != 0 {
 			r.NoOffset++
 		}
-		g.observe(o)
+		g.addObservation(o)
 	case errors.Is(err, errNothing):
 		r.Skipped++
 		if errors.Is(err, errNoFlags) {
 			r.noFlags++
 		}
 	default:
-		r.addBroken(line, err.Error())
+		r.addBrokenLine(line, err.Error())
 	}
 }
 
@@ -222,7 +222,7 @@ func (r *Report) addCaveat(text string) {
 	r.Problems = append(r.Problems, Problem{Line: r.Lines, Text: text})
 }
 
-func (r *Report) addBroken(line int, text string) {
+func (r *Report) addBrokenLine(line int, text string) {
 	r.Broken++
 	r.addProblem(line, text)
 }

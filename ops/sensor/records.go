@@ -126,8 +126,9 @@ func nextLine(in *bufio.Reader) (raw []byte, long bool, err error) {
 	return bytes.TrimRight(raw, "\r\n"), false, err
 }
 
-// each passes every record of a feed to found, until the end of the feed or an error of in.
-func (r *recordSplitter) each(in *bufio.Reader, found func(raw []byte, long bool)) error {
+// forEachRecord passes every record of a feed to found, until the end of the feed or an error of
+// in.
+func (r *recordSplitter) forEachRecord(in *bufio.Reader, found func(raw []byte, long bool)) error {
 	for {
 		line, long, err := nextLine(in)
 		if err != nil && !errors.Is(err, io.EOF) {

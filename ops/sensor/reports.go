@@ -38,25 +38,25 @@ func (r *Report) readReports(in io.Reader, g *aggregator, now time.Time) error {
 	r.Lines = len(content.Findings) + len(content.Omitted) + content.Other + len(content.Problems)
 	r.Skipped = content.Other
 	for _, text := range content.Problems {
-		r.addBroken(0, text)
+		r.addBrokenLine(0, text)
 	}
 	if content.Incomplete {
 		r.addProblem(0, "the file is one page of an answer: fetch the next page from the server too")
 	}
 	for _, o := range content.Omitted {
-		r.omit(g, o.Network, o.Reason, reportTitle(o.Label, o.Title))
+		r.skipNetwork(g, o.Network, o.Reason, reportTitle(o.Label, o.Title))
 	}
 	for i := range content.Findings {
 		f := &content.Findings[i]
 		host, title := netip.PrefixFrom(f.From, f.From.BitLen()), reportTitle(f.Label, f.Title)
 		switch {
 		case !f.Until.IsZero() && now.Sub(f.Until) > expiryGrace:
-			r.omit(g, host, "expired on "+f.Until.Format(time.DateOnly), title)
-		case !g.opt.usesRule(title, ""):
-			r.omit(g, host, "its title is not among the signatures that count", title)
+			r.skipNetwork(g, host, "expired on "+f.Until.Format(time.DateOnly), title)
+		case !g.opt.allowsRule(title, ""):
+			r.skipNetwork(g, host, "its title is not among the signatures that count", title)
 		default:
 			r.Events++
-			g.observe(findingToObservation(f, g.opt, now))
+			g.addObservation(findingToObservation(f, g.opt, now))
 		}
 	}
 	slices.SortStableFunc(r.Omitted, func(a, b Omission) int { return cmp.Compare(a.rank(), b.rank()) })
@@ -74,7 +74,7 @@ func (o *Omission) rank() int {
 	return 1
 }
 
-func (r *Report) omit(g *aggregator, network netip.Prefix, reason, title string) {
+func (r *Report) skipNetwork(g *aggregator, network netip.Prefix, reason, title string) {
 	o := Omission{Address: network.String(), Reason: reason, Report: title}
 	o.Own = g.territory.overlaps(network)
 	if network.IsSingleIP() {
@@ -140,8 +140,8 @@ var packings = []struct {
 	{"Rar!\x1a\x07", "RAR", false},
 }
 
-// refusePacked returns an error that names the format if the file must be unpacked first.
-func refusePacked(head []byte, report bool) error {
+// rejectArchiveFile returns an error that names the format if the file must be unpacked first.
+func rejectArchiveFile(head []byte, report bool) error {
 	for _, p := range packings {
 		if strings.HasPrefix(string(head), p.magic) && !(report && p.reports) {
 			return errors.New("the file is packed with " + p.name + ": unpack it first")

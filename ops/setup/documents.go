@@ -23,7 +23,7 @@ func (c *Ceremony) agreeOnConvention() error {
 		}
 		return c.signDraft(draft, path)
 	}
-	named, err := c.rootMatches(c.docs.Convention())
+	named, err := c.rootKeyMatches(c.docs.Convention())
 	if err != nil {
 		return err
 	}
@@ -32,11 +32,11 @@ func (c *Ceremony) agreeOnConvention() error {
 	}
 	v := c.docs.Convention()
 	c.People.Tell("    %s, version %d, of %s\n    id %s", v.Name, v.Version,
-		strings.Join(members(&v.Convention), ", "), v.ID)
+		strings.Join(memberCodes(&v.Convention), ", "), v.ID)
 	return nil
 }
 
-func members(c *hotline.Convention) (list []string) {
+func memberCodes(c *hotline.Convention) (list []string) {
 	for _, m := range c.Parties {
 		if m.Adviser {
 			m.Party += " (adviser)"
@@ -50,9 +50,9 @@ func members(c *hotline.Convention) (list []string) {
 func (c *Ceremony) draftFirstConvention(path string) error {
 	if held := c.docs.Convention(); held != nil {
 		return c.waitForParties(fmt.Sprintf("The convention of %s does not name %s yet: one of them drafts an amendment with %s.pub (ops/CONVENTION.md, Join).",
-			strings.Join(members(&held.Convention), ", "), c.party, c.party))
+			strings.Join(memberCodes(&held.Convention), ", "), c.party, c.party))
 	}
-	roots, err := c.otherRoots()
+	roots, err := c.otherRootKeys()
 	if err != nil {
 		return err
 	}
@@ -62,11 +62,11 @@ func (c *Ceremony) draftFirstConvention(path string) error {
 		return c.waitForParties("A convention needs another party: its root key, or its draft, is not here yet.")
 	}
 	p := ceremony.Proposal{Suite: c.chooseSuite(roots)}
-	if p.Name, err = c.answer(c.Given.Name,
+	if p.Name, err = c.answerOrAsk(c.Given.Name,
 		Question{Flag: "name", Usual: "Early warning", Text: "Name of the new convention"}); err != nil {
 		return err
 	}
-	if p.Profile, err = c.answer(c.Given.Profile, Question{Flag: "profile", Usual: "crisis", Check: checkProfile,
+	if p.Profile, err = c.answerOrAsk(c.Given.Profile, Question{Flag: "profile", Usual: "crisis", Check: checkProfile,
 		Text: "Its deadlines: crisis counts in minutes, standard in hours"}); err != nil {
 		return err
 	}
@@ -111,13 +111,13 @@ func (c *Ceremony) signDraft(d *ceremony.ConventionDraft, path string) error {
 	}
 	c.People.Tell("    %s, version %d, of %s, valid from %s\n    hash %s\n    The text is %s: read it.",
 		d.Convention.Name, d.Convention.Version,
-		strings.Join(members(&d.Convention), ", "), formatTime(d.Convention.ValidFrom), hash, path)
+		strings.Join(memberCodes(&d.Convention), ", "), formatTime(d.Convention.ValidFrom), hash, path)
 	if slices.Contains(d.WaitsFor(), string(c.party)) {
-		if err := c.mustAgree(fmt.Sprintf("Does every party read the same hash, and does %s sign this convention?",
+		if err := c.requireConsent(fmt.Sprintf("Does every party read the same hash, and does %s sign this convention?",
 			c.party)); err != nil {
 			return err
 		}
-		root, err := c.openRoot()
+		root, err := c.openRootKey()
 		if err != nil {
 			return err
 		}
@@ -152,7 +152,7 @@ func formatTime(t hotline.Time) string {
 func (c *Ceremony) signDirectory() error {
 	held := c.docs.Directory(c.party)
 	if held != nil && held.Number == c.page.Number {
-		if err := c.checkUnchanged(held); err != nil {
+		if err := c.rejectUnnumberedEdit(held); err != nil {
 			return err
 		}
 	}
@@ -194,25 +194,25 @@ func (c *Ceremony) confirmAndSign() (*hotline.SignedDirectory, error) {
 	if fault := ceremony.Warning(d); fault != "" {
 		c.People.Tell("    WARNING: %s.", fault)
 	}
-	if err := c.mustAgree(fmt.Sprintf("These are the keys of directory %d. Does %s sign it?", d.Number,
+	if err := c.requireConsent(fmt.Sprintf("These are the keys of directory %d. Does %s sign it?", d.Number,
 		c.party)); err != nil {
 		return nil, err
 	}
-	root, err := c.openRoot()
+	root, err := c.openRootKey()
 	if err != nil {
 		return nil, err
 	}
 	return ceremony.SignDirectory(d, c.docs, root)
 }
 
-// checkUnchanged refuses a party.toml that was edited without raising its number, since the edit
-// would never take effect.
-func (c *Ceremony) checkUnchanged(held *hotline.SignedDirectory) error {
+// rejectUnnumberedEdit refuses a party.toml that was edited without raising its number, since the
+// edit would never take effect.
+func (c *Ceremony) rejectUnnumberedEdit(held *hotline.SignedDirectory) error {
 	page, err := ceremony.DraftAfter(held, c.page, held.Issued)
 	if err != nil {
 		return fmt.Errorf("%s: %w", c.path(PageFile), err)
 	}
-	if slices.Equal(entriesOf(page), entriesOf(&held.Directory)) {
+	if slices.Equal(describeNodesAndOfficers(page), describeNodesAndOfficers(&held.Directory)) {
 		return nil
 	}
 	return officer.Refuse(hotline.CodeOldNumber,
@@ -220,9 +220,9 @@ func (c *Ceremony) checkUnchanged(held *hotline.SignedDirectory) error {
 		"%s was changed, but directory %d is signed already", c.path(PageFile), held.Number)
 }
 
-// entriesOf returns a line for each node and officer of a directory, with all that people change
-// there.
-func entriesOf(d *hotline.Directory) (list []string) {
+// describeNodesAndOfficers returns a line for each node and officer of a directory, with all that
+// people change there.
+func describeNodesAndOfficers(d *hotline.Directory) (list []string) {
 	for _, n := range d.Nodes {
 		list = append(list, fmt.Sprint(n.Name, n.Addr, n.Key.ID()))
 	}

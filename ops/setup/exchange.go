@@ -40,7 +40,7 @@ func (c *Ceremony) importFolders() error {
 			take    func(path string) (int, error)
 		}{{"*" + ceremony.PublicExt, c.importRootKey}, {"*" + ceremony.DocumentExt, c.importDocument},
 			{DraftFile, c.importDraft}} {
-			n, err := importMatching(from, kind.pattern, kind.take)
+			n, err := importMatchingFiles(from, kind.pattern, kind.take)
 			if err != nil {
 				return err
 			}
@@ -54,7 +54,7 @@ func (c *Ceremony) importFolders() error {
 	if err := c.loadDocuments(); err != nil {
 		return err
 	}
-	roots, err := c.otherRoots()
+	roots, err := c.otherRootKeys()
 	if err != nil {
 		return err
 	}
@@ -77,9 +77,9 @@ func (c *Ceremony) loadDocuments() (err error) {
 	return err
 }
 
-// importMatching calls take for each file in dir that matches pattern, and returns the number of
-// changes.
-func importMatching(dir, pattern string, take func(path string) (int, error)) (taken int, err error) {
+// importMatchingFiles calls take for each file in dir that matches pattern, and returns the number
+// of changes.
+func importMatchingFiles(dir, pattern string, take func(path string) (int, error)) (taken int, err error) {
 	files, err := fs.Glob(os.DirFS(dir), pattern)
 	if err != nil {
 		return 0, err
@@ -141,7 +141,7 @@ func (c *Ceremony) importRootKey(path string) (int, error) {
 		return 0, c.publishKey(name, k)
 	}
 	c.People.Tell("\n    %s says that this is the root key of %s:\n\n        %s\n\n    Call %s at a number that you had before, and let them read theirs to you.", path, k.Name, k.Fingerprint(), k.Name)
-	if err := c.mustAgree("Are all groups the same?"); err != nil {
+	if err := c.requireConsent("Are all groups the same?"); err != nil {
 		return 0, err
 	}
 	return 1, c.publishKey(name, k)
@@ -232,8 +232,8 @@ func loadDraft(path string) (*ceremony.ConventionDraft, error) {
 	return d, nil
 }
 
-// otherRoots returns the root keys of other parties in the public folder.
-func (c *Ceremony) otherRoots() (list []*ceremony.PublicKey, err error) {
+// otherRootKeys returns the root keys of other parties in the public folder.
+func (c *Ceremony) otherRootKeys() (list []*ceremony.PublicKey, err error) {
 	files, err := fs.Glob(os.DirFS(c.path(PublicDir)), "*"+ceremony.PublicExt)
 	if err != nil {
 		return nil, err
@@ -265,9 +265,9 @@ func (c *Ceremony) waitForParties(reason string, parties ...string) error {
 		c.path(PublicDir), to, strict.Shell(c.Dir), rootKey)}
 }
 
-// rootMatches reports whether a version of the convention names the party with the root key in the
-// folder.
-func (c *Ceremony) rootMatches(version *hotline.SignedConvention) (bool, error) {
+// rootKeyMatches reports whether a version of the convention names the party with the root key in
+// the folder.
+func (c *Ceremony) rootKeyMatches(version *hotline.SignedConvention) (bool, error) {
 	if version == nil {
 		return false, nil
 	}

@@ -70,7 +70,7 @@ const (
 // as they are: people may have changed them.
 func (c *Ceremony) writeFolders() error {
 	for _, file := range c.page.Nodes {
-		if c.away[nameOf(file)] {
+		if c.away[roleNameFromPath(file)] {
 			continue
 		}
 		if err := c.writeNodeFolder(file); err != nil {
@@ -78,7 +78,7 @@ func (c *Ceremony) writeFolders() error {
 		}
 	}
 	for _, o := range c.page.Officers {
-		if c.away[nameOf(o.Key)] {
+		if c.away[roleNameFromPath(o.Key)] {
 			continue
 		}
 		if err := c.writeOfficerHome(o.Key); err != nil {
@@ -165,7 +165,7 @@ type profileText struct {
 }
 
 func (c *Ceremony) writeOfficerHome(public string) error {
-	name := nameOf(public)
+	name := roleNameFromPath(public)
 	dir := c.path(name)
 	source := c.Given.Source
 	if source == "" {
@@ -186,7 +186,7 @@ func (c *Ceremony) writeOfficerHome(public string) error {
 	if c.page.Post != "" {
 		settings.Archive = "../archive"
 		settings.Sealing, settings.SealingPassphrase = keys.PurposeSealing+ceremony.KeyExt, folderPassphrase
-		if err := c.copySealing(dir); err != nil {
+		if err := c.copySealingKey(dir); err != nil {
 			return err
 		}
 	}
@@ -197,7 +197,7 @@ func (c *Ceremony) writeOfficerHome(public string) error {
 	if err := c.docs.Store(filepath.Join(dir, documentsDir)); err != nil {
 		return err
 	}
-	held, err := holdsKey(dir)
+	held, err := homeHasKey(dir)
 	if err != nil {
 		return err
 	}
@@ -223,7 +223,7 @@ func NoteToken(dir, name, address string) error {
 // keyLocation returns the key setting for an officer's profile: a token address, or a file in the
 // officer's home.
 func keyLocation(public string) (string, error) {
-	base, file := strings.TrimSuffix(public, ceremony.PublicExt), nameOf(public)+ceremony.KeyExt
+	base, file := strings.TrimSuffix(public, ceremony.PublicExt), roleNameFromPath(public)+ceremony.KeyExt
 	if there, err := exists(base + ceremony.KeyExt); err != nil || there {
 		return file, err
 	}
@@ -234,9 +234,9 @@ func keyLocation(public string) (string, error) {
 	return strings.TrimSpace(string(address)), err
 }
 
-// copySealing copies the sealing key of a party without a log, and its passphrase, to the home of
-// an officer.
-func (c *Ceremony) copySealing(dir string) error {
+// copySealingKey copies the sealing key of a party without a log, and its passphrase, to the home
+// of an officer.
+func (c *Ceremony) copySealingKey(dir string) error {
 	for _, name := range []string{keys.PurposeSealing + ceremony.KeyExt, passphraseFile} {
 		data, err := os.ReadFile(c.path(ceremony.GroupDir, name))
 		if err != nil {
@@ -249,9 +249,9 @@ func (c *Ceremony) copySealing(dir string) error {
 	return c.copyKeys(dir, keys.PurposeSealing)
 }
 
-// holdsKey reports whether the settings in an officer's home lead to a key: a file that is there,
+// homeHasKey reports whether the settings in an officer's home lead to a key: a file that is there,
 // or a key in a token.
-func holdsKey(home string) (bool, error) {
+func homeHasKey(home string) (bool, error) {
 	settings, _, err := officer.Load(home)
 	if err != nil {
 		return false, err

@@ -56,7 +56,7 @@ func (c *Ceremony) chooseTemplate(r Replacement) (*nodeTemplate, error) {
 		}
 		return err
 	}
-	place, err := c.answer(r.Settings, Question{Flag: "settings", Usual: usual, Check: read,
+	place, err := c.answerOrAsk(r.Settings, Question{Flag: "settings", Usual: usual, Check: read,
 		Text: "Copy of " + packaged.folders +
 			"/NAME from the machine of this or another node, for its settings and page channels"})
 	if err == nil {
@@ -163,7 +163,7 @@ func (m *nodeTemplate) copyFiles(dir, node string) error {
 		if isCredential {
 			file = credential // the systemd unit loads it from the configuration's folder
 		}
-		name, inside := m.inFolder(file)
+		name, inside := m.nameInFolder(file)
 		if !inside || !isFile && !isCredential {
 			return
 		}
@@ -194,9 +194,9 @@ func (m *nodeTemplate) copyFiles(dir, node string) error {
 	return errors.Join(errs...)
 }
 
-// inFolder returns the name of a file within the model's folder, unless it is one of the files that
-// each node has for itself.
-func (m *nodeTemplate) inFolder(file string) (name string, ok bool) {
+// nameInFolder returns the name of a file within the model's folder, unless it is one of the files
+// that each node has for itself.
+func (m *nodeTemplate) nameInFolder(file string) (name string, ok bool) {
 	name = strings.TrimPrefix(path.Clean(file), path.Join(packaged.folders, m.cfg.Node)+"/")
 	if dir, err := filepath.Abs(filepath.Dir(m.file)); err == nil {
 		name = strings.TrimPrefix(name, filepath.ToSlash(dir)+"/")

@@ -172,8 +172,8 @@ func (c *Ceremony) checkStaff() error {
 		// a directory that locks the officers out is refused at signing
 		return nil
 	}
-	before := staffGaps(c.docs.Preview(&held.Directory, c.time()))
-	gaps := slices.DeleteFunc(staffGaps(preview), func(gap string) bool { return slices.Contains(before, gap) })
+	before := unstaffedTasks(c.docs.Preview(&held.Directory, c.time()))
+	gaps := slices.DeleteFunc(unstaffedTasks(preview), func(gap string) bool { return slices.Contains(before, gap) })
 	if len(gaps) == 0 {
 		return nil
 	}
@@ -182,8 +182,8 @@ func (c *Ceremony) checkStaff() error {
 		"nothing was signed: afterwards %s", strings.Join(gaps, ", and "))
 }
 
-// staffGaps returns the tasks that no officer can perform, without the findings' explanations.
-func staffGaps(p ready.Preview) (gaps []string) {
+// unstaffedTasks returns the tasks that no officer can perform, without the findings' explanations.
+func unstaffedTasks(p ready.Preview) (gaps []string) {
 	for _, f := range p.Findings {
 		if f.Code == ready.NoOfficer && f.Severity == ready.Broken {
 			gap, _, _ := strings.Cut(f.Text, ": ")
@@ -234,7 +234,7 @@ func (c *Ceremony) savePartyFile() error {
 func (c *Ceremony) writePartyFile() error {
 	p := c.page
 	text := partyText{Party: p.Party, Number: p.Number, Generation: p.Generation, Closed: p.Closed,
-		Issued: nilIfZero(p.Issued), Group: c.relative(p.Group), Post: p.Post,
+		Issued: nilIfZero(p.Issued), Group: c.relativePath(p.Group), Post: p.Post,
 		Confirmed: nilIfZero(p.Confirmed), Prefixes: p.Prefixes}
 	if p.UTCOffset != 0 {
 		text.UTCOffset = (time.Duration(p.UTCOffset) * time.Millisecond).String()
@@ -257,15 +257,15 @@ func (c *Ceremony) writePartyFile() error {
 // partyFilePath returns the path of a public file as party.toml should name it. It undoes
 // restorePublicFiles.
 func (c *Ceremony) partyFilePath(file string, usual func(name string) string) string {
-	if name := nameOf(file); c.away[name] && filepath.Dir(file) == c.path(listedDir) {
+	if name := roleNameFromPath(file); c.away[name] && filepath.Dir(file) == c.path(listedDir) {
 		return filepath.ToSlash(usual(name))
 	}
-	return c.relative(file)
+	return c.relativePath(file)
 }
 
-// relative returns a path from the party's folder, so that the folder can move. An absolute path
-// that leads out of the folder stays as it is.
-func (c *Ceremony) relative(path string) string {
+// relativePath returns a path from the party's folder, so that the folder can move. An absolute
+// path that leads out of the folder stays as it is.
+func (c *Ceremony) relativePath(path string) string {
 	rel, err := filepath.Rel(c.Dir, path)
 	if err != nil || filepath.IsAbs(path) && !filepath.IsLocal(rel) {
 		return path

@@ -36,7 +36,7 @@ func (c *Ceremony) makeKeys() error {
 			return err
 		}
 	} else if c.Given.Spare != "" {
-		if err := c.askSpare(); err != nil {
+		if err := c.offerSpareKey(); err != nil {
 			return err
 		}
 	}
@@ -57,7 +57,7 @@ func (c *Ceremony) makeKeys() error {
 }
 
 func (c *Ceremony) initParty() error {
-	code, err := c.answer(c.Given.Party, partyQuestion)
+	code, err := c.answerOrAsk(c.Given.Party, partyQuestion)
 	if err != nil {
 		return err
 	}
@@ -190,8 +190,9 @@ const pageHead = `# Nodes and officers of the party. hotline officer add, remove
 
 `
 
-// makePeopleAndNodes generates the keys of officers and nodes, and the party.toml that lists them.
-func (c *Ceremony) makePeopleAndNodes() error {
+// makeOfficersAndNodes generates the keys of officers and nodes, and the party.toml that lists
+// them.
+func (c *Ceremony) makeOfficersAndNodes() error {
 	path := c.path(PageFile)
 	there, err := exists(path)
 	if err != nil {
@@ -224,7 +225,7 @@ func (c *Ceremony) makePartyFile(path string) error {
 	if page.Officers, err = c.makeOfficers(); err != nil {
 		return err
 	}
-	if page.Post, err = c.askPost(); err == nil && page.Post == "" {
+	if page.Post, err = c.askEnvelopeAddress(); err == nil && page.Post == "" {
 		page.Nodes, err = c.makeNodes()
 	}
 	if err != nil {
@@ -241,7 +242,7 @@ func (c *Ceremony) makePartyFile(path string) error {
 // printPartyFile prints the officers and nodes in party.toml.
 func (c *Ceremony) printPartyFile() error {
 	for _, o := range c.page.Officers {
-		c.People.Tell("    officer %s: %s", nameOf(o.Key), strings.Join(o.Roles, ", "))
+		c.People.Tell("    officer %s: %s", roleNameFromPath(o.Key), strings.Join(o.Roles, ", "))
 	}
 	for _, file := range c.page.Nodes {
 		node, err := ceremony.LoadPublicKey(file, keys.PurposeTLS)
@@ -260,21 +261,21 @@ func (c *Ceremony) printPartyFile() error {
 // that points outside its own folder names a key made elsewhere.
 func (c *Ceremony) makeAddedKeys() error {
 	for _, o := range c.page.Officers {
-		if name := nameOf(o.Key); o.Key == c.path(officerFile(name)) {
+		if name := roleNameFromPath(o.Key); o.Key == c.path(officerFile(name)) {
 			if err := c.makeOfficer(name); err != nil {
 				return err
 			}
 		}
 	}
 	for _, file := range c.page.Nodes {
-		name := nameOf(file)
+		name := roleNameFromPath(file)
 		if there, err := exists(file); err != nil || there || file != c.path(nodeFile(name)) {
 			if err != nil {
 				return err
 			}
 			continue
 		}
-		addr, err := c.answer(strings.Join(c.Given.Nodes, " "),
+		addr, err := c.answerOrAsk(strings.Join(c.Given.Nodes, " "),
 			Question{Flag: "node", Usual: ownAddress(), Check: checkNodes,
 				Text: "Address of the new node " + name + ", as other parties reach it"})
 		if err != nil {
@@ -293,8 +294,8 @@ func officerFile(name string) string { return filepath.Join(name, name+ceremony.
 // nodeFile returns the path of a node's public file in the party's folder.
 func nodeFile(name string) string { return filepath.Join(name, keysDir, name+ceremony.PublicExt) }
 
-// nameOf returns the role name in the path of a public file.
-func nameOf(public string) string {
+// roleNameFromPath returns the role name in the path of a public file.
+func roleNameFromPath(public string) string {
 	return strings.TrimSuffix(filepath.Base(public), ceremony.PublicExt)
 }
 
@@ -305,13 +306,13 @@ func (c *Ceremony) defaultOfficers() string {
 }
 
 func (c *Ceremony) makeOfficers() (list []officerText, err error) {
-	given, err := c.answer(strings.Join(c.Given.Officers, " "),
+	given, err := c.answerOrAsk(strings.Join(c.Given.Officers, " "),
 		Question{Flag: "officer", Usual: c.defaultOfficers(), Check: c.checkOfficers,
 			Text: "Officers with their roles, parted by blanks. An alert needs two people: an operator writes it, a releaser releases it"})
 	if err != nil {
 		return nil, err
 	}
-	for _, text := range officersIn(given) {
+	for _, text := range parseOfficerList(given) {
 		name, duties, _ := strings.Cut(text, "=")
 		name = strict.Party(name)
 		roles, seat, err := ceremony.ParseDuties(duties)
@@ -341,13 +342,15 @@ func (c *Ceremony) makeOfficer(name string) error {
 	return err
 }
 
-// officersIn returns the officers of an answer, each as NAME=ROLE,ROLE. Blanks may follow the
+// parseOfficerList returns the officers of an answer, each as NAME=ROLE,ROLE. Blanks may follow the
 // commas.
-func officersIn(answer string) []string { return strings.Fields(strings.ReplaceAll(answer, ", ", ",")) }
+func parseOfficerList(answer string) []string {
+	return strings.Fields(strings.ReplaceAll(answer, ", ", ","))
+}
 
 // checkOfficers refuses a list with an officer of another party or with an unknown role.
 func (c *Ceremony) checkOfficers(list string) error {
-	for _, text := range officersIn(list) {
+	for _, text := range parseOfficerList(list) {
 		name, roles, ok := strings.Cut(text, "=")
 		if !ok || !strings.HasPrefix(strict.Party(name), string(c.party)+"-") {
 			return fmt.Errorf("%q is no officer with roles: write it like %s-L3=liaison", text, c.party)
@@ -377,15 +380,15 @@ func checkNodes(list string) error {
 		return fmt.Errorf("%d addresses: a group has 1, 3 or 5 nodes", len(addrs))
 	}
 	for _, addr := range addrs {
-		if a, err := netip.ParseAddrPort(withPort(addr)); err != nil || a.Addr().IsUnspecified() {
+		if a, err := netip.ParseAddrPort(withDefaultPort(addr)); err != nil || a.Addr().IsUnspecified() {
 			return fmt.Errorf("%q is no address of a node: write IP:port, like 192.0.2.1:%d", addr, defaultPort)
 		}
 	}
 	return nil
 }
 
-// withPort appends the default port to an address that has none.
-func withPort(addr string) string {
+// withDefaultPort appends the default port to an address that has none.
+func withDefaultPort(addr string) string {
 	if ip, err := netip.ParseAddr(addr); err == nil {
 		return netip.AddrPortFrom(ip, defaultPort).String()
 	}
@@ -396,7 +399,7 @@ func withPort(addr string) string {
 const defaultPort = 4870
 
 func (c *Ceremony) makeNodes() (list []string, err error) {
-	given, err := c.answer(strings.Join(c.Given.Nodes, " "),
+	given, err := c.answerOrAsk(strings.Join(c.Given.Nodes, " "),
 		Question{Flag: "node", Usual: ownAddress(), Check: checkNodes,
 			Text: "Addresses of your nodes, as other parties reach them: one, or three or five parted by blanks"})
 	if err != nil {
@@ -421,7 +424,7 @@ func (c *Ceremony) makeNode(name, addr string) error {
 	if err != nil {
 		return err
 	}
-	_, err = ceremony.NewNode(c.path(name, keysDir), name, withPort(addr), c.currentKeys(), pass, c.Cost)
+	_, err = ceremony.NewNode(c.path(name, keysDir), name, withDefaultPort(addr), c.currentKeysDir(), pass, c.Cost)
 	return err
 }
 

@@ -47,7 +47,7 @@ func (c *Ceremony) testLines(ctx context.Context, r *Result) error {
 		return nil
 	}
 	s, err := officer.Open(ctx, officer.Options{Home: home, Now: c.Now, Ask: func(label string) ([]byte, error) {
-		return c.People.Secret(label+" of officer "+nameOf(home), false)
+		return c.People.Secret(label+" of officer "+roleNameFromPath(home), false)
 	}})
 	if err != nil {
 		return err
@@ -109,8 +109,8 @@ func (c *Ceremony) operatorHome() (string, error) {
 		if !slices.Contains(o.Roles, string(hotline.Operator)) {
 			continue
 		}
-		home := c.path(nameOf(o.Key))
-		if held, err := holdsKey(home); err != nil || held {
+		home := c.path(roleNameFromPath(o.Key))
+		if held, err := homeHasKey(home); err != nil || held {
 			return home, err
 		}
 	}

@@ -13,12 +13,12 @@ import (
 // none is the default answer to an optional question.
 const none = "none"
 
-// askPost returns the address for envelopes of a party without nodes, or "".
-func (c *Ceremony) askPost() (string, error) {
+// askEnvelopeAddress returns the address for envelopes of a party without nodes, or "".
+func (c *Ceremony) askEnvelopeAddress() (string, error) {
 	if len(c.Given.Nodes) > 0 && c.Given.Post == "" {
 		return "", nil
 	}
-	post, err := c.answer(c.Given.Post, Question{Flag: "post", Usual: none, Check: checkPost,
+	post, err := c.answerOrAsk(c.Given.Post, Question{Flag: "post", Usual: none, Check: checkPost,
 		Text: "Address for envelopes, only if the party has officers and no nodes. A party with nodes has none"})
 	if strings.EqualFold(post, none) {
 		post = ""
@@ -43,21 +43,21 @@ func (c *Ceremony) askNetworks() error {
 	if there, err := exists(c.path(NetworksFile)); err != nil || there {
 		return err
 	}
-	list, err := c.answer(strings.Join(c.Given.Networks, " "),
+	list, err := c.answerOrAsk(strings.Join(c.Given.Networks, " "),
 		Question{Flag: "network", Usual: none, Check: checkNetworks,
 			Text: "Networks of the party, parted by blanks, like 198.51.100.0/24. They tell whether an attack comes from your own territory"})
 	if err != nil {
 		return err
 	}
 	text := networksHead
-	for _, network := range networksIn(list) {
+	for _, network := range parseNetworkList(list) {
 		text += network + "\n"
 	}
 	return ceremony.WriteDraft(c.path(NetworksFile), []byte(text))
 }
 
-// networksIn returns the networks of an answer.
-func networksIn(answer string) []string {
+// parseNetworkList returns the networks of an answer.
+func parseNetworkList(answer string) []string {
 	if strings.EqualFold(strings.TrimSpace(answer), none) {
 		return nil
 	}
@@ -65,7 +65,7 @@ func networksIn(answer string) []string {
 }
 
 func checkNetworks(answer string) error {
-	for _, text := range networksIn(answer) {
+	for _, text := range parseNetworkList(answer) {
 		if _, err := strict.Networks(text); err != nil {
 			return err
 		}

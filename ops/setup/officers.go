@@ -46,7 +46,7 @@ func (c *Ceremony) AddOfficer(given, public string) (*Changed, error) {
 				return err
 			}
 			c.page.Officers = append(c.page.Officers, ceremony.PageOfficer{Roles: roles, Seat: seat})
-			return c.newKey(&c.page.Officers[len(c.page.Officers)-1], name, public)
+			return c.assignNewKey(&c.page.Officers[len(c.page.Officers)-1], name, public)
 		}
 		if o.Roles, o.Seat = roles, seat; public != "" {
 			k, err := ceremony.LoadPublicKey(public, keys.PurposeOfficer)
@@ -58,7 +58,7 @@ func (c *Ceremony) AddOfficer(given, public string) (*Changed, error) {
 					"%s is listed already, with another key", name)
 			}
 		}
-		return c.detectNoChange()
+		return c.rejectIfUnchanged()
 	}
 	r, err := c.runJob(job{name: "hotline officer add " + name + "=" + duties, edit: edit, signed: c.installKeys})
 	if err != nil {
@@ -95,9 +95,9 @@ func (c *Ceremony) RemoveOfficers(names []string) (*Changed, error) {
 			}
 		}
 		c.page.Officers = slices.DeleteFunc(c.page.Officers, func(o ceremony.PageOfficer) bool {
-			return slices.Contains(names, nameOf(o.Key))
+			return slices.Contains(names, roleNameFromPath(o.Key))
 		})
-		return c.detectNoChange()
+		return c.rejectIfUnchanged()
 	}
 	r, err := c.runJob(job{name: "hotline officer remove " + strings.Join(names, " "), edit: edit})
 	if err != nil {
@@ -127,23 +127,23 @@ func (c *Ceremony) RenewOfficers(given Renewal) (*Changed, error) {
 	if given.NewKey {
 		name += " --new-key"
 	}
-	r, err := c.runJob(job{name: name, edit: func() error { return c.renew(given) }, signed: c.installKeys})
+	r, err := c.runJob(job{name: name, edit: func() error { return c.renewOfficerKeys(given) }, signed: c.installKeys})
 	if err != nil || !given.NewKey {
 		return r, err
 	}
 	for _, o := range c.page.Officers {
-		if name := nameOf(o.Key); given.covers(&o) {
+		if name := roleNameFromPath(o.Key); given.includesOfficer(&o) {
 			r.Next = append(r.Next, c.homeHandoverSteps(name)...)
 		}
 	}
 	return r, nil
 }
 
-func (r *Renewal) covers(o *ceremony.PageOfficer) bool {
-	return slices.Contains(r.Names, nameOf(o.Key)) || len(r.Names) == 0 && o.Revoked.IsZero()
+func (r *Renewal) includesOfficer(o *ceremony.PageOfficer) bool {
+	return slices.Contains(r.Names, roleNameFromPath(o.Key)) || len(r.Names) == 0 && o.Revoked.IsZero()
 }
 
-func (c *Ceremony) renew(given Renewal) error {
+func (c *Ceremony) renewOfficerKeys(given Renewal) error {
 	until := c.Now().Add(renewal).Truncate(time.Minute).UTC()
 	if given.Until != "" {
 		t, err := ceremony.ParseTime(given.Until)
@@ -162,12 +162,12 @@ func (c *Ceremony) renew(given Renewal) error {
 	}
 	for i := range c.page.Officers {
 		o := &c.page.Officers[i]
-		name := nameOf(o.Key)
+		name := roleNameFromPath(o.Key)
 		switch was := c.docs.Directory(c.party).OfficerByName(name); {
-		case !given.covers(o):
+		case !given.includesOfficer(o):
 		case given.NewKey:
 			o.From, o.Until, o.Revoked = time.Time{}, until, time.Time{}
-			if err := c.newKey(o, name, given.Public); err != nil {
+			if err := c.assignNewKey(o, name, given.Public); err != nil {
 				return err
 			}
 		case !o.Revoked.IsZero():
@@ -184,7 +184,7 @@ func (c *Ceremony) renew(given Renewal) error {
 			}
 		}
 	}
-	return c.detectNoChange()
+	return c.rejectIfUnchanged()
 }
 
 // roleNames returns names as a directory writes them, sorted and without doubles.
@@ -197,7 +197,7 @@ func roleNames(given []string) (names []string) {
 }
 
 func (c *Ceremony) findOfficer(name string) *ceremony.PageOfficer {
-	i := slices.IndexFunc(c.page.Officers, func(o ceremony.PageOfficer) bool { return nameOf(o.Key) == name })
+	i := slices.IndexFunc(c.page.Officers, func(o ceremony.PageOfficer) bool { return roleNameFromPath(o.Key) == name })
 	if i < 0 {
 		return nil
 	}
@@ -207,18 +207,18 @@ func (c *Ceremony) findOfficer(name string) *ceremony.PageOfficer {
 func (c *Ceremony) unknownOfficerError(name string) error {
 	var names []string
 	for _, o := range c.page.Officers {
-		names = append(names, nameOf(o.Key))
+		names = append(names, roleNameFromPath(o.Key))
 	}
 	return officer.Refuse(hotline.CodeNotFound, "name one of "+strings.Join(names, ", "),
 		"%s has no officer %s", c.party, name)
 }
 
-// detectNoChange returns errNoChange if c.page lists the nodes and officers of the signed
+// rejectIfUnchanged returns errNoChange if c.page lists the nodes and officers of the signed
 // directory.
-func (c *Ceremony) detectNoChange() error {
+func (c *Ceremony) rejectIfUnchanged() error {
 	held := c.docs.Directory(c.party)
 	d, err := ceremony.DraftAfter(held, c.page, c.time())
-	if err != nil || !slices.Equal(entriesOf(d), entriesOf(&held.Directory)) {
+	if err != nil || !slices.Equal(describeNodesAndOfficers(d), describeNodesAndOfficers(&held.Directory)) {
 		return err
 	}
 	c.People.Tell("    Directory %d of %s says so already. This machine's clock says %s.", held.Number,
@@ -226,8 +226,9 @@ func (c *Ceremony) detectNoChange() error {
 	return errNoChange
 }
 
-// newKey gives an officer in c.page a new key, from the given public file or freshly generated.
-func (c *Ceremony) newKey(o *ceremony.PageOfficer, name, public string) error {
+// assignNewKey gives an officer in c.page a new key, from the given public file or freshly
+// generated.
+func (c *Ceremony) assignNewKey(o *ceremony.PageOfficer, name, public string) error {
 	dir := c.path(pendingDir, fmt.Sprint(c.page.Number))
 	if public != "" {
 		dir = filepath.Join(dir, "brought")
@@ -274,7 +275,7 @@ func (c *Ceremony) installKeys() error {
 		if !strings.HasPrefix(o.Key, c.path(pendingDir)+string(filepath.Separator)) {
 			continue
 		}
-		name := nameOf(o.Key)
+		name := roleNameFromPath(o.Key)
 		if err := c.installKey(filepath.Dir(o.Key), name); err != nil {
 			return err
 		}
@@ -341,7 +342,7 @@ func (c *Ceremony) homeHandoverSteps(name string) []Step {
 		return nil
 	}
 	text := "After the import, give the folder " + c.path(name) + " to that officer, and keep no copy."
-	if held, err := holdsKey(c.path(name)); err != nil || !held {
+	if held, err := homeHasKey(c.path(name)); err != nil || !held {
 		text += " The officer puts their own key into it as " + name + ceremony.KeyExt +
 			", or names its location in " + officer.SettingsFile + "."
 	}

@@ -44,7 +44,7 @@ func (c *Ceremony) restorePublicFile(d *hotline.Directory, path *string) error {
 	if err != nil || there {
 		return err
 	}
-	k := ceremony.ListedIn(d, nameOf(*path))
+	k := ceremony.ListedIn(d, roleNameFromPath(*path))
 	if k == nil {
 		return nil
 	}

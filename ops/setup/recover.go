@@ -34,7 +34,7 @@ func (c *Ceremony) CloseLog(file string, absent []hotline.Party) (*Changed, erro
 }
 
 func (c *Ceremony) closeLog(r *recovery.Record, confirmed []hotline.Party) error {
-	last, err := c.lastHead(r)
+	last, err := c.largestVerifiedHead(r)
 	if err != nil {
 		return err
 	}
@@ -51,16 +51,16 @@ func (c *Ceremony) closeLog(r *recovery.Record, confirmed []hotline.Party) error
 		return officer.Refuse(hotline.CodeNotOwed, "run hotlined recover on the node again", "nothing is lost")
 	}
 	c.People.Tell("    %s: %v.", c.party, r)
-	if err := c.confirmAbsent(r.Absent, confirmed); err != nil {
+	if err := c.confirmAbsentParties(r.Absent, confirmed); err != nil {
 		return err
 	}
 	c.page.Generation, c.page.Closed = r.Generation+1, fmt.Sprintf("%d:%x", last.Size, last.Root)
 	return nil
 }
 
-// lastHead verifies the heads of a record, which came from a machine with a network, and returns
-// the largest.
-func (c *Ceremony) lastHead(r *recovery.Record) (*recovery.Head, error) {
+// largestVerifiedHead verifies the heads of a record, which came from a machine with a network, and
+// returns the largest.
+func (c *Ceremony) largestVerifiedHead(r *recovery.Record) (*recovery.Head, error) {
 	held := c.docs.Directory(c.party)
 	switch {
 	case r.Party != c.party:
@@ -88,8 +88,8 @@ func (c *Ceremony) lastHead(r *recovery.Record) (*recovery.Head, error) {
 	return r.Last(), nil
 }
 
-// confirmAbsent demands each absent party by name, so that --yes alone cannot skip one.
-func (c *Ceremony) confirmAbsent(absent, confirmed []hotline.Party) error {
+// confirmAbsentParties demands each absent party by name, so that --yes alone cannot skip one.
+func (c *Ceremony) confirmAbsentParties(absent, confirmed []hotline.Party) error {
 	for _, p := range confirmed {
 		if !slices.Contains(absent, p) {
 			return officer.Refuse(hotline.CodeNotFound, "leave out this --absent",

@@ -29,7 +29,7 @@ type Replacement struct {
 // has forgotten its votes.
 func (c *Ceremony) ReplaceNode(r Replacement) (*Changed, error) {
 	r.Node = strict.Party(r.Node)
-	changed, err := c.runJob(job{name: "hotline node replace " + r.Node, edit: func() error { return c.replace(r) }})
+	changed, err := c.runJob(job{name: "hotline node replace " + r.Node, edit: func() error { return c.replaceNodeInDraft(r) }})
 	if err != nil {
 		return nil, err
 	}
@@ -37,11 +37,11 @@ func (c *Ceremony) ReplaceNode(r Replacement) (*Changed, error) {
 	return changed, err
 }
 
-func (c *Ceremony) replace(r Replacement) error {
+func (c *Ceremony) replaceNodeInDraft(r Replacement) error {
 	held := c.docs.Directory(c.party)
 	old := held.Node(r.Node)
 	if old == nil {
-		return c.alreadyReplaced(r)
+		return c.alreadyReplacedError(r)
 	}
 	if len(held.Nodes) == 1 {
 		return officer.Refuse(hotline.CodeNeed,
@@ -57,7 +57,7 @@ func (c *Ceremony) replace(r Replacement) error {
 		return err
 	}
 	name := c.unusedNodeName()
-	if err := c.makeNodeAt(name, addr); err != nil {
+	if err := c.makeUnlistedNode(name, addr); err != nil {
 		return err
 	}
 	if err := c.inheritConfig(model, name, addr); err != nil {
@@ -78,10 +78,10 @@ func (c *Ceremony) replace(r Replacement) error {
 	return nil
 }
 
-// alreadyReplaced returns errNoChange if the job was done before, and a refusal otherwise.
-func (c *Ceremony) alreadyReplaced(r Replacement) error {
+// alreadyReplacedError returns errNoChange if the job was done before, and a refusal otherwise.
+func (c *Ceremony) alreadyReplacedError(r Replacement) error {
 	held := c.docs.Directory(c.party)
-	_, next := c.successor(r.Node)
+	_, next := c.findReplacedNode(r.Node)
 	if next == nil {
 		var names []string
 		for _, n := range held.Nodes {
@@ -90,7 +90,7 @@ func (c *Ceremony) alreadyReplaced(r Replacement) error {
 		return officer.Refuse(hotline.CodeNotFound, "name one of its nodes: "+cmp.Or(strings.Join(names, ", "), none),
 			"directory %d of %s has no node %s", held.Number, c.party, r.Node)
 	}
-	if given, _ := netip.ParseAddrPort(withPort(r.Address)); r.Address != "" && given.String() != next.Addr {
+	if given, _ := netip.ParseAddrPort(withDefaultPort(r.Address)); r.Address != "" && given.String() != next.Addr {
 		return officer.Refuse(hotline.CodeNotFound, "for another address run hotline node replace "+next.Name,
 			"%s was already replaced by %s at %s", r.Node, next.Name, next.Addr)
 	}
@@ -98,8 +98,8 @@ func (c *Ceremony) alreadyReplaced(r Replacement) error {
 	return errNoChange
 }
 
-// successor returns a node that has left, and the present node that took its place, or nil.
-func (c *Ceremony) successor(name string) (old, next *hotline.Node) {
+// findReplacedNode returns a node that has left, and the present node that took its place, or nil.
+func (c *Ceremony) findReplacedNode(name string) (old, next *hotline.Node) {
 	list := c.docs.Of(c.party)
 	for i := len(list) - 1; i > 0; i-- {
 		if old = list[i-1].Node(name); old == nil {
@@ -117,7 +117,7 @@ func (c *Ceremony) successor(name string) (old, next *hotline.Node) {
 
 func (c *Ceremony) newAddress(given string, old *hotline.Node) (netip.AddrPort, error) {
 	check := func(text string) error {
-		a, err := netip.ParseAddrPort(withPort(text))
+		a, err := netip.ParseAddrPort(withDefaultPort(text))
 		if err != nil || a.Addr().IsUnspecified() || a.Port() == 0 {
 			return fmt.Errorf("%q is no address of a node: write IP:port, like 192.0.2.1:%d", text, defaultPort)
 		}
@@ -128,12 +128,12 @@ func (c *Ceremony) newAddress(given string, old *hotline.Node) (netip.AddrPort, 
 		}
 		return nil
 	}
-	text, err := c.answer(given, Question{Flag: "addr", Usual: old.Addr, Check: check,
+	text, err := c.answerOrAsk(given, Question{Flag: "addr", Usual: old.Addr, Check: check,
 		Text: "Address of the new machine, as other parties reach it"})
 	if err != nil {
 		return netip.AddrPort{}, err
 	}
-	return netip.ParseAddrPort(withPort(text))
+	return netip.ParseAddrPort(withDefaultPort(text))
 }
 
 // unusedNodeName returns the name after the highest numbered one in any directory of the party.
@@ -148,7 +148,7 @@ func (c *Ceremony) unusedNodeName() string {
 		}
 	}
 	for _, file := range c.page.Nodes {
-		names = append(names, nameOf(file))
+		names = append(names, roleNameFromPath(file))
 	}
 	highest := 0
 	for _, name := range names {
@@ -159,9 +159,9 @@ func (c *Ceremony) unusedNodeName() string {
 	return fmt.Sprintf("%s-%d", c.party, highest+1)
 }
 
-// makeNodeAt is makeNode for a node that no directory lists yet. An earlier run may have made its
-// keys with another address.
-func (c *Ceremony) makeNodeAt(name string, addr netip.AddrPort) error {
+// makeUnlistedNode is makeNode for a node that no directory lists yet. An earlier run may have made
+// its keys with another address.
+func (c *Ceremony) makeUnlistedNode(name string, addr netip.AddrPort) error {
 	if err := c.makeNode(name, addr.String()); err != nil {
 		return err
 	}
@@ -180,7 +180,7 @@ func (c *Ceremony) makeNodeAt(name string, addr netip.AddrPort) error {
 // replacementSteps returns the instructions to follow on the machines. They are derived from the
 // party's folder, so a repeated run prints them again.
 func (c *Ceremony) replacementSteps(name, path string) ([]Step, error) {
-	old, next := c.successor(name)
+	old, next := c.findReplacedNode(name)
 	if next == nil {
 		return nil, fmt.Errorf("the directories in %s do not show which node replaces %s", c.path(PublicDir), name)
 	}

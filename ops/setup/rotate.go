@@ -69,8 +69,8 @@ func (c *Ceremony) makeNextKeys() error {
 	return ceremony.NewGroup(c.page.Group, c.party, pass, c.Cost)
 }
 
-// currentKeys returns the folder with the group's keys that the next directory names.
-func (c *Ceremony) currentKeys() string {
+// currentKeysDir returns the folder with the group's keys that the next directory names.
+func (c *Ceremony) currentKeysDir() string {
 	if c.page != nil {
 		return c.page.Group
 	}
@@ -203,7 +203,7 @@ func (c *Ceremony) FinishDestruction(number uint64) (*Changed, error) {
 		"the order, and they refuse it while they need the key.\n    Yes, or --yes, takes for granted that the import of "+
 		"directory %d or a later one printed \"published\", and that hotlined ready names no key-not-destroyed.",
 		k.id[:8], order)
-	if err := c.mustAgree("Have the nodes accepted the order?"); err != nil {
+	if err := c.requireConsent("Have the nodes accepted the order?"); err != nil {
 		return nil, err
 	}
 	folders, err := os.ReadDir(c.Dir)

@@ -129,27 +129,27 @@ func (c *Ceremony) Run(ctx context.Context) (*Result, error) {
 	}
 	if c.Dir == "" {
 		var err error
-		if c.Given.Party, err = c.answer(c.Given.Party, partyQuestion); err != nil {
+		if c.Given.Party, err = c.answerOrAsk(c.Given.Party, partyQuestion); err != nil {
 			return r, err
 		}
 		c.Dir = strict.Party(c.Given.Party)
 	}
-	if party := c.wantsOnlySpare(); party != "" {
+	if party := c.partyNeedingOnlySpareKey(); party != "" {
 		r.Party, r.Next = string(party), "Return each copy of the root key to its safe."
-		return r, c.askSpare()
+		return r, c.offerSpareKey()
 	}
 	steps := []struct {
 		title string
 		do    func() error
 	}{
 		{"Keys of the party", c.makeKeys},
-		{"Officers and nodes", c.makePeopleAndNodes},
+		{"Officers and nodes", c.makeOfficersAndNodes},
 		{"Other parties", c.importFolders},
 		{"Convention", c.agreeOnConvention},
 		{"Directory", c.signDirectory},
 		{"Folders of nodes and officers", c.writeFolders},
 		{"Checklist", c.writeChecklist},
-		{"Start", func() error { return c.start(ctx, r) }},
+		{"Start", func() error { return c.startSingleNode(ctx, r) }},
 		{"Line test", func() error { return c.testLines(ctx, r) }},
 	}
 	for i, step := range steps {
@@ -182,8 +182,8 @@ func exists(path string) (bool, error) {
 	return err == nil, err
 }
 
-// answer returns the given answer, or asks.
-func (c *Ceremony) answer(given string, q Question) (string, error) {
+// answerOrAsk returns the given answer, or asks.
+func (c *Ceremony) answerOrAsk(given string, q Question) (string, error) {
 	if given == "" {
 		return c.People.Answer(q)
 	}
@@ -195,8 +195,8 @@ func (c *Ceremony) answer(given string, q Question) (string, error) {
 	return given, nil
 }
 
-// mustAgree returns an error unless the people say yes.
-func (c *Ceremony) mustAgree(text string) error {
+// requireConsent returns an error unless the people say yes.
+func (c *Ceremony) requireConsent(text string) error {
 	yes, err := c.People.Agree(text)
 	if err == nil && !yes {
 		err = officer.Refuse(officer.CodeStopped, "run the same command again to go on from here", "not confirmed")
@@ -206,8 +206,8 @@ func (c *Ceremony) mustAgree(text string) error {
 
 func (c *Ceremony) rootKeyPath() string { return cmp.Or(c.Given.RootKey, c.path(ceremony.RootKeyFile)) }
 
-// openRoot returns the root key. It is opened once a run.
-func (c *Ceremony) openRoot() (keys.Signer, error) {
+// openRootKey returns the root key. It is opened once a run.
+func (c *Ceremony) openRootKey() (keys.Signer, error) {
 	if c.root != nil {
 		return c.root, nil
 	}

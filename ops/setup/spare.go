@@ -17,9 +17,9 @@ const spareDir = "spare"
 
 var errNoSpare = errors.New("--spare: a key in a token cannot be copied; see RUNBOOK, Root key")
 
-// wantsOnlySpare returns the party if its setup is complete, and the spare copy is all that this
-// run has to do. Otherwise it returns "", and the steps of the run report any fault.
-func (c *Ceremony) wantsOnlySpare() hotline.Party {
+// partyNeedingOnlySpareKey returns the party if its setup is complete, and the spare copy is all
+// that this run has to do. Otherwise it returns "", and the steps of the run report any fault.
+func (c *Ceremony) partyNeedingOnlySpareKey() hotline.Party {
 	if c.Given.Spare == "" || !c.Given.NoStart || len(c.Given.From) > 0 || c.Given.Party != "" {
 		return ""
 	}
@@ -28,14 +28,14 @@ func (c *Ceremony) wantsOnlySpare() hotline.Party {
 		return ""
 	}
 	if held := probe.docs.Directory(probe.party); held.Number != probe.page.Number ||
-		probe.checkUnchanged(held) != nil {
+		probe.rejectUnnumberedEdit(held) != nil {
 		return ""
 	}
 	return probe.party
 }
 
-// askSpare makes or tests the spare copy of a root key that an earlier run made.
-func (c *Ceremony) askSpare() error {
+// offerSpareKey makes or tests the spare copy of a root key that an earlier run made.
+func (c *Ceremony) offerSpareKey() error {
 	if token.IsAddress(c.Given.RootKey) {
 		return errNoSpare
 	}
@@ -68,7 +68,7 @@ func (c *Ceremony) makeSpareKey(original string, pass []byte) error {
 			return fmt.Errorf("the spare copy cannot be written: %w; name another folder with --spare", err)
 		}
 	}
-	if err := c.testSpare(spare, pass); err != nil {
+	if err := c.testSpareKey(spare, pass); err != nil {
 		return fmt.Errorf("the spare copy fails its test: %w; check the passphrase, or make a new copy "+
 			"in an empty folder with --spare", err)
 	}
@@ -79,7 +79,7 @@ func (c *Ceremony) makeSpareKey(original string, pass []byte) error {
 	return nil
 }
 
-func (c *Ceremony) testSpare(path string, pass []byte) error {
+func (c *Ceremony) testSpareKey(path string, pass []byte) error {
 	root, err := ceremony.LoadPublicKey(c.path("root"+ceremony.PublicExt), keys.PurposeRoot)
 	if err != nil {
 		return err

@@ -24,9 +24,9 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// start runs the node of a party with a single node, if its address belongs to this machine. Other
-// nodes are started by hand on their machines.
-func (c *Ceremony) start(ctx context.Context, r *Result) error {
+// startSingleNode runs the node of a party with a single node, if its address belongs to this
+// machine. Other nodes are started by hand on their machines.
+func (c *Ceremony) startSingleNode(ctx context.Context, r *Result) error {
 	if !slices.ContainsFunc(c.docs.Parties(), func(p hotline.Party) bool { return p != c.party }) {
 		return c.waitForParties("The directory of another party is not here yet.")
 	}
@@ -92,7 +92,7 @@ func (n *Node) Start(ctx context.Context) error {
 		return err
 	}
 	answer := checkHealth(ctx, cfg)
-	if (answer == nil || errors.As(answer, new(unhealthy))) && neverRan(cfg) {
+	if (answer == nil || errors.As(answer, new(unhealthy))) && hasNeverRun(cfg) {
 		return fmt.Errorf("another node answers on %s: stop the node that %s replaces, or change [metrics] listen",
 			cfg.Metrics.Listen, cfg.Node)
 	}
@@ -111,7 +111,7 @@ func (n *Node) Start(ctx context.Context) error {
 	if err := n.prepare(ctx, n.Dir); err != nil {
 		return err
 	}
-	ended, err := n.spawn()
+	ended, err := n.spawnDaemon()
 	if err != nil {
 		return err
 	}
@@ -123,8 +123,8 @@ func (n *Node) Start(ctx context.Context) error {
 	return nil
 }
 
-// neverRan reports whether a node certainly has no log yet, in its folder or as a service.
-func neverRan(cfg *config.Config) bool {
+// hasNeverRun reports whether a node certainly has no log yet, in its folder or as a service.
+func hasNeverRun(cfg *config.Config) bool {
 	return !slices.ContainsFunc([]string{cfg.Data, filepath.Join(packaged.data, cfg.Node)}, func(data string) bool {
 		there, err := exists(filepath.Join(data, "raft"))
 		return there || err != nil
@@ -164,9 +164,9 @@ func (n *Node) prepare(ctx context.Context, dir string) error {
 	return nil
 }
 
-// spawn starts the daemon as a process that outlives this one. The channel receives its exit
+// spawnDaemon starts the daemon as a process that outlives this one. The channel receives its exit
 // status.
-func (n *Node) spawn() (<-chan error, error) {
+func (n *Node) spawnDaemon() (<-chan error, error) {
 	log, err := os.OpenFile(filepath.Join(n.Dir, logFile), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
 		return nil, err

@@ -52,7 +52,7 @@ func readVersion(path string) (*version, []byte, error) {
 	return v, text, nil
 }
 
-func (c *Ceremony) versionOf(p string) string { return c.path(listedDir, p+"-"+versionFile) }
+func (c *Ceremony) versionFilePath(p string) string { return c.path(listedDir, p+"-"+versionFile) }
 
 // importVersion copies the version file from another party's public folder. A bad one does not stop
 // the ceremony.
@@ -67,12 +67,12 @@ func (c *Ceremony) importVersion(from string) error {
 	if err := os.MkdirAll(c.path(listedDir), 0o755); err != nil {
 		return err
 	}
-	return ceremony.ReplaceDraft(c.versionOf(string(v.Party)), text)
+	return ceremony.ReplaceDraft(c.versionFilePath(string(v.Party)), text)
 }
 
 // printVersion shows which program another party uses.
 func (c *Ceremony) printVersion(party string) {
-	v, _, err := readVersion(c.versionOf(party))
+	v, _, err := readVersion(c.versionFilePath(party))
 	if err != nil {
 		c.People.Tell("    program of %s: not known; its own public folder says it, unless the program is older", party)
 		return

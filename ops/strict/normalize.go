@@ -22,7 +22,7 @@ var (
 func (f *File) normalizeValues(text []byte, into reflect.Type) []byte {
 	var edits []value
 	for path, v := range f.values {
-		t := typeAt(into, path)
+		t := fieldTypeAt(into, path)
 		switch {
 		case t == nil || v.kind == unstable.Invalid:
 		case t == timeType:
@@ -60,8 +60,8 @@ var wholeNumber = regexp.MustCompile(`^(0|[1-9][0-9]{0,17})$`)
 
 func isInteger(k reflect.Kind) bool { return k >= reflect.Int && k <= reflect.Uint64 }
 
-// typeAt returns the type of a structure's field at a path, nil for an unknown path.
-func typeAt(t reflect.Type, path string) reflect.Type {
+// fieldTypeAt returns the type of a structure's field at a path, nil for an unknown path.
+func fieldTypeAt(t reflect.Type, path string) reflect.Type {
 	for _, key := range strings.Split(path, ".") {
 		key, index, _ := strings.Cut(key, "[")
 		if t = fieldType(derefType(t), key); t == nil {

@@ -90,7 +90,7 @@ func ReadWith(text []byte, most int, into any, advise func(key string) string) (
 		return nil, err
 	}
 	f := &File{values: map[string]value{}}
-	broken := f.locate(text)
+	broken := f.recordKeyLines(text)
 	if broken == nil {
 		text = f.normalizeValues(text, reflect.TypeOf(into))
 		if !f.Sound() {
@@ -153,8 +153,8 @@ func toFaults(err error, advise func(key string) string) error {
 	return nil
 }
 
-// locate records the line of every key and table.
-func (f *File) locate(text []byte) error {
+// recordKeyLines records the line of every key and table.
+func (f *File) recordKeyLines(text []byte) error {
 	p := new(unstable.Parser)
 	p.Reset(text)
 	last := map[string]int{} // newest index of each array of tables
@@ -162,7 +162,7 @@ func (f *File) locate(text []byte) error {
 	for p.NextExpression() {
 		e := p.Expression()
 		if e.Kind == unstable.KeyValue {
-			f.locateValue(p, table, e)
+			f.recordValueLines(p, table, e)
 			continue
 		}
 		line := 0
@@ -186,9 +186,9 @@ func (f *File) locate(text []byte) error {
 	return p.Error()
 }
 
-// locateValue records the line of a key and of the keys inside its value. The same key twice, in
-// any letter case, is a fault.
-func (f *File) locateValue(p *unstable.Parser, table string, e *unstable.Node) {
+// recordValueLines records the line of a key and of the keys inside its value. The same key twice,
+// in any letter case, is a fault.
+func (f *File) recordValueLines(p *unstable.Parser, table string, e *unstable.Node) {
 	path, key, line := table, "", 0
 	for keys := e.Key(); keys.Next(); {
 		path = joinPath(path, string(keys.Node().Data))
@@ -206,17 +206,17 @@ func (f *File) locateValue(p *unstable.Parser, table string, e *unstable.Node) {
 	}
 	v := e.Value()
 	f.values[path] = value{line: line, key: key, kind: v.Kind, text: string(v.Data), raw: v.Raw}
-	f.locateInside(p, path, v)
+	f.recordNestedLines(p, path, v)
 }
 
-func (f *File) locateInside(p *unstable.Parser, path string, v *unstable.Node) {
+func (f *File) recordNestedLines(p *unstable.Parser, path string, v *unstable.Node) {
 	inside := v.Children()
 	for i := 0; inside.Next(); i++ {
 		switch v.Kind {
 		case unstable.InlineTable:
-			f.locateValue(p, path, inside.Node())
+			f.recordValueLines(p, path, inside.Node())
 		case unstable.Array:
-			f.locateInside(p, fmt.Sprintf("%s[%d]", path, i), inside.Node())
+			f.recordNestedLines(p, fmt.Sprintf("%s[%d]", path, i), inside.Node())
 		}
 	}
 }

@@ -22,7 +22,7 @@ func Text(b []byte) ([]byte, error) {
 		for r, n := utf8.DecodeRune(b); r != utf8.RuneError || n != 1; r, n = utf8.DecodeRune(b[at:]) {
 			at += n
 		}
-		return nil, Faults{{lineAt(b, at),
+		return nil, Faults{{lineNumberAt(b, at),
 			fmt.Sprintf("the byte %#02x is no letter in UTF-8: save the file again with the encoding UTF-8", b[at])}}
 	}
 	if bytes.IndexByte(b, '\r') >= 0 {
@@ -62,7 +62,7 @@ func toUTF8(b []byte) ([]byte, error) {
 	return []byte(string(utf16.Decode(units))), nil
 }
 
-func lineAt(b []byte, at int) int { return 1 + bytes.Count(b[:at], []byte("\n")) }
+func lineNumberAt(b []byte, at int) int { return 1 + bytes.Count(b[:at], []byte("\n")) }
 
 // isUnusualSpace reports whether r is invisible or looks like a space, but is not white space in
 // TOML.
@@ -93,7 +93,7 @@ func normalizeSpaces(text []byte) ([]byte, error) {
 		case isUnusualSpace(r):
 			out.WriteByte(' ')
 		case strings.ContainsRune(quotes, r):
-			if line := lineAt(text, at); len(faults) == 0 || faults[len(faults)-1].Line != line {
+			if line := lineNumberAt(text, at); len(faults) == 0 || faults[len(faults)-1].Line != line {
 				faults = append(faults, Fault{line,
 					fmt.Sprintf("%c is a typographic quotation mark: write the straight mark \" instead", r)})
 			}

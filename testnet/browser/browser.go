@@ -49,7 +49,7 @@ type reply struct {
 
 // Missing returns the reason why Start cannot work with the driver in dir, or nil.
 func Missing(dir string) error {
-	if _, err := chromium(); err != nil {
+	if _, err := findChromium(); err != nil {
 		return err
 	}
 	if _, err := exec.LookPath("node"); err != nil {
@@ -61,7 +61,7 @@ func Missing(dir string) error {
 	return nil
 }
 
-func chromium() (string, error) {
+func findChromium() (string, error) {
 	if path := os.Getenv(Variable); path != "" {
 		return path, nil
 	}
@@ -75,7 +75,7 @@ func chromium() (string, error) {
 
 // Start launches a headless Chromium using the driver in dir. The caller must call Close.
 func Start(dir string) (*Browser, error) {
-	path, err := chromium()
+	path, err := findChromium()
 	if err != nil {
 		return nil, err
 	}
@@ -92,15 +92,15 @@ func Start(dir string) (*Browser, error) {
 	if err := b.driver.Start(); err != nil {
 		return nil, err
 	}
-	go b.read(out) // the goroutine ends with the driver, which Close waits for
+	go b.readReplies(out) // the goroutine ends with the driver, which Close waits for
 	return b, nil
 }
 
 // maxReply limits one line of the driver.
 const maxReply = 16 << 20
 
-// read hands each reply to its request.
-func (b *Browser) read(out io.Reader) {
+// readReplies hands each reply to its request.
+func (b *Browser) readReplies(out io.Reader) {
 	defer close(b.done)
 	lines := bufio.NewScanner(out)
 	lines.Buffer(nil, maxReply)

@@ -12,8 +12,8 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// foldLine returns the line below the first duty of a folded row.
-func (p *Sheet) foldLine(row *desk.DutyRow) string {
+// foldedRowSummary returns the line below the first duty of a folded row.
+func (p *Sheet) foldedRowSummary(row *desk.DutyRow) string {
 	line := "    " + p.Formatter().Folded(row)
 	if row.Duty.Class == hotline.DutyAcknowledge {
 		line += "  (" + p.Isolate("hotline ack --from "+view.OneLine(string(row.Duty.Peer))) + ")"
@@ -26,7 +26,7 @@ func (p *Sheet) writeDuties(v *desk.StatusView) {
 	for _, row := range all.Rows {
 		p.Line(p.DutyLine(&row.Duty, v.Clock))
 		if row.Count > 1 {
-			p.Line(p.foldLine(&row))
+			p.Line(p.foldedRowSummary(&row))
 		}
 	}
 	if all.More > 0 {

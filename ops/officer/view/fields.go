@@ -81,7 +81,7 @@ func (p *Fields) AddStatement(docs *ceremony.Documents, st *hotline.Statement, b
 	}
 	p.add("tlp", p.TLP(h.TLP))
 	if in := st.Carried(); in != nil {
-		p.addCarried(docs, h, in)
+		p.addEmbeddedAssessment(docs, h, in)
 	}
 	return p.AddContent(h, body).AddExcerpts(docs, body)
 }
@@ -111,7 +111,7 @@ func (p *Fields) addDecisions(docs *ceremony.Documents, h *hotline.Header) {
 		p.add("answers", p.yesNo(h.Answers))
 	}
 	if h.Always != 0 {
-		p.addVerbatim("always", alwaysNotifiable(docs, h))
+		p.addVerbatim("always", alwaysNotifiableText(docs, h))
 	}
 	if h.Disposition != 0 {
 		p.add("disposition", p.Disposition(h.Disposition))
@@ -142,9 +142,9 @@ func (p *Fields) formatRefusal(c hotline.Code) string {
 	return p.Isolate(string(c))
 }
 
-// alwaysNotifiable returns an always-notifiable item, or its number where the documents lack that
-// version of the convention.
-func alwaysNotifiable(docs *ceremony.Documents, h *hotline.Header) string {
+// alwaysNotifiableText returns an always-notifiable item, or its number where the documents lack
+// that version of the convention.
+func alwaysNotifiableText(docs *ceremony.Documents, h *hotline.Header) string {
 	if docs != nil {
 		for _, c := range docs.Conventions {
 			if c.Version == h.ConventionVersion && h.Always <= uint64(len(c.Always)) {
@@ -155,9 +155,9 @@ func alwaysNotifiable(docs *ceremony.Documents, h *hotline.Header) string {
 	return strconv.FormatUint(h.Always, 10)
 }
 
-// addCarried adds the assessment in an automatic alert with its signers, and that no officer
-// released the alert.
-func (p *Fields) addCarried(docs *ceremony.Documents, h *hotline.Header, in *hotline.Statement) {
+// addEmbeddedAssessment adds the assessment in an automatic alert with its signers, and that no
+// officer released the alert.
+func (p *Fields) addEmbeddedAssessment(docs *ceremony.Documents, h *hotline.Header, in *hotline.Statement) {
 	p.add("released-by", p.Say("not-released"))
 	p.addVerbatim("assessment", in.ID.String())
 	for _, id := range in.Header.Authors {
@@ -247,7 +247,7 @@ func (p *Fields) addLogPositions(v *desk.ShowView) {
 		if a.Awaited != 0 {
 			p.add("seat", p.Awaited(a.Awaited))
 		}
-		p.addNamed(p.Isolate(string(a.Party)),
+		p.addNamedRow(p.Isolate(string(a.Party)),
 			p.Say("addressee", "stage", p.Word(codebook.Stages, string(a.Stage)), "sequence", number(a.Sequence)))
 	}
 	command := "  (" + p.Isolate("hotline ack "+v.Item.ID.Short()) + ")"
@@ -289,7 +289,7 @@ func (p *Fields) AddCase(v *desk.ShowView) *Fields {
 			for _, m := range l.Marks {
 				words = append(words, p.Word(codebook.Stages, m))
 			}
-			p.addNamed(p.Isolate(string(l.Teller)+" → "+string(l.Told)), strings.Join(words, ", "))
+			p.addNamedRow(p.Isolate(string(l.Teller)+" → "+string(l.Told)), strings.Join(words, ", "))
 		}
 		for _, t := range []struct {
 			label string
@@ -364,8 +364,8 @@ func hasAcknowledgement(it *desk.InboxItem) bool {
 		slices.ContainsFunc(it.Addressees, func(a desk.AddresseeView) bool { return a.Stage == desk.StageAcknowledged })
 }
 
-// addNamed adds a value under a name that is not a codebook label.
-func (p *Fields) addNamed(name, value string) { p.addRow("", name, value) }
+// addNamedRow adds a value under a name that is not a codebook label.
+func (p *Fields) addNamedRow(name, value string) { p.addRow("", name, value) }
 
 // addVerbatim adds a value that is the same in every language.
 func (p *Fields) addVerbatim(label, value string) { p.add(label, p.Isolate(value)) }

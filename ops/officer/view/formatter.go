@@ -83,7 +83,7 @@ func (p *Formatter) HitLine(h *hotline.Hit) string {
 	}
 	to := ""
 	if len(h.To) > 0 {
-		to = " → " + firstOf(h.To, h.ToTotal)
+		to = " → " + firstWithRestCount(h.To, h.ToTotal)
 	}
 	port := ""
 	if h.Port != 0 {
@@ -92,7 +92,7 @@ func (p *Formatter) HitLine(h *hotline.Hit) string {
 	if h.Reporter != "" {
 		port += " [" + p.Isolate(h.Reporter) + "]"
 	}
-	text += " " + p.Isolate(firstOf(h.From, h.FromTotal)+to) + port +
+	text += " " + p.Isolate(firstWithRestCount(h.From, h.FromTotal)+to) + port +
 		" " + p.Isolate(fmt.Sprintf("×%d %s: %s", h.Count, h.Protocol, h.Signatures[0]))
 	return strings.Join(append([]string{text}, p.hitCautions(h)...), "; ")
 }
@@ -206,8 +206,8 @@ const (
 	factsColumns = 120
 )
 
-// firstOf returns the first of a list, with the number of the others.
-func firstOf(list []string, total uint) string {
+// firstWithRestCount returns the first of a list, with the number of the others.
+func firstWithRestCount(list []string, total uint) string {
 	if total > 1 {
 		return fmt.Sprintf("%s (+%d)", list[0], total-1)
 	}
@@ -244,7 +244,7 @@ func (p *Formatter) FactsLine(docs *ceremony.Documents, st *hotline.Statement, b
 	}
 	add("state", p.codeText("state", int(f.State)))
 	if len(f.Networks) > 0 {
-		add("networks", p.Isolate(OneLine(firstOf(f.Networks, uint(len(f.Networks))))))
+		add("networks", p.Isolate(OneLine(firstWithRestCount(f.Networks, uint(len(f.Networks))))))
 	}
 	for _, name := range []string{"Text", "Note"} {
 		if text := reflect.ValueOf(body).Elem().FieldByName(name); text.IsValid() && text.String() != "" {

@@ -55,12 +55,12 @@ func Bytes(n uint64) string {
 func Width(s string) int {
 	n := 0
 	for _, r := range s {
-		n += widthOf(r)
+		n += runeWidth(r)
 	}
 	return n
 }
 
-func widthOf(r rune) int {
+func runeWidth(r rune) int {
 	switch {
 	case unicode.In(r, unicode.Mn, unicode.Me, unicode.Cf):
 		return 0
@@ -75,7 +75,7 @@ func widthOf(r rune) int {
 // Cut returns the beginning of a text that fits n columns.
 func Cut(s string, n int) string {
 	for i, r := range s {
-		if n -= widthOf(r); n < 0 {
+		if n -= runeWidth(r); n < 0 {
 			return s[:i]
 		}
 	}

@@ -120,9 +120,9 @@ func compareFacts(stored, made string) error {
 	if given.Size() > 4*own.Size() {
 		return fmt.Errorf("it has %d bytes, and the exports make %d", given.Size(), own.Size())
 	}
-	a, stopA := iter.Pull2(factRows(stored))
+	a, stopA := iter.Pull2(readFactRows(stored))
 	defer stopA()
-	b, stopB := iter.Pull2(factRows(made))
+	b, stopB := iter.Pull2(readFactRows(made))
 	defer stopB()
 	for n := 1; ; n++ {
 		x, err, more := a()
@@ -148,9 +148,9 @@ func compareFacts(stored, made string) error {
 	}
 }
 
-// factRows yields the objects in a file written by render.WriteFacts: first the header, then each
-// row.
-func factRows(name string) iter.Seq2[map[string]any, error] {
+// readFactRows yields the objects in a file written by render.WriteFacts: first the header, then
+// each row.
+func readFactRows(name string) iter.Seq2[map[string]any, error] {
 	return func(yield func(map[string]any, error) bool) {
 		f, err := os.Open(name)
 		if err != nil {

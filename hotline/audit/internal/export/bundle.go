@@ -206,7 +206,7 @@ func writeBundle(name string, x *Dir, h Head, shows filter) (err error) {
 	if err := WriteRecord(w, BundleHeader(h)); err != nil {
 		return err
 	}
-	err = x.scanVerified(func(l Leaf, e *hotline.Entry, content any) error {
+	err = x.scanAndVerify(func(l Leaf, e *hotline.Entry, content any) error {
 		if e != nil && !shows(e, content) {
 			l.Raw = nil
 		}
@@ -218,9 +218,9 @@ func writeBundle(name string, x *Dir, h Head, shows filter) (err error) {
 	return w.Flush()
 }
 
-// scanVerified calls look for each leaf, with the decoded entry unless it is hidden, and then
+// scanAndVerify calls look for each leaf, with the decoded entry unless it is hidden, and then
 // checks that the leaves have the checkpoint's root. It does not verify the checkpoint's signature.
-func (x *Dir) scanVerified(look func(l Leaf, e *hotline.Entry, content any) error) error {
+func (x *Dir) scanAndVerify(look func(l Leaf, e *hotline.Entry, content any) error) error {
 	var tree tlog.Frontier
 	err := x.Reader.Each(func(l Leaf) error {
 		tree.Append(l.Sum())

@@ -168,7 +168,7 @@ func WriteFull(dir string, src Source, checkpoint, cosigned []byte) error {
 		err := src.Export(func(name string, data []byte) error {
 			if first && strings.HasPrefix(name, "tile/entries/000") {
 				first = false
-				g, err := genesisOf(data)
+				g, err := readGenesis(data)
 				if err != nil {
 					return err
 				}
@@ -183,8 +183,8 @@ func WriteFull(dir string, src Source, checkpoint, cosigned []byte) error {
 	})
 }
 
-// genesisOf returns the first entry in the first bundle of tiles.
-func genesisOf(bundle []byte) (*hotline.Genesis, error) {
+// readGenesis returns the first entry in the first bundle of tiles.
+func readGenesis(bundle []byte) (*hotline.Genesis, error) {
 	if len(bundle) < 2 || len(bundle)-2 < int(binary.BigEndian.Uint16(bundle)) {
 		return nil, errors.New("the first bundle holds no entry")
 	}

@@ -16,9 +16,9 @@ type signedTree struct {
 	note []byte
 }
 
-// signedTrees returns the cosigned checkpoint of an export, if any, and its checkpoint. An audit
-// has verified both.
-func (x *Dir) signedTrees() (list []signedTree, err error) {
+// signedCheckpoints returns the cosigned checkpoint of an export, if any, and its checkpoint. An
+// audit has verified both.
+func (x *Dir) signedCheckpoints() (list []signedTree, err error) {
 	if x.Cosigned != nil {
 		c, err := tlog.ClaimedCheckpoint(x.Cosigned)
 		if err != nil {
@@ -35,7 +35,7 @@ func (x *Dir) signedTrees() (list []signedTree, err error) {
 // entry.
 func (x *Dir) InclusionProofs(want func(*hotline.Entry) bool,
 	put func(index uint64, raw []byte, p *tlog.Proof) error) error {
-	trees, err := x.signedTrees()
+	trees, err := x.signedCheckpoints()
 	if err != nil {
 		return err
 	}

@@ -22,7 +22,7 @@ func WritePair(fullDir, outDir string, with hotline.Party) error {
 		return fmt.Errorf("export: a pair export is made of a full export of %s and another party", h.Party)
 	}
 	cases := caseSet{}
-	err = x.scanVerified(func(_ Leaf, e *hotline.Entry, _ any) error {
+	err = x.scanAndVerify(func(_ Leaf, e *hotline.Entry, _ any) error {
 		if e != nil && e.Scope.Case != nil && slices.Contains(e.Scope.Parties, with) {
 			cases[e.Scope.Case.Key()] = true
 		}
@@ -33,15 +33,15 @@ func WritePair(fullDir, outDir string, with hotline.Party) error {
 	}
 	h.Kind, h.With = Pair, with
 	return WritePartial(x, outDir, h, func(e *hotline.Entry, _ any) bool {
-		return cases.shows(&e.Scope, h.Party, with)
+		return cases.includesScope(&e.Scope, h.Party, with)
 	})
 }
 
 // caseSet is a set of cases, keyed by PARTY/ID.
 type caseSet map[string]bool
 
-// shows reports whether a pair export shows an entry with this scope (SPEC §7.6 rule 6).
-func (c caseSet) shows(s *hotline.Scope, self, with hotline.Party) bool {
+// includesScope reports whether a pair export shows an entry with this scope (SPEC §7.6 rule 6).
+func (c caseSet) includesScope(s *hotline.Scope, self, with hotline.Party) bool {
 	switch s.Class {
 	case hotline.ScopeCommon:
 		return true

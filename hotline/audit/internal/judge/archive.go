@@ -7,9 +7,9 @@ import (
 	"example.org/hotline/hotline/audit/internal/human"
 )
 
-// checkArchived reports a statement of a party without a log that is missing from that party's
-// archive (SPEC §5.5 rule 9). A statement newer than the archive only causes a caveat.
-func (j *logAudit) checkArchived(it *item) {
+// checkStatementInArchive reports a statement of a party without a log that is missing from that
+// party's archive (SPEC §5.5 rule 9). A statement newer than the archive only causes a caveat.
+func (j *logAudit) checkStatementInArchive(it *item) {
 	st := it.facts.st
 	if _, ok := it.content.(*hotline.Brought); !ok || st == nil {
 		return
@@ -24,7 +24,7 @@ func (j *logAudit) checkArchived(it *item) {
 			fmt.Sprintf("statements of %s after %s: the given archive ends there", h.From, human.Time(a.Last)))
 		j.caveats = append(j.caveats, Caveat{endsEarly, h.From})
 	case h.Issued <= a.Last:
-		j.observe(NewObservation(NotInArchive, h.From, it.Index,
+		j.addObservation(NewObservation(NotInArchive, h.From, it.Index,
 			fmt.Sprintf("entry %d of %s holds %s, signed by %s, and the archive that %s shows lacks the statement",
 				it.Index, j.export.Head.Party, statementTitle(st), j.chronology.signerNames(st), h.From)))
 	}

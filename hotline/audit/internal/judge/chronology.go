@@ -108,7 +108,7 @@ func (t *chronology) newEvent(it *item, status hotline.Status) Event {
 	case *hotline.Receipted:
 		t.describeReceipted(&e, it)
 	case *hotline.Brought:
-		t.describeBrought(&e, it, c)
+		t.describeEnvelopeStatement(&e, it, c)
 	case *hotline.Handed:
 		e.Type, e.Statement, e.Peer = "handed", c.Statement.String(), c.To
 		e.Text = fmt.Sprintf("%s hands statement %s over for %s, by %s; no receipt: %s keeps no log",
@@ -262,9 +262,9 @@ func (t *chronology) describeReceived(e *Event, it *item, c *hotline.Received) {
 	}
 }
 
-// describeBrought describes a statement that arrived by envelope from a party without a log. The
-// time of issue comes from the officer's machine, the time of arrival from this log.
-func (t *chronology) describeBrought(e *Event, it *item, c *hotline.Brought) {
+// describeEnvelopeStatement describes a statement that arrived by envelope from a party without a
+// log. The time of issue comes from the officer's machine, the time of arrival from this log.
+func (t *chronology) describeEnvelopeStatement(e *Event, it *item, c *hotline.Brought) {
 	e.Type = "brought"
 	st := it.facts.st
 	if st == nil {
@@ -279,7 +279,7 @@ func (t *chronology) describeBrought(e *Event, it *item, c *hotline.Brought) {
 		e.Text = fmt.Sprintf("%s gets the acknowledgement of statement %s by %s%s, issued at %s, by %s",
 			t.self, h.Re.Short(), t.signerNames(st), seatSuffix(h), human.Time(h.Issued), c.By)
 	}
-	if timeUnproven(c.Marks) {
+	if isTimeUnproven(c.Marks) {
 		e.Text += "; no majority of clocks backed the time"
 	}
 }
@@ -308,7 +308,7 @@ func (t *chronology) describeDue(e *Event, d *hotline.Due) {
 	}
 	subject, due := d.Subject.Short(), human.Time(d.Due)
 	switch {
-	case t.describeStandingDuty(e, d):
+	case t.describeRecurringDuty(e, d):
 	case d.Overdue && d.Duty == hotline.DutyDeliver:
 		e.Type = "undelivered"
 		e.Text = fmt.Sprintf("%s holds no receipt of %s for statement %s by %s: the other channel is to be used",
@@ -337,9 +337,9 @@ func (t *chronology) describeDue(e *Event, d *hotline.Due) {
 	}
 }
 
-// describeStandingDuty describes a timer of the line or of the contact data, which no statement
+// describeRecurringDuty describes a timer of the line or of the contact data, which no statement
 // opened. It returns false for other duties.
-func (t *chronology) describeStandingDuty(e *Event, d *hotline.Due) bool {
+func (t *chronology) describeRecurringDuty(e *Event, d *hotline.Due) bool {
 	due := human.Time(d.Due)
 	switch d.Duty {
 	case hotline.DutyLineTest:

@@ -20,8 +20,8 @@ type timedEntry struct {
 	time  hotline.Time
 }
 
-// tooEarly reports whether later precedes earlier by more than the permitted clock skew.
-func tooEarly(later, earlier hotline.Time) bool { return later+maxSkew < earlier }
+// precedesBeyondSkew reports whether later precedes earlier by more than the permitted clock skew.
+func precedesBeyondSkew(later, earlier hotline.Time) bool { return later+maxSkew < earlier }
 
 var maxSkew = hotline.Time(hotline.SkewMark.Milliseconds())
 
@@ -31,17 +31,17 @@ const oneIsFalse = "one of these two times is false, and nothing here shows whic
 // checkTimeOrder reports a clock conflict if an entry is dated well before an entry of another log
 // that provably preceded it. The text is the same whichever log finds it.
 func (j *logAudit) checkTimeOrder(id hotline.ID, later, earlier timedEntry) {
-	if tooEarly(later.time, earlier.time) {
-		j.observeClockConflict(TimeContradiction, later.party, later.entry, earlier.party,
+	if precedesBeyondSkew(later.time, earlier.time) {
+		j.queueClockConflict(TimeContradiction, later.party, later.entry, earlier.party,
 			fmt.Sprintf("statement %s: entry %d of %s, at %s, follows entry %d of %s, at %s, and bears a time %s before it: %s",
 				id.Short(), later.entry, later.party, human.Time(later.time), earlier.entry, earlier.party,
 				human.Time(earlier.time), human.Duration(earlier.time-later.time), oneIsFalse))
 	}
 }
 
-// noteLatestProven remembers, for each other party, its newest entry that is proven in the cosigned
-// part of this log.
-func (j *logAudit) noteLatestProven(own uint64, f timedEntry) {
+// recordLatestProvenEntries remembers, for each other party, its newest entry that is proven in the
+// cosigned part of this log.
+func (j *logAudit) recordLatestProvenEntries(own uint64, f timedEntry) {
 	if own >= j.log.Cosigned || f.time <= j.latestProven[f.party].time {
 		return
 	}
@@ -56,13 +56,13 @@ func (j *logAudit) noteLatestProven(own uint64, f timedEntry) {
 // describe the last cosigned entry, which is blamed too only if it is also dated after word.
 func (j *logAudit) checkWitnessOwnTime(word timedEntry, index uint64, k leafInfo, s cosignature) bool {
 	end := s.time + wholeSecond
-	if !tooEarly(end, word.time) {
+	if !precedesBeyondSkew(end, word.time) {
 		return false
 	}
-	j.observeClockConflict(TimeContradiction, s.by, word.entry, "",
+	j.queueClockConflict(TimeContradiction, s.by, word.entry, "",
 		fmt.Sprintf("%s cosigned the log of %s at %s, and that log held by then this entry of %s, at %s, %s later: both times are its own word",
 			s.by, j.export.Head.Party, human.Time(s.time), s.by, human.Time(word.time), human.Duration(word.time-end)))
-	if tooEarly(word.time, k.time) {
+	if precedesBeyondSkew(word.time, k.time) {
 		j.checkCosignatureTime(index, k, s)
 	}
 	return true
@@ -75,9 +75,10 @@ type earlyCosignature struct {
 	cosignature
 }
 
-// isEarly reports whether a cosignature contradicts the time of the last entry under it.
-func isEarly(k leafInfo, s cosignature) bool {
-	return k.shown && !k.unproven && tooEarly(s.time+wholeSecond, k.time)
+// isCosignatureTooEarly reports whether a cosignature contradicts the time of the last entry under
+// it.
+func isCosignatureTooEarly(k leafInfo, s cosignature) bool {
+	return k.shown && !k.unproven && precedesBeyondSkew(s.time+wholeSecond, k.time)
 }
 
 // deferEarlyCosignature queues e for checkEarlyCosignatures. It returns false if the queue is full;
@@ -133,7 +134,7 @@ func (c *crossCheck) checkEarlyCosignatures() error {
 // provenEntry returns the other log's entry that p proves, or the zero value if p proves no entry
 // with a trustworthy time.
 func (c *crossCheck) provenEntry(p *proof) (f timedEntry, err error) {
-	if p.ofEntry() && !p.Unproven {
+	if p.coversSingleEntry() && !p.Unproven {
 		return timedEntry{p.Party, p.Index, p.Time}, nil
 	}
 	for _, j := range c.logs {
@@ -161,18 +162,18 @@ func (c *crossCheck) checkEarlyCosignature(n int, words map[hotline.Party]timedE
 		return err // the cosignature is discredited, so it gives no time bound
 	}
 	j.checkCosignatureTime(e.index, k, e.cosignature)
-	return c.bounds.boundBefore(n, e.index, e.by, e.time+wholeSecond)
+	return c.bounds.addUpperBound(n, e.index, e.by, e.time+wholeSecond)
 }
 
-// observeClockConflict queues an observation about two clocks. It is reported after forks, because
+// queueClockConflict queues an observation about two clocks. It is reported after forks, because
 // a peer with a wrong clock causes one per statement, and those must not crowd out a fork.
-func (j *logAudit) observeClockConflict(code Code, party hotline.Party, entry uint64, other hotline.Party,
+func (j *logAudit) queueClockConflict(code Code, party hotline.Party, entry uint64, other hotline.Party,
 	text string) {
 	o := NewObservation(code, party, entry, text)
 	if other != party {
 		o.Other = other
 	}
-	if !j.clockLimiter.admit(&o) {
+	if !j.clockLimiter.allow(&o) {
 		j.more[Protocol]++
 		return
 	}
@@ -183,7 +184,7 @@ func (j *logAudit) observeClockConflict(code Code, party hotline.Party, entry ui
 func (c *crossCheck) reportClockConflicts() {
 	for _, j := range c.logs {
 		for _, o := range j.clockConflicts {
-			j.observe(o)
+			j.addObservation(o)
 		}
 		j.clockConflicts = nil
 	}

@@ -30,12 +30,12 @@ func (c *documents) recordClosingHead(d *hotline.SignedDirectory) {
 	switch {
 	case len(list) == 0 && len(c.closings) >= maxClosings:
 		c.moreClosings++
-	case len(list) == 0, len(list) == 1 && !list[0].same(&x):
+	case len(list) == 0, len(list) == 1 && !list[0].equal(&x):
 		c.closings[log] = append(list, x)
 	}
 }
 
-func (x *closingHead) same(y *closingHead) bool { return x.size == y.size && x.root == y.root }
+func (x *closingHead) equal(y *closingHead) bool { return x.size == y.size && x.root == y.root }
 
 // describe says where the closing head was found.
 func (x *closingHead) describe() string {
@@ -59,8 +59,8 @@ func (c *crossCheck) collectClosingHeads() {
 				x := &list[i]
 				if f := c.closed[log]; f == nil {
 					c.closed[log] = &closedLog{closingHead: *x}
-				} else if !f.same(x) {
-					f.contradict(x.size-1, fmt.Sprintf("%s names another head of size %d", x.describe(), x.size))
+				} else if !f.equal(x) {
+					f.recordContradiction(x.size-1, fmt.Sprintf("%s names another head of size %d", x.describe(), x.size))
 				}
 			}
 		}
@@ -72,7 +72,7 @@ func (c *crossCheck) collectClosingHeads() {
 	}
 }
 
-func (f *closedLog) contradict(at uint64, text string) {
+func (f *closedLog) recordContradiction(at uint64, text string) {
 	if f.count++; f.text == "" || at < f.at {
 		f.at, f.text = at, text
 	}
@@ -81,13 +81,13 @@ func (f *closedLog) contradict(at uint64, text string) {
 // checkAgainstClosingHead checks that a signature of a closed log fits the head at which that log
 // was closed.
 func (c *crossCheck) checkAgainstClosingHead(holder int, p *proof) {
-	f := c.closed[p.log()]
+	f := c.closed[p.signerLog()]
 	if f == nil || p.Kind == headProof || p.Index+1 < f.size {
 		return
 	}
 	f.shown = true
 	if at := p.Index + 1; at > f.size || p.Root != f.root {
-		f.contradict(p.Index, fmt.Sprintf("it signed another head of size %d (%s)", at,
+		f.recordContradiction(p.Index, fmt.Sprintf("it signed another head of size %d (%s)", at,
 			c.describeSignature(&heldProof{uint64(holder), *p})))
 	}
 }
@@ -95,7 +95,7 @@ func (c *crossCheck) checkAgainstClosingHead(holder int, p *proof) {
 // reportClosingHeads compares the closing heads with the exports, and observes each contradiction.
 func (c *crossCheck) reportClosingHeads() error {
 	for _, j := range c.logs {
-		f := c.closed[logOf(&j.export.Head)]
+		f := c.closed[logKeyOfHead(&j.export.Head)]
 		if f == nil || j.leaves.Size < f.size {
 			continue
 		}
@@ -105,14 +105,14 @@ func (c *crossCheck) reportClosingHeads() error {
 		case err != nil:
 			return err
 		case k.root != f.root:
-			f.contradict(f.size-1, "the log that it shows has another root there")
+			f.recordContradiction(f.size-1, "the log that it shows has another root there")
 		case j.leaves.Size > f.size:
-			f.contradict(f.size, fmt.Sprintf("the log that it shows goes on to size %d", j.leaves.Size))
+			f.recordContradiction(f.size, fmt.Sprintf("the log that it shows goes on to size %d", j.leaves.Size))
 		}
 	}
 	for log, f := range c.closed {
 		if f.count > 0 {
-			c.observe(NewObservation(ClosedOtherwise, log.Party, f.at,
+			c.addObservation(NewObservation(ClosedOtherwise, log.Party, f.at,
 				fmt.Sprintf("the root key of %s closed generation %d of its log at size %d (%s), but %s (%d such in all)",
 					log.Party, log.Generation, f.size, f.describe(), f.text, f.count)))
 			continue
@@ -122,7 +122,7 @@ func (c *crossCheck) reportClosingHeads() error {
 				"the last head of the log of %s (generation %d), which its root key closed at size %d: it lies beyond the end of everything that was given of that log",
 				log.Party, log.Generation, f.size)
 		}
-		if given := c.longestExport(log); given < f.size {
+		if given := c.longestExportSize(log); given < f.size {
 			c.report.addCaveat(endsEarly, log.Party,
 				"entries %d to %d of the log of %s (generation %d) are lost, or were not given: its root key closed it at size %d",
 				given, f.size-1, log.Party, log.Generation, f.size)
@@ -131,10 +131,10 @@ func (c *crossCheck) reportClosingHeads() error {
 	return nil
 }
 
-// longestExport returns the size of the longest export of a log.
-func (c *crossCheck) longestExport(log logKey) (size uint64) {
+// longestExportSize returns the size of the longest export of a log.
+func (c *crossCheck) longestExportSize(log logKey) (size uint64) {
 	for _, j := range c.logs {
-		if logOf(&j.export.Head) == log {
+		if logKeyOfHead(&j.export.Head) == log {
 			size = max(size, j.leaves.Size)
 		}
 	}

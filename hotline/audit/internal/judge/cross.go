@@ -54,14 +54,14 @@ const (
 	shownEntry proofKind = 7
 )
 
-func (p *proof) log() logKey { return logKey{p.Party, p.Generation} }
+func (p *proof) signerLog() logKey { return logKey{p.Party, p.Generation} }
 
 // isHead reports whether the proof is a checkpoint, either named in a statement or cosigned.
 func (p *proof) isHead() bool { return p.Kind == headProof || p.Kind == witnessProof }
 
-// ofEntry reports whether the proof covers one entry with its leaf and time. A head and an anchor
-// cover only a tree.
-func (p *proof) ofEntry() bool { return p.Kind == tenderProof || p.Kind == receiptProof }
+// coversSingleEntry reports whether the proof covers one entry with its leaf and time. A head and
+// an anchor cover only a tree.
+func (p *proof) coversSingleEntry() bool { return p.Kind == tenderProof || p.Kind == receiptProof }
 
 // collectProofs extracts the signatures over other logs from a verified entry, and checks their
 // times against the entry's.
@@ -71,9 +71,9 @@ func (j *logAudit) collectProofs(it *item) error {
 		switch c := it.content.(type) {
 		// the worker could not yet read the sent entry that this one refers to
 		case *hotline.Received:
-			j.preverifier.examineReceived(f, it.entry, c)
+			j.preverifier.preverifyReceived(f, it.entry, c)
 		case *hotline.Receipted:
-			j.preverifier.examineReceipted(f, it.Index, it.entry, c)
+			j.preverifier.preverifyReceipted(f, it.Index, it.entry, c)
 		}
 	}
 	switch c := it.content.(type) {
@@ -130,12 +130,12 @@ func (j *logAudit) proofOf(it *item) proof {
 	switch c := it.content.(type) {
 	case *hotline.Received:
 		p.Kind, p.Sequence, p.Rejected = tenderProof, f.sender.Sent.SequenceFor(j.export.Head.Party), c.Code
-		p.OwnUnproven, p.Unproven = timeUnproven(c.Marks), timeUnproven(f.sender.Sent.Marks)
+		p.OwnUnproven, p.Unproven = isTimeUnproven(c.Marks), isTimeUnproven(f.sender.Sent.Marks)
 	case *hotline.Receipted:
 		// A receipted entry has no flag for this: its time is unproven if it is the latest that the
 		// ledger permitted.
-		p.Kind, p.Unproven = receiptProof, timeUnproven(f.proof.Of.Marks)
-		p.OwnUnproven = j.timeUnproven(it)
+		p.Kind, p.Unproven = receiptProof, isTimeUnproven(f.proof.Of.Marks)
+		p.OwnUnproven = j.isTimeUnproven(it)
 		p.Stated, p.Tendered, p.What = f.proof.Of.Index, f.tendered, f.own.Header.Kind
 	}
 	return p
@@ -182,8 +182,8 @@ func (j *logAudit) collectAcknowledgement(it *item) error {
 	return nil
 }
 
-// timeUnproven reports whether the marks say that no quorum of clocks backed the time.
-func timeUnproven(m hotline.Marks) bool { return m&hotline.MarkTimeUnproven != 0 }
+// isTimeUnproven reports whether the marks say that no quorum of clocks backed the time.
+func isTimeUnproven(m hotline.Marks) bool { return m&hotline.MarkTimeUnproven != 0 }
 
 // crossCheck compares the proofs found in each log with the logs that they are about.
 type crossCheck struct {
@@ -254,7 +254,7 @@ func (c *crossCheck) check() error {
 	if err := c.checkEarlyCosignatures(); err != nil {
 		return err
 	}
-	if err := c.boundByCosignatures(); err != nil {
+	if err := c.setBoundsFromCosignatures(); err != nil {
 		return err
 	}
 	if err := c.compareExportsOfSameLog(); err != nil {
@@ -263,7 +263,7 @@ func (c *crossCheck) check() error {
 	if err := c.bounds.finish(); err != nil {
 		return err
 	}
-	if err := c.checkUnreached(); err != nil {
+	if err := c.checkUnexportedProofs(); err != nil {
 		return err
 	}
 	c.reportOrderForks()
@@ -282,7 +282,7 @@ func (c *crossCheck) check() error {
 		return err
 	}
 	c.reportClockConflicts()
-	c.compareViews()
+	c.reportOverdueDisagreements()
 	for m, n := range c.unchecked {
 		m.addCaveat(c.report, n)
 	}
@@ -294,7 +294,7 @@ func (c *crossCheck) checkProof(holder int, p *proof) error {
 		c.applyAcknowledgement(c.logs[holder].export.Head.Party, p)
 		return nil
 	}
-	if err := c.boundHolderEntry(holder, p); err != nil {
+	if err := c.setLowerTimeBound(holder, p); err != nil {
 		return err
 	}
 	if err := c.recordTender(holder, p); err != nil {
@@ -308,7 +308,7 @@ func (c *crossCheck) checkProof(holder int, p *proof) error {
 		}
 		found = true
 		if p.Index >= of.leaves.Size {
-			if err := c.recordBeyondExport(holder, p); err != nil {
+			if err := c.recordProofBeyondExport(holder, p); err != nil {
 				return err
 			}
 			continue
@@ -323,10 +323,10 @@ func (c *crossCheck) checkProof(holder int, p *proof) error {
 	}
 	if !seen {
 		if found {
-			c.order.recordBeyondEnd(holder, p)
+			c.order.recordSignatureBeyondEnd(holder, p)
 			c.checkTreeHeldTooEarly(holder, p)
 		}
-		return c.recordUnreached(holder, p)
+		return c.recordUnexportedProof(holder, p)
 	}
 	return nil
 }
@@ -350,7 +350,7 @@ func (c *crossCheck) compareWithLog(holder, n int, p *proof) error {
 	}
 	if k.root == p.Root {
 		c.order.recordKnownTree(holder, n, p)
-		if err := c.boundProvenLog(holder, n, p, k); err != nil {
+		if err := c.setUpperTimeBound(holder, n, p, k); err != nil {
 			return err
 		}
 	}
@@ -365,7 +365,7 @@ func (c *crossCheck) compareWithLog(holder, n int, p *proof) error {
 		if p.Kind == receiptProof {
 			code, what = ReceiptNotInLog, "receipted"
 		}
-		of.observe(NewObservation(code, p.Party, p.Index,
+		of.addObservation(NewObservation(code, p.Party, p.Index,
 			fmt.Sprintf("%s signed that it %s statement %s in this place; another entry stands here (the signature is in entry %d of %s)",
 				p.Party, what, p.Statement.Short(), p.Own, self)))
 		if err := c.checkSequenceReuse(of, self, p); err != nil {
@@ -373,7 +373,7 @@ func (c *crossCheck) compareWithLog(holder, n int, p *proof) error {
 		}
 	}
 	if k.leaf == p.Leaf && !k.shown && export.MustShow(&of.export.Head, self, p.Case) {
-		of.observe(NewObservation(NotShown, p.Party, p.Index,
+		of.addObservation(NewObservation(NotShown, p.Party, p.Index,
 			fmt.Sprintf("%s shows statement %s in this place as a hash: the export must show it in full, because it concerns the export's subject (entry %d of %s proves it)",
 				p.Party, p.Statement.Short(), p.Own, self)))
 	}
@@ -400,7 +400,7 @@ func (c *crossCheck) checkSequenceReuse(of *logAudit, self hotline.Party, p *pro
 	}
 	here, err := s.At(p.Sequence - 1)
 	if err == nil && here.id != p.Statement {
-		of.observe(NewObservation(SequenceReused, p.Party, here.index,
+		of.addObservation(NewObservation(SequenceReused, p.Party, here.index,
 			fmt.Sprintf("sequence %d to %s is statement %s here, and statement %s by the tender in entry %d of %s",
 				p.Sequence, self, here.id.Short(), p.Statement.Short(), p.Own, self)))
 	}

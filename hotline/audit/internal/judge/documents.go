@@ -102,9 +102,10 @@ func (c *documents) keyLookup(p hotline.Party) func(keys.ID) (keys.Public, bool)
 	}
 }
 
-// verify checks the signatures of one entry against the proven documents alone, without the
-// ledger's decisions. CodeNeed means that the log lacks a directory that the entry names.
-func (c *documents) verify(x *preverifier, it *item) error {
+// verifyEntrySignatures checks the signatures of one entry against the proven documents alone,
+// without the ledger's decisions. CodeNeed means that the log lacks a directory that the entry
+// names.
+func (c *documents) verifyEntrySignatures(x *preverifier, it *item) error {
 	switch content := it.content.(type) {
 	case *hotline.Sent:
 		st, err := hotline.Parse(content.Statement)
@@ -218,7 +219,7 @@ func (c *documents) verifyReceipted(x *preverifier, entry uint64, content *hotli
 	if r.Of == nil {
 		return hotline.Refuse(hotline.CodeReceipt, "a tender where a receipt belongs")
 	}
-	own, err := x.sentBefore(entry)(r.Of.Index)
+	own, err := x.sentEntryLookup(entry)(r.Of.Index)
 	if err != nil {
 		return hotline.Refuse(hotline.CodeReceipt, "own entry %d: %v", r.Of.Index, err)
 	}

@@ -175,7 +175,7 @@ func (d *dutyTracker) outcome(it *item, t *ledger.DutyChange) Outcome {
 		return Withdrawn
 	case t.What == ledger.DutyDropped && class == hotline.DutyLineReply:
 		return NotDone
-	case t.What == ledger.DutyDropped && d.mayHide(class):
+	case t.What == ledger.DutyDropped && d.mayHideDutyEnd(class):
 		return Hidden
 	case t.What == ledger.DutyDropped && !class.Recurs() && !(lineAlarm && received), lineAlarm && !received:
 		return Lifted
@@ -185,9 +185,10 @@ func (d *dutyTracker) outcome(it *item, t *ledger.DutyChange) Outcome {
 	return InTime
 }
 
-// mayHide reports whether this export may hide the entry that ends a duty of this class: a partial
-// export hides alerts to third parties, and assessments that name third parties (SPEC §7.6).
-func (d *dutyTracker) mayHide(class hotline.Duty) bool {
+// mayHideDutyEnd reports whether this export may hide the entry that ends a duty of this class: a
+// partial export hides alerts to third parties, and assessments that name third parties (SPEC
+// §7.6).
+func (d *dutyTracker) mayHideDutyEnd(class hotline.Duty) bool {
 	return d.head.With != "" && (class == hotline.DutyAssess || class == hotline.DutyAlert)
 }
 
@@ -197,7 +198,7 @@ func (d *dutyTracker) finish(stopped bool) error {
 		switch {
 		case stopped:
 			v.Outcome = Unjudged
-		case d.mayHide(v.Class):
+		case d.mayHideDutyEnd(v.Class):
 			v.Outcome = Hidden
 		case v.Overdue:
 			v.Outcome = NotDone
@@ -253,7 +254,7 @@ func mergeDutyRows(rows []*dutyRow) (list []*Verdict, alerts map[hotline.ID]*Not
 			v.Reason, v.ReasonEntry = reason.Reason, reason.ReasonEntry
 		}
 	}
-	return slices.DeleteFunc(list, func(v *Verdict) bool { return attachAwaited(v, duties[dutyKeyOf(v)]) }), alerts
+	return slices.DeleteFunc(list, func(v *Verdict) bool { return attachWaitingPartyView(v, duties[dutyKeyOf(v)]) }), alerts
 }
 
 // dutyKey identifies a duty in the same way in the debtor's and the waiting party's log.
@@ -273,7 +274,7 @@ type overdueEntry struct {
 
 func dutyKeyOf(v *Verdict) dutyKey {
 	key := dutyKey{party: v.Party, peer: v.Peer, class: v.Class, subject: v.Subject, seat: v.Seat}
-	if roleOf(v.Class) == Clock {
+	if roleForDuty(v.Class) == Clock {
 		key.clock = v.OpenedBy
 	}
 	if owed := awaits[v.Class]; owed != 0 {
@@ -297,15 +298,15 @@ func (v *Verdict) outcomeRank() int {
 	return len(n)
 }
 
-// attachAwaited adds the waiting party's view of a duty to the duty itself. It returns false if no
-// other log holds the duty.
-func attachAwaited(v *Verdict, same []*Verdict) bool {
-	if roleOf(v.Class) != Provisional {
+// attachWaitingPartyView adds the waiting party's view of a duty to the duty itself. It returns
+// false if no other log holds the duty.
+func attachWaitingPartyView(v *Verdict, same []*Verdict) bool {
+	if roleForDuty(v.Class) != Provisional {
 		return false
 	}
 	var owed *Verdict
 	for _, o := range same {
-		if roleOf(o.Class) == Owed && (owed == nil || owed.outcomeRank() < o.outcomeRank()) {
+		if roleForDuty(o.Class) == Owed && (owed == nil || owed.outcomeRank() < o.outcomeRank()) {
 			owed = o
 		}
 	}
@@ -315,13 +316,13 @@ func attachAwaited(v *Verdict, same []*Verdict) bool {
 	if owed.Awaited == nil {
 		owed.Awaited = &Awaited{Party: v.Log, Generation: v.Generation, Due: v.Due, Outcome: v.Outcome,
 			Overdue: v.Overdue, Said: v.Said,
-			Ended: v.Ended, Entry: v.Entry, Differs: owed.decided() && v.decided() && owed.Overdue != v.Overdue}
+			Ended: v.Ended, Entry: v.Entry, Differs: owed.isDecided() && v.isDecided() && owed.Overdue != v.Overdue}
 	}
 	return true
 }
 
-// decided reports whether the log shows if the deadline was met.
-func (v *Verdict) decided() bool {
+// isDecided reports whether the log shows if the deadline was met.
+func (v *Verdict) isDecided() bool {
 	return v.Overdue || v.Outcome == InTime
 }
 
@@ -337,7 +338,7 @@ func (r *Report) ComputeVerdicts() error {
 			return err
 		}
 		list, alerts := mergeDutyRows(same)
-		if err := addWaitEdges(waits, list); err != nil {
+		if err := addAckStartsAndEnds(waits, list); err != nil {
 			return err
 		}
 		if err := r.addAlertIntervals(alerts); err != nil {

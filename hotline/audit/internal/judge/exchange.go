@@ -128,8 +128,8 @@ type signedIndex struct {
 
 func compareSides(a, b *side) int { return bytes.Compare(a.Statement[:], b.Statement[:]) }
 
-// collectSides records this log's side of a statement exchanged with another party.
-func (j *logAudit) collectSides(it *item, verified bool) error {
+// recordExchangeSide records this log's side of a statement exchanged with another party.
+func (j *logAudit) recordExchangeSide(it *item, verified bool) error {
 	f, self := &it.facts, j.export.Head.Party
 	s := side{Generation: j.export.Head.Generation, Entry: it.Index, Time: it.entry.Time}
 	if f.st != nil {
@@ -185,7 +185,7 @@ func (c *crossCheck) compareExchanges(sides *spill.Sorter[side]) error {
 		if err != nil {
 			return err
 		}
-		order, both := pairSides(same)
+		order, both := groupSidesByStatement(same)
 		for _, key := range order {
 			if err := x.checkStatement(key, both[key]); err != nil {
 				return err
@@ -201,9 +201,9 @@ func (c *crossCheck) compareExchanges(sides *spill.Sorter[side]) error {
 	return nil
 }
 
-// pairSides groups the sides by statement and addressee. If several exports show the same entry,
-// the first wins.
-func pairSides(rows []*side) (order []exchangeKey, both map[exchangeKey]*bothSides) {
+// groupSidesByStatement groups the sides by statement and addressee. If several exports show the
+// same entry, the first wins.
+func groupSidesByStatement(rows []*side) (order []exchangeKey, both map[exchangeKey]*bothSides) {
 	both = map[exchangeKey]*bothSides{}
 	for _, s := range rows {
 		key := exchangeKey{s.Statement, s.From, s.To}
@@ -221,8 +221,9 @@ func pairSides(rows []*side) (order []exchangeKey, both map[exchangeKey]*bothSid
 	return order, both
 }
 
-// direction returns the Exchange between two parties, or nil unless the logs of both were given.
-func (x *exchangeCheck) direction(from, to hotline.Party) *Exchange {
+// exchangeBetween returns the Exchange between two parties, or nil unless the logs of both were
+// given.
+func (x *exchangeCheck) exchangeBetween(from, to hotline.Party) *Exchange {
 	key := [2]hotline.Party{from, to}
 	if w := x.ways[key]; w != nil {
 		return w
@@ -238,7 +239,7 @@ func (x *exchangeCheck) direction(from, to hotline.Party) *Exchange {
 }
 
 func (x *exchangeCheck) checkStatement(key exchangeKey, e *bothSides) error {
-	way := x.direction(key.from, key.to)
+	way := x.exchangeBetween(key.from, key.to)
 	if way == nil {
 		return nil
 	}
@@ -280,7 +281,7 @@ func (x *exchangeCheck) checkTender(key exchangeKey, e *bothSides, way *Exchange
 	}
 	way.Tendered++
 	way.TenderedFound += found
-	back := x.direction(key.to, key.from)
+	back := x.exchangeBetween(key.to, key.from)
 	switch e.kind {
 	case hotline.KindAcknowledgement:
 		back.Acknowledged++

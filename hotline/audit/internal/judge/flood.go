@@ -53,9 +53,9 @@ func compareEdges(a, b *waitEdge) int {
 	return cmp.Or(compareBacklogs(a, b), cmp.Compare(a.Time, b.Time), cmp.Compare(b.Step, a.Step))
 }
 
-// addWaitEdges adds the start and end of each acknowledgement duty in list. A statement to two
-// seats counts once, until both have answered.
-func addWaitEdges(edges *spill.Sorter[waitEdge], list []*Verdict) error {
+// addAckStartsAndEnds adds the start and end of each acknowledgement duty in list. A statement to
+// two seats counts once, until both have answered.
+func addAckStartsAndEnds(edges *spill.Sorter[waitEdge], list []*Verdict) error {
 	var waits []Verdict
 	for _, v := range list {
 		if v.Class != hotline.DutyAcknowledge || v.Opened == 0 || v.Outcome == Hidden || v.Outcome == Unjudged {
@@ -118,7 +118,7 @@ func (r *Report) findFloods(edges *spill.Sorter[waitEdge]) error {
 		if err != nil {
 			return err
 		}
-		if f := r.floodDuring(&v); f != nil {
+		if f := r.findFloodAtDeadline(&v); f != nil {
 			if f.Missed++; v.Peer != f.From {
 				f.Others++
 			}
@@ -127,9 +127,10 @@ func (r *Report) findFloods(edges *spill.Sorter[waitEdge]) error {
 	return nil
 }
 
-// floodDuring returns the flood during which a party missed a deadline, or nil. An acknowledgement
-// counts if any part of its term fell into the flood. The flood of the duty's own peer comes first.
-func (r *Report) floodDuring(v *Verdict) (found *Flood) {
+// findFloodAtDeadline returns the flood during which a party missed a deadline, or nil. An
+// acknowledgement counts if any part of its term fell into the flood. The flood of the duty's own
+// peer comes first.
+func (r *Report) findFloodAtDeadline(v *Verdict) (found *Flood) {
 	if !v.Overdue || v.Role != Owed {
 		return nil
 	}
@@ -153,7 +154,7 @@ func (r *Report) floodDuring(v *Verdict) (found *Flood) {
 func (r *Report) VerdictsWithFloods() iter.Seq2[Verdict, error] {
 	return func(yield func(Verdict, error) bool) {
 		for v, err := range r.Verdicts() {
-			if v.Flood = r.floodDuring(&v); !yield(v, err) {
+			if v.Flood = r.findFloodAtDeadline(&v); !yield(v, err) {
 				return
 			}
 		}

@@ -37,7 +37,7 @@ func (c *crossCheck) recordFork(holder, of int, p *proof) error {
 		f.least = *p
 	}
 	f.count++
-	c.markForked(p.log(), p.Index)
+	c.markForked(p.signerLog(), p.Index)
 	return c.heads.Add(&heldProof{uint64(holder), *p})
 }
 
@@ -67,7 +67,7 @@ func (c *crossCheck) reportForks() error {
 			if o.Proof, err = c.writeForkProof(of, by, head, f.least.Index+1); err != nil {
 				return err
 			}
-			of.observe(o)
+			of.addObservation(o)
 		}
 	}
 	return nil
@@ -92,8 +92,8 @@ func (c *crossCheck) compareExportsOfSameLog() error {
 			if k.root == l.root {
 				continue
 			}
-			c.bounds.forked[logOf(&y.export.Head)] = true
-			c.markForked(logOf(&y.export.Head), 0)
+			c.bounds.forked[logKeyOfHead(&y.export.Head)] = true
+			c.markForked(logKeyOfHead(&y.export.Head), 0)
 			o := NewObservation(Fork, y.export.Head.Party, size-1,
 				fmt.Sprintf("%s and %s are of one log and differ at size %d or before: %s signed both",
 					x.export.Path, y.export.Path, size, y.export.Head.Party))
@@ -105,7 +105,7 @@ func (c *crossCheck) compareExportsOfSameLog() error {
 				size); err != nil {
 				return err
 			}
-			y.observe(o)
+			y.addObservation(o)
 		}
 	}
 	return nil
@@ -113,7 +113,7 @@ func (c *crossCheck) compareExportsOfSameLog() error {
 
 // signedHead rereads the entry in which p was found and returns the original signed bytes.
 func (j *logAudit) signedHead(p *proof) (h hotline.SignedHead, err error) {
-	raw, err := j.reread(p.Own)
+	raw, err := j.rereadEntry(p.Own)
 	if err != nil {
 		return h, err
 	}
@@ -122,7 +122,7 @@ func (j *logAudit) signedHead(p *proof) (h hotline.SignedHead, err error) {
 		return h, err
 	}
 	if p.Kind == anchorProof {
-		a, err := hotline.ParseAnchor(anchorIn(e, content))
+		a, err := hotline.ParseAnchor(anchorInEntry(e, content))
 		if err != nil {
 			return h, err
 		}
@@ -146,8 +146,8 @@ func (j *logAudit) signedHead(p *proof) (h hotline.SignedHead, err error) {
 	return h, errors.New("the entry holds no head of the other log")
 }
 
-// anchorIn returns the anchor in a sent or received entry, or nil.
-func anchorIn(e *hotline.Entry, content any) []byte {
+// anchorInEntry returns the anchor in a sent or received entry, or nil.
+func anchorInEntry(e *hotline.Entry, content any) []byte {
 	switch c := content.(type) {
 	case *hotline.Sent:
 		return c.Anchor
@@ -168,7 +168,7 @@ func (c *crossCheck) writeForkProof(of, by *logAudit, head hotline.SignedHead, s
 	if err != nil {
 		return "", err
 	}
-	return c.writeProofOfHeads(logOf(&of.export.Head), size, of, by, hotline.SignedHead{Note: of.export.Checkpoint},
+	return c.writeProofOfHeads(logKeyOfHead(&of.export.Head), size, of, by, hotline.SignedHead{Note: of.export.Checkpoint},
 		head, path)
 }
 

@@ -54,11 +54,11 @@ func ReadForkProof(name string, pin hotline.ID) (*ForkProof, error) {
 	}
 	return &ForkProof{File: name, Convention: f.Convention.ID.String(), Pinned: !pin.IsZero(),
 		Version: f.Convention.Version,
-		Party:   f.Party, Generation: f.Generation, Older: forkedHead(&f.Older), Newer: forkedHead(&f.Newer),
+		Party:   f.Party, Generation: f.Generation, Older: newForkedHead(&f.Older), Newer: newForkedHead(&f.Newer),
 		Held: fmt.Sprintf("%x", f.Held)}, nil
 }
 
-func forkedHead(h *hotline.ProvenHead) ForkedHead {
+func newForkedHead(h *hotline.ProvenHead) ForkedHead {
 	f := ForkedHead{Size: h.Size, Root: fmt.Sprintf("%x", h.Root), Form: h.Form(), Key: h.Key.ID().String(),
 		Directory: h.Directory}
 	if h.Claims != nil {

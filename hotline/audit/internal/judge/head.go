@@ -28,9 +28,9 @@ func (j *logAudit) collectNamedHead(it *item) error {
 		Generation: generation,
 		Index:      peer.Size - 1, Root: peer.Root, By: f.st.Header.From, Stated: it.Index}
 	if f.sender != nil {
-		p.OwnTime, p.OwnUnproven, p.Stated = f.sender.Time, timeUnproven(f.sender.Sent.Marks), f.proof.Index
+		p.OwnTime, p.OwnUnproven, p.Stated = f.sender.Time, isTimeUnproven(f.sender.Sent.Marks), f.proof.Index
 	} else if sent, ok := it.content.(*hotline.Sent); ok {
-		p.OwnUnproven = timeUnproven(sent.Marks)
+		p.OwnUnproven = isTimeUnproven(sent.Marks)
 	}
 	return j.proofs.Add(&p)
 }
@@ -57,14 +57,14 @@ func (c *crossCheck) checkHead(holder, n int, p *proof, k leafInfo) error {
 		return c.recordFork(holder, n, p)
 	case k.root != p.Root:
 		return c.heads.Add(&heldProof{uint64(holder), *p})
-	case !k.shown || k.unproven || p.OwnUnproven || !tooEarly(p.OwnTime, k.time):
+	case !k.shown || k.unproven || p.OwnUnproven || !precedesBeyondSkew(p.OwnTime, k.time):
 		return nil
 	}
 	party, entry, what := p.By, p.Stated, "statement "+p.Statement.Short()
 	if p.Kind == witnessProof {
 		party, entry, what = by.export.Head.Party, p.Own, "the cosigned checkpoint"
 	}
-	by.observeClockConflict(BackDated, party, entry, of.export.Head.Party,
+	by.queueClockConflict(BackDated, party, entry, of.export.Head.Party,
 		fmt.Sprintf("%s was logged by %s at %s, but names a checkpoint of %s whose last entry, %d, is of %s, %s later: %s",
 			what, party, human.Time(p.OwnTime), of.export.Head.Party, p.Index, human.Time(k.time),
 			human.Duration(k.time-p.OwnTime),
@@ -72,10 +72,10 @@ func (c *crossCheck) checkHead(holder, n int, p *proof, k leafInfo) error {
 	return nil
 }
 
-// recordBeyondExport handles a proof for an index beyond the end of an export, which usually only
-// means that the export is old. But a head named by a statement in that same log is false if it
-// reaches the statement's own index: the log was shorter then.
-func (c *crossCheck) recordBeyondExport(holder int, p *proof) error {
+// recordProofBeyondExport handles a proof for an index beyond the end of an export, which usually
+// only means that the export is old. But a head named by a statement in that same log is false if
+// it reaches the statement's own index: the log was shorter then.
+func (c *crossCheck) recordProofBeyondExport(holder int, p *proof) error {
 	c.unchecked[uncheckedKey{party: p.Party}]++
 	self := &c.logs[holder].export.Head
 	if own := p.Party == self.Party && p.Generation == self.Generation; p.Kind == headProof &&
@@ -98,7 +98,7 @@ func (c *crossCheck) reportImpossibleHeads() error {
 			signed.Index != p.Index || signed.Root != p.Root) {
 			signed = nil
 		}
-		key := p.log()
+		key := p.signerLog()
 		at, forked := c.forked[key]
 		switch {
 		case p.Kind != headProof:
@@ -109,7 +109,7 @@ func (c *crossCheck) reportImpossibleHeads() error {
 		case forked && at <= p.Index:
 			passed[key]++
 		default:
-			c.logs[p.Holder].observe(NewObservation(HeadNotInLog, p.By, p.Stated, fmt.Sprintf(
+			c.logs[p.Holder].addObservation(NewObservation(HeadNotInLog, p.By, p.Stated, fmt.Sprintf(
 				"statement %s of %s names a checkpoint of %s at size %d that its log, as it is shown, cannot have had; which of the two is false, the statement or that log, is not shown",
 				p.Statement.Short(), p.By, p.Party, p.Index+1)))
 		}
@@ -126,8 +126,8 @@ func (c *crossCheck) reportImpossibleHeads() error {
 // logged at an index inside that head. The signed tree is older than the statement, so it cannot
 // contain it.
 func (c *crossCheck) reportRewrittenTail(signed, p *heldProof) {
-	c.forked[p.log()] = min(p.Own, p.Index)
-	c.logs[p.Holder].observe(NewObservation(Fork, p.Party, p.Own,
+	c.forked[p.signerLog()] = min(p.Own, p.Index)
+	c.logs[p.Holder].addObservation(NewObservation(Fork, p.Party, p.Own,
 		fmt.Sprintf("%s signed a tree of size %d (%s), and shows here, before its end, statement %s, which names it: these are two histories",
 			p.Party, p.Index+1, c.describeSignature(signed), p.Statement.Short())))
 }

@@ -117,7 +117,7 @@ func describePage(x *hotline.Page) string {
 
 // flush writes the oldest n rungs.
 func (c *rungTracker) flush(n int) error {
-	for _, w := range oldest(c.open, n, func(a, b *Rung) int { return cmp.Compare(a.Entry, b.Entry) }) {
+	for _, w := range oldestValues(c.open, n, func(a, b *Rung) int { return cmp.Compare(a.Entry, b.Entry) }) {
 		delete(c.open, w.Entry)
 		if err := c.rungs.Add(w); err != nil {
 			return err
@@ -179,7 +179,7 @@ func (l *lineTestTracker) finishTest(id hotline.ID, change func(*openTest)) erro
 
 // flush writes the oldest n tests.
 func (l *lineTestTracker) flush(n int) error {
-	for _, t := range oldest(l.open, n, func(a, b *openTest) int { return cmp.Compare(a.entry, b.entry) }) {
+	for _, t := range oldestValues(l.open, n, func(a, b *openTest) int { return cmp.Compare(a.entry, b.entry) }) {
 		if err := l.finishTest(t.id, func(*openTest) {}); err != nil {
 			return err
 		}
@@ -187,7 +187,7 @@ func (l *lineTestTracker) flush(n int) error {
 	return nil
 }
 
-// oldest returns the first n values of a map in the order of compare.
-func oldest[K comparable, V any](m map[K]V, n int, compare func(a, b V) int) []V {
+// oldestValues returns the first n values of a map in the order of compare.
+func oldestValues[K comparable, V any](m map[K]V, n int, compare func(a, b V) int) []V {
 	return slices.SortedFunc(maps.Values(m), compare)[:n]
 }

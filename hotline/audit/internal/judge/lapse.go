@@ -36,7 +36,7 @@ func (j *logAudit) trackLapses(it *item, verified bool) {
 		if s := j.statusOf(it); s != 0 {
 			o.Status = s.String()
 		}
-		j.observe(o)
+		j.addObservation(o)
 		if n := len(j.observations) - 1; n >= 0 && j.observations[n] == o {
 			j.lapses[dutyID{due.Duty, due.Subject, due.Peer, due.Seat}] = n
 		}
@@ -109,9 +109,9 @@ func (j *logAudit) lapseText(e *hotline.Entry, due *hotline.Due) string {
 	return fmt.Sprintf(what, due.Subject.Short()) + where + " by " + human.Time(due.Due)
 }
 
-// closeLapses appends to the text of each lapse that is still open what the end of the log says
-// about it.
-func (j *logAudit) closeLapses() {
+// annotateOpenLapses appends to the text of each lapse that is still open what the end of the log
+// says about it.
+func (j *logAudit) annotateOpenLapses() {
 	for key, n := range j.lapses {
 		switch {
 		case j.stopped:

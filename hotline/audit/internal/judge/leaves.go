@@ -55,8 +55,8 @@ type sequenced struct {
 	index uint64
 }
 
-// newSequences makes the array of the statements sent to one peer: sequence n is record n-1.
-func newSequences(dir string) *spill.Array[sequenced] {
+// newSequenceArray makes the array of the statements sent to one peer: sequence n is record n-1.
+func newSequenceArray(dir string) *spill.Array[sequenced] {
 	return spill.NewArray(dir, "sequences", 0, 32+8, func(b []byte, s *sequenced) {
 		copy(b, s.id[:])
 		binary.BigEndian.PutUint64(b[32:], s.index)

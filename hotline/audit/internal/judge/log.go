@@ -106,14 +106,14 @@ func newLogAudit(x *export.Dir, tmp string, rows *dutyRows, others showsFunc) *l
 			Size: h.Size}}
 	j.duties = newDutyTracker(&x.Head, rows)
 	j.preverifier = &preverifier{generation: h.Generation, convention: x.Convention, keyring: newKeyring(),
-		sent: sentCache{at: map[uint64]*sentEntry{}}, reread: j.reread}
+		sent: sentCache{at: map[uint64]*sentEntry{}}, reread: j.rereadEntry}
 	j.leaves, j.proofs, j.chronology = newLeafInfos(tmp), spill.NewSpool[proof](tmp, "proofs"),
 		newChronology(j.docs, &h, tmp, others)
 	return j
 }
 
-// reread reads an entry again, and fails if it changed since the first pass.
-func (j *logAudit) reread(index uint64) ([]byte, error) {
+// rereadEntry reads an entry again, and fails if it changed since the first pass.
+func (j *logAudit) rereadEntry(index uint64) ([]byte, error) {
 	k, err := j.leaves.At(index)
 	if err != nil {
 		return nil, err
@@ -145,7 +145,7 @@ func (j *logAudit) readLog(ctx context.Context, workers int, progress func()) er
 	}
 	if !j.stopped {
 		if err := j.replay.End(); err != nil {
-			j.observeDifference(j.export.Head.Size-1, err, nil)
+			j.reportReplayMismatch(j.export.Head.Size-1, err, nil)
 		}
 	}
 	err = j.finish()
@@ -184,11 +184,11 @@ func (j *logAudit) processLeaf(it *item) error {
 		return err
 	}
 	if it.Raw == nil {
-		return j.skipHidden(it.Index)
+		return j.skipHiddenEntry(it.Index)
 	}
 	j.log.Shown++
 	if it.err != nil {
-		j.observe(NewObservation(EntryMalformed, j.export.Head.Party, it.Index,
+		j.addObservation(NewObservation(EntryMalformed, j.export.Head.Party, it.Index,
 			"the entry cannot be read: "+it.err.Error()))
 		j.stopReplay(it.Index)
 		return nil
@@ -199,8 +199,8 @@ func (j *logAudit) processLeaf(it *item) error {
 		}
 	}
 	j.extendTimeSpan(it.entry.Time)
-	j.noteConcerned(it)
-	j.noteUnopenedCase(it)
+	j.addConcernedParties(it)
+	j.recordUnopenedCase(it)
 	verified := j.replayEntry(it)
 	if d, ok := it.content.(*hotline.Document); ok {
 		j.addDocument(it.Index, d)
@@ -215,11 +215,11 @@ func (j *logAudit) processLeaf(it *item) error {
 		return err
 	}
 	if j.sides != nil {
-		if err := j.collectSides(it, verified); err != nil {
+		if err := j.recordExchangeSide(it, verified); err != nil {
 			return err
 		}
 	}
-	told, err := j.shownByEarlierExport(it.Index, k)
+	told, err := j.isInEarlierExport(it.Index, k)
 	if err != nil {
 		return err
 	}
@@ -231,7 +231,7 @@ func (j *logAudit) addLeaf(it *item) (leafInfo, error) {
 	j.tree.Append(it.Hash)
 	k := leafInfo{leaf: it.Hash, root: j.tree.Root(), offset: it.Offset, shown: it.Raw != nil}
 	if it.entry != nil {
-		k.time, k.unproven = it.entry.Time, j.timeUnproven(it)
+		k.time, k.unproven = it.entry.Time, j.isTimeUnproven(it)
 		if !k.unproven && k.time > j.latest.time {
 			j.latest = timedEntry{j.export.Head.Party, it.Index, k.time}
 		}
@@ -239,8 +239,8 @@ func (j *logAudit) addLeaf(it *item) (leafInfo, error) {
 	return k, j.leaves.Add(k)
 }
 
-// noteConcerned adds the parties of an entry to the parties that a case export concerns.
-func (j *logAudit) noteConcerned(it *item) {
+// addConcernedParties adds the parties of an entry to the parties that a case export concerns.
+func (j *logAudit) addConcernedParties(it *item) {
 	if j.export.Head.Kind != export.Case || it.entry.Scope.Case == nil {
 		return
 	}
@@ -254,7 +254,7 @@ func (j *logAudit) noteConcerned(it *item) {
 func (j *logAudit) addDocument(index uint64, d *hotline.Document) {
 	clear(j.known)
 	if err := j.docs.add(d.Raw); err != nil && j.stopped {
-		j.observe(NewObservation(SignatureInvalid, j.export.Head.Party, index,
+		j.addObservation(NewObservation(SignatureInvalid, j.export.Head.Party, index,
 			"the document does not prove itself: "+err.Error()))
 	}
 }
@@ -265,7 +265,7 @@ func (j *logAudit) collectEvidence(it *item) error {
 	if err := j.recordSequences(it); err != nil {
 		return err
 	}
-	j.checkArchived(it)
+	j.checkStatementInArchive(it)
 	j.collectCountInput(it)
 	if err := j.collectClaims(it); err != nil {
 		return err
@@ -273,9 +273,9 @@ func (j *logAudit) collectEvidence(it *item) error {
 	return j.collectProofs(it)
 }
 
-// shownByEarlierExport reports whether another export of this log, read before, shows the entry in
+// isInEarlierExport reports whether another export of this log, read before, shows the entry in
 // the same history (SPEC §10.5 rule 6).
-func (j *logAudit) shownByEarlierExport(index uint64, k leafInfo) (bool, error) {
+func (j *logAudit) isInEarlierExport(index uint64, k leafInfo) (bool, error) {
 	for _, e := range j.earlier {
 		if index >= e.leaves.Size {
 			continue
@@ -287,17 +287,17 @@ func (j *logAudit) shownByEarlierExport(index uint64, k leafInfo) (bool, error) 
 	return false, nil
 }
 
-// timeUnproven reports whether an entry's time was not backed by a quorum of clocks. Entries with
+// isTimeUnproven reports whether an entry's time was not backed by a quorum of clocks. Entries with
 // marks say so themselves. Any other entry is unproven if its time is the latest that the ledger
 // permitted (SPEC §6.1), or if the replay has stopped and that limit is unknown.
-func (j *logAudit) timeUnproven(it *item) bool {
+func (j *logAudit) isTimeUnproven(it *item) bool {
 	switch c := it.content.(type) {
 	case *hotline.Sent:
-		return timeUnproven(c.Marks)
+		return isTimeUnproven(c.Marks)
 	case *hotline.Received:
-		return timeUnproven(c.Marks)
+		return isTimeUnproven(c.Marks)
 	case *hotline.Brought:
-		return timeUnproven(c.Marks)
+		return isTimeUnproven(c.Marks)
 	}
 	return j.stopped || it.Index > 0 && j.replay.State().AtLimit(it.entry.Time)
 }
@@ -326,7 +326,7 @@ func (j *logAudit) extendTimeSpan(t hotline.Time) {
 	j.log.Last = t
 }
 
-func (j *logAudit) skipHidden(index uint64) error {
+func (j *logAudit) skipHiddenEntry(index uint64) error {
 	if index == 0 {
 		return export.Unusable(j.export.Path, export.LeavesFile(&j.export.Head), "the genesis is not shown")
 	}
@@ -334,7 +334,7 @@ func (j *logAudit) skipHidden(index uint64) error {
 		return nil
 	}
 	if err := j.replay.Skip(index + 1); err != nil {
-		j.observe(NewObservation(NotShown, j.export.Head.Party, index, err.Error()))
+		j.addObservation(NewObservation(NotShown, j.export.Head.Party, index, err.Error()))
 		j.stopReplay(index)
 	}
 	return nil
@@ -374,12 +374,12 @@ func (j *logAudit) replayEntry(it *item) bool {
 		if verified {
 			return nil
 		}
-		refused = j.replay.State().Verify(c, j.preverifier.sentBefore(it.Index))
+		refused = j.replay.State().Verify(c, j.preverifier.sentEntryLookup(it.Index))
 		verified = refused == nil
 		return refused
 	})
 	if err != nil {
-		j.observeDifference(it.Index, err, refused)
+		j.reportReplayMismatch(it.Index, err, refused)
 		return verified || (refused == nil && j.verifySignaturesOnly(it))
 	}
 	j.log.Decided++
@@ -387,12 +387,12 @@ func (j *logAudit) replayEntry(it *item) bool {
 }
 
 func (j *logAudit) verifySignaturesOnly(it *item) bool {
-	err := j.docs.verify(j.preverifier, it)
+	err := j.docs.verifyEntrySignatures(j.preverifier, it)
 	if err == nil {
 		return true
 	}
 	if hotline.CodeOf(err) != hotline.CodeNeed {
-		j.observe(NewObservation(codeOfRefusal(err), j.export.Head.Party, it.Index, err.Error()))
+		j.addObservation(NewObservation(codeOfRefusal(err), j.export.Head.Party, it.Index, err.Error()))
 	}
 	return false
 }
@@ -437,7 +437,7 @@ func (j *logAudit) checkSequenceGap(it *item) bool {
 	if n <= last+1 {
 		return false
 	}
-	j.observe(NewObservation(NotShown, j.export.Head.Party, it.Index,
+	j.addObservation(NewObservation(NotShown, j.export.Head.Party, it.Index,
 		fmt.Sprintf("the sequence to %s is %d after %d: the export does not show the statements between them",
 			j.export.Head.With, n, last)))
 	j.stopReplay(it.Index)
@@ -457,7 +457,7 @@ func (j *logAudit) recordSequences(it *item) error {
 		}
 		s := j.sequences[q.To]
 		if s == nil {
-			s = newSequences(j.tmp)
+			s = newSequenceArray(j.tmp)
 			j.sequences[q.To] = s
 		}
 		if q.N != s.Size+1 {
@@ -470,8 +470,9 @@ func (j *logAudit) recordSequences(it *item) error {
 	return nil
 }
 
-// observeDifference reports that the log differs from the ledger's decision, and stops the replay.
-func (j *logAudit) observeDifference(index uint64, err, refused error) {
+// reportReplayMismatch reports that the log differs from the ledger's decision, and stops the
+// replay.
+func (j *logAudit) reportReplayMismatch(index uint64, err, refused error) {
 	var d *ledger.Difference
 	text := err.Error()
 	if errors.As(err, &d) {
@@ -479,7 +480,7 @@ func (j *logAudit) observeDifference(index uint64, err, refused error) {
 	} else {
 		d = &ledger.Difference{Index: index}
 	}
-	j.observe(NewObservation(codeOfDifference(d, refused), j.export.Head.Party, index, text))
+	j.addObservation(NewObservation(codeOfDifference(d, refused), j.export.Head.Party, index, text))
 	j.stopReplay(index)
 }
 
@@ -491,10 +492,10 @@ func (j *logAudit) stopReplay(index uint64) {
 	}
 }
 
-// observe adds an observation. Each class has its own limit, so that many lapses cannot crowd out a
-// fork.
-func (j *logAudit) observe(o Observation) {
-	if !j.limiter.admit(&o) {
+// addObservation adds an observation. Each class has its own limit, so that many lapses cannot
+// crowd out a fork.
+func (j *logAudit) addObservation(o Observation) {
+	if !j.limiter.allow(&o) {
 		j.more[o.Class]++
 		return
 	}
@@ -511,7 +512,7 @@ func (j *logAudit) trackDuties(it *item, verified bool) error {
 }
 
 func (j *logAudit) finish() error {
-	j.closeLapses()
+	j.annotateOpenLapses()
 	if err := j.duties.finish(j.stopped); err != nil {
 		return err
 	}
@@ -519,7 +520,7 @@ func (j *logAudit) finish() error {
 	switch h := &j.export.Head; {
 	case h.Kind == export.Case:
 		j.addCaveat(showsPart, "%s shows the %d entries of %d that concern case %s%s: other cases and the lines are not shown, and neither is whether an entry of this case is hidden among them from which nothing shown had to follow",
-			h.Party, j.log.Shown, j.log.Size, export.ShortCase(h.Case), andParty(h.With))
+			h.Party, j.log.Shown, j.log.Size, export.ShortCase(h.Case), andPartySuffix(h.With))
 	case h.Kind == export.Pair:
 		j.addCaveat(showsPart, "%s shows %s the %d entries of %d that concern both: entries of other parties are not shown, and neither is whether one that concerns both is hidden among them",
 			j.export.Head.Party, j.export.Head.With, j.log.Shown, j.log.Size)
@@ -527,8 +528,8 @@ func (j *logAudit) finish() error {
 	return nil
 }
 
-// andParty returns " and PARTY", or "" for no party.
-func andParty(with hotline.Party) string {
+// andPartySuffix returns " and PARTY", or "" for no party.
+func andPartySuffix(with hotline.Party) string {
 	if with == "" {
 		return ""
 	}

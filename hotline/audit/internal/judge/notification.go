@@ -77,8 +77,8 @@ func (w *widthCounter) finish() (Widths, error) {
 	return w.Widths, nil
 }
 
-// countWidths counts the notifications of all logs, each once.
-func (r *Report) countWidths(notifications *spill.Sorter[dutyRow]) (Widths, error) {
+// countIntervalWidths counts the notifications of all logs, each once.
+func (r *Report) countIntervalWidths(notifications *spill.Sorter[dutyRow]) (Widths, error) {
 	w := newWidthCounter(r.streams.Dir)
 	for same, err := range notifications.Groups() {
 		if err != nil {

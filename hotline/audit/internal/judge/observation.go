@@ -137,8 +137,8 @@ type observationLimiter struct {
 	named map[observationKind]bool
 }
 
-// admit reports whether the next observation is listed.
-func (l *observationLimiter) admit(o *Observation) bool {
+// allow reports whether the next observation is listed.
+func (l *observationLimiter) allow(o *Observation) bool {
 	if l.named == nil {
 		l.count, l.named = map[Class]int{}, map[observationKind]bool{}
 	}

@@ -39,9 +39,10 @@ func (o *orderEvidence) recordKnownTree(holder, n int, p *proof) {
 	}
 }
 
-// recordBeyondEnd records the first signature for an index that no export of its log reaches.
-func (o *orderEvidence) recordBeyondEnd(holder int, p *proof) {
-	key := placedKey{holder, p.log()}
+// recordSignatureBeyondEnd records the first signature for an index that no export of its log
+// reaches.
+func (o *orderEvidence) recordSignatureBeyondEnd(holder int, p *proof) {
+	key := placedKey{holder, p.signerLog()}
 	if x := o.placed[key]; p.Kind != headProof && (x == nil || p.Own < x.Own) {
 		o.placed[key] = &heldProof{uint64(holder), *p}
 	}
@@ -51,22 +52,22 @@ func (o *orderEvidence) recordBeyondEnd(holder int, p *proof) {
 // index. It skips logs that are already known to have forked.
 func (c *crossCheck) reportOrderForks() {
 	for n, of := range c.logs {
-		log := logOf(&of.export.Head)
+		log := logKeyOfHead(&of.export.Head)
 		for holder, by := range c.logs {
 			p, k := c.order.placed[placedKey{holder, log}], c.order.known[logPair{n, holder}]
 			if _, told := c.forked[log]; told || p == nil || k == nil || k.Index < p.Own {
 				continue
 			}
 			c.markForked(log, k.Own)
-			of.observe(NewObservation(Fork, log.Party, k.Own,
+			of.addObservation(NewObservation(Fork, log.Party, k.Own,
 				fmt.Sprintf("%s signed a tree of size %d (%s), and shows here, before its end, an entry that rests on the log of %s up to entry %d, which has that signature in it: these are two histories",
 					log.Party, p.Index+1, c.describeSignature(p), by.export.Head.Party, k.Index)))
 		}
 	}
 }
 
-// newestShown returns the entry with the latest time in the exports of a log, or nil.
-func (c *crossCheck) newestShown(log logKey) *heldProof {
+// newestShownEntry returns the entry with the latest time in the exports of a log, or nil.
+func (c *crossCheck) newestShownEntry(log logKey) *heldProof {
 	newest, known := c.order.newest[log]
 	if known {
 		return newest
@@ -86,10 +87,10 @@ func (c *crossCheck) newestShown(log logKey) *heldProof {
 
 // checkTreeHeldTooEarly reports a clock conflict if a tree of another log was held or cosigned well
 // before the time of an entry inside it. Proofs with a proven time of their own are left to
-// checkUnreached.
+// checkUnexportedProofs.
 func (c *crossCheck) checkTreeHeldTooEarly(holder int, p *proof) {
-	newest, by := c.newestShown(p.log()), c.logs[holder]
-	if newest == nil || p.Kind == headProof || p.ofEntry() && !p.Unproven {
+	newest, by := c.newestShownEntry(p.signerLog()), c.logs[holder]
+	if newest == nil || p.Kind == headProof || p.coversSingleEntry() && !p.Unproven {
 		return
 	}
 	party, entry, other := by.export.Head.Party, p.Own, p.Party
@@ -100,10 +101,10 @@ func (c *crossCheck) checkTreeHeldTooEarly(holder int, p *proof) {
 		t, unproven, what = p.Time+wholeSecond, false,
 			fmt.Sprintf("a cosignature of %s, at %s,", p.By, human.Time(p.Time))
 	}
-	if unproven || !tooEarly(t, newest.Time) {
+	if unproven || !precedesBeyondSkew(t, newest.Time) {
 		return
 	}
-	by.observeClockConflict(TimeContradiction, party, entry, other,
+	by.queueClockConflict(TimeContradiction, party, entry, other,
 		fmt.Sprintf("%s has a tree of %d entries of %s, of which entry %d, at %s, is one by the log that %s shows, %s later: %s",
 			what, p.Index+1, p.Party, newest.Index, human.Time(newest.Time), p.Party,
 			human.Duration(newest.Time-t), oneIsFalse))

@@ -32,7 +32,7 @@ func runPipeline(ctx context.Context, src export.LeafReader, x *preverifier, wor
 	defer wg.Wait()
 	defer cancel()
 	for range workers {
-		wg.Go(func() { examineAll(ctx, x, work) })
+		wg.Go(func() { preverifyBatches(ctx, x, work) })
 	}
 	var failed error
 	wg.Go(func() {
@@ -55,13 +55,13 @@ func runPipeline(ctx context.Context, src export.LeafReader, x *preverifier, wor
 	return failed // failed was set before the channel closed, so reading it is safe
 }
 
-func examineAll(ctx context.Context, x *preverifier, work <-chan *batch) {
+func preverifyBatches(ctx context.Context, x *preverifier, work <-chan *batch) {
 	for b := range work {
 		for i := range b.items {
 			if ctx.Err() != nil {
 				return
 			}
-			x.examine(&b.items[i])
+			x.preverify(&b.items[i])
 		}
 		close(b.done)
 	}
@@ -109,7 +109,7 @@ func ReplaySequentially(x *export.Dir, tmp string) (log Log, proofs uint64, err 
 	defer j.close()
 	err = x.Reader.Each(func(l export.Leaf) error {
 		it := &item{Leaf: l}
-		j.preverifier.examine(it)
+		j.preverifier.preverify(it)
 		return j.processLeaf(it)
 	})
 	return j.log, j.proofs.Length, err

@@ -177,9 +177,9 @@ type preverifier struct {
 	reread func(index uint64) ([]byte, error)
 }
 
-// isType reports whether an entry may be of type t. An entry is an array, and its first element is
-// the type, one byte.
-func isType(raw []byte, t hotline.EntryType) bool {
+// mayBeEntryType reports whether an entry may be of type t. An entry is an array, and its first
+// element is the type, one byte.
+func mayBeEntryType(raw []byte, t hotline.EntryType) bool {
 	return len(raw) > 1 && raw[1] == byte(t)
 }
 
@@ -187,9 +187,9 @@ func isType(raw []byte, t hotline.EntryType) bool {
 // before a worker gets the leaf.
 func (x *preverifier) preload(l export.Leaf) {
 	switch {
-	case isType(l.Raw, hotline.EntrySent):
+	case mayBeEntryType(l.Raw, hotline.EntrySent):
 		x.sent.add(l.Index, l.Raw)
-	case isType(l.Raw, hotline.EntryDocument):
+	case mayBeEntryType(l.Raw, hotline.EntryDocument):
 		if _, content, err := hotline.DecodeEntry(l.Raw); err == nil {
 			if d, ok := content.(*hotline.Document); ok {
 				x.keyring.add(d.Raw)
@@ -211,9 +211,9 @@ func (x *preverifier) sentEntry(index uint64) (*sentEntry, error) {
 	return o, o.decode().bad
 }
 
-// sentBefore returns the ledger's lookup for sent entries. It refuses indexes from entry on, which
-// workers may already have cached.
-func (x *preverifier) sentBefore(entry uint64) func(index uint64) (*ledger.Own, error) {
+// sentEntryLookup returns the ledger's lookup for sent entries. It refuses indexes from entry on,
+// which workers may already have cached.
+func (x *preverifier) sentEntryLookup(entry uint64) func(index uint64) (*ledger.Own, error) {
 	return func(index uint64) (*ledger.Own, error) {
 		if index >= entry {
 			return nil, hotline.Refuse(hotline.CodeReceipt, "entry %d does not stand before it", index)
@@ -226,14 +226,14 @@ func (x *preverifier) sentBefore(entry uint64) func(index uint64) (*ledger.Own, 
 	}
 }
 
-// examine decodes an item and fills in its facts. It reports no failure, because the replay
+// preverify decodes an item and fills in its facts. It reports no failure, because the replay
 // verifies every unverified item again and reports it then.
-func (x *preverifier) examine(it *item) {
+func (x *preverifier) preverify(it *item) {
 	if it.Raw == nil {
 		return
 	}
 	it.Sum()
-	if isType(it.Raw, hotline.EntrySent) {
+	if mayBeEntryType(it.Raw, hotline.EntrySent) {
 		o := x.sent.find(it.Index)
 		if o == nil {
 			o = &sentEntry{raw: it.Raw} // the sent entry was evicted from the cache
@@ -246,13 +246,13 @@ func (x *preverifier) examine(it *item) {
 	it.entry, it.content, it.err = hotline.DecodeEntry(it.Raw)
 	switch c := it.content.(type) {
 	case *hotline.Received:
-		x.examineReceived(&it.facts, it.entry, c)
+		x.preverifyReceived(&it.facts, it.entry, c)
 	case *hotline.Brought:
 		if st, err := hotline.Parse(c.Statement); err == nil {
 			it.facts.st, it.facts.verified = st, x.verifyStatement(st)
 		}
 	case *hotline.Receipted:
-		x.examineReceipted(&it.facts, it.Index, it.entry, c)
+		x.preverifyReceipted(&it.facts, it.Index, it.entry, c)
 	}
 }
 
@@ -262,7 +262,7 @@ func (x *preverifier) verifyStatement(st *hotline.Statement) bool {
 	return st != nil && st.Header.Kind != hotline.KindAutomaticAlert && st.Verify(x.keyring.find) == nil
 }
 
-func (x *preverifier) examineReceived(f *facts, e *hotline.Entry, c *hotline.Received) {
+func (x *preverifier) preverifyReceived(f *facts, e *hotline.Entry, c *hotline.Received) {
 	var err error
 	f.sender, f.proof = e.Parts.Sender, e.Parts.Tender
 	if f.st, err = hotline.Parse(c.Statement); err != nil {
@@ -276,7 +276,7 @@ func (x *preverifier) examineReceived(f *facts, e *hotline.Entry, c *hotline.Rec
 		x.verifyStatement(f.st) && len(f.sender.Sent.Anchor) == 0
 }
 
-func (x *preverifier) examineReceipted(f *facts, index uint64, e *hotline.Entry, c *hotline.Receipted) {
+func (x *preverifier) preverifyReceipted(f *facts, index uint64, e *hotline.Entry, c *hotline.Receipted) {
 	f.proof = e.Parts.Receipt
 	if f.proof.Of == nil || f.proof.Of.Index >= index {
 		return

@@ -24,10 +24,10 @@ func (t *chronology) trackStatement(it *item, verified bool) error {
 	case *hotline.Received:
 		return t.trackReceived(it, c)
 	case *hotline.Brought:
-		return t.trackBrought(it)
+		return t.trackEnvelopeStatement(it)
 	case *hotline.Receipted:
 		if r := it.facts.proof; r != nil {
-			return t.updateRow(deliveryKey{r.Statement, r.Party}, func(w *openStatement) { w.Received = r.Time })
+			return t.updateOpenStatement(deliveryKey{r.Statement, r.Party}, func(w *openStatement) { w.Received = r.Time })
 		}
 	}
 	return nil
@@ -41,12 +41,12 @@ func (t *chronology) trackSent(it *item, c *hotline.Sent) error {
 	for _, q := range c.Sequences {
 		w := newOpenStatement(st, q.To, q.N, t.generation, it.Index)
 		w.Tendered = it.entry.Time
-		if err := t.openRow(w); err != nil {
+		if err := t.addOpenStatement(w); err != nil {
 			return err
 		}
 	}
 	if h := &st.Header; h.Kind == hotline.KindAcknowledgement {
-		return t.updateRow(deliveryKey{*h.Re, t.self}, func(w *openStatement) { w.acknowledge(h.Seats, it.entry.Time) })
+		return t.updateOpenStatement(deliveryKey{*h.Re, t.self}, func(w *openStatement) { w.acknowledge(h.Seats, it.entry.Time) })
 	}
 	return nil
 }
@@ -60,10 +60,10 @@ func (t *chronology) trackReceived(it *item, c *hotline.Received) error {
 	if !t.others(h.From, f.proof.Generation, f.proof.Index, t.self, export.CaseKey(f.st.InCase())) {
 		w := newOpenStatement(f.st, t.self, f.sender.Sent.SequenceFor(t.self), f.proof.Generation, f.proof.Index)
 		w.Tendered, w.Received, w.Rejected = f.sender.Time, it.entry.Time, c.Code
-		if err := t.openRow(w); err != nil {
+		if err := t.addOpenStatement(w); err != nil {
 			return err
 		}
-		if err := t.updateRow(deliveryKey{f.st.ID, t.self}, func(*openStatement) {}); err != nil {
+		if err := t.updateOpenStatement(deliveryKey{f.st.ID, t.self}, func(*openStatement) {}); err != nil {
 			return err
 		}
 	}
@@ -71,29 +71,29 @@ func (t *chronology) trackReceived(it *item, c *hotline.Received) error {
 	case c.Code != "" || h.Re == nil:
 		return nil
 	case h.Kind == hotline.KindAcknowledgement:
-		return t.updateRow(deliveryKey{*h.Re, h.From}, func(w *openStatement) { w.acknowledge(h.Seats, f.sender.Time) })
+		return t.updateOpenStatement(deliveryKey{*h.Re, h.From}, func(w *openStatement) { w.acknowledge(h.Seats, f.sender.Time) })
 	case h.Kind == hotline.KindReject:
-		return t.updateRow(deliveryKey{*h.Re, h.From}, func(w *openStatement) { w.Rejected = h.Reason })
+		return t.updateOpenStatement(deliveryKey{*h.Re, h.From}, func(w *openStatement) { w.Rejected = h.Reason })
 	}
 	return nil
 }
 
-// trackBrought notes a statement of a party without a log, which tenders nothing.
-func (t *chronology) trackBrought(it *item) error {
+// trackEnvelopeStatement notes a statement of a party without a log, which tenders nothing.
+func (t *chronology) trackEnvelopeStatement(it *item) error {
 	st := it.facts.st
 	if st == nil {
 		return nil
 	}
 	w := newOpenStatement(st, t.self, 0, 0, 0)
 	w.Tendered, w.Received = st.Header.Issued, it.entry.Time
-	if err := t.openRow(w); err != nil {
+	if err := t.addOpenStatement(w); err != nil {
 		return err
 	}
-	if err := t.updateRow(deliveryKey{st.ID, t.self}, func(*openStatement) {}); err != nil ||
+	if err := t.updateOpenStatement(deliveryKey{st.ID, t.self}, func(*openStatement) {}); err != nil ||
 		st.Header.Kind != hotline.KindAcknowledgement {
 		return err
 	}
-	return t.updateRow(deliveryKey{*st.Header.Re, st.Header.From}, func(w *openStatement) {
+	return t.updateOpenStatement(deliveryKey{*st.Header.Re, st.Header.From}, func(w *openStatement) {
 		w.acknowledge(st.Header.Seats, it.entry.Time)
 	})
 }
@@ -114,15 +114,15 @@ func (w *openStatement) acknowledge(by hotline.Seats, at hotline.Time) {
 	}
 }
 
-func (t *chronology) openRow(w *openStatement) error {
+func (t *chronology) addOpenStatement(w *openStatement) error {
 	key := deliveryKey{w.id, w.To}
 	if t.open[key] != nil {
 		return nil
 	}
 	if len(t.open) >= maxOpenRows {
-		rows := t.openRows()
+		rows := t.listOpenStatements()
 		for _, old := range rows[:len(rows)/2] {
-			if err := t.closeRow(old); err != nil {
+			if err := t.closeStatement(old); err != nil {
 				return err
 			}
 		}
@@ -131,25 +131,25 @@ func (t *chronology) openRow(w *openStatement) error {
 	return nil
 }
 
-// updateRow changes an open statement, and writes it when nothing more can follow.
-func (t *chronology) updateRow(key deliveryKey, change func(*openStatement)) error {
+// updateOpenStatement changes an open statement, and writes it when nothing more can follow.
+func (t *chronology) updateOpenStatement(key deliveryKey, change func(*openStatement)) error {
 	w := t.open[key]
 	if w == nil {
 		return nil
 	}
 	change(w)
 	if w.Rejected != "" || (w.Received != 0 && (w.Acknowledged != 0 || !w.kind.Rules().OpensAck)) {
-		return t.closeRow(w)
+		return t.closeStatement(w)
 	}
 	return nil
 }
 
-func (t *chronology) closeRow(w *openStatement) error {
+func (t *chronology) closeStatement(w *openStatement) error {
 	delete(t.open, deliveryKey{w.id, w.To})
 	return t.rows.Add(&w.Statement)
 }
 
-func (t *chronology) openRows() []*openStatement {
+func (t *chronology) listOpenStatements() []*openStatement {
 	return slices.SortedFunc(maps.Values(t.open), func(a, b *openStatement) int {
 		return cmp.Or(cmp.Compare(a.Tendered, b.Tendered), cmp.Compare(a.TenderedAs, b.TenderedAs),
 			cmp.Compare(a.To, b.To))
@@ -158,8 +158,8 @@ func (t *chronology) openRows() []*openStatement {
 
 // finish writes out everything that is still open. No entry may be processed afterwards.
 func (t *chronology) finish() error {
-	for _, w := range t.openRows() {
-		if err := t.closeRow(w); err != nil {
+	for _, w := range t.listOpenStatements() {
+		if err := t.closeStatement(w); err != nil {
 			return err
 		}
 	}

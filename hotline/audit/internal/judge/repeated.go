@@ -37,7 +37,7 @@ func (c *crossCheck) recordTender(holder int, p *proof) error {
 	if p.Kind != tenderProof {
 		return nil
 	}
-	return c.tenders.Add(&tenderedAt{p.log(), p.Statement, p.Index, uint64(holder), p.Own})
+	return c.tenders.Add(&tenderedAt{p.signerLog(), p.Statement, p.Index, uint64(holder), p.Own})
 }
 
 // reportRepeatedTenders reports a party that tendered one statement from two indexes of its log
@@ -69,7 +69,7 @@ func (c *crossCheck) reportRepeatedTenders() error {
 		if one.Index > two.Index {
 			one, two = two, one
 		}
-		c.observe(NewObservation(StatementRepeated, log.Party, two.Index,
+		c.addObservation(NewObservation(StatementRepeated, log.Party, two.Index,
 			fmt.Sprintf("%s signed that statement %s stands in this place and in entry %d of its log (the tenders are in entry %d of %s and entry %d of %s; %d such in all)",
 				log.Party, two.Statement.Short(), one.Index, two.Own, c.logs[two.Holder].export.Head.Party,
 				one.Own, c.logs[one.Holder].export.Head.Party, f.count)))

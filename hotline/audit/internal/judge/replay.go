@@ -33,8 +33,9 @@ type Options struct {
 	// Archives holds, for parties without a log, the directories of the archives that they show
 	// (SPEC §5.5 rule 9).
 	Archives map[hotline.Party][]string
-	// Withhold lists the parts that a new dossier leaves out of every disclosed body. If they include
-	// the observations, a text that seems to hold an address is refused unless DespiteAddresses is set.
+	// Withhold lists the parts that a new dossier leaves out of every disclosed body. If they
+	// include the observations, a text that seems to hold an address is refused unless
+	// DespiteAddresses is set.
 	Withhold         []hotline.BodyPart
 	DespiteAddresses bool
 	// Progress runs on the caller's goroutine after every ProgressEvery leaves, and at the end.
@@ -143,7 +144,7 @@ func (r *Report) judgeExports(ctx context.Context, open export.Set, opt Options)
 		return err
 	}
 	r.sort()
-	r.Provable, err = r.countWidths(rows.notifications)
+	r.Provable, err = r.countIntervalWidths(rows.notifications)
 	return err
 }
 

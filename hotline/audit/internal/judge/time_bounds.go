@@ -28,7 +28,7 @@ type logKey struct {
 	Generation uint64
 }
 
-func logOf(h *export.Head) logKey { return logKey{h.Party, h.Generation} }
+func logKeyOfHead(h *export.Head) logKey { return logKey{h.Party, h.Generation} }
 
 func newTimeBounds(dir string, logs []*logAudit) *timeBounds {
 	w := &timeBounds{logs: map[logKey][]*spill.Array[leafBounds]{}, forked: map[logKey]bool{},
@@ -36,7 +36,7 @@ func newTimeBounds(dir string, logs []*logAudit) *timeBounds {
 		number: map[hotline.Party]uint32{}}
 	for _, j := range logs {
 		t := newLeafBounds(dir, j.leaves.Size)
-		key := logOf(&j.export.Head)
+		key := logKeyOfHead(&j.export.Head)
 		w.tables, w.logs[key] = append(w.tables, t), append(w.logs[key], t)
 	}
 	return w
@@ -52,8 +52,8 @@ func (w *timeBounds) signerNumber(p hotline.Party) uint32 {
 	return n
 }
 
-// boundAfter records that an entry of log n holds a signature made at t.
-func (w *timeBounds) boundAfter(n int, index uint64, by hotline.Party, t hotline.Time) error {
+// addLowerBound records that an entry of log n holds a signature made at t.
+func (w *timeBounds) addLowerBound(n int, index uint64, by hotline.Party, t hotline.Time) error {
 	return w.tables[n].Update(index, func(b *leafBounds) {
 		if t > b.after || t == b.after && by < w.names[b.afterBy] {
 			b.after, b.afterBy = t, w.signerNumber(by)
@@ -61,8 +61,8 @@ func (w *timeBounds) boundAfter(n int, index uint64, by hotline.Party, t hotline
 	})
 }
 
-// boundBefore records that a signature made at t covers log n up to an entry.
-func (w *timeBounds) boundBefore(n int, index uint64, by hotline.Party, t hotline.Time) error {
+// addUpperBound records that a signature made at t covers log n up to an entry.
+func (w *timeBounds) addUpperBound(n int, index uint64, by hotline.Party, t hotline.Time) error {
 	return w.tables[n].Update(index, func(b *leafBounds) {
 		if b.before == 0 || t < b.before || t == b.before && by < w.names[b.beforeBy] {
 			b.before, b.beforeBy = t, w.signerNumber(by)
@@ -86,10 +86,10 @@ func (w *timeBounds) close() {
 	}
 }
 
-// boundHolderEntry sets a lower time bound: an entry cannot be older than the tender, receipt or
+// setLowerTimeBound sets a lower time bound: an entry cannot be older than the tender, receipt or
 // anchor in it. A receipt also sets an upper bound for the statement that it covers, if the tender
 // belongs to this log.
-func (c *crossCheck) boundHolderEntry(holder int, p *proof) error {
+func (c *crossCheck) setLowerTimeBound(holder int, p *proof) error {
 	by := p.Party
 	if p.Kind == anchorProof {
 		by = p.By
@@ -97,26 +97,26 @@ func (c *crossCheck) boundHolderEntry(holder int, p *proof) error {
 	if p.isHead() || p.Unproven || by == c.logs[holder].export.Head.Party {
 		return nil
 	}
-	if p.ofEntry() {
-		c.logs[holder].noteLatestProven(p.Own, timedEntry{by, p.Index, p.Time})
+	if p.coversSingleEntry() {
+		c.logs[holder].recordLatestProvenEntries(p.Own, timedEntry{by, p.Index, p.Time})
 	}
-	if err := c.bounds.boundAfter(holder, p.Own, by, p.Time); err != nil || p.Kind != receiptProof {
+	if err := c.bounds.addLowerBound(holder, p.Own, by, p.Time); err != nil || p.Kind != receiptProof {
 		return err
 	}
 	k, err := c.logs[holder].leaves.At(p.Stated)
 	if err != nil || k.root != p.Tendered {
 		return err
 	}
-	return c.bounds.boundBefore(holder, p.Stated, p.Party, p.Time)
+	return c.bounds.addUpperBound(holder, p.Stated, p.Party, p.Time)
 }
 
-// boundProvenLog sets an upper time bound: log n had reached p.Index by the time the holder logged
-// p. k is the leaf at that index.
-func (c *crossCheck) boundProvenLog(holder, n int, p *proof, k leafInfo) error {
+// setUpperTimeBound sets an upper time bound: log n had reached p.Index by the time the holder
+// logged p. k is the leaf at that index.
+func (c *crossCheck) setUpperTimeBound(holder, n int, p *proof, k leafInfo) error {
 	of, self := c.logs[n].export.Head.Party, c.logs[holder].export.Head.Party
 	if p.isHead() && k.shown && !k.unproven && of != self {
-		c.logs[holder].noteLatestProven(p.Own, timedEntry{of, p.Index, k.time})
-		if err := c.bounds.boundAfter(holder, p.Own, of, k.time); err != nil {
+		c.logs[holder].recordLatestProvenEntries(p.Own, timedEntry{of, p.Index, k.time})
+		if err := c.bounds.addLowerBound(holder, p.Own, of, k.time); err != nil {
 			return err
 		}
 	}
@@ -126,7 +126,7 @@ func (c *crossCheck) boundProvenLog(holder, n int, p *proof, k leafInfo) error {
 		by = p.By
 	case anchorProof:
 		by, t, unproven = p.By, p.Time+wholeSecond, false
-		if s := (cosignature{p.By, p.Time}); isEarly(k, s) &&
+		if s := (cosignature{p.By, p.Time}); isCosignatureTooEarly(k, s) &&
 			c.logs[n].deferEarlyCosignature(earlyCosignature{p.Index, s}) {
 			return nil // cosignatures that are too early are judged after all proofs
 		}
@@ -135,11 +135,11 @@ func (c *crossCheck) boundProvenLog(holder, n int, p *proof, k leafInfo) error {
 	if unproven || by == of {
 		return nil
 	}
-	return c.bounds.boundBefore(n, p.Index, by, t)
+	return c.bounds.addUpperBound(n, p.Index, by, t)
 }
 
-// boundByCosignatures sets upper time bounds from each export's cosigned checkpoint.
-func (c *crossCheck) boundByCosignatures() error {
+// setBoundsFromCosignatures sets upper time bounds from each export's cosigned checkpoint.
+func (c *crossCheck) setBoundsFromCosignatures() error {
 	for n, j := range c.logs {
 		if len(j.cosignatures) == 0 {
 			continue
@@ -153,7 +153,7 @@ func (c *crossCheck) boundByCosignatures() error {
 				continue // the cosignature is discredited, so it gives no time bound
 			}
 			j.checkCosignatureTime(j.log.Cosigned-1, k, s)
-			if err := c.bounds.boundBefore(n, j.log.Cosigned-1, s.by, s.time+wholeSecond); err != nil {
+			if err := c.bounds.addUpperBound(n, j.log.Cosigned-1, s.by, s.time+wholeSecond); err != nil {
 				return err
 			}
 		}
@@ -192,8 +192,8 @@ func (c *documents) cosignatures(found []tlog.Cosignature) (list []cosignature) 
 // than clocks may differ.
 func (j *logAudit) checkCosignatureTime(index uint64, k leafInfo, s cosignature) {
 	end := s.time + wholeSecond
-	if isEarly(k, s) {
-		j.observeClockConflict(TimeContradiction, j.export.Head.Party, index, s.by,
+	if isCosignatureTooEarly(k, s) {
+		j.queueClockConflict(TimeContradiction, j.export.Head.Party, index, s.by,
 			fmt.Sprintf("%s cosigned the log of %s at %s, %s before the time of the last entry that it covers, %s: %s",
 				s.by, j.export.Head.Party, human.Time(s.time), human.Duration(k.time-end),
 				human.Time(k.time), oneIsFalse))
@@ -229,13 +229,13 @@ func (j *logAudit) collectAnchor(it *item) error {
 		return err
 	}
 	p.Party, p.Generation, p.Index, p.Root, p.OwnUnproven = a.Party, a.Generation, a.Checkpoint.Size-1,
-		a.Checkpoint.Root, timeUnproven(sent.Marks)
+		a.Checkpoint.Root, isTimeUnproven(sent.Marks)
 	for _, s := range j.docs.cosignatures(found) {
 		p.By, p.Time = s.by, s.time
-		if !p.OwnUnproven && tooEarly(p.OwnTime, p.Time) {
+		if !p.OwnUnproven && precedesBeyondSkew(p.OwnTime, p.Time) {
 			// Only the sender is named: its ledger must leave out such an anchor (SPEC §7.13 rule
 			// 3), so the witness's time does not matter.
-			j.observeClockConflict(BackDated, from, index, "",
+			j.queueClockConflict(BackDated, from, index, "",
 				fmt.Sprintf("statement %s was logged at %s, but stands on a cosignature of %s of %s, which a ledger that keeps the rules leaves out",
 					f.st.ID.Short(), human.Time(p.OwnTime), s.by, human.Time(p.Time)))
 		}

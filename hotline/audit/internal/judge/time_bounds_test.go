@@ -25,10 +25,10 @@ func TestTimeBoundsMatchAPlainSearch(t *testing.T) {
 		at, when, by := random.Uint64N(size), hotline.Time(1+random.Uint64N(100)), hotline.Party(fmt.Sprintf("X%c", 'B'+random.IntN(5)))
 		if random.IntN(2) == 0 {
 			known[at] = known[at].intersect(Interval{After: when, AfterBy: by})
-			err = w.boundAfter(0, at, by, when)
+			err = w.addLowerBound(0, at, by, when)
 		} else {
 			seen[at] = seen[at].intersect(Interval{Before: when, BeforeBy: by})
-			err = w.boundBefore(0, at, by, when)
+			err = w.addUpperBound(0, at, by, when)
 		}
 		if err != nil {
 			t.Fatal(err)

@@ -20,18 +20,18 @@ func compareByIndex(a, b *heldProof) int {
 		cmp.Compare(a.Holder, b.Holder), cmp.Compare(a.Own, b.Own))
 }
 
-// recordUnreached stores a proof for an index that no export reaches, to compare it with other
-// signatures later. A head named in a statement is ignored, because the log's key has not signed
-// it.
-func (c *crossCheck) recordUnreached(holder int, p *proof) error {
+// recordUnexportedProof stores a proof for an index that no export reaches, to compare it with
+// other signatures later. A head named in a statement is ignored, because the log's key has not
+// signed it.
+func (c *crossCheck) recordUnexportedProof(holder int, p *proof) error {
 	if p.Kind == headProof {
 		return nil
 	}
 	return c.unreached.Add(&heldProof{uint64(holder), *p})
 }
 
-// unreachedLog holds the evidence about one log while checkUnreached goes through its indexes in
-// order.
+// unreachedLog holds the evidence about one log while checkUnexportedProofs goes through its
+// indexes in order.
 type unreachedLog struct {
 	last, newest *heldProof // the previous proof, and the earlier proof with the latest time
 	forks, back  contradiction
@@ -49,58 +49,58 @@ func (f *contradiction) add(a, b *heldProof) {
 	}
 }
 
-// checkUnreached compares the signed indexes that no export reaches with each other and with
+// checkUnexportedProofs compares the signed indexes that no export reaches with each other and with
 // earlier shown entries. Each size has one tree (SPEC §7.5), and time never goes back (SPEC §6.1).
-func (c *crossCheck) checkUnreached() error {
+func (c *crossCheck) checkUnexportedProofs() error {
 	var log unreachedLog
 	for p, err := range c.unreached.All() {
 		if err != nil {
 			return err
 		}
 		if log.last != nil && (log.last.Party != p.Party || log.last.Generation != p.Generation) {
-			if err := c.reportUnreached(&log); err != nil {
+			if err := c.reportUnexportedConflicts(&log); err != nil {
 				return err
 			}
 			log = unreachedLog{}
 		}
 		if log.last == nil {
-			log.newest = c.newestShown(p.log())
+			log.newest = c.newestShownEntry(p.signerLog())
 		}
 		log.add(&p)
 	}
-	return c.reportUnreached(&log)
+	return c.reportUnexportedConflicts(&log)
 }
 
 func (l *unreachedLog) add(p *heldProof) {
 	if x := l.last; x != nil && x.Index == p.Index &&
-		(x.Root != p.Root || x.ofEntry() && p.ofEntry() && x.Leaf != p.Leaf) {
+		(x.Root != p.Root || x.coversSingleEntry() && p.coversSingleEntry() && x.Leaf != p.Leaf) {
 		l.forks.add(x, p)
 	}
 	l.last = p
-	if !p.ofEntry() || p.Unproven {
+	if !p.coversSingleEntry() || p.Unproven {
 		return
 	}
 	switch x := l.newest; {
 	case x == nil || p.Time >= x.Time:
 		l.newest = p
-	case x.Index < p.Index && tooEarly(p.Time, x.Time):
+	case x.Index < p.Index && precedesBeyondSkew(p.Time, x.Time):
 		l.back.add(x, p)
 	}
 }
 
-func (c *crossCheck) reportUnreached(l *unreachedLog) (err error) {
+func (c *crossCheck) reportUnexportedConflicts(l *unreachedLog) (err error) {
 	if f := &l.forks; f.count > 0 {
-		c.markForked(f.b.log(), f.b.Index)
+		c.markForked(f.b.signerLog(), f.b.Index)
 		o := NewObservation(Fork, f.b.Party, f.b.Index,
 			fmt.Sprintf("%s signed two trees of size %d (%s and %s; %d such in all)",
 				f.b.Party, f.b.Index+1, c.describeSignature(&f.a), c.describeSignature(&f.b), f.count))
 		if o.Proof, err = c.writeUnreachedForkProof(&f.a, &f.b); err != nil {
 			return err
 		}
-		c.observe(o)
+		c.addObservation(o)
 	}
 	if f := &l.back; f.count > 0 {
-		c.observe(NewObservation(TimeContradiction, f.b.Party, f.b.Index,
+		c.addObservation(NewObservation(TimeContradiction, f.b.Party, f.b.Index,
 			fmt.Sprintf("%s signed that this entry is of %s, and that entry %d before it is of %s, %s later (%s and %s; %d such in all)",
 				f.b.Party, human.Time(f.b.Time), f.a.Index, human.Time(f.a.Time), human.Duration(f.a.Time-f.b.Time),
 				c.describeSignature(&f.b), c.describeSignature(&f.a), f.count)))
@@ -122,12 +122,12 @@ func (c *crossCheck) writeUnreachedForkProof(a, b *heldProof) (name string, err 
 	if err != nil {
 		return "", fmt.Errorf("entry %d of %s: %w", b.Own, two.export.Path, err)
 	}
-	return c.writeProofOfHeads(a.log(), a.Index+1, one, two, first, second, nil)
+	return c.writeProofOfHeads(a.signerLog(), a.Index+1, one, two, first, second, nil)
 }
 
-// observe adds an observation that belongs to no single export.
-func (c *crossCheck) observe(o Observation) {
-	if !c.limiter.admit(&o) {
+// addObservation adds an observation that belongs to no single export.
+func (c *crossCheck) addObservation(o Observation) {
+	if !c.limiter.allow(&o) {
 		c.report.MoreProtocol++
 		return
 	}
@@ -153,7 +153,7 @@ func (j *logAudit) checkKeyInForce(it *item, c *hotline.Received) {
 	}
 	f := &it.facts
 	h, number := &f.st.Header, f.sender.Sent.Directory
-	j.observe(NewObservation(KeyNotInForce, h.From, f.place.index,
+	j.addObservation(NewObservation(KeyNotInForce, h.From, f.place.index,
 		fmt.Sprintf("statement %s, logged at %s, bears the signature of %s, and directory %d of %s says that the key is not in force (%s; the tender is in entry %d of %s)",
 			f.st.ID.Short(), human.Time(f.sender.Time), j.invalidSignerName(f), number, h.From, c.Code,
 			it.Index, j.export.Head.Party)))
@@ -172,9 +172,9 @@ func (j *logAudit) invalidSignerName(f *facts) string {
 	return "an officer"
 }
 
-// noteUnopenedCase remembers a case of this party that a statement refers to but the log never
+// recordUnopenedCase remembers a case of this party that a statement refers to but the log never
 // opened. Partial exports are skipped, because they may hide the opening entry.
-func (j *logAudit) noteUnopenedCase(it *item) {
+func (j *logAudit) recordUnopenedCase(it *item) {
 	st := it.facts.st
 	if st == nil || st.Header.Case == nil || st.Header.Case.Party != j.export.Head.Party ||
 		j.export.Head.Kind != export.Full ||
@@ -193,7 +193,7 @@ func (j *logAudit) noteUnopenedCase(it *item) {
 // opens the case.
 func (c *crossCheck) checkCaseOpened(of *logAudit, self hotline.Party, p *proof) {
 	if p.Kind == receiptProof && of.unopened.Party != "" && p.Case == of.unopened.Key() {
-		of.observe(NewObservation(OpeningNotInLog, p.Party, p.Index,
+		of.addObservation(NewObservation(OpeningNotInLog, p.Party, p.Index,
 			fmt.Sprintf("%s signed that it received %s %s in case %s, which it opened; no entry before opens that case (the signature is in entry %d of %s)",
 				p.Party, p.What, p.Statement.Short(), of.unopened, p.Own, self)))
 	}

@@ -121,7 +121,7 @@ func (r *Report) Verdicts() iter.Seq2[Verdict, error] {
 			return
 		}
 		for v, err := range r.streams.Verdicts.All() {
-			v.fillDerived()
+			v.setDerivedFields()
 			if !yield(v, err) || err != nil {
 				return
 			}
@@ -129,9 +129,9 @@ func (r *Report) Verdicts() iter.Seq2[Verdict, error] {
 	}
 }
 
-// fillDerived sets the fields that follow from the stored ones.
-func (v *Verdict) fillDerived() {
-	v.Duty, v.Role, v.Section = v.Class.String(), roleOf(v.Class), "6.3"
+// setDerivedFields sets the fields that follow from the stored ones.
+func (v *Verdict) setDerivedFields() {
+	v.Duty, v.Role, v.Section = v.Class.String(), roleForDuty(v.Class), "6.3"
 	if !v.Subject.IsZero() {
 		v.Statement = v.Subject.String()
 	}
@@ -147,7 +147,7 @@ func (v *Verdict) fillDerived() {
 	v.Text = v.describe()
 }
 
-func roleOf(d hotline.Duty) Role {
+func roleForDuty(d hotline.Duty) Role {
 	switch {
 	case d.Owned():
 		return Owed

@@ -69,12 +69,12 @@ func (o *overdueDuties) add(due *hotline.Due, entry uint64, inCase string) {
 	}
 }
 
-// compareViews lists the duties that a waiting party calls overdue and the debtor does not. It
-// needs a log of the debtor that was fully replayed and extends past the deadline.
-func (c *crossCheck) compareViews() {
+// reportOverdueDisagreements lists the duties that a waiting party calls overdue and the debtor
+// does not. It needs a log of the debtor that was fully replayed and extends past the deadline.
+func (c *crossCheck) reportOverdueDisagreements() {
 	for _, j := range c.logs {
 		for _, w := range j.overdues.waited {
-			if c.debtorJudgedPastDeadline(w, j.export.Head.Party) && !c.debtorAdmitsOverdue(w, j.export.Head.Party) {
+			if c.debtorLogCoversDeadline(w, j.export.Head.Party) && !c.debtorAdmitsOverdue(w, j.export.Head.Party) {
 				c.report.Views = append(c.report.Views,
 					View{Party: j.export.Head.Party, Entry: w.entry, Of: w.peer, Duty: w.duty.String(),
 						Statement: w.subject.String(), Due: w.due,
@@ -90,9 +90,9 @@ func (c *crossCheck) compareViews() {
 	}
 }
 
-// debtorJudgedPastDeadline reports whether a log of the party that owes the duty, as shown to the
+// debtorLogCoversDeadline reports whether a log of the party that owes the duty, as shown to the
 // waiting party, was judged beyond the deadline.
-func (c *crossCheck) debtorJudgedPastDeadline(w awaitedDuty, by hotline.Party) bool {
+func (c *crossCheck) debtorLogCoversDeadline(w awaitedDuty, by hotline.Party) bool {
 	past := false
 	for _, j := range c.logs {
 		if j.export.Head.Party != w.peer || !export.MustShow(&j.export.Head, by, w.inCase) {

@@ -136,7 +136,7 @@ func (j *logAudit) collectWitnessedHeads(it *item, w *hotline.Witnessed) error {
 		if err != nil {
 			return err
 		}
-		p := proof{Kind: witnessProof, Own: it.Index, OwnTime: it.entry.Time, OwnUnproven: j.timeUnproven(it),
+		p := proof{Kind: witnessProof, Own: it.Index, OwnTime: it.entry.Time, OwnUnproven: j.isTimeUnproven(it),
 			Party: w.Heads[i].Party, Generation: generation, Index: c.Size - 1, Root: c.Root}
 		if err := j.proofs.Add(&p); err != nil {
 			return err

@@ -43,7 +43,7 @@ func WriteCross(r *judge.Report, w io.Writer, how Text) error {
 		return err
 	}
 	writeObservations(r, b, lead, how)
-	writeNotJudged(r, b)
+	writeCaveats(r, b)
 	return b.Flush()
 }
 

@@ -84,7 +84,7 @@ func WritePage(r *judge.Report, w io.Writer, language codebook.Language) error {
 		return err
 	}
 	p.Headline = strings.Join(lead.sentences(words.book), " ")
-	p.fillBroken()
+	p.fillViolations()
 	p.Notes = r.NotJudged[:min(len(r.NotJudged), maxPageNotes)]
 	p.NotesMore = len(r.NotJudged) - len(p.Notes)
 	for _, fill := range []func() error{p.fillCases, p.fillSummary, p.fillRungs, p.fillLines} {
@@ -97,7 +97,7 @@ func WritePage(r *judge.Report, w io.Writer, language codebook.Language) error {
 
 // execute fills the template of a page with data. It builds the page in memory first.
 func (w translator) execute(out io.Writer, source string, data any) error {
-	t, err := template.New("page").Funcs(w.functions()).Parse(partsSource + source)
+	t, err := template.New("page").Funcs(w.templateFuncs()).Parse(partsSource + source)
 	if err != nil {
 		return fmt.Errorf("page: %w", err)
 	}
@@ -109,8 +109,9 @@ func (w translator) execute(out io.Writer, source string, data any) error {
 	return err
 }
 
-// fillBroken lists the broken rules and proofs. Late duties are in the summary and in their cases.
-func (p *htmlReport) fillBroken() {
+// fillViolations lists the broken rules and proofs. Late duties are in the summary and in their
+// cases.
+func (p *htmlReport) fillViolations() {
 	var all []judge.Observation
 	for i := range p.Observations {
 		if p.Observations[i].Class == judge.Protocol {
@@ -157,10 +158,10 @@ func (p *htmlReport) RungsByStatus() []tally.StatusPart[judge.Rung] {
 	return tally.SplitByStatus(p.Rungs, func(w *judge.Rung) string { return w.Status })
 }
 
-// shorten returns a value as text of at most MaxPageText characters.
-func shorten(v any) string { return clip(fmt.Sprint(v), MaxPageText) }
+// truncatedText returns a value as text of at most MaxPageText characters.
+func truncatedText(v any) string { return truncateString(fmt.Sprint(v), MaxPageText) }
 
-func clip(s string, limit int) string {
+func truncateString(s string, limit int) string {
 	n := utf8.RuneCountInString(s)
 	if n <= limit {
 		return s
@@ -172,14 +173,14 @@ func clip(s string, limit int) string {
 func shortID(s string) string {
 	party, id, ok := strings.Cut(s, "/")
 	if !ok {
-		return clipHex(s)
+		return abbreviateHex(s)
 	}
-	return party + "/" + clipHex(id)
+	return party + "/" + abbreviateHex(id)
 }
 
-func clipHex(s string) string {
+func abbreviateHex(s string) string {
 	if len(s) == 2*len(hotline.ID{}) {
 		return s[:12]
 	}
-	return shorten(s)
+	return truncatedText(s)
 }

@@ -96,10 +96,10 @@ func (p *htmlReport) fillCases() error {
 		}
 		if c := shown[e.Case]; c != nil && slices.Contains(localKinds, e.Kind) && e.Type == "sent" {
 			row := c.addRow(e.Time, e.Party)
-			p.noteInterval(c, row, e.Party, e.Generation, e.Entry)
-			words := []rendered{p.tr.plain("kind", e.Kind)}
+			p.setTimeInterval(c, row, e.Party, e.Generation, e.Entry)
+			words := []rendered{p.tr.renderCode("kind", e.Kind)}
 			if e.Verdict != 0 {
-				words = append(words, p.tr.plain("verdict", e.Verdict))
+				words = append(words, p.tr.renderCode("verdict", e.Verdict))
 			}
 			c.addLine(row, e.Party, p.tr.join(words...))
 		}
@@ -156,23 +156,23 @@ func (p *htmlReport) addStatement(c *caseTable, s *judge.Statement) {
 			return
 		}
 		c.sent[s.ID] = row
-		p.noteInterval(c, row, s.From, s.Generation, s.TenderedAs)
-		c.addLine(row, s.From, p.tr.join(p.tr.plain("kind", s.Kind), p.tr.plain("precedence", s.Precedence)))
+		p.setTimeInterval(c, row, s.From, s.Generation, s.TenderedAs)
+		c.addLine(row, s.From, p.tr.join(p.tr.renderCode("kind", s.Kind), p.tr.renderCode("precedence", s.Precedence)))
 	}
 	if e := p.passed[passageKey{s.ID, s.To}]; e != nil {
-		c.addLine(row, s.To, p.tr.say("passed-on", "party", e.Peer, "time", timeOfDay(e.Passage.Signed)))
+		c.addLine(row, s.To, p.tr.auditText("passed-on", "party", e.Peer, "time", timeOfDay(e.Passage.Signed)))
 	}
 	switch {
 	case s.Rejected != "":
-		c.addLine(row, s.To, p.tr.say("unaccepted", "reason", p.tr.plain("refusal", s.Rejected)))
+		c.addLine(row, s.To, p.tr.auditText("unaccepted", "reason", p.tr.renderCode("refusal", s.Rejected)))
 		return
 	case s.Received == 0:
-		c.addLine(row, s.To, p.tr.say("unreceived"))
+		c.addLine(row, s.To, p.tr.auditText("unreceived"))
 	default:
-		c.addLine(row, s.To, p.tr.say("got", "span", p.tr.upperBound(s.Received-s.Tendered)))
+		c.addLine(row, s.To, p.tr.auditText("got", "span", p.tr.renderMaxDuration(s.Received-s.Tendered)))
 	}
 	if s.Acknowledged != 0 {
-		c.addLine(row, s.To, p.tr.say("had", "span", p.tr.upperBound(s.Acknowledged-s.Tendered)))
+		c.addLine(row, s.To, p.tr.auditText("had", "span", p.tr.renderMaxDuration(s.Acknowledged-s.Tendered)))
 	}
 }
 
@@ -181,17 +181,17 @@ func (c *caseTable) addLapse(v *judge.Verdict, words translator) {
 	if !v.Overdue || v.Role == judge.Clock {
 		return
 	}
-	duty, party := words.plain("duty", v.Duty), v.Party
+	duty, party := words.renderCode("duty", v.Duty), v.Party
 	var text template.HTML
 	switch {
 	case v.Role == judge.Provisional:
-		party, text = v.Log, words.say("in-vain", "party", v.Party, "duty", duty)
+		party, text = v.Log, words.auditText("in-vain", "party", v.Party, "duty", duty)
 	case v.Outcome == judge.DoneLate:
-		text = words.say("late-by", "span", words.span(v.Late), "duty", duty)
+		text = words.auditText("late-by", "span", words.renderDuration(v.Late), "duty", duty)
 	case v.Outcome == judge.NotDone:
-		text = words.say("undone", "duty", duty)
+		text = words.auditText("undone", "duty", duty)
 	default:
-		text = words.say("overdue", "duty", duty, "outcome", words.plain("outcome", v.Outcome))
+		text = words.auditText("overdue", "duty", duty, "outcome", words.renderCode("outcome", v.Outcome))
 	}
 	row := c.addRow(v.Due, party)
 	if row == nil {
@@ -200,7 +200,7 @@ func (c *caseTable) addLapse(v *judge.Verdict, words translator) {
 	row.Late = v.Role == judge.Owed
 	c.addLine(row, party, text)
 	if v.Reason != "" {
-		c.addLine(row, party, words.say("reason", "reason", words.plain("reason", v.Reason)))
+		c.addLine(row, party, words.auditText("reason", "reason", words.renderCode("reason", v.Reason)))
 	}
 }
 
@@ -232,8 +232,8 @@ func (c *caseTable) addLine(row *caseRow, party hotline.Party, line template.HTM
 	row.said[party] = append(row.said[party], line)
 }
 
-// noteInterval records how tightly other parties' signatures bound the time of a row.
-func (p *htmlReport) noteInterval(c *caseTable, row *caseRow, party hotline.Party, generation, entry uint64) {
+// setTimeInterval records how tightly other parties' signatures bound the time of a row.
+func (p *htmlReport) setTimeInterval(c *caseTable, row *caseRow, party hotline.Party, generation, entry uint64) {
 	if row == nil {
 		return
 	}

@@ -38,29 +38,29 @@ func (s *htmlReview) Annex() bool {
 func (w translator) articleHeading(a tally.ArticleReview) template.HTML {
 	switch {
 	case tally.IsSingleDuty(&a):
-		return markup(codebook.Sentence(w.book.Word("duty", a.Name)))
+		return escapeCodebookText(codebook.Sentence(w.book.Word("duty", a.Name)))
 	case a.Name == "":
-		return w.say("review-rest")
+		return w.auditText("review-rest")
 	}
-	return markup(hotline.Printable(shorten(a.Name)))
+	return escapeCodebookText(hotline.Printable(truncatedText(a.Name)))
 }
 
-// delays renders the median and the longest delay.
-func (w translator) delays(g *tally.ReviewCount) template.HTML {
+// renderDelays renders the median and the longest delay.
+func (w translator) renderDelays(g *tally.ReviewCount) template.HTML {
 	switch {
 	case g.LongestDelay == 0:
 		return "-"
 	case g.LongestDelay == g.MedianDelay:
-		return markup(string(w.span(g.LongestDelay)))
+		return escapeCodebookText(string(w.renderDuration(g.LongestDelay)))
 	}
-	return w.say("review-delay", "median", w.span(g.MedianDelay), "longest", w.span(g.LongestDelay))
+	return w.auditText("review-delay", "median", w.renderDuration(g.MedianDelay), "longest", w.renderDuration(g.LongestDelay))
 }
 
-// reasons renders the signed reasons with their numbers.
-func (w translator) reasons(g *tally.ReviewCount) template.HTML {
+// renderReasons renders the signed reasons with their numbers.
+func (w translator) renderReasons(g *tally.ReviewCount) template.HTML {
 	var list []rendered
 	for _, code := range slices.Sorted(maps.Keys(g.Reasons)) {
-		list = append(list, w.withCount(w.plain("reason", code), g.Reasons[code]))
+		list = append(list, w.withCount(w.renderCode("reason", code), g.Reasons[code]))
 	}
 	if g.NoReason > 0 {
 		list = append(list, w.withCount(rendered(w.book.Text("audit.review-silent")), g.NoReason))
@@ -68,11 +68,11 @@ func (w translator) reasons(g *tally.ReviewCount) template.HTML {
 	return w.joinOrDash(list)
 }
 
-// outcomes renders the numbers of the outcomes without a column.
-func (w translator) outcomes(g *tally.ReviewCount) template.HTML {
+// renderOutcomes renders the numbers of the outcomes without a column.
+func (w translator) renderOutcomes(g *tally.ReviewCount) template.HTML {
 	var list []rendered
 	for _, p := range otherOutcomes(g) {
-		list = append(list, w.withCount(w.plain("outcome", p.word), p.count))
+		list = append(list, w.withCount(w.renderCode("outcome", p.word), p.count))
 	}
 	return w.joinOrDash(list)
 }

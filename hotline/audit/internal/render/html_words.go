@@ -14,17 +14,17 @@ import (
 // translator renders the texts of a page in one language.
 type translator struct{ book *codebook.Book }
 
-func (w translator) functions() template.FuncMap {
+func (w translator) templateFuncs() template.FuncMap {
 	return template.FuncMap{
-		"say": w.say, "word": w.word, "mark": w.mark, "span": w.span, "bound": w.upperBound, "list": w.list,
-		"text": shorten, "id": shortID, "instant": formatRFC3339,
+		"say": w.auditText, "word": w.translateCode, "mark": w.markForStatus, "span": w.renderDuration, "bound": w.renderMaxDuration, "list": w.renderPartyList,
+		"text": truncatedText, "id": shortID, "instant": formatRFC3339,
 		"date": human.Day, "clock": timeOfDay, "fixed": func(name string) string { return w.book.Fixed(name) },
-		"label": func(name string) string { return w.book.Label(name) }, "plain": w.plain,
-		"reached": w.reachedShare, "notice": markup, "question": w.question,
+		"label": func(name string) string { return w.book.Label(name) }, "plain": w.renderCode,
+		"reached": w.renderStageShare, "notice": escapeCodebookText, "question": w.renderQuestion,
 		"limit": func(l caveatRow) template.HTML {
-			return w.text("limit", string(l.Question), "parties", w.parties(l.Parties))
+			return w.text("limit", string(l.Question), "parties", w.renderParties(l.Parties))
 		},
-		"heading": w.articleHeading, "delays": w.delays, "grounds": w.reasons, "outcomes": w.outcomes,
+		"heading": w.articleHeading, "delays": w.renderDelays, "grounds": w.renderReasons, "outcomes": w.renderOutcomes,
 		"fields": func(s judge.DisclosedBody) []Field { return disclosedFields(w.book, &s) },
 		"add":    func(a uint64, b int) uint64 { return a + uint64(b) },
 		"witnesses": func(l judge.Log) (list []hotline.Party) {
@@ -38,25 +38,26 @@ func (w translator) functions() template.FuncMap {
 	}
 }
 
-// reachedShare renders how many of total alerts reached a stage, and the longest time that took.
-func (w translator) reachedShare(count, total uint64, longest hotline.Time) template.HTML {
+// renderStageShare renders how many of total alerts reached a stage, and the longest time that
+// took.
+func (w translator) renderStageShare(count, total uint64, longest hotline.Time) template.HTML {
 	if count == 0 {
 		return w.text("say", "no")
 	}
-	within := w.say("within", "span", w.upperBound(longest))
+	within := w.auditText("within", "span", w.renderMaxDuration(longest))
 	if total == 1 {
 		return within
 	}
-	return w.say("share", "count", count, "total", total) + " " + within
+	return w.auditText("share", "count", count, "total", total) + " " + within
 }
 
-func (w translator) question(q openQuestion) template.HTML {
-	return w.say(q.Text, "party", q.Party, "log", q.Log, "duty", w.plain("duty", q.Duty), "count", q.Count)
+func (w translator) renderQuestion(q openQuestion) template.HTML {
+	return w.auditText(q.Text, "party", q.Party, "log", q.Log, "duty", w.renderCode("duty", q.Duty), "count", q.Count)
 }
 
-// say renders a text of the codebook's group "audit". slots alternate between names and values, as
-// for Book.Text, but a value may be of any type.
-func (w translator) say(name string, slots ...any) template.HTML {
+// auditText renders a text of the codebook's group "audit". slots alternate between names and
+// values, as for Book.Text, but a value may be of any type.
+func (w translator) auditText(name string, slots ...any) template.HTML {
 	return w.text("audit", name, slots...)
 }
 
@@ -67,28 +68,28 @@ func (w translator) text(group, name string, slots ...any) template.HTML {
 			args[i] = string(known)
 			continue
 		}
-		args[i] = hotline.Printable(shorten(v))
+		args[i] = hotline.Printable(truncatedText(v))
 	}
-	return markup(w.book.Text(codebook.Key(group+"."+name), args...))
+	return escapeCodebookText(w.book.Text(codebook.Key(group+"."+name), args...))
 }
 
-// word renders the translation of a code in a codebook group.
-func (w translator) word(group string, code any) template.HTML {
-	return markup(w.book.Word(codebook.Group(group), hotline.Printable(shorten(code))))
+// translateCode renders the translation of a code in a codebook group.
+func (w translator) translateCode(group string, code any) template.HTML {
+	return escapeCodebookText(w.book.Word(codebook.Group(group), hotline.Printable(truncatedText(code))))
 }
 
 // bidi replaces the codebook's Unicode direction isolates, which are meant for terminals, with bdi
 // elements.
 var bidi = strings.NewReplacer("\u2068", "<bdi>", "\u2069", "</bdi>")
 
-// markup escapes a codebook text as HTML. Values in it must have passed hotline.Printable, so that
-// every direction isolate comes from the codebook.
-func markup(text string) template.HTML {
+// escapeCodebookText escapes a codebook text as HTML. Values in it must have passed
+// hotline.Printable, so that every direction isolate comes from the codebook.
+func escapeCodebookText(text string) template.HTML {
 	return template.HTML(bidi.Replace(template.HTMLEscapeString(text))) //nolint:gosec // the text is escaped
 }
 
-// mark returns the mark of a status. An absent or unknown status has a class of its own.
-func (w translator) mark(status string) statusMark {
+// markForStatus returns the mark of a status. An absent or unknown status has a class of its own.
+func (w translator) markForStatus(status string) statusMark {
 	s := hotline.StatusByName(status)
 	if s == 0 {
 		return statusMark{"", "-", "none"}
@@ -97,32 +98,32 @@ func (w translator) mark(status string) statusMark {
 	return statusMark{m.Sign, w.book.Status(s), m.Colour}
 }
 
-// span renders a duration.
-func (w translator) span(t hotline.Time) rendered {
+// renderDuration renders a duration.
+func (w translator) renderDuration(t hotline.Time) rendered {
 	return rendered(noIsolates.Replace(w.book.Length(time.Duration(t) * time.Millisecond)))
 }
 
-// upperBound renders a duration that was not exceeded, in whole seconds.
-func (w translator) upperBound(t hotline.Time) rendered {
-	return w.span((max(t, 1) + 999) / 1000 * 1000)
+// renderMaxDuration renders a duration that was not exceeded, in whole seconds.
+func (w translator) renderMaxDuration(t hotline.Time) rendered {
+	return w.renderDuration((max(t, 1) + 999) / 1000 * 1000)
 }
 
-// list joins parties as the language does.
-func (w translator) list(parties []hotline.Party) template.HTML {
-	return markup(string(w.parties(parties)))
+// renderPartyList joins parties as the language does.
+func (w translator) renderPartyList(parties []hotline.Party) template.HTML {
+	return escapeCodebookText(string(w.renderParties(parties)))
 }
 
-func (w translator) parties(parties []hotline.Party) rendered {
+func (w translator) renderParties(parties []hotline.Party) rendered {
 	var list []string
 	for _, p := range parties {
-		list = append(list, w.book.Isolate(hotline.Printable(shorten(p))))
+		list = append(list, w.book.Isolate(hotline.Printable(truncatedText(p))))
 	}
 	return rendered(w.book.List(list))
 }
 
 // join joins texts of the codebook as the language does.
 func (w translator) join(texts ...rendered) template.HTML {
-	return markup(w.book.List(hotline.Strings(texts)))
+	return escapeCodebookText(w.book.List(hotline.Strings(texts)))
 }
 
 // rendered is text that is already translated and safe, so say inserts it unchanged.
@@ -130,9 +131,9 @@ type rendered string
 
 var noIsolates = strings.NewReplacer("\u2068", "", "\u2069", "")
 
-// plain renders a code as a value for say.
-func (w translator) plain(group codebook.Group, code any) rendered {
-	return rendered(noIsolates.Replace(w.book.Word(group, hotline.Printable(shorten(code)))))
+// renderCode renders a code as a value for say.
+func (w translator) renderCode(group codebook.Group, code any) rendered {
+	return rendered(noIsolates.Replace(w.book.Word(group, hotline.Printable(truncatedText(code)))))
 }
 
 // timeOfDay returns the UTC time of day.

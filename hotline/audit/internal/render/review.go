@@ -60,7 +60,7 @@ func writeCounts(a *tally.ArticleReview, b *bufio.Writer, how Text) {
 		"status\tduty\tparty\tto\tduties\tin time\tlate\tnot done\tother outcomes\tdelay\treasons",
 		a.Counts, func(g *tally.ReviewCount) string {
 			return strings.Join([]string{how.statusCell(g.Status), g.Duty, debtorCell(g), cmp.Or(string(g.Peer), "-"),
-				formatCount(g.Owed), inTimeCell(g), formatCount(g.Late),
+				formatCount(g.Owed), onTimeCell(g), formatCount(g.Late),
 				formatCount(g.NotDone), otherOutcomesCell(g), delayCell(g), reasonsCell(g)}, "\t")
 		})
 	for i := range a.Counts {
@@ -125,8 +125,8 @@ func otherOutcomes(g *tally.ReviewCount) []outcomeCount {
 		func(p outcomeCount) bool { return p.count == 0 })
 }
 
-// inTimeCell returns the number of duties done in time, and their share of those with a known end.
-func inTimeCell(g *tally.ReviewCount) string {
+// onTimeCell returns the number of duties done in time, and their share of those with a known end.
+func onTimeCell(g *tally.ReviewCount) string {
 	if g.OnTimePermille == nil {
 		return formatCount(g.InTime)
 	}
@@ -163,7 +163,8 @@ const (
 	dutyColumns = 13
 )
 
-// reviewLine is a line of the table: a count of duties, a party without one, or a count of requests.
+// reviewLine is a line of the table: a count of duties, a party without one, or a count of
+// requests.
 type reviewLine struct {
 	article *tally.ArticleReview
 	tally.ReviewCount

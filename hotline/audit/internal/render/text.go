@@ -79,7 +79,7 @@ func WriteOverview(r *judge.Report, b *bufio.Writer, how Text) error {
 	writeFloods(r, b, how)
 	writeObservations(r, b, lead, how)
 	writeViews(r, b)
-	writeNotJudged(r, b)
+	writeCaveats(r, b)
 	fmt.Fprintf(b, "\nStatements between parties (times are UTC; each comes from the log of the acting party)\n")
 	for s, err := range r.Statements() {
 		if err != nil {
@@ -101,7 +101,7 @@ func WriteEvent(w io.Writer, e *judge.Event, how Text) {
 	}
 }
 
-func writeNotJudged(r *judge.Report, b *bufio.Writer) {
+func writeCaveats(r *judge.Report, b *bufio.Writer) {
 	if len(r.NotJudged) == 0 {
 		return
 	}
@@ -218,6 +218,6 @@ func WriteFindings(r *judge.Report, w io.Writer) error {
 	writeLogs(r, b)
 	writeObservations(r, b, lead, Text{})
 	writeViews(r, b)
-	writeNotJudged(r, b)
+	writeCaveats(r, b)
 	return b.Flush()
 }

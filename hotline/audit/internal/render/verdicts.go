@@ -75,7 +75,7 @@ func (l *verdictList) end(r *judge.Report) {
 		fmt.Fprintf(l.out, "  and %d clocks of the line, which --all shows\n", l.routine)
 	}
 	writeWidths(r, l.out)
-	writeNotJudged(r, l.out)
+	writeCaveats(r, l.out)
 }
 
 // EndWithFloods writes the totals, the caveats and the floods, and flushes the output.
@@ -110,7 +110,7 @@ func writeVerdict(b *bufio.Writer, v *judge.Verdict, how Text) {
 	}
 	if a := v.Awaited; a != nil && a.Differs {
 		fmt.Fprintf(b, "      %s sees it differently (provisional): due %s, %s\n", a.Party,
-			human.Time(a.Due), describeAwaited(a))
+			human.Time(a.Due), describeWaitingPartyView(a))
 	}
 }
 
@@ -158,7 +158,7 @@ func DescribeOutcome(v *judge.Verdict) string {
 	return text
 }
 
-func describeAwaited(a *judge.Awaited) string {
+func describeWaitingPartyView(a *judge.Awaited) string {
 	v := judge.Verdict{Due: a.Due, Outcome: a.Outcome, Overdue: a.Overdue, Said: a.Said, Ended: a.Ended, Entry: a.Entry}
 	if v.Outcome == judge.DoneLate {
 		v.Late = v.Ended - v.Due

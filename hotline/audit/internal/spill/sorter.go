@@ -33,7 +33,7 @@ func (s *Sorter[T]) Add(v *T) error {
 	if len(s.inMemory) < MaxInMemory {
 		return nil
 	}
-	err := s.writeRun(0, s.sortedInMemory())
+	err := s.writeRun(0, s.iterateInMemory())
 	s.inMemory = s.inMemory[:0]
 	for level := 0; err == nil && len(s.runs[level]) == MaxRuns; level++ {
 		old := s.runs[level]
@@ -48,8 +48,8 @@ func (s *Sorter[T]) Add(v *T) error {
 	return err
 }
 
-// sortedInMemory yields the values in memory in order.
-func (s *Sorter[T]) sortedInMemory() iter.Seq2[T, error] {
+// iterateInMemory yields the values in memory in order.
+func (s *Sorter[T]) iterateInMemory() iter.Seq2[T, error] {
 	// sort pointers: moving the values would take longer than auditing them
 	order := make([]*T, len(s.inMemory))
 	for i := range s.inMemory {
@@ -85,7 +85,7 @@ func (s *Sorter[T]) All() iter.Seq2[T, error] {
 	for _, level := range slices.Backward(s.runs) { // older values are in higher levels
 		sources = append(sources, Readers(level)...)
 	}
-	return Merge(append(sources, s.sortedInMemory()), s.compare)
+	return Merge(append(sources, s.iterateInMemory()), s.compare)
 }
 
 // Groups yields the values in order, with equal values together.

@@ -49,7 +49,7 @@ func (s *Spool[T]) Add(v *T) error {
 	}
 	s.Length++
 	r := codec{w: s.w}
-	if r.value(reflect.ValueOf(v).Elem()); r.err != nil {
+	if r.transferValue(reflect.ValueOf(v).Elem()); r.err != nil {
 		return fmt.Errorf("temporary file: %w", r.err)
 	}
 	return nil
@@ -88,7 +88,7 @@ func (s *Spool[T]) All() iter.Seq2[T, error] {
 		r := codec{r: bufio.NewReaderSize(f, s.buffer)}
 		for range s.Length {
 			var v T
-			if r.value(reflect.ValueOf(&v).Elem()); r.err != nil {
+			if r.transferValue(reflect.ValueOf(&v).Elem()); r.err != nil {
 				yield(v, fmt.Errorf("temporary file: %w", r.err))
 				return
 			}
@@ -124,37 +124,37 @@ type codec struct {
 // maxRecordText limits one text of a record, in bytes.
 const maxRecordText = 1 << 20
 
-// value encodes v or decodes into it.
-func (r *codec) value(v reflect.Value) {
+// transferValue encodes v or decodes into it.
+func (r *codec) transferValue(v reflect.Value) {
 	switch v.Kind() {
 	case reflect.Struct:
 		for i := range v.NumField() {
-			r.value(v.Field(i))
+			r.transferValue(v.Field(i))
 		}
 	case reflect.Pointer:
-		if !r.flag(!v.IsNil()) {
+		if !r.transferBool(!v.IsNil()) {
 			return
 		}
 		if v.IsNil() {
 			v.Set(reflect.New(v.Type().Elem()))
 		}
-		r.value(v.Elem())
+		r.transferValue(v.Elem())
 	case reflect.Bool:
-		v.SetBool(r.flag(v.Bool()))
+		v.SetBool(r.transferBool(v.Bool()))
 	case reflect.Int64:
-		v.SetInt(int64(r.number(uint64(v.Int()))))
+		v.SetInt(int64(r.transferUint(uint64(v.Int()))))
 	case reflect.Uint8, reflect.Uint64:
-		v.SetUint(r.number(v.Uint()))
+		v.SetUint(r.transferUint(v.Uint()))
 	case reflect.Array:
-		r.bytes(v.Bytes())
+		r.transferBytes(v.Bytes())
 	case reflect.String:
-		r.text(v)
+		r.transferString(v)
 	default:
 		panic("audit: a record holds no " + v.Type().String())
 	}
 }
 
-func (r *codec) number(n uint64) uint64 {
+func (r *codec) transferUint(n uint64) uint64 {
 	switch {
 	case r.err != nil:
 	case r.w != nil:
@@ -165,15 +165,15 @@ func (r *codec) number(n uint64) uint64 {
 	return n
 }
 
-func (r *codec) flag(is bool) bool {
+func (r *codec) transferBool(is bool) bool {
 	n := uint64(0)
 	if is {
 		n = 1
 	}
-	return r.number(n) == 1
+	return r.transferUint(n) == 1
 }
 
-func (r *codec) bytes(b []byte) {
+func (r *codec) transferBytes(b []byte) {
 	switch {
 	case r.err != nil:
 	case r.w != nil:
@@ -183,8 +183,8 @@ func (r *codec) bytes(b []byte) {
 	}
 }
 
-func (r *codec) text(v reflect.Value) {
-	n := r.number(uint64(v.Len()))
+func (r *codec) transferString(v reflect.Value) {
+	n := r.transferUint(uint64(v.Len()))
 	switch {
 	case r.err != nil:
 	case r.w != nil:
@@ -193,7 +193,7 @@ func (r *codec) text(v reflect.Value) {
 		r.err = fmt.Errorf("a text of %d bytes, at most %d are possible", n, maxRecordText)
 	case n > 0:
 		b := make([]byte, n)
-		r.bytes(b)
+		r.transferBytes(b)
 		v.SetString(string(b))
 	}
 }

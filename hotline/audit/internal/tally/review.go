@@ -142,7 +142,7 @@ func NewReviewCounter(r *judge.Report, from, until hotline.Time) *reviewCounter 
 	c := &reviewCounter{from: from, until: until, keys: Groups[reviewKey]{limit: MaxDirections},
 		delays: newDelays(r.TempDir()), whole: map[hotline.Party]bool{},
 		review: &Review{Convention: r.Convention, Pinned: r.Pinned, From: human.Day(from), To: human.Day(until),
-			Parties: coverage(r, from, until), Articles: []ArticleReview{}}}
+			Parties: coverageByParty(r, from, until), Articles: []ArticleReview{}}}
 	for _, p := range c.review.Parties {
 		c.whole[p.Party] = p.Shown == ShownWhole
 	}
@@ -155,16 +155,16 @@ func (c *reviewCounter) Finish(articles []Article) (*Review, error) {
 	err := c.delays.percentiles(1, []uint64{50, 100}, func(n uint64, values []hotline.Time) {
 		c.counts[n].MedianDelay, c.counts[n].LongestDelay = values[0], values[1]
 	})
-	for _, a := range append(slices.Clone(articles), Article{Duties: unnamedDuties(articles)}) {
+	for _, a := range append(slices.Clone(articles), Article{Duties: dutiesWithoutArticle(articles)}) {
 		if len(a.Duties) > 0 {
-			s.Articles = append(s.Articles, c.article(a, s.Parties))
+			s.Articles = append(s.Articles, c.articleCounts(a, s.Parties))
 		}
 	}
 	return s, err
 }
 
-// unnamedDuties returns the duties of a review that no article names.
-func unnamedDuties(articles []Article) []hotline.Duty {
+// dutiesWithoutArticle returns the duties of a review that no article names.
+func dutiesWithoutArticle(articles []Article) []hotline.Duty {
 	return slices.DeleteFunc(slices.Clone(ReviewDuties), func(d hotline.Duty) bool {
 		return slices.ContainsFunc(articles, func(a Article) bool { return slices.Contains(a.Duties, d) })
 	})
@@ -218,8 +218,8 @@ func (g *ReviewCount) add(v *judge.Verdict, whole bool) {
 	}
 }
 
-// article returns the counts of one article, ACTUAL first, and the parties without a count.
-func (c *reviewCounter) article(a Article, parties []Coverage) ArticleReview {
+// articleCounts returns the counts of one article, ACTUAL first, and the parties without a count.
+func (c *reviewCounter) articleCounts(a Article, parties []Coverage) ArticleReview {
 	out := ArticleReview{Name: a.Name, Counts: []ReviewCount{}}
 	for _, d := range a.Duties {
 		out.Duties = append(out.Duties, d.String())
@@ -256,9 +256,9 @@ func (c *reviewCounter) article(a Article, parties []Coverage) ArticleReview {
 	return out
 }
 
-// coverage returns the parties that the convention names in a period, each with the shown part of
-// its log.
-func coverage(r *judge.Report, from, until hotline.Time) (list []Coverage) {
+// coverageByParty returns the parties that the convention names in a period, each with the shown
+// part of its log.
+func coverageByParty(r *judge.Report, from, until hotline.Time) (list []Coverage) {
 	var parties []hotline.Party
 	conventions := r.ConventionVersions()
 	for i, c := range conventions {

@@ -18,16 +18,16 @@ type Admin struct {
 	Reports func() []ready.Node // returns the readiness reports of the group's nodes
 }
 
-func (a *Admin) publish(ctx context.Context, r *desk.PublishRequest, send sendFunc) error {
+func (a *Admin) publishDocument(ctx context.Context, r *desk.PublishRequest, send sendFunc) error {
 	if err := a.Import(ctx, r.Document, r.LockOut); err != nil {
 		return err
 	}
 	return send(&desk.Reply{})
 }
 
-// suspend blocks an officer's key at an authority's request. It refuses if a node of the group is
-// too old to enforce that.
-func (a *Admin) suspend(ctx context.Context, who *desk.Officer, name string, send sendFunc) error {
+// suspendOfficer blocks an officer's key at an authority's request. It refuses if a node of the
+// group is too old to enforce that.
+func (a *Admin) suspendOfficer(ctx context.Context, who *desk.Officer, name string, send sendFunc) error {
 	for _, x := range a.Reports() {
 		if x.Unreported {
 			return hotline.Refuse(hotline.CodeVersion, "node %s runs an older version, which would not "+

@@ -75,7 +75,7 @@ func (d *Dispatcher) dispatch(ctx context.Context, who *desk.Officer, r *desk.Re
 	case r.Inbox != nil:
 		return d.Reader.Inbox(ctx, r.Inbox, send)
 	case r.Show != nil:
-		return d.Reader.show(who, r.Show, send)
+		return d.Reader.showStatement(who, r.Show, send)
 	case r.Documents != nil:
 		return d.Reader.listDocuments(r.Documents, send)
 	case r.Drafts != nil:
@@ -89,21 +89,21 @@ func (d *Dispatcher) dispatch(ctx context.Context, who *desk.Officer, r *desk.Re
 	case r.Draft != nil:
 		return d.Submitter.commit(ctx, &ledger.Command{Type: ledger.Draft, Statement: r.Draft.Statement}, send)
 	case r.Withdraw != nil:
-		return d.Submitter.withdraw(ctx, who, r.Withdraw.ID, send)
+		return d.Submitter.withdrawDraft(ctx, who, r.Withdraw.ID, send)
 	case r.Hits != nil:
 		return d.Submitter.submitHits(ctx, who, r.Hits, send)
 	case r.Dismiss != nil:
 		return d.Submitter.commit(ctx, &ledger.Command{Type: ledger.Dismiss, Key: r.Dismiss.Key}, send)
 	case r.Publish != nil:
-		return d.Admin.publish(ctx, r.Publish, send)
+		return d.Admin.publishDocument(ctx, r.Publish, send)
 	case r.Suspend != nil:
-		return d.Admin.suspend(ctx, who, r.Suspend.Officer, send)
+		return d.Admin.suspendOfficer(ctx, who, r.Suspend.Officer, send)
 	case r.Export != nil:
 		return d.Exporter.export(ctx, r.Export, send)
 	case r.Backup != nil:
 		return d.Exporter.backup(r.Backup, send)
 	case r.Proof != nil:
-		return d.Exporter.prove(r.Proof, send)
+		return d.Exporter.sendProof(r.Proof, send)
 	case r.Keep != nil:
 		return d.Files.Upload(ctx, r.Keep, send)
 	case r.Piece != nil:

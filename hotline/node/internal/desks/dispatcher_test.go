@@ -44,7 +44,7 @@ func TestSuspensionNeedsEveryNodeToEnforceIt(t *testing.T) {
 		a := &Admin{Reports: func() []ready.Node { return []ready.Node{{Name: "XA-2", Unreported: old}} },
 			Commit:  func(context.Context, *ledger.Command) error { committed = true; return nil },
 			CatchUp: func(context.Context) error { return nil }}
-		err := a.suspend(t.Context(), &desk.Officer{Name: "XA-A1"}, "XA-O1", func(*desk.Reply) error { return nil })
+		err := a.suspendOfficer(t.Context(), &desk.Officer{Name: "XA-A1"}, "XA-O1", func(*desk.Reply) error { return nil })
 		if committed == old || (hotline.CodeOf(err) == hotline.CodeVersion) != old {
 			t.Errorf("old node %t: committed %t, error %v", old, committed, err)
 		}

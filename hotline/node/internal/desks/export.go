@@ -19,9 +19,10 @@ type Exporter struct {
 	Heads      *witness.HeadCache
 	MaySign    func() error
 	LogKey     func() keys.Signer
-	Checkpoint func() (tlog.Checkpoint, []byte, error)      // signs a checkpoint of the whole log
-	CheckRoot  func(size uint64, root tlog.Hash) error      // compares a root with the files on disk
-	Directory  func(*ledger.State) *hotline.SignedDirectory // returns our party's directory
+	Checkpoint func() (tlog.Checkpoint, []byte, error) // signs a checkpoint of the whole log
+	// compares a root with the files on disk
+	CheckRoot func(size uint64, root tlog.Hash) error
+	Directory func(*ledger.State) *hotline.SignedDirectory // returns our party's directory
 }
 
 // export streams the log up to the size that this node can sign now.
@@ -61,9 +62,9 @@ func (ex *Exporter) sendEntries(from, to uint64, send func(from uint64, list [][
 	return send(from, list)
 }
 
-// prove sends a proof that a statement is in our log, or only the entry if no cosigned checkpoint
-// covers it yet. Verifying the proof needs only the public documents (SPEC §7.9).
-func (ex *Exporter) prove(r *desk.ProofRequest, send sendFunc) error {
+// sendProof sends a proof that a statement is in our log, or only the entry if no cosigned
+// checkpoint covers it yet. Verifying the proof needs only the public documents (SPEC §7.9).
+func (ex *Exporter) sendProof(r *desk.ProofRequest, send sendFunc) error {
 	i, err := logscan.Find(ex.Store, r.ID)
 	if err != nil {
 		return err

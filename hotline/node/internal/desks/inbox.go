@@ -107,7 +107,7 @@ func (rd *Reader) inboxItem(i uint64, st *hotline.Statement, e *hotline.Entry, c
 			}
 		}
 	})
-	if over && rd.acknowledged(i, st) {
+	if over && rd.hasAcknowledgement(i, st) {
 		it.Ack = &desk.AckView{Acknowledged: true}
 	}
 	if slices.ContainsFunc(it.Addressees, func(a desk.AddresseeView) bool { return a.Stage == "" }) {
@@ -142,8 +142,8 @@ func ackView(s *ledger.State, i uint64, st *hotline.Statement, t hotline.Time) *
 	return &desk.AckView{Acknowledged: true}
 }
 
-// acknowledged searches the entries shortly after entry i for our acknowledgement of st.
-func (rd *Reader) acknowledged(i uint64, st *hotline.Statement) bool {
+// hasAcknowledgement searches the entries shortly after entry i for our acknowledgement of st.
+func (rd *Reader) hasAcknowledgement(i uint64, st *hotline.Statement) bool {
 	for _, content := range logscan.After(rd.Store, i) {
 		sent, ok := content.(*hotline.Sent)
 		if !ok {
@@ -176,7 +176,7 @@ func addresseeViews(s *ledger.State, st *hotline.Statement, sent *hotline.Sent) 
 			}
 		} else if p := s.Pair(q.To); p != nil {
 			if o := p.Sent[st.ID]; o != nil {
-				v.Stage = stageOf(o, s.KeepsLog(q.To))
+				v.Stage = deliveryStage(o, s.KeepsLog(q.To))
 			}
 		}
 		list = append(list, v)
@@ -194,7 +194,7 @@ func (rd *Reader) fillFinalStages(i uint64, st *hotline.Statement, list []desk.A
 		}) {
 			break
 		}
-		if p, stage := finalStageIn(content, i, st); stages[p] == "" {
+		if p, stage := finalStageInEntry(content, i, st); stages[p] == "" {
 			stages[p] = stage
 		}
 	}
@@ -205,9 +205,10 @@ func (rd *Reader) fillFinalStages(i uint64, st *hotline.Statement, list []desk.A
 	}
 }
 
-// finalStageIn returns the party and stage if content is a party's last answer to the statement at entry
-// i: a reject, an acknowledgement, or the receipt of a statement that needs no acknowledgement.
-func finalStageIn(content any, i uint64, st *hotline.Statement) (p hotline.Party, stage desk.Stage) {
+// finalStageInEntry returns the party and stage if content is a party's last answer to the
+// statement at entry i: a reject, an acknowledgement, or the receipt of a statement that needs no
+// acknowledgement.
+func finalStageInEntry(content any, i uint64, st *hotline.Statement) (p hotline.Party, stage desk.Stage) {
 	switch c := content.(type) {
 	case *hotline.Receipted:
 		if rc, err := hotline.ParseReceipt(c.Receipt); err == nil && c.Index == i && !st.Header.Kind.Rules().OpensAck {
@@ -243,7 +244,7 @@ func answerStage(raw []byte, st *hotline.Statement) (p hotline.Party, stage desk
 	return "", ""
 }
 
-func stageOf(o *ledger.Sent, keepsLog bool) desk.Stage {
+func deliveryStage(o *ledger.Sent, keepsLog bool) desk.Stage {
 	switch {
 	case o.Acknowledged:
 		return desk.StageAcknowledged

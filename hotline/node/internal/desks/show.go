@@ -54,18 +54,18 @@ func (rd *Reader) listDocuments(r *desk.DocumentsRequest, send sendFunc) error {
 	}
 	for _, list := range directories {
 		newest := list[len(list)-1]
-		raws = append(append(raws, missedRotations(list, have[newest.Party], versions)...), newest.Raw)
+		raws = append(append(raws, directoriesOfRetiredKeys(list, have[newest.Party], versions)...), newest.Raw)
 	}
 	return sendInBatches(raws, func(b []byte) int { return len(b) }, func(list [][]byte) error {
 		return send(&desk.Reply{Documents: &desk.DocumentsView{Raw: list}})
 	})
 }
 
-// missedRotations returns one directory for each service key that a party has retired since
-// directory number have. A desk needs them to verify older statements. It returns none if their
-// order is doubtful, because a desk checks that more strictly than the ledger and stops at the
-// first directory it refuses.
-func missedRotations(list []*hotline.SignedDirectory, have uint64,
+// directoriesOfRetiredKeys returns one directory for each service key that a party has retired
+// since directory number have. A desk needs them to verify older statements. It returns none if
+// their order is doubtful, because a desk checks that more strictly than the ledger and stops at
+// the first directory it refuses.
+func directoriesOfRetiredKeys(list []*hotline.SignedDirectory, have uint64,
 	versions []*hotline.SignedConvention) (raws [][]byte) {
 	before := uint64(1)
 	for i, d := range list {
@@ -132,7 +132,7 @@ func (rd *Reader) listDrafts(who *desk.Officer, send sendFunc) error {
 	return nil
 }
 
-func (rd *Reader) show(who *desk.Officer, r *desk.ShowRequest, send sendFunc) error {
+func (rd *Reader) showStatement(who *desk.Officer, r *desk.ShowRequest, send sendFunc) error {
 	i, err := logscan.Find(rd.Store, r.ID)
 	if err != nil {
 		return err
@@ -143,7 +143,7 @@ func (rd *Reader) show(who *desk.Officer, r *desk.ShowRequest, send sendFunc) er
 	}
 	v := &desk.ShowView{Item: rd.inboxItem(i, st, e, content), Raw: st.Raw, Scope: e.Scope}
 	rd.addReceipts(i, content, v)
-	rd.Store.View(func(s *ledger.State) { v.Case, v.Late = caseView(s, st), lateViews(s, st) })
+	rd.Store.View(func(s *ledger.State) { v.Case, v.Late = caseView(s, st), overdueDutyViews(s, st) })
 	if sealed := st.SealedPart(); sealed != nil {
 		switch blind, body, err := rd.OpenBody(sealed); {
 		case !who.MayRead():
@@ -185,9 +185,9 @@ func caseView(s *ledger.State, st *hotline.Statement) *desk.CaseView {
 	return v
 }
 
-// lateViews returns the duties that we were late with in a statement's case or, if it has no case,
-// for the statement itself.
-func lateViews(s *ledger.State, st *hotline.Statement) (views []desk.LateView) {
+// overdueDutyViews returns the duties that we were late with in a statement's case or, if it has no
+// case, for the statement itself.
+func overdueDutyViews(s *ledger.State, st *hotline.Statement) (views []desk.LateView) {
 	var list []ledger.Late
 	if in := st.InCase(); in != nil {
 		if k := s.Case(*in); k != nil {
@@ -229,17 +229,17 @@ func (rd *Reader) addReceipts(i uint64, content any, v *desk.ShowView) {
 			}
 		}
 		var last hotline.Time
-		v.Receipts, last = rd.receiptsOf(i, v.Item.ID, c)
-		v.Handed = rd.handovers(i, c)
+		v.Receipts, last = rd.findReceipts(i, v.Item.ID, c)
+		v.Handed = rd.findHandovers(i, c)
 		if rd.RecordsPassages() && !v.Item.Kind.ByLineAlone() && rd.mayHaveBeenRelayed(&v.Item, len(v.Receipts), last) {
-			v.PassedOn = passagesIn(logscan.After(rd.Store, i), v.Item.ID)
+			v.PassedOn = findRelayReports(logscan.After(rd.Store, i), v.Item.ID)
 		}
 	}
 }
 
-// handovers reports who exported the envelope of our statement at entry i, and when, for each
+// findHandovers reports who exported the envelope of our statement at entry i, and when, for each
 // addressee that keeps no log.
-func (rd *Reader) handovers(i uint64, sent *hotline.Sent) (list []desk.HandedView) {
+func (rd *Reader) findHandovers(i uint64, sent *hotline.Sent) (list []desk.HandedView) {
 	want := 0
 	rd.Store.View(func(s *ledger.State) {
 		for _, q := range sent.Sequences {
@@ -262,10 +262,10 @@ func (rd *Reader) handovers(i uint64, sent *hotline.Sent) (list []desk.HandedVie
 	return list
 }
 
-// receiptsOf searches the entries after entry i for the peers' receipts of our statement, and
+// findReceipts searches the entries after entry i for the peers' receipts of our statement, and
 // returns them with the time of the last one. It does not search for receipts that are still
 // outstanding.
-func (rd *Reader) receiptsOf(i uint64, id hotline.ID, sent *hotline.Sent) (list []hotline.Claims, last hotline.Time) {
+func (rd *Reader) findReceipts(i uint64, id hotline.ID, sent *hotline.Sent) (list []hotline.Claims, last hotline.Time) {
 	want := 0
 	rd.Store.View(func(s *ledger.State) {
 		for _, q := range sent.Sequences {
@@ -301,9 +301,9 @@ func (rd *Reader) mayHaveBeenRelayed(it *desk.InboxItem, receipts int, last hotl
 	return late
 }
 
-// passagesIn finds, among entries, other parties' reports that they relayed our statement with this
-// id.
-func passagesIn(entries iter.Seq2[*hotline.Entry, any], id hotline.ID) (list []desk.PassedOnView) {
+// findRelayReports finds, among entries, other parties' reports that they relayed our statement
+// with this id.
+func findRelayReports(entries iter.Seq2[*hotline.Entry, any], id hotline.ID) (list []desk.PassedOnView) {
 	for _, content := range entries {
 		c, ok := content.(*hotline.Received)
 		if !ok || c.Code != "" {

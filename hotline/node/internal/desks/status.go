@@ -68,7 +68,7 @@ func (st *Status) view() *desk.StatusView {
 		v.Peers = append(v.Peers, st.peersWithoutLog(s)...)
 		slices.SortFunc(v.Peers, func(a, b desk.PeerView) int { return cmp.Compare(a.Party, b.Party) })
 		open = OpenDuties(s)
-		v.Posts = postViews(s)
+		v.Posts = onDutyViews(s)
 	})
 	v.SetDuties(open)
 	TrimStatus(v)
@@ -101,8 +101,9 @@ func TrimStatus(v *desk.StatusView) {
 // status.
 const statusReserve = 1 << 10
 
-// postViews returns the officer on duty for each role, skipping those not in our current directory.
-func postViews(s *ledger.State) (views []desk.PostView) {
+// onDutyViews returns the officer on duty for each role, skipping those not in our current
+// directory.
+func onDutyViews(s *ledger.State) (views []desk.PostView) {
 	d := s.Directory(s.Self())
 	if d == nil {
 		return nil

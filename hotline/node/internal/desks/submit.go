@@ -30,7 +30,8 @@ type Submitter struct {
 	Store  *store.Store
 	Now    func() hotline.Time
 	Member *replica.Member
-	// Commit sends a command to the leader, and returns its position in the log or a *hotline.Refusal.
+	// Commit sends a command to the leader, and returns its position in the log or a
+	// *hotline.Refusal.
 	Commit     func(context.Context, *ledger.Command) (*desk.SubmitView, error)
 	MaySign    func() error
 	ServiceKey func() keys.Signer
@@ -45,8 +46,8 @@ func (sb *Submitter) commit(ctx context.Context, c *ledger.Command, send sendFun
 	return send(&desk.Reply{})
 }
 
-// withdraw deletes a waiting draft, if the officer is one of its authors.
-func (sb *Submitter) withdraw(ctx context.Context, who *desk.Officer, id hotline.ID, send sendFunc) error {
+// withdrawDraft deletes a waiting draft, if the officer is one of its authors.
+func (sb *Submitter) withdrawDraft(ctx context.Context, who *desk.Officer, id hotline.ID, send sendFunc) error {
 	var drafts []ledger.DraftItem
 	sb.Store.View(func(s *ledger.State) { drafts = s.Drafts() })
 	i := slices.IndexFunc(drafts, func(d ledger.DraftItem) bool { return d.ID == id })
@@ -103,7 +104,7 @@ func (sb *Submitter) submitHits(ctx context.Context, who *desk.Officer, r *desk.
 	reply.Hits = view
 	var taken []string
 	for i := range r.Hits {
-		h := attributeHit(who, r.Hits[i])
+		h := addReporterToHit(who, r.Hits[i])
 		_, err := sb.Commit(ctx, &ledger.Command{Type: ledger.Hit, Hit: &h})
 		if refusal, ok := errors.AsType[*hotline.Refusal](err); ok {
 			reply.Code, reply.Text = refusal.Code, refusal.Text
@@ -125,10 +126,10 @@ func (sb *Submitter) submitHits(ctx context.Context, who *desk.Officer, r *desk.
 	return send(reply)
 }
 
-// attributeHit marks a hit with the name of the officer who reported it, unless that is an operator
-// or technician. It also derives a new key, so that a reporter cannot collide with others' hits
-// (SPEC §12).
-func attributeHit(who *desk.Officer, h hotline.Hit) hotline.Hit {
+// addReporterToHit marks a hit with the name of the officer who reported it, unless that is an
+// operator or technician. It also derives a new key, so that a reporter cannot collide with others'
+// hits (SPEC §12).
+func addReporterToHit(who *desk.Officer, h hotline.Hit) hotline.Hit {
 	h.Reporter = ""
 	if who.Has(hotline.Operator, hotline.Technician) {
 		return h

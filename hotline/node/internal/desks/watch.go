@@ -72,7 +72,7 @@ func (w *Watchers) Notify(list []ledger.Effect) {
 		return
 	}
 	for i := range list {
-		e, ok := eventOf(&list[i])
+		e, ok := eventFromEffect(&list[i])
 		if !ok {
 			continue
 		}
@@ -108,7 +108,7 @@ var eventTypes = map[ledger.EffectType]desk.EventType{
 	ledger.Published: desk.EventPublished,
 }
 
-func eventOf(e *ledger.Effect) (desk.Event, bool) {
+func eventFromEffect(e *ledger.Effect) (desk.Event, bool) {
 	t, ok := eventTypes[e.Type]
 	if !ok {
 		return desk.Event{}, false
@@ -158,7 +158,7 @@ func (ev *Events) watch(ctx context.Context, who *desk.Officer, send sendFunc) e
 			if err := send(&desk.Reply{Event: &e}); err != nil {
 				return err
 			}
-			if err := ev.reportLost(x, send); err != nil {
+			if err := ev.reportDroppedEvents(x, send); err != nil {
 				return err
 			}
 		case <-ctx.Done():
@@ -167,9 +167,9 @@ func (ev *Events) watch(ctx context.Context, who *desk.Officer, send sendFunc) e
 	}
 }
 
-// reportLost tells a desk how many events were dropped, once its queue is empty. Otherwise it would
-// learn that only with the next event.
-func (ev *Events) reportLost(x *watcher, send sendFunc) error {
+// reportDroppedEvents tells a desk how many events were dropped, once its queue is empty. Otherwise
+// it would learn that only with the next event.
+func (ev *Events) reportDroppedEvents(x *watcher, send sendFunc) error {
 	ev.Watchers.mu.Lock()
 	var lost uint64
 	if len(x.events) == 0 {

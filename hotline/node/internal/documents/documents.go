@@ -194,7 +194,7 @@ func (v *View) Unpublished() (raws [][]byte) {
 		raws = append(raws, c.Raw)
 	}
 	for _, of := range v.Folder.Directories {
-		for _, d := range v.publishable(of) {
+		for _, d := range v.publishableDirectories(of) {
 			if d.Number > known[d.Party] {
 				raws = append(raws, d.Raw)
 			}
@@ -203,9 +203,9 @@ func (v *View) Unpublished() (raws [][]byte) {
 	return raws
 }
 
-// publishable returns those of a party's directories that a log can accept. Offering an empty log
-// more than it remembers would run into the rate limit of SPEC §5.3 rule 13.
-func (v *View) publishable(all []*hotline.SignedDirectory) []*hotline.SignedDirectory {
+// publishableDirectories returns those of a party's directories that a log can accept. Offering an
+// empty log more than it remembers would run into the rate limit of SPEC §5.3 rule 13.
+func (v *View) publishableDirectories(all []*hotline.SignedDirectory) []*hotline.SignedDirectory {
 	list := slices.Clone(all[max(0, len(all)-hotline.DirectoryMemory):])
 	var generation uint64
 	v.Store.View(func(s *ledger.State) { generation = s.Generation() })

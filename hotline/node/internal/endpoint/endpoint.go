@@ -156,7 +156,7 @@ func (e *Endpoint) Start(serve func(alpn string, conn *quic.Conn, who Caller)) e
 	}
 	e.listener = ln
 	warnOfSmallBuffers(e.cfg.Log, e.socket)
-	e.wg.Go(e.accept)
+	e.wg.Go(e.acceptLoop)
 	return nil
 }
 
@@ -172,7 +172,7 @@ func serverConfig() *quic.Config {
 	return c
 }
 
-func (e *Endpoint) accept() {
+func (e *Endpoint) acceptLoop() {
 	for {
 		conn, err := e.listener.Accept(e.ctx)
 		if e.ctx.Err() != nil {
@@ -184,7 +184,7 @@ func (e *Endpoint) accept() {
 			e.cfg.Fatal(fmt.Errorf("the udp socket on %s has failed: %w", e.socket.LocalAddr(), err))
 			return
 		}
-		e.handshakes.finish(conn)
+		e.handshakes.releaseSlot(conn)
 		cs := conn.ConnectionState().TLS
 		key, err := keys.PeerKey(cs)
 		if err != nil {
@@ -192,7 +192,7 @@ func (e *Endpoint) accept() {
 			continue
 		}
 		who, _ := e.cfg.Roster.Owner(cs.NegotiatedProtocol, key)
-		e.track(conn, peerKey{cs.NegotiatedProtocol, key, who})
+		e.trackConn(conn, peerKey{cs.NegotiatedProtocol, key, who})
 		// Check the roster again now that the connection is tracked: Reauthorize would have missed
 		// it if the roster changed in between.
 		now, ok := e.cfg.Roster.Owner(cs.NegotiatedProtocol, key)
@@ -200,13 +200,13 @@ func (e *Endpoint) accept() {
 			_ = conn.CloseWithError(closeUnknown, "unknown key")
 			continue
 		}
-		e.handshakes.remember(conn.RemoteAddr())
+		e.handshakes.rememberAddress(conn.RemoteAddr())
 		e.dispatch(cs.NegotiatedProtocol, conn, who)
 	}
 }
 
-// track adds a connection to e.open until it closes.
-func (e *Endpoint) track(conn *quic.Conn, who peerKey) {
+// trackConn adds a connection to e.open until it closes.
+func (e *Endpoint) trackConn(conn *quic.Conn, who peerKey) {
 	e.mu.Lock()
 	e.open[conn] = who
 	e.mu.Unlock()
@@ -294,7 +294,7 @@ func (g GroupNetwork) Dial(ctx context.Context, member, _ string) (*quic.Conn, e
 	if err != nil {
 		return nil, err
 	}
-	g.e.track(conn, peerKey{alpn: replica.ALPN, key: n.Key})
+	g.e.trackConn(conn, peerKey{alpn: replica.ALPN, key: n.Key})
 	if now, _ := g.e.cfg.Roster.Member(member); now.Key != n.Key {
 		_ = conn.CloseWithError(closeUnknown, "this key is not in force any more")
 		return nil, fmt.Errorf("the key of node %s has just changed", member)

@@ -82,15 +82,15 @@ func (h *handshake) release() {
 	})
 }
 
-// finish frees the slot of a connection whose handshake has completed.
-func (l *handshakeLimiter) finish(conn *quic.Conn) {
+// releaseSlot frees the slot of a connection whose handshake has completed.
+func (l *handshakeLimiter) releaseSlot(conn *quic.Conn) {
 	if h, ok := conn.Context().Value(handshakeKey{}).(*handshake); ok {
 		h.release()
 	}
 }
 
-// remember lets the address of an accepted caller use the reserved slots from now on.
-func (l *handshakeLimiter) remember(caller net.Addr) {
+// rememberAddress lets the address of an accepted caller use the reserved slots from now on.
+func (l *handshakeLimiter) rememberAddress(caller net.Addr) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.known == nil || len(l.known) == knownAddresses {

@@ -55,7 +55,7 @@ func (s *Store) startDownloads(ctx context.Context, wg *sync.WaitGroup) (next ho
 func (s *Store) missingFiles() (missing map[hotline.Party][]fileTag, next hotline.Time) {
 	now := s.Now()
 	missing, next = map[hotline.Party][]fileTag{}, now+group.Millis(sweepInterval)
-	for _, t := range s.index.withinQuota() {
+	for _, t := range s.index.tagsWithinQuota() {
 		if wait := s.index.retryTime(t.name()); now < wait {
 			next = min(next, wait)
 			continue
@@ -94,7 +94,7 @@ func (s *Store) downloadAll(ctx context.Context, list []fileTag) {
 // download fetches the rest of a file until it is complete or no node supplies more. It returns the
 // delay before the next attempt.
 func (s *Store) download(ctx context.Context, t *fileTag) (pause time.Duration) {
-	size, sources := t.file.Sealed.Size, s.sourcesOf(t)
+	size, sources := t.file.Sealed.Size, s.downloadSources(t)
 	before, _ := s.folder.Held(t.name())
 	if !s.folder.HasRoom(size) {
 		s.Log.Warn("a sealed file waits: the disk is nearly full", "from", t.by, "statement",
@@ -132,10 +132,10 @@ func (s *Store) download(ctx context.Context, t *fileTag) (pause time.Duration) 
 // source fetches the bytes of a file at an offset from one node. It returns nil on failure.
 type source func(ctx context.Context, from uint64) []byte
 
-// sourcesOf returns the nodes that may hold a file, starting with the rest of our group. The leader
-// adds the nodes of the statement's author and then those of its addressees, so a party that has
-// lost its own files gets them back.
-func (s *Store) sourcesOf(t *fileTag) (list []source) {
+// downloadSources returns the nodes that may hold a file, starting with the rest of our group. The
+// leader adds the nodes of the statement's author and then those of its addressees, so a party that
+// has lost its own files gets them back.
+func (s *Store) downloadSources(t *fileTag) (list []source) {
 	for _, name := range s.Group.OtherNodes() {
 		list = append(list, func(ctx context.Context, from uint64) []byte {
 			return s.fetchFromMember(ctx, name, t.name(), from)
@@ -195,7 +195,7 @@ func (s *Store) fetchPieces(ctx context.Context, t *fileTag, of hotline.Party, p
 // fetchFromPeer requests one piece from a node of another party. It returns nil on failure, and
 // while urgent statements to that party are pending.
 func (s *Store) fetchFromPeer(ctx context.Context, t *fileTag, of hotline.Party, path int, from uint64) []byte {
-	if s.hasUrgentFor(of) || s.inRate.WaitN(ctx, hotline.MaxPiece) != nil {
+	if s.hasUrgentDelivery(of) || s.inRate.WaitN(ctx, hotline.MaxPiece) != nil {
 		return nil
 	}
 	a, err := s.AskPeer(ctx, of, path, false, &link.Question{File: &link.FilePart{Name: t.name(), From: from}})
@@ -212,10 +212,10 @@ func (s *Store) fetchFromMember(ctx context.Context, node string, name hotline.I
 	return s.Group.AskNode(ctx, node, &group.Request{Piece: &group.FilePiece{Name: name, From: from}}).Piece
 }
 
-// hasUrgentFor reports whether a FLASH or IMMEDIATE statement awaits the party's receipt.
+// hasUrgentDelivery reports whether a FLASH or IMMEDIATE statement awaits the party's receipt.
 // Statements older than hotline.FileYield don't count: one that the party never accepts must not
 // block files forever.
-func (s *Store) hasUrgentFor(p hotline.Party) (urgent bool) {
+func (s *Store) hasUrgentDelivery(p hotline.Party) (urgent bool) {
 	s.Ledger.View(func(st *ledger.State) {
 		pair := st.Pair(p)
 		if pair == nil {

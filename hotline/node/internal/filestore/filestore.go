@@ -67,7 +67,7 @@ func (s *Store) Piece(_ context.Context, from hotline.Party, f *link.FilePart) *
 	switch {
 	case !s.index.mayRead(from, f.Name):
 		return &link.Answer{Code: hotline.CodeNotFound, Text: "no statement of yours or to you names this file"}
-	case s.hasUrgentFor(from):
+	case s.hasUrgentDelivery(from):
 		return &link.Answer{Code: hotline.CodeBusy, Text: "urgent statements go first"}
 	case !s.outRate.AllowN(time.Now(), hotline.MaxPiece):
 		return &link.Answer{Code: hotline.CodeBusy, Text: "this node gives no more files at present"}
@@ -131,10 +131,10 @@ func (s *Store) Upload(ctx context.Context, r *desk.KeepRequest, send func(*desk
 // localBytes returns the total size of our party's files, including uploads that no statement
 // refers to yet.
 func (s *Store) localBytes() (bytes uint64) {
-	for _, f := range s.orphans() {
+	for _, f := range s.orphanedFiles() {
 		bytes += f.Size
 	}
-	for _, t := range s.index.withinQuota() {
+	for _, t := range s.index.tagsWithinQuota() {
 		if t.by == s.Party {
 			bytes += t.file.Sealed.Size
 		}
@@ -169,7 +169,7 @@ func (s *Store) Read(ctx context.Context, r *desk.PieceRequest, send func(*desk.
 
 // List sends an officer the files that statements and drafts refer to, newest first.
 func (s *Store) List(send func(*desk.Reply) error) error {
-	list := s.index.withinQuota()
+	list := s.index.tagsWithinQuota()
 	slices.Reverse(list)
 	for i := range list {
 		t := &list[i]

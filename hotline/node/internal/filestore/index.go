@@ -18,9 +18,9 @@ type fileTag struct {
 
 func (t *fileTag) name() hotline.ID { return t.file.Sealed.Hash }
 
-// involves reports whether a party is the statement's author or an addressee, which entitles it to
-// the file.
-func (t *fileTag) involves(p hotline.Party) bool { return t.by == p || slices.Contains(t.to, p) }
+// involvesParty reports whether a party is the statement's author or an addressee, which entitles
+// it to the file.
+func (t *fileTag) involvesParty(p hotline.Party) bool { return t.by == p || slices.Contains(t.to, p) }
 
 // tagIndex lists the files that the log refers to, and tracks their downloads.
 type tagIndex struct {
@@ -62,18 +62,18 @@ func (x *tagIndex) update(drafts []*fileTag, oldest hotline.Time) {
 	x.tags = slices.DeleteFunc(x.tags, func(t *fileTag) bool { return t.since < oldest })
 }
 
-// dropRemoved drops the tags of files that an operator has removed, which frees quota. It also
+// dropRemovedFiles drops the tags of files that an operator has removed, which frees quota. It also
 // clears all retry times, so every file is checked again.
-func (x *tagIndex) dropRemoved(removed func(hotline.ID) bool) {
+func (x *tagIndex) dropRemovedFiles(removed func(hotline.ID) bool) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.tags = slices.DeleteFunc(x.tags, func(t *fileTag) bool { return removed(t.name()) })
 	clear(x.wait)
 }
 
-// withinQuota returns the tags of the files that fit into their author's quota of
+// tagsWithinQuota returns the tags of the files that fit into their author's quota of
 // hotline.FilesOfOne bytes. Drafts come last.
-func (x *tagIndex) withinQuota() (list []fileTag) {
+func (x *tagIndex) tagsWithinQuota() (list []fileTag) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	used, seen := map[hotline.Party]uint64{}, map[hotline.ID]bool{}
@@ -91,7 +91,7 @@ func (x *tagIndex) withinQuota() (list []fileTag) {
 func (x *tagIndex) mayRead(to hotline.Party, name hotline.ID) bool {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	return slices.ContainsFunc(x.tags, func(t *fileTag) bool { return t.name() == name && t.involves(to) })
+	return slices.ContainsFunc(x.tags, func(t *fileTag) bool { return t.name() == name && t.involvesParty(to) })
 }
 
 // setRetryTime sets the earliest time to request a file again.

@@ -20,7 +20,7 @@ func TestFilesStayWithinTheQuota(t *testing.T) {
 	keeps := func(when string, want ...byte) {
 		t.Helper()
 		var got []byte
-		for _, k := range s.withinQuota() {
+		for _, k := range s.tagsWithinQuota() {
 			got = append(got, k.name()[0])
 		}
 		if string(got) != string(want) {
@@ -34,7 +34,7 @@ func TestFilesStayWithinTheQuota(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, hotline.ID{1}.String()+".removed"), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	s.dropRemoved(store.folder.Removed)
+	s.dropRemovedFiles(store.folder.Removed)
 	keeps("removed by an operator", 2, 3)
 	s.update(nil, 0)
 	keeps("withdrawn", 2)

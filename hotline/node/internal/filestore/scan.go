@@ -33,14 +33,14 @@ func (s *Store) refreshTags(ctx context.Context) bool {
 	}
 	var tags []*fileTag
 	for _, d := range drafts {
-		if t := s.tagOf(d.Raw, d.Since); t != nil {
+		if t := s.tagOfStatement(d.Raw, d.Since); t != nil {
 			t.to = nil
 			tags = append(tags, t)
 		}
 	}
 	s.index.update(tags, oldest)
 	if time.Since(s.swept) >= sweepInterval {
-		s.index.dropRemoved(s.folder.Removed)
+		s.index.dropRemovedFiles(s.folder.Removed)
 		s.removeOrphans()
 		s.swept = time.Now()
 	}
@@ -83,20 +83,20 @@ func (s *Store) tagOfEntry(raw []byte) *fileTag {
 	}
 	switch c := content.(type) {
 	case *hotline.Sent:
-		return s.tagOf(c.Statement, e.Time)
+		return s.tagOfStatement(c.Statement, e.Time)
 	case *hotline.Brought:
-		return s.tagOf(c.Statement, e.Time)
+		return s.tagOfStatement(c.Statement, e.Time)
 	case *hotline.Received:
 		if c.Code == "" {
-			return s.tagOf(c.Statement, e.Time)
+			return s.tagOfStatement(c.Statement, e.Time)
 		}
 	}
 	return nil
 }
 
-// tagOf returns the tag for the file that a statement refers to. It returns nil if there is no file
-// or we cannot decrypt the statement.
-func (s *Store) tagOf(raw []byte, since hotline.Time) *fileTag {
+// tagOfStatement returns the tag for the file that a statement refers to. It returns nil if there
+// is no file or we cannot decrypt the statement.
+func (s *Store) tagOfStatement(raw []byte, since hotline.Time) *fileTag {
 	st, err := hotline.Parse(raw)
 	if err != nil || st.Header.Kind != hotline.KindEvidence {
 		return nil
@@ -119,7 +119,7 @@ func (s *Store) tagOf(raw []byte, since hotline.Time) *fileTag {
 // removeOrphans deletes the files that nothing refers to. It spares recent ones, whose statement
 // may still follow.
 func (s *Store) removeOrphans() {
-	for _, f := range s.orphans() {
+	for _, f := range s.orphanedFiles() {
 		if time.Since(f.Changed) < hotline.FileOrphan {
 			continue
 		}
@@ -129,14 +129,14 @@ func (s *Store) removeOrphans() {
 	}
 }
 
-// orphans returns the files that no statement or draft refers to.
-func (s *Store) orphans() []files.Info {
+// orphanedFiles returns the files that no statement or draft refers to.
+func (s *Store) orphanedFiles() []files.Info {
 	list, err := s.folder.List()
 	if err != nil {
 		s.Log.Warn("the sealed files cannot be listed", "why", err)
 	}
 	named := map[hotline.ID]bool{}
-	for _, t := range s.index.withinQuota() {
+	for _, t := range s.index.tagsWithinQuota() {
 		named[t.name()] = true
 	}
 	return slices.DeleteFunc(list, func(f files.Info) bool { return named[f.Name] })

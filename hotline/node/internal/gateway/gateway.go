@@ -130,11 +130,11 @@ func (g *Gateway) Run(ctx context.Context) {
 func (g *Gateway) Poll(ctx context.Context) (more bool) {
 	var errs []error
 	for _, d := range g.sources {
-		left, err := g.importFrom(ctx, d)
+		left, err := g.importBatch(ctx, d)
 		more = more || left
 		errs = append(errs, err, d.stuckFilesError(g.Now()))
 	}
-	left, err := g.sendDue(ctx)
+	left, err := g.sendDueEnvelopes(ctx)
 	err = errors.Join(append(errs, err)...)
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -158,15 +158,15 @@ func (g *Gateway) Alarms() []string {
 	return []string{g.fault}
 }
 
-// importFrom imports the next batch of files from a drop box, most urgent first. It writes the
+// importBatch imports the next batch of files from a drop box, most urgent first. It writes the
 // receipts to "out" before it marks the files as imported.
-func (g *Gateway) importFrom(ctx context.Context, d *fileTracker) (more bool, err error) {
+func (g *Gateway) importBatch(ctx context.Context, d *fileTracker) (more bool, err error) {
 	list, more, err := d.readBatch(g.Now())
 	slices.SortStableFunc(list, func(a, b *arrival) int { return cmp.Compare(a.precedence(), b.precedence()) })
 	receipts := map[hotline.Party][][]byte{}
 	for _, a := range list {
 		failures := append(g.importFile(ctx, a.content.Envelopes, receipts), a.content.Faults...)
-		a.err = decisiveError(failures, a.content.None)
+		a.err = mostRelevantError(failures, a.content.None)
 	}
 	var unanswered error
 	for from, list := range receipts {
@@ -214,9 +214,9 @@ func (g *Gateway) importFile(ctx context.Context, envelopes [][]byte,
 	return failures
 }
 
-// decisiveError picks the failure that decides what happens to a file, preferring one that a retry
-// may fix. If there are no failures, it returns the argument none.
-func decisiveError(failures []error, none error) error {
+// mostRelevantError picks the failure that decides what happens to a file, preferring one that a
+// retry may fix. If there are no failures, it returns the argument none.
+func mostRelevantError(failures []error, none error) error {
 	if len(failures) == 0 {
 		return none
 	}
@@ -275,10 +275,10 @@ type pendingStatement struct {
 	noLog bool // the addressee keeps no log
 }
 
-// sendDue writes or mails an envelope for each statement whose receipt is overdue, most urgent
-// first. A statement that cannot be sent does not block the others. more reports whether some are
-// left for the next poll.
-func (g *Gateway) sendDue(ctx context.Context) (more bool, err error) {
+// sendDueEnvelopes writes or mails an envelope for each statement whose receipt is overdue, most
+// urgent first. A statement that cannot be sent does not block the others. more reports whether
+// some are left for the next poll.
+func (g *Gateway) sendDueEnvelopes(ctx context.Context) (more bool, err error) {
 	files, err := os.ReadDir(g.out)
 	if err != nil {
 		return false, err
@@ -396,7 +396,7 @@ func (g *Gateway) send(ctx context.Context, x *pendingStatement, address string)
 	}
 	f := e.Head.FileOf(x.ID.Short(), raw)
 	if address != "" {
-		return g.mail(ctx, address, subjectOf(&e.Head), &f)
+		return g.mailEnvelope(ctx, address, mailSubject(&e.Head), &f)
 	}
 	return keys.Replace(filepath.Join(g.out, f.Name), f.Raw, 0o660)
 }

@@ -29,9 +29,9 @@ type mailBackoff struct {
 	why   error
 }
 
-// mail sends an envelope as an attachment. If the server rejects the address, mail to that address
-// is suspended for gracePeriod; after any other failure, all mail is.
-func (g *Gateway) mail(ctx context.Context, to, subject string, f *hotline.EnvelopeFile) error {
+// mailEnvelope sends an envelope as an attachment. If the server rejects the address, mail to that
+// address is suspended for gracePeriod; after any other failure, all mail is.
+func (g *Gateway) mailEnvelope(ctx context.Context, to, subject string, f *hotline.EnvelopeFile) error {
 	err := g.post.Send(ctx, to, subject, mailBody, f.Name, f.Raw)
 	if err == nil {
 		return nil
@@ -60,7 +60,7 @@ const mailBody = "Save the attached file on the officers' machine, and open it t
 	"    hotline envelope read FILE\r\n\r\n" +
 	"Send the files that hotline names back to this address, each as an attachment.\r\n"
 
-func subjectOf(h *hotline.EnvelopeHead) string {
+func mailSubject(h *hotline.EnvelopeHead) string {
 	return fmt.Sprintf("%s hotline %s: envelope for %s", h.Precedence, h.From, h.To)
 }
 

@@ -50,16 +50,16 @@ func (m mailName) key() string {
 	return filepath.Join(filepath.Dir(filepath.Dir(string(m))), unique)
 }
 
-// archived reports whether the mail is deleted, or in a folder other than the inbox.
-func (m mailName) archived() bool {
+// isArchived reports whether the mail is deleted, or in a folder other than the inbox.
+func (m mailName) isArchived() bool {
 	_, flags := m.split()
 	return strings.HasPrefix(string(m), ".") || strings.Contains(flags, flagTrashed)
 }
 
-// unread reports whether the mail is in the inbox and no person has opened it.
-func (m mailName) unread() bool {
+// isUnread reports whether the mail is in the inbox and no person has opened it.
+func (m mailName) isUnread() bool {
 	_, flags := m.split()
-	return !m.archived() && !strings.Contains(flags, flagSeen)
+	return !m.isArchived() && !strings.Contains(flags, flagSeen)
 }
 
 // list returns the mails that no person has opened, and those that the node has not processed.
@@ -69,7 +69,7 @@ func (m *maildir) list() (list []droppedFile, err error) {
 	present := make(map[string]bool, len(names))
 	for _, name := range names {
 		key := name.key()
-		if present[key] = true; m.done[key] && !name.unread() {
+		if present[key] = true; m.done[key] && !name.isUnread() {
 			continue
 		}
 		info, err := os.Stat(filepath.Join(m.dir, string(name)))
@@ -86,13 +86,13 @@ func (m *maildir) list() (list []droppedFile, err error) {
 		maps.DeleteFunc(m.done, func(key string, _ bool) bool { return !present[key] })
 		m.dirty = m.dirty || len(m.done) < before
 	}
-	return m.withoutBacklog(list), errors.Join(loadErr, err)
+	return m.skipOldMail(list), errors.Join(loadErr, err)
 }
 
-// withoutBacklog marks old, opened mails as done and removes them from the list: the ledger has
+// skipOldMail marks old, opened mails as done and removes them from the list: the ledger has
 // forgotten the statements that they could answer. Age is measured against the newest mail, because
 // the mail server's clock may differ from ours.
-func (m *maildir) withoutBacklog(list []droppedFile) []droppedFile {
+func (m *maildir) skipOldMail(list []droppedFile) []droppedFile {
 	var newest time.Time
 	for _, f := range list {
 		if t := f.info.ModTime(); t.After(newest) {
@@ -100,7 +100,7 @@ func (m *maildir) withoutBacklog(list []droppedFile) []droppedFile {
 		}
 	}
 	return slices.DeleteFunc(list, func(f droppedFile) bool {
-		old := !mailName(f.name).unread() && newest.Sub(f.info.ModTime()) > hotline.SettledMemory
+		old := !mailName(f.name).isUnread() && newest.Sub(f.info.ModTime()) > hotline.SettledMemory
 		if old {
 			m.markDone(f.key)
 		}
@@ -138,7 +138,7 @@ func (m *maildir) mailNames() (names []mailName, failed error) {
 }
 
 func (m *maildir) markImported(f droppedFile) error {
-	if name := mailName(f.name); name.unread() {
+	if name := mailName(f.name); name.isUnread() {
 		if _, err := m.setSeen(name, true); err != nil {
 			return err
 		}
@@ -151,10 +151,10 @@ func (m *maildir) markImported(f droppedFile) error {
 // could not know that an envelope in it was refused, so such a mail becomes unread again.
 func (m *maildir) dismiss(a *arrival) bool {
 	name := mailName(a.name)
-	if name.unread() {
+	if name.isUnread() {
 		return false
 	}
-	if a.alarmed || a.content.None != nil || name.archived() {
+	if a.alarmed || a.content.None != nil || name.isArchived() {
 		m.markDone(a.key)
 		return true
 	}

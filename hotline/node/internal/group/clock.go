@@ -43,12 +43,12 @@ func (g *Group) Stamp(ctx context.Context, c *ledger.Command) {
 		}
 	})
 	if len(voters) > 0 {
-		c.Readings = g.cachedReadings(ctx, voters)
+		c.Readings = g.cachedClockReadings(ctx, voters)
 		c.Time = g.cfg.Now()
 	}
 }
 
-func (g *Group) cachedReadings(ctx context.Context, voters []string) []hotline.Reading {
+func (g *Group) cachedClockReadings(ctx context.Context, voters []string) []hotline.Reading {
 	select {
 	case g.clocks.lock <- struct{}{}:
 		defer func() { <-g.clocks.lock }()
@@ -83,7 +83,7 @@ func (g *Group) readClocks(ctx context.Context, voters []string) []hotline.Readi
 			continue
 		}
 		list = append(list, *r)
-		if agrees(r.Time, g.cfg.Now()) {
+		if clocksAgree(r.Time, g.cfg.Now()) {
 			agree++
 		}
 		if agree > len(voters)/2 {
@@ -94,7 +94,7 @@ func (g *Group) readClocks(ctx context.Context, voters []string) []hotline.Readi
 	return list
 }
 
-func agrees(a, b hotline.Time) bool {
+func clocksAgree(a, b hotline.Time) bool {
 	skew := Millis(hotline.MaxClockSkew)
 	return a >= b-skew && a <= b+skew
 }

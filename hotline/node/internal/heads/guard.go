@@ -87,7 +87,7 @@ func (g *Guard) MaySign() error {
 	if !g.waiting {
 		return nil
 	}
-	silent := g.silentPeers()
+	silent := g.unansweredPeers()
 	var nodeless []hotline.Party
 	g.Store.View(func(s *ledger.State) {
 		nodeless = slices.DeleteFunc(slices.Clone(silent), s.KeepsLog)
@@ -135,9 +135,9 @@ func (g *Guard) checkHeads() error {
 	return nil
 }
 
-// silentPeers lists the parties of the convention that have not said which head they hold. The
+// unansweredPeers lists the parties of the convention that have not said which head they hold. The
 // caller holds g.mu.
-func (g *Guard) silentPeers() (list []hotline.Party) {
+func (g *Guard) unansweredPeers() (list []hotline.Party) {
 	conventions := g.Docs.Conventions()
 	for _, m := range conventions[len(conventions)-1].Parties {
 		if m.Party != g.Docs.Party && !g.answered[m.Party] {
@@ -147,15 +147,15 @@ func (g *Guard) silentPeers() (list []hotline.Party) {
 	return list
 }
 
-// endWaiting lets a restored node sign when each party of the convention has said which head it
-// holds, and this node's log extends all of them.
-func (g *Guard) endWaiting() {
+// resumeSigningIfReady lets a restored node sign when each party of the convention has said which
+// head it holds, and this node's log extends all of them.
+func (g *Guard) resumeSigningIfReady() {
 	if g.Store.Complete() != nil || g.Recovery.Unfinished() {
 		return
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if !g.waiting || len(g.silentPeers()) > 0 || g.checkHeads() != nil {
+	if !g.waiting || len(g.unansweredPeers()) > 0 || g.checkHeads() != nil {
 		return
 	}
 	if err := os.Remove(g.markPath); err != nil && !os.IsNotExist(err) {

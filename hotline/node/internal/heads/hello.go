@@ -72,7 +72,7 @@ func (g *Guard) recordHead(from hotline.Party, hello *link.Hello) {
 		g.answered[from] = true
 	}
 	g.mu.Unlock()
-	g.endWaiting()
+	g.resumeSigningIfReady()
 }
 
 func (g *Guard) verifyHello(hello *link.Hello) (*provenHead, error) {
@@ -108,7 +108,7 @@ func (g *Guard) addPeerHead(of hotline.Party, h *link.Hello) (sure bool) {
 	newer := cosigned.Generation > known.Generation || cosigned.Generation == known.Generation &&
 		cosigned.Size > known.Size
 	if newer {
-		generation, c, err := signedCheckpoint(of, cosigned.Note, log)
+		generation, c, err := verifyCheckpoint(of, cosigned.Note, log)
 		if err == nil {
 			h.Head = &hotline.PeerHead{Origin: tlog.Origin(string(of), generation), Size: c.Size, Root: c.Root}
 			h.Checkpoint = cosigned.Note
@@ -132,8 +132,8 @@ func (g *Guard) addPeerHead(of hotline.Party, h *link.Hello) (sure bool) {
 	return !newer
 }
 
-// signedCheckpoint reads a checkpoint of p's log, signed with one of these keys.
-func signedCheckpoint(p hotline.Party, note []byte,
+// verifyCheckpoint reads a checkpoint of p's log, signed with one of these keys.
+func verifyCheckpoint(p hotline.Party, note []byte,
 	log []keys.Public) (generation uint64, c tlog.Checkpoint, err error) {
 	w := hotline.WitnessedHead{Party: p, Checkpoint: note}
 	if generation, c, err = w.Head(); err != nil {
@@ -182,14 +182,14 @@ func (g *Guard) readEvidence(entry uint64) (raw []byte, leaf tlog.Hash, err erro
 		leaf, err = s.Leaf(c.Statement)
 		return c.Tender, leaf, err
 	case *hotline.Receipted:
-		leaf, err = g.receiversLeaf(c)
+		leaf, err = g.leafFromReceipt(c)
 		return c.Receipt, leaf, err
 	}
 	return nil, leaf, hotline.Refuse(hotline.CodeNotFound, "entry %d holds neither tender nor receipt", entry)
 }
 
-// receiversLeaf rebuilds the leaf that a peer's receipt proves.
-func (g *Guard) receiversLeaf(c *hotline.Receipted) (leaf tlog.Hash, err error) {
+// leafFromReceipt rebuilds the leaf that a peer's receipt proves.
+func (g *Guard) leafFromReceipt(c *hotline.Receipted) (leaf tlog.Hash, err error) {
 	rc, err := hotline.ParseReceipt(c.Receipt)
 	if err != nil {
 		return leaf, err

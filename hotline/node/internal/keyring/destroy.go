@@ -34,7 +34,7 @@ func (r *Rotation) destroyKeys() {
 		if !d.Destroys(id) {
 			continue
 		}
-		why := r.whyNeeded(id)
+		why := r.whyKeyIsNeeded(id)
 		if why == "" {
 			if err := r.Keys.Group.Destroy(id); err != nil {
 				why = err.Error()
@@ -58,17 +58,17 @@ func (r *Rotation) Undestroyed() string {
 	return ""
 }
 
-// whyNeeded names one thing that still needs a sealing key of ours, or returns "".
-func (r *Rotation) whyNeeded(key keys.ID) string {
+// whyKeyIsNeeded names one thing that still needs a sealing key of ours, or returns "".
+func (r *Rotation) whyKeyIsNeeded(key keys.ID) string {
 	switch {
 	case key == r.Docs.Own().Sealing.ID():
 		return "it is the key in force"
 	case r.Store.Complete() != nil:
 		return "this node has not read the whole log yet"
 	}
-	drafts, open := r.openWork()
+	drafts, open := r.pendingDraftsAndStatements()
 	for _, d := range drafts {
-		if st, err := hotline.Parse(d.Raw); err == nil && sealedTo(st, key) {
+		if st, err := hotline.Parse(d.Raw); err == nil && isSealedTo(st, key) {
 			return fmt.Sprintf("draft %s needs it: release or withdraw the draft", d.ID.Short())
 		}
 	}
@@ -84,7 +84,7 @@ func (r *Rotation) whyNeeded(key keys.ID) string {
 		if err != nil {
 			return fmt.Sprintf("statement %s, which %s, cannot be checked: %v", o.id.Short(), o.why, err)
 		}
-		if sealedTo(st, key) {
+		if isSealedTo(st, key) {
 			return fmt.Sprintf("%s %s needs it, and %s", st.Header.Kind, o.id.Short(), o.why)
 		}
 	}
@@ -96,8 +96,9 @@ type openItem struct {
 	why string
 }
 
-// openWork returns the drafts, and the statements that someone may still have to read or carry.
-func (r *Rotation) openWork() (drafts []ledger.DraftItem, open []openItem) {
+// pendingDraftsAndStatements returns the drafts, and the statements that someone may still have to
+// read or carry.
+func (r *Rotation) pendingDraftsAndStatements() (drafts []ledger.DraftItem, open []openItem) {
 	r.Store.View(func(s *ledger.State) {
 		drafts = s.Drafts()
 		for _, d := range s.OpenDuties() {
@@ -124,7 +125,7 @@ func (r *Rotation) openWork() (drafts []ledger.DraftItem, open []openItem) {
 	return drafts, open
 }
 
-func sealedTo(st *hotline.Statement, key keys.ID) bool {
+func isSealedTo(st *hotline.Statement, key keys.ID) bool {
 	sealed := st.SealedPart()
 	if sealed == nil {
 		return false

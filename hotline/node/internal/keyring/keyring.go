@@ -70,8 +70,8 @@ func (k *Keyring) Holds(g group.Keys) error {
 	return nil
 }
 
-// hasFile reports whether a key file claims to hold the key. It decrypts nothing.
-func (k *Keyring) hasFile(purpose string, id keys.ID) bool {
+// hasKeyFile reports whether a key file claims to hold the key. It decrypts nothing.
+func (k *Keyring) hasKeyFile(purpose string, id keys.ID) bool {
 	return slices.Contains(k.Group.IDs(purpose, false), id) || slices.Contains(k.Group.IDs(purpose, true), id)
 }
 
@@ -159,11 +159,11 @@ func (k *Keyring) MissingRetiredKeys() string {
 		if d.Sealing == later.Sealing || newest.Destroys(d.Sealing.ID()) {
 			continue // no rotation, or the party has given up what was sealed before it
 		}
-		if !k.hasFile(keys.PurposeSealing, d.Sealing.ID()) {
+		if !k.hasKeyFile(keys.PurposeSealing, d.Sealing.ID()) {
 			missing = append(missing,
 				fmt.Sprintf("the sealing key of directory %d, so the bodies of that time are unreadable there",
 					d.Number))
-		} else if !k.hasFile(keys.PurposeLog, d.Log.ID()) {
+		} else if !k.hasKeyFile(keys.PurposeLog, d.Log.ID()) {
 			missing = append(missing,
 				fmt.Sprintf("the log key of directory %d, so it cannot deliver the statements of that time", d.Number))
 		}

@@ -123,7 +123,7 @@ func (r *Rotation) checkDestruction(old, next *hotline.SignedDirectory) error {
 		if !next.Destroys(id) || old.Destroys(id) {
 			continue
 		}
-		if need := r.whyNeeded(id); need != "" {
+		if need := r.whyKeyIsNeeded(id); need != "" {
 			return hotline.Refuse(hotline.CodeDocument,
 				"directory %d destroys the sealing key %x, but %s; import it again after that",
 				next.Number, id[:8], need)

@@ -40,9 +40,9 @@ type Manager struct {
 func (m *Manager) Run(ctx context.Context) {
 	var handed time.Time
 	for sleep.Second(ctx) {
-		if why := m.whyUnfit(); why != "" && time.Since(handed) >= handOverPause {
+		if why := m.whyUnfitToLead(); why != "" && time.Since(handed) >= handOverPause {
 			handed = time.Now()
-			m.handOver(ctx, why)
+			m.transferLeadership(ctx, why)
 		}
 		m.reconcile(ctx)
 		if err := m.RecordVoters(ctx); err != nil && ctx.Err() == nil {
@@ -54,8 +54,8 @@ func (m *Manager) Run(ctx context.Context) {
 // handOverPause keeps unfit nodes from passing leadership around endlessly.
 const handOverPause = 30 * time.Second
 
-// whyUnfit says why another node should lead, or returns "".
-func (m *Manager) whyUnfit() string {
+// whyUnfitToLead says why another node should lead, or returns "".
+func (m *Manager) whyUnfitToLead() string {
 	if err := m.Store.Complete(); err != nil {
 		return err.Error()
 	}
@@ -73,7 +73,7 @@ func (m *Manager) whyUnfit() string {
 	return ""
 }
 
-func (m *Manager) handOver(ctx context.Context, why string) {
+func (m *Manager) transferLeadership(ctx context.Context, why string) {
 	var voters int
 	m.Store.View(func(s *ledger.State) { voters = len(s.Voters()) })
 	if voters < 2 {
@@ -103,7 +103,7 @@ func (m *Manager) reconcile(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, hotline.GroupExchange)
 	defer cancel()
 	if !m.addOrPromote(ctx, members, want) {
-		m.removeDeparted(ctx, members, want)
+		m.removeDepartedMember(ctx, members, want)
 	}
 }
 
@@ -130,10 +130,10 @@ func (m *Manager) addOrPromote(ctx context.Context, members []replica.Server, wa
 	return false
 }
 
-// removeDeparted removes a member that has left the directory, even if a new node has not caught
-// up. A voter stays while fewer than half of the voters are in the directory, or while the others
-// are no quorum.
-func (m *Manager) removeDeparted(ctx context.Context, members []replica.Server, want []hotline.Node) {
+// removeDepartedMember removes a member that has left the directory, even if a new node has not
+// caught up. A voter stays while fewer than half of the voters are in the directory, or while the
+// others are no quorum.
+func (m *Manager) removeDepartedMember(ctx context.Context, members []replica.Server, want []hotline.Node) {
 	inDirectory := func(id string) bool {
 		return slices.ContainsFunc(want, func(w hotline.Node) bool { return w.Name == id })
 	}
@@ -151,15 +151,15 @@ func (m *Manager) removeDeparted(ctx context.Context, members []replica.Server, 
 			continue
 		}
 		rest := slices.DeleteFunc(slices.Clone(members), func(y replica.Server) bool { return y.ID == x.ID })
-		if !x.Voter || 2*staying >= voters && m.quorumAnswers(ctx, rest) {
+		if !x.Voter || 2*staying >= voters && m.canReachQuorum(ctx, rest) {
 			m.logChange("removed", x.ID, m.Group.Remove(ctx, x.ID))
 			return
 		}
 	}
 }
 
-// quorumAnswers reports whether this node reaches a quorum of the voters among members.
-func (m *Manager) quorumAnswers(ctx context.Context, members []replica.Server) bool {
+// canReachQuorum reports whether this node reaches a quorum of the voters among members.
+func (m *Manager) canReachQuorum(ctx context.Context, members []replica.Server) bool {
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	var wg sync.WaitGroup
 	defer wg.Wait()

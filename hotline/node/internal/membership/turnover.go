@@ -44,7 +44,7 @@ func (m *Manager) TurnoverLoop(ctx context.Context) {
 			guests = append(guests, t.learned.Nodes...)
 		}
 		m.Roster.SetGuests(guests)
-		t.snapshotNewNodes(ctx)
+		t.snapshotIfNodesChanged(ctx)
 	}
 }
 
@@ -108,7 +108,7 @@ func (t *turnover) readmitVoters(ctx context.Context, members []replica.Server) 
 			}
 		}
 	}
-	if len(left) == 0 || t.quorumAnswers(ctx, members) {
+	if len(left) == 0 || t.canReachQuorum(ctx, members) {
 		return
 	}
 	for _, x := range left {
@@ -118,9 +118,9 @@ func (t *turnover) readmitVoters(ctx context.Context, members []replica.Server) 
 	t.recalled = append(t.recalled, left...)
 }
 
-// snapshotNewNodes takes a snapshot after the directory's nodes have changed. A restart restores it
-// before the first election, so the roster is then as new as Raft's list of members.
-func (t *turnover) snapshotNewNodes(ctx context.Context) {
+// snapshotIfNodesChanged takes a snapshot after the directory's nodes have changed. A restart
+// restores it before the first election, so the roster is then as new as Raft's list of members.
+func (t *turnover) snapshotIfNodesChanged(ctx context.Context) {
 	var d *hotline.SignedDirectory
 	t.Store.View(func(s *ledger.State) { d = s.Directory(s.Self()) })
 	if d == nil || d.Number <= t.saved.Number || slices.Equal(d.Nodes, t.saved.Nodes) {
@@ -157,16 +157,16 @@ func (m *Manager) IntroduceLoop(ctx context.Context) {
 		}
 		connected := func(x link.NodeStatus) bool { return x.State == link.StateUp || x.State == link.StateSilent }
 		for _, p := range m.Line.Status() {
-			if told[p.Party] < d.Number && slices.ContainsFunc(p.Nodes, connected) && m.introduce(ctx, p.Party, d) {
+			if told[p.Party] < d.Number && slices.ContainsFunc(p.Nodes, connected) && m.offerDirectory(ctx, p.Party, d) {
 				told[p.Party] = d.Number
 			}
 		}
 	}
 }
 
-// introduce reports whether a peer accepted our directory. If the peer needs earlier documents
+// offerDirectory reports whether a peer accepted our directory. If the peer needs earlier documents
 // first, introduce sends them for the next attempt.
-func (m *Manager) introduce(ctx context.Context, peer hotline.Party, d *hotline.SignedDirectory) bool {
+func (m *Manager) offerDirectory(ctx context.Context, peer hotline.Party, d *hotline.SignedDirectory) bool {
 	ctx, cancel := context.WithTimeout(ctx, hotline.LinkExchange)
 	defer cancel()
 	a, path, err := m.Line.AskAny(ctx, peer, 0, false, &link.Question{Document: d.Raw})

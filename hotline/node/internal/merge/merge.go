@@ -34,7 +34,7 @@ type queue struct {
 	precedence hotline.Precedence
 }
 
-func queueOf(p *ledger.Paging) queue {
+func queueForPage(p *ledger.Paging) queue {
 	return queue{p.Page.Duty, p.Page.Peer, p.Page.Seat, p.Page.Status, p.Page.Precedence}
 }
 
@@ -61,7 +61,7 @@ type Pages struct {
 // Waiting returns the number of duties that a message about p stands for, or 0 for p's alone.
 func (m *Pages) Waiting(p *ledger.Paging) int {
 	_, merged := m.covers[p.Page.Index]
-	if n := m.sizes[queueOf(p)]; n > singlyOwn || p.Page.Peer != "" && n > singly || merged && n > 1 {
+	if n := m.sizes[queueForPage(p)]; n > singlyOwn || p.Page.Peer != "" && n > singly || merged && n > 1 {
 		return n
 	}
 	return 0
@@ -80,9 +80,9 @@ func (m *Pages) Start(open []ledger.Paging, now hotline.Time, start func(*ledger
 		case p.Stage != ledger.PageIntend:
 		case !merged && m.Waiting(p) == 0:
 			start(p)
-		case c.repeat == p.Repeat && reaches(live[c.by]):
+		case c.repeat == p.Repeat && coversMergedPages(live[c.by]):
 		default:
-			a := audience{queueOf(p), p.Page.Office, strings.Join(p.Page.Targets, " ")}
+			a := audience{queueForPage(p), p.Page.Office, strings.Join(p.Page.Targets, " ")}
 			if pending[a] == nil {
 				order = append(order, a)
 			}
@@ -118,7 +118,7 @@ func (m *Pages) update(open []ledger.Paging, now hotline.Time) map[uint64]*ledge
 	for i := range open {
 		if p := &open[i]; p.Stage != ledger.PageBreak {
 			live[p.Page.Index] = p
-			m.sizes[queueOf(p)]++
+			m.sizes[queueForPage(p)]++
 		}
 	}
 	maps.DeleteFunc(m.covers, func(due uint64, _ cover) bool { return live[due] == nil })
@@ -126,8 +126,8 @@ func (m *Pages) update(open []ledger.Paging, now hotline.Time) map[uint64]*ledge
 	return live
 }
 
-// reaches reports whether a page still speaks for those merged into it: its alarm is not over, and
-// has not failed on every channel.
-func reaches(p *ledger.Paging) bool {
+// coversMergedPages reports whether a page still speaks for those merged into it: its alarm is not
+// over, and has not failed on every channel.
+func coversMergedPages(p *ledger.Paging) bool {
 	return p != nil && (p.Stage != ledger.PageRest || len(p.Taken) > 0)
 }

@@ -14,10 +14,10 @@ import (
 // A lasting channel, such as Alertmanager, keeps a page open until it is told that the page is
 // over. This file refreshes and resolves such pages.
 
-// resolveStopped tells the lasting channels that we tried that a cancelled page is over. If a
+// resolveCanceledPage tells the lasting channels that we tried that a cancelled page is over. If a
 // former leader started the page, its attempts are unknown, so all lasting channels of the page are
 // told.
-func (d *deliveries) resolveStopped(ctx context.Context, p *ledger.Paging, attempts []hotline.PageAttempt) {
+func (d *deliveries) resolveCanceledPage(ctx context.Context, p *ledger.Paging, attempts []hotline.PageAttempt) {
 	for i := range p.Routes {
 		for _, name := range p.Routes[i].Channels {
 			was := func(a hotline.PageAttempt) bool { return a.Route == uint64(i) && a.Channel == name }
@@ -43,12 +43,12 @@ type heldRoute struct {
 	unsure   bool // the attempt timed out: resolve the page there, but don't refresh it
 }
 
-// refreshHeld sends an open page again to lasting channels that would otherwise let it expire.
-func (d *deliveries) refreshHeld(ctx context.Context, p *ledger.Paging) {
+// resendOpenPages sends an open page again to lasting channels that would otherwise let it expire.
+func (d *deliveries) resendOpenPages(ctx context.Context, p *ledger.Paging) {
 	h := d.held[p.Page.Index]
 	if p.Stage == ledger.PageRest && (h == nil || h.repeat != p.Repeat) {
-		fresh := d.heldRoutes(p, p.Taken)
-		fresh.mergeEarlier(h)
+		fresh := d.routesHoldingPage(p, p.Taken)
+		fresh.mergeEarlierRoutes(h)
 		h = fresh
 		d.held[p.Page.Index] = h
 	}
@@ -66,9 +66,9 @@ func (d *deliveries) refreshHeld(ctx context.Context, p *ledger.Paging) {
 	}
 }
 
-// heldRoutes returns the routes on which a lasting channel accepted one of the attempts, or timed
-// out and so may have accepted it.
-func (d *deliveries) heldRoutes(p *ledger.Paging, attempts []hotline.PageAttempt) *heldPage {
+// routesHoldingPage returns the routes on which a lasting channel accepted one of the attempts, or
+// timed out and so may have accepted it.
+func (d *deliveries) routesHoldingPage(p *ledger.Paging, attempts []hotline.PageAttempt) *heldPage {
 	h := &heldPage{repeat: p.Repeat}
 	for _, a := range attempts {
 		unsure := a.Result == hotline.PageTimedOut
@@ -80,8 +80,8 @@ func (d *deliveries) heldRoutes(p *ledger.Paging, attempts []hotline.PageAttempt
 	return h
 }
 
-// mergeEarlier adds the routes that only an earlier delivery of the same page reached.
-func (h *heldPage) mergeEarlier(before *heldPage) {
+// mergeEarlierRoutes adds the routes that only an earlier delivery of the same page reached.
+func (h *heldPage) mergeEarlierRoutes(before *heldPage) {
 	if before == nil {
 		return
 	}

@@ -36,14 +36,14 @@ func TestPageAcceptedInTheFutureIsRefreshed(t *testing.T) {
 		Last: hotline.Time(time.Now().Add(time.Hour).UnixMilli())}
 	p := &ledger.Paging{Stage: ledger.PageRest, Routes: []hotline.PageRoute{{Targets: []string{"XA-L1"}, Channels: []string{"am"}}},
 		Taken: []hotline.PageAttempt{taken}}
-	w.refreshHeld(context.Background(), p)
+	w.resendOpenPages(context.Background(), p)
 	w.wg.Wait()
 	select {
 	case <-told:
 	default:
 		t.Error("nothing is told, for an hour")
 	}
-	w.refreshHeld(context.Background(), p)
+	w.resendOpenPages(context.Background(), p)
 	w.wg.Wait()
 	if len(told) > 0 {
 		t.Error("it is told twice at once")
@@ -56,7 +56,7 @@ func TestPageTakenOnceStaysTaken(t *testing.T) {
 	for _, c := range []struct{ before, now, want bool }{{false, true, false}, {true, true, true},
 		{true, false, false}, {false, false, false}} {
 		h := &heldPage{repeat: 1, routes: []heldRoute{{channel: "am", unsure: c.now}}}
-		h.mergeEarlier(&heldPage{routes: []heldRoute{{channel: "am", unsure: c.before}}})
+		h.mergeEarlierRoutes(&heldPage{routes: []heldRoute{{channel: "am", unsure: c.before}}})
 		if len(h.routes) != 1 || h.routes[0].unsure != c.want {
 			t.Errorf("unsure %t, then %t: %+v", c.before, c.now, h.routes)
 		}

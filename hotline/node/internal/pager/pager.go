@@ -119,13 +119,13 @@ func (d *deliveries) finishJob(x jobResult) {
 	d.jobs[x.due].stop()
 	delete(d.jobs, x.due)
 	if x.held != nil {
-		x.held.mergeEarlier(d.held[x.due])
+		x.held.mergeEarlierRoutes(d.held[x.due])
 		d.held[x.due] = x.held
 	}
 }
 
-// reconcile starts and ends jobs until they match the open pages in the ledger, and returns the number
-// of open pages.
+// reconcile starts and ends jobs until they match the open pages in the ledger, and returns the
+// number of open pages.
 func (d *deliveries) reconcile(ctx context.Context) int {
 	for done := false; !done; {
 		select {
@@ -152,7 +152,7 @@ func (d *deliveries) reconcile(ctx context.Context) int {
 			}
 		} else {
 			still[due] = true
-			d.refreshHeld(ctx, p)
+			d.resendOpenPages(ctx, p)
 		}
 		if j := d.jobs[due]; j != nil && p.Again && !j.retriesOff {
 			j.retriesOff = true
@@ -174,7 +174,7 @@ func (d *deliveries) reconcile(ctx context.Context) int {
 	return len(open)
 }
 
-func (d *deliveries) hasSlot(p *ledger.Paging) bool {
+func (d *deliveries) hasFreeSlot(p *ledger.Paging) bool {
 	if p.Page.Precedence == hotline.Flash {
 		return len(d.jobs) < maxJobs
 	}
@@ -184,7 +184,7 @@ func (d *deliveries) hasSlot(p *ledger.Paging) bool {
 // startJob starts delivering a page. It returns false if that is already in progress or no slot is
 // free.
 func (d *deliveries) startJob(ctx context.Context, p *ledger.Paging) bool {
-	if d.jobs[p.Page.Index] != nil || !d.hasSlot(p) {
+	if d.jobs[p.Page.Index] != nil || !d.hasFreeSlot(p) {
 		return false
 	}
 	j := &job{noRetry: make(chan struct{}), waiting: d.merge.Waiting(p)}
@@ -207,7 +207,7 @@ func (d *deliveries) runJob(ctx context.Context, j *job, p *ledger.Paging) *held
 	entry := hotline.Page{Due: p.Page.Index, Key: p.Key[:], Repeat: p.Repeat}
 	if p.Stage == ledger.PageIntend {
 		p.Routes = d.assignRoutes(p.Page.Targets)
-		if d.substitutesFor(p) != nil {
+		if d.substituteOfficers(p) != nil {
 			p.Routes = []hotline.PageRoute{{Targets: p.Page.Targets, Channels: d.Channels.Names()}}
 		}
 		intent := entry
@@ -235,10 +235,10 @@ func (d *deliveries) runJob(ctx context.Context, j *job, p *ledger.Paging) *held
 			"duty", p.Page.Duty, "statement", p.Page.ID.Short(), "status", p.Page.Status)
 	}
 	if entry.End == hotline.PageStopped {
-		d.resolveStopped(ctx, p, entry.Attempts)
+		d.resolveCanceledPage(ctx, p, entry.Attempts)
 		return nil
 	}
-	return d.heldRoutes(p, entry.Attempts)
+	return d.routesHoldingPage(p, entry.Attempts)
 }
 
 // commitEntry commits a page entry, and reports whether the log holds it.
@@ -249,7 +249,7 @@ func (pg *Pager) commitEntry(ctx context.Context, x *hotline.Page) bool {
 		return true
 	case hotline.CodeNotOwed, hotline.CodeDuplicate:
 		// Either the duty is done, or an earlier commit that seemed to fail went through.
-		return !x.Intent() || pg.intentLogged(x)
+		return !x.Intent() || pg.isIntentLogged(x)
 	}
 	if ctx.Err() == nil {
 		pg.Log.Error("the progress of a page cannot be recorded", "entry", x.Due, "why", err)
@@ -258,9 +258,9 @@ func (pg *Pager) commitEntry(ctx context.Context, x *hotline.Page) bool {
 	return false
 }
 
-// intentLogged reports whether the log holds exactly this intent to page, and no outcome for it
+// isIntentLogged reports whether the log holds exactly this intent to page, and no outcome for it
 // yet.
-func (pg *Pager) intentLogged(x *hotline.Page) (ok bool) {
+func (pg *Pager) isIntentLogged(x *hotline.Page) (ok bool) {
 	pg.Store.View(func(s *ledger.State) {
 		for _, p := range s.Pagings(pg.Now()) {
 			if p.Page.Index == x.Due {
@@ -305,7 +305,7 @@ func (pg *Pager) assignRoutes(targets []string) []hotline.PageRoute {
 	return routes
 }
 
-func (pg *Pager) substitutesFor(p *ledger.Paging) []string {
+func (pg *Pager) substituteOfficers(p *ledger.Paging) []string {
 	return pg.Substitutes(p.Page.Duty, p.Page.Targets)
 }
 
@@ -317,7 +317,7 @@ func (pg *Pager) deliverPage(j *job, p *ledger.Paging) (hotline.PageEnd, []hotli
 	var wg sync.WaitGroup
 	for i := range p.Routes {
 		orders := [][]string{p.Routes[i].Channels}
-		if pg.substitutesFor(p) != nil {
+		if pg.substituteOfficers(p) != nil {
 			// use every channel: the substitutes may each have their own
 			orders = slices.Collect(slices.Chunk(p.Routes[i].Channels, 1))
 		}
@@ -383,7 +383,7 @@ func (pg *Pager) noticeFor(p *ledger.Paging, route int) page.Notice {
 		Status: e.Status, Precedence: e.Precedence, Duty: e.Duty.String(), Seat: e.Seat, Peer: e.Peer,
 		Office: e.Office, Targets: p.Routes[route].Targets,
 		Since: time.UnixMilli(int64(e.Time)), Overdue: e.Overdue}
-	if names := pg.substitutesFor(p); names != nil {
+	if names := pg.substituteOfficers(p); names != nil {
 		x.Targets = names
 	}
 	if e.Deadline != 0 {

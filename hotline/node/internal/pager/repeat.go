@@ -28,7 +28,7 @@ func (rp *Repeater) Run(ctx context.Context) {
 	for last := repeatCursor(rp.Pager.Now()); sleep.Second(ctx); {
 		now := rp.Pager.Now()
 		if after, ok := last.advance(now); ok {
-			rp.repeatDue(after, now)
+			rp.sendDueRepeats(after, now)
 		}
 	}
 }
@@ -47,8 +47,8 @@ func (r *repeatCursor) advance(now hotline.Time) (after hotline.Time, ok bool) {
 	return after, ok
 }
 
-// repeatDue sends the repeats that became due in the interval (after, until].
-func (rp *Repeater) repeatDue(after, until hotline.Time) {
+// sendDueRepeats sends the repeats that became due in the interval (after, until].
+func (rp *Repeater) sendDueRepeats(after, until hotline.Time) {
 	var pages []ledger.Effect
 	var more int
 	rp.Pager.Store.View(func(s *ledger.State) { pages, more = s.Repeats(after, until, maxRepeats) })

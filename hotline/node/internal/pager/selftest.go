@@ -18,7 +18,7 @@ func (pg *Pager) TestChannels(ctx context.Context, data string, fatal func(error
 		return store.OpenNumber(filepath.Join(data, "page-"+channel+".tested"))
 	}
 	pg.Channels.KeepTesting(ctx, page.Tests{
-		Notice: pg.testNotice,
+		Notice: pg.newTestNotice,
 		Last: func(channel string) time.Time {
 			if ms := last(channel).Load(); ms > 0 {
 				return time.UnixMilli(int64(ms))
@@ -48,7 +48,7 @@ func (pg *Pager) TestChannels(ctx context.Context, data string, fatal func(error
 	})
 }
 
-func (pg *Pager) testNotice(e page.Event, channel string) page.Notice {
+func (pg *Pager) newTestNotice(e page.Event, channel string) page.Notice {
 	x := page.Notice{Event: e, Party: pg.Party, Node: pg.Node, Status: hotline.Test,
 		Precedence: hotline.Routine, Channel: channel,
 		Duty: string(e)}

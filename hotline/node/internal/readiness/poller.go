@@ -59,7 +59,7 @@ func (p *Poller) Run(ctx context.Context, polled func(newlySilent bool)) {
 		answers := make([]*ready.Node, len(names))
 		var wg sync.WaitGroup
 		for i, name := range names {
-			wg.Go(func() { answers[i] = p.askReport(ctx, name) })
+			wg.Go(func() { answers[i] = p.fetchReport(ctx, name) })
 		}
 		wg.Wait()
 		if ctx.Err() != nil {
@@ -77,12 +77,12 @@ func (p *Poller) Run(ctx context.Context, polled func(newlySilent bool)) {
 			}
 			p.Up.WithLabelValues(name).Set(up)
 		}
-		polled(p.recordRound(round, time.Now()))
+		polled(p.recordPoll(round, time.Now()))
 	}
 }
 
-// askReport returns the report of another node, or nil if it does not answer.
-func (p *Poller) askReport(ctx context.Context, name string) *ready.Node {
+// fetchReport returns the report of another node, or nil if it does not answer.
+func (p *Poller) fetchReport(ctx context.Context, name string) *ready.Node {
 	ctx, cancel := context.WithTimeout(ctx, PollTimeout)
 	defer cancel()
 	sent := p.Now()
@@ -102,9 +102,9 @@ func (p *Poller) askReport(ctx context.Context, name string) *ready.Node {
 	return r
 }
 
-// recordRound stores the reports of one poll, with nil for a node that did not answer. It reports
+// recordPoll stores the reports of one poll, with nil for a node that did not answer. It reports
 // whether a node's silence has just become a finding.
-func (p *Poller) recordRound(round map[string]*ready.Node, now time.Time) (newlySilent bool) {
+func (p *Poller) recordPoll(round map[string]*ready.Node, now time.Time) (newlySilent bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	since := func(began time.Time, faulty bool) time.Time {
@@ -156,6 +156,6 @@ func (p *Poller) Reports() (list []ready.Node) {
 			list = append(list, x.Node)
 		}
 	}
-	slices.SortFunc(list, byName)
+	slices.SortFunc(list, compareByName)
 	return list
 }

@@ -16,7 +16,7 @@ func TestSilenceIsReportedOnceAfterTheGracePeriod(t *testing.T) {
 		newlySilent bool
 		reports     int
 	}{{0, false, 0}, {faultGrace - time.Second, false, 0}, {faultGrace, true, 1}, {2 * faultGrace, false, 1}} {
-		got := p.recordRound(map[string]*ready.Node{"XA-2": nil}, start.Add(c.after))
+		got := p.recordPoll(map[string]*ready.Node{"XA-2": nil}, start.Add(c.after))
 		if got != c.newlySilent || len(p.Reports()) != c.reports {
 			t.Errorf("after %v: newly silent %t, reports %v", c.after, got, p.Reports())
 		}

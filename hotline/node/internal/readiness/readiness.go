@@ -32,19 +32,20 @@ type Checker struct {
 	Directory func() *hotline.SignedDirectory // our newest directory, even if not yet in the ledger
 	Page      func(context.Context, []ready.Finding) (accepted bool)
 
-	lists    sentLists
-	heldBack atomic.Pointer[hotline.SignedConvention] // the newest amendment that CheckSuite refused
+	lists sentLists
+	// the newest amendment that CheckSuite refused
+	heldBack atomic.Pointer[hotline.SignedConvention]
 }
 
 // Check reports whether the party can warn and be warned, as far as this node knows. The other
 // nodes' reports are at most a few seconds old.
 func (ch *Checker) Check() ready.Report {
-	r := ready.Check(ch.facts())
+	r := ready.Check(ch.collectFacts())
 	r.Party = ch.Party
 	return r
 }
 
-func (ch *Checker) facts() *ready.Facts {
+func (ch *Checker) collectFacts() *ready.Facts {
 	f := &ready.Facts{Now: ch.Now(), Self: ch.Node, Nodes: ch.Poller.Reports()}
 	f.Leader, _ = ch.Member.Leader()
 	members, _ := ch.Member.Members() // Raft answers from memory and cannot fail
@@ -54,7 +55,7 @@ func (ch *Checker) facts() *ready.Facts {
 		own.Lagging, f.Nodes = f.Nodes[i].Lagging, slices.Delete(f.Nodes, i, i+1)
 	}
 	f.Nodes = append(f.Nodes, own)
-	slices.SortFunc(f.Nodes, byName)
+	slices.SortFunc(f.Nodes, compareByName)
 	ch.Store.View(func(s *ledger.State) {
 		f.Voters, f.LogTime, f.Ladders = s.Voters(), s.Time(), s.Ladders()
 		f.Suspended = suspensionFacts(s)
@@ -75,14 +76,14 @@ func (ch *Checker) facts() *ready.Facts {
 	return f
 }
 
-func byName(a, b ready.Node) int { return cmp.Compare(a.Name, b.Name) }
+func compareByName(a, b ready.Node) int { return cmp.Compare(a.Name, b.Name) }
 
 // Remind logs the findings that persist and pages the technicians about them, until ctx ends.
 func (ch *Checker) Remind(ctx context.Context) {
 	var schedule reminder.Schedule
 	for sleep.For(ctx, PollInterval) {
 		ch.lists.refresh(ch.Store)
-		facts := ch.facts()
+		facts := ch.collectFacts()
 		due := schedule.Due(ready.Check(facts).Findings, time.UnixMilli(int64(ch.Now())))
 		if due == nil {
 			continue

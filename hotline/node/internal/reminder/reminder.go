@@ -42,8 +42,8 @@ type history struct {
 	next  time.Time // when this finding is paged next
 }
 
-// key leaves out the text, which holds figures that change all the time.
-func key(f *ready.Finding) string {
+// findingKey leaves out the text, which holds figures that change all the time.
+func findingKey(f *ready.Finding) string {
 	return string(f.Code) + " " + string(f.Severity) + " " + strings.Join(f.About, " ")
 }
 
@@ -55,8 +55,8 @@ func (s *Schedule) Due(findings []ready.Finding, now time.Time) (lasting []ready
 	}
 	due, gap := false, usualGap
 	for _, f := range findings {
-		h := cmp.Or(s.known[key(&f)], &history{})
-		s.known[key(&f)] = h
+		h := cmp.Or(s.known[findingKey(&f)], &history{})
+		s.known[findingKey(&f)] = h
 		if h.seen = now; h.since.IsZero() {
 			h.since = now
 		}
@@ -96,7 +96,7 @@ func (s *Schedule) Tried(findings []ready.Finding, taken bool, now time.Time) {
 			untilLastDays := time.UnixMilli(int64(f.Date)).Sub(now) - lastDays
 			again = min(again, max(untilLastDays, 24*time.Hour))
 		}
-		s.known[key(&f)].next = now.Add(again)
+		s.known[findingKey(&f)].next = now.Add(again)
 		if f.Severity == ready.Broken {
 			s.broken = append(s.broken, f.Code)
 		}

@@ -36,7 +36,7 @@ func New(self hotline.Party, directories []*hotline.SignedDirectory) *Roster {
 	}
 	for _, d := range directories {
 		if d.Party == self {
-			r.addOwn(d)
+			r.addOwnDirectory(d)
 			continue
 		}
 		if !d.KeepsLog() {
@@ -51,7 +51,7 @@ func New(self hotline.Party, directories []*hotline.SignedDirectory) *Roster {
 	return r
 }
 
-func (r *Roster) addOwn(d *hotline.SignedDirectory) {
+func (r *Roster) addOwnDirectory(d *hotline.SignedDirectory) {
 	for _, n := range d.Nodes {
 		r.Nodes[n.Name] = n
 		r.callers[replica.ALPN][n.Key.ID()] = endpoint.Caller{Party: d.Party, Name: n.Name}
@@ -65,8 +65,8 @@ func (r *Roster) addOwn(d *hotline.SignedDirectory) {
 	}
 }
 
-// suspend removes the officers whose keys have these ids.
-func (r *Roster) suspend(ids []string) {
+// removeSuspended removes the officers whose keys have these ids.
+func (r *Roster) removeSuspended(ids []string) {
 	r.Suspended = map[keys.ID]string{}
 	r.Officers = slices.DeleteFunc(r.Officers, func(o *hotline.Officer) bool {
 		if len(ids) == 0 || !slices.Contains(ids, o.Key.ID().String()) {

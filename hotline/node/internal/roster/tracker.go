@@ -38,7 +38,7 @@ type Tracker struct {
 func (t *Tracker) Start(restored bool) {
 	t.restored = restored
 	r := New(t.Docs.Party, documents.NewestInFolder(t.Docs.Folder))
-	r.suspend(t.Cache.SuspendedUnder(0, nil))
+	r.removeSuspended(t.Cache.SuspendedUnder(0, nil))
 	t.set(r)
 }
 
@@ -104,9 +104,9 @@ func (t *Tracker) HasNode(match func(hotline.Node) bool) bool {
 	return slices.ContainsFunc(r.Peers, func(p link.Peer) bool { return slices.ContainsFunc(p.Nodes, match) })
 }
 
-// closedLines returns the parties to which we have no line at t (SPEC §5.1 rule 11): those that
-// have left, or all of them once we have left.
-func closedLines(s *ledger.State, t hotline.Time) (closed []hotline.Party) {
+// partiesWithoutLine returns the parties to which we have no line at t (SPEC §5.1 rule 11): those
+// that have left, or all of them once we have left.
+func partiesWithoutLine(s *ledger.State, t hotline.Time) (closed []hotline.Party) {
 	gone := s.LineClosed(s.Self(), t)
 	for _, c := range s.Conventions() {
 		for _, m := range c.Parties {
@@ -123,7 +123,7 @@ func closedLines(s *ledger.State, t hotline.Time) (closed []hotline.Party) {
 func (t *Tracker) Run(ctx context.Context) {
 	for ; ctx.Err() == nil; sleep.Second(ctx) {
 		var closed []hotline.Party
-		t.Docs.Store.View(func(s *ledger.State) { closed = closedLines(s, t.Docs.Now()) })
+		t.Docs.Store.View(func(s *ledger.State) { closed = partiesWithoutLine(s, t.Docs.Now()) })
 		if !slices.Equal(closed, t.Get().closed) {
 			t.Update()
 		}
@@ -140,7 +140,7 @@ func (t *Tracker) rebuild() bool {
 	var suspended []string
 	var number, generation uint64 // both are 0 while the ledger has no directory of ours
 	t.Docs.Store.View(func(s *ledger.State) {
-		list, generation, closed = documents.NewestInLedger(s), s.Generation(), closedLines(s, t.Docs.Now())
+		list, generation, closed = documents.NewestInLedger(s), s.Generation(), partiesWithoutLine(s, t.Docs.Now())
 		if d := s.Directory(s.Self()); d != nil {
 			number, suspended = d.Number, t.Cache.SuspendedUnder(d.Number, s.Suspensions())
 		}
@@ -168,7 +168,7 @@ func (t *Tracker) rebuild() bool {
 	list = slices.DeleteFunc(list, func(d *hotline.SignedDirectory) bool { return slices.Contains(closed, d.Party) })
 	r := New(t.Docs.Party, list)
 	r.closed = closed
-	r.suspend(suspended)
+	r.removeSuspended(suspended)
 	// If all nodes of a group have moved, they find each other only at the new addresses. The
 	// ledger takes the new directory only after they have a leader.
 	if d := t.Docs.OwnInFolder(); d.Number > number && d.Generation == generation {

@@ -38,7 +38,7 @@ func (co *Collector) updateAnchor(r *round, now hotline.Time) {
 	latest := now + group.Millis(hotline.SkewMark)
 	var list []timedLine
 	for p, lines := range r.lines {
-		if s, ok := ed25519LineOf(r, p, lines); ok && s.seconds <= uint64(latest)/1000 {
+		if s, ok := findEd25519Signature(r, p, lines); ok && s.seconds <= uint64(latest)/1000 {
 			list = append(list, s)
 		}
 	}
@@ -46,7 +46,7 @@ func (co *Collector) updateAnchor(r *round, now hotline.Time) {
 		return
 	}
 	note := slices.Clone(r.note)
-	for _, s := range selectAnchorLines(list, uint64(now)/1000) {
+	for _, s := range selectAnchorSignatures(list, uint64(now)/1000) {
 		note = append(note, s.line...)
 	}
 	a, err := hotline.ParseAnchor(note)
@@ -60,8 +60,8 @@ func (co *Collector) updateAnchor(r *round, now hotline.Time) {
 	}
 }
 
-// ed25519LineOf returns the Ed25519 line among the verified lines of a witness.
-func ed25519LineOf(r *round, p hotline.Party, lines []byte) (s timedLine, ok bool) {
+// findEd25519Signature returns the Ed25519 line among the verified lines of a witness.
+func findEd25519Signature(r *round, p hotline.Party, lines []byte) (s timedLine, ok bool) {
 	_, all, err := tlog.SplitNote(slices.Concat(r.note, lines))
 	if err != nil {
 		return s, false
@@ -75,11 +75,11 @@ func ed25519LineOf(r *round, p hotline.Party, lines []byte) (s timedLine, ok boo
 	return s, false
 }
 
-// selectAnchorLines picks the newest cosignatures for an anchor, sorted by party. It drops outliers
-// from the median time: an early one proves nothing new, and a late one would block later anchors.
-// With an even count, the median is the middle value nearer to our clock; otherwise one of two
-// witnesses could exclude the other.
-func selectAnchorLines(list []timedLine, here uint64) []timedLine {
+// selectAnchorSignatures picks the newest cosignatures for an anchor, sorted by party. It drops
+// outliers from the median time: an early one proves nothing new, and a late one would block later
+// anchors. With an even count, the median is the middle value nearer to our clock; otherwise one of
+// two witnesses could exclude the other.
+func selectAnchorSignatures(list []timedLine, here uint64) []timedLine {
 	slices.SortFunc(list, func(a, b timedLine) int {
 		if a.seconds != b.seconds {
 			return cmp.Compare(a.seconds, b.seconds)

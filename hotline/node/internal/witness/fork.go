@@ -57,7 +57,7 @@ func (w *Witness) SaveFork(from hotline.Party, raw []byte, why string) {
 	if len(w.forks) >= maxForks || slices.Contains(w.forks, name) {
 		return
 	}
-	proof, unproven := forkProof(conventions, directories, &known, raw)
+	proof, unproven := buildForkProof(conventions, directories, &known, raw)
 	err := os.MkdirAll(w.dir, 0o700)
 	for _, f := range []struct {
 		suffix string
@@ -80,9 +80,9 @@ func (w *Witness) SaveFork(from hotline.Party, raw []byte, why string) {
 	}
 }
 
-// forkProof builds a proof of a fork from the checkpoint that we cosigned and the peer's
+// buildForkProof builds a proof of a fork from the checkpoint that we cosigned and the peer's
 // conflicting request. If the two are not enough for a proof, the error says why.
-func forkProof(conventions []*hotline.SignedConvention, directories []*hotline.SignedDirectory,
+func buildForkProof(conventions []*hotline.SignedConvention, directories []*hotline.SignedDirectory,
 	known *ledger.Cosigned, raw []byte) ([]byte, error) {
 	x, err := tlog.ParseExtension(raw)
 	if err != nil {

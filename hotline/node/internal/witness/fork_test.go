@@ -10,8 +10,8 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// Promise: if the evidence cannot prove a fork, forkProof says why: the consistency proof omits the
-// deciding hash, or we no longer have the cosigned checkpoint.
+// Promise: if the evidence cannot prove a fork, buildForkProof says why: the consistency proof
+// omits the deciding hash, or we no longer have the cosigned checkpoint.
 func TestForkProofSaysWhatIsMissing(t *testing.T) {
 	t.Parallel()
 	a, b := hotlinetest.NewParty("XA", "fork"), hotlinetest.NewParty("XB", "fork")
@@ -24,7 +24,7 @@ func TestForkProofSaysWhatIsMissing(t *testing.T) {
 		return raw
 	}
 	prove := func(known *ledger.Cosigned, size uint64) error {
-		_, err := forkProof([]*hotline.SignedConvention{c}, []*hotline.SignedDirectory{a.Directory(1)}, known,
+		_, err := buildForkProof([]*hotline.SignedConvention{c}, []*hotline.SignedDirectory{a.Directory(1)}, known,
 			(&tlog.Extension{Old: known.Size, Proof: []tlog.Hash{{1}}, Note: note(size, 2)}).Encode())
 		return err
 	}

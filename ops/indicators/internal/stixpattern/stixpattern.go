@@ -42,8 +42,8 @@ type Comparison struct {
 // Parse returns the syntax tree of a pattern.
 func Parse(pattern string) (*Node, error) {
 	p := &parser{text: pattern}
-	p.next()
-	n := p.expression(false, 0)
+	p.nextToken()
+	n := p.parseExpression(false, 0)
 	if p.kind != end {
 		p.fail("an operator or the end")
 	}
@@ -84,7 +84,7 @@ const (
 	quotes  = `'"`
 )
 
-func (p *parser) next() {
+func (p *parser) nextToken() {
 	rest := strings.TrimLeft(p.text[p.pos:], blanks)
 	p.start = len(p.text) - len(rest)
 	n := strings.IndexAny(rest, blanks+symbols+quotes)
@@ -95,10 +95,10 @@ func (p *parser) next() {
 			p.kind = end
 		}
 	case n == 0 && strings.IndexByte(quotes, rest[0]) >= 0:
-		p.quote(p.start)
+		p.scanString(p.start)
 		return
 	case n == 1 && rest[1] == '\'' && strings.IndexByte("thb", rest[0]) >= 0:
-		p.quote(p.start + 1) // a timestamp, or hexadecimal or binary data
+		p.scanString(p.start + 1) // a timestamp, or hexadecimal or binary data
 		return
 	case n > 0:
 		p.kind = word
@@ -111,8 +111,8 @@ func (p *parser) next() {
 	p.token, p.pos = rest[:n], p.start+n
 }
 
-// quote reads the string whose opening quote is at offset open.
-func (p *parser) quote(open int) {
+// scanString reads the string whose opening quote is at offset open.
+func (p *parser) scanString(open int) {
 	var b strings.Builder
 	mark := p.text[open]
 	for i := open + 1; i < len(p.text); i++ {
@@ -133,7 +133,7 @@ func (p *parser) accept(token string) bool {
 	if p.kind == quoted || !strings.EqualFold(p.token, token) {
 		return false
 	}
-	p.next()
+	p.nextToken()
 	return true
 }
 
@@ -143,8 +143,8 @@ func (p *parser) expect(token string) {
 	}
 }
 
-// list parses operands with a keyword between them.
-func (p *parser) list(op Op, keyword string, operand func() *Node) *Node {
+// parseList parses operands with a keyword between them.
+func (p *parser) parseList(op Op, keyword string, operand func() *Node) *Node {
 	children := []*Node{operand()}
 	for p.accept(keyword) {
 		children = append(children, operand())
@@ -155,9 +155,9 @@ func (p *parser) list(op Op, keyword string, operand func() *Node) *Node {
 	return &Node{Op: op, Children: children}
 }
 
-// expression parses comparisons (inside square brackets) or observations (outside). AND binds
+// parseExpression parses comparisons (inside square brackets) or observations (outside). AND binds
 // tighter than OR, and OR tighter than FOLLOWEDBY.
-func (p *parser) expression(inside bool, depth int) *Node {
+func (p *parser) parseExpression(inside bool, depth int) *Node {
 	if depth > maxDepth {
 		p.fail(fmt.Sprintf("at most %d nested brackets", maxDepth))
 		return nil
@@ -166,45 +166,45 @@ func (p *parser) expression(inside bool, depth int) *Node {
 	if inside {
 		and = And
 	}
-	operand := func() *Node { return p.operand(inside, depth) }
-	all := func() *Node { return p.list(and, "AND", operand) }
-	oneOf := func() *Node { return p.list(Or, "OR", all) }
+	operand := func() *Node { return p.parseOperand(inside, depth) }
+	all := func() *Node { return p.parseList(and, "AND", operand) }
+	oneOf := func() *Node { return p.parseList(Or, "OR", all) }
 	if inside {
 		return oneOf()
 	}
-	return p.list(Sequence, "FOLLOWEDBY", oneOf)
+	return p.parseList(Sequence, "FOLLOWEDBY", oneOf)
 }
 
-func (p *parser) operand(inside bool, depth int) (n *Node) {
+func (p *parser) parseOperand(inside bool, depth int) (n *Node) {
 	switch {
 	case p.accept("("):
-		n = p.expression(inside, depth+1)
+		n = p.parseExpression(inside, depth+1)
 		p.expect(")")
 	case inside:
-		return p.comparison()
+		return p.parseComparison()
 	case p.accept("["):
-		n = p.expression(true, depth+1)
+		n = p.parseExpression(true, depth+1)
 		p.expect("]")
 	default:
-		n = p.expression(true, depth+1)
+		n = p.parseExpression(true, depth+1)
 	}
-	for !inside && p.qualifier() {
+	for !inside && p.parseQualifier() {
 	}
 	return n
 }
 
-func (p *parser) qualifier() bool {
+func (p *parser) parseQualifier() bool {
 	switch {
 	case p.accept("WITHIN"):
-		p.literal()
+		p.parseLiteral()
 		p.expect("SECONDS")
 	case p.accept("REPEATS"):
-		p.literal()
+		p.parseLiteral()
 		p.expect("TIMES")
 	case p.accept("START"):
-		p.literal()
+		p.parseLiteral()
 		p.expect("STOP")
-		p.literal()
+		p.parseLiteral()
 	default:
 		return false
 	}
@@ -215,13 +215,13 @@ var operators = []string{
 	"=", "<", ">", "<=", ">=", "IN", "LIKE", "MATCHES", "ISSUBSET", "ISSUPERSET",
 }
 
-func (p *parser) comparison() *Node {
+func (p *parser) parseComparison() *Node {
 	c := Comparison{Negated: p.accept("NOT")}
 	if p.accept("EXISTS") {
-		c.Operator, c.Path = "EXISTS", p.path()
+		c.Operator, c.Path = "EXISTS", p.parsePath()
 		return &Node{Comparison: c}
 	}
-	c.Path = p.path()
+	c.Path = p.parsePath()
 	c.Negated = c.Negated != p.accept("NOT")
 	switch c.Operator = strings.ToUpper(p.token); c.Operator {
 	case "!=", "<>":
@@ -232,9 +232,9 @@ func (p *parser) comparison() *Node {
 	if p.kind == quoted || !slices.Contains(operators, c.Operator) {
 		p.fail("an operator")
 	}
-	p.next()
+	p.nextToken()
 	if c.Operator != "IN" {
-		c.Values = []string{p.literal()}
+		c.Values = []string{p.parseLiteral()}
 		return &Node{Comparison: c}
 	}
 	p.expect("(")
@@ -242,23 +242,23 @@ func (p *parser) comparison() *Node {
 		if len(c.Values) > 0 {
 			p.expect(",")
 		}
-		c.Values = append(c.Values, p.literal())
+		c.Values = append(c.Values, p.parseLiteral())
 	}
 	return &Node{Comparison: c}
 }
 
-func (p *parser) path() string {
+func (p *parser) parsePath() string {
 	var b strings.Builder
-	b.WriteString(p.take("an object type"))
+	b.WriteString(p.takeToken("an object type"))
 	p.expect(":")
-	b.WriteString(":" + p.take("a property"))
+	b.WriteString(":" + p.takeToken("a property"))
 	for {
 		switch {
 		case p.accept("."):
-			b.WriteString("." + p.take("a property"))
+			b.WriteString("." + p.takeToken("a property"))
 		case p.accept("["):
 			if !p.accept("*") {
-				p.take("an index")
+				p.takeToken("an index")
 			}
 			p.expect("]")
 		default:
@@ -267,21 +267,21 @@ func (p *parser) path() string {
 	}
 }
 
-func (p *parser) literal() string {
+func (p *parser) parseLiteral() string {
 	bare := p.kind == word
-	text := p.take("a value")
+	text := p.takeToken("a value")
 	if bare && p.accept(".") {
-		text += "." + p.take("a fraction")
+		text += "." + p.takeToken("a fraction")
 	}
 	return text
 }
 
-// take consumes a word or a string.
-func (p *parser) take(want string) string {
+// takeToken consumes a word or a string.
+func (p *parser) takeToken(want string) string {
 	if p.kind != word && p.kind != quoted {
 		p.fail(want)
 	}
 	text := p.token
-	p.next()
+	p.nextToken()
 	return text
 }

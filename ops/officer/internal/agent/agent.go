@@ -65,7 +65,7 @@ type agent struct {
 // Hold signs with key until the sitting ends. After that it signs only TLS handshakes, for commands
 // that are still connected, so that a running watch can reconnect and keep ringing.
 func Hold(ctx context.Context, home string, key keys.Signer, sitting time.Duration, ready func()) error {
-	path, err := agentSocket(home)
+	path, err := prepareSocketPath(home)
 	if err != nil {
 		return err
 	}
@@ -108,9 +108,9 @@ func Hold(ctx context.Context, home string, key keys.Signer, sitting time.Durati
 	}
 }
 
-// agentSocket makes the directory of the socket, and removes a socket that no agent answers any
-// more.
-func agentSocket(home string) (string, error) {
+// prepareSocketPath makes the directory of the socket, and removes a socket that no agent answers
+// any more.
+func prepareSocketPath(home string) (string, error) {
 	dir := filepath.Join(home, agentDir)
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return "", err
@@ -138,14 +138,14 @@ func (a *agent) waitForExpiry(path string) {
 		case <-a.over.Done():
 			return
 		case <-tick.C:
-			if _, err := os.Lstat(path); err != nil || a.isOver() {
+			if _, err := os.Lstat(path); err != nil || a.isExpired() {
 				a.lock()
 			}
 		}
 	}
 }
 
-func (a *agent) isOver() bool { return a.over.Err() != nil || time.Now().Round(0).After(a.until) }
+func (a *agent) isExpired() bool { return a.over.Err() != nil || time.Now().Round(0).After(a.until) }
 
 // serve answers the requests of one command.
 func (a *agent) serve(conn net.Conn) {
@@ -153,20 +153,20 @@ func (a *agent) serve(conn net.Conn) {
 	lines.Buffer(nil, agentLine)
 	for lines.Scan() {
 		var r agentRequest
-		if json.Unmarshal(lines.Bytes(), &r) != nil || out.Encode(a.answer(&r)) != nil {
+		if json.Unmarshal(lines.Bytes(), &r) != nil || out.Encode(a.handleRequest(&r)) != nil {
 			return
 		}
 	}
 }
 
-func (a *agent) answer(r *agentRequest) (reply agentReply) {
+func (a *agent) handleRequest(r *agentRequest) (reply agentReply) {
 	switch {
 	case r.Lock:
 		a.lock()
 		return agentReply{Locked: true}
 	case r.Sign == nil:
-		return agentReply{Public: a.key.Public().Bytes(), Locked: a.isOver()}
-	case a.isOver() && !isHandshake(r.Sign):
+		return agentReply{Public: a.key.Public().Bytes(), Locked: a.isExpired()}
+	case a.isExpired() && !isTLSHandshakeInput(r.Sign):
 		return agentReply{Locked: true}
 	}
 	signature, err := a.key.Sign(r.Sign)
@@ -176,9 +176,9 @@ func (a *agent) answer(r *agentRequest) (reply agentReply) {
 	return agentReply{Signature: signature}
 }
 
-// isHandshake reports whether msg is a TLS 1.3 client CertificateVerify input (RFC 8446 section
-// 4.4.3). No statement has this prefix.
-func isHandshake(msg []byte) bool {
+// isTLSHandshakeInput reports whether msg is a TLS 1.3 client CertificateVerify input (RFC 8446
+// section 4.4.3). No statement has this prefix.
+func isTLSHandshakeInput(msg []byte) bool {
 	return bytes.HasPrefix(msg, []byte(strings.Repeat(" ", 64)+"TLS 1.3, client CertificateVerify\x00"))
 }
 
@@ -200,7 +200,7 @@ func Dial(home string) (*Key, error) {
 	}
 	k := &Key{conn: conn, lines: bufio.NewScanner(conn)}
 	k.lines.Buffer(nil, agentLine)
-	reply, err := k.ask(agentRequest{})
+	reply, err := k.callAgent(agentRequest{})
 	if err == nil {
 		k.public, err = keys.ParsePublic(reply.Public)
 	}
@@ -211,7 +211,7 @@ func Dial(home string) (*Key, error) {
 	return k, nil
 }
 
-func (k *Key) ask(r agentRequest) (*agentReply, error) {
+func (k *Key) callAgent(r agentRequest) (*agentReply, error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	var reply agentReply
@@ -236,7 +236,7 @@ func (k *Key) Sign(msg []byte) ([]byte, error) {
 	if Local := k.Local.Load(); Local != nil {
 		return Local.Sign(msg)
 	}
-	reply, err := k.ask(agentRequest{Sign: msg})
+	reply, err := k.callAgent(agentRequest{Sign: msg})
 	if err != nil {
 		return nil, err
 	}
@@ -256,6 +256,6 @@ func Lock(home string) (bool, error) {
 		return false, nil // no agent answers
 	}
 	defer k.Close()
-	_, err = k.ask(agentRequest{Lock: true})
+	_, err = k.callAgent(agentRequest{Lock: true})
 	return err == nil, err
 }

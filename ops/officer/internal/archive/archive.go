@@ -53,13 +53,13 @@ type archive struct {
 
 	mu   sync.Mutex
 	docs *ceremony.Documents
-	list []archived // the archived statements in order of their numbers, from 1
+	list []archivedStatement // the archived statements in order of their numbers, from 1
 
 	damaged []string // files that cannot be read
 }
 
-// archived is a stored statement, parsed.
-type archived struct {
+// archivedStatement is a stored statement, parsed.
+type archivedStatement struct {
 	hotline.Archived
 	st *hotline.Statement
 }
@@ -111,7 +111,7 @@ func (a *archive) Handle(ctx context.Context, who desk.Officer, r *desk.Request,
 	case r.Documents != nil:
 		return a.sendDocuments(r.Documents, send)
 	case r.Publish != nil:
-		return one(&desk.Reply{}, a.publish(r.Publish.Document))
+		return one(&desk.Reply{}, a.publishDocument(r.Publish.Document))
 	case r.Submit != nil:
 		return one(a.submit(r.Submit.Statement))
 	case r.Draft != nil:
@@ -123,7 +123,7 @@ func (a *archive) Handle(ctx context.Context, who desk.Officer, r *desk.Request,
 	case r.Inbox != nil:
 		return send(&desk.Reply{Inbox: a.inbox(r.Inbox)})
 	case r.Show != nil:
-		return one(a.show(r.Show.ID))
+		return one(a.showStatement(r.Show.ID))
 	case r.Triage != nil:
 		return send(&desk.Reply{Triage: &desk.TriageView{}})
 	case r.Outgoing != nil:
@@ -158,7 +158,7 @@ func (a *archive) loadNew() error {
 			return nil
 		}
 		if err != nil {
-			x = archived{st: &hotline.Statement{Header: hotline.Header{From: a.Party}}}
+			x = archivedStatement{st: &hotline.Statement{Header: hotline.Header{From: a.Party}}}
 			a.damaged = append(a.damaged, path)
 		}
 		a.list = append(a.list, x)
@@ -166,7 +166,7 @@ func (a *archive) loadNew() error {
 	return nil
 }
 
-func readArchived(path string) (x archived, err error) {
+func readArchived(path string) (x archivedStatement, err error) {
 	b, err := ceremony.ReadFile(path, hotline.MaxDeskMessage)
 	if err != nil {
 		return x, err
@@ -181,7 +181,7 @@ func readArchived(path string) (x archived, err error) {
 func (a *archive) path(number int) string { return filepath.Join(a.Dir, fmt.Sprintf("%08d", number)) }
 
 // add writes a statement to the next free number.
-func (a *archive) add(x archived) (number int, err error) {
+func (a *archive) add(x archivedStatement) (number int, err error) {
 	for {
 		if len(a.list) >= hotline.MaxArchive {
 			return 0, hotline.Refuse(hotline.CodeTooLarge,
@@ -204,12 +204,12 @@ func (a *archive) add(x archived) (number int, err error) {
 
 // find returns the number of the statement with an id, or 0.
 func (a *archive) find(id hotline.ID) int {
-	return 1 + slices.IndexFunc(a.list, func(x archived) bool { return x.st.ID == id })
+	return 1 + slices.IndexFunc(a.list, func(x archivedStatement) bool { return x.st.ID == id })
 }
 
-// acknowledgedBy reports whether p has acknowledged a statement, with each addressed seat. left
+// isAcknowledgedBy reports whether p has acknowledged a statement, with each addressed seat. left
 // holds the seats that still have to answer.
-func (a *archive) acknowledgedBy(p hotline.Party, st *hotline.Statement) (done bool, left hotline.Seats) {
+func (a *archive) isAcknowledgedBy(p hotline.Party, st *hotline.Statement) (done bool, left hotline.Seats) {
 	left = st.Header.Seats
 	for i := range a.list {
 		if h := &a.list[i].st.Header; h.Kind == hotline.KindAcknowledgement && h.From == p && *h.Re == st.ID {
@@ -222,8 +222,8 @@ func (a *archive) acknowledgedBy(p hotline.Party, st *hotline.Statement) (done b
 // status reports the statements that wait for an acknowledgement, here or by other parties.
 func (a *archive) status(who *desk.Officer) (*desk.Reply, error) {
 	now, drafts := a.Now(), 0
-	if err := a.eachDraft(func(x *archived) error {
-		if !x.expired(now) {
+	if err := a.eachDraft(func(x *archivedStatement) error {
+		if !x.isExpired(now) {
 			drafts++
 		}
 		return nil
@@ -241,7 +241,7 @@ func (a *archive) status(who *desk.Officer) (*desk.Reply, error) {
 	for _, p := range a.docs.Parties() {
 		if p != a.Party {
 			v.Peers = append(v.Peers,
-				desk.PeerView{Party: p, Link: desk.LinkNone, Outbox: uint64(len(a.waitingFor(p))),
+				desk.PeerView{Party: p, Link: desk.LinkNone, Outbox: uint64(len(a.pendingForParty(p))),
 					Directory: a.docs.Directory(p).Number})
 		}
 	}
@@ -253,7 +253,7 @@ func (a *archive) duties() (list []desk.DutyView) {
 	now := a.Now()
 	for _, x := range a.list {
 		if h := &x.st.Header; a.awaitsAcknowledgement(&x) {
-			_, left := a.acknowledgedBy(a.Party, x.st)
+			_, left := a.isAcknowledgedBy(a.Party, x.st)
 			list = append(list, desk.DutyView{Class: hotline.DutyAcknowledge, Subject: x.st.ID,
 				Case: x.st.InCase(), Peer: h.From, Precedence: h.Precedence,
 				Status: h.Status, Opened: x.At, Deadline: a.deadline(&x), Overdue: now > a.deadline(&x), Seat: left})
@@ -263,12 +263,12 @@ func (a *archive) duties() (list []desk.DutyView) {
 }
 
 // awaitsAcknowledgement reports whether a person here still has to acknowledge a statement.
-func (a *archive) awaitsAcknowledgement(x *archived) bool {
-	done, _ := a.acknowledgedBy(a.Party, x.st)
+func (a *archive) awaitsAcknowledgement(x *archivedStatement) bool {
+	done, _ := a.isAcknowledgedBy(a.Party, x.st)
 	return x.st.Header.From != a.Party && x.st.Header.Kind.Rules().OpensAck && !done
 }
 
-func (a *archive) deadline(x *archived) hotline.Time {
+func (a *archive) deadline(x *archivedStatement) hotline.Time {
 	return x.At + hotline.Time(a.docs.ConventionAt(x.At).Terms.Acknowledge.At(x.st.Header.Precedence))
 }
 
@@ -291,7 +291,7 @@ func (a *archive) sendDocuments(r *desk.DocumentsRequest, send func(*desk.Reply)
 	return send(&desk.Reply{Documents: &desk.DocumentsView{Raw: list}})
 }
 
-func (a *archive) publish(raw []byte) error {
+func (a *archive) publishDocument(raw []byte) error {
 	// Our own statements would be sealed to a key that this machine lacks.
 	d, err := hotline.ProveDirectory(raw, a.docs.Conventions)
 	if err == nil && d.Party == a.Party && !d.KeepsLog() && d.Number > a.docs.Newest(a.Party) &&
@@ -329,7 +329,7 @@ func (a *archive) submit(raw []byte) (*desk.Reply, error) {
 	if err := a.verify(st); err != nil {
 		return nil, err
 	}
-	if number, err = a.add(archived{hotline.Archived{At: now, Statement: raw}, st}); err != nil {
+	if number, err = a.add(archivedStatement{hotline.Archived{At: now, Statement: raw}, st}); err != nil {
 		return nil, err
 	}
 	v.Index = uint64(number)
@@ -359,11 +359,11 @@ func (a *archive) verify(st *hotline.Statement) error {
 				"statement %s is acknowledged already", h.Re.Short())
 		}
 	}
-	return st.Verify(a.keysOf(h.From))
+	return st.Verify(a.keyLookup(h.From))
 }
 
-// keysOf returns a function that finds a key in any known directory of p.
-func (a *archive) keysOf(p hotline.Party) func(keys.ID) (keys.Public, bool) {
+// keyLookup returns a function that finds a key in any known directory of p.
+func (a *archive) keyLookup(p hotline.Party) func(keys.ID) (keys.Public, bool) {
 	return func(id keys.ID) (keys.Public, bool) {
 		for _, d := range slices.Backward(a.docs.Directories[p]) {
 			if d.KeepsLog() && d.ServiceID() == id {
@@ -379,8 +379,8 @@ func (a *archive) keysOf(p hotline.Party) func(keys.ID) (keys.Public, bool) {
 
 func (a *archive) draftPath(id hotline.ID) string { return filepath.Join(a.Dir, draftDir, id.String()) }
 
-// expired reports whether a draft is too old at t to be released.
-func (x *archived) expired(t hotline.Time) bool {
+// isExpired reports whether a draft is too old at t to be released.
+func (x *archivedStatement) isExpired(t hotline.Time) bool {
 	return (&view.Draft{Statement: x.st}).Expired(t)
 }
 
@@ -391,8 +391,8 @@ func (a *archive) storeDraft(raw []byte) error {
 	if err != nil {
 		return err
 	}
-	if err := a.eachDraft(func(x *archived) error {
-		if x.expired(a.Now()) {
+	if err := a.eachDraft(func(x *archivedStatement) error {
+		if x.isExpired(a.Now()) {
 			return os.Remove(a.draftPath(x.st.ID))
 		}
 		return nil
@@ -403,7 +403,7 @@ func (a *archive) storeDraft(raw []byte) error {
 }
 
 // eachDraft calls visit for each draft, at most hotline.MaxDrafts. It skips a damaged one.
-func (a *archive) eachDraft(visit func(*archived) error) error {
+func (a *archive) eachDraft(visit func(*archivedStatement) error) error {
 	files, err := os.ReadDir(filepath.Join(a.Dir, draftDir))
 	// a temporary file left by an interrupted write
 	files = slices.DeleteFunc(files, func(f fs.DirEntry) bool { return strings.HasPrefix(f.Name(), ".") })
@@ -427,7 +427,7 @@ func (a *archive) eachDraft(visit func(*archived) error) error {
 }
 
 func (a *archive) sendDrafts(send func(*desk.Reply) error) error {
-	return a.eachDraft(func(x *archived) error {
+	return a.eachDraft(func(x *archivedStatement) error {
 		v := &desk.DraftView{ID: x.st.ID, Raw: x.st.Raw, Since: x.At}
 		v.Body, v.Blind, _ = a.decryptBody(x.st)
 		return send(&desk.Reply{Draft: v})
@@ -459,13 +459,13 @@ func (a *archive) inbox(r *desk.InboxRequest) *desk.InboxView {
 			break
 		}
 		if a.list[i-1].st.Raw != nil { // skip statements whose file is damaged
-			v.Items = append(v.Items, a.item(i))
+			v.Items = append(v.Items, a.inboxItem(i))
 		}
 	}
 	return v
 }
 
-func (a *archive) item(number int) desk.InboxItem {
+func (a *archive) inboxItem(number int) desk.InboxItem {
 	x := &a.list[number-1]
 	h := &x.st.Header
 	it := desk.InboxItem{Index: uint64(number), Time: x.At, ID: x.st.ID, Kind: h.Kind, From: h.From,
@@ -479,13 +479,13 @@ func (a *archive) item(number int) desk.InboxItem {
 			if !it.Ack.Acknowledged {
 				it.Ack.Deadline = a.deadline(x)
 				it.Ack.Overdue = a.Now() > it.Ack.Deadline
-				_, it.Ack.Seats = a.acknowledgedBy(a.Party, x.st)
+				_, it.Ack.Seats = a.isAcknowledgedBy(a.Party, x.st)
 			}
 		}
 	case len(h.To) > 0:
 		it.Direction = desk.Sent
 		for _, p := range h.To {
-			if done, _ := a.acknowledgedBy(p, x.st); done {
+			if done, _ := a.isAcknowledgedBy(p, x.st); done {
 				it.Addressees = append(it.Addressees, desk.AddresseeView{Party: p, Stage: desk.StageAcknowledged})
 			}
 		}
@@ -493,8 +493,8 @@ func (a *archive) item(number int) desk.InboxItem {
 	return it
 }
 
-// numberOf returns the number of the one statement with an id that begins with these digits.
-func (a *archive) numberOf(digits string) (number int, err error) {
+// findByIDPrefix returns the number of the one statement with an id that begins with these digits.
+func (a *archive) findByIDPrefix(digits string) (number int, err error) {
 	for i := range a.list {
 		if !view.HasID(a.list[i].st, digits) {
 			continue
@@ -511,13 +511,13 @@ func (a *archive) numberOf(digits string) (number int, err error) {
 	return number, nil
 }
 
-func (a *archive) show(digits string) (*desk.Reply, error) {
-	number, err := a.numberOf(digits)
+func (a *archive) showStatement(digits string) (*desk.Reply, error) {
+	number, err := a.findByIDPrefix(digits)
 	if err != nil {
 		return nil, err
 	}
 	x := &a.list[number-1]
-	v := &desk.ShowView{Item: a.item(number), Raw: x.st.Raw, Scope: scopeOf(x.st)}
+	v := &desk.ShowView{Item: a.inboxItem(number), Raw: x.st.Raw, Scope: scopeOf(x.st)}
 	if t, err := hotline.ParseReceipt(x.Tender); err == nil {
 		v.Tender = &t.Claims
 	}

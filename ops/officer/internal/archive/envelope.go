@@ -10,13 +10,13 @@ import (
 
 // The envelopes of a party without a log (SPEC §5.5, §9.7).
 
-// waitingFor returns the numbers of our statements that an envelope may still carry to a party: no
-// person there has acknowledged them, and they are not stale.
-func (a *archive) waitingFor(p hotline.Party) (numbers []int) {
+// pendingForParty returns the numbers of our statements that an envelope may still carry to a
+// party: no person there has acknowledged them, and they are not stale.
+func (a *archive) pendingForParty(p hotline.Party) (numbers []int) {
 	oldest := a.Now() - hotline.Time(hotline.SettledMemory.Milliseconds())
 	for i := range a.list {
 		h := &a.list[i].st.Header
-		if done, _ := a.acknowledgedBy(p, a.list[i].st); h.From == a.Party && slices.Contains(h.To, p) &&
+		if done, _ := a.isAcknowledgedBy(p, a.list[i].st); h.From == a.Party && slices.Contains(h.To, p) &&
 			h.Issued > oldest && !done {
 			numbers = append(numbers, i+1)
 		}
@@ -28,9 +28,9 @@ func (a *archive) sendEnvelopes(r *desk.OutgoingRequest, send func(*desk.Reply) 
 	if r.To == a.Party || a.docs.Directory(r.To) == nil {
 		return hotline.Refuse(hotline.CodeWrongAddressee, "%s is no other party with a directory", r.To)
 	}
-	numbers := a.waitingFor(r.To)
+	numbers := a.pendingForParty(r.To)
 	if r.ID != "" {
-		number, err := a.numberOf(r.ID)
+		number, err := a.findByIDPrefix(r.ID)
 		if err != nil {
 			return err
 		}
@@ -42,10 +42,10 @@ func (a *archive) sendEnvelopes(r *desk.OutgoingRequest, send func(*desk.Reply) 
 	}
 	for _, number := range numbers {
 		x := &a.list[number-1]
-		v := &desk.OutgoingView{Statement: itemOf(x.st), Tendered: x.At}
+		v := &desk.OutgoingView{Statement: envelopeItem(x.st), Tendered: x.At}
 		if !r.List {
 			var err error
-			if v.Envelope, err = a.seal(x.st, r.To); err != nil {
+			if v.Envelope, err = a.sealEnvelope(x.st, r.To); err != nil {
 				return err
 			}
 		}
@@ -56,13 +56,13 @@ func (a *archive) sendEnvelopes(r *desk.OutgoingRequest, send func(*desk.Reply) 
 	return nil
 }
 
-func itemOf(st *hotline.Statement) desk.EnvelopeItem {
+func envelopeItem(st *hotline.Statement) desk.EnvelopeItem {
 	h := &st.Header
 	return desk.EnvelopeItem{ID: st.ID, Kind: h.Kind, Status: h.Status, Precedence: h.Precedence}
 }
 
-// seal returns an envelope with a statement and our newest directory.
-func (a *archive) seal(st *hotline.Statement, to hotline.Party) ([]byte, error) {
+// sealEnvelope returns an envelope with a statement and our newest directory.
+func (a *archive) sealEnvelope(st *hotline.Statement, to hotline.Party) ([]byte, error) {
 	head := hotline.EnvelopeHead{From: a.Party, To: to, Convention: a.docs.Convention().ID,
 		Precedence: st.Header.Precedence}
 	content := &hotline.EnvelopeContent{Documents: [][]byte{a.docs.Directory(a.Party).Raw}, Statement: st.Raw}
@@ -93,9 +93,9 @@ func (a *archive) acceptEnvelope(raw []byte) (*desk.Reply, error) {
 	}
 	for _, document := range c.Documents {
 		// Ignore known or invalid documents; the statement is verified without them.
-		_ = a.publish(document)
+		_ = a.publishDocument(document)
 	}
-	x := archived{Archived: hotline.Archived{At: a.Now()}}
+	x := archivedStatement{Archived: hotline.Archived{At: a.Now()}}
 	switch {
 	case c.Delivery != nil:
 		x.Statement, x.Tender = c.Delivery.Statement, c.Delivery.Tender
@@ -112,7 +112,7 @@ func (a *archive) acceptEnvelope(raw []byte) (*desk.Reply, error) {
 	if err != nil {
 		return nil, err
 	}
-	item := itemOf(x.st)
+	item := envelopeItem(x.st)
 	if item.Known = a.find(x.st.ID) > 0; !item.Known {
 		_, err = a.add(x)
 	}
@@ -141,7 +141,7 @@ func (a *archive) verifyDelivery(d *hotline.Delivery) (*hotline.Statement, error
 		return nil, hotline.Refuse(hotline.CodeNeed, "directory %d of %s is not here", sender.Sent.Directory, from)
 	}
 	page := a.docs.Directories[from][i]
-	if err := st.Verify(a.keysOf(from)); err != nil {
+	if err := st.Verify(a.keyLookup(from)); err != nil {
 		return nil, err
 	}
 	if err := page.CheckAuthors(st, sender.Time); err != nil {
