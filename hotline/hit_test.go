@@ -34,7 +34,7 @@ func TestHitValidateHoldsEveryBound(t *testing.T) {
 		"direction 6":             func(h *Hit) { h.Direction = 6 },
 		"direction 0":             func(h *Hit) { h.Direction = 0 },
 		"evidence 3":              func(h *Hit) { h.Evidence = 3 },
-		"beside a total of 2":     func(h *Hit) { h.PortTotal = 2 },
+		"together with a total of 2":     func(h *Hit) { h.PortTotal = 2 },
 		"port total 4097":         func(h *Hit) { h.Port, h.PortTotal = 0, MaxHitTotal+1 },
 		"from has 0":              func(h *Hit) { h.From = nil },
 		"to has 17":               func(h *Hit) { h.To, h.ToTotal = many(17), 17 },

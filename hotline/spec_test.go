@@ -358,7 +358,8 @@ func limitsTable(t *testing.T) string {
 		for _, spec := range block.Specs {
 			v := spec.(*ast.ValueSpec)
 			for _, name := range v.Names {
-				fmt.Fprintf(&b, "| `%s` | %s | %s |\n", name.Name, limit(pkg.Scope().Lookup(name.Name).(*types.Const)), strings.TrimSpace(v.Comment.Text()))
+				fmt.Fprintf(&b, "| `%s` | %s | %s |\n", name.Name, limit(pkg.Scope().Lookup(name.Name).(*types.Const)),
+					strings.Join(strings.Fields(v.Doc.Text()+v.Comment.Text()), " "))
 			}
 		}
 	}

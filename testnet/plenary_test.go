@@ -22,7 +22,7 @@ import (
 	"example.org/hotline/testnet/long"
 )
 
-var plenaryParties = flag.Int("plenary.parties", 60, "parties that answer the question to all, from 26")
+var plenaryParties = flag.Int("plenary.parties", 26, "parties that answer the question to all, from 26")
 
 // plenary is a network whose officers use the real programs.
 type plenary struct {
@@ -107,7 +107,8 @@ func (p *plenary) timeToAnswer() time.Duration {
 	return 15*time.Second + 4*time.Since(began)*time.Duration(len(p.Parties))/sample
 }
 
-// answer lets every party but the last find the question and take a position: each fifth is against.
+// answer lets every party but the last find the question and take a position: each fifth is
+// against.
 func (p *plenary) answer() (yes int) {
 	var g errgroup.Group
 	g.SetLimit(4)
@@ -128,10 +129,11 @@ func (p *plenary) answer() (yes int) {
 	return yes
 }
 
-// Promise: sixty parties with real daemons answer one question that one act has asked. No position
-// wakes anyone, every party learns the result, and both verifiers recount it from a dossier.
-func TestSixtyPartiesAnswerOneQuestion(t *testing.T) {
-	long.Test(t, "starts sixty processes")
+// Promise: more parties than one statement can address answer one question, with real daemons. No
+// position wakes anyone, every party learns the result, and both verifiers recount it from a
+// dossier.
+func TestManyPartiesAnswerOneQuestion(t *testing.T) {
+	long.Test(t, "starts a process for each party")
 	n := *plenaryParties
 	p := newPlenary(t, n, hotline.Suite3)
 	t.Log(time.Now().Format(time.TimeOnly), "the nodes start")

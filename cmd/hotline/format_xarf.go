@@ -18,16 +18,17 @@ type abuseOptions struct{ reporter, source string }
 
 // writeAbuseReports prints an XARF report for each source that a statement has observed.
 func (s *session) writeAbuseReports(r *indicators.Report, o abuseOptions) error {
-	askAuthor := "hotline send text asks " + r.Party + " to send "
 	switch {
 	case !r.Retracted.IsZero():
 		return officer.Refuse(hotline.CodeReference, "tell the provider, if it has a report already",
 			"%s retracted this statement", r.Party)
 	case r.TLP == hotline.TLPRed || r.TLP == hotline.TLPAmberStrict:
-		return officer.Refuse(hotline.CodeRole, askAuthor+"the observations under TLP:AMBER",
+		return officer.Refuse(hotline.CodeRole,
+			"ask the sender with hotline send text for the observations under TLP:AMBER",
 			"%s does not allow passing this on to a provider", r.TLP)
 	case !slices.ContainsFunc(r.Traffic.Rows, func(row hotline.TrafficRow) bool { return row.Source != "" }):
-		return officer.Refuse(hotline.CodeNotFound, askAuthor+"source address, source port and time",
+		return officer.Refuse(hotline.CodeNotFound,
+			"ask the sender with hotline send text for source address, source port and time",
 			"the statement has no observation with a source address")
 	}
 	if r.Reporter = cmp.Or(o.reporter, s.Settings.Reporter); r.Reporter == "" {

@@ -37,7 +37,12 @@ var byHand = map[string]bool{
 	"name the directory, mail or archive that holds them":                          true, "its PIN comes from passphrase in ID": true,
 	"run hotlined recover on the node: it prints the next step": true,
 	"update hotlined on the nodes of your group":                true, "see ID --help": true,
-	"give one of them, or correct HOTLINE_LANG": true, "give the settings of an officer with --home": true,
+	"tell the provider, if it has a report already":                true,
+	"leave out --source to see all sources":                        true,
+	"leave that address out":                                       true,
+	"say it in your own words, or amend the convention to suite 3": true,
+	"add --outcome ID=RESULT, or give --disposition interim":       true,
+	"give one of them, or correct HOTLINE_LANG":                    true, "give the settings of an officer with --home": true,
 }
 
 // offline lists the moves for files that people pass on: the act is that of the signers.

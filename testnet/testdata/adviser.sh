@@ -68,7 +68,7 @@ for ward in 1 2 3 4 5 6; do
 done
 for more in second third; do
   as XB-O1 admit "$ALERT" --adviser XE --text "The $more admission." --releaser XB-R1 > $more 2>&1
-  release XB-R1 >> $more
+  release XB-R1 >> $more 2>&1
 done
 grep 'did not fit' second
 grep -q 'Ward 1 works' second
