@@ -195,7 +195,7 @@ func TestEveryAnswerArrivesOrIsRefused(t *testing.T) {
 			continue // this convention has no adviser: see TestAdviserReadsOneCase in testnet
 		}
 		if f.Kind == hotline.KindTally {
-			continue // needs a question to all: see TestSixtyPartiesAnswerOneQuestion in testnet
+			continue // needs a question to all: see TestManyPartiesAnswerOneQuestion in testnet
 		}
 		about := map[string]string{"CASE": detection.ID.String(), "ALERT": alert.ID.String(), "ADMISSION": alert.ID.String(),
 			"STATEMENT": alert.ID.String(), "REQUEST": question.ID.String(), "QUESTION": question.ID.String()}[f.About]
