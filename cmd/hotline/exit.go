@@ -32,6 +32,9 @@ func classifyFailure(cmd *cobra.Command, err error) (*officer.Failure, int) {
 	if f.Effect == officer.Invalid && f.Next == "" {
 		f.Next = "see " + cmd.CommandPath() + " --help"
 	}
+	if isOutcome(f.Field) {
+		f.Field = "outcome" // the flag for one request is hidden
+	}
 	if f.Field != "" {
 		f.Text = "--" + f.Field + ": " + f.Text
 	}

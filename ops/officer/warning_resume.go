@@ -162,6 +162,10 @@ func (s *Composer) readProgress(ctx context.Context, src *warningSource, id hotl
 			}
 		}
 	}
+	if len(src.alerted) == 0 && len(without(src.notified, s.retractedSinceAssessment(history))) == 0 &&
+		len(src.notified) > 0 {
+		src.newest, src.facts, src.notified = nil, nil, nil // the ledger wants a new assessment first
+	}
 	for _, d := range drafts {
 		logged := slices.ContainsFunc(history, func(it desk.InboxItem) bool { return it.ID == d.Statement.ID })
 		if h := &d.Statement.Header; isAlertIn(h, src.in) && !logged {
@@ -170,6 +174,23 @@ func (s *Composer) readProgress(ctx context.Context, src *warningSource, id hotl
 		}
 	}
 	return nil
+}
+
+// retractedSinceAssessment returns the addressees of the alerts that we retracted after our
+// newest assessment. history has the newest statement first.
+func (s *Composer) retractedSinceAssessment(history []desk.InboxItem) (list []hotline.Party) {
+	for _, it := range history {
+		switch {
+		case it.From != s.Party() || it.Code != "":
+		case it.Kind == hotline.KindAssessment:
+			return list
+		case slices.ContainsFunc(history, func(alert desk.InboxItem) bool {
+			return (alert.Kind == hotline.KindAlert || alert.Kind == hotline.KindAutomaticAlert) && isRetractionOf(&it, &alert)
+		}):
+			list = append(list, it.To...)
+		}
+	}
+	return list
 }
 
 func isAlertIn(h *hotline.Header, in *hotline.CaseID) bool {
