@@ -104,7 +104,7 @@ func (p *plenary) timeToAnswer() time.Duration {
 	for _, party := range p.Parties[:sample] {
 		p.run(string(party.Code)+"-A1", "question", "list")
 	}
-	return 15*time.Second + 4*time.Since(began)*time.Duration(len(p.Parties))/sample
+	return 15*time.Second + 6*time.Since(began)*time.Duration(len(p.Parties))/sample
 }
 
 // answer lets every party but the last find the question and take a position: each fifth is
@@ -155,6 +155,9 @@ func TestManyPartiesAnswerOneQuestion(t *testing.T) {
 	}
 	yes := p.answer()
 	t.Log(time.Now().Format(time.TimeOnly), "all have answered; the question closes", closes.Format(time.TimeOnly))
+	if time.Now().After(closes) {
+		t.Fatal("the question closed before all had answered: run the test on a machine without other work")
+	}
 	p.await("the positions go to XA", "XB-A1", "question", "show", id)
 	time.Sleep(time.Until(closes))
 	total := fmt.Sprintf("parties for option 1: %d of %d", yes, n)
