@@ -62,8 +62,8 @@ func coded(t *testing.T) map[Key]string {
 		file, name string
 		group      Group
 	}{
-		{"../errors.go", "Code", "refusal"}, {"../desk/messages.go", "Stage", Stages}, {"../desk/messages.go", "Direction", Directions},
-		{"../desk/messages.go", "EventType", Events}, {"../desk/messages.go", "LinkState", Links},
+		{"../errors.go", "Code", "refusal"}, {"../desk/replies.go", "Stage", Stages}, {"../desk/replies.go", "Direction", Directions},
+		{"../desk/replies.go", "EventType", Events}, {"../desk/replies.go", "LinkState", Links},
 		{"../audit/internal/judge/observation.go", "Code", "observation"}, {"../audit/internal/judge/observation.go", "Class", "class"},
 		{"../audit/internal/judge/verdict.go", "Outcome", "outcome"}, {"../audit/internal/judge/caveat.go", "CaveatKind", "limit"},
 	} {

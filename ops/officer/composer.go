@@ -123,6 +123,13 @@ func (s *Composer) Fill(ctx context.Context, f *Form, about string, a Answers) (
 			return nil, err
 		}
 	}
+	return s.fillBody(ctx, f, m, about, a, named)
+}
+
+// fillBody adds the body to a message whose header is complete. named is the body of the
+// statement that the form refers to, or is nil.
+func (s *Composer) fillBody(ctx context.Context, f *Form, m *Message, about string, a Answers,
+	named hotline.Body) (*Message, error) {
 	record, err := s.reader.readCase(ctx, m)
 	if err != nil {
 		return nil, err
