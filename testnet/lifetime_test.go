@@ -73,13 +73,13 @@ func commandsBySection(book string) map[string][]string {
 	return blocks
 }
 
-// playedCommands returns the command line of each call of lifetimeScenario.runbook.
+// playedCommands returns the command line of each call of lifetimeScenario.runbookCommand.
 func playedCommands(t *testing.T) (lines []string) {
 	files, err := filepath.Glob("lifetime*.go")
 	if err != nil {
 		t.Fatal(err)
 	}
-	call := regexp.MustCompile(`\bl\.runbook\([^,]+, (?:"([^"]+)")?`)
+	call := regexp.MustCompile(`\bl\.runbookCommand\([^,]+, (?:"([^"]+)")?`)
 	for _, file := range files {
 		source, err := os.ReadFile(file)
 		if err != nil {
