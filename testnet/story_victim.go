@@ -229,7 +229,7 @@ func (s *demoScenario) detectAttack(ctx context.Context) (*hotline.Hit, error) {
 	if err != nil || len(hits) != 1 {
 		return nil, errors.Join(err, fmt.Errorf("%d hits wait in XB's triage, not one", len(hits)))
 	}
-	line := terminal.NewSheet(io.Discard, codebook.Open(codebook.English)).HitLine(&hits[0])
+	line := terminal.NewSheet(io.Discard, codebook.Open(codebook.English)).Formatter().HitLine(&hits[0])
 	s.addStep(s.xb, "XB's sensor sees an attack from XA's network: "+strings.Join(hits[0].From, ", "),
 		"XB's triage shows: "+line, "addresses that XA lists as its own were used; who used them is not known")
 	return &hits[0], nil

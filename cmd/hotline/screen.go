@@ -494,7 +494,7 @@ func (s *screen) signingLines(width int) []string {
 	if s.pending.Kind == hotline.KindDetection {
 		lines := terminal.Wrap(b.Text("write.sign-log", "officer", s.Settings.Officer, "kind",
 			b.Kind(s.pending.Kind)), width)
-		return append(append(lines, ""), terminal.Wrap(terminal.NewSheet(nil, b).HitLine(s.pending.Hit), width)...)
+		return append(append(lines, ""), terminal.Wrap(terminal.NewSheet(nil, b).Formatter().HitLine(s.pending.Hit), width)...)
 	}
 	lines := terminal.Wrap(b.Text("console.sign-acknowledgement", "officer", s.Settings.Officer, "kind",
 		b.Kind(h.Kind), "id", s.chosen.st.ID.Short(), "party", string(h.From)), width)
@@ -543,7 +543,7 @@ func (s *screen) contentLines(p *terminal.Sheet, width int) []string {
 		}
 	}
 	if f := view.FactsOf(c.body); f != nil {
-		lines = append(lines, terminal.Wrap(p.Sentence(c.st.Header.From, f), width)...)
+		lines = append(lines, terminal.Wrap(p.Formatter().Sentence(c.st.Header.From, f), width)...)
 		for _, advice := range p.Formatter().Sentences("advice", f.Advice) {
 			lines = append(lines, terminal.Wrap(advice, width)...)
 		}

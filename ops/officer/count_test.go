@@ -40,7 +40,8 @@ func TestCountShowsEachSignedPosition(t *testing.T) {
 		"denied": {[]hotline.Said{position(1, 4)}, []string{"option 1, confidence: high\nlogged by XB"}},
 	} {
 		var shown []string
-		for _, row := range Rows(codebook.Open(codebook.English), func(p *Sheet) {
+		//lint:ignore SA1019 released programs still call this forward
+	for _, row := range Rows(codebook.Open(codebook.English), func(p *Sheet) {
 			p.WriteCount(hotline.CountPositions(question, asks, &c.Convention, x.said), at+2000)
 		}) {
 			shown = append(shown, row.Value)
