@@ -41,7 +41,7 @@ func TestCountShowsEachSignedPosition(t *testing.T) {
 	} {
 		var shown []string
 		//lint:ignore SA1019 released programs still call this forward
-	for _, row := range Rows(codebook.Open(codebook.English), func(p *Sheet) {
+		for _, row := range Rows(codebook.Open(codebook.English), func(p *Sheet) {
 			p.WriteCount(hotline.CountPositions(question, asks, &c.Convention, x.said), at+2000)
 		}) {
 			shown = append(shown, row.Value)
