@@ -40,7 +40,6 @@ func TestCountShowsEachSignedPosition(t *testing.T) {
 		"denied": {[]hotline.Said{position(1, 4)}, []string{"option 1, confidence: high\nlogged by XB"}},
 	} {
 		var shown []string
-		//lint:ignore SA1019 released programs still call this forward
 		for _, row := range Rows(codebook.Open(codebook.English), func(p *Sheet) {
 			p.WriteCount(hotline.CountPositions(question, asks, &c.Convention, x.said), at+2000)
 		}) {
@@ -58,6 +57,7 @@ func TestCountShowsEachSignedPosition(t *testing.T) {
 // resultOf returns the rows of a result as "name: value" lines.
 func resultOf(n *hotline.Count) string {
 	var lines []string
+	//lint:ignore SA1019 released programs still call this forward
 	for _, row := range Rows(codebook.Open(codebook.English), func(p *Sheet) { p.WriteResult(n, n.Closes) }) {
 		lines = append(lines, row.Name+": "+row.Value+"\n")
 	}
