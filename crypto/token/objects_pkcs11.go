@@ -164,7 +164,7 @@ func (s *session) generate(alg keys.Algorithm) (p pair, err error) {
 		}
 	}
 	mechanism, curve, kind := uint(pkcs11.CKM_EC_KEY_PAIR_GEN), curveP256, uint(pkcs11.CKK_EC)
-	if alg == keys.Ed25519 || alg == 0 && !s.supports(mechanism) && s.(makeEdwards) {
+	if alg == keys.Ed25519 || alg == 0 && !s.supports(mechanism) && s.supports(makeEdwards) {
 		mechanism, curve, kind = makeEdwards, curveEd25519, keyEdwards
 	}
 	attr := pkcs11.NewAttribute
