@@ -56,7 +56,7 @@ func Departs(name string) bool { return departure == name }
 // Departing reports whether it departs from it at all.
 func Departing() bool { return departure != "" }
 
-// departing logs an own statement, an alert an hour early, and a detection not at all.
+// departing logs a local statement, an alert an hour early, and a detection not at all.
 func (r *run) departing(st *hotline.Statement, sent *hotline.Sent) uint64 {
 	s, kind := r.s, st.Header.Kind
 	if Departs("undetected") && kind == hotline.KindDetection {

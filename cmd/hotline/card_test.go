@@ -14,7 +14,7 @@ import (
 )
 
 // TestCommandsOnCardsAreThere: each command on a card and on a printed sheet is a complete command
-// of this program. No card names the own party as an addressee.
+// of this program. No card names our party as an addressee.
 func TestCommandsOnCardsAreThere(t *testing.T) {
 	a, b := hotlinetest.NewParty("XA", "card"), hotlinetest.NewParty("XB", "card")
 	docs := new(ceremony.Documents)

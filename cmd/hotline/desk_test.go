@@ -332,7 +332,7 @@ func (s *session) unsettled(t *testing.T) []os.DirEntry {
 	return list
 }
 
-// TestOnlyTheLedgerSettlesWhatMayBeDone: a statement that may stand in the ledger stays on this
+// TestOnlyTheLedgerSettlesWhatMayBeDone: a statement that may be in the ledger stays on this
 // machine's disk until the ledger answers, and the exit code is 4. The same command again submits
 // the same statement.
 func TestOnlyTheLedgerSettlesWhatMayBeDone(t *testing.T) {

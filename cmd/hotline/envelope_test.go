@@ -36,7 +36,7 @@ func envelopeFile(t *testing.T) string {
 	return path
 }
 
-// Promise: where the own group takes no envelope, the officer reads the next move for the group,
+// Promise: where our group takes no envelope, the officer reads the hint for the group,
 // and is not sent to the author of the envelope.
 func TestReadingNamesTheFaultOfTheOwnGroup(t *testing.T) {
 	s := sessionAt(t, hostFunc(func(context.Context, *desk.Request, func(*desk.Reply) error) error {

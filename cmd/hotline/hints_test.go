@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// byHand lists the next moves that no command can make.
+// byHand lists the hints that no command can make.
 var byHand = map[string]bool{
 	"tell a technician": true, "tell a technician at once: the node's log is older than the party's newest signature": true,
 	"tell a technician: the node's log says more": true,
@@ -48,7 +48,7 @@ var byHand = map[string]bool{
 // offline lists the moves for files that people pass on: the act is that of the signers.
 const offline = "fileHints"
 
-// Promise: every refusal names the next move, and each command in it is understood as printed. A
+// Promise: every refusal names the hint, and each command in it is understood as printed. A
 // word in capitals stands for the officer's own value.
 func TestEachRefusalNamesACommandThatExists(t *testing.T) {
 	moves, used := nextMoves(t), map[string]bool{}
@@ -101,7 +101,7 @@ func commandsIn(root *cobra.Command, text string) (lines []string) {
 }
 
 // nextMoves returns every text that the sources of the commands and of package officer print as a
-// next move, each with its file or table.
+// hint, each with its file or table.
 func nextMoves(t *testing.T) map[string]string {
 	t.Helper()
 	moves := map[string]string{}
@@ -147,10 +147,10 @@ func nextMoves(t *testing.T) map[string]string {
 	return moves
 }
 
-// found is a next move in the sources.
+// found is a hint in the sources.
 type found struct{ text, table string }
 
-// movesAt returns the next moves that one node of a source file holds.
+// movesAt returns the hints that one node of a source file holds.
 func movesAt(n ast.Node, texts map[string]string) (list []found) {
 	add := func(e ast.Expr, table string) {
 		if text := textOf(e, texts); text != "" && text != "ID" {

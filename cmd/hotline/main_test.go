@@ -103,7 +103,7 @@ func TestEveryVerbIsDescribed(t *testing.T) {
 }
 
 // TestFailureIsOneLine: people and scripts get one line for any error, with the code first and the
-// next move last.
+// hint last.
 func TestFailureIsOneLine(t *testing.T) {
 	err := errors.Join(errors.New("first\nsecond"), fmt.Errorf("a.cbor: %w", hotline.Refuse(hotline.CodeNeed, "version 2 is\tmissing")))
 	var b strings.Builder

@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline/audit"
 )
 
-// auditDutyRecord returns the duties of a party in a period, by an audit of the own log.
+// auditDutyRecord returns the duties of a party in a period, by an audit of our log.
 func (s *session) auditDutyRecord(ctx context.Context, of hotline.Party,
 	from, until hotline.Time) (list *hotline.Record, err error) {
 	tmp, err := os.MkdirTemp("", "hotline-record-")

@@ -206,7 +206,7 @@ func suspend(s *terminalSession) {
 	end()
 }
 
-// warn adopts an own observation, judges the case and drafts the alert.
+// warn adopts a local observation, judges the case and drafts the alert.
 func warn(s *terminalSession) {
 	s.t.Helper()
 	end := s.start("adopt")
