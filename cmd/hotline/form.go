@@ -177,7 +177,7 @@ func (s *session) sendForm(ctx context.Context, f *officer.Form, about string, g
 	for _, text := range m.Remarks(p.Book) {
 		writeSentence(p, text)
 	}
-	writeSentence(p, s.Reader().Voteless(ctx, p.Book, &h))
+	writeSentence(p, s.Reader().NoVoteWarning(ctx, p.Book, &h))
 	if m.Cosigner != nil {
 		h.Authors = []keys.ID{s.Self.Key.ID(), m.Cosigner.Key.ID()}
 	}

@@ -104,7 +104,7 @@ func (s *session) publishDocument(ctx context.Context, raw []byte, known [][]byt
 	}
 	if slices.ContainsFunc(known, func(have []byte) bool { return bytes.Equal(have, raw) }) {
 		r.Outcome = "known already"
-		return s.StoreHeld(raw)
+		return s.StorePublishedDocument(raw)
 	}
 	r.Outcome = "published"
 	r.preview, err = s.Import(ctx, raw, lockOut)

@@ -67,8 +67,8 @@ const maxAnswer = 4096
 // writeReaders prints who will be able to read a statement, and any warnings for its signer. hit is
 // the hit that the statement is about, or nil.
 func (s *session) writeReaders(ctx context.Context, p *terminal.Sheet, h *hotline.Header, hit *hotline.Hit) {
-	cautions := []string{s.Reader().Overtaken(ctx, p.Book, h), s.Reader().WiderLabel(ctx, p.Book, h, hit),
-		s.Reader().Voteless(ctx, p.Book, h), s.Reader().Unnamed(ctx, p.Book, h), officer.Alone(p.Book, h)}
+	cautions := []string{s.Reader().Overtaken(ctx, p.Book, h), s.Reader().WiderLabelWarning(ctx, p.Book, h, hit),
+		s.Reader().NoVoteWarning(ctx, p.Book, h), s.Reader().Unnamed(ctx, p.Book, h), officer.Alone(p.Book, h)}
 	for _, text := range append(s.Reader().Readers(ctx, p.Book, h), cautions...) {
 		writeSentence(p, text)
 	}

@@ -398,7 +398,7 @@ func hideIn(t testing.TB, dir string, index uint64) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(filepath.Join(dir, export.LeavesFile(&x.Head)), b.Bytes(), 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(dir, export.LeavesFileName(&x.Head)), b.Bytes(), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	return dir

@@ -34,7 +34,7 @@ func (b *bodyChecker) run(ctx context.Context) {
 	at := b.store.Size()
 	b.recheckRecent(ctx, at)
 	for b.store.Await(ctx, at+1) {
-		integrity.AwaitQuiet(ctx, b.store)
+		integrity.WaitUntilLogIdle(ctx, b.store)
 		for size := b.store.Size(); at < size && ctx.Err() == nil; at++ {
 			b.checkReadable(ctx, at)
 		}

@@ -75,7 +75,7 @@ func (n *Node) replicaConfig(bootstrap bool) replica.Config {
 		Stop: n.fatal,
 	}
 	if bootstrap {
-		for _, node := range n.docs.OwnInFolder().Nodes {
+		for _, node := range n.docs.OwnDirectoryInFolder().Nodes {
 			c.Bootstrap = append(c.Bootstrap, replica.Server{ID: node.Name, Address: node.Addr, Voter: true})
 		}
 	}
@@ -86,7 +86,7 @@ func (n *Node) replicaConfig(bootstrap bool) replica.Config {
 func (n *Node) maintainLog(ctx context.Context) {
 	for ; ctx.Err() == nil; sleep.Second(ctx) {
 		err := n.group.FetchHistory(ctx)
-		n.heads.LogChanges()
+		n.heads.LogSigningChanges()
 		if err := errors.Join(err, n.store.Flush()); err != nil {
 			n.fatal(err)
 		}
@@ -100,7 +100,7 @@ func OpenDocuments(cfg *config.Config) (*ceremony.Documents, error) {
 	if err != nil {
 		return nil, err
 	}
-	return docs.WithAccepted(filepath.Join(cfg.Data, documents.CacheDir)), nil
+	return docs.WithAcceptedDocuments(filepath.Join(cfg.Data, documents.CacheDir)), nil
 }
 
 // CheckKeys opens the node's keys and compares them with its directory. It starts no node.
@@ -116,7 +116,7 @@ func loadCheckedKeys(cfg *config.Config, docs *documents.View, passphrase []byte
 	if err != nil {
 		return nil, err
 	}
-	d := docs.OwnInFolder()
+	d := docs.OwnDirectoryInFolder()
 	if d == nil || d.Node(cfg.Node) == nil {
 		return nil, fmt.Errorf("node %s is in no directory of %s in %s: put a signed directory there that lists the node",
 			cfg.Node, cfg.Party, cfg.Documents)

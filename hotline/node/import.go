@@ -70,7 +70,7 @@ func (n *Node) Import(ctx context.Context, raw []byte, lockOut bool) error {
 // lockoutAlarm returns an alarm text if our newest directory in the documents folder is refused
 // because it would leave no officer able to act.
 func (n *Node) lockoutAlarm() string {
-	d, newer := n.docs.OwnInFolder(), false
+	d, newer := n.docs.OwnDirectoryInFolder(), false
 	n.store.View(func(s *ledger.State) {
 		newer = s.Directory(d.Party) != nil && s.Directory(d.Party).Number < d.Number
 	})

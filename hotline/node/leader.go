@@ -166,7 +166,7 @@ func (l *leader) bootstrap(ctx context.Context) error {
 	var size uint64
 	l.store.View(func(s *ledger.State) { size = s.Size() })
 	if size == 0 {
-		d := l.docs.OwnInFolder()
+		d := l.docs.OwnDirectoryInFolder()
 		first := l.docs.Folder.Conventions[0]
 		c := &ledger.Command{Type: ledger.Genesis, Genesis: &hotline.Genesis{Party: d.Party, Generation: d.Generation,
 			Convention: first.ID, Rules: ledger.RulesFor(d.Generation)}}
@@ -252,7 +252,7 @@ func (l *leader) commitDeadline(ctx context.Context) {
 		sleep.For(ctx, group.RetryPause)
 	case r.Time < due:
 		// No quorum of clocks confirms this node's time, so the deadline has to wait.
-		l.group.NoteUnproven(c)
+		l.group.RecordUnprovenTime(c)
 		sleep.For(ctx, group.RetryPause)
 	}
 }

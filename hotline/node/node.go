@@ -124,7 +124,7 @@ func (n *Node) load() (bootstrap bool, err error) {
 		go openStore() // concurrently, because a long log takes as long to open as the keys
 	}
 	if err = n.loadCredentials(); err == nil {
-		bootstrap, err = mayBootstrap(n.cfg, restart, len(n.docs.OwnInFolder().Nodes))
+		bootstrap, err = mayBootstrap(n.cfg, restart, len(n.docs.OwnDirectoryInFolder().Nodes))
 	}
 	if restart || err == nil { // a refused first start writes no file
 		err = errors.Join(err, openStore())
@@ -186,8 +186,8 @@ func (n *Node) start() {
 	n.spawn(n.roster.Run)
 	n.spawn(func(ctx context.Context) { n.roster.Cache.Run(ctx, n.store) })
 	n.spawn(n.maintainLog)
-	n.spawn(n.members.TurnoverLoop)
-	n.spawn(n.members.IntroduceLoop)
+	n.spawn(n.members.FollowNodeChanges)
+	n.spawn(n.members.OfferDirectoryLoop)
 	n.spawn(n.rotation.DestroyLoop)
 	n.spawn(n.peers.passages.run)
 	n.spawn(n.peers.files.Run)

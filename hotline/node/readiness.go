@@ -74,13 +74,13 @@ func (n *Node) componentFindings() (list []ready.Finding) {
 		add(ready.CannotSign, errorText(err))
 	}
 	add(ready.NodeLags, lags)
-	add(ready.LadderLost, errorText(n.heads.LadderLost()))
-	add(ready.ClosedEarly, errorText(n.heads.ClosedEarly()))
+	add(ready.LadderLost, errorText(n.heads.CheckLadderRestored()))
+	add(ready.ClosedEarly, errorText(n.heads.CheckClosingHead()))
 	add(ready.PeerLostLog, n.peers.deliverer.redeliveryAlarms()...)
 	add(ready.SendAgain, n.peers.deliverer.resendAlarms()...)
 	add(ready.WrongKeys, errorText(n.checkGroupKeys()))
 	add(ready.RetiredKeyMissing, n.keys.MissingRetiredKeys())
-	add(ready.KeyNotDestroyed, n.rotation.Undestroyed())
+	add(ready.KeyNotDestroyed, n.rotation.DestructionAlarm())
 	if jump, _ := n.clock.Held(); jump != 0 {
 		add(ready.ClockJumped, fmt.Sprintf("the machine's clock has jumped by %v, and the node keeps its earlier time",
 			jump.Round(time.Second)))

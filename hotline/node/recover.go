@@ -221,7 +221,7 @@ func (r *recoverer) saveBackupDocuments(s *ledger.State) error {
 	for _, c := range s.Conventions() {
 		list = append(list, c.Raw)
 	}
-	for _, d := range documents.NewestInLedger(s) {
+	for _, d := range documents.NewestDirectoriesInLedger(s) {
 		for _, d := range s.Directories(d.Party) {
 			list = append(list, d.Raw)
 		}

@@ -52,13 +52,13 @@ func (n *Node) routeGroupRequest(ctx context.Context, a *group.Request) *group.R
 	case len(a.Clock) > 0:
 		return &group.Reply{Nonce: a.Clock, Time: n.now()}
 	case a.History != nil:
-		return n.group.AnswerHistory(a.History)
+		return n.group.ServeHistory(a.History)
 	case a.DirectoryAfter != 0:
-		return n.members.AnswerDirectoryAfter(a.DirectoryAfter)
+		return n.members.ServeNewerDirectory(a.DirectoryAfter)
 	case a.Piece != nil:
 		return n.peers.files.ServeMember(a.Piece)
 	case a.Keys != nil:
-		return n.keys.AnswerHolds(*a.Keys)
+		return n.keys.AnswerKeyQuery(*a.Keys)
 	case a.Report:
 		return n.readinessReply()
 	case a.Cosigned:

@@ -91,7 +91,7 @@ func (n *Node) initReadiness(party hotline.Party) {
 			return reply.Report, !group.Transient(reply.Err())
 		}}
 	n.local.checker = readiness.Checker{Party: party, Node: n.cfg.Node, Store: n.store, Log: n.log, Now: n.now,
-		Member: n.group.Member, Poller: &n.local.poller, Self: n.readinessReport, Directory: n.docs.NewestOwn,
+		Member: n.group.Member, Poller: &n.local.poller, Self: n.readinessReport, Directory: n.docs.NewestOwnDirectory,
 		Page: func(ctx context.Context, due []ready.Finding) bool {
 			return len(n.cfg.Pages) == 0 || n.local.pager.PageTechnicians(ctx, due, n.roster.Get().Technicians(n.now()))
 		}}
@@ -146,7 +146,7 @@ func (n *Node) initDesks(party hotline.Party) {
 			Reports: n.local.poller.Reports},
 		Exporter: &desks.Exporter{Store: n.store, Heads: &n.local.cosigned, MaySign: n.heads.MaySign,
 			LogKey:     n.keys.LogKey,
-			Checkpoint: n.peers.prover.signCheckpoint, CheckRoot: n.peers.prover.checkRoot, Directory: n.docs.OwnIn},
+			Checkpoint: n.peers.prover.signCheckpoint, CheckRoot: n.peers.prover.checkRoot, Directory: n.docs.OwnDirectoryInState},
 		Events:    &desks.Events{Watchers: n.local.watchers, Store: n.store, Now: n.now, Substitutes: n.substituteOfficers},
 		Envelopes: desks.Envelopes{Outgoing: n.peers.envelopes.export, Incoming: n.peers.envelopes.Import},
 		Files:     desks.Files{Upload: n.peers.files.Upload, Download: n.peers.files.Read, List: n.peers.files.List},

@@ -9,13 +9,13 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// WithAccepted returns d merged with the documents in dir, where a node stores those that its group
-// has accepted. They are verified like any others. If both have a document with the same number,
-// the accepted one wins and the other is listed in Refused.
+// WithAcceptedDocuments returns d merged with the documents in dir, where a node stores those that
+// its group has accepted. They are verified like any others. If both have a document with the same
+// number, the accepted one wins and the other is listed in Refused.
 //
 // The files in dir are only a cache of the ledger's documents, so a missing or damaged one is not
 // an error: the node writes it again.
-func (d *Documents) WithAccepted(dir string) *Documents {
+func (d *Documents) WithAcceptedDocuments(dir string) *Documents {
 	id := d.Conventions[0].ID
 	found, _, _ := readDocuments(dir)
 	if len(found) == 0 {

@@ -133,8 +133,8 @@ func renderConfirmation(r *request, s *confirmation, failure *officer.Failure) *
 	v := &response{Name: "sheet", Title: r.translate("sign"), Data: &confirmationPage{
 		confirmation: s, Instrument: s.in.Name, Letter: l, Answers: r.repliedToExcerpt(s.in, h),
 		Locked: r.console.lock.isLockedFor(s.in.Name), Failure: failure, Readers: s.in.Reader().Readers(ctx, r.Book, h),
-		Cautions: []string{s.in.Reader().Overtaken(ctx, r.Book, h), s.in.Reader().WiderLabel(ctx, r.Book, h, s.hit),
-			s.in.Reader().Voteless(ctx, r.Book, h)},
+		Cautions: []string{s.in.Reader().Overtaken(ctx, r.Book, h), s.in.Reader().WiderLabelWarning(ctx, r.Book, h, s.hit),
+			s.in.Reader().NoVoteWarning(ctx, r.Book, h)},
 	}}
 	if failure != nil {
 		v.Status = 422

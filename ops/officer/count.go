@@ -82,9 +82,9 @@ func (s *Reader) CountQuestion(ctx context.Context,
 	return v, st, asks, count, err
 }
 
-// Voteless returns a sentence if h is a position of a member that has no vote on its question.
+// NoVoteWarning returns a sentence if h is a position of a member that has no vote on its question.
 // Otherwise it returns "".
-func (s *Reader) Voteless(ctx context.Context, b *codebook.Book, h *hotline.Header) string {
+func (s *Reader) NoVoteWarning(ctx context.Context, b *codebook.Book, h *hotline.Header) string {
 	if !h.Kind.IsPosition() || h.Re == nil {
 		return ""
 	}

@@ -147,10 +147,10 @@ func (s *Composer) inheritLabel(ctx context.Context, m *Message) error {
 	return err
 }
 
-// WiderLabel returns a sentence if the TLP label of a statement allows more readers than that of
-// its case, of the statement that it refers to, or of its hit. Otherwise it returns "". hit may be
-// nil.
-func (s *Reader) WiderLabel(ctx context.Context, b *codebook.Book, h *hotline.Header, hit *hotline.Hit) string {
+// WiderLabelWarning returns a sentence if the TLP label of a statement allows more readers than
+// that of its case, of the statement that it refers to, or of its hit. Otherwise it returns "". hit
+// may be nil.
+func (s *Reader) WiderLabelWarning(ctx context.Context, b *codebook.Book, h *hotline.Header, hit *hotline.Hit) string {
 	own := cmp.Or(h.TLP, hotline.TLPAmber)
 	if own == hotline.TLPRed || h.Kind == hotline.KindAcknowledgement || !h.Kind.Rules().Delivered {
 		return ""

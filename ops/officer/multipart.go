@@ -59,7 +59,7 @@ func (m *Message) splitByAddressees() (list []*Message) {
 		}
 		return list
 	}
-	to, most := uniqueSortedParties(m.To), policy.MostAddressees(m.Kind, m.Case)
+	to, most := uniqueSortedParties(m.To), policy.AddresseeLimit(m.Kind, m.Case)
 	if len(to) <= most {
 		return []*Message{m}
 	}

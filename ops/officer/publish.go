@@ -46,8 +46,8 @@ func (s *Session) Import(ctx context.Context, raw []byte, lockOut bool) (*ready.
 	return preview, s.storeDocument(raw)
 }
 
-// StoreHeld stores a document that the group has already, if this session holds it.
-func (s *Session) StoreHeld(raw []byte) error {
+// StorePublishedDocument stores a document that the group has already, if this session holds it.
+func (s *Session) StorePublishedDocument(raw []byte) error {
 	if !s.hasDocument(raw) {
 		return nil
 	}

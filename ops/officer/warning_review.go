@@ -65,7 +65,7 @@ func (s *Reader) Cautions(ctx context.Context, p *view.Formatter, w *Warning) (l
 		m, h := w.messages[i], &u.Whole().Header
 		add(p.Cautions(m.Hit, m.Body)...)
 		add(m.Remarks(p.Book)...)
-		add(planned.WiderLabel(ctx, p.Book, h, m.Hit))
+		add(planned.WiderLabelWarning(ctx, p.Book, h, m.Hit))
 		if w.source.in != nil {
 			add(s.Overtaken(ctx, p.Book, h))
 		}

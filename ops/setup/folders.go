@@ -214,9 +214,10 @@ func (c *Ceremony) writeOfficerHome(public string) error {
 // token address.
 const tokenExt = ".token"
 
-// NoteToken writes the address of an officer's key beside the public file in dir, for the settings
-// that setup makes later. The public file cannot hold it: older programs would refuse that file.
-func NoteToken(dir, name, address string) error {
+// WriteTokenAddress writes the address of an officer's key beside the public file in dir, for the
+// settings that setup makes later. The public file cannot hold it: older programs would refuse that
+// file.
+func WriteTokenAddress(dir, name, address string) error {
 	return keys.Replace(filepath.Join(dir, name+tokenExt), []byte(address+"\n"), 0o600)
 }
 

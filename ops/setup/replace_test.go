@@ -143,7 +143,7 @@ func TestSettingsNameTheToken(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if err := NoteToken(home, "XA-O1", address); err != nil {
+	if err := WriteTokenAddress(home, "XA-O1", address); err != nil {
 		t.Fatal(err)
 	}
 	run(t, a, Answers{}, false)

@@ -87,7 +87,7 @@ func (p *Sheet) DutyLine(d *desk.DutyView, now hotline.Time) string {
 	if d.Peer != "" {
 		line += " " + p.Isolate(string(d.Peer))
 	}
-	line += p.Formatter().OfSeat(d.Seat)
+	line += p.Formatter().SeatSuffix(d.Seat)
 	if d.Status != 0 {
 		line += " " + p.Signed(d.Status)
 	}
@@ -130,7 +130,7 @@ func (p *Sheet) EventLine(e *desk.Event) string {
 		add(p.Isolate(string(e.Peer)))
 	}
 	if e.Duty != 0 {
-		add(p.Say("duty", "duty", p.Duty(e.Duty)) + p.Formatter().OfSeat(e.Seat))
+		add(p.Say("duty", "duty", p.Duty(e.Duty)) + p.Formatter().SeatSuffix(e.Seat))
 	}
 	if e.Overdue {
 		add(p.Say("overdue"))

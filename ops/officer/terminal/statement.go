@@ -57,7 +57,7 @@ func (p *Sheet) WriteMeaning(h *hotline.Header, body hotline.Body, v *desk.ShowV
 		last-- // the remark on translated codes ends the output
 	}
 	p.WriteRows(rows[:last]...)
-	if n, most := len(h.To), policy.MostAddressees(h.Kind, h.Case); n > most {
+	if n, most := len(h.To), policy.AddresseeLimit(h.Kind, h.Case); n > most {
 		p.Line(p.Say("parts", "count", strconv.Itoa((n+most-1)/most), "most", strconv.Itoa(most)))
 	}
 	p.WriteRows(rows[last:]...)

@@ -310,7 +310,7 @@ func (p *Fields) AddCase(v *desk.ShowView) *Fields {
 // they are known.
 func (p *Fields) formatOverdue(l *desk.LateView) string {
 	parts := []string{p.Duty(l.Class) + " " + p.Isolate(strings.TrimSpace(l.Subject.Short()+" "+string(l.Peer))) +
-		p.OfSeat(l.Seat),
+		p.SeatSuffix(l.Seat),
 		p.Say("overdue-since", "time", p.Clock(l.Due)), p.Say("at-entry", "index", strconv.FormatUint(l.Entry, 10))}
 	if l.Done != 0 {
 		parts = append(parts, p.Say("done", "time", p.Clock(l.Done)))

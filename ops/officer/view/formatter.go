@@ -60,8 +60,8 @@ func (p *Formatter) Awaited(seats hotline.Seats) string {
 	return p.Say("seat-awaited", "seat", p.Word(codebook.Seats, seats.String()))
 }
 
-// OfSeat returns a suffix that names the seat which owes a duty, or "" if the whole party does.
-func (p *Formatter) OfSeat(seat hotline.Seats) string {
+// SeatSuffix returns a suffix that names the seat which owes a duty, or "" if the whole party does.
+func (p *Formatter) SeatSuffix(seat hotline.Seats) string {
 	if seat == 0 {
 		return ""
 	}

@@ -42,11 +42,11 @@ func Check(ctx context.Context, dir string, opt judge.Options) (sum *Dossier, er
 	if err != nil {
 		return nil, export.Unusable(dir, export.FileManifest, "%v", err)
 	}
-	if name := export.FirstDifference(string(said), string(found)); name != "" {
+	if name := export.FirstDifferingFile(string(said), string(found)); name != "" {
 		return nil, export.Unusable(dir, name, "does not match %s: it was changed, added or removed",
 			export.FileManifest)
 	}
-	id, exports, bodies, err := export.DossierInputs(dir, root)
+	id, exports, bodies, err := export.ReadDossierInputs(dir, root)
 	if err != nil {
 		return nil, err
 	}

@@ -70,7 +70,7 @@ func (d *builder) writeTexts() error {
 		{"bodies.txt", d.writeBodyIndex},
 	}
 	if counts, unread := d.report.CountQuestions(d.shown, hotline.CountPositions); len(counts)+len(unread) > 0 {
-		for _, count := range []judge.CountFunc{judge.CountWithNonVoters, judge.CountWithoutUndecided} {
+		for _, count := range []judge.CountFunc{judge.CountWithNonVoters, judge.CountIgnoringUndisclosed} {
 			earlier, _ := d.report.CountQuestions(d.shown, count)
 			hash := sha256.New()
 			if err := render.WriteQuestionsJSON(hash, earlier, unread); err != nil {

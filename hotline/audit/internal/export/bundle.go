@@ -138,7 +138,7 @@ type bundleFile struct {
 }
 
 func openBundle(x *Dir) (LeafReader, error) {
-	f, err := x.openFile(LeavesFile(&x.Head))
+	f, err := x.openFile(LeavesFileName(&x.Head))
 	if err != nil {
 		return nil, err
 	}
@@ -148,7 +148,7 @@ func openBundle(x *Dir) (LeafReader, error) {
 func (b *bundleFile) Each(fn func(Leaf) error) error {
 	size := b.x.Head.Size
 	r := NewBundleReader(io.NewSectionReader(b.f, 0, 1<<62))
-	name := LeavesFile(&b.x.Head)
+	name := LeavesFileName(&b.x.Head)
 	h, err := r.ReadRecord()
 	if err != nil {
 		return Unusable(b.x.Path, name, "header: %v", err)
@@ -189,7 +189,7 @@ type filter func(*hotline.Entry, any) bool
 // shows rejects, and those that x already hides, appear only as hashes.
 func WritePartial(x *Dir, outDir string, h Head, shows filter) error {
 	return CreateDir("export", outDir, func(tmp string) error {
-		if err := writeBundle(filepath.Join(tmp, LeavesFile(&h)), x, h, shows); err != nil {
+		if err := writeBundle(filepath.Join(tmp, LeavesFileName(&h)), x, h, shows); err != nil {
 			return err
 		}
 		return writeMetadata(tmp, h, x.Checkpoint, x.Cosigned)

@@ -107,9 +107,9 @@ func ParseManifest(manifest string) map[string]string {
 	return list
 }
 
-// DossierInputs returns the case, the exports and the disclosed bodies in a dossier, from which it
-// can be made again.
-func DossierInputs(dir string, root *os.Root) (id hotline.CaseID, exports, bodies []string, err error) {
+// ReadDossierInputs returns the case, the exports and the disclosed bodies in a dossier, from which
+// it can be made again.
+func ReadDossierInputs(dir string, root *os.Root) (id hotline.CaseID, exports, bodies []string, err error) {
 	list, err := fs.ReadDir(root.FS(), DirExports)
 	if err != nil || len(list) == 0 || len(list) > MaxLogs {
 		return id, nil, nil, Unusable(dir, DirExports, "holds no exports, or more than %d", MaxLogs)
@@ -144,7 +144,7 @@ func Inputs(dirs []string) (exports, bodies []string, err error) {
 		if err != nil {
 			return nil, nil, Unusable(dir, "", "%v", err)
 		}
-		_, its, shown, err := DossierInputs(dir, root)
+		_, its, shown, err := ReadDossierInputs(dir, root)
 		_ = root.Close() // nothing was written, so a close error does not matter
 		if err != nil {
 			return nil, nil, err
@@ -154,8 +154,8 @@ func Inputs(dirs []string) (exports, bodies []string, err error) {
 	return exports, bodies, nil
 }
 
-// FirstDifference returns the first file on which two manifests differ, "" for equal manifests.
-func FirstDifference(a, b string) string {
+// FirstDifferingFile returns the first file on which two manifests differ, "" for equal manifests.
+func FirstDifferingFile(a, b string) string {
 	if a == b {
 		return ""
 	}

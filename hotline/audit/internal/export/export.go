@@ -72,8 +72,8 @@ type Head struct {
 	Case string `json:"case,omitempty"`
 }
 
-// LeavesFile returns the name of the file or directory with the leaves.
-func LeavesFile(h *Head) string {
+// LeavesFileName returns the name of the file or directory with the leaves.
+func LeavesFileName(h *Head) string {
 	switch h.Kind {
 	case Pair:
 		return FilePair
@@ -83,9 +83,9 @@ func LeavesFile(h *Head) string {
 	return dirTiles
 }
 
-// MustShow reports whether an export with head h has to show the entries exchanged with the given
-// party in the given case. inCase is "" for entries outside any case.
-func MustShow(h *Head, with hotline.Party, inCase string) bool {
+// MustIncludeEntry reports whether an export with head h has to show the entries exchanged with the
+// given party in the given case. inCase is "" for entries outside any case.
+func MustIncludeEntry(h *Head, with hotline.Party, inCase string) bool {
 	return (h.With == "" || h.With == with) && (h.Case == "" || h.Case == inCase)
 }
 
@@ -301,11 +301,11 @@ func (all Set) Close() {
 }
 
 // Shows reports whether any export contains entry index of p's log and has to show it (see
-// MustShow).
+// MustIncludeEntry).
 func (all Set) Shows(p hotline.Party, generation, index uint64, with hotline.Party, inCase string) bool {
 	return slices.ContainsFunc(all, func(x *Dir) bool {
 		return x.Head.Party == p && x.Head.Generation == generation && index < x.Head.Size &&
-			MustShow(&x.Head, with, inCase)
+			MustIncludeEntry(&x.Head, with, inCase)
 	})
 }
 
@@ -351,7 +351,7 @@ func (x *Dir) checkFileNames() error {
 	if err != nil {
 		return Unusable(x.Path, "", "%v", err)
 	}
-	data := LeavesFile(&x.Head)
+	data := LeavesFileName(&x.Head)
 	for _, e := range list {
 		if n := e.Name(); n != FileHead && n != FileCheckpoint && n != FileCosigned && n != data {
 			return Unusable(x.Path, n, "does not belong to a %s export; remove it", x.Head.Kind)

@@ -372,7 +372,7 @@ func (c *crossCheck) compareWithLog(holder, n int, p *proof) error {
 			return err
 		}
 	}
-	if k.leaf == p.Leaf && !k.shown && export.MustShow(&of.export.Head, self, p.Case) {
+	if k.leaf == p.Leaf && !k.shown && export.MustIncludeEntry(&of.export.Head, self, p.Case) {
 		of.addObservation(NewObservation(NotShown, p.Party, p.Index,
 			fmt.Sprintf("%s shows statement %s in this place as a hash: the export must show it in full, because it concerns the export's subject (entry %d of %s proves it)",
 				p.Party, p.Statement.Short(), p.Own, self)))

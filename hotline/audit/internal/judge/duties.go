@@ -250,7 +250,7 @@ func mergeDutyRows(rows []*dutyRow) (list []*Verdict, alerts map[hotline.ID]*Not
 			v.Reason, v.ReasonEntry = reason.Reason, reason.ReasonEntry
 		}
 		// The waiting party's log has no entry that the explanation could name.
-		if reason := told[dutyKey{party: v.Party, peer: v.Log, class: OwedDuty(v), subject: v.Subject}]; reason != nil {
+		if reason := told[dutyKey{party: v.Party, peer: v.Log, class: DebtorDutyClass(v), subject: v.Subject}]; reason != nil {
 			v.Reason, v.ReasonEntry = reason.Reason, reason.ReasonEntry
 		}
 	}

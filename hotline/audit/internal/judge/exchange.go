@@ -352,7 +352,7 @@ func (j *logAudit) gapState(other hotline.Party, inCase string, at signedIndex) 
 		return LeftOut, TenderNotInLog, nil
 	case k.shown:
 		return "", "", nil
-	case export.MustShow(&j.export.Head, other, inCase):
+	case export.MustIncludeEntry(&j.export.Head, other, inCase):
 		return LeftOut, NotShown, nil
 	}
 	return Unshown, "", nil
@@ -364,7 +364,7 @@ func (x *exchangeCheck) unsignedGapState(p, other hotline.Party, s *side) GapSta
 	state := Unshown
 	for _, j := range x.logs {
 		switch h := &j.export.Head; {
-		case h.Party != p || !export.MustShow(h, other, s.Case):
+		case h.Party != p || !export.MustIncludeEntry(h, other, s.Case):
 		case j.log.Last > s.Time:
 			return NoProof
 		default:

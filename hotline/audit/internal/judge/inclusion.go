@@ -121,5 +121,5 @@ func concernedParties(e *hotline.Entry, st *hotline.Statement) []hotline.Party {
 	return slices.Concat(e.Scope.Parties, []hotline.Party{h.From}, h.To, h.Notify)
 }
 
-// EntryGiven reports whether the entry itself was checked, and not only its leaf hash.
-func (x *Inclusion) EntryGiven() bool { return x.shown }
+// HasFullEntry reports whether the entry itself was checked, and not only its leaf hash.
+func (x *Inclusion) HasFullEntry() bool { return x.shown }

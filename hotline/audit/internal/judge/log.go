@@ -328,7 +328,7 @@ func (j *logAudit) extendTimeSpan(t hotline.Time) {
 
 func (j *logAudit) skipHiddenEntry(index uint64) error {
 	if index == 0 {
-		return export.Unusable(j.export.Path, export.LeavesFile(&j.export.Head), "the genesis is not shown")
+		return export.Unusable(j.export.Path, export.LeavesFileName(&j.export.Head), "the genesis is not shown")
 	}
 	if j.stopped {
 		return nil

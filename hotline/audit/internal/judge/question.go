@@ -85,16 +85,16 @@ func CountWithNonVoters(question *hotline.Statement, asks *hotline.Question, c *
 		everybody.Parties = append(everybody.Parties, hotline.Member{Party: m.Party})
 	}
 	said = slices.DeleteFunc(slices.Clone(said), func(s hotline.Said) bool { return s.Statement.ID == question.ID })
-	n := CountWithoutUndecided(question, asks, everybody, said)
+	n := CountIgnoringUndisclosed(question, asks, everybody, said)
 	n.Parties = len(c.Voters())
 	n.Needed = asks.Share.Of(n.Parties)
 	n.Reached = n.For >= n.Needed
 	return n
 }
 
-// CountWithoutUndecided counts like the releases that said "not reached" even when undisclosed
+// CountIgnoringUndisclosed counts like the releases that said "not reached" even when undisclosed
 // positions could have reached the share. It exists only to recognize their dossiers.
-func CountWithoutUndecided(question *hotline.Statement, asks *hotline.Question, c *hotline.Convention,
+func CountIgnoringUndisclosed(question *hotline.Statement, asks *hotline.Question, c *hotline.Convention,
 	said []hotline.Said) *hotline.Count {
 	n := hotline.CountPositions(question, asks, c, said)
 	n.Undecided = false

@@ -73,8 +73,8 @@ func (r *Report) ConventionVersions() []*hotline.SignedConvention { return r.con
 // AllCaveats returns the structured form of NotJudged.
 func (r *Report) AllCaveats() []Caveat { return r.limits }
 
-// DisclosedIn returns the bodies of a case that were added with Disclose.
-func (r *Report) DisclosedIn(caseKey string) []DisclosedBody { return r.said[caseKey] }
+// DisclosedBodiesOfCase returns the bodies of a case that were added with Disclose.
+func (r *Report) DisclosedBodiesOfCase(caseKey string) []DisclosedBody { return r.said[caseKey] }
 
 // MaxObservations limits the listed observations of one class for one log. The first of each kind
 // is always listed (SPEC §10.2 rule 11).

@@ -95,7 +95,7 @@ func (c *crossCheck) reportOverdueDisagreements() {
 func (c *crossCheck) debtorLogCoversDeadline(w awaitedDuty, by hotline.Party) bool {
 	past := false
 	for _, j := range c.logs {
-		if j.export.Head.Party != w.peer || !export.MustShow(&j.export.Head, by, w.inCase) {
+		if j.export.Head.Party != w.peer || !export.MustIncludeEntry(&j.export.Head, by, w.inCase) {
 			continue
 		}
 		if j.stopped || j.overdues.more > 0 {
@@ -140,6 +140,6 @@ func describeDuty(d hotline.Duty, subject hotline.ID) string {
 	}[d], subject.Short())
 }
 
-// OwedDuty returns the class of a duty as its debtor sees it, even if v is the waiting party's
-// view.
-func OwedDuty(v *Verdict) hotline.Duty { return cmp.Or(awaits[v.Class], v.Class) }
+// DebtorDutyClass returns the class of a duty as its debtor sees it, even if v is the waiting
+// party's view.
+func DebtorDutyClass(v *Verdict) hotline.Duty { return cmp.Or(awaits[v.Class], v.Class) }

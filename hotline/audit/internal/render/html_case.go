@@ -77,7 +77,7 @@ func (p *htmlReport) fillCases() error {
 	shown := map[string]*caseTable{}
 	for i, c := range p.Cases {
 		c.Number, c.sent, c.hidden = i+1, map[string]*caseRow{}, map[hotline.Party]bool{}
-		c.Said = slices.SortedFunc(slices.Values(p.DisclosedIn(c.Name)), func(a, b judge.DisclosedBody) int {
+		c.Said = slices.SortedFunc(slices.Values(p.DisclosedBodiesOfCase(c.Name)), func(a, b judge.DisclosedBody) int {
 			return cmp.Compare(a.Statement, b.Statement)
 		})
 		shown[c.Name] = c

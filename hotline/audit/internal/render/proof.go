@@ -60,7 +60,7 @@ func WriteInclusion(x *judge.Inclusion, w io.Writer) error {
 			word, independent = "independent", true
 		case x.Parties <= 2:
 			word = "not independent: one of two parties"
-		case !x.EntryGiven():
+		case !x.HasFullEntry():
 			word = "whether it is independent cannot be said without the entry"
 		}
 		text += fmt.Sprintf("witnessed: by %s no later than %s by its clock (%s)\n", c.Party,
@@ -69,7 +69,7 @@ func WriteInclusion(x *judge.Inclusion, w io.Writer) error {
 	switch {
 	case x.Parties <= 2:
 		text += "not shown: in a convention of two parties no independent witness exists\n"
-	case !independent && x.EntryGiven():
+	case !independent && x.HasFullEntry():
 		text += "not shown: no independent witness has cosigned this checkpoint\n"
 	}
 	if x.Others > 0 {

@@ -32,8 +32,8 @@ func describeWitnesses(l *judge.Log) string {
 	return fmt.Sprintf("the first %d entries cosigned by %s", l.Cosigned, strings.Join(list, ", "))
 }
 
-// JoinEither returns party, or party and other joined by or.
-func JoinEither(party, other hotline.Party, or string) string {
+// JoinWithOr returns party, or party and other joined by or.
+func JoinWithOr(party, other hotline.Party, or string) string {
 	if other == "" {
 		return string(party)
 	}
@@ -151,7 +151,7 @@ func writeObservations(r *judge.Report, b *bufio.Writer, lead *headline, how Tex
 func writeObservation(o *judge.Observation, w io.Writer, how Text) {
 	parties := string(o.Party)
 	if o.Other != "" {
-		parties = JoinEither(o.Party, o.Other, " or ") + ", " + parties
+		parties = JoinWithOr(o.Party, o.Other, " or ") + ", " + parties
 	}
 	fmt.Fprintf(w, "  %s %s (SPEC §%s), %s entry %d: %s%s\n", o.Class, o.Code, o.Section, parties,
 		o.Entry, how.statusPrefix(o.Status), o.Text)

@@ -172,10 +172,10 @@ func dutiesWithoutArticle(articles []Article) []hotline.Duty {
 
 // Add counts a duty, unless it is outside the period or not one of ReviewDuties.
 func (c *reviewCounter) Add(v *judge.Verdict) error {
-	if v.Due < c.from || v.Due >= c.until || !slices.Contains(ReviewDuties, judge.OwedDuty(v)) {
+	if v.Due < c.from || v.Due >= c.until || !slices.Contains(ReviewDuties, judge.DebtorDutyClass(v)) {
 		return nil
 	}
-	key := reviewKey{judge.OwedDuty(v), v.Status, v.Party, v.Peer, v.Log}
+	key := reviewKey{judge.DebtorDutyClass(v), v.Status, v.Party, v.Peer, v.Log}
 	if v.Class == hotline.DutyLineReply {
 		// the tester runs this timer, but the other party owes the reply
 		key.party, key.peer = v.Peer, v.Party

@@ -77,7 +77,7 @@ func (c *Composer) Header(kind hotline.Kind) (h hotline.Header) {
 	c.Store.View(func(s *ledger.State) {
 		h = hotline.Header{Kind: kind, Status: hotline.Actual, Precedence: hotline.Routine,
 			TLP: hotline.TLPAmber, From: s.Self(),
-			Authors: []keys.ID{c.Docs.OwnIn(s).ServiceID()}, Convention: s.ConventionID(), Issued: c.Now()}
+			Authors: []keys.ID{c.Docs.OwnDirectoryInState(s).ServiceID()}, Convention: s.ConventionID(), Issued: c.Now()}
 		if v := s.Convention(c.Now()); v != nil {
 			h.ConventionVersion = v.Version
 		}

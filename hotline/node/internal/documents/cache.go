@@ -62,9 +62,9 @@ type suspendedKeys struct {
 	Keys      []string `json:"keys"`
 }
 
-// SuspendedUnder returns the ids of the keys that are suspended under a directory. It adds the
+// SuspendedKeyIDs returns the ids of the keys that are suspended under a directory. It adds the
 // cached ones to list, because a ledger that is still replaying may not have reached them.
-func (c *Cache) SuspendedUnder(directory uint64, list []ledger.Suspension) (ids []string) {
+func (c *Cache) SuspendedKeyIDs(directory uint64, list []ledger.Suspension) (ids []string) {
 	if directory <= c.suspended.Directory {
 		ids = slices.Clone(c.suspended.Keys)
 	}
@@ -124,7 +124,7 @@ func (c *Cache) write(from *store.Store) error {
 		for _, v := range s.Conventions() {
 			keep = append(keep, v.Raw)
 		}
-		for _, newest := range NewestInLedger(s) {
+		for _, newest := range NewestDirectoriesInLedger(s) {
 			for _, d := range s.Directories(newest.Party) {
 				if d == newest || d.Party == s.Self() {
 					keep = append(keep, d.Raw)
@@ -134,7 +134,7 @@ func (c *Cache) write(from *store.Store) error {
 			}
 		}
 		if d := s.Directory(s.Self()); d != nil {
-			suspended = suspendedKeys{d.Number, c.SuspendedUnder(d.Number, s.Suspensions())}
+			suspended = suspendedKeys{d.Number, c.SuspendedKeyIDs(d.Number, s.Suspensions())}
 		}
 	})
 	if suspended.Directory == 0 {

@@ -20,7 +20,7 @@ func TestCachedSuspensionsEndWithALaterDirectory(t *testing.T) {
 	}
 	c := OpenCache(data, slog.New(slog.DiscardHandler))
 	for directory, want := range map[uint64][]string{1: {"a"}, 2: {"a"}, 3: nil} {
-		if got := c.SuspendedUnder(directory, nil); !slices.Equal(got, want) {
+		if got := c.SuspendedKeyIDs(directory, nil); !slices.Equal(got, want) {
 			t.Errorf("directory %d: suspended keys are %v, want %v", directory, got, want)
 		}
 	}

@@ -22,8 +22,8 @@ type View struct {
 	Now    func() hotline.Time
 }
 
-// OwnInFolder returns our newest directory in the folder.
-func (v *View) OwnInFolder() *hotline.SignedDirectory { return v.Folder.Directory(v.Party) }
+// OwnDirectoryInFolder returns our newest directory in the folder.
+func (v *View) OwnDirectoryInFolder() *hotline.SignedDirectory { return v.Folder.Directory(v.Party) }
 
 // Conventions returns the versions of the convention from whichever source has more, oldest first.
 func (v *View) Conventions() (list []*hotline.SignedConvention) {
@@ -34,29 +34,29 @@ func (v *View) Conventions() (list []*hotline.SignedConvention) {
 	return v.Folder.Conventions
 }
 
-// OwnIn returns our directory in force in s, or the folder's while s has none.
-func (v *View) OwnIn(s *ledger.State) *hotline.SignedDirectory {
+// OwnDirectoryInState returns our directory in force in s, or the folder's while s has none.
+func (v *View) OwnDirectoryInState(s *ledger.State) *hotline.SignedDirectory {
 	if d := s.Directory(s.Self()); d != nil {
 		return d
 	}
-	return v.OwnInFolder()
+	return v.OwnDirectoryInFolder()
 }
 
 // Own returns our directory in force.
 func (v *View) Own() (d *hotline.SignedDirectory) {
-	v.Store.View(func(s *ledger.State) { d = v.OwnIn(s) })
+	v.Store.View(func(s *ledger.State) { d = v.OwnDirectoryInState(s) })
 	return d
 }
 
-// OwnInLedger returns our directories that the ledger remembers, oldest first.
-func (v *View) OwnInLedger() (list []*hotline.SignedDirectory) {
+// OwnDirectoriesInLedger returns our directories that the ledger remembers, oldest first.
+func (v *View) OwnDirectoriesInLedger() (list []*hotline.SignedDirectory) {
 	v.Store.View(func(s *ledger.State) { list = s.Directories(s.Self()) })
 	return list
 }
 
-// OwnGeneration returns our directories of the current generation, from the ledger and the folder,
-// newest first. The list is never empty.
-func (v *View) OwnGeneration() []*hotline.SignedDirectory {
+// OwnDirectoriesOfGeneration returns our directories of the current generation, from the ledger and
+// the folder, newest first. The list is never empty.
+func (v *View) OwnDirectoriesOfGeneration() []*hotline.SignedDirectory {
 	party := v.Party
 	list, generation := slices.Clone(v.Folder.Of(party)), v.Folder.Directory(party).Generation
 	v.Store.View(func(s *ledger.State) {
@@ -69,12 +69,14 @@ func (v *View) OwnGeneration() []*hotline.SignedDirectory {
 	return list
 }
 
-// NewestOwn returns our newest directory, which the ledger may not have accepted yet.
-func (v *View) NewestOwn() *hotline.SignedDirectory { return v.OwnGeneration()[0] }
+// NewestOwnDirectory returns our newest directory, which the ledger may not have accepted yet.
+func (v *View) NewestOwnDirectory() *hotline.SignedDirectory {
+	return v.OwnDirectoriesOfGeneration()[0]
+}
 
 // LogKeys returns our log keys from the ledger and the folder, including retired ones.
 func (v *View) LogKeys() (list []keys.Public) {
-	for _, d := range slices.Backward(slices.Concat(v.Folder.Of(v.Party), v.OwnInLedger())) {
+	for _, d := range slices.Backward(slices.Concat(v.Folder.Of(v.Party), v.OwnDirectoriesInLedger())) {
 		if d.KeepsLog() && !slices.Contains(list, d.Log) {
 			list = append(list, d.Log)
 		}
@@ -82,8 +84,8 @@ func (v *View) LogKeys() (list []keys.Public) {
 	return list
 }
 
-// NewestInLedger returns the newest directory of each party in the ledger.
-func NewestInLedger(s *ledger.State) []*hotline.SignedDirectory {
+// NewestDirectoriesInLedger returns the newest directory of each party in the ledger.
+func NewestDirectoriesInLedger(s *ledger.State) []*hotline.SignedDirectory {
 	var list []*hotline.SignedDirectory
 	for _, p := range append(s.Peers(), s.Self()) {
 		if d := s.Directory(p); d != nil {
@@ -93,8 +95,8 @@ func NewestInLedger(s *ledger.State) []*hotline.SignedDirectory {
 	return list
 }
 
-// NewestInFolder returns the newest directory of each party in the documents folder.
-func NewestInFolder(docs *ceremony.Documents) []*hotline.SignedDirectory {
+// NewestDirectoriesInFolder returns the newest directory of each party in the documents folder.
+func NewestDirectoriesInFolder(docs *ceremony.Documents) []*hotline.SignedDirectory {
 	var list []*hotline.SignedDirectory
 	for _, of := range docs.Directories {
 		if len(of) > 0 {
@@ -186,7 +188,7 @@ func (v *View) Unpublished() (raws [][]byte) {
 	known := map[hotline.Party]uint64{}
 	v.Store.View(func(s *ledger.State) {
 		versions = len(s.Conventions())
-		for _, d := range NewestInLedger(s) {
+		for _, d := range NewestDirectoriesInLedger(s) {
 			known[d.Party] = d.Number
 		}
 	})

@@ -117,14 +117,14 @@ func (g *Group) updateClockState(c *ledger.Command, r *ledger.Result) {
 	switch {
 	case len(r.Entries) == 0:
 	case r.Time < c.Time:
-		g.NoteUnproven(c)
+		g.RecordUnprovenTime(c)
 	case len(c.Readings) > 0:
 		g.ResetClockState()
 	}
 }
 
-// NoteUnproven records that no quorum of clocks confirmed the time of c.
-func (g *Group) NoteUnproven(c *ledger.Command) {
+// RecordUnprovenTime records that no quorum of clocks confirmed the time of c.
+func (g *Group) RecordUnprovenTime(c *ledger.Command) {
 	g.cfg.CountUnproven()
 	var voters int
 	g.store.View(func(s *ledger.State) { voters = len(s.Voters()) })
@@ -144,5 +144,5 @@ func (g *Group) ResetClockState() {
 // TimeUnproven reports whether this node leads and no quorum of clocks confirms its time.
 func (g *Group) TimeUnproven() bool { return g.Leading.Load() && g.clocks.unproven.Load() }
 
-// ClockWrong reports whether a quorum of clocks answered and disagreed with this node's.
-func (g *Group) ClockWrong() bool { return g.clocks.outvoted.Load() }
+// IsClockWrong reports whether a quorum of clocks answered and disagreed with this node's.
+func (g *Group) IsClockWrong() bool { return g.clocks.outvoted.Load() }

@@ -28,8 +28,8 @@ func (g *Group) AwaitLog(ctx context.Context) bool {
 	return g.store.Await(ctx, max(t.Index, g.store.Size()))
 }
 
-// AnswerHistory returns as many of the requested entries as fit in a reply.
-func (g *Group) AnswerHistory(s *EntryRange) *Reply {
+// ServeHistory returns as many of the requested entries as fit in a reply.
+func (g *Group) ServeHistory(s *EntryRange) *Reply {
 	t := &Reply{}
 	size := 0
 	for raw, err := range g.store.Entries(s.From, s.To) {

@@ -111,7 +111,7 @@ func (g *Guard) checkHeads() error {
 	var generation, size uint64
 	g.Store.View(func(s *ledger.State) { generation, size = s.Generation(), s.Size() })
 	if size == 0 { // an empty log will start with the generation of our directory
-		generation = g.Docs.OwnInFolder().Generation
+		generation = g.Docs.OwnDirectoryInFolder().Generation
 	}
 	for _, p := range slices.Sorted(maps.Keys(g.newest)) {
 		h := g.newest[p]
@@ -170,9 +170,9 @@ func (g *Guard) resumeSigningIfReady() {
 // arrive while the log is still replaying.
 const logDelay = 5 * time.Second
 
-// LogChanges logs when a node with a complete log has been unable to sign for a while, and when it
-// can sign again. Call it regularly.
-func (g *Guard) LogChanges() {
+// LogSigningChanges logs when a node with a complete log has been unable to sign for a while, and
+// when it can sign again. Call it regularly.
+func (g *Guard) LogSigningChanges() {
 	err := g.MaySign()
 	if g.Store.Complete() != nil || hotline.CodeOf(err) == hotline.CodeBusy {
 		err = nil // still catching up, which is not worth logging
@@ -196,9 +196,9 @@ func (g *Guard) LogChanges() {
 	g.Log.Info("this node may sign again")
 }
 
-// ClosedEarly returns an error if a peer holds more of the previous generation than our directory
-// closed. That peer refuses the directory, and so every statement of this generation.
-func (g *Guard) ClosedEarly() error {
+// CheckClosingHead returns an error if a peer holds more of the previous generation than our
+// directory closed. That peer refuses the directory, and so every statement of this generation.
+func (g *Guard) CheckClosingHead() error {
 	var d *hotline.SignedDirectory
 	g.Store.View(func(s *ledger.State) { d = s.Directory(s.Self()) })
 	g.mu.Lock()

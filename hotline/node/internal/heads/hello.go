@@ -32,7 +32,7 @@ func (g *Guard) Hello(from hotline.Party, _ string, h *link.Hello) *link.Answer 
 // hello names those of the documents folder.
 func (g *Guard) Greeting(ctx context.Context, to hotline.Party) *link.Hello {
 	h := &link.Hello{Nonce: g.nonce, ConventionVersion: uint64(len(g.Docs.Folder.Conventions)),
-		Directory: g.Docs.OwnInFolder().Number}
+		Directory: g.Docs.OwnDirectoryInFolder().Number}
 	g.Store.View(func(s *ledger.State) {
 		h.Convention = s.ConventionID()
 		if v := len(s.Conventions()); v > 0 {

@@ -33,8 +33,9 @@ func (g *Guard) AddAnswers(r *recovery.Record) {
 	r.Absent = slices.DeleteFunc(r.Absent, func(p hotline.Party) bool { return g.answered[p] })
 }
 
-// LadderLost returns an error while a ladder that was lost with the log has not been set again.
-func (g *Guard) LadderLost() error {
+// CheckLadderRestored returns an error while a ladder that was lost with the log has not been set
+// again.
+func (g *Guard) CheckLadderRestored() error {
 	r := g.Recovery
 	if r == nil || r.Unfinished() {
 		return nil

@@ -37,7 +37,7 @@ const saveInterval = time.Second
 func (v *Verifier) Run(ctx context.Context) {
 	saved := time.Now()
 	for v.Store.Await(ctx, v.Progress.Load()+1) {
-		AwaitQuiet(ctx, v.Store)
+		WaitUntilLogIdle(ctx, v.Store)
 		if err := v.verifyNext(ctx); err != nil {
 			// Stop the process: the log holds a bad signature. Either the leader did not verify it,
 			// or one of the two nodes computes wrongly. A person has to find out which.
@@ -60,8 +60,9 @@ func (v *Verifier) saveProgress() {
 	}
 }
 
-// AwaitQuiet blocks until the log stops growing for a moment, but no longer than quietTimeout.
-func AwaitQuiet(ctx context.Context, s *store.Store) {
+// WaitUntilLogIdle blocks until the log stops growing for a moment, but no longer than
+// quietTimeout.
+func WaitUntilLogIdle(ctx context.Context, s *store.Store) {
 	before := s.Size()
 	for limit := time.Now().Add(quietTimeout); ctx.Err() == nil && time.Now().Before(limit); {
 		sleep.For(ctx, quietPause)

@@ -50,8 +50,8 @@ func (r *Rotation) destroyKeys() {
 	r.pending.Store(&text)
 }
 
-// Undestroyed says why a key that is ordered destroyed is still here, or returns "".
-func (r *Rotation) Undestroyed() string {
+// DestructionAlarm says why a key that is ordered destroyed is still here, or returns "".
+func (r *Rotation) DestructionAlarm() string {
 	if text := r.pending.Load(); text != nil {
 		return *text
 	}
@@ -138,7 +138,7 @@ func isSealedTo(st *hotline.Statement, key keys.ID) bool {
 // way, or returns "". After SettledMemory such a statement would be stale anyway.
 func (r *Rotation) envelopesInTransit(key keys.ID) (need string) {
 	var until hotline.Time
-	list := r.Docs.OwnInLedger()
+	list := r.Docs.OwnDirectoriesInLedger()
 	for i := 1; i < len(list); i++ {
 		if list[i-1].Sealing.ID() == key {
 			until = list[i].Issued + group.Millis(hotline.SettledMemory)

@@ -35,8 +35,8 @@ func Load(dir string, passphrase []byte, docs *documents.View) (*Keyring, error)
 	return &Keyring{tls, ceremony.OpenKeyring(dir, passphrase), docs}, nil
 }
 
-// AnswerHolds tells the leader whether this node holds the keys.
-func (k *Keyring) AnswerHolds(g group.Keys) *group.Reply {
+// AnswerKeyQuery tells the leader whether this node holds the keys.
+func (k *Keyring) AnswerKeyQuery(g group.Keys) *group.Reply {
 	if err := k.Holds(g); err != nil {
 		return &group.Reply{Code: hotline.CodeNotFound, Text: err.Error()}
 	}
@@ -129,7 +129,7 @@ func (k *Keyring) openSealed(st *hotline.Statement) (blind [32]byte, body []byte
 		if r.Party != string(k.docs.Party) {
 			continue
 		}
-		for _, d := range k.docs.OwnInLedger() {
+		for _, d := range k.docs.OwnDirectoriesInLedger() {
 			if d.Destroys(r.Key) {
 				return blind, nil, hotline.Refuse(hotline.CodeUnreadable,
 					"its sealing key was destroyed, as the root key ordered in directory %d of %s", d.Number, d.Party)
@@ -152,7 +152,7 @@ func (k *Keyring) OpenStatement(st *hotline.Statement) (blind [32]byte, body []b
 
 // MissingRetiredKeys describes the keys of earlier directories that this node lacks, or returns "".
 func (k *Keyring) MissingRetiredKeys() string {
-	list := k.docs.OwnInLedger()
+	list := k.docs.OwnDirectoriesInLedger()
 	var missing []string
 	for i, d := range list[:max(len(list)-1, 0)] {
 		newest, later := list[len(list)-1], list[i+1]

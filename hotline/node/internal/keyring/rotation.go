@@ -34,7 +34,7 @@ type Rotation struct {
 	Lines     func() []link.PeerStatus
 	LinkState func(*ledger.State, link.PeerStatus) desk.LinkState
 
-	pending atomic.Pointer[string] // the pending state that Undestroyed reports
+	pending atomic.Pointer[string] // the pending state that DestructionAlarm reports
 }
 
 // Check refuses a new directory of ours that names keys which a node lacks, or that destroys a key
@@ -84,7 +84,7 @@ func (r *Rotation) nodesWithoutKeys(ctx context.Context, old, next *hotline.Sign
 	for i, name := range names {
 		was, stays := old.Node(name), next.Node(name)
 		if name == r.Self {
-			wg.Go(func() { faults[i] = describeKeyReply(name, r.Keys.AnswerHolds(want)) })
+			wg.Go(func() { faults[i] = describeKeyReply(name, r.Keys.AnswerKeyQuery(want)) })
 		} else if was != nil && stays != nil && was.Key == stays.Key {
 			wg.Go(func() { faults[i] = describeKeyReply(name, r.Group.AskNode(ctx, name, request)) })
 		}

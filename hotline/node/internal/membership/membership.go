@@ -59,7 +59,7 @@ func (m *Manager) whyUnfitToLead() string {
 	if err := m.Store.Complete(); err != nil {
 		return err.Error()
 	}
-	if m.Group.ClockWrong() {
+	if m.Group.IsClockWrong() {
 		return "this node's clock disagrees with the majority's"
 	}
 	var left bool

@@ -21,7 +21,7 @@ import (
 
 const introduceInterval = 5 * time.Second
 
-// turnover is the state of TurnoverLoop.
+// turnover is the state of FollowNodeChanges.
 type turnover struct {
 	*Manager
 	saved    *hotline.SignedDirectory // the newest directory that a restart finds without a leader
@@ -29,9 +29,9 @@ type turnover struct {
 	recalled []hotline.Node           // voters that have left the directory, but are needed
 }
 
-// TurnoverLoop keeps this node in touch with its group while the group's machines change.
-func (m *Manager) TurnoverLoop(ctx context.Context) {
-	t := turnover{Manager: m, saved: m.Docs.OwnInFolder()}
+// FollowNodeChanges keeps this node in touch with its group while the group's machines change.
+func (m *Manager) FollowNodeChanges(ctx context.Context) {
+	t := turnover{Manager: m, saved: m.Docs.OwnDirectoryInFolder()}
 	for sleep.Second(ctx) {
 		members, _ := m.Group.Members() // Raft answers from memory and cannot fail
 		if _, led := m.Group.Leader(); !led {
@@ -40,7 +40,7 @@ func (m *Manager) TurnoverLoop(ctx context.Context) {
 		}
 		t.recalled = slices.DeleteFunc(t.recalled, func(x hotline.Node) bool { return !isVoter(members, x.Name) })
 		guests := slices.Clone(t.recalled)
-		if t.learned != nil && t.learned.Number > m.Docs.NewestOwn().Number {
+		if t.learned != nil && t.learned.Number > m.Docs.NewestOwnDirectory().Number {
 			guests = append(guests, t.learned.Nodes...)
 		}
 		m.Roster.SetGuests(guests)
@@ -57,7 +57,7 @@ func isVoter(members []replica.Server, name string) bool {
 func (t *turnover) fetchDirectory(ctx context.Context, members []replica.Server) {
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
-	known, versions := t.Docs.NewestOwn(), t.Docs.Conventions()
+	known, versions := t.Docs.NewestOwnDirectory(), t.Docs.Conventions()
 	if t.learned != nil && t.learned.Number > known.Number {
 		known = t.learned
 	}
@@ -83,9 +83,9 @@ func (t *turnover) fetchDirectory(ctx context.Context, members []replica.Server)
 	}
 }
 
-// AnswerDirectoryAfter returns our newest directory if it comes after number.
-func (m *Manager) AnswerDirectoryAfter(number uint64) *group.Reply {
-	if d := m.Docs.NewestOwn(); d.Number > number {
+// ServeNewerDirectory returns our newest directory if it comes after number.
+func (m *Manager) ServeNewerDirectory(number uint64) *group.Reply {
+	if d := m.Docs.NewestOwnDirectory(); d.Number > number {
 		return &group.Reply{Entries: [][]byte{d.Raw}}
 	}
 	return &group.Reply{}
@@ -95,7 +95,7 @@ func (m *Manager) AnswerDirectoryAfter(number uint64) *group.Reply {
 // only if the others are no quorum. A stolen machine thus stays locked out of a group that can do
 // without it.
 func (t *turnover) readmitVoters(ctx context.Context, members []replica.Server) {
-	admitted, directories := t.Roster.Get().Nodes, t.Docs.OwnGeneration()
+	admitted, directories := t.Roster.Get().Nodes, t.Docs.OwnDirectoriesOfGeneration()
 	var left []hotline.Node
 	for _, member := range members {
 		if _, ok := admitted[member.ID]; ok || !member.Voter || member.ID == t.Self {
@@ -134,10 +134,10 @@ func (t *turnover) snapshotIfNodesChanged(ctx context.Context) {
 	t.saved = d
 }
 
-// IntroduceLoop offers our directory to the peers while a newly added node leads. A peer that
+// OfferDirectoryLoop offers our directory to the peers while a newly added node leads. A peer that
 // missed the directory refuses that leader, and can get the directory only from a node that it
 // knows.
-func (m *Manager) IntroduceLoop(ctx context.Context) {
+func (m *Manager) OfferDirectoryLoop(ctx context.Context) {
 	told := map[hotline.Party]uint64{} // the directory that each peer has taken from this node
 	for sleep.For(ctx, introduceInterval) {
 		leader, led := m.Group.Leader()
@@ -150,7 +150,7 @@ func (m *Manager) IntroduceLoop(ctx context.Context) {
 			continue
 		}
 		key := d.Node(leader).Key
-		if !slices.ContainsFunc(m.Docs.OwnGeneration(), func(old *hotline.SignedDirectory) bool {
+		if !slices.ContainsFunc(m.Docs.OwnDirectoriesOfGeneration(), func(old *hotline.SignedDirectory) bool {
 			return old.Node(leader) == nil || old.Node(leader).Key != key
 		}) {
 			continue

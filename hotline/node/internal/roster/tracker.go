@@ -37,8 +37,8 @@ type Tracker struct {
 // a backup.
 func (t *Tracker) Start(restored bool) {
 	t.restored = restored
-	r := New(t.Docs.Party, documents.NewestInFolder(t.Docs.Folder))
-	r.removeSuspended(t.Cache.SuspendedUnder(0, nil))
+	r := New(t.Docs.Party, documents.NewestDirectoriesInFolder(t.Docs.Folder))
+	r.removeSuspended(t.Cache.SuspendedKeyIDs(0, nil))
 	t.set(r)
 }
 
@@ -140,9 +140,9 @@ func (t *Tracker) rebuild() bool {
 	var suspended []string
 	var number, generation uint64 // both are 0 while the ledger has no directory of ours
 	t.Docs.Store.View(func(s *ledger.State) {
-		list, generation, closed = documents.NewestInLedger(s), s.Generation(), partiesWithoutLine(s, t.Docs.Now())
+		list, generation, closed = documents.NewestDirectoriesInLedger(s), s.Generation(), partiesWithoutLine(s, t.Docs.Now())
 		if d := s.Directory(s.Self()); d != nil {
-			number, suspended = d.Number, t.Cache.SuspendedUnder(d.Number, s.Suspensions())
+			number, suspended = d.Number, t.Cache.SuspendedKeyIDs(d.Number, s.Suspensions())
 		}
 	})
 	if number == 0 {
@@ -153,7 +153,7 @@ func (t *Tracker) rebuild() bool {
 	for _, d := range list {
 		have[d.Party] = true
 	}
-	for _, d := range documents.NewestInFolder(t.Docs.Folder) {
+	for _, d := range documents.NewestDirectoriesInFolder(t.Docs.Folder) {
 		// A restored log accepts nothing until its peers answer, so their new addresses can only
 		// come from the folder.
 		older := func(x *hotline.SignedDirectory) bool { return x.Party == d.Party && x.Number < d.Number }
@@ -171,7 +171,7 @@ func (t *Tracker) rebuild() bool {
 	r.removeSuspended(suspended)
 	// If all nodes of a group have moved, they find each other only at the new addresses. The
 	// ledger takes the new directory only after they have a leader.
-	if d := t.Docs.OwnInFolder(); d.Number > number && d.Generation == generation {
+	if d := t.Docs.OwnDirectoryInFolder(); d.Number > number && d.Generation == generation {
 		r.overrideNodes(d.Nodes)
 	}
 	t.set(r)

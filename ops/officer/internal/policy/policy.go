@@ -36,9 +36,9 @@ func HitLabel(h *hotline.Hit) (label hotline.TLP) {
 // StricterNote begins the note about a label from another report. The label ends the note.
 const StricterNote = "another report labels this source "
 
-// MostAddressees returns the number of parties to which one statement can go. Without a case, only
+// AddresseeLimit returns the number of parties to which one statement can go. Without a case, only
 // a kind that opens one goes to several.
-func MostAddressees(k hotline.Kind, in *hotline.CaseID) int {
+func AddresseeLimit(k hotline.Kind, in *hotline.CaseID) int {
 	if in == nil && !k.Rules().Opens {
 		return 1
 	}
