@@ -31,12 +31,13 @@ func newDetectCmd(a *app) *cobra.Command {
 	form := officer.FormOf(hotline.KindDetection)
 	var f feedFlags
 	cmd := &cobra.Command{
-		Use:   "detect --text TEXT | detect --from suricata|intelmq|nfdump|stix|misp FILE|-",
+		Use:   "detect --text TEXT | detect --from KIND FILE|-",
 		Short: "Enter an own detection, or put a sensor's hits into the triage queue",
 		Long: "With --text, an operator enters an own observation: this opens a case, fixes its first time and starts the duty to assess.\n\n" +
 			"With --from, a sensor's feed is gathered into hits, which wait in the group's triage queue: no duty begins before an operator\n" +
-			"adopts one. Feeds are Suricata's EVE JSON, IntelMQ events, the output of nfdump -o json, and reports of other teams: STIX 2\n" +
-			"bundles and MISP events. An address that a report names without traffic is weak evidence.\n\n" +
+			"adopts one. Feeds are Suricata's EVE JSON, Zeek's notice.log, IntelMQ events, the output of nfdump -o json, and reports\n" +
+			"of other teams: Shadowserver's CSV, XARF 4, STIX 2 bundles and MISP events. Each may be packed with gzip, ZIP or tar.\n" +
+			"An address that a report names without traffic is weak evidence.\n\n" +
 			"The prefixes of the settings alone decide on which side of the border an address is. A table of countries (--countries, MaxMind\n" +
 			"DB format) gives a hint that is written beside the hit. Reflectors that were abused, hosts that called a sinkhole and exposed\n" +
 			"services are no attacks and say so. Attacks that left the territory, or may have, are put into the queue; --nature and --all add\n" +

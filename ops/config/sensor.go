@@ -68,10 +68,10 @@ func (s *Sensor) check() string {
 	switch {
 	case !pageName.MatchString(s.Name):
 		return fmt.Sprintf("name: %q is no name of a sensor: write 2 to 32 lower-case letters, digits and hyphens, beginning with a letter", s.Name)
-	case s.Kind == sensor.SourceNfdump:
-		return "kind: nfdump files do not grow: read them with hotline detect"
-	case s.Kind != sensor.SourceSuricata && s.Kind != sensor.SourceIntelMQ:
-		return "kind: " + checkOneOf(s.Kind, sensor.SourceSuricata, sensor.SourceIntelMQ)
+	case s.Kind == sensor.SourceNfdump || s.Kind == sensor.SourceShadowserver || s.Kind == sensor.SourceXARF:
+		return "kind: " + s.Kind + " files do not grow: read them with hotline detect"
+	case s.Kind != sensor.SourceSuricata && s.Kind != sensor.SourceIntelMQ && s.Kind != sensor.SourceZeek:
+		return "kind: " + checkOneOf(s.Kind, sensor.SourceSuricata, sensor.SourceIntelMQ, sensor.SourceZeek)
 	}
 	if text := checkRequired(s.File, "the file that the sensor writes"); text != "" {
 		return "file: " + text

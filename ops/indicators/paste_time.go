@@ -153,3 +153,17 @@ func parseZone(text string) *time.Location {
 	}
 	return time.FixedZone("", minutes*60)
 }
+
+// Time reads a cell of a table that holds one time and nothing else. If it cannot, the error is a
+// *PasteError.
+func (p *Paste) Time(cell string) (time.Time, error) {
+	var row hotline.TrafficRow
+	rest, wrong := p.cutTimes(&row, cell)
+	if wrong == nil && (row.First == 0 || row.Last != 0 || strings.TrimSpace(rest) != "") {
+		wrong = unreadable(cell)
+	}
+	if wrong != nil {
+		return time.Time{}, wrong
+	}
+	return time.UnixMilli(int64(row.First)).UTC(), nil
+}

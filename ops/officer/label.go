@@ -14,7 +14,7 @@ import (
 )
 
 func isImportedReport(h *hotline.Hit) bool {
-	return h != nil && (h.Source == sensor.SourceSTIX || h.Source == sensor.SourceMISP)
+	return h != nil && (h.Source == sensor.SourceSTIX || h.Source == sensor.SourceMISP || h.Source == sensor.SourceXARF)
 }
 
 // sourceLabels maps each address to the strictest TLP label that imported reports give it. A report

@@ -13,11 +13,22 @@ const (
 	severityNote = "reported severity: "
 )
 
-// ruleSeverities holds the remarks for Suricata's severities from 1, the highest, with their words.
-var ruleSeverities = []struct {
+// severities holds the remark and the word for each severity, the highest first. Suricata's numbers
+// 1 to 3 are the indexes.
+var severities = []struct {
 	flag remark
 	word string
-}{{remarkHigh, "high"}, {remarkMedium, "medium"}, {remarkLow, "low"}}
+}{{remarkCritical, "critical"}, {remarkHigh, "high"}, {remarkMedium, "medium"}, {remarkLow, "low"}}
+
+// severityByWord returns the remark for a severity that a feed names, or 0.
+func severityByWord(word string) remark {
+	for _, s := range severities {
+		if strings.EqualFold(word, s.word) {
+			return s.flag
+		}
+	}
+	return 0
+}
 
 // severityRemark returns the remark for the member alert.severity. An unusable value gives none: it
 // is no reason to lose the alert.
@@ -27,12 +38,12 @@ func severityRemark(m *member) remark {
 	if r.err != nil || n == 0 {
 		return 0
 	}
-	return ruleSeverities[min(n, len(ruleSeverities))-1].flag
+	return severities[min(n, len(severities)-1)].flag
 }
 
 // noteSeverity notes the highest severity among the rules of a hit, if there is room.
 func noteSeverity(h *hotline.Hit, remarks remark) {
-	for _, s := range ruleSeverities {
+	for _, s := range severities {
 		if remarks&s.flag != 0 && len(h.Notes) < hotline.MaxHitNotes-3 { // observations matter more
 			h.Notes = append(h.Notes, severityNote+s.word)
 			return
@@ -63,10 +74,13 @@ func Classify(h *hotline.Hit) (incident, severity string) {
 		return ""
 	}
 	incident, severity = noted(incidentNote, "incident"), noted(severityNote, "severity")
-	if h.Source != SourceIntelMQ {
+	if !slices.Contains([]string{SourceIntelMQ, SourceShadowserver, SourceZeek, SourceXARF}, h.Source) {
 		return incident, severity
 	}
 	for _, signature := range h.Signatures {
+		if strings.HasPrefix(signature, "TLP:") {
+			_, signature, _ = strings.Cut(signature, " ")
+		}
 		word, _, _ := strings.Cut(signature, ":")
 		if !slices.Contains(hotline.FactCodes["incident"], word) || incident != "" && word != incident {
 			return "", severity

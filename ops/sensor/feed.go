@@ -36,7 +36,7 @@ const (
 
 // FeedConfig holds the file of a feed and the rules for its hits.
 type FeedConfig struct {
-	Source    string // SourceSuricata or SourceIntelMQ
+	Source    string // SourceSuricata, SourceIntelMQ or SourceZeek
 	Path      string
 	State     string // file that stores the read position; its directory must exist
 	Territory *Prefixes
@@ -73,7 +73,7 @@ type Feed struct {
 // beginning of the log. If the state file is unreadable it returns both a feed and an error: the
 // feed starts over, and its hits have the same keys as before.
 func OpenFeed(c FeedConfig) (*Feed, error) {
-	if c.Source != SourceSuricata && c.Source != SourceIntelMQ {
+	if c.Source != SourceSuricata && c.Source != SourceIntelMQ && c.Source != SourceZeek {
 		return nil, fmt.Errorf("sensor: %s writes whole files and none that grows: read them with hotline detect",
 			c.Source)
 	}
@@ -90,8 +90,11 @@ func OpenFeed(c FeedConfig) (*Feed, error) {
 	f.g = newAggregator(c.Source, c.Territory, &f.cfg.Options)
 	f.g.follow = true
 	var err error
-	if f.d, err = newDecoder(c.Source, f.g); err != nil {
+	if f.d, f.records, err = newDecoder(f.g, ""); err != nil {
 		return nil, err
+	}
+	if t := f.records.table; t != nil {
+		t.preamble = maxPreamble // A sensor writes no titles: a row without a header is broken.
 	}
 	return f, f.loadState()
 }
@@ -278,6 +281,9 @@ type feedState struct {
 	Path    string `json:"path"`
 	tailState
 	Hits []savedHit `json:"hits"`
+	// Header names the columns of a table. It lies before the saved position, and is not read
+	// again.
+	Header string `json:"header,omitempty"`
 }
 
 // savedHit is an open hit in the state file. It stores only how many distinct addresses and ports
@@ -299,6 +305,9 @@ type savedHit struct {
 func (f *Feed) saveState(now time.Time) error {
 	st := feedState{Version: stateVersion, Source: f.cfg.Source, Path: f.cfg.Path, tailState: f.tail.positions(),
 		Hits: []savedHit{}}
+	if t := f.records.table; t != nil {
+		st.Header = t.header
+	}
 	for _, a := range f.g.all {
 		var ports []uint16
 		if len(a.ports) <= hotline.MaxHitAddresses {
@@ -354,6 +363,9 @@ func (f *Feed) loadState() error {
 			f.cfg.State, err)
 	}
 	f.saved = st.tailState
+	if t := f.records.table; t != nil && st.Header != "" {
+		t.readHeader([]byte(st.Header))
+	}
 	if one, ok := f.tail.(*fileTailer); ok && len(st.Files) > 0 {
 		ext := filepath.Ext(one.path)
 		f.tail = newGlobTailer(one.path, strings.TrimSuffix(one.path, ext)+".[0-9]*"+ext)

@@ -116,7 +116,8 @@ func (d *intelMQDecoder) decode(raw []byte) (*observation, error) {
 		o.from, o.to, o.port = netip.IPv4Unspecified(), o.from, 0
 		o.remarks |= remarkNoAttacker
 	}
-	return o, d.setNature(o, sanitize(kind, hotline.MaxHitName), sanitize(identifier, hotline.MaxHitName))
+	identifier = sanitize(identifier, hotline.MaxHitName)
+	return o, o.classify(d.opt, sanitize(kind, hotline.MaxHitName), identifier, identifier)
 }
 
 // setAddresses reads the two addresses of an event. The destination may be absent.
@@ -149,27 +150,28 @@ var (
 	listedTypes = []string{"blacklist"}
 )
 
-// setNature sets the nature of an event. A denial of service from a service that answers any query
-// is a reflection attack: the source address is the reflector's, not the attacker's.
-func (d *intelMQDecoder) setNature(o *observation, kind, identifier string) error {
+// classify sets the signature and the nature of an event from its incident type and the feed's own
+// identifier for it. detail is the text that operators see. A denial of service from a service that
+// answers any query is a reflection attack: the source is the reflector, not the attacker.
+func (o *observation) classify(opt *Options, kind, identifier, detail string) error {
 	o.signature, o.family = kind, kind
-	if identifier != "" {
-		o.signature = kind + ": " + identifier
+	if detail != "" {
+		o.signature = sanitize(kind+": "+detail, hotline.MaxHitText)
 	}
-	if !d.opt.allowsRule(kind, identifier) {
+	if !opt.allowsRule(kind, identifier) {
 		return errNothing
 	}
 	is := func(list []string) bool { return slices.Contains(list, kind) }
 	flood := kind == "ddos" || kind == "dos"
 	switch {
 	case flood && !o.from.IsUnspecified() &&
-		(containsWord(identifier, "amplif", "reflect") || (o.protocol == "UDP" && d.opt.isReflectorPort(o.fromPort))):
+		(containsWord(identifier, "amplif", "reflect") || (o.protocol == "UDP" && opt.isReflectorPort(o.fromPort))):
 		o.nature, o.named = hotline.HitReflector, false
 	case is(infectedTypes) || containsWord(identifier, "sinkhole"):
 		o.nature = hotline.HitInfected
 	case is(exposureTypes):
 		o.nature, o.named = hotline.HitExposure, false
-	case is(d.opt.Attacks):
+	case is(opt.Attacks):
 		o.nature = hotline.HitAttack
 	default:
 		o.nature = hotline.HitOther

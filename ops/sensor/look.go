@@ -2,6 +2,7 @@ package sensor
 
 import (
 	"bufio"
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -44,7 +45,13 @@ func readEnd(name string, c *FeedConfig) (r Report, err error) {
 	}
 	defer f.Close()
 	in := bufio.NewReader(f)
+	var header []byte
 	if from := info.Size() - lookAt; from > 0 {
+		for first, _ := in.Peek(1); string(first) == "#" && len(header) < MaxLine; first, _ = in.Peek(1) {
+			line, _ := in.ReadSlice('\n') // Zeek names its columns in these lines.
+			header = append(header, line...)
+		}
+		in.Reset(f)
 		if _, err := f.Seek(from, io.SeekStart); err != nil {
 			return r, err
 		}
@@ -53,7 +60,7 @@ func readEnd(name string, c *FeedConfig) (r Report, err error) {
 			return r, err
 		}
 	}
-	return Read(c.Source, in, c.Territory, c.Options)
+	return Read(c.Source, io.MultiReader(bytes.NewReader(header), in), c.Territory, c.Options)
 }
 
 // summary returns the content of the newest lines of a feed, for people.

@@ -41,6 +41,8 @@ const (
 	remarkHigh // severities of rules; see noteSeverity
 	remarkMedium
 	remarkLow
+	remarkCritical
+	remarkNoSeconds
 )
 
 // NoteUnknownMarking is the note of a hit whose report may be more restricted than its label says.
@@ -68,6 +70,7 @@ var remarkTexts = []struct {
 	{remarkAlsoListed, "the source also stands on an address list, which alone shows no attack"},
 	{remarkNoOffset, "the sensor wrote times without an offset: they are read as UTC"},
 	{remarkZone, "the sensor wrote times without an offset: they are read in the zone that was given for its machine"},
+	{remarkNoSeconds, "the times have no seconds, as after saving by a spreadsheet: the original file has them"},
 	{remarkReported, "the report gives no time of the attack: this is the time of the observation"},
 	{remarkUndated, "the report gives no time at all: this is the day on which it was read"},
 	{remarkShifted, "the exporter's times were wrong by 2^32 ms: they are corrected by the times of the collector"},

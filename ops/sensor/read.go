@@ -23,6 +23,7 @@ package sensor
 
 import (
 	"bufio"
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -44,6 +45,12 @@ const (
 	// SourceNfdump is the output of nfdump -o json: flow records, in an array or one after the
 	// other.
 	SourceNfdump = "nfdump"
+	// SourceZeek is Zeek's notice.log, tab-separated or in JSON.
+	SourceZeek = "zeek"
+	// SourceShadowserver is a CSV report of the Shadowserver Foundation.
+	SourceShadowserver = "shadowserver"
+	// SourceXARF is one or more abuse reports in XARF 4.
+	SourceXARF = indicators.XARF
 	// SourceSTIX is a STIX bundle, and SourceMISP a MISP event: reports of other teams.
 	SourceSTIX = indicators.STIX
 	SourceMISP = indicators.MISP
@@ -51,7 +58,8 @@ const (
 
 // Sources lists the feeds that Read knows.
 func Sources() []string {
-	return []string{SourceSuricata, SourceIntelMQ, SourceNfdump, SourceSTIX, SourceMISP}
+	return []string{SourceSuricata, SourceIntelMQ, SourceNfdump, SourceSTIX, SourceMISP,
+		SourceZeek, SourceShadowserver, SourceXARF}
 }
 
 const (
@@ -98,7 +106,8 @@ type Report struct {
 	// territory first. They count as Skipped.
 	Omitted []Omission
 
-	noFlags int // number of TCP flow records without flags
+	file    string // name of the archive's file that is being read, or empty
+	noFlags int    // number of TCP flow records without flags
 }
 
 // decoder makes an observation of one line or record. The error errNothing means a correct record
@@ -110,51 +119,74 @@ type decoder interface {
 
 var errNothing = errors.New("nothing of interest")
 
-// newDecoder returns the decoder for a source. Options.Settle must have been called.
-func newDecoder(source string, g *aggregator) (decoder, error) {
-	switch source {
+// newDecoder returns the decoder for one file of a source, and the splitter that finds its records.
+// Options.Settle must have been called.
+func newDecoder(g *aggregator, fileName string) (decoder, recordSplitter, error) {
+	switch g.source {
 	case SourceSuricata:
-		return newEVEDecoder(g.opt), nil
+		return newEVEDecoder(g.opt), recordSplitter{}, nil
 	case SourceIntelMQ:
-		return newIntelMQDecoder(g.opt), nil
+		return newIntelMQDecoder(g.opt), recordSplitter{}, nil
 	case SourceNfdump:
-		return newFlowDecoder(g), nil
+		return newFlowDecoder(g), recordSplitter{}, nil
+	case SourceXARF:
+		return newXARFDecoder(g.opt), recordSplitter{}, nil
+	case SourceZeek:
+		d := newZeekDecoder(g.opt)
+		return d, recordSplitter{table: d.table}, nil
+	case SourceShadowserver:
+		d := newShadowserverDecoder(g.opt, fileName)
+		return d, recordSplitter{table: d.table}, nil
 	}
-	return nil, fmt.Errorf("sensor: no feed is called %q: known are %v", source, Sources())
+	return nil, recordSplitter{}, fmt.Errorf("sensor: no feed is called %q: known are %v", g.source, Sources())
 }
 
-// Read turns all of r, in the format of one of Sources, into hits. Unusable lines are counted,
-// reported and skipped. It fails on an unknown source, an invalid option or a read error; after a
-// read error the Report covers the lines before it. Memory use is limited for any input. Reading
-// the same lines again gives hits with the same keys.
+// Read turns all of r, in the format of one of Sources, into hits. r may be packed with gzip, ZIP
+// or tar. If r is an *os.File, its name tells the type of a Shadowserver report.
+//
+// Unusable lines are counted, reported and skipped. Read fails on an unknown source, an invalid
+// option or a read error; after a read error the Report covers the lines before it. Memory use is
+// limited for any input. Reading the same lines again gives hits with the same keys.
 func Read(source string, r io.Reader, territory *Prefixes, opt Options) (Report, error) {
 	var report Report
-	if err := opt.Settle(); err != nil {
+	err := opt.Settle()
+	if err != nil {
 		return report, err
 	}
 	g := newAggregator(source, territory, &opt)
-	isReport := source == SourceSTIX || source == SourceMISP
-	in := bufio.NewReaderSize(&stickyReader{in: r}, MaxLine)
-	head, _ := in.Peek(8) // a Peek error recurs on the next read
-	if err := rejectArchiveFile(head, isReport); err != nil {
-		return report, err
-	}
-	if isReport {
-		err := report.readReports(in, g, time.Now())
-		report.finish(g)
-		return report, err
-	}
-	d, err := newDecoder(source, g)
-	if err != nil {
-		return report, err
-	}
-	var found recordSplitter
-	err = found.forEachRecord(utf8Reader(in), func(raw []byte, long bool) { report.addRecord(found.first, raw, long, d, g) })
-	if err != nil {
-		err = fmt.Errorf("sensor feed: line %d: %w", found.line+1, err)
+	if source == SourceSTIX || source == SourceMISP {
+		err = report.readReports(r, g, time.Now())
+	} else {
+		u := unpacker{take: func(name string, inArchive bool, in *bufio.Reader) error {
+			if inArchive {
+				report.file = sanitize(name, maxShownName)
+			}
+			return report.readFile(name, in, g)
+		}}
+		err = u.forEachFile(r)
 	}
 	report.finish(g)
 	return report, err
+}
+
+// readFile adds the records of one plain file.
+func (r *Report) readFile(name string, in io.Reader, g *aggregator) error {
+	d, records, err := newDecoder(g, name)
+	if err != nil {
+		return err
+	}
+	err = records.forEachRecord(textReader(in), func(raw []byte, long bool) {
+		r.addRecord(records.first, raw, long, d, g)
+	})
+	if err != nil {
+		return fmt.Errorf("sensor feed: line %d: %w", records.line+1, err)
+	}
+	if t := records.table; t != nil && t.preamble > 0 {
+		// No header came, so these lines were not titles.
+		r.Skipped, r.Broken = r.Skipped-t.preamble, r.Broken+t.preamble
+		r.addProblem(1, t.noHeaderError().Error())
+	}
+	return nil
 }
 
 // stickyReader repeats its first error, which bufio.Reader.Peek would otherwise consume.
@@ -170,14 +202,23 @@ func (s *stickyReader) Read(p []byte) (n int, err error) {
 	return n, s.err
 }
 
-// utf8Reader returns a reader that converts the feed to UTF-8, since Windows shells save UTF-16.
-func utf8Reader(in io.Reader) *bufio.Reader {
-	b := bufio.NewReaderSize(in, MaxLine)
-	if mark, _ := b.Peek(2); string(mark) == "\xff\xfe" || string(mark) == "\xfe\xff" {
-		// an error here recurs when the first line is read
-		return bufio.NewReaderSize(transform.NewReader(b, unicode.BOMOverride(transform.Nop)), MaxLine)
+// textReader converts a feed to UTF-8 with line feeds. Windows shells save UTF-16, and spreadsheets
+// on macOS can end lines with a carriage return alone.
+func textReader(in io.Reader) *bufio.Reader {
+	// Peek's errors are ignored here: they recur when the first line is read.
+	b := bufio.NewReaderSize(in, 64<<10)
+	if mark, _ := b.Peek(2); string(mark) == "\xff\xfe" || string(mark) == "\xfe\xff" || string(mark) == "\xef\xbb" {
+		b = bufio.NewReaderSize(&stickyReader{in: transform.NewReader(b, unicode.BOMOverride(transform.Nop))}, b.Size())
 	}
-	return b
+	if head, _ := b.Peek(b.Size()); bytes.Count(head, []byte{'\r'}) < 2 || bytes.Contains(head, []byte("\r\n")) ||
+		bytes.Count(head, []byte{'\n'}) > bytes.Count(head, []byte{'\r'}) {
+		return bufio.NewReaderSize(b, MaxLine)
+	}
+	return bufio.NewReaderSize(readerFunc(func(p []byte) (int, error) {
+		n, err := b.Read(p)
+		copy(p, bytes.ReplaceAll(p[:n], []byte{'\r'}, []byte{'\n'}))
+		return n, err
+	}), MaxLine)
 }
 
 // ReadSuricata is Read of SourceSuricata.
@@ -192,7 +233,7 @@ func (r *Report) addRecord(line int, raw []byte, long bool, d decoder, g *aggreg
 		r.addBrokenLine(line, fmt.Sprintf("longer than %d bytes", MaxLine))
 		return
 	}
-	if len(raw) == 0 {
+	if len(bytes.Trim(raw, " \t\u00a0\u200b\u3000\ufeff")) == 0 {
 		r.Skipped++
 		return
 	}
@@ -229,6 +270,9 @@ func (r *Report) addBrokenLine(line int, text string) {
 
 func (r *Report) addProblem(line int, text string) {
 	if len(r.Problems) < MaxProblems-limits {
+		if r.file != "" {
+			text = r.file + ": " + text
+		}
 		r.Problems = append(r.Problems, Problem{Line: line, Text: sanitize(text, hotline.MaxHitText)})
 	}
 }

@@ -11,6 +11,7 @@ import (
 // array, or one behind a prefix such as a syslog header or "@cee:". It holds one record, at most
 // MaxLine bytes long.
 type recordSplitter struct {
+	table *table // if not nil, a line that starts no JSON is a row of this table
 	part  []byte // lines of an unfinished record
 	depth int    // number of unclosed braces in the unfinished record
 	long  bool   // the unfinished record exceeded MaxLine and was discarded
@@ -22,6 +23,9 @@ type recordSplitter struct {
 // returns. A blank line, and a line of a broken record, count as records. A long line has no bytes.
 func (r *recordSplitter) addLine(line []byte, long bool, found func(raw []byte, long bool)) {
 	r.line++
+	if r.table != nil && r.depth == 0 && r.addRow(line, long, found) {
+		return
+	}
 	if r.depth > 0 && (long || len(bytes.TrimSpace(line)) == 0 || r.startsNewRecord(line)) {
 		r.flush(found)
 	}
@@ -41,6 +45,30 @@ func (r *recordSplitter) addLine(line []byte, long bool, found func(raw []byte, 
 	default:
 		r.split(line, found)
 	}
+}
+
+// addRow handles a line of a table, and reports false if it is JSON or too long. A quoted cell may
+// span lines, but a stray quote must not swallow the rows after it.
+func (r *recordSplitter) addRow(line []byte, long bool, found func(raw []byte, long bool)) bool {
+	if len(r.part) > 0 && (long || r.table.isWholeRow(line) || len(r.part)+len(line) >= MaxLine) {
+		r.flush(found)
+	}
+	continues := len(r.part) > 0
+	if !continues {
+		if start := bytes.TrimSpace(line); long || len(start) == 0 || bytes.IndexByte([]byte("{[]"), start[0]) >= 0 {
+			return false
+		}
+		r.first = r.line
+		if !r.table.hasUnpairedQuote(line) {
+			found(line, false)
+			return true
+		}
+	}
+	r.part = append(append(r.part, line...), '\n')
+	if continues && r.table.hasUnpairedQuote(line) {
+		r.flush(found)
+	}
+	return true
 }
 
 // startsNewRecord reports whether this line starts a new record, which means that the unfinished

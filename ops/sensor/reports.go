@@ -1,8 +1,8 @@
 package sensor
 
 import (
+	"bufio"
 	"cmp"
-	"errors"
 	"fmt"
 	"io"
 	"net/netip"
@@ -31,7 +31,12 @@ type Omission struct {
 // readReports reads reports of other teams. An address that a report names without traffic is weak
 // evidence, as an address list is.
 func (r *Report) readReports(in io.Reader, g *aggregator, now time.Time) error {
-	content, err := indicators.Read(g.source, in)
+	buffered := bufio.NewReader(&stickyReader{in: in})
+	head, _ := buffered.Peek(8) // The next read returns the error again.
+	if err := refuseOtherPacking(head); err != nil {
+		return err
+	}
+	content, err := indicators.Read(g.source, buffered)
 	if err != nil {
 		return err
 	}
@@ -124,28 +129,4 @@ func findingToObservation(f *indicators.Finding, opt *Options, now time.Time) *o
 		o.remarks |= remarkMarking
 	}
 	return o
-}
-
-// packings lists the magic bytes of compressed files and archives.
-var packings = []struct {
-	magic, name string
-	reports     bool // the file holds threat reports, which indicators.Read parses
-}{
-	{"\x1f\x8b", "gzip", true},
-	{"PK\x03\x04", "ZIP", true},
-	{"BZh", "bzip2", false},
-	{"\xfd7zXZ\x00", "xz", false},
-	{"\x28\xb5\x2f\xfd", "zstd", false},
-	{"7z\xbc\xaf\x27\x1c", "7-Zip", false},
-	{"Rar!\x1a\x07", "RAR", false},
-}
-
-// rejectArchiveFile returns an error that names the format if the file must be unpacked first.
-func rejectArchiveFile(head []byte, report bool) error {
-	for _, p := range packings {
-		if strings.HasPrefix(string(head), p.magic) && !(report && p.reports) {
-			return errors.New("the file is packed with " + p.name + ": unpack it first")
-		}
-	}
-	return nil
 }

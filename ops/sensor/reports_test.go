@@ -344,7 +344,6 @@ func TestPackedFiles(t *testing.T) {
 		{SourceSTIX, string(locked), "the ZIP archive has a password"},
 		{SourceSTIX, pack("gzip", pack("gzip", pack("gzip", pack("gzip", one)))), "the file is packed too many times"},
 		{SourceMISP, "\xfd7zXZ\x00\x00", "the file is packed with xz"},
-		{SourceSuricata, pack("gzip", "{}"), "the file is packed with gzip"},
 	} {
 		r, err := Read(c.source, strings.NewReader(c.data), mustPrefixes(t, "198.51.100.0/24"), Options{})
 		got := outcome(r)

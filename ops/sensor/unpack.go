@@ -1,0 +1,222 @@
+package sensor
+
+import (
+	"archive/tar"
+	"archive/zip"
+	"bufio"
+	"bytes"
+	"cmp"
+	"compress/gzip"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path"
+	"path/filepath"
+	"strings"
+)
+
+const (
+	// maxUnpacked limits the bytes that all files of a packed feed unpack to.
+	maxUnpacked = 8 << 30
+	// Logs shrink to a twentieth or so. Beyond freeUnpacked bytes, a file that grows more than
+	// maxExpansion times is refused at once, long before it would reach maxUnpacked.
+	freeUnpacked = 32 << 20
+	maxExpansion = 200
+	// maxBufferedZIP limits a ZIP archive that is piped in or packed in another one. Its index is
+	// at its end, so it must be held in memory.
+	maxBufferedZIP = 32 << 20
+	maxPackedFiles = 10_000
+	maxNesting     = 3
+)
+
+// otherPackings lists the first bytes of formats that are refused, with the advice for each.
+var otherPackings = []struct{ magic, advice string }{
+	{"BZh", "the file is packed with bzip2: unpack it first"},
+	{"\xfd7zXZ\x00", "the file is packed with xz: unpack it first"},
+	{"\x28\xb5\x2f\xfd", "the file is packed with zstd: unpack it first"},
+	{"7z\xbc\xaf\x27\x1c", "the file is packed with 7-Zip: unpack it first"},
+	{"Rar!\x1a\x07", "the file is packed with RAR: unpack it first"},
+	{"\xd0\xcf\x11\xe0", workbookAdvice},
+}
+
+const workbookAdvice = "the file is a workbook or another office document: save it as CSV first"
+
+// refuseOtherPacking returns an error if a file that starts with head needs another program.
+func refuseOtherPacking(head []byte) error {
+	for _, p := range otherPackings {
+		if bytes.HasPrefix(head, []byte(p.magic)) {
+			return errors.New(p.advice)
+		}
+	}
+	return nil
+}
+
+// unpacker streams the files inside gzip, ZIP and tar, so that memory does not grow with the feed.
+type unpacker struct {
+	// take reads one plain file. Its name is the original one, as far as that is known.
+	take func(name string, inArchive bool, in *bufio.Reader) error
+
+	packed, unpacked int64
+	files            int
+}
+
+// forEachFile passes r to take, or every file that is packed in r.
+func (u *unpacker) forEachFile(r io.Reader) error {
+	name := ""
+	if f, ok := r.(*os.File); ok {
+		name = filepath.Base(f.Name())
+		if info, err := f.Stat(); err == nil && info.Mode().IsRegular() {
+			var head [4]byte
+			if n, _ := f.ReadAt(head[:], 0); isZIP(head[:n]) { // Open reports a read error below.
+				u.packed = info.Size()
+				return u.openZIP(f, info.Size(), 1)
+			}
+		}
+	}
+	return u.open(name, readerFunc(func(p []byte) (int, error) {
+		n, err := r.Read(p)
+		u.packed += int64(n)
+		return n, err
+	}), 0)
+}
+
+type readerFunc func(p []byte) (int, error)
+
+func (f readerFunc) Read(p []byte) (int, error) { return f(p) }
+
+func isZIP(head []byte) bool {
+	return bytes.HasPrefix(head, []byte("PK\x03\x04")) || bytes.HasPrefix(head, []byte("PK\x05\x06"))
+}
+
+// open recognises a file by its first bytes. depth counts the layers of packing around it.
+func (u *unpacker) open(name string, r io.Reader, depth int) error {
+	if depth > maxNesting {
+		return errors.New("the file is packed too many times: unpack it first")
+	}
+	in := bufio.NewReaderSize(&stickyReader{in: r}, 64<<10)
+	head, _ := in.Peek(512) // The next read returns the error again.
+	switch {
+	case bytes.HasPrefix(head, []byte("\x1f\x8b")):
+		z, err := gzip.NewReader(in)
+		if err != nil {
+			return damagedError(err)
+		}
+		return u.open(cmp.Or(z.Name, name), u.limit(z), depth+1)
+	case isZIP(head):
+		data, err := io.ReadAll(io.LimitReader(in, maxBufferedZIP+1))
+		if err != nil {
+			return err
+		}
+		if len(data) > maxBufferedZIP {
+			return fmt.Errorf("a ZIP archive of more than %d MiB must be a file of its own: save it, and give its name",
+				maxBufferedZIP>>20)
+		}
+		return u.openZIP(bytes.NewReader(data), int64(len(data)), depth+1)
+	case len(head) > 262 && string(head[257:262]) == "ustar" && bytes.IndexByte(head[:257], 0) >= 0:
+		return u.openTar(in, depth+1)
+	}
+	if err := refuseOtherPacking(head); err != nil {
+		return err
+	}
+	return u.take(name, u.files > 0, in)
+}
+
+// limit counts the bytes that r unpacks, and fails once there are too many.
+func (u *unpacker) limit(r io.Reader) io.Reader {
+	return readerFunc(func(p []byte) (int, error) {
+		n, err := r.Read(p)
+		u.unpacked += int64(n)
+		if tooLarge := u.checkSize(u.unpacked); tooLarge != nil {
+			return 0, tooLarge
+		}
+		if err != nil && !errors.Is(err, io.EOF) {
+			err = damagedError(err)
+		}
+		return n, err
+	})
+}
+
+func (u *unpacker) checkSize(unpacked int64) error {
+	switch {
+	case unpacked > maxUnpacked:
+		return fmt.Errorf("the file unpacks to more than %d GiB: split it", maxUnpacked>>30)
+	case unpacked > max(freeUnpacked, maxExpansion*u.packed):
+		return fmt.Errorf("the file unpacks to more than %d times its size: if you trust it, unpack it first",
+			maxExpansion)
+	}
+	return nil
+}
+
+func (u *unpacker) openZIP(r io.ReaderAt, size int64, depth int) error {
+	archive, err := zip.NewReader(r, size)
+	if err != nil && !errors.Is(err, zip.ErrInsecurePath) { // Names are never used as paths.
+		return damagedError(err)
+	}
+	declared := u.unpacked
+	for _, f := range archive.File {
+		declared += int64(min(f.UncompressedSize64, maxUnpacked+1))
+		switch {
+		case f.Flags&1 != 0:
+			return errors.New("the ZIP archive has a password: unpack it first")
+		case f.Name == "[Content_Types].xml" || f.Name == "META-INF/manifest.xml":
+			return errors.New(workbookAdvice)
+		}
+		if err := u.checkSize(declared); err != nil {
+			return err
+		}
+	}
+	for _, f := range archive.File {
+		if f.FileInfo().IsDir() {
+			continue
+		}
+		in, err := f.Open()
+		if err != nil {
+			return damagedError(err)
+		}
+		if err := errors.Join(u.openEntry(f.Name, u.limit(in), depth), in.Close()); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (u *unpacker) openTar(in io.Reader, depth int) error {
+	for archive := tar.NewReader(in); ; {
+		h, err := archive.Next()
+		switch {
+		case errors.Is(err, io.EOF):
+			// gzip verifies its checksum only at its own end.
+			_, err = io.Copy(io.Discard, in)
+			return err
+		case err != nil:
+			return damagedError(err)
+		case h.Typeflag == tar.TypeReg:
+			if err := u.openEntry(h.Name, archive, depth); err != nil {
+				return err
+			}
+		}
+	}
+}
+
+// openEntry reads one file of an archive, unless it only holds metadata of macOS.
+func (u *unpacker) openEntry(name string, in io.Reader, depth int) error {
+	if u.files++; u.files > maxPackedFiles {
+		return fmt.Errorf("the archive has more than %d files: split it", maxPackedFiles)
+	}
+	name = path.Base(strings.ReplaceAll(name, `\`, "/"))
+	if name == ".DS_Store" || strings.HasPrefix(name, "._") {
+		return nil
+	}
+	if err := u.open(name, in, depth); err != nil {
+		return fmt.Errorf("%q: %w", sanitize(name, maxShownName), err)
+	}
+	return nil
+}
+
+// maxShownName limits a file's name in a message, in bytes.
+const maxShownName = 60
+
+func damagedError(err error) error {
+	return fmt.Errorf("the packed file is damaged (%w): ask for it again", err)
+}

@@ -1,0 +1,122 @@
+package sensor
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+	"time"
+
+	"example.org/hotline/hotline"
+)
+
+// xarfTypes gives the incident type for the types of XARF 4. Any other type is misuse that is no
+// attack, such as spam.
+var xarfTypes = map[string]string{
+	"ddos": "ddos", "login_attack": "brute-force", "sql_injection": "exploit",
+	"port_scan": "scanner", "reconnaissance": "scanner", "vulnerability_scan": "scanner",
+	"infected_host": "infected-system", "botnet": "infected-system",
+	"compromised_server": "system-compromise", "remote_compromise": "system-compromise",
+	"cve": "vulnerable-system", "open_service": "potentially-unwanted-accessible",
+	"misconfiguration": "vulnerable-system", "blocklist": "blacklist", "threat_intelligence": "blacklist",
+	"phishing": "phishing", "malware": "malware-distribution",
+}
+
+// xarfDecoder decodes abuse reports in XARF 4 (xarf.org).
+type xarfDecoder struct {
+	*table
+	opt  *Options
+	seen observation
+}
+
+func newXARFDecoder(opt *Options) *xarfDecoder {
+	return &xarfDecoder{opt: opt, table: newTable(nil, "xarf_version", "Version", "timestamp", "reporter", "type",
+		"tags", "protocol", "source_identifier", "source_port", "destination_ip", "destination_port", "attack_vector")}
+}
+
+// decode reads one report. It returns errNothing for an exercise, and for a report about a domain
+// or an account.
+func (d *xarfDecoder) decode(raw []byte) (*observation, error) {
+	if raw[0] != '{' {
+		return nil, errors.New("not JSON: of a mail, save the attachment xarf.json and give that")
+	}
+	if err := d.read(raw); err != nil {
+		return nil, fmt.Errorf("not an XARF report: %w", err)
+	}
+	switch version := d.text("xarf_version"); {
+	case version == "" && d.text("Version") != "":
+		return nil, errors.New("the report is in a retired version of XARF: ask for version 4")
+	case !strings.HasPrefix(version, "4"):
+		return nil, errors.New("xarf_version is missing or not 4")
+	}
+	incident, label, severity, err := d.readTags()
+	if err != nil {
+		return nil, err
+	}
+	if source := d.text("source_identifier"); isName(source) {
+		return nil, errNothing
+	}
+	o := &d.seen
+	*o = observation{named: true, sensor: cmp.Or(d.opt.Sensor, d.reporter()), label: label, remarks: severity}
+	err = o.readEndpoints(d.table, []string{"source_identifier"}, []string{"source_port"}, []string{"destination_ip"},
+		[]string{"destination_port"})
+	if err == nil && !o.from.IsValid() {
+		err = errors.New("source_identifier is missing")
+	}
+	if err == nil {
+		err = o.setCellTime(d.text("timestamp"), d.opt.Zone, time.Time{})
+	}
+	if err != nil {
+		return nil, err
+	}
+	o.setProtocol(d.text("protocol"))
+	kind := sanitize(strings.TrimSpace(d.text("type")+" "+d.text("attack_vector")), hotline.MaxHitName)
+	err = o.classify(d.opt, cmp.Or(incident, xarfTypes[d.text("type")], "other"), kind, kind)
+	o.signature, o.family = strings.TrimSpace(label+" "+o.signature), label+o.family
+	return o, err
+}
+
+// isName reports whether the source of a report is a domain, a URL or an account, rather than an
+// address that may be mistyped.
+func isName(source string) bool {
+	_, err := netip.ParseAddr(source)
+	return err != nil && strings.ContainsFunc(source, func(r rune) bool { return r > 'f' || r == '@' })
+}
+
+// readTags reads the tags that Hotline's own reports carry, and others may.
+func (d *xarfDecoder) readTags() (incident, label string, severity remark, err error) {
+	var tags []string
+	if m := d.members["tags"]; m.kind != 0 && json.Unmarshal(m.raw, &tags) != nil {
+		return "", "", 0, errors.New("tags is not a list of strings")
+	}
+	strictest := len(tlpLabels)
+	for _, tag := range tags {
+		switch name, value, _ := strings.Cut(strings.ToLower(tag), ":"); {
+		case name == "status" && (value == "exercise" || value == "test"):
+			return "", "", 0, errNothing
+		case name == "rsit" && value != "undetermined" && slices.Contains(hotline.FactCodes["incident"], value):
+			incident = value
+		case name == "severity":
+			severity = severityByWord(value)
+		case slices.Contains(tlpLabels[:strictest], strings.ToUpper(tag)):
+			label = strings.ToUpper(tag)
+			strictest = slices.Index(tlpLabels, label)
+		}
+	}
+	return incident, label, severity, nil
+}
+
+// tlpLabels lists the labels of the Traffic Light Protocol, the strictest first.
+var tlpLabels = []string{"TLP:RED", "TLP:AMBER+STRICT", "TLP:AMBER", "TLP:GREEN", "TLP:CLEAR"}
+
+// reporter returns the organisation that made the report, or "" if it names none.
+func (d *xarfDecoder) reporter() string {
+	var org member
+	if d.members["reporter"].readObject(fields{"org": &org}) != nil || org.kind != '"' {
+		return ""
+	}
+	return sanitize(oneLine(unquote(org.raw)), hotline.MaxHitName)
+}
