@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"time"
@@ -24,6 +25,9 @@ import (
 // hitBatchSize limits the hits per request. The group commits them one by one, and must finish
 // within the request's timeout.
 const hitBatchSize = 64
+
+// feedMemoryTarget is the memory that reading a feed aims to stay within, in bytes.
+const feedMemoryTarget = 64 << 20
 
 // newDetectCmd returns the command that enters a detection by hand, or imports hits from a sensor's
 // file.
@@ -154,6 +158,8 @@ func (s *session) importFeed(ctx context.Context, path string, how *feedFlags) e
 		defer f.Close()
 		in = f
 	}
+	// Without a target the collector lets the heap grow to twice the size of the hits.
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(feedMemoryTarget))
 	report, err := sensor.Read(how.from, in, territory, how.opt)
 	if err != nil {
 		return err
@@ -165,14 +171,17 @@ func (s *session) importFeed(ctx context.Context, path string, how *feedFlags) e
 		}
 	}
 	taken, receipts, sendErr := s.queueHits(ctx, list)
-	view := map[string]any{"lines": report.Lines, "alerts": report.Events, "merged": report.Merged,
-		"skipped": report.Skipped,
-		"broken":  report.Broken, "refused": report.Refused, "below": report.Below,
-		"hits": view.Plain(report.Hits), "queued": taken,
-		"left_out": len(report.Hits) - len(list), "no_offset": report.NoOffset, "zone": how.opt.Zone.String(),
-		"problems": view.Plain(report.Problems), "receipts": view.Plain(receipts),
-		"omitted": view.Plain(report.Omitted)}
-	err = s.printJSONOrText(view, func(w io.Writer) { writeFeed(s.newPrinter(w), &report, how, list, taken, receipts) })
+	if s.json {
+		err = s.printJSONOrText(map[string]any{
+			"lines": report.Lines, "alerts": report.Events, "merged": report.Merged, "skipped": report.Skipped,
+			"broken": report.Broken, "refused": report.Refused, "below": report.Below,
+			"hits": view.Plain(report.Hits), "queued": taken, "left_out": len(report.Hits) - len(list),
+			"no_offset": report.NoOffset, "zone": how.opt.Zone.String(), "problems": view.Plain(report.Problems),
+			"receipts": view.Plain(receipts), "omitted": view.Plain(report.Omitted),
+		}, nil)
+	} else {
+		writeFeed(s.newPrinter(s.out), &report, how, list, taken, receipts)
+	}
 	if sendErr == nil && err == nil {
 		return checkFeedReadable(&report, how.from)
 	}
