@@ -49,7 +49,7 @@ func TestSensorRulesHaveTheirMessages(t *testing.T) {
 	for want, spoil := range map[string]func(*Sensor){
 		`name: "Border"`:             func(s *Sensor) { s.Name = "Border" },
 		"nfdump files do not grow":   func(s *Sensor) { s.Kind = "nfdump" },
-		`kind: "snort" is not known`:  func(s *Sensor) { s.Kind = "snort" },
+		`kind: "snort" is not known`: func(s *Sensor) { s.Kind = "snort" },
 		"file: missing":              func(s *Sensor) { s.File = "" },
 		`private: "ours" is neither`: func(s *Sensor) { s.Private = "ours" },
 		"window 25h0m0s is out":      func(s *Sensor) { s.Window.Duration = 25 * time.Hour },
