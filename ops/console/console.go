@@ -7,10 +7,11 @@
 //
 // # Adding a page
 //
-// A page is a func(*request) (*response, error), listed in Console.views, with a template in html
-// that defines "main". base.html adds the header, the alarm and the choice of language. parts.html
-// has shared parts: "letter" for a statement, "clock" for a time, "left" for a countdown, and
-// "fields" for a list of [view.Row].
+// A page is a func(*request) (*response, error), listed in Console.routes, with a template in html
+// that defines "main". base.html adds the navigation, the search box and the notices. Every page
+// can use the parts in html/parts*.html, such as "marks", "clock", "left", "traffic" and "proofs".
+// The top of files/console.css lists the classes. Every other .css and .js file in that directory is
+// loaded too, on every page; the top of files/console.js says what a script can rely on.
 //
 //   - request.instrument finds the convention named in the path. request.say returns a text from
 //     the table "console" in hotline/codebook/text, which must have it in every language.
@@ -18,8 +19,8 @@
 //     redirect.
 //   - There is one way to sign: request.confirm shows exactly what will be signed. Its button
 //     signs, sends, and leads to /statement/INSTRUMENT/ID.
-//   - After every change in the group, console.js reloads <main>, unless the officer has typed
-//     into it. Without script the page reloads by itself.
+//   - After every change in the group, console.js fetches the page again and patches what differs.
+//     Once the officer has typed into <main>, it patches only elements with an id and data-renew.
 //
 // In tests, newBed starts a console over an in-memory group; TestAlarmToReceipt is an example.
 package console

@@ -1,7 +1,6 @@
 package console
 
 import (
-	"cmp"
 	"fmt"
 	"html/template"
 	"io"
@@ -14,7 +13,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
@@ -22,123 +20,6 @@ import (
 // templates holds every view in one language, by name.
 type templates struct {
 	views map[string]*template.Template
-}
-
-// frame is the data of base.html, the layout around every page.
-type frame struct {
-	*response
-	Language  codebook.Language
-	Languages []language
-	Notice    []string // remark that the translation is unreviewed
-	Path      string   // path of the current page
-	Self      string   // the officer's role name
-	Several   bool     // the officer works under more than one convention
-	Lost      []lostGroup
-	Closed    []error // errors of conventions that failed to open
-	Urgent    *alarm  // the most urgent statement that waits; nil means none
-	Answers   []answered
-	Calls     []desk.Event // pages that are calling this officer
-	Locked    bool
-	Now       hotline.Time // the current time by the group's clock
-	Drift     hotline.Time // how far this machine's clock is behind; 0 if it is right
-}
-
-// language is one choice of the reader.
-type language struct {
-	Tag  codebook.Language
-	Name string // the language's own name for itself
-}
-
-var languageNames = map[codebook.Language]string{codebook.Arabic: "العربية", codebook.Chinese: "中文",
-	codebook.English: "English",
-	codebook.French:  "Français", codebook.Russian: "Русский", codebook.Spanish: "Español"}
-
-// Direction returns the direction of the reader's language for HTML.
-func (f *frame) Direction() string {
-	if f.Language == codebook.Arabic {
-		return "rtl"
-	}
-	return "ltr"
-}
-
-// Ring returns how the console rings: flash without a pause, slow once a minute, or not at all.
-func (f *frame) Ring() string {
-	switch {
-	case f.Urgent != nil && f.Urgent.Flash():
-		return "flash"
-	case f.Urgent != nil, len(f.Calls) > 0, len(f.Lost) > 0:
-		// no alarm can arrive from a lost group
-		return "slow"
-	}
-	return ""
-}
-
-// lostGroup is a group that does not answer.
-type lostGroup struct {
-	Instrument string
-	Since      hotline.Time // time of the group's last answer; 0 if none
-	Why        *officer.Failure
-}
-
-// explained is a failure in the reader's language.
-type explained struct {
-	Field, Text, Next string
-	Detail            string // technical detail in English, or ""
-}
-
-// answered is an acknowledgement of this sitting.
-type answered struct {
-	answer
-	Instrument string
-}
-
-// shownFor is the time for which every console names the officer of the last acknowledgement.
-const shownFor = 10 * time.Minute
-
-func (c *Console) newFrame(r *request, v *response) *frame {
-	f := &frame{response: v, Language: r.Language(), Notice: r.Notice(), Path: r.URL.Path,
-		Several: len(c.current) > 1, Locked: c.lock.isLocked(), Closed: c.Closed,
-		Now: hotline.Time(c.Now().UnixMilli())}
-	for _, l := range codebook.Languages {
-		f.Languages = append(f.Languages, language{l, languageNames[l]})
-	}
-	for _, i := range c.conventionDesks() {
-		f.Self = i.Self.Name
-		p := i.currentSnapshot()
-		if p.Drift != 0 && f.Drift == 0 {
-			// one group's clock drift is enough, since groups agree on the time
-			f.Drift = p.Drift
-			f.Now += p.Drift
-		}
-		if p.Lost != nil {
-			f.Lost = append(f.Lost, lostGroup{i.Name, hotline.Time(max(0, p.At.UnixMilli())), officer.Explain(p.Lost)})
-		}
-		for _, e := range p.Calls {
-			if f.Now-e.Time < hotline.Time(shownFor.Milliseconds()) && p.isDutyOpen(&e) {
-				f.Calls = append(f.Calls, e)
-			}
-		}
-		for _, a := range p.Answers {
-			if f.Now-a.At < hotline.Time(shownFor.Milliseconds()) {
-				f.Answers = append(f.Answers, answered{a, i.Name})
-			}
-		}
-	}
-	// Read this last, so that no statement shows as both acknowledged and waiting.
-	f.Urgent = c.mostUrgentAlarm(r.Book)
-	f.trimAcknowledgements()
-	return f
-}
-
-// trimAcknowledgements drops older acknowledgements, which in a busy hour would push the alarm off
-// the screen.
-func (f *frame) trimAcknowledgements() {
-	most := 3
-	if f.Urgent != nil {
-		most = 1
-	}
-	slices.SortStableFunc(f.Answers, func(a, b answered) int { return cmp.Compare(b.At, a.At) })
-	f.Answers = f.Answers[:min(len(f.Answers), most)]
 }
 
 // loadTemplates reads the views in every language.
@@ -152,14 +33,15 @@ func loadTemplates() map[codebook.Language]*templates {
 
 func loadLanguage(b *codebook.Book) *templates {
 	base := template.Must(template.New("base.html").Funcs(templateFuncs(b)).ParseFS(embedded, "html/base.html",
-		"html/parts.html"))
+		"html/parts*.html"))
 	names, err := fs.Glob(embedded, "html/*.html")
 	if err != nil {
 		panic("console: " + err.Error())
 	}
 	t := &templates{map[string]*template.Template{}}
 	for _, name := range names {
-		if short := strings.TrimSuffix(path.Base(name), ".html"); short != "base" && short != "parts" {
+		if short := strings.TrimSuffix(path.Base(name), ".html"); short != "base" &&
+			!strings.HasPrefix(short, "parts") {
 			t.views[short] = template.Must(template.Must(base.Clone()).ParseFS(embedded, name))
 		}
 	}
@@ -172,7 +54,14 @@ func (t *templates) write(w io.Writer, f *frame) error {
 
 // templateFuncs returns the functions of the templates, in the language of a codebook.
 func templateFuncs(b *codebook.Book) template.FuncMap {
+	format := &view.Formatter{Book: b}
 	return template.FuncMap{
+		"assets": assetPaths, "party": format.PartyName, "headline": format.Headline, "tlp": b.TLP,
+		"class":   func(code fmt.Stringer) string { return strings.ToLower(code.String()) },
+		"traffic": newTrafficTable,
+		"remaining": func(until, now hotline.Time) string {
+			return format.Remaining(time.Duration(until-now) * time.Millisecond)
+		},
 		"say": func(name string, args ...any) string {
 			return b.Text(codebook.Key("console."+name), toStrings(args)...)
 		},
@@ -200,6 +89,23 @@ func templateFuncs(b *codebook.Book) template.FuncMap {
 		"pieces":   splitAtTimes,
 		"at":       func(t, now hotline.Time) moment { return moment{t, now} },
 	}
+}
+
+// assetPaths returns the paths of all style sheets or scripts, console.EXTENSION first. Every page
+// loads them all, because the script moves between views without loading a new document.
+func assetPaths(extension string) ([]string, error) {
+	first := "files/console." + extension
+	names, err := fs.Glob(embedded, "files/*."+extension)
+	return append([]string{first}, slices.DeleteFunc(names, func(name string) bool { return name == first })...), err
+}
+
+// newTrafficTable lays out at most limit observations of a body or of a [hotline.Traffic].
+func newTrafficTable(of any, limit int, now hotline.Time) view.TrafficTable {
+	t, _ := of.(hotline.Traffic)
+	if body, ok := of.(hotline.Body); ok {
+		t = view.TrafficOf(body)
+	}
+	return view.NewTrafficTable(t, limit, now)
 }
 
 // toStrings returns the values of a template as texts.

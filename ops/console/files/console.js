@@ -1,202 +1,223 @@
-'use strict';
-// The console works without this script. The script keeps the view new, counts down, and rings. Links and forms stay in one document, because a browser
-// lets only a document with sound go on with sound.
+// The console works without script. This one keeps the view current and counts down. Links and forms
+// stay in one document, because a browser allows sound only in a document that was touched.
+//
+// The script of a view listens on document, since elements come and go. The event "view" follows each
+// change of the page; its detail.moved is true for a new place. A script may import visit and patch.
+//
+//   data-renew  (with an id) is renewed even after the officer has typed elsewhere in <main>
+//   data-keep   is never renewed
+//   data-copy   is a button that copies the attribute's value
 
-const view = document.getElementById('view');
-const stopped = document.getElementById('stopped'), waiting = document.getElementById('waiting');
-const main = () => document.getElementById('main');
+export const view = document.getElementById('view');
+const byId = (id) => document.getElementById(id);
 let place = location.pathname + location.search;
-let typed = false; // the officer has typed into the shown view
-let ahead = Number(view.dataset.now) - Date.now(); // ms of the group's clock before this machine's
+let typed = false; // The officer has typed into <main>, or it shows a refused form.
+let ahead = Number(view.dataset.now) - Date.now(); // the group's clock minus this machine's, in ms
 
-// show puts a fetched document in place of the view. A renewed view keeps focus, open details and the officer's unsent words.
-function show(text, moved) {
-  const next = new DOMParser().parseFromString(text, 'text/html');
-  const fresh = next.getElementById('view');
-  if (!fresh) return false;
-  const alarm = view.dataset.alarm;
-  for (const name of ['path', 'ring', 'alarm', 'now']) view.dataset[name] = fresh.dataset[name];
-  document.title = next.title;
-  ahead = Number(view.dataset.now) - Date.now();
-  const held = document.activeElement;
-  const like = view.contains(held) && held.outerHTML, chosen = held.tagName === 'SELECT' && held.value;
-  if (typed && !moved) {
-    const old = main(); // not moved: the officer is writing in it
-    for (const child of [...view.children]) if (child !== old) child.remove();
-    let after = false;
-    for (const child of [...fresh.children]) {
-      if (child.id === 'main') after = true;
-      else if (after) view.append(child);
-      else old.before(child);
-    }
-  } else {
-    const open = [...view.querySelectorAll('details')].map((d) => d.open);
-    view.replaceChildren(...fresh.childNodes);
-    if (!moved) view.querySelectorAll('details').forEach((d, i) => { d.open = Boolean(open[i]); });
+// state holds what only this window knows.
+export const state = { stopped: false, waiting: false };
+function setState(change) {
+  Object.assign(state, change);
+  byId('stopped').hidden = !state.stopped;
+  byId('waiting').hidden = !state.waiting;
+}
+
+const keyOf = (node) => node.getAttribute?.('id') ?? '';
+const alike = (a, b) => a.nodeName === b.nodeName && keyOf(a) === keyOf(b);
+
+// patch makes old equal to fresh, and keeps every node that it can. So focus, selection, typed text
+// and open details survive, and a click that has begun still finds its button.
+export function patch(old, fresh) {
+  if (old.nodeType !== Node.ELEMENT_NODE) {
+    if (old.nodeValue !== fresh.nodeValue) old.nodeValue = fresh.nodeValue;
+    return;
   }
+  if (old.hasAttribute('data-keep')) return;
+  const ours = (name) => name === 'open' && old.nodeName === 'DETAILS';
+  for (const { name } of [...old.attributes]) if (!fresh.hasAttribute(name) && !ours(name)) old.removeAttribute(name);
+  for (const { name, value } of fresh.attributes) {
+    if (old.getAttribute(name) !== value && !ours(name)) old.setAttribute(name, value);
+  }
+  const wanted = [...fresh.childNodes], keys = new Set(wanted.map(keyOf));
+  for (const child of [...old.children]) if (keyOf(child) && !keys.has(keyOf(child))) child.remove();
+  let next = old.firstChild;
+  for (const child of wanted) {
+    // Looking ahead for a text would drop the elements before it, and the focus with them.
+    let match = next;
+    while (match && !alike(match, child)) {
+      const skip = keyOf(child) || (child.nodeType === Node.ELEMENT_NODE && match.nodeType !== Node.ELEMENT_NODE);
+      match = skip ? match.nextSibling : null;
+    }
+    if (!match) {
+      old.insertBefore(child, next);
+      continue;
+    }
+    while (next !== match) next = removeNode(next);
+    next = match.nextSibling;
+    patch(match, child);
+  }
+  while (next) next = removeNode(next);
+}
+
+// removeNode removes a node and returns the one after it.
+function removeNode(node) {
+  const after = node.nextSibling;
+  node.remove();
+  return after;
+}
+
+// renewView patches the page, but leaves alone a form that the officer is filling in.
+function renewView(fresh) {
+  const held = document.activeElement;
+  for (const part of [...fresh.children]) {
+    const parts = part.id === 'main' && typed ? part.querySelectorAll('[data-renew][id]') : [part];
+    for (const p of parts) if (byId(p.id)) patch(byId(p.id), p);
+  }
+  if (!held.isConnected) byId(held.id)?.focus({ preventScroll: true });
+}
+
+// show displays a fetched page. It returns false if the text is no page of the console.
+function show(text, moved) {
+  const next = new DOMParser().parseFromString(text, 'text/html'), fresh = next.getElementById('view');
+  if (!fresh) return false;
+  Object.assign(view.dataset, fresh.dataset);
+  document.title = next.title;
   document.documentElement.lang = next.documentElement.lang;
   document.documentElement.dir = next.documentElement.dir;
-  tick();
-  if (moved) {
-    typed = false;
-    scrollTo(0, 0);
-    (view.querySelector('[autofocus]') || main()).focus({ preventScroll: true });
-  } else if (like && !held.isConnected) {
-    const same = document.getElementById(held.id) || [...view.querySelectorAll(held.tagName)].find((e) => e.outerHTML === like);
-    same?.focus({ preventScroll: true });
-    if (same && chosen) same.value = chosen; // such as the language, before the officer presses the button
-  }
-  const signing = place.startsWith('/sheet/'); // the bar above the sheet names the alarm
-  if (!moved && !typed && !signing && view.dataset.alarm && view.dataset.alarm !== alarm && view.dataset.path !== '/') visit('/');
+  ahead = Number(view.dataset.now) - Date.now();
+  if (moved) view.replaceChildren(...fresh.childNodes);
+  else renewView(fresh);
+  setState({});
+  countDown();
   return true;
 }
 
+function announce(moved) {
+  document.dispatchEvent(new CustomEvent('view', { detail: { moved, typed } }));
+}
+
+let changes = 0; // counts the changes that this window has heard of
+let visits = 0; // counts visits, so that a slow answer does not replace a later one
+
 // visit goes to a place of the console, or sends a form there.
-let changes = 0; // that this window has heard of
-let unanswered = 0; // visits
-async function visit(url, options) {
-  const known = changes;
-  unanswered++;
-  const slow = setTimeout(() => { waiting.hidden = false; }, 1000);
+export async function visit(url, options) {
+  const known = changes, number = ++visits;
+  const slow = setTimeout(() => { if (number === visits) setState({ waiting: true }); }, 1000);
+  view.setAttribute('aria-busy', 'true');
   try {
-    const answer = await fetch(url, options);
-    const text = await answer.text();
-    const to = new URL(answer.url);
+    const answer = await fetch(url, options), text = await answer.text();
+    if (number !== visits) return;
     if (!show(text, true)) { location.assign(url); return; }
-    const next = to.pathname + to.search;
-    if (next !== place) history.pushState(null, '', next);
+    const to = new URL(answer.url), next = to.pathname + to.search, { hash } = new URL(url, location);
+    if (next !== place) history.pushState(null, '', next + hash);
     place = next;
-    typed = Boolean(options) && !answer.redirected; // a refused form: its sheet has no place to fetch it from
-    if (changes !== known) renew(); // the answer may be older than the change
+    typed = Boolean(options) && !answer.redirected;
+    scrollTo(0, 0);
+    const first = view.querySelector('[autofocus]');
+    (first || byId('main')).focus({ preventScroll: !first });
+    byId(hash.slice(1))?.scrollIntoView();
+    announce(true);
+    if (changes !== known) renew(); // The answer may be older than the change.
   } catch {
-    stopped.hidden = false;
+    setState({ stopped: true });
   } finally {
     clearTimeout(slow);
-    if (--unanswered === 0) waiting.hidden = true;
+    if (number === visits) {
+      setState({ waiting: false });
+      view.removeAttribute('aria-busy');
+    }
   }
 }
 
-// renew fetches the shown view again.
+// renew fetches the current page again, one request at a time.
 let renewing = false, again = false;
 async function renew() {
   changes++;
   if (renewing) { again = true; return; }
   renewing = true;
-  const asked = place;
+  const asked = place, number = visits;
   try {
-    const answer = await fetch(asked);
-    const text = await answer.text();
-    if (asked === place) show(text, false);
-    else again = true;
-    stopped.hidden = true;
+    const text = await (await fetch(asked)).text();
+    if (asked !== place || number !== visits) again = true;
+    else if (show(text, false)) announce(false);
+    setState({ stopped: false });
   } catch {
-    stopped.hidden = false;
+    setState({ stopped: true });
   }
   renewing = false;
   if (again) { again = false; renew(); }
 }
 
 document.addEventListener('click', (e) => {
-  const link = e.target.closest('a[href^="/"]');
-  if (!link || link.target || e.ctrlKey || e.metaKey || e.shiftKey || e.button) return;
+  const copy = e.target.closest('[data-copy]');
+  if (copy) navigator.clipboard.writeText(copy.dataset.copy).then(() => copy.classList.add('copied'));
+  const link = e.target.closest('a[href^="/"]:not([download], [target])');
+  if (!link || e.defaultPrevented || e.ctrlKey || e.metaKey || e.shiftKey || e.button) return;
   e.preventDefault();
-  if (link.id === 'back' && history.length > 1) history.back(); // to the form with its words, or to the alarm
+  if (link.id === 'back' && history.length > 1) history.back(); // The form there still has its words.
   else visit(link.getAttribute('href'));
 });
-// Escape closes the open details around the focus, or leaves the sheet without a signature.
+
+// Escape closes the details around the focus, or leaves a review unsigned. A slash goes to the search.
 document.addEventListener('keydown', (e) => {
+  if (e.key === '/' && !e.target.matches('input, textarea, select')) {
+    e.preventDefault();
+    byId('search').focus();
+  }
   if (e.key !== 'Escape') return;
   const open = document.activeElement.closest('details[open]');
   if (open) {
     open.open = false;
     open.querySelector('summary').focus();
-  } else document.getElementById('back')?.click();
+  } else byId('back')?.click();
 });
+
 document.addEventListener('submit', (e) => {
-  const form = e.target;
+  if (e.defaultPrevented) return;
   e.preventDefault();
-  const data = new URLSearchParams(new FormData(form, e.submitter));
-  if (form.method === 'get') visit(form.getAttribute('action') + '?' + data);
-  else visit(form.getAttribute('action'), { method: 'POST', body: data });
+  const setting = (name) => e.submitter?.getAttribute('form' + name) ?? e.target.getAttribute(name);
+  const data = new FormData(e.target, e.submitter), action = setting('action') ?? location.pathname;
+  if (setting('method') !== 'post') visit(action + '?' + new URLSearchParams(data));
+  else visit(action, { method: 'POST', body: setting('enctype') === 'multipart/form-data' ? data : new URLSearchParams(data) });
 });
-document.addEventListener('input', (e) => { if (main().contains(e.target)) typed = true; });
+document.addEventListener('input', (e) => { if (byId('main').contains(e.target)) typed = true; });
 addEventListener('popstate', () => {
-  place = location.pathname + location.search; // else visit would add the place to the history again
+  if (place === location.pathname + location.search) return; // Only the fragment has changed.
+  place = location.pathname + location.search; // Otherwise visit would add it to the history again.
   visit(place);
 });
 
 // One window of the browser holds the stream of changes and tells the others.
 const others = new BroadcastChannel('hotline');
 let heard = Date.now();
-others.onmessage = (e) => { heard = Date.now(); if (e.data === 'change') renew(); };
+function hear(type) {
+  heard = Date.now();
+  if (type === 'change') renew();
+  else setState({ stopped: false });
+}
+others.onmessage = (e) => hear(e.data);
 navigator.locks.request('stream', () => new Promise(() => {
   const stream = new EventSource('/events');
   for (const type of ['change', 'beat']) {
     stream.addEventListener(type, () => {
-      heard = Date.now();
       others.postMessage(type);
-      if (type === 'change') renew(); else stopped.hidden = true;
+      hear(type);
     });
   }
 }));
 
-// two returns a number with two digits, span a duration as 1:02:03.
-const two = (n) => String(n).padStart(2, '0');
-function span(ms) {
-  const s = Math.floor(ms / 1000);
-  return s >= 3600 ? `${Math.floor(s / 3600)}:${two(Math.floor(s / 60) % 60)}:${two(s % 60)}` : `${Math.floor(s / 60)}:${two(s % 60)}`;
-}
-
-// tick counts down, and rings: for an ACTUAL FLASH all the time, else once a minute. A touch of the console makes this window quiet for a minute.
-let quiet = 0, rang = 0;
-function tick() {
-  const now = Date.now();
-  for (const e of document.querySelectorAll('.left')) {
-    const left = Number(e.dataset.until) - now - ahead;
+// countDown runs the deadlines that are less than an hour away. The others change with the page.
+function countDown() {
+  for (const e of document.querySelectorAll('.left[data-until]')) {
+    const left = Number(e.dataset.until) - Date.now() - ahead, s = Math.floor(Math.abs(left) / 1000);
+    if (s >= 3600) continue;
+    const span = `${Math.floor(s / 60)}:${String(s % 60).padStart(2, '0')}`;
     e.classList.toggle('late', left < 0);
-    e.textContent = (left < 0 ? e.dataset.late : e.dataset.in).replace('{span}', span(Math.abs(left)));
-  }
-  if (now - heard > 25000) stopped.hidden = false; // the stream has a sign of life every 10 s
-  const ring = stopped.hidden ? view.dataset.ring : 'slow';
-  if (ring && now > quiet && now - rang > (ring === 'flash' ? 2500 : 60000)) {
-    rang = now;
-    sound();
+    e.textContent = (left < 0 ? e.dataset.late : e.dataset.in).replace('{span}', span);
   }
 }
-setInterval(tick, 1000);
-for (const type of ['pointerdown', 'keydown']) document.addEventListener(type, () => { quiet = Date.now() + 60000; });
-
-let audio;
-function sound() {
-  if (!audio || audio.state !== 'running') return;
-  [880, 660, 880, 660].forEach((pitch, i) => {
-    const tone = audio.createOscillator(), loud = audio.createGain(), at = audio.currentTime + i * 0.25;
-    tone.frequency.value = pitch;
-    tone.type = 'triangle';
-    loud.gain.setValueAtTime(0, at);
-    loud.gain.linearRampToValueAtTime(0.9, at + 0.02);
-    loud.gain.linearRampToValueAtTime(0, at + 0.24);
-    tone.connect(loud).connect(audio.destination);
-    tone.start(at);
-    tone.stop(at + 0.25);
-  });
-}
-
-// The browser allows sound only after a touch: the banner stays until there is sound.
-const banner = document.getElementById('sound'), arm = document.getElementById('arm');
-function listen() {
-  audio = audio || new AudioContext();
-  const told = () => { banner.hidden = audio.state === 'running'; };
-  audio.onstatechange = told;
-  told();
-}
-arm.hidden = false;
-document.addEventListener('click', async (e) => {
-  if (e.target !== arm && !e.target.classList.contains('arm')) return;
-  listen();
-  await audio.resume();
-  sessionStorage.setItem('sound', 'on');
-  sound();
-});
-if (sessionStorage.getItem('sound')) listen();
-tick();
+setInterval(() => {
+  countDown();
+  if (Date.now() - heard > 25000) setState({ stopped: true }); // The stream beats every 10 s.
+}, 1000);
+countDown();

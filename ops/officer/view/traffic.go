@@ -109,3 +109,35 @@ func rowEnd(address string, port uint16) string {
 	}
 	return "*:" + strconv.Itoa(int(port))
 }
+
+// TrafficTable holds observations as cells of text.
+type TrafficTable struct {
+	Rows    []TrafficCells
+	More    int    // rows of the statement that the table has no room for
+	Omitted uint64 // rows that the sender left out
+}
+
+// TrafficCells is one observation as text.
+type TrafficCells struct {
+	Seen           string // in UTC, without the date if that is today's
+	Exact          string // first and last time, to the millisecond
+	Source, Target string
+	Protocol       string
+	Count          uint64
+}
+
+// NewTrafficTable lays out at most limit observations, as seen at the time now.
+func NewTrafficTable(t hotline.Traffic, limit int, now hotline.Time) TrafficTable {
+	table := TrafficTable{More: max(0, len(t.Rows)-limit), Omitted: t.Omitted}
+	today := rowTime(now)[:len("2006-01-02")] + " "
+	for _, r := range t.Rows[:min(limit, len(t.Rows))] {
+		seen := time.UnixMilli(int64(r.First)).UTC().Format(time.DateTime)
+		cells := TrafficCells{Seen: strings.TrimPrefix(seen, today), Exact: rowTime(r.First), Count: r.Count,
+			Source: rowEnd(r.Source, r.SourcePort), Target: rowEnd(r.Target, r.TargetPort), Protocol: r.Protocol}
+		if r.Last != 0 {
+			cells.Exact += " – " + rowTime(r.Last)
+		}
+		table.Rows = append(table.Rows, cells)
+	}
+	return table
+}

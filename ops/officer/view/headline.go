@@ -1,0 +1,79 @@
+package view
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+)
+
+// Headline says in one sentence what a statement is, such as "XA warns: attack on your health
+// sector, ongoing". reader is the party of the officer who reads it; body may be nil. The sentence
+// is built from codes alone, so it is in the reader's language and holds none of the author's words.
+func (p *Formatter) Headline(h *hotline.Header, body hotline.Body, reader hotline.Party) string {
+	from, to, kind := p.PartyName(h.From), p.PartyNames(h.To), p.Kind(h.Kind)
+	if h.Kind == hotline.KindText {
+		kind = p.Text("console.headline-message")
+	}
+	warns := h.Kind == hotline.KindAlert || h.Kind == hotline.KindAutomaticAlert
+	var lead string
+	switch ours := h.From == reader; {
+	case ours && len(h.To) == 0:
+		lead = kind
+	case ours && warns:
+		lead = p.Text("console.headline-our-warning", "parties", to)
+	case ours:
+		lead = p.Text("console.headline-to", "kind", codebook.Sentence(kind), "parties", to)
+	case warns:
+		lead = p.Text("console.headline-warns", "party", from)
+	default:
+		lead = p.Text("console.from", "kind", kind, "party", from)
+	}
+	if f := FactsOf(body); f != nil {
+		lead += cmp.Or(colons[p.Language()], ": ") + p.Event(f, warns && slices.Contains(h.To, reader))
+	}
+	return codebook.Sentence(lead)
+}
+
+var colons = map[codebook.Language]string{codebook.Chinese: "：", codebook.French: "\u00a0: "}
+
+// Event names the event that facts describe, such as "phishing (finance), ended". yours says that
+// the reader's party is the one affected.
+func (p *Formatter) Event(f *hotline.Facts, yours bool) string {
+	nature := factWord("nature", int(f.Nature))
+	what := p.Fact("nature", int(f.Nature))
+	if nature == "not-assessed" {
+		what = p.Text("console.headline-incident")
+	}
+	typed := f.Incident != 0 && !slices.Contains([]string{"other", "undetermined"}, factWord("incident", int(f.Incident)))
+	if typed {
+		what = p.Fact("incident", int(f.Incident))
+	}
+	sectors := p.Sentences("sector", f.Sectors)
+	switch {
+	case yours && len(sectors) == 1 && nature == "attack":
+		what = p.Text("console.headline-your-sector", "what", what, "sector", sectors[0])
+	case len(sectors) > 3:
+		what += " (" + p.List(sectors[:3]) + "…)"
+	case len(sectors) > 0:
+		what += " (" + p.List(sectors) + ")"
+	}
+	return p.List([]string{what, p.Fact("state", int(f.State))})
+}
+
+// Remaining returns the absolute value of a duration as precisely as a deadline needs it: 8:42 in
+// the last hour, then hours and minutes, hours, and days.
+func (p *Formatter) Remaining(d time.Duration) string {
+	const day = 24 * time.Hour
+	switch d = d.Abs(); {
+	case d < time.Hour:
+		return Span(d)
+	case d < 6*time.Hour:
+		return p.Length(d.Truncate(time.Minute))
+	case d < 2*day:
+		return p.Length(d.Truncate(time.Hour))
+	}
+	return p.Length(d.Truncate(day))
+}
