@@ -43,7 +43,7 @@ func TestOperatorGetsNoButtonToAcknowledge(t *testing.T) {
 	b := newBed(t, "O1")
 	alert := b.alert()
 	b.Group.Take(alert)
-	b.Until("/board", "ACTUAL</b> <b>FLASH")
+	b.Until("/board", ">FLASH</b>")
 	for _, place := range []string{"/", "/board", "/statement/hotline/" + alert.ID.String()} {
 		if v := b.Browser.Get(place); strings.Contains(v.Text, `href="/acknowledge/`) {
 			t.Errorf("%s offers an operator to acknowledge", place)

@@ -33,8 +33,9 @@ type bed struct {
 	testing.TB
 	*testnet.Network
 	Browser *browser.Browser
-	program string // hotline
-	desk    int    // process of the console that was started last
+	program string            // hotline
+	entries map[string]string // the entry file of each running console, by officer
+	desk    int               // process of the console that was started last
 }
 
 // terms returns time limits long enough that none expires during a test.
@@ -48,16 +49,17 @@ func terms() hotline.Terms {
 	return t
 }
 
-// newBed returns a ready network of two parties with three nodes each.
+// newBed returns a ready network of two parties with three nodes each. XB has a sensor.
 func newBed(t *testing.T) *bed {
 	t.Helper()
-	return newBedOf(t, testnet.Options{Parties: 2, Nodes: 3, Territory: testnet.SampleTerritory, Suite: hotline.Suite2})
+	return newBedOf(t, testnet.Options{Parties: 2, Nodes: 3, Territory: testnet.SampleTerritory, Sensor: true,
+		Suite: hotline.Suite3})
 }
 
 // newBedOf returns a ready network by options without directory and terms.
 func newBedOf(t testing.TB, o testnet.Options) *bed {
 	t.Helper()
-	b := &bed{TB: t, Browser: start(t)}
+	b := &bed{TB: t, Browser: start(t), entries: map[string]string{}}
 	dir := t.TempDir()
 	b.program = filepath.Join(dir, "hotline")
 	if out, err := exec.Command("go", "build", "-o", b.program, "example.org/hotline/cmd/hotline").CombinedOutput(); err != nil {
@@ -108,10 +110,13 @@ func (b *bed) hotline(name string, args ...string) string {
 	return ids.FindString(string(out))
 }
 
-// console starts the console of an officer, until the test ends, and returns the path of its entry
-// file.
+// console returns the path of the entry file of an officer's console. The first call starts the
+// console, which runs until the test of the bed ends.
 func (b *bed) console(name string) string {
 	b.Helper()
+	if entry, ok := b.entries[name]; ok {
+		return entry
+	}
 	cmd := exec.Command(b.program, "--home", b.officer(name).Home, "console", "--no-browser")
 	var complaints strings.Builder
 	cmd.Stderr = &complaints
@@ -133,7 +138,8 @@ func (b *bed) console(name string) string {
 	if err != nil {
 		b.Fatalf("console of %s: %v\n%s", name, err, complaints.String())
 	}
-	return strings.TrimSuffix(strings.TrimPrefix(strings.TrimSpace(line), "open "), " in your browser")
+	b.entries[name] = strings.TrimSuffix(strings.TrimPrefix(strings.TrimSpace(line), "open "), " in your browser")
+	return b.entries[name]
 }
 
 // page is the page of an officer. Each failed step ends the test.
@@ -154,6 +160,8 @@ func (b *bed) enter(t testing.TB, name, entry string, l browser.Look) *page {
 	if err != nil {
 		t.Fatal(err)
 	}
+	// An open page would refresh itself during all later tests.
+	t.Cleanup(func() { _ = p.Goto("about:blank") })
 	x := &page{Page: p, t: t}
 	x.see("#view")
 	return x
@@ -195,21 +203,13 @@ func (p *page) press(keys ...string) {
 	}
 }
 
-// maxTabs limits the Tab presses needed to reach an element. A page that needs more is not usable
-// by keyboard.
-const maxTabs = 60
-
-// reach presses Tab until an element has the focus.
+// reach moves the focus to an element by keyboard.
 func (p *page) reach(selector string) {
 	p.t.Helper()
 	p.see(selector)
-	for range maxTabs {
-		if eval[bool](p, fmt.Sprintf("document.activeElement.matches(%q)", selector)) {
-			return
-		}
-		p.press("Tab")
-	}
-	p.must(fmt.Errorf("Tab does not reach %s", selector))
+	keys, err := p.Reach(selector)
+	p.must(err)
+	p.keys += keys
 }
 
 // write types a text into a field, by keyboard.

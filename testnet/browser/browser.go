@@ -191,6 +191,22 @@ func (p *Page) Type(text string) error { return p.do("type", text, nil) }
 // Click clicks the first element of a selector.
 func (p *Page) Click(selector string) error { return p.do("click", selector, nil) }
 
+// Reach moves the focus to an element by keyboard, and returns the number of keys pressed.
+func (p *Page) Reach(selector string) (keys int, err error) {
+	err = p.do("reach", selector, &keys)
+	return keys, err
+}
+
+// Select picks the option of a select element that has this label.
+func (p *Page) Select(selector, label string) error {
+	return p.do("select", []string{selector, label}, nil)
+}
+
+// Upload picks the file with an absolute path in a file input.
+func (p *Page) Upload(selector, path string) error {
+	return p.do("upload", []string{selector, path}, nil)
+}
+
 // See waits until an element is visible.
 func (p *Page) See(selector string) error { return p.do("see", selector, nil) }
 

@@ -21,6 +21,9 @@ func TestConsole(t *testing.T) {
 	t.Run("Alarm", func(t *testing.T) { b.alarm(t, liaison, other) })
 	t.Run("Sheet", func(t *testing.T) { b.sheetStays(t, liaison) })
 	t.Run("Keyboard", func(t *testing.T) { b.keyboard(t, operator, b.console("XA-R1"), liaison) })
+
+	// The tasks of officers, with one file for each group of views. See bed.task.
+
 	t.Run("LostNode", func(t *testing.T) { b.lostNode(t, liaison) })
 	t.Run("FrozenNode", func(t *testing.T) { b.frozenNode(t, liaison) })
 	t.Run("NoScript", func(t *testing.T) { b.noScript(t, other) })

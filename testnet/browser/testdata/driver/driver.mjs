@@ -9,6 +9,7 @@ import axe from "axe-core";
 import { chromium } from "playwright-core";
 
 const PATIENCE = 30_000; // ms for one wait
+const MAX_KEYS = 60; // A page that needs more to reach an element is not usable by keyboard.
 const RULES = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa"];
 
 const root = process.getuid?.() === 0;
@@ -41,7 +42,27 @@ async function open({ page: name, with: how }) {
 	await page.goto(how.url);
 }
 
+// reach presses Tab until an element has the focus, and arrow keys within a group of radio buttons.
+// It returns the number of keys.
+async function reach(page, selector) {
+	const target = page.locator(selector).first();
+	for (let keys = 0; keys <= MAX_KEYS; keys++) {
+		const key = await target.evaluate((e) => {
+			const held = document.activeElement;
+			if (held === e) return "";
+			if (held.type === "radio" && e.type === "radio" && held.name === e.name) return "ArrowDown";
+			return held.compareDocumentPosition(e) & Node.DOCUMENT_POSITION_PRECEDING ? "Shift+Tab" : "Tab";
+		});
+		if (!key) return keys;
+		await page.keyboard.press(key);
+	}
+	throw new Error("the keyboard does not reach it");
+}
+
 const verbs = {
+	reach,
+	select: (page, [selector, label]) => page.locator(selector).first().selectOption({ label }),
+	upload: (page, [selector, path]) => page.locator(selector).first().setInputFiles(path),
 	goto: (page, url) => page.goto(url).then(() => null),
 	address: (page) => page.url(),
 	press: (page, key) => page.keyboard.press(key),
