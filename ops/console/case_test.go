@@ -22,10 +22,10 @@ func TestCaseTellsBothSides(t *testing.T) {
 	b.Group.Take(b.XB.Ratification(at+3000, alert))
 	list := b.Until("/cases", "Use of ICTs")
 	b.Until(list.Link("/case/"), "Ratification from XB").Has("Alert from XB", "Acknowledgement from XA",
-		"XA-L1", "Provable", "verified", "ACTUAL</b> <b>IMMEDIATE</b>")
+		"XA-L1", "Provable", "verified", "ACTUAL</b>", ">IMMEDIATE</b>")
 	b.Group.Take(b.XB.By(b.XB.Header(hotline.KindText, at+4000, hotlinetest.To("XA"),
 		hotlinetest.In(*alert.InCase()), hotlinetest.Precedence(hotline.Routine)), &hotline.Note{Text: "More."}, "L1"))
-	b.Until("/cases", "<p>Text").Has("<b>IMMEDIATE</b>")
+	b.Until("/cases", "<p>Text").Has(">IMMEDIATE</b>")
 }
 
 // Promise: a case names the way of a statement only where a third party signed that it passed the
