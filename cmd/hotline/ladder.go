@@ -120,16 +120,23 @@ func newLadderShowCmd(a *app) *cobra.Command {
 	watches := addWatchesFlag(cmd)
 	seat := addSeatFlag(cmd, "the ladder of this seat: diplomatic or technical")
 	at := cmd.Flags().String("at", "", "the time at which the duties open, as 2026-12-24T22:00:00Z, or now")
+	ical := cmd.Flags().Bool("ical", false, "print the watches as an iCalendar file, for a calendar program")
 	desked := a.withSession(func(ctx context.Context, s *session, _ []string) error {
 		l, err := s.Connection().LadderOf(ctx, hotline.SeatsByName(*seat))
 		if err != nil {
 			return err
+		}
+		if *ical {
+			return a.printCalendar(l, *seat)
 		}
 		return s.showLadder(l, &s.Convention().Terms, *at, *watches)
 	})
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if _, err := a.parseTime(*at); err != nil {
 			return newUsageError("--at %q is no time as 2026-12-24T22:00:00Z", *at)
+		}
+		if *ical && (*at != "" || *watches || a.json) {
+			return newUsageError("--ical prints a calendar: leave out --at, --watches and --json")
 		}
 		if len(args) == 0 {
 			return desked(cmd, args)
@@ -146,9 +153,23 @@ func newLadderShowCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
+		if *ical {
+			return a.printCalendar(l, *seat)
+		}
 		return a.showLadder(l, in.Terms, *at, *watches)
 	}
 	return cmd
+}
+
+func (a *app) printCalendar(l *hotline.Ladder, seat string) error {
+	if len(l.Rotas) == 0 {
+		return officer.Refuse(hotline.CodeNotFound, "add a [[rota]] to the ladder: hotline ladder --help shows its form",
+			"the ladder has no rota, and so no watches")
+	}
+	party, _, _ := strings.Cut(l.Rotas[0].People[0], "-") // a role name begins with its party
+	owner := strings.ToLower(strings.TrimSuffix(party+"."+seat, "."))
+	_, err := a.out.Write(ladder.Calendar(l, owner, hotline.Time(a.now().UnixMilli())))
+	return err
 }
 
 // parseTime parses a time, absolute or in words. The empty string means now.

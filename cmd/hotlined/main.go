@@ -94,7 +94,7 @@ func newRoot() *cobra.Command {
 				return writeDataDirMarker(c.OutOrStdout(), path, node.Found, "may found its group when it runs")
 			}},
 		newReadyCmd(&path), newImportCmd(&path), newKeysCmd(&path), newRecoverCmd(&path),
-		newRestoreCmd(&path), manual.Command("8"),
+		newRestoreCmd(&path), newTestPageCmd(&path), manual.Command("8"),
 		&cobra.Command{Use: "version", Short: "print the version", Args: cobra.NoArgs,
 			Run: func(c *cobra.Command, _ []string) { fmt.Fprintln(c.OutOrStdout(), version()) }},
 	)
@@ -131,7 +131,7 @@ func checkConfig(out io.Writer, path string) error {
 	if err := node.CheckKeys(cfg, docs, pass); err != nil {
 		return err
 	}
-	channels, err := page.Open(cfg.Pages)
+	channels, err := page.OpenFor(cfg.Pages, cfg.Officers)
 	if err != nil {
 		return err
 	}

@@ -61,7 +61,7 @@ func (n *Node) initLeader() {
 		checkLockOut: n.local.checker.CheckLockOut, checkSuite: n.local.checker.CheckSuite,
 		recordVoters: n.members.RecordVoters,
 		tasks: []func(context.Context){n.members.Run, n.local.pager.Run, n.local.pager.PageSuspensions,
-			n.peers.bodies.run, n.peers.relay.run, n.local.collector.Run},
+			n.local.pager.PageHits, n.peers.bodies.run, n.peers.relay.run, n.local.collector.Run},
 		effects: make(chan []ledger.Effect, effectQueueSize), overflow: make(chan struct{}, 1)}
 }
 

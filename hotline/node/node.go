@@ -146,7 +146,7 @@ func (n *Node) loadCredentials() (err error) {
 	if len(n.cfg.Pages) == 0 {
 		n.log.Warn("no page channel is configured: only an open console wakes people")
 	}
-	n.local.channels, err = page.Open(n.cfg.Pages)
+	n.local.channels, err = page.OpenFor(n.cfg.Pages, n.cfg.Officers)
 	return err
 }
 

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"example.org/hotline/hotline"
@@ -25,6 +26,12 @@ func (n *Node) readinessReport() ready.Node {
 	for _, a := range n.local.channels.Last() {
 		if a.Result != hotline.PageTaken {
 			r.Failing = append(r.Failing, a.Channel)
+		}
+	}
+	for _, o := range n.roster.Get().Officers {
+		reaches := func(channel string) bool { return n.local.channels.Reaches(channel, o.Name) }
+		if len(r.Channels) > 0 && !slices.ContainsFunc(r.Channels, reaches) {
+			r.Unreachable = append(r.Unreachable, o.Name)
 		}
 	}
 	lines := n.peers.line.Status() // use the raw line status: a local fault is reported separately

@@ -46,7 +46,8 @@ func (n *Node) openServices() error {
 	party, m := hotline.Party(n.cfg.Party), n.metrics
 	n.local.pager = pager.New(pager.Config{Party: party, Node: n.cfg.Node, Channels: n.local.channels, Store: n.store,
 		Log: n.log, Now: n.now, Commit: n.group.ProposeWithRetry, Substitutes: n.substituteOfficers,
-		Pages: m.pages, Attempts: m.pageAttempts, Ends: m.pageEnds, Failing: m.pageFailing})
+		HitPause: n.cfg.Hits.PageEvery.Duration,
+		Pages:    m.pages, Attempts: m.pageAttempts, Ends: m.pageEnds, Failing: m.pageFailing})
 	n.local.verifier = integrity.Verifier{Store: n.store, Log: n.log, Fatal: n.fatal,
 		Progress: store.OpenNumber(filepath.Join(n.cfg.Data, "verified"))}
 	n.local.scrubber = integrity.Scrubber{Store: n.store, Log: n.log, Now: n.now, Fatal: n.fatal, Pace: n.opt.scrub,
@@ -72,6 +73,8 @@ func (n *Node) startServices() {
 	n.spawn(n.local.scrubber.Run)
 	n.spawn(func(ctx context.Context) { n.local.pager.TestChannels(ctx, n.cfg.Data, n.fatal) })
 	n.spawn((&pager.Repeater{Pager: n.local.pager, Notify: n.local.watchers.Notify, Leading: n.group.Leading.Load}).Run)
+	n.spawn((&pager.CallReminder{Pager: n.local.pager, Notify: n.local.watchers.Notify,
+		Leading: n.group.Leading.Load}).Run)
 	n.spawn(n.local.checker.Remind)
 	n.spawn(func(ctx context.Context) {
 		n.local.poller.Run(ctx, func(newlySilent bool) {

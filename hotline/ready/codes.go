@@ -24,6 +24,7 @@ const (
 	NoChannel      Code = "no-channel"
 	ChannelMissing Code = "channel-missing"
 	ChannelFails   Code = "channel-fails"
+	NoAddress      Code = "no-address"
 	DiskFull       Code = "disk-full"
 	ClockWrong     Code = "clock-wrong"
 	ClockJumped    Code = "clock-jumped"
@@ -84,6 +85,8 @@ var usual = map[Code]Finding{
 	ChannelMissing: {Severity: Degraded, Fix: addPages},
 	ChannelFails: {Severity: Degraded,
 		Fix: "read the cause in that node's log; after a repair restart the node, or wait an hour for its next test"},
+	NoAddress: {Severity: Degraded,
+		Fix: "give each an [[officer]] table with addresses in hotlined.toml, then restart the node"},
 	DiskFull:   {Severity: Degraded, Fix: "free space or enlarge the disk: a node that cannot write stops"},
 	ClockWrong: {Severity: Degraded, Fix: "check the time service (timedatectl) of these machines"},
 	ClockJumped: {Severity: Degraded,

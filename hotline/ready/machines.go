@@ -30,6 +30,7 @@ func (c *checker) checkGroup() {
 		default:
 			builds = append(builds, n.Name+" runs "+n.Build.String())
 			c.checkNode(n)
+			c.checkAddresses(n)
 			if len(n.Channels) == 0 {
 				mute = append(mute, n.Name)
 			}
@@ -108,6 +109,28 @@ func (c *checker) checkNode(n *Node) {
 	absent = slices.DeleteFunc(uniqueNames(absent), func(name string) bool { return slices.Contains(n.Channels, name) })
 	if len(absent) > 0 && len(n.Channels) > 0 {
 		c.addFinding(ChannelMissing, about, "the ladder names the page channel %s, which %s lacks", joinNames(absent), n.Name)
+	}
+}
+
+// checkAddresses reports the officers on a ladder whom no channel of a node can reach.
+func (c *checker) checkAddresses(n *Node) {
+	var names []string
+	silentRung := false
+	for _, l := range c.Ladders {
+		for _, r := range slices.Concat(l.Owing, l.Receiving) {
+			reachable := func(name string) bool { return !slices.Contains(n.Unreachable, name) }
+			onCall := l.OnCall(r.Targets, c.Now)
+			silentRung = silentRung || len(onCall) > 0 && !slices.ContainsFunc(onCall, reachable)
+			names = append(names, slices.DeleteFunc(l.People(r.Targets), reachable)...)
+		}
+	}
+	if names = uniqueNames(names); len(names) == 0 {
+		return
+	}
+	f := c.addFinding(NoAddress, append([]string{n.Name}, names...),
+		"the ladder names %s, whom no page channel of %s can reach", joinNames(names), n.Name)
+	if silentRung && n.Name == c.Leader {
+		f.Severity = Broken
 	}
 }
 

@@ -114,6 +114,8 @@ type Node struct {
 	Channels []string `json:"channels,omitempty"`
 	Failing  []string `json:"failing,omitempty"` // channels whose last attempt failed
 	Lines    []Line   `json:"lines,omitempty"`   // only the lines that are not up
+	// Unreachable lists the officers who have no address on any of the node's channels.
+	Unreachable []string `json:"unreachable,omitempty"`
 	// Faults are what only the node itself can see. It sets Code and Text.
 	Faults []Finding `json:"faults,omitempty"`
 

@@ -89,6 +89,18 @@ func TestFindings(t *testing.T) {
 			ladder("XA-L1", 0, "radio")(f)
 			f.Nodes[2].Channels = []string{"mail"}
 		}, "degraded channel-missing", "radio, which XA-3 lacks"},
+		{"an officer on the ladder has no address", func(f *ready.Facts) {
+			ladder("XA-L1", 0)(f)
+			f.Nodes[2].Unreachable = []string{"XA-L1"}
+		}, "degraded no-address", "XA-L1, whom no page channel of XA-3"},
+		{"the leader reaches no one on a rung", func(f *ready.Facts) {
+			ladder("XA-L1", 0)(f)
+			f.Leader, f.Nodes[2].Unreachable = "XA-3", []string{"XA-L1"}
+		}, "broken no-address", "XA-L1"},
+		{"an officer outside the ladder has no address", func(f *ready.Facts) {
+			ladder("XA-L1", 0)(f)
+			f.Nodes[2].Unreachable = []string{"XA-R1"}
+		}, "", ""},
 		{"peer's keys ended", func(f *ready.Facts) { f.Others[0].Officers[1].Until = now }, "broken peer-no-liaison", "XB"},
 		{"peer's directory missing", func(f *ready.Facts) { f.Others = nil }, "broken no-directory", "XB"},
 		{"contacts", func(f *ready.Facts) {

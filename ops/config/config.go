@@ -46,6 +46,8 @@ type Config struct {
 	Territory Territory `toml:"territory"`
 	Sensors   []Sensor  `toml:"sensor"`
 	Pages     []Page    `toml:"page"`
+	Officers  []Officer `toml:"officer"`
+	Hits      Hits      `toml:"hits"`
 }
 
 // Keys holds the location of the node's keys and the source of their passphrase.
@@ -82,13 +84,14 @@ type Record struct {
 // Envelopes holds the directory through which a gateway exchanges envelopes with other parties
 // (empty means off), and whether the node relays envelopes between other parties.
 type Envelopes struct {
-	Dir     string   `toml:"dir"`
-	Mail    string   `toml:"mail"`
-	Maildir string   `toml:"maildir"`
-	Parties []string `toml:"parties"`
-	After   Duration `toml:"after"`
-	Again   Duration `toml:"again"`
-	PassOn  bool     `toml:"pass_on"`
+	Dir      string   `toml:"dir"`
+	Mail     string   `toml:"mail"`
+	Maildir  string   `toml:"maildir"`
+	OnlyMail bool     `toml:"only_mail"`
+	Parties  []string `toml:"parties"`
+	After    Duration `toml:"after"`
+	Again    Duration `toml:"again"`
+	PassOn   bool     `toml:"pass_on"`
 }
 
 // Log holds the level and format of the daemon's log.
@@ -113,6 +116,17 @@ type Page struct {
 	URL      string   `toml:"url"`
 	Secret   string   `toml:"secret"`
 	Argv     []string `toml:"argv"`
+
+	Preset  string            `toml:"preset"`
+	Method  string            `toml:"method"`
+	Headers map[string]string `toml:"headers"`
+	Body    string            `toml:"body"`
+	Expect  string            `toml:"expect"`
+}
+
+// Hits holds the shortest time between two pages about strong sensor hits; zero means no pages.
+type Hits struct {
+	PageEvery Duration `toml:"page_every"`
 }
 
 // Duration is a time.Duration with the text form of Go: "500ms", "2s", "1m30s".
@@ -186,6 +200,12 @@ func Parse(data []byte) (*Config, error) {
 		return nil, err
 	}
 	c.Party, c.Node = strict.Party(c.Party), strict.Party(c.Node)
+	for i := range c.Officers {
+		c.Officers[i].normalize()
+	}
+	for i := range c.Pages {
+		c.Pages[i].Preset = strings.ToLower(strict.Bare(c.Pages[i].Preset))
+	}
 	if id, err := strict.ID(c.Convention); err == nil {
 		c.Convention = hotline.ID(id).String()
 	}

@@ -18,6 +18,7 @@ import (
 
 	"golang.org/x/net/idna"
 
+	"example.org/hotline/ops/internal/request"
 	"example.org/hotline/ops/ladder"
 	"example.org/hotline/ops/page/kinds"
 	"example.org/hotline/ops/strict"
@@ -38,7 +39,8 @@ const (
 var pageName = regexp.MustCompile(`^[a-z][a-z0-9-]{1,31}$`)
 
 func checkPages(c *Config) string {
-	return checkTables("channel", MaxPages, c.Pages, func(p *Page) (name, fault string) { return p.Name, p.check() })
+	return checkTables("channel", MaxPages, c.Pages,
+		func(p *Page) (name, fault string) { return p.Name, p.check(c.hasOfficers(p.Name)) })
 }
 
 // checkTables returns the first error in an array of TOML tables, or "". Their names must be
@@ -61,7 +63,9 @@ func checkTables[T any](sort string, most int, list []T, check func(*T) (name, f
 	return ""
 }
 
-func (p *Page) check() string {
+// check returns the first fault of the channel, or "". hasOfficers says whether officers have
+// addresses on it.
+func (p *Page) check(hasOfficers bool) string {
 	switch {
 	case !pageName.MatchString(p.Name):
 		return fmt.Sprintf("name: %q is no name of a channel: write 2 to 32 lower-case letters, digits and hyphens, beginning with a letter", p.Name)
@@ -87,12 +91,14 @@ func (p *Page) check() string {
 	case p.Facility < 0 || p.Facility > MaxFacility:
 		return fmt.Sprintf("facility: %d is no facility of syslog: write 1 to %d, %d is log alert",
 			p.Facility, MaxFacility, DefaultFacility)
+	case p.Kind == "http":
+		return cmp.Or(p.checkURL(), p.checkHTTP(hasOfficers))
 	case p.Secret == "" && slices.Contains(keys, "secret"):
 		return "secret: missing: a webhook is signed, name file:PATH or credential:NAME"
 	case p.Kind == "alertmanager" && strings.ContainsRune(p.URL, '?'):
 		return "url: of alertmanager ends with its path: /api/v2/alerts is put behind it"
 	case slices.Contains(keys, "to"):
-		return cmp.Or(p.checkMail(), p.checkServer(tls...))
+		return cmp.Or(p.checkTo(hasOfficers), p.checkMail(), p.checkServer(tls...))
 	case slices.Contains(keys, "server"):
 		return p.checkServer(tls...)
 	case slices.Contains(keys, "url"):
@@ -118,10 +124,44 @@ func isSecretSource(s string) bool {
 	return (kind == "file" && rest != "") || (kind == "credential" && rest != "" && !strings.ContainsAny(rest, `/\`) && rest != "." && rest != "..")
 }
 
-func (p *Page) checkMail() string {
-	if len(p.To) == 0 || len(p.To) > MaxPageTo {
-		return fmt.Sprintf("to: %d addresses: write 1 to %d", len(p.To), MaxPageTo)
+func (p *Page) checkTo(hasOfficers bool) string {
+	if len(p.To) == 0 && !hasOfficers || len(p.To) > MaxPageTo {
+		return fmt.Sprintf("to: %d addresses: write 1 to %d, or give each [[officer]] an address on this channel",
+			len(p.To), MaxPageTo)
 	}
+	return ""
+}
+
+func (p *Page) template() (*request.Template, error) {
+	return request.New(p.Preset,
+		request.Template{Method: p.Method, URL: p.URL, Headers: p.Headers, Body: p.Body, Expect: p.Expect})
+}
+
+func (p *Page) checkHTTP(hasOfficers bool) string {
+	t, err := p.template()
+	if err != nil {
+		return err.Error()
+	}
+	for _, key := range []struct{ name, value string }{{"user", p.User}, {"password", p.Password}, {"secret", p.Secret}} {
+		if key.value == "" && t.Uses(key.name) {
+			return key.name + ": missing: the request needs it"
+		}
+	}
+	switch {
+	case p.From != "" && !t.Uses("from"):
+		return "from: the request has no place for it: remove it"
+	case p.User != "" && p.Secret != "" && !t.Uses("password") && !t.Uses("secret"):
+		return "user, secret: both would authenticate the request: remove one"
+	}
+	for i, address := range p.To {
+		if _, err := p.Address(address); err != nil {
+			return fmt.Sprintf("to: address %d: %v", i+1, err)
+		}
+	}
+	return p.checkTo(hasOfficers || !t.Uses("address"))
+}
+
+func (p *Page) checkMail() string {
 	for _, a := range append([]string{p.From}, p.To...) {
 		if got, err := mail.ParseAddress(a); err != nil || got.Address != a {
 			return fmt.Sprintf("from, to: %q is no plain mail address: write it like duty@example.org", a)

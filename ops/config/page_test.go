@@ -3,6 +3,7 @@ package config
 import (
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -28,7 +29,7 @@ func TestExamplePagesWork(t *testing.T) {
 			t.Errorf("channel %s shows another timeout than the default", c.Pages[i].Name)
 		}
 	}
-	if got := strings.Join(kinds, " "); got != strings.Join(ladder.ChannelTypes, " ") {
+	if got := strings.Join(slices.Compact(kinds), " "); got != strings.Join(ladder.ChannelTypes, " ") {
 		t.Errorf("the example shows channels of kinds %s", got)
 	}
 }

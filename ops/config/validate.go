@@ -121,6 +121,12 @@ var rules = []rule{
 		}
 		return ""
 	}},
+	{"envelopes.only_mail", func(c *Config) string {
+		if c.Envelopes.OnlyMail && c.Envelopes.Mail == "" {
+			return "set envelopes.mail too"
+		}
+		return ""
+	}},
 	{"envelopes.after", func(c *Config) string { return checkRange(c.Envelopes.After.Duration, 0, MaxEnvelopePause) }},
 	{"envelopes.again", func(c *Config) string {
 		return checkRange(c.Envelopes.Again.Duration, MinEnvelopeAgain, MaxEnvelopePause)
@@ -130,6 +136,13 @@ var rules = []rule{
 	{"territory.prefixes", checkPrefixes},
 	{"sensor", checkSensors},
 	{"page", checkPages},
+	{"officer", checkOfficers},
+	{"hits.page_every", func(c *Config) string {
+		if c.Hits.PageEvery.Duration == 0 {
+			return ""
+		}
+		return checkRange(c.Hits.PageEvery.Duration, time.Minute, 24*time.Hour)
+	}},
 }
 
 // Validate returns all broken rules, one to a line, each with its key, or nil.

@@ -18,8 +18,8 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// mailer sends a page as one mail to all addresses of the channel (RFC 5321). A page is delivered
-// if the server accepts the mail for every address.
+// mailer sends a page as one mail to each officer with an address, and for the others as one mail
+// to all addresses of the channel (RFC 5321). A page is delivered if the server accepts them all.
 type mailer struct {
 	server   string
 	from     string
@@ -86,20 +86,58 @@ func newMail(c *config.Page, trust *x509.CertPool) (Channel, error) {
 func (m *mailer) Lasting() (bool, time.Duration) { return false, 0 }
 
 func (m *mailer) Send(ctx context.Context, n *Notice) error {
-	msg, err := m.buildMessage(n, m.to...)
-	if err != nil {
-		return err
-	}
 	client, done, err := m.connect(ctx)
 	if err != nil {
 		return err
 	}
 	defer done()
-	// A mail that the server has accepted is delivered, even if the connection fails afterwards.
-	if err := client.Send(msg); err != nil && !msg.IsDelivered() {
-		return errors.Join(err, m.sendToEachRecipient(client, n, err))
+	shared := false
+	for _, r := range n.recipients {
+		if r.address == "" {
+			shared = true
+		} else {
+			err = errors.Join(err, m.sendToOfficer(client, n, r))
+		}
+	}
+	if shared {
+		if failed := m.sendToShared(client, n, m.to...); failed != nil {
+			err = errors.Join(err, failed)
+			m.sendToEachRecipient(client, n, failed)
+		}
 	}
 	_ = client.Close()
+	return err
+}
+
+func (m *mailer) sendToShared(client *mail.Client, n *Notice, to ...string) error {
+	msg, err := m.buildMessage(n, to...)
+	if err != nil {
+		return err
+	}
+	return submitMail(client, msg)
+}
+
+// sendToOfficer sends the mail with a sentence in the officer's language as its subject. It encodes
+// the subject and the body, so that the mail itself stays ASCII.
+func (m *mailer) sendToOfficer(client *mail.Client, n *Notice, r recipient) error {
+	msg, err := m.buildMessage(n, r.address)
+	if err != nil {
+		return err
+	}
+	text := n.sentence(r)
+	msg.SetCharset(mail.CharsetUTF8)
+	msg.SetEncoding(mail.EncodingB64)
+	msg.Subject(text)
+	msg.SetMessageIDWithValue(n.ID() + "." + r.officers[0] + "@" + m.domain)
+	msg.SetBodyString(mail.TypeTextPlain, text+"\r\n\r\n"+n.fieldLines())
+	return submitMail(client, msg)
+}
+
+// submitMail returns nil if the server accepts the mail, even if the connection fails afterwards.
+func submitMail(client *mail.Client, msg *mail.Msg) error {
+	if err := client.Send(msg); err != nil && !msg.IsDelivered() {
+		return err
+	}
 	return nil
 }
 
@@ -141,20 +179,14 @@ func heloName(conn net.Conn) string {
 
 // sendToEachRecipient retries each recipient separately after the server refused one of several, in
 // which case the library sends to none. The attempt still counts as failed.
-func (m *mailer) sendToEachRecipient(client *mail.Client, n *Notice, why error) error {
+func (m *mailer) sendToEachRecipient(client *mail.Client, n *Notice, why error) {
 	var at *mail.SendError
 	if len(m.to) < 2 || !errors.As(why, &at) || at.Reason != mail.ErrSMTPRcptTo {
-		return nil
+		return
 	}
 	for _, to := range m.to {
-		msg, err := m.buildMessage(n, to)
-		if err != nil {
-			return err
-		}
-		_ = client.Send(msg) // the attempt has failed in any case: at least one address was refused
+		_ = m.sendToShared(client, n, to)
 	}
-	_ = client.Close()
-	return nil
 }
 
 // handshakeIfImplicitTLS performs the TLS handshake if the channel uses implicit TLS, and otherwise
@@ -186,13 +218,17 @@ func (m *mailer) buildMessage(n *Notice, to ...string) (*mail.Msg, error) {
 	// Auto-Submitted prevents automatic replies (RFC 3834). Importance marks the mail as urgent in
 	// mail programs (RFC 2076).
 	msg.SetGenHeader("Auto-Submitted", "auto-generated")
-	if n.Event == Due {
+	if n.Event == Due || n.Event == SensorHit || n.Event == Telephone {
 		msg.SetGenHeader("Importance", "high")
 	}
-	var body strings.Builder
-	for _, f := range n.fields() {
-		fmt.Fprintf(&body, "%s: %s\r\n", f.name, f.value)
-	}
-	msg.SetBodyString(mail.TypeTextPlain, body.String(), mail.WithPartEncoding(mail.NoEncoding))
+	msg.SetBodyString(mail.TypeTextPlain, n.fieldLines(), mail.WithPartEncoding(mail.NoEncoding))
 	return msg, nil
+}
+
+func (n *Notice) fieldLines() string {
+	var b strings.Builder
+	for _, f := range n.fields() {
+		fmt.Fprintf(&b, "%s: %s\r\n", f.name, f.value)
+	}
+	return b.String()
 }

@@ -15,18 +15,21 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// Open returns a pager with the channels of a configuration, and reads their secrets. Open makes no
-// connection. An error names the channel, and the node must not start.
-func Open(list []config.Page) (*Pager, error) {
+// Open is OpenFor without officers: every page goes to the destination of its channel.
+func Open(list []config.Page) (*Pager, error) { return OpenFor(list, nil) }
+
+// OpenFor returns a pager with the channels and officers of a configuration, and reads the secrets.
+// It makes no connection. An error names the channel, and the node must not start.
+func OpenFor(list []config.Page, officers []config.Officer) (*Pager, error) {
 	var lanes []*channelState
 	var all []error
 	for i := range list {
-		c, err := openChannel(&list[i])
+		l, err := openChannelState(&list[i], officers)
 		if err != nil {
 			all = append(all, fmt.Errorf("page channel %s: %w", list[i].Name, err))
 			continue
 		}
-		lanes = append(lanes, newChannelState(list[i].Name, c, list[i].AttemptTimeout()))
+		lanes = append(lanes, l)
 	}
 	if err := errors.Join(all...); err != nil {
 		return nil, err
@@ -48,6 +51,17 @@ func Unseen(list []config.Page) []string {
 	return all
 }
 
+func openChannelState(c *config.Page, officers []config.Officer) (*channelState, error) {
+	channel, err := openChannel(c)
+	if err != nil {
+		return nil, err
+	}
+	l := newChannelState(c.Name, channel, c.AttemptTimeout())
+	h, isHTTP := channel.(*httpChannel)
+	l.book, err = newAddressBook(c, officers, c.Kind == "smtp" || isHTTP && h.template.Uses("address"))
+	return l, err
+}
+
 func openChannel(c *config.Page) (Channel, error) {
 	trust, err := loadCertPool(c.CA)
 	if err != nil {
@@ -56,6 +70,8 @@ func openChannel(c *config.Page) (Channel, error) {
 	switch c.Kind {
 	case "smtp":
 		return newMail(c, trust)
+	case "http":
+		return newHTTPChannel(c, trust)
 	case "webhook":
 		return newWebhook(c, trust)
 	case "alertmanager":

@@ -3,9 +3,9 @@
 // §6.10).
 //
 // A [Notice] is the content of a page: ids, duty, precedence, status, peer, deadline, office and
-// targets, but never a statement's text. [Open] builds a [Pager] from the configuration,
+// targets, but never a statement's text. [OpenFor] builds a [Pager] from the configuration,
 // [Pager.Deliver] sends a notice, and [Pager.KeepTesting] tests each channel daily. Each
-// implementation of [Channel] has its own file: mail, webhook, alertmanager, syslog, command.
+// implementation of [Channel] has its own file: http, mail, webhook, alertmanager, syslog, command.
 package page
 
 import (
@@ -35,6 +35,10 @@ const (
 	NotReady Event = "not-ready"
 	// Suspended tells the authorities that one of them has suspended an officer's key.
 	Suspended Event = "key-suspended"
+	// SensorHit says that strong sensor hits wait in triage. Notice.Waiting holds their number.
+	SensorHit Event = "sensor-hit"
+	// Telephone asks for a call to a party without nodes, which has not acknowledged a statement.
+	Telephone Event = "telephone"
 )
 
 // Notice is the content of one page, which a channel sends to the party's alarm system.
@@ -63,6 +67,8 @@ type Notice struct {
 	Waiting    int       // for a merged page: the number of similar open duties, including this one
 
 	At time.Time // time of this attempt; the pager sets it
+
+	recipients []recipient // of this attempt; the pager sets them
 }
 
 // ID returns the id of the message: a retry has the same id. A repeated alarm, and the end of an
@@ -94,6 +100,9 @@ func (n *Notice) Line() string {
 		return toPrintableASCII(b.String())
 	case Suspended:
 		fmt.Fprintf(&b, "hotline %s: an authority has suspended a key: run hotline ready", n.Party)
+		return toPrintableASCII(b.String())
+	case SensorHit, Telephone:
+		fmt.Fprintf(&b, "%s hotline %s: %s", n.Precedence, n.Party, n.request(codebook.Open(codebook.English)))
 		return toPrintableASCII(b.String())
 	case Over:
 		b.WriteString("OVER ")
@@ -180,6 +189,16 @@ type noticeJSON struct {
 	Waiting    int           `json:"waiting,omitempty"`
 	Channel    string        `json:"channel,omitempty"`
 	At         string        `json:"at"`
+
+	Recipients []recipientJSON `json:"recipients,omitempty"`
+}
+
+// recipientJSON is the message for officers who have their own address on the channel.
+type recipientJSON struct {
+	Officers []string          `json:"officers"`
+	Address  string            `json:"address"`
+	Language codebook.Language `json:"language"`
+	Text     string            `json:"text"`
 }
 
 // JSON returns the notice for machines, in the form of wire.
@@ -188,13 +207,19 @@ func (n *Notice) JSON() []byte {
 	if targets == nil {
 		targets = []string{}
 	}
+	var recipients []recipientJSON
+	for _, r := range n.recipients {
+		if r.address != "" {
+			recipients = append(recipients, recipientJSON{r.officers, r.address, r.language, n.sentence(r)})
+		}
+	}
 	mark := codebook.MarkOf(n.Status)
 	b, err := json.Marshal(noticeJSON{Event: n.Event, ID: n.ID(), Key: n.Key, Repeat: n.Repeat, Summary: n.Line(),
 		Party: n.Party, Node: n.Node,
 		Status: n.Status.String(), Sign: mark.Sign, Colour: mark.Colour, Precedence: n.Precedence.String(),
 		Duty: n.Duty, Seat: n.Seat, Peer: n.Peer, Case: n.Case, Statement: n.Statement,
 		Office: n.Office, Targets: targets, Due: formatUTC(n.Due), Overdue: n.Overdue, Waiting: n.Waiting,
-		Channel: n.Channel, At: formatUTC(n.At)})
+		Channel: n.Channel, At: formatUTC(n.At), Recipients: recipients})
 	if err != nil {
 		panic("page: a notice of plain text cannot be encoded: " + err.Error())
 	}
@@ -240,6 +265,9 @@ type Attempt struct {
 
 // errAbsent is the error of an attempt over a channel that this node lacks.
 var errAbsent = errors.New("this node has no channel of that name; configure it as on the other nodes")
+
+// errNoAddress is the error of an attempt over a channel on which no target has an address.
+var errNoAddress = errors.New("the officer has no address on this channel; add one under [[officer]]")
 
 // errBusy means that earlier attempts still occupy all of the channel's slots.
 var errBusy = errors.New("every attempt that the channel may make at once is still under way")

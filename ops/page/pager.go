@@ -33,6 +33,7 @@ type Pager struct {
 type channelState struct {
 	name    string
 	channel Channel
+	book    addressBook
 	timeout time.Duration
 	slots   chan struct{}
 	flash   chan struct{}
@@ -91,12 +92,13 @@ func (p *Pager) Last() []Attempt {
 // success Deliver pauses and tries all channels again, up to maxRounds rounds.
 //
 // Deliver returns "" if every round failed, if ctx ended, if enough is closed after a round (nil:
-// never), or after one round if this node has none of the channels. It calls tried after each
-// attempt.
+// never), or after one round if none of the channels exists here and reaches a target. It calls
+// tried after each attempt.
 func (p *Pager) Deliver(ctx context.Context, enough <-chan struct{}, n Notice, order []string,
 	tried func(Attempt)) string {
 	wait := initialBackoff
 	for round := 1; ; round++ {
+		usable := false
 		for _, name := range order {
 			if ctx.Err() != nil {
 				return ""
@@ -106,9 +108,9 @@ func (p *Pager) Deliver(ctx context.Context, enough <-chan struct{}, n Notice, o
 			if a.Result == hotline.PageTaken {
 				return name
 			}
+			usable = usable || a.Result != hotline.PageAbsent
 		}
-		if round == maxRounds ||
-			!slices.ContainsFunc(order, func(name string) bool { return p.findChannel(name) != nil }) {
+		if round == maxRounds || !usable {
 			return ""
 		}
 		pause := time.NewTimer(wait)
@@ -134,6 +136,10 @@ func (p *Pager) Try(ctx context.Context, n Notice, name string) Attempt {
 		a.Result, a.Err = hotline.PageAbsent, errAbsent
 		return a
 	}
+	if n.recipients = l.book.recipients(n.Targets); len(n.recipients) == 0 {
+		a.Result, a.Err = hotline.PageAbsent, errNoAddress
+		return a
+	}
 	if ctx.Err() != nil {
 		a.Result, a.Err = hotline.PageCancelled, ctx.Err()
 		return a
@@ -148,7 +154,7 @@ func (p *Pager) Try(ctx context.Context, n Notice, name string) Attempt {
 	default:
 		a.At = time.Now()
 		n.At = a.At
-		n.Overdue = n.Overdue || n.Event == Due && !n.Due.IsZero() && !n.Due.After(n.At)
+		n.Overdue = n.Overdue || (n.Event == Due || n.Event == Telephone) && !n.Due.IsZero() && !n.Due.After(n.At)
 		a.Err = p.send(ctx, l, &n, leave)
 		a.Result = resultFromError(ctx, a.Err)
 		a.Err = truncateError(a.Err)

@@ -59,7 +59,7 @@ func (p *Post) Send(ctx context.Context, to, subject, text, name string, file []
 		return err
 	}
 	defer done()
-	if err := client.Send(msg); err != nil && !msg.IsDelivered() {
+	if err := submitMail(client, msg); err != nil {
 		return err
 	}
 	_ = client.Close() // the server has accepted the mail, so a close error does not matter

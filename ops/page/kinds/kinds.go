@@ -16,6 +16,8 @@ var table = []kind{
 	{"alertmanager", []string{"url", "ca", "user", "password"}, nil},
 	{"syslog", []string{"server", "tls", "ca", "facility"}, []string{"tls", "none"}},
 	{"command", []string{"argv"}, nil},
+	{"http", []string{"preset", "url", "ca", "method", "headers", "body", "expect", "from", "to", "user", "password",
+		"secret"}, nil},
 }
 
 // Names returns the names of all kinds.

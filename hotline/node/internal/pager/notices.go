@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"example.org/hotline/hotline"
@@ -46,15 +47,10 @@ func (pg *Pager) PageSuspensions(ctx context.Context) {
 // pageSuspension pages the authorities about one suspended key, and reports whether each was
 // reached.
 func (pg *Pager) pageSuspension(ctx context.Context, x ledger.Suspension, authorities []string) bool {
-	all := true
-	for i, route := range pg.assignRoutes(authorities) {
-		notice := page.Notice{Event: page.Suspended,
-			Key:   fmt.Sprintf("%s-%s-%d-%d", page.Suspended, x.Officer, x.Since, i),
-			Party: pg.Party, Node: pg.Node, Status: hotline.Actual, Precedence: hotline.Immediate,
-			Duty: string(ready.KeySuspended), Office: "authority", Targets: route.Targets,
-			Since: time.UnixMilli(int64(x.Since))}
-		all = pg.deliverOnce(ctx, notice, route.Channels) && all
-	}
+	_, all := pg.pageOfficers(ctx, page.Notice{Event: page.Suspended,
+		Key:   fmt.Sprintf("%s-%s-%d", page.Suspended, x.Officer, x.Since),
+		Party: pg.Party, Node: pg.Node, Status: hotline.Actual, Precedence: hotline.Immediate,
+		Duty: string(ready.KeySuspended), Office: "authority", Since: time.UnixMilli(int64(x.Since))}, authorities)
 	return all
 }
 
@@ -70,23 +66,32 @@ func (pg *Pager) PageTechnicians(ctx context.Context, findings []ready.Finding, 
 	}
 	notice := page.Notice{Event: page.NotReady, Key: fmt.Sprintf("%s-%s-%d", page.NotReady, pg.Node, pg.Now()),
 		Party: pg.Party, Node: pg.Node, Status: hotline.Actual, Precedence: hotline.Routine,
-		Duty: strings.Join(codes, " "), Office: "technician", Targets: targets}
+		Duty: strings.Join(codes, " "), Office: "technician"}
 	if findings[0].Severity == ready.Broken {
 		notice.Precedence = hotline.Immediate
 	}
+	taken, _ = pg.pageOfficers(ctx, notice, targets)
+	return taken
+}
+
+// pageOfficers sends a notice that has no log entry. It tries each channel of each route once, and
+// reports whether some, and whether all, routes were served.
+func (pg *Pager) pageOfficers(ctx context.Context, notice page.Notice, targets []string) (some, all bool) {
 	routes := pg.assignRoutes(targets)
 	if len(routes) == 0 {
 		routes = []hotline.PageRoute{{Channels: pg.Channels.Names()}}
 	}
-	for _, route := range routes {
-		taken = pg.deliverOnce(ctx, notice, route.Channels) || taken
-	}
-	return taken
-}
-
-// deliverOnce tries each channel once, in order, and reports whether one accepted the notice.
-func (pg *Pager) deliverOnce(ctx context.Context, notice page.Notice, channels []string) bool {
 	noRetry := make(chan struct{})
 	close(noRetry)
-	return pg.Channels.Deliver(ctx, noRetry, notice, channels, func(a page.Attempt) { pg.logAttempt(&a) }) != ""
+	taken := make([]bool, len(routes))
+	var wg sync.WaitGroup
+	for i, route := range routes {
+		x := notice
+		x.Key, x.Targets = fmt.Sprintf("%s-%d", x.Key, i), route.Targets
+		wg.Go(func() {
+			taken[i] = pg.Channels.Deliver(ctx, noRetry, x, route.Channels, func(a page.Attempt) { pg.logAttempt(&a) }) != ""
+		})
+	}
+	wg.Wait()
+	return slices.Contains(taken, true), !slices.Contains(taken, false)
 }

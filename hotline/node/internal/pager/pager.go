@@ -44,6 +44,8 @@ type Config struct {
 	Commit func(context.Context, *ledger.Command) error
 	// Substitutes returns whom to page if no target has a valid key any more, and nil otherwise.
 	Substitutes func(duty hotline.Duty, targets []string) []string
+	// HitPause is the shortest time between two pages about sensor hits; 0 means no such pages.
+	HitPause time.Duration
 
 	Pages, Attempts, Ends *prometheus.CounterVec
 	Failing               *prometheus.GaugeVec
@@ -275,8 +277,11 @@ func (pg *Pager) isIntentLogged(x *hotline.Page) (ok bool) {
 }
 
 // assignRoutes groups officers by the channels to try for them, in the ladder's order. If the
-// ladder names no channel that this node has, all of this node's channels are used, so that no
-// officer is silently skipped.
+// ladder names no channel that reaches an officer from this node, all of this node's channels are
+// used, so that no officer is silently skipped.
+//
+// An officer gets a separate route if one of the channels treats that officer differently from
+// others. Otherwise a message that reached one officer would end the attempts for the rest.
 func (pg *Pager) assignRoutes(targets []string) []hotline.PageRoute {
 	orders := make([][]string, len(targets))
 	pg.Store.View(func(s *ledger.State) {
@@ -286,18 +291,25 @@ func (pg *Pager) assignRoutes(targets []string) []hotline.PageRoute {
 	})
 	here := pg.Channels.Names()
 	var routes []hotline.PageRoute
+	shared := map[string]int{} // indexes of the routes that officers may share, by their channels
 	for k, target := range targets {
 		order := orders[k]
-		if !slices.ContainsFunc(order, func(name string) bool { return slices.Contains(here, name) }) {
+		if !slices.ContainsFunc(order, func(name string) bool { return pg.Channels.Reaches(name, target) }) {
 			if len(order) > 0 {
-				pg.Log.Error("this node has none of the page channels that the ladder names", "officer",
-					target, "channels", order)
+				pg.Log.Error("none of the page channels that the ladder names reaches the officer from this node",
+					"officer", target, "channels", order)
 			}
 			order = here
 		}
-		i := slices.IndexFunc(routes, func(r hotline.PageRoute) bool { return slices.Equal(r.Channels, order) })
-		if i < 0 {
-			i = len(routes)
+		key := strings.Join(order, " ")
+		if slices.ContainsFunc(order, func(name string) bool {
+			return pg.Channels.HasAddress(name, target) || slices.Contains(here, name) && !pg.Channels.Reaches(name, target)
+		}) {
+			key = target
+		}
+		i, ok := shared[key]
+		if !ok {
+			i, shared[key] = len(routes), len(routes)
 			routes = append(routes, hotline.PageRoute{Channels: order})
 		}
 		routes[i].Targets = append(routes[i].Targets, target)

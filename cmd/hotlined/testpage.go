@@ -1,0 +1,103 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/page"
+	"example.org/hotline/ops/strict"
+)
+
+func newTestPageCmd(path *string) *cobra.Command {
+	return &cobra.Command{
+		Use:   "test-page [OFFICER...]",
+		Short: "send a TEST to the officers over each page channel",
+		Long: "Sends a TEST to each address of these officers, in their language, and prints each result. Without names it\n" +
+			"tests every [[officer]], and each channel's own destination. The node need not run. Exit code 1: a test failed.",
+		RunE: func(c *cobra.Command, names []string) error {
+			cfg, file, err := packaged.loadConfig(*path)
+			if err != nil {
+				return err
+			}
+			cfg.Keys.Passphrase = "" // no key is opened, so its credential need not exist
+			if _, err := useLocalCredentialFiles(cfg, file); err != nil {
+				return err
+			}
+			return sendTestPages(c.Context(), c.OutOrStdout(), cfg, names)
+		},
+	}
+}
+
+// testPage is one test. Without an officer it goes to the channel's own destination.
+type testPage struct{ channel, officer string }
+
+func listTestPages(cfg *config.Config, channels *page.Pager, names []string) (list []testPage, err error) {
+	for _, name := range names {
+		name, before := strict.Party(name), len(list)
+		for _, p := range cfg.Pages {
+			if channels.HasAddress(p.Name, name) {
+				list = append(list, testPage{p.Name, name})
+			}
+		}
+		if len(list) == before {
+			return nil, fmt.Errorf("%q has no address: add an [[officer]] table with addresses to the configuration", name)
+		}
+	}
+	if len(names) > 0 {
+		return list, nil
+	}
+	for _, p := range cfg.Pages {
+		for _, o := range cfg.Officers {
+			if channels.HasAddress(p.Name, o.Name) {
+				list = append(list, testPage{p.Name, o.Name})
+			}
+		}
+		if len(p.To) > 0 || !slices.ContainsFunc(list, func(t testPage) bool { return t.channel == p.Name }) {
+			list = append(list, testPage{channel: p.Name})
+		}
+	}
+	if len(list) == 0 {
+		return nil, fmt.Errorf("node %s has no page channel: add a [[page]] table to the configuration", cfg.Node)
+	}
+	return list, nil
+}
+
+func sendTestPages(ctx context.Context, out io.Writer, cfg *config.Config, names []string) error {
+	channels, err := page.OpenFor(cfg.Pages, cfg.Officers)
+	if err != nil {
+		return err
+	}
+	defer channels.Close()
+	tests, err := listTestPages(cfg, channels, names)
+	if err != nil {
+		return err
+	}
+	failed := 0
+	for i, t := range tests {
+		n := page.Notice{Event: page.Test, Key: fmt.Sprintf("%s-%s-%d-%d", page.Test, cfg.Node, time.Now().UnixMilli(), i),
+			Party: hotline.Party(cfg.Party), Node: cfg.Node, Status: hotline.Test, Precedence: hotline.Routine,
+			Duty: string(page.Test), Channel: t.channel}
+		if t.officer != "" {
+			n.Targets = []string{t.officer}
+		}
+		result := "sent"
+		if a := channels.Try(ctx, n, t.channel); a.Result != hotline.PageTaken {
+			failed++
+			result = fmt.Sprintf("FAILED: %+q", a.Err) // a mail server's answer may hold control characters
+		}
+		fmt.Fprintf(out, "TEST by %s to %s: %s\n", t.channel, cmp.Or(t.officer, "the channel's own destination"), result)
+	}
+	if failed > 0 {
+		return &failure{exitStopped, fmt.Errorf("%d of %d tests failed: correct the channel or the address", failed, len(tests))}
+	}
+	fmt.Fprintln(out, "ask each officer whether the TEST has arrived, and would wake them")
+	return nil
+}

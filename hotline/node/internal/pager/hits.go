@@ -1,0 +1,71 @@
+package pager
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/ops/page"
+)
+
+// PageHits pages the operators on call about strong sensor hits that wait in triage, until ctx
+// ends. Call it while this node leads. A new leader pages once more about hits that still wait.
+func (pg *Pager) PageHits(ctx context.Context) {
+	if pg.HitPause == 0 || len(pg.Channels.Names()) == 0 {
+		return
+	}
+	var paged map[string]bool // keys of the strong hits at the time of the last page
+	for sleep.Second(ctx) {
+		var hits []hotline.Hit
+		var targets []string
+		pg.Store.View(func(s *ledger.State) { hits, targets = s.Triage(), firstOnCall(s.Ladder(), false, pg.Now()) })
+		strong, news := strongHits(hits, paged)
+		if !news {
+			continue
+		}
+		if others := pg.Substitutes(hotline.DutyAssess, targets); others != nil {
+			targets = others
+		}
+		notice := page.Notice{Event: page.SensorHit, Key: fmt.Sprintf("%s-%s-%d", page.SensorHit, pg.Node, pg.Now()),
+			Party: pg.Party, Node: pg.Node, Status: hotline.Actual, Precedence: hotline.Immediate,
+			Duty: string(page.SensorHit), Office: "operator", Waiting: len(strong)}
+		pause := min(pageRetryPause, pg.HitPause)
+		if reached, _ := pg.pageOfficers(ctx, notice, targets); reached {
+			paged, pause = strong, pg.HitPause
+		} else {
+			pg.Log.Error("a page about sensor hits reached no operator", "targets", targets)
+		}
+		sleep.For(ctx, pause-time.Second)
+	}
+}
+
+// strongHits returns the keys of the hits that justify waking someone, and reports whether one of
+// them is not in known. Such a hit is an attack out of our networks whose traffic a sensor has seen.
+func strongHits(hits []hotline.Hit, known map[string]bool) (keys map[string]bool, news bool) {
+	keys = map[string]bool{}
+	for i := range hits {
+		h := &hits[i]
+		if h.Direction == hotline.HitOutbound && h.Evidence == hotline.HitObserved && h.Nature == hotline.HitAttack {
+			keys[h.Key], news = true, news || !known[h.Key]
+		}
+	}
+	return keys, news
+}
+
+// firstOnCall returns the officers on call for the first rung of one side of a ladder.
+func firstOnCall(l *hotline.Ladder, receiving bool, now hotline.Time) []string {
+	if l == nil {
+		return nil
+	}
+	rungs := l.Owing
+	if receiving {
+		rungs = l.Receiving
+	}
+	if len(rungs) == 0 {
+		return nil
+	}
+	return l.OnCall(rungs[0].Targets, now)
+}

@@ -1,0 +1,132 @@
+package pager
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/ops/page"
+)
+
+// CallReminder reminds our officers to telephone a party without nodes that has not acknowledged an
+// urgent statement. No page wakes such a party, and the ledger waits for it as long as for a
+// courier (SPEC §5.5). Like repeats, reminders are not log entries: every node notifies its desks,
+// and the leader uses the page channels.
+type CallReminder struct {
+	Pager   *Pager
+	Notify  func([]ledger.Effect) // tells the desks that watch this node
+	Leading func() bool
+}
+
+// call is one reminder about one statement.
+type call struct {
+	peer       hotline.Party
+	id         hotline.ID
+	status     hotline.Status
+	precedence hotline.Precedence
+	deadline   hotline.Time // the end of the term to acknowledge at this precedence
+	number     int
+}
+
+// reminderNumber returns how many reminders are due for a statement of this age: the first after
+// half the term, and another each time the age has doubled.
+func reminderNumber(age, term hotline.Time) (n int) {
+	for at := term / 2; at > 0 && at <= age; at *= 2 {
+		n++
+	}
+	return n
+}
+
+// dueCalls returns the newest reminder of each statement that needs one, most urgent first.
+func dueCalls(s *ledger.State, now hotline.Time) (list []call) {
+	for _, p := range s.Peers() {
+		if s.KeepsLog(p) {
+			continue
+		}
+		terms := s.Convention(now).Terms.Acknowledge
+		for _, o := range s.ForEnvelopes(p) {
+			term := hotline.Time(terms.At(o.Precedence))
+			// From the duty's own deadline on, the ladder pages.
+			awaited := func(d *ledger.Duty) bool {
+				return d.Class == hotline.DutyAwait && d.Subject == o.ID && d.Peer == p && now < d.Deadline
+			}
+			if n := reminderNumber(now-o.Time, term); n > 0 && o.Precedence != hotline.Routine &&
+				slices.ContainsFunc(s.Duties(o.Case, p), awaited) {
+				list = append(list, call{p, o.ID, o.Status, o.Precedence, o.Time + term, n})
+			}
+		}
+	}
+	slices.SortStableFunc(list, func(a, b call) int {
+		return hotline.Urgency{Status: a.status, Precedence: a.precedence, Since: a.deadline}.Compare(
+			hotline.Urgency{Status: b.status, Precedence: b.precedence, Since: b.deadline})
+	})
+	return list
+}
+
+// callLog holds the reminders that were given. A value is the time of the next attempt, or 0 after
+// a success.
+type callLog map[call]hotline.Time
+
+// remind calls give for each party with a reminder that is new. One telephone call settles all
+// statements to a party, so only the most urgent one is named.
+func (l callLog) remind(due []call, now hotline.Time, give func(call) bool) {
+	maps.DeleteFunc(l, func(c call, _ hotline.Time) bool { return !slices.Contains(due, c) })
+	given := map[hotline.Party]hotline.Time{}
+	for _, c := range due {
+		if next, tried := l[c]; tried && (next == 0 || now < next) {
+			continue
+		}
+		if _, ok := given[c.peer]; !ok {
+			if given[c.peer] = 0; !give(c) {
+				given[c.peer] = now + hotline.Time(pageRetryPause.Milliseconds())
+			}
+		}
+		l[c] = given[c.peer]
+	}
+}
+
+// Run gives the reminders that are due, until ctx ends.
+func (cr *CallReminder) Run(ctx context.Context) {
+	pg, told, paged := cr.Pager, callLog{}, callLog{}
+	for sleep.Second(ctx) {
+		var due []call
+		var targets []string
+		now := pg.Now()
+		pg.Store.View(func(s *ledger.State) {
+			if due = dueCalls(s, now); len(due) > 0 {
+				targets = firstOnCall(s.Ladder(), true, now)
+			}
+		})
+		if others := pg.Substitutes(hotline.DutyAwait, targets); others != nil {
+			targets = others
+		}
+		told.remind(due, now, func(c call) bool {
+			cr.Notify([]ledger.Effect{{Type: ledger.Page, Peer: c.peer, ID: c.id, Status: c.status,
+				Precedence: c.precedence, Time: now, Deadline: c.deadline, Duty: hotline.DutyAwait,
+				Office: "voice", Targets: targets}})
+			return true
+		})
+		if cr.Leading() {
+			paged.remind(due, now, func(c call) bool { return pg.pageCall(ctx, c, targets) })
+		}
+	}
+}
+
+// pageCall pages one reminder, and reports whether it needs no further attempt.
+func (pg *Pager) pageCall(ctx context.Context, c call, targets []string) bool {
+	pg.Log.Warn("a party without nodes has not acknowledged: telephone it", "peer", c.peer, "statement", c.id.Short(),
+		"precedence", c.precedence, "status", c.status)
+	if len(pg.Channels.Names()) == 0 {
+		return true
+	}
+	reached, _ := pg.pageOfficers(ctx, page.Notice{Event: page.Telephone,
+		Key:   fmt.Sprintf("%s-%s-%s-%d", page.Telephone, c.peer, c.id.Short(), c.number),
+		Party: pg.Party, Node: pg.Node, Status: c.status, Precedence: c.precedence, Duty: hotline.DutyAwait.String(),
+		Peer: c.peer, Statement: c.id.String(), Office: "voice", Due: time.UnixMilli(int64(c.deadline))}, targets)
+	return reached
+}

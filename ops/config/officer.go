@@ -1,0 +1,83 @@
+package config
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"net/mail"
+	"regexp"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/internal/request"
+	"example.org/hotline/ops/strict"
+)
+
+// Officer holds how one officer is paged.
+type Officer struct {
+	Name      string            `toml:"name"`
+	Language  string            `toml:"language,omitempty"`  // English if empty
+	Addresses map[string]string `toml:"addresses,omitempty"` // by the name of the channel
+}
+
+// normalize corrects the letter case of the name, and reduces a tag such as fr-CH to its language.
+func (o *Officer) normalize() {
+	o.Name = strict.Party(o.Name)
+	o.Language, _, _ = strings.Cut(strings.ReplaceAll(strings.ToLower(strict.Bare(o.Language)), "_", "-"), "-")
+}
+
+var roleName = regexp.MustCompile(`^[A-Z0-9-]{3,32}$`)
+
+func checkOfficers(c *Config) string {
+	return checkTables("officer", hotline.MaxOfficers, c.Officers,
+		func(o *Officer) (name, fault string) { return o.Name, o.check(c) })
+}
+
+func (o *Officer) check(c *Config) string {
+	if !roleName.MatchString(o.Name) {
+		return fmt.Sprintf("name: write the officer's role name as in the directory, like %s-O1", c.Party)
+	}
+	if text := checkOneOf(cmp.Or(o.Language, "en"), hotline.Strings(codebook.Languages)...); text != "" {
+		return "language: " + text
+	}
+	for _, channel := range slices.Sorted(maps.Keys(o.Addresses)) {
+		i := slices.IndexFunc(c.Pages, func(p Page) bool { return p.Name == channel })
+		if i < 0 {
+			return fmt.Sprintf("addresses: no [[page]] has the name %q: correct the name, or add the channel", channel)
+		}
+		if _, err := c.Pages[i].Address(o.Addresses[channel]); err != nil {
+			return fmt.Sprintf("addresses.%s: %v", channel, err)
+		}
+	}
+	return ""
+}
+
+// Address checks an address of this channel, and returns it in the form that is sent.
+func (p *Page) Address(text string) (string, error) {
+	switch p.Kind {
+	case "smtp":
+		a, err := mail.ParseAddress(strict.Bare(text))
+		if err != nil {
+			return "", fmt.Errorf("%q is not one mail address: write it like duty@example.org", text)
+		}
+		return MailAddress(a.Address)
+	case "webhook", "command":
+		return request.AddressForm{}.Normalize(text)
+	case "http":
+		t, err := p.template()
+		if err != nil {
+			return "", fmt.Errorf("correct the channel %s first", p.Name)
+		}
+		if t.Uses("address") {
+			return t.Address.Normalize(text)
+		}
+	}
+	return "", fmt.Errorf("the channel %s sends to no address: remove it", p.Name)
+}
+
+// hasOfficers reports whether some officer has an address on the channel.
+func (c *Config) hasOfficers(channel string) bool {
+	return slices.ContainsFunc(c.Officers, func(o Officer) bool { return o.Addresses[channel] != "" })
+}

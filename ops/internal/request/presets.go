@@ -1,0 +1,101 @@
+package request
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"net/http"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"example.org/hotline/ops/strict"
+)
+
+// AddressForm describes the addresses of a service. The zero value accepts any line of text.
+type AddressForm struct {
+	Like    string // the form in words, with an example
+	pattern *regexp.Regexp
+	ignored *regexp.Regexp // separators that people write and the service does not accept
+}
+
+// maxAddress limits an address, in bytes.
+const maxAddress = 255
+
+// Normalize returns an address as the service needs it. The error does not quote the address,
+// because anyone who knows a topic or number can wake its owner.
+func (f AddressForm) Normalize(address string) (string, error) {
+	address = strict.Bare(address)
+	if f.ignored != nil {
+		// "(0)" is dialled only within the country, so it is refused instead of being guessed at.
+		address = f.ignored.ReplaceAllString(strings.ReplaceAll(address, "(0)", "?"), "")
+	}
+	// An address of dots alone would name another directory in the path of a URL.
+	if strings.Trim(address, ".") == "" || len(address) > maxAddress ||
+		strings.ContainsFunc(address, unicode.IsControl) || f.pattern != nil && !f.pattern.MatchString(address) {
+		return "", fmt.Errorf("write %s", cmp.Or(f.Like, "one line of text"))
+	}
+	return address, nil
+}
+
+const jsonType = "application/json"
+
+// presets holds the templates of known services. Their URL is a path only: the party always names
+// the server itself.
+var presets = map[string]Template{
+	"ntfy": {Method: http.MethodPost, URL: "/{address}", Body: "{text}",
+		Headers: map[string]string{"Content-Type": "text/plain; charset=utf-8", "X-Title": "Hotline",
+			"X-Priority": "{priority}"},
+		Address: AddressForm{Like: "a topic of up to 64 letters, digits, - and _",
+			pattern: regexp.MustCompile(`^[\w-]{1,64}$`)}},
+	"kannel": {Method: http.MethodGet,
+		URL: "/cgi-bin/sendsms?username={user}&password={password}&from={from}&to={address}" +
+			"&charset=UTF-8&coding=2&text={text}",
+		Expect: "0:", Unexpected: "Kannel has at most queued the SMS: check its link to the SMS centre",
+		Address: AddressForm{Like: "one telephone number, like +999 555 0101",
+			pattern: regexp.MustCompile(`^\+?\d{3,15}$`), ignored: regexp.MustCompile(`[\p{Zs}\p{Pd}.()]`)}},
+	"mattermost": {Method: http.MethodPost, URL: "/hooks/{secret}",
+		Headers: map[string]string{"Content-Type": jsonType}, Body: `{"channel": "{address}", "text": "{text}"}`,
+		Address: AddressForm{Like: "@user, or the name of a channel", pattern: regexp.MustCompile(`^[@#]?[\w.-]+$`)}},
+	// A Slack webhook belongs to one channel, so the page mentions the officer there.
+	"slack": {Method: http.MethodPost, URL: "/services/{secret}",
+		Headers: map[string]string{"Content-Type": jsonType}, Body: `{"text": "{text} <@{address}>"}`,
+		Address: AddressForm{Like: "a member ID, like U0123ABCD", pattern: regexp.MustCompile(`^[UW][A-Z0-9]+$`)}},
+	"matrix": {Method: http.MethodPut, URL: "/_matrix/client/v3/rooms/{address}/send/m.room.message/{id}",
+		Headers: map[string]string{"Content-Type": jsonType, "Authorization": "Bearer {secret}"},
+		Body:    `{"msgtype": "m.text", "body": "{text}"}`,
+		Address: AddressForm{Like: "a room ID, like !abc:example.org", pattern: regexp.MustCompile(`^!\S+$`)}},
+}
+
+// Presets returns the names of the presets, sorted.
+func Presets() []string { return slices.Sorted(maps.Keys(presets)) }
+
+// New returns the template of a preset with the settings of own on top. With a preset, own.URL is
+// the server, to which the preset's path is appended. An empty preset starts from a plain POST.
+func New(preset string, own Template) (*Template, error) {
+	t, known := presets[preset]
+	switch {
+	case preset == "":
+		t.URL = own.URL
+	case !known:
+		return nil, fmt.Errorf("preset: %q is not known: write %s", preset, strings.Join(Presets(), ", "))
+	default:
+		fixed, _, _ := strings.Cut(t.URL, "{")
+		fixed, _, _ = strings.Cut(fixed, "?")
+		if strings.Contains(own.URL, "?") || fixed != "/" && strings.Contains(own.URL+"/", fixed) {
+			return nil, fmt.Errorf("url: the preset appends %s: write only the server, like https://%s.example.org",
+				fixed, preset)
+		}
+		t.URL = strings.TrimRight(own.URL, "/") + t.URL
+	}
+	t.Method = strings.ToUpper(cmp.Or(own.Method, t.Method, http.MethodPost))
+	t.Body, t.Expect = cmp.Or(own.Body, t.Body), cmp.Or(own.Expect, t.Expect)
+	headers := map[string]string{}
+	maps.Copy(headers, t.Headers)
+	for name, value := range own.Headers {
+		headers[http.CanonicalHeaderKey(name)] = value
+	}
+	t.Headers = headers
+	return &t, t.Check()
+}

@@ -1,0 +1,131 @@
+// Package request builds the HTTP request of a page from a template. A placeholder such as {text}
+// is replaced by its value, which is escaped for the place where it appears, so no value can change
+// the structure of the URL, a header or the body.
+package request
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"html"
+	"maps"
+	"mime"
+	"net/http"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+
+	"golang.org/x/net/http/httpguts"
+)
+
+// Template describes the request that delivers one page to one address.
+type Template struct {
+	Method  string
+	URL     string
+	Headers map[string]string // by canonical name
+	Body    string
+	Expect  string // the beginning of an answer that means delivery; "" accepts any 2xx answer
+
+	Unexpected string // what another answer usually means
+	Address    AddressForm
+}
+
+// Values holds the value of each placeholder, by its name without braces.
+type Values map[string]string
+
+var (
+	placeholder  = regexp.MustCompile(`\{\w+\}`)
+	placeholders = []string{"{address}", "{text}", "{priority}", "{id}", "{from}", "{user}", "{password}", "{secret}"}
+	methods      = []string{http.MethodGet, http.MethodPost, http.MethodPut}
+)
+
+// bodyEscapers holds the escaping for each supported media type of a body.
+var bodyEscapers = map[string]func(string) string{
+	"application/json":                  escapeJSON,
+	"application/x-www-form-urlencoded": escapeURL,
+	"application/xml":                   html.EscapeString,
+	"text/xml":                          html.EscapeString,
+	"text/plain":                        func(s string) string { return s },
+}
+
+func escapeJSON(s string) string {
+	b, _ := json.Marshal(s) // a string always has an encoding
+	return string(b[1 : len(b)-1])
+}
+
+// escapeURL escapes a value for both the path and the query of a URL.
+func escapeURL(s string) string { return strings.ReplaceAll(url.QueryEscape(s), "+", "%20") }
+
+// escapeHeader encodes a value that is not printable ASCII as RFC 2047 describes.
+func escapeHeader(s string) string { return mime.BEncoding.Encode("UTF-8", s) }
+
+func (t *Template) parts() []string {
+	return append(slices.Sorted(maps.Values(t.Headers)), t.URL, t.Body)
+}
+
+// Uses reports whether the template holds the placeholder with this name.
+func (t *Template) Uses(name string) bool {
+	return slices.ContainsFunc(t.parts(), func(s string) bool { return strings.Contains(s, "{"+name+"}") })
+}
+
+func (t *Template) mediaType() string {
+	name, _, _ := mime.ParseMediaType(t.Headers["Content-Type"]) // a malformed type is unsupported
+	return name
+}
+
+// Check returns the first fault of the template, beginning with its configuration key. It never
+// quotes the URL, a header's value or the body, which may hold secrets.
+func (t *Template) Check() error {
+	for _, name := range placeholder.FindAllString(strings.Join(t.parts(), " "), -1) {
+		if !slices.Contains(placeholders, name) {
+			return fmt.Errorf("url, headers, body: %s is not a placeholder: write %s", name,
+				strings.Join(placeholders, ", "))
+		}
+	}
+	for name, value := range t.Headers {
+		if !httpguts.ValidHeaderFieldName(name) || !httpguts.ValidHeaderFieldValue(value) {
+			return fmt.Errorf("headers: %q is not a valid header: write a name without spaces and a value on one line", name)
+		}
+	}
+	switch {
+	case !slices.Contains(methods, t.Method):
+		return fmt.Errorf("method: %q is not known: write %s", t.Method, strings.Join(methods, ", "))
+	case !t.Uses("text"):
+		return errors.New("url, headers, body: none holds {text}: add it, or name a preset")
+	case t.Body != "" && bodyEscapers[t.mediaType()] == nil:
+		return fmt.Errorf("headers: a body needs a Content-Type: write one of %s",
+			strings.Join(slices.Sorted(maps.Keys(bodyEscapers)), ", "))
+	case t.Body != "" && t.mediaType() == "application/json" &&
+		!json.Valid([]byte(placeholder.ReplaceAllString(t.Body, "x"))):
+		return errors.New(`body: is not valid JSON: put each placeholder inside quotation marks, like {"text": "{text}"}`)
+	}
+	return nil
+}
+
+// Build returns the request with the values filled in. The template must have passed Check.
+func (t *Template) Build(ctx context.Context, v Values) (*http.Request, error) {
+	fill := func(text string, escape func(string) string) string {
+		return placeholder.ReplaceAllStringFunc(text, func(name string) string {
+			return escape(v[strings.Trim(name, "{}")])
+		})
+	}
+	// The secret of a chat webhook may span several segments of the path.
+	target := strings.ReplaceAll(t.URL, "/{secret}", "/"+strings.ReplaceAll(escapeURL(v["secret"]), "%2F", "/"))
+	body := fill(t.Body, bodyEscapers[t.mediaType()])
+	r, err := http.NewRequestWithContext(ctx, t.Method, fill(target, escapeURL), strings.NewReader(body))
+	if err != nil {
+		return nil, errors.New("url: is not valid with its values filled in") // err quotes the URL
+	}
+	switch {
+	case v["user"] != "" && !t.Uses("password"):
+		r.SetBasicAuth(v["user"], v["password"])
+	case v["secret"] != "" && !t.Uses("secret"):
+		r.Header.Set("Authorization", "Bearer "+escapeHeader(v["secret"]))
+	}
+	for name, value := range t.Headers {
+		r.Header.Set(name, fill(value, escapeHeader))
+	}
+	return r, nil
+}

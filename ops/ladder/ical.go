@@ -1,0 +1,54 @@
+package ladder
+
+import (
+	"fmt"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"example.org/hotline/hotline"
+)
+
+// Calendar returns the watches of a ladder's rotas as an iCalendar file (RFC 5545), made at the
+// time now. All times are in UTC, as they were signed, so no reader's time zone rules can move a
+// watch. A watch keeps its UID in a later ladder as long as its start stays the same. owner tells
+// the ladders of different parties and seats apart.
+func Calendar(l *hotline.Ladder, owner string, now hotline.Time) []byte {
+	var b strings.Builder
+	line := func(format string, args ...any) { b.WriteString(foldLine(fmt.Sprintf(format, args...))) }
+	stamp := func(t hotline.Time) string { return time.UnixMilli(int64(t)).UTC().Format("20060102T150405Z") }
+	line("BEGIN:VCALENDAR")
+	line("VERSION:2.0")
+	line("PRODID:-//Hotline//Ladder//EN")
+	for _, r := range l.Rotas {
+		from := l.From
+		for _, w := range r.Watches {
+			until := from + hotline.Time(w.Minutes)*hotline.Time(time.Minute.Milliseconds())
+			line("BEGIN:VEVENT")
+			line("UID:%s", escapeText.Replace(fmt.Sprintf("%s-%s@%s.hotline", r.Name, stamp(from), owner)))
+			line("DTSTAMP:%s", stamp(now))
+			line("DTSTART:%s", stamp(from))
+			line("DTEND:%s", stamp(until))
+			line("SUMMARY:%s", escapeText.Replace(strings.Join(l.OnCall([]string{r.Name}, from), ", ")+" ("+r.Name+")"))
+			line("END:VEVENT")
+			from = until
+		}
+	}
+	line("END:VCALENDAR")
+	return []byte(b.String())
+}
+
+var escapeText = strings.NewReplacer(`\`, `\\`, ",", `\,`, ";", `\;`, "\n", `\n`, "\r", "")
+
+// foldLine ends a content line, and breaks it into parts of at most 75 bytes (RFC 5545 §3.1).
+func foldLine(s string) (folded string) {
+	const width = 75
+	for len(s) > width {
+		n := width
+		for !utf8.RuneStart(s[n]) {
+			n--
+		}
+		folded, s = folded+s[:n]+"\r\n", " "+s[n:]
+	}
+	return folded + s + "\r\n"
+}

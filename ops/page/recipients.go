@@ -1,0 +1,88 @@
+package page
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/config"
+)
+
+// recipient is an address, with the officers who read it and their language.
+type recipient struct {
+	officers []string
+	address  string
+	language codebook.Language
+}
+
+// addressBook holds the addresses of one channel. With the zero value, every page goes to the
+// channel's own destination.
+type addressBook struct {
+	own       []recipient // one for each officer with an address, in the configured order
+	languages map[string]codebook.Language
+	ownOnly   bool // the channel has no destination for officers without an address
+}
+
+func newAddressBook(c *config.Page, officers []config.Officer, needsAddress bool) (addressBook, error) {
+	b := addressBook{languages: map[string]codebook.Language{}, ownOnly: needsAddress && len(c.To) == 0}
+	for _, o := range officers {
+		if l, ok := codebook.ParseLanguage(o.Language); ok {
+			b.languages[o.Name] = l
+		}
+		text, ok := o.Addresses[c.Name]
+		if !ok {
+			continue
+		}
+		address, err := c.Address(text)
+		if err != nil {
+			return b, fmt.Errorf("address of %s: %w", o.Name, err)
+		}
+		b.own = append(b.own, recipient{[]string{o.Name}, address, b.language(o.Name)})
+	}
+	return b, nil
+}
+
+func (b *addressBook) language(officer string) codebook.Language {
+	return cmp.Or(b.languages[officer], codebook.English)
+}
+
+// recipients returns who gets a notice for these officers. A recipient without an address stands
+// for the channel's own destination. Officers who share an address and a language get one message.
+//
+// A notice without officers, such as the daily test, goes to the channel's own destination, or else
+// to the first officer with an address.
+func (b *addressBook) recipients(officers []string) (list []recipient) {
+	if len(officers) == 0 {
+		if b.ownOnly {
+			return b.own[:min(1, len(b.own))]
+		}
+		return []recipient{{language: codebook.English}}
+	}
+	for _, name := range officers {
+		r := recipient{language: b.language(name)}
+		if i := slices.IndexFunc(b.own, func(r recipient) bool { return r.officers[0] == name }); i >= 0 {
+			r.address = b.own[i].address
+		} else if b.ownOnly {
+			continue
+		}
+		i := slices.IndexFunc(list, func(x recipient) bool { return x.address == r.address && x.language == r.language })
+		if i < 0 {
+			i, list = len(list), append(list, r)
+		}
+		list[i].officers = append(list[i].officers, name)
+	}
+	return list
+}
+
+// Reaches reports whether the named channel exists and has somewhere to send a page for an officer.
+func (p *Pager) Reaches(channel, officer string) bool {
+	l := p.findChannel(channel)
+	return l != nil && len(l.book.recipients([]string{officer})) > 0
+}
+
+// HasAddress reports whether an officer has an address of their own on the named channel.
+func (p *Pager) HasAddress(channel, officer string) bool {
+	l := p.findChannel(channel)
+	return l != nil && slices.ContainsFunc(l.book.own, func(r recipient) bool { return r.officers[0] == officer })
+}

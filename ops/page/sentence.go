@@ -1,0 +1,63 @@
+package page
+
+import (
+	"strconv"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+)
+
+// sentence returns the notice as one sentence for a person. Status and precedence come first, so
+// that a shortened message still tells an exercise from a real alert. It holds only codes, role
+// names and numbers, none of which a chat service can read as markup.
+func (n *Notice) sentence(r recipient) string {
+	b := codebook.Open(r.language)
+	mark := b.Status(n.Status)
+	if n.Event != Test {
+		mark += " " + b.Precedence(n.Precedence)
+	}
+	who := string(n.Party)
+	if len(r.officers) > 0 {
+		who = b.List(r.officers)
+	}
+	what := n.request(b)
+	switch {
+	case n.Due.IsZero():
+	case n.Overdue:
+		what = b.Text("page.overdue", "what", what, "time", n.formatDue())
+	default:
+		what = b.Text("page.due", "what", what, "time", n.formatDue())
+	}
+	if n.Waiting > 1 {
+		what = b.Text("page.waiting", "what", what, "count", strconv.Itoa(n.Waiting))
+	}
+	// Simple telephones show the bidirectional isolates as boxes.
+	return codebook.WithoutIsolates(b.Text("page.sentence", "mark", mark, "who", who, "what", what))
+}
+
+// request returns what the reader of the notice should do.
+func (n *Notice) request(b *codebook.Book) string {
+	name := "duty"
+	switch {
+	case n.Event != Due:
+		name = string(n.Event)
+	case n.Duty == hotline.DutyAcknowledge.String() || n.Duty == hotline.DutyDeliver.String():
+		name = n.Duty
+	case n.Duty == hotline.DutyAwait.String():
+		name = string(Telephone)
+	case n.Peer != "":
+		name = "duty-towards"
+	}
+	return b.Text(codebook.Key("page."+name), "peer", string(n.Peer), "duty", b.Word("duty", n.Duty),
+		"channel", n.Channel, "node", n.Node)
+}
+
+// formatDue returns the deadline in UTC, with its date unless that is the day of the attempt.
+func (n *Notice) formatDue() string {
+	due := n.Due.UTC()
+	if due.Format(time.DateOnly) == n.At.UTC().Format(time.DateOnly) {
+		return due.Format("15:04 UTC")
+	}
+	return due.Format("2006-01-02 15:04 UTC")
+}
