@@ -3,6 +3,7 @@ package hotline
 import (
 	"bytes"
 	"crypto/sha256"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -229,6 +230,20 @@ func (h *EnvelopeHead) FileOf(what string, raw []byte) EnvelopeFile {
 	return EnvelopeFile{Name: strings.Join([]string{string(h.From), "to", string(h.To), h.Precedence.String(), what},
 		"-") + EnvelopeSuffix, Raw: raw}
 }
+
+// AddressedTo returns the file with the address of a party without a log at the end of its name,
+// before the extension, so that whoever finds the file knows where it goes. Characters that file
+// systems or shells treat specially become underscores. An empty address changes nothing.
+func (f EnvelopeFile) AddressedTo(post string) EnvelopeFile {
+	const most = 128 // keeps the name within the limit of every file system
+	if dot := strings.LastIndexByte(f.Name, '.'); dot >= 0 && post != "" {
+		post = unsafeInName.ReplaceAllString(post, "_")
+		f.Name = f.Name[:dot] + "=" + post[:min(len(post), most)] + f.Name[dot:]
+	}
+	return f
+}
+
+var unsafeInName = regexp.MustCompile(`[^\w@.+-]`)
 
 // SealReceipts returns envelopes with receipts of one party for another, at most EnvelopeReceipts
 // in each. The same receipts get the same names.

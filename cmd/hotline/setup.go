@@ -19,15 +19,18 @@ import (
 )
 
 const setupHelp = `Leads two people through the ceremony of a party, step by step: the root key and the keys of the group, officers, nodes, the
-convention with other parties, the signed directory, the settings of every machine, a checklist to sign, the first start of a node, and a
-test of the line.
+convention with other parties, the signed directory, how people are woken, the settings of every machine, a checklist to sign, the first
+start of a node with a test page to each officer, and a test of the line.
 
 DIR is the folder of the party, by default named like its code. It holds the whole state: leave at any question, and run the same command again to go on. The root key is
 made there, so begin on a machine without a network. DIR/public holds no secret: it is all that other parties need, and their public
 folder comes in with --from.
 
 For scripts, --yes asks nothing: it takes the flags, the usual answer of each question that has no flag, and says yes to every signature
-and fingerprint. Compare the fingerprints elsewhere then.`
+and fingerprint. Compare the fingerprints elsewhere then.
+
+--wake-set answers the questions that follow --wake. Its keys are SERVICE.url, .user, .from, .password, .secret and .ca (the last three
+name files); mail.server, mail.to and mail.maildir; OFFICER.language; and OFFICER.SERVICE for an address.`
 
 func newSetupCmd(a *app) *cobra.Command {
 	var given setup.Answers
@@ -38,7 +41,8 @@ func newSetupCmd(a *app) *cobra.Command {
 		Long:  setupHelp,
 		Example: "  hotline setup\n" +
 			"  hotline setup XA --from /media/stick/public\n" +
-			"  hotline setup --yes --party XA --node 192.0.2.1:4870 --passphrase file:pass",
+			"  hotline setup --yes --party XA --node 192.0.2.1:4870 --passphrase file:pass\n" +
+			"  hotline setup XA --wake ntfy --wake-set ntfy.url=https://ntfy.example.org --wake-set XA-O1.ntfy=TOPIC",
 		Args: cobra.MaximumNArgs(1),
 	}
 	flags := cmd.Flags()
@@ -58,6 +62,9 @@ func newSetupCmd(a *app) *cobra.Command {
 	flags.StringVar(&given.RootKey, "root-key", "", "file of the root key, where it is not DIR/root.key any more")
 	flags.StringVar(&given.Spare, "spare", "",
 		"folder on a second medium: make a spare copy of the root key there, or test the one that is there")
+	flags.StringSliceVar(&given.Wake, "wake", nil,
+		"how officers are woken, in order: ntfy, kannel, mattermost, slack, matrix, mail, or none")
+	flags.StringArrayVar(&given.WakeSet, "wake-set", nil, "KEY=VALUE: a setting of a service, or of an officer (repeat)")
 	flags.BoolVar(&given.LockOut, "lock-out", false, lockOutHelp)
 	flags.BoolVar(&given.NoStart, "no-start", false, "start no node on this machine")
 	flags.BoolVar(&yes, "yes", false, "ask nothing")
@@ -161,6 +168,9 @@ func (p *prompter) Answer(q setup.Question) (string, error) {
 	}
 	for {
 		answer, err := p.readLineOr(p.wrap(text+": "), errLeft)
+		if q.Optional && errors.Is(err, errLeft) {
+			return q.Usual, nil
+		}
 		if err != nil {
 			return "", err
 		}

@@ -170,6 +170,11 @@ func printNode(out io.Writer, cfg *config.Config, docs *ceremony.Documents, chan
 	}
 	if names := channels.Names(); len(names) > 0 {
 		fmt.Fprintf(out, "people are woken by %s\n", strings.Join(names, ", then "))
+		for _, o := range cfg.Officers {
+			if d := docs.Directory(hotline.Party(cfg.Party)); d != nil && d.OfficerByName(o.Name) == nil {
+				fmt.Fprintf(out, "warning: the directory has no officer %s: correct or remove that [[officer]]\n", o.Name)
+			}
+		}
 		for _, text := range page.Unseen(cfg.Pages) {
 			fmt.Fprintln(out, text)
 		}

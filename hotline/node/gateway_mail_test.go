@@ -16,8 +16,8 @@ import (
 )
 
 // mailServer runs an SMTP server on loopback until the test ends. It rejects recipients whose
-// address contains refused.
-func mailServer(t *testing.T, refused string) (addr string) {
+// address contains refused, and passes on the subject of each mail to XE.
+func mailServer(t *testing.T, refused string, subjects chan<- string) (addr string) {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -27,7 +27,7 @@ func mailServer(t *testing.T, refused string) (addr string) {
 	go func() {
 		defer close(over)
 		for conn, err := l.Accept(); err == nil; conn, err = l.Accept() {
-			takeMails(textproto.NewConn(conn), refused)
+			takeMails(textproto.NewConn(conn), refused, subjects)
 		}
 	}()
 	t.Cleanup(func() {
@@ -37,7 +37,7 @@ func mailServer(t *testing.T, refused string) (addr string) {
 	return l.Addr().String()
 }
 
-func takeMails(c *textproto.Conn, refused string) {
+func takeMails(c *textproto.Conn, refused string, subjects chan<- string) {
 	defer func() { _ = c.Close() }()
 	for err := c.PrintfLine("220 mail.test"); err == nil; {
 		line, failed := c.ReadLine()
@@ -48,7 +48,11 @@ func takeMails(c *textproto.Conn, refused string) {
 			err = c.PrintfLine("550 no such mailbox")
 		case line == "DATA":
 			_ = c.PrintfLine("354 go on") // a write error surfaces in the next reply
+			header, _ := c.ReadMIMEHeader()
 			_, _ = c.ReadDotBytes()
+			if strings.Contains(header.Get("To"), "@xe.") {
+				subjects <- header.Get("Subject")
+			}
 			fallthrough
 		default:
 			err = c.PrintfLine("250 ok")
@@ -57,14 +61,14 @@ func takeMails(c *textproto.Conn, refused string) {
 }
 
 // Promise: one party's envelopes are mailed even if the mail server rejects another party's address
-// and the directory "out" is full.
+// and the directory "out" is full. The subject says what waits.
 func TestOneRefusedAddressKeepsNoMailBack(t *testing.T) {
 	t.Parallel()
 	w, list := newParties(t, []hotline.Party{"XA", "XD", "XE"})
 	list[1].OfficersOnly, list[2].OfficersOnly = true, true
 	w.agree(hotlinetest.Terms("crisis"), 1, func(c *hotline.Convention) { c.Suite = hotline.Suite2 }, list)
-	a, dir := w.parties["XA"], t.TempDir()
-	a.cfgs[0].Pages = []config.Page{{Name: "mail", Kind: "smtp", Server: mailServer(t, "@xd."),
+	a, dir, subjects := w.parties["XA"], t.TempDir(), make(chan string, 8)
+	a.cfgs[0].Pages = []config.Page{{Name: "mail", Kind: "smtp", Server: mailServer(t, "@xd.", subjects),
 		TLS: "none", From: "hotline@xa.test", To: []string{"duty@xa.test"}}}
 	w.startAll(a)
 	w.ready()
@@ -83,6 +87,10 @@ func TestOneRefusedAddressKeepsNoMailBack(t *testing.T) {
 	if !strings.Contains(alarms, "hotline@xd.example") || !strings.Contains(alarms, "no such mailbox") ||
 		strings.Contains(alarms, "xe.example") {
 		t.Errorf("alarms %q", alarms)
+	}
+	const want = "ACTUAL PRIORITY hotline XA: text for XE, acknowledge within 3 h"
+	if got := nextPage(t, subjects, "XE"); got != want {
+		t.Errorf("subject %q, want %q", got, want)
 	}
 	for to, handed := range map[hotline.Party]uint64{"XD": 1, "XE": 0} {
 		status, err := a.ask(t, 0, &desk.Request{Status: &desk.StatusRequest{}})

@@ -46,7 +46,11 @@ func (s *Courier) WriteEnvelopes(ctx context.Context, to hotline.Party,
 		if err != nil {
 			return fmt.Errorf("%w: %w", desk.ErrAnswer, err)
 		}
-		path, err := writeEnvelope(dir, e.Head.FileOf(v.Statement.ID.Short(), v.Envelope))
+		f := e.Head.FileOf(v.Statement.ID.Short(), v.Envelope)
+		if post := s.postalAddress(to); post != nil {
+			f = f.AddressedTo(*post)
+		}
+		path, err := writeEnvelope(dir, f)
 		if err == nil {
 			list = append(list, view.WrittenEnvelope{File: path, To: to, Post: s.postalAddress(to), OutgoingView: *v})
 		}

@@ -4,11 +4,14 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"io"
 	"net/mail"
 	"os/exec"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/emersion/go-message"
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
@@ -156,5 +159,30 @@ func TestMailServerThatHangsTimesOut(t *testing.T) {
 		c := config.Page{Kind: "smtp", Server: addr, TLS: mode, From: "hotline@xb.test", To: []string{"duty@xb.test"},
 			Timeout: config.Duration{Duration: time.Second}}
 		try(t, openOne(t, c), alarm(), hotline.PageTimedOut)
+	}
+}
+
+// Promise: an officer with an address gets a separate mail, whose subject is the page in the
+// officer's language. The mail itself is ASCII, which every server takes.
+func TestMailReachesEachOfficer(t *testing.T) {
+	s, addr := mailServer(t, "none", identity{}, "", "")
+	p := openForOfficers(t, config.Page{Kind: "smtp", Server: addr, TLS: "none", From: "hotline@xb.test"},
+		"l1@xb.test", "Second Liaison <l2@xb.test>")
+	try(t, p, alarmFor("XB-L1", "XB-L2"), hotline.PageTaken)
+	for _, want := range [][2]string{{"l1@xb.test", inFrench}, {"l2@xb.test", inRussian}} {
+		var got taken
+		if err := json.Unmarshal([]byte(s.line(t)), &got); err != nil {
+			t.Fatal(err)
+		}
+		msg, err := message.Read(strings.NewReader(got.Data))
+		if err != nil {
+			t.Fatal(err)
+		}
+		subject, _ := msg.Header.Text("Subject")
+		body, _ := io.ReadAll(msg.Body)
+		if strings.Join(got.To, " ") != want[0] || subject != want[1] || !strings.HasPrefix(string(body), want[1]) ||
+			strings.ContainsFunc(got.Data, func(r rune) bool { return r > '~' }) {
+			t.Errorf("to %v, subject %q:\n%s", got.To, subject, got.Data)
+		}
 	}
 }

@@ -118,6 +118,9 @@ func (c *Ceremony) writeNodeFolder(public string) error {
 	if err := createTOML(filepath.Join(dir, ConfigFile), nodeHead, settings); err != nil {
 		return err
 	}
+	if err := c.addPaging(node.Name); err != nil {
+		return err
+	}
 	// Keys come first: a node does not start with a directory whose keys it lacks.
 	if err := c.copyKeys(filepath.Join(dir, keysDir), ceremony.GroupPurposes...); err != nil {
 		return err

@@ -98,6 +98,7 @@ func install(from, to, data string) error {
 		}
 		if name == ConfigFile {
 			text = []byte(strings.NewReplacer("data = '"+folderData+"'", "data = '"+data+"'",
+				"dir = '"+folderEnvelopes+"'", "dir = '"+data+strings.TrimPrefix(folderEnvelopes, folderData)+"'",
 				"passphrase = '"+folderPassphrase+"'",
 				"passphrase = 'credential:"+passphraseFile+"'").Replace(string(text)))
 		}

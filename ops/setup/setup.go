@@ -11,6 +11,7 @@
 //	party.toml           the nodes and officers of the next directory
 //	listed/              public files of nodes and officers whose folders were moved away
 //	networks.txt         the party's networks
+//	pages.toml           how people are woken; page-* hold the secrets of the channels
 //	public/              what the parties exchange: root keys (XA.pub), a draft
 //	                     (convention.toml), signed documents, version.json
 //	XA-1/                everything that a node's machine needs
@@ -54,6 +55,9 @@ type Question struct {
 	Text  string
 	Usual string                    // the default answer; if empty, an answer is required
 	Check func(answer string) error // validates the answer; nil accepts any
+	// Optional means that Usual applies when the input has ended, so that a script written before
+	// the question existed still works.
+	Optional bool
 }
 
 // People is the ceremony's user interface: it asks questions and shows progress.
@@ -84,6 +88,8 @@ type Answers struct {
 	Spare    string   // folder for the spare copy of the root key; "": spare in the party's folder
 	LockOut  bool     // allow a directory that leaves no officer able to act
 	NoStart  bool     // do not start any node
+	Wake     []string // the services that wake people, in the order to try them
+	WakeSet  []string // answers about these services and the officers' addresses, each as KEY=VALUE
 }
 
 // Ceremony is the setup of one party.
@@ -147,6 +153,7 @@ func (c *Ceremony) Run(ctx context.Context) (*Result, error) {
 		{"Other parties", c.importFolders},
 		{"Convention", c.agreeOnConvention},
 		{"Directory", c.signDirectory},
+		{"Waking people", c.planPaging},
 		{"Folders of nodes and officers", c.writeFolders},
 		{"Checklist", c.writeChecklist},
 		{"Start", func() error { return c.startSingleNode(ctx, r) }},

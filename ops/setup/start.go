@@ -105,6 +105,9 @@ func (n *Node) Start(ctx context.Context) error {
 			return err
 		}
 	}
+	if len(cfg.Officers) > 0 && hasNeverRun(cfg) {
+		n.sendTestPages(ctx)
+	}
 	if managed, err := exists(packaged.systemd); err != nil || managed {
 		return errors.Join(err, n.startService(ctx, cfg, packaged))
 	}
@@ -162,6 +165,17 @@ func (n *Node) prepare(ctx context.Context, dir string) error {
 		n.Tell("    %s", strings.ReplaceAll(text, "\n", "\n    "))
 	}
 	return nil
+}
+
+// sendTestPages has hotlined page each officer with a TEST. A failure does not stop the start,
+// because a node without pages still receives warnings.
+func (n *Node) sendTestPages(ctx context.Context) {
+	cmd := exec.CommandContext(ctx, n.Program, "test-page", "--config", filepath.Join(n.Dir, ConfigFile))
+	out, err := cmd.CombinedOutput()
+	n.Tell("    %s", strings.ReplaceAll(strings.TrimSpace(string(out)), "\n", "\n    "))
+	if err != nil {
+		n.Tell("    WARNING: not everyone is woken. Correct the node's %s, restart it, and run: hotlined test-page", ConfigFile)
+	}
 }
 
 // spawnDaemon starts the daemon as a process that outlives this one. The channel receives its exit

@@ -71,9 +71,10 @@ type Gateway struct {
 	post *page.Post // nil if mail is off
 
 	// Only Poll uses these fields.
-	sources []*fileTracker
-	written map[outgoing]hotline.Time // when each pending statement was last sent
-	backoff map[string]mailBackoff    // retry backoff by mail address; the key "" suspends all mail
+	sources       []*fileTracker
+	written       map[outgoing]hotline.Time // when each pending statement was last sent
+	backoff       map[string]mailBackoff    // retry backoff by mail address; the key "" suspends all mail
+	sentDocuments []string                  // names of the documents that have left
 
 	mu    sync.Mutex
 	fault string // text of the current alarm, if any
@@ -113,7 +114,7 @@ func Open(cfg Config) (*Gateway, error) {
 			return nil, fmt.Errorf("directory of envelopes: %w", err)
 		}
 	}
-	return g, nil
+	return g, g.loadSentDocuments()
 }
 
 // Run polls until ctx ends.
@@ -135,7 +136,7 @@ func (g *Gateway) Poll(ctx context.Context) (more bool) {
 		errs = append(errs, err, d.stuckFilesError(g.Now()))
 	}
 	left, err := g.sendDueEnvelopes(ctx)
-	err = errors.Join(append(errs, err)...)
+	err = errors.Join(append(errs, err, g.sendNewDocuments(ctx), g.mailErrors())...)
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.fault = ""
@@ -260,7 +261,7 @@ func (g *Gateway) writeReceipts(to hotline.Party, receipts [][]byte) error {
 		return err
 	}
 	for _, f := range files {
-		if err := keys.Replace(filepath.Join(g.out, f.Name), f.Raw, 0o660); err != nil {
+		if err := g.writeOut(to, f); err != nil {
 			return err
 		}
 	}
@@ -310,7 +311,7 @@ func (g *Gateway) sendDueEnvelopes(ctx context.Context) (more bool, err error) {
 			failed = err
 		}
 	}
-	return more, errors.Join(full, failed, g.mailErrors(), g.recordHandovers(ctx, list))
+	return more, errors.Join(full, failed, g.recordHandovers(ctx, list))
 }
 
 // pendingStatements returns the pending statements for all parties, most urgent first, and drops
@@ -357,7 +358,7 @@ func (g *Gateway) recordHandovers(ctx context.Context, list []pendingStatement) 
 			continue
 		}
 		head := hotline.EnvelopeHead{From: g.Party, To: x.to, Precedence: x.Precedence}
-		if _, err := os.Lstat(filepath.Join(g.out, head.FileOf(x.ID.Short(), nil).Name)); err == nil {
+		if _, err := os.Lstat(g.outPath(x.to, head.FileOf(x.ID.Short(), nil))); err == nil {
 			continue // the external program has not collected the file yet
 		}
 		if err := g.Envelopes.RecordHandover(ctx, x.to, x.Sent, g.Node); err != nil {
@@ -380,7 +381,24 @@ func (g *Gateway) parties() (list []hotline.Party) {
 			}
 		}
 	})
+	if g.Settings.OnlyMail {
+		return slices.DeleteFunc(list, func(p hotline.Party) bool { return g.mailAddress(p) == "" })
+	}
 	return list
+}
+
+// outPath returns the path in "out" of a file for a party.
+func (g *Gateway) outPath(to hotline.Party, f hotline.EnvelopeFile) string {
+	g.Store.View(func(s *ledger.State) {
+		if d := s.Directory(to); d != nil {
+			f = f.AddressedTo(d.Post)
+		}
+	})
+	return filepath.Join(g.out, f.Name)
+}
+
+func (g *Gateway) writeOut(to hotline.Party, f hotline.EnvelopeFile) error {
+	return keys.Replace(g.outPath(to, f), f.Raw, 0o660)
 }
 
 // send seals a statement into an envelope and mails it to address or, if that is empty, writes it
@@ -396,7 +414,7 @@ func (g *Gateway) send(ctx context.Context, x *pendingStatement, address string)
 	}
 	f := e.Head.FileOf(x.ID.Short(), raw)
 	if address != "" {
-		return g.mailEnvelope(ctx, address, mailSubject(&e.Head), &f)
+		return g.mailFile(ctx, address, g.mailSubject(x), envelopeMailBody, &f)
 	}
-	return keys.Replace(filepath.Join(g.out, f.Name), f.Raw, 0o660)
+	return g.writeOut(x.to, f)
 }

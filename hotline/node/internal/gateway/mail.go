@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/page"
@@ -29,10 +30,10 @@ type mailBackoff struct {
 	why   error
 }
 
-// mailEnvelope sends an envelope as an attachment. If the server rejects the address, mail to that
+// mailFile sends a file as an attachment. If the server rejects the address, mail to that
 // address is suspended for gracePeriod; after any other failure, all mail is.
-func (g *Gateway) mailEnvelope(ctx context.Context, to, subject string, f *hotline.EnvelopeFile) error {
-	err := g.post.Send(ctx, to, subject, mailBody, f.Name, f.Raw)
+func (g *Gateway) mailFile(ctx context.Context, to, subject, body string, f *hotline.EnvelopeFile) error {
+	err := g.post.Send(ctx, to, subject, body, f.Name, f.Raw)
 	if err == nil {
 		return nil
 	}
@@ -55,13 +56,27 @@ func (g *Gateway) mailErrors() (err error) {
 	return err
 }
 
-// mailBody tells the reader of a mail what to do with its attachment.
-const mailBody = "Save the attached file on the officers' machine, and open it there:\r\n\r\n" +
-	"    hotline envelope read FILE\r\n\r\n" +
-	"Send the files that hotline names back to this address, each as an attachment.\r\n"
+// The bodies tell the reader of a mail what to do with its attachment.
+const (
+	saveAttachment   = "Save the attached file on the officers' machine, and run there:\r\n\r\n"
+	envelopeMailBody = saveAttachment + "    hotline envelope read FILE\r\n\r\n" +
+		"Send the files that hotline names back to this address, each as an attachment.\r\n" +
+		"Anyone can forge a mail: believe only what hotline shows.\r\n"
+	documentMailBody = saveAttachment + "    hotline documents import FILE\r\n\r\n" +
+		"Hotline checks the signatures. Import conventions first, the lowest number first.\r\n"
+)
 
-func mailSubject(h *hotline.EnvelopeHead) string {
-	return fmt.Sprintf("%s hotline %s: envelope for %s", h.Precedence, h.From, h.To)
+// mailSubject says what waits, so that a person or a mail filter can tell an alert from an exercise
+// or an acknowledgement. It holds nothing of the statement's body.
+func (g *Gateway) mailSubject(x *pendingStatement) string {
+	b := codebook.Open(codebook.English)
+	what := fmt.Sprintf("%s %s hotline %s: %s for %s", x.Status, x.Precedence, g.Party, b.Kind(x.Kind), x.to)
+	if !x.Kind.Rules().OpensAck {
+		return what + ", no acknowledgement needed"
+	}
+	var term int64
+	g.Store.View(func(s *ledger.State) { term = s.Convention(g.nowMillis()).Terms.Acknowledge.At(x.Precedence) })
+	return what + ", acknowledge within " + b.Length(time.Duration(term)*time.Millisecond)
 }
 
 // mailAddress returns the address for a party's envelopes. It returns "" unless mail is configured

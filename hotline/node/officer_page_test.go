@@ -1,0 +1,120 @@
+package node_test
+
+import (
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/ready"
+	"example.org/hotline/ops/config"
+)
+
+// nextPage returns the first of the pages that holds want.
+func nextPage(t *testing.T, pages <-chan string, want string) string {
+	t.Helper()
+	for limit := time.After(deadline); ; {
+		select {
+		case text := <-pages:
+			if strings.Contains(text, want) {
+				return text
+			}
+		case <-limit:
+			t.Fatalf("no page says %q", want)
+		}
+	}
+}
+
+// Promise: a node pages each officer at their own address and in their language, for statements,
+// sensor hits and calls to a party without nodes, and reports whom it cannot reach.
+func TestOfficersArePagedInPerson(t *testing.T) {
+	t.Parallel()
+	pages := make(chan string, 256)
+	phones := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if body, _ := io.ReadAll(r.Body); r.URL.Path == "/off" {
+			w.WriteHeader(http.StatusBadGateway)
+		} else {
+			pages <- r.URL.Path + " " + string(body)
+		}
+	}))
+	t.Cleanup(phones.Close)
+	terms := hotlinetest.Terms("crisis")
+	terms.Acknowledge[0] = time.Second.Milliseconds()
+	w := prepareWithoutLog(t, terms, "XA", "XD")
+	a, d := w.parties["XA"], w.parties["XD"]
+	c := a.cfgs[0]
+	c.Hits.PageEvery.Duration = time.Hour
+	c.Pages = []config.Page{{Name: "app", Kind: "http", Preset: "ntfy", URL: phones.URL},
+		{Name: "spare", Kind: "http", Preset: "ntfy", URL: phones.URL}}
+	c.Officers = []config.Officer{{Name: "XA-O1", Addresses: map[string]string{"spare": "o1"}},
+		{Name: "XA-L1", Language: "es", Addresses: map[string]string{"app": "l1"}},
+		{Name: "XA-L2", Language: "zh", Addresses: map[string]string{"app": "off", "spare": "l2"}}}
+	w.startAll(a)
+	w.ready()
+
+	t.Run("an officer without an address is a finding", func(t *testing.T) {
+		if r := a.nodes[0].Ready(); !slices.ContainsFunc(r.Findings, func(f ready.Finding) bool {
+			return f.Code == ready.NoAddress && slices.Contains(f.About, "XA-A1") && !slices.Contains(f.About, "XA-L2")
+		}) {
+			t.Errorf("findings: %v", r.Findings)
+		}
+	})
+	t.Run("one officer's success does not end the attempts for another", func(t *testing.T) {
+		text := d.Text(now(), "XA", "not for a provider", hotlinetest.Precedence(hotline.Immediate))
+		head := hotline.EnvelopeHead{From: "XD", To: "XA", Convention: a.Convention.ID, Precedence: hotline.Immediate}
+		raw, err := hotline.SealEnvelope(head, &hotline.EnvelopeContent{Statement: text.Raw}, a.Sealing.Public())
+		if err == nil {
+			_, err = a.take(t, raw)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := []string{nextPage(t, pages, "XD"), nextPage(t, pages, "XD")}
+		if slices.Sort(got); !strings.HasPrefix(got[0], "/l1 REAL INMEDIATO, Hotline para XA-L1: acuse recibo") ||
+			!strings.HasPrefix(got[1], "/l2 真实 特急，Hotline 致 XA-L2：请确认收到 XD") {
+			t.Errorf("pages: %q", got)
+		}
+	})
+	t.Run("a strong hit pages the operator", func(t *testing.T) {
+		hit := &hotline.Hit{Key: strings.Repeat("0", hotline.HitKeyLength), Source: "suricata", First: 1, Last: 1, Count: 1,
+			Direction: hotline.HitOutbound, Evidence: hotline.HitObserved, Nature: hotline.HitAttack,
+			From: []string{"192.0.2.1"}, FromTotal: 1, Protocol: "TCP", Signatures: []string{"scan"}}
+		if _, err := a.nodes[0].ProposeUnverified(t.Context(), &ledger.Command{Type: ledger.Hit, Hit: hit}); err != nil {
+			t.Fatal(err)
+		}
+		nextPage(t, pages, "/o1 ACTUAL IMMEDIATE, Hotline for XA-O1: a sensor has seen an attack")
+	})
+	t.Run("a new directory leaves once for a party without nodes", func(t *testing.T) {
+		second := a.Directory(2)
+		if _, err := a.ask(t, 0, &desk.Request{Publish: &desk.PublishRequest{Document: second.Raw}}); err != nil {
+			t.Fatal(err)
+		}
+		s := a.gateway(t)
+		s.look(t.Context())
+		path := filepath.Join(s.dir, "out", "XA-to-XD-directory-2-of-XA=hotline@xd.example.cbor")
+		if raw, err := os.ReadFile(path); err != nil || !slices.Equal(raw, second.Raw) || os.Remove(path) != nil {
+			t.Fatalf("out holds %v: %v", s.files("out"), err)
+		}
+		restarted, err := a.nodes[0].OpenGateway(config.Envelopes{Dir: s.dir})
+		if err != nil || len(restarted(t.Context())) > 0 || len(s.files("out")) > 0 {
+			t.Errorf("after a restart out holds %v: %v", s.files("out"), err)
+		}
+	})
+	t.Run("the sender is reminded to telephone", func(t *testing.T) {
+		events := a.watch(t, 0)
+		text := a.Text(now(), "XD", "urgent", hotlinetest.Precedence(hotline.Flash))
+		a.submit(t, 0, text)
+		a.envelopes(t, desk.OutgoingRequest{To: "XD", ID: text.ID.String(), Left: true})
+		nextPage(t, pages, "/l1 REAL RELÁMPAGO, Hotline para XA-L1: llame por teléfono a XD")
+		wait(t, events, func(e desk.Event) bool { return e.Type == desk.EventPage && e.ID == text.ID })
+	})
+}

@@ -1,0 +1,228 @@
+package page
+
+import (
+	"bufio"
+	"encoding/json"
+	"encoding/xml"
+	"fmt"
+	"io"
+	"mime"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"strings"
+	"testing"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/config"
+)
+
+type received struct {
+	*http.Request
+	body string
+}
+
+// recordRequests returns the URL of a server that accepts every request, and the requests.
+func recordRequests(t *testing.T) (string, <-chan received) {
+	got := make(chan received, 16)
+	s := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body)
+		got <- received{r, string(body)}
+	}))
+	t.Cleanup(s.Close)
+	return s.URL, got
+}
+
+// openForOfficers returns a pager with one channel. Its addresses belong to XB-L1, who reads French,
+// and XB-L2, who reads Russian.
+func openForOfficers(t *testing.T, c config.Page, addresses ...string) *Pager {
+	t.Helper()
+	c.Name = "one"
+	cfg := config.Default()
+	cfg.Party, cfg.Node, cfg.Documents, cfg.Keys.Dir, cfg.Pages = "XB", "XB-1", "documents", "keys", []config.Page{c}
+	for i, address := range addresses {
+		cfg.Officers = append(cfg.Officers, config.Officer{Name: fmt.Sprint("XB-L", i+1),
+			Language: []string{"fr", "ru"}[i], Addresses: map[string]string{"one": address}})
+	}
+	if err := cfg.Validate(); err != nil {
+		t.Fatal(err)
+	}
+	p, err := OpenFor(cfg.Pages, cfg.Officers)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(p.Close)
+	return p
+}
+
+// alarmFor returns a notice whose sentences are inFrench for XB-L1 and inRussian for XB-L2.
+func alarmFor(officers ...string) Notice {
+	n := alarm()
+	n.Targets, n.Due = officers, time.Date(2001, 2, 3, 3, 50, 0, 0, time.UTC)
+	return n
+}
+
+const (
+	inFrench = "RÉEL FLASH, Hotline pour XB-L1 : accusez réception de la déclaration de XA, " +
+		"en retard depuis 2001-02-03 03:50 UTC."
+	inRussian = "РЕАЛЬНО МОЛНИЯ, Hotline для XB-L2: подтвердите получение заявления от XA, " +
+		"срок истёк 2001-02-03 03:50 UTC."
+)
+
+// Promise: each chat preset sends the request that its service documents.
+func TestChatPresets(t *testing.T) {
+	server, got := recordRequests(t)
+	for _, c := range []struct{ preset, secret, address, request, authorization, body string }{
+		{"mattermost", "key\r\n", "@l1", "POST /hooks/key", "", `{"channel": "@l1", "text": "` + inFrench + `"}`},
+		{"slack", server + "/services/T1/B2/key", "U01", "POST /services/T1/B2/key", "", `{"text": "` + inFrench + ` <@U01>"}`},
+		{"matrix", "key", "!a/b:xb.test", "PUT /_matrix/client/v3/rooms/%21a%2Fb%3Axb.test/send/m.room.message/",
+			"Bearer key", `{"msgtype": "m.text", "body": "` + inFrench + `"}`},
+	} {
+		p := openForOfficers(t, config.Page{Kind: "http", Preset: c.preset, URL: server + "/",
+			Secret: "file:" + write(t, "secret", []byte(c.secret))}, c.address)
+		try(t, p, alarmFor("XB-L1"), hotline.PageTaken)
+		try(t, p, alarmFor("XB-L1"), hotline.PageTaken)
+		r, retry := <-got, <-got
+		if line := r.Method + " " + r.RequestURI; !strings.HasPrefix(line, c.request) || r.body != c.body ||
+			r.Header.Get("Authorization") != c.authorization || retry.RequestURI != r.RequestURI {
+			t.Errorf("%s: %s, then %s, %v, %s", c.preset, line, retry.RequestURI, r.Header, r.body)
+		}
+	}
+}
+
+// Promise: a value arrives unchanged, and changes nothing else, in the path, the query, a header and
+// every type of body.
+func TestValuesStayText(t *testing.T) {
+	const odd = `a/../b?c=d&e#f "g" \h <i>+%41 {secret} é`
+	server, got := recordRequests(t)
+	for mediaType, c := range map[string]struct {
+		body string
+		read func(string) string
+	}{
+		"text/plain":       {"{address}", func(s string) string { return s }},
+		"application/json": {`"{address}"`, func(s string) (v string) { _ = json.Unmarshal([]byte(s), &v); return v }},
+		"text/xml":         {"<a>{address}</a>", func(s string) (v string) { _ = xml.Unmarshal([]byte(s), &v); return v }},
+		"application/x-www-form-urlencoded": {"a={address}",
+			func(s string) string { v, _ := url.ParseQuery(s); return v.Get("a") }},
+	} {
+		p := openForOfficers(t, config.Page{Kind: "http", URL: server + "/{address}?to={address}", Body: c.body,
+			Headers: map[string]string{"content-type": mediaType, "X-Text": "{text}"}}, odd)
+		try(t, p, alarmFor("XB-L1"), hotline.PageTaken)
+		r := <-got
+		text, _ := new(mime.WordDecoder).DecodeHeader(r.Header.Get("X-Text"))
+		if q := r.URL.Query(); r.URL.Path != "/"+odd || strings.Count(r.RequestURI, "/") != 1 || len(q) != 1 ||
+			q.Get("to") != odd || text != inFrench || c.read(r.body) != odd {
+			t.Errorf("%s: %s, %q, %s", mediaType, r.RequestURI, text, r.body)
+		}
+	}
+}
+
+// Promise: no error holds a secret or an address, even if the server repeats the request.
+func TestErrorsHoldNoSecret(t *testing.T) {
+	echo := func(format string) string {
+		return listening(t, func(c net.Conn) {
+			if r, err := http.ReadRequest(bufio.NewReader(c)); err == nil {
+				fmt.Fprintf(c, format, r.RequestURI)
+			}
+			_ = c.Close()
+		})
+	}
+	for _, addr := range []string{freeAddr(t), echo("%s\r\n\r\n"), echo("HTTP/1.0 403 %s\r\n\r\n%[1]s"),
+		echo("HTTP/1.0 200 OK\r\n\r\n%s"), echo("HTTP/1.0 302 Found\r\nLocation: http://[%s\r\n\r\n")} {
+		p := openForOfficers(t, config.Page{Kind: "http", Preset: "kannel", URL: "http://" + addr, User: "u",
+			Password: "file:" + write(t, "password", []byte("tr0ub4dor"))}, "+9995550101")
+		if text := try(t, p, alarmFor("XB-L1"), hotline.PageRefused).Err.Error(); strings.Contains(text, "tr0ub4dor") ||
+			strings.Contains(text, "9995550101") {
+			t.Error(text)
+		}
+	}
+}
+
+// Promise: an officer without an address gets the shared one. Without that, the channel is skipped
+// at once, and does not count as failing.
+func TestOfficerWithoutAddress(t *testing.T) {
+	server, got := recordRequests(t)
+	c := config.Page{Kind: "http", Preset: "ntfy", URL: server}
+	p := openForOfficers(t, c, "own")
+	if by := p.Deliver(t.Context(), nil, alarmFor("XB-A1"), []string{"one"}, func(Attempt) {}); by != "" ||
+		len(p.Last()) > 0 || p.Reaches("one", "XB-A1") {
+		t.Errorf("delivered by %q, attempts %v", by, p.Last())
+	}
+	c.To = []string{"shared"}
+	try(t, openForOfficers(t, c, "own"), alarmFor("XB-A1", "XB-L1", "XB-A2"), hotline.PageTaken)
+	if first, second := <-got, <-got; first.URL.Path != "/shared" || !strings.Contains(first.body, "for XB-A1, XB-A2:") ||
+		second.URL.Path != "/own" || second.body != inFrench {
+		t.Errorf("%s %s, %s %s", first.URL, first.body, second.URL, second.body)
+	}
+}
+
+// Promise: every page is one complete sentence in every language. It begins with the status, fits
+// into four parts of an SMS, and holds neither ids nor the free text of an office.
+func TestEveryPageIsOneSentence(t *testing.T) {
+	var notices []Notice
+	n := alarmFor("XB-L1")
+	n.Status, n.Waiting, n.Office = hotline.Exercise, 12, "@everyone"
+	for _, n.Event = range []Event{Over, Test, Fault, NotReady, Suspended, SensorHit, Telephone} {
+		notices = append(notices, n)
+	}
+	for d := hotline.DutyAssess; d <= hotline.DutyContacts; d++ {
+		n.Event, n.Duty = Due, d.String()
+		notices = append(notices, n)
+	}
+	for _, l := range codebook.Languages {
+		for _, n := range notices {
+			s := n.sentence(recipient{officers: n.Targets, language: l})
+			if !strings.HasPrefix(s, codebook.Open(l).Status(hotline.Exercise)) || len([]rune(s)) > 4*67 ||
+				strings.ContainsAny(s, "{}@\n\u2068") || strings.Contains(s, "page.") || strings.Contains(s, n.Statement) {
+				t.Errorf("%s: %s", l, s)
+			}
+		}
+	}
+}
+
+// Promise: a real ntfy server has the page in the topic of the right officer, in that officer's
+// language, at the priority that rings loudest.
+func TestPageReachesARealNtfy(t *testing.T) {
+	addr := freeAddr(t)
+	serve(t, need(t, "ntfy"), "serve", "--config", write(t, "server.yml", []byte("listen-http: "+addr+"\n")))
+	poll := func(topic string) (string, error) { return get("http://" + addr + "/" + topic + "/json?poll=1") }
+	await(t, func() bool { _, err := poll("first"); return err == nil })
+	p := openForOfficers(t, config.Page{Kind: "http", Preset: "ntfy", URL: "http://" + addr}, "first", "second")
+	try(t, p, alarmFor("XB-L2"), hotline.PageTaken)
+	try(t, p, alarmFor("XB-L1"), hotline.PageTaken)
+	for topic, want := range map[string]string{"first": inFrench, "second": inRussian} {
+		var text string
+		await(t, func() bool { text, _ = poll(topic); return text != "" })
+		var got struct {
+			Message  string
+			Priority int
+		}
+		// Unmarshal fails if the topic has a second message.
+		if err := json.Unmarshal([]byte(text), &got); err != nil || got.Message != want || got.Priority != 5 {
+			t.Errorf("%s: %s, %v", topic, text, err)
+		}
+	}
+}
+
+func get(url string) (string, error) {
+	r, err := httpClient(nil).Get(url)
+	if err != nil {
+		return "", err
+	}
+	defer r.Body.Close()
+	body, err := io.ReadAll(r.Body)
+	return string(body), err
+}
+
+// await polls another program until it is in the wanted state.
+func await(t *testing.T, done func() bool) {
+	t.Helper()
+	for end := time.Now().Add(patience); !done(); <-time.After(20 * time.Millisecond) {
+		if time.Now().After(end) {
+			t.Fatal("the program does not reach the wanted state")
+		}
+	}
+}

@@ -1,0 +1,380 @@
+package setup
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"net"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"github.com/pelletier/go-toml/v2"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/internal/request"
+	"example.org/hotline/ops/strict"
+)
+
+// pagingFile holds the answers on how people are woken, as the tables of a node's configuration.
+const pagingFile = "pages.toml"
+
+const pagingHead = `# How people are woken. Setup copies these tables to the settings of each node that has no [[page]] yet.
+# After that, change the node's own hotlined.toml.
+
+`
+
+// folderEnvelopes is the gateway's directory in a node's folder.
+const folderEnvelopes = folderData + "/envelopes"
+
+// planPaging asks how people are woken, unless that is settled. The party's first run asks; later
+// runs ask only if Answers.Wake is set.
+func (c *Ceremony) planPaging() error {
+	if len(c.page.Nodes) == 0 {
+		if len(c.Given.Wake)+len(c.Given.WakeSet) > 0 {
+			return fmt.Errorf("--wake: %s has no nodes, and only a node sends pages: leave it out", c.party)
+		}
+		c.People.Tell("    %s has no nodes, so no page wakes its officers: have the mailbox watched day and night", c.party)
+		return nil
+	}
+	tree, err := c.readPaging()
+	if err != nil || tree["page"] != nil {
+		c.People.Tell("    as in %s", c.path(pagingFile))
+		return err
+	}
+	settled := tree != nil || slices.ContainsFunc(c.page.Nodes, func(file string) bool {
+		there, _ := exists(c.path(roleNameFromPath(file), ConfigFile))
+		return there || c.away[roleNameFromPath(file)]
+	})
+	if settled && len(c.Given.Wake)+len(c.Given.WakeSet) == 0 {
+		c.People.Tell("    as in the settings of the nodes; if they have no channel, --wake adds one")
+		return nil
+	}
+	plan := pagingPlan{Ceremony: c, given: map[string]string{}, tree: table{}, secrets: map[string][]byte{}}
+	if err := plan.ask(); err != nil {
+		return err
+	}
+	return plan.save()
+}
+
+// readPaging returns the tables of pagingFile, or nil if there is no such file.
+func (c *Ceremony) readPaging() (table, error) {
+	text, err := ceremony.ReadFile(c.path(pagingFile), maxCopied)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	tree := table{}
+	if err == nil {
+		_, err = strict.Read(text, maxCopied, &tree)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", c.path(pagingFile), err)
+	}
+	return tree, nil
+}
+
+// addPaging appends the tables of pagingFile to a node's configuration, unless that has a channel.
+// Only the first node mails envelopes, or each party would get them several times.
+func (c *Ceremony) addPaging(node string) error {
+	tree, err := c.readPaging()
+	if err != nil || tree["page"] == nil {
+		return err
+	}
+	path := c.path(node, ConfigFile)
+	text, err := ceremony.ReadFile(path, maxCopied)
+	if err != nil {
+		return err
+	}
+	cfg, err := config.Parse(text)
+	if err != nil {
+		return fmt.Errorf("%s: %w", path, err)
+	}
+	if len(cfg.Pages) > 0 {
+		return nil
+	}
+	if node != roleNameFromPath(c.page.Nodes[0]) {
+		delete(tree, "envelopes")
+	}
+	if err := (&nodeTemplate{file: c.path(pagingFile), cfg: cfg, tree: tree}).copyFiles(c.path(node), node); err != nil {
+		return err
+	}
+	tables, err := toml.Marshal(tree)
+	if err != nil {
+		return err
+	}
+	text = slices.Concat(text, []byte("\n"), tables)
+	if _, err := config.Parse(text); err != nil {
+		return fmt.Errorf("%s does not fit into %s: %w", c.path(pagingFile), path, err)
+	}
+	c.People.Tell("    %s has the page channels; a node that runs already needs a restart. On its machine, this sends a test:\n"+
+		"        hotlined test-page --config %s", node, strict.Shell(path))
+	return keys.Replace(path, text, 0o600)
+}
+
+// pagingPlan collects the answers on how people are woken.
+type pagingPlan struct {
+	*Ceremony
+	given   map[string]string // the settings of Answers.WakeSet that no question has used yet
+	tree    table
+	secrets map[string][]byte // contents of the files that tree names
+}
+
+// setting is one question about a channel.
+type setting struct {
+	key, text string
+	optional  bool
+}
+
+var (
+	serverURL = setting{"url", "Address of the server, like https://HOST", false}
+	hookURL   = setting{"secret", "File that holds the URL of the incoming webhook", false}
+)
+
+// services holds the questions about each way of waking people. All but mail are presets.
+var services = map[string][]setting{
+	"ntfy": {serverURL, {"secret", "File that holds an access token", true}},
+	"kannel": {serverURL, {"user", "Name of the sendsms-user", false}, {"password", "File that holds its password", false},
+		{"from", "Sender's number, unless Kannel has one", true}},
+	"mattermost": {serverURL, hookURL},
+	"slack":      {serverURL, hookURL},
+	"matrix":     {serverURL, {"secret", "File that holds the access token of the sending account", false}},
+	"mail": {{"server", "Mail server, like mail.example.org:587", false}, {"from", "Sender's mail address", false},
+		{"user", "User name at the mail server", true}, {"password", "File that holds its password", false},
+		{"to", "Shared mailbox, for tests and for officers without an address", true}},
+}
+
+func parseServices(answer string) (list []string, err error) {
+	for _, name := range splitList(strings.ToLower(answer)) {
+		if services[name] == nil && name != none {
+			return nil, fmt.Errorf("%q is not known: write %s or %s", name,
+				strings.Join(slices.Sorted(maps.Keys(services)), ", "), none)
+		}
+		if name != none && !slices.Contains(list, name) {
+			list = append(list, name)
+		}
+	}
+	return list, nil
+}
+
+func (p *pagingPlan) ask() error {
+	for _, pair := range p.Given.WakeSet {
+		key, value, ok := strings.Cut(pair, "=")
+		if !ok {
+			return errors.New("--wake-set: write KEY=VALUE, like ntfy.url=https://ntfy.example.org")
+		}
+		p.given[strings.ToLower(strings.TrimSpace(key))] = strings.TrimSpace(value)
+	}
+	answer, err := p.answerOrAsk(strings.Join(p.Given.Wake, " "), Question{Flag: "wake", Usual: none, Optional: true,
+		Check: func(answer string) error { _, err := parseServices(answer); return err },
+		Text: "How are officers woken? Name, in the order to try: ntfy (an app), kannel (SMS), mattermost, slack, matrix, " +
+			"mail. Include mail if another party has no nodes: its envelopes then leave by mail"})
+	if err != nil {
+		return err
+	}
+	names, _ := parseServices(answer)
+	var channels []config.Page
+	for _, name := range names {
+		channel, err := p.askChannel(name)
+		if err != nil {
+			return err
+		}
+		channels = append(channels, channel)
+	}
+	if len(names) == 0 {
+		p.People.Tell("    WARNING: only an open console wakes people. To add a channel, run setup again with --wake")
+	} else if err := p.askOfficers(channels); err != nil {
+		return err
+	}
+	if len(p.given) > 0 {
+		return fmt.Errorf("--wake-set: %s belongs to no officer, and to no channel of --wake: correct or remove it",
+			strings.Join(slices.Sorted(maps.Keys(p.given)), ", "))
+	}
+	return nil
+}
+
+// answer returns the setting with this key, from Answers.WakeSet or from the people. An optional
+// setting that is left out is "".
+func (p *pagingPlan) answer(key, text, usual string, check func(string) error) (string, error) {
+	given := p.given[strings.ToLower(key)]
+	delete(p.given, strings.ToLower(key))
+	skipped := func(answer string) bool { return usual == none && strings.EqualFold(answer, none) }
+	answer, err := p.answerOrAsk(given, Question{Flag: "wake-set " + key, Text: text, Usual: usual,
+		Check: func(answer string) error {
+			if skipped(answer) {
+				return nil
+			}
+			return check(answer)
+		}})
+	if err != nil || skipped(answer) {
+		return "", err
+	}
+	return answer, check(answer) // check also stores the answer, and People need not have called it
+}
+
+// askChannel adds the table of one channel, and returns as much of it as checking an address needs.
+func (p *pagingPlan) askChannel(name string) (channel config.Page, err error) {
+	t := table{"name": name, "kind": "http", "preset": name}
+	channel = config.Page{Name: name, Kind: "http", Preset: name}
+	if name == "mail" {
+		t, channel = table{"name": name, "kind": "smtp"}, config.Page{Name: name, Kind: "smtp"}
+	}
+	list := services[name]
+	if p.given[name+".ca"] != "" { // few need it, so no question offers it
+		list = append(slices.Clone(list), setting{key: "ca"})
+	}
+	for _, s := range list {
+		if s.key == "password" && t["user"] == nil {
+			continue
+		}
+		usual := ""
+		if s.optional {
+			usual = none
+		}
+		if _, err := p.answer(name+"."+s.key, name+": "+s.text, usual,
+			func(answer string) error { return p.set(t, &channel, s.key, answer) }); err != nil {
+			return channel, err
+		}
+	}
+	pages, _ := p.tree["page"].([]table)
+	p.tree["page"] = append(pages, t)
+	if name == "mail" {
+		err = p.askMaildir()
+	}
+	return channel, err
+}
+
+// set checks one answer about a channel, and puts it into the channel's table.
+func (p *pagingPlan) set(t table, channel *config.Page, key, answer string) (err error) {
+	var value any = answer
+	switch {
+	case key == "url":
+		if _, err = request.New(channel.Preset, request.Template{URL: answer}); err == nil {
+			// Every kind has the same rules for a URL, and this one needs no other key.
+			err = p.validate(table{"page": []table{{"name": channel.Name, "kind": "alertmanager", "url": answer}}})
+		}
+	case key == "server":
+		host, port, bad := net.SplitHostPort(answer)
+		if bad != nil {
+			return fmt.Errorf("%q is not a host with a port: write it like mail.example.org:587", answer)
+		}
+		t["tls"] = chooseMailTLS(host, port)
+	case key == "to":
+		answer, err = channel.Address(answer)
+		value = []string{answer}
+	case key == "from" && channel.Kind == "smtp":
+		value, err = channel.Address(answer)
+	case key == "password" || key == "secret" || key == "ca":
+		file := "page-" + channel.Name + "." + key
+		p.secrets[file], err = ceremony.ReadFile(strings.TrimPrefix(answer, "file:"), maxCopied)
+		if err != nil || len(bytes.TrimSpace(p.secrets[file])) == 0 {
+			// The answer may be the secret itself, so the error does not quote it.
+			return errors.New("no such file can be read, or it is empty: save the value in a file, and name that")
+		}
+		if value = "file:" + file; key == "ca" {
+			value = file
+		}
+	}
+	if err == nil {
+		t[key] = value
+	}
+	return err
+}
+
+func chooseMailTLS(host, port string) string {
+	switch ip, _ := netip.ParseAddr(host); {
+	case port == "465":
+		return "tls"
+	case ip.IsLoopback():
+		return "none"
+	}
+	return "starttls"
+}
+
+// askMaildir adds the table with which envelopes for parties without nodes leave by mail.
+func (p *pagingPlan) askMaildir() error {
+	t := table{"dir": folderEnvelopes, "mail": "mail", "only_mail": true}
+	p.tree["envelopes"] = t
+	_, err := p.answer("mail.maildir", "mail: Maildir on the first node that receives the answers of parties without nodes",
+		none, func(answer string) error {
+			if !strings.HasPrefix(answer, "/") {
+				return errors.New("write the whole path, beginning with /")
+			}
+			t["maildir"] = answer
+			return nil
+		})
+	return err
+}
+
+func (p *pagingPlan) askOfficers(channels []config.Page) (err error) {
+	var officers []config.Officer
+	for _, x := range p.page.Officers {
+		if slices.Equal(x.Roles, []string{string(hotline.Reporter)}) {
+			continue // a reporter is never paged
+		}
+		o := config.Officer{Name: roleNameFromPath(x.Key), Addresses: map[string]string{}}
+		if o.Language, err = p.answer(o.Name+".language", o.Name+": Language of the pages: ar, zh, en, fr, ru or es", "en",
+			func(answer string) error {
+				return p.validate(table{"officer": []config.Officer{{Name: o.Name, Language: answer}}})
+			}); err != nil {
+			return err
+		}
+		for _, channel := range channels {
+			if _, err := p.answer(o.Name+"."+channel.Name, o.Name+": Address on "+channel.Name+", "+addressForm(channel.Name),
+				none, func(answer string) error {
+					address, err := channel.Address(answer)
+					if err == nil {
+						o.Addresses[channel.Name] = address
+					}
+					return err
+				}); err != nil {
+				return err
+			}
+		}
+		if len(o.Addresses) == 0 {
+			p.People.Tell("    WARNING: %s has no address", o.Name)
+		}
+		officers = append(officers, o)
+	}
+	p.tree["officer"], p.tree["hits"] = officers, table{"page_every": "15m"}
+	return nil
+}
+
+func addressForm(service string) string {
+	if t, err := request.New(service, request.Template{}); err == nil {
+		return t.Address.Like
+	}
+	return "like duty@example.org"
+}
+
+// validate returns the faults that a node would find in these tables.
+func (p *pagingPlan) validate(tree table) error {
+	whole := table{"party": p.party, "node": p.party + "-1", "documents": documentsDir, "keys": table{"dir": keysDir}}
+	maps.Copy(whole, tree)
+	text, err := toml.Marshal(whole)
+	if err == nil {
+		_, err = config.Parse(text)
+	}
+	return err
+}
+
+// save writes pagingFile last, so that an interrupted run asks again.
+func (p *pagingPlan) save() error {
+	if err := p.validate(p.tree); err != nil {
+		return err
+	}
+	for name, content := range p.secrets {
+		if err := keys.Replace(p.path(name), content, 0o600); err != nil {
+			return err
+		}
+	}
+	text, err := toml.Marshal(p.tree)
+	if err != nil {
+		return err
+	}
+	return keys.Replace(p.path(pagingFile), append([]byte(pagingHead), text...), 0o600)
+}

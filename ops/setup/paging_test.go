@@ -1,0 +1,57 @@
+package setup
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/page"
+)
+
+// Promise: the answers on waking people give every node working channels, and the first node the
+// mail gateway. A wrong answer is refused with its cause and changes nothing.
+func TestSetupConfiguresPagesAndMail(t *testing.T) {
+	_, b := setUp(t, false)
+	secret := filepath.Join(t.TempDir(), "password.txt")
+	if err := os.WriteFile(secret, []byte("secret\r\n"), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	given := Answers{NoStart: true, Wake: []string{"Kannel", "mail"}, WakeSet: []string{
+		"kannel.url=http://127.0.0.1:13013", "kannel.user=hotline", "kannel.password=" + secret,
+		"mail.server=127.0.0.1:25", "mail.from=hotline@xb.test", "mail.to=duty@xb.test",
+		"xb-o1.language=ru", "XB-O1.kannel=+999 555 0101"}}
+	for wrong, want := range map[string]string{"XB-O9.kannel=555": "belongs to no officer",
+		"XB-R1.kannel=ask the desk": "one telephone number", "kannel.url=sms.xb.test": "url: ",
+		"kannel.password=tr0ub4dor": "save the value in a file"} {
+		c := Ceremony{Dir: b, Given: given, People: &fakePeople{t: t}, Now: time.Now, Cost: keys.TestnetCost()}
+		c.Given.WakeSet = append(c.Given.WakeSet, wrong)
+		if _, err := c.Run(t.Context()); err == nil || !strings.Contains(err.Error(), want) ||
+			strings.Contains(err.Error(), "tr0ub4dor") {
+			t.Errorf("%s: %v", wrong, err)
+		}
+	}
+	run(t, b, given, true)
+	run(t, b, given, false)
+	service := filepath.Join(t.TempDir(), "XB-1")
+	if err := install(filepath.Join(b, "XB-1"), service, "/var/lib/hotline/XB-1"); err != nil {
+		t.Fatal(err)
+	}
+	for dir, envelopes := range map[string]string{service: "/var/lib/hotline/XB-1/envelopes", filepath.Join(b, "XB-3"): ""} {
+		cfg, err := config.Load(filepath.Join(dir, ConfigFile))
+		if err != nil {
+			t.Fatal(err)
+		}
+		channels, err := page.OpenFor(cfg.Pages, cfg.Officers)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if strings.Join(channels.Names(), " ") != "kannel mail" || !channels.HasAddress("kannel", "XB-O1") ||
+			channels.Reaches("kannel", "XB-R1") || cfg.Officers[0].Language != "ru" || cfg.Envelopes.Dir != envelopes {
+			t.Errorf("%s: %+v", dir, cfg)
+		}
+	}
+}
