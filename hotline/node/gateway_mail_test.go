@@ -88,7 +88,7 @@ func TestOneRefusedAddressKeepsNoMailBack(t *testing.T) {
 		strings.Contains(alarms, "xe.example") {
 		t.Errorf("alarms %q", alarms)
 	}
-	const want = "ACTUAL PRIORITY hotline XA: text for XE, acknowledge within 3 h"
+	const want = "ACTUAL IMMEDIATE hotline XA: text for XE, acknowledge within 30 min"
 	if got := nextPage(t, subjects, "XE"); got != want {
 		t.Errorf("subject %q, want %q", got, want)
 	}

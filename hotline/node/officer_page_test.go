@@ -94,14 +94,16 @@ func TestOfficersArePagedInPerson(t *testing.T) {
 		nextPage(t, pages, "/o1 ACTUAL IMMEDIATE, Hotline for XA-O1: a sensor has seen an attack")
 	})
 	t.Run("a new directory leaves once for a party without nodes", func(t *testing.T) {
-		second := a.Directory(2)
-		if _, err := a.ask(t, 0, &desk.Request{Publish: &desk.PublishRequest{Document: second.Raw}}); err != nil {
+		next := a.Page(2)
+		next.Nodes = a.page.Nodes
+		second := a.SignDirectory(next)
+		if _, err := a.ask(t, 0, &desk.Request{Publish: &desk.PublishRequest{Document: second}}); err != nil {
 			t.Fatal(err)
 		}
 		s := a.gateway(t)
 		s.look(t.Context())
-		path := filepath.Join(s.dir, "out", "XA-to-XD-directory-2-of-XA=hotline@xd.example.cbor")
-		if raw, err := os.ReadFile(path); err != nil || !slices.Equal(raw, second.Raw) || os.Remove(path) != nil {
+		path := filepath.Join(s.dir, "out", "XA-to-XD-directory-2-of-XA=hotline@XD.example.cbor")
+		if raw, err := os.ReadFile(path); err != nil || !slices.Equal(raw, second) || os.Remove(path) != nil {
 			t.Fatalf("out holds %v: %v", s.files("out"), err)
 		}
 		restarted, err := a.nodes[0].OpenGateway(config.Envelopes{Dir: s.dir})

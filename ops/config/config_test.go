@@ -163,6 +163,9 @@ func TestEveryRuleHasItsMessage(t *testing.T) {
 		{func(c *Config) { c.Envelopes.After.Duration = -1 }, "envelopes.after: -1ns is out of bounds"},
 		{func(c *Config) { c.Envelopes.Again.Duration = time.Second }, "envelopes.again: 1s is out of bounds: choose 1m0s to 720h0m0s"},
 		{func(c *Config) { c.Metrics.Listen = "[::]:9470" }, "metrics.listen: \"[::]:9470\" is not a loopback address"},
+		{func(c *Config) { c.Envelopes.OnlyMail = true }, "envelopes.only_mail: set envelopes.mail too"},
+		{func(c *Config) { c.Officers = []Officer{{}} }, "name: write the officer's role name"},
+		{func(c *Config) { c.Hits.PageEvery.Duration = time.Second }, "hits.page_every: 1s is out of bounds"},
 		{func(c *Config) { c.Log.Level = "loud" }, "log.level: \"loud\" is not known: write debug, info, warn, error"},
 		{func(c *Config) { c.Log.Format = "xml" }, "log.format: \"xml\" is not known"},
 		{func(c *Config) {

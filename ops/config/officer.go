@@ -18,8 +18,8 @@ import (
 // Officer holds how one officer is paged.
 type Officer struct {
 	Name      string            `toml:"name"`
-	Language  string            `toml:"language,omitempty"`  // English if empty
-	Addresses map[string]string `toml:"addresses,omitempty"` // by the name of the channel
+	Language  string            `toml:"language"`  // English if empty
+	Addresses map[string]string `toml:"addresses"` // by the name of the channel
 }
 
 // normalize corrects the letter case of the name, and reduces a tag such as fr-CH to its language.

@@ -29,9 +29,10 @@ func TestCalendarKeepsTheWatchesAcrossAClockChange(t *testing.T) {
 			"from = '%s'\nuntil = '%s'\nofficers = ['%s']\n", s[0], s[1], s[2])
 	}
 	for _, side := range []string{"owing", "receiving"} {
+		text += "[[" + side + "]]\npermille = 0\noffice = 'reminder'\ntargets = ['desk']\n"
 		text += "[[" + side + "]]\npermille = 1000\noverdue = true\noffice = 'desk'\ntargets = ['desk']\n"
 	}
-	l, err := ladder.Compile([]byte(text), ladder.Setting{Now: now})
+	l, err := ladder.Compile([]byte(text), ladder.Setting{Now: at("2027-03-27 06:00")})
 	if err != nil {
 		t.Fatal(err)
 	}

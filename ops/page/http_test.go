@@ -20,17 +20,17 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-type received struct {
+type seenRequest struct {
 	*http.Request
 	body string
 }
 
 // recordRequests returns the URL of a server that accepts every request, and the requests.
-func recordRequests(t *testing.T) (string, <-chan received) {
-	got := make(chan received, 16)
+func recordRequests(t *testing.T) (string, <-chan seenRequest) {
+	got := make(chan seenRequest, 16)
 	s := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
-		got <- received{r, string(body)}
+		got <- seenRequest{r, string(body)}
 	}))
 	t.Cleanup(s.Close)
 	return s.URL, got
