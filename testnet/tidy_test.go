@@ -247,6 +247,7 @@ var layers = []layer{
 	{"ops/officer", []string{"hotline", "hotline/ready", "hotline/codebook", "hotline/desk",
 		"hotline/files", "hotline/sleep", "crypto/", "ops/"}},
 	{"ops/console", []string{"hotline", "hotline/ready", "hotline/codebook", "hotline/desk", "hotline/sleep", "crypto/", "ops/"}},
+	{"ops", []string{"ops/strict"}}, // the packages below ops/internal
 	{"ops/", []string{"hotline", "hotline/ready", "hotline/codebook", "hotline/sleep", "crypto/", "ops/"}},
 }
 

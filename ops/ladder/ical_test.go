@@ -20,7 +20,7 @@ func TestCalendarKeepsTheWatchesAcrossAClockChange(t *testing.T) {
 	}
 	night := []string{"XA-NIGHT-WATCH-OFFICER-ONE", "XA-NIGHT-WATCH-OFFICER-TWO", "XA-NIGHT-WATCH-OFFICER-THREE"}
 	text := "party = 'XA'\nfrom = 2027-03-27T06:00:00Z\ndays = 2\n[channels.sms]\ntype = 'http'\n"
-	for _, name := range append(night, "XA-O1") {
+	for _, name := range append(night, "XA-O1", "XA-A1") {
 		text += fmt.Sprintf("[[officer]]\nname = '%s'\nchannels = ['sms']\n", name)
 	}
 	text += "[[rota]]\nname = 'desk'\nzone = 'Europe/Zurich'\n"
@@ -30,7 +30,7 @@ func TestCalendarKeepsTheWatchesAcrossAClockChange(t *testing.T) {
 	}
 	for _, side := range []string{"owing", "receiving"} {
 		text += "[[" + side + "]]\npermille = 0\noffice = 'reminder'\ntargets = ['desk']\n"
-		text += "[[" + side + "]]\npermille = 1000\noverdue = true\noffice = 'desk'\ntargets = ['desk']\n"
+		text += "[[" + side + "]]\npermille = 1000\noverdue = true\noffice = 'director'\ntargets = ['XA-A1']\n"
 	}
 	l, err := ladder.Compile([]byte(text), ladder.Setting{Now: at("2027-03-27 06:00")})
 	if err != nil {
