@@ -1,0 +1,99 @@
+// Package netns builds networks of Linux network namespaces, so that tests can put real firewalls,
+// address translation and slow lines between processes on one machine. It needs root and the ip
+// command of iproute2.
+//
+// The namespaces are linked only to each other. The machine's own network is never changed, and no
+// packet can leave the machine.
+package netns
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"strings"
+	"sync/atomic"
+)
+
+// A Namespace is one host with its own interfaces, routes and firewall.
+type Namespace struct {
+	name string
+}
+
+// created numbers this process's namespaces.
+var created atomic.Uint32
+
+// Available returns an error if this process cannot create namespaces.
+func Available() error {
+	ns, err := New("probe")
+	if err != nil {
+		return fmt.Errorf("network namespaces need Linux, root and iproute2: %w", err)
+	}
+	return ns.Close()
+}
+
+// New creates a namespace that has only a loopback interface. The label becomes part of its name in
+// "ip netns list". The caller must close it.
+func New(label string) (*Namespace, error) {
+	ns := &Namespace{fmt.Sprintf("hotline-%d-%d-%s", os.Getpid(), created.Add(1), label)}
+	if err := run("ip", "netns", "add", ns.name); err != nil {
+		return nil, err
+	}
+	if err := ns.Run("ip", "link", "set", "lo", "up"); err != nil {
+		return nil, errors.Join(err, ns.Close())
+	}
+	return ns, nil
+}
+
+// Close removes the namespace. The kernel deletes its interfaces once the last process and socket
+// in it are gone, so the caller must also stop what it started there.
+func (ns *Namespace) Close() error { return run("ip", "netns", "delete", ns.name) }
+
+// Args returns the command line that runs a command in the namespace. The command replaces the
+// wrapper, so signals reach it directly.
+func (ns *Namespace) Args(command ...string) []string {
+	return append([]string{"ip", "netns", "exec", ns.name}, command...)
+}
+
+// Run runs a command in the namespace and waits for it. An error includes the command's output.
+func (ns *Namespace) Run(command ...string) error { return run(ns.Args(command...)...) }
+
+// Forward makes the namespace a router for IPv4.
+func (ns *Namespace) Forward() error {
+	return ns.Do(func() error { return os.WriteFile("/proc/sys/net/ipv4/ip_forward", []byte("1"), 0o600) })
+}
+
+// An End is one end of a link.
+type End struct {
+	In      *Namespace
+	Device  string // name of the new interface
+	Addr    string // address with prefix length, such as 192.0.2.1/24; empty for none
+	Gateway string // if set, the namespace's default route leads to this address
+}
+
+// Link connects two namespaces with a pair of virtual Ethernet interfaces.
+func Link(a, b End) error {
+	err := a.In.Run("ip", "link", "add", "name", a.Device, "type", "veth", "peer", "name", b.Device, "netns", b.In.name)
+	if err != nil {
+		return err
+	}
+	return errors.Join(a.configure(), b.configure())
+}
+
+func (e End) configure() error {
+	if err := e.In.Run("ip", "link", "set", "dev", e.Device, "up"); err != nil || e.Addr == "" {
+		return err
+	}
+	if err := e.In.Run("ip", "address", "add", e.Addr, "dev", e.Device); err != nil || e.Gateway == "" {
+		return err
+	}
+	return e.In.Run("ip", "route", "add", "default", "via", e.Gateway)
+}
+
+func run(command ...string) error {
+	out, err := exec.Command(command[0], command[1:]...).CombinedOutput()
+	if err != nil {
+		return fmt.Errorf("%s: %w: %s", strings.Join(command, " "), err, strings.TrimSpace(string(out)))
+	}
+	return nil
+}
