@@ -111,6 +111,7 @@ func newRoot() *cobra.Command {
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error { return newUsageError("%v", err) })
 	root.AddCommand(newSetupCmd(a), newPartyCmd(a), newOfficerCmd(a), newNodeCmd(a), newConventionCmd(a),
 		newDirectoryCmd(a), newKeyCmd(a), newRecoverCmd(a), newCodebookCmd(a), newManCmd(a))
+	root.AddCommand(newSearchCmd(a))
 	root.AddCommand(newWarnCmd(a))
 	root.AddCommand(newFormCmds(a)...)
 	root.AddCommand(newDetectCmd(a), newTriageCmd(a), newReleaseCmd(a), newWithdrawCmd(a), newInboxCmd(a),

@@ -1,6 +1,7 @@
 package keys
 
 import (
+	"crypto/hmac"
 	"crypto/hpke"
 	"crypto/rand"
 	"crypto/sha256"
@@ -174,4 +175,12 @@ func (k *SealingPrivate) Open(info, sealed []byte) ([]byte, error) {
 		return nil, ErrOpen
 	}
 	return plain, nil
+}
+
+// Derive returns a secret for the use that info names: HMAC-SHA256 of info under the seed. The
+// secret reveals nothing about the key or about the secrets for other uses.
+func (k *SealingPrivate) Derive(info []byte) []byte {
+	mac := hmac.New(sha256.New, k.seed[:])
+	mac.Write(info)
+	return mac.Sum(nil)
 }

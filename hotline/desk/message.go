@@ -137,6 +137,8 @@ func (r *Request) check() error {
 		return hotline.Refuse(hotline.CodeMalformed,
 			"envelopes are for a party, and for a statement named by %d to %d lower-case hexadecimal digits",
 			hotline.MinIDDigits, 2*len(hotline.ID{}))
+	case r.Bodies != nil && len(r.Bodies.Kinds) > hotline.MaxDeskInbox:
+		return hotline.Refuse(hotline.CodeTooLarge, "%d kinds, at most %d", len(r.Bodies.Kinds), hotline.MaxDeskInbox)
 	case r.Inbox != nil && len(r.Inbox.Kinds) > hotline.MaxDeskInbox:
 		return hotline.Refuse(hotline.CodeTooLarge, "%d kinds, at most %d", len(r.Inbox.Kinds), hotline.MaxDeskInbox)
 	case r.Inbox != nil && (r.Inbox.Limit == 0 || r.Inbox.Limit > hotline.MaxDeskInbox):

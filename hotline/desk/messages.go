@@ -38,6 +38,8 @@ type Request struct {
 	Keep     *KeepRequest     `cbor:"22,keyasint,omitempty"` // answered by Reply.Keep
 	Piece    *PieceRequest    `cbor:"23,keyasint,omitempty"` // answered by Reply.Piece
 	Files    *FilesRequest    `cbor:"24,keyasint,omitempty"` // answered by a stream of Reply.File
+	Bodies   *BodiesRequest   `cbor:"37,keyasint,omitempty"` // answered by Reply.Bodies
+	CacheKey *CacheKeyRequest `cbor:"38,keyasint,omitempty"` // answered by Reply.CacheKey
 	Ready    *ReadyRequest    `cbor:"25,keyasint,omitempty"` // answered by Reply.Ready
 	Suspend  *SuspendRequest  `cbor:"32,keyasint,omitempty"`
 	Duties   *DutiesRequest   `cbor:"26,keyasint,omitempty"` // answered by a stream of Reply.Duties

@@ -30,6 +30,8 @@ type Reply struct {
 	Incoming *IncomingView   `cbor:"19,keyasint,omitempty"`
 	Keep     *KeepView       `cbor:"20,keyasint,omitempty"`
 	Piece    *PieceView      `cbor:"21,keyasint,omitempty"`
+	Bodies   *BodiesView     `cbor:"37,keyasint,omitempty"`
+	CacheKey *CacheKeyView   `cbor:"38,keyasint,omitempty"`
 	File     *FileView       `cbor:"22,keyasint,omitempty"`
 	Ready    *ready.Report   `cbor:"23,keyasint,omitempty"`
 	Duties   *DutiesView     `cbor:"24,keyasint,omitempty"`

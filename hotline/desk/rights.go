@@ -98,6 +98,8 @@ var rights = []right{
 	{"incoming", carrying, writes},
 	{"keep", drafting, writes},
 	{"piece", drafting, reads},
+	{"bodies", drafting, reads},
+	{"cachekey", drafting, reads},
 	{"files", drafting, streams},
 	{"backup", []hotline.Role{hotline.Authority, hotline.Technician}, streams},
 }

@@ -127,6 +127,7 @@ func (n *Node) openWitnessing(party hotline.Party) error {
 func (n *Node) initDesks(party hotline.Party) {
 	n.local.desks = desks.Dispatcher{Now: n.now, CatchUp: n.catchUp,
 		Reader: &desks.Reader{Store: n.store, Now: n.now, OpenBody: n.keys.OpenStatement,
+			CacheKey:        n.keys.CacheKey,
 			Receipt:         n.peers.prover.signReceipt,
 			RecordsPassages: func() bool { return supportsKind(n.store, n.now(), hotline.KindPassedOn) },
 			Tender: func(i uint64) ([]byte, error) {

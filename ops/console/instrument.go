@@ -43,6 +43,9 @@ type state struct {
 	grown   chan struct{} // signals that the log may have new statements
 	cases   officer.Cases
 
+	searcher officer.Searcher
+	searched chan struct{} // signals that a search has found the index incomplete
+
 	mu        sync.Mutex // guards the fields below
 	published bool       // there may be newer documents
 	snapshot  snapshot
@@ -83,7 +86,8 @@ type answer struct {
 func newConventionDesk(s *officer.Session, changed func()) *atomic.Pointer[conventionDesk] {
 	current := new(atomic.Pointer[conventionDesk])
 	current.Store(&conventionDesk{s, &state{Name: s.Settings.Instrument(), changed: changed, current: current,
-		stale: make(chan struct{}, 1), grown: make(chan struct{}, 1), published: true}})
+		stale: make(chan struct{}, 1), grown: make(chan struct{}, 1), published: true,
+		searched: make(chan struct{}, 1)}})
 	return current
 }
 
@@ -99,6 +103,7 @@ func (i *conventionDesk) refreshLoop(ctx context.Context) {
 	defer wg.Wait()
 	wg.Go(func() { i.Connection().Watch(ctx, i.onEvent, i.onConnectionLost) })
 	wg.Go(func() { i.indexCasesLoop(ctx) })
+	wg.Go(func() { i.indexBodiesLoop(ctx) })
 	tick := time.NewTicker(renewEvery)
 	defer tick.Stop()
 	newest := i // the goroutines above keep using i

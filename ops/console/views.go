@@ -62,6 +62,7 @@ func (c *Console) routes() map[string]func(*request) (*response, error) {
 		"GET /board":                          boardView,
 		"GET /cases":                          casesView,
 		"GET /case/{instrument}/{party}/{id}": caseView,
+		"GET /search":                         searchView,
 		"GET /picture":                        pictureView,
 		"POST /picture/{instrument}":          handleSharePicture,
 		"GET /shift":                          shiftView,

@@ -44,6 +44,9 @@ var refangs = []struct {
 	{regexp.MustCompile(`(\w)\\\.(\w)`), "$1.$2"},
 }
 
+// Refang returns text with its defanged addresses, names and URLs in their usual form.
+func Refang(text string) string { return refang(text) }
+
 func refang(text string) string {
 	for _, r := range refangs {
 		text = r.ReplaceAllString(text, r.with)

@@ -27,6 +27,7 @@ func TestConsole(t *testing.T) {
 	t.Run("LostNode", func(t *testing.T) { b.lostNode(t, liaison) })
 	t.Run("FrozenNode", func(t *testing.T) { b.frozenNode(t, liaison) })
 	t.Run("NoScript", func(t *testing.T) { b.noScript(t, other) })
+	t.Run("FindCase", b.findCase)
 	t.Run("Views", func(t *testing.T) { b.views(t, liaison, operator, b.console("XB-A1")) })
 }
 

@@ -76,6 +76,10 @@ func (d *Dispatcher) dispatch(ctx context.Context, who *desk.Officer, r *desk.Re
 		return d.Reader.Inbox(ctx, r.Inbox, send)
 	case r.Show != nil:
 		return d.Reader.showStatement(who, r.Show, send)
+	case r.Bodies != nil:
+		return d.Reader.listBodies(ctx, r.Bodies, send)
+	case r.CacheKey != nil:
+		return d.Reader.sendCacheKey(who, send)
 	case r.Documents != nil:
 		return d.Reader.listDocuments(r.Documents, send)
 	case r.Drafts != nil:

@@ -15,10 +15,8 @@ import (
 // Inbox lists statements, newest first, using the store's index to skip other entries. If the
 // request is close to timing out, it sends a partial list.
 func (rd *Reader) Inbox(ctx context.Context, r *desk.InboxRequest, send sendFunc) error {
-	if from, to, behind := rd.Store.Missing(); behind {
-		// A list without the newest statements would mislead (SPEC §12 rule 12).
-		return hotline.Refuse(hotline.CodeBusy,
-			"this node still fetches history, and has %d of %d entries: ask again, or another node", from, to)
+	if err := rd.checkHistory(); err != nil {
+		return err
 	}
 	view, began := &desk.InboxView{}, time.Now()
 	i, first := rd.Store.Size(), uint64(0)
@@ -61,6 +59,16 @@ func (rd *Reader) Inbox(ctx context.Context, r *desk.InboxRequest, send sendFunc
 		view.Items = append(view.Items, rd.inboxItem(i, st, e, content))
 	}
 	return send(&desk.Reply{Inbox: view})
+}
+
+// checkHistory refuses while this node fetches history, because a list without the newest
+// statements would mislead (SPEC §12 rule 12).
+func (rd *Reader) checkHistory() error {
+	if from, to, behind := rd.Store.Missing(); behind {
+		return hotline.Refuse(hotline.CodeBusy,
+			"this node still fetches history, and has %d of %d entries: ask again, or another node", from, to)
+	}
+	return nil
 }
 
 // selectedKinds returns the statement kinds that pass the request's filters.

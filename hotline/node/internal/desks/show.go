@@ -4,6 +4,7 @@ import (
 	"iter"
 	"slices"
 
+	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
@@ -16,6 +17,7 @@ type Reader struct {
 	Store    *store.Store
 	Now      func() hotline.Time
 	OpenBody func(*hotline.Statement) (blind [32]byte, body []byte, err error)
+	CacheKey func(officer keys.ID) ([]byte, error)
 	// Tender and Receipt sign our tender of a sent entry, and our receipt of a received one.
 	Tender, Receipt func(index uint64) ([]byte, error)
 	RecordsPassages func() bool // whether the convention lets relays record what they forward

@@ -3,6 +3,8 @@
 package keyring
 
 import (
+	"bytes"
+	"crypto/sha256"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -148,6 +150,27 @@ func (k *Keyring) OpenStatement(st *hotline.Statement) (blind [32]byte, body []b
 		return blind, nil, err
 	}
 	return blind, body, nil
+}
+
+// CacheKey returns the key under which an officer's machine seals its search cache. Every sealing
+// key of this node goes into it, so destroying one also destroys the caches that may hold its
+// bodies.
+func (k *Keyring) CacheKey(officer keys.ID) ([]byte, error) {
+	ids := k.Group.IDs(keys.PurposeSealing, false)
+	slices.SortFunc(ids, func(a, b keys.ID) int { return bytes.Compare(a[:], b[:]) })
+	info := append([]byte("hotline/search-cache/1"), officer[:]...)
+	var secrets []byte
+	for _, id := range ids {
+		// A key that does not decrypt opens no body either.
+		if key, err := k.Group.Key(keys.PurposeSealing, id); err == nil {
+			secrets = append(secrets, key.Sealing.Derive(info)...)
+		}
+	}
+	if secrets == nil {
+		return nil, hotline.Refuse(hotline.CodeUnreadable, "this node holds no sealing key")
+	}
+	sum := sha256.Sum256(secrets)
+	return sum[:], nil
 }
 
 // MissingRetiredKeys describes the keys of earlier directories that this node lacks, or returns "".

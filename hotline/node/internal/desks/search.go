@@ -1,0 +1,76 @@
+package desks
+
+import (
+	"context"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+)
+
+// listBodies sends one page of statements with their opened bodies. It leaves out the progress of
+// delivery, which is what makes inbox and show too slow for reading a whole log.
+func (rd *Reader) listBodies(ctx context.Context, r *desk.BodiesRequest, send sendFunc) error {
+	if err := rd.checkHistory(); err != nil {
+		return err
+	}
+	page, size, began := &desk.BodiesView{Before: rd.Store.Size()}, 0, time.Now()
+	if r.Before > 0 {
+		page.Before = min(page.Before, r.Before)
+	}
+	full := func() bool { return size >= maxBatchBytes || len(page.Items) == hotline.MaxArrayItems }
+	for page.Before > r.From {
+		list, rest, err := rd.Store.Newest(r.Kinds, false, page.Before)
+		if err != nil {
+			return err
+		}
+		for _, i := range list {
+			if i < r.From {
+				break
+			}
+			if full() {
+				return send(&desk.Reply{Bodies: page})
+			}
+			item, err := rd.openEntry(i)
+			if err != nil {
+				return err
+			}
+			if page.Before = i; item != nil {
+				page.Items = append(page.Items, *item)
+				size += len(item.Raw) + len(item.Body) + len(item.Blind)
+			}
+		}
+		if page.Before = rest; rest > r.From && time.Since(began) > inboxTimeout {
+			return send(&desk.Reply{Bodies: page})
+		}
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+	}
+	page.Before = 0
+	return send(&desk.Reply{Bodies: page})
+}
+
+// openEntry returns the statement at entry i, or nil if we rejected it. A body that does not open
+// is left out, and the officer's machine counts it as unreadable.
+func (rd *Reader) openEntry(i uint64) (*desk.BodyView, error) {
+	st, e, content, err := rd.Store.Statement(i)
+	if c, ok := content.(*hotline.Received); err != nil || ok && c.Code != "" {
+		return nil, err
+	}
+	item := &desk.BodyView{Index: i, Time: e.Time, Raw: st.Raw}
+	if sealed := st.SealedPart(); sealed != nil {
+		if blind, body, err := rd.OpenBody(sealed); err == nil {
+			item.Body, item.Blind = body, blind[:]
+		}
+	}
+	return item, nil
+}
+
+func (rd *Reader) sendCacheKey(who *desk.Officer, send sendFunc) error {
+	key, err := rd.CacheKey(who.Key)
+	if err != nil {
+		return err
+	}
+	return send(&desk.Reply{CacheKey: &desk.CacheKeyView{Key: key}})
+}

@@ -1,0 +1,176 @@
+package search
+
+import (
+	"cmp"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer/view"
+)
+
+const (
+	// maxBytes limits the memory of an index. In a longer log the oldest statements are left out.
+	maxBytes = 256 << 20
+	// excerptLength is about how many characters of a line a result shows.
+	excerptLength = 120
+	// maxExcerpts limits the lines that one result shows.
+	maxExcerpts = 3
+)
+
+// Index holds the records of the newest part of a log, without gaps.
+type Index struct {
+	Records []Record // the newest first
+	// Before is the entry below which the log is still unread, or 0 if all of it is indexed.
+	Before uint64
+}
+
+// Trim drops the oldest records until the index fits its limit, and reports whether it had to.
+func (x *Index) Trim() bool {
+	size := 0
+	for i := range x.Records {
+		if size += x.Records[i].size(); size > maxBytes {
+			x.Records, x.Before = slices.Clone(x.Records[:i]), x.Records[i].Index+1
+			return true
+		}
+	}
+	return false
+}
+
+// Find returns the cases that match q, the most recently active first. It skips the first skip of
+// them and returns at most limit. A statement outside a case is a result of its own.
+func (x *Index) Find(q Query, skip, limit int) *view.Found {
+	found := &view.Found{Matches: []view.Match{}, Searched: len(x.Records), Complete: x.Before == 0}
+	matched := map[string]uint{} // for each result, a bit for each term that matches
+	var order []string
+	for i := range x.Records {
+		r := &x.Records[i]
+		bits, seen := matched[r.key()]
+		if !seen {
+			order = append(order, r.key())
+		}
+		for n := range q {
+			if bits&(1<<n) == 0 && q[n].matches(r) {
+				bits |= 1 << n
+			}
+		}
+		matched[r.key()], found.Since = bits, r.Time
+		if r.Unreadable {
+			found.Unreadable++
+		}
+	}
+	order = slices.DeleteFunc(order, func(key string) bool { return matched[key] != 1<<len(q)-1 })
+	found.Total, order = len(order), order[min(skip, len(order)):]
+	order = order[:min(limit, len(order))]
+	shown := map[string][]*Record{}
+	for _, key := range order {
+		shown[key] = nil
+	}
+	for i := len(x.Records) - 1; i >= 0; i-- {
+		r := &x.Records[i]
+		if list, ok := shown[r.key()]; ok {
+			shown[r.key()] = append(list, r)
+		}
+	}
+	for _, key := range order {
+		found.Matches = append(found.Matches, q.describe(shown[key]))
+	}
+	return found
+}
+
+// key identifies the result that the record belongs to.
+func (r *Record) key() string { return cmp.Or(r.Case, r.ID) }
+
+// describe summarises the statements of one result, which are in log order.
+func (q Query) describe(records []*Record) view.Match {
+	first := records[0]
+	m := view.Match{Case: first.Case, Statement: first.ID, Kind: first.Kind, Status: first.Status,
+		Precedence: first.Precedence, First: first.Time, Last: records[len(records)-1].Time,
+		Statements: len(records), Retracted: allRetracted(records)}
+	for _, r := range records {
+		m.Title, m.Opening = cmp.Or(m.Title, r.Title), cmp.Or(m.Opening, r.Opening)
+		if r.Nature != 0 {
+			m.Event = &hotline.Facts{Nature: r.Nature, Incident: r.Incident, State: r.State, Sectors: r.Sectors}
+		}
+		m.Precedence = min(m.Precedence, r.Precedence)
+		m.Parties = append(append(m.Parties, r.From), r.To...)
+	}
+	slices.Sort(m.Parties)
+	m.Parties = slices.Compact(m.Parties)
+	for n := range q {
+		for _, r := range records {
+			e, ok := q[n].excerpt(r)
+			if !ok {
+				continue
+			}
+			if len(m.Excerpts) < maxExcerpts && !slices.Contains(m.Excerpts, e) {
+				m.Excerpts = append(m.Excerpts, e)
+			}
+			break
+		}
+	}
+	return m
+}
+
+// allRetracted reports whether the authors have retracted each alert of a case or, if it has none,
+// its first statement.
+func allRetracted(records []*Record) bool {
+	alerts := slices.DeleteFunc(slices.Clone(records), func(r *Record) bool {
+		return r.Kind != hotline.KindAlert && r.Kind != hotline.KindAutomaticAlert
+	})
+	if len(alerts) == 0 {
+		alerts = records[:1]
+	}
+	for _, alert := range alerts {
+		if !slices.ContainsFunc(records, func(r *Record) bool { return r.Retracts == alert.ID && r.From == alert.From }) {
+			return false
+		}
+	}
+	return true
+}
+
+// excerpt returns the place where the term matches the body of a record.
+func (t *term) excerpt(r *Record) (view.Excerpt, bool) {
+	e := view.Excerpt{Statement: r.ID, Kind: r.Kind, From: r.From}
+	if !t.matchesText(r.Normalized) && !slices.ContainsFunc(r.Networks, t.overlaps) {
+		e.Match = t.matchingFact(r)
+		return e, e.Match != ""
+	}
+	lines := strings.Split(r.Text, "\n")
+	for i, normalized := range strings.Split(r.Normalized, "\n") {
+		spelling := ""
+		if len(t.words) > 0 && containsAll(normalized, t.words[:1], t.whole) {
+			spelling = t.words[0]
+		}
+		networksIn(normalized, func(p netip.Prefix, text string) {
+			if spelling == "" && t.overlaps(p) {
+				spelling = text
+			}
+		})
+		if spelling == "" {
+			continue
+		}
+		line := view.OneLine(lines[i])
+		start, end := locate(line, spelling)
+		if start == end { // the author defanged it
+			line = normalized
+			start, end = locate(line, spelling)
+		}
+		before := []rune(line[:start])
+		if cut := len(before) - excerptLength/3; cut > 0 {
+			before = append([]rune("…"), before[cut:]...)
+		}
+		e.Before, e.Match, e.After = string(before), line[start:end], shorten(line[end:], excerptLength*2/3)
+		return e, true
+	}
+	return e, false
+}
+
+// shorten cuts text to a width, and marks the cut.
+func shorten(text string, width int) string {
+	if cut := view.Cut(text, width); cut != text {
+		return cut + "…"
+	}
+	return text
+}

@@ -1,0 +1,118 @@
+// Package search finds cases in an index of opened statements on the officer's machine.
+//
+// An [Index] holds a [Record] for each statement, and [Index.Find] scans them all. Ten years of
+// cases take a few tens of megabytes, and a scan needs no word boundaries, which Chinese lacks. On
+// disk the index is sealed under a key that only the group can produce (SPEC §12.2).
+package search
+
+import (
+	"net/netip"
+	"reflect"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer/view"
+)
+
+// Record holds what a query can match in one statement. Its fields are exported for encoding/gob.
+type Record struct {
+	Index      uint64
+	Time       hotline.Time
+	ID         string // in hexadecimal, as people type it
+	Case       string // PARTY/ID; empty outside a case
+	Retracts   string // the id of the statement that this one retracts
+	Kind       hotline.Kind
+	Precedence hotline.Precedence
+	Status     hotline.Status
+	From       hotline.Party
+	To         []hotline.Party
+
+	Unreadable bool // the body did not open, so only the header can match
+	Title      string
+	Opening    string // the first line of the free text
+	Text       string // all texts of the body, one on each line
+	Normalized string // the same lines in the form in which they are compared
+	Networks   []netip.Prefix
+
+	// These coded facts match by their words in the reader's language.
+	Nature, Incident, State uint8
+	Sectors                 []uint16
+}
+
+// Kinds returns the kinds of statement that are worth indexing. Lists of networks are left out,
+// because every address of a party would match them.
+func Kinds() (kinds []hotline.Kind) {
+	for _, r := range hotline.Kinds() {
+		if r.Sealed && r.Kind != hotline.KindNetworks || r.Kind == hotline.KindAutomaticAlert ||
+			r.Kind == hotline.KindRetract {
+			kinds = append(kinds, r.Kind)
+		}
+	}
+	return kinds
+}
+
+// NewRecord returns the record of a statement that was logged at an index and time. body is nil if
+// it did not open.
+func NewRecord(index uint64, at hotline.Time, st *hotline.Statement, body hotline.Body) Record {
+	h := &st.Header
+	r := Record{Index: index, Time: at, ID: st.ID.String(), Kind: h.Kind, Precedence: h.Precedence,
+		Status: h.Status, From: h.From, To: slices.Concat(h.To, h.Notify), Unreadable: body == nil}
+	if in := st.InCase(); in != nil {
+		r.Case = in.Key()
+	}
+	if h.Kind == hotline.KindRetract && h.Re != nil {
+		r.Retracts = h.Re.String()
+	}
+	if body == nil {
+		return r
+	}
+	opening, _, _ := strings.Cut(strings.TrimSpace(view.TextOf(body)), "\n")
+	r.Title, r.Opening = view.TitleOf(body), shorten(view.OneLine(opening), excerptLength)
+	var lines, normalized []string
+	seen := map[string]bool{"": true}
+	visitTexts(reflect.ValueOf(body), func(text string) {
+		for line := range strings.Lines(text) {
+			if line = strings.TrimSpace(line); !seen[line] {
+				seen[line] = true
+				lines, normalized = append(lines, line), append(normalized, normalize(line))
+			}
+		}
+	})
+	r.Text, r.Normalized = strings.Join(lines, "\n"), strings.Join(normalized, "\n")
+	networksIn(r.Normalized, func(p netip.Prefix, _ string) { r.Networks = append(r.Networks, p) })
+	if f := view.Described(body); f != nil {
+		r.Nature, r.Incident, r.State, r.Sectors = f.Nature, f.Incident, f.State, f.Sectors
+	}
+	return r
+}
+
+// visitTexts calls visit for each string in v, so that a new field of a body is searchable without
+// a change here.
+func visitTexts(v reflect.Value, visit func(string)) {
+	switch v.Kind() {
+	case reflect.String:
+		visit(v.String())
+	case reflect.Pointer:
+		visitTexts(v.Elem(), visit)
+	case reflect.Struct:
+		for i := range v.NumField() {
+			// A language code and the digest of a hit would only match by accident.
+			if name := v.Type().Field(i).Name; name != "Language" && name != "Key" {
+				visitTexts(v.Field(i), visit)
+			}
+		}
+	case reflect.Slice:
+		if v.Type().Elem().Kind() != reflect.Uint8 {
+			for i := range v.Len() {
+				visitTexts(v.Index(i), visit)
+			}
+		}
+	}
+}
+
+// size estimates the bytes of memory that the record takes.
+func (r *Record) size() int {
+	const fixed, network = 450, 32
+	return fixed + len(r.Title) + len(r.Opening) + len(r.Text) + len(r.Normalized) + network*len(r.Networks)
+}

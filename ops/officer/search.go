@@ -1,0 +1,232 @@
+package officer
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"sync"
+
+	"golang.org/x/sync/errgroup"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/internal/search"
+	"example.org/hotline/ops/officer/view"
+)
+
+const (
+	// cacheFile is the name of the sealed search index in an officer's home directory.
+	cacheFile = "search.cache"
+	// saveEvery is how many new records make it worth rewriting the cache while the log is being
+	// read for the first time. saveAfter is the same for a complete index.
+	saveEvery, saveAfter = 10_000, 100
+	// showsAtOnce limits the concurrent requests to a node that cannot send bodies in bulk.
+	showsAtOnce = 4
+)
+
+// Searcher searches the bodies in our log on this machine, so that no node learns a query or keeps
+// an index. It caches its index on disk, sealed under a key that it must get from the group before
+// each search. The zero value is ready to use, and is safe for concurrent use.
+type Searcher struct {
+	mu    sync.Mutex
+	index search.Index
+	// key seals the cache. It is nil if the group gives none, and then nothing is stored.
+	key       []byte
+	directory uint64 // the number of our directory when the index was begun
+	full      bool   // the index has reached its size limit
+	unsaved   int    // records that the cache lacks
+}
+
+// Query is a parsed search.
+type Query struct{ terms search.Query }
+
+// ParseQuery reads what an officer typed: addresses, networks, words, quoted phrases, states,
+// dates, tickets and ids, in any order. Coded facts match by their words in the language of b.
+func (s *Profile) ParseQuery(b *codebook.Book, text string) (Query, error) {
+	names := map[hotline.Party]string{}
+	for _, p := range s.Documents.Parties() {
+		names[p] = (&view.Formatter{Book: b}).PartyName(p)
+	}
+	terms := search.Parse(text, b, names)
+	if len(terms) == 0 || len(terms) > search.MaxTerms {
+		return Query{}, SayWrong("", "search-words", "most", search.MaxTerms)
+	}
+	return Query{terms}, nil
+}
+
+// Find indexes the statements logged since the last call, and returns at most limit matches after
+// the first skip. The result covers the whole log only after ReadOlder has reported that it is done.
+func (x *Searcher) Find(ctx context.Context, s *Session, q Query, skip, limit int) (*view.Found, error) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	if err := x.update(ctx, s); err != nil {
+		return nil, err
+	}
+	return x.index.Find(q.terms, skip, limit), nil
+}
+
+// ReadOlder indexes one more page of old statements. Call it until done is true.
+func (x *Searcher) ReadOlder(ctx context.Context, s *Session) (done bool, err error) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	if len(x.index.Records) == 0 && x.index.Before == 0 {
+		err = x.update(ctx, s)
+	} else if !x.isDone() {
+		err = x.appendPage(ctx, s)
+	}
+	return err == nil && x.isDone(), err
+}
+
+func (x *Searcher) isDone() bool { return x.index.Before == 0 || x.full }
+
+// update drops the index if the group's keys or log have changed, and adds the newest statements.
+func (x *Searcher) update(ctx context.Context, s *Session) error {
+	key, err := s.Connection().cacheKey(ctx)
+	if err != nil {
+		return err
+	}
+	// Without a key, a new directory is the only sign that bodies may have been destroyed.
+	if number := s.Directory().Number; !bytes.Equal(key, x.key) || key == nil && number != x.directory {
+		x.index, x.key, x.directory, x.full, x.unsaved = search.Index{}, key, number, false, 0
+		if key != nil {
+			x.index, err = search.Load(filepath.Join(s.Settings.Home, cacheFile), key)
+			s.warn(err)
+		}
+	}
+	if len(x.index.Records) == 0 {
+		x.index.Before = 0
+		return x.appendPage(ctx, s)
+	}
+	top := x.index.Records[0]
+	var newer []search.Record
+	for before, more := uint64(0), true; more; more = before != 0 {
+		var page []search.Record
+		if page, before, err = x.readPage(ctx, s.Connection(), top.Index, before); err != nil {
+			return err
+		}
+		newer = append(newer, page...)
+	}
+	if n := len(newer); n == 0 || newer[n-1].ID != top.ID || newer[n-1].Index != top.Index {
+		// The log was restored or begun anew, so the index describes another history.
+		x.index, x.full = search.Index{}, false
+		return x.appendPage(ctx, s)
+	}
+	x.index.Records = slices.Insert(x.index.Records, 0, newer[:len(newer)-1]...)
+	x.noteAdded(s, len(newer)-1, saveAfter)
+	return nil
+}
+
+// appendPage indexes the page below the indexed part of the log, or the newest page if nothing is
+// indexed yet.
+func (x *Searcher) appendPage(ctx context.Context, s *Session) error {
+	page, before, err := x.readPage(ctx, s.Connection(), 0, x.index.Before)
+	if err != nil {
+		return err
+	}
+	x.index.Records, x.index.Before = append(x.index.Records, page...), before
+	if before == 0 {
+		x.noteAdded(s, len(page), 1)
+	} else {
+		x.noteAdded(s, len(page), saveEvery)
+	}
+	return nil
+}
+
+// noteAdded keeps the index within its limit, and saves it if the cache lacks at least worth
+// records. A search works without the cache, so a failure to save is only a warning.
+func (x *Searcher) noteAdded(s *Session, added, worth int) {
+	x.full = added > 0 && x.index.Trim() || x.full
+	if x.unsaved += added; x.key == nil || x.unsaved < worth {
+		return
+	}
+	x.unsaved = 0
+	if err := x.index.Save(filepath.Join(s.Settings.Home, cacheFile), x.key); err != nil {
+		s.warn(fmt.Errorf("the search index was not saved, so the next start reads the log again: %w", err))
+	}
+}
+
+// readPage returns the records of some entries from index from up to before, the newest first, and
+// the value of before for the next page. That is 0 after the last page.
+func (x *Searcher) readPage(ctx context.Context, c *Connection, from, before uint64) ([]search.Record, uint64, error) {
+	read := c.bodies
+	if x.key == nil {
+		read = c.bodiesOneByOne
+	}
+	page, err := read(ctx, &desk.BodiesRequest{Kinds: search.Kinds(), From: from, Before: before})
+	if err != nil {
+		return nil, 0, err
+	}
+	if before != 0 && page.Before >= before {
+		return nil, 0, fmt.Errorf("%w: the list of statements does not advance", desk.ErrAnswer)
+	}
+	records := make([]search.Record, len(page.Items))
+	for i, item := range page.Items {
+		st, err := hotline.Parse(item.Raw)
+		if err != nil {
+			return nil, 0, fmt.Errorf("%w: %w", desk.ErrAnswer, err)
+		}
+		body, err := view.OpenBody(st, item.Body, item.Blind)
+		if err != nil || st.SealedPart() != nil && item.Body == nil {
+			body = nil
+		}
+		records[i] = search.NewRecord(item.Index, item.Time, st, body)
+	}
+	return records, page.Before, nil
+}
+
+// cacheKey returns the key of this officer's search cache. It returns nil if the node is too old,
+// the officer may not read all bodies, or the party has no nodes.
+func (s *Connection) cacheKey(ctx context.Context) ([]byte, error) {
+	v, err := request(ctx, s, &desk.Request{CacheKey: &desk.CacheKeyRequest{}},
+		func(r *desk.Reply) *desk.CacheKeyView { return r.CacheKey })
+	if err == nil {
+		return v.Key, nil
+	}
+	switch hotline.Code(Explain(err).Code) {
+	case hotline.CodeVersion, hotline.CodeDenied, hotline.CodeNotFound:
+		return nil, nil
+	}
+	return nil, err
+}
+
+func (s *Connection) bodies(ctx context.Context, r *desk.BodiesRequest) (*desk.BodiesView, error) {
+	return request(ctx, s, &desk.Request{Bodies: r}, func(r *desk.Reply) *desk.BodiesView { return r.Bodies })
+}
+
+// bodiesOneByOne answers a BodiesRequest with inbox and show, which every node knows.
+func (s *Connection) bodiesOneByOne(ctx context.Context, r *desk.BodiesRequest) (*desk.BodiesView, error) {
+	page := new(desk.BodiesView)
+	var items []desk.InboxItem
+	seen := 0
+	err := s.search(ctx, desk.InboxRequest{Kinds: r.Kinds, Before: r.Before}, func(it *desk.InboxItem) (bool, error) {
+		if it.Index < r.From {
+			return false, nil
+		}
+		if it.Code == "" && slices.Contains(r.Kinds, it.Kind) {
+			items = append(items, *it)
+		}
+		if seen++; seen == hotline.MaxDeskInbox {
+			page.Before = it.Index
+		}
+		return seen < hotline.MaxDeskInbox, nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	page.Items = make([]desk.BodyView, len(items))
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(showsAtOnce)
+	for i, it := range items {
+		group.Go(func() error {
+			v, _, err := s.Find(ctx, it.ID.String())
+			if err == nil {
+				page.Items[i] = desk.BodyView{Index: it.Index, Time: it.Time, Raw: v.Raw, Body: v.Body, Blind: v.Blind}
+			}
+			return err
+		})
+	}
+	return page, group.Wait()
+}

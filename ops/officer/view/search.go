@@ -1,0 +1,70 @@
+package view
+
+import (
+	"cmp"
+	"strconv"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+)
+
+// Found is one page of the results of a search.
+type Found struct {
+	Matches []Match `json:"matches"` // the most recently active first
+	Total   int     `json:"total"`   // matches on all pages
+	// Searched is the number of statements searched, and Since the time of the oldest.
+	Searched int          `json:"searched"`
+	Since    hotline.Time `json:"since,omitempty"`
+	// Complete is false if the log has older statements that were not searched.
+	Complete bool `json:"complete"`
+	// Unreadable counts the statements whose body did not open. Only their headers were searched.
+	Unreadable int `json:"unreadable"`
+}
+
+// Match is a case, or a statement outside any case, that matches every word of a query.
+type Match struct {
+	Case       string             `json:"case,omitempty"` // PARTY/ID
+	Statement  string             `json:"statement"`      // the id of the first statement
+	Kind       hotline.Kind       `json:"kind"`           // the kind of the first statement
+	Title      string             `json:"title,omitempty"`
+	Precedence hotline.Precedence `json:"precedence"` // the highest of any statement
+	Status     hotline.Status     `json:"status"`
+	Parties    []hotline.Party    `json:"parties"` // authors and addressees, including our party
+	First      hotline.Time       `json:"first"`
+	Last       hotline.Time       `json:"last"`
+	Statements int                `json:"statements"`
+	Retracted  bool               `json:"retracted"`
+	Excerpts   []Excerpt          `json:"excerpts,omitempty"`
+	// Opening is the first line of free text, and Event holds the newest coded facts, if any.
+	Opening string         `json:"opening,omitempty"`
+	Event   *hotline.Facts `json:"-"`
+}
+
+// Excerpt is a line of a body, split at the part that matches.
+type Excerpt struct {
+	Statement string        `json:"statement"`
+	Kind      hotline.Kind  `json:"kind"`
+	From      hotline.Party `json:"from"`
+	Before    string        `json:"before"`
+	Match     string        `json:"match"`
+	After     string        `json:"after"`
+}
+
+// MatchHeading names a match by its title, else by its coded facts, its first words or its kind.
+func (p *Formatter) MatchHeading(m *Match) string {
+	if m.Title == "" && m.Event != nil {
+		return codebook.Sentence(p.Event(m.Event, false))
+	}
+	return cmp.Or(m.Title, m.Opening, codebook.Sentence(p.Kind(m.Kind)))
+}
+
+// SearchGaps returns a sentence for each part of the log that a search did not cover.
+func (p *Formatter) SearchGaps(f *Found) (list []string) {
+	if !f.Complete {
+		list = append(list, p.Say("search-incomplete", "time", p.Clock(f.Since)))
+	}
+	if f.Unreadable > 0 {
+		list = append(list, p.Say("search-unreadable", "count", strconv.Itoa(f.Unreadable)))
+	}
+	return list
+}
