@@ -195,8 +195,10 @@ type Effect struct {
 	Time       hotline.Time
 	// of the page's duty, 0 if unknown; a snapshot holds the duty itself
 	Deadline hotline.Time `cbor:"-"`
-	Case     *hotline.CaseID
-	Duty     hotline.Duty
+	// for Settled: the receipt is from a log that the peer has since lost
+	LostLog bool `cbor:"-"`
+	Case    *hotline.CaseID
+	Duty    hotline.Duty
 	// the seat that owes the duty, ours or the peer's; 0: the whole party
 	Seat    hotline.Seats `cbor:",omitempty"`
 	Overdue bool          // the deadline has passed

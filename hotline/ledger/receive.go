@@ -603,8 +603,9 @@ func (r *run) applyReceipt() error {
 		Statement: rc.Statement, Index: o.Index, Tender: r.c.Tender, Receipt: r.c.Receipt})
 	s.pair(rc.Party).Head.advance(&rc.Claims, index)
 	r.findAndDischargeDuty(hotline.DutyDeliver, s.Duties(o.Case, rc.Party), o.ID, rc.Party)
+	newest := s.Directory(rc.Party)
 	r.addEffect(Effect{Type: Settled, Peer: rc.Party, ID: o.ID, Kind: o.Kind, Sequence: o.Sequence,
-		Index: o.Index, Time: rc.Time})
+		Index: o.Index, Time: rc.Time, LostLog: newest != nil && rc.Generation < newest.Generation})
 	r.markDelivered(o, rc.Party, ToldReceived, o.Precedence)
 	return nil
 }

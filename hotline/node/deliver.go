@@ -147,6 +147,10 @@ func (s *senders) remove(e *ledger.Effect) {
 		x.outbox.Settle(e.ID)
 		x.mu.Unlock()
 		notify(x.wake)
+		if e.LostLog {
+			x.redelivery.lateReceipt.Store(true)
+			notify(x.redelivery.wake)
+		}
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -87,6 +88,42 @@ func TestNewGenerationGetsUnacknowledgedWarningsAgain(t *testing.T) {
 			w.settled("XA", "XB")
 		})
 	}
+}
+
+// Promise: a receipt of a lost log that a courier brings after the recovery does not end the
+// delivery. The new generation gets the statement.
+func TestLateReceiptOfALostLogEndsNoDelivery(t *testing.T) {
+	t.Parallel()
+	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+	open := new(atomic.Int64)
+	w.startBehindTunnels(open)
+	w.ready()
+	a, b := w.parties["XA"], w.parties["XB"]
+	a.submit(t, 0, a.Text(now(), "XB", "proves to XB that this log existed"))
+	if _, err := b.take(t, a.envelopes(t, desk.OutgoingRequest{To: "XB"})[0].Envelope); err != nil {
+		t.Fatal(err)
+	}
+	text := b.Text(now(), "XA", "words")
+	b.submit(t, 0, text)
+	taken, err := a.take(t, b.envelopes(t, desk.OutgoingRequest{To: "XA"})[0].Envelope)
+	if err != nil {
+		t.Fatal(err)
+	}
+	a.lose(t)
+	open.Store(1 << 16)
+
+	order, page := recovery.Order{NoBackup: true}, *a.page
+	last := a.recover(t, order, recovery.NeedsRoot).Last()
+	page.Number, page.Generation = 2, 2
+	page.Closed = &hotline.ClosedLog{Size: last.Size, Root: hotline.ID(last.Root)}
+	w.write("directory-XA-2.cbor", a.SignDirectory(&page))
+	a.recover(t, order, recovery.Opened)
+	b.publish(t, a.SignDirectory(&page))
+	if v, err := b.take(t, a.receiptsTo(t, b, [][]byte{taken.Receipt})[0].Raw); err != nil || v.Receipted[0].Code != "" {
+		t.Fatalf("%+v, %v", v, err)
+	}
+	w.startAll(a)
+	until(t, "the text in the new generation", func() bool { return a.hasDuty(t, text.ID) })
 }
 
 // Promise: a recovery waits for a party that does not answer, and goes on in the same generation

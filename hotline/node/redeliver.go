@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"example.org/hotline/hotline"
@@ -30,6 +31,9 @@ const (
 // redelivery is the progress of delivering statements again to one peer in this term.
 type redelivery struct {
 	wake chan struct{}
+	// lateReceipt is set when a receipt of the lost log arrives after the new directory, as it can
+	// by envelope. Its statement was not among those delivered again so far.
+	lateReceipt atomic.Bool
 
 	mu      sync.Mutex
 	opened  *hotline.SignedDirectory // first directory of the peer's new generation
@@ -53,8 +57,9 @@ func (x *sender) redeliver() {
 		}
 		var opened *hotline.SignedDirectory
 		var list []ledger.Sent
+		late := x.redelivery.lateReceipt.Swap(false)
 		x.store.View(func(s *ledger.State) {
-			if d := s.Directory(x.peer); d != nil && d.Generation > done {
+			if d := s.Directory(x.peer); d != nil && (d.Generation > done || late) {
 				opened, list = statementsToRedeliver(s, d)
 			}
 		})
