@@ -19,12 +19,15 @@ import (
 func newConsoleCmd(a *app) *cobra.Command {
 	var port int
 	var lock time.Duration
-	var noBrowser bool
+	var noBrowser, byAddress bool
 	cmd := &cobra.Command{
 		Use:   "console",
-		Short: "Open the desk in a browser: alarms, the board, cases and the shift",
+		Short: "Open the desk in a browser: alarms, cases, warnings and the shift",
 		Long: "Serves the desk on this machine alone, until it is interrupted, and opens it in your browser. No other user of the machine can open it: the\n" +
 			"way in is a file in your home directory that only you can read, and the command prints its path.\n\n" +
+			"Safari and browsers installed as a snap may not open that file, or the name it leads to. With --by-address the command prints\n" +
+			"an address and a password instead.\n\n" +
+			"While something waits and no window with sound is open, this terminal rings.\n\n" +
 			"One console serves every convention of your party: the settings in --home, and those in each directory below.\n\n" +
 			"The passphrase is asked for once. After --lock without a signature the next signature asks again; alarms ring all the time.",
 		Args: cobra.NoArgs,
@@ -32,6 +35,7 @@ func newConsoleCmd(a *app) *cobra.Command {
 	cmd.Flags().IntVar(&port, "port", 0, "port on 127.0.0.1 and [::1]; 0: any free one")
 	cmd.Flags().DurationVar(&lock, "lock", 8*time.Hour, "time without a signature after which signing is locked")
 	cmd.Flags().BoolVar(&noBrowser, "no-browser", false, "only print the path of the entry file")
+	cmd.Flags().BoolVar(&byAddress, "by-address", false, "print an address and a password instead of the entry file")
 	cmd.PreRunE = func(*cobra.Command, []string) error {
 		if port < 0 || port > 65535 || lock <= 0 {
 			return newUsageError("--port is 0 to 65535, and --lock more than 0")
@@ -58,21 +62,45 @@ func newConsoleCmd(a *app) *cobra.Command {
 			fmt.Fprint(a.err, hotline.ErrorLine("hotline", err.Error()))
 		}
 		c, err := console.Open(console.Options{Home: a.home, Sessions: open, Closed: failed,
-			Language: a.readerCodebook().Language(), Port: port, Lock: lock, Now: a.now, Warn: warn})
+			Language: a.readerCodebook().Language(), Port: port, Lock: lock, Now: a.now, Warn: warn,
+			Ring: a.ringTerminal, ByAddress: byAddress})
 		if err != nil {
 			return officer.Explain(err)
 		}
-		if err := a.printJSONOrText(map[string]string{"entry": c.Entry()}, func(w io.Writer) {
-			fmt.Fprintf(w, "open %s in your browser\n", c.Entry())
-		}); err != nil {
+		place, err := a.printWayIn(c)
+		if err != nil {
 			return err
 		}
 		if !noBrowser {
-			openBrowser(c.Entry())
+			openBrowser(place)
 		}
 		return c.Run(ctx)
 	}
 	return cmd
+}
+
+// printWayIn says how to open the console, and returns the file or address for the browser.
+func (a *app) printWayIn(c *console.Console) (string, error) {
+	b := a.readerCodebook()
+	if !c.ByAddress {
+		return c.Entry(), a.printJSONOrText(map[string]string{"entry": c.Entry()}, func(w io.Writer) {
+			fmt.Fprintf(w, "open %s in your browser\n", c.Entry())
+			fmt.Fprintln(a.err, b.Text("terminal.console-other-way", "command", "hotline console --by-address"))
+		})
+	}
+	address, user, password := c.Login()
+	return address, a.printJSONOrText(map[string]string{"address": address, "user": user, "password": password},
+		func(w io.Writer) {
+			fmt.Fprintln(w, b.Text("terminal.console-login", "address", address, "user", user, "password", password))
+		})
+}
+
+// ringTerminal rings the bell, after a line if there is one.
+func (a *app) ringTerminal(line string) {
+	if line != "" {
+		fmt.Fprintln(a.err, a.now().Format(time.TimeOnly), line)
+	}
+	fmt.Fprint(a.err, "\a")
 }
 
 // openBrowser asks the desktop to show a file. Without a desktop nothing happens: the officer opens

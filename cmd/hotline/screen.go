@@ -68,7 +68,8 @@ type screen struct {
 	readers []string // who will be able to read the pending statement
 	// statements to acknowledge together; if not nil, signed instead of the pending statement
 	review *officer.Review
-	height int // lines of the panel in the last frame
+	draft  *view.Draft // if not nil, the draft that is shown and will be released
+	height int         // lines of the panel in the last frame
 }
 
 // selection is the statement currently selected on the screen.
@@ -210,7 +211,7 @@ func (s *screen) handleInput(ctx context.Context, typed string) bool {
 }
 
 func (s *screen) goBack(ctx context.Context) {
-	s.panel, s.review = panelAlarm, nil
+	s.panel, s.review, s.draft = panelAlarm, nil, nil
 	s.selectMostUrgent(ctx)
 }
 
@@ -246,6 +247,8 @@ func (s *screen) handleAlarmKey(ctx context.Context, key string) {
 		if s.chosen != nil && s.chosen.st != nil {
 			s.panel, s.from, s.pages = panelPages, 0, s.detailLines(ctx)
 		}
+	case "r":
+		s.openDraft(ctx)
 	case "m":
 		s.openReview(ctx)
 	case "n":
@@ -278,6 +281,10 @@ func (s *screen) handleSignKey(ctx context.Context, key string) {
 func (s *screen) send(ctx context.Context) {
 	if s.review != nil {
 		s.sendReview(ctx)
+		return
+	}
+	if s.draft != nil {
+		s.sendDraft(ctx)
 		return
 	}
 	sent, err := s.Signer().Deliver(ctx, s.pending)
@@ -333,6 +340,12 @@ func (s *screen) handlePassphraseInput(ctx context.Context, typed string) {
 // handlePagerKey handles a key in the pager.
 func (s *screen) handlePagerKey(ctx context.Context, key string) {
 	page := s.pageSize()
+	if key == "\r" && s.draft != nil { // Enter does not scroll here, or holding it down would sign.
+		if s.atDraftEnd() {
+			s.send(ctx)
+		}
+		return
+	}
 	if key == "a" && s.review != nil {
 		if s.atReviewEnd() {
 			s.panel, s.readers = panelSign, nil
@@ -373,7 +386,7 @@ func (s *screen) detailLines(ctx context.Context) []string {
 }
 
 // helpKeys lists the texts of the help, in order.
-var helpKeys = []codebook.Key{"acknowledge", "review", "open", "next", "adopt", "leave", "elsewhere"}
+var helpKeys = []codebook.Key{"acknowledge", "release", "review", "open", "next", "adopt", "leave", "elsewhere"}
 
 func (s *screen) helpLines() []string {
 	var lines []string
@@ -443,6 +456,9 @@ func (s *screen) renderFrame(width, height int) []string {
 			p.Short(s.statusLabel()+"  "+b.Text("console.waits", "precedence", b.Precedence(d.Precedence),
 				"party", string(d.Peer)), 0)))
 	}
+	if len(s.drafts) > 0 && s.draft == nil {
+		head = append(head, p.Paint(s.drafts[0].Status, p.Short(s.draftLine(), 0)))
+	}
 	if s.lastResult != "" {
 		head = append(head, terminal.Wrap(s.lastResult, width)...)
 	}
@@ -462,6 +478,8 @@ func (s *screen) renderFrame(width, height int) []string {
 		lines, help = s.pages[min(s.from, len(s.pages)):], say("keys-pages")
 		if s.atReviewEnd() {
 			help = say("keys-reviewed")
+		} else if s.atDraftEnd() {
+			help = say("keys-sign")
 		}
 	case panelLeave:
 		lines, help = terminal.Wrap(say("leave"), width), say("keys-leave")
@@ -474,6 +492,9 @@ func (s *screen) renderFrame(width, height int) []string {
 		}
 		if s.selectedAggregateRow() != nil {
 			help = say("key-review") + "  " + help
+		}
+		if len(s.drafts) > 0 {
+			help = say("key-release") + "  " + help
 		}
 		lines = s.alarmLines(p, width, room)
 	}
@@ -509,7 +530,10 @@ func (s *screen) alarmLines(p *terminal.Sheet, width, room int) []string {
 	}
 	if s.chosen == nil {
 		lines := []string{p.Text("terminal.quiet"), ""}
-		return append(lines, newest[max(0, len(newest)-room+len(lines)):]...)
+		if len(s.drafts) > 0 {
+			lines = append(s.draftLines(p, width), "")
+		}
+		return append(lines, newest[min(len(newest), max(0, len(newest)-room+len(lines))):]...)
 	}
 	c := s.chosen
 	d := &c.duty

@@ -30,6 +30,7 @@ func newWatchCmd(a *app) *cobra.Command {
 		Long: "Shows the most urgent statement that waits for an acknowledgement, in full words, until you leave: ACTUAL before the rest, then the higher\n" +
 			"precedence, then the newest. a acknowledges it, o opens its case, ? shows all keys. The terminal's bell rings when a person is paged, and once a\n" +
 			"minute while a statement waits. If the node goes away the watch goes on at another one, and says so.\n\n" +
+			"A draft that waits for your signature rings in the same way. r shows it, and Enter releases it.\n\n" +
 			"Many statements of one party are one row, behind those of other parties, and ring once a minute. m reviews them together.\n\n" +
 			"Where the output is no terminal, each event of the group is one line, and --json prints one object a line.",
 		Args: cobra.NoArgs,
@@ -54,13 +55,15 @@ type watch struct {
 	tick   <-chan time.Time // ticks once a second
 	screen *screen          // nil in line mode, which prints one line per event
 
-	open  []desk.DutyView // the first duty of each row of waiting statements
-	rows  []desk.DutyRow  // statements awaiting our acknowledgement, most urgent first
-	count uint64          // total number of statements awaiting our acknowledgement
-	stale bool            // an aggregated row has changed since the last refresh
-	drift hotline.Time    // the group's time minus this machine's
-	rang  time.Time
-	lost  error // why the event stream is down; nil while it is up
+	open   []desk.DutyView // the first duty of each row of waiting statements
+	rows   []desk.DutyRow  // statements awaiting our acknowledgement, most urgent first
+	count  uint64          // total number of statements awaiting our acknowledgement
+	drafts []view.Task     // drafts awaiting this officer's signature, most urgent first
+	agenda *view.Agenda    // the source of drafts, kept so that its statements are read only once
+	stale  bool            // an aggregated row has changed since the last refresh
+	drift  hotline.Time    // the group's time minus this machine's
+	rang   time.Time
+	lost   error // why the event stream is down; nil while it is up
 }
 
 // run shows events until ctx ends. It keeps running when all nodes are unreachable, because ringing
@@ -94,7 +97,8 @@ func (w *watch) run(ctx context.Context) error {
 			}
 			w.lost = err
 		case <-w.tick:
-			if w.stale {
+			// No event tells of a withdrawn draft, so look before ringing for one.
+			if w.stale || len(w.drafts) > 0 && w.Now().Sub(w.rang) >= ringEvery {
 				w.refresh(ctx)
 			}
 			w.ringIfDue()
@@ -151,6 +155,8 @@ func (w *watch) handleEvent(ctx context.Context, e *desk.Event) {
 	switch e.Type {
 	case desk.EventBegin, desk.EventLost, desk.EventReceived, desk.EventStop, desk.EventDue, desk.EventPage:
 		w.refresh(ctx)
+	case desk.EventWake, desk.EventAccepted:
+		w.stale = w.stale || e.Kind != 0 && !isRoutine(e) // A draft may have come, or been released.
 	}
 }
 
@@ -183,6 +189,7 @@ func (w *watch) refresh(ctx context.Context) {
 	for _, row := range w.rows {
 		w.open = append(w.open, row.Duty)
 	}
+	w.refreshDrafts(ctx, v)
 	if w.screen != nil {
 		w.screen.selectMostUrgent(ctx)
 	}
@@ -207,17 +214,18 @@ func (w *watch) printFacts(ctx context.Context, e *desk.Event) {
 	}
 }
 
-// ringIfDue rings the bell once a minute while a statement awaits acknowledgement, and in
+// ringIfDue rings the bell once a minute while a statement or a draft waits, and in
 // full-screen mode also while the event stream is down.
 func (w *watch) ringIfDue() {
 	// without a connection to the group, no alarm can arrive
 	silent := w.screen != nil && w.lost != nil
-	if len(w.open) == 0 && !silent || w.Now().Sub(w.rang) < ringEvery {
+	if len(w.open)+len(w.drafts) == 0 && !silent || w.Now().Sub(w.rang) < ringEvery {
 		return
 	}
-	if w.screen == nil {
+	if w.screen == nil && len(w.open) > 0 {
 		w.printLine("%s", w.newPrinter(w.out).Paint(w.open[0].Status, w.countdown()))
 	}
+	w.printDraft()
 	w.ringBell()
 }
 

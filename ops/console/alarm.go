@@ -2,80 +2,101 @@ package console
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/view"
 )
 
-// alarm is the most urgent statement that waits for an acknowledgement.
+// alarm is a statement to acknowledge or a draft to release.
 type alarm struct {
-	Instrument string
-	Duty       desk.DutyView
-	Letter     *statementCard // nil means the group does not show the statement
-	More       int            // number of further waiting statements
-	Mine       bool           // this officer may acknowledge the statement
-	Row        desk.DutyRow   // the group of similar duties that Duty heads
+	view.Task
+	in *conventionDesk
 }
 
-// Class returns the status for the style sheet.
-func (a *alarm) Class() string { return strings.ToLower(a.Duty.Status.String()) }
-
-// Flash reports whether the alarm rings without a pause.
-func (a *alarm) Flash() bool {
-	return a.Duty.Status == hotline.Actual && a.Duty.Precedence == hotline.Flash
+// announce says what waits, without any of its content.
+func (a *alarm) announce(b *codebook.Book) string {
+	precedence := b.Precedence(a.Precedence)
+	if a.Status != hotline.Actual {
+		precedence = b.Status(a.Status) + " " + precedence
+	}
+	if a.Action == view.Release {
+		return b.Text("console.draft-for-you", "precedence", precedence)
+	}
+	return b.Text("console.waits", "precedence", precedence, "party", (&view.Formatter{Book: b}).PartyName(a.Peer))
 }
 
-// mostUrgentAlarm returns the most urgent statement of all instruments, or nil. Those that a seat
-// of other officers owes come last, as on the board.
-func (c *Console) mostUrgentAlarm(b *codebook.Book) *alarm {
-	var first *received
-	var of *conventionDesk
-	var row desk.DutyRow
-	var count uint64
+// alarms returns the alarms of all conventions, the most urgent first.
+func (c *Console) alarms() (list []alarm) {
 	for _, i := range c.conventionDesks() {
-		p := i.currentSnapshot()
-		if p.Status == nil || p.Urgent == nil {
-			continue
-		}
-		rows, n := view.WaitingRows(p.Status)
-		count += n
-		if first == nil || cmp.Or(cmp.Compare(i.Profile().OthersOwe(&p.Urgent.Duty),
-			of.Profile().OthersOwe(&first.Duty)),
-			compareRows(&rows[0], &row)) < 0 {
-			first, of, row = p.Urgent, i, rows[0]
+		if p := i.currentSnapshot(); p.Agenda != nil {
+			for _, t := range p.Agenda.Alarms {
+				list = append(list, alarm{t, i})
+			}
 		}
 	}
-	if first == nil {
-		return nil
+	if len(c.current) > 1 { // A flood under one convention must not hide a warning under another.
+		slices.SortStableFunc(list, func(a, b alarm) int {
+			return cmp.Or(view.CompareUrgency(&a.Task, &b.Task), cmp.Compare(a.Count, b.Count),
+				cmp.Compare(b.Opened, a.Opened))
+		})
 	}
-	a := &alarm{Instrument: of.Name, Duty: first.Duty, Row: row, More: int(count - row.Count),
-		Mine: of.mayAcknowledge(first.Duty.Seat)}
-	if first.Statement != nil {
-		a.Letter = newStatementCard(first.ID, &first.Header, first.Body,
-			newFields(b).AddEntry(of.Documents, first.Show, first.Statement, first.Body).
-				AddMeaning(&first.Header, first.Body, first.Show))
-		a.Letter.Retracted = of.isRetracted(first.Statement.InCase(), first.Header.From, first.ID)
-	}
-	return a
+	return list
 }
 
-// compareRows orders duty rows across conventions by urgency. At equal status and precedence, a row
-// of many duties comes last.
-func compareRows(a, b *desk.DutyRow) int {
-	x, y := a.Duty.Urgency(), b.Duty.Urgency()
-	x.Since, y.Since = 0, 0
-	return cmp.Or(x.Compare(y), cmp.Compare(a.Count, b.Count), cmp.Compare(b.Duty.Opened, a.Duty.Opened))
+// maxAddresses limits the networks and indicators on the card of an alarm.
+const maxAddresses = 6
+
+// alarmCard is an alarm with all that an officer needs to understand it.
+type alarmCard struct {
+	task
+	Title, Text, Language string   // the author's own words
+	Advice, Taken         []string // sentences from codes
+	Requests              []string
+	Addresses             []string // networks and indicators
+	MoreAddresses         int
+	Remarks               []string // what the statement does not mean
 }
 
-// alarmView shows the most urgent statement that waits, or else the board.
-func alarmView(r *request) (*response, error) {
-	if r.console.mostUrgentAlarm(r.Book) == nil {
-		return redirect("/board"), nil
+func (r *request) newAlarmCard(t task) alarmCard {
+	c := alarmCard{task: t}
+	if t.Header == nil {
+		return c
 	}
-	return &response{Name: "alarm", Title: r.translate("alarm")}, nil
+	c.Title, c.Text, c.Language = view.TitleOf(t.Body), strings.TrimSpace(view.TextOf(t.Body)), view.LanguageOf(t.Body)
+	if f := view.Described(t.Body); f != nil {
+		c.Advice, c.Taken = r.formatter().Sentences("advice", f.Advice), r.formatter().Sentences("taken", f.Taken)
+		all := slices.Concat(f.Networks, f.Indicators)
+		for _, x := range f.Typed {
+			if !slices.Contains(all, x.Value) {
+				all = append(all, x.Value)
+			}
+		}
+		c.Addresses, c.MoreAddresses = all[:min(len(all), maxAddresses)], max(0, len(all)-maxAddresses)
+	}
+	for _, request := range t.Header.Requests {
+		c.Requests = append(c.Requests, r.Fact("request", int(request)))
+	}
+	if t.Header.Kind == hotline.KindAutomaticAlert {
+		c.Remarks = append(c.Remarks, r.Fixed("automatic"))
+	}
+	if t.Status != hotline.Actual {
+		c.Remarks = append(c.Remarks, r.Fixed(t.Status.String()))
+	}
+	return c
+}
+
+// Tone returns the class of the card: red for an actual FLASH, amber for what is nearly as urgent.
+func (c alarmCard) Tone() string {
+	switch {
+	case c.Ring() == view.RingFlash:
+		return "danger"
+	case c.Precedence <= hotline.Immediate:
+		return "next"
+	}
+	return ""
 }
 
 // acknowledgeView prepares the acknowledgement of a statement.

@@ -18,23 +18,22 @@ func (b *bed) alert() *hotline.Statement {
 }
 
 // TestAlarmToReceipt: an officer reads the alarm, sees exactly what a signature covers, signs with
-// one confirmation, and gets the receipt. The confirmation shows the alert's status and first
+// one confirmation, and lands in the case. The confirmation shows the alert's status and first
 // words, since an exercise may be waiting too. Afterwards every console names the officer, and a
 // second acknowledgement is refused before signing.
 func TestAlarmToReceipt(t *testing.T) {
 	b := newBed(t, "L1")
 	alert := b.alert()
 	b.Group.Take(alert)
-	alarm := b.Until("/", "alert from XB").Has("FLASH", "ACTUAL", "Use of ICTs against a control network", "in 4:30", `data-ring="flash"`)
+	alarm := b.Until("/", "XB warns").Has("FLASH", "ACTUAL", "Use of ICTs against a control network", "in 4:30", `data-ring="flash"`)
 	sheet := b.Browser.Get(alarm.Link("/acknowledge/")).Has("I, XA-L1, have the alert "+alert.ID.Short()+" from XB.",
 		"neither agreement nor admission",
 		"ACTUAL", "FLASH", "<q dir=\"auto\">Use of ICTs against a control network")
-	receipt := b.Browser.Post(sheet.Link("/sheet/")).Has("acknowledgement from XA", "In our log as entry 1",
-		"<q dir=\"auto\">Use of ICTs against a control network")
-	if receipt.Status != 200 || b.Group.submits.Load() != 1 {
-		t.Errorf("%d, %d statements sent", receipt.Status, b.Group.submits.Load())
+	receipt := b.Browser.Post(sheet.Link("/sheet/")).Has(`data-ring=""`)
+	if receipt.Status != 200 || receipt.Path != "/case/hotline/"+alert.InCase().Key() || b.Group.submits.Load() != 1 {
+		t.Errorf("%d at %s, %d statements sent", receipt.Status, receipt.Path, b.Group.submits.Load())
 	}
-	b.Until("/board", "XA-L1 has acknowledged "+alert.ID.Short()).Has("Nothing is owed", `data-ring=""`)
+	b.Until("/board", "XA-L1 acknowledged a statement from XB").Has("Nothing needs you", `data-ring=""`)
 	b.Browser.Get("/acknowledge/hotline/" + alert.ID.String()).Has("is acknowledged already")
 }
 
@@ -63,7 +62,7 @@ func TestPageToThisOfficerRings(t *testing.T) {
 	page("O1", hotline.DutyAssess) // done already: the group has no such duty
 	page("O1", 0)
 	s := b.Until("/board", "You are being woken: operator").Has(`data-ring="slow"`)
-	if n := strings.Count(s.Text, "You are being woken"); n != 1 {
+	if n := strings.Count(s.Text, "<p>You are being woken"); n != 1 {
 		t.Errorf("%d pages are shown", n)
 	}
 	b.Pass(shownFor)
@@ -74,28 +73,13 @@ func TestPageToThisOfficerRings(t *testing.T) {
 // and a hint.
 func TestLostGroupRings(t *testing.T) {
 	b := newBed(t, "L1")
-	b.Until("/board", "Nothing is owed")
+	b.Until("/board", "Nothing needs you")
 	b.Group.Set(func(m *memory) { m.fault = hotline.Refuse(hotline.CodeDenied, "this key has left the directory") })
 	b.Group.Tell(&desk.Event{Type: desk.EventSettled})
 	b.Until("/board", "No new alarm of hotline arrives here.").Has(`data-ring="slow"`, "Tell a technician.", "This key has left the directory", "You see the state of")
 	b.Group.Set(func(m *memory) { m.fault = nil })
 	b.Group.Tell(&desk.Event{Type: desk.EventSettled})
 	b.Until("/board", `data-ring=""`)
-}
-
-// Promise: in a busy hour, old answers do not push the alarm out of the window.
-func TestOldAnswersLeaveRoomForTheAlarm(t *testing.T) {
-	f := new(frame)
-	for at := range 5 {
-		f.Answers = append(f.Answers, answered{answer{At: hotline.Time(at)}, ""})
-	}
-	if f.trimAcknowledgements(); len(f.Answers) != 3 || f.Answers[0].At != 4 {
-		t.Errorf("without an alarm: %+v", f.Answers)
-	}
-	f.Urgent = new(alarm)
-	if f.trimAcknowledgements(); len(f.Answers) != 1 || f.Answers[0].At != 4 {
-		t.Errorf("beside an alarm: %+v", f.Answers)
-	}
 }
 
 // Promise: a machine with a wrong clock shows the times of the group, and says so: the officer
@@ -106,5 +90,5 @@ func TestWrongClockMisleadsNobody(t *testing.T) {
 	b.Group.Set(func(m *memory) { m.status.Clock = clock })
 	b.Pass(-time.Hour)
 	b.Group.Take(b.alert())
-	b.Until("/", "alert from XB").Has("The clock of this machine is wrong by 1:00:00", "in 4:30", fmt.Sprintf(`data-now="%d"`, clock))
+	b.Until("/", "XB warns").Has("The clock of this machine is wrong by 1:00:00", "in 4:30", fmt.Sprintf(`data-now="%d"`, clock))
 }

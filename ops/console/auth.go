@@ -32,11 +32,16 @@ const maxForm = 256 << 10
 // exchanges for a cookie. A token on the browser's command line would be visible to other users.
 // The host is a random name under localhost, because a cookie for 127.0.0.1 would also be sent to
 // other users' servers on other ports.
+//
+// Some browsers open no such name, or no file in a hidden folder. For them the console listens at
+// 127.0.0.1, sets no session cookie, and asks for a password instead: a browser sends the
+// credentials of HTTP authentication only to the port that asked for them.
 type authenticator struct {
-	host   string // the console's host, as NAME.localhost:PORT
-	path   string // path of the entry file
-	cookie string
-	book   func(*http.Request) *codebook.Book // picks the reader's language
+	host     string // the console's host, as NAME.localhost:PORT
+	path     string // path of the entry file
+	cookie   string
+	password string                             // if set, it replaces the entry file and the cookie
+	book     func(*http.Request) *codebook.Book // picks the reader's language
 
 	mu    sync.Mutex
 	token string // single-use login token
@@ -47,6 +52,23 @@ func newAuthenticator(home string, port int, book func(*http.Request) *codebook.
 	d := &authenticator{host: fmt.Sprintf("desk-%s.localhost:%d", strings.ToLower(rand.Text()), port),
 		path: filepath.Join(home, entryFile), cookie: rand.Text(), book: book}
 	return d, d.rotateToken()
+}
+
+// loginUser is the user name that the console suggests. Only the password is checked.
+const loginUser = "hotline"
+
+func newPasswordAuthenticator(port int, book func(*http.Request) *codebook.Book) *authenticator {
+	return &authenticator{host: fmt.Sprintf("127.0.0.1:%d", port), password: rand.Text(), book: book}
+}
+
+// admits reports whether a request carries the officer's secret.
+func (d *authenticator) admits(r *http.Request) bool {
+	if d.password != "" {
+		_, password, _ := r.BasicAuth()
+		return secretsEqual(strings.ToUpper(strings.TrimSpace(password)), d.password)
+	}
+	cookie, err := r.Cookie(cookieName)
+	return err == nil && secretsEqual(cookie.Value, d.cookie)
 }
 
 // rotateToken writes the entry file with a new token. The caller holds mu, except during
@@ -102,11 +124,13 @@ func (d *authenticator) login(w http.ResponseWriter, r *http.Request) {
 func (d *authenticator) requireSession(next http.Handler) http.Handler {
 	inside := http.NewCrossOriginProtection().Handler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		site := r.Header.Get("Sec-Fetch-Site")
-		cookie, err := r.Cookie(cookieName)
-		switch {
+		switch admitted := d.admits(r); {
 		case site != "" && site != "same-origin" && site != "none":
 			d.refuse(w, r, http.StatusForbidden, "other-site")
-		case err != nil || !secretsEqual(cookie.Value, d.cookie):
+		case !admitted && d.password != "":
+			w.Header().Set("WWW-Authenticate", `Basic realm="hotline console"`)
+			d.refuse(w, r, http.StatusUnauthorized, "no-password")
+		case !admitted:
 			d.refuse(w, r, http.StatusForbidden, "not-yours")
 		default:
 			r.Body = http.MaxBytesReader(w, r.Body, maxForm)

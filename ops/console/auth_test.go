@@ -35,7 +35,7 @@ func TestOnlyTheOfficersBrowserComesIn(t *testing.T) {
 	b := newBed(t, "L1")
 	alert := b.alert()
 	b.Group.Take(alert)
-	sheet := b.Browser.Get(b.Until("/", "alert from XB").Link("/acknowledge/")).Link("/sheet/")
+	sheet := b.Browser.Get(b.Until("/", "XB warns").Link("/acknowledge/")).Link("/sheet/")
 	stranger := b.newBrowser()
 	for _, c := range []struct {
 		name         string
@@ -104,9 +104,9 @@ func TestHostileTextStaysText(t *testing.T) {
 		m.status.Alarms, m.status.Leader, m.status.Voters = []string{script + turned}, script+turned, []string{script + turned}
 	})
 	b.Group.Take(alert)
-	alarm := b.Until("/", "alert from XB")
+	alarm := b.Until("/", "XB warns")
 	id := "/hotline/" + alert.ID.String()
-	views := []*shown{alarm, b.Browser.Get("/board"), b.Browser.Get("/statement" + id),
+	views := []*shown{alarm, b.Browser.Get("/system"), b.Browser.Get("/statement" + id),
 		b.Browser.Get("/acknowledge" + id), b.Until("/cases", "alert"),
 		b.Browser.Get("/case/hotline/" + alert.InCase().Key()), b.Browser.Get("/shift"),
 		b.Browser.Get("/statement/" + strings.ReplaceAll(script, "/", "")),
@@ -133,12 +133,12 @@ func TestLockOpensForOneConvention(t *testing.T) {
 		sheets[name] = b.Browser.Get(b.Until("/board", link).Link(link)).Link("/sheet/")
 	}
 	b.Browser.Post("/lock", "back", "/board")
-	b.Browser.Post(sheets["cyber"], "passphrase", passphrase).Has("acknowledgement from XA")
+	b.Browser.Post(sheets["cyber"], "passphrase", passphrase).Has(`data-path="/case/`)
 	if b.Browser.Post(sheets["nuclear"], "passphrase", "wrong"); b.Second.submits.Load() != 0 {
 		t.Fatal("the second convention's key signed without its passphrase")
 	}
 	b.Browser.Get(sheets["nuclear"]).Has(`nuclear</span></label>`)
-	b.Browser.Post(sheets["nuclear"], "passphrase", passphrase).Has("acknowledgement from XA")
+	b.Browser.Post(sheets["nuclear"], "passphrase", passphrase).Has(`data-path="/case/`)
 }
 
 // TestLockAsksForThePassphrase: after a while without a signature, or on demand, a signature needs
@@ -146,14 +146,14 @@ func TestLockOpensForOneConvention(t *testing.T) {
 func TestLockAsksForThePassphrase(t *testing.T) {
 	b := newBed(t, "L1")
 	b.Group.Take(b.alert())
-	sheet := b.Browser.Get(b.Until("/", "alert from XB").Link("/acknowledge/")).Link("/sheet/")
+	sheet := b.Browser.Get(b.Until("/", "XB warns").Link("/acknowledge/")).Link("/sheet/")
 	b.Browser.Post("/lock", "back", "/board")
 	b.Browser.Get(sheet).Has(`type="password"`)
 	if s := b.Browser.Post(sheet, "passphrase", "wrong").Has("passphrase"); s.Status != http.StatusUnprocessableEntity ||
 		b.Group.submits.Load() != 0 {
 		t.Errorf("%d, %d sent", s.Status, b.Group.submits.Load())
 	}
-	b.Browser.Post(sheet, "passphrase", passphrase).Has("acknowledgement from XA")
+	b.Browser.Post(sheet, "passphrase", passphrase).Has(`data-path="/case/`)
 	if b.Console.lock.isLocked() {
 		t.Error("the passphrase does not open the lock")
 	}

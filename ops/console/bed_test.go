@@ -94,6 +94,12 @@ func (b *bed) run(sessions ...*officer.Session) {
 		b.Fatal(err)
 	}
 	b.Console = c
+	b.serve(c)
+	b.Browser = b.enter()
+}
+
+// serve runs a console until the test ends.
+func (b *bed) serve(c *Console) {
 	ctx, cancel := context.WithCancel(b.Context())
 	ended := make(chan error)
 	go func() { ended <- c.Run(ctx) }()
@@ -103,7 +109,6 @@ func (b *bed) run(sessions ...*officer.Session) {
 			b.Error(err)
 		}
 	})
-	b.Browser = b.enter()
 }
 
 // Now returns the time of the console, and Pass sets it forward.

@@ -172,14 +172,28 @@ func handleSignAndSend(r *request) (*response, error) {
 		if err := s.acknowledgeAll(r.Context()); err != nil {
 			return renderConfirmation(r, s, officer.Explain(err)), nil
 		}
-		return redirect("/board"), nil
+		s.in.catchUp(r.Context())
+		return redirect("/"), nil
 	}
 	sent, err := s.send(r.Context(), r.console.Now())
 	if err != nil {
 		return renderConfirmation(r, s, officer.Explain(err)), nil
 	}
-	s.in.scheduleRefresh()
-	return redirect("/statement/" + s.in.Name + "/" + sent.Statement.ID.String()), nil
+	s.in.catchUp(r.Context())
+	return redirect(pathAfterSigning(s.in, sent.Statement)), nil
+}
+
+// pathAfterSigning returns where the officer goes on: after an acknowledgement to the warning in
+// its case, otherwise to the statement and its progress.
+func pathAfterSigning(i *conventionDesk, st *hotline.Statement) string {
+	switch h := &st.Header; {
+	case h.Kind != hotline.KindAcknowledgement:
+		return "/statement/" + i.Name + "/" + st.ID.String()
+	case h.Case != nil:
+		return "/case/" + i.Name + "/" + h.Case.Key()
+	default:
+		return "/statement/" + i.Name + "/" + h.Re.String()
+	}
 }
 
 // send signs and sends the statement. If the same event was already reported, the first call only

@@ -1,5 +1,5 @@
-// Package console serves an officer's desk to a browser on the same machine: alarms, the board,
-// cases, forms and the handover. It renders the models of package view; package officer decides.
+// Package console serves an officer's desk to a browser on the same machine: what needs the
+// officer now, cases, forms and the handover. It renders the models of package view; package officer decides.
 //
 // [Open] makes a [Console], and Run serves it until its context ends. Only a browser that opened
 // the entry file is admitted (auth.go). An instrument is the officer's session under one
@@ -49,6 +49,12 @@ type Options struct {
 	Lock     time.Duration     // idle time after which signing needs the passphrase again
 	Now      func() time.Time
 	Warn     func(error) // receives non-fatal errors
+	// Ring, if set, rings the terminal's bell while something waits and no window can ring. line
+	// says why; it is empty for a repetition.
+	Ring func(line string)
+	// ByAddress serves the console at 127.0.0.1 behind a password, for browsers that open neither
+	// names below localhost nor the entry file. See [Console.Login].
+	ByAddress bool
 }
 
 // Console serves the desk of one officer.
@@ -60,6 +66,7 @@ type Console struct {
 	lock          *idleLock
 	confirmations *confirmations
 	subscribers   subscribers
+	bell          terminalBell
 	unsent        *unsentForms
 	books         map[codebook.Language]*templates
 }
@@ -87,7 +94,9 @@ func Open(o Options) (*Console, error) {
 		return nil, officer.Refuse(officer.CodeFile,
 			"choose another --port, or leave it out to get a free one", "%v", err)
 	}
-	if c.auth, err = newAuthenticator(o.Home, portOf(c.listeners[0]), c.codebookFor); err != nil {
+	if o.ByAddress {
+		c.auth = newPasswordAuthenticator(portOf(c.listeners[0]), c.codebookFor)
+	} else if c.auth, err = newAuthenticator(o.Home, portOf(c.listeners[0]), c.codebookFor); err != nil {
 		for _, l := range c.listeners {
 			err = errors.Join(err, l.Close())
 		}
@@ -105,8 +114,15 @@ func (c *Console) conventionDesks() []*conventionDesk {
 	return list
 }
 
-// Entry returns the path of the file that leads a browser into the console.
+// Entry returns the path of the file that leads a browser into the console, or "" with
+// ByAddress.
 func (c *Console) Entry() string { return c.auth.path }
+
+// Login returns the address, the user name and the password of a console that was opened with
+// ByAddress. Show them only to the officer.
+func (c *Console) Login() (address, user, password string) {
+	return "http://" + c.auth.host + "/", loginUser, c.auth.password
+}
 
 // Run follows the groups and serves browsers until ctx ends. It removes the entry file.
 func (c *Console) Run(ctx context.Context) error {
@@ -116,6 +132,9 @@ func (c *Console) Run(ctx context.Context) error {
 	defer cancel()
 	for _, i := range c.conventionDesks() {
 		wg.Go(func() { i.refreshLoop(ctx) })
+	}
+	if c.Ring != nil {
+		wg.Go(func() { c.bellLoop(ctx) })
 	}
 	server := &http.Server{Handler: c.handler(), ReadHeaderTimeout: 10 * time.Second, IdleTimeout: time.Minute,
 		MaxHeaderBytes: 16 << 10,

@@ -48,6 +48,12 @@ func (w *subscribers) add() chan struct{} {
 	return window
 }
 
+func (w *subscribers) count() int {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return len(w.open)
+}
+
 func (w *subscribers) remove(window chan struct{}) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -14,7 +14,7 @@ func TestAlarmShowsTitleAndAdvice(t *testing.T) {
 	body := hotlinetest.AlertBody()
 	body.Facts.Title, body.Facts.Advice = "<b>Flood", []uint16{1}
 	b.Group.Take(b.XB.By(b.alert().Header, body, "R1"))
-	b.Until("/", "alert from XB").Has(`<q dir="auto">&lt;b&gt;Flood</q>`, "<p>Block traffic from the source.</p>")
+	b.Until("/", "XB warns").Has(`<q dir="auto">&lt;b&gt;Flood</q>`, "Block traffic from the source.")
 }
 
 // Promise: a form offers the facts of suite 3 only under that suite, and proposes the sensor's.

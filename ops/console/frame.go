@@ -1,7 +1,6 @@
 package console
 
 import (
-	"cmp"
 	"net/http"
 	"slices"
 	"strings"
@@ -10,6 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
@@ -31,12 +31,11 @@ type frame struct {
 	Several    bool // the officer works under more than one convention
 	Lost       []lostGroup
 	Closed     []error // errors of conventions that failed to open
-	Urgent     *alarm  // the most urgent statement that waits; nil means none
-	Answers    []answered
-	Calls      []desk.Event // pages that are calling this officer
-	Locked     bool
-	Now        hotline.Time // the current time by the group's clock
-	Drift      hotline.Time // how far this machine's clock is behind; 0 if it is right
+	attention
+	Readiness ready.Severity // of the worst finding; "" means ready
+	Locked    bool
+	Now       hotline.Time // the current time by the group's clock
+	Drift     hotline.Time // how far this machine's clock is behind; 0 if it is right
 }
 
 // language is one choice of the reader.
@@ -55,7 +54,7 @@ func (f *frame) Direction() string { return f.Language.Direction() }
 // Reloads reports whether the page reloads by itself where script is off. Only pages without
 // fields do, because a reload loses what was typed.
 func (f *frame) Reloads() bool {
-	return slices.Contains([]string{"alarm", "board", "now", "cases", "states", "system", "statement"}, f.Name)
+	return slices.Contains([]string{"now", "cases", "states", "system", "statement"}, f.Name)
 }
 
 // section is one entry of the side navigation.
@@ -72,11 +71,8 @@ func (f *frame) addSections(r *request, cases, hits uint64) {
 		s.Current = slices.Contains(words, word)
 		f.Sections = append(f.Sections, s)
 	}
-	now := section{Name: "now", Path: "/", Label: r.translate("nav-now")}
-	if f.Urgent != nil {
-		now.Count, now.Urgent = f.Urgent.Row.Count+uint64(f.Urgent.More), f.Urgent.Flash()
-	}
-	add(now, "", "board")
+	add(section{Name: "now", Path: "/", Label: r.translate("nav-now"), Count: f.Waiting,
+		Urgent: f.Ring == view.RingFlash}, "", "board")
 	add(section{Name: "cases", Path: "/cases", Label: r.translate("cases"), Count: cases}, "cases", "case")
 	add(section{Name: "states", Path: "/states", Label: r.translate("nav-states")}, "states", "state")
 	add(section{Name: "hits", Path: "/hits", Label: r.translate("nav-hits"), Count: hits}, "hits")
@@ -96,18 +92,6 @@ func countLiveCases(v *desk.StatusView) uint64 {
 	return uint64(len(cases))
 }
 
-// Ring returns how the console rings: flash without a pause, slow once a minute, or not at all.
-func (f *frame) Ring() string {
-	switch {
-	case f.Urgent != nil && f.Urgent.Flash():
-		return "flash"
-	case f.Urgent != nil, len(f.Calls) > 0, len(f.Lost) > 0:
-		// no alarm can arrive from a lost group
-		return "slow"
-	}
-	return ""
-}
-
 // lostGroup is a group that does not answer.
 type lostGroup struct {
 	Instrument string
@@ -119,12 +103,6 @@ type lostGroup struct {
 type explained struct {
 	Field, Text, Next string
 	Detail            string // technical detail in English, or ""
-}
-
-// answered is an acknowledgement of this sitting.
-type answered struct {
-	answer
-	Instrument string
 }
 
 // shownFor is the time for which every console names the officer of the last acknowledgement.
@@ -143,6 +121,9 @@ func (c *Console) newFrame(r *request, v *response) *frame {
 	if f.Path == "/search" {
 		f.Query = r.URL.Query().Get("q")
 	}
+	if s, err := c.confirmations.find(r.PathValue("sheet")); err == nil {
+		f.About = s.subject()
+	}
 	var cases, hits uint64
 	for _, i := range c.conventionDesks() {
 		f.Self, f.Party, f.Convention, f.Roles = i.Self.Name, i.Party(), i.Name, listRoles(r.Book, i.Self.Roles)
@@ -158,22 +139,76 @@ func (c *Console) newFrame(r *request, v *response) *frame {
 		if p.Lost != nil {
 			f.Lost = append(f.Lost, lostGroup{i.Name, hotline.Time(max(0, p.At.UnixMilli())), officer.Explain(p.Lost)})
 		}
-		for _, e := range p.Calls {
-			if f.Now-e.Time < hotline.Time(shownFor.Milliseconds()) && p.isDutyOpen(&e) {
-				f.Calls = append(f.Calls, e)
-			}
-		}
-		for _, a := range p.Answers {
-			if f.Now-a.At < hotline.Time(shownFor.Milliseconds()) {
-				f.Answers = append(f.Answers, answered{a, i.Name})
-			}
+		if p.Status == nil || p.Lost != nil {
+			f.Readiness = ready.Broken
+		} else if list := p.findings(); len(list) > 0 && f.Readiness != ready.Broken {
+			f.Readiness = list[0].Severity
 		}
 	}
-	// Read this last, so that no statement shows as both acknowledged and waiting.
-	f.Urgent = c.mostUrgentAlarm(r.Book)
-	f.trimAcknowledgements()
+	f.attention = c.attention(r.Book)
 	f.addSections(r, cases, hits)
 	return f
+}
+
+// Tone returns the class of the dot that shows our readiness.
+func (f *frame) Tone() string { return toneOf(f.Readiness) }
+
+// ShowsAlarm reports whether the page shows the most urgent alarm, so that no notice has to.
+func (f *frame) ShowsAlarm() bool {
+	return f.Name == "now" || f.Urgent != nil && f.About == f.Urgent.Subject
+}
+
+// subject returns the statement or draft that the officer is about to sign for, or zero.
+func (s *confirmation) subject() (id hotline.ID) {
+	switch {
+	case s.draft != nil:
+		return s.draft.Statement.ID
+	case s.fresh != nil && s.fresh.Whole().Header.Re != nil:
+		return *s.fresh.Whole().Header.Re
+	}
+	return id
+}
+
+// attention says whether the desk rings, and why.
+type attention struct {
+	Ring    view.Ring
+	Reason  string      // a sentence without any content of a statement, fit for a locked screen
+	Waits   string      // the same for Urgent
+	Urgent  *alarm      // the most urgent alarm, or nil
+	Call    *desk.Event // the newest page that calls this officer, or nil
+	Waiting uint64      // the number of things that need this officer
+}
+
+func (c *Console) attention(b *codebook.Book) (a attention) {
+	for _, i := range c.conventionDesks() {
+		p := i.currentSnapshot()
+		for _, e := range p.Calls {
+			if i.Time()+p.Drift-e.Time < hotline.Time(shownFor.Milliseconds()) && p.isDutyOpen(&e) {
+				a.Call, a.Ring = &e, view.RingSlow
+				a.Reason = b.Text("console.called", "office", b.Word(codebook.Offices, e.Office))
+			}
+		}
+		if p.Lost != nil { // No alarm can arrive from a lost group.
+			a.Ring, a.Reason = view.RingSlow, b.Text("console.group-lost", "instrument", i.Name)
+		}
+		if p.Agenda != nil {
+			a.Waiting += uint64(len(p.Agenda.Tasks) + len(p.Questions))
+		}
+	}
+	alarms := c.alarms()
+	for _, x := range alarms {
+		a.Waiting += x.Count
+	}
+	if len(alarms) == 0 {
+		return a
+	}
+	a.Urgent, a.Waits = &alarms[0], alarms[0].announce(b)
+	for _, x := range alarms { // A ROUTINE report comes before a FLASH of an exercise, but must not mute it.
+		if a.Ring == "" || bellPauses[x.Ring()] < bellPauses[a.Ring] {
+			a.Ring, a.Reason = x.Ring(), x.announce(b)
+		}
+	}
+	return a
 }
 
 func listRoles(b *codebook.Book, roles []hotline.Role) string {
@@ -182,15 +217,4 @@ func listRoles(b *codebook.Book, roles []hotline.Role) string {
 		words = append(words, b.Word(codebook.Roles, string(role)))
 	}
 	return b.List(words)
-}
-
-// trimAcknowledgements drops older acknowledgements, which in a busy hour would push the alarm off
-// the screen.
-func (f *frame) trimAcknowledgements() {
-	most := 3
-	if f.Urgent != nil {
-		most = 1
-	}
-	slices.SortStableFunc(f.Answers, func(a, b answered) int { return cmp.Compare(b.At, a.At) })
-	f.Answers = f.Answers[:min(len(f.Answers), most)]
 }

@@ -27,7 +27,7 @@ func TestBoardAsksThePartyOfAnAttack(t *testing.T) {
 	b.Group.Set(func(m *memory) { m.hits = []hotline.Hit{seenFromXB()} })
 	const place = "/write/hotline/inquiry?about="
 	form := b.Browser.Get(b.Until("/board",
-		"Seen from XB").Has("Ask XB").Link(place)).Has("possible attacks (TCP port 445). Their number: 100.",
+		"SMB service scan").Has("Ask XB").Link(place)).Has("possible attacks (TCP port 445). Their number: 100.",
 		"SMB service scan", "203.0.113.7/32")
 	if _, questions, _ := strings.Cut(form.Text, `id="form"`); strings.Contains(questions, "198.51.100.9") {
 		t.Error("the question names an address of the own networks")
@@ -40,7 +40,7 @@ func TestBoardAsksThePartyOfAnAttack(t *testing.T) {
 	}
 	draft := b.Browser.Post(sheet.Link("/sheet/")).Has("waits for XA-R1")
 	b.Group.holds(t, 1, 1)
-	b.Until("/board", "asks about this and waits for XA-R1")
+	b.Until("/board", "Signature of XA-R1")
 	b.Browser.Post(draft.Link("/withdraw/")) // the author takes the question back
 	b.Group.holds(t, 1, 0)
 	b.Until("/board", "Ask XB")

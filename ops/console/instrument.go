@@ -3,6 +3,7 @@ package console
 import (
 	"context"
 	"errors"
+	"reflect"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -10,6 +11,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
@@ -37,11 +39,15 @@ type conventionDesk struct {
 type state struct {
 	Name string // the convention's short name, used in URLs
 
-	changed func() // notifies the browsers
-	current *atomic.Pointer[conventionDesk]
-	stale   chan struct{} // signals that the snapshot needs a refresh
-	grown   chan struct{} // signals that the log may have new statements
-	cases   officer.Cases
+	changed   func() // notifies the browsers
+	current   *atomic.Pointer[conventionDesk]
+	stale     chan struct{} // signals that the snapshot needs a refresh
+	grown     chan struct{} // signals that the log may have new statements
+	refreshed chan struct{} // signals that there is a new snapshot
+	counted   atomic.Bool   // the open questions in the snapshot are up to date
+	cases     officer.Cases
+
+	refreshing sync.Mutex // keeps an older snapshot from replacing a newer one
 
 	searcher officer.Searcher
 	searched chan struct{} // signals that a search has found the index incomplete
@@ -56,23 +62,25 @@ type state struct {
 
 // snapshot holds what every page shows about a group, as of one moment.
 type snapshot struct {
-	At     time.Time        // time of the group's last answer; zero before the first
-	Status *desk.StatusView // the group's status; nil before its first answer
-	Drift  hotline.Time     // how far this machine's clock is behind the group's
-	// the most urgent statement that waits for an acknowledgement; nil means none
-	Urgent  *received
-	Answers []answer // the newest acknowledgements of this sitting, the newest first
+	At      time.Time        // time of the group's last answer; zero before the first
+	Status  *desk.StatusView // the group's status; nil before its first answer
+	Drift   hotline.Time     // how far this machine's clock is behind the group's
+	Agenda  *view.Agenda     // set whenever Status is
+	Answers []answer         // the newest acknowledgements of this sitting, the newest first
 	// the newest pages to this officer, without those for an acknowledgement
 	Calls []desk.Event
 	Lost  error // why no node answers; nil while one does
+	backlog
 }
 
-// received is a statement of another party, opened.
-type received struct {
-	Duty desk.DutyView
-	Show *desk.ShowView
-	*hotline.Statement
-	Body hotline.Body
+// backlog is the part of a snapshot that is slow to fetch, and that no alarm waits for.
+type backlog struct {
+	Questions []view.Task
+	Hits      []hotline.Hit          // the oldest few
+	Asked     map[string]*view.Draft // the drafts of inquiries, by the key of their hit
+	Ladder    *hotline.Ladder
+	Findings  []ready.Finding
+	Failed    []error // why parts are missing
 }
 
 // answer says which officer has acknowledged a statement of another party.
@@ -86,8 +94,8 @@ type answer struct {
 func newConventionDesk(s *officer.Session, changed func()) *atomic.Pointer[conventionDesk] {
 	current := new(atomic.Pointer[conventionDesk])
 	current.Store(&conventionDesk{s, &state{Name: s.Settings.Instrument(), changed: changed, current: current,
-		stale: make(chan struct{}, 1), grown: make(chan struct{}, 1), published: true,
-		searched: make(chan struct{}, 1)}})
+		stale: make(chan struct{}, 1), grown: make(chan struct{}, 1), refreshed: make(chan struct{}, 1),
+		searched: make(chan struct{}, 1), published: true}})
 	return current
 }
 
@@ -104,6 +112,7 @@ func (i *conventionDesk) refreshLoop(ctx context.Context) {
 	wg.Go(func() { i.Connection().Watch(ctx, i.onEvent, i.onConnectionLost) })
 	wg.Go(func() { i.indexCasesLoop(ctx) })
 	wg.Go(func() { i.indexBodiesLoop(ctx) })
+	wg.Go(func() { i.backlogLoop(ctx) })
 	tick := time.NewTicker(renewEvery)
 	defer tick.Stop()
 	newest := i // the goroutines above keep using i
@@ -180,6 +189,10 @@ func (i *conventionDesk) onEvent(e *desk.Event) {
 		i.published = true
 		i.mu.Unlock()
 	}
+	if e.Type == desk.EventLost || e.Type == desk.EventBegin || e.Kind == hotline.KindQuestion ||
+		officer.TakesSides(e.Kind) {
+		i.counted.Store(false)
+	}
 	if e.Type == desk.EventPage && e.Duty != hotline.DutyAcknowledge && slices.Contains(e.Targets, i.Self.Name) {
 		i.mu.Lock()
 		i.snapshot.Calls = append(slices.Clone(i.snapshot.Calls[max(0, len(i.snapshot.Calls)+1-maxAnswers):]), *e)
@@ -214,14 +227,20 @@ func (i *conventionDesk) scheduleRefresh() {
 
 // refresh fetches a new snapshot. After a failure the old one stays, marked with the error.
 func (i *conventionDesk) refresh(ctx context.Context) {
+	i.refreshing.Lock()
+	defer i.refreshing.Unlock()
 	next := i.currentSnapshot()
 	// first, so that no statement shows as both acknowledged and waiting
 	i.resolveAcknowledgers(ctx, &next)
 	next.Lost = i.fetchStatus(ctx, &next)
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	next.Calls = i.snapshot.Calls // an event may have added a page meanwhile
+	next.Calls, next.backlog = i.snapshot.Calls, i.snapshot.backlog // Other goroutines write these.
 	i.snapshot = next
+	select {
+	case i.refreshed <- struct{}{}:
+	default:
+	}
 }
 
 func (i *conventionDesk) fetchStatus(ctx context.Context, next *snapshot) error {
@@ -230,29 +249,59 @@ func (i *conventionDesk) fetchStatus(ctx context.Context, next *snapshot) error 
 		return err
 	}
 	next.At, next.Status, next.Drift = i.Now(), status, i.Profile().Drift(status)
-	waiting, _ := view.WaitingRows(status)
-	if len(waiting) == 0 {
-		next.Urgent = nil
-		return nil
-	}
-	if next.Urgent != nil && next.Urgent.Statement != nil && next.Urgent.ID == waiting[0].Duty.Subject {
-		urgent := *next.Urgent
-		urgent.Duty = waiting[0].Duty
-		next.Urgent = &urgent
-		return nil
-	}
-	next.Urgent, err = i.loadWaitingStatement(ctx, waiting[0].Duty)
-	return err
+	next.Agenda = i.Reader().Agenda(ctx, status, next.Agenda)
+	return nil
 }
 
-// loadWaitingStatement reads the statement of a duty to acknowledge. The alarm continues without
-// the statement if the group does not show it.
-func (i *conventionDesk) loadWaitingStatement(ctx context.Context, d desk.DutyView) (*received, error) {
-	v, st, body, err := i.Reader().Read(ctx, d.Subject.String())
-	if st == nil {
-		return &received{Duty: d}, err
+// backlogPause is the least time between two fetches of the backlog.
+const backlogPause = 250 * time.Millisecond
+
+// backlogLoop fetches the backlog after each new snapshot, until ctx ends.
+func (i *conventionDesk) backlogLoop(ctx context.Context) {
+	for {
+		select {
+		case <-i.refreshed:
+		case <-ctx.Done():
+			return
+		}
+		if p := i.currentSnapshot(); p.Status != nil && p.Lost == nil {
+			next := i.current.Load().fetchBacklog(ctx, &p)
+			i.mu.Lock()
+			i.snapshot.backlog = next
+			i.mu.Unlock()
+			if !reflect.DeepEqual(next, p.backlog) {
+				i.changed()
+			}
+		}
+		sleep.For(ctx, backlogPause)
 	}
-	return &received{Duty: d, Show: v, Statement: st, Body: body}, nil
+}
+
+// fetchBacklog fetches the backlog. It counts questions again only after an event about one.
+func (i *conventionDesk) fetchBacklog(ctx context.Context, p *snapshot) backlog {
+	b := backlog{Questions: p.Questions}
+	b.Ladder, _ = i.Connection().Ladder(ctx) // Not every role may read it.
+	if len(p.Status.Alarms) > 0 {
+		if report, err := i.Client.Ready(ctx); err == nil { // Otherwise the sentences of the status are shown.
+			b.Findings = report.Findings
+		}
+	}
+	if p.Status.Triage > 0 && i.Profile().MayTriage() {
+		hits, _, err := i.Reader().Hits(ctx)
+		if err != nil {
+			b.Failed = append(b.Failed, err)
+		}
+		b.Hits = slices.Clone(hits[:min(len(hits), maxHits)])
+		b.Asked = i.Reader().Asked(ctx, b.Hits)
+	}
+	if !i.counted.Swap(true) {
+		var err error
+		if b.Questions, err = i.Reader().OpenQuestions(ctx); err != nil {
+			i.counted.Store(false)
+			b.Failed = append(b.Failed, err)
+		}
+	}
+	return b
 }
 
 // resolveAcknowledgers looks up which officers signed the newest acknowledgements.
@@ -270,4 +319,11 @@ func (i *conventionDesk) resolveAcknowledgers(ctx context.Context, next *snapsho
 			answer{By: i.Profile().AuthorName(st), At: v.Item.Time, Subject: *st.Header.Re, From: st.Header.To[0]})
 	}
 	next.Answers = next.Answers[:min(len(next.Answers), maxAnswers)]
+}
+
+// catchUp refreshes the snapshot before an officer who has just signed sees the next page, so that
+// it does not still ring for the statement.
+func (i *conventionDesk) catchUp(ctx context.Context) {
+	i.refresh(context.WithoutCancel(ctx))
+	i.changed()
 }

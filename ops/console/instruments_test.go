@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 // TestNewDocumentsNeedNoRestart: a running console knows an officer of a directory that was
@@ -48,13 +49,13 @@ func TestOneBoardForSeveralInstruments(t *testing.T) {
 	b.Second.Take(alert)
 	b.Until("/board", "How are you?")
 	b.Until("/board", "Use of ICTs").Has(`<span class="tag">cyber</span>`, `<span class="tag">nuclear</span>`, "How are you?")
-	alarm := b.Until("/", "alert from XB").Has("nuclear", "Waiting too: 1")
+	alarm := b.Until("/", "XB warns").Has("nuclear")
 	sheet := b.Browser.Get(alarm.Link("/acknowledge/nuclear/")).Has("nuclear")
-	b.Browser.Post(sheet.Link("/sheet/")).Has("acknowledgement from XA")
+	b.Browser.Post(sheet.Link("/sheet/"))
 	if b.Group.submits.Load() != 0 || b.Second.submits.Load() != 1 {
 		t.Errorf("%d and %d statements sent", b.Group.submits.Load(), b.Second.submits.Load())
 	}
-	b.Until("/", "text from XB").Has("cyber")
+	b.Until("/", "Message from XB").Has("cyber")
 }
 
 // TestOwnSeatRingsFirst: of the alarms of two conventions, the one that this officer must answer
@@ -67,10 +68,11 @@ func TestOwnSeatRingsFirst(t *testing.T) {
 		s := &officer.Session{Settings: &officer.Settings{Name: d.Seat.String()},
 			Self: &hotline.Officer{Seat: hotline.Technical, Roles: []hotline.Role{hotline.Liaison}}}
 		i := newConventionDesk(s, func() {})
-		i.Load().snapshot = snapshot{Status: &desk.StatusView{Duties: []desk.DutyView{d}}, Urgent: &received{Duty: d}}
+		i.Load().snapshot = snapshot{Agenda: &view.Agenda{Alarms: []view.Task{{DutyView: d,
+			OtherSeat: s.Profile().OthersOwe(&d) > 0}}}}
 		c.current = append(c.current, i)
 	}
-	if a := c.mostUrgentAlarm(nil); a.Duty.Seat != hotline.Technical || !a.Mine || a.More != 1 {
+	if a := c.alarms(); len(a) != 2 || a[0].Seat != hotline.Technical {
 		t.Errorf("%+v", a)
 	}
 }

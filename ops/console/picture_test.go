@@ -29,7 +29,7 @@ func TestPictureOfAWeek(t *testing.T) {
 		b.Group.Take(b.XA.By(b.XA.Assessment(at, d, []hotline.Party{"XB"}).Header, &hotline.Assessment{Facts: facts}, "O1"))
 	}
 	b.Pass(7 * 24 * time.Hour)
-	view := b.Browser.Get(b.Until("/board", `href="/picture"`).Link("/picture")).Has("Week 2025-12-29 to 2026-01-04", "sent nothing")
+	view := b.Browser.Get(b.Until("/system", `href="/picture"`).Link("/picture")).Has("Week 2025-12-29 to 2026-01-04", "sent nothing")
 	sheet := b.Browser.Post(view.Link("/picture/hotline"), "week", "2025-12-29").Has("attack, no single sector: 5",
 		"unstated, energy: 6", "fewer than 5 of each other nature")
 	b.Browser.Post(sheet.Link("/sheet/"), "passphrase", passphrase).Has("picture of a week from XA")

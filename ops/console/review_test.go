@@ -21,7 +21,7 @@ func TestReviewSignsWhatItShows(t *testing.T) {
 	arrive(11, "Again.")
 	arrive(1, "<b>A worm.</b>")
 	board := b.Until("/board", "in all: 12;")
-	if n := strings.Count(board.Text, `class="what"`); n != 1 {
+	if n := strings.Count(board.Text, `class="card alarm`); n != 1 {
 		t.Errorf("the board has %d rows", n)
 	}
 	review := b.Browser.Get(b.Browser.Get("/").Link("/review/")).Has("Again.", "&lt;b&gt;A worm.")

@@ -22,7 +22,7 @@ func TestBadDraftHidesNoOther(t *testing.T) {
 		d.Raw[len(d.Raw)-1]++ // corrupt the signature
 		m.drafts = slices.Insert(m.drafts, 0, &d)
 	})
-	b.Until("/board", "Draft "+bad.Short()+" cannot be trusted: a signature does not verify").Has("All is quiet.", "waits for XA-L2")
+	b.Until("/board", "Draft "+bad.Short()+" cannot be trusted: a signature does not verify").Has("All is quiet.", "Signature of XA-L2")
 	b.Browser.Get("/release/hotline/" + bad.String()).Has("cannot be trusted")
 	b.Browser.Post("/withdraw/hotline/" + bad.String())
 	if s := b.Browser.Get("/board").Has("All is quiet."); strings.Contains(s.Text, "cannot be trusted") {

@@ -28,6 +28,40 @@ type statementPage struct {
 	File      *arrival   // progress of the attached file; nil if there is none
 	Next      *view.Step // the next step about requests, if this officer can take it
 	NextText  string
+
+	Headline string
+	Case     *hotline.CaseID // nil if the statement is in no case that our log holds
+	Traffic  view.TrafficTable
+	Details  []view.Row
+	Envelope []view.Row // who sent it to whom, and when
+	Proofs   []view.Row // hashes and entry numbers
+	Unproven string     // why the signatures are invalid; "" if they are valid
+}
+
+// technicalLabels names the rows that only an auditor or a technician needs. Rows without a label are
+// the stages of the addressees.
+var technicalLabels = []string{"", "codes", "case", "re", "supersedes", "assessment", "signatures", "here", "tender",
+	"receipt", "handed", "brought", "way", "observations", "detected", "adopted", "assessed"}
+
+var envelopeLabels = []string{"from", "to", "seat", "signed-by", "waits-for", "issued", "tlp", "acknowledged"}
+
+// respond lays out a statement and its rows, and returns the page.
+func (f *statementPage) respond(r *request, i *conventionDesk, body hotline.Body) *response {
+	f.Headline = r.formatter().Headline(f.Letter.Header, body, i.Party())
+	t := view.TrafficOf(body)
+	f.Traffic = view.NewTrafficTable(t, len(t.Rows), i.Time())
+	for _, row := range f.Letter.Fields {
+		switch {
+		case slices.Contains(technicalLabels, row.Label):
+			f.Proofs = append(f.Proofs, row)
+		case slices.Contains(envelopeLabels, row.Label):
+			f.Envelope = append(f.Envelope, row)
+		case row.Label != "title" && row.Label != "advice": // These are shown above the rows.
+			f.Details = append(f.Details, row)
+		}
+	}
+	title := r.translate("from", "kind", r.Kind(f.Letter.Header.Kind), "party", r.formatter().PartyName(f.Letter.Header.From))
+	return &response{Name: "statement", Title: title, Data: f, About: f.Letter.ID}
 }
 
 // arrival is the state of a file that follows a statement.
@@ -65,7 +99,7 @@ func statementView(r *request) (*response, error) {
 	}
 	f := &statementPage{Instrument: i.Name, Item: &v.Item, Answers: r.repliedToExcerpt(i, &st.Header),
 		Adoptable: i.Profile().Adoptable(st), File: r.fileProgress(i, body)}
-	f.Owed = v.Item.Ack != nil && !v.Item.Ack.Acknowledged && i.mayAcknowledge(v.Item.Ack.Seats)
+	f.Owed = v.Item.Ack != nil && !v.Item.Ack.Acknowledged && i.Profile().MayAcknowledge(v.Item.Ack.Seats)
 	var count *hotline.Count
 	if _, ok := body.(*hotline.Question); ok {
 		if _, _, _, count, err = i.Reader().CountQuestion(r.Context(), st.ID.String()); err != nil {
@@ -86,7 +120,11 @@ func statementView(r *request) (*response, error) {
 	}
 	f.Letter = newStatementCard(st.ID, &st.Header, body, fields)
 	f.Letter.Retracted = v.Item.Retracted != nil
-	return &response{Name: "statement", Title: r.Kind(st.Header.Kind), Data: f}, nil
+	if proof := i.Profile().Proof(st); proof != view.Verified {
+		f.Unproven = proof
+	}
+	f.Case = st.InCase()
+	return f.respond(r, i, body), nil
 }
 
 // draftView shows a draft that waits for another signature. missing is the error if there is none.
@@ -106,10 +144,11 @@ func draftView(r *request, i *conventionDesk, id string, missing error) (*respon
 	f.File, f.Overtaken = r.fileProgress(i, d.Body), i.Reader().Overtaken(r.Context(), r.Book, &d.Statement.Header)
 	f.Letter = newStatementCard(d.Statement.ID, &d.Statement.Header, d.Body,
 		newFields(r.Book).AddStatement(i.Documents, d.Statement, d.Body).AddMeaning(&d.Statement.Header, d.Body, nil))
-	return &response{Name: "statement", Title: r.translate("draft"), Data: f}, nil
+	f.Case = d.Statement.Header.Case
+	return f.respond(r, i, d.Body), nil
 }
 
-// withdrawDraft takes a draft out of the group and goes to the board.
+// withdrawDraft takes a draft out of the group and goes to Now.
 func withdrawDraft(r *request) (*response, error) {
 	i, err := r.instrument()
 	if err != nil {
@@ -118,7 +157,8 @@ func withdrawDraft(r *request) (*response, error) {
 	if _, err := i.Signer().Withdraw(r.Context(), r.PathValue("id")); err != nil {
 		return nil, err
 	}
-	return redirect("/board"), nil
+	i.catchUp(r.Context())
+	return redirect("/"), nil
 }
 
 // releaseView prepares this officer's signature below the draft of another.

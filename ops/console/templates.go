@@ -56,8 +56,15 @@ func (t *templates) write(w io.Writer, f *frame) error {
 func templateFuncs(b *codebook.Book) template.FuncMap {
 	format := &view.Formatter{Book: b}
 	return template.FuncMap{
-		"assets": assetPaths, "party": format.PartyName, "headline": format.Headline, "tlp": b.TLP,
-		"class":   func(code fmt.Stringer) string { return strings.ToLower(code.String()) },
+		"assets": assetPaths, "party": format.PartyName, "parties": format.PartyNames,
+		"headline": format.Headline, "tlp": b.TLP,
+		"class": func(code fmt.Stringer) string { return strings.ToLower(code.String()) },
+		"cut": func(text string, columns int) string {
+			if part := view.Cut(text, columns); part != text {
+				return part + "…"
+			}
+			return text
+		},
 		"traffic": newTrafficTable,
 		"remaining": func(until, now hotline.Time) string {
 			return format.Remaining(time.Duration(until-now) * time.Millisecond)

@@ -14,7 +14,7 @@ import (
 // has none that no view shows.
 func TestEveryTextIsThereAndShown(t *testing.T) {
 	named := map[string]bool{}
-	for _, pattern := range []string{"*.go", "html/*.html", "../officer/view/*.go"} {
+	for _, pattern := range []string{"*.go", "html/*.html", "../officer/view/*.go", "../../cmd/hotline/screen*.go"} {
 		files, err := filepath.Glob(pattern)
 		if err != nil || len(files) == 0 {
 			t.Fatalf("%s: %v", pattern, err)
@@ -24,7 +24,7 @@ func TestEveryTextIsThereAndShown(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			for _, m := range regexp.MustCompile(`(?:\bsay "|\btranslate\("|Text\("console\.)([a-z-]+)"`).FindAllSubmatch(text, -1) {
+			for _, m := range regexp.MustCompile(`(?:\bsay "|\btranslate\("|"console\.)([a-z-]+)"`).FindAllSubmatch(text, -1) {
 				named["console."+string(m[1])] = true
 			}
 		}

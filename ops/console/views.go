@@ -22,6 +22,7 @@ type response struct {
 	Title    string // page title in the reader's language
 	Status   int    // HTTP status; 0 means 200
 	Data     any
+	About    hotline.ID   // the statement or draft that the page shows, if it is only one
 	location string       // if set, redirect to this path
 	cookie   *http.Cookie // cookie to set, or nil
 	file     string       // path of a saved file to send, instead of a template
@@ -58,8 +59,9 @@ func (r *request) instrument() (*conventionDesk, error) {
 // routes lists the function of each view by its pattern.
 func (c *Console) routes() map[string]func(*request) (*response, error) {
 	return map[string]func(*request) (*response, error){
-		"GET /{$}":                            alarmView,
-		"GET /board":                          boardView,
+		"GET /{$}":                            nowView,
+		"GET /board":                          nowView,
+		"GET /system":                         systemView,
 		"GET /cases":                          casesView,
 		"GET /case/{instrument}/{party}/{id}": caseView,
 		"GET /search":                         searchView,
@@ -89,6 +91,7 @@ func (c *Console) handler() http.Handler {
 		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) { c.respond(w, r, show) })
 	}
 	mux.HandleFunc("GET /events", c.streamEvents)
+	mux.HandleFunc("POST /listening", c.handleListening)
 	files, err := fs.Sub(embedded, "files")
 	if err != nil {
 		panic("console: " + err.Error())

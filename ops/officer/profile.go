@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer/internal/signers"
+	"example.org/hotline/ops/officer/view"
 )
 
 // Profile says who the officer is and what the documents allow. It has neither key nor network.
@@ -28,15 +29,8 @@ type warner func(error)
 // OnCall returns the officers that the group wakes, one after the other, for a warning that arrives
 // now.
 func (s *Profile) OnCall(l *hotline.Ladder, p hotline.Precedence) []desk.RungView {
-	var list []desk.RungView
-	now, term := s.Time(), hotline.Time(s.Convention().Terms.Acknowledge[p-1])
-	for _, r := range l.Receiving {
-		if r.Permille <= hotline.Deadline {
-			due := now + term*hotline.Time(r.Permille)/1000
-			list = append(list, desk.RungView{Due: due, Office: r.Office, Targets: l.OnCall(r.Targets, due)})
-		}
-	}
-	return list
+	now := s.Time()
+	return view.Rungs(l, now, now+hotline.Time(s.Convention().Terms.Acknowledge[p-1]))
 }
 
 // MayTriage reports whether this officer may read the hits of the sensors.

@@ -99,6 +99,12 @@ func (b *bed) officer(name string) *testnet.Officer {
 // hotline runs a command of an officer, and returns the first id of its JSON.
 func (b *bed) hotline(name string, args ...string) string {
 	b.Helper()
+	return ids.FindString(b.output(name, args...))
+}
+
+// output runs a command of an officer, and returns its JSON.
+func (b *bed) output(name string, args ...string) string {
+	b.Helper()
 	out, err := exec.Command(b.program, append([]string{"--home", b.officer(name).Home, "--json"}, args...)...).Output()
 	if err != nil {
 		var failed *exec.ExitError
@@ -107,7 +113,7 @@ func (b *bed) hotline(name string, args ...string) string {
 		}
 		b.Fatalf("%s: hotline %s: %v", name, strings.Join(args, " "), err)
 	}
-	return ids.FindString(string(out))
+	return string(out)
 }
 
 // console returns the path of the entry file of an officer's console. The first call starts the
@@ -161,7 +167,7 @@ func (b *bed) enter(t testing.TB, name, entry string, l browser.Look) *page {
 		t.Fatal(err)
 	}
 	// An open page would refresh itself during all later tests.
-	t.Cleanup(func() { _ = p.Goto("about:blank") })
+	t.Cleanup(func() { _ = p.Close() })
 	x := &page{Page: p, t: t}
 	x.see("#view")
 	return x

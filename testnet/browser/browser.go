@@ -73,13 +73,27 @@ func findChromium() (string, error) {
 	return "", fmt.Errorf("no chromium on PATH: install it, or set %s", Variable)
 }
 
+// MissingFirefox returns the reason why [Look.Firefox] cannot work, or nil.
+func MissingFirefox() error {
+	_, err := findFirefox()
+	return err
+}
+
+func findFirefox() (string, error) {
+	if path, err := exec.LookPath("firefox-esr"); err == nil {
+		return path, nil
+	}
+	return exec.LookPath("firefox")
+}
+
 // Start launches a headless Chromium using the driver in dir. The caller must call Close.
 func Start(dir string) (*Browser, error) {
 	path, err := findChromium()
 	if err != nil {
 		return nil, err
 	}
-	b := &Browser{driver: exec.Command("node", "driver.mjs", path), done: make(chan struct{}),
+	firefox, _ := findFirefox() // Only a page that asks for Firefox needs it.
+	b := &Browser{driver: exec.Command("node", "--experimental-websocket", "driver.mjs", path, firefox), done: make(chan struct{}),
 		waiting: make(map[int]chan reply)}
 	b.driver.Dir, b.driver.Stderr = dir, os.Stderr
 	if b.in, err = b.driver.StdinPipe(); err != nil {
@@ -162,6 +176,7 @@ type Look struct {
 	Language string `json:"language,omitempty"`
 	Dark     bool   `json:"dark,omitempty"`
 	NoScript bool   `json:"no_script,omitempty"`
+	Firefox  bool   `json:"firefox,omitempty"` // open the page in Firefox; see firefox.mjs for what it can do
 }
 
 // Page is a browser tab with its own cookies. Selectors are CSS or Playwright selectors, such as
@@ -175,6 +190,9 @@ type Page struct {
 func (b *Browser) Open(name string, l Look) (*Page, error) {
 	return &Page{name, b}, b.do(name, "open", l, nil)
 }
+
+// Close closes the page, if it is open.
+func (p *Page) Close() error { return p.do("close", nil, nil) }
 
 // Goto loads an address.
 func (p *Page) Goto(url string) error { return p.do("goto", url, nil) }

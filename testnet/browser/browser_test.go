@@ -18,16 +18,21 @@ const driver = "testdata/driver"
 // and runs these tests alone on the machine.
 const required = "HOTLINE_BROWSER_REQUIRED"
 
+// need skips the test if a program is missing, unless the environment requires it.
+func need(t testing.TB, missing error) {
+	t.Helper()
+	if missing != nil && os.Getenv(required) != "" {
+		t.Fatal(missing)
+	} else if missing != nil {
+		t.Skip(missing)
+	}
+}
+
 // start returns a browser. It skips the test if there is none, unless the environment requires it.
 func start(t testing.TB) *browser.Browser {
 	t.Helper()
 	long.Test(t, "a browser and a network of processes")
-	if err := browser.Missing(driver); err != nil {
-		if os.Getenv(required) != "" {
-			t.Fatal(err)
-		}
-		t.Skip(err)
-	}
+	need(t, browser.Missing(driver))
 	b, err := browser.Start(driver)
 	if err != nil {
 		t.Fatal(err)

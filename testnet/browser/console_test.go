@@ -12,13 +12,16 @@ import (
 )
 
 // TestConsole has officers use their consoles over one network of real daemons. With -screens DIR
-// the last part writes a picture of each view:
+// it writes pictures of the tasks, and of each view in each language, width and theme:
 //
-//	HOTLINE_LONG=1 go test ./testnet/browser -run TestConsole/Views -screens DIR
+//	HOTLINE_LONG=1 go test ./testnet/browser -run TestConsole -screens DIR
 func TestConsole(t *testing.T) {
 	b := newBed(t)
-	liaison, other, operator := b.console("XB-L1"), b.console("XB-L2"), b.console("XA-O1")
-	t.Run("Alarm", func(t *testing.T) { b.alarm(t, liaison, other) })
+	liaison, operator := b.console("XB-L1"), b.console("XA-O1")
+	t.Run("Alarm", b.releaseAndAcknowledge)
+	t.Run("SmallScreen", b.smallScreen)
+	t.Run("Routine", b.routineAndFlash)
+	t.Run("Firefox", b.firefox)
 	t.Run("Sheet", func(t *testing.T) { b.sheetStays(t, liaison) })
 	t.Run("Keyboard", func(t *testing.T) { b.keyboard(t, operator, b.console("XA-R1"), liaison) })
 
@@ -26,7 +29,6 @@ func TestConsole(t *testing.T) {
 
 	t.Run("LostNode", func(t *testing.T) { b.lostNode(t, liaison) })
 	t.Run("FrozenNode", func(t *testing.T) { b.frozenNode(t, liaison) })
-	t.Run("NoScript", func(t *testing.T) { b.noScript(t, other) })
 	t.Run("FindCase", b.findCase)
 	t.Run("Views", func(t *testing.T) { b.views(t, liaison, operator, b.console("XB-A1")) })
 }
@@ -45,32 +47,6 @@ func (b *bed) flash(t *testing.T, text string) {
 // A page shows an alarm, and rings, while data-ring is set.
 const rings, silent = `#view[data-ring="flash"] .alarm`, `#view[data-ring=""]`
 
-// Promise: two consoles ring for a FLASH. One officer acknowledges with at most five keys, reading
-// only the screen. Both consoles fall silent, and the other one names the officer who answered. The
-// log tells the time from the sender's entry to the alarm on both screens: on a quiet machine it is
-// to stay below a second.
-func (b *bed) alarm(t *testing.T, one, two string) {
-	first, second := b.enter(t, "XB-L1", one, browser.Look{}), b.enter(t, "XB-L2", two, browser.Look{})
-	for range 3 {
-		b.flash(t, "Power stations of yours are under attack from our territory.")
-		begin := time.Now()
-		first.see(rings)
-		second.see(rings)
-		took := time.Since(begin)
-		first.keys = 0
-		first.acknowledge()
-		t.Logf("both consoles ring after %v; the acknowledgement takes %d keys", took, first.keys)
-		if first.keys > 5 {
-			t.Errorf("%d keys from the alarm to the acknowledgement", first.keys)
-		}
-		first.see(silent)
-		second.see(silent)
-		second.see(`text=XB-L1`)
-	}
-	first.sound()
-	second.sound()
-}
-
 // acknowledge acknowledges the shown alarm by keyboard.
 func (p *page) acknowledge() {
 	p.t.Helper()
@@ -78,7 +54,7 @@ func (p *page) acknowledge() {
 	p.press("Enter")
 	p.reach(`form[action^="/sheet/"] #act`)
 	p.press("Enter")
-	p.see(`.steps`)
+	p.gone(`form[action^="/sheet/"]`)
 }
 
 // Promise: the review screen stays open when a more urgent alarm arrives, and the signature is for
@@ -101,8 +77,7 @@ func (b *bed) sheetStays(t *testing.T, entry string) {
 		t.Fatalf("the new alarm takes the officer from %s to %s", place, now)
 	}
 	p.follow(`form[action^="/sheet/"] #act`)
-	p.see(`.steps`)
-	p.see(`text=` + first[:12])
+	p.see(`#view:not([data-path^="/sheet/"]) main:has-text("The first attack.")`)
 	p.follow(`.waits a[href="/"]`)
 	p.see(`text=The second attack.`)
 	p.acknowledge()
@@ -150,17 +125,6 @@ func (b *bed) frozenNode(t *testing.T, entry string) {
 	}
 }
 
-// Promise: without script, an officer still reads an alarm and acknowledges it, with two clicks and
-// a confirmation.
-func (b *bed) noScript(t *testing.T, entry string) {
-	b.flash(t, "Read this without a script.")
-	p := b.enter(t, "XB-L2", entry, browser.Look{NoScript: true})
-	p.see(`text=Read this without a script.`)
-	p.click(`#act[href^="/acknowledge/"]`)
-	p.click(`form[action^="/sheet/"] #act`)
-	p.see(`.steps`)
-}
-
 // Promise: an operator writes a warning, a releaser sends it and a liaison officer of the other
 // party acknowledges it, all by keyboard alone. The operator's page follows the alert, from the
 // draft to the acknowledgement, without a key.
@@ -196,8 +160,6 @@ func (b *bed) keyboard(t *testing.T, writes, releases, answers string) {
 	operator.see("text=XA-R1")
 	t.Logf("detection, assessment and alert took %d keys beside the words", operator.keys)
 
-	releaser.follow(`a[href="/board"]`)
-	releaser.follow(`main a[href^="/statement/"]`)
 	releaser.follow(`#act[href^="/release/"]`)
 	releaser.follow(`form[action^="/sheet/"] #act`)
 	liaison.see(`text=Close port 502 to strangers.`)

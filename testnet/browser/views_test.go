@@ -1,6 +1,7 @@
 package browser_test
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"os"
@@ -19,6 +20,14 @@ import (
 
 // screens is the directory for pictures of all views.
 var screens = flag.String("screens", "", "directory for a picture of each view")
+
+// picture writes a picture of the page if the flag -screens is set.
+func (p *page) picture(name string) {
+	p.t.Helper()
+	if *screens != "" {
+		p.must(p.Shot(filepath.Join(*screens, name+".png")))
+	}
+}
 
 // ids matches the parts of a path that differ between views of one form.
 var ids = regexp.MustCompile(`[0-9a-f]{16,}|sheet/[A-Z2-7]+|week=[0-9-]+`)
@@ -119,28 +128,32 @@ func (b *bed) views(t *testing.T, liaison, operator, authority string) {
 	})
 }
 
-// looks checks that views fit the window in every language and width, and meet WCAG 2.2 AA in both
-// colour schemes.
+// looks checks that views fit the window at every width, and meet WCAG 2.2 AA in both themes.
+// Russian has the longest words, and Arabic the other direction; pictures are in all languages.
 func (p *page) looks(paths []string) {
 	p.t.Logf("%d views: %s", len(paths), strings.Join(paths, " "))
-	for _, l := range codebook.Languages {
+	languages := []codebook.Language{codebook.English, codebook.Russian, codebook.Arabic}
+	if *screens != "" {
+		languages = codebook.Languages
+	}
+	for _, l := range languages {
 		p.read(l)
 		for _, path := range paths {
 			p.must(p.Goto(p.origin() + path))
+			name := fmt.Sprintf("%s-%s-%s", p.Name, cmp.Or(fileName(path), "now"), l)
+			p.must(p.Light(true))
 			for _, width := range widths {
 				p.must(p.Size(width, 800))
 				if list := eval[[]string](p, wide); len(list) > 0 {
 					p.t.Errorf("%s in %s is wider than %d pixels: %s", path, l, width, strings.Join(list, "\n"))
 				}
-				if *screens != "" {
-					p.must(p.Shot(filepath.Join(*screens, fmt.Sprintf("%s-%s-%d-%s.png", p.Name, l, width, fileName(path)))))
-				}
+				p.picture(fmt.Sprintf("%s-%d", name, width))
 			}
 			if l == codebook.English {
 				p.accessible(path)
-				p.must(p.Light(true))
-				p.accessible(path)
 				p.must(p.Light(false))
+				p.accessible(path + " (dark)")
+				p.picture(name + "-dark")
 			}
 		}
 	}
@@ -156,7 +169,7 @@ func fileName(path string) string {
 // come between them.
 func (p *page) read(l codebook.Language) {
 	p.t.Helper()
-	p.must(p.Goto(p.origin() + "/board"))
+	p.must(p.Goto(p.origin() + "/"))
 	p.must(p.Eval(fmt.Sprintf(`(() => { const choice = document.getElementById('language'); choice.value = %q; choice.form.requestSubmit(); })()`, l), nil))
 	p.see(`html[lang="` + string(l) + `"]`)
 }

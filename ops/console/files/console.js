@@ -16,10 +16,15 @@ let ahead = Number(view.dataset.now) - Date.now(); // the group's clock minus th
 
 // state holds what only this window knows.
 export const state = { stopped: false, waiting: false };
+const dismissed = new Set(); // ids of the notices that the officer has closed on this page
 function setState(change) {
   Object.assign(state, change);
   byId('stopped').hidden = !state.stopped;
   byId('waiting').hidden = !state.waiting;
+  for (const button of view.querySelectorAll('.toast .dismiss')) {
+    button.hidden = false;
+    button.parentElement.hidden = dismissed.has(button.parentElement.id);
+  }
 }
 
 const keyOf = (node) => node.getAttribute?.('id') ?? '';
@@ -73,7 +78,8 @@ function renewView(fresh) {
     const parts = part.id === 'main' && typed ? part.querySelectorAll('[data-renew][id]') : [part];
     for (const p of parts) if (byId(p.id)) patch(byId(p.id), p);
   }
-  if (!held.isConnected) byId(held.id)?.focus({ preventScroll: true });
+  // An alarm that comes after the focused one must not inherit a key that was meant for that one.
+  if (!held.isConnected) (held.id === 'act' ? byId('main') : byId(held.id))?.focus({ preventScroll: true });
 }
 
 // show displays a fetched page. It returns false if the text is no page of the console.
@@ -85,8 +91,10 @@ function show(text, moved) {
   document.documentElement.lang = next.documentElement.lang;
   document.documentElement.dir = next.documentElement.dir;
   ahead = Number(view.dataset.now) - Date.now();
-  if (moved) view.replaceChildren(...fresh.childNodes);
-  else renewView(fresh);
+  if (moved) {
+    dismissed.clear();
+    view.replaceChildren(...fresh.childNodes);
+  } else renewView(fresh);
   setState({});
   countDown();
   return true;
@@ -149,6 +157,10 @@ async function renew() {
 }
 
 document.addEventListener('click', (e) => {
+  if (e.target.matches('.toast .dismiss')) {
+    dismissed.add(e.target.parentElement.id);
+    setState({});
+  }
   const copy = e.target.closest('[data-copy]');
   if (copy) navigator.clipboard.writeText(copy.dataset.copy).then(() => copy.classList.add('copied'));
   const link = e.target.closest('a[href^="/"]:not([download], [target])');
@@ -192,6 +204,7 @@ const others = new BroadcastChannel('hotline');
 let heard = Date.now();
 function hear(type) {
   heard = Date.now();
+  document.dispatchEvent(new Event('heard'));
   if (type === 'change') renew();
   else setState({ stopped: false });
 }
@@ -220,4 +233,5 @@ setInterval(() => {
   countDown();
   if (Date.now() - heard > 25000) setState({ stopped: true }); // The stream beats every 10 s.
 }, 1000);
+setState({});
 countDown();

@@ -1,4 +1,4 @@
-// This script wakes the officer: it rings, and brings a new alarm to the screen.
+// This script wakes the officer: it rings, notifies the desktop, and brings a new alarm to the screen.
 import { view, state, visit } from './console.js';
 
 const byId = (id) => document.getElementById(id);
@@ -32,9 +32,27 @@ function showSound() {
   byId('arm').hidden = false;
 }
 
+// report tells the console that this window can ring. Without reports, the terminal rings instead.
+let reported = 0;
+function report() {
+  if (!audible() || Date.now() - reported < 5000) return;
+  reported = Date.now();
+  fetch('/listening', { method: 'POST' }).catch(() => {}); // console.js shows a lost console.
+}
+document.addEventListener('heard', report);
+
+// notify shows a notification of the desktop while the officer is looking elsewhere.
+let notice;
+function notify() {
+  notice?.close();
+  if (!view.dataset.reason || globalThis.Notification?.permission !== 'granted' || document.hasFocus()) return;
+  notice = new Notification('Hotline', { body: view.dataset.reason, tag: 'hotline', requireInteraction: view.dataset.ring !== 'chime' });
+  notice.onclick = () => { focus(); notice.close(); };
+}
+
 function startAudio() {
   audio ??= new AudioContext();
-  audio.onstatechange = showSound;
+  audio.onstatechange = () => { showSound(); report(); };
   return audio.resume();
 }
 
@@ -53,21 +71,26 @@ for (const type of ['pointerdown', 'keydown']) document.addEventListener(type, (
 document.addEventListener('keyup', (e) => { if (e.key === 'Enter') startAudio(); });
 document.addEventListener('click', async (e) => {
   const test = e.target.closest('#arm, .arm');
+  if (e.isTrusted && globalThis.Notification?.permission === 'default' && (test || !audio)) Notification.requestPermission();
   await startAudio();
   sessionStorage.setItem('sound', 'on');
   if (test) play(tunes.flash);
 });
 
-let alarm = view.dataset.alarm;
+let { alarm, reason } = view.dataset;
+const known = new Set([alarm]); // An alarm that returns to the top is no news.
 document.addEventListener('view', ({ detail }) => {
   showSound();
-  const fresh = view.dataset.alarm && view.dataset.alarm !== alarm;
-  alarm = view.dataset.alarm;
-  if (!fresh || detail.moved) return;
+  if (view.dataset.alarm !== alarm || view.dataset.reason !== reason) notify();
+  ({ alarm, reason } = view.dataset);
+  if (!alarm) known.clear();
+  if (!alarm || known.has(alarm)) return;
+  known.add(alarm);
+  if (detail.moved) return;
   quietUntil = rang = 0;
   ring();
-  const busy = detail.typed || view.dataset.path.startsWith('/sheet/');
-  if (!busy && view.dataset.ring !== 'chime' && view.dataset.path !== '/') visit('/');
+  const { path, pull } = view.dataset, busy = detail.typed || path.startsWith('/sheet/') || view.ariaBusy;
+  if (pull && !busy) visit('/');
 });
 if (sessionStorage.getItem('sound')) startAudio();
 showSound();

@@ -1,4 +1,4 @@
-// Drives one Chromium for a Go test. Usage: node driver.mjs CHROMIUM
+// Drives Chromium, and on request Firefox, for a Go test. Usage: node driver.mjs CHROMIUM [FIREFOX]
 //
 // Each line of standard input is one request, {"id": 1, "page": "XA-L1", "do": "press", "with": "Enter"}, and each line of standard output its
 // reply, {"id": 1, "value": …} or {"id": 1, "error": "…"}. Requests run side by side. The end of standard input ends the browser.
@@ -7,6 +7,7 @@ import { readFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 import axe from "axe-core";
 import { chromium } from "playwright-core";
+import { launch } from "./firefox.mjs";
 
 const PATIENCE = 30_000; // ms for one wait
 const MAX_KEYS = 60; // A page that needs more to reach an element is not usable by keyboard.
@@ -20,10 +21,23 @@ const browser = await chromium.launch({
 });
 
 const pages = new Map(); // by name
+const firefoxes = new Map(); // by the name of the page
+
+async function close(name) {
+	const open = firefoxes.get(name) ?? pages.get(name)?.context();
+	firefoxes.delete(name);
+	pages.delete(name);
+	await open?.close();
+}
 
 // Each page belongs to one officer: its cookies are its own.
 async function open({ page: name, with: how }) {
-	await pages.get(name)?.context().close();
+	await close(name);
+	if (how.firefox) {
+		firefoxes.set(name, await launch(process.argv[3], how, PATIENCE));
+		await firefoxes.get(name).goto(how.url);
+		return;
+	}
 	const context = await browser.newContext({
 		viewport: { width: how.width, height: how.height },
 		javaScriptEnabled: !how.no_script,
@@ -89,6 +103,10 @@ async function answer(line) {
 	try {
 		if (request.do === "open") {
 			await open(request);
+		} else if (request.do === "close") {
+			await close(request.page);
+		} else if (firefoxes.has(request.page)) {
+			reply.value = (await firefoxes.get(request.page)[request.do](request.with)) ?? null;
 		} else {
 			reply.value = (await verbs[request.do](pages.get(request.page), request.with)) ?? null;
 		}
@@ -102,3 +120,4 @@ for await (const line of createInterface({ input: process.stdin })) {
 	answer(line);
 }
 await browser.close();
+await Promise.all([...firefoxes.keys()].map(close));

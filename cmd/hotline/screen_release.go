@@ -1,0 +1,104 @@
+package main
+
+import (
+	"context"
+	"strings"
+
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/terminal"
+	"example.org/hotline/ops/officer/view"
+)
+
+// draftLine says that the most urgent draft waits for this officer.
+func (w *watch) draftLine() string {
+	d, b := &w.drafts[0], w.readerCodebook()
+	line := b.Isolate(codebook.MarkOf(d.Status).Sign) + " " + b.Status(d.Status) + "  " +
+		b.Text("console.draft-for-you", "precedence", b.Precedence(d.Precedence))
+	if d.Deadline != 0 {
+		line += "  " + w.timeLeft(&d.DutyView)
+	}
+	return line
+}
+
+// draftLines returns what the most urgent draft says, in short.
+func (s *screen) draftLines(p *terminal.Sheet, width int) []string {
+	d, f := &s.drafts[0], p.Formatter()
+	lines := terminal.Wrap(f.Headline(d.Header, d.Body, s.Party()), width)
+	if words := f.FirstWords(d.Body); words != "" {
+		lines = append(lines, p.Short("  "+words, 0))
+	}
+	return lines
+}
+
+// openDraft shows the whole of the most urgent draft, as hotline release does.
+func (s *screen) openDraft(ctx context.Context) {
+	if len(s.drafts) == 0 {
+		return
+	}
+	d, err := s.Reader().Draft(ctx, s.drafts[0].Subject.String())
+	if err != nil {
+		s.lastResult = officer.Explain(err).Error()
+		s.refresh(ctx)
+		return
+	}
+	var out strings.Builder
+	p, st := s.newPrinter(&out), d.Whole()
+	p.WriteStatement(s.Documents, st, d.Body)
+	p.WriteMeaning(&st.Header, d.Body, nil)
+	s.writeReaders(ctx, p, &st.Header, nil)
+	if first := s.Reader().Reported(ctx, &d.Statement.Header, d.Body); first != nil {
+		text, _, _ := officer.Explain(first).In(p.Book)
+		writeSentence(p, text)
+	}
+	s.panel, s.draft, s.from = panelPages, d, 0
+	s.pages = terminal.Wrap(strings.TrimRight(out.String(), "\n"), s.panelWidth())
+}
+
+// atDraftEnd reports whether the officer has paged to the end of a draft.
+func (s *screen) atDraftEnd() bool { return s.draft != nil && s.from+s.pageSize() >= len(s.pages) }
+
+// sendDraft releases the draft. A locked key needs the passphrase first.
+func (s *screen) sendDraft(ctx context.Context) {
+	sent, err := s.Signer().Release(ctx, s.draft)
+	switch b := s.readerCodebook(); {
+	case err == nil:
+		s.lastResult = b.Text("terminal.released", "kind", b.Kind(sent.Statement.Header.Kind),
+			"id", sent.Statement.ID.Short())
+	case officer.Explain(err).Code == string(officer.CodeLocked):
+		s.panel = panelUnlock
+		return
+	default:
+		s.lastResult = officer.Explain(err).Error()
+	}
+	s.draft, s.panel = nil, panelAlarm
+	s.refresh(ctx)
+}
+
+// refreshDrafts finds the drafts that wait for this officer, and rings for a new one at the top.
+func (w *watch) refreshDrafts(ctx context.Context, status *desk.StatusView) {
+	old := w.drafts
+	if w.drafts = nil; status.Drafts == 0 {
+		return
+	}
+	w.agenda = w.Reader().Agenda(ctx, status, w.agenda)
+	for _, t := range w.agenda.Alarms {
+		if t.Action == view.Release {
+			w.drafts = append(w.drafts, t)
+		}
+	}
+	if len(w.drafts) > 0 && (len(old) == 0 || old[0].Subject != w.drafts[0].Subject) {
+		w.printDraft()
+		w.ringBell()
+	}
+}
+
+// printDraft prints the line of the most urgent draft, unless the screen shows it.
+func (w *watch) printDraft() {
+	if w.screen == nil && !w.json && len(w.drafts) > 0 {
+		d, b := &w.drafts[0], w.readerCodebook()
+		w.printLine("%s  %s  (%s)", b.Isolate(view.Clock(w.groupTime())), w.newPrinter(w.out).Paint(d.Status, w.draftLine()),
+			b.Isolate("hotline release "+d.Subject.Short()))
+	}
+}

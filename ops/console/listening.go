@@ -1,0 +1,60 @@
+package console
+
+import (
+	"context"
+	"net/http"
+	"sync/atomic"
+	"time"
+
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/ops/officer/view"
+)
+
+// listenerTimeout is how long a window counts as listening after it said so. It says so at each
+// heartbeat, which a closed, discarded, frozen or muted tab does not.
+const listenerTimeout = 2*heartbeat + 5*time.Second
+
+// bellPauses holds the time between two bells in the terminal.
+var bellPauses = map[view.Ring]time.Duration{view.RingFlash: 3 * time.Second, view.RingSlow: time.Minute,
+	view.RingChime: 10 * time.Minute}
+
+// terminalBell rings in the console's terminal while no window can ring.
+type terminalBell struct {
+	heard atomic.Int64 // when a window with sound last reported, in Unix milliseconds
+
+	// Only ringIfUnheard uses the fields below.
+	rang time.Time
+	said string // the last line printed
+}
+
+// handleListening notes that a window with sound is open.
+func (c *Console) handleListening(w http.ResponseWriter, _ *http.Request) {
+	c.bell.heard.Store(c.Now().UnixMilli())
+	w.WriteHeader(http.StatusNoContent)
+}
+
+// bellLoop checks each second whether the terminal has to ring, until ctx ends.
+func (c *Console) bellLoop(ctx context.Context) {
+	for sleep.For(ctx, time.Second) {
+		c.ringIfUnheard()
+	}
+}
+
+// ringIfUnheard rings if something waits and no window listens. It prints each reason once.
+func (c *Console) ringIfUnheard() {
+	bell, now, b := &c.bell, c.Now(), codebook.Open(c.Language)
+	listens := c.subscribers.count() > 0 && now.Sub(time.UnixMilli(bell.heard.Load())).Abs() < listenerTimeout
+	a := c.attention(b)
+	if listens || a.Ring == "" {
+		bell.said = ""
+		return
+	}
+	if line := a.Reason + " " + b.Text("console.unheard"); line != bell.said {
+		bell.said, bell.rang = line, now
+		c.Ring(line)
+	} else if now.Sub(bell.rang).Abs() >= bellPauses[a.Ring] {
+		bell.rang = now
+		c.Ring("")
+	}
+}

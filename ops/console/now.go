@@ -1,0 +1,190 @@
+package console
+
+import (
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+const (
+	maxAlarmCards = 3 // Further alarms are rows.
+	maxHits       = 3 // The others are in the view of hits.
+)
+
+// nowPage is the data of now.html: everything that needs this officer, under all conventions.
+type nowPage struct {
+	Cards        []alarmCard
+	Next         []desk.RungView // who is paged if no one answers the first card
+	Tasks, Waits []task
+	More         uint64             // duties that the groups did not list
+	Unread       []*officer.Failure // why something is missing
+	Hits         []waitingHit
+	MoreHits     uint64
+	Findings     []finding
+	Answers      []answered
+	Groups       []group
+	Unknown      bool // some group has not answered since the console started
+}
+
+// task is a task of one convention, with its words and paths.
+type task struct {
+	view.Task
+	Instrument string
+	Headline   string
+	Words      string // the first words of the subject
+	Link       string // path of the subject's case, or of the subject
+	Act, Label string // path and text of the button; "" if it is someone else's turn
+	Retracted  bool
+}
+
+// waitingHit is a hit of a sensor.
+type waitingHit struct {
+	Instrument string
+	*hotline.Hit
+	Act, Label string
+	At         hotline.Time // time of the hit's last event
+}
+
+// answered is a recent acknowledgement by an officer of ours.
+type answered struct {
+	answer
+	Instrument string
+}
+
+// nowView shows the snapshots. It asks no node, so that a silent one cannot hold up an alarm.
+func nowView(r *request) (*response, error) {
+	n := new(nowPage)
+	for _, i := range r.console.conventionDesks() {
+		if p := i.currentSnapshot(); p.Status != nil {
+			n.add(r, i, &p)
+		} else {
+			n.Unknown = true
+		}
+	}
+	byDeadline := func(x, y task) int { return view.CompareDeadlines(&x.Task, &y.Task) }
+	slices.SortStableFunc(n.Tasks, byDeadline)
+	slices.SortStableFunc(n.Waits, byDeadline)
+	var rows []task
+	for _, a := range r.console.alarms() {
+		if t := r.newTask(a.in, a.Task); len(n.Cards) < maxAlarmCards && a.Ring() != view.RingChime {
+			if len(n.Cards) == 0 {
+				n.Next = a.nextRungs()
+			}
+			n.Cards = append(n.Cards, r.newAlarmCard(t))
+		} else {
+			rows = append(rows, t)
+		}
+	}
+	n.Tasks = append(rows, n.Tasks...)
+	return &response{Name: "now", Title: r.translate("nav-now"), Data: n}, nil
+}
+
+// add adds what is open under one convention, except for the alarms.
+func (n *nowPage) add(r *request, i *conventionDesk, p *snapshot) {
+	now := i.Time() + p.Drift
+	for _, t := range slices.Concat(p.Agenda.Tasks, p.Questions) {
+		if t.Class != 0 || t.Deadline > now {
+			n.Tasks = append(n.Tasks, r.newTask(i, t))
+		}
+	}
+	for _, t := range p.Agenda.Waits {
+		n.Waits = append(n.Waits, r.newTask(i, t))
+	}
+	n.More += p.Agenda.More
+	for _, err := range slices.Concat(p.Agenda.Unread, p.Failed) {
+		n.Unread = append(n.Unread, officer.Explain(err))
+	}
+	for k := range p.Hits {
+		n.Hits = append(n.Hits, r.newWaitingHit(i, &p.Hits[k], p.Asked[p.Hits[k].Key]))
+	}
+	if i.Profile().MayTriage() {
+		n.MoreHits += p.Status.Triage - min(p.Status.Triage, uint64(len(p.Hits)))
+	}
+	for _, a := range p.Answers {
+		if now-a.At < hotline.Time(shownFor.Milliseconds()) {
+			n.Answers = append(n.Answers, answered{a, i.Name})
+		}
+	}
+	g := r.newGroup(i, p)
+	n.Groups, n.Findings = append(n.Groups, g), append(n.Findings, g.Findings...)
+}
+
+// nextRungs returns who is paged next for an alarm. The group names only the next rung; the later
+// ones follow from the ladder.
+func (a *alarm) nextRungs() []desk.RungView {
+	if a.Next == nil || a.Next.Office == "" {
+		return nil
+	}
+	list := []desk.RungView{*a.Next}
+	if l := a.in.currentSnapshot().Ladder; l != nil && a.Class == hotline.DutyAcknowledge && a.Seat == 0 &&
+		a.Status == hotline.Actual {
+		for _, rung := range view.Rungs(l, a.Opened, a.Deadline) {
+			if rung.Due > a.Next.Due && rung.Office != a.Next.Office {
+				list = append(list, rung)
+			}
+		}
+	}
+	return list
+}
+
+// newTask adds words and paths to a task.
+func (r *request) newTask(i *conventionDesk, of view.Task) task {
+	p, subject := r.formatter(), i.Name+"/"+of.Subject.String()
+	t := task{Task: of, Instrument: i.Name, Words: p.FirstWords(of.Body), Link: "/statement/" + subject}
+	switch {
+	case of.Header != nil:
+		t.Headline = p.Headline(of.Header, of.Body, i.Party())
+		t.Retracted = i.isRetracted(of.Case, of.Header.From, of.Subject)
+	case of.Class == hotline.DutyAcknowledge:
+		t.Headline = r.translate("from-unread", "party", p.PartyName(of.Peer))
+	default:
+		t.Headline, t.Link = codebook.Sentence(r.Duty(of.Class)), "/system"
+	}
+	if of.Case != nil && of.Signer == "" {
+		t.Link = "/case/" + i.Name + "/" + of.Case.Key()
+	}
+	switch of.Action {
+	case view.Acknowledge:
+		t.Act, t.Label = "/acknowledge/"+subject, r.translate("acknowledge")
+	case view.AcknowledgeAll:
+		t.Act, t.Label = "/review/"+i.Name+"/"+string(of.Peer), r.translate("review")
+	case view.Release:
+		t.Act, t.Label = "/release/"+subject, r.translate("release")
+	case view.FillForm:
+		t.Act = "/write/" + i.Name + "/" + of.Form.String() + "?about=" + of.Subject.String()
+		if t.Label = r.translate("take-position"); of.Class != 0 {
+			t.Label = codebook.Sentence(r.Duty(of.Class))
+		}
+	}
+	return t
+}
+
+// Pressing reports whether the precedence of a task says how soon someone has to act. It does not
+// for a report that is due in a month.
+func (t task) Pressing() bool {
+	return t.Signer != "" || slices.Contains([]hotline.Duty{hotline.DutyAcknowledge, hotline.DutyAlert,
+		hotline.DutyDeliver, hotline.DutyAwait, hotline.DutyReply}, t.Class)
+}
+
+// newWaitingHit offers the next step for a hit. asked is the draft of an inquiry about it, or nil.
+func (r *request) newWaitingHit(i *conventionDesk, h *hotline.Hit, asked *view.Draft) waitingHit {
+	w := waitingHit{Instrument: i.Name, Hit: h, At: hotline.Time(h.Last)}
+	switch from := h.SeenFrom(); {
+	case asked != nil:
+		w.Act, w.Label = "/statement/"+i.Name+"/"+asked.Statement.ID.String(), r.translate("draft")
+	case !i.Profile().MaySign(officer.FormOf(hotline.KindDetection)):
+	case from != nil:
+		w.Act = "/write/" + i.Name + "/inquiry?about=" + h.Key
+		w.Label = r.Text("write.ask-party", "parties", r.formatter().PartyNames(from))
+	default:
+		w.Act, w.Label = "/write/"+i.Name+"/detection?about="+h.Key, codebook.Sentence(r.Kind(hotline.KindDetection))
+		if h.Direction == hotline.HitOutbound {
+			w.Act, w.Label = "/warn/"+i.Name+"?about="+h.Key, r.translate("nav-warn")
+		}
+	}
+	return w
+}

@@ -1,0 +1,139 @@
+package console
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/officer"
+)
+
+// Promise: a draft rings at the officer who has to sign it, and at no one else. It replaces the duty
+// that it fulfils, so that its author is not asked to write it again.
+func TestDraftRingsAtItsReleaser(t *testing.T) {
+	author := newBed(t, "O1")
+	releaser := author.Colleague("R1")
+	at := hotlinetest.Epoch + 30_000
+	seen := author.XA.Detection(at)
+	alert := author.XA.By(author.XA.Header(hotline.KindAlert, at, hotlinetest.In(hotlinetest.CaseOf(seen)),
+		hotlinetest.Re(seen.ID), hotlinetest.To("XB"), hotlinetest.Precedence(hotline.Flash)),
+		hotlinetest.AlertBody(), "O1", "R1")
+	author.Group.Set(func(m *memory) {
+		m.status.Duties = []desk.DutyView{{Class: hotline.DutyAlert, Subject: *alert.Header.Re, Peer: "XB",
+			Case: alert.Header.Case, Status: hotline.Actual, Precedence: hotline.Flash, Deadline: at + 600_000}}
+	})
+	author.Group.Tell(&desk.Event{Type: desk.EventWake})
+	author.Until("/", "/write/hotline/alert?about=")
+	draft, err := hotline.Sign(alert.Header, alert.Payload, author.XA.Officer("O1"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := author.Group.keep(draft, func(*desk.Reply) error { return nil }); err != nil {
+		t.Fatal(err)
+	}
+	author.Group.Tell(&desk.Event{Type: desk.EventWake})
+	releaser.Until("/", "Our warning to XB").Has(`data-ring="flash"`, "in 9:30", `href="/release/hotline/`)
+	if now := author.Until("/", "Signature of XA-R1").Has(`data-ring=""`); strings.Contains(now.Text, "/write/hotline/alert") {
+		t.Error("the author is asked to write the alert again")
+	}
+}
+
+// Promise: with 192 peers the drawing still names each line that has trouble, and stays small.
+func TestLinesOfManyPeers(t *testing.T) {
+	b := newBed(t, "L1")
+	b.Group.Set(func(m *memory) {
+		m.status.Peers = nil
+		for n := range 192 {
+			link := map[int]desk.LinkState{7: desk.LinkDown, 100: desk.LinkDown, 150: desk.LinkSilent}[n]
+			if link == "" {
+				link = desk.LinkUp
+			}
+			m.status.Peers = append(m.status.Peers,
+				desk.PeerView{Party: hotline.Party(fmt.Sprintf("%c%c", 'Q'+n/26, 'A'+n%26)), Link: link})
+		}
+	})
+	b.Group.Tell(&desk.Event{Type: desk.EventSettled})
+	now := b.Until("/", ">189</text>").Has(">QH</text>", ">TW</text>", ">VU</text>")
+	if n := strings.Count(now.Text, "<circle"); n != 5 {
+		t.Errorf("the drawing has %d circles", n)
+	}
+}
+
+// Promise: while something waits and no window with sound listens, the terminal says why and rings.
+// A window that stops reporting, as a discarded tab does, no longer counts.
+func TestTerminalRingsWhenNoWindowListens(t *testing.T) {
+	b := newBed(t, "L1")
+	var rings []string
+	b.Until("/", "Nothing needs you")
+	b.Console.Ring = func(line string) { rings = append(rings, line) }
+	expect := func(after time.Duration, want ...string) {
+		t.Helper()
+		b.Pass(after)
+		rings = nil
+		if b.Console.ringIfUnheard(); !slices.Equal(rings, want) {
+			t.Errorf("the terminal got %q, want %q", rings, want)
+		}
+	}
+	const why = "FLASH from XB waits. No window with sound is open: open the console in your browser."
+	expect(0)
+	b.Group.Take(b.alert())
+	b.Until("/", "XB warns")
+	expect(0, why)
+	expect(time.Second)
+	expect(2*time.Second, "")
+	window := b.Console.subscribers.add()
+	expect(3*time.Second, "") // The window is open, but has no sound.
+	b.Browser.Post("/listening")
+	expect(3 * time.Second)
+	expect(listenerTimeout, why)
+	b.Browser.Post("/listening")
+	expect(0)
+	b.Console.subscribers.remove(window)
+	expect(0, why)
+}
+
+// Promise: a console at 127.0.0.1 admits only its password, and only from its own pages. It sets no
+// cookie, which the browser would also send to other ports.
+func TestConsoleByAddress(t *testing.T) {
+	b := newBed(t, "L1")
+	c, err := Open(Options{Home: t.TempDir(), Sessions: []*officer.Session{b.Console.conventionDesks()[0].Session},
+		Language: codebook.English, Lock: time.Hour, Now: b.Now, ByAddress: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	b.serve(c)
+	address, user, password := c.Login()
+	for _, x := range []struct {
+		password, path, header, value string
+		want                          int
+	}{
+		{password, "", "", "", http.StatusOK},
+		{"", "", "", "", http.StatusUnauthorized},
+		{"wrong", "events", "", "", http.StatusUnauthorized},
+		{"", "", "Cookie", "hotline=", http.StatusUnauthorized},
+		{"", "enter?token=", "", "", http.StatusForbidden},
+		{password, "", "Sec-Fetch-Site", "same-site", http.StatusForbidden},
+	} {
+		r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, address+x.path, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if r.SetBasicAuth(user, x.password); x.header != "" {
+			r.Header.Set(x.header, x.value)
+		}
+		answer, err := http.DefaultClient.Do(r)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if answer.Body.Close(); answer.StatusCode != x.want || len(answer.Cookies()) > 0 {
+			t.Errorf("%+v: %s with cookies %v", x, answer.Status, answer.Cookies())
+		}
+	}
+}

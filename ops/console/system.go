@@ -1,0 +1,133 @@
+package console
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strconv"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/ready"
+	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/officer/view"
+)
+
+// group is the state of one of our groups and its lines.
+type group struct {
+	Instrument string
+	*desk.StatusView
+	Findings []finding
+	Calls    []desk.RungView // who would be paged for a FLASH that arrives now
+	Lines    []view.LineGroup
+	Spokes   []spoke
+	Share    bool // the convention provides for sharing weekly counts
+
+	documents *ceremony.Documents
+}
+
+// finding is a finding of package ready with a title in the reader's language. Nodes word the
+// details in English, for technicians.
+type finding struct {
+	ready.Finding
+	Title string
+}
+
+// Tone returns the class of a finding's badge.
+func (f finding) Tone() string { return toneOf(f.Severity) }
+
+func toneOf(s ready.Severity) string {
+	return cmp.Or(map[ready.Severity]string{"": "good", ready.Broken: "bad"}[s], "warn")
+}
+
+// findings returns the findings of a group, the worst first. The status has only their sentences,
+// which stand in until the backlog has their codes.
+func (p *snapshot) findings() (list []ready.Finding) {
+	v := p.Status
+	if len(v.Alarms) > 0 {
+		list = slices.Clone(p.Findings)
+	}
+	if len(list) == 0 {
+		for _, text := range v.Alarms {
+			list = append(list, ready.Alarm.Finding(text))
+		}
+	}
+	if v.Leader == "" && !slices.ContainsFunc(list, func(f ready.Finding) bool { return f.Code == ready.NoLeader }) {
+		list = slices.Insert(list, 0, ready.NoLeader.Finding("the group has no leader"))
+	}
+	return list
+}
+
+func (r *request) newGroup(i *conventionDesk, p *snapshot) group {
+	g := group{Instrument: i.Name, StatusView: p.Status, Share: i.Profile().HasPicture(), documents: i.Documents,
+		Lines: view.GroupLines(p.Status.Peers)}
+	g.Spokes = layOutSpokes(view.SpreadLines(g.Lines, maxSpokes))
+	for _, f := range p.findings() {
+		g.Findings = append(g.Findings, finding{f, r.First(codebook.Key("finding."+f.Code), "finding.alarm")})
+	}
+	if p.Ladder != nil {
+		g.Calls = i.Profile().OnCall(p.Ladder, hotline.Flash)
+	}
+	return g
+}
+
+// Post returns the address for the envelopes of a party without nodes, or "".
+func (g group) Post(p hotline.Party) string {
+	if d := g.documents.Directory(p); d != nil {
+		return d.Post
+	}
+	return ""
+}
+
+// WaitsSince returns the time since which the oldest statement to a party waits; 0 means none does.
+func (g group) WaitsSince(p hotline.Party) hotline.Time {
+	_, oldest := view.Waiting(g.StatusView, p)
+	return oldest
+}
+
+// PeersIn returns the peers of a group of lines.
+func (g group) PeersIn(lines view.LineGroup) []desk.PeerView {
+	return slices.DeleteFunc(slices.Clone(g.Peers), func(p desk.PeerView) bool {
+		return !slices.Contains(lines.Parties, p.Party)
+	})
+}
+
+// maxSpokes limits the ends in the drawing of the lines. More would overlap.
+const maxSpokes = 8
+
+// spoke is one line in the drawing, which has our party at 0,0.
+type spoke struct {
+	view.LineGroup
+	Label string // a party's code, or the number of parties in a bundle
+	X, Y  int
+}
+
+// layOutSpokes spreads the ends evenly over an ellipse.
+func layOutSpokes(lines []view.LineGroup) (list []spoke) {
+	const width, height = 118, 66
+	first := 0.0
+	if len(lines) > 2 {
+		first = math.Pi/float64(len(lines)) - math.Pi/2 // This makes the drawing symmetric.
+	}
+	for n, g := range lines {
+		sin, cos := math.Sincos(first + 2*math.Pi*float64(n)/float64(len(lines)))
+		s := spoke{g, string(g.Parties[0]), int(math.Round(width * cos)), int(math.Round(height * sin))}
+		if len(g.Parties) > 1 {
+			s.Label = strconv.Itoa(len(g.Parties))
+		}
+		list = append(list, s)
+	}
+	return list
+}
+
+// systemView shows the readiness, the nodes and the lines of each group.
+func systemView(r *request) (*response, error) {
+	var groups []group
+	for _, i := range r.console.conventionDesks() {
+		if p := i.currentSnapshot(); p.Status != nil {
+			groups = append(groups, r.newGroup(i, &p))
+		}
+	}
+	return &response{Name: "system", Title: r.translate("nav-system"), Data: groups}, nil
+}

@@ -1,0 +1,168 @@
+package officer
+
+import (
+	"context"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/view"
+)
+
+// maxAgendaReads limits the statements that one call of Agenda fetches, so that a flood does not
+// delay an alarm. The next call fetches more.
+const maxAgendaReads = 16
+
+// Agenda sorts the duties of an Overview, and the drafts, by whose turn it is. It takes statements
+// from last, which may be nil, instead of reading them again. A task whose statement cannot be read
+// stays on the agenda.
+func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *view.Agenda) *view.Agenda {
+	a := &view.Agenda{More: view.DutyRows(status).More}
+	waiting, _ := view.WaitingRows(status)
+	for _, row := range waiting {
+		a.Alarms = append(a.Alarms, s.newTask(&row))
+	}
+	for _, row := range view.DutyRows(status).Rows {
+		switch class := row.Duty.Class; {
+		case class == hotline.DutyAcknowledge || view.SideOf(class) == view.Line:
+		case s.maySignFormFor(class):
+			a.Tasks = append(a.Tasks, s.newTask(&row))
+		default:
+			a.Waits = append(a.Waits, s.newTask(&row))
+		}
+	}
+	if status.Drafts > 0 {
+		s.addDrafts(ctx, a)
+	}
+	slices.SortStableFunc(a.Alarms, func(x, y view.Task) int { return view.CompareUrgency(&x, &y) })
+	s.readSubjects(ctx, a, last)
+	return a
+}
+
+func (s *Profile) maySignFormFor(d hotline.Duty) bool {
+	f := FormFor(d)
+	return f != nil && s.MaySign(f)
+}
+
+// MayAcknowledge reports whether this officer may acknowledge a statement for one of the seats that
+// still owe it; 0 means the party as a whole.
+func (s *Profile) MayAcknowledge(seats hotline.Seats) bool {
+	return s.Self.Has(hotline.Liaison) && (seats == 0 || s.Self.Among(seats) != 0)
+}
+
+func (s *Profile) newTask(row *desk.DutyRow) view.Task {
+	d := &row.Duty
+	t := view.Task{DutyView: *d, Count: row.Count, Late: row.Overdue, OtherSeat: s.OthersOwe(d) > 0}
+	switch mine := d.Class == hotline.DutyAcknowledge && s.MayAcknowledge(d.Seat); {
+	case mine && row.Count > 1:
+		t.Action = view.AcknowledgeAll
+	case mine:
+		t.Action = view.Acknowledge
+	case s.maySignFormFor(d.Class):
+		t.Action, t.Form = view.FillForm, FormFor(d.Class).Kind
+	}
+	return t
+}
+
+// addDrafts adds a task for each draft. A draft replaces the duty that it fulfils and takes over
+// its deadline, so that no one writes the statement twice.
+func (s *Reader) addDrafts(ctx context.Context, a *view.Agenda) {
+	list, bad, err := s.StoredDrafts(ctx)
+	if err != nil && hotline.CodeOf(err) != hotline.CodeDenied {
+		a.Unread = append(a.Unread, err)
+	}
+	for _, d := range bad {
+		a.Unread = append(a.Unread, d.Failure)
+	}
+	for i := range list {
+		d := &list[i]
+		if d.Expired(s.Time()) {
+			continue
+		}
+		h := &d.Statement.Header
+		t := view.Task{Count: 1, Header: h, Body: d.Body,
+			Signer: s.Author(codebook.Open(codebook.English), s.Party(), d.Next()),
+			DutyView: desk.DutyView{Subject: d.Statement.ID, Case: h.Case, Precedence: h.Precedence,
+				Status: h.Status, Opened: d.Since}}
+		if o := s.Directory().Officer(d.Next()); o != nil {
+			t.Signer = o.Name
+		}
+		replaced := func(duty view.Task) bool {
+			if !draftFulfils(h, &duty) {
+				return false
+			}
+			t.Deadline, t.Overdue, t.Next = duty.Deadline, duty.Overdue, duty.Next
+			return true
+		}
+		a.Tasks, a.Waits = slices.DeleteFunc(a.Tasks, replaced), slices.DeleteFunc(a.Waits, replaced)
+		if d.Next() == s.Self.Key.ID() {
+			t.Action = view.Release
+			a.Alarms = append(a.Alarms, t)
+		} else {
+			a.Waits = append(a.Waits, t)
+		}
+	}
+}
+
+// draftFulfils reports whether releasing a draft with this header would end a duty.
+func draftFulfils(h *hotline.Header, duty *view.Task) bool {
+	return duty.Count == 1 && fulfils[duty.Class] == h.Kind && h.Re != nil && *h.Re == duty.Subject &&
+		(duty.Peer == "" || slices.Contains(h.To, duty.Peer))
+}
+
+// readSubjects gives the tasks their statements, the alarms first.
+func (s *Reader) readSubjects(ctx context.Context, a, last *view.Agenda) {
+	known := map[hotline.ID]view.Task{}
+	if last != nil {
+		for _, t := range slices.Concat(last.Alarms, last.Tasks, last.Waits) {
+			if t.Header != nil {
+				known[t.Subject] = t
+			}
+		}
+	}
+	reads := 0
+	for _, list := range [][]view.Task{a.Alarms, a.Tasks, a.Waits} {
+		for i := range list {
+			t := &list[i]
+			if t.Header != nil {
+				continue
+			}
+			if old, ok := known[t.Subject]; ok {
+				t.Header, t.Body = old.Header, old.Body
+			} else if reads++; reads <= maxAgendaReads {
+				_, st, body, err := s.Read(ctx, t.Subject.String())
+				if st != nil {
+					t.Header, t.Body = &st.Header, body
+					known[t.Subject] = *t
+				} else if !affectsOneStatement(err) {
+					reads = maxAgendaReads // Each further request would wait for the same silent node.
+				}
+			}
+		}
+	}
+}
+
+// maxOpenQuestions limits the questions that OpenQuestions looks at, from the newest.
+const maxOpenQuestions = 20
+
+// OpenQuestions returns a task for each question on which this officer can still give our party's
+// first position.
+func (s *Reader) OpenQuestions(ctx context.Context) ([]view.Task, error) {
+	if !s.MaySign(FormOf(hotline.KindPosition)) {
+		return nil, nil
+	}
+	questions, err := s.Questions(ctx, maxOpenQuestions)
+	var list []view.Task
+	for _, q := range questions {
+		answered := slices.ContainsFunc(q.Count.Positions, func(p hotline.Stand) bool { return p.Party == s.Party() })
+		if answered || q.Retracted != nil || s.Time() >= q.Count.Closes {
+			continue
+		}
+		list = append(list, view.Task{Count: 1, Action: view.FillForm, Form: hotline.KindPosition, Body: q.Asks,
+			Header: &hotline.Header{Kind: q.Kind, From: q.From, To: q.To},
+			DutyView: desk.DutyView{Subject: q.ID, Case: q.Case, Peer: q.From, Precedence: q.Precedence,
+				Status: q.Status, Opened: q.Time, Deadline: q.Count.Closes}})
+	}
+	return list, err
+}

@@ -1,0 +1,93 @@
+package view
+
+import (
+	"cmp"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+)
+
+// Agenda is what is open at an officer's desk.
+type Agenda struct {
+	Alarms []Task  // statements to acknowledge and drafts to release, the most urgent first
+	Tasks  []Task  // what else this officer can do
+	Waits  []Task  // what colleagues and other parties have to do
+	More   uint64  // duties that the group did not list
+	Unread []error // why some drafts are missing
+}
+
+// Action is what an officer can do about a task.
+type Action uint8
+
+// The actions of a task. With the zero value, it is someone else's turn.
+const (
+	Acknowledge    Action = iota + 1
+	AcknowledgeAll        // read many similar statements, and acknowledge them together
+	Release               // add the second signature to a draft
+	FillForm              // fill in Task.Form
+)
+
+// Task is one open duty, draft or question. Class is zero for the last two.
+type Task struct {
+	desk.DutyView
+	Count, Late uint64          // the similar duties that the task stands for, and the overdue ones
+	Header      *hotline.Header // of the subject; nil if it was not read
+	Body        hotline.Body    // nil if it was not read
+	Action      Action
+	Form        hotline.Kind
+	Signer      string // for a draft, the officer who has to sign it
+	OtherSeat   bool   // officers of another seat have to acknowledge it
+}
+
+// Ring is how insistently a task rings.
+type Ring string
+
+// The ways to ring. The zero value is silence.
+const (
+	RingFlash Ring = "flash" // without a pause
+	RingSlow  Ring = "slow"  // once a minute
+	RingChime Ring = "chime" // softly, every ten minutes
+)
+
+// Ring returns how a task rings while it is among the alarms.
+func (t *Task) Ring() Ring {
+	switch {
+	case t.Status == hotline.Actual && t.Precedence == hotline.Flash:
+		return RingFlash
+	case t.Precedence == hotline.Routine && !t.Overdue:
+		return RingChime
+	}
+	return RingSlow
+}
+
+// CompareUrgency orders alarms by seat, status and precedence. A stable sort keeps the order of the
+// group among equals, in which the parties take turns.
+func CompareUrgency(a, b *Task) int {
+	if a.OtherSeat != b.OtherSeat {
+		if a.OtherSeat {
+			return 1
+		}
+		return -1
+	}
+	x, y := a.Urgency(), b.Urgency()
+	x.Since, y.Since = 0, 0
+	return x.Compare(y)
+}
+
+// CompareDeadlines orders tasks by status, then by deadline.
+func CompareDeadlines(a, b *Task) int {
+	return cmp.Or(cmp.Compare(max(a.Status, hotline.Actual), max(b.Status, hotline.Actual)),
+		cmp.Compare(a.Deadline, b.Deadline))
+}
+
+// Rungs returns the officers that a ladder wakes, one after the other, between the arrival of a
+// warning and its deadline.
+func Rungs(l *hotline.Ladder, arrival, deadline hotline.Time) (list []desk.RungView) {
+	for _, r := range l.Receiving {
+		if r.Permille <= hotline.Deadline {
+			due := arrival + (deadline-arrival)*hotline.Time(r.Permille)/1000
+			list = append(list, desk.RungView{Due: due, Office: r.Office, Targets: l.OnCall(r.Targets, due)})
+		}
+	}
+	return list
+}

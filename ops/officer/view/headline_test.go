@@ -1,0 +1,53 @@
+package view
+
+import (
+	"testing"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+)
+
+// Promise: a state has its name in the reader's language, and any other code stays as it is.
+func TestPartyNames(t *testing.T) {
+	for _, c := range []struct {
+		language codebook.Language
+		party    hotline.Party
+		want     string
+	}{
+		{codebook.English, "CH", "Switzerland"}, {codebook.French, "CH", "Suisse"}, {codebook.Chinese, "CH", "瑞士"},
+		{codebook.Arabic, "CH", "سويسرا"}, {codebook.English, "SZ", "Eswatini"}, {codebook.Russian, "TR", "Турция"},
+		{codebook.English, "XA", "XA"}, {codebook.English, "EU", "EU"}, {codebook.English, "ZZ", "ZZ"},
+		{codebook.English, "DD", "DD"}, {codebook.English, "CHE", "CHE"}, {codebook.English, "", ""},
+	} {
+		if got := (&Formatter{Book: codebook.Open(c.language)}).PartyName(c.party); got != c.want {
+			t.Errorf("%s in %s is %q, want %q", c.party, c.language, got, c.want)
+		}
+	}
+}
+
+// Promise: a headline calls a sector "yours" only in a warning of an attack to the reader.
+func TestHeadlines(t *testing.T) {
+	p := &Formatter{Book: codebook.Open(codebook.English)}
+	alert := func(nature uint8) hotline.Body {
+		return &hotline.Alert{Facts: hotline.Facts{Nature: nature, State: 1, Sectors: []uint16{1}}}
+	}
+	for _, c := range []struct {
+		kind   hotline.Kind
+		body   hotline.Body
+		reader hotline.Party
+		want   string
+	}{
+		{hotline.KindAlert, alert(1), "XB", "XA warns: attack on your health sector, ongoing"},
+		{hotline.KindAlert, alert(2), "XB", "XA warns: accident (health), ongoing"},
+		{hotline.KindAlert, alert(3), "XB", "XA warns: incident (health), ongoing"},
+		{hotline.KindAlert, alert(1), "XA", "Our warning to XB: attack (health), ongoing"},
+		{hotline.KindAlert, nil, "XB", "XA warns"},
+		{hotline.KindText, new(hotline.Note), "XB", "Message from XA"},
+		{hotline.KindInquiry, new(hotline.Inquiry), "XA", "Inquiry to XB"},
+	} {
+		h := &hotline.Header{Kind: c.kind, From: "XA", To: []hotline.Party{"XB"}}
+		if got := p.Headline(h, c.body, c.reader); got != c.want {
+			t.Errorf("got %q, want %q", got, c.want)
+		}
+	}
+}

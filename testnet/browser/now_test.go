@@ -1,0 +1,152 @@
+package browser_test
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/testnet/browser"
+)
+
+// draftWarning has XA's operator draft a FLASH warning of a new case to XB. It returns the id of
+// the draft.
+func (b *bed) draftWarning(text string, more ...string) string {
+	b.Helper()
+	seen := time.Now().UTC().Add(-time.Minute).Format(time.DateTime)
+	out := b.output("XA-O1", append([]string{"warn", "--yes", "--to", "XB", "--precedence", "FLASH",
+		"--releaser", "XA-R1", "--text", text, "--detected", time.Now().UTC().Format(time.RFC3339Nano),
+		"--observation", seen + " TCP 198.51.100.77:51877 -> 203.0.113.60:443", "--target", "203.0.113.0/24",
+		"--observation", seen + " TCP 198.51.100.77:52010 -> 203.0.113.61:443",
+		"--answer", "yes,yes,yes,yes", "--nature", "attack", "--category", "critical-infrastructure",
+		"--relation", "origin", "--state", "ongoing", "--sector", "health",
+		"--advice", "block-source,check-targets", "--taken", "provider-told"}, more...)...)
+	id := regexp.MustCompile(`"draft": ?"([0-9a-f]+)"`).FindStringSubmatch(out)
+	if id == nil {
+		b.Fatalf("no draft in %s", out)
+	}
+	return id[1]
+}
+
+// Promise: a draft rings at its releaser, who releases it in two actions. The warning then rings at
+// both liaison officers with its addresses and advice. One acknowledges it in two actions and is in
+// the case; the other's desk falls silent and says who answered.
+func (b *bed) releaseAndAcknowledge(t *testing.T) {
+	b.task(t, effort{actions: 4, screens: 4}, func(a *attempt) {
+		releaser, liaison, other := a.desk("XA-R1"), a.desk("XB-L1"), a.desk("XB-L2")
+		words := "A hijacked server of ours attacks your hospital portal (" + a.Name() + ")."
+		b.draftWarning(words)
+		releaser.see(rings + `:has-text("Our warning to XB")`)
+		releaser.picture("now-draft")
+		releaser.activate(`.alarm #act`)
+		releaser.activate(`form[action^="/sheet/"] #act`)
+		begin := time.Now()
+		liaison.see(rings + `:has-text("XA warns: attack on your health sector, ongoing")`)
+		other.see(rings)
+		a.Logf("both desks ring %v after the release", time.Since(begin))
+		releaser.see(silent)
+		for _, text := range []string{words, "198.51.100.77:51877", "203.0.113.61:443", "Block traffic from the source."} {
+			liaison.see(fmt.Sprintf(`.alarm:has-text(%q)`, text))
+		}
+		liaison.picture("now-flash")
+		liaison.activate(`.alarm #act`)
+		liaison.activate(`form[action^="/sheet/"] #act`)
+		liaison.see(fmt.Sprintf(`%s[data-path^="/case/"] main:has-text(%q)`, silent, words))
+		other.see(silent + ` #answers:has-text("XB-L1")`)
+		releaser.see(`.steps .acknowledged`)
+		releaser.picture("statement")
+		other.picture("now-ordinary")
+	})
+}
+
+// Promise: on a small telephone, the button of a long FLASH is on the first screen in every
+// language, and nothing covers it. Markup in the warning stays text. The alarm can be acknowledged
+// with script off.
+func (b *bed) smallScreen(t *testing.T) {
+	const markup = `"><img src=x onerror=alert(1)><script>alert(1)</script>`
+	draft := b.draftWarning(markup+strings.Repeat(" The attack goes on.", 40), "--title", markup,
+		"--indicator", markup, "--incident", "unauthorised-information-modification")
+	b.hotline("XA-R1", "release", draft, "--yes")
+	p := b.enter(t, "XB-L1", b.console("XB-L1"), browser.Look{Width: 360, Height: 640})
+	p.see(rings)
+	for _, l := range codebook.Languages {
+		p.read(l)
+		p.must(p.Goto(p.origin())) // A fresh document also shows that the sound is off.
+		if !eval[bool](p, `(() => {
+			const button = document.getElementById('act'), r = button.getBoundingClientRect();
+			return scrollY === 0 && r.bottom <= innerHeight && document.elementFromPoint(r.x + r.width / 2, r.bottom - 2) === button;
+		})()`) {
+			t.Errorf("in %s the button is not on the first screen", l)
+		}
+		p.picture("now-flash-360-" + string(l))
+	}
+	if eval[bool](p, `Boolean(document.querySelector('main img, main script'))`) {
+		t.Error("markup of the other party became part of the page")
+	}
+	p.sound()
+	p = b.enter(t, "XB-L1", b.console("XB-L1"), browser.Look{NoScript: true})
+	p.click(`.alarm #act`)
+	p.click(`form[action^="/sheet/"] #act`)
+	p.see(silent + `[data-path^="/case/"]`)
+}
+
+// recordWaking makes a page record its tones and notifications in window.waking, and pretend that
+// the officer looks elsewhere.
+const recordWaking = `(() => {
+	window.waking = [];
+	const start = OscillatorNode.prototype.start;
+	OscillatorNode.prototype.start = function (at) { waking.push(this.frequency.value + ' Hz'); document.body.dataset.woken = waking; start.call(this, at); };
+	window.Notification = class { static permission = 'granted'; constructor(_, o) { waking.push(o.body); } close() {} };
+	document.hasFocus = () => false;
+})()`
+
+// Promise: a ROUTINE statement chimes, is a row, and leaves the officer where they are. A FLASH has
+// its own tune, notifies the desktop, and comes to the screen. Neither takes typed text or focus
+// from an officer who is writing.
+func (b *bed) routineAndFlash(t *testing.T) {
+	p := b.enter(t, "XB-L1", b.console("XB-L1"), browser.Look{})
+	p.click(`#nav-system`)
+	p.see(`.view-system`)
+	p.see(`#sound-on`)
+	p.must(p.Eval(recordWaking, nil))
+	p.write(`#search`, "half a wo")
+	routine := b.hotline("XA-L1", "send", "text", "--to", "XB", "--precedence", "ROUTINE", "--text", "Our lines are tested on Monday.")
+	p.see(`body[data-woken*="523 Hz"] #view[data-ring="chime"][data-path="/system"] .waits`)
+	if !eval[bool](p, `document.activeElement.id === 'search' && document.activeElement.value === 'half a wo'`) {
+		t.Error("the renewed page has lost the focus or the typed text")
+	}
+	p.click(`.waits a`)
+	p.see(`#tasks:has-text("Our lines are tested on Monday.")`)
+	p.gone(`.alarm`)
+	p.click(`#nav-system`)
+	p.see(`.view-system`)
+	b.flash(t, "Power stations of yours are under attack.")
+	p.see(`body[data-woken*="880 Hz"] ` + rings)
+	if woken := eval[string](p, `waking.join()`); !strings.Contains(woken, "FLASH from XA waits.") {
+		t.Errorf("no notification among %s", woken)
+	}
+	p.acknowledge()
+	b.hotline("XB-L1", "ack", routine)
+	p.see(silent)
+	p.sound()
+}
+
+// Promise: in Firefox too, a FLASH comes to the screen and is acknowledged in two clicks.
+func (b *bed) firefox(t *testing.T) {
+	need(t, browser.MissingFirefox())
+	p := b.enter(t, "firefox", b.console("XB-L1"), browser.Look{Firefox: true})
+	p.click(`#nav-system`)
+	p.see(`.view-system`)
+	b.flash(t, "Read this in another browser.")
+	p.see(rings + ` blockquote`)
+	if !eval[bool](p, `document.querySelector('.alarm').innerText.includes('Read this in another browser.')`) {
+		t.Error("the alarm lacks its words")
+	}
+	p.picture("now-firefox")
+	p.click(`.alarm #act`)
+	p.click(`form[action^="/sheet/"] #act`)
+	p.see(silent)
+	p.sound()
+}
