@@ -62,6 +62,8 @@ func newSetupCmd(a *app) *cobra.Command {
 	flags.StringVar(&given.RootKey, "root-key", "", "file of the root key, where it is not DIR/root.key any more")
 	flags.StringVar(&given.Spare, "spare", "",
 		"folder on a second medium: make a spare copy of the root key there, or test the one that is there")
+	flags.StringArrayVar(&given.SendTo, "send-to", nil,
+		"PARTY=ADDRESS: where a party without nodes sends its envelopes (repeat)")
 	flags.StringSliceVar(&given.Wake, "wake", nil,
 		"how officers are woken, in order: ntfy, kannel, mattermost, slack, matrix, mail, or none")
 	flags.StringArrayVar(&given.WakeSet, "wake-set", nil, "KEY=VALUE: a setting of a service, or of an officer (repeat)")

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -39,16 +40,20 @@ func nextPage(t *testing.T, pages <-chan string, want string) string {
 func TestOfficersArePagedInPerson(t *testing.T) {
 	t.Parallel()
 	pages := make(chan string, 256)
+	var toOperator atomic.Int32
 	phones := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if body, _ := io.ReadAll(r.Body); r.URL.Path == "/off" {
 			w.WriteHeader(http.StatusBadGateway)
 		} else {
+			if strings.Contains(string(body), "a sensor") {
+				toOperator.Add(1)
+			}
 			pages <- r.URL.Path + " " + string(body)
 		}
 	}))
 	t.Cleanup(phones.Close)
 	terms := hotlinetest.Terms("crisis")
-	terms.Acknowledge[0] = time.Second.Milliseconds()
+	terms.Acknowledge[0] = (2 * time.Second).Milliseconds()
 	w := prepareWithoutLog(t, terms, "XA", "XD")
 	a, d := w.parties["XA"], w.parties["XD"]
 	c := a.cfgs[0]
@@ -92,6 +97,11 @@ func TestOfficersArePagedInPerson(t *testing.T) {
 			t.Fatal(err)
 		}
 		nextPage(t, pages, "/o1 ACTUAL IMMEDIATE, Hotline for XA-O1: a sensor has seen an attack")
+		second := *hit
+		second.Key = strings.Repeat("1", hotline.HitKeyLength)
+		if _, err := a.nodes[0].ProposeUnverified(t.Context(), &ledger.Command{Type: ledger.Hit, Hit: &second}); err != nil {
+			t.Fatal(err)
+		}
 	})
 	t.Run("a new directory leaves once for a party without nodes", func(t *testing.T) {
 		next := a.Page(2)
@@ -119,4 +129,7 @@ func TestOfficersArePagedInPerson(t *testing.T) {
 		nextPage(t, pages, "/l1 REAL RELÁMPAGO, Hotline para XA-L1: llame por teléfono a XD")
 		wait(t, events, func(e desk.Event) bool { return e.Type == desk.EventPage && e.ID == text.ID })
 	})
+	if n := toOperator.Load(); n != 1 {
+		t.Errorf("two hits within page_every made %d pages", n)
+	}
 }

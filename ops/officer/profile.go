@@ -45,7 +45,7 @@ func (s *Profile) postalAddress(p hotline.Party) *string {
 	if d == nil || d.KeepsLog() && !s.Offline() {
 		return nil
 	}
-	return &d.Post
+	return new(cmp.Or(d.Post, s.Settings.SendTo[string(p)]))
 }
 
 // Drift returns the time by which this machine's clock is behind that of the node that gave a

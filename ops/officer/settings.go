@@ -48,6 +48,9 @@ type Settings struct {
 	Sealing           string `toml:"sealing"`
 	SealingPassphrase string `toml:"sealing_passphrase"`
 	Archive           string `toml:"archive"`
+	// Of a party without a log: where its envelopes go, by party. The directory of a party with
+	// nodes holds no such address.
+	SendTo map[string]string `toml:"send_to"`
 
 	// short name of the convention, for an officer of several: lowercase letters, digits and
 	// hyphens
@@ -106,6 +109,14 @@ func parseSettings(text []byte) (*Settings, error) {
 		return nil, err
 	}
 	s.Party, s.Officer = strict.Party(s.Party), strict.Party(s.Officer)
+	sendTo := map[string]string{}
+	for code, address := range s.SendTo {
+		if !hotline.Party(strict.Party(code)).Valid() {
+			return nil, fmt.Errorf("send_to: %q is not a party's code: write it like XA = \"hotline@example.org\"", code)
+		}
+		sendTo[strict.Party(code)] = strict.Bare(address)
+	}
+	s.SendTo = sendTo
 	switch {
 	case !hotline.Party(s.Party).Valid():
 		return nil, fmt.Errorf("party %q is no party code", s.Party)

@@ -165,6 +165,8 @@ type profileText struct {
 	Archive           string `toml:"archive,omitempty" comment:"Statements of the party, for all officers of this machine."`
 	Sealing           string `toml:"sealing,omitempty" comment:"The key that opens envelopes to the party. Encrypt the disk of this machine: its passphrase is stored next to the key."`
 	SealingPassphrase string `toml:"sealing_passphrase,omitempty"`
+
+	SendTo map[string]string `toml:"send_to,omitempty" comment:"Where envelopes for parties with nodes go."`
 }
 
 func (c *Ceremony) writeOfficerHome(public string) error {
@@ -187,7 +189,7 @@ func (c *Ceremony) writeOfficerHome(public string) error {
 		return err
 	}
 	if c.page.Post != "" {
-		settings.Archive = "../archive"
+		settings.Archive, settings.SendTo = "../archive", c.sendTo
 		settings.Sealing, settings.SealingPassphrase = keys.PurposeSealing+ceremony.KeyExt, folderPassphrase
 		if err := c.copySealingKey(dir); err != nil {
 			return err

@@ -18,6 +18,7 @@ import (
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/internal/request"
+	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/strict"
 )
 
@@ -40,7 +41,10 @@ func (c *Ceremony) planPaging() error {
 			return fmt.Errorf("--wake: %s has no nodes, and only a node sends pages: leave it out", c.party)
 		}
 		c.People.Tell("    %s has no nodes, so no page wakes its officers: have the mailbox watched day and night", c.party)
-		return nil
+		return c.askWhereToSend()
+	}
+	if len(c.Given.SendTo) > 0 {
+		return fmt.Errorf("--send-to: %s has nodes, which find every address in the directories: leave it out", c.party)
 	}
 	tree, err := c.readPaging()
 	if err != nil || tree["page"] != nil {
@@ -60,6 +64,41 @@ func (c *Ceremony) planPaging() error {
 		return err
 	}
 	return plan.save()
+}
+
+// askWhereToSend asks a party without nodes where its envelopes go. The answers are for the settings
+// of officers that do not exist yet.
+func (c *Ceremony) askWhereToSend() error {
+	given := map[string]string{}
+	for _, pair := range c.Given.SendTo {
+		code, address, _ := strings.Cut(pair, "=")
+		if code = strict.Party(code); address == "" || c.docs.Convention().Member(hotline.Party(code)) == nil {
+			return fmt.Errorf("--send-to %s: write a party of the convention and its address, like XA=hotline@example.org", pair)
+		}
+		given[code] = address
+	}
+	if !slices.ContainsFunc(c.page.Officers, func(o ceremony.PageOfficer) bool {
+		there, _ := exists(c.path(roleNameFromPath(o.Key), officer.SettingsFile))
+		return !there && !c.away[roleNameFromPath(o.Key)]
+	}) {
+		c.People.Tell("    The officers' settings stay as they are: [send_to] in %s says where envelopes go", officer.SettingsFile)
+		return nil
+	}
+	c.sendTo = map[string]string{}
+	for _, m := range c.docs.Convention().Parties {
+		if d := c.docs.Directory(m.Party); m.Party == c.party || m.Observer || d != nil && !d.KeepsLog() {
+			continue
+		}
+		address, err := c.answerOrAsk(given[string(m.Party)], Question{Flag: "send-to", Usual: none, Optional: true,
+			Text: "Address to which envelopes for " + string(m.Party) + " go"})
+		if err != nil {
+			return err
+		}
+		if !strings.EqualFold(address, none) {
+			c.sendTo[string(m.Party)] = address
+		}
+	}
+	return nil
 }
 
 // readPaging returns the tables of pagingFile, or nil if there is no such file.
@@ -338,7 +377,11 @@ func (p *pagingPlan) askOfficers(channels []config.Page) (err error) {
 		if len(o.Addresses) == 0 {
 			p.People.Tell("    WARNING: %s has no address", o.Name)
 		}
-		officers = append(officers, o)
+		if slices.Contains(x.Roles, string(hotline.Technician)) {
+			officers = slices.Insert(officers, 0, o) // the first officer gets the daily tests
+		} else {
+			officers = append(officers, o)
+		}
 	}
 	p.tree["officer"], p.tree["hits"] = officers, table{"page_every": "15m"}
 	return nil

@@ -9,6 +9,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/page"
 )
 
@@ -53,5 +54,19 @@ func TestSetupConfiguresPagesAndMail(t *testing.T) {
 			channels.Reaches("kannel", "XB-R1") || cfg.Officers[0].Language != "ru" || cfg.Envelopes.Dir != envelopes {
 			t.Errorf("%s: %+v", dir, cfg)
 		}
+	}
+}
+
+// Promise: the officers of a party without nodes learn where their envelopes go.
+func TestSetupRecordsWhereEnvelopesGo(t *testing.T) {
+	a, d := filepath.Join(t.TempDir(), "XA"), filepath.Join(t.TempDir(), "XD")
+	run(t, a, Answers{Party: "XA", Nodes: []string{"192.0.2.1"}}, false)
+	given := Answers{Party: "XD", Post: "desk@xd.test", From: []string{filepath.Join(a, PublicDir)},
+		SendTo: []string{"xa=hotline@xa.test"}}
+	run(t, d, given, false)
+	run(t, a, Answers{From: []string{filepath.Join(d, PublicDir)}}, false)
+	run(t, d, given, false)
+	if settings, _, err := officer.Load(filepath.Join(d, "XD-O1")); err != nil || settings.SendTo["XA"] != "hotline@xa.test" {
+		t.Errorf("%+v, %v", settings, err)
 	}
 }

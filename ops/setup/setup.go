@@ -89,6 +89,7 @@ type Answers struct {
 	LockOut  bool     // allow a directory that leaves no officer able to act
 	NoStart  bool     // do not start any node
 	Wake     []string // the services that wake people, in the order to try them
+	SendTo   []string // of a party without nodes: where its envelopes go, each as PARTY=ADDRESS
 	WakeSet  []string // answers about these services and the officers' addresses, each as KEY=VALUE
 }
 
@@ -101,11 +102,12 @@ type Ceremony struct {
 	Cost    keys.Cost
 	Program string // path of hotlined
 
-	party hotline.Party
-	root  keys.Signer // the root key, opened once per run
-	page  *ceremony.Page
-	docs  *ceremony.Documents
-	away  map[string]bool // nodes and officers whose folders were moved off this machine
+	party  hotline.Party
+	root   keys.Signer // the root key, opened once per run
+	page   *ceremony.Page
+	docs   *ceremony.Documents
+	away   map[string]bool   // nodes and officers whose folders were moved off this machine
+	sendTo map[string]string // of a party without nodes: where its envelopes go, by party
 }
 
 // Result is the state of a party after a run.

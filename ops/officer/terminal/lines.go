@@ -173,7 +173,11 @@ func (p *Sheet) WriteSent(x *view.Sent) {
 	if x.Kept {
 		fmt.Fprintf(p, "%s %s is signed and kept on this machine  %s\n", h.Kind, v.ID, p.Signed(h.Status))
 		for i := range x.Files {
-			fmt.Fprintf(p, "  give this file to %s: %s\n", x.Files[i].To, view.OneLine(x.Files[i].File))
+			f := &x.Files[i]
+			fmt.Fprintf(p, "  give this file to %s: %s\n", f.To, view.OneLine(f.File))
+			if f.Post != nil && *f.Post != "" {
+				fmt.Fprintf(p, "  the address of %s: %s\n", f.To, view.OneLine(*f.Post))
+			}
 		}
 		return
 	}
