@@ -73,7 +73,7 @@ func (c *ClosedLog) validate(generation uint64) error {
 // Node is one daemon of the party.
 type Node struct {
 	Name string `cbor:"1,keyasint" json:"name"` // the node's name, such as XA-1
-	// UDP address as IP:port, so that DNS is not needed
+	// address for UDP and TCP, as IP:port, so that DNS is not needed
 	Addr string      `cbor:"2,keyasint" json:"addr"`
 	Key  keys.Public `cbor:"3,keyasint" json:"key"` // the node's Ed25519 key for TLS
 }

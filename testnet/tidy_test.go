@@ -223,13 +223,15 @@ var layers = []layer{
 	{"testnet/", []string{"hotline", "hotline/", "crypto/", "ops/", "testnet", "testnet/", "cmd/"}},
 	{"hotline", []string{"crypto/"}},
 	{"hotline/cborgen", nil},
+	{"hotline/internal/paths", []string{"hotline/sleep", "crypto/keys"}},
 	{"hotline/sleep", nil},
 	{"hotline/ready", []string{"hotline", "crypto/keys"}},
 	{"hotline/codebook", []string{"hotline", "crypto/"}},
 	{"hotline/hotlinetest", []string{"hotline", "hotline/codebook", "hotline/ledger", "crypto/"}},
 	{"hotline/ledger", []string{"hotline", "hotline/codebook", "crypto/"}},
 	{"hotline/link", []string{"hotline", "hotline/codebook", "hotline/sleep", "crypto/"}},
-	{"hotline/desk", []string{"hotline", "hotline/ready", "hotline/codebook", "hotline/sleep", "crypto/"}},
+	{"hotline/desk", []string{"hotline", "hotline/ready", "hotline/codebook", "hotline/sleep", "crypto/",
+		"hotline/internal/paths"}},
 	{"hotline/replica", []string{"hotline/sleep", "crypto/keys"}},
 	{"hotline/audit", []string{"hotline", "hotline/codebook", "hotline/ledger", "crypto/"}},
 	{"hotline/files", []string{"hotline"}},
@@ -237,7 +239,7 @@ var layers = []layer{
 	{"hotline/node", []string{
 		"hotline", "hotline/codebook", "hotline/ledger", "hotline/store", "hotline/files", "hotline/replica",
 		"hotline/link", "hotline/desk", "hotline/sleep", "crypto/",
-		"hotline/ready", "ops/",
+		"hotline/ready", "hotline/internal/", "ops/",
 	}},
 	{"crypto/", []string{"crypto/"}},
 	{"ops/officer/view", []string{"hotline", "hotline/codebook", "hotline/desk", "crypto/keys", "ops/ceremony",
@@ -265,6 +267,9 @@ func checkImports(r *repository) []string {
 		}
 		// An internal package follows the layer of the package that owns it.
 		dir, _, _ := strings.Cut(path.Dir(f.path), "/internal/")
+		if slices.ContainsFunc(layers, func(l layer) bool { return l.part == path.Dir(f.path) }) {
+			dir = path.Dir(f.path) // unless it has a layer of its own
+		}
 		i := slices.IndexFunc(layers, func(l layer) bool { return covers(l.part, dir) })
 		if i < 0 {
 			breaches = append(breaches,

@@ -25,9 +25,11 @@ func newLineCmd(a *app) *cobra.Command {
 			"was sent and the newest that was answered, and how long that took through both ledgers; the newest test of the other side; own\n" +
 			"tests in a row without an answer; the person who last acknowledged a TEST there and here; and when the other side last confirmed\n" +
 			"its contact data. Active alarms follow. Then the path to each node, as the node that answers sees it: clock is how\n" +
-			"far the other clock is ahead, and tests are those that entered there while this node led its group.\n\n" +
+			"far the other clock is ahead, and tests are those that entered there while this node led its group. Last, for each\n" +
+			"node: whether UDP, TCP or the proxy is in use, and why another of them fails.\n\n" +
 			"With a person's test: answer a watch-test as any statement that waits, with hotline ack ID.\n\n" +
-			"--test sends a TEST text to PARTY now and waits for the receipt, half a minute at most. The people there see the TEST and acknowledge it.",
+			"--test sends a TEST text to PARTY now and waits for the receipt, half a minute at most. The people there see the TEST and acknowledge it.\n" +
+			"It also tests the paths that are not in use; hotline line PARTY shows the results a few seconds later.",
 		Args: cobra.MaximumNArgs(1),
 		RunE: a.withSession(func(ctx context.Context, s *session, args []string) error {
 			if test {
@@ -38,11 +40,16 @@ func newLineCmd(a *app) *cobra.Command {
 				return err
 			}
 			lines := view.Lines{Node: v.Node, Clock: v.Clock, Lines: v.Peers}
+			var only hotline.Party
 			if len(args) == 1 {
-				if lines.Lines = filterPeer(v.Peers, hotline.Party(strict.Party(args[0]))); len(lines.Lines) == 0 {
+				only = hotline.Party(strict.Party(args[0]))
+				if lines.Lines = filterPeer(v.Peers, only); len(lines.Lines) == 0 {
 					return officer.Refuse(hotline.CodeNotFound, "hotline line lists the lines",
 						"there is no line to %q", args[0])
 				}
+			}
+			if lines.Paths, err = s.Client.Paths(ctx, desk.PathsRequest{Party: only}); err != nil {
+				return err
 			}
 			return s.printJSONOrText(view.Plain(&lines), func(w io.Writer) { s.newPrinter(w).WriteLines(&lines) })
 		}),
@@ -60,7 +67,11 @@ func (s *session) testLine(ctx context.Context, args []string) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, testLineWait)
 	defer cancel()
-	t, err := s.Signer().TryLine(ctx, hotline.Party(strict.Party(args[0])))
+	to := hotline.Party(strict.Party(args[0]))
+	if _, err := s.Client.Paths(ctx, desk.PathsRequest{Party: to, Test: true}); err != nil {
+		return err
+	}
+	t, err := s.Signer().TryLine(ctx, to)
 	if err != nil {
 		return err
 	}

@@ -86,7 +86,10 @@ func newRoot() *cobra.Command {
 			"  documents = \"documents\"            # directory of signed documents\n" +
 			"  convention = \"64 hexadecimal digits\" # id of the convention: the one thing that is trusted\n" +
 			"  node = [\"XA-1=192.0.2.1:4870\"]     # only where a node is not where the directory says\n" +
-			"  prefixes = [\"198.51.100.0/24\"]     # the party's own networks, for detect\n\n" +
+			"  prefixes = [\"198.51.100.0/24\"]     # the party's own networks, for detect\n" +
+			"  proxy.url = \"http://192.0.2.8:3128\" # only where no node can be reached directly\n" +
+			"  proxy.user = \"desk\"                # if the proxy asks for a login\n" +
+			"  proxy.password = \"file:proxy.txt\"  # or credential:NAME\n\n" +
 			"It shows whether agreed procedure was followed. It does not attribute, and it makes no legal determination.",
 		Version: fmt.Sprintf("hotline %s, protocol %d, %s", hotline.ThisBuild(), hotline.Protocol,
 			hotline.Suites(hotline.MaxSuite)),

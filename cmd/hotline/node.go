@@ -48,7 +48,7 @@ func newNodeNewCmd(a *app) *cobra.Command {
 		Example: "  hotline node new XA-1 --addr 192.0.2.1:4870 --group XA/group --dir XA-1",
 		Args:    cobra.ExactArgs(1),
 	}
-	addr := cmd.Flags().String("addr", "", "IP address and UDP port under which others reach the node")
+	addr := cmd.Flags().String("addr", "", "IP address and port (UDP and TCP) under which others reach the node")
 	group := cmd.Flags().String("group", "", "directory with the keys of the group, as hotline party init makes it")
 	dir := cmd.Flags().String("dir", "", "the key directory to make")
 	cost := addKDFFlag(cmd)

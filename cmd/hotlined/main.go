@@ -135,6 +135,9 @@ func checkConfig(out io.Writer, path string) error {
 	if err != nil {
 		return err
 	}
+	if _, err := cfg.Proxy.Open(); err != nil {
+		return err
+	}
 	if err := node.CheckSensors(cfg); err != nil {
 		return err
 	}

@@ -74,7 +74,7 @@ func useLocalCredentialFiles(cfg *config.Config, path string) (files []string, e
 	if os.Getenv("CREDENTIALS_DIRECTORY") != "" {
 		return nil, nil
 	}
-	sources := []*string{&cfg.Keys.Passphrase}
+	sources := []*string{&cfg.Keys.Passphrase, &cfg.Proxy.Password}
 	for i := range cfg.Pages {
 		sources = append(sources, &cfg.Pages[i].Password, &cfg.Pages[i].Secret)
 	}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/url"
 	"os"
 	"slices"
 	"sync"
@@ -15,6 +16,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/internal/paths"
 )
 
 // ErrUnreachable means that no node of the group got the request.
@@ -56,6 +58,7 @@ type Node struct {
 type Client struct {
 	local *local // if set, requests are answered in this process instead of by a node
 	cert  tls.Certificate
+	proxy *url.URL
 
 	dialing sync.Mutex // one dial at a time; held during the dial
 	mu      sync.Mutex
@@ -66,18 +69,20 @@ type Client struct {
 	closed  bool
 }
 
-// socket is a local UDP socket with its QUIC transport.
+// socket is a local UDP socket with its QUIC transport, and the dialer that falls back to TCP.
 type socket struct {
-	udp *net.UDPConn
-	*quic.Transport
+	udp       *net.UDPConn
+	transport *quic.Transport
+	dialer    *paths.Dialer
 }
 
-func openSocket() (*socket, error) {
+func openSocket(proxy *url.URL) (*socket, error) {
 	udp, err := net.ListenUDP("udp", nil)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrUnreachable, err)
 	}
-	return &socket{udp, Transport(udp)}, nil
+	transport := Transport(udp)
+	return &socket{udp, transport, paths.NewDialer(transport, proxy)}, nil
 }
 
 // Transport returns a QUIC transport for a socket. It turns off quic-go's warning about small
@@ -89,7 +94,8 @@ func Transport(socket net.PacketConn) *quic.Transport {
 }
 
 func (s *socket) close() {
-	_ = s.Transport.Close() // an error does not matter: the socket is closed next
+	s.dialer.Close()
+	_ = s.transport.Close() // an error does not matter: the socket is closed next
 	_ = s.udp.Close()
 }
 
@@ -104,7 +110,22 @@ func Dial(ctx context.Context, key *keys.Private, nodes []Node) (*Client, error)
 // ErrUnreachable, or is a Refusal of CodeDenied if a node knows no officer with this key. The
 // caller must close the Client.
 func Connect(ctx context.Context, key keys.Signer, nodes []Node) (*Client, error) {
-	c, err := NewClient(key, nodes)
+	return Dialer{}.Connect(ctx, key, nodes)
+}
+
+// NewClient returns a client that connects at its first request. The caller must close the Client.
+func NewClient(key keys.Signer, nodes []Node) (*Client, error) { return Dialer{}.NewClient(key, nodes) }
+
+// Dialer holds the options of a Client. Every Client tries UDP first, and TCP shortly after.
+type Dialer struct {
+	// Proxy, if set, is an HTTP proxy that is tried last. The URL must have a port, and may have a
+	// user and a password.
+	Proxy *url.URL
+}
+
+// Connect is like the function [Connect], with the options of d.
+func (d Dialer) Connect(ctx context.Context, key keys.Signer, nodes []Node) (*Client, error) {
+	c, err := d.NewClient(key, nodes)
 	if err != nil {
 		return nil, err
 	}
@@ -115,8 +136,8 @@ func Connect(ctx context.Context, key keys.Signer, nodes []Node) (*Client, error
 	return c, nil
 }
 
-// NewClient returns a client that connects at its first request. The caller must close the Client.
-func NewClient(key keys.Signer, nodes []Node) (*Client, error) {
+// NewClient is like the function [NewClient], with the options of d.
+func (d Dialer) NewClient(key keys.Signer, nodes []Node) (*Client, error) {
 	if len(nodes) == 0 {
 		return nil, fmt.Errorf("%w: the directory names none", ErrUnreachable)
 	}
@@ -124,11 +145,11 @@ func NewClient(key keys.Signer, nodes []Node) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	so, err := openSocket()
+	so, err := openSocket(d.Proxy)
 	if err != nil {
 		return nil, err
 	}
-	return &Client{nodes: nodes, at: nodes[0], cert: cert, socket: so}, nil
+	return &Client{nodes: nodes, at: nodes[0], cert: cert, proxy: d.Proxy, socket: so}, nil
 }
 
 // Node returns the name of the node that answered last.
@@ -217,7 +238,7 @@ func (c *Client) connect(ctx context.Context, failed *quic.Conn) (*quic.Conn, st
 // reopenSocket opens a new socket. The old one may have stopped working, since an officer's machine
 // sleeps and changes networks.
 func (c *Client) reopenSocket() (*socket, error) {
-	so, err := openSocket()
+	so, err := openSocket(c.proxy)
 	if err != nil {
 		return nil, err
 	}
@@ -287,19 +308,9 @@ func (c *Client) dialFirstReachable(ctx context.Context, so *socket, nodes []Nod
 }
 
 func (c *Client) dial(ctx context.Context, so *socket, n Node) (*quic.Conn, error) {
-	addr, err := net.ResolveUDPAddr("udp", n.Addr)
-	if err != nil {
-		return nil, err
-	}
-	cfg := keys.ClientTLS(c.cert, ALPN, func(peer keys.Public) error {
-		if peer != n.Key {
-			return errors.New("it shows another key than the directory's")
-		}
-		return nil
-	})
 	line := QUICConfig()
 	line.KeepAlivePeriod = beat
-	return so.Dial(ctx, addr, cfg, line)
+	return so.dialer.Dial(ctx, paths.Target{Addr: n.Addr, Key: n.Key, Cert: c.cert, ALPN: []string{ALPN}, QUIC: line})
 }
 
 // ErrKeyRefused means that a node accepts no request at all from this key. Its code is denied.

@@ -41,6 +41,7 @@ type Request struct {
 	Bodies   *BodiesRequest   `cbor:"37,keyasint,omitempty"` // answered by Reply.Bodies
 	CacheKey *CacheKeyRequest `cbor:"38,keyasint,omitempty"` // answered by Reply.CacheKey
 	Ready    *ReadyRequest    `cbor:"25,keyasint,omitempty"` // answered by Reply.Ready
+	Paths    *PathsRequest    `cbor:"44,keyasint,omitempty"` // answered by a stream of Reply.Paths
 	Suspend  *SuspendRequest  `cbor:"32,keyasint,omitempty"`
 	Duties   *DutiesRequest   `cbor:"26,keyasint,omitempty"` // answered by a stream of Reply.Duties
 }

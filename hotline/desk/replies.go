@@ -33,6 +33,7 @@ type Reply struct {
 	Bodies   *BodiesView     `cbor:"37,keyasint,omitempty"`
 	CacheKey *CacheKeyView   `cbor:"38,keyasint,omitempty"`
 	File     *FileView       `cbor:"22,keyasint,omitempty"`
+	Paths    *PathsView      `cbor:"44,keyasint,omitempty"`
 	Ready    *ready.Report   `cbor:"23,keyasint,omitempty"`
 	Duties   *DutiesView     `cbor:"24,keyasint,omitempty"`
 }

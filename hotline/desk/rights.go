@@ -92,6 +92,7 @@ var rights = []right{
 	{"ladder", everybody, reads},
 	{"proof", everybody, reads},
 	{"build", everybody, reads},
+	{"paths", everybody, streams},
 	{"ready", everybody, reads},
 	{"duties", everybody, streams},
 	{"outgoing", carrying, streams},

@@ -71,7 +71,8 @@ const (
 )
 
 // Dialer opens an authenticated connection to a node: TLS 1.3, ALPN, pinned to
-// the node's key, without 0-RTT.
+// the node's key, without 0-RTT. If it later closes the connection with CloseSuperseded, the Line
+// dials again without a pause.
 type Dialer interface {
 	Dial(ctx context.Context, n hotline.Node) (*quic.Conn, error)
 }

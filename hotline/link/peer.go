@@ -2,6 +2,7 @@ package link
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -136,6 +137,9 @@ func (t *path) dialLoop() {
 		if t.ctx.Err() != nil {
 			return
 		}
+		if errors.Is(err, errMoved) {
+			continue
+		}
 		t.recordError(err)
 		sleep.For(t.ctx, wait/2+rand.N(wait/2))
 		wait = min(2*wait, hotline.LinkRedialMax)
@@ -153,8 +157,15 @@ func (t *path) dialOnce() error {
 		closeWithCode(conn, CloseRemoved)
 		return fmt.Errorf("dial %s at %s: it shows another key than its directory says", t.node.Name, t.node.Addr)
 	}
-	return newCircuit(t, conn, false).run()
+	err = newCircuit(t, conn, false).run()
+	if errors.Is(context.Cause(conn.Context()), &quic.ApplicationError{ErrorCode: CloseSuperseded}) {
+		return errMoved
+	}
+	return err
 }
+
+// errMoved means that our Dialer closed a connection because it has a better way to the node.
+var errMoved = errors.New("the connection is to be dialled again at once")
 
 // recordError records why the path is down.
 func (t *path) recordError(err error) {

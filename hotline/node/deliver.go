@@ -30,6 +30,8 @@ type deliverer struct {
 	peers   func() []link.Peer
 	nodesOf func(hotline.Party) []hotline.Node
 	group   *group.Group
+	// testPaths has the unused paths to a peer's node tested.
+	testPaths func(hotline.Node)
 
 	attempts, refused, lineTests *prometheus.CounterVec
 
@@ -280,6 +282,7 @@ func (x *sender) recordLineTest(a link.Attempt, out link.Outcome) {
 	if nodes := x.nodesOf(x.peer); a.Path < len(nodes) {
 		// The check fails only if the node has just left the directory.
 		name = nodes[a.Path].Name
+		x.testPaths(nodes[a.Path])
 	}
 	x.lineTests.WithLabelValues(string(x.peer), name, outcomeName(out)).Inc()
 	x.lines.recordLineTest(x.peer, name, out == link.Receipted, x.now())

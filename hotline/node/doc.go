@@ -20,7 +20,7 @@
 //
 // peers.go wires what talks to other parties:
 //
-//	endpoint/     the UDP socket and its connections
+//	endpoint/     the sockets and their connections
 //	deliver.go    sends our statements until they have a receipt
 //	receive.go    commits a peer's statements and documents
 //	receipt.go    signs tenders, receipts and checkpoints

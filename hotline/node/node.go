@@ -32,7 +32,7 @@ type Options struct {
 	// Now returns the time; nil is the operating system's clock.
 	Now func() time.Time
 	// Listen opens the UDP socket at the configured address; nil opens a real one.
-	// The node closes the socket.
+	// The node closes the socket. If Listen is set, the node dials nothing over TCP.
 	Listen func(*net.UDPAddr) (net.PacketConn, error)
 	// Fatal ends the process with a reason; nil logs and panics. The node calls Fatal when it would
 	// otherwise make a wrong record: the disk fails, or files disagree. Fatal must not wait for the

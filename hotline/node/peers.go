@@ -43,7 +43,12 @@ func (n *Node) openPeers() (err error) {
 	if p.gateway, err = n.openGateway(n.cfg.Envelopes); err != nil {
 		return err
 	}
-	if p.endpoint, err = endpoint.Open(endpoint.Config{Addr: n.cfg.Listen, OpenSocket: n.opt.Listen, Key: n.keys.TLS,
+	proxy, err := n.cfg.Proxy.Open()
+	if err != nil {
+		return err
+	}
+	if p.endpoint, err = endpoint.Open(endpoint.Config{Addr: n.cfg.Listen, TCPAddr: n.cfg.ListenTCP, Proxy: proxy,
+		OpenSocket: n.opt.Listen, Key: n.keys.TLS,
 		Roster: n.roster, Log: n.log, Count: func(event string) { n.Count(event, "") }, Fatal: n.fatal}); err != nil {
 		return err
 	}
@@ -68,7 +73,7 @@ func (n *Node) wirePeers() {
 		refused: m.refused, group: n.group,
 		documentRate: peerLimiter{pace: hotline.DocumentRate, burst: hotline.DocumentBurst}}
 	p.deliverer = deliverer{store: n.store, prover: &p.prover, line: p.line, lines: p.lines, log: n.log, now: n.now,
-		peers: peers, nodesOf: nodesOf, group: n.group,
+		peers: peers, nodesOf: nodesOf, group: n.group, testPaths: p.endpoint.TestPaths,
 		attempts: m.attempts, refused: m.refused, lineTests: m.lineTests}
 	p.envelopes = envelopes{store: n.store, prover: &p.prover, receiver: &p.receiver, log: n.log, now: n.now,
 		group: n.group,

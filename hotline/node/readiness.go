@@ -21,7 +21,7 @@ import (
 // and faults.
 func (n *Node) readinessReport() ready.Node {
 	r := ready.Node{Name: n.cfg.Node, Build: hotline.ThisBuild(), Suite: hotline.MaxSuite,
-		Channels: n.local.channels.Names(), Faults: n.componentFindings()}
+		Channels: n.local.channels.Names(), Faults: n.componentFindings(), NoTCP: n.cfg.ListenTCP == ""}
 	r.DiskFree, r.DiskSize = files.Space(n.cfg.Data)
 	for _, a := range n.local.channels.Last() {
 		if a.Result != hotline.PageTaken {

@@ -145,7 +145,8 @@ func (n *Node) initDesks(party hotline.Party) {
 					t.Err()
 			}},
 		Status: &desks.Status{Party: party, Node: n.cfg.Node, Store: n.store, Now: n.now, Member: n.group.Member,
-			Ready: n.Ready, Cosigned: n.local.cosigned.View, Lines: n.lineStatus, PeerView: n.peers.lines.peerView},
+			Ready: n.Ready, Cosigned: n.local.cosigned.View, Lines: n.lineStatus, PeerView: n.peers.lines.peerView,
+			Peers: func() []link.Peer { return n.roster.Get().Peers }, Endpoint: n.peers.endpoint},
 		Admin: &desks.Admin{Import: n.Import, Commit: n.commitViaLeader, CatchUp: n.catchUp,
 			Reports: n.local.poller.Reports},
 		Exporter: &desks.Exporter{Store: n.store, Heads: &n.local.cosigned, MaySign: n.heads.MaySign,

@@ -201,3 +201,18 @@ func (c *checker) checkFaults() {
 func (c *checker) advisory(p hotline.Party) bool {
 	return c.Convention != nil && c.Convention.Advises(p)
 }
+
+// adviseTCP names the nodes that nobody can dial from a network that blocks UDP.
+func (c *checker) adviseTCP() []string {
+	var names []string
+	for _, n := range c.Nodes {
+		if n.NoTCP {
+			names = append(names, n.Name)
+		}
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	return []string{"a network that blocks UDP cannot reach " + joinNames(names) +
+		": set listen_tcp in hotlined.toml and open that port (RUNBOOK, Firewalls and proxies)"}
+}

@@ -25,6 +25,9 @@ func (r Report) String() string {
 			fmt.Fprintf(&b, "  fix: %s\n", oneLine(f.Fix))
 		}
 	}
+	for _, text := range r.Advice {
+		fmt.Fprintf(&b, "\nadvice: %s\n", oneLine(text))
+	}
 	return b.String()
 }
 

@@ -56,6 +56,9 @@ type Report struct {
 	Ready    bool      `cbor:"3,keyasint" json:"ready"`
 	Findings []Finding `cbor:"4,keyasint" json:"findings"` // the problems found, worst first
 	Programs []Program `cbor:"5,keyasint,omitempty" json:"programs,omitempty"`
+	// Advice holds improvements that a party may decline. They do not count against Ready, and
+	// page nobody.
+	Advice []string `cbor:"6,keyasint,omitempty" json:"advice,omitempty"`
 }
 
 // Program is the version that a node runs.
@@ -116,6 +119,7 @@ type Node struct {
 	Lines    []Line   `json:"lines,omitempty"`   // only the lines that are not up
 	// Unreachable lists the officers who have no address on any of the node's channels.
 	Unreachable []string `json:"unreachable,omitempty"`
+	NoTCP       bool     `json:"no_tcp,omitempty"` // the node accepts connections only over UDP
 	// Faults are what only the node itself can see. It sets Code and Text.
 	Faults []Finding `json:"faults,omitempty"`
 
@@ -164,7 +168,7 @@ func Check(f *Facts) Report {
 		c.found = c.found[:maxFindings]
 		c.addFinding(More, nil, "%d more findings are not shown", more)
 	}
-	r := Report{Node: f.Self, Ready: len(c.found) == 0, Findings: c.found}
+	r := Report{Node: f.Self, Ready: len(c.found) == 0, Findings: c.found, Advice: c.adviseTCP()}
 	for _, n := range f.Nodes {
 		if n.Suite != 0 {
 			r.Programs = append(r.Programs, Program{n.Name, n.Build, n.Suite})

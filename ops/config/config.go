@@ -33,10 +33,12 @@ type Config struct {
 	Node       string `toml:"node"`
 	Data       string `toml:"data"`
 	Listen     string `toml:"listen"`
+	ListenTCP  string `toml:"listen_tcp,omitempty"`
 	Documents  string `toml:"documents"`
 	Convention string `toml:"convention"`
 
 	Keys      Keys      `toml:"keys"`
+	Proxy     Proxy     `toml:"proxy,omitempty"`
 	Group     Group     `toml:"group"`
 	Limits    Limits    `toml:"limits"`
 	Metrics   Metrics   `toml:"metrics"`
@@ -223,6 +225,7 @@ func (c *Config) resolvePaths(base string) {
 	if file, ok := strings.CutPrefix(c.Keys.Passphrase, "file:"); ok {
 		c.Keys.Passphrase = "file:" + strict.Path(base, file)
 	}
+	c.Proxy.ResolvePaths(base)
 	for i := range c.Pages {
 		c.Pages[i].resolvePaths(base)
 	}

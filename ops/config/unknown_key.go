@@ -11,7 +11,8 @@ import (
 func knownKeys(path string, table reflect.Type) []string {
 	var keys []string
 	for field := range table.Fields() {
-		name, inner := path+field.Tag.Get("toml"), field.Type
+		key, _, _ := strings.Cut(field.Tag.Get("toml"), ",")
+		name, inner := path+key, field.Type
 		keys = append(keys, name)
 		if inner.Kind() == reflect.Slice {
 			inner = inner.Elem()

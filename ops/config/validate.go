@@ -47,6 +47,7 @@ var rules = []rule{
 	{"node", checkNode},
 	{"data", func(c *Config) string { return checkRequired(c.Data, "the directory of the node's state") }},
 	{"listen", func(c *Config) string { return checkAddress(c.Listen, "[::]:4870") }},
+	{"listen_tcp", checkListenTCP},
 	{"documents", func(c *Config) string {
 		return checkRequired(c.Documents, "the directory with the convention and the directories of all parties")
 	}},
@@ -67,6 +68,7 @@ var rules = []rule{
 		return checkRequired(c.Keys.Dir, "the directory of the key files")
 	}},
 	{"keys.passphrase", checkPassphrase},
+	{"proxy", func(c *Config) string { return c.Proxy.check() }},
 	{"group.heartbeat", func(c *Config) string {
 		return checkRange(c.Group.Heartbeat.Duration, MinHeartbeat, MaxHeartbeat)
 	}},
@@ -177,6 +179,26 @@ func checkAddress(text, like string) string {
 		return fmt.Sprintf("%q leaves the port open: others must know it, write it like %s", text, like)
 	case addr.Addr().Is4In6():
 		return fmt.Sprintf("%q is an IPv4 address in IPv6 clothes: write it in IPv4", text)
+	}
+	return ""
+}
+
+func checkListenTCP(c *Config) string {
+	if c.ListenTCP == "" {
+		return ""
+	}
+	if text := checkAddress(c.ListenTCP, "[::]:4870"); text != "" {
+		return text
+	}
+	own := netip.MustParseAddrPort(c.ListenTCP)
+	for _, other := range []struct{ key, addr, like string }{
+		{"metrics.listen", c.Metrics.Listen, "9470"}, {"record.listen", c.Record.Listen, "4871"}} {
+		a, err := netip.ParseAddrPort(other.addr)
+		if err == nil && a.Port() == own.Port() &&
+			(a.Addr() == own.Addr() || a.Addr().IsUnspecified() || own.Addr().IsUnspecified()) {
+			return fmt.Sprintf("%s has TCP port %d too: move that to another port, such as %s",
+				other.key, own.Port(), other.like)
+		}
 	}
 	return ""
 }

@@ -84,13 +84,17 @@ func Open(ctx context.Context, o Options) (*Session, error) {
 		return nil, Refuse(hotline.CodeNeed, missingDirectory, "%s holds no directory of %s",
 			s.Settings.Documents, s.Party())
 	}
+	var dialer desk.Dialer
+	if dialer.Proxy, err = s.Settings.Proxy.Open(); err != nil {
+		return nil, Refuse(CodeFile, correctSettings, "%s: %v", filepath.Join(o.Home, SettingsFile), err)
+	}
 	if s.Key, err = openKey(s.Settings, &o); err != nil {
 		return nil, err
 	}
-	connect := desk.Connect
+	connect := dialer.Connect
 	if o.Later {
 		connect = func(_ context.Context, key keys.Signer, nodes []desk.Node) (*desk.Client, error) {
-			return desk.NewClient(key, nodes)
+			return dialer.NewClient(key, nodes)
 		}
 	}
 	if !own.KeepsLog() {

@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/crypto/token"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/sensor"
 	"example.org/hotline/ops/strict"
 )
@@ -43,6 +44,8 @@ type Settings struct {
 	// NAME=IP:port, for a node at another address than the directory's
 	Node     []string `toml:"node"`
 	Prefixes []string `toml:"prefixes"` // the party's own networks
+	// an HTTP proxy, tried when no node answers directly
+	Proxy config.Proxy `toml:"proxy"`
 	// Of a party without a log: its sealing key, the source of the passphrase, and the directory of
 	// statements.
 	Sealing           string `toml:"sealing"`
@@ -85,6 +88,7 @@ func loadSettings(home string) (*Settings, error) {
 		return nil, Refuse(CodeFile, correctSettings, "%s: %v", path, err)
 	}
 	s.Home = home
+	s.Proxy.ResolvePaths(home)
 	s.Documents = strict.Path(home, s.Documents)
 	s.Archive = strict.Path(home, s.Archive)
 	if !token.IsAddress(s.Key) {

@@ -40,7 +40,7 @@ func (s *Signer) TryLine(ctx context.Context, to hotline.Party) (*Trial, error) 
 		}
 		if !sleep.For(ctx, trialPause) {
 			return nil, Refuse(codeUnreachable,
-				"check that its nodes run and that both firewalls let UDP through: hotline line shows each path",
+				"check that its nodes run and that both firewalls let UDP or TCP through: hotline line shows each path",
 				"the line to %s is down, and no test was sent", to)
 		}
 	}

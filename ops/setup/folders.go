@@ -29,6 +29,7 @@ type nodeText struct {
 	Node       string      `toml:"node"`
 	Data       string      `toml:"data" comment:"Paths begin at this file. As a service of systemd the node keeps its data in /var/lib/hotline/NAME."`
 	Listen     string      `toml:"listen"`
+	ListenTCP  string      `toml:"listen_tcp" comment:"For callers whose network blocks UDP."`
 	Documents  string      `toml:"documents"`
 	Convention string      `toml:"convention"`
 	Keys       keysText    `toml:"keys"`
@@ -134,9 +135,20 @@ func (c *Ceremony) writeNodeFolder(public string) error {
 
 func (c *Ceremony) nodeSettings(name string, addr netip.AddrPort) nodeText {
 	return nodeText{Party: string(c.party), Node: name, Data: folderData, Listen: listenAddress(addr),
-		Documents:  documentsDir,
+		ListenTCP: listenAddress(addr), Documents: documentsDir,
 		Convention: c.docs.Convention().ID.String(), Keys: keysText{Dir: keysDir, Passphrase: folderPassphrase},
-		Metrics: metricsText{Listen: fmt.Sprintf("127.0.0.1:%d", addr.Port())}}
+		Metrics: metricsText{Listen: fmt.Sprintf("127.0.0.1:%d", metricsPort(addr.Port()))}}
+}
+
+// metricsPort returns the TCP port for the metrics of a node: 9470 for the default port. It differs
+// for each port, so that several nodes can share a machine, and moves away from the high ports that
+// systems give to outgoing connections.
+func metricsPort(node uint16) uint16 {
+	const offset = 9470 - defaultPort
+	if node >= 1<<14 {
+		return node - offset
+	}
+	return node + offset
 }
 
 // listenAddress returns the wildcard address of a's family, since the machine may be behind NAT. A

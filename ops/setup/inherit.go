@@ -96,6 +96,9 @@ func (c *Ceremony) inheritConfig(m *nodeTemplate, name string, addr netip.AddrPo
 	t := m.tree
 	t["party"], t["node"], t["data"], t["listen"] = own.Party, own.Node, own.Data, own.Listen
 	t["documents"], t["convention"], t["keys"], t["metrics"] = own.Documents, own.Convention, own.Keys, own.Metrics
+	if m.cfg.ListenTCP != "" { // a party that has opened no TCP port keeps that choice
+		t["listen_tcp"] = own.ListenTCP
+	}
 	subtable(t, "group")["join"] = true
 	if err := m.copyFiles(c.path(name), name); err != nil {
 		return err
@@ -127,12 +130,14 @@ func (c *Ceremony) adaptAddresses(m *nodeTemplate, own *nodeText, addr netip.Add
 	listed := c.docs.Directory(c.party).Node(m.cfg.Node)
 	if listed != nil && listed.Addr == addr.String() {
 		own.Listen, own.Metrics.Listen = m.cfg.Listen, cmp.Or(m.cfg.Metrics.Listen, own.Metrics.Listen)
+		own.ListenTCP = m.cfg.ListenTCP
 		return
 	}
-	// By default metrics use the node's port number. Any other port was chosen to suit the
-	// monitoring, so it is kept.
+	// Setup derives the metrics port from the node's, and once used the same number. Any other port
+	// was chosen to suit the monitoring, so it is kept.
 	listen, _ := netip.ParseAddrPort(m.cfg.Listen) // config.Parse has validated all three addresses
-	if metrics, _ := netip.ParseAddrPort(m.cfg.Metrics.Listen); metrics.IsValid() && metrics.Port() != listen.Port() {
+	metrics, _ := netip.ParseAddrPort(m.cfg.Metrics.Listen)
+	if metrics.IsValid() && metrics.Port() != listen.Port() && metrics.Port() != metricsPort(listen.Port()) {
 		own.Metrics.Listen = m.cfg.Metrics.Listen
 	}
 	record, _ := netip.ParseAddrPort(m.cfg.Record.Listen)
@@ -182,6 +187,9 @@ func (m *nodeTemplate) copyFiles(dir, node string) error {
 			carry(p, "secret", "file:")
 			carry(p, "ca", "")
 		}
+	}
+	if t, ok := m.tree["proxy"].(table); ok {
+		carry(t, "password", "file:")
 	}
 	if t, ok := m.tree["territory"].(table); ok {
 		carry(t, "countries", "")
@@ -266,6 +274,7 @@ func missingFileSteps(dir string) (steps []Step, err error) {
 	for _, s := range cfg.Sensors {
 		need(s.File, "the feed of the sensor "+s.Name)
 	}
+	need(cfg.Proxy.Password, "the password of the proxy")
 	need(cfg.Territory.Countries, "the table of countries")
 	need(cfg.Territory.Parties, "the networks of other parties")
 	need(cfg.Envelopes.Dir, "the folder of the gateway for envelopes")

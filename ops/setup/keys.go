@@ -395,7 +395,7 @@ func withDefaultPort(addr string) string {
 	return addr
 }
 
-// defaultPort is the default UDP port of a node.
+// defaultPort is the default port of a node.
 const defaultPort = 4870
 
 func (c *Ceremony) makeNodes() (list []string, err error) {

@@ -193,7 +193,7 @@ func (c *Ceremony) replacementSteps(name, path string) ([]Step, error) {
 		Command: "systemctl disable --now hotlined@" + name}
 	var steps []Step
 	if old.Addr != next.Addr {
-		steps = append(steps, Step{Text: fmt.Sprintf("Open your firewalls for UDP to and from %s, and ask the "+
+		steps = append(steps, Step{Text: fmt.Sprintf("Open your firewalls for UDP and TCP to and from %s, and ask the "+
 			"other parties to open theirs.", next.Addr)})
 	}
 	steps = append(steps, Step{Text: fmt.Sprintf("Carry %s to the machine of %s, or of another node that stays. "+

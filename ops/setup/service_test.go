@@ -30,7 +30,7 @@ func TestNodeBecomesAService(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	text = []byte(strings.Replace(string(text), "listen = '127.0.0.1:4870'", "listen = '"+node.Listener.Addr().String()+"'", 1))
+	text = []byte(strings.Replace(string(text), "listen = '127.0.0.1:9470'", "listen = '"+node.Listener.Addr().String()+"'", 1))
 	if err := os.WriteFile(path, text, 0o600); err != nil {
 		t.Fatal(err)
 	}

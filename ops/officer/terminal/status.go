@@ -2,6 +2,7 @@ package terminal
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -148,8 +149,54 @@ func (p *Sheet) WriteLines(v *view.Lines) {
 		}
 	}
 	p.writeTable(rows)
+	p.writePaths(v.Paths)
 	p.WriteNotice()
 }
+
+// writePaths prints which of UDP, TCP and the proxy lead to each node, and why the others fail.
+func (p *Sheet) writePaths(nodes []desk.PathsView) {
+	for _, n := range nodes {
+		p.Line()
+		p.Line(p.Say("paths-to", "node", view.OneLine(n.Node), "address", view.OneLine(n.Addr)))
+		for _, x := range n.Paths {
+			p.Line("  " + p.pathText(x))
+		}
+		if n.Accepted != "" {
+			p.Line("  " + p.Say("path-accepted", "path", p.pathName(n.Accepted)))
+		}
+	}
+}
+
+func (p *Sheet) pathName(path string) string {
+	if path == "proxy" {
+		return p.Say("path-proxy")
+	}
+	return strings.ToUpper(view.OneLine(path))
+}
+
+func (p *Sheet) pathText(x desk.PathView) string {
+	name, at := p.pathName(x.Path), p.Clock(x.Tested)
+	switch x.State {
+	case desk.PathInUse:
+		return p.Say("path-in-use", "path", name)
+	case desk.PathWorks:
+		return p.Say("path-works", "path", name, "time", at)
+	case desk.PathFails:
+		cause := view.OneLine(x.Cause) // a newer node may know more causes
+		if slices.Contains(pathCauses, x.Cause) {
+			cause = p.Say("path-cause-" + x.Cause)
+		}
+		if x.Detail != "" {
+			cause += " (" + p.Isolate(view.OneLine(x.Detail)) + ")"
+		}
+		return p.Say("path-fails", "path", name, "time", at) + " " + cause
+	}
+	return p.Say("path-untested", "path", name)
+}
+
+// pathCauses are the causes of a path's failure that the codebook explains (SPEC §12).
+var pathCauses = []string{"no-answer", "refused", "no-route", "cut", "not-node", "wrong-key",
+	"proxy-unreachable", "not-proxy", "proxy-login", "proxy-denied", "proxy-failed", "other"}
 
 func (p *Sheet) pathRow(x *desk.NodeView) []string {
 	trip, ahead := "", ""

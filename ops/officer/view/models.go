@@ -59,9 +59,10 @@ type Counted struct {
 
 // Lines are the lines to other parties, as one node sees them.
 type Lines struct {
-	Node  string          `json:"node"` // the node that answers
-	Clock hotline.Time    `json:"clock"`
-	Lines []desk.PeerView `json:"lines"`
+	Node  string           `json:"node"` // the node that answers
+	Clock hotline.Time     `json:"clock"`
+	Lines []desk.PeerView  `json:"lines"`
+	Paths []desk.PathsView `json:"paths,omitempty"`
 }
 
 // PartyPicture is the newest picture of a party about a week.

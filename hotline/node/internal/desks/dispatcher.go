@@ -66,6 +66,8 @@ func (d *Dispatcher) dispatch(ctx context.Context, who *desk.Officer, r *desk.Re
 		return send(&desk.Reply{Status: d.Status.view()})
 	case r.Duties != nil:
 		return d.Status.listDuties(r.Duties, send)
+	case r.Paths != nil:
+		return d.Status.listPaths(r.Paths, send)
 	case r.Ready != nil:
 		return send(&desk.Reply{Ready: new(d.Status.Ready())})
 	case r.Build != nil:

@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/node/internal/endpoint"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/replica"
 	"example.org/hotline/hotline/store"
@@ -24,6 +25,8 @@ type Status struct {
 	Cosigned func() *desk.CosignedView
 	Lines    func() []link.PeerStatus
 	PeerView func(*ledger.State, link.PeerStatus) desk.PeerView
+	Peers    func() []link.Peer
+	Endpoint *endpoint.Endpoint
 }
 
 func (st *Status) view() *desk.StatusView {
@@ -141,4 +144,22 @@ func (st *Status) listDuties(r *desk.DutiesRequest, send sendFunc) error {
 	var open []desk.DutyView
 	st.Store.View(func(s *ledger.State) { open = OpenDuties(s) })
 	return r.Answer(open, send)
+}
+
+// listPaths sends the state of the paths to each node of the peers.
+func (st *Status) listPaths(r *desk.PathsRequest, send sendFunc) error {
+	for _, p := range st.Peers() {
+		if r.Party != "" && r.Party != p.Party {
+			continue
+		}
+		for _, n := range p.Nodes {
+			if r.Test {
+				st.Endpoint.TestPaths(n)
+			}
+			if err := send(&desk.Reply{Paths: st.Endpoint.Paths(n)}); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }

@@ -1,5 +1,5 @@
-// Package endpoint owns a node's UDP socket and authenticates the QUIC connections on it. Peers,
-// officers and the other nodes of our group share the socket: ALPN selects the protocol, and the
+// Package endpoint owns a node's sockets and authenticates the QUIC connections on them. Peers,
+// officers and the other nodes of our group share the sockets: ALPN selects the protocol, and the
 // caller's TLS key must be on the roster for that protocol. TLS names, certificate chains and
 // session tickets are ignored (SPEC §9.3).
 package endpoint
@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"net/url"
 	"slices"
 	"sync"
 	"time"
@@ -21,6 +22,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/internal/paths"
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/replica"
 )
@@ -61,8 +63,11 @@ type Roster interface {
 
 // Config holds what an Endpoint needs.
 type Config struct {
-	Addr string
-	// opens the UDP socket; nil means net.ListenUDP
+	Addr    string
+	TCPAddr string   // where to accept packets over TCP; empty for nowhere
+	Proxy   *url.URL // HTTP proxy through which peers may be dialled; nil for none
+	// OpenSocket, if set, opens the UDP socket in place of net.ListenUDP. Its network need not be
+	// the machine's, so nothing is then dialled over TCP.
 	OpenSocket func(*net.UDPAddr) (net.PacketConn, error)
 	Key        *keys.Private
 	Roster     Roster
@@ -71,12 +76,15 @@ type Config struct {
 	Fatal      func(error)        // stops the process
 }
 
-// Endpoint accepts and dials authenticated connections on one socket.
+// Endpoint accepts and dials authenticated connections.
 type Endpoint struct {
 	cfg        Config
 	socket     net.PacketConn
 	transport  *quic.Transport
 	listener   *quic.Listener
+	tcpSocket  net.Listener    // nil without Config.TCPAddr
+	tcp        *paths.Listener // serves tcpSocket after Start
+	dialer     *paths.Dialer
 	cert       tls.Certificate
 	handshakes handshakeLimiter
 
@@ -87,8 +95,9 @@ type Endpoint struct {
 	cancel context.CancelFunc
 	wg     sync.WaitGroup
 
-	mu   sync.Mutex
-	open map[*quic.Conn]peerKey // accepted connections, and all connections within the group
+	mu     sync.Mutex
+	open   map[*quic.Conn]peerKey        // accepted connections, and all connections within the group
+	routes map[hotline.Node]*paths.Route // by the node dialled
 }
 
 // peerKey is the authenticated key at the remote end of a connection, and who owned it when the
@@ -104,10 +113,11 @@ type inbound struct {
 	name string
 }
 
-// Open binds the socket. No connection is accepted before [Endpoint.Start].
+// Open binds the sockets. No connection is accepted before [Endpoint.Start].
 func Open(c Config) (*Endpoint, error) {
-	if c.OpenSocket == nil {
-		c.OpenSocket = func(a *net.UDPAddr) (net.PacketConn, error) { return net.ListenUDP("udp", a) }
+	openSocket := c.OpenSocket
+	if openSocket == nil {
+		openSocket = func(a *net.UDPAddr) (net.PacketConn, error) { return net.ListenUDP("udp", a) }
 	}
 	cert, err := c.Key.Certificate()
 	if err != nil {
@@ -117,7 +127,7 @@ func Open(c Config) (*Endpoint, error) {
 	if err != nil {
 		return nil, fmt.Errorf("listen address: %w", err)
 	}
-	socket, err := c.OpenSocket(udp)
+	socket, err := openSocket(udp)
 	if err != nil {
 		return nil, fmt.Errorf("cannot listen on udp %s: %w; is another daemon running", c.Addr, err)
 	}
@@ -133,7 +143,15 @@ func Open(c Config) (*Endpoint, error) {
 	e.transport = desk.Transport(socket)
 	e.transport.StatelessResetKey = &reset
 	e.handshakes.install(e.transport)
+	e.dialer, e.routes = paths.NewDialer(e.transport, c.Proxy), map[hotline.Node]*paths.Route{}
 	e.ctx, e.cancel = context.WithCancel(context.Background())
+	if c.TCPAddr != "" {
+		if e.tcpSocket, err = net.Listen("tcp", c.TCPAddr); err != nil {
+			e.Close()
+			return nil, fmt.Errorf("cannot listen on tcp %s: %w; stop the program on that port, or change listen_tcp",
+				c.TCPAddr, err)
+		}
+	}
 	return e, nil
 }
 
@@ -148,15 +166,21 @@ func (e *Endpoint) Start(serve func(alpn string, conn *quic.Conn, who Caller)) e
 		}
 		return nil
 	}
-	ln, err := e.transport.Listen(keys.ServerTLS(e.cert,
-		[]string{link.ALPN2, link.ALPN, replica.ALPN, desk.ALPN}, allow),
-		serverConfig())
+	tlsConf := keys.ServerTLS(e.cert, []string{link.ALPN2, link.ALPN, replica.ALPN, desk.ALPN}, allow)
+	ln, err := e.transport.Listen(tlsConf, serverConfig())
 	if err != nil {
 		return err
 	}
 	e.listener = ln
 	warnOfSmallBuffers(e.cfg.Log, e.socket)
-	e.wg.Go(e.acceptLoop)
+	e.wg.Go(func() { e.acceptLoop(ln.Accept, e.socket.LocalAddr()) })
+	if e.tcpSocket == nil {
+		return nil
+	}
+	if e.tcp, err = paths.Listen(e.tcpSocket, e.handshakes.admitTCP, tlsConf, serverConfig()); err != nil {
+		return err
+	}
+	e.wg.Go(func() { e.acceptLoop(e.tcp.Accept, e.tcpSocket.Addr()) })
 	return nil
 }
 
@@ -172,16 +196,16 @@ func serverConfig() *quic.Config {
 	return c
 }
 
-func (e *Endpoint) acceptLoop() {
+func (e *Endpoint) acceptLoop(accept func(context.Context) (*quic.Conn, error), local net.Addr) {
 	for {
-		conn, err := e.listener.Accept(e.ctx)
+		conn, err := accept(e.ctx)
 		if e.ctx.Err() != nil {
 			return // the endpoint was closed
 		}
 		if err != nil {
 			// quic-go abandons a socket at its first read error. The process must stop, or this
 			// node would be unreachable while its deadlines keep running.
-			e.cfg.Fatal(fmt.Errorf("the udp socket on %s has failed: %w", e.socket.LocalAddr(), err))
+			e.cfg.Fatal(fmt.Errorf("the %s socket on %s has failed: %w", local.Network(), local, err))
 			return
 		}
 		e.handshakes.releaseSlot(conn)
@@ -221,6 +245,7 @@ func (e *Endpoint) trackConn(conn *quic.Conn, who peerKey) {
 // cannot keep an old session. It also disconnects officers who have lost a right; they reconnect
 // with their new rights.
 func (e *Endpoint) Reauthorize() {
+	e.pruneRoutes()
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	for conn, who := range e.open {
@@ -253,28 +278,17 @@ func (e *Endpoint) dispatch(alpn string, conn *quic.Conn, who Caller) {
 	e.wg.Go(func() { e.serve(alpn, conn, who) })
 }
 
-func (e *Endpoint) dial(ctx context.Context, alpn []string, addr string, key keys.Public,
-	cfg *quic.Config) (*quic.Conn, error) {
-	udp, err := net.ResolveUDPAddr("udp", addr)
-	if err != nil {
-		return nil, err
-	}
+func (e *Endpoint) dial(ctx context.Context, alpn []string, n hotline.Node, cfg *quic.Config) (*quic.Conn, error) {
 	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
 	defer cancel()
-	pin := func(peer keys.Public) error {
-		if peer != key {
-			return errors.New("the key at this address is not the one in the directory")
-		}
-		return nil
-	}
-	return e.transport.Dial(ctx, udp, keys.ClientTLSFor(e.cert, alpn, pin), cfg)
+	return e.routeTo(n, alpn).Dial(ctx, cfg)
 }
 
 const dialTimeout = 3 * time.Second
 
 // Dial opens a connection to a peer's node. It implements link.Dialer.
 func (e *Endpoint) Dial(ctx context.Context, n hotline.Node) (*quic.Conn, error) {
-	return e.dial(ctx, []string{link.ALPN2, link.ALPN}, n.Addr, n.Key, link.QUICConfig())
+	return e.dial(ctx, []string{link.ALPN2, link.ALPN}, n, link.QUICConfig())
 }
 
 // GroupNetwork is Raft's transport on top of an Endpoint.
@@ -290,7 +304,7 @@ func (g GroupNetwork) Dial(ctx context.Context, member, _ string) (*quic.Conn, e
 	if !ok {
 		return nil, fmt.Errorf("node %s is not in the directory in force", member)
 	}
-	conn, err := g.e.dial(ctx, []string{replica.ALPN}, n.Addr, n.Key, replica.QUICConfig())
+	conn, err := g.e.dial(ctx, []string{replica.ALPN}, n, replica.QUICConfig())
 	if err != nil {
 		return nil, err
 	}
@@ -314,12 +328,18 @@ func (g GroupNetwork) Accept(ctx context.Context) (*quic.Conn, string, error) {
 	}
 }
 
-// Close ends all connections, closes the socket and waits for the handlers.
+// Close ends all connections, closes the sockets and waits for the handlers.
 func (e *Endpoint) Close() {
 	e.cancel()
 	if e.listener != nil {
 		_ = e.listener.Close()
 	}
+	if e.tcp != nil {
+		e.tcp.Close()
+	} else if e.tcpSocket != nil {
+		_ = e.tcpSocket.Close()
+	}
+	e.dialer.Close()
 	_ = e.transport.Close()
 	_ = e.socket.Close()
 	e.wg.Wait()

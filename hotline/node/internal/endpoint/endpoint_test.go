@@ -5,6 +5,7 @@ import (
 	"context"
 	"log/slog"
 	"net"
+	"net/netip"
 	"strings"
 	"testing"
 	"time"
@@ -82,6 +83,14 @@ func TestStrangersLeaveSlotsForKnownCallers(t *testing.T) {
 	defer abandon()
 	if strangers == 0 || unverified != 0 {
 		t.Errorf("%d strangers, and then %d callers whose known address is not verified", strangers, unverified)
+	}
+	if _, ok := e.handshakes.admitTCP(netip.MustParseAddr("192.0.2.1")); ok {
+		t.Error("a stranger gets one more slot over TCP")
+	}
+	if release, ok := e.handshakes.admitTCP(netip.MustParseAddr("127.0.0.1")); ok {
+		release()
+	} else {
+		t.Error("a known caller is locked out over TCP")
 	}
 	node.Addr = e.socket.LocalAddr().String()
 	if _, err := e.Dial(t.Context(), node); err != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/quic-go/quic-go"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/internal/paths"
 )
 
 // Limits on unfinished QUIC handshakes. Each one holds about 28 KB, even if the caller's address is
@@ -25,7 +26,7 @@ const (
 	knownAddresses = 1024
 )
 
-// handshakeLimiter limits the unfinished handshakes on the socket, so that a flood can neither
+// handshakeLimiter limits the unfinished handshakes on both sockets, so that a flood can neither
 // exhaust memory nor lock out known callers.
 type handshakeLimiter struct {
 	roster Roster
@@ -58,19 +59,32 @@ func (l *handshakeLimiter) install(t *quic.Transport) {
 
 var errTooManyHandshakes = errors.New("too many connections are being opened")
 
-// admit reserves a slot for a handshake, or refuses the caller.
+// admit reserves a slot for a handshake over UDP, or refuses the caller.
 func (l *handshakeLimiter) admit(ctx context.Context, caller *quic.ClientInfo) (context.Context, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.open >= maxHandshakes ||
-		l.open >= maxHandshakes/2 && !(caller.AddrVerified && l.isKnown(ipOf(caller.RemoteAddr))) {
-		l.count("crowded")
+	h := l.reserveSlot(paths.IP(caller.RemoteAddr), caller.AddrVerified)
+	if h == nil {
 		return nil, errTooManyHandshakes
 	}
-	l.open++
-	h := &handshake{l: l}
 	context.AfterFunc(ctx, h.release)
 	return context.WithValue(ctx, handshakeKey{}, h), nil
+}
+
+// admitTCP reserves a slot for a TCP connection and its handshake. TCP has verified the address.
+func (l *handshakeLimiter) admitTCP(from netip.Addr) (release func(), ok bool) {
+	h := l.reserveSlot(from, true)
+	return h.release, h != nil
+}
+
+// reserveSlot returns a slot, or nil if there is none for this caller.
+func (l *handshakeLimiter) reserveSlot(from netip.Addr, verified bool) *handshake {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.open >= maxHandshakes || l.open >= maxHandshakes/2 && !(verified && l.isKnown(from)) {
+		l.count("crowded")
+		return nil
+	}
+	l.open++
+	return &handshake{l: l}
 }
 
 // release frees the slot. It is idempotent.
@@ -96,7 +110,7 @@ func (l *handshakeLimiter) rememberAddress(caller net.Addr) {
 	if l.known == nil || len(l.known) == knownAddresses {
 		l.known, l.before = map[netip.Addr]bool{}, l.known
 	}
-	l.known[ipOf(caller)] = true
+	l.known[paths.IP(caller)] = true
 }
 
 // isKnown reports whether an address is listed in a current directory or belongs to a caller
@@ -109,13 +123,4 @@ func (l *handshakeLimiter) isKnown(a netip.Addr) bool {
 		listed, err := netip.ParseAddrPort(n.Addr)
 		return err == nil && listed.Addr().Unmap() == a
 	})
-}
-
-// ipOf returns the IP address of a UDP address, and the zero Addr for any other type.
-func ipOf(a net.Addr) netip.Addr {
-	udp, ok := a.(*net.UDPAddr)
-	if !ok {
-		return netip.Addr{}
-	}
-	return udp.AddrPort().Addr().Unmap()
 }

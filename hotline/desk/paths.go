@@ -1,0 +1,63 @@
+package desk
+
+import (
+	"context"
+
+	"example.org/hotline/hotline"
+)
+
+// PathsRequest asks how the answering node reaches the nodes of other parties. An older node
+// refuses it with CodeMalformed.
+type PathsRequest struct {
+	Party hotline.Party `cbor:"1,keyasint,omitempty"` // only the nodes of this party
+	// Test also has the unused paths tested. The results are there a few seconds later.
+	Test bool `cbor:"2,keyasint,omitempty"`
+}
+
+// PathsView is the state of the paths to one node of a peer.
+type PathsView struct {
+	Node  string     `cbor:"1,keyasint" json:"node"`
+	Addr  string     `cbor:"2,keyasint" json:"addr"`
+	Paths []PathView `cbor:"3,keyasint,omitempty" json:"paths,omitempty"` // those that we dial, best first
+	// the path on which that node has dialled us, "udp" or "tcp"; empty if it has not
+	Accepted string `cbor:"4,keyasint,omitempty" json:"accepted,omitempty"`
+}
+
+// PathView is the state of one path (SPEC §9.1).
+type PathView struct {
+	Path   string       `cbor:"1,keyasint" json:"path"` // "udp", "tcp" or "proxy"
+	State  PathState    `cbor:"2,keyasint" json:"state"`
+	Tested hotline.Time `cbor:"3,keyasint,omitempty" json:"tested,omitempty"` // when the state was found
+	Cause  string       `cbor:"4,keyasint,omitempty" json:"cause,omitempty"`  // why it fails (SPEC §12)
+	Detail string       `cbor:"5,keyasint,omitempty" json:"detail,omitempty"` // for technicians, in English
+}
+
+// PathState says whether a path works.
+type PathState string
+
+// The states of a path.
+const (
+	PathInUse    PathState = "in-use"
+	PathWorks    PathState = "works"
+	PathFails    PathState = "fails"
+	PathUntested PathState = "untested"
+)
+
+// Paths returns the paths to the nodes of other parties. The list is empty if the node that answers
+// is older and knows only UDP, or if our party has no nodes.
+func (c *Client) Paths(ctx context.Context, req PathsRequest) (list []PathsView, err error) {
+	if c.local != nil {
+		return nil, nil
+	}
+	err = c.Stream(ctx, &Request{Paths: &req}, func(r *Reply) error {
+		if r.Paths == nil || len(list) == hotline.MaxParties*hotline.MaxNodes {
+			return ErrAnswer
+		}
+		list = append(list, *r.Paths)
+		return nil
+	})
+	if hotline.CodeOf(err) == hotline.CodeMalformed {
+		return nil, nil
+	}
+	return list, err
+}

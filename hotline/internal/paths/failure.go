@@ -1,0 +1,115 @@
+package paths
+
+import (
+	"context"
+	"errors"
+	"net"
+	"strings"
+	"syscall"
+
+	"github.com/quic-go/quic-go"
+)
+
+// Cause says why a path does not work. Desks translate it (SPEC §12).
+type Cause string
+
+// The causes of failure.
+const (
+	NoAnswer         Cause = "no-answer"
+	Refused          Cause = "refused"
+	NoRoute          Cause = "no-route"
+	Cut              Cause = "cut"
+	NotNode          Cause = "not-node"
+	WrongKey         Cause = "wrong-key"
+	ProxyUnreachable Cause = "proxy-unreachable"
+	NotProxy         Cause = "not-proxy"
+	ProxyLogin       Cause = "proxy-login"
+	ProxyDenied      Cause = "proxy-denied"
+	ProxyFailed      Cause = "proxy-failed"
+	Other            Cause = "other"
+)
+
+var causeTexts = map[Cause]string{
+	NoAnswer:         "no answer",
+	Refused:          "the port is closed",
+	NoRoute:          "no route, or a firewall forbids it",
+	Cut:              "the connection was cut",
+	NotNode:          "another program answers on this port",
+	WrongKey:         "it shows another key than the directory's",
+	ProxyUnreachable: "the proxy cannot be reached",
+	NotProxy:         "the program at the proxy's address is not an HTTP proxy",
+	ProxyLogin:       "the proxy wants another user or password",
+	ProxyDenied:      "the proxy forbids this address or port",
+	ProxyFailed:      "the proxy cannot reach the node",
+	Other:            "failed",
+}
+
+// Failure is the error of one path.
+type Failure struct {
+	Cause  Cause
+	Detail string // never holds text from the remote side; often empty
+	err    error
+}
+
+func (f *Failure) Error() string {
+	if f.Detail == "" {
+		return causeTexts[f.Cause]
+	}
+	return causeTexts[f.Cause] + " (" + f.Detail + ")"
+}
+
+func (f *Failure) Unwrap() error { return f.err }
+
+// classify finds the cause of a failed dial.
+func classify(err error) *Failure {
+	if f, ok := errors.AsType[*Failure](err); ok {
+		return f
+	}
+	f := &Failure{err: err}
+	transport, isTransport := errors.AsType[*quic.TransportError](err)
+	_, isStream := errors.AsType[*streamError](err)
+	timeout, isNet := errors.AsType[net.Error](err)
+	switch {
+	case errors.Is(err, errNotPackets):
+		f.Cause = NotNode
+	case isStream:
+		f.Cause = Cut
+	case errors.Is(err, syscall.ECONNREFUSED):
+		f.Cause = Refused
+	case errors.Is(err, syscall.ENETUNREACH), errors.Is(err, syscall.EHOSTUNREACH), errors.Is(err, syscall.EPERM):
+		f.Cause = NoRoute
+	case errors.Is(err, context.Canceled), isNet && timeout.Timeout():
+		f.Cause = NoAnswer
+	case errors.Is(err, errWrongKey):
+		f.Cause = WrongKey
+	case isTransport && transport.Remote:
+		f.Cause, f.Detail = Other, transport.ErrorCode.String()
+	default:
+		f.Cause, f.Detail = Other, err.Error()
+	}
+	return f
+}
+
+// attempt is the outcome of trying one path. A nil failure means that the node proved its key.
+type attempt struct {
+	kind    Kind
+	failure *Failure
+}
+
+// dialError lists the failures of all paths to a node.
+type dialError []attempt
+
+func (e dialError) Error() string {
+	var texts []string
+	for _, a := range e {
+		texts = append(texts, string(a.kind)+": "+a.failure.Error())
+	}
+	return strings.Join(texts, "; ")
+}
+
+func (e dialError) Unwrap() (errs []error) {
+	for _, a := range e {
+		errs = append(errs, a.failure)
+	}
+	return errs
+}

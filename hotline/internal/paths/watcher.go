@@ -1,0 +1,141 @@
+package paths
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/quic-go/quic-go"
+
+	"example.org/hotline/hotline/sleep"
+)
+
+// watcher looks after one connection of a Route. It leaves a path that has stalled, returns to a
+// better one, and tests the others, so that a broken fallback is found before it is needed.
+type watcher struct {
+	route  *Route
+	target Target
+	conn   *quic.Conn
+	kind   Kind
+	opened time.Time
+
+	stall       stallDetector
+	stalled     bool
+	returnPause time.Duration
+}
+
+func (w *watcher) run() {
+	ctx, cancel := context.WithCancel(w.conn.Context())
+	defer cancel()
+	defer context.AfterFunc(w.route.dialer.ctx, cancel)()
+	others := w.route.otherKinds(w.kind)
+	better := w.route.cfg.Kinds[:slices.Index(w.route.cfg.Kinds, w.kind)]
+	returnAt, testAt := w.opened.Add(w.returnPause), w.opened.Add(firstTest)
+	var tried time.Time // when other paths were last tried
+	for sleep.For(ctx, pollInterval) {
+		now := time.Now()
+		stalled := w.checkStall(now)
+		switch {
+		case stalled && w.route.cfg.Bypassed != nil && w.route.cfg.Bypassed():
+			w.leave("")
+		case now.Sub(tried) < testPause:
+			continue
+		case stalled:
+			if kind := w.probe(ctx, others...); kind != "" && w.checkStall(time.Now()) {
+				w.leave(kind)
+			}
+		case len(better) > 0 && now.After(returnAt):
+			if kind := w.probe(ctx, better...); kind != "" {
+				w.awaitQuiet(ctx)
+				w.move(kind)
+			}
+			w.returnPause = min(2*w.returnPause, max(maxReturn, w.returnPause))
+			returnAt = time.Now().Add(w.returnPause)
+		case w.route.takeTestRequest() || now.After(testAt):
+			for _, kind := range others {
+				if w.probe(ctx, kind) != "" && slices.Contains(better, kind) && w.returnPause <= maxReturn {
+					returnAt = now
+				}
+			}
+			testAt = now.Add(testInterval)
+		default:
+			continue
+		}
+		tried = time.Now()
+	}
+}
+
+// checkStall reports whether the connection has stalled, and records each change.
+func (w *watcher) checkStall(now time.Time) bool {
+	stalled := w.stall.observe(w.conn.ConnectionStats(), now)
+	if stalled != w.stalled {
+		a := attempt{kind: w.kind}
+		if w.stalled = stalled; stalled {
+			a.failure = &Failure{Cause: NoAnswer}
+		}
+		w.route.record(a)
+	}
+	return stalled
+}
+
+// probe returns the first of the paths on which the node proves its key, or "".
+func (w *watcher) probe(ctx context.Context, kinds ...Kind) Kind {
+	timeout := min(max(minTestTimeout, 10*w.conn.ConnectionStats().SmoothedRTT), maxTestTimeout)
+	limited, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	_, attempts := w.route.dialer.race(limited, w.target, kinds, false)
+	if ctx.Err() != nil {
+		return "" // the test was cut short and shows nothing
+	}
+	w.route.record(attempts...)
+	if last := attempts[len(attempts)-1]; last.failure == nil {
+		return last.kind
+	}
+	return ""
+}
+
+// awaitQuiet waits for a pause in the traffic, because a move makes open requests start again.
+func (w *watcher) awaitQuiet(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, maxQuietWait)
+	defer cancel()
+	for {
+		before := w.conn.ConnectionStats()
+		if !sleep.For(ctx, pollInterval/5+before.SmoothedRTT) ||
+			w.conn.ConnectionStats().PacketsSent == before.PacketsSent {
+			return
+		}
+	}
+}
+
+// leave gives up a stalled path for another one.
+func (w *watcher) leave(to Kind) {
+	w.route.holdBack(time.Since(w.opened))
+	w.move(to)
+}
+
+// move closes the connection, so that its owner dials again and tries the given path first.
+func (w *watcher) move(to Kind) {
+	w.route.setNext(to)
+	_ = w.conn.CloseWithError(w.route.cfg.Moved, "") // an error means that it is closed already
+}
+
+// stallDetector notices that a path has stopped carrying packets, long before the idle timeout.
+type stallDetector struct {
+	received, sent uint64    // the connection's counts when a packet last arrived
+	since          time.Time // when unanswered packets were first seen; zero if there are none
+}
+
+// observe reports whether packets have gone unanswered for several round trips. One unanswered
+// packet means nothing, because an acknowledgement is not acknowledged; QUIC repeats all others.
+func (d *stallDetector) observe(s quic.ConnectionStats, now time.Time) bool {
+	switch {
+	case s.PacketsReceived != d.received:
+		*d = stallDetector{received: s.PacketsReceived, sent: s.PacketsSent}
+	case s.PacketsSent-d.sent < 2:
+	case d.since.IsZero():
+		d.since = now
+	default:
+		return now.Sub(d.since) >= max(pollInterval, 4*(s.SmoothedRTT+s.MeanDeviation))
+	}
+	return false
+}

@@ -1,0 +1,98 @@
+package endpoint
+
+import (
+	"maps"
+	"slices"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/internal/paths"
+	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/replica"
+)
+
+// routeTo returns the route to a node, which it creates at the first dial.
+func (e *Endpoint) routeTo(n hotline.Node, alpn []string) *paths.Route {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if r := e.routes[n]; r != nil {
+		return r
+	}
+	cfg := paths.RouteConfig{Target: paths.Target{Addr: n.Addr, Key: n.Key, Cert: e.cert, ALPN: alpn},
+		Kinds: e.dialer.Kinds(), Moved: link.CloseSuperseded, Log: e.cfg.Log.With("to", n.Name)}
+	switch {
+	case e.cfg.OpenSocket != nil:
+		cfg.Kinds = []paths.Kind{paths.UDP}
+	case slices.Contains(alpn, replica.ALPN):
+		cfg.Kinds = []paths.Kind{paths.UDP, paths.TCP} // the proxy leads out of the party's network
+	default:
+		cfg.Bypassed = func() bool { return e.acceptedOver(n.Key) == paths.TCP }
+	}
+	e.routes[n] = e.dialer.NewRoute(cfg)
+	return e.routes[n]
+}
+
+// pruneRoutes forgets the routes to nodes that are no longer on the roster.
+func (e *Endpoint) pruneRoutes() {
+	listed := map[hotline.Node]bool{}
+	e.cfg.Roster.HasNode(func(n hotline.Node) bool {
+		listed[n] = true
+		return false
+	})
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	maps.DeleteFunc(e.routes, func(n hotline.Node, _ *paths.Route) bool { return !listed[n] })
+}
+
+func (e *Endpoint) existingRoute(n hotline.Node) *paths.Route {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return e.routes[n]
+}
+
+// acceptedOver returns the path on which a peer's node has dialled us, or "" if it has not. A
+// connection through the peer's proxy arrives as TCP.
+func (e *Endpoint) acceptedOver(key keys.Public) (kind paths.Kind) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	for conn, who := range e.open {
+		if who.key != key {
+			continue
+		}
+		if paths.OverTCP(conn) {
+			return paths.TCP
+		}
+		kind = paths.UDP
+	}
+	return kind
+}
+
+// TestPaths has the unused paths to a node tested soon.
+func (e *Endpoint) TestPaths(n hotline.Node) {
+	if r := e.existingRoute(n); r != nil {
+		r.Test()
+	}
+}
+
+// Paths returns the state of each path to a peer's node.
+func (e *Endpoint) Paths(n hotline.Node) *desk.PathsView {
+	v := &desk.PathsView{Node: n.Name, Addr: n.Addr, Accepted: string(e.acceptedOver(n.Key))}
+	r := e.existingRoute(n)
+	if r == nil {
+		return v
+	}
+	for _, s := range r.Status() {
+		path := desk.PathView{Path: string(s.Kind), State: desk.PathWorks, Tested: hotline.Time(s.Tested.UnixMilli())}
+		switch {
+		case s.InUse:
+			path.State = desk.PathInUse
+		case s.Tested.IsZero():
+			path.State, path.Tested = desk.PathUntested, 0
+		case s.Failure != nil:
+			path.State, path.Cause, path.Detail = desk.PathFails, string(s.Failure.Cause), link.Sanitize(s.Failure.Detail)
+		}
+		v.Paths = append(v.Paths, path)
+	}
+	return v
+}
