@@ -74,6 +74,8 @@ type Options struct {
 	Tune func(*config.Config)
 	// Age is the age of convention, directories and officers' keys; 0: a minute.
 	Age time.Duration
+
+	addrs []string // the address of each node in the directories; nil: free ports on loopback
 }
 
 // Network is a set of parties under one convention. The caller must call Close.
@@ -162,9 +164,12 @@ func nodeProgram(given []string) ([]string, error) {
 
 // makeParties makes every party, and then the documents, which all parties sign.
 func (w *Network) makeParties(opt Options) error {
-	ports, err := freePorts(opt.Parties * opt.Nodes)
-	if err != nil {
-		return err
+	ports := opt.addrs
+	if ports == nil {
+		var err error
+		if ports, err = freePorts(opt.Parties * opt.Nodes); err != nil {
+			return err
+		}
 	}
 	for i := range opt.Parties {
 		p := &Party{Code: partyCode(i), territory: []string{}}

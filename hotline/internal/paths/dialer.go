@@ -7,8 +7,6 @@ import (
 	"net"
 	"net/url"
 	"sync"
-	"sync/atomic"
-	"time"
 
 	"github.com/quic-go/quic-go"
 
@@ -16,8 +14,10 @@ import (
 	"example.org/hotline/hotline/sleep"
 )
 
-// headStart is how long a path is tried alone before the next one is tried too.
-const headStart = 300 * time.Millisecond
+var (
+	errWrongKey = errors.New("the key at this address is not the one in the directory")
+	errEnough   = errors.New("this handshake only tested the path")
+)
 
 // Target is a node to dial, with the settings of the connection.
 type Target struct {
@@ -78,70 +78,11 @@ func (d *Dialer) spawn(f func()) bool {
 // Dial connects over the first path on which the node proves its key. The error names the failure
 // of each path.
 func (d *Dialer) Dial(ctx context.Context, t Target) (*quic.Conn, error) {
-	conn, attempts := d.race(ctx, t, d.Kinds(), true)
+	conn, attempts := (&race{dialer: d, target: t, connect: true}).run(ctx, d.Kinds())
 	if conn == nil {
 		return nil, dialError(attempts)
 	}
 	return conn, nil
-}
-
-var (
-	errWrongKey = errors.New("the key at this address is not the one in the directory")
-	errEnough   = errors.New("this handshake only tested the path")
-)
-
-// race tries the paths in order, each after headStart or as soon as the one before has failed. It
-// returns the outcomes in that order, ending with the path that worked, if there is one.
-//
-// The race is decided when the node has proved its key, before we show ours. Only the winner goes
-// on, since the node would take a second connection for the replacement of the first. Unless
-// connect is set the winner stops there too, which tests a path without disturbing any connection.
-func (d *Dialer) race(ctx context.Context, t Target, kinds []Kind, connect bool) (*quic.Conn, []attempt) {
-	var (
-		wg       sync.WaitGroup
-		winner   atomic.Int32 // one more than the index of the winner
-		won      *quic.Conn
-		attempts = make([]attempt, 0, len(kinds))
-	)
-	undecided, decide := context.WithCancel(ctx)
-	defer decide()
-	for i, kind := range kinds {
-		attempts = append(attempts, attempt{kind: kind})
-		outcome := &attempts[i]
-		trying, abandon := context.WithCancel(ctx)
-		isWinner := func() bool { return winner.Load() == int32(i+1) }
-		context.AfterFunc(undecided, func() {
-			if !isWinner() {
-				abandon()
-			}
-		})
-		claim := func() bool {
-			winner.CompareAndSwap(0, int32(i+1))
-			decide()
-			return connect && isWinner()
-		}
-		wg.Go(func() {
-			defer abandon()
-			conn, err := d.dialPath(trying, t, kind, claim)
-			switch {
-			case err == nil:
-				won = conn
-			case connect || !isWinner():
-				outcome.failure = classify(err)
-			}
-		})
-		if i < len(kinds)-1 {
-			sleep.For(trying, headStart)
-		}
-		if undecided.Err() != nil {
-			break
-		}
-	}
-	wg.Wait()
-	if n := winner.Load(); n > 0 {
-		attempts = attempts[:n]
-	}
-	return won, attempts
 }
 
 // dialPath dials over one path. It calls proceed once the node has proved its key, and abandons the

@@ -78,7 +78,7 @@ func classify(err error) *Failure {
 		f.Cause = Refused
 	case errors.Is(err, syscall.ENETUNREACH), errors.Is(err, syscall.EHOSTUNREACH), errors.Is(err, syscall.EPERM):
 		f.Cause = NoRoute
-	case errors.Is(err, context.Canceled), isNet && timeout.Timeout():
+	case errors.Is(err, context.Canceled), errors.Is(err, errEnough), isNet && timeout.Timeout():
 		f.Cause = NoAnswer
 	case errors.Is(err, errWrongKey):
 		f.Cause = WrongKey

@@ -24,6 +24,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/testnet/long"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -45,6 +46,9 @@ type firewall struct {
 	net.PacketConn
 	blocked *atomic.Bool
 }
+
+func (firewall) SetReadBuffer(int) error  { return nil }
+func (firewall) SetWriteBuffer(int) error { return nil }
 
 func (f firewall) ReadFrom(b []byte) (int, net.Addr, error) {
 	for {
@@ -222,6 +226,26 @@ func TestStalledPathIsLeft(t *testing.T) {
 	}
 }
 
+// Promise: while a dial waits for UDP, a failure of TCP is shown at once, and TCP is tried again.
+func TestFailedPathIsRetriedDuringALongDial(t *testing.T) {
+	long.Test(t, "waits for a retry")
+	t.Parallel()
+	n := startNode(t)
+	n.blockUDP.Store(true)
+	n.full.Store(true)
+	r := newDialer(t, nil).NewRoute(RouteConfig{Target: n.Target, Kinds: []Kind{UDP, TCP}, Log: slog.New(slog.DiscardHandler)})
+	dialled := make(chan error, 1)
+	go func() {
+		_, err := r.Dial(t.Context(), n.QUIC)
+		dialled <- err
+	}()
+	await(t, "TCP has failed", func() bool { return r.Status()[1].Failure != nil })
+	n.full.Store(false)
+	if err := <-dialled; err != nil || !r.Status()[1].InUse {
+		t.Errorf("%v, status %+v", err, r.Status())
+	}
+}
+
 // Promise: an idle or slow connection does not count as stalled.
 func TestStallNeedsUnansweredPackets(t *testing.T) {
 	for _, c := range []struct {
@@ -304,7 +328,8 @@ func TestAnotherProgramOnThePort(t *testing.T) {
 		_, _ = io.WriteString(conn, "HTTP/1.1 400 Bad Request\r\n\r\n")
 		_, _ = io.Copy(io.Discard, conn)
 	})
-	if _, got := newDialer(t, nil).race(t.Context(), target, []Kind{TCP}, true); got[0].failure.Cause != NotNode {
+	r := &race{dialer: newDialer(t, nil), target: target}
+	if _, got := r.run(t.Context(), []Kind{TCP}); got[0].failure.Cause != NotNode {
 		t.Errorf("failure: %v", got[0].failure)
 	}
 }

@@ -84,7 +84,7 @@ func (r *Route) Dial(ctx context.Context, conf *quic.Config) (*quic.Conn, error)
 	r.mu.Unlock()
 	target := r.cfg.Target
 	target.QUIC = conf
-	conn, attempts := r.dialer.race(ctx, target, kinds, true)
+	conn, attempts := (&race{dialer: r.dialer, target: target, connect: true, report: r.record}).run(ctx, kinds)
 	r.record(attempts...)
 	if conn == nil {
 		return nil, dialError(attempts)
@@ -98,6 +98,8 @@ func (r *Route) Dial(ctx context.Context, conf *quic.Config) (*quic.Conn, error)
 		r.cfg.Log.Info("the connection uses another path", "path", kind)
 	}
 	if len(kinds) > 1 {
+		target.QUIC = conf.Clone()
+		target.QUIC.Tracer = nil // a test of another path says nothing about the line in use
 		w := &watcher{route: r, target: target, conn: conn, kind: kind, opened: time.Now(), returnPause: hold}
 		r.dialer.spawn(w.run)
 	}

@@ -83,7 +83,7 @@ func (w *watcher) probe(ctx context.Context, kinds ...Kind) Kind {
 	timeout := min(max(minTestTimeout, 10*w.conn.ConnectionStats().SmoothedRTT), maxTestTimeout)
 	limited, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	_, attempts := w.route.dialer.race(limited, w.target, kinds, false)
+	_, attempts := (&race{dialer: w.route.dialer, target: w.target}).run(limited, kinds)
 	if ctx.Err() != nil {
 		return "" // the test was cut short and shows nothing
 	}

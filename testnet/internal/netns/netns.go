@@ -55,6 +55,26 @@ func (ns *Namespace) Args(command ...string) []string {
 	return append([]string{"ip", "netns", "exec", ns.name}, command...)
 }
 
+// inheritedVariable tells a process which namespace it was started in.
+const inheritedVariable = "HOTLINE_NAMESPACE"
+
+// Command returns a command that runs in the namespace.
+func (ns *Namespace) Command(command ...string) *exec.Cmd {
+	args := ns.Args(command...)
+	cmd := exec.Command(args[0], args[1:]...)
+	cmd.Env = append(os.Environ(), inheritedVariable+"="+ns.name)
+	return cmd
+}
+
+// Inherited returns the namespace in which [Namespace.Command] started this process, or nil. Its
+// creator closes it.
+func Inherited() *Namespace {
+	if name := os.Getenv(inheritedVariable); name != "" {
+		return &Namespace{name}
+	}
+	return nil
+}
+
 // Run runs a command in the namespace and waits for it. An error includes the command's output.
 func (ns *Namespace) Run(command ...string) error { return run(ns.Args(command...)...) }
 
