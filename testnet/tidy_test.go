@@ -229,7 +229,7 @@ var layers = []layer{
 	{"hotline/codebook", []string{"hotline", "crypto/"}},
 	{"hotline/hotlinetest", []string{"hotline", "hotline/codebook", "hotline/ledger", "crypto/"}},
 	{"hotline/ledger", []string{"hotline", "hotline/codebook", "crypto/"}},
-	{"hotline/link", []string{"hotline", "hotline/codebook", "hotline/sleep", "crypto/"}},
+	{"hotline/link", []string{"hotline", "hotline/codebook", "hotline/sleep", "crypto/", "hotline/internal/shaper"}},
 	{"hotline/desk", []string{"hotline", "hotline/ready", "hotline/codebook", "hotline/sleep", "crypto/",
 		"hotline/internal/paths"}},
 	{"hotline/replica", []string{"hotline/sleep", "crypto/keys"}},

@@ -19,7 +19,7 @@ func pairWithDeadNode(t *testing.T) (a, alive *station) {
 	nets := []*router{{}, {}}
 	both := &split{nets: nets}
 	a = newStationOn(t, "XA", "XA-1", simnet.NewSimConn(&net.UDPAddr{IP: net.IPv4(10, 0, 0, 1), Port: 4433}, both), 1)
-	both.add(a.transport.Conn)
+	both.add(a.socket)
 	dead := newStationOn(t, "XB", "XB-1", simConn(nets[0], 2), 1)
 	alive = newStationOn(t, "XB", "XB-2", simConn(nets[1], 3), 1)
 	dead.peer(a)

@@ -4,12 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/quic-go/quic-go"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/internal/shaper"
 	"example.org/hotline/hotline/sleep"
 )
 
@@ -85,13 +87,19 @@ func (c *circuit) helloLoop() error {
 				l.cfg.Greeted(c.path.peer.party, c.path.node.Name, a, roundTrip)
 			}
 		}
-		pause := HelloInterval
+		pause := c.helloPause(HelloInterval)
 		if errors.Is(err, errDeclined) {
-			pause = declinedPause
+			pause = c.helloPause(declinedPause)
 		}
 		sleep.For(c.ctx, pause)
 	}
 	return context.Cause(c.ctx)
+}
+
+// helloPause returns the pause between two hellos: usual, or longer on a line so narrow that hellos
+// would take much of it.
+func (c *circuit) helloPause(usual time.Duration) time.Duration {
+	return max(usual, shaper.Of(c.conn).TimeFor(bytesBetweenHellos))
 }
 
 // sendHello sends one hello and returns the answer and the round-trip time. A Refusal means that
@@ -111,7 +119,7 @@ func (c *circuit) sendHello() (a *Answer, roundTrip time.Duration, err error) {
 		return nil, 0, err
 	}
 	begun := time.Now()
-	a, err = sendQuestion(c.ctx, c.conn, frame, true)
+	a, err = sendQuestion(c.ctx, c.conn, frame, shaper.Hello)
 	switch {
 	case errors.Is(err, ErrAnswer):
 		l.cfg.Host.Count(EventBadAnswer, p.party)
@@ -165,9 +173,9 @@ func (c *circuit) serve() {
 }
 
 // awaitHello reads streams one after another until one is an accepted hello. Any other question, or
-// silence for hotline.LinkExchange, closes the connection.
+// silence for a hello's timeout, closes the connection.
 func (c *circuit) awaitHello() bool {
-	until := time.Now().Add(hotline.LinkExchange)
+	until := time.Now().Add(exchangeTimeout(c.conn, shaper.Hello))
 	ctx, cancel := context.WithDeadline(c.ctx, until)
 	defer cancel()
 	for {
@@ -194,7 +202,7 @@ func (c *circuit) awaitHello() bool {
 			return false
 		}
 		a := c.answerHello(q.Hello)
-		c.reply(s, true, a)
+		c.reply(s, shaper.Hello, a)
 		if a.Code == "" {
 			return true
 		}
@@ -212,10 +220,10 @@ func (c *circuit) countEvent(event string) {
 
 // serveStream answers one stream from the peer. An error affects only this stream.
 func (c *circuit) serveStream(s *quic.Stream) {
-	q, err := c.readQuestion(s, time.Now().Add(hotline.LinkExchange))
+	q, err := c.readQuestion(s, time.Now().Add(exchangeTimeout(c.conn, shaper.Ordinary)))
+	class := classOf(q)
 	// Hellos may use the capacity reserved for FLASH, so that a backlog does not look like silence.
-	urgent := q != nil && (q.Flash || q.Hello != nil)
-	charged := c.path.peer.takeToken(urgent)
+	charged := c.path.peer.takeToken(class <= shaper.Hello)
 	var a *Answer
 	switch {
 	case errors.Is(err, errUnread):
@@ -229,7 +237,7 @@ func (c *circuit) serveStream(s *quic.Stream) {
 	default:
 		a = c.askHost(s.Context(), q)
 	}
-	c.reply(s, urgent, a)
+	c.reply(s, class, a)
 }
 
 // readQuestion reads and decodes one question, and counts failures in the metrics.
@@ -320,7 +328,7 @@ func (c *circuit) answerHello(h *Hello) *Answer {
 
 // reply sends an answer, stamped with this node's time. An answer that exceeds a limit is our bug:
 // it is logged, and the peer gets CodeInternal.
-func (c *circuit) reply(s *quic.Stream, urgent bool, a *Answer) {
+func (c *circuit) reply(s *quic.Stream, class shaper.Class, a *Answer) {
 	out := Answer{Code: hotline.CodeInternal}
 	if a != nil {
 		out = *a
@@ -328,18 +336,31 @@ func (c *circuit) reply(s *quic.Stream, urgent bool, a *Answer) {
 	if out.Time == 0 {
 		out.Time = wallClock()
 	}
+	if len(out.Piece) > 0 {
+		class, out.Piece = shaper.Background, c.shortenPiece(out.Piece)
+	}
 	frame, err := EncodeAnswer(&out)
 	if err != nil {
 		c.path.peer.line.log.Error("our answer exceeds a limit", "peer", c.path.peer.party, "err", err)
 		frame = internalAnswer
 	}
-	setPriority(s, urgent)
-	if len(out.Piece) > 0 {
-		s.SetPriority(urgencyFile, true)
-	}
+	until := time.Now().Add(exchangeTimeout(c.conn, class))
+	ctx, cancel := context.WithDeadline(s.Context(), until)
+	defer cancel()
 	// An error means that the peer or the connection is gone, and the peer will retry.
-	_ = s.SetWriteDeadline(time.Now().Add(hotline.LinkExchange))
-	_ = writeFrame(s, frame)
+	_ = s.SetWriteDeadline(until)
+	_ = writeFrame(ctx, c.conn, s, class, frame)
+}
+
+// shortenPiece returns as much of a piece of a file as a narrow line carries in about pieceTime,
+// cut to fill a size class.
+func (c *circuit) shortenPiece(piece []byte) []byte {
+	for _, size := range slices.Backward(sizeClasses[:]) {
+		if size == smallestPiece || shaper.Of(c.conn).TimeFor(size) <= pieceTime {
+			return piece[:min(len(piece), size-pieceOverhead)]
+		}
+	}
+	return piece
 }
 
 // internalAnswer is the frame sent instead of an answer that cannot be encoded.

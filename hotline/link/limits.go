@@ -51,6 +51,26 @@ const (
 	MaxPeers    = hotline.MaxParties
 )
 
+// Limits that matter on narrow lines (SPEC §9.10). Timeouts grow by the time that the measured line
+// needs for a number of bytes.
+const (
+	// how long a handshake may go without a packet; the whole handshake may take twice as long
+	handshakeIdle = 30 * time.Second
+	// how long a dial may go on before the node is reported as not answering
+	dialReport = 3 * time.Second
+	// bytes of an exchange with its headers, and of what may be sent ahead of it
+	longestExchange = 80 << 10
+	longestHello    = 16 << 10
+	// the longest timeout of an exchange, however slow a peer makes its line appear
+	maxExchange = 5 * time.Minute
+	// bytes that a line can carry between two hellos, at least
+	bytesBetweenHellos = 24 << 10
+	// A piece of a file should take at most pieceTime, so that little is lost with it.
+	pieceTime     = 5 * time.Second
+	smallestPiece = 4 << 10
+	pieceOverhead = 32 // bytes of an answer's frame around its piece
+)
+
 // laneShare limits the deliveries in flight to one peer, by precedence. Each precedence has its own
 // slots, so none can starve another.
 var laneShare = [4]int{

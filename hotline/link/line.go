@@ -13,6 +13,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/internal/shaper"
 )
 
 // Peer is another party with its nodes from the directory in force.
@@ -238,8 +239,8 @@ func (l *Line) findPath(party hotline.Party, node string) *path {
 
 // Ask sends one question to the peer's node at index path and returns the answer. It waits for a
 // free slot among the exchanges with that node (FLASH has its own slots), and times out after
-// hotline.LinkExchange. A hotline.Refusal means that the question is invalid and was not sent.
-// After any other error it is unknown whether the peer acted on it.
+// hotline.LinkExchange, or later on a narrow line. A hotline.Refusal means that the question is
+// invalid and was not sent. After any other error it is unknown whether the peer acted on it.
 func (l *Line) Ask(ctx context.Context, to hotline.Party, path int, flash bool, q *Question) (*Answer, error) {
 	out := *q
 	out.Flash = flash
@@ -247,12 +248,16 @@ func (l *Line) Ask(ctx context.Context, to hotline.Party, path int, flash bool, 
 	if err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, hotline.LinkExchange)
-	defer cancel()
 	t, err := l.pathTo(to, path)
 	if err != nil {
 		return nil, err
 	}
+	timeout := hotline.LinkExchange
+	if conn := l.usableConn(t, false); conn != nil {
+		timeout = exchangeTimeout(conn, classOf(&out))
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
 	leave, err := t.acquireSlot(ctx, flash)
 	if err != nil {
 		return nil, err
@@ -262,11 +267,39 @@ func (l *Line) Ask(ctx context.Context, to hotline.Party, path int, flash bool, 
 	if conn == nil {
 		return nil, fmt.Errorf("%w: %s path %d", ErrDown, to, path)
 	}
-	a, err := sendQuestion(ctx, conn, frame, flash)
+	a, err := sendQuestion(ctx, conn, frame, classOf(&out))
 	if errors.Is(err, ErrAnswer) {
 		l.cfg.Host.Count(EventBadAnswer, to)
 	}
 	return a, err
+}
+
+// TransferTime returns how long this many bytes take to a peer if all its connected nodes are behind
+// narrow lines, and 0 otherwise. Callers add it to their own timeouts. ok is false if no node is
+// connected.
+func (l *Line) TransferTime(to hotline.Party, bytes int) (d time.Duration, ok bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.peers[to] == nil {
+		return 0, false
+	}
+	for _, t := range l.peers[to].paths {
+		if conn := t.readyConn(false); conn != nil {
+			if needs := shaper.Of(conn).TimeFor(bytes); !ok || needs < d {
+				d, ok = needs, true
+			}
+		}
+	}
+	return min(d, maxExchange), ok
+}
+
+// Down reports whether a peer is known to be unreachable: none of its nodes is connected, and the
+// newest dial or connection to each has failed.
+func (l *Line) Down(to hotline.Party) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	p := l.peers[to]
+	return p != nil && !slices.ContainsFunc(p.paths, func(t *path) bool { return t.up || t.lastErr == nil })
 }
 
 // pathTo returns the i-th path to a peer.

@@ -13,6 +13,7 @@ import (
 	"github.com/quic-go/quic-go"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/internal/shaper"
 	"example.org/hotline/hotline/sleep"
 )
 
@@ -124,15 +125,19 @@ func (t *path) readyConn(second bool) *quic.Conn {
 
 // dialLoop keeps a connection to the node open until the path ends. The backoff doubles up to
 // hotline.LinkRedialMax, with jitter, and resets to redialFirst after a connection that lasted
-// longer than HelloInterval.
+// longer than HelloInterval. The time of a failed dial counts towards the backoff.
 func (t *path) dialLoop() {
 	defer t.stop(nil)
 	wait := redialFirst
 	for t.ctx.Err() == nil {
 		begun := time.Now()
-		err := t.dialOnce()
-		if time.Since(begun) > HelloInterval {
-			wait = redialFirst
+		conn, err := t.dial()
+		if err == nil {
+			err = t.runDialled(conn)
+			if time.Since(begun) > HelloInterval {
+				wait = redialFirst
+			}
+			begun = time.Now()
 		}
 		if t.ctx.Err() != nil {
 			return
@@ -141,23 +146,40 @@ func (t *path) dialLoop() {
 			continue
 		}
 		t.recordError(err)
-		sleep.For(t.ctx, wait/2+rand.N(wait/2))
+		sleep.For(t.ctx, wait/2+rand.N(wait/2)-time.Since(begun))
 		wait = min(2*wait, hotline.LinkRedialMax)
 	}
 }
 
-func (t *path) dialOnce() error {
-	ctx, cancel := context.WithTimeout(t.ctx, hotline.LinkExchange)
+// dial opens a connection. That may take a minute on a narrow line, so a node that is merely
+// unreachable is reported before the dial gives up.
+func (t *path) dial() (*quic.Conn, error) {
+	ctx, cancel := context.WithTimeout(t.ctx, 2*handshakeIdle)
 	defer cancel()
+	defer time.AfterFunc(dialReport, t.reportSlowDial).Stop()
 	conn, err := t.peer.line.cfg.Dialer.Dial(ctx, t.node)
 	if err != nil {
-		return fmt.Errorf("dial %s at %s: %w", t.node.Name, t.node.Addr, errorFromCloseCode(err))
+		return nil, fmt.Errorf("dial %s at %s: %w", t.node.Name, t.node.Addr, errorFromCloseCode(err))
 	}
 	if !hasPeerKey(conn, t.node.Key) {
 		closeWithCode(conn, CloseRemoved)
-		return fmt.Errorf("dial %s at %s: it shows another key than its directory says", t.node.Name, t.node.Addr)
+		return nil, fmt.Errorf("dial %s at %s: it shows another key than its directory says", t.node.Name, t.node.Addr)
 	}
-	err = newCircuit(t, conn, false).run()
+	return conn, nil
+}
+
+// reportSlowDial records that the node has not answered yet, unless more is known.
+func (t *path) reportSlowDial() {
+	t.peer.line.mu.Lock()
+	defer t.peer.line.mu.Unlock()
+	if t.lastErr == nil && !t.up {
+		t.lastErr = fmt.Errorf("dial %s at %s: no answer within %v", t.node.Name, t.node.Addr, dialReport)
+	}
+}
+
+// runDialled serves a dialled connection, and returns why it ended.
+func (t *path) runDialled(conn *quic.Conn) error {
+	err := newCircuit(t, conn, false).run()
 	if errors.Is(context.Cause(conn.Context()), &quic.ApplicationError{ErrorCode: CloseSuperseded}) {
 		return errMoved
 	}
@@ -283,7 +305,7 @@ func (t *path) status(now time.Time) NodeStatus {
 			s.RTT = c.conn.ConnectionStats().SmoothedRTT
 		}
 		declined = declined || c.declined
-		if now.Sub(c.answered) <= HelloInterval+hotline.LinkExchange {
+		if now.Sub(c.answered) <= c.helloPause(HelloInterval)+exchangeTimeout(c.conn, shaper.Hello) {
 			s.State = StateUp
 		}
 		if c.answered.After(s.Answered) {

@@ -11,6 +11,7 @@ import (
 	"github.com/quic-go/quic-go"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/internal/shaper"
 )
 
 // ALPN is the name of the protocol between parties.
@@ -35,25 +36,36 @@ const (
 const (
 	StreamDone     quic.StreamErrorCode = 0 // the reader needs no more data; not an error
 	StreamTooLarge quic.StreamErrorCode = 1 // the message exceeded hotline.MaxFrame bytes
-	StreamLate     quic.StreamErrorCode = 2 // the exchange took longer than hotline.LinkExchange
+	StreamLate     quic.StreamErrorCode = 2 // the exchange was not over in time
 	StreamAborted  quic.StreamErrorCode = 3 // the stream's other direction failed
 )
 
-// Stream priorities, as the urgency values of RFC 9218.
-const (
-	urgencyFlash    = 0
-	urgencyOrdinary = 3
-	urgencyFile     = 7 // pieces of files have the lowest priority
-)
+// urgencies are the priorities of streams, as the urgency values of RFC 9218.
+var urgencies = [...]int8{shaper.Flash: 0, shaper.Hello: 0, shaper.Ordinary: 3, shaper.Background: 7}
 
-// setPriority gives urgent streams (FLASH, hellos and their answers) priority over all others on
-// the connection.
-func setPriority(s *quic.Stream, urgent bool) {
-	if urgent {
-		s.SetPriority(urgencyFlash, true)
-	} else {
-		s.SetPriority(urgencyOrdinary, true)
+// classOf returns the class in which a question is sent. q is nil if it was unreadable.
+func classOf(q *Question) shaper.Class {
+	switch {
+	case q == nil:
+		return shaper.Ordinary
+	case q.Flash:
+		return shaper.Flash
+	case q.Hello != nil:
+		return shaper.Hello
+	case len(q.Checkpoint) != 0:
+		return shaper.Background
 	}
+	return shaper.Ordinary
+}
+
+// exchangeTimeout returns how long an exchange of a class may take on conn. That is
+// hotline.LinkExchange, and on a narrow line also the time for the longest such exchange.
+func exchangeTimeout(conn *quic.Conn, class shaper.Class) time.Duration {
+	bytes := longestExchange
+	if class == shaper.Hello {
+		bytes = longestHello
+	}
+	return min(hotline.LinkExchange+shaper.Of(conn).TimeFor(bytes), maxExchange)
 }
 
 // QUICConfig returns the QUIC configuration for connections between parties, without 0-RTT. A node
@@ -65,7 +77,7 @@ func QUICConfig() *quic.Config {
 		InitialPacketSize: 1200,
 		// larger packets would be lost if a path narrows later
 		DisablePathMTUDiscovery:        true,
-		HandshakeIdleTimeout:           5 * time.Second,
+		HandshakeIdleTimeout:           handshakeIdle,
 		MaxIdleTimeout:                 hotline.LinkIdle,
 		KeepAlivePeriod:                hotline.LinkKeepAlive,
 		MaxIncomingStreams:             hotline.LinkStreams,
@@ -102,13 +114,17 @@ func readFrame(s *quic.Stream, usual int) ([]byte, error) {
 	return frame.Bytes(), nil
 }
 
-// writeFrame writes a frame and closes the sending side of s. TryWriteAll queues the whole frame,
-// so that its last packet also carries the FIN.
-func writeFrame(s *quic.Stream, frame []byte) error {
-	err := s.TryWriteAll(frame)
-	if errors.Is(err, quic.ErrWouldBlock) {
-		_, err = s.Write(frame)
-	}
+// writeFrame writes a frame and closes the sending side of s, a stream of conn. TryWriteAll queues
+// the bytes at once, so that the last packet also carries the FIN.
+func writeFrame(ctx context.Context, conn *quic.Conn, s *quic.Stream, class shaper.Class, frame []byte) error {
+	s.SetPriority(urgencies[class], true)
+	err := shaper.Of(conn).Write(ctx, class, frame, func(chunk []byte) error {
+		err := s.TryWriteAll(chunk)
+		if errors.Is(err, quic.ErrWouldBlock) {
+			_, err = s.Write(chunk)
+		}
+		return err
+	})
 	if err != nil {
 		s.CancelWrite(StreamAborted)
 		return err
@@ -117,9 +133,9 @@ func writeFrame(s *quic.Stream, frame []byte) error {
 }
 
 // sendQuestion sends one question on a new stream of conn and returns the answer, within
-// hotline.LinkExchange and ctx.
-func sendQuestion(ctx context.Context, conn *quic.Conn, frame []byte, urgent bool) (*Answer, error) {
-	ctx, cancel := context.WithTimeout(ctx, hotline.LinkExchange)
+// exchangeTimeout and ctx.
+func sendQuestion(ctx context.Context, conn *quic.Conn, frame []byte, class shaper.Class) (*Answer, error) {
+	ctx, cancel := context.WithTimeout(ctx, exchangeTimeout(conn, class))
 	defer cancel()
 	s, err := conn.OpenStreamSync(ctx)
 	if err != nil {
@@ -130,8 +146,7 @@ func sendQuestion(ctx context.Context, conn *quic.Conn, frame []byte, urgent boo
 		s.CancelRead(StreamLate)
 	})
 	defer stop()
-	setPriority(s, urgent)
-	writeErr := writeFrame(s, frame)
+	writeErr := writeFrame(s.Context(), conn, s, class, frame)
 	var cut *quic.StreamError
 	if writeErr != nil && !errors.As(writeErr, &cut) {
 		s.CancelRead(StreamAborted)

@@ -16,6 +16,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/internal/shaper"
 	"example.org/hotline/hotline/sleep"
 )
 
@@ -65,6 +66,8 @@ type station struct {
 	party     hotline.Party
 	node      hotline.Node
 	cert      tls.Certificate
+	socket    net.PacketConn
+	shaper    shaper.Shaper
 	transport *quic.Transport
 	listener  *quic.Listener
 	line      *Line
@@ -109,20 +112,23 @@ func newStationOn(t testing.TB, party hotline.Party, name string, socket net.Pac
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &station{t: t, party: party, bell: newBell(), pins: map[keys.Public]Peer{}, up: map[hotline.Party]map[int]bool{},
+	s := &station{t: t, party: party, socket: socket, bell: newBell(), pins: map[keys.Public]Peer{}, up: map[hotline.Party]map[int]bool{},
 		counts: map[string]int{}, hellos: map[hotline.Party]int{}, greeted: map[hotline.Party]*Answer{},
 		dials: map[string]int{}, last: map[string]*quic.Conn{}}
 	s.deliver = func(context.Context, hotline.Party, *Delivery) *Answer { return &Answer{Receipt: []byte("receipt")} }
 	if s.cert, err = key.Certificate(); err != nil {
 		t.Fatal(err)
 	}
-	s.transport = &quic.Transport{Conn: socket, StatelessResetKey: &quic.StatelessResetKey{seed}}
+	s.transport = &quic.Transport{Conn: s.shaper.Wrap(socket), StatelessResetKey: &quic.StatelessResetKey{seed}}
 	s.node = hotline.Node{Name: name, Addr: socket.LocalAddr().String(), Key: key.Public()}
 	server := keys.ServerTLS(s.cert, []string{ALPN}, func(_ tls.ConnectionState, k keys.Public) error {
 		_, err := s.who(k)
 		return err
 	})
-	if s.listener, err = s.transport.Listen(server, QUICConfig()); err != nil {
+	traced := &quic.Config{GetConfigForClient: func(caller *quic.ClientInfo) (*quic.Config, error) {
+		return s.shaper.Trace(QUICConfig(), caller.RemoteAddr), nil
+	}}
+	if s.listener, err = s.transport.Listen(server, traced); err != nil {
 		t.Fatal(err)
 	}
 	var witness Witness
@@ -263,7 +269,7 @@ func (s *station) Dial(ctx context.Context, n hotline.Node) (*quic.Conn, error) 
 		}
 		return nil
 	})
-	conn, err := s.transport.Dial(ctx, addr, client, QUICConfig())
+	conn, err := s.transport.Dial(ctx, addr, client, s.shaper.Trace(QUICConfig(), addr))
 	s.mu.Lock()
 	s.dials[n.Name]++
 	if err == nil {

@@ -16,6 +16,7 @@ import (
 	"github.com/quic-go/quic-go/testutils/simnet"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/internal/shaper"
 )
 
 // router carries packets in memory until the test cuts it.
@@ -144,9 +145,9 @@ func TestRedialIsPaced(t *testing.T) {
 		dials := func() int { a.mu.Lock(); defer a.mu.Unlock(); return a.dials[b.node.Name] }
 		before := dials()
 		time.Sleep(10 * time.Minute)
-		// Each attempt takes up to LinkExchange and half to all of LinkRedialMax.
+		// Each attempt waits for handshakeIdle, which is longer than the longest backoff.
 		tries := dials() - before
-		least, most := int(10*time.Minute/(hotline.LinkExchange+hotline.LinkRedialMax)), int(10*time.Minute/(hotline.LinkRedialMax/2))+1
+		least, most := int(10*time.Minute/handshakeIdle)-1, int(10*time.Minute/handshakeIdle)+1
 		if tries < least || tries > most {
 			t.Fatalf("%d tries in ten minutes, want %d to %d", tries, least, most)
 		}
@@ -229,7 +230,7 @@ func TestBusyHelloKeepsTheConnection(t *testing.T) {
 			t.Fatal(err)
 		}
 		for begun := time.Now(); time.Since(begun) < 2*HelloInterval; {
-			if _, err := sendQuestion(t.Context(), conn, frame, false); err != nil {
+			if _, err := sendQuestion(t.Context(), conn, frame, shaper.Ordinary); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -339,7 +340,7 @@ func TestFloodIsSlowed(t *testing.T) {
 		begun := time.Now()
 		busy := 0
 		for range streams {
-			got, err := sendQuestion(t.Context(), a.conn(b.node), frame, false)
+			got, err := sendQuestion(t.Context(), a.conn(b.node), frame, shaper.Ordinary)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -402,7 +403,7 @@ func TestEverythingArrivesWhenANodeIsLost(t *testing.T) {
 		nets := []*router{{}, {}}
 		both := &split{nets: nets}
 		a := newStationOn(t, "XA", "XA-1", simnet.NewSimConn(&net.UDPAddr{IP: net.IPv4(10, 0, 0, 1), Port: 4433}, both), 1)
-		both.add(a.transport.Conn)
+		both.add(a.socket)
 		b1 := newStationOn(t, "XB", "XB-1", simConn(nets[0], 2), 1)
 		b2 := newStationOn(t, "XB", "XB-2", simConn(nets[1], 3), 1)
 		got := make(chan string, 10_000)

@@ -32,6 +32,7 @@ type deliverer struct {
 	group   *group.Group
 	// testPaths has the unused paths to a peer's node tested.
 	testPaths func(hotline.Node)
+	relayNow  chan<- struct{} // wakes the relay
 
 	attempts, refused, lineTests *prometheus.CounterVec
 
@@ -64,12 +65,19 @@ type sender struct {
 
 	mu               sync.Mutex
 	outbox           *link.Outbox
-	sendingDocuments bool // whether documents that the peer lacks are being sent
+	sending          map[attemptKey]int // numbers of the attempts that are running
+	sendingDocuments bool               // whether documents that the peer lacks are being sent
 	documentsSent    time.Time
 	refusal          amendmentRefusal
 
 	// hashes of the documents that the peer accepted in this term; used by offerDocuments only
 	accepted map[[32]byte]bool
+}
+
+// attemptKey identifies the attempts to send one statement to one node.
+type attemptKey struct {
+	id   hotline.ID
+	path int
 }
 
 // startTerm creates the senders for a term as leader.
@@ -102,7 +110,7 @@ func (s *senders) senderFor(p hotline.Party) *sender {
 	}
 	x = &sender{deliverer: s.deliverer, pool: s, peer: p,
 		wake: make(chan struct{}, 1), documentsChanged: make(chan struct{}, 1),
-		outbox: link.NewOutbox(terms, paths), accepted: map[[32]byte]bool{}}
+		outbox: link.NewOutbox(terms, paths), sending: map[attemptKey]int{}, accepted: map[[32]byte]bool{}}
 	x.redelivery.wake = make(chan struct{}, 1)
 	s.all[p] = x
 	s.wg.Go(x.redeliver)
@@ -138,6 +146,9 @@ func (s *senders) add(e *ledger.Effect) {
 	if err != nil {
 		s.full.Store(true)
 		s.log.Warn("outbox is full; the ledger keeps the statement", "peer", e.Peer, "id", e.ID.Short())
+	}
+	if e.Precedence == hotline.Flash && s.line.Down(e.Peer) {
+		notify(s.relayNow)
 	}
 	x.startAttempts()
 	notify(x.wake) // the next attempt may be due earlier now
@@ -231,9 +242,16 @@ func (x *sender) startAttempts() {
 // attemptDelivery sends one statement to one node of the peer, and reports the outcome to the
 // outbox.
 func (x *sender) attemptDelivery(a link.Attempt) {
+	key := attemptKey{a.ID, a.Path}
+	if !x.beginAttempt(key) {
+		return // the outbox takes the earlier attempt's receipt, or tries again after this round
+	}
 	out, leader := x.sendStatement(a)
 	x.recordLineTest(a, out)
 	x.mu.Lock()
+	if x.sending[key]--; x.sending[key] == 0 {
+		delete(x.sending, key)
+	}
 	x.outbox.Answered(a, out, x.now())
 	if leader != "" {
 		is := func(node hotline.Node) bool { return node.Name == leader }
@@ -242,6 +260,22 @@ func (x *sender) attemptDelivery(a link.Attempt) {
 	x.mu.Unlock()
 	notify(x.wake)
 }
+
+// beginAttempt counts an attempt as running. It returns false instead if the same statement is
+// still on its way to the same node over a narrow line, which a second copy would only clog.
+func (x *sender) beginAttempt(key attemptKey) bool {
+	needs, _ := x.line.TransferTime(x.peer, usualExchange)
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	if needs > 0 && x.sending[key] > 0 {
+		return false
+	}
+	x.sending[key]++
+	return true
+}
+
+// usualExchange is the number of bytes of an alert and its receipt on a line, with room to spare.
+const usualExchange = 12 << 10
 
 // sendStatement sends a statement and handles the answer. It returns the outcome, and the name of
 // the peer's leader if the answer gives it.

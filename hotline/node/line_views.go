@@ -27,15 +27,25 @@ func (n *Node) lineStatus() []link.PeerStatus {
 	return lines
 }
 
-// stallLimit is how long statements may wait for any receipt before a line stops counting as up.
-const stallLimit = 15 * time.Second
+// stallLimit returns how long statements may wait for any receipt before a line stops counting as
+// up. It is longer where round trips take seconds, as they do on a narrow line.
+func stallLimit(p link.PeerStatus) time.Duration {
+	const least, most, roundTrips = 15 * time.Second, 2 * time.Minute, 20
+	limit := most
+	for _, node := range p.Nodes {
+		if node.State == link.StateUp {
+			limit = min(limit, roundTrips*node.RTT)
+		}
+	}
+	return max(limit, least)
+}
 
 // linkState returns the state of the line to a peer. Answered hellos are not enough: a peer may
 // answer them and still refuse every statement.
 func (b *lineStats) linkState(s *ledger.State, p link.PeerStatus) desk.LinkState {
 	state := bestPathState(p)
 	if waiting := s.Outbox(p.Party); state == desk.LinkUp && len(waiting) > 0 &&
-		b.now()-max(waiting[0].Time, b.lastReceipt(p.Party)) > group.Millis(stallLimit) {
+		b.now()-max(waiting[0].Time, b.lastReceipt(p.Party)) > group.Millis(stallLimit(p)) {
 		return desk.LinkSilent
 	}
 	return state

@@ -72,8 +72,9 @@ func (n *Node) wirePeers() {
 	p.receiver = receiver{party: party, store: n.store, prover: &p.prover, log: n.log, now: n.now,
 		refused: m.refused, group: n.group,
 		documentRate: peerLimiter{pace: hotline.DocumentRate, burst: hotline.DocumentBurst}}
+	relayNow := make(chan struct{}, 1)
 	p.deliverer = deliverer{store: n.store, prover: &p.prover, line: p.line, lines: p.lines, log: n.log, now: n.now,
-		peers: peers, nodesOf: nodesOf, group: n.group, testPaths: p.endpoint.TestPaths,
+		peers: peers, nodesOf: nodesOf, group: n.group, testPaths: p.endpoint.TestPaths, relayNow: relayNow,
 		attempts: m.attempts, refused: m.refused, lineTests: m.lineTests}
 	p.envelopes = envelopes{store: n.store, prover: &p.prover, receiver: &p.receiver, log: n.log, now: n.now,
 		group: n.group,
@@ -86,7 +87,7 @@ func (n *Node) wirePeers() {
 	p.relay = relay{party: party, forwards: n.cfg.Envelopes.PassOn, store: n.store, envelopes: &p.envelopes,
 		line: p.line, passages: &p.passages, log: n.log, now: n.now, peers: peers, refused: m.refused,
 		rate:       peerLimiter{pace: hotline.DocumentRate, burst: hotline.DocumentBurst},
-		flashSlots: make(chan struct{}, maxForwardedFlash)}
+		flashSlots: make(chan struct{}, maxForwardedFlash), wake: relayNow}
 	p.bodies = bodyChecker{store: n.store, log: n.log, open: n.keys.OpenStatement,
 		header: n.composer.Header, submit: n.composer.Submit,
 		sealingKeys: func() []keys.ID { return n.keys.Group.IDs(keys.PurposeSealing, false) }}

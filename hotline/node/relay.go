@@ -33,6 +33,7 @@ type relay struct {
 	now       func() hotline.Time
 	peers     func() []link.Peer
 	refused   *prometheus.CounterVec
+	wake      <-chan struct{} // signals a FLASH for a peer whose line is down
 
 	rate       peerLimiter   // limits the envelopes forwarded for each sender
 	flashSlots chan struct{} // semaphore that limits concurrently forwarded FLASH envelopes
@@ -60,7 +61,7 @@ func (rl *relay) run(ctx context.Context) {
 	defer wg.Wait()
 	slots := make(chan struct{}, maxConcurrentRelays)
 	backoffs := map[addressedID]relayBackoff{}
-	for sleep.Second(ctx) {
+	for rl.awaitWork(ctx) {
 		late := rl.overdueStatements()
 		// the map is rebuilt to drop statements that have a receipt
 		waiting := map[addressedID]relayBackoff{}
@@ -82,7 +83,19 @@ func (rl *relay) run(ctx context.Context) {
 	}
 }
 
-// lateStatement is a statement whose receipt is overdue by the convention's NextPath timeout.
+// awaitWork waits for the next full second or for a FLASH that cannot wait. It returns false if ctx
+// ends first.
+func (rl *relay) awaitWork(ctx context.Context) bool {
+	select {
+	case <-time.After(sleep.ToSecond()):
+	case <-rl.wake:
+	case <-ctx.Done():
+	}
+	return ctx.Err() == nil
+}
+
+// lateStatement is a statement whose receipt is overdue by the convention's NextPath timeout, or a
+// FLASH whose line is down.
 type lateStatement struct {
 	addressedID
 	hotline.Urgency
@@ -90,7 +103,9 @@ type lateStatement struct {
 	wait  hotline.Time // the NextPath timeout, at least a second
 }
 
-// overdueStatements returns the statements that are due for relaying, most urgent first.
+// overdueStatements returns the statements that are due for relaying, most urgent first. A
+// relaying party learns who writes to whom, so only a FLASH is relayed early, and only if its line
+// is known to be down.
 func (rl *relay) overdueStatements() (list []lateStatement) {
 	now := rl.now()
 	rl.store.View(func(s *ledger.State) {
@@ -101,7 +116,7 @@ func (rl *relay) overdueStatements() (list []lateStatement) {
 		for _, p := range slices.DeleteFunc(s.Peers(), func(p hotline.Party) bool { return !s.KeepsLog(p) }) {
 			for _, o := range s.Outbox(p) {
 				wait := hotline.Time(c.Terms.NextPath[o.Precedence-1])
-				if !o.Kind.ByLineAlone() && now >= o.Time+wait {
+				if !o.Kind.ByLineAlone() && (now >= o.Time+wait || o.Precedence == hotline.Flash && rl.line.Down(p)) {
 					list = append(list, lateStatement{addressedID{p, o.ID}, o.Urgency(), o.Index, max(wait, 1000)})
 				}
 			}
@@ -139,7 +154,7 @@ func (rl *relay) sendViaThirdParties(ctx context.Context, o lateStatement, attem
 	asked := 0
 	for i := range others {
 		by := others[(attempt*partiesPerAttempt+i)%len(others)]
-		wait, cancel := context.WithTimeout(ctx, relayTimeout)
+		wait, cancel := context.WithTimeout(ctx, rl.timeoutVia(by, o.to))
 		a, _, err := rl.line.AskAny(wait, by, 0, o.Precedence == hotline.Flash, q)
 		cancel()
 		if errors.Is(err, link.ErrDown) {
@@ -156,6 +171,16 @@ func (rl *relay) sendViaThirdParties(ctx context.Context, o lateStatement, attem
 			return
 		}
 	}
+}
+
+// timeoutVia returns how long to wait for a third party. Envelopes are large, so a narrow line is
+// given the time for one only if the direct line is down.
+func (rl *relay) timeoutVia(by, to hotline.Party) time.Duration {
+	if !rl.line.Down(to) {
+		return relayTimeout
+	}
+	needs, _ := rl.line.TransferTime(by, 2*link.MaxEnvelope)
+	return relayTimeout + needs
 }
 
 // advises reports whether p is an adviser. An adviser must not learn who writes to whom, so it is

@@ -126,6 +126,25 @@ func TestStatementsPassThroughAThirdParty(t *testing.T) {
 	}
 }
 
+// Promise: a FLASH for a party whose line is known to be down goes through a third party without
+// waiting for the NextPath timeout, which here is longer than the test may take.
+func TestFlashIsRelayedAtOnceWhenTheLineIsDown(t *testing.T) {
+	t.Parallel()
+	terms := hotlinetest.Terms("crisis")
+	long := (deadline + time.Minute).Milliseconds()
+	terms.NextPath = hotline.Durations{long, long, long, long}
+	w := prepare(t, terms, 1, "XA", "XB", "XC")
+	cut := new(atomic.Bool)
+	cut.Store(true)
+	w.startWithoutLine(cut)
+	w.ready()
+	a := w.parties["XA"]
+	atA := a.watch(t, 0)
+	st := a.Text(now(), "XB", "through XC", hotlinetest.Precedence(hotline.Flash))
+	a.submit(t, 0, st)
+	wait(t, atA, func(e desk.Event) bool { return e.Type == desk.EventSettled && e.ID == st.ID })
+}
+
 // Promise: a relaying party that swaps, repeats, delays or alters envelopes does no harm. Only the
 // addressee's receipt for exactly this statement completes the delivery, and the addressee accepts
 // each statement once. An envelope is forwarded by at most one party.

@@ -23,6 +23,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/internal/paths"
+	"example.org/hotline/hotline/internal/shaper"
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/replica"
 )
@@ -87,6 +88,7 @@ type Endpoint struct {
 	dialer     *paths.Dialer
 	cert       tls.Certificate
 	handshakes handshakeLimiter
+	shaper     shaper.Shaper
 
 	group chan inbound // accepted connections from our group
 	serve func(alpn string, conn *quic.Conn, who Caller)
@@ -140,7 +142,7 @@ func Open(c Config) (*Endpoint, error) {
 	reset := quic.StatelessResetKey(sha256.Sum256(seed))
 	e := &Endpoint{cfg: c, socket: socket, cert: cert, group: make(chan inbound, acceptQueueSize),
 		open: map[*quic.Conn]peerKey{}, handshakes: handshakeLimiter{roster: c.Roster, count: c.Count}}
-	e.transport = desk.Transport(socket)
+	e.transport = desk.Transport(e.shaper.Wrap(socket))
 	e.transport.StatelessResetKey = &reset
 	e.handshakes.install(e.transport)
 	e.dialer, e.routes = paths.NewDialer(e.transport, c.Proxy), map[hotline.Node]*paths.Route{}
@@ -167,7 +169,8 @@ func (e *Endpoint) Start(serve func(alpn string, conn *quic.Conn, who Caller)) e
 		return nil
 	}
 	tlsConf := keys.ServerTLS(e.cert, []string{link.ALPN2, link.ALPN, replica.ALPN, desk.ALPN}, allow)
-	ln, err := e.transport.Listen(tlsConf, serverConfig())
+	conf := &quic.Config{GetConfigForClient: e.configFor}
+	ln, err := e.transport.Listen(tlsConf, conf)
 	if err != nil {
 		return err
 	}
@@ -177,7 +180,7 @@ func (e *Endpoint) Start(serve func(alpn string, conn *quic.Conn, who Caller)) e
 	if e.tcpSocket == nil {
 		return nil
 	}
-	if e.tcp, err = paths.Listen(e.tcpSocket, e.handshakes.admitTCP, tlsConf, serverConfig()); err != nil {
+	if e.tcp, err = paths.Listen(e.tcpSocket, e.handshakes.admitTCP, tlsConf, conf); err != nil {
 		return err
 	}
 	e.wg.Go(func() { e.acceptLoop(e.tcp.Accept, e.tcpSocket.Addr()) })
@@ -194,6 +197,26 @@ func serverConfig() *quic.Config {
 	c.MaxIdleTimeout, c.KeepAlivePeriod = l.MaxIdleTimeout, 0
 	c.Allow0RTT = false
 	return c
+}
+
+// configFor returns the configuration for a caller. Any caller outside our group may be a peer
+// behind a narrow line.
+func (e *Endpoint) configFor(caller *quic.ClientInfo) (*quic.Config, error) {
+	c, addr := serverConfig(), caller.RemoteAddr.String()
+	inGroup := e.cfg.Roster.HasNode(func(n hotline.Node) bool {
+		if n.Addr != addr {
+			return false
+		}
+		_, ok := e.cfg.Roster.Owner(replica.ALPN, n.Key)
+		return ok
+	})
+	if inGroup {
+		return c, nil
+	}
+	if e.handshakes.maybeSlow(caller.RemoteAddr) {
+		c.HandshakeIdleTimeout = link.QUICConfig().HandshakeIdleTimeout
+	}
+	return e.shaper.Trace(c, caller.RemoteAddr), nil
 }
 
 func (e *Endpoint) acceptLoop(accept func(context.Context) (*quic.Conn, error), local net.Addr) {
@@ -278,17 +301,16 @@ func (e *Endpoint) dispatch(alpn string, conn *quic.Conn, who Caller) {
 	e.wg.Go(func() { e.serve(alpn, conn, who) })
 }
 
-func (e *Endpoint) dial(ctx context.Context, alpn []string, n hotline.Node, cfg *quic.Config) (*quic.Conn, error) {
-	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
-	defer cancel()
-	return e.routeTo(n, alpn).Dial(ctx, cfg)
-}
-
+// dialTimeout limits a dial within our group.
 const dialTimeout = 3 * time.Second
 
 // Dial opens a connection to a peer's node. It implements link.Dialer.
 func (e *Endpoint) Dial(ctx context.Context, n hotline.Node) (*quic.Conn, error) {
-	return e.dial(ctx, []string{link.ALPN2, link.ALPN}, n, link.QUICConfig())
+	addr, err := net.ResolveUDPAddr("udp", n.Addr)
+	if err != nil {
+		return nil, err
+	}
+	return e.routeTo(n, []string{link.ALPN2, link.ALPN}).Dial(ctx, e.shaper.Trace(link.QUICConfig(), addr))
 }
 
 // GroupNetwork is Raft's transport on top of an Endpoint.
@@ -304,7 +326,9 @@ func (g GroupNetwork) Dial(ctx context.Context, member, _ string) (*quic.Conn, e
 	if !ok {
 		return nil, fmt.Errorf("node %s is not in the directory in force", member)
 	}
-	conn, err := g.e.dial(ctx, []string{replica.ALPN}, n, replica.QUICConfig())
+	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
+	defer cancel()
+	conn, err := g.e.routeTo(n, []string{replica.ALPN}).Dial(ctx, replica.QUICConfig())
 	if err != nil {
 		return nil, err
 	}

@@ -22,6 +22,9 @@ const (
 	// maxHandshakes limits the pending handshakes. Half of the slots are reserved for known
 	// addresses. The largest supported network opens about 500 connections at once.
 	maxHandshakes = 1024
+	// slowStrangers is the number of pending handshakes up to which a stranger too is given the time
+	// that a narrow line needs. A peer behind address translation is a stranger at first.
+	slowStrangers = 16
 	// knownAddresses is the size of each of the two generations of remembered addresses.
 	knownAddresses = 1024
 )
@@ -85,6 +88,13 @@ func (l *handshakeLimiter) reserveSlot(from netip.Addr, verified bool) *handshak
 	}
 	l.open++
 	return &handshake{l: l}
+}
+
+// maybeSlow reports whether a caller's handshake may take as long as a narrow line needs.
+func (l *handshakeLimiter) maybeSlow(caller net.Addr) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.open < slowStrangers || l.isKnown(paths.IP(caller))
 }
 
 // release frees the slot. It is idempotent.

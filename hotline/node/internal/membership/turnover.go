@@ -167,7 +167,8 @@ func (m *Manager) OfferDirectoryLoop(ctx context.Context) {
 // offerDirectory reports whether a peer accepted our directory. If the peer needs earlier documents
 // first, introduce sends them for the next attempt.
 func (m *Manager) offerDirectory(ctx context.Context, peer hotline.Party, d *hotline.SignedDirectory) bool {
-	ctx, cancel := context.WithTimeout(ctx, hotline.LinkExchange)
+	needs, _ := m.Line.TransferTime(peer, hotline.MaxFrame)
+	ctx, cancel := context.WithTimeout(ctx, hotline.LinkExchange+needs)
 	defer cancel()
 	a, path, err := m.Line.AskAny(ctx, peer, 0, false, &link.Question{Document: d.Raw})
 	if err != nil {

@@ -32,6 +32,8 @@ const (
 	// witnessTimeout limits one round of requests, so that an unreachable witness delays neither
 	// the other cosignatures nor the next checkpoint.
 	witnessTimeout = 3 * time.Second
+	// roundBytes covers a checkpoint, its cosignatures, and the statements that overtake them.
+	roundBytes = 32 << 10
 	// cosignedFile is the name of the file with the newest cosigned checkpoint.
 	cosignedFile = "cosigned"
 )
@@ -219,14 +221,29 @@ func (co *Collector) witnesses() []hotline.Party {
 	return list
 }
 
+// roundTimeout returns witnessTimeout, plus the time for a round's bytes if the lines to all
+// witnesses are narrow. The best line counts, so that no witness can delay the others.
+func (co *Collector) roundTimeout(witnesses []hotline.Party) time.Duration {
+	var times []time.Duration
+	for _, p := range witnesses {
+		if needs, connected := co.Line.TransferTime(p, roundBytes); connected {
+			times = append(times, needs)
+		}
+	}
+	if len(times) == 0 {
+		return witnessTimeout
+	}
+	return witnessTimeout + slices.Min(times)
+}
+
 // askWitnesses concurrently asks every witness that has not cosigned the round's checkpoint, and
 // saves the result. It updates old, the log size that each witness last cosigned.
 func (co *Collector) askWitnesses(ctx context.Context, r *round, old map[hotline.Party]uint64) {
-	ctx, cancel := context.WithTimeout(ctx, witnessTimeout)
+	list := co.witnesses()
+	ctx, cancel := context.WithTimeout(ctx, co.roundTimeout(list))
 	defer cancel()
 	var mu sync.Mutex
 	var wg sync.WaitGroup
-	list := co.witnesses()
 	// Drop cosignatures of parties that are no longer our witnesses.
 	maps.DeleteFunc(r.lines, func(p hotline.Party, _ []byte) bool { return !slices.Contains(list, p) })
 	for _, p := range list {

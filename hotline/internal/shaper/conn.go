@@ -1,0 +1,119 @@
+package shaper
+
+import (
+	"maps"
+	"net/netip"
+	"slices"
+	"time"
+
+	"github.com/quic-go/quic-go"
+	"github.com/quic-go/quic-go/qlog"
+	"github.com/quic-go/quic-go/qlogwriter"
+)
+
+// probesPerTimeout is the number of datagrams that QUIC sends when an acknowledgement is overdue.
+const probesPerTimeout = 2
+
+// Conn follows the packets of one QUIC connection, as its qlog trace. A nil Conn stands for a
+// connection on a wide line, and changes nothing.
+type Conn struct {
+	shaper *Shaper
+	addr   netip.AddrPort
+	line   *line
+
+	// Guarded by line.mu.
+	timeout    time.Duration // QUIC's retransmission timeout; 0 until it has measured a round trip
+	earlyLeft  int           // how many of the next datagrams are premature retransmissions
+	lastUnsent qlog.DatagramPayloadChecksum
+}
+
+// Of returns the Conn that follows a connection, or nil if it was opened without [Shaper.Trace].
+func Of(conn *quic.Conn) *Conn {
+	c, _ := conn.QlogTrace().(*Conn)
+	return c
+}
+
+// TimeFor returns how long this many bytes take on a narrow line, and 0 on any other.
+func (c *Conn) TimeFor(bytes int) time.Duration {
+	if c == nil {
+		return 0
+	}
+	c.line.mu.Lock()
+	defer c.line.mu.Unlock()
+	if !c.line.narrow() {
+		return 0
+	}
+	return c.line.timeFor(bytes)
+}
+
+// AddProducer implements qlogwriter.Trace. QUIC calls it once, and closes the result.
+func (c *Conn) AddProducer() qlogwriter.Recorder {
+	c.line = c.shaper.join(c.addr)
+	return c
+}
+
+// Close implements qlogwriter.Recorder.
+func (c *Conn) Close() error {
+	c.line.mu.Lock()
+	maps.DeleteFunc(c.line.unwanted, func(_ qlog.DatagramPayloadChecksum, of *Conn) bool { return of == c })
+	c.line.mu.Unlock()
+	c.shaper.leave(c.addr)
+	return nil
+}
+
+// RecordEvent implements qlogwriter.Recorder. QUIC reports a packet before it writes it to the
+// socket.
+func (c *Conn) RecordEvent(event qlogwriter.Event) {
+	l := c.line
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	switch e := event.(type) {
+	case qlog.PacketSent:
+		if !c.discard(e.DatagramPayloadChecksum) {
+			// QUIC computes a checksum only where it may put several packets in one datagram.
+			l.recordSent(packet{conn: c, space: e.Header.PacketType, number: e.Header.PacketNumber,
+				size: e.Raw.Length + udpHeaders, sent: time.Now(), shared: e.DatagramPayloadChecksum != 0},
+				slices.ContainsFunc(e.Frames, wantsAck))
+		}
+	case qlog.PacketReceived:
+		l.heard, c.earlyLeft = true, 0
+		for _, f := range e.Frames {
+			if ack, ok := f.Frame.(*qlog.AckFrame); ok {
+				l.recordAck(c, e.Header.PacketType, ack, time.Now())
+			}
+		}
+	case qlog.MetricsUpdated:
+		if e.MinRTT > 0 {
+			c.timeout = e.SmoothedRTT + 4*e.RTTVariance
+		}
+	case qlog.PTOCountUpdated:
+		c.earlyLeft = 0
+		if e.PTOCount > 0 && c.timeout == 0 && time.Now().Before(l.ackDue()) {
+			c.earlyLeft = probesPerTimeout
+		}
+	}
+}
+
+// discard reports whether a packet is part of a premature retransmission, and tells the socket to
+// drop its datagram. QUIC takes that for a loss, and tries again after twice the time.
+func (c *Conn) discard(datagram qlog.DatagramPayloadChecksum) bool {
+	switch {
+	case datagram == 0:
+		return false
+	case datagram == c.lastUnsent:
+		return true
+	case c.earlyLeft == 0:
+		return false
+	}
+	c.earlyLeft--
+	c.lastUnsent, c.line.unwanted[datagram] = datagram, c
+	return true
+}
+
+func wantsAck(f qlog.Frame) bool {
+	switch f.Frame.(type) {
+	case *qlog.AckFrame, *qlog.ConnectionCloseFrame:
+		return false
+	}
+	return true
+}

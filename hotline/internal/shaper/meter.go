@@ -1,0 +1,85 @@
+package shaper
+
+import "time"
+
+const (
+	// Packets up to smallPacket bytes measure a line's delay, and those from largePacket its rate.
+	smallPacket = 160
+	largePacket = 300
+	// keptSamples is the number of samples of each kind from which the best one is taken.
+	keptSamples = 16
+	// assumedDelay is the round trip of a geostationary satellite. Until small packets have shown
+	// more, any longer round trip is put down to the line's rate.
+	assumedDelay = 700 * time.Millisecond
+	// A line is narrow if a byte takes longer than narrowByte, which is 250 kbit/s.
+	narrowByte = 32 * time.Microsecond
+	// slowestByte is 1,200 bit/s. No line is taken to be slower, which limits what a peer gains by
+	// delaying its acknowledgements.
+	slowestByte = time.Second / 150
+)
+
+// sample is the round trip of one packet, with its size on the wire.
+type sample struct {
+	size int
+	rtt  time.Duration
+}
+
+// samples holds the newest keptSamples samples.
+type samples []sample
+
+func (s *samples) add(x sample) {
+	if len(*s) == keptSamples {
+		*s = append((*s)[:0], (*s)[1:]...)
+	}
+	*s = append(*s, x)
+}
+
+// meter estimates a line's delay and its rate in our direction. A large packet's round trip exceeds
+// a small one's by the time that its additional bytes take. Queues and jitter only ever add to a
+// round trip, so the best recent samples are the truest.
+type meter struct {
+	small, large samples
+	base         sample        // the best small sample
+	perByte      time.Duration // 0 until a large packet is measured
+	latest       time.Duration // the newest round trip; 0 until a packet is acknowledged
+}
+
+func newMeter() meter {
+	assumed := sample{rtt: assumedDelay}
+	return meter{small: samples{assumed}, base: assumed}
+}
+
+// record takes the round trip of a packet. A packet that was not alone on the line may have waited
+// behind our own, so it counts only if it improves the estimate.
+func (m *meter) record(s sample, alone bool) {
+	m.latest = s.rtt
+	switch {
+	case s.size <= smallPacket && (alone || s.rtt < m.base.rtt):
+		m.small.add(s)
+	case s.size >= largePacket && (alone || len(m.large) == 0 || m.byteTime(s) < m.perByte):
+		m.large.add(s)
+	default:
+		return
+	}
+	m.base = m.small[0]
+	for _, s := range m.small {
+		if s.rtt < m.base.rtt {
+			m.base = s
+		}
+	}
+	for i, s := range m.large {
+		if t := m.byteTime(s); i == 0 || t < m.perByte {
+			m.perByte = t
+		}
+	}
+}
+
+// byteTime returns the time for one byte according to a large sample.
+func (m *meter) byteTime(s sample) time.Duration {
+	return min(max(s.rtt-m.base.rtt, 0)/time.Duration(s.size-m.base.size), slowestByte)
+}
+
+func (m *meter) narrow() bool { return m.perByte > narrowByte }
+
+// timeFor returns the time that the line needs to send this many bytes.
+func (m *meter) timeFor(bytes int) time.Duration { return time.Duration(bytes) * m.perByte }

@@ -1,0 +1,125 @@
+package shaper
+
+import (
+	"bytes"
+	"context"
+	"net"
+	"net/netip"
+	"sync"
+	"time"
+
+	"github.com/quic-go/quic-go"
+	"github.com/quic-go/quic-go/qlogwriter"
+)
+
+// Shaper holds what is known about the lines of one node. A line is forgotten with its last
+// connection. The zero value is ready for use, and safe for concurrent use.
+type Shaper struct {
+	mu    sync.RWMutex
+	lines map[netip.AddrPort]*line
+}
+
+// Trace returns a copy of conf for connections with a remote address, which the Shaper then
+// follows. Their socket must come from [Shaper.Wrap].
+func (s *Shaper) Trace(conf *quic.Config, remote net.Addr) *quic.Config {
+	conf = conf.Clone()
+	conf.Tracer = func(context.Context, bool, quic.ConnectionID) qlogwriter.Trace {
+		return &Conn{shaper: s, addr: addrPort(remote)}
+	}
+	return conf
+}
+
+func (s *Shaper) join(addr netip.AddrPort) *line {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.lines == nil {
+		s.lines = map[netip.AddrPort]*line{}
+	}
+	if s.lines[addr] == nil {
+		s.lines[addr] = newLine()
+	}
+	s.lines[addr].users++
+	return s.lines[addr]
+}
+
+func (s *Shaper) leave(addr netip.AddrPort) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.lines[addr].users--; s.lines[addr].users == 0 {
+		delete(s.lines, addr)
+	}
+}
+
+// admit returns whether to send datagrams to an address, and the delays of their copies.
+func (s *Shaper) admit(datagrams []byte, to net.Addr) (send bool, copies []time.Duration) {
+	s.mu.RLock()
+	l := s.lines[addrPort(to)]
+	s.mu.RUnlock()
+	if l == nil {
+		return true, nil
+	}
+	return l.admit(datagrams)
+}
+
+func addrPort(addr net.Addr) netip.AddrPort {
+	var a netip.AddrPort
+	if udp, ok := addr.(*net.UDPAddr); ok {
+		a = udp.AddrPort()
+	} else {
+		a, _ = netip.ParseAddrPort(addr.String()) // addresses of another form share one line
+	}
+	return netip.AddrPortFrom(a.Addr().Unmap(), a.Port())
+}
+
+// Wrap returns a socket that drops and repeats packets as their lines require. A UDP socket keeps
+// the methods through which QUIC uses the kernel's batching.
+func (s *Shaper) Wrap(socket net.PacketConn) net.PacketConn {
+	if udp, ok := socket.(*net.UDPConn); ok {
+		return &udpSocket{udp, s}
+	}
+	return &plainSocket{socket, s}
+}
+
+type udpSocket struct {
+	*net.UDPConn
+	shaper *Shaper
+}
+
+// WriteMsgUDP is the method with which QUIC writes to a UDP socket.
+func (u *udpSocket) WriteMsgUDP(b, oob []byte, to *net.UDPAddr) (n, oobn int, err error) {
+	send, copies := u.shaper.admit(b, to)
+	if !send {
+		return len(b), len(oob), nil
+	}
+	if n, oobn, err = u.UDPConn.WriteMsgUDP(b, oob, to); err == nil && len(copies) > 0 {
+		b, oob := bytes.Clone(b), bytes.Clone(oob)
+		repeat(copies, func() { _, _, _ = u.UDPConn.WriteMsgUDP(b, oob, to) })
+	}
+	return n, oobn, err
+}
+
+type plainSocket struct {
+	net.PacketConn
+	shaper *Shaper
+}
+
+// WriteTo is the method with which QUIC writes to any other socket.
+func (p *plainSocket) WriteTo(b []byte, to net.Addr) (n int, err error) {
+	send, copies := p.shaper.admit(b, to)
+	if !send {
+		return len(b), nil
+	}
+	if n, err = p.PacketConn.WriteTo(b, to); err == nil && len(copies) > 0 {
+		b := bytes.Clone(b)
+		repeat(copies, func() { _, _ = p.PacketConn.WriteTo(b, to) })
+	}
+	return n, err
+}
+
+// repeat calls write after each delay. Nothing needs to stop the timers: they end within
+// milliseconds, and a copy that meets a closed socket is lost like any other packet.
+func repeat(delays []time.Duration, write func()) {
+	for _, d := range delays {
+		time.AfterFunc(d, write)
+	}
+}

@@ -1,0 +1,146 @@
+package shaper
+
+import (
+	"context"
+	"slices"
+	"time"
+)
+
+// Class is the rank of a frame on a narrow line. A lower class is sent first, and frames of one
+// class are sent one after another.
+type Class uint8
+
+// The classes.
+const (
+	Flash      Class = iota // a FLASH, or the answer to one
+	Hello                   // a hello, or the answer to one
+	Ordinary                // any other statement or document
+	Background              // checkpoints and pieces of files
+)
+
+const (
+	// Chunks have minChunk bytes or more, to limit the share of headers. A FLASH's chunk may fill a
+	// packet. Other chunks are smaller, because a FLASH must wait for the one that is being sent.
+	minChunk      = 256
+	maxChunk      = 512
+	maxFlashChunk = 1140
+	// flashLead is how far a FLASH is written ahead of the line, so that the line is never idle.
+	flashLead = 200 * time.Millisecond
+)
+
+// writer is a frame that waits for a narrow line.
+type writer struct {
+	class Class
+	wake  chan struct{}
+}
+
+// Write passes a frame to write, which hands it to a stream of the connection. On a wide line that
+// is one call. On a narrow line the frame waits for its turn, and is passed in chunks.
+func (c *Conn) Write(ctx context.Context, class Class, frame []byte, write func([]byte) error) error {
+	if c == nil {
+		return write(frame)
+	}
+	w := c.line.enqueue(class, len(frame))
+	if w == nil {
+		return write(frame)
+	}
+	defer c.line.dequeue(w)
+	for len(frame) > 0 {
+		n, err := c.awaitChunk(ctx, w, len(frame))
+		if err == nil {
+			err = write(frame[:n])
+		}
+		if err != nil {
+			return err
+		}
+		frame = frame[n:]
+	}
+	return nil
+}
+
+// enqueue announces a frame. It returns nil if the line is wide and the frame need not wait.
+func (l *line) enqueue(class Class, size int) *writer {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.shaped = true
+	if !l.narrow() {
+		if class == Flash {
+			l.urgent = min(l.urgent+size+size/8+urgentSlack, maxUrgent)
+		}
+		return nil
+	}
+	w := &writer{class, make(chan struct{}, 1)}
+	at := len(l.writers)
+	for at > 0 && l.writers[at-1].class > class {
+		at--
+	}
+	l.writers = slices.Insert(l.writers, at, w)
+	return w
+}
+
+func (l *line) dequeue(w *writer) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.writers = slices.DeleteFunc(l.writers, func(x *writer) bool { return x == w })
+	l.wakeNextWriter()
+}
+
+func (l *line) wakeNextWriter() {
+	if len(l.writers) == 0 {
+		return
+	}
+	select {
+	case l.writers[0].wake <- struct{}{}:
+	default:
+	}
+}
+
+// awaitChunk waits until w may write, and returns how many of its remaining bytes.
+func (c *Conn) awaitChunk(ctx context.Context, w *writer, remaining int) (int, error) {
+	for {
+		n, wait := c.reserveChunk(w, remaining)
+		if n > 0 {
+			return n, nil
+		}
+		var due <-chan time.Time
+		if wait > 0 {
+			due = time.After(wait)
+		}
+		select {
+		case <-due:
+		case <-w.wake:
+		case <-ctx.Done():
+			return 0, context.Cause(ctx)
+		}
+	}
+}
+
+// reserveChunk returns the number of bytes that w may write now. If that is 0, wait is the time
+// until the line is free, or 0 while another frame is ahead.
+func (c *Conn) reserveChunk(w *writer, remaining int) (n int, wait time.Duration) {
+	l := c.line
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if !l.narrow() {
+		return remaining, 0
+	}
+	if l.writers[0] != w {
+		return 0, 0
+	}
+	now := time.Now()
+	free := later(now, later(l.idleAt, l.reserved))
+	most, lead := maxChunk, time.Duration(0)
+	if w.class == Flash {
+		most, lead = maxFlashChunk, flashLead
+	}
+	if wait = free.Sub(now) - lead; wait > 0 {
+		return 0, wait
+	}
+	// QUIC would send a chunk again if its acknowledgement took longer than the timeout.
+	inTime := int((c.timeout-l.base.rtt-lead)/l.perByte) - allHeaders
+	size := min(max(inTime, minChunk), most)
+	chunks := (remaining + size - 1) / size
+	n = (remaining + chunks - 1) / chunks
+	l.reserved = free.Add(l.timeFor(n + allHeaders))
+	return n, 0
+}
