@@ -197,7 +197,9 @@ func (c *Console) attention(b *codebook.Book) (a attention) {
 	}
 	alarms := c.alarms()
 	for _, x := range alarms {
-		a.Waiting += x.Count
+		if x.Action != 0 || x.Ring() != view.RingChime {
+			a.Waiting += x.Count
+		}
 	}
 	if len(alarms) == 0 {
 		return a

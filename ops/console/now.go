@@ -67,7 +67,6 @@ func nowView(r *request) (*response, error) {
 	}
 	byDeadline := func(x, y task) int { return view.CompareDeadlines(&x.Task, &y.Task) }
 	slices.SortStableFunc(n.Tasks, byDeadline)
-	slices.SortStableFunc(n.Waits, byDeadline)
 	var rows []task
 	for _, a := range r.console.alarms() {
 		if t := r.newTask(a.in, a.Task); len(n.Cards) < maxAlarmCards && a.Ring() != view.RingChime {
@@ -75,10 +74,13 @@ func nowView(r *request) (*response, error) {
 				n.Next = a.nextRungs()
 			}
 			n.Cards = append(n.Cards, r.newAlarmCard(t))
-		} else {
+		} else if t.Act != "" {
 			rows = append(rows, t)
+		} else {
+			n.Waits = append(n.Waits, t)
 		}
 	}
+	slices.SortStableFunc(n.Waits, byDeadline)
 	n.Tasks = append(rows, n.Tasks...)
 	return &response{Name: "now", Title: r.translate("nav-now"), Data: n}, nil
 }

@@ -176,7 +176,8 @@ type Look struct {
 	Language string `json:"language,omitempty"`
 	Dark     bool   `json:"dark,omitempty"`
 	NoScript bool   `json:"no_script,omitempty"`
-	Firefox  bool   `json:"firefox,omitempty"` // open the page in Firefox; see firefox.mjs for what it can do
+	Password string `json:"password,omitempty"` // for HTTP authentication
+	Firefox  bool   `json:"firefox,omitempty"`  // open the page in Firefox; see firefox.mjs for what it can do
 }
 
 // Page is a browser tab with its own cookies. Selectors are CSS or Playwright selectors, such as

@@ -22,6 +22,7 @@ func TestConsole(t *testing.T) {
 	t.Run("SmallScreen", b.smallScreen)
 	t.Run("Routine", b.routineAndFlash)
 	t.Run("Firefox", b.firefox)
+	t.Run("ByAddress", b.byAddress)
 	t.Run("Sheet", func(t *testing.T) { b.sheetStays(t, liaison) })
 	t.Run("Keyboard", func(t *testing.T) { b.keyboard(t, operator, b.console("XA-R1"), liaison) })
 

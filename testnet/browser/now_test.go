@@ -1,7 +1,11 @@
 package browser_test
 
 import (
+	"bufio"
+	"encoding/json"
+	"errors"
 	"fmt"
+	"os/exec"
 	"regexp"
 	"strings"
 	"testing"
@@ -103,8 +107,8 @@ const recordWaking = `(() => {
 })()`
 
 // Promise: a ROUTINE statement chimes, is a row, and leaves the officer where they are. A FLASH has
-// its own tune, notifies the desktop, and comes to the screen. Neither takes typed text or focus
-// from an officer who is writing.
+// its own tune, notifies the desktop, and comes to the screen. A renewed page keeps typed text and
+// focus.
 func (b *bed) routineAndFlash(t *testing.T) {
 	p := b.enter(t, "XB-L1", b.console("XB-L1"), browser.Look{})
 	p.click(`#nav-system`)
@@ -149,4 +153,35 @@ func (b *bed) firefox(t *testing.T) {
 	p.click(`form[action^="/sheet/"] #act`)
 	p.see(silent)
 	p.sound()
+}
+
+// Promise: a console that is opened by address and password does all that the other does. Until a
+// window listens, its terminal rings.
+func (b *bed) byAddress(t *testing.T) {
+	cmd := exec.CommandContext(t.Context(), b.program, "--home", b.officer("XB-L2").Home, "--json",
+		"console", "--no-browser", "--by-address")
+	out, outErr := cmd.StdoutPipe()
+	terminal, terminalErr := cmd.StderrPipe()
+	if err := errors.Join(outErr, terminalErr, cmd.Start()); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = cmd.Wait() }) // The end of the test kills it.
+	var login struct{ Address, Password string }
+	if err := json.NewDecoder(out).Decode(&login); err != nil {
+		t.Fatal(err)
+	}
+	b.flash(t, "No window is open.")
+	if said, err := bufio.NewReader(terminal).ReadString('\a'); !strings.Contains(said, "FLASH from XA waits.") {
+		t.Fatalf("the terminal says %q, %v", said, err)
+	}
+	opened, err := b.Browser.Open("by-address",
+		browser.Look{URL: login.Address, Password: login.Password, Width: 1280, Height: 800})
+	p := &page{Page: opened, t: t}
+	p.must(err)
+	defer p.Close()
+	p.acknowledge()
+	b.flash(t, "The window is open now.")
+	p.see(rings + `:has-text("The window is open now.")`)
+	p.acknowledge()
+	p.see(silent)
 }

@@ -44,6 +44,7 @@ async function open({ page: name, with: how }) {
 		colorScheme: how.dark ? "dark" : "light",
 		reducedMotion: "reduce",
 		locale: how.language || "en",
+		httpCredentials: how.password ? { username: "hotline", password: how.password } : undefined,
 		timezoneId: "UTC",
 	});
 	context.setDefaultTimeout(PATIENCE);
