@@ -1,7 +1,6 @@
 package view
 
 import (
-	"cmp"
 	"strconv"
 
 	"example.org/hotline/hotline"
@@ -26,6 +25,7 @@ type Match struct {
 	Case       string             `json:"case,omitempty"` // PARTY/ID
 	Statement  string             `json:"statement"`      // the id of the first statement
 	Kind       hotline.Kind       `json:"kind"`           // the kind of the first statement
+	From       hotline.Party      `json:"from"`           // the author of the first statement
 	Title      string             `json:"title,omitempty"`
 	Precedence hotline.Precedence `json:"precedence"` // the highest of any statement
 	Status     hotline.Status     `json:"status"`
@@ -52,10 +52,15 @@ type Excerpt struct {
 
 // MatchHeading names a match by its title, else by its coded facts, its first words or its kind.
 func (p *Formatter) MatchHeading(m *Match) string {
-	if m.Title == "" && m.Event != nil {
+	switch {
+	case m.Title != "":
+		return m.Title
+	case m.Event != nil:
 		return codebook.Sentence(p.Event(m.Event, false))
+	case m.Opening != "" && m.Kind != hotline.KindInquiry: // inquiries all begin with the same words
+		return m.Opening
 	}
-	return cmp.Or(m.Title, m.Opening, codebook.Sentence(p.Kind(m.Kind)))
+	return codebook.Sentence(p.Text("console.from", "kind", p.Kind(m.Kind), "party", p.PartyName(m.From)))
 }
 
 // SearchGaps returns a sentence for each part of the log that a search did not cover.

@@ -85,7 +85,7 @@ func (r *Record) key() string { return cmp.Or(r.Case, r.ID) }
 // describe summarises the statements of one result, which are in log order.
 func (q Query) describe(records []*Record) view.Match {
 	first := records[0]
-	m := view.Match{Case: first.Case, Statement: first.ID, Kind: first.Kind, Status: first.Status,
+	m := view.Match{Case: first.Case, Statement: first.ID, Kind: first.Kind, From: first.From, Status: first.Status,
 		Precedence: first.Precedence, First: first.Time, Last: records[len(records)-1].Time,
 		Statements: len(records), Retracted: allRetracted(records)}
 	for _, r := range records {
