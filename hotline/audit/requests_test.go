@@ -120,6 +120,7 @@ func TestOutcomesAreCalledClaims(t *testing.T) {
 		"review json": func(b *strings.Builder) error { return review.WriteJSON(b) },
 		"review csv":  func(b *strings.Builder) error { return review.WriteCSV(b) },
 		"review html": func(b *strings.Builder) error { return review.WritePage(b, codebook.English) },
+		"page":        func(b *strings.Builder) error { return r.WritePage(b, codebook.English) },
 		"chronology":  func(b *strings.Builder) error { return r.WriteText(b, Text{}) },
 	} {
 		var b strings.Builder
@@ -132,5 +133,17 @@ func TestOutcomesAreCalledClaims(t *testing.T) {
 	}
 	if later, err := r.Review(Articles(), w.now, w.now+minute); err != nil || later.Requests != nil {
 		t.Errorf("%+v, %v", later.Requests, err)
+	}
+}
+
+// Promise: the page shows each request with its outcome under its case, and names a dispute.
+func TestPageShowsRequestsAndOutcomes(t *testing.T) {
+	t.Parallel()
+	page := pageOf(t, audited(t, requestStory(t).at("XA").export()))
+	if n := strings.Count(page, "<li>XA asked X"); n != 7 {
+		t.Errorf("%d requests are listed under their cases, want 7", n)
+	}
+	if !strings.Contains(page, "1 ×</bdi> said to be stopped, but the asker says that it continues") {
+		t.Error("the summary lacks the disputed outcome")
 	}
 }

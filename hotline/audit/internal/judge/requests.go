@@ -14,6 +14,7 @@ import (
 // RequestState is one request of an inquiry to one party, with what the two parties claim about it
 // (SPEC §6.17 rule 6).
 type RequestState struct {
+	Case         hotline.ID
 	Asker, Asked hotline.Party
 	Status       hotline.Status
 	Issued       hotline.Time // of the inquiry
@@ -138,7 +139,7 @@ func requestsOfCase(rows []*claimRow) (list []RequestState) {
 				continue
 			}
 			key := claimKey{x.ID, x.From, x.To}
-			s := RequestState{Asker: x.From, Asked: x.To, Status: x.Status, Issued: x.Issued,
+			s := RequestState{Case: x.Case, Asker: x.From, Asked: x.To, Status: x.Status, Issued: x.Issued,
 				Request: hotline.Request(request)}
 			s.settle(answers[key])
 			s.Withdrawn = retracted[key] && s.Result == 0

@@ -30,6 +30,9 @@ const (
 //go:embed page.html
 var pageSource string
 
+//go:embed timeline.html
+var timelineSource string
+
 //go:embed parts.html
 var partsSource string // template parts that all HTML reports share
 
@@ -47,7 +50,8 @@ type htmlReport struct {
 	Warnings    []warningRow
 	Lapses      []lapseRow
 	Questions   []openQuestion
-	GroupsMore  uint64 // number of summary rows that are omitted
+	Requests    *tally.Requests // nil if there are none
+	GroupsMore  uint64          // number of summary rows that are omitted
 	Cases       []*caseTable
 	// events in which a third party confirms that it relayed a statement
 	passed     map[passageKey]*judge.Event
@@ -87,12 +91,12 @@ func WritePage(r *judge.Report, w io.Writer, language codebook.Language) error {
 	p.fillViolations()
 	p.Notes = r.NotJudged[:min(len(r.NotJudged), maxPageNotes)]
 	p.NotesMore = len(r.NotJudged) - len(p.Notes)
-	for _, fill := range []func() error{p.fillCases, p.fillSummary, p.fillRungs, p.fillLines} {
+	for _, fill := range []func() error{p.fillCases, p.fillSummary, p.fillRequests, p.fillRungs, p.fillLines} {
 		if err := fill(); err != nil {
 			return err
 		}
 	}
-	return words.execute(w, pageSource, p)
+	return words.execute(w, timelineSource+pageSource, p)
 }
 
 // execute fills the template of a page with data. It builds the page in memory first.

@@ -34,9 +34,13 @@ type caseTable struct {
 	Unproven  bool                  // some row's time rests only on one party's own clock
 	Within    hotline.Time          // widest proven time interval among the other rows
 	Said      []judge.DisclosedBody // disclosed bodies, in the order of their ids
+	Requests  []judge.RequestState
+	Timeline  *timeline // nil if the case has no act to draw
 
-	sent   map[string]*caseRow // rows of sent statements, by statement id
-	hidden map[hotline.Party]bool
+	duties     []judge.Verdict // the duties to draw
+	dutiesMore int
+	sent       map[string]*caseRow // rows of sent statements, by statement id
+	hidden     map[hotline.Party]bool
 }
 
 // passageKey is a statement on its way to one addressee.
@@ -47,14 +51,18 @@ type passageKey struct {
 
 // caseRow is one act of a case.
 type caseRow struct {
+	Number   int // of the act in the drawing; 0 for a missed deadline
 	Time     hotline.Time
 	NewDay   bool // the row above is of another day, or there is none
 	Unproven bool // no signature of another party bounds the time
 	Late     bool
+	Lane     int               // the column of the party that acts
 	Cells    [][]template.HTML // the row's cells, one per party column
 
 	by    hotline.Party
 	order int
+	lapse bool
+	ways  []judge.Statement // the accepted or missing deliveries of a statement
 	said  map[hotline.Party][]template.HTML
 }
 
@@ -159,6 +167,9 @@ func (p *htmlReport) addStatement(c *caseTable, s *judge.Statement) {
 		p.setTimeInterval(c, row, s.From, s.Generation, s.TenderedAs)
 		c.addLine(row, s.From, p.tr.join(p.tr.renderCode("kind", s.Kind), p.tr.renderCode("precedence", s.Precedence)))
 	}
+	if s.Rejected == "" && len(row.ways) < MaxLanes {
+		row.ways = append(row.ways, *s)
+	}
 	if e := p.passed[passageKey{s.ID, s.To}]; e != nil {
 		c.addLine(row, s.To, p.tr.auditText("passed-on", "party", e.Peer, "time", timeOfDay(e.Passage.Signed)))
 	}
@@ -197,7 +208,7 @@ func (c *caseTable) addLapse(v *judge.Verdict, words translator) {
 	if row == nil {
 		return
 	}
-	row.Late = v.Role == judge.Owed
+	row.Late, row.lapse = v.Role == judge.Owed, true
 	c.addLine(row, party, text)
 	if v.Reason != "" {
 		c.addLine(row, party, words.auditText("reason", "reason", words.renderCode("reason", v.Reason)))
@@ -246,14 +257,20 @@ func (p *htmlReport) setTimeInterval(c *caseTable, row *caseRow, party hotline.P
 	c.Within = max(c.Within, hotline.Time(width.Milliseconds()))
 }
 
-// finish sorts the rows by time, and gives each party its column.
+// finish sorts the rows by time, numbers the acts, and gives each party its column.
 func (c *caseTable) finish() {
 	slices.Sort(c.Lanes)
 	slices.SortFunc(c.Rows, func(a, b *caseRow) int {
 		return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.by, b.by), cmp.Compare(a.order, b.order))
 	})
+	acts := 0
 	for i, row := range c.Rows {
+		if !row.lapse {
+			acts++
+			row.Number = acts
+		}
 		row.NewDay = i == 0 || human.Day(row.Time) != human.Day(c.Rows[i-1].Time)
+		row.Lane = slices.Index(c.Lanes, row.by)
 		for _, party := range c.Lanes {
 			row.Cells = append(row.Cells, row.said[party])
 		}

@@ -88,6 +88,7 @@ func (p *htmlReport) fillSummary() error {
 		s.addVerdict(&v)
 		if c := cases[v.Case]; c != nil {
 			c.addLapse(&v, p.tr)
+			c.addDuty(&v)
 		}
 		switch {
 		case v.Role == judge.Clock && !v.Overdue:
@@ -106,6 +107,7 @@ func (p *htmlReport) fillSummary() error {
 	s.copyTo(p)
 	for _, c := range p.Cases {
 		c.finish()
+		c.Timeline = c.draw(p.tr)
 	}
 	return nil
 }

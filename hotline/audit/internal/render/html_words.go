@@ -25,8 +25,9 @@ func (w translator) templateFuncs() template.FuncMap {
 			return w.text("limit", string(l.Question), "parties", w.renderParties(l.Parties))
 		},
 		"heading": w.articleHeading, "delays": w.renderDelays, "grounds": w.renderReasons, "outcomes": w.renderOutcomes,
-		"fields": func(s judge.DisclosedBody) []Field { return disclosedFields(w.book, &s) },
-		"add":    func(a uint64, b int) uint64 { return a + uint64(b) },
+		"fields":        func(s judge.DisclosedBody) []Field { return disclosedFields(w.book, &s) },
+		"requestBadges": requestBadges,
+		"add":           func(a uint64, b int) uint64 { return a + uint64(b) },
 		"witnesses": func(l judge.Log) (list []hotline.Party) {
 			for _, w := range l.Witnesses {
 				if w.Independent {

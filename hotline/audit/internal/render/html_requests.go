@@ -1,0 +1,62 @@
+package render
+
+import (
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/tally"
+)
+
+// maxCaseRequests limits the requests that are listed under one case.
+const maxCaseRequests = 24
+
+// fillRequests counts all requests, and lists those of each shown case with their outcomes.
+func (p *htmlReport) fillRequests() (err error) {
+	if p.Requests, err = tally.CountRequests(p.Report, 0, hotline.LastTime+1, MaxPageGroups); err != nil {
+		return err
+	}
+	cases := map[string]*caseTable{}
+	for _, c := range p.Cases {
+		_, id, _ := strings.Cut(c.Name, "/")
+		cases[id] = c
+	}
+	for s, err := range p.RequestStates() {
+		if err != nil {
+			return err
+		}
+		if c := cases[s.Case.String()]; c != nil && len(c.Requests) < maxCaseRequests {
+			c.Requests = append(c.Requests, s)
+		} else if c != nil {
+			c.More++
+		}
+	}
+	return nil
+}
+
+// requestBadge is one column of a tally.RequestCount, named by its text in the codebook.
+type requestBadge struct {
+	Group, Code, Class string
+	By                 hotline.Party // whose words the text quotes; empty if it is the auditor's
+	Count              uint64
+}
+
+// requestBadges returns the outcomes that occur in a row, followed by what the asker says.
+func requestBadges(g tally.RequestCount) (list []requestBadge) {
+	for _, o := range []requestBadge{
+		{"result", "done", "good", g.Party, g.Done},
+		{"result", "not-found", "", g.Party, g.NotFound},
+		{"result", "not-our-network", "", g.Party, g.NotOurs},
+		{"result", "leads-on", "", g.Party, g.LeadsOn},
+		{"result", "refused", "warn", g.Party, g.Refused},
+		{"audit", "requests-open", "warn", "", g.NoOutcome},
+		{"outcome", "withdrawn", "", "", g.Withdrawn},
+		{"confirmation", "ended", "good", g.Asker, g.Ended},
+		{"confirmation", "continues", "warn", g.Asker, g.Continues},
+		{"audit", "requests-disputed", "bad", "", g.Disputed},
+	} {
+		if o.Count > 0 {
+			list = append(list, o)
+		}
+	}
+	return list
+}
