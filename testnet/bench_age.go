@@ -80,7 +80,7 @@ func (r *agedLogBench) run(ctx context.Context) (err error) {
 	if err := r.node.useShippedSettings(); err != nil {
 		return err
 	}
-	if r.agedLog, err = w.writeAgedLog(ctx, r.size); err != nil {
+	if r.agedLog, err = w.writeAgedLog(ctx, r.size, (*syntheticLog).addLineTests); err != nil {
 		return err
 	}
 	r.addFigure("index built from nothing", "ms", millis(r.indexing))

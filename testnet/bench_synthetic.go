@@ -46,6 +46,7 @@ type syntheticLog struct {
 	batch    [][]byte
 	at, step hotline.Time
 	rounds   int
+	addRound func(*syntheticLog) // appends the next few entries
 	proofs   map[hotline.Party][]byte
 	copies   map[copyKey][]byte
 	err      error // the first error
@@ -168,7 +169,7 @@ func (a *syntheticLog) fill(ctx context.Context,
 	}
 	for a.log.Size() < size && a.err == nil {
 		for a.batch = a.batch[:0]; len(a.batch) < 1024 && a.size() < size; {
-			a.addLineTests()
+			a.addRound(a)
 		}
 		a.batch = a.batch[:min(uint64(len(a.batch)), size-a.log.Size())]
 		a.check(ctx.Err())
@@ -196,8 +197,8 @@ func (n *Node) withStore(f func(*store.Store) error) error {
 }
 
 // writeAgedLog writes a log of size entries for the first party's only node: documents and a ladder
-// through the real ledger, then synthetic entries.
-func (w *Network) writeAgedLog(ctx context.Context, size uint64) (*agedLog, error) {
+// through the real ledger, then synthetic entries from addRound.
+func (w *Network) writeAgedLog(ctx context.Context, size uint64, addRound func(*syntheticLog)) (*agedLog, error) {
 	p := w.Parties[0]
 	n, result := p.Nodes[0], new(agedLog)
 	g := &logGrower{node: n, author: p.Officer("A1"), at: now() - hotline.Time(agedSpan.Milliseconds())}
@@ -220,7 +221,7 @@ func (w *Network) writeAgedLog(ctx context.Context, size uint64) (*agedLog, erro
 		return nil, err
 	}
 	a := &syntheticLog{w: w, self: p, at: g.at, step: (now() - g.at) / hotline.Time(size+32),
-		proofs: map[hotline.Party][]byte{}, copies: map[copyKey][]byte{}}
+		addRound: addRound, proofs: map[hotline.Party][]byte{}, copies: map[copyKey][]byte{}}
 	if _, _, err := a.fill(ctx, size-min(agedTail, size/2)); err != nil {
 		return nil, err
 	}

@@ -234,15 +234,19 @@ func (o *Officer) submitJointly(ctx context.Context, l Letter) (*hotline.Stateme
 	if err != nil {
 		return nil, err
 	}
-	raw, err := hotline.Countersign(st.Raw, l.With.key)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", l.With.Name, err)
-	}
-	if st, err = hotline.Parse(raw); err != nil {
+	if st, err = countersign(st.Raw, l.With); err != nil {
 		return nil, err
 	}
 	_, err = o.Submit(ctx, st, "")
 	return st, err
+}
+
+func countersign(raw []byte, second *Officer) (*hotline.Statement, error) {
+	raw, err := hotline.Countersign(raw, second.key)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", second.Name, err)
+	}
+	return hotline.Parse(raw)
 }
 
 // Draft signs a letter that needs a second officer's signature, and keeps it in the group.
@@ -270,10 +274,7 @@ func (o *Officer) Release(ctx context.Context, id hotline.ID) (*hotline.Statemen
 	if raw == nil {
 		return nil, nil, fmt.Errorf("%s: no draft %s waits", o.Name, id.Short())
 	}
-	if raw, err = hotline.Countersign(raw, o.key); err != nil {
-		return nil, nil, fmt.Errorf("%s: %w", o.Name, err)
-	}
-	st, err := hotline.Parse(raw)
+	st, err := countersign(raw, o)
 	if err != nil {
 		return nil, nil, err
 	}
