@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
 	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/xarftest"
@@ -184,6 +185,7 @@ func TestStoryLeavesExactlyItsLapses(t *testing.T) {
 			t.Errorf("rung %q was not climbed: %q", want, rungs)
 		}
 	}
+	t.Run("practice", func(t *testing.T) { checkPractice(t, w) })
 }
 
 // checkAbuseReport fails unless the party's report is valid XARF, has source, port and time of the
@@ -310,5 +312,24 @@ func TestRecordedFeedLeadsToItsConclusions(t *testing.T) {
 	}
 	if strong := r.Hits[0]; !slices.Contains(strong.Flows, want[0].flow) {
 		t.Errorf("the strongest hit is %+v, want the sweep", strong)
+	}
+}
+
+// checkPractice defends what a newcomer finds after the story: hits at XA, and one FLASH at XB with
+// minutes to acknowledge it.
+func checkPractice(t *testing.T, w *testnet.Network) {
+	if err := w.PreparePractice(t.Context(), time.Now(), nil); err != nil {
+		t.Fatal(err)
+	}
+	if v, err := w.Party("XA").Officer("O1").Status(t.Context()); err != nil || v.Triage < 3 {
+		t.Errorf("XA has too few hits to try: %+v, %v", v, err)
+	}
+	v, err := w.Party("XB").Officer("L1").Status(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	waiting := slices.DeleteFunc(v.Duties, func(d desk.DutyView) bool { return d.Class != hotline.DutyAcknowledge })
+	if len(waiting) != 1 || waiting[0].Precedence != hotline.Flash || waiting[0].Deadline-waiting[0].Opened != 600_000 {
+		t.Errorf("XB must acknowledge %+v, want one FLASH within 10 minutes", waiting)
 	}
 }

@@ -179,14 +179,7 @@ func (s *demoScenario) send(ctx context.Context, from, to *Party, kind hotline.K
 			return nil, err
 		}
 	}
-	var got *desk.ShowView
-	err = pollUntil(ctx, fmt.Sprintf("%s receives the %s", to.Code, kind), func() (err error) {
-		got, _, err = to.Officer("L1").Show(ctx, st.ID)
-		return err
-	})
-	if err == nil && got.Item.Ack != nil {
-		_, _, err = to.Officer("L1").Acknowledge(ctx, st)
-	}
+	got, err := to.receiveAndAcknowledge(ctx, st)
 	if err != nil {
 		return nil, err
 	}

@@ -67,7 +67,7 @@ func newRoot() *cobra.Command {
 	root.SetVersionTemplate("{{.Version}}\n")
 	var u up
 	cmd := &cobra.Command{
-		Use: "up", Short: "make a network, tell the story, and stay up", Args: cobra.NoArgs,
+		Use: "up", Short: "make a network, tell the story, and open desks to try", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return u.run(c.Context(), c.OutOrStdout(), c.ErrOrStderr()) },
 	}
 	f := cmd.Flags()
@@ -166,7 +166,7 @@ func (u *up) newNetwork() (*testnet.Network, error) {
 	return w, err
 }
 
-// runNetwork starts the network, plays the demonstration, and keeps the network up until Ctrl-C.
+// runNetwork starts the network, plays the demonstration, and serves desks until Ctrl-C.
 func (u *up) runNetwork(ctx context.Context, w *testnet.Network, begin time.Time, out, people io.Writer) error {
 	if err := w.Start(ctx); err != nil {
 		return err
@@ -182,13 +182,11 @@ func (u *up) runNetwork(ctx context.Context, w *testnet.Network, begin time.Time
 	if err := u.printResult(out, people, report); err != nil || u.once {
 		return err
 	}
-	printCommands(people, w, report)
-	select {
-	case <-ctx.Done():
-		return nil
-	case err := <-w.Failed():
+	fmt.Fprintln(people)
+	if err := w.PreparePractice(ctx, begin, func(s testnet.Step) { u.printStep(people, s) }); err != nil {
 		return err
 	}
+	return u.serveDesks(ctx, w, people)
 }
 
 // printResult prints the hits, the time and the result of the story.
@@ -221,44 +219,6 @@ func (u *up) printStep(out io.Writer, s testnet.Step) {
 	if u.verbose {
 		fmt.Fprintf(out, "             fact:   %s\n             proves: %s\n", s.Fact, s.Proves)
 	}
-}
-
-// printCommands prints commands to try while the network is up. They use a PRIORITY case, which
-// allows two minutes per step.
-func printCommands(out io.Writer, w *testnet.Network, r *testnet.Report) {
-	a, b := w.Parties[0], w.Parties[1]
-	hit := "--text 'what was seen'"
-	if len(r.Hits) > 1 { // the story has adopted the first hit
-		hit = r.Hits[1].Key[:12]
-	}
-	var text strings.Builder
-	fmt.Fprintf(&text, "\nThe network stays up until Ctrl-C. Every officer has a home of their own. In other terminals:\n\n")
-	operator, releaser, liaison := a.Officer("O1"), a.Officer("R1"), b.Officer("L1")
-	fmt.Fprintf(&text, "  hotline --home %s console        # prints the file that opens the desk in a browser\n",
-		liaison.Home)
-	fmt.Fprintf(&text, "  hotline --home %s watch          # the same desk in a terminal\n", liaison.Home)
-	fmt.Fprintf(&text, "  hotline --home %s status\n", operator.Home)
-	fmt.Fprintf(&text, "  hotline --home %s triage\n", operator.Home)
-	fmt.Fprintf(&text, "  hotline --home %s adopt %s --precedence PRIORITY        # prints the id of the case\n",
-		operator.Home, hit)
-	fmt.Fprintf(&text, "  hotline --home %s assess CASE --verdict notifiable --notify %s --nature attack --category other --relation origin --state ongoing --answer yes,yes,no,yes\n",
-		operator.Home, b.Code)
-	fmt.Fprintf(&text, "  hotline --home %s send alert CASE --releaser %s --text 'We look into it.'        # prints the id of the draft\n",
-		operator.Home, releaser.Name)
-	fmt.Fprintf(&text, "  hotline --home %s release DRAFT\n", releaser.Home)
-	fmt.Fprintf(&text, "  hotline --home %s inbox\n", liaison.Home)
-	fmt.Fprintf(&text, "  hotline --home %s ack ALERT\n", liaison.Home)
-	fmt.Fprintf(&text, "  hotline --home %s question ask --to all --matter joint-assessment --text 'Do we judge this attack together?' --option Yes --option No --share 2/3 --closes %s        # prints its id\n",
-		a.Officer("A1").Home, time.Now().Add(time.Hour).UTC().Format(time.RFC3339))
-	fmt.Fprintf(&text, "  hotline --home %s position QUESTION --choice 1 --confidence high --text 'Our sensors saw the attack.'\n",
-		b.Officer("A1").Home)
-	fmt.Fprintf(&text, "  hotline --home %s question show QUESTION        # counts the positions; no program decides\n",
-		liaison.Home)
-	fmt.Fprintf(&text, "  hotline --home %s export %s\n", a.Officer("U1").Home,
-		filepath.Join(w.Dir, "exports", "later"))
-	fmt.Fprintf(&text, "  hotline-audit replay %s\n\n", filepath.Join(w.Dir, "exports", "X?"))
-	fmt.Fprintf(&text, "Do nothing for two minutes after assess, and %s's group sends the alert itself.\n", a.Code)
-	fmt.Fprint(out, strings.ReplaceAll(text.String(), "\n  hotline", "\n  "+commandPrefix()+"hotline"))
 }
 
 // commandPrefix returns the prefix that a shell command needs to run one of our other programs:

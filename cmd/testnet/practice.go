@@ -1,0 +1,101 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net/url"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/console"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/testnet"
+)
+
+// desks lists the consoles that stay open after the story, with what a newcomer can do at each.
+var desks = []struct {
+	party     int
+	post, use string
+}{
+	{1, "L1", "XB's liaison: a FLASH waits here. Acknowledge it, then write to XA."},
+	{0, "O1", "XA's operator: sensor hits wait. Warn XB, report on a case, search."},
+	{0, "R1", "XA's releaser: rings when the operator has written a warning."},
+	{0, "L1", "XA's liaison: gets what XB writes."},
+	{1, "O1", "XB's operator: its sensor sees an attack from XA. Ask XA to stop it."},
+	{1, "R1", "XB's releaser."},
+}
+
+// serveDesks runs the desks until ctx ends. The end of a node is only reported: seeing its group
+// carry on is part of the demonstration.
+func (u *up) serveDesks(ctx context.Context, w *testnet.Network, out io.Writer) error {
+	ctx, cancel := context.WithCancel(ctx)
+	group, ctx := errgroup.WithContext(ctx)
+	defer group.Wait() // the error is returned below
+	defer cancel()
+	var list strings.Builder
+	for _, d := range desks {
+		o := w.Parties[d.party].Officer(d.post)
+		warn := func(err error) { fmt.Fprint(out, hotline.ErrorLine(o.Name, err.Error())) }
+		s, err := officer.Open(ctx, officer.Options{Home: o.Home, Warn: warn})
+		if err != nil {
+			return fmt.Errorf("desk of %s: %w", o.Name, err)
+		}
+		c, err := console.Open(console.Options{Home: o.Home, Sessions: []*officer.Session{s},
+			Language: codebook.English, Lock: 24 * time.Hour, Now: time.Now, Warn: warn})
+		if err != nil {
+			s.Close()
+			return fmt.Errorf("desk of %s: %w", o.Name, err)
+		}
+		group.Go(func() error {
+			defer s.Close()
+			return c.Run(ctx)
+		})
+		fmt.Fprintf(&list, "\n  %s\n  %s\n", d.use, wayIn(c))
+	}
+	u.printCommands(out, w)
+	terms := w.Documents.Convention().Terms
+	book := codebook.Open(codebook.English)
+	fmt.Fprintf(out, "\nOpen the desks in your browser. A FLASH must be acknowledged within %s.\n%s\n"+
+		"The network stays up until Ctrl-C.\n",
+		book.Length(time.Duration(terms.Acknowledge.At(hotline.Flash))*time.Millisecond), &list)
+	for {
+		select {
+		case <-ctx.Done():
+			return group.Wait()
+		case err := <-w.Failed():
+			first, _, _ := strings.Cut(err.Error(), "; its log")
+			fmt.Fprintf(out, "%s. Its group works while most of its nodes run.\n", first)
+		}
+	}
+}
+
+// wayIn returns the address that opens a console.
+func wayIn(c *console.Console) string {
+	return (&url.URL{Scheme: "file", Path: "/" + strings.TrimPrefix(filepath.ToSlash(c.Entry()), "/")}).String()
+}
+
+// printCommands prints commands to try in other terminals.
+func (u *up) printCommands(out io.Writer, w *testnet.Network) {
+	a, b := w.Parties[0], w.Parties[1]
+	var text strings.Builder
+	fmt.Fprintf(&text, "\nTo try in another terminal:\n\n")
+	fmt.Fprintf(&text, "  hotline --home %s watch\n", b.Officer("L1").Home)
+	fmt.Fprintf(&text, "  hotline --home %s search 198.51.100.77\n", a.Officer("O1").Home)
+	if u.verbose {
+		later := filepath.Join(w.Dir, "exports", "later")
+		fmt.Fprintf(&text, "  hotline --home %s status\n", a.Officer("O1").Home)
+		fmt.Fprintf(&text, "  hotline --home %s triage\n", a.Officer("O1").Home)
+		fmt.Fprintf(&text, "  hotline --home %s export %s\n", a.Officer("U1").Home, later)
+	}
+	fmt.Fprintf(&text, "  hotline-audit report --html audit.html %s\n", filepath.Join(w.Dir, "exports", "X?"))
+	if len(b.Nodes) > 1 {
+		fmt.Fprintf(&text, "  kill -9 %d   # ends node %s; the others carry on\n", b.Nodes[1].PID(), b.Nodes[1].Name)
+	}
+	fmt.Fprint(out, strings.ReplaceAll(text.String(), "\n  hotline", "\n  "+commandPrefix()+"hotline"))
+}
