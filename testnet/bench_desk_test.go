@@ -179,7 +179,7 @@ type deskClient struct {
 	origin string
 }
 
-var link = regexp.MustCompile(`<a [^>]*href="([^"]+)"`)
+var anchor = regexp.MustCompile(`<a [^>]*href="([^"]+)"`)
 
 func openDesk(b *testing.B, o *Officer) *deskClient {
 	s, err := o.openSession(b.Context())
@@ -203,7 +203,7 @@ func openDesk(b *testing.B, o *Officer) *deskClient {
 			b.Error(err)
 		}
 	})
-	entry, err := url.Parse(link.FindStringSubmatch(string(file))[1])
+	entry, err := url.Parse(anchor.FindStringSubmatch(string(file))[1])
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -249,7 +249,7 @@ func shapeOf(path string) string {
 func (d *deskClient) crawl() []string {
 	paths := []string{"/"}
 	for i := 0; i < len(paths); i++ {
-		for _, m := range link.FindAllStringSubmatch(d.get(paths[i]), -1) {
+		for _, m := range anchor.FindAllStringSubmatch(d.get(paths[i]), -1) {
 			path, _, _ := strings.Cut(html.UnescapeString(m[1]), "#")
 			known := func(p string) bool { return shapeOf(p) == shapeOf(path) }
 			if strings.HasPrefix(path, "/") && !slices.ContainsFunc(paths, known) {
