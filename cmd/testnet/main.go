@@ -75,6 +75,8 @@ func newRoot() *cobra.Command {
 	f.BoolVar(&u.json, "json", false,
 		"print one JSON object when the story is over; the story itself goes to standard error")
 	f.BoolVar(&u.verbose, "verbose", false, "print with each step what is on record now, and what that proves")
+	f.BoolVar(&u.byAddress, "by-address", false,
+		"print an address and a password for each desk, for Safari and browsers installed as a snap")
 	f.BoolVar(&u.keep, "keep", false, "with --once: leave the directory of the network as it is")
 	f.StringVar(&u.dir, "dir", "",
 		"directory for everything of the network; must be empty or not exist (default a temporary one)")
@@ -104,6 +106,7 @@ func newRoot() *cobra.Command {
 type up struct {
 	once, json, keep bool
 	verbose          bool
+	byAddress        bool
 	dir, detections  string
 	territory        []string
 	parties, nodes   int

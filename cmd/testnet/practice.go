@@ -47,7 +47,7 @@ func (u *up) serveDesks(ctx context.Context, w *testnet.Network, out io.Writer) 
 			return fmt.Errorf("desk of %s: %w", o.Name, err)
 		}
 		c, err := console.Open(console.Options{Home: o.Home, Sessions: []*officer.Session{s},
-			Language: codebook.English, Lock: 24 * time.Hour, Now: time.Now, Warn: warn})
+			Language: codebook.English, Lock: 24 * time.Hour, Now: time.Now, Warn: warn, ByAddress: u.byAddress})
 		if err != nil {
 			s.Close()
 			return fmt.Errorf("desk of %s: %w", o.Name, err)
@@ -61,6 +61,9 @@ func (u *up) serveDesks(ctx context.Context, w *testnet.Network, out io.Writer) 
 	u.printCommands(out, w)
 	terms := w.Documents.Convention().Terms
 	book := codebook.Open(codebook.English)
+	if !u.byAddress {
+		list.WriteString("\nIf your browser does not open these, start again with --by-address.")
+	}
 	fmt.Fprintf(out, "\nOpen the desks in your browser. A FLASH must be acknowledged within %s.\n%s\n"+
 		"The network stays up until Ctrl-C.\n",
 		book.Length(time.Duration(terms.Acknowledge.At(hotline.Flash))*time.Millisecond), &list)
@@ -77,6 +80,10 @@ func (u *up) serveDesks(ctx context.Context, w *testnet.Network, out io.Writer) 
 
 // wayIn returns the address that opens a console.
 func wayIn(c *console.Console) string {
+	if c.ByAddress {
+		address, user, password := c.Login()
+		return fmt.Sprintf("%s  user %s, password %s", address, user, password)
+	}
 	return (&url.URL{Scheme: "file", Path: "/" + strings.TrimPrefix(filepath.ToSlash(c.Entry()), "/")}).String()
 }
 
