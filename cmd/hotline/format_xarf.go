@@ -18,18 +18,8 @@ type abuseOptions struct{ reporter, source string }
 
 // writeAbuseReports prints an XARF report for each source that a statement has observed.
 func (s *session) writeAbuseReports(r *indicators.Report, o abuseOptions) error {
-	switch {
-	case !r.Retracted.IsZero():
-		return officer.Refuse(hotline.CodeReference, "tell the provider, if it has a report already",
-			"%s retracted this statement", r.Party)
-	case r.TLP == hotline.TLPRed || r.TLP == hotline.TLPAmberStrict:
-		return officer.Refuse(hotline.CodeRole,
-			"ask the sender with hotline send text for the observations under TLP:AMBER",
-			"%s does not allow passing this on to a provider", r.TLP)
-	case !slices.ContainsFunc(r.Traffic.Rows, func(row hotline.TrafficRow) bool { return row.Source != "" }):
-		return officer.Refuse(hotline.CodeNotFound,
-			"ask the sender with hotline send text for source address, source port and time",
-			"the statement has no observation with a source address")
+	if err := officer.CheckForProvider(r); err != nil {
+		return err
 	}
 	if r.Reporter = cmp.Or(o.reporter, s.Settings.Reporter); r.Reporter == "" {
 		return newUsageError(`the provider must know who reports: give --reporter "TEAM <MAIL ADDRESS>", or set reporter in %s`,

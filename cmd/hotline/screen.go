@@ -380,7 +380,7 @@ func (s *screen) detailLines(ctx context.Context) []string {
 		p.Line(p.ItemLine(&list[i]))
 	}
 	if err != nil {
-		p.Line(p.Text("console.story-missing"), view.OneLine(err.Error()))
+		p.Line(p.Text("console.talk-incomplete"), view.OneLine(err.Error()))
 	}
 	return terminal.Wrap(strings.TrimRight(out.String(), "\n"), s.panelWidth())
 }

@@ -49,7 +49,8 @@ func BenchmarkViews(b *testing.B) {
 		sleep.For(b.Context(), 10*time.Millisecond)
 	}
 	for name, path := range map[string]string{"alarm": "/", "board": "/board", "cases": "/cases",
-		"case": place, "shift": "/shift", "write": "/write"} {
+		"case": place, "open-cases": "/cases?show=open", "states": "/states", "state": "/state/hotline/XB",
+		"shift": "/shift", "write": "/write"} {
 		b.Run(name, func(b *testing.B) {
 			for b.Loop() {
 				if s := t.Browser.Get(path); s.Status != 200 {

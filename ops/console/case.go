@@ -2,66 +2,89 @@ package console
 
 import (
 	"cmp"
-	"context"
 	"slices"
 	"strconv"
-	"sync"
+	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/strict"
 )
 
-const (
-	maxSteps     = 200 // newest statements of a case that one view shows
-	stepsAtOnce  = 16  // most concurrent requests for a case's statements
-	casesPerView = 30
-)
-
-// casePage is the data of the case's template.
+// casePage is the data of case.html.
 type casePage struct {
+	*view.Case
 	Instrument string
-	ID         hotline.CaseID
-	Title      string // first words of the opening statement
-	Progress   *desk.CaseView
-	Late       []view.Row
-	Duties     []openDuty
-	Asked      []result
-	Steps      []step
-	Missing    bool // some statements are not shown: not indexed yet, or too many
+	Path       string
+	Title      string
+	With       string // the other parties, by name
+	Ending     string // says how the case ended; "" while it is open
+	Steps      []milestone
+	Warnings   []string // marks of the case, such as a dispute
+	Late       []string
+	Thread     *thread
+	Composer   *composer   // nil if this officer cannot write in the case
+	Report     *reportForm // replaces the composer while the officer writes a report
+	NextSteps  []nextStep
+	Reports    []link // follow-up, final report and retraction
+	Further    []link
+	WeOwe      []debt
+	TheyOwe    []debt
+	Sighting   *sighting
+	Counts     []questionCount
 }
 
-// result is the result of a question in the case.
-type result struct {
-	Letter *statementCard
-	Count  []view.Row
-	Open   bool // this officer can still take a position
+// link is an action with its label.
+type link struct{ ID, Path, Label string }
+
+// milestone is one segment of the progress bar.
+type milestone struct {
+	view.Milestone
+	Label, Class string
 }
 
-// step is one statement of a case, with its proofs.
-type step struct {
-	Letter *statementCard
-	Ours   bool // our party signed the statement
-	Item   *desk.InboxItem
-	By     []string // names of the statement's signers
-	Proofs []view.Row
+// debt is what one or several parties still have to send.
+type debt struct {
+	What     string
+	Who      string // "" if the case has only one other party
+	Deadline hotline.Time
+	Count    int
 
-	view *desk.ShowView
-	st   *hotline.Statement
-	body hotline.Body
+	parties []hotline.Party
 }
 
-// summaryLabels name the fields of the summary.
-var summaryLabels = []string{"nature", "category", "relation", "state", "sectors"}
+// sighting is what a statement says was seen.
+type sighting struct {
+	*view.Entry
+	Sources, Targets, Indicators shortList
+	First, Last                  hotline.Time
+	Omitted                      uint64
+	Class                        string // incident type and severity
+	Ticket                       string
+	Copy                         string // the addresses and indicators as plain text
+	Formats                      []link
+}
 
-// proofLabels name the fields that another party could check. So do the fields without a label: the
-// stages of the addressees.
-var proofLabels = []string{"signatures", "here", "tender", "receipt", "mark", "way", "acknowledged"}
+// shortList is a list that shows its first values and folds away the others.
+type shortList struct{ First, Rest []string }
 
-// caseView shows all statements of a case, the oldest first.
+// questionCount is the present count of a question in the case.
+type questionCount struct {
+	ID       hotline.ID
+	Question string
+	Rows     []view.Row
+}
+
+// casePath returns the path of a case.
+func (i *conventionDesk) casePath(id hotline.CaseID) string {
+	return "/case/" + i.Name + "/" + id.Key()
+}
+
+// caseView shows a case as a conversation, with what to do next.
 func caseView(r *request) (*response, error) {
 	i, err := r.instrument()
 	if err != nil {
@@ -73,172 +96,200 @@ func caseView(r *request) (*response, error) {
 			"most", 2*len(hotline.ID{}))
 	}
 	in := hotline.CaseID{Party: hotline.Party(r.PathValue("party")), ID: id}
-	file := i.cases.File(in)
-	if len(file.Entries) == 0 {
-		return nil, officer.Say(hotline.CodeNotFound, "", "unknown-case", "case", in)
+	c, err := i.Reader().Case(r.Context(), &i.cases, in, r.skip())
+	if err != nil {
+		return nil, err
 	}
-	s := &casePage{Instrument: i.Name, ID: in, Missing: !file.Complete || len(file.Entries) > maxSteps}
-	s.loadSteps(r, i, file.Entries[max(0, len(file.Entries)-maxSteps):])
-	if p := i.currentSnapshot(); p.Status != nil {
-		for _, d := range p.Status.Duties {
-			if d.Case != nil && *d.Case == in {
-				x := openDuty{Instrument: i.Name, DutyView: d, Act: actionPath(i, &d)}
-				if len(s.Duties) < maxTitles {
-					x.loadTitle(r, i)
-				}
-				s.Duties = append(s.Duties, x)
-			}
-		}
+	p := &casePage{Case: c, Instrument: i.Name, Path: i.casePath(in), Title: r.caseTitle(i, c.Subject),
+		With: r.formatter().PartyNames(c.Parties), Ending: r.describeEnding(c.State), Steps: r.labelMilestones(c)}
+	p.Thread = r.newThread(i, &c.Conversation, p.Path, p.Title)
+	p.Thread.Several = len(c.Parties) > 1
+	p.Thread.addDrafts(r, i, c.Drafts)
+	p.addActions(r, i)
+	p.addDebts(r)
+	p.addMarks(r)
+	if c.Seen != nil {
+		p.Sighting = r.newSighting(i, c.Seen)
 	}
-	return &response{Name: "case", Title: r.translate("case", "party", string(in.Party)), Data: s}, nil
-}
-
-// loadSteps asks for the statements of a case, several at a time.
-func (s *casePage) loadSteps(r *request, i *conventionDesk, entries []officer.CaseEntry) {
-	steps := make([]*step, len(entries))
-	places := make(chan struct{}, stepsAtOnce)
-	var wg sync.WaitGroup
-	for n := range entries {
-		places <- struct{}{}
-		wg.Go(func() {
-			defer func() { <-places }()
-			steps[n] = i.loadStep(r.Context(), r.Book, entries[n].ID)
-		})
+	for _, q := range c.Questions {
+		p.Counts = append(p.Counts, questionCount{q.ID, q.Asks.Text, newFields(r.Book).AddResult(q.Count, r.now()).Rows})
 	}
-	wg.Wait()
-	var said []hotline.Said
-	for _, x := range steps {
-		if x == nil {
-			s.Missing = true
-			continue
-		}
-		if s.Title == "" {
-			s.Title = cmp.Or(x.Letter.Title, x.Letter.Words)
-		}
-		if x.Item.Code == "" && affectsCount(x) {
-			said = append(said, i.Profile().Said(x.view, x.st, x.body))
-		}
-		s.Steps = append(s.Steps, *x)
-		s.Progress = x.view.Case
-		if x.view.Late != nil {
-			s.Late = slices.DeleteFunc(newFields(r.Book).AddCase(x.view).Rows,
-				func(row view.Row) bool { return row.Label != "late" })
-		}
+	if p.Report, err = r.newReportForm(i, c); err != nil {
+		return nil, err
 	}
-	s.countQuestions(r, i, said)
-}
-
-// affectsCount reports whether a step can change the count of a question.
-func affectsCount(x *step) bool {
-	k := x.Item.Kind
-	return k == hotline.KindQuestion || k == hotline.KindAcknowledgement || k == hotline.KindTally ||
-		officer.TakesSides(k)
-}
-
-// countQuestions counts the positions on each question in the case. said holds the statements that
-// affect the counts.
-func (s *casePage) countQuestions(r *request, i *conventionDesk, said []hotline.Said) {
-	var counted []*hotline.Statement
-	for _, x := range s.Steps {
-		asks, ok := x.body.(*hotline.Question)
-		if !ok || slices.ContainsFunc(counted, x.st.SameQuestion) {
-			continue
-		}
-		counted = append(counted, x.st)
-		n, err := i.Profile().CountSaid(x.st, asks, said)
-		if s.Missing { // older positions may count
-			_, _, _, n, err = i.Reader().CountQuestion(r.Context(), x.st.ID.String())
-		}
-		if err == nil {
-			s.Asked = append(s.Asked,
-				result{x.Letter, newFields(r.Book).AddResult(n, r.now()).Rows,
-					i.mayAnswer(n, r.now())})
-		}
+	if n := len(c.Entries); p.Report == nil && n > 0 {
+		p.Composer = r.newComposer(i, p.Thread, c.Parties)
+		p.Composer.joinCase(c.Entries[n-1].ID, c.Status, c.TLP)
 	}
+	return &response{Name: "case", Title: codebook.WithoutIsolates(p.Title), About: r.alarmIn(p.Thread), Data: p}, nil
 }
 
-// mayAnswer reports whether this officer can take a position that still counts.
-func (i *conventionDesk) mayAnswer(n *hotline.Count, now hotline.Time) bool {
-	return now < n.Closes && i.Profile().MaySign(officer.FormOf(hotline.KindPosition))
+// skip returns how many of the newest items a list leaves out. An invalid value means none.
+func (r *request) skip() int {
+	const most = 1 << 30 // so that sums cannot overflow
+	n, _ := strconv.Atoi(r.FormValue("skip"))
+	return min(max(0, n), most)
 }
 
-// loadStep reads one statement. It returns nil if the group does not show the statement.
-func (i *conventionDesk) loadStep(ctx context.Context, b *codebook.Book, id hotline.ID) *step {
-	v, st, body, err := i.Reader().Read(ctx, id.String())
-	if st == nil || err != nil {
-		return nil
+// caseTitle returns the title of a case: the title or the first words of its subject.
+func (r *request) caseTitle(i *conventionDesk, subject hotline.ID) string {
+	o := i.cachedStatement(r.Context(), subject)
+	if o == nil {
+		return r.translate("case-untitled")
 	}
-	x := &step{Ours: st.Header.From == i.Party(), Item: &v.Item, view: v, st: st, body: body}
-	x.Letter = newStatementCard(st.ID, &st.Header, body,
-		newFields(b).AddContent(&st.Header, body).AddExcerpts(i.Documents, body).AddProofs(i.Documents, v, st))
-	x.Letter.Retracted = i.isRetracted(st.InCase(), st.Header.From, st.ID)
-	x.Letter.Fields = slices.DeleteFunc(x.Letter.Fields, func(row view.Row) bool {
-		if !slices.Contains(proofLabels, row.Label) && row.Label != "" {
-			return x.Letter.Summary != "" && slices.Contains(summaryLabels, row.Label)
-		}
-		x.Proofs = append(x.Proofs, row)
-		return true
-	})
-	for _, key := range st.Header.Authors {
-		x.By = append(x.By, i.Profile().Author(b, st.Header.From, key))
-	}
-	return x
-}
-
-// caseList is the data of the list of cases.
-type caseList struct {
-	Cases []caseLine
-	Total int
-	Newer int // "skip" parameter of the newer page; -1 if there is none
-	Older int // "skip" parameter of the older page; -1 if there is none
-}
-
-// caseLine is one case in the list.
-type caseLine struct {
-	Instrument string
-	officer.CaseFile
-	Words string
-}
-
-// casesView lists the cases of all instruments, those with the newest statement first.
-func casesView(r *request) (*response, error) {
-	skip, _ := strconv.Atoi(r.FormValue("skip")) // an invalid value shows the first page
-	skip = max(0, skip)
-	l := &caseList{Newer: -1, Older: -1}
 	p := r.formatter()
-	for _, i := range r.console.conventionDesks() {
-		list, total := i.cases.Newest(skip, casesPerView)
-		l.Total += total
-		for _, f := range list {
-			line := caseLine{Instrument: i.Name, CaseFile: f}
-			if o := i.cachedStatement(r.Context(), f.Entries[0].ID); o != nil {
-				line.Words = bodyExcerpt(p, o.Body)
-			}
-			l.Cases = append(l.Cases, line)
-		}
-		if total > skip+casesPerView {
-			l.Older = skip + casesPerView
-		}
+	if d, ok := o.Body.(*hotline.Detection); ok && d.Text == "" && d.Hit != nil {
+		return r.translate("case-hit", "what", view.Cut(view.OneLine(d.Hit.Signatures[0]), 60))
 	}
-	slices.SortStableFunc(l.Cases, func(x, y caseLine) int { return int(int64(y.lastUpdateTime()) - int64(x.lastUpdateTime())) })
-	if skip > 0 {
-		l.Newer = max(0, skip-casesPerView)
-	}
-	return &response{Name: "cases", Title: r.translate("cases"), Data: l}, nil
+	return cmp.Or(view.TitleOf(o.Body), p.FirstWords(o.Body), p.Headline(&o.Header, nil, i.Party()))
 }
 
-// lastUpdateTime returns the time of the newest statement.
-func (c *caseLine) lastUpdateTime() hotline.Time { return c.Entries[len(c.Entries)-1].Time }
-
-// Urgent returns the most urgent statement: its precedence is that of the case.
-func (c caseLine) Urgent() officer.CaseEntry {
-	return slices.MinFunc(c.Entries, func(x, y officer.CaseEntry) int {
-		return cmp.Compare(x.Precedence, y.Precedence)
-	})
+// describeEnding says in a sentence how a case ended, or returns "" for an open case.
+func (r *request) describeEnding(s view.CaseState) string {
+	return map[view.CaseState]string{view.CaseClosed: r.translate("case-closed-means"),
+		view.CaseRetracted: r.translate("case-retracted-means"), view.CaseBelow: r.translate("case-below-means"),
+		view.CaseSettled: r.translate("case-settled-means")}[s]
 }
 
-// Retracted reports whether the case is marked as retracted.
-func (c caseLine) Retracted() bool { return c.AllRetracted() }
+// labelMilestones labels the progress bar. The current segment is the first that is not reached.
+func (r *request) labelMilestones(c *view.Case) (list []milestone) {
+	labels := map[string]string{"detected": r.translate("reached-detected"),
+		"assessed": r.translate("reached-assessed"), "warned": r.translate("reached-warned"),
+		"acknowledged": r.translate("reached-acknowledged"), "asked": r.translate("reached-asked"),
+		"answered": r.translate("reached-answered"), "confirmed": r.translate("reached-confirmed"),
+		"final": codebook.Sentence(r.Kind(hotline.KindFinal)), "closed": r.translate("case-closed"),
+		"retracted": r.translate("case-retracted")}
+	next := "current"
+	for _, m := range c.Milestones {
+		x := milestone{m, labels[m.Name], "done"}
+		if m.Reached == 0 {
+			x.Class, next = next, ""
+		}
+		list = append(list, x)
+	}
+	return list
+}
 
-// Last returns the newest statement.
-func (c caseLine) Last() officer.CaseEntry { return c.Entries[len(c.Entries)-1] }
+// owedKinds holds the kind of statement that ends a duty, for the duties that no form fulfils.
+var owedKinds = map[string]hotline.Kind{"acknowledge": hotline.KindAcknowledgement,
+	"await-acknowledgement": hotline.KindAcknowledgement, "await-supplement": hotline.KindSupplement,
+	"await-progress": hotline.KindProgress, "await-final": hotline.KindFinal, "await-reply": hotline.KindReply,
+	"await-consult": hotline.KindReply, "await-response": hotline.KindAssistanceResponse}
+
+// nameOwed names what ends a duty, such as "Final report".
+func (r *request) nameOwed(d *desk.DutyView) string {
+	name := r.Duty(d.Class)
+	if f := officer.FormFor(d.Class); f != nil {
+		name = r.Kind(f.Kind)
+	} else if k, ok := owedKinds[d.Class.String()]; ok {
+		name = r.Kind(k)
+	} else if d.Class == hotline.DutyDeliver {
+		name = r.Label("receipt")
+	}
+	return codebook.Sentence(name) + r.formatter().SeatSuffix(d.Seat)
+}
+
+// groupDebts merges the duties of one side that have the same name. The earliest deadline comes
+// first.
+func (r *request) groupDebts(c *view.CaseSummary, side view.Side) (list []debt) {
+	for _, d := range c.Owed {
+		if view.SideOf(d.Class) != side {
+			continue
+		}
+		what := r.nameOwed(&d)
+		n := slices.IndexFunc(list, func(x debt) bool { return x.What == what })
+		if n < 0 {
+			n, list = len(list), append(list, debt{What: what, Deadline: d.Deadline})
+		}
+		x := &list[n]
+		x.Deadline, x.Count = min(x.Deadline, d.Deadline), x.Count+1
+		if d.Peer != "" && len(c.Parties) != 1 && !slices.Contains(x.parties, d.Peer) {
+			x.parties = append(x.parties, d.Peer)
+			x.Who = r.formatter().PartyNames(x.parties)
+		}
+	}
+	slices.SortStableFunc(list, func(x, y debt) int { return cmp.Compare(x.Deadline, y.Deadline) })
+	return list
+}
+
+func (p *casePage) addDebts(r *request) {
+	p.WeOwe, p.TheyOwe = r.groupDebts(&p.CaseSummary, view.Ours), r.groupDebts(&p.CaseSummary, view.Theirs)
+}
+
+// addMarks adds what the ledger notes beside the course of the case, and its missed deadlines.
+func (p *casePage) addMarks(r *request) {
+	if p.Latest == nil {
+		return
+	}
+	for _, l := range p.Latest.Late {
+		words := []string{r.nameOwed(&desk.DutyView{Class: l.Class, Seat: l.Seat}),
+			r.Say("overdue-since", "time", utcTime(l.Due, r.now())+" UTC")}
+		if l.Done != 0 {
+			words = append(words, r.Say("done", "time", utcTime(l.Done, r.now())+" UTC"))
+		}
+		if l.Reason != "" {
+			words = append(words, r.Word(codebook.Reasons, string(l.Reason)))
+		}
+		p.Late = append(p.Late, r.List(words))
+	}
+	c := p.Latest.Case
+	if c == nil {
+		return
+	}
+	if c.Seat != 0 {
+		p.Warnings = append(p.Warnings, r.Say("seat-has", "seat", r.Word(codebook.Seats, c.Seat.String())))
+	}
+	for _, mark := range []string{"UNDELIVERED", "REJECTED", "DISPUTED", "SUSPENDED"} {
+		if slices.ContainsFunc(c.Lives, func(l desk.LifeView) bool { return slices.Contains(l.Marks, mark) }) {
+			p.Warnings = append(p.Warnings, r.Word(codebook.Stages, mark))
+		}
+	}
+}
+
+func newShortList(values []string) shortList {
+	const shown = 5
+	var unique []string
+	for _, v := range values {
+		if v != "*" && !slices.Contains(unique, v) {
+			unique = append(unique, v)
+		}
+	}
+	n := min(shown, len(unique))
+	return shortList{unique[:n], unique[n:]}
+}
+
+func (r *request) newSighting(i *conventionDesk, e *view.Entry) *sighting {
+	facts, traffic := view.Described(e.Body), view.TrafficOf(e.Body)
+	signs := slices.Concat(facts.Networks, indicatorTexts(facts.Indicators, facts.Typed))
+	s := &sighting{Entry: e, Omitted: traffic.Omitted, Ticket: facts.Ticket, Indicators: newShortList(signs)}
+	var sources, targets, class []string
+	for n, cells := range view.NewTrafficTable(traffic, len(traffic.Rows), r.now()).Rows {
+		row := &traffic.Rows[n]
+		sources, targets = append(sources, cmp.Or(row.Source, "*")), append(targets, cells.Target)
+		s.First, s.Last = min(cmp.Or(s.First, row.First), row.First), max(s.Last, row.First, row.Last)
+	}
+	s.Sources, s.Targets = newShortList(sources), newShortList(targets)
+	if facts.Incident != 0 {
+		class = append(class, r.Fact("incident", int(facts.Incident)))
+	}
+	if facts.Severity != 0 {
+		class = append(class, r.translate("seen-severity", "severity", r.Fact("severity", int(facts.Severity))))
+	}
+	s.Class = codebook.Sentence(r.List(class))
+	if lines := slices.Concat(r.formatter().TrafficLines(traffic), signs); len(lines) > 0 {
+		label := e.Header.Status.String() + " " + cmp.Or(e.Header.TLP, hotline.TLPAmber).String()
+		s.Copy = label + "\n" + strings.Join(lines, "\n")
+	}
+	formats := []string{indicators.MISP, indicators.STIX}
+	if s.Copy != "" {
+		formats = append(formats, "csv")
+	}
+	if !e.Retracted && officer.CheckForProvider(&indicators.Report{TLP: e.Header.TLP, Traffic: traffic}) == nil {
+		formats = append(formats, indicators.XARF)
+	}
+	for _, f := range formats {
+		s.Formats = append(s.Formats, link{"export-" + f, "/export/" + i.Name + "/" + e.ID.String() + "/" + f,
+			strings.ToUpper(f)})
+	}
+	return s
+}

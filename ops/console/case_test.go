@@ -1,31 +1,130 @@
 package console
 
 import (
+	"fmt"
+	"html"
+	"regexp"
 	"strings"
 	"testing"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/officer"
 )
 
-// TestCaseTellsBothSides: one view has every statement of a case in order, with its status, the
-// signatures and the indexes in the logs. A later statement of less urgency leaves the case as
-// urgent as before in the list.
-func TestCaseTellsBothSides(t *testing.T) {
+// casePathOf returns the path of the case of a statement.
+func casePathOf(st *hotline.Statement) string { return "/case/hotline/" + st.InCase().Key() }
+
+// Lacks fails the test for each text that the answer has.
+func (s *shown) Lacks(texts ...string) *shown {
+	s.Helper()
+	for _, text := range texts {
+		if strings.Contains(s.Text, text) {
+			s.Errorf("%s (%d) has %q:\n%s", s.Path, s.Status, text, s.Text)
+		}
+	}
+	return s
+}
+
+// Promise: a case shows its next step. It shows as closed once the final report is acknowledged,
+// also when the ledger has forgotten it, and opens again with a later supplement.
+func TestCaseFromWarningToClosed(t *testing.T) {
 	b := newBed(t, "L1")
 	at := hotlinetest.Epoch + 10_000
-	seen := b.XB.Detection(at)
-	alert := b.XB.Alert(at+1000, seen, []hotline.Party{"XA"})
+	alert := b.XB.Alert(at, b.XB.Detection(at), []hotline.Party{"XA"})
+	report := func(k hotline.Kind, body hotline.Body) *hotline.Statement {
+		at += 1000
+		st := b.XB.By(b.XB.Header(k, at, hotlinetest.To("XA"), hotlinetest.In(*alert.InCase()),
+			hotlinetest.Precedence(hotline.Routine)), body, "O1", "R1")
+		b.Group.Take(st)
+		return st
+	}
 	b.Group.Take(alert)
-	b.Group.Take(b.XA.Acknowledgement(at+2000, alert))
-	b.Group.Take(b.XB.Ratification(at+3000, alert))
-	list := b.Until("/cases", "Use of ICTs")
-	b.Until(list.Link("/case/"), "Ratification from XB").Has("Alert from XB", "Acknowledgement from XA",
-		"XA-L1", "Provable", "verified", "ACTUAL</b>", ">IMMEDIATE</b>")
-	b.Group.Take(b.XB.By(b.XB.Header(hotline.KindText, at+4000, hotlinetest.To("XA"),
-		hotlinetest.In(*alert.InCase()), hotlinetest.Precedence(hotline.Routine)), &hotline.Note{Text: "More."}, "L1"))
-	b.Until("/cases", "<p>Text").Has(">IMMEDIATE</b>")
+	page := b.Browser.Get(casePathOf(alert)).Has("XB warns", "Next step", "verified", `class="current" aria-current="step">Acknowledged`)
+	sheet := b.Browser.Get(page.Link("/acknowledge/"))
+	b.Browser.Post(sheet.Link("/sheet/")).Has("Read by XA-L1", `aria-current="step">Final report`).Lacks(`href="/acknowledge/`)
+
+	final := report(hotline.KindFinal, &hotline.Final{Facts: hotlinetest.Facts(), Text: "It is over.", Cause: "A weak password"})
+	b.Browser.Get(casePathOf(alert)).Has("It is over.", "A weak password").Lacks("This case is closed")
+	b.Group.Take(b.XA.Acknowledgement(at, final))
+	b.Browser.Get(casePathOf(alert)).Has("This case is closed")
+	b.Until("/cases?show=ended", ">Closed</b>").Has(">IMMEDIATE</b>")
+	b.Browser.Get("/cases?show=open").Has("No case matches")
+
+	b.Group.Take(b.XA.Acknowledgement(at, report(hotline.KindSupplement, &hotline.Supplement{Facts: hotlinetest.Facts()})))
+	b.Browser.Get(casePathOf(alert)).Lacks("This case is closed")
+}
+
+// Promise: the list of cases can be paged to its end, says what it leaves out, and keeps its filter.
+func TestCasesArePaged(t *testing.T) {
+	b := newBed(t, "L1")
+	b.Until("/cases", "There is no case yet.")
+	for n := range casesPerView + 2 {
+		b.Group.Take(b.XB.By(b.XB.Header(hotline.KindInformation, hotlinetest.Epoch+hotline.Time(n), hotlinetest.To("XA")),
+			&hotline.Information{Text: fmt.Sprintf("Notice %d.", n)}, "O1"))
+	}
+	b.Until("/cases?party=XB", "1–30 of 32").Has("Notice 31.", `href="/cases?party=XB&amp;skip=30"`).Lacks("Notice 1.")
+	for _, skip := range []string{"30", "9223372036854775807"} {
+		b.Browser.Get("/cases?skip="+skip).Has("31–32 of 32", "Notice 0.").Lacks(`rel="next"`)
+	}
+	b.Browser.Get("/cases?party=XC").Has("No case matches")
+	b.Browser.Get("/cases?status=EXERCISE").Has("No case matches")
+}
+
+// Promise: the party that asked is led from the reply to a confirmation, with one button.
+func TestCaseAsksToConfirmTheEnd(t *testing.T) {
+	b := newBedUnder(t, hotline.Suite3, "O1", "hotline")
+	h := b.XA.Header(hotline.KindInquiry, hotlinetest.Epoch, hotlinetest.To("XB"))
+	h.Requests = []hotline.Request{hotline.RequestStop}
+	inquiry := b.XA.By(h, &hotline.Inquiry{Questions: []string{"Is this yours?"}}, "O1", "R1")
+	h = b.XB.Header(hotline.KindReply, hotlinetest.Epoch+1, hotlinetest.To("XA"), hotlinetest.In(*inquiry.InCase()),
+		hotlinetest.Re(inquiry.ID), hotlinetest.Disposes(hotline.Conclusive))
+	h.Outcomes = []hotline.Outcome{{Request: hotline.RequestStop, Result: hotline.ResultDone}}
+	b.Group.Take(inquiry)
+	b.Group.Take(b.XB.By(h, &hotline.Words{Text: "The host is offline."}, "O1", "R1"))
+	page := b.Browser.Get(casePathOf(inquiry)).Has("Please stop the traffic.", "We have done this.", "Has the traffic ended")
+	sheet := b.Browser.Post("/write/hotline/information", append(page.hiddenFields("/write/hotline/information"), "traffic", "ended")...)
+	b.Browser.Post(sheet.Link("/sheet/")).Has("We see that the traffic has ended.", `class="done">End confirmed`).
+		Lacks("Has the traffic ended")
+}
+
+// hiddenFields returns the hidden fields of the form with an action, as names and values.
+func (s *shown) hiddenFields(action string) (list []string) {
+	s.Helper()
+	_, form, found := strings.Cut(s.Text, `action="`+action+`"`)
+	if !found {
+		s.Fatalf("%s has no form for %s:\n%s", s.Path, action, s.Text)
+	}
+	form, _, _ = strings.Cut(form, "</form>")
+	for _, m := range regexp.MustCompile(`type="hidden" name="(\w+)" value="([^"]*)"`).FindAllStringSubmatch(form, -1) {
+		list = append(list, m[1], html.UnescapeString(m[2]))
+	}
+	return list
+}
+
+// Promise: what was seen leaves the case in each format, and a spreadsheet runs none of it. A report
+// for a provider names its reporter.
+func TestCaseExportsWhatWasSeen(t *testing.T) {
+	b := newBedUnder(t, hotline.Suite3, "L1", "hotline")
+	body := hotlinetest.AlertBody()
+	body.Facts.Indicators = []string{"=1+1", "a;@SUM(A1)", "bad.example"}
+	body.Traffic = &hotline.Traffic{Rows: []hotline.TrafficRow{{First: hotlinetest.Epoch, Protocol: "TCP",
+		Source: "198.51.100.77", SourcePort: 51877, Target: "203.0.113.60", TargetPort: 443}}}
+	alert := b.XB.By(b.XB.Header(hotline.KindAlert, hotlinetest.Epoch, hotlinetest.To("XA"),
+		hotlinetest.In(*b.XB.Detection(hotlinetest.Epoch).InCase())), body, "O1", "R1")
+	b.Group.Take(alert)
+	page, export := b.Browser.Get(casePathOf(alert)).Has("203.0.113.60:443"), "/export/hotline/"+alert.ID.String()+"/"
+	b.Browser.Get(page.Link(export+"csv")).Has(",TCP,198.51.100.77,51877,203.0.113.60,443,,,ACTUAL,TLP:AMBER,XB\r\n",
+		",'=1+1,", ",a;'@SUM(A1),")
+	b.Browser.Get(page.Link(export+"stix")).Has(`"bundle"`, "bad.example")
+	b.Browser.Get(page.Link(export+"misp")).Has(`"Event"`, "198.51.100.77")
+	b.Browser.Get(page.Link(export + "xarf")).Has("must know who reports")
+	b.Console.Sessions[0].Settings.Reporter = "CERT XA <abuse@cert.example>"
+	b.Browser.Get(export+"xarf").Has("198.51.100.77", "abuse@cert.example").Lacks("203.0.113.60")
+	if s := b.Browser.Get(export + "exe"); s.Status != 404 {
+		t.Errorf("an unknown format gets status %d", s.Status)
+	}
 }
 
 // Promise: a case names the way of a statement only where a third party signed that it passed the
@@ -96,12 +195,13 @@ func TestLongCaseCountsEveryPosition(t *testing.T) {
 	question := in(hotline.KindQuestion, opening, asks, "A1")
 	b.Group.Take(opening)
 	b.Group.Take(in(hotline.KindPosition, opening, &hotline.Position{Choice: 1, Confidence: 3}, "A1", hotlinetest.Re(question.ID)))
-	for range maxSteps - 1 {
+	for range officer.ConversationPage - 1 {
 		b.Group.Take(in(hotline.KindText, opening, &hotline.Note{Text: "More."}, "L1"))
 	}
 	b.Group.Take(question) // arrives by another route
 	s := b.Until(b.Until("/cases", "Is this yours?").Link("/case/"), "Do we meet?").Has("parties for option 1: 1 of 2; needed: 1")
-	if strings.Contains(s.Text, "/write/hotline/position") {
+	b.Browser.Get(s.Path+"?skip=200").Has("Show newer messages: 200", "Is this yours?")
+	if s.Has("Show older messages: 2"); strings.Contains(s.Text, "/write/hotline/position") {
 		t.Error("a liaison officer gets a button for the position of an authority")
 	}
 }
@@ -113,12 +213,12 @@ func TestRetractedAlertIsMarked(t *testing.T) {
 	at := hotlinetest.Epoch + 10_000
 	alert := b.XB.Alert(at+1000, b.XB.Detection(at), []hotline.Party{"XA"})
 	b.Group.Take(alert)
-	if text := b.Until("/cases", "Use of ICTs").Text; strings.Contains(text, mark) {
+	if text := b.Until("/cases", "Use of ICTs").Text; strings.Contains(text, "Retracted") {
 		t.Errorf("a valid alert is marked:\n%s", text)
 	}
 	h := b.XB.Header(hotline.KindRetract, at+2000, hotlinetest.To("XA"), hotlinetest.In(*alert.InCase()))
 	h.Re, h.Reason = &alert.ID, hotline.RetractReasons[0]
 	b.Group.Take(b.XB.By(h, &hotline.Note{Text: "Wrong."}, "O1", "R1"))
-	b.Until(b.Until("/cases", mark).Link("/case/"), "Alert from XB</a> "+mark)
+	b.Until(b.Until("/cases", ">Retracted</b>").Link("/case/"), "</b> "+mark)
 	b.Browser.Get("/statement/hotline/"+alert.ID.String()).Has(mark, "RETRACTED by its author")
 }

@@ -31,6 +31,9 @@ type confirmation struct {
 	draft  *view.Draft       // another officer's draft to release, or nil
 	review *officer.Review   // statements to acknowledge together, or nil
 
+	// form identifies the posted text that made this confirmation, or is "". See handleTalk.
+	form string
+
 	mu    sync.Mutex
 	told  bool     // the check for duplicate reports has run
 	tried bool     // signing was attempted, so a retry no longer expires
@@ -47,9 +50,15 @@ type confirmations struct {
 
 func newConfirmations(now func() time.Time) *confirmations { return &confirmations{now: now} }
 
+// add keeps a new confirmation and returns it. If the same post made one before, it returns that.
 func (l *confirmations) add(s *confirmation) *confirmation {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	for _, old := range l.list {
+		if s.form != "" && old.form == s.form {
+			return old
+		}
+	}
 	s.Key, s.made = rand.Text(), l.now()
 	l.list = append(l.list, s)
 	l.list = slices.Clone(l.list[max(0, len(l.list)-maxSheets):])
@@ -180,20 +189,7 @@ func handleSignAndSend(r *request) (*response, error) {
 		return renderConfirmation(r, s, officer.Explain(err)), nil
 	}
 	s.in.catchUp(r.Context())
-	return redirect(pathAfterSigning(s.in, sent.Statement)), nil
-}
-
-// pathAfterSigning returns where the officer goes on: after an acknowledgement to the warning in
-// its case, otherwise to the statement and its progress.
-func pathAfterSigning(i *conventionDesk, st *hotline.Statement) string {
-	switch h := &st.Header; {
-	case h.Kind != hotline.KindAcknowledgement:
-		return "/statement/" + i.Name + "/" + st.ID.String()
-	case h.Case != nil:
-		return "/case/" + i.Name + "/" + h.Case.Key()
-	default:
-		return "/statement/" + i.Name + "/" + h.Re.String()
-	}
+	return redirect(pathAfterSigning(r.Context(), s.in, sent.Statement)), nil
 }
 
 // send signs and sends the statement. If the same event was already reported, the first call only

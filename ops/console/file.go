@@ -2,6 +2,7 @@ package console
 
 import (
 	"errors"
+	"io"
 	"mime"
 	"net/http"
 	"os"
@@ -27,18 +28,21 @@ func fileView(r *request) (*response, error) {
 	return &response{file: f.Path}, nil
 }
 
-// sendFile sends a saved file as a download, which no browser shows or runs, and removes its
-// directory.
+// sendFile sends a saved file as a download, and removes its directory.
 func sendFile(w http.ResponseWriter, r *http.Request, path string) {
 	defer os.RemoveAll(filepath.Dir(path))
-	w.Header().Set("Content-Type", "application/octet-stream")
-	w.Header().Set("Content-Disposition",
-		mime.FormatMediaType("attachment", map[string]string{"filename": filepath.Base(path)}))
 	f, err := os.Open(path)
 	if err != nil {
 		http.Error(w, http.StatusText(http.StatusInternalServerError), http.StatusInternalServerError)
 		return
 	}
 	defer f.Close()
-	http.ServeContent(w, r, "", time.Time{}, f)
+	sendAttachment(w, r, filepath.Base(path), f)
+}
+
+// sendAttachment sends a download, which no browser shows or runs.
+func sendAttachment(w http.ResponseWriter, r *http.Request, name string, content io.ReadSeeker) {
+	w.Header().Set("Content-Type", "application/octet-stream")
+	w.Header().Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": name}))
+	http.ServeContent(w, r, "", time.Time{}, content)
 }

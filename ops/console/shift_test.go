@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 )
 
@@ -30,21 +31,27 @@ func TestBadDraftHidesNoOther(t *testing.T) {
 	}
 }
 
-// TestBothOfficersSignTheHandover: the officer who leaves signs the list of open duties, and the
+// TestBothOfficersSignTheHandover: the officer who leaves signs what is open, in words, and the
 // one who comes reads and signs the same text.
 func TestBothOfficersSignTheHandover(t *testing.T) {
 	b := newBed(t, "L1")
 	other := b.Colleague("L2")
 	b.Group.Take(b.XB.Text(hotlinetest.Epoch+30_000, "XA", "How are you?"))
-	form := b.Until("/shift", "ACTUAL IMMEDIATE acknowledge XB")
+	b.Group.Take(b.XB.Alert(hotlinetest.Epoch, b.XB.Detection(hotlinetest.Epoch), []hotline.Party{"XA"}))
+	b.Group.Take(b.XB.By(b.XB.Header(hotline.KindQuestion, hotlinetest.Epoch, hotlinetest.To("XA")),
+		&hotline.Question{Matter: 4, Text: "Do we meet?", Options: []string{"Yes", "No"},
+			Closes: hotlinetest.Epoch + 1e9, Share: hotline.Share{Num: 1, Den: 2}}, "A1"))
+	b.Until("/shift", "Open questions\n- XB: Do we meet? (by ")
+	b.Until("/shift", "- XB: How are you? (Not acknowledged)")
+	form := b.Until("/shift", "Measures follow. (ACTUAL, IMMEDIATE, XB)\n  We owe: Acknowledgement, by ")
 	sheet := b.Browser.Post(form.Link("/shift/"), "to", "XA-L2", "text",
 		"One text waits.\r\nAll else is quiet.").Has("I, XA-L1, hand over the desk to XA-L2.", "All else is quiet.")
 	draft := b.Browser.Post(sheet.Link("/sheet/")).Has("waits for XA-L2")
 	if b.Group.submits.Load() != 0 {
 		t.Fatal("one signature was enough")
 	}
-	released := other.Browser.Get(other.Until("/shift", "Waits for your signature").Link("/statement/"))
-	sheet = other.Browser.Get(released.Link("/release/")).Has("All else is quiet.", "XA-L2")
+	b.Group.Tell(&desk.Event{Type: desk.EventWake, Text: "draft"})
+	sheet = other.Browser.Get(other.Until("/shift", "Read and take over").Link("/release/")).Has("All else is quiet.", "XA-L2")
 	other.Browser.Post(sheet.Link("/sheet/")).Has("In our log")
 	if s := b.Browser.Get(draft.Path).Has("In our log", "XA-L1", "XA-L2"); strings.Contains(s.Text, "Nothing was sent yet") {
 		t.Error("the first officer still sees a draft")

@@ -105,7 +105,7 @@ func statementView(r *request) (*response, error) {
 		if _, _, _, count, err = i.Reader().CountQuestion(r.Context(), st.ID.String()); err != nil {
 			return nil, err
 		}
-		f.Open = i.mayAnswer(count, r.now())
+		f.Open = r.now() < count.Closes && i.Profile().MaySign(officer.FormOf(hotline.KindPosition))
 	}
 	fields := newFields(r.Book).AddEntry(i.Documents, v, st, body).AddMeaning(&st.Header, body, v)
 	if count != nil {

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"bytes"
 	"embed"
 	"io"
 	"io/fs"
@@ -26,6 +27,7 @@ type response struct {
 	location string       // if set, redirect to this path
 	cookie   *http.Cookie // cookie to set, or nil
 	file     string       // path of a saved file to send, instead of a template
+	download *download    // a file to send from memory, instead of a template
 }
 
 // redirect redirects the browser, so that a reload does not repeat a POST.
@@ -59,29 +61,33 @@ func (r *request) instrument() (*conventionDesk, error) {
 // routes lists the function of each view by its pattern.
 func (c *Console) routes() map[string]func(*request) (*response, error) {
 	return map[string]func(*request) (*response, error){
-		"GET /{$}":                            nowView,
-		"GET /board":                          nowView,
-		"GET /system":                         systemView,
-		"GET /cases":                          casesView,
-		"GET /case/{instrument}/{party}/{id}": caseView,
-		"GET /search":                         searchView,
-		"GET /picture":                        pictureView,
-		"POST /picture/{instrument}":          handleSharePicture,
-		"GET /shift":                          shiftView,
-		"POST /shift/{instrument}":            handleHandover,
-		"GET /acknowledge/{instrument}/{id}":  acknowledgeView,
-		"GET /review/{instrument}/{party}":    reviewView,
-		"GET /sheet/{sheet}":                  confirmationView,
-		"POST /sheet/{sheet}":                 handleSignAndSend,
-		"GET /statement/{instrument}/{id}":    statementView,
-		"GET /file/{instrument}/{id}":         fileView,
-		"GET /release/{instrument}/{id}":      releaseView,
-		"POST /withdraw/{instrument}/{id}":    withdrawDraft,
-		"GET /write":                          writeView,
-		"GET /write/{instrument}/{kind}":      formView,
-		"POST /write/{instrument}/{kind}":     submitForm,
-		"POST /language":                      handleSetLanguage,
-		"POST /lock":                          handleLock,
+		"GET /{$}":                               nowView,
+		"GET /board":                             nowView,
+		"GET /system":                            systemView,
+		"GET /cases":                             casesView,
+		"GET /case/{instrument}/{party}/{id}":    caseView,
+		"GET /search":                            searchView,
+		"GET /picture":                           pictureView,
+		"POST /picture/{instrument}":             handleSharePicture,
+		"GET /shift":                             shiftView,
+		"POST /shift/{instrument}":               handleHandover,
+		"GET /acknowledge/{instrument}/{id}":     acknowledgeView,
+		"GET /review/{instrument}/{party}":       reviewView,
+		"GET /sheet/{sheet}":                     confirmationView,
+		"POST /sheet/{sheet}":                    handleSignAndSend,
+		"GET /statement/{instrument}/{id}":       statementView,
+		"GET /file/{instrument}/{id}":            fileView,
+		"GET /release/{instrument}/{id}":         releaseView,
+		"POST /withdraw/{instrument}/{id}":       withdrawDraft,
+		"GET /write":                             writeView,
+		"GET /write/{instrument}/{kind}":         formView,
+		"POST /write/{instrument}/{kind}":        submitForm,
+		"POST /language":                         handleSetLanguage,
+		"POST /lock":                             handleLock,
+		"GET /export/{instrument}/{id}/{format}": exportView,
+		"GET /states":                            statesView,
+		"GET /state/{instrument}/{party}":        stateView,
+		"POST /talk/{instrument}":                handleTalk,
 	}
 }
 
@@ -121,6 +127,10 @@ func (c *Console) respond(w http.ResponseWriter, r *http.Request, show func(*req
 	}
 	if v.file != "" {
 		sendFile(w, r, v.file)
+		return
+	}
+	if v.download != nil {
+		sendAttachment(w, r, v.download.name, bytes.NewReader(v.download.data))
 		return
 	}
 	var page strings.Builder

@@ -40,7 +40,7 @@ func TestBegunFormOutlivesTheConsole(t *testing.T) {
 	if len(later.list()) != 1 {
 		t.Error("the form is gone before the signature")
 	}
-	b.Browser.Post(sheet.Link("/sheet/")).Has("text from XA")
+	b.Browser.Post(sheet.Link("/sheet/")).Has("Not delivered yet")
 	if list := later.list(); len(list) != 0 {
 		t.Errorf("after the statement was sent: %+v", list)
 	}

@@ -1,19 +1,24 @@
 package officer
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/view"
 )
 
-// Cases lists the cases in our log with their statements, without bodies. Read fills the list; it
-// is safe for concurrent use.
+// Cases lists the cases in our log with their statements, and the texts exchanged outside any case,
+// without bodies. Read fills the list; it is safe for concurrent use.
 type Cases struct {
 	mu    sync.Mutex
 	files map[hotline.CaseID]*CaseFile
+	peers map[hotline.Party]*peerFile
+	begun bool   // the group has answered once
+	size  int    // number of indexed statements
 	from  uint64 // the log is indexed from this entry up to until
 	until uint64
 }
@@ -25,6 +30,9 @@ type CaseFile struct {
 	Complete bool        // no older statement is missing
 
 	retractions []desk.InboxItem
+	reports     []report        // alerts, supplements and final reports
+	parties     []hotline.Party // authors and addressees, sorted
+	state       view.CaseState  // the result of stateByStatements; "" after a change
 }
 
 // Retracted reports whether a statement of the case was retracted by its author.
@@ -37,7 +45,7 @@ func (f *CaseFile) Retracted(author hotline.Party, id hotline.ID) bool {
 // first statement decides.
 func (f *CaseFile) AllRetracted() bool {
 	alerts := slices.DeleteFunc(slices.Clone(f.Entries), func(e CaseEntry) bool {
-		return e.Kind != hotline.KindAlert && e.Kind != hotline.KindAutomaticAlert
+		return !isAlert(e.Kind)
 	})
 	if len(alerts) == 0 {
 		alerts = f.Entries[:min(1, len(f.Entries))]
@@ -54,7 +62,25 @@ type CaseEntry struct {
 	Precedence hotline.Precedence
 	Status     hotline.Status
 
-	from hotline.Party
+	from    hotline.Party
+	re      hotline.ID
+	verdict hotline.Verdict
+}
+
+// insertEntry adds a statement to a list in the order of the log, and reports whether it was new.
+func insertEntry(list *[]CaseEntry, it *desk.InboxItem) bool {
+	n, found := slices.BinarySearchFunc(*list, it.Index,
+		func(e CaseEntry, index uint64) int { return cmp.Compare(e.Index, index) })
+	if found {
+		return false
+	}
+	e := CaseEntry{Index: it.Index, Time: it.Time, ID: it.ID, Kind: it.Kind, Precedence: it.Precedence,
+		Status: it.Status, from: it.From, verdict: it.Verdict}
+	if it.Re != nil {
+		e.re = *it.Re
+	}
+	*list = slices.Insert(*list, n, e)
+	return true
 }
 
 // maxCaseEntries limits the index in memory. In a longer log the oldest cases are left out.
@@ -66,7 +92,7 @@ func (c *Cases) Read(ctx context.Context, s *Session) (done bool, err error) {
 	c.mu.Lock()
 	from, until := c.from, c.until
 	c.mu.Unlock()
-	top, err := c.readRange(ctx, s, 0, until)
+	top, err := c.readRange(ctx, s.Connection(), 0, until)
 	if err != nil {
 		return false, err
 	}
@@ -76,20 +102,35 @@ func (c *Cases) Read(ctx context.Context, s *Session) (done bool, err error) {
 	if from == 0 || c.count() >= maxCaseEntries {
 		return true, nil
 	}
-	rest, err := c.readRange(ctx, s, from, max(from, 1)-1)
+	rest, err := c.readRange(ctx, s.Connection(), from, max(from, 1)-1)
 	return err == nil && rest.from == 0, err
 }
+
+// catchUp indexes the statements that were logged since the last call of Read.
+func (c *Cases) catchUp(ctx context.Context, conn *Connection) error {
+	c.mu.Lock()
+	until := c.until
+	c.mu.Unlock()
+	_, err := c.readRange(ctx, conn, 0, until)
+	return err
+}
+
+// newStatementsPage is the size of the first request for new statements. Usually there are few.
+const newStatementsPage = 8
 
 // logRange is a range of log indexes.
 type logRange struct{ from, until uint64 }
 
 // readRange indexes statements backwards from before (0 for the end of the log) until it passes
 // index down. If down is 0 it reads one page.
-func (c *Cases) readRange(ctx context.Context, s *Session, before, down uint64) (logRange, error) {
+func (c *Cases) readRange(ctx context.Context, conn *Connection, before, down uint64) (logRange, error) {
 	read := logRange{from: before, until: before}
 	for {
-		v, err := s.Connection().inbox(ctx,
-			&desk.InboxRequest{Limit: hotline.MaxDeskInbox, Before: read.from, InCases: true})
+		r := &desk.InboxRequest{Limit: hotline.MaxDeskInbox, Before: read.from, NoLineTests: true}
+		if read.from == 0 && down > 0 {
+			r.Limit = newStatementsPage
+		}
+		v, err := conn.inbox(ctx, r)
 		if err != nil {
 			return read, err
 		}
@@ -106,7 +147,10 @@ func (c *Cases) readRange(ctx context.Context, s *Session, before, down uint64) 
 		if read.from <= down || down == 0 {
 			c.mu.Lock()
 			defer c.mu.Unlock()
-			if c.until == 0 || read.from < c.from {
+			if down == 0 && c.until != 0 && read.from > c.until {
+				return read, nil // a concurrent first read ended earlier in the log: leave no gap
+			}
+			if c.begun = true; c.until == 0 || read.from < c.from {
 				c.from = read.from
 			}
 			c.until = max(c.until, read.until)
@@ -118,11 +162,7 @@ func (c *Cases) readRange(ctx context.Context, s *Session, before, down uint64) 
 func (c *Cases) count() int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	n := 0
-	for _, f := range c.files {
-		n += len(f.Entries)
-	}
-	return n
+	return c.size
 }
 
 func (c *Cases) add(items []desk.InboxItem) {
@@ -133,7 +173,11 @@ func (c *Cases) add(items []desk.InboxItem) {
 	}
 	for i := range items {
 		it := &items[i]
-		if it.Case == nil || it.Code != "" {
+		if it.Code != "" {
+			continue
+		}
+		if it.Case == nil {
+			c.addToPeer(it)
 			continue
 		}
 		f := c.files[*it.Case]
@@ -141,18 +185,27 @@ func (c *Cases) add(items []desk.InboxItem) {
 			f = &CaseFile{ID: *it.Case}
 			c.files[f.ID] = f
 		}
-		n, found := slices.BinarySearchFunc(f.Entries, it.Index,
-			func(e CaseEntry, index uint64) int { return int(int64(e.Index) - int64(index)) })
-		if !found {
-			f.Entries = slices.Insert(f.Entries, n,
-				CaseEntry{it.Index, it.Time, it.ID, it.Kind, it.Precedence, it.Status, it.From})
-			if it.Kind == hotline.KindRetract {
-				f.retractions = append(f.retractions, *it)
-			}
-			f.Complete = f.Complete || it.ID == f.ID.ID
+		if insertEntry(&f.Entries, it) {
+			c.size++
+			f.note(it)
 		}
 	}
 }
+
+// note updates a file for a new statement. Copies of the file share its slices, so they are only
+// appended to or replaced.
+func (f *CaseFile) note(it *desk.InboxItem) {
+	f.state, f.Complete = "", f.Complete || it.ID == f.ID.ID
+	f.parties = uniqueSortedParties(slices.Concat(f.parties, it.To, []hotline.Party{it.From}))
+	switch {
+	case it.Kind == hotline.KindRetract:
+		f.retractions = append(f.retractions, *it)
+	case isAlert(it.Kind), it.Kind == hotline.KindSupplement, it.Kind == hotline.KindFinal:
+		f.reports = append(f.reports, report{it.Index, it.ID, it.Kind, it.From, it.To})
+	}
+}
+
+func isAlert(k hotline.Kind) bool { return k == hotline.KindAlert || k == hotline.KindAutomaticAlert }
 
 // File returns the statements of a case; they may be none.
 func (c *Cases) File(id hotline.CaseID) CaseFile {

@@ -252,6 +252,11 @@ func (s *Composer) inheritFromSubject(ctx context.Context, f *Form, m *Message, 
 // inheritFromStatement is inheritFromSubject for a form whose subject is one statement.
 func (s *Composer) inheritFromStatement(ctx context.Context, f *Form, m *Message, name string) (hotline.Body, error) {
 	v, st, body, err := s.reader.Read(ctx, statementIDPart(name))
+	if err == nil && slices.Contains(reportKinds, f.Kind) && st.InCase() != nil &&
+		(st.Header.From != s.Party() || len(st.Header.To) == 0) {
+		// The officer named the case by a statement whose addressees cannot be those of a report.
+		v, st, body, err = s.reader.readAlertOfCase(ctx, v)
+	}
 	if err != nil {
 		return nil, err
 	}

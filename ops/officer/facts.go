@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"slices"
 	"strconv"
+	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
@@ -65,6 +66,34 @@ func checkState(m *Message, a Answers, named hotline.Body) error {
 // reportKinds lists the kinds that tell the facts or the state of a case after its assessment.
 var reportKinds = []hotline.Kind{hotline.KindAlert, hotline.KindAutomaticAlert,
 	hotline.KindSupplement, hotline.KindProgress, hotline.KindFinal}
+
+// readAlertOfCase reads our newest unretracted alert in the case of a statement. It refuses if our
+// alerts went to different parties, because each may hold addresses that the others must not get.
+func (s *Reader) readAlertOfCase(ctx context.Context,
+	v *desk.ShowView) (*desk.ShowView, *hotline.Statement, hotline.Body, error) {
+	items, err := s.History(ctx, v)
+	if err != nil {
+		return nil, nil, nil, err
+	}
+	var alerts []desk.InboxItem
+	var choices []string
+	for _, it := range items {
+		if isAlert(it.Kind) && it.From == s.Party() &&
+			!slices.ContainsFunc(items, func(by desk.InboxItem) bool { return isRetractionOf(&by, &it) }) &&
+			!slices.ContainsFunc(alerts, func(newer desk.InboxItem) bool { return slices.Equal(newer.To, it.To) }) {
+			alerts, choices = append(alerts, it), append(choices, it.ID.Short()+" ("+view.JoinParties(it.To)+")")
+		}
+	}
+	switch len(alerts) {
+	case 0:
+		return nil, nil, nil, Say(hotline.CodeReference, "hotline inbox --kind alert lists the alerts",
+			"no-alert", "case", v.Item.Case)
+	case 1:
+		return s.Read(ctx, alerts[0].ID.String())
+	}
+	return nil, nil, nil, Say(hotline.CodeReference, "give the id of one alert instead of the case",
+		"several-alerts", "list", strings.Join(choices, ", "))
+}
 
 // lastReportedFacts returns a body with the facts and the state that the addressees of a report
 // were told last, so that the next report undoes no correction. If there are none, it returns

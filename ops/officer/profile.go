@@ -176,10 +176,15 @@ func (s *Profile) Convention() *hotline.SignedConvention { return s.Documents.Co
 // AuthorName returns the role name of the first officer who signed a statement, or the party's code
 // for the group itself.
 func (s *Profile) AuthorName(st *hotline.Statement) string {
-	if _, o := signers.Find(s.Documents, st.Header.From, st.Header.Authors[0]); o != nil {
+	return s.OfficerName(st.Header.From, st.Header.Authors[0])
+}
+
+// OfficerName returns the role name of the officer who has a key, or else the party's code.
+func (s *Profile) OfficerName(of hotline.Party, key keys.ID) string {
+	if _, o := signers.Find(s.Documents, of, key); o != nil {
 		return o.Name
 	}
-	return string(st.Header.From)
+	return string(of)
 }
 
 // Proof returns view.Verified, or why the signatures of a statement are invalid.

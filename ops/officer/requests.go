@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer/view"
 )
 
 // This file turns answers into the requests of an inquiry, the outcomes of a reply and the
@@ -178,20 +178,13 @@ func (f *Form) withImplied(a Answers) Answers {
 		return a // fillHeader reports the error
 	}
 	b := codebookFor(a.Text("language"))
-	var lines []string
-	for _, o := range m.Outcomes {
-		lines = append(lines, b.Say("outcome", "request", b.Fact("request", int(o.Request)),
-			"result", b.Fact("result", int(o.Result))))
-	}
-	if m.Confirms != 0 {
-		lines = append(lines, b.Fact("confirmation", int(m.Confirms)))
-	} else {
+	if m.Confirms == 0 {
 		a = a.with("disposition", usualDisposition(m.Outcomes))
 	}
 	if a.Text("text") != "" || a.Text("body") != "" {
 		return a
 	}
-	a = a.with("text", codebook.WithoutIsolates(strings.Join(lines, "\n")))
+	a = a.with("text", view.CodesAsText(b, m.Outcomes, m.Confirms))
 	a["language"] = []string{string(b.Language())}
 	return a
 }

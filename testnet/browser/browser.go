@@ -237,6 +237,12 @@ func (p *Page) Text(selector string) (text string, err error) {
 	return text, p.do("text", selector, &text)
 }
 
+// Attribute returns an attribute of the first element of a selector.
+func (p *Page) Attribute(selector, name string) (value string, err error) {
+	err = p.do("attribute", []string{selector, name}, &value)
+	return value, err
+}
+
 // Eval reads the value of an expression of JavaScript into value.
 func (p *Page) Eval(expression string, value any) error { return p.do("eval", expression, value) }
 

@@ -27,6 +27,7 @@ func TestConsole(t *testing.T) {
 	t.Run("Keyboard", func(t *testing.T) { b.keyboard(t, operator, b.console("XA-R1"), liaison) })
 
 	// The tasks of officers, with one file for each group of views. See bed.task.
+	t.Run("Cases", b.caseTasks)
 
 	t.Run("LostNode", func(t *testing.T) { b.lostNode(t, liaison) })
 	t.Run("FrozenNode", func(t *testing.T) { b.frozenNode(t, liaison) })

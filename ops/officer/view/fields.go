@@ -285,11 +285,17 @@ func (p *Fields) AddCase(v *desk.ShowView) *Fields {
 			p.add("seat", p.Say("seat-has", "seat", p.Word(codebook.Seats, c.Seat.String())))
 		}
 		for _, l := range c.Lives {
-			words := []string{p.Word(codebook.Stages, string(l.Stage))}
+			var words []string
+			// Without an assessment nobody has to be told, as in a case that an inquiry opened.
+			if l.Stage != "NOT-TOLD" || c.Assessed != 0 {
+				words = append(words, p.Word(codebook.Stages, string(l.Stage)))
+			}
 			for _, m := range l.Marks {
 				words = append(words, p.Word(codebook.Stages, m))
 			}
-			p.addNamedRow(p.Isolate(string(l.Teller)+" → "+string(l.Told)), strings.Join(words, ", "))
+			if words != nil {
+				p.addNamedRow(p.Isolate(string(l.Teller)+" → "+string(l.Told)), strings.Join(words, ", "))
+			}
 		}
 		for _, t := range []struct {
 			label string

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
 )
 
 // Requests says where the requests of an inquiry stand. All results are claims of the parties.
@@ -123,3 +124,17 @@ func (p *Fields) AddRequests(r *Requests) *Fields {
 
 // StepText returns the next step as a sentence.
 func (p *Formatter) StepText(s *Step) string { return p.Say("step-"+s.Do, "party", string(s.Party)) }
+
+// CodesAsText returns outcomes and a confirmation in words. It is the text of a statement to which
+// the officer added no words.
+func CodesAsText(b *codebook.Book, outcomes []hotline.Outcome, confirms hotline.Confirmation) string {
+	var lines []string
+	for _, o := range outcomes {
+		lines = append(lines, b.Say("outcome", "request", b.Fact("request", int(o.Request)),
+			"result", b.Fact("result", int(o.Result))))
+	}
+	if confirms != 0 {
+		lines = append(lines, b.Fact("confirmation", int(confirms)))
+	}
+	return codebook.WithoutIsolates(strings.Join(lines, "\n"))
+}

@@ -8,7 +8,6 @@ import (
 	"strconv"
 	"strings"
 	"time"
-	"unicode"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit/internal/judge"
@@ -63,47 +62,13 @@ func writeRows[T any](out *csv.Writer, head string, all iter.Seq2[T, error], cel
 		}
 		line := cells(&v)
 		for i := range line {
-			line[i] = escapeFormula(line[i])
+			line[i] = hotline.SpreadsheetCell(line[i])
 		}
 		if err := out.Write(line); err != nil {
 			return err
 		}
 	}
 	return nil
-}
-
-// formulaStarts lists the first characters of formulas in spreadsheets, with their full-width
-// forms.
-const formulaStarts = "=+-@＝＋－＠"
-
-// escapeFormula prefixes an apostrophe wherever a spreadsheet could see a formula: before a cell
-// that begins with one of formulaStarts (even after spaces), a tab, a line break or an apostrophe,
-// which spreadsheets strip. In locales that separate lists by semicolons, spreadsheets also split a
-// cell at semicolons, tabs and line breaks, so a formula character after those is escaped too.
-func escapeFormula(s string) string {
-	if !strings.ContainsAny(s, formulaStarts+"'\t\r\n") {
-		return s
-	}
-	var b strings.Builder
-	blank := func(r rune) bool { return unicode.IsSpace(r) || !unicode.IsGraphic(r) }
-	first := strings.TrimLeftFunc(s, blank)
-	if strings.IndexAny(s, "'\t\r\n") == 0 || first != "" && strings.IndexAny(first, formulaStarts) == 0 {
-		b.WriteByte('\'')
-	}
-	begins := false // true while only blanks have followed a separator
-	for _, r := range s {
-		switch {
-		case strings.ContainsRune(";\t\r\n", r):
-			begins = true
-		case !blank(r):
-			if begins && strings.ContainsRune(formulaStarts, r) {
-				b.WriteByte('\'')
-			}
-			begins = false
-		}
-		b.WriteRune(r)
-	}
-	return b.String()
 }
 
 func statementCells(s *judge.Statement) []string {

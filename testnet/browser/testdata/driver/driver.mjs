@@ -86,6 +86,7 @@ const verbs = {
 	see: (page, selector) => page.locator(selector).first().waitFor({ state: "visible" }),
 	gone: (page, selector) => page.locator(selector).first().waitFor({ state: "hidden" }),
 	text: (page, selector) => page.locator(selector).first().innerText(),
+	attribute: (page, [selector, name]) => page.locator(selector).first().getAttribute(name),
 	eval: (page, expression) => page.evaluate(expression),
 	size: (page, [width, height]) => page.setViewportSize({ width, height }),
 	light: (page, on) => page.emulateMedia({ colorScheme: on ? "light" : "dark" }),

@@ -1,0 +1,215 @@
+package console
+
+import (
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+// nextStep is what a case needs from our party, in words.
+type nextStep struct {
+	view.CaseAction
+	Text   string
+	Button link   // has no path if this officer cannot take the step
+	Who    string // says who must take the step instead
+}
+
+// maxNextSteps limits the card of next steps. The list of what we owe has the others.
+const maxNextSteps = 3
+
+// shortForms lists the kinds that an officer writes on the page of the case itself.
+var shortForms = []hotline.Kind{hotline.KindSupplement, hotline.KindProgress, hotline.KindFinal, hotline.KindRetract}
+
+// addActions turns the actions of the case into buttons and links.
+func (p *casePage) addActions(r *request, i *conventionDesk) {
+	next := slices.Clone(p.Next)
+	slices.SortStableFunc(next, func(x, y view.CaseAction) int { return rankAction(&x) - rankAction(&y) })
+	for n, a := range next {
+		// A report that is due later needs no attention while an earlier step waits.
+		if n < maxNextSteps && (n == 0 || a.Do != "duty" || a.Duty.Overdue) {
+			p.NextSteps = append(p.NextSteps, p.describeStep(r, i, a))
+		}
+	}
+	for _, a := range p.More {
+		if p.State == view.CaseOpen && a.Form != hotline.KindProgress && slices.Contains(shortForms, a.Form) {
+			p.Reports = append(p.Reports, p.linkToForm(r, a))
+		} else {
+			p.Further = append(p.Further, p.linkToForm(r, a))
+		}
+	}
+}
+
+// rankAction puts what this officer can do before what colleagues must do.
+func rankAction(a *view.CaseAction) int {
+	if a.Allowed || a.Do == "release" {
+		return 0
+	}
+	return 1
+}
+
+// linkToForm returns the link to the form of an action.
+func (p *casePage) linkToForm(r *request, a view.CaseAction) link {
+	kind := a.Form.String()
+	x := link{"do-" + kind, "/write/" + p.Instrument + "/" + kind + "?about=" + a.About.String(),
+		r.formText("does-" + kind)}
+	if slices.Contains(shortForms, a.Form) {
+		x.Path = p.Path + "?write=" + kind + "&about=" + a.About.String()
+	}
+	switch a.Form {
+	case hotline.KindSupplement:
+		x.Label = r.translate("do-supplement")
+	case hotline.KindFinal:
+		x.Label = codebook.Sentence(r.Kind(a.Form))
+	case hotline.KindRetract:
+		x.Label = r.translate("do-retract")
+	case hotline.KindEvidence:
+		x.Label = r.translate("do-evidence")
+	case hotline.KindDetection:
+		x.Label = r.formText("adopt-inquiry")
+	}
+	return x
+}
+
+func (p *casePage) describeStep(r *request, i *conventionDesk, a view.CaseAction) nextStep {
+	x, words := nextStep{CaseAction: a}, r.formatter()
+	switch a.Do {
+	case "acknowledge":
+		if o := i.cachedStatement(r.Context(), a.About); o != nil {
+			x.Text = words.Headline(&o.Header, nil, i.Party())
+		}
+		x.Button = link{Path: "/acknowledge/" + i.Name + "/" + a.About.String(), Label: r.translate("acknowledge")}
+		x.Who = r.translate("step-role", "role", r.Word(codebook.Roles, string(hotline.Liaison))+words.SeatSuffix(a.Duty.Seat))
+	case "release":
+		d := &p.Drafts[slices.IndexFunc(p.Drafts, func(d view.Draft) bool { return d.Statement.ID == a.About })]
+		x.Text = words.Headline(&d.Whole().Header, nil, i.Party())
+		x.Button = link{Path: "/release/" + i.Name + "/" + a.About.String(), Label: r.translate("release")}
+		x.Who = r.translate("draft-waits-late", "officer", i.Profile().OfficerName(i.Party(), d.Next()))
+	default:
+		x.Text, x.Button = r.describeFormStep(&a), p.linkToForm(r, a)
+		x.Button.Label = r.translate("step-write")
+		x.Who = r.translate("step-role", "role", r.Word(codebook.Roles, string(a.Form.Rules().Authors[0][0])))
+	}
+	if a.Allowed {
+		x.Who = ""
+	} else {
+		x.Button = link{}
+	}
+	return x
+}
+
+// describeFormStep says why a form is the next step.
+func (r *request) describeFormStep(a *view.CaseAction) string {
+	party := r.formatter().PartyName(a.Party)
+	switch a.Do {
+	case "confirm":
+		return r.translate("step-confirm", "party", party)
+	case "duty", "position":
+		return r.formText("does-" + a.Form.String())
+	}
+	return codebook.Sentence(r.Say("step-"+a.Do, "party", party))
+}
+
+// reportForm is the short form of a report or retraction. It posts to the full form, which takes
+// every other answer from the last report.
+type reportForm struct {
+	Kind     hotline.Kind
+	Action   string // path of the full form
+	About    hotline.ID
+	Subjects []tab // the statements that the form could be about, if there are several
+	Subject  string
+	Fields   []shortField
+	Required bool // the statement needs a text
+	Language codebook.Language
+}
+
+// tab is a link among alternatives.
+type tab struct {
+	Path, Label string
+	Current     bool
+}
+
+// shortField is a question with a few choices.
+type shortField struct {
+	Name, Label string
+	Choices     []shortChoice
+}
+
+type shortChoice struct {
+	Value, Label string
+	Chosen       bool
+}
+
+// maxReportSubjects limits the statements that the short form offers. The full form has them all.
+const maxReportSubjects = 12
+
+// newReportForm returns the short form that the request names, or nil.
+func (r *request) newReportForm(i *conventionDesk, c *view.Case) (*reportForm, error) {
+	kind, _ := hotline.KindByName(r.FormValue("write"))
+	subjects := c.Alerts
+	if kind == hotline.KindRetract {
+		subjects = c.Retractable
+	}
+	if !slices.Contains(shortForms, kind) || len(subjects) == 0 || !i.Profile().MaySign(officer.FormOf(kind)) {
+		return nil, nil
+	}
+	chosen := max(0, slices.IndexFunc(subjects, func(e *view.Entry) bool { return e.ID.String() == r.FormValue("about") }))
+	about := subjects[chosen]
+	f := &reportForm{Kind: kind, Action: "/write/" + i.Name + "/" + kind.String(), About: about.ID,
+		Language: r.Language()}
+	for n, e := range subjects {
+		label := r.formatter().Headline(&e.Header, nil, i.Party()) + ", " + r.Isolate(utcTime(e.Time(), r.now()))
+		if n == chosen {
+			f.Subject = label
+		}
+		if len(subjects) > 1 && (n < maxReportSubjects || n == chosen) {
+			f.Subjects = append(f.Subjects,
+				tab{i.casePath(c.ID) + "?write=" + kind.String() + "&about=" + e.ID.String(), label, n == chosen})
+		}
+	}
+	g, err := i.Composer().Guide(r.Context(), officer.FormOf(kind), about.ID.String(), officer.Answers{})
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range []string{"state", "reason", "releaser"} {
+		for _, q := range g.Questions {
+			f.Required = f.Required || q.Name == "text" && q.Must
+			if q.Name == name && (q.Must || name == "state") {
+				f.Fields = append(f.Fields, r.newShortField(&q, proposeAnswer(i, kind, about, &q)))
+			}
+		}
+	}
+	return f, nil
+}
+
+// proposeAnswer returns the choice that a short form shows as chosen, or "".
+func proposeAnswer(i *conventionDesk, kind hotline.Kind, about *view.Entry, q *officer.Question) string {
+	switch {
+	case q.Name == "state" && kind == hotline.KindFinal:
+		return "ended"
+	case len(q.Usual) > 0:
+		return q.Usual[0]
+	case q.Name != "releaser":
+		return ""
+	}
+	// The officer who released the statement knows the case.
+	o := i.Directory().Officer(about.Header.Authors[len(about.Header.Authors)-1])
+	if o == nil {
+		return ""
+	}
+	return o.Name
+}
+
+func (r *request) newShortField(q *officer.Question, proposed string) shortField {
+	f := shortField{Name: q.Name, Label: r.Text(q.Label)}
+	for _, c := range q.Choices {
+		x := shortChoice{c.Answer, c.Answer, c.Answer == proposed}
+		if c.Text != "" {
+			x.Label = codebook.Sentence(r.Text(c.Text))
+		}
+		f.Choices = append(f.Choices, x)
+	}
+	return f
+}

@@ -1,0 +1,128 @@
+package console
+
+import (
+	"cmp"
+	"net/url"
+	"slices"
+	"strconv"
+	"sync"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+const casesPerView = 30
+
+// caseList is the data of cases.html.
+type caseList struct {
+	Cases        []caseLine
+	Filter       officer.CaseFilter
+	Show         string // the chosen tab: "", open or ended
+	Tabs         []tab
+	Parties      []hotline.Party
+	Statuses     []hotline.Status
+	First, Last  int // positions of the page's first and last case, from 1
+	Total        int
+	Partial      bool // older cases are not indexed yet
+	Newer, Older string
+}
+
+// caseLine is one case in a list.
+type caseLine struct {
+	view.CaseSummary
+	Instrument     string
+	Path           string
+	Title, With    string
+	WeOwe, TheyOwe []debt
+
+	in *conventionDesk
+}
+
+// openDuties returns the open duties as of the last snapshot.
+func (i *conventionDesk) openDuties() []desk.DutyView {
+	if status := i.currentSnapshot().Status; status != nil {
+		return status.Duties
+	}
+	return nil
+}
+
+// listCases returns the newest cases of a filter without their words; see describeCases.
+func (i *conventionDesk) listCases(f officer.CaseFilter, limit int) ([]caseLine, officer.CaseList) {
+	list := i.Profile().ListCases(&i.cases, f, i.openDuties(), limit)
+	lines := make([]caseLine, len(list.Cases))
+	for n, c := range list.Cases {
+		lines[n] = caseLine{CaseSummary: c, Instrument: i.Name, in: i}
+	}
+	return lines, list
+}
+
+// describeCases adds the words to a page of cases. It reads one statement for each.
+func (r *request) describeCases(lines []caseLine) []caseLine {
+	const atOnce = 8
+	var wg sync.WaitGroup
+	for part := range slices.Chunk(lines, len(lines)/atOnce+1) {
+		wg.Go(func() {
+			for n := range part {
+				c := &part[n]
+				c.Path, c.Title, c.With = c.in.casePath(c.ID), r.caseTitle(c.in, c.Subject), r.formatter().PartyNames(c.Parties)
+				c.WeOwe, c.TheyOwe = r.groupDebts(&c.CaseSummary, view.Ours), r.groupDebts(&c.CaseSummary, view.Theirs)
+			}
+		})
+	}
+	wg.Wait()
+	return lines
+}
+
+// casesView lists the cases of all conventions, those with the newest statement first.
+func casesView(r *request) (*response, error) {
+	l := &caseList{Show: r.FormValue("show"), Statuses: []hotline.Status{hotline.Actual, hotline.Exercise, hotline.Test}}
+	l.Filter = officer.CaseFilter{Open: l.Show == "open", Ended: l.Show == "ended", Party: hotline.Party(r.FormValue("party"))}
+	for _, s := range l.Statuses {
+		if s.String() == r.FormValue("status") {
+			l.Filter.Status = s
+		}
+	}
+	skip := r.skip()
+	for _, i := range r.console.conventionDesks() {
+		lines, list := i.listCases(l.Filter, skip+casesPerView)
+		l.Cases, l.Total, l.Partial = append(l.Cases, lines...), l.Total+list.Total, l.Partial || !list.Whole
+		for _, m := range i.Convention().Parties {
+			if m.Party != i.Party() && !slices.Contains(l.Parties, m.Party) {
+				l.Parties = append(l.Parties, m.Party)
+			}
+		}
+	}
+	slices.SortFunc(l.Parties, r.compareByName())
+	slices.SortStableFunc(l.Cases, func(x, y caseLine) int { return cmp.Compare(y.Changed, x.Changed) })
+	if skip >= l.Total { // show the last page instead of an empty one
+		skip = max(0, l.Total-1) / casesPerView * casesPerView
+	}
+	l.Cases = r.describeCases(l.Cases[skip:min(skip+casesPerView, len(l.Cases))])
+	l.First, l.Last = skip+1, skip+len(l.Cases)
+	if skip > 0 {
+		l.Newer = r.casesPath(l.Show, max(0, skip-casesPerView))
+	}
+	if l.Last < l.Total {
+		l.Older = r.casesPath(l.Show, l.Last)
+	}
+	l.Tabs = []tab{{r.casesPath("", 0), r.translate("cases-all"), !l.Filter.Open && !l.Filter.Ended},
+		{r.casesPath("open", 0), r.translate("cases-open"), l.Filter.Open},
+		{r.casesPath("ended", 0), r.translate("cases-ended"), l.Filter.Ended}}
+	return &response{Name: "cases", Title: r.translate("cases"), Data: l}, nil
+}
+
+// casesPath returns the path of another tab or page of the list, with the same filters.
+func (r *request) casesPath(show string, skip int) string {
+	q := url.Values{}
+	for name, value := range map[string]string{"show": show, "party": r.FormValue("party"), "status": r.FormValue("status")} {
+		if value != "" {
+			q.Set(name, value)
+		}
+	}
+	if skip > 0 {
+		q.Set("skip", strconv.Itoa(skip))
+	}
+	return (&url.URL{Path: "/cases", RawQuery: q.Encode()}).String()
+}

@@ -1,0 +1,166 @@
+package console
+
+import (
+	"cmp"
+	"slices"
+
+	"golang.org/x/text/collate"
+	tags "golang.org/x/text/language"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+// stateLine is another party in a list.
+type stateLine struct {
+	view.Peer
+	Instrument string
+	Path       string
+	Words      string // first words of the newest text
+}
+
+// LineClass returns the class of the dot that shows the state of the line.
+func (s stateLine) LineClass() string {
+	switch {
+	case s.Link == desk.LinkNone:
+		return ""
+	case s.Link != desk.LinkUp:
+		return "bad"
+	case len(s.Rings) > 0:
+		return "warn"
+	}
+	return "good"
+}
+
+// stateList is the data of states.html.
+type stateList struct {
+	Active  []stateLine // the states with which something is going on
+	All     []stateLine // set if the convention is too large for a row per state
+	Unknown bool        // some group has not answered yet
+}
+
+const (
+	// maxStateRows limits the states that get a whole row. A compact list has them all.
+	maxStateRows = 12
+	// recentTalk is the time for which a conversation counts as going on after its last text.
+	recentTalk = hotline.Time(24 * 60 * 60 * 1000)
+)
+
+func (i *conventionDesk) statePath(p hotline.Party) string {
+	return "/state/" + i.Name + "/" + string(p)
+}
+
+// compareByName returns a function that orders parties by their names in the reader's language.
+func (r *request) compareByName() func(x, y hotline.Party) int {
+	order, p := collate.New(tags.Make(string(r.Language()))), r.formatter()
+	return func(x, y hotline.Party) int { return order.CompareString(p.PartyName(x), p.PartyName(y)) }
+}
+
+// listStates returns the other parties of a convention as of a status.
+func (i *conventionDesk) listStates(status *desk.StatusView) (list []stateLine) {
+	for _, p := range i.Profile().Peers(&i.cases, status) {
+		list = append(list, stateLine{Peer: p, Instrument: i.Name, Path: i.statePath(p.Party)})
+	}
+	return list
+}
+
+// isTalking reports whether the standing conversation with a state is going on.
+func (s *stateLine) isTalking(now hotline.Time) bool {
+	return s.Unread || s.Awaited || s.LastWritten != 0 && now-s.LastWritten < recentTalk
+}
+
+// rank orders states by their need for attention; the highest rank means none.
+func (s *stateLine) rank(now hotline.Time) int {
+	return slices.Index([]bool{s.Unread, s.LineClass() == "bad" || s.LineClass() == "warn", s.isTalking(now),
+		s.OpenCases > 0, true}, true)
+}
+
+// quietRank is the rank of a state with which nothing is going on.
+const quietRank = 4
+
+// addLastWords reads the newest text of the conversation with a state.
+func (s *stateLine) addLastWords(r *request, i *conventionDesk) {
+	if s.LastWritten == 0 {
+		return
+	}
+	if o := i.cachedStatement(r.Context(), s.LastText); o != nil {
+		s.Words = r.formatter().FirstWords(o.Body)
+	}
+}
+
+// statesView lists the other parties, first those that need attention.
+func statesView(r *request) (*response, error) {
+	l, desks := new(stateList), map[string]*conventionDesk{}
+	var all []stateLine
+	for _, i := range r.console.conventionDesks() {
+		if status := i.currentSnapshot().Status; status != nil {
+			all, desks[i.Name] = append(all, i.listStates(status)...), i
+		} else {
+			l.Unknown = true
+		}
+	}
+	byName, now := r.compareByName(), r.now()
+	slices.SortStableFunc(all, func(x, y stateLine) int { return byName(x.Party, y.Party) })
+	l.Active = slices.Clone(all)
+	slices.SortStableFunc(l.Active, func(x, y stateLine) int { return cmp.Compare(x.rank(now), y.rank(now)) })
+	if len(all) > maxStateRows {
+		l.All = all
+		l.Active = slices.DeleteFunc(l.Active[:maxStateRows], func(s stateLine) bool { return s.rank(now) == quietRank })
+	}
+	for n := range l.Active {
+		l.Active[n].addLastWords(r, desks[l.Active[n].Instrument])
+	}
+	return &response{Name: "states", Title: r.translate("nav-states"), Data: l}, nil
+}
+
+// statePage is the data of state.html.
+type statePage struct {
+	stateLine
+	Post     string // the address for envelopes, if the state has no line
+	Contacts []hotline.ContactPoint
+	Cases    []caseLine
+	Total    int // number of all cases with the state
+	Thread   *thread
+	Composer *composer
+	MayWarn  bool
+}
+
+// casesOfState limits the cases on the page of a state.
+const casesOfState = 5
+
+// stateView shows the standing conversation with a state, its line, its contacts and its cases.
+func stateView(r *request) (*response, error) {
+	i, err := r.instrument()
+	if err != nil {
+		return nil, err
+	}
+	party := hotline.Party(r.PathValue("party"))
+	talk, err := i.Reader().Conversation(r.Context(), &i.cases, party, r.skip())
+	if err != nil {
+		return nil, err
+	}
+	if party == i.Party() || i.Convention().Member(party) == nil && len(talk.Entries) == 0 {
+		return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
+	}
+	p := &statePage{stateLine: stateLine{Instrument: i.Name, Path: i.statePath(party)},
+		MayWarn: i.Profile().MaySign(officer.FormOf(hotline.KindDetection))}
+	p.Party = party
+	if status := i.currentSnapshot().Status; status != nil {
+		if n := slices.IndexFunc(status.Peers, func(x desk.PeerView) bool { return x.Party == party }); n >= 0 {
+			p.PeerView = status.Peers[n]
+		}
+	}
+	if d := i.Documents.Directory(party); d != nil {
+		p.Post = d.Post
+	}
+	if p.Contacts, err = i.Reader().ContactsOf(r.Context(), &i.cases, party); err != nil {
+		return nil, err
+	}
+	lines, list := i.listCases(officer.CaseFilter{Party: party}, casesOfState)
+	p.Cases, p.Total = r.describeCases(lines), list.Total
+	p.Thread = r.newThread(i, talk, p.Path, "")
+	p.Composer = r.newComposer(i, p.Thread, []hotline.Party{party})
+	return &response{Name: "state", Title: r.formatter().PartyName(party), About: r.alarmIn(p.Thread), Data: p}, nil
+}

@@ -1,0 +1,171 @@
+package console
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"net/http"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer"
+)
+
+// composer is the box in which an officer writes a text. It shows all that will be signed, so it
+// needs no confirmation page.
+type composer struct {
+	Instrument string
+	Path       string // of the conversation
+	Form       string // a random value that tells a repeated post from a repeated text
+	Parties    []hotline.Party
+	To         hotline.Party
+	Case       string // id of a statement in the case, or ""
+	Re         string // id of the statement that the text replies to, or ""
+	Quote      string // first words of that statement
+	Status     hotline.Status
+	TLP        hotline.TLP
+	Precedence string
+	Text       string
+	Focus      bool
+	Failure    *officer.Failure
+}
+
+// Precedences returns the choices of urgency.
+func (*composer) Precedences() []hotline.Precedence {
+	return []hotline.Precedence{hotline.Routine, hotline.Priority, hotline.Immediate, hotline.Flash}
+}
+
+// newComposer returns the composer below a thread, or nil if this officer cannot write to any of
+// the parties.
+func (r *request) newComposer(i *conventionDesk, t *thread, parties []hotline.Party) *composer {
+	parties = slices.DeleteFunc(slices.Clone(parties), func(p hotline.Party) bool {
+		return i.Convention().Member(p) == nil ||
+			i.Convention().Excludes(p, &hotline.Header{Kind: hotline.KindText}) != ""
+	})
+	mayWrite := len(parties) > 0 && i.Profile().MaySign(officer.FormOf(hotline.KindText))
+	for _, m := range t.Messages {
+		m.Reply = m.Reply && mayWrite && slices.Contains(parties, m.Header.From)
+	}
+	if !mayWrite {
+		return nil
+	}
+	c := &composer{Instrument: i.Name, Path: t.Path, Form: rand.Text(), Parties: parties, Status: hotline.Actual,
+		TLP: hotline.TLPAmber, Precedence: hotline.Priority.String(), Focus: r.FormValue("write") == "text"}
+	if len(parties) == 1 {
+		c.To = parties[0]
+	}
+	for _, e := range t.Entries {
+		if h := &e.Header; e.ID.String() == r.FormValue("re") && slices.Contains(parties, h.From) {
+			c.Re, c.To, c.Status, c.Focus = e.ID.String(), h.From, h.Status, true
+			c.Quote = cmp.Or(r.formatter().FirstWords(e.Body), r.formatter().Headline(h, nil, i.Party()))
+			c.TLP = min(c.TLP, cmp.Or(h.TLP, c.TLP))
+		}
+	}
+	return c
+}
+
+// joinCase makes the text a part of the case of a statement. c may be nil.
+func (c *composer) joinCase(statement hotline.ID, status hotline.Status, label hotline.TLP) {
+	if c != nil {
+		c.Case, c.Status, c.TLP = statement.String(), status, label
+	}
+}
+
+// handleTalk signs and sends the text of a composer. Posting twice sends it once. If signing is
+// locked, the confirmation page asks for the passphrase.
+func handleTalk(r *request) (*response, error) {
+	i, err := r.instrument()
+	if err != nil {
+		return nil, err
+	}
+	s, err := r.prepareText(i)
+	if err != nil {
+		return r.keepText(i, officer.Explain(err)), nil
+	}
+	if r.console.lock.isLockedFor(i.Name) {
+		return redirect("/sheet/" + s.Key), nil
+	}
+	r.console.lock.unlockFor(i.Name)
+	sent, err := s.send(r.Context(), r.console.Now())
+	if err != nil {
+		return renderConfirmation(r, s, officer.Explain(err)), nil
+	}
+	i.catchUp(r.Context())
+	return redirect(pathAfterSigning(r.Context(), i, sent.Statement)), nil
+}
+
+// prepareText returns the confirmation of a posted text: a new one, or that of the same post.
+func (r *request) prepareText(i *conventionDesk) (*confirmation, error) {
+	a := officer.Answers{"text": {officer.Typed(r.PostFormValue("text"))}}
+	for _, name := range []string{"to", "case", "re", "precedence", "status"} {
+		if value := r.PostFormValue(name); value != "" {
+			a[name] = []string{value}
+		}
+	}
+	m, err := i.Composer().Fill(r.Context(), officer.FormOf(hotline.KindText), "", a)
+	if err != nil {
+		return nil, err
+	}
+	// Fill looks only at the statements that the text names. The composer may show a stricter label.
+	m.TLP = min(cmp.Or(m.TLP, hotline.TLPAmber), r.postedLabel())
+	u, err := i.Composer().Prepare(r.Context(), m)
+	if err != nil {
+		return nil, err
+	}
+	sum := sha256.Sum256([]byte(i.Name + "?" + r.PostForm.Encode()))
+	return r.console.confirmations.add(
+		&confirmation{in: i, Says: r.describeSigning(i, m), fresh: u, form: string(sum[:])}), nil
+}
+
+// postedLabel returns the TLP label that the composer showed, which is never wider than AMBER.
+func (r *request) postedLabel() hotline.TLP {
+	for _, label := range []hotline.TLP{hotline.TLPRed, hotline.TLPAmberStrict} {
+		if label.String() == r.PostFormValue("tlp") {
+			return label
+		}
+	}
+	return hotline.TLPAmber
+}
+
+// keepText shows a refused text in a composer of its own, which needs no answer from our group.
+func (r *request) keepText(i *conventionDesk, failure *officer.Failure) *response {
+	c := &composer{Instrument: i.Name, Path: "/states", Form: rand.Text(), To: hotline.Party(r.PostFormValue("to")),
+		Case: r.PostFormValue("case"), Re: r.PostFormValue("re"), Status: hotline.Actual, TLP: r.postedLabel(),
+		Precedence: r.PostFormValue("precedence"), Text: r.PostFormValue("text"), Focus: true, Failure: failure}
+	c.Parties = []hotline.Party{c.To}
+	for _, status := range []hotline.Status{hotline.Exercise, hotline.Test} {
+		if status.String() == r.PostFormValue("status") {
+			c.Status = status
+		}
+	}
+	if back := r.PostFormValue("back"); strings.HasPrefix(back, "/case/") || strings.HasPrefix(back, "/state/") {
+		c.Path = back
+	}
+	return &response{Name: "talk", Title: r.translate("refused"), Status: http.StatusUnprocessableEntity, Data: c}
+}
+
+// pathAfterSigning returns where the officer goes on: to the conversation from which they came, or
+// else to the statement and its progress.
+func pathAfterSigning(ctx context.Context, i *conventionDesk, st *hotline.Statement) string {
+	h := &st.Header
+	conversation := func() string {
+		if h.Case != nil {
+			return i.casePath(*h.Case)
+		}
+		return i.statePath(h.To[0])
+	}
+	switch {
+	case h.Kind == hotline.KindText:
+		return conversation() + "?write=text"
+	case h.Kind == hotline.KindAcknowledgement:
+		if o := i.cachedStatement(ctx, *h.Re); h.Case == nil && (o == nil || o.Header.Kind != hotline.KindText) {
+			return "/statement/" + i.Name + "/" + h.Re.String()
+		}
+		return conversation()
+	case slices.Contains(shortForms, h.Kind), h.Kind == hotline.KindReply, h.Confirms != 0:
+		return conversation()
+	}
+	return "/statement/" + i.Name + "/" + st.ID.String()
+}

@@ -1,0 +1,254 @@
+package console
+
+import (
+	"slices"
+	"strconv"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/view"
+)
+
+// thread is a conversation laid out for the template "thread".
+type thread struct {
+	*view.Conversation
+	Instrument string
+	Path       string // of the page that shows the thread
+	Several    bool   // more than one other party takes part
+	Messages   []*message
+	OlderPath  string
+	NewerPath  string
+}
+
+// message is one statement or draft of a thread.
+type message struct {
+	*statementCard
+	At       hotline.Time
+	Ours     bool
+	Minor    bool   // shown as one line between the messages
+	Heading  string // "" for a text, which needs none
+	By       string
+	Quote    string // first words of the statement that this one replies to
+	Points   []point
+	Details  []view.Row // coded facts and proofs
+	Unproven bool       // the signatures do not verify
+	Unread   string     // why the body cannot be read
+	Marks    []deliveryMark
+	Waits    string // for a draft: says who must sign it
+	File     *arrival
+
+	Acknowledgements []proofList
+
+	Acknowledge bool // this officer can acknowledge it
+	Reply       bool
+}
+
+// proofList holds the proofs of a statement that has no message of its own.
+type proofList struct {
+	Heading string
+	Rows    []view.Row
+}
+
+// point is a request, an outcome or a confirmation.
+type point struct{ Text, Result, Class string }
+
+// deliveryMark says how far a message has come.
+type deliveryMark struct{ Sign, Text, Class string }
+
+// detailLabels name the rows that a message keeps behind its proofs. The heading and the card of
+// what was seen already say most of this.
+var detailLabels = []string{"nature", "category", "relation", "state", "sectors", "actor", "title", "incident",
+	"severity", "ticket", "indicators", "typed-indicators", "networks", "observations", "advice", "taken", "hit",
+	"pass-on"}
+
+// newThread lays out a conversation for the page at path. No message repeats the page's title.
+func (r *request) newThread(i *conventionDesk, c *view.Conversation, path, title string) *thread {
+	t := &thread{Conversation: c, Instrument: i.Name, Path: path}
+	for _, e := range c.Entries {
+		if isShownAsMark(e) {
+			continue
+		}
+		m := r.newMessage(i, e)
+		if m.Title == title {
+			m.Title = ""
+		}
+		t.Messages = append(t.Messages, m)
+	}
+	if c.Older > 0 {
+		t.OlderPath = path + "?skip=" + strconv.Itoa(c.Newer+c.Size)
+	}
+	if c.Newer > 0 {
+		t.NewerPath = path + "?skip=" + strconv.Itoa(max(0, c.Newer-c.Size))
+	}
+	return t
+}
+
+// alarmIn returns the statement or draft of the most urgent alarm if a thread shows it, or else
+// zero. No notice then has to point to it.
+func (r *request) alarmIn(t *thread) hotline.ID {
+	alarms := r.console.alarms()
+	if len(alarms) > 0 && slices.ContainsFunc(t.Messages, func(m *message) bool { return m.ID == alarms[0].Subject }) {
+		return alarms[0].Subject
+	}
+	return hotline.ID{}
+}
+
+// isShownAsMark reports whether an entry is an acknowledgement that says no more than the mark on
+// the acknowledged message.
+func isShownAsMark(e *view.Entry) bool {
+	return e.Header.Kind == hotline.KindAcknowledgement && e.Answers != nil && view.TextOf(e.Body) == ""
+}
+
+func (r *request) newMessage(i *conventionDesk, e *view.Entry) *message {
+	m := r.layOutStatement(i, e.Statement, e.Body)
+	h := &e.Header
+	m.At, m.Retracted, m.Marks = e.Time(), e.Retracted, r.markDelivery(i, e)
+	m.Minor = !h.Kind.Rules().Delivered ||
+		h.Kind.Rules().Class == hotline.ByGroup && h.Kind != hotline.KindAutomaticAlert
+	m.Reply = !e.Ours && !m.Minor
+	m.Acknowledge = e.Unacknowledged() && i.Profile().MayAcknowledge(e.Record.Item.Ack.Seats)
+	if e.Body == nil {
+		m.Unread = r.translate("talk-unreadable")
+		m.Details = append(m.Details, view.Row{Name: r.Label("body"), Value: view.OneLine(e.Record.Unreadable)})
+	}
+	if of := e.Answers; of != nil && (h.Kind == hotline.KindText || h.Kind == hotline.KindRetract) {
+		m.Quote = r.formatter().FirstWords(of.Body)
+	}
+	// The row "acknowledge" names a terminal command.
+	proofs := slices.DeleteFunc(r.listProofs(i, e), func(row view.Row) bool { return row.Label == "acknowledge" })
+	m.Details, m.Unproven = append(m.Details, proofs...), !isVerified(r.Book, proofs)
+	for _, ack := range e.ReadBy {
+		rows := r.listProofs(i, ack)
+		m.Unproven = m.Unproven || !isVerified(r.Book, rows)
+		m.Acknowledgements = append(m.Acknowledgements,
+			proofList{r.formatter().Headline(&ack.Header, nil, i.Party()), rows})
+	}
+	if m.Minor {
+		m.Details, m.Fields = slices.Concat(m.Fields, m.Details), nil
+	}
+	return m
+}
+
+func (r *request) listProofs(i *conventionDesk, e *view.Entry) []view.Row {
+	return newFields(r.Book).AddProofs(i.Documents, e.Record, e.Statement).Rows
+}
+
+// isVerified reports whether the rows of listProofs say that the signatures are valid. Reading the
+// row saves verifying them a second time.
+func isVerified(b *codebook.Book, proofs []view.Row) bool {
+	return proofs[0] == newFields(b).AddProof(view.Verified).Rows[0]
+}
+
+// layOutStatement returns the parts of a message that a draft has too.
+func (r *request) layOutStatement(i *conventionDesk, st *hotline.Statement, body hotline.Body) *message {
+	h := &st.Header
+	card := newStatementCard(st.ID, h, body, newFields(r.Book).AddContent(h, body).AddExcerpts(i.Documents, body))
+	m := &message{statementCard: card, Ours: h.From == i.Party(), Points: r.listPoints(h), File: r.fileProgress(i, body)}
+	if h.Kind != hotline.KindText {
+		m.Heading = r.formatter().Headline(h, body, i.Party())
+	}
+	if h.Kind.Rules().Class != hotline.ByGroup {
+		var names []string
+		for _, key := range h.Authors[:st.Signed] {
+			names = append(names, i.Profile().OfficerName(h.From, key))
+		}
+		m.By = r.List(names)
+	}
+	if f := card.Facts; f != nil {
+		card.Advice = append(card.Advice, r.formatter().Sentences("taken", f.Taken)...)
+	}
+	if h.Kind == hotline.KindAutomaticAlert {
+		card.Meaning = append(card.Meaning, r.Fixed("automatic"))
+	}
+	if len(h.Outcomes) > 0 || h.Confirms != 0 {
+		card.Words = withoutRepeatedCodes(card.Words, card.Language, h)
+	}
+	card.Fields = slices.DeleteFunc(card.Fields, func(row view.Row) bool {
+		if slices.Contains(detailLabels, row.Label) && (row.Label != "state" || card.Facts != nil) {
+			m.Details = append(m.Details, row)
+			return true
+		}
+		return false
+	})
+	return m
+}
+
+// withoutRepeatedCodes returns "" if a text is the one that the author's desk wrote for the codes
+// in the header, and else the text.
+func withoutRepeatedCodes(text, language string, h *hotline.Header) string {
+	l, ok := codebook.ParseLanguage(language)
+	if ok && text == view.CodesAsText(codebook.Open(l), h.Outcomes, h.Confirms) {
+		return ""
+	}
+	return text
+}
+
+// listPoints returns the decisions in a header as lines.
+func (r *request) listPoints(h *hotline.Header) (list []point) {
+	for _, x := range h.Requests {
+		list = append(list, point{Text: r.Fact("request", int(x))})
+	}
+	for _, o := range h.Outcomes {
+		class := "warn"
+		if o.Result == hotline.ResultDone {
+			class = "good"
+		}
+		list = append(list, point{r.Fact("request", int(o.Request)), r.Fact("result", int(o.Result)), class})
+	}
+	switch {
+	case h.Confirms == hotline.TrafficEnded:
+		list = append(list, point{Result: r.Fact("confirmation", int(h.Confirms)), Class: "good"})
+	case h.Confirms != 0:
+		list = append(list, point{Result: r.Fact("confirmation", int(h.Confirms)), Class: "warn"})
+	case h.Verdict != 0:
+		list = append(list, point{Result: r.Verdict(h.Verdict)})
+	case h.Disposition != 0 && (len(h.Outcomes) == 0 || !h.Disposition.Concludes()):
+		list = append(list, point{Result: r.Disposition(h.Disposition)})
+	case h.Reason != "":
+		reason := r.First(codebook.Key("reason."+h.Reason), codebook.Key("refusal."+h.Reason), "reason.other")
+		list = append(list, point{Result: codebook.Sentence(reason)})
+	}
+	return list
+}
+
+// markDelivery returns how far our message has come, or who of us acknowledged a received one.
+func (r *request) markDelivery(i *conventionDesk, e *view.Entry) (list []deliveryMark) {
+	var readers []string
+	for _, ack := range e.ReadBy {
+		readers = append(readers, i.Profile().AuthorName(ack.Statement))
+	}
+	read := deliveryMark{"✓✓", r.translate("mark-read"), "read"}
+	if n := len(readers); n > 0 && n <= 2 {
+		read.Text = r.translate("mark-read-by", "officer", r.List(readers), "time", localTime(e.ReadBy[n-1].Time(), r.now()))
+	}
+	if !e.Ours {
+		if len(readers) > 0 {
+			return []deliveryMark{read}
+		}
+		return nil
+	}
+	marks := map[desk.Stage]deliveryMark{desk.StageTendered: {"…", r.translate("mark-sending"), ""},
+		desk.StageHanded: {"→", r.translate("mark-handed"), ""}, desk.StageReceived: {"✓", r.translate("mark-delivered"), ""},
+		desk.StageUndelivered: {"!", r.translate("mark-undelivered"), "failed"}, desk.StageAcknowledged: read,
+		desk.StageRejected: {"!", r.translate("mark-rejected"), "failed"}}
+	for _, d := range e.Deliveries() {
+		m := marks[d.Stage]
+		if len(e.Header.To) > 1 {
+			m.Text += " · " + r.formatter().PartyNames(d.Parties)
+		}
+		list = append(list, m)
+	}
+	return list
+}
+
+// addDrafts appends the drafts that wait for a second signature.
+func (t *thread) addDrafts(r *request, i *conventionDesk, drafts []view.Draft) {
+	for n := range drafts {
+		d := &drafts[n]
+		m := r.layOutStatement(i, d.Whole(), d.Body)
+		m.At, m.Title = d.Since, ""
+		m.Waits = r.translate("draft-waits", "officer", i.Profile().OfficerName(i.Party(), d.Next()))
+		t.Messages = append(t.Messages, m)
+	}
+}

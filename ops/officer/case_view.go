@@ -1,0 +1,358 @@
+package officer
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/internal/policy"
+	"example.org/hotline/ops/officer/view"
+)
+
+// Case reads a case, with a page of its conversation that leaves out the newest skip statements.
+func (s *Reader) Case(ctx context.Context, index *Cases, id hotline.CaseID, skip int) (*view.Case, error) {
+	status, err := s.conn.Status(ctx)
+	if err == nil {
+		err = index.catchUp(ctx, s.conn)
+	}
+	if err != nil {
+		return nil, err
+	}
+	file := index.File(id)
+	if len(file.Entries) == 0 {
+		return nil, Say(hotline.CodeNotFound, "", "unknown-case", "case", id)
+	}
+	s.OwnSeatFirst(status.Duties)
+	c := &view.Case{CaseSummary: file.summarize(s.Party(), dutiesByCase(status.Duties)[id]), TLP: hotline.TLPAmber}
+	if c.Conversation, err = s.readConversation(ctx, &file, skip, ConversationPage); err != nil {
+		return nil, err
+	}
+	all, err := s.readDecisive(ctx, &file, &c.Conversation)
+	if err != nil {
+		return nil, err
+	}
+	if status.Drafts > 0 {
+		// An officer who may not see drafts gets none, and Now reports those that are unreadable.
+		drafts, _, _ := s.StoredDrafts(ctx)
+		c.Drafts = slices.DeleteFunc(drafts, func(d view.Draft) bool {
+			return d.Expired(s.Time()) || d.Statement.Header.Case == nil || *d.Statement.Header.Case != id
+		})
+	}
+	describeCase(c, all)
+	c.Milestones = milestonesOf(c, all)
+	if c.Questions, err = s.countQuestionsIn(ctx, &c.Conversation, all); err != nil {
+		return nil, err
+	}
+	if err := s.addNextActions(ctx, c, all); err != nil {
+		return nil, err
+	}
+	s.addFurtherActions(c, all)
+	return c, nil
+}
+
+// readDecisive returns the entries of a page. If the page is not the whole case, it adds the
+// statements on other pages that decide what to do next.
+func (s *Reader) readDecisive(ctx context.Context, file *CaseFile, page *view.Conversation) ([]*view.Entry, error) {
+	decisive := func(list []CaseEntry) ([]*view.Entry, error) {
+		list = slices.DeleteFunc(slices.Clone(list), func(e CaseEntry) bool {
+			return !e.Kind.Rules().Opens && !slices.Contains(reportKinds, e.Kind) && e.Kind != hotline.KindReply &&
+				e.verdict == 0
+		})
+		return s.readEntries(ctx, file, list[:min(len(list), ConversationPage)])
+	}
+	older, err := decisive(file.Entries[:page.Older])
+	if err != nil {
+		return nil, err
+	}
+	newer, err := decisive(file.Entries[len(file.Entries)-page.Newer:])
+	return slices.Concat(older, page.Entries, newer), err
+}
+
+// describeCase sets the fields of a case that follow from single statements.
+func describeCase(c *view.Case, all []*view.Entry) {
+	var others []*view.Entry
+	for _, e := range all {
+		c.TLP, c.Latest = policy.Stricter(c.TLP, e.Header.TLP), e.Record
+		if e.Retracted {
+			continue
+		}
+		if e.Ours && isAlert(e.Header.Kind) {
+			c.Alerts = append(c.Alerts, e)
+		}
+		switch {
+		case !FormOf(hotline.KindRetract).acceptsSubject(&e.Record.Item, e.Ours):
+		case isAlert(e.Header.Kind):
+			c.Retractable = append(c.Retractable, e)
+		default:
+			others = append(others, e)
+		}
+	}
+	slices.Reverse(others)
+	c.Retractable = append(c.Retractable, others...)
+	best := 0
+	for _, e := range all {
+		if n := rankAsSeen(e); n > 0 && n >= best {
+			c.Seen, best = e, n
+		}
+	}
+}
+
+// rankAsSeen ranks a statement as the source of what was seen; 0 means that it has no facts. A
+// retracted statement still counts, because its export revokes the indicators.
+func rankAsSeen(e *view.Entry) int {
+	f := view.Described(e.Body)
+	switch {
+	case f == nil:
+		return 0
+	case len(view.TrafficOf(e.Body).Rows)+len(f.Indicators)+len(f.Networks)+len(f.Typed) == 0:
+		return 1
+	case !e.Header.Kind.Rules().Delivered:
+		return 2
+	case e.Retracted:
+		return 3
+	}
+	return 4
+}
+
+// milestonesOf returns the usual course of a case, and how far the case has come.
+func milestonesOf(c *view.Case, all []*view.Entry) (list []view.Milestone) {
+	first := func(matches func(h *hotline.Header) bool) *view.Entry {
+		for _, e := range all {
+			if matches(&e.Header) && (!e.Retracted || c.State == view.CaseRetracted) {
+				return e
+			}
+		}
+		return nil
+	}
+	ofKind := func(kinds ...hotline.Kind) *view.Entry {
+		return first(func(h *hotline.Header) bool { return slices.Contains(kinds, h.Kind) })
+	}
+	add := func(name string, e *view.Entry) {
+		list = append(list, view.Milestone{Name: name})
+		if e != nil {
+			list[len(list)-1].Reached = e.Time()
+		}
+	}
+	acknowledgement := func(e *view.Entry) *view.Entry {
+		return first(func(h *hotline.Header) bool {
+			return e != nil && h.Kind == hotline.KindAcknowledgement && *h.Re == e.ID
+		})
+	}
+	detection, alert := ofKind(hotline.KindDetection), ofKind(hotline.KindAlert, hotline.KindAutomaticAlert)
+	request := ofKind(hotline.KindInquiry, hotline.KindConsult, hotline.KindAssistanceRequest)
+	warns := alert != nil || detection != nil && c.State != view.CaseBelow
+	if detection != nil {
+		add("detected", detection)
+	}
+	switch {
+	case c.State == view.CaseBelow:
+		add("assessed", first(func(h *hotline.Header) bool { return h.Verdict == hotline.BelowThreshold }))
+	case warns:
+		add("warned", alert)
+		add("acknowledged", acknowledgement(alert))
+	}
+	if request != nil {
+		add("asked", request)
+		if !warns {
+			add("acknowledged", acknowledgement(request))
+		}
+		add("answered", first(func(h *hotline.Header) bool {
+			return h.Re != nil && *h.Re == request.ID && h.Disposition != 0 && h.Disposition.Concludes()
+		}))
+		if len(request.Header.Requests) > 0 {
+			add("confirmed", first(func(h *hotline.Header) bool { return h.Confirms == hotline.TrafficEnded }))
+		}
+	}
+	if warns {
+		add("final", ofKind(hotline.KindFinal))
+		add("closed", nil)
+	}
+	return endMilestones(c, list, ofKind(hotline.KindRetract))
+}
+
+// endMilestones removes the milestones that a closed or retracted case will never reach, and adds
+// its end.
+func endMilestones(c *view.Case, list []view.Milestone, retraction *view.Entry) []view.Milestone {
+	if c.State != view.CaseClosed && c.State != view.CaseRetracted || list == nil {
+		return list
+	}
+	end := view.Milestone{Name: string(c.State), Reached: c.Changed}
+	if c.State == view.CaseRetracted && retraction != nil {
+		end.Reached = retraction.Time()
+	}
+	for _, e := range c.Entries {
+		if c.State == view.CaseClosed && e.Header.Kind == hotline.KindFinal && len(e.ReadBy) > 0 {
+			end.Reached = e.ReadBy[len(e.ReadBy)-1].Time()
+		}
+	}
+	return append(slices.DeleteFunc(list, func(m view.Milestone) bool { return m.Reached == 0 }), end)
+}
+
+// countQuestionsIn counts the positions on each question among the entries of a case.
+func (s *Reader) countQuestionsIn(ctx context.Context, page *view.Conversation,
+	all []*view.Entry) (list []view.Counted, err error) {
+	var said []hotline.Said
+	for _, e := range all {
+		if k := e.Header.Kind; k == hotline.KindQuestion || k == hotline.KindAcknowledgement ||
+			k == hotline.KindTally || TakesSides(k) {
+			said = append(said, s.Said(e.Record, e.Statement, e.Body))
+		}
+	}
+	var counted []*hotline.Statement
+	for _, e := range all {
+		asks, ok := e.Body.(*hotline.Question)
+		if !ok || slices.ContainsFunc(counted, e.SameQuestion) {
+			continue
+		}
+		counted = append(counted, e.Statement)
+		x := view.Counted{InboxItem: e.Record.Item, Asks: asks}
+		if page.Incomplete || page.Older+page.Newer > 0 {
+			_, _, _, x.Count, err = s.CountQuestion(ctx, e.ID.String())
+		} else {
+			x.Count, err = s.CountSaid(e.Statement, asks, said)
+		}
+		if err == nil {
+			list = append(list, x)
+		} else if !affectsOneStatement(err) {
+			return nil, err
+		}
+	}
+	return list, nil
+}
+
+// maxRequestSteps limits the inquiries of a case whose next step is looked up.
+const maxRequestSteps = 8
+
+// addNextActions sets what a case needs from our party: acknowledgements and releases first, then
+// answers, then reports.
+func (s *Reader) addNextActions(ctx context.Context, c *view.Case, all []*view.Entry) error {
+	for n := range c.Owed {
+		if d := &c.Owed[n]; d.Class == hotline.DutyAcknowledge {
+			c.Next = append(c.Next, view.CaseAction{Do: "acknowledge", About: d.Subject, Party: d.Peer, Duty: d,
+				Allowed: s.MayAcknowledge(d.Seat)})
+		}
+	}
+	for n := range c.Drafts {
+		d := &c.Drafts[n]
+		c.Next = append(c.Next, view.CaseAction{Do: "release", About: d.Statement.ID, Allowed: d.Next() == s.Self.Key.ID()})
+	}
+	looked := 0
+	for _, e := range slices.Backward(all) {
+		if len(e.Header.Requests) == 0 || e.Retracted || looked == maxRequestSteps {
+			continue
+		}
+		looked++
+		r, err := s.Requests(ctx, e.Statement)
+		if err != nil && !affectsOneStatement(err) {
+			return err
+		}
+		if r != nil && r.Next != nil && r.Next.Form != 0 {
+			s.addFormAction(c, view.CaseAction{Do: r.Next.Do, Form: r.Next.Form, About: r.Next.About, Party: r.Next.Party})
+		}
+	}
+	for _, q := range c.Questions {
+		if s.Time() < q.Count.Closes && !slices.ContainsFunc(all, func(e *view.Entry) bool {
+			return e.Ours && !e.Retracted && e.Header.Kind.IsPosition()
+		}) {
+			s.addFormAction(c, view.CaseAction{Do: "position", Form: hotline.KindPosition, About: q.ID, Party: q.From})
+		}
+	}
+	for n := range c.Owed {
+		if d := &c.Owed[n]; FormFor(d.Class) != nil {
+			s.addFormAction(c, view.CaseAction{Do: "duty", Form: fulfils[d.Class], About: d.Subject, Party: d.Peer, Duty: d})
+		}
+	}
+	return nil
+}
+
+// addFormAction adds an action to c.Next, unless a draft already does it. An action for the same
+// form and subject takes over its duty instead.
+func (s *Reader) addFormAction(c *view.Case, a view.CaseAction) {
+	if slices.ContainsFunc(c.Drafts, func(d view.Draft) bool {
+		to := d.Whole().Header.To
+		return d.Statement.Header.Kind == a.Form && (a.Party == "" || slices.Contains(to, a.Party))
+	}) {
+		return
+	}
+	for n := range c.Next {
+		if x := &c.Next[n]; x.Form == a.Form && x.About == a.About {
+			if x.Duty == nil {
+				x.Duty = a.Duty
+			}
+			return
+		}
+	}
+	a.Allowed = s.MaySign(FormOf(a.Form))
+	c.Next = append(c.Next, a)
+}
+
+// addFurtherActions sets the forms that this officer may use in a case without being obliged to.
+func (s *Reader) addFurtherActions(c *view.Case, all []*view.Entry) {
+	newest := func(accepts func(*view.Entry) bool) *view.Entry {
+		for _, e := range slices.Backward(all) {
+			if !e.Retracted && accepts(e) {
+				return e
+			}
+		}
+		return nil
+	}
+	add := func(k hotline.Kind, about *view.Entry) {
+		if about != nil && s.MaySign(FormOf(k)) {
+			c.More = append(c.More, view.CaseAction{Do: "form", Form: k, About: about.ID, Allowed: true})
+		}
+	}
+	addAboutSubject := func(kinds ...hotline.Kind) {
+		for _, k := range kinds {
+			add(k, newest(func(e *view.Entry) bool { return FormOf(k).acceptsSubject(&e.Record.Item, e.Ours) }))
+		}
+	}
+	addAboutSubject(hotline.KindSupplement, hotline.KindProgress, hotline.KindFinal)
+	if len(c.Retractable) > 0 {
+		add(hotline.KindRetract, c.Retractable[0])
+	}
+	if c.State == view.CaseBelow || c.State == view.CaseRetracted {
+		addAboutSubject(hotline.KindAssessment)
+	}
+	add(hotline.KindDetection, newest(func(e *view.Entry) bool { return s.Adoptable(e.Statement) }))
+	// These forms take their addressees and their case from the statement that they answer.
+	shared := newest(func(e *view.Entry) bool { return e.Header.Kind.Rules().OpensAck })
+	for _, k := range []hotline.Kind{hotline.KindInquiry, hotline.KindAssistanceRequest, hotline.KindConsult} {
+		add(k, shared)
+	}
+	addAboutSubject(hotline.KindEvidence, hotline.KindAssistanceDelivered, hotline.KindAdmission, hotline.KindFinding,
+		hotline.KindPosition, hotline.KindTally, hotline.KindDispute)
+	add(hotline.KindQuestion, shared)
+	if c.Latest == nil {
+		return
+	}
+	if n := slices.IndexFunc(c.Latest.Late, func(l desk.LateView) bool { return l.Reason == "" }); n >= 0 {
+		add(hotline.KindLateReason, newest(func(e *view.Entry) bool { return e.ID == c.Latest.Late[n].Subject }))
+	}
+}
+
+// questionsRead limits the questions that UnclosedQuestions reads.
+const questionsRead = 30
+
+// UnclosedQuestions returns those of the newest questions on which parties can still take a position,
+// one for each case.
+func (s *Reader) UnclosedQuestions(ctx context.Context, index *Cases) ([]*view.Entry, error) {
+	var indexed []CaseEntry
+	index.mu.Lock()
+	for _, f := range index.files {
+		for _, e := range slices.Backward(f.Entries) {
+			if e.Kind == hotline.KindQuestion && !f.Retracted(e.from, e.ID) {
+				indexed = append(indexed, e)
+				break
+			}
+		}
+	}
+	index.mu.Unlock()
+	slices.SortFunc(indexed, func(x, y CaseEntry) int { return cmp.Compare(y.Index, x.Index) })
+	list, err := s.readEntries(ctx, new(CaseFile), indexed[:min(len(indexed), questionsRead)])
+	return slices.DeleteFunc(list, func(e *view.Entry) bool {
+		q, ok := e.Body.(*hotline.Question)
+		return !ok || q.Closes <= s.Time()
+	}), err
+}

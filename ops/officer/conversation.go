@@ -1,0 +1,76 @@
+package officer
+
+import (
+	"context"
+	"slices"
+	"sync"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer/view"
+)
+
+const (
+	// ConversationPage is the most statements that one page of a conversation holds.
+	ConversationPage = 200
+	// readsAtOnce limits the concurrent requests for the statements of one page.
+	readsAtOnce = 16
+)
+
+// readConversation reads a page of indexed statements, without the newest skip ones. file tells
+// which are retracted.
+func (s *Reader) readConversation(ctx context.Context, file *CaseFile, skip, size int) (view.Conversation, error) {
+	end := len(file.Entries) - min(max(skip, 0), max(len(file.Entries)-1, 0))
+	start := max(0, end-size)
+	c := view.Conversation{Size: size, Older: start, Newer: len(file.Entries) - end, Incomplete: !file.Complete}
+	entries, err := s.readEntries(ctx, file, file.Entries[start:end])
+	c.Entries, c.Incomplete = entries, c.Incomplete || len(entries) < end-start
+	return c, err
+}
+
+// readEntries reads indexed statements and links them to each other. It leaves out those that the
+// group does not show.
+func (s *Reader) readEntries(ctx context.Context, file *CaseFile, indexed []CaseEntry) ([]*view.Entry, error) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	list := make([]*view.Entry, len(indexed))
+	slots := make(chan struct{}, readsAtOnce)
+	var wg sync.WaitGroup
+	for n := 0; n < len(indexed) && ctx.Err() == nil; n++ {
+		slots <- struct{}{}
+		wg.Go(func() {
+			defer func() { <-slots }()
+			v, st, body, err := s.Read(ctx, indexed[n].ID.String())
+			if st == nil {
+				if !affectsOneStatement(err) {
+					cancel(err)
+				}
+				return
+			}
+			if err != nil {
+				body, v.Unreadable = nil, err.Error()
+			}
+			list[n] = &view.Entry{Statement: st, Body: body, Record: v, Ours: st.Header.From == s.Party(),
+				Retracted: file.Retracted(st.Header.From, st.ID)}
+		})
+	}
+	wg.Wait()
+	list = slices.DeleteFunc(list, func(e *view.Entry) bool { return e == nil })
+	linkEntries(list)
+	return list, context.Cause(ctx)
+}
+
+// linkEntries sets Answers and ReadBy in each entry.
+func linkEntries(list []*view.Entry) {
+	byID := map[hotline.ID]*view.Entry{}
+	for _, e := range list {
+		byID[e.ID] = e
+	}
+	for _, e := range list {
+		if e.Header.Re == nil {
+			continue
+		}
+		if e.Answers = byID[*e.Header.Re]; e.Answers != nil && e.Header.Kind == hotline.KindAcknowledgement {
+			e.Answers.ReadBy = append(e.Answers.ReadBy, e)
+		}
+	}
+}

@@ -1,0 +1,133 @@
+package officer
+
+import (
+	"context"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/view"
+)
+
+// peerFile indexes what we exchanged with one party outside any case.
+type peerFile struct {
+	texts    []CaseEntry
+	acks     []CaseEntry // of any statement outside a case, such as a test of the watch
+	contacts []CaseEntry // the party's own
+}
+
+// addToPeer indexes a statement that belongs to no case. The caller holds c.mu.
+func (c *Cases) addToPeer(it *desk.InboxItem) {
+	peer, received := it.From, it.Direction == desk.Received
+	if !received && len(it.To) > 0 {
+		peer = it.To[0] // texts and acknowledgements have one addressee
+	}
+	if c.peers == nil {
+		c.peers = map[hotline.Party]*peerFile{}
+	}
+	f := c.peers[peer]
+	if f == nil {
+		f = new(peerFile)
+	}
+	if it.Kind == hotline.KindText && insertEntry(&f.texts, it) ||
+		it.Kind == hotline.KindAcknowledgement && insertEntry(&f.acks, it) ||
+		it.Kind == hotline.KindContacts && received && insertEntry(&f.contacts, it) {
+		c.peers[peer] = f
+		c.size++
+	}
+}
+
+// Peers describes each other party of a status, in its order. It reads only the index.
+func (s *Profile) Peers(c *Cases, status *desk.StatusView) []view.Peer {
+	owed := dutiesByCase(status.Duties)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	open := map[hotline.Party]int{}
+	for _, f := range c.files {
+		if f.currentState(s.Party(), owed[f.ID]) == view.CaseOpen {
+			for _, p := range f.parties {
+				open[p]++
+			}
+		}
+	}
+	list := make([]view.Peer, len(status.Peers))
+	for n, line := range status.Peers {
+		x := &list[n]
+		x.PeerView, x.OpenCases = line, open[line.Party]
+		f := c.peers[line.Party]
+		if f == nil || len(f.texts) == 0 {
+			continue
+		}
+		last := f.texts[len(f.texts)-1]
+		x.LastText, x.LastWritten, x.WroteLast = last.ID, last.Time, last.from == line.Party
+		for _, d := range status.Duties {
+			if d.Peer != line.Party || d.Case != nil ||
+				!slices.ContainsFunc(f.texts, func(e CaseEntry) bool { return e.ID == d.Subject }) {
+				continue
+			}
+			x.Unread = x.Unread || view.SideOf(d.Class) == view.Ours
+			x.Awaited = x.Awaited || view.SideOf(d.Class) == view.Theirs
+		}
+	}
+	return list
+}
+
+// textsPerPage is the most texts on one page of a standing conversation.
+const textsPerPage = 30
+
+// Conversation reads a page of the texts exchanged with a party outside any case, with their
+// acknowledgements. It leaves out the newest skip texts.
+func (s *Reader) Conversation(ctx context.Context, c *Cases, p hotline.Party, skip int) (*view.Conversation, error) {
+	if err := c.catchUp(ctx, s.conn); err != nil {
+		return nil, err
+	}
+	page, indexed := c.pageOfTexts(p, skip)
+	var err error
+	page.Entries, err = s.readEntries(ctx, new(CaseFile), indexed)
+	page.Incomplete = page.Incomplete || len(page.Entries) < len(indexed)
+	return page, err
+}
+
+// pageOfTexts returns a page of a standing conversation without its entries, and the statements
+// that belong on it.
+func (c *Cases) pageOfTexts(p hotline.Party, skip int) (page *view.Conversation, indexed []CaseEntry) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	f := c.peers[p]
+	if f == nil || len(f.texts) == 0 {
+		return &view.Conversation{Incomplete: c.from != 0}, nil
+	}
+	end := len(f.texts) - min(max(skip, 0), len(f.texts)-1)
+	start := max(0, end-textsPerPage)
+	texts := f.texts[start:end]
+	indexed = slices.Clone(texts)
+	for _, ack := range f.acks {
+		if slices.ContainsFunc(texts, func(e CaseEntry) bool { return e.ID == ack.re }) {
+			indexed = append(indexed, ack)
+		}
+	}
+	return &view.Conversation{Size: textsPerPage, Older: start, Newer: len(f.texts) - end, Incomplete: c.from != 0}, indexed
+}
+
+// contactListsRead limits how many of a party's lists of contacts ContactsOf compares. The last in
+// the log need not be the newest, because an envelope can deliver an old list late.
+const contactListsRead = 8
+
+// ContactsOf returns the newest contact points that a party has sent with a valid signature.
+func (s *Reader) ContactsOf(ctx context.Context, c *Cases, p hotline.Party) ([]hotline.ContactPoint, error) {
+	var indexed []CaseEntry
+	c.mu.Lock()
+	if f := c.peers[p]; f != nil {
+		indexed = slices.Clone(f.contacts[max(0, len(f.contacts)-contactListsRead):])
+	}
+	c.mu.Unlock()
+	list, err := s.readEntries(ctx, new(CaseFile), indexed)
+	var points []hotline.ContactPoint
+	var signed hotline.Time
+	for _, e := range list {
+		if body, ok := e.Body.(*hotline.Contacts); ok && e.Header.Issued >= signed && s.Verify(e.Statement) == nil {
+			points, signed = body.Points, e.Header.Issued
+		}
+	}
+	return points, err
+}

@@ -1,0 +1,143 @@
+package view
+
+import (
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+)
+
+// CaseState says whether a case still needs anyone.
+type CaseState string
+
+// The states of a case.
+const (
+	CaseOpen      CaseState = "open"            // a duty is open, or an alert awaits its final report
+	CaseClosed    CaseState = "closed"          // each warned party has acknowledged the final report
+	CaseRetracted CaseState = "retracted"       // its author took it back
+	CaseBelow     CaseState = "below-threshold" // nobody had to be warned
+	CaseSettled   CaseState = "settled"         // it has no alert, and no duty is open
+)
+
+// CaseSummary describes a case without the content of its statements.
+type CaseSummary struct {
+	ID         hotline.CaseID
+	State      CaseState
+	Status     hotline.Status
+	Precedence hotline.Precedence // that of its most urgent statement
+	Parties    []hotline.Party    // the other parties that take part, sorted
+	Subject    hotline.ID         // the statement that says best what the case is about
+	Opened     hotline.Time
+	Changed    hotline.Time // when the newest statement was logged
+	// Owed holds the open duties of both sides, the most urgent first.
+	Owed []desk.DutyView
+}
+
+// Case is a case with its conversation and with what this officer can do in it.
+type Case struct {
+	CaseSummary
+	Conversation
+	TLP        hotline.TLP // the strictest label in the case, at least AMBER
+	Milestones []Milestone
+	Drafts     []Draft
+	Questions  []Counted
+	Next       []CaseAction // what the case needs from our party, the most urgent first
+	More       []CaseAction // what else this officer may do
+	// Alerts holds our alerts that are not retracted. A report follows one of them.
+	Alerts []*Entry
+	// Retractable holds our statements that can be retracted, the alerts first.
+	Retractable []*Entry
+	// Seen is the newest statement with observations or indicators, or else with facts. It may be
+	// nil.
+	Seen *Entry
+	// Latest is the group's record of the newest statement, with the stages and the missed
+	// deadlines of the case.
+	Latest *desk.ShowView
+}
+
+// Conversation is a sequence of statements, the oldest first.
+type Conversation struct {
+	Entries []*Entry
+	Size    int // the most statements that a page holds
+	Older   int // number of older statements that are left out
+	Newer   int // number of newer statements that are left out
+	// Incomplete is set if statements are missing for another reason: the group did not show them,
+	// or the log is still being indexed.
+	Incomplete bool
+}
+
+// Entry is one statement of a conversation.
+type Entry struct {
+	*hotline.Statement
+	Body      hotline.Body // nil if this officer cannot read it
+	Record    *desk.ShowView
+	Ours      bool
+	Retracted bool
+	Answers   *Entry   // the statement that this one refers to, if the conversation has it
+	ReadBy    []*Entry // the acknowledgements of this statement
+}
+
+// Time returns when our group logged the statement.
+func (e *Entry) Time() hotline.Time { return e.Record.Item.Time }
+
+// Unacknowledged reports whether the statement waits for an acknowledgement by our party.
+func (e *Entry) Unacknowledged() bool {
+	return e.Record.Item.Ack != nil && !e.Record.Item.Ack.Acknowledged
+}
+
+// Delivery is how far one of our statements has come.
+type Delivery struct {
+	Stage   desk.Stage
+	Parties []hotline.Party
+}
+
+// Deliveries groups the addressees of our statement by their stage, the least advanced first.
+func (e *Entry) Deliveries() (list []Delivery) {
+	for _, stage := range []desk.Stage{desk.StageRejected, desk.StageUndelivered, desk.StageTendered,
+		desk.StageHanded, desk.StageReceived, desk.StageAcknowledged} {
+		d := Delivery{Stage: stage}
+		for _, a := range e.Record.Item.Addressees {
+			if a.Awaited == 0 && slices.ContainsFunc(e.ReadBy, func(x *Entry) bool { return x.Header.From == a.Party }) {
+				a.Stage = desk.StageAcknowledged // the ledger forgets this when it forgets the case
+			}
+			if a.Stage == stage {
+				d.Parties = append(d.Parties, a.Party)
+			}
+		}
+		if d.Parties != nil {
+			list = append(list, d)
+		}
+	}
+	return list
+}
+
+// Milestone is a point in the usual course of a case.
+type Milestone struct {
+	// Name is detected, assessed, warned, asked, acknowledged, answered, confirmed, final,
+	// closed or retracted.
+	Name    string
+	Reached hotline.Time // 0 if the case has not come this far
+}
+
+// CaseAction is something that an officer can do in a case.
+type CaseAction struct {
+	// Do is acknowledge, release, duty, position, form, or the Do of a [Step].
+	Do      string
+	Form    hotline.Kind // the form that does it; 0 for acknowledge and release
+	About   hotline.ID   // the statement or draft that it is about
+	Party   hotline.Party
+	Duty    *desk.DutyView // the duty that it fulfils, or nil
+	Allowed bool           // this officer's roles and seat allow it
+}
+
+// Peer is another party with its line, and with what is open between it and us.
+type Peer struct {
+	desk.PeerView
+	OpenCases int
+	// LastText is the newest text outside any case. It is zero if there is none.
+	LastText    hotline.ID
+	LastWritten hotline.Time
+	WroteLast   bool // the party wrote LastText
+	Unread      bool // a text of the party waits for our acknowledgement
+	Awaited     bool // a text of ours waits for the party
+}
