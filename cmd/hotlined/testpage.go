@@ -82,7 +82,8 @@ func sendTestPages(ctx context.Context, out io.Writer, cfg *config.Config, names
 	}
 	failed := 0
 	for i, t := range tests {
-		n := page.Notice{Event: page.Test, Key: fmt.Sprintf("%s-%s-%d-%d", page.Test, cfg.Node, time.Now().UnixMilli(), i),
+		n := page.Notice{Event: page.Test,
+			Key:   fmt.Sprintf("%s-%s-%d-%d", page.Test, cfg.Node, time.Now().UnixMilli(), i),
 			Party: hotline.Party(cfg.Party), Node: cfg.Node, Status: hotline.Test, Precedence: hotline.Routine,
 			Duty: string(page.Test), Channel: t.channel}
 		if t.officer != "" {
@@ -91,12 +92,15 @@ func sendTestPages(ctx context.Context, out io.Writer, cfg *config.Config, names
 		result := "sent"
 		if a := channels.Try(ctx, n, t.channel); a.Result != hotline.PageTaken {
 			failed++
-			result = fmt.Sprintf("FAILED: %+q", a.Err) // a mail server's answer may hold control characters
+			// a mail server's answer may hold control characters
+			result = fmt.Sprintf("FAILED: %+q", a.Err)
 		}
-		fmt.Fprintf(out, "TEST by %s to %s: %s\n", t.channel, cmp.Or(t.officer, "the channel's own destination"), result)
+		fmt.Fprintf(out, "TEST by %s to %s: %s\n", t.channel,
+			cmp.Or(t.officer, "the channel's own destination"), result)
 	}
 	if failed > 0 {
-		return &failure{exitStopped, fmt.Errorf("%d of %d tests failed: correct the channel or the address", failed, len(tests))}
+		return &failure{exitStopped,
+			fmt.Errorf("%d of %d tests failed: correct the channel or the address", failed, len(tests))}
 	}
 	fmt.Fprintln(out, "ask each officer whether the TEST has arrived, and would wake them")
 	return nil

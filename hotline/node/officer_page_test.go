@@ -60,9 +60,9 @@ func TestOfficersArePagedInPerson(t *testing.T) {
 	c.Hits.PageEvery.Duration = time.Hour
 	c.Pages = []config.Page{{Name: "app", Kind: "http", Preset: "ntfy", URL: phones.URL},
 		{Name: "spare", Kind: "http", Preset: "ntfy", URL: phones.URL}}
-	c.Officers = []config.Officer{{Name: "XA-O1", Addresses: map[string]string{"spare": "o1"}},
+	c.Officers = []config.Officer{{Name: "XA-O1", Addresses: map[string]string{"app": "off", "spare": "o1"}},
 		{Name: "XA-L1", Language: "es", Addresses: map[string]string{"app": "l1"}},
-		{Name: "XA-L2", Language: "zh", Addresses: map[string]string{"app": "off", "spare": "l2"}}}
+		{Name: "XA-L2", Language: "zh", Addresses: map[string]string{"spare": "l2"}}}
 	w.startAll(a)
 	w.ready()
 

@@ -80,7 +80,8 @@ func (h *httpChannel) Send(ctx context.Context, n *Notice) (err error) {
 }
 
 func (h *httpChannel) sendTo(ctx context.Context, n *Notice, to recipient) error {
-	// A service that drops duplicates must see the same id for a retry, and another for each reader.
+	// A service that drops duplicates must see the same id for a retry, and another for each
+	// reader.
 	id := sha256.Sum256(fmt.Append(nil, n.ID(), to))
 	r, err := h.template.Build(ctx, request.Values{"address": to.address, "text": n.sentence(to),
 		"priority": n.priority(), "id": fmt.Sprintf("%x", id[:16]),

@@ -66,7 +66,9 @@ func (b *addressBook) recipients(officers []string) (list []recipient) {
 		} else if b.ownOnly {
 			continue
 		}
-		i := slices.IndexFunc(list, func(x recipient) bool { return x.address == r.address && x.language == r.language })
+		i := slices.IndexFunc(list, func(x recipient) bool {
+			return x.address == r.address && x.language == r.language
+		})
 		if i < 0 {
 			i, list = len(list), append(list, r)
 		}

@@ -40,7 +40,8 @@ func (c *Ceremony) planPaging() error {
 		if len(c.Given.Wake)+len(c.Given.WakeSet) > 0 {
 			return fmt.Errorf("--wake: %s has no nodes, and only a node sends pages: leave it out", c.party)
 		}
-		c.People.Tell("    %s has no nodes, so no page wakes its officers: have the mailbox watched day and night", c.party)
+		c.People.Tell("    %s has no nodes, so no page wakes its officers: have the mailbox watched day and night",
+			c.party)
 		return c.askWhereToSend()
 	}
 	if len(c.Given.SendTo) > 0 {
@@ -66,8 +67,8 @@ func (c *Ceremony) planPaging() error {
 	return plan.save()
 }
 
-// askWhereToSend asks a party without nodes where its envelopes go. The answers are for the settings
-// of officers that do not exist yet.
+// askWhereToSend asks a party without nodes where its envelopes go. The answers are for the
+// settings of officers that do not exist yet.
 func (c *Ceremony) askWhereToSend() error {
 	given := map[string]string{}
 	for _, pair := range c.Given.SendTo {
@@ -81,7 +82,8 @@ func (c *Ceremony) askWhereToSend() error {
 		there, _ := exists(c.path(roleNameFromPath(o.Key), officer.SettingsFile))
 		return !there && !c.away[roleNameFromPath(o.Key)]
 	}) {
-		c.People.Tell("    The officers' settings stay as they are: [send_to] in %s says where envelopes go", officer.SettingsFile)
+		c.People.Tell("    The officers' settings stay as they are: [send_to] in %s says where envelopes go",
+			officer.SettingsFile)
 		return nil
 	}
 	c.sendTo = map[string]string{}
@@ -139,7 +141,8 @@ func (c *Ceremony) addPaging(node string) error {
 	if node != roleNameFromPath(c.page.Nodes[0]) {
 		delete(tree, "envelopes")
 	}
-	if err := (&nodeTemplate{file: c.path(pagingFile), cfg: cfg, tree: tree}).copyFiles(c.path(node), node); err != nil {
+	if err := (&nodeTemplate{file: c.path(pagingFile), cfg: cfg, tree: tree}).copyFiles(c.path(node),
+		node); err != nil {
 		return err
 	}
 	tables, err := toml.Marshal(tree)
@@ -177,7 +180,8 @@ var (
 // services holds the questions about each way of waking people. All but mail are presets.
 var services = map[string][]setting{
 	"ntfy": {serverURL, {"secret", "File that holds an access token", true}},
-	"kannel": {serverURL, {"user", "Name of the sendsms-user", false}, {"password", "File that holds its password", false},
+	"kannel": {serverURL, {"user", "Name of the sendsms-user", false},
+		{"password", "File that holds its password", false},
 		{"from", "Sender's number, unless Kannel has one", true}},
 	"mattermost": {serverURL, hookURL},
 	"slack":      {serverURL, hookURL},
@@ -338,7 +342,8 @@ func chooseMailTLS(host, port string) string {
 func (p *pagingPlan) askMaildir() error {
 	t := table{"dir": folderEnvelopes, "mail": "mail", "only_mail": true}
 	p.tree["envelopes"] = t
-	_, err := p.answer("mail.maildir", "mail: Maildir on the first node that receives the answers of parties without nodes",
+	_, err := p.answer("mail.maildir",
+		"mail: Maildir on the first node that receives the answers of parties without nodes",
 		none, func(answer string) error {
 			if !strings.HasPrefix(answer, "/") {
 				return errors.New("write the whole path, beginning with /")
@@ -356,14 +361,16 @@ func (p *pagingPlan) askOfficers(channels []config.Page) (err error) {
 			continue // a reporter is never paged
 		}
 		o := config.Officer{Name: roleNameFromPath(x.Key), Addresses: map[string]string{}}
-		if o.Language, err = p.answer(o.Name+".language", o.Name+": Language of the pages: ar, zh, en, fr, ru or es", "en",
+		if o.Language, err = p.answer(o.Name+".language",
+			o.Name+": Language of the pages: ar, zh, en, fr, ru or es", "en",
 			func(answer string) error {
 				return p.validate(table{"officer": []config.Officer{{Name: o.Name, Language: answer}}})
 			}); err != nil {
 			return err
 		}
 		for _, channel := range channels {
-			if _, err := p.answer(o.Name+"."+channel.Name, o.Name+": Address on "+channel.Name+", "+addressForm(channel.Name),
+			if _, err := p.answer(o.Name+"."+channel.Name,
+				o.Name+": Address on "+channel.Name+", "+addressForm(channel.Name),
 				none, func(answer string) error {
 					address, err := channel.Address(answer)
 					if err == nil {

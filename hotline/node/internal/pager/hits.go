@@ -43,7 +43,8 @@ func (pg *Pager) PageHits(ctx context.Context) {
 }
 
 // strongHits returns the keys of the hits that justify waking someone, and reports whether one of
-// them is not in known. Such a hit is an attack out of our networks whose traffic a sensor has seen.
+// them is not in known. Such a hit is an attack out of our networks whose traffic a sensor has
+// seen.
 func strongHits(hits []hotline.Hit, known map[string]bool) (keys map[string]bool, news bool) {
 	keys = map[string]bool{}
 	for i := range hits {

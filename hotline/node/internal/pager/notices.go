@@ -89,7 +89,8 @@ func (pg *Pager) pageOfficers(ctx context.Context, notice page.Notice, targets [
 		x := notice
 		x.Key, x.Targets = fmt.Sprintf("%s-%d", x.Key, i), route.Targets
 		wg.Go(func() {
-			taken[i] = pg.Channels.Deliver(ctx, noRetry, x, route.Channels, func(a page.Attempt) { pg.logAttempt(&a) }) != ""
+			taken[i] = pg.Channels.Deliver(ctx, noRetry, x, route.Channels,
+				func(a page.Attempt) { pg.logAttempt(&a) }) != ""
 		})
 	}
 	wg.Wait()
