@@ -9,7 +9,7 @@ import (
 // network or key.
 func TestVerbsRefuseBadCommandLinesBeforeTheyAskAnybody(t *testing.T) {
 	for line, want := range map[string]string{
-		"detect": "give either --text", "detect --from suricata": "give either --text", "detect --from zeek x": "no feed that is known",
+		"detect": "give either --text", "detect --from suricata": "give either --text", "detect --from snort x": "no feed that is known",
 		"detect --from suricata x --private where": "neither inside nor outside", "adopt": "give the key of a hit",
 		"assess":      "accepts 1 arg",
 		"assess 0123": "is no id", "assess 01234567": "is not one of notifiable",
