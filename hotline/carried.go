@@ -26,3 +26,12 @@ func (s *Statement) SealedPart() *Statement {
 	}
 	return s.Carried()
 }
+
+// Label returns the TLP label that governs the content of s: its own, or that of the assessment in
+// an automatic alert if that is stricter.
+func (s *Statement) Label() TLP {
+	if in := s.Carried(); in != nil {
+		return min(s.Header.TLP, in.Header.TLP)
+	}
+	return s.Header.TLP
+}

@@ -98,6 +98,9 @@ func (o *Officer) Has(roles ...Role) bool {
 	return slices.ContainsFunc(o.Roles, func(r Role) bool { return slices.Contains(roles, r) })
 }
 
+// IsReader reports whether the key belongs to a program that only reads.
+func (o *Officer) IsReader() bool { return o.Has(readers...) }
+
 // InForce reports whether the officer may sign at t (SPEC §5.3 rule 5).
 func (o *Officer) InForce(t Time) bool {
 	return o.From <= t && t < o.Until && (o.Revoked == 0 || t < o.Revoked)
@@ -188,6 +191,8 @@ func (d *Directory) checkWithoutLog() error {
 			"generation 0 says that %s keeps no log, but the directory has nodes or keys of a group", d.Party)
 	case len(d.Officers) == 0:
 		return Refuse(CodeDocument, "%s has neither nodes nor officers", d.Party)
+	case slices.ContainsFunc(d.Officers, func(o Officer) bool { return o.IsReader() }):
+		return Refuse(CodeDocument, "%s has no nodes, and only a node can limit what a reader sees", d.Party)
 	case d.Post == "" || len(d.Post) > MaxPost ||
 		strings.ContainsFunc(d.Post, func(r rune) bool { return r < ' ' || r > '~' }):
 		return Refuse(CodeDocument,
@@ -231,6 +236,9 @@ func (o *Officer) validate(p Party) error {
 	if o.Has(Reporter) && len(o.Roles) > 1 {
 		return Refuse(CodeDocument,
 			"officer %s: a reporter has no other role; give the person a second key for that", o.Name)
+	}
+	if o.IsReader() && (len(o.Roles) > 1 || o.Seat != 0) {
+		return Refuse(CodeDocument, "officer %s: a reader has no other role and no seat; give it a key of its own", o.Name)
 	}
 	if o.Seat > Technical {
 		return Refuse(CodeDocument,

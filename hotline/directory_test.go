@@ -140,7 +140,7 @@ func TestTheLargestDirectoryFits(t *testing.T) {
 	}
 	for i := range MaxOfficers {
 		name := fmt.Sprintf("XA-%0*d", MaxRoleName-3, i)
-		d.Officers = append(d.Officers, Officer{Name: name, Key: w.a.Key(keys.ES256, name).Public(), Roles: Roles[:len(Roles)-1],
+		d.Officers = append(d.Officers, Officer{Name: name, Key: w.a.Key(keys.ES256, name).Public(), Roles: Roles[:slices.Index(Roles, Reporter)],
 			From: LastTime - 1, Until: LastTime, Revoked: LastTime, Person: someID(name)})
 	}
 	d.Possession = w.a.Possession(d)

@@ -2,6 +2,7 @@ package hotline_test
 
 import (
 	"crypto/sha256"
+	"slices"
 	"strings"
 	"testing"
 
@@ -387,7 +388,7 @@ func fullDirectory(w *world) *Directory {
 	for i := range d.Officers {
 		d.Officers[i].Revoked, d.Officers[i].Person = at, someID(d.Officers[i].Name)
 	}
-	d.Officers[0].Roles = Roles[:len(Roles)-1] // a reporter may have no other role
+	d.Officers[0].Roles = Roles[:slices.Index(Roles, Reporter)] // a reporter may have no other role
 	d.Officers[1].Seat = Technical
 	d.Possession = w.a.Possession(d)
 	return d

@@ -34,10 +34,24 @@ const (
 	// Reporter may only submit hits. It is for a body within the party, such as a response team or
 	// a carrier.
 	Reporter Role = "reporter"
+
+	// The readers are roles for programs (suite 3). A reader lists and reads the statements up to
+	// the TLP label in its name, and signs nothing.
+	ReaderRed         Role = "reader-red"
+	ReaderAmberStrict Role = "reader-amber-strict"
+	ReaderAmber       Role = "reader-amber"
+	ReaderGreen       Role = "reader-green"
+	ReaderClear       Role = "reader-clear"
 )
 
 // Roles lists all roles, in the order of SPEC §5.3.
-var Roles = []Role{Operator, Releaser, Liaison, Authority, Auditor, Technician, Reporter}
+var Roles = append([]Role{Operator, Releaser, Liaison, Authority, Auditor, Technician, Reporter}, readers...)
+
+// readers lists the roles of readers in the order of the TLP labels.
+var readers = []Role{ReaderRed, ReaderAmberStrict, ReaderAmber, ReaderGreen, ReaderClear}
+
+// Ceiling returns the strictest TLP label that a reader may see, or 0 for any other role.
+func (r Role) Ceiling() TLP { return TLP(slices.Index(readers, r) + 1) }
 
 // Rules holds the stateless validation rules of one kind of statement; rules that depend on history
 // are in package ledger. The kind_*.go files define one value per kind, and the table in SPEC §4 is

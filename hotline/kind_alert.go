@@ -45,6 +45,34 @@ func (d *Detection) Validate() error {
 	return nil
 }
 
+// ticketPrefix begins the first line of a detection that has a ticket (SPEC §12.2 rule 2).
+const ticketPrefix = "Ticket: "
+
+// maxDetectionTicket limits the ticket of a detection, in bytes.
+const maxDetectionTicket = 200
+
+// Ticket returns the name that the event has in another system, or "". It is the first line of the
+// text, so that officers see it and every suite can hold it.
+func (d *Detection) Ticket() string {
+	line, _, _ := strings.Cut(d.Text, "\n")
+	if ticket, ok := strings.CutPrefix(line, ticketPrefix); ok {
+		return ticket
+	}
+	return ""
+}
+
+// SetTicket puts a ticket in front of the text.
+func (d *Detection) SetTicket(ticket string) error {
+	if ticket == "" || strings.ContainsAny(ticket, "\n\t") {
+		return Refuse(CodeMalformed, "a ticket is one line of text that is not empty, such as RT-4711")
+	}
+	if err := checkText("ticket", ticket, maxDetectionTicket); err != nil {
+		return err
+	}
+	d.Text = strings.TrimSuffix(ticketPrefix+ticket+"\n"+d.Text, "\n")
+	return nil
+}
+
 // KindAssessment answers the decision questions with NOTIFIABLE or BELOW-THRESHOLD (SPEC §4.2). It
 // stays in the party's own ledger. Its body is sealed to the parties in Notify all the same,
 // because an automatic alert carries the whole assessment to them.

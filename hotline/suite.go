@@ -60,7 +60,8 @@ var directoryAdditions = []addition[Directory]{
 var (
 	memberSuites = map[MemberType]uint64{AccededParty: Suite2, SecretariatBody: Suite2, TechnicalBody: Suite2,
 		AdviserBody: Suite3}
-	roleSuites = map[Role]uint64{}
+	roleSuites = map[Role]uint64{ReaderRed: Suite3, ReaderAmberStrict: Suite3, ReaderAmber: Suite3,
+		ReaderGreen: Suite3, ReaderClear: Suite3}
 )
 
 // CheckSuite refuses a header with a kind or a field that this version of the convention lacks.

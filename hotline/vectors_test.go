@@ -264,6 +264,7 @@ func makeVectors(t *testing.T) map[string]*vectorFile {
 	// Last, so that the random bytes of the older files stay the same.
 	maps.Copy(files, suite3Vectors(t, x.world, files["statements"]))
 	maps.Copy(files, adviserVectors(t, x.world, files["statements"]))
+	maps.Copy(files, readerVectors())
 	return files
 }
 

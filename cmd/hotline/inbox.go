@@ -69,7 +69,7 @@ func newInboxCmd(a *app) *cobra.Command {
 		items := result.Items
 		var lines []string
 		switch {
-		case before != 0 || s.json:
+		case before != 0 || s.json || s.Self.IsReader():
 		case by.kinds != nil || by.party+by.since != "":
 			// list all statements that match, without a limit
 			items, err = s.Reader().UrgentFirst(ctx, items, 0)

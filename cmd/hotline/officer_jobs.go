@@ -19,7 +19,9 @@ func newOfficerAddCmd(a *app) *cobra.Command {
 		Short: "Add an officer, or change an officer's roles",
 		Long: "Makes the officer's key and home, and signs the next directory. An officer who has made their own key\n" +
 			"(hotline officer new) sends its public file for --public. For a listed officer it sets the roles.\n" +
-			"Roles: operator, releaser, liaison, authority, auditor, technician; or reporter alone.",
+			"Roles: operator, releaser, liaison, authority, auditor, technician; or reporter alone.\n" +
+			"A program that only reads (suite 3) has one of reader-clear, reader-green, reader-amber,\n" +
+			"reader-amber-strict and reader-red: the strictest TLP label that it may see.",
 		Example: "  hotline officer add XA-L2=liaison --dir XA",
 		Args:    cobra.ExactArgs(1),
 	}

@@ -170,11 +170,11 @@ func (w *watch) isFloodEvent(e *desk.Event) bool {
 	})
 }
 
-// isRoutine reports whether an event is a step of a line test or the end of a duty, which ask
-// nothing of a person.
+// isRoutine reports whether an event is a step of a line test, a timer or the end of a duty, which
+// ask nothing of a person. A timer that does is followed by a page.
 func isRoutine(e *desk.Event) bool {
 	return e.Kind == hotline.KindLineTest || e.Kind == hotline.KindLineReply || e.Type == desk.EventSettled ||
-		e.Type == desk.EventStop
+		e.Type == desk.EventStop || e.Type == desk.EventDue
 }
 
 // refresh refreshes the list of statements that await acknowledgement.

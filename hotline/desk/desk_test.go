@@ -131,7 +131,13 @@ func startNode(t *testing.T, p *hotlinetest.Party, name string, host Host) *node
 // reporterKey returns the key of C1, a response team of the party.
 func reporterKey(p *hotlinetest.Party) *keys.Private { return p.Key(keys.Ed25519, "reporter") }
 
+// readerKey returns the key of P1, a program that only reads.
+func readerKey(p *hotlinetest.Party) *keys.Private { return p.Key(keys.Ed25519, "reader") }
+
 func officer(p *hotlinetest.Party, key keys.Public) (Officer, bool) {
+	if readerKey(p).Public() == key {
+		return Officer{Name: p.Name("P1"), Roles: []hotline.Role{hotline.ReaderRed}, Key: key.ID()}, true
+	}
 	if reporterKey(p).Public() == key {
 		return Officer{Name: p.Name("C1"), Roles: []hotline.Role{hotline.Reporter}, Key: key.ID()}, true
 	}
@@ -163,6 +169,7 @@ func requests() map[string]*Request {
 		"status": {Status: &StatusRequest{}}, "documents": {Documents: &DocumentsRequest{}},
 		"publish": {Publish: &PublishRequest{Document: []byte{1}}}, "submit": {Submit: &SubmitRequest{Statement: []byte{1}}},
 		"draft": {Draft: &DraftRequest{Statement: []byte{1}}}, "drafts": {Drafts: &DraftsRequest{}},
+		"events":   {Events: &EventsRequest{}},
 		"suspend":  {Suspend: &SuspendRequest{Officer: "XA-L1"}},
 		"paths":    {Paths: &PathsRequest{}},
 		"withdraw": {Withdraw: &WithdrawRequest{ID: hotline.ID{1}}},
@@ -191,10 +198,11 @@ func TestEachRoleMayAskWhatTheTableSays(t *testing.T) {
 	t.Parallel()
 	want := map[string]string{
 		// request → posts: A1 authority, C1 reporter, L1 liaison, O1 operator, R1 releaser, T1
-		// technician, U1 auditor
-		"status": "A1 L1 O1 R1 T1 U1", "documents": "A1 L1 O1 R1 T1 U1", "inbox": "A1 L1 O1 R1 T1 U1",
-		"show": "A1 L1 O1 R1 T1 U1", "proof": "A1 L1 O1 R1 T1 U1", "watch": "A1 L1 O1 R1 T1 U1", "ladder": "A1 L1 O1 R1 T1 U1",
-		"build": "A1 L1 O1 R1 T1 U1", "ready": "A1 L1 O1 R1 T1 U1", "duties": "A1 L1 O1 R1 T1 U1",
+		// technician, U1 auditor, P1 reader
+		"events": "A1 L1 O1 P1 R1 T1 U1",
+		"status": "A1 L1 O1 R1 T1 U1", "documents": "A1 L1 O1 P1 R1 T1 U1", "inbox": "A1 L1 O1 P1 R1 T1 U1",
+		"show": "A1 L1 O1 P1 R1 T1 U1", "proof": "A1 L1 O1 R1 T1 U1", "watch": "A1 L1 O1 R1 T1 U1", "ladder": "A1 L1 O1 R1 T1 U1",
+		"build": "A1 L1 O1 P1 R1 T1 U1", "ready": "A1 L1 O1 R1 T1 U1", "duties": "A1 L1 O1 R1 T1 U1",
 		"suspend": "A1", "bodies": "A1 L1 O1 R1", "cachekey": "A1 L1 O1 R1",
 		"paths": "A1 L1 O1 R1 T1 U1", "publish": "A1 T1", "submit": "A1 L1 O1 R1 T1", "draft": "A1 L1 O1 R1", "drafts": "A1 L1 O1 R1", "withdraw": "A1 L1 O1 R1",
 		"hits": "C1 O1 T1", "triage": "A1 O1 R1", "dismiss": "O1 R1", "export": "A1 T1 U1", "backup": "A1 T1",
@@ -208,9 +216,9 @@ func TestEachRoleMayAskWhatTheTableSays(t *testing.T) {
 	if len(all) != len(rights) || len(want) != len(rights) {
 		t.Fatalf("the test knows %d requests and %d lines, the table has %d", len(all), len(want), len(rights))
 	}
-	for _, post := range []string{"A1", "C1", "L1", "O1", "R1", "T1", "U1"} {
-		key := reporterKey(p)
-		if post != "C1" {
+	for _, post := range []string{"A1", "C1", "L1", "O1", "P1", "R1", "T1", "U1"} {
+		key := map[string]*keys.Private{"C1": reporterKey(p), "P1": readerKey(p)}[post]
+		if key == nil {
 			key = p.Officer(post)
 		}
 		c := dial(t, key, n)

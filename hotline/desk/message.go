@@ -114,6 +114,10 @@ func (r *Request) check() error {
 		return checkBytes("document", r.Publish.Document, hotline.MaxDocument)
 	case r.Suspend != nil:
 		return checkBytes("name", []byte(r.Suspend.Officer), maxText/10)
+	case r.Events != nil && len(r.Events.After) > maxText/10:
+		return hotline.Refuse(hotline.CodeMalformed, "a text of %d bytes is no cursor", len(r.Events.After))
+	case r.Submit != nil && r.Submit.Once && r.Submit.Adopts != "":
+		return hotline.Refuse(hotline.CodeMalformed, "a detection has a ticket or adopts a hit, not both")
 	case r.Submit != nil:
 		if r.Submit.Adopts != "" && !isHex(r.Submit.Adopts, hotline.HitKeyLength, hotline.HitKeyLength) {
 			return hotline.Refuse(hotline.CodeMalformed, "adopts is no key of a hit")

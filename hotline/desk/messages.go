@@ -44,6 +44,8 @@ type Request struct {
 	Paths    *PathsRequest    `cbor:"44,keyasint,omitempty"` // answered by a stream of Reply.Paths
 	Suspend  *SuspendRequest  `cbor:"32,keyasint,omitempty"`
 	Duties   *DutiesRequest   `cbor:"26,keyasint,omitempty"` // answered by a stream of Reply.Duties
+
+	Events *EventsRequest `cbor:"34,keyasint,omitempty"` // answered by Reply.Events
 }
 
 // StatusRequest requests the state of the node, the group, its lines and its duties.
@@ -84,6 +86,9 @@ type SubmitRequest struct {
 	Statement []byte `cbor:"1,keyasint"` // the signed statement, at most hotline.MaxStatement bytes
 	// key of the hit that this detection takes out of triage
 	Adopts string `cbor:"2,keyasint,omitempty"`
+	// Once logs a detection only if the log has none with the same ticket; otherwise the reply names
+	// that one. An older node refuses the field with CodeMalformed.
+	Once bool `cbor:"3,keyasint,omitempty"`
 }
 
 // DraftRequest keeps a statement in the group until all its authors have signed.

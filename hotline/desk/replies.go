@@ -36,6 +36,8 @@ type Reply struct {
 	Paths    *PathsView      `cbor:"44,keyasint,omitempty"`
 	Ready    *ready.Report   `cbor:"23,keyasint,omitempty"`
 	Duties   *DutiesView     `cbor:"24,keyasint,omitempty"`
+
+	Events *EventsView `cbor:"34,keyasint,omitempty"`
 }
 
 // KeepView is the number of bytes of a file that a quorum of the group's nodes has stored.
@@ -494,6 +496,8 @@ const (
 	EventPublished EventType = "published" // a document is in force
 	// the client was too slow and missed Index events: request status and inbox again
 	EventLost EventType = "lost"
+	// the log was recovered into a new generation; only in an EventsView
+	EventRecovered EventType = "recovered"
 )
 
 // Event is one change, with facts from the header of its statement.
@@ -519,6 +523,10 @@ type Event struct {
 	Text string `cbor:"18,keyasint,omitempty" json:"text,omitempty"`
 	// the seat that owes the duty; absent: the whole party
 	Seat hotline.Seats `cbor:"19,keyasint,omitempty" json:"seat,omitempty"`
+
+	// Cursor and TLP are set only in an EventsView, because older desks refuse them in a watch.
+	Cursor string      `cbor:"20,keyasint,omitempty" json:"cursor,omitempty"`
+	TLP    hotline.TLP `cbor:"21,keyasint,omitempty" json:"tlp,omitempty"`
 }
 
 // ExportChunk holds entries of the log, about hotline.ExportChunk bytes. The last chunk has a

@@ -24,7 +24,20 @@ func (o *Officer) Has(roles ...hotline.Role) bool {
 // MayRead reports whether the officer may read the bodies of statements. An auditor judges
 // procedure and a technician runs the machines; neither needs the content (SPEC §12).
 func (o *Officer) MayRead() bool {
-	return o.Has(hotline.Operator, hotline.Releaser, hotline.Liaison, hotline.Authority)
+	return o.Has(hotline.Operator, hotline.Releaser, hotline.Liaison, hotline.Authority) || o.Ceiling() != 0
+}
+
+// Ceiling returns the strictest TLP label that a reader may see, or 0 if the officer is no reader.
+func (o *Officer) Ceiling() hotline.TLP {
+	if len(o.Roles) != 1 { // a reader has no other role
+		return 0
+	}
+	return o.Roles[0].Ceiling()
+}
+
+// MaySee reports whether a statement is within the officer's ceiling. Only readers have one.
+func (o *Officer) MaySee(st *hotline.Statement) bool {
+	return o.Ceiling() == 0 || st.Label() >= o.Ceiling()
 }
 
 // right is one line of the table of SPEC §12: the roles that may send a request, and the effect of
@@ -57,9 +70,12 @@ func (r *Request) effect() effect {
 	return right.effect
 }
 
-// everybody lists all roles except reporter: reporters only submit hits.
-var everybody = slices.DeleteFunc(slices.Clone(hotline.Roles),
-	func(r hotline.Role) bool { return r == hotline.Reporter })
+// reading lists all roles except reporter: reporters only submit hits.
+var reading = slices.DeleteFunc(slices.Clone(hotline.Roles), func(r hotline.Role) bool { return r == hotline.Reporter })
+
+// everybody lists the roles of the party's people. Readers are left out, because the answers to
+// these requests name statements of every label.
+var everybody = slices.DeleteFunc(slices.Clone(reading), func(r hotline.Role) bool { return r.Ceiling() != 0 })
 
 // drafting lists the roles that may sign as one of two authors.
 var drafting = []hotline.Role{hotline.Operator, hotline.Releaser, hotline.Liaison, hotline.Authority}
@@ -73,7 +89,7 @@ var carrying = []hotline.Role{hotline.Operator, hotline.Releaser, hotline.Liaiso
 // the signers of a statement.
 var rights = []right{
 	{"status", everybody, reads},
-	{"documents", everybody, streams},
+	{"documents", reading, streams},
 	{"publish", []hotline.Role{hotline.Authority, hotline.Technician}, writesOnce},
 	{"suspend", []hotline.Role{hotline.Authority}, writes},
 	{"submit", []hotline.Role{hotline.Operator, hotline.Releaser, hotline.Liaison, hotline.Authority,
@@ -85,13 +101,14 @@ var rights = []right{
 	{"hits", []hotline.Role{hotline.Operator, hotline.Technician, hotline.Reporter}, writes},
 	{"triage", []hotline.Role{hotline.Operator, hotline.Releaser, hotline.Authority}, streams},
 	{"dismiss", []hotline.Role{hotline.Operator, hotline.Releaser}, writesOnce},
-	{"inbox", everybody, reads},
-	{"show", everybody, reads},
+	{"inbox", reading, reads},
+	{"show", reading, reads},
 	{"watch", everybody, streams},
+	{"events", reading, reads},
 	{"export", []hotline.Role{hotline.Authority, hotline.Auditor, hotline.Technician}, streams},
 	{"ladder", everybody, reads},
 	{"proof", everybody, reads},
-	{"build", everybody, reads},
+	{"build", reading, reads},
 	{"paths", everybody, streams},
 	{"ready", everybody, reads},
 	{"duties", everybody, streams},

@@ -59,7 +59,7 @@ func (r *run) applyOfflineStatement() error {
 	pair.Seen.add(st.ID, index, r.t, max(r.t, h.Issued)+settledMemory)
 	then(index)
 	r.addEffect(Effect{Type: Received, Peer: h.From, ID: st.ID, Kind: h.Kind, Index: index,
-		Precedence: h.Precedence, Status: h.Status, Time: r.t, Case: st.InCase()})
+		Precedence: h.Precedence, Status: h.Status, Time: r.t, Case: st.InCase(), To: h.To, Re: h.Re})
 	return nil
 }
 

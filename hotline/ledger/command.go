@@ -179,6 +179,7 @@ const (
 	Wake      EffectType = 7  // notify operators that a sensor hit is waiting
 	Published EffectType = 8  // a document is in force: links, keys and peers may change
 	Accepted  EffectType = 9  // a local statement was accepted
+	Fired     EffectType = 10 // a timer of a duty has fired at Deadline: tell the desks
 	Suspended EffectType = 16 // an officer's key was suspended: close its desk connections
 )
 
@@ -206,4 +207,8 @@ type Effect struct {
 	Targets []string
 	Ask     *Ask
 	Text    string
+
+	// To and Re are from the header of an accepted or received statement.
+	To []hotline.Party `cbor:"-"`
+	Re *hotline.ID     `cbor:"-"`
 }

@@ -269,6 +269,11 @@ func (r *run) fireNextClock(d *Duty, pages map[*Duty]int) {
 	index := r.add(hotline.EntryDue, scope, hotline.Derived, &hotline.Due{
 		Duty: d.Class, Subject: d.Subject, Peer: d.Peer, Due: c.Due, Clock: c.Number,
 		Permille: c.Permille, Overdue: overdue, Office: c.Office, Targets: c.Targets, Seat: d.Seat})
+	if !d.Class.Recurs() {
+		r.addEffect(Effect{Type: Fired, Peer: d.Peer, ID: d.Subject, Index: index, Precedence: d.Precedence,
+			Status: d.Status, Time: r.t, Deadline: c.Due, Case: d.Case, Duty: d.Class, Overdue: overdue,
+			Office: c.Office, Seat: d.Seat})
+	}
 	if len(c.Targets) > 0 {
 		page := Effect{Type: Page, Peer: d.Peer, ID: d.Subject, Index: index, Precedence: d.Precedence,
 			Status: d.Status,
@@ -371,8 +376,8 @@ func defaultLadder(d *hotline.SignedDirectory, seat hotline.Seats) *hotline.Ladd
 	}
 	who := func(roles ...hotline.Role) []string {
 		for _, role := range append(roles, hotline.Roles...) {
-			if role == hotline.Reporter {
-				continue // reporters only submit hits and are never paged
+			if role == hotline.Reporter || role.Ceiling() != 0 {
+				continue // reporters and readers are never paged
 			}
 			for _, of := range []hotline.Seats{seat, 0} {
 				if names := officersWithRole(d, role, of); len(names) > 0 {

@@ -247,6 +247,9 @@ func (r *run) setLadder(st *hotline.Statement) (func(uint64), error) {
 			if o == nil || o.Revoked != 0 || r.t >= o.Until {
 				return nil, hotline.Refuse(hotline.CodeLadder, "rung %s: %s is no officer in force", rung.Office, name)
 			}
+			if o.IsReader() {
+				return nil, hotline.Refuse(hotline.CodeLadder, "rung %s: %s is a reader, not a person", rung.Office, name)
+			}
 			if o.Has(hotline.Reporter) {
 				return nil, hotline.Refuse(hotline.CodeLadder, "rung %s: %s is a reporter and must not be woken",
 					rung.Office, name)

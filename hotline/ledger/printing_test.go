@@ -35,7 +35,9 @@ func (w *world) tell(b *strings.Builder, m *member, r *ledger.Result, err error)
 		w.tellEntry(b, r.First+uint64(i), raw)
 	}
 	for i := range r.Effects {
-		w.tellEffect(b, &r.Effects[i])
+		if r.Effects[i].Type != ledger.Fired { // it only repeats the due entry above
+			w.tellEffect(b, &r.Effects[i])
+		}
 	}
 }
 

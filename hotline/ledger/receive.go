@@ -66,7 +66,8 @@ func (r *run) receive() error {
 	}
 	then(index)
 	r.addEffect(Effect{Type: Received, Peer: from, ID: st.ID, Kind: st.Header.Kind, Index: index, Sequence: n,
-		Precedence: st.Header.Precedence, Status: st.Header.Status, Time: r.t, Case: in})
+		Precedence: st.Header.Precedence, Status: st.Header.Status, Time: r.t, Case: in, To: st.Header.To,
+		Re: st.Header.Re})
 	return nil
 }
 

@@ -36,7 +36,7 @@ func (r *run) submit() error {
 	s.dropDraft(st.ID)
 	s.dropHit(r.c.Key)
 	r.addEffect(Effect{Type: Accepted, ID: st.ID, Kind: st.Header.Kind, Index: index, Precedence: st.Header.Precedence,
-		Status: st.Header.Status, Case: st.InCase(), Time: r.t})
+		Status: st.Header.Status, Case: st.InCase(), Time: r.t, To: st.Header.To, Re: st.Header.Re})
 	r.addLocalStatement(st, index)
 	r.enqueueDeliveries(st, sent, index)
 	if then != nil {

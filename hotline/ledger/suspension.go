@@ -93,7 +93,7 @@ func (r *run) suspendOfficer() error {
 // ledger's rules ignore suspensions, so the other seat could not act for a seat that a suspension
 // has emptied.
 func (r *run) roleHeldOnlyBy(d *hotline.SignedDirectory, o *hotline.Officer) string {
-	if !r.officerCanAct(o) {
+	if !r.officerCanAct(o) || o.IsReader() {
 		return ""
 	}
 	for _, role := range o.Roles {

@@ -22,6 +22,7 @@ type commandHandler struct {
 	docs     *documents.View
 	roster   *roster.Tracker
 	rotation *keyring.Rotation
+	tickets  *ticketIndex
 
 	maySign      func() error
 	checkLockOut func(document []byte) error
@@ -54,6 +55,9 @@ func (h *commandHandler) handle(ctx context.Context, a *group.Request) *group.Re
 		if err := h.checkSuite(c.Document); err != nil {
 			return group.Refusal(err)
 		}
+	}
+	if c.Type == ledger.Submit && a.Once {
+		return h.tickets.proposeOnce(ctx, c)
 	}
 	if c.Type == ledger.Submit && c.Key != "" {
 		return h.adoptHit(ctx, c)

@@ -55,6 +55,8 @@ func (n *Node) initLeader() {
 	n.commands = commandHandler{store: n.store, group: n.group, docs: n.docs, roster: n.roster, rotation: n.rotation,
 		maySign: n.heads.MaySign, checkLockOut: n.local.checker.CheckLockOut, anchor: n.local.collector.Anchor,
 		checkSuite: n.local.checker.CheckSuite}
+	n.commands.tickets = &ticketIndex{store: n.store, openBody: n.keys.OpenStatement, propose: n.commands.propose,
+		lock: make(chan struct{}, 1), entries: map[ticketID]uint64{}}
 	n.leader = &leader{store: n.store, group: n.group, docs: n.docs, deliverer: &n.peers.deliverer,
 		pager: n.local.pager,
 		log:   n.log, now: n.now, compose: n.composer.Compose, maySign: n.heads.MaySign,

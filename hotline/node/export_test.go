@@ -164,7 +164,7 @@ func (r *Rebuilt) Inbox() (missing, read, indexed error) {
 	return r.asked(func(n *Node) error {
 		return (&desks.Reader{Store: n.store, Now: func() hotline.Time {
 			return hotline.Time(time.Now().UnixMilli())
-		}}).Inbox(context.Background(), &desk.InboxRequest{Limit: 1}, func(*desk.Reply) error { return nil })
+		}}).Inbox(context.Background(), new(desk.Officer), &desk.InboxRequest{Limit: 1}, func(*desk.Reply) error { return nil })
 	})
 }
 

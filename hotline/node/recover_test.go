@@ -61,6 +61,7 @@ func TestNewGenerationGetsUnacknowledgedWarningsAgain(t *testing.T) {
 			wait(t, seen, func(e desk.Event) bool { return e.Type == desk.EventSettled && e.ID == inOurCase.ID })
 			receipted := w.warn("XB", "XA")
 			wait(t, seen, func(e desk.Event) bool { return e.Type == desk.EventSettled && e.ID == receipted.ID })
+			cursor := a.events(t, hotline.Auditor, "")[0].Cursor
 			a.lose(t)
 			waiting := w.warn("XB", "XA")
 
@@ -78,6 +79,10 @@ func TestNewGenerationGetsUnacknowledgedWarningsAgain(t *testing.T) {
 			w.startAll(a)
 
 			until(t, "both warnings", func() bool { return a.hasDuty(t, receipted.ID) && a.hasDuty(t, waiting.ID) })
+			if e := a.events(t, hotline.Auditor, cursor)[0]; e.Type != desk.EventRecovered ||
+				a.events(t, hotline.Auditor, e.Cursor)[0].Type == desk.EventRecovered {
+				t.Errorf("a cursor of the closed log must lead to the event recovered, once: %+v", e)
+			}
 			b.untilAlarmed(t, "does not take again: "+inOurCase.ID.Short())
 			a.untilAlarmed(t, "ladder was lost")
 			a.submit(t, 0, a.Ladder(now(), 1))

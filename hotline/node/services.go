@@ -140,9 +140,10 @@ func (n *Node) initDesks(party hotline.Party) {
 		Submitter: &desks.Submitter{Party: party, Node: n.cfg.Node, Store: n.store, Now: n.now, Member: n.group.Member,
 			MaySign: n.heads.MaySign, ServiceKey: n.keys.ServiceKey, Refused: n.metrics.refused,
 			Commit: func(ctx context.Context, c *ledger.Command) (*desk.SubmitView, error) {
-				t := n.group.AskLeader(ctx, &group.Request{Command: c})
-				return &desk.SubmitView{Index: t.Index, Existing: t.Existing, Time: t.Time, Sequences: t.Sequences},
-					t.Err()
+				return n.submitViaLeader(ctx, &group.Request{Command: c})
+			},
+			CommitOnce: func(ctx context.Context, c *ledger.Command) (*desk.SubmitView, error) {
+				return n.submitViaLeader(ctx, &group.Request{Command: c, Once: true})
 			}},
 		Status: &desks.Status{Party: party, Node: n.cfg.Node, Store: n.store, Now: n.now, Member: n.group.Member,
 			Ready: n.Ready, Cosigned: n.local.cosigned.View, Lines: n.lineStatus, PeerView: n.peers.lines.peerView,
@@ -156,6 +157,11 @@ func (n *Node) initDesks(party hotline.Party) {
 		Envelopes: desks.Envelopes{Outgoing: n.peers.envelopes.export, Incoming: n.peers.envelopes.Import},
 		Files:     desks.Files{Upload: n.peers.files.Upload, Download: n.peers.files.Read, List: n.peers.files.List},
 	}
+}
+
+func (n *Node) submitViaLeader(ctx context.Context, a *group.Request) (*desk.SubmitView, error) {
+	t := n.group.AskLeader(ctx, a)
+	return &desk.SubmitView{Index: t.Index, Existing: t.Existing, Time: t.Time, Sequences: t.Sequences}, t.Err()
 }
 
 func (n *Node) commitViaLeader(ctx context.Context, c *ledger.Command) error {

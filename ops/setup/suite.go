@@ -14,7 +14,7 @@ const unstatedSuite = hotline.Suite2
 // suiteAdds says in people's words what each suite adds to the one before.
 var suiteAdds = map[uint64]string{
 	hotline.Suite2: "questions, seats, contacts, lists of networks, files, parties without nodes",
-	hotline.Suite3: "requests with outcomes, coded advice, advisers, questions to more than 24 parties",
+	hotline.Suite3: "requests with outcomes, coded advice, advisers, readers, questions to more than 24 parties",
 }
 
 // chooseSuite returns the suite of a new convention with these other parties: the one asked for, or

@@ -52,6 +52,9 @@ func (d *Dispatcher) Handle(ctx context.Context, who desk.Officer, r *desk.Reque
 		return d.dispatch(ctx, &who, r, send)
 	}
 	behind := d.CatchUp(ctx)
+	if behind != nil && r.Events != nil {
+		return behind // a node that is cut off cannot tell where the log ends
+	}
 	err := d.dispatch(ctx, &who, r, send)
 	if behind != nil && hotline.CodeOf(err) == hotline.CodeNotFound {
 		return behind // this node may lag, so another may have the item
@@ -74,8 +77,10 @@ func (d *Dispatcher) dispatch(ctx context.Context, who *desk.Officer, r *desk.Re
 		return send(&desk.Reply{Build: new(hotline.ThisBuild())})
 	case r.Watch != nil:
 		return d.Events.watch(ctx, who, send)
+	case r.Events != nil:
+		return d.Events.listEvents(ctx, who, r.Events, send)
 	case r.Inbox != nil:
-		return d.Reader.Inbox(ctx, r.Inbox, send)
+		return d.Reader.Inbox(ctx, who, r.Inbox, send)
 	case r.Show != nil:
 		return d.Reader.showStatement(who, r.Show, send)
 	case r.Bodies != nil:

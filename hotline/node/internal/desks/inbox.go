@@ -14,7 +14,7 @@ import (
 
 // Inbox lists statements, newest first, using the store's index to skip other entries. If the
 // request is close to timing out, it sends a partial list.
-func (rd *Reader) Inbox(ctx context.Context, r *desk.InboxRequest, send sendFunc) error {
+func (rd *Reader) Inbox(ctx context.Context, who *desk.Officer, r *desk.InboxRequest, send sendFunc) error {
 	if err := rd.checkHistory(); err != nil {
 		return err
 	}
@@ -29,7 +29,7 @@ func (rd *Reader) Inbox(ctx context.Context, r *desk.InboxRequest, send sendFunc
 	kinds := selectedKinds(r)
 	// Only a filtered request may get an empty partial list: older desks, which don't filter,
 	// cannot continue after one.
-	filtered := len(r.Kinds) > 0 || r.NoLineTests || r.InCases
+	filtered := len(r.Kinds) > 0 || r.NoLineTests || r.InCases || who.Ceiling() != 0
 	var next []uint64 // indexes of matching entries between rest and i, newest first
 	for rest := i; len(next) > 0 && next[0] >= first || len(next) == 0 && rest > first; {
 		if err := ctx.Err(); err != nil {
@@ -56,7 +56,9 @@ func (rd *Reader) Inbox(ctx context.Context, r *desk.InboxRequest, send sendFunc
 		if err != nil {
 			return err
 		}
-		view.Items = append(view.Items, rd.inboxItem(i, st, e, content))
+		if who.MaySee(st) {
+			view.Items = append(view.Items, rd.inboxItem(i, st, e, content))
+		}
 	}
 	return send(&desk.Reply{Inbox: view})
 }

@@ -143,9 +143,15 @@ func (rd *Reader) showStatement(who *desk.Officer, r *desk.ShowRequest, send sen
 	if err != nil {
 		return err
 	}
+	if !who.MaySee(st) {
+		return hotline.Refuse(hotline.CodeDenied, "%s reads up to %s, and this statement has a stricter label",
+			who.Name, who.Ceiling())
+	}
 	v := &desk.ShowView{Item: rd.inboxItem(i, st, e, content), Raw: st.Raw, Scope: e.Scope}
 	rd.addReceipts(i, content, v)
-	rd.Store.View(func(s *ledger.State) { v.Case, v.Late = caseView(s, st), overdueDutyViews(s, st) })
+	if who.Ceiling() == 0 { // both views tell of other statements, whatever their labels
+		rd.Store.View(func(s *ledger.State) { v.Case, v.Late = caseView(s, st), overdueDutyViews(s, st) })
+	}
 	if sealed := st.SealedPart(); sealed != nil {
 		switch blind, body, err := rd.OpenBody(sealed); {
 		case !who.MayRead():

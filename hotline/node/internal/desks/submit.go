@@ -32,7 +32,9 @@ type Submitter struct {
 	Member *replica.Member
 	// Commit sends a command to the leader, and returns its position in the log or a
 	// *hotline.Refusal.
-	Commit     func(context.Context, *ledger.Command) (*desk.SubmitView, error)
+	Commit func(context.Context, *ledger.Command) (*desk.SubmitView, error)
+	// CommitOnce is Commit for a detection that is logged only if its ticket is new.
+	CommitOnce func(context.Context, *ledger.Command) (*desk.SubmitView, error)
 	MaySign    func() error
 	ServiceKey func() keys.Signer
 	Refused    *prometheus.CounterVec
@@ -77,7 +79,11 @@ func (sb *Submitter) submit(ctx context.Context, r *desk.SubmitRequest, send sen
 	if err != nil {
 		return err
 	}
-	v, err := sb.Commit(ctx, c)
+	commit := sb.Commit
+	if r.Once {
+		commit = sb.CommitOnce
+	}
+	v, err := commit(ctx, c)
 	if err != nil {
 		sb.Refused.WithLabelValues("desk", string(hotline.CodeOf(err))).Inc()
 		return err
@@ -90,6 +96,13 @@ func (sb *Submitter) submit(ctx context.Context, r *desk.SubmitRequest, send sen
 		_ = sb.Member.CatchUp(wctx) // faster than waiting for the leader's next heartbeat
 	}
 	sb.Store.Await(wctx, v.Index+1)
+	if r.Once && v.Existing {
+		var e *hotline.Entry
+		if st, e, _, err = sb.Store.Statement(v.Index); err != nil {
+			return hotline.Refuse(hotline.CodeUnknown, "the ticket is at entry %d, which this node lacks so far", v.Index)
+		}
+		v.Time = e.Time
+	}
 	v.ID = st.ID
 	return send(&desk.Reply{Submit: v})
 }

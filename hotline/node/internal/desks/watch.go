@@ -105,7 +105,7 @@ func (x *watcher) enqueue(e desk.Event) {
 var eventTypes = map[ledger.EffectType]desk.EventType{
 	ledger.Received: desk.EventReceived, ledger.Accepted: desk.EventAccepted, ledger.Settled: desk.EventSettled,
 	ledger.Page: desk.EventPage, ledger.Stop: desk.EventStop, ledger.Wake: desk.EventWake,
-	ledger.Published: desk.EventPublished,
+	ledger.Published: desk.EventPublished, ledger.Fired: desk.EventDue,
 }
 
 func eventFromEffect(e *ledger.Effect) (desk.Event, bool) {
@@ -115,9 +115,9 @@ func eventFromEffect(e *ledger.Effect) (desk.Event, bool) {
 	}
 	ev := desk.Event{Type: t, Index: e.Index, Time: e.Time, ID: e.ID, Kind: e.Kind, Peer: e.Peer, Case: e.Case,
 		Precedence: e.Precedence, Status: e.Status, Duty: e.Duty, Overdue: e.Overdue, Office: e.Office,
-		Targets: e.Targets, Text: e.Text, Seat: e.Seat}
+		Targets: e.Targets, Text: e.Text, Seat: e.Seat, To: e.To, Re: e.Re}
 	switch e.Type {
-	case ledger.Page:
+	case ledger.Page, ledger.Fired:
 		ev.Due = cmp.Or(e.Deadline, e.Time)
 	case ledger.Received:
 		ev.From = e.Peer
@@ -127,7 +127,7 @@ func eventFromEffect(e *ledger.Effect) (desk.Event, bool) {
 	return ev, true
 }
 
-// Events handles watch requests.
+// Events handles the requests for live events and for the events of the log.
 type Events struct {
 	Watchers *Watchers
 	Store    *store.Store

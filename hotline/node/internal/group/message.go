@@ -40,6 +40,9 @@ type Request struct {
 	LockOut bool  `cbor:"16,keyasint,omitempty"`
 	Keys    *Keys `cbor:"12,keyasint,omitempty"` // asks whether the node holds these keys
 
+	// propose the detection in Command only if its ticket is new
+	Once bool `cbor:"34,keyasint,omitempty"`
+
 	Parsed *ledger.Command `cbor:"-"` // the parsed form of Deliver; never sent over the network
 }
 

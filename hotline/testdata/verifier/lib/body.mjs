@@ -309,7 +309,8 @@ function ladder (b) {
 
 // ---- documents -----------------------------------------------------------
 
-const roles = ['operator', 'releaser', 'liaison', 'authority', 'auditor', 'technician', 'reporter']
+const readers = ['reader-red', 'reader-amber-strict', 'reader-amber', 'reader-green', 'reader-clear']
+const roles = ['operator', 'releaser', 'liaison', 'authority', 'auditor', 'technician', 'reporter', ...readers]
 
 function directory (d) {
   const bad = (ok, text) => demand(ok, text, 'document')
@@ -324,6 +325,7 @@ function directory (d) {
     const places = o.get(3).map(r => roles.indexOf(r))
     bad(places.every((p, i) => p >= 0 && (i === 0 || places[i - 1] < p)), 'roles out of order')
     bad(!o.get(3).includes('reporter') || places.length === 1, 'a reporter has no other role')
+    if (o.get(3).some(r => readers.includes(r))) bad(places.length === 1 && !o.has(8) && d.get(4) > 0, 'a reader has no other role, no seat, and a party with a log')
     bad(o.get(5) > o.get(4), 'until is not after from')
   }
   const log = d.get(4) > 0 // §5.5

@@ -83,6 +83,7 @@ export function parseDirectory (spec, raw, convention) {
   if (st.directory !== d.get(2)) refuse('document', 'header and directory name two numbers')
   if (d.get(4) === 0 && (convention.body.get(6) < 2 || member.observer)) refuse('document', 'a party without a log needs suite 2, and does not only observe')
   if (convention.body.get(6) < 2 && d.get(11).some(o => o.has(8))) refuse('document', 'a seat needs suite 2')
+  if (convention.body.get(6) < 3 && d.get(11).some(o => o.get(3)[0].startsWith('reader-'))) refuse('document', 'a reader needs suite 3')
   if (member.observer && d.get(11).some(o => o.get(3).some(r => r !== 'auditor' && r !== 'technician'))) refuse('document', 'an officer of an observer speaks')
   verify(st, () => member.root)
   const used = keysOf(d).map(keyId)

@@ -1,0 +1,22 @@
+package officer
+
+import (
+	"context"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+)
+
+// Events returns the next events of the log after a cursor. Package client iterates over them.
+func (s *Connection) Events(ctx context.Context, r *desk.EventsRequest) (*desk.EventsView, error) {
+	v, err := request(ctx, s, &desk.Request{Events: r}, func(r *desk.Reply) *desk.EventsView { return r.Events })
+	switch hotline.CodeOf(err) {
+	case hotline.CodeBusy:
+		s.client.Leave() // another node may have the whole log
+	case hotline.CodeInconsistent:
+		err = withHint(err, "start again without a cursor, and skip the statements whose ids you have")
+	case hotline.CodeMalformed:
+		err = withHint(err, "hotline events lists the cursors")
+	}
+	return v, err
+}
