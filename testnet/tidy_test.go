@@ -248,6 +248,7 @@ var layers = []layer{
 		"ops/officer/view", "ops/officer/internal/policy"}},
 	{"ops/officer", []string{"hotline", "hotline/ready", "hotline/codebook", "hotline/desk",
 		"hotline/files", "hotline/sleep", "crypto/", "ops/"}},
+	{"ops/client", []string{"hotline", "hotline/codebook", "hotline/desk", "hotline/sleep", "ops/"}},
 	{"ops/console", []string{"hotline", "hotline/ready", "hotline/codebook", "hotline/desk", "hotline/sleep", "crypto/", "ops/"}},
 	{"ops", []string{"ops/strict"}}, // the packages below ops/internal
 	{"ops/", []string{"hotline", "hotline/ready", "hotline/codebook", "hotline/sleep", "crypto/", "ops/"}},

@@ -15,16 +15,12 @@ import (
 	"github.com/spf13/pflag"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/client"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/sensor"
 )
-
-// hitBatchSize limits the hits per request. The group commits them one by one, and must finish
-// within the request's timeout.
-const hitBatchSize = 64
 
 // feedMemoryTarget is the memory that reading a feed aims to stay within, in bytes.
 const feedMemoryTarget = 64 << 20
@@ -49,6 +45,8 @@ func newDetectCmd(a *app) *cobra.Command {
 		Args: cobra.MaximumNArgs(1),
 	}
 	addFieldFlags(cmd, form.Fields())
+	key := cmd.Flags().String("key", "",
+		"the event's name in your own system, such as a ticket number: the same key opens no second case")
 	ofText := map[string]bool{}
 	cmd.Flags().VisitAll(func(x *pflag.Flag) { ofText[x.Name] = true })
 	f.register(cmd)
@@ -57,6 +55,8 @@ func newDetectCmd(a *app) *cobra.Command {
 			switch own := cmd.LocalFlags().Lookup(name) != nil; {
 			case own && !ofText[name] && name != "from" && f.from == "":
 				return newUsageError("--%s applies only to a feed: leave it out, or give --from and a file", name)
+			case name == "key" && f.from != "":
+				return newUsageError("--key does not apply to a feed, whose hits have keys of their own: leave it out")
 			case ofText[name] && name != "text" && f.from != "":
 				return newUsageError("--%s does not apply to a feed: give it to hotline adopt KEY", name)
 			}
@@ -71,12 +71,36 @@ func newDetectCmd(a *app) *cobra.Command {
 		return f.validate()
 	}
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, args []string) error {
+		if cmd.Flags().Changed("key") {
+			return s.detectOnce(ctx, *key, answersFromFlags(cmd))
+		}
 		if f.from == "" {
 			return s.sendForm(ctx, form, "", answersFromFlags(cmd))
 		}
 		return s.importFeed(ctx, args[0], &f)
 	})
 	return cmd
+}
+
+// detectOnce enters a detection, unless one with the same key is in the log.
+func (s *session) detectOnce(ctx context.Context, key string, given officer.Answers) error {
+	m, err := s.Composer().Fill(ctx, officer.FormOf(hotline.KindDetection), "", given)
+	if err != nil {
+		return err
+	}
+	p := s.newPrinter(s.err)
+	p.WriteCautions(nil, m.Body)
+	for _, text := range m.Remarks(p.Book) {
+		writeSentence(p, text)
+	}
+	sent, err := s.Signer().DetectOnce(ctx, m, key)
+	if err != nil {
+		return err
+	}
+	if sent.Place.Existing && !s.json {
+		fmt.Fprintln(s.err, "hotline: this key has a case already, and nothing was added to it")
+	}
+	return s.showSent(sent)
 }
 
 // feedFlags holds the flags that control how a sensor's file is imported.
@@ -170,7 +194,11 @@ func (s *session) importFeed(ctx context.Context, path string, how *feedFlags) e
 			list = append(list, h)
 		}
 	}
-	taken, receipts, sendErr := s.queueHits(ctx, list)
+	receipts, sendErr := client.New(s.Session).SubmitHits(ctx, list)
+	taken := 0
+	for i := range receipts {
+		taken += len(receipts[i].Keys)
+	}
 	if s.json {
 		err = s.printJSONOrText(map[string]any{
 			"lines": report.Lines, "alerts": report.Events, "merged": report.Merged, "skipped": report.Skipped,
@@ -206,7 +234,7 @@ func checkFeedReadable(r *sensor.Report, kind string) error {
 }
 
 func writeFeed(p *terminal.Sheet, r *sensor.Report, how *feedFlags, list []hotline.Hit, taken int,
-	receipts []signedReceipt) {
+	receipts []client.Receipt) {
 	var keys []string // keys that the group assigned to the queued hits
 	for i := range receipts {
 		keys = append(keys, receipts[i].Keys...)
@@ -281,57 +309,6 @@ func printOmittedAddresses(w io.Writer, list []sensor.Omission) {
 	if more := len(list) - omittedShown; more > 0 {
 		fmt.Fprintf(w, "no hit for %d more addresses: --json lists all\n", more)
 	}
-}
-
-// signedReceipt is the group's receipt for a batch of hits, with its signed encoding.
-type signedReceipt struct {
-	hotline.HitReceipt
-	Raw []byte `json:"raw"`
-}
-
-// queueHits puts hits into triage, in requests that fit a message. It returns the number of queued
-// hits and the group's receipts.
-func (s *session) queueHits(ctx context.Context, list []hotline.Hit) (taken int, receipts []signedReceipt, err error) {
-	for taken < len(list) {
-		n, size := 0, 0
-		for taken+n < len(list) && n < hitBatchSize {
-			size += len(hotline.MustMarshal(&list[taken+n]))
-			if n > 0 && size > hotline.MaxDeskMessage/2 {
-				break
-			}
-			n++
-		}
-		part := list[taken : taken+n]
-		r, err := s.Client.Do(ctx, &desk.Request{Hits: &desk.HitsRequest{Hits: part}})
-		if r != nil && r.Hits != nil && r.Hits.Taken > 0 {
-			receipt, bad := s.verifyHitReceipt(part[:min(n, int(r.Hits.Taken))], r.Hits.Receipt)
-			if bad != nil {
-				return taken, receipts, errors.Join(err, bad)
-			}
-			taken += min(n, int(r.Hits.Taken))
-			receipts = append(receipts, *receipt)
-		}
-		if err != nil {
-			return taken, receipts, err
-		}
-		if r.Hits == nil || r.Hits.Taken != uint64(n) {
-			return taken, receipts, fmt.Errorf("%w: hits were neither taken nor refused", desk.ErrAnswer)
-		}
-	}
-	return taken, receipts, nil
-}
-
-// verifyHitReceipt checks that the group has signed for exactly these hits.
-func (s *session) verifyHitReceipt(hits []hotline.Hit, raw []byte) (*signedReceipt, error) {
-	r, err := hotline.OpenHitReceipt(raw, s.Directory().Service)
-	if err != nil {
-		return nil, fmt.Errorf("%w: %w", desk.ErrAnswer, err)
-	}
-	if r.Party != s.Party() || r.Convention != s.Documents.Convention().ID || r.From != s.Self.Name ||
-		r.Digest != hotline.HitsDigest(hits) || len(r.Keys) != len(hits) {
-		return nil, fmt.Errorf("%w: the receipt is for other hits", desk.ErrAnswer)
-	}
-	return &signedReceipt{*r, raw}, nil
 }
 
 // zoneName returns the name of a time zone for a person.

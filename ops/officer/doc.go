@@ -30,5 +30,5 @@
 //     package terminal or console.
 //   - An act of several statements: Composer prepares them all for review, then Signer sends them.
 //     [Warning] is one.
-//   - A client for other programs: a package of its own on top of Reader, Composer and Signer.
+//   - Something for other programs: package client, which is built on these parts.
 package officer

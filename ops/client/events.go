@@ -1,0 +1,96 @@
+package client
+
+import (
+	"context"
+	"fmt"
+	"iter"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/ops/officer"
+)
+
+// Event is one entry of the party's log, with the header fields of its statement. Its Type is
+//
+//   - "received" for a statement of another party, and "accepted" for one of ours;
+//   - "settled" when Peer has receipted our statement;
+//   - "due" when a timer of a duty has fired, with Overdue set at the deadline;
+//   - "published" for a new convention or directory;
+//   - "recovered" when the log begins anew after the loss of all nodes. Events may be missing
+//     before it, and statements may come again after it, with the same ID.
+//
+// Store its Cursor once the event is handled, and pass that to continue after it.
+type Event = desk.Event
+
+// Events yields the events after a cursor in log order, up to the end of the log. The empty cursor
+// is the start of the log. Every node gives the same events, so none is skipped or repeated across
+// restarts and changes of leader. An error ends the sequence.
+func (c *Client) Events(ctx context.Context, after string) iter.Seq2[Event, error] {
+	return c.events(ctx, after, false)
+}
+
+// Follow is like Events, but waits for new events, and for nodes that cannot be reached. It ends
+// only with an error: that of ctx, or a refusal of the key or the cursor.
+func (c *Client) Follow(ctx context.Context, after string) iter.Seq2[Event, error] {
+	return c.events(ctx, after, true)
+}
+
+func (c *Client) events(ctx context.Context, after string, follow bool) iter.Seq2[Event, error] {
+	return func(yield func(Event, error) bool) {
+		r := &desk.EventsRequest{After: after, Wait: follow}
+		for {
+			v, err := c.nextEvents(ctx, r)
+			if err != nil {
+				yield(Event{}, explain(ctx, err))
+				return
+			}
+			if slices.ContainsFunc(v.Events, func(e Event) bool { return e.Type == desk.EventPublished }) {
+				// The directory may name other nodes.
+				if _, err := c.renew(ctx, 0); err != nil && ctx.Err() == nil {
+					c.warn(fmt.Errorf("cannot fetch new documents: %w", err))
+				}
+			}
+			for _, e := range v.Events {
+				if !yield(e, nil) {
+					return
+				}
+			}
+			if r.After = v.Next; !follow && !v.More {
+				return
+			}
+		}
+	}
+}
+
+// busyAttempts limits the attempts of a request that does not wait. It is enough to ask each node.
+const busyAttempts = hotline.MaxNodes
+
+// nextEvents sends a request, and repeats it after temporary failures.
+func (c *Client) nextEvents(ctx context.Context, r *desk.EventsRequest) (*desk.EventsView, error) {
+	for attempt, warned := 1, false; ; attempt++ {
+		v, err := c.current().Connection().Events(ctx, r)
+		switch {
+		case err == nil && warned:
+			c.warn(fmt.Errorf("the group answers again, after %d attempts", attempt))
+			return v, nil
+		case err == nil || ctx.Err() != nil:
+			return v, err
+		case hotline.CodeOf(err) == hotline.CodeBusy && attempt < busyAttempts:
+		case !r.Wait || !isTemporary(officer.Explain(err)):
+			return nil, err
+		case !warned:
+			c.warn(fmt.Errorf("no events for now, still trying: %s", officer.Explain(err).Text))
+			warned = true
+		}
+		sleep.For(ctx, hotline.DeskRetry)
+	}
+}
+
+// isTemporary reports whether a failure may end without anybody changing the request or the key.
+func isTemporary(f *Error) bool {
+	return f.Effect == officer.Unreachable || f.Effect == officer.Unknown || slices.Contains(
+		[]hotline.Code{hotline.CodeBusy, hotline.CodeNotLeader, hotline.CodeBehind, hotline.CodeInternal},
+		hotline.Code(f.Code))
+}

@@ -1,0 +1,114 @@
+package client
+
+import (
+	"context"
+	"strings"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/terminal"
+	"example.org/hotline/ops/officer/view"
+)
+
+// Statement is a statement whose signatures and content this machine has verified.
+type Statement struct {
+	*hotline.Statement // ID, Header and the signed bytes
+
+	Body         hotline.Body    // the content; its type follows from Header.Kind, such as *hotline.Alert
+	Text         string          // the author's own words, if any
+	Facts        *hotline.Facts  // the coded facts and indicators, or nil
+	Observations hotline.Traffic // the observed traffic
+	Retracted    time.Time       // when the author retracted the statement, or zero
+
+	documents *ceremony.Documents
+}
+
+// Read returns the statement with an id, or with at least its first 8 digits. It does not trust the
+// node: the error has the code "bad-signature" if the signatures do not verify under the signed
+// directories, and "unreadable" if the content is missing or is not what the author signed.
+func (c *Client) Read(ctx context.Context, id string) (*Statement, error) {
+	st, err := c.read(ctx, officer.PlainID(id))
+	return st, explain(ctx, err)
+}
+
+func (c *Client) read(ctx context.Context, id string) (*Statement, error) {
+	s := c.current()
+	v, st, err := s.Connection().Find(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	show := "hotline show " + st.ID.Short()
+	if s.Profile().Verify(st) != nil { // the author may be new
+		if s, err = c.renew(ctx, 0); err != nil {
+			return nil, err
+		}
+		if err := s.Profile().Verify(st); err != nil {
+			return nil, officer.Refuse(hotline.CodeBadSignature, "settle that first: "+show,
+				"the statement is not proven: %v", err)
+		}
+	}
+	if v.Item.Code != "" {
+		return nil, officer.Refuse(v.Item.Code, "hotline send text asks its author to send it again",
+			"our group rejected %s %s", st.Header.Kind, st.ID.Short())
+	}
+	body, err := view.OpenBody(st, v.Body, v.Blind)
+	if why := v.Unreadable; err != nil || body == nil || why != "" {
+		if err != nil {
+			why = err.Error()
+		}
+		return nil, officer.Refuse(hotline.CodeUnreadable, show+" shows its header",
+			"the content of %s %s cannot be read: %s", st.Header.Kind, st.ID.Short(), view.OneLine(why))
+	}
+	if err := s.Reader().MarkRetracted(ctx, &v.Item); err != nil {
+		return nil, err
+	}
+	read := &Statement{Statement: st, Body: body, Text: view.TextOf(body), Facts: view.Described(body),
+		Observations: view.TrafficOf(body), documents: s.Documents}
+	if r := v.Item.Retracted; r != nil {
+		read.Retracted = time.UnixMilli(int64(r.Issued))
+	}
+	return read, nil
+}
+
+// Export returns the statement in the format of another tool: "stix" for a STIX 2.1 bundle, or
+// "misp" for a MISP event. A retracted statement gives a newer version that detects nothing.
+func (s *Statement) Export(format string) ([]byte, error) {
+	data, err := indicators.Write(format, s.Report())
+	if err != nil {
+		return nil, officer.Wrong("", "%v", err)
+	}
+	return data, nil
+}
+
+// Report returns what Export writes, for programs that adjust it first.
+func (s *Statement) Report() *indicators.Report {
+	facts, text := s.Facts, s.Text
+	if facts == nil {
+		facts = new(hotline.Facts)
+	}
+	q, asks := s.Body.(*hotline.Inquiry)
+	if asks {
+		text = strings.Join(q.Questions, "\n\n")
+	}
+	r := indicators.Of(s.Statement, facts, text, view.LanguageOf(s.Body))
+	r.TLP, r.Traffic, r.PassOn, r.Retracted = s.Label(), s.Observations, asks && q.PassOn, s.Retracted
+	return r
+}
+
+// Render returns the statement as text for people. Codes and labels are in a language: ar, en, es,
+// fr, ru or zh, and in English for any other.
+func (s *Statement) Render(language string) string {
+	l, ok := codebook.ParseLanguage(language)
+	if !ok {
+		l = codebook.English
+	}
+	var text strings.Builder
+	p := terminal.NewSheet(&text, codebook.Open(l))
+	p.WriteStatement(s.documents, s.Statement, s.Body)
+	p.WriteMeaning(&s.Header, s.Body, nil)
+	return text.String()
+}
