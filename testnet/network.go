@@ -72,6 +72,8 @@ type Options struct {
 	Relay bool
 	// Tune changes the configuration of each node before it is written; nil: no change.
 	Tune func(*config.Config)
+	// Reader gives each party with nodes the key P1 for a program, with this role. It needs suite 3.
+	Reader hotline.Role
 	// Age is the age of convention, directories and officers' keys; 0: a minute.
 	Age time.Duration
 
@@ -87,6 +89,7 @@ type Network struct {
 
 	passphraseFile string
 	sensor         bool
+	reader         hotline.Role
 	program        []string
 	tune           func(*config.Config)
 	relays         *relays // relays between the nodes; nil if they connect directly
@@ -106,11 +109,13 @@ type Party struct {
 	root      *keys.Private
 }
 
-// posts lists the officers of every party, by the part of the role name after the party's code.
-var posts = []struct {
+type post struct {
 	name string
 	role hotline.Role
-}{
+}
+
+// posts lists the officers of every party, by the part of the role name after the party's code.
+var posts = []post{
 	{"A1", hotline.Authority}, {"L1", hotline.Liaison}, {"L2", hotline.Liaison}, {"O1", hotline.Operator},
 	{"R1", hotline.Releaser}, {"T1", hotline.Technician}, {"U1", hotline.Auditor},
 }
@@ -132,7 +137,7 @@ func New(opt Options) (*Network, error) {
 		return nil, err
 	}
 	w := &Network{Dir: dir, passphraseFile: filepath.Join(dir, "passphrase"), sensor: opt.Sensor,
-		tune: opt.Tune, failed: make(chan error, 1)}
+		reader: opt.Reader, tune: opt.Tune, failed: make(chan error, 1)}
 	if w.program, err = nodeProgram(opt.Program); err != nil {
 		return nil, err
 	}
@@ -272,7 +277,11 @@ func (w *Network) makeParty(p *Party, addrs []string) error {
 		}
 		p.Nodes = append(p.Nodes, n)
 	}
-	for _, post := range posts {
+	all := slices.Clone(posts)
+	if w.reader != "" && len(addrs) > 0 {
+		all = append(all, post{"P1", w.reader})
+	}
+	for _, post := range all {
 		o := &Officer{Name: string(p.Code) + "-" + post.name, Role: post.role, Party: p}
 		o.Home = filepath.Join(p.dir, o.Name)
 		if _, err := ceremony.NewOfficer(o.Home, o.Name, keys.Ed25519, pass, cost); err != nil {

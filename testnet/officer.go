@@ -154,6 +154,8 @@ type Letter struct {
 
 	Disposition hotline.Disposition
 	Issued      hotline.Time // time of issue; 0 means now
+	TLP         hotline.TLP  // 0 means AMBER
+	Reason      hotline.Code
 }
 
 // Sign makes the ACTUAL statement of a letter, seals its body to every reader, and signs it. With a
@@ -161,13 +163,13 @@ type Letter struct {
 func (o *Officer) Sign(l Letter) (*hotline.Statement, error) {
 	at := cmp.Or(l.Issued, now())
 	convention, directory := o.documents.Convention(), o.documents.Directory(o.Party.Code)
-	h := hotline.Header{Kind: l.Kind, Status: hotline.Actual, Precedence: l.Precedence, TLP: hotline.TLPAmber,
-		From: o.Party.Code, To: l.To,
+	h := hotline.Header{Kind: l.Kind, Status: hotline.Actual, Precedence: l.Precedence,
+		TLP: cmp.Or(l.TLP, hotline.TLPAmber), From: o.Party.Code, To: l.To,
 		Authors: []keys.ID{o.key.Public().ID()}, Convention: convention.ID, ConventionVersion: convention.Version,
 		Directory: directory.Number,
 		Case:      l.Case, Re: l.Re, Issued: at, Detected: l.Detected, Assessed: l.Assessed, Verdict: l.Verdict,
 		Notify: l.Notify, Answers: l.Answers,
-		Disposition: l.Disposition}
+		Disposition: l.Disposition, Reason: l.Reason}
 	if l.With != nil {
 		h.Authors = append(h.Authors, l.With.key.Public().ID())
 	}

@@ -122,7 +122,7 @@ func newRoot() *cobra.Command {
 		newLineCmd(a), newCardCmd(a), newContactsCmd(a), newPictureCmd(a), newNetworksCmd(a), newLadderCmd(a),
 		newExportCmd(a), newBackupCmd(a), newProofCmd(a), newEnvelopeCmd(a), newFileCmd(a), newDrillCmd(a),
 		newDocumentsCmd(a), newResendCmd(a), newRetryCmd(a), newLockCmd(a), newAgentCmd(a))
-	root.AddCommand(newEventsCmd(a))
+	root.AddCommand(newEventsCmd(a), newBridgeCmd(a))
 	checkArguments(root)
 	return root
 }

@@ -2,6 +2,7 @@ package config
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"net"
 	"net/mail"
@@ -232,6 +233,16 @@ func (p *Page) checkArgv() string {
 		return "argv: holds a zero byte"
 	}
 	return ""
+}
+
+// Settle checks a channel that is configured outside a node's file, and makes its paths absolute,
+// starting at base.
+func (p *Page) Settle(base string) error {
+	if fault := p.check(false); fault != "" {
+		return errors.New(fault)
+	}
+	p.resolvePaths(base)
+	return nil
 }
 
 // resolvePaths makes the paths of the channel absolute, starting at base.

@@ -70,9 +70,15 @@ var mispExercise = map[string]string{"exercise": "exercise:generic", "test": `ex
 // author's text as a comment. Each observation is an object.
 func (r *Report) encodeMISP() ([]byte, error) {
 	at := strconv.FormatInt(r.modifiedTime(time.Second).Unix(), 10)
+	return marshalIndented(mispDocument{r.mispEvent(at, "text of the alert")})
+}
+
+// mispEvent builds the event with the timestamp at. Its first tag is the TLP label. source is the
+// comment on the author's text.
+func (r *Report) mispEvent(at, source string) mispEvent {
 	e := mispEvent{UUID: r.partUUID("event"), Info: r.title(), Date: r.Time.UTC().Format("2006-01-02"),
 		Timestamp: at, ThreatLevel: cmp.Or(mispThreatLevels[r.label("severity")], mispUndefined),
-		Analysis: mispOngoing, Distribution: mispOwnTeam, Author: mispTeam{r.Party, uuid("hotline:party:" + r.Party)},
+		Analysis: mispOngoing, Distribution: mispOwnTeam, Author: mispTeamOf(r.Party),
 		Attributes: []mispAttribute{}, Tags: []mispTag{{mispLabel(r.TLP)}}}
 	for _, l := range r.Labels {
 		name, word, _ := strings.Cut(l, ":")
@@ -95,7 +101,7 @@ func (r *Report) encodeMISP() ([]byte, error) {
 			remark: "ticket number of " + r.Party})
 	}
 	if text := r.description(); text != "" {
-		list = append(list, observable{value: text, kind: "comment", category: "Other", remark: "text of the alert"})
+		list = append(list, observable{value: text, kind: "comment", category: "Other", remark: source})
 	}
 	for _, o := range list {
 		e.Attributes = append(e.Attributes, mispAttribute{UUID: r.partUUID(o.kind + ":" + o.value), Type: o.kind,
@@ -105,8 +111,10 @@ func (r *Report) encodeMISP() ([]byte, error) {
 	for _, row := range r.distinctRows() {
 		e.Objects = append(e.Objects, r.mispConnection(row, at, marks))
 	}
-	return marshalIndented(mispDocument{e})
+	return e
 }
+
+func mispTeamOf(party string) mispTeam { return mispTeam{party, uuid("hotline:party:" + party)} }
 
 // mispLabel returns the tag of a label, as in MISP's taxonomy "tlp".
 func mispLabel(t hotline.TLP) string { return strings.ToLower(t.String()) }

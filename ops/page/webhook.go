@@ -85,8 +85,12 @@ func httpClient(trust *x509.CertPool) *http.Client {
 func (w *webhook) Lasting() (bool, time.Duration) { return true, 0 }
 
 func (w *webhook) Send(ctx context.Context, n *Notice) error {
-	body := n.JSON()
-	id, stamp := n.ID(), strconv.FormatInt(n.At.Unix(), 10)
+	return w.post(ctx, n.ID(), n.At, n.JSON())
+}
+
+// post signs and sends one message.
+func (w *webhook) post(ctx context.Context, id string, at time.Time, body []byte) error {
+	stamp := strconv.FormatInt(at.Unix(), 10)
 	return postJSON(ctx, w.client, w.url, body, func(r *http.Request) {
 		r.Header.Set("Webhook-Id", id)
 		r.Header.Set("Webhook-Timestamp", stamp)

@@ -90,10 +90,10 @@ func fieldType(t reflect.Type, key string) reflect.Type {
 	case reflect.Map:
 		return t.Elem()
 	case reflect.Struct:
-		for i := range t.NumField() {
-			name, _, _ := strings.Cut(t.Field(i).Tag.Get("toml"), ",")
+		for _, f := range reflect.VisibleFields(t) {
+			name, _, _ := strings.Cut(f.Tag.Get("toml"), ",")
 			if strings.EqualFold(name, key) {
-				return t.Field(i).Type
+				return f.Type
 			}
 		}
 	}

@@ -1,0 +1,101 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+
+	"github.com/spf13/cobra"
+
+	"example.org/hotline/cmd/hotline/internal/bridge"
+	"example.org/hotline/ops/officer/view"
+)
+
+const bridgeHelp = `Copies statements to the targets in bridge.toml, in the home directory of a reader's key. Each target
+has its own cursor: one that is down delays no other, and gets everything once it is back. After a
+crash a statement may arrive twice, with the same id. The bridge never acknowledges.
+
+  [[target]]
+  name = "misp"
+  kind = "misp"            # a feed directory with one event for each case
+  tlp = "AMBER"            # the strictest label that this target may get
+  dir = "feed"
+
+  [[target]]
+  name = "tickets"
+  kind = "smtp"            # one mail for each statement, threaded by case, in the language of --lang
+  tlp = "AMBER+STRICT"
+  since = "2026-01-31"     # optional, for any kind: leave out older statements
+  server = "mail.example.org:587"
+  tls = "starttls"         # or tls; optional: user, password = "file:PATH", ca, timeout
+  from = "hotline@example.org"
+  to = ["incidents@example.org"]
+
+  [[target]]
+  name = "siem"
+  kind = "webhook"         # JSON, signed as Standard Webhooks says
+  tlp = "GREEN"
+  url = "https://siem.example.org/hotline"
+  secret = "file:siem.secret"   # whsec_ and 24 to 64 random bytes in base64`
+
+// newBridgeCmd copies statements to the tools of a response team.
+func newBridgeCmd(a *app) *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "bridge",
+		Short: "Copy statements to a MISP feed, a ticket queue or a webhook",
+		Long:  bridgeHelp,
+		Args:  cobra.NoArgs,
+	}
+	once := cmd.Flags().Bool("once", false, "stop at the end of the log; exit with 1 if a target fails")
+	status := cmd.Flags().Bool("status", false,
+		"deliver nothing: show what waits; exit with 1 if a target fails or is over a minute behind")
+	cmd.PreRunE = func(*cobra.Command, []string) error {
+		if *once && *status {
+			return newUsageError("--once and --status: give one of them")
+		}
+		return nil
+	}
+	cmd.RunE = a.withSession(func(ctx context.Context, s *session, _ []string) error {
+		log := slog.New(slog.NewTextHandler(s.err, nil))
+		b, err := bridge.Open(s.Session, s.lang, log)
+		switch {
+		case err != nil:
+			return err
+		case *status:
+			return s.showBridgeStatus(ctx, b)
+		case *once:
+			return b.RunOnce(ctx)
+		}
+		if !s.Self.IsReader() {
+			log.Warn("this key can also sign; under suite 3, give the bridge a reader's key", "officer", s.Self.Name)
+		}
+		log.Info("the bridge runs", "officer", s.Self.Name)
+		return b.Run(ctx)
+	})
+	return cmd
+}
+
+func (s *session) showBridgeStatus(ctx context.Context, b *bridge.Bridge) error {
+	list, err := b.Status(ctx)
+	if err != nil {
+		return err
+	}
+	err = s.printJSONOrText(map[string]any{"targets": list}, func(w io.Writer) {
+		for _, t := range list {
+			fmt.Fprintf(w, "%s: statements waiting: %d", t.Target, t.Waiting)
+			if t.Waiting > 0 {
+				fmt.Fprintf(w, ", since %s", view.Clock(t.Oldest))
+			}
+			if t.Error != "" {
+				fmt.Fprintf(w, "; FAILS: %s", view.OneLine(t.Error))
+			}
+			fmt.Fprintln(w)
+		}
+	})
+	for _, t := range list {
+		err = errors.Join(err, t.Err(s.Time()))
+	}
+	return err
+}

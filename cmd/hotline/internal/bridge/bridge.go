@@ -1,0 +1,154 @@
+// Package bridge copies a party's statements to the tools of its response team: a MISP feed
+// directory, a ticket queue, a webhook.
+//
+// The log is the only queue. Each target follows it with its own goroutine and its own stored
+// cursor, which moves only after the target has accepted a statement. So a target that is down
+// delays no other and loses nothing, and a statement may arrive twice, under the same id.
+package bridge
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"sync"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/client"
+	"example.org/hotline/ops/officer"
+)
+
+// stateDir is the subdirectory of home that has one directory for each target.
+const stateDir = "bridge"
+
+// Bridge is the set of targets in one home directory.
+type Bridge struct {
+	dir     string
+	targets []*target
+}
+
+// Open reads the configuration in the home directory of a session, and the secrets that it names.
+// language is that of the mails.
+func Open(s *officer.Session, language string, log *slog.Logger) (*Bridge, error) {
+	home, err := filepath.Abs(s.Settings.Home)
+	if err != nil {
+		return nil, err
+	}
+	configs, err := loadConfig(home)
+	if err != nil {
+		return nil, err
+	}
+	who := desk.Officer{Roles: s.Self.Roles}
+	if !who.MayRead() {
+		return nil, officer.Refuse(hotline.CodeDenied, "give the bridge a key with a role such as reader-amber",
+			"%s may not read the content of statements", s.Self.Name)
+	}
+	b, c := &Bridge{dir: filepath.Join(home, stateDir)}, client.New(s)
+	for _, cfg := range configs {
+		if cfg.TLP.TLP < who.Ceiling() {
+			return nil, officer.Refuse(hotline.CodeDenied, "lower the target's tlp, or give the key another role",
+				"target %s is to get %s, but %s reads only up to %s", cfg.Name, cfg.TLP, s.Self.Name, who.Ceiling())
+		}
+		t := &target{targetConfig: cfg, client: c, dir: filepath.Join(b.dir, cfg.Name), log: log.With("target", cfg.Name)}
+		if t.sink, err = newSink(t, language); err != nil {
+			return nil, officer.Refuse(officer.CodeFile, "correct "+ConfigFile, "target %s: %v", cfg.Name, err)
+		}
+		b.targets = append(b.targets, t)
+	}
+	return b, nil
+}
+
+// Run serves all targets until ctx ends, and retries those that fail.
+func (b *Bridge) Run(ctx context.Context) error {
+	return b.forEachTarget(func(t *target) error {
+		t.follow(ctx)
+		return nil
+	})
+}
+
+// RunOnce serves all targets up to the end of the log, and returns the errors of those that fail.
+func (b *Bridge) RunOnce(ctx context.Context) error {
+	return b.forEachTarget(func(t *target) error {
+		if err := t.deliverAll(ctx, t.client.Events); err != nil {
+			t.recordFailure(err)
+			return officer.Refuse(codeTarget, "nothing is lost: correct the cause, and run the bridge again",
+				"target %s: %v", t.Name, err)
+		}
+		return nil
+	})
+}
+
+// codeTarget is the code of the failure of a target.
+const codeTarget hotline.Code = "target"
+
+// forEachTarget runs f for all targets concurrently, while no other bridge can use their state.
+func (b *Bridge) forEachTarget(f func(*target) error) error {
+	if err := os.MkdirAll(b.dir, 0o700); err != nil {
+		return err
+	}
+	lock, err := os.OpenFile(filepath.Join(b.dir, ".lock"), os.O_RDWR|os.O_CREATE, 0o600)
+	if err != nil {
+		return err
+	}
+	defer lock.Close()
+	if err := tryLock(lock); err != nil {
+		return officer.Refuse(hotline.CodeBusy, "stop it first", "another bridge uses %s: %v", b.dir, err)
+	}
+	errs := make([]error, len(b.targets))
+	var wg sync.WaitGroup
+	for i, t := range b.targets {
+		wg.Go(func() { errs[i] = f(t) })
+	}
+	wg.Wait()
+	return errors.Join(errs...)
+}
+
+// Status is the progress of one target.
+type Status struct {
+	Target  string       `json:"target"`
+	Cursor  string       `json:"cursor"`
+	Waiting int          `json:"waiting"`          // statements that the target has yet to get
+	Oldest  hotline.Time `json:"oldest,omitempty"` // when the first of them was logged
+	Error   string       `json:"error,omitempty"`  // why the last attempt failed
+}
+
+// maxLag is how long a statement may wait before its target counts as failing, in milliseconds.
+const maxLag = 60_000
+
+// Status compares each target's stored cursor with the log, so it also notices a bridge that is not
+// running.
+func (b *Bridge) Status(ctx context.Context) (list []Status, err error) {
+	for _, t := range b.targets {
+		p, err := t.loadProgress()
+		if err != nil {
+			return nil, err
+		}
+		s := Status{Target: t.Name, Cursor: p.Cursor, Error: p.Error}
+		for e, err := range t.client.Events(ctx, p.Cursor) {
+			if err != nil {
+				return nil, fmt.Errorf("target %s: %w", t.Name, err)
+			}
+			if t.wants(&e) && t.TLP.allows(e.TLP) {
+				if s.Waiting++; s.Waiting == 1 {
+					s.Oldest = e.Time
+				}
+			}
+		}
+		list = append(list, s)
+	}
+	return list, nil
+}
+
+// Err returns an error if the target fails, or has a statement that is over a minute old.
+func (s *Status) Err(now hotline.Time) error {
+	switch {
+	case s.Error != "":
+		return officer.Refuse(codeTarget, "nothing is lost: correct the cause", "target %s fails: %s", s.Target, s.Error)
+	case s.Waiting > 0 && now-s.Oldest > maxLag:
+		return officer.Refuse(codeTarget, "check that hotline bridge runs", "target %s is behind the log", s.Target)
+	}
+	return nil
+}

@@ -1,0 +1,123 @@
+package bridge
+
+import (
+	"errors"
+	"fmt"
+	"path/filepath"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/strict"
+)
+
+// ConfigFile is the name of the bridge's configuration in the home directory of its key.
+const ConfigFile = "bridge.toml"
+
+const (
+	maxConfig  = 64 << 10
+	maxTargets = 16 // each holds one of the connection's streams
+
+	kindFeed    = "misp"
+	kindMail    = "smtp"
+	kindWebhook = "webhook"
+)
+
+// targetConfig is one [[target]] table. Mail and webhook have the keys of a node's page channels.
+type targetConfig struct {
+	config.Page
+	TLP   ceiling   `toml:"tlp"`
+	Since startTime `toml:"since"`
+	Dir   string    `toml:"dir"` // of a feed
+}
+
+// ceiling is the strictest TLP label that a target may get.
+type ceiling struct{ hotline.TLP }
+
+func (c *ceiling) UnmarshalText(text []byte) error {
+	word := "TLP:" + strings.TrimPrefix(strings.ToUpper(strict.Bare(string(text))), "TLP:")
+	for c.TLP = hotline.TLPRed; c.TLP <= hotline.TLPClear; c.TLP++ {
+		if c.String() == word {
+			return nil
+		}
+	}
+	return fmt.Errorf("%q is no TLP label: write CLEAR, GREEN, AMBER, AMBER+STRICT or RED", text)
+}
+
+// allows reports whether a label is within the ceiling. The strictest label has the lowest number.
+func (c ceiling) allows(label hotline.TLP) bool { return label >= c.TLP }
+
+// startTime is the time before which a target gets nothing.
+type startTime struct{ at time.Time }
+
+func (s *startTime) UnmarshalText(text []byte) (err error) {
+	s.at, _, err = strict.Time(string(text))
+	return err
+}
+
+// targetName keeps a name usable as that of a directory.
+var targetName = regexp.MustCompile(`^[a-z][a-z0-9-]{1,31}$`)
+
+// loadConfig reads and checks the targets. Relative paths start at home.
+func loadConfig(home string) ([]targetConfig, error) {
+	path := filepath.Join(home, ConfigFile)
+	refuse := func(format string, args ...any) error {
+		return officer.Refuse(officer.CodeFile, "hotline bridge --help shows the form", "%s: %s", path,
+			fmt.Sprintf(format, args...))
+	}
+	text, err := ceremony.ReadFile(path, maxConfig)
+	if err != nil {
+		return nil, officer.Refuse(officer.CodeFile, "hotline bridge --help shows the form", "%v", err)
+	}
+	var file struct {
+		Targets []targetConfig `toml:"target"`
+	}
+	if _, err := strict.Read(text, maxConfig, &file); err != nil {
+		return nil, refuse("%v", err)
+	}
+	if n := len(file.Targets); n == 0 || n > maxTargets {
+		return nil, refuse("%d targets: write 1 to %d tables [[target]]", n, maxTargets)
+	}
+	for i := range file.Targets {
+		t := &file.Targets[i]
+		err := t.settle(home)
+		if err == nil && slices.ContainsFunc(file.Targets[:i], func(other targetConfig) bool {
+			return other.Name == t.Name || t.Dir != "" && other.Dir == t.Dir
+		}) {
+			err = errors.New("an earlier target has the same name or dir: give each its own")
+		}
+		if err != nil {
+			return nil, refuse("target %d (%q): %v", i+1, t.Name, err)
+		}
+	}
+	return file.Targets, nil
+}
+
+// settle checks a target and resolves its paths.
+func (t *targetConfig) settle(home string) error {
+	switch {
+	case !targetName.MatchString(t.Name):
+		return errors.New("name: write 2 to 32 lower-case letters, digits and hyphens, beginning with a letter")
+	case t.Kind != kindFeed && t.Kind != kindMail && t.Kind != kindWebhook:
+		return fmt.Errorf("kind: %q is unknown: write %s, %s or %s", t.Kind, kindFeed, kindMail, kindWebhook)
+	case t.TLP.TLP == 0:
+		return errors.New(`tlp: missing: write the strictest label that this target may get, such as "AMBER"`)
+	case (t.Dir != "") != (t.Kind == kindFeed):
+		return errors.New("dir: a target of kind misp needs it, and no other has it")
+	case t.Kind != kindFeed:
+		return t.Settle(home)
+	case !reflect.DeepEqual(t.Page, config.Page{Name: t.Name, Kind: t.Kind}):
+		return errors.New("a target of kind misp has only the keys name, kind, tlp, dir and since")
+	}
+	t.Dir = filepath.Clean(strict.Path(home, t.Dir))
+	if rel, err := filepath.Rel(t.Dir, home); err == nil && filepath.IsLocal(rel) {
+		return errors.New("dir: it holds the key, and would be served with the feed: name a directory of its own")
+	}
+	return nil
+}

@@ -1,0 +1,194 @@
+package bridge
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/client"
+	"example.org/hotline/ops/indicators"
+)
+
+// feed keeps a MISP feed directory with one event for each case. The directory is derived from the
+// records of the cases, so it is repaired at each start.
+type feed struct {
+	dir     string // the feed, for a web server or a MISP on this machine
+	cases   string // directory with one caseRecord for each case
+	ceiling ceiling
+
+	manifest map[string]json.RawMessage // by event UUID
+}
+
+// caseRecord is what a feed has been given about one case.
+type caseRecord struct {
+	Case        string              `json:"case"`
+	Modified    int64               `json:"modified"` // Unix seconds; rises with every change
+	Reports     []indicators.Report `json:"reports"`
+	Alerts      []string            `json:"alerts,omitempty"` // the ids of the reports that are alerts
+	Retractions []retraction        `json:"retractions,omitempty"`
+	Truncated   bool                `json:"truncated,omitempty"`
+}
+
+// retraction is kept apart from the report that it names, because it can overtake that report.
+type retraction struct {
+	Party string    `json:"party"`
+	Of    string    `json:"of"`
+	Time  time.Time `json:"time"`
+}
+
+// maxReports limits the statements of one party in an event, which is rewritten with each of them.
+const maxReports = 128
+
+// takes selects what the parties have told each other. Our own detections and assessments stay out.
+func (f *feed) takes(e *client.Event) bool {
+	return e.Case != nil && len(e.To) > 0 &&
+		(e.Kind.Rules().Class == hotline.ByOfficers || e.Kind == hotline.KindAutomaticAlert)
+}
+
+func (f *feed) prepare() error {
+	if err := errors.Join(makeDir(f.cases, 0o700), makeDir(f.dir, 0o750)); err != nil {
+		return err
+	}
+	files, err := os.ReadDir(f.cases)
+	if err != nil {
+		return err
+	}
+	f.manifest = map[string]json.RawMessage{}
+	for _, file := range files {
+		var r caseRecord
+		if err := readJSON(filepath.Join(f.cases, file.Name()), &r); err != nil {
+			return err
+		}
+		if err := f.writeEvent(&r); err != nil {
+			return err
+		}
+	}
+	return f.writeManifest()
+}
+
+func (f *feed) deliver(_ context.Context, it *item) error {
+	path := filepath.Join(f.cases, caseFile(it.event.Case))
+	r := caseRecord{Case: it.event.Case.Key()}
+	if err := readJSON(path, &r); err != nil || !r.add(it) {
+		return err
+	}
+	r.Modified = max(r.Modified+1, int64(it.event.Time)/1000)
+	if err := writeJSON(path, &r); err != nil {
+		return err
+	}
+	// The manifest comes last, so that it never announces a version that is not there.
+	if err := f.writeEvent(&r); err != nil {
+		return err
+	}
+	return f.writeManifest()
+}
+
+// add adds a statement, and reports whether that changes the record.
+func (r *caseRecord) add(it *item) (changed bool) {
+	e := it.event
+	report := &indicators.Report{ID: e.ID.String(), Party: string(e.From), Time: time.UnixMilli(int64(e.Time)),
+		TLP: e.TLP, Title: fmt.Sprintf("%s %s of %s", e.Kind, e.ID.Short(), e.From), Text: it.unreadable}
+	if it.statement != nil {
+		report = it.statement.Report()
+	}
+	if e.Kind == hotline.KindRetract && e.Re != nil && r.retractedAt(report.Party, e.Re.String()).IsZero() {
+		r.Retractions, changed = append(r.Retractions, retraction{report.Party, e.Re.String(), report.Time}), true
+	}
+	ofParty := 0
+	for i := range r.Reports {
+		if r.Reports[i].ID == report.ID {
+			return changed
+		}
+		if r.Reports[i].Party == report.Party {
+			ofParty++
+		}
+	}
+	switch {
+	case e.Kind == hotline.KindAcknowledgement && report.Text == "":
+		return false
+	case ofParty >= maxReports:
+		changed, r.Truncated = changed || !r.Truncated, true
+		return changed
+	case e.Kind == hotline.KindAlert || e.Kind == hotline.KindAutomaticAlert:
+		r.Alerts = append(r.Alerts, report.ID)
+	}
+	r.Reports = append(r.Reports, *report)
+	return true
+}
+
+// retractedAt returns when a party retracted a statement, or zero.
+func (r *caseRecord) retractedAt(party, id string) time.Time {
+	if i := slices.IndexFunc(r.Retractions, func(x retraction) bool { return x.Party == party && x.Of == id }); i >= 0 {
+		return r.Retractions[i].Time
+	}
+	return time.Time{}
+}
+
+// currentReports returns the reports within a ceiling, with the retracted ones marked. A party that
+// retracts all its alerts also takes back the indicators that its other statements repeat.
+func (r *caseRecord) currentReports(c ceiling) []indicators.Report {
+	list := slices.Clone(r.Reports)
+	withdrawn, standing := map[string]time.Time{}, map[string]bool{}
+	for i := range list {
+		x := &list[i]
+		if x.Retracted = r.retractedAt(x.Party, x.ID); slices.Contains(r.Alerts, x.ID) {
+			withdrawn[x.Party], standing[x.Party] = x.Retracted, standing[x.Party] || x.Retracted.IsZero()
+		}
+	}
+	for i := range list {
+		if x := &list[i]; x.Retracted.IsZero() && !standing[x.Party] && x.Time.Before(withdrawn[x.Party]) {
+			x.Retracted = withdrawn[x.Party]
+		}
+	}
+	list = slices.DeleteFunc(list, func(x indicators.Report) bool { return !c.allows(x.TLP) })
+	if r.Truncated && len(list) > 0 {
+		list = append(list, indicators.Report{TLP: list[0].TLP, Title: "bridge", Text: fmt.Sprintf(
+			"This event holds only the first %d statements of each party. Hotline has the rest.", maxReports)})
+	}
+	return list
+}
+
+// writeEvent brings the file of a case up to date. It removes the file if the ceiling has been
+// lowered below all that the case holds.
+func (f *feed) writeEvent(r *caseRecord) error {
+	uuid := indicators.CaseUUID(r.Case)
+	path := filepath.Join(f.dir, uuid+".json")
+	reports := r.currentReports(f.ceiling)
+	if len(reports) == 0 {
+		if err := os.Remove(path); !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+		return nil
+	}
+	e, err := indicators.MergeCase(r.Case, reports, time.Unix(r.Modified, 0))
+	if err != nil {
+		return err
+	}
+	f.manifest[uuid] = e.Manifest
+	return publish(path, e.File)
+}
+
+func (f *feed) writeManifest() error {
+	data, err := json.Marshal(f.manifest)
+	if err != nil {
+		return err
+	}
+	return publish(filepath.Join(f.dir, "manifest.json"), data)
+}
+
+// publish replaces a file of the feed atomically, unless it has this content already.
+func publish(path string, data []byte) error {
+	if old, err := os.ReadFile(path); err == nil && bytes.Equal(old, data) {
+		return nil
+	}
+	return keys.Replace(path, data, 0o640)
+}

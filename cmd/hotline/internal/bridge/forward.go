@@ -1,0 +1,91 @@
+package bridge
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"path/filepath"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/client"
+	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/page"
+)
+
+// newSink returns the sink for a target's kind.
+func newSink(t *target, language string) (sink, error) {
+	if t.Kind == kindFeed {
+		return &feed{dir: t.Dir, cases: filepath.Join(t.dir, "cases"), ceiling: t.TLP}, nil
+	}
+	send, err := page.NewForwarder(&t.Page)
+	if t.Kind == kindWebhook {
+		return webhook{send}, err
+	}
+	return &tickets{send: send, threads: filepath.Join(t.dir, "threads"), language: language}, err
+}
+
+// webhook posts every statement as JSON, with the statement's id as Webhook-Id.
+type webhook struct {
+	send func(context.Context, *page.Item) error
+}
+
+func (webhook) prepare() error           { return nil }
+func (webhook) takes(*client.Event) bool { return true }
+
+func (w webhook) deliver(ctx context.Context, it *item) error {
+	post := map[string]any{"event": view.Plain(it.event)}
+	if st := it.statement; st != nil {
+		post["header"], post["body"] = view.Plain(st.Header), view.PlainBody(st.Body)
+	} else {
+		post["unreadable"] = it.unreadable
+	}
+	body, err := json.Marshal(post)
+	if err != nil {
+		return err
+	}
+	return w.send(ctx, &page.Item{ID: it.event.ID.String(), JSON: body})
+}
+
+// tickets mails statements to a ticket queue. Every later mail of a case refers to its first.
+type tickets struct {
+	send     func(context.Context, *page.Item) error
+	threads  string // directory with the id of each case's first mail
+	language string
+}
+
+func (q *tickets) prepare() error { return makeDir(q.threads, 0o700) }
+
+// takes leaves out what would only clutter a queue: routine statements outside any case.
+func (q *tickets) takes(e *client.Event) bool {
+	rules := e.Kind.Rules()
+	return e.Case != nil || rules.OpensAck && !rules.TestOnly
+}
+
+func (q *tickets) deliver(ctx context.Context, it *item) error {
+	e := it.event
+	// The subject has none of the author's words: ticket systems route by tags in it.
+	mail := &page.Item{ID: "hotline." + e.ID.String(),
+		Subject: fmt.Sprintf("%s %s %s from %s, %s", e.Status, e.Precedence, e.Kind, e.From, e.TLP)}
+	if it.statement != nil {
+		mail.Text = it.statement.Render(q.language)
+	} else {
+		mail.Text = fmt.Sprintf("%s %s\n\n%s\n", e.Kind, e.ID, hotline.Printable(it.unreadable))
+	}
+	if e.Case == nil {
+		mail.Subject = "Hotline: " + mail.Subject
+		return q.send(ctx, mail)
+	}
+	mail.Subject = fmt.Sprintf("Hotline case %s: %s", e.Case, mail.Subject)
+	path := filepath.Join(q.threads, caseFile(e.Case))
+	var first string
+	if err := readJSON(path, &first); err != nil {
+		return err
+	}
+	if first != mail.ID {
+		mail.Thread = first
+	}
+	if err := q.send(ctx, mail); err != nil || first != "" {
+		return err
+	}
+	return writeJSON(path, mail.ID)
+}

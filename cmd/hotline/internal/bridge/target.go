@@ -1,0 +1,220 @@
+package bridge
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"iter"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"time"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/ops/client"
+)
+
+// The pause after a failure doubles from minPause to maxPause.
+const (
+	minPause = time.Second
+	maxPause = time.Minute
+)
+
+// A sink is where a target's statements go.
+type sink interface {
+	// prepare runs before the first delivery, and again after a failure.
+	prepare() error
+	// takes reports whether the sink has a use for the statement of an event.
+	takes(*client.Event) bool
+	// deliver returns nil once the statement is safe at the target. It may get one twice.
+	deliver(context.Context, *item) error
+}
+
+// item is a statement within a target's ceiling.
+type item struct {
+	event *client.Event
+	// statement is nil if it cannot be verified or opened; then unreadable says why.
+	statement  *client.Statement
+	unreadable string
+}
+
+// target follows the log for one sink. Only one goroutine uses it.
+type target struct {
+	targetConfig
+	client *client.Client
+	sink   sink
+	dir    string // the target's state
+	log    *slog.Logger
+
+	pause time.Duration // before the next attempt; 0 while the target works
+}
+
+// progress is the stored state of a target.
+type progress struct {
+	Cursor string `json:"cursor"`
+	Error  string `json:"error,omitempty"`
+}
+
+const progressFile = "cursor.json"
+
+// follow delivers statements until ctx ends.
+func (t *target) follow(ctx context.Context) {
+	for {
+		err := t.deliverAll(ctx, t.client.Follow)
+		if ctx.Err() != nil {
+			return
+		}
+		t.recordFailure(err)
+		t.pause = min(max(2*t.pause, minPause), maxPause)
+		t.log.Error("the target fails; its statements wait in the log", "why", err, "retry", t.pause)
+		if !sleep.For(ctx, t.pause) {
+			return
+		}
+	}
+}
+
+// deliverAll delivers the statements after the stored cursor, until the events end or one fails.
+func (t *target) deliverAll(ctx context.Context,
+	events func(context.Context, string) iter.Seq2[client.Event, error]) error {
+	if err := makeDir(t.dir, 0o700); err != nil {
+		return err
+	}
+	p, err := t.loadProgress()
+	if err != nil {
+		return err
+	}
+	if err := t.sink.prepare(); err != nil {
+		return err
+	}
+	handle := func(events iter.Seq2[client.Event, error]) error {
+		for e, err := range events {
+			if err == nil {
+				err = t.handleEvent(ctx, &e)
+			}
+			if err != nil {
+				return err
+			}
+			p.Cursor = e.Cursor
+		}
+		return nil
+	}
+	// Catch up first, so that an old failure is cleared even if no statement waits.
+	if err := handle(t.client.Events(ctx, p.Cursor)); err != nil {
+		return err
+	}
+	if err := t.recordSuccess(p.Cursor); err != nil {
+		return err
+	}
+	return handle(events(ctx, p.Cursor))
+}
+
+// wants reports whether an event has a statement for this target, whatever its label.
+func (t *target) wants(e *client.Event) bool {
+	return (e.Type == desk.EventReceived || e.Type == desk.EventAccepted) &&
+		!time.UnixMilli(int64(e.Time)).Before(t.Since.at) && t.sink.takes(e)
+}
+
+// handleEvent delivers the statement of an event, if the target may have it, and stores the cursor.
+func (t *target) handleEvent(ctx context.Context, e *client.Event) error {
+	if e.Type == desk.EventRecovered {
+		t.log.Warn("the log was recovered", "consequence", e.Text)
+		return t.recordSuccess(e.Cursor)
+	}
+	if !t.wants(e) {
+		return nil
+	}
+	if !t.TLP.allows(e.TLP) {
+		t.log.Info("withheld: the label is above the target's ceiling", "kind", e.Kind, "id", e.ID.Short(), "tlp", e.TLP)
+		return t.recordSuccess(e.Cursor)
+	}
+	st, err := t.client.Read(ctx, e.ID.String())
+	it := &item{event: e, statement: st}
+	switch f, _ := errors.AsType[*client.Error](err); {
+	case f != nil && (f.Code == string(hotline.CodeUnreadable) || f.Code == string(hotline.CodeBadSignature)):
+		// A retry would not help, and one bad statement must not hold up all later ones.
+		t.log.Warn("only the header is delivered", "id", e.ID.Short(), "why", f.Text)
+		it.unreadable = f.Text
+	case err != nil:
+		return err
+	case !t.TLP.allows(st.Label()):
+		return fmt.Errorf("%w: statement %s is signed as %s, not %s", desk.ErrAnswer, e.ID.Short(), st.Label(), e.TLP)
+	default:
+		// A retraction reaches the target as a statement of its own, if its label allows that.
+		st.Retracted = time.Time{}
+	}
+	if err := t.sink.deliver(ctx, it); err != nil {
+		return err
+	}
+	return t.recordSuccess(e.Cursor)
+}
+
+func (t *target) loadProgress() (p progress, err error) {
+	err = readJSON(filepath.Join(t.dir, progressFile), &p)
+	return p, err
+}
+
+func (t *target) recordSuccess(cursor string) error {
+	if err := writeJSON(filepath.Join(t.dir, progressFile), progress{Cursor: cursor}); err != nil {
+		return err
+	}
+	if t.pause > 0 {
+		t.pause = 0
+		t.log.Info("the target works again")
+	}
+	return nil
+}
+
+// recordFailure stores the cause of a failure for Status. A cursor file that cannot be read is left
+// as it is.
+func (t *target) recordFailure(cause error) {
+	if p, err := t.loadProgress(); err == nil {
+		p.Error = hotline.Printable(cause.Error())
+		if err := writeJSON(filepath.Join(t.dir, progressFile), p); err != nil {
+			t.log.Error("cannot store the failure", "why", err)
+		}
+	}
+}
+
+// readJSON decodes a state file. A missing file leaves v unchanged.
+func readJSON[T any](path string, v *T) error {
+	data, err := os.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	if err := json.Unmarshal(data, v); err != nil {
+		return fmt.Errorf("%s is damaged: %w; remove the target's directory to deliver everything again", path, err)
+	}
+	return nil
+}
+
+// writeJSON replaces a state file durably.
+func writeJSON[T any](path string, v T) error {
+	data, err := json.Marshal(v)
+	if err != nil {
+		return err
+	}
+	return keys.Replace(path, append(data, '\n'), 0o600)
+}
+
+// makeDir makes a directory, and removes the temporary files that a killed bridge left in it.
+func makeDir(dir string, mode fs.FileMode) error {
+	if err := os.MkdirAll(dir, mode); err != nil {
+		return err
+	}
+	left, err := fs.Glob(os.DirFS(dir), ".new-*")
+	for _, name := range left {
+		err = errors.Join(err, os.Remove(filepath.Join(dir, name)))
+	}
+	return err
+}
+
+// caseFile returns the name of the file with a sink's state for a case.
+func caseFile(c *hotline.CaseID) string { return string(c.Party) + "-" + c.ID.String() + ".json" }

@@ -1,0 +1,63 @@
+package indicators
+
+import (
+	"encoding/json"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// FeedEvent is one event of a MISP feed directory.
+type FeedEvent struct {
+	UUID     string
+	File     []byte          // the content of UUID.json
+	Manifest json.RawMessage // the value for UUID in manifest.json
+}
+
+// CaseUUID returns the UUID of a case's event in a MISP feed. id is the case's full name.
+func CaseUUID(id string) string { return (&Report{ID: id}).partUUID("event") }
+
+// MergeCase returns one MISP event with all reports of a case, which are in log order and must not
+// be empty. The event has the strictest of their labels. A value that several reports name appears
+// once, and is flagged for detection until all of them are retracted. MISP fetches an event again
+// only if modified is at least a second later than before.
+func MergeCase(id string, reports []Report, modified time.Time) (*FeedEvent, error) {
+	label := reports[0].TLP
+	var attributes []mispAttribute
+	var objects []mispObject
+	var current *mispEvent // of the newest report with facts, preferring those that are not retracted
+	// Retracted reports come first, so that the others replace their values.
+	for _, retracted := range []bool{true, false} {
+		for _, r := range reports {
+			if r.Retracted.IsZero() == retracted {
+				continue
+			}
+			r.ID, label = id, min(label, r.TLP) // equal values get equal UUIDs
+			e := r.mispEvent(strconv.FormatInt(modified.Unix(), 10), r.title())
+			attributes, objects = append(attributes, e.Attributes...), append(objects, e.Objects...)
+			if current == nil || r.label("nature") != "" {
+				current = &e
+			}
+		}
+	}
+	e, first := *current, &reports[0]
+	e.Info, e.Date, e.Author = first.title(), first.Time.UTC().Format(time.DateOnly), mispTeamOf(first.Party)
+	e.Tags = append([]mispTag{{mispLabel(label)}, {`hotline:case="` + id + `"`}}, e.Tags[1:]...)
+	e.Attributes = keepLast(attributes, func(a mispAttribute) string { return a.UUID })
+	e.Objects = keepLast(objects, func(o mispObject) string { return o.UUID })
+	file, err := marshalIndented(mispDocument{e})
+	if err != nil {
+		return nil, err
+	}
+	manifest, err := json.Marshal(map[string]any{"info": e.Info, "date": e.Date, "timestamp": e.Timestamp,
+		"analysis": e.Analysis, "threat_level_id": e.ThreatLevel, "Orgc": e.Author, "Tag": e.Tags})
+	return &FeedEvent{e.UUID, file, manifest}, err
+}
+
+// keepLast returns the last element with each key, sorted by key. The result is never nil.
+func keepLast[T any](list []T, key func(T) string) []T {
+	slices.Reverse(list)
+	slices.SortStableFunc(list, func(a, b T) int { return strings.Compare(key(a), key(b)) })
+	return append([]T{}, slices.CompactFunc(list, func(a, b T) bool { return key(a) == key(b) })...)
+}

@@ -1,0 +1,75 @@
+package page
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/wneessen/go-mail"
+
+	"example.org/hotline/ops/config"
+)
+
+// Item is content for a ticket queue or a webhook. Unlike a page, it may hold what a statement says.
+type Item struct {
+	// ID is the same in every attempt. It becomes the Webhook-Id, or the first part of the Message-ID.
+	ID string
+	// Thread is the ID of the mail that began the thread, or "" if this one does.
+	Thread  string
+	Subject string
+	Text    string // the body of a mail
+	JSON    []byte // the body of a webhook
+}
+
+// NewForwarder returns a function that sends items through a channel of kind smtp or webhook, and
+// returns nil once the server has accepted the item.
+func NewForwarder(c *config.Page) (func(context.Context, *Item) error, error) {
+	channel, err := openChannel(c)
+	if err != nil {
+		return nil, err
+	}
+	f, ok := channel.(interface {
+		forward(context.Context, *Item) error
+	})
+	if !ok {
+		return nil, fmt.Errorf("a channel of kind %s only sends pages", c.Kind)
+	}
+	return func(ctx context.Context, it *Item) error {
+		ctx, cancel := context.WithTimeout(ctx, c.AttemptTimeout())
+		defer cancel()
+		return f.forward(ctx, it)
+	}, nil
+}
+
+func (w *webhook) forward(ctx context.Context, it *Item) error {
+	return w.post(ctx, it.ID, time.Now(), it.JSON)
+}
+
+func (m *mailer) forward(ctx context.Context, it *Item) error {
+	msg := mail.NewMsg() // UTF-8 in quoted-printable, which needs no extension of the server
+	if err := msg.From(m.from); err != nil {
+		return err
+	}
+	if err := msg.To(m.to...); err != nil {
+		return err
+	}
+	msg.Subject(it.Subject)
+	msg.SetDate()
+	msg.SetMessageIDWithValue(it.ID + "@" + m.domain)
+	if it.Thread != "" {
+		msg.SetGenHeader(mail.HeaderInReplyTo, "<"+it.Thread+"@"+m.domain+">")
+		msg.SetGenHeader(mail.HeaderReferences, "<"+it.Thread+"@"+m.domain+">")
+	}
+	msg.SetGenHeader("Auto-Submitted", "auto-generated")
+	msg.SetBodyString(mail.TypeTextPlain, it.Text)
+	client, done, err := m.connect(ctx)
+	if err != nil {
+		return err
+	}
+	defer done()
+	if err := submitMail(client, msg); err != nil {
+		return err
+	}
+	_ = client.Close() // the server has accepted the mail, so a close error does not matter
+	return nil
+}
