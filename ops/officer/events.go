@@ -14,7 +14,7 @@ func (s *Connection) Events(ctx context.Context, r *desk.EventsRequest) (*desk.E
 	case hotline.CodeBusy:
 		s.client.Leave() // another node may have the whole log
 	case hotline.CodeInconsistent:
-		err = withHint(err, "start again without a cursor, and skip the statements whose ids you have")
+		err = withHint(err, "hotline events without --after starts again: skip the statements that you have")
 	case hotline.CodeMalformed:
 		err = withHint(err, "hotline events lists the cursors")
 	}
