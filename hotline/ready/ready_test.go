@@ -168,3 +168,15 @@ func TestLongReportIsCut(t *testing.T) {
 		t.Error("an escape character reaches the terminal")
 	}
 }
+
+// Promise: a node without listen_tcp gets advice, but an update does not make its party unready.
+func TestTCPIsAdvisedAndNotDemanded(t *testing.T) {
+	f := sound()
+	if r := ready.Check(f); r.Advice != nil {
+		t.Errorf("advice without a reason: %q", r.Advice)
+	}
+	f.Nodes[1].NoTCP = true
+	if r := ready.Check(f); !r.Ready || !strings.Contains(r.String(), "cannot reach XA-2: set listen_tcp") {
+		t.Errorf("ready is %v:\n%s", r.Ready, r)
+	}
+}

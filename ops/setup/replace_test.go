@@ -20,6 +20,7 @@ const editedSettings = "\ufeff" + `party = "XB"
 node = "XB-2"
 data = "/var/lib/hotline/XB-2"
 listen = "192.0.2.3:4000"
+listen_tcp = "192.0.2.3:4000"
 documents = "/etc/hotline/XB-2/documents"
 keys = {dir = "keys", passphrase = "credential:passphrase"}
 group = {heartbeat = "1s", election = "2s"}
@@ -84,9 +85,9 @@ func TestNewNodeInheritsSettings(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	got := fmt.Sprintln(cfg.Node, cfg.Listen, cfg.Group.Join, cfg.Group.Election, cfg.Metrics.Listen, cfg.Envelopes.Dir,
+	got := fmt.Sprintln(cfg.Node, cfg.Listen, cfg.ListenTCP, cfg.Group.Join, cfg.Group.Election, cfg.Metrics.Listen, cfg.Envelopes.Dir,
 		len(cfg.Pages), cfg.Sensors[0].Lists != nil, cfg.Sensors[0].Attacks == nil)
-	if want := "XB-5 0.0.0.0:4870 true 2s 127.0.0.1:9470 /var/lib/hotline/XB-5/envelopes 2 true true\n"; got != want {
+	if want := "XB-5 0.0.0.0:4870 0.0.0.0:4870 true 2s 127.0.0.1:9470 /var/lib/hotline/XB-5/envelopes 2 true true\n"; got != want {
 		t.Errorf("got %swant %s", got, want)
 	}
 	secret, err := keys.Passphrase(cfg.Pages[0].Secret, nil)

@@ -30,6 +30,9 @@ func TestNodeBecomesAService(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	if !strings.Contains(string(text), "listen_tcp = '") {
+		t.Errorf("setup opens no TCP port:\n%s", text)
+	}
 	text = []byte(strings.Replace(string(text), "listen = '127.0.0.1:9470'", "listen = '"+node.Listener.Addr().String()+"'", 1))
 	if err := os.WriteFile(path, text, 0o600); err != nil {
 		t.Fatal(err)
