@@ -147,7 +147,9 @@ func (r *request) newTask(i *conventionDesk, of view.Task) task {
 		t.Headline, t.Link = codebook.Sentence(r.Duty(of.Class)), "/system"
 	}
 	if of.Case != nil && of.Signer == "" {
-		t.Link = "/case/" + i.Name + "/" + of.Case.Key()
+		t.Link = i.casePath(*of.Case)
+	} else if of.Signer == "" && of.Peer != "" && of.Header != nil && of.Header.Kind == hotline.KindText {
+		t.Link = i.statePath(of.Peer)
 	}
 	switch of.Action {
 	case view.Acknowledge:

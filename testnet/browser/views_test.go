@@ -43,6 +43,7 @@ func (p *page) walk(from string, fits func(path string) bool) []string {
 	for n := 0; n < len(list) && n < maxViews; n++ {
 		p.must(p.Goto(p.origin() + list[n]))
 		for _, path := range eval[[]string](p, `[...document.querySelectorAll('main a[href^="/"], nav a[href^="/"]')].map((a) => a.getAttribute('href'))`) {
+			path, _, _ = strings.Cut(path, "#")
 			if form := ids.ReplaceAllString(path, "ID"); !seen[form] && fits(path) {
 				seen[form] = true
 				list = append(list, path)
