@@ -98,7 +98,8 @@ func (w *watch) refreshDrafts(ctx context.Context, status *desk.StatusView) {
 func (w *watch) printDraft() {
 	if w.screen == nil && !w.json && len(w.drafts) > 0 {
 		d, b := &w.drafts[0], w.readerCodebook()
-		w.printLine("%s  %s  (%s)", b.Isolate(view.Clock(w.groupTime())), w.newPrinter(w.out).Paint(d.Status, w.draftLine()),
+		w.printLine("%s  %s  (%s)", b.Isolate(view.Clock(w.groupTime())),
+			w.newPrinter(w.out).Paint(d.Status, w.draftLine()),
 			b.Isolate("hotline release "+d.Subject.Short()))
 	}
 }

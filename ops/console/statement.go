@@ -60,7 +60,8 @@ func (f *statementPage) respond(r *request, i *conventionDesk, body hotline.Body
 			f.Details = append(f.Details, row)
 		}
 	}
-	title := r.translate("from", "kind", r.Kind(f.Letter.Header.Kind), "party", r.formatter().PartyName(f.Letter.Header.From))
+	h := f.Letter.Header
+	title := r.translate("from", "kind", r.Kind(h.Kind), "party", r.formatter().PartyName(h.From))
 	return &response{Name: "statement", Title: title, Data: f, About: f.Letter.ID}
 }
 

@@ -93,8 +93,8 @@ func Start(dir string) (*Browser, error) {
 		return nil, err
 	}
 	firefox, _ := findFirefox() // Only a page that asks for Firefox needs it.
-	b := &Browser{driver: exec.Command("node", "--experimental-websocket", "driver.mjs", path, firefox), done: make(chan struct{}),
-		waiting: make(map[int]chan reply)}
+	b := &Browser{driver: exec.Command("node", "--experimental-websocket", "driver.mjs", path, firefox),
+		done: make(chan struct{}), waiting: make(map[int]chan reply)}
 	b.driver.Dir, b.driver.Stderr = dir, os.Stderr
 	if b.in, err = b.driver.StdinPipe(); err != nil {
 		return nil, err

@@ -116,7 +116,8 @@ func (b *bed) routineAndFlash(t *testing.T) {
 	p.see(`#sound-on`)
 	p.must(p.Eval(recordWaking, nil))
 	p.write(`#search`, "half a wo")
-	routine := b.hotline("XA-L1", "send", "text", "--to", "XB", "--precedence", "ROUTINE", "--text", "Our lines are tested on Monday.")
+	routine := b.hotline("XA-L1", "send", "text", "--to", "XB", "--precedence", "ROUTINE",
+		"--text", "Our lines are tested on Monday.")
 	p.see(`body[data-woken*="523 Hz"] #view[data-ring="chime"][data-path="/system"] .waits`)
 	if !eval[bool](p, `document.activeElement.id === 'search' && document.activeElement.value === 'half a wo'`) {
 		t.Error("the renewed page has lost the focus or the typed text")

@@ -47,7 +47,8 @@ func (p *Formatter) Event(f *hotline.Facts, yours bool) string {
 	if nature == "not-assessed" {
 		what = p.Text("console.headline-incident")
 	}
-	typed := f.Incident != 0 && !slices.Contains([]string{"other", "undetermined"}, factWord("incident", int(f.Incident)))
+	typed := f.Incident != 0 &&
+		!slices.Contains([]string{"other", "undetermined"}, factWord("incident", int(f.Incident)))
 	if typed {
 		what = p.Fact("incident", int(f.Incident))
 	}
