@@ -65,7 +65,8 @@ func (o *Owed) expectedTimers(end hotline.Time) (list []dutyTimer) {
 	term := o.Deadline - o.Opened
 	for _, permille := range o.rungs {
 		due := o.Opened + term*hotline.Time(permille)/hotline.Deadline
-		if term <= 0 { // opened after its deadline: a reminder would be in the past
+		if term <= 0 {
+			// The duty opened after its deadline, so the reminders before the deadline are skipped.
 			if due = o.Deadline; permille < hotline.Deadline {
 				continue
 			}

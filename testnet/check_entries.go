@@ -81,7 +81,7 @@ func (l Logs) CheckOnce() error {
 func (l Logs) CheckReceipts() error {
 	type answer struct {
 		party, by hotline.Party
-		of        uint64 // index in our log
+		of        uint64 // of is the index of the receipted statement in its sender's log.
 	}
 	seen := map[answer]uint64{}
 	return l.forEachEntry(func(party hotline.Party, e *Logged) error {
@@ -146,7 +146,7 @@ func (l Logs) CheckTimers() error {
 		duty    hotline.Duty
 		subject hotline.ID
 		peer    hotline.Party
-		// line tests have no subject, so their opening time tells their clocks apart
+		// opened distinguishes the timers of line tests, which have no subject.
 		opened hotline.Time
 		number uint64
 	}

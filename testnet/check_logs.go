@@ -19,7 +19,7 @@ type Logged struct {
 	Raw     []byte
 	Entry   *hotline.Entry
 	Content any // the entry's content, as hotline.DecodeEntry returns it
-	// Statement is the sent or received statement; nil: the entry holds none.
+	// Statement is the statement that was sent or received, or nil if the entry holds none.
 	Statement *hotline.Statement
 }
 
@@ -81,7 +81,7 @@ func (w *Network) exportAll(ctx context.Context, dir string) (all Logs, dirs []s
 			at := filepath.Join(dir, n.Name)
 			var entries [][]byte
 			err := pollUntil(ctx, "the log of "+n.Name+" is exported", func() (err error) {
-				// on a busy machine a node may not answer in time
+				// The export is retried, because a node on a busy machine may not answer in time.
 				entries, err = n.export(ctx, at)
 				return err
 			})

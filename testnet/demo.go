@@ -6,7 +6,7 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// DemoProfile is the name of the story's terms.
+// DemoProfile is the name of the time limits that the demonstration uses.
 const DemoProfile = "demo"
 
 // DemoTerms returns time limits of seconds instead of hours, so that a person can watch every
@@ -36,7 +36,7 @@ func DemoTerms() hotline.Terms {
 	}
 }
 
-// DemoQuestions returns the decision questions in the story's convention.
+// DemoQuestions returns the decision questions in the demonstration's convention.
 func DemoQuestions() []string {
 	return []string{
 		"Does it leave our territory?",

@@ -110,7 +110,8 @@ func (d *departureScenario) playWarning(ctx context.Context) error {
 		Re: &assessment.ID, Detected: at,
 		With: d.xb.Officer("R1"),
 		Body: &hotline.Alert{Facts: facts, Language: "en", Text: "Connections from our networks to yours were seen."}}
-	if d.departure == "backdate" { // the officers use the same false date as the log
+	if d.departure == "backdate" {
+		// The officers put the same false time on the alert as their modified node puts in its log.
 		letter.Issued = now() - hotline.Time(time.Hour.Milliseconds())
 	}
 	if d.alert, err = o.submitJointly(ctx, letter); err != nil {
@@ -241,7 +242,8 @@ func statementWithWrongSigner(of, by *Officer, l Letter) (*hotline.Statement, er
 	if err != nil {
 		return nil, err
 	}
-	raw := slices.Clone(st.Raw) // the signature is at the end (SPEC §3.1)
+	// The signature is the last part of an encoded statement (SPEC §3.1).
+	raw := slices.Clone(st.Raw)
 	return hotline.Parse(append(raw[:len(raw)-len(signature)], signature...))
 }
 
@@ -265,7 +267,8 @@ func (d *departureScenario) playLateAck(ctx context.Context) error {
 	_, err = d.heard[d.xa.Code].Wait(ctx, "XA's own clock says that no acknowledgement came", func(e *desk.Event) bool {
 		return e.Type == desk.EventPage && e.ID == st.ID && e.Overdue
 	})
-	if err != nil || d.departure == "forge" { // by its forged log XB has acknowledged already
+	if err != nil || d.departure == "forge" {
+		// A forging XB has already logged an acknowledgement, so it sends no late one.
 		return err
 	}
 	ack, _, err := l.Acknowledge(ctx, st)
@@ -315,5 +318,6 @@ func (d *departureScenario) playRevocation(ctx context.Context) error {
 		d.departure != "revoked" {
 		return err
 	}
-	return d.awaitReceipt(ctx, st, d.xa) // XA's reject also ends the delivery
+	// The wait ends even if XA rejects the statement, because a reject also settles a delivery.
+	return d.awaitReceipt(ctx, st, d.xa)
 }

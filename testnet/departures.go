@@ -69,9 +69,10 @@ var Control = Departure{Name: "control", Did: "keeps to the protocol, as XA and 
 
 // DepartureRun holds the options of a run in which one party breaks the protocol.
 type DepartureRun struct {
-	Dir     string               // directory of the network; must be empty or not exist
-	Program string               // path of the program that BuildDeparting built
-	Tell    func(string, ...any) // takes a line for each observation; must not be nil
+	Dir     string // directory of the network; must be empty or not exist
+	Program string // path of the program that BuildDeparting built
+	// Tell receives a line of text for each observation. It must not be nil.
+	Tell func(string, ...any)
 }
 
 // BuildDeparting builds the daemon with all departures into dir and returns its path. It needs the
@@ -98,7 +99,7 @@ func departureTerms() hotline.Terms {
 	t := faultTerms()
 	t.Profile, t.LineTest = "departures", (10 * time.Minute).Milliseconds()
 	t.Acknowledge[0] = ackTerm.Milliseconds()
-	// until a statement is retried over another path
+	// NextPath is the time after which a delivery is retried over another path.
 	t.NextPath = hotline.Durations{1000, 1000, 1000, 1000}
 	return t
 }
@@ -173,7 +174,7 @@ func (d *Departure) auditExports(ctx context.Context, w *Network, tell func(stri
 		}
 		shown = append(shown, dir)
 	}
-	if d.Name == "two-logs" { // the log that XB shows to XC
+	if d.Name == "two-logs" { // XB keeps a second log, which it shows to XC. Export that one too.
 		dir := filepath.Join(w.Dir, "exports", "XB-second")
 		if _, err := w.Party(departing).exportLogAs(ctx, w.Party(departing).Officer("A1"), dir); err != nil {
 			return err

@@ -26,10 +26,12 @@ type DutyBook struct {
 	All []*Owed      // all duties, in the order in which they were opened
 	End hotline.Time // time at which the log ends
 
-	self             hotline.Party
-	open             []*Owed
-	conventions      []*hotline.SignedConvention
-	owing, receiving []uint64 // permille of the rungs of the ladder in force
+	self        hotline.Party
+	open        []*Owed
+	conventions []*hotline.SignedConvention
+	// owing and receiving hold the rungs of the two sides of the ladder in force, in thousandths of
+	// a duty's term.
+	owing, receiving []uint64
 	known            map[hotline.ID]*hotline.Header
 	// which addressees have acknowledged which of our statements
 	acknowledged map[addresseeCopy]bool
@@ -39,9 +41,10 @@ type DutyBook struct {
 
 // caseHistory holds the statements of a case that affect duties.
 type caseHistory struct {
-	opened  hotline.Time
-	naming  []*pendingAlerts  // NOTIFIABLE assessments
-	told    []*hotline.Header // alerts and reports
+	opened hotline.Time
+	// naming holds the parties still to be alerted for each NOTIFIABLE assessment.
+	naming  []*pendingAlerts
+	told    []*hotline.Header // told holds the headers of the case's alerts and reports.
 	answers []*hotline.Header
 }
 
@@ -56,7 +59,7 @@ func Duties(party hotline.Party, log []Logged) (*DutyBook, error) {
 	b := &DutyBook{self: party, known: map[hotline.ID]*hotline.Header{}, acknowledged: map[addresseeCopy]bool{},
 		cases:     map[hotline.CaseID]*caseHistory{},
 		retracted: map[hotline.CaseID]bool{},
-		// the program's default ladder
+		// These rungs are those of the default ladder, which applies until a party sets its own.
 		owing: []uint64{500, 750, 1000, 1500}, receiving: []uint64{0, 300, 500, 1000, 2000, 3000}}
 	for i := range log {
 		b.End = log[i].Entry.Time
@@ -305,7 +308,8 @@ func (b *DutyBook) applyReport(st *hotline.Statement, in *hotline.CaseID, teller
 	b.openReportDuty(hotline.DutyProgress, st, in, teller, told, b.terms().Progress.At(urgent.Precedence))
 }
 
-// dutyOfRequest returns the duty that a request opens for the asked party, and its term; 0: none.
+// dutyOfRequest returns the duty that a request opens for the asked party, and its time limit. It
+// returns 0 if the statement opens no duty.
 func (b *DutyBook) dutyOfRequest(h *hotline.Header) (hotline.Duty, int64) {
 	terms := b.terms()
 	switch {
@@ -334,7 +338,8 @@ func (b *DutyBook) applyAnswer(st *hotline.Statement, in *hotline.CaseID, peer h
 		return
 	}
 	b.closeDuties(func(o *Owed) bool {
-		by := b.known[o.Subject] // the request, or an interim answer to it
+		// The duty was opened either by the request itself or by an interim answer to the request.
+		by := b.known[o.Subject]
 		return o.Class == owed+away && o.Peer == peer &&
 			(o.Subject == *h.Re || by != nil && by.Re != nil && *by.Re == *h.Re)
 	})

@@ -103,7 +103,7 @@ func (d *disk) unmount(ctx context.Context) error {
 	return run(ctx, "umount", d.at)
 }
 
-// Requests of ioctl_ext4(2) and ioctl_fs(2).
+// These ioctl request codes are documented in ioctl_ext4(2) and ioctl_fs(2).
 const (
 	ext4Shutdown     = 0x8004587d
 	shutdownNoFlush  = 2

@@ -11,7 +11,7 @@ var errNoDisk = errors.New("power cuts and stalled disks are made by means of Li
 
 func needsDisk() error { return errNoDisk }
 
-// disk does not exist on this system.
+// disk is a stub: disk faults can be injected only on Linux.
 type disk struct{}
 
 func makeDisk(context.Context, string) (*disk, error) { return nil, errNoDisk }

@@ -98,7 +98,7 @@ func (f *bitFlipTrial) saveLogs(ctx context.Context) (err error) {
 	return f.xa.Nodes[2].Stop()
 }
 
-// flip is one flipped bit.
+// flip identifies the file, byte and bit that a round corrupts.
 type flip struct {
 	file string // path under the node's data directory
 	kind string
@@ -177,7 +177,7 @@ func (f *bitFlipTrial) flipBit(dir string) (p flip, err error) {
 	for p.at = f.chance.IntN(len(bytes.TrimRight(b, "\x00")) + 1); p.at >= len(b) ||
 		b[p.at] == 0; p.at = (p.at + 1) % len(b) {
 		if len(bytes.Trim(b, "\x00")) == 0 {
-			break // every byte is zero, and any of them may be read
+			break // The file holds only zeros, so any byte will do.
 		}
 	}
 	p.file, p.bit = strings.TrimPrefix(path, dir+"/"), f.chance.IntN(8)
@@ -209,7 +209,8 @@ func (f *bitFlipTrial) observeDamagedNode(ctx context.Context, n *Node, logged i
 		return "ends and says why", err
 	}
 	ends := n.expectExit()
-	if err := f.sendText(ctx); err != nil { // lets the log grow while the damaged node runs
+	if err := f.sendText(ctx); err != nil {
+		// Send a text, so that the log grows while the damaged node runs.
 		return "", err
 	}
 	err := pollUntil(ctx, n.Name+" has caught up or ended", func() error {

@@ -21,7 +21,7 @@ import (
 type step struct {
 	name  string
 	party func(*trial) *Party
-	// before waits for the cause of the step; nil: no cause.
+	// before waits for the event that causes the step. It is nil if there is nothing to wait for.
 	before func(*matrixCase, context.Context) error
 	// performs the step; nil if it happens by itself
 	do func(*matrixCase, context.Context) error
@@ -175,7 +175,7 @@ func (m *matrixCase) injectFault(ctx context.Context, s *step) (over chan error,
 	}
 	lasts := blowMin + time.Duration(m.chance.Int64N(int64(blowMax-blowMin)))
 	over = make(chan error, 1)
-	go func() { // the caller waits for this goroutine
+	go func() { // The caller of injectFault waits for this goroutine.
 		sleep.For(ctx, lasts)
 		over <- m.blow.end(ctx, m.trial, m.victim)
 	}()
@@ -213,7 +213,7 @@ func (m *matrixCase) draft(ctx context.Context) error {
 	return pollUntil(ctx, "the draft is with the group", func() error {
 		_, err := o.Ask(ctx, &desk.Request{Draft: &desk.DraftRequest{Statement: st.Raw}})
 		if hotline.CodeOf(err) == hotline.CodeDuplicate {
-			err = nil // the group has the draft from an earlier attempt
+			err = nil // The group already stored the draft in an earlier attempt.
 		}
 		return err
 	})

@@ -25,7 +25,8 @@ func testPowerCut(ctx context.Context, x *trial) error {
 		disks[p] = d
 	}
 	return repeatRounds(func(ctx context.Context, x *trial, round int) error {
-		p := x.w.Parties[(x.Rounds-1-round)%2] // the last round is XA's, which holds the receipts
+		// The parties alternate so that the last power cut hits XA, whose log holds the receipts.
+		p := x.w.Parties[(x.Rounds-1-round)%2]
 		return x.cutPowerDuringAlert(ctx, p, disks[p], round/2%4)
 	})(ctx, x)
 }
@@ -66,7 +67,7 @@ func (x *trial) cutPowerDuringAlert(ctx context.Context, p *Party, d *disk, mome
 // powerCycle cuts the power of a party and restores it.
 func (x *trial) powerCycle(ctx context.Context, p *Party, d *disk) error {
 	for _, n := range p.Nodes {
-		n.expectExit() // a node may notice the dead disk and end before the kill
+		n.expectExit() // A node may notice that its disk is gone and exit before it is killed.
 	}
 	if err := d.cutPower(); err != nil {
 		return err

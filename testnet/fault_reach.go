@@ -15,10 +15,13 @@ import (
 const (
 	// target for 99% of FLASH alerts, from submission to the committed receipt
 	reachWithin = 2 * time.Second
-	// XB's leader dies at most this long before the submission, or
+	// XB's leader is killed at most reachBefore before the submission.
 	reachBefore = 3 * time.Second
-	reachDuring = 10 * time.Millisecond // this long after it: a delivery takes a few milliseconds
-	reachJudged = 50                    // with fewer rounds the 99th percentile is not judged
+	// XB's leader is killed at most reachDuring after the submission, since a delivery takes only a
+	// few milliseconds.
+	reachDuring = 10 * time.Millisecond
+	// reachJudged is the number of rounds needed to judge the 99th percentile.
+	reachJudged = 50
 )
 
 // testReceiverFailover kills XB's leader around the moment at which XA submits a FLASH alert, and
@@ -67,7 +70,7 @@ func (x *trial) timeAlertWithKill(ctx context.Context, kill time.Duration) (took
 	defer end()
 	killed := make(chan error, 1)
 	submission := time.Now().Add(max(0, -kill))
-	go func() { // this goroutine is awaited below
+	go func() { // The function waits for this goroutine before it returns.
 		sleep.For(ctx, time.Until(submission.Add(kill)))
 		killed <- leader.Kill()
 	}()

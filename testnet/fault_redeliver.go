@@ -107,11 +107,12 @@ func newFakePeer(w *Network, n *Node) (*fakePeer, error) {
 }
 
 func (k *fakePeer) close() {
-	_ = k.transport.Close() // an error does not matter at the end
+	// The fake peer is no longer needed, so an error in closing it does not matter.
+	_ = k.transport.Close()
 	_ = k.transport.Conn.Close()
 }
 
-// Dial makes knocker a link.Dialer.
+// Dial implements link.Dialer.
 func (k *fakePeer) Dial(ctx context.Context, n hotline.Node) (*quic.Conn, error) {
 	at, err := net.ResolveUDPAddr("udp", n.Addr)
 	if err != nil {
@@ -126,7 +127,7 @@ func (k *fakePeer) Dial(ctx context.Context, n hotline.Node) (*quic.Conn, error)
 	return k.transport.Dial(ctx, at, keys.ClientTLS(k.cert, link.ALPN, pin), link.QUICConfig())
 }
 
-// Greeting and the methods below make knocker a link.Host.
+// Greeting and the methods below implement link.Host.
 func (k *fakePeer) Greeting(context.Context, hotline.Party) *link.Hello {
 	c := k.w.Documents.Convention()
 	return &link.Hello{Convention: c.ID, ConventionVersion: c.Version,
@@ -138,12 +139,12 @@ func (k *fakePeer) Hello(hotline.Party, string, *link.Hello) *link.Answer {
 	return &link.Answer{Time: now()}
 }
 
-// Deliver answers busy.
+// Deliver refuses every incoming statement with the code "busy".
 func (k *fakePeer) Deliver(context.Context, hotline.Party, string, *link.Delivery) *link.Answer {
 	return &link.Answer{Code: hotline.CodeBusy}
 }
 
-// Document answers busy.
+// Document refuses every incoming document with the code "busy".
 func (k *fakePeer) Document(context.Context, hotline.Party, []byte) *link.Answer {
 	return &link.Answer{Code: hotline.CodeBusy}
 }

@@ -16,7 +16,8 @@ import (
 // repository.
 const releasedCommit = "fc86785"
 
-// checkReleasedSources returns an error unless the sources of the released version are here.
+// checkReleasedSources returns an error unless the repository's history holds the sources of the
+// released version.
 func checkReleasedSources() error { return needsCommit(releasedCommit) }
 
 func needsCommit(commit string) error {

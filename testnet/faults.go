@@ -20,7 +20,7 @@ type Fault struct {
 	Name    string
 	Promise string
 	Rounds  int // number of rounds in a full run
-	// Needs returns the missing requirement of this machine, or nil.
+	// Needs returns an error if this machine lacks something that the test requires.
 	Needs func() error
 
 	direct bool                 // connect the nodes directly, without relays
@@ -56,7 +56,7 @@ type FaultRun struct {
 	Rounds int
 	Seed   uint64               // seed of the random choices
 	Tell   func(string, ...any) // receives lines of progress and result; must not be nil
-	// Program is as in Options.
+	// Program is the command that runs one node; see Options.Program.
 	Program []string
 }
 
@@ -77,7 +77,7 @@ func (f *Fault) Try(ctx context.Context, r FaultRun) (err error) {
 		chance: rand.New(rand.NewPCG(r.Seed, uint64(r.Rounds)))}
 	defer func() {
 		if err != nil {
-			// the cause comes last, because long outputs are cut at the beginning
+			// The cause comes last, because the beginning of a long output may be cut off.
 			err = fmt.Errorf("%s\n%s, seed %d: %w", w.Tails(), f.Name, r.Seed, err)
 			err = errors.Join(err, w.dumpStacksAndExit())
 		}
@@ -430,7 +430,7 @@ func (x *trial) checkAlertCounts(l Logs) error {
 	return errors.Join(errs...)
 }
 
-// report reports the result of the trial.
+// report prints the counts and times that the trial measured.
 func (x *trial) report(l Logs, again int) {
 	due := 0
 	for _, log := range l {

@@ -20,7 +20,7 @@ import (
 // HOTLINE_FAULTS_REQUIRED (for loop devices) or HOTLINE_VERIFIER_REQUIRED (for the second verifier)
 // is set.
 type Lifetime struct {
-	Dir  string   // for everything of the run; must be empty or not exist
+	Dir  string   // Dir holds all files of the run. It must be empty or not exist.
 	Only []string // names of the jobs to run; nil means all
 }
 
@@ -198,7 +198,7 @@ func (l *lifetimeScenario) printStep(format string, args ...any) {
 	}
 }
 
-// await asks until ask returns nil, for at most waitLimit.
+// await polls ask until it returns nil, for at most waitLimit.
 func (l *lifetimeScenario) await(what string, ask func() error) {
 	if !l.failed() {
 		l.failOnError(pollEvery(l.ctx, 200*time.Millisecond, what, ask))

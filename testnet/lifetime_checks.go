@@ -83,7 +83,7 @@ func (l *lifetimeScenario) awaitPage(event page.Event, officer, statement string
 	return node
 }
 
-// warning is a FLASH that was sent.
+// warning records a FLASH message that one party sent to another.
 type warning struct{ id, from, to, text string }
 
 // sendFlashWarning has the operator of a party send a FLASH.

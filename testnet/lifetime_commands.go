@@ -77,7 +77,7 @@ func (l *lifetimeScenario) runbookCommand(where, line string, examples ...string
 	return l.command(where, strings.Join(words, " "))
 }
 
-// withArgs adds arguments.
+// withArgs appends arguments to the command.
 func (c *programCall) withArgs(args ...string) *programCall {
 	c.args = append(c.args, args...)
 	return c
@@ -139,7 +139,7 @@ func (c *programCall) retryUntilSuccess(words ...string) {
 	c.life.printStep("%s$ %s", c.where, c.line)
 }
 
-// expectFailure is a step that must fail, and say why.
+// expectFailure runs a step that must fail and print the given reason.
 func (c *programCall) expectFailure(why string) {
 	c.life.failOnError(c.expect(false, why))
 	c.life.printStep("%s$ %s: stops with %q", c.where, c.line, why)

@@ -73,7 +73,7 @@ func (l *lifetimeScenario) scriptedOfficer(name string) *Officer {
 		l.fail(err)
 		return o
 	}
-	// setup made a key file
+	// The type assertion is safe, because setup stored this officer's key in a file.
 	o.key, o.documents, o.client = s.Key.(*keys.Private), s.Documents, s.Client
 	return o
 }

@@ -32,7 +32,8 @@ func (l *lifetimeScenario) moveMachine() {
 
 	oldest, other, newest := l.xa[0], l.xa[1], l.xa[2]
 	l.stopNode(oldest)
-	l.playFlashWarning("XA-O1") // this alert leaves the oldest copy of the log behind
+	// The stopped node misses this warning, so its log falls behind those of the others.
+	l.playFlashWarning("XA-O1")
 	l.killNode(other)
 	l.startNode(oldest)
 	if by := l.answerWarning(l.sendFlashWarning("XB", "XA"), "XA-O1"); by != newest {
@@ -87,7 +88,8 @@ func (l *lifetimeScenario) recoverFromLoss() {
 		l.killNode(node)
 		l.failOnError(os.RemoveAll(l.path(nodeDataDir(node))))
 	}
-	l.pager.reset() // the new generation must page again
+	// Forget the earlier pages, to check that the recovered group pages its officers again.
+	l.pager.reset()
 	waiting := l.sendFlashWarning("XB", "XA")
 	l.printStep("XA's disks are wiped; one FLASH of XB has a receipt but no acknowledgement, another waits")
 
@@ -155,7 +157,7 @@ func (l *lifetimeScenario) playFullDisk() {
 	l.printStep("5 %% of the disk of %s are free", node)
 	l.awaitFinding(asked, ready.DiskFull, node)
 
-	l.daemons.allowExit(node) // a node that cannot write stops
+	l.daemons.allowExit(node) // A node that cannot write to its disk exits, which is expected here.
 	l.failOnError(l.disk.fill(l.path("disk", "rest"), 0))
 	l.printStep("the disk of %s is full", node)
 	l.exchangeFlashWarnings()

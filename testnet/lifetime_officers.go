@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/ops/page"
 )
 
-// ladderOfXA has one officer on its first rungs.
+// ladderOfXA is XA's escalation ladder. Its first rungs page a single officer.
 const ladderOfXA = `party = "XA"
 channels.pager.type = "webhook"
 officer = [{name = "%[1]s", channels = ["pager"]}, {name = "XA-R1", channels = ["pager"]}]

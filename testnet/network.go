@@ -35,7 +35,7 @@ import (
 	"example.org/hotline/ops/sensor"
 )
 
-// MaxParties limits a network: every node is a process.
+// MaxParties limits the size of a network, because every node is a separate process.
 const MaxParties = 60
 
 // partyCode returns the code of the i-th party: XA to XZ, then YA and so on.
@@ -54,7 +54,7 @@ type Options struct {
 	Parties, Nodes int
 	// Terms holds the terms of the convention.
 	Terms hotline.Terms
-	// Suite is the suite of the convention; 0: hotline.Suite1.
+	// Suite is the suite of the convention. Zero means hotline.Suite1.
 	Suite uint64
 	// Territory is the first party's list of networks, in CIDR notation.
 	Territory []string
@@ -70,14 +70,17 @@ type Options struct {
 	// Relay puts a UDP proxy in front of every node, so that a test can partition the network: see
 	// Network.Cut.
 	Relay bool
-	// Tune changes the configuration of each node before it is written; nil: no change.
+	// Tune, if not nil, changes the configuration of each node before it is written.
 	Tune func(*config.Config)
 	// Reader gives each party with nodes the key P1 for a program, with this role. It needs suite 3.
 	Reader hotline.Role
-	// Age is the age of convention, directories and officers' keys; 0: a minute.
+	// Age is how long ago the convention, the directories and the officers' keys became valid. Zero
+	// means one minute.
 	Age time.Duration
 
-	addrs []string // the address of each node in the directories; nil: free ports on loopback
+	// addrs holds each node's address for the directories. If it is nil, free ports on loopback are
+	// used.
+	addrs []string
 }
 
 // Network is a set of parties under one convention. The caller must call Close.
@@ -237,13 +240,14 @@ func freePorts(n int) ([]string, error) {
 			return list, nil
 		}
 		port := portsFrom + os.Getpid()%portBlocks*portBlock + int(portsTaken.Add(1)%portBlock)
-		// on every address, since a port taken on any address is taken here too
+		// Listen on all addresses, so that a port in use on any of them counts as taken.
 		c, err := net.ListenUDP("udp", &net.UDPAddr{Port: port})
 		if err != nil {
 			last = err
 			continue
 		}
-		defer c.Close() // kept open until the end, so that no port is found twice
+		// Keep the socket open until the function returns, so that no port is chosen twice.
+		defer c.Close()
 		list = append(list, fmt.Sprintf("127.0.0.1:%d", port))
 	}
 	return nil, fmt.Errorf("no free udp port on loopback: %w", last)
@@ -563,11 +567,11 @@ func (w *Network) runWhileNodesUp(ctx context.Context, f func(ctx context.Contex
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	done := make(chan error, 1)
-	go func() { done <- f(ctx) }() // this goroutine is awaited below
+	go func() { done <- f(ctx) }() // The function waits for this goroutine before it returns.
 	select {
 	case err := <-done:
 		select {
-		case ended := <-w.failed: // a process may have ended at the same moment
+		case ended := <-w.failed: // A node may have exited at the same moment as f returned.
 			return errors.Join(ended, err)
 		default:
 			return err

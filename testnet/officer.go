@@ -450,7 +450,7 @@ func (w *Network) whyNotReady(p *Party, s *desk.StatusView) error {
 	}
 	for _, peer := range s.Peers {
 		if w.Offline != nil && peer.Party == w.Offline.Code {
-			continue // there is no line to this party
+			continue // A party without nodes has no line to wait for.
 		}
 		if peer.Directory == 0 || peer.Link != desk.LinkUp {
 			return fmt.Errorf("its line to %s is %s", peer.Party, peer.Link)

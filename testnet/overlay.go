@@ -15,8 +15,10 @@ import (
 // edit is a patch to one source file, applied through a build overlay and never to the repository.
 type edit struct {
 	file string // slash-separated path relative to the module root
-	old  string // text that the file holds exactly once; empty: new is a whole new file
-	new  string
+	// old is the text to replace, which must occur exactly once in the file. If old is empty, new
+	// is the content of a new file.
+	old string
+	new string
 }
 
 // buildWithEdits builds programs with edits into dir. The sources stay unchanged: the build reads

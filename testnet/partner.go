@@ -28,7 +28,7 @@ type Partner struct {
 	Dir string
 	// Public is the public folder of the new party.
 	Public string
-	// Tell receives lines for the people.
+	// Tell receives the progress messages for the people who practise.
 	Tell func(format string, args ...any)
 }
 
@@ -79,7 +79,9 @@ func (p *Partner) code() (string, error) {
 // the partner's folder is complete.
 func (p *Partner) prepare(ctx context.Context, party setup.Ceremony) error {
 	for told := false; ; told = true {
-		c := party // a run keeps its state in the folder alone
+		// Each attempt starts from a fresh copy, because the ceremony keeps its state only in its
+		// folder.
+		c := party
 		r, err := c.Run(ctx)
 		if err != nil {
 			return err
@@ -141,7 +143,8 @@ func (p *Partner) runNode(ctx context.Context, dir, code string) (err error) {
 	defer s.Close()
 	for sleep.For(ctx, partnerPause) {
 		if err := p.acknowledgeAll(ctx, s); err != nil && ctx.Err() == nil {
-			p.Tell("%s: %v", code, err) // the next poll retries
+			// The error is only reported, because the next poll tries again.
+			p.Tell("%s: %v", code, err)
 		}
 	}
 	if cause := context.Cause(ctx); !errors.Is(cause, context.Canceled) {
@@ -150,7 +153,7 @@ func (p *Partner) runNode(ctx context.Context, dir, code string) (err error) {
 	return nil
 }
 
-// acknowledgeAll acknowledges every statement that waits.
+// acknowledgeAll acknowledges every statement that awaits an acknowledgement.
 func (p *Partner) acknowledgeAll(ctx context.Context, s *officer.Session) error {
 	open, err := s.Reader().Waiting(ctx)
 	if err != nil {

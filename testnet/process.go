@@ -34,11 +34,11 @@ type Node struct {
 	dir     string
 	listen  string // IP:port of the process; differs from Addr if it is behind a relay
 	config  string
-	program []string // runs instead of the network's program, unless nil
-	env     []string // added to this process's environment
+	program []string // program, if not nil, is run instead of the network's program.
+	env     []string // env holds extra environment variables for the node's process.
 
 	mu      sync.Mutex // guards running
-	running *process   // nil: none
+	running *process   // running is the node's current process, or nil if the node is stopped.
 }
 
 func newNode(w *Network, p *Party, name, addr string) *Node {
@@ -54,13 +54,13 @@ func (n *Node) data() string { return filepath.Join(n.dir, "data") }
 // process is one run of a node.
 type process struct {
 	cmd   *exec.Cmd
-	stdin io.Closer     // closing it tells the process to exit
+	stdin io.Closer     // Closing stdin tells the process to exit.
 	up    chan struct{} // closed when the node accepts connections
 	done  chan struct{} // closed when the process has ended; then err may be read
 	err   error
 
 	mu    sync.Mutex
-	asked bool // the test has asked it to end
+	asked bool // asked is set once the test has asked the process to exit.
 }
 
 // Timeouts for a process, and how much of its log is shown.
@@ -68,7 +68,7 @@ const (
 	startLimit = 60 * time.Second
 	stopLimit  = 15 * time.Second
 	tailLines  = 12
-	panicLines = 60 // shown from a panic on
+	panicLines = 60 // panicLines is the number of log lines shown from the start of a panic.
 )
 
 // upLine is the line that a node writes to standard output when it accepts connections.
@@ -105,7 +105,7 @@ func (n *Node) spawn() (*process, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer log.Close() // the process has its own handle
+	defer log.Close() // The child process has its own handle of the log file.
 	program := n.network.program
 	if n.program != nil {
 		program = n.program
@@ -126,7 +126,8 @@ func (n *Node) spawn() (*process, error) {
 		return nil, err
 	}
 	p := &process{cmd: cmd, stdin: stdin, up: make(chan struct{}), done: make(chan struct{})}
-	go n.monitor(p, stdout) // ends with the process, for which Stop and Close wait
+	// The goroutine ends with the process, and Stop and Close wait for the process.
+	go n.monitor(p, stdout)
 	return p, nil
 }
 
@@ -210,7 +211,7 @@ func (n *Node) PID() int {
 // error.
 func (n *Node) Stop() error {
 	return n.end(func(p *process) error {
-		_ = p.cmd.Process.Signal(syscall.SIGCONT) // it may be frozen
+		_ = p.cmd.Process.Signal(syscall.SIGCONT) // Resume the process in case it is frozen.
 		return errors.Join(p.stdin.Close(), p.cmd.Process.Signal(syscall.SIGTERM))
 	})
 }
@@ -223,7 +224,7 @@ func (n *Node) Kill() error {
 // dumpStacksAndExit ends the process and has it write the stack of each goroutine to its log.
 func (n *Node) dumpStacksAndExit() error {
 	return n.end(func(p *process) error {
-		_ = p.cmd.Process.Signal(syscall.SIGCONT) // it may be frozen
+		_ = p.cmd.Process.Signal(syscall.SIGCONT) // Resume the process in case it is frozen.
 		return p.cmd.Process.Signal(syscall.SIGQUIT)
 	})
 }
@@ -285,7 +286,7 @@ type spawner struct {
 func newSpawner() *spawner {
 	s := &spawner{work: make(chan func()), done: make(chan struct{})}
 	go func() {
-		runtime.LockOSThread() // never unlocked: the thread ends with this goroutine
+		runtime.LockOSThread() // The thread is never unlocked, so it ends with this goroutine.
 		defer close(s.done)
 		for f := range s.work {
 			f()
@@ -334,7 +335,7 @@ func RunNode(path string) error {
 	node.Tune()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	go func() { // ends with standard input or with the process
+	go func() { // This goroutine ends when standard input closes or the process exits.
 		_, _ = io.Copy(io.Discard, os.Stdin)
 		cancel()
 	}()

@@ -55,34 +55,34 @@ type Report struct {
 // PartyLine is one party with its exported log.
 type PartyLine struct {
 	Party    hotline.Party `json:"party"`
-	Officers []string      `json:"officers"` // role names
-	Size     uint64        `json:"size"`     // entries
-	Root     string        `json:"root"`     // of the tree of that size
-	Export   string        `json:"export"`   // directory
+	Officers []string      `json:"officers"` // Officers holds the officers' role names.
+	Size     uint64        `json:"size"`     // Size is the number of entries in the log.
+	Root     string        `json:"root"`     // Root is the root hash of the log's Merkle tree.
+	Export   string        `json:"export"`   // Export is the directory of the exported log.
 }
 
 // NodeLine tells where a node runs: its address, process and log file.
 type NodeLine struct {
 	Node    string        `json:"node"`
 	Party   hotline.Party `json:"party"`
-	Address string        `json:"address"` // IP:port, UDP
+	Address string        `json:"address"` // Address is the node's UDP address, as IP:port.
 	PID     int           `json:"pid"`
-	Log     string        `json:"log"` // file
+	Log     string        `json:"log"` // Log is the path of the node's log file.
 }
 
-// HitLine is a hit with its conclusion for people.
+// HitLine is a sensor hit together with a readable conclusion.
 type HitLine struct {
 	hotline.Hit
-	Conclusion string `json:"conclusion"` // for people
+	Conclusion string `json:"conclusion"`
 }
 
 // Step is one line of the story.
 type Step struct {
-	At     int64         `json:"at"` // milliseconds since the beginning
+	At     int64         `json:"at"` // At is the time since the story began, in milliseconds.
 	Party  hotline.Party `json:"party,omitempty"`
 	Did    string        `json:"did"`
-	Fact   string        `json:"fact"`   // what is now durably recorded
-	Proves string        `json:"proves"` // what that record proves
+	Fact   string        `json:"fact"`   // Fact says what the step durably recorded.
+	Proves string        `json:"proves"` // Proves says what the recorded fact proves.
 }
 
 // StatementLine is the progress of one statement towards one addressee.
@@ -90,36 +90,44 @@ type StatementLine struct {
 	ID   string        `json:"id"`
 	Kind string        `json:"kind"`
 	From hotline.Party `json:"from"`
-	// absent: the statement stays in the ledger of From
-	To       hotline.Party `json:"to,omitempty"`
-	Tendered hotline.Time  `json:"tendered"`           // logged by From
-	Received hotline.Time  `json:"received,omitempty"` // logged by To
-	// an officer of To signed the acknowledgement, logged by To
+	// To is the addressee. It is absent if the statement stays in its author's ledger.
+	To hotline.Party `json:"to,omitempty"`
+	// Tendered is when the sender logged the statement.
+	Tendered hotline.Time `json:"tendered"`
+	// Received is when the addressee logged the statement.
+	Received hotline.Time `json:"received,omitempty"`
+	// Acknowledged is when the addressee logged its officer's acknowledgement.
 	Acknowledged hotline.Time `json:"acknowledged,omitempty"`
-	Entry        uint64       `json:"entry"` // in the log of From
+	Entry        uint64       `json:"entry"` // Entry is the statement's index in the sender's log.
 	Precedence   string       `json:"precedence"`
 	Case         string       `json:"case,omitempty"`
 }
 
 // RungLine is one escalation step that a duty reached.
 type RungLine struct {
-	Party     hotline.Party `json:"party"` // owner of the ladder
-	Duty      string        `json:"duty"`
-	Office    string        `json:"office"`
-	Permille  uint64        `json:"permille"`          // of the term; 1000 is the deadline
-	Overdue   bool          `json:"overdue,omitempty"` // this rung is the deadline of the duty
-	Targets   []string      `json:"targets"`           // woken officers
-	Statement string        `json:"statement"`         // that opened the duty
-	Due       hotline.Time  `json:"due"`
-	Entry     uint64        `json:"entry"` // in the log of Party
+	Party  hotline.Party `json:"party"` // owner of the ladder
+	Duty   string        `json:"duty"`
+	Office string        `json:"office"`
+	// Permille is the rung's position in thousandths of the duty's time limit; 1000 is the
+	// deadline.
+	Permille uint64   `json:"permille"`
+	Overdue  bool     `json:"overdue,omitempty"` // this rung is the deadline of the duty
+	Targets  []string `json:"targets"`           // Targets names the officers who were paged.
+	// Statement identifies the statement that opened the duty.
+	Statement string       `json:"statement"`
+	Due       hotline.Time `json:"due"`
+	// Entry is the index of the rung's entry in the log of Party.
+	Entry uint64 `json:"entry"`
 }
 
 // ObservationLine is a broken rule or a lapse that the auditor found.
 type ObservationLine struct {
-	Class audit.Class   `json:"class"` // protocol or terms
+	// Class is "protocol" for a broken rule and "terms" for a missed deadline.
+	Class audit.Class   `json:"class"`
 	Code  audit.Code    `json:"code"`
-	Party hotline.Party `json:"party"`           // owner of the log
-	Other hotline.Party `json:"other,omitempty"` // set if one of the two parties is at fault
+	Party hotline.Party `json:"party"` // owner of the log
+	// Other is set if either Party or Other is at fault, and the logs do not show which.
+	Other hotline.Party `json:"other,omitempty"`
 	Entry uint64        `json:"entry"`
 	Text  string        `json:"text"`
 }
@@ -219,7 +227,8 @@ type addresseeCopy struct {
 func (r *Report) read(logs Logs) error {
 	r.Statements, r.Rungs = []StatementLine{}, []RungLine{}
 	received, acknowledged := map[addresseeCopy]hotline.Time{}, map[addresseeCopy]hotline.Time{}
-	_ = logs.forEachEntry(func(party hotline.Party, e *Logged) error { // no entry gives an error
+	_ = logs.forEachEntry(func(party hotline.Party, e *Logged) error {
+		// The callback never fails, so there is no error to handle.
 		switch c := e.Content.(type) {
 		case *hotline.Sent:
 			if h := &e.Statement.Header; h.Kind == hotline.KindAcknowledgement {
