@@ -17,7 +17,8 @@ func (d *disclosures) String() string { return strings.Join(*d, ", ") }
 
 func (d *disclosures) Set(path string) error {
 	if info, err := os.Stat(path); err != nil || !info.IsDir() {
-		*d = append(*d, path) // reading it reports the error
+		// The path is not a folder. If it is missing, the error is reported when the file is read.
+		*d = append(*d, path)
 		return nil
 	}
 	entries, err := os.ReadDir(path)

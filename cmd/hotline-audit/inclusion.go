@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/ops/ceremony"
 )
 
-// inclusionFlags holds the flags of a reader without any log.
+// inclusionFlags holds the flags for checking an inclusion proof, which needs no exported log.
 type inclusionFlags struct {
 	documents, pin, entry, leaf string
 	json                        bool

@@ -57,7 +57,7 @@ func newReportCmd(code *int) *cobra.Command {
 	return c
 }
 
-// languageList lists the languages of the page.
+// languageList lists the languages in which the HTML report can be written.
 func languageList() string { return strings.Join(hotline.Strings(codebook.Languages), ", ") }
 
 // writeFile writes a file with access for its owner only. The file appears under its name only when

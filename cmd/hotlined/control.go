@@ -45,7 +45,9 @@ func serveControl(data string, n *node.Node) (stop func(), err error) {
 	}); err != nil {
 		return nil, err
 	}
-	l.SetUnlinkOnClose(false) // its path may be one that is no longer valid
+	// The listener must not unlink the socket, because the path that it was bound to may no longer
+	// be valid.
+	l.SetUnlinkOnClose(false)
 	if err := os.Chmod(path, 0o600); err != nil {
 		return nil, errors.Join(err, l.Close())
 	}

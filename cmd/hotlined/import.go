@@ -148,12 +148,12 @@ func serveImport(n *node.Node) http.HandlerFunc {
 			if r.Outcome = "not imported"; r.Preview != nil && !lockOut {
 				err = r.Preview.Err()
 			}
-		default: // the leader decides: this node's ledger may be behind
+		default: // Let the leader decide on the document, because this node's ledger may be behind.
 			ctx, cancel := context.WithTimeout(req.Context(), importTimeout)
 			defer cancel()
 			err = retryUntilDecided(ctx, func(ctx context.Context) error { return n.Import(ctx, raw, lockOut) })
 			if hotline.CodeOf(err) == hotline.CodeOldNumber {
-				// an attempt without an answer may have succeeded
+				// An earlier attempt that got no answer may have imported the document after all.
 				if _, now := n.Preview(ctx, raw); errors.Is(now, node.ErrKnown) {
 					err = nil
 				}

@@ -48,7 +48,8 @@ func addKeys(out io.Writer, path, folder string) error {
 	for _, file := range added {
 		fmt.Fprintln(out, "added", file)
 	}
-	if len(added) > 0 && os.Geteuid() == 0 { // the service could not open root's files
+	if len(added) > 0 && os.Geteuid() == 0 {
+		// Hand the new key files to the service's user, who could not open files owned by root.
 		err = errors.Join(err, chownRootFiles(filepath.Join(cfg.Keys.Dir, ceremony.KeyringDir), ownerOf(info)))
 	}
 	switch {

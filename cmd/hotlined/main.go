@@ -68,8 +68,8 @@ func newRoot() *cobra.Command {
 			"Exit codes: 0 stopped as asked; 1 the process had to stop, the log says why; 2 configuration, documents or keys are not fit to start with.",
 		SilenceUsage: true, SilenceErrors: true,
 	}
-	// The flag of cobra itself comes with text/template, for which the linker keeps every exported
-	// method: 4 MB of a node's memory.
+	// Define our own version flag. Cobra's uses text/template, which makes the linker keep every
+	// exported method and costs a node 4 MB of memory.
 	asked := root.Flags().BoolP("version", "v", false, "version for hotlined")
 	root.RunE = func(c *cobra.Command, _ []string) error {
 		if !*asked {
@@ -306,7 +306,9 @@ func runSystemdWatchdog(ctx context.Context, n *node.Node, log *slog.Logger) {
 	for {
 		select {
 		case <-t.C:
-			n.Alive() // hangs with the ledger: then systemd ends the process
+			// Alive blocks if the ledger hangs. systemd then misses the notification and ends the
+			// process.
+			n.Alive()
 			_, _ = daemon.SdNotify(false, daemon.SdNotifyWatchdog)
 		case <-ctx.Done():
 			return
@@ -331,7 +333,8 @@ func serveHTTP(addr string, n *node.Node) (stop func(), err error) {
 			return
 		}
 		fmt.Fprintln(w, "ok")
-		for _, f := range n.Ready().Findings { // findings do not make this process unhealthy
+		for _, f := range n.Ready().Findings {
+			// Readiness findings are listed, but do not make this process unhealthy.
 			if f.Code == ready.NodeSilent || f.Code == ready.DiskFull {
 				fmt.Fprintln(w, f)
 			}
@@ -343,7 +346,7 @@ func serveHTTP(addr string, n *node.Node) (stop func(), err error) {
 func serve(l net.Listener, h http.Handler) (stop func()) {
 	s := &http.Server{Handler: h, ReadHeaderTimeout: 5 * time.Second}
 	done := make(chan struct{})
-	go func() { // stop ends this goroutine
+	go func() { // The returned stop function ends this goroutine.
 		defer close(done)
 		_ = s.Serve(l)
 	}()

@@ -136,7 +136,8 @@ func (j *recoverJob) run(ctx context.Context, progress io.Writer) (*recoverResul
 	}
 	r.Next = j.nextSteps(r)
 	if running {
-		r.Next = r.Next[1:] // the first step, starting the node, is done
+		// The node is already running, so drop the first step, which is to start it.
+		r.Next = r.Next[1:]
 	}
 	return r, nil
 }

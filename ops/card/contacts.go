@@ -37,7 +37,7 @@ const (
 // Contact is one way to reach a party when its daemon does not answer.
 type Contact struct {
 	Party string `toml:"party"`
-	// duty desk, director: an office, not a person's name
+	// Office names an office such as "duty desk" or "director", never a person.
 	Office string `toml:"office"`
 	// a phone number such as +00 0 0100, or a radio call sign
 	Number string `toml:"number"`
@@ -88,7 +88,7 @@ func ParseContacts(text []byte) ([]Contact, error) {
 			return nil, fmt.Errorf("contact %d: party, office and number must be there", i+1)
 		}
 		for _, field := range []string{c.Office, c.Number, c.Hours + formatLanguages(c.Languages)} {
-			// hours and languages share a line
+			// The hours and the languages share one line of the card, so they must fit it together.
 			if len([]rune(field)) > maxCardField || field != view.OneLine(field) {
 				return nil, fmt.Errorf("contact %d: %q is over %d characters, or holds one that cannot be printed",
 					i+1, field, maxCardField)

@@ -201,7 +201,7 @@ func wrapLine(line, in string) []string {
 	for view.Width(line) > cardWidth {
 		at := strings.LastIndexByte(view.Cut(line, cardWidth), ' ')
 		if at <= len(in) {
-			break // no space to break at
+			break // The line has no space at which it could be broken.
 		}
 		list = append(list, line[:at])
 		line = in + line[at+1:]

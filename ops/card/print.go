@@ -25,7 +25,8 @@ type printedCard struct {
 	People          []partyContacts
 	Voices          []roleOfficers
 	Voice           string // heading of the list of voice contacts
-	Never, Printed  string // Never is the warning printed on the duty sheet
+	// Never is the warning on the duty sheet about what an officer must never do.
+	Never, Printed string
 }
 
 // step is one step, with the commands that carry it out.

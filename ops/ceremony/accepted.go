@@ -44,7 +44,9 @@ func (d *Documents) WithAcceptedDocuments(dir string) *Documents {
 	if len(all.Conventions) < len(d.Conventions) || slices.ContainsFunc(d.Parties(), func(p hotline.Party) bool {
 		return all.Newest(p) < d.Newest(p)
 	}) {
-		return d // a damaged cached copy would hide a good file
+		// The merged set lacks a document that d has, because a damaged cached copy hid a good
+		// file. Keep d instead.
+		return d
 	}
 	all.Refused = append(refused, slices.DeleteFunc(all.Refused, func(err error) bool {
 		return strings.HasPrefix(err.Error(), dir)

@@ -60,7 +60,8 @@ func LoadKnown(dir string, pin hotline.ID, known string) (*Documents, error) {
 		set.Files[digestOf(x.Raw)] = knownDocument{x.Party, x.Number, st.Header.ConventionVersion}
 	}
 	if text, err := json.Marshal(set); err == nil {
-		// fails on a read-only medium: the next start verifies again
+		// Writing the cache fails on a read-only medium. The next start then verifies the documents
+		// again.
 		_ = keys.Replace(known, text, 0o600)
 	}
 	return d, nil
@@ -96,7 +97,7 @@ func loadCachedDocuments(dir string, pin hotline.ID, known string) *Documents {
 			return nil
 		}
 		if _, first := left[id]; !first {
-			continue // the same document in two files
+			continue // Skip a second file that holds the same document.
 		}
 		delete(left, id)
 		if x.Party == "" {

@@ -27,7 +27,8 @@ type ConventionDraft struct {
 	Convention hotline.Convention
 	ID         hotline.ID // the convention's id; zero in version 1
 	Issued     hotline.Time
-	// in the order of the document's authors: by party, an old root key before a new one
+	// Signers are in the order of the document's authors: sorted by party, with an old root key
+	// before a new one.
 	Signers []ConventionSigner
 }
 
@@ -106,7 +107,8 @@ func conventionSigners(c *hotline.Convention, before *hotline.SignedConvention,
 			return nil, hotline.Refuse(hotline.CodeSameOfficer, "%s is named twice among the signers", p)
 		}
 		if !slices.ContainsFunc(list, func(s ConventionSigner) bool { return s.Root == old.Root }) {
-			// a party with a new role and an unchanged key signs once
+			// A party whose role changes but whose root key does not is listed as a signer only
+			// once.
 			list = append(list, ConventionSigner{Party: p, Root: old.Root})
 		}
 	}
@@ -348,7 +350,7 @@ const conventionHead = `# Draft of a convention. Every party reads it, compares 
 // Encode returns the draft as TOML. The same draft always gives the same text.
 func (d *ConventionDraft) Encode() ([]byte, error) { return d.encode(conventionHead) }
 
-// Save writes the draft by WriteDraft or ReplaceDraft.
+// Save writes the draft to path with the given function, which is WriteDraft or ReplaceDraft.
 func (d *ConventionDraft) Save(path string, write func(path string, text []byte) error) error {
 	text, err := d.Encode()
 	if err != nil {

@@ -24,8 +24,8 @@ type Page struct {
 	Party      string `toml:"party"`
 	Number     uint64 `toml:"number"`
 	Generation uint64 `toml:"generation"` // generation of the party's log; defaults to 1
-	// last head of the log that this generation replaces, SIZE:ROOT with the root in hexadecimal;
-	// empty in generation 1
+	// Closed is the last head of the log that this generation replaces, as SIZE:ROOT with the root
+	// in hexadecimal. It is empty in generation 1.
 	Closed    string    `toml:"closed"`
 	Issued    time.Time `toml:"issued"`     // time of issue; defaults to the time of drafting
 	UTCOffset millis    `toml:"utc_offset"` // offset from UTC, such as 2h or -5h30m; defaults to 0

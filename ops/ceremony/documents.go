@@ -146,7 +146,8 @@ func readDocument(path string) (documentFile, error) {
 
 // ReadFile reads a regular file of at most max bytes. Every error names the path.
 func ReadFile(path string, max int) ([]byte, error) {
-	info, err := os.Stat(path) // check first: opening a pipe would block
+	// Check the file's type before opening it, because opening a pipe would block.
+	info, err := os.Stat(path)
 	if err != nil {
 		return nil, err
 	}
@@ -364,7 +365,8 @@ func verifyAll(found []documentFile, pin hotline.ID) *Documents {
 			return nil
 		})
 	}
-	_ = g.Wait() // errs holds the errors in the order of the files
+	// Wait's error is not needed, because errs holds all errors in the order of the files.
+	_ = g.Wait()
 	for i, f := range found {
 		if errs[i] == nil {
 			errs[i] = d.addDirectory(directories[i], f.st.Header.ConventionVersion)

@@ -80,7 +80,7 @@ func findPublicFiles(root string, in fs.FS) (found []Gathered, err error) {
 // readDocumentFS reads a document of a directory or an archive.
 func readDocumentFS(in fs.FS, name string) (*hotline.Statement, error) {
 	if info, err := fs.Stat(in, name); err != nil {
-		// checked first, because opening a pipe would block
+		// The file's type is checked before it is opened, because opening a pipe would block.
 		return nil, err
 	} else if !info.Mode().IsRegular() {
 		return nil, errors.New("not a regular file")

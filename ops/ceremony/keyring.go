@@ -270,7 +270,7 @@ func (r *Keyring) Add(from *Keyring, want func(purpose string, id keys.ID) bool)
 	return added, nil
 }
 
-// add returns the new file, or "" if r has the key.
+// add copies one key from another keyring and returns the new file, or "" if r already has the key.
 func (r *Keyring) add(from *Keyring, purpose string, id keys.ID) (string, error) {
 	for _, held := range r.cachedFiles(purpose, id) {
 		// Skip the slow trial decryption for a file that we already have byte for byte.
@@ -303,7 +303,8 @@ func (r *Keyring) Destroy(id keys.ID) error {
 	defer r.mu.Unlock()
 	r.destroyed[id] = true
 	isKey := func(f *keyFile) bool { return f.id == id && f.purpose == keys.PurposeSealing }
-	files, _ := r.readKeyFiles() // reread: a known path may hold another key by now
+	// Read the files again, because a known path may hold another key by now.
+	files, _ := r.readKeyFiles()
 	for _, f := range files {
 		if !isKey(f) {
 			continue

@@ -18,7 +18,8 @@ type Proposal struct {
 	Parties   []PartyRoot
 	Remove    []hotline.Party
 	Observers []hotline.Party // new or existing members that become observers
-	Speakers  []hotline.Party // observers of the version before that take full part from now on
+	// Speakers lists observers in the previous version that become full members.
+	Speakers []hotline.Party
 	// Secretariat names new members that exchange TEST and EXERCISE statements alone.
 	Secretariat []hotline.Party
 	Technical   []hotline.Party // new members that only exchange information
@@ -35,7 +36,9 @@ type Proposal struct {
 	ValidFrom hotline.Time
 	Overlap   *int64 // the overlap period, in milliseconds
 	Witnesses *uint64
-	Suite     uint64 // 0 keeps the previous version's suite, or means hotline.Suite1
+	// Suite is the cryptographic suite. Zero keeps that of the previous version, or selects
+	// hotline.Suite1 in version 1.
+	Suite     uint64
 	Questions []string
 	Always    []string
 }

@@ -31,8 +31,9 @@ const (
 // Signing and Sealing is set. The file does not prove its origin, so two people compare the
 // fingerprint.
 type PublicKey struct {
-	Purpose string // as in the private key file: root, officer, tls …
-	// XA for keys of a party or its group, XA-L3 for an officer, XA-1 for a node
+	// Purpose is the key's use as named in the private key file, such as root, officer or tls.
+	Purpose string
+	// Name is the key's owner: XA for a party or its group, XA-L3 for an officer, XA-1 for a node.
 	Name    string
 	Address string             // IP:port, if the key belongs to a node
 	Signing keys.Public        // the signing key; zero if the file holds a sealing key

@@ -122,7 +122,7 @@ func (t termsText) toTerms() (hotline.Terms, error) {
 type timeLimit struct {
 	name  string
 	lanes []*int64
-	text  []*millis // the same durations in the draft
+	text  []*millis // text points to the fields of the TOML draft that hold the same durations.
 }
 
 func timeLimits(t *hotline.Terms) []timeLimit { return linkTimeLimitFields(new(termsText), t) }

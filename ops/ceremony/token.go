@@ -19,7 +19,8 @@ func OpenKey(place, purpose string, passphrase []byte) (keys.Signer, error) {
 		}
 		key, err := token.Open(a, passphrase)
 		if err != nil {
-			return nil, err // not key: a nil *Key in an interface is not nil
+			// Return a literal nil, because a nil *Key stored in an interface would not be nil.
+			return nil, err
 		}
 		return key, nil
 	}

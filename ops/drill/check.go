@@ -78,7 +78,7 @@ func (r *reader) parseHeader() {
 // parseFacts parses the scenario's coded facts, which are named as in the specification.
 func (r *reader) parseFacts() {
 	in, f := &r.in.Facts, &r.out.Facts
-	// the codes for "not assessed"
+	// Start from the codes that mean "not assessed"; the script overrides them.
 	*f = hotline.Facts{Nature: 3, Category: 5, Relation: 4, Actor: 1, State: 1, Networks: in.Networks}
 	code := func(set, given string) int {
 		i := slices.Index(hotline.FactCodes[set], given)

@@ -12,12 +12,12 @@ import (
 type Record struct {
 	Party hotline.Party // owner of the ledger
 	Case  hotline.CaseID
-	// time of detection, by the header of the detection or of a later statement
+	// T0 is the time of detection, taken from the header of the detection or of a later statement.
 	T0         hotline.Time
 	Adopted    hotline.Time // when the detection was logged
 	Assessed   hotline.Time // when the first assessment was logged
-	Now        hotline.Time // by the clock of the node that was asked
-	Statements []Statement  // in the order of the ledger
+	Now        hotline.Time // Now is the current time by the clock of the node that was asked.
+	Statements []Statement  // Statements are in the order of the ledger.
 }
 
 // Statement is a statement from a party's log that may belong to the exercise, with the step that
@@ -33,8 +33,9 @@ type Statement struct {
 	Re         *hotline.ID
 	Precedence hotline.Precedence
 	Interim    bool
-	At         hotline.Time                   // when the sender's ledger recorded it
-	Received   map[hotline.Party]hotline.Time // when each addressee's ledger recorded the statement
+	// At is when the sender's ledger recorded the statement.
+	At       hotline.Time
+	Received map[hotline.Party]hotline.Time // when each addressee's ledger recorded the statement
 }
 
 // Outcome is the result of an expectation.
@@ -241,8 +242,8 @@ func (r *Record) judgeExpectation(x Expectation, st *Statement, terms *hotline.T
 		return res
 	}
 	if from == 0 {
-		// a party cannot be late with a statement that it never received; the delivery has a result
-		// of its own
+		// A party cannot be late in answering a statement that it never received. The failed
+		// delivery is judged separately.
 		from = st.At
 		within += terms.NonDelivery.At(st.Precedence)
 		res.Why = "no receipt"

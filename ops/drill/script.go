@@ -20,7 +20,8 @@ const (
 	MaxFile     = 64 << 10 // size limit of a drill script, in bytes
 	maxSteps    = 100
 	maxExpected = 200
-	maxLength   = Millis(30 * 24 * 3600_000) // from the first step to the end of the window
+	// maxLength limits the time from the first step to the end of the exercise.
+	maxLength = Millis(30 * 24 * 3600_000)
 	// size limit of the scenario in bytes; it must fit the announcement
 	maxScenario = 4 << 10
 )
@@ -51,8 +52,10 @@ const (
 // actions gives, for each action, the kind of its statement, the steps it may refer to, and whether
 // it is reserved for the lead party.
 var actions = map[Action]struct {
-	kind  hotline.Kind
-	of    []Action // nil: any statement that was sent to the party
+	kind hotline.Kind
+	// of lists the actions that a step may refer to. Nil allows any statement that was sent to the
+	// party.
+	of    []Action
 	leads bool
 	words bool // the statement needs a text
 }{
@@ -84,7 +87,7 @@ type Step struct {
 	At    Millis        `json:"at_ms"` // time of the step after T0, the first step's detection
 	Party hotline.Party `json:"party"`
 	Do    Action        `json:"do"`
-	// id of an earlier step: this statement refers to its statement
+	// Of is the ID of an earlier step, whose statement this step's statement refers to.
 	Of         string             `json:"of,omitempty"`
 	Text       string             `json:"text,omitempty"`
 	Precedence hotline.Precedence `json:"precedence"`
@@ -100,7 +103,8 @@ const (
 	// the statement is acknowledged; timed from receipt, in the receiver's ledger
 	Acknowledged Event = "acknowledged"
 	Replied      Event = "replied" // a final reply is sent; timed from receipt
-	// from received: the party's group reports that no person acknowledged
+	// Escalated means that the party's group reports that no person acknowledged. It is timed from
+	// receipt.
 	Escalated Event = "escalated"
 )
 

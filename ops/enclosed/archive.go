@@ -84,7 +84,7 @@ func (s *envelopeFinder) scanTrailingZip(b []byte, at partPath) bool {
 func (s *envelopeFinder) scanZip(b []byte, at partPath) {
 	archive, err := zip.NewReader(bytes.NewReader(b), int64(len(b)))
 	if err != nil && !errors.Is(err, zip.ErrInsecurePath) {
-		// insecure names are harmless, because none is used as a path
+		// Insecure file names in the archive are harmless, because none is used as a path.
 		s.addFault(at, "the ZIP archive is incomplete or damaged: ask the sender for it again")
 		return
 	}

@@ -27,8 +27,9 @@ const (
 	maxBytes     = 4 * MaxFile // size limit of all unpacked parts together
 	maxEnvelopes = 256
 	maxParts     = 4096
-	maxDepth     = 16 // containers in containers; a forwarded mail takes two levels
-	maxFaults    = 32
+	// maxDepth limits the nesting of containers. A forwarded mail takes two levels.
+	maxDepth  = 16
+	maxFaults = 32
 )
 
 // Content is what a file holds.
@@ -84,7 +85,8 @@ type envelopeFinder struct {
 
 // partPath is the path to a part through the nested containers of a file.
 type partPath struct {
-	names []string // of the part and of the containers around it, where they have names
+	// names holds the names of the part and of the containers around it, where they have any.
+	names []string
 	depth int
 }
 
@@ -180,7 +182,7 @@ func (s *envelopeFinder) scanArchiveMember(r io.Reader, name string, container p
 // none.
 func (s *envelopeFinder) scanFile(b []byte, name string, at partPath) {
 	if bytes.HasPrefix(b, []byte("\x00\x05\x16\x07")) {
-		return // AppleDouble: macOS adds such metadata under the name of the real file
+		return // Skip AppleDouble metadata, which macOS stores under the name of the real file.
 	}
 	before := s.results
 	s.scanByType(b, at)
@@ -259,6 +261,7 @@ func (s *envelopeFinder) addEnvelope(raw []byte) {
 	case len(s.Envelopes) == maxEnvelopes:
 		s.stopAtLimit(maxEnvelopes, "envelopes")
 	default:
-		s.Envelopes = append(s.Envelopes, bytes.Clone(raw)) // a slice would pin the whole file
+		// The envelope is copied, because a slice would keep the whole file in memory.
+		s.Envelopes = append(s.Envelopes, bytes.Clone(raw))
 	}
 }

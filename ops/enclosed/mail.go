@@ -102,7 +102,7 @@ func (s *envelopeFinder) scanMIMEEntity(h message.Header, body []byte, at partPa
 // boundary is wrong.
 func (s *envelopeFinder) scanMultipart(body []byte, boundary string, at partPath) {
 	if at.depth > maxDepth {
-		s.scanByType(body, at) // this call reports that the nesting is too deep
+		s.scanByType(body, at) // scanByType reports that the nesting is too deep.
 		return
 	}
 	first := bytes.Index(body, []byte("--"+boundary))

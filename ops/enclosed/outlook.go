@@ -10,8 +10,9 @@ import (
 
 const (
 	// the first bytes of an Outlook winmail.dat file
-	tnefMagic     = "\x78\x9f\x3e\x22"
-	compoundMagic = "\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1" // a saved mail (.msg), or an old Office file
+	tnefMagic = "\x78\x9f\x3e\x22"
+	// compoundMagic begins a saved Outlook mail (.msg) or an old Office file.
+	compoundMagic = "\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"
 )
 
 // scanTNEF searches the attributes of a winmail.dat (MS-OXTNEF). After the signature and a key of
@@ -35,7 +36,7 @@ func (s *envelopeFinder) scanTNEF(b []byte, at partPath) {
 		case id == attachData:
 			s.scanFile(data, name, at.child(name))
 			name = ""
-		case nested >= 0: // an attached mail, among other properties
+		case nested >= 0: // The property list holds an attached mail.
 			s.scanByType(nestedTNEF(data, nested), at.child(name))
 		default:
 			s.scanByType(data, at.child(""))

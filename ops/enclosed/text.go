@@ -79,7 +79,7 @@ func decodeBase64Block(b []byte) (file, rest []byte) {
 		}
 		text, b = append(text, line...), next
 	}
-	// The search of the result reports an envelope that ends early.
+	// A decoding error is ignored, because scanning the decoded bytes reports a truncated envelope.
 	file, _ = base64.RawStdEncoding.AppendDecode(nil, bytes.TrimRight(text, "="))
 	return file, b
 }

@@ -55,7 +55,8 @@ type mispTag struct {
 const (
 	mispUndefined = "4" // the MISP threat level "undefined"
 	mispOngoing   = "1" // the MISP analysis state "ongoing"
-	// distribution: the importing organisation only, which may widen it as the TLP label allows
+	// mispOwnTeam is the MISP distribution "your organisation only". The importer may widen it as
+	// far as the TLP label allows.
 	mispOwnTeam = "0"
 	mispInherit = "5" // the MISP distribution "inherit from the event"
 )
@@ -87,7 +88,8 @@ func (r *Report) mispEvent(at, source string) mispEvent {
 	if tag := r.rsitTag(); tag != "" {
 		e.Tags = append(e.Tags, mispTag{tag})
 	}
-	var marks []mispTag // on each attribute too: tools often fetch attributes without their event
+	// The tags go on each attribute too, because tools often fetch attributes without their event.
+	var marks []mispTag
 	if word := r.exerciseLabel(); word != "" {
 		marks = append(marks, mispTag{mispExercise[word]})
 	}

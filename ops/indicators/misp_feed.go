@@ -11,8 +11,8 @@ import (
 // FeedEvent is one event of a MISP feed directory.
 type FeedEvent struct {
 	UUID     string
-	File     []byte          // the content of UUID.json
-	Manifest json.RawMessage // the value for UUID in manifest.json
+	File     []byte          // File is the content of the event's file, UUID.json.
+	Manifest json.RawMessage // Manifest is the event's entry in the feed's manifest.json.
 }
 
 // CaseUUID returns the UUID of a case's event in a MISP feed. id is the case's full name.
@@ -26,14 +26,17 @@ func MergeCase(id string, reports []Report, modified time.Time) (*FeedEvent, err
 	label := reports[0].TLP
 	var attributes []mispAttribute
 	var objects []mispObject
-	var current *mispEvent // of the newest report with facts, preferring those that are not retracted
+	// current is the event of the newest report that has facts, preferring reports that are not
+	// retracted.
+	var current *mispEvent
 	// Retracted reports come first, so that the others replace their values.
 	for _, retracted := range []bool{true, false} {
 		for _, r := range reports {
 			if r.Retracted.IsZero() == retracted {
 				continue
 			}
-			r.ID, label = id, min(label, r.TLP) // equal values get equal UUIDs
+			// All reports take the case's ID, so that equal values in them get equal UUIDs.
+			r.ID, label = id, min(label, r.TLP)
 			e := r.mispEvent(strconv.FormatInt(modified.Unix(), 10), r.title())
 			attributes, objects = append(attributes, e.Attributes...), append(objects, e.Objects...)
 			if current == nil || r.label("nature") != "" {

@@ -24,21 +24,23 @@ type Paste struct {
 	At time.Time
 	// Now completes a time without a day or a year to the latest such time that is not after Now.
 	Now time.Time
-	// IsSource tells the role of an address that stands alone. If it is nil, all are targets.
+	// IsSource reports whether an address that appears alone on a line is a source. If it is nil,
+	// all such addresses are targets.
 	IsSource func(netip.Addr) bool
 
-	// Read adds to the fields below.
-	Traffic  hotline.Traffic
-	Undated  int      // rows that got At
-	Unzoned  int      // times without an offset, read as UTC
-	Unneeded []string // columns of a table that no field of a row holds
+	// Traffic and the fields below collect the results of Read.
+	Traffic hotline.Traffic
+	Undated int // Undated counts the rows that had no time and were given At.
+	Unzoned int // Unzoned counts the times without an offset, which were read as UTC.
+	// Unneeded names the table columns that were ignored, because a row has no field for them.
+	Unneeded []string
 }
 
 // PasteError names the part of a line that Paste cannot read.
 type PasteError struct {
 	Line      int
 	Text      string
-	Ambiguous bool // Text is a date whose day and month could be swapped
+	Ambiguous bool // Ambiguous is set if Text is a date whose day and month could be swapped.
 }
 
 func (e *PasteError) Error() string { return fmt.Sprintf("line %d: cannot read %q", e.Line, e.Text) }
@@ -86,7 +88,7 @@ var (
 	fillers   = []string{"observed", "from", "at", "on", "port", "-", "*", "•", ":"}
 )
 
-const arrow = "\x00" // replaces every kind of arrow in a line
+const arrow = "\x00" // arrow is the placeholder that replaces every kind of arrow in a line.
 
 // readLine reads a line outside a table.
 func (p *Paste) readLine(line string) *PasteError {
@@ -107,14 +109,16 @@ func (p *Paste) readLine(line string) *PasteError {
 	rest = namedPart.ReplaceAllString(rest, " ")
 	reversed := backward.MatchString(rest)
 	if reversed && forward.MatchString(rest) {
-		return unreadable(line) // both ways: nobody is the source
+		// An arrow that points both ways does not say which address is the source.
+		return unreadable(line)
 	}
 	rest = forward.ReplaceAllString(backward.ReplaceAllString(rest, " "+arrow+" "), " "+arrow+" ")
 	ends, arrowAt, wrong := readWords(&row, rest)
 	if wrong != nil {
 		return wrong
 	}
-	if row.Source+row.Target != "" { // named parts gave the addresses
+	if row.Source+row.Target != "" {
+		// Labelled fields gave the addresses, so the line must not hold any others.
 		if len(ends) > 0 {
 			return unreadable(line)
 		}
@@ -129,7 +133,8 @@ func readWords(row *hotline.TrafficRow, text string) (ends []netip.AddrPort, arr
 	arrowAt = -1
 	words := strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(" \t,;|\"'`(){}", r) })
 	for _, word := range words {
-		if rest, protocol, ok := strings.Cut(word, "/"); ok && isProtocol(protocol) { // 443/tcp
+		if rest, protocol, ok := strings.Cut(word, "/"); ok && isProtocol(protocol) {
+			// The word is a port with its protocol, such as 443/tcp.
 			word, row.Protocol = rest, strings.ToUpper(protocol)
 		}
 		end, isEnd := parseEndpoint(word)

@@ -60,7 +60,7 @@ func columnOf(header string) column {
 			c = columnSource
 		}
 		if m[2] != "" {
-			c++ // the port follows its address
+			c++ // The constant for a port column comes right after the one for its address column.
 		}
 		return c
 	}
@@ -74,7 +74,7 @@ func columnOf(header string) column {
 
 // table is the layout of a pasted table.
 type table struct {
-	separator rune // ' ': two or more spaces
+	separator rune // separator divides the cells. A space stands for two or more spaces.
 	headers   []string
 	columns   []column
 }
@@ -129,7 +129,8 @@ func (t *table) split(line string) []string {
 func (p *Paste) readRecord(t *table, line string) *PasteError {
 	cells := t.split(line)
 	if slices.Equal(cells, t.headers) {
-		return nil // two exports, one after the other
+		// Skip a repeated header, which appears when two exports are pasted one after the other.
+		return nil
 	}
 	// In aligned text, an empty cell would shift the cells after it.
 	if t.separator == ' ' && len(cells) != len(t.columns) ||

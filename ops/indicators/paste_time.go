@@ -68,7 +68,8 @@ func nanoseconds(fraction string) int64 {
 }
 
 func number(digits string) int {
-	n, _ := strconv.Atoi(digits) // the patterns allow only a few digits, or none
+	// Atoi cannot overflow, because the patterns allow only a few digits. An empty text gives 0.
+	n, _ := strconv.Atoi(digits)
 	return n
 }
 
@@ -129,7 +130,8 @@ func parseDate(date string) (year int, month time.Month, day int, wrong *PasteEr
 	switch {
 	case len(parts[0]) == 4:
 		return a, time.Month(b), c, nil
-	case a > 12 || a == b || strings.Contains(date, "."): // with dots, the day comes first everywhere
+	case a > 12 || a == b || strings.Contains(date, "."):
+		// A date written with dots has the day first in every country.
 		return c, time.Month(b), a, nil
 	case b > 12:
 		return c, time.Month(a), b, nil

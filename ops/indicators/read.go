@@ -33,7 +33,8 @@ type Finding struct {
 	Author   string
 	Traffic  bool // the report describes traffic from From to To, not just an address
 
-	Seen           bool      // At is a time of the activity, not of the report's last edit
+	// Seen is set if At is the time of the activity, rather than of the report's last edit.
+	Seen           bool
 	Until          time.Time // end of the indicator's validity; zero if it has none
 	UnknownMarking bool      // a marking is not defined in the file, so Label may be too wide
 	FromPort       uint16    // the port that the report names with From; 0 if none

@@ -39,20 +39,24 @@ const (
 type role int
 
 const (
-	roleListed      role = iota // the address is called malicious, without a direction
-	roleSource                  // the address sends the traffic
-	roleDestination             // the target if the claim has a source, else an attacker's server
-	roleTarget                  // the address receives the traffic
-	roleVictim                  // a target, also in the other claims of its report
+	roleListed role = iota // the address is called malicious, without a direction
+	roleSource             // the address sends the traffic
+	// A destination is the target if the claim has a source, and otherwise an attacker's server.
+	roleDestination
+	roleTarget // the address receives the traffic
+	// A victim is a target in this claim and in all other claims of the same report.
+	roleVictim
 )
 
 // endpoint is an address or a network in a claim, with its role.
 type endpoint struct {
-	net      netip.Prefix // invalid for a host that is known by name only
-	port     uint16       // the port written with the address; 0 if none
-	role     role
-	tlp      hotline.TLP
-	unmarked bool   // not flagged for detection: usable as a target, but not as a source
+	net  netip.Prefix // net is the invalid prefix if the host is known only by name.
+	port uint16       // the port written with the address; 0 if none
+	role role
+	tlp  hotline.TLP
+	// unmarked is set if the address is not flagged for detection. It can then be a target, but not
+	// a source.
+	unmarked bool
 	void     string // the reason to ignore this endpoint, if any
 }
 
@@ -63,8 +67,9 @@ type origin struct {
 	tlp            hotline.TLP
 	unknownMarking bool
 	at, until      time.Time
-	seen           bool   // see Finding.Seen
-	void           string // the reason to ignore all its addresses, if any
+	// seen is set if the time is that of the activity, rather than of the last edit.
+	seen bool
+	void string // void is the reason to ignore all addresses of the part, or "".
 }
 
 // setSeenTime sets the time of the activity, unless at is zero.
@@ -89,7 +94,7 @@ type claim struct {
 	sourcePort uint16
 	protocol   string
 	traffic    bool
-	weak       bool // used only if no other claim has its address
+	weak       bool // A weak claim is used only if no other claim has the same address.
 }
 
 type reportAddress struct {
@@ -170,7 +175,7 @@ func (c *collector) dedupeSkippedAddresses() {
 	for i := range c.Findings {
 		told[hostPrefix(c.Findings[i].From)], targets[c.Findings[i].To] = true, true
 	}
-	// any other reason is more informative
+	// "Superseded" and "mentioned" say least about an address, so any other reason is preferred.
 	rank := map[string]int{whySuperseded: 1, whyMentioned: 2}
 	for pass := range 3 {
 		for i := range c.Omitted {
@@ -194,7 +199,8 @@ func (c *collector) dedupeSkippedAddresses() {
 // classifyClaimAddresses makes a finding or an omission of every address in a claim.
 func (c *collector) classifyClaimAddresses(k *claim) {
 	var sources, targets, alone []endpoint
-	attacked := false // the claim has a source, even if that gives no finding
+	// attacked records that the claim has a source, even one that yields no finding.
+	attacked := false
 	calls := slices.ContainsFunc(k.ends, func(e endpoint) bool {
 		return e.role == roleDestination || e.role == roleTarget
 	})
@@ -212,7 +218,7 @@ func (c *collector) classifyClaimAddresses(k *claim) {
 		case e.unmarked:
 			c.skipAddress(k, e, whyUnmarked)
 		case calls && c.victims[reportAddress{k.report, e.net}]:
-			// a victim that contacts the attacker's server
+			// The source is a victim that contacts the attacker's server, so it is not reported.
 			c.skipAddress(k, e, whyTarget)
 		default:
 			sources, attacked = append(sources, e), true

@@ -91,7 +91,8 @@ func (p *mispPart) excludeReason() string {
 // mispGroup is an object with its attributes, or an attribute that belongs to no object.
 type mispGroup struct {
 	origin
-	event      *mispPart // nil unless the file holds the whole event
+	// event is the enclosing MISP event, or nil unless the file holds the whole event.
+	event      *mispPart
 	object     *mispPart // the enclosing MISP object; nil for a standalone attribute
 	attributes []*mispPart
 }
@@ -99,10 +100,12 @@ type mispGroup struct {
 type mispReader struct {
 	*collector
 	groups []*mispGroup
-	// objects whose attributes a search found, by event and id
-	found    map[[2]looseString]*mispGroup
-	newest   map[looseString]time.Time // last edit of each event, by UUID
-	attacked map[looseString]bool      // objects and attributes, by UUID
+	// found holds the objects rebuilt from attributes in a search result, keyed by event and object
+	// ID.
+	found  map[[2]looseString]*mispGroup
+	newest map[looseString]time.Time // last edit of each event, by UUID
+	// attacked marks the objects and attributes that are victims, by UUID.
+	attacked map[looseString]bool
 }
 
 func newMISPReader(c *collector) *mispReader {
@@ -127,7 +130,8 @@ func (r *mispReader) collect(raw json.RawMessage, depth int) bool {
 	case p.Response != nil:
 		return r.addAll(p.Response, depth) || len(p.Response) == 0
 	case p.Type != "" && p.Value != "" && !strings.HasSuffix(p.Type.lower(), "-addr"):
-		// a MISP attribute, as opposed to a STIX object
+		// The part is a MISP attribute. STIX addresses also have a type and a value, but their
+		// types end in "-addr".
 		r.addAttribute(r.originOf(p), nil, p)
 	case p.Name != "" && p.Info == "" && p.Attributes != nil:
 		r.addObject(r.originOf(p), nil, p)
@@ -285,7 +289,8 @@ func (g *mispGroup) toClaim(c *collector, victims map[looseString]bool) claim {
 		return e.role >= roleDestination && e.void == "" && e.net.IsValid()
 	})
 	if g.object == nil {
-		k.ports = nil // drop the port of ip-dst|port, which names no target
+		// The port of an ip-dst|port attribute is dropped, because that address is not a target.
+		k.ports = nil
 	}
 	return k
 }

@@ -65,7 +65,8 @@ func (u *unpacker) read(name string, in io.Reader, depth int) error {
 		return errors.New("the file is packed too many times: unpack it first")
 	}
 	if name != "" {
-		// otherwise many inner archives could each unpack to the limit and yield nothing
+		// Inner archives count towards the limit too. Otherwise many of them could each unpack to
+		// the limit and yield nothing.
 		u.left -= int64(len(data))
 	}
 	return open(name, data, depth+1)

@@ -26,7 +26,8 @@ func (r *stixReader) addIndicator(o *inputObject) {
 		r.addProblem("a pattern cannot be read%s: %v, in %.60q", describeAddresses(text), err, o.ID)
 		return
 	}
-	listed := map[endpoint]bool{} // "source or destination is A" names A once
+	// listed keeps a pattern such as "source is A or destination is A" from naming A twice.
+	listed := map[endpoint]bool{}
 	for _, t := range terms {
 		if r.overflow {
 			return
@@ -228,7 +229,7 @@ func likeToCIDR(value string) string {
 		return fmt.Sprintf("%s0%s/%d", start, strings.Repeat(".0", 3-n), 8*n)
 	}
 	if strings.Contains(start, "/") {
-		return start // a URL
+		return start // A value with a slash is a URL, so only the trailing wildcard is removed.
 	}
 	return value
 }

@@ -32,7 +32,8 @@ type inputObject struct {
 		Marking looseString `json:"marking_ref"`
 	}] `json:"granular_markings"`
 
-	// Of a bundle or a TAXII envelope (a list), and of observed data in STIX 2.0 (a map).
+	// Objects is a list in a bundle or a TAXII envelope, and a map in the observed data of STIX
+	// 2.0.
 	Objects json.RawMessage `json:"objects"`
 	More    looseString     `json:"more"`
 
@@ -68,8 +69,10 @@ type inputObject struct {
 	mentioned []endpoint // addresses found in any property, so that none goes unreported
 	tags      []string
 	version   time.Time
-	misp      map[string]string // the labels of MISP's converter, such as to_ids
-	// includes the parents' labels; for a marking definition, the label it defines
+	// misp holds the labels that MISP's STIX converter adds, such as to_ids.
+	misp map[string]string
+	// tlp is the object's label, including those of its parents. For a marking definition it is the
+	// label being defined.
 	tlp     hotline.TLP
 	unknown bool // a marking of the object or of a parent is not defined
 	parents []*inputObject
@@ -89,11 +92,13 @@ var knownMarkings = map[looseString]hotline.TLP{
 // stixReader holds all objects of a file, from any number of bundles.
 type stixReader struct {
 	*collector
-	objects  []*inputObject
-	current  map[looseString][]*inputObject // the newest version by id; several if it is repeated
+	objects []*inputObject
+	// current holds the newest version of each object by ID, several times if the file repeats it.
+	current  map[looseString][]*inputObject
 	revoked  map[looseString]bool
 	attacked map[looseString]bool
-	edited   time.Time // the newest change to the content, for objects without a time
+	// edited is the time of the newest change in the file, used for objects without a time.
+	edited time.Time
 }
 
 func (r *stixReader) collect(raw json.RawMessage, depth int) bool {
@@ -116,7 +121,9 @@ func (r *stixReader) collect(raw json.RawMessage, depth int) bool {
 		}
 		first := len(r.objects)
 		some := r.addEach(objects, "STIX object", each)
-		for _, inner := range r.objects[first:] { // not in the standard, but the intent is clear
+		for _, inner := range r.objects[first:] {
+			// STIX defines no markings on a bundle, but their intent is clear: apply them to its
+			// objects.
 			inner.Markings = append(inner.Markings, o.Markings[:min(len(o.Markings), maxNesting)]...)
 		}
 		r.Incomplete = o.More.isTrue()
@@ -220,7 +227,8 @@ func (r *stixReader) indexVersions() {
 	r.current, r.revoked = map[looseString][]*inputObject{}, map[looseString]bool{}
 	for i, o := range r.objects {
 		o.ID = cmp.Or(o.ID, looseString(fmt.Sprint("unnamed ", i)))
-		r.revoked[o.ID] = r.revoked[o.ID] || o.Revoked.isTrue() // revocation is permanent
+		// Once revoked, an object stays revoked in all its versions.
+		r.revoked[o.ID] = r.revoked[o.ID] || o.Revoked.isTrue()
 		at := o.version
 		switch known := r.current[o.ID]; {
 		case known == nil || at.After(known[0].version):
@@ -263,7 +271,8 @@ func (r *stixReader) applyMarkings() {
 			o.unknown = o.unknown || !ok && id != "" && strictestTLP(string(id)) == 0
 		}
 		if o.Type == "note" || o.Type == "opinion" {
-			// notes and opinions comment on objects and contain none
+			// Notes and opinions only comment on the objects that they refer to, so they pass on no
+			// marking.
 			continue
 		}
 		for _, id := range o.Refs {

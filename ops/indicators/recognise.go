@@ -188,7 +188,9 @@ func parseObservable(v, label string, defanged bool) (observable, bool) {
 		return observable{}, false
 	}
 	if p, err := netip.ParsePrefix(v); err == nil {
-		if p != p.Masked() { // ambiguous: the author may mean the host or its whole network
+		if p != p.Masked() {
+			// An address with host bits is ambiguous: the author may mean the host or its whole
+			// network.
 			return observable{}, false
 		}
 		v = p.String()

@@ -19,7 +19,7 @@ import (
 const (
 	STIX = "stix"
 	MISP = "misp"
-	XARF = "xarf" // only written
+	XARF = "xarf" // XARF reports can be written but not read.
 )
 
 // Report is an alert or an inquiry prepared for export.
@@ -38,7 +38,7 @@ type Report struct {
 	// a newer version with the same ids, which detects nothing.
 	Retracted time.Time
 
-	Ticket  string // the author's own number
+	Ticket  string // Ticket is the author's own reference number for the incident.
 	Typed   []hotline.Indicator
 	Traffic hotline.Traffic
 	// PassOn and Reporter apply to XARF, which names targets only if PassOn is set. Reporter is the

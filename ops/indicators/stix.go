@@ -120,7 +120,8 @@ func (r *Report) encodeSTIX() ([]byte, error) {
 		i.Name, i.Description, i.Pattern, i.PatternType, i.ValidFrom = o.value, o.remark, o.pattern, "stix", at
 		i.IndicatorTypes = []string{"malicious-activity"}
 		if word := r.exerciseLabel(); word != "" {
-			// tools often import indicators without their report
+			// Each indicator repeats the title and labels, because tools often import indicators
+			// without their report.
 			i.Name, i.Labels, i.IndicatorTypes = strings.ToUpper(word)+": "+o.value, []string{word}, []string{"benign"}
 		}
 		objects = append(objects, i)

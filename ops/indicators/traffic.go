@@ -99,7 +99,8 @@ type stixObservable struct {
 
 func (o stixObservable) uuid() string {
 	space := []byte{0x00, 0xab, 0xed, 0xb4, 0xaa, 0x42, 0x46, 0x6c, 0x9c, 0x01, 0xfe, 0xd2, 0x33, 0x15, 0xa9, 0xb7}
-	name, _ := json.Marshal(o) // strings and numbers cannot fail
+	// Marshal cannot fail, because the object holds only strings and numbers.
+	name, _ := json.Marshal(o)
 	return uuidIn(space, string(name))
 }
 

@@ -272,7 +272,8 @@ func (r *reader) checkUse() {
 			used[name] = true
 		}
 		for _, c := range x.Covers {
-			// a cover in the past counts too: the officer may be needed for the next leave
+			// Past covers count as a use too, because the officer may be needed for the next
+			// absence.
 			used[c.By] = true
 		}
 	}

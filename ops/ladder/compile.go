@@ -12,10 +12,13 @@ import (
 
 // Setting holds the current time and the documents against which a ladder is checked.
 type Setting struct {
-	Now       hotline.Time
-	Directory *hotline.Directory // of the party; nil: no check of the officers
-	Terms     *hotline.Terms     // of the convention in force; nil: no check of the terms
-	Seat      hotline.Seats      // that the ladder serves; 0: the party as a whole
+	Now hotline.Time
+	// Directory is the party's directory. If it is nil, the officers are not checked.
+	Directory *hotline.Directory
+	// Terms are those of the convention in force. If nil, the ladder is not checked against them.
+	Terms *hotline.Terms
+	// Seat is the seat that the ladder serves, or 0 for the party as a whole.
+	Seat hotline.Seats
 }
 
 // maxBody limits the signed form in bytes; the other 2 KiB of a statement are for its header and
@@ -146,7 +149,8 @@ func (r *reader) checkFirstRungMayAct(l *hotline.Ladder, d *hotline.Directory, s
 	for _, t := range watchStarts(l) {
 		if !able(t) {
 			when := ""
-			if t != 0 { // a ladder without rotas has no time
+			if t != 0 {
+				// The time is zero for a ladder without rotas, and is then left out of the message.
 				when = " at " + formatUTC(t)
 			}
 			needs := "the role " + string(roles[0])

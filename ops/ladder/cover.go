@@ -11,9 +11,11 @@ import (
 
 // coverTime is the start or the end of a cover.
 type coverTime struct {
-	at    time.Time // the wall clock of the rota's zone, held as UTC, unless zoned
+	// at is the time as written. Without an offset it is the wall-clock time in the rota's zone,
+	// stored as if it were UTC.
+	at    time.Time
 	zoned bool
-	day   bool // a date without a time
+	day   bool // day is set if only a date was given, without a time.
 }
 
 // UnmarshalText reads a date, or a date and a time with or without an offset.

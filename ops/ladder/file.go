@@ -63,10 +63,11 @@ type rotaFile struct {
 
 type shiftFile struct {
 	// week of the cycle in which the shift applies; 0 means every week
-	Week     int64    `toml:"week"`
-	Days     []string `toml:"days"` // weekdays on which the shift begins
-	From     string   `toml:"from"`
-	Until    string   `toml:"until"` // end of the shift; on the next day unless later than From
+	Week int64    `toml:"week"`
+	Days []string `toml:"days"` // weekdays on which the shift begins
+	From string   `toml:"from"`
+	// Until is the end of the shift. It falls on the next day unless it is later than From.
+	Until    string   `toml:"until"`
 	Officers []string `toml:"officers"`
 }
 
@@ -77,7 +78,7 @@ type coverFile struct {
 	From   coverTime `toml:"from"`
 	Until  coverTime `toml:"until"`
 
-	over bool // the period ended before the rotas begin
+	over bool // over is set if the cover ended before the rotas begin.
 }
 
 // termsFile gives, for each side, the time limit against which its delays are measured.

@@ -42,7 +42,7 @@ type Record struct {
 	// Diverges is set if the backup does not lead to a head that a party holds.
 	Diverges bool `json:"diverges,omitempty"`
 
-	// State at the time of the backup.
+	// Ladders and the two fields below describe the state at the time of the backup.
 	Ladders []Ladder `json:"ladders,omitempty"`
 	Open    []string `json:"open,omitempty"` // human-readable descriptions of the open duties
 	// Suspended names the officers with a suspended key.
@@ -74,7 +74,8 @@ type Order struct {
 type Stage string
 
 const (
-	// for other parties, or for the root key to confirm their absence
+	// Waiting means that other parties have yet to answer, or the root key has yet to confirm their
+	// absence.
 	Waiting   Stage = "waiting"
 	NeedsRoot Stage = "needs-root" // the root key must sign to close the lost generation
 	Resumed   Stage = "resumed"    // nothing was lost, so the log continues
@@ -82,7 +83,7 @@ const (
 	Joining   Stage = "joining"
 )
 
-// Read reads a record.
+// Read reads the recovery record from the file at path.
 func Read(path string) (*Record, error) {
 	b, err := ceremony.ReadFile(path, maxRecord)
 	if err != nil {
@@ -178,7 +179,9 @@ func (r *Record) Next(d *hotline.Directory) Stage {
 	fits := !slices.ContainsFunc(r.Proven(), func(h *Head) bool { return !h.Fits(d) })
 	switch {
 	case d.Generation > r.Generation && last != nil && fits:
-		return Opened // the root key has confirmed those who are absent
+		// The root key has signed the new generation, which also confirms the absence of any party
+		// that did not answer.
+		return Opened
 	case len(r.Absent) > 0:
 		return Waiting
 	case last == nil:

@@ -38,7 +38,9 @@ func (f *File) normalizeValues(text []byte, into reflect.Type) []byte {
 				f.Fault(path, "%s is the number %s without a unit: write it in quotes with its unit, like \"20s\" or \"1h30m\"",
 					path, v.text)
 			}
-			if slices.Contains(dateKinds, v.kind) { // the decoder hands only strings to such a type
+			if slices.Contains(dateKinds, v.kind) {
+				// Quote a bare date, because the decoder passes only strings to a type that parses
+				// its own text.
 				v.text = `"` + v.text + `"`
 				edits = append(edits, v)
 			}
@@ -47,7 +49,7 @@ func (f *File) normalizeValues(text []byte, into reflect.Type) []byte {
 			edits = append(edits, v)
 		}
 	}
-	// from the end, so that earlier offsets stay valid
+	// Apply the edits from the end of the text, so that earlier offsets stay valid.
 	slices.SortFunc(edits, func(a, b value) int { return int(b.raw.Offset) - int(a.raw.Offset) })
 	for _, v := range edits {
 		text = slices.Replace(slices.Clone(text), int(v.raw.Offset), int(v.raw.Offset+v.raw.Length), []byte(v.text)...)
