@@ -26,7 +26,7 @@ type (
 	LineCount        = tally.LineCount
 )
 
-// The counts of requests, in Statistics and in a Review.
+// These types count the requests between parties, for Statistics and for a Review.
 type (
 	Requests     = tally.Requests
 	RequestCount = tally.RequestCount

@@ -33,7 +33,8 @@ func Check(ctx context.Context, dir string, opt judge.Options) (sum *Dossier, er
 		return nil, export.Unusable(dir, "", "%v", err)
 	}
 	defer root.Close()
-	x := &export.Dir{Path: dir, Root: root} // x is only used to read untrusted files safely
+	// The dossier is opened as an export.Dir only to use its safe reading of untrusted files.
+	x := &export.Dir{Path: dir, Root: root}
 	said, err := x.ReadFile(export.FileManifest, maxManifest)
 	if err != nil {
 		return nil, err
@@ -56,7 +57,8 @@ func Check(ctx context.Context, dir string, opt judge.Options) (sum *Dossier, er
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(tmp)) }()
 	again := filepath.Join(tmp, "dossier")
-	opt.Withhold = nil // the stored bodies say what is withheld
+	// The stored bodies already lack their withheld parts, so nothing more is withheld.
+	opt.Withhold = nil
 	d, err := build(ctx, again, id, exports, bodies, opt)
 	if err != nil {
 		return nil, err
@@ -161,7 +163,8 @@ func readFactRows(name string) iter.Seq2[map[string]any, error] {
 		in := json.NewDecoder(f)
 		in.UseNumber()
 		head := map[string]any{}
-		for i := range 5 { // the five tokens before the first row: { "case" ID "list" [
+		for i := range 5 {
+			// Read the five JSON tokens that precede the first row: { "case" ID "list" [
 			t, err := in.Token()
 			if err != nil {
 				yield(nil, err)

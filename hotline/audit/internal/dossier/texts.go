@@ -23,7 +23,7 @@ import (
 // ProvableEvent is a line of the chronology with its provable interval.
 type ProvableEvent struct {
 	judge.Event
-	// absent if two histories of the log were given
+	// Provable is absent if the exports show two different histories of the log.
 	Provable *judge.Interval `json:"provable,omitempty"`
 }
 

@@ -25,10 +25,11 @@ type Dossier struct {
 	Case       string `json:"case"` // the case, as PARTY/ID
 	Convention string `json:"convention"`
 	Exports    int    `json:"exports"`
-	Entries    int    `json:"entries"`    // entries of the case, each with an inclusion proof
-	Statements int    `json:"statements"` // number of statements in the case
-	Disclosed  int    `json:"disclosed"`  // number of sealed bodies that the dossier discloses
-	Sealed     int    `json:"sealed"`     // number of bodies that stay sealed
+	// Entries counts the log entries of the case, each of which has an inclusion proof.
+	Entries    int `json:"entries"`
+	Statements int `json:"statements"` // number of statements in the case
+	Disclosed  int `json:"disclosed"`  // number of sealed bodies that the dossier discloses
+	Sealed     int `json:"sealed"`     // number of bodies that stay sealed
 	// InPart counts the disclosed bodies of which parts are withheld.
 	InPart int `json:"disclosed_in_part,omitempty"`
 	// Reworded lists, separated by spaces, the text files of a checked dossier whose wording
@@ -37,7 +38,8 @@ type Dossier struct {
 	// Outdated reports that a checked dossier holds a count of a question by the rules of an
 	// earlier release, and that today's rules give another (SPEC §7.12 rule 5).
 	Outdated bool `json:"outdated_count,omitempty"`
-	Exit     int  `json:"exit"` // Report.ExitCode of an audit of the dossier's exports
+	// Exit is the exit code of an audit of the dossier's exports; see Report.ExitCode.
+	Exit int `json:"exit"`
 }
 
 // DirForks holds the fork proofs of a dossier.
@@ -73,13 +75,14 @@ func build(ctx context.Context, out string, id hotline.CaseID, dirs, disclosed [
 // builder holds the state of Write: the exports, their audit report, and the statements of the
 // case.
 type builder struct {
-	dir        string
-	id         hotline.CaseID
-	opt        judge.Options
-	names      []string // directory name of each export: PARTY-GENERATION
-	exports    export.Set
-	report     *judge.Report
-	statements []*hotline.Statement // of the case, each once, in the order of exports and entries
+	dir     string
+	id      hotline.CaseID
+	opt     judge.Options
+	names   []string // directory name of each export: PARTY-GENERATION
+	exports export.Set
+	report  *judge.Report
+	// statements holds each statement of the case once, in the order of exports and entries.
+	statements []*hotline.Statement
 	disclosed  map[hotline.ID]*export.Disclosure
 	shown      map[hotline.ID]hotline.Body // disclosed bodies by statement ID
 	officers   export.OfficerNames
@@ -209,7 +212,9 @@ func (d *builder) readDisclosures(files []string) error {
 		if given, err = given.Without(d.opt.Withhold, d.opt.DespiteAddresses); err != nil {
 			return export.Unusable(name, "", "%v", err)
 		}
-		_, _, says, err := export.ParseDisclosure(given.Encode()) // the texts must show no more than the file
+		// Parse the reduced disclosure again, so that the dossier's texts show no more than its
+		// file does.
+		_, _, says, err := export.ParseDisclosure(given.Encode())
 		if err != nil {
 			return export.Unusable(name, "", "%v", err)
 		}

@@ -26,8 +26,9 @@ const (
 type Disclosure struct {
 	Format    uint64 `json:"format"`
 	Statement []byte `json:"statement"`
-	Blind     []byte `json:"blind,omitempty"` // 32 bytes
-	Body      []byte `json:"body,omitempty"`
+	// Blind is the 32 random bytes that were hashed with the body to make the commitment.
+	Blind []byte `json:"blind,omitempty"`
+	Body  []byte `json:"body,omitempty"`
 	// Parts replaces Blind and Body if some parts of the body are withheld (SPEC §6.18).
 	Parts []hotline.ShownPart `json:"parts,omitempty"`
 }
@@ -71,7 +72,7 @@ func Disclose(statement, blind, body []byte) *Disclosure {
 	return &Disclosure{Format: formatWhole, Statement: statement, Blind: blind, Body: body}
 }
 
-// Encode returns the file.
+// Encode returns the content of the disclosure file.
 func (d *Disclosure) Encode() []byte { return IndentedJSON(d) }
 
 // ParseDisclosure reads the file of a disclosed body and returns the statement and its body. It

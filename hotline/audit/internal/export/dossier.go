@@ -137,7 +137,8 @@ func ReadDossierInputs(dir string, root *os.Root) (id hotline.CaseID, exports, b
 func Inputs(dirs []string) (exports, bodies []string, err error) {
 	for _, dir := range dirs {
 		if _, err := os.Stat(filepath.Join(dir, FileManifest)); err != nil {
-			exports = append(exports, dir) // Open refuses a directory without an export
+			// Treat the directory as an export. Open refuses it later if it is none.
+			exports = append(exports, dir)
 			continue
 		}
 		root, err := os.OpenRoot(dir)

@@ -97,7 +97,8 @@ func (h Head) Encode() []byte { return IndentedJSON(h) }
 func IndentedJSON(v any) []byte {
 	b, err := json.MarshalIndent(v, "", "  ")
 	if err != nil {
-		panic("audit: " + err.Error()) // such values always encode
+		// Strings, numbers and bytes always encode, so an error is a bug in the caller.
+		panic("audit: " + err.Error())
 	}
 	return append(b, '\n')
 }
@@ -239,7 +240,8 @@ func CreateDir(product, dir string, fill func(tmp string) error) (err error) {
 			os.RemoveAll(tmp)
 		}
 	}()
-	tmp = filepath.Clean(tmp) // the form that filepath.Join gives to paths below it
+	// Clean the path, so that it is a prefix of the paths that filepath.Join builds from it.
+	tmp = filepath.Clean(tmp)
 	if err := fill(tmp); err != nil {
 		return fmt.Errorf("%s: %w", product, err)
 	}

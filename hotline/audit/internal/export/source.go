@@ -52,10 +52,12 @@ func (w hookedReader) Each(fn func(Leaf) error) error {
 
 // tileReader is the LeafReader of a full export.
 type tileReader struct {
-	x    *Dir
-	all  *tlog.Archive // the archive that sequential scans read
-	mu   sync.Mutex
-	some *tlog.Archive // reads single entries: an Archive serves one reader at a time
+	x   *Dir
+	all *tlog.Archive // the archive that sequential scans read
+	mu  sync.Mutex
+	// some is a second Archive for reading single entries, because an Archive serves only one
+	// reader at a time.
+	some *tlog.Archive
 }
 
 func openTiles(x *Dir) (LeafReader, error) {

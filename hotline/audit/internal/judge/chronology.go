@@ -15,8 +15,12 @@ import (
 
 // Limits on the memory of a chronology.
 const (
-	maxOpenRows = 1 << 16 // open statements; beyond this the oldest half is written unfinished
-	maxRungs    = 256     // distinct duty and office pairs; further offices are counted as "others"
+	// maxOpenRows limits the statements being tracked. Beyond it, the oldest half is written out
+	// unfinished.
+	maxOpenRows = 1 << 16
+	// maxRungs limits the distinct pairs of duty and office. Further offices are counted as
+	// "others".
+	maxRungs = 256
 )
 
 // chronology turns the entries of one log into events, and tracks each statement from tender to
@@ -45,9 +49,11 @@ type deliveryKey struct {
 
 type openStatement struct {
 	Statement
-	id    hotline.ID
-	kind  hotline.Kind
-	seats hotline.Seats // seats that have yet to acknowledge; 0: none, or the party as a whole
+	id   hotline.ID
+	kind hotline.Kind
+	// seats holds the seats that have yet to acknowledge. It is 0 if none is left, or if the party
+	// acknowledges as a whole.
+	seats hotline.Seats
 }
 
 func newChronology(c *documents, h *export.Head, tmp string, others showsFunc) *chronology {

@@ -15,20 +15,23 @@ import (
 type proof struct {
 	Kind proofKind
 	Own  uint64 // index of the holder's entry that contains the signature
-	// time of that entry; for a head named in a statement, the time of the sender's entry
+	// OwnTime is the time of the holder's entry or, for a head named in a statement, the time of
+	// the sender's entry.
 	OwnTime    hotline.Time
 	Statement  hotline.ID
 	Party      hotline.Party // owner of the other log
 	Generation uint64
 	Index      uint64
 	// signed time of the other entry; for an anchor, the time of the cosignature
-	Time       hotline.Time
-	Sequence   uint64    // tenders only: the sequence number towards the holder
-	Case       string    // the case as PARTY/ID; empty for a checkpoint or without a case
-	Leaf, Root tlog.Hash // Leaf is zero in a head and in an anchor
+	Time     hotline.Time
+	Sequence uint64 // tenders only: the sequence number towards the holder
+	Case     string // the case as PARTY/ID; empty for a checkpoint or without a case
+	// Leaf and Root are the signed hashes. Leaf is zero for a head or an anchor, which cover only a
+	// tree.
+	Leaf, Root tlog.Hash
 	// OwnUnproven and Unproven mean that no quorum of clocks backed OwnTime, or Time.
 	OwnUnproven, Unproven bool
-	// for a head named in a statement, its sender; for an anchor, the witness
+	// By is the sender of the statement that names a head, or the witness of an anchor.
 	By hotline.Party
 	// index of the statement's entry in the sender's log
 	Stated   uint64
@@ -69,7 +72,8 @@ func (j *logAudit) collectProofs(it *item) error {
 	f := &it.facts
 	if f.place == nil {
 		switch c := it.content.(type) {
-		// the worker could not yet read the sent entry that this one refers to
+		// Verify the proof now: the worker may have run before the sent entry that it needs could
+		// be read.
 		case *hotline.Received:
 			j.preverifier.preverifyReceived(f, it.entry, c)
 		case *hotline.Receipted:
@@ -81,7 +85,7 @@ func (j *logAudit) collectProofs(it *item) error {
 		return j.collectWitnessedHeads(it, c)
 	case *hotline.Sent:
 		if f.st == nil || f.st.Header.From != j.export.Head.Party {
-			// another party signed this content, so the entry proves neither time nor head
+			// The statement is not this party's own, so the entry proves neither a time nor a head.
 			return nil
 		}
 	}
@@ -125,7 +129,7 @@ func (j *logAudit) proofOf(it *item) proof {
 	if st == nil {
 		st = f.own
 	}
-	// the signed case; the entry's scope is only this log's claim
+	// Take the case from the signed statement, because the entry's scope is only this log's claim.
 	p.Case = export.CaseKey(st.InCase())
 	switch c := it.content.(type) {
 	case *hotline.Received:
@@ -194,7 +198,8 @@ type crossCheck struct {
 	forks     map[logPair]*forkEvidence
 	bounds    *timeBounds
 	unreached *spill.Sorter[heldProof] // proofs of indexes that no export reaches
-	// heads named in statements that do not fit their log, and signatures that may confirm them
+	// heads holds the heads named in statements that do not fit their log, and the signatures that
+	// may confirm them.
 	heads   *spill.Sorter[heldProof]
 	closed  map[logKey]*closedLog
 	forked  map[logKey]uint64 // lowest index at which two trees of a log differ
@@ -223,7 +228,8 @@ func (c *crossCheck) close() {
 type uncheckedKey struct {
 	party      hotline.Party
 	generation uint64
-	// the log in which they were found; "" if they are beyond the end of a given export
+	// holder is the party in whose log the signatures were found, or "" if they lie beyond the end
+	// of a given export.
 	holder hotline.Party
 }
 

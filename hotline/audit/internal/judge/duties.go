@@ -38,10 +38,12 @@ type dutyRowKind uint8
 
 const (
 	rowDuty dutyRowKind = 0
-	// Reason and ReasonEntry explain the duty that entry Said of Log calls overdue
-	rowReason       dutyRowKind = 1
-	rowNotification dutyRowKind = 2 // Notification describes the alert whose ID is Subject
-	// Party has told Log the Reason for its duty Class about Subject
+	// In a rowReason, Reason and ReasonEntry explain the duty that entry Said of Log calls overdue.
+	rowReason dutyRowKind = 1
+	// In a rowNotification, Notification describes the alert whose ID is Subject.
+	rowNotification dutyRowKind = 2
+	// A rowExplanation records that Party told the owner of Log its Reason for being late with the
+	// duty of this Class and Subject.
 	rowExplanation dutyRowKind = 3
 )
 

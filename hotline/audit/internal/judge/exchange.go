@@ -37,7 +37,7 @@ type Exchange struct {
 	AcknowledgedFound uint64 `json:"acknowledged_found"`
 	Rejected          uint64 `json:"rejected"`
 	RejectedFound     uint64 `json:"rejected_found"`
-	// These count the missing entries in this direction, by GapState.
+	// LeftOut and the fields below count the missing entries in this direction, by GapState.
 	LeftOut  uint64 `json:"left_out"`
 	NotYet   uint64 `json:"not_yet_shown"`
 	NotShown uint64 `json:"not_shown"`
@@ -49,7 +49,7 @@ type Gap struct {
 	From      hotline.Party `json:"from"` // the statement's sender
 	To        hotline.Party `json:"to"`
 	Statement string        `json:"statement"` // the statement's id, in hexadecimal
-	// of the statement; absent if neither log shows the statement
+	// Kind is the statement's kind. It is absent if neither log shows the statement.
 	Kind  string   `json:"kind,omitempty"`
 	What  GapWhat  `json:"what"`
 	State GapState `json:"state"`
@@ -321,7 +321,7 @@ func (x *exchangeCheck) checkReceipt(key exchangeKey, e *bothSides, way *Exchang
 func (x *exchangeCheck) findSignedEntry(p, other hotline.Party, inCase string,
 	at signedIndex) (best GapState, code Code, err error) {
 	rank := []GapState{Unshown, NotYet, "", LeftOut}
-	best = Unshown // the result if only another generation of the log was exported
+	best = Unshown // Unshown is the result if only another generation of the log was exported.
 	first := true
 	for _, j := range x.logs {
 		if j.export.Head.Party != p || j.export.Head.Generation != at.Generation {

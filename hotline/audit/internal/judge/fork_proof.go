@@ -12,7 +12,8 @@ import (
 type ForkProof struct {
 	File       string `json:"file"`
 	Convention string `json:"convention"` // the convention's id, in hexadecimal
-	// the reader gave the id; otherwise the id comes from the file
+	// Pinned is set if the reader supplied the convention's ID. Otherwise the ID comes from the
+	// file.
 	Pinned     bool          `json:"pinned"`
 	Version    uint64        `json:"version"` // newest version of the convention in the file
 	Party      hotline.Party `json:"party"`   // the party that signed both conflicting log heads
@@ -31,7 +32,8 @@ type ForkedHead struct {
 	Form      string `json:"form"`
 	Key       string `json:"key"`       // id of the signing log key, in hexadecimal
 	Directory uint64 `json:"directory"` // number of the directory that names the key
-	// Of a tender or receipt: the statement, and the time of the entry by that log.
+	// Statement and Time are set for a tender or receipt: the statement's ID, and the time of its
+	// entry in the signer's log.
 	Statement string       `json:"statement,omitempty"`
 	Time      hotline.Time `json:"time,omitempty"` // time of the signed head, in Unix milliseconds
 }

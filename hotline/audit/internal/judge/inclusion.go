@@ -17,9 +17,9 @@ type Inclusion struct {
 	Index      uint64        `json:"index"`
 	Size       uint64        `json:"size"` // size of the log at the checkpoint
 	Leaf       hotline.ID    `json:"leaf"`
-	// absent: the entry was not given, or holds no statement
+	// Statement is absent if the entry was not supplied or holds no statement.
 	Statement *Shown `json:"statement,omitempty"`
-	// by party; Independent is set only if the entry was given
+	// Witnesses is sorted by party. Independent is set only if the entry was supplied.
 	Witnesses []Witness `json:"witnesses"`
 	// number of cosignatures without a key in the documents
 	Others  int  `json:"others"`

@@ -15,7 +15,8 @@ import (
 // Interval is the provable interval of an entry. Each end is in Unix milliseconds by the clock of
 // its signer, and 0 if no signature bounds it.
 type Interval struct {
-	// the entry, or one before it, holds a signature of this time
+	// After is the lower time bound: this entry or an earlier one holds a signature made at this
+	// time.
 	After hotline.Time `json:"after,omitempty"`
 	// the party whose signature proves the lower time bound
 	AfterBy hotline.Party `json:"after_by,omitempty"`

@@ -42,7 +42,8 @@ type LineTest struct {
 	Sent   hotline.Time  `json:"sent"` // when the line test was sent, in Unix milliseconds
 	// time of the reply in the log; 0: no reply in time
 	Answered hotline.Time `json:"answered,omitempty"`
-	// no reply came in time; if Answered is 0 too, the log ends before
+	// Missed is set if no reply came in time. If it is unset and Answered is 0, the log ends before
+	// the test does.
 	Missed bool `json:"missed,omitempty"`
 }
 

@@ -43,8 +43,10 @@ type logAudit struct {
 	sequences  map[hotline.Party]*spill.Array[sequenced]
 	proofs     *spill.Spool[proof]
 	chronology *chronology
-	claims     *spill.Sorter[claimRow] // shared by all logs; nil: requests are not counted
-	duties     *dutyTracker
+	// claims collects statements about requests, and is shared by all logs. It is nil if requests
+	// are not counted.
+	claims *spill.Sorter[claimRow]
+	duties *dutyTracker
 	// nil unless logs are cross-checked (Options.Cross)
 	sides    *spill.Sorter[side]
 	archives map[hotline.Party]*export.Archive // archives of the parties without a log
@@ -62,12 +64,15 @@ type logAudit struct {
 	clockLimiter   observationLimiter // limits the number of observations about conflicting clocks
 	limiter        observationLimiter
 	more           map[Class]uint64
-	lapses         map[dutyID]int  // index of the observation of an open overdue duty
-	reasoned       map[uint64]bool // "overdue" entries that have an observation with a reason
-	overdues       overdueDuties
-	notJudged      []string
-	caveats        []Caveat // what the audit could not judge, in structured form
-	stopped        bool     // the replay has found a difference
+	lapses         map[dutyID]int // index of the observation of an open overdue duty
+	// reasoned marks the "overdue" entries whose observation already has a signed reason.
+	reasoned  map[uint64]bool
+	overdues  overdueDuties
+	notJudged []string
+	caveats   []Caveat // what the audit could not judge, in structured form
+	// stopped is set once the replay has found a difference between the log and the ledger's
+	// decision.
+	stopped bool
 	// a case of this party that its log uses but never opens; zero if none
 	unopened    hotline.CaseID
 	unjudged    uint64
@@ -149,7 +154,8 @@ func (j *logAudit) readLog(ctx context.Context, workers int, progress func()) er
 		}
 	}
 	err = j.finish()
-	j.preverifier, j.replay = nil, nil // free the memory: the rest of the audit needs neither
+	// Free the preverifier and the replay, which the rest of the audit does not need.
+	j.preverifier, j.replay = nil, nil
 	return err
 }
 
@@ -541,7 +547,7 @@ func (j *logAudit) close() {
 	j.leaves.Close()
 	for _, s := range []interface{ Finish() error }{j.proofs, j.chronology.events, j.chronology.rows,
 		j.chronology.ladder.rungs, j.chronology.lines.tests} {
-		_ = s.Finish() // the reader of the file reports the error
+		_ = s.Finish() // An error in finishing a temporary file is reported when the file is read.
 	}
 	for _, s := range j.sequences {
 		s.Close()

@@ -18,8 +18,9 @@ type Notification struct {
 	Party      hotline.Party `json:"party"`
 	Generation uint64        `json:"generation"`
 	Entry      uint64        `json:"entry"`
-	Time       hotline.Time  `json:"time"` // of the entry, according to the log of Party
-	// absent: that log was not given up to this entry
+	// Time is the time of the alert's entry, according to the log of Party.
+	Time hotline.Time `json:"time"`
+	// Provable is absent if the exports of the party's log do not reach this entry.
 	Provable *Interval `json:"provable,omitempty"`
 }
 

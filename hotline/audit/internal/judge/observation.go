@@ -113,8 +113,8 @@ type Observation struct {
 	Entry  uint64        `json:"entry"`            // index in the log of Party
 	Status string        `json:"status,omitempty"` // for a lapse, the status of the duty
 	Text   string        `json:"text"`
-	// Of a lapse, in Unix milliseconds: the deadline, and the time at which the duty was done. Done
-	// is 0 if the log does not show it.
+	// Due and Done are set for a lapse, in Unix milliseconds: the deadline, and when the duty was
+	// done. Done is 0 if the log does not show it.
 	Due  hotline.Time `json:"due,omitempty"`
 	Done hotline.Time `json:"done,omitempty"`
 	// Proof is the name of the file, in Options.Proofs, that proves a fork to others.

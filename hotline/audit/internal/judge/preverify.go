@@ -21,7 +21,7 @@ type item struct {
 	export.Leaf
 	entry   *hotline.Entry
 	content any
-	err     error // the entry does not decode
+	err     error // err is set if the entry cannot be decoded.
 	facts   facts
 }
 
@@ -29,10 +29,11 @@ type item struct {
 // its hash, so they can verify a signature before the state confirms the key. The state is
 // consulted later, in log order, so the result equals that of a sequential run.
 type facts struct {
-	st       *hotline.Statement // the statement in a sent, received or brought entry
-	sender   *hotline.SenderEntry
-	proof    *hotline.Receipt   // the tender of a received entry, or the receipt of a receipted one
-	place    *signedLeaf        // the leaf in the other log that proof signs
+	st     *hotline.Statement // the statement in a sent, received or brought entry
+	sender *hotline.SenderEntry
+	proof  *hotline.Receipt // the tender of a received entry, or the receipt of a receipted one
+	// place is the leaf in the other party's log that the tender or receipt signs.
+	place    *signedLeaf
 	sentTime hotline.Time       // receipted entries only: when the statement was sent
 	own      *hotline.Statement // receipted entries only: the statement that was sent
 	log      keys.Public        // log key under which the proof verifies
@@ -116,7 +117,7 @@ type sentEntry struct {
 	once    sync.Once
 	entry   *hotline.Entry
 	content any
-	err     error // the entry does not decode
+	err     error // err is set if the entry cannot be decoded.
 	st      *hotline.Statement
 	bad     error // set if the entry holds no valid statement
 }

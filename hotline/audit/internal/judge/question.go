@@ -19,7 +19,8 @@ type countInput struct {
 	index uint64
 	// generation of the sender's log; 0: the sender keeps none
 	generation uint64
-	seen       *hotline.Sighting // where another party logged it; nil for the sender's entry
+	// seen says where another party logged the statement. It is nil for the sender's own entry.
+	seen *hotline.Sighting
 }
 
 // collectCountInput records the statement in a verified entry if it affects the count of a
@@ -125,7 +126,9 @@ func (r *Report) CountQuestions(shown map[hotline.ID]hotline.Body,
 		cases[in] = append(cases[in], *said[id])
 	}
 	slices.SortFunc(order, func(a, b hotline.ID) int { return slices.Compare(a[:], b[:]) })
-	var counted []*hotline.Statement // one part of each question to all
+	// A question to all parties may be sent in several parts. counted holds one part of each, so
+	// that it is counted once.
+	var counted []*hotline.Statement
 	for _, id := range order {
 		st := said[id].Statement
 		if st.Header.Kind != hotline.KindQuestion || slices.ContainsFunc(counted, st.SameQuestion) {

@@ -62,7 +62,7 @@ func Replay(ctx context.Context, dirs []string, opt Options) (*Report, error) {
 		}
 	}
 	slices.SortStableFunc(open, func(x, y *export.Dir) int {
-		// the report does not depend on the order of dirs
+		// Sort the exports, so that the report does not depend on the order of dirs.
 		a, b := &x.Head, &y.Head
 		return cmp.Or(cmp.Compare(a.Party, b.Party), cmp.Compare(a.Generation, b.Generation),
 			cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.With, b.With))

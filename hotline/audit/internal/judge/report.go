@@ -18,20 +18,22 @@ import (
 // determination.
 type Report struct {
 	Convention string `json:"convention"` // the convention's id, in hexadecimal
-	// the auditor gave the id; otherwise it comes from the logs
+	// Pinned is set if the auditor supplied the convention's ID. Otherwise the ID comes from the
+	// logs.
 	Pinned bool `json:"pinned"`
 	// the audited logs, sorted by party and generation
-	Logs         []Log         `json:"logs"`
-	Observations []Observation `json:"observations"` // sorted by party, entry and code
+	Logs []Log `json:"logs"`
+	// Observations are sorted by party, entry and code.
+	Observations []Observation `json:"observations"`
 	// MoreProtocol and MoreTerms count the observations that are not listed because of
 	// MaxObservations.
 	MoreProtocol uint64 `json:"more_protocol,omitempty"`
 	MoreTerms    uint64 `json:"more_terms,omitempty"`
 	// duties that the logs of both sides judge differently
 	Views []View `json:"views,omitempty"`
-	// by direction between two parties, if Options.Cross was set
+	// Exchanges has one element for each direction between two parties, if Options.Cross was set.
 	Exchanges []Exchange `json:"exchanges,omitempty"`
-	// oldest first; set by the first use of Verdicts
+	// Floods is sorted oldest first, and is filled by the first call of Verdicts.
 	Floods    []Flood  `json:"floods,omitempty"`
 	Provable  Widths   `json:"provable"`   // how tightly the times of alerts can be proven
 	NotJudged []string `json:"not_judged"` // what the exports cannot show, in English
@@ -56,7 +58,7 @@ type Streams struct {
 	Statements []*spill.Spool[Statement]
 	Rungs      []*spill.Spool[Rung]
 	Tests      []*spill.Spool[LineTest]
-	Verdicts   *spill.Sorter[Verdict] // nil before the first use of Report.Verdicts
+	Verdicts   *spill.Sorter[Verdict] // Verdicts is nil until Report.Verdicts is first called.
 }
 
 // NewReport returns a report without findings that reads its rows from s.
@@ -93,7 +95,7 @@ type Log struct {
 	Shown      uint64 `json:"shown"`   // number of entries that the export discloses
 	Decided    uint64 `json:"decided"` // number of entries that the replay reproduced
 	Root       string `json:"root"`    // the checkpoint's root hash, in hexadecimal
-	// of the first and the last entry shown, Unix milliseconds
+	// First and Last are the times of the first and the last entry shown, in Unix milliseconds.
 	First hotline.Time `json:"first"`
 	Last  hotline.Time `json:"last"`
 	Rungs []RungCount  `json:"rungs"` // rungs climbed, sorted by duty and office
@@ -105,8 +107,8 @@ type Log struct {
 // Witness is a party that has cosigned a log with both its keys.
 type Witness struct {
 	Party hotline.Party `json:"party"`
-	// time of the cosignature by the witness's clock, since 1970: the cosigned entries existed by
-	// then
+	// Seconds is the Unix time of the cosignature by the witness's clock. The cosigned entries
+	// existed by then.
 	Seconds     uint64 `json:"seconds"`
 	Independent bool   `json:"independent"` // the witness is not involved in the shown entries
 	Observer    bool   `json:"observer,omitempty"`
@@ -132,10 +134,12 @@ type Event struct {
 	Peer      hotline.Party `json:"peer,omitempty"`
 	Statement string        `json:"statement,omitempty"` // the statement's id, in hexadecimal
 	Case      string        `json:"case,omitempty"`
-	// of the statement or duty; absent without one, or if it is not shown
+	// Status is that of the statement or duty. It is absent if the event has neither, or if the
+	// export hides it.
 	Status string `json:"status,omitempty"`
 	Text   string `json:"text"`
-	// line tests, clocks, members: left out of texts by default
+	// Routine marks line tests, clock entries and membership changes, which text output omits by
+	// default.
 	Routine bool `json:"routine,omitempty"`
 
 	// Passage is set if the event is a third party's confirmation that it relayed an envelope.

@@ -17,11 +17,13 @@ type RequestState struct {
 	Case         hotline.ID
 	Asker, Asked hotline.Party
 	Status       hotline.Status
-	Issued       hotline.Time // of the inquiry
+	Issued       hotline.Time // Issued is when the inquiry was issued.
 	Request      hotline.Request
-	Result       hotline.Result       // 0: no outcome is shown
-	Confirms     hotline.Confirmation // 0: none since the result was first stated
-	Withdrawn    bool                 // the inquiry was retracted, and the request has no outcome
+	// Result is the outcome that the asked party stated, or 0 if the exports show none.
+	Result hotline.Result
+	// Confirms is the asker's confirmation, or 0 if none came since the result was first stated.
+	Confirms  hotline.Confirmation
+	Withdrawn bool // the inquiry was retracted, and the request has no outcome
 }
 
 // claimRow is one logged inquiry with requests, reply with outcomes, confirmation or retraction,
@@ -32,7 +34,8 @@ type claimRow struct {
 	From, To     hotline.Party
 	Status       hotline.Status
 	Issued       hotline.Time
-	// by request, from 1: the result in a reply, or 1 for a request of an inquiry
+	// Codes is indexed by request code, from 1. In a reply it holds each request's result; in an
+	// inquiry, 1 marks a request that was made.
 	Codes    [hotline.RequestInformOwner + 1]byte
 	Final    bool
 	Confirms hotline.Confirmation
@@ -123,7 +126,8 @@ func requestsOfCase(rows []*claimRow) (list []RequestState) {
 			retracted[claimKey{x.Re, x.From, x.To}] = true
 		}
 	}
-	answers := map[claimKey][]*claimRow{} // by inquiry
+	// answers groups the rows by the inquiry that they refer to.
+	answers := map[claimKey][]*claimRow{}
 	for _, x := range rows {
 		key := claimKey{x.Re, x.From, x.To}
 		if x.Kind == hotline.KindReply {

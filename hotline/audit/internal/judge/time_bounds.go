@@ -15,10 +15,11 @@ import (
 // timeBounds holds, for every leaf of every log, a lower and an upper bound on the time at which it
 // was logged (SPEC §7.10). Only signatures of other parties count.
 type timeBounds struct {
-	logs   map[logKey][]*spill.Array[leafBounds] // by log, one for each export, in the order given
-	tables []*spill.Array[leafBounds]            // time bounds of the leaves, one table per export
-	forked map[logKey]bool                       // logs with two histories in the exports
-	names  []hotline.Party                       // signers by number; number 0 is no signer
+	// logs holds each log's tables of time bounds, one for each of its exports, in the order given.
+	logs   map[logKey][]*spill.Array[leafBounds]
+	tables []*spill.Array[leafBounds] // time bounds of the leaves, one table per export
+	forked map[logKey]bool            // logs with two histories in the exports
+	names  []hotline.Party            // signers by number; number 0 is no signer
 	number map[hotline.Party]uint32
 }
 

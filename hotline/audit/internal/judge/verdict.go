@@ -18,7 +18,8 @@ import (
 type Verdict struct {
 	// the party that owes the duty, or that runs the line or delivery timer
 	Party hotline.Party `json:"party"`
-	// owner of the log behind this verdict: Party, unless the verdict is provisional
+	// Log is the party whose log this verdict rests on. It equals Party unless the verdict is
+	// provisional.
 	Log        hotline.Party `json:"log"`
 	Generation uint64        `json:"generation"` // generation of the log that shows the duty
 	Duty       string        `json:"duty"`
@@ -84,8 +85,10 @@ type Awaited struct {
 type Role string
 
 const (
-	Owed Role = "owed" // this party's officers owe it: duties 1 to 3, 5, 9 to 14
-	// awaited from another party, duties 6 and 15 to 20, if that party's log does not show the duty
+	// Owed means that this party's officers owe the duty (classes 1 to 3, 5, and 9 to 14).
+	Owed Role = "owed"
+	// Provisional means that the duty is awaited from another party whose log does not show it
+	// (classes 6 and 15 to 20).
 	Provisional Role = "provisional"
 	// a timer for delivery, the line or contact data; its expiry is no lapse towards a peer
 	Clock Role = "clock"
@@ -97,13 +100,15 @@ type Outcome string
 const (
 	InTime   Outcome = "in-time"
 	DoneLate Outcome = "late"
-	NotDone  Outcome = "not-done" // overdue, and not done by the end of the log
-	Running  Outcome = "running"  // the deadline is after the end of the log
+	// NotDone means that the duty is overdue and still open at the end of the log.
+	NotDone Outcome = "not-done"
+	Running Outcome = "running" // the deadline is after the end of the log
 	// the opening statement was retracted, or the case was assessed anew
 	Withdrawn Outcome = "withdrawn"
 	// the convention no longer has the duty, or its other party has left
-	Lifted   Outcome = "lifted"
-	Hidden   Outcome = "not-shown"  // this part of a log does not show the outcome
+	Lifted Outcome = "lifted"
+	// Hidden means that the exported part of the log does not show the outcome.
+	Hidden   Outcome = "not-shown"
 	Unjudged Outcome = "not-judged" // the replay stopped before the end of the log
 )
 

@@ -19,8 +19,10 @@ import (
 type headline struct {
 	broken bool
 	// Missed deadlines by status, since exercises are never added to real events.
-	admitted map[string]uint64 // by the log of the party that owed the duty
-	alleged  map[string]uint64 // only by the log of the party that waited
+	// admitted counts those recorded in the log of the party that owed the duty.
+	admitted map[string]uint64
+	// alleged counts the missed deadlines that only the waiting party's log records.
+	alleged map[string]uint64
 	// expired timers of delivery, line tests and contact data, which are nobody's lapse
 	timers map[string]uint64
 	floods []judge.Flood // floods during which deadlines were missed, the worst first

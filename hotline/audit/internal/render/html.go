@@ -50,7 +50,7 @@ type htmlReport struct {
 	Warnings    []warningRow
 	Lapses      []lapseRow
 	Questions   []openQuestion
-	Requests    *tally.Requests // nil if there are none
+	Requests    *tally.Requests // Requests is nil if no party made a request.
 	GroupsMore  uint64          // number of summary rows that are omitted
 	Cases       []*caseTable
 	// events in which a third party confirms that it relayed a statement

@@ -51,9 +51,9 @@ type passageKey struct {
 
 // caseRow is one act of a case.
 type caseRow struct {
-	Number   int // of the act in the drawing; 0 for a missed deadline
+	Number   int // Number is the act's number in the drawing, or 0 for a missed deadline.
 	Time     hotline.Time
-	NewDay   bool // the row above is of another day, or there is none
+	NewDay   bool // NewDay is set on the first row of each day.
 	Unproven bool // no signature of another party bounds the time
 	Late     bool
 	Lane     int               // the column of the party that acts

@@ -36,8 +36,9 @@ func (p *htmlReport) fillRequests() (err error) {
 // requestBadge is one column of a tally.RequestCount, named by its text in the codebook.
 type requestBadge struct {
 	Group, Code, Class string
-	By                 hotline.Party // whose words the text quotes; empty if it is the auditor's
-	Count              uint64
+	// By is the party whose claim the text quotes, or empty if the text is the auditor's.
+	By    hotline.Party
+	Count uint64
 }
 
 // requestBadges returns the outcomes that occur in a row, followed by what the asker says.

@@ -178,7 +178,7 @@ func (s *summary) addQuestion(text string, v *judge.Verdict, log hotline.Party) 
 	}
 }
 
-// copyTo sorts the rows and gives them to the page.
+// copyTo sorts the summary's rows and stores them in the HTML report.
 func (s *summary) copyTo(p *htmlReport) {
 	p.Warnings = s.warned.Values()
 	slices.SortFunc(p.Warnings, func(a, b warningRow) int {

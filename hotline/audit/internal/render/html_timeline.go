@@ -15,21 +15,22 @@ import (
 const (
 	// A drawing with more acts or duties than these would be illegible. The tables have the rest.
 	maxDrawnActs, maxDrawnDuties = 24, 16
-	laneHeight                   = 40 // pixels, as .lanes li in the style sheet
-	margin                       = 3  // percent of the width that stays free at each end
-	tickSpacing                  = 15 // least percent of the width between two labels of the axis
+	// laneHeight is in pixels, and must match ".lanes li" in the style sheet.
+	laneHeight  = 40
+	margin      = 3  // percent of the width that stays free at each end
+	tickSpacing = 15 // least percent of the width between two labels of the axis
 )
 
 // timeline is the drawing of a case: a lane for each party with its acts, and below them a bar for
 // each duty. Horizontal positions are percentages, so the drawing fits any width without scaling
 // its text.
 type timeline struct {
-	Height int // of all lanes
+	Height int // Height is the total height of all lanes, in pixels.
 	Lanes  []int
 	Acts   []drawnAct
 	Duties []drawnDuty
 	Ticks  []tick
-	More   int // acts and duties that are not drawn
+	More   int // More counts the acts and duties that are not drawn.
 }
 
 // drawnAct is a numbered row of the case's table, with its way to each addressee.
@@ -51,10 +52,11 @@ type drawnDuty struct {
 	Party              hotline.Party
 	Duty               string
 	Result             template.HTML
-	Class              string // good, bad or open
+	Class              string // Class is the CSS class of the bar: good, bad or open.
 	Opened, Due, Until percent
-	Late               percent // where the part after the deadline ends; empty if there is none
-	Ended              percent // empty while the duty is open
+	// Late is where the overdue part of the bar ends. It is empty if the duty was never overdue.
+	Late  percent
+	Ended percent // Ended is where the duty ended. It is empty while the duty is open.
 }
 
 type tick struct {
@@ -72,7 +74,8 @@ type timeScale map[hotline.Time]float64
 
 // newTimeScale places times, and leaves room for a numbered mark at each of marked.
 func newTimeScale(times, marked []hotline.Time) timeScale {
-	scale, width, free := timeScale{}, 0.0, 0.0 // the next mark may lie at free or later
+	// free is the first position at which the next numbered mark does not overlap the previous one.
+	scale, width, free := timeScale{}, 0.0, 0.0
 	for i, t := range times {
 		if i > 0 {
 			width += 0.1 + math.Log10(1+float64(t-times[i-1])/1000)

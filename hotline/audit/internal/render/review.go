@@ -168,8 +168,10 @@ const (
 type reviewLine struct {
 	article *tally.ArticleReview
 	tally.ReviewCount
-	shown    string              // yes, or no if the exports do not show the duties of the party
-	requests *tally.RequestCount // if set, the only field
+	// shown is "yes", or "no" if the exports do not show the party's duties.
+	shown string
+	// requests is set for a line that counts requests. The other fields are then unused.
+	requests *tally.RequestCount
 }
 
 // WriteReviewCSV writes the review as CSV, as Report.WriteCSV does. A party without a duty has one

@@ -40,13 +40,13 @@ func JoinWithOr(party, other hotline.Party, or string) string {
 	return string(party) + or + string(other)
 }
 
-// Disclaimer is in every report.
+// Disclaimer is the sentence in every report that says what an audit does not establish.
 const Disclaimer = "This shows whether agreed procedure was followed. It attributes nothing and is no legal determination."
 
 // Text holds the options of a text report.
 type Text struct {
 	All    bool // also print routine entries: line tests, clocks and membership
-	Colour bool // the sign of each status in its colour, for a terminal
+	Colour bool // Colour prints the sign of each status in its colour, for a terminal.
 }
 
 // statusPrefix returns the sign and the word of a status for the beginning of a line, or "".
@@ -187,7 +187,8 @@ func writeViews(r *judge.Report, b *bufio.Writer) {
 
 func writeStatement(b *bufio.Writer, s *judge.Statement, how Text) {
 	number, began := fmt.Sprintf(", %d", s.Sequence), "tendered"
-	if s.Generation == 0 { // of a party without a log, which counts and tenders nothing
+	if s.Generation == 0 {
+		// The sender keeps no log, so its statements have no sequence number and no tender.
 		number, began = "", "issued"
 	}
 	fmt.Fprintf(b, "  %s to %s%s: %s%s %s %s, %s %s", s.From, s.To, number, how.statusPrefix(s.Status),

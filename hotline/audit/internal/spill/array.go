@@ -43,7 +43,8 @@ func NewArray[T any](dir, name string, size uint64, width int, write, read func(
 	return &Array[T]{dir: dir, name: name, width: width, write: write, read: read, Size: size}
 }
 
-func (a *Array[T]) Close() { a.f.Close() } // a nil file gives an error that does not matter
+// If no temporary file was created, a.f is nil and the error can be ignored.
+func (a *Array[T]) Close() { a.f.Close() }
 
 // Add appends a record.
 func (a *Array[T]) Add(v T) error {

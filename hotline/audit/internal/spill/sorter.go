@@ -82,7 +82,8 @@ func (s *Sorter[T]) All() iter.Seq2[T, error] {
 		return func(func(T, error) bool) {}
 	}
 	var sources []iter.Seq2[T, error]
-	for _, level := range slices.Backward(s.runs) { // older values are in higher levels
+	for _, level := range slices.Backward(s.runs) {
+		// Higher levels hold older values, so they are read first to keep the sort stable.
 		sources = append(sources, Readers(level)...)
 	}
 	return Merge(append(sources, s.iterateInMemory()), s.compare)

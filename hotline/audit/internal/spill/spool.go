@@ -30,7 +30,7 @@ type Spool[T any] struct {
 	dir, name string
 	buffer    int // size of the read and write buffers, in bytes
 	path      string
-	f         *os.File // nil: no value was added, or the file is finished
+	f         *os.File // f is nil before the first value is added and after Finish.
 	w         *bufio.Writer
 	Length    uint64
 }

@@ -7,12 +7,15 @@ import "example.org/hotline/hotline/audit/internal/judge"
 type column uint8
 
 const (
-	ColumnInTime    column = iota
-	columnLate             // overdue, and then done, withdrawn, lifted or no longer shown
-	ColumnNotDone          // overdue, and still open at the end of the log
-	columnRunning          // the log ends before the deadline
-	columnCancelled        // the duty was withdrawn or lifted before its deadline
-	columnNotShown         // the exports don't show the outcome
+	ColumnInTime column = iota
+	// columnLate holds duties that became overdue and were then done, withdrawn, lifted or no
+	// longer shown.
+	columnLate
+	// ColumnNotDone holds duties that are overdue and still open at the end of the log.
+	ColumnNotDone
+	columnRunning   // the log ends before the deadline
+	columnCancelled // the duty was withdrawn or lifted before its deadline
+	columnNotShown  // the exports don't show the outcome
 )
 
 func ColumnOf(v *judge.Verdict) column {

@@ -21,22 +21,25 @@ type Requests struct {
 // RequestCount counts the requests of one sort and status from one party to another. Count is the
 // sum of the seven numbers from Done to Withdrawn.
 type RequestCount struct {
-	Status    string        `json:"status"`
-	Party     hotline.Party `json:"party"` // the party that was asked
-	Asker     hotline.Party `json:"asked_by"`
-	Request   string        `json:"request"`
-	Count     uint64        `json:"count"`
-	Done      uint64        `json:"done"`
-	NotFound  uint64        `json:"not_found"`
-	NotOurs   uint64        `json:"not_our_network"`
-	LeadsOn   uint64        `json:"leads_on"`
-	Refused   uint64        `json:"refused"`
-	NoOutcome uint64        `json:"no_outcome"` // by the end of the logs
-	Withdrawn uint64        `json:"withdrawn"`  // before it had an outcome
-	// The asker's confirmations, whatever the result.
+	Status   string        `json:"status"`
+	Party    hotline.Party `json:"party"` // the party that was asked
+	Asker    hotline.Party `json:"asked_by"`
+	Request  string        `json:"request"`
+	Count    uint64        `json:"count"`
+	Done     uint64        `json:"done"`
+	NotFound uint64        `json:"not_found"`
+	NotOurs  uint64        `json:"not_our_network"`
+	LeadsOn  uint64        `json:"leads_on"`
+	Refused  uint64        `json:"refused"`
+	// NoOutcome counts the requests that have no outcome by the end of the logs.
+	NoOutcome uint64 `json:"no_outcome"`
+	// Withdrawn counts the requests that were retracted before they had an outcome.
+	Withdrawn uint64 `json:"withdrawn"`
+	// Ended and the fields below count the asker's confirmations, whatever the request's result.
 	Ended     uint64 `json:"traffic_ended"`
 	Continues uint64 `json:"traffic_continues"`
-	// requests to stop that the party calls done, while the asker says that the traffic continues
+	// Disputed counts requests to stop traffic that the asked party calls done, while the asker
+	// says that the traffic continues.
 	Disputed uint64 `json:"done_but_continues"`
 }
 
@@ -113,7 +116,8 @@ func (r *Requests) Left() uint64 {
 // RecordRequests returns the ACTUAL requests to a party in [from, until), as a record counts them
 // (SPEC §4.36).
 func RecordRequests(r *judge.Report, p hotline.Party, from, until hotline.Time) ([]hotline.RecordedRequests, error) {
-	var groups Groups[hotline.RecordedRequests] // 72 rows at most
+	// The table has at most 72 rows, so it never reaches the limit of Groups.
+	var groups Groups[hotline.RecordedRequests]
 	for s, err := range r.RequestStates() {
 		if err != nil {
 			return nil, err

@@ -13,7 +13,8 @@ import (
 
 // Article is one article of a convention with the duties that the article demands.
 type Article struct {
-	Name   string // "" for the duties that no article of an annex names
+	// Name is the article's name. It is empty for the group of duties that no article names.
+	Name   string
 	Duties []hotline.Duty
 }
 
@@ -40,13 +41,14 @@ func Articles() (list []Article) {
 // holds no text, and names no case, statement, person or node (SPEC §10.7).
 type Review struct {
 	Convention string `json:"convention"` // the convention's id, in hexadecimal
-	// the auditor gave the id; otherwise it comes from the logs
+	// Pinned is set if the auditor supplied the convention's ID. Otherwise the ID comes from the
+	// logs.
 	Pinned   bool            `json:"pinned"`
 	From     string          `json:"from"` // first UTC day of the period
 	To       string          `json:"to"`   // first UTC day after the period
 	Parties  []Coverage      `json:"parties"`
 	Articles []ArticleReview `json:"articles"`
-	// of the inquiries issued in the period; nil if they have none
+	// Requests counts the requests in the inquiries of the period. It is nil if there are none.
 	Requests *Requests `json:"requests,omitempty"`
 	// duties that are not counted because there are more than MaxDirections counts
 	More uint64 `json:"more,omitempty"`
@@ -68,8 +70,8 @@ type Extent string
 
 const (
 	ShownWhole Extent = "whole" // the exports show every entry of the period
-	// some entries: pair or case exports, or a log that ends early, begins late or was not judged
-	// to its end
+	// ShownPart means that only some entries are shown: the exports are pair or case exports, or
+	// the log ends early, begins late or was not judged to its end.
 	ShownPart    Extent = "part"
 	ShownNothing Extent = "nothing" // no log of the party was given
 )
@@ -91,17 +93,20 @@ type ReviewCount struct {
 	Duty   string        `json:"duty"`
 	Status string        `json:"status,omitempty"`
 	Party  hotline.Party `json:"party"`
-	Peer   hotline.Party `json:"peer,omitempty"` // absent if the duty names no single party
-	Log    hotline.Party `json:"log"`            // owner of the log that shows the duties
+	// Peer is the party to which the duties were owed. It is absent if they name no single party.
+	Peer   hotline.Party `json:"peer,omitempty"`
+	Log    hotline.Party `json:"log"` // owner of the log that shows the duties
 	Owed   uint64        `json:"owed"`
 	InTime uint64        `json:"in_time"`
-	// overdue, and then done, withdrawn, lifted or no longer shown
-	Late      uint64 `json:"late"`
-	NotDone   uint64 `json:"not_done"`  // overdue, and still open at the end of the log
+	// Late counts duties that became overdue and were then done, withdrawn, lifted or no longer
+	// shown.
+	Late uint64 `json:"late"`
+	// NotDone counts duties that are overdue and still open at the end of the log.
+	NotDone   uint64 `json:"not_done"`
 	Running   uint64 `json:"running"`   // duties whose deadline lies after the end of the log
 	Cancelled uint64 `json:"cancelled"` // duties withdrawn or no longer owed before their deadline
 	NotShown  uint64 `json:"not_shown"` // duties whose outcome the exports do not show
-	// those of Owed that only the other side's log calls late
+	// Differs counts the owed duties that only the other side's log calls late.
 	Differs uint64 `json:"differs"`
 
 	// thousandths of the decided duties that were done in time
@@ -241,7 +246,8 @@ func (c *reviewCounter) articleCounts(a Article, parties []Coverage) ArticleRevi
 			strings.Compare(string(a.Party), string(b.Party)), strings.Compare(string(a.Peer), string(b.Peer)),
 			strings.Compare(string(a.Log), string(b.Log)))
 	})
-	// replies are recorded in the testers' logs
+	// Replies to line tests are judged by the logs of the testing parties, not by the log of the
+	// party that owes them.
 	replies := slices.Contains(a.Duties, hotline.DutyLineReply)
 	for _, p := range parties {
 		switch {

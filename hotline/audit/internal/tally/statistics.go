@@ -22,7 +22,8 @@ type Statistics struct {
 	Statements   []StatementCount   `json:"statements"`
 	Duties       []DutyCount        `json:"duties"`
 	Lines        []LineCount        `json:"lines"`
-	Requests     *Requests          `json:"requests,omitempty"` // nil if no inquiry has any
+	// Requests is nil if no inquiry holds a request.
+	Requests *Requests `json:"requests,omitempty"`
 	// number of events left out above: groups beyond MaxGroups, and observations beyond
 	// MaxObservations
 	More uint64 `json:"more,omitempty"`
@@ -66,8 +67,9 @@ type StatementCount struct {
 	Status     string        `json:"status"`
 	Precedence string        `json:"precedence"`
 	Count      uint64        `json:"count"`
-	Received   uint64        `json:"received"` // a receipt is shown, or the receiver's log shows it
-	Rejected   uint64        `json:"rejected"`
+	// Received counts the statements that have a receipt, or that the receiver's log shows.
+	Received uint64 `json:"received"`
+	Rejected uint64 `json:"rejected"`
 }
 
 // DutyCount counts one party's duties of one class, status and precedence.
@@ -82,9 +84,10 @@ type DutyCount struct {
 	Late       uint64        `json:"late"`
 	NotDone    uint64        `json:"not_done"`
 	Running    uint64        `json:"running"`
-	// not overdue, and withdrawn, lifted, not shown or not judged
+	// Other counts duties that were never overdue, and were withdrawn, lifted, not shown or not
+	// judged.
 	Other uint64 `json:"other"`
-	// absent if fewer than MinSample duties were done
+	// Figures is absent if fewer than MinSample duties were done.
 	Figures *Figures `json:"figures,omitempty"`
 }
 
@@ -95,7 +98,7 @@ type Figures struct {
 	OnTimePermille uint64 `json:"on_time_permille"`
 	// Delays in milliseconds, exact by nearest rank.
 	Median hotline.Time `json:"median"`
-	// absent if fewer than MinTail duties were done
+	// Percentile95 is absent if fewer than MinTail duties were done.
 	Percentile95 *hotline.Time `json:"percentile_95,omitempty"`
 }
 
