@@ -39,6 +39,8 @@ type Convention struct {
 	// Depositary is the party that signs accessions. If it is empty, a party can join only by
 	// amendment.
 	Depositary Party `cbor:"13,keyasint,omitempty" json:"depositary,omitempty"`
+	// Translations holds Questions and Always in other languages, sorted by language.
+	Translations []Translation `cbor:"14,keyasint,omitempty" json:"translations,omitempty"`
 }
 
 // Member is one member of a convention. Its type determines what it may do (SPEC §5.1).
@@ -313,11 +315,18 @@ func (c *Convention) checkTexts() error {
 	if err := checkText("name", c.Name, 200); err != nil {
 		return err
 	}
+	if err := checkInstrumentTexts(c.Questions, c.Always); err != nil {
+		return err
+	}
+	return c.checkTranslations()
+}
+
+func checkInstrumentTexts(questions, always []string) error {
 	for _, list := range []struct {
 		name  string
 		texts []string
 		most  int
-	}{{"question", c.Questions, 500}, {"always-notifiable item", c.Always, 200}} {
+	}{{"question", questions, 500}, {"always-notifiable item", always, 200}} {
 		for i, text := range list.texts {
 			if text == "" {
 				return Refuse(CodeDocument, "%s %d is empty", list.name, i+1)

@@ -47,6 +47,7 @@ var bodyAdditions = []addition[Body]{
 
 var conventionAdditions = []addition[Convention]{
 	{Suite2, "depositary", func(c *Convention) bool { return c.Depositary != "" }},
+	{Suite3, "translations", func(c *Convention) bool { return len(c.Translations) > 0 }},
 }
 
 var directoryAdditions = []addition[Directory]{

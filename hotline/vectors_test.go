@@ -263,6 +263,8 @@ func makeVectors(t *testing.T) map[string]*vectorFile {
 	files["directories-without-log"] = withoutLogVectors()
 	// Last, so that the random bytes of the older files stay the same.
 	maps.Copy(files, suite3Vectors(t, x.world, files["statements"]))
+	files["conventions-translations"] = &vectorFile{About: "Conventions with translations (SPEC §6.11 rule 5).",
+		Form: "convention", Vectors: translationVectors(x.world)}
 	maps.Copy(files, adviserVectors(t, x.world, files["statements"]))
 	maps.Copy(files, readerVectors())
 	return files

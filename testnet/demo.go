@@ -46,6 +46,21 @@ func DemoQuestions() []string {
 	}
 }
 
+// demoTranslations translates the questions and the always-notifiable items of the story's convention.
+var demoTranslations = []hotline.Translation{
+	{Language: "ar", Always: []string{"الصحة", "المنشآت النووية"}, Questions: []string{"هل يخرج من إقليمنا؟",
+		"هل يضر بخدمة محمية أو قد يضر بها؟", "هل يمكن أن ينتشر أكثر؟", "هل سيتصرف الطرف الآخر بناء عليه؟"}},
+	{Language: "es", Always: []string{"salud", "nuclear"}, Questions: []string{"¿Sale de nuestro territorio?",
+		"¿Daña, o podría dañar, un servicio protegido?", "¿Puede extenderse más?", "¿Actuaría la otra parte?"}},
+	{Language: "fr", Always: []string{"santé", "nucléaire"}, Questions: []string{"Sort-il de notre territoire ?",
+		"Nuit-il, ou pourrait-il nuire, à un service protégé ?", "Peut-il s'étendre ?", "L'autre partie agirait-elle ?"}},
+	{Language: "ru", Always: []string{"здравоохранение", "ядерные объекты"}, Questions: []string{
+		"Выходит ли это за пределы нашей территории?", "Вредит ли это или может ли повредить защищаемой службе?",
+		"Может ли это распространиться дальше?", "Примет ли другая сторона меры?"}},
+	{Language: "zh", Always: []string{"卫生", "核设施"}, Questions: []string{"它是否越出我方领土？",
+		"它是否损害或可能损害受保护的服务？", "它是否会进一步蔓延？", "对方是否会据此采取行动？"}},
+}
+
 // VictimTerritory is the second party's territory, if it has a sensor.
 var VictimTerritory = []string{"203.0.113.0/24"}
 

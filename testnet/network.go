@@ -318,6 +318,9 @@ func (w *Network) signAndWriteSettings(terms hotline.Terms, suite uint64, at hot
 	c := hotline.Convention{Name: "Convention on early warning, test network", Overlap: time.Hour.Milliseconds(),
 		Amend: hotline.Share{Num: 2, Den: 3}, Terms: terms, Suite: suite, Witnesses: 7,
 		Questions: DemoQuestions(), Always: []string{"health", "nuclear"}}
+	if suite >= hotline.Suite3 {
+		c.Translations = demoTranslations
+	}
 	for _, p := range w.members() {
 		c.Parties = append(c.Parties, hotline.Member{Party: p.Code, Root: p.root.Public()})
 	}

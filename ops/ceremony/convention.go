@@ -7,6 +7,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/pelletier/go-toml/v2"
@@ -303,22 +304,31 @@ func (g storedSigner) Sign(msg []byte) ([]byte, error) {
 
 // conventionText is the text form of a draft.
 type conventionText struct {
-	Version    uint64       `toml:"version"`
-	Convention string       `toml:"convention,omitempty" comment:"The id of the convention: SHA-256 of the content of version 1."`
-	Previous   string       `toml:"previous,omitempty" comment:"SHA-256 of the content of the version before."`
-	Name       string       `toml:"name"`
-	Issued     time.Time    `toml:"issued"`
-	ValidFrom  time.Time    `toml:"valid_from"`
-	Overlap    millis       `toml:"overlap" comment:"How long the version before is still good for statements in flight."`
-	Suite      uint64       `toml:"suite" comment:"1; 2 adds questions and seats; 3 adds requests and advisers. Every program of every party must speak it."`
-	Amend      string       `toml:"amend" comment:"The share of the parties that must sign an amendment."`
-	Witnesses  *uint64      `toml:"witnesses" comment:"Most witnesses of one log."`
-	Depositary string       `toml:"depositary,omitempty" comment:"A state may join by its own signature and that of this member."`
-	Questions  []string     `toml:"questions,multiline" comment:"Questions that an officer answers when assessing a detection."`
-	Always     []string     `toml:"always,multiline" comment:"Kinds of detection that are notifiable with any answers."`
-	Terms      termsText    `toml:"terms"`
+	Version    uint64    `toml:"version"`
+	Convention string    `toml:"convention,omitempty" comment:"The id of the convention: SHA-256 of the content of version 1."`
+	Previous   string    `toml:"previous,omitempty" comment:"SHA-256 of the content of the version before."`
+	Name       string    `toml:"name"`
+	Issued     time.Time `toml:"issued"`
+	ValidFrom  time.Time `toml:"valid_from"`
+	Overlap    millis    `toml:"overlap" comment:"How long the version before is still good for statements in flight."`
+	Suite      uint64    `toml:"suite" comment:"1; 2 adds questions and seats; 3 adds requests and advisers. Every program of every party must speak it."`
+	Amend      string    `toml:"amend" comment:"The share of the parties that must sign an amendment."`
+	Witnesses  *uint64   `toml:"witnesses" comment:"Most witnesses of one log."`
+	Depositary string    `toml:"depositary,omitempty" comment:"A state may join by its own signature and that of this member."`
+	Questions  []string  `toml:"questions,multiline" comment:"Questions that an officer answers when assessing a detection."`
+	Always     []string  `toml:"always,multiline" comment:"Kinds of detection that are notifiable with any answers."`
+	Terms      termsText `toml:"terms"`
+
+	Translations []translationText `toml:"translations,omitempty" comment:"The questions and the always list in another language, in the same order (suite 3)."`
+
 	Parties    []memberText `toml:"parties"`
 	Signatures []signerText `toml:"signatures,omitempty" comment:"The parties that must sign, each with its root key. hotline convention sign fills in the signature."`
+}
+
+type translationText struct {
+	Language  string   `toml:"language"`
+	Questions []string `toml:"questions,multiline,omitempty"`
+	Always    []string `toml:"always,multiline,omitempty"`
 }
 
 type memberText struct {
@@ -377,6 +387,9 @@ func (d *ConventionDraft) encode(head string) ([]byte, error) {
 	}
 	if !d.ID.IsZero() {
 		t.Convention, t.Previous = d.ID.String(), c.Previous.String()
+	}
+	for _, x := range c.Translations {
+		t.Translations = append(t.Translations, translationText(x))
 	}
 	for _, m := range c.Parties {
 		root, err := m.Root.MarshalText()
@@ -439,6 +452,11 @@ func ParseConventionDraft(text []byte) (*ConventionDraft, error) {
 		Overlap: int64(t.Overlap), Suite: t.Suite,
 		Questions: nilIfEmpty(t.Questions), Always: nilIfEmpty(t.Always), Witnesses: *t.Witnesses,
 		Depositary: hotline.Party(strict.Party(t.Depositary))}
+	for _, x := range t.Translations {
+		c.Translations = append(c.Translations, hotline.Translation{Language: strings.ToLower(strict.Bare(x.Language)),
+			Questions: nilIfEmpty(x.Questions), Always: nilIfEmpty(x.Always)})
+	}
+	slices.SortFunc(c.Translations, func(a, b hotline.Translation) int { return strings.Compare(a.Language, b.Language) })
 	d := &ConventionDraft{Issued: fromStdTime(t.Issued)}
 	var err error
 	if c.Amend.Num, c.Amend.Den, err = ParseFraction(t.Amend); err != nil {
@@ -467,7 +485,11 @@ func ParseConventionDraft(text []byte) (*ConventionDraft, error) {
 // unsigned drafts, since a signature covers the exact text.
 func (t *conventionText) trimStrings() {
 	t.Name = strict.Bare(t.Name)
-	for _, list := range [][]string{t.Questions, t.Always} {
+	lists := [][]string{t.Questions, t.Always}
+	for _, x := range t.Translations {
+		lists = append(lists, x.Questions, x.Always)
+	}
+	for _, list := range lists {
 		for i := range list {
 			list[i] = strict.Bare(list[i])
 		}

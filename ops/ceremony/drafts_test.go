@@ -583,3 +583,29 @@ func TestAccessionNamesItsSigners(t *testing.T) {
 		t.Errorf("an amendment leaves the state without a vote: %v", err)
 	}
 }
+
+// Promise: translations that a person adds to a draft survive its way from party to party, and an
+// amendment with other questions does not keep the translations of the old ones.
+func TestDraftCarriesTranslations(t *testing.T) {
+	a, b, _ := three()
+	d := draft(t, a, b)
+	c := &d.Convention
+	c.Suite, c.Terms.Threshold, c.Questions, c.Always = hotline.Suite3, 1, []string{"Serious?"}, []string{"hospital"}
+	text, err := d.Encode()
+	if err != nil {
+		t.Fatal(err)
+	}
+	text = append(text, "[[translations]]\nlanguage = 'FR'\nquestions = ['Grave ? ']\nalways = ['hôpital']\n"+
+		"[[translations]]\nlanguage = 'es'\nquestions = ['¿Grave?']\n"...)
+	if d, err = ParseConventionDraft(text); err != nil {
+		t.Fatal(err)
+	}
+	c = &roundTrip(t, d).Convention
+	if got := c.Translate("Serious?", "fr") + c.Translate("hospital", "es"); got != "Grave ?" {
+		t.Errorf("translated: %q", got)
+	}
+	(&Proposal{Questions: []string{"Unusual?"}}).applyInstrument(c)
+	if len(c.Translations) != 1 || c.Translate("Unusual?", "fr") != "" || c.Translate("hospital", "fr") != "hôpital" {
+		t.Errorf("after new questions: %+v", c.Translations)
+	}
+}

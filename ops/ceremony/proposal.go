@@ -107,16 +107,35 @@ func (p *Proposal) Version(before *hotline.SignedConvention) (hotline.Convention
 	if p.Amend != nil {
 		c.Amend = *p.Amend
 	}
+	p.applyInstrument(&c)
+	if err := p.applyTerms(&c.Terms); err != nil {
+		return c, err
+	}
+	return c, p.applyMembers(&c)
+}
+
+// applyInstrument replaces the questions and the always-notifiable items. The translations of a
+// changed list go with it, or officers would answer other questions than the agreed ones.
+func (p *Proposal) applyInstrument(c *hotline.Convention) {
+	before := *c
 	if len(p.Questions) > 0 {
 		c.Questions = p.Questions
 	}
 	if len(p.Always) > 0 {
 		c.Always = p.Always
 	}
-	if err := p.applyTerms(&c.Terms); err != nil {
-		return c, err
+	c.Translations = nil
+	for _, t := range before.Translations {
+		if !slices.Equal(c.Questions, before.Questions) {
+			t.Questions = nil
+		}
+		if !slices.Equal(c.Always, before.Always) {
+			t.Always = nil
+		}
+		if len(t.Questions)+len(t.Always) > 0 {
+			c.Translations = append(c.Translations, t)
+		}
 	}
-	return c, p.applyMembers(&c)
 }
 
 func (p *Proposal) applyTerms(t *hotline.Terms) error {

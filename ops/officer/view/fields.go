@@ -111,7 +111,7 @@ func (p *Fields) addDecisions(docs *ceremony.Documents, h *hotline.Header) {
 		p.add("answers", p.yesNo(h.Answers))
 	}
 	if h.Always != 0 {
-		p.addVerbatim("always", alwaysNotifiableText(docs, h))
+		p.addVerbatim("always", alwaysNotifiableText(p.Book, docs, h))
 	}
 	if h.Disposition != 0 {
 		p.add("disposition", p.Disposition(h.Disposition))
@@ -144,11 +144,11 @@ func (p *Fields) formatRefusal(c hotline.Code) string {
 
 // alwaysNotifiableText returns an always-notifiable item, or its number where the documents lack
 // that version of the convention.
-func alwaysNotifiableText(docs *ceremony.Documents, h *hotline.Header) string {
+func alwaysNotifiableText(b *codebook.Book, docs *ceremony.Documents, h *hotline.Header) string {
 	if docs != nil {
 		for _, c := range docs.Conventions {
 			if c.Version == h.ConventionVersion && h.Always <= uint64(len(c.Always)) {
-				return c.Always[h.Always-1]
+				return InstrumentText(b, &c.Convention, c.Always[h.Always-1])
 			}
 		}
 	}

@@ -357,6 +357,13 @@ function convention (c) {
   bad(!c.has(13) || (c.get(6) > 1 && c.get(7).some(m => m.get(1) === c.get(13))), 'the depositary is no member')
   bad(c.get(7).filter(m => ![3, 5, 6, 7, 8].some(k => m.has(k))).length >= 2, 'fewer than two parties that vote')
   bad(c.get(8)[0] <= c.get(8)[1], 'share above 1')
+  const translations = c.get(14) ?? [] // §6.11 rule 5
+  bad(!c.has(14) || c.get(6) > 2, 'translations need suite 3')
+  bad(sorted(translations.map(t => t.get(1))), 'translations are not sorted')
+  for (const t of translations) {
+    bad(t.get(1).length <= 35 && t.size > 1, 'a long language tag, or an empty translation')
+    for (const [own, of] of [[2, 10], [3, 11]]) bad(!t.has(own) || t.get(own).length === c.get(of)?.length, 'a translation of another length')
+  }
 }
 
 // disclosed holds an opened body to the commitment in the header (§3.6).

@@ -1,0 +1,42 @@
+package hotline_test
+
+import (
+	"encoding/hex"
+
+	"example.org/hotline/crypto/seal"
+	. "example.org/hotline/hotline"
+	"example.org/hotline/hotline/hotlinetest"
+)
+
+// translationVectors returns a convention with translations, and one for each breach of their rules.
+func translationVectors(w *world) (list []vector) {
+	for i, c := range []struct {
+		name   string
+		change func(*Convention)
+	}{
+		{"translations", func(*Convention) {}},
+		{"translations under suite 2", func(c *Convention) { c.Suite = Suite2 }},
+		{"unsorted", func(c *Convention) { c.Translations[0].Language = "ru" }},
+		{"a language twice", func(c *Convention) { c.Translations[0].Language = "fr" }},
+		{"a language in capitals", func(c *Convention) { c.Translations[0].Language = "ES" }},
+		{"a question too few", func(c *Convention) { c.Translations[1].Questions = []string{"Grave ?"} }},
+		{"an empty question", func(c *Convention) { c.Translations[1].Questions[0] = "" }},
+		{"an item that the convention lacks", func(c *Convention) { c.Always = nil }},
+		{"an empty translation", func(c *Convention) { c.Translations[0].Always = nil }},
+	} {
+		conv := minimalConvention(w)
+		conv.Suite, conv.Questions, conv.Always = Suite3, []string{"Serious?", "Unusual?"}, []string{"hospital"}
+		conv.Translations = []Translation{{Language: "es", Always: []string{"hospital"}},
+			{Language: "fr", Questions: []string{"Grave ?", "Inhabituel ?"}, Always: []string{"hôpital"}}}
+		st := must(Parse(hotlinetest.SignConvention(nil, conv, w.a, w.b)))
+		c.change(conv)
+		protected := must(seal.Parse(st.Raw, MaxStatement)).Protected
+		raw := must(seal.Sign(protected, MustMarshal(conv), AAD(ID{}, Actual), w.a.Root, w.b.Root))
+		v := vector{Name: c.name, Bytes: hex.EncodeToString(raw)}
+		if i > 0 {
+			v.Of, v.Code = "translations", CodeDocument
+		}
+		list = append(list, v)
+	}
+	return list
+}
