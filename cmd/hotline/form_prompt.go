@@ -159,6 +159,9 @@ func (s *session) promptQuestion(p *terminal.Sheet, q *officer.Question) ([]stri
 	fmt.Fprintln(p)
 	fmt.Fprintln(p, p.Text(q.Label))
 	for i, c := range q.Choices {
+		if q.Name == "always" {
+			c.Words = view.InstrumentText(p.Book, &s.Convention().Convention, c.Answer)
+		}
 		fmt.Fprintf(p, "  %2d  %s\n", i+1, choiceText(p, c))
 	}
 	for {
@@ -194,8 +197,14 @@ func promptText(p *terminal.Sheet, q *officer.Question) string {
 	if q.Many && len(q.Choices) > 1 {
 		text = p.Text("terminal.several") + " "
 	}
-	if len(q.Usual) > 0 {
-		text += "[" + p.Isolate(strings.Join(q.Usual, ", ")) + "] "
+	usual := strings.Join(q.Usual, ", ")
+	for _, c := range q.Choices {
+		if c.Answer == usual && c.Text == "say.yes" { // the answer behind it may be a list of addresses
+			usual = p.Text(c.Text)
+		}
+	}
+	if usual != "" {
+		text += "[" + p.Isolate(usual) + "] "
 	}
 	return text + "> "
 }
@@ -250,6 +259,7 @@ func parseAnswer(q *officer.Question, line string) (list []string, wrong string)
 // promptDecision asks the convention's decision questions.
 func (s *session) promptDecision(p *terminal.Sheet, q *officer.Question) (list []string, err error) {
 	for i, text := range q.Asks {
+		text = view.InstrumentText(p.Book, &s.Convention().Convention, text)
 		for {
 			answer, err := s.promptLine(fmt.Sprintf("%d. %s %s ", i+1, p.Isolate(text), p.Text("terminal.yes-no")))
 			if err != nil {

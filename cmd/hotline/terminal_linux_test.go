@@ -277,6 +277,16 @@ func TestWarnAtATerminal(t *testing.T) {
 	s.press("Is it still going on?", "1\n")
 	s.press("Your words to the other side", "Look at your portal.\n")
 	s.see("If no alert is released by about")
+	s.press("[y/N/+]", "+\n")
+	s.see("Readers, releaser and references")
+	if _, menu, _ := strings.Cut(s.screen, "What do you want to change"); strings.Count(menu, "\n") > 13 {
+		t.Errorf("the menu is too long:%s", menu)
+	}
+	s.press("> ", "target write.topic-advice\n")
+	s.see("What do you advise the reader to do?")
+	s.press("> ", "\n")
+	s.see("Do the targets that no party lists")
+	s.press("[yes] > ", "\n")
 	s.press("[y/N/+]", "y\n")
 	s.see("Call XA-R1 now")
 	id := regexp.MustCompile(`detection +([0-9a-f]{12})`).FindStringSubmatch(s.screen)[1]

@@ -1,20 +1,24 @@
 package main
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"strconv"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
 
 // newTriageCmd shows the sensor hits that wait for an operator.
 func newTriageCmd(a *app) *cobra.Command {
+	var match string
 	cmd := &cobra.Command{
 		Use:   "triage",
 		Short: "List the sensor hits that wait for an operator",
@@ -24,6 +28,7 @@ func newTriageCmd(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			hits = officer.FilterHits(hits, match)
 			asked, drafts := s.Reader().Asked(ctx, hits), map[string]string{}
 			for key, d := range asked {
 				drafts[key] = d.Statement.ID.String()
@@ -40,22 +45,82 @@ func newTriageCmd(a *app) *cobra.Command {
 				})
 		}),
 	}
-	cmd.AddCommand(&cobra.Command{
-		Use:   "dismiss KEY",
-		Short: "Take a hit out of the queue without adopting it",
-		Args:  cobra.ExactArgs(1),
-		RunE: a.withSession(func(ctx context.Context, s *session, args []string) error {
-			h, err := s.Reader().Hit(ctx, args[0])
-			if err != nil {
-				return err
+	cmd.Flags().StringVar(&match, "match", "", matchHelp)
+	cmd.AddCommand(newDismissCmd(a))
+	return cmd
+}
+
+const matchHelp = "only hits with all these words: an address, network, port or direction, or a part of a rule"
+
+// newDismissCmd takes hits out of triage, by their keys or by a filter.
+func newDismissCmd(a *app) *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "dismiss KEY... | --match WORDS",
+		Short: "Take hits out of the queue without adopting them",
+		Long: "Dismisses the hits for all officers. This cannot be undone, and the node's log names the officer.\n" +
+			"Later hits of the same rule or address arrive as before. With --match it lists the hits and asks first.",
+		Example: "  hotline triage dismiss 3fa9c2d1 77b0e4aa\n  hotline triage dismiss --match 'scan 192.0.2.0/24'",
+	}
+	match, yes := cmd.Flags().String("match", "", matchHelp), cmd.Flags().Bool("yes", false, "ask nothing")
+	cmd.Args = func(_ *cobra.Command, args []string) error {
+		switch filtered := strings.Trim(*match, ", \t\n") != ""; {
+		case filtered == (len(args) > 0):
+			return newUsageError("give the keys of hits, or --match")
+		case filtered && !*yes && !a.isInteractive():
+			return newUsageError("no one can be asked here: look at hotline triage --match first, then give --yes")
+		}
+		return nil
+	}
+	cmd.RunE = a.withSession(func(ctx context.Context, s *session, args []string) (err error) {
+		var keys []string
+		if len(args) == 0 {
+			keys, err = s.confirmMatchingHits(ctx, *match, *yes)
+		} else {
+			keys, err = s.findHitKeys(ctx, args)
+		}
+		if err != nil {
+			return err
+		}
+		dismissed, err := s.Connection().DismissHits(ctx, keys)
+		if len(dismissed) == 0 {
+			return cmp.Or(err, officer.Refuse(hotline.CodeNotFound, "hotline triage lists the hits", "no such hit waits"))
+		}
+		result := map[string]any{"dismissed": dismissed[0], "keys": dismissed}
+		return errors.Join(err, s.printJSONOrText(result, func(w io.Writer) {
+			for _, key := range dismissed {
+				fmt.Fprintf(w, "dismissed %s\n", key[:12])
 			}
-			if _, err := s.Client.Do(ctx, &desk.Request{Dismiss: &desk.DismissRequest{Key: h.Key}}); err != nil {
-				return err
-			}
-			return s.printJSONOrText(map[string]string{"dismissed": h.Key}, func(w io.Writer) {
-				fmt.Fprintf(w, "dismissed %s\n", h.Key[:12])
-			})
-		}),
+		}))
 	})
 	return cmd
+}
+
+// findHitKeys returns the whole key for each beginning of one.
+func (s *session) findHitKeys(ctx context.Context, prefixes []string) (keys []string, err error) {
+	for _, prefix := range prefixes {
+		h, err := s.Reader().Hit(ctx, prefix)
+		if err != nil {
+			return nil, err
+		}
+		keys = append(keys, h.Key)
+	}
+	return keys, nil
+}
+
+// confirmMatchingHits lists the hits that match a filter, and returns their keys if the officer
+// agrees to dismiss them.
+func (s *session) confirmMatchingHits(ctx context.Context, match string, yes bool) (keys []string, err error) {
+	hits, _, err := s.Reader().Hits(ctx)
+	if err != nil {
+		return nil, err
+	}
+	p := s.newPrinter(s.err)
+	for _, h := range officer.FilterHits(hits, match) {
+		keys = append(keys, h.Key)
+		p.Line(p.Isolate(h.Key[:12]), p.Formatter().HitLine(&h))
+	}
+	if yes || len(keys) == 0 {
+		return keys, nil
+	}
+	return keys, s.confirmYes(p.Text("write.dismiss-ask", "count", strconv.Itoa(len(keys))) + " [y/N] ")
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
@@ -165,15 +166,23 @@ func refusedQuestion(w *officer.Warning, err error) []officer.Question {
 	return w.Questions[i : i+1]
 }
 
-// chooseQuestion asks which answer the officer wants to change or add.
+// chooseQuestion asks which answers the officer wants to change or add. The first menu has the main
+// questions and one entry for each topic of the others.
 func (s *session) chooseQuestion(p *terminal.Sheet, w *officer.Warning,
-	given officer.Answers) ([]officer.Question, error) {
-	q := officer.Question{Label: "write.warn-change", Field: officer.Field{Many: true}}
-	for _, x := range w.Questions {
-		q.Choices = append(q.Choices, officer.Choice{Answer: x.Name, Text: x.Label})
+	given officer.Answers) (list []officer.Question, err error) {
+	var names []string
+	for topics := []codebook.Key{""}; len(topics) > 0; topics = topics[1:] {
+		chosen, err := s.promptQuestion(p, changeMenu(w.Questions, topics[0]))
+		if err != nil {
+			return nil, err
+		}
+		for _, name := range chosen {
+			if slices.Contains(officer.WarningTopics, codebook.Key(name)) {
+				topics = append(topics, codebook.Key(name))
+			}
+		}
+		names = append(names, chosen...)
 	}
-	names, err := s.promptQuestion(p, &q)
-	var list []officer.Question
 	for _, x := range w.Questions {
 		if old := given[x.Name]; len(old) > 0 {
 			x.Usual = old
@@ -182,7 +191,25 @@ func (s *session) chooseQuestion(p *terminal.Sheet, w *officer.Warning,
 			list = append(list, x)
 		}
 	}
-	return list, err
+	return list, nil
+}
+
+// changeMenu returns the menu of the questions of a topic, or the first menu for "".
+func changeMenu(questions []officer.Question, topic codebook.Key) *officer.Question {
+	menu := &officer.Question{Label: "write.warn-change", Field: officer.Field{Many: true}}
+	for _, x := range questions {
+		if officer.WarningTopic(x.Name) == topic {
+			menu.Choices = append(menu.Choices, officer.Choice{Answer: x.Name, Text: x.Label})
+		}
+	}
+	for _, t := range officer.WarningTopics {
+		if topic == "" && slices.ContainsFunc(questions, func(x officer.Question) bool {
+			return officer.WarningTopic(x.Name) == t
+		}) {
+			menu.Choices = append(menu.Choices, officer.Choice{Answer: string(t), Text: t})
+		}
+	}
+	return menu
 }
 
 // chooseWarning asks what a warning is about: an unfinished case or a hit. It returns "" for the

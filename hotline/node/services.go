@@ -138,7 +138,7 @@ func (n *Node) initDesks(party hotline.Party) {
 				return p.Tender, nil
 			}},
 		Submitter: &desks.Submitter{Party: party, Node: n.cfg.Node, Store: n.store, Now: n.now, Member: n.group.Member,
-			MaySign: n.heads.MaySign, ServiceKey: n.keys.ServiceKey, Refused: n.metrics.refused,
+			MaySign: n.heads.MaySign, ServiceKey: n.keys.ServiceKey, Refused: n.metrics.refused, Log: n.log,
 			Commit: func(ctx context.Context, c *ledger.Command) (*desk.SubmitView, error) {
 				return n.submitViaLeader(ctx, &group.Request{Command: c})
 			},

@@ -26,6 +26,10 @@ type Composer struct {
 
 // Check refuses answers that could never make a valid statement. It needs neither key nor network.
 func (f *Form) Check(about string, a Answers) error {
+	a, err := a.tidy()
+	if err != nil {
+		return err
+	}
 	if err := a.checkTraffic(); err != nil {
 		return err
 	}
@@ -83,6 +87,10 @@ func checkVerdict(a Answers) error {
 
 // Fill makes the message of a form. about names the statement, case or hit that the form is about.
 func (s *Composer) Fill(ctx context.Context, f *Form, about string, a Answers) (*Message, error) {
+	a, err := a.tidy()
+	if err != nil {
+		return nil, err
+	}
 	if err := cmp.Or(f.Check(about, a), s.checkRequestSuite(f, a)); err != nil {
 		return nil, err
 	}
@@ -159,12 +167,13 @@ func (s *Composer) fillBody(ctx context.Context, f *Form, m *Message, about stri
 	if err := s.completeRequests(ctx, m, a); err != nil {
 		return nil, err
 	}
-	if err := m.Body.Validate(); err != nil && m.Kind != hotline.KindDetection {
-		// A detection is exempt, because its hit is only set below.
-		return nil, f.findInvalidAnswer(a, named, err)
-	}
 	if d, ok := m.Body.(*hotline.Detection); ok {
 		d.Hit = m.Hit
+	}
+	if err := m.Body.Validate(); err != nil {
+		return nil, f.findInvalidAnswer(a, named, err)
+	}
+	if m.Kind == hotline.KindDetection {
 		return m, s.setDetectionTime(m, a)
 	}
 	if err := checkState(m, a, named); err != nil {
@@ -173,20 +182,21 @@ func (s *Composer) fillBody(ctx context.Context, f *Form, m *Message, about stri
 	return m, nil
 }
 
-// findInvalidAnswer finds the field responsible for an invalid body: a required one that is
-// missing, or one whose removal changes the error.
+// findInvalidAnswer finds the field responsible for an invalid body: one without which the body is
+// valid, or else one whose removal changes the error, or else a required one that is missing.
 func (f *Form) findInvalidAnswer(a Answers, named hotline.Body, broken error) error {
 	failure := invalidBodyFailure(broken)
 	if a.Text("body") != "" {
 		return failure
 	}
+	var suspect, missing string
 	for _, field := range f.Fields() {
-		if a.Text(field.Name) == "" {
-			// the state within the facts is validated separately
-			inFacts := field.Name == "state" && f.Kind != hotline.KindProgress
-			if failure.Field == "" && !inFacts && needsAnswer(f.Kind, field.Name) {
-				failure.Field, failure.name = field.Name, "needed"
-			}
+		// the state within the facts is validated separately
+		inFacts := field.Name == "state" && f.Kind != hotline.KindProgress
+		if a.Text(field.Name) == "" && !inFacts && needsAnswer(f.Kind, field.Name) {
+			missing = cmp.Or(missing, field.Name)
+		}
+		if a.Text(field.Name) == "" || !field.Body {
 			continue
 		}
 		rest := maps.Clone(a)
@@ -195,10 +205,17 @@ func (f *Form) findInvalidAnswer(a Answers, named hotline.Body, broken error) er
 		if err == nil {
 			err = b.Validate()
 		}
-		if err == nil || err.Error() != broken.Error() {
-			failure.Field, failure.name = field.Name, ""
-			return failure
+		if err == nil {
+			suspect = field.Name
+			break
+		} else if err.Error() != broken.Error() {
+			suspect = cmp.Or(suspect, field.Name)
 		}
+	}
+	if suspect != "" {
+		failure.blame(suspect, a[suspect])
+	} else if missing != "" {
+		failure.Field, failure.name, failure.plain = missing, "needed", true
 	}
 	return failure
 }
@@ -505,12 +522,15 @@ func (s *Composer) fillDecisions(m *Message, a Answers) error {
 	return nil
 }
 
-// setDetectionTime sets the time of a detection: the given one, or the hit's first event, or now.
-// It is never in the future.
+// setDetectionTime sets the time of a detection: the given one, or else the earliest of the hit's
+// first event, the observations and now.
 func (s *Composer) setDetectionTime(m *Message, a Answers) (err error) {
 	m.Detected = s.Time()
 	if m.Hit != nil && m.Hit.First > 0 {
 		m.Detected = min(hotline.Time(m.Hit.First), m.Detected) // the sensor's clock may be ahead
+	}
+	for _, row := range hotline.TrafficOf(m.Body).Rows {
+		m.Detected = min(row.First, m.Detected)
 	}
 	if a.Text("detected") == "" {
 		return nil

@@ -8,6 +8,7 @@ import (
 	"io"
 	"io/fs"
 	"strings"
+	"unicode"
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/token"
@@ -38,6 +39,9 @@ type Failure struct {
 
 	name string // key in the codebook's group "failure"; if "", the text of Code is used
 	args []any
+	// plain is set if Text is in the protocol's terms, so that a desk shows the codebook's text in
+	// English too.
+	plain bool
 }
 
 func (f *Failure) Error() string {
@@ -90,6 +94,26 @@ func withHint(err error, next string) error {
 	return &f
 }
 
+// blame names the field whose answer made a body invalid, and the cause in the officer's words.
+func (f *Failure) blame(field string, answer []string) {
+	f.Field, f.name, f.plain = field, "unfit", true
+	text := strings.Join(answer, "")
+	hidden := strings.IndexFunc(text, func(r rune) bool {
+		return r != '\n' && r != '\t' && unicode.IsControl(r) || r > '\u2029' && unicode.Is(unicode.Bidi_Control, r)
+	})
+	switch {
+	case field == "language":
+		f.name = "no-language"
+	case f.Code == string(hotline.CodeTooLarge):
+		f.name = "too-long"
+	case hidden >= 0:
+		before := []rune(text[:hidden])
+		f.name, f.args = "hidden-character", []any{"text", view.OneLine(string(before[max(0, len(before)-20):]))}
+	case field == "option":
+		f.name = "few-options"
+	}
+}
+
 // maxQuoted limits the width of a value quoted in a failure.
 const maxQuoted = 200
 
@@ -130,12 +154,14 @@ func (f *Failure) In(b *codebook.Book) (text, next, detail string) {
 		text, detail = b.First(codebook.Key("refusal."+f.Code), codebook.Key("failure."+f.Code),
 			"failure.other"), f.Text
 	}
-	technical := f.Effect >= Unreachable || f.Code == string(codePassphrase)
+	technical := f.plain || f.Effect >= Unreachable || f.Code == string(codePassphrase)
 	if detail != "" && b.Language() == codebook.English && !technical {
 		text, detail = detail, ""
 	}
-	return codebook.Sentence(text),
-		b.First(codebook.Key("next."+f.name), codebook.Key("next."+f.Code), "next.other"), detail
+	if !strings.HasPrefix(b.Text(codebook.Key("failure."+f.name)), "{") { // an id or an address keeps its case
+		text = codebook.Sentence(text)
+	}
+	return text, b.First(codebook.Key("next."+f.name), codebook.Key("next."+f.Code), "next.other"), detail
 }
 
 // Wrong returns a failure for invalid input. field names the answer at fault, or is "" for the

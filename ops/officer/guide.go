@@ -170,8 +170,6 @@ func (s *Composer) defaultAnswers(g *Guide, named hotline.Body, given Answers) A
 	if h := m.Hit; h != nil && g.Kind == hotline.KindInquiry {
 		a.addInquiryDefaults(h, given.Text("language"))
 		a.proposeClass(h)
-	} else if h != nil {
-		a["detected"] = []string{view.Clock(hotline.Time(h.First))}
 	}
 	return a
 }

@@ -237,6 +237,7 @@ func (s *Composer) candidates(r *routing, m *Message, a Answers, named hotline.B
 		return err
 	}
 	m.remarkPasted(p, at)
+	m.remarkFuture(joinTraffic(p.Traffic, r.record.traffic), now)
 	given := len(a.values("observation")) > 0
 	if !given { // a body from a file, or rows among the indicators
 		p.Traffic = hotline.TrafficOf(m.Body)

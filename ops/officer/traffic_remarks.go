@@ -43,6 +43,20 @@ func (m *Message) remarkPasted(p *indicators.Paste, at hotline.Time) {
 	}
 }
 
+// remarkFuture counts the rows dated after now. They are not refused, because a wrong clock must
+// not hold up a warning.
+func (m *Message) remarkFuture(t hotline.Traffic, now hotline.Time) {
+	count, latest := 0, hotline.Time(0)
+	for _, row := range t.Rows {
+		if at := max(row.First, row.Last); at > now+hotline.Time(hotline.SkewMark.Milliseconds()) {
+			count, latest = count+1, max(latest, at)
+		}
+	}
+	if count > 0 {
+		m.remark("rows-future", "count", strconv.Itoa(count), "time", view.Clock(latest))
+	}
+}
+
 // remarkWithheld names the targets that a list assigns to a reader, and those that no reader gets.
 func (m *Message) remarkWithheld(r *routing, kept hotline.Traffic) {
 	type cause struct{ name, parties string }

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
@@ -22,6 +23,9 @@ type Warning struct {
 	// Missing holds the unanswered questions that an officer should see. Steps uses their proposed
 	// answers. If one must be answered and has none, Steps is empty and Err says so.
 	Missing []Question
+	// Hit and Traffic are those of the detection. They are empty until it can be made.
+	Hit     *hotline.Hit
+	Traffic hotline.Traffic
 	// Victims says whose the targets are by the lists of networks. It is nil if there are no
 	// targets.
 	Victims *Victims
@@ -38,6 +42,7 @@ type Warning struct {
 
 	composer *Composer // reads the log with Steps in it
 	source   *warningSource
+	proposed bool // made by ProposeWarning
 	messages []*Message
 	unsigned []*Unsigned // one for each message
 }
@@ -74,6 +79,22 @@ func WarningFields() (list []Field) {
 	return list
 }
 
+// WarningTopics lists the headings under which a desk folds the less common questions of a warning.
+var WarningTopics = []codebook.Key{"write.topic-event", "write.topic-advice", "write.topic-handling"}
+
+// WarningTopic returns the heading of a question, or "" for a main question.
+func WarningTopic(name string) codebook.Key {
+	switch name {
+	case "observation", "text", "to", "target", "precedence", "status", "answer", "always", "verdict":
+		return ""
+	case "advice", "taken", "measures", "help-offered", "indicator", "network":
+		return "write.topic-advice"
+	case "tlp", "ticket", "language", "note", "releaser", "detected":
+		return "write.topic-handling"
+	}
+	return "write.topic-event"
+}
+
 // Err returns a failure that names the missing answers without which there are no steps, or nil.
 func (w *Warning) Err() error {
 	var names []string
@@ -94,13 +115,28 @@ func (w *Warning) Err() error {
 //
 // After an interruption, call [Signer.SettleWarnings] first.
 func (s *Composer) PlanWarning(ctx context.Context, about string, given Answers) (*Warning, error) {
-	p := &warningPlanner{Composer: s.planning(), given: given}
-	p.w = &Warning{composer: p.Composer}
+	return s.planWarning(ctx, about, &warningPlanner{given: given})
+}
+
+// ProposeWarning is like PlanWarning, for a desk that shows all questions at once. There the officer
+// sees each proposal, so it also proposes the coded facts that claim least, and the releaser named
+// by onDuty.
+func (s *Composer) ProposeWarning(ctx context.Context, about string, given Answers, onDuty string) (*Warning, error) {
+	given = maps.Clone(given)
+	if s.mustNotify(given) {
+		delete(given, "verdict") // it may be left over from other answers, and the form no longer asks
+	}
+	return s.planWarning(ctx, about, &warningPlanner{given: given, proposes: true, onDuty: onDuty})
+}
+
+func (s *Composer) planWarning(ctx context.Context, about string, p *warningPlanner) (*Warning, error) {
+	p.Composer = s.planning()
+	p.w = &Warning{composer: p.Composer, proposed: p.proposes}
 	if !s.MaySign(FormOf(hotline.KindAssessment)) {
 		return p.w, Say(hotline.CodeRole, "hotline documents lists the names", "not-operator", "officer", s.Self.Name)
 	}
 	var err error
-	if p.w.source, err = s.findWarningSource(ctx, about, given); err != nil {
+	if p.w.source, err = s.findWarningSource(ctx, about, p.given); err != nil {
 		return p.w, err
 	}
 	p.w.Case, p.w.Done = p.w.source.in, p.w.source.done
@@ -122,6 +158,9 @@ type warningPlanner struct {
 	*Composer
 	w     *Warning
 	given Answers
+
+	proposes bool   // set by ProposeWarning
+	onDuty   string // the releaser to propose, or ""
 
 	to       []hotline.Party
 	targets  []string // the targets that the officer assigns to the one addressee
@@ -262,6 +301,8 @@ func (p *warningPlanner) address(ctx context.Context) error {
 	chosen := Answers{"to": q.Usual}
 	if list := p.given.values("to"); len(list) > 0 {
 		chosen["to"] = list
+	} else if _, emptied := p.given["to"]; emptied && p.proposes && !below {
+		return SayWrong("to", "no-addressee")
 	}
 	m := &Message{Kind: hotline.KindAlert, Status: src.status}
 	if m.To, err = chosen.parties("to"); err != nil {
@@ -296,6 +337,7 @@ func (p *warningPlanner) proposeParties(ctx context.Context) (list []hotline.Par
 		}
 	}
 	traffic := hotline.TrafficOf(d)
+	p.w.Hit, p.w.Traffic = d.Hit, traffic
 	if !traffic.HasTargets() {
 		return list, nil
 	}
@@ -368,6 +410,9 @@ func (p *warningPlanner) assess(ctx context.Context) error {
 	notify := without(p.to, src.notified, src.alerted)
 	p.w.Below = verdict == hotline.BelowThreshold
 	switch {
+	case p.w.Below && p.mustNotify(p.given):
+		// The group would refuse the assessment, but only after the detection is signed.
+		return SayWrong("verdict", "must-notify")
 	case p.w.Below && src.newest != nil && src.newest.Verdict == verdict:
 		return nil
 	case !p.w.Below && len(src.notified) > 0 && (len(notify) == 0 || p.Convention().Suite < hotline.Suite2):
@@ -386,6 +431,9 @@ func (p *warningPlanner) assess(ctx context.Context) error {
 		return err
 	}
 	for _, q := range questions {
+		if p.proposes && q.Must && len(q.Usual) == 0 {
+			q.Usual = p.modestAnswer(q.Name)
+		}
 		usual := q.Usual
 		if list, ok := a[q.Name]; ok {
 			q.Usual = list
@@ -417,6 +465,30 @@ func (p *warningPlanner) assess(ctx context.Context) error {
 	return nil
 }
 
+// recentEvent is how long after its last sighting an event is proposed as ongoing.
+const recentEvent = hotline.Time(time.Hour / time.Millisecond)
+
+// modestAnswer returns the coded fact that claims least, or nil if the officer must say.
+func (p *warningPlanner) modestAnswer(name string) []string {
+	code := map[string]int{"nature": natureNotAssessed, "category": categoryOther, "relation": relationUnknown}[name]
+	if name == "state" {
+		last := p.Time() // without rows, the officer reports what they see now
+		if rows := p.w.Traffic.Rows; len(rows) > 0 {
+			last = 0
+			for _, row := range rows {
+				last = max(last, row.First, row.Last)
+			}
+		}
+		if p.Time()-last < recentEvent {
+			code = stateOngoing
+		}
+	}
+	if code == 0 {
+		return nil
+	}
+	return []string{codeWords[name][code-1]}
+}
+
 func (p *warningPlanner) alert(ctx context.Context) error {
 	f := FormOf(hotline.KindAlert)
 	to := without(p.to, p.w.source.alerted)
@@ -436,6 +508,8 @@ func (p *warningPlanner) alert(ctx context.Context) error {
 		case "releaser": // going alone is never the default
 			if q.Must = q.Must || len(q.Choices) > 0; len(q.Choices) == 1 {
 				q.Usual = []string{q.Choices[0].Answer}
+			} else if slices.Contains(q.Choices, Choice{Answer: p.onDuty}) {
+				q.Usual = []string{p.onDuty}
 			}
 		case "text":
 			if q.Label = "write.warn-ask-text"; p.assessed {
@@ -468,7 +542,8 @@ func (w *Warning) Claims(b *codebook.Book) (list []string) {
 		return nil
 	}
 	for _, v := range w.Victims.Proposed {
-		list = append(list, b.Text("write.warn-listed", "party", string(v.Party), "list", listTargets(v.Traffic.Rows)))
+		list = append(list, b.Text("write.warn-listed", "party", (&view.Formatter{Book: b}).PartyName(v.Party),
+			"list", listTargets(v.Traffic.Rows)))
 	}
 	claimed := map[string][]hotline.TrafficRow{}
 	for _, x := range w.Victims.Unassigned {

@@ -14,18 +14,16 @@ import (
 // signature, who reads what, and what follows without a person.
 func (w *Warning) Consequences(p *view.Formatter) (list []string) {
 	say := func(text codebook.Key, args ...string) { list = append(list, p.Text(text, args...)) }
-	var notify string
 	for _, u := range w.unsigned {
 		h := &u.Whole().Header
-		to := p.List(hotline.Strings(uniqueSortedParties(h.To)))
+		to := listNames(p, h.To)
 		switch last := w.Steps[len(w.Steps)-1]; {
 		case h.Kind == hotline.KindDetection:
 			say("write.warn-detects")
 		case h.Verdict == hotline.BelowThreshold:
 			say("write.warn-below")
 		case h.Kind == hotline.KindAssessment:
-			notify = p.List(hotline.Strings(uniqueSortedParties(h.Notify)))
-			say("write.warn-assesses", "parties", notify, "time", p.Clock(w.Due))
+			say("write.warn-assesses", "parties", listNames(p, h.Notify), "time", p.Clock(w.Due))
 		case last.WaitsFor != nil:
 			say("write.warn-drafts", "parties", to, "releaser", last.WaitsFor.Name)
 		default:
@@ -35,19 +33,41 @@ func (w *Warning) Consequences(p *view.Formatter) (list []string) {
 			say("write.warn-acknowledge", "parties", to, "length", p.Length(time.Duration(term)*time.Millisecond))
 		}
 	}
-	switch {
-	case notify == "":
-	case !w.Automatic:
-		say("write.readers-sealed", "parties", notify)
-	case w.Due <= w.composer.Time():
-		say("write.readers-automatic-now", "parties", notify)
-	case w.Steps[len(w.Steps)-1].WaitsFor != nil:
-		say("write.readers-automatic", "parties", notify, "time", p.Clock(w.Due))
+	if text := w.Unattended(p); text != "" {
+		list = append(list, text)
 	}
 	if n := len(w.Steps); n > 0 {
 		say("write.readers-own", "tlp", w.Steps[n-1].Statement.Header.TLP.String())
 	}
 	return list
+}
+
+// Unattended returns the one of the consequences that says how the assessment can reach other
+// parties without a further signature, or "".
+func (w *Warning) Unattended(p *view.Formatter) string {
+	var parties []hotline.Party
+	for _, step := range w.Steps {
+		parties = append(parties, step.Statement.Header.Notify...)
+	}
+	switch notify := listNames(p, parties); {
+	case notify == "":
+	case !w.Automatic:
+		return p.Text("write.readers-sealed", "parties", notify)
+	case w.Due <= w.composer.Time():
+		return p.Text("write.readers-automatic-now", "parties", notify)
+	case w.Steps[len(w.Steps)-1].WaitsFor != nil:
+		return p.Text("write.readers-automatic", "parties", notify, "time", p.Clock(w.Due))
+	}
+	return ""
+}
+
+// listNames lists parties by name. A review leaves none of them out.
+func listNames(p *view.Formatter, parties []hotline.Party) string {
+	var names []string
+	for _, party := range uniqueSortedParties(parties) {
+		names = append(names, p.PartyName(party))
+	}
+	return p.List(names)
 }
 
 // Cautions returns what the officer must know about the steps before signing: what became of their
@@ -63,8 +83,16 @@ func (s *Reader) Cautions(ctx context.Context, p *view.Formatter, w *Warning) (l
 	planned := w.composer.reader
 	for i, u := range w.unsigned {
 		m, h := w.messages[i], &u.Whole().Header
-		add(p.Cautions(m.Hit, m.Body)...)
-		add(m.Remarks(p.Book)...)
+		var typed hotline.Body // only indicators that the officer gave are theirs to correct
+		if len(w.source.given.values("indicator")) > 0 {
+			typed = m.Body
+		}
+		add(p.Cautions(m.Hit, typed)...)
+		for _, r := range m.remarks {
+			if r.name != "rows-listed" || !w.proposed { // a form shows Claims next to the addressees
+				add(p.Say(r.name, r.args...))
+			}
+		}
 		add(planned.WiderLabelWarning(ctx, p.Book, h, m.Hit))
 		if w.source.in != nil {
 			add(s.Overtaken(ctx, p.Book, h))
@@ -123,7 +151,7 @@ func (w *Warning) Review(p *view.Formatter) (list []WarningText) {
 	var shown []view.Row // by the assessment before, whose answers are the same
 	for _, step := range w.Steps {
 		h := &step.Statement.Header
-		parties := p.List(hotline.Strings(slices.Concat(h.To, h.Notify)))
+		parties := listNames(p, slices.Concat(h.To, h.Notify))
 		text := WarningText{Header: h, Rows: rowsOf(step)}
 		switch h.Kind {
 		case hotline.KindDetection:

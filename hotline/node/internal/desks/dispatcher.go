@@ -104,7 +104,7 @@ func (d *Dispatcher) dispatch(ctx context.Context, who *desk.Officer, r *desk.Re
 	case r.Hits != nil:
 		return d.Submitter.submitHits(ctx, who, r.Hits, send)
 	case r.Dismiss != nil:
-		return d.Submitter.commit(ctx, &ledger.Command{Type: ledger.Dismiss, Key: r.Dismiss.Key}, send)
+		return d.Submitter.dismissHit(ctx, who, r.Dismiss.Key, send)
 	case r.Publish != nil:
 		return d.Admin.publishDocument(ctx, r.Publish, send)
 	case r.Suspend != nil:

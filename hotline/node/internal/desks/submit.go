@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
+	"log/slog"
 	"slices"
 	"time"
 
@@ -38,6 +39,7 @@ type Submitter struct {
 	MaySign    func() error
 	ServiceKey func() keys.Signer
 	Refused    *prometheus.CounterVec
+	Log        *slog.Logger
 }
 
 // commit sends a command to the leader, and replies once it is committed.
@@ -45,6 +47,16 @@ func (sb *Submitter) commit(ctx context.Context, c *ledger.Command, send sendFun
 	if _, err := sb.Commit(ctx, c); err != nil {
 		return err
 	}
+	return send(&desk.Reply{})
+}
+
+// dismissHit takes a hit out of triage. Hits are not in the party's log, so the node's log is the
+// only record of who did it.
+func (sb *Submitter) dismissHit(ctx context.Context, who *desk.Officer, key string, send sendFunc) error {
+	if _, err := sb.Commit(ctx, &ledger.Command{Type: ledger.Dismiss, Key: key}); err != nil {
+		return err
+	}
+	sb.Log.Info("a hit was dismissed", "officer", who.Name, "key", key)
 	return send(&desk.Reply{})
 }
 

@@ -1,0 +1,112 @@
+package officer
+
+import (
+	"net/netip"
+	"slices"
+	"strings"
+
+	"golang.org/x/text/unicode/norm"
+
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/strict"
+)
+
+// tidy returns the answers with the codes, ids, times and networks that people type in the form of
+// the protocol. It leaves a unchanged, so that a form can show what was typed.
+func (a Answers) tidy() (Answers, error) {
+	clean := make(Answers, len(a))
+	for name, given := range a {
+		clean[name] = given
+		read := answerReader(name)
+		if read == nil {
+			continue
+		}
+		clean[name] = []string{}
+		for _, text := range given {
+			list, err := []string{text}, error(nil)
+			if text != "" {
+				list, err = read(text)
+			}
+			if err != nil {
+				return nil, err
+			}
+			clean[name] = append(clean[name], list...)
+		}
+	}
+	return clean, nil
+}
+
+// answerReader returns the function that tidies one text of an answer, or nil if it needs none.
+func answerReader(name string) func(string) ([]string, error) {
+	one := func(read func(string) string) func(string) ([]string, error) {
+		return func(text string) ([]string, error) { return []string{read(text)}, nil }
+	}
+	switch {
+	case name == "network":
+		return readNetworks
+	case name == "target":
+		return func(text string) ([]string, error) { return splitList(refang(text)), nil }
+	case name == "concerned":
+		return func(text string) ([]string, error) {
+			return strings.Fields(strings.ToUpper(strings.Join(splitList(text), " "))), nil
+		}
+	case name == "leads-to":
+		return one(strict.Party)
+	case name == "case", name == "re", name == "onward":
+		return one(PlainID)
+	case name == "language":
+		return one(func(text string) string { return strings.ReplaceAll(strict.Bare(text), "_", "-") })
+	case slices.Contains(times, name):
+		return one(tidyTime)
+	}
+	return nil
+}
+
+// tidyTime returns a time in RFC 3339. Text that is no time stays, to be refused with its field.
+func tidyTime(text string) string {
+	t, _, err := strict.Time(text)
+	if err != nil {
+		return text
+	}
+	return t.UTC().Format("2006-01-02T15:04:05.999Z")
+}
+
+// splitList splits a text at the separators of a list in any of the desk's languages.
+func splitList(text string) []string {
+	parts := strings.FieldsFunc(norm.NFKC.String(text), func(r rune) bool { return strings.ContainsRune(",;\n،؛、", r) })
+	for i := range parts {
+		parts[i] = strict.Bare(parts[i])
+	}
+	return slices.DeleteFunc(parts, func(s string) bool { return s == "" })
+}
+
+// refang undoes the marks with which reports keep an address from becoming a link.
+var refang = strings.NewReplacer("[.]", ".", "(.)", ".", "[:]", ":").Replace
+
+// readNetworks reads a list of networks, ranges and addresses. An address is a network of one.
+func readNetworks(text string) (list []string, err error) {
+	for _, part := range splitList(refang(codebook.WithoutIsolates(text))) {
+		words := []string{part}
+		if _, err := strict.Networks(part); err != nil {
+			words = strings.Fields(part) // a range or a mask has spaces too, so it is tried first
+		}
+		for _, word := range words {
+			if end, err := netip.ParseAddrPort(word); err == nil {
+				word = end.Addr().String()
+			}
+			networks, err := strict.Networks(word)
+			if p, unread := netip.ParsePrefix(word); err != nil && unread == nil && p != p.Masked() {
+				return nil, SayWrong("network", "network-bits", "text", word, "address", p.Addr(), "network", p.Masked())
+			} else if err != nil {
+				return nil, SayWrong("network", "target-unread", "text", view.Cut(view.OneLine(word), 50))
+			}
+			for _, network := range networks {
+				if !slices.Contains(list, network.String()) {
+					list = append(list, network.String())
+				}
+			}
+		}
+	}
+	return list, nil
+}

@@ -1,0 +1,101 @@
+package officer
+
+import (
+	"cmp"
+	"context"
+	"net/netip"
+	"slices"
+	"strconv"
+	"strings"
+
+	"golang.org/x/sync/errgroup"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/strict"
+)
+
+// FilterHits returns the hits that match every word of a query. A word is an address or a network
+// at either end, a port, a direction, or a part of a rule, protocol, sensor, reporter or party.
+func FilterHits(hits []hotline.Hit, query string) []hotline.Hit {
+	words := strings.Fields(strings.ToLower(strings.NewReplacer("[.]", ".", ",", " ").Replace(query)))
+	return slices.DeleteFunc(slices.Clone(hits), func(h hotline.Hit) bool {
+		return slices.ContainsFunc(words, func(word string) bool { return !hitMatches(&h, word) })
+	})
+}
+
+func hitMatches(h *hotline.Hit, word string) bool {
+	addresses := slices.Concat(h.From, h.To)
+	if end, err := netip.ParseAddrPort(word); err == nil {
+		word = end.Addr().String()
+	}
+	if networks, err := strict.Networks(word); err == nil {
+		return slices.ContainsFunc(addresses, func(text string) bool { return contains(networks, addressOf(text)) })
+	}
+	if direction := hotline.HitDirectionByName(word); direction != 0 {
+		return h.Direction == direction
+	}
+	if h.Port != 0 && word == strconv.Itoa(int(h.Port)) {
+		return true
+	}
+	texts := slices.Concat(h.Signatures, hotline.Strings(h.SeenFrom()), []string{h.Protocol, h.Sensor, h.Reporter})
+	if strings.ContainsAny(word, ".:") { // the beginning of an address
+		texts = append(texts, addresses...)
+	}
+	return slices.ContainsFunc(texts, func(text string) bool { return strings.Contains(strings.ToLower(text), word) })
+}
+
+// GroupHits groups hits by direction and first rule, with the newest hit first in each group. The
+// groups that may need a warning come first, then those about which a party can be asked.
+func GroupHits(hits []hotline.Hit) (groups [][]hotline.Hit) {
+	rank := func(h *hotline.Hit) int {
+		switch {
+		case h.Direction == hotline.HitOutbound:
+			return 0
+		case len(h.SeenFrom()) > 0:
+			return 1
+		}
+		return 2
+	}
+	type groupKey struct {
+		direction hotline.HitDirection
+		rule      string
+	}
+	index := map[groupKey]int{}
+	for _, h := range slices.SortedStableFunc(slices.Values(hits), func(a, b hotline.Hit) int {
+		return cmp.Or(rank(&a)-rank(&b), cmp.Compare(b.Last, a.Last))
+	}) {
+		key := groupKey{h.Direction, h.Signatures[0]}
+		if _, ok := index[key]; !ok {
+			index[key], groups = len(groups), append(groups, nil)
+		}
+		groups[index[key]] = append(groups[index[key]], h)
+	}
+	return groups
+}
+
+// DismissHits takes hits out of the group's triage queue, for all officers and for good. It returns
+// the keys that this call has taken out, also after an error. A hit that has left the queue
+// meanwhile is no error.
+func (s *Connection) DismissHits(ctx context.Context, keys []string) (dismissed []string, err error) {
+	done := make([]string, len(keys))
+	// An error starts no further request, but cancels none: its outcome would be unknown.
+	g, failed := errgroup.WithContext(ctx)
+	g.SetLimit(reviewWorkers)
+	for i, key := range keys {
+		g.Go(func() error {
+			if err := failed.Err(); err != nil {
+				return err
+			}
+			_, err := s.client.Do(ctx, &desk.Request{Dismiss: &desk.DismissRequest{Key: key}})
+			if err == nil {
+				done[i] = key
+			} else if isNotFound(err) {
+				return nil
+			}
+			return err
+		})
+	}
+	err = g.Wait()
+	return slices.DeleteFunc(done, func(key string) bool { return key == "" }), err
+}
