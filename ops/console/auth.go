@@ -133,7 +133,7 @@ func (d *authenticator) requireSession(next http.Handler) http.Handler {
 		case !admitted:
 			d.refuse(w, r, http.StatusForbidden, "not-yours")
 		default:
-			r.Body = http.MaxBytesReader(w, r.Body, maxForm)
+			r.Body = http.MaxBytesReader(w, r.Body, maxBody(r))
 			next.ServeHTTP(w, r)
 		}
 	}))

@@ -67,7 +67,10 @@ func newBedUnder(t testing.TB, suite uint64, post string, instruments ...string)
 	b := &bed{TB: t, XA: hotlinetest.NewParty("XA", "console"), XB: hotlinetest.NewParty("XB", "console"),
 		now: time.UnixMilli(int64(hotlinetest.Epoch)).Add(time.Minute)}
 	draft := hotlinetest.Draft(hotlinetest.Terms("crisis"), b.XA, b.XB)
-	draft.Suite = suite
+	if draft.Suite = suite; suite >= hotline.Suite3 {
+		draft.Translations = []hotline.Translation{{Language: "ru", Always: []string{"больница", "реактор"},
+			Questions: []string{"Первый вопрос?", "Второй вопрос?", "Третий вопрос?", "Четвёртый вопрос?"}}}
+	}
 	convention := hotlinetest.Amend(nil, draft, b.XA, b.XB)
 	b.Group = newMemory(b.XA)
 	groups := []*memory{b.Group}
@@ -181,6 +184,8 @@ type memory struct {
 	begin     func()
 	silent    atomic.Bool // inbox requests get no answer
 	fault     error       // if set, status requests fail with it
+
+	draftFault error // if set, drafts are refused with it
 }
 
 func newMemory(p *hotlinetest.Party) *memory {
@@ -231,7 +236,8 @@ func (m *memory) Take(st *hotline.Statement) {
 	h := &st.Header
 	v := &desk.ShowView{Raw: st.Raw,
 		Item: desk.InboxItem{Index: uint64(len(m.items)), Time: h.Issued, ID: st.ID, Kind: h.Kind, From: h.From, To: h.To,
-			Case: st.InCase(), Re: h.Re, Precedence: h.Precedence, Status: h.Status, Direction: desk.Received}}
+			Case: st.InCase(), Re: h.Re, Precedence: h.Precedence, Status: h.Status, Verdict: h.Verdict,
+			Direction: desk.Received}}
 	if h.Kind.Rules().Sealed {
 		if blind, body, err := st.OpenSealed(m.party.Sealing); err == nil {
 			v.Blind, v.Body = blind[:], body
@@ -406,6 +412,9 @@ func (m *memory) keep(raw []byte, send func(*desk.Reply) error) error {
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	if m.draftFault != nil {
+		return m.draftFault
+	}
 	m.drafts = append(m.drafts, &desk.DraftView{ID: st.ID, Raw: raw, Since: st.Header.Issued, Body: body, Blind: blind[:]})
 	m.status.Drafts++
 	return send(&desk.Reply{})

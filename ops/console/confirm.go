@@ -31,6 +31,8 @@ type confirmation struct {
 	draft  *view.Draft       // another officer's draft to release, or nil
 	review *officer.Review   // statements to acknowledge together, or nil
 
+	warning *plannedWarning // a warning of several statements, or nil
+
 	// form identifies the posted text that made this confirmation, or is "". See handleTalk.
 	form string
 
@@ -114,21 +116,34 @@ func confirmationView(r *request) (*response, error) {
 	return renderConfirmation(r, s, nil), nil
 }
 
-// confirmationPage is the data of sheet.html.
-type confirmationPage struct {
-	*confirmation
+// signing is the data of the template "sign", which every review has.
+type signing struct {
+	Key        string
 	Instrument string
-	Letter     *statementCard
-	Answers    string           // first words of the other party's statement that this one answers
 	Locked     bool             // the signature needs the passphrase
 	Failure    *officer.Failure // why the last attempt failed, or nil
-	Readers    []string         // who may come to read the content, and when
-	Cautions   []string         // warnings shown before signing; some may be empty
+}
+
+func (r *request) newSigning(s *confirmation, failure *officer.Failure) signing {
+	return signing{s.Key, s.in.Name, r.console.lock.isLockedFor(s.in.Name), failure}
+}
+
+// confirmationPage is the data of sheet.html.
+type confirmationPage struct {
+	signing
+	Says     string
+	Letter   *reading
+	Answers  string   // first words of the other party's statement that this one answers
+	Readers  []string // who may come to read the content, and when
+	Cautions []string // warnings shown before signing
 }
 
 func renderConfirmation(r *request, s *confirmation, failure *officer.Failure) *response {
 	if s.review != nil {
 		return renderReview(r, s, failure)
+	}
+	if s.warning != nil {
+		return renderWarningReview(r, s, failure)
 	}
 	st, body := s.statement()
 	fields := newFields(r.Book)
@@ -137,13 +152,13 @@ func renderConfirmation(r *request, s *confirmation, failure *officer.Failure) *
 	} else {
 		s.fresh.AddTo(fields, s.in.Documents)
 	}
-	l := newStatementCard(st.ID, &st.Header, body, fields.AddMeaning(&st.Header, body, nil))
-	ctx, h := r.Context(), &st.Header
+	ctx, h, reader := r.Context(), &st.Header, s.in.Reader()
+	l := r.newReading(r.Book, h, body, fields.AddMeaning(h, body, nil).Rows, s.in.Party())
 	v := &response{Name: "sheet", Title: r.translate("sign"), Data: &confirmationPage{
-		confirmation: s, Instrument: s.in.Name, Letter: l, Answers: r.repliedToExcerpt(s.in, h),
-		Locked: r.console.lock.isLockedFor(s.in.Name), Failure: failure, Readers: s.in.Reader().Readers(ctx, r.Book, h),
-		Cautions: []string{s.in.Reader().Overtaken(ctx, r.Book, h), s.in.Reader().WiderLabelWarning(ctx, r.Book, h, s.hit),
-			s.in.Reader().NoVoteWarning(ctx, r.Book, h)},
+		signing: r.newSigning(s, failure), Says: s.Says, Letter: l, Answers: r.repliedToExcerpt(s.in, h),
+		Readers: r.tidySentences(reader.Readers(ctx, r.Book, h)),
+		Cautions: r.tidySentences(append(l.Remarks, reader.Overtaken(ctx, r.Book, h),
+			reader.WiderLabelWarning(ctx, r.Book, h, s.hit), reader.NoVoteWarning(ctx, r.Book, h))),
 	}}
 	if failure != nil {
 		v.Status = 422
@@ -177,6 +192,9 @@ func handleSignAndSend(r *request) (*response, error) {
 		}
 	}
 	r.console.lock.unlockFor(s.in.Name)
+	if s.warning != nil {
+		return signWarning(r, s)
+	}
 	if s.review != nil {
 		if err := s.acknowledgeAll(r.Context()); err != nil {
 			return renderConfirmation(r, s, officer.Explain(err)), nil

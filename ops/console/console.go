@@ -22,6 +22,10 @@
 //   - After every change in the group, console.js fetches the page again and patches what differs.
 //     Once the officer has typed into <main>, it patches only elements with an id and data-renew.
 //
+// A form (form.go, warn.go) is a list of [officer.Question], which fields.go and parts-form.html turn
+// into controls. It is saved on disk as the officer types (unsent.go). The form of a warning to one
+// state is its own review: it signs only the plan that it has shown.
+//
 // In tests, newBed starts a console over an in-memory group; TestAlarmToReceipt is an example.
 package console
 
@@ -65,6 +69,7 @@ type Console struct {
 	auth          *authenticator
 	lock          *idleLock
 	confirmations *confirmations
+	outlooks      *confirmations // warnings that their form shows in full; each answer adds one
 	subscribers   subscribers
 	bell          terminalBell
 	unsent        *unsentForms
@@ -77,7 +82,7 @@ func Open(o Options) (*Console, error) {
 		return nil, errors.New("a console needs a session")
 	}
 	c := &Console{Options: o, lock: newIdleLock(o.Lock, o.Now), confirmations: newConfirmations(o.Now),
-		unsent: newUnsentForms(o.Home), books: loadTemplates()}
+		outlooks: newConfirmations(o.Now), unsent: newUnsentForms(o.Home), books: loadTemplates()}
 	names := map[string]bool{}
 	for _, s := range o.Sessions {
 		name := s.Settings.Instrument()

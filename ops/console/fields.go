@@ -2,154 +2,93 @@ package console
 
 import (
 	"cmp"
-	"html/template"
+	"net/url"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 
+	"golang.org/x/text/collate"
+	tags "golang.org/x/text/language"
+
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
-// formPage is the data of a form's template.
-type formPage struct {
-	*officer.Guide
-	Unsent    *unsent
-	Stored    bool // the answers were saved on disk
-	About     *statementCard
-	Hit       string   // the sensor's hit as a line; "" means none
-	First     []*field // the questions that an officer always answers
-	More      []*field // the others, which have a usual answer or need none
-	Preview   template.HTML
-	Languages []language
-	PreviewIn codebook.Language
-	Failure   *officer.Failure // why the last attempt failed, or nil
-}
-
-// field is a question with its texts in the reader's language and the present answer.
+// field is a question with its texts in the reader's language and the present answer. The template
+// "field" renders it.
 type field struct {
 	officer.Question
-	Shape   string // kind of input: select, boxes, answers, lines, words, time or line
+	Shape   string // segments, chips, select, answers, file, words, lines or line
 	Label   string
-	Hints   []string
+	Hint    string
+	Example string
 	Options []option
-	Asks    []asked // the convention's decision questions
-	Value   string  // the free text typed into the field
-	Counts  string  // text of the word counter, with the placeholder {count}
-	Count   int     // number of words in the field's text
-	Wrong   bool
+	Others  []option // further parties, folded away
+	Asks    []asked  // the convention's decision questions
+	Value   string   // the text typed into the field
+	Counts  string   // text of the word counter, with the placeholder {count}
+	// Proposed is set if Value is a proposal that the officer has not touched.
+	Proposed bool
+	Failure  *officer.Failure // why the answer must change, or nil
+	Focus    bool
 }
 
 // option is one choice of a field.
 type option struct {
-	Value, Text string
-	Chosen      bool
+	Value, Text, Note string
+	Chosen            bool
 }
 
 // asked is a decision question of the convention with its answer.
 type asked struct {
 	Text    string
 	Options []option
+	Open    bool // it has no answer yet
 }
 
-// renderForm shows a form with its present answers. failure is the refusal of the last attempt, or
-// nil.
-func (r *request) renderForm(i *conventionDesk, f *officer.Form, u *unsent, failure *officer.Failure) (*response, error) {
-	answers := nonEmptyAnswers(u.Answers)
-	if _, answered := u.Answers["language"]; !answered {
-		answers["language"] = []string{string(r.Language())}
-	}
-	g, err := i.Composer().Guide(r.Context(), f, u.About, answers)
-	if err != nil {
-		return nil, err
-	}
-	d := &formPage{Guide: g, Unsent: u, Stored: u.Answers != nil, Failure: failure,
-		PreviewIn: cmp.Or(u.Preview, r.Language())}
-	for _, l := range codebook.Languages {
-		d.Languages = append(d.Languages, language{l, languageNames[l]})
-	}
-	if st := g.Subject; st != nil {
-		d.About = newStatementCard(st.ID, &st.Header, g.Body, newFields(r.Book).AddStatement(i.Documents, st, g.Body))
-	}
-	h := g.Message.Hit
-	if of, ok := g.Body.(*hotline.Detection); ok {
-		h = of.Hit
-	}
-	if h != nil {
-		d.Hit = r.formatter().HitLine(h)
-	}
-	now := officer.Answers{}
-	for _, q := range g.Questions {
-		answer, answered := u.Answers[q.Name]
-		if !answered {
-			answer = q.Usual
-		}
-		if q.Name == "language" && !answered {
-			answer = []string{string(r.Language())}
-		}
-		if answered || len(answer) > 0 {
-			now[q.Name] = answer
-		}
-		x := r.newField(&q, answer)
-		x.Wrong = failure != nil && failure.Field == q.Name
-		if q.Must || slices.Contains(prominent, q.Name) {
-			d.First = append(d.First, x)
-		} else {
-			d.More = append(d.More, x)
-		}
-	}
-	slices.SortStableFunc(d.First, func(a, b *field) int { return cmp.Compare(ranks[a.Name], ranks[b.Name]) })
-	if m, err := i.Composer().Fill(r.Context(), f, u.About, now); err == nil {
-		// on failure there is no preview, and the form says that answers are missing
-		d.Preview, _ = r.preview(i, m, d.PreviewIn)
-	}
-	v := &response{Name: "form", Title: r.Kind(f.Kind), Data: d}
-	if failure != nil {
-		v.Status = 422
-	}
-	return v, nil
-}
+const (
+	maxSegments = 4 // a longer list of single choices becomes a menu
+	maxParties  = 8 // in a longer list, only the proposed parties are unfolded
+)
 
-// prominent lists the optional questions that are shown among the required ones.
-var prominent = []string{"to", "status", "precedence", "releaser", "text", "note", "question", "state",
-	"always", "began", "impact", "outlook", "ended", "cause", "attached", "request", "pass-on", "traffic", "tell",
-	"outcome-stop", "outcome-preserve-logs", "outcome-trace", "outcome-inform-owner", "preserved-until", "leads-to",
-	"ground", "title"}
-
-// ranks orders the questions: addressee, content (0), then how to send.
-var ranks = map[string]int{"to": -1, "status": 1, "precedence": 2, "releaser": 3}
+var (
+	// always lists the questions that every statement answers.
+	always = []string{"status", "precedence", "tlp"}
+	// brief lists the free-text fields that get a single line.
+	brief = []string{"case", "re", "language", "means", "share", "onward", "leads-to", "title", "ticket"}
+	// fileFields lists the fields whose answer is the path of a file.
+	fileFields = []string{"attached", "named"}
+)
 
 // newField makes the field of a question.
-func (r *request) newField(q *officer.Question, answer []string) *field {
+func (r *request) newField(i *conventionDesk, q *officer.Question, answer []string) *field {
 	x := &field{Question: *q, Label: r.Text(q.Label), Value: strings.Join(answer, "\n")}
 	switch {
 	case q.Name == "answer":
 		x.Shape = "answers"
+		answer = slices.Concat(answer, make([]string, len(q.Asks)))
 		for n, text := range q.Asks {
-			value := ""
-			if n < len(answer) {
-				value = answer[n]
-			}
-			x.Asks = append(x.Asks, asked{text, r.questionOptions(q, []string{value})})
+			x.Asks = append(x.Asks, asked{view.InstrumentText(r.Book, &i.Convention().Convention, text),
+				r.listOptions(i, q, answer[n:n+1]), answer[n] == ""})
 		}
-	case q.Choices != nil && q.Many:
-		x.Shape, x.Options = "boxes", r.questionOptions(q, answer)
 	case q.Choices != nil:
-		x.Shape, x.Options = "select", r.questionOptions(q, answer)
-		if q.Name == "precedence" && len(q.Usual) > 0 {
-			x.Hints = append(x.Hints, r.formText("proposed", "answer", r.Word("precedence", q.Usual[0])))
-		}
+		x.Options = r.listOptions(i, q, answer)
+		x.chooseShape()
+	case slices.Contains(fileFields, q.Name):
+		x.Shape = "file"
 	case q.Time:
-		x.Shape, x.Value = "time", strings.TrimSuffix(x.Value, "Z")
-		x.Hints = append(x.Hints, r.formText("utc"))
+		x.Shape, x.Hint, x.Example = "line", r.formText("utc"), "2026-01-31 03:31"
+	case q.Name == "observation":
+		x.Shape, x.Example = "lines", "03:31:07 TCP 198.51.100.77:51877 -> 203.0.113.60:443"
 	case q.Many:
-		x.Shape = "lines"
-		x.Hints = append(x.Hints, r.formText("lines"))
+		x.Shape, x.Hint = "lines", r.formText("lines")
 	case slices.Contains(brief, q.Name):
 		x.Shape = "line"
 	default:
-		x.Shape, x.Count, x.Counts = "words", len(strings.Fields(x.Value)), r.formText("words")
+		x.Shape = "words"
 		if q.Words != 0 {
 			x.Counts = strings.ReplaceAll(r.formText("words-of"), "{most}", strconv.Itoa(q.Words))
 		}
@@ -157,7 +96,28 @@ func (r *request) newField(q *officer.Question, answer []string) *field {
 	return x
 }
 
-// Blank returns the text key of a select's empty choice, or "" if the field always has a value.
+// chooseShape picks the control for a field with choices.
+func (x *field) chooseShape() {
+	switch wordy := x.Name == "tlp" || x.Name == "category" || x.Name == "choice"; {
+	case x.Many:
+		x.Shape = "chips"
+	case x.Blank() != "none" && len(x.Options) <= maxSegments && !wordy:
+		x.Shape = "segments"
+	default:
+		x.Shape = "select"
+	}
+	if x.Many && x.namesParties() && len(x.Options) > maxParties {
+		proposed := func(o option) bool { return slices.Contains(x.Usual, o.Value) }
+		x.Others = slices.DeleteFunc(slices.Clone(x.Options), proposed)
+		x.Options = slices.DeleteFunc(x.Options, func(o option) bool { return !proposed(o) })
+	}
+}
+
+func (x *field) namesParties() bool { return slices.Contains(partyFields, x.Name) }
+
+var partyFields = []string{"to", "notify", "adviser"}
+
+// Blank returns the text key of a menu's empty choice, or "" if the field always has a value.
 func (x *field) Blank() string {
 	switch {
 	case x.Must:
@@ -168,33 +128,124 @@ func (x *field) Blank() string {
 	return "none"
 }
 
-// always lists the questions that every statement answers.
-var always = []string{"status", "precedence", "tlp"}
-
-// brief lists the free-text fields that get a single-line input.
-var brief = []string{"case", "re", "language", "means", "share", "attached", "named", "onward", "leads-to",
-	"title", "ticket"}
-
-// questionOptions returns the choices of a question in the reader's language.
-func (r *request) questionOptions(q *officer.Question, answer []string) (list []option) {
+// listOptions returns the choices of a question in the reader's language.
+func (r *request) listOptions(i *conventionDesk, q *officer.Question, answer []string) (list []option) {
+	parties := slices.Contains(partyFields, q.Name)
 	for _, c := range q.Choices {
 		o := option{Value: c.Answer, Text: c.Answer,
 			Chosen: slices.ContainsFunc(answer, func(a string) bool { return strings.EqualFold(a, c.Answer) })}
-		if c.Text != "" {
-			o.Text = r.Text(c.Text)
-		}
-		if c.Words != "" {
+		switch {
+		case q.Name == "tlp":
+			o.Text = c.Answer + ": " + r.Text(c.Text)
+		case c.Text != "":
+			o.Text = codebook.Sentence(r.Text(c.Text))
+		case c.Words != "":
 			o.Text = c.Answer + ": " + r.Isolate(c.Words)
-		}
-		if q.Name == "tlp" {
-			o.Text = c.Answer + ": " + o.Text
+		case q.Name == "always":
+			o.Text = codebook.Sentence(view.InstrumentText(r.Book, &i.Convention().Convention, c.Answer))
+		case parties:
+			o.Text = r.formatter().PartyName(hotline.Party(c.Answer))
 		}
 		list = append(list, o)
+	}
+	if parties {
+		order := collate.New(tags.Make(string(r.Language())))
+		named := slices.IndexFunc(list, func(o option) bool { return o.Value == officer.Everybody })
+		if named < 0 {
+			named = len(list)
+		}
+		slices.SortFunc(list[:named], func(a, b option) int { return order.CompareString(a.Text, b.Text) })
 	}
 	return list
 }
 
 // Counted returns the number of words as a text.
 func (x *field) Counted() string {
-	return strings.ReplaceAll(x.Counts, "{count}", strconv.Itoa(x.Count))
+	return strings.ReplaceAll(x.Counts, "{count}", strconv.Itoa(len(strings.Fields(x.Value))))
+}
+
+// FileName returns the name of the chosen file.
+func (x *field) FileName() string { return filepath.Base(x.Value) }
+
+// Chosen returns the texts of the chosen options.
+func (x *field) Chosen() (list []string) {
+	for _, o := range slices.Concat(x.Options, x.Others) {
+		if o.Chosen {
+			list = append(list, o.Text)
+		}
+	}
+	return list
+}
+
+// isUnanswered reports whether a required field has no answer, or an incomplete one.
+func (x *field) isUnanswered() bool {
+	if x.Shape == "answers" {
+		return slices.ContainsFunc(x.Asks, func(a asked) bool { return a.Open })
+	}
+	return x.Must && x.Value == "" && x.Chosen() == nil
+}
+
+// markFaults marks the field that a failure names and every unanswered one, and gives the first of
+// them the focus. It reports whether the fields explain the failure.
+func markFaults(fields []*field, failure *officer.Failure) (explained bool) {
+	focused := false
+	for _, x := range fields {
+		x.Failure = nil
+		if x.Name == failure.Field {
+			x.Failure, explained = failure, true
+		}
+		if x.isUnanswered() {
+			x.Failure = officer.Explain(officer.SayWrong(x.Name, "needed"))
+		}
+		x.Focus = x.Failure != nil && !focused
+		focused = focused || x.Focus
+	}
+	return explained
+}
+
+// readAnswers reads the answers of a posted form. An answer that the officer has emptied stays, with
+// no values. A proposal that they left alone is no answer, so that it can follow the other answers.
+func readAnswers(fields []officer.Field, sent url.Values) officer.Answers {
+	a := officer.Answers{}
+	for _, q := range fields {
+		list, ok := readAnswer(q, sent)
+		proposed, marked := sent["proposed-"+q.Name]
+		sorted := func(list []string) []string { return slices.Sorted(slices.Values(list)) }
+		if q.Name == "answer" {
+			sorted = slices.Clone // the position identifies the question
+		}
+		if ok && (!marked || !slices.Equal(sorted(list), sorted(splitValues(q, proposed)))) {
+			a[q.Name] = list
+		}
+	}
+	return a
+}
+
+// readAnswer returns the values of one field, and whether the form has the field.
+func readAnswer(q officer.Field, sent url.Values) (list []string, ok bool) {
+	if q.Name != "answer" {
+		return splitValues(q, sent[q.Name]), sent.Has(q.Name)
+	}
+	list = sent["answer"]
+	for n := 0; sent.Has("answer-" + strconv.Itoa(n)); n++ {
+		list = append(list, cmp.Or(sent["answer-"+strconv.Itoa(n)]...))
+	}
+	return list, list != nil
+}
+
+// splitValues returns the values of a field without blank ones, a line each if it takes several.
+func splitValues(q officer.Field, values []string) []string {
+	list := []string{}
+	for _, value := range values {
+		lines := []string{value}
+		if q.Many && q.Name != "observation" { // a pasted table stays one text
+			lines = strings.Split(value, "\n")
+		}
+		for _, line := range lines {
+			if line = officer.Typed(line); line != "" {
+				list = append(list, line)
+			}
+		}
+	}
+	return list
 }

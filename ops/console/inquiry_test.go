@@ -29,7 +29,7 @@ func TestBoardAsksThePartyOfAnAttack(t *testing.T) {
 	form := b.Browser.Get(b.Until("/board",
 		"SMB service scan").Has("Ask XB").Link(place)).Has("possible attacks (TCP port 445). Their number: 100.",
 		"SMB service scan", "203.0.113.7/32")
-	if _, questions, _ := strings.Cut(form.Text, `id="form"`); strings.Contains(questions, "198.51.100.9") {
+	if _, questions, _ := strings.Cut(form.Text, `id="first"`); strings.Contains(questions, "198.51.100.9") {
 		t.Error("the question names an address of the own networks")
 	}
 	sheet := b.Browser.Post("/write/hotline/inquiry", "do", "review", "about", seenFromXB().Key, "to",

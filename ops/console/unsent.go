@@ -19,6 +19,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 const (
@@ -42,11 +43,19 @@ type unsent struct {
 // Place returns the path of the form in the console.
 func (u *unsent) Place() string {
 	place := "/write/" + u.Instrument + "/" + u.Kind
+	if u.Kind == warningForm {
+		place = "/warn/" + u.Instrument
+	}
 	if u.About != "" || u.Kind == hotline.KindDetection.String() {
 		// A detection without a hit needs the empty parameter to skip the choice of a subject.
 		place += "?about=" + u.About
 	}
 	return place
+}
+
+// Excerpt returns the first words of the form, or "".
+func (u *unsent) Excerpt() string {
+	return view.Cut(view.OneLine(cmp.Or(u.Answers.Text("text"), u.Answers.Text("question"))), 60)
 }
 
 // unsentForms holds the begun forms in files that only the officer can read.
@@ -63,6 +72,9 @@ func (l *unsentForms) path(u *unsent) string {
 	sum := sha256.Sum256([]byte(u.Place()))
 	return filepath.Join(l.dir, hex.EncodeToString(sum[:16])+".json")
 }
+
+// filesDir returns the directory for the files that the officer has picked in a form.
+func (l *unsentForms) filesDir(u *unsent) string { return l.path(u) + ".files" }
 
 // find returns the stored form with the same kind and subject, or nil.
 func (l *unsentForms) find(u *unsent) *unsent {
@@ -100,15 +112,18 @@ func (l *unsentForms) put(u *unsent) error {
 	}
 	list := l.readAll()
 	for _, old := range list[min(len(list), maxUnsent):] {
-		err = errors.Join(err, os.Remove(l.path(old)))
+		err = errors.Join(err, os.Remove(l.path(old)), os.RemoveAll(l.filesDir(old)))
 	}
 	return err
 }
 
-// remove deletes a form, if it is stored.
+// remove deletes a form with its files, if it is stored.
 func (l *unsentForms) remove(u *unsent) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	if err := os.RemoveAll(l.filesDir(u)); err != nil {
+		return err
+	}
 	if err := os.Remove(l.path(u)); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}

@@ -88,6 +88,11 @@ func (c *Console) routes() map[string]func(*request) (*response, error) {
 		"GET /states":                            statesView,
 		"GET /state/{instrument}/{party}":        stateView,
 		"POST /talk/{instrument}":                handleTalk,
+		"GET /warn":                              warnView,
+		"GET /warn/{instrument}":                 warnView,
+		"POST /warn/{instrument}":                submitWarning,
+		"GET /hits":                              hitsView,
+		"POST /hits":                             dismissHits,
 	}
 }
 

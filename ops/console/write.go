@@ -1,10 +1,8 @@
 package console
 
 import (
-	"html/template"
-	"net/url"
+	"cmp"
 	"slices"
-	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
@@ -21,17 +19,37 @@ type formListPage struct {
 // formsOf lists the forms that the officer of an instrument may sign.
 type formsOf struct {
 	Instrument string
-	Forms      []*officer.Form
+	Groups     []formGroup
+}
+
+type formGroup struct {
+	Heading string
+	Forms   []*officer.Form
+}
+
+// formGroupOf returns the position of a kind's group: reports, questions, or the rest.
+func formGroupOf(k hotline.Kind) int {
+	switch k {
+	case hotline.KindDetection, hotline.KindAssessment, hotline.KindAlert, hotline.KindRatification,
+		hotline.KindSupplement, hotline.KindProgress, hotline.KindFinal, hotline.KindRetract:
+		return 0
+	case hotline.KindText, hotline.KindInformation, hotline.KindAdvanceNotice, hotline.KindThirdPartyReport,
+		hotline.KindInquiry, hotline.KindReply, hotline.KindEvidence:
+		return 1
+	}
+	return 2
 }
 
 // writeView lists the forms: those left open, then all others.
 func writeView(r *request) (*response, error) {
 	w := &formListPage{Open: r.console.unsent.list()}
 	for _, i := range r.console.conventionDesks() {
-		of := formsOf{Instrument: i.Name}
+		of := formsOf{i.Name, []formGroup{{Heading: r.formText("group-report")}, {Heading: r.formText("group-ask")},
+			{Heading: r.formText("group-other")}}}
 		for n := range officer.Forms {
 			if f := &officer.Forms[n]; i.Profile().MaySign(f) {
-				of.Forms = append(of.Forms, f)
+				g := &of.Groups[formGroupOf(f.Kind)]
+				g.Forms = append(g.Forms, f)
 			}
 		}
 		w.Desks = append(w.Desks, of)
@@ -55,13 +73,19 @@ func (r *request) form() (*conventionDesk, *officer.Form, *unsent, error) {
 	if f == nil {
 		return nil, nil, nil, officer.Say(hotline.CodeNotFound, "", "no-form", "name", r.PathValue("kind"))
 	}
-	about := officer.PlainID(r.FormValue("about"))
+	u, err := r.newUnsent(i, k.String())
+	return i, f, u, err
+}
+
+// newUnsent returns an empty form about the subject that the request names.
+func (r *request) newUnsent(i *conventionDesk, kind string) (*unsent, error) {
+	about := officer.PlainID(cmp.Or(r.PostForm.Get("about"), r.URL.Query().Get("about")))
 	if about != "" {
 		if err := officer.CheckID(about); err != nil {
-			return nil, nil, nil, err
+			return nil, err
 		}
 	}
-	return i, f, &unsent{Instrument: i.Name, Kind: k.String(), About: about, At: r.now()}, nil
+	return &unsent{Instrument: i.Name, Kind: kind, About: about, At: r.now()}, nil
 }
 
 func (r *request) now() hotline.Time { return hotline.Time(r.console.Now().UnixMilli()) }
@@ -86,12 +110,9 @@ func formView(r *request) (*response, error) {
 type subjects struct {
 	Instrument string
 	*officer.Form
-	Hits []hit // the sensor hits that a detection can adopt
+	Hits []*hitRow // the sensor hits that a detection can adopt
 	List []subject
 }
-
-// hit is a sensor's hit as one line.
-type hit struct{ Key, Line string }
 
 // subject is a statement with the beginning of its content.
 type subject struct {
@@ -108,7 +129,7 @@ func subjectsView(r *request, i *conventionDesk, f *officer.Form) (*response, er
 	if f.Kind == hotline.KindDetection {
 		hits, _, err := i.Reader().Hits(r.Context())
 		for _, h := range hits {
-			d.Hits = append(d.Hits, hit{h.Key, p.HitLine(&h)})
+			d.Hits = append(d.Hits, r.newHitRow(&h))
 		}
 		return v, err
 	}
@@ -133,23 +154,36 @@ func bodyExcerpt(p *view.Formatter, body hotline.Body) string {
 	return p.FirstWords(body)
 }
 
+// saveForm stores the posted answers in u and on disk, or deletes them if the officer starts afresh.
+// It reports whether they go on to the review.
+func (r *request) saveForm(u *unsent, fields []officer.Field) (review bool, err error) {
+	if r.PostForm.Get("do") == "clear" {
+		return false, r.console.unsent.remove(u)
+	}
+	u.Answers = readAnswers(fields, r.PostForm)
+	if u.Preview, _ = codebook.ParseLanguage(r.PostForm.Get("preview")); u.Preview == r.Language() ||
+		!slices.Contains(codebook.Languages, u.Preview) {
+		u.Preview = "" // the preview follows the language of the desk
+	}
+	err = r.console.unsent.put(u)
+	return err == nil && (r.PostForm.Get("do") == "review" || r.PostForm.Has("sign")), err
+}
+
 // submitForm saves the answers of a form, and goes on to the confirmation page if the officer asks
 // for it.
 func submitForm(r *request) (*response, error) {
+	if err := r.parseForm(); err != nil {
+		return nil, err
+	}
 	i, f, u, err := r.form()
+	if err == nil && isUpload(r.Request) {
+		err = r.readUpload(u)
+	}
 	if err != nil {
 		return nil, err
 	}
-	if r.PostForm.Get("do") == "clear" {
-		return redirect(u.Place()), r.console.unsent.remove(u)
-	}
-	u.Answers = readAnswers(f, r.PostForm)
-	u.Preview, _ = codebook.ParseLanguage(r.PostForm.Get("preview"))
-	if err := r.console.unsent.put(u); err != nil {
-		return nil, err
-	}
-	if r.PostForm.Get("do") != "review" {
-		return redirect(u.Place()), nil
+	if review, err := r.saveForm(u, f.Fields()); !review {
+		return redirect(u.Place()), err
 	}
 	m, err := i.Composer().Fill(r.Context(), f, u.About, u.Answers)
 	if err == nil {
@@ -170,7 +204,7 @@ func (c *Console) deleteForm(u *unsent) {
 
 // describeSigning names the act of signing a message in one sentence.
 func (r *request) describeSigning(i *conventionDesk, m *officer.Message) string {
-	args := []string{"officer", i.Self.Name, "kind", r.Kind(m.Kind), "parties", view.JoinParties(m.To)}
+	args := []string{"officer", i.Self.Name, "kind", r.Kind(m.Kind), "parties", r.formatter().PartyNames(m.To)}
 	switch {
 	case len(m.To) == 0:
 		return r.formText("sign-log", args...)
@@ -178,63 +212,4 @@ func (r *request) describeSigning(i *conventionDesk, m *officer.Message) string 
 		return r.formText("sign-draft", append(args, "releaser", m.Cosigner.Name)...)
 	}
 	return r.formText("sign-send", args...)
-}
-
-// readAnswers reads the answers of a form. An answer that the officer has emptied stays, with no
-// values.
-func readAnswers(f *officer.Form, sent url.Values) officer.Answers {
-	a := officer.Answers{}
-	for _, q := range f.Fields() {
-		if !sent.Has(q.Name) {
-			continue
-		}
-		if q.Name == "answer" { // keep empty values: the position identifies the question
-			a[q.Name] = sent[q.Name]
-			continue
-		}
-		a[q.Name] = []string{}
-		for _, value := range sent[q.Name] {
-			value = strings.TrimSpace(strings.ReplaceAll(value, "\r\n", "\n"))
-			if q.Many && q.Name != "observation" && value != "" { // a pasted table stays one text
-				a[q.Name] = append(a[q.Name], splitLines(value)...)
-			} else if value != "" {
-				a[q.Name] = append(a[q.Name], value)
-			}
-		}
-	}
-	return a
-}
-
-// splitLines returns the lines of a text without blank ones.
-func splitLines(text string) []string {
-	lines := strings.Split(text, "\n")
-	for i := range lines {
-		lines[i] = strings.TrimSpace(lines[i])
-	}
-	return slices.DeleteFunc(lines, func(s string) bool { return s == "" })
-}
-
-// nonEmptyAnswers returns the answers that have a value, in the form of officer.Answers.
-func nonEmptyAnswers(a officer.Answers) officer.Answers {
-	list := officer.Answers{}
-	for name, values := range a {
-		if len(values) > 0 {
-			list[name] = values
-		}
-	}
-	return list
-}
-
-// preview shows a message as its reader will see it, in a language of the officer's choice.
-func (r *request) preview(i *conventionDesk, m *officer.Message, l codebook.Language) (template.HTML, error) {
-	u, err := i.Composer().Prepare(r.Context(), m)
-	if err != nil {
-		return "", err
-	}
-	st := &hotline.Statement{Header: u.Header, Signed: 1}
-	letter := newStatementCard(st.ID, &st.Header, u.Body,
-		u.AddTo(newFields(codebook.Open(l)), i.Documents))
-	var b strings.Builder
-	err = r.console.books[l].views["form"].ExecuteTemplate(&b, "preview", letter)
-	return template.HTML(b.String()), err
 }

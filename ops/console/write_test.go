@@ -18,8 +18,7 @@ func TestBegunFormOutlivesTheConsole(t *testing.T) {
 	b := newBed(t, "O1")
 	const place = "/write/hotline/text"
 	b.Browser.Get("/write").Has(place)
-	b.Browser.Get(place).Has("words: 0")
-	b.Browser.Post(place, "do", "keep", "to", "XB", "text", "Half a sent").Has("Half a sent", "words: 3", "Kept on this machine")
+	b.Browser.Post(place, "do", "keep", "to", "XB", "text", "Half a sent").Has("Half a sent", "Kept on this machine")
 	home := b.Console.Home
 	err := filepath.WalkDir(filepath.Join(home, unsentDir), func(path string, e fs.DirEntry, err error) error {
 		if info, err := e.Info(); err != nil || info.Mode().Perm()&0o077 != 0 {
@@ -50,7 +49,7 @@ func TestBegunFormOutlivesTheConsole(t *testing.T) {
 func TestWrongAnswerStaysInTheForm(t *testing.T) {
 	b := newBed(t, "O1")
 	got := b.Browser.Post("/write/hotline/text", "do", "review", "to", "XB", "text", "Words stay.", "tlp", "PINK")
-	got.Has("This answer needs a change.", "Words stay.", `aria-invalid="true"`)
+	got.Has(`<p class="error">`, "Words stay.", `aria-invalid="true"`)
 	if got.Status != 422 {
 		t.Errorf("status %d", got.Status)
 	}

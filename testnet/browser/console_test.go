@@ -2,7 +2,6 @@ package browser_test
 
 import (
 	"errors"
-	"fmt"
 	"testing"
 	"time"
 
@@ -24,9 +23,9 @@ func TestConsole(t *testing.T) {
 	t.Run("Firefox", b.firefox)
 	t.Run("ByAddress", b.byAddress)
 	t.Run("Sheet", func(t *testing.T) { b.sheetStays(t, liaison) })
-	t.Run("Keyboard", func(t *testing.T) { b.keyboard(t, operator, b.console("XA-R1"), liaison) })
 
 	// The tasks of officers, with one file for each group of views. See bed.task.
+	t.Run("Warn", b.warningTasks)
 	t.Run("Cases", b.caseTasks)
 
 	t.Run("LostNode", func(t *testing.T) { b.lostNode(t, liaison) })
@@ -127,51 +126,6 @@ func (b *bed) frozenNode(t *testing.T, entry string) {
 	}
 }
 
-// Promise: an operator writes a warning, a releaser sends it and a liaison officer of the other
-// party acknowledges it, all by keyboard alone. The operator's page follows the alert, from the
-// draft to the acknowledgement, without a key.
-func (b *bed) keyboard(t *testing.T, writes, releases, answers string) {
-	operator, releaser, liaison := b.enter(t, "XA-O1", writes, browser.Look{}),
-		b.enter(t, "XA-R1", releases, browser.Look{}), b.enter(t, "XB-L1", answers, browser.Look{})
-	operator.follow(`nav a[href="/write"]`)
-	operator.reach(`main a[href="/write/hotline/detection"]`)
-	operator.renew()
-	if !eval[bool](operator, `document.activeElement.matches('main a[href="/write/hotline/detection"]')`) {
-		t.Error("a renewed view takes the focus away")
-	}
-	operator.press("Enter")
-	operator.follow(`a[href="/write/hotline/detection?about="]`)
-	operator.write("#f-text", "A control network answers strangers.")
-	operator.sign()
-
-	operator.begin("assessment")
-	operator.follow(`main a[href^="/write/hotline/assessment?about="]`)
-	for n := range testnet.DemoQuestions() {
-		operator.write(fmt.Sprintf("#answer-%d", n), "yes")
-	}
-	for _, answer := range [][2]string{{"verdict", "NOTIFIABLE"}, {"nature", "attack"}, {"category", "other"},
-		{"relation", "origin"}, {"state", "ongoing"}} {
-		operator.write("#f-"+answer[0], answer[1])
-	}
-	operator.sign()
-
-	operator.begin("alert")
-	operator.follow(`main a[href^="/write/hotline/alert?about="]`)
-	operator.write("#f-text", "Close port 502 to strangers.")
-	operator.sign()
-	operator.see("text=XA-R1")
-	t.Logf("detection, assessment and alert took %d keys beside the words", operator.keys)
-
-	releaser.follow(`#act[href^="/release/"]`)
-	releaser.follow(`form[action^="/sheet/"] #act`)
-	liaison.see(`text=Close port 502 to strangers.`)
-	liaison.acknowledge()
-	operator.see(`.steps .acknowledged`)
-	for _, p := range []*page{operator, releaser, liaison} {
-		p.sound()
-	}
-}
-
 // renew makes the page refetch its view, as after a change in the group, and waits until it is
 // shown.
 func (p *page) renew() {
@@ -186,19 +140,4 @@ func (p *page) follow(selector string) {
 	p.t.Helper()
 	p.reach(selector)
 	p.press("Enter")
-}
-
-// begin opens a form by keyboard.
-func (p *page) begin(kind string) {
-	p.t.Helper()
-	p.follow(`nav a[href="/write"]`)
-	p.follow(`main a[href="/write/hotline/` + kind + `"]`)
-}
-
-// sign reads the shown form's statement, and signs it.
-func (p *page) sign() {
-	p.t.Helper()
-	p.follow(`#form #act`)
-	p.follow(`form[action^="/sheet/"] #act`)
-	p.gone(`form[action^="/sheet/"]`)
 }

@@ -7,7 +7,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -102,6 +101,7 @@ func (b *bed) share() (s shared) {
 // operator's and an authority's forms.
 func (b *bed) views(t *testing.T, liaison, operator, authority string) {
 	s := b.share()
+	b.reportHits("ET SCAN Potential SSH Scan OUTBOUND", "100.20.0.1", 6)
 	b.flash(t, "Power stations of yours are under attack from our territory.")
 	isForm := func(path string) bool { return strings.HasPrefix(path, "/write") }
 	t.Run("Liaison", func(t *testing.T) {
@@ -119,13 +119,11 @@ func (b *bed) views(t *testing.T, liaison, operator, authority string) {
 	t.Run("Operator", func(t *testing.T) {
 		t.Parallel()
 		p := b.enter(t, "XA-O1", operator, browser.Look{Dark: true})
-		list := p.walk("/write", isForm)
-		p.looks(slices.DeleteFunc(slices.Clone(list), func(subjects string) bool {
-			// one list of subjects stands for all
-			return subjects != "/write/hotline/detection" && slices.ContainsFunc(list, func(form string) bool {
-				return strings.HasPrefix(form, subjects+"?")
-			})
-		}))
+		p.must(p.Goto(p.origin() + "/hits"))
+		fromHit := eval[string](p, `document.querySelector('main a[href^="/warn/"]').getAttribute('href')`)
+		// All forms share their templates, and these have every kind of field between them.
+		p.looks([]string{"/hits", "/warn", fromHit, "/write", "/write/hotline/detection", "/write/hotline/inquiry",
+			"/write/hotline/advance-notice", "/write/hotline/evidence?about=" + s.question})
 	})
 }
 

@@ -1,61 +1,53 @@
-'use strict';
-// A form works without this script. The script keeps the begun form on the officer's machine, renews the choices and the preview, and counts words.
+// A form works without this script. It saves the answers on the officer's machine as they change,
+// shows the questions and the preview that fit them, and counts words.
+import { patch } from './console.js';
 
-const pause = 600; // ms after the last key
-let later, changes = 0;
+const typingPause = 500; // ms after the last key
+let timer, changes = 0, saving = Promise.resolve();
 
-// count shows the number of words below a text.
-function count(area) {
+function countWords(area) {
   const line = area.parentElement.querySelector('.count');
   if (!line) return;
-  const words = area.value.split(/\s+/).filter(Boolean).length, most = Number(line.dataset.most);
+  const words = area.value.split(/\s+/).filter(Boolean).length;
   line.textContent = line.dataset.counts.replace('{count}', words);
-  line.classList.toggle('late', most > 0 && words > most);
+  line.classList.toggle('error', words > Number(line.dataset.most));
 }
 
-// renewPart replaces a part by its new version, unless the officer is in it.
-function renewPart(old, fresh) {
-  if (!old.contains(document.activeElement)) old.replaceWith(fresh);
-}
-
-// renewQuestions adds, renews and removes questions. Free text stays as it is.
-function renewQuestions(list, fresh) {
-  const wanted = [...fresh.children];
-  for (const q of [...list.children]) if (!wanted.some((w) => w.id === q.id)) q.remove();
-  let last = null;
-  for (const q of wanted) {
-    const old = document.getElementById(q.id);
-    if (!old) {
-      if (last) last.after(q); else list.prepend(q);
-    } else if ('live' in old.dataset) {
-      renewPart(old, q);
-    }
-    last = document.getElementById(q.id);
+// showAnswers makes the controls show the console's answers, which include its new proposals. The
+// text that the officer is typing stays.
+function showAnswers(form) {
+  for (const e of form.elements) {
+    if (e.matches('[type=radio], [type=checkbox]')) e.checked = e.defaultChecked;
+    else if (e.matches('[type=file]')) e.value = '';
+    else if (e === document.activeElement) continue;
+    else if (e.matches('select')) e.selectedIndex = Math.max(0, [...e.options].findIndex((o) => o.defaultSelected));
+    else if (e.matches('textarea, input:not([type])') && e.value.trim() !== e.defaultValue) e.value = e.defaultValue;
   }
+  form.querySelectorAll('textarea').forEach(countWords);
 }
 
-// keep sends the answers to the console, which stores them and returns the form that fits them.
-async function keep(form) {
-  const now = changes, data = new URLSearchParams(new FormData(form));
+// save sends the answers to the console, which stores them and returns the form that fits them.
+async function save(form, change) {
+  if (change !== changes || !form.isConnected) return;
+  const data = new FormData(form);
   data.set('do', 'keep');
-  const answer = await fetch(form.getAttribute('action'), { method: 'POST', body: data });
-  const next = new DOMParser().parseFromString(await answer.text(), 'text/html');
-  if (now !== changes || !form.isConnected) return; // a later answer brings the newer form
-  for (const list of form.querySelectorAll('.questions')) {
-    const fresh = next.getElementById(list.id);
-    if (fresh) renewQuestions(list, fresh);
-  }
-  for (const id of ['kept', 'shown']) {
-    const fresh = next.getElementById(id);
-    if (fresh) renewPart(document.getElementById(id), fresh);
-  }
+  const body = form.enctype === 'multipart/form-data' ? data : new URLSearchParams(data);
+  const answer = await fetch(form.getAttribute('action'), { method: 'POST', body });
+  const fresh = new DOMParser().parseFromString(await answer.text(), 'text/html').getElementById('form');
+  if (!fresh || change !== changes || !form.isConnected) return; // A later answer brings the newer form.
+  patch(form, fresh);
+  showAnswers(form);
 }
 
-document.addEventListener('input', (e) => {
-  const form = e.target.closest('#form');
+document.addEventListener('input', ({ target }) => {
+  const form = target.closest('#form');
   if (!form) return;
-  changes++;
-  if (e.target.matches('textarea')) count(e.target);
-  clearTimeout(later);
-  later = setTimeout(() => { if (form.isConnected) keep(form).catch(() => {}); }, pause); // console.js tells of a lost console
+  const change = ++changes, typing = target.matches('textarea, input:not([type])');
+  if (target.matches('textarea')) countWords(target);
+  clearTimeout(timer);
+  // One request at a time, so that an older one cannot overwrite a newer. console.js reports a lost console.
+  timer = setTimeout(() => { saving = saving.then(() => save(form, change)).catch(() => {}); }, typing ? typingPause : 100);
 });
+
+// A submitted form carries all answers itself.
+document.addEventListener('submit', () => { changes++; });

@@ -1,0 +1,141 @@
+package console
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer"
+)
+
+// formPage is the data of form.html.
+type formPage struct {
+	*officer.Guide
+	formState
+	About *reading
+	Hit   *hitRow
+	First []*field // the questions that an officer always answers
+	More  fold     // the others, which have a usual answer or need none
+	Files bool     // the form takes a file
+}
+
+// formState is what every form shows besides its questions.
+type formState struct {
+	Unsent  *unsent
+	Stored  bool // the form is on disk
+	Preview preview
+	Failure *officer.Failure // why the last attempt failed, unless a field says so
+}
+
+func (r *request) newFormState(u *unsent) formState {
+	return formState{Unsent: u, Stored: r.console.unsent.find(u) != nil,
+		Preview: preview{Heading: r.formText("preview"), Language: cmp.Or(u.Preview, r.Language())}}
+}
+
+// fold is a group of questions that is folded away unless one of them needs the officer.
+type fold struct {
+	ID, Heading string
+	Fields      []*field
+}
+
+// Open reports whether a question needs the officer.
+func (f fold) Open() bool {
+	return slices.ContainsFunc(f.Fields, func(x *field) bool { return x.Failure != nil || x.isUnanswered() })
+}
+
+// Chosen returns the present choices, which show while the group is folded.
+func (f fold) Chosen() (list []string) {
+	for _, x := range f.Fields {
+		if x.Name == "tlp" {
+			list = append(list, "TLP:"+x.Value)
+		} else if x.Name != "actor" {
+			list = append(list, x.Chosen()...)
+		}
+	}
+	return list
+}
+
+// renderForm shows a form with its present answers. failure is the refusal of the last attempt, or
+// nil.
+func (r *request) renderForm(i *conventionDesk, f *officer.Form, u *unsent, failure *officer.Failure) (*response, error) {
+	given := officer.Answers{}
+	if _, answered := u.Answers["language"]; !answered {
+		given["language"] = []string{string(r.Language())}
+	}
+	for name, values := range u.Answers {
+		if len(values) > 0 {
+			given[name] = values
+		}
+	}
+	g, err := i.Composer().Guide(r.Context(), f, u.About, given)
+	if err != nil {
+		return nil, err
+	}
+	d := &formPage{Guide: g, formState: r.newFormState(u), More: fold{ID: "more", Heading: r.formText("more")}}
+	d.addSubject(r, i)
+	shown := officer.Answers{}
+	for _, q := range g.Questions {
+		answer, answered := u.Answers[q.Name]
+		if !answered && q.Name == "language" {
+			answer = given["language"]
+		} else if !answered {
+			answer = q.Usual
+		}
+		if answered || len(answer) > 0 {
+			shown[q.Name] = answer
+		}
+		x := r.newField(i, &q, answer)
+		if d.Files = d.Files || x.Shape == "file"; q.Must || slices.Contains(prominent, q.Name) {
+			d.First = append(d.First, x)
+		} else {
+			d.More.Fields = append(d.More.Fields, x)
+		}
+	}
+	slices.SortStableFunc(d.First, func(a, b *field) int { return cmp.Compare(ranks[a.Name], ranks[b.Name]) })
+	v := &response{Name: "form", Title: codebook.Sentence(r.Kind(f.Kind)), Data: d}
+	if failure == nil {
+		return v, d.addPreview(r, i, shown)
+	}
+	if v.Status = http.StatusUnprocessableEntity; !markFaults(slices.Concat(d.First, d.More.Fields), failure) {
+		d.Failure = failure
+	}
+	return v, nil
+}
+
+// addSubject adds the statement or the hit that the form is about.
+func (d *formPage) addSubject(r *request, i *conventionDesk) {
+	h := d.Message.Hit
+	if of, ok := d.Body.(*hotline.Detection); ok {
+		h = of.Hit
+	}
+	if h != nil {
+		d.Hit = r.newHitRow(h)
+	}
+	if st := d.Subject; st != nil {
+		d.About = r.newReading(r.Book, &st.Header, d.Body, nil, i.Party())
+	}
+}
+
+// addPreview adds the statement that the answers make, if they make one yet.
+func (d *formPage) addPreview(r *request, i *conventionDesk, answers officer.Answers) error {
+	var u *officer.Unsigned
+	if m, err := i.Composer().Fill(r.Context(), d.Form, d.Unsent.About, answers); err == nil {
+		u, _ = i.Composer().Prepare(r.Context(), m) // the review reports what is wrong
+	}
+	if u == nil {
+		return nil
+	}
+	rows := u.AddTo(newFields(codebook.Open(d.Preview.Language)), i.Documents).Rows
+	return r.renderPreview(&d.Preview, &u.Whole().Header, u.Body, rows)
+}
+
+// prominent lists the optional questions that are shown among the required ones.
+var prominent = []string{"to", "status", "precedence", "releaser", "text", "note", "question", "state",
+	"always", "began", "impact", "outlook", "ended", "cause", "attached", "request", "pass-on", "traffic", "tell",
+	"outcome-stop", "outcome-preserve-logs", "outcome-trace", "outcome-inform-owner", "preserved-until", "leads-to",
+	"ground", "title"}
+
+// ranks orders the questions: addressee, content (0), then how to send.
+var ranks = map[string]int{"to": -1, "status": 1, "precedence": 2, "releaser": 3}

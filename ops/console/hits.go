@@ -1,0 +1,262 @@
+package console
+
+import (
+	"cmp"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+// hitsPage is the data of hits.html.
+type hitsPage struct {
+	hitFilter
+	Desks      []hitTab // the conventions, if there are several
+	Tabs       []hitTab
+	Groups     []hitGroup
+	Waiting    int    // hits in the queue, whatever the filter
+	Lost       uint64 // hits that a full queue has refused
+	News       string // what the last dismissal did
+	MayRead    bool
+	MayDismiss bool
+	Confirm    []string // keys of the hits that the officer is about to dismiss
+}
+
+// hitFilter selects the hits that the table shows.
+type hitFilter struct {
+	Instrument string
+	Tab        string // outbound, inbound, other, or "" for all
+	Words      string
+	Rule       string // shows one group in full
+}
+
+// Path returns the path of the table with this filter.
+func (f hitFilter) Path() string {
+	query := url.Values{}
+	for name, value := range map[string]string{"instrument": f.Instrument, "tab": f.Tab, "q": f.Words, "rule": f.Rule} {
+		if value != "" {
+			query.Set(name, value)
+		}
+	}
+	return "/hits?" + query.Encode()
+}
+
+type hitTab struct {
+	Label, Path string
+	Count       int
+	Current     bool
+}
+
+// hitGroup is the hits of one rule and direction.
+type hitGroup struct {
+	Rule, Direction string
+	Outbound        bool
+	Count           int
+	Keys            string // of all its hits, the folded ones too
+	Rows            []*hitRow
+	All             string // path that shows the folded hits, or ""
+}
+
+// hitRow is a hit as cells of text, with the steps that this officer may take.
+type hitRow struct {
+	*hotline.Hit
+	At             hotline.Time
+	Source, Target string
+	Service        string
+	Origin         string   // the sensor or the reporter
+	Notes          []string // what limits the hit as evidence, or who may learn of it
+	Steps          []hitStep
+}
+
+type hitStep struct {
+	Label, Path string
+	Main        bool
+}
+
+// maxGroupRows limits the hits that a group shows in the unfiltered table.
+const maxGroupRows = 3
+
+// hitsDesk returns the convention that a request names, or the first in which hits wait.
+func (r *request) hitsDesk() (*conventionDesk, hitFilter, error) {
+	f := hitFilter{r.FormValue("instrument"), r.FormValue("tab"), r.FormValue("q"), r.FormValue("rule")}
+	desks := r.console.conventionDesks()
+	for _, i := range desks {
+		if status := i.currentSnapshot().Status; status != nil && status.Triage > 0 {
+			f.Instrument = cmp.Or(f.Instrument, i.Name)
+		}
+	}
+	f.Instrument = cmp.Or(f.Instrument, desks[0].Name)
+	r.SetPathValue("instrument", f.Instrument)
+	i, err := r.instrument()
+	return i, f, err
+}
+
+// hitsView shows the hits that wait for a person.
+func hitsView(r *request) (*response, error) {
+	i, f, err := r.hitsDesk()
+	if err != nil {
+		return nil, err
+	}
+	d := &hitsPage{hitFilter: f, MayRead: i.Self.Has(hotline.Operator, hotline.Releaser, hotline.Authority),
+		MayDismiss: i.Self.Has(hotline.Operator, hotline.Releaser)}
+	v := &response{Name: "hits", Title: r.translate("nav-hits"), Data: d}
+	if !d.MayRead {
+		return v, nil
+	}
+	hits, lost, err := i.Reader().Hits(r.Context())
+	if err != nil {
+		return nil, err
+	}
+	d.Waiting, d.Lost = len(hits), lost
+	if n, err := strconv.ParseUint(r.FormValue("dismissed"), 10, 16); err == nil {
+		d.News = r.translate("hits-dismissed", "count", strconv.FormatUint(n, 10))
+	}
+	hits = slices.DeleteFunc(officer.FilterHits(hits, f.Words), func(h hotline.Hit) bool {
+		return f.Rule != "" && h.Signatures[0] != f.Rule
+	})
+	d.addTabs(r, hits)
+	hits = slices.DeleteFunc(hits, func(h hotline.Hit) bool { return f.Tab != "" && tabOf(&h) != f.Tab })
+	d.addGroups(r, i, hits, f.Words == "" && f.Rule == "")
+	return v, nil
+}
+
+func tabOf(h *hotline.Hit) string {
+	if h.Direction == hotline.HitOutbound || h.Direction == hotline.HitInbound {
+		return h.Direction.String()
+	}
+	return "other"
+}
+
+func (d *hitsPage) addTabs(r *request, hits []hotline.Hit) {
+	counts := map[string]int{"": len(hits)}
+	for n := range hits {
+		counts[tabOf(&hits[n])]++
+	}
+	for _, tab := range []string{"", "outbound", "inbound", "other"} {
+		f := d.hitFilter
+		if f.Tab = tab; counts[tab] > 0 || tab != "other" || d.Tab == tab {
+			d.Tabs = append(d.Tabs, hitTab{r.formText("hits-" + cmp.Or(tab, "all")), f.Path(), counts[tab], d.Tab == tab})
+		}
+	}
+	for _, i := range r.console.conventionDesks() {
+		if status := i.currentSnapshot().Status; status != nil && len(r.console.current) > 1 {
+			d.Desks = append(d.Desks,
+				hitTab{i.Name, hitFilter{Instrument: i.Name}.Path(), int(status.Triage), i.Name == d.Instrument})
+		}
+	}
+}
+
+// addGroups adds the table. If folded is set, a large group shows only its newest hits.
+func (d *hitsPage) addGroups(r *request, i *conventionDesk, hits []hotline.Hit, folded bool) {
+	asked := i.Reader().Asked(r.Context(), hits)
+	for _, list := range officer.GroupHits(hits) {
+		first := &list[0]
+		g := hitGroup{Rule: first.Signatures[0], Count: len(list), Outbound: first.Direction == hotline.HitOutbound,
+			Direction: r.formText("hits-" + tabOf(first))}
+		if tabOf(first) == "other" {
+			g.Direction = codebook.Sentence(r.Word(codebook.HitDirections, first.Direction.String()))
+		}
+		for n := range list {
+			g.Keys += list[n].Key + " "
+		}
+		if folded && len(list) > maxGroupRows+1 {
+			list, g.All = list[:maxGroupRows], hitFilter{d.Instrument, tabOf(first), "", g.Rule}.Path()
+		}
+		for n := range list {
+			row := r.newHitRow(&list[n])
+			row.Steps = r.nextSteps(i, &list[n], asked[list[n].Key])
+			g.Rows = append(g.Rows, row)
+		}
+		d.Groups = append(d.Groups, g)
+	}
+}
+
+func (r *request) newHitRow(h *hotline.Hit) *hitRow {
+	ends := func(list []string, total uint) string {
+		if len(list) > 0 && total > 1 {
+			return list[0] + " +" + strconv.FormatUint(uint64(total-1), 10)
+		}
+		return strings.Join(list, " ")
+	}
+	x := &hitRow{Hit: h, At: hotline.Time(h.Last), Source: ends(h.From, h.FromTotal), Target: ends(h.To, h.ToTotal),
+		Service: h.Protocol, Origin: cmp.Or(h.Reporter, h.Sensor, h.Source)}
+	if h.Port != 0 {
+		x.Service += " " + strconv.Itoa(int(h.Port))
+	}
+	if !h.RolesConfirmed {
+		x.Notes = append(x.Notes, r.Say("hit-unconfirmed"))
+	}
+	if h.Evidence == hotline.HitListed {
+		x.Notes = append(x.Notes, r.Word(codebook.HitEvidence, h.Evidence.String()))
+	}
+	if h.Nature > hotline.HitAttack {
+		x.Notes = append(x.Notes, r.Word(codebook.HitNatures, h.Nature.String()))
+	}
+	x.Notes = r.tidySentences(append(x.Notes, r.formatter().Cautions(h, nil)...))
+	return x
+}
+
+// nextSteps returns what this officer can do about a hit. asked is the draft that asks about it, or
+// nil.
+func (r *request) nextSteps(i *conventionDesk, h *hotline.Hit, asked *view.Draft) (list []hitStep) {
+	if asked != nil {
+		return []hitStep{{Label: r.translate("hits-asked", "officer", i.Profile().Author(r.Book, i.Party(), asked.Next())),
+			Path: "/statement/" + i.Name + "/" + asked.Statement.ID.String()}}
+	}
+	inbound := h.Direction == hotline.HitInbound
+	if inbound && i.Profile().MaySign(officer.FormOf(hotline.KindInquiry)) {
+		step := hitStep{Label: r.translate("hits-ask"), Path: "/write/" + i.Name + "/inquiry?about=" + h.Key}
+		if from := h.SeenFrom(); len(from) > 0 {
+			step.Label, step.Main = r.formText("ask-party", "parties", r.formatter().PartyNames(from)), true
+		}
+		list = append(list, step)
+	}
+	if !inbound && i.Profile().MaySign(officer.FormOf(hotline.KindAssessment)) {
+		list = append(list,
+			hitStep{r.translate("hits-warn"), "/warn/" + i.Name + "?about=" + h.Key, h.Direction == hotline.HitOutbound})
+	}
+	return list
+}
+
+// dismissHits first lists the selected hits, because dismissing cannot be undone. It dismisses them
+// when the officer confirms that list.
+func dismissHits(r *request) (*response, error) {
+	if err := r.parseForm(); err != nil {
+		return nil, err
+	}
+	i, f, err := r.hitsDesk()
+	if err != nil {
+		return nil, err
+	}
+	hits, _, err := i.Reader().Hits(r.Context())
+	if err != nil {
+		return nil, err
+	}
+	selected := map[string]bool{}
+	for _, key := range strings.Fields(strings.Join(r.PostForm["key"], " ")) {
+		selected[key] = true
+	}
+	hits = slices.DeleteFunc(hits, func(h hotline.Hit) bool { return !selected[h.Key] })
+	d := &hitsPage{hitFilter: f, MayRead: true}
+	for n := range hits {
+		d.Confirm = append(d.Confirm, hits[n].Key)
+	}
+	if r.PostForm.Get("do") != "dismiss" && len(hits) > 0 {
+		d.addGroups(r, i, hits, false)
+		return &response{Name: "hits", Title: r.translate("hits-dismiss"), Data: d}, nil
+	}
+	dismissed, err := i.Connection().DismissHits(r.Context(), d.Confirm)
+	i.catchUp(r.Context())
+	if err != nil && len(dismissed) > 0 {
+		cause := officer.Explain(err)
+		return nil, officer.Say(hotline.Code(cause.Code), cause.Next, "some-dismissed",
+			"count", len(dismissed), "total", len(hits))
+	}
+	f.Rule = "" // the group may be gone
+	return redirect(f.Path() + "&dismissed=" + strconv.Itoa(len(dismissed))), err
+}

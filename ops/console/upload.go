@@ -1,0 +1,107 @@
+package console
+
+import (
+	"errors"
+	"io"
+	"mime/multipart"
+	"net/http"
+	"net/url"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+// isUpload reports whether a request posts a form that may hold a file.
+func isUpload(r *http.Request) bool {
+	return strings.HasPrefix(r.URL.Path, "/write/") &&
+		strings.HasPrefix(r.Header.Get("Content-Type"), "multipart/form-data")
+}
+
+// maxBody returns the limit of a request's body in bytes.
+func maxBody(r *http.Request) int64 {
+	if isUpload(r) {
+		return 2*hotline.MaxFile + maxForm
+	}
+	return maxForm
+}
+
+// readUpload reads a posted form into r.PostForm. It stores each picked file with the unsent form,
+// and makes its path the answer. ParseMultipartForm is not used, because it would leave evidence in
+// the machine's shared temporary directory.
+func (r *request) readUpload(u *unsent) error {
+	parts, err := r.MultipartReader()
+	if err != nil {
+		return err
+	}
+	values, picked := url.Values{}, url.Values{}
+	for room := int64(maxForm); ; {
+		part, err := parts.NextPart()
+		if errors.Is(err, io.EOF) {
+			break
+		} else if err != nil {
+			return err
+		}
+		name, _ := strings.CutPrefix(part.FormName(), "pick-")
+		if part.FileName() != "" && slices.Contains(fileFields, name) {
+			path, err := storeUpload(filepath.Join(r.console.unsent.filesDir(u), name), part)
+			if err != nil {
+				return err
+			}
+			picked.Set(name, path)
+			continue
+		}
+		b, err := io.ReadAll(io.LimitReader(part, room))
+		if room -= int64(len(b) + len(part.FormName()) + 1); err != nil {
+			return err
+		} else if room <= 0 {
+			return formTooLarge()
+		}
+		values.Add(part.FormName(), string(b))
+	}
+	for name, path := range picked {
+		values[name] = path
+	}
+	r.PostForm = values
+	return nil
+}
+
+func formTooLarge() error {
+	return officer.Say(hotline.CodeTooLarge, "", "form-size", "most", view.Bytes(maxForm))
+}
+
+// parseForm reads a posted form. It fails on one that is too large, which would otherwise read as
+// empty and replace what the officer has written.
+func (r *request) parseForm() error {
+	err := r.ParseForm()
+	if _, large := errors.AsType[*http.MaxBytesError](err); large {
+		return formTooLarge()
+	}
+	return err
+}
+
+// storeUpload makes a picked file the only one in dir, and returns its path. It keeps one byte more
+// than evidence may have, so that the form refuses a larger file.
+func storeUpload(dir string, part *multipart.Part) (path string, err error) {
+	name := part.FileName() // without a directory
+	if !filepath.IsLocal(name) || name == "." {
+		name = "file"
+	}
+	if err := errors.Join(os.RemoveAll(dir), os.MkdirAll(dir, 0o700)); err != nil {
+		return "", err
+	}
+	path = filepath.Join(dir, name)
+	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if err != nil {
+		return "", err
+	}
+	_, err = io.Copy(f, io.LimitReader(part, hotline.MaxFile+1))
+	if err = errors.Join(err, f.Close()); err != nil {
+		return "", errors.Join(err, os.Remove(path)) // a part of a file must never pass for the file
+	}
+	return path, nil
+}

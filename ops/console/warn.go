@@ -1,0 +1,377 @@
+package console
+
+import (
+	"cmp"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+// warningForm is the kind of an unsent form that makes a whole warning.
+const warningForm = "warning"
+
+// warnPage is the data of warn.html.
+type warnPage struct {
+	formState
+	Desks   []string // the conventions under which the officer can warn
+	Open    []*unsent
+	Hit     *hitRow
+	Traffic view.TrafficTable
+	Case    string // path of the case, if an earlier attempt has opened it
+	Main    map[string]*field
+	Folds   []fold
+	Claims  []string // whose the targets are by the lists of networks
+	Missing []*field
+	Follows []consequence // what happens when the officer signs
+	// Whole is set if the form shows all that will be signed, and so is its own review.
+	Whole *warningReviewPage
+
+	fields []*field // in the order of the page
+}
+
+// mainOrder lists the main questions in the order of warn.html.
+var mainOrder = []string{"observation", "text", "to", "target", "precedence", "status", "releaser", "answer",
+	"always", "verdict"}
+
+// warningDesks returns the names of the conventions under which the officer can begin a warning.
+func (c *Console) warningDesks() (names []string) {
+	for _, i := range c.conventionDesks() {
+		if i.Profile().MaySign(officer.FormOf(hotline.KindAssessment)) {
+			names = append(names, i.Name)
+		}
+	}
+	return names
+}
+
+// warningForm returns the desk and the empty form that a request names. Without a convention in the
+// path, it is the first under which the officer can warn.
+func (r *request) warningForm() (*conventionDesk, *unsent, error) {
+	if r.PathValue("instrument") == "" {
+		names := append(r.console.warningDesks(), r.console.conventionDesks()[0].Name)
+		r.SetPathValue("instrument", cmp.Or(r.URL.Query().Get("instrument"), names[0]))
+	}
+	i, err := r.instrument()
+	if err != nil {
+		return nil, nil, err
+	}
+	u, err := r.newUnsent(i, warningForm)
+	return i, u, err
+}
+
+// warnView shows the form of a warning as the officer has left it.
+func warnView(r *request) (*response, error) {
+	i, u, err := r.warningForm()
+	if err != nil {
+		return nil, err
+	}
+	if !slices.Contains(r.console.warningDesks(), i.Name) {
+		return r.renderOperatorsOnly(i), nil
+	}
+	u = cmp.Or(r.console.unsent.find(u), u)
+	if to := r.URL.Query().Get("to"); to != "" { // the officer comes from the page of that state
+		answers := officer.Answers{}
+		maps.Copy(answers, u.Answers)
+		answers["to"], u.Answers = []string{to}, answers
+	}
+	return r.renderWarning(i, u, false, nil)
+}
+
+// operatorsOnlyPage is the data of operators.html.
+type operatorsOnlyPage struct {
+	Instrument string
+	Operators  []string
+	MayWrite   bool
+}
+
+// renderOperatorsOnly tells an officer of another role who can begin a warning.
+func (r *request) renderOperatorsOnly(i *conventionDesk) *response {
+	d := &operatorsOnlyPage{Instrument: i.Name, MayWrite: i.Profile().MaySign(officer.FormOf(hotline.KindText))}
+	for _, o := range i.Directory().Officers {
+		if o.Has(hotline.Operator) && o.InForce(r.now()) {
+			d.Operators = append(d.Operators, o.Name)
+		}
+	}
+	return &response{Name: "operators", Title: r.translate("nav-warn"), Data: d}
+}
+
+// submitWarning saves the answers of a warning, and goes on to its review if the officer asks for it.
+func submitWarning(r *request) (*response, error) {
+	if err := r.parseForm(); err != nil {
+		return nil, err
+	}
+	i, u, err := r.warningForm()
+	if err != nil {
+		return nil, err
+	}
+	if s := r.findShownWarning(u); s != nil {
+		r.console.lock.unlockFor(i.Name)
+		return signWarning(r, s)
+	}
+	if review, err := r.saveForm(u, officer.WarningFields()); !review {
+		return redirect(u.Place()), err
+	}
+	if err := i.Signer().SettleWarnings(r.Context()); err != nil {
+		return r.renderWarning(i, u, true, err)
+	}
+	w, failure := r.planWarning(i, u.About, u.Answers)
+	switch {
+	case failure != nil || w.Err() != nil || slices.ContainsFunc(w.Missing, isUnconfirmedTarget):
+		return r.renderWarning(i, u, true, nil)
+	case len(w.Steps) == 0: // everything was signed before
+		return redirect(casePath(i, w.Case)), r.console.unsent.remove(u)
+	}
+	s := &confirmation{in: i, warning: &plannedWarning{Warning: w, form: u}}
+	return redirect("/sheet/" + r.console.confirmations.add(s).Key), nil
+}
+
+// findShownWarning returns the warning that the form showed when the officer pressed its button to
+// sign. It returns nil if an answer has changed since, or the plan is old or needs the passphrase.
+// The officer then gets a review of the new plan, so that nothing is signed unseen.
+func (r *request) findShownWarning(u *unsent) *confirmation {
+	s, err := r.console.outlooks.find(r.PostForm.Get("sign"))
+	if err != nil || s.warning.form.Place() != u.Place() || r.console.lock.isLockedFor(u.Instrument) ||
+		r.console.Now().Sub(s.made) > sheetTime ||
+		!maps.EqualFunc(s.warning.form.Answers, readAnswers(officer.WarningFields(), r.PostForm), slices.Equal) {
+		return nil
+	}
+	return s
+}
+
+// isUnconfirmedTarget reports whether a missing answer would withhold targets from the addressee
+// although the officer has not said so.
+func isUnconfirmedTarget(q officer.Question) bool { return q.Name == "target" && len(q.Usual) == 0 }
+
+func casePath(i *conventionDesk, in *hotline.CaseID) string {
+	return "/case/" + i.Name + "/" + in.Key()
+}
+
+// planWarning plans a warning. It leaves out each refused answer and plans again, so that the form
+// keeps all its questions. The failure is the first refusal that the officer can act on.
+func (r *request) planWarning(i *conventionDesk, about string, typed officer.Answers) (*officer.Warning, *officer.Failure) {
+	given := officer.Answers{"language": {string(r.Language())}}
+	maps.Copy(given, typed)
+	if slices.Contains(given["answer"], "") {
+		delete(given, "answer") // the verdict is open until every question has its answer
+	}
+	for _, name := range []string{"observation", "text"} {
+		if len(given[name]) == 0 {
+			delete(given, name) // an emptied field is a missing answer again
+		}
+	}
+	var refused []*officer.Failure
+	for {
+		w, err := i.Composer().ProposeWarning(r.Context(), about, given, i.releaserOnDuty())
+		if err != nil {
+			f := *officer.Explain(err)
+			if _, own := given["note"]; f.Field == "note" && !own {
+				f.Field = "text" // the note is a copy of it
+			}
+			refused = append(refused, &f)
+			if _, ok := given[f.Field]; ok {
+				delete(given, f.Field)
+				continue
+			}
+		}
+		// The question about targets comes and goes with the addressees, and its answer with it.
+		asked := slices.ContainsFunc(w.Questions, func(q officer.Question) bool { return q.Name == "target" })
+		refused = slices.DeleteFunc(refused, func(f *officer.Failure) bool { return f.Field == "target" && !asked })
+		return w, cmp.Or(refused...)
+	}
+}
+
+// releaserOnDuty returns the releaser who took over the desk last, or "".
+func (i *conventionDesk) releaserOnDuty() string {
+	if status := i.currentSnapshot().Status; status != nil {
+		for _, post := range status.Posts {
+			if post.Role == hotline.Releaser {
+				return post.Officer
+			}
+		}
+	}
+	return ""
+}
+
+// renderWarning shows the form of a warning. If tried is set, the officer has asked for the review
+// or has signed, and the form marks what stands in the way. stopped is why signing failed, or nil.
+func (r *request) renderWarning(i *conventionDesk, u *unsent, tried bool, stopped error) (*response, error) {
+	w, failure := r.planWarning(i, u.About, u.Answers)
+	if len(w.Questions) == 0 && failure != nil {
+		return nil, cmp.Or(stopped, error(failure))
+	}
+	d := &warnPage{formState: r.newFormState(u), Desks: r.console.warningDesks(), Claims: w.Claims(r.Book),
+		Traffic: view.NewTrafficTable(w.Traffic, maxFormRows, r.now())}
+	if w.Hit != nil {
+		d.Hit = r.newHitRow(w.Hit)
+	}
+	if len(w.Done) > 0 {
+		d.Case = casePath(i, w.Case)
+	}
+	if u.About == "" {
+		d.Open = slices.DeleteFunc(r.console.unsent.list(), func(x *unsent) bool {
+			return x.Kind != warningForm || x.About == ""
+		})
+	}
+	d.addFields(r, i, w)
+	v := &response{Name: "warn", Title: r.translate("nav-warn"), Data: d}
+	d.markFailure(failure, tried)
+	if tried {
+		v.Status = http.StatusUnprocessableEntity
+	}
+	if stopped != nil {
+		d.Failure = officer.Explain(stopped)
+	}
+	if failure != nil {
+		return v, nil
+	}
+	return v, d.addOutlook(r, i, w)
+}
+
+// maxFormRows limits the observations that the form shows. The review shows all that are sent.
+const maxFormRows = 8
+
+// addFields adds the questions of a plan, with the officer's answers or the proposed ones.
+func (d *warnPage) addFields(r *request, i *conventionDesk, w *officer.Warning) {
+	d.Main = map[string]*field{}
+	topics := map[codebook.Key][]*field{}
+	for _, q := range w.Questions {
+		if q.Name == "note" || q.Name == "answer" && len(q.Asks) == 0 {
+			continue // the officer's words are also those of an automatic alert
+		}
+		x := r.newWarningField(i, w, q, d.Unsent.Answers)
+		if topic := officer.WarningTopic(q.Name); topic == "" || q.Name == "releaser" && len(q.Choices) > 1 {
+			d.Main[q.Name] = x
+		} else {
+			topics[topic] = append(topics[topic], x)
+		}
+	}
+	if x, answers := d.Main["verdict"], d.Main["answer"]; x != nil &&
+		(len(x.Choices) < 2 || answers != nil && answers.isUnanswered()) {
+		delete(d.Main, "verdict") // only an open verdict is the officer's to give
+	}
+	for _, name := range mainOrder {
+		if x := d.Main[name]; x != nil {
+			d.fields = append(d.fields, x)
+		}
+	}
+	for _, topic := range officer.WarningTopics {
+		if list := topics[topic]; list != nil {
+			d.Folds = append(d.Folds, fold{strings.TrimPrefix(string(topic), "write."), r.Text(topic), list})
+			d.fields = append(d.fields, list...)
+		}
+	}
+	for _, x := range d.fields {
+		if x.isUnanswered() {
+			d.Missing = append(d.Missing, x)
+		}
+	}
+	first := d.Main["text"]
+	if d.Hit == nil {
+		first = d.Main["observation"]
+	}
+	if first != nil {
+		first.Focus = true
+	}
+}
+
+func (r *request) newWarningField(i *conventionDesk, w *officer.Warning, q officer.Question, typed officer.Answers) *field {
+	answer, answered := typed[q.Name]
+	if !answered {
+		answer = q.Usual
+	}
+	if !answered && q.Name == "language" {
+		answer = []string{string(r.Language())}
+	}
+	switch q.Name {
+	case "observation":
+		q.Label = "write.warn-paste"
+	case "text":
+		q.Words = hotline.MaxAlertWords
+	case "verdict":
+		if len(q.Choices) == 2 { // the question is "Must others be told?"
+			q.Choices = []officer.Choice{{Answer: q.Choices[0].Answer, Text: "say.yes"},
+				{Answer: q.Choices[1].Answer, Text: "say.no"}}
+		}
+	case "target":
+		if q.Must = true; answered && len(answer) == 0 {
+			answer = []string{""} // no
+		}
+	}
+	x := r.newField(i, &q, answer)
+	x.Proposed = !answered && (x.Shape != "segments" || len(answer) > 0)
+	for n := range x.Options {
+		switch o := &x.Options[n]; q.Name {
+		case "precedence":
+			if term := i.Convention().Terms.Acknowledge[n]; term > 0 {
+				o.Note = r.formatter().Length(time.Duration(term) * time.Millisecond)
+			}
+			x.Hint = r.formText("warn-term")
+		case "to":
+			if w.Victims != nil && slices.ContainsFunc(w.Victims.Proposed, func(v officer.Victim) bool {
+				return string(v.Party) == o.Value
+			}) {
+				o.Note = r.formText("warn-lists")
+			}
+		}
+	}
+	return x
+}
+
+// markFailure shows a refused answer at its field. Missing answers are marked only after an attempt.
+func (d *warnPage) markFailure(failure *officer.Failure, tried bool) {
+	if tried {
+		markFaults(d.fields, cmp.Or(failure, new(officer.Failure)))
+	}
+	if failure == nil {
+		return
+	}
+	if n := slices.IndexFunc(d.fields, func(x *field) bool { return x.Name == failure.Field }); n >= 0 {
+		d.fields[n].Failure = failure
+	} else {
+		d.Failure = failure
+	}
+}
+
+// addOutlook adds the alert as its addressee will read it, and what follows the signature. While the
+// convention's questions are open, it shows the warning as it will be if they call for one.
+func (d *warnPage) addOutlook(r *request, i *conventionDesk, w *officer.Warning) error {
+	if x := d.Main["answer"]; x != nil && x.isUnanswered() {
+		given := officer.Answers{}
+		maps.Copy(given, d.Unsent.Answers)
+		given["answer"] = slices.Repeat([]string{"yes"}, len(x.Asks))
+		w, _ = r.planWarning(i, d.Unsent.About, given)
+	}
+	if len(w.Steps) == 0 {
+		return nil
+	}
+	// A detection, an assessment and an alert to one state fit beside the form. More needs a page.
+	last := &w.Steps[len(w.Steps)-1]
+	if h := &last.Statement.Header; len(w.Steps) == 3 && len(w.Done) == 0 && len(h.To) == 1 && d.Missing == nil &&
+		d.Failure == nil && d.Preview.Language == r.Language() && !r.console.lock.isLockedFor(i.Name) {
+		s := r.console.outlooks.add(&confirmation{in: i, warning: &plannedWarning{Warning: w, form: d.Unsent}})
+		d.Whole = r.newWarningReview(s, nil)
+	}
+	d.Follows = r.listConsequences(w)
+	n := slices.IndexFunc(w.Steps, func(s officer.WarningStep) bool { return s.Statement.Header.Kind == hotline.KindAlert })
+	if n < 0 {
+		d.Preview.Heading = ""
+		return nil
+	}
+	return r.renderPreview(&d.Preview, &w.Steps[n].Statement.Header, w.Steps[n].Body, nil)
+}
+
+// tidySentences capitalises our own sentences and shortens their times. It drops empty ones.
+func (r *request) tidySentences(texts []string) (list []string) {
+	for _, text := range texts {
+		if text != "" {
+			list = append(list, codebook.Sentence(r.shortenTimes(text)))
+		}
+	}
+	return list
+}

@@ -1,0 +1,129 @@
+package console
+
+import (
+	"maps"
+	"net/http"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+// plannedWarning is a warning that waits at its review. The mutex of its confirmation guards signed.
+type plannedWarning struct {
+	*officer.Warning
+	form   *unsent
+	signed bool
+}
+
+// warningReviewPage is the data of warn-review.html.
+type warningReviewPage struct {
+	signing
+	Back      string
+	Act       string // the words of the button
+	Alerts    []addressedAlert
+	Decisions []view.Row            // the convention's questions with their answers
+	Records   []officer.WarningText // the detection and the assessments
+	Follows   []consequence
+	Claims    []string // whose the targets are by the lists of networks
+	Cautions  []string
+}
+
+// consequence is one thing that follows from signing.
+type consequence struct {
+	Text       string
+	Unattended bool // no person has to act for it
+}
+
+func (r *request) listConsequences(w *officer.Warning) (list []consequence) {
+	unattended := w.Unattended(r.formatter())
+	for _, text := range w.Consequences(r.formatter()) {
+		list = append(list, consequence{r.shortenTimes(text), text == unattended})
+	}
+	return list
+}
+
+// addressedAlert is an alert under the names of its readers.
+type addressedAlert struct {
+	Heading string
+	*reading
+}
+
+// renderWarningReview shows every statement of a warning, and all that follows from signing them.
+func renderWarningReview(r *request, s *confirmation, failure *officer.Failure) *response {
+	v := &response{Name: "warn-review", Title: r.formText("warn-review"), Data: r.newWarningReview(s, failure)}
+	if failure != nil {
+		v.Status = http.StatusUnprocessableEntity
+	}
+	return v
+}
+
+func (r *request) newWarningReview(s *confirmation, failure *officer.Failure) *warningReviewPage {
+	w, p := s.warning, r.formatter()
+	d := &warningReviewPage{signing: r.newSigning(s, failure), Back: w.form.Place(),
+		Act: r.formText("warn-sign-below"), Follows: r.listConsequences(w.Warning), Claims: w.Claims(r.Book),
+		Cautions: r.tidySentences(s.in.Reader().Cautions(r.Context(), p, w.Warning))}
+	var to []hotline.Party
+	for n, text := range w.Review(p) {
+		h := text.Header
+		if h.Kind == hotline.KindAlert {
+			to = append(to, h.To...)
+			heading := r.formText("will-read", "parties", p.PartyNames(h.To))
+			d.Alerts = append(d.Alerts, addressedAlert{heading, r.newReading(r.Book, h, w.Steps[n].Body, text.Rows, h.To[0])})
+			continue
+		}
+		if c := &s.in.Convention().Convention; d.Decisions == nil && len(h.Answers) == len(c.Questions) {
+			for k, yes := range h.Answers {
+				d.Decisions = append(d.Decisions, view.Row{Name: view.InstrumentText(r.Book, c, c.Questions[k]),
+					Value: r.Say(map[bool]string{true: "yes", false: "no"}[yes])})
+			}
+		}
+		text.Rows = slices.DeleteFunc(text.Rows, func(row view.Row) bool {
+			return row.Label == "answers" || row.Name == "" || row.Label == "verdict" && h.Verdict == hotline.Notifiable
+		})
+		if len(text.Rows) > 0 {
+			d.Records = append(d.Records, text)
+		}
+	}
+	if to != nil {
+		d.Act = r.formText("warn-sign", "parties", p.PartyNames(to))
+	}
+	return d
+}
+
+// signWarning signs the steps of a reviewed warning. If that stops midway, the officer is back at the
+// form, whose next review holds only what is missing.
+func signWarning(r *request, s *confirmation) (*response, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	w, i := s.warning, s.in
+	if w.signed {
+		return redirect(casePath(i, w.Case)), nil
+	}
+	if r.console.Now().Sub(s.made) > sheetTime {
+		return r.renderWarning(i, w.form, true, officer.Say(hotline.CodeStale, "", "sheet-old", "span", view.Span(sheetTime)))
+	}
+	if err := i.Signer().SettleWarnings(r.Context()); err != nil {
+		return r.renderWarning(i, w.form, true, err)
+	}
+	sent, err := i.Signer().Warn(r.Context(), w.Warning)
+	i.catchUp(r.Context())
+	if err == nil {
+		w.signed = true
+		r.console.deleteForm(w.form)
+		return redirect(casePath(i, w.Case)), nil
+	}
+	if len(sent) > 0 && w.form.About == "" {
+		// The case now identifies the warning. Otherwise changed words would open a second one.
+		moved := *w.form
+		moved.About, moved.Answers = w.Case.ID.String(), maps.Clone(moved.Answers)
+		delete(moved.Answers, "observation") // the detection has the rows
+		if err := r.console.unsent.put(&moved); err != nil {
+			return nil, err
+		}
+		r.console.deleteForm(w.form)
+		w.form = &moved
+	}
+	return r.renderWarning(i, w.form, true, err)
+}

@@ -1,0 +1,128 @@
+package browser_test
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"example.org/hotline/testnet"
+)
+
+// warningTasks runs the tasks of an operator of XA. In the first two, a releaser sends the alert.
+func (b *bed) warningTasks(t *testing.T) {
+	list := filepath.Join(t.TempDir(), "networks.txt")
+	if err := os.WriteFile(list, []byte("100.20.0.0/16\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	b.holds(b.Party("XA"), b.hotline("XB-O1", "networks", "send", list, "--to", "XA"))
+	t.Run("FromHit", func(t *testing.T) { b.task(t, effort{actions: 10, screens: 4}, warnFromHit) })
+	t.Run("WithoutHit", func(t *testing.T) { b.task(t, effort{actions: 14, screens: 4}, warnWithoutHit) })
+	t.Run("Triage", func(t *testing.T) { b.task(t, effort{actions: 6, screens: 2}, dismissScans) })
+	t.Run("Form", func(t *testing.T) { b.task(t, effort{actions: 8, screens: 5}, signGenericForm) })
+}
+
+// reportHits puts a hit from each of some addresses of XA into its triage queue.
+func (b *bed) reportHits(rule, target string, count int) {
+	b.Helper()
+	var lines strings.Builder
+	for n := range count {
+		fmt.Fprintf(&lines, `{"timestamp":%q,"event_type":"alert","src_ip":"198.51.100.%d","src_port":51877,`+
+			`"dest_ip":%q,"dest_port":443,"proto":"TCP","alert":{"signature":%q}}`+"\n",
+			time.Now().UTC().Format("2006-01-02T15:04:05.000000-0700"), 77+n, target, rule)
+	}
+	file := filepath.Join(b.TempDir(), "eve.json")
+	if err := os.WriteFile(file, []byte(lines.String()), 0o600); err != nil {
+		b.Fatal(err)
+	}
+	b.hotline("XA-O1", "detect", "--from", "suricata", file)
+}
+
+// Promise: a hit becomes a released FLASH with the officer's words, for the state that lists its
+// target, and nothing is typed again.
+func warnFromHit(a *attempt) {
+	a.bed.reportHits("ET EXPLOIT <b>portal</b> "+a.Name(), "100.20.0.60", 1)
+	operator := a.desk("XA-O1")
+	operator.activate(`li:has-text("<b>portal</b>") a[href^="/warn/"]`)
+	operator.see(`[name=to][value=XB]:checked`)
+	operator.fill("#f-text", "A hijacked server of ours attacks your hospital portal.")
+	operator.finishWarning("100.20.0.60:443")
+}
+
+// Promise: pasted addresses do as well as a hit. A target that no list has goes to the state only
+// when the officer says that it is theirs.
+func warnWithoutHit(a *attempt) {
+	operator := a.desk("XA-O1")
+	operator.activate("#nav-warn")
+	operator.fill("#f-observation", "198.51.100[.]9:4000 => 100.30.0[.]7:22")
+	operator.fill("#f-text", "Password guessing, by "+a.Name())
+	operator.activate(`[name=target][value="100.30.0.7"]`)
+	operator.finishWarning("100.30.0.7:22")
+}
+
+// finishWarning answers the questions and signs. The releaser sends the alert, and XB reads target.
+func (u *user) finishWarning(target string) {
+	a := u.attempt
+	u.activate(`[name=precedence][value=FLASH]`)
+	for n := range testnet.DemoQuestions() {
+		u.activate(fmt.Sprintf("#answer-%d-yes", n))
+	}
+	u.see(`#outlook:has(#sign):has-text("FLASH"):has-text("` + target + `"):has-text("our group sends this assessment to XB")`)
+	u.picture("warn")
+	u.activate("#sign")
+	u.see(`#view[data-path^="/case/"]`)
+
+	releaser := a.desk("XA-R1")
+	releaser.activate(`main a[href^="/release/"]`)
+	releaser.activate(`form[action^="/sheet/"] #act`)
+
+	liaison := a.desk("XB-L1")
+	liaison.see("main >> text=" + target)
+	liaison.acknowledge()
+	liaison.see(silent)
+}
+
+// Promise: an operator filters the hits and dismisses a whole group at once. The others stay, and a
+// colleague sees the same.
+func dismissScans(a *attempt) {
+	scan, other := "SCAN "+a.Name(), "TROJAN "+a.Name()
+	a.bed.reportHits(scan, "100.40.0.1", 12)
+	a.bed.reportHits(other, "100.41.0.1", 1)
+	operator := a.desk("XA-O1")
+	operator.activate("#nav-hits")
+	operator.fill("#filter", "100.40.0.0/24")
+	operator.activate(`form:has(#filter) button`)
+	operator.gone("text=" + other)
+	operator.activate(`#triage .all`)
+	operator.see(`#selected:text-is("12")`)
+	operator.picture("hits")
+	operator.activate("#dismiss")
+	operator.activate(`#act[value=dismiss]`)
+	operator.see("text=Dismissed for all officers: 12")
+
+	colleague := a.desk("XA-R1")
+	colleague.must(colleague.Goto(colleague.origin() + "/hits"))
+	colleague.see("text=" + other)
+	colleague.gone("text=" + scan)
+	a.bed.hotline("XA-R1", "triage", "dismiss", "--match", "trojan", "--yes")
+}
+
+// Promise: every kind of statement has a form under More, and a live update keeps the focus.
+func signGenericForm(a *attempt) {
+	operator := a.desk("XA-O1")
+	operator.activate("#nav-more")
+	const link = `main a[href="/write/hotline/detection"]`
+	operator.reach(link)
+	operator.renew()
+	operator.see(link + ":focus")
+	operator.activate(link)
+	operator.activate(`a[href="/write/hotline/detection?about="]`)
+	operator.fill("#f-text", "A control network answers strangers.")
+	operator.activate(`[name=status][value=TEST]`)
+	operator.see(`#shown:has-text("TEST"):has-text("answers strangers")`)
+	operator.activate("#act")
+	operator.activate(`form[action^="/sheet/"] #act`)
+	operator.gone(`form[action^="/sheet/"]`)
+}
