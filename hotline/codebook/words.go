@@ -54,6 +54,9 @@ func (b *Book) First(keys ...Key) string {
 // Sentence returns text with its first letter in upper case.
 func Sentence(text string) string {
 	first, n := utf8.DecodeRuneInString(text)
+	if n == 0 {
+		return ""
+	}
 	return string(unicode.ToUpper(first)) + text[n:]
 }
 

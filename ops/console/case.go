@@ -112,7 +112,8 @@ func caseView(r *request) (*response, error) {
 		p.Sighting = r.newSighting(i, c.Seen)
 	}
 	for _, q := range c.Questions {
-		p.Counts = append(p.Counts, questionCount{q.ID, q.Asks.Text, newFields(r.Book).AddResult(q.Count, r.now()).Rows})
+		p.Counts = append(p.Counts,
+			questionCount{q.ID, q.Asks.Text, newFields(r.Book).AddResult(q.Count, r.now()).Rows})
 	}
 	if p.Report, err = r.newReportForm(i, c); err != nil {
 		return nil, err
@@ -141,7 +142,16 @@ func (r *request) caseTitle(i *conventionDesk, subject hotline.ID) string {
 	if d, ok := o.Body.(*hotline.Detection); ok && d.Text == "" && d.Hit != nil {
 		return r.translate("case-hit", "what", view.Cut(view.OneLine(d.Hit.Signatures[0]), 60))
 	}
-	return cmp.Or(view.TitleOf(o.Body), p.FirstWords(o.Body), p.Headline(&o.Header, nil, i.Party()))
+	if title := view.TitleOf(o.Body); title != "" {
+		return title
+	}
+	if q, ok := o.Body.(*hotline.Inquiry); ok {
+		// An inquiry about a sensor's hit begins with times, which make a poor title.
+		if rows := view.TrafficOf(q).Rows; len(rows) > 0 && rows[0].Source != "" {
+			return r.translate("case-traffic", "source", rows[0].Source)
+		}
+	}
+	return cmp.Or(p.FirstWords(o.Body), p.Headline(&o.Header, nil, i.Party()))
 }
 
 // describeEnding says in a sentence how a case ended, or returns "" for an open case.

@@ -81,7 +81,8 @@ func (p *casePage) describeStep(r *request, i *conventionDesk, a view.CaseAction
 			x.Text = words.Headline(&o.Header, nil, i.Party())
 		}
 		x.Button = link{Path: "/acknowledge/" + i.Name + "/" + a.About.String(), Label: r.translate("acknowledge")}
-		x.Who = r.translate("step-role", "role", r.Word(codebook.Roles, string(hotline.Liaison))+words.SeatSuffix(a.Duty.Seat))
+		x.Who = r.translate("step-role", "role",
+			r.Word(codebook.Roles, string(hotline.Liaison))+words.SeatSuffix(a.Duty.Seat))
 	case "release":
 		d := &p.Drafts[slices.IndexFunc(p.Drafts, func(d view.Draft) bool { return d.Statement.ID == a.About })]
 		x.Text = words.Headline(&d.Whole().Header, nil, i.Party())
@@ -155,7 +156,9 @@ func (r *request) newReportForm(i *conventionDesk, c *view.Case) (*reportForm, e
 	if !slices.Contains(shortForms, kind) || len(subjects) == 0 || !i.Profile().MaySign(officer.FormOf(kind)) {
 		return nil, nil
 	}
-	chosen := max(0, slices.IndexFunc(subjects, func(e *view.Entry) bool { return e.ID.String() == r.FormValue("about") }))
+	chosen := max(0, slices.IndexFunc(subjects, func(e *view.Entry) bool {
+		return e.ID.String() == r.FormValue("about")
+	}))
 	about := subjects[chosen]
 	f := &reportForm{Kind: kind, Action: "/write/" + i.Name + "/" + kind.String(), About: about.ID,
 		Language: r.Language()}

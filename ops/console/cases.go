@@ -58,6 +58,12 @@ func (i *conventionDesk) listCases(f officer.CaseFilter, limit int) ([]caseLine,
 	return lines, list
 }
 
+// countOpenCases returns the number of cases in the list of open ones.
+func (i *conventionDesk) countOpenCases() uint64 {
+	_, list := i.listCases(officer.CaseFilter{Open: true}, 0)
+	return uint64(list.Total)
+}
+
 // describeCases adds the words to a page of cases. It reads one statement for each.
 func (r *request) describeCases(lines []caseLine) []caseLine {
 	const atOnce = 8
@@ -66,7 +72,8 @@ func (r *request) describeCases(lines []caseLine) []caseLine {
 		wg.Go(func() {
 			for n := range part {
 				c := &part[n]
-				c.Path, c.Title, c.With = c.in.casePath(c.ID), r.caseTitle(c.in, c.Subject), r.formatter().PartyNames(c.Parties)
+				c.Path, c.Title, c.With = c.in.casePath(c.ID), r.caseTitle(c.in, c.Subject),
+					r.formatter().PartyNames(c.Parties)
 				c.WeOwe, c.TheyOwe = r.groupDebts(&c.CaseSummary, view.Ours), r.groupDebts(&c.CaseSummary, view.Theirs)
 			}
 		})
@@ -77,8 +84,10 @@ func (r *request) describeCases(lines []caseLine) []caseLine {
 
 // casesView lists the cases of all conventions, those with the newest statement first.
 func casesView(r *request) (*response, error) {
-	l := &caseList{Show: r.FormValue("show"), Statuses: []hotline.Status{hotline.Actual, hotline.Exercise, hotline.Test}}
-	l.Filter = officer.CaseFilter{Open: l.Show == "open", Ended: l.Show == "ended", Party: hotline.Party(r.FormValue("party"))}
+	l := &caseList{Show: r.FormValue("show"),
+		Statuses: []hotline.Status{hotline.Actual, hotline.Exercise, hotline.Test}}
+	l.Filter = officer.CaseFilter{Open: l.Show == "open", Ended: l.Show == "ended",
+		Party: hotline.Party(r.FormValue("party"))}
 	for _, s := range l.Statuses {
 		if s.String() == r.FormValue("status") {
 			l.Filter.Status = s
@@ -116,7 +125,8 @@ func casesView(r *request) (*response, error) {
 // casesPath returns the path of another tab or page of the list, with the same filters.
 func (r *request) casesPath(show string, skip int) string {
 	q := url.Values{}
-	for name, value := range map[string]string{"show": show, "party": r.FormValue("party"), "status": r.FormValue("status")} {
+	for name, value := range map[string]string{"show": show, "party": r.FormValue("party"),
+		"status": r.FormValue("status")} {
 		if value != "" {
 			q.Set(name, value)
 		}

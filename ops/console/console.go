@@ -1,5 +1,6 @@
-// Package console serves an officer's desk to a browser on the same machine: what needs the
-// officer now, cases, forms and the handover. It renders the models of package view; package officer decides.
+// Package console serves an officer's desk to a browser on the same machine: what needs the officer
+// now, cases, forms and the handover. It renders the models of package view; package officer
+// decides.
 //
 // [Open] makes a [Console], and Run serves it until its context ends. Only a browser that opened
 // the entry file is admitted (auth.go). An instrument is the officer's session under one
@@ -10,15 +11,16 @@
 // A page is a func(*request) (*response, error), listed in Console.routes, with a template in html
 // that defines "main". base.html adds the navigation, the search box and the notices. Every page
 // can use the parts in html/parts*.html, such as "marks", "clock", "left", "traffic" and "proofs".
-// The top of files/console.css lists the classes. Every other .css and .js file in that directory is
-// loaded too, on every page; the top of files/console.js says what a script can rely on.
+// The top of files/console.css lists the classes. Every other .css and .js file in that directory
+// is loaded too, on every page; the top of files/console.js says what a script can rely on.
 //
 //   - request.instrument finds the convention named in the path. request.say returns a text from
 //     the table "console" in hotline/codebook/text, which must have it in every language.
 //   - A returned error becomes a page with cause and hint (officer.Explain). Answer a POST with
 //     redirect.
 //   - There is one way to sign: request.confirm shows exactly what will be signed. Its button
-//     signs, sends, and leads to /statement/INSTRUMENT/ID.
+//     signs, sends, and leads to pathAfterSigning. Only a text is signed where it is typed
+//     (talk.go).
 //   - After every change in the group, console.js fetches the page again and patches what differs.
 //     Once the officer has typed into <main>, it patches only elements with an id and data-renew.
 //

@@ -81,17 +81,6 @@ func (f *frame) addSections(r *request, cases, hits uint64) {
 	add(section{Name: "more", Path: "/write", Label: r.translate("nav-more")}, "write")
 }
 
-// countLiveCases returns the number of cases in which either side still owes something.
-func countLiveCases(v *desk.StatusView) uint64 {
-	cases := map[hotline.CaseID]bool{}
-	for _, row := range view.DutyRows(v).Rows {
-		if row.Duty.Case != nil {
-			cases[*row.Duty.Case] = true
-		}
-	}
-	return uint64(len(cases))
-}
-
 // lostGroup is a group that does not answer.
 type lostGroup struct {
 	Instrument string
@@ -129,7 +118,7 @@ func (c *Console) newFrame(r *request, v *response) *frame {
 		f.Self, f.Party, f.Convention, f.Roles = i.Self.Name, i.Party(), i.Name, listRoles(r.Book, i.Self.Roles)
 		p := i.currentSnapshot()
 		if p.Status != nil {
-			cases, hits = cases+countLiveCases(p.Status), hits+p.Status.Triage
+			cases, hits = cases+i.countOpenCases(), hits+p.Status.Triage
 		}
 		if p.Drift != 0 && f.Drift == 0 {
 			// one group's clock drift is enough, since groups agree on the time

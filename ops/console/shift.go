@@ -55,7 +55,8 @@ func shiftView(r *request) (*response, error) {
 		if p.Status == nil {
 			continue
 		}
-		s := &shift{Instrument: i.Name, Posts: p.Status.Posts, Successors: i.Profile().Successors(), Hits: p.Status.Triage}
+		s := &shift{Instrument: i.Name, Posts: p.Status.Posts, Successors: i.Profile().Successors(),
+			Hits: p.Status.Triage}
 		s.addCasesAndConversations(r, i, p.Status)
 		err := p.Lost
 		if err == nil {
@@ -106,7 +107,8 @@ func (s *shift) addQuestionsAndDrafts(r *request, i *conventionDesk, status *des
 		if d := &drafts[n]; !d.Expired(i.Time()) {
 			h := &d.Whole().Header
 			s.Drafts = append(s.Drafts, shiftDraft{d.Statement.ID, r.formatter().Headline(h, d.Body, i.Party()),
-				i.Profile().OfficerName(i.Party(), d.Next()), h.Kind == hotline.KindHandover, d.Next() == i.Self.Key.ID()})
+				i.Profile().OfficerName(i.Party(), d.Next()), h.Kind == hotline.KindHandover,
+				d.Next() == i.Self.Key.ID()})
 		}
 	}
 	return err
@@ -114,7 +116,8 @@ func (s *shift) addQuestionsAndDrafts(r *request, i *conventionDesk, status *des
 
 // Quiet reports whether nothing is open.
 func (s *shift) Quiet() bool {
-	return len(s.Cases)+len(s.Conversations)+len(s.Questions)+len(s.OtherDrafts()) == 0 && s.Hits == 0 && s.Failure == nil
+	return len(s.Cases)+len(s.Conversations)+len(s.Questions)+len(s.OtherDrafts()) == 0 && s.Hits == 0 &&
+		s.Failure == nil
 }
 
 // OtherDrafts returns the drafts that are not handovers.
@@ -185,8 +188,9 @@ func (r *request) summarizeCase(c *caseLine) string {
 	text := c.Title + " (" + r.List(about) + ")"
 	addDebts := func(heading string, debts []debt) {
 		for _, d := range debts {
-			text += "\n  " + heading + ": " + r.List(slices.DeleteFunc([]string{d.What, d.Who, r.sayDeadline(d.Deadline)},
-				func(s string) bool { return s == "" }))
+			text += "\n  " + heading + ": " +
+				r.List(slices.DeleteFunc([]string{d.What, d.Who, r.sayDeadline(d.Deadline)},
+					func(s string) bool { return s == "" }))
 		}
 	}
 	addDebts(r.translate("owed-by-us"), c.WeOwe)

@@ -107,7 +107,8 @@ func statesView(r *request) (*response, error) {
 	slices.SortStableFunc(l.Active, func(x, y stateLine) int { return cmp.Compare(x.rank(now), y.rank(now)) })
 	if len(all) > maxStateRows {
 		l.All = all
-		l.Active = slices.DeleteFunc(l.Active[:maxStateRows], func(s stateLine) bool { return s.rank(now) == quietRank })
+		l.Active = slices.DeleteFunc(l.Active[:maxStateRows],
+			func(s stateLine) bool { return s.rank(now) == quietRank })
 	}
 	for n := range l.Active {
 		l.Active[n].addLastWords(r, desks[l.Active[n].Instrument])

@@ -108,7 +108,8 @@ func (r *request) prepareText(i *conventionDesk) (*confirmation, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Fill looks only at the statements that the text names. The composer may show a stricter label.
+	// Fill looks only at the statements that the text names. The composer may show a stricter
+	// label.
 	m.TLP = min(cmp.Or(m.TLP, hotline.TLPAmber), r.postedLabel())
 	u, err := i.Composer().Prepare(r.Context(), m)
 	if err != nil {

@@ -24,19 +24,20 @@ type thread struct {
 // message is one statement or draft of a thread.
 type message struct {
 	*statementCard
-	At       hotline.Time
-	Ours     bool
-	Minor    bool   // shown as one line between the messages
-	Heading  string // "" for a text, which needs none
-	By       string
-	Quote    string // first words of the statement that this one replies to
-	Points   []point
-	Details  []view.Row // coded facts and proofs
-	Unproven bool       // the signatures do not verify
-	Unread   string     // why the body cannot be read
-	Marks    []deliveryMark
-	Waits    string // for a draft: says who must sign it
-	File     *arrival
+	At        hotline.Time
+	Ours      bool
+	Minor     bool   // shown as one line between the messages
+	Heading   string // "" for a text, which needs none
+	By        string
+	Quote     string // first words of the statement that this one replies to
+	Points    []point
+	Details   []view.Row // coded facts and proofs
+	Described bool       // Details holds facts, not only proofs
+	Unproven  bool       // the signatures do not verify
+	Unread    string     // why the body cannot be read
+	Marks     []deliveryMark
+	Waits     string // for a draft: says who must sign it
+	File      *arrival
 
 	Acknowledgements []proofList
 
@@ -144,7 +145,8 @@ func isVerified(b *codebook.Book, proofs []view.Row) bool {
 func (r *request) layOutStatement(i *conventionDesk, st *hotline.Statement, body hotline.Body) *message {
 	h := &st.Header
 	card := newStatementCard(st.ID, h, body, newFields(r.Book).AddContent(h, body).AddExcerpts(i.Documents, body))
-	m := &message{statementCard: card, Ours: h.From == i.Party(), Points: r.listPoints(h), File: r.fileProgress(i, body)}
+	m := &message{statementCard: card, Ours: h.From == i.Party(), Points: r.listPoints(h),
+		File: r.fileProgress(i, body)}
 	if h.Kind != hotline.KindText {
 		m.Heading = r.formatter().Headline(h, body, i.Party())
 	}
@@ -163,6 +165,9 @@ func (r *request) layOutStatement(i *conventionDesk, st *hotline.Statement, body
 	}
 	if len(h.Outcomes) > 0 || h.Confirms != 0 {
 		card.Words = withoutRepeatedCodes(card.Words, card.Language, h)
+		if !m.Ours {
+			card.Meaning = append(card.Meaning, r.Say("claims"))
+		}
 	}
 	card.Fields = slices.DeleteFunc(card.Fields, func(row view.Row) bool {
 		if slices.Contains(detailLabels, row.Label) && (row.Label != "state" || card.Facts != nil) {
@@ -171,6 +176,7 @@ func (r *request) layOutStatement(i *conventionDesk, st *hotline.Statement, body
 		}
 		return false
 	})
+	m.Described = len(m.Details) > 0
 	return m
 }
 
@@ -220,7 +226,8 @@ func (r *request) markDelivery(i *conventionDesk, e *view.Entry) (list []deliver
 	}
 	read := deliveryMark{"✓✓", r.translate("mark-read"), "read"}
 	if n := len(readers); n > 0 && n <= 2 {
-		read.Text = r.translate("mark-read-by", "officer", r.List(readers), "time", localTime(e.ReadBy[n-1].Time(), r.now()))
+		read.Text = r.translate("mark-read-by", "officer", r.List(readers), "time",
+			localTime(e.ReadBy[n-1].Time(), r.now()))
 	}
 	if !e.Ours {
 		if len(readers) > 0 {
@@ -229,7 +236,8 @@ func (r *request) markDelivery(i *conventionDesk, e *view.Entry) (list []deliver
 		return nil
 	}
 	marks := map[desk.Stage]deliveryMark{desk.StageTendered: {"…", r.translate("mark-sending"), ""},
-		desk.StageHanded: {"→", r.translate("mark-handed"), ""}, desk.StageReceived: {"✓", r.translate("mark-delivered"), ""},
+		desk.StageHanded:      {"→", r.translate("mark-handed"), ""},
+		desk.StageReceived:    {"✓", r.translate("mark-delivered"), ""},
 		desk.StageUndelivered: {"!", r.translate("mark-undelivered"), "failed"}, desk.StageAcknowledged: read,
 		desk.StageRejected: {"!", r.translate("mark-rejected"), "failed"}}
 	for _, d := range e.Deliveries() {

@@ -236,7 +236,8 @@ func (s *Reader) addNextActions(ctx context.Context, c *view.Case, all []*view.E
 	}
 	for n := range c.Drafts {
 		d := &c.Drafts[n]
-		c.Next = append(c.Next, view.CaseAction{Do: "release", About: d.Statement.ID, Allowed: d.Next() == s.Self.Key.ID()})
+		c.Next = append(c.Next, view.CaseAction{Do: "release", About: d.Statement.ID,
+			Allowed: d.Next() == s.Self.Key.ID()})
 	}
 	looked := 0
 	for _, e := range slices.Backward(all) {
@@ -249,7 +250,8 @@ func (s *Reader) addNextActions(ctx context.Context, c *view.Case, all []*view.E
 			return err
 		}
 		if r != nil && r.Next != nil && r.Next.Form != 0 {
-			s.addFormAction(c, view.CaseAction{Do: r.Next.Do, Form: r.Next.Form, About: r.Next.About, Party: r.Next.Party})
+			s.addFormAction(c, view.CaseAction{Do: r.Next.Do, Form: r.Next.Form, About: r.Next.About,
+				Party: r.Next.Party})
 		}
 	}
 	for _, q := range c.Questions {
@@ -261,7 +263,8 @@ func (s *Reader) addNextActions(ctx context.Context, c *view.Case, all []*view.E
 	}
 	for n := range c.Owed {
 		if d := &c.Owed[n]; FormFor(d.Class) != nil {
-			s.addFormAction(c, view.CaseAction{Do: "duty", Form: fulfils[d.Class], About: d.Subject, Party: d.Peer, Duty: d})
+			s.addFormAction(c, view.CaseAction{Do: "duty", Form: fulfils[d.Class], About: d.Subject,
+				Party: d.Peer, Duty: d})
 		}
 	}
 	return nil
@@ -335,8 +338,8 @@ func (s *Reader) addFurtherActions(c *view.Case, all []*view.Entry) {
 // questionsRead limits the questions that UnclosedQuestions reads.
 const questionsRead = 30
 
-// UnclosedQuestions returns those of the newest questions on which parties can still take a position,
-// one for each case.
+// UnclosedQuestions returns those of the newest questions on which parties can still take a
+// position, one for each case.
 func (s *Reader) UnclosedQuestions(ctx context.Context, index *Cases) ([]*view.Entry, error) {
 	var indexed []CaseEntry
 	index.mu.Lock()

@@ -106,7 +106,8 @@ func (c *Cases) pageOfTexts(p hotline.Party, skip int) (page *view.Conversation,
 			indexed = append(indexed, ack)
 		}
 	}
-	return &view.Conversation{Size: textsPerPage, Older: start, Newer: len(f.texts) - end, Incomplete: c.from != 0}, indexed
+	return &view.Conversation{Size: textsPerPage, Older: start, Newer: len(f.texts) - end,
+		Incomplete: c.from != 0}, indexed
 }
 
 // contactListsRead limits how many of a party's lists of contacts ContactsOf compares. The last in

@@ -12,8 +12,10 @@ type CaseState string
 
 // The states of a case.
 const (
-	CaseOpen      CaseState = "open"            // a duty is open, or an alert awaits its final report
-	CaseClosed    CaseState = "closed"          // each warned party has acknowledged the final report
+	// a duty is open, or an alert awaits its final report
+	CaseOpen CaseState = "open"
+	// each warned party has acknowledged the final report
+	CaseClosed    CaseState = "closed"
 	CaseRetracted CaseState = "retracted"       // its author took it back
 	CaseBelow     CaseState = "below-threshold" // nobody had to be warned
 	CaseSettled   CaseState = "settled"         // it has no alert, and no duty is open
