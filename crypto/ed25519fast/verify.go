@@ -23,7 +23,8 @@ import (
 
 // Limits of the cache. A table takes 491,520 bytes.
 const (
-	maxTables   = 32   // beyond this, a new table evicts another
+	// maxTables limits the finished tables. Beyond it, a new table evicts another.
+	maxTables   = 32
 	maxBuilders = 8    // tables under construction; further keys wait for a slot
 	maxCounted  = 1024 // keys whose uses are counted; at the limit all counts are reset
 	// valid signatures before a table is started; building one costs 26 verifications
@@ -94,7 +95,8 @@ func recordKeyUse(key string) {
 		}
 		b, err := newBuilder(key)
 		if err != nil {
-			return // unreachable: a key that verified a signature is a point
+			// This cannot happen: a key that has verified a signature is a valid curve point.
+			return
 		}
 		c.builder = b
 		cache.building[key] = c

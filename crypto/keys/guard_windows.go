@@ -83,7 +83,8 @@ func SyncPath(path string) error {
 	if err != nil || info.IsDir() {
 		return err
 	}
-	f, err := os.OpenFile(path, os.O_RDWR, 0) // a file open for reading alone cannot be synced
+	// Open the file for writing, because Windows cannot sync a read-only handle.
+	f, err := os.OpenFile(path, os.O_RDWR, 0)
 	if err != nil {
 		return err
 	}

@@ -96,7 +96,8 @@ func readPassphrase(path string, private bool) ([]byte, error) {
 			return nil, err
 		}
 	}
-	data, err := io.ReadAll(io.LimitReader(f, MaxPassphrase+2)) // room for a trailing newline
+	// Read a little beyond the limit, to leave room for a trailing newline.
+	data, err := io.ReadAll(io.LimitReader(f, MaxPassphrase+2))
 	if err != nil {
 		return nil, err
 	}

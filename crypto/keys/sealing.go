@@ -17,9 +17,12 @@ type KEM uint16
 const MLKEM768X25519 KEM = 0x647a
 
 const (
-	sealingKeySize = 1216 // bytes: an ML-KEM-768 key (1184) and an X25519 key (32)
-	encapsulation  = 1120 // bytes: an ML-KEM-768 ciphertext (1088) and an X25519 key (32)
-	sealingTag     = 16   // bytes of an AES-256-GCM authentication tag
+	// sealingKeySize is the size in bytes of an ML-KEM-768 key (1184) plus an X25519 key (32).
+	sealingKeySize = 1216
+	// encapsulation is the size in bytes of an ML-KEM-768 ciphertext (1088) plus an X25519 key
+	// (32).
+	encapsulation = 1120
+	sealingTag    = 16 // bytes of an AES-256-GCM authentication tag
 
 	// SealOverhead is the length of a sealed text minus that of its plaintext.
 	SealOverhead = encapsulation + sealingTag

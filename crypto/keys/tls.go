@@ -151,7 +151,8 @@ func baseTLSConfig(cert tls.Certificate, alpn []string) *tls.Config {
 		NextProtos:   alpn,
 		MinVersion:   tls.VersionTLS13,
 		MaxVersion:   tls.VersionTLS13,
-		// The hybrid comes first, so that no later quantum computer can decrypt recorded traffic.
+		// The hybrid post-quantum key exchange comes first, so that a future quantum computer
+		// cannot decrypt recorded traffic.
 		CurvePreferences:       []tls.CurveID{tls.X25519MLKEM768, tls.X25519, tls.CurveP256},
 		SessionTicketsDisabled: true,
 	}

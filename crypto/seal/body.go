@@ -194,7 +194,7 @@ type addresseeEntry struct{ party, id, sealed []byte }
 // sealedBody is a parsed payload.
 type sealedBody struct {
 	ciphertext []byte
-	list       []byte // the encoded array
+	list       []byte // list is the encoded array of addressees.
 	entries    []addresseeEntry
 }
 

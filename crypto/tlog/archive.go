@@ -86,7 +86,8 @@ func (a *Archive) countFiles(dir string) (uint64, error) {
 		return 0, corruptionError(dir, "missing")
 	case err != nil:
 		return 0, err
-	case !info.IsDir(): // opening a pipe would wait for a writer
+	case !info.IsDir():
+		// Refuse anything but a directory before opening it, because opening a pipe would block.
 		return 0, corruptionError(dir, "is no directory")
 	}
 	f, err := a.fsys.Open(dir)

@@ -27,9 +27,10 @@ const (
 // Proof proves offline that an entry is in a log, and names the witnesses that have seen the log
 // with this entry (C2SP tlog-proof, https://c2sp.org/tlog-proof).
 type Proof struct {
-	Extra      []byte // optional extra data, not covered by any signature
-	Index      uint64
-	Path       []Hash // from the sibling of the leaf up to a child of the root, RFC 6962 §2.1.1
+	Extra []byte // optional extra data, not covered by any signature
+	Index uint64
+	// Path runs from the leaf's sibling up to a child of the root (RFC 6962 §2.1.1).
+	Path       []Hash
 	Checkpoint []byte // the signed checkpoint with its cosignatures
 }
 

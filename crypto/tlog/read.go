@@ -54,7 +54,8 @@ func (s *Store) readOne(v *view, index uint64, want Hash, offsets []int64) ([]by
 			if entry := entryInRecord(b, want, true); entry != nil {
 				return entry, nil
 			}
-		} // else the bundle is complete and the file closed
+		}
+		// The edge file is closed once its bundle is complete, so fall back to the bundle file.
 	}
 	f, name, records, err := s.openBundle(v, index/tileWidth)
 	if err != nil {

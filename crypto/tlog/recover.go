@@ -147,7 +147,7 @@ func (s *Store) rollForward(mark *edge) error {
 		n := fullTileCount(s.next.edge.size, 0)
 		leaves, whole := s.readFullBundle(n, promised)
 		if whole != nil && !errors.Is(whole, ErrCorrupt) {
-			return whole // an error of the disk, not of the log
+			return whole // The disk failed, which is not damage that recovery can cut off.
 		}
 		if whole != nil {
 			done, err := s.replayEdge(n, promised, whole)

@@ -47,7 +47,7 @@ type Store struct {
 	hook func(op, path string) error // called before each change to the files; for tests of crashes
 	view atomic.Pointer[view]
 
-	smu  sync.Mutex // held by Sync, Truncate, Close; taken before wmu
+	smu  sync.Mutex // smu is held by Sync, Truncate and Close. It is taken before wmu.
 	mark uint64     // log size recorded in the file edge/mark; guarded by smu
 
 	wmu  sync.Mutex // guards the fields below
@@ -55,11 +55,12 @@ type Store struct {
 	file *os.File   // file for the entries of the unfinished bundle
 	// entries below this index must survive a crash; equal to mark, or larger while a Sync runs
 	promised uint64
-	held     []byte // the growing bundle so far; nil if only the edge file has all of it
-	sum      uint32 // checksum of the unfinished bundle
-	buf      []byte // records of one write, at most maxWrite and one entry
-	leaves   []Hash // leaf hashes of the buffered records
-	failed   error  // first error that left the files in an unknown state, or ErrClosed
+	// held is the content of the growing bundle so far, or nil if only the edge file has all of it.
+	held   []byte
+	sum    uint32 // checksum of the unfinished bundle
+	buf    []byte // buf collects the records of one write: at most maxWrite bytes plus one entry.
+	leaves []Hash // leaf hashes of the buffered records
+	failed error  // first error that left the files in an unknown state, or ErrClosed
 }
 
 // view is one consistent state of the log. Its slices only grow beyond its own length, so readers
@@ -67,9 +68,10 @@ type Store struct {
 type view struct {
 	edge     edge
 	frontier Frontier
-	offsets  []int64  // start of each record of the edge file, and the end of the last
-	bundles  []bundle // the most recently completed ones, since the log was opened or truncated
-	file     *os.File // edge file of the growing bundle; closed when the bundle is complete
+	offsets  []int64 // start of each record of the edge file, and the end of the last
+	// bundles holds the most recent bundles completed since the log was opened or truncated.
+	bundles []bundle
+	file    *os.File // edge file of the growing bundle; closed when the bundle is complete
 }
 
 // bundle holds the leaf hashes of a complete bundle, and the offsets of its records in the edge
@@ -206,7 +208,9 @@ func (s *Store) createEdgeFile(n uint64) error {
 		}
 	}
 	s.file = f
-	s.held, s.sum = slices.Grow(s.held[:0], 1), 0 // the buffer must be empty but not nil
+	// The buffer must be empty but not nil, because nil means that the bundle is not held in
+	// memory.
+	s.held, s.sum = slices.Grow(s.held[:0], 1), 0
 	s.next.offsets = append(make([]int64, 0, tileWidth+1), 0)
 	return nil
 }
@@ -217,7 +221,7 @@ func (s *Store) writeTile(level int, n uint64, hashes []Hash) error {
 		if err := s.writeBundle(n); err != nil {
 			return err
 		}
-		// A fresh slice: readers may hold the old one.
+		// Build a new slice, because readers may still hold the old one.
 		old := s.next.bundles[max(0, len(s.next.bundles)+1-maxBundles):]
 		s.next.bundles = append(slices.Clone(old), bundle{n, hashes, s.next.offsets})
 	}

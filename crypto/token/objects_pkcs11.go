@@ -179,7 +179,8 @@ func (s *session) generate(alg keys.Algorithm) (p pair, err error) {
 }
 
 func (s *session) supports(mechanism uint) bool {
-	list, _ := s.GetMechanismList(s.slot) // if there is no list, let GenerateKeyPair decide
+	// If the token does not list its mechanisms, let GenerateKeyPair decide what it supports.
+	list, _ := s.GetMechanismList(s.slot)
 	return slices.ContainsFunc(list, func(m *pkcs11.Mechanism) bool { return m.Mechanism == mechanism })
 }
 

@@ -69,7 +69,8 @@ func Create(a Address, alg keys.Algorithm, pin []byte) (*Key, error) {
 			return made, err
 		}
 		p, err := s.findCapable(pin)
-		if errors.Is(err, errTooLarge) { // free the label for a key that works
+		if errors.Is(err, errTooLarge) {
+			// Delete the unusable key pair, so that its label is free for a key that works.
 			err = errors.Join(err, s.DestroyObject(s.handle, made.private),
 				s.DestroyObject(s.handle, made.public))
 		}

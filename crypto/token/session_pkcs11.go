@@ -73,7 +73,8 @@ func withSession(a Address, want *identity, op func(*session) error) error {
 		if err := s.open(want); err != nil {
 			return err
 		}
-		// Both fail if the token is gone, which ends the login and the session too.
+		// Logout and CloseSession fail if the token is gone, but then the login and the session
+		// have ended anyway.
 		defer s.CloseSession(s.handle)
 		defer s.Logout(s.handle)
 		return op(s)
@@ -108,7 +109,9 @@ func (s *session) open(want *identity) error {
 		case err != nil, id.label != a.Token, want != nil && id != *want:
 		case !found:
 			s.slot, s.token, found = slot, id, true
-		case id != s.token: // the PIN of one would count as a wrong PIN of the other
+		case id != s.token:
+			// Refuse two tokens with one label, because the PIN of one would count as a wrong PIN
+			// on the other.
 			return fmt.Errorf("%w: several tokens have the label %q: connect only one of them",
 				ErrAddress, a.Token)
 		}
@@ -126,7 +129,9 @@ func (s *session) login(pin []byte) error {
 		return fmt.Errorf("%w: %q: the PIN is empty: type it", ErrPIN, s.address.Token)
 	}
 	err := s.Login(s.handle, pkcs11.CKU_USER, string(pin))
-	if hasCode(err, pkcs11.CKR_USER_ALREADY_LOGGED_IN) { // the module did not check the PIN
+	if hasCode(err, pkcs11.CKR_USER_ALREADY_LOGGED_IN) {
+		// The module did not check the PIN, because a user is already logged in. Log out and log in
+		// again.
 		if err = s.Logout(s.handle); err == nil {
 			err = s.Login(s.handle, pkcs11.CKU_USER, string(pin))
 		}

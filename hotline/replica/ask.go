@@ -14,7 +14,7 @@ import (
 // leader cuts it short.
 const retryPause = 50 * time.Millisecond
 
-// concurrencyLimiters holds one gate per member.
+// concurrencyLimiters holds one concurrencyLimiter for each member.
 type concurrencyLimiters struct {
 	inside, waiting int64
 
@@ -82,7 +82,8 @@ const replacedGrace = 200 * time.Millisecond
 func (m *Member) contextWhileLeader(ctx context.Context, leader string) (_ context.Context, done func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	if leader == m.cfg.ID {
-		return ctx, cancel // Serve on the leader itself ends with its leadership
+		// This member is the leader, and its own Serve already ends when it loses leadership.
+		return ctx, cancel
 	}
 	ended := make(chan struct{})
 	go func() {
@@ -208,7 +209,7 @@ func (m *Member) roundTrip(ctx context.Context, member, addr string, kind byte, 
 
 	_, sendErr := s.Write(request)
 	if sendErr == nil {
-		sendErr = s.Close() // fails if the other member has refused already
+		sendErr = s.Close() // Close fails if the other member has already refused the request.
 	}
 	finished := sendErr == nil
 	// A member that refuses the rest of the request has still sent its answer.

@@ -33,7 +33,7 @@ var (
 		"It must not vote again under this name: run hotline node replace where the root key is")
 )
 
-// leaderField returns the field Leader for a message to a member.
+// leaderField returns the value of the Leader field for a message to the given member.
 func (t *serialTransport) leaderField(to raft.ServerID, usual []byte) []byte {
 	voter := func(s raft.Server) bool { return s.ID == to && s.Suffrage == raft.Voter }
 	if r := t.raft(); r != nil && slices.ContainsFunc(r.GetConfiguration().Configuration().Servers, voter) {

@@ -63,7 +63,8 @@ func decodeBundle(b []byte) (list [][]byte, err error) {
 		list = append(list, b[:n:n])
 		b = b[n:]
 	}
-	if len(list) < 2 { // a single command is never a bundle
+	if len(list) < 2 {
+		// A single command is never encoded as a bundle, so a shorter list is malformed.
 		return nil, errBundle
 	}
 	return list, nil
@@ -92,7 +93,7 @@ func (p *proposal) sendResult(d decision) {
 type proposalQueue struct {
 	mu   sync.Mutex
 	list []*proposal
-	away bool // an entry is in flight
+	away bool // away is set while an entry has been handed to Raft and is not decided yet.
 }
 
 // put adds a proposal. If an entry is in flight it returns nil. Otherwise it returns the proposals

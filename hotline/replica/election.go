@@ -67,12 +67,12 @@ func (t *serialTransport) interceptVote(rpc raft.RPC) bool {
 			return true
 		}
 		if lost {
-			// Raft refuses every candidate whose address is not the known leader's; its other rules
-			// use the id
+			// Raft refuses every candidate whose address is not the known leader's, so pretend that
+			// it is. Raft's other rules use the candidate's ID.
 			m.Addr = t.EncodePeer(id, leader)
 		}
 	case *raft.RequestVoteRequest:
-		// makes Raft vote even though it knows a leader
+		// The transfer flag makes Raft grant a vote even though it knows a leader.
 		m.LeadershipTransfer = m.LeadershipTransfer || lost
 	}
 	return false

@@ -18,8 +18,8 @@ func newConcurrencyLimiter(inside, waiting int64) *concurrencyLimiter {
 	return &concurrencyLimiter{places: semaphore.NewWeighted(inside), limit: inside + waiting}
 }
 
-// acquireSlot returns nil when the caller is admitted, and the caller must call leave. It returns
-// ErrBusy at once if too many wait, and ctx's error if ctx ends first.
+// acquireSlot returns nil when the caller is admitted, and the caller must call releaseSlot.
+// It returns ErrBusy at once if too many wait, and ctx's error if ctx ends first.
 func (g *concurrencyLimiter) acquireSlot(ctx context.Context) error {
 	if g.present.Add(1) > g.limit {
 		g.present.Add(-1)

@@ -31,16 +31,17 @@ type serialTransport struct {
 	raft     func() *raft.Raft        // returns the Raft instance; nil before it has started
 	durable  func(index uint64) error // waits until this member's disk holds an entry
 	// reports whether this member's log holds the given entry
-	holds   func(index, term uint64) bool
-	log     raft.LogStore // this member's log, with the newest entries cached
-	trip    func(error)   // stops this member
-	beat    time.Duration // time between two heartbeats
-	id      string        // this member's id
-	dir     string        // this member's directory
-	silence time.Duration // silence after which a leader must have stepped down
+	holds func(index, term uint64) bool
+	log   raft.LogStore // this member's log, with the newest entries cached
+	trip  func(error)   // stops this member
+	beat  time.Duration // time between two heartbeats
+	id    string        // this member's id
+	dir   string        // this member's directory
+	// silence is the time without a heartbeat after which a leader must have stepped down.
+	silence time.Duration
 	heard   timestamp     // time of the last heartbeat
 	stood   timestamp     // when this member last stood for election
-	ended   chan struct{} // closed by Close
+	ended   chan struct{} // ended is closed when the transport is closed.
 	once    sync.Once
 }
 
@@ -65,7 +66,8 @@ func (t *serialTransport) SetHeartbeatHandler(func(raft.RPC)) {}
 func (t *serialTransport) forward() {
 	var offers sync.WaitGroup
 	defer offers.Wait()
-	var offered atomic.Int32 // snapshots in progress; only this goroutine starts one
+	// offered counts the snapshots being received. Only this goroutine starts one.
+	var offered atomic.Int32
 	for {
 		select {
 		case rpc := <-t.NetworkTransport.Consumer():
@@ -75,14 +77,17 @@ func (t *serialTransport) forward() {
 			switch m := rpc.Command.(type) {
 			case *raft.InstallSnapshotRequest:
 				offered.Add(1)
-				offers.Go(func() { // sending a snapshot may take long, so do it concurrently
+				offers.Go(func() {
+					// Transferring a snapshot may take long, so it is handled concurrently.
 					defer offered.Add(-1)
 					t.receiveSnapshot(rpc)
 				})
 				continue
 			case *raft.AppendEntriesRequest:
 				capCommitIndex(m)
-				if offered.Load() == 0 { // otherwise Raft may refuse, and the leader tries again
+				if offered.Load() == 0 {
+					// Trimming is unsafe while a snapshot is being received. Raft may then refuse
+					// the message, and the leader tries again.
 					t.trimAppliedEntries(m)
 				}
 			}
@@ -151,7 +156,9 @@ func (t *serialTransport) AppendEntries(id raft.ServerID, at raft.ServerAddress,
 	*answer = raft.AppendEntriesResponse{}
 	r := t.awaitHeartbeatTick()
 	if r == nil || r.State() != raft.Leader || r.CurrentTerm() != m.Term {
-		return nil // a late heartbeat would delay the next election
+		// This member no longer leads the heartbeat's term, and a late heartbeat would delay the
+		// next election.
+		return nil
 	}
 	beat := *m
 	//lint:ignore SA1019 no version of Raft in use reads this field

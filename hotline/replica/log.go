@@ -101,9 +101,11 @@ type checksummedLog struct {
 	votes atomic.Bool   // term and vote have been initialized, so a missing one means corruption
 	cut   atomic.Bool   // the end of the log was truncated, and no entry was written since
 
-	shared  func() bool // reports whether there is another voter; nil: there is none
-	writing sync.Mutex  // held by the write in progress
-	// first entry of a background write in progress, or of a failed write; 0: none
+	// shared reports whether the group has another voter. A nil function means that it has none.
+	shared  func() bool
+	writing sync.Mutex // held by the write in progress
+	// pending is the first index of a background write that is in progress or has failed, or 0 if
+	// there is none.
 	pending atomic.Uint64
 }
 
@@ -115,7 +117,7 @@ func (s *checksummedLog) IsMonotonic() bool           { return s.disk.IsMonotoni
 // errCorrupt for every other fault.
 func (s *checksummedLog) read(index uint64, l *raft.Log) (err error) {
 	defer func() {
-		// The decoder below panics on a damaged length.
+		// The log library's decoder panics on a damaged length, so report that as corruption.
 		if p := recover(); p != nil {
 			err = fmt.Errorf("%w: entry %d cannot be decoded: %v", errCorrupt, index, p)
 		}
@@ -124,7 +126,8 @@ func (s *checksummedLog) read(index uint64, l *raft.Log) (err error) {
 	// them instead of the snapshot.
 	if first, err := s.disk.FirstIndex(); err != nil || index < first || first == 0 {
 		if err == nil {
-			err = raft.ErrLogNotFound // unwrapped, because Raft compares with ==
+			// Return the error unwrapped, because Raft compares it with ==.
+			err = raft.ErrLogNotFound
 		}
 		return err
 	}
@@ -136,7 +139,7 @@ func (s *checksummedLog) read(index uint64, l *raft.Log) (err error) {
 		return s.missingEntryError(index, err)
 	case err != nil:
 		if first, gone := s.disk.FirstIndex(); gone == nil && index < first {
-			// the read met the closed file of entries that were compacted away meanwhile
+			// The entry was compacted away during the read, which closed its file.
 			return raft.ErrLogNotFound
 		}
 		return fmt.Errorf("%w: entry %d cannot be read: %w", errCorrupt, index, err)
@@ -221,7 +224,7 @@ func (s *checksummedLog) StoreLogs(logs []*raft.Log) error {
 		s.writing.Unlock()
 		return errUnwritten
 	}
-	go func() { // Close waits for the end of the write
+	go func() { // Close waits for this background write to end.
 		defer s.writing.Unlock()
 		if s.writeNow("storing log entries", store) == nil {
 			s.pending.Store(0)
@@ -267,7 +270,8 @@ func (s *checksummedLog) DeleteRange(low, high uint64) error {
 			if err := s.tail.lowerAndSync(rest); err != nil {
 				return err
 			}
-			// deleting the whole log is no truncation: a snapshot replaces it
+			// Deleting the whole log does not count as a truncation, because a snapshot replaces
+			// it.
 			s.cut.Store(low > first)
 		}
 		return s.disk.DeleteRange(low, high)

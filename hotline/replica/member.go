@@ -39,7 +39,7 @@ const (
 // Member is one running member of the group. It is safe for concurrent use.
 type Member struct {
 	cfg    Config
-	ctx    context.Context // ends after a failure, and late in Close
+	ctx    context.Context // ctx is cancelled after a fatal failure, or late in Close.
 	cancel context.CancelFunc
 	wg     sync.WaitGroup // the member's goroutines
 
@@ -71,7 +71,8 @@ type Member struct {
 	changed  chan struct{} // closed and replaced after every change of leadership
 
 	handedOver time.Time // when this member last began to transfer leadership
-	// value of changed when a caller of CatchUp last timed out waiting for a leader
+	// vain is the value that changed had when a caller of CatchUp last timed out waiting for a
+	// leader.
 	vain <-chan struct{}
 
 	started   chan struct{} // closed when startup has finished
@@ -116,7 +117,8 @@ func Open(cfg Config) (*Member, error) {
 	err = fmt.Errorf("replica %s: %w", cfg.ID, err)
 	m.closing.Store(true)
 	if errors.Is(err, errStalled) {
-		go func() { <-m.started; _ = m.shutdown() }() // cleans up if the disk ever responds
+		// Finish the shutdown in the background, in case the stalled disk ever responds.
+		go func() { <-m.started; _ = m.shutdown() }()
 		return nil, err
 	}
 	return nil, errors.Join(err, m.shutdown())
@@ -206,7 +208,7 @@ func newRaftTransport(layer *raftLayer, logger *raftLogger) *raft.NetworkTranspo
 		Logger:                logger,
 		Stream:                layer,
 		MaxPool:               raftPool,
-		MaxRPCsInFlight:       1, // a higher number can deadlock Raft's replication
+		MaxRPCsInFlight:       1, // More than one RPC in flight can deadlock Raft's replication.
 		Timeout:               rpcTimeout,
 	})
 }
@@ -370,7 +372,7 @@ func (m *Member) Close() error {
 			}
 			cancel()
 		}
-		m.mu.Lock() // prevents undecided.Add after undecided.Wait
+		m.mu.Lock() // Holding the lock keeps undecided.Add from being called after undecided.Wait.
 		m.closing.Store(true)
 		m.mu.Unlock()
 		m.drain()
@@ -382,7 +384,7 @@ func (m *Member) Close() error {
 // drain waits until Raft has answered its open requests, or until drainWait is over.
 func (m *Member) drain() {
 	idle := make(chan struct{})
-	// may leak: Raft leaves some requests unanswered when it shuts down
+	// This goroutine may leak, because Raft leaves some requests unanswered when it shuts down.
 	go func() { m.undecided.Wait(); close(idle) }()
 	select {
 	case <-idle:
@@ -421,7 +423,8 @@ func (m *Member) stopRaft(stopping raft.Future) {
 		_ = m.trans.Close()
 	}
 	if m.log != nil {
-		_ = m.log.awaitDurable(math.MaxUint64) // a write may be under way
+		// Wait for any background write to the log that is still in progress.
+		_ = m.log.awaitDurable(math.MaxUint64)
 	}
 }
 

@@ -276,7 +276,7 @@ func (m *Member) Snapshot(ctx context.Context) error {
 func (m *Member) appliedIndex() uint64 {
 	queued, at := m.raft.AppliedIndex(), m.state.done.Load()
 	if at < queued {
-		// Raft writes this number itself
+		// Parsing cannot fail, because Raft formats this number itself.
 		restored, _ := strconv.ParseUint(m.raft.Stats()["last_snapshot_index"], 10, 64)
 		at = max(at, restored)
 	}

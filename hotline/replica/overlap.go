@@ -26,7 +26,7 @@ func (t *serialTransport) trimAppliedEntries(m *raft.AppendEntriesRequest) {
 		return
 	}
 	if first, err := t.log.FirstIndex(); err != nil || first != 0 && first <= max(m.PrevLogEntry, 1) {
-		return // Raft can do the comparison itself
+		return // The previous entry is still in our log, so Raft can compare it itself.
 	}
 	m.Entries = m.Entries[min(applied-m.PrevLogEntry, uint64(len(m.Entries))):]
 	m.PrevLogEntry, m.PrevLogTerm = 0, 0

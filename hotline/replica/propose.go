@@ -62,7 +62,8 @@ func (m *Member) enqueueAndWait(ctx context.Context, command []byte) (any, error
 		return nil, ErrStopped
 	}
 	select {
-	case d := <-p.decided: // if both are ready, prefer the decision
+	case d := <-p.decided:
+		// If the decision has arrived by the time the wait ends, return the decision.
 		return d.result, d.err
 	default:
 		return nil, m.unknownOutcome(ctx)
@@ -72,7 +73,9 @@ func (m *Member) enqueueAndWait(ctx context.Context, command []byte) (any, error
 // beginRequest counts one undecided request, or returns false if the member is stopped. After true
 // the caller must call undecided.Done.
 func (m *Member) beginRequest() bool {
-	m.mu.Lock() // Close sets closing under mu: prevents undecided.Add after undecided.Wait
+	// Close sets closing under mu, so the lock keeps undecided.Add from being called after
+	// undecided.Wait.
+	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.isStopped() {
 		return false
@@ -115,7 +118,9 @@ func (m *Member) Barrier(ctx context.Context) error {
 	switch {
 	case errors.Is(err, ErrUnknown) && ctx.Err() == nil:
 		return fmt.Errorf("%w: %w", ErrNotLeader, err)
-	case err == nil && m.state.broken.Load() != nil: // Raft answers a barrier without the Machine
+	case err == nil && m.state.broken.Load() != nil:
+		// Raft answers a barrier without calling the Machine, so a failed Machine must be checked
+		// for here.
 		return ErrStopped
 	}
 	return err
@@ -148,7 +153,8 @@ func (m *Member) submitAndWait(ctx context.Context, release func(), submit func(
 	case <-m.ctx.Done():
 	}
 	select {
-	case err := <-answered: // if both are ready, prefer the answer
+	case err := <-answered:
+		// If Raft's answer has arrived by the time the wait ends, return the answer.
 		return classifyProposalError(err)
 	default:
 		return m.unknownOutcome(ctx)

@@ -23,7 +23,8 @@ const (
 // ErrUnknown.
 func (m *Member) fetchProgress(ctx context.Context, id, address string) (progress, error) {
 	answer, err := m.roundTrip(ctx, id, address, kindStatus, nil)
-	if errors.Is(err, ErrUnknown) { // this request changes nothing, so it has no unknown outcome
+	if errors.Is(err, ErrUnknown) {
+		// A status request changes nothing, so its outcome is never reported as unknown.
 		return progress{}, fmt.Errorf("%w: %s did not say how far it is: %v", ErrUnreachable, id, err)
 	}
 	if err != nil {

@@ -87,7 +87,8 @@ type Network interface {
 
 // Command is one proposal that the group has committed.
 type Command struct {
-	// in the Raft log; increases with gaps, and is shared by the commands of one bundle
+	// Index is the command's index in the Raft log. Indexes increase with gaps, and the commands of
+	// one bundle share one.
 	Index uint64
 	Data  []byte // the proposed bytes, shared with the log: must not be changed
 }
@@ -109,7 +110,8 @@ type Machine interface {
 
 // Server is one member of the group.
 type Server struct {
-	ID      string // stable name; after the loss of its disk the server needs a new one
+	// ID is the server's stable name. A server that has lost its disk needs a new one.
+	ID      string
 	Address string // address for Network.Dial
 	Voter   bool
 }
@@ -157,7 +159,8 @@ type Config struct {
 	// ignores Bootstrap unless Dir is empty. A member that joins a running group needs nil.
 	Bootstrap []Server
 
-	openLog func(dir string, cfg *Config) (diskLog, error) // replaced in tests, to add faults
+	// openLog opens the log on disk. Tests replace it to inject faults.
+	openLog func(dir string, cfg *Config) (diskLog, error)
 }
 
 // Stats is the state of one member, for metrics and status pages.
@@ -205,7 +208,8 @@ func orDefault[T comparable](value *T, fallback T) {
 func (c *Config) applyDefaults() error {
 	orDefault(&c.Timing.Heartbeat, 500*time.Millisecond)
 	orDefault(&c.Timing.Election, max(c.Timing.Heartbeat, 500*time.Millisecond))
-	// shorter, so that an old leader has stepped down before another is elected
+	// The lease is shorter than the heartbeat timeout, so that an old leader has stepped down
+	// before another is elected.
 	orDefault(&c.Timing.Lease, c.Timing.Heartbeat*3/4)
 	orDefault(&c.Timing.Commit, 2*time.Second)
 	orDefault(&c.Timing.Write, 2*time.Second)

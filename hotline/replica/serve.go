@@ -14,9 +14,10 @@ import (
 
 // The first byte of an answer gives its status.
 const (
-	answerOK       byte = 0
-	answerBusy     byte = 1 // the request was not served because a queue is full
-	answerStopped  byte = 2 // not served: the member is closing or has no Serve
+	answerOK   byte = 0
+	answerBusy byte = 1 // the request was not served because a queue is full
+	// The request was not served, because the member is closing or has no Serve function.
+	answerStopped  byte = 2
 	answerFollower byte = 3 // the request was not served because this member is not the leader
 	answerTooLarge byte = 4 // the request or its answer exceeded the size limit
 )
@@ -116,7 +117,8 @@ func (m *Member) serveRequest(s *quic.Stream, from string, kind byte) {
 	ctx, cancel := context.WithCancel(s.Context())
 	defer cancel()
 	defer context.AfterFunc(m.ctx, cancel)()
-	// After a complete request this has no effect; otherwise it frees the stream.
+	// CancelRead frees the stream if the request was not read to its end, and otherwise does
+	// nothing.
 	defer s.CancelRead(noReason)
 
 	answer, body := m.handleRequest(ctx, s, from, kind)

@@ -282,7 +282,9 @@ func (s *snapshotStore) List() ([]*raft.SnapshotMeta, error) {
 	if err != nil {
 		return nil, err
 	}
-	list, err := s.files.List() // read last, so it may hold a newer snapshot
+	// Raft's list is read after the directory scan, so it may hold a newer snapshot than the scan
+	// found.
+	list, err := s.files.List()
 	if err == nil && newest.text != "" && (len(list) == 0 || parseSnapshotName(list[0].ID).less(newest)) {
 		err = s.failDamaged(newest.text, fmt.Errorf("%w: its metadata cannot be read", errSnapshot))
 	}
@@ -378,7 +380,7 @@ func (v *verifiedSink) Close() error {
 	}
 	raw, err := v.store.verify(v.ID())
 	if errors.Is(err, fs.ErrNotExist) && v.store.isSuperseded(v.ID()) {
-		return err // snapshots from the leader have replaced this one
+		return err // The snapshot is gone because newer ones from the leader have replaced it.
 	}
 	if raw == nil || !bytes.Equal(raw, v.written.Sum(nil)) {
 		err = fmt.Errorf("%w: snapshot %s does not read back as written: %w; %s", errSnapshot, v.ID(),

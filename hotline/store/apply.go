@@ -49,13 +49,16 @@ func (s *Store) apply(commands []replica.Command) (results []any, effects []ledg
 		results = append(results, r)
 		if r.Placed && r.Index >= r.First { // a duplicate statement is already indexed
 			if st, err := c.ParseStatement(); err == nil {
-				// the result is cached: Apply has already parsed the statement
+				// Parsing costs nothing here, because Apply has already parsed the statement and
+				// cached the result.
 				placed = append(placed, rowsForStatement(st, r.Index)...)
 			}
 		}
 	}
 	if err := s.write(first, entries, placed); err != nil {
-		panic("ledger files: " + err.Error()) // tenders and receipts are read back from these files
+		// The node cannot continue without these files, since tenders and receipts are read back
+		// from them.
+		panic("ledger files: " + err.Error())
 	}
 	s.notifyGrowth()
 	return results, effects
@@ -155,7 +158,8 @@ func (s *Store) Restore(r io.Reader) error {
 	if err := s.replaceState(state); err != nil {
 		return err
 	}
-	s.restored() // the snapshot may hold documents that no command will publish again
+	// Notify the owner, because the snapshot may hold documents that no command will publish again.
+	s.restored()
 	return nil
 }
 
@@ -176,7 +180,8 @@ func (s *Store) replaceState(state *ledger.State) error {
 	case whole:
 		return s.endHistoryFetch()
 	case s.marked && s.Size() > s.checked.Load() && (!s.behind || s.Size() == state.Size()):
-		// The fetched entries are wrong, or the last process ended before their check.
+		// Drop the unverified entries: either the fetched ones are wrong, or the last process ended
+		// before checking them.
 		if err := s.files.Truncate(s.checked.Load()); err != nil {
 			return err
 		}

@@ -53,7 +53,7 @@ func (s *Store) Fill(from uint64, entries [][]byte) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if !s.behind || s.Size() != from {
-		return nil // a snapshot came in between: the entries are obsolete
+		return nil // A snapshot arrived during the fetch, so the fetched entries are obsolete.
 	}
 	if err := s.files.Append(entries...); err != nil {
 		return err
@@ -127,7 +127,8 @@ func (s *Store) indexBatch() (more bool, err error) {
 // committedSize returns the size of the files, and whether they are complete. An id that is not
 // among that many entries of complete files is not in the log (SPEC §12 rule 12).
 func (s *Store) committedSize() (size uint64, complete bool) {
-	s.mu.RLock() // Apply indexes its entries under the lock
+	// Apply indexes its entries under this lock, so every entry counted here is also indexed.
+	s.mu.RLock()
 	defer s.mu.RUnlock()
 	return s.Size(), !s.behind && s.Size() == s.state.Size()
 }

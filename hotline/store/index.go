@@ -53,7 +53,7 @@ const (
 // not belong to it: leftovers of a crash, and segments beyond the end of the log.
 func openIndex(data string, size uint64, log *slog.Logger) (*index, error) {
 	x := &index{dir: filepath.Join(data, "index"), log: log, first: map[hotline.ID]uint64{}}
-	// the index of earlier releases, which rebuild it after a downgrade
+	// Remove the index file of earlier releases. They rebuild it after a downgrade.
 	earlier := filepath.Join(data, "index.db")
 	err := errors.Join(ignoreNotExist(os.Remove(earlier+".sha256")), ignoreNotExist(os.Remove(earlier)),
 		os.MkdirAll(x.dir, 0o700))

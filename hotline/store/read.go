@@ -70,7 +70,7 @@ func (s *Store) Own(i uint64) (*ledger.Own, error) {
 type Leaf struct {
 	Entry   *hotline.Entry
 	Content any
-	Carried *ledger.Command // parts that the entry carries
+	Carried *ledger.Command // Carried holds the parts of a command that the entry carries.
 	Root    tlog.Hash
 	Path    []tlog.Hash
 }
@@ -151,7 +151,8 @@ func (s *Store) Accepted(i uint64) (*hotline.Statement, error) {
 		if a.Command.Type != ledger.Receive && a.Command.Type != ledger.Bring || a.Result.Reject != "" || !a.holdsStatement(i) {
 			return nil, none
 		}
-		// the result is cached: Apply has already parsed the statement
+		// Parsing costs nothing here, because Apply has already parsed the statement and cached the
+		// result.
 		return a.Command.ParseStatement()
 	}
 	st, _, content, err := s.Statement(i)

@@ -99,12 +99,14 @@ func (a *Applied) entry(index uint64) []byte { return a.Result.Entries[index-a.R
 func (a *Applied) readOwn(index uint64) (*ledger.Own, error) {
 	sent, ok := a.Result.Content.(*hotline.Sent)
 	if !ok || !a.holdsStatement(index) {
-		return ledger.ReadOwn(a.entry(index)) // ReadOwn returns the right error for such an entry
+		// The entry holds no local statement, and ledger.ReadOwn returns the right error for that.
+		return ledger.ReadOwn(a.entry(index))
 	}
 	a.once.Do(func() {
 		var st *hotline.Statement
 		if st, a.err = a.Command.ParseStatement(); a.err == nil {
-			// the result is cached: Apply has already parsed the statement
+			// Parsing costs nothing here, because Apply has already parsed the statement and cached
+			// the result.
 			a.own = ledger.OwnOf(st, a.Result.Entry, sent)
 		}
 	})

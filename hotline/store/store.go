@@ -55,8 +55,11 @@ type Store struct {
 	behind  bool     // the state is ahead of the files: history must be fetched
 	backlog [][]byte // entries applied while the log files lag behind the state
 	size    int      // total size of the backlog, in bytes
-	checked *Number  // entries in the files before a fetch of history; the later ones are unchecked
-	marked  bool     // the file behind checked exists, or may reappear after a power cut
+	// checked is the number of entries in the files before history was fetched. Later entries are
+	// not verified yet.
+	checked *Number
+	// marked is set if the file that stores checked exists, or may reappear after a power cut.
+	marked bool
 
 	// These fields need no lock.
 	synced    atomic.Uint64 // size of the files at the last sync
@@ -190,7 +193,7 @@ func (s *Store) Judge() *ledger.Judge {
 	if j := s.judge.Load(); j != nil {
 		return j
 	}
-	s.mu.RLock() // keeps Apply from invalidating the judge before it is stored
+	s.mu.RLock() // The lock keeps Apply from invalidating the new judge before it is stored.
 	defer s.mu.RUnlock()
 	j := s.state.Judge()
 	s.judge.Store(j)

@@ -18,8 +18,8 @@ import (
 // it, so it gives the all-clear only if no rule is broken and no deadline has passed.
 type headline struct {
 	broken bool
-	// Missed deadlines by status, since exercises are never added to real events.
-	// admitted counts those recorded in the log of the party that owed the duty.
+	// admitted counts the missed deadlines in the log of the party that owed the duty. All counts
+	// are keyed by status, since exercises are never added to real events.
 	admitted map[string]uint64
 	// alleged counts the missed deadlines that only the waiting party's log records.
 	alleged map[string]uint64
