@@ -24,7 +24,7 @@ type Anchor struct {
 	Raw []byte
 }
 
-// Sizes of the parts of a decoded line: key hash, time, signature.
+// These are the sizes of the parts of a decoded signature line: key hash, time and signature.
 const (
 	lineHash  = 4
 	lineStamp = 8
@@ -98,7 +98,7 @@ func (a *Anchor) addSignatureLine(i int, name string, b []byte) error {
 
 // Own returns the checkpoint with only its log's signature, without the cosignatures.
 func (a *Anchor) Own() []byte {
-	// origin, size, root, an empty line, the line of the log
+	// Keep the first five lines: origin, size, root, an empty line and the log's signature.
 	lines := bytes.SplitAfterN(a.Raw, []byte("\n"), 6)
 	return bytes.Join(lines[:5], nil)
 }

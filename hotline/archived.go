@@ -5,7 +5,8 @@ package hotline
 type Archived struct {
 	At        Time   `cbor:"1,keyasint"` // when the statement was received or signed
 	Statement []byte `cbor:"2,keyasint"`
-	Tender    []byte `cbor:"3,keyasint,omitempty"` // of a statement from a party with a log
+	// Tender is the statement's tender, if the sender keeps a log.
+	Tender []byte `cbor:"3,keyasint,omitempty"`
 }
 
 // MaxArchive limits the statements of one archive.

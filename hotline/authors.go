@@ -29,7 +29,7 @@ func (d *SignedDirectory) checkOfficers(h *Header, rules *Rules, t Time) error {
 		}
 		roles := rules.Authors[i]
 		if len(h.Authors) < len(rules.Authors) && h.Status == Actual {
-			// a sole author must have the releasing role
+			// A sole author must have the role of the last author, who releases the statement.
 			roles = rules.Authors[len(rules.Authors)-1]
 		}
 		switch {

@@ -72,7 +72,7 @@ func (b Build) String() string {
 func Suites(newest uint64) string {
 	text := "suites 1"
 	for s := uint64(Suite2); s <= min(newest, 99); s++ {
-		// cap the loop: another program may claim any suite number
+		// The loop is capped, because another program may claim any suite number.
 		text += fmt.Sprintf(", %d", s)
 	}
 	return text

@@ -26,9 +26,10 @@ type Convention struct {
 	// SHA-256 of the payload of the version before; zero in version 1
 	Previous  ID   `cbor:"3,keyasint" json:"previous"`
 	ValidFrom Time `cbor:"4,keyasint" json:"valid_from"`
-	// ms during which statements may still name the version before
+	// Overlap is the time in milliseconds during which statements may still name the previous
+	// version.
 	Overlap int64 `cbor:"5,keyasint" json:"overlap"`
-	// numbered set of algorithms and forms; never negotiated
+	// Suite numbers the set of algorithms and formats in use. It is never negotiated.
 	Suite     uint64   `cbor:"6,keyasint" json:"suite"`
 	Parties   []Member `cbor:"7,keyasint" json:"parties"` // the members, sorted by party code
 	Amend     Share    `cbor:"8,keyasint" json:"amend"`
@@ -50,13 +51,15 @@ type Member struct {
 	Observer bool        `cbor:"3,keyasint,omitempty" json:"observer,omitempty"`
 	// the party's reservations to the convention, sorted
 	Reservations []string `cbor:"4,keyasint,omitempty" json:"reservations,omitempty"`
-	// exchanges TEST and EXERCISE statements alone, and has no vote
+	// Secretariat marks a member that exchanges only TEST and EXERCISE statements, and has no vote.
 	Secretariat bool `cbor:"5,keyasint,omitempty" json:"secretariat,omitempty"`
-	// joined by accession, and has no vote until an amendment confirms the member
+	// Acceded marks a member that joined by accession. It has no vote until an amendment confirms
+	// it.
 	Acceded bool `cbor:"6,keyasint,omitempty" json:"acceded,omitempty"`
-	// only exchanges information, and only in cases that others opened to it
+	// Technical marks a member that only exchanges information, and only in cases that others
+	// opened to it.
 	Technical bool `cbor:"7,keyasint,omitempty" json:"technical,omitempty"`
-	// reads and advises on single cases to which a party admits it
+	// Adviser marks a member that reads and advises on single cases to which a party admits it.
 	Adviser bool `cbor:"8,keyasint,omitempty" json:"adviser,omitempty"`
 }
 
@@ -76,17 +79,21 @@ func (s Share) Of(n int) int {
 // with X25519+ML-KEM-768, SHA-256 trees (RFC 9864, RFC 9180).
 const (
 	Suite1 = 1
-	Suite2 = 2 // adds the statement kinds and document forms marked as suite 2
-	Suite3 = 3 // adds observations, requests with outcomes, and all else that names this suite
+	Suite2 = 2 // Suite2 adds the statement kinds and document forms marked as suite 2.
+	// Suite3 adds traffic observations, requests with outcomes, and everything else marked as suite
+	// 3.
+	Suite3 = 3
 
 	MaxSuite = Suite3 // the newest suite that this program supports
 )
 
 // The reservations that a party may make (SPEC §5.2).
 const (
-	// the group sends no automatic alerts; the missed deadline is still recorded
+	// With ReserveAutomaticAlert, the party's group sends no automatic alerts. The missed deadline
+	// is still recorded.
 	ReserveAutomaticAlert = "automatic-alert"
-	ReserveLineTest       = "line-test" // the party's pairs run no hourly tests
+	// With ReserveLineTest, no line tests run between this party and any other.
+	ReserveLineTest = "line-test"
 )
 
 // Durations holds one duration in milliseconds for each precedence: FLASH, IMMEDIATE, PRIORITY,
@@ -96,8 +103,7 @@ type Durations [4]int64
 // At returns the duration for p.
 func (d Durations) At(p Precedence) int64 { return d[p-1] }
 
-// Terms hold the agreed deadlines, in milliseconds (SPEC §6.4). In the field comments, "a → b" is
-// the time allowed from event a to event b.
+// Terms hold the agreed deadlines, in milliseconds (SPEC §6.4).
 type Terms struct {
 	Profile string `cbor:"1,keyasint" json:"profile"`
 	// time allowed from a detection to its assessment
@@ -119,13 +125,13 @@ type Terms struct {
 	// interval between the line tests of two parties; 0 disables them
 	LineTest  int64 `cbor:"10,keyasint" json:"line_test"`
 	LineReply int64 `cbor:"11,keyasint" json:"line_reply"` // time allowed to reply to a line test
-	// a releaser alone may send an ACTUAL FLASH alert
+	// OneOfficer allows a releaser alone to send an ACTUAL FLASH alert.
 	OneOfficer bool `cbor:"12,keyasint" json:"one_officer_flash"`
-	// the group sends an alert that was not released in time
+	// Automatic makes the group send an alert by itself if no officer released one in time.
 	Automatic bool `cbor:"13,keyasint" json:"automatic_alert"`
 
-	// The remaining terms are optional; 0 disables the deadline or rule.
-	// time allowed from an alert to its supplement
+	// Supplement is the time allowed from an alert to its supplement. It and the remaining terms
+	// are optional: 0 disables the deadline or rule.
 	Supplement int64 `cbor:"14,keyasint,omitempty" json:"supplement"`
 	// time allowed from an alert or report to the next progress report
 	Progress Durations `cbor:"15,keyasint,omitzero" json:"progress"`
@@ -139,7 +145,8 @@ type Terms struct {
 	Consult int64 `cbor:"19,keyasint,omitempty" json:"consult"`
 	// number of "yes" answers that make a case notifiable
 	Threshold uint64 `cbor:"20,keyasint,omitempty" json:"threshold"`
-	// failed line tests in a row that alarm both desks
+	// LineAlarm is the number of consecutive failed line tests that raises an alarm at both
+	// parties' desks.
 	LineAlarm uint64 `cbor:"21,keyasint,omitempty" json:"line_alarm"`
 	// interval between the watch tests of a party
 	WatchTest int64 `cbor:"22,keyasint,omitempty" json:"watch_test"`
@@ -250,7 +257,7 @@ func (t *Terms) Validate() error {
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(one)) {
-		// sorted, so that the error is deterministic
+		// The names are checked in sorted order, so that the error is deterministic.
 		if v := one[name]; v < second || v > 90*day {
 			return Refuse(CodeDocument, "terms: %s is %d ms, 1 s to 90 days are allowed", name, v)
 		}

@@ -52,11 +52,12 @@ type Stand struct {
 	Generation uint64     `json:"generation"` // generation of Party's log
 	Index      uint64     `json:"entry"`
 	State      StandState `json:"state"`
-	Position   *Position  `json:"position,omitempty"` // nil if the body is not disclosed
+	// Position is the statement's body, or nil if the body is not disclosed.
+	Position *Position `json:"position,omitempty"`
 	// earliest record in another party's log; nil if there is none
 	First *Sighting `json:"first,omitempty"`
 
-	issued Time // orders the positions of a party without a log
+	issued Time // issued is the time of issue, which orders the positions of a party without a log.
 }
 
 // StandState tells whether a position counts.
@@ -88,7 +89,7 @@ type Sighting struct {
 // Said is a statement that may affect a count, with the logs that recorded it.
 type Said struct {
 	Statement  *Statement
-	Body       Body   // nil if the body is not disclosed
+	Body       Body   // Body is the statement's body, or nil if the body is not disclosed.
 	Generation uint64 // generation of the sender's log; 0 if it keeps none
 	Index      uint64
 	Seen       []Sighting // where other parties logged the statement

@@ -7,10 +7,11 @@ import (
 
 // TallyCheck is a tally of the asker, compared with the positions that the reader holds.
 type TallyCheck struct {
-	Statement string        `json:"statement"`
-	For       int           `json:"for"` // by the tally, as are Reached and Options
-	Reached   bool          `json:"reached"`
-	Options   []OptionCount `json:"options"`
+	Statement string `json:"statement"`
+	// For, Reached and Options are the results that the asker's tally claims.
+	For     int           `json:"for"`
+	Reached bool          `json:"reached"`
+	Options []OptionCount `json:"options"`
 	// LeftOut lists the parties whose position counts, but is missing from the tally or has another
 	// option there. Stand.First is the asker's receipt for it.
 	LeftOut []Party `json:"left_out,omitempty"`

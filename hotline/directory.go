@@ -41,7 +41,7 @@ type Directory struct {
 	Confirmed Time `cbor:"14,keyasint,omitempty" json:"confirmed,omitempty"`
 	// how the log's previous generation ended; nil in the first
 	Closed *ClosedLog `cbor:"15,keyasint,omitempty" json:"closed,omitempty"`
-	// one proof for each of ListedKeys, in their order
+	// Possession holds one proof of possession for each key of ListedKeys, in the same order.
 	Possession [][]byte `cbor:"16,keyasint" json:"possession"`
 	// address for envelopes to a party without a log
 	Post string `cbor:"17,keyasint,omitempty" json:"post,omitempty"`
@@ -375,7 +375,8 @@ type SignedDirectory struct {
 	Directory
 	Raw []byte
 
-	byKey     map[keys.ID]int // index in Officers; without it every look-up would hash every key
+	// byKey maps a key's ID to its index in Officers, so that a lookup need not hash every key.
+	byKey     map[keys.ID]int
 	serviceID keys.ID
 }
 

@@ -59,15 +59,15 @@ type Entry struct {
 	Scope   Scope
 	Cause   Cause
 	Content cbor.RawMessage
-	Parts   Parts `cbor:"-"` // set by DecodeEntry
+	Parts   Parts `cbor:"-"` // Parts holds the parsed proofs of the entry. DecodeEntry sets it.
 }
 
 // Parts hold the parsed proofs in the content of an entry. DecodeEntry parses them to check their
 // form.
 type Parts struct {
-	Sender  *SenderEntry // set for a received entry
-	Tender  *Receipt     // set for a received or receipted entry
-	Receipt *Receipt     // set for a receipted entry
+	Sender  *SenderEntry // Sender is set only for a received entry.
+	Tender  *Receipt     // Tender is set only for a received or receipted entry.
+	Receipt *Receipt     // Receipt is set only for a receipted entry.
 }
 
 // Marks flag irregularities of a statement that was accepted anyway.
@@ -115,18 +115,20 @@ type Sent struct {
 // rejected; the sequence number is used up all the same.
 type Received struct {
 	Statement []byte `cbor:"1,keyasint"`
-	Sender    []byte `cbor:"2,keyasint"` // encoded SenderEntry
-	Tender    []byte `cbor:"3,keyasint"`
-	Code      Code   `cbor:"4,keyasint,omitempty"`
-	Marks     Marks  `cbor:"5,keyasint,omitempty"`
-	Voters    uint64 `cbor:"6,keyasint"`
+	// Sender is the encoded SenderEntry that came with the statement.
+	Sender []byte `cbor:"2,keyasint"`
+	Tender []byte `cbor:"3,keyasint"`
+	Code   Code   `cbor:"4,keyasint,omitempty"`
+	Marks  Marks  `cbor:"5,keyasint,omitempty"`
+	Voters uint64 `cbor:"6,keyasint"`
 }
 
 // Receipted is the content of EntryReceipted.
 type Receipted struct {
 	Statement ID     `cbor:"1,keyasint"`
 	Index     uint64 `cbor:"2,keyasint"` // index of the EntrySent in our log
-	// as sent with the statement; needed to rebuild the peer's leaf
+	// Tender is the tender that was sent with the statement. It is needed to rebuild the peer's
+	// leaf.
 	Tender  []byte `cbor:"3,keyasint"`
 	Receipt []byte `cbor:"4,keyasint"`
 }
@@ -153,7 +155,7 @@ const (
 	DutyAssist     Duty = 13 // the duty to respond to an assistance request
 	DutyConsult    Duty = 14 // the duty to reply to a consult
 
-	// The same six, owed by the peer: wait for them.
+	// These duties time the wait for the same six acts when the peer owes them.
 	DutyAwaitSupplement Duty = 15
 	DutyAwaitProgress   Duty = 16
 	DutyAwaitFinal      Duty = 17
@@ -313,7 +315,8 @@ func hashEntry(e *Entry, content any) (leaf tlog.Hash, err error) {
 // the bytes.
 func withEncodedEntry(e *Entry, content any, use func([]byte, error)) {
 	var write func(*Wire)
-	if c, ok := content.(Coded); ok { // e is encoded without content, so append that of c
+	if c, ok := content.(Coded); ok {
+		// The entry is encoded without its content, so the content's encoding is appended.
 		write = func(w *Wire) { e.Written(w); c.Written(w) }
 	} else {
 		b, err := encoder.Marshal(content)
@@ -406,7 +409,7 @@ func (s *Scope) validate() error {
 	if s.Case != nil && (!s.Case.Party.Valid() || s.Case.ID.IsZero()) {
 		return Refuse(CodeMalformed, "scope of a case without party or statement")
 	}
-	// A case can have all addressees and the party that opened the case.
+	// The scope of a case can name every addressee plus the party that opened the case.
 	return malformedError(checkParties("scope", s.Parties, MaxAddressees+1))
 }
 

@@ -3,7 +3,8 @@ package hotline
 // The entries for statements to and from a party without a log (SPEC §5.5).
 const (
 	EntryBrought EntryType = 12 // records a statement from a party without a log
-	// a local statement was dispatched to such a party, which sends no receipt
+	// EntryHanded records that a local statement was dispatched to a party without a log, which
+	// sends no receipt.
 	EntryHanded EntryType = 13
 )
 
@@ -27,7 +28,7 @@ type Handed struct {
 	By string `cbor:"4,keyasint"`
 }
 
-// Validate checks all fields.
+// Validate checks the form of each field of the entry.
 func (b *Brought) Validate() error {
 	switch {
 	case len(b.Statement) == 0:
@@ -42,7 +43,7 @@ func (b *Brought) Validate() error {
 	return nil
 }
 
-// Validate checks all fields.
+// Validate checks the form of each field of the entry.
 func (h *Handed) Validate() error {
 	switch {
 	case h.Statement.IsZero():

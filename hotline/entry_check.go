@@ -106,7 +106,7 @@ func (r *Receipted) parts() (p Parts, err error) {
 	return p, err
 }
 
-// Validate checks all fields.
+// Validate checks the form of each field of the entry.
 func (d *Due) Validate() error {
 	switch {
 	case d.Duty < DutyAssess || d.Duty > DutyContacts:

@@ -69,9 +69,11 @@ type PageEnd uint8
 
 const (
 	PageDelivered PageEnd = 1 // every route had a channel that accepted the page
-	PagePartly    PageEnd = 2 // some routes had one; all channels of the others failed
-	PageFailed    PageEnd = 3 // all channels failed
-	PageStopped   PageEnd = 4 // the duty was done before every route had a result
+	// PagePartly means that a channel accepted the page on some routes, and all channels failed on
+	// the others.
+	PagePartly  PageEnd = 2
+	PageFailed  PageEnd = 3 // all channels failed
+	PageStopped PageEnd = 4 // the duty was done before every route had a result
 )
 
 func (e PageEnd) String() string {
@@ -86,9 +88,10 @@ func (e PageEnd) String() string {
 type PageResult uint8
 
 const (
-	PageTaken     PageResult = 1 // the channel accepted the page
-	PageRefused   PageResult = 2 // the channel refused, or could not be reached
-	PageTimedOut  PageResult = 3 // no answer in time: the channel may have the page
+	PageTaken   PageResult = 1 // the channel accepted the page
+	PageRefused PageResult = 2 // the channel refused, or could not be reached
+	// PageTimedOut means that the channel did not answer in time. It may have accepted the page.
+	PageTimedOut  PageResult = 3
 	PageAbsent    PageResult = 4 // the node has no channel of that name
 	PageBusy      PageResult = 5 // too many attempts were running
 	PageCancelled PageResult = 6 // the duty was done, or the node was no longer the leader

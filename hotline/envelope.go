@@ -235,7 +235,8 @@ func (h *EnvelopeHead) FileOf(what string, raw []byte) EnvelopeFile {
 // before the extension, so that whoever finds the file knows where it goes. Characters that file
 // systems or shells treat specially become underscores. An empty address changes nothing.
 func (f EnvelopeFile) AddressedTo(post string) EnvelopeFile {
-	const most = 128 // keeps the name within the limit of every file system
+	// Limit the address, so that the name fits the length limit of every file system.
+	const most = 128
 	if dot := strings.LastIndexByte(f.Name, '.'); dot >= 0 && post != "" {
 		post = unsafeInName.ReplaceAllString(post, "_")
 		f.Name = f.Name[:dot] + "=" + post[:min(len(post), most)] + f.Name[dot:]

@@ -13,10 +13,12 @@ import (
 // Excerpt shows a sealed body, whole or in part, to a reader without a key (SPEC §6.18). It has
 // either Blind and Body, or Parts.
 type Excerpt struct {
-	Statement []byte      `cbor:"1,keyasint" json:"statement"`
-	Blind     []byte      `cbor:"2,keyasint,omitempty" json:"blind,omitempty"` // 32 bytes
-	Body      []byte      `cbor:"3,keyasint,omitempty" json:"body,omitempty"`
-	Parts     []ShownPart `cbor:"4,keyasint,omitempty" json:"parts,omitempty"` // the facts, and at most one more
+	Statement []byte `cbor:"1,keyasint" json:"statement"`
+	// Blind is the 32 random bytes that were hashed with the body to make the commitment.
+	Blind []byte `cbor:"2,keyasint,omitempty" json:"blind,omitempty"`
+	Body  []byte `cbor:"3,keyasint,omitempty" json:"body,omitempty"`
+	// Parts holds the disclosed parts of the body: the facts, and at most one other part.
+	Parts []ShownPart `cbor:"4,keyasint,omitempty" json:"parts,omitempty"`
 }
 
 // Withheld lists the parts that e does not show, whether or not they hold anything.
@@ -120,7 +122,8 @@ func (e *Excerpt) Without(withheld ...BodyPart) (*Excerpt, error) {
 		switch {
 		case !slices.Contains(withheld, p.Part):
 			kept = append(kept, p)
-		case h.Parts == nil && (!isEmptyMap(p.Content) || h.Kind == KindAdmission): // it holds other bodies
+		case h.Parts == nil && (!isEmptyMap(p.Content) || h.Kind == KindAdmission):
+			// An admission is never shown in part here, because it holds other statements' bodies.
 			return nil, Refuse(CodeHeader, "%s %s can be shown only whole, with its %s", h.Kind, st.ID.Short(), p.Part)
 		}
 	}
@@ -151,7 +154,8 @@ func FindAddress(body []byte) string {
 	if len(found) == 0 {
 		return ""
 	}
-	return slices.Min(found) // the order of a map is random
+	// Return the smallest match, because map iteration finds them in random order.
+	return slices.Min(found)
 }
 
 var (

@@ -28,7 +28,8 @@ type HitReceipt struct {
 	// keys of the hits in the queue, in the order submitted
 	Keys   []string `cbor:"5,keyasint" json:"keys"`
 	Digest [32]byte `cbor:"6,keyasint" json:"digest"` // HitsDigest of the hits as submitted
-	Time   Time     `cbor:"7,keyasint" json:"time"`   // by the node's clock
+	// Time is when the receipt was made, by the node's clock.
+	Time Time `cbor:"7,keyasint" json:"time"`
 }
 
 type signedHitReceipt struct {

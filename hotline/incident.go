@@ -84,7 +84,9 @@ func isValidIndicatorValue(indicatorType, v string) bool {
 		return len(parts) == 3 && parts[0] == "CVE" && len(parts[1]) == 4 && len(parts[2]) >= 4 &&
 			only(parts[1]+parts[2], digits)
 	}
-	return true // attackers write URLs, mail addresses and file names as they like
+	// The other types have no fixed form, because attackers write URLs, mail addresses and file
+	// names as they like.
+	return true
 }
 
 // description holds the fields that Facts and Inquiry gain with suite 3.

@@ -16,8 +16,9 @@ type Class uint8
 // The classes of signers.
 const (
 	ByOfficers Class = 1 // signed by one or two officers
-	ByGroup    Class = 2 // the group's service key: never speaks for a person
-	ByRoots    Class = 3 // signed by the root keys of parties
+	// ByGroup statements are signed with the group's service key, which never speaks for a person.
+	ByGroup Class = 2
+	ByRoots Class = 3 // signed by the root keys of parties
 )
 
 // Role is a right of an officer.
@@ -77,11 +78,14 @@ type Rules struct {
 	Undeliver bool // a missing receipt is recorded as a non-delivery
 	Rejects   bool // the receiver answers an unacceptable statement with a signed reject
 
-	SameRole bool // all authors need one role in common
-	// must be ACTUAL outside a case: changes of officers, terms and ladder cannot be exercised
+	SameRole bool // SameRole requires all authors to have one role in common.
+	// ActualOnly requires the status ACTUAL outside a case, because changes of officers, terms and
+	// ladder cannot be exercised.
 	ActualOnly bool
-	TestOnly   bool // no officer signs it, so it must not alarm people as an ACTUAL statement does
-	MaxSize    int  // size limit of the whole statement; 0 means MaxStatement
+	// TestOnly requires the status TEST. No officer signs such a statement, so it must not alarm
+	// people as an ACTUAL one does.
+	TestOnly bool
+	MaxSize  int // size limit of the whole statement; 0 means MaxStatement
 
 	Case     Presence // whether the header names a case; an opening statement never does
 	Re       Presence
@@ -92,20 +96,25 @@ type Rules struct {
 	Detected Presence
 	Assessed Presence
 	Answers  Presence // whether the header has Answers; also governs Header.Always
-	Seats    Presence // register allows them for officers' kinds that need an acknowledgement
+	// Seats says whether the header may name seats. registerKind allows them for officers' kinds
+	// that need an acknowledgement.
+	Seats    Presence
 	Requests Presence
 	Outcomes Presence
 	Confirms Presence
 	Digest   Presence
 	Duty     Presence
-	Parts    Presence // register permits them to the kinds in layouts
+	// Parts says whether the header may commit to parts of the body. registerKind allows that for
+	// the kinds in layouts.
+	Parts Presence
 	// Dispositions lists the allowed values of a field that must then be set; nil: the field must
 	// not be set.
 	Dispositions []Disposition
 
-	Check     func(*Header) error       // checks further rules for the header; may be nil
-	Body      func() Body               // returns an empty body of this kind
-	CheckBody func(*Header, Body) error // compares the body with the header; nil: no rule
+	Check func(*Header) error // checks further rules for the header; may be nil
+	Body  func() Body         // returns an empty body of this kind
+	// CheckBody, if not nil, checks that the body agrees with the header.
+	CheckBody func(*Header, Body) error
 
 	// extended returns an empty body with the fields that a later suite adds, where Body must keep
 	// its type; nil: none.

@@ -22,7 +22,7 @@ type Detection struct {
 	Text string `cbor:"1,keyasint,omitempty" json:"text,omitempty"`
 	Hit  *Hit   `cbor:"2,keyasint,omitempty" json:"hit,omitempty"`
 
-	// suite 3; see TrafficOf
+	// Traffic holds observed network traffic, from suite 3 on. Read it with TrafficOf.
 	Traffic *Traffic `cbor:"10,keyasint,omitempty" json:"observations,omitempty"`
 }
 
@@ -104,7 +104,7 @@ type Assessment struct {
 	Facts Facts  `cbor:"1,keyasint" json:"facts"`
 	Note  string `cbor:"2,keyasint,omitempty" json:"note,omitempty"`
 
-	// suite 3; see TrafficOf
+	// Traffic holds observed network traffic, from suite 3 on. Read it with TrafficOf.
 	Traffic *Traffic `cbor:"10,keyasint,omitempty" json:"observations,omitempty"`
 }
 
@@ -137,7 +137,7 @@ type Alert struct {
 	Language string `cbor:"2,keyasint,omitempty" json:"language,omitempty"` // BCP 47 tag of Text
 	Text     string `cbor:"3,keyasint,omitempty" json:"text,omitempty"`
 
-	// suite 3; see TrafficOf
+	// Traffic holds observed network traffic, from suite 3 on. Read it with TrafficOf.
 	Traffic *Traffic `cbor:"10,keyasint,omitempty" json:"observations,omitempty"`
 }
 

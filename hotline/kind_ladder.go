@@ -32,7 +32,8 @@ type Ladder struct {
 	// end of the rotas, a whole minute; 0 without rotas
 	Until Time   `cbor:"5,keyasint,omitempty" json:"until"`
 	Rotas []Rota `cbor:"6,keyasint,omitempty" json:"rotas"` // the duty rotas, sorted by name
-	// sorted by officer; none: each daemon uses its own order
+	// Contacts lists each officer's paging channels, sorted by officer. If it is empty, each daemon
+	// uses its own order of channels.
 	Contacts []Reach `cbor:"7,keyasint,omitempty" json:"contacts"`
 }
 
@@ -53,9 +54,10 @@ type Rota struct {
 	_    struct{} `cbor:",toarray"`
 	Name string   `json:"name"`
 	// IANA name of the zone in which the rota was written; only people read it
-	Zone    string   `json:"zone"`
-	People  []string `json:"people"`  // role names of officers
-	Watches []Watch  `json:"watches"` // without a gap from the ladder's From to its Until
+	Zone   string   `json:"zone"`
+	People []string `json:"people"` // role names of officers
+	// Watches cover the time from the ladder's From to its Until without a gap.
+	Watches []Watch `json:"watches"`
 }
 
 // Watch is a shift: a period during which the same officers are on call.

@@ -164,7 +164,8 @@ type PassedOn struct {
 	// id of the enclosed statement, as the envelope's sender claims it
 	Statement ID `cbor:"2,keyasint" json:"statement"`
 	Envelope  ID `cbor:"3,keyasint" json:"envelope"` // SHA-256 of the envelope
-	// the addressee's answer; CodeNoReceipt: none; empty: an envelope came back
+	// Code is the addressee's answer. It is CodeNoReceipt if none came, and empty if an envelope
+	// came back.
 	Code Code `cbor:"4,keyasint,omitempty" json:"answer,omitempty"`
 }
 

@@ -29,7 +29,7 @@ type Supplement struct {
 	// assumed cause and foreseeable development
 	Outlook string `cbor:"6,keyasint,omitempty" json:"outlook,omitempty"`
 
-	// suite 3; see TrafficOf
+	// Traffic holds observed network traffic, from suite 3 on. Read it with TrafficOf.
 	Traffic *Traffic `cbor:"10,keyasint,omitempty" json:"observations,omitempty"`
 }
 
@@ -65,7 +65,7 @@ type Progress struct {
 	Text     string `cbor:"3,keyasint" json:"text"`
 	Measures string `cbor:"4,keyasint,omitempty" json:"measures,omitempty"`
 
-	// suite 3; see TrafficOf
+	// Traffic holds observed network traffic, from suite 3 on. Read it with TrafficOf.
 	Traffic *Traffic `cbor:"10,keyasint,omitempty" json:"observations,omitempty"`
 }
 
@@ -102,7 +102,7 @@ type Final struct {
 	// measures taken to prevent a recurrence
 	Measures string `cbor:"6,keyasint,omitempty" json:"measures,omitempty"`
 
-	// suite 3; see TrafficOf
+	// Traffic holds observed network traffic, from suite 3 on. Read it with TrafficOf.
 	Traffic *Traffic `cbor:"10,keyasint,omitempty" json:"observations,omitempty"`
 }
 
@@ -172,7 +172,7 @@ type Information struct {
 	Language string `cbor:"2,keyasint,omitempty" json:"language,omitempty"`
 	Text     string `cbor:"3,keyasint" json:"text"`
 
-	// suite 3; see TrafficOf
+	// Traffic holds observed network traffic, from suite 3 on. Read it with TrafficOf.
 	Traffic *Traffic `cbor:"10,keyasint,omitempty" json:"observations,omitempty"`
 }
 
@@ -241,14 +241,15 @@ var KindThirdPartyReport = registerKind(Rules{
 
 // ThirdPartyReport holds the observation and the states concerned.
 type ThirdPartyReport struct {
-	// Relation is the relation to the territory of Concerned
+	// In Facts, Relation is the attack's relation to the territory of the states in Concerned.
 	Facts Facts `cbor:"1,keyasint" json:"facts"`
-	// sorted, no duplicates; need not be parties of the convention
+	// Concerned lists the states concerned, sorted and without duplicates. They need not be parties
+	// to the convention.
 	Concerned []Party `cbor:"2,keyasint" json:"concerned"`
 	Language  string  `cbor:"3,keyasint,omitempty" json:"language,omitempty"`
 	Text      string  `cbor:"4,keyasint,omitempty" json:"text,omitempty"`
 
-	// suite 3; see TrafficOf
+	// Traffic holds observed network traffic, from suite 3 on. Read it with TrafficOf.
 	Traffic *Traffic `cbor:"10,keyasint,omitempty" json:"observations,omitempty"`
 }
 

@@ -139,7 +139,7 @@ type AssistanceRequest struct {
 	Forms    []uint16 `cbor:"1,keyasint" json:"forms"`
 	Language string   `cbor:"2,keyasint,omitempty" json:"language,omitempty"`
 	Text     string   `cbor:"3,keyasint" json:"text"`
-	// help after this time is too late
+	// Wanted is the time after which help would come too late.
 	Wanted Time `cbor:"4,keyasint,omitempty" json:"wanted,omitempty"`
 }
 

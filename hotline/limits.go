@@ -9,25 +9,28 @@ import "time"
 const (
 	MaxStatement = 40 << 10     // bytes of a statement, including its signatures
 	MaxDocument  = MaxStatement // bytes of a convention or a directory; both are statements
-	MaxEntry     = 60 << 10     // one leaf; a C2SP entry bundle carries at most 65535
-	// an assessment: an automatic alert embeds the whole statement
+	MaxEntry     = 60 << 10     // bytes of one log entry; a C2SP entry bundle allows at most 65535
+	// bytes of an assessment, which must fit inside an automatic alert
 	MaxAssessment    = MaxStatement - 1<<10
 	MaxReceipt       = 4 << 10 // bytes of a tender or a receipt
 	MaxOwnCheckpoint = 512     // bytes of a checkpoint without cosignatures
-	// a checkpoint with the signature of its log and MaxAnchorLines cosignatures
+	// bytes of an anchor: a checkpoint with its log's signature and MaxAnchorLines cosignatures
 	MaxAnchor     = 1 << 10
 	MaxFrame      = 56 << 10 // bytes of one message between parties, including padding
 	MaxNesting    = 8
 	MaxArrayItems = 1024
 	MaxMapPairs   = 64
-	MaxAuthors    = MaxParties // a convention has one signature per party
-	MaxAddressees = 24         // each takes about 1.2 KiB in a sealed body
-	MaxOfficers   = 128        // most officers in one directory
+	MaxAuthors    = MaxParties // most signers of one statement; a convention has one per party
+	// most addressees of one statement; each adds about 1.2 KiB to a sealed body
+	MaxAddressees = 24
+	MaxOfficers   = 128 // most officers in one directory
 	MaxNodes      = 5
-	// the signatures of a convention fit seal.MaxSignatures and, with 4 KiB of texts, MaxDocument
-	MaxParties     = 193
-	MaxText        = 16 << 10 // bytes of free text in a statement's body
-	MaxAlertWords  = 200      // ACP 121: FLASH and IMMEDIATE at most 200 words
+	// most members of a convention; their signatures fit seal.MaxSignatures and, with 4 KiB of
+	// texts, MaxDocument
+	MaxParties = 193
+	MaxText    = 16 << 10 // bytes of free text in a statement's body
+	// most words in an alert's text, as ACP 121 sets for FLASH and IMMEDIATE messages
+	MaxAlertWords  = 200
 	MaxRungs       = 16
 	MaxTargets     = 16
 	MaxRotas       = 16
@@ -40,23 +43,23 @@ const (
 	MaxTicket      = 64 // length of the sender's own ticket number for a case
 	MaxRoleName    = 32
 	MaxOptions     = 8 // most options that one question may offer
-	// duties in the record of a question: the question fits MaxStatement with 24 addressees
+	// most duties in the record of a question, so that it fits MaxStatement with 24 addressees
 	MaxRecorded      = 128
-	MaxContactPoints = 4  // per party: as many as fit on an outage card
-	MaxContactText   = 40 // characters of an office, a number or the hours
+	MaxContactPoints = 4  // most contact points per party, as many as fit on an outage card
+	MaxContactText   = 40 // most characters in a contact point's office, number or hours
 	MaxSpoken        = 6  // most languages listed for one contact point
-	MaxNetworkParts  = 64 // statements of one list of networks: each holds about 900
+	MaxNetworkParts  = 64 // most statements for one list of networks; each holds about 900 networks
 	// smallest count in a picture: a smaller one could identify a single victim
 	LeastSeen        = 5
 	MaxSeen          = 10_000_000      // largest event count in a shared weekly picture
-	MaxName          = 200             // an option of a question, and the name of a file
+	MaxName          = 200             // longest option of a question, and longest name of a file
 	MaxFile          = 1 << 30         // bytes of a file attached as evidence
 	MaxSealedFile    = MaxFile + 1<<20 // bytes of an evidence file after sealing
 	MaxPiece         = 48 << 10        // piece of a sealed file in one answer on a link (SPEC §9.9)
-	MaxPost          = 200             // address for envelopes to a party without a log
+	MaxPost          = 200             // longest address for envelopes to a party without a log
 	MaxForkProof     = 4 << 20         // bytes of a fork proof (SPEC §7.11)
 	MaxForkDocuments = 256             // most convention versions and directories in a fork proof
-	// cosignatures: at least two are by parties other than the addressee
+	// most cosignatures in an anchor, so that at least two are by parties other than the addressee
 	MaxAnchorLines   = 3
 	MaxEnvelope      = 194 << 10 // bytes of an envelope (SPEC §9.7)
 	EnvelopeReceipts = 24        // most receipts in one envelope
@@ -85,17 +88,19 @@ const (
 	DirectoryMemory = 64
 	// most directories accepted from another party in one burst
 	DirectoryBurst = 2 * DirectoryMemory
-	DirectoryPace  = 10 * time.Minute    // minimum interval between directories after a burst
-	AmendmentLead  = 14 * 24 * time.Hour // from the draft of an amendment to its usual valid-from
+	DirectoryPace  = 10 * time.Minute // minimum interval between directories after a burst
+	// usual time from drafting an amendment until it becomes valid
+	AmendmentLead = 14 * 24 * time.Hour
 )
 
 // Limits on the working state of one group.
 const (
 	MaxTriage      = 1024 // most sensor hits waiting for triage
 	MaxTriageOfOne = 128  // most hits of one reporter waiting for triage
-	MaxSettledHits = 1024 // keys of adopted and dismissed hits; the oldest is forgotten first
-	MaxDrafts      = 256  // most statements waiting for a second signature
-	MaxDraftsOfOne = 64   // most waiting drafts that one officer may have begun
+	// most keys of adopted and dismissed hits that are remembered; the oldest is forgotten first
+	MaxSettledHits = 1024
+	MaxDrafts      = 256 // most statements waiting for a second signature
+	MaxDraftsOfOne = 64  // most waiting drafts that one officer may have begun
 	// statements per peer without a receipt; FlashReserve slots are reserved for FLASH
 	MaxOutbox     = 8192
 	MaxAwaiting   = 65536 // statements per peer without a receipt or without an acknowledgement
@@ -119,7 +124,7 @@ const (
 	// frames per second and peer, before a signature is checked
 	LinkRate     = 200
 	DocumentRate = 2 // documents per second and node, counted within LinkRate
-	// documents at once: a new member needs every directory and version
+	// most documents in one burst; a new member needs every directory and convention version
 	DocumentBurst = 256
 	// records of relayed envelopes that a node makes in one burst for one sender
 	PassedOnBurst = 64
@@ -159,16 +164,17 @@ const (
 const (
 	// bytes a second from other parties to a node, and as many in the other direction
 	FileRate   = 2 << 20
-	FilesOfOne = 4 << 30             // bytes of sealed files in the statements of one party
-	FileSpare  = 2 << 30             // disk space that must stay free after a file is stored
-	FilePieces = 8                   // concurrent requests for pieces of one file
-	FileMemory = 90 * 24 * time.Hour // from the entry of the statement until the file is removed
+	FilesOfOne = 4 << 30 // bytes of sealed files in the statements of one party
+	FileSpare  = 2 << 30 // disk space that must stay free after a file is stored
+	FilePieces = 8       // concurrent requests for pieces of one file
+	// time from logging a statement until its attached file is removed
+	FileMemory = 90 * 24 * time.Hour
 	// how long file transfers pause for a FLASH or IMMEDIATE statement without a receipt
 	FileYield  = time.Minute
-	FileOrphan = 24 * time.Hour // until a file without a statement or a draft is removed
+	FileOrphan = 24 * time.Hour // time until a file that no statement or draft refers to is removed
 	// piece of a sealed file in one desk or group message
 	DeskPiece   = 128 << 10
-	MaxFileTags = 4096 // files of the newest statements in a node's list
+	MaxFileTags = 4096 // most files in a node's list, those of the newest statements
 )
 
 // Limits of the record service (SPEC §7.9).

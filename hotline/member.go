@@ -8,13 +8,15 @@ type MemberType uint8
 // The member types, in the order of the table in SPEC §5.1.
 const (
 	FullParty MemberType = iota
-	// joined by accession: no vote until an amendment confirms the member
+	// An AccededParty joined by accession, and has no vote until an amendment confirms it.
 	AccededParty
 	ObserverMember  // an observer only witnesses and audits logs
 	SecretariatBody // a secretariat tests the lines and leads exercises
-	// a response team or a forum of teams: exchanges information in cases that others opened to it
+	// A TechnicalBody is a response team or a forum of teams. It exchanges information in cases
+	// that others opened to it.
 	TechnicalBody
-	// an expert, a panel or a court: reads and advises on cases to which it was admitted
+	// An AdviserBody is an expert, a panel or a court. It reads and advises on cases to which it
+	// was admitted.
 	AdviserBody
 )
 
@@ -34,10 +36,10 @@ const (
 	ActAlert             // may exchange alerts and the reports that follow them
 	ActAsk               // may exchange requests, questions, their answers, and free text
 	ActInform            // may exchange information, reports on others, and evidence
-	// exchange ACTUAL statements; TEST and EXERCISE need no more than ActSpeak
+	// may exchange ACTUAL statements; TEST and EXERCISE need only ActSpeak
 	ActActual
 	ActOpenCase // may send the statement that opens a case
-	ActVote     // decide on amendments, and count among the parties of a question
+	ActVote     // may vote on amendments, and counts among the parties of a question
 	ActWitness  // may cosign and audit logs
 )
 
@@ -53,7 +55,7 @@ var allowed = [...][]Act{
 	ObserverMember:  {ActWitness},
 	SecretariatBody: {ActSpeak, ActAlert, ActAsk, ActInform, ActOpenCase, ActWitness},
 	TechnicalBody:   {ActSpeak, ActInform, ActActual, ActWitness},
-	// narrowed by adviserSends and adviserReceives
+	// adviserSends and adviserReceives further restrict an adviser to certain kinds.
 	AdviserBody: {ActSpeak, ActAsk, ActInform, ActActual},
 }
 

@@ -147,10 +147,12 @@ func checkParticulars(h *Header, b Body) error {
 
 // RecordedRequests is the number of requests in a Record that have the same codes.
 type RecordedRequests struct {
-	_        struct{}     `cbor:",toarray"`
-	Request  Request      `json:"request"`
-	Result   Result       `json:"result,omitempty"`   // 0: no outcome
-	Confirms Confirmation `json:"confirms,omitempty"` // 0: none
+	_       struct{} `cbor:",toarray"`
+	Request Request  `json:"request"`
+	// Result is the outcome of the requests, or 0 if they have none.
+	Result Result `json:"result,omitempty"`
+	// Confirms is the asker's confirmation, or 0 if there is none.
+	Confirms Confirmation `json:"confirms,omitempty"`
 	Count    uint64       `json:"count"`
 }
 

@@ -16,7 +16,8 @@ type BodyPart uint8
 
 // The parts of a body.
 const (
-	PartFacts        BodyPart = 1 // codes, times and party codes: it has no room for an address
+	// PartFacts holds codes, times and party codes, so it cannot contain an address.
+	PartFacts        BodyPart = 1
 	PartObservations BodyPart = 2 // traffic, hits, indicators, networks and files
 	PartText         BodyPart = 3 // all that a person typed freely, also title and ticket number
 )
@@ -31,7 +32,8 @@ func BodyPartByName(name string) BodyPart { return enumByName(name, PartText) }
 // A layout assigns the fields of a map to parts, by key. A field that it does not list is text.
 type layout struct {
 	facts, observations []uint64
-	nested              bool // field 1 holds Facts, which are divided by factsLayout
+	// nested is set if field 1 of the body holds Facts, which factsLayout divides further.
+	nested bool
 	// required is a field without which the body is invalid, and which a disclosure may withhold
 	required uint64
 }
@@ -126,10 +128,11 @@ func (l layout) join(parts [][]byte) (fieldMap, error) {
 
 // ShownPart is one part of a body, with the salt that opens its commitment.
 type ShownPart struct {
-	_       struct{} `cbor:",toarray"`
-	Part    BodyPart `json:"part"`
-	Salt    []byte   `json:"salt"` // 32 bytes
-	Content []byte   `json:"content"`
+	_    struct{} `cbor:",toarray"`
+	Part BodyPart `json:"part"`
+	// Salt is the 32 bytes that were hashed with the part to make its commitment.
+	Salt    []byte `json:"salt"`
+	Content []byte `json:"content"`
 }
 
 func (p *ShownPart) commitment() [32]byte { return seal.Commitment([32]byte(p.Salt), p.Content) }

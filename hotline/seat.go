@@ -87,7 +87,9 @@ func (d *Directory) VacantSeats(t Time) Seats {
 // act for at t.
 func (d *Directory) checkSeats(h *Header, last *Officer, t Time) error {
 	switch {
-	case h.Kind.Rules().OpensAck: // here Seats refers to the addressees, not the author
+	case h.Kind.Rules().OpensAck:
+		// In a statement that needs an acknowledgement, Seats names the addressees' seats and not
+		// the author's.
 		return nil
 	case h.Kind == KindHandover && h.Seats == BothSeats:
 		// the case goes back to the whole party, for which any officer may act

@@ -41,7 +41,8 @@ func (s *documentCache[T]) getOrVerify(raw []byte, under *SignedConvention,
 	if d := s.find(k); d != nil {
 		return d, nil
 	}
-	d, err := verify(bytes.Clone(raw), under) // the caller may change its bytes later
+	// The bytes are copied, because the caller may change them later.
+	d, err := verify(bytes.Clone(raw), under)
 	if err == nil {
 		s.add(k, d)
 	}

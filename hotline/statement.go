@@ -159,11 +159,12 @@ type Disposition uint8
 const (
 	Interim    Disposition = 1 // a reply that will be followed by another
 	Conclusive Disposition = 2 // the last reply
-	Approved   Disposition = 3 // this and the next two answer an assistance request
-	Denied     Disposition = 4
-	Pending    Disposition = 5 // the request is not decided yet
-	Suspended  Disposition = 6
-	Resumed    Disposition = 7
+	// Approved and the next two dispositions answer an assistance request.
+	Approved  Disposition = 3
+	Denied    Disposition = 4
+	Pending   Disposition = 5 // the request is not decided yet
+	Suspended Disposition = 6
+	Resumed   Disposition = 7
 )
 
 func (d Disposition) String() string {
@@ -194,7 +195,7 @@ type Header struct {
 	To []Party `cbor:"6,keyasint,omitempty"`
 	// key ids of the signers, in the order of their signatures
 	Authors []keys.ID `cbor:"7,keyasint"`
-	// zero only in version 1 of the convention itself
+	// Convention is the convention's ID. It is zero only in version 1 of the convention itself.
 	Convention        ID     `cbor:"8,keyasint"`
 	ConventionVersion uint64 `cbor:"9,keyasint"`
 	// number of the sender's directory that the author used
@@ -203,22 +204,25 @@ type Header struct {
 	Case       *CaseID `cbor:"11,keyasint,omitempty"`
 	Re         *ID     `cbor:"12,keyasint,omitempty"` // the statement that this one refers to
 	Supersedes *ID     `cbor:"13,keyasint,omitempty"`
-	// 1 + index of the local entry that caused a group's statement
-	Cause      uint64    `cbor:"14,keyasint,omitempty"`
-	Issued     Time      `cbor:"15,keyasint"`
-	Detected   Time      `cbor:"16,keyasint,omitempty"`
-	Assessed   Time      `cbor:"17,keyasint,omitempty"`
-	Peer       *PeerHead `cbor:"18,keyasint,omitempty"`
-	Commitment [32]byte  `cbor:"19,keyasint,omitzero"` // H(blind || body) of a sealed body
-	Verdict    Verdict   `cbor:"20,keyasint,omitempty"`
+	// Cause is one more than the index of the local entry that caused a group's statement.
+	Cause    uint64    `cbor:"14,keyasint,omitempty"`
+	Issued   Time      `cbor:"15,keyasint"`
+	Detected Time      `cbor:"16,keyasint,omitempty"`
+	Assessed Time      `cbor:"17,keyasint,omitempty"`
+	Peer     *PeerHead `cbor:"18,keyasint,omitempty"`
+	// Commitment is the hash of blind || body for a sealed body.
+	Commitment [32]byte `cbor:"19,keyasint,omitzero"`
+	Verdict    Verdict  `cbor:"20,keyasint,omitempty"`
 	// parties that an assessment wants notified; sorted
 	Notify []Party `cbor:"21,keyasint,omitempty"`
 	Reason Code    `cbor:"22,keyasint,omitempty"`
 
 	Disposition Disposition `cbor:"23,keyasint,omitempty"`
-	// to the questions of the convention version in the header, in order
+	// Answers holds the answers to the decision questions of the convention version in the header,
+	// in order.
 	Answers []bool `cbor:"24,keyasint,omitempty"`
-	// 1 + index of the always-notifiable item that applies
+	// Always is one more than the index of the always-notifiable item that applies, or 0 if none
+	// does.
 	Always uint64 `cbor:"25,keyasint,omitempty"`
 	// the seats addressed, or those that the last author acts for (SPEC §6.15)
 	Seats Seats `cbor:"26,keyasint,omitempty" json:"seats,omitempty"`
@@ -226,7 +230,8 @@ type Header struct {
 	// Requests are those of an inquiry, and Outcomes those of a reply; both are sorted by request.
 	Requests []Request `cbor:"27,keyasint,omitempty" json:"requests,omitempty"`
 	Outcomes []Outcome `cbor:"28,keyasint,omitempty" json:"outcomes,omitempty"`
-	// Confirms makes an information the asker's confirmation about the inquiry in Re.
+	// Confirms turns an information statement into the asker's confirmation about the inquiry in
+	// Re.
 	Confirms Confirmation `cbor:"29,keyasint,omitempty" json:"confirms,omitempty"`
 	// Parts holds the commitments to facts, observations and text (SPEC §6.18).
 	Parts [][32]byte `cbor:"30,keyasint,omitempty" json:"parts,omitempty"`

@@ -87,7 +87,8 @@ func (c *Convention) CheckBody(h *Header, b Body) error {
 
 // checkSealedBody compares an opened body with its header.
 func checkSealedBody(h *Header, b Body) error {
-	if a, ok := b.(*Admission); ok { // not in its Rules: the check refers to the kind itself
+	if a, ok := b.(*Admission); ok {
+		// An admission's check refers to its own kind, so it cannot be stored in that kind's Rules.
 		return a.check(h)
 	}
 	if check := h.Kind.Rules().CheckBody; check != nil {

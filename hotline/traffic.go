@@ -33,7 +33,9 @@ type TrafficRow struct {
 
 const (
 	maxProtocol = 16
-	maxCount    = 1<<53 - 1 // of events and of omitted rows: exact in JSON, and safe to add
+	// maxCount limits the counts of events and omitted rows, so that they are exact in JSON and
+	// safe to add.
+	maxCount = 1<<53 - 1
 )
 
 // Validate checks the number of rows and each row. A nil Traffic is valid.

@@ -49,7 +49,8 @@ func formatEnd(address string, port uint16) string {
 
 // ParseTrafficRow reads the form of TrafficRow.String, and no other.
 func ParseTrafficRow(text string) (TrafficRow, error) {
-	// The parts are read leniently. Whatever they misread does not print as text again.
+	// The parts are parsed leniently. A row that was misread is caught because it does not print as
+	// the same text.
 	var r TrafficRow
 	left, right, _ := strings.Cut(strings.TrimPrefix(text, rowPrefix), " -> ")
 	times, source, _ := strings.Cut(left, " ")

@@ -33,7 +33,8 @@ func (u Urgency) rank() int {
 func UsualPrecedence(k Kind, named Precedence) Precedence {
 	switch k {
 	case KindSupplement, KindReply, KindAssistanceResponse, KindDispute:
-		return max(Priority, named) // FLASH is the lowest number
+		// The result is at most as urgent as PRIORITY, since a lower number is more urgent.
+		return max(Priority, named)
 	case KindProgress, KindFinal, KindAssistanceDelivered, KindExplanation, KindAdmission, KindFinding:
 		return Routine
 	}

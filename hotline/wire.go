@@ -132,7 +132,7 @@ func (w *Wire) exactHead(major byte, n uint64) {
 
 func number[T ~uint8 | ~uint64](v *T, w *Wire) {
 	n := w.head(majorUint, uint64(*v))
-	if w.writing { // writing must not change *v: other goroutines may read it
+	if w.writing { // Encoding must not change *v, because other goroutines may be reading it.
 		return
 	}
 	if *v = T(n); uint64(*v) != n {
@@ -277,7 +277,7 @@ type Fields struct {
 // Fields begins a map. End must follow.
 func (w *Wire) Fields() Fields {
 	if w.writing {
-		w.b = append(w.b, majorMap<<5) // End fills in the map's length
+		w.b = append(w.b, majorMap<<5) // Fields.End fills in the map's length later.
 		return Fields{w: w, start: len(w.b) - 1}
 	}
 	return Fields{w: w, pairs: w.head(majorMap, 0)}
