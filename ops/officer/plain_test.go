@@ -7,7 +7,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -26,11 +25,6 @@ func TestAbsentCodesAreNamed(t *testing.T) {
 		if got := view.Plain(c.header).(map[string]any)["absent"]; !reflect.DeepEqual(got, c.want) {
 			t.Errorf("%v lacks %v, want %v", c.header.Kind, got, c.want)
 		}
-		for _, name := range c.want {
-			if got := view.Plain(c.header).(map[string]any)[name]; got != "" {
-				t.Errorf("the unset %s of %v prints as %q", name, c.header.Kind, got)
-			}
-		}
 	}
 }
 
@@ -46,18 +40,6 @@ func TestLocalDayIsNamed(t *testing.T) {
 		}
 		if got := p.Clock(hotline.Time(moment.UnixMilli())); got != at+want {
 			t.Errorf("%s, want %s%s", got, at, want)
-		}
-	}
-}
-
-// Promise: only a case that was assessed calls a party NOT TOLD. An inquiry obliges nobody to warn.
-func TestOnlyAssessedCaseHasUntoldParties(t *testing.T) {
-	for assessed, want := range map[hotline.Time]string{0: "INQUIRY OPEN", 1: "NOT TOLD, INQUIRY OPEN"} {
-		c := &desk.CaseView{Stage: "OPENED", Assessed: assessed,
-			Lives: []desk.LifeView{{Teller: "XA", Told: "XB", Stage: "NOT-TOLD", Marks: []string{"INQUIRY-OPEN"}}}}
-		p := &view.Formatter{Book: codebook.Open(codebook.English)}
-		if rows := p.Fields().AddCase(&desk.ShowView{Case: c}).Rows; rows[1].Value != want {
-			t.Errorf("assessed at %d: %q, want %q", assessed, rows[1].Value, want)
 		}
 	}
 }

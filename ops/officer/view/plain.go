@@ -13,7 +13,8 @@ import (
 // bytes become hexadecimal, codes become their names, and times stay Unix milliseconds. A field's
 // key is its json tag, or its name in snake case.
 //
-// An unset code is the empty string, and the key "absent" lists such fields.
+// An unset code prints as, for example, "verdict(0)", which programs may rely on. The key "absent"
+// lists such fields.
 func Plain(v any) any { return plainValue(reflect.ValueOf(v)) }
 
 func plainValue(v reflect.Value) any {
@@ -89,7 +90,7 @@ func plainStruct(v reflect.Value) any {
 		}
 		out[name] = plainValue(v.Field(i))
 		if text, ok := out[name].(string); ok && v.Field(i).IsZero() && strings.HasSuffix(text, "(0)") {
-			out[name], absent = "", append(absent, name)
+			absent = append(absent, name)
 		}
 	}
 	if absent != nil {
