@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -42,7 +43,8 @@ func newEventsCmd(a *app) *cobra.Command {
 			case s.json:
 				err = json.NewEncoder(s.out).Encode(view.Plain(e))
 			default:
-				_, err = fmt.Fprintf(s.out, "%s  %s\n", view.OneLine(e.Cursor), s.newPrinter(s.out).EventLine(&e))
+				day := time.UnixMilli(int64(e.Time)).UTC().Format(time.DateOnly)
+				_, err = fmt.Fprintf(s.out, "%s  %s %s\n", view.OneLine(e.Cursor), day, s.newPrinter(s.out).EventLine(&e))
 			}
 			if err != nil {
 				return err

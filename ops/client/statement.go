@@ -86,16 +86,8 @@ func (s *Statement) Export(format string) ([]byte, error) {
 
 // Report returns what Export writes, for programs that adjust it first.
 func (s *Statement) Report() *indicators.Report {
-	facts, text := s.Facts, s.Text
-	if facts == nil {
-		facts = new(hotline.Facts)
-	}
-	q, asks := s.Body.(*hotline.Inquiry)
-	if asks {
-		text = strings.Join(q.Questions, "\n\n")
-	}
-	r := indicators.Of(s.Statement, facts, text, view.LanguageOf(s.Body))
-	r.TLP, r.Traffic, r.PassOn, r.Retracted = s.Label(), s.Observations, asks && q.PassOn, s.Retracted
+	r := officer.ReportOf(s.Statement, s.Body)
+	r.Retracted = s.Retracted
 	return r
 }
 

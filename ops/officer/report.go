@@ -1,6 +1,7 @@
 package officer
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -30,23 +31,29 @@ func (s *Reader) Report(ctx context.Context, v *desk.ShowView, st *hotline.State
 	if err != nil {
 		return nil, err
 	}
-	facts := view.Described(body)
-	if facts == nil {
+	if view.Described(body) == nil {
 		return nil, Say(hotline.CodeUnreadable,
 			"hotline inbox --kind alert,assessment,supplement lists statements with facts",
 			"no-facts", "kind", st.Header.Kind, "id", st.ID.Short())
 	}
+	r := ReportOf(st, body)
+	if by := v.Item.Retracted; by != nil {
+		r.Retracted = time.UnixMilli(int64(by.Issued))
+	}
+	return r, nil
+}
+
+// ReportOf returns the report of a verified statement, as if it were not retracted. For a body
+// without facts the report has only the text and the observations.
+func ReportOf(st *hotline.Statement, body hotline.Body) *indicators.Report {
 	text := view.TextOf(body)
 	q, asks := body.(*hotline.Inquiry)
 	if asks {
 		text = strings.Join(q.Questions, "\n\n")
 	}
-	r := indicators.Of(st, facts, text, view.LanguageOf(body))
-	r.Traffic, r.PassOn = view.TrafficOf(body), asks && q.PassOn
-	if by := v.Item.Retracted; by != nil {
-		r.Retracted = time.UnixMilli(int64(by.Issued))
-	}
-	return r, nil
+	r := indicators.Of(st, cmp.Or(view.Described(body), new(hotline.Facts)), text, view.LanguageOf(body))
+	r.TLP, r.Traffic, r.PassOn = st.Label(), view.TrafficOf(body), asks && q.PassOn
+	return r
 }
 
 // CheckForProvider refuses a report that must not go to a provider, or that would tell it nothing.

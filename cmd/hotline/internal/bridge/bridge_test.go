@@ -52,10 +52,11 @@ func TestConfigurationIsRefusedWithItsCause(t *testing.T) {
 func statementItem(n byte, kind hotline.Kind, from hotline.Party, label hotline.TLP, re byte, domain string) *item {
 	h := hotline.Header{Kind: kind, Status: hotline.Actual, Precedence: hotline.Routine, TLP: label, From: from,
 		Issued: hotlinetest.Epoch + hotline.Time(n)}
-	st := &client.Statement{Statement: &hotline.Statement{ID: hotline.ID{n}, Header: h}}
+	st := &client.Statement{Statement: &hotline.Statement{ID: hotline.ID{n}, Header: h}, Body: new(hotline.Words)}
 	if domain != "" {
 		facts := hotlinetest.Facts()
-		facts.Indicators, st.Facts = []string{domain}, &facts
+		facts.Indicators = []string{domain}
+		st.Body = &hotline.Alert{Facts: facts}
 	}
 	return &item{statement: st, event: &client.Event{ID: st.ID, Kind: kind, From: from, TLP: label, Time: h.Issued,
 		Case: &hotline.CaseID{Party: "XA", ID: hotline.ID{1}}, Re: &hotline.ID{re}}}
