@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -30,7 +29,8 @@ func newEventsCmd(a *app) *cobra.Command {
 	after := cmd.Flags().String("after", "", "cursor of the last event that is known; default: the start of the log")
 	follow := cmd.Flags().Bool("follow", false, "wait for new events, and for nodes that cannot be reached")
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, _ []string) error {
-		c := client.New(s.Session)
+		c, p := client.New(s.Session), s.newPrinter(s.out)
+		p.Zone = nil // with a local zone, times would lack their date
 		events := c.Events
 		if *follow {
 			events = c.Follow
@@ -43,8 +43,7 @@ func newEventsCmd(a *app) *cobra.Command {
 			case s.json:
 				err = json.NewEncoder(s.out).Encode(view.Plain(e))
 			default:
-				day := time.UnixMilli(int64(e.Time)).UTC().Format(time.DateOnly)
-				_, err = fmt.Fprintf(s.out, "%s  %s %s\n", view.OneLine(e.Cursor), day, s.newPrinter(s.out).EventLine(&e))
+				_, err = fmt.Fprintf(s.out, "%s  %s\n", view.OneLine(e.Cursor), p.EventLine(&e))
 			}
 			if err != nil {
 				return err

@@ -65,7 +65,7 @@ func (c *Ceremony) AddOfficer(given, public string) (*Changed, error) {
 		return nil, err
 	}
 	r.Next = append(r.Next, c.homeHandoverSteps(name)...)
-	if c.page.Post == "" {
+	if c.page.Post == "" && !c.isReader(name) {
 		r.Next = append(r.Next, Step{Text: "If the party has a ladder of its own, " + name +
 			" is paged only once it names them. An authority adds the name, and runs:",
 			Command: "hotline ladder submit FILE"})
@@ -346,5 +346,15 @@ func (c *Ceremony) homeHandoverSteps(name string) []Step {
 		text += " The officer puts their own key into it as " + name + ceremony.KeyExt +
 			", or names its location in " + officer.SettingsFile + "."
 	}
-	return []Step{{Text: text + " The officer tries it:", Command: "hotline --home " + name + " status"}}
+	verb := "status"
+	if c.isReader(name) {
+		verb = "events"
+	}
+	return []Step{{Text: text + " The officer tries it:", Command: "hotline --home " + name + " " + verb}}
+}
+
+// isReader reports whether an officer in c.page is a program that only reads.
+func (c *Ceremony) isReader(name string) bool {
+	o := c.findOfficer(name)
+	return o != nil && len(o.Roles) == 1 && hotline.Role(o.Roles[0]).Ceiling() != 0
 }

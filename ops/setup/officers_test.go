@@ -64,6 +64,10 @@ func TestOfficersComeAndGo(t *testing.T) {
 	if err != nil || key.Public() == added.Key || key.Public() != d.OfficerByName("XA-L2").Key {
 		t.Errorf("a name that returns must have a new key, in its home: %v", err)
 	}
+	r := doJob(t, a, later, func(c *Ceremony) (*Changed, error) { return c.AddOfficer("XA-P1=reader-amber", "") })
+	if last := r.Next[len(r.Next)-1].Command; last != "hotline --home XA-P1 events" {
+		t.Errorf("a reader has no status and no rung, but its last step is %q", last)
+	}
 	run(t, a, Answers{}, false)
 }
 
