@@ -32,8 +32,8 @@ func newDetectCmd(a *app) *cobra.Command {
 	var f feedFlags
 	cmd := &cobra.Command{
 		Use:   "detect --text TEXT | detect --from KIND FILE|-",
-		Short: "Enter an own detection, or put a sensor's hits into the triage queue",
-		Long: "With --text, an operator enters an own observation: this opens a case, fixes its first time and starts the duty to assess.\n\n" +
+		Short: "Enter a detection, or put a sensor's hits into the triage queue",
+		Long: "With --text, an operator enters an observation: this opens a case, fixes its first time and starts the duty to assess.\n\n" +
 			"With --from, a sensor's feed is gathered into hits, which wait in the group's triage queue: no duty begins before an operator\n" +
 			"adopts one. Feeds are Suricata's EVE JSON, Zeek's notice.log, IntelMQ events, the output of nfdump -o json, and reports\n" +
 			"of other teams: Shadowserver's CSV, XARF 4, STIX 2 bundles and MISP events. Each may be packed with gzip, ZIP or tar.\n" +

@@ -28,7 +28,7 @@ func newProofCmd(a *app) *cobra.Command {
 	var f proofFile
 	cmd := &cobra.Command{
 		Use:   "proof ID",
-		Short: "Prove to an outsider that a statement stands in the own log, and name the witnesses",
+		Short: "Prove to an outsider that a statement is in your log, and name the witnesses",
 		Long: "Prints a C2SP tlog-proof (https://c2sp.org/tlog-proof): the place of the statement's entry in the group's log, the path to the\n" +
 			"log's root, and a checkpoint that witnesses have cosigned. It is verified here before it is shown. It says nothing about the text\n" +
 			"of the statement. An outsider checks it with hotline-audit inclusion, with the documents of the convention and either the\n" +

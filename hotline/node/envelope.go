@@ -113,7 +113,7 @@ func (ev *envelopes) findSent(to hotline.Party, digits string) (o ledger.Sent, e
 	}
 	h := &st.Header
 	if sent, ok := content.(*hotline.Sent); !ok || sent.SequenceFor(to) == 0 || h.Kind.ByLineAlone() {
-		return o, hotline.Refuse(hotline.CodeReference, "%s %s is no own statement to %s that an envelope carries",
+		return o, hotline.Refuse(hotline.CodeReference, "%s %s is not a statement of ours to %s that an envelope carries",
 			h.Kind, st.ID.Short(), to)
 	}
 	return ledger.Sent{ID: st.ID, Kind: h.Kind, Status: h.Status, Precedence: h.Precedence, Index: i, Time: e.Time}, nil

@@ -63,7 +63,7 @@ func (pr *prover) signTender(i uint64) (*hotline.Delivery, error) {
 	}
 	sent, ok := p.Content.(*hotline.Sent)
 	if !ok {
-		return nil, hotline.Refuse(hotline.CodeNotFound, "entry %d is no own statement", i)
+		return nil, hotline.Refuse(hotline.CodeNotFound, "entry %d is not a statement of ours", i)
 	}
 	st, err := p.Carried.ParseStatement()
 	if err != nil {

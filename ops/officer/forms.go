@@ -36,7 +36,7 @@ const (
 var Forms = []Form{
 	{hotline.KindDetection, "KEY", "Sign a detection: a case is open and the duty to assess begins",
 		"KEY is that of a sensor's hit, or the id of another party's inquiry: its addresses and indicators become the detection. The detection is\n" +
-			"sealed to your own party and stands in your own log only.", OwnLog},
+			"sealed to your own party and is in your own log only.", OwnLog},
 	{hotline.KindAssessment, "CASE", "Judge a case: NOTIFIABLE, with the parties to tell, or BELOW-THRESHOLD",
 		"Signs an assessment of the case of any statement CASE. NOTIFIABLE begins the duty to alert. The assessment holds the coded facts and is\n" +
 			"sealed to the parties to notify, since the group may send it to them if no alert is released in time. Each decision question of the\n" +
@@ -84,7 +84,7 @@ var Forms = []Form{
 			"request of the inquiry. With outcomes, you need no text, and the reply is final unless a trail leads on.", Sender},
 	{hotline.KindQuestion, "", "Ask parties, as an authority, for their position",
 		"The first option is the proposal, and the share is the share of all parties that it needs. No log holds an outcome: hotline question\n" +
-			"show counts the positions. A question about the repeated lapses of one party takes the record of its duties from the own log.",
+			"show counts the positions. A question about the repeated lapses of one party takes the record of its duties from our log.",
 		Chosen},
 	{hotline.KindPosition, "QUESTION", "Give, as an authority, the position of your party on a question",
 		"The position goes to every party that has the question, or to the asker alone if it asked more than 24.\n" +
@@ -106,7 +106,7 @@ var Forms = []Form{
 	{hotline.KindFinding, "ADMISSION", "Give, as the authority of an adviser, your finding on a case",
 		"The finding goes to every party that has the admission. It binds no one.", Everyone},
 	{hotline.KindRetract, "STATEMENT",
-		"Take back an own statement, towards all of its addressees; it stays in every log",
+		"Take back one of our statements, towards all of its addressees; it stays in every log",
 		"A party that the assessment names and that was not told yet must still be told, if need be by the automatic alert. To end that duty,\n" +
 			"assess the case below the threshold.", Same},
 }
@@ -261,7 +261,7 @@ var codeWords = map[string][]string{"nature": hotline.FactCodes["nature"], "cate
 
 // answerHelps holds a hint for each answer of a body. The words of a coded answer follow the hint.
 var answerHelps = map[string]string{
-	"relation":     "of the own territory: ",
+	"relation":     "of our territory: ",
 	"sector":       "target sector, may be given again: ",
 	"form":         "may be given again: ",
 	"indicator":    "indicator, may be given again",

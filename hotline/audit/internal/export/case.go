@@ -28,7 +28,7 @@ func WriteCase(dir, outDir string, id hotline.CaseID) error {
 		return err
 	}
 	if !found {
-		return fmt.Errorf("export: %s shows nothing of case %s: name a case that stands in it", dir, id)
+		return fmt.Errorf("export: %s shows nothing of case %s: name a case that is in it", dir, id)
 	}
 	return x.WriteCase(outDir, id)
 }

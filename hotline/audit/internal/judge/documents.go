@@ -113,7 +113,7 @@ func (c *documents) verifyEntrySignatures(x *preverifier, it *item) error {
 			err = c.verifyStatement(st)
 		}
 		if err == nil && st.Header.From != c.self {
-			err = hotline.Refuse(hotline.CodeWrongSender, "an own statement of %s is signed by %s",
+			err = hotline.Refuse(hotline.CodeWrongSender, "a local statement of %s is signed by %s",
 				c.self, st.Header.From)
 		}
 		if d := c.directory(c.self, content.Directory); err == nil && d != nil {
@@ -151,7 +151,7 @@ func (c *documents) verifyReceived(x *preverifier, content *hotline.Received) er
 	}
 	d := c.directory(st.Header.From, sender.Sent.Directory)
 	if d == nil {
-		return hotline.Refuse(hotline.CodeNeed, "directory %d of %s does not stand in the log",
+		return hotline.Refuse(hotline.CodeNeed, "directory %d of %s is not in the log",
 			sender.Sent.Directory, st.Header.From)
 	}
 	if tender.Generation != d.Generation {
@@ -223,7 +223,7 @@ func (c *documents) verifyReceipted(x *preverifier, entry uint64, content *hotli
 	if err != nil {
 		return hotline.Refuse(hotline.CodeReceipt, "own entry %d: %v", r.Of.Index, err)
 	}
-	var last error = hotline.Refuse(hotline.CodeNeed, "no directory of %s stands in the log", r.Party)
+	var last error = hotline.Refuse(hotline.CodeNeed, "no directory of %s is in the log", r.Party)
 	list := c.directories[r.Party]
 	if len(list) > 0 {
 		last = hotline.Refuse(hotline.CodeReceipt, "no directory of %s in the log opens generation %d",

@@ -132,7 +132,7 @@ func (o *sentEntry) decode() *sentEntry {
 			o.st, o.bad = hotline.Parse(sent.Statement)
 			return
 		}
-		o.bad = hotline.Refuse(hotline.CodeReceipt, "the own entry is no statement")
+		o.bad = hotline.Refuse(hotline.CodeReceipt, "the local entry is not a statement")
 	})
 	return o
 }

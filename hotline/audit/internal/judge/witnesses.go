@@ -153,7 +153,7 @@ func (c *documents) verifyWitnessed(w *hotline.Witnessed) error {
 		if err != nil {
 			return err
 		}
-		err = hotline.Refuse(hotline.CodeNeed, "no directory of %s stands in the log", h.Party)
+		err = hotline.Refuse(hotline.CodeNeed, "no directory of %s is in the log", h.Party)
 		for _, d := range c.directories[h.Party] {
 			if _, err = tlog.ParseCheckpoint(h.Checkpoint, tlog.Origin(string(h.Party), generation),
 				d.Log); err == nil {

@@ -73,7 +73,7 @@ func WriteInclusion(x *judge.Inclusion, w io.Writer) error {
 		text += "not shown: no independent witness has cosigned this checkpoint\n"
 	}
 	if x.Others > 0 {
-		text += fmt.Sprintf("not judged: %d further signatures of keys that stand in no document given\n", x.Others)
+		text += fmt.Sprintf("not judged: %d further signatures of keys that are in none of the given documents\n", x.Others)
 	}
 	text += "not shown: the signatures and the text of the statement, and whether procedure was followed: see hotline-audit replay\n"
 	_, err := io.WriteString(w, text)

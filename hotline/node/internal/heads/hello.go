@@ -200,7 +200,7 @@ func (g *Guard) leafFromReceipt(c *hotline.Receipted) (leaf tlog.Hash, err error
 	}
 	sent, ok := content.(*hotline.Sent)
 	if !ok || rc.Of == nil {
-		return leaf, hotline.Refuse(hotline.CodeReceipt, "entry %d is no own statement", c.Index)
+		return leaf, hotline.Refuse(hotline.CodeReceipt, "entry %d is not a statement of ours", c.Index)
 	}
 	b, err := hotline.ReceivedEntry(rc.Party, st, hotline.MustMarshal(hotline.SenderEntryOf(e, sent)),
 		c.Tender, rc.Time, rc.Of.Salt, "",

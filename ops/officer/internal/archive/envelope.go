@@ -35,7 +35,7 @@ func (a *archive) sendEnvelopes(r *desk.OutgoingRequest, send func(*desk.Reply) 
 			return err
 		}
 		if h := &a.list[number-1].st.Header; h.From != a.Party || !slices.Contains(h.To, r.To) {
-			return hotline.Refuse(hotline.CodeReference, "%s %s is no own statement to %s", h.Kind,
+			return hotline.Refuse(hotline.CodeReference, "%s %s is not a statement of ours to %s", h.Kind,
 				a.list[number-1].st.ID.Short(), r.To)
 		}
 		numbers = []int{number}
