@@ -48,10 +48,13 @@ func BenchmarkDesk(b *testing.B) {
 	d := openDesk(b, o)
 	began := time.Now()
 	d.awaitIndex()
-	b.Logf("the first search read the whole log in %v", time.Since(began).Round(time.Second))
+	b.Logf("the console read the whole log, for the search and the list of cases, in %v", time.Since(began).Round(time.Second))
 	for _, path := range d.crawl() {
 		d.measure(b, "view "+shapeOf(path), path, viewLimit)
 	}
+	// The second case is the oldest of ours.
+	oldest := caseLink.FindString(d.get("/search?q=10.0.2.1"))
+	d.measure(b, "view of the oldest case", oldest, viewLimit)
 	for _, q := range searches {
 		path := "/search?q=" + url.QueryEscape(q[1])
 		if !strings.Contains(d.get(path), "<mark>") {
@@ -179,7 +182,10 @@ type deskClient struct {
 	origin string
 }
 
-var anchor = regexp.MustCompile(`<a [^>]*href="([^"]+)"`)
+var (
+	anchor   = regexp.MustCompile(`<a [^>]*href="([^"]+)"`)
+	caseLink = regexp.MustCompile(`/case/[^"]+`)
+)
 
 func openDesk(b *testing.B, o *Officer) *deskClient {
 	s, err := o.openSession(b.Context())
@@ -232,9 +238,10 @@ func (d *deskClient) get(path string) string {
 
 // awaitIndex waits until a search is complete, and the console knows the oldest case.
 func (d *deskClient) awaitIndex() {
-	incomplete := codebook.Open(codebook.English).Say("search-reading")
-	for strings.Contains(d.get("/search?q=portal"), incomplete) {
-		sleep.For(d.b.Context(), time.Second)
+	book := codebook.Open(codebook.English)
+	for strings.Contains(d.get("/search?q=portal"), book.Say("search-reading")) ||
+		strings.Contains(d.get("/cases"), book.Text("console.cases-partial")) {
+		sleep.For(d.b.Context(), 2*time.Second)
 	}
 }
 
@@ -270,7 +277,9 @@ func (d *deskClient) measure(b *testing.B, name, path string, limit time.Duratio
 		}
 		slices.Sort(times)
 		b.ReportMetric(millis(times[len(times)-1]), "ms-slowest")
-		if median := times[len(times)/2]; median > limit {
+		median := times[len(times)/2]
+		b.ReportMetric(millis(median), "ms-median")
+		if median > limit {
 			b.Errorf("%s takes %v, want at most %v", path, median, limit)
 		}
 	})

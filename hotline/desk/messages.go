@@ -131,6 +131,8 @@ type InboxRequest struct {
 	// An older node refuses both fields with CodeMalformed.
 	NoLineTests bool `cbor:"5,keyasint,omitempty"`
 	InCases     bool `cbor:"6,keyasint,omitempty"`
+	// Case leaves out the statements of all other cases. An older node refuses it too.
+	Case *hotline.CaseID `cbor:"37,keyasint,omitempty"`
 }
 
 // ShowRequest requests one statement. ID is a prefix of its id, 8 to 64 lower-case hexadecimal

@@ -17,7 +17,7 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// index finds the entries of statements by id and by kind. An assessment embedded in an automatic
+// index finds the entries of statements by id, kind and case. An assessment embedded in an automatic
 // alert is indexed at the alert's entry. The first entry with an id wins, so our own assessments
 // are found at their own entries.
 //
@@ -121,12 +121,23 @@ func kindKey(k hotline.Kind, inCase bool) (key hotline.ID) {
 	return key
 }
 
-// leastID is the smallest key that sorts after the keys of all kinds.
+// caseKey returns the key of all statements of a case. It has room for only the beginning of the
+// case's id, so two cases may share a key.
+func caseKey(id hotline.ID) (key hotline.ID) {
+	key[kindPrefix] = 2
+	copy(key[kindPrefix+1:], id[:])
+	return key
+}
+
+// leastID is the smallest key that sorts after the keys of all kinds and cases.
 var leastID = hotline.ID{kindPrefix - 1: 1}
 
 // rowsForStatement returns the rows of a statement at an entry.
 func rowsForStatement(st *hotline.Statement, at uint64) []row {
 	rows := []row{{st.ID, at}, {kindKey(st.Header.Kind, st.InCase() != nil), at}}
+	if in := st.InCase(); in != nil {
+		rows = append(rows, row{caseKey(in.ID), at})
+	}
 	if in := st.Carried(); in != nil {
 		rows = append(rows, row{in.ID, at})
 	}

@@ -18,7 +18,7 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// row maps a key to an entry. The key is the id of a statement, or a kindKey.
+// row maps a key to an entry. The key is the id of a statement, a kindKey or a caseKey.
 type row struct {
 	key hotline.ID
 	at  uint64

@@ -17,6 +17,9 @@ func (s *Reader) Case(ctx context.Context, index *Cases, id hotline.CaseID, skip
 	if err == nil {
 		err = index.catchUp(ctx, s.conn)
 	}
+	if err == nil && !index.File(id).Complete {
+		err = index.readCase(ctx, s.conn, id)
+	}
 	if err != nil {
 		return nil, err
 	}

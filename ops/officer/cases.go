@@ -115,6 +115,33 @@ func (c *Cases) catchUp(ctx context.Context, conn *Connection) error {
 	return err
 }
 
+// readCase indexes one case at once, so that an old case opens before Read has reached it. It does
+// nothing if the node is too old to list a single case.
+func (c *Cases) readCase(ctx context.Context, conn *Connection, id hotline.CaseID) error {
+	r := &desk.InboxRequest{Limit: hotline.MaxDeskInbox, Case: &id}
+	for c.count() < maxCaseEntries {
+		v, err := conn.inbox(ctx, r)
+		if err != nil || r.Case == nil { // inbox has dropped the filter
+			return err
+		}
+		c.add(v.Items)
+		next := v.Before
+		if n := len(v.Items); next == 0 && n > 0 {
+			next = v.Items[n-1].Index
+		}
+		if !v.More || next == 0 || r.Before != 0 && next >= r.Before {
+			c.mu.Lock()
+			defer c.mu.Unlock()
+			if f := c.files[id]; f != nil && !v.More {
+				f.Complete = true
+			}
+			return nil
+		}
+		r.Before = next
+	}
+	return nil
+}
+
 // newStatementsPage is the size of the first request for new statements. Usually there are few.
 const newStatementsPage = 8
 

@@ -380,7 +380,7 @@ func (s *Composer) inheritFromAssessment(ctx context.Context, m *Message, name s
 // BELOW-THRESHOLD.
 func (s *Reader) partiesToNotify(ctx context.Context,
 	in *hotline.CaseID) (newest *hotline.Statement, to []hotline.Party, err error) {
-	err = s.conn.search(ctx, desk.InboxRequest{Kinds: caseKinds(), InCases: true},
+	err = s.conn.search(ctx, desk.InboxRequest{Kinds: caseKinds(), Case: in},
 		func(it *desk.InboxItem) (bool, error) {
 			switch {
 			case it.Case == nil || *it.Case != *in || it.From != s.Party():

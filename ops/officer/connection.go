@@ -179,8 +179,8 @@ func (s *Connection) Inbox(ctx context.Context, limit, before uint64) (*desk.Inb
 
 func (s *Connection) inbox(ctx context.Context, r *desk.InboxRequest) (*desk.InboxView, error) {
 	v, err := request(ctx, s, &desk.Request{Inbox: r}, func(r *desk.Reply) *desk.InboxView { return r.Inbox })
-	if err != nil && (r.NoLineTests || r.InCases) && Explain(err).Code == string(hotline.CodeVersion) {
-		r.NoLineTests, r.InCases = false, false // an older node cannot filter, so the caller must
+	if err != nil && (r.NoLineTests || r.InCases || r.Case != nil) && Explain(err).Code == string(hotline.CodeVersion) {
+		r.NoLineTests, r.InCases, r.Case = false, false, nil // an older node cannot filter, so the caller must
 		return s.inbox(ctx, r)
 	}
 	if err == nil && uint64(len(v.Items)) > r.Limit {

@@ -101,7 +101,7 @@ func (s *Reader) readAlertOfCase(ctx context.Context,
 func (s *Reader) lastReportedFacts(ctx context.Context, m *Message, named hotline.Body) (hotline.Body, error) {
 	var state uint8
 	retracted := map[hotline.ID]bool{}
-	r := desk.InboxRequest{Kinds: append([]hotline.Kind{hotline.KindRetract}, reportKinds...)}
+	r := desk.InboxRequest{Kinds: append([]hotline.Kind{hotline.KindRetract}, reportKinds...), Case: m.Case}
 	err := s.conn.search(ctx, r, func(it *desk.InboxItem) (bool, error) {
 		untold := func(p hotline.Party) bool { return !slices.Contains(it.To, p) }
 		switch {

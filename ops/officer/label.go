@@ -123,7 +123,7 @@ func (s *Reader) sourceLabel(ctx context.Context, h *hotline.Header, hit *hotlin
 // newestFromCaseOpener returns the newest statement with content by the party that opened a case,
 // or nil. It tells the label of a case whose detection stays in that party's log.
 func (s *Reader) newestFromCaseOpener(ctx context.Context, in *hotline.CaseID) (st *hotline.Statement, err error) {
-	err = s.conn.search(ctx, desk.InboxRequest{Kinds: caseKinds(), InCases: true},
+	err = s.conn.search(ctx, desk.InboxRequest{Kinds: caseKinds(), Case: in},
 		func(it *desk.InboxItem) (more bool, err error) {
 			if !isInCase(it, in) || it.From != in.Party {
 				return true, nil

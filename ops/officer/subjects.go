@@ -142,7 +142,7 @@ func caseKinds() (list []hotline.Kind) {
 
 // History returns all statements in the case of a shown statement, the newest first.
 func (s *Reader) History(ctx context.Context, v *desk.ShowView) (list []desk.InboxItem, err error) {
-	in, r := v.Item.Case, desk.InboxRequest{Kinds: caseKinds(), InCases: true}
+	in, r := v.Item.Case, desk.InboxRequest{Kinds: caseKinds(), Case: v.Item.Case}
 	if in == nil {
 		return nil, nil
 	}

@@ -131,7 +131,7 @@ func (s *Reader) readCase(ctx context.Context, m *Message) (*caseRecord, error) 
 	if err := read(hotline.KindDetection, m.Case.ID); err != nil || c.detected == 0 {
 		return c, err
 	}
-	return c, s.conn.search(ctx, desk.InboxRequest{Kinds: caseKinds(), InCases: true},
+	return c, s.conn.search(ctx, desk.InboxRequest{Kinds: caseKinds(), Case: m.Case},
 		func(it *desk.InboxItem) (more bool, err error) {
 			if isInCase(it, m.Case) && it.From == s.Party() && it.Kind == hotline.KindAssessment &&
 				it.Verdict == hotline.Notifiable {

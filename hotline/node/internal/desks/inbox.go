@@ -29,7 +29,7 @@ func (rd *Reader) Inbox(ctx context.Context, who *desk.Officer, r *desk.InboxReq
 	kinds := selectedKinds(r)
 	// Only a filtered request may get an empty partial list: older desks, which don't filter,
 	// cannot continue after one.
-	filtered := len(r.Kinds) > 0 || r.NoLineTests || r.InCases || who.Ceiling() != 0
+	filtered := len(r.Kinds) > 0 || r.NoLineTests || r.InCases || r.Case != nil || who.Ceiling() != 0
 	var next []uint64 // indexes of matching entries between rest and i, newest first
 	for rest := i; len(next) > 0 && next[0] >= first || len(next) == 0 && rest > first; {
 		if err := ctx.Err(); err != nil {
@@ -46,7 +46,12 @@ func (rd *Reader) Inbox(ctx context.Context, who *desk.Officer, r *desk.InboxReq
 		if len(next) == 0 {
 			var err error
 			i = rest
-			if next, rest, err = rd.Store.Newest(kinds, r.InCases, rest); err != nil {
+			if r.Case != nil {
+				next, rest, err = rd.Store.NewestInCase(r.Case.ID, rest)
+			} else {
+				next, rest, err = rd.Store.Newest(kinds, r.InCases, rest)
+			}
+			if err != nil {
 				return err
 			}
 			continue
@@ -55,6 +60,9 @@ func (rd *Reader) Inbox(ctx context.Context, who *desk.Officer, r *desk.InboxReq
 		st, e, content, err := rd.Store.Statement(i)
 		if err != nil {
 			return err
+		}
+		if r.Case != nil && (*st.InCase() != *r.Case || !slices.Contains(kinds, st.Header.Kind)) {
+			continue
 		}
 		if who.MaySee(st) {
 			view.Items = append(view.Items, rd.inboxItem(i, st, e, content))
