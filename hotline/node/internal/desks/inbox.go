@@ -3,6 +3,7 @@ package desks
 import (
 	"cmp"
 	"context"
+	"iter"
 	"slices"
 	"time"
 
@@ -26,7 +27,7 @@ func (rd *Reader) Inbox(ctx context.Context, who *desk.Officer, r *desk.InboxReq
 	if r.Since > 0 {
 		first = logscan.FirstSince(rd.Store, r.Since)
 	}
-	kinds := selectedKinds(r)
+	kinds, log := selectedKinds(r), &logscan.Cursor{Store: rd.Store}
 	// Only a filtered request may get an empty partial list: older desks, which don't filter,
 	// cannot continue after one.
 	filtered := len(r.Kinds) > 0 || r.NoLineTests || r.InCases || r.Case != nil || who.Ceiling() != 0
@@ -57,7 +58,7 @@ func (rd *Reader) Inbox(ctx context.Context, who *desk.Officer, r *desk.InboxReq
 			continue
 		}
 		i, next = next[0], next[1:]
-		st, e, content, err := rd.Store.Statement(i)
+		st, e, content, err := log.Statement(i)
 		if err != nil {
 			return err
 		}
@@ -65,7 +66,7 @@ func (rd *Reader) Inbox(ctx context.Context, who *desk.Officer, r *desk.InboxReq
 			continue
 		}
 		if who.MaySee(st) {
-			view.Items = append(view.Items, rd.inboxItem(i, st, e, content))
+			view.Items = append(view.Items, rd.inboxItem(log.After(i), i, st, e, content))
 		}
 	}
 	return send(&desk.Reply{Inbox: view})
@@ -96,7 +97,11 @@ func selectedKinds(r *desk.InboxRequest) (kinds []hotline.Kind) {
 // inboxTimeout is how long Inbox searches before it sends a partial list.
 const inboxTimeout = hotline.DeskExchange / 4
 
-func (rd *Reader) inboxItem(i uint64, st *hotline.Statement, e *hotline.Entry, content any) desk.InboxItem {
+// laterEntries yields the entries that follow a statement, where its answers are.
+type laterEntries = iter.Seq2[*hotline.Entry, any]
+
+func (rd *Reader) inboxItem(later laterEntries, i uint64, st *hotline.Statement, e *hotline.Entry,
+	content any) desk.InboxItem {
 	h := &st.Header
 	it := desk.InboxItem{Index: i, Time: e.Time, ID: st.ID, Kind: h.Kind, From: h.From, To: h.To,
 		Case: st.InCase(), Re: h.Re,
@@ -125,12 +130,12 @@ func (rd *Reader) inboxItem(i uint64, st *hotline.Statement, e *hotline.Entry, c
 			}
 		}
 	})
-	if over && rd.hasAcknowledgement(i, st) {
+	if over && hasAcknowledgement(later, st) {
 		it.Ack = &desk.AckView{Acknowledged: true}
 	}
 	if slices.ContainsFunc(it.Addressees, func(a desk.AddresseeView) bool { return a.Stage == "" }) {
 		// reads from disk, so it must not hold View's lock
-		rd.fillFinalStages(i, st, it.Addressees, least)
+		fillFinalStages(later, i, st, it.Addressees, least)
 	}
 	return it
 }
@@ -160,9 +165,9 @@ func ackView(s *ledger.State, i uint64, st *hotline.Statement, t hotline.Time) *
 	return &desk.AckView{Acknowledged: true}
 }
 
-// hasAcknowledgement searches the entries shortly after entry i for our acknowledgement of st.
-func (rd *Reader) hasAcknowledgement(i uint64, st *hotline.Statement) bool {
-	for _, content := range logscan.After(rd.Store, i) {
+// hasAcknowledgement searches later entries for our acknowledgement of st.
+func hasAcknowledgement(later laterEntries, st *hotline.Statement) bool {
+	for _, content := range later {
 		sent, ok := content.(*hotline.Sent)
 		if !ok {
 			continue
@@ -204,9 +209,10 @@ func addresseeViews(s *ledger.State, st *hotline.Statement, sent *hotline.Sent) 
 
 // fillFinalStages fills in the empty stages in list by searching the entries after entry i for each
 // addressee's final answer. An addressee without one gets the stage least.
-func (rd *Reader) fillFinalStages(i uint64, st *hotline.Statement, list []desk.AddresseeView, least desk.Stage) {
+func fillFinalStages(later laterEntries, i uint64, st *hotline.Statement, list []desk.AddresseeView,
+	least desk.Stage) {
 	stages := map[hotline.Party]desk.Stage{}
-	for _, content := range logscan.After(rd.Store, i) {
+	for _, content := range later {
 		if !slices.ContainsFunc(list, func(v desk.AddresseeView) bool {
 			return v.Stage == "" && stages[v.Party] == ""
 		}) {

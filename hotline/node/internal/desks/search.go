@@ -6,6 +6,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/node/internal/logscan"
 )
 
 // listBodies sends one page of statements with their opened bodies. It leaves out the progress of
@@ -18,6 +19,7 @@ func (rd *Reader) listBodies(ctx context.Context, r *desk.BodiesRequest, send se
 	if r.Before > 0 {
 		page.Before = min(page.Before, r.Before)
 	}
+	log := &logscan.Cursor{Store: rd.Store}
 	full := func() bool { return size >= maxBatchBytes || len(page.Items) == hotline.MaxArrayItems }
 	for page.Before > r.From {
 		list, rest, err := rd.Store.Newest(r.Kinds, false, page.Before)
@@ -31,7 +33,7 @@ func (rd *Reader) listBodies(ctx context.Context, r *desk.BodiesRequest, send se
 			if full() {
 				return send(&desk.Reply{Bodies: page})
 			}
-			item, err := rd.openEntry(i)
+			item, err := rd.openEntry(log, i)
 			if err != nil {
 				return err
 			}
@@ -53,8 +55,8 @@ func (rd *Reader) listBodies(ctx context.Context, r *desk.BodiesRequest, send se
 
 // openEntry returns the statement at entry i, or nil if we rejected it. A body that does not open
 // is left out, and the officer's machine counts it as unreadable.
-func (rd *Reader) openEntry(i uint64) (*desk.BodyView, error) {
-	st, e, content, err := rd.Store.Statement(i)
+func (rd *Reader) openEntry(log *logscan.Cursor, i uint64) (*desk.BodyView, error) {
+	st, e, content, err := log.Statement(i)
 	if c, ok := content.(*hotline.Received); err != nil || ok && c.Code != "" {
 		return nil, err
 	}

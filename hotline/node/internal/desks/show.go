@@ -147,7 +147,7 @@ func (rd *Reader) showStatement(who *desk.Officer, r *desk.ShowRequest, send sen
 		return hotline.Refuse(hotline.CodeDenied, "%s reads up to %s, and this statement has a stricter label",
 			who.Name, who.Ceiling())
 	}
-	v := &desk.ShowView{Item: rd.inboxItem(i, st, e, content), Raw: st.Raw, Scope: e.Scope}
+	v := &desk.ShowView{Item: rd.inboxItem(logscan.After(rd.Store, i), i, st, e, content), Raw: st.Raw, Scope: e.Scope}
 	rd.addReceipts(i, content, v)
 	if who.Ceiling() == 0 { // both views tell of other statements, whatever their labels
 		rd.Store.View(func(s *ledger.State) { v.Case, v.Late = caseView(s, st), overdueDutyViews(s, st) })

@@ -1,0 +1,73 @@
+package logscan
+
+import (
+	"iter"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/store"
+)
+
+// bundleSize is the number of entries in one file of the log.
+const bundleSize = 256
+
+// Cursor reads many entries that lie close together. Reading one old entry means opening its bundle
+// and verifying its hash tiles, so a Cursor keeps the bundles that it read last. It serves one
+// request, and is not safe for concurrent use.
+type Cursor struct {
+	Store   *store.Store
+	bundles [2]bundle // by the parity of their number, so that two neighbours fit
+}
+
+type bundle struct {
+	first   uint64
+	entries [][]byte
+}
+
+// entry decodes entry i.
+func (c *Cursor) entry(i uint64) (*hotline.Entry, any, error) {
+	b, first := &c.bundles[i/bundleSize%2], i-i%bundleSize
+	if b.entries == nil || b.first != first {
+		*b = bundle{first, make([][]byte, 0, bundleSize)}
+		for raw, err := range c.Store.Entries(first, first+bundleSize) {
+			if err != nil {
+				break // the read below reports the error if it concerns entry i
+			}
+			b.entries = append(b.entries, raw)
+		}
+	}
+	if i-first < uint64(len(b.entries)) {
+		return hotline.DecodeEntry(b.entries[i-first])
+	}
+	raw, err := c.Store.Entry(i)
+	if err != nil {
+		return nil, nil, err
+	}
+	return hotline.DecodeEntry(raw)
+}
+
+// Statement is like [store.Store.Statement].
+func (c *Cursor) Statement(i uint64) (st *hotline.Statement, e *hotline.Entry, content any, err error) {
+	if e, content, err = c.entry(i); err != nil {
+		return nil, nil, nil, err
+	}
+	switch x := content.(type) {
+	case *hotline.Sent:
+		st, err = hotline.Parse(x.Statement)
+	case *hotline.Received:
+		st, err = hotline.Parse(x.Statement)
+	default:
+		return c.Store.Statement(i)
+	}
+	return st, e, content, err
+}
+
+// After is like the function After.
+func (c *Cursor) After(i uint64) iter.Seq2[*hotline.Entry, any] {
+	return func(yield func(*hotline.Entry, any) bool) {
+		for next := i + 1; next <= i+answerSpan; next++ {
+			if e, content, err := c.entry(next); err != nil || !yield(e, content) {
+				return
+			}
+		}
+	}
+}
