@@ -259,7 +259,8 @@ func (d *deskClient) crawl() []string {
 		for _, m := range anchor.FindAllStringSubmatch(d.get(paths[i]), -1) {
 			path, _, _ := strings.Cut(html.UnescapeString(m[1]), "#")
 			known := func(p string) bool { return shapeOf(p) == shapeOf(path) }
-			if strings.HasPrefix(path, "/") && !slices.ContainsFunc(paths, known) {
+			isView := strings.HasPrefix(path, "/") && !strings.HasPrefix(path, "/export/")
+			if isView && !slices.ContainsFunc(paths, known) {
 				paths = append(paths, path)
 			}
 		}
