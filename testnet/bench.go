@@ -16,7 +16,7 @@ import (
 
 // BenchSections names the parts of the benchmark in the order in which they run. The floor (the
 // machine's baseline costs) is always measured.
-var BenchSections = []string{"idle", "load", "failover", "audit", "single", "restart", "age"}
+var BenchSections = []string{"idle", "load", "failover", "audit", "single", "restart", "age", "lines"}
 
 // BenchOptions choose the measurements. A zero number means the default.
 type BenchOptions struct {
@@ -26,7 +26,7 @@ type BenchOptions struct {
 	// Repeats is how often each measurement is repeated, default 3. The report has the median,
 	// minimum and maximum.
 	Repeats int
-	// Only names the sections to run, of BenchSections; empty: all but age.
+	// Only names the sections to run, of BenchSections; empty: all but age and lines.
 	Only []string
 	// Entries lists the log lengths for the section "age"; empty: 600,000 and 6,000,000.
 	Entries []uint64
@@ -157,7 +157,7 @@ func Bench(ctx context.Context, opt BenchOptions) (*BenchReport, error) {
 		b.count = quickCounts
 	}
 	for _, step := range []func(context.Context) error{b.measureMachineLimits, b.measureBaselineGroups, b.measureGroups,
-		b.measureSingleNodeGroups, b.measureRestart, b.measureAgedLogs} {
+		b.measureSingleNodeGroups, b.measureRestart, b.measureAgedLogs, b.measureLines} {
 		if err := step(ctx); err != nil {
 			return nil, err
 		}

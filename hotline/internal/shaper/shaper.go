@@ -109,7 +109,8 @@ func (p *plainSocket) WriteTo(b []byte, to net.Addr) (n int, err error) {
 	if !send {
 		return len(b), nil
 	}
-	if n, err = p.PacketConn.WriteTo(b, to); err == nil && len(copies) > 0 {
+	_, mayBeLost := to.(*net.UDPAddr) // TCP repairs losses itself
+	if n, err = p.PacketConn.WriteTo(b, to); err == nil && mayBeLost && len(copies) > 0 {
 		b := bytes.Clone(b)
 		repeat(copies, func() { _, _ = p.PacketConn.WriteTo(b, to) })
 	}

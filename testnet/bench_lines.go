@@ -1,0 +1,183 @@
+package testnet
+
+import (
+	"context"
+	"fmt"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"example.org/hotline/testnet/internal/nats"
+	"example.org/hotline/testnet/internal/netns"
+	"example.org/hotline/testnet/internal/wan"
+)
+
+// lineCase is one row of the section "lines": a line, the size of the groups at its ends, and the
+// goals. A zero goal is none.
+type lineCase struct {
+	wan.Profile
+	nodes   int
+	route   lineRoute
+	flashes int // number of FLASH texts; on a narrow line as many follow while a file is under way
+	// goals: the time until the line is up, and p50 (on a narrow line the slowest) over the limit
+	upWithin time.Duration
+	ratio    float64
+}
+
+// lineRoute says how XA reaches XB.
+type lineRoute string
+
+const (
+	direct     lineRoute = ""
+	overTCP    lineRoute = "UDP blocked"
+	overProxy  lineRoute = "only a proxy"
+	thirdParty lineRoute = "through a third party"
+)
+
+func (c lineCase) String() string {
+	name := fmt.Sprintf("%d+%[1]d, %v", c.nodes, c.Profile)
+	if c.route != direct {
+		name += ", " + string(c.route)
+	}
+	return name
+}
+
+const (
+	cable     = 75 * time.Millisecond
+	satellite = 300 * time.Millisecond
+	// lossAllowance is how much loss may add to the p95 of a line, and relayAllowance how much a
+	// third party may add to the delay of both legs.
+	lossAllowance  = 15 * time.Millisecond
+	relayAllowance = time.Second
+)
+
+// lineCases returns the rows. A lossy line follows the same line without loss.
+func lineCases() (list []lineCase) {
+	for _, nodes := range []int{1, 3} {
+		list = append(list,
+			lineCase{Profile: wan.Profile{Delay: cable}, nodes: nodes, flashes: 300, ratio: 1.1},
+			lineCase{Profile: wan.Profile{Delay: cable, Loss: 0.05}, nodes: nodes, flashes: 300},
+			lineCase{Profile: wan.Profile{Delay: satellite}, nodes: nodes, flashes: 300},
+			lineCase{Profile: wan.Profile{Delay: satellite, Loss: 0.02}, nodes: nodes, flashes: 300})
+	}
+	narrow := func(bits, flashes int, upWithin time.Duration) lineCase {
+		return lineCase{Profile: wan.Profile{Delay: satellite, Bits: bits}, nodes: 1, flashes: flashes,
+			upWithin: upWithin, ratio: 1.3}
+	}
+	blocked := func(route lineRoute, onlyHost string) lineCase {
+		return lineCase{Profile: wan.Profile{Delay: cable, TCPOnly: true, OnlyHost: onlyHost}, nodes: 1, route: route,
+			flashes: 300, upWithin: 5 * time.Second, ratio: 1.2}
+	}
+	return append(list, narrow(19200, 12, 0), narrow(9600, 6, 30*time.Second), narrow(2400, 2, 2*time.Minute),
+		blocked(overTCP, ""), blocked(overProxy, proxyHost),
+		lineCase{Profile: wan.Profile{Delay: cable}, nodes: 1, route: thirdParty, flashes: 30})
+}
+
+const linesNote = "lines: each party is a network namespace, and the benchmark carries the IP packets between them with " +
+	"the named delay, loss and rate in each direction; all rows run at once, each with one FLASH outstanding; " +
+	"the limit is the delay plus the time for the padded frame with its packet headers"
+
+// startingAtOnce limits the rows that start their processes concurrently.
+const startingAtOnce = 4
+
+// measureLines measures all rows concurrently, since they mostly wait.
+func (b *bench) measureLines(ctx context.Context) (err error) {
+	if !slices.Contains(b.opt.Only, "lines") {
+		return nil
+	}
+	if err := netns.Available(); err != nil {
+		return err
+	}
+	if _, err := exec.LookPath("tinyproxy"); err != nil {
+		return fmt.Errorf("the section lines needs an HTTP proxy: %w; install tinyproxy", err)
+	}
+	version, natsErr := nats.Version(ctx)
+	natsNote := "lines: " + version + " has lines of its own with the same profile: a stream in files at each " +
+		"site, the second sourced from the first over a leaf node connection with TLS; messages as large as the statement"
+	if natsErr != nil {
+		natsNote = fmt.Sprintf("lines: NATS was NOT measured: %v; install nats-server", natsErr)
+	}
+	b.report.Notes = append(slices.Clone(b.report.Notes), linesNote, natsNote)
+	var runs []*lineRun
+	for i, c := range lineCases() {
+		if b.opt.Quick {
+			c.flashes = 1
+		}
+		runs = append(runs, &lineRun{lineCase: c, dir: filepath.Join(b.opt.Dir, fmt.Sprint("line", i)),
+			program: b.opt.Program, withNATS: natsErr == nil && (c.route == direct || c.route == overTCP)})
+	}
+	each := func(atOnce int, step func(*lineRun, context.Context) error) error {
+		return forEachConcurrently(ctx, len(runs), atOnce, func(ctx context.Context, i int) error {
+			if err := step(runs[i], ctx); err != nil {
+				return fmt.Errorf("%v: %w", runs[i].lineCase, err)
+			}
+			return nil
+		})
+	}
+	defer func() {
+		if closeErr := each(len(runs), (*lineRun).close); err == nil {
+			err = closeErr
+		}
+	}()
+	b.logf("starting the parties of %d lines", len(runs))
+	if err := each(startingAtOnce, (*lineRun).start); err != nil {
+		return err
+	}
+	b.logf("sending over all lines; the slowest takes about six minutes")
+	if err := each(len(runs), (*lineRun).measure); err != nil {
+		return err
+	}
+	for i, r := range runs {
+		b.addLineResults(r, runs[max(i-1, 0)])
+	}
+	return nil
+}
+
+// addLineResults adds the figures of one row to the report. before is the row above it.
+func (b *bench) addLineResults(r, before *lineRun) {
+	b.report.Statement = r.statementSize
+	add := func(name string, values []float64, q float64) *BenchFigure {
+		return b.add(fmt.Sprintf("%v: %s", r.lineCase, name), "ms", len(values), []float64{quantile(values, q)})
+	}
+	if r.upWithin > 0 || r.Bits > 0 {
+		if up := add("until the line is up", []float64{millis(r.up)}, 1); r.upWithin > 0 {
+			up.setUpperLimit(millis(r.upWithin))
+		}
+	}
+	limit := millis(r.limit())
+	p50 := add("entry to entry, p50", r.quiet.entries, 0.5).withBaseline("the limit", limit)
+	switch {
+	case r.route == thirdParty:
+		add("entry to entry, slowest", r.quiet.entries, 1).setUpperLimit(limit + millis(relayAllowance))
+	case r.Bits > 0:
+		add("entry to entry, slowest", r.quiet.entries, 1).withBaseline("the limit", limit).setMaxRatio(r.ratio)
+		add("the same beside a file", r.busy.entries, 1).withBaseline("the limit", limit).setMaxRatio(r.ratio)
+		b.add(fmt.Sprintf("%v: of the file meanwhile", r.lineCase), "bytes", 1, []float64{float64(r.fileBytes)})
+	case r.Loss > 0:
+		clean := quantile(before.quiet.entries, 0.95)
+		add("entry to entry, p95", r.quiet.entries, 0.95).withBaseline("the same without loss",
+			clean).setUpperLimit(clean + millis(lossAllowance))
+	default:
+		if r.ratio > 0 {
+			p50.setMaxRatio(r.ratio)
+		}
+		add("entry to entry, p95", r.quiet.entries, 0.95).withBaseline("the limit", limit)
+	}
+	if r.natsErr != nil {
+		b.report.Notes = append(b.report.Notes, fmt.Sprintf("%v: NATS was NOT measured: %v", r.lineCase, r.natsErr))
+	}
+	if len(r.nats) == 0 {
+		return
+	}
+	for _, percent := range []int{50, 95, 99} {
+		q := float64(percent) / 100
+		f := add(fmt.Sprint("submit to delivered, p", percent), r.quiet.heard, q).withBaseline("NATS", quantile(r.nats, q))
+		if r.Bits > 0 {
+			break // too few samples for more than the median
+		}
+		if r.Loss > 0 && percent > 50 {
+			f.setMaxRatio(1)
+		}
+	}
+}

@@ -1,0 +1,54 @@
+package wan
+
+import (
+	"net"
+	"net/netip"
+
+	"example.org/hotline/testnet/internal/netns"
+)
+
+// Forward returns a loopback address through which this process reaches a UDP address at a site,
+// without crossing a line.
+func (n *Net) Forward(site int, addr string) (string, error) {
+	front, err := net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
+	if err != nil {
+		return "", err
+	}
+	n.open = append(n.open, front)
+	ns := n.Sites[site]
+	n.wg.Go(func() { n.forward(front, ns, addr) })
+	return front.LocalAddr().String(), nil
+}
+
+// forward passes datagrams on until front is closed. Each client gets its own socket at the site.
+func (n *Net) forward(front *net.UDPConn, ns *netns.Namespace, addr string) {
+	backs := map[netip.AddrPort]net.Conn{}
+	for buf := make([]byte, maxPacket); ; {
+		size, client, err := front.ReadFromUDPAddrPort(buf)
+		if err != nil {
+			break
+		}
+		back := backs[client]
+		if back == nil {
+			if ns.Do(func() (err error) { back, err = net.Dial("udp", addr); return err }) != nil {
+				continue // the client reports that it gets no answer
+			}
+			backs[client] = back
+			n.wg.Go(func() { returnAnswers(back, front, client) })
+		}
+		_, _ = back.Write(buf[:size]) // a datagram may be lost
+	}
+	for _, back := range backs {
+		_ = back.Close()
+	}
+}
+
+func returnAnswers(back net.Conn, front *net.UDPConn, client netip.AddrPort) {
+	for buf := make([]byte, maxPacket); ; {
+		size, err := back.Read(buf)
+		if err != nil {
+			return
+		}
+		_, _ = front.WriteToUDPAddrPort(buf[:size], client) // a datagram may be lost
+	}
+}
