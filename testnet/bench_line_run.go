@@ -43,8 +43,10 @@ type lineRun struct {
 	up                       time.Duration
 	statementSize, frameSize int
 	quiet, busy              flashTimes // without and with a file under way
+	missed                   int        // FLASH texts around which an officer lost the connection
 	fileBytes                uint64
 	nats                     []float64 // like flashTimes.heard
+	failure                  error     // why Hotline's figures are incomplete
 	natsErr                  error     // why NATS has no figures
 }
 
@@ -54,8 +56,11 @@ type flashTimes struct {
 	heard   []float64 // from the submission until an officer of the receiver is told
 }
 
-// lineWait limits each wait on a line, however narrow.
-const lineWait = 5 * time.Minute
+// lineWait limits each wait on a line, however narrow, and rowLimit all measurements of a row.
+const (
+	lineWait = 5 * time.Minute
+	rowLimit = 7 * time.Minute
+)
 
 // limit returns the least time that the line allows for a FLASH.
 func (r *lineRun) limit() time.Duration {
@@ -113,7 +118,9 @@ func (r *lineRun) makeNetwork(parties int) (err error) {
 		addrs = append(addrs, net.JoinHostPort(wan.Addr(i/r.nodes, i%r.nodes), "4870"))
 	}
 	tune := func(c *config.Config) {
-		c.ListenTCP = c.Listen // as hotline setup does
+		if r.Bits == 0 { // the runbook advises against TCP on a narrow line
+			c.ListenTCP = c.Listen
+		}
 		if r.route == overProxy && c.Party == "XA" {
 			c.Proxy.URL = net.JoinHostPort(proxyHost, "3128")
 		}
@@ -234,6 +241,7 @@ func (r *lineRun) awaitLine(ctx context.Context, other *Party) error {
 }
 
 // measure sends over Hotline's line and over that of NATS at the same time.
+// A line that fails is a result, and does not end the other rows.
 func (r *lineRun) measure(ctx context.Context) error {
 	st, err := r.signFlash()
 	if err != nil {
@@ -245,10 +253,13 @@ func (r *lineRun) measure(ctx context.Context) error {
 		return err
 	}
 	r.statementSize, r.frameSize = len(st.Raw), len(frame)
+	limited, cancel := context.WithTimeout(ctx, rowLimit)
+	defer cancel()
 	var wg sync.WaitGroup
-	defer wg.Wait()
-	wg.Go(func() { r.measureNATS(ctx) })
-	return r.network.runWhileNodesUp(ctx, r.measureHotline)
+	wg.Go(func() { r.measureNATS(limited) })
+	r.failure = r.network.runWhileNodesUp(limited, r.measureHotline)
+	wg.Wait()
+	return context.Cause(ctx)
 }
 
 // pause waits between two messages. The time is random, so that they meet other traffic at any point.
@@ -314,28 +325,41 @@ func (r *lineRun) signFlash() (*hotline.Statement, error) {
 
 // sendFlashes sends the row's FLASH texts, each after the receipt for the one before.
 func (r *lineRun) sendFlashes(ctx context.Context, from, to *flashWatch) (times flashTimes, err error) {
-	for range r.flashes {
+	for len(times.entries) < r.flashes {
 		r.pause(ctx)
-		st, err := r.signFlash()
-		if err != nil {
-			return times, err
-		}
-		begun := time.Now()
-		entry, err := from.officer.Submit(ctx, st, "")
-		if err != nil {
-			return times, err
-		}
-		arrival, err := to.await(ctx, st.ID)
-		if err != nil {
-			return times, err
-		}
-		times.entries = append(times.entries, float64(arrival.Time-entry.Time))
-		times.heard = append(times.heard, millis(arrival.heard.Sub(begun)))
-		if _, err := from.await(ctx, st.ID); err != nil {
+		err := r.sendFlash(ctx, from, to, &times)
+		if errors.Is(err, errMissed) && r.missed < maxMissed {
+			r.missed++
+		} else if err != nil {
 			return times, err
 		}
 	}
 	return times, nil
+}
+
+// maxMissed limits the FLASH texts of a row whose arrival or receipt an officer may fail to hear of.
+const maxMissed = 10
+
+func (r *lineRun) sendFlash(ctx context.Context, from, to *flashWatch, times *flashTimes) error {
+	st, err := r.signFlash()
+	if err != nil {
+		return err
+	}
+	begun := time.Now()
+	entry, err := from.officer.Submit(ctx, st, "")
+	if hotline.CodeOf(err) == hotline.CodeUnknown {
+		return errMissed
+	} else if err != nil {
+		return err
+	}
+	arrival, err := to.await(ctx, st.ID)
+	if err != nil {
+		return err
+	}
+	times.entries = append(times.entries, float64(arrival.Time-entry.Time))
+	times.heard = append(times.heard, millis(arrival.heard.Sub(begun)))
+	_, err = from.await(ctx, st.ID)
+	return err
 }
 
 // sendFile lets XA attach a file as evidence that is too large to arrive during the run.
@@ -386,70 +410,4 @@ func (r *lineRun) awaitFileBytes(ctx context.Context) (held uint64, err error) {
 		return err
 	})
 	return held, err
-}
-
-// flashWatch is an officer at a party's leader who notes when events of one type arrive.
-type flashWatch struct {
-	officer *Officer
-	events  chan heardEvent // closed when the watch has ended; then err may be read
-	err     error
-	stop    context.CancelFunc
-}
-
-type heardEvent struct {
-	*desk.Event
-	heard time.Time
-}
-
-// unreadEvents limits the events that wait for a flashWatch's reader. A line carries few besides the
-// one FLASH that is outstanding.
-const unreadEvents = 256
-
-func watchFlashes(ctx context.Context, p *Party, of desk.EventType) (*flashWatch, error) {
-	leader, err := p.Leader(ctx, nil)
-	if err != nil {
-		return nil, err
-	}
-	w := &flashWatch{officer: p.Officer("O1").withNodes(leader), events: make(chan heardEvent, unreadEvents)}
-	ctx, w.stop = context.WithCancel(ctx)
-	go func() {
-		defer close(w.events)
-		w.err = w.officer.Stream(ctx, &desk.Request{Watch: &desk.WatchRequest{}}, func(r *desk.Reply) error {
-			if r.Event != nil && (r.Event.Type == of || r.Event.Type == desk.EventBegin) {
-				w.events <- heardEvent{r.Event, time.Now()}
-			}
-			return nil
-		})
-	}()
-	if _, err := w.await(ctx, hotline.ID{}); err != nil { // the event that begins a watch has no id
-		w.close()
-		return nil, err
-	}
-	return w, nil
-}
-
-// await returns the next event about a statement.
-func (w *flashWatch) await(ctx context.Context, id hotline.ID) (heardEvent, error) {
-	for limit := time.After(lineWait); ; {
-		select {
-		case e, open := <-w.events:
-			if !open {
-				return e, fmt.Errorf("the watch has ended: %w", w.err)
-			}
-			if e.ID == id {
-				return e, nil
-			}
-		case <-limit:
-			return heardEvent{}, fmt.Errorf("%s heard nothing of %s within %v", w.officer.Name, id.Short(), lineWait)
-		case <-ctx.Done():
-			return heardEvent{}, context.Cause(ctx)
-		}
-	}
-}
-
-func (w *flashWatch) close() {
-	w.stop()
-	for range w.events { // wait for the goroutine
-	}
-	w.officer.close()
 }

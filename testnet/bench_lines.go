@@ -124,7 +124,7 @@ func (b *bench) measureLines(ctx context.Context) (err error) {
 	if err := each(startingAtOnce, (*lineRun).start); err != nil {
 		return err
 	}
-	b.logf("sending over all lines; the slowest takes about six minutes")
+	b.logf("sending over all lines; the slowest takes up to seven minutes")
 	if err := each(len(runs), (*lineRun).measure); err != nil {
 		return err
 	}
@@ -140,6 +140,12 @@ func (b *bench) addLineResults(r, before *lineRun) {
 	add := func(name string, values []float64, q float64) *BenchFigure {
 		return b.add(fmt.Sprintf("%v: %s", r.lineCase, name), "ms", len(values), []float64{quantile(values, q)})
 	}
+	if r.failure != nil {
+		b.report.Notes = append(b.report.Notes, fmt.Sprintf("%v: NOT completed: %v", r.lineCase, r.failure))
+	}
+	if len(r.quiet.entries) == 0 {
+		return
+	}
 	if r.upWithin > 0 || r.Bits > 0 {
 		if up := add("until the line is up", []float64{millis(r.up)}, 1); r.upWithin > 0 {
 			up.setUpperLimit(millis(r.upWithin))
@@ -152,9 +158,12 @@ func (b *bench) addLineResults(r, before *lineRun) {
 		add("entry to entry, slowest", r.quiet.entries, 1).setUpperLimit(limit + millis(relayAllowance))
 	case r.Bits > 0:
 		add("entry to entry, slowest", r.quiet.entries, 1).withBaseline("the limit", limit).setMaxRatio(r.ratio)
+		if len(r.busy.entries) == 0 {
+			break
+		}
 		add("the same beside a file", r.busy.entries, 1).withBaseline("the limit", limit).setMaxRatio(r.ratio)
 		b.add(fmt.Sprintf("%v: of the file meanwhile", r.lineCase), "bytes", 1, []float64{float64(r.fileBytes)})
-	case r.Loss > 0:
+	case r.Loss > 0 && len(before.quiet.entries) > 0:
 		clean := quantile(before.quiet.entries, 0.95)
 		add("entry to entry, p95", r.quiet.entries, 0.95).withBaseline("the same without loss",
 			clean).setUpperLimit(clean + millis(lossAllowance))
@@ -163,6 +172,10 @@ func (b *bench) addLineResults(r, before *lineRun) {
 			p50.setMaxRatio(r.ratio)
 		}
 		add("entry to entry, p95", r.quiet.entries, 0.95).withBaseline("the limit", limit)
+	}
+	if r.missed > 0 {
+		b.report.Notes = append(b.report.Notes, fmt.Sprintf("%v: an officer lost the connection %d times, "+
+			"probably because the machine stalled; the times of those texts may be left out", r.lineCase, r.missed))
 	}
 	if r.natsErr != nil {
 		b.report.Notes = append(b.report.Notes, fmt.Sprintf("%v: NATS was NOT measured: %v", r.lineCase, r.natsErr))

@@ -30,6 +30,9 @@ type Target struct {
 
 // Dialer opens QUIC connections over any path. It is safe for concurrent use.
 type Dialer struct {
+	// Wrap, if set before the first dial, is put between QUIC and each TCP connection.
+	Wrap WrapFunc
+
 	udp   *quic.Transport
 	proxy *url.URL
 
@@ -37,6 +40,16 @@ type Dialer struct {
 	cancel context.CancelFunc
 	mu     sync.Mutex // orders spawn and Close
 	wg     sync.WaitGroup
+}
+
+// A WrapFunc returns a socket that filters the packets of another.
+type WrapFunc func(net.PacketConn) net.PacketConn
+
+func (wrap WrapFunc) apply(c net.PacketConn) net.PacketConn {
+	if wrap == nil {
+		return c
+	}
+	return wrap(c)
 }
 
 // NewDialer returns a Dialer that sends UDP packets through udp. proxy is an HTTP proxy with its
@@ -124,7 +137,7 @@ func (d *Dialer) dialPath(ctx context.Context, t Target, kind Kind, proceed func
 func (d *Dialer) dialOver(ctx context.Context, tcp net.Conn, tlsConf *tls.Config,
 	conf *quic.Config) (*quic.Conn, error) {
 	s, packets := newStream(d.ctx, tcp), newPacketConn(d.ctx, tcp.LocalAddr())
-	transport := &quic.Transport{Conn: packets}
+	transport := &quic.Transport{Conn: d.Wrap.apply(packets)}
 	over, end := context.WithCancel(d.ctx) // ends with the QUIC connection
 	context.AfterFunc(over, s.close)
 	started := d.spawn(func() {

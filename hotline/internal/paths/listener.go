@@ -50,11 +50,13 @@ type caller struct {
 	conn  *quic.Conn      // nil until the handshake is complete
 }
 
-// Listen serves QUIC on the connections that tcp accepts. Closing the Listener closes tcp.
-func Listen(tcp net.Listener, admit AdmitFunc, tlsConf *tls.Config, conf *quic.Config) (*Listener, error) {
+// Listen serves QUIC on the connections that tcp accepts. wrap may be nil. Closing the Listener
+// closes tcp.
+func Listen(tcp net.Listener, admit AdmitFunc, wrap WrapFunc, tlsConf *tls.Config,
+	conf *quic.Config) (*Listener, error) {
 	l := &Listener{tcp: tcp, admit: admit, callers: map[*stream]*caller{},
 		packets: newPacketConn(context.Background(), tcp.Addr())}
-	l.transport = &quic.Transport{Conn: l.packets, ConnContext: l.beginHandshake,
+	l.transport = &quic.Transport{Conn: wrap.apply(l.packets), ConnContext: l.beginHandshake,
 		DisableVersionNegotiationPackets: true}
 	var err error
 	if l.quic, err = l.transport.Listen(tlsConf, conf); err != nil {

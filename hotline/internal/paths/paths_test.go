@@ -75,7 +75,7 @@ func startNode(t *testing.T) *node {
 		QUIC: &quic.Config{HandshakeIdleTimeout: time.Minute, KeepAlivePeriod: 50 * time.Millisecond}}}
 	tlsConf := keys.ServerTLS(cert, n.ALPN, func(tls.ConnectionState, keys.Public) error { return nil })
 	transport := &quic.Transport{Conn: firewall{udp, &n.blockUDP}}
-	overUDP, overTCP := must(transport.Listen(tlsConf, nil)), must(Listen(tcp, n.admit, tlsConf, nil))
+	overUDP, overTCP := must(transport.Listen(tlsConf, nil)), must(Listen(tcp, n.admit, nil, tlsConf, nil))
 	var wg sync.WaitGroup
 	for _, accept := range []func(context.Context) (*quic.Conn, error){overUDP.Accept, overTCP.Accept} {
 		wg.Go(func() {

@@ -146,6 +146,7 @@ func Open(c Config) (*Endpoint, error) {
 	e.transport.StatelessResetKey = &reset
 	e.handshakes.install(e.transport)
 	e.dialer, e.routes = paths.NewDialer(e.transport, c.Proxy), map[hotline.Node]*paths.Route{}
+	e.dialer.Wrap = e.shaper.Wrap
 	e.ctx, e.cancel = context.WithCancel(context.Background())
 	if c.TCPAddr != "" {
 		if e.tcpSocket, err = net.Listen("tcp", c.TCPAddr); err != nil {
@@ -180,7 +181,7 @@ func (e *Endpoint) Start(serve func(alpn string, conn *quic.Conn, who Caller)) e
 	if e.tcpSocket == nil {
 		return nil
 	}
-	if e.tcp, err = paths.Listen(e.tcpSocket, e.handshakes.admitTCP, tlsConf, conf); err != nil {
+	if e.tcp, err = paths.Listen(e.tcpSocket, e.handshakes.admitTCP, e.shaper.Wrap, tlsConf, conf); err != nil {
 		return err
 	}
 	e.wg.Go(func() { e.acceptLoop(e.tcp.Accept, e.tcpSocket.Addr()) })
