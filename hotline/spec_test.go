@@ -79,6 +79,7 @@ func TestEveryKindMatchesSpec(t *testing.T) {
 				}
 				if c, ok := sample.(*Convention); ok {
 					c.Parties[0].Adviser = true // see adviserConventions
+					c.Translations = []Translation{{Language: "fr", Questions: []string{"x"}, Always: []string{"x"}}}
 				}
 				noZero(t, name, reflect.ValueOf(sample))
 			}

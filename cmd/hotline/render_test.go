@@ -250,6 +250,9 @@ func TestTextsOfTheBookAreUsedAsTheyAre(t *testing.T) {
 	for _, k := range english.Keys() {
 		group, name, _ := strings.Cut(string(k), ".")
 		name = strings.TrimPrefix(name, "step-") // view.Step.Do holds the rest of the name
+		if strings.HasPrefix(name, "path-cause-") {
+			continue // The node's reply holds the rest of the name.
+		}
 		if slices.Contains([]string{"say", "label", "fixed"}, group) && !literals[name] && name != "unreviewed" {
 			t.Errorf("nothing shows %s", k)
 		}

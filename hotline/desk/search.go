@@ -3,7 +3,7 @@ package desk
 import "example.org/hotline/hotline"
 
 // BodiesRequest requests statements with their opened bodies, newest first, for the search index on
-// an officer's machine (SPEC §12.2). An older node refuses it with CodeMalformed.
+// an officer's machine (SPEC §12.3). An older node refuses it with CodeMalformed.
 type BodiesRequest struct {
 	Kinds  []hotline.Kind `cbor:"1,keyasint"`
 	From   uint64         `cbor:"2,keyasint,omitempty"` // only entries from this index on

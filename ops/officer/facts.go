@@ -91,7 +91,7 @@ func (s *Reader) readAlertOfCase(ctx context.Context,
 	case 1:
 		return s.Read(ctx, alerts[0].ID.String())
 	}
-	return nil, nil, nil, Say(hotline.CodeReference, "give the id of one alert instead of the case",
+	return nil, nil, nil, Say(hotline.CodeReference, "hotline case lists the alerts: give the id of one",
 		"several-alerts", "list", strings.Join(choices, ", "))
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/strict"
@@ -84,6 +85,14 @@ func splitList(text string) []string {
 // refang undoes the marks with which reports keep an address from becoming a link.
 var refang = strings.NewReplacer("[.]", ".", "(.)", ".", "[:]", ":").Replace
 
+// malformedNetwork is like SayWrong, but has the code and exit status that programs expect for a
+// bad network: those of a malformed statement.
+func malformedNetwork(name string, args ...any) error {
+	f := Explain(Say(hotline.CodeMalformed, "correct your answers and try again", name, args...))
+	f.Field = "network"
+	return f
+}
+
 // readNetworks reads a list of networks, ranges and addresses. An address is a network of one.
 func readNetworks(text string) (list []string, err error) {
 	for _, part := range splitList(refang(codebook.WithoutIsolates(text))) {
@@ -97,9 +106,9 @@ func readNetworks(text string) (list []string, err error) {
 			}
 			networks, err := strict.Networks(word)
 			if p, unread := netip.ParsePrefix(word); err != nil && unread == nil && p != p.Masked() {
-				return nil, SayWrong("network", "network-bits", "text", word, "address", p.Addr(), "network", p.Masked())
+				return nil, malformedNetwork("network-bits", "text", word, "address", p.Addr(), "network", p.Masked())
 			} else if err != nil {
-				return nil, SayWrong("network", "target-unread", "text", view.Cut(view.OneLine(word), 50))
+				return nil, malformedNetwork("target-unread", "text", view.Cut(view.OneLine(word), 50))
 			}
 			for _, network := range networks {
 				if !slices.Contains(list, network.String()) {
