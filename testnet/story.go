@@ -8,6 +8,7 @@ import (
 	"io"
 	"net/netip"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -197,9 +198,24 @@ func formatInterval(from, at hotline.Time) string {
 // openFeed opens the sensor's feed.
 func (s *demoScenario) openFeed() (io.ReadCloser, error) {
 	if s.Detections == "" {
-		return io.NopCloser(bytes.NewReader(sampleFeed)), nil
+		return io.NopCloser(bytes.NewReader(redateSample(time.Now()))), nil
 	}
 	return os.Open(s.Detections)
+}
+
+var sampleTime = regexp.MustCompile(`\d{4}-\d\d-\d\dT[\d:.]+\+0000`)
+
+// redateSample returns the bundled feed with its times moved, so that it ends a minute before now.
+func redateSample(now time.Time) []byte {
+	parse := func(text []byte) time.Time {
+		at, _ := time.Parse(eveTime, string(text)) // The sample is part of the program.
+		return at
+	}
+	times := sampleTime.FindAll(sampleFeed, -1)
+	shift := now.Add(-time.Minute).Sub(parse(slices.MaxFunc(times, bytes.Compare)))
+	return sampleTime.ReplaceAllFunc(sampleFeed, func(text []byte) []byte {
+		return parse(text).Add(shift).UTC().AppendFormat(nil, eveTime)
+	})
 }
 
 // maxTriage limits the hits that the story puts into triage, since a person reads them. Hits that

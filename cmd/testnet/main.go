@@ -162,7 +162,7 @@ func (u *up) newNetwork() (*testnet.Network, error) {
 	}
 	w, err := testnet.New(testnet.Options{Dir: dir, Parties: u.parties, Nodes: u.nodes,
 		Terms: testnet.DemoTerms(), Suite: hotline.MaxSuite,
-		Territory: u.territory, Sensor: true})
+		Territory: u.territory, Sensor: true, Tune: pageToFile})
 	if err != nil && u.dir == "" {
 		err = errors.Join(err, os.RemoveAll(dir))
 	}

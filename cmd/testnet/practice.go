@@ -13,6 +13,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/console"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/testnet"
@@ -29,6 +30,15 @@ var desks = []struct {
 	{0, "L1", "XA's liaison: gets what XB writes."},
 	{1, "O1", "XB's operator: its sensor sees an attack from XA. Ask XA to stop it."},
 	{1, "R1", "XB's releaser."},
+}
+
+// pagesFile is the file in the network's directory that receives what would go to pagers.
+const pagesFile = "pages.ndjson"
+
+// pageToFile gives a node a page channel that wakes no one. Without a channel it would not be ready.
+func pageToFile(c *config.Config) {
+	path := filepath.Join(filepath.Dir(c.Documents), pagesFile)
+	c.Pages = []config.Page{{Name: "file", Kind: "command", Argv: []string{"/bin/sh", "-c", `cat >>"$0"`, path}}}
 }
 
 // serveDesks runs the desks until ctx ends. The end of a node is only reported: seeing its group
@@ -65,8 +75,11 @@ func (u *up) serveDesks(ctx context.Context, w *testnet.Network, out io.Writer) 
 		list.WriteString("\nIf your browser does not open these, start again with --by-address.")
 	}
 	fmt.Fprintf(out, "\nOpen the desks in your browser. A FLASH must be acknowledged within %s.\n%s\n"+
+		"Click \"Turn sound on\" once in each window, or it cannot ring.\n"+
+		"What would go to telephones and pagers goes to %s.\n"+
 		"The network stays up until Ctrl-C.\n",
-		book.Length(time.Duration(terms.Acknowledge.At(hotline.Flash))*time.Millisecond), &list)
+		book.Length(time.Duration(terms.Acknowledge.At(hotline.Flash))*time.Millisecond), &list,
+		filepath.Join(w.Dir, pagesFile))
 	for {
 		select {
 		case <-ctx.Done():

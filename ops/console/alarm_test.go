@@ -25,7 +25,7 @@ func TestAlarmToReceipt(t *testing.T) {
 	b := newBed(t, "L1")
 	alert := b.alert()
 	b.Group.Take(alert)
-	alarm := b.Until("/", "XB warns").Has("FLASH", "ACTUAL", "Use of ICTs against a control network", "in 4:30", `data-ring="flash"`)
+	alarm := b.Until("/", "XB warns").Has("FLASH", "ACTUAL", "Use of ICTs against a control network", "in 4 min 30 s", `data-ring="flash"`)
 	sheet := b.Browser.Get(alarm.Link("/acknowledge/")).Has("I, XA-L1, have the alert "+alert.ID.Short()+" from XB.",
 		"neither agreement nor admission",
 		"ACTUAL", "FLASH", "<q dir=\"auto\">Use of ICTs against a control network")
@@ -90,5 +90,5 @@ func TestWrongClockMisleadsNobody(t *testing.T) {
 	b.Group.Set(func(m *memory) { m.status.Clock = clock })
 	b.Pass(-time.Hour)
 	b.Group.Take(b.alert())
-	b.Until("/", "XB warns").Has("The clock of this machine is wrong by 1:00:00", "in 4:30", fmt.Sprintf(`data-now="%d"`, clock))
+	b.Until("/", "XB warns").Has("The clock of this machine is wrong by 1:00:00", "in 4 min 30 s", fmt.Sprintf(`data-now="%d"`, clock))
 }

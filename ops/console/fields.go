@@ -34,6 +34,9 @@ type field struct {
 	Proposed bool
 	Failure  *officer.Failure // why the answer must change, or nil
 	Focus    bool
+
+	summary string // the choices with a short label, or ""
+	noBlank bool   // an option already means the same as no answer
 }
 
 // option is one choice of a field.
@@ -77,6 +80,8 @@ func (r *request) newField(i *conventionDesk, q *officer.Question, answer []stri
 	case q.Choices != nil:
 		x.Options = r.listOptions(i, q, answer)
 		x.chooseShape()
+		x.mergeBlank()
+		x.summary = r.summarize(x)
 	case slices.Contains(fileFields, q.Name):
 		x.Shape = "file"
 	case q.Time:
@@ -113,6 +118,29 @@ func (x *field) chooseShape() {
 	}
 }
 
+// mergeBlank lets "not assessed" replace the empty choice of a menu, because both mean the same.
+func (x *field) mergeBlank() {
+	n := slices.IndexFunc(x.Options, func(o option) bool { return o.Value == "not-assessed" })
+	if n < 0 || x.Shape != "select" || x.Must {
+		return
+	}
+	x.noBlank = true
+	if x.Chosen() == nil { // A browser sends the first option, which must not count as an answer.
+		blank := option{Text: x.Options[n].Text}
+		x.Options = slices.Insert(slices.Delete(x.Options, n, n+1), 0, blank)
+	}
+}
+
+// summarize returns the choices of a field, after its short label if it has one.
+func (r *request) summarize(x *field) string {
+	chosen := r.List(x.Chosen())
+	key := codebook.Key("label." + x.Name)
+	if label := r.First(key, key+"s"); label != "" && chosen != "" {
+		return codebook.Sentence(label) + ": " + chosen
+	}
+	return chosen
+}
+
 func (x *field) namesParties() bool { return slices.Contains(partyFields, x.Name) }
 
 var partyFields = []string{"to", "notify", "adviser"}
@@ -122,7 +150,7 @@ func (x *field) Blank() string {
 	switch {
 	case x.Must:
 		return "pick"
-	case slices.Contains(always, x.Name):
+	case x.noBlank || slices.Contains(always, x.Name):
 		return ""
 	}
 	return "none"

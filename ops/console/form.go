@@ -50,8 +50,8 @@ func (f fold) Chosen() (list []string) {
 	for _, x := range f.Fields {
 		if x.Name == "tlp" {
 			list = append(list, "TLP:"+x.Value)
-		} else if x.Name != "actor" {
-			list = append(list, x.Chosen()...)
+		} else if x.Name != "actor" && x.summary != "" {
+			list = append(list, x.summary)
 		}
 	}
 	return list

@@ -98,7 +98,7 @@ type explained struct {
 const shownFor = 10 * time.Minute
 
 func (c *Console) newFrame(r *request, v *response) *frame {
-	f := &frame{response: v, Language: r.Language(), Notice: r.Notice(), Path: r.URL.Path,
+	f := &frame{response: v, Language: r.Language(), Notice: reviewNotice(r.Book), Path: r.URL.Path,
 		Several: len(c.current) > 1, Locked: c.lock.isLocked(), Closed: c.Closed,
 		Now: hotline.Time(c.Now().UnixMilli())}
 	for _, l := range codebook.Languages {
@@ -137,6 +137,15 @@ func (c *Console) newFrame(r *request, v *response) *frame {
 	f.attention = c.attention(r.Book)
 	f.addSections(r, cases, hits)
 	return f
+}
+
+// reviewNotice is [codebook.Book.Notice] in an officer's words.
+func reviewNotice(b *codebook.Book) []string {
+	if b.Reviewed() {
+		return nil
+	}
+	english := codebook.Open(codebook.English)
+	return slices.Compact([]string{b.Text("console.unreviewed"), english.Text("console.unreviewed")})
 }
 
 // Tone returns the class of the dot that shows our readiness.
@@ -181,7 +190,8 @@ func (c *Console) attention(b *codebook.Book) (a attention) {
 			a.Ring, a.Reason = view.RingSlow, b.Text("console.group-lost", "instrument", i.Name)
 		}
 		if p.Agenda != nil {
-			a.Waiting += uint64(len(p.Agenda.Tasks) + len(p.Questions))
+			soon, _ := p.splitTasks(i.Time() + p.Drift)
+			a.Waiting += uint64(len(soon))
 		}
 	}
 	alarms := c.alarms()

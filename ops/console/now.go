@@ -1,7 +1,10 @@
 package console
 
 import (
+	"cmp"
 	"slices"
+	"strings"
+	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
@@ -13,6 +16,9 @@ import (
 const (
 	maxAlarmCards = 3 // Further alarms are rows.
 	maxHits       = 3 // The others are in the view of hits.
+
+	// dueSoon is how near its deadline must be for a task to need the officer now.
+	dueSoon = 24 * time.Hour
 )
 
 // nowPage is the data of now.html: everything that needs this officer, under all conventions.
@@ -20,6 +26,7 @@ type nowPage struct {
 	Cards        []alarmCard
 	Next         []desk.RungView // who is paged if no one answers the first card
 	Tasks, Waits []task
+	Later        []task             // tasks that are not due soon
 	More         uint64             // duties that the groups did not list
 	Unread       []*officer.Failure // why something is missing
 	Hits         []waitingHit
@@ -38,6 +45,7 @@ type task struct {
 	Words      string // the first words of the subject
 	Link       string // path of the subject's case, or of the subject
 	Act, Label string // path and text of the button; "" if it is someone else's turn
+	Report     string // what the officer has to report; "" for other tasks
 	Retracted  bool
 }
 
@@ -67,11 +75,12 @@ func nowView(r *request) (*response, error) {
 	}
 	byDeadline := func(x, y task) int { return view.CompareDeadlines(&x.Task, &y.Task) }
 	slices.SortStableFunc(n.Tasks, byDeadline)
+	slices.SortStableFunc(n.Later, byDeadline)
 	var rows []task
 	for _, a := range r.console.alarms() {
 		if t := r.newTask(a.in, a.Task); len(n.Cards) < maxAlarmCards && a.Ring() != view.RingChime {
 			if len(n.Cards) == 0 {
-				n.Next = a.nextRungs()
+				n.Next = r.markReader(a.nextRungs(), a.in.Self.Name)
 			}
 			n.Cards = append(n.Cards, r.newAlarmCard(t))
 		} else if t.Act != "" {
@@ -88,12 +97,14 @@ func nowView(r *request) (*response, error) {
 // add adds what is open under one convention, except for the alarms.
 func (n *nowPage) add(r *request, i *conventionDesk, p *snapshot) {
 	now := i.Time() + p.Drift
-	for _, t := range slices.Concat(p.Agenda.Tasks, p.Questions) {
-		if t.Class != 0 || t.Deadline > now {
-			n.Tasks = append(n.Tasks, r.newTask(i, t))
-		}
+	soon, later := p.splitTasks(now)
+	for _, t := range soon {
+		n.Tasks = append(n.Tasks, r.newTask(i, t))
 	}
-	for _, t := range p.Agenda.Waits {
+	for _, t := range later {
+		n.Later = append(n.Later, r.newTask(i, t))
+	}
+	for _, t := range keepNextReports(p.Agenda.Waits) {
 		n.Waits = append(n.Waits, r.newTask(i, t))
 	}
 	n.More += p.Agenda.More
@@ -113,6 +124,59 @@ func (n *nowPage) add(r *request, i *conventionDesk, p *snapshot) {
 	}
 	g := r.newGroup(i, p)
 	n.Groups, n.Findings = append(n.Groups, g), append(n.Findings, g.Findings...)
+}
+
+// splitTasks returns the officer's tasks that are due soon, and the others.
+func (p *snapshot) splitTasks(now hotline.Time) (soon, later []view.Task) {
+	for _, t := range slices.Concat(keepNextReports(p.Agenda.Tasks), p.Questions) {
+		switch {
+		case t.Class == 0 && t.Deadline <= now: // The question has closed.
+		case t.Deadline-now > hotline.Time(dueSoon.Milliseconds()):
+			later = append(later, t)
+		default:
+			soon = append(soon, t)
+		}
+	}
+	return soon, later
+}
+
+// reportDuties lists the reports that follow a warning, as owed by us and to us.
+var reportDuties = []hotline.Duty{hotline.DutySupplement, hotline.DutyProgress, hotline.DutyFinal,
+	hotline.DutyAwaitSupplement, hotline.DutyAwaitProgress, hotline.DutyAwaitFinal}
+
+// keepNextReports sorts tasks by deadline, and keeps only the first report that a party owes in a
+// case. The page of the case lists them all.
+func keepNextReports(tasks []view.Task) []view.Task {
+	type debt struct {
+		in hotline.CaseID
+		by hotline.Party // "" for our party
+	}
+	seen := map[debt]bool{}
+	tasks = slices.Clone(tasks)
+	slices.SortStableFunc(tasks, func(x, y view.Task) int { return view.CompareDeadlines(&x, &y) })
+	return slices.DeleteFunc(tasks, func(t view.Task) bool {
+		if t.Case == nil || t.Count > 1 || !slices.Contains(reportDuties, t.Class) {
+			return false
+		}
+		d := debt{in: *t.Case}
+		if t.Class.AwaitsReport() {
+			d.by = t.Peer
+		}
+		repeated := seen[d]
+		seen[d] = true
+		return repeated
+	})
+}
+
+// markReader adds "you" to the reader's name among the officers that rungs page.
+func (r *request) markReader(rungs []desk.RungView, self string) []desk.RungView {
+	for n := range rungs {
+		if k := slices.Index(rungs[n].Targets, self); k >= 0 {
+			rungs[n].Targets = slices.Clone(rungs[n].Targets)
+			rungs[n].Targets[k] = r.translate("you", "officer", self)
+		}
+	}
+	return rungs
 }
 
 // nextRungs returns who is paged next for an alarm. The group names only the next rung; the later
@@ -151,6 +215,14 @@ func (r *request) newTask(i *conventionDesk, of view.Task) task {
 	} else if of.Signer == "" && of.Peer != "" && of.Header != nil && of.Header.Kind == hotline.KindText {
 		t.Link = i.statePath(of.Peer)
 	}
+	switch of.Class {
+	case hotline.DutySupplement:
+		t.Report = r.translate("owe-supplement")
+	case hotline.DutyProgress:
+		t.Report = r.translate("owe-progress")
+	case hotline.DutyFinal:
+		t.Report = r.translate("owe-final")
+	}
 	switch of.Action {
 	case view.Acknowledge:
 		t.Act, t.Label = "/acknowledge/"+subject, r.translate("acknowledge")
@@ -165,6 +237,12 @@ func (r *request) newTask(i *conventionDesk, of view.Task) task {
 		}
 	}
 	return t
+}
+
+// AwaitedKind returns the name of the kind of statement that another party owes us.
+func (t task) AwaitedKind() string {
+	name := strings.TrimPrefix(t.Class.String(), "await-")
+	return cmp.Or(map[string]string{"response": "assistance-response", "consult": "reply"}[name], name)
 }
 
 // Pressing reports whether the precedence of a task says how soon someone has to act. It does not

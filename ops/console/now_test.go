@@ -39,7 +39,7 @@ func TestDraftRingsAtItsReleaser(t *testing.T) {
 		t.Fatal(err)
 	}
 	author.Group.Tell(&desk.Event{Type: desk.EventWake})
-	releaser.Until("/", "Our warning to XB").Has(`data-ring="flash"`, "in 9:30", `href="/release/hotline/`)
+	releaser.Until("/", "Our warning to XB").Has(`data-ring="flash"`, "in 9 min 30 s", `href="/release/hotline/`)
 	if now := author.Until("/", "Signature of XA-R1").Has(`data-ring=""`); strings.Contains(now.Text, "/write/hotline/alert") {
 		t.Error("the author is asked to write the alert again")
 	}
@@ -135,5 +135,30 @@ func TestConsoleByAddress(t *testing.T) {
 		if answer.Body.Close(); answer.StatusCode != x.want || len(answer.Cookies()) > 0 {
 			t.Errorf("%+v: %s with cookies %v", x, answer.Status, answer.Cookies())
 		}
+	}
+}
+
+// Promise: a case takes one row and counts once, however many reports it owes, and a report that is
+// due in days does not count as needing the officer now.
+func TestNowShowsNextReportOfEachCase(t *testing.T) {
+	b := newBed(t, "O1")
+	const hour = 3_600_000
+	owe := func(n byte, class hotline.Duty, hours hotline.Time) desk.DutyView {
+		return desk.DutyView{Class: class, Subject: hotline.ID{n}, Peer: "XB",
+			Case: &hotline.CaseID{Party: "XA", ID: hotline.ID{n}}, Status: hotline.Actual,
+			Precedence: hotline.Flash, Deadline: hotlinetest.Epoch + hours*hour}
+	}
+	b.Group.Set(func(m *memory) {
+		m.status.Duties = []desk.DutyView{owe(1, hotline.DutyFinal, 700), owe(1, hotline.DutyProgress, 23),
+			owe(1, hotline.DutySupplement, 70), owe(2, hotline.DutyFinal, 700), owe(3, hotline.DutyAwaitProgress, 23),
+			owe(3, hotline.DutyAwaitFinal, 700)}
+	})
+	b.Group.Tell(&desk.Event{Type: desk.EventWake})
+	now := b.Until("/", "Due later").Has(`Now</span> <span class="counter">1<`, "XB owes us: progress report")
+	soon, later, _ := strings.Cut(now.Text, "Due later")
+	if !strings.Contains(soon, "Progress report:") || strings.Contains(soon, "Final report:") ||
+		strings.Count(later, "Final report:") != 1 || strings.Contains(now.Text, "Supplement:") ||
+		strings.Count(later, "owes us") != 1 {
+		t.Errorf("wrong rows in %s", now.Text)
 	}
 }

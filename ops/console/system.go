@@ -37,6 +37,17 @@ type finding struct {
 // Tone returns the class of a finding's badge.
 func (f finding) Tone() string { return toneOf(f.Severity) }
 
+// remedy returns what an officer does about the worst of some findings.
+func remedy(b *codebook.Book, list []finding) string {
+	switch {
+	case slices.ContainsFunc(list, func(f finding) bool { return f.Code == ready.NoLeader }):
+		return b.Text("console.remedy-wait")
+	case slices.ContainsFunc(list, func(f finding) bool { return f.Severity == ready.Broken }):
+		return b.Text("console.remedy-now")
+	}
+	return b.Text("console.remedy-later")
+}
+
 func toneOf(s ready.Severity) string {
 	return cmp.Or(map[ready.Severity]string{"": "good", ready.Broken: "bad"}[s], "warn")
 }

@@ -84,7 +84,8 @@ func templateFuncs(b *codebook.Book) template.FuncMap {
 		"span": func(until, now hotline.Time) string {
 			return view.Span(time.Duration(max(until-now, now-until)) * time.Millisecond)
 		},
-		"lower": strings.ToLower,
+		"remedy": func(list []finding) string { return remedy(b, list) },
+		"lower":  strings.ToLower,
 		"explain": func(f *officer.Failure) (x explained) {
 			x.Field = f.Field
 			x.Text, x.Next, x.Detail = f.In(b)

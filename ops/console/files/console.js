@@ -224,7 +224,8 @@ function countDown() {
   for (const e of document.querySelectorAll('.left[data-until]')) {
     const left = Number(e.dataset.until) - Date.now() - ahead, s = Math.floor(Math.abs(left) / 1000);
     if (s >= 3600) continue;
-    const span = `${Math.floor(s / 60)}:${String(s % 60).padStart(2, '0')}`;
+    const minutes = s < 60 ? '' : e.dataset.minute.replace('{n}', Math.floor(s / 60)) + ' ';
+    const span = minutes + e.dataset.second.replace('{n}', s % 60);
     e.classList.toggle('late', left < 0);
     e.textContent = (left < 0 ? e.dataset.late : e.dataset.in).replace('{span}', span);
   }

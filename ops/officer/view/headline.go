@@ -64,13 +64,13 @@ func (p *Formatter) Event(f *hotline.Facts, yours bool) string {
 	return p.List([]string{what, p.Fact("state", int(f.State))})
 }
 
-// Remaining returns the absolute value of a duration as precisely as a deadline needs it: 8:42 in
-// the last hour, then hours and minutes, hours, and days.
+// Remaining returns the absolute value of a duration as precisely as a deadline needs it: minutes
+// and seconds in the last hour, then hours and minutes, hours, and days.
 func (p *Formatter) Remaining(d time.Duration) string {
 	const day = 24 * time.Hour
 	switch d = d.Abs(); {
 	case d < time.Hour:
-		return Span(d)
+		return p.Length(d.Truncate(time.Second))
 	case d < 6*time.Hour:
 		return p.Length(d.Truncate(time.Minute))
 	case d < 2*day:
