@@ -203,18 +203,19 @@ func (s *demoScenario) openFeed() (io.ReadCloser, error) {
 	return os.Open(s.Detections)
 }
 
-var sampleTime = regexp.MustCompile(`\d{4}-\d\d-\d\dT[\d:.]+\+0000`)
+var sampleTime = regexp.MustCompile(`\d{4}-\d\d-\d\dT[\d:]{8}\.\d{6}`)
 
 // redateSample returns the bundled feed with its times moved, so that it ends a minute before now.
 func redateSample(now time.Time) []byte {
+	const layout = "2006-01-02T15:04:05.000000" // All times of the sample are in UTC.
 	parse := func(text []byte) time.Time {
-		at, _ := time.Parse(eveTime, string(text)) // The sample is part of the program.
+		at, _ := time.Parse(layout, string(text)) // The sample is part of the program.
 		return at
 	}
 	times := sampleTime.FindAll(sampleFeed, -1)
 	shift := now.Add(-time.Minute).Sub(parse(slices.MaxFunc(times, bytes.Compare)))
 	return sampleTime.ReplaceAllFunc(sampleFeed, func(text []byte) []byte {
-		return parse(text).Add(shift).UTC().AppendFormat(nil, eveTime)
+		return parse(text).Add(shift).UTC().AppendFormat(nil, layout)
 	})
 }
 
