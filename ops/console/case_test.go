@@ -60,7 +60,7 @@ func TestCaseFromWarningToClosed(t *testing.T) {
 // Promise: the list of cases can be paged to its end, says what it leaves out, and keeps its filter.
 func TestCasesArePaged(t *testing.T) {
 	b := newBed(t, "L1")
-	b.Until("/cases", "There is no case yet.")
+	b.Until("/cases", "There is no case yet")
 	for n := range casesPerView + 2 {
 		b.Group.Take(b.XB.By(b.XB.Header(hotline.KindInformation, hotlinetest.Epoch+hotline.Time(n), hotlinetest.To("XA")),
 			&hotline.Information{Text: fmt.Sprintf("Notice %d.", n)}, "O1"))

@@ -65,6 +65,8 @@ func templateFuncs(b *codebook.Book) template.FuncMap {
 			}
 			return text
 		},
+		// Some headings are also used as sentences, and lose their full stop here.
+		"heading": func(sentence string) string { return strings.TrimRight(sentence, ".。") },
 		"traffic": newTrafficTable,
 		"remaining": func(until, now hotline.Time) string {
 			return format.Remaining(time.Duration(until-now) * time.Millisecond)
