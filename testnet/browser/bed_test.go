@@ -2,8 +2,11 @@ package browser_test
 
 import (
 	"bufio"
+	"crypto/rand"
 	"errors"
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -76,6 +79,7 @@ func newBedOf(t testing.TB, o testnet.Options) *bed {
 			t.Error(err)
 		}
 	})
+	b.addPager()
 	if err := b.Start(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -83,6 +87,31 @@ func newBedOf(t testing.TB, o testnet.Options) *bed {
 		t.Fatalf("%v\n%s", err, b.Tails())
 	}
 	return b
+}
+
+// addPager gives each node a paging channel, without which its desks would say "Not ready".
+func (b *bed) addPager() {
+	b.Helper()
+	pager := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	b.Cleanup(pager.Close)
+	secret := filepath.Join(b.TempDir(), "page-secret")
+	if err := os.WriteFile(secret, []byte("whsec_"+(rand.Text() + rand.Text())[:44]), 0o600); err != nil {
+		b.Fatal(err)
+	}
+	channel := fmt.Sprintf("\n[[page]]\nname = 'pager'\nkind = 'webhook'\nurl = %q\nsecret = %q\n",
+		pager.URL, "file:"+secret)
+	for _, p := range b.Parties {
+		for _, n := range p.Nodes {
+			path := filepath.Join(filepath.Dir(n.Log), "hotlined.toml")
+			settings, err := os.ReadFile(path)
+			if err == nil {
+				err = os.WriteFile(path, []byte(strings.Replace(string(settings), "page = []\n", "", 1)+channel), 0o600)
+			}
+			if err != nil {
+				b.Fatal(err)
+			}
+		}
+	}
 }
 
 // officer returns the officer with a role name, such as XA-L1.

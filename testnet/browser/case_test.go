@@ -22,9 +22,9 @@ func (u *user) typeAtFocus(selector, text string) {
 }
 
 // open goes to a place of the console without counting an action.
-func (u *user) open(path string) {
-	u.t.Helper()
-	u.must(u.Goto(u.origin() + path))
+func (p *page) open(path string) {
+	p.t.Helper()
+	p.must(p.Goto(p.origin() + path))
 }
 
 // signShown presses the button of the confirmation page.
@@ -44,11 +44,11 @@ func (u *user) acknowledgeShown(message, officer string) {
 }
 
 // idOf returns the short id of the message that matches a selector.
-func (u *user) idOf(message string) string {
-	u.t.Helper()
-	u.see(message)
-	id, err := u.Attribute(message, "id")
-	u.must(err)
+func (p *page) idOf(message string) string {
+	p.t.Helper()
+	p.see(message)
+	id, err := p.Attribute(message, "id")
+	p.must(err)
 	return strings.TrimPrefix(id, "m-")
 }
 

@@ -11,12 +11,14 @@ import (
 )
 
 // TestConsole has officers use their consoles over one network of real daemons. With -screens DIR
-// it writes pictures of the tasks, and of each view in each language, width and theme:
+// it writes pictures of the tasks, and of each view in English and Arabic, narrow, wide and dark:
 //
 //	HOTLINE_LONG=1 go test ./testnet/browser -run TestConsole -screens DIR
 func TestConsole(t *testing.T) {
 	b := newBed(t)
 	liaison, operator := b.console("XB-L1"), b.console("XA-O1")
+	b.sendNetworks(t)
+	t.Run("Guide", b.guide) // It comes first, because it needs an empty desk.
 	t.Run("Alarm", b.releaseAndAcknowledge)
 	t.Run("SmallScreen", b.smallScreen)
 	t.Run("Routine", b.routineAndFlash)
@@ -79,9 +81,8 @@ func (b *bed) sheetStays(t *testing.T, entry string) {
 	}
 	p.follow(`form[action^="/sheet/"] #act`)
 	p.see(`#view:not([data-path^="/sheet/"]) main:has-text("The first attack.")`)
-	p.follow(`.waits a[href="/"]`)
-	p.see(`text=The second attack.`)
-	p.acknowledge()
+	p.follow(bubble("The second attack.") + ` a[href^="/acknowledge/"]`)
+	p.follow(`form[action^="/sheet/"] #act`)
 	p.see(silent)
 	p.sound()
 }

@@ -34,6 +34,10 @@ var ids = regexp.MustCompile(`[0-9a-f]{16,}|sheet/[A-Z2-7]+|week=[0-9-]+`)
 // maxViews limits the views of a walk.
 const maxViews = 60
 
+// links returns the paths of the views to which a page links.
+const links = `[...document.querySelectorAll(':is(main, nav) a[href^="/"]:not([download], [href^="/export/"])')]
+	.map((a) => a.getAttribute('href'))`
+
 // walk crawls the console's links from a path, following only paths that match, and returns one
 // path for each kind of view.
 func (p *page) walk(from string, fits func(path string) bool) []string {
@@ -41,9 +45,11 @@ func (p *page) walk(from string, fits func(path string) bool) []string {
 	seen, list := map[string]bool{from: true}, []string{from}
 	for n := 0; n < len(list) && n < maxViews; n++ {
 		p.must(p.Goto(p.origin() + list[n]))
-		for _, path := range eval[[]string](p, `[...document.querySelectorAll('main a[href^="/"], nav a[href^="/"]')].map((a) => a.getAttribute('href'))`) {
+		for _, path := range eval[[]string](p, links) {
 			path, _, _ = strings.Cut(path, "#")
-			if form := ids.ReplaceAllString(path, "ID"); !seen[form] && fits(path) {
+			// Filters and pages of a list do not change its layout.
+			form, _, _ := strings.Cut(ids.ReplaceAllString(path, "ID"), "?")
+			if !seen[form] && fits(path) {
 				seen[form] = true
 				list = append(list, path)
 			}
@@ -128,14 +134,10 @@ func (b *bed) views(t *testing.T, liaison, operator, authority string) {
 }
 
 // looks checks that views fit the window at every width, and meet WCAG 2.2 AA in both themes.
-// Russian has the longest words, and Arabic the other direction; pictures are in all languages.
+// Russian has the longest words, and Arabic the other direction.
 func (p *page) looks(paths []string) {
 	p.t.Logf("%d views: %s", len(paths), strings.Join(paths, " "))
-	languages := []codebook.Language{codebook.English, codebook.Russian, codebook.Arabic}
-	if *screens != "" {
-		languages = codebook.Languages
-	}
-	for _, l := range languages {
+	for _, l := range []codebook.Language{codebook.English, codebook.Russian, codebook.Arabic} {
 		p.read(l)
 		for _, path := range paths {
 			p.must(p.Goto(p.origin() + path))
@@ -146,7 +148,9 @@ func (p *page) looks(paths []string) {
 				if list := eval[[]string](p, wide); len(list) > 0 {
 					p.t.Errorf("%s in %s is wider than %d pixels: %s", path, l, width, strings.Join(list, "\n"))
 				}
-				p.picture(fmt.Sprintf("%s-%d", name, width))
+				if l != codebook.Russian && width != widths[1] {
+					p.picture(fmt.Sprintf("%s-%d", name, width))
+				}
 			}
 			if l == codebook.English {
 				p.accessible(path)

@@ -11,13 +11,17 @@ import (
 	"example.org/hotline/testnet"
 )
 
-// warningTasks runs the tasks of an operator of XA. In the first two, a releaser sends the alert.
-func (b *bed) warningTasks(t *testing.T) {
+// sendNetworks tells XA which targets are in XB.
+func (b *bed) sendNetworks(t *testing.T) {
 	list := filepath.Join(t.TempDir(), "networks.txt")
 	if err := os.WriteFile(list, []byte("100.20.0.0/16\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	b.holds(b.Party("XA"), b.hotline("XB-O1", "networks", "send", list, "--to", "XA"))
+}
+
+// warningTasks runs the tasks of an operator of XA. In the first two, a releaser sends the alert.
+func (b *bed) warningTasks(t *testing.T) {
 	t.Run("FromHit", func(t *testing.T) { b.task(t, effort{actions: 10, screens: 4}, warnFromHit) })
 	t.Run("WithoutHit", func(t *testing.T) { b.task(t, effort{actions: 14, screens: 4}, warnWithoutHit) })
 	t.Run("Triage", func(t *testing.T) { b.task(t, effort{actions: 6, screens: 2}, dismissScans) })

@@ -1,0 +1,152 @@
+package browser_test
+
+import (
+	"bytes"
+	"cmp"
+	"flag"
+	"image"
+	"image/color"
+	"image/draw"
+	"image/png"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"example.org/hotline/testnet/browser"
+)
+
+var renewGuide = flag.Bool("guide", false, "write the pictures of the officers' guide to ops/pictures")
+
+// maxGuidePicture limits a picture of the guide in bytes, since each version stays in git for ever.
+const maxGuidePicture = 80_000
+
+// Promise: the story of the officers' guide works on a new network, with the button labels that the
+// guide names. The empty views and the review screens on its way meet WCAG 2.2 AA.
+func (b *bed) guide(t *testing.T) {
+	operator := b.enter(t, "XA-O1", b.console("XA-O1"), browser.Look{})
+	for _, path := range []string{"/", "/cases", "/hits", "/shift", "/search?q=nothing"} {
+		operator.open(path)
+		operator.inspect("empty-" + cmp.Or(fileName(path), "now"))
+	}
+
+	b.reportHits("ET SCAN Potential SSH Scan OUTBOUND", "100.40.0.1", 4)
+	b.reportHits("ET EXPLOIT Command injection in a web portal", "100.20.0.60", 1)
+	operator.open("/hits")
+	operator.click(`#triage .all`)
+	operator.see(`#selected:text-is("4")`)
+	operator.illustrate("hits", 720)
+	operator.clickButton("Dismiss selected")
+	operator.see(`#act[value=dismiss]`)
+	operator.inspect("dismiss")
+	operator.clickButton("Dismiss for all officers")
+	operator.see(`.dismissed`)
+
+	operator.click(`main a[href^="/warn/"]:text-is("Warn")`)
+	operator.write("#f-text", "A hijacked server of ours attacks your hospital portal.")
+	operator.click(`[name=precedence][value=FLASH]`)
+	for _, id := range eval[[]string](operator, `[...document.querySelectorAll('[id^=answer-][id$=-yes]')].map((e) => e.id)`) {
+		operator.click("#" + id)
+	}
+	operator.see(`#outlook:has(#sign):has-text("FLASH")`)
+	operator.illustrate("warn", 1100)
+	b.hotline("XA-O1", "triage", "dismiss", "--match", "portal", "--yes")
+
+	b.draftWarning("A hijacked server of ours attacks your hospital portal.", "--title", "Attack on a hospital portal")
+	releaser := b.enter(t, "XA-R1", b.console("XA-R1"), browser.Look{})
+	releaser.clickButton("Read and release")
+	releaser.see(`form[action^="/sheet/"]`)
+	releaser.inspect("release")
+	releaser.clickButton("Sign and send")
+
+	liaison := b.enter(t, "XB-L1", b.console("XB-L1"), browser.Look{})
+	liaison.see(rings + ` .traffic`)
+	liaison.illustrate("now", 640)
+	liaison.clickButton("Acknowledge")
+	liaison.clickButton("Sign and send")
+	const reply = "We have blocked the source. Please keep the logs."
+	liaison.write("#text", reply)
+	liaison.clickButton("Sign and send")
+	liaison.see(bubble(reply) + ` .delivery:has-text("Delivered")`)
+	b.hotline("XA-L1", "ack", liaison.idOf(bubble(reply)))
+	liaison.see(".delivery.read")
+	liaison.illustrate("case", 860)
+	liaison.click("#nav-shift")
+	liaison.see(".view-shift .case-rows")
+	liaison.illustrate("shift", 720)
+	liaison.open("/search?q=hospital")
+	liaison.see(".matches mark")
+	liaison.inspect("search")
+	for _, p := range []*page{operator, releaser, liaison} {
+		p.sound()
+	}
+}
+
+// clickButton clicks the button with this label, and waits for the page that it leads to.
+func (p *page) clickButton(label string) {
+	p.t.Helper()
+	p.click(`main :is(button, .button):has-text("` + label + `")`)
+	p.see("#view:not([aria-busy])")
+}
+
+// inspect checks the page as it is now against WCAG 2.2 AA, in both themes.
+func (p *page) inspect(name string) {
+	p.t.Helper()
+	p.must(p.Light(false))
+	p.accessible(name + " (dark)")
+	p.must(p.Light(true))
+	p.accessible(name)
+	p.picture(name)
+}
+
+// illustrate writes the top of the page to ops/pictures if the flag -guide is set.
+func (p *page) illustrate(name string, height int) {
+	p.t.Helper()
+	if !*renewGuide {
+		return
+	}
+	const width = 1280
+	p.must(p.Size(width, height))
+	p.click(".brand") // A click turns the sound on, and takes the focus ring off the controls.
+	p.see("#sound-on")
+	p.must(p.Eval(`scrollTo(0, 0)`, nil))
+	whole := filepath.Join(p.t.TempDir(), "whole.png")
+	p.must(p.Shot(whole))
+	data, err := os.ReadFile(whole)
+	p.must(err)
+	shot, err := png.Decode(bytes.NewReader(data))
+	p.must(err)
+
+	small := image.NewPaletted(image.Rect(0, 0, width, height), commonColors(shot))
+	draw.Draw(small, small.Rect, shot, image.Point{}, draw.Src)
+	var out bytes.Buffer
+	p.must((&png.Encoder{CompressionLevel: png.BestCompression}).Encode(&out, small))
+	if out.Len() > maxGuidePicture {
+		p.t.Fatalf("picture %s has %d bytes, want at most %d", name, out.Len(), maxGuidePicture)
+	}
+	p.must(os.WriteFile(filepath.Join("..", "..", "ops", "pictures", name+".png"), out.Bytes(), 0o644))
+}
+
+// commonColors returns up to 256 frequent colours of a picture. A page has few flat colours, so
+// only the edges of letters lose by it.
+func commonColors(picture image.Image) color.Palette {
+	counts := map[color.Color]int{}
+	for y := range picture.Bounds().Dy() {
+		for x := range picture.Bounds().Dx() {
+			counts[picture.At(x, y)]++
+		}
+	}
+	colors := slices.SortedFunc(maps.Keys(counts), func(a, b color.Color) int { return counts[b] - counts[a] })
+	var palette color.Palette
+	taken := map[[3]uint32]bool{}
+	for n, c := range colors {
+		// Among the rarer colours, similar ones share an entry, or greys would fill the palette.
+		r, g, b, _ := c.RGBA()
+		if similar := [3]uint32{r >> 12, g >> 12, b >> 12}; len(palette) < 256 && (n < 32 || !taken[similar]) {
+			taken[similar] = true
+			palette = append(palette, c)
+		}
+	}
+	return palette
+}
