@@ -22,19 +22,25 @@ func manualCommands(ts *testscript.TestScript) (list []string) {
 	return list
 }
 
-// cutManual copies the manual up to the chapter on exercises to a directory of its own.
+// cutManual copies the officers' guide, and their reference up to the chapter on exercises, to a
+// directory of their own.
 func cutManual(env *testscript.Env) error {
-	text, err := os.ReadFile("../../ops/OFFICERS.md")
-	if err != nil {
-		return err
-	}
 	dir := env.WorkDir + "/manual"
 	env.Setenv("MANUAL", dir)
-	part, _, _ := strings.Cut(string(text), "\n## Exercises")
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
-	return os.WriteFile(dir+"/OFFICERS.md", []byte(part), 0o600)
+	for _, name := range []string{"OFFICERS.md", "COMMANDS.md"} {
+		text, err := os.ReadFile("../../ops/" + name)
+		if err != nil {
+			return err
+		}
+		part, _, _ := strings.Cut(string(text), "\n## Exercises")
+		if err := os.WriteFile(dir+"/"+name, []byte(part), 0o600); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // typeManual HOME LINE NAME=VALUE... types a command of the manual, with each name replaced.
