@@ -51,6 +51,7 @@ func (b *bed) guide(t *testing.T) {
 	}
 	operator.see(`#outlook:has(#sign):has-text("FLASH")`)
 	operator.illustrate("warn", 1100)
+	operator.open("/")
 	b.hotline("XA-O1", "triage", "dismiss", "--match", "portal", "--yes")
 
 	b.draftWarning("A hijacked server of ours attacks your hospital portal.", "--title", "Attack on a hospital portal")
@@ -62,7 +63,7 @@ func (b *bed) guide(t *testing.T) {
 
 	liaison := b.enter(t, "XB-L1", b.console("XB-L1"), browser.Look{})
 	liaison.see(rings + ` .traffic`)
-	liaison.illustrate("now", 640)
+	liaison.illustrate("now", 700)
 	liaison.clickButton("Acknowledge")
 	liaison.clickButton("Sign and send")
 	const reply = "We have blocked the source. Please keep the logs."
@@ -71,10 +72,10 @@ func (b *bed) guide(t *testing.T) {
 	liaison.see(bubble(reply) + ` .delivery:has-text("Delivered")`)
 	b.hotline("XA-L1", "ack", liaison.idOf(bubble(reply)))
 	liaison.see(".delivery.read")
-	liaison.illustrate("case", 860)
+	liaison.illustrate("case", 780)
 	liaison.click("#nav-shift")
 	liaison.see(".view-shift .case-rows")
-	liaison.illustrate("shift", 720)
+	liaison.illustrate("shift", 860)
 	liaison.open("/search?q=hospital")
 	liaison.see(".matches mark")
 	liaison.inspect("search")
