@@ -96,12 +96,39 @@ func TestWholeBodyIsNotWithheldInPart(t *testing.T) {
 	blind, body, _ := st.OpenSealed(w.a.Sealing)
 	_, err := (&Excerpt{Statement: st.Raw, Blind: blind[:], Body: body}).Without(PartObservations)
 	wantCode(t, "alert of suite 2", err, CodeHeader)
-	_, err = w.wholeExcerpt(KindAdmission, nil).Without(PartObservations)
-	wantCode(t, "admission", err, CodeHeader)
+	_, err = w.wholeExcerpt(KindAdmission, nil).Without(PartText)
+	wantCode(t, "admission without its text", err, CodeHeader)
 	_, err = w.wholeExcerpt(KindText, nil).Without(PartText)
 	wantCode(t, "text without its text", err, CodeHeader)
 	_, err = w.wholeExcerpt(KindText, nil).Without(PartObservations)
 	wantCode(t, "text without observations", err, "")
+}
+
+// Promise: an admission is shown under "without observations" only if it passes none on, and an
+// address in a text that it passes on is found.
+func TestAdmissionIsShownIfItHoldsNothingWithheld(t *testing.T) {
+	w := newWorld()
+	excerptOf := func(k Kind, b Body) *Excerpt {
+		st := under3(w.a).Make(w.suite3Header(k), b, w.signers(k)...)
+		blind, body, err := st.OpenSealed(w.a.Sealing)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return &Excerpt{Statement: st.Raw, Blind: blind[:], Body: body}
+	}
+	admit := func(e *Excerpt) *Excerpt {
+		return excerptOf(KindAdmission, &Admission{Adviser: "XB", Text: "In time?", Excerpts: []Excerpt{*e}})
+	}
+	alert := w.wholeExcerpt(KindAlert, nil)
+	_, err := admit(must(alert.Without(PartObservations))).Without(PartObservations)
+	wantCode(t, "observations withheld already", err, "")
+	_, err = admit(alert).Without(PartObservations)
+	wantCode(t, "a whole alert", err, CodeHeader)
+	_, err = admit(must(alert.Without(PartText))).Without(PartObservations)
+	wantCode(t, "an alert without its text", err, CodeHeader)
+	if got := admit(excerptOf(KindText, &Note{Text: "See 192.0.2.7 now"})).Address(); got != "192.0.2.7" {
+		t.Errorf("the address in an excerpt: %q", got)
+	}
 }
 
 // Promise: an address is found as people write it, and times and ordinary sentences are none.

@@ -101,9 +101,10 @@ func openParts(h *Header, parts []ShownPart) (Body, error) {
 }
 
 // Without returns e without some parts. The facts can't be withheld. A statement that has no
-// commitments to parts stays whole if those parts are empty, and is refused otherwise.
+// commitments to parts stays whole if those parts are empty, and is refused otherwise. The
+// parts of an admission include those of the excerpts that it holds.
 func (e *Excerpt) Without(withheld ...BodyPart) (*Excerpt, error) {
-	st, _, err := e.Open()
+	st, body, err := e.Open()
 	if err != nil || len(withheld) == 0 {
 		return e, err
 	}
@@ -111,19 +112,16 @@ func (e *Excerpt) Without(withheld ...BodyPart) (*Excerpt, error) {
 	if slices.Contains(withheld, PartFacts) {
 		return nil, Refuse(CodeMalformed, "every disclosure shows the facts")
 	}
-	parts := e.Parts
-	if parts == nil {
-		if parts, err = splitBody(h.Kind, [32]byte(e.Blind), e.Body); err != nil {
-			return nil, err
-		}
+	parts, err := e.shownParts(h.Kind)
+	if err != nil {
+		return nil, err
 	}
 	var kept []ShownPart
 	for _, p := range parts {
 		switch {
 		case !slices.Contains(withheld, p.Part):
 			kept = append(kept, p)
-		case h.Parts == nil && (!isEmptyMap(p.Content) || h.Kind == KindAdmission):
-			// An admission is never shown in part here, because it holds other statements' bodies.
+		case h.Parts == nil && (!isEmptyMap(p.Content) || passesOn(body, p.Part)):
 			return nil, Refuse(CodeHeader, "%s %s can be shown only whole, with its %s", h.Kind, st.ID.Short(), p.Part)
 		}
 	}
@@ -133,11 +131,41 @@ func (e *Excerpt) Without(withheld ...BodyPart) (*Excerpt, error) {
 	return &Excerpt{Statement: e.Statement, Parts: kept}, nil
 }
 
-// Address returns something that e shows and that looks like an address, or "". See FindAddress.
+// shownParts returns the parts that e shows. e must have been opened without an error.
+func (e *Excerpt) shownParts(k Kind) ([]ShownPart, error) {
+	if e.Parts != nil {
+		return e.Parts, nil
+	}
+	return splitBody(k, [32]byte(e.Blind), e.Body)
+}
+
+// passesOn reports whether b is an admission with an excerpt that shows anything of a part. An
+// excerpt that cannot be examined counts as showing it.
+func passesOn(b Body, part BodyPart) bool {
+	a, ok := b.(*Admission)
+	return ok && slices.ContainsFunc(a.Excerpts, func(e Excerpt) bool {
+		st, _, err := e.Open()
+		if err != nil || st.Header.Kind == KindAdmission {
+			return true
+		}
+		parts, err := e.shownParts(st.Header.Kind)
+		return err != nil ||
+			slices.ContainsFunc(parts, func(p ShownPart) bool { return p.Part == part && !isEmptyMap(p.Content) })
+	})
+}
+
+// Address returns something that e shows and that looks like an address, or "". It also searches
+// the excerpts in an admission. See FindAddress.
 func (e *Excerpt) Address() string {
 	found := FindAddress(e.Body)
 	for i := 0; found == "" && i < len(e.Parts); i++ {
 		found = FindAddress(e.Parts[i].Content)
+	}
+	_, body, _ := e.Open() // A body that does not open is never disclosed.
+	if a, ok := body.(*Admission); ok {
+		for i := 0; found == "" && i < len(a.Excerpts); i++ {
+			found = a.Excerpts[i].Address()
+		}
 	}
 	return found
 }
