@@ -109,7 +109,25 @@ func TestInterfaceForPrograms(t *testing.T) {
 			t.Error("reading ended the duty to acknowledge")
 		}
 	})
+	t.Run("a reader learns of a stricter retraction", func(t *testing.T) { checkStricterRetraction(t, w, alert) })
 	t.Run("a ticket opens one case", func(t *testing.T) { checkTicketOpensOneCase(t, w, a) })
+}
+
+func checkStricterRetraction(t *testing.T, w *network, alert *hotline.Statement) {
+	a, b := w.parties["XA"], w.parties["XB"]
+	seen := b.watch(t, 0)
+	st := a.By(a.Header(hotline.KindRetract, now(), hotlinetest.In(*alert.InCase()), func(h *hotline.Header) {
+		h.To, h.Re, h.Reason, h.TLP = alert.Header.To, &alert.ID, "mistaken", hotline.TLPRed
+	}), &hotline.Words{Text: "secret"}, "O1", "R1")
+	a.submit(t, 0, st)
+	wait(t, seen, func(e desk.Event) bool { return e.Type == desk.EventReceived && e.ID == st.ID })
+	for role, want := range map[hotline.Role]bool{hotline.ReaderAmber: true, hotline.ReaderGreen: false} {
+		told := slices.ContainsFunc(b.events(t, role, ""), func(e desk.Event) bool { return e.ID == st.ID })
+		_, err := b.askAs(t, role, &desk.Request{Show: &desk.ShowRequest{ID: st.ID.String()}})
+		if told != want || hotline.CodeOf(err) != hotline.CodeDenied {
+			t.Errorf("%s: event %t, show %v", role, told, err)
+		}
+	}
 }
 
 func checkTicketOpensOneCase(t *testing.T, w *network, a *party) {

@@ -2,6 +2,7 @@ package indicators
 
 import (
 	"encoding/json"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -22,13 +23,16 @@ func CaseUUID(id string) string { return (&Report{ID: id}).partUUID("event") }
 // be empty. The event has the strictest of their labels. A value that several reports name appears
 // once, and is flagged for detection until all of them are retracted. MISP fetches an event again
 // only if modified is at least a second later than before.
+//
+// The event has the highest precedence of the reports in force. Each other coded fact comes from
+// the newest of them that gives it, preferring those of the party that reported first.
 func MergeCase(id string, reports []Report, modified time.Time) (*FeedEvent, error) {
 	label := reports[0].TLP
 	var attributes []mispAttribute
 	var objects []mispObject
-	// current is the event of the newest report that has facts, preferring reports that are not
-	// retracted.
-	var current *mispEvent
+	// current is the newest report that has facts, preferring reports that are not retracted.
+	var current *Report
+	at := strconv.FormatInt(modified.Unix(), 10)
 	// Retracted reports come first, so that the others replace their values.
 	for _, retracted := range []bool{true, false} {
 		for _, r := range reports {
@@ -37,14 +41,15 @@ func MergeCase(id string, reports []Report, modified time.Time) (*FeedEvent, err
 			}
 			// All reports take the case's ID, so that equal values in them get equal UUIDs.
 			r.ID, label = id, min(label, r.TLP)
-			e := r.mispEvent(strconv.FormatInt(modified.Unix(), 10), r.title())
+			e := r.mispEvent(at, r.title())
 			attributes, objects = append(attributes, e.Attributes...), append(objects, e.Objects...)
 			if current == nil || r.label("nature") != "" {
-				current = &e
+				current = &r
 			}
 		}
 	}
-	e, first := *current, &reports[0]
+	current.Labels = mergeLabels(reports, current.Retracted.IsZero())
+	e, first := current.mispEvent(at, ""), &reports[0]
 	e.Info, e.Date, e.Author = first.title(), first.Time.UTC().Format(time.DateOnly), mispTeamOf(first.Party)
 	e.Tags = append([]mispTag{{mispLabel(label)}, {`hotline:case="` + id + `"`}}, e.Tags[1:]...)
 	e.Attributes = keepLast(attributes, func(a mispAttribute) string { return a.UUID })
@@ -56,6 +61,39 @@ func MergeCase(id string, reports []Report, modified time.Time) (*FeedEvent, err
 	manifest, err := json.Marshal(map[string]any{"info": e.Info, "date": e.Date, "timestamp": e.Timestamp,
 		"analysis": e.Analysis, "threat_level_id": e.ThreatLevel, "Orgc": e.Author, "Tag": e.Tags})
 	return &FeedEvent{e.UUID, file, manifest}, err
+}
+
+// precedenceWords are the words of the label "precedence", the lowest first.
+var precedenceWords = []string{"routine", "priority", "immediate", "flash"}
+
+// mergeLabels returns the labels of a case from its reports in force, or from its retracted ones.
+func mergeLabels(reports []Report, inForce bool) (labels []string) {
+	var names []string
+	byName, highest := map[string][]string{}, -1
+	for _, ofFirstParty := range []bool{false, true} {
+		for i := range reports {
+			r := &reports[i]
+			if r.Retracted.IsZero() != inForce || (r.Party == reports[0].Party) != ofFirstParty {
+				continue
+			}
+			highest = max(highest, slices.Index(precedenceWords, r.label("precedence")))
+			given := map[string][]string{}
+			for _, l := range r.Labels {
+				name, _, _ := strings.Cut(l, ":")
+				if given[name] = append(given[name], l); !slices.Contains(names, name) {
+					names = append(names, name)
+				}
+			}
+			maps.Copy(byName, given)
+		}
+	}
+	if highest >= 0 {
+		byName["precedence"] = []string{"precedence:" + precedenceWords[highest]}
+	}
+	for _, name := range names {
+		labels = append(labels, byName[name]...)
+	}
+	return labels
 }
 
 // keepLast returns the last element with each key, sorted by key. The result is never nil.

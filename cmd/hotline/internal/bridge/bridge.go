@@ -47,12 +47,17 @@ func Open(s *officer.Session, language string, log *slog.Logger) (*Bridge, error
 			"%s may not read the content of statements", s.Self.Name)
 	}
 	b, c := &Bridge{dir: filepath.Join(home, stateDir)}, client.New(s)
+	find := func(ctx context.Context, id hotline.ID) (*hotline.Statement, error) {
+		_, st, err := s.Connection().Find(ctx, id.String())
+		return st, err
+	}
 	for _, cfg := range configs {
 		if cfg.TLP.TLP < who.Ceiling() {
 			return nil, officer.Refuse(hotline.CodeDenied, "lower the target's tlp, or give the key another role",
 				"target %s is to get %s, but %s reads only up to %s", cfg.Name, cfg.TLP, s.Self.Name, who.Ceiling())
 		}
-		t := &target{targetConfig: cfg, client: c, dir: filepath.Join(b.dir, cfg.Name), log: log.With("target", cfg.Name)}
+		t := &target{targetConfig: cfg, client: c, find: find, dir: filepath.Join(b.dir, cfg.Name),
+			log: log.With("target", cfg.Name)}
 		if t.sink, err = newSink(t, language); err != nil {
 			return nil, officer.Refuse(officer.CodeFile, "correct "+ConfigFile, "target %s: %v", cfg.Name, err)
 		}
@@ -61,11 +66,19 @@ func Open(s *officer.Session, language string, log *slog.Logger) (*Bridge, error
 	return b, nil
 }
 
-// Run serves all targets until ctx ends, and retries those that fail.
+// Run serves all targets until ctx ends, and retries those that fail. It returns an error once the
+// group denies the key, because only a new start reads a renewed key.
 func (b *Bridge) Run(ctx context.Context) error {
-	return b.forEachTarget(func(t *target) error {
-		t.follow(ctx)
-		return nil
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	var once sync.Once
+	return b.forEachTarget(func(t *target) (first error) {
+		if err := t.follow(ctx); err != nil {
+			t.log.Error("the bridge stops: start it again with a key that the group accepts")
+			once.Do(func() { first = err })
+			stop()
+		}
+		return first
 	})
 }
 

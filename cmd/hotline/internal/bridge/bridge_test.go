@@ -2,12 +2,16 @@ package bridge
 
 import (
 	"bytes"
+	"context"
+	"errors"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/client"
 	"example.org/hotline/ops/indicators"
@@ -103,5 +107,96 @@ func TestFeed(t *testing.T) {
 	f.ceiling.TLP = hotline.TLPClear
 	if event := deliver(); event != nil || len(f.manifest) != 0 {
 		t.Errorf("a case with nothing below the ceiling must leave the feed:\n%s", event)
+	}
+}
+
+// feedOf returns a feed with a ceiling, and a function that reads the event of statementItem's case.
+func feedOf(t *testing.T, label hotline.TLP) (*feed, func() string) {
+	f := &feed{dir: t.TempDir(), cases: t.TempDir(), ceiling: ceiling{label}}
+	if err := f.prepare(); err != nil {
+		t.Fatal(err)
+	}
+	return f, func() string {
+		id := hotline.CaseID{Party: "XA", ID: hotline.ID{1}}
+		data, _ := os.ReadFile(filepath.Join(f.dir, indicators.CaseUUID(id.Key())+".json"))
+		return strings.ReplaceAll(string(data), `\"`, "")
+	}
+}
+
+// Promise: a later statement neither lowers a case's precedence nor erases facts that it omits.
+func TestCaseKeepsItsHighestPrecedence(t *testing.T) {
+	f, event := feedOf(t, hotline.TLPRed)
+	deliver := func(it *item, p hotline.Precedence, want ...string) {
+		t.Helper()
+		it.statement.Header.Precedence = p
+		if err := f.deliver(t.Context(), it); err != nil {
+			t.Fatal(err)
+		}
+		for _, tag := range want {
+			if !strings.Contains(event(), tag) {
+				t.Errorf("no %s in:\n%s", tag, event())
+			}
+		}
+	}
+	alert := statementItem(2, hotline.KindAlert, "XA", hotline.TLPGreen, 0, "one.example.com")
+	alert.statement.Body.(*hotline.Alert).Facts.Severity = 1
+	deliver(alert, hotline.Flash)
+	deliver(statementItem(3, hotline.KindAlert, "XA", hotline.TLPGreen, 0, "two.example.com"), hotline.Priority,
+		"precedence=flash", "severity="+hotline.FactCodes["severity"][0])
+	deliver(statementItem(4, hotline.KindRetract, "XA", hotline.TLPGreen, 2, ""), hotline.Flash, "precedence=priority")
+}
+
+// targetOver returns an AMBER target whose log holds some statements.
+func targetOver(t *testing.T, s sink, log ...*item) *target {
+	return &target{targetConfig: targetConfig{TLP: ceiling{hotline.TLPAmber}}, sink: s, dir: t.TempDir(),
+		log: slog.New(slog.DiscardHandler),
+		find: func(_ context.Context, id hotline.ID) (*hotline.Statement, error) {
+			for _, it := range log {
+				if st := it.statement.Statement; st.ID == id {
+					st.Header.Case, st.Header.Re = it.event.Case, it.event.Re
+					return st, nil
+				}
+			}
+			return nil, hotline.Refuse(hotline.CodeDenied, "this statement has a stricter label")
+		}}
+}
+
+// Promise: a group's statement does not tell a target of a statement above its ceiling.
+func TestStatementsOfTheGroupFollowTheirSubject(t *testing.T) {
+	x := targetOver(t, nil, statementItem(2, hotline.KindAlert, "XA", hotline.TLPAmber, 0, ""),
+		statementItem(3, hotline.KindAlert, "XA", hotline.TLPRed, 0, ""),
+		statementItem(4, hotline.KindEscalation, "XB", hotline.TLPAmber, 3, ""))
+	for re, want := range map[byte]bool{2: false, 3: true, 4: true, 5: true} {
+		e := statementItem(9, hotline.KindNonDelivery, "XB", hotline.TLPAmber, re, "").event
+		if got, err := x.isAboutStricter(t.Context(), e); got != want || err != nil {
+			t.Errorf("about statement %d: withheld %t, %v", re, got, err)
+		}
+	}
+	x.find = func(context.Context, hotline.ID) (*hotline.Statement, error) { return nil, desk.ErrKeyRefused }
+	if _, err := x.findAllowed(t.Context(), hotline.ID{2}); err == nil {
+		t.Error("a refused key must fail the delivery, not withhold a statement for good")
+	}
+}
+
+// Promise: a retraction above the ceiling ends its alert at the target, in either order of arrival.
+func TestWithheldRetractionEndsItsAlert(t *testing.T) {
+	for _, overtakes := range []bool{false, true} {
+		f, event := feedOf(t, hotline.TLPAmber)
+		alert := statementItem(2, hotline.KindAlert, "XA", hotline.TLPAmber, 0, "one.example.com")
+		retraction := statementItem(3, hotline.KindRetract, "XA", hotline.TLPRed, 2, "").event
+		retraction.Type, retraction.To = desk.EventReceived, []hotline.Party{"XB"}
+		x, ctx := targetOver(t, f, alert), t.Context()
+		var err error
+		if overtakes {
+			x = targetOver(t, f)
+			err = errors.Join(x.handleEvent(ctx, retraction), f.deliver(ctx, alert),
+				x.announceEarlyRetraction(ctx, alert.event))
+		} else {
+			err = errors.Join(f.deliver(ctx, alert), x.handleEvent(ctx, retraction))
+		}
+		if got := event(); err != nil || !strings.Contains(got, "hotline:retracted") ||
+			strings.Contains(got, `"to_ids": true`) || strings.Contains(got, retraction.ID.Short()) {
+			t.Errorf("overtakes %t: %v\n%s", overtakes, err, got)
+		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"example.org/hotline/crypto/keys"
@@ -99,6 +100,11 @@ func (r *caseRecord) add(it *item) (changed bool) {
 		TLP: e.TLP, Title: fmt.Sprintf("%s %s of %s", e.Kind, e.ID.Short(), e.From), Text: it.unreadable}
 	if it.statement != nil {
 		report = it.statement.Report()
+	}
+	if e.Kind == hotline.KindRetract || e.Kind == hotline.KindAcknowledgement {
+		// These repeat the precedence of their subject, which must end with its retraction.
+		report.Labels = slices.DeleteFunc(report.Labels,
+			func(l string) bool { return strings.HasPrefix(l, "precedence:") })
 	}
 	if e.Kind == hotline.KindRetract && e.Re != nil && r.retractedAt(report.Party, e.Re.String()).IsZero() {
 		r.Retractions, changed = append(r.Retractions, retraction{report.Party, e.Re.String(), report.Time}), true

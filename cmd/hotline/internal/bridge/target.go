@@ -47,6 +47,7 @@ type item struct {
 type target struct {
 	targetConfig
 	client *client.Client
+	find   func(context.Context, hotline.ID) (*hotline.Statement, error) // looks in the log
 	sink   sink
 	dir    string // the target's state
 	log    *slog.Logger
@@ -62,18 +63,21 @@ type progress struct {
 
 const progressFile = "cursor.json"
 
-// follow delivers statements until ctx ends.
-func (t *target) follow(ctx context.Context) {
+// follow delivers statements until ctx ends, or until the group denies the key.
+func (t *target) follow(ctx context.Context) error {
 	for {
 		err := t.deliverAll(ctx, t.client.Follow)
 		if ctx.Err() != nil {
-			return
+			return nil
 		}
 		t.recordFailure(err)
+		if f, ok := errors.AsType[*client.Error](err); ok && f.Code == string(hotline.CodeDenied) {
+			return err
+		}
 		t.pause = min(max(2*t.pause, minPause), maxPause)
 		t.log.Error("the target fails; its statements wait in the log", "why", err, "retry", t.pause)
 		if !sleep.For(ctx, t.pause) {
-			return
+			return nil
 		}
 	}
 }
@@ -130,6 +134,16 @@ func (t *target) handleEvent(ctx context.Context, e *client.Event) error {
 	}
 	if !t.TLP.allows(e.TLP) {
 		t.log.Info("withheld: the label is above the target's ceiling", "kind", e.Kind, "id", e.ID.Short(), "tlp", e.TLP)
+		if err := t.announceRetraction(ctx, e); err != nil {
+			return err
+		}
+		return t.recordSuccess(e.Cursor)
+	}
+	switch above, err := t.isAboutStricter(ctx, e); {
+	case err != nil:
+		return err
+	case above:
+		t.log.Info("withheld: it is about a statement that the target may not get", "kind", e.Kind, "id", e.ID.Short())
 		return t.recordSuccess(e.Cursor)
 	}
 	st, err := t.client.Read(ctx, e.ID.String())
@@ -144,10 +158,13 @@ func (t *target) handleEvent(ctx context.Context, e *client.Event) error {
 	case !t.TLP.allows(st.Label()):
 		return fmt.Errorf("%w: statement %s is signed as %s, not %s", desk.ErrAnswer, e.ID.Short(), st.Label(), e.TLP)
 	default:
-		// A retraction reaches the target as a statement of its own, if its label allows that.
+		// A retraction reaches the target as a statement of its own, or as a notice.
 		st.Retracted = time.Time{}
 	}
 	if err := t.sink.deliver(ctx, it); err != nil {
+		return err
+	}
+	if err := t.announceEarlyRetraction(ctx, e); err != nil {
 		return err
 	}
 	return t.recordSuccess(e.Cursor)

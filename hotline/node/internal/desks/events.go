@@ -168,8 +168,17 @@ func (ev *Events) eventOfEntry(who *desk.Officer, raw []byte) (*desk.Event, erro
 		return e, err
 	}
 	h := &st.Header
-	if h.Kind == hotline.KindLineTest || h.Kind == hotline.KindLineReply || !who.MaySee(st) {
+	if h.Kind == hotline.KindLineTest || h.Kind == hotline.KindLineReply {
 		return nil, nil
+	}
+	if !who.MaySee(st) {
+		// A reader must learn that a statement within its ceiling is no longer in force.
+		if h.Kind != hotline.KindRetract || e.Type != desk.EventReceived && e.Type != desk.EventAccepted {
+			return nil, nil
+		}
+		if of, err := ev.findSubject(*h.Re); of == nil || of.Header.From != h.From || !who.MaySee(of) {
+			return nil, err
+		}
 	}
 	e.ID, e.Kind, e.From, e.To, e.Case, e.Re = st.ID, h.Kind, h.From, h.To, st.InCase(), h.Re
 	e.Precedence, e.Status, e.TLP = h.Precedence, h.Status, st.Label()
