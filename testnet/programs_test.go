@@ -61,6 +61,27 @@ func TestResponseTeam(t *testing.T) {
 		}
 	})
 	t.Run("the bridge survives kills and changes of leader", x.checkBridgeUnderFaults)
+	t.Run("a short case id works at the warned party", func(t *testing.T) {
+		c := x.tell(t, 2000, func() {})
+		x.awaitAtXB(t, c.statements[0])
+		out := x.run(t, x.xb.Officer("U1").Home, "export", "--json", "--case", c.id.ID.Short(), filepath.Join(t.TempDir(), "d"))
+		if !strings.Contains(out, c.id.Key()) {
+			t.Errorf("another case than %s: %s", c.id, out)
+		}
+	})
+	t.Run("the bridge exits when its key is denied", func(t *testing.T) {
+		x.configure(t, [3]string{"last", "AMBER", "kind = 'misp'\ndir = 'last'"})
+		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+		defer cancel()
+		log, bridge := new(output), exec.CommandContext(ctx, x.program, "--home", x.reader, "bridge")
+		bridge.Stderr = log
+		check(t, bridge.Start())
+		log.await(t, "the bridge runs")
+		x.run(t, x.xb.Officer("A1").Home, "officer", "suspend", "XB-P1", "--yes")
+		if err := bridge.Wait(); err == nil || ctx.Err() != nil || !strings.Contains(log.String(), "denied") {
+			t.Errorf("%v:\n%s", err, log)
+		}
+	})
 }
 
 func check(t *testing.T, err error) {

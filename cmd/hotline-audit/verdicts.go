@@ -17,7 +17,8 @@ type verdictFilter struct {
 }
 
 func (c *verdictFilter) matches(v *audit.Verdict) bool {
-	return (c.inCase == "" || strings.HasPrefix(v.Case, c.inCase)) &&
+	_, id, _ := strings.Cut(v.Case, "/")
+	return (strings.HasPrefix(v.Case, c.inCase) || strings.HasPrefix(id, c.inCase)) &&
 		(c.party == "" || v.Concerns(hotline.Party(c.party))) && (!c.late || v.Overdue)
 }
 
@@ -48,7 +49,7 @@ func newVerdictsCmd(code *int) *cobra.Command {
 		},
 	}
 	f := c.Flags()
-	f.StringVar(&which.inCase, "case", "", "only the duties of this case: PARTY/ID, or the beginning of it")
+	f.StringVar(&which.inCase, "case", "", "only the duties of this case: PARTY/ID or ID, or the beginning of either")
 	f.StringVar(&which.party, "party", "", "only duties that this party owed, or waited for")
 	f.BoolVar(&which.late, "late", false, "only duties that are overdue by their own log")
 	f.BoolVar(&asJSON, "json", false, "print one JSON object")

@@ -29,7 +29,7 @@ func newExportCmd(a *app) *cobra.Command {
 		Long: "Fetches every entry of the log, checks that they are the tree that the checkpoint names and that the log key of the directory\n" +
 			"signed it, and writes them to DIR, which must not exist, in the form that hotline-audit reads. With --pair it shows only entries\n" +
 			"of your party and one other, with --case only entries of one case, and every other leaf as its hash. A case is named\n" +
-			"by the id of any of its statements, or at least 8 of its first digits.\n\n" + previousHelp,
+			"by its id or that of any of its statements, or at least 8 of the first digits.\n\n" + previousHelp,
 		Args: cobra.ExactArgs(1),
 	}
 	cmd.Flags().StringVar(&pair, "pair", "", "show only entries of this party and yours")

@@ -104,19 +104,9 @@ func (s *Reader) Read(ctx context.Context, id string) (*desk.ShowView, *hotline.
 func (s *Reader) FindCase(ctx context.Context, name string) (*hotline.Statement, *hotline.CaseID, error) {
 	id := statementIDPart(name)
 	_, st, err := s.conn.Find(ctx, id)
-	if hotline.CodeOf(err) == hotline.CodeNotFound && len(id) == 2*len(hotline.ID{}) {
-		// Only a full id is searched for: a prefix could match several cases.
-		missing := err
-		err = s.conn.search(ctx, desk.InboxRequest{Kinds: caseKinds(), InCases: true},
-			func(it *desk.InboxItem) (more bool, err error) {
-				if it.Case == nil || it.Case.ID.String() != id {
-					return true, nil
-				}
-				_, st, err = s.conn.Find(ctx, it.ID.String())
-				return false, err
-			})
-		if st == nil && err == nil {
-			err = missing
+	if hotline.CodeOf(err) == hotline.CodeNotFound {
+		if newest, failed := s.newestInCase(ctx, id); newest != nil || failed != nil {
+			st, err = newest, failed
 		}
 	}
 	if err != nil {
@@ -128,6 +118,29 @@ func (s *Reader) FindCase(ctx context.Context, name string) (*hotline.Statement,
 			"no-case", "kind", st.Header.Kind, "id", st.ID.Short())
 	}
 	return st, in, nil
+}
+
+// newestInCase returns the newest statement of the one case whose id begins with digits, or nil.
+func (s *Reader) newestInCase(ctx context.Context, digits string) (*hotline.Statement, error) {
+	var newest desk.InboxItem
+	err := s.conn.search(ctx, desk.InboxRequest{Kinds: caseKinds(), InCases: true},
+		func(it *desk.InboxItem) (more bool, err error) {
+			switch {
+			case it.Case == nil || !strings.HasPrefix(it.Case.ID.String(), digits):
+			case newest.Case == nil:
+				newest = *it
+			case newest.Case.ID != it.Case.ID:
+				return false, hotline.Refuse(hotline.CodeReference,
+					"several cases' ids begin with %s; give more digits", digits)
+			}
+			// After a match, only a short id can still match another case.
+			return newest.Case == nil || len(digits) < 2*len(hotline.ID{}), nil
+		})
+	if err != nil || newest.Case == nil {
+		return nil, err
+	}
+	_, st, err := s.conn.Find(ctx, newest.ID.String())
+	return st, err
 }
 
 // Hits returns the sensor hits that wait for an operator, oldest first, and the number of hits that
