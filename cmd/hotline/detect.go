@@ -205,7 +205,7 @@ func (s *session) importFeed(ctx context.Context, path string, how *feedFlags) e
 			"broken": report.Broken, "refused": report.Refused, "below": report.Below,
 			"hits": view.Plain(report.Hits), "queued": taken, "left_out": len(report.Hits) - len(list),
 			"no_offset": report.NoOffset, "zone": how.opt.Zone.String(), "problems": view.Plain(report.Problems),
-			"receipts": view.Plain(receipts), "omitted": view.Plain(report.Omitted),
+			"receipts": view.Plain(receipts), "omitted": view.Plain(report.Omitted), "no_seconds": report.NoSeconds,
 		}, nil)
 	} else {
 		writeFeed(s.newPrinter(s.out), &report, how, list, taken, receipts)
@@ -257,6 +257,10 @@ func writeFeed(p *terminal.Sheet, r *sensor.Report, how *feedFlags, list []hotli
 	if r.NoOffset > 0 {
 		fmt.Fprintf(p, "times without an offset: %d, read in %s: choose another with --zone\n",
 			r.NoOffset, zoneName(how.opt.Zone))
+	}
+	if r.NoSeconds > 0 {
+		fmt.Fprintf(p, "times without seconds: %d, as a spreadsheet saves them: "+
+			"a provider needs those of the original file\n", r.NoSeconds)
 	}
 	switch {
 	case r.Lines > 0:

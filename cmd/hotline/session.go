@@ -31,7 +31,7 @@ func (a *app) withSession(run func(ctx context.Context, s *session,
 		ctx, stop := commandContext(cmd)
 		defer stop()
 		o := officer.Options{Home: a.home, Known: true, Brought: a.brought, Ask: a.secret, Keep: a.startAgent,
-			Now: a.now, Warn: func(err error) { fmt.Fprintf(a.err, "hotline: %v\n", err) }}
+			Now: a.now, Warn: a.printWarning}
 		if f := cmd.Flags().Lookup("passphrase"); f != nil && f.Changed {
 			o.Passphrase = a.passphrase
 		}
@@ -47,6 +47,16 @@ func (a *app) withSession(run func(ctx context.Context, s *session,
 		}
 		return nil
 	}
+}
+
+// printWarning prints a warning of a session. What an admission leaves out is no fault, and is
+// printed as a note.
+func (a *app) printWarning(err error) {
+	if f := officer.Explain(err); f.Code == "withheld" {
+		fmt.Fprintln(a.err, "Note:", strings.TrimPrefix(f.Error(), f.Code+": "))
+		return
+	}
+	fmt.Fprintf(a.err, "hotline: %v\n", err)
 }
 
 // signAndSend signs and sends a message, and prints the outcome.

@@ -239,7 +239,7 @@ func newLogger(c config.Log) *slog.Logger {
 }
 
 func run(path string) error {
-	cfg, err := config.Load(path)
+	cfg, err := packaged.readConfig(path)
 	if err != nil {
 		return err
 	}

@@ -55,11 +55,20 @@ func (l layout) loadConfig(path string) (*config.Config, string, error) {
 			path = found[0]
 		}
 	}
-	cfg, err := config.Load(path)
+	cfg, err := l.readConfig(path)
 	if errors.Is(err, fs.ErrPermission) {
 		err = fmt.Errorf("%w: run this command with sudo", err)
 	}
 	return cfg, path, err
+}
+
+// readConfig reads a configuration, and says how to name another if the default one is missing.
+func (l layout) readConfig(path string) (*config.Config, error) {
+	cfg, err := config.Load(path)
+	if err != nil && path == l.config && fileMissing(path) {
+		err = fmt.Errorf("%w: add --config with the hotlined.toml in the node's folder", err)
+	}
+	return cfg, err
 }
 
 func fileMissing(path string) bool {

@@ -64,6 +64,9 @@ func TestCredentialsOutsideTheService(t *testing.T) {
 func TestOnlyNodeIsFound(t *testing.T) {
 	text, etc := readFile(t, prepared(t)), t.TempDir()
 	l := layout{config: filepath.Join(etc, "hotlined.toml")}
+	if _, _, err := l.loadConfig(l.config); err == nil || !strings.Contains(err.Error(), "--config") {
+		t.Errorf("no node: %v", err)
+	}
 	first := filepath.Join(etc, "XA-1", "hotlined.toml")
 	writeFile(t, first, text)
 	if _, path, err := l.loadConfig(l.config); err != nil || path != first {

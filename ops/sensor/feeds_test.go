@@ -152,6 +152,9 @@ func TestShadowserverReportsKeepTheirMeaning(t *testing.T) {
 	if !slices.ContainsFunc(r.Hits[0].Notes, func(note string) bool { return strings.Contains(note, "no seconds") }) {
 		t.Errorf("lost seconds are not noted: %q", r.Hits[0].Notes)
 	}
+	if r.NoSeconds != 1 {
+		t.Errorf("%d times without seconds are counted", r.NoSeconds)
+	}
 }
 
 // Promise: Hotline reads its own abuse reports with their label, and an exercise gives no hit.

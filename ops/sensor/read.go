@@ -102,6 +102,8 @@ type Report struct {
 	// NoOffset counts events with a time without an offset from UTC. Such a time was read in
 	// Options.Zone.
 	NoOffset int
+	// NoSeconds counts events with a time without seconds, as a spreadsheet saves it.
+	NoSeconds int
 	// Omitted names the addresses in a report of another team that gave no hit, those in the
 	// territory first. They count as Skipped.
 	Omitted []Omission
@@ -243,6 +245,9 @@ func (r *Report) addRecord(line int, raw []byte, long bool, d decoder, g *aggreg
 		r.Events++
 		if o.remarks&(remarkNoOffset|remarkZone) != 0 {
 			r.NoOffset++
+		}
+		if o.remarks&remarkNoSeconds != 0 {
+			r.NoSeconds++
 		}
 		g.addObservation(o)
 	case errors.Is(err, errNothing):

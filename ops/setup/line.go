@@ -9,6 +9,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/strict"
 )
 
 // lineTimeout is the timeout for connecting to one party and getting its receipt.
@@ -27,6 +28,15 @@ func (c *Ceremony) testLines(ctx context.Context, r *Result) error {
 		return nil
 	}
 	lines := c.testableParties()
+	if missing := strings.Join(c.partiesWithoutDirectory(), ", "); missing != "" {
+		c.People.Tell("    No signed directory of %s is here yet, so no line to them is tested.", missing)
+		if len(lines) == 0 {
+			r.Next = fmt.Sprintf("Give the folder %s to %s. When they have run setup with it, fetch their public "+
+				"folders again, and go on with:\n\n    hotline setup %s --from FOLDER",
+				c.path(PublicDir), missing, strict.Shell(c.Dir))
+			return nil
+		}
+	}
 	if len(lines) == 0 {
 		c.People.Tell("    No other party has nodes, and so there is no line.")
 		r.Next = "Statements travel as files. An officer writes those for another party with:\n\n    hotline --home HOME envelope write PARTY DIR"
@@ -63,6 +73,13 @@ func (c *Ceremony) testLines(ctx context.Context, r *Result) error {
 		r.Next = firstExerciseCommands(home, r.Tested[0], len(s.Convention().Questions))
 	}
 	return nil
+}
+
+// partiesWithoutDirectory returns the other members whose signed directory has not arrived.
+func (c *Ceremony) partiesWithoutDirectory() []string {
+	return slices.DeleteFunc(memberCodes(&c.docs.Convention().Convention), func(code string) bool {
+		return code == string(c.party) || slices.Contains(c.docs.Parties(), hotline.Party(code))
+	})
 }
 
 // testableParties returns the parties to which a TEST can be sent.

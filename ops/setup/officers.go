@@ -65,7 +65,7 @@ func (c *Ceremony) AddOfficer(given, public string) (*Changed, error) {
 		return nil, err
 	}
 	r.Next = append(r.Next, c.homeHandoverSteps(name)...)
-	if c.page.Post == "" && !c.isReader(name) {
+	if c.page.Post == "" && !c.isProgram(name) {
 		r.Next = append(r.Next, Step{Text: "If the party has a ladder of its own, " + name +
 			" is paged only once it names them. An authority adds the name, and runs:",
 			Command: "hotline ladder submit FILE"})
@@ -351,6 +351,15 @@ func (c *Ceremony) homeHandoverSteps(name string) []Step {
 		verb = "events"
 	}
 	return []Step{{Text: text + " The officer tries it:", Command: "hotline --home " + name + " " + verb}}
+}
+
+// isProgram reports whether an officer in c.page has only the roles of a reader or a reporter, and
+// so cannot answer a page.
+func (c *Ceremony) isProgram(name string) bool {
+	o := c.findOfficer(name)
+	return o != nil && !slices.ContainsFunc(o.Roles, func(role string) bool {
+		return hotline.Role(role) != hotline.Reporter && hotline.Role(role).Ceiling() == 0
+	})
 }
 
 // isReader reports whether an officer in c.page is a program that only reads.

@@ -68,6 +68,10 @@ func TestOfficersComeAndGo(t *testing.T) {
 	if last := r.Next[len(r.Next)-1].Command; last != "hotline --home XA-P1 events" {
 		t.Errorf("a reader has no status and no rung, but its last step is %q", last)
 	}
+	r = doJob(t, a, later, func(c *Ceremony) (*Changed, error) { return c.AddOfficer("XA-P2=reporter", "") })
+	if last := r.Next[len(r.Next)-1].Command; last == "hotline ladder submit FILE" {
+		t.Error("a reporter is to be put on the ladder")
+	}
 	run(t, a, Answers{}, false)
 }
 

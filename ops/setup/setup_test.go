@@ -84,7 +84,9 @@ func setUp(t *testing.T, leaves bool) (a, b string) {
 		t.Errorf("one party alone waits for %q, and goes on with %q", r.Waits, r.Next)
 	}
 	run(t, b, Answers{Party: "XB", Nodes: []string{"192.0.2.2:4000", "192.0.2.3:4000", "192.0.2.4:4000"}, From: publicA}, leaves)
-	run(t, a, Answers{From: publicB}, leaves)
+	if r := run(t, a, Answers{From: publicB}, leaves); !strings.Contains(r.Next, "--from FOLDER") {
+		t.Errorf("before XB has signed its directory, XA goes on with %q", r.Next)
+	}
 	for _, r := range []*Result{run(t, b, Answers{From: publicA}, leaves), run(t, a, Answers{From: publicB}, leaves)} {
 		if r.Waits != "" {
 			t.Errorf("%s still waits: %s", r.Party, r.Waits)
