@@ -85,11 +85,11 @@ func splitList(text string) []string {
 // refang undoes the marks with which reports keep an address from becoming a link.
 var refang = strings.NewReplacer("[.]", ".", "(.)", ".", "[:]", ":").Replace
 
-// malformedNetwork is like SayWrong, but has the code and exit status that programs expect for a
-// bad network: those of a malformed statement.
-func malformedNetwork(name string, args ...any) error {
-	f := Explain(Say(hotline.CodeMalformed, "correct your answers and try again", name, args...))
-	f.Field = "network"
+// asMalformed gives a usage error the code and exit status of a malformed statement, which programs
+// expect for a bad network.
+func asMalformed(err error) error {
+	f := Explain(err)
+	f.Effect, f.Code, f.Next = Refused, string(hotline.CodeMalformed), "correct your answers and try again"
 	return f
 }
 
@@ -106,9 +106,10 @@ func readNetworks(text string) (list []string, err error) {
 			}
 			networks, err := strict.Networks(word)
 			if p, unread := netip.ParsePrefix(word); err != nil && unread == nil && p != p.Masked() {
-				return nil, malformedNetwork("network-bits", "text", word, "address", p.Addr(), "network", p.Masked())
+				return nil, asMalformed(SayWrong("network", "network-bits", "text", word, "address", p.Addr(),
+					"network", p.Masked()))
 			} else if err != nil {
-				return nil, malformedNetwork("target-unread", "text", view.Cut(view.OneLine(word), 50))
+				return nil, asMalformed(SayWrong("network", "target-unread", "text", view.Cut(view.OneLine(word), 50)))
 			}
 			for _, network := range networks {
 				if !slices.Contains(list, network.String()) {
