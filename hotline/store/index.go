@@ -50,7 +50,8 @@ const (
 )
 
 // openIndex opens the index of a log with size entries in a data directory. It removes what does
-// not belong to it: leftovers of a crash, and segments beyond the end of the log.
+// not belong to it: leftovers of a crash, segments of another version, and segments beyond the end
+// of the log.
 func openIndex(data string, size uint64, log *slog.Logger) (*index, error) {
 	x := &index{dir: filepath.Join(data, "index"), log: log, first: map[hotline.ID]uint64{}}
 	// Remove the index file of earlier releases. They rebuild it after a downgrade.

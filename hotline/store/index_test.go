@@ -179,3 +179,48 @@ func TestStoreListsKindsWithAndWithoutIndex(t *testing.T) {
 	}
 	must(t, s.Close())
 }
+
+// Promise: a node lists every statement of a case after an upgrade, whatever index the earlier
+// program left, both while the new index is built and afterwards.
+func TestCaseIsListedAfterAnUpgrade(t *testing.T) {
+	t.Parallel()
+	a, b := hotlinetest.NewParty("XA", "index"), hotlinetest.NewParty("XB", "index")
+	hotlinetest.Convention(hotlinetest.Terms("crisis"), a, b)
+	const at = hotlinetest.Epoch
+	detection, j := a.Detection(at), hotlinetest.NewJournal(a, at)
+	j.Send(detection, at)
+	j.Send(a.Detection(at+1), at)
+	j.Send(a.Text(at, "XB", "words"), at)
+	j.Send(a.Assessment(at, detection, []hotline.Party{"XB"}), at)
+	dir, size := t.TempDir(), uint64(len(j.Entries))
+	files, err := tlog.Open(filepath.Join(dir, "ledger"))
+	must(t, err)
+	must(t, files.Append(j.Entries...), files.Close())
+
+	// The released program keeps index.db. Later ones wrote segments without the keys of cases.
+	rows := slices.DeleteFunc(rowsForEntries(0, j.Entries), func(r row) bool {
+		return r.key == caseKey(detection.ID)
+	})
+	x := opened(t, dir, size)
+	must(t, x.add(0, size, rows), x.close(), os.WriteFile(filepath.Join(dir, "index.db"), []byte("old"), 0o600))
+	must(t, os.Rename(filepath.Join(x.dir, x.segments[0].name()),
+		filepath.Join(x.dir, fmt.Sprintf("0-%d-%d", size, len(rows)))))
+
+	s, err := Open(dir, noLog, func([]ledger.Effect) {}, func() {})
+	must(t, err)
+	for _, step := range []func() error{s.Index, s.index.flush, s.Close} {
+		var got []uint64
+		for before := s.Size(); before > 0; {
+			list, rest, err := s.NewestInCase(detection.ID, before)
+			must(t, err)
+			got, before = append(got, list...), rest
+		}
+		if want := []uint64{4, 1}; !slices.Equal(got, want) {
+			t.Errorf("%d entries indexed: got %v, want %v", s.index.size(), got, want)
+		}
+		must(t, step())
+	}
+	if _, err := os.Stat(filepath.Join(dir, "index.db")); !os.IsNotExist(err) || s.index.size() != size {
+		t.Errorf("%d of %d entries are indexed; index.db: %v", s.index.size(), size, err)
+	}
+}

@@ -46,8 +46,9 @@ type segment struct {
 	file     *os.File
 }
 
-// segmentName holds from, to and the number of rows.
-const segmentName = "%d-%d-%d"
+// segmentName holds a version, from, to and the number of rows. Raise the version whenever
+// rowsForStatement changes: openIndex then removes the older files, and the index is built again.
+const segmentName = "v2-%d-%d-%d"
 
 func (s *segment) name() string { return fmt.Sprintf(segmentName, s.from, s.to, s.rows) }
 
