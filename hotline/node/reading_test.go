@@ -1,6 +1,7 @@
 package node_test
 
 import (
+	"slices"
 	"testing"
 
 	"example.org/hotline/crypto/keys"
@@ -50,4 +51,48 @@ func (p *party) drafted(t *testing.T) *hotline.Statement {
 		t.Fatal(err)
 	}
 	return st
+}
+
+// Promise: a desk hears at once that a draft was withdrawn, so that it stops ringing for it.
+func TestWithdrawalReachesTheWatch(t *testing.T) {
+	t.Parallel()
+	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+	p := w.parties["XA"]
+	w.startAll(p)
+	w.ready()
+	seen, draft := p.watch(t, 0), p.drafted(t)
+	author := desk.Officer{Name: p.Name("O1"), Key: p.Officer("O1").Public().ID(), Roles: hotline.Roles}
+	for _, r := range []*desk.Request{{Draft: &desk.DraftRequest{Statement: draft.Raw}},
+		{Withdraw: &desk.WithdrawRequest{ID: draft.ID}}} {
+		if err := p.nodes[0].Handle(t.Context(), author, r, func(*desk.Reply) error { return nil }); err != nil {
+			t.Fatal(err)
+		}
+	}
+	wait(t, seen, func(e desk.Event) bool { return e.Type == desk.EventWake && e.ID == draft.ID && e.Kind == 0 })
+}
+
+// Promise: a node lists the statements of one case page by page, and none of another case.
+func TestInboxListsOneCase(t *testing.T) {
+	t.Parallel()
+	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+	p := w.parties["XA"]
+	w.startAll(p)
+	w.ready()
+	w.warn("XA", "XB")
+	alert := w.warn("XA", "XB")
+	w.warn("XA", "XB")
+	var got []hotline.ID
+	for ask, more := (&desk.InboxRequest{Limit: 2, Case: alert.InCase()}), true; more; {
+		r, err := p.ask(t, 0, &desk.Request{Inbox: ask})
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, it := range r.Inbox.Items {
+			got = append(got, it.ID)
+		}
+		ask.Before, more = r.Inbox.Before, r.Inbox.More
+	}
+	if want := []hotline.ID{alert.ID, *alert.Header.Re, alert.InCase().ID}; !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
 }

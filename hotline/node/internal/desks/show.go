@@ -240,7 +240,7 @@ func (rd *Reader) addReceipts(i uint64, content any, v *desk.ShowView) {
 		v.Receipts, last = rd.findReceipts(i, v.Item.ID, c)
 		v.Handed = rd.findHandovers(i, c)
 		if rd.RecordsPassages() && !v.Item.Kind.ByLineAlone() && rd.mayHaveBeenRelayed(&v.Item, len(v.Receipts), last) {
-			v.PassedOn = findRelayReports(logscan.After(rd.Store, i), v.Item.ID)
+			v.PassedOn = findRelayReports(logscan.KindAfter(rd.Store, hotline.KindPassedOn, i), v.Item.ID)
 		}
 	}
 }

@@ -4,6 +4,7 @@ package logscan
 import (
 	"encoding/hex"
 	"iter"
+	"slices"
 	"sort"
 
 	"example.org/hotline/hotline"
@@ -63,6 +64,30 @@ func After(s *store.Store, i uint64) iter.Seq2[*hotline.Entry, any] {
 				return
 			}
 			if e, content, err := hotline.DecodeEntry(raw); err != nil || !yield(e, content) {
+				return
+			}
+		}
+	}
+}
+
+// KindAfter is like After, but yields only the entries that hold a statement of one kind. It finds
+// them in the index, and reads no others.
+func KindAfter(s *store.Store, kind hotline.Kind, i uint64) iter.Seq2[*hotline.Entry, any] {
+	return func(yield func(*hotline.Entry, any) bool) {
+		var found []uint64
+		for before := i + 1 + answerSpan; before > i+1; {
+			list, rest, err := s.Newest([]hotline.Kind{kind}, false, before)
+			if err != nil {
+				return
+			}
+			found, before = append(found, list...), rest
+		}
+		log := &Cursor{Store: s}
+		for _, at := range slices.Backward(found) {
+			if at <= i {
+				continue
+			}
+			if e, content, err := log.entry(at); err != nil || !yield(e, content) {
 				return
 			}
 		}
