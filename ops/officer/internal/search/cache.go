@@ -1,10 +1,8 @@
 package search
 
 import (
-	"bytes"
 	"crypto/aes"
 	"crypto/cipher"
-	"encoding/gob"
 	"errors"
 	"os"
 
@@ -13,7 +11,7 @@ import (
 
 // cacheFormat is authenticated with the file. Change it when Record, Kinds or normalize changes:
 // an older cache then fails to open, and is rebuilt from the log.
-const cacheFormat = "hotline/search-cache/1"
+const cacheFormat = "hotline/search-cache/2"
 
 func newAEAD(key []byte) (cipher.AEAD, error) {
 	block, err := aes.NewCipher(key)
@@ -29,11 +27,7 @@ func (x *Index) Save(path string, key []byte) error {
 	if err != nil {
 		return err
 	}
-	var plain bytes.Buffer
-	if err := gob.NewEncoder(&plain).Encode(x); err != nil {
-		return err
-	}
-	return keys.Replace(path, aead.Seal(nil, nil, plain.Bytes(), []byte(cacheFormat)), 0o600)
+	return keys.Replace(path, aead.Seal(nil, nil, x.encode(), []byte(cacheFormat)), 0o600)
 }
 
 // Load opens the index at path. It returns an empty index if there is no file. It removes a file
@@ -51,7 +45,7 @@ func Load(path string, key []byte) (Index, error) {
 	}
 	var x Index
 	plain, err := aead.Open(sealed[:0], nil, sealed, []byte(cacheFormat))
-	if err != nil || gob.NewDecoder(bytes.NewReader(plain)).Decode(&x) != nil {
+	if err != nil || !x.decode(plain) {
 		return Index{}, os.Remove(path)
 	}
 	return x, nil

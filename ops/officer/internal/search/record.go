@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// Record holds what a query can match in one statement. Its fields are exported for encoding/gob.
+// Record holds what a query can match in one statement. A new field also goes in codec.record.
 type Record struct {
 	Index      uint64
 	Time       hotline.Time

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -112,4 +113,26 @@ func FuzzSearch(f *testing.F) {
 			x.Find(q, 0, 1)
 		}
 	})
+}
+
+// Promise: the cache keeps every field of a record, and a part of a cache is not taken for a whole.
+func TestCacheKeepsEveryField(t *testing.T) {
+	x := sample()
+	x.Before = 7
+	r := &x.Records[len(x.Records)-1]
+	r.Index, r.Retracts, r.Unreadable, r.Nature, r.Incident, r.State = 300, "ab", true, 1, 2, 3
+	for field, value := range reflect.ValueOf(*r).Fields() {
+		if value.IsZero() {
+			t.Errorf("set %s in this test, and add it to codec.record", field.Name)
+		}
+	}
+	data, got := x.encode(), new(Index)
+	if !got.decode(data) || !reflect.DeepEqual(got, x) {
+		t.Errorf("got %+v, want %+v", got, x)
+	}
+	for n := range data {
+		if new(Index).decode(data[:n]) {
+			t.Fatalf("the first %d of %d bytes are accepted", n, len(data))
+		}
+	}
 }
