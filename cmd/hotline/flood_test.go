@@ -182,3 +182,13 @@ func TestWatchShowsAllOfAReview(t *testing.T) {
 		t.Errorf("%d statements wait: %s", w.count, w.screen.lastResult)
 	}
 }
+
+// Promise: the watch looks at its drafts again as soon as one is withdrawn.
+func TestWatchNoticesAWithdrawnDraft(t *testing.T) {
+	s, _ := newFlooded(t)
+	w := &watch{session: s}
+	w.handleEvent(t.Context(), &desk.Event{Type: desk.EventWake, ID: hotline.ID{1}, Text: "draft withdrawn by XA-O1"})
+	if !w.stale {
+		t.Error("the next tick does not refresh the drafts")
+	}
+}

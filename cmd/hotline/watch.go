@@ -97,7 +97,7 @@ func (w *watch) run(ctx context.Context) error {
 			}
 			w.lost = err
 		case <-w.tick:
-			// No event tells of a withdrawn draft, so look before ringing for one.
+			// No event tells that a draft has expired, so look before ringing for one.
 			if w.stale || len(w.drafts) > 0 && w.Now().Sub(w.rang) >= ringEvery {
 				w.refresh(ctx)
 			}
@@ -156,7 +156,8 @@ func (w *watch) handleEvent(ctx context.Context, e *desk.Event) {
 	case desk.EventBegin, desk.EventLost, desk.EventReceived, desk.EventStop, desk.EventDue, desk.EventPage:
 		w.refresh(ctx)
 	case desk.EventWake, desk.EventAccepted:
-		w.stale = w.stale || e.Kind != 0 && !isRoutine(e) // A draft may have come, or been released.
+		// A draft may have come, or been released or withdrawn.
+		w.stale = w.stale || !e.ID.IsZero() && !isRoutine(e)
 	}
 }
 

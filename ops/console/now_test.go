@@ -43,6 +43,9 @@ func TestDraftRingsAtItsReleaser(t *testing.T) {
 	if now := author.Until("/", "Signature of XA-R1").Has(`data-ring=""`); strings.Contains(now.Text, "/write/hotline/alert") {
 		t.Error("the author is asked to write the alert again")
 	}
+	author.Group.Set(func(m *memory) { m.drafts, m.status.Drafts = nil, 0 })
+	author.Group.Tell(&desk.Event{Type: desk.EventWake, ID: alert.ID, Text: "draft withdrawn by XA-O1"})
+	releaser.Until("/", `data-ring=""`)
 }
 
 // Promise: with 192 peers the drawing still names each line that has trouble, and stays small.
