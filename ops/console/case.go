@@ -67,6 +67,7 @@ type sighting struct {
 	Ticket                       string
 	Copy                         string // the addresses and indicators as plain text
 	Formats                      []link
+	NoXARF                       string // why the observations cannot be exported for a provider
 }
 
 // shortList is a list that shows its first values and folds away the others.
@@ -290,12 +291,20 @@ func (r *request) newSighting(i *conventionDesk, e *view.Entry) *sighting {
 		label := e.Header.Status.String() + " " + cmp.Or(e.Header.TLP, hotline.TLPAmber).String()
 		s.Copy = label + "\n" + strings.Join(lines, "\n")
 	}
+	if i.Reader().Proof(e.Statement) != view.Verified {
+		return s // exportView would refuse every format, and the conversation shows why
+	}
 	formats := []string{indicators.MISP, indicators.STIX}
 	if s.Copy != "" {
 		formats = append(formats, "csv")
 	}
-	if !e.Retracted && officer.CheckForProvider(&indicators.Report{TLP: e.Header.TLP, Traffic: traffic}) == nil {
-		formats = append(formats, indicators.XARF)
+	if !e.Retracted && len(traffic.Rows) > 0 {
+		if _, err := i.writeXARF(officer.ReportOf(e.Statement, e.Body)); err != nil {
+			why, _, _ := officer.Explain(err).In(r.Book)
+			s.NoXARF = codebook.Sentence(why)
+		} else {
+			formats = append(formats, indicators.XARF)
+		}
 	}
 	for _, f := range formats {
 		s.Formats = append(s.Formats, link{"export-" + f, "/export/" + i.Name + "/" + e.ID.String() + "/" + f,

@@ -120,9 +120,11 @@ func TestCaseExportsWhatWasSeen(t *testing.T) {
 		",'=1+1,", ",a;'@SUM(A1),")
 	b.Browser.Get(page.Link(export+"stix")).Has(`"bundle"`, "bad.example")
 	b.Browser.Get(page.Link(export+"misp")).Has(`"Event"`, "198.51.100.77")
-	b.Browser.Get(page.Link(export + "xarf")).Has("must know who reports")
+	page.Has("must know who reports").Lacks(export + "xarf")
+	b.Browser.Get(export + "xarf").Has("must know who reports")
 	b.Console.Sessions[0].Settings.Reporter = "CERT XA <abuse@cert.example>"
-	b.Browser.Get(export+"xarf").Has("198.51.100.77", "abuse@cert.example").Lacks("203.0.113.60")
+	page = b.Browser.Get(casePathOf(alert)).Lacks("must know who reports")
+	b.Browser.Get(page.Link(export+"xarf")).Has("198.51.100.77", "abuse@cert.example").Lacks("203.0.113.60")
 	if s := b.Browser.Get(export + "exe"); s.Status != 404 {
 		t.Errorf("an unknown format gets status %d", s.Status)
 	}
@@ -222,4 +224,35 @@ func TestRetractedAlertIsMarked(t *testing.T) {
 	b.Group.Take(b.XB.By(h, &hotline.Note{Text: "Wrong."}, "O1", "R1"))
 	b.Until(b.Until("/cases", ">Retracted</b>").Link("/case/"), "</b> "+mark)
 	b.Browser.Get("/statement/hotline/"+alert.ID.String()).Has(mark, "RETRACTED by its author")
+}
+
+// Promise: a case says so when the group has more open duties than it lists.
+func TestCaseSaysThatDutiesAreMissing(t *testing.T) {
+	b := newBed(t, "L1")
+	alert := b.XB.Alert(hotlinetest.Epoch+1000, b.XB.Detection(hotlinetest.Epoch), []hotline.Party{"XA"})
+	b.Group.Take(alert)
+	b.Browser.Get(casePathOf(alert)).Lacks("Duties left out")
+	b.Group.Set(func(m *memory) { m.status.MoreDuties = 37 })
+	b.Browser.Get(casePathOf(alert)).Has("Duties left out, in all cases: 37.")
+}
+
+// Promise: a list of subjects that is cut says so and offers the search. It still finds a subject
+// behind a page of other statements.
+func TestCutListOfSubjectsOffersTheSearch(t *testing.T) {
+	const picker, cut = "/write/hotline/assessment", `Search for the case, and continue from its page. <a href="/search">`
+	b, at := newBed(t, "O1"), hotlinetest.Epoch
+	first := b.XA.Detection(at)
+	b.Group.Take(first)
+	b.Browser.Get(picker).Has(first.ID.String()).Lacks(cut)
+	text := b.XA.Text(at, "XB", "More.", hotlinetest.In(*first.InCase()))
+	for range hotline.MaxDeskInbox {
+		b.Group.Take(text)
+	}
+	b.Browser.Get(picker).Has(first.ID.String(), cut)
+	for n := range hotline.Time(maxSubjects) {
+		b.Group.Take(b.XA.Detection(at + 1 + n))
+	}
+	if page := b.Browser.Get(picker).Has(cut).Lacks(first.ID.String()); strings.Count(page.Text, "?about=") != maxSubjects {
+		t.Errorf("want %d subjects:\n%s", maxSubjects, page.Text)
+	}
 }

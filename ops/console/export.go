@@ -41,21 +41,27 @@ func exportView(r *request) (*response, error) {
 	if err != nil {
 		return nil, err
 	}
-	if format == indicators.XARF {
-		if err := officer.CheckForProvider(report); err != nil {
-			return nil, err
-		}
-		if report.Reporter = i.Settings.Reporter; report.Reporter == "" {
-			return nil, officer.Say(officer.CodeFile, "", "no-reporter", "file", officer.SettingsFile)
-		}
-	}
 	file := &download{name: "hotline-" + string(st.Header.From) + "-" + st.ID.Short() + exportSuffixes[format]}
-	if format == "csv" {
+	switch format {
+	case "csv":
 		file.data, err = writeCSV(report, st.Header.Status)
-	} else {
+	case indicators.XARF:
+		file.data, err = i.writeXARF(report)
+	default:
 		file.data, err = indicators.Write(format, report)
 	}
 	return &response{download: file}, err
+}
+
+// writeXARF returns a report as a file for a provider, or the reason why there can be none.
+func (i *conventionDesk) writeXARF(report *indicators.Report) ([]byte, error) {
+	if err := officer.CheckForProvider(report); err != nil {
+		return nil, err
+	}
+	if report.Reporter = i.Settings.Reporter; report.Reporter == "" {
+		return nil, officer.Say(officer.CodeFile, "", "no-reporter", "file", officer.SettingsFile)
+	}
+	return indicators.Write(indicators.XARF, report)
 }
 
 // writeCSV returns a row for each observation, indicator and network of a report. Every row has

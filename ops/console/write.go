@@ -3,6 +3,7 @@ package console
 import (
 	"cmp"
 	"slices"
+	"sync"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
@@ -112,6 +113,7 @@ type subjects struct {
 	*officer.Form
 	Hits []*hitRow // the sensor hits that a detection can adopt
 	List []subject
+	Cut  bool // older statements may be missing from List
 }
 
 // subject is a statement with the beginning of its content.
@@ -120,7 +122,7 @@ type subject struct {
 	Words string
 }
 
-// maxSubjects limits the statements that a list of subjects opens to show their first words.
+// maxSubjects limits the listed statements that have no duty, and those whose first words are shown.
 const maxSubjects = 20
 
 func subjectsView(r *request, i *conventionDesk, f *officer.Form) (*response, error) {
@@ -133,15 +135,18 @@ func subjectsView(r *request, i *conventionDesk, f *officer.Form) (*response, er
 		}
 		return v, err
 	}
-	list, err := i.Reader().Subjects(r.Context(), f)
+	list, cut, err := i.Reader().NewestSubjects(r.Context(), f, maxSubjects)
+	d.List, d.Cut = make([]subject, len(list)), cut
+	read := make([]*opened, len(list))
+	var wg sync.WaitGroup
+	for n, s := range list[:min(len(list), maxSubjects)] {
+		wg.Go(func() { read[n] = i.cachedStatement(r.Context(), s.ID) })
+	}
+	wg.Wait()
 	for n, s := range list {
-		x := subject{Subject: s}
-		if n < maxSubjects {
-			if _, _, body, err := i.Reader().Read(r.Context(), s.ID.String()); err == nil {
-				x.Words = bodyExcerpt(p, body)
-			}
+		if d.List[n].Subject = s; read[n] != nil {
+			d.List[n].Words = bodyExcerpt(p, read[n].Body)
 		}
-		d.List = append(d.List, x)
 	}
 	return v, err
 }

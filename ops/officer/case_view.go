@@ -28,7 +28,8 @@ func (s *Reader) Case(ctx context.Context, index *Cases, id hotline.CaseID, skip
 		return nil, Say(hotline.CodeNotFound, "", "unknown-case", "case", id)
 	}
 	s.OwnSeatFirst(status.Duties)
-	c := &view.Case{CaseSummary: file.summarize(s.Party(), dutiesByCase(status.Duties)[id]), TLP: hotline.TLPAmber}
+	c := &view.Case{CaseSummary: file.summarize(s.Party(), dutiesByCase(status.Duties)[id]), TLP: hotline.TLPAmber,
+		MoreDuties: status.MoreDuties}
 	if c.Conversation, err = s.readConversation(ctx, &file, skip, ConversationPage); err != nil {
 		return nil, err
 	}

@@ -2,6 +2,7 @@ package officer
 
 import (
 	"context"
+	"math"
 	"slices"
 
 	"example.org/hotline/hotline"
@@ -27,11 +28,26 @@ func FormFor(d hotline.Duty) *Form { return FormOf(fulfils[d]) }
 // Subjects returns statements that a form can be about: first those with a duty, the most urgent
 // first, then the newest.
 func (s *Reader) Subjects(ctx context.Context, f *Form) ([]Subject, error) {
+	list, _, err := s.listSubjects(ctx, f, math.MaxInt)
+	return list, err
+}
+
+// NewestSubjects is like Subjects, but takes no longer in a busy log: it lists at most limit
+// statements without a duty. cut reports that there may be more.
+func (s *Reader) NewestSubjects(ctx context.Context, f *Form, limit int) (list []Subject, cut bool, err error) {
+	list, cut, err = s.listSubjects(ctx, f, hotline.MaxDeskInbox)
+	if n := slices.IndexFunc(list, func(x Subject) bool { return x.Owed == nil }); n >= 0 && len(list) > n+limit {
+		list, cut = list[:n+limit], true
+	}
+	return list, cut, err
+}
+
+// listSubjects returns the subjects with a duty, followed by those of candidateSubjects.
+func (s *Reader) listSubjects(ctx context.Context, f *Form, budget int) (list []Subject, cut bool, err error) {
 	status, err := s.conn.Status(ctx)
 	if err != nil {
-		return nil, err
+		return nil, false, err
 	}
-	var list []Subject
 	has := func(id hotline.ID) bool { return slices.ContainsFunc(list, func(x Subject) bool { return x.ID == id }) }
 	for i := range status.Duties {
 		d := &status.Duties[i]
@@ -43,13 +59,13 @@ func (s *Reader) Subjects(ctx context.Context, f *Form) ([]Subject, error) {
 			continue // such as the test of a line, which is no statement
 		}
 		if err != nil {
-			return nil, err
+			return nil, false, err
 		}
 		list = append(list, Subject{v.Item, d})
 	}
-	items, err := s.candidateSubjects(ctx, f, status.Duties)
+	items, cut, err := s.candidateSubjects(ctx, f, status.Duties, budget)
 	if err != nil {
-		return nil, err
+		return nil, false, err
 	}
 	owed := len(list)
 	for _, it := range items {
@@ -60,13 +76,21 @@ func (s *Reader) Subjects(ctx context.Context, f *Form) ([]Subject, error) {
 	if f.Kind == hotline.KindEvidence || f.Kind == hotline.KindAdmission {
 		list = keepOldestPerCase(list)
 	}
-	return list, nil
+	return list, cut || status.MoreDuties > 0, nil
 }
 
 // candidateSubjects returns the statements that a form can be about, the newest first: all in the
 // cases that the ledger remembers, except retracted ones. The ledger remembers a case while a duty
 // is open, and for hotline.SettledMemory after its last statement (SPEC §6.9).
-func (s *Reader) candidateSubjects(ctx context.Context, f *Form, duties []desk.DutyView) ([]desk.InboxItem, error) {
+//
+// After budget statements it sets cut, and reads at most as many again of only the kinds that the
+// form needs. It then misses older statements, even in a case that is still remembered.
+func (s *Reader) candidateSubjects(ctx context.Context, f *Form, duties []desk.DutyView,
+	budget int) (list []desk.InboxItem, cut bool, err error) {
+	kinds := f.subjectKinds()
+	if len(kinds) == 0 {
+		return nil, false, nil
+	}
 	recent := s.Time() - hotline.Time(hotline.SettledMemory.Milliseconds())
 	if f.Kind == hotline.KindPosition || f.Kind == hotline.KindTally {
 		recent = s.Time() - recordPeriod // a question can stay open for months
@@ -79,36 +103,59 @@ func (s *Reader) candidateSubjects(ctx context.Context, f *Form, duties []desk.D
 			live[*d.Case] = d.Subject
 		}
 	}
-	var list []desk.InboxItem
 	retracted := map[hotline.ID]hotline.Party{}
-	walk := func(r desk.InboxRequest, until hotline.Time) error {
+	consider := func(it *desk.InboxItem) {
+		if _, ok := live[*it.Case]; !ok && it.Time < recent {
+			return
+		}
+		if live[*it.Case] = it.ID; it.ID == it.Case.ID {
+			live[*it.Case] = hotline.ID{}
+		}
+		if it.Kind == hotline.KindRetract && it.Re != nil {
+			retracted[*it.Re] = it.From
+		}
+		if retracted[it.ID] != it.From && f.acceptsSubject(it, it.From == s.Party()) {
+			list = append(list, *it)
+		}
+	}
+	var before uint64 // each walk continues where the last one stopped
+	walk := func(kinds []hotline.Kind, since hotline.Time) error {
+		r, left := desk.InboxRequest{Kinds: kinds, InCases: true, Since: since, Before: before}, budget
 		return s.conn.search(ctx, r, func(it *desk.InboxItem) (bool, error) {
-			if it.Time < r.Since || it.Time >= until || it.Case == nil || it.Code != "" {
-				return it.Time >= r.Since, nil
+			if it.Time < since {
+				return false, nil
 			}
-			if _, ok := live[*it.Case]; !ok && it.Time < recent {
-				return true, nil
+			if before = it.Index; it.Case != nil && it.Code == "" {
+				consider(it)
+				left--
 			}
-			if live[*it.Case] = it.ID; it.ID == it.Case.ID {
-				live[*it.Case] = hotline.ID{}
-			}
-			if it.Kind == hotline.KindRetract && it.Re != nil {
-				retracted[*it.Re] = it.From
-			}
-			if retracted[it.ID] != it.From && f.acceptsSubject(it, it.From == s.Party()) {
-				list = append(list, *it)
-			}
-			return true, nil
+			cut = cut || left == 0
+			return left > 0, nil
 		})
 	}
-	if err := walk(desk.InboxRequest{Kinds: caseKinds(), InCases: true, Since: recent}, hotline.LastTime); err != nil {
-		return nil, err
+	if err := walk(caseKinds(), recent); err != nil {
+		return nil, false, err
+	}
+	if cut {
+		err = walk(append(kinds, hotline.KindRetract), recent)
+		return list, true, err
 	}
 	since, err := s.oldestCaseTime(ctx, live, recent)
 	if err == nil && since < recent {
-		err = walk(desk.InboxRequest{Kinds: caseKinds(), InCases: true, Since: since}, recent)
+		err = walk(caseKinds(), since)
 	}
-	return list, err
+	return list, cut, err
+}
+
+// subjectKinds returns the kinds of statement that acceptsSubject can accept.
+func (f *Form) subjectKinds() []hotline.Kind {
+	return slices.DeleteFunc(caseKinds(), func(k hotline.Kind) bool {
+		it := &desk.InboxItem{Kind: k, Case: new(hotline.CaseID), To: make([]hotline.Party, hotline.MaxAddressees)}
+		if k == hotline.KindAssessment {
+			it.Verdict = hotline.Notifiable
+		}
+		return !f.acceptsSubject(it, true) && !f.acceptsSubject(it, false)
+	})
 }
 
 // oldestCaseTime returns the time when the oldest of some cases was opened, or limit if that is

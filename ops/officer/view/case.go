@@ -55,6 +55,9 @@ type Case struct {
 	// Latest is the group's record of the newest statement, with the stages and the missed
 	// deadlines of the case.
 	Latest *desk.ShowView
+	// MoreDuties counts the open duties, of any case, that the group did not list. Unless it is 0,
+	// Owed and Next may be incomplete.
+	MoreDuties uint64
 }
 
 // Conversation is a sequence of statements, the oldest first.
