@@ -47,7 +47,7 @@ func terms() hotline.Terms {
 	long := (30 * time.Minute).Milliseconds()
 	t.Assess, t.LineTest, t.LineReply = long, time.Minute.Milliseconds(), time.Minute.Milliseconds()
 	t.Alert = hotline.Durations{long, long, long, long}
-	t.AlertCap = 2 * long
+	t.AlertCap, t.Final = 2*long, (720 * time.Hour).Milliseconds()
 	t.Acknowledge = hotline.Durations{long, long, long, long}
 	return t
 }
