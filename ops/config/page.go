@@ -113,7 +113,9 @@ func (p *Page) inapplicableKey() string {
 	keys, _ := kinds.Settings(p.Kind)
 	keys = append(keys, "name", "kind", "timeout")
 	for field, value := range reflect.ValueOf(*p).Fields() {
-		if key := field.Tag.Get("toml"); !value.IsZero() && !slices.Contains(keys, key) {
+		// Programs that write this file spell a missing list as an empty one.
+		empty := value.IsZero() || (value.Kind() == reflect.Slice || value.Kind() == reflect.Map) && value.Len() == 0
+		if key := field.Tag.Get("toml"); !empty && !slices.Contains(keys, key) {
 			return key
 		}
 	}
