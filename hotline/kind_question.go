@@ -11,7 +11,7 @@ var KindQuestion = registerKind(Rules{
 	Authors: [][]Role{{Authority}},
 	Opens:   true, Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
 	Case: May, Digest: May,
-	Check: checkOwnCase, CheckBody: checkDigest,
+	Check: checkCaseIsSenders, CheckBody: checkDigest,
 	Body: func() Body { return new(Question) },
 })
 

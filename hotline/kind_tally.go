@@ -20,7 +20,7 @@ var KindTally = registerKind(Rules{
 	Authors:   [][]Role{{Authority}},
 	Delivered: true, Sealed: true, Undeliver: true, Rejects: true,
 	Case: Must, Digest: Must,
-	Check: checkOwnCase,
+	Check: checkCaseIsSenders,
 	Body:  func() Body { return new(Tally) },
 })
 
@@ -67,9 +67,9 @@ func (s *Statement) linked(x *Statement) bool {
 		a.Status == b.Status && *s.InCase() == *x.InCase()
 }
 
-// checkOwnCase keeps a question to all in a case of the asker: only the party that opened a case
-// can bring further parties into it.
-func checkOwnCase(h *Header) error {
+// checkCaseIsSenders keeps a question to all in a case of the asker: only the party that opened a
+// case can bring further parties into it.
+func checkCaseIsSenders(h *Header) error {
 	if h.Digest != nil && h.Case != nil && h.Case.Party != h.From {
 		return Refuse(CodeHeader, "a question to all needs a new case or one that %s opened", h.From)
 	}

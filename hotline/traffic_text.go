@@ -117,7 +117,8 @@ func (t Traffic) toNotes() (notes []string) {
 	return notes
 }
 
-// linesThatFit formats as many rows as fit into room texts. It fails if not even their number fits.
+// linesThatFit formats as many rows as fit into room lines. It fails if there is no room even to
+// say how many rows were left out.
 func (t Traffic) linesThatFit(room int, format func(Traffic) []string) ([]string, bool) {
 	for n := len(t.Rows); n >= 0; n-- {
 		if texts := format(t.first(n)); len(texts) <= room {

@@ -157,8 +157,8 @@ func (p *player) logf(format string, args ...any) {
 		view.Clock(p.Time()), view.OneLine(fmt.Sprintf(format, args...)))
 }
 
-// dueTime returns the time of a step. A step is ready once the exercise has begun here and the
-// statement that it refers to has arrived.
+// dueTime returns when a step is due, and whether that is known yet: the exercise must have begun
+// here, and the statement that the step refers to must have arrived.
 func (p *player) dueTime(x *drill.Step, now hotline.Time) (at hotline.Time, ready bool) {
 	if x.Do == drill.Detect {
 		return now, true

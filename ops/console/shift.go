@@ -87,7 +87,7 @@ func (s *shift) addCasesAndConversations(r *request, i *conventionDesk, status *
 			s.Omitted++
 			continue
 		}
-		x.addLastWords(r, i)
+		x.addNewestText(r, i)
 		s.Conversations = append(s.Conversations, x)
 	}
 }

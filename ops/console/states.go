@@ -80,8 +80,8 @@ func (s *stateLine) rank(now hotline.Time) int {
 // quietRank is the rank of a state with which nothing is going on.
 const quietRank = 4
 
-// addLastWords reads the newest text of the conversation with a state.
-func (s *stateLine) addLastWords(r *request, i *conventionDesk) {
+// addNewestText reads the newest text of the conversation with a state.
+func (s *stateLine) addNewestText(r *request, i *conventionDesk) {
 	if s.LastWritten == 0 {
 		return
 	}
@@ -111,7 +111,7 @@ func statesView(r *request) (*response, error) {
 			func(s stateLine) bool { return s.rank(now) == quietRank })
 	}
 	for n := range l.Active {
-		l.Active[n].addLastWords(r, desks[l.Active[n].Instrument])
+		l.Active[n].addNewestText(r, desks[l.Active[n].Instrument])
 	}
 	return &response{Name: "states", Title: r.translate("nav-states"), Data: l}, nil
 }

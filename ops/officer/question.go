@@ -61,7 +61,7 @@ const recordPeriod = 90 * 86400_000
 func (s *Composer) completeBody(ctx context.Context, m *Message, named hotline.Body) error {
 	switch b := m.Body.(type) {
 	case *hotline.Question:
-		if err := s.checkAsked(m, b); err != nil {
+		if err := s.checkQuestion(m, b); err != nil {
 			return err
 		}
 		return s.addDutyRecord(ctx, b)

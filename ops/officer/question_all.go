@@ -13,9 +13,9 @@ import (
 // A question to more parties than one statement can have is a question to all (SPEC §4.36). Its
 // body has a salt, and its parts are the statements of one act.
 
-// checkAsked refuses a question that cannot reach its share or its addressees, and gives a question
-// to all its salt.
-func (s *Composer) checkAsked(m *Message, q *hotline.Question) error {
+// checkQuestion refuses a question that cannot reach its share or its addressees, and gives a
+// question to all its salt.
+func (s *Composer) checkQuestion(m *Message, q *hotline.Question) error {
 	c, to := s.Convention(), uniqueSortedParties(m.To)
 	voters := c.Voters()
 	votes := 0

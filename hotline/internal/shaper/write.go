@@ -136,7 +136,8 @@ func (c *Conn) reserveChunk(w *writer, remaining int) (n int, wait time.Duration
 	if wait = free.Sub(now) - lead; wait > 0 {
 		return 0, wait
 	}
-	// QUIC would send a chunk again if its acknowledgement took longer than the timeout.
+	// Keep the chunk small enough to be acknowledged before the timeout, or QUIC would send it
+	// again.
 	inTime := int((c.timeout-l.base.rtt-lead)/l.perByte) - allHeaders
 	size := min(max(inTime, minChunk), most)
 	chunks := (remaining + size - 1) / size

@@ -16,7 +16,8 @@ type Requests struct {
 	Next    *Step      `json:"next,omitempty"` // nil if nothing is left for our party to do
 }
 
-// Standing is what one asked party has stated, and what the asking party has confirmed.
+// Standing is the progress of the requests to one party: the outcomes that it has reported, and
+// whether the asking party has confirmed that the traffic ended.
 type Standing struct {
 	Party     hotline.Party        `json:"party"`
 	Outcomes  []Outcome            `json:"outcomes"`

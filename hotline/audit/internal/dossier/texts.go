@@ -23,7 +23,8 @@ import (
 // ProvableEvent is a line of the chronology with its provable interval.
 type ProvableEvent struct {
 	judge.Event
-	// Provable is absent if the exports show two different histories of the log.
+	// Provable is the period in which witnesses prove that the entry was made. It is absent if the
+	// exports show two different histories of the log.
 	Provable *judge.Interval `json:"provable,omitempty"`
 }
 
