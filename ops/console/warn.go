@@ -30,6 +30,8 @@ type warnPage struct {
 	Claims  []string // whose the targets are by the lists of networks
 	Missing []*field
 	Follows []consequence // what happens when the officer signs
+	// Misdirected is set if the warning probably goes to the wrong party, and so needs the full review.
+	Misdirected string
 	// Whole is set if the form shows all that will be signed, and so is its own review.
 	Whole *warningReviewPage
 
@@ -350,10 +352,12 @@ func (d *warnPage) addOutlook(r *request, i *conventionDesk, w *officer.Warning)
 	if len(w.Steps) == 0 {
 		return nil
 	}
+	d.Misdirected = r.describeMisdirection(w)
 	// A detection, an assessment and an alert to one state fit beside the form. More needs a page.
 	last := &w.Steps[len(w.Steps)-1]
 	if h := &last.Statement.Header; len(w.Steps) == 3 && len(w.Done) == 0 && len(h.To) == 1 && d.Missing == nil &&
-		d.Failure == nil && d.Preview.Language == r.Language() && !r.console.lock.isLockedFor(i.Name) {
+		d.Failure == nil && d.Misdirected == "" && d.Preview.Language == r.Language() &&
+		!r.console.lock.isLockedFor(i.Name) {
 		s := r.console.outlooks.add(&confirmation{in: i, warning: &plannedWarning{Warning: w, form: d.Unsent}})
 		d.Whole = r.newWarningReview(s, nil)
 	}

@@ -20,14 +20,15 @@ type plannedWarning struct {
 // warningReviewPage is the data of warn-review.html.
 type warningReviewPage struct {
 	signing
-	Back      string
-	Act       string // the words of the button
-	Alerts    []addressedAlert
-	Decisions []view.Row            // the convention's questions with their answers
-	Records   []officer.WarningText // the detection and the assessments
-	Follows   []consequence
-	Claims    []string // whose the targets are by the lists of networks
-	Cautions  []string
+	Back        string
+	Act         string // the words of the button
+	Alerts      []addressedAlert
+	Decisions   []view.Row            // the convention's questions with their answers
+	Records     []officer.WarningText // the detection and the assessments
+	Follows     []consequence
+	Claims      []string // whose the targets are by the lists of networks
+	Cautions    []string
+	Misdirected string // see describeMisdirection
 }
 
 // consequence is one thing that follows from signing.
@@ -42,6 +43,33 @@ func (r *request) listConsequences(w *officer.Warning) (list []consequence) {
 		list = append(list, consequence{r.shortenTimes(text), text == unattended})
 	}
 	return list
+}
+
+// describeMisdirection says so if an addressee gets none of the observed rows while a party that owns
+// their targets is not warned. Otherwise it returns "".
+func (r *request) describeMisdirection(w *officer.Warning) string {
+	if w.Victims == nil {
+		return ""
+	}
+	var warned, uninformed, owners []hotline.Party
+	for n, s := range slices.Concat(w.Done, w.Steps) {
+		if h := &s.Statement.Header; h.Kind == hotline.KindAlert {
+			warned = append(warned, h.To...)
+			if n >= len(w.Done) && len(view.TrafficOf(s.Body).Rows) == 0 {
+				uninformed = append(uninformed, h.To...)
+			}
+		}
+	}
+	for _, v := range w.Victims.Proposed {
+		if !slices.Contains(warned, v.Party) {
+			owners = append(owners, v.Party)
+		}
+	}
+	if uninformed == nil || owners == nil {
+		return ""
+	}
+	p := r.formatter()
+	return r.translate("warn-no-addresses", "parties", p.PartyNames(uninformed), "owners", p.PartyNames(owners))
 }
 
 // addressedAlert is an alert under the names of its readers.
@@ -64,6 +92,7 @@ func (r *request) newWarningReview(s *confirmation, failure *officer.Failure) *w
 	d := &warningReviewPage{signing: r.newSigning(s, failure), Back: w.form.Place(),
 		Act: r.formText("warn-sign-below"), Follows: r.listConsequences(w.Warning), Claims: w.Claims(r.Book),
 		Cautions: r.tidySentences(s.in.Reader().Cautions(r.Context(), p, w.Warning))}
+	d.Misdirected = r.describeMisdirection(w.Warning)
 	var to []hotline.Party
 	for n, text := range w.Review(p) {
 		h := text.Header
