@@ -2,6 +2,7 @@ package console
 
 import (
 	"cmp"
+	"context"
 	"slices"
 	"strings"
 
@@ -46,6 +47,29 @@ func (c *Console) alarms() (list []alarm) {
 	return list
 }
 
+// readAlarmSubjects reads ahead what names the cases of the first alarms, because Now asks no node.
+// It returns nil if there is nothing to name.
+func (i *conventionDesk) readAlarmSubjects(ctx context.Context, alarms []view.Task) (m map[hotline.ID]*opened) {
+	for _, t := range alarms[:min(len(alarms), maxAlarmCards)] {
+		if o := i.readCaseSubject(ctx, t.Header); o != nil && o.ID != t.Subject {
+			if m == nil {
+				m = map[hotline.ID]*opened{}
+			}
+			m[t.Subject] = o
+		}
+	}
+	return m
+}
+
+// linkToCase returns the link to the case of a header, titled after subject. It returns nil if
+// subject is nil.
+func (r *request) linkToCase(i *conventionDesk, h *hotline.Header, subject *opened) *link {
+	if subject == nil || h.Case == nil {
+		return nil
+	}
+	return &link{Path: i.casePath(*h.Case), Label: r.titleFrom(i, subject)}
+}
+
 // maxAddresses limits the networks and indicators on the card of an alarm.
 const maxAddresses = 6
 
@@ -58,14 +82,20 @@ type alarmCard struct {
 	Addresses             []string // networks and indicators
 	MoreAddresses         int
 	Remarks               []string // what the statement does not mean
+	InCase                *link    // nil for an alert, and outside a case
+	Reason                string   // why a statement is retracted
 }
 
-func (r *request) newAlarmCard(t task) alarmCard {
+func (r *request) newAlarmCard(i *conventionDesk, t task) alarmCard {
 	c := alarmCard{task: t}
 	if t.Header == nil {
 		return c
 	}
 	c.Title, c.Text, c.Language = view.TitleOf(t.Body), strings.TrimSpace(view.TextOf(t.Body)), view.LanguageOf(t.Body)
+	c.InCase = r.linkToCase(i, t.Header, i.currentSnapshot().Subjects[t.Subject])
+	if t.Header.Kind == hotline.KindRetract {
+		c.Reason = r.Word(codebook.Reasons, string(t.Header.Reason))
+	}
 	if f := view.Described(t.Body); f != nil {
 		c.Advice, c.Taken = r.formatter().Sentences("advice", f.Advice), r.formatter().Sentences("taken", f.Taken)
 		all := slices.Concat(f.Networks, f.Indicators)

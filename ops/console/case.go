@@ -135,7 +135,11 @@ func (r *request) skip() int {
 
 // caseTitle returns the title of a case: the title or the first words of its subject.
 func (r *request) caseTitle(i *conventionDesk, subject hotline.ID) string {
-	o := i.cachedStatement(r.Context(), subject)
+	return r.titleFrom(i, i.cachedStatement(r.Context(), subject))
+}
+
+// titleFrom returns the title of the case whose subject is o, which is nil if it could not be read.
+func (r *request) titleFrom(i *conventionDesk, o *opened) string {
 	if o == nil {
 		return r.translate("case-untitled")
 	}

@@ -224,6 +224,9 @@ func TestRetractedAlertIsMarked(t *testing.T) {
 	b.Group.Take(b.XB.By(h, &hotline.Note{Text: "Wrong."}, "O1", "R1"))
 	b.Until(b.Until("/cases", ">Retracted</b>").Link("/case/"), "</b> "+mark)
 	b.Browser.Get("/statement/hotline/"+alert.ID.String()).Has(mark, "RETRACTED by its author")
+	named := `Case: <a href="` + casePathOf(alert) + `">`
+	now := b.Until("/", named).Has("Reason: <b>")
+	b.Browser.Get(now.Link("/acknowledge/")).Has(named)
 }
 
 // Promise: a case says so when the group has more open duties than it lists.

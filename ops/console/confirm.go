@@ -133,6 +133,7 @@ type confirmationPage struct {
 	signing
 	Says     string
 	Letter   *reading
+	InCase   *link    // nil for an alert, and outside a case
 	Answers  string   // first words of the other party's statement that this one answers
 	Readers  []string // who may come to read the content, and when
 	Cautions []string // warnings shown before signing
@@ -156,6 +157,7 @@ func renderConfirmation(r *request, s *confirmation, failure *officer.Failure) *
 	l := r.newReading(r.Book, h, body, fields.AddMeaning(h, body, nil).Rows, s.in.Party())
 	v := &response{Name: "sheet", Title: r.translate("sign"), Data: &confirmationPage{
 		signing: r.newSigning(s, failure), Says: s.Says, Letter: l, Answers: r.repliedToExcerpt(s.in, h),
+		InCase:  r.linkToCase(s.in, h, s.in.readCaseSubject(ctx, h)),
 		Readers: r.tidySentences(reader.Readers(ctx, r.Book, h)),
 		Cautions: r.tidySentences(append(l.Remarks, reader.Overtaken(ctx, r.Book, h),
 			reader.WiderLabelWarning(ctx, r.Book, h, s.hit), reader.NoVoteWarning(ctx, r.Book, h))),

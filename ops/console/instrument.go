@@ -77,6 +77,7 @@ type snapshot struct {
 type backlog struct {
 	Questions []view.Task
 	Hits      []hotline.Hit          // the oldest few
+	Subjects  map[hotline.ID]*opened // by alarm, the statement that gives its case a title
 	Asked     map[string]*view.Draft // the drafts of inquiries, by the key of their hit
 	Ladder    *hotline.Ladder
 	Findings  []ready.Finding
@@ -285,6 +286,9 @@ func (i *conventionDesk) fetchBacklog(ctx context.Context, p *snapshot) backlog 
 		if report, err := i.Client.Ready(ctx); err == nil { // Otherwise the sentences of the status are shown.
 			b.Findings = report.Findings
 		}
+	}
+	if p.Agenda != nil {
+		b.Subjects = i.readAlarmSubjects(ctx, p.Agenda.Alarms)
 	}
 	if p.Status.Triage > 0 && i.Profile().MayTriage() {
 		hits, _, err := i.Reader().Hits(ctx)

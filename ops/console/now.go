@@ -82,7 +82,7 @@ func nowView(r *request) (*response, error) {
 			if len(n.Cards) == 0 {
 				n.Next = r.markReader(a.nextRungs(), a.in.Self.Name)
 			}
-			n.Cards = append(n.Cards, r.newAlarmCard(t))
+			n.Cards = append(n.Cards, r.newAlarmCard(a.in, t))
 		} else if t.Act != "" {
 			rows = append(rows, t)
 		} else {

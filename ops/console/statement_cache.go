@@ -12,6 +12,28 @@ type opened struct {
 	Body hotline.Body
 }
 
+// readCaseSubject returns the statement that gives a header's case its title: the first alert, or else
+// the first statement. It returns nil if the header needs no such title, or the statement is unknown.
+func (i *conventionDesk) readCaseSubject(ctx context.Context, h *hotline.Header) *opened {
+	isAlert := func(k hotline.Kind) bool { return k == hotline.KindAlert || k == hotline.KindAutomaticAlert }
+	if h == nil || h.Case == nil || isAlert(h.Kind) {
+		return nil
+	}
+	entries := i.cases.File(*h.Case).Entries
+	for _, e := range entries {
+		if isAlert(e.Kind) {
+			return i.cachedStatement(ctx, e.ID)
+		}
+	}
+	switch {
+	case len(entries) > 0:
+		return i.cachedStatement(ctx, entries[0].ID)
+	case h.Re != nil: // The list of cases is not read yet.
+		return i.cachedStatement(ctx, *h.Re)
+	}
+	return nil
+}
+
 // maxOpened limits the statement cache of an instrument.
 const maxOpened = 128
 
