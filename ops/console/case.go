@@ -180,6 +180,13 @@ func (r *request) labelMilestones(c *view.Case) (list []milestone) {
 		if m.Reached == 0 {
 			x.Class, next = next, ""
 		}
+		switch {
+		case x.Class != "current" || m.Name == "final": // "Final report" does not read as done.
+		case m.Name == "acknowledged":
+			x.Label = r.translate("pending-acknowledgement")
+		default:
+			x.Label = r.translate("pending-step", "step", x.Label)
+		}
 		list = append(list, x)
 	}
 	return list

@@ -41,7 +41,8 @@ func TestCaseFromWarningToClosed(t *testing.T) {
 		return st
 	}
 	b.Group.Take(alert)
-	page := b.Browser.Get(casePathOf(alert)).Has("XB warns", "Next step", "verified", `class="current" aria-current="step">Acknowledged`).
+	page := b.Browser.Get(casePathOf(alert)).Has("XB warns", "Next step", "verified",
+		`class="current" aria-current="step">Waiting for acknowledgement`).
 		Lacks("\ufffd")
 	sheet := b.Browser.Get(page.Link("/acknowledge/"))
 	b.Browser.Post(sheet.Link("/sheet/")).Has("Read by XA-L1", `aria-current="step">Final report`).Lacks(`href="/acknowledge/`)
