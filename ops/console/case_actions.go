@@ -26,6 +26,9 @@ var shortForms = []hotline.Kind{hotline.KindSupplement, hotline.KindProgress, ho
 // addActions turns the actions of the case into buttons and links.
 func (p *casePage) addActions(r *request, i *conventionDesk) {
 	next := slices.Clone(p.Next)
+	for n := range next {
+		next[n].Allowed = next[n].Allowed && !i.isOnlyReleaser(next[n].Form, p.Status)
+	}
 	slices.SortStableFunc(next, func(x, y view.CaseAction) int { return rankAction(&x) - rankAction(&y) })
 	for n, a := range next {
 		// A report that is due later needs no attention while an earlier step waits.
@@ -34,12 +37,30 @@ func (p *casePage) addActions(r *request, i *conventionDesk) {
 		}
 	}
 	for _, a := range p.More {
+		if i.isOnlyReleaser(a.Form, p.Status) {
+			continue
+		}
 		if p.State == view.CaseOpen && a.Form != hotline.KindProgress && slices.Contains(shortForms, a.Form) {
 			p.Reports = append(p.Reports, p.linkToForm(r, a))
 		} else {
 			p.Further = append(p.Further, p.linkToForm(r, a))
 		}
 	}
+}
+
+// isOnlyReleaser reports whether a colleague must write a report, because it needs two officers and no
+// one but this officer can release it.
+func (i *conventionDesk) isOnlyReleaser(k hotline.Kind, status hotline.Status) bool {
+	reports := []hotline.Kind{hotline.KindSupplement, hotline.KindProgress, hotline.KindFinal}
+	if status != hotline.Actual || !slices.Contains(reports, k) || !i.Self.Has(hotline.Releaser) {
+		return false
+	}
+	for _, o := range i.Directory().Officers {
+		if o.Name != i.Self.Name && o.Has(hotline.Releaser) && o.InForce(i.Time()) {
+			return false
+		}
+	}
+	return true
 }
 
 // rankAction puts what this officer can do before what colleagues must do.

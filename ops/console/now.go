@@ -46,6 +46,7 @@ type task struct {
 	Link       string // path of the subject's case, or of the subject
 	Act, Label string // path and text of the button; "" if it is someone else's turn
 	Report     string // what the officer has to report; "" for other tasks
+	Who        string // says who must write the report instead, or is ""
 	Retracted  bool
 }
 
@@ -231,6 +232,10 @@ func (r *request) newTask(i *conventionDesk, of view.Task) task {
 	case view.Release:
 		t.Act, t.Label = "/release/"+subject, r.translate("release")
 	case view.FillForm:
+		if i.isOnlyReleaser(of.Form, of.Status) {
+			t.Who = r.translate("step-role", "role", r.Word(codebook.Roles, string(hotline.Operator)))
+			break
+		}
 		t.Act = "/write/" + i.Name + "/" + of.Form.String() + "?about=" + of.Subject.String()
 		if t.Label = r.translate("take-position"); of.Class != 0 {
 			t.Label = codebook.Sentence(r.Duty(of.Class))

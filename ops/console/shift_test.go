@@ -57,3 +57,8 @@ func TestBothOfficersSignTheHandover(t *testing.T) {
 		t.Error("the first officer still sees a draft")
 	}
 }
+
+// Promise: an officer who cannot hand over the desk is told why.
+func TestShiftExplainsAMissingHandover(t *testing.T) {
+	newBed(t, "R1").Until("/shift", "You have no handover to sign")
+}
