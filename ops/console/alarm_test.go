@@ -92,3 +92,13 @@ func TestWrongClockMisleadsNobody(t *testing.T) {
 	b.Group.Take(b.alert())
 	b.Until("/", "XB warns").Has("The clock of this machine is wrong by 1:00:00", "in 4 min 30 s", fmt.Sprintf(`data-now="%d"`, clock))
 }
+
+// Promise: only a FLASH follows an officer who cannot acknowledge it to other pages.
+func TestNoticeSparesThoseWhoCannotAnswer(t *testing.T) {
+	b := newBed(t, "O1")
+	b.Group.Take(b.XB.Text(hotlinetest.Epoch, "XA", "Later.", hotlinetest.Precedence(hotline.Priority)))
+	b.Until("/", "Later.")
+	b.Browser.Get("/warn").Lacks("toast waits")
+	b.Group.Take(b.alert())
+	b.Until("/warn", "toast waits")
+}

@@ -169,12 +169,13 @@ func (s *confirmation) subject() (id hotline.ID) {
 
 // attention says whether the desk rings, and why.
 type attention struct {
-	Ring    view.Ring
-	Reason  string      // a sentence without any content of a statement, fit for a locked screen
-	Waits   string      // the same for Urgent
-	Urgent  *alarm      // the most urgent alarm, or nil
-	Call    *desk.Event // the newest page that calls this officer, or nil
-	Waiting uint64      // the number of things that need this officer
+	Ring     view.Ring
+	Reason   string      // a sentence without any content of a statement, fit for a locked screen
+	Waits    string      // the same for Urgent
+	Urgent   *alarm      // the most urgent alarm, or nil
+	Call     *desk.Event // the newest page that calls this officer, or nil
+	Intrudes bool        // an alarm is a FLASH or is for this officer to answer, so every page announces it
+	Waiting  uint64      // the number of things that need this officer
 }
 
 func (c *Console) attention(b *codebook.Book) (a attention) {
@@ -196,6 +197,7 @@ func (c *Console) attention(b *codebook.Book) (a attention) {
 	}
 	alarms := c.alarms()
 	for _, x := range alarms {
+		a.Intrudes = a.Intrudes || x.Action != 0 || x.Ring() == view.RingFlash
 		if x.Action != 0 || x.Ring() != view.RingChime {
 			a.Waiting += x.Count
 		}
