@@ -160,7 +160,7 @@ func TestNowShowsNextReportOfEachCase(t *testing.T) {
 	now := b.Until("/", "Due later").Has(`Now</span> <span class="counter">1<`, "XB owes us: progress report")
 	soon, later, _ := strings.Cut(now.Text, "Due later")
 	if !strings.Contains(soon, "Progress report:") || strings.Contains(soon, "Final report:") ||
-		strings.Count(later, "Final report:") != 1 || strings.Contains(now.Text, "Supplement:") ||
+		strings.Count(later, "Final report:") != 1 || strings.Contains(now.Text, "Follow-up:") ||
 		strings.Count(later, "owes us") != 1 {
 		t.Errorf("wrong rows in %s", now.Text)
 	}

@@ -133,7 +133,7 @@ func (p *Formatter) FirstWords(body hotline.Body) string {
 		text = q.Index(0).String()
 	}
 	if facts := FactsOf(body); text == "" && facts != nil {
-		return codebook.Sentence(p.Fact("nature", int(facts.Nature)) + ", " + p.Fact("category", int(facts.Category)))
+		return codebook.Sentence(p.nameEvent(facts))
 	}
 	text = strings.Join(strings.Fields(OneLine(text)), " ")
 	if part := Cut(text, titleColumns); part != text {
@@ -144,6 +144,21 @@ func (p *Formatter) FirstWords(body hotline.Body) string {
 		text = part + "…"
 	}
 	return p.Isolate(text)
+}
+
+// nameEvent names an event by its nature and category, without those that say nothing.
+func (p *Formatter) nameEvent(f *hotline.Facts) string {
+	var words []string
+	if factWord("nature", int(f.Nature)) != "not-assessed" {
+		words = append(words, p.Fact("nature", int(f.Nature)))
+	}
+	if factWord("category", int(f.Category)) != "other" {
+		words = append(words, p.Fact("category", int(f.Category)))
+	}
+	if words == nil {
+		return p.Text("console.headline-incident")
+	}
+	return strings.Join(words, ", ")
 }
 
 // Part returns the size of a whole file, else the arrived part.
