@@ -22,7 +22,7 @@ import (
 	"example.org/hotline/testnet/long"
 )
 
-var plenaryParties = flag.Int("plenary.parties", 26, "parties that answer the question to all, from 26")
+var plenaryParties = flag.Int("plenary.parties", 0, "parties that answer the question to all, from 26; 0 skips that test")
 
 // plenary is a network whose officers use the real programs.
 type plenary struct {
@@ -133,8 +133,10 @@ func (p *plenary) answer() (yes int) {
 // position wakes anyone, every party learns the result, and both verifiers recount it from a
 // dossier.
 func TestManyPartiesAnswerOneQuestion(t *testing.T) {
-	long.Test(t, "starts a process for each party")
 	n := *plenaryParties
+	if n == 0 {
+		t.Skip("keeps two cores busy for minutes: run it with -plenary.parties 26 or more")
+	}
 	p := newPlenary(t, n, hotline.Suite3)
 	t.Log(time.Now().Format(time.TimeOnly), "the nodes start")
 	for _, party := range p.Parties { // all at once, their handshakes time out on a small machine

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"os/exec"
-	"syscall"
 	"time"
 )
 
@@ -27,9 +26,8 @@ func (c *command) Lasting() (bool, time.Duration) { return false, 0 }
 func (c *command) Send(ctx context.Context, n *Notice) error {
 	cmd := exec.CommandContext(ctx, c.argv[0], c.argv[1:]...)
 	cmd.Env, cmd.Dir, cmd.WaitDelay = commandPath, "/", killWait
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Stdin = bytes.NewReader(append(n.JSON(), '\n'))
-	killGroup := func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
+	killGroup := isolate(cmd)
 	cmd.Cancel = killGroup
 	if err := cmd.Start(); err != nil {
 		return err

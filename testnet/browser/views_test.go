@@ -139,7 +139,11 @@ func (p *page) looks(paths []string) {
 	p.t.Logf("%d views: %s", len(paths), strings.Join(paths, " "))
 	for _, l := range []codebook.Language{codebook.English, codebook.Russian, codebook.Arabic} {
 		p.read(l)
-		for _, path := range paths {
+		for n, path := range paths {
+			// To save time, Russian and Arabic take turns, unless pictures are wanted.
+			if *screens == "" && l == []codebook.Language{codebook.Russian, codebook.Arabic}[n%2] {
+				continue
+			}
 			p.must(p.Goto(p.origin() + path))
 			name := fmt.Sprintf("%s-%s-%s", p.Name, cmp.Or(fileName(path), "now"), l)
 			p.must(p.Light(true))

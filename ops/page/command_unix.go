@@ -1,0 +1,14 @@
+//go:build unix
+
+package page
+
+import (
+	"os/exec"
+	"syscall"
+)
+
+// isolate makes cmd start its own process group, and returns the function that kills that group.
+func isolate(cmd *exec.Cmd) (kill func() error) {
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	return func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
+}
