@@ -43,7 +43,7 @@ func (b *bed) task(t *testing.T, limit effort, do func(*attempt)) {
 	}
 }
 
-// user is an officer at a desk. Only activate, fill and choose count as actions; the methods of
+// user is an officer at a desk. Only activate and fill count as actions; the methods of
 // page are for looking and for setting the scene.
 type user struct {
 	*page
@@ -93,10 +93,4 @@ func (u *user) fill(selector, text string) {
 	u.t.Helper()
 	u.act(selector, func() error { return u.Click(selector) }, func() error { return nil })
 	u.must(u.Type(text))
-}
-
-// choose picks the option of a select element that has this label.
-func (u *user) choose(selector, label string) {
-	u.t.Helper()
-	u.act(selector, func() error { return u.Select(selector, label) }, func() error { return u.Type(label) })
 }
