@@ -89,7 +89,8 @@ func TestExcerptsWithholdTheirParts(t *testing.T) {
 	}
 }
 
-// Promise: a statement without commitments to parts is never shown with a part that was to be withheld.
+// Promise: a statement without commitments to parts is never shown with a part that was to be
+// withheld.
 func TestWholeBodyIsNotWithheldInPart(t *testing.T) {
 	w := newWorld()
 	st := w.statement(t, KindAlert, true)

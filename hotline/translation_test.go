@@ -8,7 +8,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// translationVectors returns a convention with translations, and one for each breach of their rules.
+// translationVectors returns a convention with translations, and one for each breach of their
+// rules.
 func translationVectors(w *world) (list []vector) {
 	for i, c := range []struct {
 		name   string

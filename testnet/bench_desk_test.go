@@ -119,7 +119,8 @@ func startWithPastCases(b *testing.B) *Network {
 }
 
 // addCase appends line tests and a closed case of signed and sealed statements: an alert with
-// observations, a message each way, and a final report, each acknowledged. Every other case is ours.
+// observations, a message each way, and a final report, each acknowledged. Every other case is
+// ours.
 func (a *syntheticLog) addCase() {
 	a.addLineTests()
 	n := a.rounds
@@ -247,7 +248,8 @@ func (d *deskClient) awaitIndex() {
 
 var variable = regexp.MustCompile(`[0-9a-f]{12,}|\bX[A-Z]\b|\d+`)
 
-// shapeOf returns a path without the ids, parties and numbers that differ between pages of one view.
+// shapeOf returns a path without the ids, parties and numbers that differ between pages of one
+// view.
 func shapeOf(path string) string {
 	return strings.ReplaceAll(variable.ReplaceAllString(path, "*"), "/", " ")
 }

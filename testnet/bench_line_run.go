@@ -172,7 +172,8 @@ func (r *lineRun) startProcess(c *exec.Cmd) error {
 	return r.network.spawner.runOnThread(c.Start)
 }
 
-// startNATS starts NATS on a line of its own. If that fails, the row has no comparison and says why.
+// startNATS starts NATS on a line of its own. If that fails, the row has no comparison and says
+// why.
 func (r *lineRun) startNATS(ctx context.Context) {
 	if !r.withNATS {
 		return
@@ -262,7 +263,8 @@ func (r *lineRun) measure(ctx context.Context) error {
 	return context.Cause(ctx)
 }
 
-// pause waits between two messages. The time is random, so that they meet other traffic at any point.
+// pause waits between two messages. The time is random, so that they meet other traffic at any
+// point.
 func (r *lineRun) pause(ctx context.Context) {
 	const shortest = 100 * time.Millisecond
 	sleep.For(ctx, shortest+r.TimeFor(r.frameSize)+rand.N(shortest+r.TimeFor(2*r.frameSize)))
@@ -337,7 +339,8 @@ func (r *lineRun) sendFlashes(ctx context.Context, from, to *flashWatch) (times 
 	return times, nil
 }
 
-// maxMissed limits the FLASH texts of a row whose arrival or receipt an officer may fail to hear of.
+// maxMissed limits the FLASH texts of a row whose arrival or receipt an officer may fail to hear
+// of.
 const maxMissed = 10
 
 func (r *lineRun) sendFlash(ctx context.Context, from, to *flashWatch, times *flashTimes) error {

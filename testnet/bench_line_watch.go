@@ -22,8 +22,8 @@ type heardEvent struct {
 	heard time.Time
 }
 
-// unreadEvents limits the events that wait for a flashWatch's reader. A line carries few besides the
-// one FLASH that is outstanding.
+// unreadEvents limits the events that wait for a flashWatch's reader. A line carries few besides
+// the one FLASH that is outstanding.
 const unreadEvents = 256
 
 func watchFlashes(ctx context.Context, p *Party, of desk.EventType) (*flashWatch, error) {

@@ -46,7 +46,8 @@ func DemoQuestions() []string {
 	}
 }
 
-// demoTranslations translates the questions and the always-notifiable items of the story's convention.
+// demoTranslations translates the questions and the always-notifiable items of the story's
+// convention.
 var demoTranslations = []hotline.Translation{
 	{Language: "ar", Always: []string{"الصحة", "المنشآت النووية"}, Questions: []string{"هل يخرج من إقليمنا؟",
 		"هل يضر بخدمة محمية أو قد يضر بها؟", "هل يمكن أن ينتشر أكثر؟", "هل سيتصرف الطرف الآخر بناء عليه؟"}},

@@ -72,7 +72,8 @@ type Options struct {
 	Relay bool
 	// Tune, if not nil, changes the configuration of each node before it is written.
 	Tune func(*config.Config)
-	// Reader gives each party with nodes the key P1 for a program, with this role. It needs suite 3.
+	// Reader gives each party with nodes the key P1 for a program, with this role. It needs suite
+	// 3.
 	Reader hotline.Role
 	// Age is how long ago the convention, the directories and the officers' keys became valid. Zero
 	// means one minute.

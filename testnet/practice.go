@@ -15,9 +15,9 @@ import (
 	"example.org/hotline/ops/sensor"
 )
 
-// PreparePractice leaves a network on which a newcomer can try every task of an officer. The parties
-// replace the story's deadlines by those of the profile "crisis" and exchange their lists of
-// networks. Hits wait in the triage of XA and XB, and a FLASH of XA waits for XB's liaison. The
+// PreparePractice leaves a network on which a newcomer can try every task of an officer. The
+// parties replace the story's deadlines by those of the profile "crisis" and exchange their lists
+// of networks. Hits wait in the triage of XA and XB, and a FLASH of XA waits for XB's liaison. The
 // network needs Options.Sensor and suite 3. tell is called after each step.
 func (w *Network) PreparePractice(ctx context.Context, begin time.Time, tell func(Step)) error {
 	s := &demoScenario{Story: Story{Begin: begin, Tell: tell}, w: w, xa: w.Parties[0], xb: w.Parties[1],
@@ -38,7 +38,8 @@ func (s *demoScenario) adoptRealDeadlines(ctx context.Context) error {
 	before := s.w.Documents.Convention()
 	c := before.Convention
 	c.Terms, _ = hotline.Profile("crisis")
-	// Watch tests would ring the desks unasked, and the story's parties have no contact data to renew.
+	// Watch tests would ring the desks unasked, and the story's parties have no contact data to
+	// renew.
 	c.Terms.WatchTest, c.Terms.Contacts, c.ValidFrom = 0, 0, now()
 	draft, err := ceremony.DraftConvention(c, before, nil, c.ValidFrom)
 	if err != nil {
@@ -120,8 +121,8 @@ var practiceAttacks = []struct {
 	{90, 80, 445, 3, "SMB service scan", "Detection of a Network Scan"},
 }
 
-// submitPracticeHits puts a hit for each of practiceAttacks into XA's triage, and returns the key of
-// the first.
+// submitPracticeHits puts a hit for each of practiceAttacks into XA's triage, and returns the key
+// of the first.
 func (s *demoScenario) submitPracticeHits(ctx context.Context) (key string, err error) {
 	const line = `{"timestamp":%q,"flow_id":%d,"event_type":"alert","src_ip":%[3]q,"src_port":%[4]d,"dest_ip":%[5]q,` +
 		`"dest_port":%[6]d,"proto":"TCP","alert":{"signature":%[7]q,"category":%[8]q,` +

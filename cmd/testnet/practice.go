@@ -35,7 +35,8 @@ var desks = []struct {
 // pagesFile is the file in the network's directory that receives what would go to pagers.
 const pagesFile = "pages.ndjson"
 
-// pageToFile gives a node a page channel that wakes no one. Without a channel it would not be ready.
+// pageToFile gives a node a page channel that wakes no one. Without a channel it would not be
+// ready.
 func pageToFile(c *config.Config) {
 	path := filepath.Join(filepath.Dir(c.Documents), pagesFile)
 	c.Pages = []config.Page{{Name: "file", Kind: "command", Argv: []string{"/bin/sh", "-c", `cat >>"$0"`, path}}}

@@ -86,8 +86,8 @@ type SubmitRequest struct {
 	Statement []byte `cbor:"1,keyasint"` // the signed statement, at most hotline.MaxStatement bytes
 	// key of the hit that this detection takes out of triage
 	Adopts string `cbor:"2,keyasint,omitempty"`
-	// Once logs a detection only if the log has none with the same ticket; otherwise the reply names
-	// that one. An older node refuses the field with CodeMalformed.
+	// Once logs a detection only if the log has none with the same ticket; otherwise the reply
+	// names that one. An older node refuses the field with CodeMalformed.
 	Once bool `cbor:"3,keyasint,omitempty"`
 }
 

@@ -274,9 +274,9 @@ func (l *Line) Ask(ctx context.Context, to hotline.Party, path int, flash bool, 
 	return a, err
 }
 
-// TransferTime returns how long this many bytes take to a peer if all its connected nodes are behind
-// narrow lines, and 0 otherwise. Callers add it to their own timeouts. ok is false if no node is
-// connected.
+// TransferTime returns how long this many bytes take to a peer if all its connected nodes are
+// behind narrow lines, and 0 otherwise. Callers add it to their own timeouts. ok is false if no
+// node is connected.
 func (l *Line) TransferTime(to hotline.Party, bytes int) (d time.Duration, ok bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -12,15 +12,16 @@ import (
 )
 
 // ticketIndex lets the leader log one detection for each ticket (SPEC §12.2 rule 2). A ticket is in
-// the sealed text of its detection, which the ledger cannot read. The index is built from the log at
-// first use and only kept in memory, so no plaintext reaches the disk and a new leader needs nothing
-// from the old one.
+// the sealed text of its detection, which the ledger cannot read. The index is built from the log
+// at first use and only kept in memory, so no plaintext reaches the disk and a new leader needs
+// nothing from the old one.
 type ticketIndex struct {
 	store    *store.Store
 	openBody func(*hotline.Statement) (blind [32]byte, body []byte, err error)
 	propose  func(context.Context, *ledger.Command) *group.Reply
 
-	lock    chan struct{}       // guards the fields below; a channel, because it is held during commits
+	// guards the fields below; a channel, because it is held during commits
+	lock    chan struct{}
 	entries map[ticketID]uint64 // the log index of each ticket's first detection
 	indexed uint64              // the detections below this log index are in entries
 }

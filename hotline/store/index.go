@@ -17,9 +17,9 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// index finds the entries of statements by id, kind and case. An assessment embedded in an automatic
-// alert is indexed at the alert's entry. The first entry with an id wins, so our own assessments
-// are found at their own entries.
+// index finds the entries of statements by id, kind and case. An assessment embedded in an
+// automatic alert is indexed at the alert's entry. The first entry with an id wins, so our own
+// assessments are found at their own entries.
 //
 // The index is derived from the log. Immutable segment files hold its older part, contiguously from
 // entry 0, and memory holds the rest. A crash loses only the part in memory. A damaged segment is

@@ -19,7 +19,8 @@ type Detection struct {
 	// Key names the event in the calling system, such as a ticket number. Officers see it.
 	Key  string
 	Text string
-	// Observations are rows such as "2026-01-31T12:00:00Z TCP 198.51.100.7:51877 -> 203.0.113.6:502".
+	// Observations are rows such as "2026-01-31T12:00:00Z TCP 198.51.100.7:51877 ->
+	// 203.0.113.6:502".
 	Observations []string
 
 	Time       time.Time          // when the attack was first seen; default: now

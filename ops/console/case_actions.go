@@ -48,8 +48,8 @@ func (p *casePage) addActions(r *request, i *conventionDesk) {
 	}
 }
 
-// isOnlyReleaser reports whether a colleague must write a report, because it needs two officers and no
-// one but this officer can release it.
+// isOnlyReleaser reports whether a colleague must write a report, because it needs two officers and
+// no one but this officer can release it.
 func (i *conventionDesk) isOnlyReleaser(k hotline.Kind, status hotline.Status) bool {
 	reports := []hotline.Kind{hotline.KindSupplement, hotline.KindProgress, hotline.KindFinal}
 	if status != hotline.Actual || !slices.Contains(reports, k) || !i.Self.Has(hotline.Releaser) {

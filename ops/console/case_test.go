@@ -58,7 +58,8 @@ func TestCaseFromWarningToClosed(t *testing.T) {
 	b.Browser.Get(casePathOf(alert)).Lacks("This case is closed")
 }
 
-// Promise: the list of cases can be paged to its end, says what it leaves out, and keeps its filter.
+// Promise: the list of cases can be paged to its end, says what it leaves out, and keeps its
+// filter.
 func TestCasesArePaged(t *testing.T) {
 	b := newBed(t, "L1")
 	b.Until("/cases", "There is no case yet")
@@ -105,8 +106,8 @@ func (s *shown) hiddenFields(action string) (list []string) {
 	return list
 }
 
-// Promise: what was seen leaves the case in each format, and a spreadsheet runs none of it. A report
-// for a provider names its reporter.
+// Promise: what was seen leaves the case in each format, and a spreadsheet runs none of it. A
+// report for a provider names its reporter.
 func TestCaseExportsWhatWasSeen(t *testing.T) {
 	b := newBedUnder(t, hotline.Suite3, "L1", "hotline")
 	body := hotlinetest.AlertBody()

@@ -24,9 +24,9 @@
 //   - After every change in the group, console.js fetches the page again and patches what differs.
 //     Once the officer has typed into <main>, it patches only elements with an id and data-renew.
 //
-// A form (form.go, warn.go) is a list of [officer.Question], which fields.go and parts-form.html turn
-// into controls. It is saved on disk as the officer types (unsent.go). The form of a warning to one
-// state is its own review: it signs only the plan that it has shown.
+// A form (form.go, warn.go) is a list of [officer.Question], which fields.go and parts-form.html
+// turn into controls. It is saved on disk as the officer types (unsent.go). The form of a warning
+// to one state is its own review: it signs only the plan that it has shown.
 //
 // In tests, newBed starts a console over an in-memory group; TestAlarmToReceipt is an example.
 package console

@@ -231,8 +231,9 @@ func markFaults(fields []*field, failure *officer.Failure) (explained bool) {
 	return explained
 }
 
-// readAnswers reads the answers of a posted form. An answer that the officer has emptied stays, with
-// no values. A proposal that they left alone is no answer, so that it can follow the other answers.
+// readAnswers reads the answers of a posted form. An answer that the officer has emptied stays,
+// with no values. A proposal that they left alone is no answer, so that it can follow the other
+// answers.
 func readAnswers(fields []officer.Field, sent url.Values) officer.Answers {
 	a := officer.Answers{}
 	for _, q := range fields {

@@ -15,8 +15,8 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// Promise: a draft rings at the officer who has to sign it, and at no one else. It replaces the duty
-// that it fulfils, so that its author is not asked to write it again.
+// Promise: a draft rings at the officer who has to sign it, and at no one else. It replaces the
+// duty that it fulfils, so that its author is not asked to write it again.
 func TestDraftRingsAtItsReleaser(t *testing.T) {
 	author := newBed(t, "O1")
 	releaser := author.Colleague("R1")

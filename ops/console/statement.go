@@ -38,8 +38,8 @@ type statementPage struct {
 	Unproven string     // why the signatures are invalid; "" if they are valid
 }
 
-// technicalLabels names the rows that only an auditor or a technician needs. Rows without a label are
-// the stages of the addressees.
+// technicalLabels names the rows that only an auditor or a technician needs. Rows without a label
+// are the stages of the addressees.
 var technicalLabels = []string{"", "codes", "case", "re", "supersedes", "assessment", "signatures", "here", "tender",
 	"receipt", "handed", "brought", "way", "observations", "detected", "adopted", "assessed"}
 

@@ -12,8 +12,9 @@ type opened struct {
 	Body hotline.Body
 }
 
-// readCaseSubject returns the statement that gives a header's case its title: the first alert, or else
-// the first statement. It returns nil if the header needs no such title, or the statement is unknown.
+// readCaseSubject returns the statement that gives a header's case its title: the first alert, or
+// else the first statement. It returns nil if the header needs no such title, or the statement is
+// unknown.
 func (i *conventionDesk) readCaseSubject(ctx context.Context, h *hotline.Header) *opened {
 	isAlert := func(k hotline.Kind) bool { return k == hotline.KindAlert || k == hotline.KindAutomaticAlert }
 	if h == nil || h.Case == nil || isAlert(h.Kind) {

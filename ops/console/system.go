@@ -53,7 +53,7 @@ func toneOf(s ready.Severity) string {
 }
 
 // findings returns the findings of a group, the worst first. The status has only their sentences,
-// which stand in until the backlog has their codes.
+// which are shown until the backlog has their codes.
 func (p *snapshot) findings() (list []ready.Finding) {
 	v := p.Status
 	if len(v.Alarms) > 0 {

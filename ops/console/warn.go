@@ -30,7 +30,8 @@ type warnPage struct {
 	Claims  []string // whose the targets are by the lists of networks
 	Missing []*field
 	Follows []consequence // what happens when the officer signs
-	// Misdirected is set if the warning probably goes to the wrong party, and so needs the full review.
+	// Misdirected is set if the warning probably goes to the wrong party, and so needs the full
+	// review.
 	Misdirected string
 	// Whole is set if the form shows all that will be signed, and so is its own review.
 	Whole *warningReviewPage
@@ -103,7 +104,8 @@ func (r *request) renderOperatorsOnly(i *conventionDesk) *response {
 	return &response{Name: "operators", Title: r.translate("nav-warn"), Data: d}
 }
 
-// submitWarning saves the answers of a warning, and goes on to its review if the officer asks for it.
+// submitWarning saves the answers of a warning, and goes on to its review if the officer asks for
+// it.
 func submitWarning(r *request) (*response, error) {
 	if err := r.parseForm(); err != nil {
 		return nil, err
@@ -201,7 +203,7 @@ func (i *conventionDesk) releaserOnDuty() string {
 }
 
 // renderWarning shows the form of a warning. If tried is set, the officer has asked for the review
-// or has signed, and the form marks what stands in the way. stopped is why signing failed, or nil.
+// or has signed, and the form marks the fields at fault. stopped is why signing failed, or nil.
 func (r *request) renderWarning(i *conventionDesk, u *unsent, tried bool, stopped error) (*response, error) {
 	w, failure := r.planWarning(i, u.About, u.Answers)
 	if len(w.Questions) == 0 && failure != nil {
@@ -325,7 +327,8 @@ func (r *request) newWarningField(i *conventionDesk, w *officer.Warning, q offic
 	return x
 }
 
-// markFailure shows a refused answer at its field. Missing answers are marked only after an attempt.
+// markFailure shows a refused answer at its field. Missing answers are marked only after an
+// attempt.
 func (d *warnPage) markFailure(failure *officer.Failure, tried bool) {
 	if tried {
 		markFaults(d.fields, cmp.Or(failure, new(officer.Failure)))
@@ -340,8 +343,8 @@ func (d *warnPage) markFailure(failure *officer.Failure, tried bool) {
 	}
 }
 
-// addOutlook adds the alert as its addressee will read it, and what follows the signature. While the
-// convention's questions are open, it shows the warning as it will be if they call for one.
+// addOutlook adds the alert as its addressee will read it, and what follows the signature. While
+// the convention's questions are open, it shows the warning as it will be if they call for one.
 func (d *warnPage) addOutlook(r *request, i *conventionDesk, w *officer.Warning) error {
 	if x := d.Main["answer"]; x != nil && x.isUnanswered() {
 		given := officer.Answers{}

@@ -10,7 +10,8 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// plannedWarning is a warning that waits at its review. The mutex of its confirmation guards signed.
+// plannedWarning is a warning that waits at its review. The mutex of its confirmation guards
+// signed.
 type plannedWarning struct {
 	*officer.Warning
 	form   *unsent
@@ -45,8 +46,8 @@ func (r *request) listConsequences(w *officer.Warning) (list []consequence) {
 	return list
 }
 
-// describeMisdirection says so if an addressee gets none of the observed rows while a party that owns
-// their targets is not warned. Otherwise it returns "".
+// describeMisdirection says so if an addressee gets none of the observed rows while a party that
+// owns their targets is not warned. Otherwise it returns "".
 func (r *request) describeMisdirection(w *officer.Warning) string {
 	if w.Victims == nil {
 		return ""
@@ -121,8 +122,8 @@ func (r *request) newWarningReview(s *confirmation, failure *officer.Failure) *w
 	return d
 }
 
-// signWarning signs the steps of a reviewed warning. If that stops midway, the officer is back at the
-// form, whose next review holds only what is missing.
+// signWarning signs the steps of a reviewed warning. If that stops midway, the officer is back at
+// the form, whose next review holds only what is missing.
 func signWarning(r *request, s *confirmation) (*response, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

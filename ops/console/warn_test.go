@@ -46,8 +46,8 @@ func (s *shown) hasNoMarkup() *shown {
 	return s
 }
 
-// Promise: under every suite, the form signs exactly the warning that it shows, and only once. After
-// a change that it has not shown, its button leads to a review instead.
+// Promise: under every suite, the form signs exactly the warning that it shows, and only once.
+// After a change that it has not shown, its button leads to a review instead.
 func TestWarningFormSignsWhatItShows(t *testing.T) {
 	for suite := uint64(hotline.Suite1); suite <= hotline.MaxSuite; suite++ {
 		b := newBedUnder(t, suite, "O1", "hotline")
@@ -184,7 +184,8 @@ func TestFormKeepsAPickedFile(t *testing.T) {
 	b.Browser.Post(place, review...).Has("cannot be read as a file")
 }
 
-// technicalWords are the Latin words that every language shares: codes, commands and the bed's names.
+// technicalWords are the Latin words that every language shares: codes, commands and the bed's
+// names.
 var technicalWords = strings.Fields("Hotline hotline console networks send UTC TLP RED AMBER STRICT GREEN CLEAR TCP SMB CA en fr suricata")
 
 // Promise: no form, review or refusal shows an English word in another language. In Russian, any

@@ -122,7 +122,8 @@ type subject struct {
 	Words string
 }
 
-// maxSubjects limits the listed statements that have no duty, and those whose first words are shown.
+// maxSubjects limits the listed statements that have no duty, and those whose first words are
+// shown.
 const maxSubjects = 20
 
 func subjectsView(r *request, i *conventionDesk, f *officer.Form) (*response, error) {
@@ -159,8 +160,8 @@ func bodyExcerpt(p *view.Formatter, body hotline.Body) string {
 	return p.FirstWords(body)
 }
 
-// saveForm stores the posted answers in u and on disk, or deletes them if the officer starts afresh.
-// It reports whether they go on to the review.
+// saveForm stores the posted answers in u and on disk, or deletes them if the officer starts
+// afresh. It reports whether they go on to the review.
 func (r *request) saveForm(u *unsent, fields []officer.Field) (review bool, err error) {
 	if r.PostForm.Get("do") == "clear" {
 		return false, r.console.unsent.remove(u)

@@ -16,9 +16,9 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// Paste reads observations as people paste them: lines such as
-// "2026-01-31 03:31:07 TCP 198.51.100.77:51877 -> 203.0.113.60:443", bare addresses, or a table with
-// a header. Addresses may be defanged.
+// Paste reads observations as people paste them: lines such as "2026-01-31 03:31:07 TCP
+// 198.51.100.77:51877 -> 203.0.113.60:443", bare addresses, or a table with a header. Addresses may
+// be defanged.
 type Paste struct {
 	// At is the time of a row that has none.
 	At time.Time

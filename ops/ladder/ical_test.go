@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/ops/ladder"
 )
 
-// Promise: an independent reader, with its own time zone rules, finds the watches at the local hours
-// of the ladder's file, also across a change of the clocks.
+// Promise: an independent reader, with its own time zone rules, finds the watches at the local
+// hours of the ladder's file, also across a change of the clocks.
 func TestCalendarKeepsTheWatchesAcrossAClockChange(t *testing.T) {
 	const python = "/usr/bin/python3"
 	if exec.Command(python, "-c", "import icalendar").Run() != nil && os.Getenv("HOTLINE_PAGES_REQUIRED") == "" {

@@ -58,7 +58,8 @@ func (s *Profile) ParseQuery(b *codebook.Book, text string) (Query, error) {
 }
 
 // Find indexes the statements logged since the last call, and returns at most limit matches after
-// the first skip. The result covers the whole log only after ReadOlder has reported that it is done.
+// the first skip. The result covers the whole log only after ReadOlder has reported that it is
+// done.
 func (x *Searcher) Find(ctx context.Context, s *Session, q Query, skip, limit int) (*view.Found, error) {
 	x.mu.Lock()
 	defer x.mu.Unlock()

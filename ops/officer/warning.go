@@ -118,13 +118,14 @@ func (s *Composer) PlanWarning(ctx context.Context, about string, given Answers)
 	return s.planWarning(ctx, about, &warningPlanner{given: given})
 }
 
-// ProposeWarning is like PlanWarning, for a desk that shows all questions at once. There the officer
-// sees each proposal, so it also proposes the coded facts that claim least, and the releaser named
-// by onDuty.
+// ProposeWarning is like PlanWarning, for a desk that shows all questions at once. There the
+// officer sees each proposal, so it also proposes the coded facts that claim least, and the
+// releaser named by onDuty.
 func (s *Composer) ProposeWarning(ctx context.Context, about string, given Answers, onDuty string) (*Warning, error) {
 	given = maps.Clone(given)
 	if s.mustNotify(given) {
-		delete(given, "verdict") // it may be left over from other answers, and the form no longer asks
+		// it may be left over from other answers, and the form no longer asks
+		delete(given, "verdict")
 	}
 	return s.planWarning(ctx, about, &warningPlanner{given: given, proposes: true, onDuty: onDuty})
 }

@@ -10,9 +10,11 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// Item is content for a ticket queue or a webhook. Unlike a page, it may hold what a statement says.
+// Item is content for a ticket queue or a webhook. Unlike a page, it may hold what a statement
+// says.
 type Item struct {
-	// ID is the same in every attempt. It becomes the Webhook-Id, or the first part of the Message-ID.
+	// ID is the same in every attempt. It becomes the Webhook-Id, or the first part of the
+	// Message-ID.
 	ID string
 	// Thread is the ID of the mail that began the thread, or "" if this one does.
 	Thread  string

@@ -36,8 +36,8 @@ func recordRequests(t *testing.T) (string, <-chan seenRequest) {
 	return s.URL, got
 }
 
-// openForOfficers returns a pager with one channel. Its addresses belong to XB-L1, who reads French,
-// and XB-L2, who reads Russian.
+// openForOfficers returns a pager with one channel. Its addresses belong to XB-L1, who reads
+// French, and XB-L2, who reads Russian.
 func openForOfficers(t *testing.T, c config.Page, addresses ...string) *Pager {
 	t.Helper()
 	c.Name = "one"
@@ -93,8 +93,8 @@ func TestChatPresets(t *testing.T) {
 	}
 }
 
-// Promise: a value arrives unchanged, and changes nothing else, in the path, the query, a header and
-// every type of body.
+// Promise: a value arrives unchanged, and changes nothing else, in the path, the query, a header
+// and every type of body.
 func TestValuesStayText(t *testing.T) {
 	const odd = `a/../b?c=d&e#f "g" \h <i>+%41 {secret} é`
 	server, got := recordRequests(t)

@@ -13,8 +13,9 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// Promise: a real Kannel hands the whole page to its SMS centre, for the number of the right officer
-// and in that officer's language. An SMS that Kannel only queues does not count as delivered.
+// Promise: a real Kannel hands the whole page to its SMS centre, for the number of the right
+// officer and in that officer's language. An SMS that Kannel only queues does not count as
+// delivered.
 func TestPageReachesARealKannel(t *testing.T) {
 	bearerbox, smsbox := need(t, "/usr/sbin/bearerbox"), need(t, "/usr/sbin/smsbox")
 	fakesmsc := need(t, "/usr/lib/kannel/test/fakesmsc")

@@ -93,8 +93,8 @@ func (b *bed) warnByCommand(title string) string {
 	return "/case/hotline/XA/" + id
 }
 
-// Promise: a follow-up, a final report and a retraction each take at most four clicks from the case,
-// which shows as closed, and then as retracted, without a key.
+// Promise: a follow-up, a final report and a retraction each take at most four clicks from the
+// case, which shows as closed, and then as retracted, without a key.
 func reportAndClose(a *attempt) {
 	path := a.bed.warnByCommand("Attack on a hospital portal")
 	operator := a.desk("XA-O1")

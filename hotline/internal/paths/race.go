@@ -15,7 +15,8 @@ const (
 	// headStart is how long a path is tried alone before the next one is tried too.
 	headStart = 300 * time.Millisecond
 	// A dial may wait long for a silent path, since the line may be narrow. Meanwhile that path is
-	// reported as silent after slowDial, and a path that has failed is tried again at this interval.
+	// reported as silent after slowDial, and a path that has failed is tried again at this
+	// interval.
 	slowDial = 3 * time.Second
 )
 

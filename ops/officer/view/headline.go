@@ -11,7 +11,8 @@ import (
 
 // Headline says in one sentence what a statement is, such as "XA warns: attack on your health
 // sector, ongoing". reader is the party of the officer who reads it; body may be nil. The sentence
-// is built from codes alone, so it is in the reader's language and holds none of the author's words.
+// is built from codes alone, so it is in the reader's language and holds none of the author's
+// words.
 func (p *Formatter) Headline(h *hotline.Header, body hotline.Body, reader hotline.Party) string {
 	from, to, kind := p.PartyName(h.From), p.PartyNames(h.To), p.Kind(h.Kind)
 	if h.Kind == hotline.KindText {

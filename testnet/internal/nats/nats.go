@@ -1,5 +1,5 @@
-// Package nats runs NATS JetStream between two sites, as a yardstick for the benchmark. A message is
-// stored in a stream at the first site, and copied over a leaf node connection with TLS into a
+// Package nats runs NATS JetStream between two sites, as a yardstick for the benchmark. A message
+// is stored in a stream at the first site, and copied over a leaf node connection with TLS into a
 // stream at the second. The package needs the program nats-server, and no library of NATS.
 package nats
 
@@ -38,9 +38,9 @@ type Pair struct {
 	sender, receiver *client
 }
 
-// Start runs nodes servers at each of the first two sites, with their files in dir, and returns when
-// a message has crossed the line. start must start a process. The caller must close the Pair, also
-// after an error.
+// Start runs nodes servers at each of the first two sites, with their files in dir, and returns
+// when a message has crossed the line. start must start a process. The caller must close the Pair,
+// also after an error.
 func Start(ctx context.Context, sites *wan.Net, nodes int, dir string, start func(*exec.Cmd) error) (*Pair, error) {
 	p := new(Pair)
 	if err := writeCertificate(dir, nodes); err != nil {
@@ -78,7 +78,8 @@ func (p *Pair) createStreams(ctx context.Context, sites *wan.Net, nodes int) err
 			return p.receiver.request(ctx, "$JS.API.CONSUMER.DURABLE.CREATE.IN.bench", []byte(consumer))
 		},
 	} {
-		for err := step(); err != nil; err = step() { // the servers may still be electing or connecting
+		for err := step(); err != nil; err = step() {
+			// the servers may still be electing or connecting
 			if !sleep.For(ctx, time.Second/2) {
 				return fmt.Errorf("%w: %w", err, context.Cause(ctx))
 			}

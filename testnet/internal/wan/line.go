@@ -25,7 +25,8 @@ type Profile struct {
 	Loss  float64 // the probability that a packet is lost, independently of the others
 	Bits  int     // per second, IP headers included; 0 means unlimited
 
-	// A firewall passes only TCP if TCPOnly is set, and only packets from or to OnlyHost if that is.
+	// A firewall passes only TCP if TCPOnly is set, and only packets from or to OnlyHost if that
+	// is.
 	TCPOnly  bool
 	OnlyHost string
 }

@@ -110,7 +110,8 @@ func TestFeed(t *testing.T) {
 	}
 }
 
-// feedOf returns a feed with a ceiling, and a function that reads the event of statementItem's case.
+// feedOf returns a feed with a ceiling, and a function that reads the event of statementItem's
+// case.
 func feedOf(t *testing.T, label hotline.TLP) (*feed, func() string) {
 	f := &feed{dir: t.TempDir(), cases: t.TempDir(), ceiling: ceiling{label}}
 	if err := f.prepare(); err != nil {

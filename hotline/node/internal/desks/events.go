@@ -16,8 +16,8 @@ import (
 const (
 	// maxEvents limits the events in one reply, so that it fits a message.
 	maxEvents = 128
-	// eventsWait is how long a request may wait for an event, or search a log of line tests for one.
-	// It is well below the time after which a desk gives up on a node.
+	// eventsWait is how long a request may wait for an event, or search a log of line tests for
+	// one. It is well below the time after which a desk gives up on a node.
 	eventsWait = 4 * time.Second
 )
 

@@ -22,8 +22,8 @@ const (
 	// maxHandshakes limits the pending handshakes. Half of the slots are reserved for known
 	// addresses. The largest supported network opens about 500 connections at once.
 	maxHandshakes = 1024
-	// slowStrangers is the number of pending handshakes up to which a stranger too is given the time
-	// that a narrow line needs. A peer behind address translation is a stranger at first.
+	// slowStrangers is the number of pending handshakes up to which a stranger too is given the
+	// time that a narrow line needs. A peer behind address translation is a stranger at first.
 	slowStrangers = 16
 	// knownAddresses is the size of each of the two generations of remembered addresses.
 	knownAddresses = 1024

@@ -191,8 +191,8 @@ func (co *Collector) retryWitnesses(ctx context.Context, a *schedule) {
 	}
 }
 
-// renewCosignatures asks all witnesses again for a cosignature of the same checkpoint. The first cosignatures
-// are kept: an earlier time proves more about the same tree.
+// renewCosignatures asks all witnesses again for a cosignature of the same checkpoint. The first
+// cosignatures are kept: an earlier time proves more about the same tree.
 func (co *Collector) renewCosignatures(ctx context.Context, r *round, old map[hotline.Party]uint64) {
 	again := &round{checkpoint: r.checkpoint, note: r.note, lines: map[hotline.Party][]byte{}, refused: r.refused}
 	co.askWitnesses(ctx, again, old)

@@ -44,7 +44,8 @@ type period struct{ start, end hotline.Time }
 // code or name. The result is empty if text has no word.
 func Parse(text string, b *codebook.Book, names map[hotline.Party]string) (q Query) {
 	text = normalize(text)
-	if networks, err := strict.Networks(text); err == nil { // a netmask or a range may contain spaces
+	if networks, err := strict.Networks(text); err == nil {
+		// a netmask or a range may contain spaces
 		return Query{{networks: networks}}
 	}
 	for i, part := range strings.Split(text, `"`) {
@@ -156,8 +157,8 @@ func (t *term) factsNamed(b *codebook.Book, group string) map[uint16]string {
 	return words
 }
 
-// names reports whether the term is a word of a name. In Chinese and Arabic, where words are joined,
-// any part will do.
+// names reports whether the term is a word of a name. In Chinese and Arabic, where words are
+// joined, any part will do.
 func (t *term) names(name string) bool {
 	first, _ := utf8.DecodeRuneInString(t.words[0])
 	return containsAll(fold(name), t.words, !unicode.In(first, unicode.Han, unicode.Arabic))

@@ -83,7 +83,8 @@ func TestExcerptMarksTheMatch(t *testing.T) {
 	}
 }
 
-// Promise: the cache holds no plaintext, and a cache that the group's key no longer opens is removed.
+// Promise: the cache holds no plaintext, and a cache that the group's key no longer opens is
+// removed.
 func TestCacheOpensOnlyWithItsKey(t *testing.T) {
 	path, key := filepath.Join(t.TempDir(), "cache"), bytes.Repeat([]byte{1}, 32)
 	if err := sample().Save(path, key); err != nil {
