@@ -37,11 +37,12 @@ func Open(home string, now time.Time) (*Deck, error) {
 		return nil, err
 	}
 	d := &Deck{Self: hotline.Party(settings.Party), Docs: docs, Now: hotline.Time(now.UnixMilli())}
-	d.Contacts, err = allContacts(home)
+	d.Contacts, err = readAllContacts(home)
 	return d, err
 }
 
-// Pick returns all cards, or the one that is named: duty, or another party.
+// Pick returns the card that args names: "duty" for the duty card, or a party's code for its outage
+// card. Without args it returns all cards.
 func (d *Deck) Pick(args []string) ([]Card, error) {
 	if len(args) == 0 {
 		cards := []Card{d.dutyCard()}
@@ -66,7 +67,7 @@ func (d *Deck) Pick(args []string) ([]Card, error) {
 	return []Card{d.outageCard(p)}, nil
 }
 
-// convention returns the version in force when the cards are printed.
+// convention returns the version of the convention that is in force when the cards are printed.
 func (d *Deck) convention() *hotline.SignedConvention { return d.Docs.ConventionAt(d.Now) }
 
 func (d *Deck) terms() *hotline.Terms { return &d.convention().Terms }

@@ -23,7 +23,8 @@ import (
 // people's numbers and is never published.
 const ContactsFile = "contacts.toml"
 
-// receivedFile is the name of the file of the numbers that other parties sent.
+// receivedFile is the name of the file that stores the telephone numbers received from other
+// parties.
 const receivedFile = "contacts-received.toml"
 
 // Limits of a contacts file. A card holds as many numbers as fit on one A4 page.
@@ -98,7 +99,7 @@ func ParseContacts(text []byte) ([]Contact, error) {
 	return file.Contact, nil
 }
 
-// contactList is the content of both files.
+// contactList is the TOML structure of ContactsFile and of receivedFile.
 type contactList struct {
 	Contact []Contact `toml:"contact"`
 }
@@ -120,9 +121,9 @@ func readContacts(home, name string) ([]Contact, error) {
 	return list, nil
 }
 
-// allContacts returns the numbers of the officer's own file, and then those that parties sent and
-// the file lacks.
-func allContacts(home string) ([]Contact, error) {
+// readAllContacts returns the telephone numbers in the officer's contacts file, followed by any
+// additional ones received from other parties.
+func readAllContacts(home string) ([]Contact, error) {
 	list, err := readContacts(home, ContactsFile)
 	if err != nil {
 		return nil, err

@@ -26,13 +26,13 @@ func (d *Deck) dutyCard() Card {
 		"",
 		"2. SAY THAT A PERSON HAS IT. No more than that: neither agreement nor admission.",
 		"     hotline ack ID",
-		formatLimits("   In time:", t.Acknowledge),
+		formatTimeLimits("   In time:", t.Acknowledge),
 		"   A watch-test is answered the same way: it asks for a person.",
 		"",
 		"3. IT IS OUR DETECTION. Judge it, then tell the parties concerned.",
 		"     hotline triage",
 		"     hotline adopt KEY",
-		formatLimits("   Judge within", hotline.Durations{t.Assess, t.Assess, t.Assess, t.Assess}),
+		formatTimeLimits("   Judge within", hotline.Durations{t.Assess, t.Assess, t.Assess, t.Assess}),
 		"     hotline assess CASE --verdict notifiable --notify PARTY --answer ANSWERS \\",
 		"       --nature NATURE --category CATEGORY --relation RELATION --state STATE",
 		"   ANSWERS: yes or no to each question of hotline documents, as yes,no,yes,yes.",
@@ -40,7 +40,7 @@ func (d *Deck) dutyCard() Card {
 		"     hotline send alert CASE --releaser OFFICER",
 		"   OFFICER reads the draft, signs and sends:",
 		"     hotline release ID",
-		formatLimits("   Alert within", t.Alert),
+		formatTimeLimits("   Alert within", t.Alert),
 		"",
 		"4. SOMEBODY ASKS. Send an interim reply rather than none; OFFICER releases it.",
 		"     hotline reply ID --disposition interim --releaser OFFICER --text TEXT",
@@ -90,8 +90,8 @@ func (d *Deck) outageCard(p hotline.Party) Card {
 	return Card{Title: title, Lines: append(lines, d.phoneNumberLines(d.Self)...), about: p}
 }
 
-// formatLimits formats a time limit for each precedence.
-func formatLimits(label string, by hotline.Durations) string {
+// formatTimeLimits formats a time limit for each precedence.
+func formatTimeLimits(label string, by hotline.Durations) string {
 	if by[0] == by[1] && by[1] == by[2] && by[2] == by[3] {
 		return fmt.Sprintf("%s %s.", label, formatDuration(by[0]))
 	}
@@ -122,7 +122,7 @@ func (d *Deck) phoneNumberLines(p hotline.Party) []string {
 			continue
 		}
 		list = append(list, wrapLine("   [ ] "+c.Line(), "       ")...)
-		if mark := d.staleMark(c); mark != "" {
+		if mark := d.staleNumberWarning(c); mark != "" {
 			list = append(list, "       "+mark)
 		}
 	}
@@ -138,7 +138,7 @@ func (d *Deck) isNumberStale(c Contact) bool {
 	return term != 0 && c.Tried.UnixMilli()+term <= int64(d.Now)
 }
 
-func (d *Deck) staleMark(c Contact) string {
+func (d *Deck) staleNumberWarning(c Contact) string {
 	if c.Tried.IsZero() {
 		return "NEVER TRIED: try it today."
 	}
@@ -148,14 +148,15 @@ func (d *Deck) staleMark(c Contact) string {
 	return ""
 }
 
-// speakers are the officers with one role.
+// speakers lists the officers who may speak for a party in one role.
 type speakers struct {
 	role  hotline.Role
 	names []string
 	more  int // number of officers omitted from the list of names
 }
 
-// maxNames limits the names of one role on a card; a directory may name 128.
+// maxNames limits the officers listed for one role, because a card has no room for the 128 that a
+// directory allows.
 const maxNames = 6
 
 // authorisedOfficers returns the officers authorised to speak for a party, by role, from its
@@ -195,7 +196,8 @@ func (d *Deck) officerLines(p hotline.Party) []string {
 	return list
 }
 
-// wrapLine wraps a line at spaces to the width of a card, indenting continuation lines with in.
+// wrapLine wraps a line at spaces to the width of a card. in is the indentation of continuation
+// lines.
 func wrapLine(line, in string) []string {
 	var list []string
 	for view.Width(line) > cardWidth {

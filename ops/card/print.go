@@ -29,7 +29,7 @@ type printedCard struct {
 	Never, Printed string
 }
 
-// step is one step, with the commands that carry it out.
+// step is one instruction on a card, with the commands that carry it out.
 type step struct {
 	Text     string
 	Commands []string
@@ -53,7 +53,7 @@ type numbered struct {
 	Mark string // advice printed next to a number not tested recently
 }
 
-// roleOfficers holds the officers with one role.
+// roleOfficers is one row of a printed card: a role and the officers who hold it.
 type roleOfficers struct{ Role, Officers string }
 
 // WriteSheets writes cards as one printable HTML page in the language of b. Each sheet folds to
@@ -146,7 +146,7 @@ func (d *Deck) printedOutageCard(b *codebook.Book, p hotline.Party) *printedCard
 	return s
 }
 
-// Full reports whether the sheet needs a smaller type for its numbers.
+// Full reports whether the card has so many telephone numbers that they need a smaller font.
 func (s *printedCard) Full() bool {
 	n := 0
 	for _, p := range s.People {
