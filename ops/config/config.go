@@ -19,7 +19,8 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// maxSize limits a configuration file, in bytes: a territory of sensor.MaxPrefixes networks fits.
+// maxSize limits a configuration file, in bytes. It leaves room for a territory of
+// sensor.MaxPrefixes networks.
 const maxSize = 8 << 20
 
 // MaxFile is the size up to which every release reads a configuration file.
@@ -217,7 +218,7 @@ func Parse(data []byte) (*Config, error) {
 	return c, nil
 }
 
-// resolvePaths makes all paths absolute, starting at base.
+// resolvePaths resolves the relative paths in the configuration against the directory base.
 func (c *Config) resolvePaths(base string) {
 	for _, p := range []*string{&c.Data, &c.Documents, &c.Keys.Dir} {
 		*p = strict.Path(base, *p)

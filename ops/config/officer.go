@@ -15,11 +15,13 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// Officer holds how one officer is paged.
+// Officer holds the language and the addresses with which one officer is paged.
 type Officer struct {
-	Name      string            `toml:"name"`
-	Language  string            `toml:"language"`  // English if empty
-	Addresses map[string]string `toml:"addresses"` // by the name of the channel
+	Name string `toml:"name"`
+	// language of the officer's pages; English if empty
+	Language string `toml:"language"`
+	// the officer's address on each channel, by channel name
+	Addresses map[string]string `toml:"addresses"`
 }
 
 // normalize corrects the letter case of the name, and reduces a tag such as fr-CH to its language.
@@ -31,7 +33,7 @@ func (o *Officer) normalize() {
 var roleName = regexp.MustCompile(`^[A-Z0-9-]{3,32}$`)
 
 func checkOfficers(c *Config) string {
-	return checkTables("officer", hotline.MaxOfficers, c.Officers,
+	return checkTableArray("officer", hotline.MaxOfficers, c.Officers,
 		func(o *Officer) (name, fault string) { return o.Name, o.check(c) })
 }
 
@@ -54,7 +56,7 @@ func (o *Officer) check(c *Config) string {
 	return ""
 }
 
-// Address checks an address of this channel, and returns it in the form that is sent.
+// Address validates an officer's address for this page channel, and returns it normalised.
 func (p *Page) Address(text string) (string, error) {
 	switch p.Kind {
 	case "smtp":
@@ -66,7 +68,7 @@ func (p *Page) Address(text string) (string, error) {
 	case "webhook", "command":
 		return request.AddressForm{}.Normalize(text)
 	case "http":
-		t, err := p.template()
+		t, err := p.requestTemplate()
 		if err != nil {
 			return "", fmt.Errorf("correct the channel %s first", p.Name)
 		}
@@ -77,7 +79,7 @@ func (p *Page) Address(text string) (string, error) {
 	return "", fmt.Errorf("the channel %s sends to no address: remove it", p.Name)
 }
 
-// hasOfficers reports whether some officer has an address on the channel.
-func (c *Config) hasOfficers(channel string) bool {
+// hasOfficerAddress reports whether some officer has an address on the channel.
+func (c *Config) hasOfficerAddress(channel string) bool {
 	return slices.ContainsFunc(c.Officers, func(o Officer) bool { return o.Addresses[channel] != "" })
 }

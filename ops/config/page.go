@@ -40,13 +40,13 @@ const (
 var pageName = regexp.MustCompile(`^[a-z][a-z0-9-]{1,31}$`)
 
 func checkPages(c *Config) string {
-	return checkTables("channel", MaxPages, c.Pages,
-		func(p *Page) (name, fault string) { return p.Name, p.check(c.hasOfficers(p.Name)) })
+	return checkTableArray("channel", MaxPages, c.Pages,
+		func(p *Page) (name, fault string) { return p.Name, p.check(c.hasOfficerAddress(p.Name)) })
 }
 
-// checkTables returns the first error in an array of TOML tables, or "". Their names must be
+// checkTableArray returns the first error in an array of TOML tables, or "". Their names must be
 // unique.
-func checkTables[T any](sort string, most int, list []T, check func(*T) (name, fault string)) string {
+func checkTableArray[T any](sort string, most int, list []T, check func(*T) (name, fault string)) string {
 	if len(list) > most {
 		return fmt.Sprintf("%d %ss: configure at most %d", len(list), sort, most)
 	}
@@ -64,8 +64,8 @@ func checkTables[T any](sort string, most int, list []T, check func(*T) (name, f
 	return ""
 }
 
-// check returns the first fault of the channel, or "". hasOfficers says whether officers have
-// addresses on it.
+// check returns the first error in the channel's settings, or "". hasOfficers says whether any
+// officer has an address on the channel.
 func (p *Page) check(hasOfficers bool) string {
 	switch {
 	case !pageName.MatchString(p.Name):
@@ -80,7 +80,7 @@ func (p *Page) check(hasOfficers bool) string {
 	}
 	for _, source := range []struct{ key, value string }{{"password", p.Password}, {"secret", p.Secret}} {
 		if source.value != "" && !isSecretSource(source.value) {
-			// the value may be the secret itself and must not be shown
+			// The error must not quote the value, which may be the secret itself.
 			return source.key + ": is no source of a secret: write file:PATH or credential:NAME"
 		}
 	}
@@ -99,7 +99,7 @@ func (p *Page) check(hasOfficers bool) string {
 	case p.Kind == "alertmanager" && strings.ContainsRune(p.URL, '?'):
 		return "url: of alertmanager ends with its path: /api/v2/alerts is put behind it"
 	case slices.Contains(keys, "to"):
-		return cmp.Or(p.checkTo(hasOfficers), p.checkMail(), p.checkServer(tls...))
+		return cmp.Or(p.checkRecipientCount(hasOfficers), p.checkMail(), p.checkServer(tls...))
 	case slices.Contains(keys, "server"):
 		return p.checkServer(tls...)
 	case slices.Contains(keys, "url"):
@@ -113,7 +113,8 @@ func (p *Page) inapplicableKey() string {
 	keys, _ := kinds.Settings(p.Kind)
 	keys = append(keys, "name", "kind", "timeout")
 	for field, value := range reflect.ValueOf(*p).Fields() {
-		// Programs that write this file spell a missing list as an empty one.
+		// An empty list counts as unset, because programs that generate configurations write one
+		// for a missing list.
 		empty := value.IsZero() || (value.Kind() == reflect.Slice || value.Kind() == reflect.Map) && value.Len() == 0
 		if key := field.Tag.Get("toml"); !empty && !slices.Contains(keys, key) {
 			return key
@@ -127,7 +128,7 @@ func isSecretSource(s string) bool {
 	return (kind == "file" && rest != "") || (kind == "credential" && rest != "" && !strings.ContainsAny(rest, `/\`) && rest != "." && rest != "..")
 }
 
-func (p *Page) checkTo(hasOfficers bool) string {
+func (p *Page) checkRecipientCount(hasOfficers bool) string {
 	if len(p.To) == 0 && !hasOfficers || len(p.To) > MaxPageTo {
 		return fmt.Sprintf("to: %d addresses: write 1 to %d, or give each [[officer]] an address on this channel",
 			len(p.To), MaxPageTo)
@@ -135,13 +136,13 @@ func (p *Page) checkTo(hasOfficers bool) string {
 	return ""
 }
 
-func (p *Page) template() (*request.Template, error) {
+func (p *Page) requestTemplate() (*request.Template, error) {
 	return request.New(p.Preset,
 		request.Template{Method: p.Method, URL: p.URL, Headers: p.Headers, Body: p.Body, Expect: p.Expect})
 }
 
 func (p *Page) checkHTTP(hasOfficers bool) string {
-	t, err := p.template()
+	t, err := p.requestTemplate()
 	if err != nil {
 		return err.Error()
 	}
@@ -161,7 +162,7 @@ func (p *Page) checkHTTP(hasOfficers bool) string {
 			return fmt.Sprintf("to: address %d: %v", i+1, err)
 		}
 	}
-	return p.checkTo(hasOfficers || !t.Uses("address"))
+	return p.checkRecipientCount(hasOfficers || !t.Uses("address"))
 }
 
 func (p *Page) checkMail() string {
@@ -187,7 +188,7 @@ func MailAddress(a string) (string, error) {
 		return "", fmt.Errorf("%q has letters before the @ that not every mail server takes: use an address in plain letters a to z", a)
 	}
 	if strings.HasPrefix(a[at+1:], "[") {
-		return a, nil // an IP address in brackets
+		return a, nil // The domain is an IP address in brackets, which is ASCII already.
 	}
 	domain, err := idna.Lookup.ToASCII(a[at+1:])
 	if err != nil {
@@ -237,8 +238,8 @@ func (p *Page) checkArgv() string {
 	return ""
 }
 
-// Settle checks a channel that is configured outside a node's file, and makes its paths absolute,
-// starting at base.
+// Settle validates a page channel that is configured outside a node's configuration file, and
+// resolves its relative paths against the directory base.
 func (p *Page) Settle(base string) error {
 	if fault := p.check(false); fault != "" {
 		return errors.New(fault)
@@ -247,7 +248,7 @@ func (p *Page) Settle(base string) error {
 	return nil
 }
 
-// resolvePaths makes the paths of the channel absolute, starting at base.
+// resolvePaths resolves the channel's relative paths against the directory base.
 func (p *Page) resolvePaths(base string) {
 	for _, s := range []*string{&p.Password, &p.Secret} {
 		if file, ok := strings.CutPrefix(*s, "file:"); ok {

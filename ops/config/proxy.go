@@ -22,8 +22,8 @@ type Proxy struct {
 	Password string `toml:"password"` // source of the password: file:PATH or credential:NAME
 }
 
-// check returns the first fault of the settings, or "". It never quotes a value, because people
-// write passwords into all three.
+// check returns the first error in the proxy settings, or "". It never quotes a value, because
+// people put passwords into the URL and the user name too.
 func (p Proxy) check() string {
 	if p == (Proxy{}) {
 		return ""
@@ -66,7 +66,7 @@ func (p Proxy) hostPort() (addr, fault string) {
 	return net.JoinHostPort(u.Hostname(), port), ""
 }
 
-// ResolvePaths makes the path of a password file absolute, starting at base.
+// ResolvePaths resolves a relative path to the password file against the directory base.
 func (p *Proxy) ResolvePaths(base string) {
 	if file, ok := strings.CutPrefix(p.Password, "file:"); ok && file != "" {
 		p.Password = "file:" + strict.Path(base, file)
@@ -91,7 +91,8 @@ func (p Proxy) Open() (*url.URL, error) {
 	if err != nil {
 		return nil, fmt.Errorf("proxy: password: %w", err)
 	}
-	if text, err := strict.Text(password); err == nil { // a password may have any bytes
+	if text, err := strict.Text(password); err == nil {
+		// A password that is not valid text is used byte for byte.
 		password = text
 	}
 	u.User = url.UserPassword(p.User, strings.Trim(string(password), "\n"))

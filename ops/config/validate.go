@@ -56,7 +56,7 @@ var rules = []rule{
 			return ""
 		}
 		if b, err := hex.DecodeString(c.Convention); err != nil || len(b) != 32 || hotline.ID(b).IsZero() {
-			// an id of all zeros would pin no convention
+			// An id of all zeros is refused, because zero means that no convention is pinned.
 			return fmt.Sprintf("%q is not the id of a convention: write its 64 hexadecimal digits", c.Convention)
 		}
 		return ""
@@ -213,7 +213,7 @@ func checkPassphrase(c *Config) string {
 	case kind == "credential" && rest != "" && !strings.ContainsAny(rest, `/\`) && rest != "." && rest != "..":
 		return ""
 	}
-	// the value may be the passphrase itself and must not be shown
+	// The error must not quote the value, which may be the passphrase itself.
 	return "is no source of a passphrase: write prompt, file:PATH or credential:NAME"
 }
 
