@@ -10,16 +10,16 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// reader validates a script file, collecting errors with their line numbers.
-type reader struct {
+// scriptReader validates a script file, collecting errors with their line numbers.
+type scriptReader struct {
 	*strict.File
 	in  file
 	out *Script
 }
 
-// parseDuration parses text, or returns missing if it is empty. A negative missing makes the value
-// required.
-func (r *reader) parseDuration(path, text string, missing Millis) Millis {
+// parseDuration parses a duration in a script. An empty text yields the default value missing, or
+// an error if that default is negative.
+func (r *scriptReader) parseDuration(path, text string, missing Millis) Millis {
 	if text == "" && missing >= 0 {
 		return missing
 	}
@@ -31,7 +31,7 @@ func (r *reader) parseDuration(path, text string, missing Millis) Millis {
 	return Millis(d.Milliseconds())
 }
 
-func (r *reader) parsePrecedence(path, text string, missing hotline.Precedence) hotline.Precedence {
+func (r *scriptReader) parsePrecedence(path, text string, missing hotline.Precedence) hotline.Precedence {
 	if text == "" {
 		return missing
 	}
@@ -42,7 +42,7 @@ func (r *reader) parsePrecedence(path, text string, missing hotline.Precedence) 
 	return missing
 }
 
-func (r *reader) parseHeader() {
+func (r *scriptReader) parseHeader() {
 	in, out := &r.in, r.out
 	out.Name, out.Language, out.Scenario, out.Lead = in.Name, in.Language, in.Scenario,
 		hotline.Party(strict.Party(in.Lead))
@@ -76,7 +76,7 @@ func (r *reader) parseHeader() {
 }
 
 // parseFacts parses the scenario's coded facts, which are named as in the specification.
-func (r *reader) parseFacts() {
+func (r *scriptReader) parseFacts() {
 	in, f := &r.in.Facts, &r.out.Facts
 	// Start from the codes that mean "not assessed"; the script overrides them.
 	*f = hotline.Facts{Nature: 3, Category: 5, Relation: 4, Actor: 1, State: 1, Networks: in.Networks}
@@ -107,7 +107,7 @@ func (r *reader) parseFacts() {
 	}
 }
 
-func (r *reader) parseSteps() {
+func (r *scriptReader) parseSteps() {
 	usual := r.parsePrecedence("precedence", r.in.Precedence, hotline.Immediate)
 	for i := range r.in.Steps {
 		in, path := &r.in.Steps[i], fmt.Sprintf("step[%d]", i)
@@ -123,7 +123,7 @@ func (r *reader) parseSteps() {
 }
 
 // checkStep checks one step against the steps before it.
-func (r *reader) checkStep(path string, i int, x *Step) {
+func (r *scriptReader) checkStep(path string, i int, x *Step) {
 	known, ok := actions[x.Do]
 	switch {
 	case !stepName.MatchString(x.ID):
@@ -162,7 +162,7 @@ func (r *reader) checkStep(path string, i int, x *Step) {
 }
 
 // checkReference checks the reference of a step to another step.
-func (r *reader) checkReference(path string, x *Step) {
+func (r *scriptReader) checkReference(path string, x *Step) {
 	if x.Do == Detect {
 		if x.Of != "" {
 			r.Fault(path+".of", "a detection refers to nothing")
@@ -188,7 +188,7 @@ func (r *reader) checkReference(path string, x *Step) {
 	}
 }
 
-func (r *reader) parseExpectations() {
+func (r *scriptReader) parseExpectations() {
 	for i := range r.in.Expect {
 		in, path := &r.in.Expect[i], fmt.Sprintf("expect[%d]", i)
 		x := Expectation{Of: in.Of, From: hotline.Party(strict.Party(in.From)), Is: Event(in.Is),
@@ -202,7 +202,7 @@ func (r *reader) parseExpectations() {
 	}
 }
 
-func (r *reader) checkExpectation(path string, x *Expectation) {
+func (r *scriptReader) checkExpectation(path string, x *Expectation) {
 	of := r.out.Step(x.Of)
 	switch {
 	case of == nil || actions[of.Do].kind == 0:

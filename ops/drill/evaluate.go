@@ -46,7 +46,8 @@ const (
 	Late    Outcome = "late"
 	Missing Outcome = "missing" // the deadline has passed without the event
 	Open    Outcome = "open"    // the event may still happen in time
-	// this ledger cannot show the event: it is between two other parties
+	// Unseen means that the event is between two other parties, so this party's ledger cannot show
+	// it.
 	Unseen Outcome = "unseen"
 )
 
@@ -107,7 +108,7 @@ func Evaluate(s *Script, r *Record, terms *hotline.Terms) *Evaluation {
 		Assessed: r.Assessed, Ways: deliveryTimelines(r), Results: []Result{}}
 	pass := Pass{OnTime: 100}
 	if s == nil {
-		v.Results = evaluateByTerms(r, terms)
+		v.Results = evaluateWithoutScript(r, terms)
 	} else {
 		v.Name, v.Script, pass = s.Name, s.Short(), s.Pass
 		for _, x := range s.Expect {
@@ -135,8 +136,8 @@ func Evaluate(s *Script, r *Record, terms *hotline.Terms) *Evaluation {
 	return v
 }
 
-// evaluateByTerms evaluates a record against the convention's time limits, without a script.
-func evaluateByTerms(r *Record, terms *hotline.Terms) []Result {
+// evaluateWithoutScript evaluates a record against the convention's time limits, without a script.
+func evaluateWithoutScript(r *Record, terms *hotline.Terms) []Result {
 	list := []Result{}
 	for i := range r.Statements {
 		x := &r.Statements[i]
@@ -166,7 +167,8 @@ func (r *Record) judgeStep(s *Script, x Expectation, terms *hotline.Terms) Resul
 	if st := r.Find(s, of); st != nil {
 		return r.judgeExpectation(x, st, terms)
 	}
-	// A missing statement can still come until its time and the allowed delay are over.
+	// A statement that is not in the ledger is not missing until its step's time plus the allowed
+	// delay has passed.
 	res := Result{Expectation: x, Outcome: Open, Why: of.ID + " is not in this ledger"}
 	res.Due = r.T0 + hotline.Time(of.At+x.Within)
 	switch {
@@ -293,7 +295,8 @@ func deliveryTimelines(r *Record) []Way {
 	return list
 }
 
-// End returns the time at which every expectation of the script is decided and the grace is over.
+// End returns the time at which the exercise is over: the latest deadline of any expectation, plus
+// the grace period.
 func (s *Script) End(v *Evaluation) hotline.Time {
 	end := v.T0
 	for i := range v.Results {
@@ -302,5 +305,5 @@ func (s *Script) End(v *Evaluation) hotline.Time {
 	return end + hotline.Time(s.Grace)
 }
 
-// Last returns the time from the first step to the last.
+// Last returns the time of the script's last step, measured from its first.
 func (s *Script) Last() Millis { return s.Steps[len(s.Steps)-1].At }

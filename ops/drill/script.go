@@ -53,11 +53,11 @@ const (
 // it is reserved for the lead party.
 var actions = map[Action]struct {
 	kind hotline.Kind
-	// of lists the actions that a step may refer to. Nil allows any statement that was sent to the
-	// party.
+	// of lists the actions of the earlier steps that a step with this action may refer to. Nil
+	// allows any statement that was sent to the acting party.
 	of    []Action
 	leads bool
-	words bool // the statement needs a text
+	words bool // whether a step with this action must give a text
 }{
 	Detect:      {hotline.KindDetection, []Action{}, true, true},
 	Assess:      {hotline.KindAssessment, []Action{Detect}, true, false},
@@ -135,7 +135,7 @@ type Script struct {
 	Lead     hotline.Party   // the party that announces the exercise and opens its case
 	With     []hotline.Party // all other parties, sorted
 	Lasts    Millis          // announced duration of the exercise
-	// time after the last deadline in which a late event still counts as late
+	// Grace is how long the exercise waits for late events after its last deadline.
 	Grace  Millis
 	Facts  hotline.Facts
 	Steps  []Step // the script's steps, in order of time
@@ -226,7 +226,7 @@ var (
 // Read returns the script in a TOML text. Unknown keys are refused. The error is strict.Faults,
 // each with its line.
 func Read(text []byte) (*Script, error) {
-	r := &reader{out: new(Script)}
+	r := &scriptReader{out: new(Script)}
 	var err error
 	if r.File, err = strict.Read(text, MaxFile, &r.in); err != nil {
 		return nil, err
@@ -256,7 +256,8 @@ func (s *Script) Mark(text, step string) string {
 	return strings.TrimSpace(text + " [drill " + s.Short() + "/" + step + "]")
 }
 
-// Short returns the digest prefix used in marks.
+// Short returns the prefix of the script's digest that appears in the "[drill …]" mark of its
+// statements.
 func (s *Script) Short() string { return hex.EncodeToString(s.Digest[:6]) }
 
 // ReadMark returns script and step from the mark at the end of a text; ok is false without a mark.
@@ -268,7 +269,7 @@ func ReadMark(text string) (script, step string, ok bool) {
 	return m[1], m[2], true
 }
 
-// announced comes before the script's digest in the announcement.
+// announced is the label that precedes the script's digest in the announcement of an exercise.
 const announced = "Script, SHA-256: "
 
 // Announce returns the text of the announcement.
