@@ -10,7 +10,8 @@ import (
 	"io"
 )
 
-// unsupported lists containers that are recognised but not opened, by their first bytes.
+// unsupported lists the archive formats that this package recognises by their first bytes but
+// cannot unpack.
 var unsupported = []struct{ magic, name string }{
 	{"7z\xbc\xaf\x27\x1c", "7z"},
 	{"Rar!\x1a\x07", "RAR"},
@@ -23,7 +24,8 @@ var unsupported = []struct{ magic, name string }{
 
 const zipMagic = "PK\x03\x04"
 
-// scanArchive searches b if it is a binary container, and reports whether it is one.
+// scanArchive searches b for envelopes if it is an archive or another binary container, and reports
+// whether it is one.
 func (s *envelopeFinder) scanArchive(b []byte, at partPath) bool {
 	has := func(offset int, magic string) bool {
 		return len(b) >= offset && bytes.HasPrefix(b[offset:], []byte(magic))
@@ -67,7 +69,8 @@ func (s *envelopeFinder) scanUnsupportedArchive(b []byte, at partPath) bool {
 	return false
 }
 
-// scanTrailingZip searches b if it ends with a ZIP archive, as a self-extracting one does.
+// scanTrailingZip searches b for envelopes if it ends with a ZIP archive, as a self-extracting
+// program does, and reports whether it does.
 func (s *envelopeFinder) scanTrailingZip(b []byte, at partPath) bool {
 	i := bytes.Index(b, []byte(zipMagic))
 	if i < 0 {

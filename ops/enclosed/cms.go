@@ -73,8 +73,8 @@ func signedContent(b []byte) (content []byte, complete bool) {
 	return content, false
 }
 
-// nextBERElement returns the first element of b. It steps into a constructed element: rest then
-// starts with the first child. The value of a truncated element is what is left of it.
+// nextBERElement splits off the first BER element of b. For a constructed element, rest starts at
+// its first child. For a truncated element, value holds the bytes that are present.
 func nextBERElement(b []byte) (tag byte, value, rest []byte) {
 	if len(b) < 2 {
 		return 0, nil, nil

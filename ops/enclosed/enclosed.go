@@ -38,7 +38,8 @@ type Content struct {
 	Envelopes [][]byte
 	// Faults names each damaged envelope, and each part that may hold one but cannot be read.
 	Faults []error
-	// None describes a file that has neither envelopes nor faults. Otherwise it is nil.
+	// None is an error that describes the file if it has neither envelopes nor faults, and nil
+	// otherwise.
 	None error
 	// Skipped names the attachments and the files of archives in which nothing was found.
 	Skipped []error
@@ -50,7 +51,7 @@ func Read(name string) Content {
 	if err != nil {
 		return Content{Faults: []error{err}}
 	}
-	return contentOf(raw)
+	return findEnvelopes(raw)
 }
 
 // Envelopes returns the envelopes in a file. If there is none, the error says why.
@@ -64,7 +65,7 @@ func Envelopes(path string) ([][]byte, error) {
 	return nil, errors.Join(append(c.Faults, c.None)...)
 }
 
-func contentOf(raw []byte) Content {
+func findEnvelopes(raw []byte) Content {
 	s := envelopeFinder{left: maxBytes}
 	s.scanByType(raw, partPath{})
 	if s.results == 0 {
@@ -80,7 +81,7 @@ type envelopeFinder struct {
 	others  []string // names of attachments without an envelope
 	parts   int
 	left    int64 // bytes that may still be unpacked
-	stopped bool  // a limit for the whole file was reached
+	stopped bool  // whether the search has ended at a limit on total size, parts or envelopes
 }
 
 // partPath is the path to a part through the nested containers of a file.
@@ -98,7 +99,8 @@ func (p partPath) child(name string) partPath {
 	return p
 }
 
-// String quotes the innermost names, which the sender chose.
+// String returns the innermost three names of the path. They are quoted, because the sender chose
+// them.
 func (p partPath) String() string {
 	var quoted []string
 	for _, name := range slices.Backward(p.names[max(0, len(p.names)-3):]) {
@@ -122,7 +124,7 @@ func (s *envelopeFinder) addFault(at partPath, format string, args ...any) {
 	}
 }
 
-// stopAtLimit ends the search at a limit for the whole file.
+// stopAtLimit ends the search, and reports that the file as a whole exceeds a limit.
 func (s *envelopeFinder) stopAtLimit(limit int, unit string) {
 	if !s.stopped {
 		s.stopped = true
@@ -153,8 +155,9 @@ func (s *envelopeFinder) scanByType(b []byte, at partPath) {
 	}
 }
 
-// unpack reads a part within the limits. With an error it returns the bytes before the damage.
-func (s *envelopeFinder) unpack(r io.Reader) ([]byte, error) {
+// readWithinLimits reads one part of a container, up to the size limits. On an error it also
+// returns the bytes read so far.
+func (s *envelopeFinder) readWithinLimits(r io.Reader) ([]byte, error) {
 	if s.stopped {
 		return nil, nil
 	}
@@ -170,7 +173,7 @@ func (s *envelopeFinder) unpack(r io.Reader) ([]byte, error) {
 // scanArchiveMember searches one file of a container.
 func (s *envelopeFinder) scanArchiveMember(r io.Reader, name string, container partPath) {
 	at := container.child(name)
-	b, err := s.unpack(r)
+	b, err := s.readWithinLimits(r)
 	before := len(s.Faults)
 	s.scanFile(b, name, at)
 	if err != nil && len(s.Faults) == before {
@@ -199,8 +202,8 @@ func (s *envelopeFinder) scanFile(b []byte, name string, at partPath) {
 	}
 }
 
-// recordEmptyPart records a part in which no envelope was found, in case it is one damaged beyond
-// recognition.
+// recordEmptyPart notes a part in which no envelope was found, because the part may be an envelope
+// that is damaged beyond recognition.
 func (s *envelopeFinder) recordEmptyPart(at partPath) {
 	switch n := len(s.Skipped); {
 	case n < maxFaults:
@@ -222,15 +225,16 @@ func looksLikeDamagedEnvelope(b []byte) bool {
 			changed++
 		}
 	}
-	// require a non-ASCII first byte, since plain text may name the format
+	// The first byte must not be ASCII, because plain text may mention the name of the envelope
+	// format.
 	return changed <= mostChanged && b[0] >= utf8.RuneSelf
 }
 
 // companions are the extensions of signatures and checksums that travel next to a file.
 var companions = []string{".asc", ".sig", ".p7s", ".md5", ".sha1", ".sha256", ".sha512"}
 
-// marker follows the first byte of every envelope (SPEC §9.7). That byte is left out so that an
-// envelope which a program has converted as text is still noticed.
+// marker is the format name that follows the first byte of every envelope (SPEC §9.7). It omits
+// that first byte, so that an envelope damaged by a character set conversion is still found.
 var marker = hotline.MustMarshal("hotline-envelope/1")
 
 // scanRawBytes finds envelopes among other bytes. It cuts at each marker first: an incomplete

@@ -20,7 +20,7 @@ const maxHeader = 1 << 20 // size limit of a mail header, in bytes
 // field after it, because not every program escapes "From " in a body.
 var mboxStart = regexp.MustCompile(`\AFrom [^\n]*\n[!-9;-~]+:`)
 
-// scanMail searches b if it is a mail or an mbox file, and reports whether it is one.
+// scanMail searches b for envelopes if it is a mail or an mbox file, and reports whether it is one.
 func (s *envelopeFinder) scanMail(b []byte, at partPath) bool {
 	b = trimBOMAndNewlines(b)
 	if mboxStart.Match(b) {
@@ -76,10 +76,11 @@ func (s *envelopeFinder) scanMIMEEntity(h message.Header, body []byte, at partPa
 		s.scanMultipart(body, params["boundary"], at.child(""))
 		return
 	}
-	// With an unknown charset or encoding New fails, but returns the body as it is.
+	// The error is ignored: for an unknown charset or encoding, message.New still returns the
+	// undecoded body.
 	e, _ := message.New(h, bytes.NewReader(body))
 	before, faults := s.results, len(s.Faults)
-	b, err := s.unpack(e.Body)
+	b, err := s.readWithinLimits(e.Body)
 	at = at.child(name)
 	s.scanFile(b, name, at)
 	if err != nil && len(s.Faults) == faults {
@@ -118,7 +119,7 @@ func (s *envelopeFinder) scanMultipart(body []byte, boundary string, at partPath
 		var part *textproto.Part
 		if part, err = parts.NextPart(); err == nil {
 			var b []byte
-			b, err = s.unpack(part)
+			b, err = s.readWithinLimits(part)
 			s.scanMIMEEntity(message.Header{Header: part.Header}, b, at)
 		}
 	}

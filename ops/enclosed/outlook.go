@@ -44,8 +44,8 @@ func (s *envelopeFinder) scanTNEF(b []byte, at partPath) {
 	}
 }
 
-// nestedTNEF returns the stream at an offset of a property list. The stream is preceded by its
-// length and by an interface id, which the length includes.
+// nestedTNEF returns the attached mail that starts at an offset in a TNEF property list. The mail
+// is preceded by a length and an interface id; the length counts the id too.
 func nestedTNEF(data []byte, offset int) []byte {
 	const id = 16
 	stream := data[offset:]

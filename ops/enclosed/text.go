@@ -23,7 +23,8 @@ func (s *envelopeFinder) scanText(b []byte, at partPath) {
 	}
 }
 
-// quotedMailOffset returns the offset of the first header field of a multipart body, or len(b).
+// quotedMailOffset returns the offset of the first multipart Content-Type header in b, which marks
+// a quoted mail, or len(b) if there is none.
 func quotedMailOffset(b []byte) int {
 	const field = "content-type: multipart/"
 	for i := 0; i+len(field) <= len(b); i++ {
@@ -37,7 +38,7 @@ func quotedMailOffset(b []byte) int {
 // scanEncodedFiles searches the files that are written out in a text, uuencoded or as base64.
 func (s *envelopeFinder) scanEncodedFiles(b []byte, at partPath) {
 	for len(b) > 0 && !s.stopped {
-		line, rest := cutLine(b)
+		line, rest := cutUnquotedLine(b)
 		switch {
 		case uuStart.Match(line):
 			var file []byte
@@ -57,8 +58,8 @@ func (s *envelopeFinder) scanEncodedFiles(b []byte, at partPath) {
 	}
 }
 
-// cutLine returns the first line of b, without indentation and the quote marks of a reply.
-func cutLine(b []byte) (line, rest []byte) {
+// cutUnquotedLine returns the first line of b, without indentation and the quote marks of a reply.
+func cutUnquotedLine(b []byte) (line, rest []byte) {
 	line, rest, _ = bytes.Cut(b, []byte("\n"))
 	return bytes.TrimSpace(bytes.TrimLeft(line, "> \t")), rest
 }
@@ -73,7 +74,7 @@ func isBase64(line []byte) bool {
 func decodeBase64Block(b []byte) (file, rest []byte) {
 	var text []byte
 	for !bytes.HasSuffix(text, []byte("=")) {
-		line, next := cutLine(b)
+		line, next := cutUnquotedLine(b)
 		if !isBase64(line) {
 			break
 		}
