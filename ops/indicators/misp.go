@@ -74,13 +74,13 @@ func (r *Report) encodeMISP() ([]byte, error) {
 	return marshalIndented(mispDocument{r.mispEvent(at, "text of the alert")})
 }
 
-// mispEvent builds the event with the timestamp at. Its first tag is the TLP label. source is the
-// comment on the author's text.
+// mispEvent builds the report's MISP event with the timestamp at. The first tag is the TLP label.
+// source becomes the comment on the attribute that holds the author's text.
 func (r *Report) mispEvent(at, source string) mispEvent {
 	e := mispEvent{UUID: r.partUUID("event"), Info: r.title(), Date: r.Time.UTC().Format("2006-01-02"),
-		Timestamp: at, ThreatLevel: cmp.Or(mispThreatLevels[r.label("severity")], mispUndefined),
-		Analysis: mispOngoing, Distribution: mispOwnTeam, Author: mispTeamOf(r.Party),
-		Attributes: []mispAttribute{}, Tags: []mispTag{{mispLabel(r.TLP)}}}
+		Timestamp: at, ThreatLevel: cmp.Or(mispThreatLevels[r.labelValue("severity")], mispUndefined),
+		Analysis: mispOngoing, Distribution: mispOwnTeam, Author: mispTeamForParty(r.Party),
+		Attributes: []mispAttribute{}, Tags: []mispTag{{mispTLPTag(r.TLP)}}}
 	for _, l := range r.Labels {
 		name, word, _ := strings.Cut(l, ":")
 		e.Tags = append(e.Tags, mispTag{"hotline:" + name + `="` + word + `"`})
@@ -111,12 +111,14 @@ func (r *Report) mispEvent(at, source string) mispEvent {
 			Timestamp: at, Comment: o.remark, Value: o.value, Tags: marks})
 	}
 	for _, row := range r.distinctRows() {
-		e.Objects = append(e.Objects, r.mispConnection(row, at, marks))
+		e.Objects = append(e.Objects, r.trafficRowToMISP(row, at, marks))
 	}
 	return e
 }
 
-func mispTeamOf(party string) mispTeam { return mispTeam{party, uuid("hotline:party:" + party)} }
+func mispTeamForParty(party string) mispTeam {
+	return mispTeam{party, uuidFromName("hotline:party:" + party)}
+}
 
-// mispLabel returns the tag of a label, as in MISP's taxonomy "tlp".
-func mispLabel(t hotline.TLP) string { return strings.ToLower(t.String()) }
+// mispTLPTag returns the tag of a label, as in MISP's taxonomy "tlp".
+func mispTLPTag(t hotline.TLP) string { return strings.ToLower(t.String()) }

@@ -43,17 +43,17 @@ func MergeCase(id string, reports []Report, modified time.Time) (*FeedEvent, err
 			r.ID, label = id, min(label, r.TLP)
 			e := r.mispEvent(at, r.title())
 			attributes, objects = append(attributes, e.Attributes...), append(objects, e.Objects...)
-			if current == nil || r.label("nature") != "" {
+			if current == nil || r.labelValue("nature") != "" {
 				current = &r
 			}
 		}
 	}
 	current.Labels = mergeLabels(reports, current.Retracted.IsZero())
 	e, first := current.mispEvent(at, ""), &reports[0]
-	e.Info, e.Date, e.Author = first.title(), first.Time.UTC().Format(time.DateOnly), mispTeamOf(first.Party)
-	e.Tags = append([]mispTag{{mispLabel(label)}, {`hotline:case="` + id + `"`}}, e.Tags[1:]...)
-	e.Attributes = keepLast(attributes, func(a mispAttribute) string { return a.UUID })
-	e.Objects = keepLast(objects, func(o mispObject) string { return o.UUID })
+	e.Info, e.Date, e.Author = first.title(), first.Time.UTC().Format(time.DateOnly), mispTeamForParty(first.Party)
+	e.Tags = append([]mispTag{{mispTLPTag(label)}, {`hotline:case="` + id + `"`}}, e.Tags[1:]...)
+	e.Attributes = lastPerKey(attributes, func(a mispAttribute) string { return a.UUID })
+	e.Objects = lastPerKey(objects, func(o mispObject) string { return o.UUID })
 	file, err := marshalIndented(mispDocument{e})
 	if err != nil {
 		return nil, err
@@ -66,7 +66,8 @@ func MergeCase(id string, reports []Report, modified time.Time) (*FeedEvent, err
 // precedenceWords are the words of the label "precedence", the lowest first.
 var precedenceWords = []string{"routine", "priority", "immediate", "flash"}
 
-// mergeLabels returns the labels of a case from its reports in force, or from its retracted ones.
+// mergeLabels combines the labels of a case's reports. It uses the reports that are not retracted
+// if inForce is set, and the retracted ones otherwise.
 func mergeLabels(reports []Report, inForce bool) (labels []string) {
 	var names []string
 	byName, highest := map[string][]string{}, -1
@@ -76,7 +77,7 @@ func mergeLabels(reports []Report, inForce bool) (labels []string) {
 			if r.Retracted.IsZero() != inForce || (r.Party == reports[0].Party) != ofFirstParty {
 				continue
 			}
-			highest = max(highest, slices.Index(precedenceWords, r.label("precedence")))
+			highest = max(highest, slices.Index(precedenceWords, r.labelValue("precedence")))
 			given := map[string][]string{}
 			for _, l := range r.Labels {
 				name, _, _ := strings.Cut(l, ":")
@@ -96,8 +97,9 @@ func mergeLabels(reports []Report, inForce bool) (labels []string) {
 	return labels
 }
 
-// keepLast returns the last element with each key, sorted by key. The result is never nil.
-func keepLast[T any](list []T, key func(T) string) []T {
+// lastPerKey removes duplicates from list, keeping the last element with each key. The result is
+// sorted by key and never nil.
+func lastPerKey[T any](list []T, key func(T) string) []T {
 	slices.Reverse(list)
 	slices.SortStableFunc(list, func(a, b T) int { return strings.Compare(key(a), key(b)) })
 	return append([]T{}, slices.CompactFunc(list, func(a, b T) bool { return key(a) == key(b) })...)

@@ -22,7 +22,8 @@ import (
 type Paste struct {
 	// At is the time of a row that has none.
 	At time.Time
-	// Now completes a time without a day or a year to the latest such time that is not after Now.
+	// Now is the current time. A pasted time without a day or a year means the latest such time
+	// that is not after Now.
 	Now time.Time
 	// IsSource reports whether an address that appears alone on a line is a source. If it is nil,
 	// all such addresses are targets.
@@ -45,7 +46,7 @@ type PasteError struct {
 
 func (e *PasteError) Error() string { return fmt.Sprintf("line %d: cannot read %q", e.Line, e.Text) }
 
-func unreadable(text string) *PasteError { return &PasteError{Text: strings.TrimSpace(text)} }
+func newPasteError(text string) *PasteError { return &PasteError{Text: strings.TrimSpace(text)} }
 
 // Read adds the rows of a text. If a line cannot be read, the error is a *PasteError.
 func (p *Paste) Read(text string) error {
@@ -58,7 +59,7 @@ func (p *Paste) Read(text string) error {
 	for i := start; i < len(lines); i++ {
 		var wrong *PasteError
 		switch line := lines[i]; {
-		case !strings.ContainsFunc(line, isContent), strings.HasPrefix(strings.TrimSpace(line), "#"):
+		case !strings.ContainsFunc(line, isContentRune), strings.HasPrefix(strings.TrimSpace(line), "#"):
 		case table != nil:
 			wrong = p.readRecord(table, line)
 		default:
@@ -72,12 +73,14 @@ func (p *Paste) Read(text string) error {
 	return nil
 }
 
-// invisible removes the marks that come along when text is copied from a page or a chat.
+// invisible removes the zero-width and directional characters that text copied from a web page or a
+// chat may contain.
 var invisible = strings.NewReplacer("\u200b", "", "\u200e", "", "\u200f", "", "\u2060", "", "\u2066", "",
 	"\u2067", "", "\u2068", "", "\u2069", "", "\ufeff", "", "\u00ad", "")
 
-// isContent is false for the characters of an empty row or a ruler.
-func isContent(r rune) bool { return !strings.ContainsRune(" \t,;|\"-+=:\x1a", r) }
+// isContentRune is false for the spaces and punctuation that make up an empty table row or a
+// horizontal rule.
+func isContentRune(r rune) bool { return !strings.ContainsRune(" \t,;|\"-+=:\x1a", r) }
 
 var (
 	forward   = regexp.MustCompile(`[-=–—]*>+|[→⇒⟶➔➜]|(?i)\bto\b`)
@@ -97,39 +100,39 @@ func (p *Paste) readLine(line string) *PasteError {
 		return nil
 	}
 	var row hotline.TrafficRow
-	rest, wrong := p.cutTimes(&row, refang(line))
+	rest, wrong := p.extractTimes(&row, refang(line))
 	if wrong != nil {
 		return wrong
 	}
 	for _, m := range namedPart.FindAllStringSubmatch(rest, -1) {
-		if wrong := p.setField(&row, columnOf(m[1]), strings.Trim(m[2], `,;"`)); wrong != nil {
-			return unreadable(m[0])
+		if wrong := p.setField(&row, columnForHeader(m[1]), strings.Trim(m[2], `,;"`)); wrong != nil {
+			return newPasteError(m[0])
 		}
 	}
 	rest = namedPart.ReplaceAllString(rest, " ")
 	reversed := backward.MatchString(rest)
 	if reversed && forward.MatchString(rest) {
 		// An arrow that points both ways does not say which address is the source.
-		return unreadable(line)
+		return newPasteError(line)
 	}
 	rest = forward.ReplaceAllString(backward.ReplaceAllString(rest, " "+arrow+" "), " "+arrow+" ")
-	ends, arrowAt, wrong := readWords(&row, rest)
+	ends, arrowAt, wrong := parseTrafficWords(&row, rest)
 	if wrong != nil {
 		return wrong
 	}
 	if row.Source+row.Target != "" {
 		// Labelled fields gave the addresses, so the line must not hold any others.
 		if len(ends) > 0 {
-			return unreadable(line)
+			return newPasteError(line)
 		}
-		return p.add(row, line)
+		return p.addRow(row, line)
 	}
-	return p.addEnds(row, ends, arrowAt, reversed, line)
+	return p.addRowsForAddresses(row, ends, arrowAt, reversed, line)
 }
 
-// readWords sets the protocol and the count of a row. It returns the addresses, and how many of
-// them come before the arrow, or -1 if there is no arrow.
-func readWords(row *hotline.TrafficRow, text string) (ends []netip.AddrPort, arrowAt int, wrong *PasteError) {
+// parseTrafficWords sets the protocol and the count of a row. It returns the addresses, and how
+// many of them come before the arrow, or -1 if there is no arrow.
+func parseTrafficWords(row *hotline.TrafficRow, text string) (ends []netip.AddrPort, arrowAt int, wrong *PasteError) {
 	arrowAt = -1
 	words := strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(" \t,;|\"'`(){}", r) })
 	for _, word := range words {
@@ -149,14 +152,14 @@ func readWords(row *hotline.TrafficRow, text string) (ends []netip.AddrPort, arr
 			row.Protocol = strings.ToUpper(word)
 		case count != nil && row.Count == 0:
 			if row.Count, notNumber = strconv.ParseUint(count[1]+count[2], 10, 53); notNumber != nil {
-				return nil, 0, unreadable(word)
+				return nil, 0, newPasteError(word)
 			}
 		case notNumber == nil && last >= 0 && arrowAt != len(ends) && ends[last].Port() == 0 && n <= 0xffff:
 			ends[last] = netip.AddrPortFrom(ends[last].Addr(), uint16(n))
 		case notNumber == nil && last == 1 && ends[0].Port() != 0 && ends[1].Port() != 0 && row.Count == 0:
 			row.Count = n
 		case !slices.Contains(fillers, strings.ToLower(word)):
-			return nil, 0, unreadable(strings.ReplaceAll(word, arrow, "->"))
+			return nil, 0, newPasteError(strings.ReplaceAll(word, arrow, "->"))
 		}
 	}
 	return ends, arrowAt, nil
@@ -164,11 +167,11 @@ func readWords(row *hotline.TrafficRow, text string) (ends []netip.AddrPort, arr
 
 func isProtocol(word string) bool { return slices.Contains(protocols, strings.ToUpper(word)) }
 
-// addEnds adds the rows of one line. Two addresses are source and target if anything else on the
-// line describes a connection. Otherwise the line is a list of addresses.
-func (p *Paste) addEnds(row hotline.TrafficRow, ends []netip.AddrPort, arrowAt int, reversed bool,
+// addRowsForAddresses adds the rows of one line. Two addresses are source and target if anything
+// else on the line describes a connection. Otherwise the line is a list of addresses.
+func (p *Paste) addRowsForAddresses(row hotline.TrafficRow, ends []netip.AddrPort, arrowAt int, reversed bool,
 	line string) *PasteError {
-	if arrowAt < 0 && len(ends) == 2 && (row != hotline.TrafficRow{} || p.crossesBorder(ends)) {
+	if arrowAt < 0 && len(ends) == 2 && (row != hotline.TrafficRow{} || p.leadsFromSourceToTarget(ends)) {
 		arrowAt = 1
 	}
 	var pairs [][2]netip.AddrPort
@@ -181,32 +184,32 @@ func (p *Paste) addEnds(row hotline.TrafficRow, ends []netip.AddrPort, arrowAt i
 			}
 		}
 	} else if sources, targets := ends[:arrowAt], ends[arrowAt:]; reversed {
-		pairs = pairUp(targets, sources)
+		pairs = pairSourcesWithTargets(targets, sources)
 	} else {
-		pairs = pairUp(sources, targets)
+		pairs = pairSourcesWithTargets(sources, targets)
 	}
 	if len(pairs) == 0 {
-		return unreadable(line)
+		return newPasteError(line)
 	}
 	for _, pair := range pairs {
-		row.Source, row.SourcePort = addressText(pair[0].Addr()), pair[0].Port()
-		row.Target, row.TargetPort = addressText(pair[1].Addr()), pair[1].Port()
-		if wrong := p.add(row, line); wrong != nil {
+		row.Source, row.SourcePort = formatAddress(pair[0].Addr()), pair[0].Port()
+		row.Target, row.TargetPort = formatAddress(pair[1].Addr()), pair[1].Port()
+		if wrong := p.addRow(row, line); wrong != nil {
 			return wrong
 		}
 	}
 	return nil
 }
 
-// crossesBorder reports whether the first of two addresses is a source with a port, and the second
-// is not a source.
-func (p *Paste) crossesBorder(ends []netip.AddrPort) bool {
+// leadsFromSourceToTarget reports whether the first of two addresses has a port and satisfies
+// IsSource, while the second does not satisfy IsSource.
+func (p *Paste) leadsFromSourceToTarget(ends []netip.AddrPort) bool {
 	return ends[0].Port() != 0 && p.IsSource != nil && p.IsSource(ends[0].Addr()) && !p.IsSource(ends[1].Addr())
 }
 
-// pairUp returns each source with each target. With several of both it returns nothing, because
-// the line does not say which belong together.
-func pairUp(sources, targets []netip.AddrPort) (pairs [][2]netip.AddrPort) {
+// pairSourcesWithTargets pairs one source with each target, or each source with one target. Given
+// several of both it returns nil, because the pasted line does not say which belong together.
+func pairSourcesWithTargets(sources, targets []netip.AddrPort) (pairs [][2]netip.AddrPort) {
 	if len(sources) > 1 && len(targets) > 1 {
 		return nil
 	}
@@ -222,7 +225,7 @@ func pairUp(sources, targets []netip.AddrPort) (pairs [][2]netip.AddrPort) {
 	return pairs
 }
 
-func (p *Paste) add(row hotline.TrafficRow, line string) *PasteError {
+func (p *Paste) addRow(row hotline.TrafficRow, line string) *PasteError {
 	if row.First == 0 && row.Last == 0 {
 		row.First = hotline.Time(p.At.UnixMilli())
 		p.Undated++
@@ -231,13 +234,13 @@ func (p *Paste) add(row hotline.TrafficRow, line string) *PasteError {
 		row.Last = 0
 	}
 	if row.Validate() != nil {
-		return unreadable(line)
+		return newPasteError(line)
 	}
 	p.Traffic.Rows = append(p.Traffic.Rows, row)
 	return nil
 }
 
-func addressText(addr netip.Addr) string {
+func formatAddress(addr netip.Addr) string {
 	if !addr.IsValid() || addr.IsUnspecified() {
 		return ""
 	}

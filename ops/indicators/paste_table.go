@@ -29,8 +29,8 @@ const (
 	columnCount
 )
 
-// columnNames holds the usual headers of each column, in lower case and with letters only. The two
-// ends are matched by endColumn.
+// columnNames holds the usual headers of each column, in lower case and with letters only. Further
+// headers of source and target columns are matched by endColumn.
 var columnNames = map[column]string{
 	columnDay:        "date day",
 	columnFirst:      "time timestamp ts datetime first firstseen datefirstseen start starttime timesource eventtime",
@@ -46,7 +46,7 @@ var columnNames = map[column]string{
 var endColumn = regexp.MustCompile(`^(?:(src|source|from|attacker)|dst|dest|destination|target|to|victim)` +
 	`(?:ip)?(?:address|addr)?(port|pt)?$`)
 
-func columnOf(header string) column {
+func columnForHeader(header string) column {
 	name := strings.Map(func(r rune) rune {
 		if !unicode.IsLetter(r) {
 			return -1
@@ -74,7 +74,7 @@ func columnOf(header string) column {
 
 // table is the layout of a pasted table.
 type table struct {
-	separator rune // separator divides the cells. A space stands for two or more spaces.
+	separator rune // the character between cells; a space means a run of two or more spaces
 	headers   []string
 	columns   []column
 }
@@ -90,10 +90,10 @@ func findTable(lines []string) (*table, int) {
 		most := 0
 		for _, separator := range "\t,;| " {
 			t := &table{separator: separator}
-			t.headers = t.split(line)
+			t.headers = t.splitRow(line)
 			known := 0
 			for _, header := range t.headers {
-				c := columnOf(header)
+				c := columnForHeader(header)
 				if t.columns = append(t.columns, c); c != columnOther {
 					known++
 				}
@@ -111,8 +111,8 @@ func findTable(lines []string) (*table, int) {
 
 var wideSpace = regexp.MustCompile(`\s{2,}`)
 
-// split returns the cells of a line, or nil if its quotes are broken.
-func (t *table) split(line string) []string {
+// splitRow returns the cells of a line, or nil if its quotes are broken.
+func (t *table) splitRow(line string) []string {
 	if t.separator == ' ' {
 		return wideSpace.Split(strings.TrimSpace(line), -1)
 	}
@@ -127,7 +127,7 @@ func (t *table) split(line string) []string {
 
 // readRecord reads a line of a table.
 func (p *Paste) readRecord(t *table, line string) *PasteError {
-	cells := t.split(line)
+	cells := t.splitRow(line)
 	if slices.Equal(cells, t.headers) {
 		// Skip a repeated header, which appears when two exports are pasted one after the other.
 		return nil
@@ -135,7 +135,7 @@ func (p *Paste) readRecord(t *table, line string) *PasteError {
 	// In aligned text, an empty cell would shift the cells after it.
 	if t.separator == ' ' && len(cells) != len(t.columns) ||
 		strings.Join(cells[min(len(cells), len(t.columns)):], "") != "" {
-		return unreadable(line)
+		return newPasteError(line)
 	}
 	cells = append(cells, make([]string, max(0, len(t.columns)-len(cells)))...)
 	day, clock := slices.Index(t.columns, columnDay), slices.Index(t.columns, columnFirst)
@@ -156,7 +156,7 @@ func (p *Paste) readRecord(t *table, line string) *PasteError {
 			}
 		}
 	}
-	return p.add(row, line)
+	return p.addRow(row, line)
 }
 
 var protocolNumbers = map[string]string{"1": "ICMP", "6": "TCP", "17": "UDP", "47": "GRE", "58": "IPV6-ICMP"}
@@ -166,18 +166,18 @@ func (p *Paste) setField(row *hotline.TrafficRow, c column, text string) *PasteE
 	ok := true
 	setEnd := func(address *string, port *uint16) {
 		end, isEnd := parseEndpoint(refang(text))
-		if *address, ok = addressText(end.Addr()), isEnd; end.Port() != 0 {
+		if *address, ok = formatAddress(end.Addr()), isEnd; end.Port() != 0 {
 			*port = end.Port()
 		}
 	}
 	setPort := func(port *uint16) {
-		n, isNumber := parseWhole(text)
+		n, isNumber := parseWholeNumber(text)
 		*port, ok = uint16(n), isNumber && n <= 0xffff
 	}
 	switch c {
 	case columnDay, columnFirst, columnLast:
 		var cell hotline.TrafficRow
-		rest, wrong := p.cutTimes(&cell, text)
+		rest, wrong := p.extractTimes(&cell, text)
 		if wrong != nil {
 			return wrong
 		}
@@ -200,12 +200,12 @@ func (p *Paste) setField(row *hotline.TrafficRow, c column, text string) *PasteE
 	case columnTargetPort:
 		setPort(&row.TargetPort)
 	case columnCount:
-		row.Count, ok = parseWhole(text)
+		row.Count, ok = parseWholeNumber(text)
 	default:
 		ok = false
 	}
 	if !ok {
-		return unreadable(text)
+		return newPasteError(text)
 	}
 	return nil
 }
@@ -214,7 +214,7 @@ func (p *Paste) setField(row *hotline.TrafficRow, c column, text string) *PasteE
 // fractions, so three digits after a dot or a comma are thousands.
 var wholeNumber = regexp.MustCompile(`^\+?(\d+|[1-9]\d{0,2}(?:[,.'’ ]\d{3})+)(?:[.,]00?)?$`)
 
-func parseWhole(text string) (uint64, bool) {
+func parseWholeNumber(text string) (uint64, bool) {
 	m := wholeNumber.FindStringSubmatch(text)
 	if m == nil {
 		return 0, false

@@ -13,7 +13,8 @@ const (
 	monthPattern = `(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*\.?`
 	datePattern  = `(?:(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*,? )?(\d{4}[-/.]\d\d?[-/.]\d\d?|\d\d?[-/.]\d\d?[-/.]\d{4}|` +
 		`\d\d?[-/ ]` + monthPattern + `[-/ ]\d{4}|` + monthPattern + ` +\d\d?(?:,? \d{4})?)`
-	// After a comma only three digits are a fraction: in a list, anything else is the next field.
+	// A comma starts a fraction of a second only before exactly three digits. Otherwise it
+	// separates the fields of a list.
 	clockPattern = `(\d\d?):(\d\d)(?::(\d\d)(\.\d{1,9}|,\d{3}\b)?)?(?: ?([ap]m)\b)?`
 	zonePattern  = `(?: ?(z\b|(?:utc|gmt) ?[-+]\d\d?(?::?\d\d)?\b|utc\b|gmt\b|[-+]\d\d(?::?\d\d)?\b))?`
 )
@@ -29,9 +30,9 @@ var (
 	dateParts  = regexp.MustCompile(`\d+|[A-Za-z]+`)
 )
 
-// cutTimes moves the times of a text into a row, the first and then the last, and returns the rest
-// of the text.
-func (p *Paste) cutTimes(row *hotline.TrafficRow, text string) (string, *PasteError) {
+// extractTimes sets a row's first and last time from up to two times in text, and returns the text
+// without them.
+func (p *Paste) extractTimes(row *hotline.TrafficRow, text string) (string, *PasteError) {
 	text = clockRange.ReplaceAllString(text, "$1 - $2")
 	for row.Last == 0 {
 		var at time.Time
@@ -44,12 +45,12 @@ func (p *Paste) cutTimes(row *hotline.TrafficRow, text string) (string, *PasteEr
 			found = m[0]
 		} else if m := unixPattern.FindStringSubmatch(text); m != nil {
 			seconds, _ := strconv.ParseInt(m[1], 10, 64)
-			at, found = time.Unix(seconds, nanoseconds(m[2])), m[0]
+			at, found = time.Unix(seconds, fractionToNanoseconds(m[2])), m[0]
 		} else {
 			break
 		}
 		if at.UnixMilli() <= 0 {
-			return "", unreadable(found)
+			return "", newPasteError(found)
 		}
 		if row.First == 0 {
 			row.First = hotline.Time(at.UnixMilli())
@@ -61,23 +62,25 @@ func (p *Paste) cutTimes(row *hotline.TrafficRow, text string) (string, *PasteEr
 	return text, nil
 }
 
-// nanoseconds reads the digits after a decimal sign.
-func nanoseconds(fraction string) int64 {
+// fractionToNanoseconds reads the digits after a decimal sign.
+func fractionToNanoseconds(fraction string) int64 {
 	n, _ := strconv.ParseInt((strings.Trim(fraction, "., ") + "000000000")[:9], 10, 64)
 	return n
 }
 
-func number(digits string) int {
+func parseDigits(digits string) int {
 	// Atoi cannot overflow, because the patterns allow only a few digits. An empty text gives 0.
 	n, _ := strconv.Atoi(digits)
 	return n
 }
 
-// parseTime reads a match of timePattern. A time without a date follows first, if that is not zero.
+// parseTime converts a match of timePattern to a time. A time without a date is placed after the
+// row's first time, if the row has one.
 func (p *Paste) parseTime(m []string, first hotline.Time) (time.Time, *PasteError) {
-	date, hour, minute, second, half := m[1], number(m[2]), number(m[3]), number(m[4]), strings.ToLower(m[6])
+	date, half := m[1], strings.ToLower(m[6])
+	hour, minute, second := parseDigits(m[2]), parseDigits(m[3]), parseDigits(m[4])
 	if hour > 23 || minute > 59 || second > 59 || half != "" && (hour == 0 || hour > 12) {
-		return time.Time{}, unreadable(m[0])
+		return time.Time{}, newPasteError(m[0])
 	}
 	if half != "" {
 		hour %= 12
@@ -90,7 +93,7 @@ func (p *Paste) parseTime(m []string, first hotline.Time) (time.Time, *PasteErro
 	}
 	zone := parseZone(m[7])
 	on := func(year int, month time.Month, day int) time.Time {
-		return time.Date(year, month, day, hour, minute, second, int(nanoseconds(m[5])), zone)
+		return time.Date(year, month, day, hour, minute, second, int(fractionToNanoseconds(m[5])), zone)
 	}
 	latest := p.Now.Add(hotline.SkewMark).In(zone)
 	if date == "" {
@@ -115,7 +118,7 @@ func (p *Paste) parseTime(m []string, first hotline.Time) (time.Time, *PasteErro
 	if at := on(year, month, day); at.Month() == month && at.Day() == day {
 		return at, nil
 	}
-	return time.Time{}, unreadable(date)
+	return time.Time{}, newPasteError(date)
 }
 
 // parseDate reads a match of datePattern. The year is 0 if the date has none.
@@ -123,10 +126,10 @@ func parseDate(date string) (year int, month time.Month, day int, wrong *PasteEr
 	parts := append(dateParts.FindAllString(date, 3), "")
 	for i, part := range parts[:2] {
 		if name, err := time.Parse("Jan", part[:min(len(part), 3)]); err == nil {
-			return number(parts[2]), name.Month(), number(parts[1-i]), nil
+			return parseDigits(parts[2]), name.Month(), parseDigits(parts[1-i]), nil
 		}
 	}
-	a, b, c := number(parts[0]), number(parts[1]), number(parts[2])
+	a, b, c := parseDigits(parts[0]), parseDigits(parts[1]), parseDigits(parts[2])
 	switch {
 	case len(parts[0]) == 4:
 		return a, time.Month(b), c, nil
@@ -146,9 +149,9 @@ func parseZone(text string) *time.Location {
 		return time.UTC
 	}
 	digits := strings.ReplaceAll(text[i+1:], ":", "")
-	minutes := number(digits) * 60
+	minutes := parseDigits(digits) * 60
 	if len(digits) > 2 {
-		minutes = number(digits)/100*60 + number(digits)%100
+		minutes = parseDigits(digits)/100*60 + parseDigits(digits)%100
 	}
 	if text[i] == '-' {
 		minutes = -minutes
@@ -160,9 +163,9 @@ func parseZone(text string) *time.Location {
 // *PasteError.
 func (p *Paste) Time(cell string) (time.Time, error) {
 	var row hotline.TrafficRow
-	rest, wrong := p.cutTimes(&row, cell)
+	rest, wrong := p.extractTimes(&row, cell)
 	if wrong == nil && (row.First == 0 || row.Last != 0 || strings.TrimSpace(rest) != "") {
-		wrong = unreadable(cell)
+		wrong = newPasteError(cell)
 	}
 	if wrong != nil {
 		return time.Time{}, wrong

@@ -74,8 +74,8 @@ func Read(format string, in io.Reader) (*Content, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := new(collector)
-	var r formatReader = &stixReader{collector: c}
+	c := new(claimCollector)
+	var r formatReader = &stixReader{claimCollector: c}
 	errNone := errors.New("the file holds no STIX bundle")
 	if format == MISP {
 		r, errNone = newMISPReader(c), errors.New("the file holds no MISP event")
@@ -106,7 +106,7 @@ func Read(format string, in io.Reader) (*Content, error) {
 		return nil, errNone
 	}
 	r.buildClaims()
-	return c.finish()
+	return c.buildContent()
 }
 
 // splitJSONValues splits a file into its JSON values. It refuses a name that occurs twice in an
@@ -206,9 +206,9 @@ func firstValidTime(texts ...looseString) time.Time {
 	return time.Time{}
 }
 
-// addEach calls take on every element and reports whether it accepted any. If so, each rejected
-// element is recorded as a problem.
-func (c *collector) addEach(list []json.RawMessage, what string, take func(json.RawMessage) bool) bool {
+// collectEach calls take on every element of a JSON list and reports whether take accepted any. If
+// so, each rejected element is recorded as a problem.
+func (c *claimCollector) collectEach(list []json.RawMessage, what string, take func(json.RawMessage) bool) bool {
 	var refused []int
 	for i, raw := range list {
 		if !take(raw) {

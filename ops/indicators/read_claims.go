@@ -102,8 +102,8 @@ type reportAddress struct {
 	net    netip.Prefix
 }
 
-// collector turns the claims of a file into its Content.
-type collector struct {
+// claimCollector turns the claims of a file into its Content.
+type claimCollector struct {
 	Content
 	claims   []claim
 	size     int // total number of endpoints in all claims
@@ -112,11 +112,11 @@ type collector struct {
 	overflow bool
 }
 
-func (c *collector) addProblem(format string, args ...any) {
+func (c *claimCollector) addProblem(format string, args ...any) {
 	c.Problems = append(c.Problems, fmt.Sprintf(format, args...))
 }
 
-func (c *collector) addClaim(k claim) {
+func (c *claimCollector) addClaim(k claim) {
 	c.size += len(k.ends)
 	switch {
 	case c.size > maxFindings:
@@ -130,7 +130,7 @@ func (c *collector) addClaim(k claim) {
 
 // parseAddressOrNetwork parses a value that must be an address or a network, and records a problem
 // otherwise.
-func (c *collector) parseAddressOrNetwork(text string) (netip.Prefix, bool) {
+func (c *claimCollector) parseAddressOrNetwork(text string) (netip.Prefix, bool) {
 	net, _ := parseAddress(text)
 	if !net.IsValid() {
 		c.addProblem("%.80q is not an address", text)
@@ -138,7 +138,7 @@ func (c *collector) parseAddressOrNetwork(text string) (netip.Prefix, bool) {
 	return net, net.IsValid()
 }
 
-func (c *collector) finish() (*Content, error) {
+func (c *claimCollector) buildContent() (*Content, error) {
 	c.victims, c.labels = map[reportAddress]bool{}, map[netip.Prefix]hotline.TLP{}
 	named := map[netip.Prefix]bool{}
 	for i := range c.claims {
@@ -170,10 +170,10 @@ func (c *collector) finish() (*Content, error) {
 
 // dedupeSkippedAddresses keeps one omission per address, and none for an address that another claim
 // made the source of a finding.
-func (c *collector) dedupeSkippedAddresses() {
+func (c *claimCollector) dedupeSkippedAddresses() {
 	told, targets := map[netip.Prefix]bool{}, map[netip.Addr]bool{}
 	for i := range c.Findings {
-		told[hostPrefix(c.Findings[i].From)], targets[c.Findings[i].To] = true, true
+		told[singleAddressPrefix(c.Findings[i].From)], targets[c.Findings[i].To] = true, true
 	}
 	// "Superseded" and "mentioned" say least about an address, so any other reason is preferred.
 	rank := map[string]int{whySuperseded: 1, whyMentioned: 2}
@@ -197,9 +197,9 @@ func (c *collector) dedupeSkippedAddresses() {
 }
 
 // classifyClaimAddresses makes a finding or an omission of every address in a claim.
-func (c *collector) classifyClaimAddresses(k *claim) {
+func (c *claimCollector) classifyClaimAddresses(k *claim) {
 	var sources, targets, alone []endpoint
-	// attacked records that the claim has a source, even one that yields no finding.
+	// attacked is set if the claim names a source address, even one that yields no finding.
 	attacked := false
 	calls := slices.ContainsFunc(k.ends, func(e endpoint) bool {
 		return e.role == roleDestination || e.role == roleTarget
@@ -255,7 +255,7 @@ func (c *collector) classifyClaimAddresses(k *claim) {
 }
 
 // addFindings adds the findings of one source.
-func (c *collector) addFindings(k *claim, from endpoint, targets []endpoint) {
+func (c *claimCollector) addFindings(k *claim, from endpoint, targets []endpoint) {
 	if !from.net.IsSingleIP() {
 		c.skipAddress(k, from, whyNetwork)
 		return
@@ -274,7 +274,7 @@ func (c *collector) addFindings(k *claim, from endpoint, targets []endpoint) {
 		f := Finding{
 			At: k.at, Seen: k.seen, Until: k.until, From: from.net.Addr(), FromPort: from.port, Traffic: k.traffic,
 			Protocol: cmp.Or(k.protocol, "UNKNOWN"), Title: k.title, Author: k.author,
-			Label: tlpText(stricterTLP(c.labels[from.net], to.tlp)), UnknownMarking: k.unknownMarking,
+			Label: formatTLP(stricterTLP(c.labels[from.net], to.tlp)), UnknownMarking: k.unknownMarking,
 		}
 		if to.net != from.net {
 			f.To = to.net.Addr()
@@ -288,14 +288,14 @@ func (c *collector) addFindings(k *claim, from endpoint, targets []endpoint) {
 	}
 }
 
-func (c *collector) skipAddress(k *claim, e endpoint, why string) {
+func (c *claimCollector) skipAddress(k *claim, e endpoint, why string) {
 	if e.net.IsValid() {
-		label := tlpText(stricterTLP(c.labels[e.net], stricterTLP(k.tlp, e.tlp)))
+		label := formatTLP(stricterTLP(c.labels[e.net], stricterTLP(k.tlp, e.tlp)))
 		c.Omitted = append(c.Omitted, Omission{e.net, why, k.title, label})
 	}
 }
 
-func hostPrefix(a netip.Addr) netip.Prefix {
+func singleAddressPrefix(a netip.Addr) netip.Prefix {
 	a = a.Unmap().WithZone("")
 	return netip.PrefixFrom(a, a.BitLen())
 }
@@ -305,23 +305,23 @@ func hostPrefix(a netip.Addr) netip.Prefix {
 func parseAddress(text string) (net netip.Prefix, port uint16) {
 	text = refang(strings.TrimSpace(text))
 	if a, err := netip.ParseAddr(strings.Trim(text, "[]")); err == nil {
-		return hostPrefix(a), 0
+		return singleAddressPrefix(a), 0
 	}
 	if a, err := netip.ParseAddrPort(text); err == nil {
-		return hostPrefix(a.Addr()), a.Port()
+		return singleAddressPrefix(a.Addr()), a.Port()
 	}
 	p, err := netip.ParsePrefix(text)
 	switch {
 	case err != nil:
 		return netip.Prefix{}, 0
 	case p.IsSingleIP():
-		return hostPrefix(p.Addr()), 0
+		return singleAddressPrefix(p.Addr()), 0
 	}
 	return p.Masked(), 0
 }
 
-// hostAddress returns the IP address used as the host in a host name or URL.
-func hostAddress(text string) netip.Prefix {
+// parseHostAddress returns the IP address used as the host in a host name or URL.
+func parseHostAddress(text string) netip.Prefix {
 	if net, _ := parseAddress(text); net.IsValid() {
 		return net
 	}
@@ -349,7 +349,7 @@ func addressesInText(text string) (ends []endpoint) {
 		if strings.Count(word, ".") < 3 && strings.Count(word, ":") < 7 && !strings.Contains(word, "::") {
 			continue
 		}
-		if net := hostAddress(strings.TrimRight(word, ".")); net.Addr().IsGlobalUnicast() {
+		if net := parseHostAddress(strings.TrimRight(word, ".")); net.Addr().IsGlobalUnicast() {
 			ends = append(ends, endpoint{net: net, void: whyMentioned})
 		}
 	}
@@ -358,13 +358,13 @@ func addressesInText(text string) (ends []endpoint) {
 
 // addPort adds a port to the claim. A text that is no port number adds nothing.
 func (k *claim) addPort(text string) {
-	if n := portOf(text); n > 0 && !slices.Contains(k.ports, n) {
+	if n := parsePortOrZero(text); n > 0 && !slices.Contains(k.ports, n) {
 		k.ports = append(k.ports, n)
 	}
 }
 
-// portOf returns 0 if text is not a port.
-func portOf(text string) uint16 {
+// parsePortOrZero returns the port number in text, or 0 if text is not one.
+func parsePortOrZero(text string) uint16 {
 	n, err := strconv.ParseUint(strings.TrimSuffix(strings.TrimSpace(text), ".0"), 10, 16)
 	if err != nil {
 		return 0
@@ -412,7 +412,7 @@ func stricterTLP(a, b hotline.TLP) hotline.TLP {
 	return a
 }
 
-func tlpText(t hotline.TLP) string {
+func formatTLP(t hotline.TLP) string {
 	if t == 0 {
 		return ""
 	}

@@ -98,7 +98,7 @@ type mispGroup struct {
 }
 
 type mispReader struct {
-	*collector
+	*claimCollector
 	groups []*mispGroup
 	// found holds the objects rebuilt from attributes in a search result, keyed by event and object
 	// ID.
@@ -108,9 +108,9 @@ type mispReader struct {
 	attacked map[looseString]bool
 }
 
-func newMISPReader(c *collector) *mispReader {
+func newMISPReader(c *claimCollector) *mispReader {
 	return &mispReader{
-		collector: c, found: map[[2]looseString]*mispGroup{}, newest: map[looseString]time.Time{},
+		claimCollector: c, found: map[[2]looseString]*mispGroup{}, newest: map[looseString]time.Time{},
 		attacked: map[looseString]bool{},
 	}
 }
@@ -121,14 +121,14 @@ func (r *mispReader) collect(raw json.RawMessage, depth int) bool {
 	}
 	var list []json.RawMessage
 	if raw[0] == '[' && json.Unmarshal(raw, &list) == nil {
-		return r.addAll(list, depth)
+		return r.collectList(list, depth)
 	}
 	p := new(mispPart)
 	switch {
 	case raw[0] != '{' || json.Unmarshal(raw, p) != nil:
 		return false
 	case p.Response != nil:
-		return r.addAll(p.Response, depth) || len(p.Response) == 0
+		return r.collectList(p.Response, depth) || len(p.Response) == 0
 	case p.Type != "" && p.Value != "" && !strings.HasSuffix(p.Type.lower(), "-addr"):
 		// The part is a MISP attribute. STIX addresses also have a type and a value, but their
 		// types end in "-addr".
@@ -136,7 +136,7 @@ func (r *mispReader) collect(raw json.RawMessage, depth int) bool {
 	case p.Name != "" && p.Info == "" && p.Attributes != nil:
 		r.addObject(r.originOf(p), nil, p)
 	case p.Events != nil:
-		return r.addAll(p.Events, depth) || len(p.Events) == 0
+		return r.collectList(p.Events, depth) || len(p.Events) == 0
 	case p.Attributes == nil && p.Objects == nil:
 		if p.Info == "" {
 			return false
@@ -144,21 +144,22 @@ func (r *mispReader) collect(raw json.RawMessage, depth int) bool {
 		r.addProblem("the event %.80q is listed without attributes: export the whole event", p.Info)
 	case p.Info == "" && p.UUID == "" && p.Date == "" && p.Author == "" && p.tags() == nil:
 		list = slices.Concat(p.Attributes, p.Objects)
-		return r.addAll(list, depth) || len(list) == 0
+		return r.collectList(list, depth) || len(list) == 0
 	default:
 		r.addEvent(p)
 	}
 	return true
 }
 
-// addAll reports whether any element is MISP data. If so, it records the others as problems.
-func (r *mispReader) addAll(list []json.RawMessage, depth int) bool {
-	return r.addEach(list, "MISP event, object or attribute", func(raw json.RawMessage) bool {
+// collectList stores the MISP data among the elements of a JSON list, and reports whether there was
+// any. If so, it records the other elements as problems.
+func (r *mispReader) collectList(list []json.RawMessage, depth int) bool {
+	return r.collectEach(list, "MISP event, object or attribute", func(raw json.RawMessage) bool {
 		return r.collect(raw, depth+1)
 	})
 }
 
-func (c *collector) decode(what string, list []json.RawMessage) (parts []*mispPart) {
+func (c *claimCollector) decodeMISPParts(what string, list []json.RawMessage) (parts []*mispPart) {
 	for _, raw := range list {
 		p := new(mispPart)
 		if err := json.Unmarshal(raw, p); err != nil {
@@ -181,7 +182,7 @@ func eventOrigin(e *mispPart) origin {
 
 // originOf returns the origin of an object or attribute that a search found.
 func (r *mispReader) originOf(p *mispPart) origin {
-	for _, e := range r.decode("an event", p.Events) {
+	for _, e := range r.decodeMISPParts("an event", p.Events) {
 		return eventOrigin(e)
 	}
 	return origin{report: string(p.EventID)}
@@ -193,21 +194,21 @@ func (r *mispReader) addEvent(e *mispPart) {
 	}
 	o := eventOrigin(e)
 	proposals := e.Proposals
-	for _, a := range r.decode("an attribute", e.Attributes) {
+	for _, a := range r.decodeMISPParts("an attribute", e.Attributes) {
 		r.addAttribute(o, e, a)
 		proposals = append(proposals, a.Proposals...)
 	}
-	for _, object := range r.decode("an object", e.Objects) {
+	for _, object := range r.decodeMISPParts("an object", e.Objects) {
 		r.addObject(o, e, object)
 	}
 	o.void = whyProposed
-	for _, a := range r.decode("a proposal", proposals) {
+	for _, a := range r.decodeMISPParts("a proposal", proposals) {
 		r.addAttribute(o, e, a)
 	}
 }
 
 func (r *mispReader) addObject(o origin, event, p *mispPart) {
-	r.groups = append(r.groups, &mispGroup{o, event, p, r.decode("an attribute", p.Attributes)})
+	r.groups = append(r.groups, &mispGroup{o, event, p, r.decodeMISPParts("an attribute", p.Attributes)})
 	for _, ref := range p.References {
 		if slices.Contains(harms, ref.Type.lower()) {
 			r.attacked[ref.To] = true
@@ -229,7 +230,7 @@ func (r *mispReader) addAttribute(o origin, event, a *mispPart) {
 			return
 		}
 		r.found[key], g.object = g, new(mispPart)
-		for _, object := range r.decode("an object", a.Objects) {
+		for _, object := range r.decodeMISPParts("an object", a.Objects) {
 			g.object = object
 		}
 	}
@@ -243,12 +244,12 @@ func (r *mispReader) buildClaims() {
 		if e := g.event; e != nil && firstValidTime(e.Timestamp).Before(r.newest[e.UUID]) {
 			g.void = whySuperseded
 		}
-		r.addClaim(g.toClaim(r.collector, r.attacked))
+		r.addClaim(g.toClaim(r.claimCollector, r.attacked))
 	}
 }
 
 // toClaim interprets the attributes of a group by their relations.
-func (g *mispGroup) toClaim(c *collector, victims map[looseString]bool) claim {
+func (g *mispGroup) toClaim(c *claimCollector, victims map[looseString]bool) claim {
 	k, object := claim{origin: g.origin}, cmp.Or(g.object, new(mispPart))
 	k.tlp, k.void = stricterTLP(k.tlp, strictestTLP(append(object.tags(), string(object.Comment))...)),
 		cmp.Or(k.void, object.excludeReason())
@@ -268,16 +269,16 @@ func (g *mispGroup) toClaim(c *collector, victims map[looseString]bool) claim {
 		}
 		k.tlp = stricterTLP(k.tlp, strictestTLP(append(a.tags(), string(a.Comment), string(a.Value))...))
 		switch {
-		case relation.has("port") && !relation.has(sourceWords...):
+		case relation.containsAny("port") && !relation.containsAny(sourceWords...):
 			k.addPort(string(a.Value))
-		case relation.has("port"):
-			k.sourcePort = portOf(string(a.Value))
-		case relation.has("protocol", "proto", "transport"):
+		case relation.containsAny("port"):
+			k.sourcePort = parsePortOrZero(string(a.Value))
+		case relation.containsAny("protocol", "proto", "transport"):
 			k.addProtocol(string(a.Value))
-		case relation.has("first", "start") && (a.Type.lower() == "datetime" || relation.has("seen")),
+		case relation.containsAny("first", "start") && (a.Type.lower() == "datetime" || relation.containsAny("seen")),
 			a.Relation == "time.source":
 			began = earlierTime(began, firstValidTime(a.Value))
-		case relation.has("time", "timestamp", "seen") && a.Type.lower() == "datetime":
+		case relation.containsAny("time", "timestamp", "seen") && a.Type.lower() == "datetime":
 			other = earlierTime(other, firstValidTime(a.Value))
 		}
 	}
@@ -302,14 +303,14 @@ func earlierTime(a, b time.Time) time.Time {
 	return a
 }
 
-// words are the parts of a name such as "src_ip" or "destination.ip".
-type words []string
+// nameWords are the parts of a name such as "src_ip" or "destination.ip".
+type nameWords []string
 
-func splitWords(name looseString) words {
+func splitWords(name looseString) nameWords {
 	return strings.FieldsFunc(name.lower(), func(r rune) bool { return !unicode.IsLetter(r) })
 }
 
-func (w words) has(wanted ...string) bool {
+func (w nameWords) containsAny(wanted ...string) bool {
 	return slices.ContainsFunc(w, func(word string) bool { return slices.Contains(wanted, word) })
 }
 
@@ -321,16 +322,17 @@ var (
 	attackTemplates = []string{"ddos", "cowrie", "fail2ban", "scan-result"}
 )
 
-// addressRole returns the role of the address in an attribute. The relation counts before the type,
-// because templates such as network-traffic give both ends the type ip-dst.
-func (g *mispGroup) addressRole(a *mispPart, relation words, victims map[looseString]bool) role {
+// addressRole returns the role of the address in a MISP attribute. The attribute's relation takes
+// priority over its type, because templates such as network-traffic give both ends the type ip-dst.
+func (g *mispGroup) addressRole(a *mispPart, relation nameWords, victims map[looseString]bool) role {
 	object, kind := cmp.Or(g.object, new(mispPart)), a.Type.lower()
 	name := splitWords(object.Name)
-	attack := slices.Contains(attackTemplates, object.Name.lower()) || name.has("ddos", "attack")
+	attack := slices.Contains(attackTemplates, object.Name.lower()) || name.containsAny("ddos", "attack")
 	switch {
-	case relation.has("attacker"):
+	case relation.containsAny("attacker"):
 		return roleSource
-	case name.has(victimWords...), relation.has(victimWords...), relation.has("sensor", "honeypot"),
+	case name.containsAny(victimWords...), relation.containsAny(victimWords...),
+		relation.containsAny("sensor", "honeypot"),
 		strings.HasPrefix(kind, "target-"), a.Category.lower() == "targeting data",
 		victims[a.UUID], victims[object.UUID],
 		hasVictimTag(append(a.tags(), string(a.Comment))...),
@@ -338,24 +340,25 @@ func (g *mispGroup) addressRole(a *mispPart, relation words, victims map[looseSt
 		// template.
 		object.Name == "" && a.Relation == "ip-address":
 		return roleVictim
-	case relation.has(sourceWords...):
+	case relation.containsAny(sourceWords...):
 		return roleSource
-	case !relation.has(destinationWords...) && strings.HasPrefix(kind, "ip-src"):
+	case !relation.containsAny(destinationWords...) && strings.HasPrefix(kind, "ip-src"):
 		if hasVictimTag(string(object.Comment)) {
 			return roleVictim
 		}
 		return roleSource
 	case attack, hasVictimTag(string(object.Comment)):
 		return roleVictim
-	case relation.has(destinationWords...), strings.HasPrefix(kind, "ip-dst"),
+	case relation.containsAny(destinationWords...), strings.HasPrefix(kind, "ip-dst"),
 		object.Name.lower() == "http-request":
 		return roleDestination
 	}
 	return roleListed
 }
 
-// endpoints returns the addresses in an attribute, and adds the port of a target to k.
-func (a *mispPart) endpoints(c *collector, k *claim, part role) []endpoint {
+// endpoints returns the addresses in a MISP attribute. If the attribute names a target with a port,
+// it adds the port to the claim.
+func (a *mispPart) endpoints(c *claimCollector, k *claim, part role) []endpoint {
 	value := string(a.Value)
 	first, second, _ := strings.Cut(value, "|")
 	var net netip.Prefix
@@ -371,7 +374,7 @@ func (a *mispPart) endpoints(c *collector, k *claim, part role) []endpoint {
 	case "domain|ip":
 		net, _ = c.parseAddressOrNetwork(cmp.Or(second, first))
 	case "domain", "hostname", "hostname|port", "url", "uri":
-		if net = hostAddress(first); !net.IsValid() && part != roleSource {
+		if net = parseHostAddress(first); !net.IsValid() && part != roleSource {
 			return nil
 		}
 	default:
@@ -387,9 +390,11 @@ func (a *mispPart) endpoints(c *collector, k *claim, part role) []endpoint {
 	if n, err := strconv.ParseUint(strings.TrimSpace(second), 10, 16); err == nil {
 		port = uint16(n)
 	}
-	// An absent to_ids means yes: that is the default of the types above.
+	// An absent to_ids flag counts as set, which is MISP's default for address, domain and URL
+	// attributes.
 	return []endpoint{{
-		net: net, port: port, role: part, tlp: strictestTLP(append(a.tags(), string(a.Comment))...), void: a.excludeReason(),
+		net: net, port: port, role: part, tlp: strictestTLP(append(a.tags(), string(a.Comment))...),
+		void:     a.excludeReason(),
 		unmarked: a.ToIDS != "" && !a.ToIDS.isTrue(),
 	}}
 }

@@ -34,11 +34,11 @@ type unpacker struct {
 
 func unpack(in io.Reader) ([]reportFile, error) {
 	u := unpacker{left: MaxDocument}
-	err := u.read("", in, 0)
+	err := u.readOrUnpack("", in, 0)
 	return u.files, err
 }
 
-func (u *unpacker) read(name string, in io.Reader, depth int) error {
+func (u *unpacker) readOrUnpack(name string, in io.Reader, depth int) error {
 	data, err := io.ReadAll(io.LimitReader(in, u.left+1))
 	switch {
 	case err != nil && depth > 0:
@@ -81,7 +81,7 @@ func (u *unpacker) readGzip(name string, data []byte, depth int) error {
 	if err != nil {
 		return damagedArchiveError(err)
 	}
-	return u.read(name, in, depth)
+	return u.readOrUnpack(name, in, depth)
 }
 
 func (u *unpacker) readZip(_ string, data []byte, depth int) error {
@@ -133,5 +133,5 @@ func (u *unpacker) readEntry(name string, in io.Reader, depth int) error {
 	if base == "manifest.json" || base == "hashes.csv" || base == ".DS_Store" || strings.HasPrefix(base, "._") {
 		return nil
 	}
-	return u.read(name, in, depth)
+	return u.readOrUnpack(name, in, depth)
 }

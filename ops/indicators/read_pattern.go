@@ -19,7 +19,7 @@ func (r *stixReader) addIndicator(o *inputObject) {
 	tree, err := stixpattern.Parse(text)
 	var terms []term
 	if err == nil {
-		x := expansion{budget: 4096 + 16*len(text)}
+		x := patternExpander{budget: 4096 + 16*len(text)}
 		terms, err = x.expandToTerms(tree)
 	}
 	if err != nil {
@@ -64,7 +64,7 @@ const (
 	propertyMention // any other property with an address in its value
 )
 
-func propertyOf(c *stixpattern.Comparison) property {
+func comparedProperty(c *stixpattern.Comparison) property {
 	object, path, _ := strings.Cut(c.Path, ":")
 	value := path == "value" || strings.HasSuffix(path, ".value")
 	switch {
@@ -96,22 +96,22 @@ type condition struct {
 	property property
 }
 
-// term is a conjunction of conditions.
+// term is one way in which a STIX pattern can match: a list of conditions that must all hold.
 type term []condition
 
-func (t term) has(p property) bool {
+func (t term) hasProperty(p property) bool {
 	return slices.ContainsFunc(t, func(c condition) bool { return c.property == p })
 }
 
-// expansion brings a pattern into disjunctive normal form. That form can grow exponentially, so
-// the values in it have a budget.
-type expansion struct{ budget int }
+// patternExpander rewrites a STIX pattern in disjunctive normal form. That form can grow
+// exponentially, so budget limits the number of values in it.
+type patternExpander struct{ budget int }
 
 var errTooManyTerms = errors.New("it has too many combinations")
 
-func (x *expansion) expandToTerms(n *stixpattern.Node) ([]term, error) {
+func (x *patternExpander) expandToTerms(n *stixpattern.Node) ([]term, error) {
 	if n.Op == stixpattern.Compare {
-		if p := propertyOf(&n.Comparison); p != propertyOther {
+		if p := comparedProperty(&n.Comparison); p != propertyOther {
 			return []term{{{&n.Comparison, p}}}, nil
 		}
 		return []term{nil}, nil
@@ -139,13 +139,13 @@ func (x *expansion) expandToTerms(n *stixpattern.Node) ([]term, error) {
 // destinations. Producers split one connection in this way.
 func areSourceAndDestination(a, b []term) bool {
 	only := func(terms []term, with, without property) bool {
-		return !slices.ContainsFunc(terms, func(t term) bool { return !t.has(with) || t.has(without) })
+		return !slices.ContainsFunc(terms, func(t term) bool { return !t.hasProperty(with) || t.hasProperty(without) })
 	}
 	return only(b, propertyDestination, propertySource) && only(a, propertySource, propertyDestination) ||
 		only(b, propertySource, propertyDestination) && only(a, propertyDestination, propertySource)
 }
 
-func (x *expansion) crossProduct(left, right []term) (all []term, err error) {
+func (x *patternExpander) crossProduct(left, right []term) (all []term, err error) {
 	for _, a := range left {
 		for _, b := range right {
 			t := slices.Concat(a, b)
@@ -164,7 +164,7 @@ func (x *expansion) crossProduct(left, right []term) (all []term, err error) {
 
 func (r *stixReader) claimFromTerm(t term, from origin) claim {
 	k := claim{origin: from}
-	directed := t.has(propertyDestination) && !t.has(propertySource)
+	directed := t.hasProperty(propertyDestination) && !t.hasProperty(propertySource)
 	for _, c := range t {
 		equal := !c.Negated && (c.Operator == "=" || c.Operator == "IN")
 		for _, value := range c.Values {
@@ -216,13 +216,14 @@ func (r *stixReader) endpointOfCondition(c condition, value string, part role) e
 		e.void = whyMentioned
 	}
 	numeric := strings.Trim(value, "0123456789.") == "" && strings.Count(value, ".") == 3
-	if e.net = hostAddress(value); !e.net.IsValid() && (c.property == propertyAddress || numeric) {
+	if e.net = parseHostAddress(value); !e.net.IsValid() && (c.property == propertyAddress || numeric) {
 		r.parseAddressOrNetwork(value)
 	}
 	return e
 }
 
-// likeToCIDR turns "198.51.100.%" into "198.51.100.0/24". Other values only lose a trailing "%".
+// likeToCIDR converts the operand of a STIX LIKE comparison, such as "198.51.100.%", to a network,
+// "198.51.100.0/24". A URL loses its trailing "%", and other values are unchanged.
 func likeToCIDR(value string) string {
 	start, open := strings.CutSuffix(value, "%")
 	if n := strings.Count(start, "."); open && n <= 3 && strings.HasSuffix(start, ".") {

@@ -58,7 +58,8 @@ type inputObject struct {
 	OpenCTILabels oneOrMany[inputTag] `json:"x_opencti_labels"`
 	OpenCTIAuthor looseString         `json:"x_opencti_created_by_ref"`
 
-	// MISP's converter wraps what STIX has no object for. Newer versions drop the prefix x_misp_.
+	// MISP's STIX converter puts data that has no STIX equivalent into these custom properties.
+	// Newer versions omit the prefix x_misp_.
 	MISPName       looseString                `json:"x_misp_name"`
 	MISPAttributes oneOrMany[json.RawMessage] `json:"x_misp_attributes"`
 	MISPType       looseString                `json:"x_misp_type"`
@@ -91,7 +92,7 @@ var knownMarkings = map[looseString]hotline.TLP{
 
 // stixReader holds all objects of a file, from any number of bundles.
 type stixReader struct {
-	*collector
+	*claimCollector
 	objects []*inputObject
 	// current holds the newest version of each object by ID, several times if the file repeats it.
 	current  map[looseString][]*inputObject
@@ -108,9 +109,9 @@ func (r *stixReader) collect(raw json.RawMessage, depth int) bool {
 	var list []json.RawMessage
 	each := func(raw json.RawMessage) bool { return r.collect(raw, depth+1) }
 	if raw[0] == '[' && json.Unmarshal(raw, &list) == nil {
-		return r.addEach(list, "STIX object", each)
+		return r.collectEach(list, "STIX object", each)
 	}
-	o := decodeObject(raw)
+	o := decodeSTIXObject(raw)
 	switch {
 	case o == nil:
 		return false
@@ -120,7 +121,7 @@ func (r *stixReader) collect(raw json.RawMessage, depth int) bool {
 			return false
 		}
 		first := len(r.objects)
-		some := r.addEach(objects, "STIX object", each)
+		some := r.collectEach(objects, "STIX object", each)
 		for _, inner := range r.objects[first:] {
 			// STIX defines no markings on a bundle, but their intent is clear: apply them to its
 			// objects.
@@ -142,8 +143,8 @@ func (r *stixReader) collect(raw json.RawMessage, depth int) bool {
 var unescape = strings.NewReplacer(
 	`\n`, " ", `\r`, " ", `\t`, " ", `\"`, " ", `\/`, "/", `\u002b`, "+", `\u002B`, "+")
 
-// decodeObject returns nil if raw is no STIX object.
-func decodeObject(raw json.RawMessage) *inputObject {
+// decodeSTIXObject decodes one STIX object, or returns nil if raw is not one.
+func decodeSTIXObject(raw json.RawMessage) *inputObject {
 	o := new(inputObject)
 	if raw[0] != '{' || json.Unmarshal(raw, o) != nil {
 		return nil
@@ -182,7 +183,7 @@ func (r *stixReader) addEmbeddedObjects(parent *inputObject) {
 	}
 	scope := looseString(fmt.Sprintf("embedded %d ", len(r.objects)))
 	for _, key := range slices.Sorted(maps.Keys(inner)) {
-		o := decodeObject(inner[key])
+		o := decodeSTIXObject(inner[key])
 		if o == nil {
 			r.addProblem("an observed object cannot be read%s", describeAddresses(string(inner[key])))
 			continue
@@ -208,7 +209,7 @@ func (r *stixReader) buildClaims() {
 		case "network-traffic":
 			r.addTraffic(o)
 		case "ipv4-addr", "ipv6-addr", "domain-name", "url", "hostname", "x-opencti-hostname":
-			k := claim{origin: r.originOf(o, 0), weak: true, ends: []endpoint{r.endpoint(o, roleListed)}}
+			k := claim{origin: r.originOf(o, 0), weak: true, ends: []endpoint{r.endpointOfObservable(o, roleListed)}}
 			k.ends[0].unmarked = o.lacksIDSFlag(false)
 			r.addClaim(k)
 		case "x-misp-object", "x-misp-attribute", "misp-object", "misp-attribute":
@@ -396,9 +397,10 @@ func (o *inputObject) lacksIDSFlag(traffic bool) bool {
 	return observed
 }
 
-// endpoint returns the address of an observable. A host name yields an endpoint without one.
-func (r *stixReader) endpoint(o *inputObject, part role) endpoint {
-	e := endpoint{net: hostAddress(string(o.Value)), role: part, tlp: o.tlp}
+// endpointOfObservable returns the address and role of a STIX observable. For a host name the
+// endpoint has no address.
+func (r *stixReader) endpointOfObservable(o *inputObject, part role) endpoint {
+	e := endpoint{net: parseHostAddress(string(o.Value)), role: part, tlp: o.tlp}
 	if part == roleListed && strings.HasSuffix(string(o.Type), "-addr") {
 		e.net, _ = r.parseAddressOrNetwork(string(o.Value))
 	}
@@ -412,7 +414,7 @@ func (r *stixReader) endpoint(o *inputObject, part role) endpoint {
 func (r *stixReader) addTraffic(o *inputObject) {
 	k := claim{origin: r.originOf(o, 0), traffic: true}
 	k.addPort(string(o.Port))
-	k.sourcePort = portOf(string(o.SourcePort))
+	k.sourcePort = parsePortOrZero(string(o.SourcePort))
 	for _, p := range o.Protocols {
 		k.addProtocol(string(p))
 	}
@@ -422,7 +424,7 @@ func (r *stixReader) addTraffic(o *inputObject) {
 			r.addProblem("traffic refers to %.80q, which is not in the file", id)
 		}
 		if len(versions) > 0 {
-			e := r.endpoint(versions[0], []role{roleSource, roleTarget}[i])
+			e := r.endpointOfObservable(versions[0], []role{roleSource, roleTarget}[i])
 			e.unmarked = o.lacksIDSFlag(o.From != "" && o.To != "")
 			k.unknownMarking = k.unknownMarking || versions[0].unknown
 			k.ends = append(k.ends, e)
@@ -434,7 +436,7 @@ func (r *stixReader) addTraffic(o *inputObject) {
 // addWrappedMISP reads a MISP object or attribute inside STIX. The converter omits a false to_ids.
 func (r *stixReader) addWrappedMISP(o *inputObject) {
 	g := mispGroup{origin: r.originOf(o, 0), object: &mispPart{Name: cmp.Or(o.MISPName, o.Name)}}
-	g.attributes = r.decode("an attribute", slices.Concat(o.MISPAttributes, o.Attributes))
+	g.attributes = r.decodeMISPParts("an attribute", slices.Concat(o.MISPAttributes, o.Attributes))
 	if value := cmp.Or(o.MISPValue, o.Value); value != "" {
 		g.attributes = append(g.attributes, &mispPart{
 			Type: cmp.Or(o.MISPType, looseString(o.misp["type"])), Value: value,
@@ -444,5 +446,5 @@ func (r *stixReader) addWrappedMISP(o *inputObject) {
 	for _, a := range g.attributes {
 		a.ToIDS = cmp.Or(a.ToIDS, "false")
 	}
-	r.addClaim(g.toClaim(r.collector, nil))
+	r.addClaim(g.toClaim(r.claimCollector, nil))
 }

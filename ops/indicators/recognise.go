@@ -58,9 +58,9 @@ var (
 	// listItem matches the first item of a list: an optional label, a value, an optional remark.
 	listItem = regexp.MustCompile(`(?i)^(?:(md5|sha-?(?:1|256|512)|hash|ip(?:v[46])?|url|domain|host(?:name)?|` +
 		`e-?mail|mailto|file(?:name)?)(?: ?[:=] ?| ))?(\S+)(?:\s+(?:\(([^()]*)\)|(?:#|//) ?(.*)))?[\s,;]*`)
-	// accusation matches a remark that names the value's part in an attack. No list could hold the
-	// ways to say "victim" in every language, so any other remark keeps the value from being
-	// blocked.
+	// accusation matches a remark that says the value belongs to the attacker, such as "c2". Any
+	// other remark keeps the value from being blocked, because it might mean "victim" in some
+	// language.
 	accusation = regexp.MustCompile(`(?i)^(relay|proxy|attacker|(attack )?source|origin|scanner|bot(net)?|` +
 		`malicious|malware|ransomware|phishing|spam|dropper|loader|payload|implant|backdoor|web ?shell|` +
 		`c2|c&c|cnc|command[ -]and[ -]control)( (server|host|domain|site|page|url|sender|node|file))?$`)
@@ -70,7 +70,8 @@ var (
 	hostname      = regexp.MustCompile(`^([a-z0-9_]([a-z0-9_-]{0,61}[a-z0-9])?\.)+[a-z][a-z0-9-]{1,62}$`)
 	fileName      = regexp.MustCompile(`(?i)^[\pL\pN_][\pL\pN_.+~-]*\.(exe|dll|sys|scr|msi|bat|cmd|ps1|vb[se]|js|hta|lnk|` +
 		`jar|apk|elf|bin|iso|img|rar|7z|gz|tgz|tar|pdf|rtf|(doc|xls|ppt)[xm]?|php|aspx?|jsp|html?|txt|dat|tmp)$`)
-	// toASCII accepts underscores, which occur in names that malware resolves.
+	// toASCII converts international domain names to ASCII. It accepts underscores, which occur in
+	// names that malware resolves.
 	toASCII = idna.New(idna.MapForLookup(), idna.StrictDomainName(false), idna.CheckHyphens(false))
 
 	hashNames = map[int]string{32: "MD5", 40: "SHA-1", 64: "SHA-256", 128: "SHA-512"}
@@ -106,7 +107,8 @@ func parseObservables(text string) []observable {
 	}
 }
 
-// namesAttackerRole reports whether a remark is empty, or a list of known accusations.
+// namesAttackerRole reports whether the remark after an indicator is empty, or consists only of
+// attacker roles such as "c2" or "scanner".
 func namesAttackerRole(remark string) bool {
 	for part := range strings.SplitSeq(remark, ",") {
 		if part = strings.Trim(part, " ;"); part != "" && !accusation.MatchString(part) {
@@ -133,7 +135,7 @@ func (o observable) network() netip.Prefix {
 	if o.category != networkActivity {
 		return netip.Prefix{}
 	}
-	return hostAddress(strings.SplitN(o.value, "|", 2)[0])
+	return parseHostAddress(strings.SplitN(o.value, "|", 2)[0])
 }
 
 // isUnsafeToBlock reports whether blocking the value would cut the recipient off from a large part

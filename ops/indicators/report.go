@@ -62,22 +62,22 @@ func Write(format string, r *Report) ([]byte, error) {
 
 // partUUID returns the UUID of a part of the report: version 5 of RFC 9562, in the name space of
 // URLs.
-func (r *Report) partUUID(part string) string { return uuid("hotline:" + r.ID + ":" + part) }
+func (r *Report) partUUID(part string) string { return uuidFromName("hotline:" + r.ID + ":" + part) }
 
-func uuid(name string) string {
+func uuidFromName(name string) string {
 	space := []byte{0x6b, 0xa7, 0xb8, 0x11, 0x9d, 0xad, 0x11, 0xd1, 0x80, 0xb4, 0x00, 0xc0, 0x4f, 0xd4, 0x30, 0xc8}
-	return uuidIn(space, name)
+	return uuidInNamespace(space, name)
 }
 
-func uuidIn(space []byte, name string) string {
+func uuidInNamespace(space []byte, name string) string {
 	sum := sha1.Sum(append(space, name...)) //nolint:gosec // no secret rests on it
 	sum[6], sum[8] = sum[6]&0x0f|0x50, sum[8]&0x3f|0x80
 	text := hex.EncodeToString(sum[:16])
 	return strings.Join([]string{text[:8], text[8:12], text[12:16], text[16:20], text[20:]}, "-")
 }
 
-// label returns the word of the first label with a name, or "".
-func (r *Report) label(name string) string {
+// labelValue returns the value of the report's first label of the form name:value, or "".
+func (r *Report) labelValue(name string) string {
 	for _, l := range r.Labels {
 		if word, ok := strings.CutPrefix(l, name+":"); ok {
 			return word
@@ -124,8 +124,8 @@ func (r *Report) description() string {
 	return strings.TrimSpace(fmt.Sprintf("%s\n\nObservations left out: %d", r.Text, r.Traffic.Omitted))
 }
 
-// observables returns the values of the indicators and networks, each once. A value that covers an
-// observed target is only text.
+// observables returns the distinct values of the report's indicators and networks. A value that
+// covers an observed target is returned as plain text, so that tools do not block the victim.
 func (r *Report) observables() (list []observable) {
 	add := func(found []observable, remark string) {
 		for _, o := range found {

@@ -73,7 +73,7 @@ const (
 	stixExtension = "extension-definition--60a3c5c5-0d10-413e-aab3-9e08dde9e88d"
 )
 
-// stixMarkings are the ids of those marking definitions.
+// stixMarkings holds the ids of the STIX marking definitions that OASIS published for TLP 2.0.
 var stixMarkings = map[hotline.TLP]string{
 	hotline.TLPClear:       "marking-definition--94868c89-83c2-464b-929b-a1a8aa3c8487",
 	hotline.TLPGreen:       "marking-definition--bab4a63c-aed9-4cf5-a766-dfca5abac2bb",
@@ -87,7 +87,8 @@ var stixMarkings = map[hotline.TLP]string{
 // texts.
 func (r *Report) encodeSTIX() ([]byte, error) {
 	at := r.Time.UTC().Format(stixTime)
-	author := stixObject{Type: "identity", SpecVersion: stixVersion, ID: "identity--" + uuid("hotline:party:"+r.Party),
+	author := stixObject{Type: "identity", SpecVersion: stixVersion,
+		ID:      "identity--" + uuidFromName("hotline:party:"+r.Party),
 		Created: stixMarkedAt, Modified: stixMarkedAt,
 		Name: r.Party, IdentityClass: "organization"}
 	marking := stixObject{Type: "marking-definition", SpecVersion: stixVersion, ID: stixMarkings[r.TLP],
@@ -128,7 +129,7 @@ func (r *Report) encodeSTIX() ([]byte, error) {
 		report.ObjectRefs = append(report.ObjectRefs, i.ID)
 	}
 	for _, row := range r.distinctRows() {
-		for _, o := range r.stixTraffic(row, own) {
+		for _, o := range r.trafficRowToSTIX(row, own) {
 			if !slices.ContainsFunc(objects, func(x stixObject) bool { return x.ID == o.ID }) {
 				objects, report.ObjectRefs = append(objects, o), append(report.ObjectRefs, o.ID)
 			}

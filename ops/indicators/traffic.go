@@ -33,7 +33,8 @@ func (r *Report) Withheld() (list []string) {
 
 const remarkTarget = "covers an observed target: do not block"
 
-// distinctRows returns each row once, since equal rows would get equal ids.
+// distinctRows returns the rows of observed traffic without duplicates, which would get the same
+// STIX or MISP id.
 func (r *Report) distinctRows() (rows []hotline.TrafficRow) {
 	for _, row := range r.Traffic.Rows {
 		if !slices.Contains(rows, row) {
@@ -46,12 +47,12 @@ func (r *Report) distinctRows() (rows []hotline.TrafficRow) {
 // maxObserved is the largest number_observed that STIX allows.
 const maxObserved = 999_999_999
 
-// stixTraffic returns the objects of one row: its addresses, the traffic, the observed data, and a
-// relationship that tells tools which address is the victim's. None of them is an indicator. own
-// makes an object with the report's author, times and marking.
-func (r *Report) stixTraffic(row hotline.TrafficRow, own func(kind, part string) stixObject) (list []stixObject) {
+// trafficRowToSTIX returns the STIX objects for one row of observed traffic: its addresses, the
+// traffic, the observed data, and a relationship that tells tools which address is the victim's.
+// None of them is an indicator. own makes an object with the report's author, times and marking.
+func (r *Report) trafficRowToSTIX(row hotline.TrafficRow, own func(kind, part string) stixObject) (list []stixObject) {
 	data := own("observed-data", row.String())
-	data.FirstObserved, data.LastObserved = exactTime(row.First), exactTime(cmp.Or(row.Last, row.First))
+	data.FirstObserved, data.LastObserved = formatTimeMillis(row.First), formatTimeMillis(cmp.Or(row.Last, row.First))
 	data.Observed = min(max(row.Count, 1), maxObserved)
 	if word := r.exerciseLabel(); word != "" {
 		data.Labels = []string{word}
@@ -101,7 +102,7 @@ func (o stixObservable) uuid() string {
 	space := []byte{0x00, 0xab, 0xed, 0xb4, 0xaa, 0x42, 0x46, 0x6c, 0x9c, 0x01, 0xfe, 0xd2, 0x33, 0x15, 0xa9, 0xb7}
 	// Marshal cannot fail, because the object holds only strings and numbers.
 	name, _ := json.Marshal(o)
-	return uuidIn(space, string(name))
+	return uuidInNamespace(space, string(name))
 }
 
 // mispObject is an instance of one of MISP's object templates.
@@ -119,13 +120,13 @@ type mispObject struct {
 	Attributes      []mispAttribute `json:"Attribute"`
 }
 
-// mispConnection returns a row as a network-connection object. Only its source can be flagged for
+// trafficRowToMISP returns a row as a network-connection object. Only its source can be flagged for
 // detection. at is the report's timestamp, and marks are the tags of an exercise or a retraction.
-func (r *Report) mispConnection(row hotline.TrafficRow, at string, marks []mispTag) mispObject {
+func (r *Report) trafficRowToMISP(row hotline.TrafficRow, at string, marks []mispTag) mispObject {
 	o := mispObject{UUID: r.partUUID(row.String()), Name: "network-connection", Category: "network",
 		Description: "Observed traffic", Template: "af16764b-f8e5-4603-9de1-de34d272f80b", TemplateVersion: "5",
 		Distribution: mispInherit, Timestamp: at,
-		FirstSeen: exactTime(row.First), LastSeen: exactTime(cmp.Or(row.Last, row.First))}
+		FirstSeen: formatTimeMillis(row.First), LastSeen: formatTimeMillis(cmp.Or(row.Last, row.First))}
 	source := observable{value: row.Source, category: networkActivity}
 	number := func(n uint64) string { return strings.TrimPrefix(strconv.FormatUint(n, 10), "0") }
 	for _, a := range []mispAttribute{

@@ -50,7 +50,8 @@ func TestExportsCarryObservationsAndFacts(t *testing.T) {
 	}
 }
 
-// Promise: a target is never blocked or read back as an attacker, however else the statement names it.
+// Promise: a target is never blocked or read back as an attacker, however else the statement names
+// it.
 func TestTargetsAreNeverBlocked(t *testing.T) {
 	facts := hotline.Facts{Indicators: []string{"203.0.113[.]60", "203.0.113.60:443", "http://203.0.113.60/a"},
 		Networks: []string{"203.0.113.0/24"}, Typed: []hotline.Indicator{{Type: 1, Value: "203.0.113.61"}}}

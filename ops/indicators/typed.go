@@ -14,8 +14,8 @@ var typeWords = map[string]string{"ip-src": "address", "domain": "domain", "url"
 // maxTypedBytes limits the values that Typed repeats, so that they cannot make a body too large.
 const maxTypedBytes = 8 << 10
 
-// Typed returns the values in indicators that have a type in the protocol, each once. It stops at
-// the limits of a statement, so the texts must be sent too.
+// Typed extracts the distinct values from free-text indicators for which the protocol has a type.
+// It drops values beyond the limits of a statement, so the caller must send the texts too.
 func Typed(indicators []string) (list []hotline.Indicator) {
 	size := 0
 	add := func(word, value string) {
@@ -38,8 +38,8 @@ func Typed(indicators []string) (list []hotline.Indicator) {
 	return list
 }
 
-// typedObservables returns the values of a typed indicator. The type settles what the recogniser
-// cannot know, but makes nothing safe to block.
+// typedObservables converts a typed indicator to observables. The declared type resolves
+// ambiguities, such as file name or domain, but the checks against unsafe blocking still apply.
 func typedObservables(i hotline.Indicator) []observable {
 	switch word, _, _ := strings.Cut(i.String(), " "); word {
 	case "file-name":
@@ -54,8 +54,8 @@ func typedObservables(i hotline.Indicator) []observable {
 	return parseObservables(i.Value)
 }
 
-// rsitClasses holds each class of the Reference Security Incident Taxonomy with its last code in
-// hotline.FactCodes["incident"].
+// rsitClasses lists the classes of the Reference Security Incident Taxonomy. Each covers a range of
+// the codes in hotline.FactCodes["incident"], which ends at last.
 var rsitClasses = []struct {
 	last int
 	name string
@@ -65,7 +65,7 @@ var rsitClasses = []struct {
 
 // rsitTag returns the report's incident type as a tag of MISP's taxonomy "rsit", or "".
 func (r *Report) rsitTag() string {
-	word := r.label("incident")
+	word := r.labelValue("incident")
 	code := slices.Index(hotline.FactCodes["incident"], word) + 1
 	for _, class := range rsitClasses {
 		if code > 0 && code <= class.last {

@@ -14,8 +14,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// xarfReport is an abuse report in XARF 4. It goes to a provider outside the convention, so it holds
-// none of the author's free text, which may name the victim.
+// xarfReport is an abuse report in XARF 4. It goes to a provider outside the convention, so it
+// holds none of the author's free text, which may name the victim.
 type xarfReport struct {
 	Version    string      `json:"xarf_version"`
 	ID         string      `json:"report_id"`
@@ -56,7 +56,7 @@ type xarfEvidence struct {
 var xarfConnections = map[string]string{"dos": "ddos", "ddos": "ddos", "brute-force": "login_attack",
 	"scanner": "port_scan"}
 
-// xarfProtocols are the protocols that those types allow.
+// xarfProtocols lists the protocols that XARF allows in reports of the category "connection".
 var xarfProtocols = []string{"tcp", "udp", "icmp", "sctp"}
 
 const maxXARFOrg = 200
@@ -64,7 +64,8 @@ const maxXARFOrg = 200
 // parseReporter reads a team's name and mail address, such as "CERT XA <abuse@cert.example>".
 func parseReporter(text string) (xarfContact, error) {
 	wrong := fmt.Errorf("reporter %q is not a name with a mail address, as \"CERT XA <abuse@cert.example>\"", text)
-	// Names such as "CERT (XA), Desk 2" need quotes in a mail header, but not here.
+	// The name is split off by hand, because net/mail would demand quotes around one such as "CERT
+	// (XA), Desk 2".
 	name, address, _ := strings.Cut(text, "<")
 	name = strings.Trim(name, " \t\"")
 	a, err := mail.ParseAddress("<" + address)
@@ -108,16 +109,16 @@ func (r *Report) encodeXARF() ([]byte, error) {
 	e := json.NewEncoder(&b)
 	e.SetEscapeHTML(false)
 	for _, source := range sources {
-		if err := e.Encode(r.xarfOf(rows[source], reporter)); err != nil {
+		if err := e.Encode(r.xarfReportForSource(rows[source], reporter)); err != nil {
 			return nil, err
 		}
 	}
 	return b.Bytes(), nil
 }
 
-// xarfOf returns the report on the rows of one source. A provider looks up port and time together,
-// so both come from one row; the evidence lists all rows.
-func (r *Report) xarfOf(rows []hotline.TrafficRow, reporter xarfContact) *xarfReport {
+// xarfReportForSource returns the report on the rows of one source. A provider looks up port and
+// time together, so both come from one row; the evidence lists all rows.
+func (r *Report) xarfReportForSource(rows []hotline.TrafficRow, reporter xarfContact) *xarfReport {
 	row := rows[max(0, slices.IndexFunc(rows, func(row hotline.TrafficRow) bool { return row.SourcePort != 0 }))]
 	first, last := row.First, row.First
 	var lines []byte
@@ -125,32 +126,33 @@ func (r *Report) xarfOf(rows []hotline.TrafficRow, reporter xarfContact) *xarfRe
 		first, last = min(first, row.First), max(last, row.First, row.Last)
 		lines = fmt.Appendln(lines, row)
 	}
-	incident := cmp.Or(r.label("incident"), "undetermined")
-	x := &xarfReport{Version: "4.0.0", ID: r.partUUID("xarf:" + row.Source), Timestamp: exactTime(row.First),
+	incident := cmp.Or(r.labelValue("incident"), "undetermined")
+	x := &xarfReport{Version: "4.0.0", ID: r.partUUID("xarf:" + row.Source), Timestamp: formatTimeMillis(row.First),
 		Reporter: reporter, Sender: reporter, Source: row.Source, SourcePort: row.SourcePort,
 		Protocol: strings.ToLower(row.Protocol), Target: row.Target, TargetPort: row.TargetPort,
-		FirstSeen: exactTime(first), LastSeen: exactTime(last),
+		FirstSeen: formatTimeMillis(first), LastSeen: formatTimeMillis(last),
 		Description: fmt.Sprintf("%s. Abuse from %s was reported to us (incident type: %s): %s.",
 			r.TLP, row.Source, incident, row),
-		Tags:     []string{mispLabel(r.TLP), "rsit:" + incident},
+		Tags:     []string{mispTLPTag(r.TLP), "rsit:" + incident},
 		Evidence: []xarfEvidence{{"text/plain", "All reported observations of this source, in UTC", lines}}}
 	if r.Traffic.Omitted > 0 {
 		x.Description += " The observations are a sample."
 	}
-	if severity := r.label("severity"); severity != "" {
+	if severity := r.labelValue("severity"); severity != "" {
 		x.Tags = append(x.Tags, "severity:"+severity)
 	}
 	if word := r.exerciseLabel(); word != "" {
 		x.Description = strings.ToUpper(word) + ", take no action. " + x.Description
 		x.Tags = append(x.Tags, "status:"+word)
 	}
-	x.classify(incident)
+	x.setCategoryAndType(incident)
 	return x
 }
 
-// classify sets category and type. Where XARF has no type for the incident, or requires a fact that
-// was not observed, the report has the general type: it never invents a port or a protocol.
-func (x *xarfReport) classify(incident string) {
+// setCategoryAndType sets category and type. Where XARF has no type for the incident, or requires a
+// fact that was not observed, the report has the general type: it never invents a port or a
+// protocol.
+func (x *xarfReport) setCategoryAndType(incident string) {
 	switch kind := xarfConnections[incident]; {
 	case kind != "" && x.SourcePort != 0 && slices.Contains(xarfProtocols, x.Protocol):
 		x.Category, x.Type = "connection", kind
@@ -161,5 +163,5 @@ func (x *xarfReport) classify(incident string) {
 	}
 }
 
-// exactTime formats a time in UTC with milliseconds.
-func exactTime(t hotline.Time) string { return time.UnixMilli(int64(t)).UTC().Format(stixTime) }
+// formatTimeMillis formats a time in UTC with milliseconds.
+func formatTimeMillis(t hotline.Time) string { return time.UnixMilli(int64(t)).UTC().Format(stixTime) }

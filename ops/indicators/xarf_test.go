@@ -9,7 +9,8 @@ import (
 	"example.org/hotline/testnet/xarftest"
 )
 
-// observed returns the report of an inquiry with rows in their text form, as suites 1 and 2 send it.
+// observed returns the report of an inquiry with rows in their text form, as suites 1 and 2 send
+// it.
 func observed(t *testing.T, status hotline.Status, facts hotline.Facts, rows ...string) *Report {
 	t.Helper()
 	for _, row := range rows {

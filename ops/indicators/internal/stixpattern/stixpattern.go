@@ -20,7 +20,7 @@ const (
 	Compare  Op = iota // a single comparison, which is a leaf of the pattern
 	Or                 // true if any child matches
 	And                // true if all children match one observation
-	Sequence           // each child holds for an observation of its own: AND or FOLLOWEDBY
+	Sequence           // true if each child matches a separate observation (AND or FOLLOWEDBY)
 )
 
 // Node is a pattern or a part of it. Qualifiers such as WITHIN are checked and not kept.
@@ -62,7 +62,8 @@ const (
 	symbol
 )
 
-// parser reads one token ahead. After an error every token is the end, which stops all loops.
+// parser is a recursive descent parser with one token of lookahead. After an error it sees only the
+// end of input, which stops all loops.
 type parser struct {
 	text       string
 	start, pos int // offsets of the current token and of the unread input
@@ -98,7 +99,8 @@ func (p *parser) nextToken() {
 		p.scanString(p.start)
 		return
 	case n == 1 && rest[1] == '\'' && strings.IndexByte("thb", rest[0]) >= 0:
-		p.scanString(p.start + 1) // a timestamp, or hexadecimal or binary data
+		// A prefix t, h or b marks a timestamp, hexadecimal or binary literal.
+		p.scanString(p.start + 1)
 		return
 	case n > 0:
 		p.kind = word
