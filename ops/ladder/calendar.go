@@ -18,10 +18,10 @@ type slot struct {
 	shift       int
 }
 
-// calendar expands one rota over a time range into watches (periods with the same officers on
+// rotaCalendar expands one rota over a time range into watches (periods with the same officers on
 // call).
-type calendar struct {
-	r           *reader
+type rotaCalendar struct {
+	r           *ladderReader
 	x           *rotaFile
 	path        string
 	zone        *time.Location
@@ -29,18 +29,19 @@ type calendar struct {
 	from, until int64
 }
 
-// expandRota returns rota i with its watches in the time between from and until.
-func (r *reader) expandRota(i int, from, until int64) hotline.Rota {
+// expandRota expands the shifts and covers of the file's i-th rota into the watches between from
+// and until.
+func (r *ladderReader) expandRota(i int, from, until int64) hotline.Rota {
 	x := &r.Rotas[i]
 	zone, _ := time.LoadLocation(x.Zone) // the time zone was validated earlier
-	c := &calendar{r: r, x: x, path: fmt.Sprintf("rota[%d]", i), zone: zone, people: x.officerNames(),
+	c := &rotaCalendar{r: r, x: x, path: fmt.Sprintf("rota[%d]", i), zone: zone, people: x.officerNames(),
 		from: from, until: until}
 	slots := c.shiftsInRange()
 	if !c.checkCoverage(slots) {
 		return hotline.Rota{}
 	}
 	slots = c.applyCovers(slots)
-	out := hotline.Rota{Name: x.Name, Zone: x.Zone, People: c.people, Watches: c.watches(slots)}
+	out := hotline.Rota{Name: x.Name, Zone: x.Zone, People: c.people, Watches: c.slotsToWatches(slots)}
 	if n := len(out.Watches); n > hotline.MaxWatches {
 		r.Fault("days", "rota %s changes %d times, at most %d can be signed: take fewer days", x.Name,
 			n, hotline.MaxWatches)
@@ -50,7 +51,7 @@ func (r *reader) expandRota(i int, from, until int64) hotline.Rota {
 
 // shiftsInRange returns the shifts that overlap the calendar's range, in order. The day before the
 // range is included, because its last shift may still be in handover.
-func (c *calendar) shiftsInRange() []slot {
+func (c *rotaCalendar) shiftsInRange() []slot {
 	var list []slot
 	first := time.Unix(c.from*60, 0).In(c.zone)
 	day := time.Date(first.Year(), first.Month(), first.Day()-2, 0, 0, 0, 0, time.UTC)
@@ -75,7 +76,7 @@ func (c *calendar) shiftsInRange() []slot {
 }
 
 // weekNumber returns the number of a day's week in the rota, from 1.
-func (c *calendar) weekNumber(day time.Time) int64 {
+func (c *rotaCalendar) weekNumber(day time.Time) int64 {
 	if c.x.Weeks == 1 {
 		return 1
 	}
@@ -87,7 +88,7 @@ func (c *calendar) weekNumber(day time.Time) int64 {
 	return (weeks%c.x.Weeks+c.x.Weeks)%c.x.Weeks + 1
 }
 
-func (c *calendar) officerMask(names []string) (bits uint64) {
+func (c *rotaCalendar) officerMask(names []string) (bits uint64) {
 	for _, name := range names {
 		bits |= 1 << slices.Index(c.people, name)
 	}
@@ -97,11 +98,12 @@ func (c *calendar) officerMask(names []string) (bits uint64) {
 // toUTCMinute converts a local time of day to UTC minutes. Around a daylight saving change a local
 // time may be skipped or repeated. Within the calendar's range such a time is refused, since two
 // officers would disagree about when the watch changes.
-func (c *calendar) toUTCMinute(path string, day time.Time, minute int, told map[string]bool) int64 {
+func (c *rotaCalendar) toUTCMinute(path string, day time.Time, minute int, told map[string]bool) int64 {
 	wall := day.Add(time.Duration(minute) * time.Minute)
 	var found []int64
 	for _, near := range []time.Duration{-26 * time.Hour, 26 * time.Hour} {
-		// the offset before a change of the clocks, and the offset after the change
+		// Try the zone's offsets of a day earlier and a day later, which differ around a daylight
+		// saving change.
 		_, offset := wall.Add(near).In(c.zone).Zone()
 		t := wall.Add(-time.Duration(offset) * time.Second)
 		if _, is := t.In(c.zone).Zone(); is == offset && !slices.Contains(found, t.Unix()/60) {
@@ -131,7 +133,7 @@ func (c *calendar) toUTCMinute(path string, day time.Time, minute int, told map[
 }
 
 // checkCoverage reports whether exactly one shift is on call in each minute.
-func (c *calendar) checkCoverage(slots []slot) bool {
+func (c *rotaCalendar) checkCoverage(slots []slot) bool {
 	covered, before := c.from, -1
 	for i, s := range slots {
 		if s.until <= c.from {
@@ -158,7 +160,7 @@ func (c *calendar) checkCoverage(slots []slot) bool {
 	return true
 }
 
-func (c *calendar) reportGap(before int, slots []slot, from, until int64) {
+func (c *rotaCalendar) reportGap(before int, slots []slot, from, until int64) {
 	path := c.path
 	if before >= 0 {
 		path = fmt.Sprintf("%s.shift[%d]", c.path, slots[before].shift)
@@ -167,13 +169,13 @@ func (c *calendar) reportGap(before int, slots []slot, from, until int64) {
 		c.formatMinute(until))
 }
 
-func (c *calendar) formatMinute(minute int64) string {
+func (c *rotaCalendar) formatMinute(minute int64) string {
 	return time.Unix(minute*60, 0).In(c.zone).Format("Mon 2006-01-02 15:04")
 }
 
-// watches returns the periods during which the officers on call do not change. Officers stay on
-// call for the handover overlap after their shift.
-func (c *calendar) watches(slots []slot) []hotline.Watch {
+// slotsToWatches returns the periods during which the officers on call do not change. Officers stay
+// on call for the handover overlap after their shift.
+func (c *rotaCalendar) slotsToWatches(slots []slot) []hotline.Watch {
 	overlap, _ := parseDuration(c.x.Overlap) // the overlap was validated earlier
 	stay := int64(overlap / time.Minute)
 	changes := []int64{c.from, c.until}

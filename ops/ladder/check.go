@@ -14,8 +14,8 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// ChannelTypes lists the types of page channels: a ladder names one for each channel, a
-// configuration calls them kinds.
+// ChannelTypes lists the types that a ladder file may give a page channel. A node's configuration
+// calls them kinds.
 var ChannelTypes = kinds.Names()
 
 var (
@@ -25,25 +25,25 @@ var (
 	wallTime  = regexp.MustCompile(`^([01][0-9]|2[0-3]):[0-5][0-9]$|^24:00$`)
 )
 
-// weekdays are the values of a shift's days.
+// weekdays lists the day names that a shift in a ladder file may use.
 var weekdays = []string{"mon", "tue", "wed", "thu", "fri", "sat", "sun"}
 
-// check validates each table of the file on its own, before the ladder is assembled.
-func (r *reader) check() {
+// checkFile validates each table of the file on its own, before the ladder is assembled.
+func (r *ladderReader) checkFile() {
 	if !partyName.MatchString(r.Party) {
 		r.Fault("party", "party %q is no party's code: write your own, as XA", r.Party)
 		return
 	}
 	r.checkChannels()
 	r.checkOfficers()
-	r.checkSpan()
+	r.checkRotaPeriod()
 	for i := range r.Rotas {
 		r.checkRota(i)
 	}
-	r.checkUse()
+	r.checkUnusedEntries()
 }
 
-func (r *reader) checkChannels() {
+func (r *ladderReader) checkChannels() {
 	used := map[string]bool{}
 	for _, o := range r.Officers {
 		for _, c := range o.Channels {
@@ -65,7 +65,7 @@ func (r *reader) checkChannels() {
 	}
 }
 
-func (r *reader) checkOfficers() {
+func (r *ladderReader) checkOfficers() {
 	for i, o := range r.Officers {
 		path := fmt.Sprintf("officer[%d]", i)
 		if !r.isOurOfficer(path+".name", o.Name) {
@@ -90,7 +90,7 @@ func (r *reader) checkOfficers() {
 }
 
 // isOurOfficer reports whether name is one of this party's officers, and records an error if not.
-func (r *reader) isOurOfficer(path, name string) bool {
+func (r *ladderReader) isOurOfficer(path, name string) bool {
 	switch {
 	case !roleName.MatchString(name):
 		r.Fault(path, "%q is no officer's role name, as %s-L1", name, r.Party)
@@ -104,14 +104,14 @@ func (r *reader) isOurOfficer(path, name string) bool {
 
 // checkReachable records an error unless name is one of this party's officers and has a paging
 // channel.
-func (r *reader) checkReachable(path, name string) {
+func (r *ladderReader) checkReachable(path, name string) {
 	if r.isOurOfficer(path, name) &&
 		!slices.ContainsFunc(r.Officers, func(o officerFile) bool { return o.Name == name }) {
 		r.Fault(path, "%s has no channel: add an [[officer]]", name)
 	}
 }
 
-func (r *reader) checkSpan() {
+func (r *ladderReader) checkRotaPeriod() {
 	if r.Days == 0 && !r.Has("days") {
 		r.Days = DefaultDays
 	}
@@ -135,7 +135,7 @@ func (r *reader) checkSpan() {
 	}
 }
 
-func (r *reader) checkRota(i int) {
+func (r *ladderReader) checkRota(i int) {
 	x, path := &r.Rotas[i], fmt.Sprintf("rota[%d]", i)
 	if x.Weeks == 0 && !r.Has(path+".weeks") {
 		x.Weeks = 1
@@ -182,7 +182,7 @@ func (r *reader) checkRota(i int) {
 }
 
 // checkShift returns the length of the shift, 0 for a shift with a faulty time.
-func (r *reader) checkShift(x *rotaFile, path string, s *shiftFile) (length time.Duration) {
+func (r *ladderReader) checkShift(x *rotaFile, path string, s *shiftFile) (length time.Duration) {
 	if s.Week < 0 || s.Week > x.Weeks {
 		r.Fault(path+".week", "week is %d, but rota %s has %d", s.Week, x.Name, x.Weeks)
 	}
@@ -254,8 +254,8 @@ func (x *rotaFile) officerNames() []string {
 	return list
 }
 
-// checkUse records an error for each rota and officer that no rung uses.
-func (r *reader) checkUse() {
+// checkUnusedEntries records an error for each rota and officer that no rung uses.
+func (r *ladderReader) checkUnusedEntries() {
 	used := map[string]bool{}
 	for _, rung := range slices.Concat(r.Owing, r.Receiving) {
 		for _, t := range rung.Targets {

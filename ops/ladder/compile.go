@@ -21,8 +21,8 @@ type Setting struct {
 	Seat hotline.Seats
 }
 
-// maxBody limits the signed form in bytes; the other 2 KiB of a statement are for its header and
-// signature.
+// maxBody limits the encoded ladder, in bytes. It leaves 2 KiB of a statement for the header and
+// the signature.
 const maxBody = hotline.MaxStatement - 2<<10
 
 const minute = hotline.Time(60_000)
@@ -30,12 +30,12 @@ const minute = hotline.Time(60_000)
 // Compile returns the ladder of a TOML file, ready to be signed. The number is 0 if the file gives
 // none: submitting the ladder fills in the next number. The error is Faults, each with its line.
 func Compile(text []byte, in Setting) (*hotline.Ladder, error) {
-	r, err := read(text)
+	r, err := decodeLadderFile(text)
 	if err != nil {
 		return nil, err
 	}
 	r.markEndedCovers(in.Now)
-	if r.check(); !partyName.MatchString(r.Party) {
+	if r.checkFile(); !partyName.MatchString(r.Party) {
 		return nil, r.Err() // officers cannot be checked without the party's code
 	}
 	l := &hotline.Ladder{Number: r.Number}
@@ -59,12 +59,12 @@ func Compile(text []byte, in Setting) (*hotline.Ladder, error) {
 	if err := r.Err(); err != nil {
 		return nil, err
 	}
-	return l, r.validate(l)
+	return l, r.validateCompiled(l)
 }
 
 // markEndedCovers marks the covers that ended before the rotas begin. Later checks skip such a
 // cover, so its officers and shifts may be gone.
-func (r *reader) markEndedCovers(now hotline.Time) {
+func (r *ladderReader) markEndedCovers(now hotline.Time) {
 	begins := time.UnixMilli(int64(now)).Truncate(time.Minute)
 	if !r.file.From.IsZero() {
 		begins = r.file.From
@@ -72,7 +72,7 @@ func (r *reader) markEndedCovers(now hotline.Time) {
 	for i := range r.Rotas {
 		zone, err := time.LoadLocation(r.Rotas[i].Zone)
 		if err != nil {
-			continue // validation reports this fault elsewhere
+			continue // checkRota reports the invalid time zone.
 		}
 		for j := range r.Rotas[i].Covers {
 			c := &r.Rotas[i].Covers[j]
@@ -81,8 +81,9 @@ func (r *reader) markEndedCovers(now hotline.Time) {
 	}
 }
 
-// expandContactsAndRotas adds the contacts to l, and expands its rotas into explicit watches.
-func (r *reader) expandContactsAndRotas(l *hotline.Ladder, in Setting) {
+// expandContactsAndRotas adds each officer's page channels to the ladder, and expands the file's
+// rotas into explicit watches.
+func (r *ladderReader) expandContactsAndRotas(l *hotline.Ladder, in Setting) {
 	for _, o := range r.Officers {
 		l.Contacts = append(l.Contacts, hotline.Reach{Officer: o.Name, Channels: o.Channels})
 	}
@@ -111,7 +112,7 @@ func (r *reader) expandContactsAndRotas(l *hotline.Ladder, in Setting) {
 	}
 }
 
-func (r *reader) checkDirectory(l *hotline.Ladder, in Setting) {
+func (r *ladderReader) checkDirectory(l *hotline.Ladder, in Setting) {
 	d := in.Directory
 	if string(d.Party) != r.Party {
 		r.Fault("party", "the file is of %s, the directory of %s", r.Party, d.Party)
@@ -130,14 +131,15 @@ func (r *reader) checkDirectory(l *hotline.Ladder, in Setting) {
 		}
 	}
 	if r.Sound() {
-		r.checkFirstRungMayAct(l, d, "owing", l.Owing[0], hotline.KindAssessment, 0, "assess")
-		r.checkFirstRungMayAct(l, d, "receiving", l.Receiving[0], hotline.KindAcknowledgement, in.Seat, "acknowledge")
+		r.checkFirstRungAuthorised(l, d, "owing", l.Owing[0], hotline.KindAssessment, 0, "assess")
+		r.checkFirstRungAuthorised(l, d, "receiving", l.Receiving[0], hotline.KindAcknowledgement,
+			in.Seat, "acknowledge")
 	}
 }
 
-// checkFirstRungMayAct records an error if at any time no officer on the first rung has the role
-// and seat for the duty: the page would wake only people who may not act.
-func (r *reader) checkFirstRungMayAct(l *hotline.Ladder, d *hotline.Directory, side string, rung hotline.Rung,
+// checkFirstRungAuthorised records an error if at any time no officer on the first rung has the
+// role and seat for the duty: the page would wake only people who may not act.
+func (r *ladderReader) checkFirstRungAuthorised(l *hotline.Ladder, d *hotline.Directory, side string, rung hotline.Rung,
 	kind hotline.Kind, seat hotline.Seats, verb string) {
 	roles := kind.Rules().Authors[0]
 	able := func(t hotline.Time) bool {
@@ -146,7 +148,7 @@ func (r *reader) checkFirstRungMayAct(l *hotline.Ladder, d *hotline.Directory, s
 			return o.Has(roles...) && o.Serves(seat)
 		})
 	}
-	for _, t := range watchStarts(l) {
+	for _, t := range watchStartTimes(l) {
 		if !able(t) {
 			when := ""
 			if t != 0 {
@@ -166,13 +168,13 @@ func (r *reader) checkFirstRungMayAct(l *hotline.Ladder, d *hotline.Directory, s
 // checkEscalates records an error if a rung up to the deadline pages nobody new. Two cases are
 // allowed: after the deadline a rung may page the same officers another way, and during a handover,
 // when both shifts are on call, there may be nobody left to add.
-func (r *reader) checkEscalates(l *hotline.Ladder, side string, rungs []hotline.Rung) {
+func (r *ladderReader) checkEscalates(l *hotline.Ladder, side string, rungs []hotline.Rung) {
 	var handover time.Duration
 	for _, x := range r.Rotas {
 		d, _ := parseDuration(x.Overlap) // the overlap was validated earlier
 		handover = max(handover, d)
 	}
-	times := append(watchStarts(l), l.Until)
+	times := append(watchStartTimes(l), l.Until)
 	for i := 1; i < len(rungs) && rungs[i].Permille <= hotline.Deadline; i++ {
 		same := func(t hotline.Time) bool {
 			before := l.OnCall(rungs[i-1].Targets, t)
@@ -202,8 +204,8 @@ func errorPrefix(l *hotline.Ladder, t hotline.Time) string {
 	return "at " + formatUTC(t) + " it"
 }
 
-// watchStarts returns the beginning of the ladder and of each watch, in order.
-func watchStarts(l *hotline.Ladder) []hotline.Time {
+// watchStartTimes returns the beginning of the ladder and of each watch, in order.
+func watchStartTimes(l *hotline.Ladder) []hotline.Time {
 	list := []hotline.Time{l.From}
 	for _, x := range l.Rotas {
 		t := l.From
@@ -216,7 +218,7 @@ func watchStarts(l *hotline.Ladder) []hotline.Time {
 	return slices.Compact(list)
 }
 
-func (r *reader) checkTerms(name string, t *termFile, terms *hotline.Terms) {
+func (r *ladderReader) checkTerms(name string, t *termFile, terms *hotline.Terms) {
 	if t == nil {
 		return
 	}
@@ -228,13 +230,14 @@ func (r *reader) checkTerms(name string, t *termFile, terms *hotline.Terms) {
 			r.Fault("term."+name+".duty", "the convention in force gives %s no term for %s", t.Duty, t.Precedence)
 		default:
 			r.Fault("term."+name+".is", "the convention in force gives %s %s for %s, not %s", t.Duty,
-				formatDuration(millis(is)), t.Precedence, formatDuration(d))
+				formatDuration(millisToDuration(is)), t.Precedence, formatDuration(d))
 		}
 	}
 }
 
-// validate validates the finished ladder by the protocol's rules. These errors have no line number.
-func (r *reader) validate(l *hotline.Ladder) error {
+// validateCompiled validates the finished ladder by the protocol's rules. These errors have no line
+// number.
+func (r *ladderReader) validateCompiled(l *hotline.Ladder) error {
 	whole := *l
 	whole.Number = max(1, whole.Number) // the real number replaces 0 when the ladder is submitted
 	var refusal *hotline.Refusal

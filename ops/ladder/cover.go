@@ -42,7 +42,7 @@ func (t coverTime) inZone(zone *time.Location) time.Time {
 		t.at.Nanosecond(), zone)
 }
 
-func (r *reader) checkCover(x *rotaFile, path string, c *coverFile) {
+func (r *ladderReader) checkCover(x *rotaFile, path string, c *coverFile) {
 	if c.over {
 		return
 	}
@@ -73,7 +73,7 @@ type cover struct {
 
 // applyCovers returns the slots with all substitutions applied. Concurrent ones apply together, so
 // their order in the file does not matter.
-func (c *calendar) applyCovers(slots []slot) (out []slot) {
+func (c *rotaCalendar) applyCovers(slots []slot) (out []slot) {
 	covers := c.pendingCovers()
 	for _, s := range slots {
 		cuts := []int64{s.from, s.until}
@@ -99,7 +99,7 @@ func (c *calendar) applyCovers(slots []slot) (out []slot) {
 }
 
 // pendingCovers returns the rota's covers that are not over.
-func (c *calendar) pendingCovers() (list []*cover) {
+func (c *rotaCalendar) pendingCovers() (list []*cover) {
 	told := map[string]bool{}
 	minute := func(path string, t coverTime) int64 {
 		if t.zoned {
@@ -118,7 +118,7 @@ func (c *calendar) pendingCovers() (list []*cover) {
 }
 
 // reportCoverError records an error about a cover, unless it already has one.
-func (c *calendar) reportCoverError(x *cover, key, format string, args ...any) {
+func (c *rotaCalendar) reportCoverError(x *cover, key, format string, args ...any) {
 	if !x.faulted {
 		x.faulted = true
 		c.r.Fault(x.path+key, format, args...)
@@ -127,7 +127,7 @@ func (c *calendar) reportCoverError(x *cover, key, format string, args ...any) {
 
 // officersOnCall returns who is on call in a part of a shift during which the active covers do not
 // change.
-func (c *calendar) officersOnCall(s slot, active []*cover) (people uint64) {
+func (c *rotaCalendar) officersOnCall(s slot, active []*cover) (people uint64) {
 	var last []*cover // for each absent officer, the cover that names the final stand-in
 	for _, name := range c.x.Shifts[s.shift].Officers {
 		if x := c.finalCover(name, s, active); x != nil {
@@ -150,7 +150,7 @@ func (c *calendar) officersOnCall(s slot, active []*cover) (people uint64) {
 // finalCover follows the chain of covers from an officer to whoever takes the watch, and returns
 // the last cover, or nil if the officer is present. A substitute who is also absent passes the
 // watch on; one who only swaps shifts keeps it.
-func (c *calendar) finalCover(name string, s slot, active []*cover) (last *cover) {
+func (c *rotaCalendar) finalCover(name string, s slot, active []*cover) (last *cover) {
 	for range len(active) + 1 {
 		var next *cover
 		for _, x := range active {
@@ -179,7 +179,7 @@ func (c *calendar) finalCover(name string, s slot, active []*cover) (last *cover
 
 // swapsShifts reports whether an officer has shifts, and the active covers lead back to that
 // officer.
-func (c *calendar) swapsShifts(name string, active []*cover) bool {
+func (c *rotaCalendar) swapsShifts(name string, active []*cover) bool {
 	if !slices.ContainsFunc(c.x.Shifts, func(s shiftFile) bool { return slices.Contains(s.Officers, name) }) {
 		return false
 	}

@@ -18,7 +18,7 @@ import (
 // Limits and defaults of a ladder file.
 const (
 	MaxFile     = 64 << 10 // size limit of a ladder file, in bytes
-	DefaultDays = 92       // length of the rotas, unless the file gives another
+	DefaultDays = 92       // how many days of the rotas are signed, unless the file sets "days"
 	MaxWeeks    = 16       // longest cycle of a rota, in weeks
 )
 
@@ -26,7 +26,7 @@ const (
 type file struct {
 	Party  string `toml:"party"`
 	Number uint64 `toml:"number"` // the ladder's number; 0 means one more than the ladder in force
-	// beginning of the rotas; default: the minute in which the file is read
+	// From is when the rotas begin. The default is the minute in which the file is read.
 	From      time.Time              `toml:"from"`
 	Days      int64                  `toml:"days"`
 	Channels  map[string]channelFile `toml:"channels"`
@@ -81,7 +81,8 @@ type coverFile struct {
 	over bool // over is set if the cover ended before the rotas begin.
 }
 
-// termsFile gives, for each side, the time limit against which its delays are measured.
+// termsFile gives the time limits against which the delays of the "owing" and the "receiving" rungs
+// are measured.
 type termsFile struct {
 	Owing     *termFile `toml:"owing"`
 	Receiving *termFile `toml:"receiving"`
@@ -94,7 +95,8 @@ type termFile struct {
 }
 
 type rungFile struct {
-	// position in thousandths of the time limit; an alternative to Delay
+	// Permille is when the rung is due, in thousandths of the duty's time limit. It is an
+	// alternative to Delay.
 	Permille *uint64  `toml:"permille"`
 	Delay    string   `toml:"delay"`   // delay after the previous rung
 	Overdue  bool     `toml:"overdue"` // this rung is paged at the deadline
@@ -106,14 +108,14 @@ type rungFile struct {
 // Faults is the error of a refused file.
 type Faults = strict.Faults
 
-// reader validates a ladder file, collecting errors with their line numbers.
-type reader struct {
+// ladderReader validates a ladder file, collecting errors with their line numbers.
+type ladderReader struct {
 	file
 	*strict.File
 }
 
-func read(text []byte) (*reader, error) {
-	r := new(reader)
+func decodeLadderFile(text []byte) (*ladderReader, error) {
+	r := new(ladderReader)
 	var err error
 	r.File, err = strict.Read(text, MaxFile, &r.file)
 	r.normalizeCase()
@@ -121,7 +123,7 @@ func read(text []byte) (*reader, error) {
 }
 
 // normalizeCase corrects the letter case of names and fixed words.
-func (r *reader) normalizeCase() {
+func (r *ladderReader) normalizeCase() {
 	r.Party = strict.Party(r.Party)
 	for i := range r.Officers {
 		r.normalizeOfficer(&r.Officers[i].Name)
@@ -169,7 +171,7 @@ func (r *reader) normalizeCase() {
 var dayNames = []string{"monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"}
 
 // normalizeOfficer converts name to upper case if it names one of this party's officers.
-func (r *reader) normalizeOfficer(name *string) {
+func (r *ladderReader) normalizeOfficer(name *string) {
 	if up := strict.Party(*name); strings.HasPrefix(up, r.Party+"-") &&
 		!slices.ContainsFunc(r.Rotas, func(x rotaFile) bool { return x.Name == *name }) {
 		*name = up

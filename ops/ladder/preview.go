@@ -11,9 +11,9 @@ import (
 type escalation struct {
 	duty      hotline.Duty
 	receiving bool
-	// this duty pages officers only from its deadline on
+	// late is set if the duty pages nobody before its deadline.
 	late bool
-	// returns the duty's time limit; 0 if the convention has no such duty
+	// term returns the duty's time limit, or 0 if the convention has no such duty.
 	term func(t *hotline.Terms, p hotline.Precedence) int64
 }
 
@@ -46,10 +46,10 @@ func replyTerm(t *hotline.Terms, p hotline.Precedence) int64       { return t.Re
 func assistTerm(t *hotline.Terms, p hotline.Precedence) int64      { return t.Assist.At(p) }
 func consultTerm(t *hotline.Terms, _ hotline.Precedence) int64     { return t.Consult }
 
-// Owing returns the duties on the owing side of the ladder.
+// Owing returns the duties that escalate along a ladder's "owing" rungs.
 func Owing() []hotline.Duty { return dutiesOfSide(false) }
 
-// Receiving returns the duties on the receiving side of the ladder.
+// Receiving returns the duties that escalate along a ladder's "receiving" rungs.
 func Receiving() []hotline.Duty { return dutiesOfSide(true) }
 
 func dutiesOfSide(receiving bool) (list []hotline.Duty) {
@@ -64,7 +64,8 @@ func dutiesOfSide(receiving bool) (list []hotline.Duty) {
 // Climb lists the pages for a duty that opens at a given time and is never fulfilled.
 type Climb struct {
 	Duty hotline.Duty `json:"duty"`
-	// whether this is the ladder's side for received statements
+	// Receiving is set if the duty uses the ladder's "receiving" rungs rather than its "owing"
+	// ones.
 	Receiving  bool               `json:"receiving,omitempty"`
 	Precedence hotline.Precedence `json:"precedence,omitempty"` // 0 means any precedence
 	// the duty's time limit, in milliseconds
@@ -130,7 +131,7 @@ func previewSteps(l *hotline.Ladder, c *escalation, term int64, at hotline.Time)
 	return list
 }
 
-func millis(ms int64) time.Duration { return time.Duration(ms) * time.Millisecond }
+func millisToDuration(ms int64) time.Duration { return time.Duration(ms) * time.Millisecond }
 
 func formatUTC(t hotline.Time) string {
 	return time.UnixMilli(int64(t)).UTC().Format("2006-01-02 15:04Z")

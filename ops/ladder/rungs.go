@@ -13,16 +13,16 @@ import (
 // rungList is one of the two rung lists of a ladder file, "owing" or "receiving", while it is
 // checked.
 type rungList struct {
-	r     *reader
+	r     *ladderReader
 	name  string
 	in    []rungFile
 	term  time.Duration // the time limit against which delays are measured; 0: none given
 	after []time.Duration
-	told  bool // an error about the term has already been recorded
+	told  bool // whether an error about the time limit has been recorded already
 }
 
-// parseRungs checks one side of the file and returns its rungs.
-func (r *reader) parseRungs(name string, in []rungFile, t *termFile, duties []hotline.Duty) []hotline.Rung {
+// parseRungs validates and converts the file's "owing" or "receiving" rungs, as name says.
+func (r *ladderReader) parseRungs(name string, in []rungFile, t *termFile, duties []hotline.Duty) []hotline.Rung {
 	s := &rungList{r: r, name: name, in: in}
 	if len(in) == 0 || len(in) > hotline.MaxRungs {
 		r.Fault(name+"[0]", "%s has %d rungs: give 1 to %d, each with the officers to wake", name,
@@ -87,9 +87,10 @@ func (s *rungList) parseRung(i int, before []hotline.Rung) hotline.Rung {
 	switch {
 	case !placed:
 	case place > hotline.MaxPermille:
-		s.reportError(i, s.key(i), "it stands at %d permille of the term, at most %d", place, hotline.MaxPermille)
+		s.reportError(i, s.timingKeyName(i), "it stands at %d permille of the term, at most %d", place,
+			hotline.MaxPermille)
 	case i > 0 && before[i-1].Permille >= place:
-		s.reportError(i, s.key(i), "it stands at %d permille, not above the %d of the rung before",
+		s.reportError(i, s.timingKeyName(i), "it stands at %d permille, not above the %d of the rung before",
 			out.Permille, before[i-1].Permille)
 	}
 	s.checkTargets(i)
@@ -97,7 +98,7 @@ func (s *rungList) parseRung(i int, before []hotline.Rung) hotline.Rung {
 	return out
 }
 
-func (s *rungList) key(i int) string {
+func (s *rungList) timingKeyName(i int) string {
 	if s.in[i].Permille != nil {
 		return "permille"
 	}
@@ -114,7 +115,8 @@ func (s *rungList) rungPosition(i int) (permille uint64, ok bool) {
 		s.reportError(i, "", "give either permille or delay")
 		return 0, false
 	case i > 0 && given == (s.in[0].Permille != nil):
-		s.reportError(i, s.key(i), "this side's first rung has no %s: use one way throughout", s.key(i))
+		s.reportError(i, s.timingKeyName(i), "this side's first rung has no %s: use one way throughout",
+			s.timingKeyName(i))
 		return 0, false
 	case !given:
 		return *in.Permille, true
@@ -139,7 +141,8 @@ func (s *rungList) rungPosition(i int) (permille uint64, ok bool) {
 func (s *rungList) reportMissingTerm(i int, key string) {
 	if !s.told {
 		s.told = true
-		s.reportError(i, key, "the %s is a length of time, which needs the term of the duty: give [term.%s]", key, s.name)
+		s.reportError(i, key, "the %s is a length of time, which needs the term of the duty: give [term.%s]",
+			key, s.name)
 	}
 }
 
@@ -210,7 +213,8 @@ func (s *rungList) checkDeadline(rungs []hotline.Rung) {
 		}
 	}
 	if marked < 0 && len(s.after) > 0 {
-		s.reportError(len(s.in)-1, "", "no rung of this side is marked: write overdue = true on the one at the deadline")
+		s.reportError(len(s.in)-1, "",
+			"no rung of this side is marked: write overdue = true on the one at the deadline")
 		return
 	}
 	if marked >= 0 && len(s.after) > 0 {
@@ -241,9 +245,10 @@ func (s *rungList) checkDeadline(rungs []hotline.Rung) {
 func (s *rungList) checkFirstRung(rungs []hotline.Rung) {
 	switch {
 	case s.name == "receiving" && rungs[0].Permille != 0:
-		s.reportError(0, s.key(0), "no officer is woken when a statement arrives: let the first rung stand at 0")
+		s.reportError(0, s.timingKeyName(0),
+			"no officer is woken when a statement arrives: let the first rung stand at 0")
 	case s.name == "owing" && rungs[0].Permille >= hotline.Deadline:
-		s.reportError(0, s.key(0), "no officer is reminded before the deadline: add a rung before it")
+		s.reportError(0, s.timingKeyName(0), "no officer is reminded before the deadline: add a rung before it")
 	}
 }
 
