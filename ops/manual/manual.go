@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/cobra/doc"
 )
 
-// Write writes a page for each verb of root into dir. The same program always writes the same
-// pages.
+// Write writes a man page for root and for each of its subcommands into dir. The output is
+// reproducible.
 func Write(root *cobra.Command, section, dir string) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return fmt.Errorf("man pages: %w", err)
@@ -25,7 +25,8 @@ func Write(root *cobra.Command, section, dir string) error {
 	return nil
 }
 
-// Command returns the verb "man DIR", which writes the pages of its own program.
+// Command returns the subcommand "man DIR", which writes the man pages of the program that it
+// belongs to.
 func Command(section string) *cobra.Command {
 	return &cobra.Command{
 		Use:   "man DIR",
