@@ -18,13 +18,13 @@ import (
 const (
 	alertLife  = 10 * time.Minute
 	alertAgain = 2 * time.Minute
-	// alertBehind is the tolerated lag of Alertmanager's clock. An end time that is in
-	// Alertmanager's future would not resolve the alert.
+	// alertBehind is how far Alertmanager's clock may lag ours. End times are backdated by this
+	// much, because one that lies in Alertmanager's future would not resolve the alert.
 	alertBehind = time.Minute
 )
 
-// earlierRings is the number of earlier repetitions that each post closes. Alertmanager closes
-// older ones by itself after alertLife.
+// earlierRings is how many earlier repetitions of a page each post to Alertmanager resolves. Older
+// ones expire there after alertLife.
 const earlierRings = 3
 
 // alertmanager posts pages to Prometheus Alertmanager's API v2. Alertmanager deduplicates alerts by
@@ -110,7 +110,7 @@ func alertForNotice(n *Notice) alert {
 	if n.Repeat > 0 {
 		x.Labels["repeat"] = strconv.FormatUint(n.Repeat, 10)
 	}
-	for _, f := range n.fields() {
+	for _, f := range n.displayFields() {
 		switch f.name {
 		case "key", "status", "precedence", "party", "duty", "peer", "office", "channel":
 			x.Labels[f.name] = f.value

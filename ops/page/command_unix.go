@@ -7,8 +7,9 @@ import (
 	"syscall"
 )
 
-// isolate makes cmd start its own process group, and returns the function that kills that group.
-func isolate(cmd *exec.Cmd) (kill func() error) {
+// useOwnProcessGroup makes cmd start its own process group, and returns the function that kills
+// that group.
+func useOwnProcessGroup(cmd *exec.Cmd) (kill func() error) {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	return func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 }

@@ -19,7 +19,8 @@ const (
 
 // Tests holds the callbacks through which the daily channel test talks to its node.
 type Tests struct {
-	// Notice returns the notice of a test, or of a fault of the named channel.
+	// Notice builds the notice to send: a test message, or the report that the named channel has
+	// failed.
 	Notice func(event Event, channel string) Notice
 	// Last returns the time at which the channel last passed its test, zero if never. The time
 	// survives a restart.
@@ -36,7 +37,8 @@ func (p *Pager) KeepTesting(ctx context.Context, t Tests) {
 	next := make([]time.Time, len(p.channels))
 	for i, l := range p.channels {
 		if last := t.Last(l.name); last.Before(time.Now()) {
-			// a time in the future comes from a wrong clock: test at once
+			// A last test in the future comes from a wrong clock. It is ignored, so the channel is
+			// tested at once.
 			next[i] = last.Add(TestEvery)
 		}
 	}
@@ -44,7 +46,7 @@ func (p *Pager) KeepTesting(ctx context.Context, t Tests) {
 		i := 0
 		for j, l := range p.channels {
 			if failed, ok := l.lastFailureTime(); ok && failed.Add(retestAfter).Before(next[j]) {
-				// a page failed, and the channel may be repaired by then
+				// Test a channel early after a failed page, to notice when it works again.
 				next[j] = failed.Add(retestAfter)
 			}
 			if next[j].Before(next[i]) {
@@ -90,8 +92,8 @@ func (p *Pager) testChannel(ctx context.Context, t Tests, name string) (a Attemp
 	if a.Result == hotline.PageTaken {
 		return a
 	}
-	// One round only: log, metrics and status also show the fault, and the next failed test reports
-	// it again.
+	// The failed channel is reported without retries: the log, metrics and status also show it, and
+	// the next failed test reports it again.
 	for _, other := range slices.DeleteFunc(p.Names(), func(s string) bool { return s == name }) {
 		told := p.Try(ctx, t.Notice(Fault, name), other)
 		t.Tried(told)

@@ -16,7 +16,7 @@ type Item struct {
 	// ID is the same in every attempt. It becomes the Webhook-Id, or the first part of the
 	// Message-ID.
 	ID string
-	// Thread is the ID of the mail that began the thread, or "" if this one does.
+	// Thread is the ID of the first mail of this item's thread, or "" if this item starts a thread.
 	Thread  string
 	Subject string
 	Text    string // the body of a mail

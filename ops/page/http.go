@@ -56,7 +56,8 @@ func newHTTPChannel(c *config.Page, trust *x509.CertPool) (*httpChannel, error) 
 			return nil, fmt.Errorf("secret: %w", err)
 		}
 		h.secret = strings.TrimSpace(h.secret)
-		// Chat services hand out the secret as the end of a URL, and people save all of that.
+		// Chat services hand out a URL that ends in the secret, and people save the whole URL as
+		// the secret.
 		if before, _, ok := strings.Cut(t.URL, "{secret}"); ok {
 			h.secret = strings.TrimPrefix(h.secret, before)
 		}
@@ -73,18 +74,18 @@ func (h *httpChannel) Send(ctx context.Context, n *Notice) (err error) {
 			addresses = []string{r.address}
 		}
 		for _, r.address = range addresses {
-			err = errors.Join(err, h.sendTo(ctx, n, r))
+			err = errors.Join(err, h.sendToRecipient(ctx, n, r))
 		}
 	}
 	return err
 }
 
-func (h *httpChannel) sendTo(ctx context.Context, n *Notice, to recipient) error {
+func (h *httpChannel) sendToRecipient(ctx context.Context, n *Notice, to recipient) error {
 	// A service that drops duplicates must see the same id for a retry, and another for each
 	// reader.
 	id := sha256.Sum256(fmt.Append(nil, n.ID(), to))
 	r, err := h.template.Build(ctx, request.Values{"address": to.address, "text": n.sentence(to),
-		"priority": n.priority(), "id": fmt.Sprintf("%x", id[:16]),
+		"priority": n.ringtonePriority(), "id": fmt.Sprintf("%x", id[:16]),
 		"from": h.from, "user": h.user, "password": h.password, "secret": h.secret})
 	if err != nil {
 		return err
@@ -92,7 +93,7 @@ func (h *httpChannel) sendTo(ctx context.Context, n *Notice, to recipient) error
 	r.Header.Set("User-Agent", cmp.Or(r.Header.Get("User-Agent"), "hotlined"))
 	answer, err := h.client.Do(r)
 	if err != nil {
-		return transportError(err)
+		return redactTransportError(err)
 	}
 	defer answer.Body.Close()
 	// Errors quote nothing of the answer, because a server may repeat the request with its secrets.
@@ -102,20 +103,21 @@ func (h *httpChannel) sendTo(ctx context.Context, n *Notice, to recipient) error
 	if h.template.Expect == "" {
 		return nil
 	}
-	body, err := io.ReadAll(answer.Body) // the connection limits its length
+	// The body cannot fill the memory, because the connection is a limitedConn.
+	body, err := io.ReadAll(answer.Body)
 	switch {
 	case bytes.HasPrefix(bytes.TrimSpace(body), []byte(h.template.Expect)):
 		return nil
 	case err != nil:
-		return transportError(err)
+		return redactTransportError(err)
 	}
 	return fmt.Errorf("the answer does not begin with %q: %s", h.template.Expect,
 		cmp.Or(h.template.Unexpected, "read the server's log"))
 }
 
-// transportError returns the cause of a failed request without its URL. It also cuts the text where
-// net/http begins to quote a malformed answer, which may repeat the URL.
-func transportError(err error) error {
+// redactTransportError returns the cause of a failed request without its URL. It also cuts the text
+// where net/http begins to quote a malformed answer, which may repeat the URL.
+func redactTransportError(err error) error {
 	if at, ok := errors.AsType[*url.Error](err); ok {
 		err = at.Err
 	}
@@ -125,9 +127,9 @@ func transportError(err error) error {
 	return err
 }
 
-// priority returns how loudly a telephone should ring, from 1 (not at all) to 5. A test that names
-// officers rings as a real page does, so that they can check their settings.
-func (n *Notice) priority() string {
+// ringtonePriority returns how loudly a telephone should ring, from 1 (not at all) to 5. A test
+// that names officers rings as a real page does, so that they can check their settings.
+func (n *Notice) ringtonePriority() string {
 	switch {
 	case n.Event == Test && len(n.Targets) == 0:
 		return "1"

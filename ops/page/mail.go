@@ -36,7 +36,7 @@ type mailer struct {
 var mailAuth = []mail.SMTPAuthType{mail.SMTPAuthSCRAMSHA256, mail.SMTPAuthSCRAMSHA1, mail.SMTPAuthPlain,
 	mail.SMTPAuthLogin}
 
-func newMail(c *config.Page, trust *x509.CertPool) (Channel, error) {
+func newMailer(c *config.Page, trust *x509.CertPool) (Channel, error) {
 	host, port, err := net.SplitHostPort(c.Server)
 	if err != nil {
 		return nil, err
@@ -100,7 +100,7 @@ func (m *mailer) Send(ctx context.Context, n *Notice) error {
 		}
 	}
 	if shared {
-		if failed := m.sendToShared(client, n, m.to...); failed != nil {
+		if failed := m.sendToChannelAddresses(client, n, m.to...); failed != nil {
 			err = errors.Join(err, failed)
 			m.sendToEachRecipient(client, n, failed)
 		}
@@ -109,7 +109,7 @@ func (m *mailer) Send(ctx context.Context, n *Notice) error {
 	return err
 }
 
-func (m *mailer) sendToShared(client *mail.Client, n *Notice, to ...string) error {
+func (m *mailer) sendToChannelAddresses(client *mail.Client, n *Notice, to ...string) error {
 	msg, err := m.buildMessage(n, to...)
 	if err != nil {
 		return err
@@ -141,9 +141,9 @@ func submitMail(client *mail.Client, msg *mail.Msg) error {
 	return nil
 }
 
-// connect returns a client that the server has greeted. The caller must call done.
+// connect opens an SMTP session with the channel's server. The caller must call done to close it.
 func (m *mailer) connect(ctx context.Context) (client *mail.Client, done func(), err error) {
-	conn, done, err := dial(ctx, m.server)
+	conn, done, err := dialUntilCancelled(ctx, m.server)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -185,7 +185,7 @@ func (m *mailer) sendToEachRecipient(client *mail.Client, n *Notice, why error) 
 		return
 	}
 	for _, to := range m.to {
-		_ = m.sendToShared(client, n, to)
+		_ = m.sendToChannelAddresses(client, n, to)
 	}
 }
 
@@ -227,7 +227,7 @@ func (m *mailer) buildMessage(n *Notice, to ...string) (*mail.Msg, error) {
 
 func (n *Notice) fieldLines() string {
 	var b strings.Builder
-	for _, f := range n.fields() {
+	for _, f := range n.displayFields() {
 		fmt.Fprintf(&b, "%s: %s\r\n", f.name, f.value)
 	}
 	return b.String()

@@ -15,7 +15,8 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// Open is OpenFor without officers: every page goes to the destination of its channel.
+// Open returns a pager for channels without addresses of individual officers: every page goes to
+// its channel's own destination. See OpenFor.
 func Open(list []config.Page) (*Pager, error) { return OpenFor(list, nil) }
 
 // OpenFor returns a pager with the channels and officers of a configuration, and reads the secrets.
@@ -69,7 +70,7 @@ func openChannel(c *config.Page) (Channel, error) {
 	}
 	switch c.Kind {
 	case "smtp":
-		return newMail(c, trust)
+		return newMailer(c, trust)
 	case "http":
 		return newHTTPChannel(c, trust)
 	case "webhook":
@@ -79,7 +80,7 @@ func openChannel(c *config.Page) (Channel, error) {
 	case "syslog":
 		return newSyslog(c, trust)
 	case "command":
-		return &command{argv: c.Argv}, nil
+		return &commandChannel{argv: c.Argv}, nil
 	}
 	return nil, fmt.Errorf("kind %q is not known", c.Kind)
 }
@@ -91,7 +92,8 @@ func readSecret(source string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if text, err := strict.Text(b); err == nil { // a password may have any bytes
+	if text, err := strict.Text(b); err == nil {
+		// A secret that is not valid text is used byte for byte.
 		b = text
 	}
 	return strings.Trim(string(b), "\n"), nil
@@ -145,9 +147,9 @@ func (t *limitedConn) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// connect opens a connection with a read limit. Its signature is that of
+// dialLimited opens a connection with a read limit. Its signature is that of
 // http.Transport.DialContext.
-func connect(ctx context.Context, network, server string) (net.Conn, error) {
+func dialLimited(ctx context.Context, network, server string) (net.Conn, error) {
 	var d net.Dialer
 	conn, err := d.DialContext(ctx, network, server)
 	if err != nil {
@@ -156,10 +158,10 @@ func connect(ctx context.Context, network, server string) (net.Conn, error) {
 	return &limitedConn{conn, maxAnswer}, nil
 }
 
-// dial opens a connection with a read limit that closes when ctx ends, even during a read or write.
-// The caller must call done.
-func dial(ctx context.Context, server string) (conn net.Conn, done func(), err error) {
-	if conn, err = connect(ctx, "tcp", server); err != nil {
+// dialUntilCancelled opens a connection with a read limit that closes when ctx ends, even during a
+// read or write. The caller must call done.
+func dialUntilCancelled(ctx context.Context, server string) (conn net.Conn, done func(), err error) {
+	if conn, err = dialLimited(ctx, "tcp", server); err != nil {
 		return nil, nil, err
 	}
 	stop := context.AfterFunc(ctx, func() { _ = conn.Close() })

@@ -26,7 +26,8 @@ type Event string
 
 const (
 	Due Event = "page" // a duty needs a person to act
-	// the duty is done: the other side may close the alarms of this key
+	// Over says that the duty is done, so the alarm system may close the alarms with this notice's
+	// key.
 	Over Event = "over"
 	Test Event = "channel-test" // the daily test of a channel; no person need act
 	// another channel of this node failed its test: a technician must act
@@ -53,22 +54,23 @@ type Notice struct {
 	Node       string
 	Status     hotline.Status
 	Precedence hotline.Precedence
-	Duty       string        // the open duty, named as in SPEC §6.3
-	Seat       hotline.Seats // that owes the duty, or that is awaited; 0: the party as a whole
-	Peer       hotline.Party
-	Case       string
-	Statement  string // the statement's id, in hexadecimal
-	Office     string
-	Targets    []string
-	Since      time.Time // time at which the duty reached the rung
-	Due        time.Time // deadline of the duty
-	Overdue    bool      // the deadline has passed; the pager updates this at each attempt
-	Channel    string    // the channel that failed, if the page reports a fault
-	Waiting    int       // for a merged page: the number of similar open duties, including this one
+	Duty       string // the open duty, named as in SPEC §6.3
+	// the seat that owes the duty or is waited for; 0 means the party as a whole
+	Seat      hotline.Seats
+	Peer      hotline.Party
+	Case      string
+	Statement string // the statement's id, in hexadecimal
+	Office    string
+	Targets   []string
+	Since     time.Time // time at which the duty reached the rung
+	Due       time.Time // deadline of the duty
+	Overdue   bool      // the deadline has passed; the pager updates this at each attempt
+	Channel   string    // the channel that failed, if the page reports a fault
+	Waiting   int       // for a merged page: the number of similar open duties, including this one
 
 	At time.Time // time of this attempt; the pager sets it
 
-	recipients []recipient // of this attempt; the pager sets them
+	recipients []recipient // who gets this attempt; the pager sets them
 }
 
 // ID returns the id of the message: a retry has the same id. A repeated alarm, and the end of an
@@ -102,7 +104,7 @@ func (n *Notice) Line() string {
 		fmt.Fprintf(&b, "hotline %s: an authority has suspended a key: run hotline ready", n.Party)
 		return toPrintableASCII(b.String())
 	case SensorHit, Telephone:
-		fmt.Fprintf(&b, "%s hotline %s: %s", n.Precedence, n.Party, n.request(codebook.Open(codebook.English)))
+		fmt.Fprintf(&b, "%s hotline %s: %s", n.Precedence, n.Party, n.actionText(codebook.Open(codebook.English)))
 		return toPrintableASCII(b.String())
 	case Over:
 		b.WriteString("OVER ")
@@ -128,8 +130,8 @@ func (n *Notice) Line() string {
 	return toPrintableASCII(b.String())
 }
 
-// seat returns the name of the duty's seat; "": the duty is one of the party as a whole.
-func (n *Notice) seat() string {
+// seatName returns the name of the duty's seat, or "" if the duty is one of the party as a whole.
+func (n *Notice) seatName() string {
 	if n.Seat == 0 {
 		return ""
 	}
@@ -139,11 +141,11 @@ func (n *Notice) seat() string {
 // field is one name and value of a notice, for display.
 type field struct{ name, value string }
 
-func (n *Notice) fields() []field {
+func (n *Notice) displayFields() []field {
 	mark := codebook.MarkOf(n.Status)
 	list := []field{{"event", string(n.Event)}, {"status", n.Status.String()}, {"sign", mark.Sign},
 		{"colour", mark.Colour}, {"precedence", n.Precedence.String()}, {"party", string(n.Party)},
-		{"node", n.Node}, {"duty", n.Duty}, {"seat", n.seat()}, {"peer", string(n.Peer)}, {"due", formatUTC(n.Due)}}
+		{"node", n.Node}, {"duty", n.Duty}, {"seat", n.seatName()}, {"peer", string(n.Peer)}, {"due", formatUTC(n.Due)}}
 	if n.Waiting > 0 {
 		list = append(list, field{"waiting", strconv.Itoa(n.Waiting)})
 	}
@@ -173,7 +175,7 @@ type noticeJSON struct {
 	Party   hotline.Party `json:"party"`
 	Node    string        `json:"node"`
 	Status  string        `json:"status"`
-	// three ASCII characters that mark the statement's status
+	// Sign is three ASCII characters that show the statement's status at a glance.
 	Sign       string        `json:"sign"`
 	Colour     string        `json:"colour"` // CSS name of the colour for the statement's status
 	Precedence string        `json:"precedence,omitempty"`
@@ -201,7 +203,7 @@ type recipientJSON struct {
 	Text     string            `json:"text"`
 }
 
-// JSON returns the notice for machines, in the form of wire.
+// JSON encodes the notice for webhooks and commands; noticeJSON defines the members.
 func (n *Notice) JSON() []byte {
 	targets := n.Targets
 	if targets == nil {
@@ -249,8 +251,8 @@ func toPrintableASCII(s string) string {
 // notice. Send returns soon after the end of ctx, and several goroutines may call it.
 type Channel interface {
 	Send(ctx context.Context, n *Notice) error
-	// Lasting reports whether the other side keeps a page open until an Over notice. An open page
-	// must be sent again after the time again; 0 means never.
+	// Lasting reports whether the alarm system keeps a page open until it gets an Over notice.
+	// again is the interval at which an open page must be resent, or 0 if it need not be.
 	Lasting() (lasting bool, again time.Duration)
 }
 

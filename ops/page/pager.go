@@ -14,7 +14,7 @@ import (
 const (
 	attemptsAtOnce = 4 // concurrent attempts per channel
 	flashAtOnce    = 2 // extra slots per channel, reserved for FLASH
-	// timeout for a free slot, after which the next channel is tried
+	// slotWait is how long a page waits for a busy channel before the next channel is tried.
 	slotWait       = time.Second
 	resultGrace    = time.Second     // grace period for a channel's result after its timeout
 	maxRounds      = 12              // most rounds over all channels of a page
@@ -58,7 +58,8 @@ func (p *Pager) Names() []string {
 	return names
 }
 
-// Lasting returns Channel.Lasting of the named channel.
+// Lasting reports whether the named channel keeps a page open until an Over notice, and how often
+// an open page must be resent. See Channel.
 func (p *Pager) Lasting(name string) (lasting bool, again time.Duration) {
 	if l := p.findChannel(name); l != nil {
 		return l.channel.Lasting()
@@ -88,12 +89,11 @@ func (p *Pager) Last() []Attempt {
 }
 
 // Deliver tries the channels in the given order until one has delivered the notice, and returns the
-// name of that channel. After a failure the next channel follows at once. After a round without
-// success Deliver pauses and tries all channels again, up to maxRounds rounds.
-//
-// Deliver returns "" if every round failed, if ctx ended, if enough is closed after a round (nil:
-// never), or after one round if none of the channels exists here and reaches a target. It calls
-// tried after each attempt.
+// name of that channel. After a round without success it pauses and tries all channels again, up to
+// maxRounds rounds. It calls tried after each attempt.
+// Deliver returns "" if every round failed or ctx ended. It gives up after the first round if none
+// of the channels exists on this node and has an address for a target. Closing enough, which may be
+// nil, ends it after the current round.
 func (p *Pager) Deliver(ctx context.Context, enough <-chan struct{}, n Notice, order []string,
 	tried func(Attempt)) string {
 	wait := initialBackoff
@@ -136,7 +136,7 @@ func (p *Pager) Try(ctx context.Context, n Notice, name string) Attempt {
 		a.Result, a.Err = hotline.PageAbsent, errAbsent
 		return a
 	}
-	if n.recipients = l.book.recipients(n.Targets); len(n.recipients) == 0 {
+	if n.recipients = l.book.recipientsFor(n.Targets); len(n.recipients) == 0 {
 		a.Result, a.Err = hotline.PageAbsent, errNoAddress
 		return a
 	}
@@ -173,7 +173,7 @@ func (p *Pager) Try(ctx context.Context, n Notice, name string) Attempt {
 func (l *channelState) acquireSlot(ctx context.Context, flash bool) (leave func()) {
 	reserved := l.flash
 	if !flash {
-		reserved = nil // a nil channel is never ready
+		reserved = nil // Only FLASH may use the reserved slots: select never picks a nil channel.
 	}
 	limit := time.NewTimer(slotWait)
 	defer limit.Stop()
@@ -206,13 +206,13 @@ func (p *Pager) send(ctx context.Context, l *channelState, n *Notice, leave func
 		limit := time.NewTimer(resultGrace)
 		defer limit.Stop()
 		select {
-		case err = <-answer: // cancel follows the answer, and channels end with ctx
+		case err = <-answer: // Channels return soon after ctx ends, and may still report success.
 		case <-limit.C:
 			return ctx.Err()
 		}
 	}
 	if err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		// err is then often only the error of the connection that the timeout closed
+		// Report the timeout too, because err often says only that the connection was closed.
 		return errors.Join(ctx.Err(), err)
 	}
 	return err
@@ -251,5 +251,5 @@ func isTimeout(err error) bool {
 	return errors.As(err, &t) && t.Timeout()
 }
 
-// Close waits until all attempts have ended. The callers must end their contexts first.
+// Close waits until all attempts have ended. Cancel the contexts passed to Deliver and Try first.
 func (p *Pager) Close() { p.wg.Wait() }

@@ -22,7 +22,7 @@ func NewPost(c *config.Page) (*Post, error) {
 	}
 	own := *c
 	own.To = nil
-	channel, err := newMail(&own, trust)
+	channel, err := newMailer(&own, trust)
 	if err != nil {
 		return nil, fmt.Errorf("page channel %s: %w", c.Name, err)
 	}

@@ -16,10 +16,11 @@ type recipient struct {
 	language codebook.Language
 }
 
-// addressBook holds the addresses of one channel. With the zero value, every page goes to the
-// channel's own destination.
+// addressBook holds the officers' addresses on one channel. If it is empty, every page goes to the
+// destination configured for the channel itself.
 type addressBook struct {
-	own       []recipient // one for each officer with an address, in the configured order
+	// one recipient for each officer who has an address, in the configured order
+	own       []recipient
 	languages map[string]codebook.Language
 	ownOnly   bool // the channel has no destination for officers without an address
 }
@@ -38,21 +39,21 @@ func newAddressBook(c *config.Page, officers []config.Officer, needsAddress bool
 		if err != nil {
 			return b, fmt.Errorf("address of %s: %w", o.Name, err)
 		}
-		b.own = append(b.own, recipient{[]string{o.Name}, address, b.language(o.Name)})
+		b.own = append(b.own, recipient{[]string{o.Name}, address, b.languageOf(o.Name)})
 	}
 	return b, nil
 }
 
-func (b *addressBook) language(officer string) codebook.Language {
+func (b *addressBook) languageOf(officer string) codebook.Language {
 	return cmp.Or(b.languages[officer], codebook.English)
 }
 
-// recipients returns who gets a notice for these officers. A recipient without an address stands
+// recipientsFor returns who gets a notice for these officers. A recipient without an address stands
 // for the channel's own destination. Officers who share an address and a language get one message.
 //
 // A notice without officers, such as the daily test, goes to the channel's own destination, or else
 // to the first officer with an address.
-func (b *addressBook) recipients(officers []string) (list []recipient) {
+func (b *addressBook) recipientsFor(officers []string) (list []recipient) {
 	if len(officers) == 0 {
 		if b.ownOnly {
 			return b.own[:min(1, len(b.own))]
@@ -60,7 +61,7 @@ func (b *addressBook) recipients(officers []string) (list []recipient) {
 		return []recipient{{language: codebook.English}}
 	}
 	for _, name := range officers {
-		r := recipient{language: b.language(name)}
+		r := recipient{language: b.languageOf(name)}
 		if i := slices.IndexFunc(b.own, func(r recipient) bool { return r.officers[0] == name }); i >= 0 {
 			r.address = b.own[i].address
 		} else if b.ownOnly {
@@ -80,7 +81,7 @@ func (b *addressBook) recipients(officers []string) (list []recipient) {
 // Reaches reports whether the named channel exists and has somewhere to send a page for an officer.
 func (p *Pager) Reaches(channel, officer string) bool {
 	l := p.findChannel(channel)
-	return l != nil && len(l.book.recipients([]string{officer})) > 0
+	return l != nil && len(l.book.recipientsFor([]string{officer})) > 0
 }
 
 // HasAddress reports whether an officer has an address of their own on the named channel.

@@ -21,7 +21,7 @@ func (n *Notice) sentence(r recipient) string {
 	if len(r.officers) > 0 {
 		who = b.List(r.officers)
 	}
-	what := n.request(b)
+	what := n.actionText(b)
 	switch {
 	case n.Due.IsZero():
 	case n.Overdue:
@@ -36,8 +36,8 @@ func (n *Notice) sentence(r recipient) string {
 	return codebook.WithoutIsolates(b.Text("page.sentence", "mark", mark, "who", who, "what", what))
 }
 
-// request returns what the reader of the notice should do.
-func (n *Notice) request(b *codebook.Book) string {
+// actionText returns the phrase that tells the reader of the notice what to do.
+func (n *Notice) actionText(b *codebook.Book) string {
 	name := "duty"
 	switch {
 	case n.Event != Due:

@@ -40,7 +40,7 @@ func newSyslog(c *config.Page, trust *x509.CertPool) (Channel, error) {
 func (s *syslog) Lasting() (bool, time.Duration) { return false, 0 }
 
 func (s *syslog) Send(ctx context.Context, n *Notice) error {
-	conn, done, err := dial(ctx, s.server)
+	conn, done, err := dialUntilCancelled(ctx, s.server)
 	if err != nil {
 		return err
 	}
@@ -102,7 +102,7 @@ func (s *syslog) formatMessage(n *Notice) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "<%d>1 %s %s hotlined - %s -", s.facility*8+syslogSeverity(n), formatUTC(n.At),
 		toPrintableASCII(n.Node), n.Event)
-	for _, f := range n.fields() {
+	for _, f := range n.displayFields() {
 		fmt.Fprintf(&b, " %s=%q", f.name, f.value)
 	}
 	return b.String()

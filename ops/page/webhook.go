@@ -74,8 +74,9 @@ func webhookSigner(text string) (func([]byte) string, error) {
 func httpClient(trust *x509.CertPool) *http.Client {
 	return &http.Client{
 		Transport: &http.Transport{
-			DialContext: connect, TLSClientConfig: tlsConfig(trust, ""),
-			// Pages are rare: an idle connection may have died, and would cost the attempt.
+			DialContext: dialLimited, TLSClientConfig: tlsConfig(trust, ""),
+			// Connections are not reused: pages are rare, and a connection that died while idle
+			// would fail the attempt.
 			DisableKeepAlives: true, ForceAttemptHTTP2: true,
 		},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
@@ -109,7 +110,8 @@ func postJSON(ctx context.Context, client *http.Client, url string, body []byte,
 	head(r)
 	answer, err := client.Do(r)
 	if err != nil {
-		// its text contains the address, which may hold a secret and must not reach the log
+		// Unwrap a url.Error, because its text holds the URL, which may contain a secret and must
+		// not be logged.
 		var at *neturl.Error
 		if errors.As(err, &at) {
 			return at.Err

@@ -6,7 +6,7 @@ import "slices"
 
 type kind struct {
 	name string
-	keys []string // of a [[page]] table, other than name, kind and timeout
+	keys []string // keys that a [[page]] table of this kind may have besides name, kind and timeout
 	tls  []string // allowed values of the key tls, the recommended one first
 }
 
