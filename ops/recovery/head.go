@@ -18,12 +18,14 @@ type Head struct {
 	Leaf       []byte `json:"leaf,omitempty"`
 }
 
-// Older reports whether h comes before another head.
+// Older reports whether h is from an earlier generation of the log than another head, or has fewer
+// entries in the same generation.
 func (h *Head) Older(than *Head) bool {
 	return h.Generation < than.Generation || h.Generation == than.Generation && h.Size < than.Size
 }
 
-// Fits reports whether the head at which d closes the previous generation is compatible with h.
+// Fits reports whether the directory d closes the previous generation of the log without dropping
+// or contradicting h. It is true for a head of any other generation.
 func (h *Head) Fits(d *hotline.Directory) bool {
 	if d.Closed == nil || h.Generation != d.Generation-1 {
 		return true
@@ -36,7 +38,7 @@ func (h *Head) Verify(party hotline.Party, convention hotline.ID, log []keys.Pub
 	err := hotline.Refuse(hotline.CodeUnknownKey, "no log key of %s is known", party)
 	for _, key := range log {
 		var c tlog.Checkpoint
-		if c, err = h.verifiedHead(party, convention, key); err != nil {
+		if c, err = h.verifiedCheckpoint(party, convention, key); err != nil {
 			continue
 		}
 		if c.Origin != tlog.Origin(string(party), h.Generation) || c.Size != h.Size ||
@@ -48,8 +50,8 @@ func (h *Head) Verify(party hotline.Party, convention hotline.ID, log []keys.Pub
 	return err
 }
 
-// verifiedHead verifies the proof and returns the head that it attests.
-func (h *Head) verifiedHead(party hotline.Party, convention hotline.ID,
+// verifiedCheckpoint verifies the proof and returns the head that it attests.
+func (h *Head) verifiedCheckpoint(party hotline.Party, convention hotline.ID,
 	key keys.Public) (c tlog.Checkpoint, err error) {
 	if len(h.Receipt) == 0 {
 		return tlog.ParseCheckpoint(h.Checkpoint, tlog.Origin(string(party), h.Generation), key)

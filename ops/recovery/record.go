@@ -36,7 +36,8 @@ type Record struct {
 	Generation uint64        `json:"generation"` // the generation of the log that was lost
 	// head of the log in the backup; nil without a backup
 	Backup *Head `json:"backup,omitempty"`
-	// Heads has a key for each party that has answered; nil if it holds no head.
+	// Heads maps each party that has answered to the head of the lost log that it holds, or to nil
+	// if it holds none.
 	Heads  map[hotline.Party]*Head `json:"heads"`
 	Absent []hotline.Party         `json:"absent,omitempty"`
 	// Diverges is set if the backup does not lead to a head that a party holds.
@@ -48,7 +49,8 @@ type Record struct {
 	// Suspended names the officers with a suspended key.
 	Suspended []string `json:"suspended,omitempty"`
 
-	// the generation that continues the log; 0 if none yet
+	// Opened is the generation of the log in which the party continues, or 0 while the recovery is
+	// unfinished.
 	Opened uint64 `json:"opened,omitempty"`
 	// parties told of the loss; set only in the authority's copy
 	Told []hotline.Party `json:"told,omitempty"`
@@ -119,8 +121,8 @@ func Prepared(data string) bool {
 	return Joins(data)
 }
 
-// Joins reports whether a data directory holds only the empty directory of the replicated log. A
-// node that finds it waits to be added, and founds no group.
+// Joins reports whether a data directory holds nothing but an empty "raft" directory. That tells
+// the node to wait until an existing group adds it, instead of founding a group.
 func Joins(data string) bool {
 	top, _ := os.ReadDir(data)
 	below, err := os.ReadDir(filepath.Join(data, "raft"))
@@ -136,10 +138,12 @@ func (r *Record) Write(path string) error {
 	return ceremony.ReplaceDraft(path, append(b, '\n'))
 }
 
-// Unfinished reports whether there is a record, and its node must not sign.
+// Unfinished reports whether a recovery is still in progress, during which the node must not sign.
+// r may be nil.
 func (r *Record) Unfinished() bool { return r != nil && r.Opened == 0 }
 
-// Proven returns the heads of the backup and of the parties.
+// Proven returns all known signed heads of the lost log: the backup's, and those that other parties
+// hold.
 func (r *Record) Proven() []*Head {
 	list := []*Head{r.Backup}
 	for _, p := range slices.Sorted(maps.Keys(r.Heads)) {
@@ -166,8 +170,8 @@ func (r *Record) Kept() uint64 {
 	return r.Backup.Size
 }
 
-// Superseded reports whether d has a later generation that was not signed for this record. That
-// generation may have entries already, so it is the one that was lost.
+// Superseded reports whether the directory d names a later generation of the log that does not come
+// from this recovery. That generation may already have entries, so it is the one to recover.
 func (r *Record) Superseded(d *hotline.Directory) bool {
 	last := r.Last()
 	return d.Generation > r.Generation+1 || d.Generation > r.Generation && (last == nil || d.Closed.Size > last.Size)
@@ -200,7 +204,7 @@ func (r *Record) Loss(size uint64) string {
 	return fmt.Sprintf("entries %d to %d of generation %d are lost", r.Kept(), size-1, r.Generation)
 }
 
-// String says what is known so far.
+// String summarises which entries were lost, and which parties have not answered.
 func (r *Record) String() string {
 	text := fmt.Sprintf("no entry of generation %d is proven", r.Generation)
 	if last := r.Last(); last != nil {
@@ -215,7 +219,7 @@ func (r *Record) String() string {
 	return text
 }
 
-// State describes an unfinished recovery for a finding.
+// State describes an unfinished recovery and what it waits for, as the text of a readiness finding.
 func (r *Record) State() string {
 	waits := "the root key must close the generation"
 	if len(r.Absent) > 0 {
