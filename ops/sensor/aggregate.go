@@ -44,8 +44,8 @@ type event struct {
 	lists      []string
 }
 
-// aggregate is a hit that is still collecting events.
-type aggregate struct {
+// openHit is a hit that is still collecting events.
+type openHit struct {
 	id      groupID
 	room    *quota
 	hit     hotline.Hit
@@ -56,10 +56,10 @@ type aggregate struct {
 	ports   map[uint16]struct{}
 	hints   map[netip.Addr]string // the country that the feed gives for each address
 	remarks remark
-	sample  sample
+	sample  trafficSample
 
 	// The remaining fields are used only when tailing a feed.
-	base    [3]uint   // totals of from, to and ports before a restart: lower bounds
+	base    [3]uint   // numbers of sources, targets and ports that were seen before a restart
 	dirty   bool      // the hit has grown since Poll last returned it
 	told    bool      // Poll has returned the hit before
 	toldAt  time.Time // when Poll last returned the hit
@@ -81,21 +81,21 @@ type aggregator struct {
 	opt       *Options
 	pending   map[packetID]*event
 	queue     []packetID
-	open      map[windowKey]*aggregate
-	all       []*aggregate
+	open      map[windowKey]*openHit
+	all       []*openHit
 	quotas    [2]quota  // one quota for hits that raise an alarm, one for all others
 	refused   int       // lines dropped because the quota was full
 	lost      int       // dropped lines that belonged to hits that raise an alarm
 	follow    bool      // when following a file, evict old hits to admit new ones
 	now       time.Time // the reader's clock, when tailing
-	evicted   []*aggregate
-	left      uint64 // hits of the last read that are excluded from the triage queue
+	evicted   []*openHit
+	left      uint64 // number of hits of the last read that are excluded from the triage queue
 }
 
 func newAggregator(source string, territory *Prefixes, opt *Options) *aggregator {
 	return &aggregator{
 		source: source, territory: territory, opt: opt, quotas: [2]quota{{spare: maxDistinct}, {spare: maxDistinct}},
-		pending: make(map[packetID]*event), open: make(map[windowKey]*aggregate),
+		pending: make(map[packetID]*event), open: make(map[windowKey]*openHit),
 	}
 }
 
@@ -104,7 +104,7 @@ func newAggregator(source string, territory *Prefixes, opt *Options) *aggregator
 func (g *aggregator) addObservation(o *observation) {
 	if g.source != SourceSuricata {
 		e := &event{observation: *o}
-		e.setFrom(o)
+		e.countLine(o)
 		g.addEvent(e)
 		return
 	}
@@ -121,10 +121,10 @@ func (g *aggregator) addObservation(o *observation) {
 	} else {
 		e.merge(o)
 	}
-	e.setFrom(o)
+	e.countLine(o)
 }
 
-func (e *event) setFrom(o *observation) {
+func (e *event) countLine(o *observation) {
 	e.lines++
 	if o.listed {
 		e.lists = addSignature(e.lists, o.signature, &e.remarks)
@@ -133,9 +133,9 @@ func (e *event) setFrom(o *observation) {
 	}
 }
 
-// merge merges another line of the same packet. In any order of the lines, a rule that names
-// attacker and target beats a rule without these roles, a rule about behaviour beats an address
-// list, and an attack beats every other nature.
+// merge adds another log line about the same packet to the event. Where the lines disagree, their
+// order does not matter: a rule that names attacker and target beats one that does not, a rule
+// about behaviour beats an address list, and an attack beats every other nature.
 func (e *event) merge(o *observation) {
 	e.remarks |= o.remarks &^ (remarkRoles | natureRemarks[o.nature])
 	switch {
@@ -200,11 +200,11 @@ func (g *aggregator) windowKeyOf(id groupID, at time.Time) windowKey {
 
 // findHit returns the hit of a group for an event at a time, or nil. A group may have several hits,
 // because the events of a report may come in any order of their times.
-func (g *aggregator) findHit(id groupID, at time.Time) *aggregate {
+func (g *aggregator) findHit(id groupID, at time.Time) *openHit {
 	o := g.windowKeyOf(id, at)
 	for _, window := range []int64{o.window, o.window - 1, o.window + 1} {
 		o.window = window
-		if a := g.open[o]; a != nil && inWindow(a.anchor, at, g.opt.Window) {
+		if a := g.open[o]; a != nil && isInHitWindow(a.anchor, at, g.opt.Window) {
 			return a
 		}
 	}
@@ -219,22 +219,22 @@ func (g *aggregator) quotaForGroup(id *groupID) *quota {
 	return &g.quotas[1]
 }
 
-func (g *aggregator) insertHit(a *aggregate) {
+func (g *aggregator) insertHit(a *openHit) {
 	a.room.hits++
 	g.open[g.windowKeyOf(a.id, a.anchor)] = a
 	g.all = append(g.all, a)
 }
 
-// inWindow reports whether an event belongs to the hit whose first line has the time anchor. Lines
-// may be out of order, so the window extends to both sides. It does not slide: an attack that lasts
-// a day alerts the operator every hour.
-func inWindow(anchor, at time.Time, window time.Duration) bool {
+// isInHitWindow reports whether an event is close enough in time to join the hit whose first line
+// has the time anchor. The window extends to both sides, because lines may be out of order. It does
+// not slide, so a long attack alerts the operator again in each window.
+func isInHitWindow(anchor, at time.Time, window time.Duration) bool {
 	return at.Sub(anchor).Abs() <= window
 }
 
-func (g *aggregator) newAggregate(id groupID, e *event) *aggregate {
+func (g *aggregator) newAggregate(id groupID, e *event) *openHit {
 	at := e.at.UnixMilli()
-	return &aggregate{
+	return &openHit{
 		id: id, room: g.quotaForGroup(&id), anchor: e.at,
 		from: make(map[netip.Addr]struct{}), to: make(map[netip.Addr]struct{}), ports: make(map[uint16]struct{}),
 		hit: hotline.Hit{
@@ -246,7 +246,7 @@ func (g *aggregator) newAggregate(id groupID, e *event) *aggregate {
 	}
 }
 
-func (g *aggregator) addToHit(a *aggregate, e *event) {
+func (g *aggregator) addToHit(a *openHit, e *event) {
 	h, at := &a.hit, e.at.UnixMilli()
 	h.First, h.Last = min(h.First, at), max(h.Last, at)
 	h.Count++
@@ -263,7 +263,7 @@ func (g *aggregator) addToHit(a *aggregate, e *event) {
 		h.Flows = appendUnique(h.Flows, e.flow, hotline.MaxHitFlows)
 	}
 	a.remarks |= e.remarks
-	a.sample.add(e)
+	a.sample.addEvent(e)
 	h.From = g.addAddress(a, h.From, a.from, e.from, e.hint[0])
 	if e.to.IsValid() {
 		h.To = g.addAddress(a, h.To, a.to, e.to, e.hint[1])
@@ -273,8 +273,9 @@ func (g *aggregator) addToHit(a *aggregate, e *event) {
 	}
 }
 
-// addAddress counts an address for a hit, and returns list with the address appended if it fits.
-func (g *aggregator) addAddress(a *aggregate, list []string, set map[netip.Addr]struct{}, addr netip.Addr,
+// addAddress counts a new source or target address of a hit. It returns the hit's list of shown
+// addresses, with the address appended if there is room.
+func (g *aggregator) addAddress(a *openHit, list []string, set map[netip.Addr]struct{}, addr netip.Addr,
 	hint string) []string {
 	if _, known := set[addr]; known {
 		return list
@@ -307,18 +308,18 @@ func addDistinct[T comparable](set map[T]struct{}, value T, r *quota) bool {
 	return true
 }
 
-// flush turns every pending packet into an event.
-func (g *aggregator) flush() {
+// flushAllPackets turns every pending packet into an event.
+func (g *aggregator) flushAllPackets() {
 	for _, id := range g.queue {
 		g.flushPacket(id)
 	}
 	g.queue = g.queue[:0]
 }
 
-// finish flushes pending packets. It returns the hits ordered by their first event, and the number
-// of lines that stayed below the threshold.
-func (g *aggregator) finish() (hits []hotline.Hit, below int) {
-	g.flush()
+// buildAllHits flushes pending packets. It returns the hits ordered by their first event, and the
+// number of lines that stayed below the threshold.
+func (g *aggregator) buildAllHits() (hits []hotline.Hit, below int) {
+	g.flushAllPackets()
 	hits = make([]hotline.Hit, 0, len(g.all))
 	for _, a := range g.all {
 		if !a.reachedThreshold(g.opt) {
@@ -332,30 +333,32 @@ func (g *aggregator) finish() (hits []hotline.Hit, below int) {
 }
 
 // reachedThreshold reports whether there are enough events for a hit.
-func (a *aggregate) reachedThreshold(opt *Options) bool {
+func (a *openHit) reachedThreshold(opt *Options) bool {
 	switch a.id.Measure {
 	case measureTargets:
-		return a.total(1) >= uint(opt.Sweep)
+		return a.distinctCount(1) >= uint(opt.Sweep)
 	case measureSources:
-		return a.total(0) >= uint(opt.Reflectors)
+		return a.distinctCount(0) >= uint(opt.Reflectors)
 	case measureParty:
 		return a.hit.Count >= uint64(opt.PartyThreshold)
 	}
 	return a.hit.Count >= uint64(opt.Threshold)
 }
 
-// total returns the known number of sources (0), targets (1) or ports (2).
-func (a *aggregate) total(i int) uint {
+// distinctCount returns how many distinct sources (i = 0), targets (1) or ports (2) the hit is
+// known to have.
+func (a *openHit) distinctCount(i int) uint {
 	return max(a.base[i], []uint{uint(len(a.from)), uint(len(a.to)), uint(len(a.ports))}[i])
 }
 
 // buildHit returns the hit with its totals, hint and notes.
-func (g *aggregator) buildHit(a *aggregate) hotline.Hit {
+func (g *aggregator) buildHit(a *openHit) hotline.Hit {
 	h := a.hit
 	h.From, h.To, h.Signatures, h.Flows = slices.Clone(h.From), slices.Clone(h.To), slices.Clone(h.Signatures),
 		slices.Clone(h.Flows)
-	h.FromTotal, h.ToTotal, h.PortTotal = max(a.total(0), uint(len(h.From))), max(a.total(1), uint(len(h.To))),
-		a.total(2)
+	h.FromTotal = max(a.distinctCount(0), uint(len(h.From)))
+	h.ToTotal = max(a.distinctCount(1), uint(len(h.To)))
+	h.PortTotal = a.distinctCount(2)
 	if h.Port = 0; h.PortTotal == 1 && len(a.ports) == 1 && a.remarks&remarkInexact == 0 {
 		for port := range a.ports {
 			h.Port = port
@@ -371,12 +374,13 @@ func (g *aggregator) buildHit(a *aggregate) hotline.Hit {
 			h.Notes = append(h.Notes, r.text)
 		}
 	}
-	noteSeverity(&h, a.remarks)
-	addTraffic(&h, a.sample.traffic(&h))
+	addSeverityNote(&h, a.remarks)
+	addTraffic(&h, a.sample.toTraffic(&h))
 	return h
 }
 
-// addSignature appends a new signature, or sets a remark if the list is full.
+// addSignature appends the signature of a rule to a hit's list, unless it is there already. If the
+// list is full, it adds a remark that says so.
 func addSignature(list []string, text string, remarks *remark) []string {
 	if len(list) >= hotline.MaxHitSignatures && !slices.Contains(list, text) {
 		*remarks |= remarkSignatures

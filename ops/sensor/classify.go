@@ -13,8 +13,8 @@ const (
 	severityNote = "reported severity: "
 )
 
-// severities holds the remark and the word for each severity, the highest first. Suricata's numbers
-// 1 to 3 are the indexes.
+// severities lists each severity's remark and word, the highest first. Suricata's severities 1 to 3
+// are indexes into this list.
 var severities = []struct {
 	flag remark
 	word string
@@ -32,26 +32,28 @@ func severityByWord(word string) remark {
 
 // severityRemark returns the remark for the member alert.severity. An unusable value gives none: it
 // is no reason to lose the alert.
-func severityRemark(m *member) remark {
+func severityRemark(m *jsonMember) remark {
 	var r memberReader
-	n := int(r.number(m, 255))
+	n := int(r.uintValue(m, 255))
 	if r.err != nil || n == 0 {
 		return 0
 	}
 	return severities[min(n, len(severities)-1)].flag
 }
 
-// noteSeverity notes the highest severity among the rules of a hit, if there is room.
-func noteSeverity(h *hotline.Hit, remarks remark) {
+// addSeverityNote notes the highest severity among the rules of a hit, if there is room.
+func addSeverityNote(h *hotline.Hit, remarks remark) {
 	for _, s := range severities {
-		if remarks&s.flag != 0 && len(h.Notes) < hotline.MaxHitNotes-3 { // observations matter more
+		if remarks&s.flag != 0 && len(h.Notes) < hotline.MaxHitNotes-3 {
+			// The last three notes are kept free for the observed traffic.
 			h.Notes = append(h.Notes, severityNote+s.word)
 			return
 		}
 	}
 }
 
-// inquiryNotes returns the notes that keep the classification of an adopted inquiry.
+// inquiryNotes returns hit notes with an inquiry's incident type and severity, which Classify reads
+// back.
 func inquiryNotes(q *hotline.Inquiry) (notes []string) {
 	if q.Incident != 0 {
 		notes = append(notes, incidentNote+hotline.FactCodes["incident"][q.Incident-1])

@@ -25,7 +25,7 @@ type Countries struct {
 	built int64
 }
 
-// OpenCountries reads and checks a whole table. The error names the file.
+// OpenCountries loads and validates a GeoIP database. The error names the file.
 func OpenCountries(path string) (*Countries, error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -54,7 +54,7 @@ func parseCountries(data []byte) (*Countries, error) {
 	if err := table.Verify(); err != nil {
 		return nil, err
 	}
-	c := &Countries{table: table, name: sanitize(table.Metadata.DatabaseType, hotline.MaxHitName),
+	c := &Countries{table: table, name: sanitizeForDisplay(table.Metadata.DatabaseType, hotline.MaxHitName),
 		built: table.Metadata.BuildTime().UnixMilli()}
 	if c.name == "" || c.built <= 0 {
 		return nil, fmt.Errorf("it says neither what it is nor when it was built")

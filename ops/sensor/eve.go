@@ -32,9 +32,9 @@ type eveDecoder struct {
 
 // eveLine holds the raw members of an EVE object that the decoder uses.
 type eveLine struct {
-	timestamp, flowID, eventType, host, srcIP, srcPort, destIP, destPort, proto, alert member
-	// fields in which a log shipper may wrap the event
-	event, message, log, journal member
+	timestamp, flowID, eventType, host, srcIP, srcPort, destIP, destPort, proto, alert jsonMember
+	// The members below are those in which log shippers wrap Suricata's event.
+	event, message, log, journal jsonMember
 }
 
 // rule is the cached classification of a Suricata rule.
@@ -79,21 +79,23 @@ func (d *eveDecoder) decode(raw []byte) (*observation, error) {
 	if isNonAlertEvent(raw) {
 		return nil, errNothing
 	}
-	if err := d.parseMembers(raw, maxEnvelopes); err != nil {
+	if err := d.parseMembers(raw, maxWrappers); err != nil {
 		return nil, err
 	}
-	event, err := d.line.eventType.text()
+	event, err := d.line.eventType.stringValue()
 	switch {
 	case err != nil || event == "":
 		return nil, errors.New("event_type is missing or no text")
 	case event != "alert":
-		return nil, errNothing // another event type may use the other members as it likes
+		// Only alerts are checked further, because other event types may use the same member names
+		// differently.
+		return nil, errNothing
 	}
 	return d.toObservation()
 }
 
-// maxEnvelopes limits the envelopes around one event.
-const maxEnvelopes = 2
+// maxWrappers limits how many layers of log shippers' wrappers may surround one event.
+const maxWrappers = 2
 
 // parseMembers parses the members of an event, unwrapping it if a log shipper has wrapped it: AWS
 // Network Firewall in the object "event", Logstash in the string "message", Elastic in
@@ -145,17 +147,17 @@ func (d *eveDecoder) eventFromStdout(text string) ([]byte, error) {
 	return nil, errNothing
 }
 
-// innerEvent returns the event in an envelope, or nil.
+// innerEvent returns the Suricata event that a log shipper has wrapped in this line, or nil.
 func (l *eveLine) innerEvent() ([]byte, error) {
 	holder := l.message
 	if l.event.kind == '{' {
-		var original member
+		var original jsonMember
 		if err := l.event.readObject(fields{"original": &original}); err != nil || original.kind == 0 {
 			return l.event.raw, err
 		}
 		holder = original
 	}
-	text, err := holder.text()
+	text, err := holder.stringValue()
 	if err != nil || !strings.HasPrefix(strings.TrimSpace(text), "{") {
 		return nil, err
 	}
@@ -166,16 +168,17 @@ func (l *eveLine) innerEvent() ([]byte, error) {
 func (d *eveDecoder) toObservation() (*observation, error) {
 	var r memberReader
 	l := &d.line
-	stamp, protocol := r.text(&l.timestamp), r.text(&l.proto)
-	from, to := r.text(&l.srcIP), r.text(&l.destIP)
-	d.seen = observation{flow: r.number(&l.flowID, math.MaxUint64),
-		fromPort: uint16(r.number(&l.srcPort, math.MaxUint16)),
-		destPort: uint16(r.number(&l.destPort, math.MaxUint16)), sensor: d.opt.Sensor, nature: hotline.HitAttack}
+	stamp, protocol := r.stringValue(&l.timestamp), r.stringValue(&l.proto)
+	from, to := r.stringValue(&l.srcIP), r.stringValue(&l.destIP)
+	d.seen = observation{flow: r.uintValue(&l.flowID, math.MaxUint64),
+		fromPort: uint16(r.uintValue(&l.srcPort, math.MaxUint16)),
+		destPort: uint16(r.uintValue(&l.destPort, math.MaxUint16)), sensor: d.opt.Sensor, nature: hotline.HitAttack}
 	if r.err != nil {
 		return nil, r.err
 	}
 	if from == "" && to == "" {
-		return nil, errNothing // a decoder's event about a packet without addresses
+		// Suricata's packet decoder also raises alerts about packets without addresses.
+		return nil, errNothing
 	}
 	o := &d.seen
 	o.sourcePort, o.port = o.fromPort, o.destPort
@@ -193,7 +196,7 @@ func (d *eveDecoder) toObservation() (*observation, error) {
 	if o.sensor == "" {
 		o.sensor = l.sensorName()
 	}
-	if o.protocol = sanitize(strings.ToUpper(protocol), hotline.MaxHitName); o.protocol == "" {
+	if o.protocol = sanitizeForDisplay(strings.ToUpper(protocol), hotline.MaxHitName); o.protocol == "" {
 		o.protocol = "UNKNOWN"
 	}
 	return o, d.parseAlert(o)
@@ -205,13 +208,13 @@ func (l *eveLine) sensorName() string {
 	if l.host.kind == '{' {
 		_ = l.host.readObject(fields{"name": &name}) // validated when the line was read
 	}
-	text, _ := name.text()
-	return sanitize(text, hotline.MaxHitName)
+	text, _ := name.stringValue()
+	return sanitizeForDisplay(text, hotline.MaxHitName)
 }
 
 // eveAlert holds the members of the object "alert".
 type eveAlert struct {
-	action, gid, id, signature, category, severity, source, target member
+	action, gid, id, signature, category, severity, source, target jsonMember
 }
 
 // parseAlert sets the rule that matched, attacker and target if the rule names them, and the nature
@@ -222,7 +225,7 @@ func (d *eveDecoder) parseAlert(o *observation) error {
 		return err
 	}
 	var r memberReader
-	action := r.text(&a.action)
+	action := r.stringValue(&a.action)
 	matched := d.classifyRule(a, &r)
 	if r.err != nil {
 		return r.err
@@ -275,25 +278,25 @@ func (o *observation) setAttackerAndTarget(a *eveAlert) error {
 
 // parseEVEEndpoint parses alert.source or alert.target, which rules with the keyword "target"
 // produce.
-func parseEVEEndpoint(m *member) (addr string, port uint16, err error) {
-	var ip, number member
+func parseEVEEndpoint(m *jsonMember) (addr string, port uint16, err error) {
+	var ip, number jsonMember
 	if err := m.readObject(fields{"ip": &ip, "port": &number}); err != nil {
 		return "", 0, fmt.Errorf("alert.%w", err)
 	}
 	var r memberReader
-	return r.text(&ip), uint16(r.number(&number, math.MaxUint16)), r.err
+	return r.stringValue(&ip), uint16(r.uintValue(&number, math.MaxUint16)), r.err
 }
 
 // classifyRule returns the text, family and kind of evidence of the rule that matched. The result
 // is cached, because the same few rules match again and again.
 func (d *eveDecoder) classifyRule(a *eveAlert, r *memberReader) rule {
-	gid, id := r.number(&a.gid, math.MaxUint64), r.number(&a.id, math.MaxUint64)
+	gid, id := r.uintValue(&a.gid, math.MaxUint64), r.uintValue(&a.id, math.MaxUint64)
 	d.digest = append(append(append(d.digest[:0], a.signature.raw...), 0), a.category.raw...)
 	if known, ok := d.rules[string(d.digest)]; ok && len(a.signature.raw) > len(`""`) {
 		return known
 	}
-	signature, category := sanitize(r.text(&a.signature), hotline.MaxHitText),
-		sanitize(r.text(&a.category), hotline.MaxHitText)
+	signature, category := sanitizeForDisplay(r.stringValue(&a.signature), hotline.MaxHitText),
+		sanitizeForDisplay(r.stringValue(&a.category), hotline.MaxHitText)
 	if r.err != nil {
 		return rule{}
 	}

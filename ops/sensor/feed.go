@@ -46,7 +46,8 @@ type FeedConfig struct {
 // Stats are counts of a feed since it was opened.
 type Stats struct {
 	Lines, Events, Skipped, Broken uint64
-	// Gaps counts possible losses of lines: the file was rotated away, and no file held its rest.
+	// Gaps counts the times that lines may have been lost, because the log was rotated and its
+	// unread part was not found.
 	Gaps uint64
 	// LeftOut counts hits that the options exclude from the triage queue.
 	LeftOut uint64
@@ -64,7 +65,7 @@ type Feed struct {
 	records recordSplitter
 	report  Report
 	stats   Stats
-	told    []*aggregate // hits returned by Poll and not yet confirmed by Commit
+	told    []*openHit // hits returned by Poll and not yet confirmed by Commit
 	savedAt time.Time
 	saved   tailState
 }
@@ -94,7 +95,8 @@ func OpenFeed(c FeedConfig) (*Feed, error) {
 		return nil, err
 	}
 	if t := f.records.table; t != nil {
-		t.preamble = maxPreamble // A sensor writes no titles: a row without a header is broken.
+		// A live log has no title lines, so any row before the header counts as broken.
+		t.preamble = maxPreamble
 	}
 	return f, f.loadState()
 }
@@ -114,7 +116,7 @@ func (f *Feed) Poll(now time.Time) (hits []hotline.Hit, more bool, err error) {
 				f.report.addRecord(f.records.first, raw, long, f.d, f.g)
 			})
 		})
-		f.g.flush()
+		f.g.flushAllPackets()
 		f.updateStats()
 		f.told = f.hitsToCommit(now)
 	}
@@ -134,14 +136,14 @@ func (f *Feed) followThreadFiles() {
 	}
 }
 
-// saveFirstPosition saves the first position of a new feed, with the time after which files count
-// as unread. Without this time a stop before the first Commit would lose a file that was rotated
-// meanwhile. The next Commit saves at once.
+// saveFirstPosition saves where a new feed starts, including the time after which rotated files
+// count as unread. Otherwise a stop before the first Commit would lose a file that was rotated
+// meanwhile. It leaves the next Commit free to save at once.
 func (f *Feed) saveFirstPosition(now time.Time) error {
 	if !f.saved.equal(tailState{}) {
 		return nil
 	}
-	if err := f.tail.begin(now); err != nil {
+	if err := f.tail.startFresh(now); err != nil {
 		return err
 	}
 	err := f.saveState(now)
@@ -165,8 +167,8 @@ func (f *Feed) updateStats() {
 
 // hitsToCommit returns the hits that the node must commit now: new ones, grown ones at most every
 // updateInterval, and those that ended or were evicted.
-func (f *Feed) hitsToCommit(now time.Time) (due []*aggregate) {
-	consider := func(a *aggregate, last bool) {
+func (f *Feed) hitsToCommit(now time.Time) (due []*openHit) {
+	consider := func(a *openHit, last bool) {
 		switch {
 		case !a.dirty || !a.reachedThreshold(f.g.opt):
 		case a.room == &f.g.quotas[1]:
@@ -179,7 +181,7 @@ func (f *Feed) hitsToCommit(now time.Time) (due []*aggregate) {
 		consider(a, true)
 	}
 	f.g.evicted = nil
-	f.g.all = slices.DeleteFunc(f.g.all, func(a *aggregate) bool {
+	f.g.all = slices.DeleteFunc(f.g.all, func(a *openHit) bool {
 		over := now.Sub(a.touched) > f.g.opt.Window
 		consider(a, over)
 		if over {
@@ -220,7 +222,7 @@ func (f *Feed) Discard() { f.tail.close() }
 // Living reports whether a file of the feed is open.
 func (f *Feed) Living() bool { return f.tail.isOpen() }
 
-// Stats returns the counts.
+// Stats returns the feed's counters since it was opened.
 func (f *Feed) Stats() Stats { return f.stats }
 
 // evictHits evicts hits from a full quota and reports whether a slot is now free. Among hits that
@@ -231,7 +233,7 @@ func (g *aggregator) evictHits(r *quota) bool {
 		return false
 	}
 	if r == &g.quotas[1] {
-		g.all = slices.DeleteFunc(g.all, func(a *aggregate) bool {
+		g.all = slices.DeleteFunc(g.all, func(a *openHit) bool {
 			if a.room != r {
 				return false
 			}
@@ -258,7 +260,7 @@ func (g *aggregator) evictHits(r *quota) bool {
 }
 
 // countExcludedHit counts, once, a hit that is excluded from the triage queue.
-func (g *aggregator) countExcludedHit(a *aggregate) {
+func (g *aggregator) countExcludedHit(a *openHit) {
 	if a.dirty && !a.told && a.reachedThreshold(g.opt) {
 		g.left++
 	}
@@ -266,7 +268,7 @@ func (g *aggregator) countExcludedHit(a *aggregate) {
 }
 
 // removeHit removes an open hit and returns its share of the quota.
-func (g *aggregator) removeHit(a *aggregate) {
+func (g *aggregator) removeHit(a *openHit) {
 	if o := g.windowKeyOf(a.id, a.anchor); g.open[o] == a {
 		delete(g.open, o)
 	}
@@ -281,8 +283,8 @@ type feedState struct {
 	Path    string `json:"path"`
 	tailState
 	Hits []savedHit `json:"hits"`
-	// Header names the columns of a table. It lies before the saved position, and is not read
-	// again.
+	// Header is the header line of a CSV or TSV log. It is saved because it lies before the read
+	// position and is not read again.
 	Header string `json:"header,omitempty"`
 }
 
@@ -315,8 +317,9 @@ func (f *Feed) saveState(now time.Time) error {
 		}
 		st.Hits = append(st.Hits,
 			savedHit{groupID: a.id, Anchor: a.anchor, Touched: a.touched, Told: a.told, Dirty: a.dirty, Lines: a.lines,
-				Totals: [3]uint{a.total(0), a.total(1), a.total(2)}, Ports: ports, Remarks: a.remarks, Hit: a.hit,
-				Rows: a.sample.save()})
+				Totals: [3]uint{a.distinctCount(0), a.distinctCount(1), a.distinctCount(2)}, Ports: ports,
+				Remarks: a.remarks, Hit: a.hit,
+				Rows: a.sample.formatRows()})
 	}
 	data, err := json.Marshal(&st)
 	if err != nil {
@@ -357,7 +360,7 @@ func (f *Feed) loadState() error {
 		}
 	}
 	if err != nil {
-		f.g.all, f.g.open, f.g.quotas = nil, make(map[windowKey]*aggregate),
+		f.g.all, f.g.open, f.g.quotas = nil, make(map[windowKey]*openHit),
 			[2]quota{{spare: maxDistinct}, {spare: maxDistinct}}
 		return fmt.Errorf("sensor position in %s cannot be used, the feed is read from its beginning: %w",
 			f.cfg.State, err)
@@ -375,7 +378,7 @@ func (f *Feed) loadState() error {
 
 // restoreHit reopens a hit from the state file.
 func (g *aggregator) restoreHit(s *savedHit) error {
-	a := &aggregate{
+	a := &openHit{
 		id:     s.groupID,
 		anchor: s.Anchor, touched: s.Touched, told: s.Told, dirty: s.Dirty, lines: s.Lines, base: s.Totals,
 		remarks: s.Remarks, hit: s.Hit,
@@ -391,7 +394,7 @@ func (g *aggregator) restoreHit(s *savedHit) error {
 			addDistinct(set, addr, a.room)
 		}
 	}
-	if err := a.sample.restore(s.Rows); err != nil {
+	if err := a.sample.restoreRows(s.Rows); err != nil {
 		return err
 	}
 	for _, port := range s.Ports {

@@ -252,7 +252,7 @@ func BenchmarkShadowserver(b *testing.B) {
 			})
 		}
 		measure("floor", func(in io.Reader) error {
-			return new(recordSplitter).forEachRecord(textReader(in), func([]byte, bool) {})
+			return new(recordSplitter).forEachRecord(newUTF8Reader(in), func([]byte, bool) {})
 		})
 		measure("read", func(in io.Reader) error {
 			var r Report
@@ -262,7 +262,7 @@ func BenchmarkShadowserver(b *testing.B) {
 			}
 			g := newAggregator(SourceShadowserver, territory, &opt)
 			err := r.readFile(participants, in, g)
-			if r.finish(g); r.Events != rows {
+			if r.setHitsAndCounts(g); r.Events != rows {
 				b.Errorf("%d of %d rows were read: %v", r.Events, rows, r.Problems)
 			}
 			return err

@@ -19,7 +19,7 @@ const (
 	// digestSpan is how many bytes are hashed at the start of a file and before a position, to
 	// recognise the file later.
 	digestSpan = 4096
-	// maxRotatedFiles limits the files that a follower examines when it looks for a rotated log.
+	// maxRotatedFiles limits the files that a tailer examines when it looks for a rotated log.
 	maxRotatedFiles = 1000
 )
 
@@ -32,7 +32,7 @@ type Position struct {
 	// Digest is the hexadecimal SHA-256 of up to 4096 bytes at the beginning of the file and up to
 	// 4096 before Offset.
 	Digest string `json:"digest"`
-	// Long is true if Offset is within a line longer than MaxLine. The follower skips the rest of
+	// Long is true if Offset is within a line longer than MaxLine. The tailer skips the rest of
 	// the line.
 	Long bool `json:"long,omitempty"`
 	// Since is the time of the last change of the last finished file. Rotated files with a later
@@ -53,8 +53,9 @@ type fileTailer struct {
 	digest string // digest of the file's first and last bytes read
 	long   bool
 	buf    []byte
-	since  time.Time // as in Position
-	// path now names another non-empty file, and the last read of this one found nothing
+	since  time.Time // rotated files modified after this time are unread; see Position.Since
+	// left is set once the sensor seems to have moved on: path names another non-empty file, and
+	// the last read of the open file found nothing.
 	left  bool
 	gaps  int  // possible losses of lines since the last call of takeGapCount
 	alone bool // the file was matched by a glob, so rotation neither renames nor copies it
@@ -85,7 +86,7 @@ func readHeadAndTail(f *os.File, at int64) (head, tail []byte, err error) {
 
 // resume reopens the file of a saved position, under its own name or a rotated one. If the original
 // inode is gone, a copy with the same bytes is used. If there is none, the unread lines are lost
-// and the follower starts at the beginning of the current file.
+// and the tailer starts at the beginning of the current file.
 func (t *fileTailer) resume(old tailState) error {
 	p := &old.Position
 	t.since = p.Since
@@ -101,14 +102,14 @@ func (t *fileTailer) resume(old tailState) error {
 	for _, name := range append([]string{t.path}, names...) {
 		same, ok := matchesPosition(name, p)
 		if ok && same {
-			return t.open(name, p)
+			return t.openFile(name, p)
 		}
 		if ok && copied == "" {
 			copied = name
 		}
 	}
 	if copied != "" {
-		return t.open(copied, p)
+		return t.openFile(copied, p)
 	}
 	t.gaps++
 	return nil
@@ -177,17 +178,18 @@ func (t *fileTailer) rotatedFiles(after time.Time) ([]string, error) {
 	return names, nil
 }
 
-// newestRotatedFiles returns the newest siblings, at most maxRotatedFiles, oldest first.
+// newestRotatedFiles returns the newest rotated versions of the log, at most maxRotatedFiles,
+// oldest first.
 func (t *fileTailer) newestRotatedFiles() ([]string, error) {
 	names, err := t.rotatedFiles(time.Time{})
 	return names[max(0, len(names)-maxRotatedFiles):], err
 }
 
-// begin opens the file for the first time, and sets the time after which rotated files count as
-// unread: just before the last change of this file, or now if the file does not exist yet.
-func (t *fileTailer) begin(now time.Time) error {
+// startFresh opens the file for the first time, and sets the time after which rotated files count
+// as unread: just before the last change of this file, or now if the file does not exist yet.
+func (t *fileTailer) startFresh(now time.Time) error {
 	since := now
-	switch err := t.open(t.path, nil); {
+	switch err := t.openFile(t.path, nil); {
 	case err == nil:
 		since = t.info.ModTime().Add(-1)
 	case !errors.Is(err, fs.ErrNotExist):
@@ -219,8 +221,9 @@ func openRegularFile(name string) (*os.File, fs.FileInfo, error) {
 	return f, info, nil
 }
 
-// open replaces the open file by another one, at a position or at its beginning.
-func (t *fileTailer) open(name string, p *Position) error {
+// openFile switches the tailer to the named file, at a saved position or, if p is nil, at its
+// beginning.
+func (t *fileTailer) openFile(name string, p *Position) error {
 	f, info, err := openRegularFile(name)
 	if err != nil {
 		return fmt.Errorf("sensor feed: %w", err)
@@ -262,12 +265,12 @@ func (t *fileTailer) position() Position {
 	return p
 }
 
-// read passes new lines to take, up to about most bytes, and moves on to the next file at the end
-// of a rotated one. more reports whether more lines may be ready. A missing file is not an error:
-// the sensor may not have started.
+// read calls take for each new line, reading about most bytes, and moves on to the next file at the
+// end of a rotated one. more reports whether more lines may be ready. A missing file is not an
+// error, because the sensor may not have started yet.
 func (t *fileTailer) read(most int64, take func(line []byte, long bool)) (more bool, err error) {
 	if t.file == nil {
-		if err := t.open(t.path, nil); errors.Is(err, fs.ErrNotExist) {
+		if err := t.openFile(t.path, nil); errors.Is(err, fs.ErrNotExist) {
 			return false, nil
 		} else if err != nil {
 			return false, err
@@ -301,8 +304,8 @@ func (t *fileTailer) read(most int64, take func(line []byte, long bool)) (more b
 	return t.switchToNextFile(take)
 }
 
-// emitLines passes the complete lines in b to take and advances past them. It reports whether there
-// were any.
+// emitLines calls take for each complete line in b, and advances the read position past them. It
+// reports whether the position moved.
 func (t *fileTailer) emitLines(b []byte, take func([]byte, bool)) bool {
 	last := bytes.LastIndexByte(b, '\n')
 	if last < 0 {
@@ -310,10 +313,10 @@ func (t *fileTailer) emitLines(b []byte, take func([]byte, bool)) bool {
 			return false
 		}
 		t.long = true
-		t.advance(b)
+		t.advancePosition(b)
 		return true
 	}
-	t.advance(b[:last+1])
+	t.advancePosition(b[:last+1])
 	for rest := b[:last+1]; len(rest) > 0; {
 		line, after, _ := bytes.Cut(rest, []byte{'\n'})
 		take(bytes.TrimRight(line, "\r"), t.long)
@@ -322,10 +325,10 @@ func (t *fileTailer) emitLines(b []byte, take func([]byte, bool)) bool {
 	return true
 }
 
-// advance advances the position over read bytes, and updates head, tail and digest from these
-// bytes. The file may be truncated meanwhile, so reading the bytes again could give a digest that
-// no copy has.
-func (t *fileTailer) advance(b []byte) {
+// advancePosition advances the position over read bytes, and updates head, tail and digest from
+// these bytes. The file may be truncated meanwhile, so reading the bytes again could give a digest
+// that no copy has.
+func (t *fileTailer) advancePosition(b []byte) {
 	t.at += int64(len(b))
 	t.head = append(t.head, b[:min(len(b), digestSpan-len(t.head))]...)
 	t.tail = append(t.tail, b[max(0, len(b)-digestSpan):]...)
@@ -351,7 +354,7 @@ func (t *fileTailer) switchToNextFile(take func([]byte, bool)) (more bool, err e
 		return false, fmt.Errorf("sensor feed: %w", statErr)
 	}
 	if info.Size() != t.at+int64(n) || bytes.IndexByte(t.buf[:n], '\n') >= 0 {
-		return true, nil // more was appended: the next read gets it
+		return true, nil // The sensor has appended more to the old file, so read on there.
 	}
 	if err != nil || live.Size() == 0 {
 		if name, err := t.oldestRotatedFile(info.ModTime()); err != nil || name == "" {
@@ -372,11 +375,11 @@ func (t *fileTailer) switchToNextFile(take func([]byte, bool)) (more bool, err e
 	if live == nil {
 		return false, nil
 	}
-	return true, t.open(t.path, nil)
+	return true, t.openFile(t.path, nil)
 }
 
-// oldestRotatedFile returns the name of the oldest sibling that changed after a time; "": there is
-// none.
+// oldestRotatedFile returns the name of the oldest rotated version of the log that changed after a
+// time, or "".
 func (t *fileTailer) oldestRotatedFile(after time.Time) (string, error) {
 	names, err := t.rotatedFiles(after)
 	if err != nil || len(names) == 0 {
@@ -398,10 +401,11 @@ func (t *fileTailer) openNextRotatedFile() (bool, error) {
 	}
 	info, err := os.Stat(name)
 	if err != nil || (t.file != nil && os.SameFile(info, t.info)) {
-		// the file is open, or was renamed meanwhile: the next reading finds the new name
+		// The rotated file is open already, or was renamed meanwhile and will be found by the next
+		// read.
 		return false, nil
 	}
-	err = t.open(name, nil)
+	err = t.openFile(name, nil)
 	if errors.Is(err, fs.ErrPermission) { // an unreadable file must not block later ones
 		t.gaps++
 		t.since = info.ModTime()
@@ -419,9 +423,9 @@ func (t *fileTailer) resumeAfterTruncate() error {
 	}
 	for _, name := range slices.Backward(names) {
 		if _, ok := matchesPosition(name, &p); ok {
-			return t.open(name, &p)
+			return t.openFile(name, &p)
 		}
 	}
 	t.gaps++
-	return t.open(t.path, nil)
+	return t.openFile(t.path, nil)
 }

@@ -29,9 +29,10 @@ func isGlobPattern(path string) bool {
 	return strings.ContainsAny(path, "*?[") || directives.MatchString(path)
 }
 
-// tailer reads the lines appended to one file (follower) or to several (pattern).
+// tailer reads the lines appended to one file (fileTailer) or to all files that match a pattern
+// (globTailer).
 type tailer interface {
-	begin(now time.Time) error
+	startFresh(now time.Time) error
 	read(most int64, take func(line []byte, long bool)) (more bool, err error)
 	positions() tailState
 	resume(p tailState) error
@@ -67,7 +68,7 @@ func newGlobTailer(paths ...string) *globTailer {
 	return p
 }
 
-// newThreadFilesTailer returns the pattern for the files that Suricata's threads write in place of
+// newThreadFilesTailer returns a tailer for the files that Suricata's threads write in place of
 // path, such as eve.1.json and eve.2.json for eve.json. It returns nil if path itself exists, or if
 // there is no such file.
 func newThreadFilesTailer(path string) *globTailer {
@@ -82,8 +83,9 @@ func newThreadFilesTailer(path string) *globTailer {
 	return p
 }
 
-// begin starts with the files that have changed in the last hour, or with the newest one.
-func (p *globTailer) begin(now time.Time) error {
+// startFresh selects the files that a new feed reads: those modified within freshFor, or else the
+// newest one.
+func (p *globTailer) startFresh(now time.Time) error {
 	if !p.since.IsZero() {
 		return nil
 	}
@@ -120,8 +122,8 @@ func (p *globTailer) filesChangedSince(after time.Time) (found []globMatch, err 
 	return found, nil
 }
 
-// read passes the added lines of every file to take, also of new files. Beyond MaxFiles it stops
-// following the file with the oldest change.
+// read calls take for each new line of every matching file, including files that have just
+// appeared. Beyond MaxFiles files it stops following the least recently modified one.
 func (p *globTailer) read(most int64, take func(line []byte, long bool)) (more bool, err error) {
 	found, err := p.filesChangedSince(p.since)
 	if err != nil {
@@ -200,7 +202,7 @@ func (p *globTailer) takeGapCount() (n int) {
 	return n
 }
 
-// isOpen reports whether a file is open.
+// isOpen reports whether any matching file is open.
 func (p *globTailer) isOpen() bool {
 	for _, f := range p.files {
 		if f.isOpen() {

@@ -67,14 +67,16 @@ func (g *aggregator) groupForEvent(e *event) groupID {
 	return id
 }
 
-// setDirection sets the direction of a group from the sides of source and destination.
+// setDirection sets the direction of an event's group, from whether its source and destination are
+// inside the party's territory.
 func (g *aggregator) setDirection(e *event, id *groupID) {
 	from, to := g.locateAddress(e.from), g.locateAddress(e.to)
 	id.Known = e.to.IsValid() && (isPublicAddress(e.to) || to == sideInside)
 	id.Direction = trafficDirection(from, to)
 	switch {
 	case e.nature == hotline.HitExposure && from == sideInside:
-		id.Direction = hotline.HitInternal // an exposed service of ours involves no outside traffic
+		// A report that one of our services is exposed involves no outside traffic.
+		id.Direction = hotline.HitInternal
 	case !e.to.IsValid() && from == sideOutside:
 		id.Direction = hotline.HitForeign
 	}
@@ -101,14 +103,15 @@ const (
 	sideOutside
 )
 
-// locateAddress locates an address. The party's prefixes take precedence; for other private
-// addresses, Options.Place decides.
+// locateAddress returns whether an address is inside or outside the party's territory. The party's
+// prefixes take precedence; for other private addresses, Options.Place decides.
 func (g *aggregator) locateAddress(addr netip.Addr) side {
 	switch {
 	case !addr.IsValid():
 		return sideUnknown
 	case addr.IsUnspecified():
-		return sideOutside // the report does not know the attacker
+		// An unspecified address stands for an unknown attacker, who is taken to be outside.
+		return sideOutside
 	case g.territory.Contains(addr):
 		return sideInside
 	case isPublicAddress(addr) && g.territory.Len() == 0:

@@ -32,7 +32,7 @@ func FromInquiry(from hotline.Party, id hotline.ID, arrived hotline.Time, q *hot
 	traffic := hotline.TrafficOf(q)
 	_, texts := hotline.SplitTraffic(q.Indicators)
 	for _, text := range texts {
-		if text = sanitize(text, hotline.MaxHitText); text != "" {
+		if text = sanitizeForDisplay(text, hotline.MaxHitText); text != "" {
 			h.Signatures = appendUnique(h.Signatures, text, hotline.MaxHitTotal)
 		}
 	}
@@ -68,12 +68,13 @@ func FromInquiry(from hotline.Party, id hotline.ID, arrived hotline.Time, q *hot
 	}
 	h.Notes = append(h.Notes, inquiryNotes(q)...)
 	h.From, h.FromTotal = all[:min(len(all), hotline.MaxHitAddresses)], uint(len(all))
-	takeRows(h, traffic)
+	copyInquiryTraffic(h, traffic)
 	return h
 }
 
-// takeRows gives a hit the observations of an inquiry, and their targets and protocol.
-func takeRows(h *hotline.Hit, t hotline.Traffic) {
+// copyInquiryTraffic copies the observed traffic of an inquiry into a hit, and sets the hit's
+// targets and protocol from it.
+func copyInquiryTraffic(h *hotline.Hit, t hotline.Traffic) {
 	var targets, protocols []string
 	for _, row := range t.Rows {
 		if row.Target != "" {

@@ -27,7 +27,7 @@ func newIntelMQDecoder(opt *Options) *intelMQDecoder {
 		"source.ip", "source.port", "source.geolocation.cc", "destination.ip", "destination.port",
 		"destination.geolocation.cc", "protocol.transport",
 	} {
-		d.flat[name] = new(member)
+		d.flat[name] = new(jsonMember)
 	}
 	return d
 }
@@ -37,11 +37,11 @@ func (d *intelMQDecoder) parseMembers(raw []byte) error {
 	if err := d.scan.read(raw, d.flat); err != nil || d.flat["classification.type"].kind != 0 {
 		return err
 	}
-	return (&member{kind: '{', raw: raw}).readNested(d.flat)
+	return (&jsonMember{kind: '{', raw: raw}).readNested(d.flat)
 }
 
 // readNested reads members such as source.geolocation.cc from objects within objects.
-func (m *member) readNested(wanted fields) error {
+func (m *jsonMember) readNested(wanted fields) error {
 	here, below := fields{}, map[string]fields{}
 	for name, into := range wanted {
 		head, rest, nested := strings.Cut(name, ".")
@@ -50,7 +50,7 @@ func (m *member) readNested(wanted fields) error {
 			here[name] = into
 		case below[head] == nil:
 			below[head] = fields{rest: into}
-			here[head] = new(member)
+			here[head] = new(jsonMember)
 		default:
 			below[head][rest] = into
 		}
@@ -75,23 +75,25 @@ func (d *intelMQDecoder) decode(raw []byte) (*observation, error) {
 		return nil, fmt.Errorf("not an IntelMQ event: %w", err)
 	}
 	var r memberReader
-	text := func(name string) string { return r.text(d.flat[name]) }
-	number := func(name string) uint16 { return uint16(r.number(d.flat[name], math.MaxUint16)) }
+	text := func(name string) string { return r.stringValue(d.flat[name]) }
+	number := func(name string) uint16 { return uint16(r.uintValue(d.flat[name], math.MaxUint16)) }
 	stamp, observed := text("time.source"), text("time.observation")
 	from, to := text("source.ip"), text("destination.ip")
 	kind, identifier := text("classification.type"), text("classification.identifier")
 	d.seen = observation{named: true, fromPort: number("source.port"), port: number("destination.port"),
 		destPort: number("destination.port"),
-		sensor:   d.opt.Sensor, protocol: sanitize(strings.ToUpper(text("protocol.transport")), hotline.MaxHitName)}
+		sensor:   d.opt.Sensor,
+		protocol: sanitizeForDisplay(strings.ToUpper(text("protocol.transport")), hotline.MaxHitName)}
 	o := &d.seen
 	o.sourcePort = o.fromPort
 	if o.sensor == "" {
-		o.sensor = sanitize(text("feed.name"), hotline.MaxHitName)
+		o.sensor = sanitizeForDisplay(text("feed.name"), hotline.MaxHitName)
 	}
 	if o.protocol == "" {
 		o.protocol = "UNKNOWN"
 	}
-	o.hint = [2]string{countryCode(text("source.geolocation.cc")), countryCode(text("destination.geolocation.cc"))}
+	o.hint = [2]string{countryCodeOrEmpty(text("source.geolocation.cc")),
+		countryCodeOrEmpty(text("destination.geolocation.cc"))}
 	if r.err != nil {
 		return nil, r.err
 	}
@@ -116,8 +118,8 @@ func (d *intelMQDecoder) decode(raw []byte) (*observation, error) {
 		o.from, o.to, o.port = netip.IPv4Unspecified(), o.from, 0
 		o.remarks |= remarkNoAttacker
 	}
-	identifier = sanitize(identifier, hotline.MaxHitName)
-	return o, o.classify(d.opt, sanitize(kind, hotline.MaxHitName), identifier, identifier)
+	identifier = sanitizeForDisplay(identifier, hotline.MaxHitName)
+	return o, o.setSignatureAndNature(d.opt, sanitizeForDisplay(kind, hotline.MaxHitName), identifier, identifier)
 }
 
 // setAddresses reads the two addresses of an event. The destination may be absent.
@@ -134,7 +136,7 @@ func isDoSVictim(kind, identifier string) bool {
 	return (kind == "ddos" || kind == "dos") && containsWord(identifier, "victim")
 }
 
-func countryCode(text string) string {
+func countryCodeOrEmpty(text string) string {
 	if isCountryCode(text) {
 		return text
 	}
@@ -150,13 +152,14 @@ var (
 	listedTypes = []string{"blacklist"}
 )
 
-// classify sets the signature and the nature of an event from its incident type and the feed's own
-// identifier for it. detail is the text that operators see. A denial of service from a service that
-// answers any query is a reflection attack: the source is the reflector, not the attacker.
-func (o *observation) classify(opt *Options, kind, identifier, detail string) error {
+// setSignatureAndNature sets the signature and the nature of an event from its incident type and
+// the feed's own identifier for it. detail is the text that operators see. A denial of service from
+// a service that answers any query is a reflection attack: the source is the reflector, not the
+// attacker.
+func (o *observation) setSignatureAndNature(opt *Options, kind, identifier, detail string) error {
 	o.signature, o.family = kind, kind
 	if detail != "" {
-		o.signature = sanitize(kind+": "+detail, hotline.MaxHitText)
+		o.signature = sanitizeForDisplay(kind+": "+detail, hotline.MaxHitText)
 	}
 	if !opt.allowsRule(kind, identifier) {
 		return errNothing

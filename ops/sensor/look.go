@@ -31,14 +31,14 @@ func Look(c FeedConfig) (string, error) {
 	if len(found) == 0 {
 		return "", fmt.Errorf("no file is there: start the sensor, or correct file = %q", c.Path)
 	}
-	r, err := readEnd(found[len(found)-1].name, &c)
+	r, err := readNewestLines(found[len(found)-1].name, &c)
 	if err != nil {
 		return "", err
 	}
 	return r.summary(&c.Options), nil
 }
 
-func readEnd(name string, c *FeedConfig) (r Report, err error) {
+func readNewestLines(name string, c *FeedConfig) (r Report, err error) {
 	f, info, err := openRegularFile(name)
 	if err != nil {
 		return r, err
@@ -48,7 +48,8 @@ func readEnd(name string, c *FeedConfig) (r Report, err error) {
 	var header []byte
 	if from := info.Size() - lookAt; from > 0 {
 		for first, _ := in.Peek(1); string(first) == "#" && len(header) < MaxLine; first, _ = in.Peek(1) {
-			line, _ := in.ReadSlice('\n') // Zeek names its columns in these lines.
+			// Keep the leading comment lines, in which Zeek names its columns.
+			line, _ := in.ReadSlice('\n')
 			header = append(header, line...)
 		}
 		in.Reset(f)
@@ -56,7 +57,7 @@ func readEnd(name string, c *FeedConfig) (r Report, err error) {
 			return r, err
 		}
 		if _, err := in.ReadSlice('\n'); err != nil && !errors.Is(err, bufio.ErrBufferFull) {
-			// skips the partial first line
+			// The seek usually lands inside a line, and the rest of that line could not be skipped.
 			return r, err
 		}
 	}

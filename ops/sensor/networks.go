@@ -31,11 +31,11 @@ const maxNetworkFile = 64 << 20
 // Deprecated: Use ReadNetworksOf, which also reads the statistics of a registry.
 func ReadNetworks(name string) (list []netip.Prefix, err error) { return ReadNetworksOf(name, "") }
 
-// ReadNetworksOf returns the networks of a party from a file. A line holds what [strict.Networks]
-// reads, or a row of a registry's statistics, of which only the party's own count. # or ; starts a
-// comment. The error names the line.
+// ReadNetworksOf reads a party's networks from a file. Each line is an entry for [strict.Networks],
+// or a row of a regional Internet registry's statistics; rows of other countries are skipped. # or
+// ; starts a comment. The error names the line.
 func ReadNetworksOf(name string, party hotline.Party) (list []netip.Prefix, err error) {
-	err = readNetworks(name, party, func(network netip.Prefix) error {
+	err = forEachNetwork(name, party, func(network netip.Prefix) error {
 		if list = append(list, network); len(list) > MaxPartyPrefixes {
 			return fmt.Errorf("more than %d networks: summarise them", MaxPartyPrefixes)
 		}
@@ -44,8 +44,8 @@ func ReadNetworksOf(name string, party hotline.Party) (list []netip.Prefix, err 
 	return list, err
 }
 
-// readNetworks calls visit for each network of a party in a file.
-func readNetworks(name string, party hotline.Party, visit func(netip.Prefix) error) error {
+// forEachNetwork calls visit for each network of a party in a file.
+func forEachNetwork(name string, party hotline.Party, visit func(netip.Prefix) error) error {
 	f, err := os.Open(name)
 	if err != nil {
 		return err
@@ -151,11 +151,12 @@ func parentPrefix(p netip.Prefix) netip.Prefix {
 	return netip.PrefixFrom(p.Addr(), p.Bits()-1).Masked()
 }
 
-// receivedMark begins a file that KeepNetworks has written.
+// receivedMark begins each file that KeepNetworks writes, which tells it from a list that a
+// technician made.
 const receivedMark = "# sent by "
 
 // KeepNetworks stores the networks that a party has sent in dir, in the format that OpenParties
-// reads. If it leaves dir unchanged instead, left gives the reason.
+// reads. If it stores nothing, as when a technician's own list is in the way, left says why.
 func KeepNetworks(dir string, p hotline.Party, sent string, list hotline.NetworkText) (left string, err error) {
 	if !isCountryCode(string(p)) {
 		return "only a party with a code of two letters can have a list", nil

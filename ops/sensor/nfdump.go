@@ -96,7 +96,7 @@ func (d *flowDecoder) markAmplifiedReply(o *observation) {
 // parseRecord reads the fields of one record. nfdump 1.6 calls the time t_first, and writes its
 // milliseconds without leading zeros.
 func (d *flowDecoder) parseRecord(raw []byte) (rec flowRecord, err error) {
-	var typ, first, older, received, proto, flags, from4, from6, to4, to6, fromPort, toPort, packets, size member
+	var typ, first, older, received, proto, flags, from4, from6, to4, to6, fromPort, toPort, packets, size jsonMember
 	err = d.scan.read(raw, fields{"type": &typ, "first": &first, "t_first": &older, "received": &received,
 		"proto": &proto, "tcp_flags": &flags,
 		"src4_addr": &from4, "src6_addr": &from6, "dst4_addr": &to4, "dst6_addr": &to6, "src_port": &fromPort,
@@ -106,12 +106,12 @@ func (d *flowDecoder) parseRecord(raw []byte) (rec flowRecord, err error) {
 		return rec, fmt.Errorf("not a flow record: %w", err)
 	}
 	var r memberReader
-	rec = flowRecord{typ: r.text(&typ), first: r.text(&first), received: r.text(&received),
-		proto: transportProtocolName(&proto, &r), flags: r.text(&flags),
-		from: cmp.Or(r.text(&from4), r.text(&from6)), to: cmp.Or(r.text(&to4), r.text(&to6)),
-		fromPort: uint16(r.number(&fromPort, math.MaxUint16)), toPort: uint16(r.number(&toPort, math.MaxUint16)),
-		packets: r.number(&packets, math.MaxUint64), bytes: r.number(&size, math.MaxUint64)}
-	if at, ms, ok := strings.Cut(r.text(&older), "."); rec.first == "" && at != "" {
+	rec = flowRecord{typ: r.stringValue(&typ), first: r.stringValue(&first), received: r.stringValue(&received),
+		proto: transportProtocolName(&proto, &r), flags: r.stringValue(&flags),
+		from: cmp.Or(r.stringValue(&from4), r.stringValue(&from6)), to: cmp.Or(r.stringValue(&to4), r.stringValue(&to6)),
+		fromPort: uint16(r.uintValue(&fromPort, math.MaxUint16)), toPort: uint16(r.uintValue(&toPort, math.MaxUint16)),
+		packets: r.uintValue(&packets, math.MaxUint64), bytes: r.uintValue(&size, math.MaxUint64)}
+	if at, ms, ok := strings.Cut(r.stringValue(&older), "."); rec.first == "" && at != "" {
 		if rec.first = at; ok && len(ms) < 3 {
 			ms = strings.Repeat("0", 3-len(ms)) + ms
 		}
@@ -122,11 +122,11 @@ func (d *flowDecoder) parseRecord(raw []byte) (rec flowRecord, err error) {
 
 // transportProtocolName returns the protocol, which nfdump writes as a number or, with some
 // options, as a word.
-func transportProtocolName(m *member, r *memberReader) string {
+func transportProtocolName(m *jsonMember, r *memberReader) string {
 	if m.kind == '"' && len(bytes.Trim(m.raw, `" 0123456789`)) > 0 {
-		return strings.ToUpper(r.text(m))
+		return strings.ToUpper(r.stringValue(m))
 	}
-	switch r.number(m, math.MaxUint8) {
+	switch r.uintValue(m, math.MaxUint8) {
 	case 6:
 		return "TCP"
 	case 17:

@@ -12,16 +12,16 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// member is one member of a JSON object: its unescaped name and its raw value. Both are valid only
-// as long as the record is.
-type member struct {
+// jsonMember is one member of a JSON object: its unescaped name and its raw value. Both are valid
+// only as long as the record is.
+type jsonMember struct {
 	name []byte
 	kind jsontext.Kind // the JSON value's kind; 0 if the member is absent
 	raw  jsontext.Value
 }
 
-// fields are the wanted members of an object by name.
-type fields map[string]*member
+// fields maps the names of the wanted members of a JSON object to the variables that receive them.
+type fields map[string]*jsonMember
 
 // objectReader extracts selected members from JSON objects (RFC 8259). Invalid UTF-8 is displayed
 // as "?", so a label in a legacy encoding does not lose the alert. A duplicate of a selected name
@@ -39,7 +39,7 @@ var errNotObject = errors.New("not a JSON object")
 // the zero value.
 func (o *objectReader) read(data []byte, wanted fields) error {
 	for _, m := range wanted {
-		*m = member{}
+		*m = jsonMember{}
 	}
 	o.in = *bytes.NewBuffer(data)
 	o.dec.Reset(&o.in, jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
@@ -78,16 +78,17 @@ func (o *objectReader) readMember(data []byte, wanted fields) error {
 		return o.dec.SkipValue()
 	}
 	if m.kind != 0 {
-		return fmt.Errorf("the name %q stands twice", sanitize(string(plain), 40))
+		return fmt.Errorf("the name %q stands twice", sanitizeForDisplay(string(plain), 40))
 	}
 	raw, err := o.readValue(data)
 	if err == nil {
-		*m = member{plain, raw.Kind(), raw}
+		*m = jsonMember{plain, raw.Kind(), raw}
 	}
 	return err
 }
 
-// readValue reads the next value and returns its bytes in data, which outlive the decoder's.
+// readValue returns the next JSON value as a slice of data, because the decoder's own slice is
+// valid only until its next call.
 func (o *objectReader) readValue(data []byte) (jsontext.Value, error) {
 	v, err := o.dec.ReadValue()
 	if err != nil {
@@ -99,30 +100,31 @@ func (o *objectReader) readValue(data []byte) (jsontext.Value, error) {
 
 // readObject sets the wanted members from the object in a member. An absent member and null give
 // none; any other value is refused.
-func (m *member) readObject(wanted fields) error { return new(objectReader).readObject(m, wanted) }
+func (m *jsonMember) readObject(wanted fields) error { return new(objectReader).readObject(m, wanted) }
 
-func (o *objectReader) readObject(m *member, wanted fields) error {
+func (o *objectReader) readObject(m *jsonMember, wanted fields) error {
 	switch m.kind {
 	case '{':
 		return o.read(m.raw, wanted)
 	case 'n', 0:
 		for _, w := range wanted {
-			*w = member{}
+			*w = jsonMember{}
 		}
 		return nil
 	}
-	return fmt.Errorf("%s is not an object", sanitize(string(m.name), 40))
+	return fmt.Errorf("%s is not an object", sanitizeForDisplay(string(m.name), 40))
 }
 
-// text returns the string of m; null and an absent member are "".
-func (m *member) text() (string, error) {
+// stringValue returns the member's value, which must be a string. Null and an absent member give
+// "".
+func (m *jsonMember) stringValue() (string, error) {
 	switch m.kind {
 	case '"':
 		return unquote(m.raw), nil
 	case 'n', 0:
 		return "", nil
 	}
-	return "", fmt.Errorf("%s is not a string", sanitize(string(m.name), 40))
+	return "", fmt.Errorf("%s is not a string", sanitizeForDisplay(string(m.name), 40))
 }
 
 // unquote returns the text of a string that the decoder has accepted, in well-formed UTF-8.
@@ -134,9 +136,9 @@ func unquote(raw jsontext.Value) string {
 	return string(text)
 }
 
-// uint returns m as an integer of at most limit; null and an absent member are 0. Log shippers may
-// write 22 as "22" or 22.0.
-func (m *member) uint(limit uint64) (uint64, error) {
+// uintValue returns the member's value as an integer of at most limit. Null and an absent member
+// give 0. Log shippers may write 22 as "22" or 22.0.
+func (m *jsonMember) uintValue(limit uint64) (uint64, error) {
 	digits := m.raw
 	switch m.kind {
 	case 'n', 0:
@@ -151,8 +153,9 @@ func (m *member) uint(limit uint64) (uint64, error) {
 	var v uint64
 	for _, c := range digits {
 		if m.kind != '0' && m.kind != '"' || c < '0' || c > '9' || v > (limit-uint64(c-'0'))/10 {
-			return 0, fmt.Errorf("%s %s is not a whole number up to %d", sanitize(string(m.name), hotline.MaxHitName),
-				sanitize(string(m.raw), hotline.MaxHitName), limit)
+			return 0, fmt.Errorf("%s %s is not a whole number up to %d",
+				sanitizeForDisplay(string(m.name), hotline.MaxHitName),
+				sanitizeForDisplay(string(m.raw), hotline.MaxHitName), limit)
 		}
 		v = v*10 + uint64(c-'0')
 	}
@@ -162,16 +165,16 @@ func (m *member) uint(limit uint64) (uint64, error) {
 // memberReader converts several members in a row and keeps the first error.
 type memberReader struct{ err error }
 
-func (r *memberReader) text(m *member) string {
-	text, err := m.text()
+func (r *memberReader) stringValue(m *jsonMember) string {
+	text, err := m.stringValue()
 	if r.err == nil {
 		r.err = err
 	}
 	return text
 }
 
-func (r *memberReader) number(m *member, most uint64) uint64 {
-	v, err := m.uint(most)
+func (r *memberReader) uintValue(m *jsonMember, most uint64) uint64 {
+	v, err := m.uintValue(most)
 	if r.err == nil {
 		r.err = err
 	}

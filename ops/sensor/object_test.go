@@ -68,7 +68,7 @@ func FuzzObjects(f *testing.F) {
 	}
 	var o objectReader
 	f.Fuzz(func(t *testing.T, data []byte) {
-		var a member
+		var a jsonMember
 		err := o.read(data, fields{"a": &a})
 		want, _, plainErr := plainly(data)
 		if plainErr != nil {
@@ -93,7 +93,7 @@ func FuzzObjects(f *testing.F) {
 		if !reflect.DeepEqual(got, wanted) {
 			t.Fatalf("%q: a is %v, want %v", data, got, wanted)
 		}
-		if text, err := a.text(); a.kind == '"' && (err != nil || text != got) {
+		if text, err := a.stringValue(); a.kind == '"' && (err != nil || text != got) {
 			t.Fatalf("%q: a is the text %q (%v), want %q", data, text, err, got)
 		}
 	})
@@ -197,10 +197,11 @@ func agree(t *testing.T, raw []byte, o *observation, m, alert map[string]any) {
 		t.Fatalf("%q: ends or time: %+v", raw, o)
 	}
 	if fmt.Sprint(o.flow) != plainNumber(m["flow_id"]) || fmt.Sprint(o.fromPort) != plainNumber(m["src_port"]) ||
-		fmt.Sprint(o.destPort) != plainNumber(m["dest_port"]) || o.sensor != sanitize(text(m["host"]), hotline.MaxHitName) {
+		fmt.Sprint(o.destPort) != plainNumber(m["dest_port"]) ||
+		o.sensor != sanitizeForDisplay(text(m["host"]), hotline.MaxHitName) {
 		t.Fatalf("%q: numbers or host: %+v", raw, o)
 	}
-	want := sanitize(text(alert["signature"]), hotline.MaxHitText)
+	want := sanitizeForDisplay(text(alert["signature"]), hotline.MaxHitText)
 	if want == "" {
 		want = fmt.Sprintf("rule %s:%s", plainNumber(alert["gid"]), plainNumber(alert["signature_id"]))
 	}

@@ -38,7 +38,7 @@ const (
 	remarkUndated
 	remarkMarking
 	remarkSignatures
-	remarkHigh // severities of rules; see noteSeverity
+	remarkHigh // remarkHigh to remarkCritical give the severity of the rules that matched.
 	remarkMedium
 	remarkLow
 	remarkCritical
@@ -94,8 +94,8 @@ type observation struct {
 	from, to   netip.Addr
 	sender     netip.Addr
 	addressee  netip.Addr
-	fromPort   uint16 // of sender
-	sourcePort uint16 // of from
+	fromPort   uint16 // port of the packet's sender
+	sourcePort uint16 // port of the address in from, the presumed attacker
 	port       uint16
 	destPort   uint16
 	named      bool
@@ -106,7 +106,7 @@ type observation struct {
 	signature  string
 	family     string
 	label      string    // TLP label of a report
-	hint       [2]string // countries of from and to, as the feed says
+	hint       [2]string // countries of the source and the target, as the feed reports them
 	remarks    remark
 }
 
@@ -151,14 +151,15 @@ func containsWord(text string, words ...string) bool {
 func parseAddress(member, text string) (netip.Addr, error) {
 	addr, err := netip.ParseAddr(text)
 	if err != nil {
-		return netip.Addr{}, fmt.Errorf("%s %q is not an address", member, sanitize(text, hotline.MaxHitName))
+		return netip.Addr{}, fmt.Errorf("%s %q is not an address", member, sanitizeForDisplay(text, hotline.MaxHitName))
 	}
 	return addr.Unmap().WithZone(""), nil
 }
 
-// sanitize makes text from a feed, which an attacker may control, safe to display: it replaces
-// unprintable characters with "?" and truncates to bound bytes at a character boundary.
-func sanitize(text string, bound int) string {
+// sanitizeForDisplay makes text from a feed, which an attacker may control, safe to show. It
+// replaces unprintable characters with "?" and truncates the text to bound bytes at a character
+// boundary.
+func sanitizeForDisplay(text string, bound int) string {
 	if len(text) <= bound && isPlainASCII(text) {
 		return text
 	}

@@ -83,8 +83,8 @@ func DefaultReflectorPorts() []uint16 {
 // Options control how a feed is turned into hits. The zero value is usable. A nil list means the
 // default; an empty one means none.
 type Options struct {
-	// Sensor is the sensor's name; "": each line names the sensor ("host" in EVE, "feed.name" in
-	// IntelMQ).
+	// Sensor is the sensor's name. If it is empty, the name comes from each line ("host" in EVE,
+	// "feed.name" in IntelMQ).
 	Sensor string
 	// Window is the longest time between an event and the first one of the same hit; 0 means
 	// DefaultWindow.
@@ -109,12 +109,12 @@ type Options struct {
 	// ReflectorPorts are the UDP ports of services that attackers abuse as reflectors. Nil means
 	// DefaultReflectorPorts.
 	ReflectorPorts []uint16
-	// Directions and Natures select the hits that ring, that is, enter the triage queue. Nil means
-	// outbound and unconfirmed, and attacks.
+	// Directions and Natures select the hits that ring, that is, enter the triage queue. Nil
+	// Directions means outbound and unconfirmed hits; nil Natures means attacks.
 	Directions []hotline.HitDirection
 	Natures    []hotline.HitNature
-	// Parties holds the networks of other parties. Inbound attacks out of the networks of one party
-	// make one hit, which rings. Nil: no such hits.
+	// Parties holds the networks of other parties. All inbound attacks from one party's networks
+	// make one hit, which enters the triage queue. If it is nil, there are no such hits.
 	Parties *Parties
 	// PartyThreshold is the least number of events in a hit of a party; 0 means
 	// DefaultPartyThreshold.
@@ -124,7 +124,7 @@ type Options struct {
 	// Zone is the zone of times without an offset; nil means UTC. nfdump writes the local time of
 	// its machine.
 	Zone *time.Location
-	// Countries gives a hint about each address that a hit shows; nil: no hint.
+	// Countries, if not nil, adds the likely country to each address that a hit shows.
 	Countries *Countries
 	// MaxHits limits the number of hits, and so memory; 0 means DefaultMaxHits.
 	MaxHits int
@@ -164,7 +164,7 @@ func (o *Options) Settle() error {
 				key, MergeFamily, MergePort, MergeDestination)
 		}
 	}
-	if sanitize(o.Sensor, hotline.MaxHitName) != o.Sensor {
+	if sanitizeForDisplay(o.Sensor, hotline.MaxHitName) != o.Sensor {
 		return fmt.Errorf("sensor: name %q is not printable text of up to %d bytes", o.Sensor, hotline.MaxHitName)
 	}
 	return nil

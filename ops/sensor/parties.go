@@ -32,7 +32,7 @@ const (
 // Parties holds the networks that other parties list as theirs. It is immutable and safe for
 // concurrent use.
 type Parties struct {
-	// codes of the parties that list exactly this network, with spaces between them
+	// table maps each network to the codes of the parties that list it, separated by spaces.
 	table   bart.Table[string]
 	counts  map[hotline.Party]int
 	skipped []string
@@ -66,7 +66,7 @@ func OpenParties(dir string, self hotline.Party) (*Parties, error) {
 			err = fmt.Errorf("%s is not named after a party: rename it to a code of two capital letters and %s",
 				name, partyExt)
 		default:
-			if err = p.read(name, code); err != nil {
+			if err = p.loadPartyFile(name, code); err != nil {
 				err = fmt.Errorf("%s: %w", name, err)
 			}
 		}
@@ -128,22 +128,22 @@ func (p *Parties) Warnings(territory *Prefixes) (lines []string) {
 	return lines
 }
 
-// read adds the networks in the file of one party.
-func (p *Parties) read(name, code string) error {
+// loadPartyFile adds the networks in the file of one party.
+func (p *Parties) loadPartyFile(name, code string) error {
 	party := hotline.Party(code)
 	p.counts[party] += 0 // create the count, so that an empty file is reported as empty
-	return readNetworks(name, party, func(network netip.Prefix) error {
+	return forEachNetwork(name, party, func(network netip.Prefix) error {
 		if codes, _ := p.table.Get(network); !strings.Contains(codes, code) {
 			p.counts[party]++
 		}
-		if p.add(network, code); p.table.Size() > MaxPartyPrefixes {
+		if p.addNetwork(network, code); p.table.Size() > MaxPartyPrefixes {
 			return fmt.Errorf("all files together list more than %d networks: summarise them", MaxPartyPrefixes)
 		}
 		return nil
 	})
 }
 
-func (p *Parties) add(network netip.Prefix, code string) {
+func (p *Parties) addNetwork(network netip.Prefix, code string) {
 	p.table.Modify(network, func(codes string, _ bool) (string, bool) { return joinCodes(codes, code), false })
 }
 
@@ -157,8 +157,8 @@ func joinCodes(a, b string) string {
 	return strings.Join(slices.Compact(list), " ")
 }
 
-// partiesForAddress returns the codes of all parties that list a network with this address, with
-// spaces between them; "": none does.
+// partiesForAddress returns the codes of all parties whose networks contain addr, separated by
+// spaces, or "".
 func (p *Parties) partiesForAddress(addr netip.Addr) (codes string) {
 	if p == nil || !addr.IsValid() || !p.table.Contains(addr) {
 		return ""
@@ -182,7 +182,8 @@ func (g *aggregator) groupByParty(e *event, id *groupID) {
 	}
 }
 
-// partyHint returns the parties of each shown source of a hit.
+// partyHint returns a hint that attributes each source address shown in a hit to the networks of
+// the given parties.
 func partyHint(codes string, from []string) *hotline.HitHint {
 	t := &hotline.HitHint{Table: hotline.HitParties}
 	for _, code := range strings.Fields(codes) {

@@ -135,10 +135,10 @@ func newDecoder(g *aggregator, fileName string) (decoder, recordSplitter, error)
 		return newXARFDecoder(g.opt), recordSplitter{}, nil
 	case SourceZeek:
 		d := newZeekDecoder(g.opt)
-		return d, recordSplitter{table: d.table}, nil
+		return d, recordSplitter{table: d.tableReader}, nil
 	case SourceShadowserver:
 		d := newShadowserverDecoder(g.opt, fileName)
-		return d, recordSplitter{table: d.table}, nil
+		return d, recordSplitter{table: d.tableReader}, nil
 	}
 	return nil, recordSplitter{}, fmt.Errorf("sensor: no feed is called %q: known are %v", g.source, Sources())
 }
@@ -161,13 +161,13 @@ func Read(source string, r io.Reader, territory *Prefixes, opt Options) (Report,
 	} else {
 		u := unpacker{take: func(name string, inArchive bool, in *bufio.Reader) error {
 			if inArchive {
-				report.file = sanitize(name, maxShownName)
+				report.file = sanitizeForDisplay(name, maxShownName)
 			}
 			return report.readFile(name, in, g)
 		}}
 		err = u.forEachFile(r)
 	}
-	report.finish(g)
+	report.setHitsAndCounts(g)
 	return report, err
 }
 
@@ -177,14 +177,14 @@ func (r *Report) readFile(name string, in io.Reader, g *aggregator) error {
 	if err != nil {
 		return err
 	}
-	err = records.forEachRecord(textReader(in), func(raw []byte, long bool) {
+	err = records.forEachRecord(newUTF8Reader(in), func(raw []byte, long bool) {
 		r.addRecord(records.first, raw, long, d, g)
 	})
 	if err != nil {
 		return fmt.Errorf("sensor feed: line %d: %w", records.line+1, err)
 	}
 	if t := records.table; t != nil && t.preamble > 0 {
-		// No header came, so these lines were not titles.
+		// The file has no header, so the lines that were skipped as titles count as broken.
 		r.Skipped, r.Broken = r.Skipped-t.preamble, r.Broken+t.preamble
 		r.addProblem(1, t.noHeaderError().Error())
 	}
@@ -204,9 +204,9 @@ func (s *stickyReader) Read(p []byte) (n int, err error) {
 	return n, s.err
 }
 
-// textReader converts a feed to UTF-8 with line feeds. Windows shells save UTF-16, and spreadsheets
-// on macOS can end lines with a carriage return alone.
-func textReader(in io.Reader) *bufio.Reader {
+// newUTF8Reader converts a feed to UTF-8 with line feeds. Windows shells save UTF-16, and
+// spreadsheets on macOS can end lines with a carriage return alone.
+func newUTF8Reader(in io.Reader) *bufio.Reader {
 	// Peek's errors are ignored here: they recur when the first line is read.
 	b := bufio.NewReaderSize(in, 64<<10)
 	if mark, _ := b.Peek(2); string(mark) == "\xff\xfe" || string(mark) == "\xfe\xff" || string(mark) == "\xef\xbb" {
@@ -223,7 +223,7 @@ func textReader(in io.Reader) *bufio.Reader {
 	}), MaxLine)
 }
 
-// ReadSuricata is Read of SourceSuricata.
+// ReadSuricata calls Read with SourceSuricata.
 func ReadSuricata(r io.Reader, territory *Prefixes, opt Options) (Report, error) {
 	return Read(SourceSuricata, r, territory, opt)
 }
@@ -260,8 +260,9 @@ func (r *Report) addRecord(line int, raw []byte, long bool, d decoder, g *aggreg
 	}
 }
 
-// limits is the number of slots in Report.Problems reserved for caveats about the whole feed.
-const limits = 3
+// reservedCaveats is the number of slots in Report.Problems reserved for caveats about the whole
+// feed.
+const reservedCaveats = 3
 
 // addCaveat adds a problem that concerns the whole feed.
 func (r *Report) addCaveat(text string) {
@@ -274,17 +275,17 @@ func (r *Report) addBrokenLine(line int, text string) {
 }
 
 func (r *Report) addProblem(line int, text string) {
-	if len(r.Problems) < MaxProblems-limits {
+	if len(r.Problems) < MaxProblems-reservedCaveats {
 		if r.file != "" {
 			text = r.file + ": " + text
 		}
-		r.Problems = append(r.Problems, Problem{Line: line, Text: sanitize(text, hotline.MaxHitText)})
+		r.Problems = append(r.Problems, Problem{Line: line, Text: sanitizeForDisplay(text, hotline.MaxHitText)})
 	}
 }
 
-// finish sets the hits and the counts that follow from them.
-func (r *Report) finish(g *aggregator) {
-	r.Hits, r.Below = g.finish()
+// setHitsAndCounts sets the hits and the counts that follow from them.
+func (r *Report) setHitsAndCounts(g *aggregator) {
+	r.Hits, r.Below = g.buildAllHits()
 	r.Refused = g.refused
 	r.Merged = r.Events - r.Refused - r.Below - len(r.Hits)
 	if noise := r.Refused - g.lost; noise > 0 {
@@ -329,7 +330,8 @@ func parseTime(text string, zone *time.Location) (at time.Time, offset bool, err
 		}
 		return at, form.offset, nil
 	}
-	return time.Time{}, false, fmt.Errorf("timestamp %q is in no known form", sanitize(text, hotline.MaxHitText))
+	return time.Time{}, false,
+		fmt.Errorf("timestamp %q is in no known form", sanitizeForDisplay(text, hotline.MaxHitText))
 }
 
 // setTime sets the time of an observation, and notes a time without an offset.

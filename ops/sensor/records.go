@@ -11,16 +11,17 @@ import (
 // array, or one behind a prefix such as a syslog header or "@cee:". It holds one record, at most
 // MaxLine bytes long.
 type recordSplitter struct {
-	table *table // if not nil, a line that starts no JSON is a row of this table
-	part  []byte // lines of an unfinished record
-	depth int    // number of unclosed braces in the unfinished record
-	long  bool   // the unfinished record exceeded MaxLine and was discarded
-	line  int    // number of the newest line
-	first int    // number of the record's first line
+	table *tableReader // if not nil, a line that starts no JSON is a row of this table
+	part  []byte       // lines of an unfinished record
+	depth int          // number of unclosed braces in the unfinished record
+	long  bool         // the unfinished record exceeded MaxLine and was discarded
+	line  int          // number of the newest line
+	first int          // number of the record's first line
 }
 
-// addLine passes each record that ends in this line to found. The bytes are valid until found
-// returns. A blank line, and a line of a broken record, count as records. A long line has no bytes.
+// addLine calls found for each record that ends in this line; the bytes are valid only during the
+// call. A blank line and a line that is not JSON count as records too. For a line longer than
+// MaxLine, found gets no bytes.
 func (r *recordSplitter) addLine(line []byte, long bool, found func(raw []byte, long bool)) {
 	r.line++
 	if r.table != nil && r.depth == 0 && r.addRow(line, long, found) {
@@ -39,11 +40,11 @@ func (r *recordSplitter) addLine(line []byte, long bool, found func(raw []byte, 
 	case r.depth == 0 && isSingleRecord(line):
 		found(line, false)
 	case r.depth == 0 && len(bytes.Trim(line, "[], \t")) == 0 && len(line) > 0:
-		// the brackets and commas of an enclosing array
+		// Skip a line that holds only the brackets and commas of an enclosing JSON array.
 	case r.depth == 0 && bytes.IndexByte(line, '{') < 0:
 		found(line, false)
 	default:
-		r.split(line, found)
+		r.splitObjects(line, found)
 	}
 }
 
@@ -89,9 +90,9 @@ func isSingleRecord(line []byte) bool {
 		!bytes.Contains(line, []byte("},{"))
 }
 
-// split calls found for each JSON object that ends in this line. It counts braces outside of
+// splitObjects calls found for each JSON object that ends in this line. It counts braces outside of
 // strings; an object may have begun in an earlier line.
-func (r *recordSplitter) split(line []byte, found func(raw []byte, long bool)) {
+func (r *recordSplitter) splitObjects(line []byte, found func(raw []byte, long bool)) {
 	from, quoted := 0, false
 	for i := 0; i < len(line); i++ {
 		switch c := line[i]; {
@@ -106,13 +107,13 @@ func (r *recordSplitter) split(line []byte, found func(raw []byte, long bool)) {
 			}
 		case c == '}' && r.depth > 0:
 			if r.depth--; r.depth == 0 {
-				r.buffer(line[from : i+1])
+				r.appendToRecord(line[from : i+1])
 				r.flush(found)
 			}
 		}
 	}
 	if r.depth > 0 {
-		r.buffer(line[from:])
+		r.appendToRecord(line[from:])
 		r.part = append(r.part, '\n')
 	}
 	if quoted {
@@ -122,7 +123,7 @@ func (r *recordSplitter) split(line []byte, found func(raw []byte, long bool)) {
 	}
 }
 
-func (r *recordSplitter) buffer(part []byte) {
+func (r *recordSplitter) appendToRecord(part []byte) {
 	if r.long = r.long || len(r.part)+len(part) > MaxLine; r.long {
 		part, r.part = nil, r.part[:0]
 	}
@@ -154,8 +155,7 @@ func nextLine(in *bufio.Reader) (raw []byte, long bool, err error) {
 	return bytes.TrimRight(raw, "\r\n"), false, err
 }
 
-// forEachRecord passes every record of a feed to found, until the end of the feed or an error of
-// in.
+// forEachRecord calls found for every record of a feed, until the end of the input or a read error.
 func (r *recordSplitter) forEachRecord(in *bufio.Reader, found func(raw []byte, long bool)) error {
 	for {
 		line, long, err := nextLine(in)

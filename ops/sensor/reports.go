@@ -21,10 +21,10 @@ const expiryGrace = 30 * 24 * time.Hour
 // Omission is an address or a network that a report of another team names and that gave no hit.
 type Omission struct {
 	Address string `json:"address"`
-	// Own is true if any part of it is in the party's territory.
+	// Own is true if any part of Address is in the party's territory.
 	Own    bool   `json:"own"`
 	Reason string `json:"reason"`
-	// Report is the TLP label and the title.
+	// Report is the TLP label and the title of the report that names Address.
 	Report string `json:"report"`
 }
 
@@ -49,27 +49,27 @@ func (r *Report) readReports(in io.Reader, g *aggregator, now time.Time) error {
 		r.addProblem(0, "the file is one page of an answer: fetch the next page from the server too")
 	}
 	for _, o := range content.Omitted {
-		r.skipNetwork(g, o.Network, o.Reason, reportTitle(o.Label, o.Title))
+		r.addOmission(g, o.Network, o.Reason, reportTitle(o.Label, o.Title))
 	}
 	for i := range content.Findings {
 		f := &content.Findings[i]
 		host, title := netip.PrefixFrom(f.From, f.From.BitLen()), reportTitle(f.Label, f.Title)
 		switch {
 		case !f.Until.IsZero() && now.Sub(f.Until) > expiryGrace:
-			r.skipNetwork(g, host, "expired on "+f.Until.Format(time.DateOnly), title)
+			r.addOmission(g, host, "expired on "+f.Until.Format(time.DateOnly), title)
 		case !g.opt.allowsRule(title, ""):
-			r.skipNetwork(g, host, "its title is not among the signatures that count", title)
+			r.addOmission(g, host, "its title is not among the signatures that count", title)
 		default:
 			r.Events++
 			g.addObservation(findingToObservation(f, g.opt, now))
 		}
 	}
-	slices.SortStableFunc(r.Omitted, func(a, b Omission) int { return cmp.Compare(a.rank(), b.rank()) })
+	slices.SortStableFunc(r.Omitted, func(a, b Omission) int { return cmp.Compare(a.sortKey(), b.sortKey()) })
 	return nil
 }
 
-// rank returns a sort key that puts our own networks first, then our own addresses.
-func (o *Omission) rank() int {
+// sortKey returns a sort key that puts our own networks first, then our own addresses.
+func (o *Omission) sortKey() int {
 	switch {
 	case !o.Own:
 		return 2
@@ -79,7 +79,7 @@ func (o *Omission) rank() int {
 	return 1
 }
 
-func (r *Report) skipNetwork(g *aggregator, network netip.Prefix, reason, title string) {
+func (r *Report) addOmission(g *aggregator, network netip.Prefix, reason, title string) {
 	o := Omission{Address: network.String(), Reason: reason, Report: title}
 	o.Own = g.territory.overlaps(network)
 	if network.IsSingleIP() {
@@ -91,12 +91,13 @@ func (r *Report) skipNetwork(g *aggregator, network netip.Prefix, reason, title 
 
 // reportTitle puts the TLP label before the title, where truncation cannot remove it.
 func reportTitle(label, title string) string {
-	title = cmp.Or(oneLine(title), "report without a title")
-	return sanitize(strings.TrimSpace(label+" "+title), hotline.MaxHitText)
+	title = cmp.Or(collapseWhitespace(title), "report without a title")
+	return sanitizeForDisplay(strings.TrimSpace(label+" "+title), hotline.MaxHitText)
 }
 
-// oneLine returns the beginning of a text with single spaces in place of all white space.
-func oneLine(text string) string {
+// collapseWhitespace returns the beginning of a text with single spaces in place of all white
+// space.
+func collapseWhitespace(text string) string {
 	return strings.Join(strings.Fields(text[:min(len(text), 4*hotline.MaxHitText)]), " ")
 }
 
@@ -106,8 +107,9 @@ func findingToObservation(f *indicators.Finding, opt *Options, now time.Time) *o
 	o := &observation{
 		at: f.At.UTC(), from: f.From, to: f.To, port: f.Port, destPort: f.Port, named: true,
 		nature: hotline.HitAttack, protocol: f.Protocol, signature: title, family: title,
-		sensor: cmp.Or(opt.Sensor, sanitize(oneLine(f.Author), hotline.MaxHitName)), listed: !f.Traffic,
-		label: f.Label, sourcePort: f.FromPort,
+		sensor: cmp.Or(opt.Sensor, sanitizeForDisplay(collapseWhitespace(f.Author), hotline.MaxHitName)),
+		listed: !f.Traffic,
+		label:  f.Label, sourcePort: f.FromPort,
 	}
 	details := ""
 	if !f.Until.IsZero() && f.Until.Before(now) {

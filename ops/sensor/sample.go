@@ -10,11 +10,13 @@ import (
 // maxSampleRows limits the rows of one hit. Its notes hold about this many.
 const maxSampleRows = 16
 
-// sample keeps some of a hit's connections. It prefers those that add a network of targets, then a
-// target, then a source, so that a loud victim does not crowd out a quiet one in another state.
-type sample struct {
+// trafficSample keeps some of a hit's connections. It prefers those that add a network of targets,
+// then a target, then a source, so that a loud victim does not crowd out a quiet one in another
+// state.
+type trafficSample struct {
 	rows []sampleRow
-	// The row that adds least to the others, and how much. Both are set once the sample is full.
+	// weakest is the index of the row to replace next, the one that adds least variety, and
+	// weakestGain is its score. Both are set once the sample is full.
 	weakest, weakestGain int
 }
 
@@ -25,28 +27,29 @@ type sampleRow struct {
 	count          uint64
 }
 
-// add counts an event. An event whose time is only that of its report gives no row: with a wrong
-// time, a provider would find the wrong subscriber.
-func (s *sample) add(e *event) {
+// addEvent counts an event. An event whose time is only that of its report gives no row: with a
+// wrong time, a provider would find the wrong subscriber.
+func (s *trafficSample) addEvent(e *event) {
 	if e.remarks&(remarkUndated|remarkReported) != 0 {
 		return
 	}
 	at := hotline.Time(e.at.UnixMilli())
-	row := sampleRow{endpoint(e.from, e.sourcePort), endpoint(e.to, e.port), at, at, 1}
+	row := sampleRow{knownAddrPort(e.from, e.sourcePort), knownAddrPort(e.to, e.port), at, at, 1}
 	if row.source.IsValid() || row.target.IsValid() {
-		s.insert(row)
+		s.insertRow(row)
 	}
 }
 
-// endpoint returns the zero value for an address that the feed does not know.
-func endpoint(addr netip.Addr, port uint16) netip.AddrPort {
+// knownAddrPort joins an address and a port. It returns the zero value if the address is missing or
+// unspecified.
+func knownAddrPort(addr netip.Addr, port uint16) netip.AddrPort {
 	if !addr.IsValid() || addr.IsUnspecified() {
 		return netip.AddrPort{}
 	}
 	return netip.AddrPortFrom(addr, port)
 }
 
-func (s *sample) insert(row sampleRow) {
+func (s *trafficSample) insertRow(row sampleRow) {
 	for i := range s.rows {
 		if r := &s.rows[i]; r.source == row.source && r.target == row.target {
 			r.first, r.last, r.count = min(r.first, row.first), max(r.last, row.last), r.count+row.count
@@ -56,7 +59,7 @@ func (s *sample) insert(row sampleRow) {
 	switch {
 	case len(s.rows) < maxSampleRows:
 		s.rows = append(s.rows, row)
-	case row.gain(s.rows, s.weakest) > s.weakestGain:
+	case row.noveltyScore(s.rows, s.weakest) > s.weakestGain:
 		s.rows[s.weakest] = row
 	default:
 		return
@@ -65,22 +68,23 @@ func (s *sample) insert(row sampleRow) {
 		return
 	}
 	for i := range s.rows {
-		if gain := s.rows[i].gain(s.rows, i); i == 0 || gain <= s.weakestGain {
+		if gain := s.rows[i].noveltyScore(s.rows, i); i == 0 || gain <= s.weakestGain {
 			s.weakest, s.weakestGain = i, gain
 		}
 	}
 }
 
-// What a row can add to a sample. Each outweighs all before it together.
+// Scores for the kinds of variety that a row can add to a sample. Each outweighs all earlier ones
+// together.
 const (
 	newSource = 1 << iota
 	newTarget
-	newSite   // a /24 or /48 of targets
-	newRegion // a /16 or /32 of targets
+	newSite   // a target in a new /24 (IPv6: /48)
+	newRegion // a target in a new /16 (IPv6: /32)
 )
 
-// gain returns what r adds to rows, not counting the row at index skip.
-func (r *sampleRow) gain(rows []sampleRow, skip int) int {
+// noveltyScore rates how much variety r adds to rows, ignoring the row at index skip.
+func (r *sampleRow) noveltyScore(rows []sampleRow, skip int) int {
 	gain := newSource | newTarget | newSite | newRegion
 	target := r.target.Addr()
 	siteBits, regionBits := 24, 16
@@ -107,21 +111,21 @@ func (r *sampleRow) gain(rows []sampleRow, skip int) int {
 	return gain
 }
 
-// traffic returns the rows of a hit, those that add most first, because the notes may not hold all.
-// Each of the hit's events that is in no row counts as one row left out.
-func (s *sample) traffic(h *hotline.Hit) (t hotline.Traffic) {
+// toTraffic returns the rows of a hit, those that add most first, because the notes may not hold
+// all. Each of the hit's events that is in no row counts as one row left out.
+func (s *trafficSample) toTraffic(h *hotline.Hit) (t hotline.Traffic) {
 	rows, covered := slices.Clone(s.rows), uint64(0)
 	for n := range rows {
 		best, bestGain := n, -1
 		for i := n; i < len(rows); i++ {
-			if gain := rows[i].gain(rows[:n], -1); gain > bestGain {
+			if gain := rows[i].noveltyScore(rows[:n], -1); gain > bestGain {
 				best, bestGain = i, gain
 			}
 		}
 		row := rows[best]
 		copy(rows[n+1:], rows[n:best])
 		rows[n] = row
-		t.Rows = append(t.Rows, row.export(h.Protocol))
+		t.Rows = append(t.Rows, row.toTrafficRow(h.Protocol))
 		covered += row.count
 	}
 	if len(rows) > 0 && h.Count > covered {
@@ -130,7 +134,7 @@ func (s *sample) traffic(h *hotline.Hit) (t hotline.Traffic) {
 	return t
 }
 
-func (r *sampleRow) export(protocol string) hotline.TrafficRow {
+func (r *sampleRow) toTrafficRow(protocol string) hotline.TrafficRow {
 	row := hotline.TrafficRow{First: r.first, Protocol: protocol, Count: r.count}
 	if r.last > r.first {
 		row.Last = r.last
@@ -142,28 +146,30 @@ func (r *sampleRow) export(protocol string) hotline.TrafficRow {
 		row.Target, row.TargetPort = r.target.Addr().String(), r.target.Port()
 	}
 	if protocol == "UNKNOWN" || protocol == "OTHER" || row.Validate() != nil {
-		row.Protocol = "" // the hit still has the feed's own word
+		// The row omits a protocol that it cannot express; the hit still names it.
+		row.Protocol = ""
 	}
 	return row
 }
 
-// save returns the rows in their text form, for the state file.
-func (s *sample) save() (lines []string) {
+// formatRows returns the rows in their text form, for the state file.
+func (s *trafficSample) formatRows() (lines []string) {
 	for i := range s.rows {
-		lines = append(lines, s.rows[i].export("").String())
+		lines = append(lines, s.rows[i].toTrafficRow("").String())
 	}
 	return lines
 }
 
-func (s *sample) restore(lines []string) error {
+func (s *trafficSample) restoreRows(lines []string) error {
 	for _, line := range lines {
 		r, err := hotline.ParseTrafficRow(line)
 		if err != nil {
 			return err
 		}
-		source, _ := netip.ParseAddr(r.Source) // valid or absent
+		// ParseTrafficRow has checked that each address is valid or empty.
+		source, _ := netip.ParseAddr(r.Source)
 		target, _ := netip.ParseAddr(r.Target)
-		s.insert(sampleRow{endpoint(source, r.SourcePort), endpoint(target, r.TargetPort),
+		s.insertRow(sampleRow{knownAddrPort(source, r.SourcePort), knownAddrPort(target, r.TargetPort),
 			r.First, max(r.First, r.Last), r.Count})
 	}
 	return nil

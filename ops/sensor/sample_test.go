@@ -66,13 +66,14 @@ func TestSampleKeepsTheQuietVictim(t *testing.T) {
 	if got.Rows[1].Target != "192.0.2.90" || len(targets) != maxSampleRows || got.Omitted != 501-maxSampleRows {
 		t.Errorf("%v", got)
 	}
-	var restored sample
-	if err := restored.restore(strings.Split(hotline.Traffic{Rows: got.Rows}.String(), "\n")); err != nil {
+	var restored trafficSample
+	if err := restored.restoreRows(strings.Split(hotline.Traffic{Rows: got.Rows}.String(), "\n")); err != nil {
 		t.Fatal(err)
 	}
-	var again sample
-	if err := again.restore(restored.save()); err != nil || !slices.Equal(again.traffic(&r.Hits[0]).Rows, got.Rows) {
-		t.Errorf("%v, %v", again.traffic(&r.Hits[0]), err)
+	var again trafficSample
+	if err := again.restoreRows(restored.formatRows()); err != nil ||
+		!slices.Equal(again.toTraffic(&r.Hits[0]).Rows, got.Rows) {
+		t.Errorf("%v, %v", again.toTraffic(&r.Hits[0]), err)
 	}
 }
 

@@ -14,8 +14,9 @@ import (
 // shadowserverTypes gives the incident type of a report by a part of its name. The first match
 // counts. The names are those of github.com/The-Shadowserver-Foundation/report_schema.
 var shadowserverTypes = []struct{ part, incident string }{
-	{"ddos_amp", "ddos"}, // lists victims: their address was forged as the source
-	{"ddos", "ddos"},     // participants, and the servers that give them orders
+	// amplification reports list victims, whose address was forged as the source
+	{"ddos_amp", "ddos"},
+	{"ddos", "ddos"}, // other DDoS reports list participants and their command servers
 	{"brute_force", "brute-force"},
 	{"sinkhole", "infected-system"},
 	{"compromised", "system-compromise"},
@@ -39,7 +40,7 @@ var shadowserverName = regexp.MustCompile(`(\d{4}-\d\d-\d\d)-([a-z0-9_]+)`)
 // of the file says what the rows mean: a host that called a sinkhole and one that attacked have the
 // same columns.
 type shadowserverDecoder struct {
-	*table
+	*tableReader
 	opt    *Options
 	date   time.Time // the date in the file's name, or zero
 	report string    // the type in the file's name, or empty
@@ -47,18 +48,19 @@ type shadowserverDecoder struct {
 }
 
 func newShadowserverDecoder(opt *Options, fileName string) *shadowserverDecoder {
-	d := &shadowserverDecoder{opt: opt, table: newTable([][]string{{"timestamp"}, {"src_ip", "ip"}},
+	d := &shadowserverDecoder{opt: opt, tableReader: newTable([][]string{{"timestamp"}, {"src_ip", "ip"}},
 		"protocol", "src_port", "port", "src_geo", "geo", "dst_ip", "dst_port", "dst_geo", "severity",
 		"infection", "tag")}
 	if m := shadowserverName.FindStringSubmatch(strings.ToLower(fileName)); m != nil &&
-		shadowserverIncident(m[2]) != "" {
-		d.date, _ = time.Parse(time.DateOnly, m[1]) // A wrong date is as good as none.
-		d.report = sanitize(m[2], hotline.MaxHitName)
+		shadowserverIncidentType(m[2]) != "" {
+		// An invalid date in the file name is treated as absent.
+		d.date, _ = time.Parse(time.DateOnly, m[1])
+		d.report = sanitizeForDisplay(m[2], hotline.MaxHitName)
 	}
 	return d
 }
 
-func shadowserverIncident(report string) string {
+func shadowserverIncidentType(report string) string {
 	for _, t := range shadowserverTypes {
 		if strings.Contains(report, t.part) {
 			return t.incident
@@ -73,9 +75,9 @@ func (d *shadowserverDecoder) reportType() (string, error) {
 	if d.report != "" {
 		return d.report, nil
 	}
-	infection := strings.ReplaceAll(strings.ToLower(d.text("infection")), "-", "_")
+	infection := strings.ReplaceAll(strings.ToLower(d.cellText("infection")), "-", "_")
 	if containsWord(infection, "ddos_participant", "ddos_amp", "brute_force", "_scan") {
-		return sanitize(infection, hotline.MaxHitName), nil
+		return sanitizeForDisplay(infection, hotline.MaxHitName), nil
 	}
 	return "", errors.New("the type of report is unknown: name the file as Shadowserver did, " +
 		"such as 2026-01-31-event4_sinkhole-xa.csv")
@@ -83,17 +85,17 @@ func (d *shadowserverDecoder) reportType() (string, error) {
 
 // decode reads one row. It returns errNothing for a row without an address.
 func (d *shadowserverDecoder) decode(raw []byte) (*observation, error) {
-	if err := d.read(raw); err != nil {
+	if err := d.parseRecord(raw); err != nil {
 		return nil, err
 	}
 	o := &d.seen
 	*o = observation{named: true, sensor: cmp.Or(d.opt.Sensor, "Shadowserver"),
-		hint: [2]string{countryCode(d.text("src_geo", "geo")), countryCode(d.text("dst_geo"))}}
-	if err := o.setCellTime(d.text("timestamp"), time.UTC, d.date); err != nil {
+		hint: [2]string{countryCodeOrEmpty(d.cellText("src_geo", "geo")), countryCodeOrEmpty(d.cellText("dst_geo"))}}
+	if err := o.setCellTime(d.cellText("timestamp"), time.UTC, d.date); err != nil {
 		return nil, err
 	}
 	o.remarks &^= remarkNoOffset // Shadowserver's times are defined to be in UTC.
-	err := o.readEndpoints(d.table, []string{"src_ip", "ip"}, []string{"src_port", "port"}, []string{"dst_ip"},
+	err := o.readEndpoints(d.tableReader, []string{"src_ip", "ip"}, []string{"src_port", "port"}, []string{"dst_ip"},
 		[]string{"dst_port"})
 	if err != nil {
 		return nil, err
@@ -109,8 +111,8 @@ func (d *shadowserverDecoder) decode(raw []byte) (*observation, error) {
 		o.from, o.to, o.port, o.sourcePort = netip.IPv4Unspecified(), o.from, 0, 0
 		o.remarks |= remarkNoAttacker
 	}
-	o.setProtocol(d.text("protocol"))
-	o.remarks |= severityByWord(d.text("severity"))
-	detail := strings.TrimSpace(report + " " + sanitize(d.text("infection", "tag"), hotline.MaxHitName))
-	return o, o.classify(d.opt, shadowserverIncident(report), report, detail)
+	o.setProtocol(d.cellText("protocol"))
+	o.remarks |= severityByWord(d.cellText("severity"))
+	detail := strings.TrimSpace(report + " " + sanitizeForDisplay(d.cellText("infection", "tag"), hotline.MaxHitName))
+	return o, o.setSignatureAndNature(d.opt, shadowserverIncidentType(report), report, detail)
 }

@@ -359,7 +359,7 @@ func TestReadingIsBounded(t *testing.T) {
 	if h.Count != 5000 || h.ToTotal != hotline.MaxHitTotal || h.PortTotal != hotline.MaxHitTotal || !noted(h, "lower bounds") {
 		t.Errorf("count %d, to %d, ports %d, notes %q", h.Count, h.ToTotal, h.PortTotal, h.Notes)
 	}
-	if r.Broken != MaxProblems+5 || len(r.Problems) != MaxProblems-limits {
+	if r.Broken != MaxProblems+5 || len(r.Problems) != MaxProblems-reservedCaveats {
 		t.Errorf("%d broken, %d problems", r.Broken, len(r.Problems))
 	}
 	feed.Reset()

@@ -23,9 +23,9 @@ import (
 // maxPreamble is how many lines of titles may come before the header of a table.
 const maxPreamble = 20
 
-// table reads the named cells of records that are rows of CSV or TSV, or flat JSON objects. It
-// finds the header and the separator by itself, since a spreadsheet may have saved the file.
-type table struct {
+// tableReader reads the named cells of records that are rows of CSV or TSV, or flat JSON objects.
+// It finds the header and the separator by itself, since a spreadsheet may have saved the file.
+type tableReader struct {
 	// required lists the columns that make a line the header. Of each group one must be present.
 	required [][]string
 	members  fields // the wanted columns, by name
@@ -43,18 +43,19 @@ type table struct {
 	object objectReader
 }
 
-func newTable(required [][]string, optional ...string) *table {
-	t := &table{required: required, members: fields{}}
+func newTable(required [][]string, optional ...string) *tableReader {
+	t := &tableReader{required: required, members: fields{}}
 	for _, name := range append(slices.Concat(required...), optional...) {
-		t.members[name] = new(member)
+		t.members[name] = new(jsonMember)
 	}
 	t.csv = csv.NewReader(bufio.NewReader(&t.line))
 	t.csv.FieldsPerRecord, t.csv.LazyQuotes, t.csv.ReuseRecord = -1, true, true
 	return t
 }
 
-// read makes raw the current record. It returns errNothing for a header, a comment or an empty row.
-func (t *table) read(raw []byte) error {
+// parseRecord parses raw as the table's current record. It returns errNothing for a header, a
+// comment or an empty row.
+func (t *tableReader) parseRecord(raw []byte) error {
 	switch {
 	case raw[0] == '{':
 		t.cells = nil
@@ -67,7 +68,7 @@ func (t *table) read(raw []byte) error {
 	case t.header == "":
 		return t.noHeaderError()
 	}
-	t.cells = t.split(raw, t.separator, t.quoted)
+	t.cells = t.splitRow(raw, t.separator, t.quoted)
 	if len(t.cells) > t.width && strings.TrimSpace(strings.Join(t.cells[t.width:], "")) != "" {
 		return fmt.Errorf("the row has %d cells, but the header names %d", len(t.cells), t.width)
 	}
@@ -81,7 +82,7 @@ func isComment(raw []byte) bool {
 	return ok && (len(rest) == 0 || rest[0] == ' ' || 'a' <= rest[0] && rest[0] <= 'z')
 }
 
-func (t *table) noHeaderError() error {
+func (t *tableReader) noHeaderError() error {
 	var names []string
 	for _, group := range t.required {
 		names = append(names, strings.Join(group, " or "))
@@ -91,12 +92,12 @@ func (t *table) noHeaderError() error {
 
 // readHeader reports whether a line is a header, and if so adopts its columns. A header may come
 // again where files were joined.
-func (t *table) readHeader(raw []byte) bool {
+func (t *tableReader) readHeader(raw []byte) bool {
 	if t.header != "" && !containsFold(raw, t.required[0][0]) {
 		return false
 	}
 	for _, separator := range []byte("\t,;|") {
-		names := t.split(raw, separator, true)
+		names := t.splitRow(raw, separator, true)
 		zeek := strings.TrimSpace(names[0]) == "#fields"
 		if zeek {
 			names = names[1:]
@@ -122,8 +123,8 @@ func containsFold(raw []byte, word string) bool {
 	return bytes.Contains(raw, []byte(word[1:])) || bytes.Contains(raw, []byte(strings.ToUpper(word)))
 }
 
-// split returns the cells of a row, at least one. They are valid until the next call.
-func (t *table) split(raw []byte, separator byte, quoted bool) []string {
+// splitRow returns the cells of a row, at least one. They are valid until the next call.
+func (t *tableReader) splitRow(raw []byte, separator byte, quoted bool) []string {
 	if quoted {
 		t.line.Reset(raw)
 		t.csv.Comma = rune(separator)
@@ -141,17 +142,17 @@ func (t *table) split(raw []byte, separator byte, quoted bool) []string {
 }
 
 // hasUnpairedQuote reports whether a line opens or closes a quoted cell that spans lines.
-func (t *table) hasUnpairedQuote(line []byte) bool {
+func (t *tableReader) hasUnpairedQuote(line []byte) bool {
 	return t.quoted && bytes.Count(line, []byte{'"'})%2 == 1
 }
 
 // isWholeRow reports whether a line has enough separators to be a row by itself.
-func (t *table) isWholeRow(line []byte) bool {
+func (t *tableReader) isWholeRow(line []byte) bool {
 	return bytes.Count(line, []byte{t.separator}) >= t.width-1
 }
 
-// text returns the first of the named cells that has a value. Zeek writes "-" for none.
-func (t *table) text(names ...string) string {
+// cellText returns the first of the named cells that has a value. Zeek writes "-" for none.
+func (t *tableReader) cellText(names ...string) string {
 	for _, name := range names {
 		text := ""
 		if m := t.members[name]; t.cells == nil && m.kind == '"' {
@@ -173,9 +174,9 @@ func (t *table) text(names ...string) string {
 // portPattern matches a port as a spreadsheet shows it: 51877, 51,877, 51 877 or 22.0.
 var portPattern = regexp.MustCompile(`^(\d{1,2})[,.'’\pZ](\d{3})(?:[.,]00?)?$|^(\d+)[.,]00?$`)
 
-// port returns the port in the first of the named cells that has a value, or 0.
-func (t *table) port(names ...string) (uint16, error) {
-	text := t.text(names...)
+// cellPort returns the port in the first of the named cells that has a value, or 0.
+func (t *tableReader) cellPort(names ...string) (uint16, error) {
+	text := t.cellText(names...)
 	if text == "" {
 		return 0, nil
 	}
@@ -184,14 +185,15 @@ func (t *table) port(names ...string) (uint16, error) {
 		n, err = strconv.ParseUint(portPattern.ReplaceAllString(text, "$1$2$3"), 10, 16)
 	}
 	if err != nil {
-		return 0, fmt.Errorf("%s %q is not a port", names[0], sanitize(text, hotline.MaxHitName))
+		return 0, fmt.Errorf("%s %q is not a port", names[0], sanitizeForDisplay(text, hotline.MaxHitName))
 	}
 	return uint16(n), nil
 }
 
-// address returns the address in the first of the named cells that has a value, or the zero value.
-func (t *table) address(names ...string) (netip.Addr, error) {
-	text := t.text(names...)
+// cellAddress returns the address in the first of the named cells that has a value, or the zero
+// value.
+func (t *tableReader) cellAddress(names ...string) (netip.Addr, error) {
+	text := t.cellText(names...)
 	if text == "" {
 		return netip.Addr{}, nil
 	}
@@ -199,7 +201,8 @@ func (t *table) address(names ...string) (netip.Addr, error) {
 }
 
 var (
-	// A time in seconds must have all ten digits: 1.77E+09 has lost weeks.
+	// unixSeconds demands all ten digits, because a spreadsheet's rounded 1.77E+09 may be off by
+	// weeks.
 	unixSeconds = regexp.MustCompile(`^[12]\d{9}([.,]\d+)?$|^[12][.,]\d{9,}[Ee]\+0?9$`)
 	serialDays  = regexp.MustCompile(`^[3-7]\d{4}[.,]\d{5,}$`)
 	hasYear     = regexp.MustCompile(`\d{4}`)
@@ -214,7 +217,7 @@ func (o *observation) setCellTime(text string, zone *time.Location, near time.Ti
 	if err == nil || len(text) > hotline.MaxHitName || !hasYear.MatchString(text) {
 		return err
 	}
-	// The patterns validate it.
+	// The error is ignored, because the number is used only if the text matches a numeric pattern.
 	number, _ := strconv.ParseFloat(strings.Replace(text, ",", ".", 1), 64)
 	if unixSeconds.MatchString(text) {
 		o.at = time.UnixMicro(int64(math.Round(number * 1e6))).UTC()
@@ -228,9 +231,10 @@ func (o *observation) setCellTime(text string, zone *time.Location, near time.Ti
 	at, pasteErr := paste.Time(text)
 	if wrong, ok := errors.AsType[*indicators.PasteError](pasteErr); ok && wrong.Ambiguous {
 		err = fmt.Errorf("day and month of %q could be swapped: save dates as YYYY-MM-DD",
-			sanitize(text, hotline.MaxHitName))
+			sanitizeForDisplay(text, hotline.MaxHitName))
 		for _, order := range []string{"$3-$1-$2", "$3-$2-$1"} {
-			// The two readings are at least 27 days apart.
+			// At most one order of day and month can be near the report's date, since the two are
+			// at least 27 days apart.
 			if t, e := paste.Time(slashedDate.ReplaceAllString(text, order)); e == nil &&
 				t.Sub(near).Abs() < 10*24*time.Hour {
 				at, pasteErr = t, nil
@@ -247,7 +251,8 @@ func (o *observation) setCellTime(text string, zone *time.Location, near time.Ti
 	return nil
 }
 
-// setUnzonedTime reads the clock time of at in zone.
+// setUnzonedTime sets the observation's time to the wall-clock reading of at, interpreted in zone.
+// exact is false if the time had no seconds.
 func (o *observation) setUnzonedTime(at time.Time, zone *time.Location, exact bool) error {
 	if !exact {
 		o.remarks |= remarkNoSeconds
@@ -265,17 +270,18 @@ func (o *observation) setProtocol(text string) {
 	case "", "UNKNOWN_TRANSPORT":
 		o.protocol = "UNKNOWN"
 	default:
-		o.protocol = sanitize(text, hotline.MaxHitName)
+		o.protocol = sanitizeForDisplay(text, hotline.MaxHitName)
 	}
 }
 
-// readEndpoints sets addresses and ports from the cells that each argument names.
-func (o *observation) readEndpoints(t *table, from, fromPort, to, toPort []string) error {
+// readEndpoints sets the observation's addresses and ports from the current row. Each argument
+// lists the columns that may hold the value.
+func (o *observation) readEndpoints(t *tableReader, from, fromPort, to, toPort []string) error {
 	var errs [4]error
-	o.from, errs[0] = t.address(from...)
-	o.fromPort, errs[1] = t.port(fromPort...)
-	o.to, errs[2] = t.address(to...)
-	o.port, errs[3] = t.port(toPort...)
+	o.from, errs[0] = t.cellAddress(from...)
+	o.fromPort, errs[1] = t.cellPort(fromPort...)
+	o.to, errs[2] = t.cellAddress(to...)
+	o.port, errs[3] = t.cellPort(toPort...)
 	o.sourcePort, o.destPort = o.fromPort, o.port
 	for _, err := range errs {
 		if err != nil {

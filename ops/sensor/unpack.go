@@ -68,13 +68,13 @@ func (u *unpacker) forEachFile(r io.Reader) error {
 		name = filepath.Base(f.Name())
 		if info, err := f.Stat(); err == nil && info.Mode().IsRegular() {
 			var head [4]byte
-			if n, _ := f.ReadAt(head[:], 0); isZIP(head[:n]) { // Open reports a read error below.
+			if n, _ := f.ReadAt(head[:], 0); isZIP(head[:n]) { // A read error recurs below.
 				u.packed = info.Size()
 				return u.openZIP(f, info.Size(), 1)
 			}
 		}
 	}
-	return u.open(name, readerFunc(func(p []byte) (int, error) {
+	return u.openByMagic(name, readerFunc(func(p []byte) (int, error) {
 		n, err := r.Read(p)
 		u.packed += int64(n)
 		return n, err
@@ -89,8 +89,8 @@ func isZIP(head []byte) bool {
 	return bytes.HasPrefix(head, []byte("PK\x03\x04")) || bytes.HasPrefix(head, []byte("PK\x05\x06"))
 }
 
-// open recognises a file by its first bytes. depth counts the layers of packing around it.
-func (u *unpacker) open(name string, r io.Reader, depth int) error {
+// openByMagic recognises a file by its first bytes. depth counts the layers of packing around it.
+func (u *unpacker) openByMagic(name string, r io.Reader, depth int) error {
 	if depth > maxNesting {
 		return errors.New("the file is packed too many times: unpack it first")
 	}
@@ -102,7 +102,7 @@ func (u *unpacker) open(name string, r io.Reader, depth int) error {
 		if err != nil {
 			return damagedError(err)
 		}
-		return u.open(cmp.Or(z.Name, name), u.limit(z), depth+1)
+		return u.openByMagic(cmp.Or(z.Name, name), u.limitUnpacked(z), depth+1)
 	case isZIP(head):
 		data, err := io.ReadAll(io.LimitReader(in, maxBufferedZIP+1))
 		if err != nil {
@@ -122,8 +122,8 @@ func (u *unpacker) open(name string, r io.Reader, depth int) error {
 	return u.take(name, u.files > 0, in)
 }
 
-// limit counts the bytes that r unpacks, and fails once there are too many.
-func (u *unpacker) limit(r io.Reader) io.Reader {
+// limitUnpacked counts the bytes that r unpacks, and fails once there are too many.
+func (u *unpacker) limitUnpacked(r io.Reader) io.Reader {
 	return readerFunc(func(p []byte) (int, error) {
 		n, err := r.Read(p)
 		u.unpacked += int64(n)
@@ -174,7 +174,7 @@ func (u *unpacker) openZIP(r io.ReaderAt, size int64, depth int) error {
 		if err != nil {
 			return damagedError(err)
 		}
-		if err := errors.Join(u.openEntry(f.Name, u.limit(in), depth), in.Close()); err != nil {
+		if err := errors.Join(u.openEntry(f.Name, u.limitUnpacked(in), depth), in.Close()); err != nil {
 			return err
 		}
 	}
@@ -208,8 +208,8 @@ func (u *unpacker) openEntry(name string, in io.Reader, depth int) error {
 	if name == ".DS_Store" || strings.HasPrefix(name, "._") {
 		return nil
 	}
-	if err := u.open(name, in, depth); err != nil {
-		return fmt.Errorf("%q: %w", sanitize(name, maxShownName), err)
+	if err := u.openByMagic(name, in, depth); err != nil {
+		return fmt.Errorf("%q: %w", sanitizeForDisplay(name, maxShownName), err)
 	}
 	return nil
 }

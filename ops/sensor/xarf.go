@@ -27,13 +27,13 @@ var xarfTypes = map[string]string{
 
 // xarfDecoder decodes abuse reports in XARF 4 (xarf.org).
 type xarfDecoder struct {
-	*table
+	*tableReader
 	opt  *Options
 	seen observation
 }
 
 func newXARFDecoder(opt *Options) *xarfDecoder {
-	return &xarfDecoder{opt: opt, table: newTable(nil, "xarf_version", "Version", "timestamp", "reporter", "type",
+	return &xarfDecoder{opt: opt, tableReader: newTable(nil, "xarf_version", "Version", "timestamp", "reporter", "type",
 		"tags", "protocol", "source_identifier", "source_port", "destination_ip", "destination_port", "attack_vector")}
 }
 
@@ -43,11 +43,11 @@ func (d *xarfDecoder) decode(raw []byte) (*observation, error) {
 	if raw[0] != '{' {
 		return nil, errors.New("not JSON: of a mail, save the attachment xarf.json and give that")
 	}
-	if err := d.read(raw); err != nil {
+	if err := d.parseRecord(raw); err != nil {
 		return nil, fmt.Errorf("not an XARF report: %w", err)
 	}
-	switch version := d.text("xarf_version"); {
-	case version == "" && d.text("Version") != "":
+	switch version := d.cellText("xarf_version"); {
+	case version == "" && d.cellText("Version") != "":
 		return nil, errors.New("the report is in a retired version of XARF: ask for version 4")
 	case !strings.HasPrefix(version, "4"):
 		return nil, errors.New("xarf_version is missing or not 4")
@@ -56,37 +56,39 @@ func (d *xarfDecoder) decode(raw []byte) (*observation, error) {
 	if err != nil {
 		return nil, err
 	}
-	if source := d.text("source_identifier"); isName(source) {
+	if source := d.cellText("source_identifier"); isNonAddressSource(source) {
 		return nil, errNothing
 	}
 	o := &d.seen
-	*o = observation{named: true, sensor: cmp.Or(d.opt.Sensor, d.reporter()), label: label, remarks: severity}
-	err = o.readEndpoints(d.table, []string{"source_identifier"}, []string{"source_port"}, []string{"destination_ip"},
-		[]string{"destination_port"})
+	*o = observation{named: true, sensor: cmp.Or(d.opt.Sensor, d.reporterName()), label: label, remarks: severity}
+	err = o.readEndpoints(d.tableReader, []string{"source_identifier"}, []string{"source_port"},
+		[]string{"destination_ip"}, []string{"destination_port"})
 	if err == nil && !o.from.IsValid() {
 		err = errors.New("source_identifier is missing")
 	}
 	if err == nil {
-		err = o.setCellTime(d.text("timestamp"), d.opt.Zone, time.Time{})
+		err = o.setCellTime(d.cellText("timestamp"), d.opt.Zone, time.Time{})
 	}
 	if err != nil {
 		return nil, err
 	}
-	o.setProtocol(d.text("protocol"))
-	kind := sanitize(strings.TrimSpace(d.text("type")+" "+d.text("attack_vector")), hotline.MaxHitName)
-	err = o.classify(d.opt, cmp.Or(incident, xarfTypes[d.text("type")], "other"), kind, kind)
+	o.setProtocol(d.cellText("protocol"))
+	kind := sanitizeForDisplay(strings.TrimSpace(d.cellText("type")+" "+d.cellText("attack_vector")),
+		hotline.MaxHitName)
+	err = o.setSignatureAndNature(d.opt, cmp.Or(incident, xarfTypes[d.cellText("type")], "other"), kind, kind)
 	o.signature, o.family = strings.TrimSpace(label+" "+o.signature), label+o.family
 	return o, err
 }
 
-// isName reports whether the source of a report is a domain, a URL or an account, rather than an
-// address that may be mistyped.
-func isName(source string) bool {
+// isNonAddressSource reports whether the source of a report is a domain, a URL or an account,
+// rather than an address that may be mistyped.
+func isNonAddressSource(source string) bool {
 	_, err := netip.ParseAddr(source)
 	return err != nil && strings.ContainsFunc(source, func(r rune) bool { return r > 'f' || r == '@' })
 }
 
-// readTags reads the tags that Hotline's own reports carry, and others may.
+// readTags returns the incident type, TLP label and severity from an XARF report's tags, in the
+// form that Hotline writes them. It returns errNothing for an exercise or a test.
 func (d *xarfDecoder) readTags() (incident, label string, severity remark, err error) {
 	var tags []string
 	if m := d.members["tags"]; m.kind != 0 && json.Unmarshal(m.raw, &tags) != nil {
@@ -112,11 +114,11 @@ func (d *xarfDecoder) readTags() (incident, label string, severity remark, err e
 // tlpLabels lists the labels of the Traffic Light Protocol, the strictest first.
 var tlpLabels = []string{"TLP:RED", "TLP:AMBER+STRICT", "TLP:AMBER", "TLP:GREEN", "TLP:CLEAR"}
 
-// reporter returns the organisation that made the report, or "" if it names none.
-func (d *xarfDecoder) reporter() string {
-	var org member
+// reporterName returns the organisation that made the report, or "" if it names none.
+func (d *xarfDecoder) reporterName() string {
+	var org jsonMember
 	if d.members["reporter"].readObject(fields{"org": &org}) != nil || org.kind != '"' {
 		return ""
 	}
-	return sanitize(oneLine(unquote(org.raw)), hotline.MaxHitName)
+	return sanitizeForDisplay(collapseWhitespace(unquote(org.raw)), hotline.MaxHitName)
 }

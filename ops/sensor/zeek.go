@@ -28,51 +28,52 @@ var zeekNotices = []struct{ prefix, incident string }{
 
 // zeekDecoder decodes Zeek's notice.log, as tab-separated values or as JSON.
 type zeekDecoder struct {
-	*table
+	*tableReader
 	opt  *Options
 	seen observation
 }
 
 func newZeekDecoder(opt *Options) *zeekDecoder {
-	return &zeekDecoder{opt: opt, table: newTable([][]string{{"note"}, {"ts"}},
+	return &zeekDecoder{opt: opt, tableReader: newTable([][]string{{"note"}, {"ts"}},
 		"id.orig_h", "id.orig_p", "id.resp_h", "id.resp_p", "proto", "src", "dst", "p")}
 }
 
 // decode reads one notice. It returns errNothing for one without an address, such as Zeek's reports
 // of lost packets.
 func (d *zeekDecoder) decode(raw []byte) (*observation, error) {
-	if err := d.read(raw); err != nil {
+	if err := d.parseRecord(raw); err != nil {
 		return nil, err
 	}
-	note := sanitize(d.text("note"), hotline.MaxHitName)
+	note := sanitizeForDisplay(d.cellText("note"), hotline.MaxHitName)
 	if note == "" {
 		return nil, errors.New("note is missing: give Zeek's notice.log, not another of its logs")
 	}
 	o := &d.seen
 	*o = observation{sensor: d.opt.Sensor}
-	err := o.readEndpoints(d.table, []string{"src", "id.orig_h"}, []string{"id.orig_p"}, []string{"dst", "id.resp_h"},
-		[]string{"p", "id.resp_p"})
+	err := o.readEndpoints(d.tableReader, []string{"src", "id.orig_h"}, []string{"id.orig_p"},
+		[]string{"dst", "id.resp_h"}, []string{"p", "id.resp_p"})
 	if err != nil {
 		return nil, err
 	}
 	if !o.from.IsValid() {
 		return nil, errNothing
 	}
-	if d.text("src", "id.orig_h") != d.text("id.orig_h") {
-		o.fromPort, o.sourcePort = 0, 0 // The port belongs to the other end of the connection.
+	if d.cellText("src", "id.orig_h") != d.cellText("id.orig_h") {
+		// Drop the originator's port, because "src" is not the originator of the connection.
+		o.fromPort, o.sourcePort = 0, 0
 	}
-	if err := o.setCellTime(d.text("ts"), d.opt.Zone, time.Time{}); err != nil {
+	if err := o.setCellTime(d.cellText("ts"), d.opt.Zone, time.Time{}); err != nil {
 		return nil, err
 	}
-	o.setProtocol(d.text("proto"))
+	o.setProtocol(d.cellText("proto"))
 	for _, n := range zeekNotices {
 		if strings.HasPrefix(note, n.prefix) {
 			o.named = n.incident != "blacklist" && n.incident != "other"
-			return o, o.classify(d.opt, n.incident, note, note)
+			return o, o.setSignatureAndNature(d.opt, n.incident, note, note)
 		}
 	}
 	o.remarks |= remarkRoles
-	err = o.classify(d.opt, "ids-alert", note, note)
+	err = o.setSignatureAndNature(d.opt, "ids-alert", note, note)
 	o.family = note
 	return o, err
 }
