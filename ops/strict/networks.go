@@ -9,7 +9,7 @@ import (
 	"go4.org/netipx"
 )
 
-// dashes replaces what word processors make of a hyphen.
+// dashes turns the dashes that word processors substitute for a hyphen back into hyphens.
 var dashes = strings.NewReplacer("–", "-", "—", "-", "‐", "-", "‑", "-", "−", "-")
 
 // Networks reads one entry of a list of networks: a network in CIDR notation or with a netmask, a
@@ -29,7 +29,8 @@ func Networks(text string) ([]netip.Prefix, error) {
 		return []netip.Prefix{netip.PrefixFrom(addr, addr.BitLen())}, nil
 	}
 	if fields := strings.Fields(strings.Replace(entry, "/", " ", 1)); len(fields) == 2 {
-		// A mask without ones is refused: as a router's wildcard mask it means a single address.
+		// The mask 0.0.0.0 is refused, because it is ambiguous: as a router's wildcard mask it
+		// means a single address.
 		if ones, _ := net.IPMask(net.ParseIP(fields[1]).To4()).Size(); ones > 0 && !strings.Contains(fields[0], ":") {
 			entry = fmt.Sprintf("%s/%d", fields[0], ones)
 		}

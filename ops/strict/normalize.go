@@ -57,7 +57,8 @@ func (f *File) normalizeValues(text []byte, into reflect.Type) []byte {
 	return text
 }
 
-// wholeNumber matches digits without separators: 1.000 has two meanings.
+// wholeNumber matches an integer without separators, which are ambiguous: 1.000 may be one or a
+// thousand.
 var wholeNumber = regexp.MustCompile(`^(0|[1-9][0-9]{0,17})$`)
 
 func isInteger(k reflect.Kind) bool { return k >= reflect.Int && k <= reflect.Uint64 }
@@ -79,7 +80,7 @@ func fieldTypeAt(t reflect.Type, path string) reflect.Type {
 	return derefType(t)
 }
 
-// derefType returns t without pointers.
+// derefType returns the type that t points to, through any number of pointers.
 func derefType(t reflect.Type) reflect.Type {
 	for t.Kind() == reflect.Pointer {
 		t = t.Elem()

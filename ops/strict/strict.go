@@ -71,8 +71,8 @@ var (
 	strayRest   = regexp.MustCompile(`^expected newline but got U\+\w+ '(.+)'$`)
 )
 
-// Read decodes TOML into a structure. An unknown key is a fault, since it may be a misspelt one.
-// most limits the text in bytes. The error is Faults.
+// Read decodes a TOML text into a struct. most limits its size in bytes. An unknown key is an
+// error, since it may be a misspelt one. The error is of type Faults.
 func Read(text []byte, most int, into any) (*File, error) {
 	return ReadWith(text, most, into, func(string) string { return "remove it or correct its name" })
 }
@@ -99,7 +99,7 @@ func ReadWith(text []byte, most int, into any, advise func(key string) string) (
 	}
 	d := toml.NewDecoder(bytes.NewReader(text))
 	d.DisallowUnknownFields()
-	if err := toFaults(d.Decode(into), advise); err != nil {
+	if err := tomlErrorToFaults(d.Decode(into), advise); err != nil {
 		return nil, err
 	}
 	if broken != nil {
@@ -108,8 +108,8 @@ func ReadWith(text []byte, most int, into any, advise func(key string) string) (
 	return f, nil
 }
 
-// toFaults converts a TOML decoder error to Faults.
-func toFaults(err error, advise func(key string) string) error {
+// tomlErrorToFaults converts a TOML decoder error to Faults.
+func tomlErrorToFaults(err error, advise func(key string) string) error {
 	var unknown *toml.StrictMissingError
 	var broken *toml.DecodeError
 	switch {

@@ -32,7 +32,7 @@ func Text(b []byte) ([]byte, error) {
 	return b, nil
 }
 
-// toUTF8 returns UTF-16 as UTF-8, without a byte order mark.
+// toUTF8 converts UTF-16 text to UTF-8, and removes any byte order mark.
 func toUTF8(b []byte) ([]byte, error) {
 	var order binary.ByteOrder
 	switch {
@@ -45,7 +45,7 @@ func toUTF8(b []byte) ([]byte, error) {
 	case bytes.HasPrefix(b, []byte("\xfe\xff")):
 		b, order = b[2:], binary.BigEndian
 	case len(b) > 3 && b[0] != 0 && b[1] == 0 && b[2] != 0 && b[3] == 0:
-		// ASCII text encoded as UTF-16 without a byte order mark
+		// A zero in every second byte is ASCII text in UTF-16 without a byte order mark.
 		order = binary.LittleEndian
 	case len(b) > 3 && b[0] == 0 && b[1] != 0 && b[2] == 0 && b[3] != 0:
 		order = binary.BigEndian

@@ -68,8 +68,9 @@ func Duration(text string) (time.Duration, error) {
 	return whole + d, nil
 }
 
-// moments are the accepted forms of a time. The first withOffset forms have an offset from UTC.
-var moments = []string{"2006-01-02T15:04:05Z07:00", "2006-01-02T15:04Z07:00", "2006-01-02T15:04:05Z0700",
+// timeLayouts lists the accepted forms of a time. The first withOffset of them have an offset from
+// UTC.
+var timeLayouts = []string{"2006-01-02T15:04:05Z07:00", "2006-01-02T15:04Z07:00", "2006-01-02T15:04:05Z0700",
 	"2006-01-02T15:04Z0700",
 	"2006-01-02T15:04:05", "2006-01-02T15:04", "2006-01-02"}
 
@@ -85,7 +86,7 @@ func Time(text string) (t time.Time, zoned bool, err error) {
 	if date, clock, ok := strings.Cut(s, " "); ok {
 		s = date + "T" + strings.ReplaceAll(clock, " ", "")
 	}
-	for i, layout := range moments {
+	for i, layout := range timeLayouts {
 		if t, err = time.Parse(layout, s); err == nil {
 			return t.UTC(), i < withOffset || named, nil
 		}
