@@ -14,8 +14,8 @@ import (
 	"example.org/hotline/testnet"
 )
 
-// bench holds the flags of testnet bench.
-type bench struct {
+// benchCommand holds the flags of testnet bench.
+type benchCommand struct {
 	json, quick, keep bool
 	repeats           int
 	only              []string
@@ -24,7 +24,7 @@ type bench struct {
 }
 
 func newBenchCmd() *cobra.Command {
-	var b bench
+	var b benchCommand
 	cmd := &cobra.Command{
 		Use: "bench", Short: "measure what networks on this machine do, compared with what the machine allows",
 		Args: cobra.NoArgs,
@@ -47,7 +47,7 @@ func newBenchCmd() *cobra.Command {
 	return cmd
 }
 
-func (b *bench) run(ctx context.Context, out, errOut io.Writer) error {
+func (b *benchCommand) run(ctx context.Context, out, errOut io.Writer) error {
 	if b.repeats < 1 || b.repeats > 100 {
 		return fmt.Errorf("--repeats %d: choose 1 to 100", b.repeats)
 	}
@@ -55,7 +55,7 @@ func (b *bench) run(ctx context.Context, out, errOut io.Writer) error {
 	if dir == "" {
 		var err error
 		if dir, err = os.MkdirTemp("", "hotline-bench-"); err != nil {
-			return &failure{exitFailed, err}
+			return &exitError{exitFailed, err}
 		}
 	}
 	var entries []uint64
@@ -66,20 +66,21 @@ func (b *bench) run(ctx context.Context, out, errOut io.Writer) error {
 		Entries: entries, Programs: b.programs,
 		Tell: func(what string) { fmt.Fprintln(errOut, what) }})
 	if err == nil {
-		err = b.print(out, r)
+		err = b.printReport(out, r)
 	}
-	if b.keep || err != nil && ctx.Err() == nil { // a node may have crashed: keep its files
+	if b.keep || err != nil && ctx.Err() == nil {
+		// A failed run keeps its files, because a node may have crashed.
 		fmt.Fprintf(errOut, "the networks are left in %s\n", dir)
 	} else if err == nil || b.dir == "" {
 		err = errors.Join(err, os.RemoveAll(dir))
 	}
 	if err != nil {
-		return &failure{exitFailed, err}
+		return &exitError{exitFailed, err}
 	}
 	return nil
 }
 
-func (b *bench) print(out io.Writer, r *testnet.BenchReport) error {
+func (b *benchCommand) printReport(out io.Writer, r *testnet.BenchReport) error {
 	if !b.json {
 		return r.WriteTable(out)
 	}

@@ -16,13 +16,13 @@ import (
 	"example.org/hotline/testnet"
 )
 
-// departures holds the flags of testnet departures.
-type departures struct {
+// departuresCommand holds the flags of testnet departures.
+type departuresCommand struct {
 	dir string
 }
 
 func newDeparturesCmd() *cobra.Command {
-	var d departures
+	var d departuresCommand
 	cmd := &cobra.Command{
 		Use:   "departures [NAME...]",
 		Short: "have one party depart from the protocol, and see what the auditor observes",
@@ -45,7 +45,7 @@ func listDepartures() string {
 	return b.String()
 }
 
-func (d *departures) run(ctx context.Context, out io.Writer, names []string) (err error) {
+func (d *departuresCommand) run(ctx context.Context, out io.Writer, names []string) (err error) {
 	for _, name := range names {
 		if !slices.ContainsFunc(testnet.Departures, func(x testnet.Departure) bool { return x.Name == name }) {
 			return fmt.Errorf("%s: no such departure; testnet departures --help lists them", name)
@@ -54,17 +54,17 @@ func (d *departures) run(ctx context.Context, out io.Writer, names []string) (er
 	dir := d.dir
 	if dir == "" {
 		if dir, err = os.MkdirTemp("", "hotline-departures-"); err != nil {
-			return &failure{exitFailed, err}
+			return &exitError{exitFailed, err}
 		}
 		defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	}
 	built := filepath.Join(dir, "build")
 	if err := os.MkdirAll(built, 0o700); err != nil {
-		return &failure{exitFailed, err}
+		return &exitError{exitFailed, err}
 	}
 	program, err := testnet.BuildDeparting(ctx, built)
 	if err != nil {
-		return &failure{exitFailed, err}
+		return &exitError{exitFailed, err}
 	}
 	var errs []error
 	for _, x := range append([]testnet.Departure{testnet.Control}, testnet.Departures...) {
@@ -73,7 +73,7 @@ func (d *departures) run(ctx context.Context, out io.Writer, names []string) (er
 		}
 	}
 	if err := errors.Join(errs...); err != nil {
-		return &failure{exitFailed, err}
+		return &exitError{exitFailed, err}
 	}
 	return nil
 }

@@ -16,8 +16,8 @@ import (
 	"example.org/hotline/testnet"
 )
 
-// faults holds the flags of testnet faults.
-type faults struct {
+// faultsCommand holds the flags of testnet faults.
+type faultsCommand struct {
 	only   []string
 	rounds int
 	seed   uint64
@@ -25,7 +25,7 @@ type faults struct {
 }
 
 func newFaultsCmd() *cobra.Command {
-	var f faults
+	var f faultsCommand
 	cmd := &cobra.Command{
 		Use: "faults", Short: "kill, freeze, cut off and damage nodes, and see whether what is promised holds",
 		Args: cobra.NoArgs,
@@ -51,7 +51,7 @@ func listFaults() string {
 	return b.String()
 }
 
-func (f *faults) run(ctx context.Context, out io.Writer) (err error) {
+func (f *faultsCommand) run(ctx context.Context, out io.Writer) (err error) {
 	for _, name := range f.only {
 		if !slices.ContainsFunc(testnet.Faults, func(x testnet.Fault) bool { return x.Name == name }) {
 			return fmt.Errorf("--only %s: no such promise; testnet faults --help lists them", name)
@@ -63,10 +63,10 @@ func (f *faults) run(ctx context.Context, out io.Writer) (err error) {
 	dir := f.dir
 	if dir == "" {
 		if dir, err = os.MkdirTemp("", "hotline-faults-"); err != nil {
-			return &failure{exitFailed, err}
+			return &exitError{exitFailed, err}
 		}
 		defer func() {
-			if err == nil || ctx.Err() != nil { // after success or Ctrl-C the files have no use
+			if err == nil || ctx.Err() != nil { // Only a failed run leaves files worth inspecting.
 				os.RemoveAll(dir)
 				return
 			}
@@ -83,12 +83,12 @@ func (f *faults) run(ctx context.Context, out io.Writer) (err error) {
 		}
 	}
 	if err := errors.Join(errs...); err != nil {
-		return &failure{exitFailed, err}
+		return &exitError{exitFailed, err}
 	}
 	return nil
 }
 
-func (f *faults) runFault(ctx context.Context, out io.Writer, x *testnet.Fault, dir string) error {
+func (f *faultsCommand) runFault(ctx context.Context, out io.Writer, x *testnet.Fault, dir string) error {
 	rounds := x.Rounds
 	if f.rounds > 0 {
 		rounds = f.rounds

@@ -22,7 +22,7 @@ func newLifetimeCmd() *cobra.Command {
 		PreRunE: func(*cobra.Command, []string) error { return l.Check() },
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := playLifetime(c.Context(), c.OutOrStdout(), l); err != nil {
-				return &failure{exitFailed, err}
+				return &exitError{exitFailed, err}
 			}
 			return nil
 		},

@@ -32,31 +32,31 @@ const (
 	exitUsage  = 2
 )
 
-// failure carries an exit code to main.
-type failure struct {
+// exitError carries an exit code to main.
+type exitError struct {
 	code int
 	err  error
 }
 
-func (f *failure) Error() string { return f.err.Error() }
+func (f *exitError) Error() string { return f.err.Error() }
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, stop) // a second Ctrl-C ends the process at once
-	err := newRoot().ExecuteContext(ctx)
+	err := newRootCmd().ExecuteContext(ctx)
 	if err == nil {
 		return
 	}
 	fmt.Fprint(os.Stderr, hotline.ErrorLine("testnet", err.Error()))
 	code := exitUsage
-	var f *failure
+	var f *exitError
 	if errors.As(err, &f) {
 		code = f.code
 	}
 	os.Exit(code)
 }
 
-func newRoot() *cobra.Command {
+func newRootCmd() *cobra.Command {
 	root := &cobra.Command{
 		Use: "testnet", Short: "a network of parties on this machine",
 		Long: "testnet makes parties with keys, a convention and nodes on loopback, and tells the story of a warning with them.\n\n" +
@@ -65,7 +65,7 @@ func newRoot() *cobra.Command {
 		SilenceUsage: true, SilenceErrors: true,
 	}
 	root.SetVersionTemplate("{{.Version}}\n")
-	var u up
+	var u upCommand
 	cmd := &cobra.Command{
 		Use: "up", Short: "make a network, tell the story, and open desks to try", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return u.run(c.Context(), c.OutOrStdout(), c.ErrOrStderr()) },
@@ -102,8 +102,8 @@ func newRoot() *cobra.Command {
 	return root
 }
 
-// up holds the flags of testnet up.
-type up struct {
+// upCommand holds the flags of testnet up.
+type upCommand struct {
 	once, json, keep bool
 	verbose          bool
 	byAddress        bool
@@ -112,7 +112,7 @@ type up struct {
 	parties, nodes   int
 }
 
-func (u *up) run(ctx context.Context, out, errOut io.Writer) error {
+func (u *upCommand) run(ctx context.Context, out, errOut io.Writer) error {
 	begin := time.Now()
 	people := out
 	if u.json {
@@ -146,23 +146,23 @@ func (u *up) run(ctx context.Context, out, errOut io.Writer) error {
 		err = errors.Join(err, os.RemoveAll(w.Dir))
 	}
 	if err != nil {
-		return &failure{exitFailed, err}
+		return &exitError{exitFailed, err}
 	}
 	return nil
 }
 
 // newNetwork returns a new network, in a temporary directory if the flags name none.
-func (u *up) newNetwork() (*testnet.Network, error) {
+func (u *upCommand) newNetwork() (*testnet.Network, error) {
 	dir := u.dir
 	if dir == "" {
 		var err error
 		if dir, err = os.MkdirTemp("", "hotline-testnet-"); err != nil {
-			return nil, &failure{exitFailed, err}
+			return nil, &exitError{exitFailed, err}
 		}
 	}
 	w, err := testnet.New(testnet.Options{Dir: dir, Parties: u.parties, Nodes: u.nodes,
 		Terms: testnet.DemoTerms(), Suite: hotline.MaxSuite,
-		Territory: u.territory, Sensor: true, Tune: pageToFile})
+		Territory: u.territory, Sensor: true, Tune: addFilePageChannel})
 	if err != nil && u.dir == "" {
 		err = errors.Join(err, os.RemoveAll(dir))
 	}
@@ -170,7 +170,7 @@ func (u *up) newNetwork() (*testnet.Network, error) {
 }
 
 // runNetwork starts the network, plays the demonstration, and serves desks until Ctrl-C.
-func (u *up) runNetwork(ctx context.Context, w *testnet.Network, begin time.Time, out, people io.Writer) error {
+func (u *upCommand) runNetwork(ctx context.Context, w *testnet.Network, begin time.Time, out, people io.Writer) error {
 	if err := w.Start(ctx); err != nil {
 		return err
 	}
@@ -192,8 +192,9 @@ func (u *up) runNetwork(ctx context.Context, w *testnet.Network, begin time.Time
 	return u.serveDesks(ctx, w, people)
 }
 
-// printResult prints the hits, the time and the result of the story.
-func (u *up) printResult(out, people io.Writer, r *testnet.Report) error {
+// printResult prints the report of the demonstration, as JSON or as a summary with the sensor hits
+// and the elapsed time.
+func (u *upCommand) printResult(out, people io.Writer, r *testnet.Report) error {
 	if u.json {
 		e := json.NewEncoder(out)
 		e.SetIndent("", "  ")
@@ -213,7 +214,7 @@ func (u *up) printResult(out, people io.Writer, r *testnet.Report) error {
 }
 
 // printStep prints one step of the story.
-func (u *up) printStep(out io.Writer, s testnet.Step) {
+func (u *upCommand) printStep(out io.Writer, s testnet.Step) {
 	party := string(s.Party)
 	if party == "" {
 		party = "all"

@@ -35,19 +35,19 @@ var desks = []struct {
 // pagesFile is the file in the network's directory that receives what would go to pagers.
 const pagesFile = "pages.ndjson"
 
-// pageToFile gives a node a page channel that wakes no one. Without a channel it would not be
-// ready.
-func pageToFile(c *config.Config) {
+// addFilePageChannel configures a node to append its pages to a file. A node without any page
+// channel would fail the readiness check.
+func addFilePageChannel(c *config.Config) {
 	path := filepath.Join(filepath.Dir(c.Documents), pagesFile)
 	c.Pages = []config.Page{{Name: "file", Kind: "command", Argv: []string{"/bin/sh", "-c", `cat >>"$0"`, path}}}
 }
 
 // serveDesks runs the desks until ctx ends. The end of a node is only reported: seeing its group
 // carry on is part of the demonstration.
-func (u *up) serveDesks(ctx context.Context, w *testnet.Network, out io.Writer) error {
+func (u *upCommand) serveDesks(ctx context.Context, w *testnet.Network, out io.Writer) error {
 	ctx, cancel := context.WithCancel(ctx)
 	group, ctx := errgroup.WithContext(ctx)
-	defer group.Wait() // the error is returned below
+	defer group.Wait() // The group's error is returned by the explicit Wait below.
 	defer cancel()
 	var list strings.Builder
 	for _, d := range desks {
@@ -67,7 +67,7 @@ func (u *up) serveDesks(ctx context.Context, w *testnet.Network, out io.Writer) 
 			defer s.Close()
 			return c.Run(ctx)
 		})
-		fmt.Fprintf(&list, "\n  %s\n  %s\n", d.use, wayIn(c))
+		fmt.Fprintf(&list, "\n  %s\n  %s\n", d.use, consoleAddress(c))
 	}
 	u.printCommands(out, w)
 	terms := w.Documents.Convention().Terms
@@ -92,8 +92,9 @@ func (u *up) serveDesks(ctx context.Context, w *testnet.Network, out io.Writer) 
 	}
 }
 
-// wayIn returns the address that opens a console.
-func wayIn(c *console.Console) string {
+// consoleAddress returns what a user needs to open a browser desk: a file URL, or an address with a
+// login.
+func consoleAddress(c *console.Console) string {
 	if c.ByAddress {
 		address, user, password := c.Login()
 		return fmt.Sprintf("%s  user %s, password %s", address, user, password)
@@ -102,7 +103,7 @@ func wayIn(c *console.Console) string {
 }
 
 // printCommands prints commands to try in other terminals.
-func (u *up) printCommands(out io.Writer, w *testnet.Network) {
+func (u *upCommand) printCommands(out io.Writer, w *testnet.Network) {
 	a, b := w.Parties[0], w.Parties[1]
 	var text strings.Builder
 	fmt.Fprintf(&text, "\nTo try in another terminal:\n\n")

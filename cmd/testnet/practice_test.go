@@ -12,7 +12,7 @@ import (
 func TestNodesAcceptTheDemonstrationsPager(t *testing.T) {
 	dir := t.TempDir()
 	w, err := testnet.New(testnet.Options{Dir: dir, Parties: 2, Nodes: 1, Terms: testnet.DemoTerms(),
-		Tune: pageToFile})
+		Tune: addFilePageChannel})
 	if err != nil {
 		t.Fatal(err)
 	}
