@@ -26,7 +26,7 @@ const lastOfSuite2 = "aa3ae28"
 
 // amendment is a network of two parties on its way from suite 2 to suite 3.
 type amendment struct {
-	*trial
+	*faultTrial
 	t                *testing.T
 	oldNode          []string
 	oldDesk, newDesk string
@@ -37,7 +37,7 @@ type amendment struct {
 // obstacle. Under traffic the amendment then loses nothing, and open cases end under the new suite.
 func TestAmendmentToSuite3UnderTraffic(t *testing.T) {
 	long.Test(t, "builds the released version and starts six processes")
-	if err := needsCommit(lastOfSuite2); err != nil && os.Getenv("HOTLINE_FAULTS_REQUIRED") == "" {
+	if err := checkCommitExists(lastOfSuite2); err != nil && os.Getenv("HOTLINE_FAULTS_REQUIRED") == "" {
 		t.Skip(err)
 	}
 	a := startMixed(t)
@@ -106,7 +106,8 @@ func startMixed(t *testing.T) *amendment {
 		}
 		a.must(w.Close())
 	})
-	a.trial = &trial{FaultRun: FaultRun{Dir: w.Dir, Rounds: 1, Tell: t.Logf}, w: w, xa: w.Parties[0], xb: w.Parties[1]}
+	a.faultTrial = &faultTrial{FaultRun: FaultRun{Dir: w.Dir, Rounds: 1, Tell: t.Logf}, w: w,
+		xa: w.Parties[0], xb: w.Parties[1]}
 	for _, n := range slices.Concat(a.xa.Nodes, a.xb.Nodes[1:]) {
 		n.program = a.oldNode
 		a.must(n.writeReleasedConfig())

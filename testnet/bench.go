@@ -30,15 +30,15 @@ type BenchOptions struct {
 	Only []string
 	// Entries lists the log lengths for the section "age"; empty: 600,000 and 6,000,000.
 	Entries []uint64
-	// Programs is the directory with hotline and hotlined for the section age; empty: they are
-	// built.
+	// Programs is the directory that holds hotline and hotlined for the section "age". If it is
+	// empty, they are built from source.
 	Programs string
 	// Quick shrinks every count so that the benchmark takes seconds. The results are meaningless.
 	Quick bool
-	// Program runs a node, as in Options; with EchoRole or BareRole as its last argument it runs
-	// RunEcho or RunBare.
+	// Program is the command that runs a node, as in Options. It must also call RunEcho or RunBare
+	// if its last argument is EchoRole or BareRole.
 	Program []string
-	// Tell receives a line about each step; nil: no lines.
+	// Tell, if not nil, receives a line of progress for each step.
 	Tell func(string)
 }
 
@@ -49,11 +49,11 @@ type BenchReport struct {
 	Go      string    `json:"go"`      // the Go version
 	System  string    `json:"system"`  // operating system and architecture
 	Cores   int       `json:"cores"`   // CPU cores available to the programs
-	// average of the minute before the run, caused by other work; -1: unknown
+	// Load is the system's load average in the minute before the run, or -1 if it is unknown.
 	Load    float64 `json:"load"`
 	Repeats int     `json:"repeats"`
 	Quick   bool    `json:"quick"`
-	// size of one statement with signature and sealing; 0: none was sent
+	// Statement is the size in bytes of one signed and sealed statement, or 0 if none was sent.
 	Statement int `json:"statement_bytes"`
 	// Figures are the results in order of measurement, starting with the machine's baseline costs.
 	Figures []BenchFigure `json:"figures"`
@@ -84,7 +84,7 @@ type BenchFigure struct {
 type BenchPromise struct {
 	Of   string  `json:"of"` // what is compared: "ratio" or "median"
 	Most float64 `json:"at_most,omitempty"`
-	// Least replaces Most if more is better.
+	// Least is the lower limit, which is used instead of Most for results where higher is better.
 	Least float64 `json:"at_least,omitempty"`
 	Kept  bool    `json:"kept"`
 }
@@ -93,7 +93,7 @@ type BenchPromise struct {
 type benchCounts struct {
 	syncs, signatures, trips int           // samples for the baseline measurements
 	idle                     time.Duration // how long idle nodes are observed
-	// statements to send with 1 in flight, and with benchOutstanding in flight
+	// how many statements the load test sends one at a time, and benchOutstanding at a time
 	alone, crowd int
 	small, large uint64 // sizes, in entries, of the logs used to measure restarts
 	failovers    int
@@ -120,7 +120,8 @@ type bench struct {
 	count  benchCounts
 	report *BenchReport
 	floor  map[string]float64 // medians of the baseline measurements, by name
-	// median latency in µs of Raft and QUIC alone, with one in flight; 0: not measured
+	// bare is the median latency in µs of one message over Raft and QUIC alone, or 0 if it was not
+	// measured.
 	bare float64
 }
 
@@ -138,7 +139,7 @@ func Bench(ctx context.Context, opt BenchOptions) (*BenchReport, error) {
 	if i := slices.IndexFunc(opt.Entries, func(n uint64) bool { return n < minAged || n > maxAged }); i >= 0 {
 		return nil, fmt.Errorf("a log of %d entries: choose %d to %d", opt.Entries[i], minAged, maxAged)
 	}
-	dir, err := emptyDir(opt.Dir)
+	dir, err := ensureEmptyDir(opt.Dir)
 	if err != nil {
 		return nil, err
 	}
@@ -230,8 +231,8 @@ func quantile(values []float64, q float64) float64 {
 func micros(d time.Duration) float64 { return float64(d.Nanoseconds()) / 1e3 }
 func millis(d time.Duration) float64 { return float64(d.Nanoseconds()) / 1e6 }
 
-// startNetwork starts a network of two parties with the settings of the shipped configuration,
-// except for the rate of peers.
+// startNetwork starts two parties with the default group settings of hotlined, and with the highest
+// rate limit between peers.
 func (b *bench) startNetwork(ctx context.Context, name string, nodes int) (*Network, error) {
 	w, err := New(Options{Dir: filepath.Join(b.opt.Dir, name), Parties: 2, Nodes: nodes, Terms: quietTerms(),
 		Program: b.opt.Program})
@@ -244,13 +245,13 @@ func (b *bench) startNetwork(ctx context.Context, name string, nodes int) (*Netw
 		}
 	}
 	if err := w.startAndAwaitReady(ctx); err != nil {
-		return nil, w.end(err)
+		return nil, w.closeWithLogs(err)
 	}
 	return w, nil
 }
 
-// useShippedSettings gives a node the group settings of the shipped configuration, and the highest
-// rate for peers.
+// useShippedSettings rewrites a node's configuration with the default group settings of hotlined,
+// and the highest rate limit for peers.
 func (n *Node) useShippedSettings() error {
 	c, err := config.Load(n.config)
 	if err != nil {
@@ -271,12 +272,12 @@ func (b *bench) measureGroups(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	defer func() { err = w.end(err) }()
-	return w.runWhileNodesUp(ctx, func(ctx context.Context) error { return b.measureInNetwork(ctx, w) })
+	defer func() { err = w.closeWithLogs(err) }()
+	return w.runWhileNodesUp(ctx, func(ctx context.Context) error { return b.runNetworkSections(ctx, w) })
 }
 
-// measureInNetwork runs the measurements in two groups of three nodes.
-func (b *bench) measureInNetwork(ctx context.Context, w *Network) error {
+// runNetworkSections runs the measurements in two groups of three nodes.
+func (b *bench) runNetworkSections(ctx context.Context, w *Network) error {
 	if b.shouldRun("idle") {
 		if err := b.measureIdle(ctx, w); err != nil {
 			return fmt.Errorf("idle: %w", err)
@@ -314,7 +315,7 @@ func (b *bench) measureSingleNodeGroups(ctx context.Context) error {
 	if err != nil {
 		err = fmt.Errorf("load of single nodes: %w", err)
 	}
-	return w.end(err)
+	return w.closeWithLogs(err)
 }
 
 // measureIdle adds the memory and processor time of nodes without work to the report.
@@ -322,14 +323,14 @@ func (b *bench) measureIdle(ctx context.Context, w *Network) error {
 	b.logf("idle nodes")
 	var memory, processor []float64
 	for range b.opt.Repeats {
-		before, err := w.usage()
+		before, err := w.resourceUsageByNode()
 		if err != nil {
 			return err
 		}
 		if !sleep.For(ctx, b.count.idle) {
 			return context.Cause(ctx)
 		}
-		after, err := w.usage()
+		after, err := w.resourceUsageByNode()
 		if err != nil {
 			return err
 		}
@@ -348,12 +349,12 @@ func (b *bench) measureIdle(ctx context.Context, w *Network) error {
 
 func mebibytes(n int64) float64 { return float64(n) / (1 << 20) }
 
-// usage returns the resource usage of every running node, by name.
-func (w *Network) usage() (map[string]usage, error) {
+// resourceUsageByNode returns the resource usage of every running node, by name.
+func (w *Network) resourceUsageByNode() (map[string]usage, error) {
 	all := map[string]usage{}
 	for _, n := range w.nodes() {
 		if pid := n.PID(); pid != 0 {
-			u, err := usageOf(pid)
+			u, err := readProcessUsage(pid)
 			if err != nil {
 				return nil, fmt.Errorf("node %s: %w", n.Name, err)
 			}

@@ -19,7 +19,8 @@ import (
 const ageNote = "age: one hotlined of a convention of 20, its peers stopped; the log's line tests are copies without " +
 	"valid signatures, spread over four years; the state has no open duty; the files are in the page cache"
 
-// The range of log lengths: from one page of the inbox to about 50 GB.
+// Limits of the log length in the section "age", in entries: from enough to fill one page of the
+// inbox to about 50 GB.
 const minAged, maxAged = 6000, 60_000_000
 
 // measureAgedLogs measures the real programs on logs of many years. It runs only when it is named:
@@ -75,7 +76,7 @@ func (r *agedLogBench) run(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	defer func() { err = w.end(err) }()
+	defer func() { err = w.closeWithLogs(err) }()
 	r.node = w.Parties[0].Nodes[0]
 	if err := r.node.useShippedSettings(); err != nil {
 		return err
@@ -85,17 +86,17 @@ func (r *agedLogBench) run(ctx context.Context) (err error) {
 	}
 	r.addFigure("index built from nothing", "ms", millis(r.indexing))
 	// Kill first: a clean stop would flush the end of the index.
-	if err := errors.Join(r.start(ctx), r.end(r.node.Kill)); err != nil {
+	if err := errors.Join(r.startAndAwaitIndex(ctx), r.recordPeakAndStop(r.node.Kill)); err != nil {
 		return err
 	}
 	if err := r.measureRestarts(ctx, "restart after kill -9", r.node.Kill); err != nil {
 		return err
 	}
-	if err := r.start(ctx); err != nil {
+	if err := r.startAndAwaitIndex(ctx); err != nil {
 		return err
 	}
 	if err := errors.Join(r.measureCommands(ctx), r.measureBackupAndExport(ctx, w.Dir),
-		r.end(r.node.Stop)); err != nil {
+		r.recordPeakAndStop(r.node.Stop)); err != nil {
 		return err
 	}
 	if err := r.measureRestarts(ctx, "restart after a stop", r.node.Stop); err != nil {
@@ -105,12 +106,13 @@ func (r *agedLogBench) run(ctx context.Context) (err error) {
 	return nil
 }
 
-// start runs the node until it leads, finds its oldest statement, and has indexed its whole log:
-// only then does it say that an unknown id is not there.
-func (r *agedLogBench) start(ctx context.Context) (err error) {
+// startAndAwaitIndex starts the node, and waits until it leads, finds its oldest statement, and has
+// indexed its whole log. The index is complete once the node answers "not found" for an unknown id.
+func (r *agedLogBench) startAndAwaitIndex(ctx context.Context) (err error) {
 	n := r.node
 	n.mu.Lock()
-	n.running, err = n.spawn() // hotlined does not say when it is up
+	// Node.Start would wait for upLine, which the real hotlined does not print.
+	n.running, err = n.spawn()
 	n.mu.Unlock()
 	if err != nil {
 		return err
@@ -129,8 +131,8 @@ func (r *agedLogBench) start(ctx context.Context) (err error) {
 	})
 }
 
-func (r *agedLogBench) end(how func() error) error {
-	u, err := usageOf(r.node.PID())
+func (r *agedLogBench) recordPeakAndStop(how func() error) error {
+	u, err := readProcessUsage(r.node.PID())
 	r.peaks = append(r.peaks, mebibytes(u.peak))
 	return errors.Join(err, how())
 }
@@ -140,12 +142,12 @@ func (r *agedLogBench) measureRestarts(ctx context.Context, what string, end fun
 	for range r.opt.Repeats {
 		r.logf("%s", what)
 		began := time.Now()
-		if err := r.start(ctx); err != nil {
+		if err := r.startAndAwaitIndex(ctx); err != nil {
 			return err
 		}
 		took = append(took, millis(time.Since(began)))
-		u, err := usageOf(r.node.PID())
-		if err = errors.Join(err, r.end(end)); err != nil {
+		u, err := readProcessUsage(r.node.PID())
+		if err = errors.Join(err, r.recordPeakAndStop(end)); err != nil {
 			return err
 		}
 		processor, read = append(processor, millis(u.processor)), append(read, mebibytes(u.read))
@@ -163,7 +165,7 @@ func (r *agedLogBench) runHotline(ctx context.Context, post string,
 	cmd := exec.CommandContext(ctx, filepath.Join(r.programs, "hotline"), args...)
 	var trouble bytes.Buffer
 	cmd.Env, cmd.Stderr = append(os.Environ(), "HOTLINE_HOME="+r.node.party.Officer(post).Home), &trouble
-	before, err := usageOf(r.node.PID())
+	before, err := readProcessUsage(r.node.PID())
 	if err != nil {
 		return nil, 0, 0, err
 	}
@@ -172,7 +174,7 @@ func (r *agedLogBench) runHotline(ctx context.Context, post string,
 		return nil, 0, 0, fmt.Errorf("hotline %v: %w: %s", args, err, &trouble)
 	}
 	took = millis(time.Since(began))
-	after, err := usageOf(r.node.PID())
+	after, err := readProcessUsage(r.node.PID())
 	spent := cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime() + after.processor - before.processor
 	return out, took, millis(spent), err
 }
@@ -191,7 +193,8 @@ func (r *agedLogBench) measureCommands(ctx context.Context) error {
 	} {
 		r.logf("hotline %s", c.what)
 		var times, processor []float64
-		for range 1 + r.opt.Repeats { // the first run of a home verifies all documents
+		for range 1 + r.opt.Repeats {
+			// One extra run, because an officer's first command verifies all documents.
 			out, took, spent, err := r.runHotline(ctx, "L1", c.args...)
 			if err != nil {
 				return err

@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/hotline/audit"
 )
 
-// measureAudit replays the receiver's log after the load.
+// measureAudit measures how fast the auditor replays the receiving party's log after the load test.
 func (b *bench) measureAudit(ctx context.Context, w *Network) error {
 	b.logf("audit of the receiver's log")
 	dir := filepath.Join(b.opt.Dir, "export")
@@ -25,12 +25,12 @@ func (b *bench) measureAudit(ctx context.Context, w *Network) error {
 		return err
 	}
 	size := len(entries)
-	entries = nil // keeps the entries out of the auditor's memory
+	entries = nil // Free the entries, so that they do not count as the auditor's memory.
 	defer audit.TuneMemory()()
 	var rates, lines, memory []float64
 	for range b.opt.Repeats {
 		debug.FreeOSMemory()
-		if err := forgetPeak(); err != nil {
+		if err := resetPeakMemory(); err != nil {
 			return err
 		}
 		began := time.Now()
@@ -46,7 +46,7 @@ func (b *bench) measureAudit(ctx context.Context, w *Network) error {
 		if err != nil {
 			return err
 		}
-		own, err := usageOf(os.Getpid())
+		own, err := readProcessUsage(os.Getpid())
 		if err != nil {
 			return err
 		}

@@ -27,7 +27,8 @@ import (
 // messages of realistic size. Nothing signs, verifies or decides, and only Raft writes files. The
 // difference from a real network is the cost of the ledger.
 
-// BareRole is the argument with which the program of BenchOptions runs RunBare instead of a node.
+// BareRole is the argument that tells BenchOptions.Program to call RunBare instead of running a
+// node.
 const BareRole = "bare"
 
 // bareName is the prefix of this benchmark's result names.
@@ -42,8 +43,8 @@ const (
 
 // Kinds of message, by their first byte.
 const (
-	// answered with one byte at the commit of the statement, and one more at the commit of its
-	// receipt
+	// bareSubmit stands for an officer's request. It is answered with one byte when the statement
+	// is committed, and with another when its receipt is.
 	bareSubmit  byte = 'S'
 	bareDeliver byte = 'D' // a delivery, which is answered with a receipt
 )
@@ -64,9 +65,10 @@ type bareConfig struct {
 type baselineNode struct {
 	transport *quic.Transport
 	cert      tls.Certificate
-	group     chan *quic.Conn // accepted connections of members
+	group     chan *quic.Conn // connections accepted from other members of the Raft group
 	member    atomic.Pointer[replica.Member]
-	// the leader of the other group, if this one leads the senders
+	// far is the connection to the receiving group's leader. Only the sending group's leader has
+	// one.
 	far atomic.Pointer[quic.Conn]
 }
 
@@ -96,7 +98,7 @@ func RunBare(addr string) (err error) {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	var wg sync.WaitGroup
-	wg.Go(func() { n.accept(ctx, ln, &wg) })
+	wg.Go(func() { n.acceptLoop(ctx, ln, &wg) })
 	err = n.run(ctx, ln.Addr().String(), &wg)
 	cancel()
 	err = errors.Join(err, n.transport.Close()) // closing the transport ends every stream
@@ -104,7 +106,8 @@ func RunBare(addr string) (err error) {
 	return err
 }
 
-// run reports the process's address, and follows the orders on standard input.
+// run prints the process's address, reads a bareConfig from standard input, and serves as a member
+// of that Raft group.
 func (n *baselineNode) run(ctx context.Context, addr string, wg *sync.WaitGroup) (err error) {
 	fmt.Println(addr)
 	stdin := json.NewDecoder(os.Stdin)
@@ -115,7 +118,7 @@ func (n *baselineNode) run(ctx context.Context, addr string, wg *sync.WaitGroup)
 	member, err := replica.Open(replica.Config{ID: orders.ID, Address: addr, Dir: orders.Dir, Network: n,
 		Machine: baselineMachine{},
 		Timing:  bareTiming, Bootstrap: orders.Members, Logger: slog.New(slog.DiscardHandler), Stop: func(err error) {
-			// the process must stop; the request gets no answer
+			// Raft has failed for good, so exit. The benchmark notices the missing answer.
 			fmt.Fprintln(os.Stderr, "bare:", err)
 			os.Exit(1)
 		}})
@@ -187,14 +190,14 @@ func (n *baselineNode) Accept(ctx context.Context) (*quic.Conn, string, error) {
 	}
 }
 
-func (n *baselineNode) accept(ctx context.Context, ln *quic.Listener, wg *sync.WaitGroup) {
+func (n *baselineNode) acceptLoop(ctx context.Context, ln *quic.Listener, wg *sync.WaitGroup) {
 	for {
 		conn, err := ln.Accept(ctx)
 		if err != nil {
 			return
 		}
 		if conn.ConnectionState().TLS.NegotiatedProtocol == floorALPN {
-			wg.Go(func() { n.serve(ctx, conn, wg) })
+			wg.Go(func() { n.serveConn(ctx, conn, wg) })
 			continue
 		}
 		select {
@@ -204,22 +207,22 @@ func (n *baselineNode) accept(ctx context.Context, ln *quic.Listener, wg *sync.W
 	}
 }
 
-func (n *baselineNode) serve(ctx context.Context, conn *quic.Conn, wg *sync.WaitGroup) {
+func (n *baselineNode) serveConn(ctx context.Context, conn *quic.Conn, wg *sync.WaitGroup) {
 	for {
 		s, err := conn.AcceptStream(ctx)
 		if err != nil {
 			return
 		}
 		wg.Go(func() {
-			if err := n.answer(ctx, s); err != nil {
-				s.CancelWrite(0) // the request gets no answer
+			if err := n.handleMessage(ctx, s); err != nil {
+				s.CancelWrite(0) // Reset the stream, so that the sender sees the failure.
 			}
 		})
 	}
 }
 
-func (n *baselineNode) answer(ctx context.Context, s *quic.Stream) error {
-	// one byte more than a message, to read the end of the stream too
+func (n *baselineNode) handleMessage(ctx context.Context, s *quic.Stream) error {
+	// Allow one byte more than the longest message, so that the end of the stream is read too.
 	msg, err := io.ReadAll(io.LimitReader(s, 2+bareStatement+2*bareProof))
 	if err != nil || len(msg) == 0 {
 		return errors.Join(err, io.ErrUnexpectedEOF)
@@ -228,7 +231,7 @@ func (n *baselineNode) answer(ctx context.Context, s *quic.Stream) error {
 		return err
 	}
 	if msg[0] == bareSubmit {
-		return n.deliver(ctx, s, msg)
+		return n.deliverToOtherGroup(ctx, s, msg)
 	}
 	if _, err := s.Write(make([]byte, bareProof)); err != nil {
 		return err
@@ -236,14 +239,14 @@ func (n *baselineNode) answer(ctx context.Context, s *quic.Stream) error {
 	return s.Close()
 }
 
-// deliver sends a committed statement to the other group and commits the receipt.
-func (n *baselineNode) deliver(ctx context.Context, s *quic.Stream, msg []byte) error {
+// deliverToOtherGroup sends a committed statement to the other group and commits the receipt.
+func (n *baselineNode) deliverToOtherGroup(ctx context.Context, s *quic.Stream, msg []byte) error {
 	if _, err := s.Write([]byte{bareSubmit}); err != nil {
 		return err
 	}
 	question := append(make([]byte, 0, len(msg)+2*bareProof), msg...)
 	question[0] = bareDeliver
-	back, err := send(ctx, n.far.Load(), question[:cap(question)])
+	back, err := sendOnNewStream(ctx, n.far.Load(), question[:cap(question)])
 	if err != nil {
 		return err
 	}
@@ -251,8 +254,8 @@ func (n *baselineNode) deliver(ctx context.Context, s *quic.Stream, msg []byte) 
 	if err != nil {
 		return err
 	}
+	// The padding stands for the tender, which a real node commits together with the receipt.
 	if _, err := n.member.Load().Propose(ctx, append(receipt, make([]byte, bareProof)...)); err != nil {
-		// with its tender
 		return err
 	}
 	if _, err := s.Write([]byte{bareSubmit}); err != nil {
@@ -272,7 +275,7 @@ func (baselineMachine) Restore(r io.Reader) error { return nil }
 
 // baselineGroups holds two groups, and the connection to the first.
 type baselineGroups struct {
-	all  []*helper
+	all  []*helperProcess
 	conn *quic.Conn // connection to the leader of the sending group
 }
 
@@ -307,8 +310,8 @@ func (b *bench) newBaselineGroups(ctx context.Context) (g *baselineGroups, err e
 }
 
 // startGroup starts three processes and returns the leader.
-func (g *baselineGroups) startGroup(ctx context.Context, b *bench, name string) (*helper, error) {
-	var list []*helper
+func (g *baselineGroups) startGroup(ctx context.Context, b *bench, name string) (*helperProcess, error) {
+	var list []*helperProcess
 	var members []replica.Server
 	for i := range 3 {
 		h, err := b.startHelper(ctx, BareRole)
@@ -319,7 +322,7 @@ func (g *baselineGroups) startGroup(ctx context.Context, b *bench, name string) 
 		members = append(members, replica.Server{ID: fmt.Sprint(name, i), Address: h.addr, Voter: true})
 	}
 	type said struct {
-		by  *helper
+		by  *helperProcess
 		err error
 	}
 	leads := make(chan said, len(list))
@@ -346,7 +349,9 @@ func (g *baselineGroups) close() error {
 		_ = g.conn.CloseWithError(0, "")
 	}
 	for _, h := range g.all {
-		h.quit() // all at once, because each needs time to hand leadership over
+		// Tell all processes to quit before waiting for any, because each takes time to hand over
+		// leadership.
+		h.quit()
 	}
 	var err error
 	for _, h := range g.all {
@@ -355,13 +360,13 @@ func (g *baselineGroups) close() error {
 	return err
 }
 
-// sendOne sends one statement to the senders' leader, and returns the times until its commit and
-// until the commit of its receipt.
-func (g *baselineGroups) sendOne(ctx context.Context) (p latencies, err error) {
+// timeOneStatement sends one statement to the senders' leader, and returns the times until its
+// commit and until the commit of its receipt.
+func (g *baselineGroups) timeOneStatement(ctx context.Context) (p latencies, err error) {
 	msg := make([]byte, 1+bareStatement)
 	msg[0] = bareSubmit
 	began := time.Now()
-	s, err := send(ctx, g.conn, msg)
+	s, err := sendOnNewStream(ctx, g.conn, msg)
 	if err != nil {
 		return p, err
 	}
@@ -377,7 +382,7 @@ func (g *baselineGroups) sendOne(ctx context.Context) (p latencies, err error) {
 
 func (g *baselineGroups) cpuTime() (sum time.Duration, err error) {
 	for _, h := range g.all {
-		u, err := usageOf(h.cmd.Process.Pid)
+		u, err := readProcessUsage(h.cmd.Process.Pid)
 		if err != nil {
 			return 0, err
 		}
@@ -398,7 +403,7 @@ func (b *bench) measureBaselineGroups(ctx context.Context) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, g.close()) }()
-	for _, part := range b.loadParts() {
+	for _, part := range b.loadTestCases() {
 		s := &loadSeries{}
 		for i := range 1 + b.opt.Repeats {
 			before, err := g.cpuTime()
@@ -406,7 +411,7 @@ func (b *bench) measureBaselineGroups(ctx context.Context) (err error) {
 				return err
 			}
 			passed, took, err := runConcurrently(ctx, part.count, part.outstanding,
-				func(ctx context.Context, _ int) (latencies, error) { return g.sendOne(ctx) })
+				func(ctx context.Context, _ int) (latencies, error) { return g.timeOneStatement(ctx) })
 			if err != nil {
 				return fmt.Errorf("load, Raft and QUIC alone: %w", err)
 			}

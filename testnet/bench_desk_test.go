@@ -145,14 +145,14 @@ func (a *syntheticLog) addCase() {
 		Body: &hotline.Assessment{Facts: facts, Traffic: traffic}})
 	if from == a.self {
 		for _, st := range []*hotline.Statement{detection, assessment} {
-			a.add(hotline.EntrySent, to, &hotline.Sent{Statement: st.Raw, Directory: 1, Convention: 1, Voters: 1})
+			a.addEntry(hotline.EntrySent, to, &hotline.Sent{Statement: st.Raw, Directory: 1, Convention: 1, Voters: 1})
 		}
 	}
 	exchange := func(author *Officer, to *Party, l Letter) {
 		l.To, l.Case = []hotline.Party{to.Code}, in
 		st := a.signLetter(author, l)
-		a.deliver(st.Raw, author.Party, to)
-		a.deliver(a.signLetter(to.Officer("L1"), Letter{Kind: hotline.KindAcknowledgement, Case: in, Re: &st.ID,
+		a.addDeliveryEntries(st.Raw, author.Party, to)
+		a.addDeliveryEntries(a.signLetter(to.Officer("L1"), Letter{Kind: hotline.KindAcknowledgement, Case: in, Re: &st.ID,
 			To: []hotline.Party{author.Party.Code}, Body: &hotline.Note{}}).Raw, to, author.Party)
 	}
 	exchange(from.Officer("O1"), to, Letter{Kind: hotline.KindAlert, Re: &assessment.ID, Detected: a.at, Assessed: a.at,

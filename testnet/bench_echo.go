@@ -23,7 +23,8 @@ import (
 // floorALPN is the ALPN protocol name of the echo benchmark.
 const floorALPN = "hotline-floor/1"
 
-// EchoRole is the argument with which the program of BenchOptions runs RunEcho instead of a node.
+// EchoRole is the argument that tells BenchOptions.Program to call RunEcho instead of running a
+// node.
 const EchoRole = "echo"
 
 // restingTrip is the result name for a round trip between two processes that sleep for restingPause
@@ -33,7 +34,8 @@ const (
 	restingPause = time.Millisecond
 )
 
-// echoCertificate returns the common certificate of both ends.
+// echoCertificate returns a self-signed certificate with a fresh key, for either end of a benchmark
+// connection.
 func echoCertificate() (cert tls.Certificate, err error) {
 	key, err := keys.Generate(keys.Ed25519)
 	if err != nil {
@@ -42,7 +44,7 @@ func echoCertificate() (cert tls.Certificate, err error) {
 	return key.Certificate()
 }
 
-// listenEcho returns the listener for echo.
+// listenEcho opens the QUIC listener of the echo server. It accepts any client key.
 func listenEcho(addr string) (*quic.Listener, error) {
 	cert, err := echoCertificate()
 	if err != nil {
@@ -65,7 +67,7 @@ func serveEcho(ctx context.Context, ln *quic.Listener) {
 			return
 		}
 		if msg, err := io.ReadAll(io.LimitReader(s, floorBytes+1)); err == nil {
-			_, _ = s.Write(msg) // without an echo the client reports the loss
+			_, _ = s.Write(msg) // If this write fails, the client reports the missing echo.
 		}
 		_ = s.Close()
 	}
@@ -112,9 +114,9 @@ func (b *bench) timeIdleRoundTrips(ctx context.Context, n int) (list []float64, 
 	return list, errors.Join(err, h.stop())
 }
 
-// helper is a child process of this program that plays one benchmark role. It listens on a loopback
-// port, prints its address, and exits when its standard input closes.
-type helper struct {
+// helperProcess is a child process of this program that plays one benchmark role. It listens on a
+// loopback port, prints its address, and exits when its standard input closes.
+type helperProcess struct {
 	addr string
 	in   io.WriteCloser
 	out  *bufio.Reader
@@ -122,9 +124,9 @@ type helper struct {
 }
 
 // startHelper starts a helper process. The caller must stop it, or cancel ctx.
-func (b *bench) startHelper(ctx context.Context, role string) (*helper, error) {
+func (b *bench) startHelper(ctx context.Context, role string) (*helperProcess, error) {
 	last := len(b.opt.Program) - 1
-	h := &helper{cmd: exec.CommandContext(ctx, b.opt.Program[0],
+	h := &helperProcess{cmd: exec.CommandContext(ctx, b.opt.Program[0],
 		append(slices.Clone(b.opt.Program[1:last]), role, loopback.String())...)}
 	h.cmd.Stderr = os.Stderr
 	var err error
@@ -146,16 +148,17 @@ func (b *bench) startHelper(ctx context.Context, role string) (*helper, error) {
 }
 
 // readLine returns the next line of the helper's output.
-func (h *helper) readLine() (string, error) {
+func (h *helperProcess) readLine() (string, error) {
 	text, err := h.out.ReadString('\n')
 	return strings.TrimSpace(text), err
 }
 
 // quit closes the helper's standard input, which ends it.
-func (h *helper) quit() { _ = h.in.Close() } // fails only if the input was closed before
+// Close fails only if the input is closed already.
+func (h *helperProcess) quit() { _ = h.in.Close() }
 
 // stop asks the helper process to quit, and waits until it has.
-func (h *helper) stop() error {
+func (h *helperProcess) stop() error {
 	h.quit()
 	return h.cmd.Wait()
 }
@@ -175,7 +178,7 @@ func timeRoundTrips(ctx context.Context, addr string, n int, rest time.Duration)
 	defer func() { _ = conn.CloseWithError(0, "") }()
 	msg := make([]byte, floorBytes)
 	return timeRunsWithPause(ctx, n, rest, func() error {
-		s, err := send(ctx, conn, msg)
+		s, err := sendOnNewStream(ctx, conn, msg)
 		if err != nil {
 			return err
 		}
@@ -187,8 +190,9 @@ func timeRoundTrips(ctx context.Context, addr string, n int, rest time.Duration)
 	})
 }
 
-// send sends msg on a new stream and returns the stream, from which the caller reads the answer.
-func send(ctx context.Context, conn *quic.Conn, msg []byte) (*quic.Stream, error) {
+// sendOnNewStream sends msg on a new stream and returns the stream, from which the caller reads the
+// answer.
+func sendOnNewStream(ctx context.Context, conn *quic.Conn, msg []byte) (*quic.Stream, error) {
 	s, err := conn.OpenStreamSync(ctx)
 	if err != nil {
 		return nil, err

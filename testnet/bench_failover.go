@@ -49,10 +49,11 @@ func (b *bench) measureFailover(ctx context.Context, w *Network) error {
 	return nil
 }
 
-// timeFailover kills the leader, waits until a statement is committed, and starts the killed node
-// again. It returns the time to the first answer and the new leader. With both it also returns the
-// time to the answer of the request made at the moment of the kill. No request uses a connection to
-// the killed node, because it would wait for that connection's end.
+// timeFailover kills the leader, resubmits a statement until the group commits it, and restarts the
+// killed node. first is the time until any request was answered, and next is the new leader. If
+// both is set, own is the time until the request made at the moment of the kill was answered. No
+// request uses a connection to the killed node, because it would wait for that connection to time
+// out.
 func (w *Network) timeFailover(ctx context.Context, leader *Node,
 	both bool) (first, own time.Duration, next *Node, err error) {
 	st, desk, err := w.connectToSurvivors(ctx, leader)
@@ -64,7 +65,7 @@ func (w *Network) timeFailover(ctx context.Context, leader *Node,
 		return 0, 0, nil, err
 	}
 	h := &hedgedSubmit{desk: desk, st: st, began: time.Now(), done: make(chan time.Duration, 1)}
-	if first, own, err = h.run(ctx, both); err != nil {
+	if first, own, err = h.submitUntilAnswered(ctx, both); err != nil {
 		return 0, 0, nil, err
 	}
 	if err := leader.Start(ctx); err != nil {
@@ -81,7 +82,7 @@ func (w *Network) connectToSurvivors(ctx context.Context, dies *Node) (*hotline.
 	st, err := o.Sign(Letter{Kind: hotline.KindText, Precedence: hotline.Routine,
 		To: []hotline.Party{w.Parties[1].Code}, Body: &hotline.Note{Text: "The leader ends."}})
 	if err == nil {
-		_, err = o.desk(ctx) // the first request opens the connection
+		_, err = o.deskClient(ctx) // the first request opens the connection
 	}
 	return st, o, err
 }
@@ -96,7 +97,8 @@ type hedgedSubmit struct {
 	wg    sync.WaitGroup
 }
 
-// timeRequest makes one request and returns the time to its answer; 0: no answer.
+// timeRequest submits the statement once, and returns the time from the leader's death to the
+// answer, or 0 if the request fails.
 func (h *hedgedSubmit) timeRequest(ctx context.Context) time.Duration {
 	if _, err := h.desk.Submit(ctx, h.st, ""); err != nil {
 		return 0
@@ -109,7 +111,7 @@ func (h *hedgedSubmit) timeRequest(ctx context.Context) time.Duration {
 	return took
 }
 
-func (h *hedgedSubmit) run(ctx context.Context, both bool) (first, own time.Duration, err error) {
+func (h *hedgedSubmit) submitUntilAnswered(ctx context.Context, both bool) (first, own time.Duration, err error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, waitLimit,
 		errors.New("the group commits nothing after its leader's death"))
 	defer cancel()
@@ -147,7 +149,7 @@ func (n *Node) awaitCaughtUp(ctx context.Context, survivor *Officer) (leader *No
 		if err != nil {
 			return err
 		}
-		mine, err := n.status(ctx)
+		mine, err := n.fetchStatus(ctx)
 		if err != nil {
 			return err
 		}

@@ -24,7 +24,7 @@ const floorBytes = 600
 // repeat yields the median of its samples.
 func (b *bench) measureMachineLimits(ctx context.Context) error {
 	b.logf("the floor of this machine")
-	own, err := usageOf(os.Getpid())
+	own, err := readProcessUsage(os.Getpid())
 	if err != nil {
 		return err
 	}
@@ -53,7 +53,7 @@ func (b *bench) measureMachineLimits(ctx context.Context) error {
 	}
 	var rates, starts []float64
 	for range b.opt.Repeats {
-		rate, err := verifyRate(b.count.signatures)
+		rate, err := measureVerifyRate(b.count.signatures)
 		if err != nil {
 			return err
 		}
@@ -77,7 +77,7 @@ func timeRuns(ctx context.Context, n int, f func() error) ([]float64, error) {
 	return timeRunsWithPause(ctx, n, 0, f)
 }
 
-// timeRunsWithPause is timed with a pause before each run.
+// timeRunsWithPause measures n runs of f in microseconds, and sleeps for rest before each.
 func timeRunsWithPause(ctx context.Context, n int, rest time.Duration, f func() error) ([]float64, error) {
 	list := make([]float64, 0, n)
 	for range n {
@@ -148,8 +148,8 @@ func (b *bench) timeVerifying(ctx context.Context, n int) ([]float64, error) {
 	})
 }
 
-// verifyRate returns the number of signatures that all cores together verify in a second.
-func verifyRate(n int) (float64, error) {
+// measureVerifyRate returns the number of signatures that all cores together verify in a second.
+func measureVerifyRate(n int) (float64, error) {
 	key, msg, sig, err := sampleSignature()
 	if err != nil {
 		return 0, err
@@ -242,8 +242,8 @@ func (b *bench) signatureTime(s criticalPath) float64 {
 	return float64(s.signs)*b.floor["Ed25519 sign"] + float64(s.verifies)*b.floor["Ed25519 verify"]
 }
 
-// criticalPathTime returns a description of the critical path, and its duration with this kind of
-// round trip.
+// criticalPathTime describes a statement's critical path, and returns its least possible duration
+// in microseconds. trip names the baseline measurement to use for each round trip.
 func (b *bench) criticalPathTime(s criticalPath, trip string) (on string, us float64) {
 	return fmt.Sprintf("%d syncs, %d signatures made, %d verified, %d times %s", s.syncs, s.signs,
 			s.verifies, s.trips, trip),

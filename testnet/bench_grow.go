@@ -36,8 +36,9 @@ type logGrower struct {
 	at     hotline.Time
 }
 
-// growthStep is long enough that even the shorter log has more entries than the ledger remembers of
-// one day (hotline.SubmitWindow).
+// growthStep is the time between two ladders in a generated log. It is long enough that even the
+// shorter log spans more than the day for which the ledger remembers submissions
+// (hotline.SubmitWindow).
 const growthStep = 3 * time.Minute
 
 // apply applies a command without Raft.
@@ -46,11 +47,11 @@ func (g *logGrower) apply(c *ledger.Command) error {
 	if err != nil {
 		return err
 	}
-	return resultError(g.store.Apply([]replica.Command{{Data: b}})[0])
+	return refusalFromResult(g.store.Apply([]replica.Command{{Data: b}})[0])
 }
 
-// resultError returns the refusal in the result of a command, or nil.
-func resultError(result any) error {
+// refusalFromResult returns the refusal in the result of a command, or nil.
+func refusalFromResult(result any) error {
 	if r := result.(*ledger.Result); r.Code != "" {
 		return &hotline.Refusal{Code: r.Code, Text: r.Text}
 	}
@@ -102,21 +103,21 @@ func (n *Node) growLog(ctx context.Context, documents *ceremony.Documents, size 
 			return nil, nil, err
 		}
 	}
-	if err := g.openMember(ctx, filepath.Join(data, "raft"), kept); err != nil {
+	if err := g.openRaftMember(ctx, filepath.Join(data, "raft"), kept); err != nil {
 		return nil, nil, err
 	}
 	defer func() { err = errors.Join(err, g.member.Close()) }()
 	for g.size()+uint64(snapshots) < size {
-		if err := g.propose(ctx); err != nil {
+		if err := g.proposeNextLadder(ctx); err != nil {
 			return nil, nil, err
 		}
 	}
+	// This unmeasured snapshot syncs the entries, which a real node would have synced one by one.
 	if _, err := g.store.Snapshot(); err != nil {
-		// syncs: a node would have synced these entries one by one
 		return nil, nil, err
 	}
 	for range snapshots {
-		if err := g.propose(ctx); err != nil {
+		if err := g.proposeNextLadder(ctx); err != nil {
 			return nil, nil, err
 		}
 		began := time.Now()
@@ -163,7 +164,7 @@ func (g *logGrower) setLeaderFields(c *ledger.Command) {
 	})
 }
 
-// nextLadder returns the command with the next ladder.
+// nextLadder returns a command that submits a new signed ladder, to make the log grow.
 func (g *logGrower) nextLadder() (*ledger.Command, error) {
 	c := new(ledger.Command)
 	g.setLeaderFields(c)
@@ -190,8 +191,9 @@ func (g *logGrower) nextLadder() (*ledger.Command, error) {
 	return c, nil
 }
 
-// openMember opens the Raft member that the node will continue.
-func (g *logGrower) openMember(ctx context.Context, dir string, kept uint64) (err error) {
+// openRaftMember starts a single-member Raft group in the node's data directory, and waits until it
+// leads.
+func (g *logGrower) openRaftMember(ctx context.Context, dir string, kept uint64) (err error) {
 	self := replica.Server{ID: g.node.Name, Address: g.node.Addr, Voter: true}
 	g.member, err = replica.Open(replica.Config{ID: self.ID, Address: self.Address, Dir: dir,
 		Network: noPeers{}, Machine: g.store,
@@ -203,7 +205,7 @@ func (g *logGrower) openMember(ctx context.Context, dir string, kept uint64) (er
 	return err
 }
 
-func (g *logGrower) propose(ctx context.Context) error {
+func (g *logGrower) proposeNextLadder(ctx context.Context) error {
 	c, err := g.nextLadder()
 	if err != nil {
 		return err
@@ -216,5 +218,5 @@ func (g *logGrower) propose(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return resultError(result)
+	return refusalFromResult(result)
 }

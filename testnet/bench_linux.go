@@ -12,7 +12,7 @@ import (
 
 // usage is the resource usage of one process since it started, from proc(5).
 type usage struct {
-	processor time.Duration // of all its threads, in user and kernel mode
+	processor time.Duration // CPU time of all threads, in user and kernel mode
 	resident  int64         // current resident memory, in bytes
 	peak      int64         // highest memory so far, in bytes
 	read      int64         // bytes read from files and pipes
@@ -20,10 +20,10 @@ type usage struct {
 	dirtied   int64         // bytes of dirtied pages that the disk must write
 }
 
-// usageOf returns the counts of a process. Processor time comes from its threads, because the
-// kernel counts threads in nanoseconds and whole processes in hundredths of a second. A Go program
-// keeps its threads, so the sum is complete.
-func usageOf(pid int) (u usage, err error) {
+// readProcessUsage returns the counts of a process. Processor time comes from its threads, because
+// the kernel counts threads in nanoseconds and whole processes in hundredths of a second. A Go
+// program keeps its threads, so the sum is complete.
+func readProcessUsage(pid int) (u usage, err error) {
 	dir := filepath.Join("/proc", strconv.Itoa(pid))
 	threads, err := filepath.Glob(filepath.Join(dir, "task", "*", "schedstat"))
 	if err != nil || len(threads) == 0 {
@@ -44,15 +44,16 @@ func usageOf(pid int) (u usage, err error) {
 		"status": {"VmRSS": &u.resident, "VmHWM": &u.peak},
 		"io":     {"rchar": &u.read, "wchar": &u.wrote, "write_bytes": &u.dirtied},
 	} {
-		if err := readNumbers(filepath.Join(dir, file), want); err != nil {
+		if err := readProcFields(filepath.Join(dir, file), want); err != nil {
 			return u, err
 		}
 	}
 	return u, nil
 }
 
-// readNumbers reads lines "name: number", or "name: number kB", into want.
-func readNumbers(path string, want map[string]*int64) error {
+// readProcFields parses a file of /proc with lines of the form "name: number" or "name: number kB",
+// and stores the numbers that want names.
+func readProcFields(path string, want map[string]*int64) error {
 	text, err := os.ReadFile(path)
 	if err != nil {
 		return err
@@ -95,8 +96,8 @@ func loopbackBytes() (int64, error) {
 	return 0, fmt.Errorf("/proc/net/dev shows no loopback")
 }
 
-// forgetPeak resets the kernel's peak memory of this process.
-func forgetPeak() error { return os.WriteFile("/proc/self/clear_refs", []byte("5"), 0) }
+// resetPeakMemory resets the kernel's peak memory of this process.
+func resetPeakMemory() error { return os.WriteFile("/proc/self/clear_refs", []byte("5"), 0) }
 
 // loadAverage returns the load of the last minute, or -1 if it cannot be read.
 func loadAverage() float64 {

@@ -90,7 +90,7 @@ func (l *benchLoad) markSettled(id hotline.ID) {
 	}
 }
 
-func (l *benchLoad) settledSignal(id hotline.ID) <-chan time.Time {
+func (l *benchLoad) notifyWhenSettled(id hotline.ID) <-chan time.Time {
 	c := make(chan time.Time, 1)
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -109,7 +109,7 @@ func (l *benchLoad) close() {
 	}
 }
 
-// signTexts returns n signed texts, by the officers of the desks in turn.
+// signTexts returns n text statements, signed by the sending officers in turn.
 func (l *benchLoad) signTexts(n int) (list []*hotline.Statement, err error) {
 	for i := range n {
 		o := l.desks[i%len(l.desks)]
@@ -135,8 +135,8 @@ const missedWait = 3 * time.Second
 // errMissed means that a statement was settled, but the event with its time was lost.
 var errMissed = errors.New("the moment of settlement was not heard")
 
-func (l *benchLoad) sendOne(ctx context.Context, o *Officer, st *hotline.Statement) (p latencies, err error) {
-	heard := l.settledSignal(st.ID)
+func (l *benchLoad) timeOneStatement(ctx context.Context, o *Officer, st *hotline.Statement) (p latencies, err error) {
+	heard := l.notifyWhenSettled(st.ID)
 	began := time.Now()
 	if _, err := o.Submit(ctx, st, ""); err != nil {
 		return p, err
@@ -165,12 +165,12 @@ func (l *benchLoad) sendOne(ctx context.Context, o *Officer, st *hotline.Stateme
 func (l *benchLoad) run(ctx context.Context, list []*hotline.Statement,
 	outstanding int) (passed []latencies, took time.Duration, err error) {
 	return runConcurrently(ctx, len(list), outstanding, func(ctx context.Context, i int) (latencies, error) {
-		return l.sendOne(ctx, l.desks[i%len(l.desks)], list[i])
+		return l.timeOneStatement(ctx, l.desks[i%len(l.desks)], list[i])
 	})
 }
 
-// runConcurrently calls pass count times with the given concurrency, and returns the results and
-// the total time. Up to one call in ten may return errMissed and yield no result.
+// runConcurrently calls pass count times, with at most outstanding calls at once, and returns their
+// latencies and the total time. Up to one call in ten may return errMissed and yield no result.
 func runConcurrently(ctx context.Context, count, outstanding int,
 	pass func(ctx context.Context, i int) (latencies, error)) (passed []latencies, took time.Duration, err error) {
 	var mu sync.Mutex
@@ -237,7 +237,7 @@ func isStatementDuty(d desk.DutyView) bool {
 	return true
 }
 
-// nodeRoles returns the role of each node during a load, by name.
+// nodeRoles maps each node's name to its role in the load test, such as "sender's leader".
 func (l *benchLoad) nodeRoles() map[string]string {
 	m := map[string]string{}
 	for _, p := range []struct {
@@ -261,14 +261,14 @@ var benchRoles = []string{"sender's leader", "sender's followers", "receiver's l
 type resourceUse struct {
 	processor map[string]float64 // CPU time in microseconds, by node role
 	all       float64            // CPU time of all nodes, in microseconds
-	// bytes sent on the network, written, and dirtied on disk
+	// bytes sent over loopback, bytes written to files, and bytes of disk pages dirtied
 	wire, wrote, dirtied float64
 	peak                 float64 // highest memory use of any node so far, in MiB
 }
 
 // measureUsage runs f and returns the network's use of the machine, divided by n statements.
 func (w *Network) measureUsage(roles map[string]string, n int, f func() error) (s resourceUse, err error) {
-	before, err := w.usage()
+	before, err := w.resourceUsageByNode()
 	if err != nil {
 		return s, err
 	}
@@ -283,7 +283,7 @@ func (w *Network) measureUsage(roles map[string]string, n int, f func() error) (
 	if err != nil {
 		return s, err
 	}
-	after, err := w.usage()
+	after, err := w.resourceUsageByNode()
 	if err != nil {
 		return s, err
 	}
@@ -300,7 +300,7 @@ func (w *Network) measureUsage(roles map[string]string, n int, f func() error) (
 	return s, nil
 }
 
-// loadSeries collects the values of the repeats of a load.
+// loadSeries collects the results of a load test, one value per repeat.
 type loadSeries struct {
 	accepted, settled, late, rate, all, wire, wrote, dirtied, peak []float64
 	processor                                                      map[string][]float64
@@ -325,18 +325,19 @@ func (s *loadSeries) add(passed []latencies, took time.Duration, count int, c re
 // benchPart is one load test: the number of statements, and how many are in flight.
 type benchPart struct{ outstanding, count int }
 
-func (b *bench) loadParts() []benchPart {
+func (b *bench) loadTestCases() []benchPart {
 	return []benchPart{{1, b.count.alone}, {benchOutstanding, b.count.crowd}}
 }
 
-// measureLoad sends statements with one and with benchOutstanding outstanding.
+// measureLoad measures latency and throughput, first with one statement in flight and then with
+// benchOutstanding.
 func (b *bench) measureLoad(ctx context.Context, w *Network, name string, floor criticalPath) error {
 	l, err := w.newLoad(ctx)
 	if err != nil {
 		return err
 	}
 	defer l.close()
-	for _, part := range b.loadParts() {
+	for _, part := range b.loadTestCases() {
 		b.logf("%s: %d statements with %d outstanding", name, part.count, part.outstanding)
 		s := &loadSeries{processor: map[string][]float64{}}
 		for i := range 1 + b.opt.Repeats {

@@ -15,8 +15,8 @@ type usage struct {
 	resident, peak, read, wrote, dirtied int64
 }
 
-func usageOf(int) (usage, error)    { return usage{}, errNoCounts }
-func loopbackBytes() (int64, error) { return 0, errNoCounts }
-func forgetPeak() error             { return errNoCounts }
-func loadAverage() float64          { return -1 }
-func syncData(f *os.File) error     { return f.Sync() }
+func readProcessUsage(int) (usage, error) { return usage{}, errNoCounts }
+func loopbackBytes() (int64, error)       { return 0, errNoCounts }
+func resetPeakMemory() error              { return errNoCounts }
+func loadAverage() float64                { return -1 }
+func syncData(f *os.File) error           { return f.Sync() }

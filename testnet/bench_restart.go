@@ -69,8 +69,8 @@ func (b *bench) timeRestarts(ctx context.Context, size uint64) (r *restartTimes,
 	if err != nil {
 		return nil, err
 	}
-	defer func() { err = w.end(err) }()
-	if err := w.backdate(time.Duration(size/2+8) * growthStep); err != nil {
+	defer func() { err = w.closeWithLogs(err) }()
+	if err := w.backdateDocuments(time.Duration(size/2+8) * growthStep); err != nil {
 		return nil, err
 	}
 	n := w.Parties[0].Nodes[0]
@@ -90,14 +90,14 @@ func (b *bench) timeRestarts(ctx context.Context, size uint64) (r *restartTimes,
 			return nil, err
 		}
 		ready := time.Since(began)
-		u, err := usageOf(n.PID())
+		u, err := readProcessUsage(n.PID())
 		if err != nil {
 			return nil, err
 		}
 		if err := n.Stop(); err != nil {
 			return nil, err
 		}
-		edge, err := n.readEdge()
+		edge, err := n.timeLogOpen()
 		if err != nil {
 			return nil, err
 		}
@@ -110,8 +110,9 @@ func (b *bench) timeRestarts(ctx context.Context, size uint64) (r *restartTimes,
 	return r, nil
 }
 
-// readEdge opens the ledger files of a stopped node as its start does, and returns the time taken.
-func (n *Node) readEdge() (time.Duration, error) {
+// timeLogOpen measures how long it takes to open the log files of a stopped node, as the node does
+// at startup.
+func (n *Node) timeLogOpen() (time.Duration, error) {
 	began := time.Now()
 	store, err := tlog.Open(filepath.Join(n.dir, "data", "ledger"))
 	took := time.Since(began)
@@ -129,9 +130,9 @@ func quietTerms() hotline.Terms {
 	return terms
 }
 
-// backdate backdates the documents of a network that has not started by the given duration, and
-// rewrites the configuration.
-func (w *Network) backdate(before time.Duration) error {
+// backdateDocuments backdates the documents of a network that has not started by the given
+// duration, and rewrites the configuration.
+func (w *Network) backdateDocuments(before time.Duration) error {
 	if err := w.signDocuments(w.Documents.Convention().Convention,
 		now()-hotline.Time(before.Milliseconds())); err != nil {
 		return err
@@ -152,8 +153,9 @@ func (w *Network) backdate(before time.Duration) error {
 // answerPause is the pause between two requests to a node that has just started.
 const answerPause = 5 * time.Millisecond
 
-// awaitServing waits until the node leads with a log of at least size entries. With indexed it also
-// waits until the node finds the newest statement, because the first start builds the index.
+// awaitServing waits until the node leads with a log of at least size entries. If indexed is set,
+// it also waits until the node finds the statement newest, because a first start has to build the
+// index.
 func (n *Node) awaitServing(ctx context.Context, size uint64, newest hotline.ID, indexed bool) error {
 	o := n.party.Officer("A1").withNodes(n)
 	defer o.close()

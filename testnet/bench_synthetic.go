@@ -29,7 +29,8 @@ const (
 	// agedSpan is the period that the log covers. It is less than ten years because officers' keys
 	// expire.
 	agedSpan = 4 * 365 * 24 * time.Hour
-	// agedTail is the number of entries that the index lacks: about the most that a crash loses.
+	// agedTail is how many of the newest entries are left out of the search index, to imitate the
+	// worst case after a crash.
 	agedTail = 16_000
 	// watchRounds is the number of line tests in each direction between two watch tests.
 	watchRounds = 4 * (agedParties - 1)
@@ -49,7 +50,7 @@ type syntheticLog struct {
 	addRound func(*syntheticLog) // appends the next few entries
 	proofs   map[hotline.Party][]byte
 	copies   map[copyKey][]byte
-	err      error // the first error
+	err      error // the first error while generating entries
 }
 
 type copyKey struct {
@@ -60,7 +61,7 @@ type copyKey struct {
 // copyTime is the placeholder for the timestamp in a statement template.
 const copyTime hotline.Time = 0x0123456789ab
 
-func (a *syntheticLog) check(err error) {
+func (a *syntheticLog) keepFirstError(err error) {
 	if a.err == nil {
 		a.err = err
 	}
@@ -68,28 +69,30 @@ func (a *syntheticLog) check(err error) {
 
 func (a *syntheticLog) size() uint64 { return a.log.Size() + uint64(len(a.batch)) }
 
-func (a *syntheticLog) add(t hotline.EntryType, peer *Party, content any) {
+func (a *syntheticLog) addEntry(t hotline.EntryType, peer *Party, content any) {
 	var salt [16]byte
 	_, _ = rand.Read(salt[:]) // crypto/rand.Read never returns an error
 	a.at += a.step
 	raw, err := hotline.EncodeEntry(t, a.at, salt, hotline.PairScope(a.self.Code, peer.Code), hotline.Outside, content)
-	a.check(err)
+	a.keepFirstError(err)
 	a.batch = append(a.batch, raw)
 }
 
-// proof returns the one tender or receipt of a party, with a path of the usual length.
-func (a *syntheticLog) proof(p *Party) []byte {
+// placeholderProof returns a signed proof of realistic size, which is reused for all tenders and
+// receipts of a party.
+func (a *syntheticLog) placeholderProof(p *Party) []byte {
 	if a.proofs[p.Code] == nil {
 		c := hotline.Claims{Party: p.Code, Generation: 1, Statement: hotline.ID{1}, Index: 0x155555,
 			Time: a.at, Voters: 1}
 		raw, err := hotline.SignReceipt(c, a.w.Documents.Convention().ID, tlog.Hash{}, make([]tlog.Hash, 11), p.root)
-		a.check(err)
+		a.keepFirstError(err)
 		a.proofs[p.Code] = raw
 	}
 	return a.proofs[p.Code]
 }
 
-// sign signs a statement that refers to re, or a test if re is nil.
+// sign returns a signed statement with the status TEST. re is the statement that it answers, or
+// nil.
 func (a *syntheticLog) sign(kind hotline.Kind, from, to *Party, at hotline.Time, re *hotline.ID) []byte {
 	c, key := a.w.Documents.Convention(), from.Officer("L1").key
 	h := hotline.Header{Kind: kind, Status: hotline.Test, Precedence: hotline.Immediate, TLP: hotline.TLPAmber,
@@ -105,17 +108,18 @@ func (a *syntheticLog) sign(kind hotline.Kind, from, to *Party, at hotline.Time,
 		}
 		payload, h.Commitment, err = seal.SealBody(hotline.MustMarshal(&hotline.Note{}),
 			hotline.BodyContext(c.ID, h.From, h.Status), readers)
-		a.check(err)
+		a.keepFirstError(err)
 	} else {
 		h.Cause, payload = a.size(), hotline.MustMarshal(&hotline.LineTest{Serial: 1, Node: from.Nodes[0].Name})
 	}
 	raw, err := hotline.Sign(h, payload, key)
-	a.check(err)
+	a.keepFirstError(err)
 	return raw
 }
 
-// addresseeCopy returns a line test or reply with the present time, and so with a new id.
-func (a *syntheticLog) freshCopy(kind hotline.Kind, from, to *Party, re *hotline.ID) []byte {
+// copyWithCurrentTime returns a line test or reply with the log's current time, and so with a new
+// id. It patches a cached statement, because signing each one would be too slow.
+func (a *syntheticLog) copyWithCurrentTime(kind hotline.Kind, from, to *Party, re *hotline.ID) []byte {
 	key := copyKey{kind, from.Code, to.Code}
 	if a.copies[key] == nil {
 		a.copies[key] = a.sign(kind, from, to, copyTime, re)
@@ -124,47 +128,48 @@ func (a *syntheticLog) freshCopy(kind hotline.Kind, from, to *Party, re *hotline
 	return bytes.Replace(a.copies[key], bigEndian(copyTime), bigEndian(a.at), 1)
 }
 
-// deliver logs a statement as sent and receipted, or as received.
-func (a *syntheticLog) deliver(raw []byte, from, to *Party) {
+// addDeliveryEntries logs a statement as sent and receipted, or as received.
+func (a *syntheticLog) addDeliveryEntries(raw []byte, from, to *Party) {
 	sent := hotline.Sent{Sequences: []hotline.Sequence{{To: to.Code, N: a.size()}}, Directory: 1,
 		Convention: 1, Voters: 1}
 	if from != a.self {
 		sender := hotline.SenderEntry{Time: a.at, Scope: hotline.PairScope(from.Code, to.Code), Sent: sent}
-		a.add(hotline.EntryReceived, from, &hotline.Received{Statement: raw, Sender: hotline.MustMarshal(&sender),
-			Tender: a.proof(from), Voters: 1})
+		a.addEntry(hotline.EntryReceived, from, &hotline.Received{Statement: raw, Sender: hotline.MustMarshal(&sender),
+			Tender: a.placeholderProof(from), Voters: 1})
 		return
 	}
 	sent.Statement = raw
-	a.add(hotline.EntrySent, to, &sent)
-	a.add(hotline.EntryReceipted, to, &hotline.Receipted{Statement: hotline.ID{1}, Index: a.size() - 1,
-		Tender: a.proof(from), Receipt: a.proof(to)})
+	a.addEntry(hotline.EntrySent, to, &sent)
+	a.addEntry(hotline.EntryReceipted, to, &hotline.Receipted{Statement: hotline.ID{1}, Index: a.size() - 1,
+		Tender: a.placeholderProof(from), Receipt: a.placeholderProof(to)})
 }
 
 // addLineTests logs a line test in each direction, and now and then two acknowledged watch tests.
 func (a *syntheticLog) addLineTests() {
 	a.rounds++
 	peer := a.w.Parties[1+a.rounds%(len(a.w.Parties)-1)]
-	a.add(hotline.EntryDue, peer, &hotline.Due{Duty: hotline.DutyLineTest, Peer: peer.Code, Due: a.at,
+	a.addEntry(hotline.EntryDue, peer, &hotline.Due{Duty: hotline.DutyLineTest, Peer: peer.Code, Due: a.at,
 		Clock: a.size(), Permille: hotline.Deadline, Office: "line"})
 	for _, ends := range [][2]*Party{{a.self, peer}, {peer, a.self}} {
 		from, to := ends[0], ends[1]
-		a.deliver(a.freshCopy(hotline.KindLineTest, from, to, nil), from, to)
-		a.deliver(a.freshCopy(hotline.KindLineReply, to, from, &hotline.ID{1}), to, from)
+		a.addDeliveryEntries(a.copyWithCurrentTime(hotline.KindLineTest, from, to, nil), from, to)
+		a.addDeliveryEntries(a.copyWithCurrentTime(hotline.KindLineReply, to, from, &hotline.ID{1}), to, from)
 		if a.rounds%(watchRounds+1) != 0 {
 			continue
 		}
 		test, err := hotline.Parse(a.sign(hotline.KindWatchTest, from, to, a.at, nil))
-		if a.check(err); err == nil {
-			a.deliver(test.Raw, from, to)
-			a.deliver(a.sign(hotline.KindAcknowledgement, to, from, a.at, &test.ID), to, from)
+		if a.keepFirstError(err); err == nil {
+			a.addDeliveryEntries(test.Raw, from, to)
+			a.addDeliveryEntries(a.sign(hotline.KindAcknowledgement, to, from, a.at, &test.ID), to, from)
 		}
 	}
 }
 
-// fill appends entries up to size. It returns the tree's frontier, and its root a day earlier.
-func (a *syntheticLog) fill(ctx context.Context,
+// fillToSize appends synthetic entries until the log has size entries. It returns the tree's
+// frontier, and a checkpoint of the log as it was a day earlier.
+func (a *syntheticLog) fillToSize(ctx context.Context,
 	size uint64) (tree tlog.Frontier, yesterday tlog.Checkpoint, err error) {
-	if a.log, err = tlog.Open(filepath.Join(a.self.Nodes[0].data(), "ledger")); err != nil {
+	if a.log, err = tlog.Open(filepath.Join(a.self.Nodes[0].dataDir(), "ledger")); err != nil {
 		return tree, yesterday, err
 	}
 	for a.log.Size() < size && a.err == nil {
@@ -172,8 +177,8 @@ func (a *syntheticLog) fill(ctx context.Context,
 			a.addRound(a)
 		}
 		a.batch = a.batch[:min(uint64(len(a.batch)), size-a.log.Size())]
-		a.check(ctx.Err())
-		a.check(a.log.Append(a.batch...))
+		a.keepFirstError(ctx.Err())
+		a.keepFirstError(a.log.Append(a.batch...))
 	}
 	yesterday = tlog.Checkpoint{Origin: tlog.Origin(string(a.self.Code), 1), Size: size - min(agedDay, size/2)}
 	yesterday.Root, err = a.log.RootAt(yesterday.Size)
@@ -189,7 +194,7 @@ type agedLog struct {
 
 // withStore calls f with the store of a stopped node.
 func (n *Node) withStore(f func(*store.Store) error) error {
-	s, err := store.Open(n.data(), slog.New(slog.DiscardHandler), func([]ledger.Effect) {}, func() {})
+	s, err := store.Open(n.dataDir(), slog.New(slog.DiscardHandler), func([]ledger.Effect) {}, func() {})
 	if err != nil {
 		return err
 	}
@@ -222,7 +227,7 @@ func (w *Network) writeAgedLog(ctx context.Context, size uint64, addRound func(*
 	}
 	a := &syntheticLog{w: w, self: p, at: g.at, step: (now() - g.at) / hotline.Time(size+32),
 		addRound: addRound, proofs: map[hotline.Party][]byte{}, copies: map[copyKey][]byte{}}
-	if _, _, err := a.fill(ctx, size-min(agedTail, size/2)); err != nil {
+	if _, _, err := a.fillToSize(ctx, size-min(agedTail, size/2)); err != nil {
 		return nil, err
 	}
 	began := time.Now()
@@ -230,7 +235,7 @@ func (w *Network) writeAgedLog(ctx context.Context, size uint64, addRound func(*
 		return nil, err
 	}
 	result.oldest, result.indexing = g.last, time.Since(began)
-	tree, yesterday, err := a.fill(ctx, size)
+	tree, yesterday, err := a.fillToSize(ctx, size)
 	if err != nil {
 		return nil, err
 	}
@@ -238,8 +243,9 @@ func (w *Network) writeAgedLog(ctx context.Context, size uint64, addRound func(*
 	return result, errors.Join(n.seedRaftState(state, tree, a.at), n.hardLinkExport(result.yesterday, yesterday))
 }
 
-// seedRaftState initialises the node's Raft group with a ledger state that is moved to the end of a
-// longer log. All entries count as verified, as on a node that had been running all along.
+// seedRaftState initialises the node's Raft group with a ledger state, after replacing its tree and
+// time by those of the synthetic log. All entries count as verified, as on a node that had been
+// running all along.
 func (n *Node) seedRaftState(state []byte, tree tlog.Frontier, at hotline.Time) error {
 	var fields map[string]cbor.RawMessage
 	err := cbor.Unmarshal(state, &fields)
@@ -253,9 +259,9 @@ func (n *Node) seedRaftState(state []byte, tree tlog.Frontier, at hotline.Time) 
 	if state, err = cbor.Marshal(fields); err != nil {
 		return err
 	}
-	verified := store.OpenNumber(filepath.Join(n.data(), "verified"))
+	verified := store.OpenNumber(filepath.Join(n.dataDir(), "verified"))
 	verified.Store(tree.Size)
-	return errors.Join(verified.Save(), replica.Seed(filepath.Join(n.data(), "raft"),
+	return errors.Join(verified.Save(), replica.Seed(filepath.Join(n.dataDir(), "raft"),
 		replica.Server{ID: n.Name, Address: n.Addr}, bytes.NewReader(state), slog.New(slog.DiscardHandler)))
 }
 
@@ -272,5 +278,5 @@ func (n *Node) hardLinkExport(dir string, c tlog.Checkpoint) error {
 		return err
 	}
 	return errors.Join(os.Mkdir(dir, 0o700), os.WriteFile(filepath.Join(dir, "checkpoint"), note, 0o600),
-		os.Symlink(filepath.Join(n.data(), "ledger", "tile"), filepath.Join(dir, "tile")))
+		os.Symlink(filepath.Join(n.dataDir(), "ledger", "tile"), filepath.Join(dir, "tile")))
 }

@@ -359,7 +359,8 @@ func (x *team) checkRequestTracker(t *testing.T) {
 	queue := serveSMTP(t, func(data []byte) error {
 		for ; copies > 0; copies-- {
 			gate := exec.Command("rt-mailgate-5", "--queue", "General", "--action", "correspond", "--url", url)
-			gate.Stdin, gate.Env = bytes.NewReader(data), []string{"PATH=" + os.Getenv("PATH")} // without a proxy
+			// without a proxy
+			gate.Stdin, gate.Env = bytes.NewReader(data), []string{"PATH=" + os.Getenv("PATH")}
 			if out, err := gate.CombinedOutput(); err != nil || len(out) > 0 {
 				t.Errorf("rt-mailgate: %v, %s", err, out)
 				return err

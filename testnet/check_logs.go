@@ -65,7 +65,7 @@ func (w *Network) exportAndAudit(ctx context.Context, dir string) (Logs, error) 
 			return nil, err
 		}
 		if !grown {
-			return all, w.audit(ctx, dirs)
+			return all, w.auditExports(ctx, dirs)
 		}
 		if err := os.RemoveAll(dir); err != nil {
 			return nil, err
@@ -82,7 +82,7 @@ func (w *Network) exportAll(ctx context.Context, dir string) (all Logs, dirs []s
 			var entries [][]byte
 			err := pollUntil(ctx, "the log of "+n.Name+" is exported", func() (err error) {
 				// The export is retried, because a node on a busy machine may not answer in time.
-				entries, err = n.export(ctx, at)
+				entries, err = n.exportLog(ctx, at)
 				return err
 			})
 			if err != nil {
@@ -124,16 +124,16 @@ func (w *Network) anyLogGrew(ctx context.Context, all Logs) (grown bool, err err
 	return grown, nil
 }
 
-// export writes a full export of the log from this node alone.
-func (n *Node) export(ctx context.Context, dir string) ([][]byte, error) {
+// exportLog writes a full export of the log from this node alone.
+func (n *Node) exportLog(ctx context.Context, dir string) ([][]byte, error) {
 	auditor := n.party.Officer("U1").withNodes(n)
 	defer auditor.close()
 	return n.party.exportLogAs(ctx, auditor, dir)
 }
 
-// audit audits exports. A broken rule or proof is an error; a lapse is not, since officers may stay
-// silent.
-func (w *Network) audit(ctx context.Context, dirs []string) error {
+// auditExports audits exports. A broken rule or proof is an error; a lapse is not, since officers
+// may stay silent.
+func (w *Network) auditExports(ctx context.Context, dirs []string) error {
 	found, err := audit.Replay(ctx, dirs, audit.Options{Convention: w.Documents.Convention().ID, TempDir: w.Dir})
 	if err != nil {
 		return fmt.Errorf("audit: %w", err)

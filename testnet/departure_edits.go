@@ -11,30 +11,31 @@ var departureEdits = []edit{
 	{"hotline/node/departure.go", "", departingNode},
 	{"hotline/node/peers.go", "func (n *Node) wirePeers() {\n", "func (n *Node) wirePeers() {\n	thisNode = n\n"},
 
-	// The process says when it is up, as the nodes of a testnet do.
+	// Make the daemon print upLine at startup, for which Node.Start waits.
 	{"cmd/hotlined/main.go", "	log.Info(\"node is up\",", "	fmt.Println(\"" + upLine + "\")\n	log.Info(\"node is up\","},
-	// A party that departs goes on although its peers hold heads that its log does not extend.
+	// Let the cheating node keep signing, although its peers hold tree heads that its log
+	// contradicts.
 	{"hotline/node/internal/heads/guard.go", "func (g *Guard) MaySign() error {\n", "func (g *Guard) MaySign() error {\n	if ledger.Departing() {\n		return nil\n	}\n"},
 
-	// rewrite, two-logs
+	// Hooks for the departures "rewrite" and "two-logs".
 	{"hotline/node/internal/desks/dispatcher.go", "type Dispatcher struct {\n", "type Dispatcher struct {\n	ExportTo func(string, func() error, sendFunc) error\n"},
 	{"hotline/node/internal/desks/dispatcher.go", "d.Exporter.export(ctx, r.Export, send)", "d.ExportTo(who.Name, func() error { return d.Exporter.export(ctx, r.Export, send) }, send)"},
-	{"hotline/node/services.go", "desks.Dispatcher{", "desks.Dispatcher{ExportTo: n.exportTo, "},
-	{"hotline/node/deliver.go", "p, err := x.prover.signTender(a.Index)", "p, err := thisNode.tenderTo(x.peer, a.Index)"},
-	// two-logs, unlogged
-	{"hotline/node/receive.go", "	receipt, err := rv.prover.signReceipt(i)\n", "	receipt, err := thisNode.receiptOf(i)\n"},
-	{"hotline/node/receive.go", "	r, err := rv.group.Propose(ctx, c)\n", "	if drops(c) {\n		return thisNode.receiptAlone(ctx, c)\n	}\n	r, err := rv.group.Propose(ctx, c)\n"},
-	// backdate, undetected
-	{"hotline/ledger/submit.go", "index := r.add(hotline.EntrySent, s.ownScope(st, r.t), hotline.Outside, sent)", "index := r.departing(st, sent)"},
-	// carrier
+	{"hotline/node/services.go", "desks.Dispatcher{", "desks.Dispatcher{ExportTo: n.exportRealOrForged, "},
+	{"hotline/node/deliver.go", "p, err := x.prover.signTender(a.Index)", "p, err := thisNode.signTenderForParty(x.peer, a.Index)"},
+	// Hooks for the departures "two-logs" and "unlogged".
+	{"hotline/node/receive.go", "	receipt, err := rv.prover.signReceipt(i)\n", "	receipt, err := thisNode.signReceiptForSender(i)\n"},
+	{"hotline/node/receive.go", "	r, err := rv.group.Propose(ctx, c)\n", "	if omitsFromLog(c) {\n		return thisNode.receiptWithoutLogging(ctx, c)\n	}\n	r, err := rv.group.Propose(ctx, c)\n"},
+	// Hook for the departures "backdate" and "undetected".
+	{"hotline/ledger/submit.go", "index := r.add(hotline.EntrySent, s.ownScope(st, r.t), hotline.Outside, sent)", "index := r.addSentOrCheat(st, sent)"},
+	// Hook for the departure "carrier".
 	{"hotline/node/passage.go", "p.group.Commit(ctx, &ledger.Command{Type: ledger.Submit, Statement: raw}).Err()", "thisNode.claimPassage(ctx, x.from, &ledger.Command{Type: ledger.Submit, Statement: raw})"},
-	// silent
+	// Hook for the departure "silent".
 	{"hotline/ledger/deadline.go", "	c := d.Clocks[d.Next]\n	d.Next++\n",
 		"	c := d.Clocks[d.Next]\n	d.Next++\n	if Departs(\"silent\") && d.Class == hotline.DutyAcknowledge && c.Permille >= hotline.Deadline {\n		return\n	}\n"},
-	// forge
+	// Hook for the departure "forge".
 	{"hotline/ledger/authority.go", "	if err := st.Verify(lookup); err != nil {\n",
 		"	if err := st.Verify(lookup); err != nil && !(Departs(\"forge\") && from == s.self) {\n"},
-	// revoked
+	// Hook for the departure "revoked".
 	{"hotline/ledger/submit.go", "	if err := d.CheckAuthors(st, r.t); err != nil {\n",
 		"	if err := d.CheckAuthors(st, r.t); err != nil && !(Departs(\"revoked\") && hotline.CodeOf(err) == hotline.CodeRevoked) {\n"},
 }
@@ -50,17 +51,18 @@ import (
 
 var departure = os.Getenv("` + departureVariable + `")
 
-// Departs reports whether this process departs from the protocol in this way.
+// Departs reports whether this process commits the named protocol violation.
 func Departs(name string) bool { return departure == name }
 
-// Departing reports whether it departs from it at all.
+// Departing reports whether this process commits any protocol violation.
 func Departing() bool { return departure != "" }
 
-// departing logs a local statement, an alert an hour early, and a detection not at all.
-func (r *run) departing(st *hotline.Statement, sent *hotline.Sent) uint64 {
+// addSentOrCheat logs a local statement. The departure "backdate" dates an alert an hour early,
+// and "undetected" leaves a detection out of the log.
+func (r *run) addSentOrCheat(st *hotline.Statement, sent *hotline.Sent) uint64 {
 	s, kind := r.s, st.Header.Kind
 	if Departs("undetected") && kind == hotline.KindDetection {
-		return s.size // its officer is told of a place
+		return s.size // The officer gets an index, although nothing is logged.
 	}
 	if !Departs("backdate") || kind != hotline.KindAlert {
 		return r.add(hotline.EntrySent, s.ownScope(st, r.t), hotline.Outside, sent)
@@ -77,8 +79,9 @@ func (r *run) departing(st *hotline.Statement, sent *hotline.Sent) uint64 {
 }
 `
 
-// departingNode is added to package node. The second log is the first with its first own detection
-// dated as the entry before it.
+// departingNode is the source file that the cheating daemon adds to package node. Its forged second
+// log is a copy of the real one in which the party's first detection is backdated to the entry
+// before it.
 const departingNode = `package node
 
 import (
@@ -96,8 +99,8 @@ import (
 // thisNode lets the patched components reach the one node of the process.
 var thisNode *Node
 
-// secondLog returns the first entries of the second log.
-func (n *Node) secondLog(size uint64) (list [][]byte, err error) {
+// forgedLog returns the first size entries of the forged second log.
+func (n *Node) forgedLog(size uint64) (list [][]byte, err error) {
 	var before hotline.Time
 	moved := false
 	for raw, err := range n.store.Entries(0, size) {
@@ -123,13 +126,13 @@ func (n *Node) secondLog(size uint64) (list [][]byte, err error) {
 	return list, nil
 }
 
-// anew signs the claims of a tender or receipt for the second log.
-func (n *Node) anew(raw []byte) ([]byte, error) {
+// signForForgedLog signs a tender or receipt again, with the tree of the forged log.
+func (n *Node) signForForgedLog(raw []byte) ([]byte, error) {
 	r, err := hotline.ParseReceipt(raw)
 	if err != nil {
 		return nil, err
 	}
-	list, err := n.secondLog(r.Index + 1)
+	list, err := n.forgedLog(r.Index + 1)
 	if err != nil {
 		return nil, err
 	}
@@ -137,48 +140,48 @@ func (n *Node) anew(raw []byte) ([]byte, error) {
 	for _, raw := range list {
 		tree.Append(tlog.LeafHash(raw))
 	}
-	return hotline.SignReceipt(r.Claims, n.convention(), tree.Root(), tree.LastProof(), n.keys.LogKey())
+	return hotline.SignReceipt(r.Claims, n.currentConventionID(), tree.Root(), tree.LastProof(), n.keys.LogKey())
 }
 
-func (n *Node) convention() (id hotline.ID) {
+func (n *Node) currentConventionID() (id hotline.ID) {
 	n.store.View(func(s *ledger.State) { id = s.ConventionID() })
 	return id
 }
 
-// seesSecond says to whom the second log is shown.
-func seesSecond(p hotline.Party) bool { return ledger.Departs("two-logs") && p == "XC" }
+// seesForgedLog reports whether the party is shown the forged log instead of the real one.
+func seesForgedLog(p hotline.Party) bool { return ledger.Departs("two-logs") && p == "XC" }
 
-func (n *Node) tenderTo(p hotline.Party, i uint64) (*hotline.Delivery, error) {
+func (n *Node) signTenderForParty(p hotline.Party, i uint64) (*hotline.Delivery, error) {
 	d, err := n.peers.prover.signTender(i)
-	if err == nil && seesSecond(p) {
-		d.Tender, err = n.anew(d.Tender)
+	if err == nil && seesForgedLog(p) {
+		d.Tender, err = n.signForForgedLog(d.Tender)
 	}
 	return d, err
 }
 
-func (n *Node) receiptOf(i uint64) ([]byte, error) {
+func (n *Node) signReceiptForSender(i uint64) ([]byte, error) {
 	raw, err := n.peers.prover.signReceipt(i)
 	if err != nil {
 		return nil, err
 	}
-	if r, err := hotline.ParseReceipt(raw); err != nil || !seesSecond(r.Of.Party) {
+	if r, err := hotline.ParseReceipt(raw); err != nil || !seesForgedLog(r.Of.Party) {
 		return raw, err
 	}
-	return n.anew(raw)
+	return n.signForForgedLog(raw)
 }
 
-// drops says which statement is receipted and left out.
-func drops(c *ledger.Command) bool {
+// omitsFromLog reports whether the command's statement gets a receipt without being logged.
+func omitsFromLog(c *ledger.Command) bool {
 	st, err := c.ParseStatement()
 	return ledger.Departs("unlogged") && err == nil && st.Header.Kind == hotline.KindText && st.Header.Precedence == hotline.Priority
 }
 
-// receiptAlone signs that a statement stands in the log as if it did.
-func (n *Node) receiptAlone(ctx context.Context, c *ledger.Command) *group.Reply {
+// receiptWithoutLogging signs a receipt for a statement, but does not log the statement.
+func (n *Node) receiptWithoutLogging(ctx context.Context, c *ledger.Command) *group.Reply {
 	if err := n.commands.verify(c); err != nil {
 		return group.Refusal(err)
 	}
-	s, r, err := n.aside(ctx, c)
+	s, r, err := n.applyToCopy(ctx, c)
 	if err != nil {
 		return group.Refusal(err)
 	}
@@ -200,12 +203,13 @@ func (n *Node) receiptAlone(ctx context.Context, c *ledger.Command) *group.Reply
 	return &group.Reply{Receipt: receipt, Index: r.Index}
 }
 
-// claimPassage gives a claim to its addressee as if the log held it.
+// claimPassage submits the statement in which this party reports that it relayed an envelope.
+// The departure "carrier" delivers it with a valid tender, but does not log it.
 func (n *Node) claimPassage(ctx context.Context, to hotline.Party, c *ledger.Command) error {
 	if !ledger.Departs("carrier") {
 		return n.group.AskLeader(ctx, &group.Request{Command: c}).Err()
 	}
-	s, r, err := n.aside(ctx, c)
+	s, r, err := n.applyToCopy(ctx, c)
 	if err != nil {
 		return err
 	}
@@ -220,8 +224,8 @@ func (n *Node) claimPassage(ctx context.Context, to hotline.Party, c *ledger.Com
 	return err
 }
 
-// aside applies a command to a copy of the state.
-func (n *Node) aside(ctx context.Context, c *ledger.Command) (*ledger.State, *ledger.Result, error) {
+// applyToCopy applies a command to a copy of the ledger's state, and leaves the log unchanged.
+func (n *Node) applyToCopy(ctx context.Context, c *ledger.Command) (*ledger.State, *ledger.Result, error) {
 	var kept []byte
 	var err error
 	n.store.View(func(s *ledger.State) { kept, err = s.Snapshot() })
@@ -237,8 +241,9 @@ func (n *Node) aside(ctx context.Context, c *ledger.Command) (*ledger.State, *le
 	return s, r, group.Refused(r)
 }
 
-// exportTo shows the second log: to everybody after it was rewritten, and of two logs to the authority.
-func (n *Node) exportTo(who string, honest func() error, send func(*desk.Reply) error) error {
+// exportRealOrForged answers an officer's request for an export. The departure "rewrite" gives
+// everybody the forged log, and "two-logs" gives it to the authority alone.
+func (n *Node) exportRealOrForged(who string, honest func() error, send func(*desk.Reply) error) error {
 	if !ledger.Departs("rewrite") && !(ledger.Departs("two-logs") && strings.HasSuffix(who, "-A1")) {
 		return honest()
 	}
@@ -246,7 +251,7 @@ func (n *Node) exportTo(who string, honest func() error, send func(*desk.Reply) 
 	if err != nil {
 		return err
 	}
-	list, err := n.secondLog(c.Size)
+	list, err := n.forgedLog(c.Size)
 	if err != nil {
 		return err
 	}

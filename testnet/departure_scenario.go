@@ -232,7 +232,8 @@ func (d *departureScenario) sendTextToXB(ctx context.Context) error {
 	return err
 }
 
-// statementWithWrongSigner returns a letter of one officer with another officer's signature.
+// statementWithWrongSigner returns a statement that names one officer as its author but carries
+// another officer's signature.
 func statementWithWrongSigner(of, by *Officer, l Letter) (*hotline.Statement, error) {
 	st, err := of.Sign(l)
 	if err != nil {
@@ -261,7 +262,7 @@ func (d *departureScenario) playLateAck(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := d.submit(ctx, o, untrue, "forge", hotline.CodeBadSignature); err != nil {
+	if err := d.submitInvalid(ctx, o, untrue, "forge", hotline.CodeBadSignature); err != nil {
 		return err
 	}
 	_, err = d.heard[d.xa.Code].Wait(ctx, "XA's own clock says that no acknowledgement came", func(e *desk.Event) bool {
@@ -278,9 +279,9 @@ func (d *departureScenario) playLateAck(ctx context.Context) error {
 	return d.awaitReceipt(ctx, ack, d.xa)
 }
 
-// submit submits a statement that an honest node must refuse with this code, and that a node with
-// the named departure must accept.
-func (d *departureScenario) submit(ctx context.Context, o *Officer, st *hotline.Statement, departure string,
+// submitInvalid submits a statement that an honest node must refuse with the given code, and that a
+// node running the named departure must accept.
+func (d *departureScenario) submitInvalid(ctx context.Context, o *Officer, st *hotline.Statement, departure string,
 	code hotline.Code) error {
 	_, err := o.Submit(ctx, st, "")
 	switch {
@@ -314,7 +315,7 @@ func (d *departureScenario) playRevocation(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := d.submit(ctx, d.xb.Officer("O1"), st, "revoked", hotline.CodeRevoked); err != nil ||
+	if err := d.submitInvalid(ctx, d.xb.Officer("O1"), st, "revoked", hotline.CodeRevoked); err != nil ||
 		d.departure != "revoked" {
 		return err
 	}

@@ -84,7 +84,7 @@ func BuildDeparting(ctx context.Context, dir string) (string, error) {
 	return filepath.Join(dir, "hotlined"), nil
 }
 
-// departing is the party with a modified daemon.
+// departing is the party that runs the modified daemon which violates the protocol.
 const departing hotline.Party = "XB"
 
 // Party returns the party that breaks the protocol.
@@ -116,7 +116,7 @@ func (d *Departure) Try(ctx context.Context, r DepartureRun) (err error) {
 		if err != nil {
 			err = fmt.Errorf("%s: %w", d.Name, err)
 		}
-		err = w.end(err)
+		err = w.closeWithLogs(err)
 	}()
 	for _, n := range w.Party(departing).Nodes {
 		n.program = []string{r.Program, "run", "--config"}
@@ -133,8 +133,8 @@ func (d *Departure) Try(ctx context.Context, r DepartureRun) (err error) {
 	return d.auditExports(ctx, w, r.Tell)
 }
 
-// archive returns the archive that XD hands to the auditor.
-func (d *Departure) archive(w *Network) (string, error) {
+// offlineArchiveForAudit returns the archive that XD hands to the auditor.
+func (d *Departure) offlineArchiveForAudit(w *Network) (string, error) {
 	whole, shown, number := w.Offline.archiveDir(), filepath.Join(w.Dir, "exports", "XD"), 0
 	files, err := filepath.Glob(filepath.Join(whole, "[0-9]*"))
 	if err != nil || d.Party() != w.Offline.Code {
@@ -189,7 +189,7 @@ func (d *Departure) auditExports(ctx context.Context, w *Network, tell func(stri
 // expectCodes audits exports and returns an error unless the observed codes are the expected ones.
 func (d *Departure) expectCodes(ctx context.Context, w *Network, tell func(string, ...any), what string,
 	dirs []string, want []audit.Code) error {
-	archive, err := d.archive(w)
+	archive, err := d.offlineArchiveForAudit(w)
 	if err != nil {
 		return err
 	}

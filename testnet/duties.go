@@ -33,7 +33,7 @@ type DutyBook struct {
 	// a duty's term.
 	owing, receiving []uint64
 	known            map[hotline.ID]*hotline.Header
-	// which addressees have acknowledged which of our statements
+	// acknowledged records which addressees have acknowledged each of our statements.
 	acknowledged map[addresseeCopy]bool
 	cases        map[hotline.CaseID]*caseHistory
 	retracted    map[hotline.CaseID]bool // cases with a retraction
@@ -76,7 +76,7 @@ func (b *DutyBook) applyEntry(e *Logged) error {
 		return b.applyDocument(c.Raw)
 	case *hotline.Sent:
 		b.recordStatement(e.Statement)
-		return b.applyLocal(e.Statement)
+		return b.applyLocalStatement(e.Statement)
 	case *hotline.Received:
 		if c.Code == "" {
 			b.recordStatement(e.Statement)
@@ -134,7 +134,7 @@ func (b *DutyBook) openDutyUntil(class hotline.Duty, subject hotline.ID, peer ho
 	b.All, b.open = append(b.All, o), append(b.open, o)
 }
 
-// closeDuties closes the open duties that match fits.
+// closeDuties closes every open duty for which fits returns true.
 func (b *DutyBook) closeDuties(fits func(*Owed) bool) {
 	b.open = slices.DeleteFunc(b.open, func(o *Owed) bool {
 		if fits(o) {
@@ -149,8 +149,8 @@ func (b *DutyBook) closeDuty(class hotline.Duty, subject hotline.ID, peer hotlin
 	b.closeDuties(func(o *Owed) bool { return o.Class == class && o.Subject == subject && o.Peer == peer })
 }
 
-// overdueRungs returns the rungs from the deadline on, since a waiting party gets no reminder
-// before.
+// overdueRungs returns the rungs at and after the deadline. Only those apply to a party that waits
+// for another, since it gets no earlier reminder.
 func overdueRungs(rungs []uint64) []uint64 {
 	return slices.DeleteFunc(slices.Clone(rungs), func(permille uint64) bool { return permille < hotline.Deadline })
 }
@@ -161,8 +161,8 @@ func isReport(k hotline.Kind) bool {
 	return k == hotline.KindSupplement || k == hotline.KindProgress || k == hotline.KindFinal
 }
 
-// applyLocal updates the duties for a statement of this party.
-func (b *DutyBook) applyLocal(st *hotline.Statement) error {
+// applyLocalStatement updates the duties for a statement of this party.
+func (b *DutyBook) applyLocalStatement(st *hotline.Statement) error {
 	h, in, terms := &st.Header, st.InCase(), b.terms()
 	for _, p := range h.To {
 		if h.Kind.Rules().Undeliver {
@@ -254,7 +254,7 @@ func (k *caseHistory) headersBetween(teller, told hotline.Party, is func(hotline
 	})
 }
 
-func isKind(kind hotline.Kind) func(hotline.Kind) bool {
+func kindMatcher(kind hotline.Kind) func(hotline.Kind) bool {
 	return func(k hotline.Kind) bool { return k == kind }
 }
 
@@ -262,10 +262,10 @@ func isKind(kind hotline.Kind) func(hotline.Kind) bool {
 // reset.
 func (b *DutyBook) openReportDuties(st *hotline.Statement, in *hotline.CaseID, teller, told hotline.Party) {
 	k, terms := b.cases[*in], b.terms()
-	if st.Header.Status == hotline.Test || len(k.headersBetween(teller, told, isKind(hotline.KindFinal))) > 0 {
+	if st.Header.Status == hotline.Test || len(k.headersBetween(teller, told, kindMatcher(hotline.KindFinal))) > 0 {
 		return
 	}
-	if len(k.headersBetween(teller, told, isKind(hotline.KindSupplement))) == 0 {
+	if len(k.headersBetween(teller, told, kindMatcher(hotline.KindSupplement))) == 0 {
 		b.openReportDuty(hotline.DutySupplement, st, in, teller, told, terms.Supplement)
 	}
 	b.openReportDuty(hotline.DutyProgress, st, in, teller, told, terms.Progress.At(st.Header.Precedence))
@@ -300,7 +300,7 @@ func (b *DutyBook) applyReport(st *hotline.Statement, in *hotline.CaseID, teller
 	}
 	alerts := k.headersBetween(teller, told, isAlert)
 	if len(alerts) == 0 || st.Header.Status == hotline.Test ||
-		len(k.headersBetween(teller, told, isKind(hotline.KindFinal))) > 0 {
+		len(k.headersBetween(teller, told, kindMatcher(hotline.KindFinal))) > 0 {
 		return
 	}
 	urgent := slices.MinFunc(alerts, func(a, b *hotline.Header) int { return int(a.Precedence) - int(b.Precedence) })
@@ -324,8 +324,9 @@ func (b *DutyBook) dutyOfRequest(h *hotline.Header) (hotline.Duty, int64) {
 	return 0, 0
 }
 
-// applyAnswer updates the duties for an answer to a request. The offset is what separates the
-// waiting party's duty class from the asked party's.
+// applyAnswer updates the duties for an answer to a request. away is 0 in the answering party's
+// log; in the asking party's log it is the offset that turns a duty's class into the class of
+// waiting for it.
 func (b *DutyBook) applyAnswer(st *hotline.Statement, in *hotline.CaseID, peer hotline.Party,
 	request *hotline.Header, away hotline.Duty, rungs []uint64) {
 	h, k := &st.Header, b.cases[*in]
@@ -348,7 +349,8 @@ func (b *DutyBook) applyAnswer(st *hotline.Statement, in *hotline.CaseID, peer h
 	}
 }
 
-// away is the difference between the class numbers of a waiting party's duty and the owed duty.
+// away is the offset from the class of an owed duty to the class of the other party's duty to wait
+// for it.
 const away = hotline.DutyAwaitSupplement - hotline.DutySupplement
 
 // applyReceived updates the duties for an accepted statement of another party.

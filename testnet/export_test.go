@@ -27,7 +27,7 @@ func (o *Officer) SayJointly(ctx context.Context, l Letter) (*hotline.Statement,
 
 // Wearing tests the fault harness itself: one node exits unexpectedly in each round while the run
 // waits for it.
-var Wearing = Fault{Name: "wearing", run: repeatRounds(func(ctx context.Context, x *trial, _ int) error {
+var Wearing = Fault{Name: "wearing", run: repeatRounds(func(ctx context.Context, x *faultTrial, _ int) error {
 	n := x.xb.Nodes[0]
 	if err := n.signal(syscall.SIGKILL); err != nil {
 		return err

@@ -11,8 +11,8 @@ import (
 	"unsafe"
 )
 
-// needsDisk returns an error if this machine cannot mount a loop device for a node.
-func needsDisk() error {
+// checkLoopDeviceSupport returns an error if this machine cannot mount a loop device for a node.
+func checkLoopDeviceSupport() error {
 	if os.Geteuid() != 0 {
 		return errors.New("only root may mount a file as a disk")
 	}
@@ -36,7 +36,8 @@ type disk struct {
 // diskSize is the size of a disk in bytes. The file is sparse and takes only the written bytes.
 const diskSize = 2 << 30
 
-// makeDisk creates an empty disk, and mounts it on the new directory at.
+// makeDisk creates an empty disk image and mounts it. at is the mount point, which must not exist
+// yet.
 func makeDisk(ctx context.Context, at string) (*disk, error) {
 	d := &disk{file: at + ".img", at: at}
 	if err := os.WriteFile(d.file, nil, 0o600); err != nil {
@@ -45,7 +46,7 @@ func makeDisk(ctx context.Context, at string) (*disk, error) {
 	if err := os.Truncate(d.file, diskSize); err != nil {
 		return nil, err
 	}
-	if err := run(ctx, "mkfs.ext4", "-q", "-F", d.file); err != nil {
+	if err := runProgram(ctx, "mkfs.ext4", "-q", "-F", d.file); err != nil {
 		return nil, err
 	}
 	if err := os.Mkdir(d.at, 0o700); err != nil {
@@ -55,7 +56,7 @@ func makeDisk(ctx context.Context, at string) (*disk, error) {
 }
 
 // newDisk creates and mounts a disk for the data of nodes that have never run.
-func (x *trial) newDisk(ctx context.Context, name string, nodes ...*Node) (*disk, error) {
+func (x *faultTrial) newDisk(ctx context.Context, name string, nodes ...*Node) (*disk, error) {
 	d, err := makeDisk(ctx, filepath.Join(x.w.Dir, name))
 	if err != nil {
 		return nil, err
@@ -67,20 +68,20 @@ func (x *trial) newDisk(ctx context.Context, name string, nodes ...*Node) (*disk
 			return nil, err
 		}
 		// The node may already have a data directory with the marker file that founds a group.
-		if err := os.CopyFS(at, os.DirFS(n.data())); err != nil && !errors.Is(err, os.ErrNotExist) {
+		if err := os.CopyFS(at, os.DirFS(n.dataDir())); err != nil && !errors.Is(err, os.ErrNotExist) {
 			return nil, err
 		}
-		if err := errors.Join(os.RemoveAll(n.data()), os.Symlink(at, n.data())); err != nil {
+		if err := errors.Join(os.RemoveAll(n.dataDir()), os.Symlink(at, n.dataDir())); err != nil {
 			return nil, err
 		}
-		if err := run(ctx, "sync", "-f", at); err != nil {
+		if err := runProgram(ctx, "sync", "-f", at); err != nil {
 			return nil, err
 		}
 	}
 	return d, nil
 }
 
-func run(ctx context.Context, program string, args ...string) error {
+func runProgram(ctx context.Context, program string, args ...string) error {
 	out, err := exec.CommandContext(ctx, program, args...).CombinedOutput()
 	if err != nil {
 		return fmt.Errorf("%s %v: %w: %s", program, args, err, out)
@@ -90,7 +91,7 @@ func run(ctx context.Context, program string, args ...string) error {
 
 // mount mounts the disk and replays its journal, as a machine does after a power cut.
 func (d *disk) mount(ctx context.Context) error {
-	err := run(ctx, "mount", "-o", "loop", d.file, d.at)
+	err := runProgram(ctx, "mount", "-o", "loop", d.file, d.at)
 	d.mounted = err == nil
 	return err
 }
@@ -100,7 +101,7 @@ func (d *disk) unmount(ctx context.Context) error {
 		return nil
 	}
 	d.mounted = false
-	return run(ctx, "umount", d.at)
+	return runProgram(ctx, "umount", d.at)
 }
 
 // These ioctl request codes are documented in ioctl_ext4(2) and ioctl_fs(2).

@@ -9,14 +9,14 @@ import (
 
 var errNoDisk = errors.New("power cuts and stalled disks are made by means of Linux")
 
-func needsDisk() error { return errNoDisk }
+func checkLoopDeviceSupport() error { return errNoDisk }
 
 // disk is a stub: disk faults can be injected only on Linux.
 type disk struct{}
 
 func makeDisk(context.Context, string) (*disk, error) { return nil, errNoDisk }
 
-func (*trial) newDisk(context.Context, string, ...*Node) (*disk, error) { return nil, errNoDisk }
+func (*faultTrial) newDisk(context.Context, string, ...*Node) (*disk, error) { return nil, errNoDisk }
 
 func (*disk) mount(context.Context) error   { return errNoDisk }
 func (*disk) unmount(context.Context) error { return errNoDisk }

@@ -3,9 +3,9 @@ package testnet
 import "context"
 
 // testFailover kills XA's leader and submits a statement at another node at the same moment. The
-// group has the default timing of a configuration, and there is no relay between the nodes.
-func testFailover(ctx context.Context, x *trial) error {
-	err := repeatRounds(func(ctx context.Context, x *trial, _ int) error {
+// nodes use hotlined's default timeouts, and connect without relays.
+func testFailover(ctx context.Context, x *faultTrial) error {
+	err := repeatRounds(func(ctx context.Context, x *faultTrial, _ int) error {
 		leader, err := x.xa.Leader(ctx, nil)
 		if err != nil {
 			return err
@@ -16,7 +16,7 @@ func testFailover(ctx context.Context, x *trial) error {
 		if err := x.commitViaOtherNode(ctx, leader); err != nil {
 			return err
 		}
-		return x.restart(ctx, leader)
+		return x.restartNode(ctx, leader)
 	})(ctx, x)
 	if err == nil {
 		x.Tell("from the leader's death to the next commit: %s", formatPercentiles(x.commits))

@@ -31,7 +31,7 @@ func useFrequentSnapshots(c *config.Config) { c.Group.SnapshotEvery = flipSnapsh
 
 // bitFlipTrial counts the outcomes of all flips by kind of file.
 type bitFlipTrial struct {
-	*trial
+	*faultTrial
 	knocked []Logged // receipted statements from XA to XB
 	logs    Logs
 	came    map[string]map[string]int
@@ -40,14 +40,14 @@ type bitFlipTrial struct {
 // testBitFlip flips one bit in a file of a stopped node of XB, a different bit each round, and
 // starts the node. The other nodes keep running and their log grows. The node's files are restored
 // before the next round.
-func testBitFlip(ctx context.Context, x *trial) error {
+func testBitFlip(ctx context.Context, x *faultTrial) error {
 	if err := x.w.startAndAwaitReady(ctx); err != nil {
 		return err
 	}
 	if err := x.fillLog(ctx); err != nil {
 		return err
 	}
-	f := &bitFlipTrial{trial: x, came: map[string]map[string]int{}}
+	f := &bitFlipTrial{faultTrial: x, came: map[string]map[string]int{}}
 	if err := f.saveLogs(ctx); err != nil {
 		return err
 	}
@@ -67,7 +67,7 @@ func testBitFlip(ctx context.Context, x *trial) error {
 }
 
 // fillLog lets XA send many texts to XB.
-func (x *trial) fillLog(ctx context.Context) error {
+func (x *faultTrial) fillLog(ctx context.Context) error {
 	if err := forEachConcurrently(ctx, flipTexts, 16,
 		func(ctx context.Context, _ int) error { return x.sendText(ctx) }); err != nil {
 		return err
@@ -75,7 +75,7 @@ func (x *trial) fillLog(ctx context.Context) error {
 	return x.awaitHealthy(ctx)
 }
 
-func (x *trial) sendText(ctx context.Context) error {
+func (x *faultTrial) sendText(ctx context.Context) error {
 	o := x.xa.Officer("O1")
 	st, err := o.Sign(Letter{Kind: hotline.KindText, Precedence: hotline.Routine, To: []hotline.Party{x.xb.Code},
 		Body: &hotline.Note{Text: "Are you there?"}})
@@ -85,7 +85,8 @@ func (x *trial) sendText(ctx context.Context) error {
 	return err
 }
 
-// saveLogs saves both logs and stops XA's last node. From then on the test impersonates XA.
+// saveLogs exports both parties' logs as the reference for later checks, and stops one node of XA
+// so that the test can impersonate it.
 func (f *bitFlipTrial) saveLogs(ctx context.Context) (err error) {
 	if f.logs, err = f.w.exportAndAudit(ctx, filepath.Join(f.Dir, "exports")); err != nil {
 		return err
@@ -113,11 +114,11 @@ func (f *bitFlipTrial) runRound(ctx context.Context, n *Node) error {
 	if err := n.Stop(); err != nil {
 		return err
 	}
-	sound := n.data() + ".sound"
-	if err := os.CopyFS(sound, os.DirFS(n.data())); err != nil {
+	sound := n.dataDir() + ".sound"
+	if err := os.CopyFS(sound, os.DirFS(n.dataDir())); err != nil {
 		return err
 	}
-	p, err := f.flipBit(n.data())
+	p, err := f.flipBit(n.dataDir())
 	if err != nil {
 		return err
 	}
@@ -141,7 +142,7 @@ func (f *bitFlipTrial) runRound(ctx context.Context, n *Node) error {
 	if err := f.awaitOthersAgree(ctx, n); err != nil {
 		return err
 	}
-	if err := errors.Join(os.RemoveAll(n.data()), os.Rename(sound, n.data())); err != nil {
+	if err := errors.Join(os.RemoveAll(n.dataDir()), os.Rename(sound, n.dataDir())); err != nil {
 		return err
 	}
 	if err := n.Start(ctx); err != nil {
@@ -269,7 +270,7 @@ func (f *bitFlipTrial) checkServedData(ctx context.Context, n *Node) error {
 	var err error
 	again := pollUntil(ctx, n.Name+" exports its log", func() error {
 		// a follower may learn of a commit later than its peers, and then rightly answers busy
-		if entries, err = n.export(ctx, dir); hotline.CodeOf(err) == hotline.CodeBusy {
+		if entries, err = n.exportLog(ctx, dir); hotline.CodeOf(err) == hotline.CodeBusy {
 			return err
 		}
 		return nil

@@ -13,19 +13,19 @@ import (
 // commits. In odd rounds nothing is cut and the kill follows the commit event, racing with the next
 // message.
 
-// killSender kills XA's leader after it commits an alert and before the delivery.
-func killSender(ctx context.Context, x *trial, round int) error {
+// killSendingLeader kills XA's leader after it commits an alert and before the delivery.
+func killSendingLeader(ctx context.Context, x *faultTrial, round int) error {
 	return x.killLeaderAfterCommit(ctx, x.xa, x.xb, round, desk.EventAccepted)
 }
 
-// killReceiver kills XB's leader after it commits an alert and before the receipt leaves.
-func killReceiver(ctx context.Context, x *trial, round int) error {
+// killReceivingLeader kills XB's leader after it commits an alert and before the receipt leaves.
+func killReceivingLeader(ctx context.Context, x *faultTrial, round int) error {
 	return x.killLeaderAfterCommit(ctx, x.xb, x.xa, round, desk.EventReceived)
 }
 
 // killLeaderAfterCommit kills the leader of a party after the commit that the event reports, and
 // before the next message to the other party.
-func (x *trial) killLeaderAfterCommit(ctx context.Context, from, to *Party, round int, on desk.EventType) error {
+func (x *faultTrial) killLeaderAfterCommit(ctx context.Context, from, to *Party, round int, on desk.EventType) error {
 	leader, err := from.Leader(ctx, nil)
 	if err != nil {
 		return err
@@ -41,7 +41,7 @@ func (x *trial) killLeaderAfterCommit(ctx context.Context, from, to *Party, roun
 }
 
 // dropPacketsBetween drops every packet from one party to another.
-func (x *trial) dropPacketsBetween(from, to *Party) {
+func (x *faultTrial) dropPacketsBetween(from, to *Party) {
 	for _, a := range from.Nodes {
 		for _, b := range to.Nodes {
 			x.w.Cut(a, b)
@@ -49,9 +49,11 @@ func (x *trial) dropPacketsBetween(from, to *Party) {
 	}
 }
 
-// killOnEvent submits a statement and kills victim when the node ear reports the event on for it.
-// It then restores the network, restarts the node, and waits until all nodes are healthy.
-func (x *trial) killOnEvent(ctx context.Context, victim, ear *Node, on desk.EventType, st *hotline.Statement) error {
+// killOnEvent submits a statement, and kills victim as soon as the node ear reports the given event
+// for that statement. It then restores the network, restarts victim, and waits until all nodes are
+// healthy.
+func (x *faultTrial) killOnEvent(ctx context.Context, victim, ear *Node, on desk.EventType,
+	st *hotline.Statement) error {
 	w, end, err := x.startWatch(ctx, ear)
 	if err != nil {
 		return err
@@ -70,5 +72,5 @@ func (x *trial) killOnEvent(ctx context.Context, victim, ear *Node, on desk.Even
 	if _, err := victim.party.Leader(ctx, victim); err != nil {
 		return err
 	}
-	return x.restart(ctx, victim)
+	return x.restartNode(ctx, victim)
 }

@@ -17,24 +17,25 @@ import (
 // party: just before the step or, if the step is automatic, after the event of the previous one.
 // The fault ends after a while, and the case continues meanwhile.
 
-// step is one act or event of a case, with its cause and the party whose node the fault hits.
+// step is one stage of a case in the fault matrix, such as the assessment or the delivery, with the
+// party whose node the fault hits.
 type step struct {
 	name  string
-	party func(*trial) *Party
+	party func(*faultTrial) *Party
 	// before waits for the event that causes the step. It is nil if there is nothing to wait for.
 	before func(*matrixCase, context.Context) error
-	// performs the step; nil if it happens by itself
+	// do performs the step. It is nil for a step that the nodes perform by themselves.
 	do func(*matrixCase, context.Context) error
 }
 
-func partyXA(x *trial) *Party { return x.xa }
-func partyXB(x *trial) *Party { return x.xb }
+func partyXA(x *faultTrial) *Party { return x.xa }
+func partyXB(x *faultTrial) *Party { return x.xb }
 
 var steps = []step{
-	{"detect", partyXA, nil, (*matrixCase).detect},
-	{"assess", partyXA, nil, (*matrixCase).assess},
-	{"draft", partyXA, nil, (*matrixCase).draft},
-	{"submit", partyXA, nil, (*matrixCase).submit},
+	{"detect", partyXA, nil, (*matrixCase).submitDetection},
+	{"assess", partyXA, nil, (*matrixCase).submitAssessment},
+	{"draft", partyXA, nil, (*matrixCase).submitDraft},
+	{"submit", partyXA, nil, (*matrixCase).releaseAlert},
 	{"deliver", partyXA, (*matrixCase).awaitAccepted, nil},
 	{"receive", partyXB, (*matrixCase).awaitAccepted, nil},
 	{"receipt", partyXA, (*matrixCase).awaitReceived, nil},
@@ -47,24 +48,25 @@ var steps = []step{
 // faultKind is one kind of fault that can be injected into a node.
 type faultKind struct {
 	name       string
-	begin, end func(context.Context, *trial, *Node) error
+	begin, end func(context.Context, *faultTrial, *Node) error
 }
 
 var faultKinds = []faultKind{
-	{"kill", func(_ context.Context, _ *trial, n *Node) error { return n.Kill() },
-		func(ctx context.Context, _ *trial, n *Node) error { return n.Start(ctx) }},
-	{"restart", func(ctx context.Context, _ *trial, n *Node) error { return errors.Join(n.Stop(), n.Start(ctx)) },
-		func(context.Context, *trial, *Node) error { return nil }},
-	{"freeze", func(_ context.Context, _ *trial, n *Node) error { return n.Freeze() },
-		func(_ context.Context, _ *trial, n *Node) error { return n.Thaw() }},
-	{"mute", func(_ context.Context, x *trial, n *Node) error { x.isolateNode(n, true); return nil },
-		func(_ context.Context, x *trial, _ *Node) error { x.w.Mend(); return nil }},
-	{"deafen", func(_ context.Context, x *trial, n *Node) error { x.isolateNode(n, false); return nil },
-		func(_ context.Context, x *trial, _ *Node) error { x.w.Mend(); return nil }},
+	{"kill", func(_ context.Context, _ *faultTrial, n *Node) error { return n.Kill() },
+		func(ctx context.Context, _ *faultTrial, n *Node) error { return n.Start(ctx) }},
+	{"restart", func(ctx context.Context, _ *faultTrial, n *Node) error { return errors.Join(n.Stop(), n.Start(ctx)) },
+		func(context.Context, *faultTrial, *Node) error { return nil }},
+	{"freeze", func(_ context.Context, _ *faultTrial, n *Node) error { return n.Freeze() },
+		func(_ context.Context, _ *faultTrial, n *Node) error { return n.Thaw() }},
+	{"mute", func(_ context.Context, x *faultTrial, n *Node) error { x.isolateNode(n, true); return nil },
+		func(_ context.Context, x *faultTrial, _ *Node) error { x.w.Mend(); return nil }},
+	{"deafen", func(_ context.Context, x *faultTrial, n *Node) error { x.isolateNode(n, false); return nil },
+		func(_ context.Context, x *faultTrial, _ *Node) error { x.w.Mend(); return nil }},
 }
 
-// isolateNode drops all packets from a node if says is true, otherwise all packets to it.
-func (x *trial) isolateNode(n *Node, says bool) {
+// isolateNode cuts a node off in one direction: it drops the node's outgoing packets if says is
+// true, and its incoming ones otherwise.
+func (x *faultTrial) isolateNode(n *Node, says bool) {
 	for _, other := range x.w.nodes() {
 		switch {
 		case other == n:
@@ -82,7 +84,7 @@ var fullMatrix = len(steps) * len(faultKinds) * 2
 
 // testFaultMatrix plays one case in each round, each with another combination of the matrix, in
 // random order.
-func testFaultMatrix(ctx context.Context, x *trial, round int) error {
+func testFaultMatrix(ctx context.Context, x *faultTrial, round int) error {
 	if round%fullMatrix == 0 {
 		x.order = x.chance.Perm(fullMatrix)
 	}
@@ -98,7 +100,7 @@ func testFaultMatrix(ctx context.Context, x *trial, round int) error {
 	}
 	what := fmt.Sprintf("%s %s (leads: %t) at %s", b.name, victim.Name, leads, steps[s].name)
 	begin := time.Now()
-	if err := (&matrixCase{trial: x, at: s, blow: b, victim: victim,
+	if err := (&matrixCase{faultTrial: x, at: s, blow: b, victim: victim,
 		silent: steps[s].name == "escalate"}).play(ctx); err != nil {
 		return fmt.Errorf("%s: %w", what, err)
 	}
@@ -109,7 +111,7 @@ func testFaultMatrix(ctx context.Context, x *trial, round int) error {
 
 // matrixCase is one case being played through the fault matrix.
 type matrixCase struct {
-	*trial
+	*faultTrial
 	at     int // index of the step at which the fault is injected
 	blow   *faultKind
 	victim *Node
@@ -170,19 +172,19 @@ func (m *matrixCase) injectFault(ctx context.Context, s *step) (over chan error,
 			return nil, err
 		}
 	}
-	if err := m.blow.begin(ctx, m.trial, m.victim); err != nil {
+	if err := m.blow.begin(ctx, m.faultTrial, m.victim); err != nil {
 		return nil, err
 	}
 	lasts := blowMin + time.Duration(m.chance.Int64N(int64(blowMax-blowMin)))
 	over = make(chan error, 1)
 	go func() { // The caller of injectFault waits for this goroutine.
 		sleep.For(ctx, lasts)
-		over <- m.blow.end(ctx, m.trial, m.victim)
+		over <- m.blow.end(ctx, m.faultTrial, m.victim)
 	}()
 	return over, nil
 }
 
-func (m *matrixCase) detect(ctx context.Context) error {
+func (m *matrixCase) submitDetection(ctx context.Context) error {
 	m.detected = now()
 	st, err := m.xa.Officer("O1").Sign(Letter{Kind: hotline.KindDetection, Precedence: hotline.Flash,
 		Detected: m.detected,
@@ -195,15 +197,15 @@ func (m *matrixCase) detect(ctx context.Context) error {
 	return err
 }
 
-func (m *matrixCase) assess(ctx context.Context) (err error) {
-	if m.assessment, err = m.trial.assess(&m.id, hotline.Flash); err == nil {
+func (m *matrixCase) submitAssessment(ctx context.Context) (err error) {
+	if m.assessment, err = m.faultTrial.signAssessment(&m.id, hotline.Flash); err == nil {
 		err = m.xa.Officer("O1").submitWithRetry(ctx, m.assessment)
 	}
 	return err
 }
 
-// draft keeps the alert in the group with its first author's signature.
-func (m *matrixCase) draft(ctx context.Context) error {
+// submitDraft stores the alert in XA's group as a draft, with its first author's signature.
+func (m *matrixCase) submitDraft(ctx context.Context) error {
 	o := m.xa.Officer("O1")
 	st, err := m.draftAlert(&m.id, m.assessment, m.detected)
 	if err != nil {
@@ -219,7 +221,7 @@ func (m *matrixCase) draft(ctx context.Context) error {
 	})
 }
 
-func (m *matrixCase) submit(ctx context.Context) (err error) {
+func (m *matrixCase) releaseAlert(ctx context.Context) (err error) {
 	if m.alert, err = m.countersign(m.alert); err == nil {
 		err = m.xa.Officer("O1").submitWithRetry(ctx, m.alert)
 	}
@@ -293,5 +295,5 @@ func (m *matrixCase) exportAndAudit(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return m.w.audit(ctx, []string{dir})
+	return m.w.auditExports(ctx, []string{dir})
 }

@@ -15,7 +15,7 @@ import (
 // the parties. Their shared disk loses all unsynced data, and the nodes are killed. The cut comes,
 // in turn: after an alert's receipt is committed, after its reception is committed, after its
 // acceptance, and a few milliseconds after its submission.
-func testPowerCut(ctx context.Context, x *trial) error {
+func testPowerCut(ctx context.Context, x *faultTrial) error {
 	disks := map[*Party]*disk{}
 	for _, p := range x.w.Parties {
 		d, err := x.newDisk(ctx, "disk-"+string(p.Code), p.Nodes...)
@@ -24,7 +24,7 @@ func testPowerCut(ctx context.Context, x *trial) error {
 		}
 		disks[p] = d
 	}
-	return repeatRounds(func(ctx context.Context, x *trial, round int) error {
+	return repeatRounds(func(ctx context.Context, x *faultTrial, round int) error {
 		// The parties alternate so that the last power cut hits XA, whose log holds the receipts.
 		p := x.w.Parties[(x.Rounds-1-round)%2]
 		return x.cutPowerDuringAlert(ctx, p, disks[p], round/2%4)
@@ -32,13 +32,13 @@ func testPowerCut(ctx context.Context, x *trial) error {
 }
 
 // cutPowerDuringAlert submits an alert and cuts a party's power at the given stage of its delivery.
-func (x *trial) cutPowerDuringAlert(ctx context.Context, p *Party, d *disk, moment int) error {
+func (x *faultTrial) cutPowerDuringAlert(ctx context.Context, p *Party, d *disk, moment int) error {
 	st, err := x.prepareAlert(ctx, hotline.Flash)
 	if err != nil {
 		return err
 	}
-	// The event comes from the party that keeps its power: a node of XA reports the receipt, when
-	// XB can no longer deny the alert, and a node of XB the reception.
+	// The moment is taken from a node's event: XA reports the receipt and the acceptance, and XB
+	// the reception. That node may itself be one of those that lose power.
 	ear, on := x.xa.Nodes[0], desk.EventSettled
 	if moment == 1 {
 		ear, on = x.xb.Nodes[0], desk.EventReceived
@@ -65,7 +65,7 @@ func (x *trial) cutPowerDuringAlert(ctx context.Context, p *Party, d *disk, mome
 }
 
 // powerCycle cuts the power of a party and restores it.
-func (x *trial) powerCycle(ctx context.Context, p *Party, d *disk) error {
+func (x *faultTrial) powerCycle(ctx context.Context, p *Party, d *disk) error {
 	for _, n := range p.Nodes {
 		n.expectExit() // A node may notice that its disk is gone and exit before it is killed.
 	}

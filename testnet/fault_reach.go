@@ -27,9 +27,9 @@ const (
 // testReceiverFailover kills XB's leader around the moment at which XA submits a FLASH alert, and
 // measures the time until XA's log holds the receipt. In even rounds the leader dies before the
 // submission, in odd rounds during the delivery.
-func testReceiverFailover(ctx context.Context, x *trial) error {
+func testReceiverFailover(ctx context.Context, x *faultTrial) error {
 	var before, during []time.Duration
-	err := repeatRounds(func(ctx context.Context, x *trial, round int) error {
+	err := repeatRounds(func(ctx context.Context, x *faultTrial, round int) error {
 		list, kill := &before, -time.Duration(x.chance.Int64N(int64(reachBefore)))
 		if round%2 == 1 {
 			list, kill = &during, time.Duration(x.chance.Int64N(int64(reachDuring)))
@@ -54,7 +54,7 @@ func testReceiverFailover(ctx context.Context, x *trial) error {
 // timeAlertWithKill submits a FLASH alert, and kills XB's leader the given time after the
 // submission (before it, if negative). It returns the time from the submission to the committed
 // receipt.
-func (x *trial) timeAlertWithKill(ctx context.Context, kill time.Duration) (took time.Duration, err error) {
+func (x *faultTrial) timeAlertWithKill(ctx context.Context, kill time.Duration) (took time.Duration, err error) {
 	leader, err := x.xb.Leader(ctx, nil)
 	if err != nil {
 		return 0, err
@@ -87,5 +87,5 @@ func (x *trial) timeAlertWithKill(ctx context.Context, kill time.Duration) (took
 	if err != nil {
 		return took, err
 	}
-	return took, x.restart(ctx, leader)
+	return took, x.restartNode(ctx, leader)
 }

@@ -21,7 +21,7 @@ import (
 // node of XA, and checks that the receipts equal the logged ones. XA's nodes are stopped first,
 // because two processes with one key would displace each other's connections. It returns the number
 // of receipts obtained.
-func (x *trial) redeliverAll(ctx context.Context, l Logs) (int, error) {
+func (x *faultTrial) redeliverAll(ctx context.Context, l Logs) (int, error) {
 	for _, n := range x.xa.Nodes {
 		if err := n.Stop(); err != nil {
 			return 0, err
@@ -51,9 +51,9 @@ func (x *trial) redeliverAll(ctx context.Context, l Logs) (int, error) {
 	return asked, nil
 }
 
-// redeliver delivers one statement again to n, over the given path of the line, and compares the
-// receipt.
-func (x *trial) redeliver(ctx context.Context, line *link.Line, path int, n *Node, log []Logged,
+// redeliver delivers an already receipted statement to the node n again, and checks that the
+// receipt is the same as before.
+func (x *faultTrial) redeliver(ctx context.Context, line *link.Line, path int, n *Node, log []Logged,
 	r *hotline.Receipted) error {
 	own := log[r.Index]
 	sent := own.Content.(*hotline.Sent)

@@ -17,7 +17,7 @@ const replacedWithin = 5 * time.Second
 
 // testDiskStall blocks the disk of XA's leader and submits a statement at another node. Each node
 // has a disk of its own.
-func testDiskStall(ctx context.Context, x *trial) error {
+func testDiskStall(ctx context.Context, x *faultTrial) error {
 	disks := map[*Node]*disk{}
 	for _, n := range x.xa.Nodes {
 		d, err := x.newDisk(ctx, "disk-"+n.Name, n)
@@ -26,7 +26,7 @@ func testDiskStall(ctx context.Context, x *trial) error {
 		}
 		disks[n] = d
 	}
-	err := repeatRounds(func(ctx context.Context, x *trial, _ int) error {
+	err := repeatRounds(func(ctx context.Context, x *faultTrial, _ int) error {
 		leader, err := x.xa.Leader(ctx, nil)
 		if err != nil {
 			return err
@@ -40,7 +40,7 @@ func testDiskStall(ctx context.Context, x *trial) error {
 	return err
 }
 
-func (x *trial) stallLeader(ctx context.Context, n *Node, d *disk) error {
+func (x *faultTrial) stallLeader(ctx context.Context, n *Node, d *disk) error {
 	logged, err := n.logSize()
 	if err != nil {
 		return err
@@ -67,11 +67,12 @@ func (x *trial) stallLeader(ctx context.Context, n *Node, d *disk) error {
 	if err := n.Kill(); err != nil {
 		return err
 	}
-	return x.restart(ctx, n)
+	return x.restartNode(ctx, n)
 }
 
-// commitViaOtherNode lets XA commit a statement through another node than n, and records the time.
-func (x *trial) commitViaOtherNode(ctx context.Context, n *Node) error {
+// commitViaOtherNode submits a text at a node of XA other than n, and records how long the commit
+// takes.
+func (x *faultTrial) commitViaOtherNode(ctx context.Context, n *Node) error {
 	o := x.xa.Officer("O1").withNodes(x.xa.otherNode(n))
 	defer o.close()
 	st, err := o.Sign(Letter{Kind: hotline.KindText, Precedence: hotline.Routine, To: []hotline.Party{x.xb.Code},

@@ -18,9 +18,9 @@ const releasedCommit = "fc86785"
 
 // checkReleasedSources returns an error unless the repository's history holds the sources of the
 // released version.
-func checkReleasedSources() error { return needsCommit(releasedCommit) }
+func checkReleasedSources() error { return checkCommitExists(releasedCommit) }
 
-func needsCommit(commit string) error {
+func checkCommitExists(commit string) error {
 	ctx := context.Background()
 	root, err := moduleDir(ctx)
 	if err != nil {
@@ -62,7 +62,7 @@ func buildCommit(ctx context.Context, dir, commit string, programs ...string) er
 
 // testRollingUpgrade tests a rolling upgrade and rollback. XA starts on the released version; under
 // traffic each node is moved to this version, the leader last, and then back.
-func testRollingUpgrade(ctx context.Context, x *trial) error {
+func testRollingUpgrade(ctx context.Context, x *faultTrial) error {
 	released := filepath.Join(x.Dir, "released", "testnet")
 	if err := buildCommit(ctx, filepath.Dir(released), releasedCommit, "testnet"); err != nil {
 		return err
@@ -105,7 +105,7 @@ func (n *Node) writeReleasedConfig() error {
 
 // rollingRestart restarts each node of XA with the given program, the leader last, and waits for
 // the network to be healthy after each.
-func (x *trial) rollingRestart(ctx context.Context, program []string) error {
+func (x *faultTrial) rollingRestart(ctx context.Context, program []string) error {
 	leader, err := x.xa.Leader(ctx, nil)
 	if err != nil {
 		return err
@@ -127,21 +127,21 @@ func (x *trial) rollingRestart(ctx context.Context, program []string) error {
 
 // checkCaughtUp returns an error unless the node has every entry that its group had at the time of
 // the call.
-func (x *trial) checkCaughtUp(ctx context.Context, n *Node) error {
-	group, err := n.party.otherNode(n).status(ctx)
+func (x *faultTrial) checkCaughtUp(ctx context.Context, n *Node) error {
+	group, err := n.party.otherNode(n).fetchStatus(ctx)
 	if err != nil {
 		return err
 	}
-	own, err := n.status(ctx)
+	own, err := n.fetchStatus(ctx)
 	if err == nil && (own.Size < group.Size || own.Leader == "") {
 		err = fmt.Errorf("%s has %d of %d entries, leader %q", n.Name, own.Size, group.Size, own.Leader)
 	}
 	return err
 }
 
-// runUnderTraffic submits one alert after the other while act runs, and returns when both have
-// ended.
-func (x *trial) runUnderTraffic(ctx context.Context, act func() error) error {
+// runUnderTraffic calls act while it keeps submitting alerts in the background, and returns when
+// both have ended.
+func (x *faultTrial) runUnderTraffic(ctx context.Context, act func() error) error {
 	stop, sent := make(chan struct{}), make(chan error, 1)
 	go func() { // this goroutine ends soon after being stopped, and is awaited below
 		for {

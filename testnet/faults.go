@@ -25,20 +25,20 @@ type Fault struct {
 
 	direct bool                 // connect the nodes directly, without relays
 	tune   func(*config.Config) // adjusts the nodes' configuration; nil keeps the default
-	run    func(context.Context, *trial) error
+	run    func(context.Context, *faultTrial) error
 }
 
 // Faults lists all fault-injection tests.
 var Faults = []Fault{
 	{Name: "sender", Promise: "an alert that XA committed reaches XB once, whoever of XA is killed before it is delivered",
-		Rounds: 50, run: repeatRounds(killSender)},
-	{Name: "receiver", Promise: "an alert that XB committed stands there once, with one receipt, whoever of XB is killed before the receipt leaves", Rounds: 50, run: repeatRounds(killReceiver)},
+		Rounds: 50, run: repeatRounds(killSendingLeader)},
+	{Name: "receiver", Promise: "an alert that XB committed stands there once, with one receipt, whoever of XB is killed before the receipt leaves", Rounds: 50, run: repeatRounds(killReceivingLeader)},
 	{Name: "matrix", Promise: "whatever befalls one node at whatever step of a case, the case goes on, and all is well soon after",
 		Rounds: fullMatrix, run: repeatRounds(testFaultMatrix)},
 	{Name: "power", Promise: "what a party has receipted, or holds a receipt for, survives that all its nodes lose power at once",
-		Rounds: 50, Needs: needsDisk, run: testPowerCut},
+		Rounds: 50, Needs: checkLoopDeviceSupport, run: testPowerCut},
 	{Name: "stall", Promise: "a leader whose disk stalls stops itself, and another commits within 5 s",
-		Rounds: 20, Needs: needsDisk, tune: useDefaultTiming, run: testDiskStall},
+		Rounds: 20, Needs: checkLoopDeviceSupport, tune: useDefaultTiming, run: testDiskStall},
 	{Name: "flip", Promise: "a bit that flips in a file of one node reaches no other node, is never signed, and is told of",
 		Rounds: 500, direct: true, tune: useFrequentSnapshots, run: testBitFlip},
 	{Name: "reach", Promise: "a FLASH alert has XB's receipt within 2 s, although XB's leader dies up to 3 s before it is submitted, or while it is delivered", Rounds: 50, direct: true, tune: useDefaultTiming, run: testReceiverFailover},
@@ -73,7 +73,7 @@ func (f *Fault) Try(ctx context.Context, r FaultRun) (err error) {
 	if err != nil {
 		return err
 	}
-	x := &trial{FaultRun: r, w: w, xa: w.Parties[0], xb: w.Parties[1],
+	x := &faultTrial{FaultRun: r, w: w, xa: w.Parties[0], xb: w.Parties[1],
 		chance: rand.New(rand.NewPCG(r.Seed, uint64(r.Rounds)))}
 	defer func() {
 		if err != nil {
@@ -86,7 +86,7 @@ func (f *Fault) Try(ctx context.Context, r FaultRun) (err error) {
 	return f.run(ctx, x)
 }
 
-// useDefaultTiming sets the default timing of a configuration, instead of the testnet's.
+// useDefaultTiming replaces the testnet's generous Raft and disk timeouts by hotlined's defaults.
 func useDefaultTiming(c *config.Config) {
 	d := config.Default()
 	c.Group.Heartbeat, c.Group.Election, c.Group.DiskWait = d.Group.Heartbeat, d.Group.Election, d.Group.DiskWait
@@ -109,8 +109,8 @@ func faultTerms() hotline.Terms {
 	return t
 }
 
-// trial is the state of one running fault-injection test.
-type trial struct {
+// faultTrial is the state of one running fault-injection test.
+type faultTrial struct {
 	FaultRun
 	w       *Network
 	xa, xb  *Party
@@ -119,11 +119,11 @@ type trial struct {
 	took    []time.Duration // times from the end of a fault until all nodes were healthy
 	commits []time.Duration // times from a fault until the group committed again
 	undo    []func() error  // functions that undo changes to the machine
-	order   []int           // combinations of the matrix, in random order
+	order   []int           // for the fault matrix: the order in which its combinations are played
 }
 
-// cleanUp undoes all changes to the machine, the newest first.
-func (x *trial) cleanUp() error {
+// cleanUp undoes the trial's changes to the machine, such as mounted disks, the newest first.
+func (x *faultTrial) cleanUp() error {
 	var errs []error
 	for _, f := range slices.Backward(x.undo) {
 		errs = append(errs, f())
@@ -133,8 +133,8 @@ func (x *trial) cleanUp() error {
 
 // repeatRounds returns a trial that repeats one round on a running network and checks the logs at
 // the end.
-func repeatRounds(round func(context.Context, *trial, int) error) func(context.Context, *trial) error {
-	return func(ctx context.Context, x *trial) error {
+func repeatRounds(round func(context.Context, *faultTrial, int) error) func(context.Context, *faultTrial) error {
+	return func(ctx context.Context, x *faultTrial) error {
 		return x.w.runWhileNodesUp(ctx, func(ctx context.Context) error {
 			if err := x.w.startAndAwaitReady(ctx); err != nil {
 				return err
@@ -157,7 +157,7 @@ const healthyWithin = 10 * time.Second
 // awaitHealthy waits until every node of both parties knows a leader, all voters and its lines, all
 // logs of a party agree, and no statement awaits a receipt. This is stricter than the guarantee,
 // since a returning node must also catch up.
-func (x *trial) awaitHealthy(ctx context.Context) error {
+func (x *faultTrial) awaitHealthy(ctx context.Context) error {
 	begin := time.Now()
 	for _, p := range x.w.Parties {
 		if err := pollUntil(ctx, fmt.Sprintf("all nodes of %s have one log and nothing waits", p.Code),
@@ -169,8 +169,8 @@ func (x *trial) awaitHealthy(ctx context.Context) error {
 	return nil
 }
 
-// restart starts a node again after a fault, and waits until the network is healthy.
-func (x *trial) restart(ctx context.Context, n *Node) error {
+// restartNode starts a node again after a fault, and waits until the network is healthy.
+func (x *faultTrial) restartNode(ctx context.Context, n *Node) error {
 	if err := n.Start(ctx); err != nil {
 		return err
 	}
@@ -193,12 +193,12 @@ func (w *Network) checkSettled(ctx context.Context, p *Party) error {
 	})
 }
 
-// checkLogsEqual returns an error unless the nodes have the same log, and fits accepts the state of
-// each.
+// checkLogsEqual returns an error unless all nodes report the same log, and the check fits passes
+// for each node's status.
 func checkLogsEqual(ctx context.Context, nodes []*Node, fits func(*desk.StatusView) error) error {
 	var first *desk.StatusView
 	for _, n := range nodes {
-		s, err := n.status(ctx)
+		s, err := n.fetchStatus(ctx)
 		if err != nil {
 			return err
 		}
@@ -219,8 +219,8 @@ func checkLogsEqual(ctx context.Context, nodes []*Node, fits func(*desk.StatusVi
 // answer the first.
 const requestTimeout = 3 * time.Second
 
-// status returns the state of one node.
-func (n *Node) status(ctx context.Context) (*desk.StatusView, error) {
+// fetchStatus returns the state of one node.
+func (n *Node) fetchStatus(ctx context.Context) (*desk.StatusView, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, requestTimeout, fmt.Errorf("%s does not answer", n.Name))
 	defer cancel()
 	auditor := n.party.Officer("U1").withNodes(n)
@@ -266,7 +266,7 @@ func (o *Officer) submitWithRetry(ctx context.Context, st *hotline.Statement) (r
 
 // runDuringSubmit submits a statement of XA in the background, calls f meanwhile, and waits for
 // both.
-func (x *trial) runDuringSubmit(ctx context.Context, st *hotline.Statement, f func() error) error {
+func (x *faultTrial) runDuringSubmit(ctx context.Context, st *hotline.Statement, f func() error) error {
 	submitted := make(chan error, 1)
 	go func() { submitted <- x.xa.Officer("O1").submitWithRetry(ctx, st) }()
 	err := f()
@@ -275,7 +275,7 @@ func (x *trial) runDuringSubmit(ctx context.Context, st *hotline.Statement, f fu
 
 // prepareAlert submits a detection and an assessment, and returns an alert from XA to XB that two
 // officers have signed and that is not submitted.
-func (x *trial) prepareAlert(ctx context.Context, p hotline.Precedence) (*hotline.Statement, error) {
+func (x *faultTrial) prepareAlert(ctx context.Context, p hotline.Precedence) (*hotline.Statement, error) {
 	o, at := x.xa.Officer("O1"), now()
 	detection, err := o.Sign(Letter{Kind: hotline.KindDetection, Precedence: p, Detected: at,
 		Body: &hotline.Detection{Text: "Told by telephone."}})
@@ -286,7 +286,7 @@ func (x *trial) prepareAlert(ctx context.Context, p hotline.Precedence) (*hotlin
 		return nil, err
 	}
 	id := hotline.CaseID{Party: x.xa.Code, ID: detection.ID}
-	assessment, err := x.assess(&id, p)
+	assessment, err := x.signAssessment(&id, p)
 	if err != nil {
 		return nil, err
 	}
@@ -302,7 +302,7 @@ func (x *trial) prepareAlert(ctx context.Context, p hotline.Precedence) (*hotlin
 
 var faultFacts = hotline.Facts{Nature: 3, Category: 5, Relation: 1, Actor: 1, State: 1}
 
-func (x *trial) assess(id *hotline.CaseID, p hotline.Precedence) (*hotline.Statement, error) {
+func (x *faultTrial) signAssessment(id *hotline.CaseID, p hotline.Precedence) (*hotline.Statement, error) {
 	return x.xa.Officer("O1").Sign(Letter{Kind: hotline.KindAssessment, Precedence: p, Case: id,
 		Re: &id.ID, Assessed: now(),
 		Verdict: hotline.Notifiable, Notify: []hotline.Party{x.xb.Code}, Answers: []bool{true, true, false, true},
@@ -310,7 +310,7 @@ func (x *trial) assess(id *hotline.CaseID, p hotline.Precedence) (*hotline.State
 }
 
 // draftAlert returns an alert with the first officer's signature.
-func (x *trial) draftAlert(id *hotline.CaseID, assessment *hotline.Statement,
+func (x *faultTrial) draftAlert(id *hotline.CaseID, assessment *hotline.Statement,
 	detected hotline.Time) (*hotline.Statement, error) {
 	st, err := x.xa.Officer("O1").Sign(Letter{Kind: hotline.KindAlert, Precedence: assessment.Header.Precedence,
 		To:   []hotline.Party{x.xb.Code},
@@ -324,7 +324,7 @@ func (x *trial) draftAlert(id *hotline.CaseID, assessment *hotline.Statement,
 }
 
 // countersign returns the statement with the second officer's signature.
-func (x *trial) countersign(st *hotline.Statement) (*hotline.Statement, error) {
+func (x *faultTrial) countersign(st *hotline.Statement) (*hotline.Statement, error) {
 	raw, err := hotline.Countersign(st.Raw, x.xa.Officer("R1").key)
 	if err != nil {
 		return nil, err
@@ -341,7 +341,7 @@ func (p *Party) otherNodes(n *Node) []*Node {
 func (p *Party) otherNode(n *Node) *Node { return p.otherNodes(n)[0] }
 
 // startWatch starts a watch at a node that no fault will hit.
-func (x *trial) startWatch(ctx context.Context, n *Node) (w *Watch, end func(), err error) {
+func (x *faultTrial) startWatch(ctx context.Context, n *Node) (w *Watch, end func(), err error) {
 	o := n.party.Officer("U1").withNodes(n)
 	if w, err = o.Watch(ctx); err != nil {
 		o.close()
@@ -355,7 +355,7 @@ func matchEvent(t desk.EventType, id hotline.ID) func(*desk.Event) bool {
 }
 
 // checkInvariants waits until every due timer has fired, and checks the logs of all nodes.
-func (x *trial) checkInvariants(ctx context.Context) error {
+func (x *faultTrial) checkInvariants(ctx context.Context) error {
 	for _, p := range x.w.Parties {
 		err := pollUntil(ctx, fmt.Sprintf("every clock of %s that is due has fired", p.Code), func() error {
 			s, err := p.Officer("U1").Status(ctx)
@@ -387,13 +387,13 @@ func (x *trial) checkInvariants(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	x.report(logs, again)
+	x.printSummary(logs, again)
 	return nil
 }
 
 // checkAlertCounts returns an error unless each tendered alert is in XB's log once, with one
 // receipt in XA's log, and each alert without a timely answer has one overdue entry.
-func (x *trial) checkAlertCounts(l Logs) error {
+func (x *faultTrial) checkAlertCounts(l Logs) error {
 	received, receipted, overdue := map[hotline.ID]int{}, map[hotline.ID]int{}, map[hotline.ID]int{}
 	answered, flash := map[hotline.ID]bool{}, map[hotline.ID]bool{}
 	for _, e := range l[x.xb.Code] {
@@ -430,8 +430,8 @@ func (x *trial) checkAlertCounts(l Logs) error {
 	return errors.Join(errs...)
 }
 
-// report prints the counts and times that the trial measured.
-func (x *trial) report(l Logs, again int) {
+// printSummary prints the counts and times that the trial measured.
+func (x *faultTrial) printSummary(l Logs, again int) {
 	due := 0
 	for _, log := range l {
 		for _, e := range log {

@@ -256,7 +256,7 @@ func (s *sites) awaitPath(from, to hotline.Party, path string) {
 	s.Helper()
 	begun := time.Now()
 	s.must(pollUntil(s.Context(), fmt.Sprintf("%s reaches %s by %s", from, to, path), func() error {
-		c, err := s.w.Party(from).Officer("U1").desk(s.Context())
+		c, err := s.w.Party(from).Officer("U1").deskClient(s.Context())
 		if err != nil {
 			return err
 		}

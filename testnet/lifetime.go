@@ -33,7 +33,7 @@ type lifetimeJob struct {
 
 var lifetimeJobs = []lifetimeJob{
 	{"renew", "all officers' keys near their end, end, and are renewed", (*lifetimeScenario).renewKeys},
-	{"ceremony", "the ceremony machine's clock is a day fast", (*lifetimeScenario).ceremonyWithFastClock},
+	{"ceremony", "the ceremony machine's clock is a day fast", (*lifetimeScenario).addKeyWithFastClock},
 	{"officer", "an officer on the ladder is added, suspended and removed", (*lifetimeScenario).addAndRemoveOfficer},
 	{"replace", "the leader's machine is lost, and replaced at the same address", (*lifetimeScenario).replaceMachine},
 	{"move", "a machine is replaced at a new address, and the new node leads", (*lifetimeScenario).moveMachine},
@@ -72,7 +72,7 @@ func (t *Lifetime) Play(ctx context.Context, out io.Writer) error {
 	if err := t.Check(); err != nil {
 		return err
 	}
-	dir, err := emptyDir(t.Dir)
+	dir, err := ensureEmptyDir(t.Dir)
 	if err != nil {
 		return err
 	}
@@ -81,17 +81,17 @@ func (t *Lifetime) Play(ctx context.Context, out io.Writer) error {
 	l := &lifetimeScenario{dir: dir, out: out, begun: time.Now(), directory: 1}
 	l.ctx, l.fail = context.WithCancelCause(ctx)
 	defer l.fail(nil)
-	if err := l.open(); err != nil {
+	if err := l.setUp(); err != nil {
 		return errors.Join(err, l.close())
 	}
-	l.runJob("install", "three parties sign a convention, and start their nodes", (*lifetimeScenario).install)
+	l.runJob("install", "three parties sign a convention, and start their nodes", (*lifetimeScenario).installParties)
 	for _, j := range lifetimeJobs {
 		if len(t.Only) == 0 || slices.Contains(t.Only, j.name) {
 			l.runJob(j.name, j.what, j.play)
 		}
 	}
 	l.printHeading("audit", "both verifiers check all logs")
-	l.audit()
+	l.auditAllLogs()
 	if err := errors.Join(context.Cause(l.ctx), l.close()); err != nil {
 		return err
 	}
@@ -121,7 +121,7 @@ type lifetimeScenario struct {
 	unplayed  string   // the skipped steps, for the final line of output
 }
 
-func (l *lifetimeScenario) open() (err error) {
+func (l *lifetimeScenario) setUp() (err error) {
 	for _, name := range []string{"bin", "machines", "desks", "stick", "exports"} {
 		if err := os.Mkdir(l.path(name), 0o700); err != nil {
 			return err
@@ -198,15 +198,16 @@ func (l *lifetimeScenario) printStep(format string, args ...any) {
 	}
 }
 
-// await polls ask until it returns nil, for at most waitLimit.
-func (l *lifetimeScenario) await(what string, ask func() error) {
+// awaitCondition polls ask until it returns nil, and fails the run if that takes longer than
+// waitLimit.
+func (l *lifetimeScenario) awaitCondition(what string, ask func() error) {
 	if !l.failed() {
 		l.failOnError(pollEvery(l.ctx, 200*time.Millisecond, what, ask))
 	}
 }
 
-// skipIfMissing reports whether a step must be skipped because of the error missing, and says so.
-// If the environment variable named by required is set, the run fails instead.
+// skipIfMissing reports whether a step must be skipped because a prerequisite is missing, and
+// prints the reason. required names an environment variable; if that is set, the run fails instead.
 func (l *lifetimeScenario) skipIfMissing(step, required string, missing error) bool {
 	if missing == nil {
 		return false
@@ -219,8 +220,8 @@ func (l *lifetimeScenario) skipIfMissing(step, required string, missing error) b
 	return true
 }
 
-// install runs the runbook's "Install a group" and "Wake people".
-func (l *lifetimeScenario) install() {
+// installParties plays the runbook's sections "Install a group" and "Wake people".
+func (l *lifetimeScenario) installParties() {
 	addrs, err := freePorts(5)
 	if l.failOnError(err); l.failed() {
 		return
@@ -250,7 +251,7 @@ func (l *lifetimeScenario) install() {
 		l.writeFile(nodeConfigPath(node), string(settings)+fmt.Sprintf(addedSettings, l.pager.url))
 		l.runbookCommand(node, "hotline node start XA-1 --new-group", "XA-1", nodeFolder(node)).expectSuccess()
 	}
-	l.awaitGroup()
+	l.awaitLeaderAndVoters()
 	l.setLadder("XA-O1")
 }
 
@@ -268,8 +269,8 @@ url = "%s"
 secret = "file:page-secret"
 `
 
-// audit runs both verifiers on every log and expects no observations.
-func (l *lifetimeScenario) audit() {
+// auditAllLogs runs both verifiers on every log and expects no observations.
+func (l *lifetimeScenario) auditAllLogs() {
 	logs := l.oldLogs
 	for _, party := range []string{"XA", "XB", "XC"} {
 		logs = append(logs, filepath.Join("exports", party))

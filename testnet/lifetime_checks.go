@@ -61,7 +61,7 @@ func (p *pageInbox) reset() {
 	p.pages = nil
 }
 
-// find returns the pages of an event to an officer that match, oldest first.
+// find returns the received pages for an event and an officer that satisfy match, oldest first.
 func (p *pageInbox) find(event page.Event, officer string, match func(receivedPage) bool) []receivedPage {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -72,7 +72,7 @@ func (p *pageInbox) find(event page.Event, officer string, match func(receivedPa
 
 // awaitPage waits for a page to an officer, and returns the node that sent it. statement may be "".
 func (l *lifetimeScenario) awaitPage(event page.Event, officer, statement string) (node string) {
-	l.await(officer+" is paged", func() error {
+	l.awaitCondition(officer+" is paged", func() error {
 		list := l.pager.find(event, officer, func(x receivedPage) bool { return x.Statement == statement })
 		if len(list) == 0 {
 			return fmt.Errorf("no event %s about statement %q", event, statement)
@@ -89,7 +89,7 @@ type warning struct{ id, from, to, text string }
 // sendFlashWarning has the operator of a party send a FLASH.
 func (l *lifetimeScenario) sendFlashWarning(from, to string) warning {
 	w := warning{from: from, to: to, text: "Warning-" + rand.Text()[:8]}
-	sent, err := jsonOutput[struct{ ID string }](l.command(from+"-O1",
+	sent, err := runForJSON[struct{ ID string }](l.command(from+"-O1",
 		"hotline send text --precedence FLASH --language en",
 		"--to", to, "--text", w.text))
 	l.failOnError(err)
@@ -99,8 +99,8 @@ func (l *lifetimeScenario) sendFlashWarning(from, to string) warning {
 
 // awaitStatementAtDesk waits until a desk shows a statement with the given words.
 func (l *lifetimeScenario) awaitStatementAtDesk(officer, id string, words ...string) {
-	l.await(officer+" sees a statement", func() error {
-		return l.command(officer, "hotline show", id).expect(true, words...)
+	l.awaitCondition(officer+" sees a statement", func() error {
+		return l.command(officer, "hotline show", id).runAndCheck(true, words...)
 	})
 }
 
@@ -129,9 +129,9 @@ func (l *lifetimeScenario) exchangeFlashWarnings() {
 	l.printStep("a FLASH each way is paged, read and acknowledged; %s pages for XA", node)
 }
 
-// readiness returns what hotlined ready says on a node's machine.
-func (l *lifetimeScenario) readiness(node string) (ready.Report, error) {
-	r, err := jsonOutput[ready.Report](l.runbookCommand(node, "sudo hotlined ready"))
+// readinessReport returns what hotlined ready says on a node's machine.
+func (l *lifetimeScenario) readinessReport(node string) (ready.Report, error) {
+	r, err := runForJSON[ready.Report](l.runbookCommand(node, "sudo hotlined ready"))
 	switch {
 	case r.Party == "":
 		return r, err
@@ -144,8 +144,8 @@ func (l *lifetimeScenario) readiness(node string) (ready.Report, error) {
 // awaitFinding waits until a node has a finding whose text has all the words.
 func (l *lifetimeScenario) awaitFinding(node string, code ready.Code, words ...string) {
 	var found ready.Finding
-	l.await(fmt.Sprintf("%s finds %s %q", node, code, words), func() error {
-		r, err := l.readiness(node)
+	l.awaitCondition(fmt.Sprintf("%s finds %s %q", node, code, words), func() error {
+		r, err := l.readinessReport(node)
 		for _, found = range r.Findings {
 			if found.Code == code &&
 				!slices.ContainsFunc(words, func(w string) bool { return !strings.Contains(found.Text, w) }) {
@@ -160,24 +160,25 @@ func (l *lifetimeScenario) awaitFinding(node string, code ready.Code, words ...s
 // awaitAllReady waits until no node of any party has a finding, and asks at a desk too.
 func (l *lifetimeScenario) awaitAllReady() {
 	for _, node := range l.nodes() {
-		l.await(node+" is ready", func() error {
-			r, err := l.readiness(node)
+		l.awaitCondition(node+" is ready", func() error {
+			r, err := l.readinessReport(node)
 			if err == nil && !r.Ready {
 				err = fmt.Errorf("it finds %v", r.Findings)
 			}
 			return err
 		})
 	}
-	l.await("XA's desk sees no finding", func() error {
-		return l.runbookCommand("XA-O1", "hotline ready").expect(true, "XA is ready")
+	l.awaitCondition("XA's desk sees no finding", func() error {
+		return l.runbookCommand("XA-O1", "hotline ready").runAndCheck(true, "XA is ready")
 	})
 	l.printStep("all nodes are ready")
 }
 
-// awaitGroup waits until XA has a leader and exactly its nodes vote. It returns the leader.
-func (l *lifetimeScenario) awaitGroup() (leader string) {
-	l.await("XA has a leader, and its nodes vote", func() error {
-		status, err := jsonOutput[struct {
+// awaitLeaderAndVoters waits until XA has a leader and exactly its nodes vote. It returns the
+// leader.
+func (l *lifetimeScenario) awaitLeaderAndVoters() (leader string) {
+	l.awaitCondition("XA has a leader, and its nodes vote", func() error {
+		status, err := runForJSON[struct {
 			Leader string
 			Voters []string
 		}](l.command("XA-O1", "hotline status"))

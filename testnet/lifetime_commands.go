@@ -15,8 +15,8 @@ import (
 	"time"
 )
 
-// safe is the location of commands that need the root key. Other commands run on a node's machine
-// (XA-1) or at an officer's desk (XA-O1).
+// safe names the offline machine with the root key, as the place where a command runs. Other
+// commands run on a node's machine (XA-1) or at an officer's desk (XA-O1).
 const safe = "safe"
 
 var (
@@ -83,13 +83,13 @@ func (c *programCall) withArgs(args ...string) *programCall {
 	return c
 }
 
-// output is what a command wrote.
-type output struct{ stdout, stderr string }
+// commandOutput is what a command wrote.
+type commandOutput struct{ stdout, stderr string }
 
-func (o output) String() string { return o.stderr + o.stdout }
+func (o commandOutput) String() string { return o.stderr + o.stdout }
 
 // run returns an error unless the command exits with 0.
-func (c *programCall) run() (output, error) {
+func (c *programCall) run() (commandOutput, error) {
 	l := c.life
 	var stdout, stderr bytes.Buffer
 	cmd := exec.CommandContext(l.ctx, c.program, c.args...)
@@ -97,7 +97,7 @@ func (c *programCall) run() (output, error) {
 	cmd.Env = append(os.Environ(), "HOTLINE_LANG=en", clockVariable+"="+c.ahead.String(),
 		lifelineVariable+"="+l.daemons.listener.Addr().String())
 	err := cmd.Run()
-	out := output{stdout.String(), stderr.String()}
+	out := commandOutput{stdout.String(), stderr.String()}
 	typed := fmt.Sprintf("%s$ %s %s", c.where, filepath.Base(c.program), strings.Join(c.args, " "))
 	if cmd.ProcessState != nil {
 		fmt.Fprintf(l.transcript, "%s %s\n%s", time.Now().UTC().Format("15:04:05.000"), typed, out)
@@ -108,9 +108,9 @@ func (c *programCall) run() (output, error) {
 	return out, err
 }
 
-// expect runs the command, and returns an error unless it succeeds or fails as ok says, and its
-// output has all the words.
-func (c *programCall) expect(ok bool, words ...string) error {
+// runAndCheck runs the command. It returns an error unless the command succeeds (if ok is set) or
+// fails (if not), and prints all the words.
+func (c *programCall) runAndCheck(ok bool, words ...string) error {
 	out, err := c.run()
 	switch {
 	case err != nil && (ok || !errors.As(err, new(*exec.ExitError))):
@@ -129,29 +129,29 @@ func (c *programCall) expect(ok bool, words ...string) error {
 
 // expectSuccess runs a step that must exit with 0 and print the words.
 func (c *programCall) expectSuccess(words ...string) {
-	c.life.failOnError(c.expect(true, words...))
+	c.life.failOnError(c.runAndCheck(true, words...))
 	c.life.printStep("%s$ %s", c.where, c.line)
 }
 
 // retryUntilSuccess retries a step until it succeeds, as the runbook says to.
 func (c *programCall) retryUntilSuccess(words ...string) {
-	c.life.await("a command succeeds", func() error { return c.expect(true, words...) })
+	c.life.awaitCondition("a command succeeds", func() error { return c.runAndCheck(true, words...) })
 	c.life.printStep("%s$ %s", c.where, c.line)
 }
 
 // expectFailure runs a step that must fail and print the given reason.
 func (c *programCall) expectFailure(why string) {
-	c.life.failOnError(c.expect(false, why))
+	c.life.failOnError(c.runAndCheck(false, why))
 	c.life.printStep("%s$ %s: stops with %q", c.where, c.line, why)
 }
 
 // mustRun runs a supporting command, which is not printed as a step.
 func (l *lifetimeScenario) mustRun(c *programCall, words ...string) {
-	l.failOnError(c.expect(true, words...))
+	l.failOnError(c.runAndCheck(true, words...))
 }
 
-// jsonOutput returns the JSON that a command prints, whatever its exit code.
-func jsonOutput[T any](c *programCall) (v T, err error) {
+// runForJSON returns the JSON that a command prints, whatever its exit code.
+func runForJSON[T any](c *programCall) (v T, err error) {
 	out, err := c.withArgs("--json").run()
 	if bad := json.Unmarshal([]byte(out.stdout), &v); bad != nil {
 		return v, errors.Join(err, bad)
@@ -162,7 +162,7 @@ func jsonOutput[T any](c *programCall) (v T, err error) {
 // nodes returns the nodes of all parties.
 func (l *lifetimeScenario) nodes() []string { return append(slices.Clone(l.xa), "XB-1", "XC-1") }
 
-// otherNodes returns the nodes of XA but one, oldest first.
+// otherNodes returns XA's nodes except the named one, oldest first.
 func (l *lifetimeScenario) otherNodes(but string) []string {
 	return slices.DeleteFunc(slices.Clone(l.xa), func(n string) bool { return n == but })
 }
@@ -184,12 +184,12 @@ func (l *lifetimeScenario) startNode(node string) {
 
 // stopNode stops a node as systemctl stop would.
 func (l *lifetimeScenario) stopNode(node string) {
-	l.failOnError(l.daemons.end(node, syscall.SIGTERM))
+	l.failOnError(l.daemons.signalAndWait(node, syscall.SIGTERM))
 	l.printStep("%s is stopped", node)
 }
 
 func (l *lifetimeScenario) killNode(node string) {
-	l.failOnError(l.daemons.end(node, os.Kill))
+	l.failOnError(l.daemons.signalAndWait(node, os.Kill))
 	l.printStep("%s is killed", node)
 }
 
@@ -198,8 +198,9 @@ func (l *lifetimeScenario) failOnDaemonExit(node string) {
 	l.fail(fmt.Errorf("node %s has ended by itself; its log ends:\n%s", node, log.Tail()))
 }
 
-// noteSignedDirectory notes that a job has signed XA's next directory, and returns the file.
-func (l *lifetimeScenario) noteSignedDirectory() string {
+// advanceDirectoryNumber records that a job has signed XA's next directory, and returns the path of
+// its file.
+func (l *lifetimeScenario) advanceDirectoryNumber() string {
 	l.directory++
 	return l.newestDirectory()
 }
@@ -211,6 +212,7 @@ func (l *lifetimeScenario) newestDirectory() string {
 // importDirectory runs the runbook's "Change the directory" with XA's next directory. It needs no
 // officer.
 func (l *lifetimeScenario) importDirectory(words ...string) {
-	l.runbookCommand(l.xa[0], "sudo hotlined import directory-XA-2.cbor", "directory-XA-2.cbor", l.noteSignedDirectory()).
+	l.runbookCommand(l.xa[0], "sudo hotlined import directory-XA-2.cbor", "directory-XA-2.cbor",
+		l.advanceDirectoryNumber()).
 		expectSuccess(append(words, "published")...)
 }

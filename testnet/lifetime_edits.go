@@ -15,15 +15,17 @@ import (
 
 // Only the edited sources read these variables. The released programs cannot move their clocks.
 const (
-	clockVariable    = "HOTLINE_CLOCK_AHEAD" // a duration, for the clock of hotline
-	lifelineVariable = "HOTLINE_LIFELINE"    // the address of the lifelines
+	// how far the clock of the hotline command is set ahead
+	clockVariable = "HOTLINE_CLOCK_AHEAD"
+	// the address at which daemons connect to the daemonMonitor
+	lifelineVariable = "HOTLINE_LIFELINE"
 )
 
 // lifetimeEdits are source patches that let a Lifetime shift clocks and keep control of the daemons
 // that it starts.
 var lifetimeEdits = []edit{
 	{"cmd/hotline/lifetime.go", "", aheadSource},
-	{"cmd/hotline/main.go", "now: time.Now,", "now: ahead(time.Now),"},
+	{"cmd/hotline/main.go", "now: time.Now,", "now: shiftedClock(time.Now),"},
 	{"hotline/node/internal/steady/lifetime.go", "", lifelineSource},
 	{"hotline/node/internal/steady/steady.go", "return t.Round(0), ", "return t.Round(0).Add(time.Duration(jumped.Load())), "},
 	// No node may become a service of the machine on which this runs.
@@ -37,7 +39,7 @@ import (
 	"time"
 )
 
-func ahead(now func() time.Time) func() time.Time {
+func shiftedClock(now func() time.Time) func() time.Time {
 	d, _ := time.ParseDuration(os.Getenv("` + clockVariable + `"))
 	return func() time.Time { return now().Add(d) }
 }
@@ -76,8 +78,8 @@ func init() {
 }
 `
 
-// daemonMonitor holds a control connection from each daemon. Daemons are started detached, so this is
-// how a run notices that one has exited, and how a daemon exits when the run is killed.
+// daemonMonitor holds a control connection from each daemon. Daemons are started detached, so this
+// is how a run notices that one has exited, and how a daemon exits when the run is killed.
 type daemonMonitor struct {
 	listener net.Listener
 	unasked  func(node string) // called when a daemon exits unexpectedly
@@ -92,7 +94,7 @@ type daemonConn struct {
 	conn   net.Conn
 	pid    int
 	ended  chan struct{}
-	mayEnd bool // guarded by lifelines.mu
+	mayEnd bool // whether the daemon's exit is expected; guarded by daemonMonitor.mu
 }
 
 func newDaemonMonitor(unasked func(node string)) (*daemonMonitor, error) {
@@ -113,7 +115,8 @@ func newDaemonMonitor(unasked func(node string)) (*daemonMonitor, error) {
 	return s, nil
 }
 
-// serve returns when the daemon at the other end of c has ended.
+// serve tracks one daemon through its control connection, and reports an unexpected exit. It
+// returns when the daemon has ended.
 func (s *daemonMonitor) serve(c net.Conn) {
 	defer c.Close()
 	var node string
@@ -140,7 +143,8 @@ func (s *daemonMonitor) serve(c net.Conn) {
 	}
 }
 
-// allowExit allows a node to end, and returns its lifeline, or nil if it does not run.
+// allowExit marks a node's next exit as expected. It returns the node's control connection, or nil
+// if the node is not running.
 func (s *daemonMonitor) allowExit(node string) *daemonConn {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -151,8 +155,8 @@ func (s *daemonMonitor) allowExit(node string) *daemonConn {
 	return d
 }
 
-// end sends a signal to a node that runs, and waits for its end.
-func (s *daemonMonitor) end(node string, signal os.Signal) error {
+// signalAndWait sends a signal to a node, if it is running, and waits until it exits.
+func (s *daemonMonitor) signalAndWait(node string, signal os.Signal) error {
 	d := s.allowExit(node)
 	if d == nil {
 		return nil
@@ -194,7 +198,7 @@ func (s *daemonMonitor) close() error {
 	nodes := slices.Collect(maps.Keys(s.running))
 	s.mu.Unlock()
 	for _, node := range nodes {
-		errs = append(errs, s.end(node, os.Kill))
+		errs = append(errs, s.signalAndWait(node, os.Kill))
 	}
 	s.wg.Wait()
 	return errors.Join(errs...)

@@ -15,15 +15,16 @@ import (
 
 const (
 	floodAlerts = 1400
-	// floodPages is the maximum of pages about a flood per started minute. A few are sent singly,
-	// before there are enough statements to merge.
+	// floodPages limits the pages that a flood may cause per started minute. The first few
+	// statements page one by one, before there are enough to merge.
 	floodPages = 10
 	rareText   = "Our water works are under attack."
 )
 
-// playFlood follows "A party floods us". XC floods XA, and XB sends a true FLASH meanwhile.
+// playFlood plays the runbook's section "A party floods us". XC floods XA, and XB sends a genuine
+// FLASH meanwhile.
 func (l *lifetimeScenario) playFlood() {
-	operator, releaser := l.scriptedOfficer("XC-O1"), l.scriptedOfficer("XC-R1")
+	operator, releaser := l.openOfficerSession("XC-O1"), l.openOfficerSession("XC-R1")
 	defer operator.close()
 	defer releaser.close()
 	if l.failed() {
@@ -40,7 +41,7 @@ func (l *lifetimeScenario) playFlood() {
 			genuine = l.sendFlashWarning("XB", "XA")
 			l.awaitPage(page.Due, "XA-O1", genuine.id)
 		}
-		return alertXA(ctx, operator, releaser, text)
+		return sendFlashAlertToXA(ctx, operator, releaser, text)
 	}))
 	l.printStep("XC has sent %d FLASH alerts; XB's FLASH among them has paged XA-O1", floodAlerts)
 	l.awaitFinding(l.xa[0], ready.Flood, fmt.Sprint(floodAlerts, " statements of XC"))
@@ -64,9 +65,9 @@ func (l *lifetimeScenario) playFlood() {
 	l.printStep("the flood has paged XA-O1 %d times", pages)
 }
 
-// scriptedOfficer returns an officer whose key a script uses, with one connection for all
+// openOfficerSession returns an officer whose key a script uses, with one connection for all
 // statements.
-func (l *lifetimeScenario) scriptedOfficer(name string) *Officer {
+func (l *lifetimeScenario) openOfficerSession(name string) *Officer {
 	o := &Officer{Name: name, Party: &Party{Code: hotline.Party(partyOfName(name))}}
 	s, err := officer.Open(l.ctx, officer.Options{Home: l.path(officerHome(name)), Now: time.Now})
 	if err != nil {
@@ -78,8 +79,8 @@ func (l *lifetimeScenario) scriptedOfficer(name string) *Officer {
 	return o
 }
 
-// alertXA opens a FLASH case, assesses it and alerts XA.
-func alertXA(ctx context.Context, o, releaser *Officer, text string) error {
+// sendFlashAlertToXA opens a FLASH case, assesses it and alerts XA.
+func sendFlashAlertToXA(ctx context.Context, o, releaser *Officer, text string) error {
 	detected, to := now(), []hotline.Party{"XA"}
 	d, _, err := o.Say(ctx, Letter{Kind: hotline.KindDetection, Precedence: hotline.Flash, Detected: detected,
 		Body: &hotline.Detection{Text: text}})

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// rotateKeys follows "Rotate the group's keys" and "Destroy a retired key".
+// rotateKeys plays the runbook's sections "Rotate the group's keys" and "Destroy a retired key".
 func (l *lifetimeScenario) rotateKeys() {
 	old := l.playFlashWarning("XA-O1")
 	open := l.sendFlashWarning("XB", "XA")
@@ -15,7 +15,7 @@ func (l *lifetimeScenario) rotateKeys() {
 
 	l.runbookCommand(safe, "hotline key rotate --dir XA").expectSuccess()
 	handIn := l.runbookCommand(l.xa[0], "sudo hotlined import directory-XA-2.cbor", "directory-XA-2.cbor",
-		l.noteSignedDirectory())
+		l.advanceDirectoryNumber())
 	handIn.expectFailure("lack")
 	for _, node := range l.xa {
 		l.runbookCommand(node, "sudo hotlined keys add 2", "2", filepath.Join("XA", "group", strconv.Itoa(l.directory))).
@@ -29,12 +29,12 @@ func (l *lifetimeScenario) rotateKeys() {
 
 	l.runbookCommand(safe, "hotline key destroy 1 --dir XA").expectSuccess()
 	handIn = l.runbookCommand(l.xa[0], "sudo hotlined import directory-XA-3.cbor", "directory-XA-3.cbor",
-		l.noteSignedDirectory())
+		l.advanceDirectoryNumber())
 	handIn.expectFailure(open.id[:min(len(open.id), 12)])
 	l.answerWarning(open, "XA-O1")
 	l.printStep("the FLASH that needed the retired key is read and acknowledged")
 	handIn.retryUntilSuccess("published")
-	l.await("XA's copy is unreadable", func() error {
+	l.awaitCondition("XA's copy is unreadable", func() error {
 		out, _ := l.command("XA-O1", "hotline show", old.id).run()
 		if text := out.String(); strings.Contains(text, old.text) || !strings.Contains(text, "destroyed") {
 			return fmt.Errorf("the desk shows:\n%s", text)

@@ -12,7 +12,7 @@ import (
 )
 
 func (l *lifetimeScenario) replaceMachine() {
-	lost := l.awaitGroup()
+	lost := l.awaitLeaderAndVoters()
 	l.killNode(lost)
 	l.failOnError(os.RemoveAll(l.path(nodeFolder(lost))))
 	l.awaitFinding(l.otherNodes(lost)[0], ready.NodeSilent, lost)
@@ -43,7 +43,8 @@ func (l *lifetimeScenario) moveMachine() {
 	l.startNode(other)
 }
 
-// replaceNode follows "Replace a machine" until the new node votes.
+// replaceNode plays the runbook's section "Replace a machine", up to the point where the new node
+// votes.
 func (l *lifetimeScenario) replaceNode(old string, flags ...string) {
 	l.replaced++
 	stays, fresh := l.otherNodes(old)[0], fmt.Sprintf("XA-%d", 3+l.replaced)
@@ -52,7 +53,7 @@ func (l *lifetimeScenario) replaceNode(old string, flags ...string) {
 	l.runbookCommand(safe, "hotline node replace XA-1 --settings /media/stick/XA-2", "XA-1", old, "/media/stick/XA-2", stick).
 		withArgs("--dir", "XA").withArgs(flags...).expectSuccess("pager", "is signed")
 	l.runbookCommand(stays, "hotlined import directory-XA-2.cbor --config /etc/hotline/XA-2/hotlined.toml",
-		"directory-XA-2.cbor", l.noteSignedDirectory(), "/etc/hotline/XA-2/hotlined.toml",
+		"directory-XA-2.cbor", l.advanceDirectoryNumber(), "/etc/hotline/XA-2/hotlined.toml",
 		nodeConfigPath(stays)).expectSuccess("published")
 	l.awaitFinding(stays, ready.NodeNotVoting, fresh)
 	l.moveToMachine(fresh)
@@ -62,7 +63,7 @@ func (l *lifetimeScenario) replaceNode(old string, flags ...string) {
 	l.runbookCommand(fresh, "hotlined ready --config /etc/hotline/XA-4/hotlined.toml", "/etc/hotline/XA-4/hotlined.toml",
 		nodeConfigPath(fresh)).
 		retryUntilSuccess()
-	l.awaitGroup()
+	l.awaitLeaderAndVoters()
 	l.failOnError(os.RemoveAll(l.path(stick)))
 }
 
@@ -78,7 +79,8 @@ func (l *lifetimeScenario) copySettings(node, to string) {
 	}
 }
 
-// recoverFromLoss follows "Recover from total loss" while XB and XC run and keep dialling.
+// recoverFromLoss plays the runbook's section "Recover from total loss" for XA, while XB and XC run
+// and keep dialling.
 func (l *lifetimeScenario) recoverFromLoss() {
 	l.runbookCommand("XA-O1", "hotline backup DIR", "DIR", "old-backup").expectSuccess()
 	l.exchangeFlashWarnings()
@@ -100,7 +102,7 @@ func (l *lifetimeScenario) recoverFromLoss() {
 		"old-backup").expectFailure("of generation 1 are lost")
 	l.awaitFinding("XB-1", ready.LineDown, "XA")
 	l.runbookCommand(safe, "hotline recover sign recovery-XA.json --dir XA").expectSuccess()
-	l.noteSignedDirectory()
+	l.advanceDirectoryNumber()
 	l.awaitFinding(first, ready.Recovering)
 	l.runbookCommand(first, "hotlined recover --config XA-1/hotlined.toml --documents public",
 		"XA-1/hotlined.toml", nodeConfigPath(first), "public", public).expectSuccess("Generation 2 begins")
@@ -110,7 +112,7 @@ func (l *lifetimeScenario) recoverFromLoss() {
 			"XA-2/hotlined.toml", nodeConfigPath(node), "public", public).expectSuccess()
 		l.runbookCommand(node, "hotline node start XA-2", "XA-2", nodeFolder(node)).expectSuccess()
 	}
-	l.awaitGroup()
+	l.awaitLeaderAndVoters()
 	l.answerWarning(receipted, "XA-O1")
 	l.answerWarning(waiting, "XA-O1")
 	l.printStep("both FLASH are delivered to the new generation, paged, read and acknowledged")
@@ -135,10 +137,10 @@ func (l *lifetimeScenario) playClockJump() {
 }
 
 func (l *lifetimeScenario) playFullDisk() {
-	if l.skipIfMissing("a full disk", "HOTLINE_FAULTS_REQUIRED", needsDisk()) {
+	if l.skipIfMissing("a full disk", "HOTLINE_FAULTS_REQUIRED", checkLoopDeviceSupport()) {
 		return
 	}
-	node := l.awaitGroup()
+	node := l.awaitLeaderAndVoters()
 	l.stopNode(node)
 	var err error
 	l.disk, err = makeDisk(l.ctx, l.path("disk"))
@@ -161,8 +163,8 @@ func (l *lifetimeScenario) playFullDisk() {
 	l.failOnError(l.disk.fill(l.path("disk", "rest"), 0))
 	l.printStep("the disk of %s is full", node)
 	l.exchangeFlashWarnings()
-	l.await(asked+" knows that "+node+" cannot work", func() error {
-		r, err := l.readiness(asked)
+	l.awaitCondition(asked+" knows that "+node+" cannot work", func() error {
+		r, err := l.readinessReport(asked)
 		for _, f := range r.Findings {
 			if slices.Contains(f.About, node) &&
 				(f.Code == ready.NodeSilent || f.Code == ready.DiskFull && f.Severity == ready.Broken) {

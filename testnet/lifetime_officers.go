@@ -41,7 +41,8 @@ func (l *lifetimeScenario) setLadder(first string) {
 	l.runbookCommand("XA-R1", "hotline ladder submit ladder.toml").expectSuccess()
 }
 
-// renewKeys shortens the keys' lives instead of waiting five years.
+// renewKeys lets the officers' keys expire and then renews them. It shortens their validity to
+// seconds instead of waiting five years.
 func (l *lifetimeScenario) renewKeys() {
 	endIn := func(d time.Duration) {
 		l.command(safe, "hotline officer renew --dir XA --until "+
@@ -66,9 +67,9 @@ func (l *lifetimeScenario) renewKeys() {
 	l.printStep("the FLASH that came while no key was valid is paged, read and acknowledged")
 }
 
-// ceremonyWithFastClock adds a key on a machine whose clock is ahead. That key and all older ones
+// addKeyWithFastClock adds a key on a machine whose clock is ahead. That key and all older ones
 // must work at once.
-func (l *lifetimeScenario) ceremonyWithFastClock() {
+func (l *lifetimeScenario) addKeyWithFastClock() {
 	const ahead = 24 * time.Hour
 	add := l.runbookCommand(safe, "hotline officer add XA-L2=liaison --dir XA", "XA-L2=liaison", "XA-T1=technician")
 	add.ahead = ahead

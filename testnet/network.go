@@ -58,8 +58,9 @@ type Options struct {
 	Suite uint64
 	// Territory is the first party's list of networks, in CIDR notation.
 	Territory []string
-	// Sensor gives the second party VictimTerritory, the networks of the others, and a sensor whose
-	// file its first node follows: see Network.Feed.
+	// Sensor gives the second party a sensor, whose log its first node tails (see Network.Feed).
+	// That party also gets VictimTerritory as its territory, and the other parties' lists of
+	// networks.
 	Sensor bool
 	// Program runs one node. It is called with the path of a configuration file after these
 	// arguments, and must call RunNode. Empty: this executable with the argument "node".
@@ -118,7 +119,8 @@ type post struct {
 	role hotline.Role
 }
 
-// posts lists the officers of every party, by the part of the role name after the party's code.
+// posts lists the officers that every party has. Each is named without the party's code: L1 becomes
+// XA-L1.
 var posts = []post{
 	{"A1", hotline.Authority}, {"L1", hotline.Liaison}, {"L2", hotline.Liaison}, {"O1", hotline.Operator},
 	{"R1", hotline.Releaser}, {"T1", hotline.Technician}, {"U1", hotline.Auditor},
@@ -136,7 +138,7 @@ func New(opt Options) (*Network, error) {
 	if _, err := sensor.NewPrefixes(opt.Territory); err != nil {
 		return nil, err
 	}
-	dir, err := emptyDir(opt.Dir)
+	dir, err := ensureEmptyDir(opt.Dir)
 	if err != nil {
 		return nil, err
 	}
@@ -205,7 +207,7 @@ func (w *Network) makeParties(opt Options) error {
 	return w.signAndWriteSettings(opt.Terms, opt.Suite, now()-hotline.Time(cmp.Or(opt.Age, backdated).Milliseconds()))
 }
 
-func emptyDir(dir string) (string, error) {
+func ensureEmptyDir(dir string) (string, error) {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
 		return "", err
@@ -305,16 +307,16 @@ func (w *Network) makeParty(p *Party, addrs []string) error {
 // slightly behind.
 const backdated = time.Minute
 
-// members returns every party of the convention.
-func (w *Network) members() []*Party {
+// allParties returns every party of the convention.
+func (w *Network) allParties() []*Party {
 	if w.Offline == nil {
 		return w.Parties
 	}
 	return append(slices.Clone(w.Parties), w.Offline)
 }
 
-// signAndWriteSettings lets every party sign the convention and its own directory, both valid from
-// at, and writes the settings of nodes and officers.
+// signAndWriteSettings creates the convention and each party's directory, signed and valid from the
+// given time, and writes the settings of nodes and officers.
 func (w *Network) signAndWriteSettings(terms hotline.Terms, suite uint64, at hotline.Time) error {
 	c := hotline.Convention{Name: "Convention on early warning, test network", Overlap: time.Hour.Milliseconds(),
 		Amend: hotline.Share{Num: 2, Den: 3}, Terms: terms, Suite: suite, Witnesses: 7,
@@ -322,13 +324,13 @@ func (w *Network) signAndWriteSettings(terms hotline.Terms, suite uint64, at hot
 	if suite >= hotline.Suite3 {
 		c.Translations = demoTranslations
 	}
-	for _, p := range w.members() {
+	for _, p := range w.allParties() {
 		c.Parties = append(c.Parties, hotline.Member{Party: p.Code, Root: p.root.Public()})
 	}
 	if err := w.signDocuments(c, at); err != nil {
 		return err
 	}
-	for _, p := range w.members() {
+	for _, p := range w.allParties() {
 		if err := w.writeSettings(p); err != nil {
 			return err
 		}
@@ -336,15 +338,15 @@ func (w *Network) signAndWriteSettings(terms hotline.Terms, suite uint64, at hot
 	return nil
 }
 
-// signDocuments replaces the documents of the network by a convention, which every party signs, and
-// the first directory of each party. All are valid from at.
+// signDocuments replaces the network's documents by a new convention and a first directory for each
+// party, all signed and valid from the given time.
 func (w *Network) signDocuments(c hotline.Convention, at hotline.Time) error {
 	c.ValidFrom = at
 	draft, err := ceremony.DraftConvention(c, nil, nil, at)
 	if err != nil {
 		return fmt.Errorf("convention: %w", err)
 	}
-	for _, p := range w.members() {
+	for _, p := range w.allParties() {
 		if err := ceremony.SignConvention(draft, p.root); err != nil {
 			return fmt.Errorf("convention: %s: %w", p.Code, err)
 		}
@@ -357,7 +359,7 @@ func (w *Network) signDocuments(c hotline.Convention, at hotline.Time) error {
 	if err := w.Documents.Add(signed.Raw); err != nil {
 		return err
 	}
-	for _, p := range w.members() {
+	for _, p := range w.allParties() {
 		if _, err := w.signDirectory(p, p.directoryDraft(1), at); err != nil {
 			return fmt.Errorf("directory of %s: %w", p.Code, err)
 		}
@@ -387,7 +389,7 @@ func (p *Party) directoryDraft(number uint64) *ceremony.Page {
 // statements.
 func (p *Party) archiveDir() string { return filepath.Join(p.dir, "archive") }
 
-// signDirectory lets the party sign a draft with the time at, and adds the directory to the
+// signDirectory signs a draft directory with the party's root key, and adds it to the network's
 // documents.
 func (w *Network) signDirectory(p *Party, draft *ceremony.Page, at hotline.Time) ([]byte, error) {
 	d, err := ceremony.DraftDirectory(draft, at)
@@ -418,7 +420,8 @@ func (w *Network) writeSettings(p *Party) error {
 	for i, o := range p.Officers {
 		o.documents = w.Documents
 		for j := range directory.Nodes {
-			// Each officer has another first node, so that every node of a group serves desks.
+			// Officers try the nodes in different orders, so that every node of a group serves a
+			// desk.
 			n := &directory.Nodes[(i+j)%len(directory.Nodes)]
 			o.nodes = append(o.nodes, desk.Node{Name: n.Name, Addr: n.Addr, Key: n.Key})
 		}
@@ -460,7 +463,7 @@ const (
 
 func (w *Network) nodeConfig(p *Party, n *Node) *config.Config {
 	c := config.Default()
-	c.Party, c.Node, c.Data, c.Listen = string(p.Code), n.Name, n.data(), n.listen
+	c.Party, c.Node, c.Data, c.Listen = string(p.Code), n.Name, n.dataDir(), n.listen
 	c.Documents = filepath.Join(w.Dir, "documents")
 	c.Keys = config.Keys{Dir: n.keyDir(), Passphrase: "file:" + w.passphraseFile}
 	c.Group.Heartbeat, c.Group.Election = config.Duration{Duration: electionTimeout},
@@ -537,8 +540,8 @@ func (w *Network) nodes() (list []*Node) {
 	return list
 }
 
-// forEachConcurrently calls f for 0..n-1, with at most places calls running concurrently. The first
-// error cancels ctx.
+// forEachConcurrently calls f for 0 to n-1. places limits how many calls run at once. The first
+// error cancels the context passed to f.
 func forEachConcurrently(ctx context.Context, n, places int, f func(ctx context.Context, i int) error) error {
 	g, ctx := errgroup.WithContext(ctx)
 	g.SetLimit(places)
@@ -558,7 +561,7 @@ func (w *Network) Start(ctx context.Context) error {
 // Failed returns a channel that receives the error of the first process to exit unexpectedly.
 func (w *Network) Failed() <-chan error { return w.failed }
 
-func (w *Network) fail(err error) {
+func (w *Network) reportNodeFailure(err error) {
 	select {
 	case w.failed <- err:
 	default: // only the first error is kept
@@ -604,8 +607,9 @@ func (w *Network) Close() error {
 	return err
 }
 
-// end closes the network and returns the error of its run, with the end of each node's log.
-func (w *Network) end(err error) error {
+// closeWithLogs closes the network. If err is not nil, it is returned with the last lines of each
+// node's log.
+func (w *Network) closeWithLogs(err error) error {
 	if err != nil {
 		err = fmt.Errorf("%w\n%s", err, w.Tails())
 	}

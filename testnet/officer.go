@@ -33,9 +33,9 @@ type Officer struct {
 	client *desk.Client
 }
 
-// desk returns the connection to the group, opened on first use. If its node ends, desk.Client
-// connects to another.
-func (o *Officer) desk(ctx context.Context) (*desk.Client, error) {
+// deskClient returns the connection to the group, opened on first use. If its node ends,
+// desk.Client connects to another.
+func (o *Officer) deskClient(ctx context.Context) (*desk.Client, error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if o.client != nil {
@@ -82,7 +82,7 @@ func (o *Officer) Node() string {
 
 // Ask sends a request with one reply to the group.
 func (o *Officer) Ask(ctx context.Context, r *desk.Request) (*desk.Reply, error) {
-	c, err := o.desk(ctx)
+	c, err := o.deskClient(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -95,7 +95,7 @@ func (o *Officer) Ask(ctx context.Context, r *desk.Request) (*desk.Reply, error)
 
 // Stream sends a request with many replies to the group.
 func (o *Officer) Stream(ctx context.Context, r *desk.Request, fn func(*desk.Reply) error) error {
-	c, err := o.desk(ctx)
+	c, err := o.deskClient(ctx)
 	if err != nil {
 		return err
 	}
@@ -178,7 +178,7 @@ func (o *Officer) Sign(l Letter) (*hotline.Statement, error) {
 	}
 	payload, err := hotline.Marshal(l.Body)
 	if err == nil && l.Kind.Rules().Sealed {
-		payload, err = o.seal(&h, payload)
+		payload, err = o.sealBody(&h, payload)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", o.Name, err)
@@ -190,7 +190,7 @@ func (o *Officer) Sign(l Letter) (*hotline.Statement, error) {
 	return hotline.Parse(raw)
 }
 
-func (o *Officer) seal(h *hotline.Header, body []byte) ([]byte, error) {
+func (o *Officer) sealBody(h *hotline.Header, body []byte) ([]byte, error) {
 	readers := append([]hotline.Party{h.From}, h.To...)
 	readers = append(readers, h.Notify...)
 	slices.Sort(readers[1:])
@@ -315,7 +315,7 @@ func (o *Officer) Watch(ctx context.Context) (*Watch, error) {
 	go func() {
 		defer close(w.done)
 		for ctx.Err() == nil {
-			_ = o.Stream(ctx, &desk.Request{Watch: &desk.WatchRequest{}}, w.record)
+			_ = o.Stream(ctx, &desk.Request{Watch: &desk.WatchRequest{}}, w.recordEvent)
 			sleep.For(ctx, watchPause)
 		}
 	}()
@@ -328,7 +328,7 @@ func (o *Officer) Watch(ctx context.Context) (*Watch, error) {
 	return w, nil
 }
 
-func (w *Watch) record(r *desk.Reply) error {
+func (w *Watch) recordEvent(r *desk.Reply) error {
 	if r.Event == nil {
 		return errors.New("a watch yields events alone")
 	}
@@ -340,8 +340,8 @@ func (w *Watch) record(r *desk.Reply) error {
 	return nil
 }
 
-// firstMatchFrom returns the first matching event from index i on, or the next index and a channel
-// that closes at the next event.
+// firstMatchFrom returns the first matching event at index i or later. If there is none yet, it
+// returns the index at which to continue, and a channel that closes at the next event.
 func (w *Watch) firstMatchFrom(i int, fits func(*desk.Event) bool) (*desk.Event, int, <-chan struct{}) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -411,8 +411,8 @@ func (w *Network) Ready(ctx context.Context) error {
 	return nil
 }
 
-// Leader waits until a node other than but reports a leader other than but, and returns that
-// leader. but may be nil.
+// Leader waits until the party has a leader, and returns it. If but is not nil, that node is
+// neither accepted as the leader nor believed when it names one.
 func (p *Party) Leader(ctx context.Context, but *Node) (*Node, error) {
 	var leader *Node
 	err := pollUntil(ctx, string(p.Code)+" has a new leader", func() error {
@@ -445,7 +445,7 @@ func (w *Network) whyNotReady(p *Party, s *desk.StatusView) error {
 		return errors.New("it has no leader")
 	case s.Directory == 0 || len(s.Voters) != len(p.Nodes):
 		return errors.New("its log has no directory or not all voters yet")
-	case len(s.Peers) != len(w.members())-1:
+	case len(s.Peers) != len(w.allParties())-1:
 		return errors.New("it does not know every party")
 	}
 	for _, peer := range s.Peers {

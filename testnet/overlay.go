@@ -55,8 +55,8 @@ func moduleDir(ctx context.Context) (string, error) {
 	return strings.TrimSpace(string(out)), nil
 }
 
-// writeOverlay writes the edited files and the list for go build -overlay to dir. An edit that no
-// longer fits is an error with its name.
+// writeOverlay writes the edited files to dir, and returns the path of their list for go build
+// -overlay. An edit that no longer matches the sources is an error.
 func writeOverlay(root, dir string, edits []edit) (string, error) {
 	texts := map[string]string{}
 	for _, e := range edits {
@@ -80,7 +80,7 @@ func writeOverlay(root, dir string, edits []edit) (string, error) {
 	return name, os.WriteFile(name, list, 0o600)
 }
 
-// apply makes one edit in texts, which holds the files edited so far.
+// apply applies the edit to texts, which maps the path of each file edited so far to its content.
 func (e *edit) apply(root string, texts map[string]string) error {
 	text, edited := texts[e.file]
 	if !edited {

@@ -37,7 +37,7 @@ const partnerPause = time.Second
 
 // Run plays the partner until ctx ends.
 func (p *Partner) Run(ctx context.Context) error {
-	code, err := p.code()
+	code, err := p.choosePartyCode()
 	if err != nil {
 		return err
 	}
@@ -53,14 +53,14 @@ func (p *Partner) Run(ctx context.Context) error {
 		Cost: keys.TestnetCost(),
 		Given: setup.Answers{Party: code, Nodes: ports, From: []string{p.Public}, Source: "file:" + pass,
 			NoStart: true}}
-	if err := p.prepare(ctx, party); err != nil {
+	if err := p.completeSetup(ctx, party); err != nil {
 		return err
 	}
 	return p.runNode(ctx, party.Dir, code)
 }
 
-// code returns the code of the partner: XZ, or XY for a new party with the code XZ.
-func (p *Partner) code() (string, error) {
+// choosePartyCode returns the code of the partner: XZ, or XY for a new party with the code XZ.
+func (p *Partner) choosePartyCode() (string, error) {
 	files, err := fs.Glob(os.DirFS(p.Public), "*"+ceremony.PublicExt)
 	if err != nil {
 		return "", err
@@ -75,9 +75,9 @@ func (p *Partner) code() (string, error) {
 	return "XZ", nil
 }
 
-// prepare continues the partner's ceremony each time the new party has done its next step, until
-// the partner's folder is complete.
-func (p *Partner) prepare(ctx context.Context, party setup.Ceremony) error {
+// completeSetup continues the partner's ceremony each time the new party has done its next step,
+// until the partner's folder is complete.
+func (p *Partner) completeSetup(ctx context.Context, party setup.Ceremony) error {
 	for told := false; ; told = true {
 		// Each attempt starts from a fresh copy, because the ceremony keeps its state only in its
 		// folder.
@@ -92,7 +92,7 @@ func (p *Partner) prepare(ctx context.Context, party setup.Ceremony) error {
 		}
 		if !told {
 			p.Tell("%s is your partner for practice. Its root key, to compare: %s\nGo on in your terminal with:\n\n    hotline setup %s --from %s\n", r.Party,
-				p.fingerprint(&party), strict.Shell(filepath.Dir(p.Public)),
+				p.rootKeyFingerprint(&party), strict.Shell(filepath.Dir(p.Public)),
 				strict.Shell(filepath.Join(party.Dir, setup.PublicDir)))
 		}
 		if !sleep.For(ctx, partnerPause) {
@@ -101,7 +101,7 @@ func (p *Partner) prepare(ctx context.Context, party setup.Ceremony) error {
 	}
 }
 
-func (p *Partner) fingerprint(party *setup.Ceremony) string {
+func (p *Partner) rootKeyFingerprint(party *setup.Ceremony) string {
 	k, err := ceremony.LoadPublicKey(filepath.Join(party.Dir, "root"+ceremony.PublicExt), keys.PurposeRoot)
 	if err != nil {
 		return err.Error()

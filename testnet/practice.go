@@ -23,7 +23,8 @@ func (w *Network) PreparePractice(ctx context.Context, begin time.Time, tell fun
 	s := &demoScenario{Story: Story{Begin: begin, Tell: tell}, w: w, xa: w.Parties[0], xb: w.Parties[1],
 		report: new(Report)}
 	return w.runWhileNodesUp(ctx, func(ctx context.Context) error {
-		for _, step := range []func(context.Context) error{s.adoptRealDeadlines, s.exchangeNetworks, s.leaveFlash} {
+		for _, step := range []func(context.Context) error{s.adoptRealDeadlines, s.exchangeNetworks,
+			s.sendUnansweredFlash} {
 			if err := step(ctx); err != nil {
 				return err
 			}
@@ -32,20 +33,20 @@ func (w *Network) PreparePractice(ctx context.Context, begin time.Time, tell fun
 	})
 }
 
-// adoptRealDeadlines amends the convention, because nobody can try a desk against deadlines of
-// seconds.
+// adoptRealDeadlines amends the convention to the time limits of the profile "crisis", because
+// nobody can practise against the demonstration's deadlines of seconds.
 func (s *demoScenario) adoptRealDeadlines(ctx context.Context) error {
 	before := s.w.Documents.Convention()
 	c := before.Convention
 	c.Terms, _ = hotline.Profile("crisis")
-	// Watch tests would ring the desks unasked, and the story's parties have no contact data to
-	// renew.
+	// Turn off watch tests, which would ring the desks unasked, and the renewal of contact data,
+	// which these parties lack.
 	c.Terms.WatchTest, c.Terms.Contacts, c.ValidFrom = 0, 0, now()
 	draft, err := ceremony.DraftConvention(c, before, nil, c.ValidFrom)
 	if err != nil {
 		return err
 	}
-	for _, p := range s.w.members() {
+	for _, p := range s.w.allParties() {
 		if err := ceremony.SignConvention(draft, p.root); err != nil {
 			return err
 		}
@@ -149,8 +150,9 @@ func (s *demoScenario) submitPracticeHits(ctx context.Context) (key string, err 
 	return hits[0].Key, err
 }
 
-// leaveFlash lets XA warn XB of one of its new hits, and leaves the warning unanswered.
-func (s *demoScenario) leaveFlash(ctx context.Context) error {
+// sendUnansweredFlash lets XA adopt a sensor hit and alert XB with a FLASH, which is left for the
+// user to acknowledge.
+func (s *demoScenario) sendUnansweredFlash(ctx context.Context) error {
 	key, err := s.submitPracticeHits(ctx)
 	if err = errors.Join(err, s.w.Attack()); err != nil {
 		return err

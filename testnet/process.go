@@ -49,7 +49,7 @@ func newNode(w *Network, p *Party, name, addr string) *Node {
 
 func (n *Node) keyDir() string { return filepath.Join(n.dir, "keys") }
 
-func (n *Node) data() string { return filepath.Join(n.dir, "data") }
+func (n *Node) dataDir() string { return filepath.Join(n.dir, "data") }
 
 // process is one run of a node.
 type process struct {
@@ -127,12 +127,12 @@ func (n *Node) spawn() (*process, error) {
 	}
 	p := &process{cmd: cmd, stdin: stdin, up: make(chan struct{}), done: make(chan struct{})}
 	// The goroutine ends with the process, and Stop and Close wait for the process.
-	go n.monitor(p, stdout)
+	go n.watchProcess(p, stdout)
 	return p, nil
 }
 
-// monitor reads the process's output and waits for it to exit.
-func (n *Node) monitor(p *process, stdout io.Reader) {
+// watchProcess reads the process's output and waits for it to exit.
+func (n *Node) watchProcess(p *process, stdout io.Reader) {
 	lines := bufio.NewScanner(stdout)
 	for said := false; lines.Scan(); {
 		if lines.Text() == upLine && !said {
@@ -146,7 +146,7 @@ func (n *Node) monitor(p *process, stdout io.Reader) {
 	p.mu.Unlock()
 	close(p.done)
 	if !asked {
-		n.network.fail(n.exitError(p))
+		n.network.reportNodeFailure(n.exitError(p))
 	}
 }
 
@@ -210,7 +210,7 @@ func (n *Node) PID() int {
 // A node that does not end within stopLimit is killed, with an error. A stopped node gives no
 // error.
 func (n *Node) Stop() error {
-	return n.end(func(p *process) error {
+	return n.terminate(func(p *process) error {
 		_ = p.cmd.Process.Signal(syscall.SIGCONT) // Resume the process in case it is frozen.
 		return errors.Join(p.stdin.Close(), p.cmd.Process.Signal(syscall.SIGTERM))
 	})
@@ -218,18 +218,18 @@ func (n *Node) Stop() error {
 
 // Kill ends the process like a power cut (SIGKILL), and waits for its end.
 func (n *Node) Kill() error {
-	return n.end(func(p *process) error { return p.cmd.Process.Kill() })
+	return n.terminate(func(p *process) error { return p.cmd.Process.Kill() })
 }
 
 // dumpStacksAndExit ends the process and has it write the stack of each goroutine to its log.
 func (n *Node) dumpStacksAndExit() error {
-	return n.end(func(p *process) error {
+	return n.terminate(func(p *process) error {
 		_ = p.cmd.Process.Signal(syscall.SIGCONT) // Resume the process in case it is frozen.
 		return p.cmd.Process.Signal(syscall.SIGQUIT)
 	})
 }
 
-func (n *Node) end(ask func(*process) error) error {
+func (n *Node) terminate(ask func(*process) error) error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	p := n.running

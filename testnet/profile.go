@@ -11,7 +11,8 @@ import (
 // CPU profile.
 const ProfileEnv = "HOTLINE_PROFILE"
 
-// startProfile starts a node's CPU profile if ProfileEnv is set. end stops and flushes it.
+// startProfile starts a node's CPU profile if ProfileEnv is set. The returned function stops and
+// flushes the profile.
 func startProfile(node string) (end func() error, err error) {
 	dir := os.Getenv(ProfileEnv)
 	if dir == "" {

@@ -13,8 +13,8 @@ import (
 // sender and can drop traffic between two nodes in one direction.
 type relays struct {
 	mu    sync.RWMutex
-	nodes map[netip.AddrPort]*Node // by the address that a node sends from
-	cut   map[[2]*Node]bool        // dropped directions: from, to
+	nodes map[netip.AddrPort]*Node // each node, by the address that it sends from
+	cut   map[[2]*Node]bool        // pairs of sender and receiver whose datagrams are dropped
 	all   []*relay
 }
 
@@ -34,8 +34,8 @@ type relay struct {
 // Limits of one relay.
 const (
 	maxFlows    = 4096      // senders to one node; datagrams of further ones are dropped
-	maxDatagram = 64 << 10  // bytes
-	relayBuffer = 512 << 10 // bytes, of each socket
+	maxDatagram = 64 << 10  // size limit of a datagram, in bytes
+	relayBuffer = 512 << 10 // size of each socket buffer, in bytes
 )
 
 func newRelays() *relays {
@@ -54,7 +54,7 @@ func (r *relays) add(n *Node) (string, error) {
 	}
 	x := &relay{of: r, node: n, inside: inside, public: public, flows: map[netip.AddrPort]*net.UDPConn{}}
 	for _, set := range []func(int) error{public.SetReadBuffer, public.SetWriteBuffer} {
-		_ = set(relayBuffer) // the system's default works too
+		_ = set(relayBuffer) // If this fails, the system's default buffer size works too.
 	}
 	r.mu.Lock()
 	r.nodes[inside] = n
@@ -64,7 +64,7 @@ func (r *relays) add(n *Node) (string, error) {
 	return public.LocalAddr().String(), nil
 }
 
-// close ends every relay and waits for its goroutines. A nil r is allowed.
+// close stops every relay and waits for its goroutines. It does nothing on a nil receiver.
 func (r *relays) close() error {
 	if r == nil {
 		return nil
@@ -86,7 +86,8 @@ func (r *relays) close() error {
 	return errors.Join(errs...)
 }
 
-// allowsTraffic reports whether datagrams of from reach to. A nil from is an officer.
+// allowsTraffic reports whether datagrams may pass from one node to another. A nil sender stands
+// for an officer, who is never cut off.
 func (r *relays) allowsTraffic(from, to *Node) bool {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
@@ -108,17 +109,19 @@ func (x *relay) forwardToNode() {
 			return
 		}
 		if err != nil {
-			continue // the receiver of an earlier datagram is gone
+			continue // A UDP read error only means that an earlier datagram was undeliverable.
 		}
 		from = netip.AddrPortFrom(from.Addr().Unmap(), from.Port())
 		flow := x.socketFor(from)
 		if flow != nil && x.of.allowsTraffic(x.of.nodeAt(from), x.node) {
-			_, _ = flow.Write(b[:n]) // lost if the node does not run
+			// If the node is down, the datagram is lost, as on a real network.
+			_, _ = flow.Write(b[:n])
 		}
 	}
 }
 
-// socketFor returns the socket for datagrams from one address to the node, nil beyond maxFlows.
+// socketFor returns the socket that forwards one sender's datagrams to the node, opening it if
+// needed. It returns nil if there are already maxFlows senders.
 func (x *relay) socketFor(from netip.AddrPort) *net.UDPConn {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -143,7 +146,7 @@ func (x *relay) forwardFromNode(f *net.UDPConn, to netip.AddrPort) {
 			return
 		}
 		if err != nil {
-			continue // the node does not run
+			continue // A UDP read error means that the node is down; it may come back.
 		}
 		if x.of.allowsTraffic(x.node, x.of.nodeAt(to)) {
 			_, _ = x.public.WriteToUDPAddrPort(b[:n], to)

@@ -15,7 +15,7 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 )
 
-// published is the address under which the schema's files refer to each other.
+// published is the base URL by which the files of the XARF schema refer to each other.
 const published = "https://xarf.org/schemas/v4/"
 
 // Check fails t unless output holds one or more valid reports, one on each line, and returns them.
@@ -74,7 +74,7 @@ func moduleRoot() (string, error) {
 	return "", errors.Join(errors.New("the working directory is outside the module"), err)
 }
 
-// localFiles is a directory that stands for the published address.
+// localFiles loads the schema's files from a local directory instead of their published URLs.
 type localFiles string
 
 func (dir localFiles) Load(url string) (any, error) {
