@@ -40,12 +40,12 @@ func (d *Documents) WithAcceptedDocuments(dir string) *Documents {
 			refused = append(refused, fmt.Errorf("%s: the group has accepted another document of this number", name))
 		}
 	}
-	all := verifyAll(found, id)
+	all := verifyDocumentFiles(found, id)
 	if len(all.Conventions) < len(d.Conventions) || slices.ContainsFunc(d.Parties(), func(p hotline.Party) bool {
 		return all.Newest(p) < d.Newest(p)
 	}) {
-		// The merged set lacks a document that d has, because a damaged cached copy hid a good
-		// file. Keep d instead.
+		// The merged set lacks a document that d has, because a damaged copy from the node's cache
+		// took precedence over a good file. Use d unmerged.
 		return d
 	}
 	all.Refused = append(refused, slices.DeleteFunc(all.Refused, func(err error) bool {

@@ -22,14 +22,15 @@ type knownSet struct {
 	Files map[string]knownDocument `json:"files"`
 }
 
-// knownDocument names a document. A convention version has no party and no number.
+// knownDocument identifies a verified document in the cache. Party and Number are set only for a
+// directory.
 type knownDocument struct {
 	Party   hotline.Party `json:"party,omitempty"`
 	Number  uint64        `json:"number,omitempty"`
 	Version uint64        `json:"version"` // version of the convention
 }
 
-func digestOf(raw []byte) string { return hotline.ID(sha256.Sum256(raw)).String() }
+func sha256Hex(raw []byte) string { return hotline.ID(sha256.Sum256(raw)).String() }
 
 // maxKnown limits a file of known documents in bytes.
 const maxKnown = 256 * MaxDocumentFiles
@@ -50,14 +51,14 @@ func LoadKnown(dir string, pin hotline.ID, known string) (*Documents, error) {
 	}
 	set := knownSet{hotline.ThisBuild(), pin.String(), map[string]knownDocument{}}
 	for _, c := range d.Conventions {
-		set.Files[digestOf(c.Raw)] = knownDocument{Version: c.Version}
+		set.Files[sha256Hex(c.Raw)] = knownDocument{Version: c.Version}
 	}
 	for _, x := range d.AllDirectories() {
 		st, err := hotline.Parse(x.Raw)
 		if err != nil {
 			return nil, err
 		}
-		set.Files[digestOf(x.Raw)] = knownDocument{x.Party, x.Number, st.Header.ConventionVersion}
+		set.Files[sha256Hex(x.Raw)] = knownDocument{x.Party, x.Number, st.Header.ConventionVersion}
 	}
 	if text, err := json.Marshal(set); err == nil {
 		// Writing the cache fails on a read-only medium. The next start then verifies the documents
@@ -91,7 +92,7 @@ func loadCachedDocuments(dir string, pin hotline.ID, known string) *Documents {
 		if err != nil {
 			return nil
 		}
-		id := digestOf(raw)
+		id := sha256Hex(raw)
 		x, ok := set.Files[id]
 		if !ok {
 			return nil
@@ -130,7 +131,7 @@ type lazyDirectories struct {
 	// each party's directory files, in ascending order of number
 	files map[hotline.Party][]lazyDirectory
 
-	mu   sync.Mutex // guards read
+	mu   sync.Mutex // guards the map of parsed directories
 	read map[hotline.Party][]*hotline.SignedDirectory
 }
 
@@ -182,7 +183,7 @@ func (d *Documents) verifyCachedDocuments() error {
 			}
 		}
 	}
-	all := verifyAll(found, d.pin)
+	all := verifyDocumentFiles(found, d.pin)
 	if len(all.Refused) > 0 {
 		return all.Refused[0]
 	}

@@ -129,7 +129,7 @@ func conventionSigners(c *hotline.Convention, before *hotline.SignedConvention,
 	return list, nil
 }
 
-func (d *ConventionDraft) header() (hotline.Header, error) {
+func (d *ConventionDraft) statementHeader() (hotline.Header, error) {
 	if len(d.Signers) == 0 {
 		return hotline.Header{}, hotline.Refuse(hotline.CodeMissingAuthor, "the draft names no party that must sign")
 	}
@@ -164,8 +164,9 @@ func (d *ConventionDraft) WaitsFor() []string {
 	return parties
 }
 
-// SignConvention verifies the signatures of the draft and adds one by key. A key that is no signer
-// of the draft is refused with extra-author, a key that has signed with same-officer.
+// SignConvention verifies the draft's signatures and adds the signature of key. It refuses a key
+// that is not among the draft's signers (code extra-author), or that has already signed (code
+// same-officer).
 func SignConvention(d *ConventionDraft, key keys.Signer) error {
 	if err := d.Check(); err != nil {
 		return err
@@ -173,7 +174,7 @@ func SignConvention(d *ConventionDraft, key keys.Signer) error {
 	i := slices.IndexFunc(d.Signers, func(s ConventionSigner) bool { return s.Root == key.Public() })
 	if i < 0 {
 		return hotline.Refuse(hotline.CodeExtraAuthor, "this draft does not wait for the key %s",
-			oneLine(key.Public().Fingerprint()))
+			fingerprintOnOneLine(key.Public().Fingerprint()))
 	}
 	if len(d.Signers[i].Signature) > 0 {
 		return hotline.Refuse(hotline.CodeSameOfficer, "this key of %s has signed already", d.Signers[i].Party)
@@ -197,7 +198,7 @@ type protectedHeader struct {
 // content and its own algorithm, but no other signature (RFC 9052 §4.4), so each party can sign
 // alone.
 func (d *ConventionDraft) signWithOneKey(key keys.Signer) (*seal.Message, error) {
-	h, err := d.header()
+	h, err := d.statementHeader()
 	if err != nil {
 		return nil, err
 	}
@@ -229,7 +230,7 @@ func (d *ConventionDraft) Check() error {
 			return err
 		}
 	}
-	_, err := d.header()
+	_, err := d.statementHeader()
 	return err
 }
 
@@ -246,7 +247,7 @@ func (d *ConventionDraft) Finish(before *hotline.SignedConvention) (*hotline.Sig
 		}
 		signers[i] = storedSigner{s}
 	}
-	h, err := d.header()
+	h, err := d.statementHeader()
 	if err != nil {
 		return nil, err
 	}
@@ -358,7 +359,7 @@ const conventionHead = `# Draft of a convention. Every party reads it, compares 
 `
 
 // Encode returns the draft as TOML. The same draft always gives the same text.
-func (d *ConventionDraft) Encode() ([]byte, error) { return d.encode(conventionHead) }
+func (d *ConventionDraft) Encode() ([]byte, error) { return d.encodeTOML(conventionHead) }
 
 // Save writes the draft to path with the given function, which is WriteDraft or ReplaceDraft.
 func (d *ConventionDraft) Save(path string, write func(path string, text []byte) error) error {
@@ -373,17 +374,17 @@ func (d *ConventionDraft) Save(path string, write func(path string, text []byte)
 func (d *ConventionDraft) Content() ([]byte, error) {
 	bare := *d
 	bare.Signers = nil
-	return bare.encode("")
+	return bare.encodeTOML("")
 }
 
-func (d *ConventionDraft) encode(head string) ([]byte, error) {
+func (d *ConventionDraft) encodeTOML(head string) ([]byte, error) {
 	c := &d.Convention
 	t := conventionText{
 		Version: c.Version, Name: c.Name, Issued: toStdTime(d.Issued), ValidFrom: toStdTime(c.ValidFrom),
 		Overlap: millis(c.Overlap), Suite: c.Suite,
 		Amend: fmt.Sprintf("%d/%d", c.Amend.Num, c.Amend.Den), Witnesses: &c.Witnesses,
 		Depositary: string(c.Depositary), Questions: emptyIfNil(c.Questions), Always: emptyIfNil(c.Always),
-		Terms: termsTextOf(c.Terms),
+		Terms: termsToText(c.Terms),
 	}
 	if !d.ID.IsZero() {
 		t.Convention, t.Previous = d.ID.String(), c.Previous.String()
@@ -399,7 +400,7 @@ func (d *ConventionDraft) encode(head string) ([]byte, error) {
 		t.Parties = append(t.Parties, memberText{Party: string(m.Party), Observer: m.Observer,
 			Secretariat: m.Secretariat, Technical: m.Technical, Adviser: m.Adviser, Acceded: m.Acceded,
 			Reservations: emptyIfNil(m.Reservations),
-			Fingerprint:  oneLine(m.Root.Fingerprint()), Root: string(root)})
+			Fingerprint:  fingerprintOnOneLine(m.Root.Fingerprint()), Root: string(root)})
 	}
 	for _, s := range d.Signers {
 		key, err := s.Root.MarshalText()
@@ -407,7 +408,8 @@ func (d *ConventionDraft) encode(head string) ([]byte, error) {
 			return nil, fmt.Errorf("root key of %s: %w", s.Party, err)
 		}
 		t.Signatures = append(t.Signatures,
-			signerText{Party: string(s.Party), Fingerprint: oneLine(s.Root.Fingerprint()), Key: string(key),
+			signerText{Party: string(s.Party), Fingerprint: fingerprintOnOneLine(s.Root.Fingerprint()),
+				Key:       string(key),
 				Signature: hex.EncodeToString(s.Signature)})
 	}
 	return encodeText(head, t)
@@ -471,10 +473,10 @@ func ParseConventionDraft(text []byte) (*ConventionDraft, error) {
 	if c.Previous, err = ParseID(t.Previous); err != nil {
 		return nil, err
 	}
-	if c.Parties, err = t.members(); err != nil {
+	if c.Parties, err = t.parseMembers(); err != nil {
 		return nil, err
 	}
-	if d.Signers, err = t.signers(); err != nil {
+	if d.Signers, err = t.parseSigners(); err != nil {
 		return nil, err
 	}
 	d.Convention = c
@@ -496,7 +498,7 @@ func (t *conventionText) trimStrings() {
 	}
 }
 
-func (t *conventionText) members() (list []hotline.Member, err error) {
+func (t *conventionText) parseMembers() (list []hotline.Member, err error) {
 	for _, m := range t.Parties {
 		root, err := parseHexKey("root key of "+m.Party, m.Root, m.Fingerprint)
 		if err != nil {
@@ -510,7 +512,7 @@ func (t *conventionText) members() (list []hotline.Member, err error) {
 	return list, nil
 }
 
-func (t *conventionText) signers() (list []ConventionSigner, err error) {
+func (t *conventionText) parseSigners() (list []ConventionSigner, err error) {
 	for _, s := range t.Signatures {
 		signer := ConventionSigner{Party: hotline.Party(strict.Party(s.Party))}
 		if signer.Root, err = parseHexKey("root key of "+s.Party, s.Key, s.Fingerprint); err != nil {

@@ -131,7 +131,7 @@ func DraftDirectory(p *Page, now hotline.Time) (*hotline.Directory, error) {
 	if p.Post != "" {
 		d.Post, d.Generation = p.Post, p.Generation
 	}
-	proved := proofs{}
+	proved := possessionByKey{}
 	if err := proved.loadGroupKeys(d, p.Group); err != nil {
 		return nil, err
 	}
@@ -144,7 +144,7 @@ func DraftDirectory(p *Page, now hotline.Time) (*hotline.Directory, error) {
 		d.Nodes = append(d.Nodes, hotline.Node{Name: k.Name, Addr: k.Address, Key: k.Signing})
 	}
 	for _, o := range p.Officers {
-		officer, proof, err := o.load(now)
+		officer, proof, err := o.loadOfficer(now)
 		if err != nil {
 			return nil, err
 		}
@@ -160,16 +160,16 @@ func DraftDirectory(p *Page, now hotline.Time) (*hotline.Directory, error) {
 	}
 	slices.SortFunc(d.Nodes, func(a, b hotline.Node) int { return cmp.Compare(a.Name, b.Name) })
 	slices.SortFunc(d.Officers, func(a, b hotline.Officer) int { return cmp.Compare(a.Name, b.Name) })
-	proved.appendTo(d)
+	proved.appendToDirectory(d)
 	return d, d.Validate()
 }
 
-// proofs holds the proofs of possession, by key.
-type proofs map[keys.Public][]byte
+// possessionByKey maps each public key to its proof of possession (SPEC §5.3).
+type possessionByKey map[keys.Public][]byte
 
-// loadGroupKeys loads the group's public keys from dir into d. A party without a log leaves four of
-// them unlisted until it opens one.
-func (p proofs) loadGroupKeys(d *hotline.Directory, dir string) error {
+// loadGroupKeys loads the group's public keys from dir into d. For a party without a log, only the
+// sealing key is listed.
+func (p possessionByKey) loadGroupKeys(d *hotline.Directory, dir string) error {
 	group, err := LoadGroup(dir)
 	if err != nil {
 		return err
@@ -188,16 +188,16 @@ func (p proofs) loadGroupKeys(d *hotline.Directory, dir string) error {
 	return nil
 }
 
-// appendTo appends the proofs to d, in the order of d's keys.
-func (p proofs) appendTo(d *hotline.Directory) {
+// appendToDirectory appends the proofs to d, in the order of d's keys.
+func (p possessionByKey) appendToDirectory(d *hotline.Directory) {
 	for _, k := range d.ListedKeys() {
 		d.Possession = append(d.Possession, p[k.Key])
 	}
 }
 
 // possessionProofs returns the proofs of possession in d.
-func possessionProofs(d *hotline.Directory) proofs {
-	p := proofs{}
+func possessionProofs(d *hotline.Directory) possessionByKey {
+	p := possessionByKey{}
 	for i, k := range d.ListedKeys() {
 		if i < len(d.Possession) {
 			p[k.Key] = d.Possession[i]
@@ -220,14 +220,16 @@ func ListedIn(d *hotline.Directory, name string) *PublicKey {
 	return nil
 }
 
-// draftLinesForKey returns the lines of a key with its proof in a draft.
-func (p proofs) draftLinesForKey(k PublicKey) (keyLines, error) {
+// draftLinesForKey returns the TOML fields that describe a key in a draft, including its proof of
+// possession.
+func (p possessionByKey) draftLinesForKey(k PublicKey) (keyLines, error) {
 	text, err := k.hexKey()
 	return keyLines{Fingerprint: k.Fingerprint(), Key: text, Possession: hex.EncodeToString(p[k.Signing])}, err
 }
 
-// parseKey returns the signing key in the lines of a draft, and keeps its proof.
-func (p proofs) parseKey(place string, l keyLines) (keys.Public, error) {
+// parseKey parses a signing key from its TOML fields in a draft, and records its proof of
+// possession in p.
+func (p possessionByKey) parseKey(place string, l keyLines) (keys.Public, error) {
 	k, err := parseHexKey(place, l.Key, l.Fingerprint)
 	if err == nil {
 		p[k], err = parseProof(l.Possession)
@@ -254,7 +256,7 @@ func (o *PageOfficer) SetValidity(from, until string) error {
 	return nil
 }
 
-func (o *PageOfficer) load(now hotline.Time) (officer hotline.Officer, proof []byte, err error) {
+func (o *PageOfficer) loadOfficer(now hotline.Time) (officer hotline.Officer, proof []byte, err error) {
 	k, err := LoadPublicKey(o.Key, keys.PurposeOfficer)
 	if err != nil {
 		return officer, nil, err
@@ -321,7 +323,7 @@ func SignDirectory(d *hotline.Directory, documents *Documents, root keys.Signer)
 	if m.Root != root.Public() {
 		return nil, hotline.Refuse(hotline.CodeExtraAuthor,
 			"this key is not the root key of %s in the convention, which is %s",
-			d.Party, oneLine(m.Root.Fingerprint()))
+			d.Party, fingerprintOnOneLine(m.Root.Fingerprint()))
 	}
 	payload, err := hotline.Marshal(d)
 	if err != nil {
@@ -421,7 +423,7 @@ func decodeUnverified[B hotline.Body](raw []byte, kind string) (st *hotline.Stat
 	return st, b, nil
 }
 
-func encodeDirectory(head string, d *hotline.Directory, proved proofs) ([]byte, error) {
+func encodeDirectory(head string, d *hotline.Directory, proved possessionByKey) ([]byte, error) {
 	t := directoryText{Party: string(d.Party), Number: d.Number, Issued: toStdTime(d.Issued),
 		Generation: d.Generation, Post: d.Post,
 		UTCOffset: millis(d.UTCOffset), Prefixes: []string{}}
@@ -498,7 +500,7 @@ func ParseDirectoryDraft(text []byte) (*hotline.Directory, error) {
 	if err := parseClosedHead(d, t.Closed); err != nil {
 		return nil, err
 	}
-	proved := proofs{}
+	proved := possessionByKey{}
 	if err := t.parseGroupKeys(d, proved); err != nil {
 		return nil, err
 	}
@@ -523,11 +525,11 @@ func ParseDirectoryDraft(text []byte) (*hotline.Directory, error) {
 		}
 		d.Prefixes = append(d.Prefixes, id)
 	}
-	proved.appendTo(d)
+	proved.appendToDirectory(d)
 	return d, d.Validate()
 }
 
-func (t *directoryText) parseGroupKeys(d *hotline.Directory, proved proofs) error {
+func (t *directoryText) parseGroupKeys(d *hotline.Directory, proved possessionByKey) error {
 	targets := map[string]*keys.Public{keys.PurposeLog: &d.Log, keys.PurposeService: &d.Service,
 		keys.PurposeWitness: &d.Witness, keys.PurposeWitnessPQ: &d.WitnessPQ}
 	for _, k := range t.Group {
@@ -535,7 +537,7 @@ func (t *directoryText) parseGroupKeys(d *hotline.Directory, proved proofs) erro
 			if err := d.Sealing.UnmarshalText([]byte(k.Key)); err != nil {
 				return fmt.Errorf("sealing key: %w", err)
 			}
-			if k.Fingerprint != oneLine(d.Sealing.Fingerprint()) {
+			if k.Fingerprint != fingerprintOnOneLine(d.Sealing.Fingerprint()) {
 				return hotline.Refuse(hotline.CodeDocument, "sealing key: the fingerprint does not fit the key")
 			}
 			if k.Possession != "" {
@@ -556,7 +558,7 @@ func (t *directoryText) parseGroupKeys(d *hotline.Directory, proved proofs) erro
 	return nil
 }
 
-func (o *officerText) toOfficer(proved proofs) (hotline.Officer, error) {
+func (o *officerText) toOfficer(proved possessionByKey) (hotline.Officer, error) {
 	officer := hotline.Officer{Name: o.Name, Seat: o.Seat, From: fromStdTime(o.From), Until: fromStdTime(o.Until)}
 	if o.Revoked != nil {
 		officer.Revoked = fromStdTime(*o.Revoked)

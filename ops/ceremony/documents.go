@@ -64,7 +64,7 @@ func OpenDocuments(dir string, pin hotline.ID) (*Documents, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := verifyAll(found, pin)
+	d := verifyDocumentFiles(found, pin)
 	d.Refused = append(unread, d.Refused...)
 	for _, err := range d.Refused {
 		if len(d.Conventions) == 0 || pin.IsZero() && hotline.CodeOf(err) == hotline.CodeConvention {
@@ -168,8 +168,8 @@ func ReadFile(path string, max int) ([]byte, error) {
 	return data, nil
 }
 
-// Pin makes Add refuse every convention but the one with this id. It is for Documents that are
-// filled by Add.
+// Pin makes Add refuse every convention except the one with this id. Call it before filling an
+// empty Documents with Add.
 func (d *Documents) Pin(id hotline.ID) error {
 	if len(d.Conventions) > 0 && d.Conventions[0].ID != id {
 		return hotline.Refuse(hotline.CodeConvention, "the convention here is %s, not %s", d.Conventions[0].ID, id)
@@ -178,17 +178,17 @@ func (d *Documents) Pin(id hotline.ID) error {
 	return nil
 }
 
-// Add verifies one more document against the held ones and takes it: the next convention version,
-// or the next directory of a party. A refusal changes nothing.
+// Add verifies a document against those in d and adds it. The document must be the next convention
+// version, or the next directory of a party. A refusal leaves d unchanged.
 func (d *Documents) Add(raw []byte) error {
 	st, err := hotline.Parse(raw)
 	if err != nil {
 		return err
 	}
-	return d.add(st)
+	return d.addParsedDocument(st)
 }
 
-func (d *Documents) add(st *hotline.Statement) error {
+func (d *Documents) addParsedDocument(st *hotline.Statement) error {
 	if err := d.verifyCachedDocuments(); err != nil {
 		return err
 	}
@@ -273,7 +273,7 @@ func (d *Documents) addDirectory(next *hotline.SignedDirectory, version uint64) 
 	return nil
 }
 
-// With returns a copy of d with one more document, as Add takes it.
+// With is like Add, but adds the document to a copy of d and returns the copy.
 func (d *Documents) With(raw []byte) (*Documents, error) {
 	if err := d.verifyCachedDocuments(); err != nil {
 		return nil, err
@@ -293,8 +293,8 @@ func (d *Documents) clone() *Documents {
 	return &c
 }
 
-// LoadChain verifies documents by their paths: each a file, or a directory that LoadDocuments
-// reads. Their order means nothing.
+// LoadChain loads and verifies the documents at paths, in any order. Each path is a file, or a
+// folder as for LoadDocuments.
 func LoadChain(paths []string, pin hotline.ID) (*Documents, error) {
 	var found []documentFile
 	for _, path := range paths {
@@ -316,15 +316,15 @@ func LoadChain(paths []string, pin hotline.ID) (*Documents, error) {
 		}
 		found = append(found, f)
 	}
-	d := verifyAll(found, pin)
+	d := verifyDocumentFiles(found, pin)
 	if len(d.Refused) > 0 {
 		return nil, d.Refused[0]
 	}
 	return d, nil
 }
 
-// CompareDocuments returns the order in which a chain takes documents: conventions by version, then
-// the directories of each party by number.
+// CompareDocuments orders documents for verification: conventions by version, then each party's
+// directories by number.
 func CompareDocuments(a, b *hotline.Statement) int {
 	place := func(h *hotline.Header) (kind int, party hotline.Party, number uint64) {
 		if h.Kind == hotline.KindConvention {
@@ -338,10 +338,10 @@ func CompareDocuments(a, b *hotline.Statement) int {
 		bytes.Compare(a.Raw, b.Raw))
 }
 
-// verifyAll adds the files in chain order and lists those that fail in Refused. Directories are
-// verified in parallel: a large convention has thousands of signatures, and every officer command
-// waits for them.
-func verifyAll(found []documentFile, pin hotline.ID) *Documents {
+// verifyDocumentFiles adds the files in chain order and lists those that fail in Refused.
+// Directories are verified in parallel: a large convention has thousands of signatures, and every
+// officer command waits for them.
+func verifyDocumentFiles(found []documentFile, pin hotline.ID) *Documents {
 	slices.SortFunc(found, func(a, b documentFile) int {
 		return cmp.Or(CompareDocuments(a.st, b.st), cmp.Compare(a.path, b.path))
 	})
@@ -353,7 +353,7 @@ func verifyAll(found []documentFile, pin hotline.ID) *Documents {
 		}
 	}
 	for len(found) > 0 && found[0].st.Header.Kind == hotline.KindConvention {
-		refuse(found[0], d.add(found[0].st))
+		refuse(found[0], d.addParsedDocument(found[0].st))
 		found = found[1:]
 	}
 	directories, errs := make([]*hotline.SignedDirectory, len(found)), make([]error, len(found))
@@ -455,8 +455,8 @@ func (d *Documents) Parties() []hotline.Party {
 	return slices.Sorted(maps.Keys(d.Directories))
 }
 
-// Raw returns every document in the order in which Add takes them: conventions by version, then
-// directories by party and number.
+// Raw returns the bytes of every document, in an order that Add accepts: conventions by version,
+// then directories by party and number.
 func (d *Documents) Raw() [][]byte {
 	var list [][]byte
 	for _, c := range d.Conventions {

@@ -25,6 +25,5 @@ func Values(text []byte) (map[string]any, error) {
 // WriteDraft writes the text of a new draft, mode 0644. It never replaces a file.
 func WriteDraft(path string, text []byte) error { return keys.Create(path, text, 0o644) }
 
-// ReplaceDraft replaces a draft by a version with one more signature. Readers, and a crash, find
-// either the old or the new file whole.
+// ReplaceDraft atomically replaces a draft's file, usually by a version with one more signature.
 func ReplaceDraft(path string, text []byte) error { return keys.Replace(path, text, 0o644) }

@@ -20,7 +20,7 @@ import (
 // KeyringDir is the folder, inside a key directory, to which a Keyring adds keys.
 const KeyringDir = "keyring"
 
-// maxKeyFiles limits the files of a keyring: two centuries of yearly rotation.
+// maxKeyFiles limits the files of a keyring. It allows for two centuries of yearly key rotation.
 const maxKeyFiles = 1024
 
 // Keyring holds the retired, current and next keys of a group: the key files in a directory and in
@@ -61,7 +61,7 @@ func (r *Keyring) readKeyFiles() (files []*keyFile, err error) {
 		paths, err = paths[:maxKeyFiles], fmt.Errorf("%s holds more than %d key files", r.dir, maxKeyFiles)
 	}
 	for _, path := range paths {
-		f, bad := r.readFile(path)
+		f, bad := r.readKeyFile(path)
 		if bad == nil && slices.Contains(GroupPurposes, f.purpose) {
 			files = append(files, f)
 		}
@@ -84,7 +84,7 @@ func keyPaths(dir string, depth int) (paths []string, err error) {
 	return paths, err
 }
 
-func (r *Keyring) readFile(path string) (*keyFile, error) {
+func (r *Keyring) readKeyFile(path string) (*keyFile, error) {
 	data, err := ReadFile(path, keys.MaxFile)
 	if err != nil {
 		return nil, err
@@ -126,8 +126,8 @@ func (r *Keyring) scanForNewKeys() {
 	}
 }
 
-// cachedFiles returns the cached usable files of a key, without reading the disk.
-func (r *Keyring) cachedFiles(purpose string, id keys.ID) (files []*keyFile) {
+// cachedKeyFiles returns the cached usable files of a key, without reading the disk.
+func (r *Keyring) cachedKeyFiles(purpose string, id keys.ID) (files []*keyFile) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, f := range r.files {
@@ -144,7 +144,7 @@ func (r *Keyring) findKeyFile(purpose string, id keys.ID) (*keyFile, error) {
 		if again > 0 {
 			r.scanForNewKeys()
 		}
-		for _, f := range r.cachedFiles(purpose, id) {
+		for _, f := range r.cachedKeyFiles(purpose, id) {
 			if _, cause = f.open(); cause == nil {
 				return f, nil
 			}
@@ -171,7 +171,8 @@ func (r *Keyring) Key(purpose string, id keys.ID) (keys.Key, error) {
 	return f.open()
 }
 
-// IDs returns the keys of a purpose. With fresh, it looks for new files first.
+// IDs returns the IDs of all keys with a purpose. If fresh is set, it first scans for new key
+// files.
 func (r *Keyring) IDs(purpose string, fresh bool) (ids []keys.ID) {
 	if fresh {
 		r.scanForNewKeys()
@@ -188,7 +189,7 @@ func (r *Keyring) IDs(purpose string, fresh bool) (ids []keys.ID) {
 
 // sealingKey returns the sealing key with this ID, or nil if no known file holds it.
 func (r *Keyring) sealingKey(id keys.ID) (*keys.SealingPrivate, error) {
-	if len(r.cachedFiles(keys.PurposeSealing, id)) == 0 {
+	if len(r.cachedKeyFiles(keys.PurposeSealing, id)) == 0 {
 		return nil, nil
 	}
 	key, err := r.Key(keys.PurposeSealing, id)
@@ -258,7 +259,7 @@ func (r *Keyring) Add(from *Keyring, want func(purpose string, id keys.ID) bool)
 			if !want(purpose, id) {
 				continue
 			}
-			path, err := r.add(from, purpose, id)
+			path, err := r.copyKeyFrom(from, purpose, id)
 			if err != nil {
 				return added, err
 			}
@@ -270,12 +271,13 @@ func (r *Keyring) Add(from *Keyring, want func(purpose string, id keys.ID) bool)
 	return added, nil
 }
 
-// add copies one key from another keyring and returns the new file, or "" if r already has the key.
-func (r *Keyring) add(from *Keyring, purpose string, id keys.ID) (string, error) {
-	for _, held := range r.cachedFiles(purpose, id) {
+// copyKeyFrom copies one key from another keyring and returns the new file, or "" if r already has
+// the key.
+func (r *Keyring) copyKeyFrom(from *Keyring, purpose string, id keys.ID) (string, error) {
+	for _, held := range r.cachedKeyFiles(purpose, id) {
 		// Skip the slow trial decryption for a file that we already have byte for byte.
 		same := func(k *keyFile) bool { return bytes.Equal(k.data, held.data) }
-		if slices.ContainsFunc(from.cachedFiles(purpose, id), same) {
+		if slices.ContainsFunc(from.cachedKeyFiles(purpose, id), same) {
 			return "", nil
 		}
 		if _, err := held.open(); err == nil {

@@ -26,10 +26,11 @@ type Proposal struct {
 	Advisers    []hotline.Party // new members that advise on cases to which a party admits them
 	Reserve     []Reservation
 	Depositary  hotline.Party // the depositary; empty keeps that of the previous version
-	// Accede names new members that join by their own signature and that of the depositary. Any
-	// other version confirms the members that acceded before.
+	// Accede names new members that join with only their own signature and the depositary's. The
+	// next ordinary amendment confirms them as members.
 	Accede []PartyRoot
-	// multiplies every duration in the terms (minimum 1 s); applied before Settings
+	// Scale multiplies every duration in the terms, down to a minimum of 1 s. It is applied before
+	// Settings.
 	Scale     *hotline.Share
 	Settings  []string // changes to the convention's terms, in the form that SetTerm takes
 	Amend     *hotline.Share
@@ -107,16 +108,16 @@ func (p *Proposal) Version(before *hotline.SignedConvention) (hotline.Convention
 	if p.Amend != nil {
 		c.Amend = *p.Amend
 	}
-	p.applyInstrument(&c)
+	p.applyDecisionQuestions(&c)
 	if err := p.applyTerms(&c.Terms); err != nil {
 		return c, err
 	}
 	return c, p.applyMembers(&c)
 }
 
-// applyInstrument replaces the questions and the always-notifiable items. The translations of a
-// changed list go with it, or officers would answer other questions than the agreed ones.
-func (p *Proposal) applyInstrument(c *hotline.Convention) {
+// applyDecisionQuestions replaces the convention's decision questions and always-notifiable items.
+// It drops the translations of a changed list, or officers would answer outdated questions.
+func (p *Proposal) applyDecisionQuestions(c *hotline.Convention) {
 	before := *c
 	if len(p.Questions) > 0 {
 		c.Questions = p.Questions
@@ -159,7 +160,8 @@ func (p *Proposal) applyTerms(t *hotline.Terms) error {
 	return t.Validate()
 }
 
-// applyRoles sets the observers. An observer makes no reservation.
+// applyRoles turns members into observers and back. It removes the reservations of a member that
+// becomes an observer.
 func (p *Proposal) applyRoles(c *hotline.Convention) error {
 	for _, list := range []struct {
 		codes    []hotline.Party
@@ -232,7 +234,8 @@ func unknownPartyError(code hotline.Party) error {
 	return hotline.Refuse(hotline.CodeDocument, "%q is no party of this version", code)
 }
 
-// LoadPartyRoot reads "XA=root.pub"; the file must name the same party.
+// LoadPartyRoot parses an argument such as "XA=root.pub" and loads that root key file, which must
+// belong to the named party.
 func LoadPartyRoot(text string) (PartyRoot, error) {
 	code, path, ok := strings.Cut(text, "=")
 	if !ok {
@@ -251,7 +254,7 @@ func LoadPartyRoot(text string) (PartyRoot, error) {
 	return PartyRoot{Party: hotline.Party(code), Root: k.Signing}, nil
 }
 
-// ParseReservation reads "XA=automatic-alert".
+// ParseReservation parses a party's reservation, such as "XA=automatic-alert".
 func ParseReservation(text string) (Reservation, error) {
 	code, what, ok := strings.Cut(text, "=")
 	if !ok || (what != hotline.ReserveAutomaticAlert && what != hotline.ReserveLineTest) {

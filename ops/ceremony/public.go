@@ -56,12 +56,14 @@ type publicFile struct {
 // Fingerprint returns the fingerprint of the key in one line.
 func (k *PublicKey) Fingerprint() string {
 	if !k.Sealing.IsZero() {
-		return oneLine(k.Sealing.Fingerprint())
+		return fingerprintOnOneLine(k.Sealing.Fingerprint())
 	}
-	return oneLine(k.Signing.Fingerprint())
+	return fingerprintOnOneLine(k.Signing.Fingerprint())
 }
 
-func oneLine(fingerprint string) string { return strings.ReplaceAll(fingerprint, "\n", " ") }
+func fingerprintOnOneLine(fingerprint string) string {
+	return strings.ReplaceAll(fingerprint, "\n", " ")
+}
 
 // Algorithm returns the name of the key's algorithm.
 func (k *PublicKey) Algorithm() string {
@@ -110,14 +112,15 @@ func parseHexKey(place, text, fingerprint string) (keys.Public, error) {
 	if err := key.UnmarshalText([]byte(text)); err != nil {
 		return key, fmt.Errorf("%s: %w", place, err)
 	}
-	if strings.Join(strings.Fields(fingerprint), " ") != oneLine(key.Fingerprint()) {
+	if strings.Join(strings.Fields(fingerprint), " ") != fingerprintOnOneLine(key.Fingerprint()) {
 		return key, hotline.Refuse(hotline.CodeDocument, "%s: the fingerprint does not fit the key", place)
 	}
 	return key, nil
 }
 
-// ParsePublicKey reads the output of Encode. Algorithm, fingerprint and proof of possession must
-// fit the key, the name the purpose, and a node has an address. A refusal wraps keys.ErrKey.
+// ParsePublicKey parses the output of Encode. The algorithm, fingerprint and proof of possession
+// must match the key, the name must suit the purpose, and a node's key must have an address. A
+// refusal wraps keys.ErrKey.
 func ParsePublicKey(text []byte) (*PublicKey, error) {
 	var f publicFile
 	if _, err := strict.Read(text, MaxPublicFile, &f); err != nil {
@@ -137,7 +140,7 @@ func ParsePublicKey(text []byte) (*PublicKey, error) {
 	if err := k.checkNameAndPurpose(); err != nil {
 		return nil, fmt.Errorf("%w: %w", keys.ErrKey, err)
 	}
-	if err := k.readPossession(f.Possession); err != nil {
+	if err := k.parsePossessionProof(f.Possession); err != nil {
 		return nil, fmt.Errorf("%w: %w", keys.ErrKey, err)
 	}
 	return k, nil
@@ -148,7 +151,7 @@ func (k *PublicKey) needsProof() bool {
 	return k.Purpose != keys.PurposeRoot && k.Purpose != keys.PurposeSealing
 }
 
-func (k *PublicKey) readPossession(text string) (err error) {
+func (k *PublicKey) parsePossessionProof(text string) (err error) {
 	if !k.needsProof() {
 		if text != "" {
 			return fmt.Errorf("a %s key has no proof of possession", k.Purpose)
@@ -276,7 +279,7 @@ func InspectKey(path string) (k *PublicKey, private bool, err error) {
 // publicPath returns the path of the public file for a private key file.
 func publicPath(path string) string { return strings.TrimSuffix(path, KeyExt) + PublicExt }
 
-// newFile is one of a set of files that are written all or nothing.
+// newFile is one of a set of files that are either all written or not at all.
 type newFile struct {
 	path string
 	data []byte

@@ -23,7 +23,8 @@ func (d *Documents) Facts(p hotline.Party, now hotline.Time) *ready.Facts {
 	return f
 }
 
-// Preview says what a directory would change, as far as the documents and the ladders tell.
+// Preview reports what would change if next became its party's directory, judging by the documents
+// and the given ladders alone.
 func (d *Documents) Preview(next *hotline.Directory, now hotline.Time, ladders ...*hotline.Ladder) ready.Preview {
 	f := &ready.Facts{Now: now, Ladders: ladders}
 	if c := hotline.NewestNaming(next.Party, d.Conventions); c != nil {

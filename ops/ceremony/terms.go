@@ -30,7 +30,7 @@ func (m *millis) UnmarshalText(text []byte) error {
 	return err
 }
 
-// ParseDuration reads 20s or 1h30m and returns milliseconds.
+// ParseDuration parses a duration such as 20s or 1h30m, and returns it in milliseconds.
 func ParseDuration(text string) (int64, error) {
 	d, err := strict.Duration(text)
 	if err != nil {
@@ -78,7 +78,7 @@ type termsText struct {
 	Contacts     millis  `toml:"contacts" comment:"Contact data confirmed to confirmed again; 0s: no such clock."`
 }
 
-func termsTextOf(t hotline.Terms) termsText {
+func termsToText(t hotline.Terms) termsText {
 	text := termsText{Profile: t.Profile, OneOfficer: &t.OneOfficer, Automatic: &t.Automatic,
 		Threshold: &t.Threshold, LineAlarm: &t.LineAlarm}
 	for _, c := range linkTimeLimitFields(&text, &t) {
@@ -122,7 +122,7 @@ func (t termsText) toTerms() (hotline.Terms, error) {
 type timeLimit struct {
 	name  string
 	lanes []*int64
-	text  []*millis // text points to the fields of the TOML draft that hold the same durations.
+	text  []*millis // the fields of the TOML draft that hold the same durations
 }
 
 func timeLimits(t *hotline.Terms) []timeLimit { return linkTimeLimitFields(new(termsText), t) }
@@ -206,7 +206,7 @@ func SetTerm(t *hotline.Terms, setting string) error {
 			*d, ok = v, false
 		}
 	}
-	if ok { // the name matched no precedence
+	if ok { // The text after the dot is not the name of a precedence.
 		return hotline.Refuse(hotline.CodeDocument, "%q is no precedence: FLASH, IMMEDIATE, PRIORITY or ROUTINE",
 			precedence)
 	}
@@ -225,7 +225,7 @@ func timeLimitNames(all []timeLimit) string {
 	return strings.Join(names, ", ")
 }
 
-// ParseFraction reads "2/3" or "1/60".
+// ParseFraction parses a fraction such as "2/3" or "1/60".
 func ParseFraction(text string) (num, den uint64, err error) {
 	a, b, ok := strings.Cut(text, "/")
 	num, err1 := strconv.ParseUint(a, 10, 32)

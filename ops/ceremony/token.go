@@ -31,8 +31,8 @@ func OpenKey(place, purpose string, passphrase []byte) (keys.Signer, error) {
 	return key, nil
 }
 
-// CreateInToken makes a key in the token that an address names. Without an algorithm it is ES256
-// where the token has it.
+// CreateInToken generates a key in the hardware token at address. If alg is zero, it uses ES256
+// where the token supports that.
 func CreateInToken(address string, alg keys.Algorithm, pin []byte) (keys.Signer, error) {
 	a, err := token.ParseAddress(address)
 	if err != nil {
