@@ -10,11 +10,11 @@ import (
 	"example.org/hotline/ops/ceremony"
 )
 
-// writeChecklist writes the record that both people sign on paper. It follows from the files in the
-// folder.
+// writeChecklist writes the record of the ceremony, which both people sign on paper. Its content is
+// derived from the files in the party's folder.
 func (c *Ceremony) writeChecklist() error {
-	text := c.checklist()
-	path := c.path(ChecklistFile)
+	text := c.checklistText()
+	path := c.pathInFolder(ChecklistFile)
 	if old, err := os.ReadFile(path); err == nil && string(old) == text {
 		c.People.Tell("    %s is as before", path)
 		return nil
@@ -26,7 +26,7 @@ func (c *Ceremony) writeChecklist() error {
 	return nil
 }
 
-func (c *Ceremony) checklist() string {
+func (c *Ceremony) checklistText() string {
 	var b strings.Builder
 	line := func(format string, args ...any) { fmt.Fprintf(&b, format+"\n", args...) }
 	convention, directory := c.docs.Convention(), c.docs.Directory(c.party)
@@ -45,14 +45,14 @@ func (c *Ceremony) checklist() string {
 	line("      %s", convention.ID)
 	line("[ ] Directory %d of %s lists these keys and no other:", directory.Number, c.party)
 	for _, n := range directory.Nodes {
-		line("      node %s at %s\n        %s", n.Name, n.Addr, oneLine(n.Key))
+		line("      node %s at %s\n        %s", n.Name, n.Addr, fingerprintOnOneLine(n.Key))
 	}
 	for _, o := range directory.Officers {
 		duties := strings.Join(hotline.Strings(o.Roles), ", ")
 		if o.Seat != 0 {
 			duties += "; " + o.Seat.InWords()
 		}
-		line("      officer %s (%s)\n        %s", o.Name, duties, oneLine(o.Key))
+		line("      officer %s (%s)\n        %s", o.Name, duties, fingerprintOnOneLine(o.Key))
 	}
 	line("\nAfter the ceremony")
 	line("[ ] The root key (%s, or its token) is in safe ______________ and on no machine with a network.",
@@ -75,7 +75,9 @@ func (c *Ceremony) checklist() string {
 }
 
 func fingerprintOf(v *hotline.SignedConvention, p hotline.Party) string {
-	return oneLine(v.Member(p).Root)
+	return fingerprintOnOneLine(v.Member(p).Root)
 }
 
-func oneLine(k keys.Public) string { return strings.ReplaceAll(k.Fingerprint(), "\n", " ") }
+func fingerprintOnOneLine(k keys.Public) string {
+	return strings.ReplaceAll(k.Fingerprint(), "\n", " ")
+}

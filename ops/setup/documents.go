@@ -16,7 +16,7 @@ import (
 // agreeOnConvention signs the open draft of the convention, or starts one with all parties whose
 // root keys we have. The step is complete when a signed version names our party.
 func (c *Ceremony) agreeOnConvention() error {
-	path := c.path(PublicDir, DraftFile)
+	path := c.pathInFolder(PublicDir, DraftFile)
 	if draft, err := c.openDraft(); err != nil || draft != nil {
 		if err != nil {
 			return err
@@ -58,7 +58,7 @@ func (c *Ceremony) draftFirstConvention(path string) error {
 	}
 	if len(roots) == 0 {
 		c.People.Tell("    To practise without another party, open a second terminal and run: testnet partner %s",
-			c.path(PublicDir))
+			c.pathInFolder(PublicDir))
 		return c.waitForParties("A convention needs another party: its root key, or its draft, is not here yet.")
 	}
 	p := ceremony.Proposal{Suite: c.chooseSuite(roots)}
@@ -70,7 +70,8 @@ func (c *Ceremony) draftFirstConvention(path string) error {
 		Text: "Its deadlines: crisis counts in minutes, standard in hours"}); err != nil {
 		return err
 	}
-	own, err := ceremony.LoadPartyRoot(string(c.party) + "=" + c.path(PublicDir, string(c.party)+ceremony.PublicExt))
+	own, err := ceremony.LoadPartyRoot(string(c.party) + "=" +
+		c.pathInFolder(PublicDir, string(c.party)+ceremony.PublicExt))
 	if err != nil {
 		return err
 	}
@@ -81,12 +82,12 @@ func (c *Ceremony) draftFirstConvention(path string) error {
 	for _, code := range c.Given.Advisers {
 		p.Advisers, p.Suite = append(p.Advisers, hotline.Party(code)), cmp.Or(c.Given.Suite, hotline.Suite3)
 	}
-	p.Begin(nil, c.time())
+	p.Begin(nil, c.currentTime())
 	version, err := p.Version(nil)
 	if err != nil {
 		return err
 	}
-	draft, err := ceremony.DraftConvention(version, nil, nil, c.time())
+	draft, err := ceremony.DraftConvention(version, nil, nil, c.currentTime())
 	if err != nil {
 		return err
 	}
@@ -172,23 +173,23 @@ func (c *Ceremony) signDirectory() error {
 // confirmAndSign drafts the directory of c.page, shows what it changes, and signs it.
 func (c *Ceremony) confirmAndSign() (*hotline.SignedDirectory, error) {
 	held := c.docs.Directory(c.party)
-	d, err := ceremony.DraftAfter(held, c.page, c.time())
+	d, err := ceremony.DraftAfter(held, c.page, c.currentTime())
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", c.path(PageFile), err)
+		return nil, fmt.Errorf("%s: %w", c.pathInFolder(PageFile), err)
 	}
-	preview := c.docs.Preview(d, c.time())
+	preview := c.docs.Preview(d, c.currentTime())
 	c.People.Tell("    Directory %d of %s. This machine's clock says %s.\n%s", d.Number, c.party,
-		formatTime(c.time()), preview)
+		formatTime(c.currentTime()), preview)
 	if err := preview.Err(); err != nil && !c.Given.LockOut {
 		return nil, err
 	}
-	if held != nil && held.Issued > c.time() {
+	if held != nil && held.Issued > c.currentTime() {
 		c.People.Tell("    WARNING: directory %d was issued later, on %s: check this clock.",
 			held.Number, formatTime(held.Issued))
 	}
 	for _, k := range d.ListedKeys() {
 		if held == nil || len(held.Uses()[k.Key.ID()]) == 0 {
-			c.People.Tell("    %s\n        %s", k.Place, oneLine(k.Key))
+			c.People.Tell("    %s\n        %s", k.Place, fingerprintOnOneLine(k.Key))
 		}
 	}
 	if fault := ceremony.Warning(d); fault != "" {
@@ -210,18 +211,18 @@ func (c *Ceremony) confirmAndSign() (*hotline.SignedDirectory, error) {
 func (c *Ceremony) rejectUnnumberedEdit(held *hotline.SignedDirectory) error {
 	page, err := ceremony.DraftAfter(held, c.page, held.Issued)
 	if err != nil {
-		return fmt.Errorf("%s: %w", c.path(PageFile), err)
+		return fmt.Errorf("%s: %w", c.pathInFolder(PageFile), err)
 	}
 	if slices.Equal(describeNodesAndOfficers(page), describeNodesAndOfficers(&held.Directory)) {
 		return nil
 	}
 	return officer.Refuse(hotline.CodeOldNumber,
 		fmt.Sprintf("write number = %d in the file, and run the same command again", held.Number+1),
-		"%s was changed, but directory %d is signed already", c.path(PageFile), held.Number)
+		"%s was changed, but directory %d is signed already", c.pathInFolder(PageFile), held.Number)
 }
 
-// describeNodesAndOfficers returns a line for each node and officer of a directory, with all that
-// people change there.
+// describeNodesAndOfficers returns a line for each node and officer of a directory, with the fields
+// that people edit in party.toml.
 func describeNodesAndOfficers(d *hotline.Directory) (list []string) {
 	for _, n := range d.Nodes {
 		list = append(list, fmt.Sprint(n.Name, n.Addr, n.Key.ID()))

@@ -31,7 +31,7 @@ func (c *Ceremony) importFolders() error {
 			return hotline.Refuse(hotline.CodeDocument,
 				"%s is the public folder of %s itself: name that of another party", from, c.party)
 		}
-		if _, err := ceremony.LoadChain([]string{c.path(PublicDir), from}, hotline.ID{}); err != nil {
+		if _, err := ceremony.LoadChain([]string{c.pathInFolder(PublicDir), from}, hotline.ID{}); err != nil {
 			return err
 		}
 		taken := 0
@@ -67,13 +67,13 @@ func (c *Ceremony) importFolders() error {
 
 // isOurPublicDir reports whether a path leads to the party's own public folder.
 func (c *Ceremony) isOurPublicDir(dir string) bool {
-	own, errOwn := os.Stat(c.path(PublicDir))
+	own, errOwn := os.Stat(c.pathInFolder(PublicDir))
 	other, err := os.Stat(dir)
 	return errOwn == nil && err == nil && os.SameFile(own, other)
 }
 
 func (c *Ceremony) loadDocuments() (err error) {
-	c.docs, err = ceremony.LoadChain([]string{c.path(PublicDir)}, hotline.ID{})
+	c.docs, err = ceremony.LoadChain([]string{c.pathInFolder(PublicDir)}, hotline.ID{})
 	return err
 }
 
@@ -111,7 +111,7 @@ func (c *Ceremony) importDocument(path string) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	to := c.path(PublicDir, name)
+	to := c.pathInFolder(PublicDir, name)
 	there, err := exists(to)
 	if err != nil {
 		return 0, err
@@ -126,25 +126,25 @@ func (c *Ceremony) importDocument(path string) (int, error) {
 // fingerprint.
 func (c *Ceremony) importRootKey(path string) (int, error) {
 	k, err := ceremony.LoadPublicKey(path, keys.PurposeRoot)
-	if errors.Is(err, keys.ErrPurpose) { // the public file of another key
+	if errors.Is(err, keys.ErrPurpose) { // Skip public key files that hold no root key.
 		return 0, nil
 	}
 	if err != nil {
 		return 0, err
 	}
 	name := k.Name + ceremony.PublicExt
-	there, err := exists(c.path(PublicDir, name))
+	there, err := exists(c.pathInFolder(PublicDir, name))
 	if err != nil {
 		return 0, err
 	}
 	if there {
-		return 0, c.publishKey(name, k)
+		return 0, c.writePublicKeyFile(name, k)
 	}
 	c.People.Tell("\n    %s says that this is the root key of %s:\n\n        %s\n\n    Call %s at a number that you had before, and let them read theirs to you.", path, k.Name, k.Fingerprint(), k.Name)
 	if err := c.requireConsent("Are all groups the same?"); err != nil {
 		return 0, err
 	}
-	return 1, c.publishKey(name, k)
+	return 1, c.writePublicKeyFile(name, k)
 }
 
 // importDraft imports a draft of the convention's next version, or the signatures that our copy
@@ -158,7 +158,7 @@ func (c *Ceremony) importDraft(path string) (int, error) {
 		return 0, err
 	}
 	ours, err := c.openDraft()
-	switch own := c.path(PublicDir, DraftFile); {
+	switch own := c.pathInFolder(PublicDir, DraftFile); {
 	case err != nil || c.isSigned(theirs):
 		return 0, err
 	case ours == nil:
@@ -171,7 +171,7 @@ func (c *Ceremony) importDraft(path string) (int, error) {
 // openDraft returns the draft in our public folder, or nil. It removes the draft of a version that
 // every party has signed.
 func (c *Ceremony) openDraft() (*ceremony.ConventionDraft, error) {
-	path := c.path(PublicDir, DraftFile)
+	path := c.pathInFolder(PublicDir, DraftFile)
 	there, err := exists(path)
 	if err != nil || !there {
 		return nil, err
@@ -234,12 +234,12 @@ func loadDraft(path string) (*ceremony.ConventionDraft, error) {
 
 // otherRootKeys returns the root keys of other parties in the public folder.
 func (c *Ceremony) otherRootKeys() (list []*ceremony.PublicKey, err error) {
-	files, err := fs.Glob(os.DirFS(c.path(PublicDir)), "*"+ceremony.PublicExt)
+	files, err := fs.Glob(os.DirFS(c.pathInFolder(PublicDir)), "*"+ceremony.PublicExt)
 	if err != nil {
 		return nil, err
 	}
 	for _, file := range files {
-		k, err := ceremony.LoadPublicKey(c.path(PublicDir, file), keys.PurposeRoot)
+		k, err := ceremony.LoadPublicKey(c.pathInFolder(PublicDir, file), keys.PurposeRoot)
 		if err != nil {
 			return nil, err
 		}
@@ -262,7 +262,7 @@ func (c *Ceremony) waitForParties(reason string, parties ...string) error {
 		rootKey = " --root-key " + strict.Shell(c.Given.RootKey)
 	}
 	return waiting{reason, fmt.Sprintf("Give the folder %s to %s: on a USB stick or by mail; it holds no secret.\nWhen you have their public folder, go on with:\n\n    hotline setup %s --from FOLDER%s",
-		c.path(PublicDir), to, strict.Shell(c.Dir), rootKey)}
+		c.pathInFolder(PublicDir), to, strict.Shell(c.Dir), rootKey)}
 }
 
 // rootKeyMatches reports whether a version of the convention names the party with the root key in
@@ -271,7 +271,7 @@ func (c *Ceremony) rootKeyMatches(version *hotline.SignedConvention) (bool, erro
 	if version == nil {
 		return false, nil
 	}
-	own, err := ceremony.LoadPublicKey(c.path("root"+ceremony.PublicExt), keys.PurposeRoot)
+	own, err := ceremony.LoadPublicKey(c.pathInFolder("root"+ceremony.PublicExt), keys.PurposeRoot)
 	if err != nil {
 		return false, err
 	}
@@ -287,6 +287,6 @@ func (c *Ceremony) storeDocument(raw []byte) error {
 	if err := c.docs.Add(raw); err != nil {
 		return err
 	}
-	_, err := ceremony.StoreDocument(c.path(PublicDir), raw)
+	_, err := ceremony.StoreDocument(c.pathInFolder(PublicDir), raw)
 	return err
 }

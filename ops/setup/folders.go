@@ -61,7 +61,7 @@ const nodeHead = `# Configuration of one node. The example file of hotlined expl
 
 `
 
-// Paths of the data and the passphrase in a node's folder.
+// Where a node's configuration finds its data and its passphrase, relative to the node's folder.
 const (
 	folderData       = "data"
 	folderPassphrase = "file:" + passphraseFile
@@ -101,7 +101,7 @@ func (c *Ceremony) writeNodeFolder(public string) error {
 	if err != nil {
 		return err
 	}
-	dir := c.path(node.Name)
+	dir := c.pathInFolder(node.Name)
 	pass, err := c.groupPassphrase()
 	if err != nil {
 		return err
@@ -113,7 +113,7 @@ func (c *Ceremony) writeNodeFolder(public string) error {
 	if c.joinsExistingGroup(node.Name) {
 		settings.Group = &groupText{Join: true}
 	}
-	if settings.Territory.Prefixes, err = c.networks(); err != nil {
+	if settings.Territory.Prefixes, err = c.readPartyNetworks(); err != nil {
 		return err
 	}
 	if err := createTOML(filepath.Join(dir, ConfigFile), nodeHead, settings); err != nil {
@@ -122,7 +122,8 @@ func (c *Ceremony) writeNodeFolder(public string) error {
 	if err := c.addPaging(node.Name); err != nil {
 		return err
 	}
-	// Keys come first: a node does not start with a directory whose keys it lacks.
+	// Copy the keys before the documents: a node does not start with a directory whose keys it
+	// lacks.
 	if err := c.copyKeys(filepath.Join(dir, keysDir), ceremony.GroupPurposes...); err != nil {
 		return err
 	}
@@ -183,7 +184,7 @@ type profileText struct {
 
 func (c *Ceremony) writeOfficerHome(public string) error {
 	name := roleNameFromPath(public)
-	dir := c.path(name)
+	dir := c.pathInFolder(name)
 	source := c.Given.Source
 	if source == "" {
 		source = "prompt"
@@ -194,7 +195,7 @@ func (c *Ceremony) writeOfficerHome(public string) error {
 	if settings.Key, err = keyLocation(public); err != nil {
 		return err
 	}
-	if settings.Prefixes, err = c.networks(); err != nil {
+	if settings.Prefixes, err = c.readPartyNetworks(); err != nil {
 		return err
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
@@ -256,7 +257,7 @@ func keyLocation(public string) (string, error) {
 // of an officer.
 func (c *Ceremony) copySealingKey(dir string) error {
 	for _, name := range []string{keys.PurposeSealing + ceremony.KeyExt, passphraseFile} {
-		data, err := os.ReadFile(c.path(ceremony.GroupDir, name))
+		data, err := os.ReadFile(c.pathInFolder(ceremony.GroupDir, name))
 		if err != nil {
 			return err
 		}

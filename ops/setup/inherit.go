@@ -42,8 +42,8 @@ func (c *Ceremony) chooseTemplate(r Replacement) (*nodeTemplate, error) {
 	}
 	usual := ""
 	for _, name := range names {
-		if m, err := c.readTemplate(c.path(name)); err == nil && (len(m.cfg.Pages) > 0 || r.WithoutChannels) {
-			usual = c.path(name)
+		if m, err := c.readTemplate(c.pathInFolder(name)); err == nil && (len(m.cfg.Pages) > 0 || r.WithoutChannels) {
+			usual = c.pathInFolder(name)
 			break
 		}
 	}
@@ -88,8 +88,8 @@ func (c *Ceremony) readTemplate(place string) (*nodeTemplate, error) {
 	return m, nil
 }
 
-// inheritConfig writes the configuration of a node that no directory lists yet, and copies the
-// files that it names from the model's folder.
+// inheritConfig writes the configuration of a new node from a template, and copies the files that
+// it names from the template's folder.
 func (c *Ceremony) inheritConfig(m *nodeTemplate, name string, addr netip.AddrPort) error {
 	own := c.nodeSettings(name, addr)
 	c.adaptAddresses(m, &own, addr)
@@ -99,8 +99,8 @@ func (c *Ceremony) inheritConfig(m *nodeTemplate, name string, addr netip.AddrPo
 	if m.cfg.ListenTCP != "" { // a party that has opened no TCP port keeps that choice
 		t["listen_tcp"] = own.ListenTCP
 	}
-	subtable(t, "group")["join"] = true
-	if err := m.copyFiles(c.path(name), name); err != nil {
+	ensureSubtable(t, "group")["join"] = true
+	if err := m.copyFiles(c.pathInFolder(name), name); err != nil {
 		return err
 	}
 	body, err := toml.Marshal(t)
@@ -122,7 +122,7 @@ func (c *Ceremony) inheritConfig(m *nodeTemplate, name string, addr netip.AddrPo
 	c.People.Tell("    %s takes the settings of %s from %s\n    page channels: %s; sensors: %d", name,
 		m.cfg.Node, m.file,
 		cmp.Or(strings.Join(channels, ", "), none), len(cfg.Sensors))
-	return keys.Replace(c.path(name, ConfigFile), text, 0o600)
+	return keys.Replace(c.pathInFolder(name, ConfigFile), text, 0o600)
 }
 
 // adaptAddresses keeps those of the template's addresses that are still valid on the new machine.
@@ -133,8 +133,8 @@ func (c *Ceremony) adaptAddresses(m *nodeTemplate, own *nodeText, addr netip.Add
 		own.ListenTCP = m.cfg.ListenTCP
 		return
 	}
-	// Setup derives the metrics port from the node's, and once used the same number. Any other port
-	// was chosen to suit the monitoring, so it is kept.
+	// Setup derives the metrics port from the node's port, and earlier releases used the node's
+	// port itself. Any other metrics port was chosen to suit the monitoring, so it is kept.
 	listen, _ := netip.ParseAddrPort(m.cfg.Listen) // config.Parse has validated all three addresses
 	metrics, _ := netip.ParseAddrPort(m.cfg.Metrics.Listen)
 	if metrics.IsValid() && metrics.Port() != listen.Port() && metrics.Port() != metricsPort(listen.Port()) {
@@ -143,12 +143,12 @@ func (c *Ceremony) adaptAddresses(m *nodeTemplate, own *nodeText, addr netip.Add
 	record, _ := netip.ParseAddrPort(m.cfg.Record.Listen)
 	if ip := record.Addr(); ip.IsValid() && !ip.IsLoopback() && !ip.IsUnspecified() {
 		record = netip.AddrPortFrom(addr.Addr(), record.Port())
-		subtable(m.tree, "record")["listen"] = record.String()
+		ensureSubtable(m.tree, "record")["listen"] = record.String()
 		c.People.Tell("    the public record moves from %s to %s", m.cfg.Record.Listen, record)
 	}
 }
 
-func subtable(t table, key string) table {
+func ensureSubtable(t table, key string) table {
 	sub, ok := t[key].(table)
 	if !ok {
 		sub = table{}
@@ -157,8 +157,8 @@ func subtable(t table, key string) table {
 	return sub
 }
 
-// copyFiles copies the secrets, certificates and tables that are in the model's folder to dir, and
-// points the settings there. Files elsewhere on the model's machine keep their paths.
+// copyFiles copies the secrets, certificates and tables in the template's folder to dir, and points
+// the settings at the copies. Files elsewhere on the template's machine keep their paths.
 func (m *nodeTemplate) copyFiles(dir, node string) error {
 	var errs []error
 	carry := func(t table, key, prefix string) {
@@ -166,7 +166,8 @@ func (m *nodeTemplate) copyFiles(dir, node string) error {
 		file, isFile := strings.CutPrefix(value, prefix)
 		credential, isCredential := strings.CutPrefix(value, "credential:")
 		if isCredential {
-			file = credential // the systemd unit loads it from the configuration's folder
+			// The systemd unit loads a credential from the configuration's folder.
+			file = credential
 		}
 		name, inside := m.nameInFolder(file)
 		if !inside || !isFile && !isCredential {
@@ -197,13 +198,13 @@ func (m *nodeTemplate) copyFiles(dir, node string) error {
 	}
 	// A service can write only below its own data directory.
 	if below, ok := strings.CutPrefix(m.cfg.Envelopes.Dir, path.Join(packaged.data, m.cfg.Node)+"/"); ok {
-		subtable(m.tree, "envelopes")["dir"] = path.Join(packaged.data, node, below)
+		ensureSubtable(m.tree, "envelopes")["dir"] = path.Join(packaged.data, node, below)
 	}
 	return errors.Join(errs...)
 }
 
-// nameInFolder returns the name of a file within the model's folder, unless it is one of the files
-// that each node has for itself.
+// nameInFolder returns a file's path relative to the template's folder. ok is false if the file is
+// outside that folder, or is one that nodes must not share.
 func (m *nodeTemplate) nameInFolder(file string) (name string, ok bool) {
 	name = strings.TrimPrefix(path.Clean(file), path.Join(packaged.folders, m.cfg.Node)+"/")
 	if dir, err := filepath.Abs(filepath.Dir(m.file)); err == nil {
@@ -256,7 +257,8 @@ func missingFileSteps(dir string) (steps []Step, err error) {
 			return
 		}
 		if !path.IsAbs(file) {
-			if there, _ := exists(filepath.Join(dir, file)); there { // if in doubt, list it
+			if there, _ := exists(filepath.Join(dir, file)); there {
+				// On an error, list the file as missing.
 				return
 			}
 			file = cfg.Node + "/" + file

@@ -56,12 +56,12 @@ type Step struct {
 	Command string `json:"command,omitempty"`
 }
 
-// open reads the folder of a party that setup has completed.
-func (c *Ceremony) open() error {
+// openPartyFolder reads the folder of a party that setup has completed.
+func (c *Ceremony) openPartyFolder() error {
 	if c.Dir == "" {
 		c.Dir = "."
 	}
-	there, err := exists(c.path(PageFile))
+	there, err := exists(c.pathInFolder(PageFile))
 	if err != nil {
 		return err
 	}
@@ -69,7 +69,7 @@ func (c *Ceremony) open() error {
 		return officer.Refuse(hotline.CodeNeed, "name the folder that hotline setup made with --dir",
 			"%s is not the folder of a party: it has no %s", c.Dir, PageFile)
 	}
-	if c.page, err = ceremony.LoadPage(c.path(PageFile)); err != nil {
+	if c.page, err = ceremony.LoadPage(c.pathInFolder(PageFile)); err != nil {
 		return err
 	}
 	c.party = hotline.Party(c.page.Party)
@@ -83,10 +83,11 @@ func (c *Ceremony) open() error {
 	return nil
 }
 
-// runJob does a job: edit, preview, confirm, sign, refresh the folders. The result's Next says how
-// to hand the directory in; jobs add their own steps.
+// runJob carries out a guided change of the directory: it edits, previews, confirms and signs the
+// directory, then refreshes the folders. The result's Next says how to import the directory;
+// callers add their own steps.
 func (c *Ceremony) runJob(j job) (*Changed, error) {
-	if err := c.open(); err != nil {
+	if err := c.openPartyFolder(); err != nil {
 		return nil, err
 	}
 	resumed, err := c.isResumed(j)
@@ -108,10 +109,10 @@ func (c *Ceremony) runJob(j job) (*Changed, error) {
 	if err := errors.Join(c.writeVersion(), c.writeFolders()); err != nil {
 		return nil, err
 	}
-	if err := ceremony.ReplaceDraft(c.path(ChecklistFile), []byte(c.checklist())); err != nil {
+	if err := ceremony.ReplaceDraft(c.pathInFolder(ChecklistFile), []byte(c.checklistText())); err != nil {
 		return nil, err
 	}
-	if err := os.Remove(c.path(jobFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := os.Remove(c.pathInFolder(jobFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
 	return c.jobResult()
@@ -119,7 +120,7 @@ func (c *Ceremony) runJob(j job) (*Changed, error) {
 
 // isResumed reports whether an earlier run of j has saved its edit.
 func (c *Ceremony) isResumed(j job) (bool, error) {
-	text, err := os.ReadFile(c.path(jobFile))
+	text, err := os.ReadFile(c.pathInFolder(jobFile))
 	if errors.Is(err, fs.ErrNotExist) {
 		return false, nil
 	}
@@ -143,14 +144,15 @@ func (c *Ceremony) editAndSign(j job) error {
 	if err := j.edit(); err != nil {
 		return err
 	}
-	if err := c.checkStaff(); err != nil {
+	if err := c.checkRolesStaffed(); err != nil {
 		return err
 	}
 	signed, err := c.confirmAndSign()
 	if err != nil {
 		return err
 	}
-	if err := ceremony.ReplaceDraft(c.path(jobFile), fmt.Appendf(nil, "%d %s\n", c.page.Number, j.name)); err != nil {
+	if err := ceremony.ReplaceDraft(c.pathInFolder(jobFile),
+		fmt.Appendf(nil, "%d %s\n", c.page.Number, j.name)); err != nil {
 		return err
 	}
 	if err := c.savePartyFile(); err != nil {
@@ -159,20 +161,21 @@ func (c *Ceremony) editAndSign(j job) error {
 	return c.storeDocument(signed.Raw)
 }
 
-// checkStaff refuses an edit that removes the last officer able to perform some step of a warning.
-// Gaps that the signed directory already has are allowed, so that they can be closed one at a time.
-func (c *Ceremony) checkStaff() error {
+// checkRolesStaffed refuses an edit that removes the last officer able to perform some step of a
+// warning. Gaps that the signed directory already has are allowed, so that they can be closed one
+// at a time.
+func (c *Ceremony) checkRolesStaffed() error {
 	held := c.docs.Directory(c.party)
-	d, err := ceremony.DraftAfter(held, c.page, c.time())
+	d, err := ceremony.DraftAfter(held, c.page, c.currentTime())
 	if err != nil {
-		return fmt.Errorf("%s: %w", c.path(PageFile), err)
+		return fmt.Errorf("%s: %w", c.pathInFolder(PageFile), err)
 	}
-	preview := c.docs.Preview(d, c.time())
+	preview := c.docs.Preview(d, c.currentTime())
 	if c.Given.LockOut || preview.LocksOut {
 		// a directory that locks the officers out is refused at signing
 		return nil
 	}
-	before := unstaffedTasks(c.docs.Preview(&held.Directory, c.time()))
+	before := unstaffedTasks(c.docs.Preview(&held.Directory, c.currentTime()))
 	gaps := slices.DeleteFunc(unstaffedTasks(preview), func(gap string) bool { return slices.Contains(before, gap) })
 	if len(gaps) == 0 {
 		return nil
@@ -193,15 +196,16 @@ func unstaffedTasks(p ready.Preview) (gaps []string) {
 	return gaps
 }
 
-// jobResult describes the newest directory, and how it reaches the group.
+// jobResult describes the party's newest directory, with the instructions for importing it into the
+// group.
 func (c *Ceremony) jobResult() (*Changed, error) {
 	d := c.docs.Directory(c.party)
 	name, err := ceremony.DocumentName(d.Raw)
 	if err != nil {
 		return nil, err
 	}
-	preview := c.docs.Preview(&d.Directory, c.time())
-	r := &Changed{Party: string(c.party), Number: d.Number, File: c.path(PublicDir, name),
+	preview := c.docs.Preview(&d.Directory, c.currentTime())
+	r := &Changed{Party: string(c.party), Number: d.Number, File: c.pathInFolder(PublicDir, name),
 		Changes: preview.Changes}
 	file := name
 	if preview.LocksOut {
@@ -221,11 +225,11 @@ func (c *Ceremony) jobResult() (*Changed, error) {
 // savePartyFile writes c.page to party.toml. The previous file, with any hand-written comments, is
 // kept as party.toml.old.
 func (c *Ceremony) savePartyFile() error {
-	old, err := os.ReadFile(c.path(PageFile))
+	old, err := os.ReadFile(c.pathInFolder(PageFile))
 	if err != nil {
 		return err
 	}
-	if err := ceremony.ReplaceDraft(c.path(PageFile+".old"), old); err != nil {
+	if err := ceremony.ReplaceDraft(c.pathInFolder(PageFile+".old"), old); err != nil {
 		return err
 	}
 	return c.writePartyFile()
@@ -240,24 +244,25 @@ func (c *Ceremony) writePartyFile() error {
 		text.UTCOffset = (time.Duration(p.UTCOffset) * time.Millisecond).String()
 	}
 	for _, file := range p.Nodes {
-		text.Nodes = append(text.Nodes, c.partyFilePath(file, nodeFile))
+		text.Nodes = append(text.Nodes, c.partyFilePath(file, nodePublicKeyPath))
 	}
 	for _, o := range p.Officers {
-		text.Officers = append(text.Officers, officerText{Key: c.partyFilePath(o.Key, officerFile), Roles: o.Roles,
-			Seat: o.Seat, From: nilIfZero(o.From), Until: nilIfZero(o.Until), Revoked: nilIfZero(o.Revoked),
-			Person: o.Person})
+		text.Officers = append(text.Officers,
+			officerText{Key: c.partyFilePath(o.Key, officerPublicKeyPath), Roles: o.Roles,
+				Seat: o.Seat, From: nilIfZero(o.From), Until: nilIfZero(o.Until), Revoked: nilIfZero(o.Revoked),
+				Person: o.Person})
 	}
 	out := bytes.NewBufferString(pageHead)
 	if err := toml.NewEncoder(out).Encode(text); err != nil {
-		return fmt.Errorf("%s: %w", c.path(PageFile), err)
+		return fmt.Errorf("%s: %w", c.pathInFolder(PageFile), err)
 	}
-	return ceremony.ReplaceDraft(c.path(PageFile), out.Bytes())
+	return ceremony.ReplaceDraft(c.pathInFolder(PageFile), out.Bytes())
 }
 
-// partyFilePath returns the path of a public file as party.toml should name it. It undoes
-// restorePublicFiles.
+// partyFilePath returns the path of a public key file as party.toml should name it. For a copy that
+// restorePublicFiles made, that is the original path.
 func (c *Ceremony) partyFilePath(file string, usual func(name string) string) string {
-	if name := roleNameFromPath(file); c.away[name] && filepath.Dir(file) == c.path(listedDir) {
+	if name := roleNameFromPath(file); c.away[name] && filepath.Dir(file) == c.pathInFolder(listedDir) {
 		return filepath.ToSlash(usual(name))
 	}
 	return c.relativePath(file)

@@ -57,7 +57,9 @@ func TestJobSignsOnceAndKeepsDates(t *testing.T) {
 	if err != nil || page.UTCOffset != -330*60_000 || !page.Confirmed.Equal(confirmed) {
 		t.Fatalf("page %+v, %v", page, err)
 	}
-	if !slices.ContainsFunc(page.Officers, func(o ceremony.PageOfficer) bool { return o.Key == filepath.Join(a, officerFile("XA-R1")) }) {
+	if !slices.ContainsFunc(page.Officers, func(o ceremony.PageOfficer) bool {
+		return o.Key == filepath.Join(a, officerPublicKeyPath("XA-R1"))
+	}) {
 		t.Errorf("the officer whose folder has left is not in %+v", page.Officers)
 	}
 }

@@ -26,7 +26,7 @@ import (
 
 // makeKeys makes the root key and the keys of the group.
 func (c *Ceremony) makeKeys() error {
-	public := c.path("root" + ceremony.PublicExt)
+	public := c.pathInFolder("root" + ceremony.PublicExt)
 	there, err := exists(public)
 	if err != nil {
 		return err
@@ -50,7 +50,7 @@ func (c *Ceremony) makeKeys() error {
 			c.Dir, root.Name, given)
 	}
 	c.People.Tell("    root key of %s: %s", c.party, root.Fingerprint())
-	if err := c.publishKey(string(c.party)+ceremony.PublicExt, root); err != nil {
+	if err := c.writePublicKeyFile(string(c.party)+ceremony.PublicExt, root); err != nil {
 		return err
 	}
 	return c.writeVersion()
@@ -70,7 +70,7 @@ func (c *Ceremony) initParty() error {
 		if c.Given.Spare != "" {
 			return errNoSpare
 		}
-		return c.initInToken(party, groupPass)
+		return c.initRootKeyInToken(party, groupPass)
 	}
 	c.People.Tell("    The root key signs the convention and every directory. One of you keeps its medium, the other its passphrase.")
 	pass, err := c.People.Secret("passphrase of the root key", true)
@@ -81,14 +81,14 @@ func (c *Ceremony) initParty() error {
 	if _, _, err := ceremony.InitParty(c.Dir, party, pass, groupPass, c.Cost); err != nil {
 		return err
 	}
-	if c.root, err = keys.Load(c.path(ceremony.RootKeyFile), keys.PurposeRoot, pass); err != nil {
+	if c.root, err = keys.Load(c.pathInFolder(ceremony.RootKeyFile), keys.PurposeRoot, pass); err != nil {
 		return err
 	}
-	return c.makeSpareKey(c.path(ceremony.RootKeyFile), pass)
+	return c.makeSpareKey(c.pathInFolder(ceremony.RootKeyFile), pass)
 }
 
-// initInToken makes the root key in a token, or takes the key that is there.
-func (c *Ceremony) initInToken(party hotline.Party, groupPass []byte) error {
+// initRootKeyInToken makes the root key in a token, or takes the key that is there.
+func (c *Ceremony) initRootKeyInToken(party hotline.Party, groupPass []byte) error {
 	c.People.Tell("    The root key is in the token %s. One of you keeps the token, the other its PIN. If it is lost, an amendment of the convention names a new root key.", c.Given.RootKey)
 	pin, err := c.People.Secret("PIN of the token", false)
 	if err != nil {
@@ -118,7 +118,7 @@ func checkParty(code string) error {
 // groupPassphrase returns the passphrase of the group's keys, generating a random one on first use.
 // It is stored next to the keys, because nodes start unattended.
 func (c *Ceremony) groupPassphrase() ([]byte, error) {
-	path := c.path(ceremony.GroupDir, passphraseFile)
+	path := c.pathInFolder(ceremony.GroupDir, passphraseFile)
 	if there, err := exists(path); err != nil || there {
 		if err != nil {
 			return nil, err
@@ -132,16 +132,16 @@ func (c *Ceremony) groupPassphrase() ([]byte, error) {
 	return pass, keys.Create(path, append(bytes.Clone(pass), '\n'), 0o600)
 }
 
-// publishKey puts a public key into the public folder.
-func (c *Ceremony) publishKey(name string, k *ceremony.PublicKey) error {
+// writePublicKeyFile puts a public key into the public folder.
+func (c *Ceremony) writePublicKeyFile(name string, k *ceremony.PublicKey) error {
 	text, err := k.Encode()
 	if err != nil {
 		return err
 	}
-	if err := os.MkdirAll(c.path(PublicDir), 0o755); err != nil {
+	if err := os.MkdirAll(c.pathInFolder(PublicDir), 0o755); err != nil {
 		return err
 	}
-	return writeOnce(c.path(PublicDir, name), text)
+	return writeOnce(c.pathInFolder(PublicDir, name), text)
 }
 
 // writeOnce writes a file, and fails if it already exists with different content.
@@ -193,7 +193,7 @@ const pageHead = `# Nodes and officers of the party. hotline officer add, remove
 // makeOfficersAndNodes generates the keys of officers and nodes, and the party.toml that lists
 // them.
 func (c *Ceremony) makeOfficersAndNodes() error {
-	path := c.path(PageFile)
+	path := c.pathInFolder(PageFile)
 	there, err := exists(path)
 	if err != nil {
 		return err
@@ -261,7 +261,7 @@ func (c *Ceremony) printPartyFile() error {
 // that points outside its own folder names a key made elsewhere.
 func (c *Ceremony) makeAddedKeys() error {
 	for _, o := range c.page.Officers {
-		if name := roleNameFromPath(o.Key); o.Key == c.path(officerFile(name)) {
+		if name := roleNameFromPath(o.Key); o.Key == c.pathInFolder(officerPublicKeyPath(name)) {
 			if err := c.makeOfficer(name); err != nil {
 				return err
 			}
@@ -269,14 +269,14 @@ func (c *Ceremony) makeAddedKeys() error {
 	}
 	for _, file := range c.page.Nodes {
 		name := roleNameFromPath(file)
-		if there, err := exists(file); err != nil || there || file != c.path(nodeFile(name)) {
+		if there, err := exists(file); err != nil || there || file != c.pathInFolder(nodePublicKeyPath(name)) {
 			if err != nil {
 				return err
 			}
 			continue
 		}
 		addr, err := c.answerOrAsk(strings.Join(c.Given.Nodes, " "),
-			Question{Flag: "node", Usual: ownAddress(), Check: checkNodes,
+			Question{Flag: "node", Usual: localNodeAddress(), Check: checkNodes,
 				Text: "Address of the new node " + name + ", as other parties reach it"})
 		if err != nil {
 			return err
@@ -288,11 +288,13 @@ func (c *Ceremony) makeAddedKeys() error {
 	return nil
 }
 
-// officerFile returns the path of an officer's public file in the party's folder.
-func officerFile(name string) string { return filepath.Join(name, name+ceremony.PublicExt) }
+// officerPublicKeyPath returns the path of an officer's public file in the party's folder.
+func officerPublicKeyPath(name string) string { return filepath.Join(name, name+ceremony.PublicExt) }
 
-// nodeFile returns the path of a node's public file in the party's folder.
-func nodeFile(name string) string { return filepath.Join(name, keysDir, name+ceremony.PublicExt) }
+// nodePublicKeyPath returns the path of a node's public file in the party's folder.
+func nodePublicKeyPath(name string) string {
+	return filepath.Join(name, keysDir, name+ceremony.PublicExt)
+}
 
 // roleNameFromPath returns the role name in the path of a public file.
 func roleNameFromPath(public string) string {
@@ -319,7 +321,7 @@ func (c *Ceremony) makeOfficers() (list []officerText, err error) {
 		if err != nil {
 			return nil, err
 		}
-		list = append(list, officerText{Key: officerFile(name), Roles: roles, Seat: seat})
+		list = append(list, officerText{Key: officerPublicKeyPath(name), Roles: roles, Seat: seat})
 		if err := c.makeOfficer(name); err != nil {
 			return nil, err
 		}
@@ -330,7 +332,7 @@ func (c *Ceremony) makeOfficers() (list []officerText, err error) {
 // makeOfficer makes the key of an officer, unless the officer has brought the public file of their
 // own key.
 func (c *Ceremony) makeOfficer(name string) error {
-	if there, err := exists(c.path(officerFile(name))); err != nil || there {
+	if there, err := exists(c.pathInFolder(officerPublicKeyPath(name))); err != nil || there {
 		return err
 	}
 	pass, err := c.People.Secret("passphrase of officer "+name, true)
@@ -338,7 +340,7 @@ func (c *Ceremony) makeOfficer(name string) error {
 		return err
 	}
 	defer clear(pass)
-	_, err = ceremony.NewOfficer(c.path(name), name, keys.Ed25519, pass, c.Cost)
+	_, err = ceremony.NewOfficer(c.pathInFolder(name), name, keys.Ed25519, pass, c.Cost)
 	return err
 }
 
@@ -400,14 +402,14 @@ const defaultPort = 4870
 
 func (c *Ceremony) makeNodes() (list []string, err error) {
 	given, err := c.answerOrAsk(strings.Join(c.Given.Nodes, " "),
-		Question{Flag: "node", Usual: ownAddress(), Check: checkNodes,
+		Question{Flag: "node", Usual: localNodeAddress(), Check: checkNodes,
 			Text: "Addresses of your nodes, as other parties reach them: one, or three or five parted by blanks"})
 	if err != nil {
 		return nil, err
 	}
 	for i, addr := range splitList(given) {
 		name := fmt.Sprintf("%s-%d", c.party, i+1)
-		list = append(list, nodeFile(name))
+		list = append(list, nodePublicKeyPath(name))
 		if err := c.makeNode(name, addr); err != nil {
 			return nil, err
 		}
@@ -417,20 +419,21 @@ func (c *Ceremony) makeNodes() (list []string, err error) {
 
 // makeNode makes the keys of a node, unless they exist.
 func (c *Ceremony) makeNode(name, addr string) error {
-	if there, err := exists(c.path(nodeFile(name))); err != nil || there {
+	if there, err := exists(c.pathInFolder(nodePublicKeyPath(name))); err != nil || there {
 		return err
 	}
 	pass, err := c.groupPassphrase()
 	if err != nil {
 		return err
 	}
-	_, err = ceremony.NewNode(c.path(name, keysDir), name, withDefaultPort(addr), c.currentKeysDir(), pass, c.Cost)
+	_, err = ceremony.NewNode(c.pathInFolder(name, keysDir), name, withDefaultPort(addr), c.currentKeysDir(),
+		pass, c.Cost)
 	return err
 }
 
-// ownAddress returns an address of this machine, without using the network.
-func ownAddress() string {
-	for _, ip := range ownIPs() {
+// localNodeAddress returns an address of this machine, without using the network.
+func localNodeAddress() string {
+	for _, ip := range localIPs() {
 		if !ip.IsLoopback() && !ip.IsLinkLocalUnicast() {
 			return netip.AddrPortFrom(ip, defaultPort).String()
 		}
@@ -438,7 +441,7 @@ func ownAddress() string {
 	return fmt.Sprintf("127.0.0.1:%d", defaultPort)
 }
 
-func ownIPs() (list []netip.Addr) {
+func localIPs() (list []netip.Addr) {
 	addrs, err := net.InterfaceAddrs()
 	if err != nil {
 		return nil

@@ -33,7 +33,7 @@ func (c *Ceremony) testLines(ctx context.Context, r *Result) error {
 		if len(lines) == 0 {
 			r.Next = fmt.Sprintf("Give the folder %s to %s. When they have run setup with it, fetch their public "+
 				"folders again, and go on with:\n\n    hotline setup %s --from FOLDER",
-				c.path(PublicDir), missing, strict.Shell(c.Dir))
+				c.pathInFolder(PublicDir), missing, strict.Shell(c.Dir))
 			return nil
 		}
 	}
@@ -91,8 +91,8 @@ func (c *Ceremony) testableParties() []hotline.Party {
 	})
 }
 
-// firstExerciseCommands returns the commands with which a new party's officers can send their first
-// EXERCISE.
+// firstExerciseCommands returns the command lines with which a new party's officers can send their
+// first EXERCISE statement.
 func firstExerciseCommands(home, to string, questions int) string {
 	answers := strings.TrimSuffix(strings.Repeat("yes,", questions), ",")
 	return fmt.Sprintf(`Try a warning, as an EXERCISE. CASE is the id that the first command prints:
@@ -126,7 +126,7 @@ func (c *Ceremony) operatorHome() (string, error) {
 		if !slices.Contains(o.Roles, string(hotline.Operator)) {
 			continue
 		}
-		home := c.path(roleNameFromPath(o.Key))
+		home := c.pathInFolder(roleNameFromPath(o.Key))
 		if held, err := homeHasKey(home); err != nil || held {
 			return home, err
 		}

@@ -18,7 +18,7 @@ func (c *Ceremony) askEnvelopeAddress() (string, error) {
 	if len(c.Given.Nodes) > 0 && c.Given.Post == "" {
 		return "", nil
 	}
-	post, err := c.answerOrAsk(c.Given.Post, Question{Flag: "post", Usual: none, Check: checkPost,
+	post, err := c.answerOrAsk(c.Given.Post, Question{Flag: "post", Usual: none, Check: checkEnvelopeAddress,
 		Text: "Address for envelopes, only if the party has officers and no nodes. A party with nodes has none"})
 	if strings.EqualFold(post, none) {
 		post = ""
@@ -26,8 +26,9 @@ func (c *Ceremony) askEnvelopeAddress() (string, error) {
 	return post, err
 }
 
-// checkPost refuses node addresses as the postal address: the next question asks for those.
-func checkPost(answer string) error {
+// checkEnvelopeAddress refuses a node's IP address as the address for envelopes. The next question
+// asks for node addresses.
+func checkEnvelopeAddress(answer string) error {
 	if checkNodes(answer) == nil {
 		return fmt.Errorf("%s is the address of a node: a party with nodes answers %s here", answer, none)
 	}
@@ -40,7 +41,7 @@ const networksHead = `# Networks of the party, one network or range a line. The 
 
 // askNetworks writes the file of the party's own networks unless one exists.
 func (c *Ceremony) askNetworks() error {
-	if there, err := exists(c.path(NetworksFile)); err != nil || there {
+	if there, err := exists(c.pathInFolder(NetworksFile)); err != nil || there {
 		return err
 	}
 	list, err := c.answerOrAsk(strings.Join(c.Given.Networks, " "),
@@ -53,10 +54,10 @@ func (c *Ceremony) askNetworks() error {
 	for _, network := range parseNetworkList(list) {
 		text += network + "\n"
 	}
-	return ceremony.WriteDraft(c.path(NetworksFile), []byte(text))
+	return ceremony.WriteDraft(c.pathInFolder(NetworksFile), []byte(text))
 }
 
-// parseNetworkList returns the networks of an answer.
+// parseNetworkList splits an answer into networks. The answer "none" gives nil.
 func parseNetworkList(answer string) []string {
 	if strings.EqualFold(strings.TrimSpace(answer), none) {
 		return nil
@@ -73,9 +74,9 @@ func checkNetworks(answer string) error {
 	return nil
 }
 
-// networks returns the party's own networks for the settings of its machines.
-func (c *Ceremony) networks() ([]string, error) {
-	list, err := sensor.ReadNetworksOf(c.path(NetworksFile), c.party)
+// readPartyNetworks returns the party's own networks for the settings of its machines.
+func (c *Ceremony) readPartyNetworks() ([]string, error) {
+	list, err := sensor.ReadNetworksOf(c.pathInFolder(NetworksFile), c.party)
 	texts := []string{}
 	for _, p := range list {
 		texts = append(texts, netip.Prefix.String(p))

@@ -23,7 +23,7 @@ const (
 	pendingDir = "pending"
 	// replacedDir holds superseded key files, by the number of the directory that replaced them.
 	replacedDir = "replaced"
-	// renewal is the time for which a key is renewed.
+	// renewal is how long a renewed key is valid by default.
 	renewal = 5 * 365 * 24 * time.Hour
 )
 
@@ -65,7 +65,7 @@ func (c *Ceremony) AddOfficer(given, public string) (*Changed, error) {
 		return nil, err
 	}
 	r.Next = append(r.Next, c.homeHandoverSteps(name)...)
-	if c.page.Post == "" && !c.isProgram(name) {
+	if c.page.Post == "" && !c.hasOnlyProgramRoles(name) {
 		r.Next = append(r.Next, Step{Text: "If the party has a ladder of its own, " + name +
 			" is paged only once it names them. An authority adds the name, and runs:",
 			Command: "hotline ladder submit FILE"})
@@ -73,20 +73,20 @@ func (c *Ceremony) AddOfficer(given, public string) (*Changed, error) {
 	return r, nil
 }
 
-// checkHomeIsFree refuses to generate a key for a home that already has one: only a person knows
-// whether the same officer is returning or the name passes to someone else.
+// checkHomeIsFree refuses to generate a key in an officer's home that already has one: only a
+// person knows whether the same officer is returning, or the name passes to someone else.
 func (c *Ceremony) checkHomeIsFree(name, public string) error {
-	file := c.path(officerFile(name))
+	file := c.pathInFolder(officerPublicKeyPath(name))
 	if there, err := exists(file); err != nil || !there || public != "" {
 		return err
 	}
 	return officer.Refuse(hotline.CodeDuplicate, "to list that key again, add --public "+strict.Shell(file)+
-		"; for a new key, move the folder away first", "%s holds a key of %s already", c.path(name), name)
+		"; for a new key, move the folder away first", "%s holds a key of %s already", c.pathInFolder(name), name)
 }
 
 // RemoveOfficers takes officers out of the directory.
 func (c *Ceremony) RemoveOfficers(names []string) (*Changed, error) {
-	names = roleNames(names)
+	names = normalizeRoleNames(names)
 	edit := func() error {
 		for _, name := range names {
 			listed := func(d *hotline.SignedDirectory) bool { return d.OfficerByName(name) != nil }
@@ -121,7 +121,7 @@ type Renewal struct {
 
 // RenewOfficers extends officers' keys, or replaces them.
 func (c *Ceremony) RenewOfficers(given Renewal) (*Changed, error) {
-	given.Names = roleNames(given.Names)
+	given.Names = normalizeRoleNames(given.Names)
 	given.NewKey = given.NewKey || given.Public != ""
 	name := strings.Join(append([]string{"hotline officer renew"}, given.Names...), " ")
 	if given.NewKey {
@@ -152,7 +152,7 @@ func (c *Ceremony) renewOfficerKeys(given Renewal) error {
 		}
 		if until = time.UnixMilli(int64(t)).UTC(); !until.After(c.Now()) {
 			return officer.Wrong("until", "%s is past by this machine's clock, which says %s", formatTime(t),
-				formatTime(c.time()))
+				formatTime(c.currentTime()))
 		}
 	}
 	for _, name := range given.Names {
@@ -187,8 +187,8 @@ func (c *Ceremony) renewOfficerKeys(given Renewal) error {
 	return c.rejectIfUnchanged()
 }
 
-// roleNames returns names as a directory writes them, sorted and without doubles.
-func roleNames(given []string) (names []string) {
+// normalizeRoleNames returns names as a directory writes them, sorted and without doubles.
+func normalizeRoleNames(given []string) (names []string) {
 	for _, name := range splitList(strings.Join(given, " ")) {
 		names = append(names, strict.Party(name))
 	}
@@ -217,19 +217,19 @@ func (c *Ceremony) unknownOfficerError(name string) error {
 // directory.
 func (c *Ceremony) rejectIfUnchanged() error {
 	held := c.docs.Directory(c.party)
-	d, err := ceremony.DraftAfter(held, c.page, c.time())
+	d, err := ceremony.DraftAfter(held, c.page, c.currentTime())
 	if err != nil || !slices.Equal(describeNodesAndOfficers(d), describeNodesAndOfficers(&held.Directory)) {
 		return err
 	}
 	c.People.Tell("    Directory %d of %s says so already. This machine's clock says %s.", held.Number,
-		c.party, formatTime(c.time()))
+		c.party, formatTime(c.currentTime()))
 	return errNoChange
 }
 
 // assignNewKey gives an officer in c.page a new key, from the given public file or freshly
 // generated.
 func (c *Ceremony) assignNewKey(o *ceremony.PageOfficer, name, public string) error {
-	dir := c.path(pendingDir, fmt.Sprint(c.page.Number))
+	dir := c.pathInFolder(pendingDir, fmt.Sprint(c.page.Number))
 	if public != "" {
 		dir = filepath.Join(dir, "brought")
 	}
@@ -272,14 +272,14 @@ func (c *Ceremony) installKeys() error {
 	moved := false
 	for i := range c.page.Officers {
 		o := &c.page.Officers[i]
-		if !strings.HasPrefix(o.Key, c.path(pendingDir)+string(filepath.Separator)) {
+		if !strings.HasPrefix(o.Key, c.pathInFolder(pendingDir)+string(filepath.Separator)) {
 			continue
 		}
 		name := roleNameFromPath(o.Key)
 		if err := c.installKey(filepath.Dir(o.Key), name); err != nil {
 			return err
 		}
-		o.Key, moved = c.path(officerFile(name)), true
+		o.Key, moved = c.pathInFolder(officerPublicKeyPath(name)), true
 		delete(c.away, name)
 	}
 	if moved {
@@ -287,13 +287,13 @@ func (c *Ceremony) installKeys() error {
 			return err
 		}
 	}
-	return os.RemoveAll(c.path(pendingDir))
+	return os.RemoveAll(c.pathInFolder(pendingDir))
 }
 
 // installKey copies an officer's key files to their home. A key that the officer has made has only
 // its public file here.
 func (c *Ceremony) installKey(from, name string) error {
-	home := c.path(name)
+	home := c.pathInFolder(name)
 	if err := os.MkdirAll(home, 0o700); err != nil {
 		return err
 	}
@@ -320,14 +320,14 @@ func (c *Ceremony) installKey(from, name string) error {
 	return ceremony.ReplaceDraft(publicFile, public)
 }
 
-// archiveKey moves a key file to replacedDir, unless it holds next already. The old key is in force
-// until the import, and the new directory may be a mistake.
+// archiveKey moves a key file to replacedDir, unless its content already equals next. The old key
+// is kept because it is in force until the new directory is imported, which may never happen.
 func (c *Ceremony) archiveKey(file string, next []byte) error {
 	old, err := os.ReadFile(file)
 	if errors.Is(err, fs.ErrNotExist) || err == nil && string(old) == string(next) {
 		return nil
 	}
-	dir := c.path(replacedDir, fmt.Sprint(c.page.Number))
+	dir := c.pathInFolder(replacedDir, fmt.Sprint(c.page.Number))
 	if err := errors.Join(err, os.MkdirAll(dir, 0o700)); err != nil {
 		return err
 	}
@@ -341,29 +341,29 @@ func (c *Ceremony) homeHandoverSteps(name string) []Step {
 	if c.away[name] {
 		return nil
 	}
-	text := "After the import, give the folder " + c.path(name) + " to that officer, and keep no copy."
-	if held, err := homeHasKey(c.path(name)); err != nil || !held {
+	text := "After the import, give the folder " + c.pathInFolder(name) + " to that officer, and keep no copy."
+	if held, err := homeHasKey(c.pathInFolder(name)); err != nil || !held {
 		text += " The officer puts their own key into it as " + name + ceremony.KeyExt +
 			", or names its location in " + officer.SettingsFile + "."
 	}
 	verb := "status"
-	if c.isReader(name) {
+	if c.hasOnlyReaderRole(name) {
 		verb = "events"
 	}
 	return []Step{{Text: text + " The officer tries it:", Command: "hotline --home " + name + " " + verb}}
 }
 
-// isProgram reports whether an officer in c.page has only the roles of a reader or a reporter, and
-// so cannot answer a page.
-func (c *Ceremony) isProgram(name string) bool {
+// hasOnlyProgramRoles reports whether an officer in c.page has only the roles of a reader or a
+// reporter, and so cannot answer a page.
+func (c *Ceremony) hasOnlyProgramRoles(name string) bool {
 	o := c.findOfficer(name)
 	return o != nil && !slices.ContainsFunc(o.Roles, func(role string) bool {
 		return hotline.Role(role) != hotline.Reporter && hotline.Role(role).Ceiling() == 0
 	})
 }
 
-// isReader reports whether an officer in c.page is a program that only reads.
-func (c *Ceremony) isReader(name string) bool {
+// hasOnlyReaderRole reports whether an officer in c.page is a program that only reads.
+func (c *Ceremony) hasOnlyReaderRole(name string) bool {
 	o := c.findOfficer(name)
 	return o != nil && len(o.Roles) == 1 && hotline.Role(o.Roles[0]).Ceiling() != 0
 }

@@ -188,7 +188,7 @@ func TestNoKeyIsOverwritten(t *testing.T) {
 	if err := add(""); err == nil || !strings.Contains(err.Error(), "--public") {
 		t.Fatalf("a home with a key: %v", err)
 	}
-	if err := add(filepath.Join(a, officerFile("XA-A1"))); err != nil || newestOf(t, a).OfficerByName("XA-A1").Key != key {
+	if err := add(filepath.Join(a, officerPublicKeyPath("XA-A1"))); err != nil || newestOf(t, a).OfficerByName("XA-A1").Key != key {
 		t.Fatalf("the old key is not listed again: %v", err)
 	}
 	keptIn("XA-A1")

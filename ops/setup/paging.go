@@ -33,8 +33,8 @@ const pagingHead = `# How people are woken. Setup copies these tables to the set
 // folderEnvelopes is the gateway's directory in a node's folder.
 const folderEnvelopes = folderData + "/envelopes"
 
-// planPaging asks how people are woken, unless that is settled. The party's first run asks; later
-// runs ask only if Answers.Wake is set.
+// planPaging asks which channels page the officers, unless that is already configured. The party's
+// first run asks; later runs ask only if Answers.Wake is set.
 func (c *Ceremony) planPaging() error {
 	if len(c.page.Nodes) == 0 {
 		if len(c.Given.Wake)+len(c.Given.WakeSet) > 0 {
@@ -42,18 +42,18 @@ func (c *Ceremony) planPaging() error {
 		}
 		c.People.Tell("    %s has no nodes, so no page wakes its officers: have the mailbox watched day and night",
 			c.party)
-		return c.askWhereToSend()
+		return c.askEnvelopeDestinations()
 	}
 	if len(c.Given.SendTo) > 0 {
 		return fmt.Errorf("--send-to: %s has nodes, which find every address in the directories: leave it out", c.party)
 	}
 	tree, err := c.readPaging()
 	if err != nil || tree["page"] != nil {
-		c.People.Tell("    as in %s", c.path(pagingFile))
+		c.People.Tell("    as in %s", c.pathInFolder(pagingFile))
 		return err
 	}
 	settled := tree != nil || slices.ContainsFunc(c.page.Nodes, func(file string) bool {
-		there, _ := exists(c.path(roleNameFromPath(file), ConfigFile))
+		there, _ := exists(c.pathInFolder(roleNameFromPath(file), ConfigFile))
 		return there || c.away[roleNameFromPath(file)]
 	})
 	if settled && len(c.Given.Wake)+len(c.Given.WakeSet) == 0 {
@@ -61,15 +61,15 @@ func (c *Ceremony) planPaging() error {
 		return nil
 	}
 	plan := pagingPlan{Ceremony: c, given: map[string]string{}, tree: table{}, secrets: map[string][]byte{}}
-	if err := plan.ask(); err != nil {
+	if err := plan.askAllQuestions(); err != nil {
 		return err
 	}
 	return plan.save()
 }
 
-// askWhereToSend asks a party without nodes where its envelopes go. The answers are for the
-// settings of officers that do not exist yet.
-func (c *Ceremony) askWhereToSend() error {
+// askEnvelopeDestinations asks a party without nodes for the address of each other party's
+// envelopes. The answers go only into officers' settings files that do not exist yet.
+func (c *Ceremony) askEnvelopeDestinations() error {
 	given := map[string]string{}
 	for _, pair := range c.Given.SendTo {
 		code, address, _ := strings.Cut(pair, "=")
@@ -79,7 +79,7 @@ func (c *Ceremony) askWhereToSend() error {
 		given[code] = address
 	}
 	if !slices.ContainsFunc(c.page.Officers, func(o ceremony.PageOfficer) bool {
-		there, _ := exists(c.path(roleNameFromPath(o.Key), officer.SettingsFile))
+		there, _ := exists(c.pathInFolder(roleNameFromPath(o.Key), officer.SettingsFile))
 		return !there && !c.away[roleNameFromPath(o.Key)]
 	}) {
 		c.People.Tell("    The officers' settings stay as they are: [send_to] in %s says where envelopes go",
@@ -105,7 +105,7 @@ func (c *Ceremony) askWhereToSend() error {
 
 // readPaging returns the tables of pagingFile, or nil if there is no such file.
 func (c *Ceremony) readPaging() (table, error) {
-	text, err := ceremony.ReadFile(c.path(pagingFile), maxCopied)
+	text, err := ceremony.ReadFile(c.pathInFolder(pagingFile), maxCopied)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
@@ -114,7 +114,7 @@ func (c *Ceremony) readPaging() (table, error) {
 		_, err = strict.Read(text, maxCopied, &tree)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", c.path(pagingFile), err)
+		return nil, fmt.Errorf("%s: %w", c.pathInFolder(pagingFile), err)
 	}
 	return tree, nil
 }
@@ -126,7 +126,7 @@ func (c *Ceremony) addPaging(node string) error {
 	if err != nil || tree["page"] == nil {
 		return err
 	}
-	path := c.path(node, ConfigFile)
+	path := c.pathInFolder(node, ConfigFile)
 	text, err := ceremony.ReadFile(path, maxCopied)
 	if err != nil {
 		return err
@@ -141,7 +141,7 @@ func (c *Ceremony) addPaging(node string) error {
 	if node != roleNameFromPath(c.page.Nodes[0]) {
 		delete(tree, "envelopes")
 	}
-	if err := (&nodeTemplate{file: c.path(pagingFile), cfg: cfg, tree: tree}).copyFiles(c.path(node),
+	if err := (&nodeTemplate{file: c.pathInFolder(pagingFile), cfg: cfg, tree: tree}).copyFiles(c.pathInFolder(node),
 		node); err != nil {
 		return err
 	}
@@ -151,7 +151,7 @@ func (c *Ceremony) addPaging(node string) error {
 	}
 	text = slices.Concat(text, []byte("\n"), tables)
 	if _, err := config.Parse(text); err != nil {
-		return fmt.Errorf("%s does not fit into %s: %w", c.path(pagingFile), path, err)
+		return fmt.Errorf("%s does not fit into %s: %w", c.pathInFolder(pagingFile), path, err)
 	}
 	c.People.Tell("    %s has the page channels; a node that runs already needs a restart. On its machine, this sends a test:\n"+
 		"        hotlined test-page --config %s", node, strict.Shell(path))
@@ -204,7 +204,7 @@ func parseServices(answer string) (list []string, err error) {
 	return list, nil
 }
 
-func (p *pagingPlan) ask() error {
+func (p *pagingPlan) askAllQuestions() error {
 	for _, pair := range p.Given.WakeSet {
 		key, value, ok := strings.Cut(pair, "=")
 		if !ok {
@@ -240,9 +240,9 @@ func (p *pagingPlan) ask() error {
 	return nil
 }
 
-// answer returns the setting with this key, from Answers.WakeSet or from the people. An optional
-// setting that is left out is "".
-func (p *pagingPlan) answer(key, text, usual string, check func(string) error) (string, error) {
+// askSetting returns the paging setting with this key, from Answers.WakeSet or from a prompt. An
+// optional setting that is left out is "".
+func (p *pagingPlan) askSetting(key, text, usual string, check func(string) error) (string, error) {
 	given := p.given[strings.ToLower(key)]
 	delete(p.given, strings.ToLower(key))
 	skipped := func(answer string) bool { return usual == none && strings.EqualFold(answer, none) }
@@ -256,10 +256,12 @@ func (p *pagingPlan) answer(key, text, usual string, check func(string) error) (
 	if err != nil || skipped(answer) {
 		return "", err
 	}
-	return answer, check(answer) // check also stores the answer, and People need not have called it
+	// Call check again: it also stores the answer, and People may not have called it.
+	return answer, check(answer)
 }
 
-// askChannel adds the table of one channel, and returns as much of it as checking an address needs.
+// askChannel asks for the settings of one page channel and adds them to the plan. It returns the
+// part that is needed to validate officers' addresses.
 func (p *pagingPlan) askChannel(name string) (channel config.Page, err error) {
 	t := table{"name": name, "kind": "http", "preset": name}
 	channel = config.Page{Name: name, Kind: "http", Preset: name}
@@ -267,7 +269,8 @@ func (p *pagingPlan) askChannel(name string) (channel config.Page, err error) {
 		t, channel = table{"name": name, "kind": "smtp"}, config.Page{Name: name, Kind: "smtp"}
 	}
 	list := services[name]
-	if p.given[name+".ca"] != "" { // few need it, so no question offers it
+	if p.given[name+".ca"] != "" {
+		// Few parties need their own CA, so it is accepted as a flag but never prompted for.
 		list = append(slices.Clone(list), setting{key: "ca"})
 	}
 	for _, s := range list {
@@ -278,8 +281,8 @@ func (p *pagingPlan) askChannel(name string) (channel config.Page, err error) {
 		if s.optional {
 			usual = none
 		}
-		if _, err := p.answer(name+"."+s.key, name+": "+s.text, usual,
-			func(answer string) error { return p.set(t, &channel, s.key, answer) }); err != nil {
+		if _, err := p.askSetting(name+"."+s.key, name+": "+s.text, usual,
+			func(answer string) error { return p.applyChannelSetting(t, &channel, s.key, answer) }); err != nil {
 			return channel, err
 		}
 	}
@@ -291,13 +294,14 @@ func (p *pagingPlan) askChannel(name string) (channel config.Page, err error) {
 	return channel, err
 }
 
-// set checks one answer about a channel, and puts it into the channel's table.
-func (p *pagingPlan) set(t table, channel *config.Page, key, answer string) (err error) {
+// applyChannelSetting checks one answer about a channel, and puts it into the channel's table.
+func (p *pagingPlan) applyChannelSetting(t table, channel *config.Page, key, answer string) (err error) {
 	var value any = answer
 	switch {
 	case key == "url":
 		if _, err = request.New(channel.Preset, request.Template{URL: answer}); err == nil {
-			// Every kind has the same rules for a URL, and this one needs no other key.
+			// Validate the URL as that of an alertmanager channel: all kinds have the same URL
+			// rules, and that kind needs no other setting.
 			err = p.validate(table{"page": []table{{"name": channel.Name, "kind": "alertmanager", "url": answer}}})
 		}
 	case key == "server":
@@ -342,7 +346,7 @@ func chooseMailTLS(host, port string) string {
 func (p *pagingPlan) askMaildir() error {
 	t := table{"dir": folderEnvelopes, "mail": "mail", "only_mail": true}
 	p.tree["envelopes"] = t
-	_, err := p.answer("mail.maildir",
+	_, err := p.askSetting("mail.maildir",
 		"mail: Maildir on the first node that receives the answers of parties without nodes",
 		none, func(answer string) error {
 			if !strings.HasPrefix(answer, "/") {
@@ -361,7 +365,7 @@ func (p *pagingPlan) askOfficers(channels []config.Page) (err error) {
 			continue // a reporter is never paged
 		}
 		o := config.Officer{Name: roleNameFromPath(x.Key), Addresses: map[string]string{}}
-		if o.Language, err = p.answer(o.Name+".language",
+		if o.Language, err = p.askSetting(o.Name+".language",
 			o.Name+": Language of the pages: ar, zh, en, fr, ru or es", "en",
 			func(answer string) error {
 				return p.validate(table{"officer": []config.Officer{{Name: o.Name, Language: answer}}})
@@ -369,8 +373,8 @@ func (p *pagingPlan) askOfficers(channels []config.Page) (err error) {
 			return err
 		}
 		for _, channel := range channels {
-			if _, err := p.answer(o.Name+"."+channel.Name,
-				o.Name+": Address on "+channel.Name+", "+addressForm(channel.Name),
+			if _, err := p.askSetting(o.Name+"."+channel.Name,
+				o.Name+": Address on "+channel.Name+", "+addressFormatHint(channel.Name),
 				none, func(answer string) error {
 					address, err := channel.Address(answer)
 					if err == nil {
@@ -394,7 +398,7 @@ func (p *pagingPlan) askOfficers(channels []config.Page) (err error) {
 	return nil
 }
 
-func addressForm(service string) string {
+func addressFormatHint(service string) string {
 	if t, err := request.New(service, request.Template{}); err == nil {
 		return t.Address.Like
 	}
@@ -418,7 +422,7 @@ func (p *pagingPlan) save() error {
 		return err
 	}
 	for name, content := range p.secrets {
-		if err := keys.Replace(p.path(name), content, 0o600); err != nil {
+		if err := keys.Replace(p.pathInFolder(name), content, 0o600); err != nil {
 			return err
 		}
 	}
@@ -426,5 +430,5 @@ func (p *pagingPlan) save() error {
 	if err != nil {
 		return err
 	}
-	return keys.Replace(p.path(pagingFile), append([]byte(pagingHead), text...), 0o600)
+	return keys.Replace(p.pathInFolder(pagingFile), append([]byte(pagingHead), text...), 0o600)
 }

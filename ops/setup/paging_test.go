@@ -38,7 +38,7 @@ func TestSetupConfiguresPagesAndMail(t *testing.T) {
 	run(t, b, given, true)
 	run(t, b, given, false)
 	service := filepath.Join(t.TempDir(), "XB-1")
-	if err := install(filepath.Join(b, "XB-1"), service, "/var/lib/hotline/XB-1"); err != nil {
+	if err := installNodeFolder(filepath.Join(b, "XB-1"), service, "/var/lib/hotline/XB-1"); err != nil {
 		t.Fatal(err)
 	}
 	for dir, envelopes := range map[string]string{service: "/var/lib/hotline/XB-1/envelopes", filepath.Join(b, "XB-3"): ""} {

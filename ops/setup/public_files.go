@@ -52,10 +52,10 @@ func (c *Ceremony) restorePublicFile(d *hotline.Directory, path *string) error {
 	if err != nil {
 		return err
 	}
-	if err := os.MkdirAll(c.path(listedDir), 0o755); err != nil {
+	if err := os.MkdirAll(c.pathInFolder(listedDir), 0o755); err != nil {
 		return err
 	}
-	*path, c.away[k.Name] = c.path(listedDir, k.Name+ceremony.PublicExt), true
+	*path, c.away[k.Name] = c.pathInFolder(listedDir, k.Name+ceremony.PublicExt), true
 	return ceremony.ReplaceDraft(*path, text)
 }
 
@@ -81,7 +81,7 @@ func (c *Ceremony) printImportSteps() error {
 		return err
 	}
 	c.People.Tell("    A technician or authority gives directory %d to the group that runs:\n\n    hotline --home HOME documents import %s\n",
-		d.Number, strict.Shell(c.path(PublicDir, name)))
+		d.Number, strict.Shell(c.pathInFolder(PublicDir, name)))
 	if len(c.page.Nodes) > 1 {
 		c.People.Tell("    A group that has never run needs no import. Start each of its nodes once with: hotline node start NODE --new-group")
 	}

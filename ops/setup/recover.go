@@ -27,7 +27,7 @@ func (c *Ceremony) CloseLog(file string, absent []hotline.Party) (*Changed, erro
 	if err != nil {
 		return nil, err
 	}
-	changed.Next = []Step{{Text: "Carry the folder " + c.path(PublicDir) +
+	changed.Next = []Step{{Text: "Carry the folder " + c.pathInFolder(PublicDir) +
 		" to the node on which the recovery began, and run there:",
 		Command: "hotlined recover --documents " + PublicDir}}
 	return changed, nil
@@ -38,7 +38,9 @@ func (c *Ceremony) closeLog(r *recovery.Record, confirmed []hotline.Party) error
 	if err != nil {
 		return err
 	}
-	for _, m := range c.docs.Convention().Parties { // the node may have had an older convention
+	for _, m := range c.docs.Convention().Parties {
+		// Add members that the record does not mention, because the node may have had an older
+		// convention.
 		if _, answered := r.Heads[m.Party]; !answered && m.Party != c.party && !slices.Contains(r.Absent, m.Party) {
 			r.Absent = append(r.Absent, m.Party)
 		}
@@ -58,8 +60,8 @@ func (c *Ceremony) closeLog(r *recovery.Record, confirmed []hotline.Party) error
 	return nil
 }
 
-// largestVerifiedHead verifies the heads of a record, which came from a machine with a network, and
-// returns the largest.
+// largestVerifiedHead verifies the log heads in a recovery record, and returns the largest. The
+// record is not trusted, because it came from a networked machine.
 func (c *Ceremony) largestVerifiedHead(r *recovery.Record) (*recovery.Head, error) {
 	held := c.docs.Directory(c.party)
 	switch {
@@ -88,7 +90,8 @@ func (c *Ceremony) largestVerifiedHead(r *recovery.Record) (*recovery.Head, erro
 	return r.Last(), nil
 }
 
-// confirmAbsentParties demands each absent party by name, so that --yes alone cannot skip one.
+// confirmAbsentParties requires the user to name each party that has not answered, so that --yes
+// alone cannot skip one.
 func (c *Ceremony) confirmAbsentParties(absent, confirmed []hotline.Party) error {
 	for _, p := range confirmed {
 		if !slices.Contains(absent, p) {

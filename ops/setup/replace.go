@@ -18,10 +18,11 @@ import (
 
 // Replacement describes the machine that replaces a node.
 type Replacement struct {
-	Node            string // the node that leaves
-	Address         string // IP:port of the new machine; if empty, the user is asked
-	Settings        string // folder or configuration of a node, as on its machine; "": ask
-	WithoutChannels bool   // accept settings without a page channel
+	Node    string // the node that leaves
+	Address string // IP:port of the new machine; if empty, the user is asked
+	// folder or configuration file to copy the settings from; if empty, the user is asked
+	Settings        string
+	WithoutChannels bool // accept settings without a page channel
 }
 
 // ReplaceNode signs a directory with a new node instead of an old one, and makes the new node's
@@ -48,7 +49,7 @@ func (c *Ceremony) replaceNodeInDraft(r Replacement) error {
 			"move its folder and data to the new machine, or restore a backup there (ops/RUNBOOK.md, Replace a machine)",
 			"%s is the only node of %s, so a new node has no group to copy the log from", r.Node, c.party)
 	}
-	addr, err := c.newAddress(r.Address, old)
+	addr, err := c.askNewNodeAddress(r.Address, old)
 	if err != nil {
 		return err
 	}
@@ -63,7 +64,8 @@ func (c *Ceremony) replaceNodeInDraft(r Replacement) error {
 	if err := c.inheritConfig(model, name, addr); err != nil {
 		return err
 	}
-	// Public files that people brought may have any name.
+	// Identify the old node by each file's content, because a public key file made elsewhere may
+	// have any name.
 	var kept []string
 	for _, file := range c.page.Nodes {
 		node, err := ceremony.LoadPublicKey(file, keys.PurposeTLS)
@@ -74,11 +76,12 @@ func (c *Ceremony) replaceNodeInDraft(r Replacement) error {
 			kept = append(kept, file)
 		}
 	}
-	c.page.Nodes = append(kept, c.path(nodeFile(name)))
+	c.page.Nodes = append(kept, c.pathInFolder(nodePublicKeyPath(name)))
 	return nil
 }
 
-// alreadyReplacedError returns errNoChange if the job was done before, and a refusal otherwise.
+// alreadyReplacedError returns errNoChange if an earlier run has replaced the node as requested,
+// and a refusal otherwise.
 func (c *Ceremony) alreadyReplacedError(r Replacement) error {
 	held := c.docs.Directory(c.party)
 	_, next := c.findReplacedNode(r.Node)
@@ -98,7 +101,8 @@ func (c *Ceremony) alreadyReplacedError(r Replacement) error {
 	return errNoChange
 }
 
-// findReplacedNode returns a node that has left, and the present node that took its place, or nil.
+// findReplacedNode returns the named node from an earlier directory, and the current node that
+// replaced it, or nil.
 func (c *Ceremony) findReplacedNode(name string) (old, next *hotline.Node) {
 	list := c.docs.Of(c.party)
 	for i := len(list) - 1; i > 0; i-- {
@@ -115,7 +119,7 @@ func (c *Ceremony) findReplacedNode(name string) (old, next *hotline.Node) {
 	return nil, nil
 }
 
-func (c *Ceremony) newAddress(given string, old *hotline.Node) (netip.AddrPort, error) {
+func (c *Ceremony) askNewNodeAddress(given string, old *hotline.Node) (netip.AddrPort, error) {
 	check := func(text string) error {
 		a, err := netip.ParseAddrPort(withDefaultPort(text))
 		if err != nil || a.Addr().IsUnspecified() || a.Port() == 0 {
@@ -165,7 +169,7 @@ func (c *Ceremony) makeUnlistedNode(name string, addr netip.AddrPort) error {
 	if err := c.makeNode(name, addr.String()); err != nil {
 		return err
 	}
-	public, err := ceremony.LoadPublicKey(c.path(nodeFile(name)), keys.PurposeTLS)
+	public, err := ceremony.LoadPublicKey(c.pathInFolder(nodePublicKeyPath(name)), keys.PurposeTLS)
 	if err != nil || public.Address == addr.String() {
 		return err
 	}
@@ -174,7 +178,7 @@ func (c *Ceremony) makeUnlistedNode(name string, addr netip.AddrPort) error {
 	if err != nil {
 		return err
 	}
-	return ceremony.ReplaceDraft(c.path(nodeFile(name)), text)
+	return ceremony.ReplaceDraft(c.pathInFolder(nodePublicKeyPath(name)), text)
 }
 
 // replacementSteps returns the instructions to follow on the machines. They are derived from the
@@ -182,7 +186,8 @@ func (c *Ceremony) makeUnlistedNode(name string, addr netip.AddrPort) error {
 func (c *Ceremony) replacementSteps(name, path string) ([]Step, error) {
 	old, next := c.findReplacedNode(name)
 	if next == nil {
-		return nil, fmt.Errorf("the directories in %s do not show which node replaces %s", c.path(PublicDir), name)
+		return nil, fmt.Errorf("the directories in %s do not show which node replaces %s",
+			c.pathInFolder(PublicDir), name)
 	}
 	nodes := c.docs.Directory(c.party).Nodes
 	survivor := nodes[slices.IndexFunc(nodes, func(n hotline.Node) bool {
@@ -203,9 +208,9 @@ func (c *Ceremony) replacementSteps(name, path string) ([]Step, error) {
 		steps = append(steps, stop)
 	}
 	steps = append(steps, Step{Text: fmt.Sprintf("Carry %s to the new machine, at %s. It holds secret keys.",
-		c.path(next.Name), next.Addr)})
+		c.pathInFolder(next.Name), next.Addr)})
 	if !c.away[next.Name] {
-		needs, err := missingFileSteps(c.path(next.Name))
+		needs, err := missingFileSteps(c.pathInFolder(next.Name))
 		if err != nil {
 			return nil, err
 		}
@@ -215,7 +220,8 @@ func (c *Ceremony) replacementSteps(name, path string) ([]Step, error) {
 		Step{Text: "Start " + next.Name + ". Run there as root:", Command: "hotline node start " + next.Name},
 		Step{Text: "Check until no finding names " + name + " or " + next.Name + ":",
 			Command: "hotlined ready --config " + configOf(next.Name)})
-	if old.Addr != next.Addr { // last: the group may need its vote until the new node has one
+	if old.Addr != next.Addr {
+		// Stop the old node last: the group may need its vote until the new node can vote.
 		steps = append(steps, stop)
 	}
 	return steps, nil

@@ -38,13 +38,15 @@ func (c *Ceremony) RotateKeys() (*Changed, error) {
 			"afterwards. No node needs a restart. Run on each:",
 		Command: "sudo hotlined keys add " + strict.Shell(filepath.Base(set))})
 	r.Next = append(r.Next, Step{Text: "Check the party:", Command: "sudo hotlined ready"},
-		Step{Text: "Renew the copy of " + c.path(ceremony.GroupDir) + " in the safe: no backup of a node holds keys."})
+		Step{Text: "Renew the copy of " + c.pathInFolder(ceremony.GroupDir) +
+			" in the safe: no backup of a node holds keys."})
 	return r, nil
 }
 
 func (c *Ceremony) makeNextKeys() error {
-	file := c.path(ceremony.GroupDir, passphraseFile)
-	if there, err := exists(file); err != nil || !there { // a new passphrase would fit no node
+	file := c.pathInFolder(ceremony.GroupDir, passphraseFile)
+	if there, err := exists(file); err != nil || !there {
+		// Do not generate a missing passphrase: the nodes use the existing one.
 		return errors.Join(err, officer.Refuse(hotline.CodeNeed,
 			"copy the file passphrase from the folder of a node to there",
 			"%s is missing", file))
@@ -53,12 +55,14 @@ func (c *Ceremony) makeNextKeys() error {
 	if err != nil {
 		return err
 	}
-	// party.toml may name a key folder outside group/, and is about to lose that reference.
-	if _, err := ceremony.OpenKeyring(c.path(ceremony.GroupDir), pass).Add(ceremony.OpenKeyring(c.page.Group, pass),
+	// Copy the current keys into group/ first, because party.toml may name a key folder elsewhere
+	// and is about to lose that reference.
+	if _, err := ceremony.OpenKeyring(c.pathInFolder(ceremony.GroupDir),
+		pass).Add(ceremony.OpenKeyring(c.page.Group, pass),
 		c.needsKey); err != nil {
 		return err
 	}
-	c.page.Group = c.path(ceremony.GroupDir, strconv.FormatUint(c.page.Number, 10))
+	c.page.Group = c.pathInFolder(ceremony.GroupDir, strconv.FormatUint(c.page.Number, 10))
 	if _, err := ceremony.LoadGroup(c.page.Group); !errors.Is(err, fs.ErrNotExist) {
 		return err // the error is nil if an earlier run has made the keys
 	}
@@ -74,7 +78,7 @@ func (c *Ceremony) currentKeysDir() string {
 	if c.page != nil {
 		return c.page.Group
 	}
-	return c.path(ceremony.GroupDir)
+	return c.pathInFolder(ceremony.GroupDir)
 }
 
 // needsKey reports whether a signed directory of the party names a key that is not destroyed.
@@ -96,7 +100,7 @@ func (c *Ceremony) copyKeys(dir string, purposes ...string) error {
 	if err != nil {
 		return err
 	}
-	_, err = ceremony.OpenKeyring(dir, pass).Add(ceremony.OpenKeyring(c.path(ceremony.GroupDir), pass),
+	_, err = ceremony.OpenKeyring(dir, pass).Add(ceremony.OpenKeyring(c.pathInFolder(ceremony.GroupDir), pass),
 		func(purpose string, id keys.ID) bool {
 			return slices.Contains(purposes, purpose) && c.needsKey(purpose, id)
 		})
@@ -128,8 +132,9 @@ func (c *Ceremony) retiredKeys() (list []retiredKey) {
 	return list
 }
 
-// retiredKey returns the sealing key of a directory, or says which ones can be destroyed.
-func (c *Ceremony) retiredKey(number uint64) (retiredKey, error) {
+// findRetiredKey returns the retired sealing key of the directory with this number. If there is
+// none, the error lists the keys that can be destroyed.
+func (c *Ceremony) findRetiredKey(number uint64) (retiredKey, error) {
 	newest := c.docs.Directory(c.party)
 	if !newest.KeepsLog() {
 		return retiredKey{}, officer.Refuse(hotline.CodeDocument,
@@ -162,7 +167,7 @@ func (c *Ceremony) retiredKey(number uint64) (retiredKey, error) {
 func (c *Ceremony) DestroyKey(number uint64) (*Changed, error) {
 	name := fmt.Sprintf("hotline key destroy %d", number)
 	r, err := c.runJob(job{name: name, edit: func() error {
-		k, err := c.retiredKey(number)
+		k, err := c.findRetiredKey(number)
 		if err != nil {
 			return err
 		}
@@ -186,10 +191,10 @@ func (c *Ceremony) DestroyKey(number uint64) (*Changed, error) {
 
 // FinishDestruction removes a key that is ordered destroyed from the party's folder.
 func (c *Ceremony) FinishDestruction(number uint64) (*Changed, error) {
-	if err := c.open(); err != nil {
+	if err := c.openPartyFolder(); err != nil {
 		return nil, err
 	}
-	k, err := c.retiredKey(number)
+	k, err := c.findRetiredKey(number)
 	if err != nil {
 		return nil, err
 	}
@@ -210,11 +215,11 @@ func (c *Ceremony) FinishDestruction(number uint64) (*Changed, error) {
 	if err != nil {
 		return nil, err
 	}
-	dirs := []string{c.path(ceremony.GroupDir)}
+	dirs := []string{c.pathInFolder(ceremony.GroupDir)}
 	for _, f := range folders {
 		// A node that runs in this folder knows best whether it still needs the key.
-		if runs, _ := exists(c.path(f.Name(), folderData)); f.IsDir() && !runs {
-			dirs = append(dirs, c.path(f.Name(), keysDir))
+		if runs, _ := exists(c.pathInFolder(f.Name(), folderData)); f.IsDir() && !runs {
+			dirs = append(dirs, c.pathInFolder(f.Name(), keysDir))
 		}
 	}
 	for _, dir := range dirs {

@@ -22,7 +22,7 @@ func TestFoldersHoldRetiredKeysUntilDestroyed(t *testing.T) {
 		doJob(t, a, time.Now(), (*Ceremony).RotateKeys)
 	}
 	c := &Ceremony{Dir: a, People: &fakePeople{t: t}, Now: time.Now, Cost: keys.TestnetCost()}
-	if err := c.open(); err != nil {
+	if err := c.openPartyFolder(); err != nil {
 		t.Fatal(err)
 	}
 	own := c.docs.Of("XA")
@@ -62,7 +62,7 @@ func TestFoldersHoldRetiredKeysUntilDestroyed(t *testing.T) {
 
 	doJob(t, a, time.Now(), func(c *Ceremony) (*Changed, error) {
 		return c.runJob(job{name: "test", edit: func() error {
-			c.page.Nodes = []string{c.path(nodeFile("XA-2"))}
+			c.page.Nodes = []string{c.pathInFolder(nodePublicKeyPath("XA-2"))}
 			return c.makeNode("XA-2", "192.0.2.9")
 		}})
 	})

@@ -43,7 +43,7 @@ func (n *Node) startService(ctx context.Context, cfg *config.Config, places serv
 		return err
 	}
 	if !there {
-		if err := install(n.Dir, dir, filepath.Join(places.data, cfg.Node)); err != nil {
+		if err := installNodeFolder(n.Dir, dir, filepath.Join(places.data, cfg.Node)); err != nil {
 			return err
 		}
 		n.Tell("    %s is the folder of the service; remove %s", dir, n.Dir)
@@ -53,8 +53,8 @@ func (n *Node) startService(ctx context.Context, cfg *config.Config, places serv
 			return err
 		}
 	}
-	if err := n.prepare(ctx, dir); err != nil {
-		// hotlined makes the service user the owner of what it writes
+	// No second chown is needed: hotlined makes the service user the owner of what it writes.
+	if err := n.checkAndFoundGroup(ctx, dir); err != nil {
 		return err
 	}
 	if out, err := exec.CommandContext(ctx, "systemctl", "enable", "--now", unit).CombinedOutput(); err != nil {
@@ -70,10 +70,11 @@ func (n *Node) startService(ctx context.Context, cfg *config.Config, places serv
 	return nil
 }
 
-// install copies a node's folder to the service's location, and rewrites the data and passphrase
-// paths in its configuration.
-func install(from, to, data string) error {
-	own := []string{folderData, logFile, pidFile} // left by a node that ran in the folder
+// installNodeFolder copies a node's folder to the service's location, and rewrites the data and
+// passphrase paths in its configuration.
+func installNodeFolder(from, to, data string) error {
+	// Do not copy the files that a node left when it ran in this folder.
+	own := []string{folderData, logFile, pidFile}
 	return filepath.WalkDir(from, func(path string, e fs.DirEntry, err error) error {
 		if err != nil {
 			return err

@@ -37,7 +37,7 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// Names in the folder of a party.
+// Names of files and subfolders in a party's folder.
 const (
 	PageFile       = "party.toml"
 	NetworksFile   = "networks.txt"
@@ -63,7 +63,7 @@ type Question struct {
 // People is the ceremony's user interface: it asks questions and shows progress.
 type People interface {
 	Answer(q Question) (string, error)
-	// Agree reports whether the people say yes.
+	// Agree asks a yes-or-no question, and reports whether the answer is yes.
 	Agree(text string) (bool, error)
 	// Secret asks for a key's passphrase. fresh is set if the key is being created.
 	Secret(label string, fresh bool) ([]byte, error)
@@ -74,40 +74,44 @@ type People interface {
 type Answers struct {
 	Party string
 	Nodes []string // the nodes' addresses, as IP:port
-	// address for envelopes, of a party without nodes; "none": the party has nodes
+	// Post is the address for envelopes to a party without nodes. "none" means that the party has
+	// nodes.
 	Post     string
 	Networks []string // the party's networks, in CIDR notation
 	Officers []string // the officers, each as NAME=ROLE,ROLE
 	From     []string // public folders of other parties
 	Name     string   // name of the convention, if a new one is made
 	Profile  string   // profile of the convention, if a new one is made
-	Advisers []string // of a new convention: codes of the members that only advise
-	Suite    uint64   // of a new convention; 0: the newest that all parties speak
-	RootKey  string   // path of the root key, or its address in a token; "": root.key in the folder
-	Source   string   // where officers' passphrases come from, as in their settings; "": prompt
-	Spare    string   // folder for the spare copy of the root key; "": spare in the party's folder
-	LockOut  bool     // allow a directory that leaves no officer able to act
-	NoStart  bool     // do not start any node
-	Wake     []string // the services that wake people, in the order to try them
-	SendTo   []string // of a party without nodes: where its envelopes go, each as PARTY=ADDRESS
-	WakeSet  []string // answers about these services and the officers' addresses, each as KEY=VALUE
+	Advisers []string // members that only advise, if a new convention is made
+	Suite    uint64   // suite of a new convention; 0 selects the newest that all parties support
+	// path or token address of the root key; defaults to root.key in the party's folder
+	RootKey string
+	Source  string // source of officers' passphrases, as in their settings; defaults to a prompt
+	// folder for the spare copy of the root key; defaults to spare in the party's folder
+	Spare   string
+	LockOut bool     // allow a directory that leaves no officer able to act
+	NoStart bool     // do not start any node
+	Wake    []string // the services that wake people, in the order to try them
+	SendTo  []string // for a party without nodes, where its envelopes go, each as PARTY=ADDRESS
+	WakeSet []string // answers about these services and the officers' addresses, each as KEY=VALUE
 }
 
 // Ceremony is the setup of one party.
 type Ceremony struct {
-	Dir     string // "": named like the party, in the working directory
+	Dir     string // the party's folder; defaults to the party's code, in the working directory
 	Given   Answers
 	People  People
 	Now     func() time.Time
 	Cost    keys.Cost
 	Program string // path of hotlined
 
-	party  hotline.Party
-	root   keys.Signer // the root key, opened once per run
-	page   *ceremony.Page
-	docs   *ceremony.Documents
-	away   map[string]bool   // nodes and officers whose folders were moved off this machine
-	sendTo map[string]string // of a party without nodes: where its envelopes go, by party
+	party hotline.Party
+	root  keys.Signer // the root key, opened once per run
+	page  *ceremony.Page
+	docs  *ceremony.Documents
+	away  map[string]bool // nodes and officers whose folders were moved off this machine
+	// for a party without nodes, the address to which each party's envelopes go
+	sendTo map[string]string
 }
 
 // Result is the state of a party after a run.
@@ -177,11 +181,11 @@ func (c *Ceremony) Run(ctx context.Context) (*Result, error) {
 	return r, nil
 }
 
-func (c *Ceremony) path(names ...string) string {
+func (c *Ceremony) pathInFolder(names ...string) string {
 	return filepath.Join(append([]string{c.Dir}, names...)...)
 }
 
-func (c *Ceremony) time() hotline.Time { return hotline.Time(c.Now().UnixMilli()) }
+func (c *Ceremony) currentTime() hotline.Time { return hotline.Time(c.Now().UnixMilli()) }
 
 func exists(path string) (bool, error) {
 	_, err := os.Stat(path)
@@ -204,7 +208,7 @@ func (c *Ceremony) answerOrAsk(given string, q Question) (string, error) {
 	return given, nil
 }
 
-// requireConsent returns an error unless the people say yes.
+// requireConsent asks a yes-or-no question, and returns an error unless the answer is yes.
 func (c *Ceremony) requireConsent(text string) error {
 	yes, err := c.People.Agree(text)
 	if err == nil && !yes {
@@ -213,7 +217,9 @@ func (c *Ceremony) requireConsent(text string) error {
 	return err
 }
 
-func (c *Ceremony) rootKeyPath() string { return cmp.Or(c.Given.RootKey, c.path(ceremony.RootKeyFile)) }
+func (c *Ceremony) rootKeyPath() string {
+	return cmp.Or(c.Given.RootKey, c.pathInFolder(ceremony.RootKeyFile))
+}
 
 // openRootKey returns the root key. It is opened once a run.
 func (c *Ceremony) openRootKey() (keys.Signer, error) {

@@ -244,13 +244,13 @@ func TestAnswersAreReadAsPeopleTypeThem(t *testing.T) {
 		"nodes":    checkNodes("192.0.2.1, 192.0.2.2;192.0.2.3:4000"),
 		"networks": checkNetworks("198.51.100.0/24, 2001:DB8:a::/48"),
 		"officers": c.checkOfficers("xa-o1=operator, liaison XA-R1=Releaser,authority"),
-		"post":     checkPost("duty@xa.example"),
+		"post":     checkEnvelopeAddress("duty@xa.example"),
 	} {
 		if err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	if checkPost("192.0.2.1:4870 192.0.2.2 192.0.2.3") == nil {
+	if checkEnvelopeAddress("192.0.2.1:4870 192.0.2.2 192.0.2.3") == nil {
 		t.Error("three nodes are taken for an address for envelopes")
 	}
 }
@@ -263,7 +263,7 @@ func TestServiceHasThePlacesOfItsUnit(t *testing.T) {
 	if err := os.MkdirAll(filepath.Join(from, folderData, "raft"), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	if err := install(from, to, "/var/lib/hotline/XA-1"); err != nil {
+	if err := installNodeFolder(from, to, "/var/lib/hotline/XA-1"); err != nil {
 		t.Fatal(err)
 	}
 	cfg, err := config.Load(filepath.Join(to, ConfigFile))

@@ -24,7 +24,7 @@ func (c *Ceremony) partyNeedingOnlySpareKey() hotline.Party {
 		return ""
 	}
 	probe := *c
-	if done, _ := exists(c.path(ChecklistFile)); !done || probe.open() != nil {
+	if done, _ := exists(c.pathInFolder(ChecklistFile)); !done || probe.openPartyFolder() != nil {
 		return ""
 	}
 	if held := probe.docs.Directory(probe.party); held.Number != probe.page.Number ||
@@ -52,7 +52,7 @@ func (c *Ceremony) offerSpareKey() error {
 func (c *Ceremony) makeSpareKey(original string, pass []byte) error {
 	dir := c.Given.Spare
 	if dir == "" {
-		dir = c.path(spareDir)
+		dir = c.pathInFolder(spareDir)
 	}
 	spare := filepath.Join(dir, ceremony.RootKeyFile)
 	a, errSpare := os.Stat(spare)
@@ -80,7 +80,7 @@ func (c *Ceremony) makeSpareKey(original string, pass []byte) error {
 }
 
 func (c *Ceremony) testSpareKey(path string, pass []byte) error {
-	root, err := ceremony.LoadPublicKey(c.path("root"+ceremony.PublicExt), keys.PurposeRoot)
+	root, err := ceremony.LoadPublicKey(c.pathInFolder("root"+ceremony.PublicExt), keys.PurposeRoot)
 	if err != nil {
 		return err
 	}

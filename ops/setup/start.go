@@ -46,8 +46,8 @@ func (c *Ceremony) startSingleNode(ctx context.Context, r *Result) error {
 			len(c.page.Nodes) > 1 {
 			continue
 		}
-		dir := c.path(node.Name)
-		if len(c.page.Nodes) > 1 || !slices.Contains(ownIPs(), addr.Addr()) {
+		dir := c.pathInFolder(node.Name)
+		if len(c.page.Nodes) > 1 || !slices.Contains(localIPs(), addr.Addr()) {
 			c.People.Tell("    Carry %s to the machine with the address %s, and run there, once: %s",
 				dir, addr.Addr(), c.startCommand(node.Name))
 			continue
@@ -57,7 +57,8 @@ func (c *Ceremony) startSingleNode(ctx context.Context, r *Result) error {
 			return err
 		}
 		r.Started = append(r.Started, node.Name)
-		for _, path := range []string{c.path(ceremony.RootKeyFile), c.path(spareDir, ceremony.RootKeyFile)} {
+		for _, path := range []string{c.pathInFolder(ceremony.RootKeyFile),
+			c.pathInFolder(spareDir, ceremony.RootKeyFile)} {
 			if there, err := exists(path); err == nil && there {
 				c.People.Tell("    %s lies on this machine, which has a network: move it to its medium now", path)
 			}
@@ -69,8 +70,8 @@ func (c *Ceremony) startSingleNode(ctx context.Context, r *Result) error {
 // Node is the folder of a node on the machine on which the node runs.
 type Node struct {
 	Dir      string
-	Program  string // path of hotlined; "": next to this program, or in PATH
-	NewGroup bool   // the first start of a group of several nodes
+	Program  string // path of hotlined; by default it is found next to this program, or in PATH
+	NewGroup bool   // set for the first start of a group of several nodes
 	Tell     func(format string, args ...any)
 }
 
@@ -111,7 +112,7 @@ func (n *Node) Start(ctx context.Context) error {
 	if managed, err := exists(packaged.systemd); err != nil || managed {
 		return errors.Join(err, n.startService(ctx, cfg, packaged))
 	}
-	if err := n.prepare(ctx, n.Dir); err != nil {
+	if err := n.checkAndFoundGroup(ctx, n.Dir); err != nil {
 		return err
 	}
 	ended, err := n.spawnDaemon()
@@ -148,8 +149,8 @@ func findDaemon() (string, error) {
 	return path, nil
 }
 
-// prepare has hotlined check the folder and, if requested, declare a new group.
-func (n *Node) prepare(ctx context.Context, dir string) error {
+// checkAndFoundGroup has hotlined check the folder and, if requested, declare a new group.
+func (n *Node) checkAndFoundGroup(ctx context.Context, dir string) error {
 	verbs := []string{"check"}
 	if n.NewGroup {
 		verbs = append(verbs, "found")

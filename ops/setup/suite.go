@@ -7,18 +7,18 @@ import (
 	"example.org/hotline/ops/ceremony"
 )
 
-// unstatedSuite is the suite of a party without a version file: the programs that wrote public
-// folders without one speak suite 2.
+// unstatedSuite is the suite assumed for a party without a version file. Releases that wrote no
+// such file support suite 2.
 const unstatedSuite = hotline.Suite2
 
-// suiteAdds says in people's words what each suite adds to the one before.
+// suiteAdds describes, for the people at the ceremony, what each suite adds to the one before.
 var suiteAdds = map[uint64]string{
 	hotline.Suite2: "questions, seats, contacts, lists of networks, files, parties without nodes",
 	hotline.Suite3: "requests with outcomes, coded advice, advisers, readers, questions to more than 24 parties",
 }
 
-// chooseSuite returns the suite of a new convention with these other parties: the one asked for, or
-// else the newest that all speak. It tells the people why, and what an older suite lacks.
+// chooseSuite returns the suite for a new convention: the one requested, or else the newest that
+// all parties support. It prints the reason, and what an older suite lacks.
 func (c *Ceremony) chooseSuite(others []*ceremony.PublicKey) uint64 {
 	common := uint64(hotline.MaxSuite)
 	var limits []string

@@ -33,7 +33,7 @@ func (c *Ceremony) writeVersion() error {
 	if err != nil {
 		return err
 	}
-	path, text := c.path(PublicDir, versionFile), append(text, '\n')
+	path, text := c.pathInFolder(PublicDir, versionFile), append(text, '\n')
 	if old, err := os.ReadFile(path); err == nil && bytes.Equal(old, text) {
 		return nil
 	}
@@ -52,7 +52,9 @@ func readVersion(path string) (*version, []byte, error) {
 	return v, text, nil
 }
 
-func (c *Ceremony) versionFilePath(p string) string { return c.path(listedDir, p+"-"+versionFile) }
+func (c *Ceremony) versionFilePath(p string) string {
+	return c.pathInFolder(listedDir, p+"-"+versionFile)
+}
 
 // importVersion copies the version file from another party's public folder. A bad one does not stop
 // the ceremony.
@@ -64,7 +66,7 @@ func (c *Ceremony) importVersion(from string) error {
 		}
 		return nil
 	}
-	if err := os.MkdirAll(c.path(listedDir), 0o755); err != nil {
+	if err := os.MkdirAll(c.pathInFolder(listedDir), 0o755); err != nil {
 		return err
 	}
 	return ceremony.ReplaceDraft(c.versionFilePath(string(v.Party)), text)
