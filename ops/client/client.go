@@ -40,7 +40,7 @@ func Open(ctx context.Context, home string) (*Client, error) {
 	warn := func(err error) { slog.Warn("hotline: " + err.Error()) }
 	s, err := officer.Open(ctx, officer.Options{Home: home, Warn: warn})
 	if err != nil {
-		return nil, explain(ctx, err)
+		return nil, toClientError(ctx, err)
 	}
 	return New(s), nil
 }
@@ -49,9 +49,9 @@ func Open(ctx context.Context, home string) (*Client, error) {
 func New(s *officer.Session) *Client { return &Client{session: s, renewed: time.Now()} }
 
 // Close ends the connection and releases the key.
-func (c *Client) Close() { c.current().Close() }
+func (c *Client) Close() { c.currentSession().Close() }
 
-func (c *Client) current() *officer.Session {
+func (c *Client) currentSession() *officer.Session {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.session
@@ -61,11 +61,13 @@ func (c *Client) current() *officer.Session {
 // since the group's keys may have been rotated.
 const documentsMaxAge = time.Minute
 
-// renew fetches new documents if the last fetch is older than maxAge, and returns the session.
-func (c *Client) renew(ctx context.Context, maxAge time.Duration) (*officer.Session, error) {
+// refreshDocuments fetches new documents if the last fetch is older than maxAge, and returns the
+// session.
+func (c *Client) refreshDocuments(ctx context.Context, maxAge time.Duration) (*officer.Session, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if time.Since(c.renewed) < maxAge || c.session.Self.Has(hotline.Reporter) { // a reporter gets no documents
+	if time.Since(c.renewed) < maxAge || c.session.Self.Has(hotline.Reporter) {
+		// Nodes do not send documents to a key with the reporter role.
 		return c.session, nil
 	}
 	next, err := c.session.Renewed(ctx)
@@ -76,15 +78,16 @@ func (c *Client) renew(ctx context.Context, maxAge time.Duration) (*officer.Sess
 	return next, nil
 }
 
-func (c *Client) warn(err error) {
-	if warn := c.current().Warn; warn != nil {
+func (c *Client) reportWarning(err error) {
+	if warn := c.currentSession().Warn; warn != nil {
 		warn(err)
 	}
 }
 
-// explain returns err as an *Error, or the error of ctx if that caused it. An unknown outcome stays
-// one, because the caller must not take it for a refusal.
-func explain(ctx context.Context, err error) error {
+// toClientError returns err as an *Error, or ctx's error if ctx has ended. An error that means
+// "outcome unknown" is never replaced, because the caller must know that the request may have
+// succeeded.
+func toClientError(ctx context.Context, err error) error {
 	if err == nil {
 		return nil
 	}

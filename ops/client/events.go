@@ -28,28 +28,28 @@ type Event = desk.Event
 // is the start of the log. Every node gives the same events, so none is skipped or repeated across
 // restarts and changes of leader. An error ends the sequence.
 func (c *Client) Events(ctx context.Context, after string) iter.Seq2[Event, error] {
-	return c.events(ctx, after, false)
+	return c.iterateEvents(ctx, after, false)
 }
 
 // Follow is like Events, but waits for new events, and for nodes that cannot be reached. It ends
 // only with an error: that of ctx, or a refusal of the key or the cursor.
 func (c *Client) Follow(ctx context.Context, after string) iter.Seq2[Event, error] {
-	return c.events(ctx, after, true)
+	return c.iterateEvents(ctx, after, true)
 }
 
-func (c *Client) events(ctx context.Context, after string, follow bool) iter.Seq2[Event, error] {
+func (c *Client) iterateEvents(ctx context.Context, after string, follow bool) iter.Seq2[Event, error] {
 	return func(yield func(Event, error) bool) {
 		r := &desk.EventsRequest{After: after, Wait: follow}
 		for {
 			v, err := c.nextEvents(ctx, r)
 			if err != nil {
-				yield(Event{}, explain(ctx, err))
+				yield(Event{}, toClientError(ctx, err))
 				return
 			}
 			if slices.ContainsFunc(v.Events, func(e Event) bool { return e.Type == desk.EventPublished }) {
-				// The directory may name other nodes.
-				if _, err := c.renew(ctx, 0); err != nil && ctx.Err() == nil {
-					c.warn(fmt.Errorf("cannot fetch new documents: %w", err))
+				// Fetch the new documents, because a new directory may list other nodes.
+				if _, err := c.refreshDocuments(ctx, 0); err != nil && ctx.Err() == nil {
+					c.reportWarning(fmt.Errorf("cannot fetch new documents: %w", err))
 				}
 			}
 			for _, e := range v.Events {
@@ -64,16 +64,17 @@ func (c *Client) events(ctx context.Context, after string, follow bool) iter.Seq
 	}
 }
 
-// busyAttempts limits the attempts of a request that does not wait. It is enough to ask each node.
+// busyAttempts limits the attempts of an events request outside Follow. It allows one attempt for
+// each node of the largest group.
 const busyAttempts = hotline.MaxNodes
 
 // nextEvents sends a request, and repeats it after temporary failures.
 func (c *Client) nextEvents(ctx context.Context, r *desk.EventsRequest) (*desk.EventsView, error) {
 	for attempt, warned := 1, false; ; attempt++ {
-		v, err := c.current().Connection().Events(ctx, r)
+		v, err := c.currentSession().Connection().Events(ctx, r)
 		switch {
 		case err == nil && warned:
-			c.warn(fmt.Errorf("the group answers again, after %d attempts", attempt))
+			c.reportWarning(fmt.Errorf("the group answers again, after %d attempts", attempt))
 			return v, nil
 		case err == nil || ctx.Err() != nil:
 			return v, err
@@ -81,7 +82,7 @@ func (c *Client) nextEvents(ctx context.Context, r *desk.EventsRequest) (*desk.E
 		case !r.Wait || !isTemporary(officer.Explain(err)):
 			return nil, err
 		case !warned:
-			c.warn(fmt.Errorf("no events for now, still trying: %s", officer.Explain(err).Text))
+			c.reportWarning(fmt.Errorf("no events for now, still trying: %s", officer.Explain(err).Text))
 			warned = true
 		}
 		sleep.For(ctx, hotline.DeskRetry)

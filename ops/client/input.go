@@ -34,14 +34,14 @@ type Detection struct {
 // Detect is idempotent, so call it again after any error. If a detection with the same key and
 // status exists, whoever entered it, Detect logs nothing and returns that case with opened false.
 func (c *Client) Detect(ctx context.Context, d Detection) (id hotline.CaseID, opened bool, err error) {
-	sent, err := c.detect(ctx, &d)
+	sent, err := c.submitDetection(ctx, &d)
 	if err != nil {
-		return id, false, explain(ctx, err)
+		return id, false, toClientError(ctx, err)
 	}
 	return *sent.Statement.InCase(), !sent.Place.Existing, nil
 }
 
-func (c *Client) detect(ctx context.Context, d *Detection) (*view.Sent, error) {
+func (c *Client) submitDetection(ctx context.Context, d *Detection) (*view.Sent, error) {
 	text, err := strict.Text([]byte(d.Text)) // ticket systems end lines with CR LF
 	if err != nil {
 		return nil, officer.Wrong("text", "%v", err)
@@ -59,7 +59,7 @@ func (c *Client) detect(ctx context.Context, d *Detection) (*view.Sent, error) {
 	if d.TLP != 0 {
 		given["tlp"] = []string{d.TLP.String()}
 	}
-	s, err := c.renew(ctx, documentsMaxAge)
+	s, err := c.refreshDocuments(ctx, documentsMaxAge)
 	if err != nil {
 		return nil, err
 	}
@@ -70,7 +70,8 @@ func (c *Client) detect(ctx context.Context, d *Detection) (*view.Sent, error) {
 	return s.Signer().DetectOnce(ctx, m, d.Key)
 }
 
-// Receipt is the group's signed word that some hits wait in triage. Keys has one key for each hit.
+// Receipt is the group's signed confirmation that it has queued some hits for triage. Keys has one
+// key for each hit.
 type Receipt struct {
 	hotline.HitReceipt
 	Raw []byte `json:"raw"` // the signed encoding
@@ -86,7 +87,7 @@ const hitBatchSize = 64
 //
 // The receipts cover the hits in order. After an error they cover those that were queued.
 func (c *Client) SubmitHits(ctx context.Context, hits []hotline.Hit) (receipts []Receipt, err error) {
-	s, err := c.renew(ctx, documentsMaxAge)
+	s, err := c.refreshDocuments(ctx, documentsMaxAge)
 	for err == nil && len(hits) > 0 {
 		n, size := 0, 0
 		for ; n < min(len(hits), hitBatchSize); n++ {
@@ -100,7 +101,7 @@ func (c *Client) SubmitHits(ctx context.Context, hits []hotline.Hit) (receipts [
 		}
 		hits = hits[n:]
 	}
-	return receipts, explain(ctx, err)
+	return receipts, toClientError(ctx, err)
 }
 
 // submitBatch sends hits in one request. It returns both a receipt and an error if the group took

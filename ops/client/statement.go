@@ -18,7 +18,8 @@ import (
 type Statement struct {
 	*hotline.Statement // ID, Header and the signed bytes
 
-	Body         hotline.Body    // the content; its type follows from Header.Kind, such as *hotline.Alert
+	// the content; its type follows from Header.Kind, such as *hotline.Alert
+	Body         hotline.Body
 	Text         string          // the author's own words, if any
 	Facts        *hotline.Facts  // the coded facts and indicators, or nil
 	Observations hotline.Traffic // the observed traffic
@@ -31,19 +32,20 @@ type Statement struct {
 // node: the error has the code "bad-signature" if the signatures do not verify under the signed
 // directories, and "unreadable" if the content is missing or is not what the author signed.
 func (c *Client) Read(ctx context.Context, id string) (*Statement, error) {
-	st, err := c.read(ctx, officer.PlainID(id))
-	return st, explain(ctx, err)
+	st, err := c.readAndVerify(ctx, officer.PlainID(id))
+	return st, toClientError(ctx, err)
 }
 
-func (c *Client) read(ctx context.Context, id string) (*Statement, error) {
-	s := c.current()
+func (c *Client) readAndVerify(ctx context.Context, id string) (*Statement, error) {
+	s := c.currentSession()
 	v, st, err := s.Connection().Find(ctx, id)
 	if err != nil {
 		return nil, err
 	}
 	show := "hotline show " + st.ID.Short()
-	if s.Profile().Verify(st) != nil { // the author may be new
-		if s, err = c.renew(ctx, 0); err != nil {
+	if s.Profile().Verify(st) != nil {
+		// The author may be listed only in a newer directory, so fetch documents and verify again.
+		if s, err = c.refreshDocuments(ctx, 0); err != nil {
 			return nil, err
 		}
 		if err := s.Profile().Verify(st); err != nil {

@@ -15,7 +15,7 @@ import (
 
 // AddressForm describes the addresses of a service. The zero value accepts any line of text.
 type AddressForm struct {
-	Like    string // the form in words, with an example
+	Like    string // describes a valid address in words, with an example
 	pattern *regexp.Regexp
 	ignored *regexp.Regexp // separators that people write and the service does not accept
 }

@@ -24,11 +24,11 @@ import (
 type Template struct {
 	Method  string
 	URL     string
-	Headers map[string]string // by canonical name
+	Headers map[string]string // header values, by canonical header name
 	Body    string
-	Expect  string // the beginning of an answer that means delivery; "" accepts any 2xx answer
+	Expect  string // prefix of a response body that means delivery; "" accepts any 2xx response
 
-	Unexpected string // what another answer usually means
+	Unexpected string // what a response without the Expect prefix usually means
 	Address    AddressForm
 }
 
@@ -61,24 +61,26 @@ func escapeURL(s string) string { return strings.ReplaceAll(url.QueryEscape(s), 
 // escapeHeader encodes a value that is not printable ASCII as RFC 2047 describes.
 func escapeHeader(s string) string { return mime.BEncoding.Encode("UTF-8", s) }
 
-func (t *Template) parts() []string {
+func (t *Template) textsWithPlaceholders() []string {
 	return append(slices.Sorted(maps.Values(t.Headers)), t.URL, t.Body)
 }
 
 // Uses reports whether the template holds the placeholder with this name.
 func (t *Template) Uses(name string) bool {
-	return slices.ContainsFunc(t.parts(), func(s string) bool { return strings.Contains(s, "{"+name+"}") })
+	return slices.ContainsFunc(t.textsWithPlaceholders(),
+		func(s string) bool { return strings.Contains(s, "{"+name+"}") })
 }
 
 func (t *Template) mediaType() string {
-	name, _, _ := mime.ParseMediaType(t.Headers["Content-Type"]) // a malformed type is unsupported
+	// A malformed Content-Type gives "", which counts as unsupported.
+	name, _, _ := mime.ParseMediaType(t.Headers["Content-Type"])
 	return name
 }
 
 // Check returns the first fault of the template, beginning with its configuration key. It never
 // quotes the URL, a header's value or the body, which may hold secrets.
 func (t *Template) Check() error {
-	for _, name := range placeholder.FindAllString(strings.Join(t.parts(), " "), -1) {
+	for _, name := range placeholder.FindAllString(strings.Join(t.textsWithPlaceholders(), " "), -1) {
 		if !slices.Contains(placeholders, name) {
 			return fmt.Errorf("url, headers, body: %s is not a placeholder: write %s", name,
 				strings.Join(placeholders, ", "))
@@ -116,7 +118,8 @@ func (t *Template) Build(ctx context.Context, v Values) (*http.Request, error) {
 	body := fill(t.Body, bodyEscapers[t.mediaType()])
 	r, err := http.NewRequestWithContext(ctx, t.Method, fill(target, escapeURL), strings.NewReader(body))
 	if err != nil {
-		return nil, errors.New("url: is not valid with its values filled in") // err quotes the URL
+		// Do not wrap err: it quotes the URL, which may hold a secret.
+		return nil, errors.New("url: is not valid with its values filled in")
 	}
 	switch {
 	case v["user"] != "" && !t.Uses("password"):
