@@ -73,7 +73,7 @@ func (b *Bridge) Run(ctx context.Context) error {
 	defer stop()
 	var once sync.Once
 	return b.forEachTarget(func(t *target) (first error) {
-		if err := t.follow(ctx); err != nil {
+		if err := t.followLog(ctx); err != nil {
 			t.log.Error("the bridge stops: start it again with a key that the group accepts")
 			once.Do(func() { first = err })
 			stop()
@@ -124,7 +124,7 @@ type Status struct {
 	Target  string       `json:"target"`
 	Cursor  string       `json:"cursor"`
 	Waiting int          `json:"waiting"`          // statements that the target has yet to get
-	Oldest  hotline.Time `json:"oldest,omitempty"` // when the first of them was logged
+	Oldest  hotline.Time `json:"oldest,omitempty"` // when the oldest waiting statement was logged
 	Error   string       `json:"error,omitempty"`  // why the last attempt failed
 }
 
@@ -144,7 +144,7 @@ func (b *Bridge) Status(ctx context.Context) (list []Status, err error) {
 			if err != nil {
 				return nil, fmt.Errorf("target %s: %w", t.Name, err)
 			}
-			if t.wants(&e) && t.TLP.allows(e.TLP) {
+			if t.wantsEvent(&e) && t.TLP.allows(e.TLP) {
 				if s.Waiting++; s.Waiting == 1 {
 					s.Oldest = e.Time
 				}

@@ -169,12 +169,12 @@ func TestStatementsOfTheGroupFollowTheirSubject(t *testing.T) {
 		statementItem(4, hotline.KindEscalation, "XB", hotline.TLPAmber, 3, ""))
 	for re, want := range map[byte]bool{2: false, 3: true, 4: true, 5: true} {
 		e := statementItem(9, hotline.KindNonDelivery, "XB", hotline.TLPAmber, re, "").event
-		if got, err := x.isAboutStricter(t.Context(), e); got != want || err != nil {
+		if got, err := x.refersAboveCeiling(t.Context(), e); got != want || err != nil {
 			t.Errorf("about statement %d: withheld %t, %v", re, got, err)
 		}
 	}
 	x.find = func(context.Context, hotline.ID) (*hotline.Statement, error) { return nil, desk.ErrKeyRefused }
-	if _, err := x.findAllowed(t.Context(), hotline.ID{2}); err == nil {
+	if _, err := x.findWithinCeiling(t.Context(), hotline.ID{2}); err == nil {
 		t.Error("a refused key must fail the delivery, not withhold a statement for good")
 	}
 }

@@ -13,11 +13,12 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// This file handles statements whose subject is on the other side of a target's ceiling.
+// This file handles statements that refer to another statement, when only one of the two is within
+// a target's TLP ceiling.
 
-// findAllowed returns a statement if the target may get it. It returns nil if its label is
-// stricter, or if the log lacks it.
-func (t *target) findAllowed(ctx context.Context, id hotline.ID) (*hotline.Statement, error) {
+// findWithinCeiling returns a statement if the target may get it. It returns nil if the statement's
+// TLP label is too strict, or if the log lacks it.
+func (t *target) findWithinCeiling(ctx context.Context, id hotline.ID) (*hotline.Statement, error) {
 	st, err := t.find(ctx, id)
 	if err == nil {
 		if !t.TLP.allows(st.Label()) {
@@ -33,12 +34,13 @@ func (t *target) findAllowed(ctx context.Context, id hotline.ID) (*hotline.State
 	return nil, f
 }
 
-// maxChain limits how many statements of groups are followed, each about the next.
+// maxChain limits how many references are followed from one group-signed statement to the next.
 const maxChain = 8
 
-// isAboutStricter reports whether an event is a group's statement about one that the target may not
-// get. A group labels everything AMBER, but reveals the id and the case of its subject.
-func (t *target) isAboutStricter(ctx context.Context, e *client.Event) (bool, error) {
+// refersAboveCeiling reports whether an event is a group-signed statement that refers to one that
+// the target may not get. Groups label all their statements TLP:AMBER, but these reveal the id and
+// the case of what they refer to.
+func (t *target) refersAboveCeiling(ctx context.Context, e *client.Event) (bool, error) {
 	if t.TLP.allows(hotline.TLPRed) {
 		return false, nil
 	}
@@ -48,7 +50,7 @@ func (t *target) isAboutStricter(ctx context.Context, e *client.Event) (bool, er
 		if re == nil || kind.Rules().Class != hotline.ByGroup || kind == hotline.KindAutomaticAlert {
 			return false, nil
 		}
-		st, err := t.findAllowed(ctx, *re)
+		st, err := t.findWithinCeiling(ctx, *re)
 		if st == nil {
 			return true, err
 		}
@@ -57,20 +59,21 @@ func (t *target) isAboutStricter(ctx context.Context, e *client.Event) (bool, er
 	return true, nil
 }
 
-// announceRetraction tells the target that a statement is no longer in force, if e is its withheld
-// retraction. It stores the time too, because a retraction can overtake its statement.
+// announceRetraction handles a retraction whose TLP label is too strict for the target: it sends a
+// notice without the content. It also stores the time, because a retraction can arrive before the
+// statement that it retracts.
 func (t *target) announceRetraction(ctx context.Context, e *client.Event) error {
 	if e.Kind != hotline.KindRetract || e.Re == nil {
 		return nil
 	}
-	st, err := t.findAllowed(ctx, *e.Re)
+	st, err := t.findWithinCeiling(ctx, *e.Re)
 	if err != nil {
 		return err
 	}
 	if err := makeDir(filepath.Join(t.dir, retractedDir), 0o700); err != nil {
 		return err
 	}
-	if err := writeJSON(t.retractedFile(e.From, *e.Re), e.Time); err != nil {
+	if err := writeJSON(t.retractionTimePath(e.From, *e.Re), e.Time); err != nil {
 		return err
 	}
 	if st == nil || st.Header.From != e.From || st.InCase() == nil {
@@ -81,24 +84,26 @@ func (t *target) announceRetraction(ctx context.Context, e *client.Event) error 
 		Case: st.InCase(), Precedence: h.Precedence, Status: h.Status, TLP: st.Label(), Cursor: e.Cursor}, e.Time))
 }
 
-// announceEarlyRetraction sends the notice for a statement that its withheld retraction overtook.
+// announceEarlyRetraction sends the retraction notice for a statement that arrived after its
+// retraction, if the target could not be given that retraction.
 func (t *target) announceEarlyRetraction(ctx context.Context, e *client.Event) error {
 	var at hotline.Time
-	if err := readJSON(t.retractedFile(e.From, e.ID), &at); err != nil || at == 0 {
+	if err := readJSON(t.retractionTimePath(e.From, e.ID), &at); err != nil || at == 0 {
 		return err
 	}
 	return t.sink.deliver(ctx, retractionNotice(*e, at))
 }
 
-// retractedDir is the subdirectory of a target's state with the time of each withheld retraction.
+// retractedDir is the subdirectory of a target's state that holds the time of each retraction that
+// the target may not get.
 const retractedDir = "retracted"
 
-func (t *target) retractedFile(by hotline.Party, id hotline.ID) string {
+func (t *target) retractionTimePath(by hotline.Party, id hotline.ID) string {
 	return filepath.Join(t.dir, retractedDir, string(by)+"-"+id.String()+".json")
 }
 
-// retractionNotice turns the event of a statement into the notice that it is retracted. The notice
-// has nothing of the retraction but its time, so its id is derived from that of the statement.
+// retractionNotice builds the notice that the statement of e was retracted. The notice reveals only
+// the time of the retraction, so its id is derived from the retracted statement's id.
 func retractionNotice(e client.Event, at hotline.Time) *item {
 	of := e.ID
 	e.ID, e.Kind, e.Re, e.Time = sha256.Sum256([]byte("hotline:retracted:"+of.String())), hotline.KindRetract, &of, at

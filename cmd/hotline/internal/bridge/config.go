@@ -22,7 +22,7 @@ const ConfigFile = "bridge.toml"
 
 const (
 	maxConfig  = 64 << 10
-	maxTargets = 16 // each holds one of the connection's streams
+	maxTargets = 16 // Each target occupies one stream of the connection to the group.
 
 	kindFeed    = "misp"
 	kindMail    = "smtp"
@@ -34,7 +34,7 @@ type targetConfig struct {
 	config.Page
 	TLP   ceiling   `toml:"tlp"`
 	Since startTime `toml:"since"`
-	Dir   string    `toml:"dir"` // of a feed
+	Dir   string    `toml:"dir"` // directory of the MISP feed, for a target of that kind
 }
 
 // ceiling is the strictest TLP label that a target may get.
@@ -61,7 +61,7 @@ func (s *startTime) UnmarshalText(text []byte) (err error) {
 	return err
 }
 
-// targetName keeps a name usable as that of a directory.
+// targetName matches valid target names, which are also used as directory names.
 var targetName = regexp.MustCompile(`^[a-z][a-z0-9-]{1,31}$`)
 
 // loadConfig reads and checks the targets. Relative paths start at home.
@@ -86,7 +86,7 @@ func loadConfig(home string) ([]targetConfig, error) {
 	}
 	for i := range file.Targets {
 		t := &file.Targets[i]
-		err := t.settle(home)
+		err := t.validateAndResolve(home)
 		if err == nil && slices.ContainsFunc(file.Targets[:i], func(other targetConfig) bool {
 			return other.Name == t.Name || t.Dir != "" && other.Dir == t.Dir
 		}) {
@@ -99,8 +99,8 @@ func loadConfig(home string) ([]targetConfig, error) {
 	return file.Targets, nil
 }
 
-// settle checks a target and resolves its paths.
-func (t *targetConfig) settle(home string) error {
+// validateAndResolve checks a target and resolves its paths.
+func (t *targetConfig) validateAndResolve(home string) error {
 	switch {
 	case !targetName.MatchString(t.Name):
 		return errors.New("name: write 2 to 32 lower-case letters, digits and hyphens, beginning with a letter")

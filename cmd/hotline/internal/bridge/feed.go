@@ -26,31 +26,35 @@ type feed struct {
 	cases   string // directory with one caseRecord for each case
 	ceiling ceiling
 
-	manifest map[string]json.RawMessage // by event UUID
+	manifest map[string]json.RawMessage // the feed's manifest entries, by event UUID
 }
 
 // caseRecord is what a feed has been given about one case.
 type caseRecord struct {
-	Case        string              `json:"case"`
-	Modified    int64               `json:"modified"` // Unix seconds; rises with every change
-	Reports     []indicators.Report `json:"reports"`
-	Alerts      []string            `json:"alerts,omitempty"` // the ids of the reports that are alerts
-	Retractions []retraction        `json:"retractions,omitempty"`
-	Truncated   bool                `json:"truncated,omitempty"`
+	Case     string              `json:"case"`
+	Modified int64               `json:"modified"` // Unix seconds; rises with every change
+	Reports  []indicators.Report `json:"reports"`
+	// the ids of the reports that are alerts
+	Alerts      []string     `json:"alerts,omitempty"`
+	Retractions []retraction `json:"retractions,omitempty"`
+	Truncated   bool         `json:"truncated,omitempty"`
 }
 
-// retraction is kept apart from the report that it names, because it can overtake that report.
+// retraction records that a report was retracted. It is stored separately because it can arrive
+// before the report.
 type retraction struct {
 	Party string    `json:"party"`
 	Of    string    `json:"of"`
 	Time  time.Time `json:"time"`
 }
 
-// maxReports limits the statements of one party in an event, which is rewritten with each of them.
+// maxReports limits one party's statements in a MISP event, because each new statement rewrites the
+// whole event.
 const maxReports = 128
 
-// takes selects what the parties have told each other. Our own detections and assessments stay out.
-func (f *feed) takes(e *client.Event) bool {
+// accepts selects the statements that parties have sent each other in a case. Our detections and
+// assessments are left out.
+func (f *feed) accepts(e *client.Event) bool {
 	return e.Case != nil && len(e.To) > 0 &&
 		(e.Kind.Rules().Class == hotline.ByOfficers || e.Kind == hotline.KindAutomaticAlert)
 }
@@ -77,24 +81,24 @@ func (f *feed) prepare() error {
 }
 
 func (f *feed) deliver(_ context.Context, it *item) error {
-	path := filepath.Join(f.cases, caseFile(it.event.Case))
+	path := filepath.Join(f.cases, caseFileName(it.event.Case))
 	r := caseRecord{Case: it.event.Case.Key()}
-	if err := readJSON(path, &r); err != nil || !r.add(it) {
+	if err := readJSON(path, &r); err != nil || !r.addStatement(it) {
 		return err
 	}
 	r.Modified = max(r.Modified+1, int64(it.event.Time)/1000)
 	if err := writeJSON(path, &r); err != nil {
 		return err
 	}
-	// The manifest comes last, so that it never announces a version that is not there.
+	// Write the manifest last, so that it never announces an event version whose file is missing.
 	if err := f.writeEvent(&r); err != nil {
 		return err
 	}
 	return f.writeManifest()
 }
 
-// add adds a statement, and reports whether that changes the record.
-func (r *caseRecord) add(it *item) (changed bool) {
+// addStatement adds a statement, and reports whether that changes the record.
+func (r *caseRecord) addStatement(it *item) (changed bool) {
 	e := it.event
 	report := &indicators.Report{ID: e.ID.String(), Party: string(e.From), Time: time.UnixMilli(int64(e.Time)),
 		TLP: e.TLP, Title: fmt.Sprintf("%s %s of %s", e.Kind, e.ID.Short(), e.From), Text: it.unreadable}
@@ -102,7 +106,8 @@ func (r *caseRecord) add(it *item) (changed bool) {
 		report = it.statement.Report()
 	}
 	if e.Kind == hotline.KindRetract || e.Kind == hotline.KindAcknowledgement {
-		// These repeat the precedence of their subject, which must end with its retraction.
+		// Retractions and acknowledgements copy the precedence of the statement that they refer to.
+		// Drop that label, or it would outlive the retraction of that statement.
 		report.Labels = slices.DeleteFunc(report.Labels,
 			func(l string) bool { return strings.HasPrefix(l, "precedence:") })
 	}
@@ -139,8 +144,8 @@ func (r *caseRecord) retractedAt(party, id string) time.Time {
 	return time.Time{}
 }
 
-// currentReports returns the reports within a ceiling, with the retracted ones marked. A party that
-// retracts all its alerts also takes back the indicators that its other statements repeat.
+// currentReports returns the reports within a TLP ceiling, with the retracted ones marked. A party
+// that retracts all its alerts also takes back the indicators that its other statements repeat.
 func (r *caseRecord) currentReports(c ceiling) []indicators.Report {
 	list := slices.Clone(r.Reports)
 	withdrawn, standing := map[string]time.Time{}, map[string]bool{}
@@ -163,8 +168,8 @@ func (r *caseRecord) currentReports(c ceiling) []indicators.Report {
 	return list
 }
 
-// writeEvent brings the file of a case up to date. It removes the file if the ceiling has been
-// lowered below all that the case holds.
+// writeEvent updates the MISP event file of a case. It removes the file if a lowered TLP ceiling
+// now excludes every report in the case.
 func (f *feed) writeEvent(r *caseRecord) error {
 	uuid := indicators.CaseUUID(r.Case)
 	path := filepath.Join(f.dir, uuid+".json")
@@ -180,7 +185,7 @@ func (f *feed) writeEvent(r *caseRecord) error {
 		return err
 	}
 	f.manifest[uuid] = e.Manifest
-	return publish(path, e.File)
+	return writeIfChanged(path, e.File)
 }
 
 func (f *feed) writeManifest() error {
@@ -188,11 +193,11 @@ func (f *feed) writeManifest() error {
 	if err != nil {
 		return err
 	}
-	return publish(filepath.Join(f.dir, "manifest.json"), data)
+	return writeIfChanged(filepath.Join(f.dir, "manifest.json"), data)
 }
 
-// publish replaces a file of the feed atomically, unless it has this content already.
-func publish(path string, data []byte) error {
+// writeIfChanged replaces a file of the feed atomically, unless it has this content already.
+func writeIfChanged(path string, data []byte) error {
 	if old, err := os.ReadFile(path); err == nil && bytes.Equal(old, data) {
 		return nil
 	}

@@ -21,7 +21,7 @@ func newSink(t *target, language string) (sink, error) {
 	if t.Kind == kindWebhook {
 		return webhook{send}, err
 	}
-	return &tickets{send: send, threads: filepath.Join(t.dir, "threads"), language: language}, err
+	return &ticketMailer{send: send, threads: filepath.Join(t.dir, "threads"), language: language}, err
 }
 
 // webhook posts every statement as JSON, with the statement's id as Webhook-Id.
@@ -29,8 +29,8 @@ type webhook struct {
 	send func(context.Context, *page.Item) error
 }
 
-func (webhook) prepare() error           { return nil }
-func (webhook) takes(*client.Event) bool { return true }
+func (webhook) prepare() error             { return nil }
+func (webhook) accepts(*client.Event) bool { return true }
 
 func (w webhook) deliver(ctx context.Context, it *item) error {
 	post := map[string]any{"event": view.Plain(it.event)}
@@ -46,24 +46,25 @@ func (w webhook) deliver(ctx context.Context, it *item) error {
 	return w.send(ctx, &page.Item{ID: it.event.ID.String(), JSON: body})
 }
 
-// tickets mails statements to a ticket queue. Every later mail of a case refers to its first.
-type tickets struct {
+// ticketMailer mails statements to a ticket queue. Every later mail of a case refers to its first.
+type ticketMailer struct {
 	send     func(context.Context, *page.Item) error
 	threads  string // directory with the id of each case's first mail
 	language string
 }
 
-func (q *tickets) prepare() error { return makeDir(q.threads, 0o700) }
+func (q *ticketMailer) prepare() error { return makeDir(q.threads, 0o700) }
 
-// takes leaves out what would only clutter a queue: routine statements outside any case.
-func (q *tickets) takes(e *client.Event) bool {
+// accepts leaves out routine statements outside any case, which would only clutter a ticket queue.
+func (q *ticketMailer) accepts(e *client.Event) bool {
 	rules := e.Kind.Rules()
 	return e.Case != nil || rules.OpensAck && !rules.TestOnly
 }
 
-func (q *tickets) deliver(ctx context.Context, it *item) error {
+func (q *ticketMailer) deliver(ctx context.Context, it *item) error {
 	e := it.event
-	// The subject has none of the author's words: ticket systems route by tags in it.
+	// The mail's subject has none of the author's text, because ticket systems route mail by tags
+	// in the subject.
 	mail := &page.Item{ID: "hotline." + e.ID.String(),
 		Subject: fmt.Sprintf("%s %s %s from %s, %s", e.Status, e.Precedence, e.Kind, e.From, e.TLP)}
 	if it.statement != nil {
@@ -76,7 +77,7 @@ func (q *tickets) deliver(ctx context.Context, it *item) error {
 		return q.send(ctx, mail)
 	}
 	mail.Subject = fmt.Sprintf("Hotline case %s: %s", e.Case, mail.Subject)
-	path := filepath.Join(q.threads, caseFile(e.Case))
+	path := filepath.Join(q.threads, caseFileName(e.Case))
 	var first string
 	if err := readJSON(path, &first); err != nil {
 		return err

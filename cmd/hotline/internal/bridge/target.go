@@ -29,13 +29,13 @@ const (
 type sink interface {
 	// prepare runs before the first delivery, and again after a failure.
 	prepare() error
-	// takes reports whether the sink has a use for the statement of an event.
-	takes(*client.Event) bool
+	// accepts reports whether the sink has a use for the statement of an event.
+	accepts(*client.Event) bool
 	// deliver returns nil once the statement is safe at the target. It may get one twice.
 	deliver(context.Context, *item) error
 }
 
-// item is a statement within a target's ceiling.
+// item is a statement to be delivered, whose TLP label the target may get.
 type item struct {
 	event *client.Event
 	// statement is nil if it cannot be verified or opened; then unreadable says why.
@@ -47,12 +47,13 @@ type item struct {
 type target struct {
 	targetConfig
 	client *client.Client
-	find   func(context.Context, hotline.ID) (*hotline.Statement, error) // looks in the log
-	sink   sink
-	dir    string // the target's state
-	log    *slog.Logger
+	// find looks up a statement in the log by its id.
+	find func(context.Context, hotline.ID) (*hotline.Statement, error)
+	sink sink
+	dir  string // directory of the target's stored state
+	log  *slog.Logger
 
-	pause time.Duration // before the next attempt; 0 while the target works
+	pause time.Duration // delay before the next attempt; 0 while the target works
 }
 
 // progress is the stored state of a target.
@@ -63,8 +64,8 @@ type progress struct {
 
 const progressFile = "cursor.json"
 
-// follow delivers statements until ctx ends, or until the group denies the key.
-func (t *target) follow(ctx context.Context) error {
+// followLog delivers statements until ctx ends, or until the group denies the key.
+func (t *target) followLog(ctx context.Context) error {
 	for {
 		err := t.deliverAll(ctx, t.client.Follow)
 		if ctx.Err() != nil {
@@ -117,10 +118,10 @@ func (t *target) deliverAll(ctx context.Context,
 	return handle(events(ctx, p.Cursor))
 }
 
-// wants reports whether an event has a statement for this target, whatever its label.
-func (t *target) wants(e *client.Event) bool {
+// wantsEvent reports whether an event has a statement for this target, whatever its label.
+func (t *target) wantsEvent(e *client.Event) bool {
 	return (e.Type == desk.EventReceived || e.Type == desk.EventAccepted) &&
-		!time.UnixMilli(int64(e.Time)).Before(t.Since.at) && t.sink.takes(e)
+		!time.UnixMilli(int64(e.Time)).Before(t.Since.at) && t.sink.accepts(e)
 }
 
 // handleEvent delivers the statement of an event, if the target may have it, and stores the cursor.
@@ -129,7 +130,7 @@ func (t *target) handleEvent(ctx context.Context, e *client.Event) error {
 		t.log.Warn("the log was recovered", "consequence", e.Text)
 		return t.recordSuccess(e.Cursor)
 	}
-	if !t.wants(e) {
+	if !t.wantsEvent(e) {
 		return nil
 	}
 	if !t.TLP.allows(e.TLP) {
@@ -139,7 +140,7 @@ func (t *target) handleEvent(ctx context.Context, e *client.Event) error {
 		}
 		return t.recordSuccess(e.Cursor)
 	}
-	switch above, err := t.isAboutStricter(ctx, e); {
+	switch above, err := t.refersAboveCeiling(ctx, e); {
 	case err != nil:
 		return err
 	case above:
@@ -158,7 +159,8 @@ func (t *target) handleEvent(ctx context.Context, e *client.Event) error {
 	case !t.TLP.allows(st.Label()):
 		return fmt.Errorf("%w: statement %s is signed as %s, not %s", desk.ErrAnswer, e.ID.Short(), st.Label(), e.TLP)
 	default:
-		// A retraction reaches the target as a statement of its own, or as a notice.
+		// Do not mark the statement as retracted here: the target gets the retraction, or a notice
+		// of it, separately.
 		st.Retracted = time.Time{}
 	}
 	if err := t.sink.deliver(ctx, it); err != nil {
@@ -233,5 +235,5 @@ func makeDir(dir string, mode fs.FileMode) error {
 	return err
 }
 
-// caseFile returns the name of the file with a sink's state for a case.
-func caseFile(c *hotline.CaseID) string { return string(c.Party) + "-" + c.ID.String() + ".json" }
+// caseFileName returns the name of the file with a sink's state for a case.
+func caseFileName(c *hotline.CaseID) string { return string(c.Party) + "-" + c.ID.String() + ".json" }
