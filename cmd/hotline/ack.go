@@ -47,10 +47,10 @@ func newAckCmd(a *app) *cobra.Command {
 	cmd.Flags().StringVar(&seat, "seat", "",
 		"seat for which you answer: diplomatic, technical or both; default: yours, where it is addressed")
 	cmd.Flags().StringVar(&from, "from", "", "review and acknowledge all waiting statements of this party")
-	a.complete(cmd, "from", func(s *officer.Session) []cobra.Completion {
+	a.registerFlagCompletion(cmd, "from", func(s *officer.Session) []cobra.Completion {
 		return hotline.Strings(s.Documents.Parties())
 	})
-	cmd.ValidArgsFunction = a.completeID(a.waitingIDs)
+	cmd.ValidArgsFunction = a.registerIDCompletion(a.waitingIDs)
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, args []string) error {
 		if len(args) == 1 {
 			return s.acknowledge(ctx, args[0], &note, seats, false)
@@ -81,24 +81,24 @@ func (s *session) acknowledgeAll(ctx context.Context, from hotline.Party, note *
 	}
 	p := s.newPrinter(s.err)
 	p.WriteReview(s.Profile().Describe(*p.Formatter(), r))
-	if err := s.confirmYes(p.Say("review-confirm") + " "); err != nil {
+	if err := s.promptForYes(p.Say("review-confirm") + " "); err != nil {
 		return err
 	}
 	ids, err := s.Signer().AcknowledgeAll(ctx, r)
 	if err != nil {
-		p.Line(s.acknowledgedLine(r, ids))
+		p.Line(s.formatAcknowledgedCount(r, ids))
 		return err
 	}
 	result := map[string]any{"from": string(from), "statements": view.Plain(ids)}
-	return s.printJSONOrText(result, func(w io.Writer) { s.newPrinter(w).Line(s.acknowledgedLine(r, ids)) })
+	return s.printJSONOrText(result, func(w io.Writer) { s.newPrinter(w).Line(s.formatAcknowledgedCount(r, ids)) })
 }
 
-func (s *session) acknowledgedLine(r *officer.Review, ids []hotline.ID) string {
+func (s *session) formatAcknowledgedCount(r *officer.Review, ids []hotline.ID) string {
 	return s.readerCodebook().Say("review-done", "party", string(r.From), "count", strconv.Itoa(len(ids)))
 }
 
-// acknowledge signs and sends the acknowledgement of a statement, and names the statement. With
-// ask, the officer first reads the statement and confirms.
+// acknowledge signs and sends the acknowledgement of a statement, and prints which statement that
+// was. If ask is set, it first shows the statement and asks the officer to confirm.
 func (s *session) acknowledge(ctx context.Context, id string, note *hotline.Note, seats hotline.Seats, ask bool) error {
 	v, st, body, err := s.Reader().Read(ctx, id)
 	if err != nil && (ask || st == nil) {
@@ -116,7 +116,7 @@ func (s *session) acknowledge(ctx context.Context, id string, note *hotline.Note
 		p.WriteStatement(s.Documents, st, body)
 		p.WriteMeaning(h, body, nil)
 		mine := m.Header()
-		if err := s.confirm(ctx, p, &mine, nil); err != nil {
+		if err := s.confirmSigning(ctx, p, &mine, nil); err != nil {
 			return err
 		}
 	}

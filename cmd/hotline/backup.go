@@ -31,7 +31,7 @@ func newBackupCmd(a *app) *cobra.Command {
 	files := cmd.Flags().Bool("files", false, "the files that follow evidence too, up to some GiB")
 	previous := addPreviousFlag(cmd)
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, args []string) error {
-		b, err := s.backup(ctx, args[0], previous)
+		b, err := s.fetchBackup(ctx, args[0], previous)
 		if err != nil {
 			return err
 		}
@@ -53,7 +53,7 @@ func newBackupCmd(a *app) *cobra.Command {
 				fmt.Fprintf(w, "files that follow evidence: %d in %s\n", len(kept), filepath.Join(args[0], "files"))
 			}
 			if err != nil {
-				// technicians may not list files, and older nodes have none
+				// Listing files fails for technicians, who may not do so, and on older nodes.
 				fmt.Fprintln(w, "files that follow evidence are not in it: an authority can add them with --files")
 			} else if len(left) > 0 {
 				fmt.Fprintf(w, "files that follow evidence and are not in it: %d; --files adds each that has arrived in full\n",
@@ -64,7 +64,7 @@ func newBackupCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-func (s *session) backup(ctx context.Context, dir string, previous *previousLog) (*hotline.Backup, error) {
+func (s *session) fetchBackup(ctx context.Context, dir string, previous *previousLog) (*hotline.Backup, error) {
 	documents := map[string][]byte{}
 	for _, raw := range s.Documents.Raw() {
 		name, err := ceremony.DocumentName(raw)

@@ -40,7 +40,6 @@ crash a statement may arrive twice, with the same id. The bridge never acknowled
   url = "https://siem.example.org/hotline"
   secret = "file:siem.secret"   # whsec_ and 24 to 64 random bytes in base64`
 
-// newBridgeCmd copies statements to the tools of a response team.
 func newBridgeCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "bridge",

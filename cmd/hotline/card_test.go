@@ -40,7 +40,7 @@ func TestCommandsOnCardsAreThere(t *testing.T) {
 		found := printed.FindAllStringSubmatch(text.String(), -1)
 		for _, m := range found {
 			line := html.UnescapeString(m[1] + m[2])
-			if err := (&hotlinetest.PrintedCommand{Line: line, Whole: true}).Try(newRoot()); err != nil {
+			if err := (&hotlinetest.PrintedCommand{Line: line, Whole: true}).Try(newRootCmd()); err != nil {
 				t.Errorf("card of %s: %s: %v", self, line, err)
 			}
 			if strings.Contains(line+" ", " "+string(self)+" ") {

@@ -19,7 +19,7 @@ func TestPrintedCommandsAreThere(t *testing.T) {
 	}
 	whole := 0
 	for _, p := range list {
-		if err := p.Try(newRoot()); err != nil {
+		if err := p.Try(newRootCmd()); err != nil {
 			t.Errorf("%s: hotline %s: %v", p.Place, p.Line, err)
 		}
 		if p.Whole {

@@ -24,7 +24,7 @@ func TestVerbsRefuseBadCommandLinesBeforeTheyAskAnybody(t *testing.T) {
 		"documents import": "requires at least 1 arg", "export": "accepts 1 arg", "backup": "accepts 1 arg",
 		"proof": "accepts 1 arg", "proof 0123": "is no id", "drill run --bogus": "unknown flag",
 	} {
-		root := newRoot()
+		root := newRootCmd()
 		root.SetArgs(append(strings.Fields(line), "--home", t.TempDir()))
 		err := root.Execute()
 		if err == nil {

@@ -15,11 +15,11 @@ import (
 // completionTime is the timeout of a shell completion. It is short because the shell blocks on it.
 const completionTime = 2 * time.Second
 
-// completeAnswers registers shell completion for the flags of a form. The choices come from the
-// local convention and directories.
-func (a *app) completeAnswers(cmd *cobra.Command, f *officer.Form) {
+// registerFormCompletions registers shell completion for the flags of a form. The choices come from
+// the local convention and directories.
+func (a *app) registerFormCompletions(cmd *cobra.Command, f *officer.Form) {
 	for _, field := range f.Fields() {
-		a.complete(cmd, field.Name, func(s *officer.Session) (list []cobra.Completion) {
+		a.registerFlagCompletion(cmd, field.Name, func(s *officer.Session) (list []cobra.Completion) {
 			for _, q := range s.Composer().Choices(f, answersFromFlags(cmd)) {
 				for _, c := range q.Choices {
 					text := a.readerCodebook().Text(c.Text)
@@ -37,8 +37,10 @@ func (a *app) completeAnswers(cmd *cobra.Command, f *officer.Form) {
 	}
 }
 
-// complete registers shell completion for one flag, with choices from the local documents.
-func (a *app) complete(cmd *cobra.Command, flag string, choices func(*officer.Session) []cobra.Completion) {
+// registerFlagCompletion registers shell completion for one flag, with choices from the local
+// documents.
+func (a *app) registerFlagCompletion(cmd *cobra.Command, flag string,
+	choices func(*officer.Session) []cobra.Completion) {
 	err := cmd.RegisterFlagCompletionFunc(flag,
 		func(*cobra.Command, []string, string) ([]cobra.Completion, cobra.ShellCompDirective) {
 			s, err := officer.Local(a.home, a.now)
@@ -52,9 +54,10 @@ func (a *app) complete(cmd *cobra.Command, flag string, choices func(*officer.Se
 	}
 }
 
-// completeID completes the first argument of a command with ids from the group. It asks for no
-// passphrase: while the key is locked there is no completion.
-func (a *app) completeID(ids func(context.Context, *officer.Session) ([]cobra.Completion, error)) cobra.CompletionFunc {
+// registerIDCompletion completes the first argument of a command with ids from the group. It asks
+// for no passphrase: while the key is locked there is no completion.
+func (a *app) registerIDCompletion(ids func(context.Context,
+	*officer.Session) ([]cobra.Completion, error)) cobra.CompletionFunc {
 	return func(_ *cobra.Command, args []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
 		if len(args) > 0 {
 			return nil, cobra.ShellCompDirectiveNoFileComp

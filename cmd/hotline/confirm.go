@@ -14,7 +14,8 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// newConfirmCmd says whether the traffic ended after a party replied to our inquiry.
+// newConfirmCmd returns the command that tells a party whether the traffic ended after its reply to
+// our inquiry.
 func newConfirmCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "confirm INQUIRY --traffic ended|continues",
@@ -23,7 +24,7 @@ func newConfirmCmd(a *app) *cobra.Command {
 			"You may confirm again; the newest confirmation counts.",
 		Args: cobra.ExactArgs(1), PreRunE: checkIDs,
 	}
-	cmd.ValidArgsFunction = a.completeID(a.newestIDs)
+	cmd.ValidArgsFunction = a.registerIDCompletion(a.newestIDs)
 	flags := cmd.Flags()
 	flags.String("traffic", "", "what you see now: ended or continues")
 	flags.String("to", "", "the party that replied, if you asked several")
@@ -41,12 +42,12 @@ func newConfirmCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-// requestsWait limits the search for the replies to an inquiry.
+// requestsWait is the timeout for looking up the replies to an inquiry.
 const requestsWait = 10 * time.Second
 
-// requestsOf returns where the requests stand to which a statement belongs, or nil. If the lookup
-// fails it only warns, because the statement itself has been shown or sent.
-func (s *session) requestsOf(st *hotline.Statement) *view.Requests {
+// lookUpRequests returns the progress of the requests in the inquiry that st belongs to, or nil. If
+// the lookup fails it only warns, because the statement itself has been shown or sent.
+func (s *session) lookUpRequests(st *hotline.Statement) *view.Requests {
 	ctx, cancel := context.WithTimeout(context.Background(), requestsWait)
 	defer cancel()
 	r, err := s.Reader().Requests(ctx, st)
@@ -57,8 +58,8 @@ func (s *session) requestsOf(st *hotline.Statement) *view.Requests {
 	return r
 }
 
-// writeRequests prints where requests stand. The next command is on one line, so that it can be
-// copied.
+// writeRequests prints the progress of an inquiry's requests. It does not wrap the suggested
+// command, so that the officer can copy it.
 func (s *session) writeRequests(w io.Writer, r *view.Requests) {
 	if r == nil {
 		return
@@ -71,5 +72,6 @@ func (s *session) writeRequests(w io.Writer, r *view.Requests) {
 	}
 }
 
-// isOutcome reports whether an answer of a form is the result of one request.
-func isOutcome(name string) bool { return strings.HasPrefix(name, "outcome-") }
+// isOutcomeField reports whether a form field, such as "outcome-stop", holds the result of one
+// request of an inquiry.
+func isOutcomeField(name string) bool { return strings.HasPrefix(name, "outcome-") }

@@ -15,7 +15,6 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// newConsoleCmd serves the desk to this officer's browser.
 func newConsoleCmd(a *app) *cobra.Command {
 	var port int
 	var lock time.Duration
@@ -46,7 +45,7 @@ func newConsoleCmd(a *app) *cobra.Command {
 		ctx, stop := commandContext(cmd)
 		defer stop()
 		warn := func(err error) { fmt.Fprint(a.err, hotline.ErrorLine("hotline", officer.Explain(err).Error())) }
-		// Keep is unset, so no agent gets the officer's key
+		// Options.Keep is unset, so the officer's key is not handed to a background agent.
 		o := officer.Options{Home: a.home, Ask: a.secret, Now: a.now, Warn: warn, Later: true}
 		if f := cmd.Flags().Lookup("passphrase"); f != nil && f.Changed {
 			o.Passphrase = a.passphrase
@@ -67,7 +66,7 @@ func newConsoleCmd(a *app) *cobra.Command {
 		if err != nil {
 			return officer.Explain(err)
 		}
-		place, err := a.printWayIn(c)
+		place, err := a.printConsoleAccess(c)
 		if err != nil {
 			return err
 		}
@@ -79,8 +78,9 @@ func newConsoleCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-// printWayIn says how to open the console, and returns the file or address for the browser.
-func (a *app) printWayIn(c *console.Console) (string, error) {
+// printConsoleAccess prints how to open the console, and returns the file or address for the
+// browser.
+func (a *app) printConsoleAccess(c *console.Console) (string, error) {
 	b := a.readerCodebook()
 	if !c.ByAddress {
 		return c.Entry(), a.printJSONOrText(map[string]string{"entry": c.Entry()}, func(w io.Writer) {
@@ -95,7 +95,7 @@ func (a *app) printWayIn(c *console.Console) (string, error) {
 		})
 }
 
-// ringTerminal rings the bell, after a line if there is one.
+// ringTerminal prints line with the time, unless line is empty, and rings the terminal's bell.
 func (a *app) ringTerminal(line string) {
 	if line != "" {
 		fmt.Fprintln(a.err, a.now().Format(time.TimeOnly), line)

@@ -35,7 +35,7 @@ func newContactsSendCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return s.showSent(sent)
+		return s.showSentStatements(sent)
 	})
 	return cmd
 }

@@ -74,7 +74,7 @@ func (f *proposalFlags) register(cmd *cobra.Command) {
 	flags.StringSliceVar(&f.signers, "signers", nil, "which parties of the version before sign an amendment (all)")
 }
 
-// toProposal reads the flags.
+// toProposal parses the flags into a proposal for a convention version.
 func (f *proposalFlags) toProposal(cmd *cobra.Command) (*ceremony.Proposal, error) {
 	p := &ceremony.Proposal{Name: f.name, Profile: f.profile, Settings: f.settings, Questions: f.questions,
 		Always: f.always, Suite: f.suite,
@@ -110,10 +110,10 @@ func (f *proposalFlags) toProposal(cmd *cobra.Command) (*ceremony.Proposal, erro
 	if cmd.Flags().Changed("witnesses") {
 		p.Witnesses = &f.witnesses
 	}
-	return p, f.applyTimes(p)
+	return p, f.parseTimeFlags(p)
 }
 
-func (f *proposalFlags) applyTimes(p *ceremony.Proposal) error {
+func (f *proposalFlags) parseTimeFlags(p *ceremony.Proposal) error {
 	if f.overlap != "" {
 		ms, err := ceremony.ParseDuration(f.overlap)
 		if err != nil {
@@ -173,7 +173,7 @@ func newConventionNewCmd(a *app) *cobra.Command {
 		if err := d.Save(*out, ceremony.WriteDraft); err != nil {
 			return err
 		}
-		return a.showDraft(d, *out, "")
+		return a.showConventionDraft(d, *out, "")
 	}
 	return cmd
 }
@@ -202,7 +202,7 @@ type draftView struct {
 	Missing  []string `json:"missing"`
 }
 
-func (a *app) showDraft(d *ceremony.ConventionDraft, path, document string) error {
+func (a *app) showConventionDraft(d *ceremony.ConventionDraft, path, document string) error {
 	hash, err := d.Hash()
 	if err != nil {
 		return err
@@ -281,7 +281,7 @@ func newConventionSignCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		root, err := a.loadRoot(*key)
+		root, err := a.openRootKey(*key)
 		if err != nil {
 			return err
 		}
@@ -292,14 +292,14 @@ func newConventionSignCmd(a *app) *cobra.Command {
 			return err
 		}
 		if len(d.Missing()) > 0 {
-			return a.showDraft(d, args[0], "")
+			return a.showConventionDraft(d, args[0], "")
 		}
 		document, err := f.writeDocument(d, args[0])
 		if err != nil {
 			return errors.Join(fmt.Errorf("%s has every signature, but no document was written (hotline convention finish)",
 				args[0]), err)
 		}
-		return a.showDraft(d, args[0], document)
+		return a.showConventionDraft(d, args[0], document)
 	}
 	return cmd
 }
@@ -321,7 +321,7 @@ func newConventionFinishCmd(a *app) *cobra.Command {
 		if err != nil {
 			return fmt.Errorf("%s: %w", args[0], err)
 		}
-		return a.showDraft(d, args[0], document)
+		return a.showConventionDraft(d, args[0], document)
 	}
 	return cmd
 }

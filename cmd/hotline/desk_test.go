@@ -304,7 +304,7 @@ func TestUnknownOutcomeIsAskedAgainWithTheSameID(t *testing.T) {
 	mu.Lock()
 	answer = true
 	mu.Unlock()
-	if err := s.retry(t.Context()); err != nil {
+	if err := s.resubmitPending(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	mu.Lock()
@@ -381,7 +381,7 @@ func TestOnlyTheLedgerSettlesWhatMayBeDone(t *testing.T) {
 	told("unknown", send(ctx))
 	for _, code := range []hotline.Code{hotline.CodeBusy, hotline.CodeInternal, hotline.CodeBehind, hotline.CodeDenied, "empty"} {
 		say.Store(code)
-		told("retry, "+string(code), s.retry(t.Context()))
+		told("retry, "+string(code), s.resubmitPending(t.Context()))
 	}
 	told("the same verb", send(t.Context()))
 	say.Store(hotline.Code(""))
@@ -392,7 +392,7 @@ func TestOnlyTheLedgerSettlesWhatMayBeDone(t *testing.T) {
 	if err := send(t.Context()); err != nil {
 		t.Error(err)
 	}
-	if err := s.retry(t.Context()); err != nil || len(s.unsettled(t)) != 1 {
+	if err := s.resubmitPending(t.Context()); err != nil || len(s.unsettled(t)) != 1 {
 		t.Errorf("%v, left %v", err, s.unsettled(t))
 	}
 }
@@ -410,7 +410,7 @@ func TestUnreachedRetryForgetsNothing(t *testing.T) {
 	}))
 	_ = s.sendForm(ctx, detection, "", seen)
 	s.Client.Close()
-	if f := officer.Explain(s.retry(t.Context())); f.Effect != officer.Unknown || len(s.unsettled(t)) != 1 {
+	if f := officer.Explain(s.resubmitPending(t.Context())); f.Effect != officer.Unknown || len(s.unsettled(t)) != 1 {
 		t.Errorf("effect %d, %s; %d kept", f.Effect, f.Error(), len(s.unsettled(t)))
 	}
 }
@@ -432,7 +432,7 @@ func TestRetryTellsItsCodeOnce(t *testing.T) {
 		return ctx
 	}
 	_ = s.sendForm(within(), detection, "", seen)
-	f := officer.Explain(s.retry(within()))
+	f := officer.Explain(s.resubmitPending(within()))
 	if f.Effect != officer.Unknown || strings.Count(f.Error(), string(hotline.CodeUnknown)) != 1 {
 		t.Errorf("effect %d, %s", f.Effect, f.Error())
 	}
@@ -451,7 +451,7 @@ func TestUnknownGoesBeforeOtherFailures(t *testing.T) {
 func TestEveryQuestionIsAnswered(t *testing.T) {
 	s := &app{in: strings.NewReader("y\nyes\nn\n" + strings.Repeat("y", 2*maxAnswer)), err: io.Discard}
 	for i, want := range []bool{true, true, false, false} {
-		if err := s.confirmYes("sign? "); (err == nil) != want {
+		if err := s.promptForYes("sign? "); (err == nil) != want {
 			t.Errorf("answer %d: %v", i+1, err)
 		}
 	}
@@ -497,7 +497,7 @@ func TestDrillStepIsEnteredOnce(t *testing.T) {
 	p := newPlayer(s, x, &notice{until: s.Time() + 1<<40}, true)
 	p.consent = func(context.Context) error { return nil }
 	for range 3 {
-		if err := p.refresh(t.Context()); err != nil {
+		if err := p.readNewStatements(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 		if _, over, err := p.playNextStep(t.Context()); err != nil || over {

@@ -72,7 +72,7 @@ func newDetectCmd(a *app) *cobra.Command {
 	}
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, args []string) error {
 		if cmd.Flags().Changed("key") {
-			return s.detectOnce(ctx, *key, answersFromFlags(cmd))
+			return s.submitDetectionOnce(ctx, *key, answersFromFlags(cmd))
 		}
 		if f.from == "" {
 			return s.sendForm(ctx, form, "", answersFromFlags(cmd))
@@ -82,8 +82,8 @@ func newDetectCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-// detectOnce enters a detection, unless one with the same key is in the log.
-func (s *session) detectOnce(ctx context.Context, key string, given officer.Answers) error {
+// submitDetectionOnce enters a detection, unless one with the same key is in the log.
+func (s *session) submitDetectionOnce(ctx context.Context, key string, given officer.Answers) error {
 	m, err := s.Composer().Fill(ctx, officer.FormOf(hotline.KindDetection), "", given)
 	if err != nil {
 		return err
@@ -100,7 +100,7 @@ func (s *session) detectOnce(ctx context.Context, key string, given officer.Answ
 	if sent.Place.Existing && !s.json {
 		fmt.Fprintln(s.err, "hotline: this key has a case already, and nothing was added to it")
 	}
-	return s.showSent(sent)
+	return s.showSentStatements(sent)
 }
 
 // feedFlags holds the flags that control how a sensor's file is imported.
@@ -130,7 +130,7 @@ func (f *feedFlags) register(cmd *cobra.Command) {
 // shouldQueue reports whether a hit goes into the triage queue.
 func (f *feedFlags) shouldQueue(h *hotline.Hit) bool { return f.all || f.opt.Rings(h) }
 
-// validate validates the flags and derives the sensor options from them.
+// validate checks the flags and derives the sensor options from them.
 func (f *feedFlags) validate() error {
 	if !slices.Contains(sensor.Sources(), f.from) {
 		return newUsageError("--from: %q is no feed that is known; known are %s", f.from, strings.Join(sensor.Sources(), ", "))
@@ -182,7 +182,8 @@ func (s *session) importFeed(ctx context.Context, path string, how *feedFlags) e
 		defer f.Close()
 		in = f
 	}
-	// Without a target the collector lets the heap grow to twice the size of the hits.
+	// Without a memory limit, the garbage collector lets the heap grow to twice the size of the
+	// hits.
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(feedMemoryTarget))
 	report, err := sensor.Read(how.from, in, territory, how.opt)
 	if err != nil {
@@ -246,7 +247,7 @@ func writeFeed(p *terminal.Sheet, r *sensor.Report, how *feedFlags, list []hotli
 		}
 		p.Line(key[:12], mark, p.Formatter().HitLine(&list[i]))
 	}
-	writeLeftOut(p, r.Hits, how)
+	writeUnqueuedHits(p, r.Hits, how)
 	printOmittedAddresses(p, r.Omitted)
 	for _, broken := range r.Problems {
 		if broken.Line > 0 { // errors in a report's sections have no line number
@@ -283,8 +284,8 @@ func writeFeed(p *terminal.Sheet, r *sensor.Report, how *feedFlags, list []hotli
 // omittedShown limits how many skipped addresses are listed.
 const omittedShown = 40
 
-// writeLeftOut names the hits that do not go into the queue, each with its reason.
-func writeLeftOut(p *terminal.Sheet, hits []hotline.Hit, how *feedFlags) {
+// writeUnqueuedHits names the hits that do not go into the queue, each with its reason.
+func writeUnqueuedHits(p *terminal.Sheet, hits []hotline.Hit, how *feedFlags) {
 	hits = slices.DeleteFunc(slices.Clone(hits), func(h hotline.Hit) bool { return how.shouldQueue(&h) })
 	for _, h := range hits[:min(len(hits), omittedShown)] {
 		reason := "it did not leave your territory"
@@ -301,7 +302,8 @@ func writeLeftOut(p *terminal.Sheet, hits []hotline.Hit, how *feedFlags) {
 	}
 }
 
-// printOmittedAddresses names the addresses of a report that gave no hit.
+// printOmittedAddresses lists the addresses in an imported report for which no hit was made, each
+// with the reason.
 func printOmittedAddresses(w io.Writer, list []sensor.Omission) {
 	for _, o := range list[:min(len(list), omittedShown)] {
 		where := ""

@@ -53,7 +53,8 @@ func (f *directoryFlags) register(cmd *cobra.Command) {
 func (f *directoryFlags) toDraft() (*ceremony.Page, error) {
 	p := &ceremony.Page{Party: f.party, Number: f.number, Generation: f.generation, Closed: f.closed,
 		Group: f.group, Nodes: f.nodes, Post: f.post}
-	if f.post != "" && f.generation == 1 { // generation 1 is the flag's default
+	if f.post != "" && f.generation == 1 {
+		// A party without nodes has no log generation; 1 is only the flag's default.
 		p.Generation = 0
 	}
 	if err := p.SetUTCOffset(f.offset); err != nil {
@@ -245,7 +246,7 @@ func newDirectorySignCmd(a *app) *cobra.Command {
 				return fmt.Errorf("%s: %w", args[0], err)
 			}
 		}
-		root, err := a.loadRoot(*key)
+		root, err := a.openRootKey(*key)
 		if err != nil {
 			return err
 		}
@@ -293,7 +294,8 @@ func newDirectoryVerifyCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return a.showVerified(verifiedView{File: args[0], Kind: "directory", Party: string(d.Party), Number: d.Number,
+		return a.showVerifiedDocument(verifiedView{File: args[0], Kind: "directory", Party: string(d.Party),
+			Number:     d.Number,
 			Convention: known.Convention().ID.String(), Hash: hash})
 	}
 	return cmd

@@ -38,7 +38,7 @@ func TestSecondValueIsKeptOrRefused(t *testing.T) {
 			check(verb)
 		}
 	}
-	check(newRoot())
+	check(newRootCmd())
 }
 
 // Promise: an option that does not apply to the chosen use of a verb is refused.
@@ -51,7 +51,7 @@ func TestOptionWithoutEffectIsRefused(t *testing.T) {
 		"show 01234567 --documents x":             "--documents applies only to --disclosed",
 		"send text --to XB --to XC --text x":      "takes one value",
 	} {
-		root := newRoot()
+		root := newRootCmd()
 		root.SetArgs(append(strings.Fields(line), "--home", t.TempDir()))
 		err := root.Execute()
 		if err == nil {

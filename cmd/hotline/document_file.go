@@ -127,7 +127,8 @@ func newConventionVerifyCmd(a *app) *cobra.Command {
 			return verifyDraft(args[0])
 		}
 		if _, _, err := ceremony.InspectConvention(raw); err != nil {
-			// name the file, which may be a directory rather than a convention
+			// Name the file in the error, because the user may have passed a party's directory
+			// instead of a convention.
 			return fmt.Errorf("%s: %w", args[0], err)
 		}
 		earlier, err := ceremony.LoadChain(*before, id)
@@ -143,7 +144,7 @@ func newConventionVerifyCmd(a *app) *cobra.Command {
 			i = len(earlier.Conventions) - 1
 		}
 		c := earlier.Conventions[i]
-		return a.showVerified(verifiedView{File: args[0], Kind: "convention", Convention: c.ID.String(),
+		return a.showVerifiedDocument(verifiedView{File: args[0], Kind: "convention", Convention: c.ID.String(),
 			Number: c.Version, Hash: c.Hash.String()})
 	}
 	return cmd
@@ -177,7 +178,7 @@ type verifiedView struct {
 	Hash       string `json:"hash,omitempty"`
 }
 
-func (a *app) showVerified(v verifiedView) error {
+func (a *app) showVerifiedDocument(v verifiedView) error {
 	return a.printJSONOrText(v, func(w io.Writer) {
 		if v.Kind == "directory" {
 			fmt.Fprintf(w, "%s: good: directory %d of %s\nconvention %s\n", v.File, v.Number, v.Party, v.Convention)

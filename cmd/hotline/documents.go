@@ -13,21 +13,20 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// newDocumentsCmd shows and publishes documents.
 func newDocumentsCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "documents",
 		Short: "Get newer documents from the group, verify them, and show those in force",
 		Args:  cobra.NoArgs,
 		RunE: a.withSession(func(_ context.Context, s *session, _ []string) error {
-			return s.printJSONOrText(s.documents(), s.writeDocuments)
+			return s.printJSONOrText(s.documentsJSON(), s.writeDocuments)
 		}),
 	}
 	cmd.AddCommand(newImportCmd(a))
 	return cmd
 }
 
-func (s *session) documents() any {
+func (s *session) documentsJSON() any {
 	c := s.Convention()
 	var versions, pages []any
 	for _, v := range s.Documents.Conventions {

@@ -28,7 +28,6 @@ const (
 // exerciseActivity is the code of an exercise in an advance notice.
 var exerciseActivity = uint8(slices.Index(hotline.Activities, "exercise") + 1)
 
-// newDrillCmd holds the commands for scripted exercises.
 func newDrillCmd(a *app) *cobra.Command {
 	cmd := newGroupCmd("drill", "Announce, run and evaluate a scripted EXERCISE with other parties",
 		newDrillCheckCmd(a), newDrillAnnounceCmd(a), newDrillRunCmd(a), newDrillEvaluateCmd(a))
@@ -50,7 +49,7 @@ func unusableScriptError(next, format string, args ...any) error {
 		Next: next}
 }
 
-// loadScript reads a script. Its error names the file and each line.
+// loadScript reads an exercise script. Its error names the file and each faulty line.
 func loadScript(path string) (*drill.Script, error) {
 	text, err := ceremony.ReadFile(path, drill.MaxFile)
 	if err != nil {
@@ -211,7 +210,7 @@ func newDrillEvaluateCmd(a *app) *cobra.Command {
 				return unusableScriptError("name a case of an EXERCISE", "case %s is %s", in, st.Header.Status)
 			}
 			o := &drillRecord{session: s, script: x, in: in}
-			if err := o.refresh(ctx); err != nil {
+			if err := o.readNewStatements(ctx); err != nil {
 				return err
 			}
 			if x != nil && !o.hasScriptMark(x) {

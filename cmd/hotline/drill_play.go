@@ -43,10 +43,10 @@ func newPlayer(s *session, x *drill.Script, n *notice, yes bool) *player {
 // exercise's window closes. It then prints the evaluation.
 func (s *session) playDrill(ctx context.Context, x *drill.Script, n *notice, yes bool) error {
 	p := newPlayer(s, x, n, yes)
-	heard, stop := s.subscribe(ctx)
+	heard, stop := s.subscribeToEvents(ctx)
 	defer stop()
 	for {
-		if err := p.refresh(ctx); err != nil {
+		if err := p.readNewStatements(ctx); err != nil {
 			return err
 		}
 		wait, over, err := p.playNextStep(ctx)
@@ -72,9 +72,9 @@ func (s *session) playDrill(ctx context.Context, x *drill.Script, n *notice, yes
 	}
 }
 
-// subscribe returns a channel that is signalled after each event of the group. stop cancels the
-// subscription and waits for its goroutine.
-func (s *session) subscribe(ctx context.Context) (heard <-chan struct{}, stop func()) {
+// subscribeToEvents returns a channel that is signalled after each event of the group. stop cancels
+// the subscription and waits for its goroutine.
+func (s *session) subscribeToEvents(ctx context.Context) (heard <-chan struct{}, stop func()) {
 	ring := make(chan struct{}, 1)
 	ctx, cancel := context.WithCancel(ctx)
 	var wg sync.WaitGroup
@@ -178,12 +178,12 @@ func (p *player) submitStep(ctx context.Context, x *drill.Step) error {
 	if !p.yes {
 		h := p.stepMessage(x).Header()
 		p.writeReaders(ctx, p.newPrinter(p.err), &h, nil)
-		if err := p.confirmYes(fmt.Sprintf("%s: sign this %s of the EXERCISE %s as %s? [y/N] ", x.ID, x.Do,
+		if err := p.promptForYes(fmt.Sprintf("%s: sign this %s of the EXERCISE %s as %s? [y/N] ", x.ID, x.Do,
 			p.script.Name, p.Self.Name)); err != nil {
 			return err
 		}
 	}
-	// The question above may have taken long, and another party may have objected meanwhile.
+	// Check consent again: another party may have objected while the officer was at the prompt.
 	if err := p.consent(ctx); err != nil {
 		return err
 	}
@@ -196,7 +196,8 @@ func (p *player) submitStep(ctx context.Context, x *drill.Step) error {
 	return nil
 }
 
-// stepMessage returns the message of a step, with the mark of the script.
+// stepMessage builds the message for one step of an exercise. Its text carries a marker that
+// identifies the script and the step.
 func (p *player) stepMessage(x *drill.Step) *officer.Message {
 	s := p.script
 	words := s.Mark(x.Text, x.ID)

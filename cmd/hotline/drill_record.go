@@ -96,7 +96,7 @@ func (s *session) checkConsent(x *drill.Script, it *desk.InboxItem, n *notice) e
 type drillRecord struct {
 	*session
 	script *drill.Script // nil if the exercise is identified by its case alone
-	// nil until the exercise's first statement, which carries the script's mark, is found
+	// nil until the exercise's first statement is found by the script's marker in its text
 	in    *hotline.CaseID
 	since uint64 // log index before which the exercise has no entries
 
@@ -105,8 +105,8 @@ type drillRecord struct {
 	indexOf map[hotline.ID]int // index of each statement in known.Statements
 }
 
-// refresh reads new statements, and asks again for sent statements that lack a receipt.
-func (o *drillRecord) refresh(ctx context.Context) error {
+// readNewStatements reads new statements, and asks again for sent statements that lack a receipt.
+func (o *drillRecord) readNewStatements(ctx context.Context) error {
 	v, err := o.Connection().Status(ctx)
 	if err != nil {
 		return err
@@ -158,8 +158,7 @@ func (o *drillRecord) unreadStatements(ctx context.Context) (list []desk.InboxIt
 	return list, err
 }
 
-// findCase finds the exercise's case: the leading party's first statement carries the script's
-// mark.
+// findCase finds the exercise's case by the script's marker in the leading party's first statement.
 func (o *drillRecord) findCase(ctx context.Context, fresh []desk.InboxItem) error {
 	for i := range fresh {
 		it := &fresh[i]
@@ -202,7 +201,7 @@ func (o *drillRecord) addStatement(ctx context.Context, id hotline.ID) error {
 			x.Received[r.Party] = r.Time
 		}
 	}
-	o.addTimes(h, &v.Item)
+	o.recordIncidentTimes(h, &v.Item)
 	if i, ok := o.indexOf[st.ID]; ok {
 		o.known.Statements[i] = x
 		return nil
@@ -215,9 +214,9 @@ func (o *drillRecord) addStatement(ctx context.Context, id hotline.ID) error {
 	return nil
 }
 
-// addTimes records when the incident was detected, adopted and assessed, from our log entries or
-// from a received header.
-func (o *drillRecord) addTimes(h *hotline.Header, it *desk.InboxItem) {
+// recordIncidentTimes records when the incident was detected, adopted and assessed, from our log
+// entries or from a received header.
+func (o *drillRecord) recordIncidentTimes(h *hotline.Header, it *desk.InboxItem) {
 	r := &o.known
 	if r.T0 == 0 {
 		r.T0 = h.Detected
@@ -232,7 +231,8 @@ func (o *drillRecord) addTimes(h *hotline.Header, it *desk.InboxItem) {
 	}
 }
 
-// hasScriptMark reports whether any statement of the exercise carries the mark of script x.
+// hasScriptMark reports whether any statement of the exercise carries the marker that identifies
+// script x.
 func (o *drillRecord) hasScriptMark(x *drill.Script) bool {
 	return slices.ContainsFunc(o.known.Statements, func(st drill.Statement) bool { return st.Script == x.Short() })
 }

@@ -149,7 +149,7 @@ func newEnvelopeStatusCmd(a *app) *cobra.Command {
 			}
 			peers := v.Peers
 			if len(args) == 1 {
-				if peers = filterPeer(v.Peers, hotline.Party(strict.Party(args[0]))); len(peers) == 0 {
+				if peers = filterPeersByParty(v.Peers, hotline.Party(strict.Party(args[0]))); len(peers) == 0 {
 					return officer.Refuse(hotline.CodeNotFound, "see hotline line", "there is no line to %q", args[0])
 				}
 			}

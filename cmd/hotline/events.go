@@ -12,7 +12,6 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// newEventsCmd lists the events of the log, for programs.
 func newEventsCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "events",

@@ -32,8 +32,8 @@ func classifyFailure(cmd *cobra.Command, err error) (*officer.Failure, int) {
 	if f.Effect == officer.Invalid && f.Next == "" {
 		f.Next = "see " + cmd.CommandPath() + " --help"
 	}
-	if isOutcome(f.Field) {
-		f.Field = "outcome" // the flag for one request is hidden
+	if isOutcomeField(f.Field) {
+		f.Field = "outcome" // The --outcome-REQUEST flags are hidden, so name the documented one.
 	}
 	if f.Field != "" {
 		f.Text = "--" + f.Field + ": " + f.Text
@@ -41,7 +41,7 @@ func classifyFailure(cmd *cobra.Command, err error) (*officer.Failure, int) {
 	return &f, exitCodes[f.Effect]
 }
 
-// newUsageError returns a usage error.
+// newUsageError returns an error that makes the program exit with code 2.
 func newUsageError(format string, args ...any) error { return officer.Wrong("", format, args...) }
 
 // addFileToError adds the file name, if there is one, to an error about a statement's body.

@@ -20,7 +20,6 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// newExportCmd fetches the log for auditors.
 func newExportCmd(a *app) *cobra.Command {
 	var pair, inCase string
 	cmd := &cobra.Command{
@@ -62,7 +61,7 @@ func newExportCmd(a *app) *cobra.Command {
 			inCase = id.Key()
 			write = func(full, dir string) error { return audit.WriteCase(full, dir, *id) }
 		}
-		c, by, err := s.export(ctx, args[0], previous, write)
+		c, by, err := s.exportLog(ctx, args[0], previous, write)
 		if err != nil {
 			return err
 		}
@@ -79,10 +78,10 @@ func newExportCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-// export fetches the log into a temporary directory beside dir, checks the log, and writes it to
-// dir: whole, or the part that write makes of the whole. by names the witnesses that have cosigned
-// the log.
-func (s *session) export(ctx context.Context, dir string, previous *previousLog,
+// exportLog fetches the log into a temporary directory next to dir, verifies it, and writes it to
+// dir. If write is not nil, it is called to extract a part of the log instead. by names the
+// witnesses that have cosigned the log.
+func (s *session) exportLog(ctx context.Context, dir string, previous *previousLog,
 	write func(full, dir string) error,
 ) (c tlog.Checkpoint, by *desk.CosignedView, err error) {
 	if _, err := os.Lstat(dir); err == nil {
@@ -98,7 +97,7 @@ func (s *session) export(ctx context.Context, dir string, previous *previousLog,
 	if err := previous.copyEntries(ctx, s, tiles); err != nil {
 		return c, nil, err
 	}
-	log, err := s.logVerifier().Fetch(ctx, s.Client, tiles)
+	log, err := s.newLogVerifier().Fetch(ctx, s.Client, tiles)
 	if err != nil {
 		return c, nil, err
 	}

@@ -7,8 +7,8 @@ import (
 	"example.org/hotline/testnet"
 )
 
-// TestFactsOfSuite3 follows title, incident type, advice and the like from one party's options to the
-// other party's screen and exports.
+// TestFactsOfSuite3 follows title, incident type, advice and the like from one party's options to
+// the other party's screen and exports.
 func TestFactsOfSuite3(t *testing.T) {
 	terms, _ := hotline.Profile("crisis")
 	runScenes(t, "facts", terms, func(o *testnet.Options) { o.Suite = hotline.Suite3 })

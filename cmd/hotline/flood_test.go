@@ -94,8 +94,8 @@ func TestFloodIsOneRow(t *testing.T) {
 		t.Errorf("inbox: %q, %v", lines, err)
 	}
 	w := &watch{session: s}
-	w.refresh(t.Context())
-	if line := w.countdown(); !strings.Contains(line, "open: 211") || !strings.Contains(line, "from XC") {
+	w.refreshWaiting(t.Context())
+	if line := w.countdownLine(); !strings.Contains(line, "open: 211") || !strings.Contains(line, "from XC") {
 		t.Errorf("watch: %s", line)
 	}
 	for _, peer := range []hotline.Party{"XB", "XC"} {
@@ -159,7 +159,7 @@ func TestWatchShowsAllOfAReview(t *testing.T) {
 	}
 	w := &watch{session: s}
 	w.screen = &screen{watch: w, out: os.Stdout}
-	w.refresh(t.Context())
+	w.refreshWaiting(t.Context())
 	var seen strings.Builder
 	press := func(keys ...string) {
 		for _, key := range keys {

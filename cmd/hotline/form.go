@@ -22,7 +22,8 @@ var topLevelCommands = map[hotline.Kind]string{hotline.KindDetection: "adopt", h
 	hotline.KindReply:   "reply", hotline.KindRetract: "retract", hotline.KindQuestion: "ask",
 	hotline.KindPosition: "position", hotline.KindAdmission: "admit", hotline.KindFinding: "finding"}
 
-// newFormCmds returns a command for each form: the top-level ones in verbs, and send with the rest.
+// newFormCmds returns a command for each kind of statement that officers compose. Kinds that are
+// not in topLevelCommands become subcommands of send.
 func newFormCmds(a *app) []*cobra.Command {
 	send := newGroupCmd("send", "Sign a statement for another party, or draft it for a second officer")
 	send.Long = send.Short +
@@ -65,7 +66,7 @@ func newFormCmd(a *app, verb string, f *officer.Form) *cobra.Command {
 	var below bool
 	a.addSubjectArg(cmd, f)
 	addFieldFlags(cmd, f.Fields())
-	a.completeAnswers(cmd, f)
+	a.registerFormCompletions(cmd, f)
 	if f.Kind == hotline.KindAssessment {
 		cmd.Flags().BoolVar(&below, "below", false, "the same as --verdict below-threshold")
 	} else if f.Kind != hotline.KindDetection {
@@ -76,8 +77,8 @@ func newFormCmd(a *app, verb string, f *officer.Form) *cobra.Command {
 	cmd.PreRunE = func(cmd *cobra.Command, args []string) error {
 		given = answersFromFlags(cmd)
 		for _, name := range []string{"attached", "named"} {
-			// An empty value, as from an unset shell variable, must not send evidence without its
-			// file.
+			// Refuse an empty file name, as from an unset shell variable, or the evidence would be
+			// sent without its file.
 			if list, set := given[name]; set && list[0] == "" {
 				return newUsageError("--%s names no file", name)
 			}
@@ -139,7 +140,7 @@ func (a *app) addSubjectArg(cmd *cobra.Command, f *officer.Form) {
 		cmd.Use += " --releaser OFFICER"
 	}
 	if f.About != "" || f.Kind == hotline.KindInquiry {
-		cmd.ValidArgsFunction = a.completeID(a.subjectIDs(f))
+		cmd.ValidArgsFunction = a.registerIDCompletion(a.subjectIDs(f))
 	}
 }
 
@@ -181,8 +182,9 @@ func (s *session) sendForm(ctx context.Context, f *officer.Form, about string, g
 	if m.Cosigner != nil {
 		h.Authors = []keys.ID{s.Self.Key.ID(), m.Cosigner.Key.ID()}
 	}
-	if s.isInteractive() && officer.Alone(p.Book, &h)+s.Reader().Unnamed(ctx, p.Book, &h) != "" {
-		return s.confirmRisky(ctx, m)
+	if s.isInteractive() && officer.SingleSignerWarning(p.Book, &h)+
+		s.Reader().UnassessedAddresseeWarning(ctx, p.Book, &h) != "" {
+		return s.confirmRiskyAndSend(ctx, m)
 	}
 	if err := s.confirmWiderTLP(ctx, &h, m.Hit); err != nil {
 		return err
@@ -200,9 +202,9 @@ func (s *session) sendForm(ctx context.Context, f *officer.Form, about string, g
 	return nil
 }
 
-// confirmRisky shows a statement that leaves without a second officer, or to a party that no
+// confirmRiskyAndSend shows a statement that has no second signer, or goes to a party that no
 // assessment names, and sends it only if the officer agrees.
-func (s *session) confirmRisky(ctx context.Context, m *officer.Message) error {
+func (s *session) confirmRiskyAndSend(ctx context.Context, m *officer.Message) error {
 	if err := s.Courier().SendFile(ctx, m); err != nil {
 		return err
 	}
@@ -211,16 +213,16 @@ func (s *session) confirmRisky(ctx context.Context, m *officer.Message) error {
 		return err
 	}
 	p := s.newPrinter(s.err)
-	s.writeUnsigned(ctx, p, u, m.Hit)
-	if err := s.confirmYes(p.Say("confirm", "kind", p.Kind(m.Kind), "officer", s.Self.Name) + " "); err != nil {
+	s.writeStatementForReview(ctx, p, u, m.Hit)
+	if err := s.promptForYes(p.Say("confirm", "kind", p.Kind(m.Kind), "officer", s.Self.Name) + " "); err != nil {
 		return err
 	}
-	return s.sendReviewed(ctx, u, m.Hit)
+	return s.sendConfirmedStatement(ctx, u, m.Hit)
 }
 
-// defaultsToOngoing reports whether a form lacks only the state, in a command line for which
-// released versions sent the facts as ongoing. Scripts rely on that, so they get a warning and no
-// refusal.
+// defaultsToOngoing reports whether err is only about a missing --state, in a command for which
+// earlier releases assumed "ongoing". Scripts rely on that default, so they get a warning instead
+// of a refusal.
 func defaultsToOngoing(f *officer.Form, given officer.Answers, err error) bool {
 	var wrong *officer.Failure
 	if !errors.As(err, &wrong) || wrong.Field != "state" || given.Text("state") != "" {
@@ -273,7 +275,8 @@ func addFieldFlags(cmd *cobra.Command, fields []officer.Field) {
 		if x.Name == "observation" {
 			flags.String(rowsFileFlag, "", "file with rows, addresses or a table with a header; -: standard input")
 		}
-		flags.Lookup(x.Name).Hidden = isOutcome(x.Name) // --outcome sets them all
+		// Users give all outcomes with --outcome, so the flag for each single request is hidden.
+		flags.Lookup(x.Name).Hidden = isOutcomeField(x.Name)
 	}
 }
 
@@ -289,7 +292,8 @@ func answersFromFlags(cmd *cobra.Command) officer.Answers {
 			given[f.Name] = []string{f.Value.String()}
 		}
 	})
-	delete(given, rowsFileFlag) // readRowsFile has made it an observation
+	// readObservationsFile has already copied the file's text to --observation.
+	delete(given, rowsFileFlag)
 	return given
 }
 

@@ -36,7 +36,7 @@ func (s *session) promptForm(ctx context.Context, f *officer.Form, about string,
 		if err != nil {
 			return err
 		}
-		s.writeUnsigned(ctx, p, u, hit)
+		s.writeStatementForReview(ctx, p, u, hit)
 		answer, err := s.promptLine(p.Say("confirm", "kind", p.Kind(f.Kind), "officer", s.Self.Name) +
 			"  " + p.Text("terminal.more") + " ")
 		if err != nil {
@@ -45,15 +45,17 @@ func (s *session) promptForm(ctx context.Context, f *officer.Form, about string,
 		if more = answer == "+"; more {
 			continue
 		}
-		if err := checkYes(answer); err != nil {
+		if err := requireYes(answer); err != nil {
 			return err
 		}
-		return s.sendReviewed(ctx, u, hit)
+		return s.sendConfirmedStatement(ctx, u, hit)
 	}
 }
 
-// writeUnsigned prints a statement with its readers, before the question whether to sign it.
-func (s *session) writeUnsigned(ctx context.Context, p *terminal.Sheet, u *officer.Unsigned, hit *hotline.Hit) {
+// writeStatementForReview prints a statement with its readers, before the question whether to sign
+// it.
+func (s *session) writeStatementForReview(ctx context.Context, p *terminal.Sheet, u *officer.Unsigned,
+	hit *hotline.Hit) {
 	st := u.Whole()
 	fmt.Fprintln(p)
 	p.WritePrepared(s.Documents, st, u.AddTo)
@@ -61,8 +63,8 @@ func (s *session) writeUnsigned(ctx context.Context, p *terminal.Sheet, u *offic
 	s.writeReaders(ctx, p, &st.Header, hit)
 }
 
-// sendReviewed signs and sends a statement that the officer has agreed to.
-func (s *session) sendReviewed(ctx context.Context, u *officer.Unsigned, hit *hotline.Hit) error {
+// sendConfirmedStatement signs and sends a statement that the officer has agreed to.
+func (s *session) sendConfirmedStatement(ctx context.Context, u *officer.Unsigned, hit *hotline.Hit) error {
 	if err := s.confirmDuplicateReport(ctx, &u.Whole().Header, u.Body, hit, true); err != nil {
 		return err
 	}
@@ -78,12 +80,12 @@ func (s *session) sendReviewed(ctx context.Context, u *officer.Unsigned, hit *ho
 	if err != nil {
 		return err
 	}
-	return s.showSent(sent)
+	return s.showSentStatements(sent)
 }
 
 // promptAnswers prompts until the answers make a valid statement. If more is set, it also asks the
 // optional questions. options holds the answers from the command line; given holds those and the
-// typed ones.
+// ones typed at prompts.
 func (s *session) promptAnswers(ctx context.Context, p *terminal.Sheet, f *officer.Form, about string,
 	options, given officer.Answers, more bool) (*officer.Unsigned, *hotline.Hit, error) {
 	asked, refused := map[string]bool{}, ""
@@ -140,12 +142,12 @@ func (s *session) buildStatement(ctx context.Context, g *officer.Guide, about st
 	return u, m.Hit, err
 }
 
-// isAlwaysAsked reports whether q is always asked: it is required, takes the officer's free text,
-// or opens an exchange.
+// isAlwaysAsked reports whether the officer is prompted for q even when optional questions are
+// skipped.
 func isAlwaysAsked(g *officer.Guide, q *officer.Question) bool {
 	return q.Must || q.Name == "text" || q.Name == "note" || q.Name == "precedence" && g.Subject == nil ||
 		q.Name == "case" && g.Kind == hotline.KindHandover ||
-		q.Name == "request" || q.Name == "tell" || isOutcome(q.Name)
+		q.Name == "request" || q.Name == "tell" || isOutcomeField(q.Name)
 }
 
 // promptQuestion prompts for the answer to q until it is valid.
@@ -170,7 +172,7 @@ func (s *session) promptQuestion(p *terminal.Sheet, q *officer.Question) ([]stri
 			return nil, err
 		}
 		if q.Name == "observation" && answer != "" {
-			return s.promptRows(answer)
+			return s.promptObservations(answer)
 		}
 		list, wrong := parseAnswer(q, answer)
 		switch {
@@ -188,7 +190,8 @@ func (s *session) promptQuestion(p *terminal.Sheet, q *officer.Question) ([]stri
 
 // promptLine prompts for one line. At end of input it returns an error, so that nothing is signed.
 func (a *app) promptLine(question string) (string, error) {
-	return a.readLineOr(question, officer.Refuse(officer.CodeStopped, "nothing was signed", "the input ended at a question"))
+	return a.readLineOrFail(question,
+		officer.Refuse(officer.CodeStopped, "nothing was signed", "the input ended at a question"))
 }
 
 // promptText returns the input prompt for q. It shows the default, which an empty line accepts.
@@ -199,7 +202,9 @@ func promptText(p *terminal.Sheet, q *officer.Question) string {
 	}
 	usual := strings.Join(q.Usual, ", ")
 	for _, c := range q.Choices {
-		if c.Answer == usual && c.Text == "say.yes" { // the answer behind it may be a list of addresses
+		if c.Answer == usual && c.Text == "say.yes" {
+			// Show "yes" as the default, because the value that it stands for may be a long list of
+			// addresses.
 			usual = p.Text(c.Text)
 		}
 	}
@@ -230,7 +235,7 @@ func parseAnswer(q *officer.Question, line string) (list []string, wrong string)
 	for _, part := range parts {
 		if len(q.Choices) == 0 {
 			text, err := part, error(nil)
-			if read := normalizerFor(q.Name); read != nil {
+			if read := flagNormalizer(q.Name); read != nil {
 				text, err = read(part)
 			}
 			if err != nil {
@@ -324,8 +329,8 @@ func (s *session) chooseSubject(ctx context.Context, p *terminal.Sheet, f *offic
 	return s.pickSubject(p, own, ids, lines)
 }
 
-// pickSubject returns the id that the officer chooses from a menu or types. If own is not "", it
-// offers 0 for no subject.
+// pickSubject returns the id that the officer chooses from a menu or types. If own is not "", the
+// menu has an entry 0 with that label, for which the result is "".
 func (s *session) pickSubject(p *terminal.Sheet, own string, ids, lines []string) (string, error) {
 	for {
 		i, typed, err := s.pickFromMenu(p, p.Text("write.subject"), own, lines)
@@ -391,8 +396,8 @@ func (s *session) chooseForm(p *terminal.Sheet) (*officer.Form, error) {
 	}
 }
 
-// chooseDrafts asks which draft this officer releases. An alert comes with the others of its case.
-// It returns nil if none waits for them.
+// chooseDrafts asks which draft the officer wants to release. For an alert it returns all draft
+// alerts of the same case. It returns nil if no draft waits for this officer.
 func (s *session) chooseDrafts(ctx context.Context) ([]*view.Draft, error) {
 	all, err := s.storedDrafts(ctx)
 	if err != nil {

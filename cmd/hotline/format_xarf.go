@@ -25,7 +25,7 @@ func (s *session) writeAbuseReports(r *indicators.Report, o abuseOptions) error 
 		return newUsageError(`the provider must know who reports: give --reporter "TEAM <MAIL ADDRESS>", or set reporter in %s`,
 			officer.SettingsFile)
 	}
-	if err := keepSource(&r.Traffic, o.source); err != nil {
+	if err := filterRowsBySource(&r.Traffic, o.source); err != nil {
 		return err
 	}
 	data, err := indicators.Write(indicators.XARF, r)
@@ -44,8 +44,9 @@ func (s *session) writeAbuseReports(r *indicators.Report, o abuseOptions) error 
 	return err
 }
 
-// keepSource removes the rows of all other sources. An empty source keeps every row.
-func keepSource(t *hotline.Traffic, source string) error {
+// filterRowsBySource keeps only the observations with the given source address. An empty source
+// keeps all.
+func filterRowsBySource(t *hotline.Traffic, source string) error {
 	if source == "" {
 		return nil
 	}

@@ -56,13 +56,13 @@ func TestEachRefusalNamesACommandThatExists(t *testing.T) {
 		t.Errorf("only %d moves were found", len(moves))
 	}
 	for move, place := range moves {
-		lines := commandsIn(newRoot(), move)
+		lines := commandsIn(newRootCmd(), move)
 		if used[move] = true; len(lines) == 0 && !byHand[move] && place != offline {
 			t.Errorf("%s: %q names no command", place, move)
 		}
 		for _, line := range lines {
 			c := hotlinetest.PrintedCommand{Line: line, Whole: true}
-			if err := c.Try(newRoot()); err != nil {
+			if err := c.Try(newRootCmd()); err != nil {
 				t.Errorf("%s: %q: hotline %s: %v", place, move, line, err)
 			}
 		}
@@ -165,7 +165,8 @@ func movesAt(n ast.Node, texts map[string]string) (list []found) {
 		case *ast.Ident:
 			name = f.Name
 		case *ast.SelectorExpr:
-			if of, ok := f.X.(*ast.Ident); ok && (of.Name == "officer" || of.Name == "a") { // a is the archive
+			if of, ok := f.X.(*ast.Ident); ok && (of.Name == "officer" || of.Name == "a") {
+				// a is the archive
 				name = f.Sel.Name
 			}
 		}

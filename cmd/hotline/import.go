@@ -51,7 +51,7 @@ func newImportCmd(a *app) *cobra.Command {
 			a.brought = append(a.brought, f.Statement.Raw)
 		}
 		return a.withSession(func(ctx context.Context, s *session, _ []string) error {
-			return s.publish(ctx, append(unread, list...), *lockOut)
+			return s.publishDocuments(ctx, append(unread, list...), *lockOut)
 		})(cmd, args)
 	}
 	return cmd
@@ -64,13 +64,14 @@ type importResult struct {
 	Outcome  string `json:"outcome"`
 	Why      string `json:"why,omitempty"`
 
-	// Scripts read every JSON value of this command as a string, so the preview is text alone.
+	// preview is left out of the JSON output, because scripts expect every value there to be a
+	// string.
 	preview *ready.Preview
 }
 
-// publish submits documents to the group. It continues after a failure, and returns the first
-// error.
-func (s *session) publish(ctx context.Context, list []ceremony.Gathered, lockOut bool) error {
+// publishDocuments submits documents to the group. It continues after a failure, and returns the
+// first error.
+func (s *session) publishDocuments(ctx context.Context, list []ceremony.Gathered, lockOut bool) error {
 	known, err := s.Connection().Published(ctx)
 	if err != nil {
 		return err

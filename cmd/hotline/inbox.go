@@ -24,7 +24,6 @@ type inboxFlags struct {
 	lineTests    bool
 }
 
-// newInboxCmd lists statements.
 func newInboxCmd(a *app) *cobra.Command {
 	var limit, before uint64
 	var by inboxFlags
@@ -48,7 +47,7 @@ func newInboxCmd(a *app) *cobra.Command {
 			return newUsageError("--limit: 1 to %d", hotline.MaxDeskInbox)
 		}
 		if chosen := by.kinds != nil || by.party+by.since != ""; chosen || !a.json {
-			filter, err = by.filter(a.now())
+			filter, err = by.toFilter(a.now())
 		}
 		return err
 	}
@@ -71,7 +70,7 @@ func newInboxCmd(a *app) *cobra.Command {
 		switch {
 		case before != 0 || s.json || s.Self.IsReader():
 		case by.kinds != nil || by.party+by.since != "":
-			// list all statements that match, without a limit
+			// With a filter, only reorder the matches: do not add other waiting statements.
 			items, err = s.Reader().UrgentFirst(ctx, items, 0)
 		default:
 			items = nil
@@ -108,10 +107,10 @@ func (c *inboxFlags) register(a *app, cmd *cobra.Command) {
 	flags.StringVar(&c.since, "since", "",
 		"only those since a time, as 2026-01-31T12:00:00Z, or of the last hours or days, as 8h or 2d")
 	flags.BoolVar(&c.lineTests, "line-tests", false, "line tests and their replies too")
-	a.complete(cmd, "party", func(s *officer.Session) []cobra.Completion {
+	a.registerFlagCompletion(cmd, "party", func(s *officer.Session) []cobra.Completion {
 		return hotline.Strings(s.Documents.Parties())
 	})
-	a.complete(cmd, "kind", func(*officer.Session) (list []cobra.Completion) {
+	a.registerFlagCompletion(cmd, "kind", func(*officer.Session) (list []cobra.Completion) {
 		for i := range officer.Forms {
 			list = append(list, officer.Forms[i].Kind.String())
 		}
@@ -119,8 +118,8 @@ func (c *inboxFlags) register(a *app, cmd *cobra.Command) {
 	})
 }
 
-// filter builds the inbox filter from the flags.
-func (c *inboxFlags) filter(now time.Time) (*officer.Filter, error) {
+// toFilter builds the inbox filter from the flags.
+func (c *inboxFlags) toFilter(now time.Time) (*officer.Filter, error) {
 	f := &officer.Filter{Party: hotline.Party(strict.Party(c.party)), LineTests: c.lineTests}
 	for _, name := range c.kinds {
 		k, ok := hotline.KindByName(strings.ToLower(strings.TrimSpace(name)))

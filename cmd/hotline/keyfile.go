@@ -139,11 +139,11 @@ func newKeyPassphraseCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		old, err := a.oldPassphrase()
+		old, err := a.readExistingPassphrase()
 		if err != nil {
 			return err
 		}
-		pass, err := a.newPassphrase(*next, "passphrase")
+		pass, err := a.readNewPassphrase(*next, "passphrase")
 		if err != nil {
 			return err
 		}
@@ -166,13 +166,13 @@ func markRequired(cmd *cobra.Command, names ...string) {
 	}
 }
 
-// loadRoot opens a root key, in a file or in a token, with the passphrase of --passphrase.
-func (a *app) loadRoot(place string) (keys.Signer, error) {
+// openRootKey opens a root key, in a file or in a token, with the passphrase of --passphrase.
+func (a *app) openRootKey(place string) (keys.Signer, error) {
 	if _, err := os.Stat(place); err != nil && !token.IsAddress(place) {
 		// fail before asking for a passphrase
 		return nil, err
 	}
-	pass, err := a.oldPassphrase()
+	pass, err := a.readExistingPassphrase()
 	if err != nil {
 		return nil, err
 	}

@@ -63,7 +63,7 @@ func (a *app) loadLadderContext(t hotline.Time, seat string) (in ladder.Setting,
 	return in, nil
 }
 
-// loadLadder reads a ladder's file. Its error names the file and each line.
+// loadLadder reads an escalation ladder from a file. Its error names the file and each faulty line.
 func loadLadder(path string, in ladder.Setting) (*hotline.Ladder, error) {
 	text, err := ceremony.ReadFile(path, ladder.MaxFile)
 	if err != nil {
@@ -192,7 +192,7 @@ func (a *app) showLadder(l *hotline.Ladder, terms *hotline.Terms, at string, wat
 	return a.printJSONOrText(view.Plain(climbs), func(w io.Writer) {
 		fmt.Fprintf(w, "duties that open at %s and stay undone\n", view.Clock(t))
 		for i := range climbs {
-			writeClimb(w, &climbs[i])
+			writeEscalationSteps(w, &climbs[i])
 		}
 	})
 }
@@ -293,7 +293,7 @@ func writeRota(w io.Writer, l *hotline.Ladder, r *hotline.Rota, watches bool) {
 	}
 }
 
-func writeClimb(w io.Writer, c *ladder.Climb) {
+func writeEscalationSteps(w io.Writer, c *ladder.Climb) {
 	side, of := "owing", "any precedence"
 	if c.Receiving {
 		side = "receiving"

@@ -15,7 +15,6 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// newLineCmd shows the results of line tests and watch tests.
 func newLineCmd(a *app) *cobra.Command {
 	var test bool
 	cmd := &cobra.Command{
@@ -43,7 +42,7 @@ func newLineCmd(a *app) *cobra.Command {
 			var only hotline.Party
 			if len(args) == 1 {
 				only = hotline.Party(strict.Party(args[0]))
-				if lines.Lines = filterPeer(v.Peers, only); len(lines.Lines) == 0 {
+				if lines.Lines = filterPeersByParty(v.Peers, only); len(lines.Lines) == 0 {
 					return officer.Refuse(hotline.CodeNotFound, "hotline line lists the lines",
 						"there is no line to %q", args[0])
 				}
@@ -83,7 +82,7 @@ func (s *session) testLine(ctx context.Context, args []string) error {
 	})
 }
 
-func filterPeer(peers []desk.PeerView, p hotline.Party) []desk.PeerView {
+func filterPeersByParty(peers []desk.PeerView, p hotline.Party) []desk.PeerView {
 	for i := range peers {
 		if peers[i].Party == p {
 			return peers[i : i+1]

@@ -47,7 +47,8 @@ func newLockCmd(a *app) *cobra.Command {
 // agentCommand is the hidden command that runs the agent, which keeps the unlocked key in memory.
 const agentCommand = "agent"
 
-// newAgentCmd reads a passphrase from the standard input, and holds the key for other commands.
+// newAgentCmd returns the hidden command that reads a passphrase from standard input, unlocks the
+// key, and signs with it for other commands.
 func newAgentCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use: agentCommand, Hidden: true, Short: "Hold the key for a sitting; commands start this by themselves",
@@ -68,8 +69,8 @@ func newAgentCmd(a *app) *cobra.Command {
 	}
 }
 
-// startAgent starts an agent that holds the key, and returns once the agent does. The agent
-// outlives this command.
+// startAgent starts the background process that keeps the key unlocked, and returns once that
+// process is ready. The agent outlives this command.
 func (a *app) startAgent(passphrase []byte) error {
 	program, err := os.Executable()
 	if err != nil {

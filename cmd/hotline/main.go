@@ -46,7 +46,7 @@ func main() { os.Exit(run(os.Args[1:])) }
 
 // run executes a command line and returns the exit code.
 func run(args []string) int {
-	root := newRoot()
+	root := newRootCmd()
 	root.SetArgs(args)
 	cmd, err := root.ExecuteC()
 	if err == nil {
@@ -58,8 +58,8 @@ func run(args []string) int {
 	return code
 }
 
-// newRoot returns the command tree, connected to the standard streams.
-func newRoot() *cobra.Command {
+// newRootCmd returns the command tree, connected to the standard streams.
+func newRootCmd() *cobra.Command {
 	a := &app{in: os.Stdin, out: os.Stdout, err: os.Stderr, now: time.Now, secret: promptPassphrase}
 	root := &cobra.Command{
 		Use:   "hotline",
@@ -180,16 +180,19 @@ func (a *app) printJSONOrText(v any, text func(w io.Writer)) error {
 	return nil
 }
 
-// oldPassphrase returns the passphrase that unlocks existing keys.
-func (a *app) oldPassphrase() ([]byte, error) { return keys.Passphrase(a.passphrase, a.secret) }
+// readExistingPassphrase returns the passphrase that unlocks existing keys.
+func (a *app) readExistingPassphrase() ([]byte, error) {
+	return keys.Passphrase(a.passphrase, a.secret)
+}
 
 var (
 	errDiffer = errors.New("the two differ")
 	errEmpty  = errors.New("the passphrase is empty")
 )
 
-// newPassphrase returns the passphrase for new keys. At a terminal it prompts twice, with label.
-func (a *app) newPassphrase(source, label string) ([]byte, error) {
+// readNewPassphrase returns the passphrase for new keys. At a terminal it prompts twice, with
+// label.
+func (a *app) readNewPassphrase(source, label string) ([]byte, error) {
 	return keys.Passphrase(source, func(string) ([]byte, error) {
 		first, err := a.secret("new " + label)
 		if err != nil {

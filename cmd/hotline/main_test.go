@@ -99,7 +99,7 @@ func TestEveryVerbIsDescribed(t *testing.T) {
 			walk(child)
 		}
 	}
-	walk(newRoot())
+	walk(newRootCmd())
 }
 
 // TestFailureIsOneLine: people and scripts get one line for any error, with the code first and the
@@ -127,10 +127,10 @@ func TestNewPassphraseIsTypedTwice(t *testing.T) {
 		asked = append(asked, label)
 		return []byte(typed[len(asked)-1]), nil
 	}}
-	if _, err := a.newPassphrase("prompt", "passphrase of the root key"); err == nil || officer.Explain(err).Code != "passphrase" {
+	if _, err := a.readNewPassphrase("prompt", "passphrase of the root key"); err == nil || officer.Explain(err).Code != "passphrase" {
 		t.Errorf("two that differ are answered with %v", err)
 	}
-	pass, err := a.newPassphrase("prompt", "passphrase")
+	pass, err := a.readNewPassphrase("prompt", "passphrase")
 	if err != nil || string(pass) != "same" {
 		t.Errorf("got %q, %v", pass, err)
 	}

@@ -2,5 +2,6 @@
 
 package main
 
-// protectMemory does nothing: only Linux can refuse other processes of the same user.
+// protectMemory does nothing: it is implemented only for Linux, where a process can hide its memory
+// from others of the same user.
 func protectMemory() {}

@@ -34,7 +34,7 @@ func newNetworksSendCmd(a *app) *cobra.Command {
 	}
 	to := cmd.Flags().StringSlice("to", []string{officer.Everybody}, "addressees, or all")
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, args []string) error {
-		list, err := s.ownNetworks(args)
+		list, err := s.loadOurNetworks(args)
 		if err != nil {
 			return err
 		}
@@ -42,13 +42,13 @@ func newNetworksSendCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return s.showSent(sent)
+		return s.showSentStatements(sent)
 	})
 	return cmd
 }
 
-// ownNetworks returns our party's networks from the named file, or else from the profile.
-func (s *session) ownNetworks(args []string) (list []netip.Prefix, err error) {
+// loadOurNetworks returns our party's networks from the named file, or else from the profile.
+func (s *session) loadOurNetworks(args []string) (list []netip.Prefix, err error) {
 	if len(args) > 0 {
 		if list, err = sensor.ReadNetworksOf(args[0], s.Party()); err != nil {
 			return nil, officer.Refuse(officer.CodeFile,

@@ -58,7 +58,7 @@ func newNodeNewCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		pass, err := a.oldPassphrase()
+		pass, err := a.readExistingPassphrase()
 		if err != nil {
 			return err
 		}

@@ -16,8 +16,9 @@ const rowsFileFlag = "observations"
 // maxRowsText limits pasted observations, in bytes. Larger exports are a sensor's feed.
 const maxRowsText = 1 << 20
 
-// readRowsFile adds the text of --observations to the flag --observation.
-func readRowsFile(cmd *cobra.Command, in io.Reader) error {
+// readObservationsFile reads the file that --observations names, and adds its text to the values of
+// --observation.
+func readObservationsFile(cmd *cobra.Command, in io.Reader) error {
 	flag := cmd.Flags().Lookup(rowsFileFlag)
 	if flag == nil || !flag.Changed {
 		return nil
@@ -46,8 +47,9 @@ func readRowsFile(cmd *cobra.Command, in io.Reader) error {
 	return cmd.Flags().Set("observation", string(text))
 }
 
-// promptRows reads pasted lines up to an empty one, so that none of them answers the next question.
-func (s *session) promptRows(first string) ([]string, error) {
+// promptObservations reads pasted lines up to an empty one, so that none of them is taken as the
+// answer to the next question.
+func (s *session) promptObservations(first string) ([]string, error) {
 	var text strings.Builder
 	for line := first; line != ""; {
 		if text.WriteString(line + "\n"); text.Len() > maxRowsText {

@@ -54,7 +54,7 @@ func newOfficerNewCmd(a *app) *cobra.Command {
 			}
 			return a.newOfficerInToken(*dir, strict.Party(args[0]), *place, alg, *existing)
 		}
-		pass, err := a.newPassphrase(a.passphrase, "passphrase")
+		pass, err := a.readNewPassphrase(a.passphrase, "passphrase")
 		if err != nil {
 			return err
 		}
@@ -69,7 +69,7 @@ func newOfficerNewCmd(a *app) *cobra.Command {
 }
 
 func (a *app) newOfficerInToken(dir, name, place string, alg keys.Algorithm, existing bool) error {
-	pin, err := a.oldPassphrase()
+	pin, err := a.readExistingPassphrase()
 	if err != nil {
 		return err
 	}

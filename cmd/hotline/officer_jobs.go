@@ -80,7 +80,7 @@ func newOfficerSuspendCmd(a *app) *cobra.Command {
 			if !yes && s.isInteractive() {
 				p := s.newPrinter(s.err)
 				writeSentence(p, p.Say("suspend-means", "officer", name))
-				if err := s.confirmYes(p.Say("suspend-confirm") + " "); err != nil {
+				if err := s.promptForYes(p.Say("suspend-confirm") + " "); err != nil {
 					return err
 				}
 			}

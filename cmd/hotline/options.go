@@ -16,9 +16,9 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// normalizerFor returns the function that normalises a flag's value by the same rules as values in
+// flagNormalizer returns the function that normalises a flag's value by the same rules as values in
 // files, or nil if the flag is taken verbatim.
-func normalizerFor(option string) func(string) (string, error) {
+func flagNormalizer(option string) func(string) (string, error) {
 	switch option {
 	case "to", "notify":
 		return func(s string) (string, error) {
@@ -37,7 +37,8 @@ func normalizerFor(option string) func(string) (string, error) {
 		return func(s string) (string, error) {
 			t, _, err := strict.Time(s)
 			if err != nil {
-				return s, nil // the command refuses it, or knows it as a keyword
+				// Not a time: the command will refuse the value, or accept it as a keyword.
+				return s, nil
 			}
 			return t.Format(time.RFC3339Nano), nil
 		}
@@ -61,9 +62,9 @@ func normalizerFor(option string) func(string) (string, error) {
 // normalizeFlags normalises the value of every flag that is set. "--text -" is read from in. For
 // each time without a zone, it writes the assumed zone to notes.
 func normalizeFlags(cmd *cobra.Command, in io.Reader, notes io.Writer) error {
-	all := []error{readRowsFile(cmd, in)}
+	all := []error{readObservationsFile(cmd, in)}
 	cmd.Flags().Visit(func(f *pflag.Flag) {
-		read := normalizerFor(f.Name)
+		read := flagNormalizer(f.Name)
 		if read == nil || f.Name == "from" && cmd.Name() == "detect" {
 			return
 		}

@@ -35,7 +35,7 @@ func newPartyInitCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		rootPass, err := a.newPassphrase(a.passphrase, "passphrase of the root key")
+		rootPass, err := a.readNewPassphrase(a.passphrase, "passphrase of the root key")
 		if err != nil {
 			return err
 		}
@@ -43,7 +43,7 @@ func newPartyInitCmd(a *app) *cobra.Command {
 		if source == "" {
 			source = a.passphrase
 		}
-		groupPass, err := a.newPassphrase(source, "passphrase of the group's keys")
+		groupPass, err := a.readNewPassphrase(source, "passphrase of the group's keys")
 		if err != nil {
 			return err
 		}

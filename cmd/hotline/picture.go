@@ -52,7 +52,7 @@ func newPictureSendCmd(a *app, week *string) *cobra.Command {
 		p.WriteBody(of)
 		m := s.Composer().Share(of, partyCodes(*to)...)
 		h := m.Header()
-		if err := s.confirm(ctx, p, &h, nil); err != nil {
+		if err := s.confirmSigning(ctx, p, &h, nil); err != nil {
 			return err
 		}
 		return s.signAndSend(ctx, m)

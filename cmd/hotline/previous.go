@@ -43,7 +43,8 @@ func (p *previousLog) copyEntries(ctx context.Context, s *session, w *tlog.Archi
 	return nil
 }
 
-// printReuseCount tells how many of size entries were reused.
+// printReuseCount prints how many of the log's size entries came from the earlier export instead of
+// a node.
 func (p *previousLog) printReuseCount(w io.Writer, size uint64) {
 	if p.dir != "" {
 		fmt.Fprintf(w, "%d entries are from %s (only full blocks of 256 are reused), %d were fetched; all are verified\n",

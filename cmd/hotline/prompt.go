@@ -68,7 +68,8 @@ const maxAnswer = 4096
 // the hit that the statement is about, or nil.
 func (s *session) writeReaders(ctx context.Context, p *terminal.Sheet, h *hotline.Header, hit *hotline.Hit) {
 	cautions := []string{s.Reader().Overtaken(ctx, p.Book, h), s.Reader().WiderLabelWarning(ctx, p.Book, h, hit),
-		s.Reader().NoVoteWarning(ctx, p.Book, h), s.Reader().Unnamed(ctx, p.Book, h), officer.Alone(p.Book, h)}
+		s.Reader().NoVoteWarning(ctx, p.Book, h), s.Reader().UnassessedAddresseeWarning(ctx, p.Book, h),
+		officer.SingleSignerWarning(p.Book, h)}
 	for _, text := range append(s.Reader().Readers(ctx, p.Book, h), cautions...) {
 		writeSentence(p, text)
 	}
@@ -85,31 +86,31 @@ func writeSentence(p *terminal.Sheet, text string) {
 	}
 }
 
-// confirm names the readers of a statement, and asks whether to sign and send it.
-func (s *session) confirm(ctx context.Context, p *terminal.Sheet, h *hotline.Header, hit *hotline.Hit) error {
+// confirmSigning names the readers of a statement, and asks whether to sign and send it.
+func (s *session) confirmSigning(ctx context.Context, p *terminal.Sheet, h *hotline.Header, hit *hotline.Hit) error {
 	s.writeReaders(ctx, p, h, hit)
-	return s.confirmYes(p.Say("confirm", "kind", p.Kind(h.Kind), "officer", s.Self.Name) + " ")
+	return s.promptForYes(p.Say("confirm", "kind", p.Kind(h.Kind), "officer", s.Self.Name) + " ")
 }
 
-// confirmYes returns an error unless the standard input answers y or yes.
-func (a *app) confirmYes(question string) error {
+// promptForYes returns an error unless the standard input answers y or yes.
+func (a *app) promptForYes(question string) error {
 	answer, err := a.readLine(question)
 	if err != nil && !errors.Is(err, io.EOF) {
 		return err
 	}
-	return checkYes(answer)
+	return requireYes(answer)
 }
 
-// checkYes returns an error unless the answer is y or yes.
-func checkYes(answer string) error {
+// requireYes returns an error unless the answer is y or yes.
+func requireYes(answer string) error {
 	if answer = strings.ToLower(answer); answer != "y" && answer != "yes" {
 		return officer.Refuse(officer.CodeStopped, "nothing was signed", "not confirmed")
 	}
 	return nil
 }
 
-// readLineOr prompts for one line. At end of input it returns the error ended.
-func (a *app) readLineOr(question string, ended error) (string, error) {
+// readLineOrFail prompts for one line. At end of input it returns the error ended.
+func (a *app) readLineOrFail(question string, ended error) (string, error) {
 	answer, err := a.readLine(question)
 	if !errors.Is(err, io.EOF) {
 		return answer, err

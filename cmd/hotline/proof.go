@@ -17,13 +17,12 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// proofFile holds the files for a proof and its entry; "": no file.
+// proofFile holds the output paths for a proof and its log entry. An empty path writes no file.
 type proofFile struct {
 	out, entry string
 	wait       bool
 }
 
-// newProofCmd makes a proof for outsiders that a statement was logged, with its witnesses.
 func newProofCmd(a *app) *cobra.Command {
 	var f proofFile
 	cmd := &cobra.Command{
@@ -46,7 +45,7 @@ func newProofCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		log, err := s.logVerifier().VerifyProof(args[0], v)
+		log, err := s.newLogVerifier().VerifyProof(args[0], v)
 		if err != nil {
 			return err
 		}
@@ -70,14 +69,15 @@ func (s *session) fetchProof(ctx context.Context, id string, wait bool) (*desk.P
 				"ask again later, or with --wait: hotline status shows the newest checkpoint",
 				"entry %d is not under a cosigned checkpoint yet: the newest covers %d entries", v.Index, v.Cosigned)
 		}
-		if !sleep.For(ctx, hotline.RecordFresh) { // the node looks for a newer one no more often
+		if !sleep.For(ctx, hotline.RecordFresh) {
+			// The node refreshes its cosigned checkpoint only at this interval.
 			return nil, ctx.Err()
 		}
 	}
 }
 
-// writeProofFiles writes the proof, and the entry if a file is named for it. Words for people go to
-// standard error where the proof goes to standard output.
+// writeProofFiles writes the proof, and the log entry if a file is named for it. If the proof goes
+// to standard output, the explanation for people goes to standard error.
 func (s *session) writeProofFiles(v *desk.ProofView, log *officer.VerifiedLog, f *proofFile) error {
 	head, leaf := log.Checkpoint, tlog.LeafHash(v.Entry)
 	for _, file := range []struct {
@@ -112,7 +112,7 @@ func (s *session) writeProofFiles(v *desk.ProofView, log *officer.VerifiedLog, f
 	})
 }
 
-func (s *session) logVerifier() officer.LogVerifier {
+func (s *session) newLogVerifier() officer.LogVerifier {
 	return officer.LogVerifier{Directory: s.Directory(), Convention: s.Convention(),
 		Directories: s.Documents.AllDirectories()}
 }

@@ -18,14 +18,15 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// newQuestionCmd returns the commands for questions to the convention, with ask among them.
+// newQuestionCmd returns the command group for questions put to the convention's parties, with ask
+// as one of its subcommands.
 func newQuestionCmd(a *app, ask *cobra.Command) *cobra.Command {
 	show := &cobra.Command{
 		Use:   "show ID",
 		Short: "Show a question, every position on it with its proof, and the count",
 		Long: "The count follows from signed statements alone, and no log holds it. The last position of each party counts that another party logged\n" +
 			"before the question closed. Silence is no consent. hotline-audit question makes the same count from exports.",
-		Args: cobra.ExactArgs(1), PreRunE: checkIDs, ValidArgsFunction: a.completeID(a.newestIDs),
+		Args: cobra.ExactArgs(1), PreRunE: checkIDs, ValidArgsFunction: a.registerIDCompletion(a.newestIDs),
 	}
 	disclose := show.Flags().String("disclose", "",
 		"write the question, its positions and its tally into this new folder, for hotline-audit")
@@ -35,7 +36,7 @@ func newQuestionCmd(a *app, ask *cobra.Command) *cobra.Command {
 			return err
 		}
 		if *disclose != "" {
-			return s.discloseCount(ctx, count, *disclose)
+			return s.discloseQuestion(ctx, count, *disclose)
 		}
 		view := map[string]any{"header": view.Plain(st.Header), "body": view.PlainBody(asks),
 			"signatures": s.Profile().Proof(st), "count": count}
@@ -51,8 +52,9 @@ func newQuestionCmd(a *app, ask *cobra.Command) *cobra.Command {
 		show, newQuestionListCmd(a))
 }
 
-// discloseCount writes the bodies that an outsider needs for a recount into a new folder.
-func (s *session) discloseCount(ctx context.Context, n *hotline.Count, dir string) error {
+// discloseQuestion writes the decrypted bodies of a question and of the positions on it into a new
+// folder, so that an outsider can count the positions again.
+func (s *session) discloseQuestion(ctx context.Context, n *hotline.Count, dir string) error {
 	ids := []string{n.Question}
 	for _, x := range n.Positions {
 		if x.Position != nil {

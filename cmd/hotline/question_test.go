@@ -51,7 +51,7 @@ func TestHopelessQuestionIsRefused(t *testing.T) {
 // by retry.
 func TestQuestionToAllResumes(t *testing.T) {
 	for name, again := range map[string]func(*session) error{
-		"retry": func(s *session) error { return s.retry(t.Context()) },
+		"retry": func(s *session) error { return s.resubmitPending(t.Context()) },
 		"again": func(s *session) error { return ask(t, s, officer.Answers{"closes": {"2027-06-01T12:00:09Z"}}) },
 	} {
 		c := &fakeGroup{busy: 2}

@@ -21,9 +21,10 @@ func (s *session) auditDutyRecord(ctx context.Context, of hotline.Party,
 	dir := filepath.Join(tmp, "export")
 	write := func(full, dir string) error { return audit.WritePair(full, dir, of) }
 	if of == s.Party() {
-		write = nil // the whole log, with the reasons that this party has given
+		// Audit the whole log, which also holds the reasons that we gave for being late.
+		write = nil
 	}
-	if _, _, err := s.export(ctx, dir, new(previousLog), write); err != nil {
+	if _, _, err := s.exportLog(ctx, dir, new(previousLog), write); err != nil {
 		return nil, err
 	}
 	report, err := audit.Replay(ctx, []string{dir}, audit.Options{Convention: s.Convention().ID, TempDir: tmp})

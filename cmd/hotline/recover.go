@@ -82,8 +82,8 @@ func newRecoverFinishCmd(a *app) *cobra.Command {
 }
 
 func (s *session) restoreLadders(ctx context.Context, p *prompter, r *recovery.Record) error {
-	// Set the seats' ladders first: afterwards, the party's ladder would be shown for a seat
-	// without one.
+	// Restore the seats' ladders before the party's. Once the party has a ladder, a seat without
+	// one would appear to have it too.
 	for _, old := range slices.Backward(r.Ladders) {
 		l := new(hotline.Ladder)
 		if err := hotline.Unmarshal(old.Body, l, len(old.Body)); err != nil {

@@ -13,7 +13,6 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// newReleaseCmd signs a draft as its second officer.
 func newReleaseCmd(a *app) *cobra.Command {
 	var yes bool
 	cmd := &cobra.Command{
@@ -31,7 +30,7 @@ func newReleaseCmd(a *app) *cobra.Command {
 		return checkIDs(cmd, args)
 	}
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")
-	cmd.ValidArgsFunction = a.completeID(a.draftIDs)
+	cmd.ValidArgsFunction = a.registerIDCompletion(a.draftIDs)
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, args []string) error {
 		var list []*view.Draft
 		var err error
@@ -47,7 +46,7 @@ func newReleaseCmd(a *app) *cobra.Command {
 		if len(list) == 0 {
 			return s.listDrafts(ctx)
 		}
-		return s.release(ctx, list, yes)
+		return s.releaseDrafts(ctx, list, yes)
 	})
 	return cmd
 }
@@ -64,8 +63,9 @@ func (s *session) findDrafts(ctx context.Context, id string) ([]*view.Draft, err
 	return nil, err
 }
 
-// release shows drafts, asks once unless yes is set, and sends them.
-func (s *session) release(ctx context.Context, list []*view.Draft, yes bool) error {
+// releaseDrafts shows drafts, asks for one confirmation unless yes is set, and countersigns and
+// sends them.
+func (s *session) releaseDrafts(ctx context.Context, list []*view.Draft, yes bool) error {
 	p := s.newPrinter(s.err)
 	for i, d := range list {
 		if i > 0 {
@@ -81,7 +81,7 @@ func (s *session) release(ctx context.Context, list []*view.Draft, yes bool) err
 		question = p.Text("write.release-all", "officer", s.Self.Name)
 	}
 	if !yes {
-		if err := s.confirmYes(question + " "); err != nil {
+		if err := s.promptForYes(question + " "); err != nil {
 			return err
 		}
 	}
@@ -107,7 +107,7 @@ func (s *session) release(ctx context.Context, list []*view.Draft, yes bool) err
 		return failed
 	}
 	all[0].Further = all[1:]
-	return cmp.Or(s.showSent(all[0]), failed)
+	return cmp.Or(s.showSentStatements(all[0]), failed)
 }
 
 // storedDrafts returns the drafts that the group holds, and names those that cannot be released.

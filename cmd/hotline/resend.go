@@ -24,7 +24,7 @@ func newResendCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return s.showSent(sent)
+		return s.showSentStatements(sent)
 	})
 	return cmd
 }

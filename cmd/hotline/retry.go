@@ -10,7 +10,6 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// newRetryCmd submits again each statement without a known outcome.
 func newRetryCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "retry",
@@ -18,11 +17,11 @@ func newRetryCmd(a *app) *cobra.Command {
 		Long: "A submitted statement or draft stands on this machine until the group has told its outcome. This submits all of them again,\n" +
 			"unchanged: the ledger enters no statement twice.",
 		Args: cobra.NoArgs,
-		RunE: a.withSession(func(ctx context.Context, s *session, _ []string) error { return s.retry(ctx) }),
+		RunE: a.withSession(func(ctx context.Context, s *session, _ []string) error { return s.resubmitPending(ctx) }),
 	}
 }
 
-func (s *session) retry(ctx context.Context) error {
+func (s *session) resubmitPending(ctx context.Context) error {
 	places, tried, failed := s.Signer().Retry(ctx)
 	err := s.printJSONOrText(view.Plain(places), func(w io.Writer) {
 		for _, v := range places {

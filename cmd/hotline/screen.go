@@ -120,7 +120,8 @@ func firstKeystroke(typed string) string {
 func (s *screen) close() {
 	s.stop()
 	if s.tty.SetReadDeadline(time.Unix(1, 0)) == nil {
-		// otherwise the keyboard reader ends with the process
+		// Wait for the keyboard reader only if its read could be interrupted. Otherwise it ends
+		// with the process.
 		s.wait.Wait()
 	}
 	_ = s.tty.Close()
@@ -128,8 +129,8 @@ func (s *screen) close() {
 	_ = term.Restore(int(s.out.Fd()), s.old)
 }
 
-// addLine appends a line to the list of recent events.
-func (s *screen) addLine(line string) {
+// addRecentLine appends a line to the list of recent events.
+func (s *screen) addRecentLine(line string) {
 	s.newest = append(s.newest, strings.Split(line, "\n")...)
 	s.newest = slices.Clone(s.newest[max(0, len(s.newest)-newestLines):])
 }
@@ -150,14 +151,15 @@ func (s *screen) addEvent(ctx context.Context, e *desk.Event) {
 				s.Profile().AuthorName(st), "id", st.Header.Re.Short(), "party", string(st.Header.To[0]))
 		}
 	}
-	s.addLine(line)
+	s.addRecentLine(line)
 }
 
 // selectMostUrgent shows the most urgent statement, unless the officer is reading another one that
 // still waits.
 func (s *screen) selectMostUrgent(ctx context.Context) {
 	if s.panel == panelSign && s.review == nil && s.dutyIndex(s.chosen.duty.Subject) < 0 {
-		s.panel, s.pending = panelAlarm, nil // another officer has acknowledged it first
+		// Another officer has acknowledged the selected statement first.
+		s.panel, s.pending = panelAlarm, nil
 	}
 	if s.panel != panelAlarm {
 		return
@@ -203,14 +205,14 @@ func (s *screen) handleInput(ctx context.Context, typed string) bool {
 		if key == "\r" {
 			return false
 		}
-		s.goBack(ctx)
+		s.returnToAlarmPanel(ctx)
 	default:
 		s.handleAlarmKey(ctx, key)
 	}
 	return true
 }
 
-func (s *screen) goBack(ctx context.Context) {
+func (s *screen) returnToAlarmPanel(ctx context.Context) {
 	s.panel, s.review, s.draft = panelAlarm, nil, nil
 	s.selectMostUrgent(ctx)
 }
@@ -271,14 +273,14 @@ func (s *screen) showForSigning(ctx context.Context, m *officer.Message) {
 // handleSignKey handles a key on the signing panel: Enter signs and sends, any other key goes back.
 func (s *screen) handleSignKey(ctx context.Context, key string) {
 	if key != "\r" {
-		s.goBack(ctx)
+		s.returnToAlarmPanel(ctx)
 		return
 	}
-	s.send(ctx)
+	s.signAndSendPending(ctx)
 }
 
-// send signs and sends the statement. A locked key needs the passphrase first.
-func (s *screen) send(ctx context.Context) {
+// signAndSendPending signs and sends the statement. A locked key needs the passphrase first.
+func (s *screen) signAndSendPending(ctx context.Context) {
 	if s.review != nil {
 		s.sendReview(ctx)
 		return
@@ -303,7 +305,7 @@ func (s *screen) send(ctx context.Context) {
 		s.lastResult = officer.Explain(err).Error()
 	}
 	s.pending, s.panel = nil, panelAlarm
-	s.refresh(ctx)
+	s.refreshWaiting(ctx)
 }
 
 // handlePassphraseInput collects the typed passphrase, and sends the pending statement once it is
@@ -319,12 +321,12 @@ func (s *screen) handlePassphraseInput(ctx context.Context, typed string) {
 				return
 			}
 			s.lastResult = ""
-			s.send(ctx)
+			s.signAndSendPending(ctx)
 			return
 		case '\x1b':
 			clear(s.pass)
 			s.pass, s.pending = nil, nil
-			s.goBack(ctx)
+			s.returnToAlarmPanel(ctx)
 			return
 		case '\x7f', '\b':
 			_, n := utf8.DecodeLastRune(s.pass)
@@ -342,7 +344,7 @@ func (s *screen) handlePagerKey(ctx context.Context, key string) {
 	page := s.pageSize()
 	if key == "\r" && s.draft != nil { // Enter does not scroll here, or holding it down would sign.
 		if s.atDraftEnd() {
-			s.send(ctx)
+			s.signAndSendPending(ctx)
 		}
 		return
 	}
@@ -362,7 +364,7 @@ func (s *screen) handlePagerKey(ctx context.Context, key string) {
 	case "k", escape + "[A":
 		s.from--
 	default:
-		s.goBack(ctx)
+		s.returnToAlarmPanel(ctx)
 	}
 	s.from = max(0, min(s.from, len(s.pages)-page))
 }
@@ -372,7 +374,7 @@ func (s *screen) handlePagerKey(ctx context.Context, key string) {
 func (s *screen) detailLines(ctx context.Context) []string {
 	var out strings.Builder
 	p := s.newPrinter(&out)
-	list, err := s.Reader().History(ctx, s.chosen.view)
+	list, err := s.Reader().StatementsInCase(ctx, s.chosen.view)
 	err = cmp.Or(err, s.Reader().MarkRetracted(ctx, append(itemPointers(list), &s.chosen.view.Item)...))
 	p.WriteEntry(s.Documents, s.chosen.view, s.chosen.st, s.chosen.body)
 	p.Line()
@@ -404,7 +406,7 @@ func (s *screen) newPrinter(to io.Writer) *terminal.Sheet {
 	return p
 }
 
-func (s *screen) size() (width, height int) {
+func (s *screen) terminalSize() (width, height int) {
 	width, height, err := term.GetSize(int(s.out.Fd()))
 	if err != nil || width < 1 {
 		return 80, 24
@@ -413,14 +415,14 @@ func (s *screen) size() (width, height int) {
 }
 
 func (s *screen) panelWidth() int {
-	width, _ := s.size()
+	width, _ := s.terminalSize()
 	return width - 1
 }
 
 // draw shows the panel on the whole terminal. It clears no line before the new one is there, so
 // nothing flickers.
 func (s *screen) draw() {
-	width, height := s.size()
+	width, height := s.terminalSize()
 	lines := s.renderFrame(width-1, height)
 	var out strings.Builder
 	out.WriteString(escape + "[H")
@@ -450,14 +452,14 @@ func (s *screen) renderFrame(width, height int) []string {
 			view.Span(time.Duration(max(s.drift, -s.drift))*time.Millisecond)), width)...)
 	}
 	if s.panel != panelAlarm && len(s.open) > 0 && (s.chosen == nil || s.chosen.duty.Subject != s.open[0].Subject) {
-		// it arrived while the officer was reading or signing another
+		// A more urgent statement arrived while the officer was reading or signing another one.
 		d := &s.open[0]
 		head = append(head, p.Paint(d.Status,
 			p.Short(s.statusLabel()+"  "+b.Text("console.waits", "precedence", b.Precedence(d.Precedence),
 				"party", string(d.Peer)), 0)))
 	}
 	if len(s.drafts) > 0 && s.draft == nil {
-		head = append(head, p.Paint(s.drafts[0].Status, p.Short(s.draftLine(), 0)))
+		head = append(head, p.Paint(s.drafts[0].Status, p.Short(s.draftStatusLine(), 0)))
 	}
 	if s.lastResult != "" {
 		head = append(head, terminal.Wrap(s.lastResult, width)...)
@@ -531,7 +533,7 @@ func (s *screen) alarmLines(p *terminal.Sheet, width, room int) []string {
 	if s.chosen == nil {
 		lines := []string{p.Text("terminal.quiet"), ""}
 		if len(s.drafts) > 0 {
-			lines = append(s.draftLines(p, width), "")
+			lines = append(s.draftSummaryLines(p, width), "")
 		}
 		return append(lines, newest[min(len(newest), max(0, len(newest)-room+len(lines))):]...)
 	}
@@ -542,7 +544,7 @@ func (s *screen) alarmLines(p *terminal.Sheet, width, room int) []string {
 		"  " + p.Isolate(d.Subject.Short()) + "  " + p.Isolate(fmt.Sprintf("%d/%d", s.dutyIndex(d.Subject)+1, len(s.open)))
 	lines := append([]string{p.Paint(d.Status, p.Short(title, 0))}, s.aggregateRowLines(p)...)
 	lines = append(append(lines,
-		terminal.Wrap(codebook.Sentence(p.Say("acknowledge-by", "time", p.Clock(d.Deadline)))+", "+s.timeLeft(d),
+		terminal.Wrap(codebook.Sentence(p.Say("acknowledge-by", "time", p.Clock(d.Deadline)))+", "+s.formatTimeLeft(d),
 			width)...), "")
 	lines = append(lines, s.contentLines(p, width)...)
 	const events = 4
@@ -575,7 +577,7 @@ func (s *screen) contentLines(p *terminal.Sheet, width int) []string {
 	if text := view.TextOf(c.body); text != "" {
 		lines = append(lines, "")
 		for _, line := range terminal.Wrap(text, width-2) {
-			// indented, so that the sender's text cannot pass for this program's
+			// Indent the sender's text, so that it cannot be mistaken for this program's output.
 			lines = append(lines, "  "+p.Isolate(line))
 		}
 	}

@@ -11,19 +11,19 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// draftLine says that the most urgent draft waits for this officer.
-func (w *watch) draftLine() string {
+// draftStatusLine returns the line that tells the officer that a draft waits for their signature.
+func (w *watch) draftStatusLine() string {
 	d, b := &w.drafts[0], w.readerCodebook()
 	line := b.Isolate(codebook.MarkOf(d.Status).Sign) + " " + b.Status(d.Status) + "  " +
 		b.Text("console.draft-for-you", "precedence", b.Precedence(d.Precedence))
 	if d.Deadline != 0 {
-		line += "  " + w.timeLeft(&d.DutyView)
+		line += "  " + w.formatTimeLeft(&d.DutyView)
 	}
 	return line
 }
 
-// draftLines returns what the most urgent draft says, in short.
-func (s *screen) draftLines(p *terminal.Sheet, width int) []string {
+// draftSummaryLines returns the headline and the first words of the most urgent draft.
+func (s *screen) draftSummaryLines(p *terminal.Sheet, width int) []string {
 	d, f := &s.drafts[0], p.Formatter()
 	lines := terminal.Wrap(f.Headline(d.Header, d.Body, s.Party()), width)
 	if words := f.FirstWords(d.Body); words != "" {
@@ -40,7 +40,7 @@ func (s *screen) openDraft(ctx context.Context) {
 	d, err := s.Reader().Draft(ctx, s.drafts[0].Subject.String())
 	if err != nil {
 		s.lastResult = officer.Explain(err).Error()
-		s.refresh(ctx)
+		s.refreshWaiting(ctx)
 		return
 	}
 	var out strings.Builder
@@ -73,10 +73,11 @@ func (s *screen) sendDraft(ctx context.Context) {
 		s.lastResult = officer.Explain(err).Error()
 	}
 	s.draft, s.panel = nil, panelAlarm
-	s.refresh(ctx)
+	s.refreshWaiting(ctx)
 }
 
-// refreshDrafts finds the drafts that wait for this officer, and rings for a new one at the top.
+// refreshDrafts finds the drafts that wait for this officer, and rings the bell if the most urgent
+// one has changed.
 func (w *watch) refreshDrafts(ctx context.Context, status *desk.StatusView) {
 	old := w.drafts
 	if w.drafts = nil; status.Drafts == 0 {
@@ -99,7 +100,7 @@ func (w *watch) printDraft() {
 	if w.screen == nil && !w.json && len(w.drafts) > 0 {
 		d, b := &w.drafts[0], w.readerCodebook()
 		w.printLine("%s  %s  (%s)", b.Isolate(view.Clock(w.groupTime())),
-			w.newPrinter(w.out).Paint(d.Status, w.draftLine()),
+			w.newPrinter(w.out).Paint(d.Status, w.draftStatusLine()),
 			b.Isolate("hotline release "+d.Subject.Short()))
 	}
 }

@@ -32,7 +32,7 @@ func (s *screen) pageSize() int {
 	if s.height > 0 {
 		return s.height
 	}
-	_, height := s.size()
+	_, height := s.terminalSize()
 	return height - 4
 }
 
@@ -48,12 +48,12 @@ func (s *screen) sendReview(ctx context.Context) {
 		s.panel = panelUnlock
 		return
 	}
-	s.lastResult = s.acknowledgedLine(s.review, ids)
+	s.lastResult = s.formatAcknowledgedCount(s.review, ids)
 	if err != nil {
 		s.lastResult += " " + officer.Explain(err).Error()
 	}
 	s.review, s.panel = nil, panelAlarm
-	s.refresh(ctx)
+	s.refreshWaiting(ctx)
 }
 
 // selectedAggregateRow returns the selected statement's row if that row aggregates several

@@ -44,17 +44,17 @@ func newSearchCmd(a *app) *cobra.Command {
 		return nil
 	}
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, words []string) error {
-		found, err := s.search(ctx, strings.Join(words, " "), limit)
+		found, err := s.searchLog(ctx, strings.Join(words, " "), limit)
 		if err != nil {
 			return err
 		}
-		return s.printJSONOrText(view.Plain(found), func(w io.Writer) { s.writeFound(s.newPrinter(w), found) })
+		return s.printJSONOrText(view.Plain(found), func(w io.Writer) { s.writeSearchResults(s.newPrinter(w), found) })
 	})
 	return cmd
 }
 
-// search indexes the whole log and then searches it.
-func (s *session) search(ctx context.Context, text string, limit int) (*view.Found, error) {
+// searchLog indexes the whole log and then searches it.
+func (s *session) searchLog(ctx context.Context, text string, limit int) (*view.Found, error) {
 	book := s.readerCodebook()
 	query, err := s.Profile().ParseQuery(book, text)
 	if err != nil {
@@ -74,7 +74,7 @@ func (s *session) search(ctx context.Context, text string, limit int) (*view.Fou
 	return searcher.Find(ctx, s.Session, query, 0, limit)
 }
 
-func (s *session) writeFound(p *terminal.Sheet, found *view.Found) {
+func (s *session) writeSearchResults(p *terminal.Sheet, found *view.Found) {
 	for _, m := range found.Matches {
 		others := slices.DeleteFunc(slices.Clone(m.Parties), func(party hotline.Party) bool { return party == s.Party() })
 		parts := []string{p.Sign(m.Status) + " " + p.Isolate(m.Statement[:len(hotline.ID{}.Short())]),
@@ -84,7 +84,8 @@ func (s *session) writeFound(p *terminal.Sheet, found *view.Found) {
 		if m.Retracted {
 			parts = append(parts, p.Word(codebook.Stages, "retracted"))
 		}
-		// The heading is last and quoted, so that the sender's words cannot pass for a column.
+		// The heading comes last and is quoted, so that the sender's text cannot be mistaken for
+		// another column.
 		p.Line(append(parts, `"`+p.Isolate(p.Formatter().MatchHeading(&m))+`"`)...)
 		for _, e := range m.Excerpts {
 			p.Line("    " + p.Kind(e.Kind) + " " + p.Isolate(e.Statement[:len(hotline.ID{}.Short())]) + `: "` +

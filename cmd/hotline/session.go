@@ -49,8 +49,8 @@ func (a *app) withSession(run func(ctx context.Context, s *session,
 	}
 }
 
-// printWarning prints a warning of a session. What an admission leaves out is no fault, and is
-// printed as a note.
+// printWarning prints a non-fatal error of a session. Content withheld from an adviser is expected,
+// so that message is printed as a note.
 func (a *app) printWarning(err error) {
 	if f := officer.Explain(err); f.Code == "withheld" {
 		fmt.Fprintln(a.err, "Note:", strings.TrimPrefix(f.Error(), f.Code+": "))
@@ -65,7 +65,7 @@ func (s *session) signAndSend(ctx context.Context, m *officer.Message) error {
 	if err != nil {
 		return err
 	}
-	return s.showSent(sent)
+	return s.showSentStatements(sent)
 }
 
 // confirmDuplicateReport warns if the same event was reported before. If asks is set, the officer
@@ -83,7 +83,7 @@ func (s *session) confirmDuplicateReport(ctx context.Context, h *hotline.Header,
 	p := s.newPrinter(s.err)
 	text, _, _ := officer.Explain(first).In(p.Book)
 	fmt.Fprintln(p, text)
-	return s.confirm(ctx, p, h, hit)
+	return s.confirmSigning(ctx, p, h, hit)
 }
 
 // confirmWiderTLP warns if a statement's TLP label is less restrictive than that of its source
@@ -92,13 +92,13 @@ func (s *session) confirmWiderTLP(ctx context.Context, h *hotline.Header, hit *h
 	p := s.newPrinter(s.err)
 	wider := s.Reader().WiderLabelWarning(ctx, p.Book, h, hit)
 	if wider != "" && s.isInteractive() {
-		return s.confirm(ctx, p, h, hit)
+		return s.confirmSigning(ctx, p, h, hit)
 	}
 	writeSentence(p, wider)
 	return nil
 }
 
-func (s *session) showSent(x *view.Sent) error {
+func (s *session) showSentStatements(x *view.Sent) error {
 	all := append([]*view.Sent{x}, x.Further...)
 	var views []any
 	for _, part := range all {
@@ -111,7 +111,7 @@ func (s *session) showSent(x *view.Sent) error {
 	}
 	var requests *view.Requests
 	if x.Place != nil {
-		requests = s.requestsOf(x.Statement)
+		requests = s.lookUpRequests(x.Statement)
 	}
 	if requests != nil {
 		result.(map[string]any)["requests"] = view.Plain(requests)

@@ -169,7 +169,7 @@ func (p *prompter) Answer(q setup.Question) (string, error) {
 		text += "\n    [" + q.Usual + "]"
 	}
 	for {
-		answer, err := p.readLineOr(p.wrap(text+": "), errLeft)
+		answer, err := p.readLineOrFail(p.wrap(text+": "), errLeft)
 		if q.Optional && errors.Is(err, errLeft) {
 			return q.Usual, nil
 		}
@@ -192,13 +192,13 @@ func (p *prompter) Answer(q setup.Question) (string, error) {
 	}
 }
 
-// Agree asks a question for yes or no until one of them is typed.
+// Agree asks a yes-or-no question, and repeats it until the answer is one of the two.
 func (p *prompter) Agree(text string) (bool, error) {
 	if p.yes {
 		return true, nil
 	}
 	for {
-		answer, err := p.readLineOr(p.wrap("    "+text+" (yes or no): "), errLeft)
+		answer, err := p.readLineOrFail(p.wrap("    "+text+" (yes or no): "), errLeft)
 		if err != nil {
 			return false, err
 		}
@@ -218,7 +218,7 @@ func (p *prompter) Secret(label string, fresh bool) ([]byte, error) {
 		return keys.Passphrase(p.passphrase, func(string) ([]byte, error) { return p.secret(label) })
 	}
 	for {
-		pass, err := p.newPassphrase(p.passphrase, label)
+		pass, err := p.readNewPassphrase(p.passphrase, label)
 		switch {
 		case errors.Is(err, errDiffer):
 			p.Tell("    %v: type it again", errDiffer)

@@ -19,11 +19,10 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// newShowCmd shows one statement, or checks a disclosed one.
 func newShowCmd(a *app) *cobra.Command {
 	var disclose, disclosed, documents, format string
 	var abuse abuseOptions
-	var withhold withholding
+	var withhold withholdFlags
 	cmd := &cobra.Command{
 		Use:   "show ID | show --disclosed FILE",
 		Short: "Show a statement, its place in the log, and its receipts",
@@ -39,7 +38,7 @@ func newShowCmd(a *app) *cobra.Command {
 		Args: cobra.MaximumNArgs(1),
 	}
 	cmd.PreRunE = checkIDs
-	cmd.ValidArgsFunction = a.completeID(a.newestIDs)
+	cmd.ValidArgsFunction = a.registerIDCompletion(a.newestIDs)
 	cmd.Flags().StringVar(&disclose, "disclose", "", "write the body and its proof to this file")
 	withhold.register(cmd)
 	cmd.Flags().StringVar(&disclosed, "disclosed", "", "check the body in this file")
@@ -135,7 +134,7 @@ func (s *session) showStatement(v *desk.ShowView, st *hotline.Statement) error {
 		delete(header, "disposition") // an assessment has no disposition
 		result["carries"] = map[string]any{"id": in.ID.String(), "header": header, "signatures": s.Profile().Proof(in)}
 	}
-	requests := s.requestsOf(st)
+	requests := s.lookUpRequests(st)
 	if requests != nil {
 		result["requests"] = view.Plain(requests)
 	}
@@ -146,7 +145,7 @@ func (s *session) showStatement(v *desk.ShowView, st *hotline.Statement) error {
 }
 
 // writeDisclosure writes a file with which a third person can verify this statement's body.
-func (s *session) writeDisclosure(v *desk.ShowView, st *hotline.Statement, path string, withhold *withholding) error {
+func (s *session) writeDisclosure(v *desk.ShowView, st *hotline.Statement, path string, withhold *withholdFlags) error {
 	if len(v.Blind) != 32 {
 		return officer.Refuse(hotline.CodeUnreadable,
 			"ask an officer whose role reads bodies: hotline documents lists the roles",

@@ -9,7 +9,6 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// newStatusCmd shows the state of the group, its lines and its duties.
 func newStatusCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "status",

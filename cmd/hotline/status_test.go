@@ -42,7 +42,7 @@ func renderings(t *testing.T, s *session, a *hotlinetest.Party, status hotline.S
 		},
 		"countdown": func(p *terminal.Sheet) {
 			w := &watch{session: s, open: []desk.DutyView{d}}
-			p.Line(p.Paint(status, w.countdown()))
+			p.Line(p.Paint(status, w.countdownLine()))
 		},
 		"drafts": func(p *terminal.Sheet) { p.Line(p.DraftLine(&h, st.ID, 0, "XA-R1")) },
 		"submitted": func(p *terminal.Sheet) {
@@ -151,7 +151,7 @@ func TestWatchFitsTheTerminal(t *testing.T) {
 				w.chosen = &selection{duty: d, view: new(desk.ShowView), st: st,
 					body: &hotline.Note{Text: strings.Repeat("A worm writes to controllers. ", 80)}}
 				for range 30 {
-					w.addLine(strings.Repeat("an event ", 30))
+					w.addRecentLine(strings.Repeat("an event ", 30))
 				}
 				for _, w.panel = range []panel{panelAlarm, panelSign, panelUnlock, panelPages, panelLeave} {
 					frame := w.renderFrame(width, 24)
@@ -190,7 +190,7 @@ func TestExerciseNeverHidesWhatIsActual(t *testing.T) {
 				duty(hotline.Test, 3, 3000), duty(hotline.Actual, 4, 4000)}}})
 	}))
 	w := &watch{session: s}
-	w.refresh(t.Context())
+	w.refreshWaiting(t.Context())
 	w.ringIfDue()
 	p := s.newPrinter(io.Discard)
 	checkStatus(t, "countdown", s.out.(*strings.Builder).String(), p.Book, hotline.Actual, false)

@@ -16,7 +16,6 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// newTriageCmd shows the sensor hits that wait for an operator.
 func newTriageCmd(a *app) *cobra.Command {
 	var match string
 	cmd := &cobra.Command{
@@ -52,7 +51,6 @@ func newTriageCmd(a *app) *cobra.Command {
 
 const matchHelp = "only hits with all these words: an address, network, port or direction, or a part of a rule"
 
-// newDismissCmd takes hits out of triage, by their keys or by a filter.
 func newDismissCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "dismiss KEY... | --match WORDS",
@@ -95,7 +93,7 @@ func newDismissCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-// findHitKeys returns the whole key for each beginning of one.
+// findHitKeys expands each prefix to the full key of a hit in the triage queue.
 func (s *session) findHitKeys(ctx context.Context, prefixes []string) (keys []string, err error) {
 	for _, prefix := range prefixes {
 		h, err := s.Reader().Hit(ctx, prefix)
@@ -122,5 +120,5 @@ func (s *session) confirmMatchingHits(ctx context.Context, match string, yes boo
 	if yes || len(keys) == 0 {
 		return keys, nil
 	}
-	return keys, s.confirmYes(p.Text("write.dismiss-ask", "count", strconv.Itoa(len(keys))) + " [y/N] ")
+	return keys, s.promptForYes(p.Text("write.dismiss-ask", "count", strconv.Itoa(len(keys))) + " [y/N] ")
 }

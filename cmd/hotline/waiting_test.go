@@ -59,8 +59,8 @@ func queue(t *testing.T) (s *session, overdue, flash, exercise *hotline.Statemen
 func TestWatchNamesWhatIsMostUrgent(t *testing.T) {
 	s, overdue, flash, _ := queue(t)
 	w := &watch{session: s}
-	w.refresh(t.Context())
-	if line := w.countdown(); !strings.Contains(line, "hotline ack "+flash.ID.Short()) || strings.Contains(line, overdue.ID.Short()) {
+	w.refreshWaiting(t.Context())
+	if line := w.countdownLine(); !strings.Contains(line, "hotline ack "+flash.ID.Short()) || strings.Contains(line, overdue.ID.Short()) {
 		t.Error(line)
 	}
 }

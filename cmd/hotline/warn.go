@@ -39,7 +39,7 @@ func newWarnCmd(a *app) *cobra.Command {
 	}
 	addFieldFlags(cmd, officer.WarningFields())
 	yes := cmd.Flags().Bool("yes", false, "ask nothing")
-	cmd.ValidArgsFunction = a.completeID(a.subjectIDs(officer.FormOf(hotline.KindDetection)))
+	cmd.ValidArgsFunction = a.registerIDCompletion(a.subjectIDs(officer.FormOf(hotline.KindDetection)))
 	var given officer.Answers
 	cmd.PreRunE = func(cmd *cobra.Command, args []string) error {
 		given = answersFromFlags(cmd)
@@ -59,7 +59,7 @@ func newWarnCmd(a *app) *cobra.Command {
 		}
 		sent, err := s.Signer().Warn(ctx, w)
 		if err != nil {
-			return s.explainStop(w, sent, err)
+			return s.partialWarningError(w, sent, err)
 		}
 		return s.showWarning(w, sent)
 	})
@@ -72,7 +72,8 @@ func newWarnCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-// planWarning plans a warning without questions, and prints its review.
+// planWarning plans a warning from the given answers, without prompting, and prints the statements
+// to be signed.
 func (s *session) planWarning(ctx context.Context, about string, given officer.Answers) (*officer.Warning, error) {
 	w, err := s.Composer().PlanWarning(ctx, about, given)
 	if err != nil {
@@ -85,7 +86,7 @@ func (s *session) planWarning(ctx context.Context, about string, given officer.A
 	}
 	switch err := w.Err(); {
 	case err != nil && w.Victims != nil && len(w.Victims.Proposed) == 0:
-		f := *officer.Explain(err) // with the reason why no party is proposed
+		f := *officer.Explain(err) // Add the explanation of why no addressee could be proposed.
 		f.Text = strings.TrimSuffix(strings.Join(append([]string{f.Text}, claims...), "; "), ".")
 		return nil, &f
 	case err != nil:
@@ -116,7 +117,7 @@ func (s *session) promptWarning(ctx context.Context, about string, given officer
 		}
 		ask := w.Missing[:min(len(w.Missing), 1)]
 		if err != nil {
-			if ask = refusedQuestion(w, err); ask == nil {
+			if ask = questionForError(w, err); ask == nil {
 				return nil, err
 			}
 			text, _, _ := officer.Explain(err).In(p.Book)
@@ -132,7 +133,7 @@ func (s *session) promptWarning(ctx context.Context, about string, given officer
 				return nil, err
 			}
 			if answer != "+" {
-				return w, checkYes(answer)
+				return w, requireYes(answer)
 			}
 			if ask, err = s.chooseQuestion(p, w, given); err != nil {
 				return nil, err
@@ -153,8 +154,8 @@ func (s *session) promptWarning(ctx context.Context, about string, given officer
 	}
 }
 
-// refusedQuestion returns the question whose answer err refuses, or nil.
-func refusedQuestion(w *officer.Warning, err error) []officer.Question {
+// questionForError returns the question whose answer caused err, or nil.
+func questionForError(w *officer.Warning, err error) []officer.Question {
 	var wrong *officer.Failure
 	if !errors.As(err, &wrong) {
 		return nil
@@ -172,7 +173,7 @@ func (s *session) chooseQuestion(p *terminal.Sheet, w *officer.Warning,
 	given officer.Answers) (list []officer.Question, err error) {
 	var names []string
 	for topics := []codebook.Key{""}; len(topics) > 0; topics = topics[1:] {
-		chosen, err := s.promptQuestion(p, changeMenu(w.Questions, topics[0]))
+		chosen, err := s.promptQuestion(p, changeAnswerMenu(w.Questions, topics[0]))
 		if err != nil {
 			return nil, err
 		}
@@ -194,8 +195,9 @@ func (s *session) chooseQuestion(p *terminal.Sheet, w *officer.Warning,
 	return list, nil
 }
 
-// changeMenu returns the menu of the questions of a topic, or the first menu for "".
-func changeMenu(questions []officer.Question, topic codebook.Key) *officer.Question {
+// changeAnswerMenu returns the menu from which the officer picks answers to change: the questions
+// of one topic, or for topic "" the main questions and the topics.
+func changeAnswerMenu(questions []officer.Question, topic codebook.Key) *officer.Question {
 	menu := &officer.Question{Label: "write.warn-change", Field: officer.Field{Many: true}}
 	for _, x := range questions {
 		if officer.WarningTopic(x.Name) == topic {
@@ -240,7 +242,8 @@ func (s *session) chooseWarning(ctx context.Context, p *terminal.Sheet) (string,
 	return s.pickSubject(p, p.Text("write.warn-own")+" ", ids, lines)
 }
 
-// writeWarning prints the one review of a warning: each statement, then all that follows.
+// writeWarning prints a planned warning for review: each statement, then the consequences of
+// signing.
 func (s *session) writeWarning(ctx context.Context, p *terminal.Sheet, w *officer.Warning) {
 	for _, part := range w.Review(p.Formatter()) {
 		fmt.Fprintln(p)
@@ -270,9 +273,9 @@ func writeSentences(p *terminal.Sheet, texts []string) {
 	}
 }
 
-// explainStop returns the failure of a warning that stopped midway. Its exit code must not say that
-// nothing was done.
-func (s *session) explainStop(w *officer.Warning, sent []*view.Sent, cause error) error {
+// partialWarningError returns the error for a warning that stopped midway. If anything may have
+// been sent, the exit code must not say that nothing was done.
+func (s *session) partialWarningError(w *officer.Warning, sent []*view.Sent, cause error) error {
 	f := *officer.Explain(cause)
 	if len(sent) == 0 && f.Effect != officer.Unknown {
 		return &f

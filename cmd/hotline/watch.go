@@ -22,7 +22,6 @@ import (
 // ringEvery is how often the bell rings while a statement awaits acknowledgement.
 const ringEvery = 60 * time.Second
 
-// newWatchCmd shows events as they happen.
 func newWatchCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "watch",
@@ -55,15 +54,16 @@ type watch struct {
 	tick   <-chan time.Time // ticks once a second
 	screen *screen          // nil in line mode, which prints one line per event
 
-	open   []desk.DutyView // the first duty of each row of waiting statements
+	open   []desk.DutyView // for each element of rows, its first duty to acknowledge
 	rows   []desk.DutyRow  // statements awaiting our acknowledgement, most urgent first
 	count  uint64          // total number of statements awaiting our acknowledgement
 	drafts []view.Task     // drafts awaiting this officer's signature, most urgent first
 	agenda *view.Agenda    // the source of drafts, kept so that its statements are read only once
-	stale  bool            // an aggregated row has changed since the last refresh
-	drift  hotline.Time    // the group's time minus this machine's
-	rang   time.Time
-	lost   error // why the event stream is down; nil while it is up
+	// a row that aggregates several statements has changed since the last refresh
+	stale bool
+	drift hotline.Time // the group's time minus this machine's
+	rang  time.Time
+	lost  error // why the event stream is down; nil while it is up
 }
 
 // run shows events until ctx ends. It keeps running when all nodes are unreachable, because ringing
@@ -80,7 +80,7 @@ func (w *watch) run(ctx context.Context) error {
 	var keys <-chan string
 	if w.screen != nil {
 		keys = w.screen.keys
-		w.refresh(ctx)
+		w.refreshWaiting(ctx)
 		w.screen.draw()
 	}
 	for {
@@ -97,9 +97,9 @@ func (w *watch) run(ctx context.Context) error {
 			}
 			w.lost = err
 		case <-w.tick:
-			// No event tells that a draft has expired, so look before ringing for one.
+			// No event reports that a draft has expired, so refresh before ringing for a draft.
 			if w.stale || len(w.drafts) > 0 && w.Now().Sub(w.rang) >= ringEvery {
-				w.refresh(ctx)
+				w.refreshWaiting(ctx)
 			}
 			w.ringIfDue()
 		case key := <-keys:
@@ -135,10 +135,12 @@ func (w *watch) handleEvent(ctx context.Context, e *desk.Event) {
 		}
 	} else if w.screen == nil {
 		w.printLine("%s", w.newPrinter(w.out).EventLine(e))
-	} else if !isRoutine(e) && !folded {
+	} else if !isRoutineEvent(e) && !folded {
 		w.screen.addEvent(ctx, e)
 	}
-	if folded { // In a flood from one party, keep the bell and the refreshes for the other parties.
+	if folded {
+		// During a flood from one party, do not ring or refresh for each event, so that other
+		// parties' events still stand out.
 		w.stale = true
 		return
 	}
@@ -154,10 +156,10 @@ func (w *watch) handleEvent(ctx context.Context, e *desk.Event) {
 	}
 	switch e.Type {
 	case desk.EventBegin, desk.EventLost, desk.EventReceived, desk.EventStop, desk.EventDue, desk.EventPage:
-		w.refresh(ctx)
+		w.refreshWaiting(ctx)
 	case desk.EventWake, desk.EventAccepted:
 		// A draft may have come, or been released or withdrawn.
-		w.stale = w.stale || !e.ID.IsZero() && !isRoutine(e)
+		w.stale = w.stale || !e.ID.IsZero() && !isRoutineEvent(e)
 	}
 }
 
@@ -171,15 +173,16 @@ func (w *watch) isFloodEvent(e *desk.Event) bool {
 	})
 }
 
-// isRoutine reports whether an event is a step of a line test, a timer or the end of a duty, which
-// ask nothing of a person. A timer that does is followed by a page.
-func isRoutine(e *desk.Event) bool {
+// isRoutineEvent reports whether an event needs no person's attention: a step of a line test, a
+// timer, or the end of a duty. A timer that needs attention is followed by a page event.
+func isRoutineEvent(e *desk.Event) bool {
 	return e.Kind == hotline.KindLineTest || e.Kind == hotline.KindLineReply || e.Type == desk.EventSettled ||
 		e.Type == desk.EventStop || e.Type == desk.EventDue
 }
 
-// refresh refreshes the list of statements that await acknowledgement.
-func (w *watch) refresh(ctx context.Context) {
+// refreshWaiting fetches the statements that await acknowledgement and the drafts that await
+// release.
+func (w *watch) refreshWaiting(ctx context.Context) {
 	v, err := w.Reader().Overview(ctx)
 	if err != nil {
 		w.printError("no-status", err)
@@ -204,7 +207,7 @@ func (w *watch) printFacts(ctx context.Context, e *desk.Event) {
 	}
 	_, st, body, err := w.Reader().Read(ctx, e.ID.String())
 	if err != nil {
-		return // hotline show explains it
+		return // Print nothing; hotline show reports why the body is unreadable.
 	}
 	p := w.newPrinter(w.out).Formatter()
 	if view.FactsOf(body) != nil {
@@ -224,14 +227,14 @@ func (w *watch) ringIfDue() {
 		return
 	}
 	if w.screen == nil && len(w.open) > 0 {
-		w.printLine("%s", w.newPrinter(w.out).Paint(w.open[0].Status, w.countdown()))
+		w.printLine("%s", w.newPrinter(w.out).Paint(w.open[0].Status, w.countdownLine()))
 	}
 	w.printDraft()
 	w.ringBell()
 }
 
-// countdown returns the most urgent open acknowledgement as one line.
-func (w *watch) countdown() string {
+// countdownLine returns the most urgent open acknowledgement as one line.
+func (w *watch) countdownLine() string {
 	d, b := &w.open[0], w.readerCodebook()
 	seat := ""
 	if d.Seat != 0 {
@@ -239,7 +242,7 @@ func (w *watch) countdown() string {
 	}
 	return b.Isolate(view.Clock(w.groupTime())) + "  " + w.statusLabel() + "  " + seat +
 		b.Say("countdown", "count", strconv.FormatUint(w.count, 10), "precedence", b.Precedence(d.Precedence),
-			"id", d.Subject.Short(), "party", string(d.Peer), "when", w.timeLeft(d), "command",
+			"id", d.Subject.Short(), "party", string(d.Peer), "when", w.formatTimeLeft(d), "command",
 			"hotline ack "+d.Subject.Short())
 }
 
@@ -254,8 +257,8 @@ func (w *watch) statusLabel() string {
 	return w.readerCodebook().Isolate(codebook.MarkOf(status).Sign) + " " + w.readerCodebook().Status(status)
 }
 
-// timeLeft formats the time remaining until a duty's deadline, or how long it is overdue.
-func (w *watch) timeLeft(d *desk.DutyView) string {
+// formatTimeLeft formats the time remaining until a duty's deadline, or how long it is overdue.
+func (w *watch) formatTimeLeft(d *desk.DutyView) string {
 	left := time.Duration(d.Deadline-w.groupTime()) * time.Millisecond
 	if left < 0 {
 		return w.readerCodebook().Say("overdue-by", "span", view.Span(-left))
@@ -275,7 +278,7 @@ func (w *watch) ringBell() {
 func (w *watch) printLine(format string, args ...any) {
 	switch {
 	case w.screen != nil:
-		w.screen.addLine(fmt.Sprintf(format, args...))
+		w.screen.addRecentLine(fmt.Sprintf(format, args...))
 	case w.json:
 		fmt.Fprintf(w.err, format+"\n", args...)
 	default:

@@ -7,7 +7,6 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// newWithdrawCmd takes a draft back before its second officer signs.
 func newWithdrawCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "withdraw ID",
@@ -18,7 +17,7 @@ func newWithdrawCmd(a *app) *cobra.Command {
 		Args:    cobra.ExactArgs(1),
 		PreRunE: checkIDs,
 	}
-	cmd.ValidArgsFunction = a.completeID(a.draftIDs)
+	cmd.ValidArgsFunction = a.registerIDCompletion(a.draftIDs)
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, args []string) error {
 		drafts, err := s.Reader().Drafts(ctx)
 		if err != nil {

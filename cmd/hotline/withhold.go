@@ -7,22 +7,23 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// withholding holds the flags that leave parts of a body out of a disclosure.
-type withholding struct {
+// withholdFlags holds the flags that leave parts of a body out of a disclosure.
+type withholdFlags struct {
 	words   []string
 	despite bool
 	parts   []hotline.BodyPart // set by parse
 }
 
-func (w *withholding) register(cmd *cobra.Command) {
+func (w *withholdFlags) register(cmd *cobra.Command) {
 	cmd.Flags().StringSliceVar(&w.words, "withhold", nil, "with --disclose: leave out observations, text, or both")
 	cmd.Flags().BoolVar(&w.despite, "despite-addresses", false,
 		"with --withhold observations: disclose a text although it seems to hold an address")
 }
 
-func (w *withholding) parse(discloses bool) (err error) {
+func (w *withholdFlags) parse(discloses bool) (err error) {
 	switch {
-	case w.words != nil && len(w.words) == 0: // as from an unset shell variable
+	case w.words != nil && len(w.words) == 0:
+		// The flag was given an empty value, as from an unset shell variable.
 		return newUsageError("--withhold names no part: write observations, text, or both")
 	case w.words != nil && !discloses, w.despite && w.words == nil:
 		return newUsageError("--withhold needs --disclose FILE, and --despite-addresses needs --withhold")

@@ -15,18 +15,19 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// An act with more addressees than one statement can have takes several statements. If the act
-// stops midway, the same act again continues where it stopped, so no party is told twice.
+// One act of an officer, such as an alert to every party, may have more addressees than a statement
+// can hold. It is then sent as a batch of statements. If the batch stops midway, repeating the
+// command resumes it, so no party is told twice.
 
-// actsDir is the subdirectory of home that has one file per act of several statements.
+// actsDir is the subdirectory of home that holds one sendBatch file for each batch of statements.
 const actsDir = "acts"
 
-// sendBatch lists the statements of one act. It is stored on disk so that an interrupted act can
-// resume.
+// sendBatch lists the statements that together carry one message to many parties. It is stored on
+// disk, so that interrupted sending can resume.
 type sendBatch struct {
 	Issued     hotline.Time `cbor:"1,keyasint"`
 	Statements []actPart    `cbor:"2,keyasint"`
-	// Question and Case are what all parts of a question to all share.
+	// Question and Case are shared by all statements of a question to all parties (SPEC §4.36).
 	Question *hotline.Question `cbor:"3,keyasint,omitempty"`
 	Case     *hotline.CaseID   `cbor:"4,keyasint,omitempty"`
 
@@ -34,13 +35,13 @@ type sendBatch struct {
 	left []*Unsigned // statements that an earlier attempt signed, whose outcome is unknown
 }
 
-// actPart is a statement of an act with the parties that it tells or names.
+// actPart is one statement of a batch, with its addressees or the parties that it notifies.
 type actPart struct {
 	ID      hotline.ID      `cbor:"1,keyasint"`
 	Parties []hotline.Party `cbor:"2,keyasint"`
 }
 
-// partiesAlreadySent returns the parties of the listed statements.
+// partiesAlreadySent returns the parties that the batch's statements already cover.
 func (a *sendBatch) partiesAlreadySent() (list []hotline.Party) {
 	for _, part := range a.Statements {
 		list = append(list, part.Parties...)
@@ -48,7 +49,7 @@ func (a *sendBatch) partiesAlreadySent() (list []hotline.Party) {
 	return uniqueSortedParties(list)
 }
 
-// remainingMessage returns the message restricted to the parties that the act has not reached, or
+// remainingMessage returns the message restricted to the parties that the batch has not reached, or
 // nil if there are none.
 func (a *sendBatch) remainingMessage(m *Message) *Message {
 	known := a.partiesAlreadySent()
@@ -66,8 +67,8 @@ func (a *sendBatch) remainingMessage(m *Message) *Message {
 	return &part
 }
 
-// batchPath returns the path of an act's file. It is a hash of content and addressees, so a
-// repeated command finds the same file.
+// batchPath returns the path of the batch file for a message. The name is a hash of content and
+// addressees, so a repeated command finds the same file.
 func (s *Composer) batchPath(m *Message) string {
 	h := m.Header()
 	if m.toAll { // "all" may expand to other parties on a retry
@@ -78,7 +79,8 @@ func (s *Composer) batchPath(m *Message) string {
 		h.Authors = append(h.Authors, m.Cosigner.Key.ID())
 	}
 	body := m.Body
-	if q := m.questionToAll(); q != nil { // the same command fills these fields anew
+	if q := m.questionToAll(); q != nil {
+		// Leave out of the hash the fields that differ each time the command runs.
 		same := *q
 		same.Salt, same.Closes, same.Record = nil, 0, nil
 		body, h.ConventionVersion = &same, s.Convention().Version
@@ -92,12 +94,13 @@ func (s *Composer) batchPath(m *Message) string {
 	return filepath.Join(s.Settings.Home, actsDir, name.String())
 }
 
-// resumeBatch loads the interrupted act for a message, keeping only the statements that the group
-// has. Without one it returns an empty act.
+// resumeBatch loads the interrupted batch for a message, keeping only the statements that the group
+// has. If there is no such batch, it returns an empty one.
 func (s *Composer) resumeBatch(ctx context.Context, m *Message) (*sendBatch, error) {
 	fresh := &sendBatch{path: s.batchPath(m), Question: m.questionToAll(), Case: m.Case}
 	if fresh.Question == nil {
-		fresh.Case = nil // older desks refuse the field
+		// Older programs refuse a batch file with this field, so set it only where needed.
+		fresh.Case = nil
 	}
 	b, err := ceremony.ReadFile(fresh.path, hotline.MaxDeskMessage)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -115,7 +118,7 @@ func (s *Composer) resumeBatch(ctx context.Context, m *Message) (*sendBatch, err
 		return nil, err
 	}
 	signed, again := before.Statements, *m
-	before.link(&again)
+	before.applySharedQuestion(&again)
 	before.Statements = nil
 	for _, part := range signed {
 		if u, err := s.pendingStatement(part.ID, again.Body); err != nil {
@@ -134,11 +137,12 @@ func (s *Composer) resumeBatch(ctx context.Context, m *Message) (*sendBatch, err
 		before.Statements = append(before.Statements, part)
 	}
 	if len(before.Statements) == len(signed) {
-		// the act was completed, so this is a deliberate repeat
+		// The earlier batch was sent completely, so the officer is repeating it on purpose.
 		return fresh, nil
 	}
 	if before.Question != nil && len(before.Statements)+len(before.left) == 0 {
-		return fresh, nil // no part has opened the case
+		// No statement of the earlier attempt was sent, so its case was never opened.
+		return fresh, nil
 	}
 	if q := before.Question; q != nil && q.Closes != fresh.Question.Closes {
 		s.warn(fmt.Errorf("the question keeps the closing time of the first attempt, %s", view.Clock(q.Closes)))
@@ -178,7 +182,7 @@ func (a *sendBatch) save(signed [][]byte) error {
 	return errors.Join(a.removeExpiredFiles(), ceremony.ReplaceDraft(a.path, hotline.MustMarshal(a)))
 }
 
-// removeExpiredFiles removes the files of acts that are too old to resume.
+// removeExpiredFiles removes the files of batches that are too old to resume.
 func (a *sendBatch) removeExpiredFiles() (failed error) {
 	dir := filepath.Dir(a.path)
 	entries, err := os.ReadDir(dir)

@@ -11,10 +11,11 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// codeWithheld marks the warnings about what an admission leaves out.
+// codeWithheld marks the warnings about content that is withheld from an adviser.
 const codeWithheld hotline.Code = "withheld"
 
-// withholdWords are the answers to what an admission withholds. The first is the default.
+// withholdWords are the choices for which part of a body to withhold from an adviser. The first is
+// the default.
 var withholdWords = []string{"observations", "text", "nothing"}
 
 // ParseWithheld reads the names of the parts of a body that are to be withheld, or "nothing".
@@ -46,9 +47,10 @@ func (s *Profile) adviserChoices() []Choice {
 	return list
 }
 
-// admit adds the adviser to the addressees of an admission, and the statements of the case to its
-// body. It warns of every statement that it leaves out or cuts down further than asked.
-func (s *Composer) admit(ctx context.Context, m *Message, b *hotline.Admission, a Answers) error {
+// completeAdmission adds the adviser to the addressees of an admission, and excerpts of the case's
+// statements to its body. It warns about each statement that it omits, or cuts further than the
+// officer asked.
+func (s *Composer) completeAdmission(ctx context.Context, m *Message, b *hotline.Admission, a Answers) error {
 	if !s.Convention().Advises(b.Adviser) {
 		return SayWrong("adviser", "no-adviser", "party", b.Adviser)
 	}
@@ -57,9 +59,9 @@ func (s *Composer) admit(ctx context.Context, m *Message, b *hotline.Admission, 
 	}
 	m.To = append(m.To, b.Adviser)
 	if a.Text("body") != "" {
-		return nil // the body has its excerpts
+		return nil // The officer gave the whole body as JSON, including its excerpts.
 	}
-	words := a.values("withhold")
+	words := a.nonEmptyValues("withhold")
 	if len(words) == 0 {
 		words = withholdWords[:1]
 	}
@@ -67,16 +69,17 @@ func (s *Composer) admit(ctx context.Context, m *Message, b *hotline.Admission, 
 	if err != nil {
 		return err
 	}
-	earlier, passed, err := s.reader.excerpts(ctx, m.Re, b.Adviser)
+	earlier, passed, err := s.reader.sealedStatementsInCase(ctx, m.Re, b.Adviser)
 	if err != nil {
 		return err
 	}
 	h := &hotline.Header{From: s.Party(), To: m.To, Case: m.Case, Status: m.Status,
 		TLP: cmp.Or(m.TLP, hotline.TLPAmber), Convention: s.Convention().ID}
-	room, more := bodyRoom(len(m.To)+1), 0
+	room, more := maxBodySize(len(m.To)+1), 0
 	for _, x := range earlier {
-		e := s.passable(h, b, x, withheld)
-		if e == nil || slices.ContainsFunc(passed[x.st.ID], func(old hotline.Excerpt) bool { return covers(&old, e) }) {
+		e := s.excerptForAdviser(h, b, x, withheld)
+		if e == nil || slices.ContainsFunc(passed[x.st.ID],
+			func(old hotline.Excerpt) bool { return excerptCovers(&old, e) }) {
 			continue
 		}
 		alone, with := *b, *b
@@ -97,21 +100,23 @@ func (s *Composer) admit(ctx context.Context, m *Message, b *hotline.Admission, 
 	return nil
 }
 
-// covers reports whether one excerpt of a statement shows every part that another shows.
-func covers(e, other *hotline.Excerpt) bool {
+// excerptCovers reports whether e shows every part of a statement's body that other shows.
+func excerptCovers(e, other *hotline.Excerpt) bool {
 	return !slices.ContainsFunc(e.Withheld(), func(p hotline.BodyPart) bool {
 		return !slices.Contains(other.Withheld(), p)
 	})
 }
 
-// bodyRoom returns the size of a body that fits a statement with so many readers (SPEC §3.6).
-func bodyRoom(readers int) int {
+// maxBodySize returns the size of the largest body that fits in a statement sealed to this many
+// readers (SPEC §3.6).
+func maxBodySize(readers int) int {
 	const headerAndSignatures, sealedKey, sizeClass, blindAndPadding = 2048, 1250, 4096, 64
 	return (hotline.MaxStatement-headerAndSignatures-readers*sealedKey)/sizeClass*sizeClass - blindAndPadding
 }
 
-// passable returns what an admission may show of a statement, or nil.
-func (s *Composer) passable(h *hotline.Header, b *hotline.Admission, x sealedStatement,
+// excerptForAdviser returns the excerpt of a statement that an admission may show the adviser. If
+// there is none, it warns and returns nil.
+func (s *Composer) excerptForAdviser(h *hotline.Header, b *hotline.Admission, x sealedStatement,
 	withheld []hotline.BodyPart) *hotline.Excerpt {
 	if x.whole == nil || b.MayHold(h, x.st) != nil {
 		s.warn(Say(codeWithheld, "", "not-passed", "kind", x.st.Header.Kind, "id", x.st.ID.Short()))
@@ -139,15 +144,15 @@ type sealedStatement struct {
 	whole *hotline.Excerpt
 }
 
-// excerpts returns the sealed statements in the case of a statement, oldest first. passed holds
-// what earlier admissions showed the adviser of each.
-func (s *Reader) excerpts(ctx context.Context, of *hotline.ID,
+// sealedStatementsInCase returns the sealed statements in the same case as a given one, oldest
+// first. passed holds, by statement, the excerpts that earlier admissions showed the adviser.
+func (s *Reader) sealedStatementsInCase(ctx context.Context, of *hotline.ID,
 	adviser hotline.Party) (list []sealedStatement, passed map[hotline.ID][]hotline.Excerpt, err error) {
 	v, _, err := s.conn.Find(ctx, of.String())
 	if err != nil {
 		return nil, nil, err
 	}
-	items, err := s.History(ctx, v)
+	items, err := s.StatementsInCase(ctx, v)
 	if err != nil {
 		return nil, nil, err
 	}

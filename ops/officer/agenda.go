@@ -14,9 +14,9 @@ import (
 // delay an alarm. The next call fetches more.
 const maxAgendaReads = 16
 
-// Agenda sorts the duties of an Overview, and the drafts, by whose turn it is. It takes statements
-// from last, which may be nil, instead of reading them again. A task whose statement cannot be read
-// stays on the agenda.
+// Agenda sorts the open duties of an Overview, and the waiting drafts, by who must act next. It
+// reuses the statements in the previous agenda last, which may be nil. A task whose statement
+// cannot be read stays on the agenda.
 func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *view.Agenda) *view.Agenda {
 	a := &view.Agenda{More: view.DutyRows(status).More}
 	waiting, _ := view.WaitingRows(status)
@@ -111,7 +111,7 @@ func draftFulfils(h *hotline.Header, duty *view.Task) bool {
 		(duty.Peer == "" || slices.Contains(h.To, duty.Peer))
 }
 
-// readSubjects gives the tasks their statements, the alarms first.
+// readSubjects fetches the statement that each task is about, starting with the alarms.
 func (s *Reader) readSubjects(ctx context.Context, a, last *view.Agenda) {
 	known := map[hotline.ID]view.Task{}
 	if last != nil {
@@ -136,7 +136,9 @@ func (s *Reader) readSubjects(ctx context.Context, a, last *view.Agenda) {
 					t.Header, t.Body = &st.Header, body
 					known[t.Subject] = *t
 				} else if !affectsOneStatement(err) {
-					reads = maxAgendaReads // Each further request would wait for the same silent node.
+					// Stop fetching: each further request would wait for the same unresponsive
+					// node.
+					reads = maxAgendaReads
 				}
 			}
 		}

@@ -55,9 +55,9 @@ func ParsePrecedence(word string) (hotline.Precedence, error) {
 	return hotline.Precedence(n), err
 }
 
-// setCode parses the named answer as one of words and stores its code in to. A missing answer
+// parseCodeInto parses the named answer as one of words and stores its code in to. A missing answer
 // changes nothing.
-func setCode[T ~uint8 | ~uint64](a Answers, name string, words []string, to *T) error {
+func parseCodeInto[T ~uint8 | ~uint64](a Answers, name string, words []string, to *T) error {
 	given := a.Text(name)
 	if given == "" {
 		return nil
@@ -67,8 +67,8 @@ func setCode[T ~uint8 | ~uint64](a Answers, name string, words []string, to *T) 
 	return err
 }
 
-// parties reads the party codes of an answer.
-func (a Answers) parties(name string) ([]hotline.Party, error) {
+// parseParties parses the values of a field as party codes.
+func (a Answers) parseParties(name string) ([]hotline.Party, error) {
 	var list []hotline.Party
 	for _, code := range a[name] {
 		p := hotline.Party(strings.TrimSpace(code))
@@ -80,7 +80,7 @@ func (a Answers) parties(name string) ([]hotline.Party, error) {
 	return list, nil
 }
 
-func (a Answers) time(name string) (hotline.Time, error) {
+func (a Answers) parseTime(name string) (hotline.Time, error) {
 	t, err := ceremony.ParseTime(a.Text(name))
 	if err != nil {
 		return 0, SayWrong(name, "no-time", "answer", a.Text(name))
@@ -88,7 +88,7 @@ func (a Answers) time(name string) (hotline.Time, error) {
 	return t, nil
 }
 
-// The answers that name the time of a past event, and those that name a time to come.
+// The form fields whose time must be in the past, and those whose time must be in the future.
 var (
 	pastTimes   = []string{"detected", "began", "ended"}
 	comingTimes = []string{"closes", "proposed", "until", "wanted", "preserved-until"}
@@ -101,7 +101,7 @@ func (a Answers) checkTimes(now hotline.Time) error {
 		if a.Text(name) == "" {
 			continue
 		}
-		t, err := a.time(name)
+		t, err := a.parseTime(name)
 		if err != nil {
 			return err
 		}
@@ -114,7 +114,8 @@ func (a Answers) checkTimes(now hotline.Time) error {
 	return nil
 }
 
-// readBody builds the body from the answers. Facts that have no answer are inherited from named.
+// readBody builds a statement's body from the answers. Facts without an answer are inherited from
+// named, the body of the statement that the form refers to.
 func (f *Form) readBody(a Answers, named hotline.Body) (hotline.Body, error) {
 	b := f.Kind.Rules().Body()
 	if text := a.Text("body"); text != "" {
@@ -152,7 +153,7 @@ func (a Answers) fillBody(body reflect.Value, inherited hotline.Facts) (err erro
 				**to, err = a.fillFacts(inherited)
 			}
 		default:
-			err = a.setField(body.Field(i), answerName(body.Type().Field(i)))
+			err = a.setField(body.Field(i), formFieldName(body.Type().Field(i)))
 		}
 		if err != nil {
 			return err
@@ -161,14 +162,14 @@ func (a Answers) fillBody(body reflect.Value, inherited hotline.Facts) (err erro
 	return nil
 }
 
-// values returns the answers of a name without the empty ones.
-func (a Answers) values(name string) []string {
+// nonEmptyValues returns the values of a field, without the empty ones.
+func (a Answers) nonEmptyValues(name string) []string {
 	return slices.DeleteFunc(slices.Clone(a[name]), func(s string) bool { return s == "" })
 }
 
 // setField sets one field of a body to its answer. An empty answer clears an inherited value.
 func (a Answers) setField(v reflect.Value, name string) (err error) {
-	given := a.values(name)
+	given := a.nonEmptyValues(name)
 	if name == "question" && a.Text("text") != "" {
 		given = append(given, a.Text("text"))
 	}
@@ -201,14 +202,14 @@ func (a Answers) setField(v reflect.Value, name string) (err error) {
 		slices.Sort(*to)
 		*to = slices.Compact(*to)
 	case *hotline.Time:
-		*to, err = a.time(name)
+		*to, err = a.parseTime(name)
 	case *hotline.Party:
 		var list []hotline.Party
-		if list, err = a.parties(name); err == nil {
+		if list, err = a.parseParties(name); err == nil {
 			*to = list[0]
 		}
 	case *[]hotline.Party:
-		*to, err = a.parties(name)
+		*to, err = a.parseParties(name)
 		*to = uniqueSortedParties(*to)
 	case *hotline.Share:
 		*to, err = parseShare(a.Text(name))

@@ -9,7 +9,8 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// report locates an alert, a supplement or a final report. These decide whether a case is closed.
+// report is the index entry of an alert, a supplement or a final report. These kinds decide whether
+// a case is closed.
 type report struct {
 	index uint64
 	id    hotline.ID
@@ -18,7 +19,7 @@ type report struct {
 	to    []hotline.Party
 }
 
-// CaseFilter chooses cases. Its zero value chooses all.
+// CaseFilter selects cases. Its zero value selects all.
 type CaseFilter struct {
 	Open   bool // only open cases
 	Ended  bool // only cases that are not open
@@ -26,15 +27,15 @@ type CaseFilter struct {
 	Status hotline.Status
 }
 
-// CaseList is a page of the cases that a filter chooses.
+// CaseList is one page of the cases that match a filter.
 type CaseList struct {
 	Cases []view.CaseSummary
-	Total int  // number of chosen cases on all pages
+	Total int  // number of matching cases on all pages
 	Whole bool // the whole log is indexed, so no case is missing from Total
 }
 
-// ListCases returns the newest cases that a filter chooses, at most limit. duties are the open
-// duties of our group. It reads only the index.
+// ListCases returns the newest cases that match a filter, at most limit. duties are the open duties
+// of our group. It reads only the in-memory index.
 func (s *Profile) ListCases(c *Cases, f CaseFilter, duties []desk.DutyView, limit int) CaseList {
 	owed := dutiesByCase(duties)
 	c.mu.Lock()
@@ -58,7 +59,7 @@ func (s *Profile) ListCases(c *Cases, f CaseFilter, duties []desk.DutyView, limi
 	return list
 }
 
-// dutiesByCase groups the duties of people by their case.
+// dutiesByCase groups duties by their case, skipping those that concern the line itself.
 func dutiesByCase(duties []desk.DutyView) map[hotline.CaseID][]desk.DutyView {
 	owed := map[hotline.CaseID][]desk.DutyView{}
 	for _, d := range duties {
@@ -69,7 +70,7 @@ func dutiesByCase(duties []desk.DutyView) map[hotline.CaseID][]desk.DutyView {
 	return owed
 }
 
-// summarize describes a case as the party self sees it. The file must not be empty.
+// summarize describes a case from the viewpoint of the party self. f must have at least one entry.
 func (f *CaseFile) summarize(self hotline.Party, owed []desk.DutyView) view.CaseSummary {
 	first := &f.Entries[0]
 	x := view.CaseSummary{ID: f.ID, State: f.currentState(self, owed), Status: first.Status,
@@ -89,7 +90,7 @@ func (f *CaseFile) summarize(self hotline.Party, owed []desk.DutyView) view.Case
 // currentState returns the state of a case with these open duties.
 func (f *CaseFile) currentState(self hotline.Party, owed []desk.DutyView) view.CaseState {
 	if f.state == "" {
-		f.state = f.stateByStatements(self)
+		f.state = f.deriveStateFromStatements(self)
 	}
 	// A retracted case does not open again just because a statement in it awaits a receipt or an
 	// acknowledgement.
@@ -102,9 +103,9 @@ func (f *CaseFile) currentState(self hotline.Party, owed []desk.DutyView) view.C
 	return f.state
 }
 
-// stateByStatements returns the state of a case without open duties (SPEC §6.9). It does not ask
-// the ledger, which forgets settled cases.
-func (f *CaseFile) stateByStatements(self hotline.Party) view.CaseState {
+// deriveStateFromStatements returns the state of a case without open duties (SPEC §6.9). It does
+// not ask the ledger, which forgets settled cases.
+func (f *CaseFile) deriveStateFromStatements(self hotline.Party) view.CaseState {
 	standing := slices.DeleteFunc(slices.Clone(f.reports), func(r report) bool { return f.Retracted(r.from, r.id) })
 	slices.SortFunc(standing, func(x, y report) int { return cmp.Compare(x.index, y.index) })
 	alerted := false
@@ -137,8 +138,8 @@ func (f *CaseFile) stateByStatements(self hotline.Party) view.CaseState {
 	return view.CaseOpen
 }
 
-// isClosedTowards reports whether the last of the reports from teller to told is a final report
-// that told has acknowledged.
+// isClosedTowards reports whether the last report that one party sent another is a final report,
+// and the receiver has acknowledged it.
 func (f *CaseFile) isClosedTowards(told, teller hotline.Party, reports []report) bool {
 	for _, r := range slices.Backward(reports) {
 		if r.from == teller && slices.Contains(r.to, told) && !isAlert(r.kind) {

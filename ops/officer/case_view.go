@@ -15,10 +15,10 @@ import (
 func (s *Reader) Case(ctx context.Context, index *Cases, id hotline.CaseID, skip int) (*view.Case, error) {
 	status, err := s.conn.Status(ctx)
 	if err == nil {
-		err = index.catchUp(ctx, s.conn)
+		err = index.indexNewStatements(ctx, s.conn)
 	}
 	if err == nil && !index.File(id).Complete {
-		err = index.readCase(ctx, s.conn, id)
+		err = index.indexCase(ctx, s.conn, id)
 	}
 	if err != nil {
 		return nil, err
@@ -33,12 +33,13 @@ func (s *Reader) Case(ctx context.Context, index *Cases, id hotline.CaseID, skip
 	if c.Conversation, err = s.readConversation(ctx, &file, skip, ConversationPage); err != nil {
 		return nil, err
 	}
-	all, err := s.readDecisive(ctx, &file, &c.Conversation)
+	all, err := s.entriesForNextActions(ctx, &file, &c.Conversation)
 	if err != nil {
 		return nil, err
 	}
 	if status.Drafts > 0 {
-		// An officer who may not see drafts gets none, and Now reports those that are unreadable.
+		// Ignore errors: an officer who may not see drafts gets none, and the agenda reports
+		// unreadable drafts.
 		drafts, _, _ := s.StoredDrafts(ctx)
 		c.Drafts = slices.DeleteFunc(drafts, func(d view.Draft) bool {
 			return d.Expired(s.Time()) || d.Statement.Header.Case == nil || *d.Statement.Header.Case != id
@@ -56,9 +57,10 @@ func (s *Reader) Case(ctx context.Context, index *Cases, id hotline.CaseID, skip
 	return c, nil
 }
 
-// readDecisive returns the entries of a page. If the page is not the whole case, it adds the
-// statements on other pages that decide what to do next.
-func (s *Reader) readDecisive(ctx context.Context, file *CaseFile, page *view.Conversation) ([]*view.Entry, error) {
+// entriesForNextActions returns the statements on one page of a case, together with those on other
+// pages that decide what to do next.
+func (s *Reader) entriesForNextActions(ctx context.Context, file *CaseFile,
+	page *view.Conversation) ([]*view.Entry, error) {
 	decisive := func(list []CaseEntry) ([]*view.Entry, error) {
 		list = slices.DeleteFunc(slices.Clone(list), func(e CaseEntry) bool {
 			return !e.Kind.Rules().Opens && !slices.Contains(reportKinds, e.Kind) && e.Kind != hotline.KindReply &&
@@ -74,7 +76,8 @@ func (s *Reader) readDecisive(ctx context.Context, file *CaseFile, page *view.Co
 	return slices.Concat(older, page.Entries, newer), err
 }
 
-// describeCase sets the fields of a case that follow from single statements.
+// describeCase derives from a case's statements its TLP label, our alerts, what we can retract, and
+// the statement that best describes the event.
 func describeCase(c *view.Case, all []*view.Entry) {
 	var others []*view.Entry
 	for _, e := range all {
@@ -97,15 +100,15 @@ func describeCase(c *view.Case, all []*view.Entry) {
 	c.Retractable = append(c.Retractable, others...)
 	best := 0
 	for _, e := range all {
-		if n := rankAsSeen(e); n > 0 && n >= best {
+		if n := rankAsEventSource(e); n > 0 && n >= best {
 			c.Seen, best = e, n
 		}
 	}
 }
 
-// rankAsSeen ranks a statement as the source of what was seen; 0 means that it has no facts. A
-// retracted statement still counts, because its export revokes the indicators.
-func rankAsSeen(e *view.Entry) int {
+// rankAsEventSource ranks how well a statement describes the observed event; 0 means that it has no
+// facts. A retracted statement still counts, because exporting it revokes its indicators.
+func rankAsEventSource(e *view.Entry) int {
 	f := view.Described(e.Body)
 	switch {
 	case f == nil:
@@ -173,12 +176,12 @@ func milestonesOf(c *view.Case, all []*view.Entry) (list []view.Milestone) {
 		add("final", ofKind(hotline.KindFinal))
 		add("closed", nil)
 	}
-	return endMilestones(c, list, ofKind(hotline.KindRetract))
+	return finishMilestones(c, list, ofKind(hotline.KindRetract))
 }
 
-// endMilestones removes the milestones that a closed or retracted case will never reach, and adds
-// its end.
-func endMilestones(c *view.Case, list []view.Milestone, retraction *view.Entry) []view.Milestone {
+// finishMilestones removes the milestones that a closed or retracted case will never reach, and
+// adds its end.
+func finishMilestones(c *view.Case, list []view.Milestone, retraction *view.Entry) []view.Milestone {
 	if c.State != view.CaseClosed && c.State != view.CaseRetracted || list == nil {
 		return list
 	}
@@ -274,8 +277,8 @@ func (s *Reader) addNextActions(ctx context.Context, c *view.Case, all []*view.E
 	return nil
 }
 
-// addFormAction adds an action to c.Next, unless a draft already does it. An action for the same
-// form and subject takes over its duty instead.
+// addFormAction adds an action to c.Next, unless a waiting draft already covers it. If c.Next has
+// an action with the same form and subject, that action only gains the duty.
 func (s *Reader) addFormAction(c *view.Case, a view.CaseAction) {
 	if slices.ContainsFunc(c.Drafts, func(d view.Draft) bool {
 		to := d.Whole().Header.To
@@ -323,7 +326,8 @@ func (s *Reader) addFurtherActions(c *view.Case, all []*view.Entry) {
 		addAboutSubject(hotline.KindAssessment)
 	}
 	add(hotline.KindDetection, newest(func(e *view.Entry) bool { return s.Adoptable(e.Statement) }))
-	// These forms take their addressees and their case from the statement that they answer.
+	// Inquiries, assistance requests and consultations take their addressees and case from the
+	// statement that they refer to.
 	shared := newest(func(e *view.Entry) bool { return e.Header.Kind.Rules().OpensAck })
 	for _, k := range []hotline.Kind{hotline.KindInquiry, hotline.KindAssistanceRequest, hotline.KindConsult} {
 		add(k, shared)

@@ -17,9 +17,9 @@ type Cases struct {
 	mu    sync.Mutex
 	files map[hotline.CaseID]*CaseFile
 	peers map[hotline.Party]*peerFile
-	begun bool   // the group has answered once
+	begun bool   // set once the first page of the log has been indexed
 	size  int    // number of indexed statements
-	from  uint64 // the log is indexed from this entry up to until
+	from  uint64 // first log index of the indexed range, which ends before until
 	until uint64
 }
 
@@ -32,7 +32,7 @@ type CaseFile struct {
 	retractions []desk.InboxItem
 	reports     []report        // alerts, supplements and final reports
 	parties     []hotline.Party // authors and addressees, sorted
-	state       view.CaseState  // the result of stateByStatements; "" after a change
+	state       view.CaseState  // cached result of deriveStateFromStatements; "" after a change
 }
 
 // Retracted reports whether a statement of the case was retracted by its author.
@@ -92,39 +92,40 @@ func (c *Cases) Read(ctx context.Context, s *Session) (done bool, err error) {
 	c.mu.Lock()
 	from, until := c.from, c.until
 	c.mu.Unlock()
-	top, err := c.readRange(ctx, s.Connection(), 0, until)
+	top, err := c.indexRange(ctx, s.Connection(), 0, until)
 	if err != nil {
 		return false, err
 	}
 	if until == 0 {
 		return top.from == 0, nil
 	}
-	if from == 0 || c.count() >= maxCaseEntries {
+	if from == 0 || c.statementCount() >= maxCaseEntries {
 		return true, nil
 	}
-	rest, err := c.readRange(ctx, s.Connection(), from, max(from, 1)-1)
+	rest, err := c.indexRange(ctx, s.Connection(), from, max(from, 1)-1)
 	return err == nil && rest.from == 0, err
 }
 
-// catchUp indexes the statements that were logged since the last call of Read.
-func (c *Cases) catchUp(ctx context.Context, conn *Connection) error {
+// indexNewStatements indexes the statements that were logged since the last call of Read.
+func (c *Cases) indexNewStatements(ctx context.Context, conn *Connection) error {
 	c.mu.Lock()
 	until := c.until
 	c.mu.Unlock()
-	_, err := c.readRange(ctx, conn, 0, until)
+	_, err := c.indexRange(ctx, conn, 0, until)
 	return err
 }
 
-// readCase indexes one case at once, so that an old case opens before Read has reached it. It does
+// indexCase indexes one case at once, so that an old case opens before Read has reached it. It does
 // nothing if the node is too old to list a single case.
-func (c *Cases) readCase(ctx context.Context, conn *Connection, id hotline.CaseID) error {
+func (c *Cases) indexCase(ctx context.Context, conn *Connection, id hotline.CaseID) error {
 	r := &desk.InboxRequest{Limit: hotline.MaxDeskInbox, Case: &id}
-	for c.count() < maxCaseEntries {
-		v, err := conn.inbox(ctx, r)
-		if err != nil || r.Case == nil { // inbox has dropped the filter
+	for c.statementCount() < maxCaseEntries {
+		v, err := conn.fetchInboxPage(ctx, r)
+		if err != nil || r.Case == nil {
+			// fetchInboxPage clears r.Case if the node is too old to filter by case.
 			return err
 		}
-		c.add(v.Items)
+		c.indexStatements(v.Items)
 		next := v.Before
 		if n := len(v.Items); next == 0 && n > 0 {
 			next = v.Items[n-1].Index
@@ -148,16 +149,16 @@ const newStatementsPage = 8
 // logRange is a range of log indexes.
 type logRange struct{ from, until uint64 }
 
-// readRange indexes statements backwards from before (0 for the end of the log) until it passes
-// index down. If down is 0 it reads one page.
-func (c *Cases) readRange(ctx context.Context, conn *Connection, before, down uint64) (logRange, error) {
+// indexRange indexes statements backwards, from log index before (0 for the end of the log) until
+// it passes index down. If down is 0, it reads one page.
+func (c *Cases) indexRange(ctx context.Context, conn *Connection, before, down uint64) (logRange, error) {
 	read := logRange{from: before, until: before}
 	for {
 		r := &desk.InboxRequest{Limit: hotline.MaxDeskInbox, Before: read.from, NoLineTests: true}
 		if read.from == 0 && down > 0 {
 			r.Limit = newStatementsPage
 		}
-		v, err := conn.inbox(ctx, r)
+		v, err := conn.fetchInboxPage(ctx, r)
 		if err != nil {
 			return read, err
 		}
@@ -170,12 +171,14 @@ func (c *Cases) readRange(ctx context.Context, conn *Connection, before, down ui
 		case !v.More || len(v.Items) == 0:
 			read.from = 0
 		}
-		c.add(v.Items)
+		c.indexStatements(v.Items)
 		if read.from <= down || down == 0 {
 			c.mu.Lock()
 			defer c.mu.Unlock()
 			if down == 0 && c.until != 0 && read.from > c.until {
-				return read, nil // a concurrent first read ended earlier in the log: leave no gap
+				// A concurrent first read ended lower in the log, so recording this range would
+				// leave a gap.
+				return read, nil
 			}
 			if c.begun = true; c.until == 0 || read.from < c.from {
 				c.from = read.from
@@ -186,13 +189,13 @@ func (c *Cases) readRange(ctx context.Context, conn *Connection, before, down ui
 	}
 }
 
-func (c *Cases) count() int {
+func (c *Cases) statementCount() int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.size
 }
 
-func (c *Cases) add(items []desk.InboxItem) {
+func (c *Cases) indexStatements(items []desk.InboxItem) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.files == nil {
@@ -204,7 +207,7 @@ func (c *Cases) add(items []desk.InboxItem) {
 			continue
 		}
 		if it.Case == nil {
-			c.addToPeer(it)
+			c.indexOutsideCase(it)
 			continue
 		}
 		f := c.files[*it.Case]
@@ -214,14 +217,14 @@ func (c *Cases) add(items []desk.InboxItem) {
 		}
 		if insertEntry(&f.Entries, it) {
 			c.size++
-			f.note(it)
+			f.applyStatement(it)
 		}
 	}
 }
 
-// note updates a file for a new statement. Copies of the file share its slices, so they are only
-// appended to or replaced.
-func (f *CaseFile) note(it *desk.InboxItem) {
+// applyStatement updates the case's parties, reports and retractions for a new statement. Copies of
+// a CaseFile share these slices, so they are only appended to or replaced.
+func (f *CaseFile) applyStatement(it *desk.InboxItem) {
 	f.state, f.Complete = "", f.Complete || it.ID == f.ID.ID
 	f.parties = uniqueSortedParties(slices.Concat(f.parties, it.To, []hotline.Party{it.From}))
 	switch {
@@ -234,7 +237,7 @@ func (f *CaseFile) note(it *desk.InboxItem) {
 
 func isAlert(k hotline.Kind) bool { return k == hotline.KindAlert || k == hotline.KindAutomaticAlert }
 
-// File returns the statements of a case; they may be none.
+// File returns a copy of the index of one case. It has no entries if the case is unknown.
 func (c *Cases) File(id hotline.CaseID) CaseFile {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -10,8 +10,8 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// Readers returns the sentences that tell an officer, before the signature, who may come to read
-// the content of a statement, and when.
+// Readers returns the sentences that tell an officer, before signing, who may be able to read a
+// statement's content, and when.
 func (s *Reader) Readers(ctx context.Context, b *codebook.Book, h *hotline.Header) []string {
 	rules := h.Kind.Rules()
 	if !rules.Sealed {
@@ -45,7 +45,7 @@ func (s *Reader) notifiedPartiesCaution(ctx context.Context, b *codebook.Book, h
 	if err != nil {
 		return b.Text("write.readers-automatic-undated", "parties", parties)
 	}
-	due := s.alertDue(h.Precedence, v.Item.Time)
+	due := s.alertDeadline(h.Precedence, v.Item.Time)
 	if due <= s.Time() {
 		return b.Text("write.readers-automatic-now", "parties", parties)
 	}
@@ -57,8 +57,9 @@ func (s *Profile) sendsAutomaticAlerts() bool {
 	return s.Directory().KeepsLog() && c.Terms.Automatic && !c.Reserves(s.Party(), hotline.ReserveAutomaticAlert)
 }
 
-// alertDue returns when the alert is due if a case that was opened at a time is assessed now.
-func (s *Profile) alertDue(p hotline.Precedence, opened hotline.Time) hotline.Time {
+// alertDeadline returns the deadline for the alert, if a case that was opened at the given time is
+// assessed now.
+func (s *Profile) alertDeadline(p hotline.Precedence, opened hotline.Time) hotline.Time {
 	terms := &s.Convention().Terms
 	return min(s.Time()+hotline.Time(terms.Alert.At(p)), opened+hotline.Time(terms.AlertCap))
 }
@@ -76,7 +77,7 @@ func (s *Reader) Overtaken(ctx context.Context, b *codebook.Book, h *hotline.Hea
 	opening, _, err := s.conn.Find(ctx, h.Case.ID.String())
 	if err == nil {
 		r := desk.InboxRequest{Kinds: []hotline.Kind{hotline.KindAutomaticAlert}, Since: opening.Item.Time}
-		err = s.conn.search(ctx, r, func(it *desk.InboxItem) (bool, error) {
+		err = s.conn.scanLog(ctx, r, func(it *desk.InboxItem) (bool, error) {
 			if it.Kind == hotline.KindAutomaticAlert && it.From == s.Party() && isInCase(it, h.Case) {
 				first, told = it, append(told, it.To...)
 			}

@@ -7,8 +7,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Choices returns the questions of a form with the answers that the documents allow, without a
-// subject.
+// Choices returns the questions of a form, each with the answers that the convention and
+// directories allow. Unlike Guide, it reads no statement from the log.
 func (s *Composer) Choices(f *Form, given Answers) []Question {
 	g := &Guide{Form: f, Message: &Message{Kind: f.Kind, Status: hotline.Actual, Precedence: hotline.Priority}}
 	s.buildQuestions(g, nil, given)
@@ -20,7 +20,7 @@ func (s *Composer) Choices(f *Form, given Answers) []Question {
 func (s *Composer) CheckChoices(f *Form, given Answers) error {
 	for _, q := range s.Choices(f, given) {
 		if len(q.Choices) == 0 || isRequestField(f.Kind, q.Name) {
-			// Form.Check knows the short forms
+			// Form.Check validates the fields about requests, and also accepts their abbreviations.
 			continue
 		}
 		var words []string

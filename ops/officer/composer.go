@@ -26,19 +26,21 @@ type Composer struct {
 
 // Check refuses answers that could never make a valid statement. It needs neither key nor network.
 func (f *Form) Check(about string, a Answers) error {
-	a, err := a.tidy()
+	a, err := a.normalized()
 	if err != nil {
 		return err
 	}
 	if err := a.checkTraffic(); err != nil {
 		return err
 	}
-	a = f.withImplied(a)
+	a = f.withImpliedAnswers(a)
 	switch {
 	case f.Kind == hotline.KindDetection && about == "" && a.Text("text") == "" && a.Text("observation") == "":
 		return SayWrong("", "no-observation")
 	case f.Kind == hotline.KindInquiry && about+a.Text("onward") != "" && a.Text("to") == "":
-		return f.fillRequests(new(Message), a) // the hit or our reply names the party: see Propose
+		// Propose will take the addressee from the hit or from our reply, so a missing one is no
+		// error yet.
+		return f.fillRequests(new(Message), a)
 	}
 	if f.Kind == hotline.KindHandover && (a.Text("case") == "") != (a.Text("seat") == "") {
 		missing := "case"
@@ -65,7 +67,8 @@ func (f *Form) Check(about string, a Answers) error {
 // factsOfVerdict lists the coded facts that a notifiable case needs.
 var factsOfVerdict = []string{"nature", "category", "relation", "state"}
 
-// checkVerdict refuses a verdict that lacks an answer, or has one too many.
+// checkVerdict refuses a NOTIFIABLE assessment that lacks a required answer, and a BELOW-THRESHOLD
+// one that names parties to notify.
 func checkVerdict(a Answers) error {
 	if strings.EqualFold(a.Text("verdict"), verdictWords[hotline.BelowThreshold-1]) {
 		if len(a["notify"]) > 0 {
@@ -87,14 +90,14 @@ func checkVerdict(a Answers) error {
 
 // Fill makes the message of a form. about names the statement, case or hit that the form is about.
 func (s *Composer) Fill(ctx context.Context, f *Form, about string, a Answers) (*Message, error) {
-	a, err := a.tidy()
+	a, err := a.normalized()
 	if err != nil {
 		return nil, err
 	}
 	if err := cmp.Or(f.Check(about, a), s.checkRequestSuite(f, a)); err != nil {
 		return nil, err
 	}
-	f, a = f.orExplanation(a), f.withImplied(a)
+	f, a = f.resolveForm(a), f.withImpliedAnswers(a)
 	m := &Message{Kind: f.Kind, Status: hotline.Actual, Precedence: hotline.Priority}
 	named, err := s.inheritFromSubject(ctx, f, m, about)
 	if err != nil {
@@ -138,15 +141,15 @@ func (s *Composer) Fill(ctx context.Context, f *Form, about string, a Answers) (
 // statement that the form refers to, or is nil.
 func (s *Composer) fillBody(ctx context.Context, f *Form, m *Message, about string, a Answers,
 	named hotline.Body) (*Message, error) {
-	record, err := s.reader.readCase(ctx, m)
+	record, err := s.reader.readCaseTraffic(ctx, m)
 	if err != nil {
 		return nil, err
 	}
-	named = record.factsFor(m, named)
+	named = record.bodyToInheritFrom(m, named)
 	if m.Body, err = f.readBody(a, named); err != nil {
 		return nil, err
 	}
-	if err := s.describe(m, a); err != nil {
+	if err := s.completeIncidentFacts(m, a); err != nil {
 		return nil, err
 	}
 	if err := m.attachFile(a); err != nil {
@@ -156,12 +159,12 @@ func (s *Composer) fillBody(ctx context.Context, f *Form, m *Message, about stri
 		return nil, err
 	}
 	if b, ok := m.Body.(*hotline.Admission); ok && b.Validate() == nil {
-		if err := s.admit(ctx, m, b, a); err != nil {
+		if err := s.completeAdmission(ctx, m, b, a); err != nil {
 			return nil, err
 		}
 	}
 	m.noteOmittedAddresses()
-	if err := s.observe(ctx, f, m, about, a, record, named); err != nil {
+	if err := s.attachObservations(ctx, f, m, about, a, record, named); err != nil {
 		return nil, err
 	}
 	if err := s.completeRequests(ctx, m, a); err != nil {
@@ -176,7 +179,7 @@ func (s *Composer) fillBody(ctx context.Context, f *Form, m *Message, about stri
 	if m.Kind == hotline.KindDetection {
 		return m, s.setDetectionTime(m, a)
 	}
-	if err := checkState(m, a, named); err != nil {
+	if err := checkEventState(m, a, named); err != nil {
 		return nil, err
 	}
 	return m, nil
@@ -191,7 +194,7 @@ func (f *Form) findInvalidAnswer(a Answers, named hotline.Body, broken error) er
 	}
 	var suspect, missing string
 	for _, field := range f.Fields() {
-		// the state within the facts is validated separately
+		// checkEventState validates the field "state", except in a progress report.
 		inFacts := field.Name == "state" && f.Kind != hotline.KindProgress
 		if a.Text(field.Name) == "" && !inFacts && needsAnswer(f.Kind, field.Name) {
 			missing = cmp.Or(missing, field.Name)
@@ -213,7 +216,7 @@ func (f *Form) findInvalidAnswer(a Answers, named hotline.Body, broken error) er
 		}
 	}
 	if suspect != "" {
-		failure.blame(suspect, a[suspect])
+		failure.blameField(suspect, a[suspect])
 	} else if missing != "" {
 		failure.Field, failure.name, failure.plain = missing, "needed", true
 	}
@@ -271,7 +274,8 @@ func (s *Composer) inheritFromStatement(ctx context.Context, f *Form, m *Message
 	v, st, body, err := s.reader.Read(ctx, statementIDPart(name))
 	if err == nil && slices.Contains(reportKinds, f.Kind) && st.InCase() != nil &&
 		(st.Header.From != s.Party() || len(st.Header.To) == 0) {
-		// The officer named the case by a statement whose addressees cannot be those of a report.
+		// The officer named the case by a statement that is not ours or has no addressees. Take the
+		// report's addressees from our alert instead.
 		v, st, body, err = s.reader.readAlertOfCase(ctx, v)
 	}
 	if err != nil {
@@ -307,7 +311,8 @@ func (s *Composer) inheritFromStatement(ctx context.Context, f *Form, m *Message
 		m.To = s.Reachable(slices.DeleteFunc(append(slices.Clone(h.To), h.From),
 			func(p hotline.Party) bool { return p == s.Party() || s.Convention().Advises(p) }))
 		if f.Kind == hotline.KindPosition && h.Digest != nil && h.From != s.Party() {
-			m.To = []hotline.Party{h.From} // SPEC §4.46
+			// A position on a question to all goes to the asker alone (SPEC §4.46).
+			m.To = []hotline.Party{h.From}
 		}
 	case OwnLog:
 		if err := m.chooseLateDuty(v.Late); err != nil {
@@ -320,8 +325,9 @@ func (s *Composer) inheritFromStatement(ctx context.Context, f *Form, m *Message
 	return body, nil
 }
 
-// chooseLateDuty sets the overdue duty about m.Re that m explains: the first one without a reason.
-// An explanation needs a duty towards another party, and may repeat a reason.
+// chooseLateDuty selects the overdue duty that m gives a reason for: the first one about m.Re that
+// has no reason yet. An explanation, which goes to another party, needs a duty towards that party,
+// and may repeat a reason.
 func (m *Message) chooseLateDuty(list []desk.LateView) error {
 	tells, id := m.Kind == hotline.KindExplanation, m.Re.Short()
 	list = slices.DeleteFunc(slices.Clone(list), func(l desk.LateView) bool {
@@ -341,9 +347,8 @@ func (m *Message) chooseLateDuty(list []desk.LateView) error {
 	return nil
 }
 
-// inheritFromAssessment takes the header of an alert from the newest NOTIFIABLE assessment of a
-// case, and returns the body of the assessment. The alert goes to the parties of all assessments
-// since the last change of mind.
+// inheritFromAssessment fills the header of an alert from the newest NOTIFIABLE assessment of a
+// case, and returns that assessment's body. The addressees are those of partiesToNotify.
 func (s *Composer) inheritFromAssessment(ctx context.Context, m *Message, name string) (hotline.Body, error) {
 	_, in, err := s.reader.FindCase(ctx, name)
 	if err != nil {
@@ -375,12 +380,12 @@ func (s *Composer) inheritFromAssessment(ctx context.Context, m *Message, name s
 	return body, nil
 }
 
-// partiesToNotify returns the newest NOTIFIABLE assessment of a case, or nil, and the parties that
-// it names together with the assessments before it, back to a retraction or an assessment
-// BELOW-THRESHOLD.
+// partiesToNotify returns the newest NOTIFIABLE assessment of a case, or nil, and the parties to
+// notify. These include the parties of earlier assessments, back to the last retraction or
+// BELOW-THRESHOLD verdict.
 func (s *Reader) partiesToNotify(ctx context.Context,
 	in *hotline.CaseID) (newest *hotline.Statement, to []hotline.Party, err error) {
-	err = s.conn.search(ctx, desk.InboxRequest{Kinds: caseKinds(), Case: in},
+	err = s.conn.scanLog(ctx, desk.InboxRequest{Kinds: caseKinds(), Case: in},
 		func(it *desk.InboxItem) (bool, error) {
 			switch {
 			case it.Case == nil || *it.Case != *in || it.From != s.Party():
@@ -443,7 +448,7 @@ func (f *Form) fillHeader(m *Message, a Answers) (err error) {
 	}
 	rules := f.Kind.Rules()
 	if len(a["to"]) > 0 || f.To == Chosen {
-		if m.To, err = a.parties("to"); err != nil {
+		if m.To, err = a.parseParties("to"); err != nil {
 			return err
 		}
 		if len(m.To) == 0 {
@@ -470,11 +475,11 @@ func (f *Form) fillHeader(m *Message, a Answers) (err error) {
 		}
 		m.Verdict = hotline.Verdict(verdict)
 	}
-	m.Notify, err = a.parties("notify")
+	m.Notify, err = a.parseParties("notify")
 	tlp := Answers{"tlp": {strings.TrimPrefix(strings.ToUpper(a.Text("tlp")), "TLP:")}}
-	return errors.Join(err, setCode(a, "status", statusWords, &m.Status),
-		setCode(a, "precedence", precedenceWords, &m.Precedence), setCode(a, "seat", seatWords, &m.Seats),
-		setCode(tlp, "tlp", policy.TLPWords, &m.TLP))
+	return errors.Join(err, parseCodeInto(a, "status", statusWords, &m.Status),
+		parseCodeInto(a, "precedence", precedenceWords, &m.Precedence), parseCodeInto(a, "seat", seatWords, &m.Seats),
+		parseCodeInto(tlp, "tlp", policy.TLPWords, &m.TLP))
 }
 
 // checkSigners refuses a message that needs a second officer and names none.
@@ -535,7 +540,7 @@ func (s *Composer) setDetectionTime(m *Message, a Answers) (err error) {
 	if a.Text("detected") == "" {
 		return nil
 	}
-	m.Detected, err = a.time("detected")
+	m.Detected, err = a.parseTime("detected")
 	return err
 }
 

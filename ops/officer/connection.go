@@ -23,12 +23,12 @@ import (
 type Connection struct {
 	client *desk.Client
 	warn   warner
-	// statements of an act under review, which lookups treat as logged; see planned.go
+	// planned holds unsigned statements that lookups treat as if they were logged; see planned.go.
 	planned []plannedStatement
 }
 
-// request sends a request to the group and returns the part of the reply that pick names.
-func request[V any](ctx context.Context, s *Connection, req *desk.Request, pick func(*desk.Reply) *V) (*V, error) {
+// sendRequest sends a request to the group and returns the part of the reply that pick names.
+func sendRequest[V any](ctx context.Context, s *Connection, req *desk.Request, pick func(*desk.Reply) *V) (*V, error) {
 	r, err := s.client.Do(ctx, req)
 	if err != nil {
 		return nil, explainOldNode(err)
@@ -56,10 +56,11 @@ const searchDepth = 100_000
 // uploadTries limits the consecutive attempts that make no progress.
 const uploadTries = 10
 
-// maxDutyRows limits the rows in one answer of a node, far above what a ledger can hold of a party.
+// maxDutyRows limits the duty rows accepted from a node. It is far above the number that a ledger
+// can hold for one party.
 const maxDutyRows = 16 * hotline.MaxUnanswered
 
-func (s *Connection) streamOutgoing(ctx context.Context, r *desk.OutgoingRequest,
+func (s *Connection) streamOutgoingEnvelopes(ctx context.Context, r *desk.OutgoingRequest,
 	take func(*desk.OutgoingView) error) error {
 	err := s.client.Stream(ctx, &desk.Request{Outgoing: r}, func(reply *desk.Reply) error {
 		if reply.Outgoing == nil {
@@ -70,9 +71,9 @@ func (s *Connection) streamOutgoing(ctx context.Context, r *desk.OutgoingRequest
 	return explainOldNode(err)
 }
 
-// upload sends a sealed file to the group in pieces. If a node fails, it resumes at the offset that
-// a quorum holds.
-func (s *Connection) upload(ctx context.Context, src io.ReaderAt, f *hotline.SealedFile) error {
+// uploadFile sends a sealed file to the group in pieces. If a node fails, it resumes at the offset
+// that a quorum holds.
+func (s *Connection) uploadFile(ctx context.Context, src io.ReaderAt, f *hotline.SealedFile) error {
 	piece := make([]byte, hotline.DeskPiece)
 	for held, tries := uint64(0), 0; held < f.Size; {
 		part := piece[:min(uint64(len(piece)), f.Size-held)]
@@ -109,9 +110,9 @@ func (s *Connection) Files(ctx context.Context) (list []desk.FileView, err error
 	return list, err
 }
 
-// download fetches a sealed file from the group. If the hash is wrong it retries once, which makes
-// the node replace its damaged copy.
-func (s *Connection) download(ctx context.Context, to *os.File, f *hotline.SealedFile) error {
+// downloadFile fetches a sealed file from the group. If the hash is wrong it retries once, which
+// makes the node replace its damaged copy.
+func (s *Connection) downloadFile(ctx context.Context, to *os.File, f *hotline.SealedFile) error {
 	same, err := s.downloadPieces(ctx, to, f, false)
 	if err == nil && !same {
 		same, err = s.downloadPieces(ctx, to, f, true)
@@ -152,7 +153,7 @@ func (s *Connection) downloadPieces(ctx context.Context, to *os.File, f *hotline
 
 // Status returns the state of the group, its lines and its duties.
 func (s *Connection) Status(ctx context.Context) (*desk.StatusView, error) {
-	return request(ctx, s, &desk.Request{Status: &desk.StatusRequest{}},
+	return sendRequest(ctx, s, &desk.Request{Status: &desk.StatusRequest{}},
 		func(r *desk.Reply) *desk.StatusView { return r.Status })
 }
 
@@ -161,27 +162,28 @@ func (s *Connection) Ladder(ctx context.Context) (*hotline.Ladder, error) { retu
 
 // LadderOf gets the ladder in force for a seat, or for the party as a whole.
 func (s *Connection) LadderOf(ctx context.Context, seat hotline.Seats) (*hotline.Ladder, error) {
-	return request(ctx, s, &desk.Request{Ladder: &desk.LadderRequest{Seat: seat}},
+	return sendRequest(ctx, s, &desk.Request{Ladder: &desk.LadderRequest{Seat: seat}},
 		func(r *desk.Reply) *hotline.Ladder { return r.Ladder })
 }
 
 // LogProof returns the inclusion proof of a statement in our log. The caller must verify it.
 func (s *Connection) LogProof(ctx context.Context, id string) (*desk.ProofView, error) {
-	return request(ctx, s, &desk.Request{Proof: &desk.ProofRequest{ID: id}},
+	return sendRequest(ctx, s, &desk.Request{Proof: &desk.ProofRequest{ID: id}},
 		func(r *desk.Reply) *desk.ProofView { return r.Proof })
 }
 
 // Inbox returns at most limit statements before an entry of the log, the newest first; before 0
 // means the end of the log.
 func (s *Connection) Inbox(ctx context.Context, limit, before uint64) (*desk.InboxView, error) {
-	return s.inbox(ctx, &desk.InboxRequest{Limit: limit, Before: before})
+	return s.fetchInboxPage(ctx, &desk.InboxRequest{Limit: limit, Before: before})
 }
 
-func (s *Connection) inbox(ctx context.Context, r *desk.InboxRequest) (*desk.InboxView, error) {
-	v, err := request(ctx, s, &desk.Request{Inbox: r}, func(r *desk.Reply) *desk.InboxView { return r.Inbox })
+func (s *Connection) fetchInboxPage(ctx context.Context, r *desk.InboxRequest) (*desk.InboxView, error) {
+	v, err := sendRequest(ctx, s, &desk.Request{Inbox: r}, func(r *desk.Reply) *desk.InboxView { return r.Inbox })
 	if err != nil && (r.NoLineTests || r.InCases || r.Case != nil) && Explain(err).Code == string(hotline.CodeVersion) {
-		r.NoLineTests, r.InCases, r.Case = false, false, nil // an older node cannot filter, so the caller must
-		return s.inbox(ctx, r)
+		// an older node cannot filter, so the caller must
+		r.NoLineTests, r.InCases, r.Case = false, false, nil
+		return s.fetchInboxPage(ctx, r)
 	}
 	if err == nil && uint64(len(v.Items)) > r.Limit {
 		return nil, fmt.Errorf("%w: %d statements instead of %d", desk.ErrAnswer, len(v.Items), r.Limit)
@@ -192,19 +194,19 @@ func (s *Connection) inbox(ctx context.Context, r *desk.InboxRequest) (*desk.Inb
 // Search calls visit for the newest statements of the log, the newest first, until visit returns
 // false.
 func (s *Connection) Search(ctx context.Context, visit func(*desk.InboxItem) (more bool, err error)) error {
-	return s.search(ctx, desk.InboxRequest{}, visit)
+	return s.scanLog(ctx, desk.InboxRequest{}, visit)
 }
 
-// search is Search restricted by a request's filter. visit must check the filter again, because
-// older nodes ignore it.
-func (s *Connection) search(ctx context.Context, r desk.InboxRequest,
+// scanLog is Search restricted by a request's filter. visit must check the filter again,
+// because older nodes ignore it.
+func (s *Connection) scanLog(ctx context.Context, r desk.InboxRequest,
 	visit func(*desk.InboxItem) (more bool, err error)) error {
-	if more, err := s.searchPlanned(&r, visit); !more {
+	if more, err := s.searchPlannedStatements(&r, visit); !more {
 		return err
 	}
 	r.Limit = cmp.Or(r.Limit, hotline.MaxDeskInbox) // size of the first page
 	for seen := 0; seen < searchDepth; {
-		v, err := s.inbox(ctx, &r)
+		v, err := s.fetchInboxPage(ctx, &r)
 		chooses := r.Kinds != nil || r.Since != 0
 		if err != nil && chooses && Explain(err).Code == string(hotline.CodeVersion) {
 			r.Kinds, r.Since = nil, 0
@@ -230,16 +232,16 @@ func (s *Connection) search(ctx context.Context, r desk.InboxRequest,
 	return nil
 }
 
-// Find gets a statement by its id or a unique beginning of the id, and checks that the node sent
-// this statement. The id of an assessment that only an automatic alert carries finds the alert.
+// Find fetches a statement by its id or a unique prefix of it, and checks that the node sent that
+// statement. If an assessment arrived only inside an automatic alert, its id finds the alert.
 func (s *Connection) Find(ctx context.Context, id string) (*desk.ShowView, *hotline.Statement, error) {
 	if err := CheckID(id); err != nil {
 		return nil, nil, err
 	}
-	if p := s.findPlanned(id); p != nil {
+	if p := s.findPlannedStatement(id); p != nil {
 		return &desk.ShowView{Item: p.item}, p.statement, nil
 	}
-	v, err := request(ctx, s, &desk.Request{Show: &desk.ShowRequest{ID: id}},
+	v, err := sendRequest(ctx, s, &desk.Request{Show: &desk.ShowRequest{ID: id}},
 		func(r *desk.Reply) *desk.ShowView { return r.Show })
 	if err != nil {
 		return nil, nil, err
@@ -263,9 +265,9 @@ func (s *Connection) dismissHit(ctx context.Context, key string) {
 	}
 }
 
-// newestHead returns the newest cosigned head of an addressee's log that the group knows, or nil.
-// Including it in a statement proves that the statement was made after it.
-func (s *Connection) newestHead(ctx context.Context, to []hotline.Party) (*hotline.PeerHead, error) {
+// newestPeerHead returns the newest cosigned head of an addressee's log that the group knows, or
+// nil. Including it in a statement proves that the statement was made after it.
+func (s *Connection) newestPeerHead(ctx context.Context, to []hotline.Party) (*hotline.PeerHead, error) {
 	v, err := s.Status(ctx)
 	if err != nil {
 		return nil, err
@@ -278,8 +280,8 @@ func (s *Connection) newestHead(ctx context.Context, to []hotline.Party) (*hotli
 	return nil, nil
 }
 
-// dutyRows answers a request from the status if that holds every duty, or if the node is too old
-// to tell more. Otherwise it asks the node.
+// dutyRows returns the open duties that r asks for. It takes them from the status v if that lists
+// them all, or if the node is too old for a DutiesRequest. Otherwise it asks the node.
 func (s *Connection) dutyRows(ctx context.Context, v *desk.StatusView,
 	r *desk.DutiesRequest) (*desk.DutiesView, error) {
 	all := new(desk.DutiesView)

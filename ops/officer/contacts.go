@@ -20,13 +20,13 @@ func (s *Signer) SendContacts(ctx context.Context, points []hotline.ContactPoint
 // Contacts returns the newest contact points that each other party has sent. It verifies the
 // signature of each statement.
 func (s *Reader) Contacts(ctx context.Context) (map[hotline.Party]*hotline.Contacts, error) {
-	found, err := s.contacts(ctx)
+	found, err := s.contactsByParty(ctx)
 	delete(found, s.Party())
 	return found, err
 }
 
-// contacts is like Contacts, and includes our party.
-func (s *Reader) contacts(ctx context.Context) (map[hotline.Party]*hotline.Contacts, error) {
+// contactsByParty is like Contacts, but includes our party.
+func (s *Reader) contactsByParty(ctx context.Context) (map[hotline.Party]*hotline.Contacts, error) {
 	found := map[hotline.Party]*hotline.Contacts{}
 	err := s.forEachRecent(ctx, hotline.KindContacts, 0, func(it *desk.InboxItem, body hotline.Body) bool {
 		found[it.From] = body.(*hotline.Contacts)

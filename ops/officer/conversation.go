@@ -16,8 +16,8 @@ const (
 	readsAtOnce = 16
 )
 
-// readConversation reads a page of indexed statements, without the newest skip ones. file tells
-// which are retracted.
+// readConversation fetches one page of a case's statements, after skipping the newest skip
+// statements.
 func (s *Reader) readConversation(ctx context.Context, file *CaseFile, skip, size int) (view.Conversation, error) {
 	end := len(file.Entries) - min(max(skip, 0), max(len(file.Entries)-1, 0))
 	start := max(0, end-size)
@@ -59,7 +59,8 @@ func (s *Reader) readEntries(ctx context.Context, file *CaseFile, indexed []Case
 	return list, context.Cause(ctx)
 }
 
-// linkEntries sets Answers and ReadBy in each entry.
+// linkEntries points each entry to the statement that it answers, and lists each statement's
+// acknowledgements in ReadBy.
 func linkEntries(list []*view.Entry) {
 	byID := map[hotline.ID]*view.Entry{}
 	for _, e := range list {

@@ -10,8 +10,8 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// Questions counts the newest questions of the log, at most limit. It leaves out those that cannot
-// be read here, with a warning.
+// Questions returns the newest questions in the log, at most limit, each with the count of its
+// positions. It skips, with a warning, those that this officer cannot read.
 func (s *Reader) Questions(ctx context.Context, limit uint64) ([]view.Counted, error) {
 	v, err := s.conn.List(ctx, &Filter{Kinds: []hotline.Kind{hotline.KindQuestion}}, limit, 0)
 	if err != nil {
@@ -19,7 +19,7 @@ func (s *Reader) Questions(ctx context.Context, limit uint64) ([]view.Counted, e
 	}
 	list := make([]view.Counted, 0, len(v.Items))
 	for _, it := range v.Items {
-		if it.Code != "" || s.mergePart(ctx, list, &it) {
+		if it.Code != "" || s.mergeQuestionPart(ctx, list, &it) {
 			continue
 		}
 		_, _, asks, count, err := s.CountQuestion(ctx, it.ID.String())
@@ -53,7 +53,7 @@ func (s *Reader) CountQuestion(ctx context.Context,
 				"id", st.ID.Short())
 	}
 	about := []hotline.ID{st.ID}
-	// A position may arrive before the question, over another line.
+	// A position may arrive before its question, because the two come from different parties.
 	since := min(st.Header.Issued, v.Item.Time) - hotline.Time(hotline.SubmitWindow.Milliseconds())
 	kinds := []hotline.Kind{hotline.KindPosition, hotline.KindRetract}
 	if s.Convention().Suite >= hotline.Suite3 { // older nodes don't know these kinds
@@ -67,14 +67,15 @@ func (s *Reader) CountQuestion(ctx context.Context,
 		// An acknowledgement proves delivery where a receipt is missing.
 		kinds = append(kinds, hotline.KindAcknowledgement)
 	}
-	err = s.conn.search(ctx, desk.InboxRequest{Kinds: kinds, Since: since}, func(it *desk.InboxItem) (bool, error) {
-		acknowledges := it.Kind == hotline.KindAcknowledgement && it.Re != nil && *it.Re == st.ID
-		inCase := it.Case != nil && *it.Case == *st.InCase() && it.ID != st.ID
-		if acknowledges || inCase && (TakesSides(it.Kind) || toAll && slices.Contains(kinds, it.Kind)) {
-			about = append(about, it.ID)
-		}
-		return it.Time >= since, nil
-	})
+	err = s.conn.scanLog(ctx, desk.InboxRequest{Kinds: kinds, Since: since},
+		func(it *desk.InboxItem) (bool, error) {
+			acknowledges := it.Kind == hotline.KindAcknowledgement && it.Re != nil && *it.Re == st.ID
+			inCase := it.Case != nil && *it.Case == *st.InCase() && it.ID != st.ID
+			if acknowledges || inCase && (TakesSides(it.Kind) || toAll && slices.Contains(kinds, it.Kind)) {
+				about = append(about, it.ID)
+			}
+			return it.Time >= since, nil
+		})
 	if err != nil {
 		return nil, nil, nil, nil, err
 	}
@@ -104,10 +105,11 @@ func (s *Reader) NoVoteWarning(ctx context.Context, b *codebook.Book, h *hotline
 	return b.Text("write.voteless", "party", string(s.Party()))
 }
 
-// TakesSides reports whether a kind changes the count of a question: a position, or a retraction.
+// TakesSides reports whether a kind of statement can change the count of a question. Positions and
+// retractions do.
 func TakesSides(k hotline.Kind) bool { return k.IsPosition() || k == hotline.KindRetract }
 
-// Count counts the positions on a question. about holds the ids of the statements that
+// Count counts the positions on a question. about holds the ids of the related statements that
 // hotline.CountPositions needs.
 func (s *Reader) Count(ctx context.Context, st *hotline.Statement, asks *hotline.Question,
 	about []hotline.ID) (*hotline.Count, error) {
@@ -137,7 +139,8 @@ func (s *Profile) CountSaid(st *hotline.Statement, asks *hotline.Question,
 	}
 	said = slices.DeleteFunc(slices.Clone(said), func(x hotline.Said) bool {
 		if x.Statement.ID == st.ID {
-			return false // keep the question: without it, every addressee would count as reached
+			// Always keep the question itself: without it, every addressee would count as reached.
+			return false
 		}
 		err := s.Verify(x.Statement)
 		s.warn(skippedWarning(x.Statement.Header.Kind, x.Statement.ID, x.Statement.Header.From, err))
@@ -146,8 +149,8 @@ func (s *Profile) CountSaid(st *hotline.Statement, asks *hotline.Question,
 	return hotline.CountPositions(st, asks, &s.Documents.Conventions[i].Convention, said), nil
 }
 
-// Said pairs a statement with its indexes in the logs, for counting: the tender gives the index in
-// the sender's log, the receipts those in the others.
+// Said pairs a statement with its index in each party's log, for counting positions. The tender
+// gives the index in the sender's log, and the receipts give those in the receivers' logs.
 func (s *Profile) Said(v *desk.ShowView, st *hotline.Statement, body hotline.Body) hotline.Said {
 	x := hotline.Said{Statement: st, Body: body, AtSender: v.Item.Direction != desk.Received}
 	if v.Tender != nil {

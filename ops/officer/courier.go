@@ -41,7 +41,7 @@ func (s *Courier) WriteEnvelopes(ctx context.Context, to hotline.Party,
 		return nil, Refuse(CodeFile, "hotline envelope write PARTY DIR needs a directory that exists",
 			"there is no directory %s", dir)
 	}
-	err = s.conn.streamOutgoing(ctx, &desk.OutgoingRequest{To: to, ID: id}, func(v *desk.OutgoingView) error {
+	err = s.conn.streamOutgoingEnvelopes(ctx, &desk.OutgoingRequest{To: to, ID: id}, func(v *desk.OutgoingView) error {
 		e, err := hotline.ParseEnvelope(v.Envelope)
 		if err != nil {
 			return fmt.Errorf("%w: %w", desk.ErrAnswer, err)
@@ -66,7 +66,7 @@ func (s *Courier) WriteEnvelopes(ctx context.Context, to hotline.Party,
 	}
 	for i := range list { // tell the group which envelopes were actually written
 		left := &desk.OutgoingRequest{To: to, ID: list[i].Statement.ID.String(), Left: true}
-		err = cmp.Or(err, s.conn.streamOutgoing(ctx, left, func(*desk.OutgoingView) error { return nil }))
+		err = cmp.Or(err, s.conn.streamOutgoingEnvelopes(ctx, left, func(*desk.OutgoingView) error { return nil }))
 	}
 	return list, err
 }
@@ -74,10 +74,11 @@ func (s *Courier) WriteEnvelopes(ctx context.Context, to hotline.Party,
 // WaitingFor returns the statements that wait for a party's receipt and may travel in an envelope,
 // the most urgent first. It writes no file.
 func (s *Courier) WaitingFor(ctx context.Context, p hotline.Party) (list []view.WrittenEnvelope, err error) {
-	err = s.conn.streamOutgoing(ctx, &desk.OutgoingRequest{To: p, List: true}, func(v *desk.OutgoingView) error {
-		list = append(list, view.WrittenEnvelope{Post: s.postalAddress(p), OutgoingView: *v})
-		return nil
-	})
+	err = s.conn.streamOutgoingEnvelopes(ctx, &desk.OutgoingRequest{To: p, List: true},
+		func(v *desk.OutgoingView) error {
+			list = append(list, view.WrittenEnvelope{Post: s.postalAddress(p), OutgoingView: *v})
+			return nil
+		})
 	return list, err
 }
 
@@ -86,10 +87,11 @@ func writeEnvelope(dir string, f hotline.EnvelopeFile) (string, error) {
 	return path, keys.Replace(path, f.Raw, 0o644)
 }
 
-// envelopeSource is an envelope in a file that ReadEnvelopes reads, or a fault of that file.
+// envelopeSource locates one envelope in a file that ReadEnvelopes reads, or holds the error from
+// reading that file.
 type envelopeSource struct {
 	path string
-	at   int                  // index among the envelopes of the file
+	at   int                  // position of the envelope within its file
 	head hotline.EnvelopeHead // the envelope's header; empty if the file holds no envelope
 	view *desk.IncomingView
 	err  error
@@ -99,7 +101,7 @@ type envelopeSource struct {
 }
 
 // ReadEnvelopes submits envelopes to the group, the most urgent first, and writes the receipts for
-// their senders into the directory answers. Each path is a file or a directory to search. A bad
+// their senders into the folder named by answers. Each path is a file, or a folder to search. A bad
 // file does not stop the others. files lists the receipt files written.
 func (s *Courier) ReadEnvelopes(ctx context.Context, paths []string,
 	answers string) (list []view.EnvelopeOutcome, files []string, err error) {
@@ -130,7 +132,8 @@ func (s *Courier) submitEnvelopes(ctx context.Context, opened []*envelopeSource)
 	var path string
 	var list [][]byte
 	for round := range 2 {
-		// the second round takes the statements that needed documents of a later envelope
+		// The second round retries the envelopes that failed because they needed documents from a
+		// later one, or because the group was busy.
 		for _, f := range opened {
 			if f.head.To != s.Party() || round > 0 && hotline.CodeOf(f.err) != hotline.CodeNeed &&
 				hotline.CodeOf(f.err) != hotline.CodeBusy {
@@ -144,7 +147,7 @@ func (s *Courier) submitEnvelopes(ctx context.Context, opened []*envelopeSource)
 				continue
 			}
 			r := &desk.Request{Incoming: &desk.IncomingRequest{Envelope: list[f.at]}}
-			f.view, f.err = request(ctx, s.conn, r, func(r *desk.Reply) *desk.IncomingView { return r.Incoming })
+			f.view, f.err = sendRequest(ctx, s.conn, r, func(r *desk.Reply) *desk.IncomingView { return r.Incoming })
 			if err := f.err; err != nil && !desk.Decided(err) && hotline.CodeOf(err) != hotline.CodeBusy {
 				return explainEnvelopeFailure(err)
 			}
@@ -191,8 +194,9 @@ func scanEnvelopeFiles(paths []string) (list []*envelopeSource, err error) {
 	return list, nil
 }
 
-// scanEnvelopeFile returns the envelopes and the faults of a file. A file without either is a
-// failure only if an envelope is expected in it: a memory stick holds other files too.
+// scanEnvelopeFile returns the envelopes in a file, and the errors from reading it. A file with
+// neither is an error only if it was expected to hold an envelope, because a memory stick holds
+// other files too.
 func scanEnvelopeFile(path string, expected bool) (list []*envelopeSource) {
 	if info, err := os.Stat(path); err == nil && !expected {
 		switch {

@@ -14,13 +14,15 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// The courier of an envelope also carries the sealed file that its evidence names (SPEC §9.9).
+// When evidence travels in an envelope, its encrypted attachment travels with it as a separate file
+// (SPEC §9.9).
 
 // sealedSuffix is the extension of a sealed file that travels with envelopes.
 const sealedSuffix = ".sealed"
 
-// writeSealedFile writes the sealed file of one of our statements to a directory, and returns its
-// path. Without a file that follows, or where the officer's role reads no bodies, the path is "".
+// writeSealedFile writes the encrypted attachment of one of our statements to dir, and returns its
+// path. The path is "" if the statement has no attachment, or the officer's role may not read
+// bodies.
 func (s *Courier) writeSealedFile(ctx context.Context, id hotline.ID, dir string) (string, error) {
 	_, _, body, err := s.reader.Read(ctx, id.String())
 	e, ok := body.(*hotline.Evidence)
@@ -98,7 +100,7 @@ func (s *Courier) copySealedFile(ctx context.Context, f *hotline.SealedFile, dir
 	if err != nil {
 		return "", err
 	}
-	if err := errors.Join(s.conn.download(ctx, to, f), to.Close()); err != nil {
+	if err := errors.Join(s.conn.downloadFile(ctx, to, f), to.Close()); err != nil {
 		return "", errors.Join(err, os.Remove(path))
 	}
 	return path, nil
@@ -132,7 +134,7 @@ func (s *Courier) uploadSealedFile(ctx context.Context, path string) view.Envelo
 		h := sha256.New()
 		var size int64
 		if size, err = io.Copy(h, io.LimitReader(f, hotline.MaxSealedFile+1)); err == nil {
-			err = s.conn.upload(ctx, f, &hotline.SealedFile{Hash: hotline.ID(h.Sum(nil)), Size: uint64(size)})
+			err = s.conn.uploadFile(ctx, f, &hotline.SealedFile{Hash: hotline.ID(h.Sum(nil)), Size: uint64(size)})
 		}
 	}
 	if err != nil {

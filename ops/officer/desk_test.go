@@ -371,7 +371,7 @@ func TestFormsOfferEveryLiveStatement(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if list, err := l.Reader().History(t.Context(), v); err != nil || len(list) != 4 {
+	if list, err := l.Reader().StatementsInCase(t.Context(), v); err != nil || len(list) != 4 {
 		t.Errorf("the case has %d statements, error %v", len(list), err)
 	}
 }

@@ -65,9 +65,9 @@ func badDraftFailure(id hotline.ID, cause error) *Failure {
 		"bad-draft", "id", id.Short(), "cause", codebook.Key("refusal."+string(code))))
 }
 
-// findDraft finds a waiting draft by the beginning of its id, and returns the draft with its
-// further parts. The refusal of a draft that was released has the code duplicate. The error of a
-// draft that does not verify is a BadDraft.
+// findDraft finds a waiting draft by a prefix of its id, and returns it with its copies for further
+// addressees. A draft that was already released gives the code duplicate; one that does not verify
+// gives a BadDraft.
 func (s *Reader) findDraft(ctx context.Context, id string) (*view.Draft, error) {
 	list, bad, err := s.StoredDrafts(ctx)
 	if err != nil {
@@ -90,7 +90,7 @@ func (s *Reader) findDraft(ctx context.Context, id string) (*view.Draft, error) 
 	return d, nil
 }
 
-// Draft finds a draft by the beginning of its id, and checks that this officer can release it.
+// Draft finds a draft by a prefix of its id, and checks that this officer can release it.
 func (s *Reader) Draft(ctx context.Context, id string) (*view.Draft, error) {
 	d, err := s.findDraft(ctx, id)
 	if err != nil {

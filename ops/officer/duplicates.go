@@ -28,7 +28,7 @@ const (
 // reports lists the kinds that report an event, where a duplicate would look like a second event.
 var reports = []hotline.Kind{hotline.KindDetection, hotline.KindAlert, hotline.KindInquiry}
 
-// Header returns the choices of a message as the header that Prepare completes.
+// Header returns the header fields that the officer has chosen. Prepare fills in the rest.
 func (m *Message) Header() hotline.Header {
 	return hotline.Header{Kind: m.Kind, Status: m.Status, Precedence: m.Precedence, TLP: m.TLP,
 		To: uniqueSortedParties(m.To), Notify: uniqueSortedParties(m.Notify), Case: m.Case, Re: m.Re,
@@ -62,16 +62,16 @@ func alreadyReportedError(next string, k hotline.Kind, id hotline.ID, t hotline.
 	return Say(CodeRepeated, next, "reported-already", "kind", k, "id", id.Short(), "time", view.Clock(t))
 }
 
-// shareAddressee reports whether two statements of one kind and status go to the same seats of a
-// party, or both to none.
+// shareAddressee reports whether two statements have the same status and seats, and either have an
+// addressee in common or h has none.
 func shareAddressee(x, h *hotline.Header) bool {
 	return x.Status == h.Status && x.Seats == h.Seats &&
 		(len(h.To) == 0 || slices.ContainsFunc(x.To, func(p hotline.Party) bool { return slices.Contains(h.To, p) }))
 }
 
-// isSameEvent reports whether h is probably a second report of the event of x: the same words or
-// sensor's hit, an alert in the same case that is no more urgent, or an observation a few minutes
-// after one of another officer.
+// isSameEvent reports whether h probably reports the same event as the earlier statement x. That is
+// so for the same body or sensor hit, for an alert in the same case that is no more urgent, and for
+// a detection a few minutes after another officer's.
 func (s *Reader) isSameEvent(x *hotline.Header, text hotline.Body, h *hotline.Header, body hotline.Body) bool {
 	switch d := body.(type) {
 	case *hotline.Alert:
@@ -94,7 +94,7 @@ func (s *Reader) isSameEvent(x *hotline.Header, text hotline.Body, h *hotline.He
 func (s *Reader) findRecentReport(ctx context.Context, k hotline.Kind,
 	same func(*hotline.Header, hotline.Body) bool) (found error) {
 	opened, since := 0, s.Time()-hotline.Time(repeatSpan.Milliseconds())
-	_ = s.conn.search(ctx, desk.InboxRequest{Kinds: []hotline.Kind{k}, Since: since},
+	_ = s.conn.scanLog(ctx, desk.InboxRequest{Kinds: []hotline.Kind{k}, Since: since},
 		func(it *desk.InboxItem) (bool, error) {
 			if it.Kind != k || it.From != s.Party() {
 				return it.Time >= since, nil

@@ -9,7 +9,7 @@ import (
 
 // Events returns the next events of the log after a cursor. Package client iterates over them.
 func (s *Connection) Events(ctx context.Context, r *desk.EventsRequest) (*desk.EventsView, error) {
-	v, err := request(ctx, s, &desk.Request{Events: r}, func(r *desk.Reply) *desk.EventsView { return r.Events })
+	v, err := sendRequest(ctx, s, &desk.Request{Events: r}, func(r *desk.Reply) *desk.EventsView { return r.Events })
 	switch hotline.CodeOf(err) {
 	case hotline.CodeBusy:
 		s.client.Leave() // another node may have the whole log

@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// Codes of hotline.FactCodes.
+// The numbers of some coded facts; see hotline.FactCodes.
 const (
 	natureNotAssessed = 3
 	categoryOther     = 5
@@ -26,12 +26,12 @@ const (
 
 // hasFacts reports whether any answer belongs to the facts of a body.
 func (a Answers) hasFacts() bool {
-	return slices.ContainsFunc(bodyFields(reflect.TypeFor[hotline.Facts](), nil),
-		func(x Field) bool { return len(a.values(x.Name)) > 0 })
+	return slices.ContainsFunc(appendBodyFields(reflect.TypeFor[hotline.Facts](), nil),
+		func(x Field) bool { return len(a.nonEmptyValues(x.Name)) > 0 })
 }
 
-// fillFacts returns the inherited facts, overridden by the answers. Missing codes default to the
-// one that claims least. The state has no such code; see checkState.
+// fillFacts returns the inherited facts, overridden by the answers. A missing code defaults to the
+// neutral one, such as "not assessed". The event's state has no neutral code; see checkEventState.
 func (a Answers) fillFacts(inherited hotline.Facts) (hotline.Facts, error) {
 	f := inherited
 	err := a.fillBody(reflect.ValueOf(&f).Elem(), inherited)
@@ -41,9 +41,9 @@ func (a Answers) fillFacts(inherited hotline.Facts) (hotline.Facts, error) {
 	return f, err
 }
 
-// checkState refuses a message that would report a state of the event, such as "ongoing", that no
-// officer entered. A final report closes the case, so it never inherits "ongoing".
-func checkState(m *Message, a Answers, named hotline.Body) error {
+// checkEventState refuses a message that would report a state of the event, such as "ongoing", that
+// no officer entered. A final report closes the case, so it never inherits "ongoing".
+func checkEventState(m *Message, a Answers, named hotline.Body) error {
 	facts := view.FactsOf(m.Body)
 	if facts == nil || !m.Kind.Rules().Delivered || a.Text("body") != "" {
 		return nil
@@ -71,7 +71,7 @@ var reportKinds = []hotline.Kind{hotline.KindAlert, hotline.KindAutomaticAlert,
 // alerts went to different parties, because each may hold addresses that the others must not get.
 func (s *Reader) readAlertOfCase(ctx context.Context,
 	v *desk.ShowView) (*desk.ShowView, *hotline.Statement, hotline.Body, error) {
-	items, err := s.History(ctx, v)
+	items, err := s.StatementsInCase(ctx, v)
 	if err != nil {
 		return nil, nil, nil, err
 	}
@@ -96,13 +96,13 @@ func (s *Reader) readAlertOfCase(ctx context.Context,
 }
 
 // lastReportedFacts returns a body with the facts and the state that the addressees of a report
-// were told last, so that the next report undoes no correction. If there are none, it returns
-// named.
+// were last told, so that the next report does not undo a correction. If they were told nothing, it
+// returns the body named.
 func (s *Reader) lastReportedFacts(ctx context.Context, m *Message, named hotline.Body) (hotline.Body, error) {
 	var state uint8
 	retracted := map[hotline.ID]bool{}
 	r := desk.InboxRequest{Kinds: append([]hotline.Kind{hotline.KindRetract}, reportKinds...), Case: m.Case}
-	err := s.conn.search(ctx, r, func(it *desk.InboxItem) (bool, error) {
+	err := s.conn.scanLog(ctx, r, func(it *desk.InboxItem) (bool, error) {
 		untold := func(p hotline.Party) bool { return !slices.Contains(it.To, p) }
 		switch {
 		case !isInCase(it, m.Case) || it.From != s.Party() || retracted[it.ID]:

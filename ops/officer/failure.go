@@ -39,8 +39,8 @@ type Failure struct {
 
 	name string // key in the codebook's group "failure"; if "", the text of Code is used
 	args []any
-	// plain is set if Text is in the protocol's terms, so that a desk shows the codebook's text in
-	// English too.
+	// plain is set if Text uses protocol terms. The console then shows the codebook's simpler text,
+	// even in English.
 	plain bool
 }
 
@@ -94,8 +94,9 @@ func withHint(err error, next string) error {
 	return &f
 }
 
-// blame names the field whose answer made a body invalid, and the cause in the officer's words.
-func (f *Failure) blame(field string, answer []string) {
+// blameField records which form field made a body invalid, and selects the codebook text that
+// explains the cause to an officer.
+func (f *Failure) blameField(field string, answer []string) {
 	f.Field, f.name, f.plain = field, "unfit", true
 	text := strings.Join(answer, "")
 	hidden := strings.IndexFunc(text, func(r rune) bool {
@@ -158,7 +159,8 @@ func (f *Failure) In(b *codebook.Book) (text, next, detail string) {
 	if detail != "" && b.Language() == codebook.English && !technical {
 		text, detail = detail, ""
 	}
-	if !strings.HasPrefix(b.Text(codebook.Key("failure."+f.name)), "{") { // an id or an address keeps its case
+	if !strings.HasPrefix(b.Text(codebook.Key("failure."+f.name)), "{") {
+		// Do not capitalize a text that begins with a placeholder, such as an id or an address.
 		text = codebook.Sentence(text)
 	}
 	return text, b.First(codebook.Key("next."+f.name), codebook.Key("next."+f.Code), "next.other"), detail
@@ -274,10 +276,10 @@ func ExplainFile(err error) *Failure {
 	switch {
 	case errors.As(err, &r):
 		add(r.Code, fileHints[r.Code])
-		// some texts end with the hint
+		// Some error texts already end with the hint; do not print it twice.
 		f.Text = strings.TrimSuffix(strings.Replace(f.Text, r.Error(), r.Text, 1), "; "+f.Next)
 	case token.Caused(err):
-		add(CodeKey, "") // the text ends with the hint
+		add(CodeKey, "") // A token's error text already ends with a hint.
 		if errors.Is(err, token.ErrPIN) {
 			f.name = "token-pin"
 		} else if errors.Is(err, token.ErrGone) {

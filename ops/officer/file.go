@@ -57,7 +57,7 @@ func (s *Courier) SendFile(ctx context.Context, m *Message) error {
 	f := m.Body.(*hotline.Evidence).File
 	name, err := sealFile(sealed, m.File, f)
 	if err == nil {
-		err = s.conn.upload(ctx, sealed, name)
+		err = s.conn.uploadFile(ctx, sealed, name)
 	}
 	if err == nil {
 		f.Sealed = name
@@ -117,7 +117,7 @@ func (s *Courier) SaveFile(ctx context.Context, id, path string) (*SavedFile, er
 	}
 	defer os.Remove(sealed.Name())
 	defer sealed.Close()
-	if err := s.conn.download(ctx, sealed, f.Sealed); err != nil {
+	if err := s.conn.downloadFile(ctx, sealed, f.Sealed); err != nil {
 		return nil, err
 	}
 	return &SavedFile{File: f, Statement: st.ID, From: st.Header.From, Path: path}, decryptSealedFile(sealed, f, path)

@@ -23,10 +23,11 @@ type Addressing uint8
 
 // The ways in which a form chooses its addressees.
 const (
-	Chosen   Addressing = iota // the officer names the addressees
-	Same                       // the addressees of the statement that the form is about
-	Sender                     // the statement goes to the sender of the one it answers
-	Everyone                   // its sender and its addressees, unless the officer names others
+	Chosen Addressing = iota // the officer names the addressees
+	Same                     // the addressees of the statement that the form is about
+	Sender                   // the statement goes to the sender of the one it answers
+	// the sender and addressees of the statement that the form is about, by default
+	Everyone
 	// the parties that the assessment of the case notifies, unless the officer names others
 	Assessed
 	OwnLog // the statement has no addressee and stays in our log
@@ -111,7 +112,7 @@ var Forms = []Form{
 			"assess the case below the threshold.", Same},
 }
 
-// FormOf returns the form of a kind, or nil.
+// FormOf returns the form for a kind of statement, or nil.
 func FormOf(k hotline.Kind) *Form {
 	if i := slices.IndexFunc(Forms, func(f Form) bool { return f.Kind == k }); i >= 0 {
 		return &Forms[i]
@@ -119,7 +120,7 @@ func FormOf(k hotline.Kind) *Form {
 	return nil
 }
 
-// Field is one answer that a form takes.
+// Field is one input of a form.
 type Field struct {
 	Name    string // the field's key in Answers
 	Help    string
@@ -171,7 +172,7 @@ func (f *Form) Fields() []Field {
 	add(chosen && rules.Case == hotline.May, "case", "", "id of any statement of the case it belongs to")
 	add(f.Kind == hotline.KindHandover, "case", "",
 		"id of any statement of the case to pass to the other seat; default: none, the desk passes")
-	add(rules.Seats != hotline.Never, "seat", "", seatHelp(f.Kind))
+	add(rules.Seats != hotline.Never, "seat", "", seatFieldHelp(f.Kind))
 	add(chosen && rules.Re == hotline.May, "re", "", "id of the statement it answers")
 	add(len(rules.Authors) == 2, "releaser", "", "role name of the officer who signs after you")
 	add(rules.Reason == hotline.Must, "reason", "", "one of "+strings.Join(reasonChoices(f.Kind), ", "))
@@ -181,28 +182,28 @@ func (f *Form) Fields() []Field {
 	add(judges, "always", "", "item of the convention's list that is always notifiable")
 	add(judges, "verdict", "", strings.Join(verdictWords, " or "))
 	add(judges, "notify", "", "party that must be told, may be given again; or all")
-	return append(bodyFields(reflect.TypeOf(rules.Body()).Elem(), list), trafficFields(f.Kind)...)
+	return append(appendBodyFields(reflect.TypeOf(rules.Body()).Elem(), list), trafficFields(f.Kind)...)
 }
 
-func seatHelp(k hotline.Kind) string {
+func seatFieldHelp(k hotline.Kind) string {
 	if k == hotline.KindHandover {
 		return "seat that takes the case: diplomatic, technical or both"
 	}
 	return "seat that it addresses: diplomatic, technical or both; default: the party as a whole"
 }
 
-// bodyFields adds the answers for the fields of a body, once each.
-func bodyFields(body reflect.Type, list []Field) []Field {
+// appendBodyFields appends a form field for each struct field of a body, skipping duplicates.
+func appendBodyFields(body reflect.Type, list []Field) []Field {
 	for i := range body.NumField() {
 		f := body.Field(i)
 		if f.Type == reflect.TypeFor[*hotline.Hit]() || f.Name == "Excerpts" || slices.Contains(unasked, f.Name) {
 			continue
 		}
-		if inner, ok := factsType(f.Type); ok {
-			list = bodyFields(inner, list)
+		if inner, ok := asFactsType(f.Type); ok {
+			list = appendBodyFields(inner, list)
 			continue
 		}
-		name := answerName(f)
+		name := formFieldName(f)
 		if !slices.ContainsFunc(list, func(have Field) bool { return have.Name == name }) {
 			many := f.Type.Kind() == reflect.Slice
 			list = append(list, Field{Name: name, Help: answerHelp(name), Many: many, Commas: many &&
@@ -215,21 +216,22 @@ func bodyFields(body reflect.Type, list []Field) []Field {
 	return list
 }
 
-// unasked lists the fields of a body that no answer sets directly.
+// unasked lists the struct fields of a body that have no form field of their own.
 var unasked = []string{"Traffic", "PassOn", "Typed", "Salt", "Rows"}
 
-// phrases lists the answers that may hold commas.
+// phrases lists the form fields whose values may contain commas, and so are not split at them.
 var phrases = []string{"indicator", "question", "option"}
 
-func factsType(t reflect.Type) (reflect.Type, bool) {
+func asFactsType(t reflect.Type) (reflect.Type, bool) {
 	if t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
 	return t, t == reflect.TypeFor[hotline.Facts]()
 }
 
-// answerName returns the name of the answer for a field of a body: the json name, or a clearer one.
-func answerName(f reflect.StructField) string {
+// formFieldName returns the name of the form field for a struct field of a body: its JSON name, or
+// a clearer one.
+func formFieldName(f reflect.StructField) string {
 	name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
 	if other := answerNames[name]; other != "" {
 		return other
@@ -249,7 +251,7 @@ func answerHelp(name string) string {
 	return help
 }
 
-// codeWords lists the words of each coded answer, by number from 1.
+// codeWords lists the words that each coded form field accepts. The first word has code 1.
 var codeWords = map[string][]string{"nature": hotline.FactCodes["nature"], "category": hotline.FactCodes["category"],
 	"relation": hotline.FactCodes["relation"], "sector": hotline.FactCodes["sector"],
 	"actor": hotline.FactCodes["actor"],
@@ -259,7 +261,8 @@ var codeWords = map[string][]string{"nature": hotline.FactCodes["nature"], "cate
 	"matter":     hotline.FactCodes["matter"],
 	"confidence": hotline.FactCodes["confidence"], "obtained": hotline.FactCodes["obtained"]}
 
-// answerHelps holds a hint for each answer of a body. The words of a coded answer follow the hint.
+// answerHelps holds the help text for each form field of a body. For a coded field, the accepted
+// words are appended to it.
 var answerHelps = map[string]string{
 	"relation":     "of our territory: ",
 	"sector":       "target sector, may be given again: ",

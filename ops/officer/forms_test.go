@@ -165,7 +165,7 @@ func TestTimesLieOnTheirSideOfNow(t *testing.T) {
 	for i := range Forms {
 		body := reflect.TypeOf(Forms[i].Kind.Rules().Body()).Elem()
 		for j := range body.NumField() {
-			name := answerName(body.Field(j))
+			name := formFieldName(body.Field(j))
 			if body.Field(j).Type == reflect.TypeFor[hotline.Time]() && name != "begins" &&
 				!slices.Contains(slices.Concat(pastTimes, comingTimes), name) {
 				t.Errorf("%s: say whether the time --%s lies in the past", Forms[i].Kind, name)

@@ -36,12 +36,13 @@ type Choice struct {
 type Guide struct {
 	*Form
 	Questions []Question
-	// the facts that follow from the subject: case, status, precedence, addressees
+	// Message holds what the new statement inherits from its subject: case, status, precedence and
+	// addressees.
 	Message *Message
 	Subject *hotline.Statement // the statement that the form is about; nil means none
 	Body    hotline.Body       // body of the subject; nil if unreadable
 
-	onward Answers // proposed for an inquiry that passes a received one on; otherwise nil
+	onward Answers // default answers for an inquiry that forwards a received one; otherwise nil
 }
 
 // Guide returns the questions of a form, with defaults taken from its subject. about names a
@@ -49,17 +50,17 @@ type Guide struct {
 // reply to. The answers given so far narrow the choices of other questions.
 func (s *Composer) Guide(ctx context.Context, f *Form, about string, given Answers) (*Guide, error) {
 	g := &Guide{Form: f, Message: &Message{Kind: f.Kind, Status: hotline.Actual, Precedence: hotline.Priority}}
-	named, err := s.inheritFromSubject(ctx, f.orExplanation(given), g.Message, about)
+	named, err := s.inheritFromSubject(ctx, f.resolveForm(given), g.Message, about)
 	if err != nil {
 		return nil, err
 	}
 	if err := s.loadSubject(ctx, g, about); err != nil {
 		return nil, err
 	}
-	if err := s.loadOnward(ctx, g, given); err != nil {
+	if err := s.loadForwardingDefaults(ctx, g, given); err != nil {
 		return nil, err
 	}
-	// The proposed status and label follow the statement that the form answers.
+	// The default status and TLP label come from the statement that is being answered.
 	if g.About == "" && g.Subject != nil {
 		g.Message.Re, g.Message.Case = &g.Subject.ID, g.Subject.InCase()
 	}
@@ -71,16 +72,18 @@ func (s *Composer) Guide(ctx context.Context, f *Form, about string, given Answe
 	return g, nil
 }
 
-// buildQuestions sets the questions of a guide. named is the body that gives the coded facts.
+// buildQuestions sets g.Questions. The defaults for the coded facts come from the body named.
 func (s *Composer) buildQuestions(g *Guide, named hotline.Body, given Answers) {
 	usual := s.defaultAnswers(g, named, given)
 	maps.Copy(usual, g.onward)
-	if list, _ := given.outcomes(); len(list) > 0 {
-		usual["disposition"] = []string{usualDisposition(list)}
+	if list, _ := given.parseOutcomes(); len(list) > 0 {
+		usual["disposition"] = []string{defaultDisposition(list)}
 	}
 	for _, field := range g.Fields() {
 		if g.Kind == hotline.KindInquiry && field.Name == "text" {
-			continue // skip this field: the field "question" takes several answers
+			// An inquiry needs no prompt for "text", because its field "question" takes several
+			// values.
+			continue
 		}
 		if slices.Contains(incidentAnswers, field.Name) && s.Convention().Suite < hotline.Suite3 {
 			continue
@@ -103,7 +106,7 @@ func (s *Composer) buildQuestions(g *Guide, named hotline.Body, given Answers) {
 	}
 }
 
-// questionLabel returns the words of a question in the form of a kind.
+// questionLabel returns the codebook key of the prompt for a form field, in a statement of kind k.
 func questionLabel(k hotline.Kind, name string) codebook.Key {
 	switch {
 	case k == hotline.KindQuestion && name == "text":
@@ -137,7 +140,7 @@ func (s *Composer) defaultAnswers(g *Guide, named hotline.Body, given Answers) A
 	m, a := g.Message, Answers{}
 	a["status"], a["precedence"] = []string{m.Status.String()}, []string{m.Precedence.String()}
 	if m.TLP != 0 {
-		a["tlp"] = labelAnswer(m.TLP)
+		a["tlp"] = tlpAnswer(m.TLP)
 	}
 	if st := g.Subject; st != nil && g.About == "" {
 		a["re"], a["status"] = []string{st.ID.String()}, []string{st.Header.Status.String()}
@@ -155,21 +158,22 @@ func (s *Composer) defaultAnswers(g *Guide, named hotline.Body, given Answers) A
 	}
 	if f := view.FactsOf(named); f != nil {
 		a.addFactDefaults(f)
-		a.proposeIncident(f)
+		a.addIncidentDefaults(f)
 	}
 	if g.Kind == hotline.KindFinal {
 		a.adjustFinalReportDefaults(given)
 	}
 	if note, ok := named.(*hotline.Assessment); ok && note.Note != "" {
-		a["text"] = []string{note.Note} // the officer wrote it for the parties to notify
+		// The assessment's note was written for the parties to notify, so it is the default text.
+		a["text"] = []string{note.Note}
 	}
 	if d, ok := g.Body.(*hotline.Detection); ok && d.Hit != nil && g.Kind == hotline.KindAssessment {
 		a.addHitDefaults(d.Hit)
-		a.proposeClass(d.Hit)
+		a.addClassificationDefaults(d.Hit)
 	}
 	if h := m.Hit; h != nil && g.Kind == hotline.KindInquiry {
 		a.addInquiryDefaults(h, given.Text("language"))
-		a.proposeClass(h)
+		a.addClassificationDefaults(h)
 	}
 	return a
 }
@@ -207,7 +211,7 @@ func (a Answers) adjustFinalReportDefaults(given Answers) {
 
 // addHitDefaults adds the answers that a sensor's hit supports. The officer judges the rest.
 func (a Answers) addHitDefaults(h *hotline.Hit) {
-	a["indicator"] = ruleTexts(h)
+	a["indicator"] = redactedRuleTexts(h)
 	if h.Source == sensor.SourceInquiry {
 		a["notify"] = []string{h.Sensor} // propose notifying the party that asked
 	}
@@ -223,7 +227,7 @@ func (a Answers) addHitDefaults(h *hotline.Hit) {
 	}
 }
 
-// times lists the answers that are a time.
+// times lists the form fields whose value is a time.
 var times = []string{"detected", "began", "ended", "begins", "until", "wanted", "proposed", "closes", "record",
 	"preserved-until"}
 
@@ -232,7 +236,7 @@ func (s *Composer) setChoices(g *Guide, q *Question, given Answers) {
 	rules := g.Kind.Rules()
 	below := strings.EqualFold(given.Text("verdict"), verdictWords[hotline.BelowThreshold-1])
 	q.Must, q.Time = needsAnswer(g.Kind, q.Name), slices.Contains(times, q.Name)
-	q.Must = q.Must && (q.Name != "text" || !g.impliesText(given))
+	q.Must = q.Must && (q.Name != "text" || !g.codesReplaceText(given))
 	switch q.Name {
 	case "to", "notify":
 		q.Choices = s.addresseeChoices(g.Kind)
@@ -319,7 +323,7 @@ func (s *Composer) setSeatChoices(g *Guide, q *Question, given Answers) {
 	}
 }
 
-// codeChoices returns the choices of coded words.
+// codeChoices returns a choice for each word, labelled with the word's text in a codebook group.
 func codeChoices(group string, words []string) []Choice {
 	list := []Choice{}
 	for _, word := range words {
@@ -369,8 +373,8 @@ func (s *Composer) mustNotify(a Answers) bool {
 // oneSignerSuffices reports whether one officer suffices for the statement as answered so far.
 func (s *Composer) oneSignerSuffices(g *Guide, given Answers) bool {
 	m := *g.Message
-	if setCode(given, "status", statusWords, &m.Status) != nil ||
-		setCode(given, "precedence", precedenceWords, &m.Precedence) != nil {
+	if parseCodeInto(given, "status", statusWords, &m.Status) != nil ||
+		parseCodeInto(given, "precedence", precedenceWords, &m.Precedence) != nil {
 		return false
 	}
 	return s.checkSigners(&m) == nil
@@ -393,7 +397,7 @@ func needsAnswer(k hotline.Kind, name string) bool {
 	body := reflect.TypeOf(k.Rules().Body()).Elem()
 	for i := range body.NumField() {
 		f := body.Field(i)
-		if answerName(f) == name {
+		if formFieldName(f) == name {
 			return !strings.Contains(f.Tag.Get("cbor"), "omitempty")
 		}
 	}

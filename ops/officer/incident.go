@@ -13,18 +13,19 @@ import (
 	"example.org/hotline/ops/sensor"
 )
 
-// incidentAnswers lists the answers about an event that need suite 3.
+// incidentAnswers lists the form fields about an event that need suite 3.
 var incidentAnswers = []string{"title", "incident", "severity", "ticket", "advice", "taken"}
 
-// describe completes what suite 3 says about an event: it tidies title and ticket number, and types
-// the indicators. Their texts stay as the officer wrote them. An older suite refuses these answers.
-func (s *Composer) describe(m *Message, a Answers) error {
+// completeIncidentFacts fills in the facts that suite 3 added: it normalizes the title and ticket
+// number, and derives typed indicators from the indicator texts, which stay unchanged. Under an
+// older suite it refuses answers to these fields.
+func (s *Composer) completeIncidentFacts(m *Message, a Answers) error {
 	if view.Described(m.Body) == nil || a.Text("body") != "" {
 		return nil
 	}
 	if c := s.Convention(); c.Suite < hotline.Suite3 {
 		for _, name := range incidentAnswers {
-			if len(a.values(name)) > 0 {
+			if len(a.nonEmptyValues(name)) > 0 {
 				return SayWrong(name, "fact-needs-suite", "version", c.Version)
 			}
 		}
@@ -46,8 +47,8 @@ func (s *Composer) describe(m *Message, a Answers) error {
 	return nil
 }
 
-// proposeIncident adds the answers for the facts of suite 3.
-func (a Answers) proposeIncident(f *hotline.Facts) {
+// addIncidentDefaults adds default answers for the facts that suite 3 added, taken from f.
+func (a Answers) addIncidentDefaults(f *hotline.Facts) {
 	for name, text := range map[string]string{"title": f.Title, "ticket": f.Ticket} {
 		if text != "" {
 			a[name] = []string{text}
@@ -63,14 +64,16 @@ func (a Answers) proposeIncident(f *hotline.Facts) {
 	}
 	derived := indicators.Typed(f.Indicators)
 	for _, i := range f.Typed {
-		if !slices.Contains(derived, i) { // from a body that a program wrote
+		if !slices.Contains(derived, i) {
+			// A program that wrote the body may have set typed indicators that have no text.
 			a["indicator"] = append(slices.Clip(a["indicator"]), i.Value)
 		}
 	}
 }
 
-// proposeClass adds the incident type and the severity that the source of a hit states.
-func (a Answers) proposeClass(h *hotline.Hit) {
+// addClassificationDefaults adds the incident type and severity that the hit's source reports, as
+// default answers.
+func (a Answers) addClassificationDefaults(h *hotline.Hit) {
 	incident, severity := sensor.Classify(h)
 	for name, word := range map[string]string{"incident": incident, "severity": severity} {
 		if word != "" {
@@ -79,7 +82,7 @@ func (a Answers) proposeClass(h *hotline.Hit) {
 	}
 }
 
-// mayHaveTitle reports whether the body of a kind can hold a title.
+// mayHaveTitle reports whether the body of this kind of statement can hold a title.
 func mayHaveTitle(k hotline.Kind) bool {
 	f := FormOf(k)
 	return k == hotline.KindAutomaticAlert ||

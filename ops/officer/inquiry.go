@@ -14,8 +14,8 @@ import (
 	"example.org/hotline/ops/sensor"
 )
 
-// Propose fills the missing answers of an inquiry about a sensor hit, of an inquiry that passes
-// another on, and of a confirmation. For other forms it returns given unchanged.
+// Propose fills in defaults for the missing answers of three forms: an inquiry about a sensor hit,
+// an inquiry that forwards another, and a confirmation. For other forms it returns given unchanged.
 func (s *Composer) Propose(ctx context.Context, f *Form, about string, given Answers) (Answers, error) {
 	if err := s.checkRequestSuite(f, given); err != nil {
 		return nil, err
@@ -42,7 +42,7 @@ func (s *Composer) Propose(ctx context.Context, f *Form, about string, given Ans
 	return s.withDefaults(ctx, f, about, given)
 }
 
-// withDefaults returns the given answers, and the proposed one for each other question.
+// withDefaults returns the given answers, with the default for each unanswered question.
 func (s *Composer) withDefaults(ctx context.Context, f *Form, about string, given Answers) (Answers, error) {
 	g, err := s.Guide(ctx, f, about, given)
 	if err != nil {
@@ -58,13 +58,13 @@ func (s *Composer) withDefaults(ctx context.Context, f *Form, about string, give
 	return all, nil
 }
 
-// addInquiryDefaults adds the answers with which a victim asks about a hit: the asked party and the
-// coded facts. Fill adds the rows.
+// addInquiryDefaults adds the default answers for an inquiry about a sensor hit: the addressee,
+// indicators, source networks and question. Fill adds the observations.
 func (a Answers) addInquiryDefaults(h *hotline.Hit, language string) {
 	if from := h.SeenFrom(); len(from) == 1 {
 		a["to"] = []string{string(from[0])}
 	}
-	a["indicator"], a["network"] = append(ruleTexts(h), tallyFromHit(h).String()), hostPrefixes(h.From)
+	a["indicator"], a["network"] = append(redactedRuleTexts(h), tallyFromHit(h).String()), hostPrefixes(h.From)
 	b := codebookFor(language)
 	traffic := h.Protocol
 	if h.Port != 0 {
@@ -92,7 +92,7 @@ func hostPrefixes(list []string) (networks []string) {
 	return networks
 }
 
-// adoptInquiry makes a detection adopt an inquiry of another party, with its status and its label.
+// adoptInquiry bases a detection on another party's inquiry, whose status and TLP label it takes.
 func (s *Composer) adoptInquiry(ctx context.Context, m *Message, name string) error {
 	v, st, body, err := s.reader.Read(ctx, name)
 	if st == nil {
@@ -100,7 +100,7 @@ func (s *Composer) adoptInquiry(ctx context.Context, m *Message, name string) er
 	}
 	q, ok := body.(*hotline.Inquiry)
 	if !ok || st.Header.From == s.Party() {
-		return notAdoptable(st)
+		return notAdoptableError(st)
 	}
 	territory, err := sensor.NewPrefixes(s.Settings.Prefixes)
 	if err != nil {
@@ -112,13 +112,13 @@ func (s *Composer) adoptInquiry(ctx context.Context, m *Message, name string) er
 	return nil
 }
 
-func notAdoptable(st *hotline.Statement) error {
+func notAdoptableError(st *hotline.Statement) error {
 	return Say(hotline.CodeReference, "hotline triage lists the hits", "not-adoptable", "kind",
 		st.Header.Kind, "id", st.ID.Short())
 }
 
-// draftAsksAboutHit reports whether a draft asks a party of a hit about each shown source of the
-// hit.
+// draftAsksAboutHit reports whether a draft is an inquiry that names every listed source address of
+// a hit, and goes only to parties that the hit came from.
 func draftAsksAboutHit(d *view.Draft, h *hotline.Hit) bool {
 	q, ok := d.Body.(*hotline.Inquiry)
 	from := h.SeenFrom()
@@ -129,8 +129,8 @@ func draftAsksAboutHit(d *view.Draft, h *hotline.Hit) bool {
 	return !slices.ContainsFunc(hostPrefixes(h.From), func(n string) bool { return !slices.Contains(q.Networks, n) })
 }
 
-// Asked returns the drafts that ask about hits, by the key of the hit. Such a hit stays in triage
-// until its question is released.
+// Asked returns the draft inquiries about the given hits, by hit key. Such a hit stays in triage
+// until its inquiry is released.
 func (s *Reader) Asked(ctx context.Context, hits []hotline.Hit) map[string]*view.Draft {
 	asked := map[string]*view.Draft{}
 	if !slices.ContainsFunc(hits, func(h hotline.Hit) bool { return len(h.SeenFrom()) > 0 }) {
@@ -148,7 +148,7 @@ func (s *Reader) Asked(ctx context.Context, hits []hotline.Hit) map[string]*view
 	return asked
 }
 
-// dismissInquiredHits takes the hits out of triage about which a released draft asks.
+// dismissInquiredHits removes from triage the hits that a released inquiry asks about.
 func (s *Signer) dismissInquiredHits(ctx context.Context, d *view.Draft) {
 	hits, _, err := s.reader.Hits(ctx)
 	s.warn(err)

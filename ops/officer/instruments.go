@@ -57,9 +57,9 @@ func (c *Closed) Error() string {
 }
 func (c *Closed) Unwrap() error { return c.Err }
 
-// OpenAll opens a session for each instrument of an officer. A typed passphrase is tried for the
+// OpenAll opens a session for each convention of an officer. A typed passphrase is tried for the
 // other key files too, but a token gets no secret that was meant for another key. failed holds a
-// Closed for each instrument that could not be opened; the error is set if none was.
+// Closed for each convention whose session could not be opened; the error is set if none could.
 func OpenAll(ctx context.Context, o Options) (open []*Session, failed []error, err error) {
 	o.setDefaults()
 	homes, err := Homes(o.Home)
@@ -67,7 +67,7 @@ func OpenAll(ctx context.Context, o Options) (open []*Session, failed []error, e
 		return nil, nil, err
 	}
 	typed := secretCache{}
-	defer typed.erase()
+	defer typed.eraseAll()
 	for _, home := range homes {
 		one, in := o, tokenAddress(home)
 		one.Home, one.Ask = home, typed.cachingPrompt(in, o.Ask)
@@ -82,7 +82,7 @@ func OpenAll(ctx context.Context, o Options) (open []*Session, failed []error, e
 		s, err := Open(ctx, one)
 		if err != nil {
 			if errors.Is(err, token.ErrPIN) {
-				typed.erase() // one typo must not use up two of the token's attempts
+				typed.eraseAll() // one typo must not use up two of the token's attempts
 			}
 			failed = append(failed, &Closed{filepath.Base(home), err})
 			continue

@@ -110,8 +110,8 @@ func (t secretCache) cachingPrompt(in token.Address, ask func(string) ([]byte, e
 	}
 }
 
-// erase erases all secrets.
-func (t secretCache) erase() {
+// eraseAll overwrites the cached secrets and empties the cache.
+func (t secretCache) eraseAll() {
 	for _, secret := range t {
 		clear(secret)
 	}
@@ -145,9 +145,9 @@ func keyFromAgent(settings *Settings) keys.Signer {
 	return agentKey{key}
 }
 
-// HoldKey opens the officer's key of a home directory, and holds the key for other commands until
-// the sitting is over, Lock asks for the end, ctx ends, or the socket is removed. ready is called
-// once commands can connect.
+// HoldKey unlocks the officer's key in a home directory and signs with it for other commands. It
+// returns when Settings.Sitting has elapsed, Lock is called, ctx ends, or the socket is removed.
+// ready is called once commands can connect.
 func HoldKey(ctx context.Context, home string, passphrase []byte, ready func()) error {
 	settings, err := loadSettings(home)
 	if err != nil {
@@ -161,11 +161,11 @@ func HoldKey(ctx context.Context, home string, passphrase []byte, ready func()) 
 	return agentFailure(agent.Hold(ctx, home, key, settings.sitting, ready))
 }
 
-// CodeLocked means that a sitting is over: the agent signs no statement any more.
+// CodeLocked means that the key's unlock period has ended, so the agent signs no more statements.
 const CodeLocked hotline.Code = "locked"
 
-// CheckPassphrase refuses a passphrase, or PIN, that does not open the officer's key. After the end
-// of a sitting, the right one unlocks this session again.
+// CheckPassphrase refuses a passphrase or PIN that does not open the officer's key. If the agent's
+// unlock period has ended, the right one unlocks this session again.
 func (s *Session) CheckPassphrase(pass []byte) error {
 	key, err := ceremony.OpenKey(s.Settings.Key, keys.PurposeOfficer, pass)
 	if err != nil {
@@ -184,7 +184,7 @@ func (s *Session) CheckPassphrase(pass []byte) error {
 	return nil
 }
 
-// Lock ends the sitting of a home directory. It reports whether an agent held the key.
+// Lock makes the agent of a home directory stop signing. It reports whether an agent held the key.
 func Lock(home string) (bool, error) {
 	held, err := agent.Lock(home)
 	return held, agentFailure(err)

@@ -21,7 +21,7 @@ func isImportedReport(h *hotline.Hit) bool {
 // reissued with another label creates new hits while the old ones still wait.
 type sourceLabels map[string]hotline.TLP
 
-func (l sourceLabels) add(h *hotline.Hit) {
+func (l sourceLabels) recordHitLabel(h *hotline.Hit) {
 	if isImportedReport(h) {
 		label := policy.HitLabel(h)
 		for _, address := range h.From {
@@ -30,8 +30,9 @@ func (l sourceLabels) add(h *hotline.Hit) {
 	}
 }
 
-// apply notes a stricter label in the hit of a report, so that its case takes that label.
-func (l sourceLabels) apply(h *hotline.Hit) {
+// tightenLabel adds a note to the hit of an imported report if another report gives one of its
+// sources a stricter TLP label. The hit's case then takes that label.
+func (l sourceLabels) tightenLabel(h *hotline.Hit) {
 	if !isImportedReport(h) {
 		return
 	}
@@ -43,7 +44,9 @@ func (l sourceLabels) apply(h *hotline.Hit) {
 	if label != own {
 		h.Notes = slices.Insert(slices.Clone(h.Notes), 0, policy.StricterNote+label.String())
 		if len(h.Notes) > hotline.MaxHitNotes {
-			_ = h.SetTraffic(h.Traffic()) // makes room if it can, and counts the rows that must go
+			// Re-encode the observations to free a note if possible; dropped ones are counted as
+			// omitted.
+			_ = h.SetTraffic(h.Traffic())
 		}
 		h.Notes = h.Notes[:min(len(h.Notes), hotline.MaxHitNotes)]
 	}
@@ -53,15 +56,15 @@ func (l sourceLabels) apply(h *hotline.Hit) {
 func applyStrictestLabels(hits []hotline.Hit) {
 	labels := sourceLabels{}
 	for i := range hits {
-		labels.add(&hits[i])
+		labels.recordHitLabel(&hits[i])
 	}
 	for i := range hits {
-		labels.apply(&hits[i])
+		labels.tightenLabel(&hits[i])
 	}
 }
 
-// applyAdoptedHitLabels narrows the TLP label of a hit to that of hits with the same sources that
-// recent detections adopted.
+// applyAdoptedHitLabels tightens the TLP label of an imported hit if a recent detection adopted a
+// hit with the same source and a stricter label.
 func (s *Reader) applyAdoptedHitLabels(ctx context.Context, h *hotline.Hit) {
 	if !isImportedReport(h) {
 		return
@@ -71,11 +74,11 @@ func (s *Reader) applyAdoptedHitLabels(ctx context.Context, h *hotline.Hit) {
 	labels := sourceLabels{}
 	_ = s.findRecentReport(ctx, hotline.KindDetection, func(_ *hotline.Header, body hotline.Body) bool {
 		if d, ok := body.(*hotline.Detection); ok {
-			labels.add(d.Hit)
+			labels.recordHitLabel(d.Hit)
 		}
 		return false
 	})
-	labels.apply(h)
+	labels.tightenLabel(h)
 }
 
 // allowedLabels returns the labels that an officer may give a message, the strictest first. The
@@ -109,7 +112,8 @@ func (s *Reader) sourceLabel(ctx context.Context, h *hotline.Header, hit *hotlin
 		if st == nil {
 			continue
 		}
-		// AMBER on an undelivered statement is only the default, so it restricts nothing.
+		// On a statement that stays in our log, TLP:AMBER is only the default and restricts
+		// nothing.
 		if of := &st.Header; of.Kind.Rules().Delivered || of.TLP < hotline.TLPAmber {
 			label = policy.Stricter(label, of.TLP)
 		}
@@ -123,7 +127,7 @@ func (s *Reader) sourceLabel(ctx context.Context, h *hotline.Header, hit *hotlin
 // newestFromCaseOpener returns the newest statement with content by the party that opened a case,
 // or nil. It tells the label of a case whose detection stays in that party's log.
 func (s *Reader) newestFromCaseOpener(ctx context.Context, in *hotline.CaseID) (st *hotline.Statement, err error) {
-	err = s.conn.search(ctx, desk.InboxRequest{Kinds: caseKinds(), Case: in},
+	err = s.conn.scanLog(ctx, desk.InboxRequest{Kinds: caseKinds(), Case: in},
 		func(it *desk.InboxItem) (more bool, err error) {
 			if !isInCase(it, in) || it.From != in.Party {
 				return true, nil
@@ -167,5 +171,5 @@ func (s *Reader) WiderLabelWarning(ctx context.Context, b *codebook.Book, h *hot
 	return b.Text("write.wider", "tlp", own.String(), "source", label.String())
 }
 
-// labelAnswer returns a label as the answer to the question "tlp".
-func labelAnswer(t hotline.TLP) []string { return []string{strings.TrimPrefix(t.String(), "TLP:")} }
+// tlpAnswer formats a TLP label as the value of the form field "tlp".
+func tlpAnswer(t hotline.TLP) []string { return []string{strings.TrimPrefix(t.String(), "TLP:")} }

@@ -18,20 +18,21 @@ func (s *Reader) forEachRecent(ctx context.Context, k hotline.Kind, since hotlin
 	return s.forEachRecentWithSkips(ctx, k, since, func(*desk.InboxItem, error) {}, take)
 }
 
-// forEachRecentWithSkips is like latest, and calls skip for each statement that was rejected or
-// cannot be read.
+// forEachRecentWithSkips is like forEachRecent, but also calls skip for each statement that was
+// rejected or cannot be read.
 func (s *Reader) forEachRecentWithSkips(ctx context.Context, k hotline.Kind, since hotline.Time,
 	skip func(it *desk.InboxItem, why error), take func(it *desk.InboxItem, body hotline.Body) (replaces bool),
 ) error {
 	// per party, the signing time of the newest statement taken
 	signed := map[hotline.Party]hotline.Time{}
-	return s.conn.search(ctx, desk.InboxRequest{Kinds: []hotline.Kind{k}, Since: since},
+	return s.conn.scanLog(ctx, desk.InboxRequest{Kinds: []hotline.Kind{k}, Since: since},
 		func(it *desk.InboxItem) (bool, error) {
 			if it.Time < since {
 				return false, nil
 			}
 			if it.Kind != k || it.Time < signed[it.From] {
-				// Logged before the taken one was signed, so it cannot be newer.
+				// Skip other kinds, and statements that were logged before the party's newest
+				// accepted one was signed: they cannot be newer.
 				return true, nil
 			}
 			if it.Code != "" {

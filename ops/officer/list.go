@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/hotline/desk"
 )
 
-// Filter chooses statements of the log.
+// Filter selects statements of the log.
 type Filter struct {
 	Kinds     []hotline.Kind // kinds of statement to list; nil means all
 	Party     hotline.Party  // the author or addressee to match; empty means any
@@ -16,7 +16,7 @@ type Filter struct {
 	LineTests bool           // include line tests and their replies; ignored if Kinds is set
 }
 
-// matches reports whether the filter chooses a statement.
+// matches reports whether a statement passes the filter's conditions on kind and party.
 func (f *Filter) matches(it *desk.InboxItem) bool {
 	switch {
 	case f.Kinds != nil && !slices.Contains(f.Kinds, it.Kind):
@@ -27,13 +27,13 @@ func (f *Filter) matches(it *desk.InboxItem) bool {
 	return f.Party == "" || it.From == f.Party || slices.Contains(it.To, f.Party)
 }
 
-// List returns at most limit statements that a filter chooses, before an entry of the log, the
+// List returns at most limit statements that match a filter and precede the log index before,
 // newest first.
 func (s *Connection) List(ctx context.Context, f *Filter, limit, before uint64) (*desk.InboxView, error) {
 	v := &desk.InboxView{}
 	r := desk.InboxRequest{Limit: min(limit+1, hotline.MaxDeskInbox), Before: before,
 		Kinds: f.Kinds, Since: f.Since, NoLineTests: f.Kinds == nil && !f.LineTests}
-	err := s.search(ctx, r, func(it *desk.InboxItem) (bool, error) {
+	err := s.scanLog(ctx, r, func(it *desk.InboxItem) (bool, error) {
 		if it.Time < f.Since {
 			return false, nil
 		}

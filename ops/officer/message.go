@@ -28,7 +28,8 @@ type Message struct {
 	Always      uint64 // number of the always-notifiable item, in an assessment; 0 means none
 	Reason      hotline.Code
 	Disposition hotline.Disposition
-	// the seats addressed, or those the last author acts for; 0 means the whole party
+	// Seats are the addressed seats, or those that the last author acts for; 0 means the whole
+	// party.
 	Seats    hotline.Seats
 	Cause    uint64           // index of the log entry whose lateness is explained
 	Cosigner *hotline.Officer // signs after this officer; nil means one signature is enough
@@ -36,33 +37,33 @@ type Message struct {
 	Body     hotline.Body
 	File     string // path of the file that follows the evidence; "" means none
 
-	Requests []hotline.Request    // of an inquiry
-	Outcomes []hotline.Outcome    // of a reply
-	Confirms hotline.Confirmation // of an information about our inquiry
-	Duty     hotline.Duty         // that an explanation is about
+	Requests []hotline.Request    // what an inquiry asks its addressee to do
+	Outcomes []hotline.Outcome    // in a reply, the result of each request
+	Confirms hotline.Confirmation // whether the traffic ended after the reply to our inquiry
+	Duty     hotline.Duty         // the overdue duty that an explanation is about
 
 	toAll bool              // the officer addressed Everybody instead of naming parties
 	head  *hotline.PeerHead // head of the addressee's log; if nil, Prepare asks the group
 
-	asked   hotline.Traffic // of an adopted inquiry, whose hit may not hold all rows
-	shares  []share         // if set, these bodies replace Body, which has no targets
+	asked   hotline.Traffic // all observations of an adopted inquiry; its hit may hold fewer
+	shares  []share         // one body for each victim; if set, these are sent instead of Body
 	remarks []remark
 
-	digest *hotline.ID // of the question to all that the message is a part or the tally of
+	digest *hotline.ID // identifies the question to all that this message is a part or the tally of
 }
 
 // Unsigned is a complete statement without a signature: exactly the content that Sign signs.
 type Unsigned struct {
 	Header hotline.Header
 	Body   hotline.Body
-	// copies for the addressees that don't fit in this statement
+	// Further holds copies for the addressees that do not fit in this statement.
 	Further []*Unsigned
-	// parties that an interrupted attempt has already reached
+	// Told lists the parties that an interrupted attempt has already reached.
 	Told    []hotline.Party
 	message *Message
 	payload []byte
 	signed  []byte     // set if an interrupted attempt has already signed it
-	act     *sendBatch // nil if one statement suffices
+	act     *sendBatch // the batch that this statement starts; nil if one statement suffices
 }
 
 // Prepare builds the unsigned statement for a message, and encrypts its body to our party, the
@@ -71,8 +72,9 @@ type Unsigned struct {
 func (s *Composer) Prepare(ctx context.Context, m *Message) (*Unsigned, error) {
 	parts := m.splitByAddressees()
 	if len(parts) == 1 && (!m.toAll || len(m.Notify) == 0) {
-		// An assessment to all is excluded here, because it may be resuming an act.
-		u, err := s.prepare(ctx, m, s.Time())
+		// One statement suffices. An assessment that notifies all parties takes the other path,
+		// because it may be resuming a batch.
+		u, err := s.buildUnsigned(ctx, m, s.Time())
 		if err == nil && m.Cosigner != nil {
 			err = s.rejectIfAlreadyDrafted(ctx, u)
 		}
@@ -88,10 +90,10 @@ func (s *Composer) Prepare(ctx context.Context, m *Message) (*Unsigned, error) {
 	}
 	if m = a.remainingMessage(m); m != nil {
 		for _, part := range m.splitByAddressees() {
-			a.link(part)
-			u, err := s.prepare(ctx, part, issued)
+			a.applySharedQuestion(part)
+			u, err := s.buildUnsigned(ctx, part, issued)
 			if err == nil {
-				err = a.noteCase(u)
+				err = a.recordOpenedCase(u)
 			}
 			if err != nil {
 				return nil, err
@@ -111,7 +113,7 @@ func (s *Composer) Prepare(ctx context.Context, m *Message) (*Unsigned, error) {
 	return first, nil
 }
 
-func (s *Composer) prepare(ctx context.Context, m *Message, issued hotline.Time) (*Unsigned, error) {
+func (s *Composer) buildUnsigned(ctx context.Context, m *Message, issued hotline.Time) (*Unsigned, error) {
 	if err := m.Body.Validate(); err != nil {
 		return nil, invalidBodyFailure(err)
 	}
@@ -145,7 +147,7 @@ func (s *Composer) prepare(ctx context.Context, m *Message, issued hotline.Time)
 		}
 	}
 	if h.Peer = m.head; rules.Delivered && h.Peer == nil {
-		if h.Peer, err = s.conn.newestHead(ctx, h.To); err != nil {
+		if h.Peer, err = s.conn.newestPeerHead(ctx, h.To); err != nil {
 			return nil, err
 		}
 	}

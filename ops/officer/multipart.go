@@ -15,8 +15,8 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// A statement has at most hotline.MaxAddressees addressees. One act of an officer reaches more
-// parties with several statements of the same content.
+// A statement has at most hotline.MaxAddressees addressees. A message to more parties is sent as
+// several statements with the same content.
 
 // Everybody is the answer to the questions "to" and "notify" that names every other party.
 const Everybody = "all"
@@ -49,7 +49,7 @@ func (s *Composer) expandEverybody(m *Message) {
 // in one statement.
 func (m *Message) splitByAddressees() (list []*Message) {
 	if len(m.shares) > 0 {
-		return m.sharedParts()
+		return m.partsByVictim()
 	}
 	if notify := uniqueSortedParties(m.Notify); len(notify) > hotline.MaxAddressees {
 		for some := range slices.Chunk(notify, hotline.MaxAddressees) {
@@ -71,8 +71,8 @@ func (m *Message) splitByAddressees() (list []*Message) {
 	return list
 }
 
-// SignAll signs a statement and its copies for further addressees. It records the act, so that
-// preparing the same message again resumes it.
+// SignAll signs a statement and its copies for further addressees. It records the batch on disk, so
+// that preparing the same message again resumes it.
 func (s *Signer) SignAll(u *Unsigned) (signed [][]byte, err error) {
 	for _, part := range append([]*Unsigned{u}, u.Further...) {
 		raw, err := s.Sign(part)
@@ -121,7 +121,7 @@ func (s *Signer) SendAll(ctx context.Context, signed [][]byte, hit string) (firs
 	return first, nil
 }
 
-// storeAllPending stores all statements of an act before the first is sent. Signing them again
+// storeAllPending stores all statements of a batch before the first is sent. Signing them again
 // after a crash would notify some parties twice.
 func (s *Signer) storeAllPending(signed [][]byte) error {
 	for _, raw := range signed {
@@ -137,8 +137,8 @@ func (s *Signer) storeAllPending(signed [][]byte) error {
 	return nil
 }
 
-// explainPartialSend returns the error after statement i of an act failed. If the group refused the
-// first one, the whole act is discarded.
+// explainPartialSend returns the error to report after statement i of a batch failed. If the group
+// refused the first statement, it discards the whole batch.
 func (s *Signer) explainPartialSend(signed [][]byte, i int, cause error) error {
 	if len(signed) == 1 {
 		return cause
@@ -155,7 +155,7 @@ func (s *Signer) explainPartialSend(signed [][]byte, i int, cause error) error {
 		len(signed)-i, len(signed), view.OneLine(cause.Error()))
 }
 
-// Whole returns the statement as its author signs it, with the addressees of all its parts.
+// Whole returns the statement for display, with the addressees of all its copies merged.
 func (u *Unsigned) Whole() *hotline.Statement {
 	st := &hotline.Statement{Header: u.Header, Signed: 1}
 	for _, part := range u.Further {
@@ -165,8 +165,8 @@ func (u *Unsigned) Whole() *hotline.Statement {
 	return st
 }
 
-// collectDraftParts sets the further parts of a draft: the drafts of the same authors with the same
-// content for other addressees.
+// collectDraftParts finds a draft's copies for further addressees: drafts by the same authors with
+// the same content.
 func collectDraftParts(d *view.Draft, list []view.Draft) {
 	for i := range list {
 		if x := &list[i]; x.Statement.ID != d.Statement.ID && differsOnlyInAddressees(d, x) {

@@ -28,12 +28,13 @@ func (s *Signer) SendNetworks(ctx context.Context, list []netip.Prefix,
 		if err != nil {
 			return nil, err
 		}
-		all = joinSent(all, sent)
+		all = mergeSentResults(all, sent)
 	}
 	return all, nil
 }
 
-// splitNetworkList returns the texts of a list, and the id of the list.
+// splitNetworkList splits a list of networks into texts that each fit in a statement. id is the
+// hash of the whole list.
 func splitNetworkList(list []netip.Prefix) (parts []hotline.NetworkText, id hotline.ID) {
 	var text strings.Builder
 	whole := sha256.New()
@@ -61,13 +62,13 @@ type NetworkList struct {
 // Networks returns the newest complete list that each other party has sent. It verifies the
 // signature of each statement.
 func (s *Reader) Networks(ctx context.Context) (map[hotline.Party]*NetworkList, error) {
-	found, err := s.networks(ctx)
+	found, err := s.networksByParty(ctx)
 	delete(found, s.Party())
 	return found, err
 }
 
-// networks is like Networks, and includes our party.
-func (s *Reader) networks(ctx context.Context) (map[hotline.Party]*NetworkList, error) {
+// networksByParty is like Networks, but includes our party.
+func (s *Reader) networksByParty(ctx context.Context) (map[hotline.Party]*NetworkList, error) {
 	type list struct {
 		from hotline.Party
 		id   hotline.ID

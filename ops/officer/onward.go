@@ -12,18 +12,20 @@ import (
 	"example.org/hotline/hotline/desk"
 )
 
-// An onward is a received inquiry whose requests we pass on to a further party.
+// An onward is a received inquiry whose requests we forward to a further party.
 //
 // The new inquiry opens its own case, because the id of the first case would name the victim. It
-// refers to the first inquiry only by its hash, which leads us back when the further party replies.
+// refers to the first inquiry only by its hash, by which we find that inquiry again when the
+// further party replies.
 type onward struct {
 	view *desk.ShowView
 	st   *hotline.Statement
 	body *hotline.Inquiry
 }
 
-// readOnward reads the received inquiry with an id.
-func (s *Composer) readOnward(ctx context.Context, id string) (*onward, error) {
+// readInquiryToForward reads a received inquiry, and refuses it if its TLP label forbids
+// forwarding.
+func (s *Composer) readInquiryToForward(ctx context.Context, id string) (*onward, error) {
 	v, st, body, err := s.reader.Read(ctx, statementIDPart(PlainID(id)))
 	if err != nil {
 		return nil, err
@@ -40,9 +42,10 @@ func (s *Composer) readOnward(ctx context.Context, id string) (*onward, error) {
 	return &onward{v, st, q}, nil
 }
 
-// loadOnward notes the inquiry that a form passes on, if any: the answer "onward", or else the
-// inquiry to which the form's subject, our reply, says that it leads on.
-func (s *Composer) loadOnward(ctx context.Context, g *Guide, given Answers) (err error) {
+// loadForwardingDefaults sets g's defaults if the form forwards a received inquiry. That inquiry is
+// named by the field "onward", or else is the one to which our reply, the form's subject, gave the
+// result "leads on".
+func (s *Composer) loadForwardingDefaults(ctx context.Context, g *Guide, given Answers) (err error) {
 	id := given.Text("onward")
 	if st := g.Subject; id == "" && st != nil && st.Header.From == s.Party() &&
 		hasResult(st.Header.Outcomes, hotline.ResultLeadsOn) {
@@ -51,19 +54,21 @@ func (s *Composer) loadOnward(ctx context.Context, g *Guide, given Answers) (err
 	if id == "" || g.Kind != hotline.KindInquiry {
 		return nil
 	}
-	o, err := s.readOnward(ctx, id)
+	o, err := s.readInquiryToForward(ctx, id)
 	if err != nil {
 		return err
 	}
-	g.Subject, g.Body = nil, nil // or the form would propose the victim's case and party
+	// Clear the subject, or the form would default to the victim's case and party.
+	g.Subject, g.Body = nil, nil
 	g.Message.Re, g.Message.Case, g.Message.Status = &o.st.ID, nil, o.st.Header.Status
-	g.onward, err = s.proposeOnward(ctx, o, given.Text("language"))
+	g.onward, err = s.forwardingDefaults(ctx, o, given.Text("language"))
 	return err
 }
 
-// proposeOnward returns the answers that pass an inquiry on. Free text may name the victim, so the
-// questions never go on, and the indicators only with the victim's permission.
-func (s *Composer) proposeOnward(ctx context.Context, o *onward, language string) (Answers, error) {
+// forwardingDefaults returns the default answers for forwarding an inquiry. Free text may name the
+// victim, so the original questions are never copied, and the indicators only with the victim's
+// permission.
+func (s *Composer) forwardingDefaults(ctx context.Context, o *onward, language string) (Answers, error) {
 	h, b := &o.st.Header, codebookFor(language)
 	a := Answers{"onward": {o.st.ID.String()}, "status": {h.Status.String()}, "precedence": {h.Precedence.String()},
 		"question": {codebook.WithoutIsolates(b.Text("write.onward-question"))}, "language": {string(b.Language())}}
@@ -74,22 +79,23 @@ func (s *Composer) proposeOnward(ctx context.Context, o *onward, language string
 		_, a["indicator"] = hotline.SplitTraffic(o.body.Indicators)
 		a["network"] = o.body.Networks
 	}
-	list, err := s.reader.standings(ctx, o.view, o.st)
+	list, err := s.reader.inquiryProgress(ctx, o.view, o.st)
 	if err == nil && list[0].LeadsTo != "" {
 		a["to"] = []string{string(list[0].LeadsTo)}
 	}
 	return a, err
 }
 
-// completeOnward adds the observations and the codes of the inquiry that q passes on.
-func (s *Composer) completeOnward(ctx context.Context, m *Message, q *hotline.Inquiry, a Answers) error {
+// completeForwardedInquiry copies the observations and coded facts of a received inquiry into q,
+// which forwards it.
+func (s *Composer) completeForwardedInquiry(ctx context.Context, m *Message, q *hotline.Inquiry, a Answers) error {
 	if a.Text("onward") == "" {
-		if a.isOn("replace-observations") {
+		if a.isYes("replace-observations") {
 			return SayWrong("replace-observations", "only-onward")
 		}
 		return nil
 	}
-	o, err := s.readOnward(ctx, a.Text("onward"))
+	o, err := s.readInquiryToForward(ctx, a.Text("onward"))
 	if err != nil {
 		return err
 	}
@@ -113,17 +119,18 @@ func (s *Composer) completeOnward(ctx context.Context, m *Message, q *hotline.In
 	} else if len(q.Typed) == 0 {
 		q.Typed = o.body.Typed
 	}
-	if !a.isOn("replace-observations") {
+	if !a.isYes("replace-observations") {
 		all.Rows, all.Omitted = slices.Concat(all.Rows, passed.Rows), all.Omitted+passed.Omitted
 	}
 	if err := s.Convention().SetTraffic(q, all, m.To); err != nil || o.body.PassOn {
 		return err
 	}
-	return refuseTargets(q, theirs)
+	return checkNoVictimAddresses(q, theirs)
 }
 
-// refuseTargets refuses an inquiry in which the officer has typed or pasted a target of the victim.
-func refuseTargets(q *hotline.Inquiry, victims hotline.Traffic) error {
+// checkNoVictimAddresses refuses an inquiry in which the officer has typed or pasted a target of
+// the victim.
+func checkNoVictimAddresses(q *hotline.Inquiry, victims hotline.Traffic) error {
 	text, err := json.Marshal(q)
 	if err != nil {
 		return err

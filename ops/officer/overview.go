@@ -9,8 +9,8 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// Overview returns the status with its Rows: all open duties, folded, those of this officer's seat
-// first.
+// Overview returns the group's status with all open duties in Rows. Similar duties share a row, and
+// those of this officer's seat come first.
 func (s *Reader) Overview(ctx context.Context) (*desk.StatusView, error) {
 	v, err := s.conn.Status(ctx)
 	if err != nil {
@@ -61,7 +61,8 @@ func (s *Reader) InboxRows(ctx context.Context, page []desk.InboxItem, limit uin
 	return list, nil
 }
 
-// rowIncludesStatement reports whether a waiting statement is one of the many in a row.
+// rowIncludesStatement reports whether a waiting statement belongs to a row that aggregates several
+// duties.
 func rowIncludesStatement(row *desk.DutyRow, it *desk.InboxItem) bool {
 	d := &row.Duty
 	return row.Count > 1 && it.Ack != nil && !it.Ack.Acknowledged &&

@@ -12,12 +12,12 @@ import (
 // peerFile indexes what we exchanged with one party outside any case.
 type peerFile struct {
 	texts    []CaseEntry
-	acks     []CaseEntry // of any statement outside a case, such as a test of the watch
-	contacts []CaseEntry // the party's own
+	acks     []CaseEntry // acknowledgements of any statement outside a case, such as a watch test
+	contacts []CaseEntry // the lists of contacts that the party has sent us
 }
 
-// addToPeer indexes a statement that belongs to no case. The caller holds c.mu.
-func (c *Cases) addToPeer(it *desk.InboxItem) {
+// indexOutsideCase indexes a statement that belongs to no case. The caller holds c.mu.
+func (c *Cases) indexOutsideCase(it *desk.InboxItem) {
 	peer, received := it.From, it.Direction == desk.Received
 	if !received && len(it.To) > 0 {
 		peer = it.To[0] // texts and acknowledgements have one addressee
@@ -37,7 +37,8 @@ func (c *Cases) addToPeer(it *desk.InboxItem) {
 	}
 }
 
-// Peers describes each other party of a status, in its order. It reads only the index.
+// Peers summarizes our exchanges with each other party, in the order of status.Peers. It reads only
+// the in-memory index.
 func (s *Profile) Peers(c *Cases, status *desk.StatusView) []view.Peer {
 	owed := dutiesByCase(status.Duties)
 	c.mu.Lock()
@@ -72,13 +73,13 @@ func (s *Profile) Peers(c *Cases, status *desk.StatusView) []view.Peer {
 	return list
 }
 
-// textsPerPage is the most texts on one page of a standing conversation.
+// textsPerPage limits the texts on one page of the conversation with a party outside any case.
 const textsPerPage = 30
 
 // Conversation reads a page of the texts exchanged with a party outside any case, with their
 // acknowledgements. It leaves out the newest skip texts.
 func (s *Reader) Conversation(ctx context.Context, c *Cases, p hotline.Party, skip int) (*view.Conversation, error) {
-	if err := c.catchUp(ctx, s.conn); err != nil {
+	if err := c.indexNewStatements(ctx, s.conn); err != nil {
 		return nil, err
 	}
 	page, indexed := c.pageOfTexts(p, skip)
@@ -88,8 +89,8 @@ func (s *Reader) Conversation(ctx context.Context, c *Cases, p hotline.Party, sk
 	return page, err
 }
 
-// pageOfTexts returns a page of a standing conversation without its entries, and the statements
-// that belong on it.
+// pageOfTexts selects one page of the texts exchanged with a party outside any case. It returns the
+// page without its entries, and the statements that the caller must fetch to fill it.
 func (c *Cases) pageOfTexts(p hotline.Party, skip int) (page *view.Conversation, indexed []CaseEntry) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

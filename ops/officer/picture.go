@@ -48,7 +48,7 @@ func (s *Reader) Picture(ctx context.Context, week hotline.Time) (*hotline.Pictu
 		list = append(list, sightingFromHit(&hits[i]))
 	}
 	for _, x := range asked { // a hit can be asked about twice, or be adopted as well
-		if !slices.ContainsFunc(list, x.sameHit) {
+		if !slices.ContainsFunc(list, x.isSameHit) {
 			list = append(list, x)
 		}
 	}
@@ -70,7 +70,7 @@ func (s *Reader) Picture(ctx context.Context, week hotline.Time) (*hotline.Pictu
 func (s *Reader) loggedSightings(ctx context.Context, since hotline.Time) (detected, asked []sighting, err error) {
 	assessed := map[hotline.CaseID][]uint16{}
 	kinds := []hotline.Kind{hotline.KindDetection, hotline.KindAssessment, hotline.KindInquiry}
-	err = s.conn.search(ctx, desk.InboxRequest{Kinds: kinds, Since: since}, func(it *desk.InboxItem) (bool, error) {
+	err = s.conn.scanLog(ctx, desk.InboxRequest{Kinds: kinds, Since: since}, func(it *desk.InboxItem) (bool, error) {
 		if it.Time < since || it.From != s.Party() || it.Status != hotline.Actual || !slices.Contains(kinds, it.Kind) {
 			return it.Time >= since, nil
 		}
@@ -104,7 +104,8 @@ func (s *Reader) loggedSightings(ctx context.Context, since hotline.Time) (detec
 	return detected, asked, err
 }
 
-// Share returns the message that tells parties a picture. to may be Everybody.
+// Share returns the message that sends our weekly situation picture to other parties. to may be
+// Everybody.
 func (s *Composer) Share(p *hotline.Picture, to ...hotline.Party) *Message {
 	m := &Message{Kind: hotline.KindPicture, Status: hotline.Actual, Precedence: hotline.Routine, To: to, Body: p}
 	s.expandEverybody(m)

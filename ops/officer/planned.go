@@ -7,9 +7,9 @@ import (
 	"example.org/hotline/hotline/desk"
 )
 
-// An act of several statements is reviewed before its first signature, but a form reads its subject
-// from the log. So the composer of such an act reads the log as it will be: the act's earlier
-// statements come first in every lookup. An id does not depend on signatures, so the statements
+// The officer reviews all statements of a warning before signing the first, but each form reads the
+// statement before it from the log. So the composer reads the log as it will be: every lookup sees
+// the planned, unsigned statements first. An id does not depend on signatures, so the statements
 // that are reviewed are exactly those that are signed.
 
 // plannedStatement is an unsigned statement with the entry that it will get.
@@ -19,15 +19,16 @@ type plannedStatement struct {
 	item      desk.InboxItem
 }
 
-// planning returns a composer with a connection of its own, to which plan adds statements.
-func (s *Composer) planning() *Composer {
+// copyForPlanning returns a composer with its own Connection, so that planned statements are
+// visible only to the copy.
+func (s *Composer) copyForPlanning() *Composer {
 	c, conn := *s, *s.conn
 	c.conn, c.reader = &conn, &Reader{s.Profile, &conn}
 	return &c
 }
 
-// plan makes a statement visible to later lookups, and returns it with its id.
-func (s *Connection) plan(u *Unsigned) (*hotline.Statement, error) {
+// addPlannedStatement makes a statement visible to later lookups, and returns it with its id.
+func (s *Connection) addPlannedStatement(u *Unsigned) (*hotline.Statement, error) {
 	id, err := hotline.IDOf(u.Header, u.payload)
 	if err != nil {
 		return nil, err
@@ -40,16 +41,16 @@ func (s *Connection) plan(u *Unsigned) (*hotline.Statement, error) {
 	return st, nil
 }
 
-// findPlanned returns the planned statement with a full id, or nil.
-func (s *Connection) findPlanned(id string) *plannedStatement {
+// findPlannedStatement returns the planned statement with a full id, or nil.
+func (s *Connection) findPlannedStatement(id string) *plannedStatement {
 	if i := slices.IndexFunc(s.planned, func(p plannedStatement) bool { return p.item.ID.String() == id }); i >= 0 {
 		return &s.planned[i]
 	}
 	return nil
 }
 
-// searchPlanned visits the planned statements that a request asks for, the newest first.
-func (s *Connection) searchPlanned(r *desk.InboxRequest,
+// searchPlannedStatements visits the planned statements that a request asks for, the newest first.
+func (s *Connection) searchPlannedStatements(r *desk.InboxRequest,
 	visit func(*desk.InboxItem) (more bool, err error)) (more bool, err error) {
 	for _, p := range slices.Backward(s.planned) {
 		if r.Kinds != nil && !slices.Contains(r.Kinds, p.item.Kind) {

@@ -38,8 +38,8 @@ func (s *Profile) MayTriage() bool {
 	return s.Self.Has(hotline.Operator, hotline.Releaser, hotline.Authority)
 }
 
-// postalAddress returns the address for envelopes to a party, or nil if the group of the party
-// gives receipts for them.
+// postalAddress returns the address for envelopes to a party. It returns nil if both that party and
+// ours keep a log, or if the party is unknown.
 func (s *Profile) postalAddress(p hotline.Party) *string {
 	d := s.Documents.Directory(p)
 	if d == nil || d.KeepsLog() && !s.Offline() {
@@ -57,9 +57,9 @@ func (s *Profile) Drift(v *desk.StatusView) hotline.Time {
 	return 0
 }
 
-// WaitingIn returns the duties to acknowledge a received statement, one for each statement: first
-// those of this officer's seat, each part with the most urgent first. The seat of a duty holds all
-// seats that still have to answer.
+// WaitingIn returns our duties to acknowledge received statements, one for each statement. Those of
+// this officer's seat come first, and within that order the most urgent. Each duty's Seat holds all
+// seats that still have to acknowledge.
 func (s *Profile) WaitingIn(v *desk.StatusView) []desk.DutyView {
 	var list []desk.DutyView
 	for _, d := range v.Waiting() {
@@ -75,13 +75,14 @@ func (s *Profile) WaitingIn(v *desk.StatusView) []desk.DutyView {
 	return list
 }
 
-// OwnSeatFirst puts the acknowledgements that a seat of other officers owes behind all other
-// duties.
+// OwnSeatFirst sorts to the end of list the acknowledgements that are owed by a seat that this
+// officer does not hold.
 func (s *Profile) OwnSeatFirst(list []desk.DutyView) {
 	slices.SortStableFunc(list, func(a, b desk.DutyView) int { return cmp.Compare(s.OthersOwe(&a), s.OthersOwe(&b)) })
 }
 
-// OthersOwe returns 1 for an acknowledgement that a seat of other officers owes, else 0.
+// OthersOwe returns 1 if d is an acknowledgement owed by a seat that this officer does not hold,
+// and otherwise 0. It serves as a sort key.
 func (s *Profile) OthersOwe(d *desk.DutyView) int {
 	if d.Class == hotline.DutyAcknowledge && d.Seat != 0 && s.Self.Among(d.Seat) == 0 {
 		return 1
@@ -89,7 +90,8 @@ func (s *Profile) OthersOwe(d *desk.DutyView) int {
 	return 0
 }
 
-// MaySign reports whether this officer can be the first author of a form that the convention has.
+// MaySign reports whether the convention allows a form's kind of statement, and this officer can be
+// its first author.
 func (s *Profile) MaySign(f *Form) bool {
 	rules := f.Kind.Rules()
 	c := s.Convention()
@@ -128,14 +130,16 @@ func (s *Profile) releaserChoices(rules *hotline.Rules) []Choice {
 // Successors returns the officers that can take over the desk from this one.
 func (s *Profile) Successors() []Choice { return s.releaserChoices(hotline.KindHandover.Rules()) }
 
-// Adoptable reports whether a statement is an inquiry that this officer can adopt as a detection.
+// Adoptable reports whether a statement is another party's inquiry that this officer can turn into
+// a detection of our own.
 func (s *Profile) Adoptable(st *hotline.Statement) bool {
 	return st.Header.Kind == hotline.KindInquiry && st.Header.From != s.Party() &&
 		s.MaySign(FormOf(hotline.KindDetection))
 }
 
-// Reachable returns the addressees that can still be addressed: members that do not only observe
-// (SPEC §6.3 rule 12). If none is left, it returns all of them, and Prepare refuses with the cause.
+// Reachable filters a list of addressees to those that can still be addressed: current members that
+// are not observers (SPEC §6.3 rule 12). If none is left, it returns the whole list, and Prepare
+// then refuses it with the cause.
 func (s *Profile) Reachable(to []hotline.Party) []hotline.Party {
 	c := s.Convention()
 	left := slices.DeleteFunc(slices.Clone(to), func(p hotline.Party) bool { return !c.May(p, hotline.ActSpeak) })
@@ -145,11 +149,11 @@ func (s *Profile) Reachable(to []hotline.Party) []hotline.Party {
 	return left
 }
 
-// HasPicture reports whether the convention in force has the shared picture.
+// HasPicture reports whether the convention in force includes the shared situation picture.
 func (s *Profile) HasPicture() bool { return s.Convention().Suite >= hotline.KindPicture.Rules().Suite }
 
-// checkHasPicture refuses a convention without the shared picture: its parties would wrongly seem
-// silent.
+// checkHasPicture refuses a convention without the shared situation picture, whose parties would
+// wrongly appear to have reported nothing.
 func (s *Profile) checkHasPicture() error {
 	if s.HasPicture() {
 		return nil
@@ -158,7 +162,7 @@ func (s *Profile) checkHasPicture() error {
 		"no-picture", "version", s.Convention().Version)
 }
 
-// MayShare reports whether this officer can sign a picture under the convention in force.
+// MayShare reports whether this officer can sign a situation picture under the convention in force.
 func (s *Profile) MayShare() bool { return s.MaySign(&Form{Kind: hotline.KindPicture}) }
 
 // Party returns our party.
@@ -190,8 +194,8 @@ func (s *Profile) OfficerName(of hotline.Party, key keys.ID) string {
 // Proof returns view.Verified, or why the signatures of a statement are invalid.
 func (s *Profile) Proof(st *hotline.Statement) string { return signers.Proof(s.Documents, st) }
 
-// Offline reports whether our party keeps no log: then this machine answers, and envelopes carry
-// every statement.
+// Offline reports whether our party keeps no log. Requests are then answered from files on this
+// machine, and every statement travels in an envelope.
 func (s *Profile) Offline() bool { return !s.Directory().KeepsLog() }
 
 // Verify checks the signatures of a statement, and of the assessment inside an automatic alert.

@@ -11,7 +11,8 @@ import (
 	"example.org/hotline/ops/ceremony"
 )
 
-// Publish verifies a document against the local ones, hands it to the group and stores it.
+// Publish verifies a convention or directory against the local documents, submits it to the group,
+// and stores it on this machine.
 func (s *Session) Publish(ctx context.Context, raw []byte) error {
 	_, err := s.Import(ctx, raw, false)
 	return err
@@ -27,9 +28,9 @@ func (s *Session) Import(ctx context.Context, raw []byte, lockOut bool) (*ready.
 			return nil, err
 		}
 	}
-	preview := s.preview(ctx, next, raw)
+	preview := s.previewDirectory(ctx, next, raw)
 	if preview != nil && preview.LocksOut && !lockOut {
-		// check here, because an older node would accept it
+		// Refuse the directory here, because an older node would accept it despite the lock-out.
 		return preview, preview.Err()
 	}
 	req := &desk.PublishRequest{Document: raw, LockOut: lockOut}
@@ -46,7 +47,8 @@ func (s *Session) Import(ctx context.Context, raw []byte, lockOut bool) (*ready.
 	return preview, s.storeDocument(raw)
 }
 
-// StorePublishedDocument stores a document that the group has already, if this session holds it.
+// StorePublishedDocument writes a document that the group already has to this machine's documents
+// folder. It does nothing unless the session has verified that document.
 func (s *Session) StorePublishedDocument(raw []byte) error {
 	if !s.hasDocument(raw) {
 		return nil
@@ -58,8 +60,9 @@ func (s *Session) hasDocument(raw []byte) bool {
 	return slices.ContainsFunc(s.Documents.Raw(), func(have []byte) bool { return bytes.Equal(have, raw) })
 }
 
-// preview returns nil unless raw is the newest directory of its party in documents.
-func (s *Session) preview(ctx context.Context, documents *ceremony.Documents, raw []byte) *ready.Preview {
+// previewDirectory reports what the directory raw changes. It returns nil unless raw is the newest
+// directory of its party in documents.
+func (s *Session) previewDirectory(ctx context.Context, documents *ceremony.Documents, raw []byte) *ready.Preview {
 	d, err := ceremony.InspectDirectory(raw)
 	if err != nil || documents.Newest(d.Party) != d.Number {
 		return nil
@@ -89,7 +92,8 @@ func (s *Session) wasDocumentAccepted(ctx context.Context, raw []byte, lost erro
 	}
 	list, err := s.Connection().Published(ctx)
 	if hotline.CodeOf(err) == hotline.CodeDenied {
-		// Our key worked a moment ago, so the denial shows that this directory took effect.
+		// Our key was accepted a moment ago, so its denial now shows that the submitted directory
+		// took effect.
 		return bytes.Equal(s.Directory().Raw, raw) && s.isLockedOut()
 	}
 	return slices.ContainsFunc(list, func(have []byte) bool { return bytes.Equal(have, raw) })

@@ -17,7 +17,7 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// optionNumbers lists the answers to the choice of an option.
+// optionNumbers lists the valid answers when an officer chooses one of a question's options.
 var optionNumbers = []string{"1", "2", "3", "4", "5", "6", "7", "8"}
 
 // questionOptions returns the options of a question as choices.
@@ -52,12 +52,13 @@ func (a Answers) replaceOptionWithNumber(question hotline.Body) (Answers, error)
 	return nil, invalidChoiceError("choice", answer, options)
 }
 
-// recordPeriod is the default period of a record of duties, in milliseconds.
+// recordPeriod is the default period, in milliseconds, that a question's record of a party's duties
+// covers.
 const recordPeriod = 90 * 86400_000
 
-// completeBody adds the parts of a body that do not come from answers: the record of a question,
-// and the label of a file. It refuses a position on an option that the question does not have, and
-// a question to more parties than one statement can have.
+// completeBody adds the parts of a body that do not come from answers, such as a question's record
+// of duties and a file's TLP label. It refuses a position on an option that does not exist, and a
+// question that fails checkQuestion.
 func (s *Composer) completeBody(ctx context.Context, m *Message, named hotline.Body) error {
 	switch b := m.Body.(type) {
 	case *hotline.Question:
@@ -82,7 +83,8 @@ func (s *Composer) completeBody(ctx context.Context, m *Message, named hotline.B
 	return nil
 }
 
-// addDutyRecord puts the duties of the party concerned into a question about repeated lapses.
+// addDutyRecord adds to a question about a party's repeated lapses the record of that party's
+// duties, from our log.
 func (s *Composer) addDutyRecord(ctx context.Context, q *hotline.Question) (err error) {
 	if q.Matter != hotline.RepeatedLapses || len(q.Concerned) != 1 || s.record == nil ||
 		q.Record != nil && len(q.Record.Duties) > 0 {
@@ -100,13 +102,14 @@ func (s *Composer) addDutyRecord(ctx context.Context, q *hotline.Question) (err 
 	return err
 }
 
-// parseRecordStart parses the start of a record of duties. Fill computes the record itself.
+// parseRecordStart parses the time from which a question's record of duties begins. Fill computes
+// the record itself.
 func (a Answers) parseRecordStart(name string) (*hotline.Record, error) {
-	from, err := a.time(name)
+	from, err := a.parseTime(name)
 	return &hotline.Record{From: from, Until: from + 1}, err
 }
 
-// parseShare reads a share like 2/3.
+// parseShare parses a fraction of the parties, such as 2/3.
 func parseShare(text string) (s hotline.Share, err error) {
 	num, den, ok := strings.Cut(strings.TrimSpace(text), "/")
 	if s.Num, err = strconv.ParseUint(num, 10, 8); err == nil && ok {
@@ -146,8 +149,8 @@ func openRegularFile(path string) (*os.File, error) {
 	return os.Open(path)
 }
 
-// sanitizeFileName returns the name of a file as a statement may hold it: one visible line, without
-// the beginning of a name that is too long.
+// sanitizeFileName returns a file's base name as a statement may hold it: one line of visible
+// characters, truncated at the front if it is too long.
 func sanitizeFileName(path string) string {
 	name := []rune(view.OneLine(filepath.Base(path)))
 	for len(string(name)) > hotline.MaxName {

@@ -10,11 +10,11 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// A question to more parties than one statement can have is a question to all (SPEC §4.36). Its
-// body has a salt, and its parts are the statements of one act.
+// A question with more addressees than one statement can hold is a "question to all" (SPEC §4.36).
+// It is sent as a batch of statements that share one salted body.
 
-// checkQuestion refuses a question that cannot reach its share or its addressees, and gives a
-// question to all its salt.
+// checkQuestion refuses a question that asks too few voters to reach its required share, or more
+// parties than the suite allows. It adds the random salt to a question to all.
 func (s *Composer) checkQuestion(m *Message, q *hotline.Question) error {
 	c, to := s.Convention(), uniqueSortedParties(m.To)
 	voters := c.Voters()
@@ -56,15 +56,16 @@ func (m *Message) questionToAll() *hotline.Question {
 	return nil
 }
 
-// link makes m a part of the act's question to all, if it has one: the same body in the same case.
-func (a *sendBatch) link(m *Message) {
+// applySharedQuestion gives m the body, case and digest of the batch's question to all, if the
+// batch has one.
+func (a *sendBatch) applySharedQuestion(m *Message) {
 	if a.Question != nil {
 		m.Body, m.Case, m.digest = a.Question, a.Case, new(a.Question.Digest())
 	}
 }
 
-// noteCase records the case that the first part of a question to all opens.
-func (a *sendBatch) noteCase(u *Unsigned) error {
+// recordOpenedCase records the case that the first part of a question to all opens.
+func (a *sendBatch) recordOpenedCase(u *Unsigned) error {
 	if a.Question == nil || a.Case != nil {
 		return nil
 	}
@@ -73,8 +74,8 @@ func (a *sendBatch) noteCase(u *Unsigned) error {
 	return err
 }
 
-// completeTally counts our question to all that m refers to, and addresses the result to all who
-// were asked.
+// completeTally counts the positions on our question to all that m refers to, and addresses the
+// result to every party that was asked.
 func (s *Composer) completeTally(ctx context.Context, m *Message) error {
 	_, st, _, n, err := s.reader.CountQuestion(ctx, m.Re.String())
 	switch {
@@ -92,9 +93,10 @@ func (s *Composer) completeTally(ctx context.Context, m *Message) error {
 	return nil
 }
 
-// mergePart reports whether a listed question is a part of one in list. If so it takes that one's
-// place: lists run from new to old, and the oldest part is the one that the asker quotes.
-func (s *Reader) mergePart(ctx context.Context, list []view.Counted, it *desk.InboxItem) bool {
+// mergeQuestionPart reports whether a statement is another part of a question to all that is
+// already in list. If so, it replaces that element: list runs from new to old, and the asker quotes
+// the oldest part.
+func (s *Reader) mergeQuestionPart(ctx context.Context, list []view.Counted, it *desk.InboxItem) bool {
 	for i := range list {
 		q := &list[i]
 		if q.Count.Digest == "" || it.Case == nil || *q.Case != *it.Case {

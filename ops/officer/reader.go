@@ -29,9 +29,8 @@ func (s *Reader) Waiting(ctx context.Context) ([]desk.DutyView, error) {
 	return s.WaitingIn(v), nil
 }
 
-// UrgentFirst returns statements in another order: first those that wait for an acknowledgement,
-// the most urgent first, then the rest. At most limit waiting statements are added that the list
-// lacks.
+// UrgentFirst reorders statements so that those awaiting acknowledgement come first, by urgency. It
+// also adds at most limit waiting statements that list lacks.
 func (s *Reader) UrgentFirst(ctx context.Context, list []desk.InboxItem, limit uint64) ([]desk.InboxItem, error) {
 	open, err := s.Waiting(ctx)
 	if err != nil {
@@ -61,7 +60,7 @@ func (s *Reader) moveWaitingToFront(ctx context.Context, open []desk.DutyView, l
 		case err == nil:
 			first = append(first, v.Item)
 		case affectsOneStatement(err):
-			first = append(first, waitingItem(&open[i]))
+			first = append(first, inboxItemFromDuty(&open[i]))
 		default:
 			return nil, err
 		}
@@ -69,9 +68,9 @@ func (s *Reader) moveWaitingToFront(ctx context.Context, open []desk.DutyView, l
 	return append(first, rest...), nil
 }
 
-// waitingItem builds an inbox item from a duty to acknowledge, for a statement that cannot be
+// inboxItemFromDuty builds an inbox item from a duty to acknowledge, for a statement that cannot be
 // fetched.
-func waitingItem(d *desk.DutyView) desk.InboxItem {
+func inboxItemFromDuty(d *desk.DutyView) desk.InboxItem {
 	return desk.InboxItem{Time: d.Opened, ID: d.Subject, From: d.Peer, Case: d.Case, Precedence: d.Precedence,
 		Status: d.Status, Direction: desk.Received,
 		Ack: &desk.AckView{Deadline: d.Deadline, Overdue: d.Overdue, Seats: d.Seat}}
@@ -83,14 +82,15 @@ func (s *Reader) Read(ctx context.Context, id string) (*desk.ShowView, *hotline.
 	if err != nil {
 		return nil, nil, nil, err
 	}
-	if p := s.conn.findPlanned(id); p != nil {
+	if p := s.conn.findPlannedStatement(id); p != nil {
 		return v, st, p.body, nil
 	}
 	body, err := view.OpenBody(st, v.Body, v.Blind)
 	options.Learn(st, body)
 	if _, ok := body.(*hotline.Position); ok && st.Header.Re != nil && options.Of(st.Header.Re) == nil {
 		if of, asked, err := s.conn.Find(ctx, st.Header.Re.String()); err == nil {
-			// On failure the position shows only the option's number.
+			// If the question cannot be opened, the position is shown with only the option's
+			// number.
 			asks, _ := view.OpenBody(asked, of.Body, of.Blind)
 			options.Learn(asked, asks)
 		}
@@ -123,7 +123,7 @@ func (s *Reader) FindCase(ctx context.Context, name string) (*hotline.Statement,
 // newestInCase returns the newest statement of the one case whose id begins with digits, or nil.
 func (s *Reader) newestInCase(ctx context.Context, digits string) (*hotline.Statement, error) {
 	var newest desk.InboxItem
-	err := s.conn.search(ctx, desk.InboxRequest{Kinds: caseKinds(), InCases: true},
+	err := s.conn.scanLog(ctx, desk.InboxRequest{Kinds: caseKinds(), InCases: true},
 		func(it *desk.InboxItem) (more bool, err error) {
 			switch {
 			case it.Case == nil || !strings.HasPrefix(it.Case.ID.String(), digits):
@@ -133,7 +133,8 @@ func (s *Reader) newestInCase(ctx context.Context, digits string) (*hotline.Stat
 				return false, hotline.Refuse(hotline.CodeReference,
 					"several cases' ids begin with %s; give more digits", digits)
 			}
-			// After a match, only a short id can still match another case.
+			// Stop at the first match of a full id. A prefix needs a further search, to detect
+			// ambiguity.
 			return newest.Case == nil || len(digits) < 2*len(hotline.ID{}), nil
 		})
 	if err != nil || newest.Case == nil {
@@ -166,7 +167,7 @@ func (s *Reader) Hits(ctx context.Context) (list []hotline.Hit, lost uint64, err
 	return list, lost, err
 }
 
-// Hit finds a waiting hit by the beginning of its key.
+// Hit finds a sensor hit in the triage queue by a prefix of its key.
 func (s *Reader) Hit(ctx context.Context, prefix string) (*hotline.Hit, error) {
 	if len(prefix) < hotline.MinIDDigits || !isLowerHex(prefix) {
 		return nil, withHint(SayWrong("", "no-key", "answer", prefix, "least", hotline.MinIDDigits),
@@ -221,7 +222,7 @@ func PlainID(text string) string {
 	return strict.Party(party) + "/" + strings.ToLower(id)
 }
 
-// CheckID refuses a text that is neither an id, nor a long enough beginning of one, nor PARTY/ID.
+// CheckID refuses a text that is not an id, a long enough prefix of one, or PARTY/ID.
 func CheckID(text string) error {
 	id := statementIDPart(text)
 	if n := len(id); n < hotline.MinIDDigits || n > 2*len(hotline.ID{}) || !isLowerHex(id) {

@@ -30,8 +30,8 @@ func (s *Session) explainKeyRefusal(err error) error {
 	return fmt.Errorf("%w: %w", keyRefusedFailure(text), err)
 }
 
-// whyKeyUnusable says why an entry of a directory, which may be nil, cannot act at now; "" if it
-// can.
+// whyKeyUnusable returns why an officer, who is nil if not listed in the directory, cannot sign at
+// the time now. It returns "" if they can.
 func whyKeyUnusable(o *hotline.Officer, now hotline.Time) string {
 	switch {
 	case o == nil:

@@ -56,7 +56,8 @@ func ReportOf(st *hotline.Statement, body hotline.Body) *indicators.Report {
 	return r
 }
 
-// CheckForProvider refuses a report that must not go to a provider, or that would tell it nothing.
+// CheckForProvider refuses to send an abuse report to a network provider if the report is
+// retracted, its TLP label forbids that, or it has no source address.
 func CheckForProvider(r *indicators.Report) error {
 	switch {
 	case !r.Retracted.IsZero():

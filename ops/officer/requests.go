@@ -28,8 +28,8 @@ var (
 // shortWords holds the short forms that officers may type for a request or a result.
 var shortWords = map[string]string{"preserve": "preserve-logs", "inform": "inform-owner", "not-ours": "not-our-network"}
 
-// requestFields returns the answers about requests, and about telling a late reason, that the form
-// of a kind takes. All need suite 3.
+// requestFields returns the form fields of a kind that concern an inquiry's requests, or sending a
+// late reason to another party. All need suite 3.
 func requestFields(k hotline.Kind) []Field {
 	switch k {
 	case hotline.KindInquiry:
@@ -60,16 +60,17 @@ func requestFields(k hotline.Kind) []Field {
 	return nil
 }
 
-// isRequestField reports whether requestFields lists an answer for a kind.
+// isRequestField reports whether name is among the requestFields of a kind.
 func isRequestField(k hotline.Kind, name string) bool {
 	return slices.ContainsFunc(requestFields(k), func(x Field) bool { return x.Name == name })
 }
 
-// isOn reports whether a switch is answered with yes.
-func (a Answers) isOn(name string) bool { return strings.EqualFold(a.Text(name), "yes") }
+// isYes reports whether a yes-or-no field is answered with yes.
+func (a Answers) isYes(name string) bool { return strings.EqualFold(a.Text(name), "yes") }
 
-// with returns a copy of the answers in which name has a value, unless it had one.
-func (a Answers) with(name, value string) Answers {
+// withDefault returns a copy of the answers in which the field name is set to value, unless it
+// already has one.
+func (a Answers) withDefault(name, value string) Answers {
 	all := Answers{}
 	maps.Copy(all, a)
 	if a.Text(name) == "" {
@@ -78,15 +79,15 @@ func (a Answers) with(name, value string) Answers {
 	return all
 }
 
-// codeOrShort is codeForWord for a word that may be one of shortWords.
-func codeOrShort(name, word string, words []string) (uint8, error) {
+// codeForAbbreviatedWord is codeForWord for a word that may be one of shortWords.
+func codeForAbbreviatedWord(name, word string, words []string) (uint8, error) {
 	return codeForWord(name, cmp.Or(shortWords[strings.ToLower(strings.TrimSpace(word))], word), words)
 }
 
-// requests returns the answered requests, sorted.
-func (a Answers) requests() (list []hotline.Request, err error) {
-	for _, word := range a.values("request") {
-		n, err := codeOrShort("request", word, requestWords)
+// parseRequests returns the requests in the field "request", sorted.
+func (a Answers) parseRequests() (list []hotline.Request, err error) {
+	for _, word := range a.nonEmptyValues("request") {
+		n, err := codeForAbbreviatedWord("request", word, requestWords)
 		if err != nil {
 			return nil, err
 		}
@@ -96,22 +97,22 @@ func (a Answers) requests() (list []hotline.Request, err error) {
 	return slices.Compact(list), nil
 }
 
-// outcomes returns the answered outcomes, sorted by request.
-func (a Answers) outcomes() (list []hotline.Outcome, err error) {
+// parseOutcomes returns the outcomes that the answers give, sorted by request.
+func (a Answers) parseOutcomes() (list []hotline.Outcome, err error) {
 	results := map[hotline.Request]hotline.Result{}
 	add := func(field, request, result string) error {
-		r, err := codeOrShort(field, request, requestWords)
+		r, err := codeForAbbreviatedWord(field, request, requestWords)
 		if err != nil {
 			return err
 		}
-		n, err := codeOrShort(field, result, resultWords)
+		n, err := codeForAbbreviatedWord(field, result, resultWords)
 		if old, twice := results[hotline.Request(r)]; err == nil && twice && old != hotline.Result(n) {
 			return SayWrong(field, "outcome-twice", "request", requestWords[r-1])
 		}
 		results[hotline.Request(r)] = hotline.Result(n)
 		return err
 	}
-	for _, pair := range a.values("outcome") {
+	for _, pair := range a.nonEmptyValues("outcome") {
 		request, result, ok := strings.Cut(pair, "=")
 		if !ok {
 			return nil, SayWrong("outcome", "no-outcome", "answer", pair)
@@ -144,11 +145,11 @@ func (f *Form) fillRequests(m *Message, a Answers) (err error) {
 	}
 	switch f.Kind {
 	case hotline.KindInquiry:
-		m.Requests, err = a.requests()
+		m.Requests, err = a.parseRequests()
 	case hotline.KindReply:
-		m.Outcomes, err = a.outcomes()
+		m.Outcomes, err = a.parseOutcomes()
 	case hotline.KindInformation:
-		err = setCode(a, "traffic", trafficWords, &m.Confirms)
+		err = parseCodeInto(a, "traffic", trafficWords, &m.Confirms)
 	}
 	return err
 }
@@ -161,30 +162,32 @@ func preservesLogs(list []hotline.Outcome) bool {
 	return slices.Contains(list, hotline.Outcome{Request: hotline.RequestPreserve, Result: hotline.ResultDone})
 }
 
-// usualDisposition returns the disposition that outcomes suggest. A trail that leads on keeps the
-// inquiry open, so that the further party's result can be passed back.
-func usualDisposition(list []hotline.Outcome) string {
+// defaultDisposition returns "interim" if an outcome says that the trail leads on to a further
+// party, and otherwise "final". An interim reply keeps the inquiry open, so that the further
+// party's result can be passed back.
+func defaultDisposition(list []hotline.Outcome) string {
 	if hasResult(list, hotline.ResultLeadsOn) {
 		return "interim"
 	}
 	return "final"
 }
 
-// withImplied adds the answers that follow from outcomes or a confirmation: the disposition, and a
-// text that repeats the codes in words.
-func (f *Form) withImplied(a Answers) Answers {
+// withImpliedAnswers adds the answers that follow from outcomes or a confirmation: the disposition,
+// and a text that repeats the codes in words.
+func (f *Form) withImpliedAnswers(a Answers) Answers {
 	var m Message
 	if f.fillRequests(&m, a) != nil || len(m.Outcomes) == 0 && m.Confirms == 0 {
-		return a // fillHeader reports the error
+		// There is nothing to add, or the answers are invalid, which fillHeader will report.
+		return a
 	}
 	b := codebookFor(a.Text("language"))
 	if m.Confirms == 0 {
-		a = a.with("disposition", usualDisposition(m.Outcomes))
+		a = a.withDefault("disposition", defaultDisposition(m.Outcomes))
 	}
 	if a.Text("text") != "" || a.Text("body") != "" {
 		return a
 	}
-	a = a.with("text", view.CodesAsText(b, m.Outcomes, m.Confirms))
+	a = a.withDefault("text", view.CodesAsText(b, m.Outcomes, m.Confirms))
 	a["language"] = []string{string(b.Language())}
 	return a
 }
@@ -193,7 +196,7 @@ func (f *Form) withImplied(a Answers) Answers {
 func (s *Composer) checkRequestSuite(f *Form, a Answers) error {
 	c := s.Convention()
 	for _, x := range requestFields(f.Kind) {
-		if c.Suite < hotline.Suite3 && len(a.values(x.Name)) > 0 && (!x.Switch || a.isOn(x.Name)) {
+		if c.Suite < hotline.Suite3 && len(a.nonEmptyValues(x.Name)) > 0 && (!x.Switch || a.isYes(x.Name)) {
 			return withHint(SayWrong(x.Name, "needs-suite-3", "suite", c.Suite),
 				"say it in your own words, or amend the convention to suite 3")
 		}
@@ -206,8 +209,8 @@ func (s *Composer) checkRequestSuite(f *Form, a Answers) error {
 func (s *Composer) completeRequests(ctx context.Context, m *Message, a Answers) error {
 	switch b := m.Body.(type) {
 	case *hotline.Inquiry:
-		b.PassOn = b.PassOn || a.isOn("pass-on")
-		return s.completeOnward(ctx, m, b, a)
+		b.PassOn = b.PassOn || a.isYes("pass-on")
+		return s.completeForwardedInquiry(ctx, m, b, a)
 	case *hotline.Words:
 		if m.Kind != hotline.KindReply {
 			return nil
@@ -219,7 +222,7 @@ func (s *Composer) completeRequests(ctx context.Context, m *Message, a Answers) 
 		if err := checkOutcomes(m, inquiry.Header.Requests); err != nil {
 			return err
 		}
-		return s.addParticulars(m, b, a)
+		return s.addReplyDetails(m, b, a)
 	}
 	if m.Confirms != 0 && m.Re == nil {
 		return SayWrong("re", "not-own-inquiry")
@@ -245,15 +248,17 @@ func checkOutcomes(m *Message, requests []hotline.Request) error {
 	return nil
 }
 
-// neededParticulars says for each particular of a reply whether the outcomes need it.
-func neededParticulars(list []hotline.Outcome) map[string]bool {
+// neededReplyDetails maps each detail field of a reply, such as "preserved-until", to whether the
+// outcomes require it.
+func neededReplyDetails(list []hotline.Outcome) map[string]bool {
 	return map[string]bool{"preserved-until": preservesLogs(list), "leads-to": hasResult(list, hotline.ResultLeadsOn),
 		"ground": hasResult(list, hotline.ResultRefused)}
 }
 
-// addParticulars extends the body of a reply by exactly the particulars that its outcomes need.
-func (s *Composer) addParticulars(m *Message, words *hotline.Words, a Answers) (err error) {
-	needed := neededParticulars(m.Outcomes)
+// addReplyDetails adds to a reply's body the details that its outcomes require, such as the ground
+// for a refusal. It refuses missing and superfluous details.
+func (s *Composer) addReplyDetails(m *Message, words *hotline.Words, a Answers) (err error) {
+	needed := neededReplyDetails(m.Outcomes)
 	for _, name := range slices.Sorted(maps.Keys(needed)) {
 		if given := a.Text(name) != ""; needed[name] && !given {
 			return SayWrong(name, "particular-missing")
@@ -263,12 +268,12 @@ func (s *Composer) addParticulars(m *Message, words *hotline.Words, a Answers) (
 	}
 	r := hotline.Reply{Language: words.Language, Text: words.Text}
 	if needed["preserved-until"] {
-		if r.Preserved, err = a.time("preserved-until"); err != nil {
+		if r.Preserved, err = a.parseTime("preserved-until"); err != nil {
 			return err
 		}
 	}
 	if needed["leads-to"] {
-		list, err := a.parties("leads-to")
+		list, err := a.parseParties("leads-to")
 		if err != nil {
 			return err
 		}
@@ -276,7 +281,7 @@ func (s *Composer) addParticulars(m *Message, words *hotline.Words, a Answers) (
 			return SayWrong("leads-to", "own-party", "party", s.Party())
 		}
 	}
-	if err := setCode(a, "ground", groundWords, &r.Ground); err != nil {
+	if err := parseCodeInto(a, "ground", groundWords, &r.Ground); err != nil {
 		return err
 	}
 	if r != hotline.AsReply(words) {
@@ -293,7 +298,7 @@ func (s *Composer) proposeConfirmation(ctx context.Context, about string, a Answ
 		return nil, err
 	}
 	if h := &st.Header; h.Kind == hotline.KindReply {
-		a = a.with("to", string(h.From))
+		a = a.withDefault("to", string(h.From))
 		if _, st, err = s.conn.Find(ctx, h.Re.String()); err != nil {
 			return nil, err
 		}
@@ -303,9 +308,9 @@ func (s *Composer) proposeConfirmation(ctx context.Context, about string, a Answ
 		return nil, withHint(SayWrong("", "not-own-inquiry"), "hotline inbox --kind inquiry lists the inquiries")
 	}
 	if len(h.To) == 1 {
-		a = a.with("to", string(h.To[0]))
+		a = a.withDefault("to", string(h.To[0]))
 	}
-	return a.with("re", st.ID.String()), nil
+	return a.withDefault("re", st.ID.String()), nil
 }
 
 func (s *Profile) isOwnInquiry(st *hotline.Statement) bool {
@@ -319,7 +324,7 @@ func (s *Composer) setRequestChoices(g *Guide, q *Question, given Answers) {
 	if g.Subject != nil {
 		requests = g.Subject.Header.Requests
 	}
-	outcomes, _ := given.outcomes()
+	outcomes, _ := given.parseOutcomes()
 	request, forOne := strings.CutPrefix(q.Name, outcomePrefix)
 	applies := true
 	q.Time = slices.Contains(times, q.Name)
@@ -336,12 +341,12 @@ func (s *Composer) setRequestChoices(g *Guide, q *Question, given Answers) {
 	case q.Name == "outcome":
 		applies = false
 	case forOne:
-		listed, _ := Answers{"outcome": given["outcome"]}.outcomes()
+		listed, _ := Answers{"outcome": given["outcome"]}.parseOutcomes()
 		q.Choices = codeChoices("result", resultWords)
 		applies = slices.ContainsFunc(requests, func(r hotline.Request) bool { return r.String() == request }) &&
 			!slices.ContainsFunc(listed, func(o hotline.Outcome) bool { return o.Request.String() == request })
-	default: // a particular
-		q.Must, applies = neededParticulars(outcomes)[q.Name], len(requests) > 0
+	default: // A detail of a reply, which only some outcomes require.
+		q.Must, applies = neededReplyDetails(outcomes)[q.Name], len(requests) > 0
 		if q.Name == "ground" {
 			q.Choices = codeChoices("ground", groundWords)
 		}
@@ -351,19 +356,21 @@ func (s *Composer) setRequestChoices(g *Guide, q *Question, given Answers) {
 	}
 }
 
-// impliesText reports whether the codes of a statement can replace its text; see withImplied.
-func (g *Guide) impliesText(given Answers) bool {
-	outcomes, _ := given.outcomes()
+// codesReplaceText reports whether the codes of a statement can replace its text; see
+// withImpliedAnswers.
+func (g *Guide) codesReplaceText(given Answers) bool {
+	outcomes, _ := given.parseOutcomes()
 	return g.Kind == hotline.KindReply && len(outcomes) > 0 || given.Text("traffic") != ""
 }
 
-// explanationForm replaces the form of a late reason that the officer wants to tell. An explanation
-// counts as the late reason, so one statement does both.
+// explanationForm replaces the late-reason form if the officer wants to tell the other party. An
+// explanation also counts as the late reason, so one statement does both.
 var explanationForm = Form{Kind: hotline.KindExplanation, About: "STATEMENT", To: OwnLog}
 
-// orExplanation returns the form that the answers call for.
-func (f *Form) orExplanation(a Answers) *Form {
-	if f.Kind == hotline.KindLateReason && a.isOn("tell") {
+// resolveForm returns explanationForm for a late reason that the officer wants to tell the other
+// party, and otherwise f.
+func (f *Form) resolveForm(a Answers) *Form {
+	if f.Kind == hotline.KindLateReason && a.isYes("tell") {
 		return &explanationForm
 	}
 	return f

@@ -7,17 +7,18 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// Resend sends the newest contacts and networks that our party has sent to further parties. It reads
-// them from the log, so it works on any liaison's machine.
+// Resend sends our newest lists of contacts and networks again, to the given parties. It reads the
+// lists from the log, so it works on any liaison's machine.
 func (s *Signer) Resend(ctx context.Context, to []hotline.Party) (*view.Sent, error) {
-	if !s.Self.Has(hotline.Liaison, hotline.Authority) { // only they both read and sign both kinds
+	if !s.Self.Has(hotline.Liaison, hotline.Authority) {
+		// Only these roles may both read and sign lists of contacts and of networks.
 		return nil, Say(hotline.CodeRole, "hotline documents lists the roles", "resend-role")
 	}
-	contacts, err := s.reader.contacts(ctx)
+	contacts, err := s.reader.contactsByParty(ctx)
 	if err != nil {
 		return nil, err
 	}
-	networks, err := s.reader.networks(ctx)
+	networks, err := s.reader.networksByParty(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -36,7 +37,7 @@ func (s *Signer) Resend(ctx context.Context, to []hotline.Party) (*view.Sent, er
 		if err != nil {
 			return nil, err
 		}
-		all = joinSent(all, sent)
+		all = mergeSentResults(all, sent)
 	}
 	if all == nil {
 		return nil, Say(hotline.CodeNotFound, "hotline contacts send and hotline networks send do so", "no-lists")
@@ -44,8 +45,8 @@ func (s *Signer) Resend(ctx context.Context, to []hotline.Party) (*view.Sent, er
 	return all, nil
 }
 
-// joinSent appends the statements of sent to those of all, which may be nil.
-func joinSent(all, sent *view.Sent) *view.Sent {
+// mergeSentResults appends the statements of sent to those of all, which may be nil.
+func mergeSentResults(all, sent *view.Sent) *view.Sent {
 	if all == nil {
 		return sent
 	}

@@ -37,7 +37,7 @@ func (s *Reader) MarkRetracted(ctx context.Context, items ...*desk.InboxItem) er
 	since = max(0, since-clockMargin)
 	seen := 0
 	request := desk.InboxRequest{Kinds: []hotline.Kind{hotline.KindRetract}, Since: since}
-	return s.conn.search(ctx, request, func(by *desk.InboxItem) (bool, error) {
+	return s.conn.scanLog(ctx, request, func(by *desk.InboxItem) (bool, error) {
 		if seen++; seen == searchDepth {
 			return false, Say(hotline.CodeTooLarge, "hotline send text asks the author whether it still holds",
 				"retraction-unsearched", "most", searchDepth)

@@ -21,13 +21,13 @@ const (
 	reviewWorkers = 16
 )
 
-// Review holds the waiting statements of one party, grouped by content, for one act that
-// acknowledges them all. What arrives after the review was made is no part of it.
+// Review holds the waiting statements of one party, grouped by content, so that an officer can
+// acknowledge them all at once. Statements that arrive later are not included.
 type Review struct {
 	From hotline.Party
 
 	contents []*contentGroup // statements grouped by content: most urgent first, then rarest
-	later    uint64          // statements that wait, and that the review does not show
+	later    uint64          // number of waiting statements that the review does not show
 	causes   []error         // why some statements are left out of the review
 }
 
@@ -130,7 +130,8 @@ func (s *Composer) markRetractedContents(ctx context.Context, read []*contentGro
 	read = slices.DeleteFunc(slices.Clone(read), func(c *contentGroup) bool { return c == nil })
 	var items []*desk.InboxItem
 	for _, c := range read {
-		// With the time of signing and no direction, MarkRetracted need not read each one again.
+		// Passing the signing time and no direction saves MarkRetracted from fetching each
+		// statement again.
 		it := c.item
 		it.Time, it.Direction = min(it.Time, c.issued), ""
 		items = append(items, &it)
@@ -154,9 +155,9 @@ func commonHeader(h hotline.Header) hotline.Header {
 	return h
 }
 
-// key identifies equal contents. It uses the encoded bytes, because different contents could be
-// displayed alike.
-func (c *contentGroup) key() string {
+// contentKey identifies equal contents. It uses the encoded bytes, because different contents could
+// be displayed alike.
+func (c *contentGroup) contentKey() string {
 	key := hotline.MustMarshal(&c.statement.Header)
 	if r := c.item.Retracted; r != nil {
 		key = append(key, hotline.MustMarshal(r.Reason)...)
@@ -177,7 +178,7 @@ func mergeEqualContents(read []*contentGroup) (list []*contentGroup) {
 		if c == nil {
 			continue
 		}
-		key := c.key()
+		key := c.contentKey()
 		if same := byKey[key]; same != nil {
 			same.acks, same.last = append(same.acks, c.acks...), c.last
 		} else {
@@ -203,7 +204,7 @@ func (s *Signer) AcknowledgeAll(ctx context.Context, r *Review) ([]hotline.ID, e
 	}
 	acks = slices.DeleteFunc(acks, func(a *ack) bool { return a.done })
 	// fetch once: a status is costly during a flood
-	head, err := s.conn.newestHead(ctx, []hotline.Party{r.From})
+	head, err := s.conn.newestPeerHead(ctx, []hotline.Party{r.From})
 	if err != nil {
 		return nil, err
 	}

@@ -20,8 +20,8 @@ import (
 const (
 	// cacheFile is the name of the sealed search index in an officer's home directory.
 	cacheFile = "search.cache"
-	// saveEvery is how many new records make it worth rewriting the cache while the log is being
-	// read for the first time. saveAfter is the same for a complete index.
+	// The cache is rewritten after saveEvery new records while the log is first being indexed, and
+	// after saveAfter new records once the index is complete.
 	saveEvery, saveAfter = 10_000, 100
 	// showsAtOnce limits the concurrent requests to a node that cannot send bodies in bulk.
 	showsAtOnce = 4
@@ -63,7 +63,7 @@ func (s *Profile) ParseQuery(b *codebook.Book, text string) (Query, error) {
 func (x *Searcher) Find(ctx context.Context, s *Session, q Query, skip, limit int) (*view.Found, error) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	if err := x.update(ctx, s); err != nil {
+	if err := x.updateIndex(ctx, s); err != nil {
 		return nil, err
 	}
 	return x.index.Find(q.terms, skip, limit), nil
@@ -74,18 +74,19 @@ func (x *Searcher) ReadOlder(ctx context.Context, s *Session) (done bool, err er
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	if len(x.index.Records) == 0 && x.index.Before == 0 {
-		err = x.update(ctx, s)
+		err = x.updateIndex(ctx, s)
 	} else if !x.isDone() {
-		err = x.appendPage(ctx, s)
+		err = x.indexOlderPage(ctx, s)
 	}
 	return err == nil && x.isDone(), err
 }
 
 func (x *Searcher) isDone() bool { return x.index.Before == 0 || x.full }
 
-// update drops the index if the group's keys or log have changed, and adds the newest statements.
-func (x *Searcher) update(ctx context.Context, s *Session) error {
-	key, err := s.Connection().cacheKey(ctx)
+// updateIndex drops the index if the group's keys or log have changed, and adds the newest
+// statements.
+func (x *Searcher) updateIndex(ctx context.Context, s *Session) error {
+	key, err := s.Connection().fetchSearchCacheKey(ctx)
 	if err != nil {
 		return err
 	}
@@ -94,12 +95,12 @@ func (x *Searcher) update(ctx context.Context, s *Session) error {
 		x.index, x.key, x.directory, x.full, x.unsaved = search.Index{}, key, number, false, 0
 		if key != nil {
 			x.index, err = search.Load(filepath.Join(s.Settings.Home, cacheFile), key)
-			s.warn(err)
+			s.reportWarning(err)
 		}
 	}
 	if len(x.index.Records) == 0 {
 		x.index.Before = 0
-		return x.appendPage(ctx, s)
+		return x.indexOlderPage(ctx, s)
 	}
 	top := x.index.Records[0]
 	var newer []search.Record
@@ -113,48 +114,48 @@ func (x *Searcher) update(ctx context.Context, s *Session) error {
 	if n := len(newer); n == 0 || newer[n-1].ID != top.ID || newer[n-1].Index != top.Index {
 		// The log was restored or begun anew, so the index describes another history.
 		x.index, x.full = search.Index{}, false
-		return x.appendPage(ctx, s)
+		return x.indexOlderPage(ctx, s)
 	}
 	x.index.Records = slices.Insert(x.index.Records, 0, newer[:len(newer)-1]...)
-	x.noteAdded(s, len(newer)-1, saveAfter)
+	x.trimAndSave(s, len(newer)-1, saveAfter)
 	return nil
 }
 
-// appendPage indexes the page below the indexed part of the log, or the newest page if nothing is
-// indexed yet.
-func (x *Searcher) appendPage(ctx context.Context, s *Session) error {
+// indexOlderPage indexes the page below the indexed part of the log, or the newest page if nothing
+// is indexed yet.
+func (x *Searcher) indexOlderPage(ctx context.Context, s *Session) error {
 	page, before, err := x.readPage(ctx, s.Connection(), 0, x.index.Before)
 	if err != nil {
 		return err
 	}
 	x.index.Records, x.index.Before = append(x.index.Records, page...), before
 	if before == 0 {
-		x.noteAdded(s, len(page), 1)
+		x.trimAndSave(s, len(page), 1)
 	} else {
-		x.noteAdded(s, len(page), saveEvery)
+		x.trimAndSave(s, len(page), saveEvery)
 	}
 	return nil
 }
 
-// noteAdded keeps the index within its limit, and saves it if the cache lacks at least worth
-// records. A search works without the cache, so a failure to save is only a warning.
-func (x *Searcher) noteAdded(s *Session, added, worth int) {
+// trimAndSave keeps the index within its size limit, and saves it once the number of unsaved
+// records reaches worth. A search works without the cache, so a failure to save is only a warning.
+func (x *Searcher) trimAndSave(s *Session, added, worth int) {
 	x.full = added > 0 && x.index.Trim() || x.full
 	if x.unsaved += added; x.key == nil || x.unsaved < worth {
 		return
 	}
 	x.unsaved = 0
 	if err := x.index.Save(filepath.Join(s.Settings.Home, cacheFile), x.key); err != nil {
-		s.warn(fmt.Errorf("the search index was not saved, so the next start reads the log again: %w", err))
+		s.reportWarning(fmt.Errorf("the search index was not saved, so the next start reads the log again: %w", err))
 	}
 }
 
-// readPage returns the records of some entries from index from up to before, the newest first, and
-// the value of before for the next page. That is 0 after the last page.
+// readPage returns one page of search records for the log indexes in [from, before), newest first.
+// It also returns the value of before for the next page, which is 0 after the last.
 func (x *Searcher) readPage(ctx context.Context, c *Connection, from, before uint64) ([]search.Record, uint64, error) {
-	read := c.bodies
+	read := c.fetchBodies
 	if x.key == nil {
-		read = c.bodiesOneByOne
+		read = c.fetchBodiesOneByOne
 	}
 	page, err := read(ctx, &desk.BodiesRequest{Kinds: search.Kinds(), From: from, Before: before})
 	if err != nil {
@@ -178,10 +179,10 @@ func (x *Searcher) readPage(ctx context.Context, c *Connection, from, before uin
 	return records, page.Before, nil
 }
 
-// cacheKey returns the key of this officer's search cache. It returns nil if the node is too old,
-// the officer may not read all bodies, or the party has no nodes.
-func (s *Connection) cacheKey(ctx context.Context) ([]byte, error) {
-	v, err := request(ctx, s, &desk.Request{CacheKey: &desk.CacheKeyRequest{}},
+// fetchSearchCacheKey returns the key of this officer's search cache. It returns nil if the node is
+// too old, the officer may not read all bodies, or the party has no nodes.
+func (s *Connection) fetchSearchCacheKey(ctx context.Context) ([]byte, error) {
+	v, err := sendRequest(ctx, s, &desk.Request{CacheKey: &desk.CacheKeyRequest{}},
 		func(r *desk.Reply) *desk.CacheKeyView { return r.CacheKey })
 	if err == nil {
 		return v.Key, nil
@@ -193,27 +194,29 @@ func (s *Connection) cacheKey(ctx context.Context) ([]byte, error) {
 	return nil, err
 }
 
-func (s *Connection) bodies(ctx context.Context, r *desk.BodiesRequest) (*desk.BodiesView, error) {
-	return request(ctx, s, &desk.Request{Bodies: r}, func(r *desk.Reply) *desk.BodiesView { return r.Bodies })
+func (s *Connection) fetchBodies(ctx context.Context, r *desk.BodiesRequest) (*desk.BodiesView, error) {
+	return sendRequest(ctx, s, &desk.Request{Bodies: r}, func(r *desk.Reply) *desk.BodiesView { return r.Bodies })
 }
 
-// bodiesOneByOne answers a BodiesRequest with inbox and show, which every node knows.
-func (s *Connection) bodiesOneByOne(ctx context.Context, r *desk.BodiesRequest) (*desk.BodiesView, error) {
+// fetchBodiesOneByOne emulates a BodiesRequest with inbox and show requests, which every node
+// supports.
+func (s *Connection) fetchBodiesOneByOne(ctx context.Context, r *desk.BodiesRequest) (*desk.BodiesView, error) {
 	page := new(desk.BodiesView)
 	var items []desk.InboxItem
 	seen := 0
-	err := s.search(ctx, desk.InboxRequest{Kinds: r.Kinds, Before: r.Before}, func(it *desk.InboxItem) (bool, error) {
-		if it.Index < r.From {
-			return false, nil
-		}
-		if it.Code == "" && slices.Contains(r.Kinds, it.Kind) {
-			items = append(items, *it)
-		}
-		if seen++; seen == hotline.MaxDeskInbox {
-			page.Before = it.Index
-		}
-		return seen < hotline.MaxDeskInbox, nil
-	})
+	err := s.scanLog(ctx, desk.InboxRequest{Kinds: r.Kinds, Before: r.Before},
+		func(it *desk.InboxItem) (bool, error) {
+			if it.Index < r.From {
+				return false, nil
+			}
+			if it.Code == "" && slices.Contains(r.Kinds, it.Kind) {
+				items = append(items, *it)
+			}
+			if seen++; seen == hotline.MaxDeskInbox {
+				page.Before = it.Index
+			}
+			return seen < hotline.MaxDeskInbox, nil
+		})
 	if err != nil {
 		return nil, err
 	}

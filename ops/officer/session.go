@@ -24,15 +24,15 @@ const missingDirectory = "put the newest one there: hotline documents lists it o
 type Session struct {
 	Settings  *Settings
 	Documents *ceremony.Documents // verified conventions and directories
-	// signs for TLS and statements; closed with the session if it is an io.Closer
+	// Key signs TLS handshakes and statements. If it is an io.Closer, Close closes it.
 	Key    keys.Signer
 	Self   *hotline.Officer // entry of the officer in our newest directory
 	Client *desk.Client
 	Now    func() time.Time
-	// Warn is told of a non-fatal problem; nil means no one is told.
+	// Warn receives non-fatal problems; nil ignores them.
 	Warn func(error)
-	// Record returns the duties that a party owed to our party in a period, by our log; nil means
-	// questions have no record.
+	// Record returns the duties that a party owed us in a period, according to our log. If it is
+	// nil, questions carry no record of duties.
 	Record func(ctx context.Context, of hotline.Party, from, until hotline.Time) (*hotline.Record, error)
 }
 
@@ -50,8 +50,8 @@ type Options struct {
 	Warn func(error)      // receives non-fatal problems; nil ignores them
 	// Later defers connecting until the first request. Call Renewed to get newer documents.
 	Later bool
-	// Known spares the verification of documents that an earlier session has verified
-	// (ceremony.LoadKnown).
+	// Known skips the verification of documents that an earlier session has verified; see
+	// ceremony.LoadKnown.
 	Known bool
 	// Brought holds documents that are not stored yet. If no node of the stored directory answers,
 	// Open tries the nodes of the newest directory of ours among them.
@@ -78,7 +78,7 @@ func Open(ctx context.Context, o Options) (*Session, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.warn(s.Documents.Fault())
+	s.reportWarning(s.Documents.Fault())
 	own := s.Directory()
 	if own == nil {
 		return nil, Refuse(hotline.CodeNeed, missingDirectory, "%s holds no directory of %s",
@@ -100,10 +100,10 @@ func Open(ctx context.Context, o Options) (*Session, error) {
 	if !own.KeepsLog() {
 		s.Client, err = s.openArchive(&o)
 	} else {
-		s.Client, err = connect(ctx, s.Key, s.nodes())
+		s.Client, err = connect(ctx, s.Key, s.groupNodes())
 	}
 	if err != nil && own.KeepsLog() && s.addEnvelopeDocuments(o.Brought) {
-		s.Client, err = connect(ctx, s.Key, s.nodes())
+		s.Client, err = connect(ctx, s.Key, s.groupNodes())
 	}
 	if err != nil {
 		defer s.Close()
@@ -121,10 +121,14 @@ func Open(ctx context.Context, o Options) (*Session, error) {
 }
 
 // Profile returns the officer's identity and rights.
-func (s *Session) Profile() *Profile { return &Profile{s.Settings, s.Documents, s.Self, s.Now, s.warn} }
+func (s *Session) Profile() *Profile {
+	return &Profile{s.Settings, s.Documents, s.Self, s.Now, s.reportWarning}
+}
 
 // Connection returns the transport to our group.
-func (s *Session) Connection() *Connection { return &Connection{client: s.Client, warn: s.warn} }
+func (s *Session) Connection() *Connection {
+	return &Connection{client: s.Client, warn: s.reportWarning}
+}
 
 // Reader returns the part that queries the log.
 func (s *Session) Reader() *Reader { return &Reader{*s.Profile(), s.Connection()} }
@@ -156,14 +160,14 @@ func (s *Session) Time() hotline.Time { return s.Profile().Time() }
 // Convention returns the version of the convention now in force.
 func (s *Session) Convention() *hotline.SignedConvention { return s.Profile().Convention() }
 
-func (s *Session) warn(err error) {
+func (s *Session) reportWarning(err error) {
 	if err != nil && s.Warn != nil {
 		s.Warn(err)
 	}
 }
 
-// addEnvelopeDocuments adds the documents that verify, in memory only, and reports whether our
-// directory is newer then. Publish says what is wrong with the others.
+// addEnvelopeDocuments adds the valid documents in list to the session, in memory only, and reports
+// whether our directory changed. It ignores invalid ones, which Publish reports.
 func (s *Session) addEnvelopeDocuments(list [][]byte) bool {
 	before := s.Directory()
 	for _, raw := range list {
@@ -253,16 +257,16 @@ func (s *Session) Update(ctx context.Context) error {
 		}
 		return s.storeDocument(raw)
 	})
-	s.Client.Use(s.nodes())
+	s.Client.Use(s.groupNodes())
 	return err
 }
 
-// nodes returns the nodes of our group by our newest directory.
-func (s *Session) nodes() (list []desk.Node) {
+// groupNodes returns the nodes of our group by our newest directory.
+func (s *Session) groupNodes() (list []desk.Node) {
 	own := s.Directory()
 	for i := range own.Nodes {
 		n := &own.Nodes[i]
-		list = append(list, desk.Node{Name: n.Name, Addr: s.Settings.addressOf(n), Key: n.Key})
+		list = append(list, desk.Node{Name: n.Name, Addr: s.Settings.nodeAddress(n), Key: n.Key})
 	}
 	return list
 }

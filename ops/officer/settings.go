@@ -46,13 +46,13 @@ type Settings struct {
 	Prefixes []string `toml:"prefixes"` // the party's own networks
 	// an HTTP proxy, tried when no node answers directly
 	Proxy config.Proxy `toml:"proxy"`
-	// Of a party without a log: its sealing key, the source of the passphrase, and the directory of
-	// statements.
+	// These three apply only to a party without a log: its sealing key, the source of that key's
+	// passphrase, and the folder that holds its statements.
 	Sealing           string `toml:"sealing"`
 	SealingPassphrase string `toml:"sealing_passphrase"`
 	Archive           string `toml:"archive"`
-	// Of a party without a log: where its envelopes go, by party. The directory of a party with
-	// nodes holds no such address.
+	// SendTo maps a party to the address for its envelopes. A party without a log needs it, because
+	// the directory of a party with nodes has no such address.
 	SendTo map[string]string `toml:"send_to"`
 
 	// short name of the convention, for an officer of several: lowercase letters, digits and
@@ -165,8 +165,8 @@ const (
 // Instrument returns the short name of the convention.
 func (s *Settings) Instrument() string { return cmp.Or(s.Name, "hotline") }
 
-// addressOf returns the address of a node by the settings, or else by the directory.
-func (s *Settings) addressOf(n *hotline.Node) string {
+// nodeAddress returns the address of a node by the settings, or else by the directory.
+func (s *Settings) nodeAddress(n *hotline.Node) string {
 	for _, entry := range s.Node {
 		if name, addr, _ := strings.Cut(entry, "="); name == n.Name {
 			return addr

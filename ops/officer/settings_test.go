@@ -25,10 +25,10 @@ func TestSettingsIsStrict(t *testing.T) {
 	if p.Passphrase != "prompt" || p.Documents != "documents" || p.Pin[1] != 0x11 {
 		t.Errorf("defaults: %+v", p)
 	}
-	if got := p.addressOf(&hotline.Node{Name: "XA-1", Addr: "192.0.2.1:1"}); got != "127.0.0.1:4870" {
+	if got := p.nodeAddress(&hotline.Node{Name: "XA-1", Addr: "192.0.2.1:1"}); got != "127.0.0.1:4870" {
 		t.Errorf("address of XA-1: %s", got)
 	}
-	if got := p.addressOf(&hotline.Node{Name: "XA-2", Addr: "192.0.2.2:1"}); got != "192.0.2.2:1" {
+	if got := p.nodeAddress(&hotline.Node{Name: "XA-2", Addr: "192.0.2.2:1"}); got != "192.0.2.2:1" {
 		t.Errorf("address of XA-2: %s", got)
 	}
 	change := func(old, now string) string { return strings.Replace(goodSettings, old, now, 1) }

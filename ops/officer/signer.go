@@ -44,11 +44,11 @@ func (s *Signer) Send(ctx context.Context, raw []byte, hit string) (*view.Sent, 
 		return sent, err
 	}
 	if !st.Complete() {
-		_, err := s.submit(ctx, st, "")
+		_, err := s.storeAndSubmit(ctx, st, "")
 		return &view.Sent{Statement: st, WaitsFor: s.Directory().Officer(st.Header.Authors[st.Signed])}, err
 	}
 	sent := &view.Sent{Statement: st}
-	if sent.Place, err = s.submit(ctx, st, hit); err == nil && s.Offline() {
+	if sent.Place, err = s.storeAndSubmit(ctx, st, hit); err == nil && s.Offline() {
 		sent.Kept = true
 		sent.Files, err = s.courier.writeToOutbox(ctx, st)
 	}
@@ -58,9 +58,9 @@ func (s *Signer) Send(ctx context.Context, raw []byte, hit string) (*view.Sent, 
 // pendingDir is the subdirectory of home for submissions whose outcome is unknown.
 const pendingDir = "unsettled"
 
-// submit stores the submission on disk until its outcome is known, so that a retry sends the same
-// statement.
-func (s *Signer) submit(ctx context.Context, st *hotline.Statement, hit string) (*desk.SubmitView, error) {
+// storeAndSubmit stores the submission on disk until its outcome is known, so that a retry sends
+// the same statement.
+func (s *Signer) storeAndSubmit(ctx context.Context, st *hotline.Statement, hit string) (*desk.SubmitView, error) {
 	req := &desk.SubmitRequest{Statement: st.Raw, Adopts: hit}
 	path, err := s.storePending(st, req)
 	if errors.Is(err, fs.ErrExist) {
@@ -129,7 +129,8 @@ func (s *Signer) Retry(ctx context.Context) (places []*desk.SubmitView, tried in
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, 0, err
 	}
-	// The first part of a question to all opens the case of the others.
+	// Resubmit statements that open a case first: the other parts of a question to all depend on
+	// that case.
 	var opening, others []fs.DirEntry
 	for _, e := range entries {
 		if opensCase(filepath.Join(dir, e.Name())) {
@@ -148,7 +149,7 @@ func (s *Signer) Retry(ctx context.Context) (places []*desk.SubmitView, tried in
 		case err == nil:
 			places = append(places, v)
 		case hotline.CodeOf(err) == hotline.CodeUnknown:
-			// Put it first, because the first failure decides the exit code.
+			// Put an unknown outcome first, because the first failure decides the exit code.
 			failed = errors.Join(fmt.Errorf("%s: %w", e.Name(), err), failed)
 		default:
 			failed = errors.Join(failed, fmt.Errorf("%s: %w", e.Name(), err))
@@ -157,8 +158,8 @@ func (s *Signer) Retry(ctx context.Context) (places []*desk.SubmitView, tried in
 	return places, tried, failed
 }
 
-// Withdraw takes a draft with its further parts out of the group, and returns its id. Both officers
-// of the draft may do so.
+// Withdraw removes a draft, and its copies for further addressees, from the group, and returns its
+// id. Either officer of the draft may do so.
 func (s *Signer) Withdraw(ctx context.Context, id string) (first hotline.ID, err error) {
 	d, err := s.reader.findDraft(ctx, id)
 	var bad *BadDraft

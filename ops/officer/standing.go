@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// Requests returns where the requests of an inquiry stand, and what our party should do next. st is
+// Requests returns the progress of an inquiry's requests, and what our party should do next. st is
 // the inquiry, a reply with outcomes or a confirmation; for any other statement the result is nil.
 func (s *Reader) Requests(ctx context.Context, st *hotline.Statement) (*view.Requests, error) {
 	id := st.ID
@@ -25,23 +25,24 @@ func (s *Reader) Requests(ctx context.Context, st *hotline.Statement) (*view.Req
 		return nil, err
 	}
 	r := &view.Requests{Inquiry: id}
-	if r.Parties, err = s.standings(ctx, v, inquiry); err != nil {
+	if r.Parties, err = s.inquiryProgress(ctx, v, inquiry); err != nil {
 		return nil, err
 	}
 	if err := s.MarkRetracted(ctx, &v.Item); err != nil || v.Item.Retracted != nil || v.Item.Code != "" {
 		return r, err
 	}
 	if inquiry.Header.From == s.Party() {
-		r.Next, err = s.nextForAsker(ctx, inquiry, r.Parties)
+		r.Next, err = s.nextStepAsAsker(ctx, inquiry, r.Parties)
 	} else {
-		r.Next, err = s.nextForAsked(ctx, v, &r.Parties[0])
+		r.Next, err = s.nextStepAsAddressee(ctx, v, &r.Parties[0])
 	}
 	return r, err
 }
 
-// standings returns the standing of each party that we asked in an inquiry, or ours alone if we
-// were asked.
-func (s *Reader) standings(ctx context.Context, v *desk.ShowView, inquiry *hotline.Statement) ([]view.Standing, error) {
+// inquiryProgress returns how far each party that we asked has answered an inquiry's requests. For
+// a received inquiry it returns only our own progress.
+func (s *Reader) inquiryProgress(ctx context.Context, v *desk.ShowView,
+	inquiry *hotline.Statement) ([]view.Standing, error) {
 	asked := inquiry.Header.To
 	if inquiry.Header.From != s.Party() {
 		asked = []hotline.Party{s.Party()}
@@ -53,7 +54,7 @@ func (s *Reader) standings(ctx context.Context, v *desk.ShowView, inquiry *hotli
 			list[i].Outcomes = append(list[i].Outcomes, view.Outcome{Request: r})
 		}
 	}
-	items, err := s.History(ctx, v)
+	items, err := s.StatementsInCase(ctx, v)
 	if err != nil {
 		return nil, err
 	}
@@ -68,14 +69,15 @@ func (s *Reader) standings(ctx context.Context, v *desk.ShowView, inquiry *hotli
 			return nil, err
 		}
 		for i := range list {
-			applyToStanding(&list[i], st, body)
+			applyReply(&list[i], st, body)
 		}
 	}
 	return list, nil
 }
 
-// applyToStanding updates x by the next reply or confirmation (SPEC §6.17 rules 2 and 5).
-func applyToStanding(x *view.Standing, st *hotline.Statement, body hotline.Body) {
+// applyReply updates a party's progress on an inquiry with the next reply or confirmation (SPEC
+// §6.17 rules 2 and 5).
+func applyReply(x *view.Standing, st *hotline.Statement, body hotline.Body) {
 	h := &st.Header
 	if h.Confirms != 0 && h.To[0] == x.Party {
 		x.Traffic = h.Confirms
@@ -103,19 +105,20 @@ func applyToStanding(x *view.Standing, st *hotline.Statement, body hotline.Body)
 	}
 }
 
-// nextForAsker returns the next step for our own inquiry: pass a result back, confirm, or wait.
-func (s *Reader) nextForAsker(ctx context.Context, inquiry *hotline.Statement, list []view.Standing) (*view.Step, error) {
+// nextStepAsAsker returns the next step for our own inquiry: pass a result back, confirm, or wait.
+func (s *Reader) nextStepAsAsker(ctx context.Context, inquiry *hotline.Statement,
+	list []view.Standing) (*view.Step, error) {
 	if h := &inquiry.Header; h.Case == nil && h.Re != nil {
 		v, first, err := s.conn.Find(ctx, h.Re.String())
 		if err != nil && !affectsOneStatement(err) {
 			return nil, err
 		}
 		if err == nil && len(first.Header.Requests) > 0 && first.Header.From != s.Party() {
-			ours, err := s.standings(ctx, v, first)
+			ours, err := s.inquiryProgress(ctx, v, first)
 			if err != nil {
 				return nil, err
 			}
-			return passBack(first.ID, &ours[0], inquiry.ID, list), nil
+			return passBackStep(first.ID, &ours[0], inquiry.ID, list), nil
 		}
 	}
 	id := inquiry.ID
@@ -129,11 +132,12 @@ func (s *Reader) nextForAsker(ctx context.Context, inquiry *hotline.Statement, l
 				Command: "hotline confirm " + id.Short() + to + " --traffic ended|continues"}, nil
 		}
 	}
-	return waitFor(id, list), nil
+	return waitStep(id, list), nil
 }
 
-// waitFor returns the step of waiting for the first party without a final reply, or nil.
-func waitFor(inquiry hotline.ID, list []view.Standing) *view.Step {
+// waitStep returns the next step "wait" for the first party that has not sent a final reply, or nil
+// if all have.
+func waitStep(inquiry hotline.ID, list []view.Standing) *view.Step {
 	i := slices.IndexFunc(list, func(x view.Standing) bool { return !x.Final })
 	if i < 0 {
 		return nil
@@ -141,20 +145,20 @@ func waitFor(inquiry hotline.ID, list []view.Standing) *view.Step {
 	return &view.Step{Do: "wait", Party: list[i].Party, About: inquiry, Command: "hotline show " + inquiry.Short()}
 }
 
-// nextForAsked returns the next step for a received inquiry: reply, ask further, wait, or pass the
-// further party's result back.
-func (s *Reader) nextForAsked(ctx context.Context, v *desk.ShowView, ours *view.Standing) (*view.Step, error) {
+// nextStepAsAddressee returns the next step for a received inquiry: reply, ask further, wait, or
+// pass the further party's result back.
+func (s *Reader) nextStepAsAddressee(ctx context.Context, v *desk.ShowView, ours *view.Standing) (*view.Step, error) {
 	id := v.Item.ID
-	next, inquiry, err := s.findOnward(ctx, &v.Item)
+	next, inquiry, err := s.findForwardedInquiry(ctx, &v.Item)
 	switch {
 	case err != nil:
 		return nil, err
 	case inquiry != nil:
-		further, err := s.standings(ctx, next, inquiry)
+		further, err := s.inquiryProgress(ctx, next, inquiry)
 		if err != nil {
 			return nil, err
 		}
-		return passBack(id, ours, inquiry.ID, further), nil
+		return passBackStep(id, ours, inquiry.ID, further), nil
 	case ours.LeadsTo != "" && ours.LeadsTo != v.Item.From && s.Convention().Member(ours.LeadsTo) != nil:
 		return &view.Step{Do: "onward", Party: ours.LeadsTo, Form: hotline.KindInquiry, About: *ours.Reply,
 			Command: "hotline inquire --onward " + id.Short()}, nil
@@ -162,17 +166,19 @@ func (s *Reader) nextForAsked(ctx context.Context, v *desk.ShowView, ours *view.
 		return nil, nil
 	}
 	command := replyCommand(id, ours)
-	if ours.Has(hotline.ResultLeadsOn) { // to a state that we cannot ask
+	if ours.Has(hotline.ResultLeadsOn) {
+		// The trail leads to a state that we cannot ask, so our reply is the last one.
 		command += " --disposition final"
 	}
 	return &view.Step{Do: "reply", Party: v.Item.From, Form: hotline.KindReply, About: id, Command: command}, nil
 }
 
-// findOnward returns our newest inquiry that passes a received one on, or nil.
-func (s *Reader) findOnward(ctx context.Context, first *desk.InboxItem) (v *desk.ShowView, st *hotline.Statement, err error) {
+// findForwardedInquiry returns our newest inquiry that forwards the received inquiry first, or nil.
+func (s *Reader) findForwardedInquiry(ctx context.Context,
+	first *desk.InboxItem) (v *desk.ShowView, st *hotline.Statement, err error) {
 	retracted := map[hotline.ID]bool{}
 	r := desk.InboxRequest{Kinds: []hotline.Kind{hotline.KindInquiry, hotline.KindRetract}, Since: first.Time}
-	err = s.conn.search(ctx, r, func(it *desk.InboxItem) (more bool, err error) {
+	err = s.conn.scanLog(ctx, r, func(it *desk.InboxItem) (more bool, err error) {
 		switch {
 		case it.From != s.Party() || it.Re == nil || it.Case == nil || retracted[it.ID]:
 		case it.Kind == hotline.KindRetract:
@@ -186,10 +192,10 @@ func (s *Reader) findOnward(ctx context.Context, first *desk.InboxItem) (v *desk
 	return v, st, err
 }
 
-// passBack returns the step of a party in the middle. Once the further party has replied finally,
-// its results replace our "leads on" in the reply to the first inquiry.
-func passBack(first hotline.ID, ours *view.Standing, next hotline.ID, further []view.Standing) *view.Step {
-	if step := waitFor(next, further); step != nil || ours.Final {
+// passBackStep returns the next step after we have forwarded an inquiry. Once the further party has
+// sent its final reply, its results replace our "leads on" in the reply to the original inquiry.
+func passBackStep(first hotline.ID, ours *view.Standing, next hotline.ID, further []view.Standing) *view.Step {
+	if step := waitStep(next, further); step != nil || ours.Final {
 		return step
 	}
 	merged := further[0]
@@ -211,7 +217,7 @@ func passBack(first hotline.ID, ours *view.Standing, next hotline.ID, further []
 		Command: replyCommand(first, &merged) + " --disposition final"}
 }
 
-// replyCommand returns the command line of a reply with the outcomes of x.
+// replyCommand returns the hotline reply command line that reports the outcomes in x.
 func replyCommand(inquiry hotline.ID, x *view.Standing) string {
 	var b strings.Builder
 	b.WriteString("hotline reply " + inquiry.Short())

@@ -15,7 +15,7 @@ type Subject struct {
 	Owed *desk.DutyView // the duty that the form fulfils; nil means none
 }
 
-// fulfils holds the kind of the form that fulfils a duty of this party.
+// fulfils maps each of our duties to the kind of statement that fulfils it.
 var fulfils = map[hotline.Duty]hotline.Kind{hotline.DutyAssess: hotline.KindAssessment,
 	hotline.DutyAlert: hotline.KindAlert, hotline.DutyRatify: hotline.KindRatification,
 	hotline.DutySupplement: hotline.KindSupplement, hotline.DutyProgress: hotline.KindProgress,
@@ -56,7 +56,7 @@ func (s *Reader) listSubjects(ctx context.Context, f *Form, budget int) (list []
 		}
 		v, _, err := s.conn.Find(ctx, d.Subject.String())
 		if affectsOneStatement(err) {
-			continue // such as the test of a line, which is no statement
+			continue // Skip a duty whose subject cannot be found, such as that of a line test.
 		}
 		if err != nil {
 			return nil, false, err
@@ -96,7 +96,8 @@ func (s *Reader) candidateSubjects(ctx context.Context, f *Form, duties []desk.D
 		recent = s.Time() - recordPeriod // a question can stay open for months
 	}
 	recent = max(recent, 0)
-	// any statement of each case; zero once the case's first is seen
+	// live maps each case to one of its statements, or to zero once the search has reached the
+	// statement that opened the case.
 	live := map[hotline.CaseID]hotline.ID{}
 	for i := range duties {
 		if d := &duties[i]; d.Case != nil {
@@ -121,7 +122,7 @@ func (s *Reader) candidateSubjects(ctx context.Context, f *Form, duties []desk.D
 	var before uint64 // each walk continues where the last one stopped
 	walk := func(kinds []hotline.Kind, since hotline.Time) error {
 		r, left := desk.InboxRequest{Kinds: kinds, InCases: true, Since: since, Before: before}, budget
-		return s.conn.search(ctx, r, func(it *desk.InboxItem) (bool, error) {
+		return s.conn.scanLog(ctx, r, func(it *desk.InboxItem) (bool, error) {
 			if it.Time < since {
 				return false, nil
 			}
@@ -158,8 +159,8 @@ func (f *Form) subjectKinds() []hotline.Kind {
 	})
 }
 
-// oldestCaseTime returns the time when the oldest of some cases was opened, or limit if that is
-// earlier. cases holds a statement of each case, or zero for one that was opened after limit.
+// oldestCaseTime returns when the oldest of the given cases was opened, or limit if that is
+// earlier. cases maps each case to one of its statements, or to zero if it was opened after limit.
 func (s *Reader) oldestCaseTime(ctx context.Context, cases map[hotline.CaseID]hotline.ID,
 	limit hotline.Time) (hotline.Time, error) {
 	for _, id := range cases {
@@ -187,8 +188,8 @@ func caseKinds() (list []hotline.Kind) {
 	return list
 }
 
-// History returns all statements in the case of a shown statement, the newest first.
-func (s *Reader) History(ctx context.Context, v *desk.ShowView) (list []desk.InboxItem, err error) {
+// StatementsInCase returns all statements in the case of a shown statement, the newest first.
+func (s *Reader) StatementsInCase(ctx context.Context, v *desk.ShowView) (list []desk.InboxItem, err error) {
 	in, r := v.Item.Case, desk.InboxRequest{Kinds: caseKinds(), Case: v.Item.Case}
 	if in == nil {
 		return nil, nil
@@ -196,7 +197,7 @@ func (s *Reader) History(ctx context.Context, v *desk.ShowView) (list []desk.Inb
 	if v.Case != nil {
 		r.Since = v.Case.Opened
 	}
-	err = s.conn.search(ctx, r, func(it *desk.InboxItem) (bool, error) {
+	err = s.conn.scanLog(ctx, r, func(it *desk.InboxItem) (bool, error) {
 		if it.Case != nil && *it.Case == *in {
 			list = append(list, *it)
 		}
@@ -236,7 +237,7 @@ func (f *Form) acceptsSubject(it *desk.InboxItem, own bool) bool {
 	case hotline.KindPosition:
 		return it.Kind == hotline.KindQuestion
 	case hotline.KindTally:
-		// a full part
+		// A question to all is recognized by a part with the maximum number of addressees.
 		return own && it.Kind == hotline.KindQuestion && len(it.To) == hotline.MaxAddressees
 	case hotline.KindFinding:
 		return it.Kind == hotline.KindAdmission

@@ -8,9 +8,9 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// tally is the part of a hit that the shared picture counts. An inquiry removes its hit from
-// triage, so it carries the tally as an indicator: the log is the only record that all officers
-// share.
+// tally holds the fields of a hit that the weekly situation picture counts. An inquiry removes its
+// hit from triage, so the inquiry carries the tally as an indicator, where every officer can find
+// it in the log.
 type tally struct {
 	count  uint64
 	nature hotline.HitNature
@@ -57,8 +57,8 @@ func sightingFromHit(h *hotline.Hit) sighting {
 	return sighting{tally: tallyFromHit(h), sources: hostPrefixes(h.From)}
 }
 
-// sameHit reports whether two sightings are of one hit. Its count may have grown in between.
-func (a sighting) sameHit(b sighting) bool {
+// isSameHit reports whether two sightings are of one hit. Its count may have grown in between.
+func (a sighting) isSameHit(b sighting) bool {
 	if a.first != b.first || a.nature != b.nature {
 		return false
 	}

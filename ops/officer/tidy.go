@@ -13,13 +13,13 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// tidy returns the answers with the codes, ids, times and networks that people type in the form of
-// the protocol. It leaves a unchanged, so that a form can show what was typed.
-func (a Answers) tidy() (Answers, error) {
+// normalized returns a copy of the answers with party codes, ids, times and networks converted to
+// the protocol's notation. The original is kept, so that a form can show what was typed.
+func (a Answers) normalized() (Answers, error) {
 	clean := make(Answers, len(a))
 	for name, given := range a {
 		clean[name] = given
-		read := answerReader(name)
+		read := normalizerFor(name)
 		if read == nil {
 			continue
 		}
@@ -38,8 +38,9 @@ func (a Answers) tidy() (Answers, error) {
 	return clean, nil
 }
 
-// answerReader returns the function that tidies one text of an answer, or nil if it needs none.
-func answerReader(name string) func(string) ([]string, error) {
+// normalizerFor returns the function that normalizes one value of a form field, or nil if the field
+// needs none.
+func normalizerFor(name string) func(string) ([]string, error) {
 	one := func(read func(string) string) func(string) ([]string, error) {
 		return func(text string) ([]string, error) { return []string{read(text)}, nil }
 	}
@@ -59,13 +60,14 @@ func answerReader(name string) func(string) ([]string, error) {
 	case name == "language":
 		return one(func(text string) string { return strings.ReplaceAll(strict.Bare(text), "_", "-") })
 	case slices.Contains(times, name):
-		return one(tidyTime)
+		return one(normalizeTime)
 	}
 	return nil
 }
 
-// tidyTime returns a time in RFC 3339. Text that is no time stays, to be refused with its field.
-func tidyTime(text string) string {
+// normalizeTime returns a time in RFC 3339. Other text is returned unchanged, so that the later
+// refusal can name its field.
+func normalizeTime(text string) string {
 	t, _, err := strict.Time(text)
 	if err != nil {
 		return text
@@ -85,9 +87,9 @@ func splitList(text string) []string {
 // refang undoes the marks with which reports keep an address from becoming a link.
 var refang = strings.NewReplacer("[.]", ".", "(.)", ".", "[:]", ":").Replace
 
-// asMalformed gives a usage error the code and exit status of a malformed statement, which programs
-// expect for a bad network.
-func asMalformed(err error) error {
+// asMalformedFailure gives a usage error the code and exit status of a malformed statement, which
+// programs expect for a bad network.
+func asMalformedFailure(err error) error {
 	f := Explain(err)
 	f.Effect, f.Code, f.Next = Refused, string(hotline.CodeMalformed), "correct your answers and try again"
 	return f
@@ -106,10 +108,11 @@ func readNetworks(text string) (list []string, err error) {
 			}
 			networks, err := strict.Networks(word)
 			if p, unread := netip.ParsePrefix(word); err != nil && unread == nil && p != p.Masked() {
-				return nil, asMalformed(SayWrong("network", "network-bits", "text", word, "address", p.Addr(),
+				return nil, asMalformedFailure(SayWrong("network", "network-bits", "text", word, "address", p.Addr(),
 					"network", p.Masked()))
 			} else if err != nil {
-				return nil, asMalformed(SayWrong("network", "target-unread", "text", view.Cut(view.OneLine(word), 50)))
+				return nil, asMalformedFailure(SayWrong("network", "target-unread", "text",
+					view.Cut(view.OneLine(word), 50)))
 			}
 			for _, network := range networks {
 				if !slices.Contains(list, network.String()) {

@@ -19,21 +19,22 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// This file decides which observations a statement holds (SPEC §6.16). No form proposes rows as an
-// answer, because the right rows depend on the addressee. Fill takes them from the hit or the case,
-// and the officer sees them in the review.
+// This file decides which observations (rows of observed traffic) a statement holds (SPEC §6.16).
+// Forms offer no default for them, because the right rows depend on the addressee. Fill takes them
+// from the hit or the case, and the officer sees them in the review.
 
-// noRows is the answer "observation" that leaves the rows of the hit or the case out.
+// noRows is the value of the field "observation" that omits the observations of the hit or the
+// case.
 const noRows = "none"
 
-func holdsTraffic(k hotline.Kind) bool {
+func hasTrafficField(k hotline.Kind) bool {
 	_, ok := reflect.TypeOf(k.Rules().Body()).Elem().FieldByName("Traffic")
 	return ok
 }
 
-// trafficFields returns the answers about observations in the form of a kind.
+// trafficFields returns the form fields about observations for a kind of statement.
 func trafficFields(k hotline.Kind) []Field {
-	if !holdsTraffic(k) {
+	if !hasTrafficField(k) {
 		return nil
 	}
 	list := []Field{{Name: "observation", Many: true, Body: true,
@@ -46,20 +47,20 @@ func trafficFields(k hotline.Kind) []Field {
 	return list
 }
 
-// checkTraffic refuses rows and targets that cannot be read.
+// checkTraffic refuses observations and target addresses that cannot be parsed.
 func (a Answers) checkTraffic() error {
-	// in any leap year, every day exists
+	// Use a leap year, so that a date without a year is valid even on 29 February.
 	now := time.Date(2096, time.December, 31, 0, 0, 0, 0, time.UTC)
-	if err := a.paste(&indicators.Paste{At: now, Now: now}); err != nil {
+	if err := a.parseObservations(&indicators.Paste{At: now, Now: now}); err != nil {
 		return err
 	}
-	_, err := a.targets()
+	_, err := a.parseTargets()
 	return err
 }
 
-// paste reads the answer "observation".
-func (a Answers) paste(p *indicators.Paste) error {
-	given := a.values("observation")
+// parseObservations parses the values of the field "observation" into p.
+func (a Answers) parseObservations(p *indicators.Paste) error {
+	given := a.nonEmptyValues("observation")
 	if len(given) == 0 || len(given) == 1 && strings.EqualFold(strings.TrimSpace(given[0]), noRows) {
 		return nil
 	}
@@ -80,9 +81,9 @@ func (a Answers) paste(p *indicators.Paste) error {
 	return nil
 }
 
-// targets reads the answer "target".
-func (a Answers) targets() (list []netip.Prefix, err error) {
-	for _, text := range a.values("target") {
+// parseTargets parses the values of the field "target" as networks.
+func (a Answers) parseTargets() (list []netip.Prefix, err error) {
+	for _, text := range a.nonEmptyValues("target") {
 		networks, err := strict.Networks(text)
 		if err != nil {
 			return nil, SayWrong("target", "target-unread", "text", view.Cut(view.OneLine(text), 50))
@@ -96,8 +97,8 @@ func (a Answers) targets() (list []netip.Prefix, err error) {
 type caseRecord struct {
 	hit         *hotline.Hit
 	detected    hotline.Time
-	traffic     hotline.Traffic // of the detection
-	assessments []assessed      // the NOTIFIABLE ones, newest first
+	traffic     hotline.Traffic // the observations in the case's detection
+	assessments []assessed      // the case's NOTIFIABLE assessments, newest first
 }
 
 type assessed struct {
@@ -105,13 +106,14 @@ type assessed struct {
 	body   hotline.Body
 }
 
-// readCase returns the record of the message's case. It is empty unless we opened the case.
-func (s *Reader) readCase(ctx context.Context, m *Message) (*caseRecord, error) {
+// readCaseTraffic returns the observations and assessments in the message's case. The result is
+// empty unless we opened the case.
+func (s *Reader) readCaseTraffic(ctx context.Context, m *Message) (*caseRecord, error) {
 	c := &caseRecord{hit: m.Hit}
 	if m.Hit != nil {
 		c.detected, c.traffic = hotline.Time(m.Hit.First), m.Hit.Traffic()
 	}
-	if m.Case == nil || m.Case.Party != s.Party() || !holdsTraffic(m.Kind) {
+	if m.Case == nil || m.Case.Party != s.Party() || !hasTrafficField(m.Kind) {
 		return c, nil
 	}
 	read := func(k hotline.Kind, id hotline.ID) error {
@@ -122,7 +124,8 @@ func (s *Reader) readCase(ctx context.Context, m *Message) (*caseRecord, error) 
 		case *hotline.Assessment:
 			c.assessments = append(c.assessments, assessed{st.Header.Notify, body})
 		}
-		if err != nil && affectsOneStatement(err) { // a warning without rows is better than none
+		if err != nil && affectsOneStatement(err) {
+			// Continue without this statement: a warning without observations is better than none.
 			s.warn(skippedWarning(k, id, s.Party(), err))
 			return nil
 		}
@@ -131,7 +134,7 @@ func (s *Reader) readCase(ctx context.Context, m *Message) (*caseRecord, error) 
 	if err := read(hotline.KindDetection, m.Case.ID); err != nil || c.detected == 0 {
 		return c, err
 	}
-	return c, s.conn.search(ctx, desk.InboxRequest{Kinds: caseKinds(), Case: m.Case},
+	return c, s.conn.scanLog(ctx, desk.InboxRequest{Kinds: caseKinds(), Case: m.Case},
 		func(it *desk.InboxItem) (more bool, err error) {
 			if isInCase(it, m.Case) && it.From == s.Party() && it.Kind == hotline.KindAssessment &&
 				it.Verdict == hotline.Notifiable {
@@ -141,8 +144,8 @@ func (s *Reader) readCase(ctx context.Context, m *Message) (*caseRecord, error) 
 		})
 }
 
-// assessmentFor returns the newest assessment that names all the parties, or nil.
-func (c *caseRecord) assessmentFor(parties []hotline.Party) *assessed {
+// newestAssessmentNaming returns the newest assessment that names all the parties, or nil.
+func (c *caseRecord) newestAssessmentNaming(parties []hotline.Party) *assessed {
 	for i, x := range c.assessments {
 		if !slices.ContainsFunc(parties, func(p hotline.Party) bool { return !slices.Contains(x.notify, p) }) {
 			return &c.assessments[i]
@@ -151,46 +154,48 @@ func (c *caseRecord) assessmentFor(parties []hotline.Party) *assessed {
 	return nil
 }
 
-// namesOthers reports whether an assessment of the case names a party that is not among readers.
-func (c *caseRecord) namesOthers(readers []hotline.Party) bool {
+// notifiesOtherParties reports whether an assessment of the case names a party that is not among
+// readers.
+func (c *caseRecord) notifiesOtherParties(readers []hotline.Party) bool {
 	return slices.ContainsFunc(c.assessments, func(x assessed) bool {
 		return slices.ContainsFunc(x.notify, func(p hotline.Party) bool { return !slices.Contains(readers, p) })
 	})
 }
 
-// factsFor returns the body whose facts a message inherits. An alert to a victim with an assessment
-// of its own takes that one, since the newest may describe another victim.
-func (c *caseRecord) factsFor(m *Message, named hotline.Body) hotline.Body {
+// bodyToInheritFrom returns the body whose facts a message inherits. An alert to a victim with an
+// assessment of its own takes that one, since the newest may describe another victim.
+func (c *caseRecord) bodyToInheritFrom(m *Message, named hotline.Body) hotline.Body {
 	if m.Kind != hotline.KindAlert ||
 		!slices.ContainsFunc(c.assessments, func(x assessed) bool { return hotline.TrafficOf(x.body).HasTargets() }) {
 		return named
 	}
-	if own := c.assessmentFor(m.To); own != nil {
+	if own := c.newestAssessmentNaming(m.To); own != nil {
 		return own.body
 	}
 	return named
 }
 
-// routing decides who reads which target of one message.
-type routing struct {
+// targetRouter decides which readers of a message may see each target address.
+type targetRouter struct {
 	*claims
-	self    hotline.Party
-	record  *caseRecord
-	traffic hotline.Traffic // the candidates
-	// chosen is set if the officer gave the rows for these readers, or if we are their victim. Then
-	// a target needs no claim of the reader, only the absence of another party's.
+	self   hotline.Party
+	record *caseRecord
+	// the observations that the message could hold, before filtering by reader
+	traffic hotline.Traffic
+	// chosen is set if the officer entered the observations for these readers, or if we are the
+	// victim. A reader may then also see targets that no party claims, and our own.
 	chosen bool
 }
 
-// observe sets the observations of a filled message. Targets go to their own party alone: a message
-// for several victims is split, or else holds no targets.
-func (s *Composer) observe(ctx context.Context, f *Form, m *Message, about string, a Answers,
+// attachObservations sets the observations of a filled message. A target address may go only to the
+// party that owns it, so a message for several victims is either split or holds no targets.
+func (s *Composer) attachObservations(ctx context.Context, f *Form, m *Message, about string, a Answers,
 	record *caseRecord, named hotline.Body) error {
-	if !holdsTraffic(m.Kind) {
+	if !hasTrafficField(m.Kind) {
 		return nil
 	}
-	r := &routing{self: s.Party(), record: record}
-	if err := s.candidates(r, m, a, named); err != nil {
+	r := &targetRouter{self: s.Party(), record: record}
+	if err := s.collectObservations(r, m, a, named); err != nil {
 		return err
 	}
 	readers := uniqueSortedParties(slices.Concat(m.To, m.Notify))
@@ -201,52 +206,57 @@ func (s *Composer) observe(ctx context.Context, f *Form, m *Message, about strin
 		return err
 	}
 	perVictim := m.Kind == hotline.KindAssessment || m.Kind == hotline.KindAlert
-	// If there is more than one victim, an address that nobody claims may be the other's.
-	soleVictim := a.Text("target") == "" && !record.namesOthers(readers) && (!perVictim || len(readers) == 1)
+	// With more than one victim, an address that no party claims may belong to another victim.
+	soleVictim := a.Text("target") == "" && !record.notifiesOtherParties(readers) && (!perVictim || len(readers) == 1)
 	r.chosen = r.chosen && soleVictim
-	t := r.rowsFor(readers)
-	m.remarkWithheld(r, t)
+	t := r.trafficForReaders(readers)
+	m.addWithheldTargetsRemarks(r, t)
 	if len(readers) > 1 && t.HasTargets() {
 		if m.Kind == hotline.KindAlert || perVictim && s.Convention().Suite >= hotline.Suite2 {
 			if err := s.splitByVictim(ctx, f, m, about, a, r, readers); err != nil {
 				return err
 			}
 		} else {
-			m.remark("rows-shared", "parties", view.JoinParties(readers))
+			m.addRemark("rows-shared", "parties", view.JoinParties(readers))
 		}
 		t = t.WithoutTargets()
 	}
 	if err := s.setTraffic(m, hotline.Traffic{}, nil); err != nil {
 		return err
 	}
-	m.remarkHidden(r.redact(m.Body, readers, soleVictim))
+	m.addHiddenTargetsRemark(r.redactOtherTargets(m.Body, readers, soleVictim))
 	return s.setTraffic(m, t, readers)
 }
 
-// candidates sets the rows that a message could hold: the given ones, or else the inherited ones.
-func (s *Composer) candidates(r *routing, m *Message, a Answers, named hotline.Body) error {
-	now, territory := s.Time(), s.territory()
+// collectObservations sets r.traffic to the observations that a message could hold: those that the
+// officer entered, or else those inherited from the hit or the case.
+func (s *Composer) collectObservations(r *targetRouter, m *Message, a Answers, named hotline.Body) error {
+	now, territory := s.Time(), s.ourNetworks()
 	at := min(cmp.Or(r.record.detected, now), now)
-	if t, err := a.time("detected"); err == nil {
+	if t, err := a.parseTime("detected"); err == nil {
 		at = t
 	}
 	p := &indicators.Paste{At: time.UnixMilli(int64(at)), Now: time.UnixMilli(int64(now)),
 		// We warn of traffic from our territory, and ask about traffic into it.
-		IsSource: func(addr netip.Addr) bool { return contains(territory, addr) != (m.Kind == hotline.KindInquiry) }}
-	if err := a.paste(p); err != nil {
+		IsSource: func(addr netip.Addr) bool {
+			return anyNetworkContains(territory, addr) != (m.Kind == hotline.KindInquiry)
+		}}
+	if err := a.parseObservations(p); err != nil {
 		return err
 	}
-	m.remarkPasted(p, at)
-	m.remarkFuture(joinTraffic(p.Traffic, r.record.traffic), now)
-	given := len(a.values("observation")) > 0
-	if !given { // a body from a file, or rows among the indicators
+	m.addPasteRemarks(p, at)
+	m.addFutureRowsRemark(joinTraffic(p.Traffic, r.record.traffic), now)
+	given := len(a.nonEmptyValues("observation")) > 0
+	if !given {
+		// The body may hold observations already, if it came from a file or has them among its
+		// indicators.
 		p.Traffic = hotline.TrafficOf(m.Body)
 		given = len(p.Traffic.Rows) > 0 || a.Text("body") != ""
 	}
 	r.traffic, r.chosen = p.Traffic, given
 	switch {
 	case m.Kind == hotline.KindDetection && len(r.traffic.Rows) > 0:
-		// its rows replace those of the hit
+		// A detection's own observations take the place of its hit's, so they must include those.
 		r.traffic = joinTraffic(r.traffic, r.record.traffic)
 	case m.Kind == hotline.KindDetection && len(m.asked.Rows) > len(r.record.traffic.Rows):
 		r.traffic = m.asked
@@ -256,18 +266,18 @@ func (s *Composer) candidates(r *routing, m *Message, a Answers, named hotline.B
 	case m.Kind == hotline.KindAssessment && len(m.Notify) > 0:
 		r.traffic = r.record.traffic
 	case m.Kind == hotline.KindAlert:
-		r.traffic = r.record.forAlert(m.To, a.Text("target") != "")
+		r.traffic = r.record.trafficForAlert(m.To, a.Text("target") != "")
 	case m.Kind == hotline.KindSupplement, m.Kind == hotline.KindFinal:
 		r.traffic = view.TrafficOf(named)
 	}
 	return nil
 }
 
-// forAlert returns the rows for an alert: those of each addressee's own assessment. An assessment
-// for several parties has no targets, so the detection supplies them.
-func (c *caseRecord) forAlert(to []hotline.Party, retarget bool) (t hotline.Traffic) {
+// trafficForAlert returns the observations for an alert: those of each addressee's own assessment.
+// An assessment for several parties has no targets, so the detection supplies them.
+func (c *caseRecord) trafficForAlert(to []hotline.Party, retarget bool) (t hotline.Traffic) {
 	for _, p := range to {
-		own, rows := c.assessmentFor([]hotline.Party{p}), c.traffic
+		own, rows := c.newestAssessmentNaming([]hotline.Party{p}), c.traffic
 		if own != nil {
 			rows = hotline.TrafficOf(own.body)
 			shared := len(own.notify) > 1 && (len(rows.Rows) > 0 || rows.Omitted > 0)
@@ -282,7 +292,7 @@ func (c *caseRecord) forAlert(to []hotline.Party, retarget bool) (t hotline.Traf
 	return t
 }
 
-// joinTraffic returns the rows of two samples of the same traffic, each once.
+// joinTraffic merges two samples of the same traffic, without duplicate observations.
 func joinTraffic(a, b hotline.Traffic) hotline.Traffic {
 	t := hotline.Traffic{Rows: slices.Clone(a.Rows), Omitted: max(a.Omitted, b.Omitted)}
 	for _, row := range b.Rows {
@@ -293,27 +303,28 @@ func joinTraffic(a, b hotline.Traffic) hotline.Traffic {
 	return t
 }
 
-func contains(networks []netip.Prefix, addr netip.Addr) bool {
+func anyNetworkContains(networks []netip.Prefix, addr netip.Addr) bool {
 	return slices.ContainsFunc(networks, func(n netip.Prefix) bool { return n.Contains(addr) })
 }
 
-// loadClaims reads the lists of networks, and lets the officers' decisions override them, the
-// newest last.
-func (s *Composer) loadClaims(ctx context.Context, r *routing, m *Message, a Answers, named hotline.Body,
+// loadClaims determines which party owns each target. It starts from the parties' lists of
+// networks, and applies the officers' decisions on top, the newest last.
+func (s *Composer) loadClaims(ctx context.Context, r *targetRouter, m *Message, a Answers, named hotline.Body,
 	readers []hotline.Party) (err error) {
-	if r.claims, err = s.reader.claims(ctx); err != nil {
+	if r.claims, err = s.reader.readAddressClaims(ctx); err != nil {
 		return err
 	}
-	r.settleAsker(r.record.hit, r.record.traffic)
+	r.assignInquiryTargets(r.record.hit, r.record.traffic)
 	for _, x := range slices.Backward(r.record.assessments) {
 		if len(x.notify) == 1 {
-			r.settle(x.notify[0], hotline.TrafficOf(x.body))
+			r.assignTargets(x.notify[0], hotline.TrafficOf(x.body))
 		}
 	}
 	if FormOf(m.Kind).To == Same && len(readers) == 1 && len(a["to"]) == 0 {
-		r.settle(readers[0], view.TrafficOf(named)) // this party has them already
+		// The reader has already received these targets in the statement that this one refers to.
+		r.assignTargets(readers[0], view.TrafficOf(named))
 	}
-	networks, err := a.targets()
+	networks, err := a.parseTargets()
 	if len(networks) > 0 && len(readers) > 1 {
 		return SayWrong("target", "target-one-party")
 	}
@@ -332,26 +343,26 @@ func (s *Composer) loadClaims(ctx context.Context, r *routing, m *Message, a Ans
 	return err
 }
 
-// mayRead reports whether a target may go to p, if p is the only reader.
-func (r *routing) mayRead(p hotline.Party, target netip.Addr, chosen bool) bool {
-	owners := r.of(target)
-	return r.only(target, p) || chosen && (len(owners) == 0 || slices.Contains(owners, r.self))
+// mayReadTarget reports whether a target may go to p, if p is the only reader.
+func (r *targetRouter) mayReadTarget(p hotline.Party, target netip.Addr, chosen bool) bool {
+	owners := r.claimantsOf(target)
+	return r.isSoleClaimant(target, p) || chosen && (len(owners) == 0 || slices.Contains(owners, r.self))
 }
 
-// rowsFor returns the rows that concern any of the readers.
-func (r *routing) rowsFor(readers []hotline.Party) hotline.Traffic {
+// trafficForReaders returns the observations whose target at least one of the readers may see.
+func (r *targetRouter) trafficForReaders(readers []hotline.Party) hotline.Traffic {
 	return filterRows(r.traffic, func(target netip.Addr) bool {
-		return slices.ContainsFunc(readers, func(p hotline.Party) bool { return r.mayRead(p, target, r.chosen) })
+		return slices.ContainsFunc(readers, func(p hotline.Party) bool { return r.mayReadTarget(p, target, r.chosen) })
 	})
 }
 
 // splitByVictim fills the form again for each victim, and once for all other readers.
-func (s *Composer) splitByVictim(ctx context.Context, f *Form, m *Message, about string, a Answers, r *routing,
+func (s *Composer) splitByVictim(ctx context.Context, f *Form, m *Message, about string, a Answers, r *targetRouter,
 	readers []hotline.Party) error {
 	var groups [][]hotline.Party
 	var others []hotline.Party
 	for _, p := range readers {
-		if one := []hotline.Party{p}; r.rowsFor(one).HasTargets() {
+		if one := []hotline.Party{p}; r.trafficForReaders(one).HasTargets() {
 			groups = append(groups, one)
 		} else {
 			others = append(others, p)
@@ -371,9 +382,9 @@ func (s *Composer) splitByVictim(ctx context.Context, f *Form, m *Message, about
 		if err != nil {
 			return err
 		}
-		part.remarks = nil // the whole message has them
-		r.redact(part.Body, group, false)
-		if err := s.setTraffic(part, r.rowsFor(group), group); err != nil {
+		part.remarks = nil // Remarks are reported once, on the unsplit message.
+		r.redactOtherTargets(part.Body, group, false)
+		if err := s.setTraffic(part, r.trafficForReaders(group), group); err != nil {
 			return err
 		}
 		m.shares, m.remarks = append(m.shares, share{group, part.Body}), append(m.remarks, part.remarks...)
@@ -387,9 +398,9 @@ type share struct {
 	body    hotline.Body
 }
 
-// sharedParts is Message.split for a split message. It skips readers that the message no longer
-// has.
-func (m *Message) sharedParts() (list []*Message) {
+// partsByVictim is splitByAddressees for a message that has one body for each victim. It skips
+// readers that are no longer among the message's addressees.
+func (m *Message) partsByVictim() (list []*Message) {
 	for _, x := range m.shares {
 		other := func(p hotline.Party) bool { return !slices.Contains(x.readers, p) }
 		part := *m
@@ -403,11 +414,12 @@ func (m *Message) sharedParts() (list []*Message) {
 	return list
 }
 
-// setTraffic writes the rows into the body. If there are too many, each target keeps a row before
-// any keeps a second one.
+// setTraffic writes observations into the body. If there are too many, each target keeps one before
+// any keeps a second.
 func (s *Composer) setTraffic(m *Message, t hotline.Traffic, readers []hotline.Party) error {
 	if len(t.Rows) > hotline.MaxTrafficRows/2 {
-		// before suite 3, rows share their room with indicators
+		// The limit can be reached early, because before suite 3 observations count against the
+		// limit on indicators.
 		rank, seen := map[hotline.TrafficRow]int{}, map[string]int{}
 		for _, row := range t.Rows {
 			rank[row] = seen[row.Target]
@@ -421,7 +433,7 @@ func (s *Composer) setTraffic(m *Message, t hotline.Traffic, readers []hotline.P
 		return invalidBodyFailure(err)
 	}
 	if cut := len(t.Rows) - len(hotline.TrafficOf(m.Body).Rows); cut > 0 {
-		m.remark("rows-cut", "count", strconv.Itoa(cut))
+		m.addRemark("rows-cut", "count", strconv.Itoa(cut))
 	}
 	return nil
 }

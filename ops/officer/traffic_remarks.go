@@ -18,7 +18,7 @@ type remark struct {
 	args []string
 }
 
-func (m *Message) remark(name string, args ...string) {
+func (m *Message) addRemark(name string, args ...string) {
 	m.remarks = append(m.remarks, remark{name, args})
 }
 
@@ -31,21 +31,21 @@ func (m *Message) Remarks(b *codebook.Book) (list []string) {
 	return list
 }
 
-func (m *Message) remarkPasted(p *indicators.Paste, at hotline.Time) {
+func (m *Message) addPasteRemarks(p *indicators.Paste, at hotline.Time) {
 	if p.Undated > 0 {
-		m.remark("rows-undated", "count", strconv.Itoa(p.Undated), "time", view.Clock(at))
+		m.addRemark("rows-undated", "count", strconv.Itoa(p.Undated), "time", view.Clock(at))
 	}
 	if p.Unzoned > 0 {
-		m.remark("rows-unzoned")
+		m.addRemark("rows-unzoned")
 	}
 	if len(p.Unneeded) > 0 {
-		m.remark("rows-columns", "list", view.OneLine(strings.Join(p.Unneeded, ", ")))
+		m.addRemark("rows-columns", "list", view.OneLine(strings.Join(p.Unneeded, ", ")))
 	}
 }
 
-// remarkFuture counts the rows dated after now. They are not refused, because a wrong clock must
-// not hold up a warning.
-func (m *Message) remarkFuture(t hotline.Traffic, now hotline.Time) {
+// addFutureRowsRemark tells the author how many observations are dated in the future. They are not
+// refused, because a wrong clock must not hold up a warning.
+func (m *Message) addFutureRowsRemark(t hotline.Traffic, now hotline.Time) {
 	count, latest := 0, hotline.Time(0)
 	for _, row := range t.Rows {
 		if at := max(row.First, row.Last); at > now+hotline.Time(hotline.SkewMark.Milliseconds()) {
@@ -53,18 +53,19 @@ func (m *Message) remarkFuture(t hotline.Traffic, now hotline.Time) {
 		}
 	}
 	if count > 0 {
-		m.remark("rows-future", "count", strconv.Itoa(count), "time", view.Clock(latest))
+		m.addRemark("rows-future", "count", strconv.Itoa(count), "time", view.Clock(latest))
 	}
 }
 
-// remarkWithheld names the targets that a list assigns to a reader, and those that no reader gets.
-func (m *Message) remarkWithheld(r *routing, kept hotline.Traffic) {
+// addWithheldTargetsRemarks tells the author which targets a list of networks assigns to a reader,
+// and which go to no reader.
+func (m *Message) addWithheldTargetsRemarks(r *targetRouter, kept hotline.Traffic) {
 	type cause struct{ name, parties string }
 	var order []cause
 	targets := map[cause][]string{}
 	for _, row := range r.traffic.Rows {
-		addr := addressOf(row.Target)
-		owners := r.of(addr)
+		addr := parseAddrOrZero(row.Target)
+		owners := r.claimantsOf(addr)
 		_, settled := r.settled[addr]
 		c := cause{"rows-other", view.JoinParties(owners)}
 		switch isKept := slices.Contains(kept.Rows, row); {
@@ -89,13 +90,13 @@ func (m *Message) remarkWithheld(r *routing, kept hotline.Traffic) {
 		if len(list) > hotline.MaxTrafficRows {
 			list[hotline.MaxTrafficRows] = "…"
 		}
-		m.remark(c.name, "list", strings.Join(list, ", "), "parties", c.parties)
+		m.addRemark(c.name, "list", strings.Join(list, ", "), "parties", c.parties)
 	}
 }
 
-func (m *Message) remarkHidden(hidden []string) {
+func (m *Message) addHiddenTargetsRemark(hidden []string) {
 	if len(hidden) > 0 {
-		m.remark("targets-hidden", "list", strings.Join(hidden, ", "))
+		m.addRemark("targets-hidden", "list", strings.Join(hidden, ", "))
 	}
 }
 

@@ -30,7 +30,9 @@ func hitMatches(h *hotline.Hit, word string) bool {
 		word = end.Addr().String()
 	}
 	if networks, err := strict.Networks(word); err == nil {
-		return slices.ContainsFunc(addresses, func(text string) bool { return contains(networks, addressOf(text)) })
+		return slices.ContainsFunc(addresses, func(text string) bool {
+			return anyNetworkContains(networks, parseAddrOrZero(text))
+		})
 	}
 	if direction := hotline.HitDirectionByName(word); direction != 0 {
 		return h.Direction == direction
@@ -39,7 +41,7 @@ func hitMatches(h *hotline.Hit, word string) bool {
 		return true
 	}
 	texts := slices.Concat(h.Signatures, hotline.Strings(h.SeenFrom()), []string{h.Protocol, h.Sensor, h.Reporter})
-	if strings.ContainsAny(word, ".:") { // the beginning of an address
+	if strings.ContainsAny(word, ".:") { // A word with a dot or colon may be part of an IP address.
 		texts = append(texts, addresses...)
 	}
 	return slices.ContainsFunc(texts, func(text string) bool { return strings.Contains(strings.ToLower(text), word) })

@@ -67,8 +67,9 @@ func (s *Signer) TryLine(ctx context.Context, to hotline.Party) (*Trial, error) 
 				return t, nil
 			}
 		}
-		// The pause adds to the result, so it is a small fraction of the time so far. A watch would
-		// be less exact: a follower emits the event only after the leader's next heartbeat.
+		// The pause inflates the measured time, so keep it a small fraction of the time so far.
+		// Waiting for an event would be less exact: a follower emits it only after the leader's
+		// next heartbeat.
 		if !sleep.For(ctx, min(max(s.now().Sub(begin)/20, time.Millisecond), trialPause)) {
 			return nil, Refuse(codeUnreachable, "hotline show "+t.ID.Short()+" tells when it arrives",
 				"%s has not confirmed the test yet", to)

@@ -13,44 +13,44 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// Warning is the plan of one act that leads from a hit, an inquiry or the officer's own observation
-// to an alert: a detection, an assessment and an alert, without those that the log has already.
+// Warning is the plan for going from a hit, an inquiry or the officer's own observation to an
+// alert. It consists of a detection, an assessment and an alert, except those already in the log.
 // [Composer.PlanWarning] makes it, and [Signer.Warn] carries it out.
 type Warning struct {
 	Case *hotline.CaseID // nil until the detection can be made
-	// Questions holds all that the remaining steps can be told, in the order of asking.
+	// Questions holds every question of the remaining steps, in the order in which to ask them.
 	Questions []Question
-	// Missing holds the unanswered questions that an officer should see. Steps uses their proposed
-	// answers. If one must be answered and has none, Steps is empty and Err says so.
+	// Missing holds the unanswered questions that an officer should see. Steps is built with their
+	// defaults. If a required one has no default, Steps is empty and Err reports that.
 	Missing []Question
 	// Hit and Traffic are those of the detection. They are empty until it can be made.
 	Hit     *hotline.Hit
 	Traffic hotline.Traffic
-	// Victims says whose the targets are by the lists of networks. It is nil if there are no
-	// targets.
+	// Victims says which party owns each target, according to the parties' lists of networks. It is
+	// nil if there are no targets.
 	Victims *Victims
 	NoLists bool // no other party's list of networks is in our log
 
-	Done  []WarningStep // signed before, the oldest first
+	Done  []WarningStep // statements that are already signed, oldest first
 	Steps []WarningStep // to be signed, in this order
 	Below bool          // the case is below the threshold, so no one is warned
 
-	// Due is when the alert must have left, if Steps begins that duty. With Automatic set, the
-	// group then sends the assessment by itself.
+	// Due is the deadline for the alert, if Steps starts the duty to alert. If Automatic is set,
+	// the group sends the assessment by itself at that time.
 	Due       hotline.Time
 	Automatic bool
 
-	composer *Composer // reads the log with Steps in it
+	composer *Composer // sees the planned Steps as if they were logged
 	source   *warningSource
 	proposed bool // made by ProposeWarning
 	messages []*Message
-	unsigned []*Unsigned // one for each message
+	unsigned []*Unsigned // the prepared statement for each element of messages
 }
 
 // WarningStep is one statement of a warning.
 type WarningStep struct {
 	Statement *hotline.Statement
-	Body      hotline.Body     // nil in Done
+	Body      hotline.Body     // nil for a step in Warning.Done
 	WaitsFor  *hotline.Officer // the releaser of a draft, or nil
 }
 
@@ -118,20 +118,21 @@ func (s *Composer) PlanWarning(ctx context.Context, about string, given Answers)
 	return s.planWarning(ctx, about, &warningPlanner{given: given})
 }
 
-// ProposeWarning is like PlanWarning, for a desk that shows all questions at once. There the
-// officer sees each proposal, so it also proposes the coded facts that claim least, and the
-// releaser named by onDuty.
+// ProposeWarning is like PlanWarning, for a form that shows all questions at once. Since the
+// officer sees every default there, it also proposes neutral coded facts, such as "not assessed",
+// and onDuty as the releaser.
 func (s *Composer) ProposeWarning(ctx context.Context, about string, given Answers, onDuty string) (*Warning, error) {
 	given = maps.Clone(given)
 	if s.mustNotify(given) {
-		// it may be left over from other answers, and the form no longer asks
+		// The convention requires notification, so drop any verdict left over from earlier answers:
+		// the form no longer shows that field.
 		delete(given, "verdict")
 	}
 	return s.planWarning(ctx, about, &warningPlanner{given: given, proposes: true, onDuty: onDuty})
 }
 
 func (s *Composer) planWarning(ctx context.Context, about string, p *warningPlanner) (*Warning, error) {
-	p.Composer = s.planning()
+	p.Composer = s.copyForPlanning()
 	p.w = &Warning{composer: p.Composer, proposed: p.proposes}
 	if !s.MaySign(FormOf(hotline.KindAssessment)) {
 		return p.w, Say(hotline.CodeRole, "hotline documents lists the names", "not-operator", "officer", s.Self.Name)
@@ -141,7 +142,8 @@ func (s *Composer) planWarning(ctx context.Context, about string, p *warningPlan
 		return p.w, err
 	}
 	p.w.Case, p.w.Done = p.w.source.in, p.w.source.done
-	for _, stage := range []func(context.Context) error{p.detect, p.address, p.assess, p.alert} {
+	for _, stage := range []func(context.Context) error{p.planDetection, p.chooseAddressees,
+		p.planAssessment, p.planAlert} {
 		if err = stage(ctx); err != nil {
 			break
 		}
@@ -165,12 +167,12 @@ type warningPlanner struct {
 
 	to       []hotline.Party
 	targets  []string // the targets that the officer assigns to the one addressee
-	assessed bool     // this act has an assessment
+	assessed bool     // the plan includes a new assessment
 }
 
-// ask adds a question unless an earlier form has it. It is missing if it has no answer, and is
-// either required without a proposal, or always put to the officer.
-func (p *warningPlanner) ask(q Question, always bool) {
+// addQuestion adds a question to the plan, unless an earlier form has added it. An unanswered
+// question also goes into Missing if always is set, or if it is required and has no default.
+func (p *warningPlanner) addQuestion(q Question, always bool) {
 	if slices.ContainsFunc(p.w.Questions, func(have Question) bool { return have.Name == q.Name }) {
 		return
 	}
@@ -187,7 +189,8 @@ func (p *warningPlanner) orderQuestions() {
 	order := []string{"observation", "required text", "to", "target", "precedence", "answer", "always", "verdict",
 		"", "text", "releaser"}
 	rank := func(q Question) int {
-		if q.Name == "text" && q.Must { // it is all that the detection holds
+		if q.Name == "text" && q.Must {
+			// A required text comes early, because it is then the detection's only content.
 			return slices.Index(order, "required text")
 		}
 		if i := slices.Index(order, q.Name); i >= 0 {
@@ -200,8 +203,8 @@ func (p *warningPlanner) orderQuestions() {
 	}
 }
 
-// answersFor returns the given answers that a form takes.
-func (p *warningPlanner) answersFor(f *Form) Answers {
+// answersForForm returns the given answers that a form takes.
+func (p *warningPlanner) answersForForm(f *Form) Answers {
 	a := Answers{}
 	for _, field := range f.Fields() {
 		if list, ok := p.given[field.Name]; ok {
@@ -209,7 +212,8 @@ func (p *warningPlanner) answersFor(f *Form) Answers {
 		}
 	}
 	if f.Kind != hotline.KindDetection && !p.w.source.named {
-		delete(a, "observation") // the detection has the rows, and each party inherits its own
+		// Observations go into the detection; later statements inherit each party's own from there.
+		delete(a, "observation")
 	}
 	if f.Kind != hotline.KindDetection && p.targets != nil {
 		a["target"] = p.targets
@@ -217,8 +221,9 @@ func (p *warningPlanner) answersFor(f *Form) Answers {
 	return a
 }
 
-// questionsOf returns the questions of a form, with the proposals of the case if there is one yet.
-func (p *warningPlanner) questionsOf(ctx context.Context, f *Form, a Answers) ([]Question, error) {
+// questionsForForm returns the questions of a form, with the proposals of the case if there is one
+// yet.
+func (p *warningPlanner) questionsForForm(ctx context.Context, f *Form, a Answers) ([]Question, error) {
 	if p.w.Case == nil || f.Kind == hotline.KindAlert && p.w.Err() != nil {
 		return p.Choices(f, a), nil
 	}
@@ -229,8 +234,8 @@ func (p *warningPlanner) questionsOf(ctx context.Context, f *Form, a Answers) ([
 	return g.Questions, nil
 }
 
-// add fills a form and adds its statements to the plan, unless a required answer is missing.
-func (p *warningPlanner) add(ctx context.Context, f *Form, about string, a Answers) error {
+// addStep fills a form and adds its statements to the plan, unless a required answer is missing.
+func (p *warningPlanner) addStep(ctx context.Context, f *Form, about string, a Answers) error {
 	if p.w.Err() != nil {
 		return nil
 	}
@@ -243,7 +248,7 @@ func (p *warningPlanner) add(ctx context.Context, f *Form, about string, a Answe
 		return err
 	}
 	for _, part := range append([]*Unsigned{u}, u.Further...) {
-		st, err := p.conn.plan(part)
+		st, err := p.conn.addPlannedStatement(part)
 		if err != nil {
 			return err
 		}
@@ -253,9 +258,9 @@ func (p *warningPlanner) add(ctx context.Context, f *Form, about string, a Answe
 	return nil
 }
 
-func (p *warningPlanner) detect(ctx context.Context) error {
+func (p *warningPlanner) planDetection(ctx context.Context) error {
 	src, f := p.w.source, FormOf(hotline.KindDetection)
-	a := p.answersFor(f)
+	a := p.answersForForm(f)
 	if src.in != nil {
 		return src.checkUnchanged(a)
 	}
@@ -271,17 +276,19 @@ func (p *warningPlanner) detect(ctx context.Context) error {
 		switch q.Name {
 		case "text":
 			q.Label, q.Words = "write.warn-ask-text", hotline.MaxAlertWords
-			q.Must = own && len(a.values("observation")) == 0
+			q.Must = own && len(a.nonEmptyValues("observation")) == 0
 		case "observation":
 			q.Label = "write.warn-ask-rows"
 		}
-		p.ask(q, q.Name == "precedence" || q.Name == "text" || q.Name == "observation" && own && a.Text("text") == "")
+		p.addQuestion(q, q.Name == "precedence" || q.Name == "text" ||
+			q.Name == "observation" && own && a.Text("text") == "")
 	}
-	return p.add(ctx, f, src.about, a)
+	return p.addStep(ctx, f, src.about, a)
 }
 
-// address settles whom to warn. The lists of networks only propose: each is a party's own claim.
-func (p *warningPlanner) address(ctx context.Context) error {
+// chooseAddressees determines whom to warn. The lists of networks only supply a default, because
+// each list is a party's unverified claim.
+func (p *warningPlanner) chooseAddressees(ctx context.Context) error {
 	src := p.w.source
 	proposed, err := p.proposeParties(ctx)
 	if err != nil {
@@ -295,26 +302,26 @@ func (p *warningPlanner) address(ctx context.Context) error {
 	} else if len(q.Choices) > 2 {
 		q.Choices = append(q.Choices, Choice{Answer: Everybody, Text: "write.everybody"})
 	}
-	below := p.verdict() == hotline.BelowThreshold
+	below := p.effectiveVerdict() == hotline.BelowThreshold
 	q.Must = !below
 	settled := len(src.notified) > 0 && len(q.Usual) == len(src.notified)
-	p.ask(q, !settled && !below)
+	p.addQuestion(q, !settled && !below)
 	chosen := Answers{"to": q.Usual}
-	if list := p.given.values("to"); len(list) > 0 {
+	if list := p.given.nonEmptyValues("to"); len(list) > 0 {
 		chosen["to"] = list
 	} else if _, emptied := p.given["to"]; emptied && p.proposes && !below {
 		return SayWrong("to", "no-addressee")
 	}
 	m := &Message{Kind: hotline.KindAlert, Status: src.status}
-	if m.To, err = chosen.parties("to"); err != nil {
+	if m.To, err = chosen.parseParties("to"); err != nil {
 		return err
 	}
 	if len(p.w.messages) > 0 {
 		m.Status = p.w.messages[0].Status
 	}
 	p.expandEverybody(m)
-	if p.to = uniqueSortedParties(m.To); len(p.to) == 1 && !below && len(without(p.to, src.notified)) == 1 {
-		p.askTargets()
+	if p.to = uniqueSortedParties(m.To); len(p.to) == 1 && !below && len(subtractParties(p.to, src.notified)) == 1 {
+		p.addTargetsQuestion()
 	}
 	return nil
 }
@@ -333,7 +340,7 @@ func (p *warningPlanner) proposeParties(ctx context.Context) (list []hotline.Par
 	if d.Hit != nil {
 		usual := Answers{}
 		usual.addHitDefaults(d.Hit)
-		if list, err = usual.parties("notify"); err != nil {
+		if list, err = usual.parseParties("notify"); err != nil {
 			return nil, err
 		}
 	}
@@ -369,19 +376,19 @@ func (w *Warning) unlistedTargets() (list []string) {
 	return list
 }
 
-// askTargets asks whether the targets that no party lists are those of the one addressee. That is
-// proposed only to an officer who has named both the rows and the party.
-func (p *warningPlanner) askTargets() {
+// addTargetsQuestion asks whether the targets that no party claims belong to the only addressee.
+// The default is yes only if the officer has entered both the observations and the addressee.
+func (p *warningPlanner) addTargetsQuestion() {
 	unlisted := strings.Join(p.w.unlistedTargets(), ",")
 	if unlisted == "" {
 		return
 	}
 	q := Question{Field: Field{Name: "target"}, Label: "write.warn-ask-target",
 		Choices: []Choice{{Answer: unlisted, Text: "say.yes", Words: "y"}, {Text: "say.no", Words: "n"}}}
-	if len(p.given.values("observation")) > 0 && p.given.Text("to") != "" {
+	if len(p.given.nonEmptyValues("observation")) > 0 && p.given.Text("to") != "" {
 		q.Usual = []string{unlisted}
 	}
-	p.ask(q, true)
+	p.addQuestion(q, true)
 	answer, ok := p.given["target"]
 	if !ok {
 		answer = q.Usual
@@ -389,12 +396,12 @@ func (p *warningPlanner) askTargets() {
 	p.targets = strings.Split(strings.Join(answer, ","), ",")
 }
 
-// verdict returns the given verdict, or that of the log, or else the one that follows from the
-// decision questions. It returns 0 while these have no answer.
-func (p *warningPlanner) verdict() (v hotline.Verdict) {
+// effectiveVerdict returns the given verdict, or that of the log, or else the one that follows from
+// the decision questions. It returns 0 while these have no answer.
+func (p *warningPlanner) effectiveVerdict() (v hotline.Verdict) {
 	src, c := p.w.source, p.Convention()
 	switch {
-	case setCode(p.given, "verdict", verdictWords, &v) != nil || v != 0:
+	case parseCodeInto(p.given, "verdict", verdictWords, &v) != nil || v != 0:
 		return v
 	case src.newest != nil:
 		return src.newest.Verdict
@@ -406,9 +413,9 @@ func (p *warningPlanner) verdict() (v hotline.Verdict) {
 	return 0
 }
 
-func (p *warningPlanner) assess(ctx context.Context) error {
-	src, f, verdict := p.w.source, FormOf(hotline.KindAssessment), p.verdict()
-	notify := without(p.to, src.notified, src.alerted)
+func (p *warningPlanner) planAssessment(ctx context.Context) error {
+	src, f, verdict := p.w.source, FormOf(hotline.KindAssessment), p.effectiveVerdict()
+	notify := subtractParties(p.to, src.notified, src.alerted)
 	p.w.Below = verdict == hotline.BelowThreshold
 	switch {
 	case p.w.Below && p.mustNotify(p.given):
@@ -419,21 +426,21 @@ func (p *warningPlanner) assess(ctx context.Context) error {
 	case !p.w.Below && len(src.notified) > 0 && (len(notify) == 0 || p.Convention().Suite < hotline.Suite2):
 		return nil // suite 1 has one assessment, but an alert may go to further parties
 	}
-	a := src.judgement(p.Convention())
-	maps.Copy(a, p.answersFor(f))
+	a := src.answersFromAssessment(p.Convention())
+	maps.Copy(a, p.answersForForm(f))
 	if verdict != 0 && a.Text("verdict") == "" {
 		a["verdict"] = verdictWords[verdict-1:][:1]
 	}
 	if !p.w.Below {
 		a["notify"] = hotline.Strings(notify)
 	}
-	questions, err := p.questionsOf(ctx, f, a)
+	questions, err := p.questionsForForm(ctx, f, a)
 	if err != nil {
 		return err
 	}
 	for _, q := range questions {
 		if p.proposes && q.Must && len(q.Usual) == 0 {
-			q.Usual = p.modestAnswer(q.Name)
+			q.Usual = p.neutralDefault(q.Name)
 		}
 		usual := q.Usual
 		if list, ok := a[q.Name]; ok {
@@ -442,38 +449,40 @@ func (p *warningPlanner) assess(ctx context.Context) error {
 			a[q.Name] = usual
 		}
 		if _, own := p.given["note"]; q.Name == "note" && !own {
-			a["note"] = []string{strings.Join(slices.Concat(p.given.values("text"), usual), "\n")}
-			q.Usual = a.values("note")
+			a["note"] = []string{strings.Join(slices.Concat(p.given.nonEmptyValues("text"), usual), "\n")}
+			q.Usual = a.nonEmptyValues("note")
 		}
-		// Under the threshold the officer decides. Before the answers, the verdict is not yet open.
+		// Below the convention's threshold the officer chooses the verdict, but only after
+		// answering the decision questions.
 		open := q.Name == "verdict" && src.newest == nil && verdict != 0 && !p.mustNotify(a)
 		if q.Name == "verdict" && verdict == 0 {
 			q.Must = false
 		}
 		if q.Name != "notify" && q.Name != "target" {
-			p.ask(q, open)
+			p.addQuestion(q, open)
 		}
 	}
 	if p.w.Case == nil {
 		return nil
 	}
 	p.assessed = true
-	if err := p.add(ctx, f, p.w.Case.ID.String(), a); err != nil || p.w.Below || p.w.Err() != nil {
+	if err := p.addStep(ctx, f, p.w.Case.ID.String(), a); err != nil || p.w.Below || p.w.Err() != nil {
 		return err
 	}
 	m := p.w.messages[len(p.w.messages)-1]
-	p.w.Due, p.w.Automatic = p.alertDue(m.Precedence, cmp.Or(src.opened, p.Time())), p.sendsAutomaticAlerts()
+	p.w.Due, p.w.Automatic = p.alertDeadline(m.Precedence, cmp.Or(src.opened, p.Time())), p.sendsAutomaticAlerts()
 	return nil
 }
 
 // recentEvent is how long after its last sighting an event is proposed as ongoing.
 const recentEvent = hotline.Time(time.Hour / time.Millisecond)
 
-// modestAnswer returns the coded fact that claims least, or nil if the officer must say.
-func (p *warningPlanner) modestAnswer(name string) []string {
+// neutralDefault returns the default for a coded fact that asserts the least, such as "not
+// assessed", or nil if the officer must choose.
+func (p *warningPlanner) neutralDefault(name string) []string {
 	code := map[string]int{"nature": natureNotAssessed, "category": categoryOther, "relation": relationUnknown}[name]
 	if name == "state" {
-		last := p.Time() // without rows, the officer reports what they see now
+		last := p.Time() // Without observations, assume that the officer reports a current event.
 		if rows := p.w.Traffic.Rows; len(rows) > 0 {
 			last = 0
 			for _, row := range rows {
@@ -490,23 +499,23 @@ func (p *warningPlanner) modestAnswer(name string) []string {
 	return []string{codeWords[name][code-1]}
 }
 
-func (p *warningPlanner) alert(ctx context.Context) error {
+func (p *warningPlanner) planAlert(ctx context.Context) error {
 	f := FormOf(hotline.KindAlert)
-	to := without(p.to, p.w.source.alerted)
+	to := subtractParties(p.to, p.w.source.alerted)
 	if p.w.Below || len(to) == 0 && len(p.to) > 0 {
 		return nil
 	}
-	a := p.answersFor(f)
+	a := p.answersForForm(f)
 	if a["to"] = hotline.Strings(to); p.assessed {
-		delete(a, "target") // the assessment has settled them
+		delete(a, "target") // The assessment has already assigned the targets to parties.
 	}
-	questions, err := p.questionsOf(ctx, f, a)
+	questions, err := p.questionsForForm(ctx, f, a)
 	if err != nil {
 		return err
 	}
 	for _, q := range questions {
 		switch q.Name {
-		case "releaser": // going alone is never the default
+		case "releaser": // Sending without a second officer is never the default.
 			if q.Must = q.Must || len(q.Choices) > 0; len(q.Choices) == 1 {
 				q.Usual = []string{q.Choices[0].Answer}
 			} else if slices.Contains(q.Choices, Choice{Answer: p.onDuty}) {
@@ -522,22 +531,22 @@ func (p *warningPlanner) alert(ctx context.Context) error {
 		if _, ok := a[q.Name]; !ok && (q.Name == "releaser" || q.Name == "text") {
 			a[q.Name] = q.Usual
 		}
-		p.ask(q, q.Name == "text" && len(q.Usual) == 0)
+		p.addQuestion(q, q.Name == "text" && len(q.Usual) == 0)
 	}
 	if p.w.Case == nil {
 		return nil
 	}
-	return p.add(ctx, f, p.w.Case.ID.String(), a)
+	return p.addStep(ctx, f, p.w.Case.ID.String(), a)
 }
 
-// without returns the parties of list that are in none of the others.
-func without(list []hotline.Party, others ...[]hotline.Party) []hotline.Party {
+// subtractParties returns the parties of list that are in none of the others.
+func subtractParties(list []hotline.Party, others ...[]hotline.Party) []hotline.Party {
 	all := slices.Concat(others...)
 	return slices.DeleteFunc(slices.Clone(list), func(p hotline.Party) bool { return slices.Contains(all, p) })
 }
 
-// Claims returns sentences that say whose the targets are by the lists of networks, for the officer
-// who chooses the addressees.
+// Claims returns sentences that tell the officer, who chooses the addressees, which party's list of
+// networks contains each target.
 func (w *Warning) Claims(b *codebook.Book) (list []string) {
 	if w.Victims == nil {
 		return nil
@@ -570,7 +579,7 @@ func (w *Warning) Claims(b *codebook.Book) (list []string) {
 	return list
 }
 
-// listTargets lists the targets of rows, each once.
+// listTargets lists the target addresses of observations, each once.
 func listTargets(rows []hotline.TrafficRow) string {
 	var list []string
 	for _, row := range rows {

@@ -17,10 +17,10 @@ import (
 	"example.org/hotline/ops/sensor"
 )
 
-// warningSource is what a warning is about, and how far the log says that it has come.
+// warningSource holds what a warning is about, and which of its steps are already in the log.
 type warningSource struct {
 	about string
-	named bool   // about names the case itself
+	named bool   // the officer named an existing case, not a hit or an inquiry
 	path  string // file that remembers the case of an observation without a hit, or ""
 	given Answers
 
@@ -29,21 +29,22 @@ type warningSource struct {
 	opened   hotline.Time
 	done     []WarningStep
 	newest   *hotline.Header // the newest assessment, or nil
-	facts    *hotline.Facts  // its facts, or nil
-	notified []hotline.Party // named by the assessments in force
-	alerted  []hotline.Party // with an alert or a draft that stands
+	facts    *hotline.Facts  // the facts of the newest assessment, or nil
+	notified []hotline.Party // parties that the assessments in force notify
+	alerted  []hotline.Party // parties that have an unretracted alert, or a draft of one
 }
 
-// findWarningSource finds the case that about has led to, if any, and reads its progress.
+// findWarningSource finds the case, if any, that was already opened for the hit, inquiry or
+// observation, and reads which steps are done.
 func (s *Composer) findWarningSource(ctx context.Context, about string, given Answers) (*warningSource, error) {
 	src := &warningSource{about: about, given: given, status: hotline.Actual}
 	var id hotline.ID
 	var err error
 	if about == "" {
-		src.path = s.observationPath(given)
-		id, err = s.rememberedCase(ctx, src.path)
+		src.path = s.observationStatePath(given)
+		id, err = s.readRememberedCase(ctx, src.path)
 	} else {
-		id, src.named, err = s.caseOf(ctx, about)
+		id, src.named, err = s.findCaseDetection(ctx, about)
 	}
 	if err != nil || id.IsZero() {
 		return src, err
@@ -51,17 +52,18 @@ func (s *Composer) findWarningSource(ctx context.Context, about string, given An
 	return src, s.readProgress(ctx, src, id)
 }
 
-// observationPath returns the file of the act that reports an observation. The log cannot tell a
-// repeated command from a new event, because a row without a time gets the time of each attempt.
-func (s *Composer) observationPath(given Answers) string {
+// observationStatePath returns the path of the file that remembers the case opened for an officer's
+// own observation. The log cannot tell a repeated command from a new event, because an undated
+// observation gets the time of each attempt.
+func (s *Composer) observationStatePath(given Answers) string {
 	seen := []string{strings.Join(given["observation"], "\n"), given.Text("text"), given.Text("detected"),
 		strings.ToUpper(given.Text("status"))}
 	name := hotline.ID(sha256.Sum256(hotline.MustMarshal(seen)))
 	return filepath.Join(s.Settings.Home, actsDir, name.String())
 }
 
-// rememberedCase returns the detection that a file names, if it is recent and in the log.
-func (s *Composer) rememberedCase(ctx context.Context, path string) (none hotline.ID, err error) {
+// readRememberedCase returns the detection that a file names, if it is recent and in the log.
+func (s *Composer) readRememberedCase(ctx context.Context, path string) (none hotline.ID, err error) {
 	b, err := ceremony.ReadFile(path, hotline.MaxDeskMessage)
 	if errors.Is(err, fs.ErrNotExist) {
 		return none, nil
@@ -80,9 +82,10 @@ func (s *Composer) rememberedCase(ctx context.Context, path string) (none hotlin
 	return id, err
 }
 
-// caseOf returns the detection of the case that a hit, an inquiry or a statement belongs to. It is
-// zero for a hit or an inquiry that no one has adopted. named is set for a statement of the case.
-func (s *Composer) caseOf(ctx context.Context, about string) (id hotline.ID, named bool, err error) {
+// findCaseDetection returns the detection of the case that a hit, an inquiry or a statement belongs
+// to. It is zero for a hit or an inquiry that no one has adopted. named is set for a statement of
+// the case.
+func (s *Composer) findCaseDetection(ctx context.Context, about string) (id hotline.ID, named bool, err error) {
 	since, key := s.Time()-hotline.Time(repeatSpan.Milliseconds()), about
 	_, noHit := s.reader.Hit(ctx, statementIDPart(about))
 	if !isNotFound(noHit) {
@@ -103,10 +106,10 @@ func (s *Composer) caseOf(ctx context.Context, about string) (id hotline.ID, nam
 	case st.InCase() != nil && st.InCase().Party == s.Party():
 		return st.InCase().ID, true, nil
 	default:
-		return id, false, notAdoptable(st)
+		return id, false, notAdoptableError(st)
 	}
 	// Unlike Reported, this search fails if it cannot read: a miss would open a second case.
-	err = s.conn.search(ctx, desk.InboxRequest{Kinds: []hotline.Kind{hotline.KindDetection}, Since: since},
+	err = s.conn.scanLog(ctx, desk.InboxRequest{Kinds: []hotline.Kind{hotline.KindDetection}, Since: since},
 		func(it *desk.InboxItem) (bool, error) {
 			if it.Kind != hotline.KindDetection || it.From != s.Party() {
 				return it.Time >= since, nil
@@ -138,10 +141,10 @@ func (s *Composer) readProgress(ctx context.Context, src *warningSource, id hotl
 		return err
 	}
 	if opening.Header.Kind != hotline.KindDetection {
-		return notAdoptable(opening)
+		return notAdoptableError(opening)
 	}
 	src.in, src.status, src.opened = opening.InCase(), opening.Header.Status, v.Item.Time
-	history, err := s.reader.History(ctx, v)
+	history, err := s.reader.StatementsInCase(ctx, v)
 	if err != nil {
 		return err
 	}
@@ -162,13 +165,14 @@ func (s *Composer) readProgress(ctx context.Context, src *warningSource, id hotl
 			}
 		}
 	}
-	if len(src.alerted) == 0 && len(without(src.notified, s.retractedSinceAssessment(history))) == 0 &&
+	if len(src.alerted) == 0 && len(subtractParties(src.notified, s.retractedSinceAssessment(history))) == 0 &&
 		len(src.notified) > 0 {
-		src.newest, src.facts, src.notified = nil, nil, nil // the ledger wants a new assessment first
+		// All alerts were retracted, so the ledger requires a new assessment before the next one.
+		src.newest, src.facts, src.notified = nil, nil, nil
 	}
 	for _, d := range drafts {
 		logged := slices.ContainsFunc(history, func(it desk.InboxItem) bool { return it.ID == d.Statement.ID })
-		if h := &d.Statement.Header; isAlertIn(h, src.in) && !logged {
+		if h := &d.Statement.Header; isAlertInCase(h, src.in) && !logged {
 			src.done = append(src.done, WarningStep{Statement: d.Statement, WaitsFor: s.Directory().Officer(d.Next())})
 			src.alerted = append(src.alerted, h.To...)
 		}
@@ -193,14 +197,14 @@ func (s *Composer) retractedSinceAssessment(history []desk.InboxItem) (list []ho
 	return list
 }
 
-func isAlertIn(h *hotline.Header, in *hotline.CaseID) bool {
+func isAlertInCase(h *hotline.Header, in *hotline.CaseID) bool {
 	return h.Kind == hotline.KindAlert && h.Case != nil && *h.Case == *in
 }
 
 // checkUnchanged refuses an answer that contradicts the detection in the log.
 func (src *warningSource) checkUnchanged(a Answers) error {
 	status, opening := src.status, &src.done[0].Statement.Header
-	if err := setCode(a, "status", statusWords, &status); err != nil {
+	if err := parseCodeInto(a, "status", statusWords, &status); err != nil {
 		return err
 	}
 	if status != src.status {
@@ -209,16 +213,17 @@ func (src *warningSource) checkUnchanged(a Answers) error {
 	if a.Text("detected") == "" {
 		return nil
 	}
-	t, err := a.time("detected")
+	t, err := a.parseTime("detected")
 	if err == nil && t != opening.Detected {
 		err = SayWrong("detected", "signed-before", "id", src.in.ID.Short())
 	}
 	return err
 }
 
-// judgement returns the decisions and coded facts of the assessment in force, so that one for
-// further parties need not ask again. Free text stays out, as it may describe another victim.
-func (src *warningSource) judgement(c *hotline.SignedConvention) Answers {
+// answersFromAssessment returns the decisions and coded facts of the assessment in force, so that
+// one for further parties need not ask again. Free text stays out, as it may describe another
+// victim.
+func (src *warningSource) answersFromAssessment(c *hotline.SignedConvention) Answers {
 	a := Answers{}
 	if len(src.notified) == 0 || src.facts == nil || src.newest.ConventionVersion != c.Version {
 		return a
@@ -270,8 +275,9 @@ func (s *Signer) SettleWarnings(ctx context.Context) error {
 	return nil
 }
 
-// Warn signs and sends the steps of a warning in order. It returns what has reached the group, also
-// after an error; a new plan then holds the rest. It refuses a plan that a colleague has overtaken.
+// Warn signs and sends the steps of a warning in order. It returns what has reached the group, even
+// after an error; a new plan then holds the rest. It refuses the plan if the case has changed since
+// the plan was made.
 func (s *Signer) Warn(ctx context.Context, w *Warning) (list []*view.Sent, err error) {
 	if err := w.Err(); err != nil {
 		return nil, err
@@ -305,8 +311,8 @@ func (s *Signer) Warn(ctx context.Context, w *Warning) (list []*view.Sent, err e
 	return list, nil
 }
 
-// DraftsInCase returns the alerts of a case that wait for this officer, such as one for each
-// victim. id is the beginning of the case's id.
+// DraftsInCase returns the draft alerts of a case that wait for this officer, such as one for each
+// victim. id is a prefix of the case's id.
 func (s *Reader) DraftsInCase(ctx context.Context, id string) (list []*view.Draft, err error) {
 	all, err := s.Drafts(ctx)
 	if err != nil {
@@ -319,7 +325,7 @@ func (s *Reader) DraftsInCase(ctx context.Context, id string) (list []*view.Draf
 		if in == nil && h.Case != nil && strings.HasPrefix(h.Case.ID.String(), statementIDPart(id)) {
 			in = h.Case
 		}
-		if in == nil || !isAlertIn(h, in) || d.Next() != s.Self.Key.ID() || seen[d.Statement.ID] {
+		if in == nil || !isAlertInCase(h, in) || d.Next() != s.Self.Key.ID() || seen[d.Statement.ID] {
 			continue
 		}
 		whole, err := s.Draft(ctx, d.Statement.ID.String())

@@ -16,14 +16,14 @@ func (w *Warning) Consequences(p *view.Formatter) (list []string) {
 	say := func(text codebook.Key, args ...string) { list = append(list, p.Text(text, args...)) }
 	for _, u := range w.unsigned {
 		h := &u.Whole().Header
-		to := listNames(p, h.To)
+		to := joinPartyNames(p, h.To)
 		switch last := w.Steps[len(w.Steps)-1]; {
 		case h.Kind == hotline.KindDetection:
 			say("write.warn-detects")
 		case h.Verdict == hotline.BelowThreshold:
 			say("write.warn-below")
 		case h.Kind == hotline.KindAssessment:
-			say("write.warn-assesses", "parties", listNames(p, h.Notify), "time", p.Clock(w.Due))
+			say("write.warn-assesses", "parties", joinPartyNames(p, h.Notify), "time", p.Clock(w.Due))
 		case last.WaitsFor != nil:
 			say("write.warn-drafts", "parties", to, "releaser", last.WaitsFor.Name)
 		default:
@@ -42,14 +42,14 @@ func (w *Warning) Consequences(p *view.Formatter) (list []string) {
 	return list
 }
 
-// Unattended returns the one of the consequences that says how the assessment can reach other
+// Unattended returns the sentence of Consequences that says how the assessment can reach other
 // parties without a further signature, or "".
 func (w *Warning) Unattended(p *view.Formatter) string {
 	var parties []hotline.Party
 	for _, step := range w.Steps {
 		parties = append(parties, step.Statement.Header.Notify...)
 	}
-	switch notify := listNames(p, parties); {
+	switch notify := joinPartyNames(p, parties); {
 	case notify == "":
 	case !w.Automatic:
 		return p.Text("write.readers-sealed", "parties", notify)
@@ -61,8 +61,8 @@ func (w *Warning) Unattended(p *view.Formatter) string {
 	return ""
 }
 
-// listNames lists parties by name. A review leaves none of them out.
-func listNames(p *view.Formatter, parties []hotline.Party) string {
+// joinPartyNames lists parties by name. A review leaves none of them out.
+func joinPartyNames(p *view.Formatter, parties []hotline.Party) string {
 	var names []string
 	for _, party := range uniqueSortedParties(parties) {
 		names = append(names, p.PartyName(party))
@@ -84,12 +84,14 @@ func (s *Reader) Cautions(ctx context.Context, p *view.Formatter, w *Warning) (l
 	for i, u := range w.unsigned {
 		m, h := w.messages[i], &u.Whole().Header
 		var typed hotline.Body // only indicators that the officer gave are theirs to correct
-		if len(w.source.given.values("indicator")) > 0 {
+		if len(w.source.given.nonEmptyValues("indicator")) > 0 {
 			typed = m.Body
 		}
 		add(p.Cautions(m.Hit, typed)...)
 		for _, r := range m.remarks {
-			if r.name != "rows-listed" || !w.proposed { // a form shows Claims next to the addressees
+			if r.name != "rows-listed" || !w.proposed {
+				// Skip the remark on listed targets in a form, which shows Claims next to the
+				// addressees.
 				add(p.Say(r.name, r.args...))
 			}
 		}
@@ -97,7 +99,7 @@ func (s *Reader) Cautions(ctx context.Context, p *view.Formatter, w *Warning) (l
 		if w.source.in != nil {
 			add(s.Overtaken(ctx, p.Book, h))
 		}
-		add(planned.Unnamed(ctx, p.Book, h))
+		add(planned.UnassessedAddresseeWarning(ctx, p.Book, h))
 		if first := s.Reported(ctx, &u.Header, u.Body); first != nil {
 			text, _, _ := Explain(first).In(p.Book)
 			add(text)
@@ -106,9 +108,9 @@ func (s *Reader) Cautions(ctx context.Context, p *view.Formatter, w *Warning) (l
 	return list
 }
 
-// Unnamed returns a sentence if h is an alert to a party that no assessment of its case names.
-// Otherwise it returns "".
-func (s *Reader) Unnamed(ctx context.Context, b *codebook.Book, h *hotline.Header) string {
+// UnassessedAddresseeWarning returns a sentence if h is an alert to a party that no assessment of
+// its case names. Otherwise it returns "".
+func (s *Reader) UnassessedAddresseeWarning(ctx context.Context, b *codebook.Book, h *hotline.Header) string {
 	if h.Kind != hotline.KindAlert || h.Case == nil {
 		return ""
 	}
@@ -116,15 +118,15 @@ func (s *Reader) Unnamed(ctx context.Context, b *codebook.Book, h *hotline.Heade
 	defer cancel()
 	_, named, err := s.partiesToNotify(ctx, h.Case)
 	s.warn(err) // the parties that were not found count as unnamed
-	if others := without(h.To, named); len(others) > 0 {
+	if others := subtractParties(h.To, named); len(others) > 0 {
 		return b.Text("write.unnamed", "parties", b.List(hotline.Strings(others)))
 	}
 	return ""
 }
 
-// Alone returns a sentence if a statement that usually takes two officers leaves with one
-// signature. Otherwise it returns "".
-func Alone(b *codebook.Book, h *hotline.Header) string {
+// SingleSignerWarning returns a sentence if a statement that usually takes two officers leaves with
+// one signature. Otherwise it returns "".
+func SingleSignerWarning(b *codebook.Book, h *hotline.Header) string {
 	if rules := h.Kind.Rules(); len(h.Authors) > 1 || len(rules.Authors) < 2 || !rules.Delivered {
 		return ""
 	}
@@ -148,10 +150,11 @@ func (w *Warning) Review(p *view.Formatter) (list []WarningText) {
 				"assessed", "issued"}, r.Label) || r.Label == "detected" && x.Statement.Header.Case != nil
 		})
 	}
-	var shown []view.Row // by the assessment before, whose answers are the same
+	// rows that were shown for the previous assessment, which has the same answers
+	var shown []view.Row
 	for _, step := range w.Steps {
 		h := &step.Statement.Header
-		parties := listNames(p, slices.Concat(h.To, h.Notify))
+		parties := joinPartyNames(p, slices.Concat(h.To, h.Notify))
 		text := WarningText{Header: h, Rows: rowsOf(step)}
 		switch h.Kind {
 		case hotline.KindDetection:

@@ -43,8 +43,8 @@ func (s *Connection) Watch(ctx context.Context, event func(*desk.Event), lost fu
 	}
 }
 
-// hasNoLeader reports whether the node in use has lost its group. A node tells its watches when
-// another node of the group falls silent.
+// hasNoLeader reports whether the connected node knows of no Raft leader. Watch checks this when
+// the node reports that another node has fallen silent.
 func (s *Connection) hasNoLeader(ctx context.Context) bool {
 	v, err := s.Status(ctx)
 	return err == nil && v.Leader == ""

@@ -14,20 +14,20 @@ import (
 //
 // Deprecated: Use view.Fields.AddContent.
 func (p *Sheet) WriteContent(h *hotline.Header, body hotline.Body) {
-	p.WriteRows(p.fields().AddContent(h, body).Rows...)
+	p.WriteRows(p.newFields().AddContent(h, body).Rows...)
 }
 
 // WriteResult prints the result of a question.
 //
 // Deprecated: Use view.Fields.AddResult.
 func (p *Sheet) WriteResult(n *hotline.Count, now hotline.Time) {
-	p.WriteRows(p.fields().AddResult(n, now).Rows...)
+	p.WriteRows(p.newFields().AddResult(n, now).Rows...)
 }
 
 // WritePicture prints a picture.
 //
 // Deprecated: Use WriteBody.
-func (p *Sheet) WritePicture(of *hotline.Picture) { p.WriteRows(p.fields().AddBody(of).Rows...) }
+func (p *Sheet) WritePicture(of *hotline.Picture) { p.WriteRows(p.newFields().AddBody(of).Rows...) }
 
 // FirstWords forwards to the formatter.
 //

@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// envelopeLine returns a statement of an envelope as one line.
+// envelopeLine formats the statement in an envelope as one line.
 func (p *Sheet) envelopeLine(it *desk.EnvelopeItem) string {
 	if it.Kind == 0 {
 		return p.Isolate(it.ID.Short())
@@ -44,7 +44,8 @@ func (p *Sheet) WriteOutgoing(to hotline.Party, list []view.WrittenEnvelope, now
 	p.Line(p.Say("envelope-until", "party", string(to)))
 }
 
-// WriteIncoming prints the outcome of each envelope, and the answers to bring back.
+// WriteIncoming prints the outcome of reading each envelope, and the receipt files for the courier
+// to take back.
 func (p *Sheet) WriteIncoming(list []view.EnvelopeOutcome, answers []string) {
 	for i := range list {
 		o := &list[i]
@@ -67,7 +68,7 @@ func (p *Sheet) WriteIncoming(list []view.EnvelopeOutcome, answers []string) {
 	}
 }
 
-// envelopeWords holds the sentence for each result.
+// envelopeWords maps each outcome of reading an envelope to its sentence in the codebook.
 var envelopeWords = map[string]string{view.EnvelopeTaken: "envelope-taken", view.EnvelopeKnown: "envelope-known",
 	view.EnvelopeRejected:  "envelope-rejected",
 	view.EnvelopeReceipted: "envelope-receipted", view.EnvelopeRefused: "envelope-refused",

@@ -67,7 +67,9 @@ func (p *Sheet) ItemLine(it *desk.InboxItem) string {
 	if a := it.Ack; a != nil && a.Seats != 0 && a.Seats != it.Seats {
 		parts = append(parts, p.Formatter().Awaited(a.Seats))
 	}
-	if it.Title != "" { // last and quoted, so that the sender's words cannot pass for a column
+	if it.Title != "" {
+		// The title comes last and is quoted, so that the sender's text cannot be mistaken for
+		// another column.
 		parts = append(parts, `"`+p.Isolate(view.OneLine(it.Title))+`"`)
 	}
 	return strings.Join(parts, "  ")

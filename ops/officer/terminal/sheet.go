@@ -22,8 +22,9 @@ type Sheet struct {
 	Columns int            // terminal width; 0 if unknown or not a terminal
 	Zone    *time.Location // zone of the local time shown after UTC; nil for UTC only
 
-	widths  map[string]int // cached column widths, by codebook group
-	capture *[]view.Row    // set only by the deprecated Rows
+	widths map[string]int // cached column widths, by codebook group
+	// collects rows instead of printing them; set only by the deprecated function Rows
+	capture *[]view.Row
 }
 
 // NewSheet returns a sheet without colours.
@@ -34,7 +35,8 @@ func NewSheet(w io.Writer, b *codebook.Book) *Sheet {
 // Line prints one line.
 func (p *Sheet) Line(parts ...string) { fmt.Fprintln(p, strings.Join(parts, "  ")) }
 
-// Field prints a value, which must be isolated or in the reader's language, under a codebook label.
+// Field prints a value next to its codebook label. The value must be in the reader's language, or
+// wrapped in Unicode bidi isolates.
 func (p *Sheet) Field(label, value string) {
 	p.WriteRows(view.Row{Label: label, Name: p.Label(label), Value: value})
 }
@@ -132,10 +134,10 @@ func (p *Sheet) columnWidth(group string, most int) int {
 	return p.widths[group]
 }
 
-// Column pads a text of a group to the group's column.
+// Column pads text to the width of the longest text in a codebook group.
 func (p *Sheet) Column(group, text string) string { return Pad(text, p.columnWidth(group, 16)) }
 
-// Sign returns the sign of a status, in its colour.
+// Sign returns the symbol of a status (ACTUAL, EXERCISE or TEST), in that status's colour.
 func (p *Sheet) Sign(s hotline.Status) string { return p.Paint(s, p.Isolate(codebook.MarkOf(s).Sign)) }
 
 // Paint returns a text in the colour of a status.
@@ -146,7 +148,7 @@ func (p *Sheet) Paint(s hotline.Status, text string) string {
 	return codebook.MarkOf(s).Paint(text)
 }
 
-// Signed returns the sign and the word of a status.
+// Signed returns the symbol and the name of a status.
 func (p *Sheet) Signed(s hotline.Status) string { return p.Sign(s) + " " + p.Status(s) }
 
 // writeTable prints rows in columns as wide as their widest cell.

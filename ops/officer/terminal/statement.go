@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-func (p *Sheet) fields() *view.Fields { return p.Formatter().Fields() }
+func (p *Sheet) newFields() *view.Fields { return p.Formatter().Fields() }
 
 // writeHeading prints the first line of a statement.
 func (p *Sheet) writeHeading(st *hotline.Statement) {
@@ -29,14 +29,15 @@ func (p *Sheet) writeHeading(st *hotline.Statement) {
 // WriteStatement prints the header and the body of a statement. End the output with WriteMeaning.
 func (p *Sheet) WriteStatement(docs *ceremony.Documents, st *hotline.Statement, body hotline.Body) {
 	p.writeHeading(st)
-	p.WriteRows(p.fields().AddStatement(docs, st, body).Rows...)
+	p.WriteRows(p.newFields().AddStatement(docs, st, body).Rows...)
 }
 
-// WritePrepared is WriteStatement for an unsigned statement, which adds its own rows.
+// WritePrepared is like WriteStatement for an unsigned statement. The function add supplies the
+// rows to print.
 func (p *Sheet) WritePrepared(docs *ceremony.Documents, st *hotline.Statement,
 	add func(*view.Fields, *ceremony.Documents) *view.Fields) {
 	p.writeHeading(st)
-	p.WriteRows(add(p.fields(), docs).Rows...)
+	p.WriteRows(add(p.newFields(), docs).Rows...)
 }
 
 // WriteEntry prints a logged statement with its proofs, its case and its meaning.
@@ -45,16 +46,17 @@ func (p *Sheet) WriteEntry(docs *ceremony.Documents, v *desk.ShowView, st *hotli
 		p.Line(p.Word(codebook.Stages, "retracted"))
 	}
 	p.writeHeading(st)
-	p.WriteRows(p.fields().AddEntry(docs, v, st, body).Rows...)
+	p.WriteRows(p.newFields().AddEntry(docs, v, st, body).Rows...)
 	p.WriteMeaning(&st.Header, body, v)
 }
 
 // WriteMeaning prints the closing remarks on what a statement does not imply. v may be nil.
 func (p *Sheet) WriteMeaning(h *hotline.Header, body hotline.Body, v *desk.ShowView) {
-	rows := p.fields().AddMeaning(h, body, v).Rows
+	rows := p.newFields().AddMeaning(h, body, v).Rows
 	last := len(rows)
 	if p.Language() != codebook.English {
-		last-- // the remark on translated codes ends the output
+		// Hold back the last row, the remark on translated codes, so that it ends the output.
+		last--
 	}
 	p.WriteRows(rows[:last]...)
 	if n, most := len(h.To), policy.AddresseeLimit(h.Kind, h.Case); n > most {
@@ -74,7 +76,8 @@ func (p *Sheet) WriteCautions(h *hotline.Hit, body hotline.Body) {
 	}
 }
 
-// InboxLines returns a line for each row, and a second one for a row that represents many.
+// InboxLines returns a line for each inbox row, followed by a summary line if the row aggregates
+// several statements.
 func (p *Sheet) InboxLines(rows []view.InboxRow) (lines []string) {
 	for _, r := range rows {
 		if lines = append(lines, p.ItemLine(r.Item)); r.Folded != nil {
@@ -103,20 +106,20 @@ func (p *Sheet) WriteReview(r *view.ReviewText) {
 
 // WriteBody prints the fields of a body.
 func (p *Sheet) WriteBody(b hotline.Body) {
-	p.WriteRows(p.fields().AddBody(b).Rows...)
+	p.WriteRows(p.newFields().AddBody(b).Rows...)
 }
 
 // WriteProof prints whether the signatures are valid.
 func (p *Sheet) WriteProof(proof string) {
-	p.WriteRows(p.fields().AddProof(proof).Rows...)
+	p.WriteRows(p.newFields().AddProof(proof).Rows...)
 }
 
 // WriteCase prints the stage and the overdue duties of a case.
 func (p *Sheet) WriteCase(v *desk.ShowView) {
-	p.WriteRows(p.fields().AddCase(v).Rows...)
+	p.WriteRows(p.newFields().AddCase(v).Rows...)
 }
 
 // WriteCount prints the result of a question and every position.
 func (p *Sheet) WriteCount(n *hotline.Count, now hotline.Time) {
-	p.WriteRows(p.fields().AddCount(n, now).Rows...)
+	p.WriteRows(p.newFields().AddCount(n, now).Rows...)
 }

@@ -13,7 +13,8 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// foldedRowSummary returns the line below the first duty of a folded row.
+// foldedRowSummary returns the summary line for a row that aggregates several duties. It is printed
+// below the row's first duty.
 func (p *Sheet) foldedRowSummary(row *desk.DutyRow) string {
 	line := "    " + p.Formatter().Folded(row)
 	if row.Duty.Class == hotline.DutyAcknowledge {
@@ -145,7 +146,7 @@ func (p *Sheet) WriteLines(v *view.Lines) {
 		p.Say("column-failed"), p.Say("column-newest")}}
 	for i := range v.Lines {
 		for _, x := range v.Lines[i].Nodes {
-			rows = append(rows, p.pathRow(&x))
+			rows = append(rows, p.nodeLinkRow(&x))
 		}
 	}
 	p.writeTable(rows)
@@ -159,7 +160,7 @@ func (p *Sheet) writePaths(nodes []desk.PathsView) {
 		p.Line()
 		p.Line(p.Say("paths-to", "node", view.OneLine(n.Node), "address", view.OneLine(n.Addr)))
 		for _, x := range n.Paths {
-			p.Line("  " + p.pathText(x))
+			p.Line("  " + p.describePathState(x))
 		}
 		if n.Accepted != "" {
 			p.Line("  " + p.Say("path-accepted", "path", p.pathName(n.Accepted)))
@@ -174,7 +175,7 @@ func (p *Sheet) pathName(path string) string {
 	return strings.ToUpper(view.OneLine(path))
 }
 
-func (p *Sheet) pathText(x desk.PathView) string {
+func (p *Sheet) describePathState(x desk.PathView) string {
 	name, at := p.pathName(x.Path), p.Clock(x.Tested)
 	switch x.State {
 	case desk.PathInUse:
@@ -198,7 +199,7 @@ func (p *Sheet) pathText(x desk.PathView) string {
 var pathCauses = []string{"no-answer", "refused", "no-route", "cut", "not-node", "wrong-key",
 	"proxy-unreachable", "not-proxy", "proxy-login", "proxy-denied", "proxy-failed", "other"}
 
-func (p *Sheet) pathRow(x *desk.NodeView) []string {
+func (p *Sheet) nodeLinkRow(x *desk.NodeView) []string {
 	trip, ahead := "", ""
 	if x.RTT != 0 {
 		trip = fmt.Sprintf("%.1f", float64(x.RTT)/1000)
@@ -232,7 +233,7 @@ func (p *Sheet) WriteWitnesses(v *desk.CosignedView, total, parties uint64, now 
 	}
 }
 
-// manualTestText returns the officer of a manual test and its time.
+// manualTestText returns which officer last ran a manual test and when, or "-".
 func manualTestText(m desk.ManView) string {
 	if m.At == 0 {
 		return "-"

@@ -1,6 +1,6 @@
-// Package agent holds an officer's unlocked key in a background process for one sitting, as
-// ssh-agent does. Commands send it messages and get signatures; the key never leaves it. Requests
-// and replies are lines of JSON on a socket that only the officer can reach.
+// Package agent holds an officer's unlocked key in a background process for a limited time (a
+// sitting), as ssh-agent does. Commands send it messages and get signatures; the key never leaves
+// it. Requests and replies are lines of JSON on a socket that only the officer can reach.
 package agent
 
 import (
@@ -62,8 +62,8 @@ type agent struct {
 	over  context.Context // cancelled when the officer's session with the agent ends
 }
 
-// Hold signs with key until the sitting ends. After that it signs only TLS handshakes, for commands
-// that are still connected, so that a running watch can reconnect and keep ringing.
+// Hold signs with key until the unlock period ends. After that it signs only TLS handshakes, for
+// commands that are still connected, so that a running watch can reconnect and keep ringing.
 func Hold(ctx context.Context, home string, key keys.Signer, sitting time.Duration, ready func()) error {
 	path, err := prepareSocketPath(home)
 	if err != nil {
@@ -129,7 +129,7 @@ func prepareSocketPath(home string) (string, error) {
 	return path, nil
 }
 
-// waitForExpiry returns when the sitting is over.
+// waitForExpiry returns when the key's unlock period has ended.
 func (a *agent) waitForExpiry(path string) {
 	tick := time.NewTicker(checkInterval)
 	defer tick.Stop()
@@ -188,7 +188,8 @@ type Key struct {
 	mu     sync.Mutex // serializes the requests
 	conn   net.Conn
 	lines  *bufio.Scanner
-	// Local, if set, signs instead of the agent: the officer has unlocked the key again.
+	// Local is the key that the officer has unlocked again in this process. If set, it signs
+	// instead of the agent.
 	Local atomic.Pointer[keys.Private]
 }
 
@@ -249,7 +250,7 @@ func (k *Key) Sign(msg []byte) ([]byte, error) {
 // Close ends the connection. The agent continues.
 func (k *Key) Close() error { return k.conn.Close() }
 
-// Lock ends the sitting of a home directory. It reports whether an agent held the key.
+// Lock makes the agent of a home directory stop signing. It reports whether an agent held the key.
 func Lock(home string) (bool, error) {
 	k, err := Dial(home)
 	if err != nil {

@@ -23,7 +23,8 @@ import (
 
 // Config describes an archive.
 type Config struct {
-	Dir     string // holds one numbered file per statement, and draftDir and newsDir
+	// folder with one numbered file per statement, and the subfolders for drafts and documents
+	Dir     string
 	Party   hotline.Party
 	Sealing *keys.SealingPrivate
 	Rotated *ceremony.Keyring // the sealing keys that replaced Sealing
@@ -87,7 +88,7 @@ func (a *archive) loadDocuments() error {
 
 // Handle answers a request from the files. It implements desk.Host.
 func (a *archive) Handle(ctx context.Context, who desk.Officer, r *desk.Request, send func(*desk.Reply) error) error {
-	if r.Watch != nil { // without nodes, no event follows the first
+	if r.Watch != nil { // Without nodes there are no events, so a watch gets only the initial one.
 		if err := send(&desk.Reply{Event: &desk.Event{Type: desk.EventBegin, Time: a.Now()}}); err != nil {
 			return err
 		}
@@ -96,7 +97,7 @@ func (a *archive) Handle(ctx context.Context, who desk.Officer, r *desk.Request,
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if err := a.loadNew(); err != nil {
+	if err := a.loadNewStatements(); err != nil {
 		return err
 	}
 	one := func(reply *desk.Reply, err error) error {
@@ -107,13 +108,13 @@ func (a *archive) Handle(ctx context.Context, who desk.Officer, r *desk.Request,
 	}
 	switch {
 	case r.Status != nil:
-		return one(a.status(&who))
+		return one(a.buildStatus(&who))
 	case r.Documents != nil:
 		return a.sendDocuments(r.Documents, send)
 	case r.Publish != nil:
 		return one(&desk.Reply{}, a.publishDocument(r.Publish.Document))
 	case r.Submit != nil:
-		return one(a.submit(r.Submit.Statement))
+		return one(a.submitStatement(r.Submit.Statement))
 	case r.Draft != nil:
 		return one(&desk.Reply{}, a.storeDraft(r.Draft.Statement))
 	case r.Drafts != nil:
@@ -121,7 +122,7 @@ func (a *archive) Handle(ctx context.Context, who desk.Officer, r *desk.Request,
 	case r.Withdraw != nil:
 		return one(&desk.Reply{}, os.Remove(a.draftPath(r.Withdraw.ID)))
 	case r.Inbox != nil:
-		return send(&desk.Reply{Inbox: a.inbox(r.Inbox)})
+		return send(&desk.Reply{Inbox: a.listInbox(r.Inbox)})
 	case r.Show != nil:
 		return one(a.showStatement(r.Show.ID))
 	case r.Triage != nil:
@@ -137,7 +138,7 @@ func (a *archive) Handle(ctx context.Context, who desk.Officer, r *desk.Request,
 	case r.Files != nil:
 		return a.listFiles(send)
 	case r.Duties != nil:
-		return r.Duties.Answer(a.duties(), send)
+		return r.Duties.Answer(a.openDuties(), send)
 	case r.Ready != nil:
 		return send(&desk.Reply{Ready: a.checkReadiness()})
 	case r.Build != nil:
@@ -148,11 +149,11 @@ func (a *archive) Handle(ctx context.Context, who desk.Officer, r *desk.Request,
 		a.Party)
 }
 
-// loadNew loads the statements that other officers have added. A damaged file keeps its number and
-// does not hide later ones.
-func (a *archive) loadNew() error {
+// loadNewStatements loads the statements that other officers have added. A damaged file keeps its
+// number and does not hide later ones.
+func (a *archive) loadNewStatements() error {
 	for len(a.list) < hotline.MaxArchive {
-		path := a.path(len(a.list) + 1)
+		path := a.statementPath(len(a.list) + 1)
 		x, err := readArchived(path)
 		if errors.Is(err, fs.ErrNotExist) {
 			return nil
@@ -178,19 +179,21 @@ func readArchived(path string) (x archivedStatement, err error) {
 	return x, err
 }
 
-func (a *archive) path(number int) string { return filepath.Join(a.Dir, fmt.Sprintf("%08d", number)) }
+func (a *archive) statementPath(number int) string {
+	return filepath.Join(a.Dir, fmt.Sprintf("%08d", number))
+}
 
-// add writes a statement to the next free number.
-func (a *archive) add(x archivedStatement) (number int, err error) {
+// storeStatement writes a statement to the next free number.
+func (a *archive) storeStatement(x archivedStatement) (number int, err error) {
 	for {
 		if len(a.list) >= hotline.MaxArchive {
 			return 0, hotline.Refuse(hotline.CodeTooLarge,
 				"%s holds %d statements: name another archive in the settings", a.Dir, hotline.MaxArchive)
 		}
 		number = len(a.list) + 1
-		err := keys.Write(a.path(number), hotline.MustMarshal(&x.Archived))
+		err := keys.Write(a.statementPath(number), hotline.MustMarshal(&x.Archived))
 		if errors.Is(err, fs.ErrExist) { // another officer wrote this file first
-			if err := a.loadNew(); err != nil {
+			if err := a.loadNewStatements(); err != nil {
 				return 0, err
 			}
 			continue
@@ -202,13 +205,13 @@ func (a *archive) add(x archivedStatement) (number int, err error) {
 	}
 }
 
-// find returns the number of the statement with an id, or 0.
-func (a *archive) find(id hotline.ID) int {
+// findNumberByID returns the number of the statement with an id, or 0.
+func (a *archive) findNumberByID(id hotline.ID) int {
 	return 1 + slices.IndexFunc(a.list, func(x archivedStatement) bool { return x.st.ID == id })
 }
 
-// isAcknowledgedBy reports whether p has acknowledged a statement, with each addressed seat. left
-// holds the seats that still have to answer.
+// isAcknowledgedBy reports whether every addressed seat of p has acknowledged a statement. left
+// holds the seats that have not.
 func (a *archive) isAcknowledgedBy(p hotline.Party, st *hotline.Statement) (done bool, left hotline.Seats) {
 	left = st.Header.Seats
 	for i := range a.list {
@@ -219,8 +222,8 @@ func (a *archive) isAcknowledgedBy(p hotline.Party, st *hotline.Statement) (done
 	return done && left == 0, left
 }
 
-// status reports the statements that wait for an acknowledgement, here or by other parties.
-func (a *archive) status(who *desk.Officer) (*desk.Reply, error) {
+// buildStatus reports the statements that wait for an acknowledgement, here or by other parties.
+func (a *archive) buildStatus(who *desk.Officer) (*desk.Reply, error) {
 	now, drafts := a.Now(), 0
 	if err := a.eachDraft(func(x *archivedStatement) error {
 		if !x.isExpired(now) {
@@ -241,22 +244,23 @@ func (a *archive) status(who *desk.Officer) (*desk.Reply, error) {
 	for _, p := range a.docs.Parties() {
 		if p != a.Party {
 			v.Peers = append(v.Peers,
-				desk.PeerView{Party: p, Link: desk.LinkNone, Outbox: uint64(len(a.pendingForParty(p))),
+				desk.PeerView{Party: p, Link: desk.LinkNone, Outbox: uint64(len(a.unacknowledgedByParty(p))),
 					Directory: a.docs.Directory(p).Number})
 		}
 	}
-	v.SetDuties(a.duties())
+	v.SetDuties(a.openDuties())
 	return &desk.Reply{Status: v}, nil
 }
 
-func (a *archive) duties() (list []desk.DutyView) {
+func (a *archive) openDuties() (list []desk.DutyView) {
 	now := a.Now()
 	for _, x := range a.list {
 		if h := &x.st.Header; a.awaitsAcknowledgement(&x) {
 			_, left := a.isAcknowledgedBy(a.Party, x.st)
 			list = append(list, desk.DutyView{Class: hotline.DutyAcknowledge, Subject: x.st.ID,
 				Case: x.st.InCase(), Peer: h.From, Precedence: h.Precedence,
-				Status: h.Status, Opened: x.At, Deadline: a.deadline(&x), Overdue: now > a.deadline(&x), Seat: left})
+				Status: h.Status, Opened: x.At, Deadline: a.acknowledgementDeadline(&x),
+				Overdue: now > a.acknowledgementDeadline(&x), Seat: left})
 		}
 	}
 	return list
@@ -268,7 +272,7 @@ func (a *archive) awaitsAcknowledgement(x *archivedStatement) bool {
 	return x.st.Header.From != a.Party && x.st.Header.Kind.Rules().OpensAck && !done
 }
 
-func (a *archive) deadline(x *archivedStatement) hotline.Time {
+func (a *archive) acknowledgementDeadline(x *archivedStatement) hotline.Time {
 	return x.At + hotline.Time(a.docs.ConventionAt(x.At).Terms.Acknowledge.At(x.st.Header.Precedence))
 }
 
@@ -292,7 +296,8 @@ func (a *archive) sendDocuments(r *desk.DocumentsRequest, send func(*desk.Reply)
 }
 
 func (a *archive) publishDocument(raw []byte) error {
-	// Our own statements would be sealed to a key that this machine lacks.
+	// Refuse our own new directory if this machine lacks its sealing key: we could not read our own
+	// statements.
 	d, err := hotline.ProveDirectory(raw, a.docs.Conventions)
 	if err == nil && d.Party == a.Party && !d.KeepsLog() && d.Number > a.docs.Newest(a.Party) &&
 		d.Sealing != a.Sealing.Public() {
@@ -309,14 +314,15 @@ func (a *archive) publishDocument(raw []byte) error {
 	return err
 }
 
-// submit stores a statement of ours. The addressees validate it again when its envelope arrives.
-func (a *archive) submit(raw []byte) (*desk.Reply, error) {
+// submitStatement stores a statement of ours. The addressees validate it again when its envelope
+// arrives.
+func (a *archive) submitStatement(raw []byte) (*desk.Reply, error) {
 	st, err := hotline.Parse(raw)
 	if err != nil {
 		return nil, err
 	}
 	now := a.Now()
-	number := a.find(st.ID)
+	number := a.findNumberByID(st.ID)
 	v := &desk.SubmitView{ID: st.ID, Index: uint64(number), Time: now, Existing: number > 0}
 	if v.Existing {
 		v.Time = a.list[number-1].At
@@ -326,10 +332,10 @@ func (a *archive) submit(raw []byte) (*desk.Reply, error) {
 		return nil, hotline.Refuse(hotline.CodeMissingAuthor, "%d of %d authors have signed", st.Signed,
 			len(st.Header.Authors))
 	}
-	if err := a.verify(st); err != nil {
+	if err := a.verifyStatement(st); err != nil {
 		return nil, err
 	}
-	if number, err = a.add(archivedStatement{hotline.Archived{At: now, Statement: raw}, st}); err != nil {
+	if number, err = a.storeStatement(archivedStatement{hotline.Archived{At: now, Statement: raw}, st}); err != nil {
 		return nil, err
 	}
 	v.Index = uint64(number)
@@ -339,8 +345,9 @@ func (a *archive) submit(raw []byte) (*desk.Reply, error) {
 	return &desk.Reply{Submit: v}, nil
 }
 
-// verify checks the signatures of a statement, and the right of its officers to sign it now.
-func (a *archive) verify(st *hotline.Statement) error {
+// verifyStatement checks the signatures of a statement, and the right of its officers to sign it
+// now.
+func (a *archive) verifyStatement(st *hotline.Statement) error {
 	h := &st.Header
 	if h.Convention != a.docs.Convention().ID {
 		return hotline.Refuse(hotline.CodeConvention, "the statement belongs to another convention")
@@ -353,7 +360,7 @@ func (a *archive) verify(st *hotline.Statement) error {
 		return err
 	}
 	if h.Kind == hotline.KindAcknowledgement {
-		if n := a.find(*h.Re); n == 0 || !a.awaitsAcknowledgement(&a.list[n-1]) {
+		if n := a.findNumberByID(*h.Re); n == 0 || !a.awaitsAcknowledgement(&a.list[n-1]) {
 			return a.Refuse(hotline.CodeNotOwed,
 				fmt.Sprintf("hotline envelope write %s DIR writes the file again", h.To[0]),
 				"statement %s is acknowledged already", h.Re.Short())
@@ -434,7 +441,7 @@ func (a *archive) sendDrafts(send func(*desk.Reply) error) error {
 	})
 }
 
-// decryptBody returns the sealed body of a statement; nothing if there is none.
+// decryptBody decrypts a statement's sealed body. It returns nil if the statement has none.
 func (a *archive) decryptBody(st *hotline.Statement) (body, blind []byte, err error) {
 	sealed := st.SealedPart()
 	if sealed == nil {
@@ -447,7 +454,7 @@ func (a *archive) decryptBody(st *hotline.Statement) (body, blind []byte, err er
 	return body, b[:], err
 }
 
-func (a *archive) inbox(r *desk.InboxRequest) *desk.InboxView {
+func (a *archive) listInbox(r *desk.InboxRequest) *desk.InboxView {
 	v := &desk.InboxView{}
 	i := len(a.list)
 	if r.Before > 0 {
@@ -477,7 +484,7 @@ func (a *archive) inboxItem(number int) desk.InboxItem {
 		if h.Kind.Rules().OpensAck {
 			it.Ack = &desk.AckView{Acknowledged: !a.awaitsAcknowledgement(x)}
 			if !it.Ack.Acknowledged {
-				it.Ack.Deadline = a.deadline(x)
+				it.Ack.Deadline = a.acknowledgementDeadline(x)
 				it.Ack.Overdue = a.Now() > it.Ack.Deadline
 				_, it.Ack.Seats = a.isAcknowledgedBy(a.Party, x.st)
 			}
@@ -517,7 +524,7 @@ func (a *archive) showStatement(digits string) (*desk.Reply, error) {
 		return nil, err
 	}
 	x := &a.list[number-1]
-	v := &desk.ShowView{Item: a.inboxItem(number), Raw: x.st.Raw, Scope: scopeOf(x.st)}
+	v := &desk.ShowView{Item: a.inboxItem(number), Raw: x.st.Raw, Scope: statementScope(x.st)}
 	if t, err := hotline.ParseReceipt(x.Tender); err == nil {
 		v.Tender = &t.Claims
 	}
@@ -527,7 +534,7 @@ func (a *archive) showStatement(digits string) (*desk.Reply, error) {
 	return &desk.Reply{Show: v}, nil
 }
 
-func scopeOf(st *hotline.Statement) hotline.Scope {
+func statementScope(st *hotline.Statement) hotline.Scope {
 	parties := append(slices.Clone(st.Header.To), st.Header.From)
 	if in := st.InCase(); in != nil {
 		return hotline.CaseScope(*in, parties...)

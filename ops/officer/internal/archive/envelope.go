@@ -8,11 +8,11 @@ import (
 	"example.org/hotline/hotline/desk"
 )
 
-// The envelopes of a party without a log (SPEC §5.5, §9.7).
+// This file writes and reads the envelopes of a party without a log (SPEC §5.5, §9.7).
 
-// pendingForParty returns the numbers of our statements that an envelope may still carry to a
+// unacknowledgedByParty returns the numbers of our statements that an envelope may still carry to a
 // party: no person there has acknowledged them, and they are not stale.
-func (a *archive) pendingForParty(p hotline.Party) (numbers []int) {
+func (a *archive) unacknowledgedByParty(p hotline.Party) (numbers []int) {
 	oldest := a.Now() - hotline.Time(hotline.SettledMemory.Milliseconds())
 	for i := range a.list {
 		h := &a.list[i].st.Header
@@ -28,7 +28,7 @@ func (a *archive) sendEnvelopes(r *desk.OutgoingRequest, send func(*desk.Reply) 
 	if r.To == a.Party || a.docs.Directory(r.To) == nil {
 		return hotline.Refuse(hotline.CodeWrongAddressee, "%s is no other party with a directory", r.To)
 	}
-	numbers := a.pendingForParty(r.To)
+	numbers := a.unacknowledgedByParty(r.To)
 	if r.ID != "" {
 		number, err := a.findByIDPrefix(r.ID)
 		if err != nil {
@@ -92,7 +92,8 @@ func (a *archive) acceptEnvelope(raw []byte) (*desk.Reply, error) {
 		return nil, err
 	}
 	for _, document := range c.Documents {
-		// Ignore known or invalid documents; the statement is verified without them.
+		// Ignore documents that are already known or invalid; the statement is then verified
+		// against those that we have.
 		_ = a.publishDocument(document)
 	}
 	x := archivedStatement{Archived: hotline.Archived{At: a.Now()}}
@@ -103,7 +104,7 @@ func (a *archive) acceptEnvelope(raw []byte) (*desk.Reply, error) {
 	case len(c.Statement) > 0:
 		x.Statement = c.Statement
 		if x.st, err = hotline.Parse(c.Statement); err == nil {
-			err = a.verify(x.st)
+			err = a.verifyStatement(x.st)
 		}
 	default:
 		err = hotline.Refuse(hotline.CodeReceipt,
@@ -113,8 +114,8 @@ func (a *archive) acceptEnvelope(raw []byte) (*desk.Reply, error) {
 		return nil, err
 	}
 	item := envelopeItem(x.st)
-	if item.Known = a.find(x.st.ID) > 0; !item.Known {
-		_, err = a.add(x)
+	if item.Known = a.findNumberByID(x.st.ID) > 0; !item.Known {
+		_, err = a.storeStatement(x)
 	}
 	return &desk.Reply{Incoming: &desk.IncomingView{From: e.Head.From, Statement: &item}}, err
 }

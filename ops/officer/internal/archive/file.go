@@ -8,8 +8,8 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// The sealed files of a party without a log are next to its statements (SPEC §9.9). A courier
-// brings and takes them with the envelopes.
+// A party without a log keeps sealed attachments next to its statements (SPEC §9.9). Couriers carry
+// them together with the envelopes.
 
 // fileDir is the archive's subdirectory for sealed files.
 const fileDir = "files"

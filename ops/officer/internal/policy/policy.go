@@ -33,11 +33,12 @@ func HitLabel(h *hotline.Hit) (label hotline.TLP) {
 	return label
 }
 
-// StricterNote begins the note about a label from another report. The label ends the note.
+// StricterNote is the prefix of a hit's note about a stricter TLP label in another report. The
+// label follows it.
 const StricterNote = "another report labels this source "
 
-// AddresseeLimit returns the number of parties to which one statement can go. Without a case, only
-// a kind that opens one goes to several.
+// AddresseeLimit returns how many addressees one statement can have. Outside a case the limit is
+// one, unless the statement opens a case.
 func AddresseeLimit(k hotline.Kind, in *hotline.CaseID) int {
 	if in == nil && !k.Rules().Opens {
 		return 1

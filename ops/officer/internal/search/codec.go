@@ -18,68 +18,68 @@ type codec struct {
 
 func (x *Index) encode() []byte {
 	c := new(codec)
-	c.index(x)
+	c.transcodeIndex(x)
 	return c.data
 }
 
 // decode reports whether data is a whole index.
 func (x *Index) decode(data []byte) bool {
 	c := &codec{reading: true, data: data, input: string(data)}
-	c.index(x)
+	c.transcodeIndex(x)
 	return !c.failed && len(c.data) == 0
 }
 
-func (c *codec) index(x *Index) {
-	codeNumber(c, &x.Before)
-	codeList(c, &x.Records, (*codec).record)
+func (c *codec) transcodeIndex(x *Index) {
+	transcodeNumber(c, &x.Before)
+	transcodeList(c, &x.Records, (*codec).transcodeRecord)
 }
 
-func (c *codec) record(r *Record) {
-	codeNumber(c, &r.Index)
-	codeNumber(c, &r.Time)
-	codeNumber(c, &r.Kind)
-	codeNumber(c, &r.Precedence)
-	codeNumber(c, &r.Status)
+func (c *codec) transcodeRecord(r *Record) {
+	transcodeNumber(c, &r.Index)
+	transcodeNumber(c, &r.Time)
+	transcodeNumber(c, &r.Kind)
+	transcodeNumber(c, &r.Precedence)
+	transcodeNumber(c, &r.Status)
 	for _, n := range []*uint8{&r.Nature, &r.Incident, &r.State} {
-		codeNumber(c, n)
+		transcodeNumber(c, n)
 	}
 	for _, s := range []*string{&r.ID, &r.Case, &r.Retracts, &r.Title, &r.Opening, &r.Text, &r.Normalized} {
-		codeText(c, s)
+		transcodeText(c, s)
 	}
-	codeText(c, &r.From)
-	codeList(c, &r.To, codeText)
-	codeList(c, &r.Sectors, codeNumber)
-	codeList(c, &r.Networks, (*codec).network)
+	transcodeText(c, &r.From)
+	transcodeList(c, &r.To, transcodeText)
+	transcodeList(c, &r.Sectors, transcodeNumber)
+	transcodeList(c, &r.Networks, (*codec).transcodeNetwork)
 	var unreadable uint8
 	if r.Unreadable {
 		unreadable = 1
 	}
-	codeNumber(c, &unreadable)
+	transcodeNumber(c, &unreadable)
 	r.Unreadable = unreadable == 1
 }
 
-func (c *codec) network(p *netip.Prefix) {
+func (c *codec) transcodeNetwork(p *netip.Prefix) {
 	if !c.reading {
 		raw, _ := p.MarshalBinary() // it cannot fail
-		c.length(len(raw))
+		c.transcodeLength(len(raw))
 		c.data = append(c.data, raw...)
 		return
 	}
-	n := c.length(0)
+	n := c.transcodeLength(0)
 	c.failed = p.UnmarshalBinary(c.data[:n]) != nil || c.failed
 	c.data = c.data[n:]
 }
 
-// length writes n, or reads a length that does not exceed the input that is left.
-func (c *codec) length(n int) int {
-	if codeNumber(c, &n); c.reading && (n < 0 || n > len(c.data)) {
+// transcodeLength writes n, or reads a length that does not exceed the input that is left.
+func (c *codec) transcodeLength(n int) int {
+	if transcodeNumber(c, &n); c.reading && (n < 0 || n > len(c.data)) {
 		c.failed = true
 		return 0
 	}
 	return n
 }
 
-func codeNumber[T ~int | ~int64 | ~uint8 | ~uint16 | ~uint32 | ~uint64](c *codec, v *T) {
+func transcodeNumber[T ~int | ~int64 | ~uint8 | ~uint16 | ~uint32 | ~uint64](c *codec, v *T) {
 	if !c.reading {
 		c.data = binary.AppendUvarint(c.data, uint64(*v))
 	} else if n, size := binary.Uvarint(c.data); size > 0 {
@@ -89,16 +89,16 @@ func codeNumber[T ~int | ~int64 | ~uint8 | ~uint16 | ~uint32 | ~uint64](c *codec
 	}
 }
 
-func codeText[T ~string](c *codec, v *T) {
-	if n := c.length(len(*v)); c.reading {
+func transcodeText[T ~string](c *codec, v *T) {
+	if n := c.transcodeLength(len(*v)); c.reading {
 		*v, c.data = T(c.input[len(c.input)-len(c.data):][:n]), c.data[n:]
 	} else {
 		c.data = append(c.data, *v...)
 	}
 }
 
-func codeList[T any](c *codec, list *[]T, item func(*codec, *T)) {
-	if n := c.length(len(*list)); c.reading && n > 0 {
+func transcodeList[T any](c *codec, list *[]T, item func(*codec, *T)) {
+	if n := c.transcodeLength(len(*list)); c.reading && n > 0 {
 		*list = make([]T, n)
 	}
 	for i := range *list {

@@ -30,7 +30,7 @@ type Index struct {
 func (x *Index) Trim() bool {
 	size := 0
 	for i := range x.Records {
-		if size += x.Records[i].size(); size > maxBytes {
+		if size += x.Records[i].estimateMemory(); size > maxBytes {
 			x.Records, x.Before = slices.Clone(x.Records[:i]), x.Records[i].Index+1
 			return true
 		}
@@ -46,16 +46,16 @@ func (x *Index) Find(q Query, skip, limit int) *view.Found {
 	var order []string
 	for i := range x.Records {
 		r := &x.Records[i]
-		bits, seen := matched[r.key()]
+		bits, seen := matched[r.resultKey()]
 		if !seen {
-			order = append(order, r.key())
+			order = append(order, r.resultKey())
 		}
 		for n := range q {
 			if bits&(1<<n) == 0 && q[n].matches(r) {
 				bits |= 1 << n
 			}
 		}
-		matched[r.key()], found.Since = bits, r.Time
+		matched[r.resultKey()], found.Since = bits, r.Time
 		if r.Unreadable {
 			found.Unreadable++
 		}
@@ -69,21 +69,21 @@ func (x *Index) Find(q Query, skip, limit int) *view.Found {
 	}
 	for i := len(x.Records) - 1; i >= 0; i-- {
 		r := &x.Records[i]
-		if list, ok := shown[r.key()]; ok {
-			shown[r.key()] = append(list, r)
+		if list, ok := shown[r.resultKey()]; ok {
+			shown[r.resultKey()] = append(list, r)
 		}
 	}
 	for _, key := range order {
-		found.Matches = append(found.Matches, q.describe(shown[key]))
+		found.Matches = append(found.Matches, q.buildMatch(shown[key]))
 	}
 	return found
 }
 
-// key identifies the result that the record belongs to.
-func (r *Record) key() string { return cmp.Or(r.Case, r.ID) }
+// resultKey identifies the result that the record belongs to.
+func (r *Record) resultKey() string { return cmp.Or(r.Case, r.ID) }
 
-// describe summarises the statements of one result, which are in log order.
-func (q Query) describe(records []*Record) view.Match {
+// buildMatch summarises the statements of one result, which are in log order.
+func (q Query) buildMatch(records []*Record) view.Match {
 	first := records[0]
 	m := view.Match{Case: first.Case, Statement: first.ID, Kind: first.Kind, From: first.From, Status: first.Status,
 		Precedence: first.Precedence, First: first.Time, Last: records[len(records)-1].Time,
@@ -133,7 +133,7 @@ func allRetracted(records []*Record) bool {
 // excerpt returns the place where the term matches the body of a record.
 func (t *term) excerpt(r *Record) (view.Excerpt, bool) {
 	e := view.Excerpt{Statement: r.ID, Kind: r.Kind, From: r.From}
-	if !t.matchesText(r.Normalized) && !slices.ContainsFunc(r.Networks, t.overlaps) {
+	if !t.matchesText(r.Normalized) && !slices.ContainsFunc(r.Networks, t.overlapsNetwork) {
 		e.Match = t.matchingFact(r)
 		return e, e.Match != ""
 	}
@@ -144,7 +144,7 @@ func (t *term) excerpt(r *Record) (view.Excerpt, bool) {
 			spelling = t.words[0]
 		}
 		networksIn(normalized, func(p netip.Prefix, text string) {
-			if spelling == "" && t.overlaps(p) {
+			if spelling == "" && t.overlapsNetwork(p) {
 				spelling = text
 			}
 		})
@@ -152,10 +152,11 @@ func (t *term) excerpt(r *Record) (view.Excerpt, bool) {
 			continue
 		}
 		line := view.OneLine(lines[i])
-		start, end := locate(line, spelling)
-		if start == end { // the author defanged it
+		start, end := locateFolded(line, spelling)
+		if start == end {
+			// The line has the address in defanged form, so show the normalized line instead.
 			line = normalized
-			start, end = locate(line, spelling)
+			start, end = locateFolded(line, spelling)
 		}
 		before := []rune(line[:start])
 		if cut := len(before) - excerptLength/3; cut > 0 {

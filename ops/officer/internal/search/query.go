@@ -23,7 +23,8 @@ type Query []term
 // term is one word or quoted phrase with everything that it may mean. Nobody has to say what kind
 // of thing they typed: any of the meanings may match.
 type term struct {
-	// words must all occur in the text. There is one, except in a long run of Chinese characters.
+	// words must all occur in the text. There is only one, unless a long run of Chinese characters
+	// was split.
 	words    []string
 	whole    bool // the word is a party's code, which must not match inside another word
 	id       string
@@ -33,7 +34,7 @@ type term struct {
 	kinds    []hotline.Kind
 	urgency  hotline.Precedence
 	status   hotline.Status
-	// The coded facts that the term names, with their words.
+	// The codes of the facts whose names match the term, each with that name.
 	natures, incidents, sectors map[uint16]string
 }
 
@@ -90,7 +91,7 @@ func newTerm(word string, quoted bool, b *codebook.Book, names map[hotline.Party
 	}
 	t := term{words: []string{word}, periods: parsePeriods(word)}
 	if !quoted {
-		t.words = stems(word)
+		t.words = wordStems(word)
 	}
 	if id := word[strings.IndexByte(word, '/')+1:]; len(id) >= hotline.MinIDDigits &&
 		strings.Trim(id, "0123456789abcdef") == "" {
@@ -101,18 +102,18 @@ func newTerm(word string, quoted bool, b *codebook.Book, names map[hotline.Party
 			t.parties, t.whole = []hotline.Party{p}, true
 			return t
 		}
-		if t.names(name) {
+		if t.matchesName(name) {
 			t.parties = append(t.parties, p)
 		}
 	}
-	t.addCodes(b)
+	t.addMatchingCodes(b)
 	return t
 }
 
-// stems returns what a text must contain to match a word. Arabic joins the article to its noun, so
-// the article is dropped. Chinese has no spaces and mostly words of two characters, so a run that
-// may be several such words is split.
-func stems(word string) []string {
+// wordStems returns what a text must contain to match a word. Arabic joins the article to its noun,
+// so the article is dropped. Chinese has no spaces and mostly words of two characters, so a run
+// that may be several such words is split.
+func wordStems(word string) []string {
 	if noun, ok := strings.CutPrefix(word, "ال"); ok && utf8.RuneCountInString(noun) >= 3 {
 		return []string{noun}
 	}
@@ -127,39 +128,40 @@ func stems(word string) []string {
 	return pairs
 }
 
-// addCodes adds the coded values that the term names.
-func (t *term) addCodes(b *codebook.Book) {
+// addMatchingCodes adds the coded values that the term names.
+func (t *term) addMatchingCodes(b *codebook.Book) {
 	for _, kind := range Kinds() {
-		if t.names(b.Kind(kind)) {
+		if t.matchesName(b.Kind(kind)) {
 			t.kinds = append(t.kinds, kind)
 		}
 	}
 	for _, p := range []hotline.Precedence{hotline.Flash, hotline.Immediate, hotline.Priority, hotline.Routine} {
-		if t.names(b.Precedence(p)) || t.names(p.String()) {
+		if t.matchesName(b.Precedence(p)) || t.matchesName(p.String()) {
 			t.urgency = p
 		}
 	}
 	for _, s := range []hotline.Status{hotline.Actual, hotline.Exercise, hotline.Test} {
-		if t.names(b.Status(s)) || t.names(s.String()) {
+		if t.matchesName(b.Status(s)) || t.matchesName(s.String()) {
 			t.status = s
 		}
 	}
-	t.natures, t.incidents, t.sectors = t.factsNamed(b, "nature"), t.factsNamed(b, "incident"), t.factsNamed(b, "sector")
+	t.natures, t.incidents, t.sectors = t.matchingFactCodes(b, "nature"), t.matchingFactCodes(b, "incident"),
+		t.matchingFactCodes(b, "sector")
 }
 
-func (t *term) factsNamed(b *codebook.Book, group string) map[uint16]string {
+func (t *term) matchingFactCodes(b *codebook.Book, group string) map[uint16]string {
 	words := map[uint16]string{}
 	for i := range hotline.FactCodes[group] {
-		if word := b.Fact(group, i+1); t.names(word) {
+		if word := b.Fact(group, i+1); t.matchesName(word) {
 			words[uint16(i+1)] = word
 		}
 	}
 	return words
 }
 
-// names reports whether the term is a word of a name. In Chinese and Arabic, where words are
+// matchesName reports whether the term is a word of a name. In Chinese and Arabic, where words are
 // joined, any part will do.
-func (t *term) names(name string) bool {
+func (t *term) matchesName(name string) bool {
 	first, _ := utf8.DecodeRuneInString(t.words[0])
 	return containsAll(fold(name), t.words, !unicode.In(first, unicode.Han, unicode.Arabic))
 }
@@ -193,7 +195,7 @@ func parsePeriods(word string) (list []period) {
 }
 
 func (t *term) matches(r *Record) bool {
-	return t.matchesHeader(r) || t.matchesText(r.Normalized) || slices.ContainsFunc(r.Networks, t.overlaps) ||
+	return t.matchesHeader(r) || t.matchesText(r.Normalized) || slices.ContainsFunc(r.Networks, t.overlapsNetwork) ||
 		t.matchingFact(r) != ""
 }
 
@@ -212,7 +214,9 @@ func (t *term) matchesText(normalized string) bool {
 	return len(t.words) > 0 && containsAll(normalized, t.words, t.whole)
 }
 
-func (t *term) overlaps(p netip.Prefix) bool { return slices.ContainsFunc(t.networks, p.Overlaps) }
+func (t *term) overlapsNetwork(p netip.Prefix) bool {
+	return slices.ContainsFunc(t.networks, p.Overlaps)
+}
 
 // matchingFact returns the word of a fact of r that the term names, or "".
 func (t *term) matchingFact(r *Record) string {

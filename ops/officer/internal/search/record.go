@@ -15,11 +15,12 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// Record holds what a query can match in one statement. A new field also goes in codec.record.
+// Record holds what a query can match in one statement. A new field also goes in
+// codec.transcodeRecord.
 type Record struct {
 	Index      uint64
 	Time       hotline.Time
-	ID         string // in hexadecimal, as people type it
+	ID         string // statement id in hexadecimal, as people type it
 	Case       string // PARTY/ID; empty outside a case
 	Retracts   string // the id of the statement that this one retracts
 	Kind       hotline.Kind
@@ -32,7 +33,7 @@ type Record struct {
 	Title      string
 	Opening    string // the first line of the free text
 	Text       string // all texts of the body, one on each line
-	Normalized string // the same lines in the form in which they are compared
+	Normalized string // Text after normalize, as queries are compared with it
 	Networks   []netip.Prefix
 
 	// These coded facts match by their words in the reader's language.
@@ -111,8 +112,8 @@ func visitTexts(v reflect.Value, visit func(string)) {
 	}
 }
 
-// size estimates the bytes of memory that the record takes.
-func (r *Record) size() int {
+// estimateMemory estimates the bytes of memory that the record takes.
+func (r *Record) estimateMemory() int {
 	const fixed, network = 450, 32
 	return fixed + len(r.Title) + len(r.Opening) + len(r.Text) + len(r.Normalized) + network*len(r.Networks)
 }

@@ -68,8 +68,8 @@ func normalize(text string) string {
 	return text
 }
 
-// locate returns the bytes of line that fold to word, or an empty range.
-func locate(line, word string) (start, end int) {
+// locateFolded returns the byte range of line that equals word after folding, or an empty range.
+func locateFolded(line, word string) (start, end int) {
 	at := strings.Index(fold(line), word)
 	if at < 0 {
 		return 0, 0
@@ -81,7 +81,8 @@ func locate(line, word string) (start, end int) {
 		if before <= at {
 			start = i
 		}
-		if before >= at+len(word) && b.Len() > before { // marks on the last letter belong to the match
+		if before >= at+len(word) && b.Len() > before {
+			// marks on the last letter belong to the match
 			return start, i
 		}
 	}
