@@ -19,7 +19,7 @@ func newCrossCmd(code *int) *cobra.Command {
 			exitCodes,
 		Args: cobra.MinimumNArgs(2),
 		RunE: func(cmd *cobra.Command, dirs []string) error {
-			return in.withReport(cmd, dirs, code, func(r *audit.Report) error {
+			return in.auditAndUseReport(cmd, dirs, code, func(r *audit.Report) error {
 				if asJSON {
 					return r.WriteCrossJSON(cmd.OutOrStdout())
 				}
@@ -28,6 +28,6 @@ func newCrossCmd(code *int) *cobra.Command {
 		},
 	}
 	c.Flags().BoolVar(&asJSON, "json", false, "print one JSON object")
-	in.register(c)
+	in.registerFlags(c)
 	return c
 }

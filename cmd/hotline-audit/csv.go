@@ -24,11 +24,11 @@ func newCSVCmd(code *int) *cobra.Command {
 			if !slices.Contains(audit.Tables, what) {
 				return fmt.Errorf("--what %q is no table: choose one of %s", what, strings.Join(audit.Tables, ", "))
 			}
-			return in.withReport(cmd, dirs, code,
+			return in.auditAndUseReport(cmd, dirs, code,
 				func(r *audit.Report) error { return r.WriteCSV(cmd.OutOrStdout(), what) })
 		},
 	}
 	c.Flags().StringVar(&what, "what", audit.Tables[0], "which table: "+strings.Join(audit.Tables, ", "))
-	in.register(c)
+	in.registerFlags(c)
 	return c
 }

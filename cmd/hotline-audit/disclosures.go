@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// disclosures is the value of --disclose. A folder stands for the JSON files in it.
+// disclosures holds the files given with --disclose. A folder expands to the JSON files in it.
 type disclosures []string
 
 const disclosuresHelp = "file of a disclosed body, or a folder of them; may be given several times"

@@ -37,7 +37,8 @@ func newDossierCmd(code *int) *cobra.Command {
 			"`hotline show --disclose` wrote. --check makes a dossier again from its exports, and compares the facts. It names texts that\n" +
 			"another version of this program worded.\n\n" +
 			"--withhold observations leaves traffic, indicators, networks and files out of every disclosed body, and refuses a text that\n" +
-			"seems to hold an address; --withhold text leaves out what people typed. The dossier says what it withholds.\n\n" + exitCodes,
+			"seems to hold an address; --withhold text leaves out what people typed. The dossier says what it withholds.\n\n" +
+			exitCodes,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			sum, err := r.run(cmd, args)
@@ -56,7 +57,7 @@ func newDossierCmd(code *int) *cobra.Command {
 	f.BoolVar(&r.despite, "despite-addresses", false,
 		"with --withhold observations: show a text although it seems to hold an address")
 	f.BoolVar(&r.asJSON, "json", false, "print one JSON object")
-	r.register(c)
+	r.registerFlags(c)
 	return c
 }
 

@@ -30,7 +30,7 @@ func newInclusionCmd() *cobra.Command {
 			"Exit codes: 0 it proves what is printed, 2 it proves nothing.",
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			x, err := o.check(args[0])
+			x, err := o.verifyProofFile(args[0])
 			if err != nil {
 				return err
 			}
@@ -49,7 +49,7 @@ func newInclusionCmd() *cobra.Command {
 	return c
 }
 
-func (o *inclusionFlags) check(file string) (*audit.Inclusion, error) {
+func (o *inclusionFlags) verifyProofFile(file string) (*audit.Inclusion, error) {
 	if o.documents == "" || (o.entry == "") == (o.leaf == "") {
 		return nil, errors.New("give --documents, and either --entry or --leaf")
 	}

@@ -20,12 +20,12 @@ func newJSONCmd(code *int) *cobra.Command {
 			exitCodes,
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, dirs []string) error {
-			return in.withReport(cmd, dirs, code, func(r *audit.Report) error {
+			return in.auditAndUseReport(cmd, dirs, code, func(r *audit.Report) error {
 				return writeFullJSON(cmd.OutOrStdout(), r)
 			})
 		},
 	}
-	in.register(c)
+	in.registerFlags(c)
 	return c
 }
 
@@ -46,7 +46,7 @@ func writeFullJSON(out io.Writer, r *audit.Report) error {
 		{"cross", r.WriteCrossJSON},
 		{"stats", figures.WriteJSON},
 	} {
-		// Flush reports any write error
+		// Write errors are ignored here, because the final Flush reports them.
 		fmt.Fprintf(w, "%s%q: ", map[bool]string{true: "{\n", false: ","}[i == 0], part.name)
 		if err := part.write(w); err != nil {
 			return err

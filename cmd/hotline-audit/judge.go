@@ -19,10 +19,10 @@ type auditFlags struct {
 	cross             bool     // look up each statement between two parties in both logs
 }
 
-// exitCodes is the part of these commands' help about exit codes.
+// exitCodes is the help text about exit codes for all commands that audit exports.
 const exitCodes = "Exit codes: 0 nothing to observe, 1 lapses only (terms), 2 unusable input, 3 a rule or proof is broken (protocol)."
 
-func (in *auditFlags) register(c *cobra.Command) {
+func (in *auditFlags) registerFlags(c *cobra.Command) {
 	f := c.Flags()
 	f.StringVar(&in.pin, "convention", "", "the convention's id, known from elsewhere: 64 hexadecimal digits")
 	f.StringVar(&in.temp, "temp", "",
@@ -32,8 +32,8 @@ func (in *auditFlags) register(c *cobra.Command) {
 	f.IntVar(&in.workers, "workers", 0, "goroutines that verify signatures (default: one for each processor)")
 }
 
-// parseConventionID reads the value of --convention. Without the flag the id is zero, so no auditor
-// can demand the zero id.
+// parseConventionID parses the value of --convention. The zero id means that the flag was not
+// given, so it is refused as a value.
 func parseConventionID(text string) (id hotline.ID, err error) {
 	if text == "" {
 		return id, nil
@@ -47,8 +47,10 @@ func parseConventionID(text string) (id hotline.ID, err error) {
 	return id, nil
 }
 
-// withReport audits the exports in dirs together, sets the exit code, and hands the report to use.
-func (in *auditFlags) withReport(cmd *cobra.Command, dirs []string, code *int, use func(*audit.Report) error) error {
+// auditAndUseReport audits the exports in dirs together, sets the exit code, and hands the report
+// to use.
+func (in *auditFlags) auditAndUseReport(cmd *cobra.Command, dirs []string, code *int,
+	use func(*audit.Report) error) error {
 	opt := audit.Options{Workers: in.workers, TempDir: in.temp, Proofs: in.proofs, Cross: in.cross}
 	var err error
 	if opt.Convention, err = parseConventionID(in.pin); err != nil {

@@ -26,7 +26,7 @@ func newQuestionCmd(code *int) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return in.withReport(cmd, exports, code, func(r *audit.Report) error {
+			return in.auditAndUseReport(cmd, exports, code, func(r *audit.Report) error {
 				counts, unread, err := r.Questions(append(bodies, disclosed...))
 				if err != nil {
 					return err
@@ -41,6 +41,6 @@ func newQuestionCmd(code *int) *cobra.Command {
 	}
 	c.Flags().Var((*disclosures)(&disclosed), "disclose", disclosuresHelp)
 	c.Flags().BoolVar(&asJSON, "json", false, "print one JSON object")
-	in.register(c)
+	in.registerFlags(c)
 	return c
 }

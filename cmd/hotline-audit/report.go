@@ -37,7 +37,7 @@ func newReportCmd(code *int) *cobra.Command {
 			if !ok {
 				return fmt.Errorf("--lang: %q is not one of %s", lang, languageList())
 			}
-			return in.withReport(cmd, dirs, code, func(r *audit.Report) error {
+			return in.auditAndUseReport(cmd, dirs, code, func(r *audit.Report) error {
 				if err := r.Disclose(dirs, disclosed); err != nil {
 					return err
 				}
@@ -45,7 +45,7 @@ func newReportCmd(code *int) *cobra.Command {
 				if html == "-" {
 					return write(cmd.OutOrStdout())
 				}
-				return writeFile(html, write)
+				return writeFileAtomically(html, write)
 			})
 		},
 	}
@@ -53,16 +53,16 @@ func newReportCmd(code *int) *cobra.Command {
 	c.Flags().StringVar(&lang, "lang", string(codebook.English), "language of the page: "+languageList())
 	c.Flags().Var((*disclosures)(&disclosed), "disclose",
 		"file of a disclosed body to show in its case, or a folder of them; may be given several times")
-	in.register(c)
+	in.registerFlags(c)
 	return c
 }
 
 // languageList lists the languages in which the HTML report can be written.
 func languageList() string { return strings.Join(hotline.Strings(codebook.Languages), ", ") }
 
-// writeFile writes a file with access for its owner only. The file appears under its name only when
-// it is complete.
-func writeFile(name string, write func(io.Writer) error) (err error) {
+// writeFileAtomically writes a file with access for its owner only. The file appears under its name
+// only when it is complete.
+func writeFileAtomically(name string, write func(io.Writer) error) (err error) {
 	f, err := os.CreateTemp(filepath.Dir(name), ".hotline-audit-")
 	if err != nil {
 		return fmt.Errorf("report: %w", err)

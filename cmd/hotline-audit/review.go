@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// reviewFlags holds the flags of review.
+// reviewFlags holds the flags of the command hotline-audit review.
 type reviewFlags struct {
 	from, to, articles string
 	html, lang         string
@@ -39,11 +39,11 @@ func newReviewCmd(code *int) *cobra.Command {
 			dutyNames() + ".\n\n" + exitCodes,
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, dirs []string) error {
-			from, until, err := flags.period()
+			from, until, err := flags.parsePeriod()
 			if err != nil {
 				return err
 			}
-			articles, err := flags.readAnnex()
+			articles, err := flags.readArticles()
 			if err != nil {
 				return err
 			}
@@ -51,12 +51,12 @@ func newReviewCmd(code *int) *cobra.Command {
 			if !ok {
 				return fmt.Errorf("--lang: %q is not one of %s", flags.lang, languageList())
 			}
-			return in.withReport(cmd, dirs, code, func(r *audit.Report) error {
+			return in.auditAndUseReport(cmd, dirs, code, func(r *audit.Report) error {
 				s, err := r.Review(articles, from, until)
 				if err != nil {
 					return err
 				}
-				return flags.write(cmd.OutOrStdout(), s, language)
+				return flags.writeReview(cmd.OutOrStdout(), s, language)
 			})
 		},
 	}
@@ -70,7 +70,7 @@ func newReviewCmd(code *int) *cobra.Command {
 	f.BoolVar(&flags.csv, "csv", false, "print a table for a spreadsheet")
 	f.BoolVar(&flags.json, "json", false, "print one JSON object")
 	c.MarkFlagsMutuallyExclusive("html", "csv", "json")
-	in.register(c)
+	in.registerFlags(c)
 	return c
 }
 
@@ -83,8 +83,8 @@ func dutyNames() string {
 	return strings.Join(list, ", ")
 }
 
-// period reads --from and --to.
-func (f *reviewFlags) period() (from, until hotline.Time, err error) {
+// parsePeriod returns the period that the flags --from and --to give, as starts of UTC days.
+func (f *reviewFlags) parsePeriod() (from, until hotline.Time, err error) {
 	for _, day := range []struct {
 		flag, text string
 		to         *hotline.Time
@@ -106,34 +106,36 @@ func (f *reviewFlags) period() (from, until hotline.Time, err error) {
 	return from, until, nil
 }
 
-// maxAnnex limits the file of articles in bytes.
-const maxAnnex = 1 << 16
+// maxArticlesFile limits the size of the file given with --articles, in bytes.
+const maxArticlesFile = 1 << 16
 
-// readAnnex reads the file of articles. Without a file it returns the default.
-func (f *reviewFlags) readAnnex() ([]audit.Article, error) {
+// readArticles reads the file given with --articles, which groups duties by the convention's
+// articles. Without the flag, each duty is its own article.
+func (f *reviewFlags) readArticles() ([]audit.Article, error) {
 	if f.articles == "" {
 		return audit.Articles(), nil
 	}
-	text, err := readLimited(f.articles, maxAnnex)
+	text, err := readLimited(f.articles, maxArticlesFile)
 	if err != nil {
 		return nil, fmt.Errorf("--articles: %w", err)
 	}
-	list, err := parseAnnex(text)
+	list, err := parseArticles(text)
 	if err != nil {
 		return nil, fmt.Errorf("--articles %s: %w", f.articles, err)
 	}
 	return list, nil
 }
 
-// parseAnnex reads articles. Each duty is in one article at most, so that nothing is counted twice.
-func parseAnnex(text []byte) (list []audit.Article, err error) {
+// parseArticles parses a TOML file that groups duties into articles. A duty may be in one article
+// at most, so that nothing is counted twice.
+func parseArticles(text []byte) (list []audit.Article, err error) {
 	var in struct {
 		Article []struct {
 			Name   string   `toml:"name"`
 			Duties []string `toml:"duties"`
 		} `toml:"article"`
 	}
-	file, err := strict.Read(text, maxAnnex, &in)
+	file, err := strict.Read(text, maxArticlesFile, &in)
 	if err != nil {
 		return nil, err
 	}
@@ -177,8 +179,8 @@ func readLimited(name string, limit int64) ([]byte, error) {
 	return io.ReadAll(io.LimitReader(f, limit+1))
 }
 
-// write prints the review in the chosen form.
-func (f *reviewFlags) write(out io.Writer, s *audit.Review, language codebook.Language) error {
+// writeReview prints the review in the chosen form.
+func (f *reviewFlags) writeReview(out io.Writer, s *audit.Review, language codebook.Language) error {
 	page := func(w io.Writer) error { return s.WritePage(w, language) }
 	switch {
 	case f.json:
@@ -188,7 +190,7 @@ func (f *reviewFlags) write(out io.Writer, s *audit.Review, language codebook.La
 	case f.html == "-":
 		return page(out)
 	case f.html != "":
-		return writeFile(f.html, page)
+		return writeFileAtomically(f.html, page)
 	}
 	return s.WriteText(out, audit.Text{Colour: useColour(out)})
 }

@@ -22,7 +22,7 @@ func newStatsCmd(code *int) *cobra.Command {
 			audit.MinSample, audit.MinTail) + exitCodes,
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, dirs []string) error {
-			return in.withReport(cmd, dirs, code, func(r *audit.Report) error {
+			return in.auditAndUseReport(cmd, dirs, code, func(r *audit.Report) error {
 				s, err := r.Statistics()
 				if err != nil {
 					return err
@@ -35,6 +35,6 @@ func newStatsCmd(code *int) *cobra.Command {
 		},
 	}
 	c.Flags().BoolVar(&asJSON, "json", false, "print one JSON object")
-	in.register(c)
+	in.registerFlags(c)
 	return c
 }

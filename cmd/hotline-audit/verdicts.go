@@ -39,7 +39,7 @@ func newVerdictsCmd(code *int) *cobra.Command {
 			if p := hotline.Party(which.party); p != "" && !p.Valid() {
 				return fmt.Errorf("--party: %q is no code of a party", which.party)
 			}
-			return in.withReport(cmd, dirs, code, func(r *audit.Report) error {
+			return in.auditAndUseReport(cmd, dirs, code, func(r *audit.Report) error {
 				if asJSON {
 					return r.WriteVerdictsJSON(cmd.OutOrStdout(), which.matches)
 				}
@@ -54,6 +54,6 @@ func newVerdictsCmd(code *int) *cobra.Command {
 	f.BoolVar(&which.late, "late", false, "only duties that are overdue by their own log")
 	f.BoolVar(&asJSON, "json", false, "print one JSON object")
 	f.BoolVar(&all, "all", false, "show the clocks of the line too")
-	in.register(c)
+	in.registerFlags(c)
 	return c
 }

@@ -50,13 +50,14 @@ func WriteFull(dir string, src Source, checkpoint, cosigned []byte) error {
 }
 
 // WriteFromBackup writes a full export of the log in a backup to the new directory dir. note is the
-// backup's checkpoint. The entries must have its root; its signature is left to the audit.
+// backup's signed checkpoint. The entries must match the checkpoint's root hash; its signature is
+// verified only by an audit.
 func WriteFromBackup(dir, backup string, note []byte) (tlog.Checkpoint, error) {
 	return export.WriteFromBackup(dir, backup, note)
 }
 
-// WritePair copies the full export in fullDir to the new directory outDir, replacing every entry
-// that does not concern the party with by its hash (SPEC §7.6).
+// WritePair copies the full export in fullDir to the new directory outDir, as a pair export for one
+// other party. Every entry that does not concern that party is replaced by its hash (SPEC §7.6).
 func WritePair(fullDir, outDir string, with hotline.Party) error {
 	return export.WritePair(fullDir, outDir, with)
 }

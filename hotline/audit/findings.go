@@ -26,7 +26,7 @@ type CodeInfo = judge.CodeInfo
 // Event is one line of the chronology.
 type Event = judge.Event
 
-// Passage names a statement that a third party passed on.
+// Passage names a statement that a third party relayed between two others.
 type Passage = judge.Passage
 
 // Statement is the progress of one statement towards one addressee.
@@ -59,10 +59,10 @@ type Flood = judge.Flood
 // Interval is the time span to which signatures of other parties confine an entry (SPEC §7.10).
 type Interval = judge.Interval
 
-// Notification is an alert with its provable interval.
+// Notification is an alert with the time span in which it was provably logged.
 type Notification = judge.Notification
 
-// Widths counts the provable intervals of notifications.
+// Widths summarizes how tightly other parties' signatures prove the times of alerts.
 type Widths = judge.Widths
 
 // Exchange counts the statements from one party to another, according to both logs.

@@ -22,7 +22,7 @@ type Options = judge.Options
 // determination.
 type Report judge.Report
 
-func (r *Report) inner() *judge.Report { return (*judge.Report)(r) }
+func (r *Report) judgeReport() *judge.Report { return (*judge.Report)(r) }
 
 const (
 	MaxLogs         = export.MaxLogs        // most exports in one audit
@@ -46,48 +46,49 @@ func Replay(ctx context.Context, dirs []string, opt Options) (*Report, error) {
 }
 
 // Close removes the temporary files.
-func (r *Report) Close() error { return r.inner().Close() }
+func (r *Report) Close() error { return r.judgeReport().Close() }
 
 // ExitCode returns the exit code for the most severe observation.
-func (r *Report) ExitCode() int { return r.inner().ExitCode() }
+func (r *Report) ExitCode() int { return r.judgeReport().ExitCode() }
 
 // Chronology yields the events of all logs in time order.
-func (r *Report) Chronology() iter.Seq2[Event, error] { return r.inner().Chronology() }
+func (r *Report) Chronology() iter.Seq2[Event, error] { return r.judgeReport().Chronology() }
 
 // Statements yields the statements between parties, log by log.
-func (r *Report) Statements() iter.Seq2[Statement, error] { return r.inner().Statements() }
+func (r *Report) Statements() iter.Seq2[Statement, error] { return r.judgeReport().Statements() }
 
 // Verdicts yields the duties of all logs in the order of their deadlines.
-func (r *Report) Verdicts() iter.Seq2[Verdict, error] { return r.inner().Verdicts() }
+func (r *Report) Verdicts() iter.Seq2[Verdict, error] { return r.judgeReport().Verdicts() }
 
 // Ladders yields the escalation steps that were reached, log by log.
-func (r *Report) Ladders() iter.Seq2[Rung, error] { return r.inner().Ladders() }
+func (r *Report) Ladders() iter.Seq2[Rung, error] { return r.judgeReport().Ladders() }
 
 // LineTests yields the line tests, log by log.
-func (r *Report) LineTests() iter.Seq2[LineTest, error] { return r.inner().LineTests() }
+func (r *Report) LineTests() iter.Seq2[LineTest, error] { return r.judgeReport().LineTests() }
 
-// Gaps yields what one side shows and the other does not, if Options.Cross was set.
-func (r *Report) Gaps() iter.Seq2[Gap, error] { return r.inner().Gaps() }
+// Gaps yields the statements, tenders and receipts that one party's log shows and the other party's
+// does not, if Options.Cross was set.
+func (r *Report) Gaps() iter.Seq2[Gap, error] { return r.judgeReport().Gaps() }
 
 // Interval returns the provable interval of an entry, shown or hidden. It fails if the exports lack
 // the entry or show two histories of its log.
 func (r *Report) Interval(party hotline.Party, generation, entry uint64) (Interval, error) {
-	return r.inner().Interval(party, generation, entry)
+	return r.judgeReport().Interval(party, generation, entry)
 }
 
 // Disclose adds the bodies in disclosure files to the output of WritePage. dirs are the report's
 // exports. A body that belongs to no case in them is refused.
-func (r *Report) Disclose(dirs, files []string) error { return r.inner().Disclose(dirs, files) }
+func (r *Report) Disclose(dirs, files []string) error { return r.judgeReport().Disclose(dirs, files) }
 
 // Questions counts the positions on each question, in order of closing time, from the disclosure
 // files given. unread lists the questions that cannot be counted because their body is sealed.
 func (r *Report) Questions(files []string) (counts []*hotline.Count, unread []*hotline.Statement, err error) {
-	return r.inner().Questions(files)
+	return r.judgeReport().Questions(files)
 }
 
-// Record returns the ACTUAL duties of a party that were due in a period, and the requests that it
-// got, for a question about its lapses (SPEC §4.36). A record has a size limit: if there are more
-// duties, the period begins later.
+// Record summarizes a party's conduct in a period, as evidence for a question about its missed
+// deadlines (SPEC §4.36): its ACTUAL duties that were due, and the requests that it got. If there
+// are too many duties for the size limit, the period's start moves later.
 func (r *Report) Record(p hotline.Party, from, until hotline.Time) (*hotline.Record, error) {
 	list := &hotline.Record{From: from, Until: until, Duties: []hotline.Recorded{}}
 	for v, err := range r.Verdicts() {
@@ -112,7 +113,7 @@ func (r *Report) Record(p hotline.Party, from, until hotline.Time) (*hotline.Rec
 			list.Duties = list.Duties[1:]
 		}
 	}
-	requests, err := tally.RecordRequests(r.inner(), p, list.From, until)
+	requests, err := tally.RecordRequests(r.judgeReport(), p, list.From, until)
 	if err != nil {
 		return nil, err
 	}
@@ -127,8 +128,8 @@ const (
 	memoryLimit = 112 << 20
 )
 
-// TuneMemory sets the garbage collector of this process for an audit, which allocates much and
-// keeps little. restore sets the old values back.
+// TuneMemory tunes this process's garbage collector for an audit, which allocates much and keeps
+// little. The returned function restores the old settings.
 func TuneMemory() (restore func()) {
 	percent, limit := debug.SetGCPercent(gcPercent), debug.SetMemoryLimit(memoryLimit)
 	return func() {

@@ -59,7 +59,7 @@ func Check(ctx context.Context, dir string, opt judge.Options) (sum *Dossier, er
 	again := filepath.Join(tmp, "dossier")
 	// The stored bodies already lack their withheld parts, so nothing more is withheld.
 	opt.Withhold = nil
-	d, err := build(ctx, again, id, exports, bodies, opt)
+	d, err := buildDossier(ctx, again, id, exports, bodies, opt)
 	if err != nil {
 		return nil, err
 	}
@@ -93,7 +93,7 @@ func compareManifests(dir, again string, stored, now map[string]string) (reworde
 				"does not follow from the exports and bodies of this dossier: remove it")
 		case stored[name] == now[name]:
 		case name == export.FileChronology || name == export.FileVerdicts:
-			if err := compareFacts(filepath.Join(dir, name), filepath.Join(again, name)); err != nil {
+			if err := compareJSONRows(filepath.Join(dir, name), filepath.Join(again, name)); err != nil {
 				return "", export.Unusable(dir, name, "%v", err)
 			}
 		case path.Ext(name) == ".txt":
@@ -109,8 +109,8 @@ func compareManifests(dir, again string, stored, now map[string]string) (reworde
 // lacks.
 var laterFields = []string{"carries"}
 
-// compareFacts compares two JSON files row by row, ignoring the human-readable "text" field.
-func compareFacts(stored, made string) error {
+// compareJSONRows compares two JSON files row by row, ignoring the human-readable "text" field.
+func compareJSONRows(stored, made string) error {
 	given, err := os.Stat(stored)
 	if err != nil {
 		return err

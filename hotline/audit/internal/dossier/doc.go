@@ -3,6 +3,6 @@
 // and render writes the texts.
 //
 // [Check] rebuilds a dossier from its own exports and bodies and compares the two, so every file
-// must be reproducible. builder.fill lists the steps; readDisclosures and writeBodyFiles decide
-// what is revealed of each body.
+// must be reproducible. builder.writeAllFiles lists the steps; readDisclosures and writeBodyFiles
+// decide what is revealed of each body.
 package dossier

@@ -56,7 +56,7 @@ type dossierText struct {
 	write func(io.Writer) error
 }
 
-func (d *builder) writeTexts() error {
+func (d *builder) writeDerivedFiles() error {
 	ofCase := func(v *judge.Verdict) bool { return v.Case == d.sum.Case }
 	list := []dossierText{
 		{"chronology.txt", d.writeChronology},
@@ -90,7 +90,7 @@ func (d *builder) writeTexts() error {
 		if err := t.write(&b); err != nil {
 			return err
 		}
-		// The temporary directory must not appear in the texts.
+		// Strip the temporary directory from all paths, so that the texts are reproducible.
 		text := strings.ReplaceAll(b.String(), d.dir+"/", "")
 		if err := export.WriteFile(d.dir, t.name, []byte(text)); err != nil {
 			return err
@@ -171,7 +171,7 @@ func partialExportParty(h *export.Head) string {
 	return ", as shown to " + string(h.With)
 }
 
-// The parts of README.txt.
+// These are the fixed texts of a dossier's README.txt.
 const (
 	readmeHead = `One case, for readers who trust none of the parties
 

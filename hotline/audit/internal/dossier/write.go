@@ -35,8 +35,8 @@ type Dossier struct {
 	// Reworded lists, separated by spaces, the text files of a checked dossier whose wording
 	// differs because another version of this program wrote them.
 	Reworded string `json:"reworded,omitempty"`
-	// Outdated reports that a checked dossier holds a count of a question by the rules of an
-	// earlier release, and that today's rules give another (SPEC §7.12 rule 5).
+	// Outdated is set if a checked dossier counts the positions on a question by the rules of an
+	// earlier release, and the current rules give another result (SPEC §7.12 rule 5).
 	Outdated bool `json:"outdated_count,omitempty"`
 	// Exit is the exit code of an audit of the dossier's exports; see Report.ExitCode.
 	Exit int `json:"exit"`
@@ -52,14 +52,14 @@ const DirForks = "forks"
 // case.
 func Write(ctx context.Context, out string, id hotline.CaseID, dirs, disclosed []string,
 	opt judge.Options) (*Dossier, error) {
-	d, err := build(ctx, out, id, dirs, disclosed, opt)
+	d, err := buildDossier(ctx, out, id, dirs, disclosed, opt)
 	if err != nil {
 		return nil, err
 	}
 	return &d.sum, nil
 }
 
-func build(ctx context.Context, out string, id hotline.CaseID, dirs, disclosed []string,
+func buildDossier(ctx context.Context, out string, id hotline.CaseID, dirs, disclosed []string,
 	opt judge.Options) (*builder, error) {
 	d := &builder{id: id, opt: opt, disclosed: map[hotline.ID]*export.Disclosure{},
 		shown:    map[hotline.ID]hotline.Body{},
@@ -67,7 +67,7 @@ func build(ctx context.Context, out string, id hotline.CaseID, dirs, disclosed [
 	defer d.close()
 	err := export.CreateDir("dossier", out, func(tmp string) error {
 		d.dir = tmp
-		return d.fill(ctx, dirs, disclosed)
+		return d.writeAllFiles(ctx, dirs, disclosed)
 	})
 	return d, err
 }
@@ -88,10 +88,11 @@ type builder struct {
 	officers   export.OfficerNames
 	sum        Dossier
 
-	earlierCounts []string // SHA-256 of FileQuestions as earlier releases wrote it, in hexadecimal
+	// hexadecimal SHA-256 of each form of FileQuestions that an earlier release would write
+	earlierCounts []string
 }
 
-func (d *builder) fill(ctx context.Context, dirs, disclosed []string) error {
+func (d *builder) writeAllFiles(ctx context.Context, dirs, disclosed []string) error {
 	if err := d.writeCaseExports(ctx, dirs); err != nil {
 		return err
 	}
@@ -113,7 +114,7 @@ func (d *builder) fill(ctx context.Context, dirs, disclosed []string) error {
 		return err
 	}
 	for _, step := range []func() error{d.collectStatements, func() error { return d.readDisclosures(disclosed) },
-		d.writeBodyFiles, d.writeTexts, d.writeProofs, d.writeReadme, d.writeManifest} {
+		d.writeBodyFiles, d.writeDerivedFiles, d.writeInclusionProofs, d.writeReadme, d.writeManifest} {
 		if err := step(); err != nil {
 			return err
 		}
@@ -202,7 +203,8 @@ func (d *builder) collectStatements() error {
 	return nil
 }
 
-// readDisclosures adds the disclosed bodies, each of a statement of the case.
+// readDisclosures reads the disclosure files and removes the parts to withhold. It refuses a body
+// whose statement is not in the case.
 func (d *builder) readDisclosures(files []string) error {
 	for _, name := range files {
 		given, st, _, err := export.ReadDisclosure(name)
@@ -222,7 +224,8 @@ func (d *builder) readDisclosures(files []string) error {
 		if i < 0 {
 			return export.Unusable(name, "", "statement %s is none of case %s by these exports", st.ID.Short(), d.id)
 		}
-		// Use the logged bytes, because the ID does not cover the signatures.
+		// Use the statement as it was logged: its ID does not cover the signatures, so those in the
+		// disclosure file could differ.
 		given.Statement = d.statements[i].Raw
 		d.disclosed[st.ID], d.shown[st.ID] = given, says
 	}
@@ -248,7 +251,8 @@ func (d *builder) writeBodyFiles() error {
 			says, err = d.shown[st.ID], nil
 			if parts := given.Withheld(); parts != nil {
 				d.sum.InPart++
-				withheld = "\nWITHHELD: " + export.JoinParts(parts) + ". The author signed these too; they may be empty.\n"
+				withheld = "\nWITHHELD: " + export.JoinParts(parts) +
+					". The author signed these too; they may be empty.\n"
 			}
 		} else if a := hotline.FindAddress(st.Payload); a != "" && !d.opt.DespiteAddresses &&
 			slices.Contains(d.opt.Withhold, hotline.PartObservations) {
@@ -286,8 +290,9 @@ func (d *builder) close() {
 	}
 }
 
-// writeProofs writes the proofs of the entries of the case.
-func (d *builder) writeProofs() error {
+// writeInclusionProofs writes each log entry of the case, with its inclusion proof, into the
+// dossier.
+func (d *builder) writeInclusionProofs() error {
 	for i, x := range d.exports {
 		ofCase := func(e *hotline.Entry) bool { return e.Scope.Class != hotline.ScopeCommon }
 		err := x.InclusionProofs(ofCase, func(index uint64, raw []byte, p *tlog.Proof) error {

@@ -11,7 +11,8 @@ import (
 )
 
 // WriteFromBackup writes a full export of the log in a backup to the new directory dir. note is the
-// backup's checkpoint. The entries must have its root; its signature is left to the audit.
+// backup's signed checkpoint. The entries must match the checkpoint's root hash; its signature is
+// verified only by an audit.
 func WriteFromBackup(dir, backup string, note []byte) (c tlog.Checkpoint, err error) {
 	if c, err = tlog.ClaimedCheckpoint(note); err != nil {
 		return c, fmt.Errorf("%s: %w", backup, err)

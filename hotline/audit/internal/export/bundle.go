@@ -185,18 +185,18 @@ func (b *bundleFile) close() { b.f.Close() }
 // that the source shows, in order.
 type filter func(*hotline.Entry, any) bool
 
-// WritePartial writes a partial export of x with head h to the new directory outDir. Entries that
-// shows rejects, and those that x already hides, appear only as hashes.
+// WritePartial writes a pair or case export of x, with head h, to the new directory outDir. Entries
+// that the filter rejects, and those that x already hides, appear only as hashes.
 func WritePartial(x *Dir, outDir string, h Head, shows filter) error {
 	return CreateDir("export", outDir, func(tmp string) error {
-		if err := writeBundle(filepath.Join(tmp, LeavesFileName(&h)), x, h, shows); err != nil {
+		if err := writeBundleFile(filepath.Join(tmp, LeavesFileName(&h)), x, h, shows); err != nil {
 			return err
 		}
 		return writeMetadata(tmp, h, x.Checkpoint, x.Cosigned)
 	})
 }
 
-func writeBundle(name string, x *Dir, h Head, shows filter) (err error) {
+func writeBundleFile(name string, x *Dir, h Head, shows filter) (err error) {
 	f, err := os.Create(name)
 	if err != nil {
 		return err
@@ -218,8 +218,9 @@ func writeBundle(name string, x *Dir, h Head, shows filter) (err error) {
 	return w.Flush()
 }
 
-// scanAndVerify calls look for each leaf, with the decoded entry unless it is hidden, and then
-// checks that the leaves have the checkpoint's root. It does not verify the checkpoint's signature.
+// scanAndVerify passes each leaf to the callback, with its decoded entry unless that is hidden, and
+// then checks the leaves against the checkpoint's root. It does not verify the checkpoint's
+// signature.
 func (x *Dir) scanAndVerify(look func(l Leaf, e *hotline.Entry, content any) error) error {
 	var tree tlog.Frontier
 	err := x.Reader.Each(func(l Leaf) error {

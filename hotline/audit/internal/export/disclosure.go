@@ -15,7 +15,8 @@ const (
 	// MaxDisclosure limits the file of a disclosed body, in bytes.
 	MaxDisclosure = 256 << 10
 
-	// The formats of the file. A whole body keeps the first, which older programs read.
+	// These are the formats of a disclosure file. A complete body is still written in format 1,
+	// which older releases can read.
 	formatWhole = 1
 	formatParts = 2
 )
@@ -33,17 +34,18 @@ type Disclosure struct {
 	Parts []hotline.ShownPart `json:"parts,omitempty"`
 }
 
-func (d *Disclosure) excerpt() *hotline.Excerpt {
+func (d *Disclosure) asExcerpt() *hotline.Excerpt {
 	return &hotline.Excerpt{Statement: d.Statement, Blind: d.Blind, Body: d.Body, Parts: d.Parts}
 }
 
-// Withheld lists the parts of the body that d does not show.
-func (d *Disclosure) Withheld() []hotline.BodyPart { return d.excerpt().Withheld() }
+// Withheld lists the parts of the body that the disclosure does not reveal.
+func (d *Disclosure) Withheld() []hotline.BodyPart { return d.asExcerpt().Withheld() }
 
-// Without returns d without some parts of the body. If the observations are among them, it refuses
-// a rest that seems to hold an address, unless despiteAddresses is set.
+// Without returns the disclosure without the given parts of the body. If the observations are
+// withheld but the remaining text seems to hold a network address, it fails unless despiteAddresses
+// is set.
 func (d *Disclosure) Without(parts []hotline.BodyPart, despiteAddresses bool) (*Disclosure, error) {
-	e, err := d.excerpt().Without(parts...)
+	e, err := d.asExcerpt().Without(parts...)
 	if err != nil {
 		return nil, fmt.Errorf("%w: leave it sealed, or withhold nothing", err)
 	}
@@ -57,7 +59,7 @@ func (d *Disclosure) Without(parts []hotline.BodyPart, despiteAddresses bool) (*
 	return &Disclosure{Format: formatParts, Statement: e.Statement, Parts: e.Parts}, nil
 }
 
-// JoinParts returns the names of parts for a sentence.
+// JoinParts joins the names of body parts with "and", as in "observations and text".
 func JoinParts(parts []hotline.BodyPart) string {
 	var names []string
 	for _, p := range parts {
@@ -87,7 +89,7 @@ func ParseDisclosure(b []byte) (d *Disclosure, st *hotline.Statement, says hotli
 		return nil, nil, nil, hotline.Refuse(hotline.CodeMalformed,
 			"no disclosed statement; get the file again from its author")
 	}
-	if st, says, err = d.excerpt().Open(); st == nil {
+	if st, says, err = d.asExcerpt().Open(); st == nil {
 		return nil, nil, nil, err
 	}
 	return d, st, says, err

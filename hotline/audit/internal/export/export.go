@@ -184,7 +184,7 @@ func WriteFull(dir string, src Source, checkpoint, cosigned []byte) error {
 	})
 }
 
-// readGenesis returns the first entry in the first bundle of tiles.
+// readGenesis decodes the genesis entry at the start of a log's first entry bundle.
 func readGenesis(bundle []byte) (*hotline.Genesis, error) {
 	if len(bundle) < 2 || len(bundle)-2 < int(binary.BigEndian.Uint16(bundle)) {
 		return nil, errors.New("the first bundle holds no entry")
@@ -224,8 +224,8 @@ func WriteFile(dir, name string, data []byte) error {
 	return os.WriteFile(full, data, 0o600)
 }
 
-// CreateDir creates dir atomically: it fills a temporary sibling directory and renames it. Errors
-// begin with the word product.
+// CreateDir creates dir atomically: it fills a temporary sibling directory and renames it. product,
+// such as "export" or "dossier", is the prefix of its errors.
 func CreateDir(product, dir string, fill func(tmp string) error) (err error) {
 	dir = filepath.Clean(dir)
 	if _, err := os.Lstat(dir); err == nil {
@@ -271,7 +271,7 @@ func Open(dir string) (*Dir, error) {
 		return nil, Unusable(dir, "", "%v", err)
 	}
 	x := &Dir{Path: dir, Root: root}
-	if err := x.load(); err != nil {
+	if err := x.loadMetadata(); err != nil {
 		x.Close()
 		return nil, err
 	}
@@ -302,8 +302,8 @@ func (all Set) Close() {
 	}
 }
 
-// Shows reports whether any export contains entry index of p's log and has to show it (see
-// MustIncludeEntry).
+// Shows reports whether some export of p's log reaches the given index and must show the entries
+// exchanged with the given party in the given case.
 func (all Set) Shows(p hotline.Party, generation, index uint64, with hotline.Party, inCase string) bool {
 	return slices.ContainsFunc(all, func(x *Dir) bool {
 		return x.Head.Party == p && x.Head.Generation == generation && index < x.Head.Size &&
@@ -311,7 +311,7 @@ func (all Set) Shows(p hotline.Party, generation, index uint64, with hotline.Par
 	})
 }
 
-func (x *Dir) load() error {
+func (x *Dir) loadMetadata() error {
 	b, err := x.ReadFile(FileHead, MaxHead)
 	if err != nil {
 		return err

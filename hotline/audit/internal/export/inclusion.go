@@ -29,9 +29,9 @@ func (x *Dir) signedCheckpoints() (list []signedTree, err error) {
 	return append(list, signedTree{x.Claimed.Size, x.Claimed.Root, x.Checkpoint}), nil
 }
 
-// InclusionProofs calls put for each shown entry that want accepts, with its proof of inclusion
-// (SPEC §7.9). The proof is under the cosigned checkpoint if that covers the entry, otherwise under
-// the newest checkpoint. InclusionProofs reads the export twice, and holds about 50 hashes for each
+// InclusionProofs passes each shown entry that want selects to put, with its inclusion proof (SPEC
+// §7.9). A proof leads to the cosigned checkpoint if that covers the entry, and otherwise to the
+// newest checkpoint. InclusionProofs reads the export twice, and holds about 50 hashes for each
 // entry.
 func (x *Dir) InclusionProofs(want func(*hotline.Entry) bool,
 	put func(index uint64, raw []byte, p *tlog.Proof) error) error {

@@ -7,10 +7,10 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// WritePair writes the pair export for the party with (SPEC §7.6), from the full export in fullDir
-// to the new directory outDir. It shows the common entries, the entries between the two parties
-// and, in each case that concerns with, the exporting party's local entries. Every other leaf is a
-// hash. WritePair reads the full export twice and keeps the names of those cases in memory.
+// WritePair writes a pair export for one other party (SPEC §7.6), from the full export in fullDir
+// to the new directory outDir. It shows the common entries, the entries between the two parties,
+// and the local entries of each case that concerns the other party. Every other leaf is a hash.
+// WritePair reads the full export twice and keeps the names of those cases in memory.
 func WritePair(fullDir, outDir string, with hotline.Party) error {
 	x, err := Open(fullDir)
 	if err != nil {

@@ -13,8 +13,8 @@ type LeafReader interface {
 	// Each calls fn with every leaf in order until fn fails. A hidden entry has a leaf hash and no
 	// raw bytes.
 	Each(fn func(leaf Leaf) error) error
-	// Entry reads one shown entry again. It is safe for concurrent use. The caller compares the
-	// leaf hash with the first reading.
+	// Entry rereads one shown entry, and is safe for concurrent use. The caller must check that the
+	// leaf hash is the same as in the first scan.
 	Entry(index uint64, offset int64) ([]byte, error)
 	close()
 }

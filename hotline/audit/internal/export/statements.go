@@ -28,9 +28,9 @@ func (p OfficerNames) addFromEntry(content any) {
 	}
 }
 
-// ScanStatements calls take for each statement of an export outside the common scope. For an
-// automatic alert it also passes the embedded assessment, with the alert as carrier. It adds the
-// officers of all directories in the export.
+// ScanStatements passes each statement of an export, except those in the common scope, to the
+// callback. For an automatic alert it also passes the embedded assessment, with the alert as its
+// carrier. On the way it learns the officers' names from the export's directories.
 func (p OfficerNames) ScanStatements(x *Dir, take func(st, carrier *hotline.Statement)) error {
 	return x.Reader.Each(func(l Leaf) error {
 		if l.Raw == nil {

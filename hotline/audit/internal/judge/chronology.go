@@ -18,8 +18,8 @@ const (
 	// maxOpenRows limits the statements being tracked. Beyond it, the oldest half is written out
 	// unfinished.
 	maxOpenRows = 1 << 16
-	// maxRungs limits the distinct pairs of duty and office. Further offices are counted as
-	// "others".
+	// maxRungs limits the combinations of duty and office for which reached rungs are counted.
+	// Further offices are counted as "others".
 	maxRungs = 256
 )
 
@@ -38,10 +38,11 @@ type chronology struct {
 	lines      lineTestTracker
 }
 
-// showsFunc has the signature of export.Set.Shows.
+// showsFunc reports whether the audit has an export that must show an entry of p's log; see
+// export.Set.Shows.
 type showsFunc func(p hotline.Party, generation, index uint64, with hotline.Party, inCase string) bool
 
-// deliveryKey is a statement and its addressee.
+// deliveryKey identifies the delivery of one statement to one addressee.
 type deliveryKey struct {
 	id hotline.ID
 	to hotline.Party
@@ -65,9 +66,9 @@ func newChronology(c *documents, h *export.Head, tmp string, others showsFunc) *
 		lines:  lineTestTracker{open: map[hotline.ID]*openTest{}, tests: spill.NewSpool[LineTest](tmp, "tests")}}
 }
 
-// processEntry records the event for one entry. Unless verified is set, the event attributes no act
-// to another party. If told is set, another export of this log already produced the event, and only
-// the progress of statements is updated.
+// processEntry records the chronology's event for one entry. If the entry's signatures are not
+// verified, the event says so. told means that another export of this log has produced the event
+// already; then only the progress of statements is updated.
 func (t *chronology) processEntry(it *item, status hotline.Status, verified, told bool) error {
 	e := t.newEvent(it, status)
 	if !verified && e.Type != "" && hasSignature(it.content) {
@@ -163,11 +164,11 @@ func statementTitle(st *hotline.Statement) string {
 	if h.Kind == hotline.KindRetract {
 		text += ", " + string(h.Reason)
 	}
-	return text + describeClaims(h)
+	return text + describeRequestClaims(h)
 }
 
-// seatSuffix returns the seats that a statement names, as the end of a sentence; "": the party as a
-// whole.
+// seatSuffix returns the seats that a statement names, as the end of a sentence, or "" if it
+// concerns the party as a whole.
 func seatSuffix(h *hotline.Header) string {
 	switch {
 	case h.Seats == 0:
@@ -394,7 +395,8 @@ func (t *chronology) rungCounts() []RungCount {
 	return list
 }
 
-// signerNames returns the role names of the signers, or the words for the group.
+// signerNames returns the role names of a statement's signers, or "XA's group" if no officer signs
+// this kind.
 func (t *chronology) signerNames(st *hotline.Statement) string {
 	h := &st.Header
 	if h.Kind.Rules().Class == hotline.ByGroup {

@@ -20,12 +20,14 @@ type timedEntry struct {
 	time  hotline.Time
 }
 
-// precedesBeyondSkew reports whether later precedes earlier by more than the permitted clock skew.
+// precedesBeyondSkew reports whether the event that provably came later is dated before the earlier
+// event by more than the permitted clock skew.
 func precedesBeyondSkew(later, earlier hotline.Time) bool { return later+maxSkew < earlier }
 
 var maxSkew = hotline.Time(hotline.SkewMark.Milliseconds())
 
-// oneIsFalse ends the text of an observation about two parties.
+// oneIsFalse ends the text of an observation about two parties whose signed times contradict each
+// other.
 const oneIsFalse = "one of these two times is false, and nothing here shows which"
 
 // checkTimeOrder reports a clock conflict if an entry is dated well before an entry of another log
@@ -51,9 +53,10 @@ func (j *logAudit) recordLatestProvenEntries(own uint64, f timedEntry) {
 	j.latestProven[f.party] = f
 }
 
-// checkWitnessOwnTime reports a witness that contradicts itself: its cosignature s is dated before
-// its own entry word, although the cosigned log already held the proof of that entry. index and k
-// describe the last cosigned entry, which is blamed too only if it is also dated after word.
+// checkWitnessOwnTime reports a witness that contradicts itself: it dated a cosignature before one
+// of its own entries (word), although the cosigned log already held the proof of that entry. index
+// and k describe the last cosigned entry, whose party is blamed too only if that entry is dated
+// well after the witness's.
 func (j *logAudit) checkWitnessOwnTime(word timedEntry, index uint64, k leafInfo, s cosignature) bool {
 	end := s.time + wholeSecond
 	if !precedesBeyondSkew(end, word.time) {
@@ -114,7 +117,7 @@ func (c *crossCheck) checkEarlyCosignatures() error {
 				}
 				list = list[1:]
 			}
-			f, err := c.provenEntry(&p)
+			f, err := c.entryProvenBy(&p)
 			if err != nil {
 				return err
 			}
@@ -131,9 +134,9 @@ func (c *crossCheck) checkEarlyCosignatures() error {
 	return nil
 }
 
-// provenEntry returns the other log's entry that p proves, or the zero value if p proves no entry
+// entryProvenBy returns the other log's entry that p proves, or the zero value if p proves no entry
 // with a trustworthy time.
-func (c *crossCheck) provenEntry(p *proof) (f timedEntry, err error) {
+func (c *crossCheck) entryProvenBy(p *proof) (f timedEntry, err error) {
 	if p.coversSingleEntry() && !p.Unproven {
 		return timedEntry{p.Party, p.Index, p.Time}, nil
 	}
@@ -153,8 +156,9 @@ func (c *crossCheck) provenEntry(p *proof) (f timedEntry, err error) {
 	return f, nil
 }
 
-// checkEarlyCosignature decides whether an early cosignature of log n contradicts the witness's own
-// entries in words, or only the log.
+// checkEarlyCosignature judges a cosignature that is dated before the last entry that it covers. If
+// it also contradicts the witness's own proven entry, the witness is blamed; otherwise it conflicts
+// only with the cosigned log.
 func (c *crossCheck) checkEarlyCosignature(n int, words map[hotline.Party]timedEntry, e earlyCosignature) error {
 	j := c.logs[n]
 	k, err := j.leaves.At(e.index)

@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// maxClosings limits the closing heads of one log.
+// maxClosings limits how many final heads of closed generations are collected from one log.
 const maxClosings = 1 << 12
 
 // closingHead is the head at which a party's root key closed a generation of its log, by a
@@ -42,10 +42,10 @@ func (x *closingHead) describe() string {
 	return fmt.Sprintf("directory %d, in the log of %s", x.directory, x.holder)
 }
 
-// closedLog holds the evidence about one closed generation.
-type closedLog struct {
+// closedGeneration holds the evidence about one closed generation.
+type closedGeneration struct {
 	closingHead
-	shown bool   // whether an export or a proof reaches this log head
+	shown bool   // whether an export or a proof reaches the closing head
 	at    uint64 // lowest index that contradicts the head
 	text  string // describes the contradiction in English; empty if there is none
 	count uint64
@@ -58,9 +58,10 @@ func (c *crossCheck) collectClosingHeads() {
 			for i := range list {
 				x := &list[i]
 				if f := c.closed[log]; f == nil {
-					c.closed[log] = &closedLog{closingHead: *x}
+					c.closed[log] = &closedGeneration{closingHead: *x}
 				} else if !f.equal(x) {
-					f.recordContradiction(x.size-1, fmt.Sprintf("%s names another head of size %d", x.describe(), x.size))
+					f.recordContradiction(x.size-1,
+						fmt.Sprintf("%s names another head of size %d", x.describe(), x.size))
 				}
 			}
 		}
@@ -72,14 +73,14 @@ func (c *crossCheck) collectClosingHeads() {
 	}
 }
 
-func (f *closedLog) recordContradiction(at uint64, text string) {
+func (f *closedGeneration) recordContradiction(at uint64, text string) {
 	if f.count++; f.text == "" || at < f.at {
 		f.at, f.text = at, text
 	}
 }
 
-// checkAgainstClosingHead checks that a signature of a closed log fits the head at which that log
-// was closed.
+// checkAgainstClosingHead checks that a signature over a closed generation of a log is consistent
+// with the final head that the party declared for that generation.
 func (c *crossCheck) checkAgainstClosingHead(holder int, p *proof) {
 	f := c.closed[p.signerLog()]
 	if f == nil || p.Kind == headProof || p.Index+1 < f.size {
@@ -92,10 +93,11 @@ func (c *crossCheck) checkAgainstClosingHead(holder int, p *proof) {
 	}
 }
 
-// reportClosingHeads compares the closing heads with the exports, and observes each contradiction.
-func (c *crossCheck) reportClosingHeads() error {
+// reportClosingHeadConflicts compares the final heads of closed generations with the exports, and
+// adds an observation for each contradiction.
+func (c *crossCheck) reportClosingHeadConflicts() error {
 	for _, j := range c.logs {
-		f := c.closed[logKeyOfHead(&j.export.Head)]
+		f := c.closed[logKeyOfExport(&j.export.Head)]
 		if f == nil || j.leaves.Size < f.size {
 			continue
 		}
@@ -134,7 +136,7 @@ func (c *crossCheck) reportClosingHeads() error {
 // longestExportSize returns the size of the longest export of a log.
 func (c *crossCheck) longestExportSize(log logKey) (size uint64) {
 	for _, j := range c.logs {
-		if logKeyOfHead(&j.export.Head) == log {
+		if logKeyOfExport(&j.export.Head) == log {
 			size = max(size, j.leaves.Size)
 		}
 	}

@@ -10,30 +10,31 @@ import (
 	"example.org/hotline/hotline/audit/internal/spill"
 )
 
-// proof is a signature over another party's log that was found in this log (the holder). It commits
-// that party to the leaf or root at Index.
+// proof is a signature by one party over its own log, found in another party's log. The party that
+// found it is called the holder. The signature commits the signer to the leaf or root at Index.
 type proof struct {
 	Kind proofKind
-	Own  uint64 // index of the holder's entry that contains the signature
-	// OwnTime is the time of the holder's entry or, for a head named in a statement, the time of
-	// the sender's entry.
+	Own  uint64 // index of the entry in which the signature was found
+	// OwnTime is the time of the entry in which the signature was found or, for a head named in a
+	// statement, the time of the sender's entry.
 	OwnTime    hotline.Time
 	Statement  hotline.ID
 	Party      hotline.Party // owner of the other log
 	Generation uint64
 	Index      uint64
-	// signed time of the other entry; for an anchor, the time of the cosignature
+	// Time is the signed time of the other log's entry or, for an anchor, the time of the
+	// cosignature.
 	Time     hotline.Time
-	Sequence uint64 // tenders only: the sequence number towards the holder
+	Sequence uint64 // tenders only: the statement's sequence number at its receiver
 	Case     string // the case as PARTY/ID; empty for a checkpoint or without a case
 	// Leaf and Root are the signed hashes. Leaf is zero for a head or an anchor, which cover only a
 	// tree.
 	Leaf, Root tlog.Hash
-	// OwnUnproven and Unproven mean that no quorum of clocks backed OwnTime, or Time.
+	// OwnUnproven is set if no quorum of clocks backed OwnTime, and Unproven if none backed Time.
 	OwnUnproven, Unproven bool
 	// By is the sender of the statement that names a head, or the witness of an anchor.
 	By hotline.Party
-	// index of the statement's entry in the sender's log
+	// Stated is the index of the statement's entry in its sender's log.
 	Stated   uint64
 	Tendered tlog.Hash     // receipts only: root signed by the tender that the receipt covers
 	What     hotline.Kind  // receipts only: kind of the statement
@@ -44,16 +45,19 @@ type proof struct {
 type proofKind uint8
 
 const (
-	// the tender of a received statement, or the holder's tender for a tree that is not in its log
+	// tenderProof is the tender of a received statement, or a tender by the log's owner for a tree
+	// that differs from its export.
 	tenderProof  proofKind = 1
-	receiptProof proofKind = 2 // a receipt for a statement that the holder sent
+	receiptProof proofKind = 2 // a receipt for a statement that this log's owner sent
 	headProof    proofKind = 3 // a checkpoint that the author of a statement knew
-	// a checkpoint that this party cosigned, with the signature of its log
+	// witnessProof is another log's signed checkpoint that this log's owner cosigned.
 	witnessProof proofKind = 4
 	anchorProof  proofKind = 5 // a cosignature in an anchor, of this log or of the sender's log
-	// the holder's acknowledgement of a statement by Party; it has no Index
+	// answerProof is an acknowledgement by this log's owner of a statement by Party. It has no
+	// Index.
 	answerProof proofKind = 6
-	// an entry shown in an export; used only for comparisons, never stored
+	// shownEntry stands for an entry shown in an export. It is used only in comparisons, and never
+	// stored.
 	shownEntry proofKind = 7
 )
 
@@ -66,14 +70,14 @@ func (p *proof) isHead() bool { return p.Kind == headProof || p.Kind == witnessP
 // an anchor cover only a tree.
 func (p *proof) coversSingleEntry() bool { return p.Kind == tenderProof || p.Kind == receiptProof }
 
-// collectProofs extracts the signatures over other logs from a verified entry, and checks their
-// times against the entry's.
-func (j *logAudit) collectProofs(it *item) error {
+// collectCrossLogProofs extracts the signatures over other logs from a verified entry, and checks
+// their times against the entry's.
+func (j *logAudit) collectCrossLogProofs(it *item) error {
 	f := &it.facts
 	if f.place == nil {
 		switch c := it.content.(type) {
-		// Verify the proof now: the worker may have run before the sent entry that it needs could
-		// be read.
+		// Retry the verification of the tender or receipt: the worker may have run before the sent
+		// entry that it needs was readable.
 		case *hotline.Received:
 			j.preverifier.preverifyReceived(f, it.entry, c)
 		case *hotline.Receipted:
@@ -85,7 +89,8 @@ func (j *logAudit) collectProofs(it *item) error {
 		return j.collectWitnessedHeads(it, c)
 	case *hotline.Sent:
 		if f.st == nil || f.st.Header.From != j.export.Head.Party {
-			// The statement is not this party's own, so the entry proves neither a time nor a head.
+			// The entry logs another party's statement as sent, so it proves neither a time nor a
+			// head.
 			return nil
 		}
 	}
@@ -98,7 +103,7 @@ func (j *logAudit) collectProofs(it *item) error {
 	if f.place == nil {
 		return j.collectAcknowledgement(it)
 	}
-	p := j.proofOf(it)
+	p := j.proofInEntry(it)
 	if c, ok := it.content.(*hotline.Received); ok {
 		j.checkKeyInForce(it, c)
 	}
@@ -119,8 +124,8 @@ func (j *logAudit) collectProofs(it *item) error {
 	return j.proofs.Add(&p)
 }
 
-// proofOf returns the proof in a received or receipted entry.
-func (j *logAudit) proofOf(it *item) proof {
+// proofInEntry returns the proof in a received or receipted entry.
+func (j *logAudit) proofInEntry(it *item) proof {
 	f := &it.facts
 	p := proof{Own: it.Index, OwnTime: it.entry.Time, Statement: f.proof.Statement, Party: f.place.party,
 		Generation: f.place.generation, Index: f.place.index, Time: f.place.time, Leaf: f.place.leaf,
@@ -136,8 +141,8 @@ func (j *logAudit) proofOf(it *item) proof {
 		p.Kind, p.Sequence, p.Rejected = tenderProof, f.sender.Sent.SequenceFor(j.export.Head.Party), c.Code
 		p.OwnUnproven, p.Unproven = isTimeUnproven(c.Marks), isTimeUnproven(f.sender.Sent.Marks)
 	case *hotline.Receipted:
-		// A receipted entry has no flag for this: its time is unproven if it is the latest that the
-		// ledger permitted.
+		// A receipted entry has no mark for an unproven time. Its time counts as unproven if it is
+		// the latest that the ledger permitted.
 		p.Kind, p.Unproven = receiptProof, isTimeUnproven(f.proof.Of.Marks)
 		p.OwnUnproven = j.isTimeUnproven(it)
 		p.Stated, p.Tendered, p.What = f.proof.Of.Index, f.tendered, f.own.Header.Kind
@@ -191,27 +196,29 @@ func isTimeUnproven(m hotline.Marks) bool { return m&hotline.MarkTimeUnproven !=
 
 // crossCheck compares the proofs found in each log with the logs that they are about.
 type crossCheck struct {
-	logs      []*logAudit
-	report    *Report
-	limiter   observationLimiter      // limits the observations about logs without an export
-	unchecked map[uncheckedKey]uint64 // counts the signatures that no export could confirm
+	logs   []*logAudit
+	report *Report
+	// limits the observations about logs without an export
+	limiter observationLimiter
+	// counts the signatures that no export could confirm
+	unchecked map[uncheckedSignatureGroup]uint64
 	forks     map[logPair]*forkEvidence
 	bounds    *timeBounds
 	unreached *spill.Sorter[heldProof] // proofs of indexes that no export reaches
-	// heads holds the heads named in statements that do not fit their log, and the signatures that
-	// may confirm them.
+	// heads holds the log heads that statements name but that do not match the export, and the
+	// signatures that may confirm those heads.
 	heads   *spill.Sorter[heldProof]
-	closed  map[logKey]*closedLog
+	closed  map[logKey]*closedGeneration
 	forked  map[logKey]uint64 // lowest index at which two trees of a log differ
 	order   orderEvidence
 	tenders *spill.Sorter[tenderedAt]
-	proofs  string // directory for proofs of forks; "": none are written
+	proofs  string // directory for proofs of forks, or "" to write none
 }
 
 // newCrossCheck returns a crossCheck that writes fork proofs to the directory proofs.
 func newCrossCheck(r *Report, proofs string) *crossCheck {
-	return &crossCheck{report: r, unchecked: map[uncheckedKey]uint64{}, forks: map[logPair]*forkEvidence{},
-		closed: map[logKey]*closedLog{}, forked: map[logKey]uint64{}, order: newOrderEvidence(),
+	return &crossCheck{report: r, unchecked: map[uncheckedSignatureGroup]uint64{}, forks: map[logPair]*forkEvidence{},
+		closed: map[logKey]*closedGeneration{}, forked: map[logKey]uint64{}, order: newOrderEvidence(),
 		unreached: spill.NewSorter(r.streams.Dir, "unseen", compareByIndex),
 		heads:     spill.NewSorter(r.streams.Dir, "heads", compareHeads),
 		tenders:   spill.NewSorter(r.streams.Dir, "tenders", compareTenders), proofs: proofs}
@@ -223,18 +230,18 @@ func (c *crossCheck) close() {
 	}
 }
 
-// uncheckedKey groups the signatures that could not be compared with their log, for one caveat per
-// group.
-type uncheckedKey struct {
+// uncheckedSignatureGroup groups the signatures that could not be compared with their log, for one
+// caveat per group.
+type uncheckedSignatureGroup struct {
 	party      hotline.Party
 	generation uint64
-	// holder is the party in whose log the signatures were found, or "" if they lie beyond the end
-	// of a given export.
+	// holder is the party in whose log the signatures were found. It is "" if the signed indexes
+	// lie beyond the end of the signer's export.
 	holder hotline.Party
 }
 
 // addCaveat reports that n signatures could not be compared with their log.
-func (m uncheckedKey) addCaveat(r *Report, n uint64) {
+func (m uncheckedSignatureGroup) addCaveat(r *Report, n uint64) {
 	if m.holder == "" {
 		r.addCaveat(endsEarly, m.party, "%d places in the log of %s lie beyond the end of its export", n, m.party)
 		return
@@ -244,8 +251,9 @@ func (m uncheckedKey) addCaveat(r *Report, n uint64) {
 		m.party, m.generation, n, m.holder)
 }
 
-// check judges the proofs of every log.
-func (c *crossCheck) check() error {
+// checkAllLogs compares the signatures found in every log with the logs that they are about, and
+// reports the conflicts.
+func (c *crossCheck) checkAllLogs() error {
 	c.collectClosingHeads()
 	for n, j := range c.logs {
 		for p, err := range j.proofs.All() {
@@ -278,7 +286,7 @@ func (c *crossCheck) check() error {
 		// must not crowd out a fork.
 		return err
 	}
-	if err := c.reportClosingHeads(); err != nil {
+	if err := c.reportClosingHeadConflicts(); err != nil {
 		return err
 	}
 	if err := c.reportImpossibleHeads(); err != nil {
@@ -325,20 +333,20 @@ func (c *crossCheck) checkProof(holder int, p *proof) error {
 		}
 	}
 	if !found {
-		c.unchecked[uncheckedKey{p.Party, p.Generation, c.logs[holder].export.Head.Party}]++
+		c.unchecked[uncheckedSignatureGroup{p.Party, p.Generation, c.logs[holder].export.Head.Party}]++
 	}
 	if !seen {
 		if found {
 			c.order.recordSignatureBeyondEnd(holder, p)
-			c.checkTreeHeldTooEarly(holder, p)
+			c.checkHeadPredatesEntry(holder, p)
 		}
 		return c.recordUnexportedProof(holder, p)
 	}
 	return nil
 }
 
-// applyAcknowledgement passes an acknowledgement to the sender's log, in case that log ends before
-// the acknowledgement.
+// applyAcknowledgement marks a statement as acknowledged in its sender's chronology, since the
+// sender's export may end before the acknowledgement arrived.
 func (c *crossCheck) applyAcknowledgement(by hotline.Party, p *proof) {
 	for _, of := range c.logs {
 		if of.export.Head.Party == p.Party {
@@ -347,7 +355,8 @@ func (c *crossCheck) applyAcknowledgement(by hotline.Party, p *proof) {
 	}
 }
 
-// compareWithLog compares one proof with one log.
+// compareWithLog compares a signature found in export number holder with export number n, which
+// shows the signer's log.
 func (c *crossCheck) compareWithLog(holder, n int, p *proof) error {
 	of, self := c.logs[n], c.logs[holder].export.Head.Party
 	k, err := of.leaves.At(p.Index)
@@ -362,7 +371,7 @@ func (c *crossCheck) compareWithLog(holder, n int, p *proof) error {
 	}
 	switch {
 	case p.isHead():
-		return c.checkHead(holder, n, p, k)
+		return c.checkHeadAgainstExport(holder, n, p, k)
 	case p.Kind == anchorProof:
 		return c.checkAnchor(holder, n, p, k)
 	}

@@ -11,7 +11,7 @@ type DisclosedBody struct {
 	Kind      string
 	Party     hotline.Party
 	Signers   string
-	Automatic string             // id of the automatic alert that embeds the statement; "": none
+	Automatic string             // id of the automatic alert that embeds the statement, if any
 	Withheld  []hotline.BodyPart // parts that Body lacks
 
 	st   *hotline.Statement

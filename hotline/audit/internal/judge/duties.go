@@ -28,7 +28,8 @@ func newDutyRows(dir string) *dutyRows {
 		spill.NewSorter(dir, "notifications", compareDutyRows)}
 }
 
-// dutyRow is a duty of one log, the reason for a late duty, or a notification.
+// dutyRow is one record from which verdicts are built: a duty of one log, the reason for a late
+// duty, or an alert.
 type dutyRow struct {
 	Verdict
 	RowKind dutyRowKind
@@ -38,12 +39,13 @@ type dutyRowKind uint8
 
 const (
 	rowDuty dutyRowKind = 0
-	// In a rowReason, Reason and ReasonEntry explain the duty that entry Said of Log calls overdue.
+	// rowReason holds a party's signed reason for a late duty, in Reason and ReasonEntry. Log and
+	// Said identify the entry that declared the duty overdue.
 	rowReason dutyRowKind = 1
-	// In a rowNotification, Notification describes the alert whose ID is Subject.
+	// rowNotification holds an alert: Subject is its ID, and Notification describes it.
 	rowNotification dutyRowKind = 2
-	// A rowExplanation records that Party told the owner of Log its Reason for being late with the
-	// duty of this Class and Subject.
+	// rowExplanation holds the Reason that Party sent to the owner of Log for being late with a
+	// duty, which Class and Subject identify.
 	rowExplanation dutyRowKind = 3
 )
 
@@ -72,7 +74,7 @@ func (d *dutyTracker) processEntry(it *item, verified bool, changes []ledger.Dut
 		}
 	}
 	for i := range changes {
-		if err := d.applyChange(it, &changes[i]); err != nil {
+		if err := d.applyDutyChange(it, &changes[i]); err != nil {
 			return err
 		}
 	}
@@ -127,10 +129,10 @@ func (d *dutyTracker) recordOverdue(it *item, due *hotline.Due) error {
 	v = &Verdict{Party: d.head.Party, Log: d.head.Party, Generation: d.head.Generation, Class: due.Duty,
 		Subject: due.Subject, Due: due.Due,
 		Case: export.CaseKey(it.entry.Scope.Case), Overdue: true, Said: it.Index, Outcome: Hidden}
-	return d.store(v)
+	return d.storeVerdict(v)
 }
 
-func (d *dutyTracker) applyChange(it *item, t *ledger.DutyChange) error {
+func (d *dutyTracker) applyDutyChange(it *item, t *ledger.DutyChange) error {
 	key := dutyID{t.Duty.Class, t.Duty.Subject, t.Duty.Peer, t.Duty.Seat}
 	if t.Unseen {
 		return nil
@@ -146,13 +148,13 @@ func (d *dutyTracker) applyChange(it *item, t *ledger.DutyChange) error {
 	delete(d.open, key)
 	v.Overdue = t.Duty.Overdue
 	v.Ended, v.Entry = t.Time, t.Entry
-	if v.Outcome = d.outcome(it, t); v.Outcome == Hidden || v.Outcome == NotDone {
+	if v.Outcome = d.outcomeOfEndedDuty(it, t); v.Outcome == Hidden || v.Outcome == NotDone {
 		v.Ended, v.Entry = 0, 0
 	}
 	if v.Class == hotline.DutyLineReply && v.Overdue {
 		v.Said = t.Entry
 	}
-	return d.store(v)
+	return d.storeVerdict(v)
 }
 
 func (d *dutyTracker) newVerdict(t *ledger.DutyChange) *Verdict {
@@ -168,8 +170,8 @@ func (d *dutyTracker) newVerdict(t *ledger.DutyChange) *Verdict {
 	return v
 }
 
-// outcome returns the outcome of a duty that this entry ended.
-func (d *dutyTracker) outcome(it *item, t *ledger.DutyChange) Outcome {
+// outcomeOfEndedDuty returns the outcome of a duty that this entry ended.
+func (d *dutyTracker) outcomeOfEndedDuty(it *item, t *ledger.DutyChange) Outcome {
 	class, lineAlarm := t.Duty.Class, t.Duty.Class == hotline.DutyLineAnswered || t.Duty.Class == hotline.DutyLineHeard
 	_, received := it.content.(*hotline.Received)
 	switch {
@@ -207,7 +209,7 @@ func (d *dutyTracker) finish(stopped bool) error {
 		default:
 			v.Outcome = Running
 		}
-		if err := d.store(v); err != nil {
+		if err := d.storeVerdict(v); err != nil {
 			return err
 		}
 	}
@@ -215,7 +217,7 @@ func (d *dutyTracker) finish(stopped bool) error {
 	return nil
 }
 
-func (d *dutyTracker) store(v *Verdict) error { return d.rows.all.Add(&dutyRow{Verdict: *v}) }
+func (d *dutyTracker) storeVerdict(v *Verdict) error { return d.rows.all.Add(&dutyRow{Verdict: *v}) }
 
 // mergeDutyRows combines the rows with one key into one verdict per duty, with its reason and the
 // other side's view. It also returns the alerts among the rows, by ID.
@@ -251,12 +253,16 @@ func mergeDutyRows(rows []*dutyRow) (list []*Verdict, alerts map[hotline.ID]*Not
 		if reason := reasons[overdueEntry{v.Log, v.Generation, v.Said}]; reason != nil && v.Said != 0 {
 			v.Reason, v.ReasonEntry = reason.Reason, reason.ReasonEntry
 		}
-		// The waiting party's log has no entry that the explanation could name.
-		if reason := told[dutyKey{party: v.Party, peer: v.Log, class: DebtorDutyClass(v), subject: v.Subject}]; reason != nil {
+		// An explanation sent to the waiting party is matched by duty, because it cannot name an
+		// entry of that party's log.
+		if reason := told[dutyKey{party: v.Party, peer: v.Log, class: DebtorDutyClass(v),
+			subject: v.Subject}]; reason != nil {
 			v.Reason, v.ReasonEntry = reason.Reason, reason.ReasonEntry
 		}
 	}
-	return slices.DeleteFunc(list, func(v *Verdict) bool { return attachWaitingPartyView(v, duties[dutyKeyOf(v)]) }), alerts
+	return slices.DeleteFunc(list, func(v *Verdict) bool {
+		return attachWaitingPartyView(v, duties[dutyKeyOf(v)])
+	}), alerts
 }
 
 // dutyKey identifies a duty in the same way in the debtor's and the waiting party's log.
@@ -268,7 +274,7 @@ type dutyKey struct {
 	clock       uint64 // for a recurring timer, the entry that started it
 }
 
-// overdueEntry is an entry that calls a duty overdue.
+// overdueEntry identifies the log entry that declared a duty overdue.
 type overdueEntry struct {
 	party             hotline.Party
 	generation, entry uint64
@@ -334,7 +340,7 @@ func (r *Report) ComputeVerdicts() error {
 		return nil
 	}
 	settled := spill.NewSorter(r.streams.Dir, "verdicts", CompareVerdicts)
-	waits := spill.NewSorter(r.streams.Dir, "waits", compareEdges)
+	waits := spill.NewSorter(r.streams.Dir, "waits", compareByBacklogAndTime)
 	for same, err := range r.duties.Groups() {
 		if err != nil {
 			return err
@@ -347,7 +353,7 @@ func (r *Report) ComputeVerdicts() error {
 			return err
 		}
 		for _, v := range list {
-			if err := r.addIntervals(v, alerts); err != nil {
+			if err := r.addProvableIntervals(v, alerts); err != nil {
 				return err
 			}
 			if err := settled.Add(v); err != nil {
@@ -359,9 +365,9 @@ func (r *Report) ComputeVerdicts() error {
 	return r.findFloods(waits)
 }
 
-// addIntervals sets the provable intervals of the entry that fulfilled a duty, and of the alert
-// that the duty demands or follows.
-func (r *Report) addIntervals(v *Verdict, alerts map[hotline.ID]*Notification) (err error) {
+// addProvableIntervals sets the provable intervals of the entry that fulfilled a duty, and of the
+// alert that the duty demands or follows.
+func (r *Report) addProvableIntervals(v *Verdict, alerts map[hotline.ID]*Notification) (err error) {
 	if v.Entry != 0 {
 		if v.Provable, err = r.IntervalOrNil(v.Log, v.Generation, v.Entry); err != nil {
 			return err

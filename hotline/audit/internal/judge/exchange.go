@@ -23,16 +23,18 @@ import (
 type Exchange struct {
 	From hotline.Party `json:"from"`
 	To   hotline.Party `json:"to"`
-	// Statements in the log of From, and how many of them are also in the log of To.
+	// Sent counts the statements in the sender's log, and SentFound those that are also in the
+	// receiver's.
 	Sent      uint64 `json:"sent"`
 	SentFound uint64 `json:"sent_found"`
-	// Tendered counts the tenders of From in the log of To.
+	// Tendered counts the sender's tenders in the receiver's log.
 	Tendered      uint64 `json:"tendered"`
 	TenderedFound uint64 `json:"tendered_found"`
-	// Receipted counts the receipts of To in the log of From.
+	// Receipted counts the receiver's receipts in the sender's log.
 	Receipted      uint64 `json:"receipted"`
 	ReceiptedFound uint64 `json:"receipted_found"`
-	// Acknowledgements and rejects of To in the log of From.
+	// Acknowledged and Rejected count the receiver's acknowledgements and rejects in the sender's
+	// log.
 	Acknowledged      uint64 `json:"acknowledged"`
 	AcknowledgedFound uint64 `json:"acknowledged_found"`
 	Rejected          uint64 `json:"rejected"`
@@ -53,12 +55,13 @@ type Gap struct {
 	Kind  string   `json:"kind,omitempty"`
 	What  GapWhat  `json:"what"`
 	State GapState `json:"state"`
-	// Holder shows the statement in Entry of this generation of its log.
+	// Holder is the party that shows the statement. Generation and Entry locate it in that party's
+	// log.
 	Holder     hotline.Party `json:"holder"`
 	Generation uint64        `json:"generation"`
 	Entry      uint64        `json:"entry"`
-	// Missing is the side that does not show the entry. Place is the index that Missing has signed
-	// for the entry; 0: no signature.
+	// Missing is the party that does not show the entry. Place is the log index that this party
+	// signed for the entry, or 0 if it signed none.
 	Missing           hotline.Party `json:"missing"`
 	MissingGeneration uint64        `json:"missing_generation,omitempty"`
 	Place             uint64        `json:"place,omitempty"`
@@ -83,11 +86,12 @@ type GapState string
 
 // The states of a gap between two logs. Only the first is reported as an observation.
 const (
-	// the other side signed this index, but shows another entry there, or hides an entry that its
-	// export must show
+	// LeftOut means that the other party signed this index but shows another entry there, or hides
+	// an entry that its export must show.
 	LeftOut GapState = "left-out"
 	NotYet  GapState = "not-yet-shown" // the other side's export ends before the index
-	// the other side's export shows a hash there, or is not for these two parties
+	// Unshown means that the other party's export shows only a hash at the index, or does not cover
+	// these two parties.
 	Unshown GapState = "not-shown"
 	NoProof GapState = "no-proof" // no signature of the other side proves the entry
 )
@@ -126,10 +130,10 @@ type signedIndex struct {
 	Leaf              tlog.Hash
 }
 
-func compareSides(a, b *side) int { return bytes.Compare(a.Statement[:], b.Statement[:]) }
+func compareByStatementID(a, b *side) int { return bytes.Compare(a.Statement[:], b.Statement[:]) }
 
-// recordExchangeSide records this log's side of a statement exchanged with another party.
-func (j *logAudit) recordExchangeSide(it *item, verified bool) error {
+// recordExchangedStatement records this log's side of a statement exchanged with another party.
+func (j *logAudit) recordExchangedStatement(it *item, verified bool) error {
 	f, self := &it.facts, j.export.Head.Party
 	s := side{Generation: j.export.Head.Generation, Entry: it.Index, Time: it.entry.Time}
 	if f.st != nil {
@@ -164,7 +168,8 @@ func (j *logAudit) recordExchangeSide(it *item, verified bool) error {
 type bothSides struct {
 	sent, received, receipted *side
 	kind                      hotline.Kind
-	inCase                    string // key of the case; "": none, or not shown
+	// the case as PARTY/ID, or "" if there is none or it is not shown
+	inCase string
 }
 
 type exchangeKey struct {
@@ -316,18 +321,18 @@ func (x *exchangeCheck) checkReceipt(key exchangeKey, e *bothSides, way *Exchang
 	return nil
 }
 
-// findSignedEntry looks for an entry that p signed in p's exports. It returns why they do not show
-// it and the code of the observation, or two empty values if one does.
+// findSignedEntry searches p's exports for an entry that p signed in a tender or receipt. If none
+// shows it, it returns the reason and the code of the observation; otherwise both are empty.
 func (x *exchangeCheck) findSignedEntry(p, other hotline.Party, inCase string,
 	at signedIndex) (best GapState, code Code, err error) {
 	rank := []GapState{Unshown, NotYet, "", LeftOut}
-	best = Unshown // Unshown is the result if only another generation of the log was exported.
+	best = Unshown // the result if only another generation of the log was exported
 	first := true
 	for _, j := range x.logs {
 		if j.export.Head.Party != p || j.export.Head.Generation != at.Generation {
 			continue
 		}
-		state, why, err := j.gapState(other, inCase, at)
+		state, why, err := j.lookUpSignedEntry(other, inCase, at)
 		if err != nil {
 			return "", "", err
 		}
@@ -338,9 +343,10 @@ func (x *exchangeCheck) findSignedEntry(p, other hotline.Party, inCase string,
 	return best, code, nil
 }
 
-// gapState is findSignedEntry for a single export. Hiding an entry that the export has to show
+// lookUpSignedEntry returns why this export does not show an entry that its party signed, and the
+// code of the observation; both are empty if it does. Hiding an entry that the export must show
 // counts as leaving it out (SPEC §7.6).
-func (j *logAudit) gapState(other hotline.Party, inCase string, at signedIndex) (GapState, Code, error) {
+func (j *logAudit) lookUpSignedEntry(other hotline.Party, inCase string, at signedIndex) (GapState, Code, error) {
 	if at.Index >= j.leaves.Size {
 		return NotYet, "", nil
 	}
@@ -358,8 +364,8 @@ func (j *logAudit) gapState(other hotline.Party, inCase string, at signedIndex) 
 	return Unshown, "", nil
 }
 
-// unsignedGapState explains why p's exports lack the counterpart of s, when p has signed nothing
-// about it.
+// unsignedGapState returns why p's exports lack an entry for a statement that the other party's log
+// shows, when p has signed no tender or receipt for it.
 func (x *exchangeCheck) unsignedGapState(p, other hotline.Party, s *side) GapState {
 	state := Unshown
 	for _, j := range x.logs {

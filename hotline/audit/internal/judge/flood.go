@@ -29,8 +29,8 @@ type Flood struct {
 	// when the flood ended; 0 if it outlasts the log
 	Ended hotline.Time `json:"ended,omitempty"`
 	Peak  uint64       `json:"peak"` // most statements waiting at one time
-	// Missed counts the deadlines that Party missed during the flood. Others is the part of them
-	// that it did not owe to From.
+	// Missed counts the deadlines that Party missed during the flood. Others counts those among
+	// them that it owed to anyone but the flood's sender.
 	Missed uint64 `json:"missed"`
 	Others uint64 `json:"others"`
 }
@@ -44,13 +44,13 @@ type waitEdge struct {
 	Step        int64 // change in the number of waiting statements: 1 or -1
 }
 
-func compareBacklogs(a, b *waitEdge) int {
+func compareByBacklog(a, b *waitEdge) int {
 	return cmp.Or(cmp.Compare(a.Party, b.Party), cmp.Compare(a.Generation, b.Generation),
 		cmp.Compare(a.From, b.From), cmp.Compare(a.Status, b.Status))
 }
 
-func compareEdges(a, b *waitEdge) int {
-	return cmp.Or(compareBacklogs(a, b), cmp.Compare(a.Time, b.Time), cmp.Compare(b.Step, a.Step))
+func compareByBacklogAndTime(a, b *waitEdge) int {
+	return cmp.Or(compareByBacklog(a, b), cmp.Compare(a.Time, b.Time), cmp.Compare(b.Step, a.Step))
 }
 
 // addAckStartsAndEnds adds the start and end of each acknowledgement duty in list. A statement to
@@ -84,7 +84,7 @@ func addAckStartsAndEnds(edges *spill.Sorter[waitEdge], list []*Verdict) error {
 	return nil
 }
 
-// findFloods fills Floods, and counts the lapses during each.
+// findFloods fills Report.Floods, and counts the deadlines missed during each flood.
 func (r *Report) findFloods(edges *spill.Sorter[waitEdge]) error {
 	var before waitEdge
 	var waiting int64
@@ -93,7 +93,7 @@ func (r *Report) findFloods(edges *spill.Sorter[waitEdge]) error {
 		if err != nil {
 			return err
 		}
-		if compareBacklogs(&before, &e) != 0 {
+		if compareByBacklog(&before, &e) != 0 {
 			waiting, open = 0, nil
 		}
 		before, waiting = e, waiting+e.Step

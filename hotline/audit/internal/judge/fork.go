@@ -15,12 +15,12 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// logPair names two exports by number: the log that holds the signatures, and the log that they
-// contradict.
+// logPair holds the numbers of two exports: one that contains signatures, and one of the log that
+// those signatures are about.
 type logPair struct{ holder, of int }
 
-// forkEvidence is the signature at the lowest index where two trees differ, and the number of such
-// signatures.
+// forkEvidence summarizes the signatures that contradict an export's tree: the one with the lowest
+// index, and their number.
 type forkEvidence struct {
 	least proof
 	count uint64
@@ -48,8 +48,8 @@ func (c *crossCheck) markForked(log logKey, at uint64) {
 	}
 }
 
-// reportForks makes one observation of all signatures in one log that contradict the tree of
-// another.
+// reportForks adds one observation for each pair of logs in which the first holds signatures that
+// contradict the tree of the second.
 func (c *crossCheck) reportForks() error {
 	for holder, by := range c.logs {
 		for n, of := range c.logs {
@@ -60,7 +60,7 @@ func (c *crossCheck) reportForks() error {
 			o := NewObservation(Fork, of.export.Head.Party, f.least.Index,
 				fmt.Sprintf("%s signed another tree of size %d than that of the log which it shows (the signature is in entry %d of %s; %d such in all)",
 					of.export.Head.Party, f.least.Index+1, f.least.Own, by.export.Head.Party, f.count))
-			head, err := by.signedHead(&f.least)
+			head, err := by.rereadSignedHead(&f.least)
 			if err != nil {
 				return fmt.Errorf("entry %d of %s: %w", f.least.Own, by.export.Path, err)
 			}
@@ -92,8 +92,8 @@ func (c *crossCheck) compareExportsOfSameLog() error {
 			if k.root == l.root {
 				continue
 			}
-			c.bounds.forked[logKeyOfHead(&y.export.Head)] = true
-			c.markForked(logKeyOfHead(&y.export.Head), 0)
+			c.bounds.forked[logKeyOfExport(&y.export.Head)] = true
+			c.markForked(logKeyOfExport(&y.export.Head), 0)
 			o := NewObservation(Fork, y.export.Head.Party, size-1,
 				fmt.Sprintf("%s and %s are of one log and differ at size %d or before: %s signed both",
 					x.export.Path, y.export.Path, size, y.export.Head.Party))
@@ -111,8 +111,9 @@ func (c *crossCheck) compareExportsOfSameLog() error {
 	return nil
 }
 
-// signedHead rereads the entry in which p was found and returns the original signed bytes.
-func (j *logAudit) signedHead(p *proof) (h hotline.SignedHead, err error) {
+// rereadSignedHead rereads the entry in which a proof was found, and returns the signed head in its
+// original bytes.
+func (j *logAudit) rereadSignedHead(p *proof) (h hotline.SignedHead, err error) {
 	raw, err := j.rereadEntry(p.Own)
 	if err != nil {
 		return h, err
@@ -157,9 +158,9 @@ func anchorInEntry(e *hotline.Entry, content any) []byte {
 	return nil
 }
 
-// writeForkProof writes a file that proves that head, found in the log by, contradicts the export
-// of (SPEC §7.11). It returns the file's name, or "" if proofs are switched off or none can be
-// built; the report then says why.
+// writeForkProof writes a file that proves that a signed head, found in the second export,
+// contradicts the first export (SPEC §7.11). It returns the file's name, or "" if proofs are
+// switched off or none can be built; the report then says why.
 func (c *crossCheck) writeForkProof(of, by *logAudit, head hotline.SignedHead, size uint64) (name string, err error) {
 	if c.proofs == "" {
 		return "", nil
@@ -168,13 +169,15 @@ func (c *crossCheck) writeForkProof(of, by *logAudit, head hotline.SignedHead, s
 	if err != nil {
 		return "", err
 	}
-	return c.writeProofOfHeads(logKeyOfHead(&of.export.Head), size, of, by, hotline.SignedHead{Note: of.export.Checkpoint},
+	return c.writeConflictingHeadsProof(logKeyOfExport(&of.export.Head), size, of, by,
+		hotline.SignedHead{Note: of.export.Checkpoint},
 		head, path)
 }
 
-// writeProofOfHeads writes the proof of two heads of one log; size is that of the smaller head. one
-// and two are the logs that hold the heads.
-func (c *crossCheck) writeProofOfHeads(log logKey, size uint64, one, two *logAudit, a, b hotline.SignedHead,
+// writeConflictingHeadsProof writes a file that proves that two signed heads of one log contradict
+// each other. size is that of the smaller head, and one and two are the exports in which the heads
+// were found.
+func (c *crossCheck) writeConflictingHeadsProof(log logKey, size uint64, one, two *logAudit, a, b hotline.SignedHead,
 	path []tlog.Hash) (name string, err error) {
 	directories := one.docs.directories[log.Party]
 	if two != one {
@@ -193,7 +196,7 @@ func (c *crossCheck) writeProofOfHeads(log logKey, size uint64, one, two *logAud
 	}
 	sum := sha256.Sum256(raw)
 	name = fmt.Sprintf("fork-%s-%d-%x.proof", log.Party, log.Generation, sum[:8])
-	return name, saveProof(filepath.Join(c.proofs, name), raw)
+	return name, saveProofIfAbsent(filepath.Join(c.proofs, name), raw)
 }
 
 // consistencyPath returns the consistency path from a smaller size to the tree of the export, or
@@ -213,8 +216,9 @@ func (j *logAudit) consistencyPath(size uint64) (path []tlog.Hash, err error) {
 	return path, nil
 }
 
-// saveProof writes a file unless it exists: an audit of the same exports writes the same bytes.
-func saveProof(name string, raw []byte) error {
+// saveProofIfAbsent writes a file unless it exists: an audit of the same exports writes the same
+// bytes.
+func saveProofIfAbsent(name string, raw []byte) error {
 	err := keys.Write(name, raw)
 	if errors.Is(err, fs.ErrExist) {
 		old, err := os.ReadFile(name)

@@ -49,8 +49,9 @@ func compareHeads(a, b *heldProof) int {
 		cmp.Compare(a.Own, b.Own))
 }
 
-// checkHead compares a named or cosigned head with export n, whose leaf at that size is k.
-func (c *crossCheck) checkHead(holder, n int, p *proof, k leafInfo) error {
+// checkHeadAgainstExport compares a head that a statement names, or that a witness cosigned, with
+// export number n of that log. k is the export's last leaf under the head.
+func (c *crossCheck) checkHeadAgainstExport(holder, n int, p *proof, k leafInfo) error {
 	of, by := c.logs[n], c.logs[holder]
 	switch {
 	case k.root != p.Root && p.Kind == witnessProof:
@@ -73,10 +74,10 @@ func (c *crossCheck) checkHead(holder, n int, p *proof, k leafInfo) error {
 }
 
 // recordProofBeyondExport handles a proof for an index beyond the end of an export, which usually
-// only means that the export is old. But a head named by a statement in that same log is false if
-// it reaches the statement's own index: the log was shorter then.
+// only means that the export is old. The exception is a head named by a statement in that same log:
+// it is false if it reaches the statement's own index, because the log was shorter then.
 func (c *crossCheck) recordProofBeyondExport(holder int, p *proof) error {
-	c.unchecked[uncheckedKey{party: p.Party}]++
+	c.unchecked[uncheckedSignatureGroup{party: p.Party}]++
 	self := &c.logs[holder].export.Head
 	if own := p.Party == self.Party && p.Generation == self.Generation; p.Kind == headProof &&
 		!(own && p.Index >= p.Own) {
@@ -104,7 +105,7 @@ func (c *crossCheck) reportImpossibleHeads() error {
 		case p.Kind != headProof:
 			signed = &p
 		case signed != nil && !(forked && at <= p.Index):
-			c.reportRewrittenTail(signed, &p)
+			c.reportStatementInsideHead(signed, &p)
 		case signed != nil:
 		case forked && at <= p.Index:
 			passed[key]++
@@ -122,10 +123,10 @@ func (c *crossCheck) reportImpossibleHeads() error {
 	return nil
 }
 
-// reportRewrittenTail reports a fork: a statement names a head that its log had signed, yet is
-// logged at an index inside that head. The signed tree is older than the statement, so it cannot
-// contain it.
-func (c *crossCheck) reportRewrittenTail(signed, p *heldProof) {
+// reportStatementInsideHead reports a fork: a log shows a statement at an index inside a signed
+// head of that log which the statement itself names. The signed tree is older than the statement,
+// so it cannot contain the statement.
+func (c *crossCheck) reportStatementInsideHead(signed, p *heldProof) {
 	c.forked[p.signerLog()] = min(p.Own, p.Index)
 	c.logs[p.Holder].addObservation(NewObservation(Fork, p.Party, p.Own,
 		fmt.Sprintf("%s signed a tree of size %d (%s), and shows here, before its end, statement %s, which names it: these are two histories",

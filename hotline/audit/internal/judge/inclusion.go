@@ -27,7 +27,8 @@ type Inclusion struct {
 	shown   bool // whether the entry itself was supplied with the proof
 }
 
-// Shown is the statement in a given entry. Its signatures were not verified.
+// Shown describes the statement in the entry that came with an inclusion proof. Its signatures were
+// not verified.
 type Shown struct {
 	ID   hotline.ID      `json:"id"`
 	Kind string          `json:"kind"`
@@ -61,7 +62,7 @@ func CheckInclusion(file, entry []byte, leaf hotline.ID, c *hotline.SignedConven
 			return nil, err
 		}
 	}
-	head, err := x.verify(p, claimed.Origin, pages)
+	head, err := x.verifyWithLogKeys(p, claimed.Origin, pages)
 	if err != nil {
 		return nil, err
 	}
@@ -78,8 +79,9 @@ func CheckInclusion(file, entry []byte, leaf hotline.ID, c *hotline.SignedConven
 	return x, nil
 }
 
-// verify verifies the checkpoint with a log key from the party's directories of this generation.
-func (x *Inclusion) verify(p *tlog.Proof, origin string,
+// verifyWithLogKeys verifies the checkpoint with a log key from the party's directories of this
+// generation.
+func (x *Inclusion) verifyWithLogKeys(p *tlog.Proof, origin string,
 	directories []*hotline.SignedDirectory) (tlog.Checkpoint, error) {
 	err := fmt.Errorf("%w: no directory of %s with generation %d is among the documents", tlog.ErrCheckpoint,
 		x.Party, x.Generation)

@@ -35,7 +35,7 @@ func (i Interval) Width() (d time.Duration, ok bool) {
 	if !i.Bounded() || i.After > i.Before {
 		return 0, false
 	}
-	return milliseconds(i.Before - i.After), true
+	return millisToDuration(i.Before - i.After), true
 }
 
 // Contradiction returns the time by which the two signers' clocks contradict each other. ok is
@@ -44,10 +44,10 @@ func (i Interval) Contradiction() (d time.Duration, ok bool) {
 	if !i.Bounded() || i.After <= i.Before {
 		return 0, false
 	}
-	return milliseconds(i.After - i.Before), true
+	return millisToDuration(i.After - i.Before), true
 }
 
-func milliseconds(t hotline.Time) time.Duration { return time.Duration(t) * time.Millisecond }
+func millisToDuration(t hotline.Time) time.Duration { return time.Duration(t) * time.Millisecond }
 
 // intersect returns the intersection of two true intervals of one entry.
 func (i Interval) intersect(o Interval) Interval {

@@ -20,7 +20,7 @@ type Rung struct {
 	Generation uint64        `json:"generation"`
 	Entry      uint64        `json:"entry"`
 	Duty       string        `json:"duty"`
-	// the statement that opened the duty, in hexadecimal
+	// Subject is the hexadecimal id of the statement that opened the duty.
 	Subject  string        `json:"subject,omitempty"`
 	Peer     hotline.Party `json:"peer,omitempty"`
 	Case     string        `json:"case,omitempty"`
@@ -40,7 +40,7 @@ type LineTest struct {
 	To     hotline.Party `json:"to"`
 	Status string        `json:"status"`
 	Sent   hotline.Time  `json:"sent"` // when the line test was sent, in Unix milliseconds
-	// time of the reply in the log; 0: no reply in time
+	// Answered is the logged time of the reply, or 0 if none came in time.
 	Answered hotline.Time `json:"answered,omitempty"`
 	// Missed is set if no reply came in time. If it is unset and Answered is 0, the log ends before
 	// the test does.
@@ -80,7 +80,7 @@ func (c *rungTracker) processEntry(it *item, e *Event) error {
 			return nil
 		}
 		if len(c.open) >= maxOpenRungs {
-			if err := c.flush(len(c.open) / 2); err != nil {
+			if err := c.flushOldest(len(c.open) / 2); err != nil {
 				return err
 			}
 		}
@@ -116,8 +116,8 @@ func describePage(x *hotline.Page) string {
 	return text
 }
 
-// flush writes the oldest n rungs.
-func (c *rungTracker) flush(n int) error {
+// flushOldest moves the n oldest open rungs from memory to the report's temporary file.
+func (c *rungTracker) flushOldest(n int) error {
 	for _, w := range oldestValues(c.open, n, func(a, b *Rung) int { return cmp.Compare(a.Entry, b.Entry) }) {
 		delete(c.open, w.Entry)
 		if err := c.rungs.Add(w); err != nil {
@@ -148,7 +148,7 @@ func (l *lineTestTracker) processEntry(it *item, e *Event) error {
 			return nil
 		}
 		if len(l.open) >= maxOpenTests {
-			if err := l.flush(len(l.open) / 2); err != nil {
+			if err := l.flushOldest(len(l.open) / 2); err != nil {
 				return err
 			}
 		}
@@ -167,7 +167,8 @@ func (l *lineTestTracker) processEntry(it *item, e *Event) error {
 	return nil
 }
 
-// finishTest writes a finished test.
+// finishTest applies a last change to an open line test, and moves it to the report's temporary
+// file.
 func (l *lineTestTracker) finishTest(id hotline.ID, change func(*openTest)) error {
 	t := l.open[id]
 	if t == nil {
@@ -178,8 +179,8 @@ func (l *lineTestTracker) finishTest(id hotline.ID, change func(*openTest)) erro
 	return l.tests.Add(&t.LineTest)
 }
 
-// flush writes the oldest n tests.
-func (l *lineTestTracker) flush(n int) error {
+// flushOldest moves the n oldest open line tests from memory to the report's temporary file.
+func (l *lineTestTracker) flushOldest(n int) error {
 	for _, t := range oldestValues(l.open, n, func(a, b *openTest) int { return cmp.Compare(a.entry, b.entry) }) {
 		if err := l.finishTest(t.id, func(*openTest) {}); err != nil {
 			return err

@@ -24,16 +24,17 @@ var lapseCodes = map[hotline.Duty]Code{
 	hotline.DutyConsult:     ConsultOverdue,
 }
 
-// trackLapses reports missed deadlines, and later adds to each observation when the duty was done
-// and the signed reason.
-func (j *logAudit) trackLapses(it *item, verified bool) {
+// trackMissedDeadlines reports missed deadlines, and later adds to each observation when the duty
+// was done and the signed reason.
+func (j *logAudit) trackMissedDeadlines(it *item, verified bool) {
 	if due, ok := it.content.(*hotline.Due); ok && due.Overdue {
 		j.overdues.add(due, it.Index, export.CaseKey(it.entry.Scope.Case))
 	}
 	if due, ok := it.content.(*hotline.Due); ok && due.Overdue && lapseCodes[due.Duty] != "" {
-		o := NewObservation(lapseCodes[due.Duty], j.export.Head.Party, it.Index, j.lapseText(it.entry, due))
+		o := NewObservation(lapseCodes[due.Duty], j.export.Head.Party, it.Index,
+			j.describeMissedDeadline(it.entry, due))
 		o.Due = due.Due
-		if s := j.statusOf(it); s != 0 {
+		if s := j.statusOfEntry(it); s != 0 {
 			o.Status = s.String()
 		}
 		j.addObservation(o)
@@ -85,7 +86,7 @@ func (j *logAudit) addLateReason(due uint64, reason hotline.Code, index uint64) 
 	}
 }
 
-func (j *logAudit) lapseText(e *hotline.Entry, due *hotline.Due) string {
+func (j *logAudit) describeMissedDeadline(e *hotline.Entry, due *hotline.Due) string {
 	where := formatSeat(" of the %s seat", due.Seat)
 	if e.Scope.Case != nil {
 		where += " in case " + e.Scope.Case.String()
@@ -109,8 +110,8 @@ func (j *logAudit) lapseText(e *hotline.Entry, due *hotline.Due) string {
 	return fmt.Sprintf(what, due.Subject.Short()) + where + " by " + human.Time(due.Due)
 }
 
-// annotateOpenLapses appends to the text of each lapse that is still open what the end of the log
-// says about it.
+// annotateOpenLapses adds to the observation of each duty that is still overdue at the end of the
+// log whether it was left undone, or its outcome is not shown or not judged.
 func (j *logAudit) annotateOpenLapses() {
 	for key, n := range j.lapses {
 		switch {

@@ -26,7 +26,7 @@ const (
 	flagUnproven = 2
 )
 
-func newLeafInfos(dir string) *spill.Array[leafInfo] {
+func newLeafInfoArray(dir string) *spill.Array[leafInfo] {
 	return spill.NewArray(dir, "marks", 0, leafInfoSize, encodeLeafInfo, decodeLeafInfo)
 }
 
@@ -49,13 +49,14 @@ func decodeLeafInfo(b []byte, k *leafInfo) {
 		offset: int64(binary.BigEndian.Uint64(b[72:])), shown: b[80]&flagShown != 0, unproven: b[80]&flagUnproven != 0}
 }
 
-// sequenced is the ID of a sent statement and the index of its entry.
+// sequenced identifies the sent statement that has one sequence number, by its ID and log index.
 type sequenced struct {
 	id    hotline.ID
 	index uint64
 }
 
-// newSequenceArray makes the array of the statements sent to one peer: sequence n is record n-1.
+// newSequenceArray returns an empty array for the statements sent to one peer. Sequence number n is
+// stored at index n-1.
 func newSequenceArray(dir string) *spill.Array[sequenced] {
 	return spill.NewArray(dir, "sequences", 0, 32+8, func(b []byte, s *sequenced) {
 		copy(b, s.id[:])

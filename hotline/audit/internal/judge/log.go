@@ -14,8 +14,9 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// shownPart returns the shown part of the log, nil for the whole log.
-func shownPart(h *export.Head) *ledger.Part {
+// ledgerPartOfExport returns the parties and the case to which an export is limited, or nil for a
+// full export.
+func ledgerPartOfExport(h *export.Head) *ledger.Part {
 	if h.Kind == export.Full {
 		return nil
 	}
@@ -30,8 +31,8 @@ func shownPart(h *export.Head) *ledger.Part {
 	return part
 }
 
-// logAudit is the state of the audit of one export. One goroutine uses it; workers call only
-// reread.
+// logAudit is the state of the audit of one export. One goroutine uses it; the verifying workers
+// call only rereadEntry.
 type logAudit struct {
 	export      *export.Dir
 	preverifier *preverifier
@@ -55,7 +56,8 @@ type logAudit struct {
 	cosignatures []cosignature // signatures on the cosigned checkpoint
 	// for each other party, its newest entry that is proven in the cosigned part of this log
 	latestProven map[hotline.Party]timedEntry
-	// cosignatures in anchors with a time before that of the last entry under them
+	// earlyCosignatures holds the anchors' cosignatures that are dated before the last entry they
+	// cover.
 	earlyCosignatures map[earlyCosignature]bool
 	latest            timedEntry // the shown entry with the latest proven time
 
@@ -64,8 +66,9 @@ type logAudit struct {
 	clockLimiter   observationLimiter // limits the number of observations about conflicting clocks
 	limiter        observationLimiter
 	more           map[Class]uint64
-	lapses         map[dutyID]int // index of the observation of an open overdue duty
-	// reasoned marks the "overdue" entries whose observation already has a signed reason.
+	lapses         map[dutyID]int // for each overdue duty still open, its position in observations
+	// reasoned holds the indexes of the overdue entries whose observation already quotes the
+	// party's signed reason.
 	reasoned  map[uint64]bool
 	overdues  overdueDuties
 	notJudged []string
@@ -78,7 +81,8 @@ type logAudit struct {
 	unjudged    uint64
 	countInputs []countInput
 	asked       map[hotline.ID]bool // ids of the questions whose positions are counted
-	// cache of keys that the ledger's state confirmed; every document clears it
+	// known caches the signing keys that the ledger's state has confirmed. Each new document clears
+	// it.
 	known     map[author]bool
 	statuses  statusCache
 	concerned map[hotline.Party]bool // parties that a case export concerns
@@ -97,12 +101,12 @@ type dutyID struct {
 	duty    hotline.Duty
 	subject hotline.ID
 	peer    hotline.Party
-	seat    hotline.Seats // the seat that owes the duty or is awaited; 0: the party as a whole
+	seat    hotline.Seats // the seat that owes the duty or is awaited, or 0 for the whole party
 }
 
 func newLogAudit(x *export.Dir, tmp string, rows *dutyRows, others showsFunc) *logAudit {
 	h := x.Head
-	j := &logAudit{export: x, replay: ledger.NewReplay(shownPart(&h)), docs: newDocuments(h.Party),
+	j := &logAudit{export: x, replay: ledger.NewReplay(ledgerPartOfExport(&h)), docs: newDocuments(h.Party),
 		sequences: map[hotline.Party]*spill.Array[sequenced]{},
 		more:      map[Class]uint64{}, lapses: map[dutyID]int{}, reasoned: map[uint64]bool{},
 		overdues: overdueDuties{owed: map[dutyID]bool{}}, known: map[author]bool{}, concerned: map[hotline.Party]bool{},
@@ -112,7 +116,7 @@ func newLogAudit(x *export.Dir, tmp string, rows *dutyRows, others showsFunc) *l
 	j.duties = newDutyTracker(&x.Head, rows)
 	j.preverifier = &preverifier{generation: h.Generation, convention: x.Convention, keyring: newKeyring(),
 		sent: sentCache{at: map[uint64]*sentEntry{}}, reread: j.rereadEntry}
-	j.leaves, j.proofs, j.chronology = newLeafInfos(tmp), spill.NewSpool[proof](tmp, "proofs"),
+	j.leaves, j.proofs, j.chronology = newLeafInfoArray(tmp), spill.NewSpool[proof](tmp, "proofs"),
 		newChronology(j.docs, &h, tmp, others)
 	return j
 }
@@ -136,8 +140,8 @@ func (j *logAudit) rereadEntry(index uint64) ([]byte, error) {
 	return raw, nil
 }
 
-// readLog judges the log alone, before it is compared with others.
-func (j *logAudit) readLog(ctx context.Context, workers int, progress func()) error {
+// auditSingleLog judges the log alone, before it is compared with others.
+func (j *logAudit) auditSingleLog(ctx context.Context, workers int, progress func()) error {
 	err := runPipeline(ctx, j.export.Reader, j.preverifier, workers, func(it *item) error {
 		progress()
 		return j.processLeaf(it)
@@ -204,7 +208,7 @@ func (j *logAudit) processLeaf(it *item) error {
 			return err
 		}
 	}
-	j.extendTimeSpan(it.entry.Time)
+	j.updateFirstAndLastTime(it.entry.Time)
 	j.addConcernedParties(it)
 	j.recordUnopenedCase(it)
 	verified := j.replayEntry(it)
@@ -216,12 +220,12 @@ func (j *logAudit) processLeaf(it *item) error {
 			return err
 		}
 	}
-	j.trackLapses(it, verified)
+	j.trackMissedDeadlines(it, verified)
 	if err := j.trackDuties(it, verified); err != nil {
 		return err
 	}
 	if j.sides != nil {
-		if err := j.recordExchangeSide(it, verified); err != nil {
+		if err := j.recordExchangedStatement(it, verified); err != nil {
 			return err
 		}
 	}
@@ -229,7 +233,7 @@ func (j *logAudit) processLeaf(it *item) error {
 	if err != nil {
 		return err
 	}
-	return j.chronology.processEntry(it, j.statusOf(it), verified, told)
+	return j.chronology.processEntry(it, j.statusOfEntry(it), verified, told)
 }
 
 // addLeaf appends the leaf to the Merkle tree and stores its leafInfo.
@@ -272,11 +276,11 @@ func (j *logAudit) collectEvidence(it *item) error {
 		return err
 	}
 	j.checkStatementInArchive(it)
-	j.collectCountInput(it)
-	if err := j.collectClaims(it); err != nil {
+	j.collectQuestionInput(it)
+	if err := j.collectRequestClaims(it); err != nil {
 		return err
 	}
-	return j.collectProofs(it)
+	return j.collectCrossLogProofs(it)
 }
 
 // isInEarlierExport reports whether another export of this log, read before, shows the entry in
@@ -308,13 +312,13 @@ func (j *logAudit) isTimeUnproven(it *item) bool {
 	return j.stopped || it.Index > 0 && j.replay.State().AtLimit(it.entry.Time)
 }
 
-// statusOf returns the status of the statement, duty or case that an entry concerns, or 0.
-func (j *logAudit) statusOf(it *item) hotline.Status {
+// statusOfEntry returns the status of the statement, duty or case that an entry concerns, or 0.
+func (j *logAudit) statusOfEntry(it *item) hotline.Status {
 	if st := it.facts.st; st != nil {
 		j.statuses.add(st.ID, st.Header.Status)
 		return st.Header.Status
 	}
-	if s := j.statuses.lookup(it); s != 0 || j.stopped {
+	if s := j.statuses.statusOfReferencedEntry(it); s != 0 || j.stopped {
 		return s
 	}
 	if in := it.entry.Scope.Case; in != nil {
@@ -325,7 +329,7 @@ func (j *logAudit) statusOf(it *item) hotline.Status {
 	return 0
 }
 
-func (j *logAudit) extendTimeSpan(t hotline.Time) {
+func (j *logAudit) updateFirstAndLastTime(t hotline.Time) {
 	if j.log.First == 0 {
 		j.log.First = t
 	}
@@ -486,7 +490,7 @@ func (j *logAudit) reportReplayMismatch(index uint64, err, refused error) {
 	} else {
 		d = &ledger.Difference{Index: index}
 	}
-	j.addObservation(NewObservation(codeOfDifference(d, refused), j.export.Head.Party, index, text))
+	j.addObservation(NewObservation(codeOfReplayDifference(d, refused), j.export.Head.Party, index, text))
 	j.stopReplay(index)
 }
 

@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline/audit/internal/spill"
 )
 
-// exportsOfLog returns the exports of one log that were read before.
+// exportsOfLog returns the exports read so far that have the same party and generation as h.
 func (c *crossCheck) exportsOfLog(h *export.Head) (list []*logAudit) {
 	for _, j := range c.logs {
 		if j.export.Head.Party == h.Party && j.export.Head.Generation == h.Generation {

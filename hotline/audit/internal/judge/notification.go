@@ -13,7 +13,8 @@ import (
 // A notification is an alert in the log of the party that tendered it. A narrow provable interval
 // (SPEC §7.10) makes its time more certain.
 
-// Notification is an alert or an automatic alert.
+// Notification locates an alert or automatic alert in its sender's log, with the time span in which
+// it was provably logged.
 type Notification struct {
 	Party      hotline.Party `json:"party"`
 	Generation uint64        `json:"generation"`
@@ -24,12 +25,12 @@ type Notification struct {
 	Provable *Interval `json:"provable,omitempty"`
 }
 
-// Widths counts the provable intervals of notifications by their width.
+// Widths summarizes how tightly other parties' signatures prove the times of alerts.
 type Widths struct {
 	Notifications uint64 `json:"notifications"`
 	// counts notifications that lack a signed time bound at either end
 	Unbounded uint64 `json:"unbounded"`
-	// the signatures at the two ends contradict each other
+	// Contradicting counts the alerts whose signed lower time bound is after their upper bound.
 	Contradicting uint64 `json:"contradicting"`
 	// median width of the remaining intervals in milliseconds; the lower one for an even count
 	Median hotline.Time `json:"median,omitempty"`
@@ -38,7 +39,7 @@ type Widths struct {
 // Bounded returns the number of intervals with a width.
 func (w *Widths) Bounded() uint64 { return w.Notifications - w.Unbounded - w.Contradicting }
 
-// widthCounter gathers Widths. Its sorter finds the median.
+// widthCounter computes Widths. It sorts all interval widths in temporary files to find the median.
 type widthCounter struct {
 	Widths
 	all *spill.Sorter[hotline.Time]

@@ -20,7 +20,7 @@ const (
 // once published, never changes its meaning (SPEC §10.2).
 type Code string
 
-// The observations. Class and section of each are in Codes.
+// These are the codes of observations. Codes lists the class and SPEC section of each.
 const (
 	EntryMalformed    Code = "entry-malformed"
 	SignatureInvalid  Code = "signature-invalid"
@@ -108,7 +108,8 @@ type Observation struct {
 	Code    Code          `json:"code"`
 	Section string        `json:"section"` // the section of SPEC that states the rule
 	Party   hotline.Party `json:"party"`   // the party that owns the log
-	// set if one of two parties broke the rule and the logs do not show which (SPEC §10.2 rule 10)
+	// Other is a second party, set if either it or Party broke the rule and the logs do not show
+	// which (SPEC §10.2 rule 10).
 	Other  hotline.Party `json:"other,omitempty"`
 	Entry  uint64        `json:"entry"`            // index in the log of Party
 	Status string        `json:"status,omitempty"` // for a lapse, the status of the duty
@@ -121,7 +122,8 @@ type Observation struct {
 	Proof string `json:"proof,omitempty"`
 }
 
-// maxKinds limits how many kinds of observation are guaranteed a place in the list.
+// maxKinds limits the combinations of code and parties whose first observation is listed even after
+// MaxObservations is reached.
 const maxKinds = 1 << 12
 
 // observationKind is a kind of observation: a code with its parties.
@@ -137,7 +139,7 @@ type observationLimiter struct {
 	named map[observationKind]bool
 }
 
-// allow reports whether the next observation is listed.
+// allow reports whether the report has room to list an observation, and counts it if so.
 func (l *observationLimiter) allow(o *Observation) bool {
 	if l.named == nil {
 		l.count, l.named = map[Class]int{}, map[observationKind]bool{}
@@ -188,8 +190,9 @@ func NewObservation(code Code, party hotline.Party, entry uint64, text string) O
 	return Observation{Class: info.Class, Code: code, Section: info.Section, Party: party, Entry: entry, Text: text}
 }
 
-// codeOfDifference returns the code for a difference that a replay found.
-func codeOfDifference(d *ledger.Difference, verifying error) Code {
+// codeOfReplayDifference returns the observation code for an entry that differs from what the
+// replayed ledger decided.
+func codeOfReplayDifference(d *ledger.Difference, verifying error) Code {
 	if verifying != nil {
 		return codeOfRefusal(verifying)
 	}

@@ -6,16 +6,19 @@ import (
 	"example.org/hotline/hotline/audit/internal/human"
 )
 
-// An entry that holds a signature over another log is newer than every entry in the signed tree.
-// Suppose that tree contains a signature by the entry's party for an index beyond the end of that
-// party's export. Then the entry is newer than that signature but has a lower index, so the party
-// has two histories (SPEC §10.2 rule 5).
+// This file finds forks from the order of signatures. An entry of XA that holds a signature over
+// XB's log is newer than every entry in the signed tree. Suppose that tree contains a signature by
+// XA for an index beyond the end of XA's export. Then XA's entry is newer than that signature but
+// has a lower index, so XA has two histories (SPEC §10.2 rule 5).
 
-// orderEvidence collects what reportOrderForks needs to find such entries.
+// orderEvidence collects what reportOrderForks needs to find an entry that is newer than its
+// party's signature for a higher index.
 type orderEvidence struct {
-	// for each pair, the holder's proof of the largest tree of the other log
+	// known holds, for each pair of exports, the first one's proof of the largest tree of the
+	// second.
 	known map[logPair]*proof
-	// for each holder, its first proof of an index beyond the end of a log's exports
+	// placed holds, for each export and other log, the export's first proof of an index beyond the
+	// end of that log's exports.
 	placed map[placedKey]*heldProof
 	// the entry with the latest time in the exports of a log, or nil
 	newest map[logKey]*heldProof
@@ -31,7 +34,8 @@ func newOrderEvidence() orderEvidence {
 		newest: map[logKey]*heldProof{}}
 }
 
-// recordKnownTree remembers the largest tree of log n that holder proves or names correctly.
+// recordKnownTree remembers the largest tree of export number n that export number holder proves or
+// names correctly.
 func (o *orderEvidence) recordKnownTree(holder, n int, p *proof) {
 	if k := o.known[logPair{holder, n}]; k == nil || p.Index > k.Index {
 		known := *p
@@ -52,7 +56,7 @@ func (o *orderEvidence) recordSignatureBeyondEnd(holder int, p *proof) {
 // index. It skips logs that are already known to have forked.
 func (c *crossCheck) reportOrderForks() {
 	for n, of := range c.logs {
-		log := logKeyOfHead(&of.export.Head)
+		log := logKeyOfExport(&of.export.Head)
 		for holder, by := range c.logs {
 			p, k := c.order.placed[placedKey{holder, log}], c.order.known[logPair{n, holder}]
 			if _, told := c.forked[log]; told || p == nil || k == nil || k.Index < p.Own {
@@ -85,10 +89,10 @@ func (c *crossCheck) newestShownEntry(log logKey) *heldProof {
 	return newest
 }
 
-// checkTreeHeldTooEarly reports a clock conflict if a tree of another log was held or cosigned well
-// before the time of an entry inside it. Proofs with a proven time of their own are left to
+// checkHeadPredatesEntry reports a clock conflict if a tree of another log was held or cosigned
+// well before the time of an entry inside it. Proofs with a proven time of their own are left to
 // checkUnexportedProofs.
-func (c *crossCheck) checkTreeHeldTooEarly(holder int, p *proof) {
+func (c *crossCheck) checkHeadPredatesEntry(holder int, p *proof) {
 	newest, by := c.newestShownEntry(p.signerLog()), c.logs[holder]
 	if newest == nil || p.Kind == headProof || p.coversSingleEntry() && !p.Unproven {
 		return

@@ -21,8 +21,9 @@ type batch struct {
 	done  chan struct{} // closed after the last item is examined
 }
 
-// runPipeline reads a source, examines its leaves on several workers, and passes them to take in
-// order, on the caller's goroutine. It returns after all its goroutines have ended.
+// runPipeline reads an export's leaves, verifies their signatures on several workers, and passes
+// them to the callback in log order, on the caller's goroutine. It returns after all its goroutines
+// have ended.
 func runPipeline(ctx context.Context, src export.LeafReader, x *preverifier, workers int,
 	take func(*item) error) error {
 	ctx, cancel := context.WithCancel(ctx)
@@ -38,7 +39,7 @@ func runPipeline(ctx context.Context, src export.LeafReader, x *preverifier, wor
 	wg.Go(func() {
 		defer close(order)
 		defer close(work)
-		failed = readAll(ctx, src, x, work, order)
+		failed = readLeafBatches(ctx, src, x, work, order)
 	})
 	for b := range order {
 		select {
@@ -52,7 +53,7 @@ func runPipeline(ctx context.Context, src export.LeafReader, x *preverifier, wor
 			}
 		}
 	}
-	return failed // failed was set before the channel closed, so reading it is safe
+	return failed // safe to read: it was set before the channel closed
 }
 
 func preverifyBatches(ctx context.Context, x *preverifier, work <-chan *batch) {
@@ -67,7 +68,7 @@ func preverifyBatches(ctx context.Context, x *preverifier, work <-chan *batch) {
 	}
 }
 
-func readAll(ctx context.Context, src export.LeafReader, x *preverifier, work, order chan<- *batch) error {
+func readLeafBatches(ctx context.Context, src export.LeafReader, x *preverifier, work, order chan<- *batch) error {
 	var b *batch
 	flush := func() error {
 		if b == nil {
@@ -85,7 +86,7 @@ func readAll(ctx context.Context, src export.LeafReader, x *preverifier, work, o
 		return nil
 	}
 	err := src.Each(func(l export.Leaf) error {
-		x.preload(l)
+		x.cacheKeysAndSentEntries(l)
 		if b == nil {
 			b = &batch{done: make(chan struct{}), items: make([]item, 0, batchEntries)}
 		}
@@ -103,7 +104,8 @@ func readAll(ctx context.Context, src export.LeafReader, x *preverifier, work, o
 }
 
 // ReplaySequentially replays one export without reading ahead, so that the ledger verifies every
-// signature itself. Tests compare it with the pipeline. proofs counts the signatures of other logs.
+// signature itself. Tests compare its result with that of the concurrent pipeline. proofs counts
+// the signatures over other logs that it found.
 func ReplaySequentially(x *export.Dir, tmp string) (log Log, proofs uint64, err error) {
 	j := newLogAudit(x, tmp, newDutyRows(tmp), export.Set{}.Shows)
 	defer j.close()

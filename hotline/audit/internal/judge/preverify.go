@@ -178,15 +178,15 @@ type preverifier struct {
 	reread func(index uint64) ([]byte, error)
 }
 
-// mayBeEntryType reports whether an entry may be of type t. An entry is an array, and its first
-// element is the type, one byte.
+// mayBeEntryType reports, without decoding, whether an entry may be of type t. An entry is a CBOR
+// array whose first element, one byte long, is the type.
 func mayBeEntryType(raw []byte, t hotline.EntryType) bool {
 	return len(raw) > 1 && raw[1] == byte(t)
 }
 
-// preload caches the keys and sent entries that later leaves need. It must be called in log order,
-// before a worker gets the leaf.
-func (x *preverifier) preload(l export.Leaf) {
+// cacheKeysAndSentEntries caches the keys and sent entries that later leaves need. It must be
+// called in log order, before a worker gets the leaf.
+func (x *preverifier) cacheKeysAndSentEntries(l export.Leaf) {
 	switch {
 	case mayBeEntryType(l.Raw, hotline.EntrySent):
 		x.sent.add(l.Index, l.Raw)
@@ -212,8 +212,9 @@ func (x *preverifier) sentEntry(index uint64) (*sentEntry, error) {
 	return o, o.decode().bad
 }
 
-// sentEntryLookup returns the ledger's lookup for sent entries. It refuses indexes from entry on,
-// which workers may already have cached.
+// sentEntryLookup returns the function with which the ledger looks up sent entries while it judges
+// the given entry. The function refuses that index and later ones, although workers may already
+// have cached them.
 func (x *preverifier) sentEntryLookup(entry uint64) func(index uint64) (*ledger.Own, error) {
 	return func(index uint64) (*ledger.Own, error) {
 		if index >= entry {
@@ -287,7 +288,7 @@ func (x *preverifier) preverifyReceipted(f *facts, index uint64, e *hotline.Entr
 		return
 	}
 	f.sentTime, f.own = o.entry.Time, o.st
-	// on error the root is zero, which matches no tree
+	// The error is ignored: the root is then zero, which matches no tree.
 	f.tendered, _ = e.Parts.Tender.Root(tlog.LeafHash(o.raw))
 	r, s := f.proof, hotline.SenderEntryOf(o.entry, o.content.(*hotline.Sent))
 	leaf, err := hotline.ReceiptedLeaf(r, r.Party, o.st, r.Of.Index, x.generation, s, hotline.MustMarshal(s), c.Tender)
@@ -297,9 +298,9 @@ func (x *preverifier) preverifyReceipted(f *facts, index uint64, e *hotline.Entr
 	f.verified = x.verifyProof(f, leaf, x.keyring.logKeys(r.Party), 0)
 }
 
-// verifyProof reports whether one of the log keys in list signed the proof for this leaf, and keeps
-// that key in f.log. It tries only keys of the directory with this number; 0 means all directories,
-// the newest first.
+// verifyProof reports whether one of the listed log keys signed the tender or receipt for this
+// leaf, and stores that key in f.log. It tries only keys of the directory with the given number; 0
+// means all directories, newest first.
 func (x *preverifier) verifyProof(f *facts, leaf tlog.Hash, list []numberedKey, number uint64) bool {
 	root, err := f.proof.Root(leaf)
 	if err != nil {

@@ -27,7 +27,8 @@ func (t *chronology) trackStatement(it *item, verified bool) error {
 		return t.trackEnvelopeStatement(it)
 	case *hotline.Receipted:
 		if r := it.facts.proof; r != nil {
-			return t.updateOpenStatement(deliveryKey{r.Statement, r.Party}, func(w *openStatement) { w.Received = r.Time })
+			return t.updateOpenStatement(deliveryKey{r.Statement, r.Party},
+				func(w *openStatement) { w.Received = r.Time })
 		}
 	}
 	return nil
@@ -46,7 +47,8 @@ func (t *chronology) trackSent(it *item, c *hotline.Sent) error {
 		}
 	}
 	if h := &st.Header; h.Kind == hotline.KindAcknowledgement {
-		return t.updateOpenStatement(deliveryKey{*h.Re, t.self}, func(w *openStatement) { w.acknowledge(h.Seats, it.entry.Time) })
+		return t.updateOpenStatement(deliveryKey{*h.Re, t.self},
+			func(w *openStatement) { w.acknowledge(h.Seats, it.entry.Time) })
 	}
 	return nil
 }
@@ -71,7 +73,8 @@ func (t *chronology) trackReceived(it *item, c *hotline.Received) error {
 	case c.Code != "" || h.Re == nil:
 		return nil
 	case h.Kind == hotline.KindAcknowledgement:
-		return t.updateOpenStatement(deliveryKey{*h.Re, h.From}, func(w *openStatement) { w.acknowledge(h.Seats, f.sender.Time) })
+		return t.updateOpenStatement(deliveryKey{*h.Re, h.From},
+			func(w *openStatement) { w.acknowledge(h.Seats, f.sender.Time) })
 	case h.Kind == hotline.KindReject:
 		return t.updateOpenStatement(deliveryKey{*h.Re, h.From}, func(w *openStatement) { w.Rejected = h.Reason })
 	}
@@ -106,8 +109,8 @@ func newOpenStatement(st *hotline.Statement, to hotline.Party, sequence, generat
 			Generation: generation, TenderedAs: index, Case: export.CaseKey(st.InCase())}}
 }
 
-// acknowledge notes an acknowledgement for some seats. The statement is acknowledged at the time of
-// the last one.
+// acknowledge records an acknowledgement by some seats. The statement counts as acknowledged once
+// its last addressed seat has done so.
 func (w *openStatement) acknowledge(by hotline.Seats, at hotline.Time) {
 	if w.seats &^= by; w.seats == 0 {
 		w.Acknowledged = at
@@ -131,7 +134,8 @@ func (t *chronology) addOpenStatement(w *openStatement) error {
 	return nil
 }
 
-// updateOpenStatement changes an open statement, and writes it when nothing more can follow.
+// updateOpenStatement applies a change to a statement in progress. Once the statement is rejected
+// or fully answered, it moves to the report's temporary file.
 func (t *chronology) updateOpenStatement(key deliveryKey, change func(*openStatement)) error {
 	w := t.open[key]
 	if w == nil {
@@ -163,7 +167,8 @@ func (t *chronology) finish() error {
 			return err
 		}
 	}
-	return errors.Join(t.ladder.flush(len(t.ladder.open)), t.lines.flush(len(t.lines.open)), t.rows.Finish(),
+	return errors.Join(t.ladder.flushOldest(len(t.ladder.open)), t.lines.flushOldest(len(t.lines.open)),
+		t.rows.Finish(),
 		t.ladder.rungs.Finish(), t.lines.tests.Finish(), t.events.Finish())
 }
 
@@ -181,8 +186,9 @@ func (s *statusCache) add(id hotline.ID, status hotline.Status) {
 	s.statements[id] = status
 }
 
-// lookup returns the status for an entry without a statement, or 0.
-func (s *statusCache) lookup(it *item) hotline.Status {
+// statusOfReferencedEntry returns the status, such as ACTUAL, of the statement or duty to which a
+// receipt, due or page entry refers, or 0 if it is unknown.
+func (s *statusCache) statusOfReferencedEntry(it *item) hotline.Status {
 	switch c := it.content.(type) {
 	case *hotline.Receipted:
 		if r := it.facts.proof; r != nil {

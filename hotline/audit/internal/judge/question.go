@@ -12,20 +12,20 @@ import (
 // receipts. Beyond it the report says that some are missing.
 const maxCountInputs = 1 << 16
 
-// countInput is one logged sighting of a statement that affects the count of a question, with its
-// position in the sender's log.
+// countInput is one log's record of a statement that affects the count of positions on a question,
+// with the statement's index in its sender's log.
 type countInput struct {
 	st    *hotline.Statement // the statement, reduced to its header and id
 	index uint64
-	// generation of the sender's log; 0: the sender keeps none
+	// generation is that of the sender's log, or 0 if the sender keeps no log.
 	generation uint64
 	// seen says where another party logged the statement. It is nil for the sender's own entry.
 	seen *hotline.Sighting
 }
 
-// collectCountInput records the statement in a verified entry if it affects the count of a
+// collectQuestionInput records the statement in a verified entry if it affects the count of a
 // question.
-func (j *logAudit) collectCountInput(it *item) {
+func (j *logAudit) collectQuestionInput(it *item) {
 	v := countInput{st: it.facts.st, generation: j.export.Head.Generation, index: it.Index}
 	here := &hotline.Sighting{Party: j.export.Head.Party, Generation: j.export.Head.Generation, Index: it.Index,
 		Time: it.entry.Time}
@@ -45,7 +45,7 @@ func (j *logAudit) collectCountInput(it *item) {
 	default:
 		return
 	}
-	if v.st == nil || v.st.InCase() == nil || !j.affectsCount(&v.st.Header) {
+	if v.st == nil || v.st.InCase() == nil || !j.affectsQuestionCount(&v.st.Header) {
 		return
 	}
 	if len(j.countInputs) == maxCountInputs {
@@ -64,9 +64,9 @@ func (j *logAudit) collectCountInput(it *item) {
 	}
 }
 
-// affectsCount reports whether a statement can change the count of a question. A log that holds the
-// acknowledgement of a question holds the question before it.
-func (j *logAudit) affectsCount(h *hotline.Header) bool {
+// affectsQuestionCount reports whether a statement can change the count of positions on a question.
+// An acknowledgement counts only if it refers to a question seen earlier in this log.
+func (j *logAudit) affectsQuestionCount(h *hotline.Header) bool {
 	if h.Kind == hotline.KindAcknowledgement {
 		return h.Re != nil && j.asked[*h.Re]
 	}
@@ -74,7 +74,7 @@ func (j *logAudit) affectsCount(h *hotline.Header) bool {
 		h.Kind == hotline.KindTally
 }
 
-// CountFunc is the type of hotline.CountPositions.
+// CountFunc counts the parties' positions on a question, as hotline.CountPositions does.
 type CountFunc func(*hotline.Statement, *hotline.Question, *hotline.Convention, []hotline.Said) *hotline.Count
 
 // CountWithNonVoters counts as the first releases did: it includes members without a vote, and
@@ -102,8 +102,9 @@ func CountIgnoringUndisclosed(question *hotline.Statement, asks *hotline.Questio
 	return n
 }
 
-// CountQuestions returns the counts of the questions with a shown body, by closing time, and the
-// other questions. Only entries and receipts with valid signatures count (SPEC §6.14).
+// CountQuestions counts the positions on each question whose body is disclosed, in order of closing
+// time. unread lists the other questions. Only entries and receipts with valid signatures count
+// (SPEC §6.14).
 func (r *Report) CountQuestions(shown map[hotline.ID]hotline.Body,
 	count CountFunc) (counts []*hotline.Count, unread []*hotline.Statement) {
 	said := map[hotline.ID]*hotline.Said{}

@@ -10,12 +10,13 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// tenderedAt is the index in a party's log from which it tendered a statement.
+// tenderedAt records the log index that a party signed in its tender of a statement, and where the
+// tender was found.
 type tenderedAt struct {
 	logKey
 	Statement     hotline.ID
 	Index, Holder uint64
-	Own           uint64 // index of the holder's entry that contains the tender
+	Own           uint64 // index of the receiver's entry that contains the tender
 }
 
 // compareTenders groups the tenders of one statement from one log, whoever holds them: a sender may
@@ -32,7 +33,8 @@ type repetition struct {
 	count    uint64
 }
 
-// recordTender records the index of a tender.
+// recordTender remembers the log index that a tender signs, so that a statement tendered from two
+// indexes can be found. It ignores other proofs.
 func (c *crossCheck) recordTender(holder int, p *proof) error {
 	if p.Kind != tenderProof {
 		return nil

@@ -22,13 +22,14 @@ type Options struct {
 	// Cross adds Report.Exchanges and Report.Gaps: each statement and receipt is looked up in the
 	// log of the other side.
 	Cross bool
-	// Workers is the number of goroutines that verify signatures; 0: one for each processor.
+	// Workers is the number of goroutines that verify signatures. Zero means one for each
+	// processor.
 	Workers int
-	// TempDir holds the temporary files, some 100 bytes a leaf and the chronology; "": the system's
-	// directory.
+	// TempDir is the directory for temporary files, which take about 100 bytes per leaf plus the
+	// chronology. If it is empty, the system's default is used.
 	TempDir string
-	// Proofs is the directory for proofs of forks, created if missing; "": none are written. Each
-	// file proves one fork to a reader without any export (SPEC §7.11).
+	// Proofs is the directory for proofs of forks, created if missing. If it is empty, none are
+	// written. Each file proves one fork to a reader who has no export (SPEC §7.11).
 	Proofs string
 	// Archives holds, for parties without a log, the directories of the archives that they show
 	// (SPEC §5.5 rule 9).
@@ -113,43 +114,43 @@ func (r *Report) judgeExports(ctx context.Context, open export.Set, opt Options)
 	cross := newCrossCheck(r, opt.Proofs)
 	defer cross.close()
 	rows := newDutyRows(r.streams.Dir)
-	r.duties, r.claims = rows.all, spill.NewSorter(r.streams.Dir, "claims", compareClaims)
+	r.duties, r.claims = rows.all, spill.NewSorter(r.streams.Dir, "claims", compareRequestClaims)
 	var sides *spill.Sorter[side]
 	if opt.Cross {
-		sides = spill.NewSorter(r.streams.Dir, "sides", compareSides)
+		sides = spill.NewSorter(r.streams.Dir, "sides", compareByStatementID)
 	}
 	for _, x := range open {
 		j := newLogAudit(x, r.streams.Dir, rows, open.Shows)
 		j.sides, j.archives, j.claims = sides, archives, r.claims
 		j.earlier = cross.exportsOfLog(&x.Head)
 		cross.logs = append(cross.logs, j)
-		if err := j.readLog(ctx, workers, progress); err != nil {
+		if err := j.auditSingleLog(ctx, workers, progress); err != nil {
 			return err
 		}
 	}
 	r.bounds = newTimeBounds(r.streams.Dir, cross.logs)
 	cross.bounds = r.bounds
-	if err := cross.check(); err != nil {
+	if err := cross.checkAllLogs(); err != nil {
 		return err
 	}
 	if err := cross.compareExchanges(sides); err != nil {
 		return err
 	}
 	for _, j := range cross.logs {
-		if err := r.addLog(j); err != nil {
+		if err := r.addLogFindings(j); err != nil {
 			return err
 		}
 	}
 	if err := r.mergeStatements(cross.logs); err != nil {
 		return err
 	}
-	r.sort()
+	r.sortFindings()
 	r.Provable, err = r.countIntervalWidths(rows.notifications)
 	return err
 }
 
-// addLog adds the findings of one log to the report.
-func (r *Report) addLog(j *logAudit) error {
+// addLogFindings adds the findings of one log to the report.
+func (r *Report) addLogFindings(j *logAudit) error {
 	if err := j.chronology.finish(); err != nil {
 		return err
 	}

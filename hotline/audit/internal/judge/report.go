@@ -47,7 +47,7 @@ type Report struct {
 	said        map[string][]DisclosedBody // disclosed bodies by case, for the HTML report
 	countInputs []countInput               // statements that affect the counts of questions
 
-	conventions []*hotline.SignedConvention // the longest list of versions in one log
+	conventions []*hotline.SignedConvention // the longest chain of convention versions in any log
 }
 
 // Streams are the parts of a report that grow with the logs, and so are kept in temporary files.
@@ -99,7 +99,8 @@ type Log struct {
 	First hotline.Time `json:"first"`
 	Last  hotline.Time `json:"last"`
 	Rungs []RungCount  `json:"rungs"` // rungs climbed, sorted by duty and office
-	// Witnesses have cosigned the log, up to Cosigned entries.
+	// Witnesses lists the parties that cosigned the log, and Cosigned is the number of entries that
+	// they covered.
 	Witnesses []Witness `json:"witnesses,omitempty"`
 	Cosigned  uint64    `json:"cosigned,omitempty"`
 }
@@ -114,7 +115,7 @@ type Witness struct {
 	Observer    bool   `json:"observer,omitempty"`
 }
 
-// RungCount is the number of times that a rung was climbed.
+// RungCount says how often the escalation of one class of duty reached one office's rung.
 type RungCount struct {
 	Duty   string `json:"duty"`
 	Office string `json:"office"`
@@ -125,7 +126,7 @@ type RungCount struct {
 type Event struct {
 	Time  hotline.Time  `json:"time"` // time of the log entry, in Unix milliseconds
 	Party hotline.Party `json:"party"`
-	// Generation and Entry are the index in the log of Party.
+	// Generation and Entry locate the event's entry in the log of Party.
 	Generation uint64 `json:"generation"`
 	Entry      uint64 `json:"entry"`
 	Type       string `json:"type"`
@@ -148,7 +149,7 @@ type Event struct {
 	Verdict hotline.Verdict `json:"-"` // the verdict, if the statement is an assessment
 }
 
-// Passage names the statement that a third party passed on.
+// Passage names a statement that a third party relayed between two others.
 type Passage struct {
 	Statement string        `json:"statement"` // the statement's id, in hexadecimal
 	To        hotline.Party `json:"to"`
@@ -156,7 +157,7 @@ type Passage struct {
 }
 
 // Statement is the progress of one statement towards one addressee. Times are Unix milliseconds,
-// each from the log of the acting party; 0: not shown.
+// each from the log of the acting party, and 0 if the exports do not show them.
 type Statement struct {
 	ID           string        `json:"id"`
 	Kind         string        `json:"kind"`
@@ -227,9 +228,9 @@ func (r *Report) ExitCode() int {
 	return code
 }
 
-// sort puts logs and observations into an order that does not depend on the order of the
+// sortFindings puts logs and observations into an order that does not depend on the order of the
 // directories.
-func (r *Report) sort() {
+func (r *Report) sortFindings() {
 	slices.SortStableFunc(r.Logs, func(a, b Log) int {
 		return cmp.Or(cmp.Compare(a.Party, b.Party), cmp.Compare(a.Generation, b.Generation))
 	})

@@ -26,8 +26,8 @@ type RequestState struct {
 	Withdrawn bool // the inquiry was retracted, and the request has no outcome
 }
 
-// claimRow is one logged inquiry with requests, reply with outcomes, confirmation or retraction,
-// from one party to one other.
+// claimRow is one logged statement about requests, from one party to one other: an inquiry that
+// makes them, a reply with their outcomes, a confirmation, or a retraction.
 type claimRow struct {
 	Case, ID, Re hotline.ID
 	Kind         hotline.Kind
@@ -42,11 +42,12 @@ type claimRow struct {
 	Rejected bool
 }
 
-func compareClaims(a, b *claimRow) int { return bytes.Compare(a.Case[:], b.Case[:]) }
+func compareRequestClaims(a, b *claimRow) int { return bytes.Compare(a.Case[:], b.Case[:]) }
 
-// collectClaims records the statement in a verified entry if it bears on requests. It leaves out
-// pairs of parties whose replies this export need not show: those would count as missing.
-func (j *logAudit) collectClaims(it *item) error {
+// collectRequestClaims records the statement in a verified entry if it makes, answers, confirms or
+// retracts requests. It skips pairs of parties whose replies this export may hide, because their
+// requests would seem unanswered.
+func (j *logAudit) collectRequestClaims(it *item) error {
 	st, head := it.facts.st, &j.export.Head
 	if st == nil || st.InCase() == nil || j.claims == nil {
 		return nil
@@ -145,7 +146,7 @@ func requestsOfCase(rows []*claimRow) (list []RequestState) {
 			key := claimKey{x.ID, x.From, x.To}
 			s := RequestState{Case: x.Case, Asker: x.From, Asked: x.To, Status: x.Status, Issued: x.Issued,
 				Request: hotline.Request(request)}
-			s.settle(answers[key])
+			s.applyRepliesAndConfirmations(answers[key])
 			s.Withdrawn = retracted[key] && s.Result == 0
 			list = append(list, s)
 		}
@@ -153,9 +154,9 @@ func requestsOfCase(rows []*claimRow) (list []RequestState) {
 	return list
 }
 
-// settle applies the replies and confirmations of an inquiry, oldest first. A confirmation is about
-// the result that stood when it was given, so a new result ends it.
-func (s *RequestState) settle(rows []*claimRow) {
+// applyRepliesAndConfirmations applies the replies and confirmations of an inquiry, oldest first. A
+// confirmation is about the result that stood when it was given, so a new result ends it.
+func (s *RequestState) applyRepliesAndConfirmations(rows []*claimRow) {
 	final := false
 	for _, x := range rows {
 		result := hotline.Result(x.Codes[s.Request])
@@ -170,9 +171,9 @@ func (s *RequestState) settle(rows []*claimRow) {
 	}
 }
 
-// describeClaims returns the requests, outcomes or confirmation of a header as the end of its
-// title, or "".
-func describeClaims(h *hotline.Header) string {
+// describeRequestClaims returns the requests, outcomes or confirmation in a header as a bracketed
+// suffix for the statement's title, or "".
+func describeRequestClaims(h *hotline.Header) string {
 	var words []string
 	for _, r := range h.Requests {
 		words = append(words, r.String())

@@ -29,7 +29,7 @@ type logKey struct {
 	Generation uint64
 }
 
-func logKeyOfHead(h *export.Head) logKey { return logKey{h.Party, h.Generation} }
+func logKeyOfExport(h *export.Head) logKey { return logKey{h.Party, h.Generation} }
 
 func newTimeBounds(dir string, logs []*logAudit) *timeBounds {
 	w := &timeBounds{logs: map[logKey][]*spill.Array[leafBounds]{}, forked: map[logKey]bool{},
@@ -37,7 +37,7 @@ func newTimeBounds(dir string, logs []*logAudit) *timeBounds {
 		number: map[hotline.Party]uint32{}}
 	for _, j := range logs {
 		t := newLeafBounds(dir, j.leaves.Size)
-		key := logKeyOfHead(&j.export.Head)
+		key := logKeyOfExport(&j.export.Head)
 		w.tables, w.logs[key] = append(w.tables, t), append(w.logs[key], t)
 	}
 	return w
@@ -53,7 +53,8 @@ func (w *timeBounds) signerNumber(p hotline.Party) uint32 {
 	return n
 }
 
-// addLowerBound records that an entry of log n holds a signature made at t.
+// addLowerBound records that an entry of export number n holds a signature made at t, and so cannot
+// be older.
 func (w *timeBounds) addLowerBound(n int, index uint64, by hotline.Party, t hotline.Time) error {
 	return w.tables[n].Update(index, func(b *leafBounds) {
 		if t > b.after || t == b.after && by < w.names[b.afterBy] {
@@ -62,7 +63,8 @@ func (w *timeBounds) addLowerBound(n int, index uint64, by hotline.Party, t hotl
 	})
 }
 
-// addUpperBound records that a signature made at t covers log n up to an entry.
+// addUpperBound records that a signature made at t covers an entry of export number n, so the entry
+// cannot be newer.
 func (w *timeBounds) addUpperBound(n int, index uint64, by hotline.Party, t hotline.Time) error {
 	return w.tables[n].Update(index, func(b *leafBounds) {
 		if b.before == 0 || t < b.before || t == b.before && by < w.names[b.beforeBy] {
@@ -111,8 +113,8 @@ func (c *crossCheck) setLowerTimeBound(holder int, p *proof) error {
 	return c.bounds.addUpperBound(holder, p.Stated, p.Party, p.Time)
 }
 
-// setUpperTimeBound sets an upper time bound: log n had reached p.Index by the time the holder
-// logged p. k is the leaf at that index.
+// setUpperTimeBound bounds the time of the entry that a proof covers in export number n: that entry
+// existed when the proof was logged in the other export. k is the covered entry's leaf.
 func (c *crossCheck) setUpperTimeBound(holder, n int, p *proof, k leafInfo) error {
 	of, self := c.logs[n].export.Head.Party, c.logs[holder].export.Head.Party
 	if p.isHead() && k.shown && !k.unproven && of != self {
@@ -176,8 +178,8 @@ const MaxSeconds = math.MaxInt64/1000 - 1
 // (SPEC §7.10 rule 4).
 const wholeSecond hotline.Time = 999
 
-// cosignatures returns the found cosignatures, each once, with the parties of their witnesses.
-// Cosignatures later than MaxSeconds are left out.
+// cosignatures converts verified cosignature lines to the party and time of each witness. It leaves
+// out those dated after MaxSeconds.
 func (c *documents) cosignatures(found []tlog.Cosignature) (list []cosignature) {
 	for p := range c.directories {
 		for _, line := range found {
@@ -234,8 +236,8 @@ func (j *logAudit) collectAnchor(it *item) error {
 	for _, s := range j.docs.cosignatures(found) {
 		p.By, p.Time = s.by, s.time
 		if !p.OwnUnproven && precedesBeyondSkew(p.OwnTime, p.Time) {
-			// Only the sender is named: its ledger must leave out such an anchor (SPEC §7.13 rule
-			// 3), so the witness's time does not matter.
+			// Blame only the sender: whether or not the witness's time is right, the sender's
+			// ledger had to leave out an anchor from the future (SPEC §7.13 rule 3).
 			j.queueClockConflict(BackDated, from, index, "",
 				fmt.Sprintf("statement %s was logged at %s, but stands on a cosignature of %s of %s, which a ledger that keeps the rules leaves out",
 					f.st.ID.Short(), human.Time(p.OwnTime), s.by, human.Time(p.Time)))
@@ -247,7 +249,8 @@ func (j *logAudit) collectAnchor(it *item) error {
 	return nil
 }
 
-// checkAnchor compares a cosigned head in an anchor with the log.
+// checkAnchor compares the cosigned head in a statement's anchor with an export of the anchored
+// log.
 func (c *crossCheck) checkAnchor(holder, n int, p *proof, k leafInfo) error {
 	if k.root != p.Root {
 		return c.recordFork(holder, n, p)

@@ -30,20 +30,21 @@ func (c *crossCheck) recordUnexportedProof(holder int, p *proof) error {
 	return c.unreached.Add(&heldProof{uint64(holder), *p})
 }
 
-// unreachedLog holds the evidence about one log while checkUnexportedProofs goes through its
+// unexportedProofScan holds the evidence about one log while checkUnexportedProofs goes through its
 // indexes in order.
-type unreachedLog struct {
+type unexportedProofScan struct {
 	last, newest *heldProof // the previous proof, and the earlier proof with the latest time
 	forks, back  contradiction
 }
 
-// contradiction holds the first contradicting pair of indexes, and the number of pairs.
+// contradiction holds the first two signatures of a party that contradict each other, and the
+// number of such pairs.
 type contradiction struct {
 	a, b  heldProof
 	count uint64
 }
 
-func (f *contradiction) add(a, b *heldProof) {
+func (f *contradiction) recordPair(a, b *heldProof) {
 	if f.count++; f.count == 1 {
 		f.a, f.b = *a, *b
 	}
@@ -52,7 +53,7 @@ func (f *contradiction) add(a, b *heldProof) {
 // checkUnexportedProofs compares the signed indexes that no export reaches with each other and with
 // earlier shown entries. Each size has one tree (SPEC §7.5), and time never goes back (SPEC §6.1).
 func (c *crossCheck) checkUnexportedProofs() error {
-	var log unreachedLog
+	var log unexportedProofScan
 	for p, err := range c.unreached.All() {
 		if err != nil {
 			return err
@@ -61,20 +62,20 @@ func (c *crossCheck) checkUnexportedProofs() error {
 			if err := c.reportUnexportedConflicts(&log); err != nil {
 				return err
 			}
-			log = unreachedLog{}
+			log = unexportedProofScan{}
 		}
 		if log.last == nil {
 			log.newest = c.newestShownEntry(p.signerLog())
 		}
-		log.add(&p)
+		log.checkNextProof(&p)
 	}
 	return c.reportUnexportedConflicts(&log)
 }
 
-func (l *unreachedLog) add(p *heldProof) {
+func (l *unexportedProofScan) checkNextProof(p *heldProof) {
 	if x := l.last; x != nil && x.Index == p.Index &&
 		(x.Root != p.Root || x.coversSingleEntry() && p.coversSingleEntry() && x.Leaf != p.Leaf) {
-		l.forks.add(x, p)
+		l.forks.recordPair(x, p)
 	}
 	l.last = p
 	if !p.coversSingleEntry() || p.Unproven {
@@ -84,11 +85,11 @@ func (l *unreachedLog) add(p *heldProof) {
 	case x == nil || p.Time >= x.Time:
 		l.newest = p
 	case x.Index < p.Index && precedesBeyondSkew(p.Time, x.Time):
-		l.back.add(x, p)
+		l.back.recordPair(x, p)
 	}
 }
 
-func (c *crossCheck) reportUnexportedConflicts(l *unreachedLog) (err error) {
+func (c *crossCheck) reportUnexportedConflicts(l *unexportedProofScan) (err error) {
 	if f := &l.forks; f.count > 0 {
 		c.markForked(f.b.signerLog(), f.b.Index)
 		o := NewObservation(Fork, f.b.Party, f.b.Index,
@@ -108,21 +109,22 @@ func (c *crossCheck) reportUnexportedConflicts(l *unreachedLog) (err error) {
 	return nil
 }
 
-// writeUnreachedForkProof writes the proof of two trees of one size.
+// writeUnreachedForkProof writes a fork proof from two signatures for different trees of the same
+// size, which no export reaches.
 func (c *crossCheck) writeUnreachedForkProof(a, b *heldProof) (name string, err error) {
 	if c.proofs == "" {
 		return "", nil
 	}
 	one, two := c.logs[a.Holder], c.logs[b.Holder]
-	first, err := one.signedHead(&a.proof)
+	first, err := one.rereadSignedHead(&a.proof)
 	if err != nil {
 		return "", fmt.Errorf("entry %d of %s: %w", a.Own, one.export.Path, err)
 	}
-	second, err := two.signedHead(&b.proof)
+	second, err := two.rereadSignedHead(&b.proof)
 	if err != nil {
 		return "", fmt.Errorf("entry %d of %s: %w", b.Own, two.export.Path, err)
 	}
-	return c.writeProofOfHeads(a.signerLog(), a.Index+1, one, two, first, second, nil)
+	return c.writeConflictingHeadsProof(a.signerLog(), a.Index+1, one, two, first, second, nil)
 }
 
 // addObservation adds an observation that belongs to no single export.
@@ -159,7 +161,8 @@ func (j *logAudit) checkKeyInForce(it *item, c *hotline.Received) {
 			it.Index, j.export.Head.Party)))
 }
 
-// invalidSignerName returns the first author with a key that is not in force at the sender's entry.
+// invalidSignerName returns the role name of a statement's first author whose key was not in force
+// at the time of the sender's entry.
 func (j *logAudit) invalidSignerName(f *facts) string {
 	t := f.sender.Time
 	if d := j.docs.directory(f.st.Header.From, f.sender.Sent.Directory); d != nil {

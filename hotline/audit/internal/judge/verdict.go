@@ -16,7 +16,7 @@ import (
 // log of the party Log. Entries are indexes in that log, and 0 means none, since entry 0 is the
 // genesis.
 type Verdict struct {
-	// the party that owes the duty, or that runs the line or delivery timer
+	// Party owes the duty, or runs the timer if the duty is only a line or delivery timer.
 	Party hotline.Party `json:"party"`
 	// Log is the party whose log this verdict rests on. It equals Party unless the verdict is
 	// provisional.
@@ -31,16 +31,16 @@ type Verdict struct {
 	Case string        `json:"case,omitempty"`
 	// id of the opening statement, in hexadecimal
 	Statement string `json:"statement,omitempty"`
-	// Status, Precedence, Opened and OpenedBy (an entry) are absent if the opening statement is
-	// hidden.
+	// Status, Precedence, Opened and OpenedBy (the index of the opening entry) are absent if the
+	// export hides the statement that opened the duty.
 	Status     string       `json:"status,omitempty"`
 	Precedence string       `json:"precedence,omitempty"`
 	Opened     hotline.Time `json:"opened,omitempty"`
 	OpenedBy   uint64       `json:"opened_by,omitempty"`
 	Due        hotline.Time `json:"due"`
 	Outcome    Outcome      `json:"outcome"`
-	// Overdue means that the log calls the duty overdue, in entry Said. A later end of the duty
-	// does not change this.
+	// Overdue is set if the log declared the duty overdue, and Said is the index of that entry.
+	// Both stay set if the duty is done later.
 	Overdue bool   `json:"overdue,omitempty"`
 	Said    uint64 `json:"said,omitempty"`
 	Code    Code   `json:"code,omitempty"` // the observation's code, if Party missed the deadline
@@ -51,9 +51,10 @@ type Verdict struct {
 	// The signed reason for the delay, and the log entry that holds it.
 	Reason      hotline.Code `json:"reason,omitempty"`
 	ReasonEntry uint64       `json:"reason_entry,omitempty"`
-	// Provable is the interval of Entry by signatures of other parties (SPEC §7.10).
+	// Provable is the time span to which other parties' signatures confine the entry that ended the
+	// duty (SPEC §7.10).
 	Provable *Interval `json:"provable,omitempty"`
-	// the alert that the duty demands or follows
+	// Notification is the alert that fulfilled the duty, or from which the duty arose.
 	Notification *Notification `json:"notification,omitempty"`
 	// view of the waiting party; absent if its log was not given
 	Awaited *Awaited `json:"awaited,omitempty"`
@@ -77,7 +78,7 @@ type Awaited struct {
 	Said       uint64        `json:"said,omitempty"`
 	Ended      hotline.Time  `json:"ended,omitempty"`
 	Entry      uint64        `json:"entry,omitempty"`
-	// only one of the two logs calls the duty overdue
+	// Differs is set if only one of the two parties' logs declares the duty overdue.
 	Differs bool `json:"differs,omitempty"`
 }
 
@@ -103,9 +104,9 @@ const (
 	// NotDone means that the duty is overdue and still open at the end of the log.
 	NotDone Outcome = "not-done"
 	Running Outcome = "running" // the deadline is after the end of the log
-	// the opening statement was retracted, or the case was assessed anew
+	// Withdrawn means that the opening statement was retracted, or the case was assessed anew.
 	Withdrawn Outcome = "withdrawn"
-	// the convention no longer has the duty, or its other party has left
+	// Lifted means that the convention no longer has the duty, or the other party has left.
 	Lifted Outcome = "lifted"
 	// Hidden means that the exported part of the log does not show the outcome.
 	Hidden   Outcome = "not-shown"

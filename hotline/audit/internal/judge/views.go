@@ -25,7 +25,8 @@ type View struct {
 	Text string       `json:"text"`
 }
 
-// awaits maps each waiting duty to the debtor's duty.
+// awaits maps each class of duty that only waits for a peer to the class of duty that the peer
+// owes.
 var awaits = map[hotline.Duty]hotline.Duty{
 	hotline.DutyAwait:           hotline.DutyAcknowledge,
 	hotline.DutyAwaitSupplement: hotline.DutySupplement,
@@ -36,7 +37,8 @@ var awaits = map[hotline.Duty]hotline.Duty{
 	hotline.DutyAwaitConsult:    hotline.DutyConsult,
 }
 
-// maxViews limits the compared overdue duties of one log, and the listed differences of one log.
+// maxViews limits, for each log, the overdue duties that are compared with the other party's log,
+// and the disagreements that are listed.
 const maxViews = 10_000
 
 // overdueDuties holds the overdue duties of one log.
@@ -79,7 +81,7 @@ func (c *crossCheck) reportOverdueDisagreements() {
 					View{Party: j.export.Head.Party, Entry: w.entry, Of: w.peer, Duty: w.duty.String(),
 						Statement: w.subject.String(), Due: w.due,
 						Text: fmt.Sprintf("%s waited in vain for %s to %s by %s, by its own log; the log of %s does not call it overdue",
-							j.export.Head.Party, w.debtor(), describeDuty(w.duty, w.subject),
+							j.export.Head.Party, w.debtorName(), describeDuty(w.duty, w.subject),
 							human.Time(w.due), w.peer)})
 			}
 		}
@@ -116,8 +118,10 @@ func (c *crossCheck) debtorAdmitsOverdue(w awaitedDuty, by hotline.Party) bool {
 	return false
 }
 
-// debtor returns the party that owes the duty, with its seat.
-func (w *awaitedDuty) debtor() string { return formatSeat("the %s seat of ", w.seat) + string(w.peer) }
+// debtorName names the party, and if need be its seat, that owes the awaited duty.
+func (w *awaitedDuty) debtorName() string {
+	return formatSeat("the %s seat of ", w.seat) + string(w.peer)
+}
 
 // formatSeat formats a seat's name, or returns "" for the party as a whole.
 func formatSeat(format string, seat hotline.Seats) string {

@@ -44,7 +44,7 @@ func (j *logAudit) checkWitnesses() error {
 		return export.Unusable(x.Path, export.FileCosigned, "%v", err)
 	}
 	// A cosignature gives a time bound even if only one of the witness's two keys signed.
-	found, _, err := tlog.VerifyCosignatures(x.Cosigned, c, cosigners(directories))
+	found, _, err := tlog.VerifyCosignatures(x.Cosigned, c, uniqueWitnessKeys(directories))
 	if err != nil {
 		return export.Unusable(x.Path, export.FileCosigned, "%v", err)
 	}
@@ -82,8 +82,8 @@ func (j *logAudit) addWitnesses(list []hotline.Cosigned) {
 	}
 }
 
-// cosigners returns the witness keys in directories, each once.
-func cosigners(directories []*hotline.SignedDirectory) (list []tlog.Cosigner) {
+// uniqueWitnessKeys returns the witness keys in directories, each once.
+func uniqueWitnessKeys(directories []*hotline.SignedDirectory) (list []tlog.Cosigner) {
 	for _, d := range directories {
 		for _, w := range d.Cosigners() {
 			if !slices.Contains(list, w) {
@@ -129,7 +129,8 @@ func (j *logAudit) addWitnessCaveats() error {
 	return nil
 }
 
-// collectWitnessedHeads records the proofs of other logs in a witnessed entry.
+// collectWitnessedHeads records as proofs the checkpoints of other logs that an entry lists as
+// cosigned.
 func (j *logAudit) collectWitnessedHeads(it *item, w *hotline.Witnessed) error {
 	for i := range w.Heads {
 		generation, c, err := w.Heads[i].Head()
@@ -170,7 +171,7 @@ func (c *documents) verifyWitnessed(w *hotline.Witnessed) error {
 	return nil
 }
 
-// describeHeads returns the checkpoints of a witnessed entry for display.
+// describeHeads lists the party and size of each cosigned checkpoint in an entry, for display.
 func describeHeads(w *hotline.Witnessed) string {
 	var list []string
 	for i := range w.Heads {

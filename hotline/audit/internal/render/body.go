@@ -25,7 +25,7 @@ func Fields(b hotline.Body) []Field {
 
 // translatedFields returns the content of a body with the codes in the book's language.
 func translatedFields(book *codebook.Book, b hotline.Body) []Field {
-	return structFields(book, reflect.ValueOf(b).Elem())
+	return fieldsOfStruct(book, reflect.ValueOf(b).Elem())
 }
 
 // disclosedFields returns the content of a disclosed body, and names its withheld parts.
@@ -37,14 +37,14 @@ func disclosedFields(book *codebook.Book, s *judge.DisclosedBody) []Field {
 	return list
 }
 
-func structFields(book *codebook.Book, v reflect.Value) (list []Field) {
+func fieldsOfStruct(book *codebook.Book, v reflect.Value) (list []Field) {
 	for i := range v.NumField() {
 		name, _, _ := strings.Cut(v.Type().Field(i).Tag.Get("json"), ",")
 		if v.Field(i).IsZero() || name == "" || name == "-" {
 			continue
 		}
 		if part := reflect.Indirect(v.Field(i)); part.Type() == reflect.TypeFor[hotline.Facts]() {
-			list = append(list, structFields(book, part)...)
+			list = append(list, fieldsOfStruct(book, part)...)
 			continue
 		}
 		list = append(list, Field{name, formatValue(book, name, v.Field(i).Interface())})
@@ -52,7 +52,8 @@ func structFields(book *codebook.Book, v reflect.Value) (list []Field) {
 	return list
 }
 
-// codeTables holds the words of coded fields outside hotline.FactCodes.
+// codeTables holds the names of the values of those coded body fields that hotline.FactCodes does
+// not cover.
 var codeTables = map[string][]string{"activity": hotline.Activities, "forms": hotline.AssistanceForms}
 
 func formatValue(book *codebook.Book, name string, value any) string {
@@ -80,13 +81,13 @@ func formatValue(book *codebook.Book, name string, value any) string {
 	case hotline.Party:
 		return string(v)
 	case []hotline.Excerpt:
-		return excerptLines(v)
+		return formatExcerpts(v)
 	case hotline.Share:
 		return fmt.Sprintf("%d/%d", v.Num, v.Den)
 	case *hotline.File:
 		return fmt.Sprintf("%s, SHA-256 %s, %d bytes, %s", v.Name, v.Hash, v.Size, v.TLP)
 	case *hotline.Record:
-		return recordLines(v)
+		return formatDutyRecord(v)
 	}
 	text, err := json.Marshal(value)
 	if err != nil {
@@ -95,8 +96,9 @@ func formatValue(book *codebook.Book, name string, value any) string {
 	return string(text)
 }
 
-// excerptLines names the statements that an admission passed on.
-func excerptLines(list []hotline.Excerpt) string {
+// formatExcerpts returns a line for each statement that the admission of an adviser shows to that
+// adviser.
+func formatExcerpts(list []hotline.Excerpt) string {
 	var lines []string
 	for _, e := range list {
 		if st, err := hotline.Parse(e.Statement); err == nil {
@@ -110,8 +112,9 @@ func excerptLines(list []hotline.Excerpt) string {
 	return strings.Join(lines, "\n")
 }
 
-// recordLines returns a line for the period of a record, and one for each duty.
-func recordLines(r *hotline.Record) string {
+// formatDutyRecord formats the record of a party's duties that comes with a question: one line for
+// the period, and one for each duty.
+func formatDutyRecord(r *hotline.Record) string {
 	lines := []string{human.Time(r.From) + " to " + human.Time(r.Until)}
 	for i := range r.Duties {
 		d := &r.Duties[i]
@@ -129,7 +132,7 @@ func recordLines(r *hotline.Record) string {
 		}
 		lines = append(lines, line)
 	}
-	lines = append(lines, recordedRequestLines(r.Requests)...)
+	lines = append(lines, formatRecordedRequests(r.Requests)...)
 	return strings.Join(lines, "\n")
 }
 

@@ -25,16 +25,16 @@ func WriteCSV(r *judge.Report, w io.Writer, what string) error {
 	var err error
 	switch what {
 	case "statements":
-		err = writeRows(out, "id,kind,status,precedence,case,from,to,sequence,generation,tendered_as,tendered,received,acknowledged,rejected",
+		err = writeCSVRows(out, "id,kind,status,precedence,case,from,to,sequence,generation,tendered_as,tendered,received,acknowledged,rejected",
 			r.Statements(), statementCells)
 	case "chronology":
-		err = writeRows(out, "time,party,generation,entry,type,kind,peer,statement,case,status,routine,text",
+		err = writeCSVRows(out, "time,party,generation,entry,type,kind,peer,statement,case,status,routine,text",
 			r.Chronology(), eventCells)
 	case "verdicts":
-		err = writeRows(out, "party,log,generation,duty,role,section,peer,case,statement,status,precedence,opened,opened_by,due,outcome,overdue,said,ended,entry,"+
+		err = writeCSVRows(out, "party,log,generation,duty,role,section,peer,case,statement,status,precedence,opened,opened_by,due,outcome,overdue,said,ended,entry,"+
 			"late_ms,reason,reason_entry,awaited_by,awaited_outcome,differs,text", r.Verdicts(), verdictCells)
 	case "observations":
-		err = writeRows(out, "class,code,section,party,other,entry,status,due,done,text",
+		err = writeCSVRows(out, "class,code,section,party,other,entry,status,due,done,text",
 			func(yield func(judge.Observation, error) bool) {
 				for _, o := range r.Observations {
 					if !yield(o, nil) {
@@ -52,7 +52,7 @@ func WriteCSV(r *judge.Report, w io.Writer, what string) error {
 	return out.Error()
 }
 
-func writeRows[T any](out *csv.Writer, head string, all iter.Seq2[T, error], cells func(*T) []string) error {
+func writeCSVRows[T any](out *csv.Writer, head string, all iter.Seq2[T, error], cells func(*T) []string) error {
 	if err := out.Write(strings.Split(head, ",")); err != nil {
 		return err
 	}
@@ -105,7 +105,7 @@ func observationCells(o *judge.Observation) []string {
 
 func formatCount(n uint64) string { return strconv.FormatUint(n, 10) }
 
-// formatEntry returns the number of an entry; 0 gives "".
+// formatEntry formats a log index, or returns "" for 0.
 func formatEntry(n uint64) string {
 	if n == 0 {
 		return ""
@@ -113,7 +113,7 @@ func formatEntry(n uint64) string {
 	return formatCount(n)
 }
 
-// formatRFC3339 returns a time for programs; 0 gives "".
+// formatRFC3339 formats a time as RFC 3339 in UTC with milliseconds, or returns "" for 0.
 func formatRFC3339(t hotline.Time) string {
 	if t == 0 {
 		return ""

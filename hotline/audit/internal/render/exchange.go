@@ -59,7 +59,7 @@ func writeGaps(r *judge.Report, b *bufio.Writer) error {
 		if g.Code != "" {
 			code = fmt.Sprintf(" (%s, SPEC §%s)", g.Code, g.Section)
 		}
-		fmt.Fprintf(b, "  %s to %s: %s of %s%s, by %s %s%s: %s\n", g.From, g.To, g.What, withSpace(g.Kind),
+		fmt.Fprintf(b, "  %s to %s: %s of %s%s, by %s %s%s: %s\n", g.From, g.To, g.What, appendSpaceIfNonEmpty(g.Kind),
 			g.Statement[:12], g.Missing, g.State, code, g.Text)
 	}
 	if none {
@@ -70,5 +70,5 @@ func writeGaps(r *judge.Report, b *bufio.Writer) error {
 
 // WriteCrossJSON writes one JSON object: the fields of Report, then the array gaps.
 func WriteCrossJSON(r *judge.Report, w io.Writer) error {
-	return writeObject(r, w, func(b *bufio.Writer) error { return writeArray(b, "gaps", r.Gaps()) })
+	return writeReportObject(r, w, func(b *bufio.Writer) error { return writeJSONArray(b, "gaps", r.Gaps()) })
 }

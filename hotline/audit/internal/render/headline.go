@@ -60,7 +60,7 @@ func (h *headline) sentences(b *codebook.Book) []string {
 	add := func(key codebook.Key, counts map[string]uint64) {
 		var parts []string
 		for _, status := range slices.SortedFunc(maps.Keys(counts), tally.CompareStatus) {
-			mark := translator{b}.markForStatus(status)
+			mark := translator{b}.statusBadge(status)
 			name := strings.TrimSpace(b.Isolate(mark.Sign) + " " + mark.Word)
 			if mark.Sign == "" {
 				name = b.Text("audit.lead-unknown")
@@ -75,7 +75,7 @@ func (h *headline) sentences(b *codebook.Book) []string {
 	for _, f := range h.floods[:min(len(h.floods), maxHeadlineFloods)] {
 		list = append(list, b.Text("audit.lead-flood", "party", string(f.Party), "peer", string(f.From),
 			"day", human.Day(f.Began),
-			"status", noIsolates.Replace(translator{b}.markForStatus(f.Status).Word), "count", formatCount(f.Peak),
+			"status", noIsolates.Replace(translator{b}.statusBadge(f.Status).Word), "count", formatCount(f.Peak),
 			"missed", formatCount(f.Missed)))
 	}
 	if more := len(h.floods) - maxHeadlineFloods; more > 0 {

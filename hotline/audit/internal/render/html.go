@@ -91,16 +91,16 @@ func WritePage(r *judge.Report, w io.Writer, language codebook.Language) error {
 	p.fillViolations()
 	p.Notes = r.NotJudged[:min(len(r.NotJudged), maxPageNotes)]
 	p.NotesMore = len(r.NotJudged) - len(p.Notes)
-	for _, fill := range []func() error{p.fillCases, p.fillSummary, p.fillRequests, p.fillRungs, p.fillLines} {
+	for _, fill := range []func() error{p.fillCases, p.fillSummary, p.fillRequests, p.fillRungs, p.fillLineTestTable} {
 		if err := fill(); err != nil {
 			return err
 		}
 	}
-	return words.execute(w, timelineSource+pageSource, p)
+	return words.executeTemplate(w, timelineSource+pageSource, p)
 }
 
-// execute fills the template of a page with data. It builds the page in memory first.
-func (w translator) execute(out io.Writer, source string, data any) error {
+// executeTemplate fills an HTML template with data. It builds the result in memory first.
+func (w translator) executeTemplate(out io.Writer, source string, data any) error {
 	t, err := template.New("page").Funcs(w.templateFuncs()).Parse(partsSource + source)
 	if err != nil {
 		return fmt.Errorf("page: %w", err)
@@ -126,7 +126,7 @@ func (p *htmlReport) fillViolations() {
 	p.BrokenMore = uint64(len(all)-len(p.Broken)) + p.MoreProtocol
 }
 
-// fillRungs fills the table of rungs.
+// fillRungs lists the escalation steps that were reached, up to MaxPageRungs, and counts the rest.
 func (p *htmlReport) fillRungs() error {
 	for w, err := range p.Ladders() {
 		switch {
@@ -173,7 +173,7 @@ func truncateString(s string, limit int) string {
 	return fmt.Sprintf("%s… (+%d)", string([]rune(s)[:limit]), n-limit)
 }
 
-// shortID returns the beginning of an id for display; a case keeps its party.
+// shortID abbreviates an id for display. In a case's PARTY/ID it keeps the party.
 func shortID(s string) string {
 	party, id, ok := strings.Cut(s, "/")
 	if !ok {

@@ -32,7 +32,7 @@ type caseTable struct {
 	Rows      []*caseRow
 	More      uint64                // number of rows that are omitted
 	Unproven  bool                  // some row's time rests only on one party's own clock
-	Within    hotline.Time          // widest proven time interval among the other rows
+	Within    hotline.Time          // widest proven time span among the rows that have one
 	Said      []judge.DisclosedBody // disclosed bodies, in the order of their ids
 	Requests  []judge.RequestState
 	Timeline  *timeline // nil if the case has no act to draw
@@ -43,13 +43,13 @@ type caseTable struct {
 	hidden     map[hotline.Party]bool
 }
 
-// passageKey is a statement on its way to one addressee.
+// passageKey identifies a relayed statement by its id and addressee.
 type passageKey struct {
 	statement string
 	to        hotline.Party
 }
 
-// caseRow is one act of a case.
+// caseRow is one row in the table of a case: a statement or a missed deadline.
 type caseRow struct {
 	Number   int // Number is the act's number in the drawing, or 0 for a missed deadline.
 	Time     hotline.Time
@@ -62,13 +62,13 @@ type caseRow struct {
 	by    hotline.Party
 	order int
 	lapse bool
-	ways  []judge.Statement // the accepted or missing deliveries of a statement
+	ways  []judge.Statement // the statement's deliveries, except rejected ones
 	said  map[hotline.Party][]template.HTML
 }
 
 // fillCases chooses the shown cases and collects their acts.
 func (p *htmlReport) fillCases() error {
-	known, beyond, err := p.knownCases()
+	known, beyond, err := p.collectCases()
 	if err != nil {
 		return err
 	}
@@ -109,14 +109,15 @@ func (p *htmlReport) fillCases() error {
 			if e.Verdict != 0 {
 				words = append(words, p.tr.renderCode("verdict", e.Verdict))
 			}
-			c.addLine(row, e.Party, p.tr.join(words...))
+			c.addCellLine(row, e.Party, p.tr.joinAsList(words...))
 		}
 	}
 	return nil
 }
 
-// knownCases returns the cases, and the number of entries in cases beyond the limit.
-func (p *htmlReport) knownCases() (list []*caseTable, beyond uint64, err error) {
+// collectCases returns a table for each case in the chronology, up to maxKnownCases, and the number
+// of entries in further cases.
+func (p *htmlReport) collectCases() (list []*caseTable, beyond uint64, err error) {
 	at := map[string]*caseTable{}
 	p.passed = map[passageKey]*judge.Event{}
 	for e, err := range p.Chronology() {
@@ -156,7 +157,7 @@ var (
 		hotline.KindRatification.String()}
 )
 
-// addStatement adds a statement to one addressee.
+// addStatement adds the delivery of a statement to one addressee to the case's table.
 func (p *htmlReport) addStatement(c *caseTable, s *judge.Statement) {
 	row := c.sent[s.ID]
 	if row == nil {
@@ -165,30 +166,31 @@ func (p *htmlReport) addStatement(c *caseTable, s *judge.Statement) {
 		}
 		c.sent[s.ID] = row
 		p.setTimeInterval(c, row, s.From, s.Generation, s.TenderedAs)
-		c.addLine(row, s.From, p.tr.join(p.tr.renderCode("kind", s.Kind), p.tr.renderCode("precedence", s.Precedence)))
+		c.addCellLine(row, s.From,
+			p.tr.joinAsList(p.tr.renderCode("kind", s.Kind), p.tr.renderCode("precedence", s.Precedence)))
 	}
 	if s.Rejected == "" && len(row.ways) < MaxLanes {
 		row.ways = append(row.ways, *s)
 	}
 	if e := p.passed[passageKey{s.ID, s.To}]; e != nil {
-		c.addLine(row, s.To, p.tr.auditText("passed-on", "party", e.Peer, "time", timeOfDay(e.Passage.Signed)))
+		c.addCellLine(row, s.To, p.tr.auditText("passed-on", "party", e.Peer, "time", timeOfDay(e.Passage.Signed)))
 	}
 	switch {
 	case s.Rejected != "":
-		c.addLine(row, s.To, p.tr.auditText("unaccepted", "reason", p.tr.renderCode("refusal", s.Rejected)))
+		c.addCellLine(row, s.To, p.tr.auditText("unaccepted", "reason", p.tr.renderCode("refusal", s.Rejected)))
 		return
 	case s.Received == 0:
-		c.addLine(row, s.To, p.tr.auditText("unreceived"))
+		c.addCellLine(row, s.To, p.tr.auditText("unreceived"))
 	default:
-		c.addLine(row, s.To, p.tr.auditText("got", "span", p.tr.renderMaxDuration(s.Received-s.Tendered)))
+		c.addCellLine(row, s.To, p.tr.auditText("got", "span", p.tr.renderMaxDuration(s.Received-s.Tendered)))
 	}
 	if s.Acknowledged != 0 {
-		c.addLine(row, s.To, p.tr.auditText("had", "span", p.tr.renderMaxDuration(s.Acknowledged-s.Tendered)))
+		c.addCellLine(row, s.To, p.tr.auditText("had", "span", p.tr.renderMaxDuration(s.Acknowledged-s.Tendered)))
 	}
 }
 
-// addLapse adds a late duty of the case at its deadline.
-func (c *caseTable) addLapse(v *judge.Verdict, words translator) {
+// addMissedDeadline adds a late duty of the case at its deadline.
+func (c *caseTable) addMissedDeadline(v *judge.Verdict, words translator) {
 	if !v.Overdue || v.Role == judge.Clock {
 		return
 	}
@@ -209,13 +211,13 @@ func (c *caseTable) addLapse(v *judge.Verdict, words translator) {
 		return
 	}
 	row.Late, row.lapse = v.Role == judge.Owed, true
-	c.addLine(row, party, text)
+	c.addCellLine(row, party, text)
 	if v.Reason != "" {
-		c.addLine(row, party, words.auditText("reason", "reason", words.renderCode("reason", v.Reason)))
+		c.addCellLine(row, party, words.auditText("reason", "reason", words.renderCode("reason", v.Reason)))
 	}
 }
 
-// addRow adds a row; nil: the case has too many.
+// addRow appends a row to the case's table. It returns nil if the table is full.
 func (c *caseTable) addRow(at hotline.Time, by hotline.Party) *caseRow {
 	if len(c.Rows) >= MaxCaseRows {
 		c.More++
@@ -226,8 +228,8 @@ func (c *caseTable) addRow(at hotline.Time, by hotline.Party) *caseRow {
 	return row
 }
 
-// addLine adds a line to the cell of a party.
-func (c *caseTable) addLine(row *caseRow, party hotline.Party, line template.HTML) {
+// addCellLine adds a line of text to a party's cell in a row of the case's table.
+func (c *caseTable) addCellLine(row *caseRow, party hotline.Party, line template.HTML) {
 	if row == nil {
 		return
 	}
@@ -257,8 +259,8 @@ func (p *htmlReport) setTimeInterval(c *caseTable, row *caseRow, party hotline.P
 	c.Within = max(c.Within, hotline.Time(width.Milliseconds()))
 }
 
-// finish sorts the rows by time, numbers the acts, and gives each party its column.
-func (c *caseTable) finish() {
+// sortAndLayOut sorts the rows by time, numbers the acts, and gives each party its column.
+func (c *caseTable) sortAndLayOut() {
 	slices.Sort(c.Lanes)
 	slices.SortFunc(c.Rows, func(a, b *caseRow) int {
 		return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.by, b.by), cmp.Compare(a.order, b.order))

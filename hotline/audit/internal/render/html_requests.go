@@ -33,15 +33,17 @@ func (p *htmlReport) fillRequests() (err error) {
 	return nil
 }
 
-// requestBadge is one column of a tally.RequestCount, named by its text in the codebook.
+// requestBadge is a labelled number in the HTML report: how many requests had one outcome. Group
+// and Code select its text in the codebook.
 type requestBadge struct {
 	Group, Code, Class string
-	// By is the party whose claim the text quotes, or empty if the text is the auditor's.
+	// By is the party that claims this outcome, or empty if the auditor derived it.
 	By    hotline.Party
 	Count uint64
 }
 
-// requestBadges returns the outcomes that occur in a row, followed by what the asker says.
+// requestBadges returns a badge for each outcome that occurs among the counted requests, followed
+// by the asker's confirmations.
 func requestBadges(g tally.RequestCount) (list []requestBadge) {
 	for _, o := range []requestBadge{
 		{"result", "done", "good", g.Party, g.Done},

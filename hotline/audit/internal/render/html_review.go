@@ -26,10 +26,11 @@ type htmlReview struct {
 // WriteReviewPage writes the review as one HTML page in a language.
 func WriteReviewPage(s *tally.Review, w io.Writer, language codebook.Language) error {
 	words := translator{codebook.Open(language)}
-	return words.execute(w, reviewSource, &htmlReview{s, language, language.Direction(), words.book.Notice()})
+	return words.executeTemplate(w, reviewSource, &htmlReview{s, language, language.Direction(), words.book.Notice()})
 }
 
-// Annex reports whether the articles come from a file.
+// Annex reports whether the review groups duties by articles from the auditor's file, instead of
+// the default of one article per duty.
 func (s *htmlReview) Annex() bool {
 	return slices.ContainsFunc(s.Articles, func(a tally.ArticleReview) bool { return !tally.IsSingleDuty(&a) })
 }
@@ -53,38 +54,40 @@ func (w translator) renderDelays(g *tally.ReviewCount) template.HTML {
 	case g.LongestDelay == g.MedianDelay:
 		return escapeCodebookText(string(w.renderDuration(g.LongestDelay)))
 	}
-	return w.auditText("review-delay", "median", w.renderDuration(g.MedianDelay), "longest", w.renderDuration(g.LongestDelay))
+	return w.auditText("review-delay", "median", w.renderDuration(g.MedianDelay), "longest",
+		w.renderDuration(g.LongestDelay))
 }
 
-// renderReasons renders the signed reasons with their numbers.
+// renderReasons renders each signed reason for a missed deadline, with how often it was given.
 func (w translator) renderReasons(g *tally.ReviewCount) template.HTML {
 	var list []rendered
 	for _, code := range slices.Sorted(maps.Keys(g.Reasons)) {
-		list = append(list, w.withCount(w.renderCode("reason", code), g.Reasons[code]))
+		list = append(list, w.appendCount(w.renderCode("reason", code), g.Reasons[code]))
 	}
 	if g.NoReason > 0 {
-		list = append(list, w.withCount(rendered(w.book.Text("audit.review-silent")), g.NoReason))
+		list = append(list, w.appendCount(rendered(w.book.Text("audit.review-silent")), g.NoReason))
 	}
 	return w.joinOrDash(list)
 }
 
-// renderOutcomes renders the numbers of the outcomes without a column.
+// renderOutcomes renders the count of each outcome that has no column of its own in the review.
 func (w translator) renderOutcomes(g *tally.ReviewCount) template.HTML {
 	var list []rendered
 	for _, p := range otherOutcomes(g) {
-		list = append(list, w.withCount(w.renderCode("outcome", p.word), p.count))
+		list = append(list, w.appendCount(w.renderCode("outcome", p.word), p.count))
 	}
 	return w.joinOrDash(list)
 }
 
-func (w translator) withCount(text rendered, n uint64) rendered {
+func (w translator) appendCount(text rendered, n uint64) rendered {
 	return text + ": " + rendered(formatCount(n))
 }
 
-// joinOrDash joins texts as the language does; without any it returns a dash.
+// joinOrDash joins texts with the list separator of the report's language, or returns a dash if
+// there are none.
 func (w translator) joinOrDash(list []rendered) template.HTML {
 	if len(list) == 0 {
 		return "-"
 	}
-	return w.join(list...)
+	return w.joinAsList(list...)
 }

@@ -9,8 +9,9 @@ import (
 	"example.org/hotline/hotline/audit/internal/tally"
 )
 
-// The summary of a page answers four questions: who warned whom, who was late, by how much, and
-// what cannot be said. Its rows are counts, so it stays short however long the logs are.
+// The summary of the HTML report answers four questions: who warned whom, who was late, by how
+// much, and what the logs leave open. Its rows are counts, so it stays short however long the logs
+// are.
 
 // warningRow counts the alerts of one status from one party to another.
 type warningRow struct {
@@ -18,7 +19,8 @@ type warningRow struct {
 	From, To            hotline.Party
 	Count, Arrived, Had uint64       // alerts sent, received, and acknowledged by a person
 	First               hotline.Time // time of the first alert
-	// longest time until the receipt, and until the acknowledgement
+	// LongestWay is the longest time until an alert's receipt, and LongestWait until its
+	// acknowledgement.
 	LongestWay, LongestWait hotline.Time
 }
 
@@ -46,15 +48,17 @@ type openQuestion struct {
 	Count      uint64
 }
 
-// The questions about lateness.
+// These codebook keys name the ways in which the logs can leave open whether a duty was late.
 const (
-	// only the waiting party's log calls the duty overdue, and no log of the debtor tells of it
+	// Only the waiting party's log declares the duty overdue, and no log of the owing party shows
+	// it.
 	oneSided = "one-sided"
 	disputed = "disputed" // the two parties' logs disagree about the lateness
 	ownWord  = "own-word" // no signature of another party confirms that the duty was done in time
 )
 
-// summary gathers the rows of the summary.
+// summary collects the rows of the HTML report's summary: warnings, missed deadlines and open
+// questions.
 type summary struct {
 	warned    tally.Groups[warningRow]
 	late      tally.Groups[lapseRow]
@@ -87,7 +91,7 @@ func (p *htmlReport) fillSummary() error {
 		}
 		s.addVerdict(&v)
 		if c := cases[v.Case]; c != nil {
-			c.addLapse(&v, p.tr)
+			c.addMissedDeadline(&v, p.tr)
 			c.addDuty(&v)
 		}
 		switch {
@@ -104,10 +108,10 @@ func (p *htmlReport) fillSummary() error {
 	room := min(len(rest), tally.MaxTableRows-len(p.Duties))
 	p.DutiesMore += uint64(len(rest) - room)
 	p.Duties = append(p.Duties, rest[:room]...)
-	s.copyTo(p)
+	s.sortIntoReport(p)
 	for _, c := range p.Cases {
-		c.finish()
-		c.Timeline = c.draw(p.tr)
+		c.sortAndLayOut()
+		c.Timeline = c.drawTimeline(p.tr)
 	}
 	return nil
 }
@@ -138,13 +142,13 @@ func (s *summary) addVerdict(v *judge.Verdict) {
 		return
 	case v.Role == judge.Provisional:
 		if v.Overdue {
-			s.addQuestion(oneSided, v, v.Log)
+			s.countOpenQuestion(oneSided, v, v.Log)
 		}
 		return
 	case !v.Overdue && v.Awaited != nil && v.Awaited.Overdue:
-		s.addQuestion(disputed, v, v.Awaited.Party)
+		s.countOpenQuestion(disputed, v, v.Awaited.Party)
 	case v.Outcome == judge.InTime && (v.Provable == nil || v.Provable.Before == 0 || v.Provable.Before > v.Due):
-		s.addQuestion(ownWord, v, v.Log)
+		s.countOpenQuestion(ownWord, v, v.Log)
 	}
 	column := tally.ColumnOf(v)
 	if !column.Missed() && column != tally.ColumnInTime {
@@ -169,7 +173,7 @@ func (s *summary) addVerdict(v *judge.Verdict) {
 	}
 }
 
-func (s *summary) addQuestion(text string, v *judge.Verdict, log hotline.Party) {
+func (s *summary) countOpenQuestion(text string, v *judge.Verdict, log hotline.Party) {
 	if g, _ := s.questions.Get(openQuestion{Text: text, Status: v.Status, Party: v.Party, Log: log,
 		Duty: v.Duty}); g != nil {
 		g.Count++
@@ -178,8 +182,8 @@ func (s *summary) addQuestion(text string, v *judge.Verdict, log hotline.Party) 
 	}
 }
 
-// copyTo sorts the summary's rows and stores them in the HTML report.
-func (s *summary) copyTo(p *htmlReport) {
+// sortIntoReport sorts the summary's rows and stores them in the HTML report.
+func (s *summary) sortIntoReport(p *htmlReport) {
 	p.Warnings = s.warned.Values()
 	slices.SortFunc(p.Warnings, func(a, b warningRow) int {
 		return cmp.Or(tally.CompareStatus(a.Status, b.Status), cmp.Compare(a.First, b.First),
@@ -197,12 +201,12 @@ func (s *summary) copyTo(p *htmlReport) {
 			cmp.Compare(a.Party, b.Party),
 			cmp.Compare(a.Log, b.Log), cmp.Compare(a.Duty, b.Duty))
 	})
-	p.GroupsMore = s.more + truncate(&p.Warnings, MaxPageGroups) + truncate(&p.Lapses, MaxPageGroups) +
-		truncate(&p.Questions, maxPageQuestions)
+	p.GroupsMore = s.more + truncateList(&p.Warnings, MaxPageGroups) + truncateList(&p.Lapses, MaxPageGroups) +
+		truncateList(&p.Questions, maxPageQuestions)
 }
 
-// truncate records the first values of a list, and returns the number of the others.
-func truncate[T any](list *[]T, most int) uint64 {
+// truncateList cuts a list down to the given length, and returns how many values it dropped.
+func truncateList[T any](list *[]T, most int) uint64 {
 	n := min(len(*list), most)
 	more := uint64(len(*list) - n)
 	*list = (*list)[:n]
@@ -244,8 +248,8 @@ type lineOutage struct {
 	since hotline.Time
 }
 
-// fillLines fills the table of line tests.
-func (p *htmlReport) fillLines() error {
+// fillLineTestTable fills the table of line tests.
+func (p *htmlReport) fillLineTestTable() error {
 	lines := tally.Groups[lineOutage]{}
 	for t, err := range p.LineTests() {
 		if err != nil {
@@ -272,6 +276,6 @@ func (p *htmlReport) fillLines() error {
 	slices.SortFunc(p.Lines, func(a, b lineOutage) int {
 		return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To))
 	})
-	p.GroupsMore += truncate(&p.Lines, MaxPageGroups)
+	p.GroupsMore += truncateList(&p.Lines, MaxPageGroups)
 	return nil
 }

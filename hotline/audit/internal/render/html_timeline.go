@@ -13,7 +13,8 @@ import (
 )
 
 const (
-	// A drawing with more acts or duties than these would be illegible. The tables have the rest.
+	// A case's timeline would be illegible with more acts or duties than these. The tables list the
+	// rest.
 	maxDrawnActs, maxDrawnDuties = 24, 16
 	// laneHeight is in pixels, and must match ".lanes li" in the style sheet.
 	laneHeight  = 40
@@ -33,7 +34,8 @@ type timeline struct {
 	More   int // More counts the acts and duties that are not drawn.
 }
 
-// drawnAct is a numbered row of the case's table, with its way to each addressee.
+// drawnAct is the numbered mark in the timeline for one row of a case's table, with its delivery to
+// each addressee.
 type drawnAct struct {
 	Number int
 	X      percent
@@ -41,7 +43,8 @@ type drawnAct struct {
 	Ways   []drawnWay
 }
 
-// drawnWay is a statement in the lane of an addressee. A position is empty if it was not reached.
+// drawnWay marks in an addressee's lane of the timeline when a statement was received and
+// acknowledged. A position is empty if that has not happened.
 type drawnWay struct {
 	Y                      int
 	Received, Acknowledged percent
@@ -72,7 +75,8 @@ type percent string
 // the logarithm of their interval, because one case has intervals of milliseconds and of weeks.
 type timeScale map[hotline.Time]float64
 
-// newTimeScale places times, and leaves room for a numbered mark at each of marked.
+// newTimeScale assigns a horizontal position to each of the sorted times. The times in marked get
+// enough room for a numbered mark.
 func newTimeScale(times, marked []hotline.Time) timeScale {
 	// free is the first position at which the next numbered mark does not overlap the previous one.
 	scale, width, free := timeScale{}, 0.0, 0.0
@@ -92,8 +96,8 @@ func newTimeScale(times, marked []hotline.Time) timeScale {
 	return scale
 }
 
-// at returns the position of a time, or "" for the zero time.
-func (s timeScale) at(t hotline.Time) percent {
+// positionOf returns the position of a time, or "" for the zero time.
+func (s timeScale) positionOf(t hotline.Time) percent {
 	if t == 0 {
 		return ""
 	}
@@ -115,8 +119,8 @@ func (c *caseTable) addDuty(v *judge.Verdict) {
 	}
 }
 
-// draw lays out the timeline. The rows must be sorted and numbered.
-func (c *caseTable) draw(words translator) *timeline {
+// drawTimeline lays out the timeline. The rows must be sorted and numbered.
+func (c *caseTable) drawTimeline(words translator) *timeline {
 	acts := slices.DeleteFunc(slices.Clone(c.Rows), func(r *caseRow) bool {
 		return r.Number == 0 || !slices.Contains(c.Lanes, r.by)
 	})
@@ -146,10 +150,11 @@ func (c *caseTable) draw(words translator) *timeline {
 		d.Lanes = append(d.Lanes, middle(p))
 	}
 	for _, r := range acts {
-		act := drawnAct{Number: r.Number, X: scale.at(r.Time), Y: middle(r.by)}
+		act := drawnAct{Number: r.Number, X: scale.positionOf(r.Time), Y: middle(r.by)}
 		for _, s := range r.ways {
 			if slices.Contains(c.Lanes, s.To) {
-				act.Ways = append(act.Ways, drawnWay{middle(s.To), scale.at(s.Received), scale.at(s.Acknowledged)})
+				act.Ways = append(act.Ways,
+					drawnWay{middle(s.To), scale.positionOf(s.Received), scale.positionOf(s.Acknowledged)})
 			}
 		}
 		d.Acts = append(d.Acts, act)
@@ -157,18 +162,18 @@ func (c *caseTable) draw(words translator) *timeline {
 	for _, v := range c.duties {
 		d.Duties = append(d.Duties, drawDuty(&v, scale, words))
 	}
-	d.Ticks = scale.ticks(times)
+	d.Ticks = scale.axisLabels(times)
 	return d
 }
 
 func drawDuty(v *judge.Verdict, scale timeScale, words translator) drawnDuty {
 	d := drawnDuty{Party: v.Party, Duty: v.Duty, Class: "open", Result: words.translateCode("outcome", v.Outcome),
-		Opened: scale.at(v.Opened), Due: scale.at(v.Due), Ended: scale.at(v.Ended)}
+		Opened: scale.positionOf(v.Opened), Due: scale.positionOf(v.Due), Ended: scale.positionOf(v.Ended)}
 	switch {
 	case v.Overdue:
 		d.Class, d.Until, d.Late = "bad", d.Due, cmp.Or(d.Ended, "100%")
 		if v.Late != 0 {
-			d.Result = words.join(words.renderCode("outcome", v.Outcome), words.renderDuration(v.Late))
+			d.Result = words.joinAsList(words.renderCode("outcome", v.Outcome), words.renderDuration(v.Late))
 		}
 	case v.Outcome == judge.InTime:
 		d.Class, d.Until = "good", d.Ended
@@ -178,14 +183,16 @@ func drawDuty(v *judge.Verdict, scale timeScale, words translator) drawnDuty {
 	return d
 }
 
-// ticks labels as many of the sorted times as fit beside each other.
-func (s timeScale) ticks(times []hotline.Time) (list []tick) {
+// axisLabels returns labels for the time axis, for as many of the sorted times as fit without
+// overlapping.
+func (s timeScale) axisLabels(times []hotline.Time) (list []tick) {
 	for _, t := range times {
 		n := len(list)
 		if n > 0 && (s[t]-s[list[n-1].Time] < tickSpacing || t/1000 == list[n-1].Time/1000) {
 			continue
 		}
-		x := tick{X: s.at(t), Time: t, NewDay: n == 0 || human.Day(t) != human.Day(list[n-1].Time), Anchor: "middle"}
+		x := tick{X: s.positionOf(t), Time: t, NewDay: n == 0 ||
+			human.Day(t) != human.Day(list[n-1].Time), Anchor: "middle"}
 		if n == 0 {
 			x.Anchor = "start"
 		} else if s[t] > 100-2*margin {

@@ -11,18 +11,19 @@ import (
 	"example.org/hotline/hotline/codebook"
 )
 
-// translator renders the texts of a page in one language.
+// translator renders the texts of an HTML report in one language.
 type translator struct{ book *codebook.Book }
 
 func (w translator) templateFuncs() template.FuncMap {
 	return template.FuncMap{
-		"say": w.auditText, "word": w.translateCode, "mark": w.markForStatus, "span": w.renderDuration, "bound": w.renderMaxDuration, "list": w.renderPartyList,
+		"say": w.auditText, "word": w.translateCode, "mark": w.statusBadge, "span": w.renderDuration,
+		"bound": w.renderMaxDuration, "list": w.renderPartyList,
 		"text": truncatedText, "id": shortID, "instant": formatRFC3339,
 		"date": human.Day, "clock": timeOfDay, "fixed": func(name string) string { return w.book.Fixed(name) },
 		"label": func(name string) string { return w.book.Label(name) }, "plain": w.renderCode,
-		"reached": w.renderStageShare, "notice": escapeCodebookText, "question": w.renderQuestion,
+		"reached": w.renderStageShare, "notice": escapeCodebookText, "question": w.renderOpenQuestion,
 		"limit": func(l caveatRow) template.HTML {
-			return w.text("limit", string(l.Question), "parties", w.renderParties(l.Parties))
+			return w.translateText("limit", string(l.Question), "parties", w.renderParties(l.Parties))
 		},
 		"heading": w.articleHeading, "delays": w.renderDelays, "grounds": w.renderReasons, "outcomes": w.renderOutcomes,
 		"fields":        func(s judge.DisclosedBody) []Field { return disclosedFields(w.book, &s) },
@@ -43,7 +44,7 @@ func (w translator) templateFuncs() template.FuncMap {
 // took.
 func (w translator) renderStageShare(count, total uint64, longest hotline.Time) template.HTML {
 	if count == 0 {
-		return w.text("say", "no")
+		return w.translateText("say", "no")
 	}
 	within := w.auditText("within", "span", w.renderMaxDuration(longest))
 	if total == 1 {
@@ -52,17 +53,17 @@ func (w translator) renderStageShare(count, total uint64, longest hotline.Time) 
 	return w.auditText("share", "count", count, "total", total) + " " + within
 }
 
-func (w translator) renderQuestion(q openQuestion) template.HTML {
+func (w translator) renderOpenQuestion(q openQuestion) template.HTML {
 	return w.auditText(q.Text, "party", q.Party, "log", q.Log, "duty", w.renderCode("duty", q.Duty), "count", q.Count)
 }
 
 // auditText renders a text of the codebook's group "audit". slots alternate between names and
 // values, as for Book.Text, but a value may be of any type.
 func (w translator) auditText(name string, slots ...any) template.HTML {
-	return w.text("audit", name, slots...)
+	return w.translateText("audit", name, slots...)
 }
 
-func (w translator) text(group, name string, slots ...any) template.HTML {
+func (w translator) translateText(group, name string, slots ...any) template.HTML {
 	args := make([]string, len(slots))
 	for i, v := range slots {
 		if known, ok := v.(rendered); ok {
@@ -89,8 +90,8 @@ func escapeCodebookText(text string) template.HTML {
 	return template.HTML(bidi.Replace(template.HTMLEscapeString(text))) //nolint:gosec // the text is escaped
 }
 
-// markForStatus returns the mark of a status. An absent or unknown status has a class of its own.
-func (w translator) markForStatus(status string) statusMark {
+// statusBadge returns the mark of a status. An absent or unknown status has a class of its own.
+func (w translator) statusBadge(status string) statusMark {
 	s := hotline.StatusByName(status)
 	if s == 0 {
 		return statusMark{"", "-", "none"}
@@ -99,17 +100,18 @@ func (w translator) markForStatus(status string) statusMark {
 	return statusMark{m.Sign, w.book.Status(s), m.Colour}
 }
 
-// renderDuration renders a duration.
+// renderDuration formats a duration in the report's language.
 func (w translator) renderDuration(t hotline.Time) rendered {
 	return rendered(noIsolates.Replace(w.book.Length(time.Duration(t) * time.Millisecond)))
 }
 
-// renderMaxDuration renders a duration that was not exceeded, in whole seconds.
+// renderMaxDuration formats an upper bound on a duration, rounded up to whole seconds.
 func (w translator) renderMaxDuration(t hotline.Time) rendered {
 	return w.renderDuration((max(t, 1) + 999) / 1000 * 1000)
 }
 
-// renderPartyList joins parties as the language does.
+// renderPartyList returns party codes as HTML, joined with the list separator of the report's
+// language.
 func (w translator) renderPartyList(parties []hotline.Party) template.HTML {
 	return escapeCodebookText(string(w.renderParties(parties)))
 }
@@ -122,17 +124,19 @@ func (w translator) renderParties(parties []hotline.Party) rendered {
 	return rendered(w.book.List(list))
 }
 
-// join joins texts of the codebook as the language does.
-func (w translator) join(texts ...rendered) template.HTML {
+// joinAsList returns translated texts as HTML, joined with the list separator of the report's
+// language.
+func (w translator) joinAsList(texts ...rendered) template.HTML {
 	return escapeCodebookText(w.book.List(hotline.Strings(texts)))
 }
 
-// rendered is text that is already translated and safe, so say inserts it unchanged.
+// rendered is text that is already translated and printable, so translateText inserts it into a
+// sentence unchanged.
 type rendered string
 
 var noIsolates = strings.NewReplacer("\u2068", "", "\u2069", "")
 
-// renderCode renders a code as a value for say.
+// renderCode translates a code, for use as a value in a sentence of the codebook.
 func (w translator) renderCode(group codebook.Group, code any) rendered {
 	return rendered(noIsolates.Replace(w.book.Word(group, hotline.Printable(truncatedText(code)))))
 }

@@ -14,15 +14,16 @@ import (
 func WriteFacts[T any](w io.Writer, id, name string, list iter.Seq2[T, error]) error {
 	b := bufio.NewWriter(w)
 	fmt.Fprintf(b, "{%q:%q", "case", id)
-	if err := writeArray(b, name, list); err != nil {
+	if err := writeJSONArray(b, name, list); err != nil {
 		return err
 	}
 	fmt.Fprintln(b, "}")
 	return b.Flush()
 }
 
-// writeObject writes the fields of Report, then the output of more.
-func writeObject(r *judge.Report, w io.Writer, more ...func(*bufio.Writer) error) error {
+// writeReportObject writes one JSON object: the report's fields, followed by the members that the
+// given functions write.
+func writeReportObject(r *judge.Report, w io.Writer, more ...func(*bufio.Writer) error) error {
 	if err := r.ComputeVerdicts(); err != nil { // computing the verdicts also detects floods
 		return err
 	}
@@ -46,12 +47,12 @@ func writeObject(r *judge.Report, w io.Writer, more ...func(*bufio.Writer) error
 // WriteJSON writes one JSON object: the fields of Report, then the arrays statements (of Statement)
 // and chronology (of Event).
 func WriteJSON(r *judge.Report, w io.Writer) error {
-	return writeObject(r, w,
-		func(b *bufio.Writer) error { return writeArray(b, "statements", r.Statements()) },
-		func(b *bufio.Writer) error { return writeArray(b, "chronology", r.Chronology()) })
+	return writeReportObject(r, w,
+		func(b *bufio.Writer) error { return writeJSONArray(b, "statements", r.Statements()) },
+		func(b *bufio.Writer) error { return writeJSONArray(b, "chronology", r.Chronology()) })
 }
 
-func writeArray[T any](b *bufio.Writer, name string, all iter.Seq2[T, error]) error {
+func writeJSONArray[T any](b *bufio.Writer, name string, all iter.Seq2[T, error]) error {
 	fmt.Fprintf(b, ",\n%q:[", name)
 	sep := "\n"
 	for v, err := range all {

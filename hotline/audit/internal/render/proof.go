@@ -10,12 +10,12 @@ import (
 	"example.org/hotline/hotline/audit/internal/judge"
 )
 
-// WriteForkProof writes the proven facts and their limits.
+// WriteForkProof writes as text what a fork proof shows, and what it does not.
 func WriteForkProof(p *judge.ForkProof, w io.Writer) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s\n  %s signed two heads of its log, generation %d. Both cannot be heads of one append-only log.\n",
 		p.File, p.Party, p.Generation)
-	fmt.Fprintf(&b, "  first  %s\n  second %s\n", describeHead(&p.Older), describeHead(&p.Newer))
+	fmt.Fprintf(&b, "  first  %s\n  second %s\n", describeForkedHead(&p.Older), describeForkedHead(&p.Newer))
 	if p.Older.Size < p.Newer.Size {
 		fmt.Fprintf(&b, "  the first %d entries under the second head lead to root %s, not to that of the first\n",
 			p.Older.Size, p.Held)
@@ -36,7 +36,7 @@ func WriteForkProof(p *judge.ForkProof, w io.Writer) error {
 	return err
 }
 
-func describeHead(h *judge.ForkedHead) string {
+func describeForkedHead(h *judge.ForkedHead) string {
 	text := fmt.Sprintf("%d entries, root %s: a %s", h.Size, h.Root, h.Form)
 	if h.Statement != "" {
 		text += fmt.Sprintf(" for statement %s, logged as entry %d at %s", h.Statement[:12], h.Size-1,
@@ -45,7 +45,7 @@ func describeHead(h *judge.ForkedHead) string {
 	return text + fmt.Sprintf(", signed with the log key %s of directory %d", h.Key[:16], h.Directory)
 }
 
-// WriteInclusion writes the result as text, and the limits of the proof.
+// WriteInclusion writes as text what an inclusion proof shows, and what it does not.
 func WriteInclusion(x *judge.Inclusion, w io.Writer) error {
 	text := fmt.Sprintf("logged: entry %d of the log of %s, generation %d, under its checkpoint of %d entries\n",
 		x.Index, x.Party, x.Generation, x.Size)
@@ -73,7 +73,8 @@ func WriteInclusion(x *judge.Inclusion, w io.Writer) error {
 		text += "not shown: no independent witness has cosigned this checkpoint\n"
 	}
 	if x.Others > 0 {
-		text += fmt.Sprintf("not judged: %d further signatures of keys that are in none of the given documents\n", x.Others)
+		text += fmt.Sprintf("not judged: %d further signatures of keys that are in none of the given documents\n",
+			x.Others)
 	}
 	text += "not shown: the signatures and the text of the statement, and whether procedure was followed: see hotline-audit replay\n"
 	_, err := io.WriteString(w, text)

@@ -11,7 +11,8 @@ import (
 	"example.org/hotline/hotline/audit/internal/human"
 )
 
-// standTexts explains why a position does not count.
+// standTexts says, for each state of a party's position on a question, whether it is counted and
+// why not.
 var standTexts = map[hotline.StandState]string{
 	hotline.StandCounted:   "counted",
 	hotline.StandLate:      "not counted: no other party logged it before the question closed",
@@ -28,7 +29,7 @@ func WriteQuestions(w io.Writer, counts []*hotline.Count, unread []*hotline.Stat
 	fmt.Fprintln(b, Disclaimer)
 	fmt.Fprintln(b, "These are positions of parties. Silence is no consent.")
 	for _, n := range counts {
-		writeCount(b, n)
+		writeQuestionResult(b, n)
 	}
 	for _, st := range unread {
 		fmt.Fprintf(b, "\nQuestion %s of %s cannot be counted: its body is not disclosed. hotline show %s --disclose FILE writes the body.\n",
@@ -40,10 +41,10 @@ func WriteQuestions(w io.Writer, counts []*hotline.Count, unread []*hotline.Stat
 	return b.Flush()
 }
 
-func writeCount(w io.Writer, n *hotline.Count) {
+func writeQuestionResult(w io.Writer, n *hotline.Count) {
 	reached := map[bool]string{true: "share reached", false: "share not reached"}
 	fmt.Fprintf(w, "\nQuestion %.12s of %s to %s, closes %s\n  %s\n", n.Question, n.From, joinParties(n.Asked),
-		human.Time(n.Closes), oneLine(n.Text))
+		human.Time(n.Closes), printableOneLine(n.Text))
 	if n.Partial {
 		fmt.Fprintf(w, "  cannot be counted: only the log of %s holds every position; ask it for an export of the case\n",
 			n.From)
@@ -56,7 +57,7 @@ func writeCount(w io.Writer, n *hotline.Count) {
 			n.Needed, reached[n.Reached])
 	}
 	for i, o := range n.Options {
-		fmt.Fprintf(w, "  option %d, %s: %s\n", i+1, oneLine(o.Text), joinParties(o.Parties))
+		fmt.Fprintf(w, "  option %d, %s: %s\n", i+1, printableOneLine(o.Text), joinParties(o.Parties))
 	}
 	if !n.Partial && (len(n.Silent) > 0 || len(n.Unreached) == 0) {
 		fmt.Fprintf(w, "  no position: %s\n", joinParties(n.Silent))
@@ -65,7 +66,7 @@ func writeCount(w io.Writer, n *hotline.Count) {
 		fmt.Fprintf(w, "  no position, and no proof here that the question arrived before it closed: %s\n",
 			joinParties(n.Unreached))
 	}
-	writeTallies(w, n)
+	writeAskerTallies(w, n)
 	for i := range n.Positions {
 		x := &n.Positions[i]
 		fmt.Fprintf(w, "  %-8s position %.12s, entry %d of %s/%d", x.Party, x.Statement, x.Index, x.Party, x.Generation)
@@ -77,13 +78,13 @@ func writeCount(w io.Writer, n *hotline.Count) {
 			fmt.Fprintf(w, "           logged by %s in entry %d, %s\n", f.Party, f.Index, human.Time(f.Time))
 		}
 		if p := x.Position; p != nil && p.Text != "" {
-			fmt.Fprintf(w, "           %s\n", oneLine(p.Text))
+			fmt.Fprintf(w, "           %s\n", printableOneLine(p.Text))
 		}
 	}
 }
 
-// writeTallies prints the asker's tallies, and where they differ from the positions.
-func writeTallies(w io.Writer, n *hotline.Count) {
+// writeAskerTallies prints the asker's tallies, and where they differ from the positions.
+func writeAskerTallies(w io.Writer, n *hotline.Count) {
 	for _, t := range n.Tallies {
 		fmt.Fprintf(w, "  tally %.12s of %s claims %d parties for option 1\n", t.Statement, n.From, t.For)
 		if len(t.LeftOut) > 0 {
@@ -96,8 +97,10 @@ func writeTallies(w io.Writer, n *hotline.Count) {
 	}
 }
 
-// oneLine returns a text of a party on one line.
-func oneLine(s string) string { return strings.Join(strings.Fields(hotline.Printable(s)), " ") }
+// printableOneLine makes untrusted text printable and collapses its whitespace to single spaces.
+func printableOneLine(s string) string {
+	return strings.Join(strings.Fields(hotline.Printable(s)), " ")
+}
 
 // joinParties returns the parties of a list, or "none".
 func joinParties(list []hotline.Party) string {

@@ -9,7 +9,8 @@ import (
 	"example.org/hotline/hotline/audit/internal/tally"
 )
 
-// requestColumns names the request and RequestCount.Numbers in the CSV of a review.
+// requestColumns is the CSV header for the requests in a review: the request, then one column for
+// each of RequestCount.Numbers.
 const requestColumns = "request,requests,done,not_found,not_our_network,leads_on,refused,no_outcome,withdrawn," +
 	"traffic_ended,traffic_continues,done_but_continues"
 
@@ -21,18 +22,20 @@ func writeRequests(b *bufio.Writer, r *tally.Requests, how Text) {
 	if r == nil {
 		return
 	}
-	writeTable(b, requestsTitle, "status\tparty\tasked by\trequest\tcount\tdone\tnot found\tnot ours\tleads on\trefused\t"+
-		"no outcome\twithdrawn\tended\tcontinues\tdone, but continues", r.Counts, func(g *tally.RequestCount) string {
-		return fmt.Sprintf("%s\t%s\t%s\t%s", how.statusCell(g.Status), g.Party, g.Asker,
-			strings.Join(requestCells(g), "\t"))
-	})
+	writeTable(b, requestsTitle,
+		"status\tparty\tasked by\trequest\tcount\tdone\tnot found\tnot ours\tleads on\trefused\t"+
+			"no outcome\twithdrawn\tended\tcontinues\tdone, but continues", r.Counts,
+		func(g *tally.RequestCount) string {
+			return fmt.Sprintf("%s\t%s\t%s\t%s", how.statusCell(g.Status), g.Party, g.Asker,
+				strings.Join(requestCells(g), "\t"))
+		})
 	fmt.Fprintf(b, "  %s\n  The last three columns are what the party that asked says of the traffic.\n", r.Note)
 	if r.More > 0 {
 		fmt.Fprintf(b, "  %d more requests are not counted above: the table has too many rows\n", r.More)
 	}
 }
 
-// requestCells returns the cells of requestColumns.
+// requestCells returns the CSV cells for one count of requests, in the order of requestColumns.
 func requestCells(g *tally.RequestCount) []string {
 	cells := []string{g.Request}
 	for _, n := range g.Numbers() {
@@ -41,8 +44,9 @@ func requestCells(g *tally.RequestCount) []string {
 	return cells
 }
 
-// recordedRequestLines returns the requests in the record of a question.
-func recordedRequestLines(list []hotline.RecordedRequests) (lines []string) {
+// formatRecordedRequests formats the requests in the record of a party's conduct that comes with a
+// question.
+func formatRecordedRequests(list []hotline.RecordedRequests) (lines []string) {
 	for _, r := range list {
 		line := fmt.Sprintf("%d × %s: no outcome", r.Count, r.Request)
 		if r.Result != 0 {

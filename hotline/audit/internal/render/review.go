@@ -38,7 +38,7 @@ func WriteReview(s *tally.Review, w io.Writer, how Text) error {
 		if len(a.Counts) == 0 {
 			fmt.Fprintf(b, "\n%s\n", articleTitle(a))
 		} else {
-			writeCounts(a, b, how)
+			writeArticleTable(a, b, how)
 		}
 		if len(a.Idle) > 0 {
 			fmt.Fprintf(b, "  nothing was due: %s\n", joinParties(a.Idle))
@@ -55,7 +55,7 @@ func WriteReview(s *tally.Review, w io.Writer, how Text) error {
 	return b.Flush()
 }
 
-func writeCounts(a *tally.ArticleReview, b *bufio.Writer, how Text) {
+func writeArticleTable(a *tally.ArticleReview, b *bufio.Writer, how Text) {
 	writeTable(b, articleTitle(a),
 		"status\tduty\tparty\tto\tduties\tin time\tlate\tnot done\tother outcomes\tdelay\treasons",
 		a.Counts, func(g *tally.ReviewCount) string {
@@ -76,7 +76,7 @@ func articleTitle(a *tally.ArticleReview) string {
 	if a.Name == "" {
 		return "Other duties"
 	}
-	return oneLine(a.Name)
+	return printableOneLine(a.Name)
 }
 
 // DescribeCoverage returns the shown part of a log for display.
@@ -94,8 +94,8 @@ func DescribeCoverage(c *tally.Coverage) string {
 	return text
 }
 
-// debtorCell returns the party that owes the duties, with the log behind the row if another party
-// keeps this log.
+// debtorCell names the party that owes a row's duties, and whose log shows them if that is another
+// party's.
 func debtorCell(g *tally.ReviewCount) string {
 	if g.Log == g.Party {
 		return string(g.Party)
@@ -103,7 +103,7 @@ func debtorCell(g *tally.ReviewCount) string {
 	return fmt.Sprintf("%s (log of %s)", g.Party, g.Log)
 }
 
-// otherOutcomesCell returns the outcomes without a column.
+// otherOutcomesCell lists the count of each outcome that has no column of its own, or returns "-".
 func otherOutcomesCell(g *tally.ReviewCount) string {
 	var list []string
 	for _, part := range otherOutcomes(g) {
@@ -125,7 +125,8 @@ func otherOutcomes(g *tally.ReviewCount) []outcomeCount {
 		func(p outcomeCount) bool { return p.count == 0 })
 }
 
-// onTimeCell returns the number of duties done in time, and their share of those with a known end.
+// onTimeCell formats the number of duties done in time, and their share of all done or overdue
+// ones.
 func onTimeCell(g *tally.ReviewCount) string {
 	if g.OnTimePermille == nil {
 		return formatCount(g.InTime)
@@ -144,7 +145,7 @@ func delayCell(g *tally.ReviewCount) string {
 	return fmt.Sprintf("%s, at most %s", human.Duration(g.MedianDelay), human.Duration(g.LongestDelay))
 }
 
-// reasonsCell returns the signed reasons with their numbers.
+// reasonsCell lists each signed reason for a missed deadline with its count, or returns "-".
 func reasonsCell(g *tally.ReviewCount) string {
 	var list []string
 	for _, code := range slices.Sorted(maps.Keys(g.Reasons)) {
@@ -163,8 +164,8 @@ const (
 	dutyColumns = 13
 )
 
-// reviewLine is a line of the table: a count of duties, a party without one, or a count of
-// requests.
+// reviewLine is one line of a review's CSV: a count of duties, a party without counted duties, or a
+// count of requests.
 type reviewLine struct {
 	article *tally.ArticleReview
 	tally.ReviewCount
@@ -184,7 +185,7 @@ func WriteReviewCSV(s *tally.Review, w io.Writer) error {
 	if s.Requests != nil {
 		head, added = head+","+requestColumns, strings.Count(requestColumns, ",")+1
 	}
-	err := writeRows(out, head, reviewLines(s), func(l *reviewLine) []string {
+	err := writeCSVRows(out, head, reviewCSVLines(s), func(l *reviewLine) []string {
 		if g := l.requests; g != nil {
 			line := []string{requestsTitle, "", g.Status, string(g.Party), string(g.Asker), "", "yes"}
 			return slices.Concat(line, make([]string, dutyColumns), requestCells(g))
@@ -195,7 +196,7 @@ func WriteReviewCSV(s *tally.Review, w io.Writer) error {
 	return errors.Join(err, out.Error())
 }
 
-func reviewLines(s *tally.Review) iter.Seq2[reviewLine, error] {
+func reviewCSVLines(s *tally.Review) iter.Seq2[reviewLine, error] {
 	return func(yield func(reviewLine, error) bool) {
 		for i := range s.Articles {
 			a := &s.Articles[i]
@@ -242,7 +243,7 @@ func (l *reviewLine) cells() []string {
 	return append(line, share, median, longest, l.reasonsCell(), formatCount(l.NoReason))
 }
 
-// reasonsCell returns the signed reasons as one cell.
+// reasonsCell lists each signed reason for a missed deadline with its count, as one CSV cell.
 func (l *reviewLine) reasonsCell() string {
 	var list []string
 	for _, code := range slices.Sorted(maps.Keys(l.Reasons)) {

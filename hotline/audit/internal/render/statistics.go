@@ -42,7 +42,7 @@ func WriteStatistics(s *tally.Statistics, w io.Writer, how Text) error {
 		s.Duties, func(d *tally.DutyCount) string {
 			return fmt.Sprintf("%s\t%s\t%s\t%s\t%d\t%d\t%d\t%d\t%d\t%d\t%s", how.statusCell(d.Status), d.Party,
 				d.Name(), d.Precedence, d.Count, d.InTime, d.Late,
-				d.NotDone, d.Running, d.Other, statisticsCells(d.Figures))
+				d.NotDone, d.Running, d.Other, shareAndDelayCells(d.Figures))
 		})
 	writeRequests(b, s.Requests, how)
 	writeTable(b, "Line tests, by the log of the sender",
@@ -58,7 +58,7 @@ func WriteStatistics(s *tally.Statistics, w io.Writer, how Text) error {
 	return b.Flush()
 }
 
-// statusCell returns the sign and the word of a status within a line.
+// statusCell returns the symbol and name of a status, such as ACTUAL, for a table cell, or "-".
 func (t Text) statusCell(status string) string {
 	if m := t.statusPrefix(status); m != "" {
 		return strings.TrimSpace(m)
@@ -81,8 +81,8 @@ func writeTable[T any](b *bufio.Writer, title, head string, list []T, row func(*
 	_ = w.Flush() // a write error resurfaces when b is flushed
 }
 
-// statisticsCells returns share, median and percentile as cells of a table.
-func statisticsCells(f *tally.Figures) string {
+// shareAndDelayCells returns share, median and percentile as cells of a table.
+func shareAndDelayCells(f *tally.Figures) string {
 	if f == nil {
 		return "-\t-\t-"
 	}

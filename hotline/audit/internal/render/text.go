@@ -32,7 +32,7 @@ func describeWitnesses(l *judge.Log) string {
 	return fmt.Sprintf("the first %d entries cosigned by %s", l.Cosigned, strings.Join(list, ", "))
 }
 
-// JoinWithOr returns party, or party and other joined by or.
+// JoinWithOr names one party or, if other is set, both, separated by the given word for "or".
 func JoinWithOr(party, other hotline.Party, or string) string {
 	if other == "" {
 		return string(party)
@@ -78,7 +78,7 @@ func WriteOverview(r *judge.Report, b *bufio.Writer, how Text) error {
 	writeLogs(r, b)
 	writeFloods(r, b, how)
 	writeObservations(r, b, lead, how)
-	writeViews(r, b)
+	writeOverdueDisagreements(r, b)
 	writeCaveats(r, b)
 	fmt.Fprintf(b, "\nStatements between parties (times are UTC; each comes from the log of the acting party)\n")
 	for s, err := range r.Statements() {
@@ -174,8 +174,8 @@ func WriteProtocolObservations(r *judge.Report, w io.Writer) error {
 	return b.Flush()
 }
 
-// writeViews writes the duties that only the waiting party calls overdue.
-func writeViews(r *judge.Report, b *bufio.Writer) {
+// writeOverdueDisagreements writes the duties that only the waiting party calls overdue.
+func writeOverdueDisagreements(r *judge.Report, b *bufio.Writer) {
 	if len(r.Views) == 0 {
 		return
 	}
@@ -218,7 +218,7 @@ func WriteFindings(r *judge.Report, w io.Writer) error {
 	lead.write(b)
 	writeLogs(r, b)
 	writeObservations(r, b, lead, Text{})
-	writeViews(r, b)
+	writeOverdueDisagreements(r, b)
 	writeCaveats(r, b)
 	return b.Flush()
 }

@@ -40,7 +40,7 @@ func WriteDossierVerdicts(r *judge.Report, w io.Writer, keep func(*judge.Verdict
 		}
 		list.Add(&v)
 	}
-	list.end(r)
+	list.writeFooter(r)
 	return list.out.Flush()
 }
 
@@ -67,26 +67,26 @@ func (l *verdictList) Add(v *judge.Verdict) {
 	writeVerdict(l.out, v, l.how)
 }
 
-func (l *verdictList) end(r *judge.Report) {
+func (l *verdictList) writeFooter(r *judge.Report) {
 	if l.shown == 0 {
 		fmt.Fprintln(l.out, "  none")
 	}
 	if l.routine > 0 {
 		fmt.Fprintf(l.out, "  and %d clocks of the line, which --all shows\n", l.routine)
 	}
-	writeWidths(r, l.out)
+	writeIntervalSummary(r, l.out)
 	writeCaveats(r, l.out)
 }
 
 // EndWithFloods writes the totals, the caveats and the floods, and flushes the output.
 func (l *verdictList) EndWithFloods(r *judge.Report) error {
-	l.end(r)
+	l.writeFooter(r)
 	writeFloods(r, l.out, l.how)
 	return l.out.Flush()
 }
 
 func writeVerdict(b *bufio.Writer, v *judge.Verdict, how Text) {
-	fmt.Fprintf(b, "  %s: %s%s%s\n", v.Party, how.statusPrefix(v.Status), withSpace(v.Precedence), v.Text)
+	fmt.Fprintf(b, "  %s: %s%s%s\n", v.Party, how.statusPrefix(v.Status), appendSpaceIfNonEmpty(v.Precedence), v.Text)
 	if v.Case != "" {
 		fmt.Fprintf(b, "      case %s\n", v.Case)
 	}
@@ -114,7 +114,7 @@ func writeVerdict(b *bufio.Writer, v *judge.Verdict, how Text) {
 	}
 }
 
-func withSpace(word string) string {
+func appendSpaceIfNonEmpty(word string) string {
 	if word == "" {
 		return ""
 	}
@@ -166,7 +166,7 @@ func describeWaitingPartyView(a *judge.Awaited) string {
 	return DescribeOutcome(&v)
 }
 
-func writeWidths(r *judge.Report, b *bufio.Writer) {
+func writeIntervalSummary(r *judge.Report, b *bufio.Writer) {
 	w := &r.Provable
 	fmt.Fprintf(b, "\nNotifications: %d", w.Notifications)
 	if n := w.Bounded(); n > 0 {
@@ -184,8 +184,8 @@ func writeWidths(r *judge.Report, b *bufio.Writer) {
 // WriteVerdictsJSON writes one JSON object: the fields of Report, then the array verdicts of the
 // duties that keep accepts; a nil keep accepts all.
 func WriteVerdictsJSON(r *judge.Report, w io.Writer, keep func(*judge.Verdict) bool) error {
-	return writeObject(r, w, func(b *bufio.Writer) error {
-		return writeArray(b, "verdicts", Filter(r.VerdictsWithFloods(), keep))
+	return writeReportObject(r, w, func(b *bufio.Writer) error {
+		return writeJSONArray(b, "verdicts", Filter(r.VerdictsWithFloods(), keep))
 	})
 }
 

@@ -30,7 +30,7 @@ type Array[T any] struct {
 	blocks []*block[T] // cached blocks, most recently used first
 }
 
-// block holds neighbouring records of an array.
+// block is a run of consecutive records of an Array that is cached in memory.
 type block[T any] struct {
 	first   uint64
 	records []T
@@ -91,11 +91,11 @@ func (a *Array[T]) findBlock(index uint64) (*block[T], error) {
 		if i = len(a.blocks); i < MaxBlocks {
 			a.blocks = append(a.blocks, &block[T]{records: make([]T, BlockRecords)})
 		} else if i--; a.blocks[i].changed {
-			if err := a.save(a.blocks[i]); err != nil {
+			if err := a.saveBlock(a.blocks[i]); err != nil {
 				return nil, err
 			}
 		}
-		if err := a.load(a.blocks[i], first); err != nil {
+		if err := a.loadBlock(a.blocks[i], first); err != nil {
 			return nil, err
 		}
 	}
@@ -105,8 +105,8 @@ func (a *Array[T]) findBlock(index uint64) (*block[T], error) {
 	return b, nil
 }
 
-// load reads a block. Records beyond the end of the file are zero.
-func (a *Array[T]) load(b *block[T], first uint64) error {
+// loadBlock reads a block. Records beyond the end of the file are zero.
+func (a *Array[T]) loadBlock(b *block[T], first uint64) error {
 	raw := make([]byte, BlockRecords*a.width)
 	if a.f != nil {
 		if _, err := a.f.ReadAt(raw, int64(first)*int64(a.width)); err != nil && !errors.Is(err, io.EOF) {
@@ -120,7 +120,7 @@ func (a *Array[T]) load(b *block[T], first uint64) error {
 	return nil
 }
 
-func (a *Array[T]) save(b *block[T]) (err error) {
+func (a *Array[T]) saveBlock(b *block[T]) (err error) {
 	if a.f == nil {
 		if a.f, err = os.CreateTemp(a.dir, a.name+"-*"); err != nil {
 			return fmt.Errorf("temporary file: %w", err)

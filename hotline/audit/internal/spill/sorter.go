@@ -33,11 +33,11 @@ func (s *Sorter[T]) Add(v *T) error {
 	if len(s.inMemory) < MaxInMemory {
 		return nil
 	}
-	err := s.writeRun(0, s.iterateInMemory())
+	err := s.writeSortedRun(0, s.iterateInMemory())
 	s.inMemory = s.inMemory[:0]
 	for level := 0; err == nil && len(s.runs[level]) == MaxRuns; level++ {
 		old := s.runs[level]
-		if err = s.writeRun(level+1, Merge(Readers(old), s.compare)); err != nil {
+		if err = s.writeSortedRun(level+1, Merge(Readers(old), s.compare)); err != nil {
 			break
 		}
 		s.runs[level] = nil
@@ -50,7 +50,7 @@ func (s *Sorter[T]) Add(v *T) error {
 
 // iterateInMemory yields the values in memory in order.
 func (s *Sorter[T]) iterateInMemory() iter.Seq2[T, error] {
-	// sort pointers: moving the values would take longer than auditing them
+	// Sort pointers, because the values are large and slow to move.
 	order := make([]*T, len(s.inMemory))
 	for i := range s.inMemory {
 		order[i] = &s.inMemory[i]
@@ -65,8 +65,8 @@ func (s *Sorter[T]) iterateInMemory() iter.Seq2[T, error] {
 	}
 }
 
-// writeRun makes one run of sorted values.
-func (s *Sorter[T]) writeRun(level int, sorted iter.Seq2[T, error]) error {
+// writeSortedRun writes sorted values to a new temporary file at the given merge level.
+func (s *Sorter[T]) writeSortedRun(level int, sorted iter.Seq2[T, error]) error {
 	run := NewSpool[T](s.dir, s.name)
 	run.buffer = sorterBuffer
 	if level == len(s.runs) {
@@ -76,7 +76,8 @@ func (s *Sorter[T]) writeRun(level int, sorted iter.Seq2[T, error]) error {
 	return run.AddAll(sorted)
 }
 
-// All yields the values in order. It may be called again; no value is added after it.
+// All yields the values in sorted order. It may be called repeatedly, but Add must not be called
+// afterwards.
 func (s *Sorter[T]) All() iter.Seq2[T, error] {
 	if s == nil {
 		return func(func(T, error) bool) {}

@@ -49,7 +49,7 @@ func (s *Spool[T]) Add(v *T) error {
 	}
 	s.Length++
 	r := codec{w: s.w}
-	if r.transferValue(reflect.ValueOf(v).Elem()); r.err != nil {
+	if r.encodeOrDecode(reflect.ValueOf(v).Elem()); r.err != nil {
 		return fmt.Errorf("temporary file: %w", r.err)
 	}
 	return nil
@@ -88,7 +88,7 @@ func (s *Spool[T]) All() iter.Seq2[T, error] {
 		r := codec{r: bufio.NewReaderSize(f, s.buffer)}
 		for range s.Length {
 			var v T
-			if r.transferValue(reflect.ValueOf(&v).Elem()); r.err != nil {
+			if r.encodeOrDecode(reflect.ValueOf(&v).Elem()); r.err != nil {
 				yield(v, fmt.Errorf("temporary file: %w", r.err))
 				return
 			}
@@ -124,37 +124,37 @@ type codec struct {
 // maxRecordText limits one text of a record, in bytes.
 const maxRecordText = 1 << 20
 
-// transferValue encodes v or decodes into it.
-func (r *codec) transferValue(v reflect.Value) {
+// encodeOrDecode encodes v or decodes into it.
+func (r *codec) encodeOrDecode(v reflect.Value) {
 	switch v.Kind() {
 	case reflect.Struct:
 		for i := range v.NumField() {
-			r.transferValue(v.Field(i))
+			r.encodeOrDecode(v.Field(i))
 		}
 	case reflect.Pointer:
-		if !r.transferBool(!v.IsNil()) {
+		if !r.encodeOrDecodeBool(!v.IsNil()) {
 			return
 		}
 		if v.IsNil() {
 			v.Set(reflect.New(v.Type().Elem()))
 		}
-		r.transferValue(v.Elem())
+		r.encodeOrDecode(v.Elem())
 	case reflect.Bool:
-		v.SetBool(r.transferBool(v.Bool()))
+		v.SetBool(r.encodeOrDecodeBool(v.Bool()))
 	case reflect.Int64:
-		v.SetInt(int64(r.transferUint(uint64(v.Int()))))
+		v.SetInt(int64(r.encodeOrDecodeUint(uint64(v.Int()))))
 	case reflect.Uint8, reflect.Uint64:
-		v.SetUint(r.transferUint(v.Uint()))
+		v.SetUint(r.encodeOrDecodeUint(v.Uint()))
 	case reflect.Array:
-		r.transferBytes(v.Bytes())
+		r.encodeOrDecodeBytes(v.Bytes())
 	case reflect.String:
-		r.transferString(v)
+		r.encodeOrDecodeString(v)
 	default:
 		panic("audit: a record holds no " + v.Type().String())
 	}
 }
 
-func (r *codec) transferUint(n uint64) uint64 {
+func (r *codec) encodeOrDecodeUint(n uint64) uint64 {
 	switch {
 	case r.err != nil:
 	case r.w != nil:
@@ -165,15 +165,15 @@ func (r *codec) transferUint(n uint64) uint64 {
 	return n
 }
 
-func (r *codec) transferBool(is bool) bool {
+func (r *codec) encodeOrDecodeBool(is bool) bool {
 	n := uint64(0)
 	if is {
 		n = 1
 	}
-	return r.transferUint(n) == 1
+	return r.encodeOrDecodeUint(n) == 1
 }
 
-func (r *codec) transferBytes(b []byte) {
+func (r *codec) encodeOrDecodeBytes(b []byte) {
 	switch {
 	case r.err != nil:
 	case r.w != nil:
@@ -183,8 +183,8 @@ func (r *codec) transferBytes(b []byte) {
 	}
 }
 
-func (r *codec) transferString(v reflect.Value) {
-	n := r.transferUint(uint64(v.Len()))
+func (r *codec) encodeOrDecodeString(v reflect.Value) {
+	n := r.encodeOrDecodeUint(uint64(v.Len()))
 	switch {
 	case r.err != nil:
 	case r.w != nil:
@@ -193,7 +193,7 @@ func (r *codec) transferString(v reflect.Value) {
 		r.err = fmt.Errorf("a text of %d bytes, at most %d are possible", n, maxRecordText)
 	case n > 0:
 		b := make([]byte, n)
-		r.transferBytes(b)
+		r.encodeOrDecodeBytes(b)
 		v.SetString(string(b))
 	}
 }

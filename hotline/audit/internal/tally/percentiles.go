@@ -13,7 +13,7 @@ type delays struct {
 	counts []uint64 // number of values in each group
 }
 
-// delay is one value of a group.
+// delay is one measured duration, with the number of the group whose percentiles it counts towards.
 type delay struct {
 	Group uint64
 	Time  hotline.Time
@@ -25,7 +25,7 @@ func newDelays(dir string) *delays {
 	})}
 }
 
-// add takes one delay of a group. Groups are numbered from 0 without gaps.
+// add records one delay for a group of duties. Groups are numbered from 0 without gaps.
 func (d *delays) add(group uint64, time hotline.Time) error {
 	for uint64(len(d.counts)) <= group {
 		d.counts = append(d.counts, 0)
@@ -34,10 +34,11 @@ func (d *delays) add(group uint64, time hotline.Time) error {
 	return d.all.Add(&delay{group, time})
 }
 
-// percentiles calls found for each group, in order. It leaves out a group with fewer delays than
-// least. values holds the percentiles by nearest rank: the smallest delay that the given percentage
-// of the group does not exceed.
-func (d *delays) percentiles(least uint64, percents []uint64, found func(group uint64, values []hotline.Time)) error {
+// forEachGroupPercentiles passes the requested percentiles of each group to the callback, in group
+// order, skipping groups with too few delays. A percentile is by nearest rank: the smallest delay
+// that the given percentage of the group does not exceed.
+func (d *delays) forEachGroupPercentiles(least uint64, percents []uint64,
+	found func(group uint64, values []hotline.Time)) error {
 	place := uint64(0) // rank within the group
 	var values []hotline.Time
 	for v, err := range d.all.All() {

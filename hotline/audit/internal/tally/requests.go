@@ -8,14 +8,15 @@ import (
 	"example.org/hotline/hotline/audit/internal/judge"
 )
 
-// ClaimsNote accompanies every count of requests.
+// ClaimsNote is the disclaimer that is printed with every count of requests.
 const ClaimsNote = "Outcomes and confirmations are claims of the parties. Nobody has checked them."
 
 // Requests counts what inquiries requested, and what the parties claim came of it (SPEC §6.17).
 type Requests struct {
 	Note   string         `json:"note"`
 	Counts []RequestCount `json:"counts"`
-	More   uint64         `json:"more,omitempty"` // requests left out, because there are too many rows
+	// requests left out, because there are too many rows
+	More uint64 `json:"more,omitempty"`
 }
 
 // RequestCount counts the requests of one sort and status from one party to another. Count is the
@@ -99,12 +100,12 @@ func (g *RequestCount) add(s *judge.RequestState) {
 	}
 }
 
-// ByStatus returns the rows that fit on a page, with a table for each status.
+// ByStatus returns the rows that fit into the HTML report, with a table for each status.
 func (r *Requests) ByStatus() []StatusPart[RequestCount] {
 	return SplitByStatus(r.Counts[:min(len(r.Counts), MaxTableRows)], func(g *RequestCount) string { return g.Status })
 }
 
-// Left returns the number of requests that a page leaves out.
+// Left returns the number of requests that the HTML report omits.
 func (r *Requests) Left() uint64 {
 	n := r.More
 	for _, g := range r.Counts[min(len(r.Counts), MaxTableRows):] {
@@ -113,10 +114,11 @@ func (r *Requests) Left() uint64 {
 	return n
 }
 
-// RecordRequests returns the ACTUAL requests to a party in [from, until), as a record counts them
-// (SPEC §4.36).
+// RecordRequests counts the ACTUAL requests to a party in [from, until), for the record of its
+// conduct that comes with a question (SPEC §4.36).
 func RecordRequests(r *judge.Report, p hotline.Party, from, until hotline.Time) ([]hotline.RecordedRequests, error) {
-	// The table has at most 72 rows, so it never reaches the limit of Groups.
+	// There are at most 72 combinations of request, result and confirmation, so Groups.Get never
+	// returns nil here.
 	var groups Groups[hotline.RecordedRequests]
 	for s, err := range r.RequestStates() {
 		if err != nil {

@@ -50,7 +50,7 @@ type Review struct {
 	Articles []ArticleReview `json:"articles"`
 	// Requests counts the requests in the inquiries of the period. It is nil if there are none.
 	Requests *Requests `json:"requests,omitempty"`
-	// duties that are not counted because there are more than MaxDirections counts
+	// More counts the duties that are left out because the review would exceed MaxDirections rows.
 	More uint64 `json:"more,omitempty"`
 }
 
@@ -61,7 +61,8 @@ type Coverage struct {
 	With  []hotline.Party `json:"with,omitempty"` // other parties of the pair exports
 	// UTC day of the last shown entry, if the log ends before the period does
 	Until string `json:"until,omitempty"`
-	// SoFar reports that the part holds every entry from the start of the period to Until.
+	// SoFar is set if the exports show every entry of the party from the start of the period to
+	// Until.
 	SoFar bool `json:"so_far,omitempty"`
 }
 
@@ -81,8 +82,9 @@ type ArticleReview struct {
 	Name   string        `json:"name"`
 	Duties []string      `json:"duties"`
 	Counts []ReviewCount `json:"counts"`
-	// Parties without a count. Idle ones have a complete log for the period, so nothing was due;
-	// for Unseen ones the exports do not show whether anything was.
+	// Idle and Unseen list the parties without counted duties. For Idle ones the log is complete
+	// for the period, so nothing was due. For Unseen ones the exports do not show whether anything
+	// was.
 	Idle   []hotline.Party `json:"idle,omitempty"`
 	Unseen []hotline.Party `json:"unseen,omitempty"`
 }
@@ -121,8 +123,8 @@ type ReviewCount struct {
 	NoReason uint64 `json:"no_reason,omitempty"`
 }
 
-// MaxDirections limits the counts of a review: enough for three duties between every two of 193
-// parties.
+// MaxDirections limits the rows of a review. It allows three classes of duty in each direction
+// between any two of 193 parties.
 const MaxDirections = 1 << 17
 
 // reviewKey identifies one row of a review.
@@ -157,7 +159,7 @@ func NewReviewCounter(r *judge.Report, from, until hotline.Time) *reviewCounter 
 // Finish returns the review, with the counts grouped by article.
 func (c *reviewCounter) Finish(articles []Article) (*Review, error) {
 	s := c.review
-	err := c.delays.percentiles(1, []uint64{50, 100}, func(n uint64, values []hotline.Time) {
+	err := c.delays.forEachGroupPercentiles(1, []uint64{50, 100}, func(n uint64, values []hotline.Time) {
 		c.counts[n].MedianDelay, c.counts[n].LongestDelay = values[0], values[1]
 	})
 	for _, a := range append(slices.Clone(articles), Article{Duties: dutiesWithoutArticle(articles)}) {

@@ -44,11 +44,12 @@ func CompareBool(a, b bool) int {
 // IsSingleDuty reports whether the article is a single duty under the duty's own name.
 func IsSingleDuty(a *ArticleReview) bool { return len(a.Duties) == 1 && a.Name == a.Duties[0] }
 
-// Mixed reports whether the rows of an article need a column for the duty.
+// Mixed reports whether the article's table needs a column for the duty, because the article is not
+// one duty under its own name.
 func (a ArticleReview) Mixed() bool { return !IsSingleDuty(&a) }
 
-// ByStatus returns the rows of an article, with a table for each status. If there are too many rows
-// for a page, those with a late duty come first.
+// ByStatus returns the rows of an article, with a table for each status. If there are too many for
+// the HTML report, those with a late duty come first.
 func (a ArticleReview) ByStatus() []statusPart[ReviewCount] {
 	rows := a.Counts
 	if a.Left() > 0 {
@@ -61,10 +62,10 @@ func (a ArticleReview) ByStatus() []statusPart[ReviewCount] {
 	return SplitByStatus(rows, func(g *ReviewCount) string { return g.Status })
 }
 
-// Left returns the number of rows that the page leaves out.
+// Left returns the number of the article's rows that the HTML report omits.
 func (a ArticleReview) Left() int { return max(0, len(a.Counts)-MaxTableRows) }
 
-// Percent returns the share done in time for display, or "".
+// Percent formats the share of duties done in time as a percentage, or returns "" if there is none.
 func (g *ReviewCount) Percent() string {
 	if g.OnTimePermille == nil {
 		return ""
@@ -72,7 +73,8 @@ func (g *ReviewCount) Percent() string {
 	return human.Permille(*g.OnTimePermille)
 }
 
-// Name returns the duty, and a remark if only the other side's log shows it.
+// Name returns the duty's name for display, marked as provisional if only the waiting party's log
+// shows it.
 func (d *DutyCount) Name() string {
 	if d.Role == judge.Provisional {
 		return d.Duty + " (provisional)"
@@ -88,7 +90,7 @@ func (f *Figures) Tail() string {
 	return human.Duration(*f.Percentile95)
 }
 
-// Words returns the availability for display.
+// Words formats the share of answered line tests as a percentage, or returns "-" if there is none.
 func (l *LineCount) Words() string {
 	if l.Availability == nil {
 		return "-"
@@ -96,6 +98,6 @@ func (l *LineCount) Words() string {
 	return human.Permille(*l.Availability)
 }
 
-// StatusPart names statusPart for other packages. The released ArticleReview.ByStatus returns it
-// under its unexported name.
+// StatusPart lets other packages name statusPart. That type keeps its unexported name because the
+// released ArticleReview.ByStatus returns it.
 type StatusPart[T any] = statusPart[T]

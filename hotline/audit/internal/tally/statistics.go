@@ -24,14 +24,13 @@ type Statistics struct {
 	Lines        []LineCount        `json:"lines"`
 	// Requests is nil if no inquiry holds a request.
 	Requests *Requests `json:"requests,omitempty"`
-	// number of events left out above: groups beyond MaxGroups, and observations beyond
-	// MaxObservations
+	// More counts the events that the tables omit because of MaxGroups or MaxObservations.
 	More uint64 `json:"more,omitempty"`
 }
 
 // Limits on published statistics.
 const (
-	MaxGroups = 1 << 13 // groups of one table; a group has one party, kind, status and precedence
+	MaxGroups = 1 << 13 // most rows in one table; a row has one party, kind, status and precedence
 	// completed duties needed to publish a median and a share; fewer would reveal single delays
 	MinSample = 5
 	// completed duties needed to publish a 95th percentile; fewer would reveal the slowest one
@@ -96,7 +95,7 @@ type Figures struct {
 	Done uint64 `json:"done"` // number of duties in these figures
 	// share of duties done in time among all done or overdue ones
 	OnTimePermille uint64 `json:"on_time_permille"`
-	// Delays in milliseconds, exact by nearest rank.
+	// Median is the median time until a duty was done, in milliseconds, by nearest rank.
 	Median hotline.Time `json:"median"`
 	// Percentile95 is absent if fewer than MinTail duties were done.
 	Percentile95 *hotline.Time `json:"percentile_95,omitempty"`
@@ -138,7 +137,7 @@ func NewStatistics(r *judge.Report) (s *Statistics, err error) {
 		last = max(last, l.Last)
 	}
 	s.From, s.To = human.Day(first), human.Day(last)
-	for _, count := range []func(*judge.Report, *Statistics) error{countStatements, countDuties, countLines} {
+	for _, count := range []func(*judge.Report, *Statistics) error{countStatements, countDuties, countLineTests} {
 		if err := count(r, s); err != nil {
 			return nil, err
 		}
@@ -216,7 +215,7 @@ func countDuties(r *judge.Report, s *Statistics) error {
 			}
 		}
 	}
-	err := delays.percentiles(MinSample, []uint64{50, 95}, func(n uint64, values []hotline.Time) {
+	err := delays.forEachGroupPercentiles(MinSample, []uint64{50, 95}, func(n uint64, values []hotline.Time) {
 		g := groups.list[n]
 		g.Figures = &Figures{Done: delays.counts[n], OnTimePermille: onTimePermille(g.InTime, g.Late, g.NotDone),
 			Median: values[0]}
@@ -240,7 +239,7 @@ func (g *DutyCount) add(v *judge.Verdict) {
 	*cells[ColumnOf(v)]++
 }
 
-func countLines(r *judge.Report, s *Statistics) error {
+func countLineTests(r *judge.Report, s *Statistics) error {
 	groups := Groups[LineCount]{}
 	for v, err := range r.LineTests() {
 		if err != nil {
