@@ -41,8 +41,9 @@ func (b *bodyChecker) run(ctx context.Context) {
 	}
 }
 
-// recheckRecent checks the last recheckSpan entries below size. It skips bodies whose key we no
-// longer hold: they were checked on arrival, and a failure now would not be the sender's fault.
+// recheckRecent checks the bodies in the newest recheckSpan entries of a log of the given size. It
+// skips bodies sealed to a key that we no longer hold: they were checked on arrival, and a failure
+// now would not be the sender's fault.
 func (b *bodyChecker) recheckRecent(ctx context.Context, size uint64) {
 	for i := size - min(size, recheckSpan); i < size && ctx.Err() == nil; i++ {
 		if st, err := b.store.Accepted(i); err != nil || !b.isSealedToLostKey(st) {
@@ -91,7 +92,7 @@ func (b *bodyChecker) checkReadable(ctx context.Context, index uint64) {
 	if sealed == nil {
 		return
 	}
-	if err = b.check(sealed); err == nil {
+	if err = b.validateSealedBody(sealed); err == nil {
 		return
 	}
 	b.log.Error("the body of a received statement cannot be read", "from", st.Header.From, "id",
@@ -104,9 +105,10 @@ func (b *bodyChecker) checkReadable(ctx context.Context, index uint64) {
 	b.submit(ctx, h, &hotline.Service{})
 }
 
-// check opens a sealed body and applies the rules of the version of the convention that its header
-// names. Desks still show a body that breaks only these rules: it may be a real warning.
-func (b *bodyChecker) check(sealed *hotline.Statement) error {
+// validateSealedBody decrypts a sealed body and validates it against the convention version that
+// its header names. Desks still show a body that decodes but breaks that version's rules, because
+// it may be a real warning.
+func (b *bodyChecker) validateSealedBody(sealed *hotline.Statement) error {
 	_, raw, err := b.open(sealed)
 	if err != nil {
 		return err

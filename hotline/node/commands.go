@@ -34,17 +34,18 @@ type commandHandler struct {
 	adoptions []adoption // the most recent adoptions of hits, oldest first
 }
 
-// adoption is a hit and the detection that adopted it.
+// adoption records which detection an officer made from a sensor hit.
 type adoption struct {
 	hit string
 	by  hotline.ID
 }
 
-// keptAdoptions limits the adoptions in memory. Desks find older ones in the log.
+// keptAdoptions limits how many adoptions of sensor hits the leader remembers. Desks find older
+// ones in the log.
 const keptAdoptions = 64
 
-// handle proposes the command in a request.
-func (h *commandHandler) handle(ctx context.Context, a *group.Request) *group.Reply {
+// handleCommand proposes the command in a request.
+func (h *commandHandler) handleCommand(ctx context.Context, a *group.Request) *group.Reply {
 	c := a.Command
 	if c.Type == ledger.Document && !a.LockOut {
 		if err := h.checkLockOut(c.Document); err != nil {
@@ -57,7 +58,7 @@ func (h *commandHandler) handle(ctx context.Context, a *group.Request) *group.Re
 		}
 	}
 	if c.Type == ledger.Submit && a.Once {
-		return h.tickets.proposeOnce(ctx, c)
+		return h.tickets.proposeIfTicketNew(ctx, c)
 	}
 	if c.Type == ledger.Submit && c.Key != "" {
 		return h.adoptHit(ctx, c)
@@ -103,14 +104,14 @@ func (h *commandHandler) propose(ctx context.Context, c *ledger.Command) *group.
 		t.Sequences = sent.Sequences
 	}
 	if r.Existing {
-		h.fillFromEntry(t)
+		h.completeDuplicateReply(t)
 	}
 	return t
 }
 
-// fillFromEntry adds the time and sequences from the entry of an already logged statement, so that
-// a retry gets the same reply as the first attempt.
-func (h *commandHandler) fillFromEntry(t *group.Reply) {
+// completeDuplicateReply completes the reply to a repeated submission with the time and sequence
+// numbers of the logged statement, so that a retry gets the same reply as the first attempt.
+func (h *commandHandler) completeDuplicateReply(t *group.Reply) {
 	raw, err := h.store.Entry(t.Index)
 	if err != nil {
 		return // this node's log is incomplete, so the reply holds only the index
@@ -122,8 +123,8 @@ func (h *commandHandler) fillFromEntry(t *group.Reply) {
 	}
 }
 
-// prepare checks a command before it is proposed, and adds an anchor to a statement.
-func (h *commandHandler) prepare(c *ledger.Command) error {
+// prepareCommand checks a command before it is proposed, and adds an anchor to a statement.
+func (h *commandHandler) prepareCommand(c *ledger.Command) error {
 	if err := h.maySign(); err != nil {
 		return err
 	}

@@ -26,10 +26,12 @@ type composeQueue struct {
 	pending map[composeTask]bool // tasks that are queued or running
 }
 
-// composeFunc builds and submits the statement of a kind that a log entry calls for.
+// composeFunc builds and submits the group's statement of the given kind, whose cause is the given
+// log entry.
 type composeFunc func(ctx context.Context, entry uint64, kind hotline.Kind)
 
-// composeTask identifies a statement to compose by its kind and the log entry that calls for it.
+// composeTask identifies a statement that the group must make, by its kind and the log entry that
+// caused it.
 type composeTask struct {
 	entry uint64
 	kind  hotline.Kind
@@ -54,9 +56,10 @@ func (x *composeQueue) stop() {
 	x.wg.Wait()
 }
 
-// add queues a statement unless it is already pending. Alerts and non-delivery reports use our
-// party's queue, so they never wait behind the answers to one peer.
-func (x *composeQueue) add(a *ledger.Ask) {
+// addIfNotPending queues a statement for composing unless it is already queued. Automatic alerts
+// and non-delivery reports use our party's queue, so they never wait behind the answers to one
+// peer.
+func (x *composeQueue) addIfNotPending(a *ledger.Ask) {
 	var queue hotline.Party
 	switch a.Kind {
 	case hotline.KindAutomaticAlert, hotline.KindNonDelivery:
@@ -65,10 +68,10 @@ func (x *composeQueue) add(a *ledger.Ask) {
 			queue = a.To[0]
 		}
 	}
-	x.enqueue(queue, composeTask{a.Cause, a.Kind})
+	x.enqueueTask(queue, composeTask{a.Cause, a.Kind})
 }
 
-func (x *composeQueue) enqueue(queue hotline.Party, e composeTask) {
+func (x *composeQueue) enqueueTask(queue hotline.Party, e composeTask) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	if x.closed || x.pending[e] {
@@ -78,7 +81,7 @@ func (x *composeQueue) enqueue(queue hotline.Party, e composeTask) {
 	if q == nil {
 		q = make(chan composeTask, composeQueueSize)
 		x.queues[queue] = q
-		x.wg.Go(func() { x.work(q) })
+		x.wg.Go(func() { x.runWorker(q) })
 	}
 	select {
 	case q <- e:
@@ -89,7 +92,7 @@ func (x *composeQueue) enqueue(queue hotline.Party, e composeTask) {
 	}
 }
 
-func (x *composeQueue) work(queue <-chan composeTask) {
+func (x *composeQueue) runWorker(queue <-chan composeTask) {
 	for {
 		select {
 		case e := <-queue:

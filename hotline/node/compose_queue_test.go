@@ -21,12 +21,12 @@ func TestStalledPeerDelaysNoAlert(t *testing.T) {
 	defer q.stop()
 	to := []hotline.Party{"XB"}
 	for _, kind := range []hotline.Kind{hotline.KindReject, hotline.KindAutomaticAlert} {
-		q.add(&ledger.Ask{Kind: kind, To: to})
+		q.addIfNotPending(&ledger.Ask{Kind: kind, To: to})
 		if got := <-started; got != kind {
 			t.Errorf("composing %s, want %s", got, kind)
 		}
 	}
-	q.add(&ledger.Ask{Kind: hotline.KindReject, To: to})
+	q.addIfNotPending(&ledger.Ask{Kind: hotline.KindReject, To: to})
 	if waiting := len(q.queues["XB"]); waiting != 0 {
 		t.Errorf("a running task was queued again: %d waiting", waiting)
 	}

@@ -30,7 +30,7 @@ func (n *Node) initBaseComponents() {
 	n.local.watchers, n.peers.lines = desks.NewWatchers(), newLineStats(n.now)
 	n.metrics = newMetrics(n)
 	n.group = group.New(group.Config{Self: n.cfg.Node, Log: n.log, Now: n.now, Answer: n.routeGroupRequest,
-		Started: n.awaitStarted, Prepare: n.commands.prepare, CountUnproven: n.metrics.unproven.Inc})
+		Started: n.awaitStarted, Prepare: n.commands.prepareCommand, CountUnproven: n.metrics.unproven.Inc})
 }
 
 // initSigning builds the components that decide whether and what the group signs. The store and the
@@ -46,7 +46,8 @@ func (n *Node) initSigning() error {
 	return err
 }
 
-// initLeader builds the components that change the group or act for it. All others must exist.
+// initLeader builds the components that change the group or act for it. They depend on all other
+// components, so it is called last.
 func (n *Node) initLeader() {
 	n.rotation = &keyring.Rotation{Self: n.cfg.Node, Keys: n.keys, Docs: n.docs, Store: n.store, Group: n.group,
 		Log: n.log, Now: n.now, Lines: n.peers.line.Status, LinkState: n.peers.lines.linkState}
@@ -84,8 +85,9 @@ func (n *Node) replicaConfig(bootstrap bool) replica.Config {
 	return c
 }
 
-// maintainLog completes the log after a snapshot, and writes the store's derived files.
-func (n *Node) maintainLog(ctx context.Context) {
+// fetchAndFlushLoop runs once a second until ctx ends. It fetches the entries that a restored
+// snapshot left out, and flushes the store's files.
+func (n *Node) fetchAndFlushLoop(ctx context.Context) {
 	for ; ctx.Err() == nil; sleep.Second(ctx) {
 		err := n.group.FetchHistory(ctx)
 		n.heads.LogSigningChanges()
@@ -126,7 +128,7 @@ func loadCheckedKeys(cfg *config.Config, docs *documents.View, passphrase []byte
 	if d.Node(cfg.Node).Key != k.TLS.Public() {
 		return nil, fmt.Errorf("the tls key in %s differs from the key of %s in the directory", cfg.Keys.Dir, cfg.Node)
 	}
-	if err := k.Holds(keyring.KeysOf(d)); err != nil {
+	if err := k.CheckHoldsKeys(keyring.KeysOf(d)); err != nil {
 		return nil, fmt.Errorf("the group's keys in %s differ from those in directory %d of %s: %w; put the newest "+
 			"directory into the documents folder, and add its keys with hotlined keys add FOLDER",
 			cfg.Keys.Dir, d.Number, cfg.Party, err)

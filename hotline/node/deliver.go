@@ -30,7 +30,7 @@ type deliverer struct {
 	peers   func() []link.Peer
 	nodesOf func(hotline.Party) []hotline.Node
 	group   *group.Group
-	// testPaths has the unused paths to a peer's node tested.
+	// testPaths starts a test of the network paths to a peer's node that are not in use.
 	testPaths func(hotline.Node)
 	relayNow  chan<- struct{} // wakes the relay
 
@@ -65,7 +65,7 @@ type sender struct {
 
 	mu               sync.Mutex
 	outbox           *link.Outbox
-	sending          map[attemptKey]int // numbers of the attempts that are running
+	sending          map[attemptKey]int // how many attempts are running for each statement and node
 	sendingDocuments bool               // whether documents that the peer lacks are being sent
 	documentsSent    time.Time
 	refusal          amendmentRefusal
@@ -101,7 +101,7 @@ func (s *senders) stop() {
 // senderFor returns the sender for a peer, starting it on first use. After stop it starts none and
 // may return nil.
 func (s *senders) senderFor(p hotline.Party) *sender {
-	terms, paths := s.termsAndPaths(p)
+	terms, paths := s.termsAndPathCount(p)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	x := s.all[p]
@@ -119,7 +119,7 @@ func (s *senders) senderFor(p hotline.Party) *sender {
 	return x
 }
 
-func (dl *deliverer) termsAndPaths(p hotline.Party) (t hotline.Terms, paths int) {
+func (dl *deliverer) termsAndPathCount(p hotline.Party) (t hotline.Terms, paths int) {
 	dl.store.View(func(s *ledger.State) {
 		if c := s.Convention(dl.now()); c != nil {
 			t = c.Terms
@@ -131,14 +131,14 @@ func (dl *deliverer) termsAndPaths(p hotline.Party) (t hotline.Terms, paths int)
 	return t, max(paths, 1)
 }
 
-func (s *senders) add(e *ledger.Effect) {
+func (s *senders) addDelivery(e *ledger.Effect) {
 	x := s.senderFor(e.Peer)
 	if x == nil {
 		return
 	}
 	item := link.Item{Sequence: e.Sequence, ID: e.ID, Precedence: e.Precedence, Index: e.Index}
 	if e.Kind == hotline.KindLineTest {
-		item.Turn = s.nextLineTestTurn(e.Time)
+		item.Turn = s.lineTestNumber(e.Time)
 	}
 	x.mu.Lock()
 	err := x.outbox.Add(item)
@@ -148,54 +148,55 @@ func (s *senders) add(e *ledger.Effect) {
 		s.log.Warn("outbox is full; the ledger keeps the statement", "peer", e.Peer, "id", e.ID.Short())
 	}
 	if e.Precedence == hotline.Flash && s.line.Down(e.Peer) {
-		notify(s.relayNow)
+		wakeUp(s.relayNow)
 	}
 	x.startAttempts()
-	notify(x.wake) // the next attempt may be due earlier now
+	wakeUp(x.wake) // the next attempt may be due earlier now
 }
 
-func (s *senders) remove(e *ledger.Effect) {
+func (s *senders) removeDelivery(e *ledger.Effect) {
 	if x := s.senderFor(e.Peer); x != nil {
 		x.mu.Lock()
 		x.outbox.Settle(e.ID)
 		x.mu.Unlock()
-		notify(x.wake)
+		wakeUp(x.wake)
 		if e.LostLog {
 			x.redelivery.lateReceipt.Store(true)
-			notify(x.redelivery.wake)
+			wakeUp(x.redelivery.wake)
 		}
 	}
 }
 
-// reconfigure reconfigures the senders after a new convention or directory, and offers the new
-// documents to all peers.
-func (s *senders) reconfigure() {
+// applyNewDocuments gives each sender the current terms and number of peer nodes after a new
+// convention or directory, and makes it offer the new documents to its peer.
+func (s *senders) applyNewDocuments() {
 	for _, p := range s.peers() {
 		x := s.senderFor(p.Party)
 		if x == nil {
 			continue
 		}
-		terms, paths := s.termsAndPaths(p.Party)
+		terms, paths := s.termsAndPathCount(p.Party)
 		x.mu.Lock()
 		x.outbox.Configure(terms, paths)
 		x.mu.Unlock()
-		notify(x.wake)
-		notify(x.documentsChanged)
-		notify(x.redelivery.wake)
+		wakeUp(x.wake)
+		wakeUp(x.documentsChanged)
+		wakeUp(x.redelivery.wake)
 	}
 }
 
-// notify wakes the goroutine that receives from c, unless a wake-up is already pending.
-func notify(c chan<- struct{}) {
+// wakeUp wakes the goroutine that receives from c, unless a wake-up is already pending.
+func wakeUp(c chan<- struct{}) {
 	select {
 	case c <- struct{}{}:
 	default:
 	}
 }
 
-// nextLineTestTurn returns a counter, starting at 1, that rotates line tests over the peer's nodes.
-// The two parties take turns, so our tests are two intervals apart.
-func (dl *deliverer) nextLineTestTurn(at hotline.Time) (turn uint64) {
+// lineTestNumber returns the serial number, from 1, of our line test at the given time. The
+// number selects the peer's node to test. The two parties take turns, so our tests are two
+// intervals apart.
+func (dl *deliverer) lineTestNumber(at hotline.Time) (turn uint64) {
 	dl.store.View(func(s *ledger.State) {
 		if c := s.Convention(at); c != nil && c.Terms.LineTest > 0 {
 			turn = uint64(at/hotline.Time(2*c.Terms.LineTest)) + 1
@@ -227,8 +228,8 @@ func (x *sender) run() {
 	}
 }
 
-// startAttempts starts the delivery attempts that are due. senders.add calls it too, so a new
-// statement need not wait for run to wake up.
+// startAttempts starts the delivery attempts that are due. senders.addDelivery calls it too, so a
+// new statement need not wait for run to wake up.
 func (x *sender) startAttempts() {
 	x.mu.Lock()
 	list := x.outbox.Next(x.now())
@@ -244,7 +245,7 @@ func (x *sender) startAttempts() {
 func (x *sender) attemptDelivery(a link.Attempt) {
 	key := attemptKey{a.ID, a.Path}
 	if !x.beginAttempt(key) {
-		return // the outbox takes the earlier attempt's receipt, or tries again after this round
+		return // an earlier attempt is still running; the outbox retries if that one fails
 	}
 	out, leader := x.sendStatement(a)
 	x.recordLineTest(a, out)
@@ -258,13 +259,13 @@ func (x *sender) attemptDelivery(a link.Attempt) {
 		x.outbox.Prefer(slices.IndexFunc(x.nodesOf(x.peer), is), x.now())
 	}
 	x.mu.Unlock()
-	notify(x.wake)
+	wakeUp(x.wake)
 }
 
 // beginAttempt counts an attempt as running. It returns false instead if the same statement is
 // still on its way to the same node over a narrow line, which a second copy would only clog.
 func (x *sender) beginAttempt(key attemptKey) bool {
-	needs, _ := x.line.TransferTime(x.peer, usualExchange)
+	needs, _ := x.line.TransferTime(x.peer, typicalExchangeBytes)
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	if needs > 0 && x.sending[key] > 0 {
@@ -274,8 +275,9 @@ func (x *sender) beginAttempt(key attemptKey) bool {
 	return true
 }
 
-// usualExchange is the number of bytes of an alert and its receipt on a line, with room to spare.
-const usualExchange = 12 << 10
+// typicalExchangeBytes is a generous estimate of the bytes that one alert and its receipt take on a
+// line.
+const typicalExchangeBytes = 12 << 10
 
 // sendStatement sends a statement and handles the answer. It returns the outcome, and the name of
 // the peer's leader if the answer gives it.
@@ -302,7 +304,7 @@ func (x *sender) sendStatement(a link.Attempt) (out link.Outcome, leader string)
 		x.log.Warn("peer refuses a statement", "peer", x.peer, "id", a.ID.Short(), "code", answer.Code,
 			"why", answer.Text)
 	}
-	x.attempts.WithLabelValues(string(x.peer), outcomeName(out)).Inc()
+	x.attempts.WithLabelValues(string(x.peer), deliveryOutcomeLabel(out)).Inc()
 	return out, leader
 }
 
@@ -314,11 +316,11 @@ func (x *sender) recordLineTest(a link.Attempt, out link.Outcome) {
 	}
 	name := ""
 	if nodes := x.nodesOf(x.peer); a.Path < len(nodes) {
-		// The check fails only if the node has just left the directory.
+		// The path is out of range only if its node has just left the peer's directory.
 		name = nodes[a.Path].Name
 		x.testPaths(nodes[a.Path])
 	}
-	x.lineTests.WithLabelValues(string(x.peer), name, outcomeName(out)).Inc()
+	x.lineTests.WithLabelValues(string(x.peer), name, deliveryOutcomeLabel(out)).Inc()
 	x.lines.recordLineTest(x.peer, name, out == link.Receipted, x.now())
 }
 
@@ -333,7 +335,7 @@ func (x *sender) commitReceipt(a link.Attempt, p *hotline.Delivery, receipt []by
 	r, err := x.group.Propose(x.pool.ctx, &ledger.Command{Type: ledger.Receipt, Receipt: receipt, Tender: p.Tender})
 	switch {
 	case err != nil:
-		if group.Transient(err) {
+		if group.IsTransient(err) {
 			return link.Busy
 		}
 		x.log.Error("a peer's receipt does not prove the statement", "peer", x.peer, "id", a.ID.Short(), "why", err)
@@ -351,7 +353,7 @@ func (x *sender) commitReceipt(a link.Attempt, p *hotline.Delivery, receipt []by
 	return link.Receipted
 }
 
-func outcomeName(o link.Outcome) string {
+func deliveryOutcomeLabel(o link.Outcome) string {
 	names := map[link.Outcome]string{link.Failed: "failed", link.Receipted: "receipted",
 		link.Needed: "need", link.Busy: "busy", link.Refused: "refused"}
 	return names[o]
@@ -375,8 +377,8 @@ func (dl *deliverer) notifyPathChange(to hotline.Party, path int, up bool) {
 		x.outbox.PathFailed(path, dl.now())
 	}
 	x.mu.Unlock()
-	notify(x.wake)
+	wakeUp(x.wake)
 	if up {
-		notify(x.documentsChanged)
+		wakeUp(x.documentsChanged)
 	}
 }

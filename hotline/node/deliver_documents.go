@@ -36,18 +36,19 @@ func (x *sender) sendNeededDocuments(ctx context.Context, path int, need *link.N
 		x.sendingDocuments, x.documentsSent = false, time.Now()
 		x.mu.Unlock()
 	}()
-	for _, raw := range documents.After(x.store, need.Convention, need.Directory) {
+	for _, raw := range documents.NewerThan(x.store, need.Convention, need.Directory) {
 		a, by, err := x.line.AskAny(ctx, x.peer, path, false, &link.Question{Document: raw})
 		path = by
 		if err != nil || a.Code != "" {
-			x.log.Warn("peer did not accept a document that it needs", "peer", x.peer, "why", failureText(a, err))
+			x.log.Warn("peer did not accept a document that it needs", "peer", x.peer, "why",
+				describeOfferFailure(a, err))
 			return true
 		}
 	}
 	return true
 }
 
-func failureText(a *link.Answer, err error) string {
+func describeOfferFailure(a *link.Answer, err error) string {
 	if err != nil {
 		return err.Error()
 	}
@@ -112,17 +113,18 @@ func (x *sender) offerDocument(raw []byte) (taken bool, err error) {
 	if a.Need != nil {
 		x.sendNeededDocuments(x.pool.ctx, path, a.Need)
 	}
-	x.recordRefusal(raw, a)
+	x.recordAmendmentAnswer(raw, a)
 	return a.Code == "", nil
 }
 
-// amendmentRefusal is a peer's refusal of a version of the convention. The zero value is none.
+// amendmentRefusal records that a peer refused a version of the convention, and why. The zero value
+// means no refusal.
 type amendmentRefusal struct {
 	version uint64
 	text    string
 }
 
-// newestConvention returns the newest version in the ledger, or nil.
+// newestConvention returns the newest version of the convention in the ledger, or nil.
 func (dl *deliverer) newestConvention() (c *hotline.SignedConvention) {
 	dl.store.View(func(s *ledger.State) {
 		if versions := s.Conventions(); len(versions) > 0 {
@@ -132,9 +134,10 @@ func (dl *deliverer) newestConvention() (c *hotline.SignedConvention) {
 	return c
 }
 
-// recordRefusal remembers whether the peer refuses a document that is our newest amendment, as a
-// program does that lacks its suite.
-func (x *sender) recordRefusal(raw []byte, a *link.Answer) {
+// recordAmendmentAnswer remembers whether the peer refused our newest amendment to the convention,
+// as it does if its software lacks the amendment's suite. Answers about other documents are
+// ignored.
+func (x *sender) recordAmendmentAnswer(raw []byte, a *link.Answer) {
 	c := x.newestConvention()
 	if c == nil || c.Version == 1 || !bytes.Equal(c.Raw, raw) {
 		return
@@ -145,12 +148,12 @@ func (x *sender) recordRefusal(raw []byte, a *link.Answer) {
 	case "":
 		x.refusal = amendmentRefusal{}
 	case hotline.CodeDocument, hotline.CodeMalformed, hotline.CodeVersion:
-		x.refusal = amendmentRefusal{c.Version, truncate(a.Text, maxLinkError)}
+		x.refusal = amendmentRefusal{c.Version, truncateUTF8(a.Text, maxLinkError)}
 	}
 }
 
-// amendmentAlarm names the peers that refuse the newest version of the convention. Only the leader
-// offers documents, so only it knows them.
+// amendmentAlarm returns an alarm text that names the peers that refuse the newest version of the
+// convention, or "". Only the leader offers documents, so followers always return "".
 func (dl *deliverer) amendmentAlarm() string {
 	s, c := dl.current.Load(), dl.newestConvention()
 	if s == nil || c == nil {
@@ -171,5 +174,6 @@ func (dl *deliverer) amendmentAlarm() string {
 	if len(parties) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%s is refused by %s; %s", readiness.Amendment(c), strings.Join(parties, ", "), reasons[0])
+	return fmt.Sprintf("%s is refused by %s; %s", readiness.DescribeAmendment(c), strings.Join(parties, ", "),
+		reasons[0])
 }

@@ -29,14 +29,14 @@ type envelopes struct {
 	unseal   func(use func(*keys.SealingPrivate) error) error // calls use with our sealing key
 }
 
-// export answers an officer's request for outgoing envelopes. It sends the statements that await a
-// party's receipt, most urgent first, each with its envelope.
-func (ev *envelopes) export(ctx context.Context, who *desk.Officer, r *desk.OutgoingRequest,
+// serveOutgoing answers an officer's request for outgoing envelopes. It sends the statements that
+// await a party's receipt, most urgent first, each with its envelope.
+func (ev *envelopes) serveOutgoing(ctx context.Context, who *desk.Officer, r *desk.OutgoingRequest,
 	send func(*desk.Reply) error) error {
 	list, err := ev.Pending(r.To)
 	if err == nil && r.ID != "" {
 		list = make([]ledger.Sent, 1)
-		list[0], err = ev.findSent(r.To, r.ID)
+		list[0], err = ev.findSentByPrefix(r.To, r.ID)
 	}
 	if err != nil {
 		return err
@@ -45,7 +45,7 @@ func (ev *envelopes) export(ctx context.Context, who *desk.Officer, r *desk.Outg
 		return ev.RecordHandover(ctx, r.To, &list[0], who.Name)
 	}
 	for i := range list {
-		v := &desk.OutgoingView{Statement: envelopeItem(&list[i]), Tendered: list[i].Time}
+		v := &desk.OutgoingView{Statement: newEnvelopeItem(&list[i]), Tendered: list[i].Time}
 		if !r.List {
 			if v.Envelope, err = ev.Seal(r.To, list[i].Index, true); err != nil {
 				return err
@@ -77,7 +77,7 @@ func (ev *envelopes) RecordHandover(ctx context.Context, to hotline.Party, o *le
 	return t.Err()
 }
 
-func envelopeItem(o *ledger.Sent) desk.EnvelopeItem {
+func newEnvelopeItem(o *ledger.Sent) desk.EnvelopeItem {
 	return desk.EnvelopeItem{ID: o.ID, Kind: o.Kind, Status: o.Status, Precedence: o.Precedence}
 }
 
@@ -100,9 +100,9 @@ func (ev *envelopes) Pending(to hotline.Party) (list []ledger.Sent, err error) {
 	return list, nil
 }
 
-// findSent returns our statement whose id starts with these digits. It must be addressed to the
-// given party.
-func (ev *envelopes) findSent(to hotline.Party, digits string) (o ledger.Sent, err error) {
+// findSentByPrefix returns our statement whose hexadecimal id starts with digits. It fails unless
+// the statement is addressed to the given party and may travel in an envelope.
+func (ev *envelopes) findSentByPrefix(to hotline.Party, digits string) (o ledger.Sent, err error) {
 	i, err := logscan.Find(ev.store, digits)
 	if err != nil {
 		return o, err
@@ -113,7 +113,8 @@ func (ev *envelopes) findSent(to hotline.Party, digits string) (o ledger.Sent, e
 	}
 	h := &st.Header
 	if sent, ok := content.(*hotline.Sent); !ok || sent.SequenceFor(to) == 0 || h.Kind.ByLineAlone() {
-		return o, hotline.Refuse(hotline.CodeReference, "%s %s is not a statement of ours to %s that an envelope carries",
+		return o, hotline.Refuse(hotline.CodeReference,
+			"%s %s is not a statement of ours to %s that an envelope carries",
 			h.Kind, st.ID.Short(), to)
 	}
 	return ledger.Sent{ID: st.ID, Kind: h.Kind, Status: h.Status, Precedence: h.Precedence, Index: i, Time: e.Time}, nil
@@ -195,7 +196,7 @@ func (ev *envelopes) importOfflineStatement(ctx context.Context, by string, raw 
 func (ev *envelopes) decrypt(raw []byte) (from hotline.Party, c *hotline.EnvelopeContent, err error) {
 	e, err := hotline.ParseEnvelope(raw)
 	if err == nil {
-		err = ev.checkHead(&e.Head)
+		err = ev.checkEnvelopeHeader(&e.Head)
 	}
 	if err != nil {
 		return "", nil, err
@@ -207,9 +208,9 @@ func (ev *envelopes) decrypt(raw []byte) (from hotline.Party, c *hotline.Envelop
 	return e.Head.From, c, err
 }
 
-// checkHead refuses an envelope unless it belongs to our convention, is addressed to us, and claims
-// to be from another member.
-func (ev *envelopes) checkHead(h *hotline.EnvelopeHead) (err error) {
+// checkEnvelopeHeader refuses an envelope unless it belongs to our convention, is addressed to us,
+// and claims to be from another member.
+func (ev *envelopes) checkEnvelopeHeader(h *hotline.EnvelopeHead) (err error) {
 	ev.store.View(func(s *ledger.State) {
 		member := func(c *hotline.SignedConvention) bool { return c.Member(h.From) != nil }
 		switch {
@@ -256,7 +257,7 @@ func (ev *envelopes) importDelivery(ctx context.Context, from hotline.Party,
 	h := &st.Header
 	item := &desk.EnvelopeItem{ID: st.ID, Kind: h.Kind, Status: h.Status, Precedence: h.Precedence}
 	_, item.Known, _ = ev.store.Find(st.ID)
-	a := ev.receiver.deliver(ctx, from, "envelope", d)
+	a := ev.receiver.handleDelivery(ctx, from, "envelope", d)
 	if a.Code == "" {
 		return item, a.Receipt, nil
 	}
@@ -280,7 +281,7 @@ func missingDocumentsError(from hotline.Party, have *link.Need) error {
 func (ev *envelopes) isLoggedAsRejected(ctx context.Context, id hotline.ID, code hotline.Code) bool {
 	wait, cancel := context.WithTimeout(ctx, desks.ReadTimeout)
 	defer cancel()
-	// If this fails we find nothing, which is safe: the envelope can be imported again.
+	// If catching up fails we may miss the entry. That is safe: the envelope can be imported again.
 	_ = ev.group.CatchUp(wait)
 	i, ok, _ := ev.store.Find(id)
 	if !ok {

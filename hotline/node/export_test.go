@@ -57,7 +57,7 @@ func (n *Node) Agree(f func(*tlog.Hash)) error {
 		return err
 	}
 	f(&root)
-	return n.peers.prover.checkRoot(size, root)
+	return n.peers.prover.checkRootOnDisk(size, root)
 }
 
 // ScrubAt makes a node scrub its ledger files at this interval, at full speed.

@@ -67,7 +67,8 @@ func mayBootstrap(cfg *config.Config, restart bool, nodes int) (bool, error) {
 		"a node that lost its disk returns under a new name with join = true", cfg.Data, nodes)
 }
 
-// writeFoundMark writes the mark so that the next start may found the group if this one fails.
+// writeFoundMark creates the file that allows founding the group, so that the next start may try
+// again if this start fails.
 func writeFoundMark(cfg *config.Config) error {
 	if err := os.WriteFile(filepath.Join(cfg.Data, foundMark), nil, 0o600); err != nil {
 		return err

@@ -20,7 +20,7 @@ var ErrKnown = errors.New("the document is known already")
 // for a directory older than the one in force. It returns an error if the group would refuse the
 // document, and ErrKnown if the group has it already.
 func (n *Node) Preview(ctx context.Context, raw []byte) (*ready.Preview, error) {
-	_ = n.catchUp(ctx) // without a leader, fall back on this node's state
+	_ = n.catchUpWithLeader(ctx) // without a leader, fall back on this node's state
 	if st, err := hotline.Parse(raw); err == nil {
 		if n.store.View(func(s *ledger.State) { err = documents.CheckNew(s, st) }); err != nil {
 			return nil, ErrKnown
@@ -35,11 +35,12 @@ func (n *Node) Preview(ctx context.Context, raw []byte) (*ready.Preview, error) 
 	return n.local.checker.Preview(raw), nil
 }
 
-// catchUp waits briefly until this node has applied everything that the group has committed.
-func (n *Node) catchUp(ctx context.Context) error {
+// catchUpWithLeader waits briefly until this node has applied everything that the group has
+// committed.
+func (n *Node) catchUpWithLeader(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, desks.ReadTimeout)
 	defer cancel()
-	return group.Outcome(n.group.CatchUp(ctx))
+	return group.CodedError(n.group.CatchUp(ctx))
 }
 
 // Import publishes a convention or directory in the group's log. The root key's signature on it is
@@ -48,7 +49,7 @@ func (n *Node) catchUp(ctx context.Context) error {
 func (n *Node) Import(ctx context.Context, raw []byte, lockOut bool) error {
 	a := &group.Request{Command: &ledger.Command{Type: ledger.Document, Document: raw}}
 	if err := n.local.checker.CheckLockOut(raw); err != nil {
-		// Check here too, because an older leader would not.
+		// The leader checks for a lock-out too, but not if it runs an older release.
 		if !lockOut {
 			return err
 		}
@@ -56,11 +57,12 @@ func (n *Node) Import(ctx context.Context, raw []byte, lockOut bool) error {
 		a.LockOut = true
 	}
 	if err := n.local.checker.CheckSuite(raw); err != nil {
-		return err // an older leader would refuse too, but not name the nodes
+		return err // a leader of an older release would refuse without naming the nodes
 	}
 	t := n.group.AskLeader(ctx, a)
 	if a.LockOut && t.Code == hotline.CodeMalformed {
-		// An older leader refuses the unknown field, and has no check to override.
+		// A leader of an older release refuses the field LockOut as unknown. It has no lock-out
+		// check to override, so ask again without the field.
 		a.LockOut = false
 		t = n.group.AskLeader(ctx, a)
 	}

@@ -63,8 +63,8 @@ func (l *leader) run(ctx context.Context) {
 	}
 }
 
-// enqueue queues effects without blocking.
-func (l *leader) enqueue(list []ledger.Effect) {
+// enqueueEffects queues effects without blocking.
+func (l *leader) enqueueEffects(list []ledger.Effect) {
 	select {
 	case l.effects <- list:
 	default:
@@ -77,7 +77,7 @@ func (l *leader) enqueue(list []ledger.Effect) {
 
 // runTerm does the work of one term, and returns when ctx ends and all its goroutines have stopped.
 func (l *leader) runTerm(nodeCtx, ctx context.Context) {
-	l.resetEffects()
+	l.resetEffectQueue()
 	defer l.group.Leading.Store(false)
 	l.group.ResetClockState()
 	defer l.group.CaughtUp.Close()
@@ -89,13 +89,14 @@ func (l *leader) runTerm(nodeCtx, ctx context.Context) {
 	tick := make(chan struct{}, 1)
 	var wg sync.WaitGroup
 	defer func() { // runs once the term has ended
-		l.group.CaughtUp.Close() // close the gates first, because Raft may have begun the next term
+		// Close the gates first: Raft may have begun the next term, and requests must wait for it.
+		l.group.CaughtUp.Close()
 		l.group.LeaderReady.Close()
 		senders.stop()
 		queue.stop()
 		wg.Wait()
 	}()
-	l.resumeWork(senders, queue)
+	l.resumeOpenWork(senders, queue)
 	wg.Go(func() { l.deadlineLoop(ctx, tick) })
 	for _, task := range l.tasks {
 		wg.Go(func() { task(ctx) })
@@ -113,13 +114,13 @@ func (l *leader) effectLoop(ctx context.Context, senders *senders, queue *compos
 		case <-ctx.Done():
 			return
 		case list := <-l.effects:
-			l.dispatch(senders, queue, list)
+			l.dispatchEffects(senders, queue, list)
 		case <-l.overflow:
-			l.resumeWork(senders, queue)
+			l.resumeOpenWork(senders, queue)
 		case <-asks.C:
 			l.queueGroupStatements(queue)
 			if senders.full.Swap(false) {
-				l.dispatch(senders, queue, l.pendingDeliveries())
+				l.dispatchEffects(senders, queue, l.pendingDeliveries())
 			}
 			continue
 		}
@@ -140,9 +141,10 @@ func (l *leader) prepareLedger(ctx context.Context) bool {
 	for logged := false; ctx.Err() == nil; sleep.For(ctx, group.RetryPause) {
 		err := l.group.Barrier(ctx)
 		if err == nil {
-			// even if the node may not sign, it can tell the size of the log
+			// Open this gate before bootstrapLedger: a leader that may not sign can still report
+			// the log's size.
 			l.group.CaughtUp.Open()
-			if err = l.bootstrap(ctx); err == nil {
+			if err = l.bootstrapLedger(ctx); err == nil {
 				l.log.Info("this node leads its group")
 				return true
 			}
@@ -155,11 +157,11 @@ func (l *leader) prepareLedger(ctx context.Context) bool {
 	return false
 }
 
-// bootstrap writes what the ledger lacks: the genesis entry, the voters, and the documents of the
-// folder.
-func (l *leader) bootstrap(ctx context.Context) error {
-	// A node that may not sign adds no members either: a member that joins a restored node would
-	// not wait for the peers, and could lead in its place.
+// bootstrapLedger writes what the ledger lacks: the genesis entry, the voters, and the documents of
+// the folder.
+func (l *leader) bootstrapLedger(ctx context.Context) error {
+	// A node that may not sign must not add members either. A new member of a restored group would
+	// not wait for the peers' heads, and could become leader and sign.
 	if err := l.maySign(); err != nil {
 		return err
 	}
@@ -170,7 +172,7 @@ func (l *leader) bootstrap(ctx context.Context) error {
 		first := l.docs.Folder.Conventions[0]
 		c := &ledger.Command{Type: ledger.Genesis, Genesis: &hotline.Genesis{Party: d.Party, Generation: d.Generation,
 			Convention: first.ID, Rules: ledger.RulesFor(d.Generation)}}
-		if err := l.group.Ensure(ctx, c); err != nil {
+		if err := l.group.EnsureApplied(ctx, c); err != nil {
 			return err
 		}
 	}
@@ -186,9 +188,9 @@ func (l *leader) proposeFolderDocuments(ctx context.Context) error {
 	for _, raw := range l.docs.Unpublished() {
 		err := cmp.Or(l.checkLockOut(raw), l.checkSuite(raw))
 		if err == nil {
-			err = l.group.Ensure(ctx, &ledger.Command{Type: ledger.Document, Document: raw})
+			err = l.group.EnsureApplied(ctx, &ledger.Command{Type: ledger.Document, Document: raw})
 		}
-		if err != nil && (group.Transient(err) || ctx.Err() != nil) {
+		if err != nil && (group.IsTransient(err) || ctx.Err() != nil) {
 			return err
 		}
 		if err != nil {
@@ -198,9 +200,9 @@ func (l *leader) proposeFolderDocuments(ctx context.Context) error {
 	return nil
 }
 
-// resetEffects drops the effects of an earlier term, whose work follows from the state, and starts
-// queueing new ones.
-func (l *leader) resetEffects() {
+// resetEffectQueue drops the queued effects of an earlier term and starts queueing new ones.
+// Nothing is lost, because a new leader derives its open work from the ledger's state.
+func (l *leader) resetEffectQueue() {
 	for {
 		select {
 		case <-l.effects:
@@ -223,7 +225,7 @@ func (l *leader) deadlineLoop(ctx context.Context, changed <-chan struct{}) {
 			return
 		case <-changed:
 		case <-timer.C:
-			l.commitDeadline(ctx)
+			l.commitTimeIfDue(ctx)
 		}
 		wait := sleep.ToSecond()
 		if due, ok := l.store.NextDeadline(); ok {
@@ -233,8 +235,8 @@ func (l *leader) deadlineLoop(ctx context.Context, changed <-chan struct{}) {
 	}
 }
 
-// commitDeadline proposes the time if a deadline has passed.
-func (l *leader) commitDeadline(ctx context.Context) {
+// commitTimeIfDue proposes the time if a deadline has passed.
+func (l *leader) commitTimeIfDue(ctx context.Context) {
 	due, ok := l.store.NextDeadline()
 	if !ok || due > l.now() {
 		return
@@ -257,20 +259,20 @@ func (l *leader) commitDeadline(ctx context.Context) {
 	}
 }
 
-// dispatch starts the work for each effect without waiting for the group. An effect may come twice,
-// so all this work is idempotent.
-func (l *leader) dispatch(s *senders, x *composeQueue, list []ledger.Effect) {
+// dispatchEffects starts the work for each effect without waiting for the group. An effect may come
+// twice, so all this work is idempotent.
+func (l *leader) dispatchEffects(s *senders, x *composeQueue, list []ledger.Effect) {
 	for i := range list {
 		e := &list[i]
 		switch e.Type {
 		case ledger.Deliver:
-			s.add(e)
+			s.addDelivery(e)
 		case ledger.Settled:
-			s.remove(e)
+			s.removeDelivery(e)
 		case ledger.Compose:
-			x.add(e.Ask)
+			x.addIfNotPending(e.Ask)
 		case ledger.Published:
-			s.reconfigure()
+			s.applyNewDocuments()
 		case ledger.Page:
 			l.pager.Alarm(e)
 		case ledger.Stop:
@@ -279,10 +281,10 @@ func (l *leader) dispatch(s *senders, x *composeQueue, list []ledger.Effect) {
 	}
 }
 
-// resumeWork starts all open work of the state: statements of the group that are due, statements
-// without a receipt, and the highest rung that each open duty has reached. After a change of leader
-// a page may come twice, but is never lost.
-func (l *leader) resumeWork(s *senders, x *composeQueue) {
+// resumeOpenWork starts all open work of the state: statements of the group that are due,
+// statements without a receipt, and the highest rung that each open duty has reached. After a
+// change of leader a page may come twice, but is never lost.
+func (l *leader) resumeOpenWork(s *senders, x *composeQueue) {
 	var open []ledger.Effect
 	l.store.View(func(st *ledger.State) {
 		for _, d := range st.OpenDuties() {
@@ -295,10 +297,11 @@ func (l *leader) resumeWork(s *senders, x *composeQueue) {
 			}
 		}
 	})
-	// dispatch takes the store's read lock, so calling it inside View could deadlock with Apply.
-	l.dispatch(s, x, append(open, l.pendingDeliveries()...))
+	// dispatchEffects takes the store's read lock, so calling it inside View could deadlock with
+	// Apply.
+	l.dispatchEffects(s, x, append(open, l.pendingDeliveries()...))
 	l.queueGroupStatements(x)
-	s.reconfigure()
+	s.applyNewDocuments()
 }
 
 // pendingDeliveries returns a Deliver effect for each of our statements that has no receipt yet.
@@ -322,6 +325,6 @@ func (l *leader) queueGroupStatements(x *composeQueue) {
 	var asks []*ledger.Ask
 	l.store.View(func(st *ledger.State) { asks = st.Asks(l.now()) })
 	for _, a := range asks {
-		x.add(a)
+		x.addIfNotPending(a)
 	}
 }

@@ -27,9 +27,9 @@ func (n *Node) lineStatus() []link.PeerStatus {
 	return lines
 }
 
-// stallLimit returns how long statements may wait for any receipt before a line stops counting as
-// up. It is longer where round trips take seconds, as they do on a narrow line.
-func stallLimit(p link.PeerStatus) time.Duration {
+// lineStallTimeout returns how long statements may wait for any receipt before a line stops
+// counting as up. It is longer where round trips take seconds, as they do on a narrow line.
+func lineStallTimeout(p link.PeerStatus) time.Duration {
 	const least, most, roundTrips = 15 * time.Second, 2 * time.Minute, 20
 	limit := most
 	for _, node := range p.Nodes {
@@ -45,7 +45,7 @@ func stallLimit(p link.PeerStatus) time.Duration {
 func (b *lineStats) linkState(s *ledger.State, p link.PeerStatus) desk.LinkState {
 	state := bestPathState(p)
 	if waiting := s.Outbox(p.Party); state == desk.LinkUp && len(waiting) > 0 &&
-		b.now()-max(waiting[0].Time, b.lastReceipt(p.Party)) > group.Millis(stallLimit(p)) {
+		b.now()-max(waiting[0].Time, b.lastReceipt(p.Party)) > group.Millis(lineStallTimeout(p)) {
 		return desk.LinkSilent
 	}
 	return state
@@ -77,6 +77,6 @@ func (b *lineStats) peerView(s *ledger.State, p link.PeerStatus) desk.PeerView {
 	if c := s.Convention(b.now()); c != nil {
 		v.Observer = c.Observes(p.Party)
 	}
-	fillLineTests(s, &v)
+	fillLineTestResults(s, &v)
 	return v
 }

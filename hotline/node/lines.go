@@ -45,7 +45,7 @@ func newLineStats(now func() hotline.Time) *lineStats {
 	return &lineStats{now: now, nodes: map[nodeKey]nodeStats{}, receipts: map[hotline.Party]hotline.Time{}}
 }
 
-func (b *lineStats) update(p hotline.Party, name string, f func(*nodeStats)) {
+func (b *lineStats) updateNodeStats(p hotline.Party, name string, f func(*nodeStats)) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	x := b.nodes[nodeKey{p, name}]
@@ -53,7 +53,7 @@ func (b *lineStats) update(p hotline.Party, name string, f func(*nodeStats)) {
 	b.nodes[nodeKey{p, name}] = x
 }
 
-func (b *lineStats) statsOf(p hotline.Party, name string) nodeStats {
+func (b *lineStats) statsOfNode(p hotline.Party, name string) nodeStats {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.nodes[nodeKey{p, name}]
@@ -78,7 +78,7 @@ func (b *lineStats) pruneUnknownNodes(peers []link.Peer) {
 // answered halfway through the round trip.
 func (b *lineStats) recordHello(p hotline.Party, name string, a *link.Answer, roundTrip time.Duration) {
 	now := b.now()
-	b.update(p, name, func(x *nodeStats) {
+	b.updateNodeStats(p, name, func(x *nodeStats) {
 		x.ahead, x.greeted = a.Time-(now-group.Millis(roundTrip)/2), now
 	})
 }
@@ -112,7 +112,7 @@ func (b *lineStats) lastReceipt(p hotline.Party) hotline.Time {
 
 // recordLineTest records whether a peer's node accepted a line test.
 func (b *lineStats) recordLineTest(p hotline.Party, name string, took bool, at hotline.Time) {
-	b.update(p, name, func(x *nodeStats) {
+	b.updateNodeStats(p, name, func(x *nodeStats) {
 		if took {
 			x.taken, x.takenAt = x.taken+1, at
 		} else {
@@ -127,24 +127,25 @@ const maxLinkError = 120
 func (b *lineStats) nodeViews(p link.PeerStatus) []desk.NodeView {
 	list := make([]desk.NodeView, 0, len(p.Nodes))
 	for _, x := range p.Nodes {
-		seen := b.statsOf(p.Party, x.Node)
+		seen := b.statsOfNode(p.Party, x.Node)
 		list = append(list, desk.NodeView{Node: x.Node, Link: desk.LinkState(x.State),
 			Since: hotline.Time(x.Since.UnixMilli()),
 			RTT:   uint64(x.RTT.Microseconds()), Ahead: int64(seen.ahead), Greeted: seen.greeted,
 			Taken: seen.taken, TakenAt: seen.takenAt,
-			Failed: seen.failed, Error: truncate(x.LastError, maxLinkError)})
+			Failed: seen.failed, Error: truncateUTF8(x.LastError, maxLinkError)})
 	}
 	return list
 }
 
-// truncate truncates text to a number of bytes without splitting a character. Invalid UTF-8 would
-// make the whole reply undecodable.
-func truncate(text string, bytes int) string {
+// truncateUTF8 shortens text to at most the given number of bytes without splitting a character.
+// Invalid UTF-8 would make a whole CBOR reply undecodable.
+func truncateUTF8(text string, bytes int) string {
 	return strings.ToValidUTF8(text[:min(len(text), bytes)], "")
 }
 
-// fillLineTests fills in the fields of a peer's view that come from line tests and its directory.
-func fillLineTests(s *ledger.State, v *desk.PeerView) {
+// fillLineTestResults copies into a peer's view the results of line tests, and the time when the
+// peer last confirmed its contact data.
+func fillLineTestResults(s *ledger.State, v *desk.PeerView) {
 	if pair := s.Pair(v.Party); pair != nil {
 		v.Asked, v.RoundTrip, v.Heard = pair.Asked, uint64(pair.RoundTrip), pair.Heard
 		v.Here, v.There = desk.ManView(pair.Here), desk.ManView(pair.There)
@@ -211,7 +212,7 @@ func (c *lineCollector) Collect(out chan<- prometheus.Metric) {
 		out <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v, labels...)
 	}
 	peers, own := c.read()
-	gauge(descConfirmed, seconds(own), c.party)
+	gauge(descConfirmed, millisToSeconds(own), c.party)
 	for i := range peers {
 		collectPeerMetrics(&peers[i], gauge)
 	}
@@ -222,15 +223,15 @@ func collectPeerMetrics(p *desk.PeerView, gauge func(*prometheus.Desc, float64, 
 	for _, x := range p.Nodes {
 		gauge(descUp, boolGauge(x.Link == desk.LinkUp && p.Link == desk.LinkUp), peer, x.Node)
 		gauge(descSilent, boolGauge(x.Link == desk.LinkSilent), peer, x.Node)
-		gauge(descSince, seconds(x.Since), peer, x.Node)
+		gauge(descSince, millisToSeconds(x.Since), peer, x.Node)
 		gauge(descRTT, float64(x.RTT)/1e6, peer, x.Node)
 		if x.Greeted != 0 {
 			gauge(descAhead, float64(x.Ahead)/1000, peer, x.Node)
 		}
 	}
-	gauge(descTested, seconds(p.Tested), peer)
+	gauge(descTested, millisToSeconds(p.Tested), peer)
 	gauge(descTrip, float64(p.RoundTrip)/1000, peer)
-	gauge(descHeard, seconds(p.Heard), peer)
+	gauge(descHeard, millisToSeconds(p.Heard), peer)
 	gauge(descMissed, float64(p.Missed), peer)
 	rings := map[hotline.Duty]bool{}
 	for _, d := range p.Rings {
@@ -238,12 +239,12 @@ func collectPeerMetrics(p *desk.PeerView, gauge func(*prometheus.Desc, float64, 
 	}
 	gauge(descRings, boolGauge(rings[hotline.DutyLineAnswered]), peer, "answered")
 	gauge(descRings, boolGauge(rings[hotline.DutyLineHeard]), peer, "heard")
-	gauge(descManned, seconds(p.Here.At), peer, "here")
-	gauge(descManned, seconds(p.There.At), peer, "there")
-	gauge(descConfirmed, seconds(p.Confirmed), peer)
+	gauge(descManned, millisToSeconds(p.Here.At), peer, "here")
+	gauge(descManned, millisToSeconds(p.There.At), peer, "there")
+	gauge(descConfirmed, millisToSeconds(p.Confirmed), peer)
 }
 
-func seconds(t hotline.Time) float64 { return float64(t) / 1000 }
+func millisToSeconds(t hotline.Time) float64 { return float64(t) / 1000 }
 
 func boolGauge(b bool) float64 {
 	if b {

@@ -176,7 +176,7 @@ func (n *Node) Registry() *prometheus.Registry { return n.metrics.registry }
 // Alive returns once the ledger's state can be read. It hangs while Apply hangs.
 func (n *Node) Alive() { n.store.View(func(*ledger.State) {}) }
 
-// Count counts an event on a peer's line.
+// Count increments the metric for an event on the line to a peer.
 func (n *Node) Count(event string, from hotline.Party) {
 	n.metrics.events.WithLabelValues(event, string(from)).Inc()
 }

@@ -87,7 +87,7 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 		opt.Now = time.Now
 	}
 	if opt.readings == nil {
-		opt.readings = steady.Readings(opt.Now)
+		opt.readings = steady.WallAndUptime(opt.Now)
 	}
 	clock := steady.New(opt.readings)
 	opt.Now = clock.Now
@@ -95,7 +95,7 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 	n.ctx, n.cancel = context.WithCancel(context.Background())
 	n.stop = sync.OnceValue(n.shutdown)
 	n.initBaseComponents()
-	bootstrap, err := n.load()
+	bootstrap, err := n.openStoreAndKeys()
 	if err == nil {
 		err = n.joinGroup(bootstrap)
 	}
@@ -106,9 +106,9 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 	return n, nil
 }
 
-// load opens the store, the documents and the keys. It reports whether this start may found the
-// group.
-func (n *Node) load() (bootstrap bool, err error) {
+// openStoreAndKeys opens the store, the documents and the keys. It reports whether this start may
+// found the group.
+func (n *Node) openStoreAndKeys() (bootstrap bool, err error) {
 	if err := os.MkdirAll(n.cfg.Data, 0o700); err != nil {
 		return false, fmt.Errorf("data directory: %w", err)
 	}
@@ -121,7 +121,8 @@ func (n *Node) load() (bootstrap bool, err error) {
 		return err
 	})
 	if restart {
-		go openStore() // concurrently, because a long log takes as long to open as the keys
+		// Open the store while the keys are decrypted: with a long log, both take equally long.
+		go openStore()
 	}
 	if err = n.loadCredentials(); err == nil {
 		bootstrap, err = mayBootstrap(n.cfg, restart, len(n.docs.OwnDirectoryInFolder().Nodes))
@@ -155,9 +156,9 @@ func (n *Node) joinGroup(bootstrap bool) error {
 	if err := n.initSigning(); err != nil {
 		return err
 	}
-	// The socket opens before Raft starts: an unreachable member calls elections that it cannot
+	// Open the socket before Raft starts: an unreachable member would call elections that it cannot
 	// win.
-	if err := n.openPeers(); err != nil {
+	if err := n.openPeerServices(); err != nil {
 		return err
 	}
 	if bootstrap {
@@ -185,7 +186,7 @@ func (n *Node) start() {
 	n.spawn(n.leader.run)
 	n.spawn(n.roster.Run)
 	n.spawn(func(ctx context.Context) { n.roster.Cache.Run(ctx, n.store) })
-	n.spawn(n.maintainLog)
+	n.spawn(n.fetchAndFlushLoop)
 	n.spawn(n.members.FollowNodeChanges)
 	n.spawn(n.members.OfferDirectoryLoop)
 	n.spawn(n.rotation.DestroyLoop)
@@ -201,7 +202,8 @@ func (n *Node) start() {
 // goroutines.
 func (n *Node) Close() error { return n.stop() }
 
-// shutdown also cleans up after an Open that failed halfway.
+// shutdown stops the components and closes their files. It skips those that do not exist, so it
+// also cleans up after an Open that failed halfway.
 func (n *Node) shutdown() (err error) {
 	n.cancel()
 	n.local.watchers.Close()
@@ -254,7 +256,8 @@ func (n *Node) awaitStarted(ctx context.Context) bool {
 
 func (n *Node) now() hotline.Time { return hotline.Time(n.opt.Now().UnixMilli()) }
 
-// fatal ends the process, because continuing would make a wrong record.
+// fatal ends the process after an error, such as a disk failure, with which the node could write or
+// sign a wrong log.
 func (n *Node) fatal(err error) {
 	if n.opt.Fatal != nil {
 		n.opt.Fatal(err)

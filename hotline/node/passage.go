@@ -9,14 +9,15 @@ import (
 	"example.org/hotline/hotline/node/internal/group"
 )
 
-// passage describes one envelope that we forwarded for another party.
-type passage struct {
+// relayedEnvelope describes one envelope that we forwarded for another party.
+type relayedEnvelope struct {
 	from hotline.Party // sender of the envelope
 	body hotline.PassedOn
 }
 
-// relayRecorder tells the sender of each envelope that we forwarded it, with a statement of our
-// group (SPEC §4.39). It works in the background so that forwarding never waits for a commit.
+// relayRecorder confirms to the sender of each envelope that we have forwarded the envelope. The
+// confirmation is a statement of our group (SPEC §4.39), made in the background so that forwarding
+// never waits for a commit.
 type relayRecorder struct {
 	log    *slog.Logger
 	header func(hotline.Kind) hotline.Header
@@ -24,14 +25,16 @@ type relayRecorder struct {
 	group  *group.Group
 
 	rate  peerLimiter // limits how many forwarded envelopes are recorded per sender
-	queue chan passage
+	queue chan relayedEnvelope
 }
 
-// passageQueueSize limits the passages that wait to be committed. Any more go unrecorded.
+// passageQueueSize limits the relayed envelopes whose confirmation waits to be committed. Any more
+// go unconfirmed.
 const passageQueueSize = 256
 
-// add queues a passage, unless the queue is full or its sender exceeds the rate limit.
-func (p *relayRecorder) add(x passage) {
+// enqueueConfirmation queues the confirmation of a relayed envelope, unless the queue is full or
+// the envelope's sender exceeds the rate limit.
+func (p *relayRecorder) enqueueConfirmation(x relayedEnvelope) {
 	if !p.rate.allow(x.from) {
 		return
 	}
@@ -41,8 +44,8 @@ func (p *relayRecorder) add(x passage) {
 	}
 }
 
-// run submits a statement for each queued passage until ctx ends. It does not retry, so nothing is
-// recorded while the group has no leader.
+// run submits a statement that confirms each queued envelope, until ctx ends. It does not retry, so
+// nothing is recorded while the group has no leader.
 func (p *relayRecorder) run(ctx context.Context) {
 	for {
 		select {

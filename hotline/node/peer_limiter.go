@@ -17,7 +17,7 @@ type peerLimiter struct {
 	byPeer map[hotline.Party]*rate.Limiter
 }
 
-// allow reports whether a peer may send one more (SPEC §9.5).
+// allow reports whether a peer is within its rate limit, and if so counts one message (SPEC §9.5).
 func (l *peerLimiter) allow(p hotline.Party) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -24,7 +24,7 @@ type peerServices struct {
 	endpoint *endpoint.Endpoint
 	line     *link.Line
 	lines    *lineStats
-	rosterMu sync.Mutex // held while the three above follow a new roster
+	rosterMu sync.Mutex // held while endpoint, line and lines switch to a new roster
 
 	prover    prover
 	receiver  receiver
@@ -37,8 +37,8 @@ type peerServices struct {
 	files     *filestore.Store
 }
 
-// openPeers opens the gateway and the socket, and starts accepting connections.
-func (n *Node) openPeers() (err error) {
+// openPeerServices opens the gateway and the socket, and starts accepting connections.
+func (n *Node) openPeerServices() (err error) {
 	p := &n.peers
 	if p.gateway, err = n.openGateway(n.cfg.Envelopes); err != nil {
 		return err
@@ -79,11 +79,11 @@ func (n *Node) wirePeers() {
 	p.envelopes = envelopes{store: n.store, prover: &p.prover, receiver: &p.receiver, log: n.log, now: n.now,
 		group: n.group,
 		unseal: func(use func(*keys.SealingPrivate) error) error {
-			return n.keys.Group.Unseal(n.docs.Own().Sealing.ID(), use)
+			return n.keys.Group.Unseal(n.docs.OwnDirectory().Sealing.ID(), use)
 		}}
 	p.passages = relayRecorder{log: n.log, header: n.composer.Header, sign: n.composer.Sign, group: n.group,
 		rate:  peerLimiter{pace: rate.Every(hotline.PassedOnPause), burst: hotline.PassedOnBurst},
-		queue: make(chan passage, passageQueueSize)}
+		queue: make(chan relayedEnvelope, passageQueueSize)}
 	p.relay = relay{party: party, forwards: n.cfg.Envelopes.PassOn, store: n.store, envelopes: &p.envelopes,
 		line: p.line, passages: &p.passages, log: n.log, now: n.now, peers: peers, refused: m.refused,
 		rate:       peerLimiter{pace: hotline.DocumentRate, burst: hotline.DocumentBurst},
@@ -94,7 +94,7 @@ func (n *Node) wirePeers() {
 	p.files = filestore.New(filestore.Config{Dir: fileDir(n.cfg), Rate: cmp.Or(n.opt.fileRate, hotline.FileRate),
 		Party: party, Ledger: n.store, Log: n.log, Now: n.now,
 		OpenSealed: n.keys.Group.OpenSealed, Group: n.group, NodesOf: nodesOf, AskPeer: p.line.Ask,
-		Enabled: func() bool { return supportsKind(n.store, n.now(), hotline.KindEvidence) }})
+		Enabled: func() bool { return conventionSupportsKind(n.store, n.now(), hotline.KindEvidence) }})
 }
 
 func (n *Node) openGateway(c config.Envelopes) (*gateway.Gateway, error) {
@@ -102,7 +102,8 @@ func (n *Node) openGateway(c config.Envelopes) (*gateway.Gateway, error) {
 		Node: n.cfg.Node, Envelopes: &n.peers.envelopes, Store: n.store, Log: n.log, Now: n.opt.Now})
 }
 
-// lineMetricsSnapshot returns the input of the line metrics.
+// lineMetricsSnapshot returns the state of the line to each peer, and the time when our contact
+// data were last confirmed.
 func (n *Node) lineMetricsSnapshot() (peers []desk.PeerView, confirmed hotline.Time) {
 	lines := n.lineStatus()
 	n.store.View(func(s *ledger.State) {
@@ -116,7 +117,7 @@ func (n *Node) lineMetricsSnapshot() (peers []desk.PeerView, confirmed hotline.T
 	return peers, confirmed
 }
 
-// CountFiles returns the numbers of the sealed files in a node's data directory.
+// CountFiles counts the sealed files in a node's data directory, and their bytes.
 func CountFiles(cfg *config.Config) (files.Count, error) { return files.Open(fileDir(cfg)).Count() }
 
 func fileDir(cfg *config.Config) string { return filepath.Join(cfg.Data, "files") }

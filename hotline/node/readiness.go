@@ -34,7 +34,8 @@ func (n *Node) readinessReport() ready.Node {
 			r.Unreachable = append(r.Unreachable, o.Name)
 		}
 	}
-	lines := n.peers.line.Status() // use the raw line status: a local fault is reported separately
+	// Unlike lineStatus, this does not blame the lines for a fault of this node.
+	lines := n.peers.line.Status()
 	n.store.View(func(s *ledger.State) {
 		r.Size = s.Size()
 		for _, p := range lines {
@@ -67,7 +68,7 @@ func (n *Node) componentFindings() (list []ready.Finding) {
 	add := func(code ready.Code, texts ...string) {
 		for _, text := range texts {
 			if text != "" {
-				list = append(list, ready.Finding{Code: code, Text: truncate(text, maxFaultText)})
+				list = append(list, ready.Finding{Code: code, Text: truncateUTF8(text, maxFaultText)})
 			}
 		}
 	}
@@ -83,12 +84,12 @@ func (n *Node) componentFindings() (list []ready.Finding) {
 	add(ready.NodeLags, lags)
 	add(ready.LadderLost, errorText(n.heads.CheckLadderRestored()))
 	add(ready.ClosedEarly, errorText(n.heads.CheckClosingHead()))
-	add(ready.PeerLostLog, n.peers.deliverer.redeliveryAlarms()...)
-	add(ready.SendAgain, n.peers.deliverer.resendAlarms()...)
+	add(ready.PeerLostLog, n.peers.deliverer.pendingRedeliveryAlarms()...)
+	add(ready.SendAgain, n.peers.deliverer.refusedRedeliveryAlarms()...)
 	add(ready.WrongKeys, errorText(n.checkGroupKeys()))
 	add(ready.RetiredKeyMissing, n.keys.MissingRetiredKeys())
 	add(ready.KeyNotDestroyed, n.rotation.DestructionAlarm())
-	if jump, _ := n.clock.Held(); jump != 0 {
+	if jump, _ := n.clock.HeldJump(); jump != 0 {
 		add(ready.ClockJumped, fmt.Sprintf("the machine's clock has jumped by %v, and the node keeps its earlier time",
 			jump.Round(time.Second)))
 	}
@@ -97,7 +98,7 @@ func (n *Node) componentFindings() (list []ready.Finding) {
 	}
 	add(ready.BadDocument, errorText(n.docs.Folder.Fault()))
 	add(ready.BadDocument, n.roster.Cache.Fault(), n.lockoutAlarm())
-	add(ready.AmendmentWaits, n.local.checker.HeldBack(), n.peers.deliverer.amendmentAlarm())
+	add(ready.AmendmentWaits, n.local.checker.HeldAmendmentAlarm(), n.peers.deliverer.amendmentAlarm())
 	if n.group.Leading.Load() { // only the leader collects cosignatures
 		add(ready.NotWitnessed, n.local.cosigned.Alarm())
 	}
@@ -121,8 +122,8 @@ func errorText(err error) string {
 // checkGroupKeys returns an error if the directory in force names group keys that this node lacks:
 // peers would refuse what it signs, and it could not open what they send.
 func (n *Node) checkGroupKeys() error {
-	d := n.docs.Own()
-	if err := n.keys.Holds(keyring.KeysOf(d)); err != nil {
+	d := n.docs.OwnDirectory()
+	if err := n.keys.CheckHoldsKeys(keyring.KeysOf(d)); err != nil {
 		return fmt.Errorf("the group's keys in %s differ from those in directory %d: %w", n.cfg.Keys.Dir, d.Number, err)
 	}
 	return nil
@@ -176,7 +177,7 @@ func (n *Node) SilentNodes() (list []string) {
 // confirmClockJump accepts a jump of the system clock, which the node has ignored so far, if the
 // clocks of the group's other nodes and of the peers agree with it.
 func (n *Node) confirmClockJump() {
-	jump, age := n.clock.Held()
+	jump, age := n.clock.HeldJump()
 	if jump == 0 {
 		return
 	}
@@ -186,7 +187,7 @@ func (n *Node) confirmClockJump() {
 			leads = append(leads, x.Ahead)
 		}
 	}
-	if followed := n.clock.Confirm(leads); followed != 0 {
+	if followed := n.clock.ConfirmJump(leads); followed != 0 {
 		n.log.Warn("other clocks confirm a jump of this machine's clock, so the node follows it", "jump", followed)
 	}
 }

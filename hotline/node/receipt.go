@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline/store"
 )
 
-// prover signs statements about our log: tenders, receipts and checkpoints.
+// prover signs the proofs about our log: tenders, receipts and checkpoints.
 type prover struct {
 	store     *store.Store
 	maySign   func() error
@@ -19,8 +19,8 @@ type prover struct {
 	fatal     func(error)
 }
 
-// checkReady returns an error if this node may not sign, or lacks part of its log.
-func (pr *prover) checkReady() error {
+// checkCanSign returns an error if this node may not sign, or lacks part of its log.
+func (pr *prover) checkCanSign() error {
 	if err := pr.maySign(); err != nil {
 		return err
 	}
@@ -40,7 +40,7 @@ type proof struct {
 }
 
 func (pr *prover) inclusionProof(i uint64) (*proof, error) {
-	if err := pr.checkReady(); err != nil {
+	if err := pr.checkCanSign(); err != nil {
 		return nil, err
 	}
 	leaf, err := pr.store.Leaf(i)
@@ -111,26 +111,26 @@ func (pr *prover) signReceipt(i uint64) ([]byte, error) {
 
 // signCheckpoint signs the current size and root hash of this node's log.
 func (pr *prover) signCheckpoint() (c tlog.Checkpoint, note []byte, err error) {
-	if err := pr.checkReady(); err != nil {
+	if err := pr.checkCanSign(); err != nil {
 		return c, nil, err
 	}
 	pr.store.View(func(s *ledger.State) {
 		c = tlog.Checkpoint{Origin: tlog.Origin(string(s.Self()), s.Generation()), Size: s.Size(), Root: s.Root()}
 	})
-	if err := pr.checkRoot(c.Size, c.Root); err != nil {
+	if err := pr.checkRootOnDisk(c.Size, c.Root); err != nil {
 		return c, nil, err
 	}
 	note, err = tlog.SignCheckpoint(c, pr.logKey())
 	return c, note, err
 }
 
-// checkRoot verifies that the log files have the root hash that the in-memory state is about to
-// sign.
-func (pr *prover) checkRoot(size uint64, root tlog.Hash) error {
+// checkRootOnDisk verifies that the log files have the root hash that the in-memory state is about
+// to sign.
+func (pr *prover) checkRootOnDisk(size uint64, root tlog.Hash) error {
 	files, err := pr.store.RootAt(size)
 	if err == nil && files != root {
 		err = fmt.Errorf("files and state disagree on the root of size %d; restore this node from its group", size)
-		pr.fatal(err) // we could not produce proofs for what we sign
+		pr.fatal(err) // with wrong files, the node could not prove what it signs
 	}
 	if err != nil {
 		return hotline.Refuse(hotline.CodeInternal, "the root of size %d is not signed: %v", size, err)

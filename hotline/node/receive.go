@@ -31,10 +31,11 @@ type receiver struct {
 	documentRate peerLimiter
 }
 
-// deliver passes a peer's statement to the leader and returns the answer for the peer. Refusals are
-// counted under source, which is the connected party or "envelope": an envelope does not
-// authenticate its sender.
-func (rv *receiver) deliver(ctx context.Context, from hotline.Party, source string, d *link.Delivery) *link.Answer {
+// handleDelivery passes a peer's statement to the leader and returns the answer for the peer.
+// Refusals are counted under source, which is the connected party or "envelope": an envelope does
+// not authenticate its sender.
+func (rv *receiver) handleDelivery(ctx context.Context, from hotline.Party, source string,
+	d *link.Delivery) *link.Answer {
 	c := newReceiveCommand(d)
 	st, err := c.ParseStatement()
 	if err != nil {
@@ -51,14 +52,14 @@ func (rv *receiver) deliver(ctx context.Context, from hotline.Party, source stri
 		}
 		t = rv.group.AskLeader(ctx, &group.Request{Deliver: d, From: from, Parsed: c})
 	}
-	if t.Code != "" && t.Code != hotline.CodeNeed && !group.Transient(t.Err()) {
+	if t.Code != "" && t.Code != hotline.CodeNeed && !group.IsTransient(t.Err()) {
 		return rv.refuseDelivery(source, t.Err())
 	}
 	t = redactForPeer(t)
 	a := &link.Answer{Code: t.Code, Text: t.Text, Receipt: t.Receipt, Time: rv.now()}
 	a.Leader, _ = rv.group.Leader()
 	if t.Code == hotline.CodeNeed {
-		a.Need = newestDocuments(rv.store, from, t)
+		a.Need = newDocumentRequest(rv.store, from, t)
 	}
 	return a
 }
@@ -77,8 +78,9 @@ func (rv *receiver) checkMembership(c *ledger.Command) error {
 	return err
 }
 
-// refuseDelivery counts and answers a refusal that leaves no log entry. The id is not remembered,
-// because a damaged copy would then block the intact one.
+// refuseDelivery counts and logs the refusal of a peer's statement, and returns the answer for the
+// peer. The ledger does not remember the statement's id, because a damaged copy would then block
+// the intact one.
 func (rv *receiver) refuseDelivery(source string, err error) *link.Answer {
 	t := group.Refusal(err)
 	level := slog.LevelDebug // a flood from a peer must not fill the daemon's log
@@ -103,9 +105,9 @@ func redactForPeer(t *group.Reply) *group.Reply {
 	return t
 }
 
-// newestDocuments tells a peer which convention version and which of its directories we have, so
+// newDocumentRequest tells a peer which convention version and which of its directories we have, so
 // that it sends the later ones.
-func newestDocuments(st *store.Store, from hotline.Party, t *group.Reply) *link.Need {
+func newDocumentRequest(st *store.Store, from hotline.Party, t *group.Reply) *link.Need {
 	need := &link.Need{}
 	st.View(func(s *ledger.State) {
 		need.Convention = uint64(len(s.Conventions()))
@@ -133,8 +135,9 @@ func newReceiveCommand(d *link.Delivery) *ledger.Command {
 	return &ledger.Command{Type: ledger.Receive, Statement: d.Statement, Sender: d.Sender, Tender: d.Tender}
 }
 
-// commit runs on the leader. It commits a new statement, and answers a known one with its receipt.
-func (rv *receiver) commit(ctx context.Context, from hotline.Party, c *ledger.Command) *group.Reply {
+// commitStatement runs on the leader. It commits a new statement, and answers a known one with its
+// receipt.
+func (rv *receiver) commitStatement(ctx context.Context, from hotline.Party, c *ledger.Command) *group.Reply {
 	r, err := rv.group.Propose(ctx, c)
 	if hotline.CodeOf(err) == hotline.CodeNeed {
 		return rv.missingDocumentReply(from, c, err)
@@ -201,7 +204,7 @@ func (rv *receiver) answerDuplicate(c *ledger.Command) *group.Reply {
 	case err != nil:
 		rv.log.Error("an entry cannot be read back", "entry", i, "why", err)
 		return &group.Reply{Code: hotline.CodeBusy, Text: "ask again"}
-	case !rv.sameSequence(rec, c):
+	case !rv.hasSameSequence(rec, c):
 		return group.Refusal(hotline.Refuse(hotline.CodeDuplicate,
 			"this statement was tendered under another sequence before"))
 	case rec.Code != "":
@@ -210,10 +213,10 @@ func (rv *receiver) answerDuplicate(c *ledger.Command) *group.Reply {
 	return rv.receiptReply(i)
 }
 
-// sameSequence reports whether the logged statement and the command have the same sequence number
-// and generation. The index finds only the first entry with an id (SPEC §6.6 rule 4), which may
-// have another number.
-func (rv *receiver) sameSequence(rec *hotline.Received, c *ledger.Command) bool {
+// hasSameSequence reports whether a logged statement and its new delivery have the same sequence
+// number and generation. The store's index finds only the first entry with an id (SPEC §6.6 rule
+// 4), and that entry may have another sequence number.
+func (rv *receiver) hasSameSequence(rec *hotline.Received, c *ledger.Command) bool {
 	type number struct{ generation, sequence uint64 }
 	numberOf := func(c *ledger.Command) number {
 		sender, err := c.ParseSender()
@@ -226,8 +229,9 @@ func (rv *receiver) sameSequence(rec *hotline.Received, c *ledger.Command) bool 
 	return numberOf(c) == numberOf(&ledger.Command{Sender: rec.Sender, Tender: rec.Tender})
 }
 
-// holdsDocument reports whether raw is the newest convention or a newest directory in our ledger.
-// Every peer offers all of these on a new line, and parsing one checks each of its keys.
+// holdsDocument reports whether raw is the newest convention or a peer's newest directory in our
+// ledger. Every peer offers these documents on a new line, so it compares bytes: parsing a document
+// would check each of its keys.
 func (rv *receiver) holdsDocument(raw []byte) (held bool) {
 	rv.store.View(func(s *ledger.State) {
 		versions := s.Conventions()
@@ -244,7 +248,7 @@ func (rv *receiver) holdsDocument(raw []byte) (held bool) {
 // belong to any party, because only the root key's signature counts.
 func (rv *receiver) acceptDocument(ctx context.Context, from hotline.Party, raw []byte) *link.Answer {
 	if !rv.documentRate.allow(from) {
-		// only the metric counts these: a flood must not fill the daemon's log
+		// Count the refusal but don't log it: a flood must not fill the daemon's log.
 		rv.refused.WithLabelValues(string(from), string(hotline.CodeBusy)).Inc()
 		return &link.Answer{Code: hotline.CodeBusy, Text: "documents come too fast: send this one again later",
 			Time: rv.now()}
@@ -263,7 +267,7 @@ func (rv *receiver) acceptDocument(ctx context.Context, from hotline.Party, raw 
 	t = redactForPeer(t)
 	a := &link.Answer{Code: t.Code, Text: t.Text, Time: rv.now()}
 	if t.Code == hotline.CodeNeed {
-		a.Need = newestDocuments(rv.store, from, t)
+		a.Need = newDocumentRequest(rv.store, from, t)
 	}
 	return a
 }

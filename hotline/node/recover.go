@@ -24,9 +24,9 @@ import (
 	"example.org/hotline/ops/recovery"
 )
 
-// Recover advances the recovery of a stopped node from total loss as far as is possible now.
-// Progress is saved in the data directory, so each call resumes the previous one. The record is nil
-// at stage Joining.
+// Recover takes a stopped node as far through the recovery from total loss as is possible now.
+// Progress is saved in the data directory, so each call resumes the previous one. It returns the
+// stage reached and the recovery record, which is nil at stage Joining.
 func Recover(ctx context.Context, cfg *config.Config, o recovery.Order,
 	passphrase []byte) (recovery.Stage, *recovery.Record, error) {
 	record, err := recovery.In(cfg.Data)
@@ -50,12 +50,14 @@ func (r *recoverer) ownDirectory() *hotline.SignedDirectory {
 	return r.docs.Directory(hotline.Party(r.cfg.Party))
 }
 
-func (r *recoverer) save() error { return r.record.Write(filepath.Join(r.cfg.Data, recovery.File)) }
+func (r *recoverer) saveRecord() error {
+	return r.record.Write(filepath.Join(r.cfg.Data, recovery.File))
+}
 
 func (r *recoverer) run(ctx context.Context, o recovery.Order) (recovery.Stage, error) {
 	switch {
 	case o.Join:
-		return recovery.Joining, r.prepareJoin(o.Documents)
+		return recovery.Joining, r.prepareNodeToJoin(o.Documents)
 	case r.record != nil && !r.record.Unfinished():
 		return recovery.Opened, nil
 	case r.record == nil && o.Backup == "" && !o.NoBackup:
@@ -63,7 +65,7 @@ func (r *recoverer) run(ctx context.Context, o recovery.Order) (recovery.Stage, 
 	case o.NoBackup && r.record != nil && r.record.Backup != nil:
 		return "", errors.New("this recovery began with a backup: leave out --no-backup")
 	}
-	if err := r.initData(o); err != nil {
+	if err := r.initDataDir(o); err != nil {
 		return "", err
 	}
 	r.recordAbsentParties(r.record) // new documents may have added or removed a party
@@ -81,14 +83,15 @@ func (r *recoverer) run(ctx context.Context, o recovery.Order) (recovery.Stage, 
 	}
 	if r.record.Superseded(&r.ownDirectory().Directory) {
 		r.record.Generation = r.ownDirectory().Generation
-		if err := r.save(); err != nil {
+		if err := r.saveRecord(); err != nil {
 			return "", err
 		}
 	}
 	stage := r.record.Next(&r.ownDirectory().Directory)
 	switch stage {
 	case recovery.Resumed:
-		// The node stays marked as restored, so it will ask its peers once more.
+		// The node stays marked as restored, so at its next start it asks its peers again which
+		// head of our log they hold.
 		return stage, os.Remove(filepath.Join(r.cfg.Data, recovery.File))
 	case recovery.Opened:
 		opened := *r.record
@@ -118,8 +121,9 @@ func (r *recoverer) importDocuments(paths ...string) (err error) {
 	return nil
 }
 
-// prepareJoin prepares a node to be added by the one that has recovered.
-func (r *recoverer) prepareJoin(documents []string) error {
+// prepareNodeToJoin prepares an empty node to join the group of the node that has already
+// recovered.
+func (r *recoverer) prepareNodeToJoin(documents []string) error {
 	if err := requireEmptyDir(r.cfg.Data); err != nil && !recovery.Joins(r.cfg.Data) {
 		return err
 	}
@@ -135,9 +139,10 @@ func (r *recoverer) prepareJoin(documents []string) error {
 	return os.MkdirAll(filepath.Join(r.cfg.Data, "raft"), 0o700)
 }
 
-// initData fills the data directory, unless an earlier run has done so from the same backup.
-func (r *recoverer) initData(o recovery.Order) error {
-	// A restored node has signed nothing, so its directory may be replaced.
+// initDataDir fills the data directory, unless an earlier run has done so from the same backup.
+func (r *recoverer) initDataDir(o recovery.Order) error {
+	// The data directory must be empty, unless it holds a recovery in progress or a restored node.
+	// A restored node has signed nothing, so its data may be replaced.
 	if _, err := os.Stat(filepath.Join(r.cfg.Data, recovery.RestoredFile)); r.record == nil && err != nil {
 		if err := requireEmptyDir(r.cfg.Data); err != nil {
 			return err
@@ -164,7 +169,8 @@ func (r *recoverer) newRecord() *recovery.Record {
 	return record
 }
 
-// recordAbsentParties sets record.Absent to the parties that have not answered, or were unsure.
+// recordAbsentParties sets record.Absent to the convention's parties that have not said for certain
+// which head of our log they hold.
 func (r *recoverer) recordAbsentParties(record *recovery.Record) {
 	var absent []hotline.Party
 	for _, m := range r.docs.Convention().Parties {
@@ -214,8 +220,8 @@ func (r *recoverer) initFromBackup(dir string, documents []string) error {
 	return r.replaceDataDir(b, record)
 }
 
-// saveBackupDocuments stores the documents of a backup's state, since a new log starts from the
-// folder.
+// saveBackupDocuments writes the convention and directories in a backup to the documents folder,
+// because a new log takes its first documents from there.
 func (r *recoverer) saveBackupDocuments(s *ledger.State) error {
 	var list [][]byte
 	for _, c := range s.Conventions() {
@@ -234,8 +240,8 @@ func (r *recoverer) saveBackupDocuments(s *ledger.State) error {
 	return r.importDocuments()
 }
 
-// describeOpenDuties describes the open duties about statements, because a new generation will not
-// know them.
+// describeOpenDuties returns one line for each open duty about a statement. People need the list
+// because the log's next generation starts without these duties.
 func describeOpenDuties(s *ledger.State) (list []string) {
 	var v desk.StatusView
 	v.SetDuties(desks.OpenDuties(s))
@@ -308,7 +314,7 @@ func (r *recoverer) collectHeadsFromPeers(ctx context.Context, wait time.Duratio
 	waiting, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
 	for n.group.AwaitLog(waiting); ; sleep.For(waiting, 100*time.Millisecond) {
-		if n.heads.AddAnswers(r.record); waiting.Err() != nil || !slices.ContainsFunc(r.record.Absent, mayAnswer) {
+		if n.heads.AddPeerAnswers(r.record); waiting.Err() != nil || !slices.ContainsFunc(r.record.Absent, mayAnswer) {
 			break
 		}
 	}
@@ -320,9 +326,9 @@ func (r *recoverer) collectHeadsFromPeers(ctx context.Context, wait time.Duratio
 	if err != nil {
 		return err
 	}
-	if err := r.save(); err != nil || ctx.Err() == nil {
+	if err := r.saveRecord(); err != nil || ctx.Err() == nil {
 		return err
 	}
-	// A party that had no time to answer is not absent.
+	// Fail, so that a party that had no time to answer is not treated as absent.
 	return fmt.Errorf("interrupted while the other parties were asked: run the same command again: %w", ctx.Err())
 }

@@ -23,16 +23,16 @@ import (
 
 const (
 	redeliverPause = 2 * time.Second
-	// lossWindow is how long readiness reports that a peer lost its log. Redelivery ignores it,
-	// because a directory's date comes from the peer's clock and may be wrong.
+	// lossWindow is how long the readiness check reports that a peer lost its log. It does not
+	// limit redelivery, because it runs from the date of the peer's directory, which may be wrong.
 	lossWindow = 7 * 24 * time.Hour
 )
 
 // redelivery is the progress of delivering statements again to one peer in this term.
 type redelivery struct {
 	wake chan struct{}
-	// lateReceipt is set when a receipt of the lost log arrives after the new directory, as it can
-	// by envelope. Its statement was not among those delivered again so far.
+	// lateReceipt is set when a receipt from the peer's lost log arrives after the peer's new
+	// directory, as it can by envelope. The receipted statement must then be redelivered too.
 	lateReceipt atomic.Bool
 
 	mu      sync.Mutex
@@ -48,7 +48,7 @@ func (r *redelivery) setProgress(opened *hotline.SignedDirectory, waiting int, r
 }
 
 func (x *sender) redeliver() {
-	done := uint64(1) // start after generation 1, which follows no lost log
+	done := uint64(1) // the last generation handled; the first one follows no lost log
 	for {
 		select {
 		case <-x.redelivery.wake:
@@ -130,8 +130,8 @@ func (x *sender) redeliverStatement(o *ledger.Sent, generation uint64) link.Outc
 	out := link.OutcomeOf(a, err)
 	switch {
 	case out == link.Receipted:
-		// An old node of the peer may still answer, if a third party brought us the new directory
-		// before the new nodes came up.
+		// A receipt from the lost generation does not count. An old node of the peer may still
+		// answer if a third party brought us the new directory before the new nodes came up.
 		if rc, err := hotline.ParseReceipt(a.Receipt); err != nil || rc.Generation < generation {
 			return link.Busy
 		}
@@ -146,9 +146,9 @@ func (x *sender) redeliverStatement(o *ledger.Sent, generation uint64) link.Outc
 	return out
 }
 
-// eachRedelivery calls f for each peer that has lost its log. It does nothing unless this node
+// forEachRedelivery calls f for each peer that has lost its log. It does nothing unless this node
 // leads.
-func (dl *deliverer) eachRedelivery(f func(opened *hotline.SignedDirectory, waiting int, refused []hotline.ID)) {
+func (dl *deliverer) forEachRedelivery(f func(opened *hotline.SignedDirectory, waiting int, refused []hotline.ID)) {
 	s := dl.current.Load()
 	if s == nil {
 		return
@@ -172,8 +172,8 @@ func describeLogLoss(opened *hotline.SignedDirectory) string {
 		opened.Party, opened.Generation-1, opened.Closed.Size)
 }
 
-func (dl *deliverer) redeliveryAlarms() (list []string) {
-	dl.eachRedelivery(func(opened *hotline.SignedDirectory, waiting int, _ []hotline.ID) {
+func (dl *deliverer) pendingRedeliveryAlarms() (list []string) {
+	dl.forEachRedelivery(func(opened *hotline.SignedDirectory, waiting int, _ []hotline.ID) {
 		if waiting > 0 && dl.now() < opened.Issued+group.Millis(lossWindow) {
 			list = append(list, fmt.Sprintf("%s; unacknowledged statements that are being delivered again: %d",
 				describeLogLoss(opened), waiting))
@@ -185,12 +185,13 @@ func (dl *deliverer) redeliveryAlarms() (list []string) {
 // maxSendAgain limits how many statements one readiness finding lists.
 const maxSendAgain = 16
 
-func (dl *deliverer) resendAlarms() (list []string) {
-	dl.eachRedelivery(func(opened *hotline.SignedDirectory, _ int, refused []hotline.ID) {
+func (dl *deliverer) refusedRedeliveryAlarms() (list []string) {
+	dl.forEachRedelivery(func(opened *hotline.SignedDirectory, _ int, refused []hotline.ID) {
 		var ids []string
 		dl.store.View(func(s *ledger.State) {
 			for _, id := range refused {
-				// The peer can never acknowledge the statement, so only time ends the finding.
+				// The peer refused the statement and so can never acknowledge it. The finding
+				// therefore expires after lossWindow.
 				o := s.Pair(opened.Party).Sent[id]
 				if o != nil && !o.Acknowledged && dl.now() < max(opened.Issued, o.Time)+group.Millis(lossWindow) {
 					ids = append(ids, id.Short())

@@ -61,7 +61,7 @@ func (rl *relay) run(ctx context.Context) {
 	defer wg.Wait()
 	slots := make(chan struct{}, maxConcurrentRelays)
 	backoffs := map[addressedID]relayBackoff{}
-	for rl.awaitWork(ctx) {
+	for rl.awaitTickOrFlash(ctx) {
 		late := rl.overdueStatements()
 		// the map is rebuilt to drop statements that have a receipt
 		waiting := map[addressedID]relayBackoff{}
@@ -83,9 +83,9 @@ func (rl *relay) run(ctx context.Context) {
 	}
 }
 
-// awaitWork waits for the next full second or for a FLASH that cannot wait. It returns false if ctx
-// ends first.
-func (rl *relay) awaitWork(ctx context.Context) bool {
+// awaitTickOrFlash waits for the next full second or for a FLASH that cannot wait. It returns false
+// if ctx ends first.
+func (rl *relay) awaitTickOrFlash(ctx context.Context) bool {
 	select {
 	case <-time.After(sleep.ToSecond()):
 	case <-rl.wake:
@@ -142,19 +142,19 @@ func (rl *relay) sendViaThirdParties(ctx context.Context, o lateStatement, attem
 		return
 	}
 	q := &link.Question{Envelope: raw}
-	if supportsKind(rl.store, rl.now(), hotline.KindPassedOn) && !rl.advises(rl.party) {
+	if conventionSupportsKind(rl.store, rl.now(), hotline.KindPassedOn) && !rl.isAdviser(rl.party) {
 		q.Statement = &o.id
 	}
 	var others []hotline.Party
 	for _, p := range rl.peers() {
-		if p.Party != o.to && !rl.advises(p.Party) {
+		if p.Party != o.to && !rl.isAdviser(p.Party) {
 			others = append(others, p.Party)
 		}
 	}
 	asked := 0
 	for i := range others {
 		by := others[(attempt*partiesPerAttempt+i)%len(others)]
-		wait, cancel := context.WithTimeout(ctx, rl.timeoutVia(by, o.to))
+		wait, cancel := context.WithTimeout(ctx, rl.timeoutViaParty(by, o.to))
 		a, _, err := rl.line.AskAny(wait, by, 0, o.Precedence == hotline.Flash, q)
 		cancel()
 		if errors.Is(err, link.ErrDown) {
@@ -165,7 +165,7 @@ func (rl *relay) sendViaThirdParties(ctx context.Context, o lateStatement, attem
 		}
 		if err != nil || a.Code != "" {
 			rl.log.Info("relaying returned no receipt", "peer", o.to, "by", by, "id", o.id.Short(),
-				"why", failureText(a, err))
+				"why", describeOfferFailure(a, err))
 		}
 		if asked++; asked == partiesPerAttempt || ctx.Err() != nil {
 			return
@@ -173,9 +173,9 @@ func (rl *relay) sendViaThirdParties(ctx context.Context, o lateStatement, attem
 	}
 }
 
-// timeoutVia returns how long to wait for a third party. Envelopes are large, so a narrow line is
-// given the time for one only if the direct line is down.
-func (rl *relay) timeoutVia(by, to hotline.Party) time.Duration {
+// timeoutViaParty returns how long to wait for a third party to relay a statement. Envelopes are
+// large, so the time to transfer them over a narrow line is added only if the direct line is down.
+func (rl *relay) timeoutViaParty(by, to hotline.Party) time.Duration {
 	if !rl.line.Down(to) {
 		return relayTimeout
 	}
@@ -183,9 +183,9 @@ func (rl *relay) timeoutVia(by, to hotline.Party) time.Duration {
 	return relayTimeout + needs
 }
 
-// advises reports whether p is an adviser. An adviser must not learn who writes to whom, so it is
-// asked to relay nothing, and it takes no passed-on statement.
-func (rl *relay) advises(p hotline.Party) (is bool) {
+// isAdviser reports whether the convention lists p as an adviser. An adviser must not learn who
+// writes to whom, so we never ask it to relay, and never tell it that we relayed an envelope.
+func (rl *relay) isAdviser(p hotline.Party) (is bool) {
 	rl.store.View(func(s *ledger.State) {
 		c := s.Convention(rl.now())
 		is = c != nil && c.Advises(p)
@@ -193,8 +193,9 @@ func (rl *relay) advises(p hotline.Party) (is bool) {
 	return is
 }
 
-// supportsKind reports whether the convention in force at time t has statements of kind k.
-func supportsKind(st *store.Store, t hotline.Time, k hotline.Kind) (has bool) {
+// conventionSupportsKind reports whether the convention in force at time t has statements of kind
+// k.
+func conventionSupportsKind(st *store.Store, t hotline.Time, k hotline.Kind) (has bool) {
 	st.View(func(s *ledger.State) {
 		c := s.Convention(t)
 		has = c != nil && c.Suite >= k.Rules().Suite
@@ -250,14 +251,14 @@ func (rl *relay) Carry(ctx context.Context, from hotline.Party, q *link.Question
 	case !rl.rate.allow(from):
 		return answer(hotline.Refuse(hotline.CodeBusy, "too many envelopes to pass on: send this one again later"))
 	}
-	a, err := rl.forward(ctx, h, q.Envelope)
+	a, err := rl.forwardEnvelope(ctx, h, q.Envelope)
 	code := hotline.CodeNoReceipt
 	if err == nil {
 		code = a.Code
 	}
 	rl.log.Info("an envelope was passed on", "from", from, "to", h.To, "code", code)
-	if q.Statement != nil && supportsKind(rl.store, rl.now(), hotline.KindPassedOn) {
-		rl.passages.add(passage{from,
+	if q.Statement != nil && conventionSupportsKind(rl.store, rl.now(), hotline.KindPassedOn) {
+		rl.passages.enqueueConfirmation(relayedEnvelope{from,
 			hotline.PassedOn{To: h.To, Statement: *q.Statement, Envelope: sha256.Sum256(q.Envelope), Code: code}})
 	}
 	if err != nil || a.Code == hotline.CodeNeed {
@@ -270,8 +271,8 @@ func (rl *relay) Carry(ctx context.Context, from hotline.Party, q *link.Question
 // the precedence that an envelope claims, and our own warnings need the same slots.
 const maxForwardedFlash = hotline.FlashInFlight / 2
 
-// forward sends another party's envelope to its addressee and returns the answer.
-func (rl *relay) forward(ctx context.Context, h *hotline.EnvelopeHead, raw []byte) (*link.Answer, error) {
+// forwardEnvelope sends another party's envelope to its addressee and returns the answer.
+func (rl *relay) forwardEnvelope(ctx context.Context, h *hotline.EnvelopeHead, raw []byte) (*link.Answer, error) {
 	flash := false
 	if h.Precedence == hotline.Flash {
 		select {

@@ -46,7 +46,8 @@ func Restore(cfg *config.Config, dir string, passphrase []byte, log *slog.Logger
 	if err := requireEmptyDir(cfg.Data); err != nil {
 		return nil, err
 	}
-	if err := kept.writeTo(cfg.Data, raftServerByName(docs.Directory(hotline.Party(cfg.Party)), cfg.Node), log); err != nil {
+	if err := kept.writeTo(cfg.Data, raftServerByName(docs.Directory(hotline.Party(cfg.Party)), cfg.Node),
+		log); err != nil {
 		return nil, fmt.Errorf("restore: %w", err)
 	}
 	return kept.manifest, nil
@@ -60,14 +61,15 @@ func openBackupForNode(cfg *config.Config, docs *ceremony.Documents, dir string,
 	if err != nil {
 		return nil, err
 	}
-	kept, err := openBackup(dir, backupSigner(dir, docs, own), docs.Conventions[0].ID,
+	kept, err := openBackup(dir, findBackupSigningDirectory(dir, docs, own), docs.Conventions[0].ID,
 		func(sealed []byte) (b []byte, err error) {
 			err = k.Group.Unseal(own.Sealing.ID(), func(key *keys.SealingPrivate) (err error) {
 				b, err = key.Open(desks.WaitingInfo, sealed)
 				return err
 			})
 			if errors.Is(err, keys.ErrOpen) {
-				// The key was destroyed or lost. Restoring the log matters more than the drafts.
+				// The backup's sealing key was destroyed or lost. Go on without the triage queue
+				// and drafts, because the log matters more.
 				log.Warn("triage queue and drafts of the backup are left out: no sealing key of this node opens them")
 				return nil, nil
 			}
@@ -88,7 +90,7 @@ func requireEmptyDir(data string) error {
 	return nil
 }
 
-// raftServerByName returns the member of the group with this name, which d must list.
+// raftServerByName returns the Raft member for the named node, which the directory must list.
 func raftServerByName(d *hotline.SignedDirectory, name string) replica.Server {
 	return replica.Server{ID: name, Address: d.Node(name).Addr}
 }
@@ -107,7 +109,7 @@ func ConfirmWithoutPeers(cfg *config.Config) error {
 	return err
 }
 
-// openedBackup is a verified backup. Without manifest and archive it is the start of an empty log.
+// openedBackup is a verified backup. If manifest and archive are nil, it stands for an empty log.
 type openedBackup struct {
 	manifest *hotline.Backup
 	archive  *tlog.Archive
@@ -144,16 +146,16 @@ func openBackup(dir string, own *hotline.SignedDirectory, convention hotline.ID,
 	if c != b.manifest.Checkpoint() {
 		return nil, fmt.Errorf("%s: size or root differs from the manifest", hotline.BackupCheckpoint)
 	}
-	if err := b.openState(dir, open); err != nil {
+	if err := b.loadAndVerifyState(dir, open); err != nil {
 		return nil, fmt.Errorf("%s: %w", hotline.BackupState, err)
 	}
 	if _, err := ceremony.LoadDocuments(filepath.Join(dir, hotline.BackupDocuments), convention); err != nil {
 		return nil, fmt.Errorf("%s: %w", hotline.BackupDocuments, err)
 	}
-	return b, b.openEntries(dir)
+	return b, b.loadAndVerifyEntries(dir)
 }
 
-func (b *openedBackup) openState(dir string, open func([]byte) ([]byte, error)) (err error) {
+func (b *openedBackup) loadAndVerifyState(dir string, open func([]byte) ([]byte, error)) (err error) {
 	if b.state, err = ceremony.ReadFile(filepath.Join(dir, hotline.BackupState), hotline.MaxBackupState); err != nil {
 		return err
 	}
@@ -175,8 +177,8 @@ func (b *openedBackup) openState(dir string, open func([]byte) ([]byte, error)) 
 	return nil
 }
 
-// openEntries reads each entry and compares the root of the tree with the manifest.
-func (b *openedBackup) openEntries(dir string) (err error) {
+// loadAndVerifyEntries reads each entry and compares the root of the tree with the manifest.
+func (b *openedBackup) loadAndVerifyEntries(dir string) (err error) {
 	if b.archive, err = tlog.OpenArchive(os.DirFS(dir), b.manifest.Size); err != nil {
 		return err
 	}
@@ -235,9 +237,11 @@ func renameDurably(from, to string) error {
 	return keys.SyncDir(filepath.Dir(to))
 }
 
-// backupSigner returns the directory, of the same generation as own, whose log key signed the
-// backup in dir. If there is none it returns own, and verifying the backup then reports the fault.
-func backupSigner(dir string, docs *ceremony.Documents, own *hotline.SignedDirectory) *hotline.SignedDirectory {
+// findBackupSigningDirectory returns our directory whose log key signed the backup in dir,
+// searching only the generation of own. If there is none it returns own, and verifying the backup
+// then reports the fault.
+func findBackupSigningDirectory(dir string, docs *ceremony.Documents,
+	own *hotline.SignedDirectory) *hotline.SignedDirectory {
 	raw, err := ceremony.ReadFile(filepath.Join(dir, hotline.BackupManifest), hotline.MaxBackupManifest)
 	if err != nil {
 		return own

@@ -37,18 +37,19 @@ func (n *Node) routeGroupRequest(ctx context.Context, a *group.Request) *group.R
 			return group.Refusal(err)
 		}
 		if !n.group.LeaderReady.Await(ctx) {
-			return group.Refusal(group.Outcome(replica.ErrNoLeader)) // nothing was proposed
+			// the command was not proposed, so the caller can safely retry
+			return group.Refusal(group.CodedError(replica.ErrNoLeader))
 		}
 	}
 	switch {
 	case a.Command != nil:
-		return n.commands.handle(ctx, a)
+		return n.commands.handleCommand(ctx, a)
 	case a.Deliver != nil:
 		c := a.Parsed
 		if c == nil {
 			c = newReceiveCommand(a.Deliver)
 		}
-		return n.peers.receiver.commit(ctx, a.From, c)
+		return n.peers.receiver.commitStatement(ctx, a.From, c)
 	case len(a.Clock) > 0:
 		return &group.Reply{Nonce: a.Clock, Time: n.now()}
 	case a.History != nil:
@@ -65,7 +66,7 @@ func (n *Node) routeGroupRequest(ctx context.Context, a *group.Request) *group.R
 		return &group.Reply{Cosigned: n.local.collector.Newest()}
 	case a.Size:
 		if !n.group.CaughtUp.Await(ctx) {
-			return group.Refusal(group.Outcome(replica.ErrNoLeader))
+			return group.Refusal(group.CodedError(replica.ErrNoLeader))
 		}
 		t := &group.Reply{}
 		n.store.View(func(s *ledger.State) { t.Index = s.Size() })
@@ -91,7 +92,7 @@ func (n *Node) routeEffects(list []ledger.Effect) {
 		n.roster.Update()
 	}
 	if n.group.Leading.Load() {
-		n.leader.enqueue(list)
+		n.leader.enqueueEffects(list)
 	}
 }
 
@@ -125,7 +126,7 @@ func (n *Node) Document(ctx context.Context, from hotline.Party, raw []byte) *li
 
 // Deliver commits a peer's statement and answers with the receipt. It implements link.Host.
 func (n *Node) Deliver(ctx context.Context, from hotline.Party, _ string, d *link.Delivery) *link.Answer {
-	return n.peers.receiver.deliver(ctx, from, string(from), d)
+	return n.peers.receiver.handleDelivery(ctx, from, string(from), d)
 }
 
 // Carry accepts an envelope addressed to us, or forwards it to its addressee. It implements

@@ -26,8 +26,9 @@ import (
 
 // localServices are the components that serve the party's own people and check its own log.
 type localServices struct {
-	watchers  *desks.Watchers
-	channels  *page.Pager // opened early, so that a missing secret refuses the start
+	watchers *desks.Watchers
+	// opened early, so that the node fails to start if a channel's secret is missing
+	channels  *page.Pager
 	pager     *pager.Pager
 	sensors   sensors.Follower
 	witness   witness.Witness
@@ -54,7 +55,7 @@ func (n *Node) openServices() error {
 		LastPass: store.OpenNumber(filepath.Join(n.cfg.Data, "scrubbed")), ScrubFiles: n.peers.files.Scrub}
 	n.initReadiness(party)
 	n.initDesks(party)
-	if err := n.openWitnessing(party); err != nil {
+	if err := n.openWitnessServices(party); err != nil {
 		return err
 	}
 	n.local.sensors = sensors.Follower{Config: n.cfg, Store: n.store, Log: n.log, Now: n.opt.Now,
@@ -91,7 +92,7 @@ func (n *Node) initReadiness(party hotline.Party) {
 		Up: n.metrics.nodeUp,
 		Ask: func(ctx context.Context, node string) ([]byte, bool) {
 			reply := n.group.AskNode(ctx, node, &group.Request{Report: true})
-			return reply.Report, !group.Transient(reply.Err())
+			return reply.Report, !group.IsTransient(reply.Err())
 		}}
 	n.local.checker = readiness.Checker{Party: party, Node: n.cfg.Node, Store: n.store, Log: n.log, Now: n.now,
 		Member: n.group.Member, Poller: &n.local.poller, Self: n.readinessReport, Directory: n.docs.NewestOwnDirectory,
@@ -100,11 +101,11 @@ func (n *Node) initReadiness(party hotline.Party) {
 		}}
 }
 
-func (n *Node) openWitnessing(party hotline.Party) error {
+func (n *Node) openWitnessServices(party hotline.Party) error {
 	n.local.witness = witness.Witness{Party: party, Store: n.store, Log: n.log, Now: n.now, MaySign: n.heads.MaySign,
-		Verify: n.commands.verify, Commit: n.commitViaLeader, Propose: n.group.Ensure,
+		Verify: n.commands.verify, Commit: n.commitViaLeader, Propose: n.group.EnsureApplied,
 		Signers: func() []keys.Signer {
-			d := n.docs.Own()
+			d := n.docs.OwnDirectory()
 			return []keys.Signer{n.keys.Signer(keys.PurposeWitness, d.Witness),
 				n.keys.Signer(keys.PurposeWitnessPQ, d.WitnessPQ)}
 		}}
@@ -125,11 +126,11 @@ func (n *Node) openWitnessing(party hotline.Party) error {
 }
 
 func (n *Node) initDesks(party hotline.Party) {
-	n.local.desks = desks.Dispatcher{Now: n.now, CatchUp: n.catchUp,
+	n.local.desks = desks.Dispatcher{Now: n.now, CatchUp: n.catchUpWithLeader,
 		Reader: &desks.Reader{Store: n.store, Now: n.now, OpenBody: n.keys.OpenStatement,
 			CacheKey:        n.keys.CacheKey,
 			Receipt:         n.peers.prover.signReceipt,
-			RecordsPassages: func() bool { return supportsKind(n.store, n.now(), hotline.KindPassedOn) },
+			RecordsPassages: func() bool { return conventionSupportsKind(n.store, n.now(), hotline.KindPassedOn) },
 			Tender: func(i uint64) ([]byte, error) {
 				p, err := n.peers.prover.signTender(i)
 				if err != nil {
@@ -148,13 +149,15 @@ func (n *Node) initDesks(party hotline.Party) {
 		Status: &desks.Status{Party: party, Node: n.cfg.Node, Store: n.store, Now: n.now, Member: n.group.Member,
 			Ready: n.Ready, Cosigned: n.local.cosigned.View, Lines: n.lineStatus, PeerView: n.peers.lines.peerView,
 			Peers: func() []link.Peer { return n.roster.Get().Peers }, Endpoint: n.peers.endpoint},
-		Admin: &desks.Admin{Import: n.Import, Commit: n.commitViaLeader, CatchUp: n.catchUp,
+		Admin: &desks.Admin{Import: n.Import, Commit: n.commitViaLeader, CatchUp: n.catchUpWithLeader,
 			Reports: n.local.poller.Reports},
 		Exporter: &desks.Exporter{Store: n.store, Heads: &n.local.cosigned, MaySign: n.heads.MaySign,
 			LogKey:     n.keys.LogKey,
-			Checkpoint: n.peers.prover.signCheckpoint, CheckRoot: n.peers.prover.checkRoot, Directory: n.docs.OwnDirectoryInState},
-		Events:    &desks.Events{Watchers: n.local.watchers, Store: n.store, Now: n.now, Substitutes: n.substituteOfficers},
-		Envelopes: desks.Envelopes{Outgoing: n.peers.envelopes.export, Incoming: n.peers.envelopes.Import},
+			Checkpoint: n.peers.prover.signCheckpoint, CheckRoot: n.peers.prover.checkRootOnDisk,
+			Directory: n.docs.OwnDirectoryInState},
+		Events: &desks.Events{Watchers: n.local.watchers, Store: n.store, Now: n.now,
+			Substitutes: n.substituteOfficers},
+		Envelopes: desks.Envelopes{Outgoing: n.peers.envelopes.serveOutgoing, Incoming: n.peers.envelopes.Import},
 		Files:     desks.Files{Upload: n.peers.files.Upload, Download: n.peers.files.Read, List: n.peers.files.List},
 	}
 }
@@ -174,7 +177,7 @@ func (n *Node) substituteOfficers(duty hotline.Duty, targets []string) []string 
 
 // Checkpoint cosigns a checkpoint of a peer's log.
 func (n *Node) Checkpoint(ctx context.Context, from hotline.Party, raw []byte) *link.Answer {
-	if !n.keys.Witnesses() {
+	if !n.keys.HasWitnessKeys() {
 		return &link.Answer{Code: hotline.CodeDenied, Text: "this node holds no witness keys", Time: n.now()}
 	}
 	lines, err := n.local.witness.Cosign(ctx, from, raw)
@@ -187,7 +190,7 @@ func (n *Node) Checkpoint(ctx context.Context, from hotline.Party, raw []byte) *
 	a := &link.Answer{Code: t.Code, Text: t.Text, Cosignature: lines, Time: n.now()}
 	switch t.Code {
 	case hotline.CodeNeed:
-		a.Need = newestDocuments(n.store, from, t)
+		a.Need = newDocumentRequest(n.store, from, t)
 	case hotline.CodeConflict:
 		n.store.View(func(s *ledger.State) { a.Head = witness.PeerHead(s, from) })
 	case hotline.CodeInconsistent:
@@ -198,7 +201,9 @@ func (n *Node) Checkpoint(ctx context.Context, from hotline.Party, raw []byte) *
 
 // LookAtSensors describes the newest lines of each sensor's file, by sensor name. If a file cannot
 // be read, its description is the error.
-func LookAtSensors(cfg *config.Config) (map[string]string, error) { return sensors.Sample(cfg) }
+func LookAtSensors(cfg *config.Config) (map[string]string, error) {
+	return sensors.DescribeNewestLines(cfg)
+}
 
 // CheckSensors reports whether the configured sensors' files and tables can be opened.
 func CheckSensors(cfg *config.Config) error { return sensors.Check(cfg) }

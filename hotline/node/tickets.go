@@ -20,10 +20,11 @@ type ticketIndex struct {
 	openBody func(*hotline.Statement) (blind [32]byte, body []byte, err error)
 	propose  func(context.Context, *ledger.Command) *group.Reply
 
-	// guards the fields below; a channel, because it is held during commits
+	// lock guards the fields below. It is a channel so that a request can stop waiting while
+	// another holds it during a commit.
 	lock    chan struct{}
 	entries map[ticketID]uint64 // the log index of each ticket's first detection
-	indexed uint64              // the detections below this log index are in entries
+	indexed uint64              // all detections below this log index have been indexed
 }
 
 // ticketID identifies a ticket. The status is part of it, so that an exercise cannot suppress an
@@ -33,9 +34,9 @@ type ticketID struct {
 	hash   [32]byte
 }
 
-// proposeOnce proposes a detection, unless the log has one with the same ticket. Then the reply
-// names that entry.
-func (x *ticketIndex) proposeOnce(ctx context.Context, c *ledger.Command) *group.Reply {
+// proposeIfTicketNew proposes a detection, unless the log has one with the same ticket. Then the
+// reply names that entry.
+func (x *ticketIndex) proposeIfTicketNew(ctx context.Context, c *ledger.Command) *group.Reply {
 	st, err := c.ParseStatement()
 	if err != nil {
 		return group.Refusal(err)
@@ -48,9 +49,9 @@ func (x *ticketIndex) proposeOnce(ctx context.Context, c *ledger.Command) *group
 	case x.lock <- struct{}{}:
 		defer func() { <-x.lock }()
 	case <-ctx.Done():
-		return group.Refusal(group.Outcome(ctx.Err()))
+		return group.Refusal(group.CodedError(ctx.Err()))
 	}
-	if t := x.find(ctx, id); t != nil {
+	if t := x.replyForKnownTicket(ctx, id); t != nil {
 		return t
 	}
 	// An earlier attempt may have timed out and still be on its way through Raft. Once a later
@@ -58,14 +59,15 @@ func (x *ticketIndex) proposeOnce(ctx context.Context, c *ledger.Command) *group
 	if t := x.propose(ctx, &ledger.Command{Type: ledger.Tick}); t.Code != "" {
 		return t
 	}
-	if t := x.find(ctx, id); t != nil {
+	if t := x.replyForKnownTicket(ctx, id); t != nil {
 		return t
 	}
 	return x.propose(ctx, c)
 }
 
-// find returns the reply for a ticket that is in the log, a refusal, or nil if the ticket is new.
-func (x *ticketIndex) find(ctx context.Context, id ticketID) *group.Reply {
+// replyForKnownTicket returns the reply for a ticket that is in the log, a refusal, or nil if the
+// ticket is new.
+func (x *ticketIndex) replyForKnownTicket(ctx context.Context, id ticketID) *group.Reply {
 	if err := x.indexNewDetections(ctx); err != nil {
 		return group.Refusal(err)
 	}
@@ -75,8 +77,8 @@ func (x *ticketIndex) find(ctx context.Context, id ticketID) *group.Reply {
 	return nil
 }
 
-// indexNewDetections adds the detections that were logged since the last call. If ctx ends first,
-// the next call continues there.
+// indexNewDetections indexes the tickets of the detections that were logged since the last call. If
+// ctx ends first, the next call resumes where this one stopped.
 func (x *ticketIndex) indexNewDetections(ctx context.Context) error {
 	if err := x.store.Complete(); err != nil {
 		return hotline.Refuse(hotline.CodeBusy, "%v: try again", err)
@@ -110,7 +112,8 @@ func (x *ticketIndex) indexNewDetections(ctx context.Context) error {
 	return nil
 }
 
-// ticketOf returns the ticket of a detection. One whose sealing key was destroyed has none.
+// ticketOf returns the ticket in a detection's sealed body. ok is false if there is none, or if the
+// body cannot be decrypted because its key was destroyed.
 func (x *ticketIndex) ticketOf(st *hotline.Statement) (id ticketID, ok bool) {
 	if st.Header.Kind != hotline.KindDetection {
 		return id, false

@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// memoryLimit is the Go runtime's soft memory limit while the live heap is below half of it. A node
-// with hundreds of open lines reaches it, and then collects garbage more often.
+// memoryLimit is the least soft memory limit of the Go runtime; the limit grows to twice the live
+// heap. A node with hundreds of open lines reaches the limit, and then collects garbage more often.
 const memoryLimit = 92 << 20
 
 // A node uses one CPU while its load is below lowLoad, and all of them above highLoad. With
@@ -20,9 +20,9 @@ const (
 	highLoad = 0.75
 )
 
-// Tune adjusts the memory limit and GOMAXPROCS of a process with an open node after each garbage
-// collection. It first releases the memory used at startup, when decrypting a key file takes 64
-// MiB. The environment variables GOMEMLIMIT and GOMAXPROCS take precedence.
+// Tune makes the process adjust its memory limit and GOMAXPROCS after each garbage collection. Call
+// it once the node is open: it first releases the 64 MiB that decrypting a key file takes. The
+// environment variables GOMEMLIMIT and GOMAXPROCS take precedence.
 func Tune() {
 	debug.FreeOSMemory()
 	// The pointer is unreachable, so the cleanup runs after the next collection.
@@ -32,7 +32,7 @@ func Tune() {
 // cpuSample is the CPU time that the process had used at some point.
 type cpuSample struct {
 	at   time.Time
-	busy float64 // busy time, in seconds
+	busy float64 // CPU time used so far, in seconds
 }
 
 func sampleCPU() cpuSample {

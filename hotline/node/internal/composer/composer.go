@@ -28,14 +28,15 @@ type Composer struct {
 	Now   func() hotline.Time
 }
 
-// Compose submits the statement of a kind that an entry calls for, if it is still due.
+// Compose builds, signs and submits the group's statement of the given kind that a log entry has
+// caused, if the ledger still asks for it.
 func (c *Composer) Compose(ctx context.Context, entry uint64, kind hotline.Kind) {
 	var a *ledger.Ask
 	c.Store.View(func(s *ledger.State) { a = s.Ask(entry, kind, c.Now()) })
 	if a == nil {
-		return // already made, obsolete because an officer was faster, or its outbox is full
+		return // the statement exists, an officer has made it obsolete, or the outbox is full
 	}
-	h, body, err := c.build(a)
+	h, body, err := c.buildHeaderAndBody(a)
 	if err != nil {
 		c.Log.Error("a statement of the group cannot be built yet", "kind", a.Kind, "cause", a.Cause, "why", err)
 		return
@@ -51,7 +52,7 @@ func (c *Composer) Submit(ctx context.Context, h hotline.Header, body hotline.Bo
 		return
 	}
 	err = c.Group.ProposeWithRetry(ctx, &ledger.Command{Type: ledger.Submit, Statement: raw})
-	if d := c.Docs.Own(); err != nil && ctx.Err() == nil && d.ServiceID() != h.Authors[0] {
+	if d := c.Docs.OwnDirectory(); err != nil && ctx.Err() == nil && d.ServiceID() != h.Authors[0] {
 		// The service key was replaced between the signature and the commit.
 		h.Authors, h.Directory = []keys.ID{d.ServiceID()}, d.Number
 		c.Submit(ctx, h, body)
@@ -77,7 +78,8 @@ func (c *Composer) Header(kind hotline.Kind) (h hotline.Header) {
 	c.Store.View(func(s *ledger.State) {
 		h = hotline.Header{Kind: kind, Status: hotline.Actual, Precedence: hotline.Routine,
 			TLP: hotline.TLPAmber, From: s.Self(),
-			Authors: []keys.ID{c.Docs.OwnDirectoryInState(s).ServiceID()}, Convention: s.ConventionID(), Issued: c.Now()}
+			Authors: []keys.ID{c.Docs.OwnDirectoryInState(s).ServiceID()}, Convention: s.ConventionID(),
+			Issued: c.Now()}
 		if v := s.Convention(c.Now()); v != nil {
 			h.ConventionVersion = v.Version
 		}
@@ -88,7 +90,7 @@ func (c *Composer) Header(kind hotline.Kind) (h hotline.Header) {
 	return h
 }
 
-func (c *Composer) build(a *ledger.Ask) (hotline.Header, hotline.Body, error) {
+func (c *Composer) buildHeaderAndBody(a *ledger.Ask) (hotline.Header, hotline.Body, error) {
 	h := c.Header(a.Kind)
 	h.Status, h.Precedence, h.To, h.Case, h.Cause, h.Reason = a.Status, a.Precedence, a.To, a.Case, a.Cause+1, a.Reason
 	h.Seats = a.Seat
@@ -109,7 +111,8 @@ func (c *Composer) build(a *ledger.Ask) (hotline.Header, hotline.Body, error) {
 		if err != nil {
 			return h, nil, err
 		}
-		h.TLP = assessment.Header.TLP // the receivers read the assessment under the alert's label
+		// the alert carries the assessment, so it needs the same TLP label
+		h.TLP = assessment.Header.TLP
 	}
 	return h, body, err
 }

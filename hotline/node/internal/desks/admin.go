@@ -37,6 +37,7 @@ func (a *Admin) suspendOfficer(ctx context.Context, who *desk.Officer, name stri
 	if err := a.Commit(ctx, &ledger.Command{Type: ledger.Suspend, Key: name, By: who.Name}); err != nil {
 		return err
 	}
-	_ = a.CatchUp(ctx) // so that the officer is disconnected here before we confirm
+	// Wait until this node has applied the suspension and disconnected the officer.
+	_ = a.CatchUp(ctx)
 	return send(&desk.Reply{})
 }

@@ -16,8 +16,9 @@ import (
 // WaitingInfo is the encryption context for the triage queue and drafts in a backup.
 var WaitingInfo = []byte(hotline.DomainBackup + "/waiting")
 
-// backup streams a backup while the node runs: the entries, then the state, then the signatures.
-func (ex *Exporter) backup(r *desk.BackupRequest, send sendFunc) error {
+// streamBackup streams a backup while the node runs: the entries, then the state, then the
+// signatures.
+func (ex *Exporter) streamBackup(r *desk.BackupRequest, send sendFunc) error {
 	b, state, err := ex.captureBackup()
 	if err != nil {
 		return err

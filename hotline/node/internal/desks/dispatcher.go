@@ -53,11 +53,11 @@ func (d *Dispatcher) Handle(ctx context.Context, who desk.Officer, r *desk.Reque
 	}
 	behind := d.CatchUp(ctx)
 	if behind != nil && r.Events != nil {
-		return behind // a node that is cut off cannot tell where the log ends
+		return behind // a node that lags cannot tell whether there are newer events
 	}
 	err := d.dispatch(ctx, &who, r, send)
 	if behind != nil && hotline.CodeOf(err) == hotline.CodeNotFound {
-		return behind // this node may lag, so another may have the item
+		return behind // this node lags, so another node may have the requested item
 	}
 	return err
 }
@@ -66,7 +66,7 @@ func (d *Dispatcher) Handle(ctx context.Context, who desk.Officer, r *desk.Reque
 func (d *Dispatcher) dispatch(ctx context.Context, who *desk.Officer, r *desk.Request, send sendFunc) error {
 	switch {
 	case r.Status != nil:
-		return send(&desk.Reply{Status: d.Status.view()})
+		return send(&desk.Reply{Status: d.Status.buildView()})
 	case r.Duties != nil:
 		return d.Status.listDuties(r.Duties, send)
 	case r.Paths != nil:
@@ -76,7 +76,7 @@ func (d *Dispatcher) dispatch(ctx context.Context, who *desk.Officer, r *desk.Re
 	case r.Build != nil:
 		return send(&desk.Reply{Build: new(hotline.ThisBuild())})
 	case r.Watch != nil:
-		return d.Events.watch(ctx, who, send)
+		return d.Events.streamLiveEvents(ctx, who, send)
 	case r.Events != nil:
 		return d.Events.listEvents(ctx, who, r.Events, send)
 	case r.Inbox != nil:
@@ -84,7 +84,7 @@ func (d *Dispatcher) dispatch(ctx context.Context, who *desk.Officer, r *desk.Re
 	case r.Show != nil:
 		return d.Reader.showStatement(who, r.Show, send)
 	case r.Bodies != nil:
-		return d.Reader.listBodies(ctx, r.Bodies, send)
+		return d.Reader.listDecryptedBodies(ctx, r.Bodies, send)
 	case r.CacheKey != nil:
 		return d.Reader.sendCacheKey(who, send)
 	case r.Documents != nil:
@@ -96,9 +96,9 @@ func (d *Dispatcher) dispatch(ctx context.Context, who *desk.Officer, r *desk.Re
 	case r.Ladder != nil:
 		return d.Reader.showLadder(r.Ladder, send)
 	case r.Submit != nil:
-		return d.Submitter.submit(ctx, r.Submit, send)
+		return d.Submitter.submitStatement(ctx, r.Submit, send)
 	case r.Draft != nil:
-		return d.Submitter.commit(ctx, &ledger.Command{Type: ledger.Draft, Statement: r.Draft.Statement}, send)
+		return d.Submitter.commitAndReply(ctx, &ledger.Command{Type: ledger.Draft, Statement: r.Draft.Statement}, send)
 	case r.Withdraw != nil:
 		return d.Submitter.withdrawDraft(ctx, who, r.Withdraw.ID, send)
 	case r.Hits != nil:
@@ -112,7 +112,7 @@ func (d *Dispatcher) dispatch(ctx context.Context, who *desk.Officer, r *desk.Re
 	case r.Export != nil:
 		return d.Exporter.export(ctx, r.Export, send)
 	case r.Backup != nil:
-		return d.Exporter.backup(r.Backup, send)
+		return d.Exporter.streamBackup(r.Backup, send)
 	case r.Proof != nil:
 		return d.Exporter.sendProof(r.Proof, send)
 	case r.Keep != nil:

@@ -16,8 +16,8 @@ import (
 const (
 	// maxEvents limits the events in one reply, so that it fits a message.
 	maxEvents = 128
-	// eventsWait is how long a request may wait for an event, or search a log of line tests for
-	// one. It is well below the time after which a desk gives up on a node.
+	// eventsWait limits how long a request waits for an event, or searches entries that yield none.
+	// It is well below the timeout after which a desk gives up on a node.
 	eventsWait = 4 * time.Second
 )
 
@@ -35,8 +35,8 @@ func (c cursor) String() string {
 	return fmt.Sprintf("%s.%d.%d.%s", c.party, c.generation, c.index, c.hash)
 }
 
-// at returns the cursor of an entry in the same log.
-func (c cursor) at(index uint64, entry []byte) cursor {
+// withEntry returns the cursor of an entry in the same log.
+func (c cursor) withEntry(index uint64, entry []byte) cursor {
 	leaf := tlog.LeafHash(entry)
 	return cursor{c.party, c.generation, index, fmt.Sprintf("%x", leaf[:4])}
 }
@@ -44,7 +44,7 @@ func (c cursor) at(index uint64, entry []byte) cursor {
 func parseCursor(text string) (c cursor, err error) {
 	if parts := strings.Split(text, "."); len(parts) == 4 {
 		c.party, c.hash = hotline.Party(parts[0]), parts[3]
-		// A part that is no number shows in the comparison below.
+		// Parse errors are ignored: a bad number fails the round-trip comparison below.
 		c.generation, _ = strconv.ParseUint(parts[1], 10, 64)
 		c.index, _ = strconv.ParseUint(parts[2], 10, 64)
 	}
@@ -65,7 +65,7 @@ func (ev *Events) listEvents(ctx context.Context, who *desk.Officer, r *desk.Eve
 	if log.generation == 0 {
 		return hotline.Refuse(hotline.CodeBusy, "the log has not begun yet: ask again")
 	}
-	next, err := ev.indexAfter(log, r.After)
+	next, err := ev.indexAfterCursor(log, r.After)
 	if err != nil {
 		return err
 	}
@@ -78,11 +78,11 @@ func (ev *Events) listEvents(ctx context.Context, who *desk.Officer, r *desk.Eve
 			if err != nil {
 				return err
 			}
-			e, err := ev.eventOfEntry(who, raw)
+			e, err := ev.eventForEntry(who, raw)
 			if err != nil {
 				return err
 			}
-			v.Next = log.at(next, raw).String()
+			v.Next = log.withEntry(next, raw).String()
 			if e != nil {
 				e.Index, e.Cursor = next, v.Next
 				v.Events = append(v.Events, *e)
@@ -97,9 +97,10 @@ func (ev *Events) listEvents(ctx context.Context, who *desk.Officer, r *desk.Eve
 	}
 }
 
-// indexAfter returns the index of the first entry after a cursor. A closed generation cannot be
-// read here, so its cursors lead to the start of the log, whose first event says so.
-func (ev *Events) indexAfter(log cursor, text string) (uint64, error) {
+// indexAfterCursor returns the index of the first entry after a cursor. This node cannot read
+// earlier generations of the log, so a cursor from one yields index 0, whose event announces the
+// new generation.
+func (ev *Events) indexAfterCursor(log cursor, text string) (uint64, error) {
 	if text == "" {
 		return 0, nil
 	}
@@ -114,7 +115,7 @@ func (ev *Events) indexAfter(log cursor, text string) (uint64, error) {
 		return 0, nil
 	case c.generation == log.generation && c.index < ev.Store.Size():
 		raw, err := ev.Store.Entry(c.index)
-		if err != nil || log.at(c.index, raw) == c {
+		if err != nil || log.withEntry(c.index, raw) == c {
 			return c.index + 1, err
 		}
 	}
@@ -122,8 +123,8 @@ func (ev *Events) indexAfter(log cursor, text string) (uint64, error) {
 		"the log has no entry %s: it was restored from an older backup, or the cursor is of another convention", c)
 }
 
-// eventOfEntry returns the event of a log entry, or nil if it has none that the officer may see.
-func (ev *Events) eventOfEntry(who *desk.Officer, raw []byte) (*desk.Event, error) {
+// eventForEntry returns the event of a log entry, or nil if it has none that the officer may see.
+func (ev *Events) eventForEntry(who *desk.Officer, raw []byte) (*desk.Event, error) {
 	entry, content, err := hotline.DecodeEntry(raw)
 	if err != nil {
 		return nil, err
@@ -136,7 +137,7 @@ func (ev *Events) eventOfEntry(who *desk.Officer, raw []byte) (*desk.Event, erro
 		st, err = hotline.Parse(c.Statement)
 	case *hotline.Received:
 		if c.Code != "" {
-			return nil, nil // our reject follows, as a statement
+			return nil, nil // a rejected statement has no event; our reject statement will have one
 		}
 		e.Type = desk.EventReceived
 		st, err = hotline.Parse(c.Statement)
@@ -152,9 +153,9 @@ func (ev *Events) eventOfEntry(who *desk.Officer, raw []byte) (*desk.Event, erro
 		}
 		e.Type, e.Duty, e.Peer, e.Due, e.Case = desk.EventDue, c.Duty, c.Peer, c.Due, entry.Scope.Case
 		e.Overdue, e.Office, e.Targets, e.Seat = c.Overdue, c.Office, c.Targets, c.Seat
-		st, err = ev.findSubject(c.Subject)
+		st, err = ev.findOpeningStatement(c.Subject)
 	case *hotline.Document:
-		return publishedEvent(entry.Time, c.Raw)
+		return documentPublishedEvent(entry.Time, c.Raw)
 	case *hotline.Genesis:
 		if c.Generation == 1 {
 			return nil, nil
@@ -172,11 +173,12 @@ func (ev *Events) eventOfEntry(who *desk.Officer, raw []byte) (*desk.Event, erro
 		return nil, nil
 	}
 	if !who.MaySee(st) {
-		// A reader must learn that a statement within its ceiling is no longer in force.
+		// A retraction above the reader's ceiling may still concern a statement that the reader has
+		// seen, and the reader must learn of that.
 		if h.Kind != hotline.KindRetract || e.Type != desk.EventReceived && e.Type != desk.EventAccepted {
 			return nil, nil
 		}
-		if of, err := ev.findSubject(*h.Re); of == nil || of.Header.From != h.From || !who.MaySee(of) {
+		if of, err := ev.findOpeningStatement(*h.Re); of == nil || of.Header.From != h.From || !who.MaySee(of) {
 			return nil, err
 		}
 	}
@@ -188,8 +190,8 @@ func (ev *Events) eventOfEntry(who *desk.Officer, raw []byte) (*desk.Event, erro
 	return e, nil
 }
 
-// findSubject returns the statement that opened a duty, or nil if no statement did.
-func (ev *Events) findSubject(id hotline.ID) (*hotline.Statement, error) {
+// findOpeningStatement returns the statement that opened a duty, or nil if no statement did.
+func (ev *Events) findOpeningStatement(id hotline.ID) (*hotline.Statement, error) {
 	if id.IsZero() {
 		return nil, nil
 	}
@@ -203,7 +205,7 @@ func (ev *Events) findSubject(id hotline.ID) (*hotline.Statement, error) {
 	return nil, nil
 }
 
-func publishedEvent(at hotline.Time, document []byte) (*desk.Event, error) {
+func documentPublishedEvent(at hotline.Time, document []byte) (*desk.Event, error) {
 	st, err := hotline.Parse(document)
 	if err != nil {
 		return nil, err

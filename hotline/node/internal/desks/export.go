@@ -20,7 +20,7 @@ type Exporter struct {
 	MaySign    func() error
 	LogKey     func() keys.Signer
 	Checkpoint func() (tlog.Checkpoint, []byte, error) // signs a checkpoint of the whole log
-	// compares a root with the files on disk
+	// CheckRoot verifies that the log's files on disk have this root hash at this size.
 	CheckRoot func(size uint64, root tlog.Hash) error
 	Directory func(*ledger.State) *hotline.SignedDirectory // returns our party's directory
 }

@@ -16,7 +16,7 @@ import (
 // Inbox lists statements, newest first, using the store's index to skip other entries. If the
 // request is close to timing out, it sends a partial list.
 func (rd *Reader) Inbox(ctx context.Context, who *desk.Officer, r *desk.InboxRequest, send sendFunc) error {
-	if err := rd.checkHistory(); err != nil {
+	if err := rd.requireFullHistory(); err != nil {
 		return err
 	}
 	view, began := &desk.InboxView{}, time.Now()
@@ -25,13 +25,14 @@ func (rd *Reader) Inbox(ctx context.Context, who *desk.Officer, r *desk.InboxReq
 		i = min(i, r.Before)
 	}
 	if r.Since > 0 {
-		first = logscan.FirstSince(rd.Store, r.Since)
+		first = logscan.FirstIndexSince(rd.Store, r.Since)
 	}
 	kinds, log := selectedKinds(r), &logscan.Cursor{Store: rd.Store}
 	// Only a filtered request may get an empty partial list: older desks, which don't filter,
 	// cannot continue after one.
 	filtered := len(r.Kinds) > 0 || r.NoLineTests || r.InCases || r.Case != nil || who.Ceiling() != 0
-	var next []uint64 // indexes of matching entries between rest and i, newest first
+	// indexes of the matching entries that are found but not yet listed, newest first
+	var next []uint64
 	for rest := i; len(next) > 0 && next[0] >= first || len(next) == 0 && rest > first; {
 		if err := ctx.Err(); err != nil {
 			return err
@@ -66,15 +67,15 @@ func (rd *Reader) Inbox(ctx context.Context, who *desk.Officer, r *desk.InboxReq
 			continue
 		}
 		if who.MaySee(st) {
-			view.Items = append(view.Items, rd.inboxItem(log.After(i), i, st, e, content))
+			view.Items = append(view.Items, rd.buildInboxItem(log.After(i), i, st, e, content))
 		}
 	}
 	return send(&desk.Reply{Inbox: view})
 }
 
-// checkHistory refuses while this node fetches history, because a list without the newest
+// requireFullHistory refuses while this node fetches history, because a list without the newest
 // statements would mislead (SPEC §12 rule 12).
-func (rd *Reader) checkHistory() error {
+func (rd *Reader) requireFullHistory() error {
 	if from, to, behind := rd.Store.Missing(); behind {
 		return hotline.Refuse(hotline.CodeBusy,
 			"this node still fetches history, and has %d of %d entries: ask again, or another node", from, to)
@@ -97,10 +98,10 @@ func selectedKinds(r *desk.InboxRequest) (kinds []hotline.Kind) {
 // inboxTimeout is how long Inbox searches before it sends a partial list.
 const inboxTimeout = hotline.DeskExchange / 4
 
-// laterEntries yields the entries that follow a statement, where its answers are.
+// laterEntries yields the log entries after a statement, in which its answers are searched.
 type laterEntries = iter.Seq2[*hotline.Entry, any]
 
-func (rd *Reader) inboxItem(later laterEntries, i uint64, st *hotline.Statement, e *hotline.Entry,
+func (rd *Reader) buildInboxItem(later laterEntries, i uint64, st *hotline.Statement, e *hotline.Entry,
 	content any) desk.InboxItem {
 	h := &st.Header
 	it := desk.InboxItem{Index: i, Time: e.Time, ID: st.ID, Kind: h.Kind, From: h.From, To: h.To,
@@ -115,13 +116,13 @@ func (rd *Reader) inboxItem(later laterEntries, i uint64, st *hotline.Statement,
 		case *hotline.Received:
 			it.Direction, it.Code = desk.Received, c.Code
 			if c.Code == "" && h.Kind.Rules().OpensAck {
-				it.Ack = ackView(s, i, st, rd.Now())
+				it.Ack = acknowledgementView(s, i, st, rd.Now())
 				over = it.Ack == nil
 			}
 		case *hotline.Brought:
 			it.Direction = desk.Received
 			if h.Kind.Rules().OpensAck {
-				it.Ack = ackView(s, i, st, rd.Now())
+				it.Ack = acknowledgementView(s, i, st, rd.Now())
 				over = it.Ack == nil
 			}
 		case *hotline.Sent:
@@ -134,16 +135,17 @@ func (rd *Reader) inboxItem(later laterEntries, i uint64, st *hotline.Statement,
 		it.Ack = &desk.AckView{Acknowledged: true}
 	}
 	if slices.ContainsFunc(it.Addressees, func(a desk.AddresseeView) bool { return a.Stage == "" }) {
-		// reads from disk, so it must not hold View's lock
+		// This reads from disk, so it must run outside Store.View, which holds a lock.
 		fillFinalStages(later, i, st, it.Addressees, least)
 	}
 	return it
 }
 
-// ackView returns the state of our duty to acknowledge the statement at entry i. No open duty
-// normally means acknowledged. It returns nil if that does not follow: the sender has left the
-// convention, or the node has restarted and not yet replayed the entry.
-func ackView(s *ledger.State, i uint64, st *hotline.Statement, t hotline.Time) *desk.AckView {
+// acknowledgementView returns the state of our duty to acknowledge the statement at entry i.
+// Without an open duty the statement counts as acknowledged. The result is nil if that is
+// uncertain, because the sender has left the convention or this node has not yet replayed the
+// entry.
+func acknowledgementView(s *ledger.State, i uint64, st *hotline.Statement, t hotline.Time) *desk.AckView {
 	if i >= s.Size() {
 		return nil
 	}
@@ -207,8 +209,9 @@ func addresseeViews(s *ledger.State, st *hotline.Statement, sent *hotline.Sent) 
 	return list
 }
 
-// fillFinalStages fills in the empty stages in list by searching the entries after entry i for each
-// addressee's final answer. An addressee without one gets the stage least.
+// fillFinalStages sets the delivery stage of each addressee in list that has none, by searching
+// later entries for its final answer to the statement at entry i. Without an answer, the stage is
+// the one given as least.
 func fillFinalStages(later laterEntries, i uint64, st *hotline.Statement, list []desk.AddresseeView,
 	least desk.Stage) {
 	stages := map[hotline.Party]desk.Stage{}
@@ -243,18 +246,18 @@ func finalStageInEntry(content any, i uint64, st *hotline.Statement) (p hotline.
 			return c.To, desk.StageHanded
 		}
 	case *hotline.Brought:
-		return answerStage(c.Statement, st)
+		return stageAfterAnswer(c.Statement, st)
 	case *hotline.Received:
 		if c.Code == "" {
-			return answerStage(c.Statement, st)
+			return stageAfterAnswer(c.Statement, st)
 		}
 	}
 	return "", ""
 }
 
-// answerStage returns the sender and the resulting stage if raw is a peer's reject or
+// stageAfterAnswer returns the sender and the resulting stage if raw is a peer's reject or
 // acknowledgement of our statement st.
-func answerStage(raw []byte, st *hotline.Statement) (p hotline.Party, stage desk.Stage) {
+func stageAfterAnswer(raw []byte, st *hotline.Statement) (p hotline.Party, stage desk.Stage) {
 	said, err := hotline.Parse(raw)
 	if err != nil || said.Header.Re == nil || *said.Header.Re != st.ID {
 		return "", ""

@@ -9,10 +9,10 @@ import (
 	"example.org/hotline/hotline/node/internal/logscan"
 )
 
-// listBodies sends one page of statements with their opened bodies. It leaves out the progress of
-// delivery, which is what makes inbox and show too slow for reading a whole log.
-func (rd *Reader) listBodies(ctx context.Context, r *desk.BodiesRequest, send sendFunc) error {
-	if err := rd.checkHistory(); err != nil {
+// listDecryptedBodies sends one page of statements with their opened bodies. It leaves out the
+// progress of delivery, which is what makes inbox and show too slow for reading a whole log.
+func (rd *Reader) listDecryptedBodies(ctx context.Context, r *desk.BodiesRequest, send sendFunc) error {
+	if err := rd.requireFullHistory(); err != nil {
 		return err
 	}
 	page, size, began := &desk.BodiesView{Before: rd.Store.Size()}, 0, time.Now()
@@ -33,7 +33,7 @@ func (rd *Reader) listBodies(ctx context.Context, r *desk.BodiesRequest, send se
 			if full() {
 				return send(&desk.Reply{Bodies: page})
 			}
-			item, err := rd.openEntry(log, i)
+			item, err := rd.decryptedBodyView(log, i)
 			if err != nil {
 				return err
 			}
@@ -53,9 +53,9 @@ func (rd *Reader) listBodies(ctx context.Context, r *desk.BodiesRequest, send se
 	return send(&desk.Reply{Bodies: page})
 }
 
-// openEntry returns the statement at entry i, or nil if we rejected it. A body that does not open
-// is left out, and the officer's machine counts it as unreadable.
-func (rd *Reader) openEntry(log *logscan.Cursor, i uint64) (*desk.BodyView, error) {
+// decryptedBodyView returns the statement at entry i, or nil if we rejected it. A body that does
+// not open is left out, and the officer's machine counts it as unreadable.
+func (rd *Reader) decryptedBodyView(log *logscan.Cursor, i uint64) (*desk.BodyView, error) {
 	st, e, content, err := log.Statement(i)
 	if c, ok := content.(*hotline.Received); err != nil || ok && c.Code != "" {
 		return nil, err

@@ -18,7 +18,8 @@ type Reader struct {
 	Now      func() hotline.Time
 	OpenBody func(*hotline.Statement) (blind [32]byte, body []byte, err error)
 	CacheKey func(officer keys.ID) ([]byte, error)
-	// Tender and Receipt sign our tender of a sent entry, and our receipt of a received one.
+	// Tender signs the tender for a statement that we sent, and Receipt signs the receipt for one
+	// that we received.
 	Tender, Receipt func(index uint64) ([]byte, error)
 	RecordsPassages func() bool // whether the convention lets relays record what they forward
 }
@@ -64,9 +65,9 @@ func (rd *Reader) listDocuments(r *desk.DocumentsRequest, send sendFunc) error {
 }
 
 // directoriesOfRetiredKeys returns one directory for each service key that a party has retired
-// since directory number have. A desk needs them to verify older statements. It returns none if
-// their order is doubtful, because a desk checks that more strictly than the ledger and stops at
-// the first directory it refuses.
+// since the directory that the desk has. The desk needs them to verify older statements. The result
+// is nil if their convention versions are out of order: a desk checks this more strictly than the
+// ledger, and stops at the first directory that it refuses.
 func directoriesOfRetiredKeys(list []*hotline.SignedDirectory, have uint64,
 	versions []*hotline.SignedConvention) (raws [][]byte) {
 	before := uint64(1)
@@ -147,9 +148,12 @@ func (rd *Reader) showStatement(who *desk.Officer, r *desk.ShowRequest, send sen
 		return hotline.Refuse(hotline.CodeDenied, "%s reads up to %s, and this statement has a stricter label",
 			who.Name, who.Ceiling())
 	}
-	v := &desk.ShowView{Item: rd.inboxItem(logscan.After(rd.Store, i), i, st, e, content), Raw: st.Raw, Scope: e.Scope}
-	rd.addReceipts(i, content, v)
-	if who.Ceiling() == 0 { // both views tell of other statements, whatever their labels
+	v := &desk.ShowView{Item: rd.buildInboxItem(logscan.After(rd.Store, i), i, st, e, content),
+		Raw: st.Raw, Scope: e.Scope}
+	rd.addDeliveryEvidence(i, content, v)
+	if who.Ceiling() == 0 {
+		// A reader with a ceiling gets neither view: they reveal other statements, whatever their
+		// TLP label.
 		rd.Store.View(func(s *ledger.State) { v.Case, v.Late = caseView(s, st), overdueDutyViews(s, st) })
 	}
 	if sealed := st.SealedPart(); sealed != nil {
@@ -210,9 +214,9 @@ func overdueDutyViews(s *ledger.State, st *hotline.Statement) (views []desk.Late
 	return views
 }
 
-// addReceipts adds to v the evidence of delivery for entry i: tender, receipts, handovers and
-// relays.
-func (rd *Reader) addReceipts(i uint64, content any, v *desk.ShowView) {
+// addDeliveryEvidence adds to v the evidence of delivery for entry i: tender, receipts, handovers
+// and relays.
+func (rd *Reader) addDeliveryEvidence(i uint64, content any, v *desk.ShowView) {
 	switch c := content.(type) {
 	case *hotline.Received:
 		v.Marks = c.Marks
@@ -240,7 +244,7 @@ func (rd *Reader) addReceipts(i uint64, content any, v *desk.ShowView) {
 		v.Receipts, last = rd.findReceipts(i, v.Item.ID, c)
 		v.Handed = rd.findHandovers(i, c)
 		if rd.RecordsPassages() && !v.Item.Kind.ByLineAlone() && rd.mayHaveBeenRelayed(&v.Item, len(v.Receipts), last) {
-			v.PassedOn = findRelayReports(logscan.KindAfter(rd.Store, hotline.KindPassedOn, i), v.Item.ID)
+			v.PassedOn = findRelayReports(logscan.StatementsOfKindAfter(rd.Store, hotline.KindPassedOn, i), v.Item.ID)
 		}
 	}
 }

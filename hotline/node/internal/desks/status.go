@@ -29,7 +29,7 @@ type Status struct {
 	Endpoint *endpoint.Endpoint
 }
 
-func (st *Status) view() *desk.StatusView {
+func (st *Status) buildView() *desk.StatusView {
 	v := &desk.StatusView{Party: st.Party, Node: st.Node, Clock: st.Now(), Role: "follower"}
 	for _, f := range st.Ready().Findings {
 		v.Alarms = append(v.Alarms, f.String())

@@ -34,7 +34,7 @@ type Submitter struct {
 	// Commit sends a command to the leader, and returns its position in the log or a
 	// *hotline.Refusal.
 	Commit func(context.Context, *ledger.Command) (*desk.SubmitView, error)
-	// CommitOnce is Commit for a detection that is logged only if its ticket is new.
+	// CommitOnce is like Commit, but logs a detection only if no earlier one has the same ticket.
 	CommitOnce func(context.Context, *ledger.Command) (*desk.SubmitView, error)
 	MaySign    func() error
 	ServiceKey func() keys.Signer
@@ -42,16 +42,16 @@ type Submitter struct {
 	Log        *slog.Logger
 }
 
-// commit sends a command to the leader, and replies once it is committed.
-func (sb *Submitter) commit(ctx context.Context, c *ledger.Command, send sendFunc) error {
+// commitAndReply sends a command to the leader, and replies once it is committed.
+func (sb *Submitter) commitAndReply(ctx context.Context, c *ledger.Command, send sendFunc) error {
 	if _, err := sb.Commit(ctx, c); err != nil {
 		return err
 	}
 	return send(&desk.Reply{})
 }
 
-// dismissHit takes a hit out of triage. Hits are not in the party's log, so the node's log is the
-// only record of who did it.
+// dismissHit takes a hit out of triage. Hits are not in the Merkle log, so the daemon's log is the
+// only record of who dismissed it.
 func (sb *Submitter) dismissHit(ctx context.Context, who *desk.Officer, key string, send sendFunc) error {
 	if _, err := sb.Commit(ctx, &ledger.Command{Type: ledger.Dismiss, Key: key}); err != nil {
 		return err
@@ -73,19 +73,19 @@ func (sb *Submitter) withdrawDraft(ctx context.Context, who *desk.Officer, id ho
 		return hotline.Refuse(hotline.CodeDenied, "%s is no author of draft %s: ask one of its two officers",
 			who.Name, id.Short())
 	}
-	return sb.commit(ctx, &ledger.Command{Type: ledger.Dismiss, Key: id.String(), By: who.Name}, send)
+	return sb.commitAndReply(ctx, &ledger.Command{Type: ledger.Dismiss, Key: id.String(), By: who.Name}, send)
 }
 
-func (sb *Submitter) submit(ctx context.Context, r *desk.SubmitRequest, send sendFunc) error {
+func (sb *Submitter) submitStatement(ctx context.Context, r *desk.SubmitRequest, send sendFunc) error {
 	c := &ledger.Command{Type: ledger.Submit, Statement: r.Statement, Key: r.Adopts}
 	st, err := c.ParseStatement()
 	if err == nil && r.Adopts != "" && st.Header.Kind != hotline.KindDetection {
-		// Adopting removes the hit, and not everyone who may submit may dismiss hits (SPEC §12 rule
-		// 11).
+		// Adopting a hit removes it from triage. Only a detection may do so, since an officer who
+		// may submit statements may lack the right to dismiss hits (SPEC §12 rule 11).
 		err = hotline.Refuse(hotline.CodeMalformed, "kind %s adopts no hit: only a detection does", st.Header.Kind)
 	}
 	if err == nil && len(st.Header.To) > 0 {
-		// a party that has left the convention may send only some kinds
+		// After we have left the convention, we may send only some kinds of statement.
 		sb.Store.View(func(s *ledger.State) { err = s.StillGives(&st.Header, sb.Now(), sb.Now()) })
 	}
 	if err != nil {
@@ -111,7 +111,8 @@ func (sb *Submitter) submit(ctx context.Context, r *desk.SubmitRequest, send sen
 	if r.Once && v.Existing {
 		var e *hotline.Entry
 		if st, e, _, err = sb.Store.Statement(v.Index); err != nil {
-			return hotline.Refuse(hotline.CodeUnknown, "the ticket is at entry %d, which this node lacks so far", v.Index)
+			return hotline.Refuse(hotline.CodeUnknown, "the ticket is at entry %d, which this node lacks so far",
+				v.Index)
 		}
 		v.Time = e.Time
 	}
@@ -152,8 +153,8 @@ func (sb *Submitter) submitHits(ctx context.Context, who *desk.Officer, r *desk.
 }
 
 // addReporterToHit marks a hit with the name of the officer who reported it, unless that is an
-// operator or technician. It also derives a new key, so that a reporter cannot collide with others'
-// hits (SPEC §12).
+// operator or technician. It then also mixes the name into the hit's key, so that one reporter's
+// hits cannot collide with another's (SPEC §12).
 func addReporterToHit(who *desk.Officer, h hotline.Hit) hotline.Hit {
 	h.Reporter = ""
 	if who.Has(hotline.Operator, hotline.Technician) {

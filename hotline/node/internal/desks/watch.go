@@ -29,7 +29,7 @@ type watcher struct {
 // watchQueueSize limits the events queued for a slow desk. The desk is told how many were dropped.
 const watchQueueSize = 256
 
-// NewWatchers returns an empty set.
+// NewWatchers returns a set without any watching desk.
 func NewWatchers() *Watchers { return &Watchers{all: map[*watcher]bool{}} }
 
 // add registers a watcher, or returns nil if the total limit or the officer's limit is reached.
@@ -132,12 +132,13 @@ type Events struct {
 	Watchers *Watchers
 	Store    *store.Store
 	Now      func() hotline.Time
-	// Substitutes returns whom to page if no target has a valid key any more, and nil otherwise.
+	// Substitutes returns the officers to page instead if none of the targets has a valid key, and
+	// nil otherwise.
 	Substitutes func(duty hotline.Duty, targets []string) []string
 }
 
-// watch streams events to a desk until it disconnects.
-func (ev *Events) watch(ctx context.Context, who *desk.Officer, send sendFunc) error {
+// streamLiveEvents streams events to a desk until it disconnects.
+func (ev *Events) streamLiveEvents(ctx context.Context, who *desk.Officer, send sendFunc) error {
 	x := ev.Watchers.add(who.Key)
 	if x == nil {
 		return hotline.Refuse(hotline.CodeBusy, "%d desks are watching this node, or %d of this officer; watch another",

@@ -41,8 +41,8 @@ type Cache struct {
 	writeErr  atomic.Pointer[string] // error of the last write; nil if it succeeded
 }
 
-// OpenCache reads the suspensions of the last run from the data directory. If it cannot, only the
-// ledger's apply.
+// OpenCache opens the cache in the data directory and reads the key suspensions saved there. If
+// they are unreadable it logs a warning, and only the ledger's suspensions apply.
 func OpenCache(data string, log *slog.Logger) *Cache {
 	c := &Cache{dir: filepath.Join(data, CacheDir), changed: make(chan struct{}, 1)}
 	b, err := os.ReadFile(filepath.Join(c.dir, suspendedFile))
@@ -55,15 +55,16 @@ func OpenCache(data string, log *slog.Logger) *Cache {
 	return c
 }
 
-// suspendedKeys holds the keys that were suspended under a directory. Only a later directory can
-// end a suspension.
+// suspendedKeys holds the suspended officer keys and the number of our directory at that time. Only
+// a later directory can end a suspension.
 type suspendedKeys struct {
 	Directory uint64   `json:"directory"`
 	Keys      []string `json:"keys"`
 }
 
-// SuspendedKeyIDs returns the ids of the keys that are suspended under a directory. It adds the
-// cached ones to list, because a ledger that is still replaying may not have reached them.
+// SuspendedKeyIDs returns the ids of the keys that are suspended while the directory with this
+// number is in force. It merges the ledger's suspensions in list with the cached ones, because a
+// ledger that is still replaying may lack some.
 func (c *Cache) SuspendedKeyIDs(directory uint64, list []ledger.Suspension) (ids []string) {
 	if directory <= c.suspended.Directory {
 		ids = slices.Clone(c.suspended.Keys)

@@ -34,7 +34,8 @@ func (v *View) Conventions() (list []*hotline.SignedConvention) {
 	return v.Folder.Conventions
 }
 
-// OwnDirectoryInState returns our directory in force in s, or the folder's while s has none.
+// OwnDirectoryInState returns our directory in force in the ledger's state or, while the state has
+// none, the one in the documents folder.
 func (v *View) OwnDirectoryInState(s *ledger.State) *hotline.SignedDirectory {
 	if d := s.Directory(s.Self()); d != nil {
 		return d
@@ -42,8 +43,8 @@ func (v *View) OwnDirectoryInState(s *ledger.State) *hotline.SignedDirectory {
 	return v.OwnDirectoryInFolder()
 }
 
-// Own returns our directory in force.
-func (v *View) Own() (d *hotline.SignedDirectory) {
+// OwnDirectory returns our directory in force.
+func (v *View) OwnDirectory() (d *hotline.SignedDirectory) {
 	v.Store.View(func(s *ledger.State) { d = v.OwnDirectoryInState(s) })
 	return d
 }
@@ -143,7 +144,7 @@ func (v *View) Check(raw []byte) (err error) {
 	return err
 }
 
-// CheckNew returns an error if s already holds this exact document.
+// CheckNew returns an error if the ledger already holds this exact convention or directory.
 func CheckNew(s *ledger.State, st *hotline.Statement) error {
 	switch st.Header.Kind {
 	case hotline.KindConvention:
@@ -162,9 +163,9 @@ func CheckNew(s *ledger.State, st *hotline.Statement) error {
 	return nil
 }
 
-// After returns the versions of the convention and our directories that come after the given
+// NewerThan returns the versions of the convention and our directories that come after the given
 // numbers, in an order that a peer can accept.
-func After(st *store.Store, convention, directory uint64) [][]byte {
+func NewerThan(st *store.Store, convention, directory uint64) [][]byte {
 	var list [][]byte
 	st.View(func(s *ledger.State) {
 		for _, c := range s.Conventions() {
@@ -205,8 +206,9 @@ func (v *View) Unpublished() (raws [][]byte) {
 	return raws
 }
 
-// publishableDirectories returns those of a party's directories that a log can accept. Offering an
-// empty log more than it remembers would run into the rate limit of SPEC §5.3 rule 13.
+// publishableDirectories returns those of a party's directories that our log can accept. It returns
+// only as many as the ledger remembers, because more would exceed the rate limit of SPEC §5.3 rule
+// 13.
 func (v *View) publishableDirectories(all []*hotline.SignedDirectory) []*hotline.SignedDirectory {
 	list := slices.Clone(all[max(0, len(all)-hotline.DirectoryMemory):])
 	var generation uint64

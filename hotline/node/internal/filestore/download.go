@@ -34,7 +34,7 @@ func (s *Store) startDownloads(ctx context.Context, wg *sync.WaitGroup) (next ho
 	if !s.Enabled() {
 		return s.Now() + group.Millis(sweepInterval)
 	}
-	if !s.refreshTags(ctx) {
+	if !s.refreshFileIndex(ctx) {
 		return 0
 	}
 	missing, next := s.missingFiles()
@@ -43,7 +43,7 @@ func (s *Store) startDownloads(ctx context.Context, wg *sync.WaitGroup) (next ho
 		if s.index.tryLockAuthor(by) {
 			wg.Go(func() {
 				defer s.index.unlockAuthor(by)
-				s.downloadAll(ctx, list)
+				s.downloadAuthorFiles(ctx, list)
 			})
 		}
 	}
@@ -56,12 +56,12 @@ func (s *Store) missingFiles() (missing map[hotline.Party][]fileTag, next hotlin
 	now := s.Now()
 	missing, next = map[hotline.Party][]fileTag{}, now+group.Millis(sweepInterval)
 	for _, t := range s.index.tagsWithinQuota() {
-		if wait := s.index.retryTime(t.name()); now < wait {
+		if wait := s.index.retryTime(t.fileHash()); now < wait {
 			next = min(next, wait)
 			continue
 		}
-		if _, whole := s.folder.Held(t.name()); whole || s.folder.Removed(t.name()) {
-			s.index.setRetryTime(t.name(), hotline.LastTime)
+		if _, whole := s.folder.Held(t.fileHash()); whole || s.folder.Removed(t.fileHash()) {
+			s.index.setRetryTime(t.fileHash(), hotline.LastTime)
 			continue
 		}
 		missing[t.by] = append(missing[t.by], t)
@@ -79,30 +79,30 @@ const (
 	badFileDelay = 10 * time.Minute
 )
 
-// downloadAll downloads one author's files, smallest first, for at most timeSlice.
-func (s *Store) downloadAll(ctx context.Context, list []fileTag) {
+// downloadAuthorFiles downloads one author's files, smallest first, for at most timeSlice.
+func (s *Store) downloadAuthorFiles(ctx context.Context, list []fileTag) {
 	ctx, cancel := context.WithTimeout(ctx, timeSlice)
 	defer cancel()
 	slices.SortStableFunc(list, func(a, b fileTag) int { return cmp.Compare(a.file.Size, b.file.Size) })
 	for i := range list {
-		if pause := s.download(ctx, &list[i]); pause > 0 && ctx.Err() == nil {
-			s.index.setRetryTime(list[i].name(), s.Now()+group.Millis(pause))
+		if pause := s.downloadFile(ctx, &list[i]); pause > 0 && ctx.Err() == nil {
+			s.index.setRetryTime(list[i].fileHash(), s.Now()+group.Millis(pause))
 		}
 	}
 }
 
-// download fetches the rest of a file until it is complete or no node supplies more. It returns the
-// delay before the next attempt.
-func (s *Store) download(ctx context.Context, t *fileTag) (pause time.Duration) {
+// downloadFile fetches the rest of a file until it is complete or no node supplies more. It returns
+// the delay before the next attempt.
+func (s *Store) downloadFile(ctx context.Context, t *fileTag) (pause time.Duration) {
 	size, sources := t.file.Sealed.Size, s.downloadSources(t)
-	before, _ := s.folder.Held(t.name())
+	before, _ := s.folder.Held(t.fileHash())
 	if !s.folder.HasRoom(size) {
 		s.Log.Warn("a sealed file waits: the disk is nearly full", "from", t.by, "statement",
 			t.statement.Short(), "bytes", size)
 		return badFileDelay
 	}
 	for ctx.Err() == nil {
-		held, whole := s.folder.Held(t.name())
+		held, whole := s.folder.Held(t.fileHash())
 		if whole {
 			s.Log.Info("a sealed file is complete", "from", t.by, "statement", t.statement.Short(), "bytes", held)
 			return 0
@@ -118,10 +118,11 @@ func (s *Store) download(ctx context.Context, t *fileTag) (pause time.Duration) 
 				return min(maxRetryDelay, time.Duration(s.Now()-t.since)*time.Millisecond/16)
 			}
 			if piece = sources[0](ctx, held); piece == nil {
-				sources = sources[1:] // pay an unresponsive node's timeout once, not per piece
+				// drop the failed node, so that its timeout is not paid for each piece
+				sources = sources[1:]
 			}
 		}
-		if _, err := s.folder.Add(t.name(), size, held, piece); err != nil {
+		if _, err := s.folder.Add(t.fileHash(), size, held, piece); err != nil {
 			s.Log.Warn("a sealed file cannot be stored", "from", t.by, "statement", t.statement.Short(), "why", err)
 			return badFileDelay
 		}
@@ -138,7 +139,7 @@ type source func(ctx context.Context, from uint64) []byte
 func (s *Store) downloadSources(t *fileTag) (list []source) {
 	for _, name := range s.Group.OtherNodes() {
 		list = append(list, func(ctx context.Context, from uint64) []byte {
-			return s.fetchFromMember(ctx, name, t.name(), from)
+			return s.fetchFromGroupNode(ctx, name, t.fileHash(), from)
 		})
 	}
 	if !s.Group.IsLeader() {
@@ -146,16 +147,16 @@ func (s *Store) downloadSources(t *fileTag) (list []source) {
 	}
 	for _, party := range slices.Concat([]hotline.Party{t.by}, t.to) {
 		for path := range s.NodesOf(party) {
-			list = append(list, s.peerSource(t, party, path))
+			list = append(list, s.newPeerSource(t, party, path))
 		}
 	}
 	return list
 }
 
-// peerSource returns a source for a node of another party. It requests one piece at first and
+// newPeerSource returns a source for a node of another party. It requests one piece at first and
 // doubles that up to hotline.FilePieces concurrent requests, which fills a high-latency link
 // without timing out on a slow one.
-func (s *Store) peerSource(t *fileTag, of hotline.Party, path int) source {
+func (s *Store) newPeerSource(t *fileTag, of hotline.Party, path int) source {
 	atOnce := 1
 	return func(ctx context.Context, from uint64) []byte {
 		for ; ; atOnce = 1 {
@@ -198,15 +199,15 @@ func (s *Store) fetchFromPeer(ctx context.Context, t *fileTag, of hotline.Party,
 	if s.hasUrgentDelivery(of) || s.inRate.WaitN(ctx, hotline.MaxPiece) != nil {
 		return nil
 	}
-	a, err := s.AskPeer(ctx, of, path, false, &link.Question{File: &link.FilePart{Name: t.name(), From: from}})
+	a, err := s.AskPeer(ctx, of, path, false, &link.Question{File: &link.FilePart{Name: t.fileHash(), From: from}})
 	if err != nil || a.Code != "" {
 		return nil
 	}
 	return a.Piece
 }
 
-// fetchFromMember requests one piece from another node of our group. It returns nil on failure.
-func (s *Store) fetchFromMember(ctx context.Context, node string, name hotline.ID, from uint64) []byte {
+// fetchFromGroupNode requests one piece from another node of our group. It returns nil on failure.
+func (s *Store) fetchFromGroupNode(ctx context.Context, node string, name hotline.ID, from uint64) []byte {
 	ctx, cancel := context.WithTimeout(ctx, memberTimeout)
 	defer cancel()
 	return s.Group.AskNode(ctx, node, &group.Request{Piece: &group.FilePiece{Name: name, From: from}}).Piece

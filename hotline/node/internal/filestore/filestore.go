@@ -36,7 +36,7 @@ type Config struct {
 	Enabled    func() bool // whether the convention in force allows files
 	OpenSealed func(*hotline.Statement) (blind [32]byte, body []byte, err error)
 
-	// These functions give access to other parties.
+	// NodesOf lists the nodes of another party, and AskPeer sends a question to one of them.
 	NodesOf func(hotline.Party) []hotline.Node
 	AskPeer func(ctx context.Context, to hotline.Party, path int, flash bool, q *link.Question) (*link.Answer, error)
 }
@@ -51,7 +51,7 @@ type Store struct {
 
 	// Only Run uses these fields.
 	started bool
-	scanned uint64 // log entries below this index have been searched for tags
+	scanned uint64 // log entries below this index have been searched for attached files
 	swept   time.Time
 }
 
@@ -65,7 +65,7 @@ func New(c Config) *Store {
 // Piece returns part of a file to a peer that is entitled to it. It implements link.Keeper.
 func (s *Store) Piece(_ context.Context, from hotline.Party, f *link.FilePart) *link.Answer {
 	switch {
-	case !s.index.mayRead(from, f.Name):
+	case !s.index.partyMayRead(from, f.Name):
 		return &link.Answer{Code: hotline.CodeNotFound, Text: "no statement of yours or to you names this file"}
 	case s.hasUrgentDelivery(from):
 		return &link.Answer{Code: hotline.CodeBusy, Text: "urgent statements go first"}
@@ -102,7 +102,7 @@ func (s *Store) Upload(ctx context.Context, r *desk.KeepRequest, send func(*desk
 		return hotline.Refuse(hotline.CodeUnknownKind, "files need a convention of suite %d", hotline.Suite2)
 	}
 	switch {
-	case r.From == 0 && s.localBytes()+r.Size > hotline.FilesOfOne:
+	case r.From == 0 && s.ownFilesSize()+r.Size > hotline.FilesOfOne:
 		return hotline.Refuse(hotline.CodeTooLarge,
 			"the files of %s fill their %d MiB: have a technician remove old ones, or name the file without attaching it",
 			s.Party, hotline.FilesOfOne>>20)
@@ -128,9 +128,9 @@ func (s *Store) Upload(ctx context.Context, r *desk.KeepRequest, send func(*desk
 	return send(&desk.Reply{Keep: &desk.KeepView{Held: held[(len(held)-1)/2]}})
 }
 
-// localBytes returns the total size of our party's files, including uploads that no statement
+// ownFilesSize returns the total size of our party's files, including uploads that no statement
 // refers to yet.
-func (s *Store) localBytes() (bytes uint64) {
+func (s *Store) ownFilesSize() (bytes uint64) {
 	for _, f := range s.orphanedFiles() {
 		bytes += f.Size
 	}
@@ -162,7 +162,7 @@ func (s *Store) Read(ctx context.Context, r *desk.PieceRequest, send func(*desk.
 		if piece != nil {
 			break
 		}
-		piece = s.fetchFromMember(ctx, other, r.Name, r.From)
+		piece = s.fetchFromGroupNode(ctx, other, r.Name, r.From)
 	}
 	return send(&desk.Reply{Piece: &desk.PieceView{Bytes: piece}})
 }
@@ -173,10 +173,10 @@ func (s *Store) List(send func(*desk.Reply) error) error {
 	slices.Reverse(list)
 	for i := range list {
 		t := &list[i]
-		held, whole := s.folder.Held(t.name())
+		held, whole := s.folder.Held(t.fileHash())
 		v := &desk.FileView{Statement: t.statement, From: t.by, Since: t.since, Name: t.file.Name,
 			Size: t.file.Size, TLP: t.file.TLP,
-			Sealed: t.name(), Total: t.file.Sealed.Size, Held: held, Whole: whole, Draft: len(t.to) == 0}
+			Sealed: t.fileHash(), Total: t.file.Sealed.Size, Held: held, Whole: whole, Draft: len(t.to) == 0}
 		if err := send(&desk.Reply{File: v}); err != nil {
 			return err
 		}

@@ -16,7 +16,7 @@ type fileTag struct {
 	file      hotline.File
 }
 
-func (t *fileTag) name() hotline.ID { return t.file.Sealed.Hash }
+func (t *fileTag) fileHash() hotline.ID { return t.file.Sealed.Hash }
 
 // involvesParty reports whether a party is the statement's author or an addressee, which entitles
 // it to the file.
@@ -25,8 +25,8 @@ func (t *fileTag) involvesParty(p hotline.Party) bool { return t.by == p || slic
 // tagIndex lists the files that the log refers to, and tracks their downloads.
 type tagIndex struct {
 	mu     sync.Mutex
-	tags   []*fileTag // file tags from logged statements, in log order
-	drafts []*fileTag // file tags from drafts, oldest first
+	tags   []*fileTag // files attached to logged statements, in log order
+	drafts []*fileTag // files attached to drafts, oldest first
 	// earliest time to request each file again; hotline.LastTime means never
 	wait        map[hotline.ID]hotline.Time
 	downloading map[hotline.Party]bool // authors whose files are being downloaded
@@ -42,7 +42,7 @@ func (x *tagIndex) add(t *fileTag) {
 		if known.by != t.by {
 			continue
 		}
-		if known.name() == t.name() {
+		if known.fileHash() == t.fileHash() {
 			known.to = append(known.to, t.to...)
 			known.statement = t.statement
 			return
@@ -54,44 +54,45 @@ func (x *tagIndex) add(t *fileTag) {
 	}
 }
 
-// update replaces the tags of drafts, and drops the tags of statements older than oldest.
-func (x *tagIndex) update(drafts []*fileTag, oldest hotline.Time) {
+// setDraftsAndPrune replaces the indexed files of drafts, and forgets the files of statements
+// logged before oldest.
+func (x *tagIndex) setDraftsAndPrune(drafts []*fileTag, oldest hotline.Time) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.drafts = drafts
 	x.tags = slices.DeleteFunc(x.tags, func(t *fileTag) bool { return t.since < oldest })
 }
 
-// dropRemovedFiles drops the tags of files that an operator has removed, which frees quota. It also
+// dropRemovedFiles forgets the files that an operator has removed, which frees quota. It also
 // clears all retry times, so every file is checked again.
 func (x *tagIndex) dropRemovedFiles(removed func(hotline.ID) bool) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	x.tags = slices.DeleteFunc(x.tags, func(t *fileTag) bool { return removed(t.name()) })
+	x.tags = slices.DeleteFunc(x.tags, func(t *fileTag) bool { return removed(t.fileHash()) })
 	clear(x.wait)
 }
 
-// tagsWithinQuota returns the tags of the files that fit into their author's quota of
-// hotline.FilesOfOne bytes. Drafts come last.
+// tagsWithinQuota returns the indexed files that fit into their author's quota of
+// hotline.FilesOfOne bytes. Files of drafts come last.
 func (x *tagIndex) tagsWithinQuota() (list []fileTag) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	used, seen := map[hotline.Party]uint64{}, map[hotline.ID]bool{}
 	for _, t := range slices.Concat(x.tags, x.drafts) {
-		if size := t.file.Sealed.Size; !seen[t.name()] && used[t.by]+size <= hotline.FilesOfOne {
+		if size := t.file.Sealed.Size; !seen[t.fileHash()] && used[t.by]+size <= hotline.FilesOfOne {
 			used[t.by] += size
-			seen[t.name()] = true
+			seen[t.fileHash()] = true
 			list = append(list, *t)
 		}
 	}
 	return list
 }
 
-// mayRead reports whether a statement from or to the party refers to the file.
-func (x *tagIndex) mayRead(to hotline.Party, name hotline.ID) bool {
+// partyMayRead reports whether a statement from or to the party refers to the file.
+func (x *tagIndex) partyMayRead(to hotline.Party, name hotline.ID) bool {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	return slices.ContainsFunc(x.tags, func(t *fileTag) bool { return t.name() == name && t.involvesParty(to) })
+	return slices.ContainsFunc(x.tags, func(t *fileTag) bool { return t.fileHash() == name && t.involvesParty(to) })
 }
 
 // setRetryTime sets the earliest time to request a file again.

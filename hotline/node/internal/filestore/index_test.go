@@ -21,7 +21,7 @@ func TestFilesStayWithinTheQuota(t *testing.T) {
 		t.Helper()
 		var got []byte
 		for _, k := range s.tagsWithinQuota() {
-			got = append(got, k.name()[0])
+			got = append(got, k.fileHash()[0])
 		}
 		if string(got) != string(want) {
 			t.Errorf("%s: the files %v have room, want %v", when, got, want)
@@ -29,17 +29,17 @@ func TestFilesStayWithinTheQuota(t *testing.T) {
 	}
 	s.add(tag(1, hotline.FilesOfOne/2, "XB"))
 	s.add(tag(2, hotline.FilesOfOne/2, "XB"))
-	s.update([]*fileTag{tag(3, 1), tag(2, 1)}, 0)
+	s.setDraftsAndPrune([]*fileTag{tag(3, 1), tag(2, 1)}, 0)
 	keeps("full", 1, 2)
 	if err := os.WriteFile(filepath.Join(dir, hotline.ID{1}.String()+".removed"), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
 	s.dropRemovedFiles(store.folder.Removed)
 	keeps("removed by an operator", 2, 3)
-	s.update(nil, 0)
+	s.setDraftsAndPrune(nil, 0)
 	keeps("withdrawn", 2)
 	for party, want := range map[hotline.Party]bool{"XA": true, "XB": true, "XC": false} {
-		if got := s.mayRead(party, hotline.ID{2}); got != want {
+		if got := s.partyMayRead(party, hotline.ID{2}); got != want {
 			t.Errorf("the file goes to %s: %v", party, got)
 		}
 	}

@@ -15,20 +15,22 @@ import (
 // sweepInterval is the time between two searches for orphaned files.
 const sweepInterval = time.Hour
 
-// refreshTags updates the index from new log entries and from the current drafts. It returns false
-// while this node lacks part of the log.
-func (s *Store) refreshTags(ctx context.Context) bool {
+// refreshFileIndex updates the index from new log entries and from the current drafts. It returns
+// false while this node lacks part of the log.
+func (s *Store) refreshFileIndex(ctx context.Context) bool {
 	if s.Ledger.Complete() != nil {
 		return false
 	}
 	var drafts []ledger.DraftItem
-	var size uint64 // read with the drafts, so a draft that was just sent isn't missed
+	// Read the log size and the drafts together, or a draft that is sent meanwhile would be in
+	// neither.
+	var size uint64
 	s.Ledger.View(func(st *ledger.State) { drafts, size = st.Drafts(), st.Size() })
 	oldest := s.Now() - group.Millis(hotline.FileMemory)
 	if !s.started {
-		s.scanned, s.started = logscan.FirstSince(s.Ledger, oldest), true
+		s.scanned, s.started = logscan.FirstIndexSince(s.Ledger, oldest), true
 	}
-	if !s.scanLog(ctx, size) {
+	if !s.indexFilesInLog(ctx, size) {
 		return false
 	}
 	var tags []*fileTag
@@ -38,7 +40,7 @@ func (s *Store) refreshTags(ctx context.Context) bool {
 			tags = append(tags, t)
 		}
 	}
-	s.index.update(tags, oldest)
+	s.index.setDraftsAndPrune(tags, oldest)
 	if time.Since(s.swept) >= sweepInterval {
 		s.index.dropRemovedFiles(s.folder.Removed)
 		s.removeOrphans()
@@ -47,9 +49,9 @@ func (s *Store) refreshTags(ctx context.Context) bool {
 	return true
 }
 
-// scanLog indexes the files of the entries below size that it has not seen yet. It reports whether
-// it finished.
-func (s *Store) scanLog(ctx context.Context, size uint64) bool {
+// indexFilesInLog indexes the files of the entries below size that it has not seen yet. It reports
+// whether it finished.
+func (s *Store) indexFilesInLog(ctx context.Context, size uint64) bool {
 	var found []uint64
 	for rest := size; rest > s.scanned; {
 		list, below, err := s.Ledger.Newest([]hotline.Kind{hotline.KindEvidence}, false, rest)
@@ -75,7 +77,8 @@ func (s *Store) scanLog(ctx context.Context, size uint64) bool {
 	return true
 }
 
-// tagOfEntry returns the tag for the file that a log entry's statement refers to, or nil.
+// tagOfEntry describes the sealed file attached to the statement in a log entry, or returns nil if
+// there is none.
 func (s *Store) tagOfEntry(raw []byte) *fileTag {
 	e, content, err := hotline.DecodeEntry(raw)
 	if err != nil {
@@ -94,8 +97,8 @@ func (s *Store) tagOfEntry(raw []byte) *fileTag {
 	return nil
 }
 
-// tagOfStatement returns the tag for the file that a statement refers to. It returns nil if there
-// is no file or we cannot decrypt the statement.
+// tagOfStatement describes the sealed file attached to a statement. It returns nil if there is no
+// file or we cannot decrypt the statement.
 func (s *Store) tagOfStatement(raw []byte, since hotline.Time) *fileTag {
 	st, err := hotline.Parse(raw)
 	if err != nil || st.Header.Kind != hotline.KindEvidence {
@@ -137,7 +140,7 @@ func (s *Store) orphanedFiles() []files.Info {
 	}
 	named := map[hotline.ID]bool{}
 	for _, t := range s.index.tagsWithinQuota() {
-		named[t.name()] = true
+		named[t.fileHash()] = true
 	}
 	return slices.DeleteFunc(list, func(f files.Info) bool { return named[f.Name] })
 }

@@ -19,7 +19,7 @@ import (
 // would go on sealing its envelopes to a retired key. An envelope cannot carry documents alone, so
 // the gateway sends each one as a plain signed file.
 
-// sentDocumentsFile lists the names of the documents that have left, one a line.
+// sentDocumentsFile is the file that lists the documents already sent, one name per line.
 const sentDocumentsFile = "documents-sent"
 
 // outgoingDocument is a signed document on its way to a party without a log.
@@ -29,10 +29,10 @@ type outgoingDocument struct {
 	title string
 }
 
-// documentsFor returns what a party without a log needs beyond the documents of the founding
+// documentsNeededBy returns what a party without a log needs beyond the documents of the founding
 // ceremony, in the order of import: the amendments, our directory, and the directories of other
 // parties without a log, which have no gateway.
-func documentsFor(s *ledger.State, to hotline.Party) (list []outgoingDocument) {
+func documentsNeededBy(s *ledger.State, to hotline.Party) (list []outgoingDocument) {
 	add := func(title string, raw []byte) {
 		name := fmt.Sprintf("%s-to-%s-%s.cbor", s.Self(), to, strings.ReplaceAll(title, " ", "-"))
 		list = append(list, outgoingDocument{hotline.EnvelopeFile{Name: name, Raw: raw}, to, title})
@@ -64,13 +64,14 @@ func (g *Gateway) loadSentDocuments() error {
 	return err
 }
 
-// sendNewDocuments mails each document that has not left yet, or writes it to "out".
+// sendNewDocuments sends the parties without a log each document that they have not been sent yet,
+// by mail or through the directory "out".
 func (g *Gateway) sendNewDocuments(ctx context.Context) (err error) {
 	var list []outgoingDocument
-	for _, p := range g.parties() {
+	for _, p := range g.servedParties() {
 		g.Store.View(func(s *ledger.State) {
 			if !s.KeepsLog(p) {
-				list = append(list, documentsFor(s, p)...)
+				list = append(list, documentsNeededBy(s, p)...)
 			}
 		})
 	}
@@ -78,12 +79,12 @@ func (g *Gateway) sendNewDocuments(ctx context.Context) (err error) {
 	before := len(g.sentDocuments)
 	for _, d := range list {
 		address := g.mailAddress(d.to)
-		if g.inBackoff(address) || len(g.sentDocuments) == before+batchSize {
+		if g.isMailSuspended(address) || len(g.sentDocuments) == before+batchSize {
 			continue
 		}
 		if failed := g.sendDocument(ctx, &d, address); failed == nil {
 			g.sentDocuments = append(g.sentDocuments, d.Name)
-		} else if address == "" { // mailErrors reports the others
+		} else if address == "" { // mail failures are reported by mailErrors
 			err = failed
 		}
 	}
@@ -102,5 +103,5 @@ func (g *Gateway) sendDocument(ctx context.Context, d *outgoingDocument, address
 	if files, err := os.ReadDir(g.out); err != nil || len(files) >= maxFiles {
 		return errors.Join(err, g.errOutboxFull())
 	}
-	return g.writeOut(d.to, d.EnvelopeFile)
+	return g.writeOutgoingFile(d.to, d.EnvelopeFile)
 }

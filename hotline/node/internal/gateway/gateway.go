@@ -71,10 +71,11 @@ type Gateway struct {
 	post *page.Post // nil if mail is off
 
 	// Only Poll uses these fields.
-	sources       []*fileTracker
-	written       map[outgoing]hotline.Time // when each pending statement was last sent
-	backoff       map[string]mailBackoff    // retry backoff by mail address; the key "" suspends all mail
-	sentDocuments []string                  // names of the documents that have left
+	sources []*fileTracker
+	written map[outgoing]hotline.Time // when each pending statement was last sent
+	// retry backoff by mail address; the key "" suspends all mail
+	backoff       map[string]mailBackoff
+	sentDocuments []string // names of the documents already sent
 
 	mu    sync.Mutex
 	fault string // text of the current alarm, if any
@@ -101,7 +102,7 @@ func Open(cfg Config) (*Gateway, error) {
 		return nil, fmt.Errorf("envelopes: %w", err)
 	}
 	in := filepath.Join(c.Dir, "in")
-	g.sources = append(g.sources, &fileTracker{dropBox: inDir(in), dir: in, alarmPrefix: "files are not taken",
+	g.sources = append(g.sources, &fileTracker{dropBox: inboundDir(in), dir: in, alarmPrefix: "files are not taken",
 		advice: "remove each when its cause is settled, from"})
 	if c.Maildir != "" {
 		g.sources = append(g.sources,
@@ -162,8 +163,8 @@ func (g *Gateway) Alarms() []string {
 // importBatch imports the next batch of files from a drop box, most urgent first. It writes the
 // receipts to "out" before it marks the files as imported.
 func (g *Gateway) importBatch(ctx context.Context, d *fileTracker) (more bool, err error) {
-	list, more, err := d.readBatch(g.Now())
-	slices.SortStableFunc(list, func(a, b *arrival) int { return cmp.Compare(a.precedence(), b.precedence()) })
+	list, more, err := d.readDueFiles(g.Now())
+	slices.SortStableFunc(list, func(a, b *fileImport) int { return cmp.Compare(a.precedence(), b.precedence()) })
 	receipts := map[hotline.Party][][]byte{}
 	for _, a := range list {
 		failures := append(g.importFile(ctx, a.content.Envelopes, receipts), a.content.Faults...)
@@ -185,9 +186,9 @@ func (g *Gateway) importBatch(ctx context.Context, d *fileTracker) (more bool, e
 	return more, errors.Join(err, unanswered, d.flush())
 }
 
-// importFile imports the envelopes of one file and returns the failures. One of our own envelopes
-// is not a failure if the file also holds its addressee's answer, because a reply may have the
-// original mail attached.
+// importFile imports the envelopes in one file and returns the failures. An envelope that we sent
+// ourselves is no failure if the file also holds its addressee's answer, because a mail reply may
+// have the original attached.
 func (g *Gateway) importFile(ctx context.Context, envelopes [][]byte,
 	receipts map[hotline.Party][][]byte) (failures []error) {
 	answered := map[hotline.Party]bool{}
@@ -216,12 +217,12 @@ func (g *Gateway) importFile(ctx context.Context, envelopes [][]byte,
 }
 
 // mostRelevantError picks the failure that decides what happens to a file, preferring one that a
-// retry may fix. If there are no failures, it returns the argument none.
+// retry may fix. If there are no failures, it returns the error passed as its last argument.
 func mostRelevantError(failures []error, none error) error {
 	if len(failures) == 0 {
 		return none
 	}
-	err := failures[max(0, slices.IndexFunc(failures, func(err error) bool { return !isPermanent(err) }))]
+	err := failures[max(0, slices.IndexFunc(failures, func(err error) bool { return !isPermanentFailure(err) }))]
 	if len(failures) > 1 {
 		return fmt.Errorf("%w (and %d more: hotline envelope read FILE lists them)", err, len(failures)-1)
 	}
@@ -261,7 +262,7 @@ func (g *Gateway) writeReceipts(to hotline.Party, receipts [][]byte) error {
 		return err
 	}
 	for _, f := range files {
-		if err := g.writeOut(to, f); err != nil {
+		if err := g.writeOutgoingFile(to, f); err != nil {
 			return err
 		}
 	}
@@ -294,7 +295,7 @@ func (g *Gateway) sendDueEnvelopes(ctx context.Context) (more bool, err error) {
 	for i := range list {
 		x := &list[i]
 		address := g.mailAddress(x.to)
-		if !g.isDue(x) || g.inBackoff(address) {
+		if !g.isDueToSend(x) || g.isMailSuspended(address) {
 			continue
 		}
 		if more = sent == batchSize; more {
@@ -304,21 +305,21 @@ func (g *Gateway) sendDueEnvelopes(ctx context.Context) (more bool, err error) {
 			full = g.errOutboxFull()
 			continue
 		}
-		if err := g.send(ctx, x, address); err == nil {
+		if err := g.sendEnvelope(ctx, x, address); err == nil {
 			sent++
 			g.written[x.outgoing] = g.nowMillis()
-		} else if !g.inBackoff(address) {
+		} else if !g.isMailSuspended(address) {
 			failed = err
 		}
 	}
 	return more, errors.Join(full, failed, g.recordHandovers(ctx, list))
 }
 
-// pendingStatements returns the pending statements for all parties, most urgent first, and drops
-// the others from g.written.
+// pendingStatements returns the statements that await a receipt or handover, for all parties, most
+// urgent first. It also forgets the send times of statements that no longer wait.
 func (g *Gateway) pendingStatements() (list []pendingStatement, err error) {
 	written := map[outgoing]hotline.Time{}
-	for _, p := range g.parties() {
+	for _, p := range g.servedParties() {
 		noLog := false
 		g.Store.View(func(s *ledger.State) { noLog = !s.KeepsLog(p) })
 		waiting, err := g.Envelopes.Pending(p)
@@ -338,8 +339,8 @@ func (g *Gateway) pendingStatements() (list []pendingStatement, err error) {
 	return list, nil
 }
 
-// isDue reports whether it is time to send the statement, for the first time or again.
-func (g *Gateway) isDue(x *pendingStatement) bool {
+// isDueToSend reports whether it is time to send the statement, for the first time or again.
+func (g *Gateway) isDueToSend(x *pendingStatement) bool {
 	now, due := g.nowMillis(), x.Time
 	if !x.noLog { // give the direct line time to bring the receipt
 		due += hotline.Time(g.Settings.After.Milliseconds())
@@ -358,7 +359,7 @@ func (g *Gateway) recordHandovers(ctx context.Context, list []pendingStatement) 
 			continue
 		}
 		head := hotline.EnvelopeHead{From: g.Party, To: x.to, Precedence: x.Precedence}
-		if _, err := os.Lstat(g.outPath(x.to, head.FileOf(x.ID.Short(), nil))); err == nil {
+		if _, err := os.Lstat(g.outgoingFilePath(x.to, head.FileOf(x.ID.Short(), nil))); err == nil {
 			continue // the external program has not collected the file yet
 		}
 		if err := g.Envelopes.RecordHandover(ctx, x.to, x.Sent, g.Node); err != nil {
@@ -372,8 +373,8 @@ func (g *Gateway) errOutboxFull() error {
 	return fmt.Errorf("%s holds %d files: the gateway must take them away", g.out, maxFiles)
 }
 
-// parties returns the parties that this gateway is configured to serve.
-func (g *Gateway) parties() (list []hotline.Party) {
+// servedParties returns the parties that this gateway is configured to serve.
+func (g *Gateway) servedParties() (list []hotline.Party) {
 	g.Store.View(func(s *ledger.State) {
 		for _, p := range s.Peers() {
 			if len(g.Settings.Parties) == 0 || slices.Contains(g.Settings.Parties, string(p)) {
@@ -387,8 +388,8 @@ func (g *Gateway) parties() (list []hotline.Party) {
 	return list
 }
 
-// outPath returns the path in "out" of a file for a party.
-func (g *Gateway) outPath(to hotline.Party, f hotline.EnvelopeFile) string {
+// outgoingFilePath returns the path in "out" of a file for a party.
+func (g *Gateway) outgoingFilePath(to hotline.Party, f hotline.EnvelopeFile) string {
 	g.Store.View(func(s *ledger.State) {
 		if d := s.Directory(to); d != nil {
 			f = f.AddressedTo(d.Post)
@@ -397,13 +398,13 @@ func (g *Gateway) outPath(to hotline.Party, f hotline.EnvelopeFile) string {
 	return filepath.Join(g.out, f.Name)
 }
 
-func (g *Gateway) writeOut(to hotline.Party, f hotline.EnvelopeFile) error {
-	return keys.Replace(g.outPath(to, f), f.Raw, 0o660)
+func (g *Gateway) writeOutgoingFile(to hotline.Party, f hotline.EnvelopeFile) error {
+	return keys.Replace(g.outgoingFilePath(to, f), f.Raw, 0o660)
 }
 
-// send seals a statement into an envelope and mails it to address or, if that is empty, writes it
-// to "out".
-func (g *Gateway) send(ctx context.Context, x *pendingStatement, address string) error {
+// sendEnvelope seals a statement into an envelope and mails it to address or, if that is empty,
+// writes it to "out".
+func (g *Gateway) sendEnvelope(ctx context.Context, x *pendingStatement, address string) error {
 	raw, err := g.Envelopes.Seal(x.to, x.Index, true)
 	if err != nil {
 		return err
@@ -416,5 +417,5 @@ func (g *Gateway) send(ctx context.Context, x *pendingStatement, address string)
 	if address != "" {
 		return g.mailFile(ctx, address, g.mailSubject(x), envelopeMailBody, &f)
 	}
-	return g.writeOut(x.to, f)
+	return g.writeOutgoingFile(x.to, f)
 }

@@ -45,7 +45,7 @@ func (g *Gateway) mailFile(ctx context.Context, to, subject, body string, f *hot
 	return err
 }
 
-func (g *Gateway) inBackoff(address string) bool {
+func (g *Gateway) isMailSuspended(address string) bool {
 	return address != "" && (g.backoff[address].why != nil || g.backoff[""].why != nil)
 }
 
@@ -56,7 +56,7 @@ func (g *Gateway) mailErrors() (err error) {
 	return err
 }
 
-// The bodies tell the reader of a mail what to do with its attachment.
+// These mail bodies tell the recipient what to do with the attachment.
 const (
 	saveAttachment   = "Save the attached file on the officers' machine, and run there:\r\n\r\n"
 	envelopeMailBody = saveAttachment + "    hotline envelope read FILE\r\n\r\n" +
@@ -66,8 +66,9 @@ const (
 		"Hotline checks the signatures. Import conventions first, the lowest number first.\r\n"
 )
 
-// mailSubject says what waits, so that a person or a mail filter can tell an alert from an exercise
-// or an acknowledgement. It holds nothing of the statement's body.
+// mailSubject returns a subject line with the statement's status, precedence and kind, so that a
+// person or a mail filter can tell an alert from an exercise. It reveals nothing of the statement's
+// body.
 func (g *Gateway) mailSubject(x *pendingStatement) string {
 	b := codebook.Open(codebook.English)
 	what := fmt.Sprintf("%s %s hotline %s: %s for %s", x.Status, x.Precedence, g.Party, b.Kind(x.Kind), x.to)

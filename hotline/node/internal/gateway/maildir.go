@@ -39,32 +39,32 @@ const (
 	flagTrashed = "T"
 )
 
-func (m mailName) split() (unique, flags string) {
+func (m mailName) uniqueNameAndFlags() (unique, flags string) {
 	unique, info, _ := strings.Cut(filepath.Base(string(m)), ":")
 	return unique, strings.TrimPrefix(info, "2,")
 }
 
 // key identifies the mail. It includes the folder, because a copy may keep the unique name.
 func (m mailName) key() string {
-	unique, _ := m.split()
+	unique, _ := m.uniqueNameAndFlags()
 	return filepath.Join(filepath.Dir(filepath.Dir(string(m))), unique)
 }
 
 // isArchived reports whether the mail is deleted, or in a folder other than the inbox.
 func (m mailName) isArchived() bool {
-	_, flags := m.split()
+	_, flags := m.uniqueNameAndFlags()
 	return strings.HasPrefix(string(m), ".") || strings.Contains(flags, flagTrashed)
 }
 
 // isUnread reports whether the mail is in the inbox and no person has opened it.
 func (m mailName) isUnread() bool {
-	_, flags := m.split()
+	_, flags := m.uniqueNameAndFlags()
 	return !m.isArchived() && !strings.Contains(flags, flagSeen)
 }
 
 // list returns the mails that no person has opened, and those that the node has not processed.
 func (m *maildir) list() (list []droppedFile, err error) {
-	loadErr := m.load()
+	loadErr := m.loadProcessedList()
 	names, err := m.mailNames()
 	present := make(map[string]bool, len(names))
 	for _, name := range names {
@@ -102,7 +102,7 @@ func (m *maildir) skipOldMail(list []droppedFile) []droppedFile {
 	return slices.DeleteFunc(list, func(f droppedFile) bool {
 		old := !mailName(f.name).isUnread() && newest.Sub(f.info.ModTime()) > hotline.SettledMemory
 		if old {
-			m.markDone(f.key)
+			m.markProcessed(f.key)
 		}
 		return old
 	})
@@ -122,7 +122,7 @@ func (m *maildir) mailNames() (names []mailName, failed error) {
 	}
 	for _, folder := range folders {
 		for _, part := range []string{"new", "cur"} {
-			// mails move from new to cur, so none is missed
+			// Read "new" before "cur": mails move in that direction, so none is missed.
 			files, err := os.ReadDir(filepath.Join(m.dir, folder, part))
 			if folder == "" || !errors.Is(err, fs.ErrNotExist) {
 				failed = errors.Join(failed, err)
@@ -139,34 +139,36 @@ func (m *maildir) mailNames() (names []mailName, failed error) {
 
 func (m *maildir) markImported(f droppedFile) error {
 	if name := mailName(f.name); name.isUnread() {
-		if _, err := m.setSeen(name, true); err != nil {
+		if _, err := m.setSeenFlag(name, true); err != nil {
 			return err
 		}
 	}
-	m.markDone(f.key)
+	m.markProcessed(f.key)
 	return nil
 }
 
-// dismiss accepts a mail that a person has dealt with. A person who opened a mail before its alarm
-// could not know that an envelope in it was refused, so such a mail becomes unread again.
-func (m *maildir) dismiss(a *arrival) bool {
+// dismiss reports whether a person has dealt with a mail that failed to import. Someone who opened
+// the mail before the alarm could not know that an envelope in it was refused, so such a mail is
+// marked unread again.
+func (m *maildir) dismiss(a *fileImport) bool {
 	name := mailName(a.name)
 	if name.isUnread() {
 		return false
 	}
 	if a.alarmed || a.content.None != nil || name.isArchived() {
-		m.markDone(a.key)
+		m.markProcessed(a.key)
 		return true
 	}
-	if renamed, err := m.setSeen(name, false); err == nil { // on failure the alarm is still raised
+	if renamed, err := m.setSeenFlag(name, false); err == nil {
+		// on failure the alarm is still raised
 		a.name = renamed
 	}
 	return false
 }
 
-// setSeen sets or clears the seen flag of a mail in the inbox, and returns its new name.
-func (m *maildir) setSeen(name mailName, seen bool) (string, error) {
-	unique, old := name.split()
+// setSeenFlag sets or clears the seen flag of a mail in the inbox, and returns its new name.
+func (m *maildir) setSeenFlag(name mailName, seen bool) (string, error) {
+	unique, old := name.uniqueNameAndFlags()
 	flags := []byte(strings.ReplaceAll(old, flagSeen, ""))
 	if seen {
 		flags = append(flags, flagSeen...)
@@ -176,11 +178,11 @@ func (m *maildir) setSeen(name mailName, seen bool) (string, error) {
 	return renamed, os.Rename(filepath.Join(m.dir, string(name)), filepath.Join(m.dir, renamed))
 }
 
-func (m *maildir) markDone(key string) { m.done[key], m.dirty = true, true }
+func (m *maildir) markProcessed(key string) { m.done[key], m.dirty = true, true }
 
-// load reads the list of processed mails on first use. If the list is lost, mails are imported
-// again, which is idempotent.
-func (m *maildir) load() error {
+// loadProcessedList reads the list of processed mails on first use. If the list is lost, mails are
+// imported again, which is idempotent.
+func (m *maildir) loadProcessedList() error {
 	if m.done != nil {
 		return nil
 	}

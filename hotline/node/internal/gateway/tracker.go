@@ -26,7 +26,7 @@ type dropBox interface {
 	markImported(f droppedFile) error
 	// dismiss reports whether a file that failed to import needs neither a retry nor an alarm. If
 	// so, it removes the file from future lists.
-	dismiss(a *arrival) bool
+	dismiss(a *fileImport) bool
 	// flush persists the changes made by markImported and dismiss.
 	flush() error
 }
@@ -39,10 +39,10 @@ type droppedFile struct {
 	misnamed error // if set, the file is reported instead of read
 }
 
-// inDir is the dropBox for the directory "in", which an external program fills.
-type inDir string
+// inboundDir is the dropBox for the directory "in", which an external program fills.
+type inboundDir string
 
-func (d inDir) list() (list []droppedFile, err error) {
+func (d inboundDir) list() (list []droppedFile, err error) {
 	files, err := os.ReadDir(string(d))
 	for _, f := range files {
 		name := f.Name()
@@ -63,9 +63,11 @@ func (d inDir) list() (list []droppedFile, err error) {
 	return list, err
 }
 
-func (d inDir) markImported(f droppedFile) error { return os.Remove(filepath.Join(string(d), f.name)) }
-func (inDir) dismiss(*arrival) bool              { return false }
-func (inDir) flush() error                       { return nil }
+func (d inboundDir) markImported(f droppedFile) error {
+	return os.Remove(filepath.Join(string(d), f.name))
+}
+func (inboundDir) dismiss(*fileImport) bool { return false }
+func (inboundDir) flush() error             { return nil }
 
 // fileTracker schedules the import of the files in a dropBox. A file that fails stays there without
 // blocking the others, and is retried when it changes or with exponential backoff.
@@ -75,11 +77,11 @@ type fileTracker struct {
 	alarmPrefix string // opening words of the alarm about stuck files
 	// closing words of the alarm about stuck files, before the directory name
 	advice string
-	stuck  map[string]*arrival // files that failed to import, by key
+	stuck  map[string]*fileImport // files that failed to import, by key
 }
 
-// arrival is the import state of one file.
-type arrival struct {
+// fileImport is the import state of one file.
+type fileImport struct {
 	droppedFile // the file as it was listed before being read
 	content     enclosed.Content
 	err         error // nil if the file was imported
@@ -88,14 +90,14 @@ type arrival struct {
 	alarmed     bool // an alarm has reported a permanent failure
 }
 
-// isPermanent reports whether err is the file's fault, as opposed to a failure of this node or
-// group.
-func isPermanent(err error) bool {
-	return !group.Transient(err) && hotline.CodeOf(err) != hotline.CodeInternal
+// isPermanentFailure reports whether err is the file's fault, as opposed to a failure of this node
+// or group.
+func isPermanentFailure(err error) bool {
+	return !group.IsTransient(err) && hotline.CodeOf(err) != hotline.CodeInternal
 }
 
-// readBatch reads the next files that are due, new ones first, and reports whether more are due.
-func (d *fileTracker) readBatch(now time.Time) (list []*arrival, more bool, err error) {
+// readDueFiles reads the next files that are due, new ones first, and reports whether more are due.
+func (d *fileTracker) readDueFiles(now time.Time) (list []*fileImport, more bool, err error) {
 	due, err := d.dueFiles(now)
 	envelopes := 0
 	for i, a := range due {
@@ -112,13 +114,13 @@ func (d *fileTracker) readBatch(now time.Time) (list []*arrival, more bool, err 
 }
 
 // dueFiles returns the files to read now, and forgets files that are gone.
-func (d *fileTracker) dueFiles(now time.Time) (list []*arrival, err error) {
+func (d *fileTracker) dueFiles(now time.Time) (list []*fileImport, err error) {
 	files, err := d.list()
-	there := make(map[string]*arrival, len(d.stuck))
+	there := make(map[string]*fileImport, len(d.stuck))
 	for _, f := range files {
 		a := d.stuck[f.key]
 		if a == nil || a.info.Size() != f.info.Size() || !a.info.ModTime().Equal(f.info.ModTime()) {
-			list = append(list, &arrival{droppedFile: f, since: now})
+			list = append(list, &fileImport{droppedFile: f, since: now})
 			continue
 		}
 		there[f.key] = a
@@ -134,24 +136,25 @@ func (d *fileTracker) dueFiles(now time.Time) (list []*arrival, err error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		err = fmt.Errorf("%w: make the directory, or correct hotlined.toml", err)
 	}
-	slices.SortStableFunc(list, func(a, b *arrival) int { return a.next.Compare(b.next) })
+	slices.SortStableFunc(list, func(a, b *fileImport) int { return a.next.Compare(b.next) })
 	return list, err
 }
 
 // recordResult marks a file as imported, or schedules its retry. It reports whether the caller
 // should log the failure, which happens once per file.
-func (d *fileTracker) recordResult(a *arrival, now time.Time) (report bool) {
+func (d *fileTracker) recordResult(a *fileImport, now time.Time) (report bool) {
 	defer func() { a.content = enclosed.Content{} }()
 	if a.err == nil {
 		a.err = d.markImported(a.droppedFile)
 	}
-	if a.err == nil || isPermanent(a.err) && d.dismiss(a) {
+	if a.err == nil || isPermanentFailure(a.err) && d.dismiss(a) {
 		delete(d.stuck, a.key)
 		return a.err != nil && a.content.None == nil && !a.logged
 	}
 	waited := now.Sub(a.since)
 	wait := max(waited, pollInterval)
-	if group.Transient(a.err) { // retry often, so the import follows soon after the group recovers
+	if group.IsTransient(a.err) {
+		// retry often, so the import follows soon after the group recovers
 		wait = min(wait, gracePeriod)
 	}
 	a.next = now.Add(wait)
@@ -168,15 +171,15 @@ const maxReasons = 3
 // nil if there are none.
 func (d *fileTracker) stuckFilesError(now time.Time) error {
 	stuck := slices.DeleteFunc(slices.Collect(maps.Values(d.stuck)),
-		func(a *arrival) bool { return now.Sub(a.since) < gracePeriod })
+		func(a *fileImport) bool { return now.Sub(a.since) < gracePeriod })
 	if len(stuck) == 0 {
 		return nil
 	}
-	slices.SortFunc(stuck, func(a, b *arrival) int {
+	slices.SortFunc(stuck, func(a, b *fileImport) int {
 		return cmp.Or(a.since.Compare(b.since), cmp.Compare(a.name, b.name))
 	})
 	for _, a := range stuck {
-		a.alarmed = isPermanent(a.err)
+		a.alarmed = isPermanentFailure(a.err)
 	}
 	var reasons []string
 	for _, a := range stuck[:min(len(stuck), maxReasons)] {
@@ -186,7 +189,7 @@ func (d *fileTracker) stuckFilesError(now time.Time) error {
 }
 
 // precedence returns the most urgent precedence among the file's envelopes.
-func (a *arrival) precedence() hotline.Precedence {
+func (a *fileImport) precedence() hotline.Precedence {
 	highest := hotline.Routine + 1
 	for _, raw := range a.content.Envelopes {
 		if e, err := hotline.ParseEnvelope(raw); err == nil {

@@ -19,7 +19,7 @@ func TestStuckFileIsRetriedAndReported(t *testing.T) {
 	if err := os.WriteFile(path, nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	d := &fileTracker{dropBox: inDir(dir), dir: dir}
+	d := &fileTracker{dropBox: inboundDir(dir), dir: dir}
 	bad := hotline.Refuse(hotline.CodeMalformed, "truncated")
 	for _, step := range []struct {
 		at     time.Duration
@@ -34,7 +34,7 @@ func TestStuckFileIsRetriedAndReported(t *testing.T) {
 		{2 * gracePeriod, nil, 1, false},
 	} {
 		now := start.Add(step.at)
-		list, _, err := d.readBatch(now)
+		list, _, err := d.readDueFiles(now)
 		if err != nil || len(list) != step.due {
 			t.Fatalf("after %v: %d files are due, want %d: %v", step.at, len(list), step.due, err)
 		}

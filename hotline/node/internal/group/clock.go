@@ -14,12 +14,12 @@ import (
 // Committed time may run at most hotline.MaxClockStep ahead of the last time that a quorum of
 // clocks confirmed. A command with a later time must carry readings of the voters' clocks.
 
-// clocks holds the readings that this node has made as leader.
+// clocks caches the leader's readings of the voters' clocks, and whether they confirmed its time.
 type clocks struct {
-	// guards list and at; a channel, so that a proposal can stop waiting for it
+	// lock guards list and at. It is a channel so that a proposal can stop waiting for it.
 	lock chan struct{}
 	list []hotline.Reading
-	// time of the reading by this node's clock; a clock jump invalidates the readings
+	// at is when the clocks were read, by this node's clock. A clock jump invalidates the readings.
 	at hotline.Time
 
 	unproven atomic.Bool // the last command that needed readings was not confirmed by a majority
@@ -73,7 +73,7 @@ func (g *Group) readClocks(ctx context.Context, voters []string) []hotline.Readi
 			answers <- &hotline.Reading{Node: v, Time: g.cfg.Now()}
 			continue
 		}
-		// The loop below waits for each of these goroutines.
+		// The next loop receives the answer of each of these goroutines, so none leaks.
 		go func() { answers <- g.readClock(ctx, v) }()
 	}
 	var list []hotline.Reading
@@ -123,7 +123,7 @@ func (g *Group) updateClockState(c *ledger.Command, r *ledger.Result) {
 	}
 }
 
-// RecordUnprovenTime records that no quorum of clocks confirmed the time of c.
+// RecordUnprovenTime records that no quorum of clocks confirmed the time of a command.
 func (g *Group) RecordUnprovenTime(c *ledger.Command) {
 	g.cfg.CountUnproven()
 	var voters int

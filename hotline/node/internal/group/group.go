@@ -61,7 +61,8 @@ func (g *Group) Join(s *store.Store, c replica.Config) (err error) {
 		if err := hotline.Unmarshal(request, a, replica.MaxRequest); err != nil {
 			t = Refusal(err)
 		} else if !g.cfg.Started(ctx) {
-			t = Refusal(Outcome(replica.ErrStopped)) // nothing was proposed
+			// the request was not handled, so the caller can safely retry
+			t = Refusal(CodedError(replica.ErrStopped))
 		} else {
 			t = g.cfg.Answer(ctx, a)
 		}
@@ -127,13 +128,14 @@ func (g *Group) AskNode(ctx context.Context, name string, a *Request) *Reply {
 
 func (g *Group) decodeReply(answer []byte, err error) *Reply {
 	if err != nil {
-		return Refusal(Outcome(err))
+		return Refusal(CodedError(err))
 	}
 	t := new(Reply)
 	if err := hotline.Unmarshal(answer, t, replica.MaxResponse); err != nil {
-		// The request was handled, but we cannot tell with what result.
+		// The other node handled the request, but its reply is unreadable, so the outcome is
+		// unknown.
 		g.cfg.Log.Error("the answer of the leader cannot be read", "why", err)
-		return Refusal(Outcome(replica.ErrUnknown))
+		return Refusal(CodedError(replica.ErrUnknown))
 	}
 	return t
 }
@@ -160,7 +162,7 @@ func (g *Group) Propose(ctx context.Context, c *ledger.Command) (*ledger.Result,
 	defer g.store.Expect(b, same)()
 	result, err := g.Member.Propose(ctx, b)
 	if err != nil {
-		return nil, Outcome(err)
+		return nil, CodedError(err)
 	}
 	r := result.(*ledger.Result)
 	g.updateClockState(c, r)
@@ -178,14 +180,14 @@ func (g *Group) ProposeWithRetry(ctx context.Context, c *ledger.Command) error {
 		if err == nil {
 			return Refused(r)
 		}
-		if !Transient(err) || !sleep.For(ctx, RetryPause) {
+		if !IsTransient(err) || !sleep.For(ctx, RetryPause) {
 			return err
 		}
 	}
 }
 
-// Ensure proposes a command, and also succeeds if the ledger has applied it before.
-func (g *Group) Ensure(ctx context.Context, c *ledger.Command) error {
+// EnsureApplied proposes a command, and also succeeds if the ledger has applied it before.
+func (g *Group) EnsureApplied(ctx context.Context, c *ledger.Command) error {
 	r, err := g.Propose(ctx, c)
 	if err == nil {
 		err = Refused(r)

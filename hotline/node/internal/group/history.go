@@ -8,13 +8,14 @@ import (
 	"example.org/hotline/hotline/sleep"
 )
 
-// awaitLogTimeout is long enough for an election after a restart. A hello waits that long, because
-// a restored peer needs our newest head now and not with the next hello.
+// awaitLogTimeout limits the wait for a complete log, and outlasts an election after a restart. The
+// answer to a peer's hello waits that long, because a restored peer cannot sign until it has
+// learned which head of its log we hold.
 const awaitLogTimeout = 3 * time.Second
 
 // AwaitLog waits until this node holds all entries that its group had at the time of the call, and
-// returns false after awaitLogTimeout. Only the leader knows their number, since a local log that
-// is stale or replaying looks complete.
+// returns false after awaitLogTimeout. It asks the leader for the size, because a local log that is
+// stale or still replaying looks complete.
 func (g *Group) AwaitLog(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, awaitLogTimeout)
 	defer cancel()
@@ -65,7 +66,8 @@ func (g *Group) FetchHistory(ctx context.Context) error {
 	return nil
 }
 
-// fetchEntries returns the start of the range from the first node that has it, or nil.
+// fetchEntries asks the group's other nodes in turn for a range of log entries. It returns the
+// first answer, which may hold only the start of the range, or nil.
 func (g *Group) fetchEntries(ctx context.Context, r *EntryRange) [][]byte {
 	for _, name := range g.OtherNodes() {
 		ctx, cancel := context.WithTimeout(ctx, hotline.GroupExchange)

@@ -18,29 +18,29 @@ type Request struct {
 	// a command to propose; the leader adds time, seed and clock readings
 	Command *ledger.Command `cbor:"1,keyasint,omitempty"`
 	Deliver *link.Delivery  `cbor:"2,keyasint,omitempty"`
-	// with Deliver: the peer at the other end of the line
+	// From is the peer that sent Deliver.
 	From hotline.Party `cbor:"3,keyasint,omitempty"`
 	// asks for the node's time; the reply repeats this nonce
 	Clock   []byte      `cbor:"4,keyasint,omitempty"`
 	History *EntryRange `cbor:"5,keyasint,omitempty"`
 
-	// asks for the newest cosigned checkpoint of our log
+	// Cosigned asks for the newest cosigned checkpoint of our log.
 	Cosigned bool `cbor:"6,keyasint,omitempty"`
-	// asks for the number of entries in the leader's state
+	// Size asks for the number of entries in the leader's log.
 	Size bool `cbor:"7,keyasint,omitempty"`
 
 	Piece *FilePiece `cbor:"8,keyasint,omitempty"`
 
-	// asks for a directory of ours with a higher number
+	// DirectoryAfter asks for our newest directory, if its number is higher than this one.
 	DirectoryAfter uint64 `cbor:"17,keyasint,omitempty"`
 
 	Report bool `cbor:"9,keyasint,omitempty"` // asks for the node's readiness report
 
-	// accept a directory even if it locks all officers out
+	// LockOut accepts the directory in Command even if it leaves no officer able to act.
 	LockOut bool  `cbor:"16,keyasint,omitempty"`
 	Keys    *Keys `cbor:"12,keyasint,omitempty"` // asks whether the node holds these keys
 
-	// propose the detection in Command only if its ticket is new
+	// Once proposes the detection in Command only if no earlier detection has its ticket.
 	Once bool `cbor:"34,keyasint,omitempty"`
 
 	Parsed *ledger.Command `cbor:"-"` // the parsed form of Deliver; never sent over the network
@@ -89,9 +89,9 @@ func (t *Reply) Err() error {
 	return &hotline.Refusal{Code: t.Code, Text: t.Text}
 }
 
-// Outcome converts an error of the replica to a refusal with a code. CodeUnknown means that the
+// CodedError converts an error of the replica to a refusal with a code. CodeUnknown means that the
 // command may have been committed, so the caller must retry with the same id.
-func Outcome(err error) error {
+func CodedError(err error) error {
 	switch {
 	case err == nil:
 		return nil
@@ -107,9 +107,9 @@ func Outcome(err error) error {
 	return err
 }
 
-// Transient reports whether the same command may succeed later: the command was not done, or its
+// IsTransient reports whether the same command may succeed later: the command was not done, or its
 // outcome is unknown.
-func Transient(err error) bool {
+func IsTransient(err error) bool {
 	switch hotline.CodeOf(err) {
 	case hotline.CodeUnknown, hotline.CodeNotLeader, hotline.CodeBusy, hotline.CodeBehind:
 		return true
@@ -134,7 +134,7 @@ type FilePiece struct {
 	Bytes []byte     `cbor:"4,keyasint,omitempty"`
 }
 
-// Keys names the group's keys in one directory.
+// Keys holds the ids of the group's keys, as one directory lists them.
 type Keys struct {
 	Log       keys.ID `cbor:"1,keyasint"`
 	Service   keys.ID `cbor:"2,keyasint"`

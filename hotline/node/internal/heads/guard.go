@@ -24,15 +24,15 @@ import (
 )
 
 // Guard collects the heads of our log that peers have proven, and decides whether the node may
-// sign. Set the fields up to Count, then call Load.
+// sign. Set the fields from Docs to Count, and then call Load.
 type Guard struct {
 	Docs  *documents.View
 	Store *store.Store
 	Group *group.Group
 	Log   *slog.Logger
 	Now   func() hotline.Time
-	// Current reports whether the node has applied all commits it knows of. Until then, a missing
-	// head proves nothing.
+	// Current reports whether the node has applied all commits that it knows of. Until then, a
+	// proven head that our log lacks does not mean that entries were lost.
 	Current func() bool
 	Count   func(event string, from hotline.Party)
 
@@ -78,7 +78,7 @@ func (g *Guard) MaySign() error {
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if err := g.checkHeads(); err != nil {
+	if err := g.checkLogExtendsHeads(); err != nil {
 		if !g.Current() {
 			return hotline.Refuse(hotline.CodeBusy, "this node is still reading its group's log: ask again in a moment")
 		}
@@ -92,12 +92,13 @@ func (g *Guard) MaySign() error {
 	g.Store.View(func(s *ledger.State) {
 		nodeless = slices.DeleteFunc(slices.Clone(silent), s.KeepsLog)
 	})
-	return waitingError(silent, nodeless)
+	return waitingForPeersError(silent, nodeless)
 }
 
-// waitingError names the parties that a restored node is waiting for. The nodeless ones can never
-// answer, so only a person can end the wait for them.
-func waitingError(silent, nodeless []hotline.Party) error {
+// waitingForPeersError returns the refusal of a restored node that still waits for its peers'
+// heads. Parties without nodes can never answer, so the text says how a person ends the wait for
+// them.
+func waitingForPeersError(silent, nodeless []hotline.Party) error {
 	text := fmt.Sprintf("restored from a backup: nothing is signed before %v have said which head of this log they hold", silent)
 	if len(nodeless) > 0 {
 		text += fmt.Sprintf("; %v have no nodes and cannot say it: if this log gave them nothing after the backup, stop the node and run hotlined restore --confirm-without-peers", nodeless)
@@ -105,9 +106,9 @@ func waitingError(silent, nodeless []hotline.Party) error {
 	return hotline.Refuse(hotline.CodeBehind, "%s", text)
 }
 
-// checkHeads returns an error if this node's log does not extend a proven head. The caller holds
-// g.mu.
-func (g *Guard) checkHeads() error {
+// checkLogExtendsHeads returns an error if this node's log does not extend a proven head. The
+// caller holds g.mu.
+func (g *Guard) checkLogExtendsHeads() error {
 	var generation, size uint64
 	g.Store.View(func(s *ledger.State) { generation, size = s.Generation(), s.Size() })
 	if size == 0 { // an empty log will start with the generation of our directory
@@ -155,7 +156,7 @@ func (g *Guard) resumeSigningIfReady() {
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if !g.waiting || len(g.unansweredPeers()) > 0 || g.checkHeads() != nil {
+	if !g.waiting || len(g.unansweredPeers()) > 0 || g.checkLogExtendsHeads() != nil {
 		return
 	}
 	if err := os.Remove(g.markPath); err != nil && !os.IsNotExist(err) {
@@ -196,8 +197,9 @@ func (g *Guard) LogSigningChanges() {
 	g.Log.Info("this node may sign again")
 }
 
-// CheckClosingHead returns an error if a peer holds more of the previous generation than our
-// directory closed. That peer refuses the directory, and so every statement of this generation.
+// CheckClosingHead returns an error if a peer holds a head of our log's previous generation beyond
+// the point at which our directory closed that generation. Such a peer refuses the directory, and
+// so every statement of the current generation.
 func (g *Guard) CheckClosingHead() error {
 	var d *hotline.SignedDirectory
 	g.Store.View(func(s *ledger.State) { d = s.Directory(s.Self()) })

@@ -11,11 +11,11 @@ import (
 // command that ends the wait.
 func TestRestoredNodeNamesPartiesThatCannotAnswer(t *testing.T) {
 	silent := []hotline.Party{"XB", "XD"}
-	if err := waitingError(silent, silent[1:]); !strings.Contains(err.Error(), "[XD] have no nodes") ||
+	if err := waitingForPeersError(silent, silent[1:]); !strings.Contains(err.Error(), "[XD] have no nodes") ||
 		!strings.Contains(err.Error(), "--confirm-without-peers") {
 		t.Error(err)
 	}
-	if err := waitingError(silent, nil); strings.Contains(err.Error(), "--confirm-without-peers") {
+	if err := waitingForPeersError(silent, nil); strings.Contains(err.Error(), "--confirm-without-peers") {
 		t.Errorf("parties with nodes are to be waited for: %v", err)
 	}
 }

@@ -22,7 +22,7 @@ func (g *Guard) Hello(from hotline.Party, _ string, h *link.Hello) *link.Answer 
 	if h.Convention != id {
 		return &link.Answer{Code: hotline.CodeConvention, Text: "the peer has another convention"}
 	}
-	g.recordHead(from, h)
+	g.recordProvenHead(from, h)
 	var held link.Hello
 	g.addPeerHead(from, &held)
 	return &link.Answer{Time: g.Now(), Head: held.Head}
@@ -51,9 +51,9 @@ func (g *Guard) Greeting(ctx context.Context, to hotline.Party) *link.Hello {
 	return h
 }
 
-// recordHead remembers the head of our log in a peer's hello. It ignores a head without a valid
-// proof, or any peer could stop us from signing.
-func (g *Guard) recordHead(from hotline.Party, hello *link.Hello) {
+// recordProvenHead remembers the head of our log in a peer's hello. It ignores a head without a
+// valid proof, or any peer could stop us from signing.
+func (g *Guard) recordProvenHead(from hotline.Party, hello *link.Hello) {
 	var head *provenHead
 	if hello.Head != nil && (hello.Proof != nil || len(hello.Checkpoint) > 0) {
 		h, err := g.verifyHello(hello)
@@ -89,8 +89,8 @@ func (g *Guard) verifyHello(hello *link.Hello) (*provenHead, error) {
 	return &provenHead{Head: h}, h.Verify(own, g.Docs.Folder.Conventions[0].ID, g.Docs.LogKeys())
 }
 
-// addPeerHead puts the newest head of the peer's log that this node can prove into a hello. It
-// returns false if this node knows a newer head without a proof.
+// addPeerHead adds to a hello the newest head of the peer's log that this node can prove. It
+// returns false if there may be a newer head that this node cannot prove.
 func (g *Guard) addPeerHead(of hotline.Party, h *link.Hello) (sure bool) {
 	var known ledger.Head
 	var cosigned ledger.Cosigned
@@ -118,7 +118,7 @@ func (g *Guard) addPeerHead(of hotline.Party, h *link.Hello) (sure bool) {
 	if known.Size == 0 {
 		return !newer
 	}
-	raw, leaf, err := g.readEvidence(known.Entry)
+	raw, leaf, err := g.readPeerProof(known.Entry)
 	if err != nil {
 		g.Log.Warn("the newest head of a peer cannot be proven", "peer", of, "entry", known.Entry, "why", err)
 		return false
@@ -162,9 +162,9 @@ func verifyHead(raw []byte, leaf tlog.Hash, convention hotline.ID, log []keys.Pu
 	return root, err
 }
 
-// readEvidence reads a peer's tender or receipt from an entry of our log, and rebuilds the leaf of
+// readPeerProof reads a peer's tender or receipt from an entry of our log, and rebuilds the leaf of
 // the peer's log that it proves.
-func (g *Guard) readEvidence(entry uint64) (raw []byte, leaf tlog.Hash, err error) {
+func (g *Guard) readPeerProof(entry uint64) (raw []byte, leaf tlog.Hash, err error) {
 	b, err := g.Store.Entry(entry)
 	if err != nil {
 		return nil, leaf, err

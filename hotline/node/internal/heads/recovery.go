@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/ops/recovery"
 )
 
-// AddAnswers adds the peers' answers to a recovery record.
-func (g *Guard) AddAnswers(r *recovery.Record) {
+// AddPeerAnswers adds the peers' answers to a recovery record.
+func (g *Guard) AddPeerAnswers(r *recovery.Record) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for p, h := range g.newest {
@@ -33,8 +33,8 @@ func (g *Guard) AddAnswers(r *recovery.Record) {
 	r.Absent = slices.DeleteFunc(r.Absent, func(p hotline.Party) bool { return g.answered[p] })
 }
 
-// CheckLadderRestored returns an error while a ladder that was lost with the log has not been set
-// again.
+// CheckLadderRestored returns an error if an escalation ladder was lost with the log and no
+// authority has set it again.
 func (g *Guard) CheckLadderRestored() error {
 	r := g.Recovery
 	if r == nil || r.Unfinished() {
@@ -47,7 +47,8 @@ func (g *Guard) CheckLadderRestored() error {
 			return errors.New("the ladder was lost with the log, and only the default one is in force")
 		}
 	}
-	// hotlined recover --no-ladder removes the record.
+	// Without a backup nobody knows whether a ladder was set. Warn until one is set, or until
+	// hotlined recover --no-ladder removes the recovery record.
 	if _, err := os.Stat(filepath.Join(g.data, recovery.File)); err == nil && r.Backup == nil && len(set) == 0 {
 		return errors.New("any ladder was lost with the log, and only the default one is in force")
 	}

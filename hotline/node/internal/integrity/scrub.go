@@ -20,8 +20,9 @@ type Scrubber struct {
 	Now   func() hotline.Time
 	Fatal func(error)
 	// pace of the integrity scan; nil means one pass a day
-	Pace       *Pace
-	LastPass   *store.Number                         // when the last pass ended, in Unix milliseconds
+	Pace *Pace
+	// when the last pass ended, in Unix milliseconds
+	LastPass   *store.Number
 	ScrubFiles func(ctx context.Context, rate int64) // checks the attached files after each pass
 }
 
@@ -49,8 +50,8 @@ func (sc *Scrubber) Run(ctx context.Context) {
 	for ctx.Err() == nil {
 		due := hotline.Time(sc.LastPass.Load()) + group.Millis(p.Every)
 		if wait := due - sc.Now(); wait > 0 && wait <= group.Millis(p.Every) {
-			// A wait above the interval would mean that the clock was set back; then we scrub at
-			// once.
+			// Sleep until the next pass is due. A wait longer than the interval means that the
+			// clock was set back, and then the pass starts at once.
 			sleep.For(ctx, time.Duration(wait)*time.Millisecond)
 			continue
 		}

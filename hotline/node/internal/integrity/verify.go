@@ -38,7 +38,7 @@ func (v *Verifier) Run(ctx context.Context) {
 	saved := time.Now()
 	for v.Store.Await(ctx, v.Progress.Load()+1) {
 		WaitUntilLogIdle(ctx, v.Store)
-		if err := v.verifyNext(ctx); err != nil {
+		if err := v.verifyNextEntries(ctx); err != nil {
 			// Stop the process: the log holds a bad signature. Either the leader did not verify it,
 			// or one of the two nodes computes wrongly. A person has to find out which.
 			v.Fatal(fmt.Errorf("check behind the commit: %w; "+
@@ -74,31 +74,34 @@ func WaitUntilLogIdle(ctx context.Context, s *store.Store) {
 	}
 }
 
-// verifyNext verifies the next unverified entries: from memory if they are recent, else from disk.
-func (v *Verifier) verifyNext(ctx context.Context) error {
+// verifyNextEntries verifies the next unverified entries: from memory if they are recent, else from
+// disk.
+func (v *Verifier) verifyNextEntries(ctx context.Context) error {
 	from := v.Progress.Load()
 	if a := v.Store.Recent(from); a != nil && a.Result.First == from {
 		return v.VerifyRecent(ctx, a)
 	}
-	return v.verifyFiles(ctx, from)
+	return v.verifyEntriesOnDisk(ctx, from)
 }
 
-// VerifyRecent verifies the applied commands that are still in memory, starting with a.
+// VerifyRecent verifies the signatures of an applied command, and of all later ones that are still
+// in memory.
 func (v *Verifier) VerifyRecent(ctx context.Context, a *store.Applied) error {
 	for ; a != nil && ctx.Err() == nil; a = v.Store.Recent(a.End()) {
 		// Get a new Judge for each command: the previous one may have published new keys.
 		if !a.Verified && v.Store.Judge().Verify(a.Command, v.Store.Own) != nil {
-			// Check the log entry before giving up: after many new directories, the state may no
-			// longer hold the one that this command was signed under.
-			return v.verifyFiles(ctx, a.Result.First)
+			// Verify the entry from disk before failing: after many new directories, the ledger may
+			// have forgotten the directory that this command was signed under.
+			return v.verifyEntriesOnDisk(ctx, a.Result.First)
 		}
 		v.Progress.Store(a.End())
 	}
 	return nil
 }
 
-// verifyFiles reads a batch of entries from disk, starting at index from, and verifies them.
-func (v *Verifier) verifyFiles(ctx context.Context, from uint64) error {
+// verifyEntriesOnDisk reads a batch of entries from disk, starting at index from, and verifies
+// them.
+func (v *Verifier) verifyEntriesOnDisk(ctx context.Context, from uint64) error {
 	judge, list, err := v.Store.Committed(from)
 	if err != nil {
 		return fmt.Errorf("entries from %d on cannot be read: %w", from, err)

@@ -27,7 +27,7 @@ func (r *Rotation) DestroyLoop(ctx context.Context) {
 }
 
 func (r *Rotation) destroyKeys() {
-	d := r.Docs.Own()
+	d := r.Docs.OwnDirectory()
 	_, marks := d.SplitPrefixes()
 	var pending []string
 	for _, id := range r.Keys.Group.IDs(keys.PurposeSealing, len(marks) > 0) {
@@ -58,10 +58,10 @@ func (r *Rotation) DestructionAlarm() string {
 	return ""
 }
 
-// whyKeyIsNeeded names one thing that still needs a sealing key of ours, or returns "".
+// whyKeyIsNeeded returns one reason why a sealing key of ours cannot be destroyed yet, or "".
 func (r *Rotation) whyKeyIsNeeded(key keys.ID) string {
 	switch {
-	case key == r.Docs.Own().Sealing.ID():
+	case key == r.Docs.OwnDirectory().Sealing.ID():
 		return "it is the key in force"
 	case r.Store.Complete() != nil:
 		return "this node has not read the whole log yet"
@@ -88,7 +88,7 @@ func (r *Rotation) whyKeyIsNeeded(key keys.ID) string {
 			return fmt.Sprintf("%s %s needs it, and %s", st.Header.Kind, o.id.Short(), o.why)
 		}
 	}
-	return r.envelopesInTransit(key)
+	return r.describeEnvelopeInTransit(key)
 }
 
 type openItem struct {
@@ -134,9 +134,10 @@ func isSealedTo(st *hotline.Statement, key keys.ID) bool {
 	return slices.ContainsFunc(readers, func(r seal.Addressee) bool { return r.Key == key })
 }
 
-// envelopesInTransit names a party whose envelope, sealed to a retired key, may still be on its
-// way, or returns "". After SettledMemory such a statement would be stale anyway.
-func (r *Rotation) envelopesInTransit(key keys.ID) (need string) {
+// describeEnvelopeInTransit returns a text that names a party whose envelope, sealed to a retired
+// key, may still be on its way, or "". It returns "" once the key has been retired for
+// hotline.SettledMemory, since such a statement would be refused as stale.
+func (r *Rotation) describeEnvelopeInTransit(key keys.ID) (need string) {
 	var until hotline.Time
 	list := r.Docs.OwnDirectoriesInLedger()
 	for i := 1; i < len(list); i++ {

@@ -37,16 +37,17 @@ func Load(dir string, passphrase []byte, docs *documents.View) (*Keyring, error)
 	return &Keyring{tls, ceremony.OpenKeyring(dir, passphrase), docs}, nil
 }
 
-// AnswerKeyQuery tells the leader whether this node holds the keys.
+// AnswerKeyQuery tells the leader whether this node holds the group keys that a new directory
+// names.
 func (k *Keyring) AnswerKeyQuery(g group.Keys) *group.Reply {
-	if err := k.Holds(g); err != nil {
+	if err := k.CheckHoldsKeys(g); err != nil {
 		return &group.Reply{Code: hotline.CodeNotFound, Text: err.Error()}
 	}
 	return &group.Reply{}
 }
 
-// Witnesses reports whether the node cosigns. A node may be set up without witness keys.
-func (k *Keyring) Witnesses() bool { return len(k.Group.IDs(keys.PurposeWitness, false)) > 0 }
+// HasWitnessKeys reports whether the node cosigns. A node may be set up without witness keys.
+func (k *Keyring) HasWitnessKeys() bool { return len(k.Group.IDs(keys.PurposeWitness, false)) > 0 }
 
 // KeysOf returns the ids of the group's keys in a directory.
 func KeysOf(d *hotline.SignedDirectory) group.Keys {
@@ -54,14 +55,15 @@ func KeysOf(d *hotline.SignedDirectory) group.Keys {
 		WitnessPQ: d.WitnessPQ.ID(), Sealing: d.Sealing.ID()}
 }
 
-// Holds returns an error unless the node can decrypt each of these keys that it needs.
-func (k *Keyring) Holds(g group.Keys) error {
+// CheckHoldsKeys returns an error unless the node can load all the given group keys. Witness keys
+// are needed only if the node cosigns.
+func (k *Keyring) CheckHoldsKeys(g group.Keys) error {
 	type named struct {
 		purpose string
 		id      keys.ID
 	}
 	list := []named{{keys.PurposeLog, g.Log}, {keys.PurposeService, g.Service}, {keys.PurposeSealing, g.Sealing}}
-	if k.Witnesses() {
+	if k.HasWitnessKeys() {
 		list = append(list, named{keys.PurposeWitness, g.Witness}, named{keys.PurposeWitnessPQ, g.WitnessPQ})
 	}
 	for _, key := range list {
@@ -100,16 +102,16 @@ func (s lazySigner) Sign(msg []byte) ([]byte, error) {
 }
 
 // LogKey returns a signer for the log key in force.
-func (k *Keyring) LogKey() keys.Signer { return k.Signer(keys.PurposeLog, k.docs.Own().Log) }
+func (k *Keyring) LogKey() keys.Signer { return k.Signer(keys.PurposeLog, k.docs.OwnDirectory().Log) }
 
 // ServiceKey returns a signer for the service key in force.
 func (k *Keyring) ServiceKey() keys.Signer {
-	return k.Signer(keys.PurposeService, k.docs.Own().Service)
+	return k.Signer(keys.PurposeService, k.docs.OwnDirectory().Service)
 }
 
-// TenderKey returns the log key of the directory that an entry names, because its addressees accept
-// no other (SPEC §8.2). If that key is gone it returns the current one, so that a desk can still
-// show the claims.
+// TenderKey returns the log key of our directory with this number, because addressees accept a
+// tender only under the directory that its entry names (SPEC §8.2). If that key is gone it returns
+// the current one, so that a desk can still display the tender.
 func (k *Keyring) TenderKey(directory uint64) keys.Signer {
 	var d *hotline.SignedDirectory
 	k.docs.Store.View(func(s *ledger.State) { d = s.DirectoryNumber(s.Self(), directory) })
@@ -121,8 +123,8 @@ func (k *Keyring) TenderKey(directory uint64) keys.Signer {
 	return k.LogKey()
 }
 
-// openSealed opens a body with any of the group's sealing keys. If the key is gone, it says why.
-func (k *Keyring) openSealed(st *hotline.Statement) (blind [32]byte, body []byte, err error) {
+// decryptBody opens a body with any of the group's sealing keys. If the key is gone, it says why.
+func (k *Keyring) decryptBody(st *hotline.Statement) (blind [32]byte, body []byte, err error) {
 	if blind, body, err = k.Group.OpenSealed(st); err == nil {
 		return blind, body, nil
 	}
@@ -143,7 +145,7 @@ func (k *Keyring) openSealed(st *hotline.Statement) (blind [32]byte, body []byte
 
 // OpenStatement decrypts the sealed body of a statement, and checks that it decodes.
 func (k *Keyring) OpenStatement(st *hotline.Statement) (blind [32]byte, body []byte, err error) {
-	if blind, body, err = k.openSealed(st); err != nil {
+	if blind, body, err = k.decryptBody(st); err != nil {
 		return blind, nil, err
 	}
 	if _, err = st.Disclose(blind, body); err != nil {
@@ -161,7 +163,7 @@ func (k *Keyring) CacheKey(officer keys.ID) ([]byte, error) {
 	info := append([]byte("hotline/search-cache/1"), officer[:]...)
 	var secrets []byte
 	for _, id := range ids {
-		// A key that does not decrypt opens no body either.
+		// Skip a key whose file cannot be decrypted: it cannot have opened any cached body.
 		if key, err := k.Group.Key(keys.PurposeSealing, id); err == nil {
 			secrets = append(secrets, key.Sealing.Derive(info)...)
 		}
@@ -180,7 +182,7 @@ func (k *Keyring) MissingRetiredKeys() string {
 	for i, d := range list[:max(len(list)-1, 0)] {
 		newest, later := list[len(list)-1], list[i+1]
 		if d.Sealing == later.Sealing || newest.Destroys(d.Sealing.ID()) {
-			continue // no rotation, or the party has given up what was sealed before it
+			continue // the sealing key did not change, or the party ordered it destroyed
 		}
 		if !k.hasKeyFile(keys.PurposeSealing, d.Sealing.ID()) {
 			missing = append(missing,

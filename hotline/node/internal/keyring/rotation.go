@@ -34,7 +34,7 @@ type Rotation struct {
 	Lines     func() []link.PeerStatus
 	LinkState func(*ledger.State, link.PeerStatus) desk.LinkState
 
-	pending atomic.Pointer[string] // the pending state that DestructionAlarm reports
+	pending atomic.Pointer[string] // why a key ordered destroyed still exists; see DestructionAlarm
 }
 
 // Check refuses a new directory of ours that names keys which a node lacks, or that destroys a key
@@ -51,7 +51,7 @@ func (r *Rotation) Check(ctx context.Context, c *ledger.Command) error {
 	var versions []*hotline.SignedConvention
 	r.Store.View(func(s *ledger.State) { versions = s.Conventions() })
 	next, err := hotline.ProveDirectory(c.Document, versions)
-	old := r.Docs.Own()
+	old := r.Docs.OwnDirectory()
 	if err != nil || next.Number <= old.Number || next.Generation != old.Generation {
 		return nil
 	}
@@ -69,8 +69,9 @@ func (r *Rotation) Check(ctx context.Context, c *ledger.Command) error {
 	return nil
 }
 
-// nodesWithoutKeys asks each member whether it holds the keys of next, and returns a sentence for
-// each that does not say yes. A member that next removes or replaces need not answer.
+// nodesWithoutKeys asks each node of the group whether it holds the keys of the next directory, and
+// returns a sentence for each node that does not confirm it. A node that the directory removes or
+// replaces need not answer.
 func (r *Rotation) nodesWithoutKeys(ctx context.Context, old, next *hotline.SignedDirectory) []string {
 	// The timeout is generous, because each node decrypts five key files.
 	ctx, cancel := context.WithTimeout(ctx, hotline.GroupExchange/2)
@@ -99,7 +100,7 @@ func describeKeyReply(node string, reply *group.Reply) string {
 		return ""
 	case reply.Code == hotline.CodeNotFound:
 		return fmt.Sprintf("%s lacks them (%s): run hotlined keys add FOLDER there", node, reply.Text)
-	case group.Transient(reply.Err()):
+	case group.IsTransient(reply.Err()):
 		return node + " does not answer: start it, or remove it with hotline node replace"
 	}
 	return node + " runs a version that cannot change keys: upgrade it"

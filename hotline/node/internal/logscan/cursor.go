@@ -15,7 +15,7 @@ const bundleSize = 256
 // request, and is not safe for concurrent use.
 type Cursor struct {
 	Store   *store.Store
-	bundles [2]bundle // by the parity of their number, so that two neighbours fit
+	bundles [2]bundle // indexed by bundle number modulo 2, so that two adjacent bundles fit
 }
 
 type bundle struct {
@@ -23,14 +23,14 @@ type bundle struct {
 	entries [][]byte
 }
 
-// entry decodes entry i.
-func (c *Cursor) entry(i uint64) (*hotline.Entry, any, error) {
+// readEntry decodes entry i.
+func (c *Cursor) readEntry(i uint64) (*hotline.Entry, any, error) {
 	b, first := &c.bundles[i/bundleSize%2], i-i%bundleSize
 	if b.entries == nil || b.first != first {
 		*b = bundle{first, make([][]byte, 0, bundleSize)}
 		for raw, err := range c.Store.Entries(first, first+bundleSize) {
 			if err != nil {
-				break // the read below reports the error if it concerns entry i
+				break // if entry i itself is unreadable, reading it alone below reports that
 			}
 			b.entries = append(b.entries, raw)
 		}
@@ -45,9 +45,10 @@ func (c *Cursor) entry(i uint64) (*hotline.Entry, any, error) {
 	return hotline.DecodeEntry(raw)
 }
 
-// Statement is like [store.Store.Statement].
+// Statement returns the statement at entry i, like [store.Store.Statement] but through the cursor's
+// cache.
 func (c *Cursor) Statement(i uint64) (st *hotline.Statement, e *hotline.Entry, content any, err error) {
-	if e, content, err = c.entry(i); err != nil {
+	if e, content, err = c.readEntry(i); err != nil {
 		return nil, nil, nil, err
 	}
 	switch x := content.(type) {
@@ -61,11 +62,12 @@ func (c *Cursor) Statement(i uint64) (st *hotline.Statement, e *hotline.Entry, c
 	return st, e, content, err
 }
 
-// After is like the function After.
+// After yields up to answerSpan entries that follow entry i, reading them through the cursor's
+// cache.
 func (c *Cursor) After(i uint64) iter.Seq2[*hotline.Entry, any] {
 	return func(yield func(*hotline.Entry, any) bool) {
 		for next := i + 1; next <= i+answerSpan; next++ {
-			if e, content, err := c.entry(next); err != nil || !yield(e, content) {
+			if e, content, err := c.readEntry(next); err != nil || !yield(e, content) {
 				return
 			}
 		}

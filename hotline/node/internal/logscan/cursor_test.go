@@ -15,7 +15,8 @@ import (
 )
 
 // Promise: a cursor reads what the store reads, in any order, across bundles and at the end of the
-// log. KindAfter yields exactly the later statements of its kind, with and without the index.
+// log. StatementsOfKindAfter yields exactly the later statements of its kind, with and without the
+// index.
 func TestCursorAgreesWithTheStore(t *testing.T) {
 	a, b := hotlinetest.NewParty("XA", "cursor"), hotlinetest.NewParty("XB", "cursor")
 	hotlinetest.Convention(hotlinetest.Terms("crisis"), a, b)
@@ -70,7 +71,7 @@ func TestCursorAgreesWithTheStore(t *testing.T) {
 	}
 	for range 2 {
 		var got []any
-		for _, content := range KindAfter(s, hotline.KindText, 101) {
+		for _, content := range StatementsOfKindAfter(s, hotline.KindText, 101) {
 			got = append(got, content)
 		}
 		if !reflect.DeepEqual(got, want) {

@@ -41,8 +41,8 @@ func Find(s *store.Store, prefix string) (uint64, error) {
 	return i, nil
 }
 
-// FirstSince returns the index of the first entry at or after time t.
-func FirstSince(s *store.Store, t hotline.Time) uint64 {
+// FirstIndexSince returns the index of the first entry at or after time t.
+func FirstIndexSince(s *store.Store, t hotline.Time) uint64 {
 	return uint64(sort.Search(int(s.Size()), func(i int) bool {
 		raw, err := s.Entry(uint64(i))
 		if err != nil {
@@ -70,9 +70,9 @@ func After(s *store.Store, i uint64) iter.Seq2[*hotline.Entry, any] {
 	}
 }
 
-// KindAfter is like After, but yields only the entries that hold a statement of one kind. It finds
-// them in the index, and reads no others.
-func KindAfter(s *store.Store, kind hotline.Kind, i uint64) iter.Seq2[*hotline.Entry, any] {
+// StatementsOfKindAfter is like After, but yields only the entries that hold a statement of one
+// kind. It finds them in the index, and reads no others.
+func StatementsOfKindAfter(s *store.Store, kind hotline.Kind, i uint64) iter.Seq2[*hotline.Entry, any] {
 	return func(yield func(*hotline.Entry, any) bool) {
 		var found []uint64
 		for before := i + 1 + answerSpan; before > i+1; {
@@ -87,7 +87,7 @@ func KindAfter(s *store.Store, kind hotline.Kind, i uint64) iter.Seq2[*hotline.E
 			if at <= i {
 				continue
 			}
-			if e, content, err := log.entry(at); err != nil || !yield(e, content) {
+			if e, content, err := log.readEntry(at); err != nil || !yield(e, content) {
 				return
 			}
 		}

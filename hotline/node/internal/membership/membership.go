@@ -44,7 +44,7 @@ func (m *Manager) Run(ctx context.Context) {
 			handed = time.Now()
 			m.transferLeadership(ctx, why)
 		}
-		m.reconcile(ctx)
+		m.reconcileMembers(ctx)
 		if err := m.RecordVoters(ctx); err != nil && ctx.Err() == nil {
 			m.Log.Warn("the voters could not be recorded yet", "why", err)
 		}
@@ -85,8 +85,8 @@ func (m *Manager) transferLeadership(ctx context.Context, why string) {
 	}
 }
 
-// reconcile makes one change that brings the members closer to the directory.
-func (m *Manager) reconcile(ctx context.Context) {
+// reconcileMembers makes one change that brings the members closer to the directory.
+func (m *Manager) reconcileMembers(ctx context.Context) {
 	members, err := m.Group.Members()
 	if err != nil {
 		return
@@ -114,15 +114,16 @@ func (m *Manager) addOrPromote(ctx context.Context, members []replica.Server, wa
 		i := slices.IndexFunc(members, func(x replica.Server) bool { return x.ID == w.Name })
 		switch {
 		case i < 0:
-			// Raft needs a distinct address for each member, but a new node may reuse that of the
-			// node it replaces. Dialling uses the roster, so the name can serve as the address.
+			// Raft needs a distinct address for each member, but a new node may reuse the address
+			// of the node that it replaces. So the name is given as the address; dialling uses the
+			// roster anyway.
 			err := m.Group.AddNonvoter(ctx, w.Name, w.Name)
-			m.logChange("added without a vote", w.Name, err)
+			m.logMemberChange("added without a vote", w.Name, err)
 			return err == nil
 		case !members[i].Voter:
 			// The replica refuses a node that has not caught up. The next round tries again.
 			if err := m.Group.Promote(ctx, w.Name); err == nil {
-				m.logChange("given a vote", w.Name, nil)
+				m.logMemberChange("given a vote", w.Name, nil)
 				return true
 			}
 		}
@@ -130,9 +131,9 @@ func (m *Manager) addOrPromote(ctx context.Context, members []replica.Server, wa
 	return false
 }
 
-// removeDepartedMember removes a member that has left the directory, even if a new node has not
-// caught up. A voter stays while fewer than half of the voters are in the directory, or while the
-// others are no quorum.
+// removeDepartedMember removes one Raft member that has left the directory, even if its replacement
+// has not caught up. It keeps a voter while fewer than half of the voters are in the directory, or
+// while the remaining ones cannot reach a quorum.
 func (m *Manager) removeDepartedMember(ctx context.Context, members []replica.Server, want []hotline.Node) {
 	inDirectory := func(id string) bool {
 		return slices.ContainsFunc(want, func(w hotline.Node) bool { return w.Name == id })
@@ -152,7 +153,7 @@ func (m *Manager) removeDepartedMember(ctx context.Context, members []replica.Se
 		}
 		rest := slices.DeleteFunc(slices.Clone(members), func(y replica.Server) bool { return y.ID == x.ID })
 		if !x.Voter || 2*staying >= voters && m.canReachQuorum(ctx, rest) {
-			m.logChange("removed", x.ID, m.Group.Remove(ctx, x.ID))
+			m.logMemberChange("removed", x.ID, m.Group.Remove(ctx, x.ID))
 			return
 		}
 	}
@@ -200,10 +201,10 @@ func (m *Manager) RecordVoters(ctx context.Context) error {
 	if slices.Equal(voters, known) || len(voters) == 0 {
 		return nil
 	}
-	return m.Group.Ensure(ctx, &ledger.Command{Type: ledger.Members, Voters: voters})
+	return m.Group.EnsureApplied(ctx, &ledger.Command{Type: ledger.Members, Voters: voters})
 }
 
-func (m *Manager) logChange(what, name string, err error) {
+func (m *Manager) logMemberChange(what, name string, err error) {
 	if err != nil {
 		m.Log.Warn("member of the group could not be "+what, "member", name, "why", err)
 		return

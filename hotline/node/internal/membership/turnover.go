@@ -21,17 +21,18 @@ import (
 
 const introduceInterval = 5 * time.Second
 
-// turnover is the state of FollowNodeChanges.
-type turnover struct {
+// nodeChangeTracker is the state of FollowNodeChanges.
+type nodeChangeTracker struct {
 	*Manager
-	saved    *hotline.SignedDirectory // the newest directory that a restart finds without a leader
+	// the newest directory that this node would know after a restart without a leader
+	saved    *hotline.SignedDirectory
 	learned  *hotline.SignedDirectory // a newer directory from another node of the group, or nil
 	recalled []hotline.Node           // voters that have left the directory, but are needed
 }
 
 // FollowNodeChanges keeps this node in touch with its group while the group's machines change.
 func (m *Manager) FollowNodeChanges(ctx context.Context) {
-	t := turnover{Manager: m, saved: m.Docs.OwnDirectoryInFolder()}
+	t := nodeChangeTracker{Manager: m, saved: m.Docs.OwnDirectoryInFolder()}
 	for sleep.Second(ctx) {
 		members, _ := m.Group.Members() // Raft answers from memory and cannot fail
 		if _, led := m.Group.Leader(); !led {
@@ -54,7 +55,7 @@ func isVoter(members []replica.Server, name string) bool {
 
 // fetchDirectory asks the other nodes for a newer directory. A node that was down during a
 // replacement would otherwise refuse a new leader forever.
-func (t *turnover) fetchDirectory(ctx context.Context, members []replica.Server) {
+func (t *nodeChangeTracker) fetchDirectory(ctx context.Context, members []replica.Server) {
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
 	known, versions := t.Docs.NewestOwnDirectory(), t.Docs.Conventions()
@@ -83,7 +84,7 @@ func (t *turnover) fetchDirectory(ctx context.Context, members []replica.Server)
 	}
 }
 
-// ServeNewerDirectory returns our newest directory if it comes after number.
+// ServeNewerDirectory replies with our newest directory if its number is higher than the given one.
 func (m *Manager) ServeNewerDirectory(number uint64) *group.Reply {
 	if d := m.Docs.NewestOwnDirectory(); d.Number > number {
 		return &group.Reply{Entries: [][]byte{d.Raw}}
@@ -94,7 +95,7 @@ func (m *Manager) ServeNewerDirectory(number uint64) *group.Reply {
 // readmitVoters readmits voters that have left the directory until the group has removed them, but
 // only if the others are no quorum. A stolen machine thus stays locked out of a group that can do
 // without it.
-func (t *turnover) readmitVoters(ctx context.Context, members []replica.Server) {
+func (t *nodeChangeTracker) readmitVoters(ctx context.Context, members []replica.Server) {
 	admitted, directories := t.Roster.Get().Nodes, t.Docs.OwnDirectoriesOfGeneration()
 	var left []hotline.Node
 	for _, member := range members {
@@ -120,14 +121,14 @@ func (t *turnover) readmitVoters(ctx context.Context, members []replica.Server) 
 
 // snapshotIfNodesChanged takes a snapshot after the directory's nodes have changed. A restart
 // restores it before the first election, so the roster is then as new as Raft's list of members.
-func (t *turnover) snapshotIfNodesChanged(ctx context.Context) {
+func (t *nodeChangeTracker) snapshotIfNodesChanged(ctx context.Context) {
 	var d *hotline.SignedDirectory
 	t.Store.View(func(s *ledger.State) { d = s.Directory(s.Self()) })
 	if d == nil || d.Number <= t.saved.Number || slices.Equal(d.Nodes, t.saved.Nodes) {
 		return
 	}
 	if err := t.Group.Snapshot(ctx); err != nil {
-		// Raft refuses during a change of members
+		// Raft refuses a snapshot during a change of members. The next round tries again.
 		t.Log.Debug("no snapshot of the new nodes yet", "why", err)
 		return
 	}
@@ -157,25 +158,26 @@ func (m *Manager) OfferDirectoryLoop(ctx context.Context) {
 		}
 		connected := func(x link.NodeStatus) bool { return x.State == link.StateUp || x.State == link.StateSilent }
 		for _, p := range m.Line.Status() {
-			if told[p.Party] < d.Number && slices.ContainsFunc(p.Nodes, connected) && m.offerDirectory(ctx, p.Party, d) {
+			if told[p.Party] < d.Number && slices.ContainsFunc(p.Nodes, connected) &&
+				m.offerDirectory(ctx, p.Party, d) {
 				told[p.Party] = d.Number
 			}
 		}
 	}
 }
 
-// offerDirectory reports whether a peer accepted our directory. If the peer needs earlier documents
-// first, introduce sends them for the next attempt.
+// offerDirectory sends our directory to a peer and reports whether the peer accepted it. If the
+// peer needs earlier documents first, it sends those, so that the next attempt can succeed.
 func (m *Manager) offerDirectory(ctx context.Context, peer hotline.Party, d *hotline.SignedDirectory) bool {
 	needs, _ := m.Line.TransferTime(peer, hotline.MaxFrame)
 	ctx, cancel := context.WithTimeout(ctx, hotline.LinkExchange+needs)
 	defer cancel()
 	a, path, err := m.Line.AskAny(ctx, peer, 0, false, &link.Question{Document: d.Raw})
 	if err != nil {
-		return false // the readiness check reports a line that is down
+		return false // no need to log: the readiness check reports a line that is down
 	}
 	if a.Need != nil {
-		for _, raw := range documents.After(m.Store, a.Need.Convention, a.Need.Directory) {
+		for _, raw := range documents.NewerThan(m.Store, a.Need.Convention, a.Need.Directory) {
 			if _, path, err = m.Line.AskAny(ctx, peer, path, false, &link.Question{Document: raw}); err != nil {
 				break
 			}

@@ -16,16 +16,18 @@ import (
 )
 
 const (
-	// singly is the number of open pages in a queue up to which each goes by itself, at once.
-	singly = 5
-	// singlyOwn is the same for duties without a peer, which only our own scripts make in bulk.
-	singlyOwn = 50
-	// pause separates two merged pages to one audience, in milliseconds.
-	pause hotline.Time = 60_000
+	// maxUnmerged is the most open pages that a queue may have before its pages are merged.
+	maxUnmerged = 5
+	// maxUnmergedLocal replaces maxUnmerged for duties without a peer. It is higher because only
+	// our own scripts open such duties in bulk.
+	maxUnmergedLocal = 50
+	// mergedPagePause is the least time between two merged pages to the same audience, in
+	// milliseconds.
+	mergedPagePause hotline.Time = 60_000
 )
 
-// queue is what like pages have in common. A flood of ROUTINE or EXERCISE holds back no ACTUAL
-// FLASH.
+// queue identifies the pages that may be merged with each other. It includes status and precedence,
+// so that a flood of ROUTINE or EXERCISE pages never delays an ACTUAL FLASH.
 type queue struct {
 	duty       hotline.Duty
 	peer       hotline.Party
@@ -38,39 +40,41 @@ func queueForPage(p *ledger.Paging) queue {
 	return queue{p.Page.Duty, p.Page.Peer, p.Page.Seat, p.Page.Status, p.Page.Precedence}
 }
 
-// audience is a queue on one rung. A higher rung never waits for a lower one.
+// audience identifies the pages of one queue that go to the same rung of a ladder. Rungs are paced
+// separately, so that a higher one never waits for a lower one.
 type audience struct {
 	queue
 	office, targets string
 }
 
-// cover says that a page was merged, and into which.
+// cover records that a page was merged into another, and into which.
 type cover struct {
-	by     uint64 // due entry of the page that went out; 0 if none has yet
+	by     uint64 // index of the Due entry of the page that was sent instead; 0 if none yet
 	repeat uint64 // repeat number of the merged page
 }
 
-// Pages holds what one leader has merged. Its zero value is ready to use, so a new leader begins
-// with one page to each audience.
+// Pages tracks which pages one leader has merged. The zero value is ready to use, so a new leader
+// starts by sending one page to each audience.
 type Pages struct {
 	sizes  map[queue]int
 	covers map[uint64]cover // the pages that a merged page covers, by due entry
 	last   map[audience]hotline.Time
 }
 
-// Waiting returns the number of duties that a message about p stands for, or 0 for p's alone.
-func (m *Pages) Waiting(p *ledger.Paging) int {
+// MergedCount returns how many duties a message about the page stands for, or 0 if the page is not
+// merged with others.
+func (m *Pages) MergedCount(p *ledger.Paging) int {
 	_, merged := m.covers[p.Page.Index]
-	if n := m.sizes[queueForPage(p)]; n > singlyOwn || p.Page.Peer != "" && n > singly || merged && n > 1 {
+	if n := m.sizes[queueForPage(p)]; n > maxUnmergedLocal || p.Page.Peer != "" && n > maxUnmerged || merged && n > 1 {
 		return n
 	}
 	return 0
 }
 
-// Start calls start for each page that awaits its intent and should go out now. start reports
-// whether it began the page. open holds all open pages.
+// Start goes through all open pages and calls start for each unstarted one that should be sent now.
+// start reports whether it began the page.
 func (m *Pages) Start(open []ledger.Paging, now hotline.Time, start func(*ledger.Paging) bool) {
-	live := m.update(open, now)
+	live := m.recountAndPrune(open, now)
 	var order []audience
 	pending := map[audience][]*ledger.Paging{}
 	for i := range open {
@@ -78,7 +82,7 @@ func (m *Pages) Start(open []ledger.Paging, now hotline.Time, start func(*ledger
 		c, merged := m.covers[p.Page.Index]
 		switch {
 		case p.Stage != ledger.PageIntend:
-		case !merged && m.Waiting(p) == 0:
+		case !merged && m.MergedCount(p) == 0:
 			start(p)
 		case c.repeat == p.Repeat && coversMergedPages(live[c.by]):
 		default:
@@ -94,7 +98,8 @@ func (m *Pages) Start(open []ledger.Paging, now hotline.Time, start func(*ledger
 		if _, paused := m.last[a]; paused {
 			continue
 		}
-		// The oldest goes, so that repeated alarms keep one key in the receiving systems.
+		// Send the oldest page of the queue, so that repeated alarms keep the same deduplication
+		// key in the receiving systems.
 		list := pending[a]
 		slices.SortFunc(list, func(x, y *ledger.Paging) int { return cmp.Compare(x.Page.Index, y.Page.Index) })
 		if i := slices.IndexFunc(list, start); i >= 0 {
@@ -108,8 +113,9 @@ func (m *Pages) Start(open []ledger.Paging, now hotline.Time, start func(*ledger
 	}
 }
 
-// update forgets what is over, and returns the pages of open duties by due entry.
-func (m *Pages) update(open []ledger.Paging, now hotline.Time) map[uint64]*ledger.Paging {
+// recountAndPrune recounts the queues, and forgets finished pages and expired pauses. It returns
+// the pages of open duties by the index of their Due entry.
+func (m *Pages) recountAndPrune(open []ledger.Paging, now hotline.Time) map[uint64]*ledger.Paging {
 	if m.covers == nil {
 		m.covers, m.last = map[uint64]cover{}, map[audience]hotline.Time{}
 	}
@@ -122,12 +128,12 @@ func (m *Pages) update(open []ledger.Paging, now hotline.Time) map[uint64]*ledge
 		}
 	}
 	maps.DeleteFunc(m.covers, func(due uint64, _ cover) bool { return live[due] == nil })
-	maps.DeleteFunc(m.last, func(_ audience, t hotline.Time) bool { return now-t >= pause || now < t })
+	maps.DeleteFunc(m.last, func(_ audience, t hotline.Time) bool { return now-t >= mergedPagePause || now < t })
 	return live
 }
 
-// coversMergedPages reports whether a page still speaks for those merged into it: its alarm is not
-// over, and has not failed on every channel.
+// coversMergedPages reports whether a page still stands for the pages merged into it: its duty is
+// open, and it has not failed on every channel.
 func coversMergedPages(p *ledger.Paging) bool {
 	return p != nil && (p.Stage != ledger.PageRest || len(p.Taken) > 0)
 }

@@ -31,7 +31,7 @@ func (l *leader) want(now hotline.Time, want string) {
 	l.Helper()
 	var got []string
 	l.Start(l.open, now, func(p *ledger.Paging) bool {
-		got = append(got, fmt.Sprintf("%s#%d/%d", p.Page.Peer, p.Page.Index, l.Waiting(p)))
+		got = append(got, fmt.Sprintf("%s#%d/%d", p.Page.Peer, p.Page.Index, l.MergedCount(p)))
 		p.Stage, p.Taken = ledger.PageRest, make([]hotline.PageAttempt, 1)
 		return true
 	})
@@ -54,26 +54,26 @@ func TestFloodPagesOnceAMinute(t *testing.T) {
 	l.add(1, "XB", hotline.Immediate, "desk")
 	l.add(1, "XB", hotline.Flash, "director")
 	l.want(3, "XC#1401/0 XB#1402/0 XB#1403/1401")
-	l.want(pause, "")
-	l.want(pause+1, "XB#101/1401")
-	l.want(10*pause, "") // the ladder asks for no repetition
+	l.want(mergedPagePause, "")
+	l.want(mergedPagePause+1, "XB#101/1401")
+	l.want(10*mergedPagePause, "") // the ladder asks for no repetition
 	for i := range 3 {
 		l.open[i].Stage, l.open[i].Repeat = ledger.PageIntend, 1
 	}
-	l.want(11*pause, "XB#1/1401")
-	l.want(12*pause, "")
+	l.want(11*mergedPagePause, "XB#1/1401")
+	l.want(12*mergedPagePause, "")
 }
 
 // Promise: no duty is left without an alarm when the page that stood for it fails or is over.
 func TestMergedPagesOutliveTheirCarrier(t *testing.T) {
 	l := &leader{T: t}
 	l.add(10, "XB", hotline.Flash, "desk")
-	l.want(5*pause, "XB#1/10")
+	l.want(5*mergedPagePause, "XB#1/10")
 	l.open[0].Taken = nil
-	l.want(6*pause, "XB#2/10")
+	l.want(6*mergedPagePause, "XB#2/10")
 	l.open = slices.Delete(l.open, 0, 8)
-	l.want(6*pause+1, "") // an officer works through them
-	l.want(0, "XB#9/2")   // a clock that was set back holds nothing up
+	l.want(6*mergedPagePause+1, "") // an officer works through them
+	l.want(0, "XB#9/2")             // a clock that was set back holds nothing up
 	l.open = nil
 	l.add(1, "XB", hotline.Flash, "desk")
 	l.want(1, "XB#11/0")

@@ -14,28 +14,29 @@ import (
 // A lasting channel, such as Alertmanager, keeps a page open until it is told that the page is
 // over. This file refreshes and resolves such pages.
 
-// resolveCanceledPage tells the lasting channels that we tried that a cancelled page is over. If a
-// former leader started the page, its attempts are unknown, so all lasting channels of the page are
-// told.
+// resolveCanceledPage resolves a cancelled page on each attempted channel that keeps pages open,
+// such as Alertmanager. If a former leader started the page, its attempts are unknown, so all such
+// channels of the page are told.
 func (d *deliveries) resolveCanceledPage(ctx context.Context, p *ledger.Paging, attempts []hotline.PageAttempt) {
 	for i := range p.Routes {
 		for _, name := range p.Routes[i].Channels {
 			was := func(a hotline.PageAttempt) bool { return a.Route == uint64(i) && a.Channel == name }
 			if lasting, _ := d.Channels.Lasting(name); lasting &&
 				(p.Stage == ledger.PageBreak || slices.ContainsFunc(attempts, was)) {
-				d.sendEvent(ctx, heldRoute{notice: d.noticeFor(p, i), channel: name}, page.Over, resolveAttempts)
+				d.updateHeldPage(ctx, heldRoute{notice: d.noticeForRoute(p, i), channel: name},
+					page.Over, resolveAttempts)
 			}
 		}
 	}
 }
 
-// heldPage is a page that is still open on one or more lasting channels.
+// heldPage is a page that a channel such as Alertmanager keeps open until we resolve it.
 type heldPage struct {
 	repeat uint64
 	routes []heldRoute
 }
 
-// heldRoute is a notice that a lasting channel has accepted, or may have accepted.
+// heldRoute is a notice that one channel has accepted, or may have accepted, and keeps open.
 type heldRoute struct {
 	notice   page.Notice
 	channel  string
@@ -43,7 +44,8 @@ type heldRoute struct {
 	unsure   bool // the attempt timed out: resolve the page there, but don't refresh it
 }
 
-// resendOpenPages sends an open page again to lasting channels that would otherwise let it expire.
+// resendOpenPages sends an open page again to the channels that keep it open but would let it
+// expire.
 func (d *deliveries) resendOpenPages(ctx context.Context, p *ledger.Paging) {
 	h := d.held[p.Page.Index]
 	if p.Stage == ledger.PageRest && (h == nil || h.repeat != p.Repeat) {
@@ -57,24 +59,25 @@ func (d *deliveries) resendOpenPages(ctx context.Context, p *ledger.Paging) {
 	}
 	for i := range h.routes {
 		r := &h.routes[i]
-		// negative if our clock jumped back, or a former leader's was ahead
+		// The elapsed time is negative if our clock jumped back, or a former leader's clock was
+		// ahead.
 		since := time.Since(r.lastSent)
 		if _, again := d.Channels.Lasting(r.channel); again > 0 && !r.unsure && (since >= again || since < 0) {
-			r.lastSent, r.notice.Waiting = time.Now(), d.merge.Waiting(p)
-			d.sendEvent(ctx, *r, page.Due, 1)
+			r.lastSent, r.notice.Waiting = time.Now(), d.merge.MergedCount(p)
+			d.updateHeldPage(ctx, *r, page.Due, 1)
 		}
 	}
 }
 
-// routesHoldingPage returns the routes on which a lasting channel accepted one of the attempts, or
-// timed out and so may have accepted it.
+// routesHoldingPage returns the routes whose channel keeps the page open: it accepted an attempt,
+// or timed out and so may have accepted it.
 func (d *deliveries) routesHoldingPage(p *ledger.Paging, attempts []hotline.PageAttempt) *heldPage {
 	h := &heldPage{repeat: p.Repeat}
 	for _, a := range attempts {
 		unsure := a.Result == hotline.PageTimedOut
 		if lasting, _ := d.Channels.Lasting(a.Channel); lasting && (unsure || a.Result == hotline.PageTaken) {
 			h.routes = append(h.routes,
-				heldRoute{d.noticeFor(p, int(a.Route)), a.Channel, time.UnixMilli(int64(a.Last)), unsure})
+				heldRoute{d.noticeForRoute(p, int(a.Route)), a.Channel, time.UnixMilli(int64(a.Last)), unsure})
 		}
 	}
 	return h
@@ -92,17 +95,18 @@ func (h *heldPage) mergeEarlierRoutes(before *heldPage) {
 		if i < 0 {
 			h.routes = append(h.routes, r)
 		} else {
-			// the delivery is certain if either attempt was accepted
+			// The route stays unsure only if neither delivery was certainly accepted.
 			h.routes[i].unsure = h.routes[i].unsure && r.unsure
 		}
 	}
 }
 
-// resolveAttempts limits the attempts to tell a lasting channel that a page is over.
+// resolveAttempts limits the attempts to tell a channel that a page it keeps open is over.
 const resolveAttempts = 5
 
-// sendEvent sends an event to a lasting channel in the background, with at most tries attempts.
-func (d *deliveries) sendEvent(ctx context.Context, r heldRoute, e page.Event, tries int) {
+// updateHeldPage refreshes or resolves a page on a channel that keeps it open. It works in the
+// background, and makes at most the given number of tries.
+func (d *deliveries) updateHeldPage(ctx context.Context, r heldRoute, e page.Event, tries int) {
 	r.notice.Event = e
 	d.wg.Go(func() {
 		for try := 1; ctx.Err() == nil; try++ {

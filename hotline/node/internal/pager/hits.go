@@ -56,7 +56,8 @@ func strongHits(hits []hotline.Hit, known map[string]bool) (keys map[string]bool
 	return keys, news
 }
 
-// firstOnCall returns the officers on call for the first rung of one side of a ladder.
+// firstOnCall returns the officers on call for a ladder's first rung: of the rungs for received
+// statements if receiving is set, and otherwise of those for owed duties.
 func firstOnCall(l *hotline.Ladder, receiving bool, now hotline.Time) []string {
 	if l == nil {
 		return nil

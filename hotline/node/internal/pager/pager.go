@@ -42,7 +42,8 @@ type Config struct {
 	Now      func() hotline.Time
 	// commits a command, retrying while the error is transient
 	Commit func(context.Context, *ledger.Command) error
-	// Substitutes returns whom to page if no target has a valid key any more, and nil otherwise.
+	// Substitutes returns the officers to page instead if none of the targets has a valid key, and
+	// nil otherwise.
 	Substitutes func(duty hotline.Duty, targets []string) []string
 	// HitPause is the shortest time between two pages about sensor hits; 0 means no such pages.
 	HitPause time.Duration
@@ -75,14 +76,14 @@ func (pg *Pager) Run(ctx context.Context) {
 		jobs: map[uint64]*job{}, held: map[uint64]*heldPage{}}
 	defer d.wg.Wait() // the jobs stop because ctx has ended
 	for ctx.Err() == nil {
-		// reconcile locks the ledger's state, so pause longer the more pages are open.
-		sleep.For(ctx, time.Duration(d.reconcile(ctx))*pausePerPage)
+		// reconcileJobs locks the ledger's state, so the pause grows with the number of open pages.
+		sleep.For(ctx, time.Duration(d.reconcileJobs(ctx))*pausePerPage)
 		select {
 		case <-ctx.Done():
 		case <-pg.nudge:
 		case <-time.After(sleep.ToSecond()): // repeats are due, or the clock has jumped
 		case x := <-d.ended:
-			d.finishJob(x)
+			d.finishPageJob(x)
 		}
 	}
 }
@@ -94,7 +95,7 @@ type deliveries struct {
 	wg    sync.WaitGroup
 	ended chan jobResult
 	jobs  map[uint64]*job      // deliveries in progress, by index of the page's Due entry
-	held  map[uint64]*heldPage // pages still open on lasting channels, by the same index
+	held  map[uint64]*heldPage // pages that channels keep open, by index of the page's Due entry
 	merge merge.Pages
 }
 
@@ -111,13 +112,14 @@ type job struct {
 // jobResult is what a finished job reports to Run.
 type jobResult struct {
 	due uint64
-	// routes left open on lasting channels; nil if none or unknown
+	// held lists the routes whose channels keep the page open. It is nil if there are none or they
+	// are unknown.
 	held *heldPage
 }
 
-// finishJob removes a finished job. It saves the routes left open on lasting channels right away,
-// because the ledger may drop the page before the next reconcile.
-func (d *deliveries) finishJob(x jobResult) {
+// finishPageJob removes a finished delivery. It saves right away which channels keep the page open,
+// because the ledger may drop the page before the next reconcileJobs.
+func (d *deliveries) finishPageJob(x jobResult) {
 	d.jobs[x.due].stop()
 	delete(d.jobs, x.due)
 	if x.held != nil {
@@ -126,13 +128,13 @@ func (d *deliveries) finishJob(x jobResult) {
 	}
 }
 
-// reconcile starts and ends jobs until they match the open pages in the ledger, and returns the
+// reconcileJobs starts and ends jobs until they match the open pages in the ledger, and returns the
 // number of open pages.
-func (d *deliveries) reconcile(ctx context.Context) int {
+func (d *deliveries) reconcileJobs(ctx context.Context) int {
 	for done := false; !done; {
 		select {
 		case x := <-d.ended:
-			d.finishJob(x)
+			d.finishPageJob(x)
 		default:
 			done = true
 		}
@@ -141,7 +143,7 @@ func (d *deliveries) reconcile(ctx context.Context) int {
 	now := d.Now()
 	d.Store.View(func(s *ledger.State) { open = s.Pagings(now) })
 	if len(d.Channels.Names()) > 0 {
-		d.merge.Start(open, now, func(p *ledger.Paging) bool { return d.startJob(ctx, p) })
+		d.merge.Start(open, now, func(p *ledger.Paging) bool { return d.startPageJob(ctx, p) })
 	}
 	still := make(map[uint64]bool, len(open))
 	for i := range open {
@@ -161,15 +163,15 @@ func (d *deliveries) reconcile(ctx context.Context) int {
 			close(j.noRetry)
 		}
 		if p.Stage == ledger.PageTry || p.Stage == ledger.PageBreak {
-			// a former leader started this page
-			d.startJob(ctx, p)
+			// A former leader started this page, so finish it.
+			d.startPageJob(ctx, p)
 		}
 	}
 	for due, h := range d.held {
 		if !still[due] {
 			delete(d.held, due)
 			for _, r := range h.routes {
-				d.sendEvent(ctx, r, page.Over, resolveAttempts)
+				d.updateHeldPage(ctx, r, page.Over, resolveAttempts)
 			}
 		}
 	}
@@ -183,17 +185,17 @@ func (d *deliveries) hasFreeSlot(p *ledger.Paging) bool {
 	return len(d.jobs) < maxJobs-flashSlots
 }
 
-// startJob starts delivering a page. It returns false if that is already in progress or no slot is
-// free.
-func (d *deliveries) startJob(ctx context.Context, p *ledger.Paging) bool {
+// startPageJob starts delivering a page. It returns false if that is already in progress or no slot
+// is free.
+func (d *deliveries) startPageJob(ctx context.Context, p *ledger.Paging) bool {
 	if d.jobs[p.Page.Index] != nil || !d.hasFreeSlot(p) {
 		return false
 	}
-	j := &job{noRetry: make(chan struct{}), waiting: d.merge.Waiting(p)}
+	j := &job{noRetry: make(chan struct{}), waiting: d.merge.MergedCount(p)}
 	j.ctx, j.stop = context.WithCancel(ctx)
 	d.jobs[p.Page.Index] = j
 	d.wg.Go(func() {
-		held := d.runJob(ctx, j, p)
+		held := d.runPageJob(ctx, j, p)
 		select {
 		case d.ended <- jobResult{p.Page.Index, held}:
 		case <-ctx.Done():
@@ -202,10 +204,10 @@ func (d *deliveries) startJob(ctx context.Context, p *ledger.Paging) bool {
 	return true
 }
 
-// runJob commits the intent to page, delivers the page, and commits the outcome. ctx ends when this
-// node stops leading. It returns the routes left open on lasting channels, or nil if there are none
-// or they are unknown.
-func (d *deliveries) runJob(ctx context.Context, j *job, p *ledger.Paging) *heldPage {
+// runPageJob commits the intent to page, delivers the page, and commits the outcome. ctx ends when
+// this node stops leading. It returns the routes whose channels keep the page open, or nil if there
+// are none or they are unknown.
+func (d *deliveries) runPageJob(ctx context.Context, j *job, p *ledger.Paging) *heldPage {
 	entry := hotline.Page{Due: p.Page.Index, Key: p.Key[:], Repeat: p.Repeat}
 	if p.Stage == ledger.PageIntend {
 		p.Routes = d.assignRoutes(p.Page.Targets)
@@ -214,7 +216,7 @@ func (d *deliveries) runJob(ctx context.Context, j *job, p *ledger.Paging) *held
 		}
 		intent := entry
 		intent.Routes = p.Routes
-		if !d.commitEntry(ctx, &intent) {
+		if !d.commitPageEntry(ctx, &intent) {
 			return nil
 		}
 	}
@@ -225,7 +227,7 @@ func (d *deliveries) runJob(ctx context.Context, j *job, p *ledger.Paging) *held
 	if ctx.Err() != nil {
 		return nil
 	}
-	if !d.commitEntry(ctx, &entry) {
+	if !d.commitPageEntry(ctx, &entry) {
 		// without a logged outcome the page is sent again, so back off
 		sleep.For(ctx, pageRetryPause)
 		return nil
@@ -243,14 +245,15 @@ func (d *deliveries) runJob(ctx context.Context, j *job, p *ledger.Paging) *held
 	return d.routesHoldingPage(p, entry.Attempts)
 }
 
-// commitEntry commits a page entry, and reports whether the log holds it.
-func (pg *Pager) commitEntry(ctx context.Context, x *hotline.Page) bool {
+// commitPageEntry commits a page entry, and reports whether the log holds it.
+func (pg *Pager) commitPageEntry(ctx context.Context, x *hotline.Page) bool {
 	err := pg.Commit(ctx, &ledger.Command{Type: ledger.Paged, Page: x})
 	switch hotline.CodeOf(err) {
 	case "":
 		return true
 	case hotline.CodeNotOwed, hotline.CodeDuplicate:
-		// Either the duty is done, or an earlier commit that seemed to fail went through.
+		// Either the duty is already done, or an earlier commit of this entry seemed to fail but
+		// succeeded.
 		return !x.Intent() || pg.isIntentLogged(x)
 	}
 	if ctx.Err() == nil {
@@ -291,7 +294,8 @@ func (pg *Pager) assignRoutes(targets []string) []hotline.PageRoute {
 	})
 	here := pg.Channels.Names()
 	var routes []hotline.PageRoute
-	shared := map[string]int{} // indexes of the routes that officers may share, by their channels
+	// index of each route that several officers may share, by its list of channels
+	shared := map[string]int{}
 	for k, target := range targets {
 		order := orders[k]
 		if !slices.ContainsFunc(order, func(name string) bool { return pg.Channels.Reaches(name, target) }) {
@@ -303,7 +307,8 @@ func (pg *Pager) assignRoutes(targets []string) []hotline.PageRoute {
 		}
 		key := strings.Join(order, " ")
 		if slices.ContainsFunc(order, func(name string) bool {
-			return pg.Channels.HasAddress(name, target) || slices.Contains(here, name) && !pg.Channels.Reaches(name, target)
+			return pg.Channels.HasAddress(name, target) || slices.Contains(here, name) &&
+				!pg.Channels.Reaches(name, target)
 		}) {
 			key = target
 		}
@@ -330,18 +335,19 @@ func (pg *Pager) deliverPage(j *job, p *ledger.Paging) (hotline.PageEnd, []hotli
 	for i := range p.Routes {
 		orders := [][]string{p.Routes[i].Channels}
 		if pg.substituteOfficers(p) != nil {
-			// use every channel: the substitutes may each have their own
+			// Substitute officers are paged on every channel, since each may be reachable on a
+			// different one.
 			orders = slices.Collect(slices.Chunk(p.Routes[i].Channels, 1))
 		}
 		for _, order := range orders {
 			wg.Go(func() {
-				notice := pg.noticeFor(p, i)
+				notice := pg.noticeForRoute(p, i)
 				notice.Waiting = j.waiting
 				by := pg.Channels.Deliver(j.ctx, j.noRetry, notice, order, func(a page.Attempt) {
 					pg.logAttempt(&a)
 					mu.Lock()
 					defer mu.Unlock()
-					attempts = addAttempt(attempts, uint64(i), &a)
+					attempts = mergeAttempt(attempts, uint64(i), &a)
 				})
 				mu.Lock()
 				defer mu.Unlock()
@@ -363,8 +369,8 @@ func (pg *Pager) deliverPage(j *job, p *ledger.Paging) (hotline.PageEnd, []hotli
 	return hotline.PageFailed, attempts
 }
 
-// addAttempt adds an attempt to list, which has one summary per route and channel.
-func addAttempt(list []hotline.PageAttempt, route uint64, a *page.Attempt) []hotline.PageAttempt {
+// mergeAttempt adds an attempt to list, which has one summary per route and channel.
+func mergeAttempt(list []hotline.PageAttempt, route uint64, a *page.Attempt) []hotline.PageAttempt {
 	at := hotline.Time(a.At.UnixMilli())
 	i := slices.IndexFunc(list, func(x hotline.PageAttempt) bool { return x.Route == route && x.Channel == a.Channel })
 	if i < 0 {
@@ -386,9 +392,9 @@ func (pg *Pager) logAttempt(a *page.Attempt) {
 	pg.Log.Warn("an attempt to page failed", "channel", a.Channel, "result", a.Result, "why", a.Err)
 }
 
-// noticeFor builds the message for one route of a page. Each route gets its own deduplication key,
-// so that a receiving system does not merge messages for different officers.
-func (pg *Pager) noticeFor(p *ledger.Paging, route int) page.Notice {
+// noticeForRoute builds the message for one route of a page. Each route gets its own deduplication
+// key, so that a receiving system does not merge messages for different officers.
+func (pg *Pager) noticeForRoute(p *ledger.Paging, route int) page.Notice {
 	e := &p.Page
 	x := page.Notice{Key: hex.EncodeToString(p.Key[:]), Event: page.Due, Repeat: p.Repeat,
 		Party: pg.Party, Node: pg.Node,

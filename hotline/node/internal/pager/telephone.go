@@ -23,27 +23,27 @@ type CallReminder struct {
 	Leading func() bool
 }
 
-// call is one reminder about one statement.
+// call is one reminder to telephone a party about an unacknowledged statement.
 type call struct {
 	peer       hotline.Party
 	id         hotline.ID
 	status     hotline.Status
 	precedence hotline.Precedence
-	deadline   hotline.Time // the end of the term to acknowledge at this precedence
+	deadline   hotline.Time // when the acknowledgement is due at this precedence
 	number     int
 }
 
-// reminderNumber returns how many reminders are due for a statement of this age: the first after
+// countDueReminders returns how many reminders are due for a statement of this age: the first after
 // half the term, and another each time the age has doubled.
-func reminderNumber(age, term hotline.Time) (n int) {
+func countDueReminders(age, term hotline.Time) (n int) {
 	for at := term / 2; at > 0 && at <= age; at *= 2 {
 		n++
 	}
 	return n
 }
 
-// dueCalls returns the newest reminder of each statement that needs one, most urgent first.
-func dueCalls(s *ledger.State, now hotline.Time) (list []call) {
+// dueCallReminders returns the newest reminder of each statement that needs one, most urgent first.
+func dueCallReminders(s *ledger.State, now hotline.Time) (list []call) {
 	for _, p := range s.Peers() {
 		if s.KeepsLog(p) {
 			continue
@@ -51,11 +51,11 @@ func dueCalls(s *ledger.State, now hotline.Time) (list []call) {
 		terms := s.Convention(now).Terms.Acknowledge
 		for _, o := range s.ForEnvelopes(p) {
 			term := hotline.Time(terms.At(o.Precedence))
-			// From the duty's own deadline on, the ladder pages.
+			// Remind only until the duty's deadline. After that, the escalation ladder pages.
 			awaited := func(d *ledger.Duty) bool {
 				return d.Class == hotline.DutyAwait && d.Subject == o.ID && d.Peer == p && now < d.Deadline
 			}
-			if n := reminderNumber(now-o.Time, term); n > 0 && o.Precedence != hotline.Routine &&
+			if n := countDueReminders(now-o.Time, term); n > 0 && o.Precedence != hotline.Routine &&
 				slices.ContainsFunc(s.Duties(o.Case, p), awaited) {
 				list = append(list, call{p, o.ID, o.Status, o.Precedence, o.Time + term, n})
 			}
@@ -68,13 +68,13 @@ func dueCalls(s *ledger.State, now hotline.Time) (list []call) {
 	return list
 }
 
-// callLog holds the reminders that were given. A value is the time of the next attempt, or 0 after
-// a success.
+// callLog maps each attempted telephone reminder to the time of its next attempt, or to 0 once it
+// was delivered.
 type callLog map[call]hotline.Time
 
-// remind calls give for each party with a reminder that is new. One telephone call settles all
-// statements to a party, so only the most urgent one is named.
-func (l callLog) remind(due []call, now hotline.Time, give func(call) bool) {
+// sendNewReminders calls give once for each party that has a new or failed reminder. One telephone
+// call settles all statements to a party, so only the most urgent one is named.
+func (l callLog) sendNewReminders(due []call, now hotline.Time, give func(call) bool) {
 	maps.DeleteFunc(l, func(c call, _ hotline.Time) bool { return !slices.Contains(due, c) })
 	given := map[hotline.Party]hotline.Time{}
 	for _, c := range due {
@@ -98,27 +98,28 @@ func (cr *CallReminder) Run(ctx context.Context) {
 		var targets []string
 		now := pg.Now()
 		pg.Store.View(func(s *ledger.State) {
-			if due = dueCalls(s, now); len(due) > 0 {
+			if due = dueCallReminders(s, now); len(due) > 0 {
 				targets = firstOnCall(s.Ladder(), true, now)
 			}
 		})
 		if others := pg.Substitutes(hotline.DutyAwait, targets); others != nil {
 			targets = others
 		}
-		told.remind(due, now, func(c call) bool {
+		told.sendNewReminders(due, now, func(c call) bool {
 			cr.Notify([]ledger.Effect{{Type: ledger.Page, Peer: c.peer, ID: c.id, Status: c.status,
 				Precedence: c.precedence, Time: now, Deadline: c.deadline, Duty: hotline.DutyAwait,
 				Office: "voice", Targets: targets}})
 			return true
 		})
 		if cr.Leading() {
-			paged.remind(due, now, func(c call) bool { return pg.pageCall(ctx, c, targets) })
+			paged.sendNewReminders(due, now, func(c call) bool { return pg.pageCallReminder(ctx, c, targets) })
 		}
 	}
 }
 
-// pageCall pages one reminder, and reports whether it needs no further attempt.
-func (pg *Pager) pageCall(ctx context.Context, c call, targets []string) bool {
+// pageCallReminder pages officers to telephone a party, and reports whether the reminder needs no
+// further attempt.
+func (pg *Pager) pageCallReminder(ctx context.Context, c call, targets []string) bool {
 	pg.Log.Warn("a party without nodes has not acknowledged: telephone it", "peer", c.peer, "statement", c.id.Short(),
 		"precedence", c.precedence, "status", c.status)
 	if len(pg.Channels.Names()) == 0 {

@@ -9,19 +9,21 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// unreportedSuite is the newest suite of the programs that report nothing about themselves.
+// unreportedSuite is the suite assumed for a node whose release is too old to send a readiness
+// report.
 const unreportedSuite = hotline.Suite2
 
-// CheckSuite refuses an amendment to a suite that a node of our group is not known to speak. That
-// node would refuse the entry that the others accept, and its log would part from theirs. Like
-// CheckLockOut, this is no rule of the ledger (SPEC §5.1 rule 7).
+// CheckSuite refuses an amendment to a suite that some node of our group is not known to support.
+// That node would refuse an entry that the others accept, and its log would diverge. The check runs
+// outside the ledger (SPEC §5.1 rule 7).
 func (ch *Checker) CheckSuite(raw []byte) error {
 	if st, err := hotline.Parse(raw); err != nil || st.Header.Kind != hotline.KindConvention {
 		return nil
 	}
 	var before *hotline.SignedConvention
 	ch.Store.View(func(s *ledger.State) {
-		// A log without our directory is being founded, by nodes that have all read these documents.
+		// Skip the check while the log lacks our directory: the group is being founded, and all its
+		// nodes have already read the documents.
 		if versions := s.Conventions(); s.Directory(s.Self()) != nil {
 			before = versions[len(versions)-1]
 		}
@@ -33,7 +35,7 @@ func (ch *Checker) CheckSuite(raw []byte) error {
 	if err != nil || next.Suite <= max(before.Suite, unreportedSuite) {
 		return nil // the caller's own check reports a bad document
 	}
-	nodes := ch.Poller.without(next.Suite)
+	nodes := ch.Poller.describeNodesLackingSuite(next.Suite)
 	if len(nodes) == 0 {
 		return nil
 	}
@@ -43,29 +45,31 @@ func (ch *Checker) CheckSuite(raw []byte) error {
 		next.Version, next.Suite, strings.Join(nodes, ", "), ch.Party)
 }
 
-// HeldBack returns an alarm text while the log lacks an amendment that CheckSuite has refused.
-func (ch *Checker) HeldBack() string {
+// HeldAmendmentAlarm returns an alarm text while the log lacks an amendment that CheckSuite has
+// refused.
+func (ch *Checker) HeldAmendmentAlarm() string {
 	c, held := ch.heldBack.Load(), 0
 	ch.Store.View(func(s *ledger.State) { held = len(s.Conventions()) })
 	if c == nil || c.Version <= uint64(held) {
 		return ""
 	}
 	why := "every node speaks that suite now"
-	if nodes := ch.Poller.without(c.Suite); len(nodes) > 0 {
+	if nodes := ch.Poller.describeNodesLackingSuite(c.Suite); len(nodes) > 0 {
 		why = strings.Join(nodes, ", ")
 	}
-	return fmt.Sprintf("our group has not taken %s: %s", Amendment(c), why)
+	return fmt.Sprintf("our group has not taken %s: %s", DescribeAmendment(c), why)
 }
 
-// Amendment names a version of the convention in an alarm.
-func Amendment(c *hotline.SignedConvention) string {
+// DescribeAmendment describes a version of the convention for an alarm text: its number, suite and
+// start.
+func DescribeAmendment(c *hotline.SignedConvention) string {
 	return fmt.Sprintf("version %d of the convention (suite %d, in force from %s)", c.Version, c.Suite,
 		time.UnixMilli(int64(c.ValidFrom)).UTC().Format("2006-01-02 15:04Z"))
 }
 
-// without describes each other node of the group that is not known to speak a suite. For a silent
-// node its last answer counts.
-func (p *Poller) without(suite uint64) (list []string) {
+// describeNodesLackingSuite returns a sentence for each other node of the group that is not known
+// to support a suite. For an unreachable node, its last answer counts.
+func (p *Poller) describeNodesLackingSuite(suite uint64) (list []string) {
 	names := p.Others()
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -9,37 +9,41 @@ import (
 	"example.org/hotline/hotline/store"
 )
 
-// listBatches limits the lookups in the log for one kind in one round. While the store rebuilds its
-// index, a lookup reads entries.
+// listBatches limits the index lookups for one kind of statement in one refresh. Lookups are slow
+// while the store rebuilds its index, because they then read entries.
 const listBatches = 64
 
-// listKinds are the statements that a party which joins later should get too.
+// listKinds are the kinds of statement, our lists of contacts and networks, that a party which
+// joins later should be sent too.
 var listKinds = [...]hotline.Kind{hotline.KindContacts, hotline.KindNetworks}
 
-// sentLists finds our newest statement of each of listKinds, a few entries at a time.
+// sentLists finds when we last sent our lists of contacts and networks. It searches the log
+// incrementally.
 type sentLists struct {
-	searches [len(listKinds)]listSearch // only refresh uses them
+	searches [len(listKinds)]listSearch // used only by refresh, so they need no lock
 
 	mu     sync.Mutex
 	newest [len(listKinds)]sentList
 }
 
-// sentList says when a list was sent. The zero value means never.
+// sentList says when we last sent our list of contacts or networks. The zero value means never.
 type sentList struct {
-	version uint64 // of the convention
+	version uint64 // version of the convention under which the list was sent
 	time    hotline.Time
 }
 
-// listSearch walks the log from top down to done. It has come as far as rest.
+// listSearch is the position of a backward search through the log. The search runs from index top
+// down to done, and has got as far as rest.
 type listSearch struct{ done, rest, top uint64 }
 
-// refresh continues the searches. Calls must not overlap.
+// refresh continues the search of the log for our newest lists of contacts and networks. Calls must
+// not overlap.
 func (l *sentLists) refresh(s *store.Store) {
 	if s.Complete() != nil {
 		return
 	}
 	for i, kind := range listKinds {
-		if found, ok := l.searches[i].next(s, kind); ok {
+		if found, ok := l.searches[i].findNewerList(s, kind); ok {
 			l.mu.Lock()
 			l.newest[i] = found
 			l.mu.Unlock()
@@ -47,9 +51,9 @@ func (l *sentLists) refresh(s *store.Store) {
 	}
 }
 
-// next returns a newer list if it finds one. After an error it tries the same entries again in the
-// next round; the scrubber reports a damaged log.
-func (x *listSearch) next(s *store.Store, kind hotline.Kind) (found sentList, ok bool) {
+// findNewerList searches a limited part of the log for a newer statement of the kind. After an
+// error, the next call tries the same entries again; the scrubber reports a damaged log.
+func (x *listSearch) findNewerList(s *store.Store, kind hotline.Kind) (found sentList, ok bool) {
 	if x.rest <= x.done {
 		x.done, x.top = x.top, s.Size()
 		x.rest = x.top
@@ -77,9 +81,9 @@ func (x *listSearch) next(s *store.Store, kind hotline.Kind) (found sentList, ok
 	return found, false
 }
 
-// lacking returns the parties that could not be addressed when we last sent a list, and can be now.
-// A party that we left out on purpose is not among them.
-func (l *sentLists) lacking(s *ledger.State, now hotline.Time) (late []hotline.Party) {
+// partiesLackingLists returns the parties that could not be addressed when we last sent our
+// contacts or networks, and can be now. A party that we left out on purpose is not among them.
+func (l *sentLists) partiesLackingLists(s *ledger.State, now hotline.Time) (late []hotline.Party) {
 	l.mu.Lock()
 	newest := l.newest
 	l.mu.Unlock()

@@ -33,7 +33,8 @@ type Poller struct {
 	Store  *store.Store
 	Now    func() hotline.Time
 	Others func() []string // names of the other nodes
-	// Ask returns a node's report as JSON. An older version answers without one.
+	// Ask returns a node's readiness report as JSON. A node of an older release answers without a
+	// report.
 	Ask func(ctx context.Context, node string) (report []byte, answered bool)
 	Up  *prometheus.GaugeVec
 
@@ -44,11 +45,12 @@ type Poller struct {
 
 type nodeState struct {
 	ready.Node
-	// When each fault began; zero while there is none.
+	// When the node became unreachable, began to lag, or lost each line; zero while it has no such
+	// fault.
 	silent, behind time.Time
 	linesDown      map[hotline.Party]time.Time
 	answered       bool   // whether the node has ever answered
-	suite          uint64 // of its last answer, kept while it is silent
+	suite          uint64 // newest suite that the node last reported; kept while it is unreachable
 }
 
 // Run polls the other nodes until ctx ends. After each poll it calls polled, with true if a node's
@@ -95,8 +97,8 @@ func (p *Poller) fetchReport(ctx context.Context, name string) *ready.Node {
 	case json.Unmarshal(report, r) != nil:
 		return &ready.Node{Name: name, Unreported: true}
 	}
-	// The node read its clock between sent and back, so only an offset outside that interval is
-	// certain.
+	// The node read its clock at some time during the round trip, so count only the offset beyond
+	// that interval.
 	r.Name = name
 	r.Ahead = time.Duration(r.Clock-min(max(r.Clock, sent), back)) * time.Millisecond
 	return r
@@ -156,6 +158,6 @@ func (p *Poller) Reports() (list []ready.Node) {
 			list = append(list, x.Node)
 		}
 	}
-	slices.SortFunc(list, compareByName)
+	slices.SortFunc(list, compareNodesByName)
 	return list
 }

@@ -33,7 +33,7 @@ type Checker struct {
 	Page      func(context.Context, []ready.Finding) (accepted bool)
 
 	lists sentLists
-	// the newest amendment that CheckSuite refused
+	// heldBack is the newest amendment that CheckSuite refused, or nil.
 	heldBack atomic.Pointer[hotline.SignedConvention]
 }
 
@@ -55,12 +55,12 @@ func (ch *Checker) collectFacts() *ready.Facts {
 		own.Lagging, f.Nodes = f.Nodes[i].Lagging, slices.Delete(f.Nodes, i, i+1)
 	}
 	f.Nodes = append(f.Nodes, own)
-	slices.SortFunc(f.Nodes, compareByName)
+	slices.SortFunc(f.Nodes, compareNodesByName)
 	ch.Store.View(func(s *ledger.State) {
 		f.Voters, f.LogTime, f.Ladders = s.Voters(), s.Time(), s.Ladders()
 		f.Suspended = suspensionFacts(s)
 		f.Waiting = countUnacknowledged(s)
-		f.Joined = ch.lists.lacking(s, f.Now)
+		f.Joined = ch.lists.partiesLackingLists(s, f.Now)
 		if c := s.Convention(f.Now); c != nil {
 			f.Convention = &c.Convention
 		}
@@ -76,7 +76,7 @@ func (ch *Checker) collectFacts() *ready.Facts {
 	return f
 }
 
-func compareByName(a, b ready.Node) int { return cmp.Compare(a.Name, b.Name) }
+func compareNodesByName(a, b ready.Node) int { return cmp.Compare(a.Name, b.Name) }
 
 // Remind logs the findings that persist and pages the technicians about them, until ctx ends.
 func (ch *Checker) Remind(ctx context.Context) {
@@ -84,7 +84,7 @@ func (ch *Checker) Remind(ctx context.Context) {
 	for sleep.For(ctx, PollInterval) {
 		ch.lists.refresh(ch.Store)
 		facts := ch.collectFacts()
-		due := schedule.Due(ready.Check(facts).Findings, time.UnixMilli(int64(ch.Now())))
+		due := schedule.DueFindings(ready.Check(facts).Findings, time.UnixMilli(int64(ch.Now())))
 		if due == nil {
 			continue
 		}
@@ -95,7 +95,7 @@ func (ch *Checker) Remind(ctx context.Context) {
 		first := slices.IndexFunc(facts.Nodes, func(x ready.Node) bool { return len(x.Channels) > len(x.Failing) })
 		others := first >= 0 && facts.Nodes[first].Name != ch.Node
 		told := others || ch.Page(ctx, due)
-		schedule.Tried(due, told, time.UnixMilli(int64(ch.Now())))
+		schedule.RecordAttempt(due, told, time.UnixMilli(int64(ch.Now())))
 	}
 }
 

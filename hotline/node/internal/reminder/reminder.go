@@ -1,5 +1,6 @@
-// Package reminder decides when findings page the technicians. People who are paged for every
-// restart, or every minute for the same fault, switch the channel off.
+// Package reminder decides when to page the technicians about readiness findings. It pages
+// sparingly, because people who are paged for every restart, or every minute for the same fault,
+// switch the channel off.
 package reminder
 
 import (
@@ -11,7 +12,8 @@ import (
 	"example.org/hotline/hotline/ready"
 )
 
-// pace holds how long a finding must last before its first page, and the pause between reminders.
+// pace holds, for each severity, how long a finding must last before its first page, and the pause
+// between reminders.
 var pace = map[ready.Severity]struct{ patience, again time.Duration }{
 	ready.Broken:   {time.Minute, 4 * time.Hour},
 	ready.Degraded: {10 * time.Minute, 24 * time.Hour},
@@ -19,37 +21,42 @@ var pace = map[ready.Severity]struct{ patience, again time.Duration }{
 }
 
 const (
-	// usualGap separates two pages. A finding that stays away for as long is over, and pages anew
-	// if it returns.
+	// usualGap is the least time between two pages. A finding that is absent for this long is
+	// forgotten, and pages as a new one if it returns.
 	usualGap = 10 * time.Minute
-	// urgentGap replaces it when something is broken in a way that no page has told yet.
+	// urgentGap is the least time between two pages if there is a Broken finding that the last page
+	// did not name.
 	urgentGap = time.Minute
-	// lastDays is the time before a finding's date from which it is repeated daily.
+	// lastDays is the period before a finding's date, such as a key's expiry, in which its page is
+	// repeated daily.
 	lastDays = 14 * 24 * time.Hour
 )
 
-// Schedule remembers what was paged. Its zero value is ready to use.
+// Schedule remembers which readiness findings were paged, and when. The zero value is ready to use.
 type Schedule struct {
 	known  map[string]*history
 	last   time.Time    // time of the last page, whether or not a channel accepted it
 	broken []ready.Code // findings of severity Broken in the last accepted page
 }
 
-// history outlives its finding by usualGap, so that one that flaps pages once.
+// history holds when one finding was seen and is paged next. It is kept for usualGap after the
+// finding disappears, so that a flapping finding pages once.
 type history struct {
-	since time.Time // from when it has lasted; zero while it is away
+	since time.Time // when the finding appeared; zero while it is absent
 	seen  time.Time
 	next  time.Time // when this finding is paged next
 }
 
-// findingKey leaves out the text, which holds figures that change all the time.
+// findingKey identifies a finding across checks. It leaves out the text, whose numbers change all
+// the time.
 func findingKey(f *ready.Finding) string {
 	return string(f.Code) + " " + string(f.Severity) + " " + strings.Join(f.About, " ")
 }
 
-// Due takes the present findings and returns those for one page, or nil if none is due. A page
-// names every finding that has lasted, so that their reminders fall together.
-func (s *Schedule) Due(findings []ready.Finding, now time.Time) (lasting []ready.Finding) {
+// DueFindings takes the current findings and returns those to name in a page now, or nil if no page
+// is due. A page names every finding that has lasted long enough, so that their later reminders
+// coincide.
+func (s *Schedule) DueFindings(findings []ready.Finding, now time.Time) (lasting []ready.Finding) {
 	if s.known == nil {
 		s.known = map[string]*history{}
 	}
@@ -83,9 +90,9 @@ func (s *Schedule) Due(findings []ready.Finding, now time.Time) (lasting []ready
 	return lasting
 }
 
-// Tried records a page of the findings that Due has just returned. One that no channel took stays
-// due.
-func (s *Schedule) Tried(findings []ready.Finding, taken bool, now time.Time) {
+// RecordAttempt records an attempt to page the findings that DueFindings has just returned. If no
+// channel accepted the page, they stay due.
+func (s *Schedule) RecordAttempt(findings []ready.Finding, taken bool, now time.Time) {
 	if s.last = now; !taken {
 		return
 	}

@@ -56,9 +56,9 @@ func TestPagesAreFew(t *testing.T) {
 		var s Schedule
 		pages := 0
 		for at := time.Duration(0); at < test.span; at += time.Minute {
-			if due := s.Due(test.at(at), start.Add(at)); due != nil {
+			if due := s.DueFindings(test.at(at), start.Add(at)); due != nil {
 				pages++
-				s.Tried(due, test.taken, start.Add(at))
+				s.RecordAttempt(due, test.taken, start.Add(at))
 			}
 		}
 		if pages != test.want {

@@ -78,8 +78,8 @@ func (r *Roster) removeSuspended(ids []string) {
 	})
 }
 
-// Active returns the officers who have one of the roles and a valid key at t.
-func (r *Roster) Active(t hotline.Time, roles ...hotline.Role) (names []string) {
+// ActiveOfficers returns the officers who have one of the roles and a valid key at t.
+func (r *Roster) ActiveOfficers(t hotline.Time, roles ...hotline.Role) (names []string) {
 	for _, o := range r.Officers {
 		if o.InForce(t) && o.Has(roles...) {
 			names = append(names, o.Name)
@@ -90,11 +90,11 @@ func (r *Roster) Active(t hotline.Time, roles ...hotline.Role) (names []string) 
 
 // Technicians returns whom to page when the party is not ready.
 func (r *Roster) Technicians(now hotline.Time) []string {
-	targets := r.Active(now, hotline.Technician)
+	targets := r.ActiveOfficers(now, hotline.Technician)
 	if len(targets) == 0 {
-		targets = r.Active(now, hotline.Authority)
+		targets = r.ActiveOfficers(now, hotline.Authority)
 	}
-	if len(targets) == 0 { // their keys have expired, but the people still answer their telephones
+	if len(targets) == 0 { // all keys have expired, but their owners can still be paged
 		for _, o := range r.Officers {
 			if o.Has(hotline.Technician, hotline.Authority) {
 				targets = append(targets, o.Name)
@@ -112,15 +112,15 @@ func (r *Roster) Substitutes(duty hotline.Duty, targets []string, t hotline.Time
 	if len(targets) == 0 || slices.ContainsFunc(r.Officers, valid) {
 		return nil
 	}
-	if names := r.Active(t, hotline.Liaison); duty == hotline.DutyAcknowledge && len(names) > 0 {
+	if names := r.ActiveOfficers(t, hotline.Liaison); duty == hotline.DutyAcknowledge && len(names) > 0 {
 		return names
 	}
-	return r.Active(t, hotline.Operator, hotline.Releaser, hotline.Liaison, hotline.Authority)
+	return r.ActiveOfficers(t, hotline.Operator, hotline.Releaser, hotline.Liaison, hotline.Authority)
 }
 
-// overrideNodes takes addresses and keys of our nodes from a directory that the ledger lacks. Nodes
-// missing from that directory stay, because they may still be voters.
-func (r *Roster) overrideNodes(nodes []hotline.Node) {
+// overrideOwnNodes takes addresses and keys of our nodes from a directory that the ledger lacks.
+// Nodes missing from that directory stay, because they may still be voters.
+func (r *Roster) overrideOwnNodes(nodes []hotline.Node) {
 	for _, n := range nodes {
 		delete(r.callers[replica.ALPN], r.Nodes[n.Name].Key.ID())
 	}

@@ -29,7 +29,7 @@ type Tracker struct {
 
 	// held during a rebuild, so that an older roster never replaces a newer one
 	mu     sync.Mutex
-	listed *Roster        // the current roster without the guests
+	listed *Roster        // the current roster without the nodes added by SetGuests
 	guests []hotline.Node // nodes of our group that the documents in force do not list
 }
 
@@ -39,20 +39,20 @@ func (t *Tracker) Start(restored bool) {
 	t.restored = restored
 	r := New(t.Docs.Party, documents.NewestDirectoriesInFolder(t.Docs.Folder))
 	r.removeSuspended(t.Cache.SuspendedKeyIDs(0, nil))
-	t.set(r)
+	t.installRoster(r)
 }
 
 // Get returns the roster in force.
 func (t *Tracker) Get() *Roster { return t.current.Load() }
 
-// set puts r in force, with the guests added.
-func (t *Tracker) set(r *Roster) {
+// installRoster puts a roster in force, after adding the nodes that SetGuests has admitted.
+func (t *Tracker) installRoster(r *Roster) {
 	t.listed = r
 	if len(t.guests) > 0 {
 		with := *r
 		with.Nodes, with.callers = maps.Clone(r.Nodes), maps.Clone(r.callers)
 		with.callers[replica.ALPN] = maps.Clone(r.callers[replica.ALPN])
-		with.overrideNodes(t.guests)
+		with.overrideOwnNodes(t.guests)
 		r = &with
 	}
 	t.current.Store(r)
@@ -64,7 +64,7 @@ func (t *Tracker) SetGuests(guests []hotline.Node) {
 	same := slices.Equal(guests, t.guests)
 	if !same {
 		t.guests = guests
-		t.set(t.listed)
+		t.installRoster(t.listed)
 	}
 	t.mu.Unlock()
 	if !same {
@@ -72,11 +72,11 @@ func (t *Tracker) SetGuests(guests []hotline.Node) {
 	}
 }
 
-// Update follows a change of the ledger's documents. It runs inside Apply and Restore, so it must
-// not block.
+// Update rebuilds the roster after the ledger's documents have changed. It runs inside Apply and
+// Restore, so it must not block.
 func (t *Tracker) Update() {
 	t.Cache.MarkChanged()
-	if t.rebuild() {
+	if t.rebuildFromLedger() {
 		t.Changed()
 	}
 }
@@ -118,8 +118,8 @@ func partiesWithoutLine(s *ledger.State, t hotline.Time) (closed []hotline.Party
 	return closed
 }
 
-// Run updates the roster when the overlap of a party that has left ends. No document announces that
-// moment, so Run polls the clock.
+// Run updates the roster when the line to a party that has left the convention must close. No
+// document announces that moment, so Run polls the clock.
 func (t *Tracker) Run(ctx context.Context) {
 	for ; ctx.Err() == nil; sleep.Second(ctx) {
 		var closed []hotline.Party
@@ -130,9 +130,9 @@ func (t *Tracker) Run(ctx context.Context) {
 	}
 }
 
-// rebuild builds a roster from the ledger. It returns false while the ledger has no directory of
-// ours, so that the roster from the folder stays in force.
-func (t *Tracker) rebuild() bool {
+// rebuildFromLedger builds a roster from the ledger. It returns false while the ledger has no
+// directory of ours, so that the roster from the folder stays in force.
+func (t *Tracker) rebuildFromLedger() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	var list []*hotline.SignedDirectory
@@ -140,7 +140,8 @@ func (t *Tracker) rebuild() bool {
 	var suspended []string
 	var number, generation uint64 // both are 0 while the ledger has no directory of ours
 	t.Docs.Store.View(func(s *ledger.State) {
-		list, generation, closed = documents.NewestDirectoriesInLedger(s), s.Generation(), partiesWithoutLine(s, t.Docs.Now())
+		list, generation, closed = documents.NewestDirectoriesInLedger(s), s.Generation(),
+			partiesWithoutLine(s, t.Docs.Now())
 		if d := s.Directory(s.Self()); d != nil {
 			number, suspended = d.Number, t.Cache.SuspendedKeyIDs(d.Number, s.Suspensions())
 		}
@@ -172,8 +173,8 @@ func (t *Tracker) rebuild() bool {
 	// If all nodes of a group have moved, they find each other only at the new addresses. The
 	// ledger takes the new directory only after they have a leader.
 	if d := t.Docs.OwnDirectoryInFolder(); d.Number > number && d.Generation == generation {
-		r.overrideNodes(d.Nodes)
+		r.overrideOwnNodes(d.Nodes)
 	}
-	t.set(r)
+	t.installRoster(r)
 	return true
 }

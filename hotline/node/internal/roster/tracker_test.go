@@ -14,7 +14,7 @@ func TestGuestIsAdmittedToTheGroupAlone(t *testing.T) {
 	t.Parallel()
 	changes := 0
 	tracker := &Tracker{Changed: func() { changes++ }}
-	tracker.set(New("XA", nil))
+	tracker.installRoster(New("XA", nil))
 	guest := hotline.Node{Name: "XA-4"}
 	tracker.SetGuests([]hotline.Node{guest})
 	tracker.SetGuests([]hotline.Node{guest})

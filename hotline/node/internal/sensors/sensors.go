@@ -91,9 +91,9 @@ func (fl *Follower) Alarms() (list []string) {
 	return list
 }
 
-// openTables opens the tables that map IP addresses to countries and to parties. An unreadable
-// table is nil, and hits are then reported without that information.
-func openTables(t *config.Territory,
+// openLookupTables opens the tables that map IP addresses to countries and to parties. An
+// unreadable table is nil, and hits are then reported without that information.
+func openLookupTables(t *config.Territory,
 	self hotline.Party) (countries *sensor.Countries, parties *sensor.Parties, err error) {
 	if t.Countries != "" {
 		countries, err = sensor.OpenCountries(t.Countries)
@@ -106,15 +106,15 @@ func openTables(t *config.Territory,
 	return countries, parties, err
 }
 
-// openFeeds opens the sensors' files. err means that the configuration is unusable on this machine.
-// The other errors are not fatal: lost has one for each saved offset that is unusable, and tables
-// is the error of the shared lookup tables.
-func openFeeds(cfg *config.Config) (list []*feed, lost []error, tables, err error) {
+// openSensorFiles opens the sensors' files. Only err is fatal: it means that the configuration is
+// unusable on this machine. lost has an error for each unusable saved offset, and tables says why
+// the shared lookup tables could not be read.
+func openSensorFiles(cfg *config.Config) (list []*feed, lost []error, tables, err error) {
 	territory, err := sensor.NewPrefixes(cfg.Territory.Prefixes)
 	if err != nil {
 		return nil, nil, nil, err
 	}
-	countries, parties, tables := openTables(&cfg.Territory, hotline.Party(cfg.Party))
+	countries, parties, tables := openLookupTables(&cfg.Territory, hotline.Party(cfg.Party))
 	for i := range cfg.Sensors {
 		s := &cfg.Sensors[i]
 		o, err := s.Options()
@@ -138,7 +138,7 @@ func openFeeds(cfg *config.Config) (list []*feed, lost []error, tables, err erro
 
 // Start opens the sensors' files, and uses spawn to run one goroutine for each.
 func (fl *Follower) Start(spawn func(func(context.Context))) error {
-	list, lost, tables, err := openFeeds(fl.Config)
+	list, lost, tables, err := openSensorFiles(fl.Config)
 	if err != nil {
 		return err
 	}
@@ -169,12 +169,12 @@ func (fl *Follower) followLoop(ctx context.Context, f *feed) {
 	for ctx.Err() == nil {
 		hits, more, err := f.file.Poll(fl.Now())
 		fl.updateMetrics(f, err)
-		f.logOnce(fl.Log, "a sensor's file cannot be read", err)
+		f.logIfNewError(fl.Log, "a sensor's file cannot be read", err)
 		if !fl.submitHits(ctx, f, hits) {
 			return
 		}
 		if failed := f.file.Commit(fl.Now()); failed != nil {
-			f.logOnce(fl.Log, "the offset in a sensor's file cannot be saved", failed)
+			f.logIfNewError(fl.Log, "the offset in a sensor's file cannot be saved", failed)
 			err = failed
 		}
 		switch {
@@ -186,8 +186,8 @@ func (fl *Follower) followLoop(ctx context.Context, f *feed) {
 	}
 }
 
-// logOnce logs err unless it is the same as in the previous call.
-func (f *feed) logOnce(logger *slog.Logger, what string, err error) {
+// logIfNewError logs err unless it is the same as in the previous call.
+func (f *feed) logIfNewError(logger *slog.Logger, what string, err error) {
 	text := ""
 	if err != nil {
 		text = what + err.Error()
@@ -213,7 +213,7 @@ func (fl *Follower) submitHits(ctx context.Context, f *feed, hits []hotline.Hit)
 			fl.Hits.WithLabelValues(f.name, "refused").Inc()
 			i++
 		default:
-			f.logOnce(fl.Log, "a sensor's hits wait: the group does not take them", err)
+			f.logIfNewError(fl.Log, "a sensor's hits wait: the group does not take them", err)
 			sleep.For(ctx, sensorRetry)
 		}
 	}
@@ -254,9 +254,9 @@ func (fl *Follower) updateMetrics(f *feed, failed error) {
 	f.updateAlarm(fl.Now(), broken, now.Problem, failed)
 }
 
-// Sample describes the newest lines of each sensor's file, by sensor name. If a file cannot be
-// read, its description is the error.
-func Sample(cfg *config.Config) (map[string]string, error) {
+// DescribeNewestLines describes the newest lines of each sensor's file, by sensor name. If a file
+// cannot be read, its description is the error.
+func DescribeNewestLines(cfg *config.Config) (map[string]string, error) {
 	territory, err := sensor.NewPrefixes(cfg.Territory.Prefixes)
 	if err != nil {
 		return nil, err
@@ -279,7 +279,7 @@ func Sample(cfg *config.Config) (map[string]string, error) {
 
 // Check opens and closes the configured sensors' files and lookup tables, and returns every error.
 func Check(cfg *config.Config) error {
-	list, lost, tables, err := openFeeds(cfg)
+	list, lost, tables, err := openSensorFiles(cfg)
 	for _, f := range list {
 		f.file.Discard()
 	}

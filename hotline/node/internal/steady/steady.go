@@ -9,12 +9,12 @@ import (
 	"time"
 )
 
-// maxStep is the largest jump that a Clock follows unasked. Time services step by less than this
-// on a machine whose clock was running.
+// maxStep is the largest jump of the wall clock that a Clock follows without confirmation. Services
+// such as NTP step a running clock by less.
 const maxStep = 10 * time.Second
 
-// Clock follows the wall clock, and runs on monotonic time while the two contradict each other.
-// It is safe for concurrent use.
+// Clock returns the wall time, but ignores a jump that monotonic time contradicts until other
+// clocks confirm it. It is safe for concurrent use.
 type Clock struct {
 	read func() (wall time.Time, uptime time.Duration)
 
@@ -25,16 +25,16 @@ type Clock struct {
 	since  time.Duration // uptime at which the jump was first seen
 }
 
-// New returns a Clock that believes the first reading.
+// New returns a Clock that trusts the wall time of its first reading.
 func New(read func() (wall time.Time, uptime time.Duration)) *Clock {
 	c := &Clock{read: read}
 	c.wall, c.uptime = read()
 	return c
 }
 
-// Readings splits the times of now into their wall and monotonic parts. Times without a monotonic
-// part never contradict themselves.
-func Readings(now func() time.Time) func() (time.Time, time.Duration) {
+// WallAndUptime turns a function like time.Now into one that returns wall time and uptime
+// separately. If its times have no monotonic part, the two always agree and no jump is seen.
+func WallAndUptime(now func() time.Time) func() (time.Time, time.Duration) {
 	start := now()
 	return func() (time.Time, time.Duration) {
 		t := now()
@@ -42,15 +42,15 @@ func Readings(now func() time.Time) func() (time.Time, time.Duration) {
 	}
 }
 
-// Now returns the time.
+// Now returns the wall time, without any jump that is being held back.
 func (c *Clock) Now() time.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	now, _ := c.advance()
+	now, _ := c.readAndDetectJump()
 	return now
 }
 
-func (c *Clock) advance() (now time.Time, uptime time.Duration) {
+func (c *Clock) readAndDetectJump() (now time.Time, uptime time.Duration) {
 	wall, uptime := c.read()
 	expected := c.wall.Add(uptime - c.uptime)
 	jump := wall.Sub(expected)
@@ -65,27 +65,27 @@ func (c *Clock) advance() (now time.Time, uptime time.Duration) {
 	return expected, uptime
 }
 
-// Held returns the jump that is held back, or 0, and how long it has lasted.
-func (c *Clock) Held() (jump, age time.Duration) {
+// HeldJump returns the jump that is held back, or 0, and how long it has lasted.
+func (c *Clock) HeldJump() (jump, age time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if _, uptime := c.advance(); c.jump != 0 {
+	if _, uptime := c.readAndDetectJump(); c.jump != 0 {
 		return c.jump, uptime - c.since
 	}
 	return 0, 0
 }
 
-// minAge is how long a jump must last before other clocks can confirm it. So a peer that lies
-// about its time gains nothing from a short fault here.
+// minAge is how long a clock jump must last before other clocks can confirm it, so that a peer that
+// lies about its time cannot make a brief fault of our clock permanent.
 const minAge = time.Minute
 
-// Confirm follows a held jump if it has lasted, and more of the other clocks agree with it than
-// with monotonic time, as they do after a virtual machine was paused. others holds the lead of
-// each over Now. Confirm returns the jump that it followed, or 0.
-func (c *Clock) Confirm(others []time.Duration) time.Duration {
+// ConfirmJump accepts a held-back jump if it has lasted for minAge and more of the other clocks
+// agree with it than with monotonic time, as they do after a virtual machine was paused. others
+// holds how far each of those clocks is ahead of Now. ConfirmJump returns the accepted jump, or 0.
+func (c *Clock) ConfirmJump(others []time.Duration) time.Duration {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if _, uptime := c.advance(); c.jump == 0 || uptime-c.since < minAge {
+	if _, uptime := c.readAndDetectJump(); c.jump == 0 || uptime-c.since < minAge {
 		return 0
 	}
 	votes := 0

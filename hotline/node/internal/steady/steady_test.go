@@ -21,7 +21,7 @@ func TestJumpIsHeldBack(t *testing.T) {
 		c := New(m.read)
 		for _, offset := range []time.Duration{0, jump, jump, 0} {
 			m.uptime, m.offset = m.uptime+5*time.Second, offset
-			if held, _ := c.Held(); !c.Now().Equal(m.right()) || held != offset {
+			if held, _ := c.HeldJump(); !c.Now().Equal(m.right()) || held != offset {
 				t.Errorf("offset %v: time %v, want %v; held %v", offset, c.Now(), m.right(), held)
 			}
 		}
@@ -57,7 +57,7 @@ func TestOtherClocksConfirmAJump(t *testing.T) {
 		m.offset = month
 		c.Now()
 		m.uptime += test.age
-		c.Confirm(test.others)
+		c.ConfirmJump(test.others)
 		if followed := c.Now().Sub(m.right()) == month; followed != test.followed {
 			t.Errorf("%s: followed is %v", test.name, followed)
 		}

@@ -32,7 +32,8 @@ const (
 	// witnessTimeout limits one round of requests, so that an unreachable witness delays neither
 	// the other cosignatures nor the next checkpoint.
 	witnessTimeout = 3 * time.Second
-	// roundBytes covers a checkpoint, its cosignatures, and the statements that overtake them.
+	// roundBytes estimates the traffic of one round of cosigning: a checkpoint, its cosignatures,
+	// and statements that are sent ahead of them.
 	roundBytes = 32 << 10
 	// cosignedFile is the name of the file with the newest cosigned checkpoint.
 	cosignedFile = "cosigned"
@@ -42,13 +43,14 @@ const (
 // them (SPEC §7.5, §7.8). It keeps the newest result and the newest anchor. Statements never wait
 // for it.
 type Collector struct {
-	Store       *store.Store
-	Log         *slog.Logger
-	Now         func() hotline.Time
-	Sign        func() (tlog.Checkpoint, []byte, error) // signs a checkpoint of the whole log
-	Line        *link.Line
-	Nodes       func(hotline.Party) []hotline.Node
-	RecordHeads func(context.Context) // Witness.RecordHeads, called whenever the log grows
+	Store *store.Store
+	Log   *slog.Logger
+	Now   func() hotline.Time
+	Sign  func() (tlog.Checkpoint, []byte, error) // signs a checkpoint of the whole log
+	Line  *link.Line
+	Nodes func(hotline.Party) []hotline.Node
+	// logs the peers' checkpoints that we cosigned; called whenever the log grows
+	RecordHeads func(context.Context)
 	Answers     *prometheus.CounterVec
 
 	path string
@@ -58,7 +60,7 @@ type Collector struct {
 	note  []byte    // newest checkpoint with its cosignatures, or nil
 	size  uint64
 	count int  // number of witnesses that cosigned the newest checkpoint
-	held  bool // a newer note with fewer witnesses has been skipped once
+	held  bool // a newer checkpoint with fewer cosignatures has been skipped once
 
 	anchor  *hotline.Anchor // the newest anchor, or nil
 	offered time.Time       // when the anchor was last attached to a command
@@ -72,16 +74,17 @@ func (co *Collector) Open(data string) error {
 		return nil
 	}
 	if c, err := tlog.ClaimedCheckpoint(b); err == nil {
-		// whoever uses the note verifies its signatures
+		// The checkpoint's signatures are not verified here, but wherever it is used.
 		co.note, co.size = b, c.Size
 	}
 	return err
 }
 
-// saveIfBetter stores a cosigned checkpoint if it is newer or has more cosignatures than the stored
-// one. A newer one with fewer witnesses is skipped once, because the missing ones are retried soon.
-// The next time it is accepted, so an absent witness cannot delay checkpoints for long.
-func (co *Collector) saveIfBetter(note []byte, size uint64, count, missing int) error {
+// saveCheckpointIfBetter stores a cosigned checkpoint if it is newer or has more cosignatures than
+// the stored one. A newer one with fewer witnesses is skipped once, because the missing ones are
+// retried soon. The next time it is accepted, so an absent witness cannot delay checkpoints for
+// long.
+func (co *Collector) saveCheckpointIfBetter(note []byte, size uint64, count, missing int) error {
 	co.mu.Lock()
 	defer co.mu.Unlock()
 	if count == 0 || co.size == size && count <= co.count {
@@ -114,7 +117,7 @@ type round struct {
 // schedule tracks the current round, and when the leader must next contact the witnesses.
 type schedule struct {
 	round *round // the current round of collecting cosignatures; nil before the first
-	// the ledger's CheckpointSize when the last checkpoint was signed
+	// covered is the log size that needed a checkpoint when the last one was signed.
 	covered uint64
 	old     map[hotline.Party]uint64 // the log size that each witness last cosigned, if known
 	wait    time.Duration            // current backoff for retrying missing witnesses
@@ -133,7 +136,7 @@ func (co *Collector) Run(ctx context.Context) {
 		wait: checkpointRetry, retry: time.Now().Add(checkpointRetry)}
 	for ctx.Err() == nil {
 		grown := co.Store.Grown()
-		made := co.startRound(a)
+		made := co.startCosigningRound(a)
 		co.RecordHeads(ctx)
 		if made {
 			co.askWitnesses(ctx, a.round, a.old)
@@ -151,9 +154,9 @@ func (co *Collector) Run(ctx context.Context) {
 	}
 }
 
-// startRound signs a new checkpoint if entries since the last one need it, and reports whether it
-// did.
-func (co *Collector) startRound(a *schedule) bool {
+// startCosigningRound signs a new checkpoint for the witnesses if an entry since the last
+// checkpoint needs one. It reports whether it did.
+func (co *Collector) startCosigningRound(a *schedule) bool {
 	var needed uint64
 	co.Store.View(func(s *ledger.State) { needed = s.CheckpointSize() })
 	if needed <= a.covered {
@@ -166,7 +169,7 @@ func (co *Collector) startRound(a *schedule) bool {
 	a.round, a.covered, a.wait = &round{checkpoint: c, note: note, lines: map[hotline.Party][]byte{},
 		refused: map[hotline.Party]bool{}}, needed, checkpointRetry
 	a.retry, a.refresh = time.Now().Add(a.wait), time.Now().Add(hotline.AnchorRefresh)
-	co.markSigned()
+	co.recordCheckpointTime()
 	return true
 }
 
@@ -204,14 +207,14 @@ func (co *Collector) renewCosignatures(ctx context.Context, r *round, old map[ho
 	}
 }
 
-func (co *Collector) markSigned() {
+func (co *Collector) recordCheckpointTime() {
 	co.mu.Lock()
 	defer co.mu.Unlock()
 	co.made = time.Now()
 }
 
-// witnesses returns the parties that the convention assigns to cosign our log (SPEC §7.8).
-func (co *Collector) witnesses() []hotline.Party {
+// assignedWitnesses returns the parties that the convention assigns to cosign our log (SPEC §7.8).
+func (co *Collector) assignedWitnesses() []hotline.Party {
 	var list []hotline.Party
 	co.Store.View(func(s *ledger.State) {
 		if c := s.Convention(co.Now()); c != nil {
@@ -239,7 +242,7 @@ func (co *Collector) roundTimeout(witnesses []hotline.Party) time.Duration {
 // askWitnesses concurrently asks every witness that has not cosigned the round's checkpoint, and
 // saves the result. It updates old, the log size that each witness last cosigned.
 func (co *Collector) askWitnesses(ctx context.Context, r *round, old map[hotline.Party]uint64) {
-	list := co.witnesses()
+	list := co.assignedWitnesses()
 	ctx, cancel := context.WithTimeout(ctx, co.roundTimeout(list))
 	defer cancel()
 	var mu sync.Mutex
@@ -277,7 +280,7 @@ func (co *Collector) askWitnesses(ctx context.Context, r *round, old map[hotline
 			r.missing++
 		}
 	}
-	if err := co.saveIfBetter(note, r.checkpoint.Size, count, r.missing); err != nil {
+	if err := co.saveCheckpointIfBetter(note, r.checkpoint.Size, count, r.missing); err != nil {
 		co.Log.Warn("the cosigned checkpoint cannot be written to its file", "why", err)
 	}
 }
@@ -351,7 +354,8 @@ type Stats struct {
 	Size, Witnesses float64 // size and number of witnesses of the newest cosigned checkpoint
 }
 
-// Stats returns the current values.
+// Stats returns the time of the last signed checkpoint, and the size and witness count of the
+// newest cosigned one.
 func (co *Collector) Stats() (f Stats) {
 	co.mu.Lock()
 	defer co.mu.Unlock()

@@ -22,8 +22,8 @@ import (
 // time for several retries of an unreachable witness.
 const cosignedLate = 3 * checkpointRetryMax
 
-// maxUnwitnessed limits the search for the first entry that needs a checkpoint. It can be small,
-// because entries that need none do not occur in long runs.
+// maxUnwitnessed limits the search for the first entry that still needs a cosigned checkpoint. It
+// can be small, because the log has no long stretches of entries that need none.
 const maxUnwitnessed = 64
 
 // Head is a checkpoint of our log with its cosignatures.
@@ -41,7 +41,8 @@ type HeadCache struct {
 	Log       *slog.Logger
 	Now       func() hotline.Time
 	Collector *Collector
-	AskLeader func(context.Context) []byte // returns the leader's Collector.Newest, or nil
+	// fetches the leader's newest cosigned checkpoint, or nil
+	AskLeader func(context.Context) []byte
 	LogKey    func() keys.Signer
 	LogKeys   func() []keys.Public // returns our log keys, including retired ones
 
@@ -112,7 +113,7 @@ func (hc *HeadCache) Alarm() string {
 	}
 	var needed uint64
 	hc.Store.View(func(s *ledger.State) { needed = s.CheckpointSize() })
-	if needed <= size || len(hc.Collector.witnesses()) == 0 || hc.Store.Complete() != nil {
+	if needed <= size || len(hc.Collector.assignedWitnesses()) == 0 || hc.Store.Complete() != nil {
 		return ""
 	}
 	for i := size; i < min(needed, size+maxUnwitnessed); i++ {

@@ -51,7 +51,7 @@ func (w *Witness) Open(data string) {
 }
 
 // PeerHead returns the newest head of a peer's log that we cosigned, or nil. A statement that cites
-// the head must be later than it, which orders the entries of the two logs.
+// this head is provably later than it, which lets an auditor order the entries of the two logs.
 func PeerHead(s *ledger.State, p hotline.Party) *hotline.PeerHead {
 	c := s.Cosigned(p)
 	if c.Size == 0 {
