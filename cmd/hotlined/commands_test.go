@@ -14,7 +14,7 @@ func TestPrintedCommandsAreThere(t *testing.T) {
 		t.Fatalf("%d command lines were found, %v", len(list), err)
 	}
 	for _, p := range list {
-		if err := p.Try(newRoot()); err != nil {
+		if err := p.Try(newRootCmd()); err != nil {
 			t.Errorf("%s: hotlined %s: %v", p.Place, p.Line, err)
 		}
 	}

@@ -25,14 +25,14 @@ const (
 	controlSocket   = "control"
 	controlTimeout  = 30 * time.Second
 	maxControlBytes = 1 << 20
-	// maxSocketPath is the shortest limit of sockaddr_un among the usual systems.
+	// maxSocketPath is a length of socket path that fits sockaddr_un on all common systems.
 	maxSocketPath = 100
 )
 
 var errNotRunning = errors.New("the node does not run")
 
-// serveControl must be called with the node open: its lock on the data directory proves that a
-// socket found there is stale.
+// serveControl serves the control socket in the data directory until stop is called. The node must
+// be open: its lock on the directory proves that an existing socket is stale.
 func serveControl(data string, n *node.Node) (stop func(), err error) {
 	path := filepath.Join(data, controlSocket)
 	if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -57,7 +57,7 @@ func serveControl(data string, n *node.Node) (stop func(), err error) {
 		_ = json.NewEncoder(w).Encode(n.Ready())
 	})
 	mux.Handle("POST /import", serveImport(n))
-	stopServer := serve(l, http.MaxBytesHandler(mux, maxControlBytes))
+	stopServer := serveInBackground(l, http.MaxBytesHandler(mux, maxControlBytes))
 	return func() {
 		stopServer()
 		_ = os.Remove(path) // if removal fails, the next start removes the file
@@ -78,8 +78,8 @@ func withSocketPath(data string, f func(path string) error) error {
 	return f(fmt.Sprintf("/proc/self/fd/%d/%s", dir.Fd(), controlSocket))
 }
 
-// askNode sends a request to the running node and decodes its JSON answer into reply.
-func askNode[Reply any](ctx context.Context, data, method, route string, body io.Reader, reply *Reply) error {
+// askRunningNode sends a request to the running node and decodes its JSON answer into reply.
+func askRunningNode[Reply any](ctx context.Context, data, method, route string, body io.Reader, reply *Reply) error {
 	client := &http.Client{Timeout: controlTimeout, Transport: &http.Transport{
 		DisableKeepAlives: true,
 		DialContext: func(ctx context.Context, _, _ string) (conn net.Conn, err error) {

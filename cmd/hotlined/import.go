@@ -21,11 +21,11 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// importResult is the outcome of one document.
+// importResult is the outcome of importing one document.
 type importResult struct {
 	File     string `json:"file"`
 	Document string `json:"document,omitempty"`
-	// published, known already, not imported, not confirmed or refused
+	// Outcome is "published", "known already", "not imported", "not confirmed" or "refused".
 	Outcome string         `json:"outcome"`
 	Why     string         `json:"why,omitempty"`
 	Preview *ready.Preview `json:"preview,omitempty"`
@@ -34,7 +34,8 @@ type importResult struct {
 const (
 	outcomeRefused     = "refused"
 	outcomeUnconfirmed = "not confirmed"
-	// importTimeout outlasts an election, and ends before the command gives up on the node.
+	// importTimeout limits how long the node tries to import a document. It outlasts an election,
+	// and ends before the command's own timeout.
 	importTimeout = controlTimeout * 2 / 3
 )
 
@@ -58,7 +59,7 @@ func newImportCmd(path *string) *cobra.Command {
 			return err
 		}
 		route := fmt.Sprintf("/import?lock-out=%t&dry-run=%t", *lockOut, *dryRun)
-		results, err := importAll(c.Context(), cfg, route, args)
+		results, err := importDocuments(c.Context(), cfg, route, args)
 		if len(results) == 0 {
 			return err
 		}
@@ -73,8 +74,10 @@ func newImportCmd(path *string) *cobra.Command {
 	return cmd
 }
 
-// importAll submits documents in the order that the ledger needs. It continues after a refusal.
-func importAll(ctx context.Context, cfg *config.Config, route string, paths []string) (results []importResult, err error) {
+// importDocuments submits documents in the order that the ledger needs. It continues after a
+// refusal.
+func importDocuments(ctx context.Context, cfg *config.Config, route string,
+	paths []string) (results []importResult, err error) {
 	var list []ceremony.Gathered
 	for _, path := range paths {
 		found, err := ceremony.GatherDocuments(path)
@@ -94,7 +97,7 @@ func importAll(ctx context.Context, cfg *config.Config, route string, paths []st
 	})
 	for _, f := range list {
 		var r importResult
-		err := askNode(ctx, cfg.Data, http.MethodPost, route, bytes.NewReader(f.Statement.Raw), &r)
+		err := askRunningNode(ctx, cfg.Data, http.MethodPost, route, bytes.NewReader(f.Statement.Raw), &r)
 		if errors.Is(err, errNotRunning) {
 			err = fmt.Errorf("%s: %w: start it; if it needs these documents to start, copy them to %s",
 				cfg.Node, err, cfg.Documents)
@@ -103,7 +106,7 @@ func importAll(ctx context.Context, cfg *config.Config, route string, paths []st
 			return results, &failure{exitStopped, err}
 		}
 		r.File = f.Path
-		// the node has already refused anything but a document
+		// DocumentName cannot fail here: the node has already refused anything but a document.
 		r.Document, _ = ceremony.DocumentName(f.Statement.Raw)
 		results = append(results, r)
 	}
@@ -130,7 +133,8 @@ func printImported(out io.Writer, results []importResult, asJSON bool) error {
 	return err
 }
 
-// serveImport is the node's side of the command.
+// serveImport returns the handler with which a running node answers hotlined import on its control
+// socket.
 func serveImport(n *node.Node) http.HandlerFunc {
 	return func(w http.ResponseWriter, req *http.Request) {
 		raw, err := io.ReadAll(req.Body)
@@ -159,7 +163,7 @@ func serveImport(n *node.Node) http.HandlerFunc {
 				}
 			}
 		}
-		if isUndecided(err) {
+		if isOutcomeUnknown(err) {
 			r.Outcome = outcomeUnconfirmed
 			r.Why = "no leader has answered: run hotlined ready, then this command again; a second import does no harm"
 		} else if err != nil {
@@ -169,8 +173,8 @@ func serveImport(n *node.Node) http.HandlerFunc {
 	}
 }
 
-// isUndecided reports whether err leaves it unknown if the group accepted a document.
-func isUndecided(err error) bool {
+// isOutcomeUnknown reports whether err leaves it unknown if the group accepted a document.
+func isOutcomeUnknown(err error) bool {
 	code := hotline.CodeOf(err)
 	return code == hotline.CodeUnknown || code == hotline.CodeNotLeader || code == hotline.CodeBusy
 }
@@ -181,7 +185,7 @@ func retryUntilDecided(ctx context.Context, handIn func(context.Context) error) 
 		attempt, cancel := context.WithTimeout(ctx, hotline.GroupExchange)
 		err := handIn(attempt)
 		cancel()
-		if !isUndecided(err) || !sleep.For(ctx, hotline.DeskRetry) {
+		if !isOutcomeUnknown(err) || !sleep.For(ctx, hotline.DeskRetry) {
 			return err
 		}
 	}

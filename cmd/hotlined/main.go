@@ -48,7 +48,7 @@ type failure struct {
 func (f *failure) Error() string { return f.err.Error() }
 
 func main() {
-	err := newRoot().Execute()
+	err := newRootCmd().Execute()
 	if err == nil {
 		os.Exit(exitOK)
 	}
@@ -60,7 +60,7 @@ func main() {
 	os.Exit(exitUsage)
 }
 
-func newRoot() *cobra.Command {
+func newRootCmd() *cobra.Command {
 	root := &cobra.Command{
 		Use:   "hotlined",
 		Short: "the daemon of one node of a party",
@@ -141,12 +141,12 @@ func checkConfig(out io.Writer, path string) error {
 	if err := node.CheckSensors(cfg); err != nil {
 		return err
 	}
-	return printNode(out, cfg, docs, channels)
+	return printNodeSummary(out, cfg, docs, channels)
 }
 
-// printNode prints the convention, the sealed files, the sensors and the page channels of a checked
-// node.
-func printNode(out io.Writer, cfg *config.Config, docs *ceremony.Documents, channels *page.Pager) error {
+// printNodeSummary prints the convention, the sealed files, the sensors and the page channels of a
+// checked node.
+func printNodeSummary(out io.Writer, cfg *config.Config, docs *ceremony.Documents, channels *page.Pager) error {
 	c := docs.Conventions[len(docs.Conventions)-1]
 	fmt.Fprintf(out, "convention %s version %d, %d parties", c.ID, c.Version, len(c.Speakers()))
 	if n := len(c.Parties) - len(c.Speakers()); n > 0 {
@@ -157,7 +157,7 @@ func printNode(out io.Writer, cfg *config.Config, docs *ceremony.Documents, chan
 	if cfg.Record.Listen != "" {
 		fmt.Fprintf(out, "every machine that reaches %s may read the hashes of the log\n", cfg.Record.Listen)
 	}
-	if err := printFiles(out, cfg); err != nil {
+	if err := printSealedFileCounts(out, cfg); err != nil {
 		return err
 	}
 	if err := printNetworks(out, cfg, c.Speakers()); err != nil {
@@ -187,8 +187,9 @@ func printNode(out io.Writer, cfg *config.Config, docs *ceremony.Documents, chan
 	return nil
 }
 
-// printFiles prints the numbers of the sealed files beside the log, if there are any.
-func printFiles(out io.Writer, cfg *config.Config) error {
+// printSealedFileCounts prints how many sealed files the node holds, their size, and how many are
+// damaged.
+func printSealedFileCounts(out io.Writer, cfg *config.Config) error {
 	c, err := node.CountFiles(cfg)
 	if err != nil {
 		return fmt.Errorf("sealed files: %w", err)
@@ -203,14 +204,14 @@ func printFiles(out io.Writer, cfg *config.Config) error {
 	return nil
 }
 
-// writeDataDirMarker loads the configuration, calls by to write a marker into the node's data
-// directory, and prints effect.
+// writeDataDirMarker loads the configuration, runs the given function to write a marker file into
+// the node's data directory, and prints a sentence about its effect.
 func writeDataDirMarker(out io.Writer, path string, by func(*config.Config) error, effect string) error {
 	cfg, _, err := packaged.loadConfig(path)
 	if err != nil {
 		return err
 	}
-	if err := packaged.writeData(cfg, by); err != nil {
+	if err := packaged.writeDataAndChown(cfg, by); err != nil {
 		return err
 	}
 	fmt.Fprintf(out, "node %s of %s %s\n", cfg.Node, cfg.Party, effect)
@@ -259,7 +260,7 @@ func run(path string) error {
 		return errors.Join(err, n.Close())
 	}
 	stopControl, err := serveControl(cfg.Data, n)
-	if err != nil { // run without the control socket: delivering warnings matters more
+	if err != nil { // run without the control socket, because delivering warnings matters more
 		log.Error("hotlined ready cannot reach this node: its control socket did not open", "why", err)
 		stopControl = func() {}
 	}
@@ -283,7 +284,7 @@ func run(path string) error {
 const fatalLogTimeout = time.Second
 
 // exitFatal logs the reason and ends the process without cleaning up. The cause may be a stalled
-// disk, which would block a clean stop, and the log too, while the group waits for the node's end.
+// disk, which could block a clean stop and even the log message, so a timer forces the exit.
 func exitFatal(log *slog.Logger, why error, exit func(code int)) {
 	time.AfterFunc(fatalLogTimeout, func() { exit(exitStopped) })
 	log.Error("the process must stop", "why", why)
@@ -340,10 +341,10 @@ func serveHTTP(addr string, n *node.Node) (stop func(), err error) {
 			}
 		}
 	})
-	return serve(l, mux), nil
+	return serveInBackground(l, mux), nil
 }
 
-func serve(l net.Listener, h http.Handler) (stop func()) {
+func serveInBackground(l net.Listener, h http.Handler) (stop func()) {
 	s := &http.Server{Handler: h, ReadHeaderTimeout: 5 * time.Second}
 	done := make(chan struct{})
 	go func() { // The returned stop function ends this goroutine.

@@ -185,7 +185,7 @@ func get(t *testing.T, url string) (string, int) {
 // Promise: a process that must stop ends even if its log is blocked: a stalled disk may block both.
 func TestProcessThatMustStopEnds(t *testing.T) {
 	jam := &hotlinetest.JammedLog{Free: make(chan struct{})}
-	// stopAtOnce may call exit twice here, since exit does not end the test
+	// exitFatal may call exit twice here, since exit does not end the test
 	codes := make(chan int, 2)
 	var stopping sync.WaitGroup
 	defer stopping.Wait()

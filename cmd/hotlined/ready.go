@@ -49,14 +49,15 @@ func fetchReadiness(ctx context.Context, path string) (*ready.Report, error) {
 		return nil, err
 	}
 	report := new(ready.Report)
-	err = askNode(ctx, cfg.Data, http.MethodGet, "/ready", nil, report)
+	err = askRunningNode(ctx, cfg.Data, http.MethodGet, "/ready", nil, report)
 	if err == nil || errors.Is(err, fs.ErrPermission) {
 		return report, err
 	}
 	f := ready.NotRunning.Finding(fmt.Sprintf("%s cannot be asked: %v", cfg.Node, err))
 	f.About = []string{cfg.Node}
 	if r, _ := recovery.In(cfg.Data); r.Unfinished() {
-		// an unreadable record is reported when the node starts
+		// The error of recovery.In is ignored: the node reports an unreadable record when it
+		// starts.
 		f = ready.Recovering.Finding(r.State())
 	}
 	return &ready.Report{Party: hotline.Party(cfg.Party), Node: cfg.Node, Findings: []ready.Finding{f}}, nil

@@ -37,7 +37,8 @@ Exit codes: 0 the node can be started; 1 other people must act first; 2 an error
 // recoverJob is one run of hotlined recover.
 type recoverJob struct {
 	order recovery.Order
-	// copy of the recovery record, which people carry to the root key and to an authority
+	// file is the path of the recovery record's copy, which people carry to the root key's holder
+	// and to an authority.
 	file     string
 	noLadder bool
 
@@ -45,7 +46,7 @@ type recoverJob struct {
 	path string
 }
 
-// recoverResult is the result of a run.
+// recoverResult is what hotlined recover prints: the stage reached and the next steps.
 type recoverResult struct {
 	Stage  recovery.Stage   `json:"stage"`
 	File   string           `json:"file,omitempty"`
@@ -80,7 +81,7 @@ func newRecoverCmd(path *string) *cobra.Command {
 			return err
 		}
 		if j.noLadder {
-			return j.forgetLadder(c.OutOrStdout())
+			return j.acceptDefaultLadder(c.OutOrStdout())
 		}
 		r, err := j.run(ctx, c.ErrOrStderr())
 		if err != nil {
@@ -99,7 +100,7 @@ func newRecoverCmd(path *string) *cobra.Command {
 	return cmd
 }
 
-func (j *recoverJob) forgetLadder(out io.Writer) error {
+func (j *recoverJob) acceptDefaultLadder(out io.Writer) error {
 	r, err := recovery.In(j.cfg.Data)
 	switch {
 	case err != nil:
@@ -117,7 +118,7 @@ func (j *recoverJob) run(ctx context.Context, progress io.Writer) (*recoverResul
 	if r.Record, err = recovery.In(j.cfg.Data); err != nil {
 		return nil, err
 	}
-	running := askNode(ctx, j.cfg.Data, http.MethodGet, "/ready", nil, new(ready.Report)) == nil
+	running := askRunningNode(ctx, j.cfg.Data, http.MethodGet, "/ready", nil, new(ready.Report)) == nil
 	switch {
 	case r.Record != nil && !r.Record.Unfinished() && !j.order.Join:
 		fmt.Fprintf(progress, "This recovery is finished. To begin another, move %s away first.\n", j.cfg.Data)
@@ -130,7 +131,7 @@ func (j *recoverJob) run(ctx context.Context, progress io.Writer) (*recoverResul
 		}
 	}
 	if r.Record != nil && r.Stage != recovery.Resumed {
-		if err := j.writeCopy(r); err != nil {
+		if err := j.writePortableRecord(r); err != nil {
 			return nil, err
 		}
 	}
@@ -157,7 +158,7 @@ func (j *recoverJob) advanceRecovery(ctx context.Context, r *recoverResult, prog
 	j.order.Asking = func() { fmt.Fprintf(progress, "The other parties have up to %v to answer.\n", j.order.Wait) }
 	// files written as root must be handed to the service's user even after a failure
 	var failed error
-	err = packaged.writeData(j.cfg, func(cfg *config.Config) error {
+	err = packaged.writeDataAndChown(j.cfg, func(cfg *config.Config) error {
 		if r.Stage, r.Record, failed = node.Recover(ctx, cfg, j.order, pass); fileMissing(cfg.Data) {
 			return failed
 		}
@@ -170,9 +171,9 @@ func (j *recoverJob) advanceRecovery(ctx context.Context, r *recoverResult, prog
 	return err
 }
 
-// writeCopy writes the portable copy of the recovery record, preserving any progress that an
-// authority has noted in it.
-func (j *recoverJob) writeCopy(r *recoverResult) error {
+// writePortableRecord writes the portable copy of the recovery record, preserving any progress that
+// an authority has noted in it.
+func (j *recoverJob) writePortableRecord(r *recoverResult) error {
 	if r.File = j.file; r.File == "" {
 		r.File = "recovery-" + j.cfg.Party + ".json"
 	}
@@ -193,14 +194,14 @@ func (j *recoverJob) writeCopy(r *recoverResult) error {
 }
 
 func (j *recoverJob) stopCommand() string {
-	if _, ok := packaged.service(j.cfg); ok {
+	if _, ok := packaged.serviceUser(j.cfg); ok {
 		return "systemctl stop hotlined@" + j.cfg.Node
 	}
 	return "kill $(cat " + strict.Shell(filepath.Join(filepath.Dir(j.path), "hotlined.pid")) + ")"
 }
 
-// installedConfigPath returns the configuration's path after hotline node start, which installs the
-// folder where systemd runs.
+// installedConfigPath returns the path that the configuration will have after "hotline node start".
+// On a machine with systemd, that command installs it with the packaged configurations.
 func (j *recoverJob) installedConfigPath() string {
 	if fileMissing("/run/systemd/system") {
 		return j.path
@@ -213,7 +214,8 @@ func (j *recoverJob) nextSteps(r *recoverResult) []step {
 	start := step{"Start this node:", "hotline node start " + strict.Shell(filepath.Dir(j.path))}
 	join := step{"On each other node of the group, if there are any (a folder from before a key rotation first needs " +
 		"hotlined keys add FOLDER):", "hotlined recover --join --documents PUBLIC"}
-	check := step{"When all nodes run, check the party:", "hotlined ready --config " + strict.Shell(j.installedConfigPath())}
+	check := step{"When all nodes run, check the party:",
+		"hotlined ready --config " + strict.Shell(j.installedConfigPath())}
 	file := strict.Shell(filepath.Base(r.File))
 	sign := []step{
 		{"Carry " + r.File + " to the root key, and run in the party's folder:", "hotline recover sign " + file},

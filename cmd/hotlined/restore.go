@@ -33,12 +33,12 @@ func newRestoreCmd(path *string) *cobra.Command {
 			return writeDataDirMarker(c.OutOrStdout(), *path, node.ConfirmWithoutPeers,
 				"signs from its next start on without having heard every party")
 		}
-		return restore(c.OutOrStdout(), *path, from)
+		return restoreFromBackup(c.OutOrStdout(), *path, from)
 	}
 	return cmd
 }
 
-func restore(out io.Writer, path, from string) error {
+func restoreFromBackup(out io.Writer, path, from string) error {
 	cfg, path, err := packaged.loadConfig(path)
 	if err != nil {
 		return err
@@ -52,7 +52,7 @@ func restore(out io.Writer, path, from string) error {
 		return err
 	}
 	var b *hotline.Backup
-	err = packaged.writeData(cfg, func(cfg *config.Config) (err error) {
+	err = packaged.writeDataAndChown(cfg, func(cfg *config.Config) (err error) {
 		b, err = node.Restore(cfg, from, pass, newLogger(cfg.Log))
 		return err
 	})

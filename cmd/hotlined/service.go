@@ -24,14 +24,14 @@ const defaultConfig = "/etc/hotline/hotlined.toml"
 
 // layout holds the paths that the systemd unit hotlined@.service uses.
 type layout struct {
-	config string // the default configuration; each node has a folder beside it
+	config string // path of the default configuration; each node has a folder next to it
 	data   string // holds the data directory of each node
 	user   string
 }
 
 var packaged = layout{config: defaultConfig, data: "/var/lib/hotline", user: "hotline"}
 
-// owner is a user and a group.
+// owner is the Unix user and group of a file.
 type owner struct{ uid, gid int }
 
 // loadConfig reads a configuration and returns it with its path. If the default file does not
@@ -62,7 +62,7 @@ func (l layout) loadConfig(path string) (*config.Config, string, error) {
 	return cfg, path, err
 }
 
-// readConfig reads a configuration, and says how to name another if the default one is missing.
+// readConfig reads a configuration. If the default file is missing, the error suggests --config.
 func (l layout) readConfig(path string) (*config.Config, error) {
 	cfg, err := config.Load(path)
 	if err != nil && path == l.config && fileMissing(path) {
@@ -76,9 +76,9 @@ func fileMissing(path string) bool {
 	return errors.Is(err, fs.ErrNotExist)
 }
 
-// useLocalCredentialFiles makes each credential:NAME of cfg read the file NAME beside the
-// configuration, from where the unit loads it, and returns those files. Under systemd it changes
-// nothing.
+// useLocalCredentialFiles redirects each credential:NAME in the configuration to the file NAME in
+// the configuration's folder, where the systemd unit also finds it. It returns those files. Under
+// systemd it changes nothing.
 func useLocalCredentialFiles(cfg *config.Config, path string) (files []string, err error) {
 	if os.Getenv("CREDENTIALS_DIRECTORY") != "" {
 		return nil, nil
@@ -108,8 +108,9 @@ func useLocalCredentialFiles(cfg *config.Config, path string) (files []string, e
 	return files, nil
 }
 
-// service returns the user of the unit, if cfg belongs to a packaged node.
-func (l layout) service(cfg *config.Config) (owner, bool) {
+// serviceUser returns the user that the systemd unit runs as. It returns false unless the
+// configuration belongs to a packaged node.
+func (l layout) serviceUser(cfg *config.Config) (owner, bool) {
 	if filepath.Dir(filepath.Clean(cfg.Data)) != l.data {
 		return owner{}, false
 	}
@@ -122,15 +123,16 @@ func (l layout) service(cfg *config.Config) (owner, bool) {
 	return owner{uid, gid}, errUser == nil && errGroup == nil
 }
 
-// dataOwner returns who should own the data directory: its owner, or else the unit's user, or for
-// a new directory the owner of its parent. The configuration has no say in this, because the
-// service can write it and could so be given any directory of root.
+// dataOwner returns who should own the data directory: its present owner unless that is root, or
+// else the systemd unit's user, or for a new directory the owner of its parent. The configuration
+// cannot name the owner: the service can write that file, and could use it to take over any
+// directory of root.
 func (l layout) dataOwner(cfg *config.Config) owner {
 	info, err := os.Stat(cfg.Data)
 	if err == nil && ownerOf(info).uid != 0 {
 		return ownerOf(info)
 	}
-	if o, ok := l.service(cfg); ok {
+	if o, ok := l.serviceUser(cfg); ok {
 		return o
 	}
 	for dir := cfg.Data; errors.Is(err, fs.ErrNotExist) && dir != filepath.Dir(dir); {
@@ -143,9 +145,9 @@ func (l layout) dataOwner(cfg *config.Config) owner {
 	return ownerOf(info)
 }
 
-// writeData runs write, which changes the data directory. If root runs it, root's files there are
-// then given to the node's user, who could not open them otherwise.
-func (l layout) writeData(cfg *config.Config, write func(*config.Config) error) error {
+// writeDataAndChown runs write, which changes the data directory. If root runs it, root's files
+// there are then given to the node's user, who could not open them otherwise.
+func (l layout) writeDataAndChown(cfg *config.Config, write func(*config.Config) error) error {
 	o := l.dataOwner(cfg)
 	if os.Geteuid() != 0 || o.uid == 0 {
 		return write(cfg)
@@ -186,13 +188,13 @@ func chownRootFiles(dir string, o owner) error {
 // warnAboutServiceAccess prints what works in this shell but may not work in the service of a
 // packaged node.
 func (l layout) warnAboutServiceAccess(out io.Writer, cfg *config.Config, path string, credentials []string) {
-	o, ok := l.service(cfg)
+	o, ok := l.serviceUser(cfg)
 	if !ok {
 		return
 	}
 	for _, file := range credentials {
 		if name := filepath.Base(file); name != "passphrase" {
-			// the unit loads only the credential named passphrase
+			// The packaged systemd unit loads only the credential named passphrase.
 			fmt.Fprintf(out, "the service needs LoadCredential=%s:%s (systemctl edit hotlined@%s)\n",
 				name, file, cfg.Node)
 		}
@@ -216,8 +218,8 @@ func (l layout) warnAboutServiceAccess(out io.Writer, cfg *config.Config, path s
 	report(cfg.Data, readWrite)
 }
 
-// firstInaccessibleFile returns the first file at or below top whose mode denies o the rights in
-// need.
+// firstInaccessibleFile returns the first file in a tree whose mode denies the user the needed
+// permissions, or "".
 func firstInaccessibleFile(top string, o owner, need fs.FileMode) (denied string) {
 	_ = filepath.WalkDir(top, func(name string, _ fs.DirEntry, _ error) error {
 		if info, err := os.Stat(name); err == nil && !modeAllows(info, o, need) {
@@ -229,7 +231,8 @@ func firstInaccessibleFile(top string, o owner, need fs.FileMode) (denied string
 	return denied
 }
 
-// modeAllows reports whether a file's mode gives o the rights in need, and entry to a directory.
+// modeAllows reports whether a file's mode gives the user the needed permissions and, for a
+// directory, the right to enter it.
 func modeAllows(info fs.FileInfo, o owner, need fs.FileMode) bool {
 	mode := info.Mode().Perm()
 	if info.IsDir() {

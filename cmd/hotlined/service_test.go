@@ -83,7 +83,7 @@ func TestOnlyNodeIsFound(t *testing.T) {
 func TestRootWritesForTheService(t *testing.T) {
 	l := layout{data: t.TempDir(), user: "nobody"}
 	cfg := &config.Config{Data: filepath.Join(l.data, "XA-1")}
-	service, ok := l.service(cfg)
+	service, ok := l.serviceUser(cfg)
 	if os.Geteuid() != 0 || !ok {
 		t.Skip("needs root and the user nobody")
 	}
@@ -96,7 +96,7 @@ func TestRootWritesForTheService(t *testing.T) {
 		filepath.Join(home, "new", "data"): service.uid,
 		filepath.Join(t.TempDir(), "data"): 0,
 	} {
-		if err := l.writeData(&config.Config{Data: data}, node.Found); err != nil {
+		if err := l.writeDataAndChown(&config.Config{Data: data}, node.Found); err != nil {
 			t.Fatal(err)
 		}
 		marks, _ := filepath.Glob(filepath.Join(data, "*"))

@@ -27,7 +27,8 @@ func newTestPageCmd(path *string) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			cfg.Keys.Passphrase = "" // no key is opened, so its credential need not exist
+			// the test opens no key, so the passphrase's credential need not exist
+			cfg.Keys.Passphrase = ""
 			if _, err := useLocalCredentialFiles(cfg, file); err != nil {
 				return err
 			}
@@ -36,7 +37,8 @@ func newTestPageCmd(path *string) *cobra.Command {
 	}
 }
 
-// testPage is one test. Without an officer it goes to the channel's own destination.
+// testPage is one test message on a page channel. If officer is empty, it goes to the channel's
+// default destination.
 type testPage struct{ channel, officer string }
 
 func listTestPages(cfg *config.Config, channels *page.Pager, names []string) (list []testPage, err error) {
