@@ -10,13 +10,13 @@ import (
 )
 
 // table holds j·256^i·P of a point P, for i in 0..31 and j in 1..128.
-type table [32][128]affine
+type table [32][128]affinePoint
 
-// affine is a point (x, y) in the form that add needs: y+x, y-x and 2dxy.
-type affine struct{ plus, minus, twist field.Element }
+// affinePoint is a point (x, y) in the form that add needs: y+x, y-x and 2dxy.
+type affinePoint struct{ plus, minus, twist field.Element }
 
-// extended is a point in the extended coordinates of RFC 8032 section 5.1.4.
-type extended struct{ x, y, z, t field.Element }
+// extendedPoint is a point in the extended coordinates of RFC 8032 section 5.1.4.
+type extendedPoint struct{ x, y, z, t field.Element }
 
 // twiceD is 2d, where d is the curve constant (RFC 8032 section 5.1).
 var twiceD = func() *field.Element {
@@ -28,7 +28,7 @@ var twiceD = func() *field.Element {
 
 // add adds q to p, or subtracts q: -q has y+x and y-x exchanged, and the other sign of 2dxy. The
 // formulas are those of RFC 8032 section 5.1.4 for a second point with z = 1.
-func (p *extended) add(q *affine, subtract bool) {
+func (p *extendedPoint) add(q *affinePoint, subtract bool) {
 	var a, b, c, d, e, f, g, h field.Element
 	right, left := &q.minus, &q.plus
 	if subtract {
@@ -52,7 +52,7 @@ func (p *extended) add(q *affine, subtract bool) {
 }
 
 // toAffine converts p, given 1/z.
-func (p *extended) toAffine(inverse *field.Element) (q affine) {
+func (p *extendedPoint) toAffine(inverse *field.Element) (q affinePoint) {
 	var x, y field.Element
 	x.Multiply(&p.x, inverse)
 	y.Multiply(&p.y, inverse)
@@ -62,8 +62,8 @@ func (p *extended) toAffine(inverse *field.Element) (q affine) {
 	return q
 }
 
-// bytes returns the encoding of RFC 8032 section 5.1.2.
-func (p *extended) bytes() []byte {
+// encode returns the encoding of RFC 8032 section 5.1.2.
+func (p *extendedPoint) encode() []byte {
 	var x, y, z field.Element
 	z.Invert(&p.z)
 	x.Multiply(&p.x, &z)
@@ -74,38 +74,39 @@ func (p *extended) bytes() []byte {
 }
 
 // identityPoint returns the neutral element of the group.
-func identityPoint() *extended {
-	p := new(extended)
+func identityPoint() *extendedPoint {
+	p := new(extendedPoint)
 	p.y.One()
 	p.z.One()
 	return p
 }
 
-// builder computes a table of multiples one row at a time.
-type builder struct {
+// tableBuilder computes a table of multiples one row at a time.
+type tableBuilder struct {
 	table *table
 	rows  int
-	next  *extended // the point P multiplied by 256^rows
+	next  *extendedPoint // the table's point multiplied by 256^rows: the base of the next row
 }
 
-func newBuilderForPoint(p *edwards25519.Point) *builder {
+func newTableForPoint(p *edwards25519.Point) *tableBuilder {
 	x, y, z, t := p.ExtendedCoordinates()
-	return &builder{table: new(table), next: &extended{*x, *y, *z, *t}}
+	return &tableBuilder{table: new(table), next: &extendedPoint{*x, *y, *z, *t}}
 }
 
-// newBuilder begins the table of a public key's negative.
-func newBuilder(key string) (*builder, error) {
+// newTableForKey starts a table of multiples of -A, where A is the public key, because verification
+// computes [s]B - [k]A.
+func newTableForKey(key string) (*tableBuilder, error) {
 	p, err := new(edwards25519.Point).SetBytes([]byte(key))
 	if err != nil {
 		return nil, err
 	}
-	return newBuilderForPoint(p.Negate(p)), nil
+	return newTableForPoint(p.Negate(p)), nil
 }
 
 // addRow adds one row, and reports whether the table is complete.
-func (b *builder) addRow() bool {
+func (b *tableBuilder) addRow() bool {
 	base := b.next.toAffine(new(field.Element).Invert(&b.next.z))
-	var row [128]extended
+	var row [128]extendedPoint
 	p := identityPoint()
 	for j := range row {
 		p.add(&base, false)
@@ -113,22 +114,22 @@ func (b *builder) addRow() bool {
 	}
 	to := &b.table[b.rows]
 	batchToAffine(to, &row)
-	p.add(&to[127], false) // 256 times the base is 128 times the base, doubled
+	p.add(&to[127], false) // doubling 128·base gives 256·base, the base of the next row
 	b.next = p
 	b.rows++
 	return b.rows == len(b.table)
 }
 
 // addRemainingRows adds the missing rows.
-func (b *builder) addRemainingRows() *table {
+func (b *tableBuilder) addRemainingRows() *table {
 	for !b.addRow() {
 	}
 	return b.table
 }
 
-// batchToAffine converts a row to affine points with one inversion instead of 128: it inverts the
-// product of all z, and divides the later z off one by one.
-func batchToAffine(to *[128]affine, row *[128]extended) {
+// batchToAffine converts a row of points to affine form with one field inversion instead of 128
+// (Montgomery's trick): it inverts the product of all z coordinates and recovers each 1/z from it.
+func batchToAffine(to *[128]affinePoint, row *[128]extendedPoint) {
 	var before [128]field.Element // product of the z coordinates of all earlier points
 	var all field.Element
 	all.One()
@@ -148,7 +149,7 @@ func batchToAffine(to *[128]affine, row *[128]extended) {
 // addScalarMult adds k·P to p. k is below 2^253 and little-endian. A byte above 128 becomes a
 // negative digit and a carry, so every digit is from -127 to 128; the last byte is below 32 and
 // leaves no carry.
-func (t *table) addScalarMult(p *extended, k []byte) {
+func (t *table) addScalarMult(p *extendedPoint, k []byte) {
 	carry := 0
 	for i := range t {
 		digit := int(k[i]) + carry
@@ -165,8 +166,9 @@ func (t *table) addScalarMult(p *extended, k []byte) {
 	}
 }
 
-// verify checks a 64-byte signature. All inputs are public, so it need not run in constant time.
-func (t *table) verify(key string, msg, sig []byte) bool {
+// verifySignature checks a 64-byte signature. All inputs are public, so it need not run in constant
+// time.
+func (t *table) verifySignature(key string, msg, sig []byte) bool {
 	s, err := new(edwards25519.Scalar).SetCanonicalBytes(sig[32:])
 	if err != nil {
 		return false
@@ -182,7 +184,9 @@ func (t *table) verify(key string, msg, sig []byte) bool {
 	r := identityPoint()
 	baseTable().addScalarMult(r, s.Bytes())
 	t.addScalarMult(r, k.Bytes())
-	return bytes.Equal(r.bytes(), sig[:32])
+	return bytes.Equal(r.encode(), sig[:32])
 }
 
-var baseTable = sync.OnceValue(func() *table { return newBuilderForPoint(edwards25519.NewGeneratorPoint()).addRemainingRows() })
+var baseTable = sync.OnceValue(func() *table {
+	return newTableForPoint(edwards25519.NewGeneratorPoint()).addRemainingRows()
+})

@@ -27,9 +27,12 @@ const (
 	maxTables   = 32
 	maxBuilders = 8    // tables under construction; further keys wait for a slot
 	maxCounted  = 1024 // keys whose uses are counted; at the limit all counts are reset
-	// valid signatures before a table is started; building one costs 26 verifications
+	// enoughUses is the number of valid signatures after which a key gets a table. Building one
+	// costs as much as 26 verifications.
 	enoughUses = 32
-	idleUses   = 512 // uses by waiting keys after which an idle unfinished table loses its slot
+	// An unfinished table loses its slot if its key stays unused while the keys waiting for a slot
+	// are used idleUses times.
+	idleUses = 512
 )
 
 // cache holds this process's precomputed tables. It affects speed only, never a result.
@@ -44,8 +47,8 @@ var cache = struct {
 // keyUsage tracks how often one key is used, and its table while that is being built.
 type keyUsage struct {
 	uses    int
-	builder *builder // nil until the key has been used often enough to earn a table
-	last    int      // cache.waited at the last use of builder
+	builder *tableBuilder // nil until the key has been used often enough to earn a table
+	last    int           // value of cache.waited when this key's table last grew
 }
 
 // Verify reports whether sig is a valid signature of msg by the public key.
@@ -56,7 +59,7 @@ func Verify(key string, msg, sig []byte) bool {
 	cache.RLock()
 	t := cache.tables[key]
 	cache.RUnlock()
-	if t != nil && t.verify(key, msg, sig) {
+	if t != nil && t.verifySignature(key, msg, sig) {
 		return true
 	}
 	// The standard library rechecks a table's rejection: a flipped bit in a table must not make
@@ -93,7 +96,7 @@ func recordKeyUse(key string) {
 		if cache.waited++; len(cache.building) == maxBuilders && !evictIdleTable() {
 			return
 		}
-		b, err := newBuilder(key)
+		b, err := newTableForKey(key)
 		if err != nil {
 			// This cannot happen: a key that has verified a signature is a valid curve point.
 			return

@@ -36,7 +36,7 @@ func agree(t *testing.T, raw, msg, sig []byte) bool {
 		return false // not a point: crypto/ed25519 refuses the key, and no table is made
 	}
 	want := ed25519.Verify(raw, msg, sig)
-	if got := table.verify(string(raw), msg, sig); got != want {
+	if got := table.verifySignature(string(raw), msg, sig); got != want {
 		t.Fatalf("key %x, message %x, signature %x: the table says %t, crypto/ed25519 %t", raw, msg, sig, got, want)
 	}
 	return want
@@ -44,7 +44,7 @@ func agree(t *testing.T, raw, msg, sig []byte) bool {
 
 // tableOf returns the table of a key; nil if the key is no point.
 func tableOf(raw []byte) *table {
-	b, err := newBuilder(string(raw))
+	b, err := newTableForKey(string(raw))
 	if err != nil {
 		return nil
 	}
@@ -143,7 +143,7 @@ func TestTableOfSmallOrder(t *testing.T) {
 // Promise: addScalarMult multiplies correctly, also with the greatest digits and with carries.
 func TestTableMultipliesEveryScalar(t *testing.T) {
 	p := new(edwards25519.Point).Set(edwards25519.NewGeneratorPoint())
-	table := newBuilderForPoint(p).addRemainingRows()
+	table := newTableForPoint(p).addRemainingRows()
 	chance := mathrand.New(mathrand.NewPCG(3, 4))
 	for i := range 300 {
 		var wide [64]byte
@@ -160,7 +160,7 @@ func TestTableMultipliesEveryScalar(t *testing.T) {
 		}
 		got := identityPoint()
 		table.addScalarMult(got, k.Bytes())
-		if want := new(edwards25519.Point).ScalarBaseMult(k); !bytes.Equal(got.bytes(), want.Bytes()) {
+		if want := new(edwards25519.Point).ScalarBaseMult(k); !bytes.Equal(got.encode(), want.Bytes()) {
 			t.Fatalf("%x·B is wrong", k.Bytes())
 		}
 	}
@@ -285,7 +285,7 @@ func BenchmarkVerify(b *testing.B) {
 	})
 	b.Run("table", func(b *testing.B) {
 		for b.Loop() {
-			if !made.verify(string(public), msg, sig) {
+			if !made.verifySignature(string(public), msg, sig) {
 				b.Fatal("does not verify")
 			}
 		}

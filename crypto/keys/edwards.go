@@ -6,15 +6,15 @@ import (
 	"filippo.io/edwards25519"
 )
 
-// checkEdwards accepts the canonical encoding (RFC 8032 section 5.1.3) of a point, except points of
-// order 1, 2, 4 and 8. The key is public, so this need not run in constant time.
-func checkEdwards(raw []byte) error {
+// checkEd25519Point accepts the canonical encoding (RFC 8032 section 5.1.3) of a point, except
+// points of order 1, 2, 4 and 8. The key is public, so this need not run in constant time.
+func checkEd25519Point(raw []byte) error {
 	p, err := new(edwards25519.Point).SetBytes(raw)
 	if err != nil {
 		return errors.New("not a point of the curve")
 	}
-	// SetBytes also accepts a y that is not reduced, and a sign for x = 0. The points with x = 0
-	// have order 1 and 2.
+	// SetBytes accepts two non-canonical encodings: an unreduced y, refused here, and x = 0 with
+	// the sign bit set, refused below because those points have order 1 or 2.
 	if !isReduced(raw) {
 		return errors.New("y is not reduced")
 	}

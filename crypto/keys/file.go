@@ -37,14 +37,14 @@ const (
 )
 
 var (
-	// ErrFile means that bytes are not a key file.
+	// ErrFile means that the input is not a key file.
 	ErrFile = errors.New("not a valid key file")
 	// ErrDecrypt means that a key file does not open: the passphrase is wrong or the file was
 	// altered. The two look the same.
 	ErrDecrypt = errors.New("wrong passphrase, or the key file was altered")
-	// ErrPurpose means that a key file has another purpose.
+	// ErrPurpose means that a key file was made for another purpose than the one requested.
 	ErrPurpose = errors.New("key is for another purpose")
-	// ErrCost means that a cost is out of bounds.
+	// ErrCost means that the Argon2id parameters of a key file are outside the allowed limits.
 	ErrCost = errors.New("key file cost is out of bounds")
 )
 
@@ -56,7 +56,7 @@ type Cost struct {
 	Lanes     uint8
 }
 
-// costArray is the form of a Cost in the header: [memory in KiB, passes, lanes].
+// costArray is the encoding of a Cost in a key file's header: [memory in KiB, passes, lanes].
 type costArray struct {
 	_         struct{} `cbor:",toarray"`
 	MemoryKiB uint32
@@ -64,7 +64,9 @@ type costArray struct {
 	Lanes     uint8
 }
 
-func (a costArray) cost() Cost { return Cost{MemoryKiB: a.MemoryKiB, Passes: a.Passes, Lanes: a.Lanes} }
+func (a costArray) toCost() Cost {
+	return Cost{MemoryKiB: a.MemoryKiB, Passes: a.Passes, Lanes: a.Lanes}
+}
 
 // Limits of a Cost, also when reading: the header is read before it can be authenticated, so a
 // hostile file could otherwise demand any amount of memory.
@@ -100,8 +102,8 @@ type Key struct {
 	Sealing *SealingPrivate
 }
 
-// header is readable without the passphrase and is authenticated by it.
-type header struct {
+// keyFileHeader is the unencrypted part of a key file. Decrypting the file authenticates it.
+type keyFileHeader struct {
 	_       struct{} `cbor:",toarray"`
 	Format  string
 	Purpose string
@@ -111,8 +113,8 @@ type header struct {
 	Nonce   []byte
 }
 
-// container is the whole file. Header is kept as encoded: those bytes are the
-// associated data.
+// container is the CBOR content of a key file. Header is kept in encoded form, because those bytes
+// are the cipher's associated data.
 type container struct {
 	_          struct{} `cbor:",toarray"`
 	Header     []byte
@@ -149,7 +151,7 @@ func encryptSeed(seed [SeedSize]byte, public []byte, purpose string, passphrase 
 	if err := cost.check(); err != nil {
 		return nil, err
 	}
-	h := header{Format: fileFormat, Purpose: purpose, Public: public,
+	h := keyFileHeader{Format: fileFormat, Purpose: purpose, Public: public,
 		Cost: costArray{MemoryKiB: cost.MemoryKiB, Passes: cost.Passes, Lanes: cost.Lanes},
 		Salt: make([]byte, saltSize), Nonce: make([]byte, chacha20poly1305.NonceSizeX)}
 	rand.Read(h.Salt)
@@ -158,7 +160,7 @@ func encryptSeed(seed [SeedSize]byte, public []byte, purpose string, passphrase 
 	if err != nil {
 		return nil, fmt.Errorf("encode key file: %w", err)
 	}
-	aead, err := fileCipher(passphrase, h)
+	aead, err := deriveFileCipher(passphrase, h)
 	if err != nil {
 		return nil, err
 	}
@@ -174,7 +176,7 @@ type sealOpener interface {
 	Open(dst, nonce, ciphertext, additionalData []byte) ([]byte, error)
 }
 
-func fileCipher(passphrase []byte, h header) (sealOpener, error) {
+func deriveFileCipher(passphrase []byte, h keyFileHeader) (sealOpener, error) {
 	key := argon2.IDKey(passphrase, h.Salt, h.Cost.Passes, h.Cost.MemoryKiB, h.Cost.Lanes, chacha20poly1305.KeySize)
 	defer clear(key)
 	aead, err := chacha20poly1305.NewX(key)
@@ -187,20 +189,20 @@ func fileCipher(passphrase []byte, h header) (sealOpener, error) {
 // Decrypt opens a key file. The error wraps ErrFile for other bytes, ErrCost for a cost out of
 // bounds, and ErrDecrypt for a wrong passphrase or an altered file.
 func Decrypt(file, passphrase []byte) (Key, error) {
-	h, c, err := parseFile(file)
+	h, c, err := parseKeyFile(file)
 	if err != nil {
 		return Key{}, err
 	}
 	return h.decryptKey(c, passphrase)
 }
 
-func (h header) decryptKey(c container, passphrase []byte) (Key, error) {
+func (h keyFileHeader) decryptKey(c container, passphrase []byte) (Key, error) {
 	if len(passphrase) > MaxPassphrase {
 		return Key{}, ErrDecrypt
 	}
 	var plain []byte
 	for _, words := range passphraseVariants(passphrase) {
-		aead, err := fileCipher(words, h)
+		aead, err := deriveFileCipher(words, h)
 		if err != nil {
 			return Key{}, err
 		}
@@ -237,17 +239,17 @@ func (h header) decryptKey(c container, passphrase []byte) (Key, error) {
 // SealingPublic.Bytes encode it) that a key file claims. Without the passphrase
 // nothing proves the claim.
 func Inspect(file []byte) (purpose string, public []byte, err error) {
-	h, _, err := parseFile(file)
+	h, _, err := parseKeyFile(file)
 	if err != nil {
 		return "", nil, err
 	}
 	return h.Purpose, h.Public, nil
 }
 
-// parseFile accepts only results of Encrypt: one PEM block without headers, no bytes around it, one
-// encoding at each level, and every length and cost in bounds.
-func parseFile(file []byte) (header, container, error) {
-	var h header
+// parseKeyFile parses a key file strictly: exactly one PEM block without headers or surrounding
+// bytes, canonical encodings, and every length and cost within its limits.
+func parseKeyFile(file []byte) (keyFileHeader, container, error) {
+	var h keyFileHeader
 	var c container
 	if len(file) > MaxFile {
 		return h, c, fmt.Errorf("%w: larger than %d bytes", ErrFile, MaxFile)
@@ -278,7 +280,7 @@ func parseFile(file []byte) (header, container, error) {
 		len(c.Ciphertext) != SeedSize+chacha20poly1305.Overhead {
 		return h, c, fmt.Errorf("%w: salt, nonce or ciphertext of the wrong length", ErrFile)
 	}
-	return h, c, h.Cost.cost().check()
+	return h, c, h.Cost.toCost().check()
 }
 
 func checkPurpose(purpose string) error {

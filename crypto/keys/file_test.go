@@ -70,8 +70,8 @@ func TestFileDefaultCost(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	h, _, err := parseFile(file)
-	if err != nil || h.Cost.cost() != (Cost{MemoryKiB: 65536, Passes: 3, Lanes: 4}) {
+	h, _, err := parseKeyFile(file)
+	if err != nil || h.Cost.toCost() != (Cost{MemoryKiB: 65536, Passes: 3, Lanes: 4}) {
 		t.Errorf("cost %+v, %v", h.Cost, err)
 	}
 	if _, err := Decrypt(file, pass); err != nil {
@@ -102,13 +102,13 @@ func TestFileBitFlips(t *testing.T) {
 
 // reencode writes a file with a changed header under the right passphrase, so
 // that only the check in question can refuse it.
-func reencode(t *testing.T, file []byte, change func(*header)) []byte {
+func reencode(t *testing.T, file []byte, change func(*keyFileHeader)) []byte {
 	t.Helper()
-	h, _, err := parseFile(file)
+	h, _, err := parseKeyFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
-	cipher, err := fileCipher(pass, h)
+	cipher, err := deriveFileCipher(pass, h)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -136,7 +136,7 @@ func TestFileCostIsBounded(t *testing.T) {
 		{MemoryKiB: 64, Passes: 1, Lanes: 0}, {MemoryKiB: 64, Passes: 1, Lanes: MaxCostLanes + 1},
 		{MemoryKiB: 31, Passes: 1, Lanes: 4}, {},
 	} {
-		hostile := reencode(t, file, func(h *header) {
+		hostile := reencode(t, file, func(h *keyFileHeader) {
 			h.Cost = costArray{MemoryKiB: c.MemoryKiB, Passes: c.Passes, Lanes: c.Lanes}
 		})
 		if _, err := Decrypt(hostile, pass); !errors.Is(err, ErrCost) {
@@ -153,17 +153,17 @@ func TestFileCostIsBounded(t *testing.T) {
 func TestFileHeaderIsChecked(t *testing.T) {
 	k := mustKey(t, Ed25519, 1)
 	file := mustFile(t, k.Encrypt, PurposeRoot)
-	if _, err := Decrypt(reencode(t, file, func(*header) {}), pass); err != nil {
+	if _, err := Decrypt(reencode(t, file, func(*keyFileHeader) {}), pass); err != nil {
 		t.Fatalf("unchanged: %v", err)
 	}
-	for name, change := range map[string]func(*header){
-		"format":      func(h *header) { h.Format = "hotline-key/2" },
-		"purpose":     func(h *header) { h.Purpose = "Root" },
-		"no purpose":  func(h *header) { h.Purpose = "" },
-		"public":      func(h *header) { h.Public = nil },
-		"other key":   func(h *header) { h.Public = mustKey(t, Ed25519, 2).Public().Bytes() },
-		"salt":        func(h *header) { h.Salt = h.Salt[1:] },
-		"short nonce": func(h *header) { h.Nonce = h.Nonce[1:] },
+	for name, change := range map[string]func(*keyFileHeader){
+		"format":      func(h *keyFileHeader) { h.Format = "hotline-key/2" },
+		"purpose":     func(h *keyFileHeader) { h.Purpose = "Root" },
+		"no purpose":  func(h *keyFileHeader) { h.Purpose = "" },
+		"public":      func(h *keyFileHeader) { h.Public = nil },
+		"other key":   func(h *keyFileHeader) { h.Public = mustKey(t, Ed25519, 2).Public().Bytes() },
+		"salt":        func(h *keyFileHeader) { h.Salt = h.Salt[1:] },
+		"short nonce": func(h *keyFileHeader) { h.Nonce = h.Nonce[1:] },
 	} {
 		_, err := Decrypt(reencode(t, file, change), pass)
 		if !errors.Is(err, ErrFile) {
@@ -322,7 +322,7 @@ func FuzzDecrypt(f *testing.F) {
 	f.Add(mustFile(f, k.Encrypt, PurposeTLS))
 	f.Add([]byte("-----BEGIN HOTLINE PRIVATE KEY-----\ngkBA\n-----END HOTLINE PRIVATE KEY-----\n"))
 	f.Fuzz(func(t *testing.T, file []byte) {
-		h, c, err := parseFile(file)
+		h, c, err := parseKeyFile(file)
 		if err != nil {
 			return
 		}

@@ -25,7 +25,7 @@ func (p Public) Fingerprint() string {
 	if p.IsZero() {
 		return ""
 	}
-	return fingerprint(p.ID())
+	return formatFingerprint(p.ID())
 }
 
 // Fingerprint returns the two lines that Public.Fingerprint describes.
@@ -33,10 +33,10 @@ func (p SealingPublic) Fingerprint() string {
 	if p.IsZero() {
 		return ""
 	}
-	return fingerprint(p.ID())
+	return formatFingerprint(p.ID())
 }
 
-func fingerprint(id ID) string {
+func formatFingerprint(id ID) string {
 	out := make([]byte, 0, fingerprintLines*(fingerprintData+1+fingerprintGroup))
 	bit := 0
 	for line := range fingerprintLines {
@@ -48,7 +48,7 @@ func fingerprint(id ID) string {
 			symbols = append(symbols, fiveBitsAt(id, bit))
 			bit += 5
 		}
-		symbols = append(symbols, checkSymbol(symbols, line))
+		symbols = append(symbols, computeCheckSymbol(symbols, line))
 		for i, s := range symbols {
 			if i > 0 && i%fingerprintGroup == 0 {
 				out = append(out, ' ')
@@ -67,11 +67,11 @@ func fiveBitsAt(id ID, bit int) byte {
 	return byte(word>>(11-bit%8)) & 31
 }
 
-// checkSymbol returns the symbol c that makes the weighted sum of a line equal to line+1 in the
-// field of 32 elements (x⁵+x²+1). Symbol i has the weight aⁱ for a generator a (i from 1), and c
-// has the weight 1. All weights differ and none is zero, so one changed symbol or two exchanged
+// computeCheckSymbol returns the symbol c that makes the weighted sum of a line equal to line+1 in
+// the field of 32 elements (x⁵+x²+1). Symbol i has the weight aⁱ for a generator a (i from 1), and
+// c has the weight 1. All weights differ and none is zero, so one changed symbol or two exchanged
 // symbols always change the sum.
-func checkSymbol(symbols []byte, line int) byte {
+func computeCheckSymbol(symbols []byte, line int) byte {
 	sum := byte(line + 1)
 	weight := byte(2)
 	for _, s := range symbols {

@@ -15,7 +15,7 @@ func symbolsOf(line string) []byte {
 }
 
 func lineFits(symbols []byte, line int) bool {
-	return checkSymbol(symbols[:fingerprintData], line) == symbols[fingerprintData]
+	return computeCheckSymbol(symbols[:fingerprintData], line) == symbols[fingerprintData]
 }
 
 // Promise: a fingerprint is two lines of four groups of five unmistakable

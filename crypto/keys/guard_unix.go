@@ -9,11 +9,11 @@ import (
 	"os"
 )
 
-// makePrivate does nothing on Unix, where the file mode restricts access.
-func makePrivate(string) error { return nil }
+// restrictToOwner does nothing on Unix, where the file mode restricts access.
+func restrictToOwner(string) error { return nil }
 
-// checkPrivate returns an error if other users may read a file.
-func checkPrivate(path string, info fs.FileInfo) error {
+// checkOwnerOnlyAccess returns an error if other users may read a file.
+func checkOwnerOnlyAccess(path string, info fs.FileInfo) error {
 	if info.Mode().Perm()&0o077 != 0 {
 		return fmt.Errorf("%s is open to others (mode %04o), run chmod 600 on it", path, info.Mode().Perm())
 	}

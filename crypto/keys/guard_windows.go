@@ -16,8 +16,8 @@ import (
 // ACL can keep out.
 const ownerOnly = "D:P(A;;FA;;;OW)(A;;FA;;;SY)(A;;FA;;;BA)"
 
-// makePrivate restricts a file to its owner.
-func makePrivate(path string) error {
+// restrictToOwner restricts a file to its owner.
+func restrictToOwner(path string) error {
 	sd, err := windows.SecurityDescriptorFromString(ownerOnly)
 	if err != nil {
 		return err
@@ -30,8 +30,8 @@ func makePrivate(path string) error {
 		windows.DACL_SECURITY_INFORMATION|windows.PROTECTED_DACL_SECURITY_INFORMATION, nil, nil, list, nil)
 }
 
-// checkPrivate returns an error if other users may read a file.
-func checkPrivate(path string, _ fs.FileInfo) error {
+// checkOwnerOnlyAccess returns an error if other users may read a file.
+func checkOwnerOnlyAccess(path string, _ fs.FileInfo) error {
 	sd, err := windows.GetNamedSecurityInfo(path, windows.SE_FILE_OBJECT,
 		windows.OWNER_SECURITY_INFORMATION|windows.DACL_SECURITY_INFORMATION)
 	if err != nil {
@@ -43,7 +43,7 @@ func checkPrivate(path string, _ fs.FileInfo) error {
 	}
 	list, _, err := sd.DACL()
 	if errors.Is(err, windows.ERROR_OBJECT_NOT_FOUND) || err == nil && list == nil {
-		return accessibleError(path, "everyone")
+		return openToOthersError(path, "everyone")
 	}
 	if err != nil {
 		return err
@@ -59,7 +59,7 @@ func checkPrivate(path string, _ fs.FileInfo) error {
 			if account, _, _, err := who.LookupAccount(""); err == nil {
 				name = account
 			}
-			return accessibleError(path, name)
+			return openToOthersError(path, name)
 		}
 	}
 	return nil
@@ -72,7 +72,7 @@ func isTrustedSID(who *windows.SID) bool {
 		who.IsWellKnown(windows.WinBuiltinAdministratorsSid)
 }
 
-func accessibleError(path, who string) error {
+func openToOthersError(path, who string) error {
 	return fmt.Errorf("%s is open to %s: run icacls %q /inheritance:r /grant:r \"%%USERNAME%%:F\"", path, who, path)
 }
 

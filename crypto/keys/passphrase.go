@@ -13,7 +13,7 @@ import (
 // MaxPassphrase is the longest passphrase accepted, in bytes.
 const MaxPassphrase = 1024
 
-// ErrPassphraseSource says that a passphrase could not be had from its source.
+// ErrPassphraseSource means that a passphrase could not be read from its source.
 var ErrPassphraseSource = errors.New("no passphrase")
 
 // Passphrase returns the passphrase that source names:
@@ -41,7 +41,8 @@ func Passphrase(source string, prompt func(label string) ([]byte, error)) ([]byt
 	case kind == "credential" && name != "":
 		pass, err = readCredential(name)
 	default:
-		// The source may be the passphrase itself, so the error does not quote it.
+		// Someone may have typed the passphrase itself as the source, so the error does not quote
+		// it.
 		return nil, fmt.Errorf("%w: this is no source of a passphrase: write prompt, file:PATH or credential:NAME",
 			ErrPassphraseSource)
 	}
@@ -92,7 +93,7 @@ func readPassphrase(path string, private bool) ([]byte, error) {
 		return nil, fmt.Errorf("%s is not a regular file", path)
 	}
 	if private {
-		if err := checkPrivate(path, info); err != nil {
+		if err := checkOwnerOnlyAccess(path, info); err != nil {
 			return nil, err
 		}
 	}

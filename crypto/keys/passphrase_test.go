@@ -138,11 +138,11 @@ func lockedAsBefore(t *testing.T, key *Private, pass []byte) []byte {
 	if err != nil {
 		t.Fatal(err)
 	}
-	h, c, err := parseFile(file)
+	h, c, err := parseKeyFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
-	aead, err := fileCipher(pass, h)
+	aead, err := deriveFileCipher(pass, h)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -92,7 +92,8 @@ func es256FromSeed(seed [SeedSize]byte) (*ecdsa.PrivateKey, error) {
 	return key, nil
 }
 
-// compressPoint returns the point of SEC 1 section 2.3.3, 33 bytes.
+// compressPoint returns the 33-byte compressed encoding of a P-256 public key (SEC 1 section
+// 2.3.3).
 func compressPoint(pub *ecdsa.PublicKey) ([]byte, error) {
 	point, err := pub.Bytes() // uncompressed point encoding: the byte 4, then x, then y
 	if err != nil || len(point) != 65 {
@@ -134,8 +135,8 @@ func (k *Private) Sign(msg []byte) ([]byte, error) {
 	return nil, fmt.Errorf("%w: zero key", ErrKey)
 }
 
-// signES256 signs with RFC 6979, which the library uses without a source of randomness, and returns
-// r || s with the lower of s and n-s.
+// signES256 signs deterministically (RFC 6979), as crypto/ecdsa does when given no random source.
+// It returns r || s, with s normalized to the lower of s and n-s.
 func signES256(key *ecdsa.PrivateKey, msg []byte) ([]byte, error) {
 	digest := sha256.Sum256(msg)
 	der, err := key.Sign(nil, digest[:], crypto.SHA256)

@@ -133,7 +133,7 @@ func NewPublic(alg Algorithm, raw []byte) (Public, error) {
 	var err error
 	switch alg {
 	case Ed25519:
-		err = checkEdwards(raw)
+		err = checkEd25519Point(raw)
 	case ES256:
 		_, err = decompressPoint(raw)
 	case MLDSA44:

@@ -27,11 +27,13 @@ const (
 	// SealOverhead is the length of a sealed text minus that of its plaintext.
 	SealOverhead = encapsulation + sealingTag
 
-	// sealingPrefix opens the deterministic CBOR array [kem id, bstr].
+	// sealingPrefix holds the bytes that precede the raw key in its encoding, the CBOR array [kem
+	// id, bstr].
 	sealingPrefix = "\x82\x19\x64\x7a\x59\x04\xc0"
 )
 
-// ErrOpen means that sealed bytes belong to another key or another info, or were altered.
+// ErrOpen means that a ciphertext was sealed to another key or with another HPKE info string, or
+// was altered.
 var ErrOpen = errors.New("sealed content does not open: it is for another key or context, or was altered")
 
 // SealingPublic is a public key for encrypting content to its owner. It is comparable; the zero

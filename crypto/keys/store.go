@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 )
 
-// Write is Create with mode 0600.
+// Write atomically creates a file that only its owner can read (mode 0600); see Create.
 func Write(path string, data []byte) error { return Create(path, data, 0o600) }
 
 // Create atomically creates a file, and returns once it and its directory entry are on disk. It
@@ -28,7 +28,8 @@ func Replace(path string, data []byte, mode fs.FileMode) error {
 	return writeAtomically("replace", path, data, mode, func(whole string) error { return os.Rename(whole, path) })
 }
 
-// writeAtomically writes a temporary file next to path, and calls named to move it into place.
+// writeAtomically writes data to a temporary file next to path, and then calls the function named
+// to move that file into place.
 func writeAtomically(verb, path string, data []byte, mode fs.FileMode, named func(whole string) error) error {
 	f, err := os.CreateTemp(filepath.Dir(path), ".new-")
 	if err != nil {
@@ -36,7 +37,7 @@ func writeAtomically(verb, path string, data []byte, mode fs.FileMode, named fun
 	}
 	defer os.Remove(f.Name())
 	if mode&0o077 == 0 {
-		err = makePrivate(f.Name())
+		err = restrictToOwner(f.Name())
 	}
 	if err == nil {
 		_, err = f.Write(data)
@@ -78,7 +79,7 @@ func SyncDir(dir string) error { return SyncPath(dir) }
 // Load reads and decrypts a signing key. It refuses a file for another purpose with ErrPurpose
 // before it tries the passphrase, and a sealing key with ErrKey.
 func Load(path, purpose string, passphrase []byte) (*Private, error) {
-	key, err := load(path, purpose, passphrase)
+	key, err := loadKeyFile(path, purpose, passphrase)
 	if err != nil {
 		return nil, fmt.Errorf("load key %s: %w", path, err)
 	}
@@ -88,9 +89,9 @@ func Load(path, purpose string, passphrase []byte) (*Private, error) {
 	return key.Signing, nil
 }
 
-// LoadSealing is Load for a sealing key.
+// LoadSealing is like Load, but for a sealing key.
 func LoadSealing(path, purpose string, passphrase []byte) (*SealingPrivate, error) {
-	key, err := load(path, purpose, passphrase)
+	key, err := loadKeyFile(path, purpose, passphrase)
 	if err != nil {
 		return nil, fmt.Errorf("load key %s: %w", path, err)
 	}
@@ -100,7 +101,7 @@ func LoadSealing(path, purpose string, passphrase []byte) (*SealingPrivate, erro
 	return key.Sealing, nil
 }
 
-func load(path, purpose string, passphrase []byte) (Key, error) {
+func loadKeyFile(path, purpose string, passphrase []byte) (Key, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return Key{}, err
@@ -110,7 +111,7 @@ func load(path, purpose string, passphrase []byte) (Key, error) {
 	if err != nil {
 		return Key{}, err
 	}
-	h, c, err := parseFile(file)
+	h, c, err := parseKeyFile(file)
 	if err != nil {
 		return Key{}, err
 	}

@@ -11,7 +11,7 @@ import (
 // instead.
 
 // MarshalText returns the 64 hexadecimal digits of the ID.
-func (id ID) MarshalText() ([]byte, error) { return hexText(id[:]), nil }
+func (id ID) MarshalText() ([]byte, error) { return encodeHex(id[:]), nil }
 
 // UnmarshalText reads 64 lower-case hexadecimal digits.
 func (id *ID) UnmarshalText(text []byte) error {
@@ -26,7 +26,7 @@ func (id *ID) UnmarshalText(text []byte) error {
 // MarshalText returns Bytes in hexadecimal. The zero value is refused.
 func (p Public) MarshalText() ([]byte, error) {
 	b, err := p.MarshalCBOR()
-	return hexText(b), err
+	return encodeHex(b), err
 }
 
 // UnmarshalText decodes the result of MarshalText.
@@ -44,7 +44,7 @@ func (p Public) LogValue() slog.Value { return slog.StringValue(p.String()) }
 // MarshalText returns Bytes in hexadecimal. The zero value is refused.
 func (p SealingPublic) MarshalText() ([]byte, error) {
 	b, err := p.MarshalCBOR()
-	return hexText(b), err
+	return encodeHex(b), err
 }
 
 // UnmarshalText decodes the result of MarshalText.
@@ -59,11 +59,11 @@ func (p *SealingPublic) UnmarshalText(text []byte) error {
 // LogValue shows the key in logs as String does.
 func (p SealingPublic) LogValue() slog.Value { return slog.StringValue(p.String()) }
 
-func hexText(b []byte) []byte { return hex.AppendEncode(nil, b) }
+func encodeHex(b []byte) []byte { return hex.AppendEncode(nil, b) }
 
 func parseHex(text []byte) ([]byte, error) {
 	b, err := hex.AppendDecode(nil, text)
-	if err != nil || string(hexText(b)) != string(text) {
+	if err != nil || string(encodeHex(b)) != string(text) {
 		return nil, fmt.Errorf("%w: not lower-case hexadecimal", ErrKey)
 	}
 	return b, nil

@@ -16,7 +16,7 @@ import (
 	"time"
 )
 
-// ErrPeer means that a TLS peer is refused.
+// ErrPeer means that the peer of a TLS connection was refused.
 var ErrPeer = errors.New("peer is refused")
 
 // Certificate returns a self-signed certificate with the key of a signer. Names, serial number and
@@ -50,7 +50,7 @@ func Certificate(s Signer) (tls.Certificate, error) {
 // Certificate returns a self-signed certificate for k; see the function [Certificate].
 func (k *Private) Certificate() (tls.Certificate, error) { return Certificate(k) }
 
-// stdPublicKey returns the key in the type of crypto/x509.
+// stdPublicKey converts the key to the type that crypto/x509 expects.
 func (p Public) stdPublicKey() (crypto.PublicKey, error) {
 	switch p.alg {
 	case Ed25519:
@@ -116,12 +116,12 @@ func ServerTLS(cert tls.Certificate, alpn []string, allow func(cs tls.Connection
 		if !slices.Contains(alpn, cs.NegotiatedProtocol) {
 			return fmt.Errorf("%w: protocol %q is not offered here", ErrPeer, cs.NegotiatedProtocol)
 		}
-		return checkPeer(cs, func(peer Public) error { return allow(cs, peer) })
+		return checkPeerKey(cs, func(peer Public) error { return allow(cs, peer) })
 	}
 	return cfg
 }
 
-// ClientTLS is ClientTLSFor for one protocol.
+// ClientTLS is like ClientTLSFor, but offers a single application protocol.
 func ClientTLS(cert tls.Certificate, alpn string, allow func(peer Public) error) *tls.Config {
 	return ClientTLSFor(cert, []string{alpn}, allow)
 }
@@ -140,7 +140,7 @@ func ClientTLSFor(cert tls.Certificate, alpn []string, allow func(peer Public) e
 			return fmt.Errorf("%w: it speaks protocol %q, want %q", ErrPeer, cs.NegotiatedProtocol,
 				strings.Join(alpn, " or "))
 		}
-		return checkPeer(cs, allow)
+		return checkPeerKey(cs, allow)
 	}
 	return cfg
 }
@@ -158,7 +158,7 @@ func baseTLSConfig(cert tls.Certificate, alpn []string) *tls.Config {
 	}
 }
 
-func checkPeer(cs tls.ConnectionState, allow func(Public) error) error {
+func checkPeerKey(cs tls.ConnectionState, allow func(Public) error) error {
 	if cs.DidResume {
 		return fmt.Errorf("%w: resumed session", ErrPeer)
 	}

@@ -26,13 +26,14 @@ const (
 	gcmTag         = 16
 	sealedKeySize  = contentKeySize + keys.SealOverhead
 
-	// Size classes of the padded text: powers of two from minPadded to
-	// stepPadded, then multiples of stepPadded up to maxPadded, 15 in all.
+	// A body is padded to one of 15 size classes: the powers of two from minPadded to stepPadded,
+	// then the multiples of stepPadded up to maxPadded.
 	minPadded  = 512
 	stepPadded = 4 << 10
 	maxPadded  = 48 << 10
 
-	// maxSealed limits a payload before it is read.
+	// maxSealed is the size of the largest valid sealed payload. Longer input is refused before
+	// parsing.
 	maxSealed = maxPadded + gcmTag + MaxRecipients*(MaxParty+sealedKeySize+64) + 64
 
 	// Domain separation strings for sealed keys and ciphertexts.
@@ -58,7 +59,7 @@ type Recipient struct {
 	Key   keys.SealingPublic
 }
 
-// Addressee is a Recipient with only the ID of its key, as in a payload.
+// Addressee is a recipient as a sealed payload lists it, with only the ID of its key.
 type Addressee struct {
 	Party string
 	Key   keys.ID
@@ -109,15 +110,15 @@ func SealBlinded(body, context []byte, to []Recipient) (payload []byte, blind [3
 	rand.Read(contentKey[:])
 	rand.Read(blind[:])
 	defer clear(contentKey[:])
-	list, err := sealKeys(contentKey[:], context, to)
+	list, err := sealKeyToRecipients(contentKey[:], context, to)
 	if err != nil {
 		return nil, blind, err
 	}
-	aead, err := bodyCipher(contentKey[:])
+	aead, err := newBodyCipher(contentKey[:])
 	if err != nil {
 		return nil, blind, err
 	}
-	padded := make([]byte, sizeClass(blindSize+len(body)+1))
+	padded := make([]byte, paddedSize(blindSize+len(body)+1))
 	copy(padded, blind[:])
 	copy(padded[blindSize:], body)
 	padded[blindSize+len(body)] = 0x80
@@ -130,8 +131,8 @@ func SealBlinded(body, context []byte, to []Recipient) (payload []byte, blind [3
 	return b, blind, nil
 }
 
-// sealKeys returns the encoded array of [party, key id, sealed key].
-func sealKeys(contentKey, context []byte, to []Recipient) ([]byte, error) {
+// sealKeyToRecipients returns the encoded array of [party, key id, sealed key].
+func sealKeyToRecipients(contentKey, context []byte, to []Recipient) ([]byte, error) {
 	if len(to) < 1 || len(to) > MaxRecipients {
 		return nil, fmt.Errorf("%w: %d addressees, want 1 to %d", ErrRecipients, len(to), MaxRecipients)
 	}
@@ -155,8 +156,8 @@ func validParty(party []byte) bool {
 	return len(party) >= 1 && len(party) <= MaxParty && utf8.Valid(party)
 }
 
-// sizeClass returns the smallest class that holds n bytes, n <= maxPadded.
-func sizeClass(n int) int {
+// paddedSize returns the smallest padded size that holds n bytes. n must not exceed maxPadded.
+func paddedSize(n int) int {
 	for class := minPadded; class < stepPadded; class *= 2 {
 		if n <= class {
 			return class
@@ -165,7 +166,7 @@ func sizeClass(n int) int {
 	return (n + stepPadded - 1) / stepPadded * stepPadded
 }
 
-func bodyCipher(key []byte) (cipher.AEAD, error) {
+func newBodyCipher(key []byte) (cipher.AEAD, error) {
 	block, err := aes.NewCipher(key)
 	if err != nil {
 		return nil, fmt.Errorf("body cipher: %w", err)
@@ -188,7 +189,8 @@ func bodyAAD(context, list []byte) []byte {
 	return append(b, list...)
 }
 
-// addresseeEntry is one element of the list; its slices are parts of the payload.
+// addresseeEntry is one addressee of a sealed body with its encrypted content key. The slices alias
+// the payload.
 type addresseeEntry struct{ party, id, sealed []byte }
 
 // sealedBody is a parsed payload.
@@ -203,7 +205,7 @@ func parseBody(payload []byte) (sealedBody, error) {
 	if len(payload) > maxSealed {
 		return body, fmt.Errorf("%w: sealed body of %d bytes, at most %d", ErrTooLarge, len(payload), maxSealed)
 	}
-	r := reader{payload}
+	r := cborReader{payload}
 	if err := r.expectHead(majorMap, 2, "a map of 2"); err != nil {
 		return body, err
 	}
@@ -214,7 +216,7 @@ func parseBody(payload []byte) (sealedBody, error) {
 	if body.ciphertext, err = r.readString(majorBytes, "a ciphertext"); err != nil {
 		return body, err
 	}
-	if n := len(body.ciphertext) - gcmTag; n < minPadded || n > maxPadded || n != sizeClass(n) {
+	if n := len(body.ciphertext) - gcmTag; n < minPadded || n > maxPadded || n != paddedSize(n) {
 		return body, malformedError("the ciphertext is not of a size class")
 	}
 	if err := r.expectHead(majorUint, 2, "key 2"); err != nil {
@@ -234,7 +236,7 @@ func parseBody(payload []byte) (sealedBody, error) {
 	return body, r.expectEnd()
 }
 
-func (r *reader) readAddressee(e *addresseeEntry) error {
+func (r *cborReader) readAddressee(e *addresseeEntry) error {
 	if err := r.expectHead(majorArray, 3, "an addressee as an array of 3"); err != nil {
 		return err
 	}
@@ -289,7 +291,7 @@ func OpenBody(payload, context []byte, commitment [32]byte,
 		return blind, nil, fmt.Errorf("%w: %w", ErrUnreadable, err)
 	}
 	defer clear(contentKey)
-	aead, err := bodyCipher(contentKey)
+	aead, err := newBodyCipher(contentKey)
 	if err != nil {
 		return blind, nil, fmt.Errorf("%w: %w", ErrUnreadable, err)
 	}
@@ -298,7 +300,7 @@ func OpenBody(payload, context []byte, commitment [32]byte,
 		return blind, nil, fmt.Errorf("%w: %w", ErrUnreadable, err)
 	}
 	n := unpaddedLength(padded)
-	if n < blindSize || sizeClass(n+1) != len(padded) {
+	if n < blindSize || paddedSize(n+1) != len(padded) {
 		return blind, nil, fmt.Errorf("%w: padding is not that of its size class", ErrUnreadable)
 	}
 	blind, body = [32]byte(padded), padded[blindSize:n:n]
@@ -308,7 +310,8 @@ func OpenBody(payload, context []byte, commitment [32]byte,
 	return blind, body, nil
 }
 
-// unpaddedLength returns the index of the last byte that is not zero if this byte is 0x80, else -1.
+// unpaddedLength returns the length of a plaintext without its padding (the byte 0x80, then zeros),
+// or -1 if the padding is invalid.
 func unpaddedLength(padded []byte) int {
 	for i := len(padded) - 1; i >= 0; i-- {
 		switch padded[i] {

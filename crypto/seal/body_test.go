@@ -210,8 +210,8 @@ func TestBodyPadding(t *testing.T) {
 	}
 	count := map[int]bool{}
 	for n := 33; n <= maxPadded; n++ {
-		class := sizeClass(n)
-		if class < n || class != sizeClass(class) {
+		class := paddedSize(n)
+		if class < n || class != paddedSize(class) {
 			t.Fatalf("%d bytes in class %d", n, class)
 		}
 		count[class] = true
@@ -229,11 +229,11 @@ func TestBodyPadding(t *testing.T) {
 func TestBodyPaddingIsExact(t *testing.T) {
 	k := mustSealing(t, 1)
 	content := make([]byte, contentKeySize)
-	list, err := sealKeys(content, testContext, []Recipient{{"XA", k.Public()}})
+	list, err := sealKeyToRecipients(content, testContext, []Recipient{{"XA", k.Public()}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	aead, err := bodyCipher(content)
+	aead, err := newBodyCipher(content)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -306,8 +306,8 @@ func TestBodyUnderOneKeyTwice(t *testing.T) {
 	}
 	// Only the first entry counts: a later one changes nothing.
 	content := make([]byte, contentKeySize)
-	list, err1 := sealKeys(content, testContext, []Recipient{{"XB", b.Public()}, {"XC", b.Public()}})
-	aead, err2 := bodyCipher(content)
+	list, err1 := sealKeyToRecipients(content, testContext, []Recipient{{"XB", b.Public()}, {"XC", b.Public()}})
+	aead, err2 := newBodyCipher(content)
 	if err := errors.Join(err1, err2); err != nil {
 		t.Fatal(err)
 	}

@@ -42,12 +42,12 @@ const (
 
 func malformedError(what string) error { return fmt.Errorf("%w: %s", ErrMalformed, what) }
 
-// reader decodes CBOR items from the front of b. Each method refuses an item that is not in its
+// cborReader decodes CBOR items from the front of b. Each method refuses an item that is not in its
 // shortest form.
-type reader struct{ b []byte }
+type cborReader struct{ b []byte }
 
 // readHead reads the head of an item: its major type and argument.
-func (r *reader) readHead() (major byte, arg uint64, err error) {
+func (r *cborReader) readHead() (major byte, arg uint64, err error) {
 	if len(r.b) == 0 {
 		return 0, 0, malformedError("it ends too early")
 	}
@@ -78,7 +78,7 @@ func (r *reader) readHead() (major byte, arg uint64, err error) {
 }
 
 // expectHead reads a head that must have this type and argument.
-func (r *reader) expectHead(major byte, arg uint64, what string) error {
+func (r *cborReader) expectHead(major byte, arg uint64, what string) error {
 	m, a, err := r.readHead()
 	if err != nil {
 		return err
@@ -90,7 +90,7 @@ func (r *reader) expectHead(major byte, arg uint64, what string) error {
 }
 
 // readString reads a byte or text string, and returns a part of the input.
-func (r *reader) readString(major byte, what string) ([]byte, error) {
+func (r *cborReader) readString(major byte, what string) ([]byte, error) {
 	m, n, err := r.readHead()
 	if err != nil {
 		return nil, err
@@ -101,7 +101,7 @@ func (r *reader) readString(major byte, what string) ([]byte, error) {
 	return r.readBytes(n)
 }
 
-func (r *reader) readBytes(n uint64) ([]byte, error) {
+func (r *cborReader) readBytes(n uint64) ([]byte, error) {
 	if n > uint64(len(r.b)) {
 		return nil, malformedError("it ends too early")
 	}
@@ -111,7 +111,7 @@ func (r *reader) readBytes(n uint64) ([]byte, error) {
 }
 
 // readInt reads a signed integer that fits 64 bits.
-func (r *reader) readInt(what string) (int64, error) {
+func (r *cborReader) readInt(what string) (int64, error) {
 	m, n, err := r.readHead()
 	if err != nil {
 		return 0, err
@@ -126,7 +126,7 @@ func (r *reader) readInt(what string) (int64, error) {
 }
 
 // readArrayLen reads the head of an array of at least low and at most high elements.
-func (r *reader) readArrayLen(low, high uint64, what string) (int, error) {
+func (r *cborReader) readArrayLen(low, high uint64, what string) (int, error) {
 	m, n, err := r.readHead()
 	if err != nil {
 		return 0, err
@@ -137,17 +137,18 @@ func (r *reader) readArrayLen(low, high uint64, what string) (int, error) {
 	return int(n), nil
 }
 
-func (r *reader) expectEnd() error {
+func (r *cborReader) expectEnd() error {
 	if len(r.b) != 0 {
 		return malformedError("bytes follow the end")
 	}
 	return nil
 }
 
-// checkMap accepts one deterministic map within the limits above that is not empty. COSE allows two
-// encodings for an empty header map (RFC 9052 section 3), so none is accepted.
-func checkMap(b []byte, what string) error {
-	r := reader{b}
+// checkCanonicalMap checks that b is one non-empty CBOR map in deterministic encoding, within
+// MaxNesting, MaxElements and MaxPairs. An empty map is refused because COSE allows two encodings
+// for it (RFC 9052 section 3).
+func checkCanonicalMap(b []byte, what string) error {
+	r := cborReader{b}
 	if len(b) == 0 || b[0]>>5 != majorMap || b[0] == majorMap<<5 {
 		return malformedError(what + " is not a map with content")
 	}
@@ -157,8 +158,9 @@ func checkMap(b []byte, what string) error {
 	return r.expectEnd()
 }
 
-// skip reads one item and checks its form; depth is the number of levels left.
-func (r *reader) skip(depth int) error {
+// skip checks the encoding of one CBOR item and discards it. depth is the number of nesting levels
+// still allowed.
+func (r *cborReader) skip(depth int) error {
 	major, arg, err := r.readHead()
 	if err != nil {
 		return err
@@ -190,7 +192,7 @@ func (r *reader) skip(depth int) error {
 	return malformedError("tag, floating point number or unassigned value")
 }
 
-func (r *reader) skipArray(n uint64, depth int) error {
+func (r *cborReader) skipArray(n uint64, depth int) error {
 	if depth == 0 || n > MaxElements {
 		return malformedError("too deep or too many elements")
 	}
@@ -204,7 +206,7 @@ func (r *reader) skipArray(n uint64, depth int) error {
 
 // skipMap demands keys in ascending bytewise order (RFC 8949 section 4.2.1), so no key is repeated.
 // Keys are integers or text.
-func (r *reader) skipMap(n uint64, depth int) error {
+func (r *cborReader) skipMap(n uint64, depth int) error {
 	if depth == 0 || n > MaxPairs {
 		return malformedError("too deep or too many pairs")
 	}

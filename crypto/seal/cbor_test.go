@@ -102,7 +102,7 @@ func TestCheckMapRefuses(t *testing.T) {
 		"too deep":               deep,
 		"too many pairs claimed": "b8410101",
 	} {
-		if err := checkMap(unhex(t, h), "map"); !errors.Is(err, ErrMalformed) {
+		if err := checkCanonicalMap(unhex(t, h), "map"); !errors.Is(err, ErrMalformed) {
 			t.Errorf("%s: %v", name, err)
 		}
 		if name != "empty map" && name != "bytes as key" && name != "bool as key" && !strings.Contains(name, "float") &&
@@ -147,7 +147,7 @@ func TestCheckMapBounds(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := checkMap(enc, "map"); (err == nil) != c.ok {
+		if err := checkCanonicalMap(enc, "map"); (err == nil) != c.ok {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
@@ -175,7 +175,7 @@ func TestCheckMapAcceptsDeterministicValues(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := checkMap(enc, "map"); err != nil {
+		if err := checkCanonicalMap(enc, "map"); err != nil {
 			t.Fatalf("%x: %v", enc, err)
 		}
 	})
@@ -187,7 +187,7 @@ func FuzzCheckMap(f *testing.F) {
 	f.Add([]byte{0xa1, 1, 1})
 	f.Add(testHeader)
 	f.Fuzz(func(t *testing.T, b []byte) {
-		if checkMap(b, "map") == nil && !oracleAccepts(b) {
+		if checkCanonicalMap(b, "map") == nil && !oracleAccepts(b) {
 			t.Errorf("%x: the oracle refuses it", b)
 		}
 	})

@@ -10,7 +10,7 @@ import (
 // Files are encrypted in the age format (age-encryption.org/v1), so any age implementation can open
 // them with the key.
 
-// NewFileKey returns a key for one file.
+// NewFileKey generates the key that encrypts one file.
 func NewFileKey() (string, error) {
 	id, err := age.GenerateHybridIdentity()
 	if err != nil {
@@ -35,7 +35,7 @@ func SealFile(dst io.Writer, src io.Reader, key string) error {
 	return w.Close()
 }
 
-// OpenFile returns a reader of the file in a sealed file. Reading fails at the first changed or
+// OpenFile returns a reader that decrypts a sealed file. Reading fails at the first changed or
 // missing byte. The error wraps ErrUnreadable.
 func OpenFile(src io.Reader, key string) (io.Reader, error) {
 	id, err := age.ParseHybridIdentity(key)

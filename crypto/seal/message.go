@@ -49,7 +49,7 @@ type Signature struct {
 // map that is not empty; aad (external_aad) is not sent. There are 1 to MaxSignatures signers with
 // different keys. Sign verifies each signature of a signer that is not a keys.Private.
 func Sign(protected, payload, aad []byte, signers ...keys.Signer) ([]byte, error) {
-	if err := checkMap(protected, "protected header"); err != nil {
+	if err := checkCanonicalMap(protected, "protected header"); err != nil {
 		return nil, err
 	}
 	if len(signers) < 1 || len(signers) > MaxSignatures {
@@ -59,7 +59,7 @@ func Sign(protected, payload, aad []byte, signers ...keys.Signer) ([]byte, error
 	for i, s := range signers {
 		public[i] = s.Public()
 	}
-	if err := checkDistinct(public); err != nil {
+	if err := checkDistinctSigners(public); err != nil {
 		return nil, err
 	}
 	tbs := newSigStructure(contextSignature, protected, aad, payload)
@@ -104,7 +104,7 @@ func makeSignature(tbs *sigStructure, s keys.Signer) (Signature, error) {
 	if !alg.Valid() {
 		return Signature{}, fmt.Errorf("%w: zero key", ErrSigners)
 	}
-	msg := tbs.bytes(algorithmHeader(alg))
+	msg := tbs.encode(algorithmHeader(alg))
 	sig, err := s.Sign(msg)
 	if err != nil {
 		return Signature{}, fmt.Errorf("sign: %w", err)
@@ -147,7 +147,7 @@ func Parse(raw []byte, maxBytes int) (*Message, error) {
 		return nil, fmt.Errorf("%w: message of %d bytes, at most %d", ErrTooLarge, len(raw), maxBytes)
 	}
 	m := &Message{Raw: raw}
-	r := reader{raw}
+	r := cborReader{raw}
 	if err := r.expectHead(majorTag, tagSign, "tag 98 (COSE_Sign)"); err != nil {
 		return nil, err
 	}
@@ -158,7 +158,7 @@ func Parse(raw []byte, maxBytes int) (*Message, error) {
 	if m.Protected, err = r.readString(majorBytes, "the protected header as bytes"); err != nil {
 		return nil, err
 	}
-	if err := checkMap(m.Protected, "protected header"); err != nil {
+	if err := checkCanonicalMap(m.Protected, "protected header"); err != nil {
 		return nil, err
 	}
 	if err := r.expectHead(majorMap, 0, "an empty unprotected header"); err != nil {
@@ -183,7 +183,7 @@ func Parse(raw []byte, maxBytes int) (*Message, error) {
 	return m, nil
 }
 
-func (r *reader) readSignature(s *Signature) error {
+func (r *cborReader) readSignature(s *Signature) error {
 	if err := r.expectHead(majorArray, 3, "a signature as an array of 3"); err != nil {
 		return err
 	}
@@ -202,7 +202,7 @@ func (r *reader) readSignature(s *Signature) error {
 }
 
 // readSignatureBytes reads a signature of the algorithm's length.
-func (r *reader) readSignatureBytes(alg keys.Algorithm) ([]byte, error) {
+func (r *cborReader) readSignatureBytes(alg keys.Algorithm) ([]byte, error) {
 	sig, err := r.readString(majorBytes, "a signature of bytes")
 	if err == nil && len(sig) != alg.SignatureSize() {
 		return nil, malformedError("a signature's length is not that of its algorithm")
@@ -217,26 +217,26 @@ func (m *Message) Verify(aad []byte, signers ...keys.Public) error {
 	if len(signers) != len(m.Signatures) {
 		return fmt.Errorf("%w: %d signatures, want exactly %d", ErrSigners, len(m.Signatures), len(signers))
 	}
-	return m.verify(aad, signers)
+	return m.verifySignatures(aad, signers)
 }
 
-// VerifyPartial is Verify for a draft: its n signatures must be those of the first n authors, with
-// n from 1 to all.
+// VerifyPartial is like Verify, but for a draft: the message needs at least one signature, and its
+// n signatures must be those of the first n authors.
 func (m *Message) VerifyPartial(aad []byte, authors ...keys.Public) error {
 	if len(m.Signatures) > len(authors) {
 		return fmt.Errorf("%w: %d signatures, want at most %d", ErrSigners, len(m.Signatures), len(authors))
 	}
-	if err := checkDistinct(authors); err != nil {
+	if err := checkDistinctSigners(authors); err != nil {
 		return err
 	}
-	return m.verify(aad, authors[:len(m.Signatures)])
+	return m.verifySignatures(aad, authors[:len(m.Signatures)])
 }
 
-func (m *Message) verify(aad []byte, signers []keys.Public) error {
+func (m *Message) verifySignatures(aad []byte, signers []keys.Public) error {
 	if len(signers) == 0 {
 		return fmt.Errorf("%w: no signature", ErrSigners)
 	}
-	if err := checkDistinct(signers); err != nil {
+	if err := checkDistinctSigners(signers); err != nil {
 		return err
 	}
 	for i, s := range m.Signatures {
@@ -248,14 +248,14 @@ func (m *Message) verify(aad []byte, signers []keys.Public) error {
 	tbs := newSigStructure(contextSignature, m.Protected, aad, m.Payload)
 	defer tbs.release()
 	for i, s := range m.Signatures {
-		if err := signers[i].Verify(tbs.bytes(algorithmHeader(s.Algorithm)), s.Bytes); err != nil {
+		if err := signers[i].Verify(tbs.encode(algorithmHeader(s.Algorithm)), s.Bytes); err != nil {
 			return fmt.Errorf("signature %d of %d: %w", i+1, len(m.Signatures), err)
 		}
 	}
 	return nil
 }
 
-func checkDistinct(signers []keys.Public) error {
+func checkDistinctSigners(signers []keys.Public) error {
 	for i, s := range signers {
 		if s.IsZero() {
 			return fmt.Errorf("%w: key %d is a zero key", ErrSigners, i+1)
@@ -327,9 +327,9 @@ func newSigStructure(context string, protected, aad, payload []byte) sigStructur
 // external Signer could retain the bytes.
 func (t *sigStructure) release() { sigBuffers.Put(t.buf) }
 
-// bytes returns [context, protected, sign_protected, aad, payload]. An empty signProtected leaves
+// encode returns [context, protected, sign_protected, aad, payload]. An empty signProtected leaves
 // out sign_protected, as COSE_Sign1 demands. The result is valid until the next call.
-func (t *sigStructure) bytes(signProtected string) []byte {
+func (t *sigStructure) encode(signProtected string) []byte {
 	n := uint64(5)
 	if signProtected == "" {
 		n = 4

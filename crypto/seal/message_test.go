@@ -421,7 +421,7 @@ func widened(t testing.TB, raw []byte) (out [][]byte) {
 	t.Helper()
 	var walk func(at int) int
 	walk = func(at int) int {
-		r := reader{raw[at:]}
+		r := cborReader{raw[at:]}
 		major, arg, err := r.readHead()
 		if err != nil {
 			t.Fatal(err)

@@ -49,20 +49,22 @@ type Receipt struct {
 	protected []byte
 }
 
-// check demands the one length that a path has for this index and size (RFC 9162 section 2.1.3.1).
-func (p InclusionProof) check() error {
+// checkPathLength requires the index to be inside the tree, and the path to have the right length
+// for both (RFC 9162 section 2.1.3.1).
+func (p InclusionProof) checkPathLength() error {
 	if p.Size == 0 || p.Size > math.MaxInt64 || p.Index >= p.Size {
 		return malformedError("index is not inside the tree")
 	}
-	if len(p.Path) != pathLength(p.Index, p.Size) {
+	if len(p.Path) != inclusionPathLength(p.Index, p.Size) {
 		return malformedError("the path has the wrong length for its index and size")
 	}
 	return nil
 }
 
-// pathLength counts the levels below the point where the paths of the leaf and the last leaf join,
-// and above it one hash for each complete subtree to the left.
-func pathLength(index, size uint64) int {
+// inclusionPathLength returns the number of hashes in an inclusion proof: one for each level below
+// the node where the paths of this leaf and the last leaf meet, and one for each left sibling above
+// it.
+func inclusionPathLength(index, size uint64) int {
 	inner := bits.Len64(index ^ (size - 1))
 	return inner + bits.OnesCount64(index>>inner)
 }
@@ -73,10 +75,10 @@ func pathLength(index, size uint64) int {
 // deterministic map that is not empty. With a deterministic signer, equal arguments give equal
 // bytes.
 func SignReceipt(claims []byte, root [32]byte, proof InclusionProof, aad []byte, s keys.Signer) ([]byte, error) {
-	if err := checkMap(claims, "claims"); err != nil {
+	if err := checkCanonicalMap(claims, "claims"); err != nil {
 		return nil, err
 	}
-	if err := proof.check(); err != nil {
+	if err := proof.checkPathLength(); err != nil {
 		return nil, fmt.Errorf("inclusion proof: %w", err)
 	}
 	alg := s.Public().Algorithm()
@@ -85,7 +87,7 @@ func SignReceipt(claims []byte, root [32]byte, proof InclusionProof, aad []byte,
 	}
 	protected := append(appendReceiptPrefix(make([]byte, 0, 32+len(claims)), alg), claims...)
 	tbs := newSigStructure(contextSignature1, protected, aad, root[:])
-	msg := tbs.bytes("")
+	msg := tbs.encode("")
 	sig, err := s.Sign(msg)
 	if err != nil {
 		return nil, fmt.Errorf("sign receipt: %w", err)
@@ -138,7 +140,7 @@ func ParseReceipt(raw []byte, maxBytes int) (*Receipt, error) {
 		return nil, fmt.Errorf("%w: receipt of %d bytes, at most %d", ErrTooLarge, len(raw), maxBytes)
 	}
 	receipt := &Receipt{Raw: raw}
-	r := reader{raw}
+	r := cborReader{raw}
 	if err := r.expectHead(majorTag, tagSign1, "tag 18 (COSE_Sign1)"); err != nil {
 		return nil, err
 	}
@@ -178,14 +180,14 @@ func (receipt *Receipt) parseProtected() error {
 		if len(receipt.protected) > len(prefix) && string(receipt.protected[:len(prefix)]) == string(prefix) {
 			receipt.Algorithm = alg
 			receipt.Claims = receipt.protected[len(prefix):]
-			return checkMap(receipt.Claims, "claims")
+			return checkCanonicalMap(receipt.Claims, "claims")
 		}
 	}
 	return malformedError("a receipt's protected header is not {1: alg, 395: 1, -70002: claims} with a known algorithm")
 }
 
 // readProofHeader reads the unprotected header {396: {-1: [bstr]}}.
-func (r *reader) readProofHeader() ([]byte, error) {
+func (r *cborReader) readProofHeader() ([]byte, error) {
 	const want = "the unprotected header {396: {-1: [proof]}}"
 	for _, label := range [...]int64{labelVDP, proofInclusion} {
 		if err := r.expectHead(majorMap, 1, want); err != nil {
@@ -208,7 +210,7 @@ func (r *reader) readProofHeader() ([]byte, error) {
 func parseProof(b []byte) (InclusionProof, error) {
 	const want = "a proof [size, index, path]"
 	var p InclusionProof
-	r := reader{b}
+	r := cborReader{b}
 	if err := r.expectHead(majorArray, 3, want); err != nil {
 		return p, err
 	}
@@ -240,7 +242,7 @@ func parseProof(b []byte) (InclusionProof, error) {
 	if err := r.expectEnd(); err != nil {
 		return p, err
 	}
-	return p, p.check()
+	return p, p.checkPathLength()
 }
 
 // Verify checks the signature over the claims, root and aad. Compute root from the leaf and Proof.
@@ -252,7 +254,7 @@ func (receipt *Receipt) Verify(root [32]byte, aad []byte, key keys.Public) error
 	}
 	tbs := newSigStructure(contextSignature1, receipt.protected, aad, root[:])
 	defer tbs.release()
-	if err := key.Verify(tbs.bytes(""), receipt.Signature); err != nil {
+	if err := key.Verify(tbs.encode(""), receipt.Signature); err != nil {
 		return fmt.Errorf("receipt: %w", err)
 	}
 	return nil

@@ -344,8 +344,8 @@ func TestPathLength(t *testing.T) {
 	tree := newTestTree(t, 70)
 	for size := int64(1); size <= 70; size++ {
 		for index := range size {
-			if p, _ := tree.proof(t, size, index); len(p.Path) != pathLength(p.Index, p.Size) {
-				t.Fatalf("leaf %d of %d: %d hashes, computed %d", index, size, len(p.Path), pathLength(p.Index, p.Size))
+			if p, _ := tree.proof(t, size, index); len(p.Path) != inclusionPathLength(p.Index, p.Size) {
+				t.Fatalf("leaf %d of %d: %d hashes, computed %d", index, size, len(p.Path), inclusionPathLength(p.Index, p.Size))
 			}
 		}
 	}

@@ -103,7 +103,7 @@ func (a *Archive) countFiles(dir string) (uint64, error) {
 	for {
 		list, err := d.ReadDir(dirBatch)
 		for _, e := range list {
-			n, err := a.countEntry(path.Join(dir, e.Name()), e)
+			n, err := a.countDirEntryFiles(path.Join(dir, e.Name()), e)
 			if err != nil {
 				return 0, err
 			}
@@ -118,7 +118,7 @@ func (a *Archive) countFiles(dir string) (uint64, error) {
 	}
 }
 
-func (a *Archive) countEntry(p string, e fs.DirEntry) (uint64, error) {
+func (a *Archive) countDirEntryFiles(p string, e fs.DirEntry) (uint64, error) {
 	if e.IsDir() {
 		if bytes.Count([]byte(p), []byte("/")) > 8 {
 			return 0, corruptionError(p, "does not belong to a log of size %d, remove it", a.size)
@@ -167,13 +167,13 @@ func (a *Archive) Entries(from, to uint64) iter.Seq2[[]byte, error] {
 	}
 }
 
-// Leaf is an entry with its hash.
+// Leaf is a log entry with its leaf hash.
 type Leaf struct {
 	Entry []byte
 	Hash  Hash // the leaf hash computed from Entry
 }
 
-// Leaves is Entries with the leaf hash of each entry.
+// Leaves is like Entries, but also yields the leaf hash of each entry.
 func (a *Archive) Leaves(from, to uint64) iter.Seq2[Leaf, error] {
 	return func(yield func(Leaf, error) bool) {
 		if from > to || to > a.size {
@@ -188,9 +188,9 @@ func (a *Archive) Leaves(from, to uint64) iter.Seq2[Leaf, error] {
 }
 
 func (a *Archive) streamEntries(from, to uint64, yield func(Leaf, error) bool) error {
-	var e *edge
+	var e *treeEdge
 	if from == 0 {
-		e = &edge{}
+		e = &treeEdge{}
 	}
 	for at := from; at < to; at = min(to, (at/tileWidth+1)*tileWidth) {
 		if err := a.streamBundle(e, at, min(to, (at/tileWidth+1)*tileWidth), yield); err != nil {
@@ -213,8 +213,9 @@ func (a *Archive) streamEntries(from, to uint64, yield func(Leaf, error) bool) e
 	return nil
 }
 
-// streamBundle yields the entries from..to-1 of one bundle, and adds them to e.
-func (a *Archive) streamBundle(e *edge, from, to uint64, yield func(Leaf, error) bool) error {
+// streamBundle yields the entries from..to-1, which lie in one bundle, and appends their hashes to
+// the tree edge e.
+func (a *Archive) streamBundle(e *treeEdge, from, to uint64, yield func(Leaf, error) bool) error {
 	n := from / tileWidth
 	width := int(min(a.size-n*tileWidth, tileWidth))
 	want, err := a.readTile(0, n, width)
@@ -231,13 +232,13 @@ func (a *Archive) streamBundle(e *edge, from, to uint64, yield func(Leaf, error)
 	for index := n * tileWidth; index < to; index++ {
 		if index < from {
 			if err := r.skip(); err != nil {
-				return readError(name, index, err)
+				return wrapReadError(name, index, err)
 			}
 			continue
 		}
 		entry, _, err := r.next()
 		if err != nil {
-			return readError(name, index, err)
+			return wrapReadError(name, index, err)
 		}
 		leaf := LeafHash(entry)
 		if leaf != want[index%tileWidth] {
@@ -256,7 +257,7 @@ func (a *Archive) streamBundle(e *edge, from, to uint64, yield func(Leaf, error)
 		return nil
 	}
 	if end, err := r.atEnd(); err != nil {
-		return readError(name, to, err)
+		return wrapReadError(name, to, err)
 	} else if !end {
 		return corruptionError(name, "bytes after the last entry of the bundle")
 	}
@@ -264,7 +265,7 @@ func (a *Archive) streamBundle(e *edge, from, to uint64, yield func(Leaf, error)
 }
 
 // compareTile compares a tile file with the computed hashes. It skips level 0, which streamBundle
-// compares.
+// has already compared.
 func (a *Archive) compareTile(level int, n uint64, hashes []Hash) error {
 	if level == 0 {
 		return nil

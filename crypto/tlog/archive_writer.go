@@ -18,7 +18,7 @@ import (
 // is unusable. It is not safe for concurrent use.
 type ArchiveWriter struct {
 	dir      string
-	edge     edge
+	edge     treeEdge
 	bundle   []byte          // the entry bundle that is being filled
 	unsynced map[string]bool // files and directories that still need an fsync
 
@@ -44,7 +44,7 @@ func (w *ArchiveWriter) Root() Hash { return w.edge.root() }
 // Reuse stops at the first damaged or missing file and returns it as damage. The writer is still
 // usable then: Size tells where to continue.
 func (w *ArchiveWriter) Reuse(ctx context.Context, earlier, origin string) (damage, err error) {
-	note, err := readRegular(filepath.Join(earlier, "checkpoint"), MaxCheckpoint)
+	note, err := readRegularFile(filepath.Join(earlier, "checkpoint"), MaxCheckpoint)
 	if err == nil {
 		w.base, err = ClaimedCheckpoint(note)
 	}
@@ -82,10 +82,10 @@ func (w *ArchiveWriter) Reuse(ctx context.Context, earlier, origin string) (dama
 // them with the bundle's tile.
 func readBundle(dir string, n uint64) (bundle []byte, leaves []Hash, err error) {
 	name, tile := tilePath(entriesLevel, n, tileWidth), tilePath(0, n, tileWidth)
-	if bundle, err = readRegular(filepath.Join(dir, name), tileWidth*(2+MaxEntry)); err != nil {
+	if bundle, err = readRegularFile(filepath.Join(dir, name), tileWidth*(2+MaxEntry)); err != nil {
 		return nil, nil, err
 	}
-	want, err := readRegular(filepath.Join(dir, tile), tileBytes)
+	want, err := readRegularFile(filepath.Join(dir, tile), tileBytes)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -103,8 +103,8 @@ func readBundle(dir string, n uint64) (bundle []byte, leaves []Hash, err error) 
 	return bundle, leaves, nil
 }
 
-// readRegular reads a regular file of at most limit bytes.
-func readRegular(path string, limit int) ([]byte, error) {
+// readRegularFile reads a regular file of at most limit bytes.
+func readRegularFile(path string, limit int) ([]byte, error) {
 	info, err := os.Lstat(path)
 	if err != nil {
 		return nil, err
@@ -138,7 +138,7 @@ func (w *ArchiveWriter) linkOrWrite(name string, data []byte) error {
 	if err != nil || os.Link(filepath.Join(w.earlier, name), path) == nil {
 		return err
 	}
-	return w.write(name, data)
+	return w.createFile(name, data)
 }
 
 // makeParentDirs makes the directories of a file and returns its path.
@@ -153,8 +153,8 @@ func (w *ArchiveWriter) makeParentDirs(name string) (string, error) {
 	return path, os.MkdirAll(filepath.Dir(path), 0o700)
 }
 
-// write creates a file. It never opens an existing one, which the earlier archive might share.
-func (w *ArchiveWriter) write(name string, data []byte) error {
+// createFile creates a file. It never opens an existing one, which the earlier archive might share.
+func (w *ArchiveWriter) createFile(name string, data []byte) error {
 	path, err := w.makeParentDirs(name)
 	if err != nil {
 		return err
@@ -170,12 +170,12 @@ func (w *ArchiveWriter) write(name string, data []byte) error {
 
 func (w *ArchiveWriter) writeTile(level int, n uint64, hashes []Hash) error {
 	if level == 0 {
-		if err := w.write(tilePath(entriesLevel, n, len(hashes)), w.bundle); err != nil {
+		if err := w.createFile(tilePath(entriesLevel, n, len(hashes)), w.bundle); err != nil {
 			return err
 		}
 		w.bundle = w.bundle[:0]
 	}
-	return w.write(tilePath(level, n, len(hashes)), appendHashes(nil, hashes))
+	return w.createFile(tilePath(level, n, len(hashes)), appendHashes(nil, hashes))
 }
 
 // Append adds entries at the end.
@@ -197,7 +197,7 @@ func (w *ArchiveWriter) RootAt(size uint64) (Hash, error) {
 	if size > w.edge.size {
 		return Hash{}, fmt.Errorf("root at size %d: the log has %d entries", size, w.edge.size)
 	}
-	e, written := edge{size: size}, Archive{fsys: os.DirFS(w.dir)}
+	e, written := treeEdge{size: size}, Archive{fsys: os.DirFS(w.dir)}
 	for level, hashes := range w.edge.tiles {
 		if n := fullTileCount(size, level); n < fullTileCount(w.edge.size, level) {
 			var err error
@@ -210,9 +210,9 @@ func (w *ArchiveWriter) RootAt(size uint64) (Hash, error) {
 	return e.root(), nil
 }
 
-// Extends returns an error unless a log of this size, which begins with the entries so far, may
-// extend the reused archive. Call it as soon as the size is known, and again after the last entry:
-// then it compares the roots.
+// Extends returns an error if the new log, whose final size is given, cannot extend the reused
+// archive. Call it as soon as the size is known, to compare sizes, and again after the last entry,
+// to compare roots.
 func (w *ArchiveWriter) Extends(size uint64) error {
 	if size < w.base.Size {
 		return fmt.Errorf("the log has %d entries, but %s holds %d: keep it, and ask another node",

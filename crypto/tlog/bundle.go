@@ -7,8 +7,8 @@ import (
 	"io"
 )
 
-// bundleReader reads the entries of a bundle one at a time, or with records the records of an edge
-// file.
+// bundleReader reads entries one at a time from a bundle or, if records is set, from an edge file,
+// where each entry is followed by its leaf hash.
 type bundleReader struct {
 	r       *bufio.Reader
 	records bool
@@ -18,10 +18,10 @@ func newBundleReader(r io.Reader, records bool) *bundleReader {
 	return &bundleReader{r: bufio.NewReaderSize(r, 1<<16), records: records}
 }
 
-// next returns the next entry in a fresh slice, and the unchecked leaf hash of a record. The error
-// is io.EOF at the end, and io.ErrUnexpectedEOF within an entry.
+// next returns the next entry in a new slice and, for an edge file, the unverified leaf hash stored
+// with it. The error is io.EOF at the end, and io.ErrUnexpectedEOF within an entry.
 func (b *bundleReader) next() (entry []byte, leaf Hash, err error) {
-	n, err := b.length()
+	n, err := b.readEntryLength()
 	if err != nil {
 		return nil, leaf, err
 	}
@@ -37,7 +37,7 @@ func (b *bundleReader) next() (entry []byte, leaf Hash, err error) {
 
 // skip reads one entry and drops it.
 func (b *bundleReader) skip() error {
-	n, err := b.length()
+	n, err := b.readEntryLength()
 	if err != nil {
 		return err
 	}
@@ -61,7 +61,7 @@ func (b *bundleReader) atEnd() (bool, error) {
 	return false, err
 }
 
-func (b *bundleReader) length() (int, error) {
+func (b *bundleReader) readEntryLength() (int, error) {
 	var head [2]byte
 	if _, err := io.ReadFull(b.r, head[:]); err != nil {
 		return 0, err

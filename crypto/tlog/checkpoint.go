@@ -107,7 +107,7 @@ func ParseCheckpoint(b []byte, origin string, key keys.Public) (Checkpoint, erro
 			return Checkpoint{}, fmt.Errorf("%w: signature not in canonical base64", ErrCheckpoint)
 		}
 	}
-	c, err := parseText(n.Text)
+	c, err := parseCheckpointText(n.Text)
 	if err != nil {
 		return Checkpoint{}, err
 	}
@@ -117,7 +117,7 @@ func ParseCheckpoint(b []byte, origin string, key keys.Public) (Checkpoint, erro
 	return c, nil
 }
 
-func parseText(text string) (Checkpoint, error) {
+func parseCheckpointText(text string) (Checkpoint, error) {
 	lines := strings.Split(text, "\n")
 	if len(lines) != 4 || lines[3] != "" {
 		return Checkpoint{}, fmt.Errorf("%w: %d lines, want origin, size and root only", ErrCheckpoint, len(lines)-1)

@@ -27,9 +27,9 @@ const stampSize = 8
 // ErrCosignature means that a cosignature cannot be trusted.
 var ErrCosignature = errors.New("cosignature refused")
 
-// Cosigner is one key of a witness, with the key name in its lines. The Ed25519 form does not sign
-// the name, so a key must belong to one witness and have no other use. The key hash in a line binds
-// name, form and key.
+// Cosigner is one key of a witness, with the name that appears in its signature lines. An Ed25519
+// cosignature does not cover the name, so a key must belong to one witness and have no other use.
+// The key hash in a signature line binds name, signature type and key.
 type Cosigner struct {
 	Name string
 	Key  keys.Public
@@ -91,7 +91,7 @@ func (w Cosigner) keyID() (uint32, error) {
 	return binary.BigEndian.Uint32(sum[:4]), nil
 }
 
-// signedMessage returns the signed bytes.
+// signedMessage returns the bytes that a cosignature signs.
 func (w Cosigner) signedMessage(c Checkpoint, seconds uint64) []byte {
 	if w.Key.Algorithm() == keys.Ed25519 {
 		return []byte("cosignature/v1\ntime " + strconv.FormatUint(seconds, 10) + "\n" + c.Text())
@@ -184,14 +184,14 @@ func SplitNote(b []byte) (text string, lines []note.Signature, err error) {
 	return unverified.Note.Text, unverified.Note.UnverifiedSigs, nil
 }
 
-// ClaimedCheckpoint decodes the checkpoint in a note, and verifies nothing. Every error wraps
-// ErrCheckpoint.
+// ClaimedCheckpoint decodes the checkpoint in a signed note without verifying any signature. Every
+// error wraps ErrCheckpoint.
 func ClaimedCheckpoint(b []byte) (Checkpoint, error) {
 	text, _, err := SplitNote(b)
 	if err != nil {
 		return Checkpoint{}, err
 	}
-	return parseText(text)
+	return parseCheckpointText(text)
 }
 
 // Extension is the body of add-checkpoint of C2SP tlog-witness (https://c2sp.org/tlog-witness): a

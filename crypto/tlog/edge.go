@@ -25,17 +25,17 @@ func corruptionError(path, format string, args ...any) error {
 	return fmt.Errorf("%w: %s: %s", ErrCorrupt, path, fmt.Sprintf(format, args...))
 }
 
-// edge is the right edge of a tiled tree: the partial tile of each level. It determines the size
-// and root. Hashes never change and a full tile is replaced by a fresh slice, so readers can use a
-// copy while the original grows.
-type edge struct {
+// treeEdge is the right edge of a tiled tree: the partial tile of each level. It determines the
+// size and root. Hashes never change and a full tile is replaced by a fresh slice, so readers can
+// use a copy while the original grows.
+type treeEdge struct {
 	size  uint64
 	tiles [maxLevels][]Hash
 }
 
 // appendLeaf appends a leaf, and calls full for each tile that becomes full, lowest level first.
 // full must not change the hashes.
-func (e *edge) appendLeaf(leaf Hash, full func(level int, n uint64, hashes []Hash) error) error {
+func (e *treeEdge) appendLeaf(leaf Hash, full func(level int, n uint64, hashes []Hash) error) error {
 	h := leaf
 	e.size++
 	for level := range e.tiles {
@@ -57,14 +57,14 @@ func (e *edge) appendLeaf(leaf Hash, full func(level int, n uint64, hashes []Has
 }
 
 // root returns the Merkle tree hash.
-func (e *edge) root() Hash {
+func (e *treeEdge) root() Hash {
 	var acc Hash
 	have := false
 	for level := range e.tiles {
 		tile := e.tiles[level]
 		for len(tile) > 0 {
-			// The last perfect subtree of the tile has as many hashes as the
-			// lowest bit set in the width.
+			// The size of the tile's last perfect subtree is the lowest set bit of the tile's
+			// width.
 			k := 1 << bits.TrailingZeros(uint(len(tile)))
 			h := subtreeRoot(tile[len(tile)-k:])
 			if have {
@@ -121,7 +121,7 @@ const markMagic = "hotline log mark 1\n"
 
 const maxMark = len(markMagic) + 8 + maxLevels*tileBytes + sha256.Size
 
-func encodeMark(e *edge) []byte {
+func encodeMark(e *treeEdge) []byte {
 	b := append(make([]byte, 0, 4096), markMagic...)
 	b = binary.BigEndian.AppendUint64(b, e.size)
 	for level := range e.tiles {
@@ -131,7 +131,7 @@ func encodeMark(e *edge) []byte {
 	return append(b, sum[:]...)
 }
 
-func parseMark(b []byte) (*edge, error) {
+func parseMark(b []byte) (*treeEdge, error) {
 	head := len(markMagic) + 8
 	if len(b) < head+sha256.Size || len(b) > maxMark || !bytes.HasPrefix(b, []byte(markMagic)) {
 		return nil, corruptionError(markPath, "not a mark file")
@@ -140,7 +140,7 @@ func parseMark(b []byte) (*edge, error) {
 	if got := sha256.Sum256(body); !bytes.Equal(got[:], sum) {
 		return nil, corruptionError(markPath, "wrong checksum")
 	}
-	e := &edge{size: binary.BigEndian.Uint64(body[len(markMagic):])}
+	e := &treeEdge{size: binary.BigEndian.Uint64(body[len(markMagic):])}
 	if e.size >= MaxSize {
 		return nil, corruptionError(markPath, "size %d is not below %d", e.size, uint64(MaxSize))
 	}
@@ -168,7 +168,7 @@ func appendHashes(b []byte, hashes []Hash) []byte {
 	return b
 }
 
-// parseHashes splits b, a multiple of the hash size long.
+// parseHashes splits b into hashes. Its length must be a multiple of the hash size.
 func parseHashes(b []byte) []Hash {
 	hashes := make([]Hash, 0, tileWidth)
 	for ; len(b) > 0; b = b[sha256.Size:] {

@@ -11,7 +11,7 @@ func (s *Store) Export(w func(path string, data []byte) error, size uint64) erro
 	if size > v.edge.size {
 		return fmt.Errorf("export log of size %d: it has %d entries", size, v.edge.size)
 	}
-	var e edge
+	var e treeEdge
 	var buf []byte
 	for from := uint64(0); from < size; from += tileWidth {
 		n := from / tileWidth
@@ -53,7 +53,7 @@ func (s *Store) Export(w func(path string, data []byte) error, size uint64) erro
 // mark file. ErrCorrupt names the damaged file. Scrub may run concurrently with Append and Sync,
 // but not with Truncate. Call it on parts of the log to spread the load.
 func (s *Store) Scrub(from, to uint64) (read int64, err error) {
-	mark, err := s.readMark()
+	mark, err := s.readDurableMark()
 	if err != nil {
 		return 0, err
 	}

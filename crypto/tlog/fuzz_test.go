@@ -90,7 +90,7 @@ func FuzzParseCheckpoint(f *testing.F) {
 	f.Add([]byte(c.Text()))
 	f.Add(append(bytes.Clone(b), "— witness.example/w AAAAAAAAAAA=\n"...))
 	f.Fuzz(func(t *testing.T, in []byte) {
-		if text, err := parseText(string(in)); err == nil && text.Text() != string(in) {
+		if text, err := parseCheckpointText(string(in)); err == nil && text.Text() != string(in) {
 			t.Fatal("a text has two forms")
 		}
 		got, err := ParseCheckpoint(in, c.Origin, k.Public())

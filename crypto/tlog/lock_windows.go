@@ -8,9 +8,9 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-// lockDir makes a file in a directory and keeps other processes from doing the same until the file
-// is closed. Windows locks no directory. It removes the file with its last handle, also when the
-// process ends early.
+// lockDir keeps other processes from locking dir until the returned file is closed. Windows cannot
+// lock a directory, so it creates a lock file, which the system deletes when it is closed or the
+// process dies.
 func lockDir(dir string) (*os.File, error) {
 	path := filepath.Join(dir, ".lock")
 	name, err := windows.UTF16PtrFromString(path)

@@ -12,7 +12,7 @@ const (
 	tileDir  = "tile"
 	markPath = edgeDir + "/mark"
 
-	// entriesLevel means the entry bundles, in place of a level of hash tiles.
+	// entriesLevel is a pseudo-level that selects the entry bundles instead of hash tiles.
 	entriesLevel = -1
 )
 
@@ -70,5 +70,6 @@ func parseTilePath(p string) (level int, n uint64, width int, ok bool) {
 	return level, n, width, tilePath(level, n, width) == p
 }
 
-// edgePath returns the path of the growing bundle n.
-func edgePath(n uint64) string { return path.Join(edgeDir, strconv.FormatUint(n, 10)) }
+// edgeFilePath returns the path of the edge file, which holds the entries of bundle n until the
+// bundle is full.
+func edgeFilePath(n uint64) string { return path.Join(edgeDir, strconv.FormatUint(n, 10)) }

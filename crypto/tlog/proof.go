@@ -17,7 +17,7 @@ const (
 	// checkpoint with its cosignatures, all extra data, and a path.
 	MaxProof = MaxCheckpoint + maxExtra/3*4 + 4<<10
 
-	// maxExtra limits the extra data of a tlog-proof, in bytes: an entry would fit.
+	// maxExtra limits the extra data of a tlog-proof, in bytes. It leaves room for a log entry.
 	maxExtra = 48 << 10
 
 	// proofHeader is the first line of a tlog-proof.
@@ -85,7 +85,7 @@ func ParseProof(b []byte) (*Proof, error) {
 	return p, nil
 }
 
-// parseHashLines decodes one hash a line.
+// parseHashLines decodes one hash from each line.
 func parseHashLines(lines []string) (list []Hash, err error) {
 	for _, line := range lines {
 		h, err := base64.StdEncoding.DecodeString(line)
@@ -97,7 +97,7 @@ func parseHashLines(lines []string) (list []Hash, err error) {
 	return list, nil
 }
 
-// parseExtra removes the optional line with extra data.
+// parseExtra decodes the optional line of extra data into p.Extra and removes it from lines.
 func (p *Proof) parseExtra(lines *[]string) (err error) {
 	if len(*lines) == 0 {
 		return nil

@@ -12,13 +12,13 @@ import (
 	sumdb "golang.org/x/mod/sumdb/tlog"
 )
 
-// Entry reads the entry at index from disk and checks its hash: against memory for the growing
-// bundle and the last maxBundles, else against the hash tile and the tiles above, up to the root in
-// memory. ErrCorrupt names file and index. An index outside the log fails only this request.
+// Entry reads the entry at index from disk and verifies its hash. Recent entries are checked
+// against hashes in memory, older ones against the hash tiles, up to the root in memory. ErrCorrupt
+// names the file and index. An index outside the log fails only this request.
 func (s *Store) Entry(index uint64) ([]byte, error) {
 	v := s.view.Load()
 	if leaves, offsets := v.cachedBundle(index / tileWidth); index < v.edge.size && leaves != nil {
-		return s.readOne(v, index, leaves[index%tileWidth], offsets[index%tileWidth:])
+		return s.readEntryAtOffsets(v, index, leaves[index%tileWidth], offsets[index%tileWidth:])
 	}
 	var found []byte
 	for entry, err := range s.Entries(index, index+1) {
@@ -30,8 +30,8 @@ func (s *Store) Entry(index uint64) ([]byte, error) {
 	return found, nil
 }
 
-// cachedBundle returns a bundle's leaf hashes and record offsets if they are in memory, which they
-// are for the growing bundle and the last maxBundles.
+// cachedBundle returns a bundle's leaf hashes and record offsets, or nil if they are not in memory.
+// Memory holds the unfinished bundle and the last maxBundles complete ones.
 func (v *view) cachedBundle(n uint64) (leaves []Hash, offsets []int64) {
 	if n == fullTileCount(v.edge.size, 0) {
 		return v.edge.tiles[0], v.offsets
@@ -44,14 +44,14 @@ func (v *view) cachedBundle(n uint64) (leaves []Hash, offsets []int64) {
 	return nil, nil
 }
 
-// readOne reads the entry whose record spans offsets[0] to offsets[1] of its edge file. The entry
-// may since have moved to a bundle, whose records have no trailing hashes.
-func (s *Store) readOne(v *view, index uint64, want Hash, offsets []int64) ([]byte, error) {
+// readEntryAtOffsets reads the entry whose record spans offsets[0] to offsets[1] of its edge file.
+// The entry may since have moved to a bundle, whose records have no trailing hashes.
+func (s *Store) readEntryAtOffsets(v *view, index uint64, want Hash, offsets []int64) ([]byte, error) {
 	start, end := offsets[0], offsets[1]
 	if index/tileWidth == fullTileCount(v.edge.size, 0) {
 		b := make([]byte, end-start)
 		if _, err := v.file.ReadAt(b, start); err == nil {
-			if entry := entryInRecord(b, want, true); entry != nil {
+			if entry := extractVerifiedEntry(b, want, true); entry != nil {
 				return entry, nil
 			}
 		}
@@ -68,18 +68,18 @@ func (s *Store) readOne(v *view, index uint64, want Hash, offsets []int64) ([]by
 	}
 	b := make([]byte, end-start)
 	if _, err := f.ReadAt(b, start); err != nil {
-		return nil, readError(name, index, err)
+		return nil, wrapReadError(name, index, err)
 	}
-	entry := entryInRecord(b, want, records)
+	entry := extractVerifiedEntry(b, want, records)
 	if entry == nil {
 		return nil, corruptionError(name, "entry %d does not have the leaf hash of the tree", index)
 	}
 	return entry, nil
 }
 
-// entryInRecord returns the entry in a record of an edge file, or in its part of a bundle. It
-// returns nil unless the entry has the leaf hash want.
-func entryInRecord(b []byte, want Hash, record bool) []byte {
+// extractVerifiedEntry extracts the entry from b, a length-prefixed entry that is followed by its
+// leaf hash if record is set. It returns nil unless the entry has the leaf hash want.
+func extractVerifiedEntry(b []byte, want Hash, record bool) []byte {
 	entry, leaf := b[2:], want
 	if record {
 		entry, leaf = b[2:len(b)-sha256.Size], Hash(b[len(b)-sha256.Size:])
@@ -120,10 +120,10 @@ func (s *Store) Entries(from, to uint64) iter.Seq2[[]byte, error] {
 	}
 }
 
-// errStop ends a scan without an error.
+// errStop is returned by a callback to end a scan early. It is not reported as an error.
 var errStop = errors.New("stop")
 
-// scanBundle calls fn with the entries lo..hi-1 of bundle n, after a check against the tree of v.
+// scanBundle calls fn with the entries lo..hi-1 of bundle n, after verifying each against the tree.
 // If hi is the end of a full bundle, the file must end there.
 func (s *Store) scanBundle(v *view, n uint64, lo, hi int, fn func(index uint64, entry []byte) error) error {
 	want, err := s.loadTile(v, 0, n)
@@ -150,13 +150,13 @@ func (s *Store) scanBundle(v *view, n uint64, lo, hi int, fn func(index uint64, 
 		index := n*tileWidth + uint64(i)
 		if i < lo {
 			if err := r.skip(); err != nil {
-				return readError(name, index, err)
+				return wrapReadError(name, index, err)
 			}
 			continue
 		}
 		entry, leaf, err := r.next()
 		if err != nil {
-			return readError(name, index, err)
+			return wrapReadError(name, index, err)
 		}
 		if got := LeafHash(entry); got != want[i] || records && leaf != got {
 			return corruptionError(name, "entry %d does not have the leaf hash of the tree", index)
@@ -169,42 +169,42 @@ func (s *Store) scanBundle(v *view, n uint64, lo, hi int, fn func(index uint64, 
 		return nil
 	}
 	if end, err := r.atEnd(); err != nil {
-		return readError(name, n*tileWidth+tileWidth, err)
+		return wrapReadError(name, n*tileWidth+tileWidth, err)
 	} else if !end {
 		return corruptionError(name, "bytes after the last entry of the bundle")
 	}
 	return nil
 }
 
-// openBundle opens the file with the entries of bundle n: the edge file if the bundle was growing
-// in v and is not complete yet.
+// openBundle opens the file that holds the entries of bundle n: the edge file if the bundle is
+// still unfinished, and otherwise the bundle file.
 func (s *Store) openBundle(v *view, n uint64) (f *os.File, name string, records bool, err error) {
 	if n == fullTileCount(v.edge.size, 0) {
-		f, err = os.Open(s.path(edgePath(n)))
+		f, err = os.Open(s.fullPath(edgeFilePath(n)))
 		if !errors.Is(err, os.ErrNotExist) {
-			return f, edgePath(n), true, err
+			return f, edgeFilePath(n), true, err
 		}
 	}
 	name = tilePath(entriesLevel, n, tileWidth)
-	f, err = os.Open(s.path(name))
+	f, err = os.Open(s.fullPath(name))
 	if errors.Is(err, os.ErrNotExist) {
 		err = corruptionError(name, "missing")
 	}
 	return f, name, false, err
 }
 
-// readError adds the file and index to an error of a bundleReader. A premature end means
+// wrapReadError adds the file and index to an error of a bundleReader. A premature end means
 // corruption; any other error comes from the disk.
-func readError(name string, index uint64, err error) error {
+func wrapReadError(name string, index uint64, err error) error {
 	if err == io.EOF || err == io.ErrUnexpectedEOF {
 		return corruptionError(name, "ends before or within entry %d", index)
 	}
 	return fmt.Errorf("read entry %d from %s: %w", index, name, err)
 }
 
-// loadTile returns the hashes of a tile of the tree of v: a partial tile from memory, a full one
-// from disk. It checks a full tile against its parent, and the parent first, so that an error names
-// the damaged tile.
+// loadTile returns the hashes of a tile: a partial tile from memory, a full one from disk. It
+// verifies a full tile against its parent, starting from the root, so that an error names the tile
+// that is really damaged.
 func (s *Store) loadTile(v *view, level int, n uint64) ([]Hash, error) {
 	if n >= fullTileCount(v.edge.size, level) {
 		if n > fullTileCount(v.edge.size, level) {
@@ -229,7 +229,7 @@ func (s *Store) loadTile(v *view, level int, n uint64) ([]Hash, error) {
 // readTile reads a full tile without a check.
 func (s *Store) readTile(level int, n uint64) ([]Hash, error) {
 	name := tilePath(level, n, tileWidth)
-	f, err := os.Open(s.path(name))
+	f, err := os.Open(s.fullPath(name))
 	if errors.Is(err, os.ErrNotExist) {
 		return nil, corruptionError(name, "missing")
 	}
@@ -253,7 +253,8 @@ func readHashes(f io.Reader, name string, n int) ([]Hash, error) {
 	return parseHashes(b), nil
 }
 
-// hashReader gives sumdb/tlog the nodes of the tree of v. It reads each tile once.
+// hashReader returns a reader of the tree's nodes for package sumdb/tlog. It reads each tile only
+// once.
 func (s *Store) hashReader(v *view) sumdb.HashReader {
 	type key struct {
 		level int
@@ -302,7 +303,7 @@ func (s *Store) Inclusion(index, size uint64) ([]Hash, error) {
 		return nil, fmt.Errorf("inclusion of entry %d in size %d: the log has %d entries", index, size, v.edge.size)
 	}
 	p, err := sumdb.ProveRecord(int64(size), int64(index), s.hashReader(v))
-	return plainHashes(p), err
+	return convertSumdbHashes(p), err
 }
 
 // Consistency returns the proof that the tree of newSize extends the tree of oldSize (RFC 9162
@@ -316,10 +317,10 @@ func (s *Store) Consistency(oldSize, newSize uint64) ([]Hash, error) {
 		return nil, nil
 	}
 	p, err := sumdb.ProveTree(int64(newSize), int64(oldSize), s.hashReader(v))
-	return plainHashes(p), err
+	return convertSumdbHashes(p), err
 }
 
-func plainHashes(p []sumdb.Hash) []Hash {
+func convertSumdbHashes(p []sumdb.Hash) []Hash {
 	if len(p) == 0 {
 		return nil
 	}
@@ -330,7 +331,7 @@ func plainHashes(p []sumdb.Hash) []Hash {
 	return out
 }
 
-// readFrontier reads the Frontier of the tree of v.
+// readFrontier rebuilds the tree's Frontier from its hash tiles.
 func (s *Store) readFrontier(v *view) (Frontier, error) {
 	size := v.edge.size
 	if size == 0 {
@@ -348,12 +349,12 @@ func (s *Store) readFrontier(v *view) (Frontier, error) {
 	if err != nil {
 		return Frontier{}, err
 	}
-	return Frontier{Size: size, Nodes: plainHashes(nodes)}, nil
+	return Frontier{Size: size, Nodes: convertSumdbHashes(nodes)}, nil
 }
 
-// readEdgeAt reads the edge of the tree of v at an earlier size.
-func (s *Store) readEdgeAt(v *view, size uint64) (edge, error) {
-	e := edge{size: size}
+// readEdgeAt reads the partial tiles that the tree had at an earlier size.
+func (s *Store) readEdgeAt(v *view, size uint64) (treeEdge, error) {
+	e := treeEdge{size: size}
 	for level := range e.tiles {
 		w := partialTileWidth(size, level)
 		if w == 0 {
@@ -361,7 +362,7 @@ func (s *Store) readEdgeAt(v *view, size uint64) (edge, error) {
 		}
 		hashes, err := s.loadTile(v, level, fullTileCount(size, level))
 		if err != nil {
-			return edge{}, err
+			return treeEdge{}, err
 		}
 		e.tiles[level] = append(make([]Hash, 0, tileWidth), hashes[:w]...)
 	}

@@ -16,19 +16,19 @@ import (
 // entries of the growing bundle. Damage there is ErrCorrupt and names the file. Entries above the
 // mark may be damaged after a crash: Open checks all of them, and cuts the log back to the first
 // damage. Use Scrub to check the rest of the log. Afterwards the whole log is durable.
-func Open(dir string) (*Store, error) { return open(dir, nil) }
+func Open(dir string) (*Store, error) { return openWithHook(dir, nil) }
 
-// errLocked is the error of a second process on one log.
+// errLocked means that another process has the log open.
 var errLocked = errors.New("another process uses this log, stop it first")
 
-func open(dir string, hook func(op, path string) error) (_ *Store, err error) {
+func openWithHook(dir string, hook func(op, path string) error) (_ *Store, err error) {
 	s := &Store{dir: dir, hook: hook}
 	for _, d := range []string{edgeDir, tileDir} {
-		if err := os.MkdirAll(s.path(d), 0o750); err != nil {
+		if err := os.MkdirAll(s.fullPath(d), 0o750); err != nil {
 			return nil, fmt.Errorf("open log: %w", err)
 		}
 	}
-	if s.lock, err = lockDir(s.path(edgeDir)); err != nil {
+	if s.lock, err = lockDir(s.fullPath(edgeDir)); err != nil {
 		return nil, fmt.Errorf("open log in %s: %w", dir, err)
 	}
 	defer func() {
@@ -36,11 +36,11 @@ func open(dir string, hook func(op, path string) error) (_ *Store, err error) {
 			err = errors.Join(fmt.Errorf("open log in %s: %w", dir, err), s.Close())
 		}
 	}()
-	mark, err := s.readMark()
+	mark, err := s.readDurableMark()
 	if err != nil {
 		return nil, err
 	}
-	if err := s.checkMark(mark); err != nil {
+	if err := s.verifyMarkTiles(mark); err != nil {
 		return nil, err
 	}
 	s.mark, s.promised = mark.size, mark.size
@@ -70,17 +70,18 @@ func (s *Store) finishRecovery() error {
 	}
 	// An earlier process may have ended before it could sync its changes: new directories, a
 	// shorter edge file, removed edge files.
-	for _, p := range []string{edgePath(fullTileCount(s.next.edge.size, 0)), edgeDir, ".", ".."} {
+	for _, p := range []string{edgeFilePath(fullTileCount(s.next.edge.size, 0)), edgeDir, ".", ".."} {
 		if err := s.syncPath(p); err != nil {
 			return err
 		}
 	}
-	return s.removeEdges(func(n uint64) bool { return n < fullTileCount(s.mark, 0) })
+	return s.removeEdgeFiles(func(n uint64) bool { return n < fullTileCount(s.mark, 0) })
 }
 
-// readMark reads the mark file, which records the durable size. For a new log it creates one.
-func (s *Store) readMark() (*edge, error) {
-	f, err := os.Open(s.path(markPath))
+// readDurableMark reads the mark file, which records the durable size. For a new log it creates
+// one.
+func (s *Store) readDurableMark() (*treeEdge, error) {
+	f, err := os.Open(s.fullPath(markPath))
 	if errors.Is(err, os.ErrNotExist) {
 		return s.initSyncMark()
 	}
@@ -95,9 +96,9 @@ func (s *Store) readMark() (*edge, error) {
 	return parseMark(b)
 }
 
-func (s *Store) initSyncMark() (*edge, error) {
+func (s *Store) initSyncMark() (*treeEdge, error) {
 	for _, d := range []string{edgeDir, tileDir} {
-		list, err := os.ReadDir(s.path(d))
+		list, err := os.ReadDir(s.fullPath(d))
 		if err != nil {
 			return nil, err
 		}
@@ -107,19 +108,20 @@ func (s *Store) initSyncMark() (*edge, error) {
 			}
 		}
 	}
-	e := &edge{}
-	return e, s.writeMark(e)
+	e := &treeEdge{}
+	return e, s.writeDurableMark(e)
 }
 
-func (s *Store) writeMark(e *edge) error {
+func (s *Store) writeDurableMark(e *treeEdge) error {
 	return s.writeFileAtomically(markPath, edgeDir+"/mark.tmp", true, func(w io.Writer) error {
 		_, err := w.Write(encodeMark(e))
 		return err
 	})
 }
 
-// checkMark checks the tiles under the partial tiles of the mark.
-func (s *Store) checkMark(mark *edge) error {
+// verifyMarkTiles verifies each hash in the mark file's partial tiles against the full tile one
+// level below.
+func (s *Store) verifyMarkTiles(mark *treeEdge) error {
 	for level := 1; level < maxLevels; level++ {
 		first := fullTileCount(mark.size, level) * tileWidth
 		for i, want := range mark.tiles[level] {
@@ -136,9 +138,9 @@ func (s *Store) checkMark(mark *edge) error {
 	return nil
 }
 
-// rollForward starts at the last full bundle below the mark, and adds each further bundle and the
-// edge file up to the first damage.
-func (s *Store) rollForward(mark *edge) error {
+// rollForward rebuilds the tree at startup. It starts with the full bundles that the mark file
+// guarantees, and adds each further bundle and the edge file up to the first damaged entry.
+func (s *Store) rollForward(mark *treeEdge) error {
 	promised := mark.tiles[0]
 	s.next.edge = *mark
 	s.next.edge.size -= uint64(len(promised))
@@ -150,7 +152,7 @@ func (s *Store) rollForward(mark *edge) error {
 			return whole // The disk failed, which is not damage that recovery can cut off.
 		}
 		if whole != nil {
-			done, err := s.replayEdge(n, promised, whole)
+			done, err := s.replayEdgeFile(n, promised, whole)
 			if done || err != nil {
 				return err
 			}
@@ -169,7 +171,7 @@ func (s *Store) readFullBundle(n uint64, promised []Hash) ([]Hash, error) {
 		return nil, err
 	}
 	name := tilePath(entriesLevel, n, tileWidth)
-	f, err := os.Open(s.path(name))
+	f, err := os.Open(s.fullPath(name))
 	if errors.Is(err, os.ErrNotExist) {
 		err = corruptionError(name, "missing")
 	}
@@ -181,7 +183,7 @@ func (s *Store) readFullBundle(n uint64, promised []Hash) ([]Hash, error) {
 	for i := range tileWidth {
 		entry, _, err := r.next()
 		if err != nil {
-			return nil, readError(name, n*tileWidth+uint64(i), err)
+			return nil, wrapReadError(name, n*tileWidth+uint64(i), err)
 		}
 		if LeafHash(entry) != tile[i] || i < len(promised) && promised[i] != tile[i] {
 			return nil, corruptionError(name, "entry %d does not have the leaf hash of the tree", n*tileWidth+uint64(i))
@@ -193,8 +195,8 @@ func (s *Store) readFullBundle(n uint64, promised []Hash) ([]Hash, error) {
 	return tile, nil
 }
 
-// replayLeaves adds leaves and writes the tiles that become full. With bundled, the bundle and its
-// tile of level 0 exist already.
+// replayLeaves adds leaves to the tree and writes the tiles that become full. If bundled is set,
+// the entry bundle and its level 0 tile are already on disk.
 func (s *Store) replayLeaves(leaves []Hash, bundled bool) error {
 	for _, leaf := range leaves {
 		err := s.next.edge.appendLeaf(leaf, func(level int, n uint64, hashes []Hash) error {
@@ -210,13 +212,14 @@ func (s *Store) replayLeaves(leaves []Hash, bundled bool) error {
 	return nil
 }
 
-// replayEdge replays the entries of edge file n. It returns true if that is the growing bundle, and
-// false if it was full and became a bundle. unbundled is the error of readFullBundle for n.
-func (s *Store) replayEdge(n uint64, promised []Hash, unbundled error) (bool, error) {
-	f, err := os.OpenFile(s.path(edgePath(n)), os.O_RDWR, 0)
+// replayEdgeFile adds the entries of edge file n to the tree. It returns true if the log ends
+// there, and false if the file was full and has become a bundle. unbundled is the reason why bundle
+// n itself could not be read.
+func (s *Store) replayEdgeFile(n uint64, promised []Hash, unbundled error) (bool, error) {
+	f, err := os.OpenFile(s.fullPath(edgeFilePath(n)), os.O_RDWR, 0)
 	if errors.Is(err, os.ErrNotExist) {
 		if len(promised) > 0 {
-			return true, corruptionError(edgePath(n), "missing, with %d entries that were made durable (%v)",
+			return true, corruptionError(edgeFilePath(n), "missing, with %d entries that were made durable (%v)",
 				len(promised), unbundled)
 		}
 		return true, s.createEdgeFile(n)
@@ -225,17 +228,18 @@ func (s *Store) replayEdge(n uint64, promised []Hash, unbundled error) (bool, er
 		return true, err
 	}
 	s.file, s.held = f, nil
-	leaves, offsets, err := scanEdge(f)
+	leaves, offsets, err := scanEdgeFile(f)
 	if err != nil {
-		return true, fmt.Errorf("read %s: %w", edgePath(n), err)
+		return true, fmt.Errorf("read %s: %w", edgeFilePath(n), err)
 	}
 	for i, want := range promised {
 		if i >= len(leaves) || leaves[i] != want {
-			return true, corruptionError(edgePath(n), "entry %d, which was made durable, is damaged", n*tileWidth+uint64(i))
+			return true, corruptionError(edgeFilePath(n), "entry %d, which was made durable, is damaged",
+				n*tileWidth+uint64(i))
 		}
 	}
 	s.next.offsets = offsets
-	if err := s.truncateEdge(n, offsets[len(offsets)-1]); err != nil {
+	if err := s.truncateEdgeFile(n, offsets[len(offsets)-1]); err != nil {
 		return true, err
 	}
 	if err := s.replayLeaves(leaves, false); err != nil || len(leaves) < tileWidth {
@@ -245,14 +249,14 @@ func (s *Store) replayEdge(n uint64, promised []Hash, unbundled error) (bool, er
 	return false, f.Close()
 }
 
-// truncateEdge shortens the growing edge file to size bytes, and syncs it. Without the sync an old
-// record could return after a new one when the power fails.
-func (s *Store) truncateEdge(n uint64, size int64) error {
+// truncateEdgeFile shortens the growing edge file to size bytes, and syncs it. Without the sync an
+// old record could return after a new one when the power fails.
+func (s *Store) truncateEdgeFile(n uint64, size int64) error {
 	info, err := s.file.Stat()
 	if err != nil || info.Size() == size {
 		return err
 	}
-	if err := s.callHook("truncate", edgePath(n)); err != nil {
+	if err := s.callHook("truncate", edgeFilePath(n)); err != nil {
 		return err
 	}
 	if err := s.file.Truncate(size); err != nil {
@@ -261,9 +265,9 @@ func (s *Store) truncateEdge(n uint64, size int64) error {
 	return s.file.Sync()
 }
 
-// scanEdge reads the whole records of an edge file, at most one bundle. It stops without an error
-// at the first torn or damaged record.
-func scanEdge(r io.Reader) (leaves []Hash, offsets []int64, err error) {
+// scanEdgeFile reads the whole records of an edge file, at most one bundle. It stops without an
+// error at the first torn or damaged record.
+func scanEdgeFile(r io.Reader) (leaves []Hash, offsets []int64, err error) {
 	offsets = append(make([]int64, 0, tileWidth+1), 0)
 	b := newBundleReader(r, true)
 	for len(leaves) < tileWidth {
@@ -292,7 +296,7 @@ func (s *Store) removeFilesBeyondEnd(size uint64) error {
 		if !ok || width != tileWidth || n < fullTileCount(size, max(level, 0)) {
 			return nil
 		}
-		if err := s.remove(p); err != nil {
+		if err := s.removeFile(p); err != nil {
 			return err
 		}
 		return s.syncPath(path.Dir(p))
@@ -300,5 +304,5 @@ func (s *Store) removeFilesBeyondEnd(size uint64) error {
 	if err != nil {
 		return err
 	}
-	return s.removeEdges(func(n uint64) bool { return n > fullTileCount(size, 0) })
+	return s.removeEdgeFiles(func(n uint64) bool { return n > fullTileCount(size, 0) })
 }

@@ -17,8 +17,8 @@ import (
 // writes.
 const maxWrite = 1 << 20
 
-// maxHeld limits the entries of the growing bundle in memory, in bytes. A larger bundle is built
-// from the edge file.
+// maxHeld limits how many bytes of the unfinished bundle are kept in memory. A larger bundle is
+// built by rereading the edge file.
 const maxHeld = 2 << 20
 
 // maxBundles is the number of recent complete bundles whose offsets are cached. Tenders, receipts
@@ -51,9 +51,10 @@ type Store struct {
 	mark uint64     // log size recorded in the file edge/mark; guarded by smu
 
 	wmu  sync.Mutex // guards the fields below
-	next view       // the state that is published as view after each change
+	next view       // the writer's copy of the state, published to readers after each change
 	file *os.File   // file for the entries of the unfinished bundle
-	// entries below this index must survive a crash; equal to mark, or larger while a Sync runs
+	// promised is the number of entries that must survive a crash. It equals mark, except while a
+	// Sync is making more entries durable.
 	promised uint64
 	// held is the content of the growing bundle so far, or nil if only the edge file has all of it.
 	held   []byte
@@ -63,10 +64,10 @@ type Store struct {
 	failed error  // first error that left the files in an unknown state, or ErrClosed
 }
 
-// view is one consistent state of the log. Its slices only grow beyond its own length, so readers
-// need no lock.
+// view is a consistent snapshot of the log. The writer only appends beyond the ends of its slices,
+// so readers need no lock.
 type view struct {
-	edge     edge
+	edge     treeEdge
 	frontier Frontier
 	offsets  []int64 // start of each record of the edge file, and the end of the last
 	// bundles holds the most recent bundles completed since the log was opened or truncated.
@@ -111,7 +112,7 @@ func (s *Store) Append(entries ...[]byte) error {
 	for len(entries) > 0 {
 		n, err := s.appendChunk(entries)
 		if err != nil {
-			return s.fail(fmt.Errorf("append to log: %w", err))
+			return s.recordFatalError(fmt.Errorf("append to log: %w", err))
 		}
 		entries = entries[n:]
 	}
@@ -136,7 +137,7 @@ func (s *Store) appendChunk(entries [][]byte) (int, error) {
 	}
 	s.buf, s.leaves = buf, leaves
 	n := fullTileCount(s.next.edge.size, 0)
-	if err := s.callHook("write", edgePath(n)); err != nil {
+	if err := s.callHook("write", edgeFilePath(n)); err != nil {
 		return 0, err
 	}
 	if _, err := s.file.WriteAt(buf, start); err != nil {
@@ -159,14 +160,15 @@ func (s *Store) appendChunk(entries [][]byte) (int, error) {
 	if len(leaves) == room && n*tileWidth >= s.promised {
 		// No entry of the old edge file was ever synced, so it can be removed before its bundle is
 		// durable. Readers find the bundle through the new view.
-		if err := s.remove(edgePath(n)); err != nil {
+		if err := s.removeFile(edgeFilePath(n)); err != nil {
 			return 0, err
 		}
 	}
 	return len(leaves), nil
 }
 
-// castagnoli is the polynomial of held's checksum: processors have an instruction for it.
+// castagnoli is the CRC table for the bundle that is kept in memory. Processors compute this
+// polynomial in hardware.
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 // cacheEntries keeps entries in memory for their bundle, so that the edge file need not be read
@@ -193,12 +195,12 @@ func (s *Store) publishView() {
 	s.view.Store(&v)
 }
 
-// createEdgeFile creates the empty edge file of bundle n. This bundle grows from now on.
+// createEdgeFile creates the empty edge file for bundle n, to which new entries are then appended.
 func (s *Store) createEdgeFile(n uint64) error {
-	if err := s.callHook("create", edgePath(n)); err != nil {
+	if err := s.callHook("create", edgeFilePath(n)); err != nil {
 		return err
 	}
-	f, err := os.OpenFile(s.path(edgePath(n)), os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o640)
+	f, err := os.OpenFile(s.fullPath(edgeFilePath(n)), os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o640)
 	if err != nil {
 		return err
 	}
@@ -236,29 +238,31 @@ func (s *Store) writeTile(level int, n uint64, hashes []Hash) error {
 // first.
 func (s *Store) writeBundle(n uint64) error {
 	if s.held != nil && crc32.Checksum(s.held, castagnoli) == s.sum {
-		return s.writeFileAtomically(tilePath(entriesLevel, n, tileWidth), edgeDir+"/tile.tmp", false, func(w io.Writer) error {
-			_, err := w.Write(s.held)
-			return err
-		})
+		return s.writeFileAtomically(tilePath(entriesLevel, n, tileWidth), edgeDir+"/tile.tmp", false,
+			func(w io.Writer) error {
+				_, err := w.Write(s.held)
+				return err
+			})
 	}
-	in, err := os.Open(s.path(edgePath(n)))
+	in, err := os.Open(s.fullPath(edgeFilePath(n)))
 	if err != nil {
 		return err
 	}
 	defer in.Close()
-	return s.writeFileAtomically(tilePath(entriesLevel, n, tileWidth), edgeDir+"/tile.tmp", false, func(w io.Writer) error {
-		r := newBundleReader(in, true)
-		for i := range tileWidth {
-			entry, leaf, err := r.next()
-			if err != nil || LeafHash(entry) != leaf {
-				return corruptionError(edgePath(n), "record %d is damaged", i)
+	return s.writeFileAtomically(tilePath(entriesLevel, n, tileWidth), edgeDir+"/tile.tmp", false,
+		func(w io.Writer) error {
+			r := newBundleReader(in, true)
+			for i := range tileWidth {
+				entry, leaf, err := r.next()
+				if err != nil || LeafHash(entry) != leaf {
+					return corruptionError(edgeFilePath(n), "record %d is damaged", i)
+				}
+				if _, err := w.Write(appendEntry(nil, entry)); err != nil {
+					return err
+				}
 			}
-			if _, err := w.Write(appendEntry(nil, entry)); err != nil {
-				return err
-			}
-		}
-		return nil
-	})
+			return nil
+		})
 }
 
 // writeFileAtomically writes a file under a temporary name and renames it, so the file is whole or
@@ -267,7 +271,7 @@ func (s *Store) writeFileAtomically(path, tmp string, durable bool, write func(i
 	if err := s.callHook("write", path); err != nil {
 		return err
 	}
-	f, err := os.OpenFile(s.path(tmp), os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o640)
+	f, err := os.OpenFile(s.fullPath(tmp), os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o640)
 	if err != nil {
 		return err
 	}
@@ -282,13 +286,13 @@ func (s *Store) writeFileAtomically(path, tmp string, durable bool, write func(i
 	if err = errors.Join(err, f.Close()); err != nil {
 		return err
 	}
-	if err := os.MkdirAll(filepath.Dir(s.path(path)), 0o750); err != nil {
+	if err := os.MkdirAll(filepath.Dir(s.fullPath(path)), 0o750); err != nil {
 		return err
 	}
 	if err := s.callHook("rename", path); err != nil {
 		return err
 	}
-	if err := os.Rename(s.path(tmp), s.path(path)); err != nil {
+	if err := os.Rename(s.fullPath(tmp), s.fullPath(path)); err != nil {
 		return err
 	}
 	if durable {
@@ -297,12 +301,12 @@ func (s *Store) writeFileAtomically(path, tmp string, durable bool, write func(i
 	return nil
 }
 
-// remove deletes a file, if it exists.
-func (s *Store) remove(path string) error {
+// removeFile deletes a file, if it exists.
+func (s *Store) removeFile(path string) error {
 	if err := s.callHook("remove", path); err != nil {
 		return err
 	}
-	if err := os.Remove(s.path(path)); err != nil && !errors.Is(err, os.ErrNotExist) {
+	if err := os.Remove(s.fullPath(path)); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
 	return nil
@@ -315,10 +319,10 @@ func (s *Store) callHook(op, path string) error {
 	return s.hook(op, path)
 }
 
-func (s *Store) path(rel string) string { return filepath.Join(s.dir, filepath.FromSlash(rel)) }
+func (s *Store) fullPath(rel string) string { return filepath.Join(s.dir, filepath.FromSlash(rel)) }
 
-// fail stores the first error that ends the use of this Store. The caller holds wmu.
-func (s *Store) fail(err error) error {
+// recordFatalError stores the first error that ends the use of this Store. The caller holds wmu.
+func (s *Store) recordFatalError(err error) error {
 	if s.failed == nil {
 		s.failed = fmt.Errorf("%w (stop the process; the log is checked when it is opened again)", err)
 	}

@@ -259,7 +259,7 @@ func TestTornEdge(t *testing.T) {
 	closeStore(t, s)
 	files := snapshot(t, dir)
 	whole := files["edge/1"]
-	_, offsets, err := scanEdge(bytes.NewReader(whole))
+	_, offsets, err := scanEdgeFile(bytes.NewReader(whole))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -492,7 +492,7 @@ func TestBundlesOfMemoryAndOfTheEdgeAreTheSame(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			got, err := os.ReadFile(s.path(tilePath(entriesLevel, 0, tileWidth)))
+			got, err := os.ReadFile(s.fullPath(tilePath(entriesLevel, 0, tileWidth)))
 			if err != nil || !bytes.Equal(got, want) {
 				t.Errorf("%s entries, %s: a bundle of %d bytes, want %d; %v", name, how, len(got), len(want), err)
 			}

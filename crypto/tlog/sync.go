@@ -28,17 +28,18 @@ func (s *Store) Sync() error {
 	if err = s.syncUpTo(v); err == nil {
 		s.mark = v.edge.size
 		// The bundles are durable now, so their edge files are no longer needed.
-		err = s.removeEdges(func(n uint64) bool { return n < fullTileCount(s.mark, 0) })
+		err = s.removeEdgeFiles(func(n uint64) bool { return n < fullTileCount(s.mark, 0) })
 	}
 	if err == nil {
 		return nil
 	}
 	s.wmu.Lock()
 	defer s.wmu.Unlock()
-	return s.fail(fmt.Errorf("sync log: %w", err))
+	return s.recordFatalError(fmt.Errorf("sync log: %w", err))
 }
 
-// syncUpTo syncs the files written between the mark and v, then moves the mark.
+// syncUpTo syncs the files written since the last sync, and then records the size of v as durable
+// in the mark file.
 func (s *Store) syncUpTo(v *view) error {
 	if err := s.syncTiles(entriesLevel, s.mark, v.edge.size); err != nil {
 		return err
@@ -48,15 +49,16 @@ func (s *Store) syncUpTo(v *view) error {
 			return err
 		}
 	}
-	// An edge file without entries may be complete and removed by now.
-	err := s.syncPath(edgePath(fullTileCount(v.edge.size, 0)))
+	// If the edge file had no entries in v, a concurrent Append may have filled and removed it
+	// since.
+	err := s.syncPath(edgeFilePath(fullTileCount(v.edge.size, 0)))
 	if err != nil && (!errors.Is(err, os.ErrNotExist) || partialTileWidth(v.edge.size, 0) > 0) {
 		return err
 	}
 	if err := s.syncPath(edgeDir); err != nil {
 		return err
 	}
-	return s.writeMark(&v.edge)
+	return s.writeDurableMark(&v.edge)
 }
 
 // syncTiles syncs the new full tiles of a level for a log that grew, and all directories above
@@ -94,22 +96,22 @@ func (s *Store) syncPath(p string) error {
 	if err := s.callHook("sync", p); err != nil {
 		return err
 	}
-	return keys.SyncPath(s.path(p))
+	return keys.SyncPath(s.fullPath(p))
 }
 
-// removeEdges removes the edge files of the chosen bundles.
-func (s *Store) removeEdges(chosen func(n uint64) bool) error {
-	list, err := os.ReadDir(s.path(edgeDir))
+// removeEdgeFiles removes the edge file of each bundle for which chosen returns true.
+func (s *Store) removeEdgeFiles(chosen func(n uint64) bool) error {
+	list, err := os.ReadDir(s.fullPath(edgeDir))
 	if err != nil {
 		return err
 	}
 	removed := false
 	for _, e := range list {
 		n, err := strconv.ParseUint(e.Name(), 10, 64)
-		if err != nil || edgePath(n) != path.Join(edgeDir, e.Name()) || !chosen(n) {
+		if err != nil || edgeFilePath(n) != path.Join(edgeDir, e.Name()) || !chosen(n) {
 			continue
 		}
-		if err := s.remove(edgePath(n)); err != nil {
+		if err := s.removeFile(edgeFilePath(n)); err != nil {
 			return err
 		}
 		removed = true
@@ -148,15 +150,15 @@ func (s *Store) Truncate(size uint64) error {
 	if err != nil {
 		return fmt.Errorf("truncate log to %d: %w", size, err)
 	}
-	if err := s.truncate(v, e); err != nil {
-		return s.fail(fmt.Errorf("truncate log to %d: %w", size, err))
+	if err := s.truncateFiles(v, e); err != nil {
+		return s.recordFatalError(fmt.Errorf("truncate log to %d: %w", size, err))
 	}
 	return nil
 }
 
-func (s *Store) truncate(v *view, e edge) error {
+func (s *Store) truncateFiles(v *view, e treeEdge) error {
 	if e.size < s.mark {
-		if err := s.writeMark(&e); err != nil {
+		if err := s.writeDurableMark(&e); err != nil {
 			return err
 		}
 		s.mark = e.size
@@ -166,10 +168,10 @@ func (s *Store) truncate(v *view, e edge) error {
 	offsets := append(make([]int64, 0, tileWidth+1), 0)
 	if n == fullTileCount(v.edge.size, 0) {
 		offsets = append(offsets, v.offsets[1:w+1]...)
-		if err := s.truncateEdge(n, offsets[w]); err != nil {
+		if err := s.truncateEdgeFile(n, offsets[w]); err != nil {
 			return err
 		}
-		if err := s.syncPath(edgePath(n)); err != nil {
+		if err := s.syncPath(edgeFilePath(n)); err != nil {
 			return err
 		}
 	} else if err := s.writeEdgeFromBundle(v, n, w, &offsets); err != nil {
@@ -185,10 +187,10 @@ func (s *Store) truncate(v *view, e edge) error {
 	return s.removeFilesBeyondEnd(e.size)
 }
 
-// writeEdgeFromBundle writes the edge file n with the first w entries of bundle n. This bundle
-// grows from now on.
+// writeEdgeFromBundle turns the first w entries of the full bundle n back into an edge file, to
+// which new entries are then appended.
 func (s *Store) writeEdgeFromBundle(v *view, n uint64, w int, offsets *[]int64) error {
-	err := s.writeFileAtomically(edgePath(n), edgeDir+"/edge.tmp", true, func(out io.Writer) error {
+	err := s.writeFileAtomically(edgeFilePath(n), edgeDir+"/edge.tmp", true, func(out io.Writer) error {
 		return s.scanBundle(v, n, 0, w, func(_ uint64, entry []byte) error {
 			*offsets = append(*offsets, (*offsets)[len(*offsets)-1]+recordSize(entry))
 			_, err := out.Write(appendRecord(nil, entry, LeafHash(entry)))
@@ -198,7 +200,7 @@ func (s *Store) writeEdgeFromBundle(v *view, n uint64, w int, offsets *[]int64) 
 	if err != nil {
 		return err
 	}
-	f, err := os.OpenFile(s.path(edgePath(n)), os.O_RDWR, 0)
+	f, err := os.OpenFile(s.fullPath(edgeFilePath(n)), os.O_RDWR, 0)
 	if err != nil {
 		return err
 	}

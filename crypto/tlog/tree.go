@@ -31,8 +31,8 @@ const (
 	// overflow.
 	MaxSize = 1 << 50
 
-	// MaxEntry is the longest entry in bytes. C2SP tlog-tiles gives the length
-	// of an entry in a bundle two bytes.
+	// MaxEntry is the longest entry in bytes. C2SP tlog-tiles stores an entry's length in two
+	// bytes.
 	MaxEntry = 1<<16 - 1
 
 	// MaxPath is the longest honest proof: one hash for each level of the
@@ -148,7 +148,7 @@ func RootFromInclusion(size, index uint64, leaf Hash, path []Hash) (Hash, error)
 	if size >= MaxSize || index >= size {
 		return Hash{}, fmt.Errorf("%w: index %d in a tree of size %d", ErrProof, index, size)
 	}
-	if want := inclusionLen(size, index); len(path) != want {
+	if want := inclusionPathLength(size, index); len(path) != want {
 		return Hash{}, fmt.Errorf("%w: inclusion path of %d hashes for index %d in size %d, want %d",
 			ErrProof, len(path), index, size, want)
 	}
@@ -169,9 +169,9 @@ func RootFromInclusion(size, index uint64, leaf Hash, path []Hash) (Hash, error)
 	return r, nil
 }
 
-// inclusionLen returns the length of an inclusion path: one sibling for each level below the point
-// where the paths of the leaf and the last leaf part, and one for each right turn above it.
-func inclusionLen(size, index uint64) int {
+// inclusionPathLength returns the length of an inclusion path: one sibling for each level below the
+// point where the paths of the leaf and the last leaf part, and one for each right turn above it.
+func inclusionPathLength(size, index uint64) int {
 	inner := bits.Len64(index ^ (size - 1))
 	return inner + bits.OnesCount64(index>>inner)
 }
@@ -260,8 +260,8 @@ func ConsistencyRanges(oldSize, newSize uint64) (list [][2]uint64) {
 	if oldSize == 0 || oldSize >= newSize {
 		return nil
 	}
-	// SUBPROOF descends from the root to the end of the older tree and collects the siblings. The
-	// path lists them from below.
+	// As SUBPROOF in RFC 9162 does, descend from the root to the end of the older tree and collect
+	// the siblings. The proof lists them bottom up.
 	from, to := uint64(0), newSize
 	for oldSize != to {
 		middle := from + 1<<(bits.Len64(to-from-1)-1)

@@ -128,7 +128,7 @@ func TestFrontierAgainstSecondImplementation(t *testing.T) {
 func TestEdgeRoot(t *testing.T) {
 	t.Parallel()
 	ref := newReference(t, 70000)
-	var e edge
+	var e treeEdge
 	for size := range 70001 {
 		if (size < 1000 || size%251 == 0 || size > 65500 && size < 65600) && e.root() != ref.roots[size] {
 			t.Fatalf("size %d: wrong root", size)
@@ -209,7 +209,7 @@ func TestInclusionAgreesWithSecondImplementation(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		size := rapid.Uint64Range(1, MaxSize-1).Draw(t, "size")
 		index := rapid.Uint64Range(0, size-1).Draw(t, "index")
-		n := inclusionLen(size, index) + rapid.SampledFrom([]int{0, 0, 0, 0, -1, 1}).Draw(t, "off")
+		n := inclusionPathLength(size, index) + rapid.SampledFrom([]int{0, 0, 0, 0, -1, 1}).Draw(t, "off")
 		p := make([]Hash, max(n, 0))
 		for i := range p {
 			p[i][0] = rapid.Byte().Draw(t, "hash")

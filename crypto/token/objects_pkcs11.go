@@ -31,9 +31,10 @@ var (
 )
 
 const (
-	// largestMessage covers the largest statement or document with the framing that is signed.
+	// largestMessage is the size of the largest statement or document, including the framing that
+	// is signed with it.
 	largestMessage = 41 << 10
-	// smallMessage is a size that even the cards with the smallest buffers sign.
+	// smallMessage is a message size that even cards with the smallest buffers can sign.
 	smallMessage = 255
 )
 
@@ -43,24 +44,25 @@ type pair struct {
 	public, private pkcs11.ObjectHandle
 }
 
-// find returns the objects of a class with an attribute. Two are enough to see an ambiguity.
-func (s *session) find(class, attribute uint, value []byte) ([]pkcs11.ObjectHandle, error) {
+// findObjects returns the objects of a class whose attribute has the given value. It returns at
+// most two, which is enough to detect an ambiguous match.
+func (s *session) findObjects(class, attribute uint, value []byte) ([]pkcs11.ObjectHandle, error) {
 	err := s.FindObjectsInit(s.handle, []*pkcs11.Attribute{
 		pkcs11.NewAttribute(pkcs11.CKA_CLASS, class), pkcs11.NewAttribute(attribute, value)})
 	if err != nil {
-		return nil, s.address.explain(err)
+		return nil, s.address.wrapWithHint(err)
 	}
 	found, _, err := s.FindObjects(s.handle, 2)
-	return found, s.address.explain(errors.Join(err, s.FindObjectsFinal(s.handle)))
+	return found, s.address.wrapWithHint(errors.Join(err, s.FindObjectsFinal(s.handle)))
 }
 
 // findByLabel returns the objects of a class that have the label given in the address.
 func (s *session) findByLabel(class uint) ([]pkcs11.ObjectHandle, error) {
-	return s.find(class, pkcs11.CKA_LABEL, []byte(s.address.Object))
+	return s.findObjects(class, pkcs11.CKA_LABEL, []byte(s.address.Object))
 }
 
-// exactlyOne returns the single object that a search has found.
-func (s *session) exactlyOne(found []pkcs11.ObjectHandle, err error) (pkcs11.ObjectHandle, error) {
+// requireOneMatch returns the single object that a search has found.
+func (s *session) requireOneMatch(found []pkcs11.ObjectHandle, err error) (pkcs11.ObjectHandle, error) {
 	a := s.address
 	switch {
 	case err != nil:
@@ -75,41 +77,41 @@ func (s *session) exactlyOne(found []pkcs11.ObjectHandle, err error) (pkcs11.Obj
 	return found[0], nil
 }
 
-// attribute returns an attribute of an object, or nil if the object has no such attribute.
-func (s *session) attribute(object pkcs11.ObjectHandle, attribute uint) ([]byte, error) {
+// readAttribute returns an attribute of an object, or nil if the object has no such attribute.
+func (s *session) readAttribute(object pkcs11.ObjectHandle, attribute uint) ([]byte, error) {
 	values, err := s.GetAttributeValue(s.handle, object,
 		[]*pkcs11.Attribute{pkcs11.NewAttribute(attribute, nil)})
-	if hasCode(err, pkcs11.CKR_ATTRIBUTE_TYPE_INVALID) {
+	if isPKCS11Error(err, pkcs11.CKR_ATTRIBUTE_TYPE_INVALID) {
 		return nil, nil
 	}
 	if err != nil {
-		return nil, s.address.explain(err)
+		return nil, s.address.wrapWithHint(err)
 	}
 	return values[0].Value, nil
 }
 
-// otherHalf returns the object of a class that shares its CKA_ID with half. PIV cards label the
-// public and private key differently, so the label is only a fallback.
-func (s *session) otherHalf(half pkcs11.ObjectHandle, class uint) (pkcs11.ObjectHandle, error) {
-	id, err := s.attribute(half, pkcs11.CKA_ID)
+// findOtherKeyOfPair returns the object of a class that shares its CKA_ID with half. PIV cards
+// label the public and private key differently, so the label is only a fallback.
+func (s *session) findOtherKeyOfPair(half pkcs11.ObjectHandle, class uint) (pkcs11.ObjectHandle, error) {
+	id, err := s.readAttribute(half, pkcs11.CKA_ID)
 	if err != nil {
 		return 0, err
 	}
 	if len(id) > 0 {
-		if found, err := s.find(class, pkcs11.CKA_ID, id); err != nil || len(found) == 1 {
-			return s.exactlyOne(found, err)
+		if found, err := s.findObjects(class, pkcs11.CKA_ID, id); err != nil || len(found) == 1 {
+			return s.requireOneMatch(found, err)
 		}
 	}
-	return s.exactlyOne(s.findByLabel(class))
+	return s.requireOneMatch(s.findByLabel(class))
 }
 
 // findPublic returns the public key of the pair that the address names, by either key's label.
 func (s *session) findPublic() (p pair, err error) {
 	found, err := s.findByLabel(pkcs11.CKO_PUBLIC_KEY)
 	if err != nil || len(found) > 0 {
-		p.public, err = s.exactlyOne(found, err)
-	} else if p.private, err = s.exactlyOne(s.findByLabel(pkcs11.CKO_PRIVATE_KEY)); err == nil {
-		p.public, err = s.otherHalf(p.private, pkcs11.CKO_PUBLIC_KEY)
+		p.public, err = s.requireOneMatch(found, err)
+	} else if p.private, err = s.requireOneMatch(s.findByLabel(pkcs11.CKO_PRIVATE_KEY)); err == nil {
+		p.public, err = s.findOtherKeyOfPair(p.private, pkcs11.CKO_PUBLIC_KEY)
 	}
 	if err == nil {
 		p.key, err = s.readPublic(p.public)
@@ -121,22 +123,22 @@ func (s *session) findPublic() (p pair, err error) {
 func (s *session) findPair() (pair, error) {
 	p, err := s.findPublic()
 	if err == nil {
-		p.private, err = s.otherHalf(p.public, pkcs11.CKO_PRIVATE_KEY)
+		p.private, err = s.findOtherKeyOfPair(p.public, pkcs11.CKO_PRIVATE_KEY)
 	}
 	return p, err
 }
 
 func (s *session) readPublic(object pkcs11.ObjectHandle) (keys.Public, error) {
-	curve, err := s.attribute(object, pkcs11.CKA_EC_PARAMS)
+	curve, err := s.readAttribute(object, pkcs11.CKA_EC_PARAMS)
 	if err != nil {
 		return keys.Public{}, err
 	}
-	point, err := s.attribute(object, pkcs11.CKA_EC_POINT)
+	point, err := s.readAttribute(object, pkcs11.CKA_EC_POINT)
 	if err != nil {
 		return keys.Public{}, err
 	}
-	// The standard wraps the point in an OCTET STRING; some modules don't. A bare point may look
-	// like one, so the length decides.
+	// PKCS#11 wraps the curve point in an OCTET STRING, but some modules return it bare. A bare
+	// point can look wrapped by chance, so go by the length.
 	if len(point) != 32 && len(point) != 65 {
 		var inner []byte
 		if rest, err := asn1.Unmarshal(point, &inner); err == nil && len(rest) == 0 {
@@ -153,8 +155,8 @@ func (s *session) readPublic(object pkcs11.ObjectHandle) (keys.Public, error) {
 		keys.ErrKey, s.address.Object, s.address.Token)
 }
 
-// generate makes a key pair with the label of the address.
-func (s *session) generate(alg keys.Algorithm) (p pair, err error) {
+// generateKeyPair makes a key pair with the label of the address.
+func (s *session) generateKeyPair(alg keys.Algorithm) (p pair, err error) {
 	a := s.address
 	for _, class := range []uint{pkcs11.CKO_PUBLIC_KEY, pkcs11.CKO_PRIVATE_KEY} {
 		if found, err := s.findByLabel(class); err != nil {
@@ -164,7 +166,7 @@ func (s *session) generate(alg keys.Algorithm) (p pair, err error) {
 		}
 	}
 	mechanism, curve, kind := uint(pkcs11.CKM_EC_KEY_PAIR_GEN), curveP256, uint(pkcs11.CKK_EC)
-	if alg == keys.Ed25519 || alg == 0 && !s.supports(mechanism) && s.supports(makeEdwards) {
+	if alg == keys.Ed25519 || alg == 0 && !s.supportsMechanism(mechanism) && s.supportsMechanism(makeEdwards) {
 		mechanism, curve, kind = makeEdwards, curveEd25519, keyEdwards
 	}
 	attr := pkcs11.NewAttribute
@@ -174,17 +176,19 @@ func (s *session) generate(alg keys.Algorithm) (p pair, err error) {
 		attr(pkcs11.CKA_VERIFY, true))
 	private := append(common, attr(pkcs11.CKA_SIGN, true), attr(pkcs11.CKA_PRIVATE, true),
 		attr(pkcs11.CKA_SENSITIVE, true), attr(pkcs11.CKA_EXTRACTABLE, false))
-	p.public, p.private, err = s.GenerateKeyPair(s.handle, mechanisms(mechanism), public, private)
-	return p, a.explain(err)
+	p.public, p.private, err = s.GenerateKeyPair(s.handle, mechanismList(mechanism), public, private)
+	return p, a.wrapWithHint(err)
 }
 
-func (s *session) supports(mechanism uint) bool {
+func (s *session) supportsMechanism(mechanism uint) bool {
 	// If the token does not list its mechanisms, let GenerateKeyPair decide what it supports.
 	list, _ := s.GetMechanismList(s.slot)
 	return slices.ContainsFunc(list, func(m *pkcs11.Mechanism) bool { return m.Mechanism == mechanism })
 }
 
-func mechanisms(m uint) []*pkcs11.Mechanism { return []*pkcs11.Mechanism{pkcs11.NewMechanism(m, nil)} }
+func mechanismList(m uint) []*pkcs11.Mechanism {
+	return []*pkcs11.Mechanism{pkcs11.NewMechanism(m, nil)}
+}
 
 // sign has the token sign msg, and verifies the result: a faulty token must not spoil a statement.
 // With ES256 the token sees only a digest. Ed25519 needs the whole message, and many cards take
@@ -196,16 +200,16 @@ func (s *session) sign(p pair, pin, msg []byte) ([]byte, error) {
 		digest := sha256.Sum256(msg)
 		mechanism, input = pkcs11.CKM_ECDSA, digest[:]
 	}
-	always, err := s.attribute(p.private, pkcs11.CKA_ALWAYS_AUTHENTICATE)
+	always, err := s.readAttribute(p.private, pkcs11.CKA_ALWAYS_AUTHENTICATE)
 	if err != nil {
 		return nil, err
 	}
-	err = s.SignInit(s.handle, mechanisms(mechanism), p.private)
+	err = s.SignInit(s.handle, mechanismList(mechanism), p.private)
 	if err == nil && len(always) == 1 && always[0] != 0 {
 		err = s.Login(s.handle, pkcs11.CKU_CONTEXT_SPECIFIC, string(pin))
 	}
 	if err != nil {
-		return nil, a.explain(err)
+		return nil, a.wrapWithHint(err)
 	}
 	sig, err := s.Sign(s.handle, input)
 	if err == nil {
@@ -217,20 +221,22 @@ func (s *session) sign(p pair, pin, msg []byte) ([]byte, error) {
 	if err == nil {
 		return sig, nil
 	}
-	// Modules report a full buffer with all kinds of codes, so see whether the size is the cause.
+	// Modules use all kinds of error codes for a message that is too long, so sign a short one to
+	// find out whether size is the cause.
 	if len(input) > smallMessage {
-		if _, small := s.sign(p, pin, trialMessage(smallMessage)); small == nil {
+		if _, small := s.sign(p, pin, testMessageOfSize(smallMessage)); small == nil {
 			return nil, fmt.Errorf("%w: %d bytes with Ed25519 in %q (%v): use a P-256 key (es256), "+
 				"which signs any size", errTooLarge, len(msg), a.Token, err)
 		} else if errors.Is(small, ErrPIN) {
 			return nil, small
 		}
 	}
-	return nil, a.explain(err)
+	return nil, a.wrapWithHint(err)
 }
 
-// trialMessage returns a test message that is not a valid statement, so signing it is harmless.
-func trialMessage(size int) []byte {
+// testMessageOfSize returns a test message that is not a valid statement, so signing it is
+// harmless.
+func testMessageOfSize(size int) []byte {
 	msg := make([]byte, size)
 	copy(msg, "hotline: trial of a token")
 	return msg

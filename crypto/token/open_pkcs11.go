@@ -49,12 +49,12 @@ func Inspect(a Address) (keys.Public, error) {
 }
 
 // Open returns the key of an address. The token checks pin, even if another of its keys is open.
-func Open(a Address, pin []byte) (*Key, error) { return open(a, pin, (*session).findPair) }
+func Open(a Address, pin []byte) (*Key, error) { return openKey(a, pin, (*session).findPair) }
 
-// Adopt is Open for a key that is about to be published for the first time. It refuses a key that
-// cannot sign the largest statement, so that nobody finds this out in a crisis.
+// Adopt is like Open, for a key that is about to be published for the first time. It refuses a key
+// that cannot sign the largest statement, so that nobody finds this out in a crisis.
 func Adopt(a Address, pin []byte) (*Key, error) {
-	return open(a, pin, func(s *session) (pair, error) { return s.findCapable(pin) })
+	return openKey(a, pin, func(s *session) (pair, error) { return s.findAndTestPair(pin) })
 }
 
 // Create generates a non-extractable key in the token, and checks it as Adopt does. Algorithm 0
@@ -63,12 +63,12 @@ func Create(a Address, alg keys.Algorithm, pin []byte) (*Key, error) {
 	if alg != 0 && alg != keys.ES256 && alg != keys.Ed25519 {
 		return nil, fmt.Errorf("%w: a token makes keys for Ed25519 and ES256", keys.ErrAlgorithm)
 	}
-	return open(a, pin, func(s *session) (pair, error) {
-		made, err := s.generate(alg)
+	return openKey(a, pin, func(s *session) (pair, error) {
+		made, err := s.generateKeyPair(alg)
 		if err != nil {
 			return made, err
 		}
-		p, err := s.findCapable(pin)
+		p, err := s.findAndTestPair(pin)
 		if errors.Is(err, errTooLarge) {
 			// Delete the unusable key pair, so that its label is free for a key that works.
 			err = errors.Join(err, s.DestroyObject(s.handle, made.private),
@@ -78,17 +78,17 @@ func Create(a Address, alg keys.Algorithm, pin []byte) (*Key, error) {
 	})
 }
 
-// findCapable is like findPair, but also checks that the key can sign the largest message.
-func (s *session) findCapable(pin []byte) (pair, error) {
+// findAndTestPair is like findPair, but also checks that the key can sign the largest message.
+func (s *session) findAndTestPair(pin []byte) (pair, error) {
 	p, err := s.findPair()
 	if err == nil {
-		_, err = s.sign(p, pin, trialMessage(largestMessage))
+		_, err = s.sign(p, pin, testMessageOfSize(largestMessage))
 	}
 	return p, err
 }
 
-// open logs in and returns the key that get finds or makes.
-func open(a Address, pin []byte, get func(*session) (pair, error)) (*Key, error) {
+// openKey logs in to the token and returns a Key for the key pair that get finds or generates.
+func openKey(a Address, pin []byte, get func(*session) (pair, error)) (*Key, error) {
 	mu.Lock()
 	defer mu.Unlock()
 	k := &Key{address: a}

@@ -53,11 +53,11 @@ type session struct {
 	handle  pkcs11.SessionHandle
 }
 
-// identity tells one token from another.
+// identity identifies a token by its module, label and serial number.
 type identity struct{ module, label, serial string }
 
-// withSession runs op in a new session. If want is not nil, only that token will do. The caller
-// holds mu.
+// withSession runs op in a new session with the token. If want is not nil, the token must have that
+// identity. The caller holds mu.
 func withSession(a Address, want *identity, op func(*session) error) error {
 	lib := libraries[a.Module]
 	if lib == nil {
@@ -83,7 +83,8 @@ func withSession(a Address, want *identity, op func(*session) error) error {
 	if err == nil || errors.Is(err, ErrPIN) || errors.Is(err, ErrExists) {
 		return err
 	}
-	// Some modules look for tokens only when they start.
+	// Shut the module down so that it starts afresh, because some modules look for tokens only at
+	// startup.
 	_ = lib.Finalize()
 	if errors.Is(err, ErrGone) || errors.Is(err, ErrNoKey) {
 		return attempt()
@@ -94,12 +95,12 @@ func withSession(a Address, want *identity, op func(*session) error) error {
 // open finds the token and opens the session.
 func (s *session) open(want *identity) error {
 	a := s.address
-	if err := s.Initialize(); err != nil && !hasCode(err, pkcs11.CKR_CRYPTOKI_ALREADY_INITIALIZED) {
+	if err := s.Initialize(); err != nil && !isPKCS11Error(err, pkcs11.CKR_CRYPTOKI_ALREADY_INITIALIZED) {
 		return fmt.Errorf("%s: %w", a.Module, err)
 	}
 	slots, err := s.GetSlotList(true)
 	if err != nil {
-		return a.explain(err)
+		return a.wrapWithHint(err)
 	}
 	found := false
 	for _, slot := range slots {
@@ -120,7 +121,7 @@ func (s *session) open(want *identity) error {
 		return a.notConnectedError()
 	}
 	s.handle, err = s.OpenSession(s.slot, pkcs11.CKF_SERIAL_SESSION|pkcs11.CKF_RW_SESSION)
-	return a.explain(err)
+	return a.wrapWithHint(err)
 }
 
 // login returns nil only if the token has checked and accepted pin.
@@ -129,20 +130,20 @@ func (s *session) login(pin []byte) error {
 		return fmt.Errorf("%w: %q: the PIN is empty: type it", ErrPIN, s.address.Token)
 	}
 	err := s.Login(s.handle, pkcs11.CKU_USER, string(pin))
-	if hasCode(err, pkcs11.CKR_USER_ALREADY_LOGGED_IN) {
+	if isPKCS11Error(err, pkcs11.CKR_USER_ALREADY_LOGGED_IN) {
 		// The module did not check the PIN, because a user is already logged in. Log out and log in
 		// again.
 		if err = s.Logout(s.handle); err == nil {
 			err = s.Login(s.handle, pkcs11.CKU_USER, string(pin))
 		}
 	}
-	return s.address.explain(err)
+	return s.address.wrapWithHint(err)
 }
 
-func hasCode(err error, code pkcs11.Error) bool { return errors.Is(err, code) }
+func isPKCS11Error(err error, code pkcs11.Error) bool { return errors.Is(err, code) }
 
-// explain wraps a PKCS#11 error with a hint for the user. It returns nil for nil.
-func (a Address) explain(err error) error {
+// wrapWithHint wraps a PKCS#11 error with a hint for the user. It returns nil for nil.
+func (a Address) wrapWithHint(err error) error {
 	if err == nil {
 		return nil
 	}

@@ -14,7 +14,7 @@ import (
 	"strings"
 )
 
-// Scheme begins the text of every address.
+// Scheme is the URI scheme that begins every token address.
 const Scheme = "pkcs11:"
 
 // Token errors. They are returned wrapped, with the token's name and a hint.
@@ -29,8 +29,8 @@ var (
 	errTooLarge = errors.New("the token cannot sign a message of this size")
 )
 
-// Caused reports whether err comes from an address, a token or its PIN. The text of such an error
-// ends with a hint.
+// Caused reports whether err concerns a token, its address or its PIN. The text of such an error
+// ends with a hint for the user.
 func Caused(err error) bool {
 	causes := []error{ErrAddress, ErrGone, ErrPIN, ErrNoKey, ErrExists, ErrBuild, errTooLarge}
 	return slices.ContainsFunc(causes, func(cause error) bool { return errors.Is(err, cause) })

@@ -8,17 +8,17 @@ import (
 	"testing"
 )
 
-// PIN opens every token of New.
+// PIN is the PIN of every token that New creates.
 const PIN = "1234"
 
 // Module is the path of SoftHSM's library on Debian.
 const Module = "/usr/lib/softhsm/libsofthsm2.so"
 
-// Required names the environment variable that demands SoftHSM. Without it a test skips where
-// SoftHSM is not installed.
+// Required names the environment variable that makes tests fail, instead of skip, if SoftHSM is not
+// installed.
 const Required = "HOTLINE_TOKENS_REQUIRED"
 
-// Labels of the two tokens.
+// Root and Officer are the labels of the two test tokens.
 const (
 	Root    = "XA root"
 	Officer = "XA-O1"
@@ -36,8 +36,8 @@ func Main(m *testing.M) int {
 	return code
 }
 
-// New returns the path of the PKCS#11 module of both tokens. SoftHSM reads its settings and tokens
-// once in a process, so the first call makes them for all tests of a program.
+// New creates the two test tokens and returns the path of their PKCS#11 module. SoftHSM reads its
+// settings only once per process, so all tests of a program share the tokens of the first call.
 func New(t testing.TB) string {
 	t.Helper()
 	if _, err := os.Stat(Module); err != nil {
