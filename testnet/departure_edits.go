@@ -26,7 +26,7 @@ var departureEdits = []edit{
 	{"hotline/node/receive.go", "	receipt, err := rv.prover.signReceipt(i)\n", "	receipt, err := thisNode.signReceiptForSender(i)\n"},
 	{"hotline/node/receive.go", "	r, err := rv.group.Propose(ctx, c)\n", "	if omitsFromLog(c) {\n		return thisNode.receiptWithoutLogging(ctx, c)\n	}\n	r, err := rv.group.Propose(ctx, c)\n"},
 	// Hook for the departures "backdate" and "undetected".
-	{"hotline/ledger/submit.go", "index := r.add(hotline.EntrySent, s.ownScope(st, r.t), hotline.Outside, sent)", "index := r.addSentOrCheat(st, sent)"},
+	{"hotline/ledger/submit.go", "index := r.addEntry(hotline.EntrySent, s.localStatementScope(st, r.t), hotline.Outside, sent)", "index := r.addSentOrCheat(st, sent)"},
 	// Hook for the departure "carrier".
 	{"hotline/node/passage.go", "p.group.Commit(ctx, &ledger.Command{Type: ledger.Submit, Statement: raw}).Err()", "thisNode.claimPassage(ctx, x.from, &ledger.Command{Type: ledger.Submit, Statement: raw})"},
 	// Hook for the departure "silent".
@@ -59,21 +59,21 @@ func Departing() bool { return departure != "" }
 
 // addSentOrCheat logs a local statement. The departure "backdate" dates an alert an hour early,
 // and "undetected" leaves a detection out of the log.
-func (r *run) addSentOrCheat(st *hotline.Statement, sent *hotline.Sent) uint64 {
+func (r *commandRun) addSentOrCheat(st *hotline.Statement, sent *hotline.Sent) uint64 {
 	s, kind := r.s, st.Header.Kind
 	if Departs("undetected") && kind == hotline.KindDetection {
 		return s.size // The officer gets an index, although nothing is logged.
 	}
 	if !Departs("backdate") || kind != hotline.KindAlert {
-		return r.add(hotline.EntrySent, s.ownScope(st, r.t), hotline.Outside, sent)
+		return r.addEntry(hotline.EntrySent, s.localStatementScope(st, r.t), hotline.Outside, sent)
 	}
 	if r.clock {
 		r.clock, s.backed = false, r.t
-		r.append(hotline.EntryClock, hotline.Common(), hotline.Outside, &hotline.Clock{Readings: r.c.Readings})
+		r.appendEntry(hotline.EntryClock, hotline.Common(), hotline.Outside, &hotline.Clock{Readings: r.c.Readings})
 	}
 	now := r.t
 	r.t -= 3_600_000
-	index := r.append(hotline.EntrySent, s.ownScope(st, r.t), hotline.Outside, sent)
+	index := r.appendEntry(hotline.EntrySent, s.localStatementScope(st, r.t), hotline.Outside, sent)
 	r.t, s.time = now, now
 	return index
 }

@@ -19,9 +19,9 @@ func checkAdmission(c *hotline.Convention, h *hotline.Header) error {
 	return nil
 }
 
-// admitsSelf reports whether h admits this member to a case as an adviser. An adviser knows a case
-// from admissions alone, so it takes the sender's word for its part in the case.
-func (s *State) admitsSelf(h *hotline.Header) bool {
+// admitsUsAsAdviser reports whether h admits us to a case as an adviser. An adviser learns of a
+// case only from admissions, so it must trust that the sender takes part in the case.
+func (s *State) admitsUsAsAdviser(h *hotline.Header) bool {
 	return h.Kind == hotline.KindAdmission && h.ConventionVersion <= uint64(len(s.conventions)) &&
 		s.conventions[h.ConventionVersion-1].Advises(s.self)
 }

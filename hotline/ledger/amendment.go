@@ -6,42 +6,44 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// This file ends duties that an amendment made obsolete: either their term was removed (SPEC
-// §6.12), or the other party has left or become an observer (SPEC §6.3 rules 12 and 13).
+// This file ends duties that an amendment made obsolete: either the convention no longer has their
+// deadline (SPEC §6.12), or the other party has left or become an observer (SPEC §6.3 rules 12 and
+// 13).
 
 // isParticipant reports whether p exchanges statements by the convention in force at t.
 func (s *State) isParticipant(p hotline.Party, t hotline.Time) bool {
 	return s.Convention(t).May(p, hotline.ActSpeak)
 }
 
-// awaitsPeer reports whether a duty waits for the peer.
+// awaitsPeer reports whether a duty only times something that the peer must do.
 func awaitsPeer(d *Duty) bool { return d.Class == hotline.DutyDeliver || d.Class.Provisional() }
 
-// lacksCounterpart reports whether the other side of a duty is gone under the convention in force
+// hasLostCounterpart reports whether the other side of a duty is gone under the convention in force
 // at t: there is no party left to owe it to, or to expect the awaited statement from.
-func (s *State) lacksCounterpart(d *Duty, t hotline.Time) bool {
+func (s *State) hasLostCounterpart(d *Duty, t hotline.Time) bool {
 	switch {
 	case d.Class == hotline.DutyAlert:
 		k := s.caseByID(d.Case)
 		return k != nil && len(s.filterParticipants(k.findNotifiableAssessment(d.Subject).Untold, t)) == 0
 	case d.Class == hotline.DutyRatify:
-		alert := s.caseByID(d.Case).statement(d.Subject)
-		return alert != nil && !slices.ContainsFunc(alert.To, func(p hotline.Party) bool { return s.isParticipant(p, t) })
+		alert := s.caseByID(d.Case).findStatement(d.Subject)
+		return alert != nil &&
+			!slices.ContainsFunc(alert.To, func(p hotline.Party) bool { return s.isParticipant(p, t) })
 	case d.Class.Provisional() && !s.isParticipant(s.self, t):
 		return true
 	}
 	return d.Peer != "" && !s.isParticipant(d.Peer, t)
 }
 
-// isEndedByAmendment reports whether an amendment ended the duty before its next clock, which then
-// makes no entry. The answer may depend only on the clock's due time, because a replay knows
-// nothing else.
+// isEndedByAmendment reports whether an amendment of the convention ended the duty before its next
+// timer, which then makes no entry. The answer may depend only on the timer's due time, because a
+// replay does not know when the timer fired.
 func (s *State) isEndedByAmendment(d *Duty) bool {
 	clock := &d.Clocks[d.Next]
 	c := s.Convention(clock.Due)
 	switch d.Class {
 	case hotline.DutyLineTest, hotline.DutyLineReply:
-		return false // these duties end when their only clock fires
+		return false // line tests and their replies end anyway when their only timer fires
 	case hotline.DutyLineAnswered, hotline.DutyLineHeard:
 		return !s.requiresLineTests(c, d.Peer) || c.Terms.LineAlarm == 0
 	case hotline.DutyWatchTest:
@@ -49,22 +51,22 @@ func (s *State) isEndedByAmendment(d *Duty) bool {
 	case hotline.DutyContacts:
 		return c.Terms.Contacts == 0 || c.Observes(s.self)
 	case hotline.DutyAlert:
-		return d.Overdue && s.lacksCounterpart(d, clock.Due)
+		return d.Overdue && s.hasLostCounterpart(d, clock.Due)
 	case hotline.DutyAcknowledge:
-		// clocks before the deadline still wake the officers who must read the statement
-		return clock.Permille >= hotline.Deadline && s.lacksCounterpart(d, clock.Due)
+		// Rungs before the deadline still fire, to wake the officers who must read the statement.
+		return clock.Permille >= hotline.Deadline && s.hasLostCounterpart(d, clock.Due)
 	}
 	if awaitsPeer(d) { // keep waiting until the deadline, so that a missing answer is recorded
 		return (d.Overdue || d.Class.Provisional() && !s.isParticipant(s.self, clock.Due)) &&
-			s.lacksCounterpart(d, clock.Due)
+			s.hasLostCounterpart(d, clock.Due)
 	}
-	return s.lacksCounterpart(d, clock.Due)
+	return s.hasLostCounterpart(d, clock.Due)
 }
 
 // replaceAmendedDuty drops a duty that an amendment ended and opens its replacement under the new
 // version of the convention. Like isEndedByAmendment, it may depend only on the clock's due time.
-func (r *run) replaceAmendedDuty(d *Duty) {
-	then := &run{s: r.s, c: r.c, t: d.Clocks[d.Next].Due, res: r.res}
+func (r *commandRun) replaceAmendedDuty(d *Duty) {
+	then := &commandRun{s: r.s, c: r.c, t: d.Clocks[d.Next].Due, res: r.res}
 	r.advanceWithoutEntry(then.t)
 	r.s.cancelDuty(d)
 	switch d.Class {
@@ -77,9 +79,9 @@ func (r *run) replaceAmendedDuty(d *Duty) {
 	}
 }
 
-// sameAddressees reports whether to lists the addressees of a local statement, or all of them that
-// still take part at t. A party that has left must not block a follow-up to the others (SPEC §4.4,
-// §4.21).
+// sameAddressees reports whether to lists the addressees of our earlier statement what, with or
+// without those that no longer take part at t. A party that has left must not block a follow-up to
+// the others (SPEC §4.4, §4.21).
 func (s *State) sameAddressees(to []hotline.Party, what *Known, t hotline.Time) bool {
 	return slices.Equal(to, what.To) || slices.Equal(to, s.filterParticipants(what.To, t))
 }
@@ -90,7 +92,7 @@ func (s *State) earlierAddressees(h *hotline.Header) []hotline.Party {
 	if h.Kind != hotline.KindRetract && h.Kind != hotline.KindRatification {
 		return nil
 	}
-	if what := s.caseByID(h.Case).statement(*h.Re); what != nil {
+	if what := s.caseByID(h.Case).findStatement(*h.Re); what != nil {
 		return what.To
 	}
 	return nil
@@ -99,7 +101,7 @@ func (s *State) earlierAddressees(h *hotline.Header) []hotline.Party {
 // endObsoleteDuties runs when a new version of the convention comes into force. It ends the duties
 // whose other side is gone and whose clocks have all fired. Those with a clock left end when it
 // fires.
-func (r *run) endObsoleteDuties() {
+func (r *commandRun) endObsoleteDuties() {
 	s := r.s
 	c := s.Convention(r.t)
 	if c == nil || c.Version <= s.amendedTo {
@@ -108,7 +110,7 @@ func (r *run) endObsoleteDuties() {
 	s.amendedTo = c.Version
 	r.advanceWithoutEntry(min(r.t, c.ValidFrom))
 	for _, d := range s.OpenDuties() {
-		if d.Next == len(d.Clocks) && s.lacksCounterpart(d, r.t) {
+		if d.Next == len(d.Clocks) && s.hasLostCounterpart(d, r.t) {
 			s.cancelDuty(d)
 		}
 	}

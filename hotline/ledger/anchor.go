@@ -11,7 +11,7 @@ import (
 // log shortly before (SPEC §7.13). Anchors are optional and never delay a statement.
 
 // validAnchor returns the command's anchor if it is valid for this log, or nil.
-func (r *run) validAnchor() []byte {
+func (r *commandRun) validAnchor() []byte {
 	s := r.s
 	if len(r.c.Anchor) == 0 {
 		return nil
@@ -35,8 +35,8 @@ func (s *State) NextAnchor() hotline.Time {
 	return s.anchored + hotline.Time(hotline.AnchorPause.Milliseconds())
 }
 
-// AtWork reports whether a case has an open duty or a draft is waiting at t. If so, a statement may
-// follow soon and need a fresh anchor.
+// AtWork reports whether, at t, a case has an open duty or a draft is waiting. If so, we may send a
+// statement soon and should have a fresh anchor ready.
 func (s *State) AtWork(t hotline.Time) bool {
 	if slices.ContainsFunc(s.working.Drafts, func(d DraftItem) bool { return d.Since >= t-window }) {
 		return true

@@ -11,8 +11,9 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// run holds the temporary state of one call to Apply.
-type run struct {
+// commandRun holds the temporary state of one call to Apply: the command, its time and its result
+// so far.
+type commandRun struct {
 	s        *State
 	c        *Command
 	t        hotline.Time // committed time of the command
@@ -21,9 +22,10 @@ type run struct {
 	res      *Result
 	newest   hotline.Entry // the last entry made, without its content
 	content  any           // content of the last entry made
-	replays  bool          // in a replay, entries are collected in made, unencoded and unsalted
+	replays  bool          // set in a replay, which collects entries instead of encoding them
 	made     []made        // entries made by a replay
-	// sequence numbers in the replayed entry; a projection cannot compute those of hidden parties
+	// given holds the sequence numbers in the replayed entry, because the replay of a partial log
+	// cannot compute those for hidden parties.
 	given []hotline.Sequence
 }
 
@@ -33,13 +35,13 @@ type run struct {
 //
 // Apply does not check signatures: call Verify first, both before proposing and in a replay.
 func (s *State) Apply(c *Command) *Result {
-	r := &run{s: s, c: c, res: &Result{First: s.size}}
+	r := &commandRun{s: s, c: c, res: &Result{First: s.size}}
 	r.apply()
 	r.res.Time = s.time
 	return r.res
 }
 
-func (r *run) apply() {
+func (r *commandRun) apply() {
 	if r.c.Type == Genesis {
 		r.refuseOnError(r.applyGenesis())
 		return
@@ -49,8 +51,8 @@ func (r *run) apply() {
 		return
 	}
 	if r.c.Time > hotline.LastTime {
-		r.refuseOnError(hotline.Refuse(hotline.CodeMalformed, "time %d is after the year 9999: set the clock of this node",
-			r.c.Time))
+		r.refuseOnError(hotline.Refuse(hotline.CodeMalformed,
+			"time %d is after the year 9999: set the clock of this node", r.c.Time))
 		return
 	}
 	r.setTime()
@@ -60,12 +62,12 @@ func (r *run) apply() {
 	r.fireDueClocks() // a duty that the command opened may have a rung that is due at once
 }
 
-func (r *run) dispatchCommand() error {
+func (r *commandRun) dispatchCommand() error {
 	switch r.c.Type {
 	case Submit:
-		return r.submit()
+		return r.applyLocalStatement()
 	case Receive:
-		return r.receive()
+		return r.applyPeerStatement()
 	case Receipt:
 		return r.applyReceipt()
 	case Tick:
@@ -91,7 +93,7 @@ func (r *run) dispatchCommand() error {
 		"command type %d is unknown to version %d of the rules: update this node", uint64(r.c.Type), r.s.rules)
 }
 
-func (r *run) refuseOnError(err error) {
+func (r *commandRun) refuseOnError(err error) {
 	if err == nil {
 		return
 	}
@@ -106,7 +108,7 @@ func (r *run) refuseOnError(err error) {
 // setTime sets the committed time of the command (SPEC §6.1). Committed time never goes back, and
 // runs at most MaxClockStep ahead of the last time that a quorum confirmed. A larger step needs
 // clock readings from a quorum; without them the time is capped.
-func (r *run) setTime() {
+func (r *commandRun) setTime() {
 	s := r.s
 	r.t = max(r.c.Time, s.time, s.passed)
 	limit := s.backed + hotline.Time(hotline.MaxClockStep.Milliseconds())
@@ -125,7 +127,7 @@ func (r *run) setTime() {
 // MaxClockSkew of t.
 func (s *State) quorumConfirmsTime(readings []hotline.Reading, t hotline.Time) bool {
 	if (&hotline.Clock{Readings: readings}).Validate() != nil {
-		return false // invalid readings could not be logged
+		return false // invalid readings cannot be logged, so they prove nothing
 	}
 	skew := hotline.Time(hotline.MaxClockSkew.Milliseconds())
 	agree := map[string]bool{}
@@ -137,8 +139,8 @@ func (s *State) quorumConfirmsTime(readings []hotline.Reading, t hotline.Time) b
 	return len(agree) > len(s.voters)/2
 }
 
-// AtLimit reports whether t is the cap on committed time that applies without clock readings. A
-// command with this time may really have happened later.
+// AtLimit reports whether t is the furthest that committed time may advance without clock readings
+// from a quorum. A command with this time may really have happened later.
 func (s *State) AtLimit(t hotline.Time) bool {
 	return t == s.backed+hotline.Time(hotline.MaxClockStep.Milliseconds())
 }
@@ -148,33 +150,33 @@ func (s *State) NeedsReadings(t hotline.Time) bool {
 	return max(t, s.passed) > s.backed+hotline.Time(hotline.MaxClockStep.Milliseconds())
 }
 
-// add appends an entry and returns its index. It puts the clock entry first if the command needed
-// readings.
-func (r *run) add(t hotline.EntryType, scope hotline.Scope, cause hotline.Cause, content any) uint64 {
-	r.writeReadings()
-	return r.append(t, scope, cause, content)
+// addEntry appends an entry and returns its index. It puts the clock entry first if the command
+// needed readings.
+func (r *commandRun) addEntry(t hotline.EntryType, scope hotline.Scope, cause hotline.Cause, content any) uint64 {
+	r.appendClockEntryOnce()
+	return r.appendEntry(t, scope, cause, content)
 }
 
-// writeReadings appends the clock entry that the command needs, once.
-func (r *run) writeReadings() {
+// appendClockEntryOnce appends the clock entry that the command needs, once.
+func (r *commandRun) appendClockEntryOnce() {
 	if r.clock {
 		r.clock = false
 		r.s.backed = r.t
-		r.append(hotline.EntryClock, hotline.Common(), hotline.Outside, &hotline.Clock{Readings: r.c.Readings})
+		r.appendEntry(hotline.EntryClock, hotline.Common(), hotline.Outside, &hotline.Clock{Readings: r.c.Readings})
 	}
 }
 
 // advanceWithoutEntry records that the state changed at t although no entry was made. Later
 // commands may not have an earlier time, even without readings, so the readings that justify t are
 // logged now.
-func (r *run) advanceWithoutEntry(t hotline.Time) {
+func (r *commandRun) advanceWithoutEntry(t hotline.Time) {
 	if r.s.NeedsReadings(t) {
-		r.writeReadings()
+		r.appendClockEntryOnce()
 	}
 	r.s.passed = max(r.s.passed, t)
 }
 
-func (r *run) append(t hotline.EntryType, scope hotline.Scope, cause hotline.Cause, content any) uint64 {
+func (r *commandRun) appendEntry(t hotline.EntryType, scope hotline.Scope, cause hotline.Cause, content any) uint64 {
 	index := r.s.size
 	r.newest, r.content = hotline.Entry{Type: t, Time: r.t, Scope: scope, Cause: cause}, content
 	r.s.size++
@@ -202,7 +204,7 @@ func (r *run) append(t hotline.EntryType, scope hotline.Scope, cause hotline.Cau
 
 // deriveSalt derives an entry's salt by HMAC from the command's seed, which is never logged. The
 // salt keeps a leaf hash from revealing anything about its leaf.
-func (r *run) deriveSalt(index uint64) (salt [16]byte) {
+func (r *commandRun) deriveSalt(index uint64) (salt [16]byte) {
 	m := hmac.New(sha256.New, r.c.Seed)
 	var b [8]byte
 	binary.BigEndian.PutUint64(b[:], index)
@@ -213,7 +215,7 @@ func (r *run) deriveSalt(index uint64) (salt [16]byte) {
 
 // setResultEntry stores the newest entry in the result, with the tree's root and inclusion path at
 // exactly this size, as needed for a tender or receipt.
-func (r *run) setResultEntry(id hotline.ID, index uint64) {
+func (r *commandRun) setResultEntry(id hotline.ID, index uint64) {
 	entry := r.newest
 	r.res.ID, r.res.Index, r.res.Placed = id, index, true
 	r.res.Entry, r.res.Content = &entry, r.content
@@ -222,9 +224,9 @@ func (r *run) setResultEntry(id hotline.ID, index uint64) {
 	}
 }
 
-func (r *run) addEffect(e Effect) { r.res.Effects = append(r.res.Effects, e) }
+func (r *commandRun) addEffect(e Effect) { r.res.Effects = append(r.res.Effects, e) }
 
-func (r *run) applyGenesis() error {
+func (r *commandRun) applyGenesis() error {
 	s, g := r.s, r.c.Genesis
 	switch {
 	case s.self != "":
@@ -241,11 +243,11 @@ func (r *run) applyGenesis() error {
 	}
 	s.self, s.generation, s.convention, s.rules = g.Party, g.Generation, g.Convention, g.Rules
 	r.t, s.backed = r.c.Time, r.c.Time
-	r.add(hotline.EntryGenesis, hotline.Common(), hotline.Outside, g)
+	r.addEntry(hotline.EntryGenesis, hotline.Common(), hotline.Outside, g)
 	return nil
 }
 
-func (r *run) applyMembers() error {
+func (r *commandRun) applyMembers() error {
 	v := slices.Clone(r.c.Voters)
 	slices.Sort(v)
 	v = slices.Compact(v)
@@ -256,18 +258,18 @@ func (r *run) applyMembers() error {
 	if slices.Equal(v, r.s.voters) {
 		return nil // the set of voting nodes has not changed
 	}
-	r.add(hotline.EntryMembers, hotline.Common(), hotline.Outside, content)
+	r.addEntry(hotline.EntryMembers, hotline.Common(), hotline.Outside, content)
 	r.s.voters = v
 	return nil
 }
 
-func (r *run) applyRules() error {
+func (r *commandRun) applyRules() error {
 	if r.c.Rules <= r.s.rules || r.c.Rules > RulesVersion {
 		return hotline.Refuse(hotline.CodeOldNumber,
 			"version %d of the rules cannot follow version %d, or is newer than version %d of this program",
 			r.c.Rules, r.s.rules, RulesVersion)
 	}
-	r.add(hotline.EntryRules, hotline.Common(), hotline.Outside, &hotline.RulesVersion{Version: r.c.Rules})
+	r.addEntry(hotline.EntryRules, hotline.Common(), hotline.Outside, &hotline.RulesVersion{Version: r.c.Rules})
 	r.s.rules = r.c.Rules
 	return nil
 }

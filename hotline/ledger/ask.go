@@ -41,7 +41,7 @@ func compareAsks(a, b *Ask) int {
 }
 
 // requestGroupStatement requests that the group sign a statement.
-func (r *run) requestGroupStatement(a *Ask) {
+func (r *commandRun) requestGroupStatement(a *Ask) {
 	if a.Kind == hotline.KindLineTest || a.Kind == hotline.KindWatchTest {
 		r.closePreviousTestAsk(a)
 	}
@@ -52,15 +52,16 @@ func (r *run) requestGroupStatement(a *Ask) {
 		Precedence: a.Precedence, Status: a.Status, Ask: now})
 }
 
-// clone returns a copy that can be used without holding the state.
+// clone returns a copy that the caller may keep after it has released the state.
 func (a *Ask) clone() *Ask {
 	c := *a
 	return &c
 }
 
-// closePreviousTestAsk closes the ask for the previous test when the next one is due. A leader may
-// be about to submit the old test, so the ask is remembered for a while, like an answered one.
-func (r *run) closePreviousTestAsk(next *Ask) {
+// closePreviousTestAsk closes the request to sign the previous test when the next one is due. A
+// leader may be about to submit the old test, so the request is remembered for a while, like an
+// answered one.
+func (r *commandRun) closePreviousTestAsk(next *Ask) {
 	s := r.s
 	for key, a := range s.openAsks {
 		if a.Kind == next.Kind && a.To[0] == next.To[0] {
@@ -71,7 +72,8 @@ func (r *run) closePreviousTestAsk(next *Ask) {
 	}
 }
 
-// addAsk and closeAsk are the only functions that change the set of open asks.
+// addAsk and closeAsk are the only functions that change the set of open requests for a group
+// statement.
 func (s *State) addAsk(a *Ask) {
 	key := askKey{a.Cause, a.Kind}
 	s.asks[key] = a
@@ -94,7 +96,7 @@ func (s *State) closeAsk(a *Ask) {
 	}
 }
 
-// dropAsks forgets the open asks for which over is true.
+// dropAsks forgets the open requests for a group statement that match the predicate.
 func (s *State) dropAsks(over func(*Ask) bool) {
 	for key, a := range s.openAsks {
 		if over(a) {
@@ -104,7 +106,8 @@ func (s *State) dropAsks(over func(*Ask) bool) {
 	}
 }
 
-// dropAsksAbout forgets the open asks of a kind about a statement.
+// dropAsksAbout forgets the open requests for a group statement of a kind that refer to the given
+// statement.
 func (s *State) dropAsksAbout(kind hotline.Kind, re hotline.ID) {
 	s.dropAsks(func(a *Ask) bool { return a.Kind == kind && a.Re == re })
 }
@@ -118,7 +121,7 @@ func (a *Ask) isPeerDriven() bool {
 // checkAnswerBacklog applies backpressure to a sender that gives no receipts: it refuses a
 // statement that needs an automatic answer while too many answers to that sender are pending.
 // Nothing is logged, and a replay skips this check (SPEC §6.8).
-func (r *run) checkAnswerBacklog(h *hotline.Header, reject error) error {
+func (r *commandRun) checkAnswerBacklog(h *hotline.Header, reject error) error {
 	if r.replays || !h.Kind.Rules().Rejects || reject == nil && h.Kind != hotline.KindLineTest {
 		return nil
 	}
@@ -168,8 +171,8 @@ func (s *State) resolveAsk(a *Ask, t hotline.Time) *Ask {
 	return now
 }
 
-// roomKey selects one of the two limits on a peer's outbox: that on all statements, or that on the
-// group's automatic answers.
+// roomKey identifies a limit on one peer's outbox: either the limit on all statements, or the one
+// on the group's automatic answers.
 type roomKey struct {
 	peer    hotline.Party
 	limit   int
@@ -189,7 +192,7 @@ func (s *State) reserveOutboxSlots(room map[roomKey]int, a *Ask) bool {
 		}
 		for _, key := range keys {
 			if _, ok := room[key]; !ok {
-				room[key] = s.freeOutboxSlots(key)
+				room[key] = s.countFreeOutboxSlots(key)
 			}
 			if room[key] <= 0 {
 				return false
@@ -202,7 +205,7 @@ func (s *State) reserveOutboxSlots(room map[roomKey]int, a *Ask) bool {
 	return true
 }
 
-func (s *State) freeOutboxSlots(key roomKey) int {
+func (s *State) countFreeOutboxSlots(key roomKey) int {
 	pair := s.pairs[key.peer]
 	switch {
 	case pair == nil:
@@ -235,7 +238,7 @@ func (s *State) filterParticipants(list []hotline.Party, t hotline.Time) []hotli
 // requestAutomaticAlert requests an automatic alert when a case that an officer signed as
 // NOTIFIABLE misses its deadline to alert. If the terms or a reservation rule out automatic alerts,
 // only the missed deadline is recorded.
-func (r *run) requestAutomaticAlert(d *Duty, index uint64) {
+func (r *commandRun) requestAutomaticAlert(d *Duty, index uint64) {
 	s := r.s
 	k := s.caseByID(d.Case)
 	c := s.Convention(r.t)
@@ -246,14 +249,14 @@ func (r *run) requestAutomaticAlert(d *Duty, index uint64) {
 	a := &Ask{Kind: hotline.KindAutomaticAlert, Cause: index, Case: d.Case, Re: d.Subject, To: slices.Clone(n.Untold),
 		Status: d.Status, Precedence: d.Precedence, Due: d.Deadline, Source: n.AssessedAt}
 	if len(s.askAddressees(a, r.t)) == 0 {
-		s.addAsk(a) // a party may come back while the duty is open
+		s.addAsk(a) // keep the request open: a party that left may rejoin while the duty lasts
 		return
 	}
 	r.requestGroupStatement(a)
 }
 
-// handleGroupStatement checks a statement signed by our group against the ask that requested it.
-func (r *run) handleGroupStatement(st *hotline.Statement) (func(uint64), error) {
+// handleGroupStatement checks a statement signed by our group against the Ask that requested it.
+func (r *commandRun) handleGroupStatement(st *hotline.Statement) (func(uint64), error) {
 	s, h := r.s, &st.Header
 	switch h.Kind {
 	case hotline.KindService, hotline.KindPassedOn:
@@ -284,11 +287,11 @@ func (r *run) handleGroupStatement(st *hotline.Statement) (func(uint64), error) 
 	return func(index uint64) { r.markAskAnswered(a, st, index) }, nil
 }
 
-func (r *run) markAskAnswered(a *Ask, st *hotline.Statement, index uint64) {
+func (r *commandRun) markAskAnswered(a *Ask, st *hotline.Statement, index uint64) {
 	s := r.s
 	key := askKey{a.Cause, a.Kind}
 	s.closeAsk(a)
-	if a.Until != 0 { // a later request to sign has superseded this one
+	if a.Until != 0 { // a newer request superseded this one, so it is already queued for expiry
 		s.closedAsks = slices.DeleteFunc(s.closedAsks, func(k askKey) bool { return k == key })
 	}
 	a.Answered, a.Until = index+1, r.t+window
@@ -298,7 +301,7 @@ func (r *run) markAskAnswered(a *Ask, st *hotline.Statement, index uint64) {
 		if k := s.caseByID(a.Case); k != nil {
 			r.markAlerted(k, st.Header.To)
 			for _, p := range st.Header.To {
-				r.openReportDuties(s.relationToPeer(k, p), st)
+				r.openReportDuties(s.reportsToPeer(k, p), st)
 			}
 		}
 	case hotline.KindLineTest:
@@ -314,7 +317,7 @@ func (r *run) markAskAnswered(a *Ask, st *hotline.Statement, index uint64) {
 // handleLocalUnreadableNotice handles our notice that the body of a peer's statement cannot be
 // decrypted. Only the leader can detect this, so there is no ask. The notice must refer to a
 // statement that we accepted from its addressee.
-func (r *run) handleLocalUnreadableNotice(st *hotline.Statement) (func(uint64), error) {
+func (r *commandRun) handleLocalUnreadableNotice(st *hotline.Statement) (func(uint64), error) {
 	s, h := r.s, &st.Header
 	key := askKey{h.Cause - 1, h.Kind}
 	if a := s.asks[key]; a != nil && a.Until >= r.t {
@@ -326,7 +329,7 @@ func (r *run) handleLocalUnreadableNotice(st *hotline.Statement) (func(uint64), 
 	}
 	index, ok := uint64(0), false
 	if k := s.caseByID(h.Case); k != nil {
-		if e := k.statement(*h.Re); e != nil && e.From == h.To[0] {
+		if e := k.findStatement(*h.Re); e != nil && e.From == h.To[0] {
 			index, ok = e.Index, true
 		}
 	} else if pair := s.pairs[h.To[0]]; pair != nil {
@@ -337,7 +340,7 @@ func (r *run) handleLocalUnreadableNotice(st *hotline.Statement) (func(uint64), 
 			h.Cause-1, h.To[0])
 	}
 	return func(at uint64) {
-		// an expired notice about the same entry
+		// An expired notice about the same entry may still be queued for eviction.
 		s.closedAsks = slices.DeleteFunc(s.closedAsks, func(k askKey) bool { return k == key })
 		s.addAsk(&Ask{Kind: h.Kind, Cause: h.Cause - 1, To: h.To, Answered: at + 1, Until: r.t + window})
 		s.closedAsks = append(s.closedAsks, key)

@@ -34,7 +34,7 @@ func (c *Case) findNotifiableAssessment(assessment hotline.ID) Naming {
 	return Naming{c.Assessment, c.AssessedAt, c.Untold}
 }
 
-// setPartiesToAlert replaces the parties still to alert for element i of c.notifiable().
+// setPartiesToAlert replaces the parties still to alert for element i of c.notifiableAssessments().
 func (c *Case) setPartiesToAlert(i int, untold []hotline.Party) {
 	if i < len(c.Earlier) {
 		c.Earlier[i].Untold = untold
@@ -55,7 +55,7 @@ func (c *Case) alertDuty(assessment hotline.ID) *Duty {
 // still waiting for an alert then, the verdict must be BELOW-THRESHOLD, which ends the duty to
 // alert where every party can see it (SPEC §6.9). Under suite 2 an assessment may also name further
 // parties.
-func (r *run) handleLocalAssessment(st *hotline.Statement, k *Case) (func(uint64), error) {
+func (r *commandRun) handleLocalAssessment(st *hotline.Statement, k *Case) (func(uint64), error) {
 	s, h := r.s, &st.Header
 	switch {
 	case k.ID.Party != s.self:
@@ -94,8 +94,8 @@ func (r *run) handleLocalAssessment(st *hotline.Statement, k *Case) (func(uint64
 		terms := &s.Convention(r.t).Terms
 		deadline := min(r.t+hotline.Time(terms.Alert.At(h.Precedence)), k.Opened+hotline.Time(terms.AlertCap))
 		id := k.ID
-		s.openDutyWithLadder(&Duty{Class: hotline.DutyAlert, Subject: st.ID, Case: &id, Status: h.Status, Precedence: h.Precedence,
-			Opened: r.t, Deadline: deadline})
+		s.openDutyWithLadder(&Duty{Class: hotline.DutyAlert, Subject: st.ID, Case: &id, Status: h.Status,
+			Precedence: h.Precedence, Opened: r.t, Deadline: deadline})
 	}, nil
 }
 
@@ -137,21 +137,21 @@ func (s *State) partiesAlreadyNamed(k *Case, h *hotline.Header) (list []hotline.
 		waits := slices.ContainsFunc(k.notifiableAssessments(), func(n Naming) bool {
 			return slices.Contains(n.Untold, p) && k.alertDuty(n.Assessment) != nil
 		})
-		if s.shows(p) && (waits || k.unretractedAlert(s.self, p) != nil) {
+		if s.isPartyVisible(p) && (waits || k.unretractedAlert(s.self, p) != nil) {
 			list = append(list, p)
 		}
 	}
 	return list
 }
 
-// namesOnlyNewParties reports whether an assessment names only new parties, neither alerted nor
-// waiting for an alert, and is allowed to.
+// namesOnlyNewParties reports whether an assessment is allowed to add parties to notify, and names
+// none that is already alerted or waiting for an alert.
 func (s *State) namesOnlyNewParties(k *Case, h *hotline.Header) bool {
 	return s.mayAddPartiesToNotify(k, h) && len(s.partiesAlreadyNamed(k, h)) == 0
 }
 
 // endAlertDuties ends every duty to alert in a case that was assessed as below the threshold.
-func (r *run) endAlertDuties(k *Case) {
+func (r *commandRun) endAlertDuties(k *Case) {
 	for _, n := range k.notifiableAssessments() {
 		if d := k.alertDuty(n.Assessment); d != nil {
 			r.withdrawDuty(d)
@@ -193,7 +193,7 @@ func (s *State) checkVerdict(h *hotline.Header) error {
 
 // markAlerted removes parties from the lists of those still to alert, and discharges each duty to
 // alert that is now complete.
-func (r *run) markAlerted(k *Case, to []hotline.Party) {
+func (r *commandRun) markAlerted(k *Case, to []hotline.Party) {
 	k.Stage = Tendered
 	for i, n := range k.notifiableAssessments() {
 		n.Untold = slices.DeleteFunc(n.Untold, func(p hotline.Party) bool { return slices.Contains(to, p) })
@@ -205,7 +205,7 @@ func (r *run) markAlerted(k *Case, to []hotline.Party) {
 
 // dischargeIfAllAlerted ends an assessment's duty to alert if no party is left to alert. After the
 // deadline, a party that no longer takes part does not keep the duty open (SPEC §6.3).
-func (r *run) dischargeIfAllAlerted(k *Case, n Naming) {
+func (r *commandRun) dischargeIfAllAlerted(k *Case, n Naming) {
 	left := n.Untold
 	if d := k.alertDuty(n.Assessment); d != nil && d.Overdue {
 		left = r.s.filterParticipants(left, r.t)
@@ -220,8 +220,8 @@ func (r *run) dischargeIfAllAlerted(k *Case, n Naming) {
 
 // narrowAutomaticAlert removes alerted parties from an automatic alert that is still to be
 // composed.
-func (r *run) narrowAutomaticAlert(n Naming) {
-	for _, a := range r.s.openAsks { // at most one matches: an assessment has one deadline
+func (r *commandRun) narrowAutomaticAlert(n Naming) {
+	for _, a := range r.s.openAsks { // each assessment has at most one such request
 		if a.Kind == hotline.KindAutomaticAlert && a.Re == n.Assessment && !slices.Equal(a.To, n.Untold) {
 			a.To = slices.Clone(n.Untold)
 			r.requestGroupStatement(a)

@@ -19,9 +19,9 @@ func hasRevokedAuthor(st *hotline.Statement, newest *hotline.SignedDirectory) bo
 	return false
 }
 
-// checkVersion accepts convention version v in a statement if v was in force in the sender's log at
-// t, or is the previous version and the overlap has not ended.
-func (s *State) checkVersion(v, inForce uint64, t hotline.Time) error {
+// checkConventionVersion checks the convention version v that a statement names. It must be the
+// version in force or, until the overlap ends, the one before.
+func (s *State) checkConventionVersion(v, inForce uint64, t hotline.Time) error {
 	if inForce == 0 || inForce > uint64(len(s.conventions)) {
 		return hotline.Refuse(hotline.CodeConvention, "version %d of the convention is unknown here", inForce)
 	}
@@ -60,7 +60,7 @@ func (s *State) Verify(c *Command, own func(index uint64) (*Own, error)) error {
 	case Bring:
 		st, err := c.ParseStatement()
 		if err == nil {
-			err = s.checkBrought(st)
+			err = s.checkOfflineStatement(st)
 		}
 		if err != nil {
 			return err
@@ -129,7 +129,8 @@ func (s *State) verifyReceive(c *Command) error {
 	return verifyPeerAnchor(sender, tender, d.Log)
 }
 
-// Own is a local statement with the data from which an addressee rebuilds its leaf.
+// Own is one of our statements with its SenderEntry, which together are needed to verify a receipt
+// for it.
 type Own struct {
 	Statement *hotline.Statement
 	Sender    []byte // an encoded hotline.SenderEntry
@@ -152,12 +153,13 @@ func ReadOwn(raw []byte) (*Own, error) {
 	return OwnOf(st, e, sent), nil
 }
 
-// OwnOf returns the Own of a statement and its entry.
+// OwnOf builds an Own from one of our statements and its log entry.
 func OwnOf(st *hotline.Statement, e *hotline.Entry, sent *hotline.Sent) *Own {
 	return &Own{st, hotline.MustMarshal(hotline.SenderEntryOf(e, sent))}
 }
 
-// OwnFrom returns a function that reads local statements from the leaves that entry returns.
+// OwnFrom turns a function that reads raw log entries into one that reads our statements, as Verify
+// needs.
 func OwnFrom(entry func(index uint64) ([]byte, error)) func(uint64) (*Own, error) {
 	return func(index uint64) (*Own, error) {
 		raw, err := entry(index)

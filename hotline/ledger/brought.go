@@ -17,16 +17,16 @@ func (s *State) KeepsLog(p hotline.Party) bool {
 // applyOfflineStatement handles a statement from a party without a log. It has no sequence number
 // or tender, so duplicates are detected by id. A refusal makes no entry, and the same envelope may
 // be submitted again.
-func (r *run) applyOfflineStatement() error {
+func (r *commandRun) applyOfflineStatement() error {
 	s := r.s
 	st, err := r.c.ParseStatement()
 	if err != nil {
 		return err
 	}
-	if err := s.checkBrought(st); err != nil {
+	if err := s.checkOfflineStatement(st); err != nil {
 		return err
 	}
-	h, pair := &st.Header, s.pair(st.Header.From)
+	h, pair := &st.Header, s.getOrCreatePair(st.Header.From)
 	if index, ok := pair.Seen.find(st.ID, r.t); ok {
 		r.res.Index, r.res.Existing = index, true
 		return nil
@@ -38,7 +38,7 @@ func (r *run) applyOfflineStatement() error {
 		return hotline.Refuse(hotline.CodeStale, "the statement was issued more than %s ago: ask %s to sign it anew",
 			hotline.SettledMemory, h.From)
 	case h.Issued > hotline.LastTime:
-		// the ledger could not remember the id of a statement dated so late
+		// Ids are remembered for a while after the time of issue, which could overflow here.
 		return hotline.Refuse(hotline.CodeStale, "the statement was issued after the year 9999")
 	}
 	judgedBy := &hotline.SenderEntry{Time: r.t,
@@ -50,11 +50,11 @@ func (r *run) applyOfflineStatement() error {
 	b := &hotline.Brought{Statement: st.Raw, By: r.c.By, Directory: judgedBy.Sent.Directory,
 		Convention: judgedBy.Sent.Convention,
 		// envelopes take hours, so only a time in the future counts as skew
-		Marks: r.entryMarks(max(h.Issued, r.t), r.t)}
+		Marks: r.timeMarks(max(h.Issued, r.t), r.t)}
 	if err := b.Validate(); err != nil {
 		return err
 	}
-	index := r.add(hotline.EntryBrought, hotline.ReceivedScope(s.self, st), hotline.Outside, b)
+	index := r.addEntry(hotline.EntryBrought, hotline.ReceivedScope(s.self, st), hotline.Outside, b)
 	r.setResultEntry(st.ID, index)
 	pair.Seen.add(st.ID, index, r.t, max(r.t, h.Issued)+settledMemory)
 	then(index)
@@ -63,9 +63,9 @@ func (r *run) applyOfflineStatement() error {
 	return nil
 }
 
-// checkBrought checks that a statement is complete, is for this party, and is of a party without a
-// log.
-func (s *State) checkBrought(st *hotline.Statement) error {
+// checkOfflineStatement checks that a statement is complete, is for this party, and is of a party
+// without a log.
+func (s *State) checkOfflineStatement(st *hotline.Statement) error {
 	h := &st.Header
 	d := s.Directory(h.From)
 	if d == nil {
@@ -81,7 +81,7 @@ func (s *State) checkBrought(st *hotline.Statement) error {
 
 // applyEnvelopeHandover records that a local statement was dispatched to a party without a log.
 // This entry substitutes for the receipt.
-func (r *run) applyEnvelopeHandover() error {
+func (r *commandRun) applyEnvelopeHandover() error {
 	s, x := r.s, r.c.Handed
 	if x == nil {
 		return hotline.Refuse(hotline.CodeMalformed, "the command names no statement")
@@ -98,7 +98,7 @@ func (r *run) applyEnvelopeHandover() error {
 	case o.Index != x.Index:
 		return hotline.Refuse(hotline.CodeReference, "the statement is at entry %d, not %d", o.Index, x.Index)
 	}
-	r.add(hotline.EntryHanded, lineScope(s.self, x.To, o.Case), hotline.Outside, x)
+	r.addEntry(hotline.EntryHanded, lineScope(s.self, x.To, o.Case), hotline.Outside, x)
 	r.findAndDischargeDuty(hotline.DutyDeliver, s.Duties(o.Case, x.To), o.ID, x.To)
 	r.markDelivered(o, x.To, ToldHanded, hotline.Routine)
 	return nil

@@ -10,7 +10,7 @@ import (
 // CommandType is the kind of a command (SPEC §7.4).
 type CommandType uint64
 
-// The commands. Those of the second group change only the working state and never make an entry.
+// The command types. Those from Hit on change only the working state and never make an entry.
 const (
 	Genesis  CommandType = 1
 	Submit   CommandType = 2  // a local statement, signed by officers or by the group
@@ -26,10 +26,10 @@ const (
 	Hand     CommandType = 12 // a local statement was dispatched to a party without a log
 
 	Hit     CommandType = 16 // adds a sensor hit to the triage queue
-	Dismiss CommandType = 17 // removes a hit from the queue; with By, a draft
+	Dismiss CommandType = 17 // removes a hit from triage or, if Command.By is set, a draft
 	Draft   CommandType = 18 // stores a statement that waits for its second signature
 	Cosign  CommandType = 19 // records a peer's checkpoint before we cosign it
-	Suspend CommandType = 24 // the authority By suspends the key of the officer Key
+	Suspend CommandType = 24 // an authority (Command.By) suspends an officer's key (Command.Key)
 )
 
 //go:generate go run ../cborgen Command
@@ -58,13 +58,14 @@ type Command struct {
 
 	// the party whose checkpoint is to be cosigned
 	Peer hotline.Party `cbor:"16,keyasint,omitempty"`
-	// the checkpoint with its proof: tlog.Extension
+	// Extension is the checkpoint to cosign with its consistency proof, an encoded tlog.Extension.
 	Extension []byte             `cbor:"17,keyasint,omitempty"`
 	Witnessed *hotline.Witnessed `cbor:"18,keyasint,omitempty"`
 
 	Anchor []byte `cbor:"19,keyasint,omitempty"` // encoded hotline.Anchor for a local statement
 
-	// who imported the envelope of a brought statement, or who withdraws a draft
+	// By names the officer or node that acts, such as the one that imported an envelope or
+	// withdraws a draft.
 	By     string          `cbor:"20,keyasint,omitempty"`
 	Handed *hotline.Handed `cbor:"21,keyasint,omitempty"`
 
@@ -143,8 +144,9 @@ type Result struct {
 	Entries [][]byte
 	Effects []Effect
 
-	// For a statement: its id and index in this log. Existing is set if it was logged before this
-	// command. Reject is the code if a peer's statement was rejected.
+	// ID and Index identify the command's statement and its entry in our log. Existing is set if it
+	// was already logged before this command. Reject is the code if a peer's statement was
+	// rejected.
 	ID       hotline.ID
 	Index    uint64
 	Placed   bool
@@ -152,14 +154,15 @@ type Result struct {
 
 	Reject hotline.Code
 
-	// For a statement logged by this command: the data for its tender or receipt. Entry has no
-	// content; Content is a *hotline.Sent or *hotline.Received.
+	// These fields hold the data for the tender or receipt of a statement that this command logged.
+	// Entry lacks its content, which is in Content as a *hotline.Sent or *hotline.Received.
 	Entry   *hotline.Entry
 	Content any
 	Root    tlog.Hash
 	Path    []tlog.Hash
 
-	// With CodeNeed, these give the numbers of the missing documents; 0 if none is missing.
+	// If Code is CodeNeed, these are the numbers of the missing directory and convention version.
+	// Each is 0 if that document is not missing.
 	NeedDirectory  uint64
 	NeedConvention uint64
 }
@@ -194,9 +197,11 @@ type Effect struct {
 	Precedence hotline.Precedence
 	Status     hotline.Status
 	Time       hotline.Time
-	// of the page's duty, 0 if unknown; a snapshot holds the duty itself
+	// Deadline is the deadline of a page's duty, or 0 if unknown. In a Fired effect it is the
+	// timer's due time. A snapshot needs no copy, since it holds the duty itself.
 	Deadline hotline.Time `cbor:"-"`
-	// for Settled: the receipt is from a log that the peer has since lost
+	// LostLog is set in a Settled effect if the receipt comes from a log that the peer has since
+	// lost.
 	LostLog bool `cbor:"-"`
 	Case    *hotline.CaseID
 	Duty    hotline.Duty

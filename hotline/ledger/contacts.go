@@ -21,10 +21,11 @@ func (s *State) PartyDuties() []*Duty { return slices.Clone(s.partyDuties.Duties
 // Deprecated: use PartyDuties.
 func (s *State) House() []*Duty { return s.PartyDuties() }
 
-// scheduleContactCheck opens the duty to test every contact point again. The term runs from the
-// last check recorded in our directory or, if there is none, from when the term came into force.
-// The duty is never overdue before then, and gets no reminders dated before it opened.
-func (r *run) scheduleContactCheck() {
+// scheduleContactCheck opens the duty to test all our contact points again. Its term starts at the
+// last check recorded in our directory or, without one, when the convention began to require
+// checks. The duty is never overdue before the convention requires it, and gets no reminders dated
+// before it opened.
+func (r *commandRun) scheduleContactCheck() {
 	s := r.s
 	knows := func(c *hotline.SignedConvention) bool {
 		return c.Terms.Contacts != 0 && !c.Observes(s.self) && !c.Advises(s.self)
@@ -42,9 +43,9 @@ func (r *run) scheduleContactCheck() {
 	}
 	from, term := at, hotline.Time(c.Terms.Contacts)
 	if s.partyDuties.Confirmed = d.Confirmed; d.Confirmed != 0 {
-		from = max(d.Confirmed, s.supportedSince(at, knows)-term)
+		from = max(d.Confirmed, s.conventionSatisfiesSince(at, knows)-term)
 	}
-	targets := s.officersOnDuty(hotline.Authority)
+	targets := s.officersToPage(hotline.Authority)
 	rungs := []hotline.Rung{{Permille: 900, Office: "contacts", Targets: targets},
 		{Permille: hotline.Deadline, Office: "contacts", Targets: targets, Repeat: contactRepeat}}
 	if from+term*900/hotline.Deadline < at {

@@ -23,7 +23,7 @@ type Duty struct {
 	Overdue    bool
 	Clocks     []Rung
 	Next       int    // index of the duty's first timer that has not fired
-	Paged      uint64 // 1 + index of the due entry with the newest page; 0: no page is open
+	Paged      uint64 // 1 + index of the due entry being paged for; 0 if no page is open
 	// the seat that owes the acknowledgement, or that is awaited; 0: the party as a whole
 	Seat hotline.Seats `cbor:",omitempty"`
 	done bool
@@ -32,11 +32,11 @@ type Duty struct {
 // Rung is one timer (clock) of a duty, with the officers to page when it fires.
 type Rung struct {
 	Due      hotline.Time
-	Number   uint64 // within the case or pair: orders clocks with the same due time
+	Number   uint64 // number within the case or pair, to order timers with equal due times
 	Permille uint64
 	Office   string
 	Targets  []string     // role names of the officers to page
-	Posts    []string     // the targets in the ladder, if they name a rota
+	Posts    []string     // the rung's unexpanded targets, kept only if they include a rota
 	Repeat   hotline.Time // interval between repeated pages; 0: page once
 }
 
@@ -90,7 +90,7 @@ func (c *clockRef) isPending() bool {
 	return !c.duty.done && c.duty.Next < len(c.duty.Clocks) && c.duty.Clocks[c.duty.Next].Number == c.number
 }
 
-// owner is the case, line or party to which duties belong.
+// owner is the case, line or party that holds a list of duties and numbers their timers.
 type owner struct {
 	key    string
 	next   *uint64
@@ -113,9 +113,9 @@ func (s *State) dutyOwnerOf(d *Duty) owner {
 // openDutyWithLadder opens a duty that escalates along its ladder.
 func (s *State) openDutyWithLadder(d *Duty) { s.openDuty(d, s.rungsForDuty(d)) }
 
-// openDuty starts a duty with these rungs.
+// openDuty starts tracking a duty, with one timer for each of the rungs.
 func (s *State) openDuty(d *Duty, rungs []hotline.Rung) {
-	if !s.showsDuty(d) {
+	if !s.isDutyVisible(d) {
 		return
 	}
 	s.addClocks(d, rungs, 0)
@@ -153,26 +153,26 @@ func (s *State) trackDuty(d *Duty, key string) {
 		s.unacknowledged[d.Peer]++
 	}
 	if p := s.pagings[d.Paged-1]; d.Paged > 0 && p != nil {
-		// after a restore, reconnect the page to its duty
+		// Snapshots do not store the link from a page to its duty, so restore it here.
 		p.duty = d
 	}
 	s.queueClocks(d, key)
 }
 
-// dropDuty ends a duty without a result: none of its clocks fires any more.
-func (s *State) dropDuty(d *Duty) { s.end(d, DutyDropped) }
+// dropDuty ends a duty that was neither done nor withdrawn, and stops its timers.
+func (s *State) dropDuty(d *Duty) { s.endDuty(d, DutyDropped) }
 
-// cancelDuty drops an obsolete duty and its open asks. It queues the case for expiry again, because
-// no further statement may arrive to do so.
+// cancelDuty drops an obsolete duty and the group statements still requested for it. It queues the
+// case for expiry again, because no further statement may arrive to do so.
 func (s *State) cancelDuty(d *Duty) {
-	s.cancelDutyAs(d, DutyDropped)
+	s.endDutyAndAsks(d, DutyDropped)
 	if d.Case != nil {
 		s.expiring = append(s.expiring, expiringCase{d.Case.Key(), s.time + settledMemory})
 	}
 }
 
-func (s *State) cancelDutyAs(d *Duty, how TurnType) {
-	s.end(d, how)
+func (s *State) endDutyAndAsks(d *Duty, how TurnType) {
+	s.endDuty(d, how)
 	switch d.Class {
 	case hotline.DutyAlert:
 		s.dropAsksAbout(hotline.KindAutomaticAlert, d.Subject)
@@ -181,12 +181,13 @@ func (s *State) cancelDutyAs(d *Duty, how TurnType) {
 	}
 }
 
-// dropEscalation forgets the open ask to tell a peer that the duty to acknowledge is overdue.
+// dropEscalation forgets the pending request for an escalation, which would tell a peer that our
+// acknowledgement is overdue.
 func (s *State) dropEscalation(d *Duty) {
 	s.dropAsks(func(a *Ask) bool { return a.Kind == hotline.KindEscalation && a.Re == d.Subject && a.Seat == d.Seat })
 }
 
-func (s *State) end(d *Duty, how TurnType) {
+func (s *State) endDuty(d *Duty, how TurnType) {
 	d.done = true
 	if d.Class == hotline.DutyAcknowledge {
 		s.unacknowledged[d.Peer]--
@@ -207,7 +208,7 @@ func findDuty(duties []*Duty, class hotline.Duty, subject hotline.ID, peer hotli
 	return nil
 }
 
-// Duties returns the open duties of a case, or without one those of the line to a peer.
+// Duties returns the open duties of case c or, if c is nil, those of the line to peer.
 func (s *State) Duties(c *hotline.CaseID, peer hotline.Party) []*Duty {
 	if c != nil {
 		if k := s.cases[c.Key()]; k != nil {
@@ -233,10 +234,10 @@ func (s *State) OpenDuties() []*Duty {
 	return append(list, s.partyDuties.Duties...)
 }
 
-// fireDueClocks fires every clock that is due by r.t, ordered by due time, case and clock number.
-// Each makes a due entry and has its consequences. After an outage all missed entries are made, but
-// only the highest rung of a duty pages.
-func (r *run) fireDueClocks() {
+// fireDueClocks fires every timer that is due by the command's time, ordered by due time, case and
+// timer number. Each makes a due entry. After an outage all missed entries are made, but only the
+// highest rung of each duty pages.
+func (r *commandRun) fireDueClocks() {
 	s := r.s
 	pages := map[*Duty]int{}
 	for {
@@ -250,7 +251,7 @@ func (r *run) fireDueClocks() {
 	r.endObsoleteDuties()
 }
 
-func (r *run) fireNextClock(d *Duty, pages map[*Duty]int) {
+func (r *commandRun) fireNextClock(d *Duty, pages map[*Duty]int) {
 	if r.s.isEndedByAmendment(d) {
 		r.replaceAmendedDuty(d)
 		return
@@ -258,15 +259,15 @@ func (r *run) fireNextClock(d *Duty, pages map[*Duty]int) {
 	c := d.Clocks[d.Next]
 	d.Next++
 	deadline := c.Permille == hotline.Deadline && !d.Class.Recurs()
-	// we cannot know when an envelope reached a party without a log
+	// A party without a log is never overdue, because we cannot know when our envelope reached it.
 	overdue := deadline && !(d.Class.Provisional() && !r.s.KeepsLog(d.Peer))
 	d.Overdue = d.Overdue || overdue
-	last := deadline && awaitsPeer(d) && r.s.lacksCounterpart(d, c.Due)
-	if last { // the missing answer can no longer come
+	last := deadline && awaitsPeer(d) && r.s.hasLostCounterpart(d, c.Due)
+	if last { // the peer is gone and cannot answer, so page nobody
 		c.Targets = nil
 	}
 	scope := r.s.dutyScope(d)
-	index := r.add(hotline.EntryDue, scope, hotline.Derived, &hotline.Due{
+	index := r.addEntry(hotline.EntryDue, scope, hotline.Derived, &hotline.Due{
 		Duty: d.Class, Subject: d.Subject, Peer: d.Peer, Due: c.Due, Clock: c.Number,
 		Permille: c.Permille, Overdue: overdue, Office: c.Office, Targets: c.Targets, Seat: d.Seat})
 	if !d.Class.Recurs() {
@@ -318,23 +319,24 @@ func (s *State) dutyScope(d *Duty) hotline.Scope {
 }
 
 // handleMissedDeadline carries out the consequences of a missed deadline.
-func (r *run) handleMissedDeadline(d *Duty, c Rung, index uint64) {
+func (r *commandRun) handleMissedDeadline(d *Duty, c Rung, index uint64) {
 	s := r.s
 	switch d.Class {
 	case hotline.DutyAlert:
 		r.requestAutomaticAlert(d, index)
 	case hotline.DutyAcknowledge:
-		r.requestGroupStatement(&Ask{Kind: hotline.KindEscalation, Cause: index, Case: d.Case, Re: d.Subject, To: []hotline.Party{d.Peer},
-			Status: d.Status, Precedence: d.Precedence, Due: c.Due, Office: c.Office, Seat: d.Seat})
+		r.requestGroupStatement(&Ask{Kind: hotline.KindEscalation, Cause: index, Case: d.Case, Re: d.Subject,
+			To: []hotline.Party{d.Peer}, Status: d.Status, Precedence: d.Precedence, Due: c.Due, Office: c.Office,
+			Seat: d.Seat})
 	case hotline.DutyDeliver:
 		if o := s.pairs[d.Peer].Sent[d.Subject]; o != nil {
 			o.Undelivered = true
 		}
 		if k := s.caseByID(d.Case); k != nil && !s.hasAcknowledged(d.Peer, d.Subject) {
-			k.setNotificationStage(d.Peer, d.Subject, ToldUndelivered)
+			k.setDeliveryStage(d.Peer, d.Subject, ToldUndelivered)
 		}
-		r.requestGroupStatement(&Ask{Kind: hotline.KindNonDelivery, Cause: index, Case: d.Case, Re: d.Subject, Peer: d.Peer,
-			Status: d.Status, Precedence: d.Precedence, Due: c.Due, Reason: hotline.CodeNoReceipt})
+		r.requestGroupStatement(&Ask{Kind: hotline.KindNonDelivery, Cause: index, Case: d.Case, Re: d.Subject,
+			Peer: d.Peer, Status: d.Status, Precedence: d.Precedence, Due: c.Due, Reason: hotline.CodeNoReceipt})
 	case hotline.DutyLineTest:
 		pair := s.pairs[d.Peer]
 		s.dropDuty(d)

@@ -11,7 +11,7 @@ import (
 
 // applyDocument handles a convention version or a directory. Documents are signed by root keys and
 // have no sequence number or tender. Unlike statements, they are verified here in Apply (SPEC §5).
-func (r *run) applyDocument() error {
+func (r *commandRun) applyDocument() error {
 	kind, err := hotline.KindIn(r.c.Document)
 	if err != nil {
 		return err
@@ -25,7 +25,7 @@ func (r *run) applyDocument() error {
 	return hotline.Refuse(hotline.CodeDocument, "kind %s is no document: submit it as a statement", kind)
 }
 
-func (r *run) applyConvention() error {
+func (r *commandRun) applyConvention() error {
 	s := r.s
 	var before *hotline.SignedConvention
 	if n := len(s.conventions); n > 0 {
@@ -44,13 +44,13 @@ func (r *run) applyConvention() error {
 				m.Party, use.Place, use.Party)
 		}
 	}
-	r.add(hotline.EntryDocument, hotline.Common(), hotline.Outside, &hotline.Document{Raw: r.c.Document})
+	r.addEntry(hotline.EntryDocument, hotline.Common(), hotline.Outside, &hotline.Document{Raw: r.c.Document})
 	s.conventions = append(s.conventions, c)
 	for _, m := range c.Parties {
 		s.keyUses[m.Root.ID()] = hotline.KeyUse{Party: m.Party, Place: "root key"}
 	}
 	for _, p := range s.Peers() {
-		r.scheduleMissingTests(s.pair(p))
+		r.scheduleMissingTests(s.getOrCreatePair(p))
 	}
 	r.scheduleContactCheck()
 	r.addEffect(Effect{Type: Published, Kind: hotline.KindConvention, Sequence: c.Version, Time: r.t})
@@ -59,7 +59,7 @@ func (r *run) applyConvention() error {
 
 // applyDirectory adds a party's next directory, or a missing older one that statements in flight
 // may still refer to. It never replaces a known directory.
-func (r *run) applyDirectory() error {
+func (r *commandRun) applyDirectory() error {
 	s := r.s
 	d, err := hotline.ProveDirectory(r.c.Document, s.conventions)
 	if err != nil {
@@ -68,18 +68,18 @@ func (r *run) applyDirectory() error {
 	if err := s.TakesDirectory(d, r.t); err != nil {
 		return err
 	}
-	r.add(hotline.EntryDocument, hotline.Common(), hotline.Outside, &hotline.Document{Raw: r.c.Document})
+	r.addEntry(hotline.EntryDocument, hotline.Common(), hotline.Outside, &hotline.Document{Raw: r.c.Document})
 	vacant := s.vacantSeats()
 	s.addDirectory(d)
 	r.reassignVacantSeats(s.vacantSeats() &^ vacant)
 	if d.Party != s.self {
-		p := s.pair(d.Party)
+		p := s.getOrCreatePair(d.Party)
 		p.Paced = max(p.Paced, r.t) + directoryPace
 		r.scheduleMissingTests(p)
 	} else {
 		s.pruneSuspensions()
 		for _, p := range s.Peers() {
-			r.scheduleMissingTests(s.pair(p))
+			r.scheduleMissingTests(s.getOrCreatePair(p))
 		}
 		r.scheduleContactCheck()
 	}
@@ -89,8 +89,8 @@ func (r *run) applyDirectory() error {
 
 var directoryPace = hotline.Time(hotline.DirectoryPace.Milliseconds())
 
-// TakesDirectory returns nil if a verified directory would be accepted at t, and otherwise the
-// reason.
+// TakesDirectory returns nil if the ledger would accept a verified directory at t, and otherwise
+// the reason for refusing it.
 func (s *State) TakesDirectory(d *hotline.SignedDirectory, t hotline.Time) error {
 	c := s.Convention(t)
 	if c == nil {
@@ -140,7 +140,7 @@ func (s *State) checkClosedLog(before, d *hotline.SignedDirectory) error {
 		}
 		return nil
 	}
-	cosigned, proven := s.Cosigned(d.Party), s.pair(d.Party).Head
+	cosigned, proven := s.Cosigned(d.Party), s.getOrCreatePair(d.Party).Head
 	switch {
 	case cosigned.Generation == d.Generation-1 &&
 		(cosigned.Size > d.Closed.Size || cosigned.Size == d.Closed.Size && hotline.ID(cosigned.Root) != d.Closed.Root):
@@ -199,7 +199,8 @@ func (s *State) addDirectory(d *hotline.SignedDirectory) {
 	}
 }
 
-// SignsLog reports whether a remembered directory of p names this log key for this generation.
+// SignsLog reports whether any remembered directory of p lists this log key for this generation of
+// its log.
 func (s *State) SignsLog(p hotline.Party, generation uint64, log keys.Public) bool {
 	return slices.ContainsFunc(s.directories[p], func(d *hotline.SignedDirectory) bool {
 		return d.Generation == generation && d.Log == log

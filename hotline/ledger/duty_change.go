@@ -34,7 +34,7 @@ const (
 // next entry.
 func (r *Replay) DutyChanges() []DutyChange { return r.changes }
 
-// recordDutyChange records a change for Replay.DutyChanges.
+// recordDutyChange notes a change of a duty, for Replay.DutyChanges to report.
 func (s *State) recordDutyChange(d *Duty, what TurnType) {
 	if s.changes != nil {
 		*s.changes = append(*s.changes, DutyChange{Duty: d, What: what, Entry: s.size - 1, Time: s.time,
@@ -42,8 +42,7 @@ func (s *State) recordDutyChange(d *Duty, what TurnType) {
 	}
 }
 
-// Turn is DutyChange.
-//
+// Turn is the former name of DutyChange.
 // Deprecated: use DutyChange.
 type Turn = DutyChange
 

@@ -6,10 +6,10 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// recents is a set of ids that expire, which limits its memory (SPEC §6.6). Lookups take the
+// expiringIDSet is a set of ids that expire, which limits its memory (SPEC §6.6). Lookups take the
 // caller's time and ignore expired ids that are not evicted yet, so no result depends on when
 // eviction runs (SPEC §7.3).
-type recents struct {
+type expiringIDSet struct {
 	at    map[hotline.ID]recentEntry
 	queue []recent // remembered ids, in order of expiry
 }
@@ -25,15 +25,15 @@ type recentEntry struct {
 	until hotline.Time
 }
 
-func newRecents() recents { return recents{at: map[hotline.ID]recentEntry{}} }
+func newExpiringIDSet() expiringIDSet { return expiringIDSet{at: map[hotline.ID]recentEntry{}} }
 
-func (r *recents) find(id hotline.ID, t hotline.Time) (uint64, bool) {
+func (r *expiringIDSet) find(id hotline.ID, t hotline.Time) (uint64, bool) {
 	k, ok := r.at[id]
 	return k.index, ok && k.until >= t
 }
 
 // add remembers an id that is unknown at t.
-func (r *recents) add(id hotline.ID, index uint64, t, until hotline.Time) {
+func (r *expiringIDSet) add(id hotline.ID, index uint64, t, until hotline.Time) {
 	switch k, ok := r.at[id]; {
 	case ok && k.until >= t:
 		return
@@ -48,7 +48,7 @@ func (r *recents) add(id hotline.ID, index uint64, t, until hotline.Time) {
 	r.queue = slices.Insert(r.queue, i, recent{id, index, until})
 }
 
-func (r *recents) evictExpired(t hotline.Time) {
+func (r *expiringIDSet) evictExpired(t hotline.Time) {
 	n := 0
 	for n < len(r.queue) && r.queue[n].Until < t {
 		delete(r.at, r.queue[n].ID)
@@ -87,8 +87,8 @@ func (s *State) evictExpired(t hotline.Time) {
 	}
 	n := 0
 	for ; n < len(s.closedAsks); n++ {
-		// A peer can cause thousands of asks and every command runs this loop, hence a queue rather
-		// than a scan.
+		// Closed asks wait in a queue ordered by expiry. Scanning them all would be slow: a peer
+		// can cause thousands, and every command runs this loop.
 		if a := s.asks[s.closedAsks[n]]; a != nil && a.Until != 0 {
 			if a.Until >= t {
 				break
@@ -146,8 +146,11 @@ func (p *Pair) hasStatementInTransit(c *Case) bool {
 // for SettledMemory. In a projection by party, the replayed entry reveals whether hidden statements
 // kept the case alive.
 func (s *State) isCaseExpired(c *Case, t hotline.Time) bool {
-	open := slices.ContainsFunc(c.Duties, func(d *Duty) bool { return !d.isAbandonedByPeer() && !s.mayBeDoneByHiddenEntry(d, t) })
-	return !open && c.Touched+settledMemory < t && !s.hasStatementInTransit(c) && (!s.part.filtersByParty() || s.caseGone)
+	open := slices.ContainsFunc(c.Duties, func(d *Duty) bool {
+		return !d.isAbandonedByPeer() && !s.mayBeDoneByHiddenEntry(d, t)
+	})
+	return !open && c.Touched+settledMemory < t && !s.hasStatementInTransit(c) &&
+		(!s.part.filtersByParty() || s.caseGone)
 }
 
 // isCaseSettledWithPeer reports whether the part of a case between this party and p is forgotten at
@@ -171,15 +174,15 @@ func (s *State) isCaseSettledWithPeer(c *Case, p hotline.Party, t hotline.Time) 
 	return last+settledMemory < t && (s.pairs[p] == nil || !s.pairs[p].hasStatementInTransit(c))
 }
 
-// isPeerCaseExpired is isCaseSettledWithPeer for a case that another party opened. That party may
-// reopen a case it has forgotten, and whether it has depends on the logs of all parties in the
-// case. So each pair's part of the case expires independently, which both sides can compute.
+// isPeerCaseExpired reports whether, in a case that another party opened, the part between us and p
+// has expired. Expiry of the whole case depends on the logs of all its parties, and the opener may
+// reopen it afterwards. So each pair's part expires on its own, which both sides can compute.
 func (s *State) isPeerCaseExpired(c *Case, p hotline.Party, t hotline.Time) bool {
 	return c.ID.Party != s.self && s.isCaseSettledWithPeer(c, p, t)
 }
 
-// excludePairStatements returns the statements of a case without those between self and p. A
-// statement that also went to others stays, for them.
+// excludePairStatements returns the statements of a case without those exchanged between self and
+// p. One of ours stays in the list for its other addressees, marked as expired for p.
 func excludePairStatements(known []Known, self, p hotline.Party) []Known {
 	left := make([]Known, 0, len(known))
 	for _, x := range known {
@@ -194,8 +197,8 @@ func excludePairStatements(known []Known, self, p hotline.Party) []Known {
 	return left
 }
 
-// dropAbandonedDuties drops the duties between this party and p for which isAbandonedByPeer holds,
-// with their pages, and forgets the overdue ones.
+// dropAbandonedDuties drops the reports and answers that p still owes in a case after all their
+// timers have fired, and stops their pages. It also forgets our overdue duties towards p.
 func (s *State) dropAbandonedDuties(c *Case, p hotline.Party) {
 	c.Late = slices.DeleteFunc(c.Late, func(l Late) bool { return l.Peer == p })
 	c.Duties = slices.DeleteFunc(c.Duties, func(d *Duty) bool {

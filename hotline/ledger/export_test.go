@@ -12,7 +12,7 @@ func (s *State) FillCases(opener hotline.Party, n int) {
 
 // FillUnanswered opens duties to acknowledge towards a peer until n are open.
 func (s *State) FillUnanswered(p hotline.Party, n int) {
-	s.pair(p)
+	s.getOrCreatePair(p)
 	for i := 0; s.unacknowledged[p] < n; i++ {
 		s.openDuty(&Duty{Class: hotline.DutyAcknowledge, Subject: hotline.ID{4, byte(i), byte(i >> 8)},
 			Peer: p, Status: hotline.Actual, Precedence: hotline.Routine,
@@ -33,7 +33,7 @@ func (s *State) FillOutbox(p hotline.Party, n int) { s.FillOutboxWith(p, hotline
 
 // FillOutboxWith is FillOutbox with statements of a kind.
 func (s *State) FillOutboxWith(p hotline.Party, kind hotline.Kind, n int) {
-	pair := s.pair(p)
+	pair := s.getOrCreatePair(p)
 	for i := 0; len(pair.Sent) < n; i++ {
 		id := hotline.ID{3, byte(i), byte(i >> 8)}
 		pair.Sent[id] = &Sent{ID: id, Kind: kind, Status: hotline.Actual, Precedence: hotline.Routine, Sequence: uint64(i) + 1}
@@ -59,7 +59,7 @@ func (s *State) Answered() (remembered, waiting int) {
 
 // FreeOutbox removes statements of FillOutbox from the outbox of p, as receipts would.
 func (s *State) FreeOutbox(p hotline.Party, n int) {
-	pair := s.pair(p)
+	pair := s.getOrCreatePair(p)
 	for id := range pair.Sent {
 		if id[0] == 3 && n > 0 && pair.Sent[id].Index == 0 {
 			delete(pair.Sent, id)

@@ -9,7 +9,7 @@ import (
 
 // This file handles statements that affect no deadline: handovers, disputes and suspensions.
 
-// Post is the officer on duty in a role.
+// Post records which officer is on duty in a role.
 type Post struct {
 	Role    hotline.Role
 	Officer keys.ID
@@ -21,7 +21,7 @@ type Post struct {
 func (s *State) Posts() []Post { return slices.Clone(s.posts) }
 
 // handleLocalHandover puts the second author on duty in each role that both authors have.
-func (r *run) handleLocalHandover(st *hotline.Statement) func(uint64) {
+func (r *commandRun) handleLocalHandover(st *hotline.Statement) func(uint64) {
 	s, h := r.s, &st.Header
 	d := s.Directory(s.self)
 	return func(index uint64) {
@@ -40,13 +40,13 @@ func (r *run) handleLocalHandover(st *hotline.Statement) func(uint64) {
 }
 
 // handleLocalDispute handles a local objection to a statement of its addressee.
-func (r *run) handleLocalDispute(st *hotline.Statement, k *Case) (func(uint64), error) {
+func (r *commandRun) handleLocalDispute(st *hotline.Statement, k *Case) (func(uint64), error) {
 	h := &st.Header
 	if len(h.To) != 1 {
 		return nil, hotline.Refuse(hotline.CodeWrongAddressee,
 			"a dispute needs one addressee, the sender of the disputed statement")
 	}
-	if x := k.statement(*h.Re); x == nil || x.From != h.To[0] {
+	if x := k.findStatement(*h.Re); x == nil || x.From != h.To[0] {
 		return nil, hotline.Refuse(hotline.CodeReference, "statement %s was not sent by %s in this case",
 			h.Re.Short(), h.To[0])
 	}
@@ -54,10 +54,10 @@ func (r *run) handleLocalDispute(st *hotline.Statement, k *Case) (func(uint64), 
 }
 
 // handlePeerDispute handles a peer's objection to a local statement.
-func (r *run) handlePeerDispute(st *hotline.Statement, k *Case) error {
+func (r *commandRun) handlePeerDispute(st *hotline.Statement, k *Case) error {
 	h := &st.Header
 	if k != nil {
-		if x := k.statement(*h.Re); x != nil && x.From == r.s.self && x.isAddressedTo(h.From) {
+		if x := k.findStatement(*h.Re); x != nil && x.From == r.s.self && x.isAddressedTo(h.From) {
 			return nil
 		}
 	}
@@ -67,7 +67,7 @@ func (r *run) handlePeerDispute(st *hotline.Statement, k *Case) error {
 // handleSuspension suspends or resumes a party's participation in a case or on a line. Our
 // statement must change the state. A peer's may repeat the current state, because two of them can
 // arrive out of order.
-func (r *run) handleSuspension(st *hotline.Statement, k *Case) (func(uint64), error) {
+func (r *commandRun) handleSuspension(st *hotline.Statement, k *Case) (func(uint64), error) {
 	s, h := r.s, &st.Header
 	suspends := h.Disposition == hotline.Suspended
 	if h.From == s.self {
@@ -76,11 +76,11 @@ func (r *run) handleSuspension(st *hotline.Statement, k *Case) (func(uint64), er
 			now := k == nil && pair != nil && pair.SuspendedHere
 			if x := k.lastSuspension(s.self, p); x != nil {
 				if s.isPeerCaseExpired(k, p, r.t) {
-					continue // the last suspension expires with this statement
+					continue // the earlier suspension has expired with the case's part for p
 				}
 				now = x.Disposition == hotline.Suspended
 			}
-			if s.shows(p) && now == suspends {
+			if s.isPartyVisible(p) && now == suspends {
 				return nil, hotline.Refuse(hotline.CodeNotOwed,
 					"the suspension towards %s would change nothing: it is so already", p)
 			}
@@ -91,9 +91,9 @@ func (r *run) handleSuspension(st *hotline.Statement, k *Case) (func(uint64), er
 	}
 	return func(uint64) {
 		if h.From == s.self {
-			s.pair(h.To[0]).SuspendedHere = suspends
+			s.getOrCreatePair(h.To[0]).SuspendedHere = suspends
 		} else {
-			s.pair(h.From).SuspendedThere = suspends
+			s.getOrCreatePair(h.From).SuspendedThere = suspends
 		}
 	}, nil
 }

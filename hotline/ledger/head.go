@@ -10,9 +10,9 @@ type Head struct {
 	Entry      uint64 // the local entry that holds the tender or receipt
 }
 
-// advance updates h to the head in a tender or receipt, if that is newer. entry is the index at
-// which we logged it.
-func (h *Head) advance(c *hotline.Claims, entry uint64) {
+// advanceIfNewer updates h to the head in a tender or receipt, if that is newer. entry is the index
+// at which we logged it.
+func (h *Head) advanceIfNewer(c *hotline.Claims, entry uint64) {
 	size := c.Index + 1
 	if c.Generation > h.Generation || c.Generation == h.Generation && size > h.Size {
 		*h = Head{Generation: c.Generation, Size: size, Entry: entry}

@@ -11,7 +11,7 @@ import (
 // documents. It is safe for concurrent use, even while Apply runs.
 type Judge struct{ s *State }
 
-// Judge returns a judge with the documents known now.
+// Judge returns a Judge that verifies against the documents known now.
 func (s *State) Judge() *Judge {
 	d := &State{self: s.self, generation: s.generation, convention: s.convention, rules: s.rules,
 		conventions: slices.Clone(s.conventions), directories: maps.Clone(s.directories)}
@@ -21,7 +21,7 @@ func (s *State) Judge() *Judge {
 	return &Judge{d}
 }
 
-// Verify is State.Verify with the documents of the judge.
+// Verify is like State.Verify, but uses the documents known when the judge was created.
 func (j *Judge) Verify(c *Command, own func(index uint64) (*Own, error)) error {
 	return j.s.Verify(c, own)
 }
@@ -68,7 +68,7 @@ func (j *Judge) needsEvictedDirectory(content any) bool {
 		st, err := hotline.Parse(c.Statement)
 		return err == nil && older(st.Header.From, c.Directory)
 	case *hotline.Receipted:
-		// A receipt names no directory, so its time decides.
+		// A receipt names no directory, so its time determines which directory it needs.
 		rc, err := hotline.ParseReceipt(c.Receipt)
 		if err != nil {
 			return false

@@ -10,9 +10,10 @@ func (s *State) Left(p hotline.Party, t hotline.Time) *hotline.SignedConvention 
 	return s.firstVersionWithout(t, func(c *hotline.SignedConvention) bool { return c.Member(p) != nil })
 }
 
-// firstVersionWithout returns the version of the convention from which holds has been false up to
-// t. It returns nil if holds is true at t, or never was.
-func (s *State) firstVersionWithout(t hotline.Time, holds func(*hotline.SignedConvention) bool) (since *hotline.SignedConvention) {
+// firstVersionWithout returns the convention version at which the predicate holds last turned from
+// true to false, up to t. It returns nil if the predicate is true at t, or never was.
+func (s *State) firstVersionWithout(t hotline.Time,
+	holds func(*hotline.SignedConvention) bool) (since *hotline.SignedConvention) {
 	held := false
 	for _, c := range s.conventions {
 		switch {
@@ -38,9 +39,10 @@ func overlapEnd(c *hotline.SignedConvention) hotline.Time {
 	return c.ValidFrom + hotline.Time(c.Overlap)
 }
 
-// StillGives returns an error if the sender has left or become an observer and its statement must
-// no longer be accepted at t (SPEC §5.1 rules 9 and 11). logged is the time of the sender's entry.
-// Apply does not call it: such a refusal makes no entry, and existing logs must replay unchanged.
+// StillGives returns an error if the sender has left or become an observer, so that its statement
+// must no longer be accepted at t (SPEC §5.1 rules 9 and 11). logged is the time of the sender's
+// entry. Apply does not call StillGives, because such a refusal makes no entry and existing logs
+// must replay unchanged.
 func (s *State) StillGives(h *hotline.Header, logged, t hotline.Time) error {
 	c := s.Left(h.From, t)
 	if c == nil {

@@ -9,7 +9,8 @@ import (
 // LifeStage is the progress of a case towards one addressee (SPEC §6.9).
 type LifeStage uint8
 
-// The stages of a case towards one addressee; 0: it has no alert.
+// The stages of a case towards one addressee. The zero value means that the addressee has not been
+// alerted.
 const (
 	LifeTendered     LifeStage = 1
 	LifeReceived     LifeStage = 2
@@ -32,10 +33,10 @@ type Life struct {
 	Stage       LifeStage
 	Undelivered bool // a statement missed its deadline for a receipt and still has none
 	Rejected    bool // the alert was rejected
-	Inquiry     bool // a request between the two waits for its last answer
+	Inquiry     bool // a request between the two parties awaits its final answer
 	Disputed    bool
 	Retracted   bool // every alert was retracted
-	Suspended   bool // by either, in this case or on the whole line
+	Suspended   bool // either party has suspended this case or the whole line
 }
 
 // Marks returns the names of the marks that are set, in the order of SPEC §6.9.
@@ -53,8 +54,8 @@ func (l *Life) Marks() []string {
 	return list
 }
 
-// Life returns the progress of the case from the alerting party, teller, to the alerted one, told.
-// One of them must be this party. Only the statements in the case are considered.
+// Life returns the progress of the case between the alerting party, teller, and the alerted party,
+// told. One of them must be our party. Only the statements in the case are considered.
 func (s *State) Life(k *Case, teller, told hotline.Party) Life {
 	l := Life{Inquiry: k.hasOpenRequest(teller, told) || k.hasOpenRequest(told, teller),
 		Disputed: k.hasSentKind(told, teller, hotline.KindDispute) || k.hasSentKind(teller, told, hotline.KindDispute)}
@@ -70,7 +71,7 @@ func (s *State) Life(k *Case, teller, told hotline.Party) Life {
 		if t.Party != told || t.Stage != ToldUndelivered && t.Stage != ToldRejected {
 			continue
 		}
-		if x := k.statement(t.Statement); x != nil {
+		if x := k.findStatement(t.Statement); x != nil {
 			l.Undelivered = l.Undelivered || t.Stage == ToldUndelivered
 			l.Rejected = l.Rejected || t.Stage == ToldRejected && isAlert(x.Kind)
 		}
@@ -124,7 +125,7 @@ func (c *Case) isAcknowledgedBy(p hotline.Party, id hotline.ID) bool {
 			acknowledged, by = true, by|x.Seats
 		}
 	}
-	x := c.statement(id)
+	x := c.findStatement(id)
 	return acknowledged && (x == nil || x.Seats&^by == 0)
 }
 

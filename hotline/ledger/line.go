@@ -12,7 +12,7 @@ import (
 // scheduleLineTest opens the duty for our next line test. Time slots are counted from the epoch.
 // The party with the lower code takes the even slots and the other the odd ones, like the hours on
 // the Direct Communications Link, so the two alternate without coordinating.
-func (r *run) scheduleLineTest(pair *Pair) {
+func (r *commandRun) scheduleLineTest(pair *Pair) {
 	s := r.s
 	c, at := r.lineTestVersion(pair.Peer, func(t *hotline.Terms) bool { return t.LineTest != 0 })
 	if c == nil || pair.hasDuty(hotline.DutyLineTest) {
@@ -22,17 +22,22 @@ func (r *run) scheduleLineTest(pair *Pair) {
 		Opened: r.t, Deadline: lineTestSlot(c, s.self < pair.Peer, at, 1)}, deadlineOnlyLadder("line", nil))
 }
 
-// lineTestVersion returns the version of the convention under which the line to p is tested with
-// the given term, and the time from which it applies. It returns nil if there is none.
-func (r *run) lineTestVersion(p hotline.Party,
+// lineTestVersion returns the current or next convention version that requires tests of the line to
+// p and whose terms satisfy has, and the time from which it applies. It returns nil if there is
+// none.
+func (r *commandRun) lineTestVersion(p hotline.Party,
 	has func(*hotline.Terms) bool) (*hotline.SignedConvention, hotline.Time) {
-	return r.findConventionVersion(func(c *hotline.SignedConvention) bool { return r.s.requiresLineTests(c, p) && has(&c.Terms) })
+	return r.findConventionVersion(func(c *hotline.SignedConvention) bool {
+		return r.s.requiresLineTests(c, p) && has(&c.Terms)
+	})
 }
 
-// findConventionVersion returns the current version of the convention if it satisfies knows, or
-// else the first future one that does, or nil. It also returns the time from which that applies. An
-// amendment's duties can thus be scheduled when it is logged, and start when it comes into force.
-func (r *run) findConventionVersion(knows func(*hotline.SignedConvention) bool) (*hotline.SignedConvention, hotline.Time) {
+// findConventionVersion returns the convention version in force if it satisfies the predicate, or
+// else the first future version that does, or nil. It also returns the time from which that version
+// applies. An amendment's duties can thus be scheduled when it is logged, and start when it comes
+// into force.
+func (r *commandRun) findConventionVersion(
+	knows func(*hotline.SignedConvention) bool) (*hotline.SignedConvention, hotline.Time) {
 	if c := r.s.Convention(r.t); knows(c) {
 		return c, r.t
 	}
@@ -46,9 +51,10 @@ func (r *run) findConventionVersion(knows func(*hotline.SignedConvention) bool) 
 	return nil, 0
 }
 
-// supportedSince returns the time since which every version of the convention, up to the one in
-// force at t, satisfies knows. 0 means since the beginning of the log.
-func (s *State) supportedSince(t hotline.Time, knows func(*hotline.SignedConvention) bool) (since hotline.Time) {
+// conventionSatisfiesSince returns the time since which every convention version, up to the one in
+// force at t, has satisfied the predicate. 0 means since the beginning of the log.
+func (s *State) conventionSatisfiesSince(t hotline.Time,
+	knows func(*hotline.SignedConvention) bool) (since hotline.Time) {
 	i := int(s.Convention(t).Version) - 1
 	for i > 0 && knows(s.conventions[i]) {
 		since = s.conventions[i].ValidFrom
@@ -60,8 +66,8 @@ func (s *State) supportedSince(t hotline.Time, knows func(*hotline.SignedConvent
 	return since
 }
 
-// lineTestSlot returns the time of the n-th slot after at, for the party with the lower code
-// (first) or the other.
+// lineTestSlot returns the time of a party's n-th line test after at. The two parties of a line
+// take alternate slots; first is set for the one with the lower code.
 func lineTestSlot(c *hotline.SignedConvention, first bool, at hotline.Time, n uint64) hotline.Time {
 	interval := hotline.Time(c.Terms.LineTest)
 	slot, parity := at/interval+1, hotline.Time(1)
@@ -87,7 +93,7 @@ func (p *Pair) dutyOfClass(class hotline.Duty) *Duty {
 
 // scheduleMissingTests opens any missing test duties of a line. The line alarm needs our directory,
 // which names whom to page. An active alarm stops if the newest convention no longer has one.
-func (r *run) scheduleMissingTests(pair *Pair) {
+func (r *commandRun) scheduleMissingTests(pair *Pair) {
 	s := r.s
 	r.scheduleLineTest(pair)
 	r.scheduleWatchTest(pair)
@@ -105,7 +111,7 @@ func (r *run) scheduleMissingTests(pair *Pair) {
 
 // markLineAlive records that one direction of the line works. It restarts that direction's timeout
 // and ends an active alarm.
-func (r *run) markLineAlive(pair *Pair, class hotline.Duty, by hotline.ID) {
+func (r *commandRun) markLineAlive(pair *Pair, class hotline.Duty, by hotline.ID) {
 	switch d := pair.dutyOfClass(class); {
 	case d == nil:
 		return
@@ -120,14 +126,14 @@ func (r *run) markLineAlive(pair *Pair, class hotline.Duty, by hotline.ID) {
 // startLineAlarmTimer starts the timeout that raises an alarm after LineAlarm consecutive tests in
 // one direction have failed. Both sides know the test schedule, so the side that received no tests
 // raises the alarm too.
-func (r *run) startLineAlarmTimer(pair *Pair, class hotline.Duty, since hotline.ID) {
+func (r *commandRun) startLineAlarmTimer(pair *Pair, class hotline.Duty, since hotline.ID) {
 	s := r.s
 	c, at := r.lineTestVersion(pair.Peer, func(t *hotline.Terms) bool { return t.LineAlarm != 0 })
 	if c == nil {
 		return
 	}
-	// Clock skew can make a peer's test arrive slightly early. It must not count for the previous
-	// slot.
+	// Clock skew can make a peer's test arrive just before its slot, so add a margin to keep it
+	// from counting for the previous slot.
 	first, reply := s.self < pair.Peer, hotline.Time(c.Terms.LineReply)
 	if class == hotline.DutyLineHeard {
 		first, at = !first, at+reply
@@ -135,15 +141,16 @@ func (r *run) startLineAlarmTimer(pair *Pair, class hotline.Duty, since hotline.
 	deadline := lineTestSlot(c, first, at, c.Terms.LineAlarm) + reply
 	s.openDuty(&Duty{Class: class, Subject: since, Peer: pair.Peer, Status: hotline.Actual,
 		Precedence: hotline.Priority, Opened: r.t, Deadline: deadline},
-		[]hotline.Rung{{Permille: hotline.Deadline, Office: "line", Targets: s.deskTargets(), Repeat: lineRepeat}})
+		[]hotline.Rung{{Permille: hotline.Deadline, Office: "line", Targets: s.firstRungTargets(), Repeat: lineRepeat}})
 }
 
 // lineRepeat is the interval between repeated alarms about a dead line, in thousandths of the time
 // until the first alarm: about an hour with the built-in profiles.
 const lineRepeat = 200
 
-// deskTargets returns the targets of the first rung of the receiving ladder, which is the desk.
-func (s *State) deskTargets() []string {
+// firstRungTargets returns the targets of the first rung of the receiving ladder, which is the
+// desk.
+func (s *State) firstRungTargets() []string {
 	if l := s.Ladder(); len(l.Receiving) > 0 {
 		return l.Receiving[0].Targets
 	}
@@ -154,7 +161,7 @@ func (s *State) deskTargets() []string {
 // order in the convention, so that each has at most one partner per interval, and a desk with
 // twenty peers is tested no more often than one with two. Partners test each other; the one with
 // the higher code goes half an interval later.
-func (r *run) scheduleWatchTest(pair *Pair) {
+func (r *commandRun) scheduleWatchTest(pair *Pair) {
 	s := r.s
 	c, at := r.lineTestVersion(pair.Peer, func(t *hotline.Terms) bool { return t.WatchTest != 0 })
 	if c == nil || pair.hasDuty(hotline.DutyWatchTest) {
@@ -204,7 +211,7 @@ func (s *State) requiresLineTests(c *hotline.SignedConvention, p hotline.Party) 
 		!c.Reserves(s.self, hotline.ReserveLineTest) && !c.Reserves(p, hotline.ReserveLineTest)
 }
 
-func (r *run) handlePeerLineReply(st *hotline.Statement) (func(uint64), error) {
+func (r *commandRun) handlePeerLineReply(st *hotline.Statement) (func(uint64), error) {
 	s, h := r.s, &st.Header
 	pair := s.pairs[h.From]
 	if pair == nil || findDuty(pair.Duties, hotline.DutyLineReply, *h.Re, h.From) == nil {

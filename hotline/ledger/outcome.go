@@ -6,8 +6,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// checkOutcomes compares the outcomes of an answer with the requests of its inquiry: the last
-// answer has one for each, and an interim answer may leave some open (SPEC §6.17).
+// checkOutcomes compares the outcomes in a reply with the actions that its inquiry requested. A
+// final reply needs an outcome for each; an interim reply may leave some open (SPEC §6.17).
 func checkOutcomes(h *hotline.Header, request *Known) error {
 	answered := h.Answered()
 	for _, r := range answered {
@@ -25,8 +25,9 @@ func checkOutcomes(h *hotline.Header, request *Known) error {
 	return nil
 }
 
-// checkConfirmation allows a confirmation only from the party that asked, after a reply. So it
-// cannot overtake the inquiry, and both ledgers decide alike. k is nil for an unknown case.
+// checkConfirmation accepts a confirmation only from the party that sent the inquiry, and only
+// after a reply. It then cannot overtake the inquiry, so both ledgers reach the same decision. k is
+// nil for an unknown case.
 func checkConfirmation(h *hotline.Header, k *Case) error {
 	if h.Confirms == 0 {
 		return nil
@@ -34,7 +35,7 @@ func checkConfirmation(h *hotline.Header, k *Case) error {
 	asked := h.To[0]
 	var x *Known
 	if k != nil {
-		x = k.statement(*h.Re)
+		x = k.findStatement(*h.Re)
 	}
 	if x == nil || x.Kind != hotline.KindInquiry || x.From != h.From || !x.isAddressedTo(asked) {
 		return hotline.Refuse(hotline.CodeReference,
@@ -49,9 +50,9 @@ func checkConfirmation(h *hotline.Header, k *Case) error {
 	return nil
 }
 
-// handleLateExplanation takes a late reason that goes to the party concerned. It may repeat an
-// earlier reason, but not contradict it (SPEC §4.43).
-func (r *run) handleLateExplanation(st *hotline.Statement) (func(uint64), error) {
+// handleLateExplanation handles our explanation of a missed deadline to the party to which the duty
+// was owed. It may repeat an earlier reason, but not contradict it (SPEC §4.43).
+func (r *commandRun) handleLateExplanation(st *hotline.Statement) (func(uint64), error) {
 	h := &st.Header
 	l := r.s.findOverdueDuty(h, r.t)
 	switch {
@@ -63,7 +64,8 @@ func (r *run) handleLateExplanation(st *hotline.Statement) (func(uint64), error)
 			h.Cause-1, l.Reason)
 	}
 	return func(uint64) {
-		// Look again: this statement may have dropped the expired duties towards its addressee.
+		// Look the duty up again, because logging this statement may have dropped expired duties
+		// towards its addressee.
 		if l := r.s.findOverdueDuty(h, r.t); l != nil {
 			l.Reason = h.Reason
 		}

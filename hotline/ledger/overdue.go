@@ -14,13 +14,13 @@ type Late struct {
 	Subject hotline.ID
 	Peer    hotline.Party
 	Due     hotline.Time
-	Entry   uint64        // the due entry of the missed deadline
+	Entry   uint64        // index of the entry that recorded the missed deadline
 	Done    hotline.Time  // when the duty was done; 0 if it is still open
 	Reason  hotline.Code  // reason for the lateness; empty if none was given
 	Seat    hotline.Seats `cbor:",omitempty"` // the seat that owed the duty; 0: the whole party
 }
 
-// recordOverdueDuty records an overdue duty.
+// recordOverdueDuty remembers an overdue duty, so that an officer can explain it later.
 func (s *State) recordOverdueDuty(d *Duty, due hotline.Time, entry uint64) {
 	if !d.Class.Owned() {
 		return
@@ -55,7 +55,7 @@ func (s *State) markOverdueDutyDone(d *Duty, at hotline.Time) {
 	}
 }
 
-// findOverdueDuty returns the overdue duty that a reason explains, or nil.
+// findOverdueDuty returns the overdue duty that a late reason or explanation refers to, or nil.
 func (s *State) findOverdueDuty(h *hotline.Header, t hotline.Time) *Late {
 	find := func(list []Late) *Late {
 		for i := range list {
@@ -77,7 +77,7 @@ func (s *State) findOverdueDuty(h *hotline.Header, t hotline.Time) *Late {
 }
 
 // handleLocalLateReason handles an operator's reason for a duty that was overdue.
-func (r *run) handleLocalLateReason(st *hotline.Statement) (func(uint64), error) {
+func (r *commandRun) handleLocalLateReason(st *hotline.Statement) (func(uint64), error) {
 	h := &st.Header
 	l := r.s.findOverdueDuty(h, r.t)
 	switch {

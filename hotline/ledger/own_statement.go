@@ -8,12 +8,12 @@ import (
 
 // checkLocalStatement checks a local statement. It returns a function that updates the state once
 // the entry is logged.
-func (r *run) checkLocalStatement(st *hotline.Statement) (func(index uint64), error) {
+func (r *commandRun) checkLocalStatement(st *hotline.Statement) (func(index uint64), error) {
 	h := &st.Header
 	if h.Case == nil {
 		return r.dispatchLocalStatement(nil, st)
 	}
-	k, err := r.s.usableCase(h.Case, h, r.t)
+	k, err := r.s.caseForStatement(h.Case, h, r.t)
 	if err != nil {
 		return nil, err
 	}
@@ -22,7 +22,7 @@ func (r *run) checkLocalStatement(st *hotline.Statement) (func(index uint64), er
 		return nil, err
 	}
 	lapsed := slices.DeleteFunc(slices.Clone(h.To), func(p hotline.Party) bool {
-		return !r.s.shows(p) || !r.s.isPeerCaseExpired(k, p, r.t)
+		return !r.s.isPartyVisible(p) || !r.s.isPeerCaseExpired(k, p, r.t)
 	})
 	return func(index uint64) {
 		for _, p := range lapsed {
@@ -39,7 +39,7 @@ func (r *run) checkLocalStatement(st *hotline.Statement) (func(index uint64), er
 // dispatchLocalStatement dispatches a local statement to the handler for its kind; k is nil if it
 // has no case. A kind without a handler needs only the stateless rules in package hotline: it is
 // delivered, and acknowledged if those rules say so.
-func (r *run) dispatchLocalStatement(k *Case, st *hotline.Statement) (func(index uint64), error) {
+func (r *commandRun) dispatchLocalStatement(k *Case, st *hotline.Statement) (func(index uint64), error) {
 	h := &st.Header
 	if h.Case == nil && h.Kind.Rules().Opens && len(r.s.cases) >= hotline.MaxOpenCases {
 		return nil, hotline.Refuse(hotline.CodeBusy, "%d cases are open", len(r.s.cases))
@@ -88,7 +88,7 @@ func (r *run) dispatchLocalStatement(k *Case, st *hotline.Statement) (func(index
 }
 
 // handleLocalDetection opens a case: it fixes T0 and opens the duty to assess.
-func (r *run) handleLocalDetection(st *hotline.Statement) func(uint64) {
+func (r *commandRun) handleLocalDetection(st *hotline.Statement) func(uint64) {
 	s, h := r.s, &st.Header
 	return func(uint64) {
 		s.openDutyWithLadder(&Duty{Class: hotline.DutyAssess, Subject: st.ID, Case: st.InCase(), Status: h.Status,
@@ -99,14 +99,14 @@ func (r *run) handleLocalDetection(st *hotline.Statement) func(uint64) {
 
 // withdrawDuty ends a duty that no longer needs to be done, and its pages. The duty does not count
 // as done.
-func (r *run) withdrawDuty(d *Duty) {
-	r.s.cancelDutyAs(d, DutyWithdrawn)
+func (r *commandRun) withdrawDuty(d *Duty) {
+	r.s.endDutyAndAsks(d, DutyWithdrawn)
 	r.addEffect(Effect{Type: Stop, ID: d.Subject, Peer: d.Peer, Duty: d.Class, Seat: d.Seat, Case: d.Case, Time: r.t})
 }
 
 // handleLocalAlert handles our alert. The duty to alert ends when every party named in the
 // assessment has been alerted.
-func (r *run) handleLocalAlert(st *hotline.Statement, k *Case) (func(uint64), error) {
+func (r *commandRun) handleLocalAlert(st *hotline.Statement, k *Case) (func(uint64), error) {
 	s, h := r.s, &st.Header
 	terms := &s.Convention(r.t).Terms
 	alone := len(h.Authors) == 1 && h.Status == hotline.Actual
@@ -120,7 +120,7 @@ func (r *run) handleLocalAlert(st *hotline.Statement, k *Case) (func(uint64), er
 	return func(uint64) {
 		r.markAlerted(k, h.To)
 		for _, p := range h.To {
-			r.openReportDuties(s.relationToPeer(k, p), st)
+			r.openReportDuties(s.reportsToPeer(k, p), st)
 		}
 		if alone {
 			id := k.ID
@@ -131,9 +131,9 @@ func (r *run) handleLocalAlert(st *hotline.Statement, k *Case) (func(uint64), er
 	}, nil
 }
 
-func (r *run) handleLocalRatification(st *hotline.Statement, k *Case) (func(uint64), error) {
+func (r *commandRun) handleLocalRatification(st *hotline.Statement, k *Case) (func(uint64), error) {
 	h := &st.Header
-	alert := k.statement(*h.Re)
+	alert := k.findStatement(*h.Re)
 	if alert == nil || findDuty(k.Duties, hotline.DutyRatify, *h.Re, "") == nil {
 		return nil, hotline.Refuse(hotline.CodeNotOwed, "no alert with this id waits for a ratification")
 	}
@@ -166,10 +166,10 @@ func checkPeerRatification(d *hotline.SignedDirectory, h *hotline.Header, k *Cas
 		return hotline.Refuse(hotline.CodeReference, "%s cannot have released an alert in a case of %s",
 			h.From, h.Case.Party)
 	}
-	if k == nil || k.statement(*h.Re) == nil || k.statement(*h.Re).From != h.From {
+	if k == nil || k.findStatement(*h.Re) == nil || k.findStatement(*h.Re).From != h.From {
 		return nil
 	}
-	alert := k.statement(*h.Re)
+	alert := k.findStatement(*h.Re)
 	if alert.Kind != hotline.KindAlert {
 		return hotline.Refuse(hotline.CodeReference, "%s is no alert", h.Re.Short())
 	}
@@ -178,7 +178,7 @@ func checkPeerRatification(d *hotline.SignedDirectory, h *hotline.Header, k *Cas
 
 // handleLocalAcknowledgement handles our acknowledgement, which discharges the duty that a peer's
 // statement opened.
-func (r *run) handleLocalAcknowledgement(st *hotline.Statement) (func(uint64), error) {
+func (r *commandRun) handleLocalAcknowledgement(st *hotline.Statement) (func(uint64), error) {
 	h := &st.Header
 	if len(h.To) != 1 {
 		return nil, hotline.Refuse(hotline.CodeWrongAddressee,
@@ -204,28 +204,28 @@ func (r *run) handleLocalAcknowledgement(st *hotline.Statement) (func(uint64), e
 			r.s.dropEscalation(d)
 		}
 		if h.Status == hotline.Test {
-			r.s.pair(h.To[0]).Here.recordAcknowledgement(r.s.Directory(r.s.self), st, r.t)
+			r.s.getOrCreatePair(h.To[0]).Here.recordAcknowledgement(r.s.Directory(r.s.self), st, r.t)
 		}
 	}, nil
 }
 
 // findAndDischargeDuty ends an open duty as done and stops its pages. If it was overdue, the log
 // still shows that.
-func (r *run) findAndDischargeDuty(class hotline.Duty, duties []*Duty, subject hotline.ID, peer hotline.Party) {
+func (r *commandRun) findAndDischargeDuty(class hotline.Duty, duties []*Duty, subject hotline.ID, peer hotline.Party) {
 	if d := findDuty(duties, class, subject, peer); d != nil {
 		r.dischargeDuty(d)
 	}
 }
 
-func (r *run) dischargeDuty(d *Duty) {
-	if r.s.end(d, DutyDischarged); d.Overdue {
+func (r *commandRun) dischargeDuty(d *Duty) {
+	if r.s.endDuty(d, DutyDischarged); d.Overdue {
 		r.s.markOverdueDutyDone(d, r.t)
 	}
 	r.addEffect(Effect{Type: Stop, ID: d.Subject, Peer: d.Peer, Duty: d.Class, Seat: d.Seat, Overdue: d.Overdue,
 		Case: d.Case, Time: r.t})
 }
 
-func (r *run) setLadder(st *hotline.Statement) (func(uint64), error) {
+func (r *commandRun) setLadder(st *hotline.Statement) (func(uint64), error) {
 	body, err := st.OpenBody()
 	if err != nil {
 		return nil, err
@@ -248,7 +248,8 @@ func (r *run) setLadder(st *hotline.Statement) (func(uint64), error) {
 				return nil, hotline.Refuse(hotline.CodeLadder, "rung %s: %s is no officer in force", rung.Office, name)
 			}
 			if o.IsReader() {
-				return nil, hotline.Refuse(hotline.CodeLadder, "rung %s: %s is a reader, not a person", rung.Office, name)
+				return nil, hotline.Refuse(hotline.CodeLadder, "rung %s: %s is a reader, not a person",
+					rung.Office, name)
 			}
 			if o.Has(hotline.Reporter) {
 				return nil, hotline.Refuse(hotline.CodeLadder, "rung %s: %s is a reporter and must not be woken",

@@ -13,13 +13,13 @@ import (
 // intent to page, with its routes, and later the result (SPEC §6.10). A new leader resumes intents
 // that have no result, under the same key.
 
-// paging tracks the pages for one due entry. It is attached to its duty while the duty is open and
-// on that rung. After that it is kept until its result is logged.
-type paging struct {
+// pageState tracks the pages for one due entry. It is attached to its duty while the duty is open
+// and on that rung. After that it is kept until its result is logged.
+type pageState struct {
 	Page   Effect // the Page effect, with the time of its rung
 	Key    hotline.PageKey
 	Scope  hotline.Scope
-	Repeat uint64 // latest repetition whose intent is logged
+	Repeat uint64 // number of the latest repeated page whose intent is logged
 	Routes []hotline.PageRoute
 	Ended  bool                  // whether the result of the newest intent to page is logged
 	Taken  []hotline.PageAttempt // attempts that succeeded
@@ -27,15 +27,15 @@ type paging struct {
 	duty *Duty
 }
 
-func (p *paging) hasRoutes() bool { return len(p.Routes) > 0 }
+func (p *pageState) hasRoutes() bool { return len(p.Routes) > 0 }
 
-// PagingStage is the next step for a page.
+// PagingStage is the step that the leader must take next for a page.
 type PagingStage uint8
 
 const (
 	PageIntend PagingStage = 1 // record the intent with its routes; send nothing before
 	PageTry    PagingStage = 2 // send the page and record the result
-	PageRest   PagingStage = 3 // the result is logged; leave any alarms that were raised open
+	PageRest   PagingStage = 3 // the result is logged; alarms raised on channels stay open
 	PageBreak  PagingStage = 4 // the intent is obsolete: stop sending, and record the result
 )
 
@@ -43,26 +43,27 @@ const (
 type Paging struct {
 	Stage  PagingStage
 	Key    hotline.PageKey
-	Page   Effect // with the officers of this alarm; Index is that of the due entry
+	Page   Effect // names the officers to page; its Index is that of the due entry
 	Repeat uint64 // number of the repetition that is next or in progress; 0: the first alarm
 	Routes []hotline.PageRoute
 	Taken  []hotline.PageAttempt
 	Again  bool // a repetition is due and waits for the current alarm to finish
 }
 
-// Pagings returns every open page at t, the most urgent first. A page that is missing here is over.
+// Pagings returns every open page at t, the most urgent first. A page that is not in the list has
+// ended.
 func (s *State) Pagings(t hotline.Time) []Paging {
-	open := slices.SortedFunc(maps.Values(s.pagings), func(a, b *paging) int {
+	open := slices.SortedFunc(maps.Values(s.pagings), func(a, b *pageState) int {
 		return cmp.Or(a.Page.urgency().Compare(b.Page.urgency()), cmp.Compare(a.Page.Index, b.Page.Index))
 	})
 	list := make([]Paging, len(open))
 	for i, p := range open {
-		list[i] = p.at(s, t)
+		list[i] = p.nextStep(s, t)
 	}
 	return list
 }
 
-func (p *paging) at(s *State, t hotline.Time) Paging {
+func (p *pageState) nextStep(s *State, t hotline.Time) Paging {
 	x := Paging{Key: p.Key, Page: p.Page, Repeat: p.Repeat, Routes: p.Routes, Taken: p.Taken}
 	if p.duty != nil {
 		x.Page.Deadline, x.Page.Overdue = p.duty.Deadline, p.duty.Overdue
@@ -90,7 +91,7 @@ func (p *paging) at(s *State, t hotline.Time) Paging {
 func (s *State) startPaging(d *Duty, scope hotline.Scope, e Effect) {
 	s.stopPaging(d)
 	d.Paged = e.Index + 1
-	s.pagings[e.Index] = &paging{Page: e, Key: hotline.PageKeyOf(s.convention, s.self, s.generation, e.Index),
+	s.pagings[e.Index] = &pageState{Page: e, Key: hotline.PageKeyOf(s.convention, s.self, s.generation, e.Index),
 		Scope: scope, duty: d}
 }
 
@@ -113,7 +114,7 @@ func (s *State) stopPaging(d *Duty) {
 }
 
 // applyPageCommand handles an intent to page, or its result.
-func (r *run) applyPageCommand() error {
+func (r *commandRun) applyPageCommand() error {
 	x := r.c.Page
 	if x == nil {
 		return hotline.Refuse(hotline.CodeMalformed, "the command carries no page")
@@ -134,7 +135,7 @@ func (r *run) applyPageCommand() error {
 	return r.recordPageResult(p, x)
 }
 
-func (r *run) recordPageIntent(p *paging, x *hotline.Page) error {
+func (r *commandRun) recordPageIntent(p *pageState, x *hotline.Page) error {
 	switch {
 	case p.duty == nil:
 		return hotline.Refuse(hotline.CodeNotOwed, "the page for entry %d is no longer needed", x.Due)
@@ -151,14 +152,14 @@ func (r *run) recordPageIntent(p *paging, x *hotline.Page) error {
 	case len(targets) > 0 && !routesMatchTargets(x.Routes, targets):
 		return hotline.Refuse(hotline.CodeHeader, "the routes must reach each of %v exactly once", targets)
 	}
-	r.add(hotline.EntryPage, p.Scope, hotline.Outside, x)
+	r.addEntry(hotline.EntryPage, p.Scope, hotline.Outside, x)
 	p.Routes, p.Repeat, p.Ended, p.Taken = x.Routes, x.Repeat, false, nil
 	return nil
 }
 
 // pageTargets returns the officers to page, and whether this repetition is due at t. If a
 // projection hides the duty, repetitions are assumed to be due and no officers are returned.
-func (s *State) pageTargets(p *paging, repeat uint64, t hotline.Time) (targets []string, ok bool) {
+func (s *State) pageTargets(p *pageState, repeat uint64, t hotline.Time) (targets []string, ok bool) {
 	if repeat == 0 {
 		return p.Page.Targets, true
 	}
@@ -172,7 +173,7 @@ func (s *State) pageTargets(p *paging, repeat uint64, t hotline.Time) (targets [
 	return s.repeatedPage(p.duty, c.Due+hotline.Time(repeat)*c.Repeat, int64(repeat)).Targets, true
 }
 
-func (r *run) recordPageResult(p *paging, x *hotline.Page) error {
+func (r *commandRun) recordPageResult(p *pageState, x *hotline.Page) error {
 	switch {
 	case !p.hasRoutes() || x.Repeat != p.Repeat:
 		return hotline.Refuse(hotline.CodeReference, "page %d of entry %d has no recorded intent", x.Repeat, x.Due)
@@ -190,7 +191,7 @@ func (r *run) recordPageResult(p *paging, x *hotline.Page) error {
 			taken = append(taken, a)
 		}
 	}
-	r.add(hotline.EntryPage, p.Scope, hotline.Outside, x)
+	r.addEntry(hotline.EntryPage, p.Scope, hotline.Outside, x)
 	p.Ended, p.Taken = true, taken
 	if p.duty == nil {
 		delete(r.s.pagings, x.Due)
@@ -217,7 +218,7 @@ func (r *Replay) startHiddenPage(index uint64, e *hotline.Entry, due *hotline.Du
 		return
 	}
 	s := r.s
-	s.pagings[index] = &paging{Page: Effect{Type: Page, ID: due.Subject, Index: index, Duty: due.Duty,
+	s.pagings[index] = &pageState{Page: Effect{Type: Page, ID: due.Subject, Index: index, Duty: due.Duty,
 		Time: due.Due, Office: due.Office, Targets: due.Targets},
 		Key: hotline.PageKeyOf(s.convention, s.self, s.generation, index), Scope: e.Scope, duty: &Duty{}}
 }

@@ -39,20 +39,22 @@ func (p *Part) filtersByParty() bool { return p != nil && p.Parties != nil }
 // filtersByCase reports whether other cases and the lines are hidden.
 func (p *Part) filtersByCase() bool { return p != nil && p.Case != nil }
 
-// shows reports whether the replayed part shows statements to p.
-func (s *State) shows(p hotline.Party) bool { return !s.part.filtersByParty() || s.part.Parties[p] }
-
-// showsDuty reports whether the replayed part shows later changes of a duty.
-func (s *State) showsDuty(d *Duty) bool {
-	return d.Peer == "" || s.shows(d.Peer) && (d.Case != nil || !s.part.filtersByCase())
+// isPartyVisible reports whether the replayed part shows statements to p.
+func (s *State) isPartyVisible(p hotline.Party) bool {
+	return !s.part.filtersByParty() || s.part.Parties[p]
 }
 
-// sequenceFromLog returns the sequence number of a local statement to p. next is the lowest one
-// that visible entries leave free. Hidden entries may have used more, in which case given, the
-// number in the log, is accepted.
+// isDutyVisible reports whether the replayed part shows later changes of a duty.
+func (s *State) isDutyVisible(d *Duty) bool {
+	return d.Peer == "" || s.isPartyVisible(d.Peer) && (d.Case != nil || !s.part.filtersByCase())
+}
+
+// sequenceFromLog returns the sequence number of our statement to p in a replay. next is the number
+// computed from the visible entries, and given is the number in the log. given wins only where
+// hidden entries may have used up sequence numbers.
 func (s *State) sequenceFromLog(p hotline.Party, next, given uint64) uint64 {
 	switch {
-	case !s.shows(p):
+	case !s.isPartyVisible(p):
 		return given
 	case s.part.filtersByCase():
 		return max(next, given)
@@ -81,7 +83,7 @@ func (r *Replay) replayPartialLogEntry(index uint64, e *hotline.Entry, content a
 		return r.replayOutOfCaseReject(index, e, content, c)
 	}
 	forget := r.inferHiddenState(e, content)
-	err := r.apply(c, given)
+	err := r.applyCommand(c, given)
 	forget()
 	if err != nil {
 		return &Difference{Index: index, Text: err.Error()}
@@ -153,7 +155,8 @@ func (r *Replay) replayDueEntry(index uint64, e *hotline.Entry, due *hotline.Due
 			r.s.time = run.t
 			return nil
 		}
-		if !ok || next > run.t || !r.s.mayBeDoneByHiddenEntry(r.s.heap[0].duty, next) && !r.s.isEndedByAmendment(r.s.heap[0].duty) {
+		if !ok || next > run.t ||
+			!r.s.mayBeDoneByHiddenEntry(r.s.heap[0].duty, next) && !r.s.isEndedByAmendment(r.s.heap[0].duty) {
 			return &Difference{Index: index, Text: "no clock of what is shown is due here in this order"}
 		}
 		run.replaceAmendedDuty(r.s.heap[0].duty)
@@ -165,7 +168,7 @@ func (r *Replay) replayDueEntry(index uint64, e *hotline.Entry, due *hotline.Due
 	return r.matchNextEntry(index, e)
 }
 
-// matches reports whether a due entry belongs to this clock.
+// matches reports whether a due entry records the firing of this timer.
 func (c *clockRef) matches(due *hotline.Due) bool {
 	d := c.duty
 	return d.Class == due.Duty && d.Subject == due.Subject && d.Peer == due.Peer && d.Seat == due.Seat &&
@@ -213,7 +216,7 @@ func (s *State) onlyHiddenPartiesToAlert(k *Case, d *Duty, t hotline.Time) bool 
 	if d.Overdue {
 		left = s.filterParticipants(left, t)
 	}
-	return len(untold) > 0 && !slices.ContainsFunc(left, s.shows)
+	return len(untold) > 0 && !slices.ContainsFunc(left, s.isPartyVisible)
 }
 
 // isOwedToHiddenParties reports whether a due entry belongs to a duty towards third parties alone.
@@ -227,7 +230,7 @@ func (r *Replay) isOwedToHiddenParties(e *hotline.Entry, due *hotline.Due) bool 
 		return false
 	}
 	k := r.s.caseByID(e.Scope.Case)
-	return k == nil || (k.statement(due.Subject) == nil && findDuty(k.Duties, due.Duty, due.Subject, "") == nil)
+	return k == nil || (k.findStatement(due.Subject) == nil && findDuty(k.Duties, due.Duty, due.Subject, "") == nil)
 }
 
 // inferHiddenState applies the state changes that hidden entries must have made before this entry.
@@ -261,8 +264,8 @@ func (r *Replay) inferHiddenState(e *hotline.Entry, content any) (forget func())
 	return forget
 }
 
-// inferStateForOfflineStatement is assume for a statement of a party without a log, which is never
-// rejected.
+// inferStateForOfflineStatement infers the hidden state for a statement from a party without a log.
+// Such a statement is logged only if it was accepted.
 func (r *Replay) inferStateForOfflineStatement(e *hotline.Entry, st *hotline.Statement) (forget func()) {
 	forget = func() {}
 	if st.InCase() != nil && r.s.part.filtersByParty() {
@@ -286,7 +289,7 @@ func (r *Replay) inferStatementInHiddenCase(st *hotline.Statement, code hotline.
 		code != "" && code != hotline.CodeStatus && code != hotline.CodeCase:
 		return func() {}
 	}
-	if k := r.s.caseByID(st.InCase()); k != nil && !r.s.isCaseExpired(k, t) && k.statement(*h.Re) != nil &&
+	if k := r.s.caseByID(st.InCase()); k != nil && !r.s.isCaseExpired(k, t) && k.findStatement(*h.Re) != nil &&
 		h.Kind != hotline.KindAcknowledgement {
 		return func() {}
 	}
@@ -297,17 +300,18 @@ func (r *Replay) inferStatementInHiddenCase(st *hotline.Statement, code hotline.
 	if code == hotline.CodeStatus {
 		o.Status = 0
 	}
-	pair := r.s.pair(h.From)
+	pair := r.s.getOrCreatePair(h.From)
 	pair.Sent[o.ID] = o
 	return func() { delete(pair.Sent, o.ID) }
 }
 
-// inferStateForReceived is assume for a peer's statement in a case with hidden entries. If the case
-// may have been forgotten, its part between the two parties has expired, so the decision is the
-// same either way. Only the status, the limit on open cases and the parties of the case may differ.
+// inferStateForReceived infers the state that hidden entries gave the case of a peer's statement,
+// from the code with which the statement was logged. Only the case's status, its parties and the
+// limit on open cases need inferring: if the case may have been forgotten, its part between the two
+// parties has expired, and all else is decided the same either way.
 func (r *Replay) inferStateForReceived(e *hotline.Entry, st *hotline.Statement, code hotline.Code) (forget func()) {
 	s, h, in := r.s, &st.Header, st.InCase()
-	s.caseGone = code == hotline.CodeCase || code == hotline.CodeBusy && (in.Party == h.From || s.admitsSelf(h))
+	s.caseGone = code == hotline.CodeCase || code == hotline.CodeBusy && (in.Party == h.From || s.admitsUsAsAdviser(h))
 	if code == hotline.CodeCase {
 		return func() {}
 	}
@@ -324,7 +328,8 @@ func (r *Replay) inferStateForReceived(e *hotline.Entry, st *hotline.Statement, 
 	return func() {
 		switch {
 		case code == "":
-		case before == nil: // the statement may have been rejected before its case was looked up
+		case before == nil:
+			// the statement was rejected, so the inferred case may never have existed
 			s.dropCases(in.Key())
 		default:
 			before.Status, before.Parties = was.Status, was.Parties
@@ -345,10 +350,10 @@ func inferCaseStatus(h *hotline.Header, code hotline.Code) hotline.Status {
 // within the window. An auditor of one case does not see the entries that used them.
 func (r *Replay) inferUsedSequences(st *hotline.Statement, sender *hotline.SenderEntry) {
 	d := r.s.DirectoryNumber(st.Header.From, sender.Sent.Directory)
-	if d == nil || r.s.startedAfterPeers() {
+	if d == nil || r.s.toleratesSequenceGaps() {
 		return
 	}
-	w, n := &r.s.pair(st.Header.From).In, sender.Sent.SequenceFor(r.s.self)
+	w, n := &r.s.getOrCreatePair(st.Header.From).In, sender.Sent.SequenceFor(r.s.self)
 	if d.Generation > w.Generation {
 		w.Generation, w.Watermark, w.Above = d.Generation, 0, map[uint64]bool{}
 	}
@@ -389,11 +394,11 @@ func (r *Replay) inferStateForSent(e *hotline.Entry, st *hotline.Statement) {
 	}
 }
 
-// omitsOnlyHiddenParties reports whether all parties that are in asked but not in to are hidden. A
-// hidden alert may have reached them first.
+// omitsOnlyHiddenParties reports whether to is a subset of asked that omits only parties hidden by
+// the projection. A hidden alert may have reached those first.
 func (r *Replay) omitsOnlyHiddenParties(asked, to []hotline.Party) bool {
 	for _, p := range asked {
-		if r.s.shows(p) && !slices.Contains(to, p) {
+		if r.s.isPartyVisible(p) && !slices.Contains(to, p) {
 			return false
 		}
 	}
@@ -410,8 +415,8 @@ func (r *Replay) inferHiddenCase(e *hotline.Entry, st *hotline.Statement, code h
 		return
 	}
 	if in.Party == s.self && h.From == s.self && code == "" {
-		// A projection would show a detection, so a hidden request must have opened this case. It
-		// accepts nothing that needs a detection.
+		// A detection would be visible in the projection, so a hidden request must have opened this
+		// case. Statements that need a detection stay refused.
 		s.addCase(&Case{ID: *in, Status: h.Status, Precedence: h.Precedence, Stage: Opened, Opened: e.Time,
 			Touched: e.Time, Parties: []hotline.Party{s.self}})
 		return

@@ -7,13 +7,13 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// receive handles a peer's statement (SPEC §6.6, §8.2). There are three outcomes:
+// applyPeerStatement handles a peer's statement (SPEC §6.6, §8.2). There are three outcomes:
 //   - refused: nothing is logged, because the statement is not for this party, cannot be verified
 //     or needs a missing document, or because the ledger is busy;
 //   - rejected: the statement is authentic and its sequence number is valid, but it breaks a rule;
 //     it is logged with a code, and a signed reject is sent back;
 //   - accepted.
-func (r *run) receive() error {
+func (r *commandRun) applyPeerStatement() error {
 	s := r.s
 	st, err := r.c.ParseStatement()
 	if err != nil {
@@ -34,27 +34,27 @@ func (r *run) receive() error {
 		return err
 	}
 	from, n := st.Header.From, sender.Sent.SequenceFor(s.self)
-	pair := s.pair(from)
-	if err := pair.In.checkSequence(generation, n, s.startedAfterPeers()); err != nil {
+	pair := s.getOrCreatePair(from)
+	if err := pair.In.checkSequence(generation, n, s.toleratesSequenceGaps()); err != nil {
 		return err
 	}
 	then, reject := r.checkPeerStatement(st, sender)
 	if err := r.checkAnswerBacklog(&st.Header, reject); err != nil {
 		return err
 	}
-	marks := sender.Sent.Marks | r.entryMarks(st.Header.Issued, sender.Time)
+	marks := sender.Sent.Marks | r.timeMarks(st.Header.Issued, sender.Time)
 	if reject == nil && hasRevokedAuthor(st, s.Directory(from)) {
 		marks |= hotline.MarkRevokedSince
 	}
 	code := hotline.CodeOf(reject)
-	index := r.add(hotline.EntryReceived, hotline.ReceivedScope(s.self, st), hotline.Outside, &hotline.Received{
+	index := r.addEntry(hotline.EntryReceived, hotline.ReceivedScope(s.self, st), hotline.Outside, &hotline.Received{
 		Statement: st.Raw, Sender: r.c.Sender, Tender: r.c.Tender, Code: code, Marks: marks,
 		Voters: uint64(len(s.voters))})
 	r.setResultEntry(st.ID, index)
 	pair.In.markUsed(generation, n)
 	if t, err := r.c.ParseTender(); err == nil {
 		// a malformed tender is skipped here; Verify refuses it
-		pair.Head.advance(&t.Claims, index)
+		pair.Head.advanceIfNewer(&t.Claims, index)
 	}
 	if reject != nil {
 		r.requestRejectStatement(st, n, index, code, reject)
@@ -86,7 +86,7 @@ func (s *State) checkSender(st *hotline.Statement, sender *hotline.SenderEntry) 
 	if d == nil {
 		return 0, hotline.Refuse(hotline.CodeNeed, "directory %d of %s is unknown here", sender.Sent.Directory, h.From)
 	}
-	if err := s.checkTerms(h); err != nil {
+	if err := s.checkConventionAllows(h); err != nil {
 		return 0, err
 	}
 	if sender.Sent.SequenceFor(s.self) == 0 {
@@ -113,7 +113,7 @@ func (s *State) checkAddressedToUs(st *hotline.Statement) error {
 	return nil
 }
 
-func (r *run) noteMissingDocuments(from hotline.Party, sender *hotline.SenderEntry) {
+func (r *commandRun) noteMissingDocuments(from hotline.Party, sender *hotline.SenderEntry) {
 	r.res.NeedDirectory, r.res.NeedConvention = r.s.Missing(from, sender)
 }
 
@@ -129,13 +129,13 @@ func (s *State) Missing(from hotline.Party, sender *hotline.SenderEntry) (direct
 	return directory, convention
 }
 
-// startedAfterPeers reports whether this log began after its peers had already used sequence
-// numbers. Those that an earlier generation receipted are never resent, so the watermark must not
-// wait for them.
-func (s *State) startedAfterPeers() bool { return s.generation > 1 && s.rules >= rulesLateStart }
+// toleratesSequenceGaps reports whether this log is a later generation, begun after peers had
+// already used sequence numbers. Statements that an earlier generation receipted are never resent,
+// so the gaps that they leave must be tolerated.
+func (s *State) toleratesSequenceGaps() bool { return s.generation > 1 && s.rules >= rulesLateStart }
 
-// maxAbove limits the used sequence numbers above the watermark in a log that started late. It
-// exceeds a full outbox, so that urgent statements can overtake all others.
+// maxAbove limits how many sequence numbers after a gap are remembered in a later generation of a
+// log. It exceeds a full outbox, so that urgent statements can overtake all others.
 const maxAbove = 2 * hotline.MaxOutbox
 
 // checkSequence refuses a sequence number that was already used. Unless anyGap is set, it also
@@ -177,7 +177,7 @@ func (w *Window) markUsed(generation, n uint64) {
 // checkPeerStatement decides whether to accept a verified statement. Convention version and keys
 // are judged as of the sender's entry, by its time and the documents in force there, so a later
 // change cannot invalidate a statement in flight (SPEC §3.5).
-func (r *run) checkPeerStatement(st *hotline.Statement, sender *hotline.SenderEntry) (func(uint64), error) {
+func (r *commandRun) checkPeerStatement(st *hotline.Statement, sender *hotline.SenderEntry) (func(uint64), error) {
 	s, h := r.s, &st.Header
 	d := s.DirectoryNumber(h.From, sender.Sent.Directory)
 	if h.Directory > d.Number {
@@ -185,7 +185,7 @@ func (r *run) checkPeerStatement(st *hotline.Statement, sender *hotline.SenderEn
 			"the statement was drafted under directory %d but logged under the older directory %d",
 			h.Directory, d.Number)
 	}
-	if err := s.checkVersion(h.ConventionVersion, sender.Sent.Convention, sender.Time); err != nil {
+	if err := s.checkConventionVersion(h.ConventionVersion, sender.Sent.Convention, sender.Time); err != nil {
 		return nil, err
 	}
 	if err := d.CheckAuthors(st, sender.Time); err != nil {
@@ -203,7 +203,7 @@ func (r *run) checkPeerStatement(st *hotline.Statement, sender *hotline.SenderEn
 		return nil, hotline.Refuse(hotline.CodeDuplicate, "statement %s is already accepted under another sequence",
 			st.ID.Short())
 	}
-	k, err := s.peerCase(st, r.t)
+	k, err := s.caseOfPeerStatement(st, r.t)
 	if err != nil {
 		return nil, err
 	}
@@ -243,28 +243,30 @@ func (r *run) checkPeerStatement(st *hotline.Statement, sender *hotline.SenderEn
 
 // alreadyAccepted reports whether a peer's statement was accepted before. This catches a duplicate
 // sent under a new sequence number (SPEC §6.6).
-func (r *run) alreadyAccepted(st *hotline.Statement) bool {
+func (r *commandRun) alreadyAccepted(st *hotline.Statement) bool {
 	s, from := r.s, st.Header.From
 	if in := st.InCase(); in != nil {
 		k := s.caseByID(in)
-		return k != nil && !s.isCaseExpired(k, r.t) && !s.isPeerCaseExpired(k, from, r.t) && k.statement(st.ID) != nil
+		return k != nil && !s.isCaseExpired(k, r.t) && !s.isPeerCaseExpired(k, from, r.t) &&
+			k.findStatement(st.ID) != nil
 	}
 	// Go by the time of the statement's entry, not by what is still in memory, so that a projection
 	// without the earlier entry reaches the same result.
-	pair := s.pair(from)
+	pair := s.getOrCreatePair(from)
 	_, seen := pair.Seen.find(st.ID, r.t)
 	return seen || findDuty(pair.Duties, hotline.DutyAcknowledge, st.ID, from) != nil
 }
 
-// peerCase returns the case of a peer's statement. The party that opened a case may open it here;
-// any other party must be in it already, unless it admits us as an adviser.
-func (s *State) peerCase(st *hotline.Statement, t hotline.Time) (*Case, error) {
+// caseOfPeerStatement returns the case of a peer's statement, or nil if the statement has none or
+// opens one here. Only the case's opener, or a party that admits us as an adviser, may introduce a
+// case that we do not know.
+func (s *State) caseOfPeerStatement(st *hotline.Statement, t hotline.Time) (*Case, error) {
 	h := &st.Header
 	in := st.InCase()
 	if in == nil {
 		return nil, nil
 	}
-	k, admits := s.caseByID(in), s.admitsSelf(h)
+	k, admits := s.caseByID(in), s.admitsUsAsAdviser(h)
 	if (in.Party == h.From || admits) && (k == nil || s.isCaseExpired(k, t)) {
 		if s.limitReached(len(s.cases), hotline.MaxOpenCases) ||
 			s.limitReached(s.openCases[in.Party], hotline.MaxCasesOfOne) {
@@ -276,7 +278,7 @@ func (s *State) peerCase(st *hotline.Statement, t hotline.Time) (*Case, error) {
 	if admits && k.Status == h.Status && !slices.Contains(k.Parties, h.From) {
 		return k, nil
 	}
-	return s.usableCase(in, h, t)
+	return s.caseForStatement(in, h, t)
 }
 
 // limitReached reports whether n has reached a limit. A projection cannot count hidden items, so it
@@ -330,13 +332,13 @@ func (s *State) dropCases(keys ...string) {
 		}
 		delete(s.cases, key)
 	}
-	if len(over) > 0 && s.part == nil { // a projection may not know that the case has expired
+	if len(over) > 0 && s.part == nil { // a partial replay cannot be sure that the case expired
 		s.dropAsks(func(a *Ask) bool { return a.Case != nil && over[*a.Case] })
 	}
 }
 
 // addPeerStatement puts an accepted statement into its case, and opens the case if it is new.
-func (r *run) addPeerStatement(st *hotline.Statement, k *Case, index uint64) {
+func (r *commandRun) addPeerStatement(st *hotline.Statement, k *Case, index uint64) {
 	h := &st.Header
 	if k == nil {
 		in := st.InCase()
@@ -349,18 +351,19 @@ func (r *run) addPeerStatement(st *hotline.Statement, k *Case, index uint64) {
 
 // openAcknowledgeDuties opens our duty to acknowledge a statement, one for each addressed seat,
 // under the current terms.
-func (r *run) openAcknowledgeDuties(st *hotline.Statement) {
+func (r *commandRun) openAcknowledgeDuties(st *hotline.Statement) {
 	s, h := r.s, &st.Header
 	term := hotline.Time(s.Convention(r.t).Terms.Acknowledge.At(h.Precedence))
 	for _, seat := range h.Seats.Each() {
-		s.openDutyWithLadder(&Duty{Class: hotline.DutyAcknowledge, Subject: st.ID, Peer: h.From, Case: st.InCase(), Status: h.Status,
-			Precedence: h.Precedence, Opened: r.t, Deadline: r.t + term, Seat: seat})
+		s.openDutyWithLadder(&Duty{Class: hotline.DutyAcknowledge, Subject: st.ID, Peer: h.From, Case: st.InCase(),
+			Status: h.Status, Precedence: h.Precedence, Opened: r.t, Deadline: r.t + term, Seat: seat})
 	}
 }
 
 // dispatchPeerStatement dispatches a peer's statement to the handler for its kind. It returns a
 // function that updates the state once the entry is logged.
-func (r *run) dispatchPeerStatement(st *hotline.Statement, k *Case, d *hotline.SignedDirectory) (func(uint64), error) {
+func (r *commandRun) dispatchPeerStatement(st *hotline.Statement, k *Case,
+	d *hotline.SignedDirectory) (func(uint64), error) {
 	h := &st.Header
 	switch h.Kind {
 	case hotline.KindAcknowledgement:
@@ -421,15 +424,15 @@ func (s *State) hasAcknowledged(p hotline.Party, id hotline.ID) bool {
 	return o != nil && o.Acknowledged
 }
 
-// wasSentTo reports whether we remember, at t, sending a statement to p, even if its delivery is
-// complete. p's receipt or acknowledgement may overtake another of its statements about the same
-// one.
+// wasSentTo reports whether we remember, at t, having sent a statement to p. It includes completed
+// deliveries, because p's receipt or acknowledgement may overtake another message from p about the
+// same statement.
 func (s *State) wasSentTo(p hotline.Party, id hotline.ID, k *Case, t hotline.Time) bool {
 	if s.findDelivery(p, id) != nil {
 		return true
 	}
 	if k != nil {
-		if x := k.statement(id); x != nil && x.From == s.self && x.isAddressedTo(p) {
+		if x := k.findStatement(id); x != nil && x.From == s.self && x.isAddressedTo(p) {
 			return true
 		}
 	}
@@ -443,7 +446,7 @@ func (s *State) wasSentTo(p hotline.Party, id hotline.ID, k *Case, t hotline.Tim
 
 // finishDelivery removes a local statement from the outbox once it is fully answered. If it has no
 // case, its id is remembered for a while, for late references.
-func (r *run) finishDelivery(p hotline.Party, o *Sent) {
+func (r *commandRun) finishDelivery(p hotline.Party, o *Sent) {
 	pair := r.s.pairs[p]
 	delete(pair.Sent, o.ID)
 	if o.Case == nil {
@@ -453,7 +456,7 @@ func (r *run) finishDelivery(p hotline.Party, o *Sent) {
 
 // checkAutomaticAlert checks that an automatic alert contains an operator's assessment that names
 // this party.
-func (r *run) checkAutomaticAlert(st *hotline.Statement, d *hotline.SignedDirectory) error {
+func (r *commandRun) checkAutomaticAlert(st *hotline.Statement, d *hotline.SignedDirectory) error {
 	inner, err := embeddedAssessment(st)
 	if err != nil {
 		return err
@@ -475,7 +478,8 @@ func (r *run) checkAutomaticAlert(st *hotline.Statement, d *hotline.SignedDirect
 
 // handlePeerAcknowledgement handles a peer's acknowledgement of a local statement. It may arrive
 // before the receipt, which then opens no duty.
-func (r *run) handlePeerAcknowledgement(st *hotline.Statement, k *Case, d *hotline.SignedDirectory) (func(uint64), error) {
+func (r *commandRun) handlePeerAcknowledgement(st *hotline.Statement, k *Case,
+	d *hotline.SignedDirectory) (func(uint64), error) {
 	s, h := r.s, &st.Header
 	o := s.findDelivery(h.From, *h.Re)
 	switch {
@@ -498,13 +502,14 @@ func (r *run) handlePeerAcknowledgement(st *hotline.Statement, k *Case, d *hotli
 			s.pairs[h.From].There.recordAcknowledgement(d, st, r.t)
 		}
 		if k != nil && o.Acknowledged {
-			k.setNotificationStage(h.From, *h.Re, ToldAcknowledged)
+			k.setDeliveryStage(h.From, *h.Re, ToldAcknowledged)
 		}
 		for _, d := range findDutiesForSeats(s.Duties(h.Case, h.From), hotline.DutyAwait, *h.Re, h.From, h.Seats) {
 			r.dischargeDuty(d)
 		}
 		if !o.Receipted && !s.KeepsLog(h.From) {
-			// no receipt will follow, because the sender keeps no log
+			// The acknowledgement also ends the delivery, because a party without a log sends no
+			// receipt.
 			r.findAndDischargeDuty(hotline.DutyDeliver, s.Duties(h.Case, h.From), *h.Re, h.From)
 			r.markDelivered(o, h.From, ToldReceived, hotline.Routine)
 			return
@@ -517,7 +522,7 @@ func (r *run) handlePeerAcknowledgement(st *hotline.Statement, k *Case, d *hotli
 
 // handlePeerRejection handles a peer's reject: the peer verified a local statement but does not
 // accept it. Its delivery ends.
-func (r *run) handlePeerRejection(st *hotline.Statement) (func(uint64), error) {
+func (r *commandRun) handlePeerRejection(st *hotline.Statement) (func(uint64), error) {
 	o, err := r.s.rejectedDelivery(st)
 	if err != nil {
 		return nil, err
@@ -549,24 +554,26 @@ func (s *State) rejectedDelivery(st *hotline.Statement) (*Sent, error) {
 }
 
 // endRejectedDelivery ends the delivery of a local statement that a peer rejected.
-func (r *run) endRejectedDelivery(h *hotline.Header, o *Sent) {
+func (r *commandRun) endRejectedDelivery(h *hotline.Header, o *Sent) {
 	s := r.s
 	delete(s.pairs[h.From].Sent, *h.Re)
 	r.findAndDischargeDuty(hotline.DutyDeliver, s.Duties(o.Case, h.From), *h.Re, h.From)
 	if k := s.caseByID(o.Case); k != nil {
-		k.setNotificationStage(h.From, *h.Re, ToldRejected)
-		// a reject outside the case may be the last answer that the case waits for
+		k.setDeliveryStage(h.From, *h.Re, ToldRejected)
+		// Even a reject that names no case can settle the case of the rejected statement, so
+		// reschedule its expiry.
 		s.markCaseChanged(k, r.t)
 	}
-	r.addEffect(Effect{Type: Settled, Peer: h.From, ID: *h.Re, Kind: o.Kind, Sequence: o.Sequence, Text: string(h.Reason)})
+	r.addEffect(Effect{Type: Settled, Peer: h.From, ID: *h.Re, Kind: o.Kind, Sequence: o.Sequence,
+		Text: string(h.Reason)})
 	r.addEffect(Effect{Type: Page, Peer: h.From, ID: *h.Re, Precedence: o.Precedence, Status: o.Status,
 		Time: r.t, Case: o.Case,
-		Duty: hotline.DutyDeliver, Office: "operator", Targets: s.officersOnDuty(hotline.Operator),
+		Duty: hotline.DutyDeliver, Office: "operator", Targets: s.officersToPage(hotline.Operator),
 		Text: "rejected: " + string(h.Reason)})
 }
 
 // requestRejectStatement asks the group to sign a reject. A reject is never rejected.
-func (r *run) requestRejectStatement(st *hotline.Statement, n, index uint64, code hotline.Code, why error) {
+func (r *commandRun) requestRejectStatement(st *hotline.Statement, n, index uint64, code hotline.Code, why error) {
 	h := &st.Header
 	r.res.Reject, r.res.Text = code, why.Error()
 	if !h.Kind.Rules().Rejects {
@@ -576,17 +583,17 @@ func (r *run) requestRejectStatement(st *hotline.Statement, n, index uint64, cod
 	if h.Case != nil {
 		// A reject must not add a party to a case. It belongs to the case only if the sender is
 		// already in it and the part between our two parties has not expired.
-		if k, err := r.s.usableCase(h.Case, h, r.t); err == nil && !r.s.isCaseSettledWithPeer(k, h.From, r.t) {
+		if k, err := r.s.caseForStatement(h.Case, h, r.t); err == nil && !r.s.isCaseSettledWithPeer(k, h.From, r.t) {
 			c = h.Case
 		}
 	}
-	r.requestGroupStatement(&Ask{Kind: hotline.KindReject, Cause: index, Case: c, Re: st.ID, To: []hotline.Party{h.From},
-		Status: h.Status, Precedence: h.Precedence, Due: r.t, Reason: code, Sequence: n})
+	r.requestGroupStatement(&Ask{Kind: hotline.KindReject, Cause: index, Case: c, Re: st.ID,
+		To: []hotline.Party{h.From}, Status: h.Status, Precedence: h.Precedence, Due: r.t, Reason: code, Sequence: n})
 }
 
 // applyReceipt handles a peer's receipt of a local statement (SPEC §8.3). It ends the delivery and
 // starts waiting for an acknowledgement.
-func (r *run) applyReceipt() error {
+func (r *commandRun) applyReceipt() error {
 	s := r.s
 	rc, err := r.c.parseReceipt()
 	if err != nil {
@@ -600,9 +607,9 @@ func (r *run) applyReceipt() error {
 		rc.Of.Sequence != o.Sequence:
 		return hotline.Refuse(hotline.CodeReceipt, "the receipt is not for entry %d, sequence %d", o.Index, o.Sequence)
 	}
-	index := r.add(hotline.EntryReceipted, lineScope(s.self, rc.Party, o.Case), hotline.Outside, &hotline.Receipted{
-		Statement: rc.Statement, Index: o.Index, Tender: r.c.Tender, Receipt: r.c.Receipt})
-	s.pair(rc.Party).Head.advance(&rc.Claims, index)
+	index := r.addEntry(hotline.EntryReceipted, lineScope(s.self, rc.Party, o.Case), hotline.Outside,
+		&hotline.Receipted{Statement: rc.Statement, Index: o.Index, Tender: r.c.Tender, Receipt: r.c.Receipt})
+	s.getOrCreatePair(rc.Party).Head.advanceIfNewer(&rc.Claims, index)
 	r.findAndDischargeDuty(hotline.DutyDeliver, s.Duties(o.Case, rc.Party), o.ID, rc.Party)
 	newest := s.Directory(rc.Party)
 	r.addEffect(Effect{Type: Settled, Peer: rc.Party, ID: o.ID, Kind: o.Kind, Sequence: o.Sequence,
@@ -619,23 +626,22 @@ func lineScope(self, peer hotline.Party, in *hotline.CaseID) hotline.Scope {
 	return hotline.PairScope(self, peer)
 }
 
-// markDelivered records that a local statement was delivered, and starts timing the peer's
-// acknowledgement, with the deadline for precedence term.
-func (r *run) markDelivered(o *Sent, to hotline.Party, stage TellStage, term hotline.Precedence) {
+// markDelivered records that our statement reached an addressee, and starts waiting for the
+// acknowledgement. term is the precedence that determines the deadline.
+func (r *commandRun) markDelivered(o *Sent, to hotline.Party, stage TellStage, term hotline.Precedence) {
 	s := r.s
 	o.Receipted = true
 	k := s.caseByID(o.Case)
 	if k != nil && !o.Acknowledged {
-		k.setNotificationStage(to, o.ID, stage)
+		k.setDeliveryStage(to, o.ID, stage)
 	}
 	if !o.Kind.Rules().OpensAck || o.Acknowledged {
 		r.finishDelivery(to, o)
 	} else {
 		wait := hotline.Time(s.Convention(r.t).Terms.Acknowledge.At(term))
 		for _, seat := range (o.Seats &^ o.AckedBy).Each() {
-			s.openDutyWithLadder(&Duty{Class: hotline.DutyAwait, Subject: o.ID, Peer: to, Case: o.Case, Status: o.Status,
-				Precedence: o.Precedence,
-				Opened:     r.t, Deadline: r.t + wait, Seat: seat})
+			s.openDutyWithLadder(&Duty{Class: hotline.DutyAwait, Subject: o.ID, Peer: to, Case: o.Case,
+				Status: o.Status, Precedence: o.Precedence, Opened: r.t, Deadline: r.t + wait, Seat: seat})
 		}
 	}
 	r.startAnswerTimer(o, to)

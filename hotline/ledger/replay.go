@@ -15,7 +15,7 @@ import (
 // for the hidden ones.
 type Replay struct {
 	s        *State
-	pending  []made         // produced by the replay, and not yet seen in the log
+	pending  []made         // entries that the replay produced and the log has yet to match
 	clock    *hotline.Entry // a clock entry held back until its command is known
 	readings []hotline.Reading
 	space    []made // backing array of the pending entries, kept for reuse
@@ -29,7 +29,8 @@ type made struct {
 	content any
 }
 
-// NewReplay starts before genesis. part is the visible part of the log; nil: the whole log.
+// NewReplay returns a replay of an empty log. part selects the visible part of the log; nil means
+// all of it.
 func NewReplay(part *Part) *Replay {
 	s := New()
 	s.tree, s.part = nil, part
@@ -48,7 +49,8 @@ func (r *Replay) Effects() []Effect { return r.effects }
 type Difference struct {
 	Index uint64
 	Text  string
-	// type of the entry that belongs here; 0: none does, or only the content differs
+	// Missing is the type of the entry that the replay expected here. It is 0 if none was expected,
+	// or if only the content differs.
 	Missing hotline.EntryType
 }
 
@@ -74,7 +76,7 @@ func (r *Replay) Next(index uint64, raw []byte, verify func(*Command) error) err
 	return r.Feed(index, e, content, verify)
 }
 
-// Feed is Next for an entry that hotline.DecodeEntry has decoded.
+// Feed is like Next, but takes an entry that hotline.DecodeEntry has already decoded.
 func (r *Replay) Feed(index uint64, e *hotline.Entry, content any, verify func(*Command) error) error {
 	r.effects, r.changes = r.effects[:0], r.changes[:0]
 	if len(r.pending) > 0 {
@@ -118,9 +120,9 @@ func (r *Replay) replayFullLogEntry(index uint64, e *hotline.Entry, content any,
 	if clock != nil {
 		c.Readings = r.readings
 		r.clock, r.readings = nil, nil
-		r.s.size-- // Apply makes the clock entry again
+		r.s.size-- // the clock entry was already counted, and the command will make it again
 	}
-	if err := r.apply(c, given); err != nil {
+	if err := r.applyCommand(c, given); err != nil {
 		return &Difference{Index: index, Text: err.Error()}
 	}
 	if clock != nil {
@@ -140,8 +142,8 @@ func (r *Replay) flushClockEntry(index uint64) error {
 	}
 	c := &Command{Type: Tick, Time: clock.Time, Readings: r.readings}
 	r.clock, r.readings = nil, nil
-	r.s.size-- // Apply makes the clock entry again
-	if err := r.apply(c, nil); err != nil {
+	r.s.size-- // the clock entry was already counted, and the command will make it again
+	if err := r.applyCommand(c, nil); err != nil {
 		return &Difference{Index: index - 1, Text: err.Error()}
 	}
 	if err := r.matchNextEntry(index-1, clock); err != nil {
@@ -154,7 +156,7 @@ func (r *Replay) flushClockEntry(index uint64) error {
 	return nil
 }
 
-func (r *Replay) apply(c *Command, given []hotline.Sequence) error {
+func (r *Replay) applyCommand(c *Command, given []hotline.Sequence) error {
 	run := r.newRun(c)
 	run.given = given
 	run.apply()
@@ -170,12 +172,13 @@ func (r *Replay) apply(c *Command, given []hotline.Sequence) error {
 
 // newRun starts a run. It reuses the previous run's memory, since all of that run's entries have
 // been matched.
-func (r *Replay) newRun(c *Command) *run {
-	return &run{s: r.s, c: c, res: &Result{First: r.s.size, Effects: r.effects[:0]}, replays: true, made: r.space[:0]}
+func (r *Replay) newRun(c *Command) *commandRun {
+	return &commandRun{s: r.s, c: c, res: &Result{First: r.s.size, Effects: r.effects[:0]}, replays: true,
+		made: r.space[:0]}
 }
 
 // queueExpectedEntries queues the entries of a run to be matched against the log.
-func (r *Replay) queueExpectedEntries(run *run) {
+func (r *Replay) queueExpectedEntries(run *commandRun) {
 	r.pending, r.space = run.made, run.made
 	r.effects = run.res.Effects
 }
@@ -220,7 +223,7 @@ func sameScope(a, b hotline.Scope) bool {
 		(a.Case == nil) == (b.Case == nil) && (a.Case == nil || *a.Case == *b.Case)
 }
 
-// End reports an entry that is missing at the end of the log.
+// End checks that the log did not end early, and reports an expected entry that is missing.
 func (r *Replay) End() error {
 	if len(r.pending) > 0 {
 		return &Difference{Index: r.s.size - uint64(len(r.pending)), Missing: r.pending[0].entry.Type,
@@ -238,7 +241,7 @@ func commandForEntry(e *hotline.Entry, content any) (*Command, []hotline.Sequenc
 	c := &Command{Time: e.Time}
 	unproven := func(m hotline.Marks) {
 		if m&hotline.MarkTimeUnproven != 0 {
-			c.Time++ // the leader's clock was beyond the cap on one time step
+			c.Time++ // exceed the cap on time, so that the replay sets the same mark
 		}
 	}
 	switch x := content.(type) {

@@ -24,31 +24,33 @@ func peerReportDuties() reportDuties {
 	return reportDuties{hotline.DutyAwaitSupplement, hotline.DutyAwaitProgress, hotline.DutyAwaitFinal}
 }
 
-func (x *reportDuties) reports() []hotline.Duty {
+func (x *reportDuties) allClasses() []hotline.Duty {
 	return []hotline.Duty{x.supplement, x.progress, x.final}
 }
 
-// relation is one direction of reporting within a case, from the alerting party to the alerted one.
-type relation struct {
+// reportDirection is one direction of reporting within a case, from the alerting party to the
+// alerted one.
+type reportDirection struct {
 	k            *Case
 	teller, told hotline.Party
-	peer         hotline.Party // the other party of the two
+	peer         hotline.Party // whichever of the two parties is not ours
 	reportDuties
 }
 
-func (s *State) relationToPeer(k *Case, told hotline.Party) relation {
-	return relation{k, s.self, told, told, localReportDuties()}
+func (s *State) reportsToPeer(k *Case, told hotline.Party) reportDirection {
+	return reportDirection{k, s.self, told, told, localReportDuties()}
 }
 
-func (s *State) relationFromPeer(k *Case, teller hotline.Party) relation {
-	return relation{k, teller, s.self, teller, peerReportDuties()}
+func (s *State) reportsFromPeer(k *Case, teller hotline.Party) reportDirection {
+	return reportDirection{k, teller, s.self, teller, peerReportDuties()}
 }
 
 // openReportDuties opens the duties to report after an alert. A second alert does not move open
 // deadlines, and a TEST needs no reports.
-func (r *run) openReportDuties(b relation, st *hotline.Statement) {
+func (r *commandRun) openReportDuties(b reportDirection, st *hotline.Statement) {
 	h := &st.Header
-	if h.Status == hotline.Test || b.k.isRetracted(b.teller, st.ID) || b.k.hasSentKind(b.teller, b.told, hotline.KindFinal) {
+	if h.Status == hotline.Test || b.k.isRetracted(b.teller, st.ID) ||
+		b.k.hasSentKind(b.teller, b.told, hotline.KindFinal) {
 		return
 	}
 	terms := &r.s.Convention(r.t).Terms
@@ -59,7 +61,7 @@ func (r *run) openReportDuties(b relation, st *hotline.Statement) {
 	r.openReportDuty(b, b.final, st, terms.Final)
 }
 
-func (r *run) openReportDuty(b relation, class hotline.Duty, by *hotline.Statement, term int64) {
+func (r *commandRun) openReportDuty(b reportDirection, class hotline.Duty, by *hotline.Statement, term int64) {
 	if term == 0 || findDutyByClass(b.k.Duties, class, b.peer) != nil {
 		return
 	}
@@ -71,10 +73,10 @@ func (r *run) openReportDuty(b relation, class hotline.Duty, by *hotline.Stateme
 
 // dischargeReportDuties discharges the duties that a report fulfils. Until the final report, each
 // supplement or progress report starts the deadline for the next progress report.
-func (r *run) dischargeReportDuties(b relation, st *hotline.Statement) {
+func (r *commandRun) dischargeReportDuties(b reportDirection, st *hotline.Statement) {
 	switch st.Header.Kind {
 	case hotline.KindFinal:
-		for _, class := range b.reports() {
+		for _, class := range b.allClasses() {
 			r.dischargeDutyOfClass(b, class)
 		}
 		return
@@ -89,7 +91,7 @@ func (r *run) dischargeReportDuties(b relation, st *hotline.Statement) {
 	r.openReportDuty(b, b.progress, st, r.s.Convention(r.t).Terms.Progress.At(alert.Precedence))
 }
 
-func (r *run) dischargeDutyOfClass(b relation, class hotline.Duty) {
+func (r *commandRun) dischargeDutyOfClass(b reportDirection, class hotline.Duty) {
 	if d := findDutyByClass(b.k.Duties, class, b.peer); d != nil {
 		r.dischargeDuty(d)
 	}
@@ -107,36 +109,36 @@ func findDutyByClass(duties []*Duty, class hotline.Duty, peer hotline.Party) *Du
 
 // handleLocalReport handles a local supplement, progress report or final report. It goes to alerted
 // parties only.
-func (r *run) handleLocalReport(st *hotline.Statement, k *Case) (func(uint64), error) {
+func (r *commandRun) handleLocalReport(st *hotline.Statement, k *Case) (func(uint64), error) {
 	s := r.s
 	for _, p := range st.Header.To {
-		if s.shows(p) && k.unretractedAlert(s.self, p) == nil {
+		if s.isPartyVisible(p) && k.unretractedAlert(s.self, p) == nil {
 			return nil, hotline.Refuse(hotline.CodeNotOwed, "%s has no standing alert in this case", p)
 		}
 	}
 	return func(uint64) {
 		for _, p := range st.Header.To {
-			r.dischargeReportDuties(s.relationToPeer(k, p), st)
+			r.dischargeReportDuties(s.reportsToPeer(k, p), st)
 		}
 	}, nil
 }
 
 // handlePeerAlert starts timing the reports that a peer owes after its alert.
-func (r *run) handlePeerAlert(st *hotline.Statement) func(uint64) {
-	return func(uint64) { r.openReportDuties(r.s.relationFromPeer(r.s.caseByID(st.InCase()), st.Header.From), st) }
+func (r *commandRun) handlePeerAlert(st *hotline.Statement) func(uint64) {
+	return func(uint64) { r.openReportDuties(r.s.reportsFromPeer(r.s.caseByID(st.InCase()), st.Header.From), st) }
 }
 
 // handlePeerReport handles a peer's report. It may arrive before the alert.
-func (r *run) handlePeerReport(st *hotline.Statement) func(uint64) {
+func (r *commandRun) handlePeerReport(st *hotline.Statement) func(uint64) {
 	return func(uint64) {
-		r.dischargeReportDuties(r.s.relationFromPeer(r.s.caseByID(st.InCase()), st.Header.From), st)
+		r.dischargeReportDuties(r.s.reportsFromPeer(r.s.caseByID(st.InCase()), st.Header.From), st)
 	}
 }
 
 // handleLocalRetraction handles our retraction of a statement, which must go to all its addressees.
-func (r *run) handleLocalRetraction(st *hotline.Statement, k *Case) (func(uint64), error) {
+func (r *commandRun) handleLocalRetraction(st *hotline.Statement, k *Case) (func(uint64), error) {
 	s, h := r.s, &st.Header
-	what := k.statement(*h.Re)
+	what := k.findStatement(*h.Re)
 	switch {
 	case what == nil || what.From != s.self || !what.Kind.Rules().OpensAck || what.Kind == hotline.KindRetract:
 		return nil, hotline.Refuse(hotline.CodeReference,
@@ -149,8 +151,8 @@ func (r *run) handleLocalRetraction(st *hotline.Statement, k *Case) (func(uint64
 	}
 	back := *what
 	return func(uint64) {
-		for _, p := range back.To { // including observers and parties that have left
-			r.endDutiesOfRetracted(s.relationToPeer(k, p), &back, st)
+		for _, p := range back.To { // all addressees, even those that have left or become observers
+			r.endDutiesOfRetracted(s.reportsToPeer(k, p), &back, st)
 		}
 		if isAlert(back.Kind) && k.Stage == Tendered && !k.hasUnretractedAlert(s.self) &&
 			findDutyByClass(k.Duties, hotline.DutyAlert, "") == nil {
@@ -161,7 +163,7 @@ func (r *run) handleLocalRetraction(st *hotline.Statement, k *Case) (func(uint64
 
 // endDutiesOfRetracted ends the duties that a retracted statement opened, on either side. by is the
 // retraction.
-func (r *run) endDutiesOfRetracted(b relation, what *Known, by *hotline.Statement) {
+func (r *commandRun) endDutiesOfRetracted(b reportDirection, what *Known, by *hotline.Statement) {
 	if isAlert(what.Kind) {
 		r.endReportDutiesOfAlert(b, what, by)
 	}
@@ -179,10 +181,10 @@ func (r *run) endDutiesOfRetracted(b relation, what *Known, by *hotline.Statemen
 // endReportDutiesOfAlert ends the duties to report that a retracted alert opened. If a less urgent
 // alert remains, they continue for that alert, and progress reports follow its interval, if it has
 // one.
-func (r *run) endReportDutiesOfAlert(b relation, what *Known, by *hotline.Statement) {
+func (r *commandRun) endReportDutiesOfAlert(b reportDirection, what *Known, by *hotline.Statement) {
 	stands := b.k.unretractedAlert(b.teller, b.told)
 	if stands == nil {
-		for _, class := range b.reports() {
+		for _, class := range b.allClasses() {
 			if d := findDutyByClass(b.k.Duties, class, b.peer); d != nil {
 				r.withdrawDuty(d)
 			}
@@ -205,11 +207,11 @@ func (r *run) endReportDutiesOfAlert(b relation, what *Known, by *hotline.Statem
 
 // handlePeerRetraction handles a peer's retraction. It may arrive before the retracted statement,
 // which then opens only the duty to acknowledge.
-func (r *run) handlePeerRetraction(st *hotline.Statement) func(uint64) {
+func (r *commandRun) handlePeerRetraction(st *hotline.Statement) func(uint64) {
 	return func(uint64) {
 		k := r.s.caseByID(st.InCase())
-		if what := k.statement(*st.Header.Re); what != nil && what.From == st.Header.From {
-			r.endDutiesOfRetracted(r.s.relationFromPeer(k, st.Header.From), what, st)
+		if what := k.findStatement(*st.Header.Re); what != nil && what.From == st.Header.From {
+			r.endDutiesOfRetracted(r.s.reportsFromPeer(k, st.Header.From), what, st)
 		}
 	}
 }
@@ -232,7 +234,7 @@ func (c *Case) unretractedAlert(teller, told hotline.Party) *Known {
 	for i := range c.Known {
 		x := &c.Known[i]
 		if isAlert(x.Kind) && x.From == teller && x.isAddressedTo(told) && !back[x.ID] &&
-			(found == nil || x.Precedence < found.Precedence) { // FLASH is the lowest number
+			(found == nil || x.Precedence < found.Precedence) { // a lower number is more urgent
 			found = x
 		}
 	}
@@ -244,8 +246,9 @@ func (c *Case) hasSentKind(teller, told hotline.Party, kind hotline.Kind) bool {
 	return c.newestStatement(teller, told, kind) != nil
 }
 
-// newestStatement returns the newest unretracted statement of a kind from teller to told, or nil. A
-// report counts only while its alert is not retracted (SPEC §6.9).
+// newestStatement returns the newest unretracted statement of a kind from the alerting party,
+// teller, to the alerted party, told, or nil. A report counts only while its alert is not retracted
+// (SPEC §6.9).
 func (c *Case) newestStatement(teller, told hotline.Party, kind hotline.Kind) *Known {
 	back, since := c.retractedIDs(teller), 0
 	if kind == hotline.KindSupplement || kind == hotline.KindProgress || kind == hotline.KindFinal {
@@ -259,8 +262,8 @@ func (c *Case) newestStatement(teller, told hotline.Party, kind hotline.Kind) *K
 	return nil
 }
 
-// indexAfterLastRetraction returns the index in c.Known after the last retraction that left no
-// alert from teller to told, or 0. A retraction may have arrived before its alert.
+// indexAfterLastRetraction returns the index in c.Known after the last retraction that left party
+// told without any alert from party teller, or 0. A retraction may have arrived before its alert.
 func (c *Case) indexAfterLastRetraction(teller, told hotline.Party) (since int) {
 	alerts, standing, back := map[hotline.ID]bool{}, map[hotline.ID]bool{}, map[hotline.ID]bool{}
 	for i := range c.Known {
@@ -274,7 +277,7 @@ func (c *Case) indexAfterLastRetraction(teller, told hotline.Party) (since int) 
 		case alerts[x.ID] && !back[x.ID]:
 			standing[x.ID] = true
 		case x.Kind == hotline.KindRetract && alerts[x.Re]:
-			// a retraction counts whoever it was addressed to
+			// A retraction counts regardless of its addressees.
 			back[x.Re] = true
 			delete(standing, x.Re)
 			if len(standing) == 0 {

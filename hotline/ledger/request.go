@@ -24,9 +24,9 @@ var answerRules = map[hotline.Kind]*answerRule{
 		func(t *hotline.Terms, _ hotline.Precedence) int64 { return t.Consult }},
 }
 
-// openAnswerDuty opens the duty to answer a request, or its next term after an interim answer; by
-// is the request or that answer. A test has no such duty.
-func (r *run) openAnswerDuty(k *Case, kind hotline.Kind, class hotline.Duty, peer hotline.Party,
+// openAnswerDuty opens the duty to answer a request, or reopens it with a new term after an interim
+// answer. by is the id of the request or interim answer. Requests with status TEST open no duty.
+func (r *commandRun) openAnswerDuty(k *Case, kind hotline.Kind, class hotline.Duty, peer hotline.Party,
 	by hotline.ID, p hotline.Precedence) {
 	term := answerRules[kind].term(&r.s.Convention(r.t).Terms, p)
 	if term == 0 || k.Status == hotline.Test {
@@ -44,7 +44,7 @@ func (c *Case) findAnswerDuty(class hotline.Duty, peer hotline.Party, request ho
 		if d.Class != class || d.Peer != peer {
 			continue
 		}
-		if by := c.statement(d.Subject); d.Subject == request || by != nil && by.Re == request {
+		if by := c.findStatement(d.Subject); d.Subject == request || by != nil && by.Re == request {
 			return d
 		}
 	}
@@ -62,7 +62,7 @@ func (c *Case) hasFinalAnswer(asked, asker hotline.Party, request *Known) bool {
 
 // findRequest returns the request that an answer refers to.
 func (c *Case) findRequest(st *hotline.Statement, asker, asked hotline.Party) (*Known, error) {
-	x := c.statement(*st.Header.Re)
+	x := c.findStatement(*st.Header.Re)
 	if x == nil || answerRules[x.Kind] == nil || answerRules[x.Kind].by != st.Header.Kind ||
 		x.From != asker || !x.isAddressedTo(asked) {
 		return nil, hotline.Refuse(hotline.CodeReference,
@@ -73,7 +73,7 @@ func (c *Case) findRequest(st *hotline.Statement, asker, asked hotline.Party) (*
 }
 
 // handlePeerRequest opens the duty to answer a peer's request.
-func (r *run) handlePeerRequest(st *hotline.Statement) func(uint64) {
+func (r *commandRun) handlePeerRequest(st *hotline.Statement) func(uint64) {
 	return func(uint64) {
 		h, k := &st.Header, r.s.caseByID(st.InCase())
 		if !k.isRetracted(h.From, st.ID) {
@@ -82,8 +82,8 @@ func (r *run) handlePeerRequest(st *hotline.Statement) func(uint64) {
 	}
 }
 
-// handleLocalAnswer handles a local answer, interim or last.
-func (r *run) handleLocalAnswer(st *hotline.Statement, k *Case) (func(uint64), error) {
+// handleLocalAnswer handles our interim or final answer to a peer's request.
+func (r *commandRun) handleLocalAnswer(st *hotline.Statement, k *Case) (func(uint64), error) {
 	s, h := r.s, &st.Header
 	if len(h.To) != 1 {
 		return nil, hotline.Refuse(hotline.CodeWrongAddressee,
@@ -113,9 +113,9 @@ func (r *run) handleLocalAnswer(st *hotline.Statement, k *Case) (func(uint64), e
 	}, nil
 }
 
-// handlePeerAnswer handles a peer's answer to a local request. Answers may arrive in any order: an
-// interim one after the last opens no duty.
-func (r *run) handlePeerAnswer(st *hotline.Statement, k *Case) (func(uint64), error) {
+// handlePeerAnswer handles a peer's answer to our request. Answers may arrive in any order, so an
+// interim answer that comes after the final one opens no duty.
+func (r *commandRun) handlePeerAnswer(st *hotline.Statement, k *Case) (func(uint64), error) {
 	s, h := r.s, &st.Header
 	if k == nil {
 		return nil, hotline.Refuse(hotline.CodeReference, "the case has no request with this id")
@@ -140,13 +140,13 @@ func (r *run) handlePeerAnswer(st *hotline.Statement, k *Case) (func(uint64), er
 
 // startAnswerTimer starts timing the peer's answer when the receipt of our request arrives, unless
 // the answer came first.
-func (r *run) startAnswerTimer(o *Sent, peer hotline.Party) {
+func (r *commandRun) startAnswerTimer(o *Sent, peer hotline.Party) {
 	k := r.s.caseByID(o.Case)
 	a := answerRules[o.Kind]
 	if k == nil || a == nil {
 		return
 	}
-	x := k.statement(o.ID)
+	x := k.findStatement(o.ID)
 	answered := slices.ContainsFunc(k.Known, func(y Known) bool {
 		return y.Kind == a.by && y.From == peer && y.Re == o.ID
 	})
@@ -158,10 +158,10 @@ func (r *run) startAnswerTimer(o *Sent, peer hotline.Party) {
 
 // handleLocalAssistance handles the local statement that help was delivered; the request must have
 // been approved.
-func (r *run) handleLocalAssistance(st *hotline.Statement, k *Case) (func(uint64), error) {
+func (r *commandRun) handleLocalAssistance(st *hotline.Statement, k *Case) (func(uint64), error) {
 	h := &st.Header
 	for _, p := range h.To {
-		if r.s.shows(p) && !k.isRequestApproved(r.s.self, p, *h.Re) {
+		if r.s.isPartyVisible(p) && !k.isRequestApproved(r.s.self, p, *h.Re) {
 			return nil, hotline.Refuse(hotline.CodeNotOwed, "no assistance request %s of %s was approved",
 				h.Re.Short(), p)
 		}
@@ -172,7 +172,7 @@ func (r *run) handleLocalAssistance(st *hotline.Statement, k *Case) (func(uint64
 func (c *Case) isRequestApproved(asked, asker hotline.Party, request hotline.ID) bool {
 	back := c.retractedIDs(asked)
 	return slices.ContainsFunc(c.Known, func(x Known) bool {
-		return x.Kind == hotline.KindAssistanceResponse && x.From == asked && x.isAddressedTo(asker) && x.Re == request &&
-			x.Disposition == hotline.Approved && !back[x.ID]
+		return x.Kind == hotline.KindAssistanceResponse && x.From == asked && x.isAddressedTo(asker) &&
+			x.Re == request && x.Disposition == hotline.Approved && !back[x.ID]
 	})
 }

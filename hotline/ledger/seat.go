@@ -14,8 +14,8 @@ import (
 // seatLadders holds the ladders of the diplomatic and the technical seat.
 type seatLadders [hotline.Technical]*hotline.Ladder
 
-// of returns the ladder of a single seat, or nil.
-func (l *seatLadders) of(seat hotline.Seats) *hotline.Ladder {
+// forSeat returns the ladder of a single seat, or nil.
+func (l *seatLadders) forSeat(seat hotline.Seats) *hotline.Ladder {
 	if seat == 0 || seat > hotline.Technical {
 		return nil
 	}
@@ -29,7 +29,7 @@ func (s *State) LadderOf(seat hotline.Seats) *hotline.Ladder {
 	if s.vacantSeats()&seat != 0 {
 		return s.Ladder()
 	}
-	return cmp.Or(s.seatLadders.of(seat), s.seatDefaults.of(seat), s.Ladder())
+	return cmp.Or(s.seatLadders.forSeat(seat), s.seatDefaults.forSeat(seat), s.Ladder())
 }
 
 // vacantSeats returns the seats that our directory in force leaves without a liaison.
@@ -90,7 +90,7 @@ func (s *State) rungsForDuty(d *Duty) []hotline.Rung {
 }
 
 // assignCaseToSeat passes a case to a seat, or back to the party as a whole.
-func (r *run) assignCaseToSeat(st *hotline.Statement, k *Case) (func(uint64), error) {
+func (r *commandRun) assignCaseToSeat(st *hotline.Statement, k *Case) (func(uint64), error) {
 	seat := st.Header.Seats.AsOne()
 	if k.Seat == seat {
 		return nil, hotline.Refuse(hotline.CodeNotOwed, "case %s is already with %s", k.ID, seat.InWords())
@@ -107,7 +107,7 @@ func (r *run) assignCaseToSeat(st *hotline.Statement, k *Case) (func(uint64), er
 
 // reassignVacantSeats moves the open duties of seats that have just become vacant to the party as a
 // whole.
-func (r *run) reassignVacantSeats(vacant hotline.Seats) {
+func (r *commandRun) reassignVacantSeats(vacant hotline.Seats) {
 	for _, d := range r.s.OpenDuties() {
 		if r.s.responsibleSeat(d)&vacant != 0 {
 			r.s.changeLadder(d, r.t)
@@ -131,8 +131,9 @@ func (s *State) changeLadder(d *Duty, t hotline.Time) {
 	s.queueClocks(d, s.dutyOwnerOf(d).key)
 }
 
-// addCatchUpRung adds a rung at t for the officers of the highest of rungs that the duty has
-// reached, unless they are already being paged.
+// addCatchUpRung pages the officers of a duty's new ladder at once. It adds a timer at t for the
+// highest of the rungs that the duty has already passed, unless those officers are being paged
+// already.
 func (s *State) addCatchUpRung(d *Duty, rungs []hotline.Rung, t hotline.Time) {
 	last := &d.Clocks[d.Next-1]
 	var reached *hotline.Rung

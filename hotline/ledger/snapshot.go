@@ -33,7 +33,7 @@ type snapshot struct {
 	Recent      []recent
 	Asks        []*Ask
 	Settling    []expiringCase
-	Pagings     []*paging
+	Pagings     []*pageState
 	Posts       []Post
 	House       partyState
 	Working     Working
@@ -41,9 +41,10 @@ type snapshot struct {
 	WitnessedAt hotline.Time
 	Weighty     uint64
 	Anchored    hotline.Time // 0 in snapshots of older programs, whose logs have no anchors
-	// 0 in older snapshots; the next command then ends obsolete duties
+	// Vacated is the newest convention version whose obsolete duties have ended. It is 0 in older
+	// snapshots, and the next command then ends those duties.
 	Vacated     uint64
-	Passed      hotline.Time      // older snapshots lack this field, so it is 0 there
+	Passed      hotline.Time      // time of the last change without an entry; 0 in older snapshots
 	SeatLadders []*hotline.Ladder `cbor:",omitempty"` // absent unless a seat has its own ladder
 	// the sealed triage queue and drafts; only in a backup
 	Sealed []byte `cbor:",omitempty"`
@@ -134,7 +135,7 @@ func RestoreState(b []byte) (*State, error) {
 	if err := im.Tree.Validate(); err != nil {
 		return nil, fmt.Errorf("snapshot: tree: %w", err)
 	}
-	return im.state()
+	return im.toState()
 }
 
 func decodeSnapshot(b []byte) (*snapshot, error) {
@@ -154,7 +155,7 @@ func decodeSnapshot(b []byte) (*snapshot, error) {
 	return im, nil
 }
 
-func (im *snapshot) state() (*State, error) {
+func (im *snapshot) toState() (*State, error) {
 	s := New()
 	s.self, s.generation, s.convention, s.rules = im.Self, im.Generation, im.Convention, im.Rules
 	s.tree, s.size, s.time, s.backed = &im.Tree, im.Tree.Size, im.Time, im.Backed
@@ -201,7 +202,8 @@ func (im *snapshot) state() (*State, error) {
 
 func (s *State) restorePair(im *pairSnapshot) {
 	p := im.Pair
-	p.Sent, p.In.Above, p.Seen, p.Done = map[hotline.ID]*Sent{}, map[uint64]bool{}, newRecents(), newRecents()
+	p.Sent, p.In.Above = map[hotline.ID]*Sent{}, map[uint64]bool{}
+	p.Seen, p.Done = newExpiringIDSet(), newExpiringIDSet()
 	for _, n := range im.Above {
 		p.In.Above[n] = true
 	}

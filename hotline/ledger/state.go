@@ -29,7 +29,7 @@ const RulesVersion = 1
 // peer's sequence numbers from any starting point (SPEC §6.6 rule 9).
 const rulesLateStart = 2
 
-// RulesFor returns the version of the rules for the genesis of a generation.
+// RulesFor returns the version of the ledger's rules with which a log of this generation begins.
 func RulesFor(generation uint64) uint64 {
 	if generation > 1 {
 		return rulesLateStart
@@ -45,7 +45,7 @@ type State struct {
 	convention     hotline.ID // the convention's id, fixed by the genesis entry
 	rules          uint64     // version of the ledger's rules in force
 	size           uint64
-	checkpointSize uint64         // size up to the newest entry that calls for a checkpoint
+	checkpointSize uint64         // log size at the newest entry that needs cosigning
 	tree           *tlog.Frontier // right edge of the Merkle tree; nil in a replay
 	voters         []string
 
@@ -56,30 +56,31 @@ type State struct {
 	passed hotline.Time
 
 	// Documents in force.
-	conventions     []*hotline.SignedConvention // all convention versions, from version 1 on
-	amendedTo       uint64                      // newest version whose obsolete duties have ended
+	conventions []*hotline.SignedConvention // all convention versions, from version 1 on
+	// newest convention version whose obsolete duties have been ended
+	amendedTo       uint64
 	directories     map[hotline.Party][]*hotline.SignedDirectory
 	keyUses         map[keys.ID]hotline.KeyUse
-	ladder          *hotline.Ladder // set by an authority; nil: directoryLadder is in force
+	ladder          *hotline.Ladder // ladder set by an authority; if nil, directoryLadder applies
 	directoryLadder *hotline.Ladder
 	seatLadders     seatLadders // ladders that an authority has set for single seats
-	seatDefaults    seatLadders // made from a directory with officers of single seats
+	seatDefaults    seatLadders // default ladder of each seat, derived from our directory
 	posts           []Post
 
 	// Lines, cases, and duties of the whole party.
 	pairs       map[hotline.Party]*Pair
 	cases       map[string]*Case
 	partyDuties partyState
-	pagings     map[uint64]*paging // pages in progress, by the index of their due entry
-	expiring    []expiringCase     // cases to forget, in order of expiry
-	ownRecent   recents            // ids of local statements, to detect duplicates
+	pagings     map[uint64]*pageState // pages in progress, by the index of their due entry
+	expiring    []expiringCase        // cases to forget, in order of expiry
+	ownRecent   expiringIDSet         // ids of local statements, to detect duplicates
 
 	// Statements that the group is asked to sign.
 	asks       map[askKey]*Ask
 	closedAsks []askKey // answered or superseded requests to sign, in order of expiry
 
-	// What we have witnessed of other parties' logs.
-	// each party's head in the newest witnessed entry that lists it
+	// witnessed holds, for each other party, the newest checkpoint that our log records as cosigned
+	// by us.
 	witnessed   map[hotline.Party]Cosigned
 	witnessedAt hotline.Time // time of the newest witnessed entry; 0 if there is none
 	anchored    hotline.Time // time of the newest anchor in the log; 0: none
@@ -100,7 +101,7 @@ type State struct {
 	changes  *[]DutyChange // changes of duties by the replayed entry
 }
 
-// New returns the state before genesis.
+// New returns the state of an empty log, before the genesis entry.
 func New() *State {
 	return &State{
 		tree:            &tlog.Frontier{},
@@ -110,11 +111,11 @@ func New() *State {
 		cases:           map[string]*Case{},
 		openCases:       map[hotline.Party]int{},
 		unacknowledged:  map[hotline.Party]int{},
-		ownRecent:       newRecents(),
+		ownRecent:       newExpiringIDSet(),
 		asks:            map[askKey]*Ask{},
 		openAsks:        map[askKey]*Ask{},
 		openAnswers:     map[hotline.Party]int{},
-		pagings:         map[uint64]*paging{},
+		pagings:         map[uint64]*pageState{},
 		witnessed:       map[hotline.Party]Cosigned{},
 		keyUses:         map[keys.ID]hotline.KeyUse{},
 	}
@@ -127,27 +128,30 @@ type Pair struct {
 	In        Window // sequence numbers of the peer seen here
 	NextClock uint64
 	Sent      map[hotline.ID]*Sent // statements that still lack a receipt or an acknowledgement
-	// the peer's accepted statements without a case, to resolve references and detect duplicates
-	Seen      recents
-	Done      recents // fully answered local statements without a case, to resolve late references
+	// Seen remembers the peer's accepted statements that belong to no case, to resolve references
+	// and detect duplicates.
+	Seen expiringIDSet
+	// Done remembers our fully answered statements without a case, to resolve late references.
+	Done      expiringIDSet
 	Duties    []*Duty
 	Missed    uint64       // number of consecutive unanswered line tests
 	Asked     hotline.Time // time of our newest line test
 	Tested    hotline.Time // time of our newest answered line test
 	RoundTrip hotline.Time // milliseconds from the newest answered line test to its reply
 	Heard     hotline.Time // time of the peer's newest line test
-	Here      Manned       // last acknowledgement here of a TEST from the peer
+	Here      Manned       // our last acknowledgement of a TEST statement from the peer
 	There     Manned       // the peer's last acknowledgement of our TEST statement
 	Late      []Late       // overdue duties without a case
 
 	SuspendedHere, SuspendedThere bool // whether we, or the peer, suspended the whole line
 	Head                          Head // newest proven head of the peer's log
 
-	// rate limiter for the peer's directories: each one advances it by DirectoryPace (SPEC §5.3)
+	// Paced is the state of the rate limiter for the peer's directories. Each directory advances it
+	// by DirectoryPace (SPEC §5.3).
 	Paced hotline.Time
 }
 
-// Manned is the last time at which an officer of a party acknowledged a TEST.
+// Manned records when an officer of a party last acknowledged a TEST statement.
 type Manned struct {
 	At hotline.Time // when our log recorded the acknowledgement; 0 if never
 	By string       // role name of the acknowledging officer
@@ -163,7 +167,7 @@ type Sent struct {
 	Index        uint64
 	Sequence     uint64
 	Time         hotline.Time // when the statement was tendered
-	Receipted    bool         // also set once dispatched to a party without a log
+	Receipted    bool         // a receipt came, or an envelope left for a party without a log
 	Acknowledged bool         // an acknowledgement may arrive before the receipt
 	Undelivered  bool
 	Seats        hotline.Seats `cbor:",omitempty"` // the addressed seats; 0 means the whole party
@@ -175,8 +179,8 @@ func (o *Sent) Urgency() hotline.Urgency {
 	return hotline.Urgency{Status: o.Status, Precedence: o.Precedence, Since: o.Time}
 }
 
-// Window holds the used sequence numbers of one peer: all up to Watermark, and those in Above. A
-// used sequence number is not accepted again (SPEC §6.6).
+// Window holds the sequence numbers that one peer has used: all up to Watermark, plus those in
+// Above. A used sequence number is not accepted again (SPEC §6.6).
 type Window struct {
 	Generation uint64
 	Watermark  uint64
@@ -212,7 +216,8 @@ type Case struct {
 	Precedence hotline.Precedence
 	Stage      Stage
 	Detected   hotline.Time // T0 as stated by the operator; 0 without a local detection
-	// committed time of the first entry here; for a local detection, its adoption
+	// Opened is the committed time of the case's first entry in our log. For our own detection,
+	// that is when it was adopted.
 	Opened     hotline.Time
 	Assessed   hotline.Time // committed time of the newest local assessment
 	Touched    hotline.Time
@@ -253,17 +258,17 @@ func (x *Known) isAddressedTo(p hotline.Party) bool {
 	return slices.Contains(x.To, p) && !slices.Contains(x.Past, p)
 }
 
-// Told is the delivery stage of a statement to one addressee.
+// Told records how far the delivery of a statement to one addressee has come.
 type Told struct {
 	Party     hotline.Party
 	Statement hotline.ID
 	Stage     TellStage
 }
 
-// TellStage is a delivery stage.
+// TellStage is the progress of a statement's delivery to one addressee.
 type TellStage uint8
 
-// The delivery stages.
+// The stages of a statement's delivery to one addressee.
 const (
 	ToldTendered     TellStage = 1
 	ToldReceived     TellStage = 2
@@ -429,17 +434,17 @@ func (s *State) Key(p hotline.Party, id keys.ID) (keys.Public, bool) {
 	return keys.Public{}, false
 }
 
-func (s *State) pair(p hotline.Party) *Pair {
+func (s *State) getOrCreatePair(p hotline.Party) *Pair {
 	pair := s.pairs[p]
 	if pair == nil {
-		pair = &Pair{Peer: p, NextOut: 1, Sent: map[hotline.ID]*Sent{}, Seen: newRecents(),
-			Done: newRecents(), In: Window{Above: map[uint64]bool{}}}
+		pair = &Pair{Peer: p, NextOut: 1, Sent: map[hotline.ID]*Sent{}, Seen: newExpiringIDSet(),
+			Done: newExpiringIDSet(), In: Window{Above: map[uint64]bool{}}}
 		s.pairs[p] = pair
 	}
 	return pair
 }
 
-func (c *Case) statement(id hotline.ID) *Known {
+func (c *Case) findStatement(id hotline.ID) *Known {
 	for i := range c.Known {
 		if c.Known[i].ID == id {
 			return &c.Known[i]
@@ -448,7 +453,7 @@ func (c *Case) statement(id hotline.ID) *Known {
 	return nil
 }
 
-func (c *Case) setNotificationStage(p hotline.Party, id hotline.ID, stage TellStage) {
+func (c *Case) setDeliveryStage(p hotline.Party, id hotline.ID, stage TellStage) {
 	for i := range c.Told {
 		if c.Told[i].Party == p && c.Told[i].Statement == id {
 			c.Told[i].Stage = stage

@@ -120,8 +120,9 @@ func (s *story) line(words []string) {
 }
 
 // setupOf reads: world parties=XA,XB rogue=XC without-log=XD voters=3 at=09:00, observers=XC, and
-// switches of the terms: line-test, line-alarm, watch-test, contacts, suite-2, suite-3, two-officers,
-// no-automatic, reports, instrument, progress=60,120,180,0 (minutes), reserve=XA:line-test.
+// switches of the terms: line-test, line-alarm, watch-test, contacts, suite-2, suite-3,
+// two-officers, no-automatic, reports, instrument, progress=60,120,180,0 (minutes),
+// reserve=XA:line-test.
 func setupOf(t tester, a args) setup {
 	at, ok := when("09:00", 0)
 	if v := a.pairs["at"]; v != "" {

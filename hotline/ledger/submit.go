@@ -6,31 +6,31 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// submit handles a local statement of an officer or of the group (SPEC §6.7). All checks come
-// first, then the entry, then the consequences. Nothing can fail after the checks.
-func (r *run) submit() error {
+// applyLocalStatement handles a local statement of an officer or of the group (SPEC §6.7). All
+// checks come first, then the entry, then the consequences. Nothing can fail after the checks.
+func (r *commandRun) applyLocalStatement() error {
 	s := r.s
 	st, err := r.c.ParseStatement()
 	if err != nil {
 		return err
 	}
-	// Include expired ids that are still in memory: a refusal would make the officer sign a
-	// statement again that is already logged.
+	// Also match ids that have expired but are still in memory. Refusing one would make the officer
+	// sign a statement again that is already logged.
 	if index, ok := s.ownRecent.find(st.ID, s.time); ok {
 		r.res.Index, r.res.Existing = index, true
 		return nil
 	}
-	if err := r.checkSubmit(st); err != nil {
+	if err := r.checkSubmission(st); err != nil {
 		return err
 	}
 	then, err := r.checkLocalStatement(st)
 	if err != nil {
 		return err
 	}
-	sent := r.sentContent(st)
+	sent := r.buildSentContent(st)
 	// A statement of the group is signed outside Apply, so it counts as external input, like an
 	// officer's.
-	index := r.add(hotline.EntrySent, s.ownScope(st, r.t), hotline.Outside, sent)
+	index := r.addEntry(hotline.EntrySent, s.localStatementScope(st, r.t), hotline.Outside, sent)
 	r.setResultEntry(st.ID, index)
 	s.ownRecent.add(st.ID, index, r.t, max(r.t, st.Header.Issued)+window)
 	s.dropDraft(st.ID)
@@ -47,7 +47,7 @@ func (r *run) submit() error {
 
 var window = hotline.Time(hotline.SubmitWindow.Milliseconds())
 
-func (r *run) checkSubmit(st *hotline.Statement) error {
+func (r *commandRun) checkSubmission(st *hotline.Statement) error {
 	s, h := r.s, &st.Header
 	switch {
 	case h.From != s.self:
@@ -61,7 +61,7 @@ func (r *run) checkSubmit(st *hotline.Statement) error {
 	case h.Issued < r.t-window:
 		return hotline.Refuse(hotline.CodeStale, "the statement was issued more than %s ago", hotline.SubmitWindow)
 	case h.Issued > hotline.LastTime:
-		// the ledger could not remember the id of a statement dated so late
+		// Ids are remembered for a while after the time of issue, which could overflow here.
 		return hotline.Refuse(hotline.CodeStale, "the statement was issued after the year 9999")
 	}
 	d, c := s.Directory(s.self), s.Convention(r.t)
@@ -72,10 +72,10 @@ func (r *run) checkSubmit(st *hotline.Statement) error {
 		return hotline.Refuse(hotline.CodeNeed, "directory %d is not in the ledger, the newest is %d",
 			h.Directory, d.Number)
 	}
-	if err := s.checkVersion(h.ConventionVersion, c.Version, r.t); err != nil {
+	if err := s.checkConventionVersion(h.ConventionVersion, c.Version, r.t); err != nil {
 		return err
 	}
-	if err := s.checkTerms(h); err != nil {
+	if err := s.checkConventionAllows(h); err != nil {
 		return err
 	}
 	if err := d.CheckAuthors(st, r.t); err != nil {
@@ -94,12 +94,12 @@ func (r *run) checkSubmit(st *hotline.Statement) error {
 	return r.checkOutbox(h)
 }
 
-// checkTerms refuses a kind or seat that the convention does not have, and a statement that the
-// sender or an addressee may not exchange. It uses the convention version named in the statement,
-// so that parties can still fulfil earlier duties during an overlap (SPEC §5.1).
-func (s *State) checkTerms(h *hotline.Header) error {
+// checkConventionAllows refuses a kind or seat that the convention does not have, and a statement
+// that the sender or an addressee may not exchange. It uses the convention version named in the
+// statement, so that parties can still fulfil earlier duties during an overlap (SPEC §5.1).
+func (s *State) checkConventionAllows(h *hotline.Header) error {
 	if h.ConventionVersion > uint64(len(s.conventions)) {
-		return nil // that version was not in force where the statement was logged
+		return nil // checkConventionVersion refuses an unknown version
 	}
 	c := s.conventions[h.ConventionVersion-1]
 	if err := c.CheckSuite(h); err != nil {
@@ -125,7 +125,7 @@ func (s *State) checkTerms(h *hotline.Header) error {
 // checkOutbox refuses a statement if an addressee's outbox is full; the last slots are reserved for
 // FLASH. Automatic alerts are exempt: there is only one per missed deadline, and an unresponsive
 // addressee must not keep the alert from the others.
-func (r *run) checkOutbox(h *hotline.Header) error {
+func (r *commandRun) checkOutbox(h *hotline.Header) error {
 	for _, p := range h.To {
 		pair := r.s.pairs[p]
 		if pair == nil || h.Kind == hotline.KindAutomaticAlert {
@@ -204,14 +204,14 @@ func (p *Pair) countUnreceipted() (n int) {
 	return n
 }
 
-// sentContent builds the entry content for a local statement, with a sequence number for each
+// buildSentContent builds the entry content for a local statement, with a sequence number for each
 // addressee.
-func (r *run) sentContent(st *hotline.Statement) *hotline.Sent {
+func (r *commandRun) buildSentContent(st *hotline.Statement) *hotline.Sent {
 	s, h := r.s, &st.Header
 	sent := &hotline.Sent{Directory: s.Directory(s.self).Number, Convention: s.Convention(r.t).Version,
-		Voters: uint64(len(s.voters)), Statement: st.Raw, Marks: r.entryMarks(h.Issued, r.t), Anchor: r.validAnchor()}
+		Voters: uint64(len(s.voters)), Statement: st.Raw, Marks: r.timeMarks(h.Issued, r.t), Anchor: r.validAnchor()}
 	for i, p := range h.To {
-		n := s.pair(p).NextOut
+		n := s.getOrCreatePair(p).NextOut
 		if i < len(r.given) {
 			n = s.sequenceFromLog(p, n, r.given[i].N)
 		}
@@ -220,7 +220,7 @@ func (r *run) sentContent(st *hotline.Statement) *hotline.Sent {
 	return sent
 }
 
-func (r *run) entryMarks(issued, logged hotline.Time) (m hotline.Marks) {
+func (r *commandRun) timeMarks(issued, logged hotline.Time) (m hotline.Marks) {
 	skew := hotline.Time(hotline.SkewMark.Milliseconds())
 	if r.unproven {
 		m |= hotline.MarkTimeUnproven
@@ -233,17 +233,17 @@ func (r *run) entryMarks(issued, logged hotline.Time) (m hotline.Marks) {
 
 // enqueueDeliveries puts the statement into each addressee's outbox and starts the clock for its
 // receipt.
-func (r *run) enqueueDeliveries(st *hotline.Statement, sent *hotline.Sent, index uint64) {
+func (r *commandRun) enqueueDeliveries(st *hotline.Statement, sent *hotline.Sent, index uint64) {
 	s, h, in := r.s, &st.Header, st.InCase()
 	terms := &s.Convention(r.t).Terms
 	for _, q := range sent.Sequences {
-		if !s.shows(q.To) {
+		if !s.isPartyVisible(q.To) {
 			continue
 		}
-		pair := s.pair(q.To)
+		pair := s.getOrCreatePair(q.To)
 		pair.NextOut = q.N + 1
 		if s.part.filtersByCase() && in == nil {
-			continue // this projection does not show later events on the line
+			continue // the replay of one case does not track deliveries outside it
 		}
 		pair.Sent[st.ID] = &Sent{ID: st.ID, Kind: h.Kind, Status: h.Status, Precedence: h.Precedence, Case: in,
 			Index: index, Sequence: q.N, Time: r.t, Seats: h.Seats}
@@ -251,21 +251,22 @@ func (r *run) enqueueDeliveries(st *hotline.Statement, sent *hotline.Sent, index
 			r.s.openDuty(&Duty{Class: hotline.DutyDeliver, Subject: st.ID, Peer: q.To, Case: in, Status: h.Status,
 				Precedence: h.Precedence, Opened: r.t,
 				Deadline: r.t + hotline.Time(terms.NonDelivery.At(h.Precedence))},
-				deadlineOnlyLadder("operator", s.officersOnDuty(hotline.Operator)))
+				deadlineOnlyLadder("operator", s.officersToPage(hotline.Operator)))
 		}
 		if k := s.caseByID(in); k != nil {
-			k.setNotificationStage(q.To, st.ID, ToldTendered)
+			k.setDeliveryStage(q.To, st.ID, ToldTendered)
 		}
 		if !s.KeepsLog(q.To) {
-			continue // a person or a program delivers it in an envelope
+			continue // a party without a log gets the statement in an envelope instead
 		}
 		r.addEffect(Effect{Type: Deliver, Peer: q.To, ID: st.ID, Kind: h.Kind, Index: index, Sequence: q.N,
 			Precedence: h.Precedence, Status: h.Status, Time: r.t, Case: in})
 	}
 }
 
-// officersOnDuty returns the officers with a role, or else the first rung of the owing ladder.
-func (s *State) officersOnDuty(role hotline.Role) []string {
+// officersToPage returns the officers with a role or, if there are none, the targets of the first
+// rung of the ladder for duties that we owe.
+func (s *State) officersToPage(role hotline.Role) []string {
 	d := s.Directory(s.self)
 	if d == nil {
 		return nil
@@ -290,8 +291,8 @@ func officersWithRole(d *hotline.SignedDirectory, role hotline.Role, seat hotlin
 	return names
 }
 
-// ownScope returns the scope of a local statement logged at a time.
-func (s *State) ownScope(st *hotline.Statement, at hotline.Time) hotline.Scope {
+// localStatementScope returns the scope of a local statement logged at a time.
+func (s *State) localStatementScope(st *hotline.Statement, at hotline.Time) hotline.Scope {
 	h := &st.Header
 	parties := slices.Concat([]hotline.Party{s.self}, h.To, h.Notify, s.earlierAddressees(h))
 	if h.Kind == hotline.KindNonDelivery {
@@ -314,7 +315,7 @@ func (s *State) ownScope(st *hotline.Statement, at hotline.Time) hotline.Scope {
 }
 
 // addLocalStatement puts the statement into its case, and opens the case if it is new.
-func (r *run) addLocalStatement(st *hotline.Statement, index uint64) {
+func (r *commandRun) addLocalStatement(st *hotline.Statement, index uint64) {
 	h, in := &st.Header, st.InCase()
 	k := r.s.caseByID(in)
 	if k == nil && in != nil {
@@ -345,8 +346,9 @@ func (c *Case) addStatement(st *hotline.Statement, index uint64, t hotline.Time)
 	c.Touched = t
 }
 
-// usableCase returns the case of a statement at t, or an error if the author may not use that case.
-func (s *State) usableCase(id *hotline.CaseID, h *hotline.Header, t hotline.Time) (*Case, error) {
+// caseForStatement returns the case of a statement at t, or an error if the author may not use that
+// case.
+func (s *State) caseForStatement(id *hotline.CaseID, h *hotline.Header, t hotline.Time) (*Case, error) {
 	k := s.caseByID(id)
 	switch {
 	case k == nil || s.isCaseExpired(k, t):

@@ -40,7 +40,7 @@ func (s *State) Authorities() (names []string) {
 }
 
 // officerCanAct reports whether an officer's key is in force and not suspended.
-func (r *run) officerCanAct(o *hotline.Officer) bool {
+func (r *commandRun) officerCanAct(o *hotline.Officer) bool {
 	return o != nil && o.Revoked == 0 && o.InForce(r.t) && !r.s.isSuspended(o)
 }
 
@@ -49,7 +49,7 @@ func (s *State) isSuspended(o *hotline.Officer) bool {
 }
 
 // suspendOfficer suspends the officer c.Key for the authority c.By.
-func (r *run) suspendOfficer() error {
+func (r *commandRun) suspendOfficer() error {
 	s := r.s
 	d := s.Directory(s.self)
 	if d == nil {
@@ -89,10 +89,10 @@ func (r *run) suspendOfficer() error {
 	return nil
 }
 
-// roleHeldOnlyBy returns a role that only o holds, or "". Seats are checked separately: the
-// ledger's rules ignore suspensions, so the other seat could not act for a seat that a suspension
-// has emptied.
-func (r *run) roleHeldOnlyBy(d *hotline.SignedDirectory, o *hotline.Officer) string {
+// roleHeldOnlyBy returns a role that would be left without an officer if o were suspended, or "".
+// It checks each seat separately, because the ledger's rules ignore suspensions and so would not
+// let the other seat step in.
+func (r *commandRun) roleHeldOnlyBy(d *hotline.SignedDirectory, o *hotline.Officer) string {
 	if !r.officerCanAct(o) || o.IsReader() {
 		return ""
 	}

@@ -27,7 +27,7 @@ func (c *Cosigned) isNewerThan(than *Cosigned) bool {
 	return c.Generation > than.Generation || c.Generation == than.Generation && c.Size > than.Size
 }
 
-// Cosigned returns the newest checkpoint of p that was cosigned here.
+// Cosigned returns the newest checkpoint of p's log that we have cosigned.
 func (s *State) Cosigned(p hotline.Party) Cosigned {
 	known := s.witnessed[p]
 	for i := range s.working.Cosigned {
@@ -40,23 +40,24 @@ func (s *State) Cosigned(p hotline.Party) Cosigned {
 }
 
 // CallsForCheckpoint reports whether an entry of this type is a reason to have the log cosigned.
-// Witnessed entries are not. Nor are clock entries, since the entry that follows one decides (SPEC
+// All are, except witnessed entries and clock entries, which only accompany another entry (SPEC
 // §7.5).
 func CallsForCheckpoint(t hotline.EntryType) bool {
 	return t != hotline.EntryWitnessed && t != hotline.EntryClock
 }
 
-// CheckpointSize returns the size of the log up to its newest entry that calls for a checkpoint.
-// Witnessed entries do not, or idle logs would wake each other forever.
+// CheckpointSize returns the size of the log up to its newest entry that is a reason to have it
+// cosigned. Witnessed entries are no such reason, or idle logs would keep cosigning each other
+// forever.
 func (s *State) CheckpointSize() uint64 { return s.checkpointSize }
 
 // Deprecated: use CheckpointSize.
 func (s *State) Weighty() uint64 { return s.CheckpointSize() }
 
-// ToWitness returns the content of the next witnessed entry, or nil if nothing new was cosigned or
-// the last such entry is too recent at t.
+// ToWitness returns the content of the next entry that lists the checkpoints we cosigned. It
+// returns nil if there are no new ones, or if the last such entry is too recent at t.
 func (s *State) ToWitness(t hotline.Time) *hotline.Witnessed {
-	if !s.mayWitness(t) {
+	if !s.witnessIntervalElapsed(t) {
 		return nil
 	}
 	w := new(hotline.Witnessed)
@@ -72,7 +73,7 @@ func (s *State) ToWitness(t hotline.Time) *hotline.Witnessed {
 	return w
 }
 
-func (s *State) mayWitness(t hotline.Time) bool {
+func (s *State) witnessIntervalElapsed(t hotline.Time) bool {
 	return s.witnessedAt == 0 || t >= s.witnessedAt+hotline.Time(hotline.WitnessInterval.Milliseconds())
 }
 
@@ -93,8 +94,8 @@ func (c *Command) checkpointToCosign() (x *tlog.Extension, head Cosigned, err er
 	return x, Cosigned{Party: c.Peer, Generation: generation, Size: claimed.Size, Root: claimed.Root, Note: x.Note}, nil
 }
 
-// MayCosign returns the reason not to cosign the checkpoint in a cosign command, or nil. Verify
-// checks its signature.
+// MayCosign returns an error if we must not cosign the checkpoint in a cosign command. It does not
+// check the checkpoint's signature; Verify does.
 func (s *State) MayCosign(c *Command) (head Cosigned, err error) {
 	x, head, err := c.checkpointToCosign()
 	if err != nil {
@@ -125,7 +126,7 @@ func (s *State) MayCosign(c *Command) (head Cosigned, err error) {
 
 // applyCosign commits a checkpoint before it is cosigned. It repeats the consistency check, because
 // two conflicting checkpoints may both have passed it before either was committed.
-func (r *run) applyCosign() error {
+func (r *commandRun) applyCosign() error {
 	head, err := r.s.MayCosign(r.c)
 	if err != nil {
 		return err
@@ -142,7 +143,7 @@ func (r *run) applyCosign() error {
 }
 
 // applyWitness records the checkpoints cosigned since the last witnessed entry.
-func (r *run) applyWitness() error {
+func (r *commandRun) applyWitness() error {
 	s, w := r.s, r.c.Witnessed
 	if w == nil {
 		return hotline.Refuse(hotline.CodeMalformed, "the command carries no checkpoints")
@@ -150,7 +151,7 @@ func (r *run) applyWitness() error {
 	if err := w.Validate(); err != nil {
 		return err
 	}
-	if !s.mayWitness(r.t) {
+	if !s.witnessIntervalElapsed(r.t) {
 		return hotline.Refuse(hotline.CodeBusy, "the last witnessed entry is younger than %v", hotline.WitnessInterval)
 	}
 	heads := make([]Cosigned, 0, len(w.Heads))
@@ -171,7 +172,7 @@ func (r *run) applyWitness() error {
 		}
 		heads = append(heads, head)
 	}
-	r.add(hotline.EntryWitnessed, hotline.Common(), hotline.Outside, w)
+	r.addEntry(hotline.EntryWitnessed, hotline.Common(), hotline.Outside, w)
 	for _, h := range heads {
 		s.witnessed[h.Party] = h
 	}

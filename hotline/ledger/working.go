@@ -18,7 +18,8 @@ type Working struct {
 	Settled []string
 	// Cosigned holds the newest cosigned checkpoint of each peer, by party.
 	Cosigned []Cosigned
-	// Suspensions is left out of a snapshot while it is empty, so that older nodes can read that.
+	// Suspensions is omitted from a snapshot while it is empty, so that older nodes can still read
+	// the snapshot.
 	Suspensions []Suspension `cbor:",omitempty"`
 }
 
@@ -44,13 +45,13 @@ func (s *State) InTriage(key string) bool {
 // Deprecated: use InTriage.
 func (s *State) Waits(key string) bool { return s.InTriage(key) }
 
-// Lost returns how many hits found the queue full.
+// Lost returns how many hits were refused because the triage queue was full.
 func (s *State) Lost() uint64 { return s.working.Lost }
 
 // Drafts returns the statements that wait for a signature, oldest first.
 func (s *State) Drafts() []DraftItem { return slices.Clone(s.working.Drafts) }
 
-func (r *run) applyToWorkingState() error {
+func (r *commandRun) applyToWorkingState() error {
 	switch r.c.Type {
 	case Hit:
 		return r.applyHit()
@@ -72,7 +73,7 @@ func (r *run) applyToWorkingState() error {
 }
 
 // applyHit queues a sensor hit. It replaces a waiting hit with the same key.
-func (r *run) applyHit() error {
+func (r *commandRun) applyHit() error {
 	h := r.c.Hit
 	if h == nil {
 		return hotline.Refuse(hotline.CodeMalformed, "the command carries no hit")
@@ -102,12 +103,13 @@ func (r *run) applyHit() error {
 		return hotline.Refuse(hotline.CodeBusy, "%d hits wait in triage: adopt or dismiss some first", len(w.Hits))
 	}
 	w.Hits = append(w.Hits, *h)
-	r.addEffect(Effect{Type: Wake, Time: r.c.Time, Office: "operator", Targets: r.s.officersOnDuty(hotline.Operator), Text: h.Key})
+	r.addEffect(Effect{Type: Wake, Time: r.c.Time, Office: "operator", Targets: r.s.officersToPage(hotline.Operator),
+		Text: h.Key})
 	return nil
 }
 
 // withdrawDraft drops the draft that the command names, and notifies the officers on watch.
-func (r *run) withdrawDraft() error {
+func (r *commandRun) withdrawDraft() error {
 	i := slices.IndexFunc(r.s.working.Drafts, func(d DraftItem) bool { return d.ID.String() == r.c.Key })
 	if i < 0 {
 		return hotline.Refuse(hotline.CodeNotFound, "no draft waits with id %q", r.c.Key)
@@ -145,7 +147,7 @@ func (w *Working) countHitsFrom(reporter string) (n int) {
 
 // applyDraft keeps a statement that lacks a signature. A copy with more signatures replaces one
 // with fewer.
-func (r *run) applyDraft() error {
+func (r *commandRun) applyDraft() error {
 	st, err := r.c.ParseStatement()
 	if err != nil {
 		return err
@@ -157,8 +159,8 @@ func (r *run) applyDraft() error {
 	case st.Complete():
 		return hotline.Refuse(hotline.CodeHeader, "every author has signed: submit the statement")
 	}
-	// SPEC §3.1 rule 5. Submission checks the authors again: roles and keys may change while the
-	// draft waits.
+	// Check the authors now (SPEC §3.1 rule 5). Submission checks them again, because roles and
+	// keys may change while the draft waits.
 	if d := s.Directory(s.self); d != nil {
 		if err := d.CheckAuthors(st, r.t); err != nil {
 			return err
