@@ -26,14 +26,14 @@ var errSent = errors.New("the request was sent")
 // request may have taken effect: retry it with the same id.
 func (c *Client) Do(ctx context.Context, req *Request) (*Reply, error) {
 	if c.local != nil {
-		return c.local.do(ctx, req)
+		return c.local.singleReply(ctx, req)
 	}
 	ctx, cancel := context.WithTimeout(ctx, hotline.DeskExchange)
 	defer cancel()
 	var failed *quic.Conn
 	var sent bool
 	for left := c.nodeCount(); ; {
-		reply, conn, err := c.doOnce(ctx, req, failed)
+		reply, conn, err := c.tryOneNode(ctx, req, failed)
 		left--
 		sent = sent || errors.Is(err, errSent) || errors.Is(err, ErrAnswer)
 		again := req.effect() != writesOnce || !errors.Is(err, errSent)
@@ -43,12 +43,14 @@ func (c *Client) Do(ctx context.Context, req *Request) (*Reply, error) {
 				return reply, nil
 			}
 			again = code == hotline.CodeNotLeader || (code == hotline.CodeUnknown && req.effect() != writesOnce) ||
-				// such as an entry that this node alone cannot read
+				// An internal error may affect only this node, for example an entry that it cannot
+				// read.
 				code == hotline.CodeInternal && !req.Changes() && left > 0
 			sent = sent || code == hotline.CodeUnknown
 			err = &hotline.Refusal{Code: code, Text: reply.Text}
 		}
-		next := conn != nil && reply == nil && left > 0 // this node failed: ask another at once
+		// the node failed, so try the next without a pause
+		next := conn != nil && reply == nil && left > 0
 		if !again || isPermanent(err) || !next && !sleep.For(ctx, hotline.DeskRetry) {
 			return reply, finalError(req, err, sent)
 		}
@@ -82,7 +84,7 @@ func finalError(req *Request, err error, sent bool) error {
 }
 
 // Decided reports whether err is a refusal by the ledger, which guarantees that no attempt took
-// effect. Other refusals are specific to one node, or temporary.
+// effect. Other refusals come from a single node, or are temporary.
 func Decided(err error) bool {
 	var r *hotline.Refusal
 	if !errors.As(err, &r) {
@@ -96,8 +98,8 @@ func Decided(err error) bool {
 	return true
 }
 
-// doOnce sends the request to one node and reads one reply.
-func (c *Client) doOnce(ctx context.Context, req *Request, failed *quic.Conn) (*Reply, *quic.Conn, error) {
+// tryOneNode sends the request to one node and reads one reply.
+func (c *Client) tryOneNode(ctx context.Context, req *Request, failed *quic.Conn) (*Reply, *quic.Conn, error) {
 	conn, name, err := c.connect(ctx, failed)
 	if err != nil {
 		return nil, nil, err
@@ -129,7 +131,7 @@ func (c *Client) doOnce(ctx context.Context, req *Request, failed *quic.Conn) (*
 // except in a watch, which has none.
 func (c *Client) Stream(ctx context.Context, req *Request, fn func(*Reply) error) error {
 	if c.local != nil {
-		return c.local.stream(ctx, req, fn)
+		return c.local.streamReplies(ctx, req, fn)
 	}
 	var failed *quic.Conn
 	fault := ErrUnreachable
@@ -192,19 +194,20 @@ func streamRequest(ctx context.Context, conn *quic.Conn, req *Request, fn func(*
 		return err
 	}
 	defer context.AfterFunc(ctx, func() { s.CancelWrite(StreamLate); s.CancelRead(StreamLate) })()
-	defer s.CancelRead(StreamDone) // also after an error of fn, so that the node ends its watch
+	defer s.CancelRead(StreamDone) // tells the node to stop sending, even if fn fails
 	within := ackTimeout(req, conn.ConnectionStats().SmoothedRTT)
 	defer closeIfSilent(conn, within, silenceTimeout(req, within))()
 	var cut *quic.StreamError
-	// A node that refused the rest of our request has still sent its reason.
-	err = s.TryWriteAll(b) // the last packet then carries the end of the request too
+	// If the node stops reading our request midway, it has sent a reply that says why. So ignore
+	// that write error and go on to read.
+	err = s.TryWriteAll(b) // does not block, so the stream's end can share the last packet
 	if errors.Is(err, quic.ErrWouldBlock) {
 		_, err = s.Write(b)
 	}
 	if err != nil && !errors.As(err, &cut) {
-		return withCause(ctx, err)
+		return wrapContextError(ctx, err)
 	}
-	_ = s.Close() // fails only if the node refused the rest: see above
+	_ = s.Close() // fails only if the node stopped reading, and then its reply says why
 	for {
 		b, err := readMessage(s)
 		if errors.Is(err, errEnd) {
@@ -214,7 +217,7 @@ func streamRequest(ctx context.Context, conn *quic.Conn, req *Request, fn func(*
 			return fmt.Errorf("%w: %w", ErrAnswer, err)
 		}
 		if err != nil {
-			return fmt.Errorf("%w: %w", errSent, withCause(ctx, err))
+			return fmt.Errorf("%w: %w", errSent, wrapContextError(ctx, err))
 		}
 		r, err := decodeReply(b)
 		if err != nil {
@@ -252,9 +255,9 @@ func silenceTimeout(req *Request, within time.Duration) time.Duration {
 	return hotline.DeskKeepAlive + hotline.DeskDeaf
 }
 
-// closeIfSilent closes conn if no packet arrives within the first duration, or if packets later
-// stop for pause. A live node acknowledges packets at once even when its answer is slow, so this
-// detects a dead node long before the idle timeout. stop ends the check.
+// closeIfSilent closes conn if its first packet takes longer than within, or if packets later stop
+// for as long as pause. A live node acknowledges packets at once even when its answer is slow, so
+// this detects a dead node long before the idle timeout. stop ends the check.
 func closeIfSilent(conn *quic.Conn, within, pause time.Duration) (stop func()) {
 	var mu sync.Mutex // guards heard, quiet, stopped and timer
 	heard, quiet, stopped := conn.ConnectionStats().PacketsReceived, silentPolls-1, false
@@ -285,7 +288,7 @@ func closeIfSilent(conn *quic.Conn, within, pause time.Duration) (stop func()) {
 	}
 }
 
-func withCause(ctx context.Context, err error) error {
+func wrapContextError(ctx context.Context, err error) error {
 	if ctx.Err() != nil {
 		return fmt.Errorf("%w: %w", ctx.Err(), err)
 	}

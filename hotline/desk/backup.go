@@ -21,8 +21,8 @@ func (c *Client) Backup(ctx context.Context, dir string, log keys.Public,
 	return c.BackupAfter(ctx, dir, log, documents, func(*tlog.ArchiveWriter) error { return nil })
 }
 
-// BackupAfter is Backup, but first lets reuse supply the oldest entries, and fetches only the rest.
-// The log key's signature verifies both parts.
+// BackupAfter is like Backup, but lets reuse supply the oldest entries from an earlier backup and
+// fetches only the rest. The log key's signature verifies both parts.
 func (c *Client) BackupAfter(ctx context.Context, dir string, log keys.Public, documents map[string][]byte,
 	reuse func(*tlog.ArchiveWriter) error,
 ) (b *hotline.Backup, err error) {
@@ -43,21 +43,21 @@ func (c *Client) BackupAfter(ctx context.Context, dir string, log keys.Public, d
 	if err := reuse(f.tiles); err != nil {
 		return nil, err
 	}
-	err = f.fetch(ctx, c, f.tiles.Size())
+	err = f.download(ctx, c, f.tiles.Size())
 	if hotline.CodeOf(err) == hotline.CodeMalformed && f.tiles.Size() > 0 {
-		err = f.fetch(ctx, c, 0) // a node with an older release sends all entries
+		err = f.download(ctx, c, 0) // an older node cannot skip entries, so fetch them all
 	}
 	if err != nil {
 		return nil, err
 	}
-	if b, err = f.check(log); err != nil {
+	if b, err = f.verifyAgainstManifest(log); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrAnswer, err)
 	}
 	build, err := c.Build(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if err := f.write(build, documents); err != nil {
+	if err := f.writeRemainingFiles(build, documents); err != nil {
 		return nil, err
 	}
 	if err := os.Rename(f.dir, dir); err != nil {
@@ -79,7 +79,7 @@ func (c *Client) Build(ctx context.Context) (*hotline.Build, error) {
 	return r.Build, nil
 }
 
-// backupFiles collects the parts of a backup before they are complete.
+// backupFiles collects the parts of a backup while they are downloaded.
 type backupFiles struct {
 	tiles                       *tlog.ArchiveWriter
 	state, manifest, checkpoint []byte
@@ -87,8 +87,9 @@ type backupFiles struct {
 	made                        map[string]bool // directories to sync
 }
 
-// fetch requests the entries from next on, and appends those that are new.
-func (f *backupFiles) fetch(ctx context.Context, c *Client, next uint64) error {
+// download downloads the backup, starting with the entry at index next. It skips entries that it
+// already has.
+func (f *backupFiles) download(ctx context.Context, c *Client, next uint64) error {
 	err := c.Stream(ctx, &Request{Backup: &BackupRequest{From: next}}, func(r *Reply) error {
 		p := r.Backup
 		if p != nil && (len(p.Manifest) > 0 || p.Size < f.tiles.Size()) {
@@ -116,8 +117,8 @@ func (f *backupFiles) fetch(ctx context.Context, c *Client, next uint64) error {
 	return err
 }
 
-// check compares the received files with the manifest signed by the log key.
-func (f *backupFiles) check(log keys.Public) (*hotline.Backup, error) {
+// verifyAgainstManifest compares the received files with the manifest signed by the log key.
+func (f *backupFiles) verifyAgainstManifest(log keys.Public) (*hotline.Backup, error) {
 	b, err := hotline.OpenBackup(f.manifest, log)
 	if err != nil {
 		return nil, err
@@ -134,7 +135,7 @@ func (f *backupFiles) check(log keys.Public) (*hotline.Backup, error) {
 	return b, nil
 }
 
-func (f *backupFiles) write(build *hotline.Build, documents map[string][]byte) error {
+func (f *backupFiles) writeRemainingFiles(build *hotline.Build, documents map[string][]byte) error {
 	if err := f.tiles.Finish(); err != nil {
 		return err
 	}

@@ -41,7 +41,7 @@ const (
 	// attempt is the timeout of one request to one node. A node answers within
 	// hotline.GroupExchange if its group is working.
 	attempt = hotline.GroupExchange + 2*time.Second
-	// beat is the keep-alive interval.
+	// beat is the interval between keep-alive packets to a node.
 	beat = 500 * time.Millisecond
 )
 
@@ -56,7 +56,7 @@ type Node struct {
 // it dials the nodes again, beginning with the one that answered last. Client is safe for
 // concurrent use.
 type Client struct {
-	local *local // if set, requests are answered in this process instead of by a node
+	local *localTransport // if set, requests are answered in this process instead of by a node
 	cert  tls.Certificate
 	proxy *url.URL
 
@@ -180,8 +180,8 @@ func (c *Client) nodeCount() int {
 	return len(c.nodes)
 }
 
-// Leave ends the connection with all its requests. The next request goes to another node, if there
-// is one.
+// Leave closes the connection to the current node and fails its pending requests. The next request
+// goes to another node, if there is one.
 func (c *Client) Leave() {
 	c.mu.Lock()
 	conn := c.conn
@@ -191,7 +191,7 @@ func (c *Client) Leave() {
 	}
 }
 
-// Close ends the connection with all its requests.
+// Close closes the connection and fails its pending requests.
 func (c *Client) Close() {
 	c.mu.Lock()
 	c.closed = true
@@ -205,8 +205,8 @@ func (c *Client) Close() {
 	}
 }
 
-// connect returns the open connection, or dials the nodes. It never returns failed, a connection
-// that the caller found broken.
+// connect returns the open connection, or dials the nodes. If the caller found a connection broken,
+// it passes it as failed and gets a new one.
 func (c *Client) connect(ctx context.Context, failed *quic.Conn) (*quic.Conn, string, error) {
 	c.dialing.Lock()
 	defer c.dialing.Unlock()
@@ -313,10 +313,12 @@ func (c *Client) dial(ctx context.Context, so *socket, n Node) (*quic.Conn, erro
 	return so.dialer.Dial(ctx, paths.Target{Addr: n.Addr, Key: n.Key, Cert: c.cert, ALPN: []string{ALPN}, QUIC: line})
 }
 
-// ErrKeyRefused means that a node accepts no request at all from this key. Its code is denied.
+// ErrKeyRefused means that a node rejected the officer's key, and so accepts no request from it. It
+// has CodeDenied.
 var ErrKeyRefused error = hotline.Refuse(hotline.CodeDenied, "the node knows no officer in force with this key")
 
-// unreachableError joins the errors of all nodes. A refused key comes first.
+// unreachableError joins the dial errors of all nodes. It wraps ErrKeyRefused if any node rejected
+// our key, and otherwise ErrUnreachable.
 func unreachableError(errs []error) error {
 	err := errors.Join(errs...)
 	if isKeyRejected(err) {

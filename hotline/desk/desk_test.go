@@ -31,7 +31,7 @@ type fakeHost struct {
 }
 
 func (h *fakeHost) Handle(ctx context.Context, who Officer, req *Request, send func(*Reply) error) error {
-	right, err := requiredRight(req)
+	right, err := accessRuleFor(req)
 	if err != nil {
 		return err
 	}
@@ -204,7 +204,8 @@ func TestEachRoleMayAskWhatTheTableSays(t *testing.T) {
 		"show": "A1 L1 O1 P1 R1 T1 U1", "proof": "A1 L1 O1 R1 T1 U1", "watch": "A1 L1 O1 R1 T1 U1", "ladder": "A1 L1 O1 R1 T1 U1",
 		"build": "A1 L1 O1 P1 R1 T1 U1", "ready": "A1 L1 O1 R1 T1 U1", "duties": "A1 L1 O1 R1 T1 U1",
 		"suspend": "A1", "bodies": "A1 L1 O1 R1", "cachekey": "A1 L1 O1 R1",
-		"paths": "A1 L1 O1 R1 T1 U1", "publish": "A1 T1", "submit": "A1 L1 O1 R1 T1", "draft": "A1 L1 O1 R1", "drafts": "A1 L1 O1 R1", "withdraw": "A1 L1 O1 R1",
+		"paths": "A1 L1 O1 R1 T1 U1", "publish": "A1 T1", "submit": "A1 L1 O1 R1 T1", "draft": "A1 L1 O1 R1",
+		"drafts": "A1 L1 O1 R1", "withdraw": "A1 L1 O1 R1",
 		"hits": "C1 O1 T1", "triage": "A1 O1 R1", "dismiss": "O1 R1", "export": "A1 T1 U1", "backup": "A1 T1",
 		"outgoing": "A1 L1 O1 R1 T1", "incoming": "A1 L1 O1 R1 T1",
 		"keep": "A1 L1 O1 R1", "piece": "A1 L1 O1 R1", "files": "A1 L1 O1 R1",

@@ -12,7 +12,8 @@ type EventsRequest struct {
 // EventsView holds the next events in log order.
 type EventsView struct {
 	Events []Event `cbor:"1,keyasint,omitempty"`
-	// Next is the cursor for the next request. It also passes the entries that are no events.
+	// Next is the cursor for the next request. It also advances over log entries that produce no
+	// event.
 	Next string `cbor:"2,keyasint,omitempty"`
 	// More reports whether the log has entries after Next.
 	More bool `cbor:"3,keyasint,omitempty"`

@@ -7,18 +7,19 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// local answers requests in the officer's own process, for a party without nodes (SPEC §5.5).
-type local struct {
+// localTransport answers requests in the officer's own process, for a party without nodes (SPEC
+// §5.5).
+type localTransport struct {
 	who  Officer
 	host Host
 }
 
 // Local returns a client that calls host in this process. The officer has the same rights as on a
 // node. The caller must close the Client.
-func Local(who Officer, host Host) *Client { return &Client{local: &local{who, host}} }
+func Local(who Officer, host Host) *Client { return &Client{local: &localTransport{who, host}} }
 
-// stream passes a request to the host, enforcing the same limits and rights as a node.
-func (l *local) stream(ctx context.Context, req *Request, fn func(*Reply) error) error {
+// streamReplies passes a request to the host, enforcing the same limits and rights as a node.
+func (l *localTransport) streamReplies(ctx context.Context, req *Request, fn func(*Reply) error) error {
 	out := *req
 	out.Version = hotline.Protocol
 	b, err := hotline.Marshal(&out)
@@ -32,11 +33,11 @@ func (l *local) stream(ctx context.Context, req *Request, fn func(*Reply) error)
 	if err := right.checkOfficer(&l.who); err != nil {
 		return err
 	}
-	return l.host.Handle(ctx, l.who, asked, func(r *Reply) error { return fn(redact(&l.who, r)) })
+	return l.host.Handle(ctx, l.who, asked, func(r *Reply) error { return fn(redactBodies(&l.who, r)) })
 }
 
-func (l *local) do(ctx context.Context, req *Request) (reply *Reply, err error) {
-	err = l.stream(ctx, req, func(r *Reply) error {
+func (l *localTransport) singleReply(ctx context.Context, req *Request) (reply *Reply, err error) {
+	err = l.streamReplies(ctx, req, func(r *Reply) error {
 		reply = r
 		return nil
 	})

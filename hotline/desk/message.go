@@ -66,7 +66,7 @@ func encodeFrame(v any) ([]byte, error) {
 
 // decodeRequest decodes b and returns the right that the request needs. It refuses unknown fields
 // and values over their limits.
-func decodeRequest(b []byte) (*Request, *right, error) {
+func decodeRequest(b []byte) (*Request, *accessRule, error) {
 	if hasOtherProtocolVersion(b) {
 		return nil, nil, hotline.Refuse(hotline.CodeVersion, "this node speaks version %d", hotline.Protocol)
 	}
@@ -77,7 +77,7 @@ func decodeRequest(b []byte) (*Request, *right, error) {
 	if r.Version != hotline.Protocol {
 		return nil, nil, hotline.Refuse(hotline.CodeVersion, "this node speaks version %d", hotline.Protocol)
 	}
-	right, err := requiredRight(r)
+	right, err := accessRuleFor(r)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -111,9 +111,9 @@ func (r *Request) check() error {
 	case r.Documents != nil:
 		return r.Documents.check()
 	case r.Publish != nil:
-		return checkBytes("document", r.Publish.Document, hotline.MaxDocument)
+		return checkByteLength("document", r.Publish.Document, hotline.MaxDocument)
 	case r.Suspend != nil:
-		return checkBytes("name", []byte(r.Suspend.Officer), maxText/10)
+		return checkByteLength("name", []byte(r.Suspend.Officer), maxText/10)
 	case r.Events != nil && len(r.Events.After) > maxText/10:
 		return hotline.Refuse(hotline.CodeMalformed, "a text of %d bytes is no cursor", len(r.Events.After))
 	case r.Submit != nil && r.Submit.Once && r.Submit.Adopts != "":
@@ -122,9 +122,9 @@ func (r *Request) check() error {
 		if r.Submit.Adopts != "" && !isHex(r.Submit.Adopts, hotline.HitKeyLength, hotline.HitKeyLength) {
 			return hotline.Refuse(hotline.CodeMalformed, "adopts is no key of a hit")
 		}
-		return checkBytes("statement", r.Submit.Statement, hotline.MaxStatement)
+		return checkByteLength("statement", r.Submit.Statement, hotline.MaxStatement)
 	case r.Draft != nil:
-		return checkBytes("statement", r.Draft.Statement, hotline.MaxStatement)
+		return checkByteLength("statement", r.Draft.Statement, hotline.MaxStatement)
 	case r.Hits != nil:
 		return r.Hits.check()
 	case r.Dismiss != nil && !isHex(r.Dismiss.Key, hotline.HitKeyLength, hotline.HitKeyLength):
@@ -133,9 +133,9 @@ func (r *Request) check() error {
 	case r.Keep != nil && (r.Keep.Size == 0 || r.Keep.Size > hotline.MaxSealedFile || r.Keep.From > r.Keep.Size):
 		return hotline.Refuse(hotline.CodeTooLarge, "a sealed file has 1 to %d bytes", hotline.MaxSealedFile)
 	case r.Keep != nil:
-		return checkBytes("piece", r.Keep.Piece, hotline.DeskPiece)
+		return checkByteLength("piece", r.Keep.Piece, hotline.DeskPiece)
 	case r.Incoming != nil:
-		return checkBytes("envelope", r.Incoming.Envelope, hotline.MaxEnvelope)
+		return checkByteLength("envelope", r.Incoming.Envelope, hotline.MaxEnvelope)
 	case r.Outgoing != nil && (!r.Outgoing.To.Valid() || (r.Outgoing.ID != "" || r.Outgoing.Left) &&
 		!isHex(r.Outgoing.ID, hotline.MinIDDigits, 2*len(hotline.ID{}))):
 		return hotline.Refuse(hotline.CodeMalformed,
@@ -183,7 +183,7 @@ func (h *HitsRequest) check() error {
 	return nil
 }
 
-func checkBytes(what string, b []byte, most int) error {
+func checkByteLength(what string, b []byte, most int) error {
 	if len(b) == 0 {
 		return hotline.Refuse(hotline.CodeMalformed, "the %s is empty", what)
 	}

@@ -67,7 +67,7 @@ type Directory struct {
 	Number uint64
 }
 
-// PublishRequest gives a convention version or a directory to the group.
+// PublishRequest submits a convention version or a directory to the group.
 type PublishRequest struct {
 	Document []byte `cbor:"1,keyasint"` // the signed document, at most hotline.MaxDocument bytes
 	// LockOut allows publishing a directory of our party that leaves no officer able to act. An
@@ -86,12 +86,13 @@ type SubmitRequest struct {
 	Statement []byte `cbor:"1,keyasint"` // the signed statement, at most hotline.MaxStatement bytes
 	// key of the hit that this detection takes out of triage
 	Adopts string `cbor:"2,keyasint,omitempty"`
-	// Once logs a detection only if the log has none with the same ticket; otherwise the reply
-	// names that one. An older node refuses the field with CodeMalformed.
+	// Once asks to log a detection only if the log has none with the same ticket; otherwise the
+	// reply names the existing one. An older node refuses the field with CodeMalformed.
 	Once bool `cbor:"3,keyasint,omitempty"`
 }
 
-// DraftRequest keeps a statement in the group until all its authors have signed.
+// DraftRequest stores a partly signed statement in the group until its remaining authors have
+// signed.
 type DraftRequest struct {
 	Statement []byte `cbor:"1,keyasint"`
 }
@@ -127,11 +128,12 @@ type InboxRequest struct {
 	// that predates suite 2 refuses both fields.
 	Kinds []hotline.Kind `cbor:"3,keyasint,omitempty"`
 	Since hotline.Time   `cbor:"4,keyasint,omitempty"`
-	// NoLineTests leaves out line tests and their replies, InCases all statements outside a case.
-	// An older node refuses both fields with CodeMalformed.
+	// NoLineTests leaves out line tests and their replies. InCases leaves out statements that
+	// belong to no case. An older node refuses both fields with CodeMalformed.
 	NoLineTests bool `cbor:"5,keyasint,omitempty"`
 	InCases     bool `cbor:"6,keyasint,omitempty"`
-	// Case leaves out the statements of all other cases. An older node refuses it too.
+	// Case limits the list to the statements of one case. An older node refuses the field with
+	// CodeMalformed.
 	Case *hotline.CaseID `cbor:"37,keyasint,omitempty"`
 }
 
@@ -153,7 +155,8 @@ type ExportRequest struct {
 // BackupRequest requests a backup of the node at one moment: the entries, the state, and then the
 // signed manifest and checkpoint.
 type BackupRequest struct {
-	// From leaves out earlier entries. An older node refuses the field with CodeMalformed.
+	// From is the index of the first entry wanted. An older node refuses the field with
+	// CodeMalformed.
 	From uint64 `cbor:"1,keyasint,omitempty"`
 }
 
@@ -178,16 +181,16 @@ type BuildRequest struct{}
 // OutgoingRequest and IncomingRequest with CodeMalformed.
 type OutgoingRequest struct {
 	To hotline.Party `cbor:"1,keyasint"`
-	// only this statement, receipted or not; as in ShowRequest
+	// ID, if set, selects one statement by a prefix of its id, even if it already has a receipt.
 	ID string `cbor:"2,keyasint,omitempty"`
 	// only list the waiting statements, without their envelopes
 	List bool `cbor:"3,keyasint,omitempty"`
-	// Left reports that the envelope with statement ID was dispatched to a party without a log. The
-	// group logs this instead of a receipt, and streams no envelope back (SPEC §5.5).
+	// Left tells the group that the envelope with statement ID was dispatched to a party without a
+	// log. The group logs this in place of a receipt, and returns no envelope (SPEC §5.5).
 	Left bool `cbor:"4,keyasint,omitempty"`
 }
 
-// IncomingRequest gives an envelope to the group. It is idempotent.
+// IncomingRequest submits a received envelope to the group. It is idempotent.
 type IncomingRequest struct {
 	Envelope []byte `cbor:"1,keyasint"` // the envelope, at most hotline.MaxEnvelope bytes
 }

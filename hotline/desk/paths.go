@@ -10,26 +10,32 @@ import (
 // refuses it with CodeMalformed.
 type PathsRequest struct {
 	Party hotline.Party `cbor:"1,keyasint,omitempty"` // only the nodes of this party
-	// Test also has the unused paths tested. The results are there a few seconds later.
+	// Test asks the node to test its unused paths too. A request a few seconds later shows the
+	// results.
 	Test bool `cbor:"2,keyasint,omitempty"`
 }
 
 // PathsView is the state of the paths to one node of a peer.
 type PathsView struct {
-	Node  string     `cbor:"1,keyasint" json:"node"`
-	Addr  string     `cbor:"2,keyasint" json:"addr"`
-	Paths []PathView `cbor:"3,keyasint,omitempty" json:"paths,omitempty"` // those that we dial, best first
-	// the path on which that node has dialled us, "udp" or "tcp"; empty if it has not
+	Node string `cbor:"1,keyasint" json:"node"`
+	Addr string `cbor:"2,keyasint" json:"addr"`
+	// paths on which we dial that node, best first
+	Paths []PathView `cbor:"3,keyasint,omitempty" json:"paths,omitempty"`
+	// Accepted is the path on which the peer's node has dialled us: "udp", "tcp", or empty if it
+	// has not.
 	Accepted string `cbor:"4,keyasint,omitempty" json:"accepted,omitempty"`
 }
 
 // PathView is the state of one path (SPEC §9.1).
 type PathView struct {
-	Path   string       `cbor:"1,keyasint" json:"path"` // "udp", "tcp" or "proxy"
-	State  PathState    `cbor:"2,keyasint" json:"state"`
-	Tested hotline.Time `cbor:"3,keyasint,omitempty" json:"tested,omitempty"` // when the state was found
-	Cause  string       `cbor:"4,keyasint,omitempty" json:"cause,omitempty"`  // why it fails (SPEC §12)
-	Detail string       `cbor:"5,keyasint,omitempty" json:"detail,omitempty"` // for technicians, in English
+	Path  string    `cbor:"1,keyasint" json:"path"` // "udp", "tcp" or "proxy"
+	State PathState `cbor:"2,keyasint" json:"state"`
+	// when the path was last tested
+	Tested hotline.Time `cbor:"3,keyasint,omitempty" json:"tested,omitempty"`
+	// Cause says why the path fails (SPEC §12).
+	Cause string `cbor:"4,keyasint,omitempty" json:"cause,omitempty"`
+	// Detail describes the failure for technicians, in English.
+	Detail string `cbor:"5,keyasint,omitempty" json:"detail,omitempty"`
 }
 
 // PathState says whether a path works.

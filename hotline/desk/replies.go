@@ -15,7 +15,7 @@ type Reply struct {
 	Documents *DocumentsView `cbor:"5,keyasint,omitempty"`
 	Submit    *SubmitView    `cbor:"6,keyasint,omitempty"`
 	Draft     *DraftView     `cbor:"7,keyasint,omitempty"`
-	// with an error code: the number of hits accepted before the refusal
+	// Hits may accompany an error code, and then counts the hits accepted before the refusal.
 	Hits     *HitsView       `cbor:"8,keyasint,omitempty"`
 	Triage   *TriageView     `cbor:"9,keyasint,omitempty"`
 	Inbox    *InboxView      `cbor:"10,keyasint,omitempty"`
@@ -40,7 +40,8 @@ type Reply struct {
 	Events *EventsView `cbor:"34,keyasint,omitempty"`
 }
 
-// KeepView is the number of bytes of a file that a quorum of the group's nodes has stored.
+// KeepView reports an upload's progress: how many bytes of the file a quorum of the group's nodes
+// has stored.
 type KeepView struct {
 	Held uint64 `cbor:"1,keyasint" json:"held"`
 }
@@ -63,7 +64,7 @@ type FileView struct {
 	Total     uint64        `cbor:"8,keyasint" json:"total"`  // size of the sealed file, in bytes
 	Held      uint64        `cbor:"9,keyasint" json:"held"`
 	Whole     bool          `cbor:"10,keyasint" json:"whole"`
-	// the statement waits for a signature
+	// Draft is set if the statement with this file still waits for a signature.
 	Draft bool `cbor:"11,keyasint,omitempty" json:"draft,omitempty"`
 }
 
@@ -75,11 +76,11 @@ type OutgoingView struct {
 	Envelope []byte       `cbor:"3,keyasint,omitempty" json:"-"`
 }
 
-// IncomingView is the outcome of one envelope.
+// IncomingView reports what the group did with an imported envelope.
 type IncomingView struct {
 	From hotline.Party `cbor:"1,keyasint" json:"from"`
-	// Statement is the delivered statement of From; Receipt is this group's receipt, absent for a
-	// rejected statement.
+	// Statement is the statement that the envelope delivered. Receipt is our group's receipt for
+	// it, absent if the statement was rejected.
 	Statement *EnvelopeItem `cbor:"2,keyasint,omitempty" json:"statement,omitempty"`
 	Receipt   []byte        `cbor:"3,keyasint,omitempty" json:"-"`
 	// Receipted holds the local statements that From has receipted.
@@ -92,7 +93,7 @@ type EnvelopeItem struct {
 	Kind       hotline.Kind       `cbor:"2,keyasint,omitempty" json:"kind,omitempty"`
 	Status     hotline.Status     `cbor:"3,keyasint,omitempty" json:"status,omitempty"`
 	Precedence hotline.Precedence `cbor:"4,keyasint,omitempty" json:"precedence,omitempty"`
-	// the log already held the statement
+	// Known is set if our log already held the statement.
 	Known bool `cbor:"5,keyasint,omitempty" json:"known,omitempty"`
 	// set for a rejected statement or a refused receipt
 	Code hotline.Code `cbor:"6,keyasint,omitempty" json:"code,omitempty"`
@@ -104,7 +105,7 @@ type DocumentsView struct {
 	Raw [][]byte `cbor:"1,keyasint" json:"raw"`
 }
 
-// SubmitView says where a statement was logged.
+// SubmitView says at which index and time a submitted statement was logged.
 type SubmitView struct {
 	ID        hotline.ID         `cbor:"1,keyasint" json:"id"`
 	Index     uint64             `cbor:"2,keyasint" json:"index"`
@@ -121,11 +122,12 @@ type DraftView struct {
 	Raw   []byte       `cbor:"2,keyasint" json:"raw"`
 	Since hotline.Time `cbor:"3,keyasint" json:"since"`
 	Body  []byte       `cbor:"4,keyasint,omitempty" json:"body,omitempty"`
-	// 32 bytes; with Body it reproduces the commitment in the header
+	// Blind is the 32-byte blinding value that, hashed with Body, gives the commitment in the
+	// header.
 	Blind []byte `cbor:"5,keyasint,omitempty" json:"blind,omitempty"`
 }
 
-// HitsView is the number of hits that the group took, in the order of the request.
+// HitsView says how many hits the group accepted, counted from the start of the request.
 type HitsView struct {
 	Taken uint64 `cbor:"1,keyasint" json:"taken"`
 	// hotline.HitReceipt for the taken hits, signed by the service key
@@ -135,7 +137,7 @@ type HitsView struct {
 // TriageView carries hits, as many as fit one message.
 type TriageView struct {
 	Hits []hotline.Hit `cbor:"1,keyasint" json:"hits"`
-	// hits refused by a full queue since the group began
+	// Lost counts all hits that the group has ever refused because the triage queue was full.
 	Lost uint64 `cbor:"2,keyasint,omitempty" json:"lost,omitempty"`
 }
 
@@ -164,7 +166,7 @@ const (
 // InboxView is one page of the list of statements, newest first.
 type InboxView struct {
 	Items []InboxItem `cbor:"1,keyasint" json:"items"`
-	// older items exist: request them with Before set to the last Index
+	// More is set if older items exist. Request them with Before set to the last item's Index.
 	More bool `cbor:"2,keyasint,omitempty" json:"more,omitempty"`
 	// Before, if set, is the cursor for the next request, instead of the last Index. It is set only
 	// for filtered requests, since a long stretch of the log may contain no match.
@@ -187,11 +189,11 @@ type InboxItem struct {
 	Direction  Direction          `cbor:"11,keyasint" json:"direction"`
 	// set if we rejected the statement
 	Code hotline.Code `cbor:"12,keyasint,omitempty" json:"code,omitempty"`
-	// for a received statement that a person must acknowledge
+	// Ack is set for a received statement that an officer must acknowledge.
 	Ack        *AckView        `cbor:"13,keyasint,omitempty" json:"ack,omitempty"`
 	Addressees []AddresseeView `cbor:"14,keyasint,omitempty" json:"addressees,omitempty"`
 	Verdict    hotline.Verdict `cbor:"15,keyasint,omitempty" json:"verdict,omitempty"`
-	// in the header; absent: the party as a whole
+	// Seats are the seats named in the statement's header; absent means the party as a whole.
 	Seats hotline.Seats `cbor:"16,keyasint,omitempty" json:"seats,omitempty"`
 	// Retracted is never sent. The desk sets it from the retractions in the log.
 	Retracted *Retraction `cbor:"-" json:"retracted,omitempty"`
@@ -206,7 +208,7 @@ type Retraction struct {
 	Reason hotline.Code `json:"reason"`
 }
 
-// AckView is the duty to acknowledge a received statement.
+// AckView describes our duty to acknowledge a received statement.
 type AckView struct {
 	// the deadline; 0 once the ledger has dropped the duty
 	Deadline     hotline.Time `cbor:"1,keyasint,omitempty" json:"deadline,omitempty"`
@@ -222,18 +224,18 @@ type AddresseeView struct {
 	Party    hotline.Party `cbor:"1,keyasint" json:"party"`
 	Stage    Stage         `cbor:"2,keyasint" json:"stage"`
 	Sequence uint64        `cbor:"3,keyasint,omitempty" json:"sequence,omitempty"`
-	// Awaited are the addressed seats without an acknowledgement so far; absent: none, or the party
-	// as a whole.
+	// Awaited lists the addressed seats that have not acknowledged yet. It is absent if all have,
+	// or if the statement addresses the party as a whole.
 	Awaited hotline.Seats `cbor:"4,keyasint,omitempty" json:"awaited,omitempty"`
 }
 
-// ShowView is one statement with all records of the group about it.
+// ShowView is one statement with everything that the group has recorded about it.
 type ShowView struct {
 	Item  InboxItem     `cbor:"1,keyasint" json:"item"`
 	Raw   []byte        `cbor:"2,keyasint" json:"raw"`
 	Scope hotline.Scope `cbor:"3,keyasint" json:"scope"`
 	Marks hotline.Marks `cbor:"4,keyasint,omitempty" json:"marks,omitempty"`
-	// where the sender, possibly this party, logged the statement
+	// Tender says where and when the sender, which may be our party, logged the statement.
 	Tender *hotline.Claims `cbor:"5,keyasint,omitempty" json:"tender,omitempty"`
 	// Receipts holds the claims of every addressee's receipt for a sent statement, and of our own
 	// receipt for a received one.
@@ -243,7 +245,7 @@ type ShowView struct {
 	Body []byte `cbor:"7,keyasint,omitempty" json:"body,omitempty"`
 	// the 32-byte blinding value of the body's commitment
 	Blind []byte `cbor:"8,keyasint,omitempty" json:"blind,omitempty"`
-	// Unreadable is the reason for a missing sealed body.
+	// Unreadable says why the plaintext of a sealed body is not included.
 	Unreadable string `cbor:"9,keyasint,omitempty" json:"unreadable,omitempty"`
 	// Case is the progress of the statement's case; absent without a case, and after the ledger has
 	// dropped it.
@@ -287,12 +289,13 @@ type CaseView struct {
 	Stage Stage          `cbor:"2,keyasint" json:"stage"`
 	// time of detection (T0), if we detected the incident
 	Detected hotline.Time `cbor:"3,keyasint,omitempty" json:"detected,omitempty"`
-	// committed; for a local detection, the time of its adoption
+	// Opened is the committed time of the case's first entry. For our own detection, that is when
+	// it was adopted.
 	Opened hotline.Time `cbor:"4,keyasint" json:"opened"`
 	// when the assessment was committed to the log
 	Assessed hotline.Time `cbor:"5,keyasint,omitempty" json:"assessed,omitempty"`
 	Lives    []LifeView   `cbor:"6,keyasint,omitempty" json:"lives,omitempty"`
-	// local seat that has the case; absent: the party as a whole
+	// Seat is our seat that handles the case; absent means the party as a whole.
 	Seat hotline.Seats `cbor:"7,keyasint,omitempty" json:"seat,omitempty"`
 }
 
@@ -301,7 +304,7 @@ type LifeView struct {
 	Teller hotline.Party `cbor:"1,keyasint" json:"teller"`
 	Told   hotline.Party `cbor:"2,keyasint" json:"told"`
 	Stage  Stage         `cbor:"3,keyasint" json:"stage"`
-	// flags in addition to the stage: UNDELIVERED, INQUIRY-OPEN …
+	// Marks are flags that apply in addition to the stage, such as UNDELIVERED or INQUIRY-OPEN.
 	Marks []string `cbor:"4,keyasint,omitempty" json:"marks,omitempty"`
 }
 
@@ -311,7 +314,8 @@ type LateView struct {
 	Subject hotline.ID    `cbor:"2,keyasint" json:"subject"`
 	Peer    hotline.Party `cbor:"3,keyasint,omitempty" json:"peer,omitempty"`
 	Due     hotline.Time  `cbor:"4,keyasint" json:"due"`
-	// index of the overdue entry: a late reason names the index
+	// Entry is the index of the entry that recorded the missed deadline. A late reason refers to
+	// it.
 	Entry uint64 `cbor:"5,keyasint" json:"entry"`
 	// when the duty was done; 0 if it is still open
 	Done hotline.Time `cbor:"6,keyasint,omitempty" json:"done,omitempty"`
@@ -321,7 +325,7 @@ type LateView struct {
 	Seat hotline.Seats `cbor:"8,keyasint,omitempty" json:"seat,omitempty"`
 }
 
-// PostView is the officer at the desk of a role, by the last handover.
+// PostView names the officer who is on duty in a role, according to the last handover.
 type PostView struct {
 	Role hotline.Role `cbor:"1,keyasint" json:"role"`
 	// the officer's role name, such as XA-L3
@@ -369,21 +373,24 @@ type StatusView struct {
 	Alarms []string `cbor:"20,keyasint,omitempty" json:"alarms,omitempty"`
 	// number of the ladder in force; 0: the default ladder made from the directory
 	Ladder uint64 `cbor:"21,keyasint,omitempty" json:"ladder,omitempty"`
-	// officers at the desks, by the recorded handovers
+	// Posts lists the officers on duty, according to the recorded handovers.
 	Posts []PostView `cbor:"22,keyasint,omitempty" json:"posts,omitempty"`
 	// Observer is set while this party is an observer (SPEC §5.1).
 	Observer bool `cbor:"23,keyasint,omitempty" json:"observer,omitempty"`
 	// Cosigned holds the witnesses of the party's log; absent before the first cosignature.
 	Cosigned *CosignedView `cbor:"24,keyasint,omitempty" json:"cosigned,omitempty"`
-	// parties of the convention in force: with only two there is no independent witness
+	// Parties is the number of parties to the convention. With only two, there is no independent
+	// witness.
 	Parties uint64 `cbor:"25,keyasint,omitempty" json:"parties,omitempty"`
 	// Build is the version of the node's program. The client adds it from Reply.Build: a client of
 	// an older version would refuse a new field here.
 	Build *hotline.Build `cbor:"-" json:"build,omitempty"`
-	// Findings and Programs come from Reply.Ready in the same way.
+	// Findings and Programs are not sent in this view, because older clients would refuse them. The
+	// client copies them from Reply.Ready.
 	Findings []ready.Finding `cbor:"-" json:"findings,omitempty"`
 	Programs []ready.Program `cbor:"-" json:"programs,omitempty"`
-	// Suite is that of the convention in force. The client adds it from its documents.
+	// Suite is the suite of the convention in force. The client fills it in from its own copy of
+	// the convention.
 	Suite uint64 `cbor:"-" json:"suite,omitempty"`
 	// Rows holds all open duties, with similar ones folded into one row. The client fills it in.
 	Rows *DutiesView `cbor:"-" json:"-"`
@@ -402,7 +409,8 @@ type WitnessView struct {
 	Party hotline.Party `cbor:"1,keyasint" json:"party"`
 	// time of the cosignature by the witness's clock, in whole seconds
 	At hotline.Time `cbor:"2,keyasint" json:"at"`
-	// an observer, and so independent of every pair (SPEC §7.8)
+	// Observer is set if the witness is an observer, and so independent of any two parties in a
+	// dispute (SPEC §7.8).
 	Observer bool `cbor:"3,keyasint,omitempty" json:"observer,omitempty"`
 }
 
@@ -417,7 +425,7 @@ const (
 	LinkNone   LinkState = "none"   // a party without a log, reachable only by envelope
 )
 
-// PeerView is the line to one other party.
+// PeerView describes the line to one other party.
 type PeerView struct {
 	Party hotline.Party `cbor:"1,keyasint" json:"party"`
 	Link  LinkState     `cbor:"2,keyasint" json:"link"`
@@ -432,31 +440,33 @@ type PeerView struct {
 	Head *hotline.PeerHead `cbor:"7,keyasint,omitempty" json:"head,omitempty"`
 	// time of our newest line test
 	Asked hotline.Time `cbor:"8,keyasint,omitempty" json:"asked,omitempty"`
-	// round trip of the test at Tested, through both ledgers, ms
+	// RoundTrip is the time in milliseconds from the last answered line test to its reply,
+	// including both commits.
 	RoundTrip uint64 `cbor:"9,keyasint,omitempty" json:"round_trip_ms,omitempty"`
 	// time of the peer's newest line test
 	Heard hotline.Time `cbor:"10,keyasint,omitempty" json:"heard,omitempty"`
-	// active alarms of the line: line-answered, line-heard
+	// Rings lists the active alarms of the line, by their duty: line-answered or line-heard.
 	Rings []hotline.Duty `cbor:"11,keyasint,omitempty" json:"rings,omitempty"`
 	// our last acknowledgement of a TEST statement from the peer
 	Here ManView `cbor:"12,keyasint,omitzero" json:"here,omitzero"`
 	// the peer's last acknowledgement of our TEST statement
 	There ManView `cbor:"13,keyasint,omitzero" json:"there,omitzero"`
-	// last check of the contact data, by the peer's directory
+	// Confirmed is when the peer last checked its contact data, according to its directory.
 	Confirmed hotline.Time `cbor:"14,keyasint,omitempty" json:"confirmed,omitempty"`
-	// in the order of the peer's directory, as this node sees them
+	// Nodes describes this node's connection to each of the peer's nodes, in the order of the
+	// peer's directory.
 	Nodes []NodeView `cbor:"15,keyasint,omitempty" json:"nodes,omitempty"`
 	// whether the peer is an observer (SPEC §5.1)
 	Observer bool `cbor:"16,keyasint,omitempty" json:"observer,omitempty"`
 }
 
-// ManView is the last acknowledgement of a TEST by a person.
+// ManView says when and by which officer a TEST statement was last acknowledged.
 type ManView struct {
 	At hotline.Time `cbor:"1,keyasint" json:"at"`
 	By string       `cbor:"2,keyasint" json:"by"` // role name of the acknowledging officer
 }
 
-// NodeView is the path from the answering node to one node of a peer.
+// NodeView describes the connection from the answering node to one node of a peer.
 type NodeView struct {
 	Node string    `cbor:"1,keyasint" json:"node"`
 	Link LinkState `cbor:"2,keyasint" json:"link"`
@@ -466,7 +476,8 @@ type NodeView struct {
 	RTT uint64 `cbor:"4,keyasint,omitempty" json:"rtt_us,omitempty"`
 	// how far the peer node's clock is ahead of this node's, ms
 	Ahead int64 `cbor:"5,keyasint,omitempty" json:"ahead_ms,omitempty"`
-	// time of the newest answer to a hello, which gave Ahead; 0: never
+	// Greeted is when the peer's node last answered a hello, which is how Ahead is measured; 0
+	// means never.
 	Greeted hotline.Time `cbor:"6,keyasint,omitempty" json:"greeted,omitempty"`
 	// line tests that this node, as leader, delivered to that node
 	Taken uint64 `cbor:"7,keyasint,omitempty" json:"taken,omitempty"`
@@ -494,7 +505,8 @@ const (
 	EventDue       EventType = "due"
 	EventWake      EventType = "wake"      // a new hit or draft waits; Text names it
 	EventPublished EventType = "published" // a document is in force
-	// the client was too slow and missed Index events: request status and inbox again
+	// EventLost means that the client read too slowly and missed events; Index is their number. The
+	// client must request status and inbox again.
 	EventLost EventType = "lost"
 	// the log was recovered into a new generation; only in an EventsView
 	EventRecovered EventType = "recovered"
@@ -519,7 +531,8 @@ type Event struct {
 	Overdue    bool               `cbor:"15,keyasint,omitempty" json:"overdue,omitempty"`
 	Office     string             `cbor:"16,keyasint,omitempty" json:"office,omitempty"`
 	Targets    []string           `cbor:"17,keyasint,omitempty" json:"targets,omitempty"`
-	// key of a hit, "draft", name of a document
+	// Text depends on the event's type: the key of a hit, the word "draft", or the name of a
+	// document.
 	Text string `cbor:"18,keyasint,omitempty" json:"text,omitempty"`
 	// the seat that owes the duty; absent: the whole party
 	Seat hotline.Seats `cbor:"19,keyasint,omitempty" json:"seat,omitempty"`
@@ -538,7 +551,8 @@ type ExportChunk struct {
 	Size uint64 `cbor:"3,keyasint" json:"size"`
 	// the signed checkpoint, sent only in the last chunk
 	Checkpoint []byte `cbor:"4,keyasint,omitempty" json:"checkpoint,omitempty"`
-	// only in the last chunk: the newest cosigned checkpoint, of at most Size
+	// Cosigned is the newest cosigned checkpoint that is not larger than Size. Only the last chunk
+	// has it.
 	Cosigned []byte `cbor:"5,keyasint,omitempty" json:"cosigned,omitempty"`
 }
 
@@ -547,9 +561,9 @@ type ProofView struct {
 	Index uint64 `cbor:"1,keyasint" json:"index"`
 	// the log entry; its bodies stay sealed
 	Entry []byte `cbor:"2,keyasint" json:"entry"`
-	// entries under the newest cosigned checkpoint; 0: no such checkpoint
+	// Cosigned is the log size of the newest cosigned checkpoint, or 0 if there is none.
 	Cosigned uint64 `cbor:"3,keyasint,omitempty" json:"cosigned,omitempty"`
-	// C2SP tlog-proof; absent while Cosigned does not cover Index
+	// Proof is a C2SP tlog-proof. It is absent until a cosigned checkpoint covers the entry.
 	Proof []byte `cbor:"4,keyasint,omitempty" json:"proof,omitempty"`
 }
 
@@ -558,7 +572,7 @@ type ProofView struct {
 type BackupChunk struct {
 	From    uint64   `cbor:"1,keyasint" json:"from"` // index of Entries[0]
 	Entries [][]byte `cbor:"2,keyasint,omitempty" json:"entries,omitempty"`
-	// entries of the backup, the same in every chunk
+	// Size is the total number of entries in the backup. It is the same in every chunk.
 	Size  uint64 `cbor:"3,keyasint" json:"size"`
 	State []byte `cbor:"4,keyasint,omitempty" json:"state,omitempty"`
 	// the signed hotline.Backup manifest

@@ -27,7 +27,8 @@ func (o *Officer) MayRead() bool {
 	return o.Has(hotline.Operator, hotline.Releaser, hotline.Liaison, hotline.Authority) || o.Ceiling() != 0
 }
 
-// Ceiling returns the strictest TLP label that a reader may see, or 0 if the officer is no reader.
+// Ceiling returns the strictest TLP label that the officer may see, or 0 if the officer has no
+// reader role and so no such limit.
 func (o *Officer) Ceiling() hotline.TLP {
 	if len(o.Roles) != 1 { // a reader has no other role
 		return 0
@@ -35,14 +36,15 @@ func (o *Officer) Ceiling() hotline.TLP {
 	return o.Roles[0].Ceiling()
 }
 
-// MaySee reports whether a statement is within the officer's ceiling. Only readers have one.
+// MaySee reports whether the statement's TLP label allows the officer to see it. Only the reader
+// roles are restricted by label.
 func (o *Officer) MaySee(st *hotline.Statement) bool {
 	return o.Ceiling() == 0 || st.Label() >= o.Ceiling()
 }
 
-// right is one line of the table of SPEC §12: the roles that may send a request, and the effect of
-// the request.
-type right struct {
+// accessRule is one line of the table of SPEC §12: the roles that may send a request, and the
+// effect of the request.
+type accessRule struct {
 	name   string // name of the field in Request, in lower case
 	roles  []hotline.Role
 	effect effect
@@ -63,18 +65,18 @@ func (r *Request) Changes() bool { return r.effect() >= writes }
 
 // effect classifies the request. A malformed request counts as a read.
 func (r *Request) effect() effect {
-	right, err := requiredRight(r)
+	right, err := accessRuleFor(r)
 	if err != nil {
 		return reads
 	}
 	return right.effect
 }
 
-// reading lists all roles except reporter: reporters only submit hits.
+// reading lists the roles that may query the node: all except reporters, who only submit hits.
 var reading = slices.DeleteFunc(slices.Clone(hotline.Roles), func(r hotline.Role) bool { return r == hotline.Reporter })
 
-// everybody lists the roles of the party's people. Readers are left out, because the answers to
-// these requests name statements of every label.
+// everybody lists the roles of the party's staff. It leaves out the reader roles, which are
+// restricted by TLP label, because the requests open to everybody return statements of every label.
 var everybody = slices.DeleteFunc(slices.Clone(reading), func(r hotline.Role) bool { return r.Ceiling() != 0 })
 
 // drafting lists the roles that may sign as one of two authors.
@@ -87,7 +89,7 @@ var carrying = []hotline.Role{hotline.Operator, hotline.Releaser, hotline.Liaiso
 
 // rights is the table of SPEC §12. The rules of each kind and the ledger also check the content and
 // the signers of a statement.
-var rights = []right{
+var rights = []accessRule{
 	{"status", everybody, reads},
 	{"documents", reading, streams},
 	{"publish", []hotline.Role{hotline.Authority, hotline.Technician}, writesOnce},
@@ -122,7 +124,8 @@ var rights = []right{
 	{"backup", []hotline.Role{hotline.Authority, hotline.Technician}, streams},
 }
 
-// requestFields holds the index in Request of the field of each right.
+// requestFields holds, for each row of the table rights, the index of its field in the Request
+// struct.
 var requestFields = func() (list []int) {
 	for _, right := range rights {
 		f, _ := reflect.TypeFor[Request]().FieldByNameFunc(func(field string) bool {
@@ -133,9 +136,9 @@ var requestFields = func() (list []int) {
 	return list
 }()
 
-// requiredRight returns the right for a request. A request has exactly one pointer set.
-func requiredRight(r *Request) (*right, error) {
-	var found *right
+// accessRuleFor returns the right for a request. A request has exactly one pointer set.
+func accessRuleFor(r *Request) (*accessRule, error) {
+	var found *accessRule
 	v := reflect.ValueOf(r).Elem()
 	for i, field := range requestFields {
 		if v.Field(field).IsNil() {
@@ -154,16 +157,16 @@ func requiredRight(r *Request) (*right, error) {
 }
 
 // checkOfficer returns a refusal with CodeDenied for an officer without the right.
-func (r *right) checkOfficer(who *Officer) error {
+func (r *accessRule) checkOfficer(who *Officer) error {
 	if who.Has(r.roles...) {
 		return nil
 	}
 	return hotline.Refuse(hotline.CodeDenied, "%s is for %v; %s has %v", r.name, r.roles, who.Name, who.Roles)
 }
 
-// redact returns the reply without the parts that the officer may not read, even if the Host has
-// put them there.
-func redact(who *Officer, r *Reply) *Reply {
+// redactBodies returns the reply without the parts that the officer may not read, even if the Host
+// has put them there.
+func redactBodies(who *Officer, r *Reply) *Reply {
 	if who.MayRead() || (r.Show == nil && r.Draft == nil) {
 		return r
 	}

@@ -5,9 +5,10 @@ import "example.org/hotline/hotline"
 // BodiesRequest requests statements with their opened bodies, newest first, for the search index on
 // an officer's machine (SPEC §12.3). An older node refuses it with CodeMalformed.
 type BodiesRequest struct {
-	Kinds  []hotline.Kind `cbor:"1,keyasint"`
-	From   uint64         `cbor:"2,keyasint,omitempty"` // only entries from this index on
-	Before uint64         `cbor:"3,keyasint,omitempty"` // only entries below this index; 0: from the newest
+	Kinds []hotline.Kind `cbor:"1,keyasint"`
+	From  uint64         `cbor:"2,keyasint,omitempty"` // only entries from this index on
+	// Before limits the answer to entries below this index; 0 starts at the newest.
+	Before uint64 `cbor:"3,keyasint,omitempty"`
 }
 
 // BodiesView is one page of the answer to a BodiesRequest. It may be empty and still not the last.

@@ -46,7 +46,7 @@ func QUICConfig() *quic.Config {
 	return &quic.Config{
 		// the smallest packet size that every QUIC path supports (RFC 9000 §14)
 		InitialPacketSize: 1200,
-		// larger packets would be lost if a path narrows later
+		// Keep packets small, because larger ones would be lost if the path's MTU shrank later.
 		DisablePathMTUDiscovery:        true,
 		HandshakeIdleTimeout:           hotline.DeskHandshake,
 		MaxIdleTimeout:                 hotline.DeskIdle,
@@ -91,20 +91,20 @@ func Serve(ctx context.Context, conn *quic.Conn, who Officer, host Host) {
 		wg.Go(func() {
 			defer func() { <-places }()
 			hotline.Deep()
-			x := exchange{s: s, who: who, host: host}
+			x := requestStream{s: s, who: who, host: host}
 			x.serve(ctx)
 		})
 	}
 }
 
-// exchange is one request with its replies.
-type exchange struct {
+// requestStream is one request with its replies.
+type requestStream struct {
 	s    *quic.Stream
 	who  Officer
 	host Host
 }
 
-func (x *exchange) serve(ctx context.Context) {
+func (x *requestStream) serve(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	// If no events are sent, the stream's context is the only sign that a watching client has left.
@@ -124,7 +124,7 @@ func (x *exchange) serve(ctx context.Context) {
 
 // handleRequest reads the request and passes it to the host. Any error except errCut must be sent
 // to the client.
-func (x *exchange) handleRequest(ctx context.Context) error {
+func (x *requestStream) handleRequest(ctx context.Context) error {
 	req, right, err := x.readRequest()
 	if err != nil {
 		return err
@@ -140,7 +140,7 @@ func (x *exchange) handleRequest(ctx context.Context) error {
 	var sendErr error
 	err = x.host.Handle(ctx, x.who, req, func(r *Reply) error {
 		if sendErr == nil {
-			sendErr = x.sendReply(redact(&x.who, r))
+			sendErr = x.sendReply(redactBodies(&x.who, r))
 		}
 		return sendErr
 	})
@@ -151,7 +151,7 @@ func (x *exchange) handleRequest(ctx context.Context) error {
 }
 
 // readRequest reads one message, and fails if more bytes follow.
-func (x *exchange) readRequest() (*Request, *right, error) {
+func (x *requestStream) readRequest() (*Request, *accessRule, error) {
 	if err := x.s.SetReadDeadline(time.Now().Add(hotline.DeskExchange)); err != nil {
 		return nil, nil, errCut
 	}
@@ -174,7 +174,7 @@ func (x *exchange) readRequest() (*Request, *right, error) {
 
 // sendReply writes one reply. An error that wraps errCut means that the client has left or does not
 // read. Any other error means a reply over a limit, a fault of this node.
-func (x *exchange) sendReply(r *Reply) error {
+func (x *requestStream) sendReply(r *Reply) error {
 	out := *r
 	out.Version = hotline.Protocol
 	if len(out.Text) > maxText {
@@ -198,7 +198,7 @@ func errorReply(err error) *Reply {
 	var r *hotline.Refusal
 	if !errors.As(err, &r) {
 		if errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) {
-			// the request timed out, or this node is shutting down
+			// The request timed out or this node is shutting down, so the outcome is unknown.
 			return &Reply{Code: hotline.CodeUnknown, Text: "no outcome here: ask again with the same id"}
 		}
 		return &Reply{Code: hotline.CodeInternal, Text: "a fault of this node: see its log"}

@@ -12,7 +12,8 @@ import (
 const (
 	foldCase   = 5  // similar duties of one case that are folded into one row
 	foldSender = 10 // similar rows of one party that are folded into one row
-	// the same for duties without a peer; higher, since each is an officer's own task
+	// foldOwn is the threshold for duties without a peer. It is higher, because each of them is a
+	// task for our own officers.
 	foldOwn   = 50
 	keptOfRow = 3 // duties kept per row when a status cannot hold them all
 )
@@ -44,8 +45,8 @@ type RungView struct {
 // DutiesRequest requests the open duties that a status has no room for. An older node refuses it
 // with CodeMalformed.
 type DutiesRequest struct {
-	// From asks for every duty to acknowledge a statement of this party, each in its own row.
-	// Without it, the answer has the first hotline.MaxDeskDuties rows of Fold.
+	// From asks for all duties to acknowledge statements from this party, one per row. If it is
+	// empty, the answer has the first hotline.MaxDeskDuties rows that Fold returns.
 	From hotline.Party `cbor:"1,keyasint,omitempty"`
 }
 
@@ -56,9 +57,10 @@ type DutiesView struct {
 	More uint64 `cbor:"2,keyasint,omitempty" json:"more,omitempty"`
 }
 
-// DutyRow is one duty, or many that share class, peer, seat, status and precedence.
+// DutyRow is one row in the list of duties: a single duty, or many with the same class, peer, seat,
+// status and precedence.
 type DutyRow struct {
-	// Duty is the oldest of the row. It is due first, and stays the same while more arrive.
+	// Duty is the oldest duty in the row. It is due first, and stays the same as more arrive.
 	Duty  DutyView `cbor:"1,keyasint" json:"duty"`
 	Count uint64   `cbor:"2,keyasint" json:"count"`
 	// how many of the counted duties are overdue
@@ -77,7 +79,7 @@ func (d *DutyView) Urgency() hotline.Urgency {
 // those of the same status and precedence, the parties take turns.
 func (v *StatusView) Waiting() []DutyView {
 	other := func(d DutyView) bool { return d.Class != hotline.DutyAcknowledge }
-	return flatten(sortRoundRobin(singletonGroups(slices.DeleteFunc(slices.Clone(v.Duties), other))))
+	return flattenGroups(sortRoundRobin(oneGroupPerDuty(slices.DeleteFunc(slices.Clone(v.Duties), other))))
 }
 
 // Fold returns the duties as rows, the most urgent first. Many similar duties of one case or one
@@ -86,9 +88,8 @@ func (v *StatusView) Waiting() []DutyView {
 func Fold(all []DutyView) []DutyRow { return groupsToRows(sortRoundRobin(groupSimilarDuties(all))) }
 
 // SetDuties fills Duties and MoreDuties from all open duties.
-//
-// If not all fit, each row of Fold keeps only its oldest few. Desks of older versions sort by
-// arrival, so another party's statement then comes first there too, or right after these.
+// If they do not all fit, it keeps only the oldest few of each group of similar duties. One party's
+// flood then cannot hide another party's statement, even on older desks, which sort by arrival.
 func (v *StatusView) SetDuties(all []DutyView) {
 	kept := all
 	if len(all) > hotline.MaxDeskDuties {
@@ -97,7 +98,7 @@ func (v *StatusView) SetDuties(all []DutyView) {
 			kept = append(kept, g.duties[:min(len(g.duties), keptOfRow)]...)
 		}
 	}
-	kept = flatten(sortRoundRobin(singletonGroups(kept)))
+	kept = flattenGroups(sortRoundRobin(oneGroupPerDuty(kept)))
 	v.Duties = kept[:min(len(kept), hotline.MaxDeskDuties)]
 	v.MoreDuties = uint64(len(all) - len(v.Duties))
 }
@@ -114,7 +115,7 @@ func (r *DutiesRequest) Answer(all []DutyView, send func(*Reply) error) error {
 		return send(&Reply{Duties: v})
 	}
 	other := func(d DutyView) bool { return d.Class != hotline.DutyAcknowledge || d.Peer != r.From }
-	rows := groupsToRows(singletonGroups(slices.DeleteFunc(slices.Clone(all), other)))
+	rows := groupsToRows(oneGroupPerDuty(slices.DeleteFunc(slices.Clone(all), other)))
 	for {
 		n := min(len(rows), hotline.MaxDeskDuties)
 		if err := send(&Reply{Duties: &DutiesView{Rows: rows[:n]}}); err != nil || n == len(rows) {
@@ -124,8 +125,8 @@ func (r *DutiesRequest) Answer(all []DutyView, send func(*Reply) error) error {
 	}
 }
 
-// queue is the key under which duties count as similar.
-type queue struct {
+// similarityKey is the key by which duties are grouped: duties with the same key count as similar.
+type similarityKey struct {
 	class      hotline.Duty
 	peer       hotline.Party
 	seat       hotline.Seats
@@ -133,31 +134,33 @@ type queue struct {
 	precedence hotline.Precedence
 }
 
-func (d *DutyView) queueKey() queue { return queue{d.Class, d.Peer, d.Seat, d.Status, d.Precedence} }
-
-// group holds the duties of one row, oldest first.
-type group struct {
-	duties   []DutyView
-	allCases bool
-	turn     int // rows of the same queue that come before it
+func (d *DutyView) similarityKey() similarityKey {
+	return similarityKey{d.Class, d.Peer, d.Seat, d.Status, d.Precedence}
 }
 
-func singletonGroups(list []DutyView) []group {
-	groups := make([]group, len(list))
+// dutyGroup holds the duties that are shown as one row, oldest first.
+type dutyGroup struct {
+	duties   []DutyView
+	allCases bool
+	turn     int // round-robin position: the number of earlier rows with the same key
+}
+
+func oneGroupPerDuty(list []DutyView) []dutyGroup {
+	groups := make([]dutyGroup, len(list))
 	for i := range list {
 		groups[i].duties = list[i : i+1]
 	}
 	return groups
 }
 
-func flatten(groups []group) (list []DutyView) {
+func flattenGroups(groups []dutyGroup) (list []DutyView) {
 	for _, g := range groups {
 		list = append(list, g.duties...)
 	}
 	return list
 }
 
-func groupsToRows(groups []group) []DutyRow {
+func groupsToRows(groups []dutyGroup) []DutyRow {
 	rows := make([]DutyRow, len(groups))
 	for i, g := range groups {
 		rows[i] = DutyRow{Duty: g.duties[0], Count: uint64(len(g.duties)), AllCases: g.allCases}
@@ -191,19 +194,19 @@ func (d *DutyView) caseID() (c hotline.CaseID) {
 	return c
 }
 
-func groupSimilarDuties(all []DutyView) (groups []group) {
-	for _, like := range groupBy(all, (*DutyView).queueKey) {
+func groupSimilarDuties(all []DutyView) (groups []dutyGroup) {
+	for _, like := range groupBy(all, (*DutyView).similarityKey) {
 		slices.SortStableFunc(like, func(a, b DutyView) int { return cmp.Compare(a.Opened, b.Opened) })
-		var rows []group
+		var rows []dutyGroup
 		for _, part := range groupBy(like, (*DutyView).caseID) {
 			if part[0].Case != nil && len(part) >= foldCase {
-				rows = append(rows, group{duties: part})
+				rows = append(rows, dutyGroup{duties: part})
 			} else {
-				rows = append(rows, singletonGroups(part)...)
+				rows = append(rows, oneGroupPerDuty(part)...)
 			}
 		}
 		if len(rows) >= foldOwn || like[0].Peer != "" && len(rows) >= foldSender {
-			rows = []group{{duties: like, allCases: true}}
+			rows = []dutyGroup{{duties: like, allCases: true}}
 		}
 		groups = append(groups, rows...)
 	}
@@ -211,16 +214,16 @@ func groupSimilarDuties(all []DutyView) (groups []group) {
 }
 
 // sortRoundRobin sorts rows by status and precedence, then round-robin across queues, newest first.
-func sortRoundRobin(groups []group) []group {
-	urgency := func(g group) hotline.Urgency { return g.duties[0].Urgency() }
-	slices.SortStableFunc(groups, func(a, b group) int { return urgency(a).Compare(urgency(b)) })
-	turns := map[queue]int{}
+func sortRoundRobin(groups []dutyGroup) []dutyGroup {
+	urgency := func(g dutyGroup) hotline.Urgency { return g.duties[0].Urgency() }
+	slices.SortStableFunc(groups, func(a, b dutyGroup) int { return urgency(a).Compare(urgency(b)) })
+	turns := map[similarityKey]int{}
 	for i := range groups {
-		q := groups[i].duties[0].queueKey()
+		q := groups[i].duties[0].similarityKey()
 		groups[i].turn = turns[q]
 		turns[q]++
 	}
-	slices.SortStableFunc(groups, func(a, b group) int {
+	slices.SortStableFunc(groups, func(a, b dutyGroup) int {
 		x, y := urgency(a), urgency(b)
 		x.Since, y.Since = 0, 0
 		return cmp.Or(x.Compare(y), cmp.Compare(a.turn, b.turn), cmp.Compare(len(a.duties), len(b.duties)))
