@@ -13,14 +13,14 @@ import (
 // Apply implements replica.Machine: it applies committed commands to the state and writes their
 // entries. Only the Raft member calls it. Apply panics where the process must stop.
 func (s *Store) Apply(commands []replica.Command) []any {
-	results, effects := s.apply(commands)
+	results, effects := s.applyCommands(commands)
 	if len(effects) > 0 {
 		s.emit(effects)
 	}
 	return results
 }
 
-func (s *Store) apply(commands []replica.Command) (results []any, effects []ledger.Effect) {
+func (s *Store) applyCommands(commands []replica.Command) (results []any, effects []ledger.Effect) {
 	var entries [][]byte
 	var placed []row
 	s.mu.Lock()
@@ -55,7 +55,7 @@ func (s *Store) apply(commands []replica.Command) (results []any, effects []ledg
 			}
 		}
 	}
-	if err := s.write(first, entries, placed); err != nil {
+	if err := s.writeEntries(first, entries, placed); err != nil {
 		// The node cannot continue without these files, since tenders and receipts are read back
 		// from them.
 		panic("ledger files: " + err.Error())
@@ -80,10 +80,10 @@ func (s *Store) newEffects(r *ledger.Result) []ledger.Effect {
 // process must stop.
 const maxBacklog = 256 << 20
 
-// write appends entries to the files, or to the backlog while history is being fetched. After a
-// restart the files may be ahead of the state, which came from a snapshot, and are then truncated
-// first. mu is held.
-func (s *Store) write(first uint64, entries [][]byte, placed []row) error {
+// writeEntries appends entries to the files, or to the backlog while history is being fetched.
+// After a restart the files may be ahead of the state, which came from a snapshot, and are then
+// truncated first. mu is held.
+func (s *Store) writeEntries(first uint64, entries [][]byte, placed []row) error {
 	if s.Size() > first && !s.behind {
 		if err := s.files.Truncate(first); err != nil {
 			return err
@@ -158,7 +158,7 @@ func (s *Store) Restore(r io.Reader) error {
 	if err := s.replaceState(state); err != nil {
 		return err
 	}
-	// Notify the owner, because the snapshot may hold documents that no command will publish again.
+	// Notify the node, because the snapshot may hold documents for which no effect will be emitted.
 	s.restored()
 	return nil
 }

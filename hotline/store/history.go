@@ -10,8 +10,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Missing returns the range of entries between the end of the files and the backlog, and whether
-// history must be fetched from another node.
+// Missing returns the range of entries that the log files lack after a snapshot was restored, and
+// whether they must be fetched from another node.
 func (s *Store) Missing() (from, to uint64, behind bool) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -27,7 +27,7 @@ func (s *Store) beginHistoryFetch() error {
 		return nil
 	}
 	s.checked.Store(s.Size())
-	if err := s.checked.save(true); err != nil {
+	if err := s.checked.writeFile(true); err != nil {
 		return err
 	}
 	s.behind, s.marked = true, true
@@ -103,20 +103,21 @@ func (s *Store) Flush() error {
 // blocks Apply for only one batch at a time. After an error the process must stop.
 func (s *Store) Index() error { return s.IndexUntil(context.Background()) }
 
-// IndexUntil is Index, but returns nil early when ctx ends: a long log takes minutes.
+// IndexUntil is like Index, but returns nil early when ctx ends, since indexing a long log takes
+// minutes.
 func (s *Store) IndexUntil(ctx context.Context) (err error) {
 	for more := true; more && err == nil && ctx.Err() == nil; {
 		if err = s.index.repairAndCompact(); err == nil {
-			more, err = s.indexBatch()
+			more, err = s.indexNextBatch()
 		}
 	}
 	return err
 }
 
-func (s *Store) indexBatch() (more bool, err error) {
+func (s *Store) indexNextBatch() (more bool, err error) {
 	s.mu.RLock() // the read lock keeps the log files from being truncated
 	defer s.mu.RUnlock()
-	first := s.index.size()
+	first := s.index.indexedCount()
 	list, err := s.readEntries(first, s.Size())
 	if err != nil || len(list) == 0 {
 		return false, err
@@ -124,8 +125,9 @@ func (s *Store) indexBatch() (more bool, err error) {
 	return true, s.index.add(first, uint64(len(list)), rowsForEntries(first, list))
 }
 
-// committedSize returns the size of the files, and whether they are complete. An id that is not
-// among that many entries of complete files is not in the log (SPEC §12 rule 12).
+// committedSize returns the number of entries in the log files, and whether the files have caught
+// up with the state. If they have, a statement that is not among those entries is not in the log
+// (SPEC §12 rule 12).
 func (s *Store) committedSize() (size uint64, complete bool) {
 	// Apply indexes its entries under this lock, so every entry counted here is also indexed.
 	s.mu.RLock()
@@ -150,9 +152,9 @@ func (s *Store) FindPrefix(p []byte, max int) (list []hotline.ID, all bool) {
 	return list, complete && searched >= size
 }
 
-// Newest returns the entries below before that hold a statement of one of these kinds, newest
-// first; with inCases, only statements in a case. Results are paginated: one call covers the
-// entries from rest up to before, and the next call passes rest as before.
+// Newest returns the indexes of the entries that hold a statement of one of these kinds, newest
+// first. If inCases is set, the statement must belong to a case. Results are paginated: one call
+// covers the indexes in [rest, before), and the next call passes rest as before.
 func (s *Store) Newest(kinds []hotline.Kind, inCases bool, before uint64) (list []uint64, rest uint64, err error) {
 	keys := map[hotline.ID]bool{}
 	for _, k := range kinds {

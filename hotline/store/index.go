@@ -54,7 +54,7 @@ const (
 // of the log.
 func openIndex(data string, size uint64, log *slog.Logger) (*index, error) {
 	x := &index{dir: filepath.Join(data, "index"), log: log, first: map[hotline.ID]uint64{}}
-	// Remove the index file of earlier releases. They rebuild it after a downgrade.
+	// Remove index.db, the index of earlier releases, which rebuild it if the node is downgraded.
 	earlier := filepath.Join(data, "index.db")
 	err := errors.Join(ignoreNotExist(os.Remove(earlier+".sha256")), ignoreNotExist(os.Remove(earlier)),
 		os.MkdirAll(x.dir, 0o700))
@@ -70,7 +70,8 @@ func openIndex(data string, size uint64, log *slog.Logger) (*index, error) {
 			err = errors.Join(err, os.RemoveAll(filepath.Join(x.dir, e.Name())))
 		}
 	}
-	// After an interrupted merge, the merged segment sorts before its inputs.
+	// A crash during a merge can leave both the merged segment and its inputs. Sort the merged one
+	// first, so that it is the one kept.
 	slices.SortFunc(all, func(a, b *segment) int {
 		return cmp.Or(cmp.Compare(a.from, b.from), cmp.Compare(b.to, a.to))
 	})
@@ -87,8 +88,8 @@ func openIndex(data string, size uint64, log *slog.Logger) (*index, error) {
 	return x, nil
 }
 
-// size returns the number of indexed entries.
-func (x *index) size() uint64 {
+// indexedCount returns the number of indexed entries.
+func (x *index) indexedCount() uint64 {
 	x.mu.RLock()
 	defer x.mu.RUnlock()
 	return x.next
@@ -130,7 +131,8 @@ func caseKey(id hotline.ID) (key hotline.ID) {
 	return key
 }
 
-// leastID is the smallest key that sorts after the keys of all kinds and cases.
+// leastID is the smallest index key that can be a statement id. The keys of kinds and cases sort
+// before it.
 var leastID = hotline.ID{kindPrefix - 1: 1}
 
 // rowsForStatement returns the rows of a statement at an entry.
@@ -248,7 +250,7 @@ func (x *index) markIfDamaged(err error) bool {
 	return is
 }
 
-// repair cuts the index back to the start of a damaged segment. merging is held.
+// repair cuts the index back to the start of a damaged segment. The caller holds x.merging.
 func (x *index) repair() error {
 	damage := x.damage.Swap(nil)
 	if damage == nil {
@@ -277,7 +279,7 @@ func (x *index) find(id hotline.ID) (at uint64, ok bool, searched uint64) {
 		return 0, false, x.next
 	}
 	for _, s := range x.segments {
-		err := s.walk(row{key: id}, 1, func(r row) bool {
+		err := s.walkRows(row{key: id}, 1, func(r row) bool {
 			at, ok = r.at, r.key == id
 			return false
 		})
@@ -305,7 +307,7 @@ func (x *index) findPrefix(p []byte, limit int) (list []hotline.ID, searched uin
 	found := map[hotline.ID]bool{}
 	searched = x.next
 	for _, s := range x.segments {
-		err := s.walk(row{key: least}, 1, func(r row) bool {
+		err := s.walkRows(row{key: least}, 1, func(r row) bool {
 			more := len(found) < limit && bytes.HasPrefix(r.key[:], p)
 			if more {
 				found[r.key] = true
@@ -324,11 +326,11 @@ func (x *index) findPrefix(p []byte, limit int) (list []hotline.ID, searched uin
 	return slices.Collect(maps.Keys(found)), searched
 }
 
-// listBatch limits the entries in one result of newest.
+// listBatch limits the entries that one call of findNewest returns.
 const listBatch = 128
 
-// findNewest returns the entries from rest up to before that have one of these keys, newest first.
-// ok is false if the index does not reach before yet, or is damaged there.
+// findNewest returns the indexes in [rest, before) of the entries that have one of these keys,
+// newest first. ok is false if that part of the index is not built yet, or is damaged.
 func (x *index) findNewest(keys map[hotline.ID]bool, before uint64) (list []uint64, rest uint64, ok bool) {
 	x.mu.RLock()
 	defer x.mu.RUnlock()
@@ -346,7 +348,7 @@ func (x *index) findNewest(keys map[hotline.ID]bool, before uint64) (list []uint
 		rest = s.from
 		for key := range keys {
 			end := len(list) + listBatch
-			err := s.walk(row{key, before}, -1, func(r row) bool {
+			err := s.walkRows(row{key, before}, -1, func(r row) bool {
 				if r.key == key {
 					list = append(list, r.at)
 				}

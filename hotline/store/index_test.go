@@ -169,7 +169,7 @@ func TestStoreListsKindsWithAndWithoutIndex(t *testing.T) {
 				got, before = append(got, list...), rest
 			}
 			if !slices.Equal(got, want) {
-				t.Errorf("%d entries indexed, in cases %v: got %v, want %v", s.index.size(), inCases, got, want)
+				t.Errorf("%d entries indexed, in cases %v: got %v, want %v", s.index.indexedCount(), inCases, got, want)
 			}
 		}
 		must(t, step())
@@ -203,7 +203,7 @@ func TestCaseIsListedAfterAnUpgrade(t *testing.T) {
 	})
 	x := opened(t, dir, size)
 	must(t, x.add(0, size, rows), x.close(), os.WriteFile(filepath.Join(dir, "index.db"), []byte("old"), 0o600))
-	must(t, os.Rename(filepath.Join(x.dir, x.segments[0].name()),
+	must(t, os.Rename(filepath.Join(x.dir, x.segments[0].fileName()),
 		filepath.Join(x.dir, fmt.Sprintf("0-%d-%d", size, len(rows)))))
 
 	s, err := Open(dir, noLog, func([]ledger.Effect) {}, func() {})
@@ -216,11 +216,11 @@ func TestCaseIsListedAfterAnUpgrade(t *testing.T) {
 			got, before = append(got, list...), rest
 		}
 		if want := []uint64{4, 1}; !slices.Equal(got, want) {
-			t.Errorf("%d entries indexed: got %v, want %v", s.index.size(), got, want)
+			t.Errorf("%d entries indexed: got %v, want %v", s.index.indexedCount(), got, want)
 		}
 		must(t, step())
 	}
-	if _, err := os.Stat(filepath.Join(dir, "index.db")); !os.IsNotExist(err) || s.index.size() != size {
-		t.Errorf("%d of %d entries are indexed; index.db: %v", s.index.size(), size, err)
+	if _, err := os.Stat(filepath.Join(dir, "index.db")); !os.IsNotExist(err) || s.index.indexedCount() != size {
+		t.Errorf("%d of %d entries are indexed; index.db: %v", s.index.indexedCount(), size, err)
 	}
 }

@@ -26,7 +26,8 @@ func OpenNumber(path string) *Number {
 	return n
 }
 
-// openNumberFile also reports whether the file exists, and why it cannot be read.
+// openNumberFile is like OpenNumber, but also reports whether the file exists, and any error in
+// reading it.
 func openNumberFile(path string) (n *Number, exists bool, err error) {
 	n = &Number{path: path}
 	b, err := os.ReadFile(path)
@@ -41,9 +42,9 @@ func openNumberFile(path string) (n *Number, exists bool, err error) {
 
 // Save writes the number to its file. It must not be called concurrently. An error means that the
 // disk is failing, and the process must stop.
-func (n *Number) Save() error { return n.save(false) }
+func (n *Number) Save() error { return n.writeFile(false) }
 
-func (n *Number) save(durable bool) error {
+func (n *Number) writeFile(durable bool) error {
 	return Replace(n.path, fmt.Appendf(nil, "%d\n", n.Load()), durable)
 }
 
@@ -63,7 +64,8 @@ func Replace(path string, data []byte, durable bool) error {
 		err = os.Rename(tmp, path)
 	}
 	if err != nil {
-		return fmt.Errorf("%s cannot be written: %w", filepath.Base(path), errors.Join(err, ignoreNotExist(os.Remove(tmp))))
+		return fmt.Errorf("%s cannot be written: %w", filepath.Base(path),
+			errors.Join(err, ignoreNotExist(os.Remove(tmp))))
 	}
 	if durable {
 		return keys.SyncDir(filepath.Dir(path))

@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// Entries reads entries from the files in order, up to the end of the files at most.
+// Entries reads a range of entries from the log files, in order. It stops at the end of the files.
 func (s *Store) Entries(from, to uint64) iter.Seq2[[]byte, error] {
 	return s.files.Entries(from, min(to, s.Size()))
 }
@@ -26,8 +26,8 @@ func (s *Store) Entry(i uint64) ([]byte, error) {
 // blocked for at most one batch.
 const readBatch = 256
 
-// Committed reads the next entries from the files, and returns a judge that can verify them. The
-// list is empty while history is being fetched.
+// Committed reads a batch of entries, starting at index from, and returns a judge that can verify
+// them. The list is empty while history is being fetched.
 func (s *Store) Committed(from uint64) (j *ledger.Judge, list [][]byte, err error) {
 	s.mu.RLock() // the read lock keeps the log files from being truncated
 	defer s.mu.RUnlock()
@@ -53,10 +53,10 @@ func (s *Store) readEntries(from, end uint64) (list [][]byte, err error) {
 	return list, nil
 }
 
-// Own returns the local statement at entry i, for the check of a receipt.
+// Own returns our statement at entry i, as needed to verify a receipt for it.
 func (s *Store) Own(i uint64) (*ledger.Own, error) {
 	if a := s.Recent(i); a != nil {
-		return a.readOwn(i)
+		return a.localStatementAt(i)
 	}
 	raw, err := s.Entry(i)
 	if err != nil {
@@ -70,7 +70,7 @@ func (s *Store) Own(i uint64) (*ledger.Own, error) {
 type Leaf struct {
 	Entry   *hotline.Entry
 	Content any
-	Carried *ledger.Command // Carried holds the parts of a command that the entry carries.
+	Carried *ledger.Command // the statement and proofs in the entry, as a command
 	Root    tlog.Hash
 	Path    []tlog.Hash
 }
@@ -83,7 +83,7 @@ func (s *Store) Leaf(i uint64) (*Leaf, error) {
 		return nil, err
 	}
 	l := &Leaf{Carried: new(ledger.Command)}
-	if a := s.Recent(i); a != nil && a.holdsStatement(i) && bytes.Equal(raw, a.entry(i)) {
+	if a := s.Recent(i); a != nil && a.holdsStatement(i) && bytes.Equal(raw, a.entryAt(i)) {
 		l.Entry, l.Content, l.Carried, l.Path = a.Result.Entry, a.Result.Content, a.Command, a.Result.Path
 	} else {
 		if l.Entry, l.Content, err = hotline.DecodeEntry(raw); err != nil {
@@ -148,7 +148,8 @@ func (s *Store) Received(i uint64) (*hotline.Received, error) {
 func (s *Store) Accepted(i uint64) (*hotline.Statement, error) {
 	none := hotline.Refuse(hotline.CodeNotFound, "entry %d is no accepted statement of a peer", i)
 	if a := s.Recent(i); a != nil {
-		if a.Command.Type != ledger.Receive && a.Command.Type != ledger.Bring || a.Result.Reject != "" || !a.holdsStatement(i) {
+		if a.Command.Type != ledger.Receive && a.Command.Type != ledger.Bring || a.Result.Reject != "" ||
+			!a.holdsStatement(i) {
 			return nil, none
 		}
 		// Parsing costs nothing here, because Apply has already parsed the statement and cached the

@@ -46,14 +46,14 @@ func (x *recentCommands) add(a *Applied) {
 		x.list, x.bytes = nil, 0
 	}
 	x.list = append(x.list, a)
-	x.bytes += a.size()
+	x.bytes += a.sizeInBytes()
 	if x.bytes <= maxRecentBytes && len(x.list) <= maxRecents {
 		return
 	}
 	// Evict an eighth at a time, because each deletion moves the rest of the list.
 	drop := 0
 	for ; x.bytes > maxRecentBytes/8*7 || len(x.list)-drop > maxRecents/8*7; drop++ {
-		x.bytes -= x.list[drop].size()
+		x.bytes -= x.list[drop].sizeInBytes()
 	}
 	x.list = slices.Delete(x.list, 0, drop)
 }
@@ -79,7 +79,7 @@ func (x *recentCommands) commandAt(index uint64) *Applied {
 // End returns the index after this command's last entry.
 func (a *Applied) End() uint64 { return a.Result.First + uint64(len(a.Result.Entries)) }
 
-func (a *Applied) size() int {
+func (a *Applied) sizeInBytes() int {
 	c := a.Command
 	n := len(c.Statement) + len(c.Sender) + len(c.Tender) + len(c.Receipt)
 	for _, e := range a.Result.Entries {
@@ -94,13 +94,13 @@ func (a *Applied) holdsStatement(index uint64) bool {
 	return a.Result.Placed && a.Result.Index == index
 }
 
-func (a *Applied) entry(index uint64) []byte { return a.Result.Entries[index-a.Result.First] }
+func (a *Applied) entryAt(index uint64) []byte { return a.Result.Entries[index-a.Result.First] }
 
-func (a *Applied) readOwn(index uint64) (*ledger.Own, error) {
+func (a *Applied) localStatementAt(index uint64) (*ledger.Own, error) {
 	sent, ok := a.Result.Content.(*hotline.Sent)
 	if !ok || !a.holdsStatement(index) {
-		// The entry holds no local statement, and ledger.ReadOwn returns the right error for that.
-		return ledger.ReadOwn(a.entry(index))
+		// The entry holds no local statement, so let ledger.ReadOwn produce the error.
+		return ledger.ReadOwn(a.entryAt(index))
 	}
 	a.once.Do(func() {
 		var st *hotline.Statement
@@ -120,8 +120,8 @@ type proposals struct {
 	all map[string]*ledger.Command
 }
 
-// Expect caches a verified command for Apply. Call it before proposing raw, and call done once the
-// proposal has finished or been abandoned.
+// Expect caches a parsed and verified command, so that Apply need not parse it again. Call it
+// before proposing raw, and call done once the proposal has finished or been abandoned.
 func (s *Store) Expect(raw []byte, c *ledger.Command) (done func()) {
 	return s.proposals.register(raw, c)
 }

@@ -46,27 +46,29 @@ type segment struct {
 	file     *os.File
 }
 
-// segmentName holds a version, from, to and the number of rows. Raise the version whenever
-// rowsForStatement changes: openIndex then removes the older files, and the index is built again.
+// segmentName is the format of a segment's file name: version, first entry, end and number of rows.
+// Raise the version whenever rowsForStatement changes: openIndex then removes the older files, and
+// the index is rebuilt.
 const segmentName = "v2-%d-%d-%d"
 
-func (s *segment) name() string { return fmt.Sprintf(segmentName, s.from, s.to, s.rows) }
+func (s *segment) fileName() string { return fmt.Sprintf(segmentName, s.from, s.to, s.rows) }
 
-// damageError is a segment that cannot be read. The index is derived, so the error is not fatal.
+// damageError reports an index segment that cannot be read. It is not fatal, because the index can
+// be rebuilt from the log.
 type damageError struct {
 	segment *segment
 	cause   error
 }
 
 func (e *damageError) Error() string {
-	return fmt.Sprintf("index file %s: %v", e.segment.name(), e.cause)
+	return fmt.Sprintf("index file %s: %v", e.segment.fileName(), e.cause)
 }
 
 // openSegment opens the file with this name in dir, and checks its length.
 func openSegment(dir, name string) (*segment, error) {
 	s := new(segment)
 	_, err := fmt.Sscanf(name, segmentName, &s.from, &s.to, &s.rows)
-	if err != nil || s.name() != name || s.from >= s.to {
+	if err != nil || s.fileName() != name || s.from >= s.to {
 		return nil, errors.New("not the name of an index file")
 	}
 	if s.file, err = os.Open(filepath.Join(dir, name)); err != nil {
@@ -78,14 +80,15 @@ func openSegment(dir, name string) (*segment, error) {
 	return s, nil
 }
 
-// checksum also covers the position of row i, to detect a misplaced disk block.
-func (s *segment) checksum(i int, b []byte) uint32 {
+// rowChecksum also covers the position of row i, to detect a misplaced disk block.
+func (s *segment) rowChecksum(i int, b []byte) uint32 {
 	return crc32.Update(uint32(s.from*31+s.to)+uint32(i), castagnoli, b[:rowData])
 }
 
-// decodeRow returns row i from b, the result of a read that returned err.
+// decodeRow verifies and decodes row i from b. err is the error of reading b; like a wrong
+// checksum, it is reported as damage to the segment.
 func (s *segment) decodeRow(i int, b []byte, err error) (row, error) {
-	if err == nil && binary.BigEndian.Uint32(b[rowData:]) != s.checksum(i, b) {
+	if err == nil && binary.BigEndian.Uint32(b[rowData:]) != s.rowChecksum(i, b) {
 		err = fmt.Errorf("row %d has a wrong checksum", i)
 	}
 	if err != nil {
@@ -100,9 +103,9 @@ func (s *segment) readRow(i int) (row, error) {
 	return s.decodeRow(i, b, err)
 }
 
-// walk calls visit for the rows from pivot upwards (step 1), or for those below pivot downwards
+// walkRows calls visit for the rows from pivot upwards (step 1), or for those below pivot downwards
 // (step -1), until visit returns false.
-func (s *segment) walk(pivot row, step int, visit func(row) bool) (err error) {
+func (s *segment) walkRows(pivot row, step int, visit func(row) bool) (err error) {
 	i := sort.Search(s.rows, func(i int) bool {
 		r, failed := s.readRow(i)
 		err = cmp.Or(err, failed)
@@ -117,8 +120,8 @@ func (s *segment) walk(pivot row, step int, visit func(row) bool) (err error) {
 	return err
 }
 
-// cursor reads a segment from its first row to its last.
-type cursor struct {
+// segmentCursor reads a segment from its first row to its last.
+type segmentCursor struct {
 	*segment
 	in   *bufio.Reader
 	buf  [rowSize]byte
@@ -126,7 +129,7 @@ type cursor struct {
 	head row // the last row read
 }
 
-func (c *cursor) advance() (err error) {
+func (c *segmentCursor) readNextRow() (err error) {
 	_, err = io.ReadFull(c.in, c.buf[:])
 	c.head, err = c.decodeRow(c.read, c.buf[:], err)
 	c.read++
@@ -136,14 +139,14 @@ func (c *cursor) advance() (err error) {
 // mergeSegmentRows yields the rows of several segments in order, and stops after the first error.
 func mergeSegmentRows(list []*segment) iter.Seq2[row, error] {
 	return func(yield func(row, error) bool) {
-		var open []*cursor
+		var open []*segmentCursor
 		for _, s := range list {
 			if s.rows == 0 {
 				continue
 			}
 			all := io.NewSectionReader(s.file, 0, int64(s.rows)*int64(rowSize))
-			c := &cursor{segment: s, in: bufio.NewReaderSize(all, 1<<16)}
-			if err := c.advance(); err != nil {
+			c := &segmentCursor{segment: s, in: bufio.NewReaderSize(all, 1<<16)}
+			if err := c.readNextRow(); err != nil {
 				yield(row{}, err)
 				return
 			}
@@ -162,7 +165,7 @@ func mergeSegmentRows(list []*segment) iter.Seq2[row, error] {
 			}
 			if c.read == c.rows {
 				open = append(open[:least], open[least+1:]...)
-			} else if err := c.advance(); err != nil {
+			} else if err := c.readNextRow(); err != nil {
 				yield(row{}, err)
 				return
 			}
@@ -178,7 +181,7 @@ func writeSegment(dir string, from, to uint64, rows iter.Seq2[row, error]) (*seg
 	}
 	s := &segment{from: from, to: to, file: f}
 	if err = errors.Join(s.writeRows(rows), f.Close()); err == nil {
-		err = os.Rename(f.Name(), filepath.Join(dir, s.name()))
+		err = os.Rename(f.Name(), filepath.Join(dir, s.fileName()))
 	}
 	if err != nil {
 		return nil, errors.Join(err, os.Remove(f.Name()))
@@ -186,7 +189,7 @@ func writeSegment(dir string, from, to uint64, rows iter.Seq2[row, error]) (*seg
 	if err := keys.SyncDir(dir); err != nil {
 		return nil, err
 	}
-	return openSegment(dir, s.name())
+	return openSegment(dir, s.fileName())
 }
 
 func (s *segment) writeRows(rows iter.Seq2[row, error]) error {
@@ -198,7 +201,7 @@ func (s *segment) writeRows(rows iter.Seq2[row, error]) error {
 		}
 		copy(b, r.key[:])
 		binary.BigEndian.PutUint64(b[keySize:], r.at)
-		binary.BigEndian.PutUint32(b[rowData:], s.checksum(s.rows, b))
+		binary.BigEndian.PutUint32(b[rowData:], s.rowChecksum(s.rows, b))
 		if _, err := out.Write(b); err != nil {
 			return err
 		}

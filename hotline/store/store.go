@@ -44,7 +44,8 @@ type Store struct {
 	files    *tlog.Store
 	emit     func([]ledger.Effect)
 	restored func()
-	// size of the files at startup; the effects of earlier entries were already carried out
+	// before is the number of entries in the files at startup. Their effects were carried out by an
+	// earlier process.
 	before uint64
 	index  *index
 
@@ -58,7 +59,8 @@ type Store struct {
 	// checked is the number of entries in the files before history was fetched. Later entries are
 	// not verified yet.
 	checked *Number
-	// marked is set if the file that stores checked exists, or may reappear after a power cut.
+	// marked is set if the file "fetching", which records the number of verified entries, exists or
+	// may reappear after a power cut.
 	marked bool
 
 	// These fields need no lock.
@@ -84,7 +86,7 @@ func Open(dir string, log *slog.Logger, emit func([]ledger.Effect), restored fun
 	if s.index, err = openIndex(dir, s.before, log); err != nil {
 		return nil, errors.Join(fmt.Errorf("index: %w", err), files.Close())
 	}
-	if lacks := s.before - s.index.size(); lacks > maxFresh {
+	if lacks := s.before - s.index.indexedCount(); lacks > maxFresh {
 		log.Warn("the index of statements is built again: it is new or damaged", "entries", lacks)
 	}
 	return s, nil
@@ -157,7 +159,7 @@ func (s *Store) Complete() error {
 	return nil
 }
 
-// Grown returns a channel that is closed at the next change of the state or the files.
+// Grown returns a channel that is closed when the ledger's state or its log files next change.
 func (s *Store) Grown() <-chan struct{} {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
