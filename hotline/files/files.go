@@ -36,13 +36,13 @@ type Folder struct {
 // Open returns the folder at dir. The directory is made with the first file.
 func Open(dir string) *Folder { return &Folder{dir: dir} }
 
-func (f *Folder) path(name hotline.ID) string { return filepath.Join(f.dir, name.String()) }
+func (f *Folder) filePath(name hotline.ID) string { return filepath.Join(f.dir, name.String()) }
 
 // Held returns the number of bytes stored, and whether the file is complete. A file that an
 // operator has removed counts as absent.
 func (f *Folder) Held(name hotline.ID) (size uint64, whole bool) {
 	for _, ending := range []string{"", partial} {
-		if about, err := os.Stat(f.path(name) + ending); err == nil {
+		if about, err := os.Stat(f.filePath(name) + ending); err == nil {
 			return uint64(about.Size()), ending == ""
 		}
 	}
@@ -51,7 +51,7 @@ func (f *Folder) Held(name hotline.ID) (size uint64, whole bool) {
 
 // Removed reports whether an operator has removed the file for good.
 func (f *Folder) Removed(name hotline.ID) bool {
-	_, err := os.Stat(f.path(name) + removed)
+	_, err := os.Stat(f.filePath(name) + removed)
 	return err == nil
 }
 
@@ -83,7 +83,7 @@ func (f *Folder) Add(name hotline.ID, size, offset uint64, piece []byte) (held u
 	if err := os.MkdirAll(f.dir, 0o700); err != nil {
 		return held, err
 	}
-	file, err := os.OpenFile(f.path(name)+partial, os.O_RDWR|os.O_CREATE, 0o600)
+	file, err := os.OpenFile(f.filePath(name)+partial, os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
 		return held, err
 	}
@@ -107,7 +107,7 @@ func (f *Folder) verifyAndRename(name hotline.ID, held uint64, file *os.File) (u
 	if err := file.Sync(); err != nil {
 		return held, err
 	}
-	return held, os.Rename(file.Name(), f.path(name))
+	return held, os.Rename(file.Name(), f.filePath(name))
 }
 
 // matchesHash reports whether a file has the hash of its name.
@@ -120,7 +120,7 @@ func matchesHash(file *os.File, name hotline.ID) (bool, error) {
 // Verify rechecks the hash of a complete file. A damaged file is renamed, so that it can be fetched
 // again. The error names the file.
 func (f *Folder) Verify(name hotline.ID) error {
-	path := f.path(name)
+	path := f.filePath(name)
 	file, err := os.Open(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -139,13 +139,14 @@ func (f *Folder) Verify(name hotline.ID) error {
 	return errors.Join(fmt.Errorf("sealed file %s: %w", name.Short(), err), os.Rename(path, path+damaged))
 }
 
-// Piece returns at most limit bytes from offset on, or nil where this folder has none.
+// Piece returns at most limit bytes of a file, starting at offset, or nil if the folder does not
+// have them.
 func (f *Folder) Piece(name hotline.ID, offset uint64, limit int) ([]byte, error) {
 	held, whole := f.Held(name)
 	if offset >= held {
 		return nil, nil
 	}
-	path := f.path(name)
+	path := f.filePath(name)
 	if !whole {
 		path += partial
 	}
@@ -173,7 +174,7 @@ type Info struct {
 	path, ending string
 }
 
-// List returns the files of the folder, whole or not.
+// List returns the files in the folder, including incomplete ones.
 func (f *Folder) List() (list []Info, err error) {
 	entries, err := os.ReadDir(f.dir)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -197,7 +198,7 @@ type Count struct {
 	Bytes                   uint64
 }
 
-// Count counts the files in the folder.
+// Count returns the numbers and total size of the files in the folder.
 func (f *Folder) Count() (c Count, err error) {
 	list, err := f.List()
 	for _, i := range list {

@@ -64,7 +64,7 @@ func TestOperatorRemovesAFile(t *testing.T) {
 	if _, err := f.Add(name, 8, 0, content); err != nil || f.Removed(name) {
 		t.Fatal(err)
 	}
-	if err := errors.Join(os.Remove(f.path(name)), os.WriteFile(f.path(name)+removed, nil, 0o600)); err != nil {
+	if err := errors.Join(os.Remove(f.filePath(name)), os.WriteFile(f.filePath(name)+removed, nil, 0o600)); err != nil {
 		t.Fatal(err)
 	}
 	if list, err := f.List(); !f.Removed(name) || len(list) != 0 || err != nil {
@@ -90,7 +90,7 @@ func TestDamagedFileComesAgain(t *testing.T) {
 	if err := verify(); err != nil {
 		t.Errorf("a whole file: %v", err)
 	}
-	if err := os.WriteFile(f.path(name), []byte("evidencf"), 0o600); err != nil {
+	if err := os.WriteFile(f.filePath(name), []byte("evidencf"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	if err := verify(); err == nil {

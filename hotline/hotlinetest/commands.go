@@ -20,14 +20,15 @@ import (
 type PrintedCommand struct {
 	Place string // file and line where the command is documented
 	Line  string // the command line without the program name
-	// a complete line to type, as opposed to a mention in a sentence, which may lack arguments
+	// Whole is set for a complete command line, as opposed to a mention in a sentence, which may
+	// lack arguments.
 	Whole bool
 }
 
 // PrintedCommands returns the command lines of a program in the documents and Go sources below dir.
 // It finds lines of their own, commands in back quotes, and commands after "see", "run" or "with".
 func PrintedCommands(dir, program string) (list []PrintedCommand, err error) {
-	find := newFinder(program)
+	find := newCommandFinder(program)
 	err = filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
 		if err != nil {
 			return err
@@ -58,12 +59,12 @@ func PrintedCommands(dir, program string) (list []PrintedCommand, err error) {
 	return list, err
 }
 
-// finder finds the command lines of one program.
-type finder struct{ own, quoted, named *regexp.Regexp }
+// commandFinder finds the command lines of one program.
+type commandFinder struct{ own, quoted, named *regexp.Regexp }
 
-func newFinder(program string) *finder {
+func newCommandFinder(program string) *commandFinder {
 	name := `(?:go run \./cmd/)?` + regexp.QuoteMeta(program)
-	return &finder{
+	return &commandFinder{
 		own:    regexp.MustCompile(`^\s*(?:\$ )?` + name + ` (.+)$`),
 		quoted: regexp.MustCompile("[`\"]" + name + " ([^`\"]+)[`\"]"),
 		named:  regexp.MustCompile(`\b(?:see|run|with) ` + name + ` ([a-z][a-z-]*)`),
@@ -72,7 +73,7 @@ func newFinder(program string) *finder {
 
 // findInText finds command lines in text, which starts at line first of the file. A command on a
 // line of its own must be in a code block in Markdown, and indented in other text.
-func (f *finder) findInText(path string, first int, text string, markdown bool) (list []PrintedCommand) {
+func (f *commandFinder) findInText(path string, first int, text string, markdown bool) (list []PrintedCommand) {
 	fenced := false
 	for i, line := range strings.Split(text, "\n") {
 		add := func(command string, whole bool) {
@@ -99,7 +100,7 @@ func (f *finder) findInText(path string, first int, text string, markdown bool) 
 
 // findInGoSource returns the command lines in the strings of a Go file, with %s for each part that
 // the program fills in.
-func (f *finder) findInGoSource(path string, source []byte) (list []PrintedCommand, err error) {
+func (f *commandFinder) findInGoSource(path string, source []byte) (list []PrintedCommand, err error) {
 	set := token.NewFileSet()
 	file, err := parser.ParseFile(set, path, source, parser.SkipObjectResolution)
 	if err != nil {
@@ -161,7 +162,7 @@ func (p *PrintedCommand) Try(root *cobra.Command) error {
 	}
 	cmd.InitDefaultHelpFlag()
 	if last := len(rest) - 1; !p.Whole && last >= 0 && strings.HasPrefix(rest[last], "--") {
-		rest[last] = strings.TrimSuffix(rest[last], "=") // a flag in a sentence, without its value
+		rest[last] = strings.TrimSuffix(rest[last], "=") // prose may name a flag without its value
 		if f := cmd.Flag(rest[last][2:]); f != nil && f.NoOptDefVal == "" {
 			rest = append(rest, "value")
 		}
@@ -185,12 +186,12 @@ func (p *PrintedCommand) Try(root *cobra.Command) error {
 	return nil
 }
 
-// named matches the placeholders and shell variables that stand for an id or a key in printed
+// named matches the placeholders and shell variables that represent an id or a key in printed
 // commands.
 var named = regexp.MustCompile(`^(\$?(ID|CASE|ALERT|DRAFT|KEY|HIT|STATEMENT|REQUEST|QUESTION)|%s|%[sv])$`)
 
-// format matches the name of a file format that begins with the program's name: hotline pair
-// bundle/1.
+// format matches the names of file formats, such as "hotline pair bundle/1", which look like
+// commands but are not.
 var format = regexp.MustCompile(`^[a-z ]+/[0-9]+$`)
 
 // splitCommandLine splits a command line as a shell does, up to the end of the command, and
@@ -204,12 +205,12 @@ func splitCommandLine(line string) (words []string, open bool) {
 		case w == "…" || w == "..." || w == `\`:
 			open = true
 			continue
-		case w == "$P": // shell variable with options
+		case w == "$P": // the manuals use this shell variable for common options
 			continue
 		}
 		end := strings.HasSuffix(w, ";") || strings.HasSuffix(w, ")")
 		w = strings.TrimRight(strings.NewReplacer("'", "", `"`, "").Replace(w), ";)")
-		// use the first of several alternatives
+		// If the word lists alternatives, as in a|b, use the first.
 		w, _, _ = strings.Cut(strings.TrimSuffix(w, "..."), "|")
 		if named.MatchString(w) {
 			w = strings.Repeat("0a", 32)

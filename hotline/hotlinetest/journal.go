@@ -52,7 +52,7 @@ func (j *Journal) AppendRaw(entry []byte) {
 	j.tree.Append(tlog.LeafHash(entry))
 }
 
-// Prove returns a signed tender or receipt with claims about the newest entry.
+// Prove returns a signed tender or receipt for the journal's newest entry.
 func (j *Journal) Prove(c hotline.Claims) []byte {
 	c.Party, c.Generation, c.Index, c.Voters = j.Party.Code, j.Generation, j.tree.Size-1, j.Voters
 	return must(hotline.SignReceipt(c, j.Party.Convention.ID, j.tree.Root(), j.tree.LastProof(), j.Party.Log))

@@ -64,11 +64,11 @@ type Party struct {
 
 	seed  string
 	peers map[hotline.Party]*Party
-	held  *held
+	held  *heldKeys
 }
 
-// held holds a party's private keys with their proofs of possession.
-type held struct {
+// heldKeys is the set of private keys that a party has, with their proofs of possession.
+type heldKeys struct {
 	sync.Mutex
 	private map[keys.ID]*keys.Private
 	proofs  map[keys.ID][]byte
@@ -90,7 +90,7 @@ func (p *Party) possessionProof(id keys.ID) []byte {
 func NewParty(code hotline.Party, seed string) *Party {
 	p := &Party{Code: code, Number: 1, seed: seed, Officers: map[string]*keys.Private{},
 		Nodes: map[string]*keys.Private{},
-		held:  &held{private: map[keys.ID]*keys.Private{}, proofs: map[keys.ID][]byte{}}}
+		held:  &heldKeys{private: map[keys.ID]*keys.Private{}, proofs: map[keys.ID][]byte{}}}
 	p.Root = p.Key(keys.Ed25519, "root")
 	p.Log = p.Key(keys.Ed25519, "log")
 	p.Service = p.Key(keys.Ed25519, "service")
@@ -121,7 +121,8 @@ func (p *Party) Key(alg keys.Algorithm, place string) *keys.Private {
 	return key
 }
 
-// Hold adds a private key to the keys that the party can prove to hold, its own or a stolen one.
+// Hold gives the party a private key, its own or a stolen one, so that it can make proofs of
+// possession for it.
 func (p *Party) Hold(key *keys.Private) {
 	p.held.Lock()
 	defer p.held.Unlock()
@@ -156,7 +157,7 @@ func (p *Party) Keys(id keys.ID) (keys.Public, bool) {
 	return keys.Public{}, false
 }
 
-// Peer returns another party of the convention by its code.
+// Peer returns the other party of the convention that has this code.
 func (p *Party) Peer(code hotline.Party) *Party {
 	q := p.peers[code]
 	if q == nil {
@@ -201,7 +202,7 @@ func Convention(terms hotline.Terms, parties ...*Party) *hotline.SignedConventio
 	return Observed(terms, nil, parties...)
 }
 
-// Observed is Convention with some of the parties as observers.
+// Observed is like Convention, but makes the given parties observers.
 func Observed(terms hotline.Terms, observers []hotline.Party, parties ...*Party) *hotline.SignedConvention {
 	c := Draft(terms, parties...)
 	for i := range c.Parties {
@@ -255,7 +256,7 @@ func (p *Party) Page(number uint64) *hotline.Directory {
 		d.Nodes = append(d.Nodes, hotline.Node{Name: name, Key: p.Nodes[name].Public(),
 			Addr: fmt.Sprintf("10.%d.%d.%d:7001", net[0], net[1], n)})
 	}
-	d.Officers = p.officers()
+	d.Officers = p.directoryOfficers()
 	d.Possession = p.Possession(d)
 	return d
 }
@@ -263,12 +264,12 @@ func (p *Party) Page(number uint64) *hotline.Directory {
 func (p *Party) directoryWithoutLog(number uint64) *hotline.Directory {
 	d := &hotline.Directory{Party: p.Code, Number: number, Issued: Epoch + hotline.Time(number),
 		Sealing:  p.Sealing.Public(),
-		Officers: p.officers(), Post: "hotline@" + string(p.Code) + ".example"}
+		Officers: p.directoryOfficers(), Post: "hotline@" + string(p.Code) + ".example"}
 	d.Possession = p.Possession(d)
 	return d
 }
 
-func (p *Party) officers() (list []hotline.Officer) {
+func (p *Party) directoryOfficers() (list []hotline.Officer) {
 	for _, post := range Posts {
 		if p.Convention != nil && p.Convention.Observes(p.Code) && post.Role != hotline.Auditor &&
 			post.Role != hotline.Technician {

@@ -31,7 +31,7 @@ func Status(s hotline.Status) Option { return func(h *hotline.Header) { h.Status
 // Precedence sets the precedence; IMMEDIATE is the default.
 func Precedence(p hotline.Precedence) Option { return func(h *hotline.Header) { h.Precedence = p } }
 
-// Detected sets T0.
+// Detected sets the time of detection (T0).
 func Detected(t hotline.Time) Option { return func(h *hotline.Header) { h.Detected = t } }
 
 // Assessed sets the time of the assessment.
@@ -86,7 +86,8 @@ func (p *Party) Seal(h *hotline.Header, body []byte) []byte {
 	if err != nil {
 		panic("hotlinetest: " + err.Error())
 	}
-	_ = p.Convention.Commit(h, blind, body) // a body that is malformed on purpose has no parts
+	// fails only for a body that a test malformed on purpose
+	_ = p.Convention.Commit(h, blind, body)
 	return payload
 }
 
@@ -104,7 +105,8 @@ func (p *Party) Make(h hotline.Header, body hotline.Body, signers ...keys.Signer
 	return must(hotline.Parse(must(hotline.Sign(h, payload, signers...))))
 }
 
-// By is Make with the keys of posts, as in By(h, body, "O1", "R1").
+// By returns a statement signed by the officers at the given posts, as in By(h, body, "O1", "R1");
+// see Make.
 func (p *Party) By(h hotline.Header, body hotline.Body, posts ...string) *hotline.Statement {
 	var signers []keys.Signer
 	for _, post := range posts {
@@ -113,7 +115,7 @@ func (p *Party) By(h hotline.Header, body hotline.Body, posts ...string) *hotlin
 	return p.Make(h, body, signers...)
 }
 
-// ByGroup is Make with the service key.
+// ByGroup returns a statement signed with the group's service key; see Make.
 func (p *Party) ByGroup(h hotline.Header, body hotline.Body) *hotline.Statement {
 	return p.Make(h, body, p.Service)
 }
@@ -131,8 +133,8 @@ func Facts() hotline.Facts {
 	return hotline.Facts{Nature: 1, Category: 4, Relation: 1, Actor: 1, State: 1}
 }
 
-// Detection returns a detection signed by O1. The time of detection is issued, unless an option
-// sets another.
+// Detection returns a detection signed by the operator O1. The time of detection is the time of
+// issue, unless an option sets another.
 func (p *Party) Detection(issued hotline.Time, options ...Option) *hotline.Statement {
 	h := p.Header(hotline.KindDetection, issued, append([]Option{Detected(issued)}, options...)...)
 	return p.By(h, &hotline.Detection{Text: "Outbound connections to a control network"}, "O1")
@@ -153,8 +155,8 @@ func (p *Party) Assessment(issued hotline.Time, detection *hotline.Statement, no
 	return p.By(h, &hotline.Assessment{Facts: Facts()}, "O1")
 }
 
-// Alert returns an alert signed by O1 and R1. re is an assessment, or a detection for an alert
-// without assessment.
+// Alert returns an alert signed by the operator O1 and the releaser R1. re is the assessment that
+// it follows or, if there is none, the detection.
 func (p *Party) Alert(issued hotline.Time, re *hotline.Statement, to []hotline.Party,
 	options ...Option) *hotline.Statement {
 	return p.By(p.alertHeader(issued, re, to, options...), AlertBody(), "O1", "R1")
@@ -197,7 +199,7 @@ func (p *Party) Acknowledgement(issued hotline.Time, of *hotline.Statement, opti
 	return p.By(p.Header(hotline.KindAcknowledgement, issued, all...), &hotline.Note{}, "L1")
 }
 
-// Rungs returns a ladder with officers of p on every rung: L1, L2 and A1.
+// Rungs returns a ladder whose rungs page the party's officers L1, L2 and A1.
 func (p *Party) Rungs(number uint64) *hotline.Ladder {
 	rung := func(permille uint64, office, post string) hotline.Rung {
 		return hotline.Rung{Permille: permille, Office: office, Targets: []string{p.Name(post)}}
@@ -210,9 +212,9 @@ func (p *Party) Rungs(number uint64) *hotline.Ladder {
 	}
 }
 
-// Watches returns Rungs with a rota on the receiving side's first rung, and channels for every
-// officer. The rota begins in the minute of from and lasts two hours: L1 has the first hour, L2 the
-// second, and both have the first quarter of the second hour.
+// Watches returns the ladder of Rungs, with a rota on the first receiving rung and page channels
+// for every officer. The rota begins in the minute of from and lasts two hours: L1 has the first
+// hour and a quarter, and L2 the second hour.
 func (p *Party) Watches(number uint64, from hotline.Time) *hotline.Ladder {
 	l := p.Rungs(number)
 	l.From = from - from%60_000
@@ -227,7 +229,7 @@ func (p *Party) Watches(number uint64, from hotline.Time) *hotline.Ladder {
 	return l
 }
 
-// Ladder returns a ladder statement with the content of Rungs, signed by A1.
+// Ladder returns a statement, signed by the authority A1, that sets the ladder returned by Rungs.
 func (p *Party) Ladder(issued hotline.Time, number uint64, options ...Option) *hotline.Statement {
 	return p.By(p.Header(hotline.KindLadder, issued, options...), p.Rungs(number), "A1")
 }
@@ -241,7 +243,8 @@ func (p *Party) AutomaticAlert(issued hotline.Time, assessment *hotline.Statemen
 		&hotline.AutomaticAlert{Assessment: assessment.Raw})
 }
 
-// Escalation returns a report to the sender of a statement that no person has acknowledged in time.
+// Escalation returns an escalation, which tells the sender of a statement that no officer
+// acknowledged it in time.
 func (p *Party) Escalation(issued hotline.Time, of *hotline.Statement, cause uint64,
 	options ...Option) *hotline.Statement {
 	all := append([]Option{referringTo(of), To(of.Header.From), Cause(cause)}, options...)
@@ -256,7 +259,7 @@ func (p *Party) NonDelivery(issued hotline.Time, of *hotline.Statement, to hotli
 	return p.ByGroup(p.Header(hotline.KindNonDelivery, issued, all...), &hotline.NonDelivery{To: to, Due: issued})
 }
 
-// LineTest returns a line test that enters by the party's first node.
+// LineTest returns a line test made by the party's first node.
 func (p *Party) LineTest(issued hotline.Time, to hotline.Party, serial, cause uint64,
 	options ...Option) *hotline.Statement {
 	all := append([]Option{To(to), Cause(cause), Precedence(hotline.Routine)}, options...)
@@ -273,7 +276,8 @@ func (p *Party) LineReply(issued hotline.Time, test *hotline.Statement, cause ui
 		&hotline.LineTest{Serial: body.Serial, Node: p.Name("1")})
 }
 
-// Reject returns a rejection with a code, to the sender of a statement that used a sequence number.
+// Reject returns a reject of the statement of, with the given code and the sequence number that the
+// statement used.
 func (p *Party) Reject(issued hotline.Time, of *hotline.Statement, sequence, cause uint64, code hotline.Code,
 	options ...Option) *hotline.Statement {
 	all := append([]Option{referringTo(of), To(of.Header.From), Cause(cause), Reason(code)}, options...)
@@ -283,7 +287,8 @@ func (p *Party) Reject(issued hotline.Time, of *hotline.Statement, sequence, cau
 // Unreadable returns a report to the sender that the sealed body cannot be read.
 func (p *Party) Unreadable(issued hotline.Time, of *hotline.Statement, cause uint64,
 	options ...Option) *hotline.Statement {
-	all := append([]Option{referringTo(of), To(of.Header.From), Cause(cause), Reason(hotline.CodeUnreadable)}, options...)
+	all := append([]Option{referringTo(of), To(of.Header.From), Cause(cause), Reason(hotline.CodeUnreadable)},
+		options...)
 	return p.ByGroup(p.Header(hotline.KindUnreadable, issued, all...), &hotline.Service{})
 }
 

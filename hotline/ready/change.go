@@ -8,7 +8,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Preview says what a directory changes, and what Check would find once it is in force.
+// Preview describes what a new directory would change, and what Check would find once it is in
+// force.
 type Preview struct {
 	Changes  []string  `json:"changes"`
 	Findings []Finding `json:"findings"` // problems that the new directory causes or does not fix
@@ -16,9 +17,11 @@ type Preview struct {
 	LocksOut bool `json:"locks_out"`
 }
 
-// Preview judges next as the successor of f.Directory, which may be nil.
+// Preview returns the changes and findings that would result if next replaced our current
+// directory, which may be nil.
 func (f Facts) Preview(next *hotline.Directory) Preview {
-	p := Preview{Changes: diffDirectories(f.Directory, next), Findings: []Finding{}, LocksOut: f.locksOutAllOfficers(next)}
+	p := Preview{Changes: diffDirectories(f.Directory, next), Findings: []Finding{},
+		LocksOut: f.locksOutAllOfficers(next)}
 	f.Directory, f.Nodes = next, nil
 	for _, found := range Check(&f).Findings {
 		if !slices.Contains(aboutOthers, found.Code) {

@@ -43,7 +43,7 @@ const (
 	NotWitnessed   Code = "not-witnessed"
 	PeerForked     Code = "peer-forked"
 	Flood          Code = "flood"
-	Alarm          Code = "alarm" // of a node that is too old to give codes
+	Alarm          Code = "alarm" // an alarm from a node too old to report codes
 	More           Code = "more"
 
 	RetiredKeyMissing Code = "retired-key-missing"
@@ -58,7 +58,7 @@ const (
 	addPages  = "give every node the same [[page]] tables in hotlined.toml, then restart it"
 )
 
-// usual holds the severity and the fix of each code.
+// usual holds the default severity and fix for each finding code.
 var usual = map[Code]Finding{
 	NoOfficer: {Severity: Broken,
 		Fix: "run hotline officer renew or hotline officer add where the root key is, then hotlined import FILE on a node"},

@@ -8,9 +8,9 @@ import (
 	"example.org/hotline/hotline"
 )
 
-func (c *checker) checkGroup() {
+func (c *checker) checkGroupHealth() {
 	if c.Leader == "" {
-		c.checkNoLeader()
+		c.reportNoLeader()
 	}
 	if lead := c.LogTime - c.Now; lead > hotline.Time(hotline.SkewMark.Milliseconds()) {
 		c.addFinding(LogTimeAhead, []string{c.Self}, "the log's time, %s, is %v ahead of the clock of %s",
@@ -30,7 +30,7 @@ func (c *checker) checkGroup() {
 		default:
 			builds = append(builds, n.Name+" runs "+n.Build.String())
 			c.checkNode(n)
-			c.checkAddresses(n)
+			c.checkPageAddresses(n)
 			if len(n.Channels) == 0 {
 				mute = append(mute, n.Name)
 			}
@@ -55,14 +55,15 @@ func (c *checker) checkGroup() {
 	}
 	for _, n := range c.Directory.Nodes {
 		if !slices.Contains(c.Voters, n.Name) {
-			c.addFinding(NodeNotVoting, []string{n.Name}, "node %s is in the directory, but has not joined the group", n.Name)
+			c.addFinding(NodeNotVoting, []string{n.Name},
+				"node %s is in the directory, but has not joined the group", n.Name)
 		}
 	}
 }
 
-// checkNoLeader reports that this node knows no leader. It claims no more than that, since the
+// reportNoLeader reports that this node knows no leader. It claims no more than that, since the
 // other nodes may well have one.
-func (c *checker) checkNoLeader() {
+func (c *checker) reportNoLeader() {
 	switch {
 	case c.Removed:
 		f := c.addFinding(NoLeader, nil, "node %s has left the directory, and sees no leader", c.Self)
@@ -85,8 +86,8 @@ func (c *checker) checkNode(n *Node) {
 		c.addFinding(ClockWrong, []string{n.Name, c.Self}, "the clocks of %s and %s differ by %v", n.Name,
 			c.Self, n.Ahead.Abs().Round(time.Second))
 	}
-	// A percentage alone would give false alarms on a large disk, and a fixed size alone on a small
-	// one.
+	// The disk counts as full only below both a percentage and a fixed size. A percentage alone
+	// would give false alarms on a large disk, and a fixed size alone on a small one.
 	if n.DiskFree < min(n.DiskSize/10, 20<<30) {
 		f := c.addFinding(DiskFull, about, "the disk of %s has %d MiB free, %d %% of its size", n.Name,
 			n.DiskFree>>20, n.DiskFree*100/n.DiskSize)
@@ -108,12 +109,13 @@ func (c *checker) checkNode(n *Node) {
 	}
 	absent = slices.DeleteFunc(uniqueNames(absent), func(name string) bool { return slices.Contains(n.Channels, name) })
 	if len(absent) > 0 && len(n.Channels) > 0 {
-		c.addFinding(ChannelMissing, about, "the ladder names the page channel %s, which %s lacks", joinNames(absent), n.Name)
+		c.addFinding(ChannelMissing, about, "the ladder names the page channel %s, which %s lacks",
+			joinNames(absent), n.Name)
 	}
 }
 
-// checkAddresses reports the officers on a ladder whom no channel of a node can reach.
-func (c *checker) checkAddresses(n *Node) {
+// checkPageAddresses reports the officers on a ladder whom no channel of a node can reach.
+func (c *checker) checkPageAddresses(n *Node) {
 	var names []string
 	silentRung := false
 	for _, l := range c.Ladders {
@@ -134,8 +136,8 @@ func (c *checker) checkAddresses(n *Node) {
 	}
 }
 
-// checkLines reports the leader's failed lines, which carry every statement, and then those that
-// would fail after a change of leader.
+// checkLines reports failed lines to other parties: first the leader's, since it sends every
+// statement, and then those of other nodes, which would matter after a change of leader.
 func (c *checker) checkLines() {
 	carrier := c.Self
 	if slices.ContainsFunc(c.Nodes, func(n Node) bool { return n.Name == c.Leader && n.Silent == 0 && !n.Unreported }) {
@@ -146,7 +148,7 @@ func (c *checker) checkLines() {
 	for _, n := range c.Nodes {
 		if n.Name == carrier {
 			for _, l := range n.Lines {
-				if !c.advisory(l.Party) {
+				if !c.isAdviser(l.Party) {
 					byState[l.State], down[l.Party] = append(byState[l.State], string(l.Party)), true
 				}
 			}
@@ -161,7 +163,7 @@ func (c *checker) checkLines() {
 	for _, n := range c.Nodes {
 		var parties []string
 		for _, l := range n.Lines {
-			if !down[l.Party] && !c.advisory(l.Party) {
+			if !down[l.Party] && !c.isAdviser(l.Party) {
 				parties = append(parties, string(l.Party))
 			}
 		}
@@ -196,14 +198,15 @@ func (c *checker) checkFaults() {
 	}
 }
 
-// advisory reports whether p is an adviser. No warning travels on the line to one, and an adviser
+// isAdviser reports whether p is an adviser. No warning travels on the line to one, and an adviser
 // need not keep its nodes running.
-func (c *checker) advisory(p hotline.Party) bool {
+func (c *checker) isAdviser(p hotline.Party) bool {
 	return c.Convention != nil && c.Convention.Advises(p)
 }
 
-// adviseTCP names the nodes that nobody can dial from a network that blocks UDP.
-func (c *checker) adviseTCP() []string {
+// adviceToEnableTCP returns advice to enable TCP on nodes that cannot be reached from a network
+// that blocks UDP.
+func (c *checker) adviceToEnableTCP() []string {
 	var names []string
 	for _, n := range c.Nodes {
 		if n.NoTCP {

@@ -25,15 +25,15 @@ var jobs = []job{
 	{hotline.ActAlert, "set the ladder or ratify an alert (authority)", hotline.KindLadder.Rules().Authors, Degraded},
 }
 
-// advise is the only job of an adviser.
+// advise is the only job that an adviser must have officers for.
 var advise = job{hotline.ActInform, "give a finding (authority)", hotline.KindFinding.Rules().Authors, Degraded}
 
 // isOfficerActive reports whether an officer can work at t. Nodes disconnect a key as soon as a
 // directory revokes it, whatever the date of the revocation.
 func isOfficerActive(o *hotline.Officer, t hotline.Time) bool { return o.Revoked == 0 && o.InForce(t) }
 
-// hasEnoughSigners reports whether different officers, none of them in taken, can give the
-// signatures at t.
+// hasEnoughSigners reports whether each required signature can come from a different officer who is
+// active at t. taken holds the indexes of the officers already chosen.
 func hasEnoughSigners(officers []hotline.Officer, signers [][]hotline.Role, t hotline.Time, taken ...int) bool {
 	if len(signers) == 0 {
 		return true
@@ -47,7 +47,7 @@ func hasEnoughSigners(officers []hotline.Officer, signers [][]hotline.Role, t ho
 	return false
 }
 
-// unstaffedJobs returns our jobs that no officers can do at t.
+// unstaffedJobs returns the jobs for which our party lacks officers at t.
 func (c *checker) unstaffedJobs(t hotline.Time) (list []job) {
 	if c.Convention.Advises(c.Directory.Party) {
 		if !hasEnoughSigners(c.Directory.Officers, advise.signers, t) {
@@ -68,7 +68,8 @@ func (c *checker) unstaffedJobs(t hotline.Time) (list []job) {
 func (c *checker) checkSuspensions() {
 	for _, x := range c.Suspended {
 		if o := c.Directory.Officer(x.Key); o != nil && o.Revoked == 0 {
-			c.addFinding(KeySuspended, []string{x.Officer}, "%s suspended the key of %s on %s", x.By, x.Officer, formatDate(x.Since))
+			c.addFinding(KeySuspended, []string{x.Officer}, "%s suspended the key of %s on %s", x.By,
+				x.Officer, formatDate(x.Since))
 		}
 	}
 	facts := *c.Facts
@@ -89,7 +90,7 @@ func (f *Facts) revokeSuspendedKeys(d *hotline.Directory) *hotline.Directory {
 
 func (c *checker) checkOfficers() {
 	var ended, early []string
-	// when one of the officers' keys that is not yet valid becomes valid
+	// first is the earliest time at which a key that is not yet valid becomes valid.
 	var first hotline.Time
 	ending := map[hotline.Time][]string{} // officers whose keys expire, by day
 	ends := map[hotline.Time]hotline.Time{}
@@ -127,8 +128,9 @@ func (c *checker) checkOfficers() {
 	}
 }
 
-// rotaWarning is shorter than the horizon, because rotas are planned only weeks ahead, and an
-// expired one wakes too many people rather than none.
+// rotaWarning is how long before a rota ends that it becomes a finding. It is shorter than the 90
+// days for keys, because rotas are planned only weeks ahead, and an expired one wakes too many
+// people rather than none.
 const rotaWarning = 14 * day
 
 func (c *checker) checkLadders() {
@@ -157,10 +159,12 @@ func (c *checker) checkLadders() {
 	switch {
 	case until == 0 || until > c.Now+rotaWarning:
 	case until <= c.Now:
-		f := c.addFinding(RotasEnd, nil, "the ladder's rotas ended at %s and everybody in them is woken", formatDate(until))
+		f := c.addFinding(RotasEnd, nil, "the ladder's rotas ended at %s and everybody in them is woken",
+			formatDate(until))
 		f.Severity = Degraded
 	default:
-		f := c.addFinding(RotasEnd, nil, "the ladder's rotas end at %s, in %d days", formatDate(until), (until-c.Now)/day)
+		f := c.addFinding(RotasEnd, nil, "the ladder's rotas end at %s, in %d days", formatDate(until),
+			(until-c.Now)/day)
 		f.Date = until
 	}
 }
@@ -196,13 +200,15 @@ func (c *checker) checkOtherParties() {
 		c.addFinding(NoDirectory, missing, "the directory of %s is missing", joinNames(missing))
 	}
 	if len(deaf) > 0 {
-		c.addFinding(PeerNoLiaison, deaf, "no officer of %s has a valid key to acknowledge our warnings", joinNames(deaf))
+		c.addFinding(PeerNoLiaison, deaf, "no officer of %s has a valid key to acknowledge our warnings",
+			joinNames(deaf))
 	}
 	if joined := hotline.Strings(c.Joined); len(joined) > 0 {
 		c.addFinding(ListsUnsent, joined, "%s joined after we last sent our contacts or networks", joinNames(joined))
 	}
 	if len(old) > 0 {
-		c.addFinding(ContactsOld, old, "the contact data of %s were not confirmed in the last %d days", joinNames(old), term/day)
+		c.addFinding(ContactsOld, old, "the contact data of %s were not confirmed in the last %d days",
+			joinNames(old), term/day)
 	}
 }
 

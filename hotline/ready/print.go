@@ -19,7 +19,8 @@ func (r Report) String() string {
 		fmt.Fprintf(&b, "%s works now, but needs attention.\n", r.Party)
 	}
 	for _, f := range r.Findings {
-		// Findings quote file names, mail subjects and the answers of servers.
+		// Findings quote untrusted text, such as file names, mail subjects and server replies, so
+		// make each one a single printable line.
 		fmt.Fprintf(&b, "\n%s\n", oneLine(fmt.Sprintf("%s (%s): %s", f.Severity, f.Code, f.Text)))
 		if f.Fix != "" {
 			fmt.Fprintf(&b, "  fix: %s\n", oneLine(f.Fix))

@@ -17,7 +17,7 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Severity says how near a finding is to a missed warning.
+// Severity says how close the problem in a finding is to causing a missed warning.
 type Severity string
 
 // The severities, worst first.
@@ -48,7 +48,7 @@ func (f Finding) String() string {
 	return f.Text + "; " + f.Fix
 }
 
-// Report is the answer of the ready commands.
+// Report is the result of a readiness check.
 type Report struct {
 	Party hotline.Party `cbor:"1,keyasint" json:"party"`
 	// the node that answered
@@ -61,7 +61,7 @@ type Report struct {
 	Advice []string `cbor:"6,keyasint,omitempty" json:"advice,omitempty"`
 }
 
-// Program is the version that a node runs.
+// Program is the software version that a node runs.
 type Program struct {
 	Node  string        `cbor:"1,keyasint" json:"node"`
 	Build hotline.Build `cbor:"2,keyasint" json:"build"`
@@ -92,7 +92,7 @@ type Facts struct {
 	Nodes   []Node // the nodes of our group, including Self
 
 	Unjoined bool // this node knows no members of its group yet
-	Removed  bool // the newest directory that Self knows does not list it
+	Removed  bool // the gathering node is missing from the newest directory it knows
 }
 
 // Suspension is an officer's key that an authority has suspended.
@@ -120,14 +120,16 @@ type Node struct {
 	// Unreachable lists the officers who have no address on any of the node's channels.
 	Unreachable []string `json:"unreachable,omitempty"`
 	NoTCP       bool     `json:"no_tcp,omitempty"` // the node accepts connections only over UDP
-	// Faults are what only the node itself can see. It sets Code and Text.
+	// Faults lists the problems that only the node itself can detect. The node sets only their Code
+	// and Text.
 	Faults []Finding `json:"faults,omitempty"`
 
-	Silent hotline.Time `json:"-"` // since when it has not answered; 0 if it answers
+	Silent hotline.Time `json:"-"` // since when the node has not answered; 0 if it answers
 	// the node answers, but its release is too old to report readiness
-	Unreported bool          `json:"-"`
-	Lagging    bool          `json:"-"`
-	Ahead      time.Duration `json:"-"` // how far its clock is ahead of that of Self
+	Unreported bool `json:"-"`
+	Lagging    bool `json:"-"`
+	// how far this node's clock is ahead of the gathering node's
+	Ahead time.Duration `json:"-"`
 }
 
 // Line is a line to a peer that cannot carry statements at present.
@@ -138,9 +140,11 @@ type Line struct {
 
 const (
 	day = hotline.Time(24 * time.Hour / time.Millisecond)
-	// horizon leaves time to get two people and the root key into one room.
+	// horizon is how far ahead Check looks for expiring keys. It leaves time to get two people and
+	// the root key into one room.
 	horizon = 90 * day
-	// maxFindings and maxNamed keep a report inside one message of the desk.
+	// maxFindings and maxNamed limit the findings in a report and the names in a finding, so that a
+	// report fits one desk message.
 	maxFindings = 100
 	maxNamed    = 16
 )
@@ -156,7 +160,7 @@ func Check(f *Facts) Report {
 	}
 	c.checkFloods()
 	if len(f.Nodes) > 0 {
-		c.checkGroup()
+		c.checkGroupHealth()
 		c.checkLines()
 		c.checkFaults()
 	}
@@ -168,7 +172,7 @@ func Check(f *Facts) Report {
 		c.found = c.found[:maxFindings]
 		c.addFinding(More, nil, "%d more findings are not shown", more)
 	}
-	r := Report{Node: f.Self, Ready: len(c.found) == 0, Findings: c.found, Advice: c.adviseTCP()}
+	r := Report{Node: f.Self, Ready: len(c.found) == 0, Findings: c.found, Advice: c.adviceToEnableTCP()}
 	for _, n := range f.Nodes {
 		if n.Suite != 0 {
 			r.Programs = append(r.Programs, Program{n.Name, n.Build, n.Suite})

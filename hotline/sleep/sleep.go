@@ -18,9 +18,9 @@ func For(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-// Second waits for the next full second, and returns false if ctx ends first. All loops that look
-// for work once a second wake up together, because each time that an idle process wakes up costs as
-// much as the work of several loops.
+// Second waits for the next full second, and returns false if ctx ends first. It lets all loops
+// that poll once a second wake together, because waking an idle process costs as much as the work
+// of several loops.
 func Second(ctx context.Context) bool { return For(ctx, ToSecond()) }
 
 // ToSecond returns the time until the next full second.
