@@ -5,10 +5,10 @@ import (
 	"slices"
 )
 
-// A convention that names a depositary is open: a state joins by its own signature and that of the
-// depositary (SPEC §5.1 rule 13).
+// This file handles accession. If the convention names a depositary, a state joins with only its
+// own signature and the depositary's (SPEC §5.1 rule 13).
 
-// addsMemberByAccession reports whether c adds a member by accession to the version before.
+// addsMemberByAccession reports whether c lists an acceded member that the previous version lacks.
 func (c *Convention) addsMemberByAccession(before *SignedConvention) bool {
 	return before != nil && slices.ContainsFunc(c.Parties, func(m Member) bool {
 		return m.Acceded && before.Member(m.Party) == nil

@@ -12,8 +12,8 @@ import (
 	"example.org/hotline/crypto/tlog"
 )
 
-// Anchor is a recent checkpoint of the log that holds it, with cosignatures of other parties (SPEC
-// §7.13).
+// Anchor is a recent checkpoint of a log, cosigned by other parties and then stored in a new entry
+// of the same log (SPEC §7.13).
 type Anchor struct {
 	Party      Party // the party that owns the log
 	Generation uint64
@@ -114,17 +114,17 @@ func (a *Anchor) Signed(log keys.Public) error {
 // Cosigned returns the cosignatures by keys of these directories. It skips a line of an unknown
 // key; a bad line of a known key is an error.
 func (a *Anchor) Cosigned(directories func(Party) []*SignedDirectory) ([]tlog.Cosignature, error) {
-	found, _, err := tlog.VerifyCosignatures(a.Raw, a.Checkpoint, a.cosigners(directories))
+	found, _, err := tlog.VerifyCosignatures(a.Raw, a.Checkpoint, a.candidateCosigners(directories))
 	if err != nil {
 		return nil, Refuse(CodeBadSignature, "anchor: %v", err)
 	}
 	return found, nil
 }
 
-// ValidCosignatures is Cosigned for an anchor from another party. It skips a line that does not
-// verify: the witness may have shown the sender another directory.
+// ValidCosignatures is like Cosigned, but skips a cosignature that does not verify. Use it for
+// another party's anchor: a witness may have shown that party a different directory.
 func (a *Anchor) ValidCosignatures(directories func(Party) []*SignedDirectory) (list []tlog.Cosignature) {
-	for _, w := range a.cosigners(directories) {
+	for _, w := range a.candidateCosigners(directories) {
 		if found, _, err := tlog.VerifyCosignatures(a.Raw, a.Checkpoint, []tlog.Cosigner{w}); err == nil {
 			list = append(list, found...)
 		}
@@ -139,8 +139,8 @@ func (a *Anchor) Borne(directories func(Party) []*SignedDirectory) (list []tlog.
 	return a.ValidCosignatures(directories)
 }
 
-// cosigners returns the keys that the witnesses may have used.
-func (a *Anchor) cosigners(directories func(Party) []*SignedDirectory) (list []tlog.Cosigner) {
+// candidateCosigners returns every key with which the anchor's witnesses may have cosigned.
+func (a *Anchor) candidateCosigners(directories func(Party) []*SignedDirectory) (list []tlog.Cosigner) {
 	for _, p := range a.Witnesses {
 		for _, d := range directories(p) {
 			w := tlog.Cosigner{Name: tlog.WitnessName(string(p)), Key: d.Witness}

@@ -15,12 +15,12 @@ func (d *SignedDirectory) CheckAuthors(st *Statement, t Time) error {
 		}
 		return nil
 	case ByOfficers:
-		return d.checkOfficers(h, rules, t)
+		return d.checkOfficerAuthors(h, rules, t)
 	}
 	return Refuse(CodeHeader, "%s is a document: publish it instead", rules.Name)
 }
 
-func (d *SignedDirectory) checkOfficers(h *Header, rules *Rules, t Time) error {
+func (d *SignedDirectory) checkOfficerAuthors(h *Header, rules *Rules, t Time) error {
 	var people []*Officer
 	for i, key := range h.Authors {
 		o := d.Officer(key)
@@ -29,7 +29,8 @@ func (d *SignedDirectory) checkOfficers(h *Header, rules *Rules, t Time) error {
 		}
 		roles := rules.Authors[i]
 		if len(h.Authors) < len(rules.Authors) && h.Status == Actual {
-			// A sole author must have the role of the last author, who releases the statement.
+			// An officer who signs alone must have the role of the last author, the one who
+			// releases the statement.
 			roles = rules.Authors[len(rules.Authors)-1]
 		}
 		switch {

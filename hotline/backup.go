@@ -74,7 +74,7 @@ func OpenBackup(raw []byte, log keys.Public) (*Backup, error) {
 // Holds reports whether state matches the hash in the manifest.
 func (b *Backup) Holds(state []byte) bool { return sha256.Sum256(state) == b.State }
 
-// Checkpoint returns the head that the backup's checkpoint must have.
+// Checkpoint returns the origin, size and root that the backup's checkpoint file must contain.
 func (b *Backup) Checkpoint() tlog.Checkpoint {
 	return tlog.Checkpoint{Origin: tlog.Origin(string(b.Party), b.Generation), Size: b.Size, Root: b.Root}
 }

@@ -20,7 +20,7 @@ type Build struct {
 	Date string `cbor:"3,keyasint,omitempty" json:"date,omitempty"`
 }
 
-// development is the version of a program built from files outside a clone.
+// development is the version reported by a program that was built outside a Git clone.
 const development = "development"
 
 // ThisBuild returns the source of the running program.

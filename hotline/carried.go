@@ -18,8 +18,8 @@ func (s *Statement) Carried() *Statement {
 	return in
 }
 
-// SealedPart returns the statement with the sealed content of s: the embedded assessment of an
-// automatic alert, s itself if its kind is sealed, else nil.
+// SealedPart returns the statement that holds the sealed body of s: s itself if its kind is sealed,
+// the embedded assessment if s is an automatic alert, and otherwise nil.
 func (s *Statement) SealedPart() *Statement {
 	if s.Header.Kind.Rules().Sealed {
 		return s

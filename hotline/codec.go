@@ -59,7 +59,7 @@ func mustDecMode(o cbor.DecOptions) cbor.DecMode {
 func Marshal(v any) ([]byte, error) {
 	if c, ok := v.(Coded); ok {
 		var out []byte
-		withEncoding(c.Written, func(b []byte) { out = bytes.Clone(b) })
+		withPooledEncoding(c.Written, func(b []byte) { out = bytes.Clone(b) })
 		return out, nil
 	}
 	return encoder.Marshal(v)
@@ -78,7 +78,7 @@ func MustMarshal(v any) []byte {
 // Encodes reports whether b is the encoding of v.
 func Encodes(v any, b []byte) (same bool) {
 	if c, ok := v.(Coded); ok {
-		withEncoding(c.Written, func(own []byte) { same = bytes.Equal(own, b) })
+		withPooledEncoding(c.Written, func(own []byte) { same = bytes.Equal(own, b) })
 		return same
 	}
 	own, err := encoder.Marshal(v)
@@ -93,7 +93,7 @@ func Unmarshal(b []byte, v any, max int) error {
 		return Refuse(CodeTooLarge, "%d bytes, at most %d are allowed", len(b), max)
 	}
 	if c, ok := v.(Coded); ok {
-		return read(b, c.Written)
+		return decodeWithWire(b, c.Written)
 	}
 	return unmarshalAny(b, v)
 }

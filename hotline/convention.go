@@ -23,7 +23,7 @@ var KindConvention = registerKind(Rules{
 type Convention struct {
 	Version uint64 `cbor:"1,keyasint" json:"version"`
 	Name    string `cbor:"2,keyasint" json:"name"`
-	// SHA-256 of the payload of the version before; zero in version 1
+	// Previous is the SHA-256 of the previous version's payload. It is zero in version 1.
 	Previous  ID   `cbor:"3,keyasint" json:"previous"`
 	ValidFrom Time `cbor:"4,keyasint" json:"valid_from"`
 	// Overlap is the time in milliseconds during which statements may still name the previous
@@ -37,10 +37,11 @@ type Convention struct {
 	Questions []string `cbor:"10,keyasint,omitempty" json:"questions,omitempty"`
 	Always    []string `cbor:"11,keyasint,omitempty" json:"always,omitempty"`
 	Witnesses uint64   `cbor:"12,keyasint" json:"witnesses"` // maximum number of witnesses per log
-	// Depositary is the party that signs accessions. If it is empty, a party can join only by
-	// amendment.
+	// Depositary is the party whose signature admits a new member without an amendment. If it is
+	// empty, a party can join only by amendment.
 	Depositary Party `cbor:"13,keyasint,omitempty" json:"depositary,omitempty"`
-	// Translations holds Questions and Always in other languages, sorted by language.
+	// Translations holds the decision questions and the always-notifiable items in other languages,
+	// sorted by language.
 	Translations []Translation `cbor:"14,keyasint,omitempty" json:"translations,omitempty"`
 }
 
@@ -56,8 +57,8 @@ type Member struct {
 	// Acceded marks a member that joined by accession. It has no vote until an amendment confirms
 	// it.
 	Acceded bool `cbor:"6,keyasint,omitempty" json:"acceded,omitempty"`
-	// Technical marks a member that only exchanges information, and only in cases that others
-	// opened to it.
+	// Technical marks a member that exchanges only information, and only in cases that another
+	// party has brought it into.
 	Technical bool `cbor:"7,keyasint,omitempty" json:"technical,omitempty"`
 	// Adviser marks a member that reads and advises on single cases to which a party admits it.
 	Adviser bool `cbor:"8,keyasint,omitempty" json:"adviser,omitempty"`
@@ -100,7 +101,7 @@ const (
 // ROUTINE.
 type Durations [4]int64
 
-// At returns the duration for p.
+// At returns the duration for precedence p.
 func (d Durations) At(p Precedence) int64 { return d[p-1] }
 
 // Terms hold the agreed deadlines, in milliseconds (SPEC §6.4).
@@ -157,7 +158,7 @@ type Terms struct {
 // maxLineAlarm is the largest allowed value of Terms.LineAlarm.
 const maxLineAlarm = 16
 
-// maxAlways limits the always-notifiable items of a convention.
+// maxAlways limits how many kinds of event a convention may list as always notifiable.
 const maxAlways = 64
 
 const (
@@ -265,7 +266,8 @@ func (t *Terms) Validate() error {
 	return nil
 }
 
-// Validate checks one version without its predecessor (SPEC §5.1).
+// Validate checks one convention version on its own, without comparing it to the previous one (SPEC
+// §5.1).
 func (c *Convention) Validate() error {
 	switch {
 	case c.Version == 0:
@@ -289,7 +291,7 @@ func (c *Convention) Validate() error {
 	case c.Witnesses > 16 || len(c.Questions) > maxQuestions || len(c.Always) > maxAlways:
 		return Refuse(CodeDocument, "too many witnesses, questions or always-notifiable items")
 	}
-	if err := checkAdditions(c, CodeDocument, conventionAdditions, c); err != nil {
+	if err := checkFeaturesInSuite(c, CodeDocument, conventionAdditions, c); err != nil {
 		return err
 	}
 	if err := c.checkTexts(); err != nil {
@@ -317,7 +319,8 @@ func (c *Convention) Validate() error {
 	return c.Terms.Validate()
 }
 
-// checkTexts checks the length of every text, and refuses empty questions and items.
+// checkTexts checks the length of every text in the convention, and refuses an empty decision
+// question or always-notifiable item.
 func (c *Convention) checkTexts() error {
 	if err := checkText("name", c.Name, 200); err != nil {
 		return err
@@ -378,9 +381,9 @@ func (m *Member) validate() error {
 	return nil
 }
 
-// Member returns the entry of a party, or nil.
+// Member returns the convention's entry for a party, or nil.
 func (c *Convention) Member(p Party) *Member {
-	return find(c.Parties, func(m *Member) bool { return m.Party == p })
+	return findFirst(c.Parties, func(m *Member) bool { return m.Party == p })
 }
 
 // WitnessesOf lists the members that cosign the checkpoints of p's log, observers first; nil if p
@@ -389,21 +392,22 @@ func (c *Convention) WitnessesOf(p Party) []Party {
 	return c.WitnessesAmong(p, func(Party) bool { return true })
 }
 
-// WitnessesAmong is WitnessesOf without the members that keep no log.
+// WitnessesAmong is like WitnessesOf, but leaves out the members that keep no log.
 func (c *Convention) WitnessesAmong(p Party, keepsLog func(Party) bool) []Party {
 	at := slices.IndexFunc(c.Parties, func(m Member) bool { return m.Party == p })
 	if at < 0 {
 		return nil
 	}
-	list := slices.DeleteFunc(append(c.membersByPermission(at, ActSpeak, false), c.membersByPermission(at, ActSpeak, true)...),
+	list := slices.DeleteFunc(
+		append(c.membersByPermission(at, ActSpeak, false), c.membersByPermission(at, ActSpeak, true)...),
 		func(q Party) bool {
 			return q == p || !c.May(q, ActWitness) || !keepsLog(q)
 		})
 	return list[:min(len(list), int(c.Witnesses))]
 }
 
-// Demands reports whether m itself must sign the version after c, because m is new or its root key
-// or role changes. c is nil before version 1.
+// Demands reports whether member m must sign the convention version after c, because m is new or
+// its root key or observer status changes. c is nil before version 1.
 func (c *SignedConvention) Demands(m Member) bool {
 	if c == nil {
 		return true
@@ -412,13 +416,13 @@ func (c *SignedConvention) Demands(m Member) bool {
 	return old == nil || old.Root != m.Root || old.Observer != m.Observer
 }
 
-// Reserves reports whether p made reservation r.
+// Reserves reports whether party p made reservation r to the convention.
 func (c *Convention) Reserves(p Party, r string) bool {
 	m := c.Member(p)
 	return m != nil && slices.Contains(m.Reservations, r)
 }
 
-// SignedConvention is a version with verified signatures.
+// SignedConvention is a convention version whose signatures have been verified.
 type SignedConvention struct {
 	Convention
 	ID   ID // the convention's id: SHA-256 of version 1's payload
@@ -426,14 +430,14 @@ type SignedConvention struct {
 	Raw  []byte
 }
 
-// ParseConvention decodes one version and verifies it against its predecessor, which is nil for
-// version 1. The result is shared: do not change it.
+// ParseConvention decodes a convention version and verifies it against the previous one, which is
+// nil for version 1. The result is cached and shared: do not change it.
 func ParseConvention(raw []byte, before *SignedConvention) (*SignedConvention, error) {
-	return provenConventions.getOrVerify(raw, before, parseConvention)
+	return provenConventions.getOrVerify(raw, before, parseConventionUncached)
 }
 
-func parseConvention(raw []byte, before *SignedConvention) (*SignedConvention, error) {
-	c, st, err := readConvention(raw, before)
+func parseConventionUncached(raw []byte, before *SignedConvention) (*SignedConvention, error) {
+	c, st, err := decodeConvention(raw, before)
 	if err != nil {
 		return nil, err
 	}
@@ -443,16 +447,17 @@ func parseConvention(raw []byte, before *SignedConvention) (*SignedConvention, e
 	return c, nil
 }
 
-// RereadConvention parses a version that ParseConvention accepted before. It skips the signatures.
+// RereadConvention parses a convention version that ParseConvention accepted before, without
+// verifying the signatures again.
 func RereadConvention(raw []byte, before *SignedConvention) (*SignedConvention, error) {
 	if c := provenConventions.find(documentCacheKey(raw, before)); c != nil {
 		return c, nil
 	}
-	c, _, err := readConvention(raw, before)
+	c, _, err := decodeConvention(raw, before)
 	return c, err
 }
 
-func readConvention(raw []byte, before *SignedConvention) (*SignedConvention, *Statement, error) {
+func decodeConvention(raw []byte, before *SignedConvention) (*SignedConvention, *Statement, error) {
 	st, err := Parse(raw)
 	if err != nil {
 		return nil, nil, err
@@ -565,8 +570,8 @@ func (c *SignedConvention) checkSigners(st *Statement, before *SignedConvention)
 	return nil
 }
 
-// ConventionHeader returns the header for a draft of c. The root keys of signers sign it in their
-// order.
+// ConventionHeader returns the statement header for a draft of c. The root keys in signers must
+// sign it in the order given.
 func ConventionHeader(c *Convention, id ID, signers []keys.Public, from Party, issued Time) Header {
 	h := Header{Kind: KindConvention, Status: Actual, Precedence: Routine, TLP: TLPClear, From: from,
 		Convention: id, ConventionVersion: c.Version, Issued: issued}
@@ -587,7 +592,7 @@ func (s *Statement) OpenSealed(key *keys.SealingPrivate) (blind [32]byte, body [
 	return blind, body, nil
 }
 
-// Disclose decodes a disclosed body after a check against the sender's signed commitment. It needs
+// Disclose checks a disclosed body against the sender's signed commitment and decodes it. It needs
 // no key.
 func (s *Statement) Disclose(blind [32]byte, body []byte) (Body, error) {
 	if !s.Header.Kind.Rules().Sealed {
@@ -600,10 +605,10 @@ func (s *Statement) Disclose(blind [32]byte, body []byte) (Body, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := checkParts(&s.Header, blind, body); err != nil {
+	if err := checkPartCommitments(&s.Header, blind, body); err != nil {
 		return nil, err
 	}
-	if err := checkSealedBody(&s.Header, b); err != nil {
+	if err := checkBodyAgainstHeader(&s.Header, b); err != nil {
 		return nil, err
 	}
 	return b, nil

@@ -7,8 +7,8 @@ import (
 	"example.org/hotline/crypto/tlog"
 )
 
-// Cosigned is a party that cosigned a checkpoint with both its keys (SPEC §7.8). Seconds is the
-// later of the two times by the party's clock, since 1970.
+// Cosigned names a party that cosigned a checkpoint with both its witness keys (SPEC §7.8). Seconds
+// is the Unix time of the later cosignature, by that party's clock.
 type Cosigned struct {
 	Party   Party
 	Seconds uint64

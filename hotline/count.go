@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// Count is the tally of the positions on a question, computed from signed statements alone (SPEC
-// §6.14). No log stores it. Its ids are in hexadecimal.
+// Count is the result of a vote on a question, computed from signed statements alone (SPEC §6.14).
+// No log stores it. Its ids are in hexadecimal.
 type Count struct {
 	Question string  `json:"question"`
 	Case     string  `json:"case"` // the question's case, as PARTY/ID
@@ -20,26 +20,27 @@ type Count struct {
 	For     int           `json:"for"`     // number of parties counted in favour of the proposal
 	Reached bool          `json:"reached"` // whether the proposal has the votes that it needs
 	Options []OptionCount `json:"options"`
-	// addressees that had the question in time and took no position
+	// Silent lists the addressees that received the question in time but took no position.
 	Silent []Party `json:"silent"`
-	// Unreached lists the other addressees without a position: nothing proves that the question
-	// reached them in time.
+	// Unreached lists the addressees without a position for which nothing proves that the question
+	// arrived in time.
 	Unreached []Party `json:"unreached,omitempty"`
 	// Positions lists every position that was given, sorted by party and log index.
 	Positions []Stand `json:"positions"`
-	// Undecided is set if the outcome is unknown: the disclosed positions fall short of the share,
-	// but the undisclosed ones could make up the difference.
+	// Undecided is set if the outcome is unknown: the disclosed positions give the proposal too few
+	// votes, but the undisclosed ones could make up the difference.
 	Undecided bool `json:"undecided,omitempty"`
 
-	// Digest names a question to all, whichever of its parts the reader holds.
+	// Digest identifies a question to all parties. It is the same in each of the statements that
+	// carry the question.
 	Digest string `json:"digest,omitempty"`
-	// Partial reports that the reader of a question to all lacks the asker's log, which alone holds
-	// every position.
+	// Partial is set if a question to all parties was counted without the asker's log, the only log
+	// that holds every position.
 	Partial bool         `json:"partial,omitempty"`
 	Tallies []TallyCheck `json:"tallies,omitempty"`
 }
 
-// OptionCount holds the parties with a counted position for one option.
+// OptionCount lists the parties that voted for one option.
 type OptionCount struct {
 	Text    string  `json:"text"`
 	Parties []Party `json:"parties"`
@@ -60,10 +61,10 @@ type Stand struct {
 	issued Time // issued is the time of issue, which orders the positions of a party without a log.
 }
 
-// StandState tells whether a position counts.
+// StandState tells whether a position on a question counts as a vote, and if not, why.
 type StandState string
 
-// The states of a position. Only a position in the first state listed here counts.
+// The states of a position. Only StandCounted counts as a vote.
 const (
 	StandCounted StandState = "counted"
 	// no other party logged the position before the question closed
@@ -86,7 +87,7 @@ type Sighting struct {
 	Time       Time   `json:"time"` // time of the entry, according to that party's log
 }
 
-// Said is a statement that may affect a count, with the logs that recorded it.
+// Said is a statement that may affect the count of a vote, with the logs that recorded it.
 type Said struct {
 	Statement  *Statement
 	Body       Body   // Body is the statement's body, or nil if the body is not disclosed.
@@ -110,7 +111,7 @@ func CountPositions(question *Statement, asks *Question, c *Convention, said []S
 		n.Options = append(n.Options, OptionCount{Text: text, Parties: []Party{}})
 	}
 	if h.Digest != nil {
-		said = n.toAll(question, c, said)
+		said = n.prepareQuestionToAll(question, c, said)
 	}
 	parts := map[ID]bool{question.ID: true}
 	for _, s := range said {
@@ -143,8 +144,8 @@ func CountPositions(question *Statement, asks *Question, c *Convention, said []S
 }
 
 // wasDeliveredInTime reports whether p provably had the question before it closed: p logged it, or
-// another party logged p's answer. A party without a log gives no receipts, so only its answer can
-// tell.
+// another party logged p's answer. For a party without a log, which gives no receipts, only an
+// answer is proof.
 func (n *Count) wasDeliveredInTime(p Party, parts map[ID]bool, said []Said) bool {
 	if !slices.ContainsFunc(said, func(s Said) bool { return parts[s.Statement.ID] }) {
 		return true
@@ -160,7 +161,8 @@ func (n *Count) wasDeliveredInTime(p Party, parts map[ID]bool, said []Said) bool
 	})
 }
 
-// addPositions adds p's positions to the count and returns the one that represents p, or nil.
+// addPositions adds the positions of party p to the count, and returns the one that is p's vote, or
+// nil.
 func (n *Count) addPositions(p Party, votes bool, question *Statement, parts map[ID]bool,
 	said []Said) (last *Stand) {
 	var list []Stand
@@ -216,7 +218,8 @@ func (n *Count) addPositions(p Party, votes bool, question *Statement, parts map
 	return last
 }
 
-// positionState decides whether x, the position that represents its party, counts.
+// positionState decides whether position x counts as its party's vote. list holds all positions of
+// that party.
 func (n *Count) positionState(x *Stand, list []Stand) StandState {
 	twice := slices.ContainsFunc(list, func(y Stand) bool {
 		return y.Statement != x.Statement && y.Generation == x.Generation && y.Index == x.Index && y.issued == x.issued

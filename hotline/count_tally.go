@@ -5,23 +5,24 @@ import (
 	"slices"
 )
 
-// TallyCheck is a tally of the asker, compared with the positions that the reader holds.
+// TallyCheck compares the tally that an asking party published with our own count of the positions.
 type TallyCheck struct {
 	Statement string `json:"statement"`
 	// For, Reached and Options are the results that the asker's tally claims.
 	For     int           `json:"for"`
 	Reached bool          `json:"reached"`
 	Options []OptionCount `json:"options"`
-	// LeftOut lists the parties whose position counts, but is missing from the tally or has another
-	// option there. Stand.First is the asker's receipt for it.
+	// LeftOut lists the parties whose position counts but is missing from the tally, or listed
+	// there with another option. Stand.First proves that the asker received the position.
 	LeftOut []Party `json:"left_out,omitempty"`
 	// Unfounded lists the parties in the tally whose position does not count, or does not exist.
 	Unfounded []Party `json:"unfounded,omitempty"`
 }
 
-// toAll turns n into the count of a question to all. It returns said with only those sightings of
-// positions that decide: the asker's, and for the asker's own position any.
-func (n *Count) toAll(question *Statement, c *Convention, said []Said) []Said {
+// prepareQuestionToAll prepares n for counting a question to all parties. Only the asker's log
+// decides whether another party's position came in time, so it returns said without the sightings
+// of those positions in other logs.
+func (n *Count) prepareQuestionToAll(question *Statement, c *Convention, said []Said) []Said {
 	h := &question.Header
 	n.Digest, n.Asked, n.Partial = h.Digest.String(), nil, true
 	for _, m := range c.Parties {
@@ -42,11 +43,11 @@ func (n *Count) toAll(question *Statement, c *Convention, said []Said) []Said {
 	return said
 }
 
-// checkTallies compares each different tally of the asker with the count.
+// checkTallies compares each distinct tally that the asking party published with the count.
 func (n *Count) checkTallies(question *Statement, c *Convention, said []Said) {
 	tallies := slices.DeleteFunc(slices.Clone(said), func(s Said) bool {
 		_, shown := s.Body.(*Tally)
-		return !shown || !question.linked(s.Statement)
+		return !shown || !question.sharesQuestionDigest(s.Statement)
 	})
 	slices.SortFunc(tallies, func(a, b Said) int { return bytes.Compare(a.Statement.ID[:], b.Statement.ID[:]) })
 	for i, s := range tallies {
@@ -85,7 +86,7 @@ func (n *Count) checkTally(id ID, rows []TallyRow, c *Convention) TallyCheck {
 	return t
 }
 
-// Tally returns the tally that agrees with the count.
+// Tally returns the counted positions as the body of a tally statement.
 func (n *Count) Tally() *Tally {
 	t := &Tally{Rows: []TallyRow{}}
 	for _, x := range n.Positions {

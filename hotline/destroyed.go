@@ -6,7 +6,8 @@ import (
 	"example.org/hotline/crypto/keys"
 )
 
-// destructionPrefix is half as long as an ID, so no salted hash begins with it by chance.
+// destructionPrefix begins every destruction mark. It is half as long as an ID, so no salted hash
+// begins with it by chance.
 const destructionPrefix = "hotline/destroy:"
 
 // DestructionMark returns the marker in [Directory.Prefixes] with which a root key orders the
@@ -23,7 +24,8 @@ func (d *Directory) Destroys(sealing keys.ID) bool {
 	return slices.Contains(d.Prefixes, DestructionMark(sealing))
 }
 
-// SplitPrefixes separates the salted hashes of networks from the marks of destruction.
+// SplitPrefixes separates d.Prefixes into the salted hashes of networks and the marks that order a
+// sealing key destroyed; see DestructionMark.
 func (d *Directory) SplitPrefixes() (networks, marks []ID) {
 	for _, id := range d.Prefixes {
 		if string(id[:len(destructionPrefix)]) == destructionPrefix {

@@ -37,7 +37,7 @@ type Directory struct {
 	UTCOffset int64     `cbor:"12,keyasint" json:"utc_offset"`
 	// salted hashes of the party's network prefixes
 	Prefixes []ID `cbor:"13,keyasint,omitempty" json:"prefixes,omitempty"`
-	// last successful test of every contact point; 0: unknown
+	// Confirmed is when all contact points were last tested successfully, or 0 if that is unknown.
 	Confirmed Time `cbor:"14,keyasint,omitempty" json:"confirmed,omitempty"`
 	// how the log's previous generation ended; nil in the first
 	Closed *ClosedLog `cbor:"15,keyasint,omitempty" json:"closed,omitempty"`
@@ -59,7 +59,7 @@ type ClosedLog struct {
 	Root ID       `json:"root"`
 }
 
-// validate requires c to be set in every generation except the first.
+// validate requires a closed log to be named in every generation except the first.
 func (c *ClosedLog) validate(generation uint64) error {
 	switch {
 	case (generation > 1) != (c != nil):
@@ -106,7 +106,7 @@ func (o *Officer) InForce(t Time) bool {
 	return o.From <= t && t < o.Until && (o.Revoked == 0 || t < o.Revoked)
 }
 
-// Validate checks one directory without its predecessor.
+// Validate checks one directory on its own, without comparing it to the previous one.
 func (d *Directory) Validate() error {
 	switch {
 	case !d.Party.Valid():
@@ -125,9 +125,9 @@ func (d *Directory) Validate() error {
 	case d.Sealing.IsZero():
 		return Refuse(CodeDocument, "the sealing key is missing")
 	}
-	check := d.checkGroup
+	check := d.checkNodesAndKeys
 	if !d.KeepsLog() {
-		check = d.checkWithoutLog
+		check = d.checkPartyWithoutLog
 	}
 	if err := check(); err != nil {
 		return err
@@ -140,14 +140,14 @@ func (d *Directory) Validate() error {
 			return Refuse(CodeDocument, "officers are unsorted or have duplicates at %s", d.Officers[i].Name)
 		}
 	}
-	if err := d.checkKeysOnce(); err != nil {
+	if err := d.checkNoDuplicateKeys(); err != nil {
 		return err
 	}
-	return d.checkProofs()
+	return d.checkPossessionProofLengths()
 }
 
-// checkGroup checks the nodes and keys of a party with a log.
-func (d *Directory) checkGroup() error {
+// checkNodesAndKeys checks the nodes and keys of a party with a log.
+func (d *Directory) checkNodesAndKeys() error {
 	if len(d.Nodes) == 0 || len(d.Nodes) > MaxNodes {
 		return Refuse(CodeDocument, "%d nodes, 1 to %d are allowed", len(d.Nodes), MaxNodes)
 	}
@@ -181,9 +181,9 @@ func (d *Directory) checkGroup() error {
 	return nil
 }
 
-// checkWithoutLog checks the directory of a party without a log: it must list officers and an
+// checkPartyWithoutLog checks the directory of a party without a log: it must list officers and an
 // address for envelopes, and no nodes or group keys.
-func (d *Directory) checkWithoutLog() error {
+func (d *Directory) checkPartyWithoutLog() error {
 	switch {
 	case len(d.Nodes) > 0 || d.Closed != nil || !d.Log.IsZero() || !d.Service.IsZero() ||
 		!d.Witness.IsZero() || !d.WitnessPQ.IsZero():
@@ -238,7 +238,8 @@ func (o *Officer) validate(p Party) error {
 			"officer %s: a reporter has no other role; give the person a second key for that", o.Name)
 	}
 	if o.IsReader() && (len(o.Roles) > 1 || o.Seat != 0) {
-		return Refuse(CodeDocument, "officer %s: a reader has no other role and no seat; give it a key of its own", o.Name)
+		return Refuse(CodeDocument,
+			"officer %s: a reader has no other role and no seat; give it a key of its own", o.Name)
 	}
 	if o.Seat > Technical {
 		return Refuse(CodeDocument,
@@ -291,8 +292,8 @@ func (d *Directory) Uses() map[keys.ID][]KeyUse {
 	return uses
 }
 
-// checkKeysOnce refuses a directory that lists one key twice, in any role.
-func (d *Directory) checkKeysOnce() error {
+// checkNoDuplicateKeys refuses a directory that lists one key twice, in any role.
+func (d *Directory) checkNoDuplicateKeys() error {
 	var names []string
 	for _, places := range d.Uses() {
 		if len(places) > 1 {
@@ -306,9 +307,9 @@ func (d *Directory) checkKeysOnce() error {
 	return Refuse(CodeDocument, "one key is listed twice: %s", names[0])
 }
 
-// checkProofs requires a proof of possession of the right length for each key. verifyProofs
-// verifies them later, after the root key's signature.
-func (d *Directory) checkProofs() error {
+// checkPossessionProofLengths requires a proof of possession of the right length for each key.
+// verifyPossessionProofs verifies them later, after the root key's signature.
+func (d *Directory) checkPossessionProofLengths() error {
 	listed := d.ListedKeys()
 	if len(d.Possession) != len(listed) {
 		return Refuse(CodeDocument, "%d proofs of possession for %d keys", len(d.Possession), len(listed))
@@ -322,9 +323,9 @@ func (d *Directory) checkProofs() error {
 	return nil
 }
 
-// verifyProofs checks that the party holds every signing key that it lists. Otherwise a party could
-// list a key copied from another party's directory (SPEC §5.3 rule 10).
-func (d *Directory) verifyProofs() error {
+// verifyPossessionProofs checks that the party holds every signing key that it lists. Otherwise a
+// party could list a key copied from another party's directory (SPEC §5.3 rule 10).
+func (d *Directory) verifyPossessionProofs() error {
 	for i, k := range d.ListedKeys() {
 		if !VerifyPossession(d.Party, k.Key, d.Possession[i]) {
 			return Refuse(CodeBadSignature,
@@ -335,8 +336,8 @@ func (d *Directory) verifyProofs() error {
 	return nil
 }
 
-// Cosigners returns the two witness keys under the name of the witness; none for a party without a
-// log.
+// Cosigners returns the two keys with which the party cosigns other logs, or nil for a party
+// without a log.
 func (d *Directory) Cosigners() []tlog.Cosigner {
 	if !d.KeepsLog() {
 		return nil
@@ -347,21 +348,21 @@ func (d *Directory) Cosigners() []tlog.Cosigner {
 
 // Officer finds an officer by key.
 func (d *Directory) Officer(key keys.ID) *Officer {
-	return find(d.Officers, func(o *Officer) bool { return o.Key.ID() == key })
+	return findFirst(d.Officers, func(o *Officer) bool { return o.Key.ID() == key })
 }
 
 // OfficerByName finds an officer by role name.
 func (d *Directory) OfficerByName(name string) *Officer {
-	return find(d.Officers, func(o *Officer) bool { return o.Name == name })
+	return findFirst(d.Officers, func(o *Officer) bool { return o.Name == name })
 }
 
 // Node finds a node by name.
 func (d *Directory) Node(name string) *Node {
-	return find(d.Nodes, func(n *Node) bool { return n.Name == name })
+	return findFirst(d.Nodes, func(n *Node) bool { return n.Name == name })
 }
 
-// find returns a pointer to the first matching element, or nil.
-func find[E any](list []E, fits func(*E) bool) *E {
+// findFirst returns a pointer to the first matching element, or nil.
+func findFirst[E any](list []E, fits func(*E) bool) *E {
 	for i := range list {
 		if fits(&list[i]) {
 			return &list[i]
@@ -389,17 +390,17 @@ func (d *SignedDirectory) Officer(key keys.ID) *Officer {
 	return &d.Officers[i]
 }
 
-// ServiceID returns the id of the service key; zero: the party has none.
+// ServiceID returns the id of the service key, or zero if the party has none.
 func (d *SignedDirectory) ServiceID() keys.ID { return d.serviceID }
 
 // ParseDirectory decodes a directory, and verifies the root key's signature and the proofs of
 // possession. The ledger decides whether the number and the keys fit the directories before. The
 // result is shared: do not change it.
 func ParseDirectory(raw []byte, c *SignedConvention) (*SignedDirectory, error) {
-	return provenDirectories.getOrVerify(raw, c, parseDirectory)
+	return provenDirectories.getOrVerify(raw, c, parseDirectoryUncached)
 }
 
-func parseDirectory(raw []byte, c *SignedConvention) (*SignedDirectory, error) {
+func parseDirectoryUncached(raw []byte, c *SignedConvention) (*SignedDirectory, error) {
 	st, err := Parse(raw)
 	if err != nil {
 		return nil, err
@@ -425,7 +426,7 @@ func (st *Statement) verifiedDirectory(c *SignedConvention) (*SignedDirectory, e
 	if err != nil {
 		return nil, err
 	}
-	if err := d.verifyProofs(); err != nil {
+	if err := d.verifyPossessionProofs(); err != nil {
 		return nil, err
 	}
 	return d, nil
@@ -502,8 +503,8 @@ func NewestNaming(p Party, versions []*SignedConvention) *SignedConvention {
 	return versions[len(versions)-1]
 }
 
-// ProveDirectory is ParseDirectory under the version that NewestNaming returns. The ledger decides
-// whether the party is still a member.
+// ProveDirectory is like ParseDirectory, but verifies under the newest convention version that
+// lists the party; see NewestNaming. The ledger decides whether the party is still a member.
 func ProveDirectory(raw []byte, versions []*SignedConvention) (*SignedDirectory, error) {
 	for i := len(versions) - 1; i >= 0; i-- {
 		if d := provenDirectories.find(documentCacheKey(raw, versions[i])); d != nil &&
@@ -533,7 +534,7 @@ func (d *Directory) officerWithNonObserverRole() *Officer {
 	return &d.Officers[i]
 }
 
-// DirectoryHeader returns the header of d for the signature by root.
+// DirectoryHeader returns the statement header with which the root key signs d.
 func DirectoryHeader(d *Directory, convention ID, version uint64, root keys.Public) Header {
 	return Header{Kind: KindDirectory, Status: Actual, Precedence: Routine, TLP: TLPGreen, From: d.Party,
 		Authors: []keys.ID{root.ID()}, Convention: convention, ConventionVersion: version,

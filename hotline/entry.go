@@ -96,8 +96,9 @@ type Genesis struct {
 	Rules      uint64 `cbor:"4,keyasint"`
 }
 
-// Sent is the content of EntrySent. Directory and Convention are the numbers in force in the
-// sender's ledger at this entry: the receiver judges keys and versions by them.
+// Sent is the content of EntrySent. Directory and Convention are the directory number and
+// convention version in force in the sender's ledger at this entry. The receiver checks the
+// statement against those documents.
 type Sent struct {
 	// one sequence number per addressee, in the header's order
 	Sequences  []Sequence `cbor:"1,keyasint,omitempty"`
@@ -111,8 +112,8 @@ type Sent struct {
 	Anchor []byte `cbor:"7,keyasint,omitempty"`
 }
 
-// Received is the content of EntryReceived. A code means that the statement was verified but
-// rejected; the sequence number is used up all the same.
+// Received is the content of EntryReceived. If Code is set, the statement was authentic but
+// rejected; it still uses up its sequence number.
 type Received struct {
 	Statement []byte `cbor:"1,keyasint"`
 	// Sender is the encoded SenderEntry that came with the statement.
@@ -123,7 +124,7 @@ type Received struct {
 	Voters uint64 `cbor:"6,keyasint"`
 }
 
-// Receipted is the content of EntryReceipted.
+// Receipted is the content of EntryReceipted: a peer's receipt for one of our statements.
 type Receipted struct {
 	Statement ID     `cbor:"1,keyasint"`
 	Index     uint64 `cbor:"2,keyasint"` // index of the EntrySent in our log
@@ -155,7 +156,8 @@ const (
 	DutyAssist     Duty = 13 // the duty to respond to an assistance request
 	DutyConsult    Duty = 14 // the duty to reply to a consult
 
-	// These duties time the wait for the same six acts when the peer owes them.
+	// The next six duties time the wait for a peer's supplement, progress report, final report,
+	// reply, assistance response and reply to a consult.
 	DutyAwaitSupplement Duty = 15
 	DutyAwaitProgress   Duty = 16
 	DutyAwaitFinal      Duty = 17
@@ -180,7 +182,7 @@ func (d Duty) AwaitsReport() bool { return d >= DutyAwaitSupplement && d <= Duty
 // is never overdue.
 func (d Duty) Recurs() bool { return d == DutyLineTest || d == DutyWatchTest }
 
-// Owned reports whether one of our officers owes the duty.
+// Owned reports whether the duty is one that our own officers must carry out.
 func (d Duty) Owned() bool {
 	return d <= DutyRatify || d == DutyAcknowledge || d >= DutySupplement && d <= DutyConsult
 }
@@ -215,11 +217,12 @@ type Due struct {
 	Overdue  bool     `cbor:"7,keyasint,omitempty"` // whether this entry marks the duty's deadline
 	Office   string   `cbor:"8,keyasint,omitempty"` // the rung's office, fixed when the duty opened
 	Targets  []string `cbor:"9,keyasint,omitempty"`
-	// the seat that owes the duty, or that is awaited; 0: the party as a whole
+	// Seat is the seat that owes the duty, ours or the peer's. 0 means the party as a whole.
 	Seat Seats `cbor:"10,keyasint,omitempty"`
 }
 
-// Clock is the content of EntryClock.
+// Clock is the content of EntryClock: the nodes' clock readings that justify a jump in committed
+// time.
 type Clock struct {
 	Readings []Reading `cbor:"1,keyasint"`
 }
@@ -236,12 +239,13 @@ type Members struct {
 	Voters []string `cbor:"1,keyasint"` // names of the voting nodes, sorted
 }
 
-// RulesVersion is the content of EntryRules.
+// RulesVersion is the content of EntryRules, which switches the log to a new version of the
+// ledger's rules.
 type RulesVersion struct {
 	Version uint64 `cbor:"1,keyasint"`
 }
 
-// Document is the content of EntryDocument.
+// Document is the content of EntryDocument: a signed convention version or directory.
 type Document struct {
 	Raw []byte `cbor:"1,keyasint"`
 }
@@ -257,8 +261,8 @@ type SenderEntry struct {
 	Sent  Sent // the sent entry's content, without the statement
 }
 
-// newContent returns an empty content value for an entry type, or nil for an unknown type.
-func newContent(t EntryType) content {
+// newEntryContent returns an empty content value for an entry type, or nil for an unknown type.
+func newEntryContent(t EntryType) content {
 	switch t {
 	case EntryGenesis:
 		return new(Genesis)
@@ -328,7 +332,7 @@ func withEncodedEntry(e *Entry, content any, use func([]byte, error)) {
 		whole.Content = b
 		write = whole.Written
 	}
-	withEncoding(write, func(b []byte) {
+	withPooledEncoding(write, func(b []byte) {
 		if len(b) > MaxEntry {
 			use(nil, Refuse(CodeTooLarge, "entry of %d bytes, at most %d", len(b), MaxEntry))
 			return
@@ -366,10 +370,10 @@ func DecodeEntry(b []byte) (*Entry, any, error) {
 		return nil, nil, Refuse(CodeTooLarge, "%d bytes, at most %d are allowed", len(b), MaxEntry)
 	}
 	var e Entry
-	if err := read(b, e.Written); err != nil {
+	if err := decodeWithWire(b, e.Written); err != nil {
 		return nil, nil, err
 	}
-	c := newContent(e.Type)
+	c := newEntryContent(e.Type)
 	if c == nil {
 		return nil, nil, Refuse(CodeMalformed, "entry type %d is not known", uint64(e.Type))
 	}
@@ -381,7 +385,7 @@ func DecodeEntry(b []byte) (*Entry, any, error) {
 	}
 	var err error
 	if p, ok := c.(proofCarrier); ok {
-		e.Parts, err = p.parts()
+		e.Parts, err = p.parseProofs()
 	} else {
 		err = c.Validate()
 	}
@@ -430,14 +434,15 @@ func sortedParties(parties ...Party) []Party {
 	return slices.Compact(list)
 }
 
-// Leaf returns the hash of the sender's leaf with this statement.
+// Leaf rebuilds the sender's log entry with the given statement and returns its leaf hash.
 func (s *SenderEntry) Leaf(statement []byte) (tlog.Hash, error) {
 	sent := s.Sent
 	sent.Statement = statement
 	return hashEntry(&Entry{Type: EntrySent, Time: s.Time, Salt: s.Salt, Scope: s.Scope, Cause: s.Cause}, &sent)
 }
 
-// SenderEntryOf returns a local EntrySent without its statement.
+// SenderEntryOf returns the SenderEntry for an EntrySent of our log: the entry without its
+// statement.
 func SenderEntryOf(e *Entry, s *Sent) *SenderEntry {
 	sent := *s
 	sent.Statement = nil
@@ -457,13 +462,13 @@ func ParseSenderEntry(b []byte) (*SenderEntry, error) {
 	if err := e.validate(); err != nil {
 		return nil, wrapError(err, "sender's entry")
 	}
-	if err := s.Sent.check(); err != nil {
+	if err := s.Sent.validateWithoutStatement(); err != nil {
 		return nil, wrapError(err, "sender's entry")
 	}
 	return &s, nil
 }
 
-// SequenceFor returns the sequence towards p, or 0.
+// SequenceFor returns the statement's sequence number for addressee p, or 0.
 func (s *Sent) SequenceFor(p Party) uint64 {
 	for _, q := range s.Sequences {
 		if q.To == p {

@@ -8,8 +8,8 @@ const (
 	EntryHanded EntryType = 13
 )
 
-// Brought is the content of EntryBrought. Directory and Convention are the numbers in force in this
-// ledger at the entry, by which the statement was judged.
+// Brought is the content of EntryBrought. Directory and Convention identify the documents against
+// which our ledger checked the statement.
 type Brought struct {
 	Statement  []byte `cbor:"1,keyasint"`
 	By         string `cbor:"2,keyasint"` // our officer or node that imported the envelope
@@ -28,7 +28,7 @@ type Handed struct {
 	By string `cbor:"4,keyasint"`
 }
 
-// Validate checks the form of each field of the entry.
+// Validate checks that each field of the entry is well-formed.
 func (b *Brought) Validate() error {
 	switch {
 	case len(b.Statement) == 0:
@@ -43,7 +43,7 @@ func (b *Brought) Validate() error {
 	return nil
 }
 
-// Validate checks the form of each field of the entry.
+// Validate checks that each field of the entry is well-formed.
 func (h *Handed) Validate() error {
 	switch {
 	case h.Statement.IsZero():

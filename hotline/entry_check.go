@@ -8,7 +8,7 @@ type content interface{ Validate() error }
 
 // proofCarrier is an entry's content that embeds tenders or receipts. parts validates it like
 // Validate and also returns the parsed proofs.
-type proofCarrier interface{ parts() (Parts, error) }
+type proofCarrier interface{ parseProofs() (Parts, error) }
 
 func (e *Entry) validate() error {
 	if e.Time <= 0 {
@@ -31,7 +31,7 @@ func malformedError(err error) error {
 // allKnown reports whether m holds only the marks of SPEC §3.7.
 func (m Marks) allKnown() bool { return m <= MarkTimeUnproven|MarkSkewed|MarkRevokedSince }
 
-// Validate requires every field.
+// Validate requires a party, a generation, a convention id and a rules version.
 func (g *Genesis) Validate() error {
 	if !g.Party.Valid() || g.Generation == 0 || g.Convention.IsZero() || g.Rules == 0 {
 		return Refuse(CodeMalformed, "a genesis needs a party, a generation, a convention and a version of the rules")
@@ -44,11 +44,11 @@ func (s *Sent) Validate() error {
 	if len(s.Statement) == 0 {
 		return Refuse(CodeMalformed, "a sent entry needs its statement")
 	}
-	return s.check()
+	return s.validateWithoutStatement()
 }
 
-// check is Validate for a Sent without its statement, as in a SenderEntry.
-func (s *Sent) check() error {
+// validateWithoutStatement validates all fields except the statement, which a SenderEntry omits.
+func (s *Sent) validateWithoutStatement() error {
 	if !s.Marks.allKnown() {
 		return Refuse(CodeMalformed, "marks %d are not known", uint64(s.Marks))
 	}
@@ -69,11 +69,11 @@ func (s *Sent) check() error {
 
 // Validate checks all fields, and the form of the sender's entry and the tender.
 func (r *Received) Validate() error {
-	_, err := r.parts()
+	_, err := r.parseProofs()
 	return err
 }
 
-func (r *Received) parts() (p Parts, err error) {
+func (r *Received) parseProofs() (p Parts, err error) {
 	switch {
 	case len(r.Statement) == 0:
 		return p, Refuse(CodeMalformed, "a received entry needs its statement")
@@ -91,11 +91,11 @@ func (r *Received) parts() (p Parts, err error) {
 
 // Validate requires a statement's id, and checks the form of tender and receipt.
 func (r *Receipted) Validate() error {
-	_, err := r.parts()
+	_, err := r.parseProofs()
 	return err
 }
 
-func (r *Receipted) parts() (p Parts, err error) {
+func (r *Receipted) parseProofs() (p Parts, err error) {
 	if r.Statement.IsZero() {
 		return p, Refuse(CodeMalformed, "a receipted entry needs the id of its statement")
 	}
@@ -106,7 +106,7 @@ func (r *Receipted) parts() (p Parts, err error) {
 	return p, err
 }
 
-// Validate checks the form of each field of the entry.
+// Validate checks that each field of the entry is well-formed.
 func (d *Due) Validate() error {
 	switch {
 	case d.Duty < DutyAssess || d.Duty > DutyContacts:

@@ -20,14 +20,14 @@ type PageKey [16]byte
 
 // PageKeyOf returns the key of the page for the due entry at index (SPEC §6.10).
 func PageKeyOf(convention ID, party Party, generation, index uint64) (k PageKey) {
-	withEncoding(func(w *Wire) {
+	withPooledEncoding(func(w *Wire) {
 		domain := "hotline/page"
-		w.exactHead(majorArray, 5)
-		text(&domain, w)
+		w.readWriteExactHead(majorArray, 5)
+		readWriteText(&domain, w)
 		convention.Written(w)
-		text(&party, w)
-		number(&generation, w)
-		number(&index, w)
+		readWriteText(&party, w)
+		readWriteUint(&generation, w)
+		readWriteUint(&index, w)
 	}, func(b []byte) {
 		sum := sha256.Sum256(b)
 		copy(k[:], sum[:])
@@ -35,7 +35,8 @@ func PageKeyOf(convention ID, party Party, generation, index uint64) (k PageKey)
 	return k
 }
 
-// Page is the content of EntryPage: an intent has Routes, an outcome has End.
+// Page is the content of EntryPage. It records either the intent to page, with Routes set, or the
+// outcome, with End set.
 type Page struct {
 	Due      uint64        `cbor:"1,keyasint"` // index of the due entry
 	Key      []byte        `cbor:"2,keyasint"` // the bytes of a PageKey
@@ -46,7 +47,7 @@ type Page struct {
 	Attempts []PageAttempt `cbor:"7,keyasint,omitempty"`
 }
 
-// PageRoute lists officers that are woken together, and the channels to try in order.
+// PageRoute lists officers that are paged together, and the channels to try in order.
 type PageRoute struct {
 	_        struct{} `cbor:",toarray"`
 	Targets  []string // role names of the officers to page
@@ -105,7 +106,7 @@ func (r PageResult) String() string {
 	return "result"
 }
 
-// Validate checks an intent or an outcome.
+// Validate checks the fields of a page entry, whether it records an intent or an outcome.
 func (p *Page) Validate() error {
 	if len(p.Key) != len(PageKey{}) || bytes.Equal(p.Key, make([]byte, len(PageKey{}))) {
 		return Refuse(CodeMalformed, "a page needs a key of %d bytes", len(PageKey{}))
@@ -116,7 +117,7 @@ func (p *Page) Validate() error {
 	return p.checkEnd()
 }
 
-// Intent reports whether the entry records an intent. Otherwise it records the outcome.
+// Intent reports whether the entry records the intent to page, as opposed to the outcome.
 func (p *Page) Intent() bool { return p.End == 0 }
 
 func (p *Page) checkIntent() error {

@@ -11,7 +11,7 @@ import (
 // such entry (SPEC §7.8). It proves that all later entries were written after these checkpoints.
 const EntryWitnessed EntryType = 11
 
-// Witnessed is the content of EntryWitnessed.
+// Witnessed is the content of EntryWitnessed: the checkpoints of other parties that we cosigned.
 type Witnessed struct {
 	// the cosigned log heads, one per party, sorted by party
 	Heads []WitnessedHead `cbor:"1,keyasint"`

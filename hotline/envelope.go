@@ -18,7 +18,7 @@ type Delivery struct {
 	Tender    []byte `cbor:"3,keyasint"` // the statement's tender, at most MaxReceipt bytes
 }
 
-// Check returns an error if a part is missing or too long.
+// Check returns an error if the statement, the sender's entry or the tender is missing or too long.
 func (d *Delivery) Check() error {
 	for _, part := range []struct {
 		name  string
@@ -218,7 +218,7 @@ func (h *EnvelopeHead) checkStatement(statement []byte) error {
 	return nil
 }
 
-// EnvelopeFile is an envelope with the name for its file.
+// EnvelopeFile is an encoded envelope and the file name to save it under.
 type EnvelopeFile struct {
 	Name string
 	Raw  []byte

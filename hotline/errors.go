@@ -9,12 +9,13 @@ import (
 // forever (SPEC §10).
 type Code string
 
-// The codes. The text after a colon tells the other side what to do.
+// The refusal codes. In each comment, the text after the colon says what the refused side should
+// do.
 const (
-	// not strict, canonical CBOR: fix the encoder
+	// the input is not strict, canonical CBOR: fix the encoder
 	CodeMalformed Code = "malformed"
 	CodeTooLarge  Code = "too-large" // over a limit of SPEC §11: send less
-	// kind outside the closed set: update one of the two sides
+	// the statement's kind is unknown: update the program of one of the two parties
 	CodeUnknownKind Code = "unknown-kind"
 	// unknown protocol version: update one of the two sides
 	CodeVersion Code = "version"
@@ -37,21 +38,21 @@ const (
 	CodeObserver Code = "observer"
 	// the member type of the sender or an addressee excludes this kind: leave it out
 	CodeNoPart Code = "no-part"
-	// the sender is another party than the one on this line
+	// the statement's sender is not the party at the other end of the connection
 	CodeWrongSender Code = "wrong-sender"
 	CodeConvention  Code = "convention" // the statement names another convention
 	CodeStatus      Code = "status"     // ACTUAL, EXERCISE and TEST do not mix
 	// a header field is missing, superfluous or out of range for its kind
 	CodeHeader Code = "header"
 	CodeCase   Code = "case" // unknown case, or a party outside it
-	// the statement in Re is unknown or of the wrong kind
+	// the statement referred to in Header.Re is unknown or of the wrong kind
 	CodeReference Code = "reference"
 	// an assessment's answers do not fit the questions or the verdict
 	CodeAnswers Code = "answers"
 	CodeNotOwed Code = "not-owed" // no open duty needs this statement
-	// issued before the window in which ids are remembered
+	// the statement was issued too long ago for duplicates to be detected
 	CodeStale Code = "stale"
-	// the sequence number belongs to another id, or the act was done before
+	// another statement has used the sequence number, or the same thing was already done
 	CodeDuplicate Code = "duplicate"
 	// tender does not prove the statement in the sender's log
 	CodeTender Code = "tender"
@@ -64,18 +65,18 @@ const (
 	CodeUnknown   Code = "unknown-outcome" // the outcome is unknown: retry with the same id
 	CodeDenied    Code = "denied"          // this key may not make this request
 	CodeNotFound  Code = "not-found"       // no item has this id
-	// a convention or directory breaks the rule in the text
+	// a convention or directory is invalid; the error text names the rule
 	CodeDocument Code = "document"
 	// the number of a document goes back or is not the next
 	CodeOldNumber Code = "old-number"
 	CodeLadder    Code = "ladder" // a ladder is invalid; the error text names the rule
-	// a party's reservation in the convention switched this off
+	// a party's reservation to the convention rules out this statement
 	CodeReserved   Code = "reserved"
 	CodeUnreadable Code = "unreadable" // the addressee cannot open the sealed body
 	CodeNoReceipt  Code = "no-receipt" // no receipt arrived in time
 	// the party has signed a newer log than this node has: call a technician
 	CodeBehind Code = "behind"
-	// the witness has cosigned another size: prove from the size in its answer
+	// the witness last cosigned another size: send a proof from the size in its answer
 	CodeConflict Code = "conflict"
 	// the checkpoint does not extend the one that the witness cosigned
 	CodeInconsistent Code = "inconsistent"
@@ -106,7 +107,7 @@ func (r *Refusal) Error() string {
 	return string(r.Code) + ": " + r.Text
 }
 
-// Refuse returns a Refusal.
+// Refuse returns a Refusal with the given code and a formatted message.
 func Refuse(code Code, format string, args ...any) error {
 	return &Refusal{Code: code, Text: fmt.Sprintf(format, args...)}
 }

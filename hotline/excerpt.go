@@ -10,7 +10,7 @@ import (
 	"strings"
 )
 
-// Excerpt shows a sealed body, whole or in part, to a reader without a key (SPEC §6.18). It has
+// Excerpt discloses a sealed body, whole or in part, to a reader without a key (SPEC §6.18). It has
 // either Blind and Body, or Parts.
 type Excerpt struct {
 	Statement []byte `cbor:"1,keyasint" json:"statement"`
@@ -21,7 +21,8 @@ type Excerpt struct {
 	Parts []ShownPart `cbor:"4,keyasint,omitempty" json:"parts,omitempty"`
 }
 
-// Withheld lists the parts that e does not show, whether or not they hold anything.
+// Withheld lists the parts of the body that the excerpt does not disclose, even those that are
+// empty.
 func (e *Excerpt) Withheld() (list []BodyPart) {
 	for _, p := range bodyParts {
 		if e.Parts != nil && !slices.ContainsFunc(e.Parts, func(s ShownPart) bool { return s.Part == p }) {
@@ -39,13 +40,14 @@ func (e *Excerpt) checkForm() error {
 			slices.Contains(bodyParts[:], p.Part)
 	}
 	if len(e.Statement) == 0 || !whole && !inPart {
-		return Refuse(CodeMalformed, "an excerpt has a statement, and its whole body or its facts and at most one more part")
+		return Refuse(CodeMalformed,
+			"an excerpt has a statement, and its whole body or its facts and at most one more part")
 	}
 	return nil
 }
 
-// Open checks e against the commitments of its statement, and verifies no signature. Withheld
-// fields are zero in the body, which may therefore fail Validate.
+// Open checks the excerpt against the commitments in its statement's header and decodes it. It
+// verifies no signature. Withheld fields are zero in the body, which may therefore fail Validate.
 func (e *Excerpt) Open() (*Statement, Body, error) {
 	if err := e.checkForm(); err != nil {
 		return nil, nil, err
@@ -58,12 +60,12 @@ func (e *Excerpt) Open() (*Statement, Body, error) {
 	if e.Parts == nil {
 		body, err = st.Disclose([32]byte(e.Blind), e.Body)
 	} else {
-		body, err = openParts(&st.Header, e.Parts)
+		body, err = decodeDisclosedParts(&st.Header, e.Parts)
 	}
 	return st, body, err
 }
 
-func openParts(h *Header, parts []ShownPart) (Body, error) {
+func decodeDisclosedParts(h *Header, parts []ShownPart) (Body, error) {
 	var contents [][]byte
 	for _, p := range parts {
 		if h.Parts == nil || p.commitment() != h.Parts[p.Part-1] {
@@ -72,17 +74,18 @@ func openParts(h *Header, parts []ShownPart) (Body, error) {
 		contents = append(contents, p.Content)
 	}
 	l := layouts[h.Kind.String()]
-	fields, err := l.join(contents)
+	fields, err := l.joinParts(contents)
 	if err != nil {
 		return nil, err
 	}
 	shown := MustMarshal(fields)
 	for _, p := range parts {
-		if again, err := l.extract(shown, p.Part); err != nil || !bytes.Equal(again, p.Content) {
+		if again, err := l.extractPart(shown, p.Part); err != nil || !bytes.Equal(again, p.Content) {
 			return nil, Refuse(CodeMalformed, "the part %q holds a field of another part", p.Part)
 		}
 	}
-	// With a placeholder for a withheld text, the rules of the kind judge all that is shown.
+	// Substitute a placeholder for a required text that was withheld, so that Validate can check
+	// the fields that are shown.
 	if l.required != 0 && fields[l.required] == nil {
 		fields[l.required] = MustMarshal("-")
 		if h.Kind == KindInquiry {
@@ -93,16 +96,17 @@ func openParts(h *Header, parts []ShownPart) (Body, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := checkSealedBody(h, padded); err != nil {
+	if err := checkBodyAgainstHeader(h, padded); err != nil {
 		return nil, err
 	}
 	body := reflect.New(reflect.TypeOf(padded).Elem()).Interface().(Body)
 	return body, decoder.Unmarshal(shown, body)
 }
 
-// Without returns e without some parts. The facts can't be withheld. A statement that has no
-// commitments to parts stays whole if those parts are empty, and is refused otherwise. The
-// parts of an admission include those of the excerpts that it holds.
+// Without returns a copy of e that withholds the given parts of the body. The facts can't be
+// withheld. A statement without commitments to its parts cannot be split: it is returned whole if
+// the given parts are empty, and refused otherwise. The parts of an admission include those of the
+// excerpts in it.
 func (e *Excerpt) Without(withheld ...BodyPart) (*Excerpt, error) {
 	st, body, err := e.Open()
 	if err != nil || len(withheld) == 0 {
@@ -112,7 +116,7 @@ func (e *Excerpt) Without(withheld ...BodyPart) (*Excerpt, error) {
 	if slices.Contains(withheld, PartFacts) {
 		return nil, Refuse(CodeMalformed, "every disclosure shows the facts")
 	}
-	parts, err := e.shownParts(h.Kind)
+	parts, err := e.disclosedParts(h.Kind)
 	if err != nil {
 		return nil, err
 	}
@@ -121,7 +125,7 @@ func (e *Excerpt) Without(withheld ...BodyPart) (*Excerpt, error) {
 		switch {
 		case !slices.Contains(withheld, p.Part):
 			kept = append(kept, p)
-		case h.Parts == nil && (!isEmptyMap(p.Content) || passesOn(body, p.Part)):
+		case h.Parts == nil && (!isEmptyMap(p.Content) || admissionDisclosesPart(body, p.Part)):
 			return nil, Refuse(CodeHeader, "%s %s can be shown only whole, with its %s", h.Kind, st.ID.Short(), p.Part)
 		}
 	}
@@ -131,37 +135,38 @@ func (e *Excerpt) Without(withheld ...BodyPart) (*Excerpt, error) {
 	return &Excerpt{Statement: e.Statement, Parts: kept}, nil
 }
 
-// shownParts returns the parts that e shows. e must have been opened without an error.
-func (e *Excerpt) shownParts(k Kind) ([]ShownPart, error) {
+// disclosedParts returns the parts that e shows. e must have been opened without an error.
+func (e *Excerpt) disclosedParts(k Kind) ([]ShownPart, error) {
 	if e.Parts != nil {
 		return e.Parts, nil
 	}
 	return splitBody(k, [32]byte(e.Blind), e.Body)
 }
 
-// passesOn reports whether b is an admission with an excerpt that shows anything of a part. An
-// excerpt that cannot be examined counts as showing it.
-func passesOn(b Body, part BodyPart) bool {
+// admissionDisclosesPart reports whether b is an admission with an excerpt that discloses anything
+// of the given part. An excerpt that cannot be opened counts as disclosing it.
+func admissionDisclosesPart(b Body, part BodyPart) bool {
 	a, ok := b.(*Admission)
 	return ok && slices.ContainsFunc(a.Excerpts, func(e Excerpt) bool {
 		st, _, err := e.Open()
 		if err != nil || st.Header.Kind == KindAdmission {
 			return true
 		}
-		parts, err := e.shownParts(st.Header.Kind)
+		parts, err := e.disclosedParts(st.Header.Kind)
 		return err != nil ||
 			slices.ContainsFunc(parts, func(p ShownPart) bool { return p.Part == part && !isEmptyMap(p.Content) })
 	})
 }
 
-// Address returns something that e shows and that looks like an address, or "". It also searches
-// the excerpts in an admission. See FindAddress.
+// Address returns a word in the disclosed texts that looks like an IP address or host name, or "".
+// It also searches the excerpts in an admission. See FindAddress.
 func (e *Excerpt) Address() string {
 	found := FindAddress(e.Body)
 	for i := 0; found == "" && i < len(e.Parts); i++ {
 		found = FindAddress(e.Parts[i].Content)
 	}
-	_, body, _ := e.Open() // A body that does not open is never disclosed.
+	// the error is ignored, because an excerpt that does not open is never disclosed
+	_, body, _ := e.Open()
 	if a, ok := body.(*Admission); ok {
 		for i := 0; found == "" && i < len(a.Excerpts); i++ {
 			found = a.Excerpts[i].Address()
@@ -178,7 +183,7 @@ func FindAddress(body []byte) string {
 	if decoder.Unmarshal(body, &v) != nil {
 		return ""
 	}
-	found := addressesIn(v)
+	found := findAddressesInValue(v)
 	if len(found) == 0 {
 		return ""
 	}
@@ -192,13 +197,13 @@ var (
 	colonWord   = regexp.MustCompile(`[0-9A-Fa-f]{1,4}(:[0-9A-Fa-f]{0,4}){2,7}`)
 )
 
-func addressesIn(v any) (found []string) {
+func findAddressesInValue(v any) (found []string) {
 	switch v := v.(type) {
 	case map[any]any:
-		return addressesIn(slices.Collect(maps.Values(v)))
+		return findAddressesInValue(slices.Collect(maps.Values(v)))
 	case []any:
 		for _, item := range v {
-			found = append(found, addressesIn(item)...)
+			found = append(found, findAddressesInValue(item)...)
 		}
 	case string:
 		text := strings.ReplaceAll(defangedDot.ReplaceAllString(v, "."), "[:]", ":")

@@ -54,7 +54,7 @@ type ProvenHead struct {
 	Directory uint64      // number of the directory that lists the key
 }
 
-// Form returns a human-readable name for the kind of signed object.
+// Form says in words whether the head comes from a checkpoint, a tender or a receipt.
 func (h *ProvenHead) Form() string {
 	switch {
 	case h.Claims == nil:
@@ -84,7 +84,7 @@ func ParseForkProof(raw []byte) (*ForkProof, error) {
 		return nil, Refuse(CodeMalformed, "fork proof: %d hashes, at most %d are allowed", len(p.Path), tlog.MaxPath)
 	}
 	for _, h := range []*SignedHead{&p.Older, &p.Newer} {
-		if _, err := h.claim(); err != nil {
+		if _, err := h.parseUnverified(); err != nil {
 			return nil, wrapError(err, "fork proof")
 		}
 	}
@@ -100,7 +100,7 @@ type headClaim struct {
 	receipt    *Receipt // nil if the head comes from a checkpoint
 }
 
-func (h *SignedHead) claim() (*headClaim, error) {
+func (h *SignedHead) parseUnverified() (*headClaim, error) {
 	if (len(h.Note) == 0) == (len(h.Receipt) == 0) || (len(h.Receipt) == 0) != (h.Leaf == tlog.Hash{}) {
 		return nil, Refuse(CodeMalformed, "a head must be a checkpoint, or a tender or receipt with its leaf")
 	}
@@ -122,7 +122,7 @@ func (h *SignedHead) claim() (*headClaim, error) {
 	if err != nil {
 		return nil, Refuse(CodeMalformed, "%v", err)
 	}
-	// ClaimedCheckpoint accepts a repeated line, so compare the bytes.
+	// tlog.ClaimedCheckpoint accepts a repeated signature line, so compare the bytes to refuse one.
 	if alone, err := splitSignatures(h.Note); err != nil || len(alone) != 1 || !bytes.Equal(alone[0].Note, h.Note) {
 		return nil, Refuse(CodeMalformed, "a checkpoint must have one signature, of its own log")
 	}
@@ -145,11 +145,11 @@ func (h *SignedHead) verifySignature(c *headClaim, convention ID, log keys.Publi
 // Check verifies the proof. pin is the convention's id as the reader knows it; with a zero pin the
 // documents in the file decide. The error wraps ErrNoFork, or has a code (SPEC §7.11).
 func (p *ForkProof) Check(pin ID) (*Fork, error) {
-	older, err := p.Older.claim()
+	older, err := p.Older.parseUnverified()
 	if err != nil {
 		return nil, err
 	}
-	newer, err := p.Newer.claim()
+	newer, err := p.Newer.parseUnverified()
 	if err != nil {
 		return nil, err
 	}
@@ -274,7 +274,7 @@ func MakeForkProof(conventions []*SignedConvention, directories []*SignedDirecto
 	if a.size > b.size || a.size == b.size && bytes.Compare(a.root[:], b.root[:]) > 0 {
 		p.Older, p.Newer = two, one
 	}
-	if p.Documents, err = documentChain(conventions, directories); err != nil {
+	if p.Documents, err = orderProofDocuments(conventions, directories); err != nil {
 		return nil, err
 	}
 	if _, err := p.Check(conventions[0].ID); err != nil {
@@ -288,9 +288,9 @@ func MakeForkProof(conventions []*SignedConvention, directories []*SignedDirecto
 	return raw, err
 }
 
-// documentChain orders the documents for a proof: each directory follows the first version of the
-// convention that verifies it.
-func documentChain(conventions []*SignedConvention, directories []*SignedDirectory) (list [][]byte, err error) {
+// orderProofDocuments orders the documents for a proof: each directory follows the first version of
+// the convention that verifies it.
+func orderProofDocuments(conventions []*SignedConvention, directories []*SignedDirectory) (list [][]byte, err error) {
 	next := 0
 	for _, d := range directories {
 		err := Refuse(CodeNeed, "version 1 of the convention is not known")
@@ -320,7 +320,7 @@ func (h *SignedHead) findSigner(convention ID, directories []*SignedDirectory) (
 		}
 	}
 	for i := range forms {
-		c, err := forms[i].claim()
+		c, err := forms[i].parseUnverified()
 		if err != nil {
 			continue
 		}

@@ -1,5 +1,3 @@
-// pure
-
 package hotline
 
 import (
@@ -16,13 +14,14 @@ import (
 // Limits of one Hit. Sensor output is untrusted and may be huge. A feed reader aggregates within
 // these limits, and a node refuses a hit that exceeds them before it enters the triage queue.
 const (
-	// MaxHitAddresses limits From and To each; FromTotal and ToTotal say how many there were.
+	// MaxHitAddresses limits the addresses in each of Hit.From and Hit.To. Hit.FromTotal and
+	// Hit.ToTotal count all that were seen.
 	MaxHitAddresses = 16
-	// MaxHitSignatures limits Signatures.
+	// MaxHitSignatures limits the matched sensor rules that one hit lists.
 	MaxHitSignatures = 8
-	// MaxHitFlows limits Flows.
+	// MaxHitFlows limits the flow numbers that one hit lists.
 	MaxHitFlows = 16
-	// MaxHitNotes limits Notes.
+	// MaxHitNotes limits the notes of one hit.
 	MaxHitNotes = 10
 	// MaxHitText limits each signature and each note, in bytes of UTF-8.
 	MaxHitText = 200
@@ -33,7 +32,7 @@ const (
 	MaxHitTotal = 4096
 	// HitKeyLength is the length of Key: SHA-256 in lower-case hexadecimal.
 	HitKeyLength = 64
-	// MaxHitCountries limits HitHint.Countries.
+	// MaxHitCountries limits the pairs of address and country in a HitHint.
 	MaxHitCountries = 2 * MaxHitAddresses
 )
 
@@ -65,7 +64,7 @@ func (d HitDirection) String() string {
 // HitDirectionByName returns the direction with this word, or 0.
 func HitDirectionByName(word string) HitDirection { return enumByName(word, HitUnconfirmed) }
 
-// HitEvidence separates observed traffic from entries of an address list.
+// HitEvidence says whether a hit comes from observed traffic or only from a list of addresses.
 type HitEvidence uint
 
 const (
@@ -78,8 +77,8 @@ const (
 // String returns the evidence as one word: "observed" or "listed".
 func (e HitEvidence) String() string { return enumName(e, "evidence-%d", "observed", "listed") }
 
-// HitNature separates a possible attack from traffic that only looks like one. The codes are signed
-// and keep their meaning forever.
+// HitNature distinguishes a possible attack from traffic that only looks like one. The codes are
+// signed and keep their meaning forever.
 type HitNature uint
 
 const (
@@ -118,7 +117,8 @@ func HitNatureByName(word string) (HitNature, bool) {
 	return HitNature(max(i, 0)), i > 0
 }
 
-// HitParties is the Table of a hint derived from the network lists that the parties publish.
+// HitParties is the value of HitHint.Table if the hint comes from the network lists that the
+// parties publish.
 const HitParties = "parties"
 
 // HitHint holds the countries of a hit's addresses, from a geolocation table. No decision uses it:
@@ -141,7 +141,7 @@ type Hit struct {
 	// Key is the hexadecimal SHA-256 of the fields that identify the event, so that reading the
 	// same input again yields the same hit and no second alarm.
 	Key string `cbor:"1,keyasint" json:"key"`
-	// Source is the kind of feed: "suricata".
+	// Source is the kind of feed that reported the hit, such as "suricata".
 	Source string `cbor:"2,keyasint" json:"source"`
 	// Sensor is the sensor's own name, or empty where the feed does not say.
 	Sensor string `cbor:"3,keyasint,omitempty" json:"sensor,omitempty"`
@@ -151,7 +151,7 @@ type Hit struct {
 	Last  int64 `cbor:"5,keyasint" json:"last"`
 	// Count is the number of events; several signatures that matched one packet are one event.
 	Count uint64 `cbor:"6,keyasint" json:"count"`
-	// Direction is judged by the party's prefixes.
+	// Direction is derived from the party's list of its own network prefixes.
 	Direction HitDirection `cbor:"7,keyasint" json:"direction"`
 	// RolesConfirmed is true if the sensor named attacker and target. Otherwise From is merely the
 	// source of the matching packet, and could be the victim replying.
@@ -163,10 +163,10 @@ type Hit struct {
 	ToTotal   uint     `cbor:"12,keyasint" json:"to_total"`
 	// Protocol is the transport in upper case, such as "TCP".
 	Protocol string `cbor:"13,keyasint" json:"protocol"`
-	// Port is the port at the side of To if all events share one, and 0 if they do not or the
-	// protocol has none.
+	// Port is the destination port. It is 0 if the events have different ports or the protocol has
+	// none.
 	Port uint16 `cbor:"14,keyasint,omitempty" json:"port,omitempty"`
-	// PortTotal is the number of different ports at the side of To.
+	// PortTotal is the number of distinct destination ports.
 	PortTotal uint `cbor:"15,keyasint,omitempty" json:"port_total,omitempty"`
 	// Signatures are the texts of the rules that matched, each at most once, in the order seen.
 	Signatures []string    `cbor:"16,keyasint" json:"signatures"`
@@ -190,8 +190,8 @@ type Hit struct {
 	Reporter string `cbor:"24,keyasint,omitempty" json:"reporter,omitempty"`
 }
 
-// SeenFrom returns the parties that list the networks of an inbound hit's sources as theirs; nil if
-// there are none.
+// SeenFrom returns the parties whose published networks contain the source addresses of an inbound
+// hit, or nil.
 func (h *Hit) SeenFrom() (list []Party) {
 	if h.Direction != HitInbound || h.Hint == nil || h.Hint.Table != HitParties {
 		return nil
@@ -207,7 +207,8 @@ func (h *Hit) SeenFrom() (list []Party) {
 
 // Validate returns an error for the first broken rule. The error refuses only this hit.
 func (h *Hit) Validate() error {
-	checks := []func() error{h.validateIdentity, h.validateTimes, h.validateCodes, h.validateEnds, h.validateTexts}
+	checks := []func() error{h.validateIdentity, h.validateTimes, h.validateCodes, h.validateAddressesAndFlows,
+		h.validateTexts}
 	for _, check := range checks {
 		if err := check(); err != nil {
 			return fmt.Errorf("hit: %w", err)
@@ -279,7 +280,7 @@ func (h *Hit) validateCodes() error {
 	return nil
 }
 
-func (h *Hit) validateEnds() error {
+func (h *Hit) validateAddressesAndFlows() error {
 	if err := checkHitAddresses("from", h.From, h.FromTotal, 1); err != nil {
 		return err
 	}
@@ -328,9 +329,9 @@ func (t *HitHint) validate() error {
 
 func truncateHitName(text string) string { return text[:min(len(text), MaxHitName)] }
 
-// checkHitAddresses checks one end of a hit: between least and MaxHitAddresses distinct, canonical
-// addresses, and a total no smaller than their number. The list may be empty in a report that
-// withholds the addresses, and for an exposed service.
+// checkHitAddresses checks the source or destination addresses of a hit: between least and
+// MaxHitAddresses distinct, canonical addresses, and a total no smaller than their number. The list
+// may be empty in a report that withholds the addresses, and for an exposed service.
 func checkHitAddresses(side string, list []string, total uint, least int) error {
 	if len(list) < least || len(list) > MaxHitAddresses {
 		return fmt.Errorf("%s has %d addresses, want %d to %d", side, len(list), least, MaxHitAddresses)

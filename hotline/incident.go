@@ -27,14 +27,16 @@ var incidentTypes = []string{
 
 var (
 	severities     = []string{"low", "medium", "high", "critical"}
-	indicatorTypes = []string{"address", "network", "domain", "url", "email", "md5", "sha1", "sha256", "file-name", "cve"}
-	adviceCodes    = []string{"block-source", "check-targets", "patch", "change-credentials", "isolate",
+	indicatorTypes = []string{"address", "network", "domain", "url", "email", "md5", "sha1", "sha256",
+		"file-name", "cve"}
+	adviceCodes = []string{"block-source", "check-targets", "patch", "change-credentials", "isolate",
 		"preserve-logs", "search-indicators", "warn-operators"}
 	takenCodes = []string{"provider-told", "owner-told", "host-isolated", "traffic-blocked", "logs-preserved",
 		"investigation-opened", "service-restored"}
 )
 
-// Indicator is a sign of an attack with its type, so that a program need not guess what it is.
+// Indicator is a typed indicator of compromise, such as a domain or a file hash. The type saves
+// programs from guessing what the value is.
 type Indicator struct {
 	_     struct{} `cbor:",toarray"`
 	Type  uint8    `json:"type"` // the indicator's type, a code from FactCodes["indicator"]
@@ -46,12 +48,12 @@ func (i Indicator) String() string {
 	return enumName(i.Type, "type(%d)", indicatorTypes...) + " " + i.Value
 }
 
-// Validate refuses an unknown type, and a value that does not have the one form of its type.
+// Validate refuses an unknown type, and a value that is not in the canonical form of its type.
 func (i Indicator) Validate() error {
 	if i.Type < 1 || int(i.Type) > len(indicatorTypes) || i.Value == "" {
 		return Refuse(CodeMalformed, "an indicator needs a value and a type of 1 to %d", len(indicatorTypes))
 	}
-	if err := checkLine("indicator", i.Value, 512); err != nil {
+	if err := checkSingleLineText("indicator", i.Value, 512); err != nil {
 		return err
 	}
 	if name := indicatorTypes[i.Type-1]; !isValidIndicatorValue(name, i.Value) {
@@ -89,28 +91,31 @@ func isValidIndicatorValue(indicatorType, v string) bool {
 	return true
 }
 
-// description holds the fields that Facts and Inquiry gain with suite 3.
-type description struct {
+// descriptiveFields holds the fields that suite 3 adds to both Facts and Inquiry: title, ticket
+// number, classification and typed indicators.
+type descriptiveFields struct {
 	title, ticket      string
 	incident, severity uint8
 	typed              []Indicator
 	advice, taken      []uint16
 }
 
-func (f *Facts) description() description {
-	return description{f.Title, f.Ticket, f.Incident, f.Severity, f.Typed, f.Advice, f.Taken}
+func (f *Facts) descriptiveFields() descriptiveFields {
+	return descriptiveFields{f.Title, f.Ticket, f.Incident, f.Severity, f.Typed, f.Advice, f.Taken}
 }
 
-func (i *Inquiry) description() description {
-	return description{title: i.Title, ticket: i.Ticket, incident: i.Incident, severity: i.Severity, typed: i.Typed}
+func (i *Inquiry) descriptiveFields() descriptiveFields {
+	return descriptiveFields{title: i.Title, ticket: i.Ticket, incident: i.Incident, severity: i.Severity,
+		typed: i.Typed}
 }
 
-// descriptionOf returns the description in a body of any kind.
-func descriptionOf(b Body) description {
+// descriptiveFieldsOf returns the descriptive fields of a body, or the zero value if its kind has
+// none.
+func descriptiveFieldsOf(b Body) descriptiveFields {
 	var f *Facts
 	switch b := b.(type) {
 	case *Inquiry:
-		return b.description()
+		return b.descriptiveFields()
 	case *Assessment:
 		f = &b.Facts
 	case *Alert:
@@ -127,12 +132,12 @@ func descriptionOf(b Body) description {
 		f = b.Facts
 	}
 	if f == nil {
-		return description{}
+		return descriptiveFields{}
 	}
-	return f.description()
+	return f.descriptiveFields()
 }
 
-func (d description) validate() error {
+func (d descriptiveFields) validate() error {
 	switch {
 	case len(d.typed) > MaxIndicators:
 		return Refuse(CodeTooLarge, "%d typed indicators, at most %d", len(d.typed), MaxIndicators)
@@ -150,10 +155,10 @@ func (d description) validate() error {
 			return err
 		}
 	}
-	if err := checkLine("title", d.title, MaxName); err != nil {
+	if err := checkSingleLineText("title", d.title, MaxName); err != nil {
 		return err
 	}
-	return checkLine("ticket", d.ticket, MaxTicket)
+	return checkSingleLineText("ticket", d.ticket, MaxTicket)
 }
 
 // areSortedUniqueCodes reports whether a list holds codes of 1 to last, sorted and without
@@ -169,8 +174,8 @@ func areSortedUniqueCodes[N ~uint16 | ~uint64](list []N, last int) bool {
 	return true
 }
 
-// checkLine is checkText for a text without tabs and line breaks.
-func checkLine(field, s string, max int) error {
+// checkSingleLineText is like checkText, but also refuses tabs and line breaks.
+func checkSingleLineText(field, s string, max int) error {
 	if err := checkText(field, s, max); err != nil {
 		return err
 	}

@@ -21,7 +21,7 @@ const (
 	ByRoots Class = 3 // signed by the root keys of parties
 )
 
-// Role is a right of an officer.
+// Role is a function of an officer, which determines what the officer may sign and read.
 type Role string
 
 // The roles of officers (SPEC §5.3).
@@ -51,7 +51,7 @@ var Roles = append([]Role{Operator, Releaser, Liaison, Authority, Auditor, Techn
 // readers lists the roles of readers in the order of the TLP labels.
 var readers = []Role{ReaderRed, ReaderAmberStrict, ReaderAmber, ReaderGreen, ReaderClear}
 
-// Ceiling returns the strictest TLP label that a reader may see, or 0 for any other role.
+// Ceiling returns the strictest TLP label that a reader role may see, or 0 for any other role.
 func (r Role) Ceiling() TLP { return TLP(slices.Index(readers, r) + 1) }
 
 // Rules holds the stateless validation rules of one kind of statement; rules that depend on history
@@ -67,10 +67,11 @@ type Rules struct {
 	// Authors lists the permitted roles of each author in turn, for a kind signed ByOfficers. An
 	// author needs one of the roles in its list.
 	Authors [][]Role
-	// OneOfficer reports whether one author is enough where Authors lists two; nil: never.
+	// OneOfficer reports whether a single officer may sign a statement that normally needs two. If
+	// it is nil, that is never allowed.
 	OneOfficer func(*Header) bool
 
-	Opens     bool // a statement without a case opens one, named by the statement's id
+	Opens     bool // if the header names no case, the statement opens a new one
 	Delivered bool // the statement goes to addressees, with sequence, tender and receipt
 	// the body is sealed to addressees and sender; otherwise the payload is the open body
 	Sealed    bool
@@ -80,7 +81,7 @@ type Rules struct {
 
 	SameRole bool // SameRole requires all authors to have one role in common.
 	// ActualOnly requires the status ACTUAL outside a case, because changes of officers, terms and
-	// ladder cannot be exercised.
+	// ladders take real effect and cannot be part of an exercise.
 	ActualOnly bool
 	// TestOnly requires the status TEST. No officer signs such a statement, so it must not alarm
 	// people as an ACTUAL one does.
@@ -95,20 +96,20 @@ type Rules struct {
 	Reason   Presence
 	Detected Presence
 	Assessed Presence
-	Answers  Presence // whether the header has Answers; also governs Header.Always
-	// Seats says whether the header may name seats. registerKind allows them for officers' kinds
-	// that need an acknowledgement.
+	Answers  Presence // whether the header has Answers and Always, the decision answers
+	// Seats says whether the header may name seats. registerKind allows them for kinds that
+	// officers sign and that need an acknowledgement.
 	Seats    Presence
 	Requests Presence
 	Outcomes Presence
 	Confirms Presence
 	Digest   Presence
 	Duty     Presence
-	// Parts says whether the header may commit to parts of the body. registerKind allows that for
-	// the kinds in layouts.
+	// Parts says whether the header may hold separate commitments to the parts of the body.
+	// registerKind allows them for the kinds listed in the table layouts.
 	Parts Presence
-	// Dispositions lists the allowed values of a field that must then be set; nil: the field must
-	// not be set.
+	// Dispositions lists the allowed values of Header.Disposition, which is then required. If the
+	// list is nil, the field must not be set.
 	Dispositions []Disposition
 
 	Check func(*Header) error // checks further rules for the header; may be nil
@@ -116,8 +117,8 @@ type Rules struct {
 	// CheckBody, if not nil, checks that the body agrees with the header.
 	CheckBody func(*Header, Body) error
 
-	// extended returns an empty body with the fields that a later suite adds, where Body must keep
-	// its type; nil: none.
+	// extended, if not nil, returns an empty body with the fields that a later suite adds. It
+	// exists because released programs depend on the type that Body returns.
 	extended func() Body
 }
 

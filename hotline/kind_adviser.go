@@ -21,8 +21,8 @@ var KindFinding = registerKind(Rules{
 	Body: func() Body { return new(Finding) },
 })
 
-// The only kinds that an adviser sends, and the only kinds that it receives (SPEC §5.1 rule 15).
-// None of the latter opens a duty.
+// adviserSends and adviserReceives list the only kinds that an adviser may send and receive (SPEC
+// §5.1 rule 15). No kind that it receives opens a duty.
 var (
 	adviserSends = []Kind{KindEvidence, KindFinding, KindRetract, KindReject, KindUnreadable, KindNonDelivery,
 		KindLadder, KindHandover, KindDirectory, KindConvention}
@@ -30,16 +30,18 @@ var (
 		KindUnreadable}
 )
 
-// Advises reports whether p is an adviser.
+// Advises reports whether member p is an adviser.
 func (c *Convention) Advises(p Party) bool {
 	m := c.Member(p)
 	return m != nil && m.Adviser
 }
 
-// maxExcerpts limits an admission. MaxStatement is usually reached first.
+// maxExcerpts limits the excerpts in one admission. The size limit MaxStatement is usually reached
+// first.
 const maxExcerpts = 32
 
-// Admission holds what a party asks of an adviser, and what the adviser may read.
+// Admission is the body of a statement that brings an adviser into a case: what the party asks, and
+// the excerpts that the adviser may read.
 type Admission struct {
 	Adviser  Party     `cbor:"1,keyasint" json:"adviser"`
 	Language string    `cbor:"2,keyasint,omitempty" json:"language,omitempty"`
@@ -65,7 +67,8 @@ func (a *Admission) check(h *Header) error {
 		return Refuse(CodeWrongAddressee, "the adviser %s is no addressee", a.Adviser)
 	}
 	for i := range a.Excerpts {
-		// The header comes first, so that no admission within an admission is ever opened.
+		// Check the excerpt's header before opening its body, so that a nested admission is never
+		// opened.
 		st, err := Parse(a.Excerpts[i].Statement)
 		if err == nil {
 			err = a.MayHold(h, st)
@@ -80,7 +83,8 @@ func (a *Admission) check(h *Header) error {
 	return nil
 }
 
-// MayHold returns the reason why an admission with the header h must not pass st on, or nil.
+// MayHold returns an error if an admission with header h must not disclose statement st to the
+// adviser.
 func (a *Admission) MayHold(h *Header, st *Statement) error {
 	of, in := &st.Header, st.InCase()
 	if in == nil || *in != *h.Case || of.Convention != h.Convention || of.Status != h.Status ||
@@ -116,7 +120,7 @@ func (f *Finding) Validate() error {
 	if f.Text == "" {
 		return Refuse(CodeMalformed, "the finding has no text: say what you found")
 	}
-	if err := checkCode("confidence", f.Confidence); err != nil {
+	if err := checkFactCode("confidence", f.Confidence); err != nil {
 		return err
 	}
 	if f.Facts != nil {

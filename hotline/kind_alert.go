@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// The kinds from a detection to the alert that follows from it.
+// This file defines the kinds of statement that lead from a detection to an alert.
 
 // KindDetection fixes T0, the time of detection: an operator adopts a sensor's hit or enters an
 // observation (SPEC §4.1). It is sealed to the party itself and stays in the party's own ledger.
@@ -51,8 +51,8 @@ const ticketPrefix = "Ticket: "
 // maxDetectionTicket limits the ticket of a detection, in bytes.
 const maxDetectionTicket = 200
 
-// Ticket returns the name that the event has in another system, or "". It is the first line of the
-// text, so that officers see it and every suite can hold it.
+// Ticket returns the event's ticket number in another system, or "". It is stored in the first line
+// of the text, so that officers see it and no suite needs a new field.
 func (d *Detection) Ticket() string {
 	line, _, _ := strings.Cut(d.Text, "\n")
 	if ticket, ok := strings.CutPrefix(line, ticketPrefix); ok {
@@ -179,8 +179,8 @@ var KindAutomaticAlert = registerKind(Rules{
 	Body: func() Body { return new(AutomaticAlert) }, CheckBody: checkAutomaticAlert,
 })
 
-// checkAutomaticAlert prevents the group from saying more than the officer signed. The ledgers of
-// both sides know the officer's key and verify the signature.
+// checkAutomaticAlert makes sure that an automatic alert says no more than the assessment that the
+// officer signed. The ledgers of both sides know the officer's key and verify the signature.
 func checkAutomaticAlert(h *Header, body Body) error {
 	st, err := body.(*AutomaticAlert).Open()
 	if err != nil {
@@ -200,7 +200,7 @@ func checkAutomaticAlert(h *Header, body Body) error {
 	return nil
 }
 
-// AutomaticAlert holds the whole signed assessment.
+// AutomaticAlert is the body of an automatic alert: the officer's whole signed assessment.
 type AutomaticAlert struct {
 	Assessment []byte `cbor:"1,keyasint" json:"assessment"`
 }
@@ -218,7 +218,7 @@ func (a *AutomaticAlert) Open() (*Statement, error) {
 	return s, nil
 }
 
-// Validate returns the error of Open.
+// Validate checks that the embedded statement is a fully signed NOTIFIABLE assessment; see Open.
 func (a *AutomaticAlert) Validate() error {
 	_, err := a.Open()
 	return err
@@ -252,7 +252,7 @@ type Facts struct {
 	Taken []uint16 `cbor:"17,keyasint,omitempty" json:"taken,omitempty"`
 }
 
-// The highest code of each field; FactCodes has the words.
+// The highest valid code of each coded field of Facts. FactCodes lists their names.
 const (
 	maxNature   = 3
 	maxCategory = 5
@@ -285,7 +285,7 @@ var FactCodes = map[string][]string{
 
 // Validate refuses unknown codes, unsorted sectors, and lists and texts over their limits.
 func (f *Facts) Validate() error {
-	if err := f.description().validate(); err != nil {
+	if err := f.descriptiveFields().validate(); err != nil {
 		return err
 	}
 	for _, c := range []struct {

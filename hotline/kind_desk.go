@@ -5,8 +5,8 @@ import (
 	"unicode/utf8"
 )
 
-// The kinds by which an officer acknowledges, explains or passes on the work, and the bodies that
-// hold only text.
+// This file defines the kinds with which an officer acknowledges, explains a delay or hands over
+// work, and the bodies that hold only text.
 
 // KindText is free text in the officer's own language (SPEC §4.5).
 var KindText = registerKind(Rules{
@@ -50,7 +50,7 @@ var KindLateReason = registerKind(Rules{
 	Kind: 32, Name: "late-reason", Class: ByOfficers,
 	Authors: [][]Role{{Operator}},
 	Sealed:  true, Case: May, Re: Must, Cause: Must, Reason: Must,
-	Check: func(h *Header) error { return checkReason(h, LateReasons) },
+	Check: func(h *Header) error { return checkReasonCode(h, LateReasons) },
 	Body:  func() Body { return new(Words) },
 })
 

@@ -11,7 +11,7 @@ var KindExplanation = registerKind(Rules{
 		if len(h.To) != 1 {
 			return Refuse(CodeHeader, "an explanation goes to one party: the one to which the duty was owed")
 		}
-		return checkReason(h, LateReasons)
+		return checkReasonCode(h, LateReasons)
 	},
 	Body: func() Body { return new(Words) },
 })

@@ -75,10 +75,10 @@ type Reach struct {
 	Channels []string `json:"channels"`
 }
 
-// Deadline is the permille of the rung at which a duty becomes overdue.
+// Deadline is the position of a duty's deadline on a ladder, in thousandths of the duty's term.
 const Deadline = 1000
 
-// MaxPermille is the latest rung: ten times the term.
+// MaxPermille is the latest position of a rung on a ladder: ten times the duty's term.
 const MaxPermille = 10000
 
 // MinRepeat is the shortest interval between repeated pages of one rung, in thousandths of the
@@ -88,8 +88,8 @@ const MinRepeat = 10
 const minuteTime = Time(60_000)
 
 // Validate requires rungs in increasing order with targets on each, a rung at the deadline in both
-// Owing and Receiving, and rotas without gaps. If any officer on a rung has channels, all of them
-// must.
+// Owing and Receiving, and rotas without gaps. If the ladder lists page channels for any officer on
+// a rung, it must list them for all.
 func (l *Ladder) Validate() error {
 	if l.Number == 0 {
 		return Refuse(CodeLadder, "a ladder's number begins at 1")
@@ -142,7 +142,7 @@ func (l *Ladder) checkTargets(targets []string) error {
 		return fmt.Errorf("%d targets, 1 to %d are allowed", len(targets), MaxTargets)
 	}
 	for _, t := range targets {
-		if !validRoleName(t) && l.rota(t) == nil {
+		if !validRoleName(t) && l.findRota(t) == nil {
 			return fmt.Errorf("target %q is no officer's role name and no rota of this ladder", t)
 		}
 	}
@@ -240,7 +240,7 @@ func (l *Ladder) checkContacts() error {
 	return nil
 }
 
-func (l *Ladder) rota(name string) *Rota {
+func (l *Ladder) findRota(name string) *Rota {
 	if i, ok := slices.BinarySearchFunc(l.Rotas, name,
 		func(r Rota, n string) int { return strings.Compare(r.Name, n) }); ok {
 		return &l.Rotas[i]
@@ -263,7 +263,7 @@ func (l *Ladder) Channels(officer string) []string {
 func (l *Ladder) People(targets []string) []string {
 	var list []string
 	for _, name := range targets {
-		if r := l.rota(name); r != nil {
+		if r := l.findRota(name); r != nil {
 			list = appendUnique(list, r.People...)
 		} else {
 			list = appendUnique(list, name)
@@ -278,7 +278,7 @@ func (l *Ladder) People(targets []string) []string {
 func (l *Ladder) OnCall(targets []string, t Time) []string {
 	var list []string
 	for _, name := range targets {
-		switch r := l.rota(name); {
+		switch r := l.findRota(name); {
 		case r != nil:
 			list = appendUnique(list, r.officersOnWatchAt(t-l.From)...)
 		case validRoleName(name):

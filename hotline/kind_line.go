@@ -2,7 +2,8 @@ package hotline
 
 import "slices"
 
-// The kinds that a group signs by itself: about deliveries, and about the line.
+// This file defines the kinds that a group signs without an officer: notices about deliveries and
+// about the line.
 
 // KindEscalation tells the sender that the receiver missed its own deadline to acknowledge, and
 // names the rung of the receiver's ladder that was reached (SPEC §4.9).
@@ -13,7 +14,8 @@ var KindEscalation = registerKind(Rules{
 	Body: func() Body { return new(Escalation) },
 })
 
-// Escalation holds the deadline and the office of the rung.
+// Escalation is the body of an escalation: the missed deadline, and the office on the ladder that
+// is now being paged.
 type Escalation struct {
 	Due    Time   `cbor:"1,keyasint" json:"due"`
 	Office string `cbor:"2,keyasint" json:"office"`
@@ -61,7 +63,7 @@ var KindReject = registerKind(Rules{
 	Body: func() Body { return new(Reject) },
 })
 
-// Reject holds the sequence number of the rejected statement.
+// Reject is the body of a reject. It names the sequence number that the rejected statement used up.
 type Reject struct {
 	Sequence uint64 `cbor:"1,keyasint" json:"sequence"`
 	Text     string `cbor:"2,keyasint,omitempty" json:"text,omitempty"`
@@ -91,7 +93,7 @@ var KindService = registerKind(Rules{
 	Body: func() Body { return new(Service) },
 })
 
-// Service holds a short text of the group.
+// Service is the body of a short notice that the group signs without an officer.
 type Service struct {
 	Text string `cbor:"1,keyasint,omitempty" json:"text,omitempty"`
 }
@@ -129,8 +131,8 @@ var KindWatchTest = registerKind(Rules{
 	Body: func() Body { return new(LineTest) },
 })
 
-// LineTest holds the number of the test within its pair, and the node that made the test or the
-// reply.
+// LineTest is the body of a line test or its reply: the test's serial number between the two
+// parties, and the node that made the statement.
 type LineTest struct {
 	Serial uint64 `cbor:"1,keyasint" json:"serial"`
 	Node   string `cbor:"2,keyasint" json:"node"`
@@ -157,15 +159,15 @@ var KindPassedOn = registerKind(Rules{
 	},
 })
 
-// PassedOn is a party's claim that it relayed an envelope.
+// PassedOn is a party's claim that it relayed an envelope between two other parties.
 type PassedOn struct {
 	// addressee of the envelope
 	To Party `cbor:"1,keyasint" json:"to"`
 	// id of the enclosed statement, as the envelope's sender claims it
 	Statement ID `cbor:"2,keyasint" json:"statement"`
 	Envelope  ID `cbor:"3,keyasint" json:"envelope"` // SHA-256 of the envelope
-	// Code is the addressee's answer. It is CodeNoReceipt if none came, and empty if an envelope
-	// came back.
+	// Code is the addressee's answer to the relayed envelope: CodeNoReceipt if it did not answer,
+	// and empty if it answered with an envelope.
 	Code Code `cbor:"4,keyasint,omitempty" json:"answer,omitempty"`
 }
 

@@ -14,8 +14,8 @@ var KindNetworks = registerKind(Rules{
 	Body: func() Body { return new(Networks) },
 })
 
-// Networks holds a part of a party's list of networks. The newest list with all of its parts
-// replaces the lists before.
+// Networks holds one part of the list of a party's IP networks. A new list replaces the earlier
+// ones once all its parts have arrived.
 type Networks struct {
 	List ID     `cbor:"1,keyasint" json:"list"` // SHA-256 of the texts of all parts
 	Part uint64 `cbor:"2,keyasint" json:"part"` // number of this part of the list, from 1

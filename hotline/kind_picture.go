@@ -66,8 +66,9 @@ func compareSeenCounts(a, b SeenCount) int {
 	return cmp.Or(cmp.Compare(a.Nature, b.Nature), cmp.Compare(a.Sector, b.Sector))
 }
 
-// PictureOf adds up counts for a week. A sum below LeastSeen could identify a single victim, so it
-// is merged into sector 0 of its nature, and omitted if that sum is still too small.
+// PictureOf adds up event counts into the picture of a week. A sum below LeastSeen could identify a
+// single victim, so it is merged into the count without a sector for the same nature, and omitted
+// if that is still too small.
 func PictureOf(week Time, list []SeenCount) *Picture {
 	p := &Picture{Week: week, Seen: []SeenCount{}}
 	sums := map[SeenCount]uint64{}

@@ -11,7 +11,7 @@ var KindQuestion = registerKind(Rules{
 	Authors: [][]Role{{Authority}},
 	Opens:   true, Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
 	Case: May, Digest: May,
-	Check: checkCaseIsSenders, CheckBody: checkDigest,
+	Check: checkAskerOpenedCase, CheckBody: checkQuestionDigest,
 	Body: func() Body { return new(Question) },
 })
 
@@ -36,8 +36,8 @@ var KindEvidence = registerKind(Rules{
 // RepeatedLapses is the matter code of a question that cites a Record of missed duties.
 const RepeatedLapses = 2
 
-// Question holds the text and its possible answers. The first option is the proposal, and Share is
-// the share of the parties that it needs.
+// Question is the body of a question put to a vote. The first option is the proposal, and Share is
+// the fraction of the parties that must vote for it.
 type Question struct {
 	Matter    uint8    `cbor:"1,keyasint" json:"matter"`
 	Language  string   `cbor:"2,keyasint,omitempty" json:"language,omitempty"`
@@ -47,7 +47,8 @@ type Question struct {
 	Share     Share    `cbor:"6,keyasint" json:"share"`
 	Concerned []Party  `cbor:"7,keyasint,omitempty" json:"concerned,omitempty"`
 	Record    *Record  `cbor:"8,keyasint,omitempty" json:"record,omitempty"`
-	// Salt is random, and only in a question to all: it keeps the digest from revealing the text.
+	// Salt is set only in a question to all parties. It is random, so that the text cannot be
+	// guessed from the digest in the header.
 	Salt *ID `cbor:"9,keyasint,omitempty" json:"-"`
 }
 
@@ -56,7 +57,7 @@ func (q *Question) Validate() error {
 	if q.Text == "" || q.Closes < 1 {
 		return Refuse(CodeMalformed, "a question needs a text and a closing time")
 	}
-	if err := checkCode("matter", q.Matter); err != nil {
+	if err := checkFactCode("matter", q.Matter); err != nil {
 		return err
 	}
 	if q.Salt != nil && q.Salt.IsZero() {
@@ -90,17 +91,17 @@ func (q *Question) Validate() error {
 	return checkTexts(q.Language, field{"text", q.Text})
 }
 
-// Record lists the duties of the party concerned that were due in a period, as the log of the
-// asking party shows them.
+// Record is the evidence in a question about repeated lapses. It lists the duties of the party
+// concerned that were due in a period, according to the asking party's log.
 type Record struct {
 	From   Time       `cbor:"1,keyasint" json:"from"`
 	Until  Time       `cbor:"2,keyasint" json:"until"`
 	Duties []Recorded `cbor:"3,keyasint" json:"duties"`
-	// Requests counts the requests to the party in the period. It belongs to suite 3.
+	// Requests counts the requests made to the party in the period, by outcome. Suite 3 adds it.
 	Requests []RecordedRequests `cbor:"4,keyasint,omitempty" json:"requests,omitempty"`
 }
 
-// Recorded is one duty of a record.
+// Recorded is one duty in a Record, with its deadline and the time when it was done.
 type Recorded struct {
 	_       struct{} `cbor:",toarray"`
 	Duty    Duty     `json:"duty"`
@@ -139,7 +140,7 @@ func (r *Record) validate() error {
 	return nil
 }
 
-// Position holds the option that a party chooses, and its reasons.
+// Position is a party's vote on a question: the option that it chooses, and its reasons.
 type Position struct {
 	Choice     uint8  `cbor:"1,keyasint" json:"choice"` // number of the option, from 1
 	Confidence uint8  `cbor:"2,keyasint" json:"confidence"`
@@ -152,13 +153,13 @@ func (p *Position) Validate() error {
 	if p.Choice < 1 || p.Choice > MaxOptions {
 		return Refuse(CodeMalformed, "option %d, 1 to %d are possible", p.Choice, MaxOptions)
 	}
-	if err := checkCode("confidence", p.Confidence); err != nil {
+	if err := checkFactCode("confidence", p.Confidence); err != nil {
 		return err
 	}
 	return checkTexts(p.Language, field{"text", p.Text})
 }
 
-// Evidence holds facts, or names a file, and says in a code how the party got them.
+// Evidence holds facts or describes a file, with a code that says how the party obtained them.
 type Evidence struct {
 	Facts    *Facts `cbor:"1,keyasint,omitempty" json:"facts,omitempty"`
 	Obtained uint8  `cbor:"2,keyasint" json:"obtained"`
@@ -172,7 +173,7 @@ func (e *Evidence) Validate() error {
 	if e.Text == "" {
 		return Refuse(CodeMalformed, "the evidence has no text: say what it shows")
 	}
-	if err := checkCode("obtained", e.Obtained); err != nil {
+	if err := checkFactCode("obtained", e.Obtained); err != nil {
 		return err
 	}
 	if e.Facts != nil {
@@ -198,7 +199,7 @@ type File struct {
 	Sealed *SealedFile `cbor:"5,keyasint,omitempty" json:"sealed,omitempty"`
 }
 
-// SealedFile names the sealed form of a file, and holds the key that opens it (SPEC §9.9).
+// SealedFile identifies an encrypted attachment and holds the key that decrypts it (SPEC §9.9).
 type SealedFile struct {
 	Hash ID     `cbor:"1,keyasint" json:"hash"` // SHA-256 of the sealed bytes
 	Size uint64 `cbor:"2,keyasint" json:"size"`
@@ -222,8 +223,8 @@ func (f *File) validate() error {
 	return checkText("name", f.Name, MaxName)
 }
 
-// checkCode accepts a code of FactCodes.
-func checkCode(name string, n uint8) error {
+// checkFactCode returns an error unless n is a valid code in the list FactCodes[name].
+func checkFactCode(name string, n uint8) error {
 	if n < 1 || int(n) > len(FactCodes[name]) {
 		return Refuse(CodeMalformed, "%s code %d, known are 1 to %d", name, n, len(FactCodes[name]))
 	}

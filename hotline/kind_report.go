@@ -2,7 +2,8 @@ package hotline
 
 import "slices"
 
-// The kinds that report on a case after its alert, and those that report without an obligation.
+// This file defines the reports that follow an alert, and the reports that a party sends
+// voluntarily.
 
 // isExerciseOrTest lets one officer release an exercise or a test of a kind that otherwise needs
 // two.
@@ -18,7 +19,8 @@ var KindSupplement = registerKind(Rules{
 	Body: func() Body { return new(Supplement) },
 })
 
-// Supplement holds the particulars of the Convention on Early Notification, Art. 5.
+// Supplement is the body of a supplement. Its fields follow Article 5 of the Convention on Early
+// Notification.
 type Supplement struct {
 	Facts    Facts  `cbor:"1,keyasint" json:"facts"`
 	Language string `cbor:"2,keyasint,omitempty" json:"language,omitempty"`
@@ -58,7 +60,8 @@ var KindProgress = registerKind(Rules{
 	Body: func() Body { return new(Progress) },
 })
 
-// Progress holds the state of the event and the news since the last report.
+// Progress is the body of a progress report: the state of the event and the news since the last
+// report.
 type Progress struct {
 	State    uint8  `cbor:"1,keyasint" json:"state"` // state of the incident, coded as in Facts
 	Language string `cbor:"2,keyasint,omitempty" json:"language,omitempty"`
@@ -92,7 +95,7 @@ var KindFinal = registerKind(Rules{
 	Body: func() Body { return new(Final) },
 })
 
-// Final holds the facts, the cause and the measures at the end of the event.
+// Final is the body of a final report: the facts, the cause and the measures taken.
 type Final struct {
 	Facts    Facts  `cbor:"1,keyasint" json:"facts"`
 	Language string `cbor:"2,keyasint,omitempty" json:"language,omitempty"`
@@ -132,14 +135,14 @@ var KindRetract = registerKind(Rules{
 	Authors: [][]Role{{Operator, Releaser}, {Releaser}}, OneOfficer: isExerciseOrTest,
 	Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
 	Case: Must, Re: Must, Reason: Must,
-	Check: func(h *Header) error { return checkReason(h, RetractReasons) },
+	Check: func(h *Header) error { return checkReasonCode(h, RetractReasons) },
 	Body:  func() Body { return new(Words) },
 })
 
 // RetractReasons lists the reasons of a retraction (SPEC §10.3).
 var RetractReasons = []Code{"unfounded", "mistaken", "not-concerned", "twice", "other"}
 
-func checkReason(h *Header, known []Code) error {
+func checkReasonCode(h *Header, known []Code) error {
 	if !slices.Contains(known, h.Reason) {
 		return Refuse(CodeHeader, "reason %q of a %s; known are %v", h.Reason, h.Kind, known)
 	}

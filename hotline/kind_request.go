@@ -18,7 +18,7 @@ var KindReply = registerKind(Rules{
 	Authors: [][]Role{{Operator, Releaser, Authority}, {Releaser, Authority}}, OneOfficer: isExerciseOrTest,
 	Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
 	Case: Must, Re: Must, Dispositions: []Disposition{Interim, Conclusive}, Outcomes: May,
-	Body: func() Body { return new(Words) }, CheckBody: checkParticulars,
+	Body: func() Body { return new(Words) }, CheckBody: checkReplyDetails,
 	extended: func() Body { return new(Reply) },
 })
 
@@ -33,8 +33,8 @@ type Inquiry struct {
 	// networks in CIDR notation
 	Networks []string `cbor:"4,keyasint,omitempty" json:"networks,omitempty"`
 
-	// PassOn allows the asked party to pass the addresses of the targets on to a further party. It
-	// and the fields below belong to suite 3; the last five are as in Facts.
+	// PassOn allows the asked party to pass the targets' addresses on to a further party. Suite 3
+	// adds it and the fields below, of which the last five mean the same as in Facts.
 	PassOn bool `cbor:"5,keyasint,omitempty" json:"pass_on,omitempty"`
 
 	// observed network traffic, from suite 3 on; see TrafficOf
@@ -50,7 +50,7 @@ type Inquiry struct {
 
 // Validate checks all fields, and refuses an inquiry without a question.
 func (i *Inquiry) Validate() error {
-	if err := i.description().validate(); err != nil {
+	if err := i.descriptiveFields().validate(); err != nil {
 		return err
 	}
 	if err := i.Traffic.Validate(); err != nil {
@@ -85,7 +85,7 @@ var KindConsult = registerKind(Rules{
 	Body: func() Body { return new(Consult) },
 })
 
-// Consult holds the subject of the meeting, its means and a proposed time.
+// Consult is the body of a call for a meeting: its subject, how to meet, and a proposed time.
 type Consult struct {
 	Language string `cbor:"1,keyasint,omitempty" json:"language,omitempty"`
 	Subject  string `cbor:"2,keyasint" json:"subject"`
@@ -133,7 +133,7 @@ var KindAssistanceDelivered = registerKind(Rules{
 // AssistanceForms lists the forms of help, by number from 1.
 var AssistanceForms = []string{"technical", "legal", "financial", "training"}
 
-// AssistanceRequest holds the wanted forms of help, with a text.
+// AssistanceRequest is the body of a request for help: the kinds of help wanted, and a text.
 type AssistanceRequest struct {
 	// codes from AssistanceForms, sorted, without duplicates
 	Forms    []uint16 `cbor:"1,keyasint" json:"forms"`

@@ -2,8 +2,9 @@ package hotline
 
 import "crypto/sha256"
 
-// A statement has at most MaxAddressees readers, so a question to all takes several statements, its
-// parts. The positions go to the asker, which reports them in a tally (SPEC §6.14).
+// This file defines questions to all parties (SPEC §6.14). A statement has at most MaxAddressees
+// addressees, so such a question is sent as several statements, called its parts. The positions go
+// only to the asking party, which publishes them in a tally.
 
 // KindQuietPosition is a position that no person acknowledges, so it wakes no one (SPEC §4.46).
 var KindQuietPosition = registerKind(Rules{
@@ -20,11 +21,11 @@ var KindTally = registerKind(Rules{
 	Authors:   [][]Role{{Authority}},
 	Delivered: true, Sealed: true, Undeliver: true, Rejects: true,
 	Case: Must, Digest: Must,
-	Check: checkCaseIsSenders,
+	Check: checkAskerOpenedCase,
 	Body:  func() Body { return new(Tally) },
 })
 
-// IsPosition reports whether k is one of the two kinds of position.
+// IsPosition reports whether k is KindPosition or KindQuietPosition.
 func (k Kind) IsPosition() bool { return k == KindPosition || k == KindQuietPosition }
 
 // Tally lists the option of each party whose position counts, sorted by party.
@@ -32,7 +33,7 @@ type Tally struct {
 	Rows []TallyRow `cbor:"1,keyasint" json:"options"`
 }
 
-// TallyRow is one party with the number of its option.
+// TallyRow is one party and the number of the option that it voted for.
 type TallyRow struct {
 	_      struct{} `cbor:",toarray"`
 	Party  Party    `json:"party"`
@@ -51,33 +52,36 @@ func (t *Tally) Validate() error {
 	return malformedError(checkParties("tally", parties, MaxParties))
 }
 
-// Digest returns the value of Header.Digest in each part of a question to all.
+// Digest returns the hash of the question. Every statement that carries a question to all parties
+// has it in Header.Digest.
 func (q *Question) Digest() ID { return sha256.Sum256(MustMarshal(q)) }
 
-// SameQuestion reports whether x is the question s, or another part of it.
+// SameQuestion reports whether x is s itself, or another statement that carries the same question
+// to all parties.
 func (s *Statement) SameQuestion(x *Statement) bool {
-	return s.ID == x.ID || x.Header.Kind == KindQuestion && s.linked(x) &&
+	return s.ID == x.ID || x.Header.Kind == KindQuestion && s.sharesQuestionDigest(x) &&
 		s.Header.ConventionVersion == x.Header.ConventionVersion
 }
 
-// linked reports whether two statements of one party name the same question to all.
-func (s *Statement) linked(x *Statement) bool {
+// sharesQuestionDigest reports whether two statements have the same sender, case and status, and
+// the digest of the same question to all parties.
+func (s *Statement) sharesQuestionDigest(x *Statement) bool {
 	a, b := &s.Header, &x.Header
 	return a.Digest != nil && b.Digest != nil && *a.Digest == *b.Digest && a.From == b.From &&
 		a.Status == b.Status && *s.InCase() == *x.InCase()
 }
 
-// checkCaseIsSenders keeps a question to all in a case of the asker: only the party that opened a
-// case can bring further parties into it.
-func checkCaseIsSenders(h *Header) error {
+// checkAskerOpenedCase refuses a question to all parties in a case that another party opened,
+// because only the opener of a case can bring further parties into it.
+func checkAskerOpenedCase(h *Header) error {
 	if h.Digest != nil && h.Case != nil && h.Case.Party != h.From {
 		return Refuse(CodeHeader, "a question to all needs a new case or one that %s opened", h.From)
 	}
 	return nil
 }
 
-// checkDigest makes sure that all parts of a question have the same body.
-func checkDigest(h *Header, b Body) error {
+// checkQuestionDigest makes sure that all parts of a question have the same body.
+func checkQuestionDigest(h *Header, b Body) error {
 	q := b.(*Question)
 	if (h.Digest == nil) != (q.Salt == nil) || h.Digest != nil && *h.Digest != q.Digest() {
 		return Refuse(CodeReference, "the question is not the one that the digest in its header names")

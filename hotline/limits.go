@@ -25,8 +25,8 @@ const (
 	MaxAddressees = 24
 	MaxOfficers   = 128 // most officers in one directory
 	MaxNodes      = 5
-	// most members of a convention; their signatures fit seal.MaxSignatures and, with 4 KiB of
-	// texts, MaxDocument
+	// most members of a convention. Their signatures must fit seal.MaxSignatures and, together with
+	// 4 KiB of texts, MaxDocument.
 	MaxParties = 193
 	MaxText    = 16 << 10 // bytes of free text in a statement's body
 	// most words in an alert's text, as ACP 121 sets for FLASH and IMMEDIATE messages
@@ -49,7 +49,7 @@ const (
 	MaxContactText   = 40 // most characters in a contact point's office, number or hours
 	MaxSpoken        = 6  // most languages listed for one contact point
 	MaxNetworkParts  = 64 // most statements for one list of networks; each holds about 900 networks
-	// smallest count in a picture: a smaller one could identify a single victim
+	// smallest event count in a shared weekly picture; a smaller one could identify a single victim
 	LeastSeen        = 5
 	MaxSeen          = 10_000_000      // largest event count in a shared weekly picture
 	MaxName          = 200             // longest option of a question, and longest name of a file
@@ -63,7 +63,8 @@ const (
 	MaxAnchorLines   = 3
 	MaxEnvelope      = 194 << 10 // bytes of an envelope (SPEC §9.7)
 	EnvelopeReceipts = 24        // most receipts in one envelope
-	// how far above its watermark a receiver accepts sequence numbers; beyond that it answers busy
+	// how far a sequence number may run ahead of the last one received without a gap; beyond that
+	// the receiver answers busy
 	MaxSequenceGap = 4096
 )
 
@@ -74,7 +75,7 @@ const (
 	// how far committed time may run ahead of the last time that a quorum confirmed
 	MaxClockStep = 30 * time.Second
 	MaxClockSkew = 2 * time.Second // largest difference between the clock readings of a quorum
-	// a larger gap between issued time and entry time marks the statement
+	// a statement issued further than this from the time of its entry gets MarkSkewed
 	SkewMark       = 5 * time.Minute
 	SubmitWindow   = 24 * time.Hour       // a ledger refuses local statements older than this
 	MaxRotaSpan    = 366 * 24 * time.Hour // longest time that the rotas of a ladder may cover
@@ -84,7 +85,7 @@ const (
 	AnchorPause     = 5 * time.Second // shortest interval between two anchors in one log
 	// interval between cosignatures while statements are being made
 	AnchorRefresh = 10 * time.Second
-	// newest directories of one party in the state, for statements in flight
+	// how many of a party's newest directories the ledger keeps, to verify statements in flight
 	DirectoryMemory = 64
 	// most directories accepted from another party in one burst
 	DirectoryBurst = 2 * DirectoryMemory
@@ -101,7 +102,8 @@ const (
 	MaxSettledHits = 1024
 	MaxDrafts      = 256 // most statements waiting for a second signature
 	MaxDraftsOfOne = 64  // most waiting drafts that one officer may have begun
-	// statements per peer without a receipt; FlashReserve slots are reserved for FLASH
+	// most statements to one peer that may lack a receipt; FlashReserve of these slots are for
+	// FLASH only
 	MaxOutbox     = 8192
 	MaxAwaiting   = 65536 // statements per peer without a receipt or without an acknowledgement
 	FlashReserve  = 1024
@@ -111,9 +113,9 @@ const (
 	// unacknowledged statements from one peer; FlashReserve slots are reserved for FLASH
 	MaxUnanswered = 4096
 	AnswerPlaces  = 2048 // slots of MaxOutbox that the group's automatic answers may use
-	// rejects and line replies to one peer that wait for a slot in its outbox
+	// most rejects and line replies to one peer that may wait for a slot in its outbox
 	MaxGroupAnswers = 1024
-	// overdue duties of one case or line that a late reason can name
+	// most overdue duties that are remembered per case or line, so that an officer can explain them
 	MaxLate       = 4096
 	SettledMemory = 30 * 24 * time.Hour // time until a closed case is forgotten
 	MaxOwnCommand = MaxStatement + MaxReceipt + 8<<10
@@ -121,12 +123,12 @@ const (
 
 // Limits of the link between parties and of the officers' desk connections.
 const (
-	// frames per second and peer, before a signature is checked
+	// most frames per second from one peer, counted before any signature is checked
 	LinkRate     = 200
 	DocumentRate = 2 // documents per second and node, counted within LinkRate
 	// most documents in one burst; a new member needs every directory and convention version
 	DocumentBurst = 256
-	// records of relayed envelopes that a node makes in one burst for one sender
+	// most passed-on statements that a node makes in one burst for one sender of envelopes
 	PassedOnBurst = 64
 	// minimum interval between records of forwarded envelopes after a burst
 	PassedOnPause  = 10 * time.Minute
@@ -162,7 +164,7 @@ const (
 
 // Limits on sealed files, per node. They are stored outside the log (SPEC §9.9).
 const (
-	// bytes a second from other parties to a node, and as many in the other direction
+	// most bytes of files per second that a node exchanges with other parties, in each direction
 	FileRate   = 2 << 20
 	FilesOfOne = 4 << 30 // bytes of sealed files in the statements of one party
 	FileSpare  = 2 << 30 // disk space that must stay free after a file is stored
@@ -172,9 +174,9 @@ const (
 	// how long file transfers pause for a FLASH or IMMEDIATE statement without a receipt
 	FileYield  = time.Minute
 	FileOrphan = 24 * time.Hour // time until a file that no statement or draft refers to is removed
-	// piece of a sealed file in one desk or group message
+	// most bytes of a sealed file in one message to a desk or within the group
 	DeskPiece   = 128 << 10
-	MaxFileTags = 4096 // most files in a node's list, those of the newest statements
+	MaxFileTags = 4096 // most files that a node lists; those of the newest statements win
 )
 
 // Limits of the record service (SPEC §7.9).
@@ -185,7 +187,7 @@ const (
 	MaxRecordHeader      = 4 << 10
 	RecordExchange       = 10 * time.Second // timeout of one request and its answer
 	RecordIdle           = 30 * time.Second // idle timeout of a connection
-	// age at which the service looks for a newer checkpoint
+	// how long the record service serves a checkpoint before it looks for a newer one
 	RecordFresh = 2 * time.Second
 	RecordKept  = 365 * 24 * time.Hour // life of a tile in a cache; tiles never change
 )

@@ -36,7 +36,7 @@ const (
 	ActAlert             // may exchange alerts and the reports that follow them
 	ActAsk               // may exchange requests, questions, their answers, and free text
 	ActInform            // may exchange information, reports on others, and evidence
-	// may exchange ACTUAL statements; TEST and EXERCISE need only ActSpeak
+	// may exchange statements with status ACTUAL; TEST and EXERCISE need only ActSpeak
 	ActActual
 	ActOpenCase // may send the statement that opens a case
 	ActVote     // may vote on amendments, and counts among the parties of a question
@@ -59,7 +59,7 @@ var allowed = [...][]Act{
 	AdviserBody: {ActSpeak, ActAsk, ActInform, ActActual},
 }
 
-// May reports whether a member of this type may do a.
+// May reports whether a member of this type has permission a.
 func (t MemberType) May(a Act) bool {
 	for _, x := range allowed[t] {
 		if x == a {
@@ -86,14 +86,14 @@ func (m *Member) Type() MemberType {
 	return FullParty
 }
 
-// May reports whether p is a member and may do a.
+// May reports whether p is a member and has permission a.
 func (c *Convention) May(p Party, a Act) bool {
 	m := c.Member(p)
 	return m != nil && m.Type().May(a)
 }
 
-// Excludes returns the code of the rule that keeps the member p out of a statement, as sender or as
-// addressee. It returns "" if no rule does, and for a party that is no member.
+// Excludes returns the refusal code if the member type of p bars it from sending or receiving a
+// statement with this header. It returns "" otherwise, and for a party that is not a member.
 func (c *Convention) Excludes(p Party, h *Header) Code {
 	m := c.Member(p)
 	if m == nil {
@@ -115,7 +115,7 @@ func (c *Convention) Excludes(p Party, h *Header) Code {
 	return ""
 }
 
-// Observes reports whether p is a member that exchanges no statements.
+// Observes reports whether p is an observer, a member that exchanges no statements.
 func (c *Convention) Observes(p Party) bool {
 	return c.Member(p) != nil && !c.May(p, ActSpeak)
 }
@@ -126,8 +126,8 @@ func (c *Convention) Speakers() []Party { return c.membersByPermission(0, ActSpe
 // Voters lists the members that vote on amendments, in order.
 func (c *Convention) Voters() []Party { return c.membersByPermission(0, ActVote, true) }
 
-// membersByPermission lists the members for which May(a) equals may. The list starts at index at
-// and wraps around.
+// membersByPermission lists the members that may do a or, if may is false, those that may not. The
+// list starts with the member at index at and wraps around.
 func (c *Convention) membersByPermission(at int, a Act, may bool) (list []Party) {
 	for i := range c.Parties {
 		if m := &c.Parties[(at+i)%len(c.Parties)]; m.Type().May(a) == may {

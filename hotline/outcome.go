@@ -5,8 +5,9 @@ import (
 	"slices"
 )
 
-// This file holds what an inquiry asks a party to do, and what came of it (SPEC §6.17). The codes
-// are in the header, so that an auditor counts them without reading content. All are claims.
+// This file defines the actions that an inquiry can request, and their outcomes (SPEC §6.17). The
+// codes are in the header, so that an auditor can count them without reading bodies. They are
+// claims by the parties, not verified facts.
 
 // Request is an action that an inquiry asks for.
 type Request uint64
@@ -21,7 +22,7 @@ const (
 // Result is what the asked party says that it did about a request.
 type Result uint8
 
-// The results. Reply holds the particulars of three of them.
+// The results of a request. For three of them, the Reply gives details.
 const (
 	ResultDone     Result = 1
 	ResultNotFound Result = 2
@@ -30,7 +31,7 @@ const (
 	ResultRefused  Result = 5
 )
 
-// Confirmation is what the asking party sees after a reply.
+// Confirmation is the asking party's report, after a reply, on whether the traffic has ended.
 type Confirmation uint8
 
 const (
@@ -38,7 +39,8 @@ const (
 	TrafficContinues Confirmation = 2
 )
 
-// The words of the codes, by number from 1. FactCodes exports them.
+// The names of the request, result, confirmation and ground codes, by number from 1. FactCodes
+// exports them.
 var (
 	requestCodes      = []string{"stop", "preserve-logs", "trace", "inform-owner"}
 	resultCodes       = []string{"done", "not-found", "not-our-network", "leads-on", "refused"}
@@ -50,7 +52,7 @@ func (r Request) String() string      { return enumName(r, "request(%d)", reques
 func (r Result) String() string       { return enumName(r, "result(%d)", resultCodes...) }
 func (c Confirmation) String() string { return enumName(c, "confirmation(%d)", confirmationCodes...) }
 
-// Outcome is the result of one request.
+// Outcome is the result that a reply reports for one requested action.
 type Outcome struct {
 	_       struct{} `cbor:",toarray"`
 	Request Request  `json:"request"`
@@ -65,12 +67,13 @@ func (h *Header) Answered() (list []Request) {
 	return list
 }
 
-func (h *Header) hasResult(r Result) bool {
+func (h *Header) hasOutcomeWithResult(r Result) bool {
 	return slices.ContainsFunc(h.Outcomes, func(o Outcome) bool { return o.Result == r })
 }
 
-// checkActions checks the range and order of requests, outcomes, the confirmation and the duty.
-func (h *Header) checkActions() error {
+// checkRequestsAndOutcomes checks the range and order of requests, outcomes, the confirmation and
+// the duty.
+func (h *Header) checkRequestsAndOutcomes() error {
 	switch {
 	case !areSortedUniqueCodes(h.Requests, len(requestCodes)), !areSortedUniqueCodes(h.Answered(), len(requestCodes)):
 		return Refuse(CodeHeader, "requests must be sorted codes of 1 to %d, none twice", len(requestCodes))
@@ -84,7 +87,7 @@ func (h *Header) checkActions() error {
 	return nil
 }
 
-// checkConfirmation demands that a confirmation names one inquiry and one asked party.
+// checkConfirmation requires a confirmation to name a case, an inquiry and exactly one addressee.
 func checkConfirmation(h *Header) error {
 	if h.Confirms != 0 && (h.Case == nil || h.Re == nil || len(h.To) != 1) {
 		return Refuse(CodeHeader, "a confirmation needs the case, the inquiry and one addressee")
@@ -92,8 +95,8 @@ func checkConfirmation(h *Header) error {
 	return nil
 }
 
-// Reply is the body of a reply whose outcomes need particulars. A reply without particulars has the
-// same encoding as Words and decodes as *Words, as it always has; AsReply reads both.
+// Reply is the body of a reply whose outcomes need details. A reply without details has the same
+// encoding as Words and decodes as *Words, which released programs expect; AsReply reads both.
 type Reply struct {
 	Language string `cbor:"1,keyasint,omitempty" json:"language,omitempty"`
 	Text     string `cbor:"2,keyasint" json:"text"`
@@ -105,7 +108,7 @@ type Reply struct {
 	Ground uint8 `cbor:"5,keyasint,omitempty" json:"ground,omitempty"`
 }
 
-// AsReply returns the body of a reply, with or without particulars.
+// AsReply returns the body of a reply as a *Reply, even if it decoded as *Words.
 func AsReply(b Body) Reply {
 	switch b := b.(type) {
 	case *Reply:
@@ -116,7 +119,7 @@ func AsReply(b Body) Reply {
 	return Reply{}
 }
 
-// Validate checks the text and the range of the particulars.
+// Validate checks the text, and that the details are within range.
 func (r *Reply) Validate() error {
 	switch {
 	case r.Preserved < 0 || r.Preserved > LastTime:
@@ -129,23 +132,25 @@ func (r *Reply) Validate() error {
 	return (&Words{Language: r.Language, Text: r.Text}).Validate()
 }
 
-// checkParticulars demands exactly the particulars that the outcomes need.
-func checkParticulars(h *Header, b Body) error {
+// checkReplyDetails requires a reply's body to give exactly the details that the outcomes in its
+// header need.
+func checkReplyDetails(h *Header, b Body) error {
 	r := AsReply(b)
 	switch {
 	case (r.Preserved != 0) != slices.Contains(h.Outcomes, Outcome{Request: RequestPreserve, Result: ResultDone}):
 		return Refuse(CodeReference, "give a time until which logs are preserved if they are, and only then")
-	case (r.LeadsTo != "") != h.hasResult(ResultLeadsOn):
+	case (r.LeadsTo != "") != h.hasOutcomeWithResult(ResultLeadsOn):
 		return Refuse(CodeReference, "name a further state if an outcome leads on, and only then")
 	case r.LeadsTo == h.From:
 		return Refuse(CodeReference, "an outcome cannot lead on to %s itself: name another state", h.From)
-	case (r.Ground != 0) != h.hasResult(ResultRefused):
+	case (r.Ground != 0) != h.hasOutcomeWithResult(ResultRefused):
 		return Refuse(CodeReference, "give a ground if a request is refused, and only then")
 	}
 	return nil
 }
 
-// RecordedRequests is the number of requests in a Record that have the same codes.
+// RecordedRequests is one row of a Record: the number of requests with the same action, result and
+// confirmation.
 type RecordedRequests struct {
 	_       struct{} `cbor:",toarray"`
 	Request Request  `json:"request"`
@@ -158,13 +163,14 @@ type RecordedRequests struct {
 
 // Compare orders rows by their codes, as a Record lists them.
 func (r RecordedRequests) Compare(s RecordedRequests) int {
-	return cmp.Or(cmp.Compare(r.Request, s.Request), cmp.Compare(r.Result, s.Result), cmp.Compare(r.Confirms, s.Confirms))
+	return cmp.Or(cmp.Compare(r.Request, s.Request), cmp.Compare(r.Result, s.Result),
+		cmp.Compare(r.Confirms, s.Confirms))
 }
 
 func checkRecordedRequests(list []RecordedRequests) error {
 	for i, r := range list {
-		if r.Request < 1 || r.Request > RequestInformOwner || r.Result > ResultRefused || r.Confirms > TrafficContinues ||
-			r.Count < 1 || r.Count > maxCount || i > 0 && list[i-1].Compare(r) >= 0 {
+		if r.Request < 1 || r.Request > RequestInformOwner || r.Result > ResultRefused ||
+			r.Confirms > TrafficContinues || r.Count < 1 || r.Count > maxCount || i > 0 && list[i-1].Compare(r) >= 0 {
 			return Refuse(CodeMalformed, "row %d of the record's requests is out of range or out of order", i+1)
 		}
 	}

@@ -29,19 +29,21 @@ func (p BodyPart) String() string { return enumName(p, "part(%d)", "facts", "obs
 // BodyPartByName returns the part with this name, or 0.
 func BodyPartByName(name string) BodyPart { return enumByName(name, PartText) }
 
-// A layout assigns the fields of a map to parts, by key. A field that it does not list is text.
-type layout struct {
+// A bodyLayout assigns the fields of a map to parts, by key. A field that it does not list is text.
+type bodyLayout struct {
 	facts, observations []uint64
 	// nested is set if field 1 of the body holds Facts, which factsLayout divides further.
 	nested bool
-	// required is a field without which the body is invalid, and which a disclosure may withhold
+	// required is the key of a field that a valid body must have but a disclosure may withhold, or
+	// 0.
 	required uint64
 }
 
-var factsLayout = layout{facts: []uint64{1, 2, 3, 4, 5, 6, 12, 13, 16, 17}, observations: []uint64{7, 8, 15}}
+var factsLayout = bodyLayout{facts: []uint64{1, 2, 3, 4, 5, 6, 12, 13, 16, 17}, observations: []uint64{7, 8, 15}}
 
-// layouts lists the kinds with parts, by name: the rules of a kind can't refer to its variable.
-var layouts = map[string]layout{
+// layouts holds the layout of each kind whose body has parts. It is keyed by name, because using
+// the Kind variables here would be an initialization cycle.
+var layouts = map[string]bodyLayout{
 	"detection":          {observations: []uint64{2, 10}, required: 1},
 	"assessment":         {nested: true, observations: []uint64{10}},
 	"alert":              {nested: true, observations: []uint64{10}},
@@ -71,7 +73,7 @@ func decodeFields(b []byte) (fieldMap, error) {
 	return m, nil
 }
 
-func (l layout) partOf(key uint64) BodyPart {
+func (l bodyLayout) partOfField(key uint64) BodyPart {
 	switch {
 	case slices.Contains(l.facts, key):
 		return PartFacts
@@ -81,16 +83,16 @@ func (l layout) partOf(key uint64) BodyPart {
 	return PartText
 }
 
-// extract returns the encoding of a body with only the fields of one part.
-func (l layout) extract(body []byte, p BodyPart) ([]byte, error) {
+// extractPart returns the encoding of a body with only the fields of one part.
+func (l bodyLayout) extractPart(body []byte, p BodyPart) ([]byte, error) {
 	m, err := decodeFields(body)
 	if err != nil {
 		return nil, err
 	}
 	facts, nested := m[1]
-	maps.DeleteFunc(m, func(key uint64, _ cbor.RawMessage) bool { return l.partOf(key) != p })
+	maps.DeleteFunc(m, func(key uint64, _ cbor.RawMessage) bool { return l.partOfField(key) != p })
 	if nested && l.nested {
-		if m[1], err = factsLayout.extract(facts, p); err != nil {
+		if m[1], err = factsLayout.extractPart(facts, p); err != nil {
 			return nil, err
 		}
 		if isEmptyMap(m[1]) {
@@ -102,8 +104,8 @@ func (l layout) extract(body []byte, p BodyPart) ([]byte, error) {
 
 func isEmptyMap(b []byte) bool { return string(b) == "\xa0" }
 
-// join is the reverse of extract.
-func (l layout) join(parts [][]byte) (fieldMap, error) {
+// joinParts merges the encoded parts of a body back into one map of fields.
+func (l bodyLayout) joinParts(parts [][]byte) (fieldMap, error) {
 	all := fieldMap{}
 	var facts [][]byte
 	for _, part := range parts {
@@ -117,7 +119,7 @@ func (l layout) join(parts [][]byte) (fieldMap, error) {
 		maps.Copy(all, m)
 	}
 	if facts != nil {
-		m, err := factsLayout.join(facts)
+		m, err := factsLayout.joinParts(facts)
 		if err != nil {
 			return nil, err
 		}
@@ -126,7 +128,8 @@ func (l layout) join(parts [][]byte) (fieldMap, error) {
 	return all, nil
 }
 
-// ShownPart is one part of a body, with the salt that opens its commitment.
+// ShownPart is one disclosed part of a body, with the salt needed to check it against its
+// commitment.
 type ShownPart struct {
 	_    struct{} `cbor:",toarray"`
 	Part BodyPart `json:"part"`
@@ -137,10 +140,11 @@ type ShownPart struct {
 
 func (p *ShownPart) commitment() [32]byte { return seal.Commitment([32]byte(p.Salt), p.Content) }
 
-// splitBody divides a body into its parts. A salt reveals neither the blind nor another salt.
+// splitBody divides a body into its parts, each with a salt. The salts are hashes of blind, so
+// disclosing one reveals neither blind nor the other salts.
 func splitBody(k Kind, blind [32]byte, body []byte) (parts []ShownPart, err error) {
 	for _, p := range bodyParts {
-		content, err := layouts[k.String()].extract(body, p)
+		content, err := layouts[k.String()].extractPart(body, p)
 		if err != nil {
 			return nil, err
 		}
@@ -158,8 +162,8 @@ func partCommitments(k Kind, blind [32]byte, body []byte) (list [][32]byte, err 
 	return list, err
 }
 
-// Commit sets the commitments of a header to a sealed body: the one to the whole and, where suite
-// and kind have parts, one to each part.
+// Commit sets the header's commitment to a sealed body. If the suite and the kind allow partial
+// disclosure, it also sets one commitment for each part.
 func (c *Convention) Commit(h *Header, blind [32]byte, body []byte) (err error) {
 	h.Commitment, h.Parts = seal.Commitment(blind, body), nil
 	if c.Suite >= Suite3 && h.Kind.Rules().Parts != Never {
@@ -168,9 +172,9 @@ func (c *Convention) Commit(h *Header, blind [32]byte, body []byte) (err error) 
 	return err
 }
 
-// checkParts keeps a sender from showing its addressees one body and outsiders the parts of
-// another.
-func checkParts(h *Header, blind [32]byte, body []byte) error {
+// checkPartCommitments checks that the commitments to the parts match the whole body. Otherwise a
+// sender could show its addressees one body, and outsiders the parts of another.
+func checkPartCommitments(h *Header, blind [32]byte, body []byte) error {
 	if h.Parts == nil {
 		return nil
 	}

@@ -24,7 +24,8 @@ func ProvePossession(p Party, key keys.Signer) ([]byte, error) {
 	return proof, nil
 }
 
-// VerifyPossession reports whether the key signed that p holds it. The zero key proves nothing.
+// VerifyPossession reports whether the proof shows that party p holds the private key. It is always
+// false for the zero key.
 func VerifyPossession(p Party, key keys.Public, proof []byte) bool {
 	return !key.IsZero() && key.Verify(possessionMessage(p, key), proof) == nil
 }

@@ -24,7 +24,7 @@ type Claims struct {
 	Of *Of `cbor:"7,keyasint,omitempty"`
 }
 
-// Of names the sender's entry that a receipt answers.
+// Of identifies the entry in the sender's log that a receipt confirms.
 type Of struct {
 	Party      Party    `cbor:"1,keyasint"`
 	Generation uint64   `cbor:"2,keyasint"`
@@ -82,8 +82,8 @@ func ParseReceipt(raw []byte) (*Receipt, error) {
 	return r, nil
 }
 
-// Verify checks that the leaf is the entry at Index under log's signature, and returns the root of
-// the tree of size Index+1.
+// Verify checks that the log key has signed a tree with this leaf at Index, and returns the root of
+// that tree, whose size is Index+1.
 func (r *Receipt) Verify(leaf tlog.Hash, convention ID, log keys.Public) (tlog.Hash, error) {
 	root, err := r.Root(leaf)
 	if err != nil {
@@ -92,8 +92,8 @@ func (r *Receipt) Verify(leaf tlog.Hash, convention ID, log keys.Public) (tlog.H
 	return root, r.VerifyRoot(root, convention, log)
 }
 
-// Root computes the root of the tree of size Index+1 from the leaf and the proof. VerifyRoot checks
-// its signature.
+// Root computes the root of the tree of size Index+1 from the leaf and the inclusion proof. Use
+// VerifyRoot to check that the root is signed.
 func (r *Receipt) Root(leaf tlog.Hash) (tlog.Hash, error) {
 	root, err := tlog.RootFromInclusion(r.proof.Proof.Size, r.Index, leaf, r.proof.Proof.Path)
 	if err != nil {
@@ -102,7 +102,7 @@ func (r *Receipt) Root(leaf tlog.Hash) (tlog.Hash, error) {
 	return root, nil
 }
 
-// VerifyRoot checks log's signature over the claims and this root.
+// VerifyRoot checks the log key's signature over the claims and this root.
 func (r *Receipt) VerifyRoot(root tlog.Hash, convention ID, log keys.Public) error {
 	if err := r.proof.Verify(root, receiptAAD(convention), log); err != nil {
 		return Refuse(CodeReceipt, "%v", err)
@@ -123,8 +123,8 @@ func VerifyTender(t *Receipt, st *Statement, s *SenderEntry, convention ID, log 
 	return nil
 }
 
-// TenderedLeaf checks a tender except its proof and signature, and returns the sender's leaf. Use
-// Verify for the rest.
+// TenderedLeaf checks that a tender matches the statement and the sender's entry, and returns the
+// sender's leaf hash. Pass the hash to Receipt.Verify to check the proof and the signature.
 func TenderedLeaf(t *Receipt, st *Statement, s *SenderEntry) (leaf tlog.Hash, err error) {
 	switch {
 	case t.Of != nil:
@@ -143,15 +143,15 @@ func TenderedLeaf(t *Receipt, st *Statement, s *SenderEntry) (leaf tlog.Hash, er
 			return leaf, Refuse(CodeTender, "sequences do not fit the addressees")
 		}
 	}
-	if !s.Scope.covers(st) {
+	if !s.Scope.coversStatement(st) {
 		return leaf, Refuse(CodeTender, "the scope of the sender's entry leaves out the case or a party")
 	}
 	return s.Leaf(st.Raw)
 }
 
-// covers reports whether the scope includes the statement's case, sender and addressees. With a
-// smaller scope a sender could leave the entry out of a part of its log (SPEC §7.3).
-func (s *Scope) covers(st *Statement) bool {
+// coversStatement reports whether the scope includes the statement's case, sender and addressees.
+// With a smaller scope a sender could leave the entry out of a part of its log (SPEC §7.3).
+func (s *Scope) coversStatement(st *Statement) bool {
 	h, in := &st.Header, st.InCase()
 	if in == nil && s.Class != ScopePair || in != nil && (s.Case == nil || *s.Case != *in) {
 		return false
@@ -198,8 +198,8 @@ func VerifyReceipt(r *Receipt, from Party, st *Statement, index, generation uint
 	return err
 }
 
-// ReceiptedLeaf checks a receipt except its proof and signature, and returns the receiver's leaf.
-// The arguments are those of VerifyReceipt; s is the decoded senderEntry.
+// ReceiptedLeaf checks a receipt except for its inclusion proof and signature, and returns the
+// receiver's leaf hash. The arguments are those of VerifyReceipt; s is the decoded senderEntry.
 func ReceiptedLeaf(r *Receipt, from Party, st *Statement, index, generation uint64, s *SenderEntry,
 	senderEntry, tender []byte) (leaf tlog.Hash, err error) {
 	want := Of{Party: st.Header.From, Generation: generation, Index: index, Sequence: s.Sent.SequenceFor(from)}

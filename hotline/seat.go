@@ -47,8 +47,8 @@ func (s Seats) Each() []Seats {
 	return []Seats{s}
 }
 
-// AsOne returns who holds a case that is passed to these seats: s if it is a single seat, otherwise
-// 0, the party as a whole.
+// AsOne returns s if it is a single seat, and otherwise 0, the party as a whole. The result is the
+// holder of a case that is handed over to s.
 func (s Seats) AsOne() Seats {
 	if s == BothSeats {
 		return 0
@@ -56,8 +56,8 @@ func (s Seats) AsOne() Seats {
 	return s
 }
 
-// Among returns the seats of a set to which the officer belongs. An officer without a seat belongs
-// to both.
+// Among returns those of the given seats that the officer belongs to. An officer without a seat
+// belongs to both.
 func (o *Officer) Among(seats Seats) Seats {
 	if o.Seat == 0 {
 		return seats
@@ -65,7 +65,7 @@ func (o *Officer) Among(seats Seats) Seats {
 	return seats & o.Seat
 }
 
-// Serves reports whether the officer belongs to all of these seats.
+// Serves reports whether the officer belongs to all of the given seats.
 func (o *Officer) Serves(seats Seats) bool { return o.Among(seats) == seats }
 
 // VacantSeats returns the seats without a liaison in force at t. Every officer of the party acts
@@ -92,7 +92,7 @@ func (d *Directory) checkSeats(h *Header, last *Officer, t Time) error {
 		// the author's.
 		return nil
 	case h.Kind == KindHandover && h.Seats == BothSeats:
-		// the case goes back to the whole party, for which any officer may act
+		// This handover returns the case to the whole party, for which any officer may act.
 		return nil
 	case last.Serves(h.Seats), last.Serves(h.Seats &^ d.VacantSeats(t)):
 		return nil

@@ -23,7 +23,7 @@ func SpreadsheetCell(s string) string {
 	if strings.IndexAny(s, "'\t\r\n") == 0 || first != "" && strings.IndexAny(first, formulaStarts) == 0 {
 		b.WriteByte('\'')
 	}
-	begins := false // true while only blanks have followed a separator
+	begins := false // true after a separator, until the first character that is not blank
 	for _, r := range s {
 		switch {
 		case strings.ContainsRune(";\t\r\n", r):

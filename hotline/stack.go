@@ -1,6 +1,6 @@
 package hotline
 
-// deep is about the stack, in bytes, that decoding and verifying one statement needs.
+// deep is the approximate stack size, in bytes, needed to decode and verify one statement.
 const deep = 24 << 10
 
 // Deep grows the calling goroutine's stack in one step to the size needed to decode and verify a
@@ -11,8 +11,8 @@ const deep = 24 << 10
 //go:noinline
 func Deep() {
 	var room [deep]byte
-	touch(&room)
+	keepOnStack(&room)
 }
 
 //go:noinline
-func touch(room *[deep]byte) { room[0] = 1 } // keeps the compiler from optimizing room away
+func keepOnStack(room *[deep]byte) { room[0] = 1 } // keeps the compiler from optimizing room away

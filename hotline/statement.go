@@ -74,7 +74,7 @@ func (c CaseID) Key() string { return string(c.Party) + "/" + c.ID.String() }
 // external AAD, so a statement never verifies under another status.
 type Status uint8
 
-// The three statuses (SPEC §3.2).
+// The statuses of a statement: a real event, an exercise or a test (SPEC §3.2).
 const (
 	Actual   Status = 1
 	Exercise Status = 2
@@ -152,10 +152,11 @@ const (
 
 func (v Verdict) String() string { return enumName(v, "verdict(%d)", "NOTIFIABLE", "BELOW-THRESHOLD") }
 
-// Disposition is a decision about the statement in Re, or about a case or line.
+// Disposition is the decision that a statement conveys about the statement it refers to, or about a
+// case or line.
 type Disposition uint8
 
-// The dispositions (SPEC §3.2).
+// The values of Disposition (SPEC §3.2).
 const (
 	Interim    Disposition = 1 // a reply that will be followed by another
 	Conclusive Disposition = 2 // the last reply
@@ -171,7 +172,8 @@ func (d Disposition) String() string {
 	return enumName(d, "disposition(%d)", "INTERIM", "FINAL", "APPROVED", "DENIED", "PENDING", "SUSPENDED", "RESUMED")
 }
 
-// Concludes reports whether the request needs no further answer.
+// Concludes reports whether an answer with this disposition is final, so that the request needs no
+// further one.
 func (d Disposition) Concludes() bool { return d != Interim && d != Pending }
 
 // PeerHead is the newest cosigned checkpoint of another party that the author knew. It proves that
@@ -204,13 +206,15 @@ type Header struct {
 	Case       *CaseID `cbor:"11,keyasint,omitempty"`
 	Re         *ID     `cbor:"12,keyasint,omitempty"` // the statement that this one refers to
 	Supersedes *ID     `cbor:"13,keyasint,omitempty"`
-	// Cause is one more than the index of the local entry that caused a group's statement.
+	// Cause is 1 + the index of the entry in the sender's log that made its group sign this
+	// statement.
 	Cause    uint64    `cbor:"14,keyasint,omitempty"`
 	Issued   Time      `cbor:"15,keyasint"`
 	Detected Time      `cbor:"16,keyasint,omitempty"`
 	Assessed Time      `cbor:"17,keyasint,omitempty"`
 	Peer     *PeerHead `cbor:"18,keyasint,omitempty"`
-	// Commitment is the hash of blind || body for a sealed body.
+	// Commitment is the hash of a random blinding value followed by the plaintext of the sealed
+	// body.
 	Commitment [32]byte `cbor:"19,keyasint,omitzero"`
 	Verdict    Verdict  `cbor:"20,keyasint,omitempty"`
 	// parties that an assessment wants notified; sorted
@@ -221,21 +225,24 @@ type Header struct {
 	// Answers holds the answers to the decision questions of the convention version in the header,
 	// in order.
 	Answers []bool `cbor:"24,keyasint,omitempty"`
-	// Always is one more than the index of the always-notifiable item that applies, or 0 if none
+	// Always is 1 + the index of the convention's always-notifiable item that applies, or 0 if none
 	// does.
 	Always uint64 `cbor:"25,keyasint,omitempty"`
 	// the seats addressed, or those that the last author acts for (SPEC §6.15)
 	Seats Seats `cbor:"26,keyasint,omitempty" json:"seats,omitempty"`
 
-	// Requests are those of an inquiry, and Outcomes those of a reply; both are sorted by request.
+	// Requests lists the actions that an inquiry asks for, and Outcomes lists a reply's results for
+	// them. Both are sorted by request.
 	Requests []Request `cbor:"27,keyasint,omitempty" json:"requests,omitempty"`
 	Outcomes []Outcome `cbor:"28,keyasint,omitempty" json:"outcomes,omitempty"`
-	// Confirms turns an information statement into the asker's confirmation about the inquiry in
-	// Re.
+	// Confirms is set in an information statement that tells whether the traffic has ended after
+	// the inquiry in Re.
 	Confirms Confirmation `cbor:"29,keyasint,omitempty" json:"confirms,omitempty"`
-	// Parts holds the commitments to facts, observations and text (SPEC §6.18).
+	// Parts holds separate commitments to the body's facts, observations and text, so that each can
+	// be disclosed alone (SPEC §6.18).
 	Parts [][32]byte `cbor:"30,keyasint,omitempty" json:"parts,omitempty"`
-	// Digest links the parts of a question to all, and its tally (SPEC §4.36).
+	// Digest is the hash of a question to all parties. It links the statements that carry the
+	// question with each other and with its tally (SPEC §4.36).
 	Digest *ID `cbor:"32,keyasint,omitempty" json:"digest,omitempty"`
 	// Duty is the overdue duty that an explanation is about.
 	Duty Duty `cbor:"34,keyasint,omitempty" json:"duty,omitempty"`
@@ -260,7 +267,7 @@ type Statement struct {
 // convention, status] (SPEC §3.3).
 func AAD(convention ID, status Status) []byte {
 	w := startAAD(4, DomainStatement, convention)
-	number(&status, w)
+	readWriteUint(&status, w)
 	return w.b
 }
 
@@ -268,9 +275,9 @@ func AAD(convention ID, status Status) []byte {
 // and the convention.
 func startAAD(n uint64, domain string, convention ID) *Wire {
 	w := &Wire{b: make([]byte, 0, 64), writing: true}
-	w.exactHead(majorArray, n)
-	text(&domain, w)
-	w.head(majorUint, Protocol)
+	w.readWriteExactHead(majorArray, n)
+	readWriteText(&domain, w)
+	w.readWriteHead(majorUint, Protocol)
 	convention.Written(w)
 	return w
 }
@@ -405,7 +412,8 @@ func (s *Statement) Verify(lookup func(keys.ID) (keys.Public, bool)) error {
 	return nil
 }
 
-// check checks the rules for every header, then those of the kind.
+// check validates the header against the rules common to all statements, and then those of its
+// kind.
 func (h *Header) check() error {
 	r := h.Kind.Rules()
 	if r == nil {
@@ -442,7 +450,7 @@ func (h *Header) check() error {
 		h.Digest != nil && h.Digest.IsZero():
 		return Refuse(CodeHeader, "reference to the zero id")
 	}
-	if err := h.checkActions(); err != nil {
+	if err := h.checkRequestsAndOutcomes(); err != nil {
 		return err
 	}
 	for i, a := range h.Authors {

@@ -2,13 +2,13 @@ package hotline
 
 import "slices"
 
-// This file lists what each suite adds to the forms of the suite before (SPEC §5.1 rule 7). Kinds
-// name their suite in Rules.
+// This file lists the fields and values that each suite adds to the one before (SPEC §5.1 rule 7).
+// New kinds of statement name their suite in Rules instead.
 
-// An addition is a part of a T that a convention has only from some suite on.
+// An addition is a field or value of a T that is allowed only from a certain suite on.
 type addition[T any] struct {
 	suite uint64
-	name  string // completes the words "has no" in an error message
+	name  string // name of the feature, for error messages
 	in    func(*T) bool
 }
 
@@ -21,16 +21,17 @@ var headerAdditions = []addition[Header]{
 	{Suite3, "question in parts", func(h *Header) bool { return h.Digest != nil }},
 }
 
-// The particulars of a reply need no row: they come only with outcomes.
+// bodyAdditions lists the body fields that later suites add. The details of a Reply need no row,
+// because they come only with outcomes, which the header check covers.
 var bodyAdditions = []addition[Body]{
 	{Suite3, "field for observations", func(b *Body) bool { return structuredTrafficField(*b) != nil }},
-	{Suite3, "title", func(b *Body) bool { return descriptionOf(*b).title != "" }},
-	{Suite3, "incident type", func(b *Body) bool { return descriptionOf(*b).incident != 0 }},
-	{Suite3, "severity", func(b *Body) bool { return descriptionOf(*b).severity != 0 }},
-	{Suite3, "ticket number", func(b *Body) bool { return descriptionOf(*b).ticket != "" }},
-	{Suite3, "typed indicators", func(b *Body) bool { return len(descriptionOf(*b).typed) > 0 }},
-	{Suite3, "coded advice", func(b *Body) bool { return len(descriptionOf(*b).advice) > 0 }},
-	{Suite3, "coded measures", func(b *Body) bool { return len(descriptionOf(*b).taken) > 0 }},
+	{Suite3, "title", func(b *Body) bool { return descriptiveFieldsOf(*b).title != "" }},
+	{Suite3, "incident type", func(b *Body) bool { return descriptiveFieldsOf(*b).incident != 0 }},
+	{Suite3, "severity", func(b *Body) bool { return descriptiveFieldsOf(*b).severity != 0 }},
+	{Suite3, "ticket number", func(b *Body) bool { return descriptiveFieldsOf(*b).ticket != "" }},
+	{Suite3, "typed indicators", func(b *Body) bool { return len(descriptiveFieldsOf(*b).typed) > 0 }},
+	{Suite3, "coded advice", func(b *Body) bool { return len(descriptiveFieldsOf(*b).advice) > 0 }},
+	{Suite3, "coded measures", func(b *Body) bool { return len(descriptiveFieldsOf(*b).taken) > 0 }},
 	{Suite3, "question in parts", func(b *Body) bool {
 		q, ok := (*b).(*Question)
 		return ok && q.Salt != nil
@@ -72,23 +73,24 @@ func (c *Convention) CheckSuite(h *Header) error {
 			"%s belongs to suite %d, and version %d of the convention has suite %d: amend the convention first",
 			h.Kind, suite, c.Version, c.Suite)
 	}
-	return checkAdditions(c, CodeHeader, headerAdditions, h)
+	return checkFeaturesInSuite(c, CodeHeader, headerAdditions, h)
 }
 
 // CheckBody refuses a valid body with a field that this version of the convention lacks, or one
 // that does not agree with its header. No ledger reads a sealed body, so the author must call
 // CheckBody before sealing, and the reader after opening (SPEC §3.6 rule 7).
 func (c *Convention) CheckBody(h *Header, b Body) error {
-	if err := checkAdditions(c, CodeMalformed, bodyAdditions, &b); err != nil || !h.Kind.Rules().Sealed {
+	if err := checkFeaturesInSuite(c, CodeMalformed, bodyAdditions, &b); err != nil || !h.Kind.Rules().Sealed {
 		return err
 	}
-	return checkSealedBody(h, b)
+	return checkBodyAgainstHeader(h, b)
 }
 
-// checkSealedBody compares an opened body with its header.
-func checkSealedBody(h *Header, b Body) error {
+// checkBodyAgainstHeader compares an opened body with its header.
+func checkBodyAgainstHeader(h *Header, b Body) error {
 	if a, ok := b.(*Admission); ok {
-		// An admission's check refers to its own kind, so it cannot be stored in that kind's Rules.
+		// This check uses KindAdmission, so storing it in that kind's Rules would be an
+		// initialization cycle.
 		return a.check(h)
 	}
 	if check := h.Kind.Rules().CheckBody; check != nil {
@@ -96,7 +98,7 @@ func checkSealedBody(h *Header, b Body) error {
 			return err
 		}
 	}
-	return checkVictim(structuredTrafficField(b), len(h.To)+len(h.Notify))
+	return checkTargetsStayPrivate(structuredTrafficField(b), len(h.To)+len(h.Notify))
 }
 
 func (c *Convention) checkDirectorySuite(d *Directory) error {
@@ -107,10 +109,10 @@ func (c *Convention) checkDirectorySuite(d *Directory) error {
 			}
 		}
 	}
-	return wrapError(checkAdditions(c, CodeDocument, directoryAdditions, d), "directory of %s", d.Party)
+	return wrapError(checkFeaturesInSuite(c, CodeDocument, directoryAdditions, d), "directory of %s", d.Party)
 }
 
-func checkAdditions[T any](c *Convention, code Code, additions []addition[T], v *T) error {
+func checkFeaturesInSuite[T any](c *Convention, code Code, additions []addition[T], v *T) error {
 	for _, a := range additions {
 		if a.suite > c.Suite && a.in(v) {
 			return c.missingFeatureError(code, a.name, a.suite)

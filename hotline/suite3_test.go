@@ -58,7 +58,8 @@ func suite3Body(w *world, k Kind) Body {
 	return b
 }
 
-// suite3Header returns the full header of a kind with every field that suite 3 adds, for one reader.
+// suite3Header returns the full header of a kind with every field that suite 3 adds, for one
+// reader.
 func (w *world) suite3Header(k Kind) Header {
 	h, r := w.header(k, true), k.Rules()
 	h.To, h.Notify = h.To[:min(len(h.To), 1)], h.Notify[:min(len(h.Notify), 1)]
@@ -91,7 +92,8 @@ func inSuite3(w *world, r *Rules) bool {
 	return r.Suite == Suite3 || r.Sealed && !reflect.DeepEqual(suite3Body(w, r.Kind), body(w, r.Kind, true))
 }
 
-// Promise: nothing of suite 3 passes under an older suite, and all that an older suite has still does.
+// Promise: nothing of suite 3 passes under an older suite, and all that an older suite has still
+// does.
 func TestOlderSuitesRefuseEachAddition(t *testing.T) {
 	w := newWorld()
 	old, now := &Convention{Version: 1, Suite: Suite2}, &Convention{Version: 2, Suite: Suite3}
@@ -122,7 +124,8 @@ func TestOlderSuitesRefuseEachAddition(t *testing.T) {
 	}
 }
 
-// withOneAddition returns, by the name of each field that suite 3 adds, a body with that field alone.
+// withOneAddition returns, by the name of each field that suite 3 adds, a body with that field
+// alone.
 func withOneAddition(w *world, k Kind) map[string]Body {
 	bodies := map[string]Body{}
 	if q, ok := suite3Body(w, k).(*Question); ok {

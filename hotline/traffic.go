@@ -58,7 +58,7 @@ func (t *Traffic) Validate() error {
 	return nil
 }
 
-// Validate refuses a row without a time or an address, and a value that is not in its one form.
+// Validate refuses a row without a time or an address, and a value that is not in canonical form.
 func (r TrafficRow) Validate() error {
 	switch {
 	case r.First <= 0 || r.First > LastTime || r.Last > LastTime:
@@ -87,18 +87,18 @@ func isAddress(text string) bool {
 	return err == nil && addr.Zone() == "" && addr.Unmap().String() == text
 }
 
-// HasTargets reports whether a row names the address of a target.
+// HasTargets reports whether any row contains a target address.
 func (t Traffic) HasTargets() bool {
 	return slices.ContainsFunc(t.Rows, func(r TrafficRow) bool { return r.Target != "" })
 }
 
-// WithoutTargets returns the rows without the addresses of targets, for readers other than the
-// victim. A row that has no source either counts as left out.
+// WithoutTargets returns the rows without their target addresses, for readers other than the
+// victim. A row that then has no address at all is counted in Omitted.
 func (t Traffic) WithoutTargets() Traffic {
 	out := Traffic{Omitted: t.Omitted}
 	for _, r := range t.Rows {
 		if r.Target = ""; r.Source == "" {
-			out.addOmitted(1)
+			out.countOmittedRows(1)
 		} else {
 			out.Rows = append(out.Rows, r)
 		}
@@ -106,20 +106,20 @@ func (t Traffic) WithoutTargets() Traffic {
 	return out
 }
 
-func (t *Traffic) addOmitted(n uint64) { t.Omitted = min(min(t.Omitted, maxCount)+n, maxCount) }
+func (t *Traffic) countOmittedRows(n uint64) { t.Omitted = min(min(t.Omitted, maxCount)+n, maxCount) }
 
-// first returns the first n rows, and counts the others as left out.
-func (t Traffic) first(n int) Traffic {
+// truncatedTo returns the first n rows, and counts the others as left out.
+func (t Traffic) truncatedTo(n int) Traffic {
 	if len(t.Rows) > n {
-		t.addOmitted(uint64(len(t.Rows) - n))
+		t.countOmittedRows(uint64(len(t.Rows) - n))
 		t.Rows = t.Rows[:n]
 	}
 	t.Rows = slices.Clone(t.Rows)
 	return t
 }
 
-// trafficFields are the fields in which a body can hold observations: typed from suite 3 on, and
-// before that as lines in one of the other two.
+// trafficFields points to the fields in which a body can hold traffic rows. From suite 3 on they go
+// into typed; earlier suites carry them as lines in indicators or text.
 type trafficFields struct {
 	typed      **Traffic
 	indicators *[]string
@@ -165,7 +165,7 @@ func structuredTrafficField(b Body) *Traffic {
 // without observations of its own has those of its hit.
 func TrafficOf(b Body) Traffic {
 	if t := structuredTrafficField(b); t != nil {
-		return t.first(len(t.Rows))
+		return t.truncatedTo(len(t.Rows))
 	}
 	var lines []string
 	p := trafficFieldsOf(b)
@@ -182,13 +182,13 @@ func TrafficOf(b Body) Traffic {
 	return t
 }
 
-// SetTraffic replaces the observations of a body, in the form that the convention's suite allows.
-// Rows that do not fit are counted as left out. readers are the parties in to or notify: under
-// every suite, the addresses of targets go to one of them at most. After an error the body is
+// SetTraffic replaces the traffic rows of a body, in the form that the convention's suite allows.
+// Rows that do not fit are counted as omitted. readers are the statement's addressees or parties to
+// notify; target addresses are refused if there is more than one. After an error the body is
 // unchanged.
 func (c *Convention) SetTraffic(b Body, t Traffic, readers []Party) error {
 	p := trafficFieldsOf(b)
-	t = t.first(MaxTrafficRows)
+	t = t.truncatedTo(MaxTrafficRows)
 	empty := len(t.Rows) == 0 && t.Omitted == 0
 	if !empty {
 		if p.typed == nil {
@@ -197,7 +197,7 @@ func (c *Convention) SetTraffic(b Body, t Traffic, readers []Party) error {
 		if err := t.Validate(); err != nil {
 			return err
 		}
-		if err := checkVictim(&t, len(readers)); err != nil {
+		if err := checkTargetsStayPrivate(&t, len(readers)); err != nil {
 			return err
 		}
 	}
@@ -214,19 +214,19 @@ func (c *Convention) SetTraffic(b Body, t Traffic, readers []Party) error {
 	case c.Suite >= Suite3:
 		typed = &t
 	case p.indicators == nil:
-		text = append(text, t.lines()...)
+		text = append(text, t.formatLines()...)
 	default:
-		lines, ok := t.linesThatFit(MaxIndicators-len(indicators), Traffic.lines)
+		lines, ok := t.linesThatFit(MaxIndicators-len(indicators), Traffic.formatLines)
 		if !ok {
 			return Refuse(CodeTooLarge, "%d indicators leave no room for observations: remove some", len(indicators))
 		}
 		indicators = append(indicators, lines...)
 	}
-	p.set(typed, indicators, strings.Join(text, "\n"))
+	p.setAll(typed, indicators, strings.Join(text, "\n"))
 	return nil
 }
 
-func (p trafficFields) set(typed *Traffic, indicators []string, text string) {
+func (p trafficFields) setAll(typed *Traffic, indicators []string, text string) {
 	if p.typed != nil {
 		*p.typed = typed
 	}
@@ -238,8 +238,9 @@ func (p trafficFields) set(typed *Traffic, indicators []string, text string) {
 	}
 }
 
-// checkVictim keeps one victim's addresses from another: all readers open the same body.
-func checkVictim(t *Traffic, readers int) error {
+// checkTargetsStayPrivate refuses target addresses in a body that several parties will read, so
+// that no victim learns the addresses of another.
+func checkTargetsStayPrivate(t *Traffic, readers int) error {
 	if t != nil && readers > 1 && t.HasTargets() {
 		return Refuse(CodeWrongAddressee, "the observations name targets, and %d parties would read them: "+
 			"write one statement for each victim, or leave the targets out", readers)
@@ -253,11 +254,11 @@ func (h *Hit) Traffic() Traffic {
 	return t
 }
 
-// SetTraffic replaces the observations of the hit. They go into its notes under every suite, since
-// an older node or desk of the same group refuses a new field. Call it after adding the other
-// notes: it counts the rows that do not fit as left out, and keeps one note free for the desk.
+// SetTraffic replaces the traffic rows of the hit. They are stored in its notes under every suite,
+// since an older node or desk of the same group would refuse a new field. Call it after adding the
+// other notes: it counts rows that do not fit as omitted, and keeps one note free for the desk.
 func (h *Hit) SetTraffic(t Traffic) error {
-	t = t.first(MaxTrafficRows)
+	t = t.truncatedTo(MaxTrafficRows)
 	if len(t.Rows) > 0 || t.Omitted > 0 {
 		if err := t.Validate(); err != nil {
 			return err

@@ -9,7 +9,8 @@ import (
 	"time"
 )
 
-// The text form of observations (SPEC §6.16). It carries them in fields that suite 1 already has.
+// The text form of traffic rows (SPEC §6.16), which lets them travel in fields that suite 1 already
+// has.
 const (
 	rowPrefix     = "observed "
 	omittedPrefix = "observations left out: "
@@ -30,14 +31,14 @@ func (r TrafficRow) String() string {
 	if r.Protocol != "" {
 		text += " " + r.Protocol
 	}
-	text += " " + formatEnd(r.Source, r.SourcePort) + " -> " + formatEnd(r.Target, r.TargetPort)
+	text += " " + formatEndpoint(r.Source, r.SourcePort) + " -> " + formatEndpoint(r.Target, r.TargetPort)
 	if r.Count != 0 {
 		text += " x" + strconv.FormatUint(r.Count, 10)
 	}
 	return text
 }
 
-func formatEnd(address string, port uint16) string {
+func formatEndpoint(address string, port uint16) string {
 	if port == 0 {
 		return cmp.Or(address, noAddress)
 	}
@@ -47,7 +48,7 @@ func formatEnd(address string, port uint16) string {
 	return cmp.Or(address, noAddress) + ":" + strconv.Itoa(int(port))
 }
 
-// ParseTrafficRow reads the form of TrafficRow.String, and no other.
+// ParseTrafficRow parses a row in exactly the form that TrafficRow.String produces.
 func ParseTrafficRow(text string) (TrafficRow, error) {
 	// The parts are parsed leniently. A row that was misread is caught because it does not print as
 	// the same text.
@@ -60,12 +61,13 @@ func ParseTrafficRow(text string) (TrafficRow, error) {
 	first, last, _ := strings.Cut(times, "/")
 	target, count, _ := strings.Cut(right, " x")
 	r.First, r.Last = parseRowTime(first), parseRowTime(last)
-	r.Source, r.SourcePort = parseEnd(source)
-	r.Target, r.TargetPort = parseEnd(target)
+	r.Source, r.SourcePort = parseEndpoint(source)
+	r.Target, r.TargetPort = parseEndpoint(target)
 	r.Count, _ = strconv.ParseUint(count, 10, 64)
 	if r.String() != text {
 		return TrafficRow{}, Refuse(CodeMalformed,
-			"%q is not of the form: observed TIME[/TIME] [PROTOCOL] SOURCE[:PORT] -> TARGET[:PORT] [xCOUNT]", truncateHitName(text))
+			"%q is not of the form: observed TIME[/TIME] [PROTOCOL] SOURCE[:PORT] -> TARGET[:PORT] [xCOUNT]",
+			truncateHitName(text))
 	}
 	if err := r.Validate(); err != nil {
 		return TrafficRow{}, err
@@ -81,7 +83,7 @@ func parseRowTime(text string) Time {
 	return Time(t.UnixMilli())
 }
 
-func parseEnd(text string) (address string, port uint16) {
+func parseEndpoint(text string) (address string, port uint16) {
 	if end, err := netip.ParseAddrPort(text); err == nil {
 		return end.Addr().String(), end.Port()
 	}
@@ -93,9 +95,9 @@ func parseEnd(text string) (address string, port uint16) {
 }
 
 // String returns one line for each row, and one for the number of rows left out.
-func (t Traffic) String() string { return strings.Join(t.lines(), "\n") }
+func (t Traffic) String() string { return strings.Join(t.formatLines(), "\n") }
 
-func (t Traffic) lines() (lines []string) {
+func (t Traffic) formatLines() (lines []string) {
 	for _, r := range t.Rows {
 		lines = append(lines, r.String())
 	}
@@ -105,9 +107,10 @@ func (t Traffic) lines() (lines []string) {
 	return lines
 }
 
-// toNotes joins the lines into as few notes of a hit as their order allows.
+// toNotes formats the rows as notes for a hit, packing as many consecutive rows into each note as
+// fit.
 func (t Traffic) toNotes() (notes []string) {
-	for _, line := range t.lines() {
+	for _, line := range t.formatLines() {
 		if last := len(notes) - 1; last >= 0 && len(notes[last])+len(rowSeparator)+len(line) <= MaxHitText {
 			notes[last] += rowSeparator + line
 		} else {
@@ -121,20 +124,20 @@ func (t Traffic) toNotes() (notes []string) {
 // say how many rows were left out.
 func (t Traffic) linesThatFit(room int, format func(Traffic) []string) ([]string, bool) {
 	for n := len(t.Rows); n >= 0; n-- {
-		if texts := format(t.first(n)); len(texts) <= room {
+		if texts := format(t.truncatedTo(n)); len(texts) <= room {
 			return texts, true
 		}
 	}
 	return nil, false
 }
 
-// SplitTraffic separates the observations in notes, indicators or lines from the other texts. A
-// text counts only if all of it has the one text form, so nothing that a person wrote is lost.
+// SplitTraffic separates the texts that are traffic rows from all others. A text counts as rows
+// only if all of it is in the canonical text form, so nothing that a person wrote is lost.
 func SplitTraffic(texts []string) (t Traffic, rest []string) {
 	for _, text := range texts {
 		if part, ok := parseTraffic(text); ok {
 			t.Rows = slices.Concat(t.Rows, part.Rows)
-			t.addOmitted(part.Omitted)
+			t.countOmittedRows(part.Omitted)
 		} else {
 			rest = append(rest, text)
 		}
@@ -149,7 +152,7 @@ func parseTraffic(text string) (t Traffic, ok bool) {
 			if n == 0 || n > maxCount || strconv.FormatUint(n, 10) != digits {
 				return t, false
 			}
-			t.addOmitted(n)
+			t.countOmittedRows(n)
 			continue
 		}
 		row, err := ParseTrafficRow(part)

@@ -1,5 +1,3 @@
-// pure
-
 package hotline
 
 import (

@@ -33,7 +33,7 @@ func (u Urgency) rank() int {
 func UsualPrecedence(k Kind, named Precedence) Precedence {
 	switch k {
 	case KindSupplement, KindReply, KindAssistanceResponse, KindDispute:
-		// The result is at most as urgent as PRIORITY, since a lower number is more urgent.
+		// Cap the urgency at PRIORITY. A lower number is more urgent, hence max.
 		return max(Priority, named)
 	case KindProgress, KindFinal, KindAssistanceDelivered, KindExplanation, KindAdmission, KindFinding:
 		return Routine

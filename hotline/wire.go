@@ -57,8 +57,8 @@ func (w *Wire) fail(fault string) {
 	w.b = nil
 }
 
-// read decodes all of b by a Written method.
-func read(b []byte, value func(*Wire)) error {
+// decodeWithWire decodes b with value, a Written method, and refuses trailing bytes.
+func decodeWithWire(b []byte, value func(*Wire)) error {
 	w := Wire{b: b}
 	value(&w)
 	if w.fault == "" && len(w.b) > 0 {
@@ -73,9 +73,9 @@ func read(b []byte, value func(*Wire)) error {
 // buffers pools the scratch space for encoding values that are then copied, hashed or compared.
 var buffers = sync.Pool{New: func() any { return &Wire{writing: true} }}
 
-// withEncoding runs write on a pooled buffer and passes the bytes to use, which must not retain
-// them.
-func withEncoding(write func(*Wire), use func([]byte)) {
+// withPooledEncoding runs write on a pooled buffer and passes the bytes to use, which must not
+// retain them.
+func withPooledEncoding(write func(*Wire), use func([]byte)) {
 	w := buffers.Get().(*Wire)
 	w.b = w.b[:0]
 	write(w)
@@ -83,9 +83,9 @@ func withEncoding(write func(*Wire), use func([]byte)) {
 	buffers.Put(w)
 }
 
-// head writes a CBOR head (major type and argument), or reads one of this major type and returns
-// its argument.
-func (w *Wire) head(major byte, n uint64) uint64 {
+// readWriteHead writes a CBOR head (major type and argument), or reads one of this major type and
+// returns its argument.
+func (w *Wire) readWriteHead(major byte, n uint64) uint64 {
 	if w.writing {
 		w.b = seal.AppendHead(w.b, major, n)
 		return n
@@ -123,15 +123,15 @@ func (w *Wire) readLongHead(info byte) (n uint64) {
 	return n
 }
 
-// exactHead writes a CBOR head, or reads one and fails unless its argument is n.
-func (w *Wire) exactHead(major byte, n uint64) {
-	if w.head(major, n) != n {
+// readWriteExactHead writes a CBOR head, or reads one and fails unless its argument is n.
+func (w *Wire) readWriteExactHead(major byte, n uint64) {
+	if w.readWriteHead(major, n) != n {
 		w.fail("another length or number was expected")
 	}
 }
 
-func number[T ~uint8 | ~uint64](v *T, w *Wire) {
-	n := w.head(majorUint, uint64(*v))
+func readWriteUint[T ~uint8 | ~uint64](v *T, w *Wire) {
+	n := w.readWriteHead(majorUint, uint64(*v))
 	if w.writing { // Encoding must not change *v, because other goroutines may be reading it.
 		return
 	}
@@ -140,12 +140,12 @@ func number[T ~uint8 | ~uint64](v *T, w *Wire) {
 	}
 }
 
-func integer[T ~int64](v *T, w *Wire) {
+func readWriteInt[T ~int64](v *T, w *Wire) {
 	if w.writing {
 		if *v < 0 {
-			w.head(majorNint, uint64(-1-*v))
+			w.readWriteHead(majorNint, uint64(-1-*v))
 		} else {
-			w.head(majorUint, uint64(*v))
+			w.readWriteHead(majorUint, uint64(*v))
 		}
 		return
 	}
@@ -153,7 +153,7 @@ func integer[T ~int64](v *T, w *Wire) {
 	if len(w.b) > 0 && w.b[0]>>5 == majorNint {
 		major = majorNint
 	}
-	n := w.head(major, 0)
+	n := w.readWriteHead(major, 0)
 	if n > math.MaxInt64 {
 		w.fail("an integer does not fit 64 bits with sign")
 	}
@@ -162,12 +162,12 @@ func integer[T ~int64](v *T, w *Wire) {
 	}
 }
 
-func boolean(v *bool, w *Wire) {
+func readWriteBool(v *bool, w *Wire) {
 	n := uint64(simpleFalse)
 	if *v {
 		n = simpleTrue
 	}
-	n = w.head(majorSimple, n)
+	n = w.readWriteHead(majorSimple, n)
 	if w.writing {
 		return
 	}
@@ -177,8 +177,8 @@ func boolean(v *bool, w *Wire) {
 	*v = n == simpleTrue
 }
 
-// take returns the next n bytes of the input.
-func (w *Wire) take(n uint64) []byte {
+// takeBytes returns the next n bytes of the input.
+func (w *Wire) takeBytes(n uint64) []byte {
 	if n > uint64(len(w.b)) {
 		w.fail("it ends too early")
 		return nil
@@ -188,48 +188,48 @@ func (w *Wire) take(n uint64) []byte {
 	return s
 }
 
-// byteString reads or writes a byte string. After reading, *v aliases the input.
-func byteString(v *[]byte, w *Wire) {
-	n := w.head(majorBytes, uint64(len(*v)))
+// readWriteBytes reads or writes a byte string. After reading, *v aliases the input.
+func readWriteBytes(v *[]byte, w *Wire) {
+	n := w.readWriteHead(majorBytes, uint64(len(*v)))
 	if w.writing {
 		w.b = append(w.b, *v...)
 		return
 	}
-	*v = w.take(n)
+	*v = w.takeBytes(n)
 }
 
-func text[T ~string](v *T, w *Wire) {
-	n := w.head(majorText, uint64(len(*v)))
+func readWriteText[T ~string](v *T, w *Wire) {
+	n := w.readWriteHead(majorText, uint64(len(*v)))
 	if w.writing {
 		w.b = append(w.b, *v...)
 		return
 	}
-	s := w.take(n)
+	s := w.takeBytes(n)
 	if !utf8.Valid(s) {
 		w.fail("text is not UTF-8")
 	}
 	*v = T(s)
 }
 
-// fixed reads or writes a byte string of the length of v.
-func (w *Wire) fixed(v []byte) {
-	w.exactHead(majorBytes, uint64(len(v)))
+// readWriteFixedBytes reads or writes a byte string of exactly len(v) bytes.
+func (w *Wire) readWriteFixedBytes(v []byte) {
+	w.readWriteExactHead(majorBytes, uint64(len(v)))
 	if w.writing {
 		w.b = append(w.b, v...)
 		return
 	}
-	copy(v, w.take(uint64(len(v))))
+	copy(v, w.takeBytes(uint64(len(v))))
 }
 
-func hash[T ~[32]byte](v *T, w *Wire) { w.fixed((*v)[:]) }
-func salt(v *[16]byte, w *Wire)       { w.fixed(v[:]) }
+func readWriteHash[T ~[32]byte](v *T, w *Wire) { w.readWriteFixedBytes((*v)[:]) }
+func readWriteSalt(v *[16]byte, w *Wire)       { w.readWriteFixedBytes(v[:]) }
 
 // Written implements Coded.
-func (id *ID) Written(w *Wire) { w.fixed(id[:]) }
+func (id *ID) Written(w *Wire) { w.readWriteFixedBytes(id[:]) }
 
-// rest reads or writes the last item of a value as raw CBOR. Reading takes all remaining bytes
-// unchecked, so whoever decodes them must refuse trailing data.
-func rest(v *cbor.RawMessage, w *Wire) {
+// readWriteRawTail reads or writes the last item of a value as raw CBOR. Reading takes all
+// remaining bytes unchecked, so whoever decodes them must refuse trailing data.
+func readWriteRawTail(v *cbor.RawMessage, w *Wire) {
 	if w.writing {
 		w.b = append(w.b, *v...)
 		return
@@ -237,8 +237,8 @@ func rest(v *cbor.RawMessage, w *Wire) {
 	*v, w.b = w.b, nil
 }
 
-// orNull reads or writes an item of an array that may be null.
-func orNull[T any](v **T, w *Wire, item func(*T, *Wire)) {
+// readWriteNullable reads or writes an item of an array that may be null.
+func readWriteNullable[T any](v **T, w *Wire, item func(*T, *Wire)) {
 	switch {
 	case w.writing && *v == nil:
 		w.b = append(w.b, cborNull)
@@ -252,8 +252,8 @@ func orNull[T any](v **T, w *Wire, item func(*T, *Wire)) {
 	}
 }
 
-func list[T any](v *[]T, w *Wire, item func(*T, *Wire)) {
-	n := w.head(majorArray, uint64(len(*v)))
+func readWriteList[T any](v *[]T, w *Wire, item func(*T, *Wire)) {
+	n := w.readWriteHead(majorArray, uint64(len(*v)))
 	if !w.writing {
 		if n > MaxArrayItems || n > uint64(len(w.b)) {
 			w.fail("a list is too long")
@@ -274,13 +274,13 @@ type Fields struct {
 	start int    // offset of the CBOR head of the map being written
 }
 
-// Fields begins a map. End must follow.
+// Fields starts reading or writing a CBOR map. The caller must call End on the result.
 func (w *Wire) Fields() Fields {
 	if w.writing {
 		w.b = append(w.b, majorMap<<5) // Fields.End fills in the map's length later.
 		return Fields{w: w, start: len(w.b) - 1}
 	}
-	return Fields{w: w, pairs: w.head(majorMap, 0)}
+	return Fields{w: w, pairs: w.readWriteHead(majorMap, 0)}
 }
 
 // End writes the number of fields into the map's head. When reading, it fails if a field is left.
@@ -298,9 +298,9 @@ func (f *Fields) End() {
 	}
 }
 
-// may writes the key of an optional field if the field is present, or reads the key if it comes
-// next. It reports whether the field is present.
-func (f *Fields) may(key int64, present bool) bool {
+// optionalKey writes the key of an optional field if the field is present, or reads the key if it
+// comes next. It reports whether the field is present.
+func (f *Fields) optionalKey(key int64, present bool) bool {
 	var space [9]byte
 	name := seal.AppendHead(space[:0], majorUint, uint64(key))
 	if key < 0 {
@@ -321,9 +321,9 @@ func (f *Fields) may(key int64, present bool) bool {
 	return true
 }
 
-// must writes or reads the key of a field that is always present.
-func (f *Fields) must(key int64) *Wire {
-	if !f.may(key, true) {
+// requiredKey writes or reads the key of a field that is always present.
+func (f *Fields) requiredKey(key int64) *Wire {
+	if !f.optionalKey(key, true) {
 		f.w.fail("a field is absent or out of order")
 	}
 	return f.w
@@ -337,78 +337,80 @@ func (f *Fields) requireNonEmpty(ok bool) {
 }
 
 // Bytes reads or writes a byte string.
-func (f *Fields) Bytes(key int64, v *[]byte) { byteString(v, f.must(key)) }
+func (f *Fields) Bytes(key int64, v *[]byte) { readWriteBytes(v, f.requiredKey(key)) }
 
 // MayBytes reads or writes a byte string that is absent if it is empty.
 func (f *Fields) MayBytes(key int64, v *[]byte) {
-	if f.may(key, len(*v) > 0) {
-		byteString(v, f.w)
+	if f.optionalKey(key, len(*v) > 0) {
+		readWriteBytes(v, f.w)
 		f.requireNonEmpty(len(*v) > 0)
 	}
 }
 
 // MayTrue reads or writes a boolean that is absent if it is false.
 func (f *Fields) MayTrue(key int64, v *bool) {
-	if f.may(key, *v) {
-		boolean(v, f.w)
+	if f.optionalKey(key, *v) {
+		readWriteBool(v, f.w)
 		f.requireNonEmpty(*v)
 	}
 }
 
 // Number reads or writes a number.
-func Number[T ~uint8 | ~uint64](f *Fields, key int64, v *T) { number(v, f.must(key)) }
+func Number[T ~uint8 | ~uint64](f *Fields, key int64, v *T) { readWriteUint(v, f.requiredKey(key)) }
 
 // MayNumber reads or writes a number that is absent if it is 0.
 func MayNumber[T ~uint8 | ~uint64](f *Fields, key int64, v *T) {
-	if f.may(key, *v != 0) {
-		number(v, f.w)
+	if f.optionalKey(key, *v != 0) {
+		readWriteUint(v, f.w)
 		f.requireNonEmpty(*v != 0)
 	}
 }
 
 // Integer reads or writes an integer.
-func Integer[T ~int64](f *Fields, key int64, v *T) { integer(v, f.must(key)) }
+func Integer[T ~int64](f *Fields, key int64, v *T) { readWriteInt(v, f.requiredKey(key)) }
 
 // MayInteger reads or writes an integer that is absent if it is 0.
 func MayInteger[T ~int64](f *Fields, key int64, v *T) {
-	if f.may(key, *v != 0) {
-		integer(v, f.w)
+	if f.optionalKey(key, *v != 0) {
+		readWriteInt(v, f.w)
 		f.requireNonEmpty(*v != 0)
 	}
 }
 
 // MayText reads or writes a text that is absent if it is empty.
 func MayText[T ~string](f *Fields, key int64, v *T) {
-	if f.may(key, *v != "") {
-		text(v, f.w)
+	if f.optionalKey(key, *v != "") {
+		readWriteText(v, f.w)
 		f.requireNonEmpty(*v != "")
 	}
 }
 
 // MayHash reads or writes 32 bytes that are absent if all are 0.
 func MayHash[T ~[32]byte](f *Fields, key int64, v *T) {
-	if f.may(key, *v != T{}) {
-		hash(v, f.w)
+	if f.optionalKey(key, *v != T{}) {
+		readWriteHash(v, f.w)
 		f.requireNonEmpty(*v != T{})
 	}
 }
 
-func mayList[T any](f *Fields, key int64, v *[]T, item func(*T, *Wire)) {
-	if f.may(key, len(*v) > 0) {
-		list(v, f.w, item)
+func readWriteOptionalList[T any](f *Fields, key int64, v *[]T, item func(*T, *Wire)) {
+	if f.optionalKey(key, len(*v) > 0) {
+		readWriteList(v, f.w, item)
 		f.requireNonEmpty(len(*v) > 0)
 	}
 }
 
 // MayTexts reads or writes a list of texts that is absent if it is empty.
-func MayTexts[T ~string](f *Fields, key int64, v *[]T) { mayList(f, key, v, text) }
+func MayTexts[T ~string](f *Fields, key int64, v *[]T) {
+	readWriteOptionalList(f, key, v, readWriteText)
+}
 
 // MayPart reads or writes a Coded value that is absent if it is nil.
 func MayPart[T any, P interface {
 	*T
 	Coded
 }](f *Fields, key int64, v **T) {
-	if f.may(key, *v != nil) {
+	if f.optionalKey(key, *v != nil) {
 		if !f.w.writing {
 			*v = new(T)
 		}
@@ -418,25 +420,25 @@ func MayPart[T any, P interface {
 
 // MayAny reads or writes a value of any type using reflection. The value is absent if it is nil.
 func MayAny[T any](f *Fields, key int64, v **T) {
-	if f.may(key, *v != nil) {
+	if f.optionalKey(key, *v != nil) {
 		if !f.w.writing {
 			*v = new(T)
 		}
-		reflected(*v, f.w)
+		readWriteByReflection(*v, f.w)
 	}
 }
 
 // MayAnyList reads or writes a list of any type using reflection. The list is absent if it is
 // empty.
 func MayAnyList[T any](f *Fields, key int64, v *[]T) {
-	if f.may(key, len(*v) > 0) {
-		reflected(v, f.w)
+	if f.optionalKey(key, len(*v) > 0) {
+		readWriteByReflection(v, f.w)
 		f.requireNonEmpty(len(*v) > 0)
 	}
 }
 
-// reflected reads or writes one item with the reflection-based codec.
-func reflected(v any, w *Wire) {
+// readWriteByReflection reads or writes one item with the reflection-based codec.
+func readWriteByReflection(v any, w *Wire) {
 	if w.writing {
 		w.b = append(w.b, MustMarshal(v)...)
 		return

@@ -4,55 +4,55 @@ package hotline
 
 // Written is the method of Coded.
 func (v *Entry) Written(w *Wire) {
-	w.exactHead(majorArray, 6)
-	number(&v.Type, w)
-	integer(&v.Time, w)
-	salt(&v.Salt, w)
+	w.readWriteExactHead(majorArray, 6)
+	readWriteUint(&v.Type, w)
+	readWriteInt(&v.Time, w)
+	readWriteSalt(&v.Salt, w)
 	(*Scope).Written(&v.Scope, w)
-	number(&v.Cause, w)
-	rest(&v.Content, w)
+	readWriteUint(&v.Cause, w)
+	readWriteRawTail(&v.Content, w)
 }
 
 // Written is the method of Coded.
 func (v *Scope) Written(w *Wire) {
-	w.exactHead(majorArray, 3)
-	number(&v.Class, w)
-	orNull(&v.Case, w, (*CaseID).Written)
-	list(&v.Parties, w, text)
+	w.readWriteExactHead(majorArray, 3)
+	readWriteUint(&v.Class, w)
+	readWriteNullable(&v.Case, w, (*CaseID).Written)
+	readWriteList(&v.Parties, w, readWriteText)
 }
 
 // Written is the method of Coded.
 func (v *CaseID) Written(w *Wire) {
-	w.exactHead(majorArray, 2)
-	text(&v.Party, w)
+	w.readWriteExactHead(majorArray, 2)
+	readWriteText(&v.Party, w)
 	(*ID).Written(&v.ID, w)
 }
 
 // Written is the method of Coded.
 func (v *SenderEntry) Written(w *Wire) {
-	w.exactHead(majorArray, 5)
-	integer(&v.Time, w)
-	salt(&v.Salt, w)
+	w.readWriteExactHead(majorArray, 5)
+	readWriteInt(&v.Time, w)
+	readWriteSalt(&v.Salt, w)
 	(*Scope).Written(&v.Scope, w)
-	number(&v.Cause, w)
+	readWriteUint(&v.Cause, w)
 	(*Sent).Written(&v.Sent, w)
 }
 
 // Written is the method of Coded.
 func (v *Sequence) Written(w *Wire) {
-	w.exactHead(majorArray, 2)
-	text(&v.To, w)
-	number(&v.N, w)
+	w.readWriteExactHead(majorArray, 2)
+	readWriteText(&v.To, w)
+	readWriteUint(&v.N, w)
 }
 
 // Written is the method of Coded.
 func (v *Sent) Written(w *Wire) {
 	f := w.Fields()
-	mayList(&f, 1, &v.Sequences, (*Sequence).Written)
-	number(&v.Directory, f.must(2))
-	number(&v.Convention, f.must(3))
+	readWriteOptionalList(&f, 1, &v.Sequences, (*Sequence).Written)
+	readWriteUint(&v.Directory, f.requiredKey(2))
+	readWriteUint(&v.Convention, f.requiredKey(3))
 	MayNumber(&f, 4, &v.Marks)
-	number(&v.Voters, f.must(5))
+	readWriteUint(&v.Voters, f.requiredKey(5))
 	f.MayBytes(6, &v.Statement)
 	f.MayBytes(7, &v.Anchor)
 	f.End()
@@ -61,37 +61,37 @@ func (v *Sent) Written(w *Wire) {
 // Written is the method of Coded.
 func (v *Received) Written(w *Wire) {
 	f := w.Fields()
-	byteString(&v.Statement, f.must(1))
-	byteString(&v.Sender, f.must(2))
-	byteString(&v.Tender, f.must(3))
+	readWriteBytes(&v.Statement, f.requiredKey(1))
+	readWriteBytes(&v.Sender, f.requiredKey(2))
+	readWriteBytes(&v.Tender, f.requiredKey(3))
 	MayText(&f, 4, &v.Code)
 	MayNumber(&f, 5, &v.Marks)
-	number(&v.Voters, f.must(6))
+	readWriteUint(&v.Voters, f.requiredKey(6))
 	f.End()
 }
 
 // Written is the method of Coded.
 func (v *Receipted) Written(w *Wire) {
 	f := w.Fields()
-	(*ID).Written(&v.Statement, f.must(1))
-	number(&v.Index, f.must(2))
-	byteString(&v.Tender, f.must(3))
-	byteString(&v.Receipt, f.must(4))
+	(*ID).Written(&v.Statement, f.requiredKey(1))
+	readWriteUint(&v.Index, f.requiredKey(2))
+	readWriteBytes(&v.Tender, f.requiredKey(3))
+	readWriteBytes(&v.Receipt, f.requiredKey(4))
 	f.End()
 }
 
 // Written is the method of Coded.
 func (v *Due) Written(w *Wire) {
 	f := w.Fields()
-	number(&v.Duty, f.must(1))
-	(*ID).Written(&v.Subject, f.must(2))
+	readWriteUint(&v.Duty, f.requiredKey(1))
+	(*ID).Written(&v.Subject, f.requiredKey(2))
 	MayText(&f, 3, &v.Peer)
-	integer(&v.Due, f.must(4))
-	number(&v.Clock, f.must(5))
-	number(&v.Permille, f.must(6))
+	readWriteInt(&v.Due, f.requiredKey(4))
+	readWriteUint(&v.Clock, f.requiredKey(5))
+	readWriteUint(&v.Permille, f.requiredKey(6))
 	f.MayTrue(7, &v.Overdue)
 	MayText(&f, 8, &v.Office)
-	mayList(&f, 9, &v.Targets, text)
+	readWriteOptionalList(&f, 9, &v.Targets, readWriteText)
 	MayNumber(&f, 10, &v.Seat)
 	f.End()
 }
@@ -99,12 +99,12 @@ func (v *Due) Written(w *Wire) {
 // Written is the method of Coded.
 func (v *Claims) Written(w *Wire) {
 	f := w.Fields()
-	text(&v.Party, f.must(1))
-	number(&v.Generation, f.must(2))
-	(*ID).Written(&v.Statement, f.must(3))
-	number(&v.Index, f.must(4))
-	integer(&v.Time, f.must(5))
-	number(&v.Voters, f.must(6))
+	readWriteText(&v.Party, f.requiredKey(1))
+	readWriteUint(&v.Generation, f.requiredKey(2))
+	(*ID).Written(&v.Statement, f.requiredKey(3))
+	readWriteUint(&v.Index, f.requiredKey(4))
+	readWriteInt(&v.Time, f.requiredKey(5))
+	readWriteUint(&v.Voters, f.requiredKey(6))
 	MayPart(&f, 7, &v.Of)
 	f.End()
 }
@@ -112,11 +112,11 @@ func (v *Claims) Written(w *Wire) {
 // Written is the method of Coded.
 func (v *Of) Written(w *Wire) {
 	f := w.Fields()
-	text(&v.Party, f.must(1))
-	number(&v.Generation, f.must(2))
-	number(&v.Index, f.must(3))
-	number(&v.Sequence, f.must(4))
-	salt(&v.Salt, f.must(5))
+	readWriteText(&v.Party, f.requiredKey(1))
+	readWriteUint(&v.Generation, f.requiredKey(2))
+	readWriteUint(&v.Index, f.requiredKey(3))
+	readWriteUint(&v.Sequence, f.requiredKey(4))
+	readWriteSalt(&v.Salt, f.requiredKey(5))
 	MayNumber(&f, 6, &v.Marks)
 	f.End()
 }
@@ -124,44 +124,44 @@ func (v *Of) Written(w *Wire) {
 // Written is the method of Coded.
 func (v *protected) Written(w *Wire) {
 	f := w.Fields()
-	list(&v.Crit, f.must(2), integer)
-	(*Header).Written(&v.Header, f.must(-70001))
+	readWriteList(&v.Crit, f.requiredKey(2), readWriteInt)
+	(*Header).Written(&v.Header, f.requiredKey(-70001))
 	f.End()
 }
 
 // Written is the method of Coded.
 func (v *Header) Written(w *Wire) {
 	f := w.Fields()
-	number(&v.Kind, f.must(1))
-	number(&v.Status, f.must(2))
-	number(&v.Precedence, f.must(3))
-	number(&v.TLP, f.must(4))
-	text(&v.From, f.must(5))
-	mayList(&f, 6, &v.To, text)
-	list(&v.Authors, f.must(7), hash)
-	(*ID).Written(&v.Convention, f.must(8))
-	number(&v.ConventionVersion, f.must(9))
-	number(&v.Directory, f.must(10))
+	readWriteUint(&v.Kind, f.requiredKey(1))
+	readWriteUint(&v.Status, f.requiredKey(2))
+	readWriteUint(&v.Precedence, f.requiredKey(3))
+	readWriteUint(&v.TLP, f.requiredKey(4))
+	readWriteText(&v.From, f.requiredKey(5))
+	readWriteOptionalList(&f, 6, &v.To, readWriteText)
+	readWriteList(&v.Authors, f.requiredKey(7), readWriteHash)
+	(*ID).Written(&v.Convention, f.requiredKey(8))
+	readWriteUint(&v.ConventionVersion, f.requiredKey(9))
+	readWriteUint(&v.Directory, f.requiredKey(10))
 	MayPart(&f, 11, &v.Case)
 	MayPart(&f, 12, &v.Re)
 	MayPart(&f, 13, &v.Supersedes)
 	MayNumber(&f, 14, &v.Cause)
-	integer(&v.Issued, f.must(15))
+	readWriteInt(&v.Issued, f.requiredKey(15))
 	MayInteger(&f, 16, &v.Detected)
 	MayInteger(&f, 17, &v.Assessed)
 	MayPart(&f, 18, &v.Peer)
 	MayHash(&f, 19, &v.Commitment)
 	MayNumber(&f, 20, &v.Verdict)
-	mayList(&f, 21, &v.Notify, text)
+	readWriteOptionalList(&f, 21, &v.Notify, readWriteText)
 	MayText(&f, 22, &v.Reason)
 	MayNumber(&f, 23, &v.Disposition)
-	mayList(&f, 24, &v.Answers, boolean)
+	readWriteOptionalList(&f, 24, &v.Answers, readWriteBool)
 	MayNumber(&f, 25, &v.Always)
 	MayNumber(&f, 26, &v.Seats)
-	mayList(&f, 27, &v.Requests, number)
-	mayList(&f, 28, &v.Outcomes, (*Outcome).Written)
+	readWriteOptionalList(&f, 27, &v.Requests, readWriteUint)
+	readWriteOptionalList(&f, 28, &v.Outcomes, (*Outcome).Written)
 	MayNumber(&f, 29, &v.Confirms)
-	mayList(&f, 30, &v.Parts, hash)
+	readWriteOptionalList(&f, 30, &v.Parts, readWriteHash)
 	MayPart(&f, 32, &v.Digest)
 	MayNumber(&f, 34, &v.Duty)
 	f.End()
@@ -169,24 +169,24 @@ func (v *Header) Written(w *Wire) {
 
 // Written is the method of Coded.
 func (v *PeerHead) Written(w *Wire) {
-	w.exactHead(majorArray, 3)
-	text(&v.Origin, w)
-	number(&v.Size, w)
-	hash(&v.Root, w)
+	w.readWriteExactHead(majorArray, 3)
+	readWriteText(&v.Origin, w)
+	readWriteUint(&v.Size, w)
+	readWriteHash(&v.Root, w)
 }
 
 // Written is the method of Coded.
 func (v *Outcome) Written(w *Wire) {
-	w.exactHead(majorArray, 2)
-	number(&v.Request, w)
-	number(&v.Result, w)
+	w.readWriteExactHead(majorArray, 2)
+	readWriteUint(&v.Request, w)
+	readWriteUint(&v.Result, w)
 }
 
 // Written is the method of Coded.
 func (v *Delivery) Written(w *Wire) {
 	f := w.Fields()
-	byteString(&v.Statement, f.must(1))
-	byteString(&v.Sender, f.must(2))
-	byteString(&v.Tender, f.must(3))
+	readWriteBytes(&v.Statement, f.requiredKey(1))
+	readWriteBytes(&v.Sender, f.requiredKey(2))
+	readWriteBytes(&v.Tender, f.requiredKey(3))
 	f.End()
 }

@@ -22,23 +22,24 @@ import (
 const output = "wire_gen.go"
 
 func main() {
-	if err := generate(os.Args[1:]); err != nil {
+	if err := writeGeneratedFile(os.Args[1:]); err != nil {
 		fmt.Fprintln(os.Stderr, "cborgen:", err)
 		os.Exit(1)
 	}
 }
 
-// generator holds the package, and the types that get a method.
+// generator generates the Written methods for the named types of one package.
 type generator struct {
 	pkg   *types.Package
 	names []string
-	// the package is hotline itself, with access to the unexported functions of wire.go
+	// home is set when generating for package hotline itself, whose code may call the unexported
+	// functions of wire.go.
 	home bool
-	from string // package qualifier of the exported functions
+	from string // "hotline." in other packages, to qualify the names from wire.go
 }
 
-func generate(names []string) error {
-	pkg, err := load()
+func writeGeneratedFile(names []string) error {
+	pkg, err := loadPackageTypes()
 	if err != nil {
 		return err
 	}
@@ -61,13 +62,13 @@ func generate(names []string) error {
 	return os.WriteFile(output, text, 0o644)
 }
 
-// load returns the types of the package in the current directory. The package does not compile
-// without its generated file, so load ignores type errors.
-func load() (*types.Package, error) {
+// loadPackageTypes returns the types of the package in the current directory. The package does not
+// compile without its generated file, so type errors are ignored.
+func loadPackageTypes() (*types.Package, error) {
 	if build.Default.GOROOT == "" {
 		return nil, errors.New("GOROOT is not set: start cborgen with go generate")
 	}
-	build.Default.CgoEnabled = false // the importer would start the C compiler
+	build.Default.CgoEnabled = false // with cgo, the source importer would run the C compiler
 	dir, err := build.ImportDir(".", 0)
 	if err != nil {
 		return nil, err
@@ -123,7 +124,7 @@ func (g *generator) methodSource(name string) (string, error) {
 		count, lines = count+1, lines+line+"\n"
 	}
 	if array {
-		lines = fmt.Sprintf("w.exactHead(majorArray, %d)\n%s", count, lines)
+		lines = fmt.Sprintf("w.readWriteExactHead(majorArray, %d)\n%s", count, lines)
 	} else {
 		lines = "f := w.Fields()\n" + lines + "f.End()\n"
 	}
@@ -131,25 +132,26 @@ func (g *generator) methodSource(name string) (string, error) {
 		g.from, name, lines), nil
 }
 
-// codecFunc returns the name of the function in wire.go for a value of type t; "" if there is none.
-func (g *generator) codecFunc(t types.Type) string {
+// codecFuncName returns the name of the function in wire.go for a value of type t; "" if there is
+// none.
+func (g *generator) codecFuncName(t types.Type) string {
 	if g.hasWrittenMethod(t) {
 		return "(*" + t.(*types.Named).Obj().Name() + ").Written"
 	}
 	if strings.HasSuffix(t.String(), "cbor/v2.RawMessage") {
-		return "rest"
+		return "readWriteRawTail"
 	}
 	switch u := t.Underlying().(type) {
 	case *types.Basic:
 		return map[types.BasicKind]string{
-			types.Uint8: "number", types.Uint64: "number", types.Int64: "integer", types.String: "text",
-			types.Bool: "boolean",
+			types.Uint8: "readWriteUint", types.Uint64: "readWriteUint", types.Int64: "readWriteInt",
+			types.String: "readWriteText", types.Bool: "readWriteBool",
 		}[u.Kind()]
 	case *types.Array:
-		return map[int64]string{16: "salt", 32: "hash"}[u.Len()]
+		return map[int64]string{16: "readWriteSalt", 32: "readWriteHash"}[u.Len()]
 	case *types.Slice:
 		if types.Identical(u.Elem(), types.Typ[types.Byte]) {
-			return "byteString"
+			return "readWriteBytes"
 		}
 	}
 	return ""
@@ -165,26 +167,27 @@ func (g *generator) hasWrittenMethod(t types.Type) bool {
 	return method != nil || named.Obj().Pkg() == g.pkg && slices.Contains(g.names, named.Obj().Name())
 }
 
-// elementCall returns the call for an element of an array, or for a required field after its key.
+// elementCall returns the source of the call that reads or writes one value without a key: an array
+// element, or a required field after its key.
 func (g *generator) elementCall(t types.Type, value, wire string) string {
-	if item := g.codecFunc(t); item != "" {
+	if item := g.codecFuncName(t); item != "" {
 		return fmt.Sprintf("%s(%s, %s)", item, value, wire)
 	}
 	switch t := t.Underlying().(type) {
 	case *types.Pointer:
-		return fmt.Sprintf("orNull(%s, %s, %s)", value, wire, g.codecFunc(t.Elem()))
+		return fmt.Sprintf("readWriteNullable(%s, %s, %s)", value, wire, g.codecFuncName(t.Elem()))
 	case *types.Slice:
-		return fmt.Sprintf("list(%s, %s, %s)", value, wire, g.codecFunc(t.Elem()))
+		return fmt.Sprintf("readWriteList(%s, %s, %s)", value, wire, g.codecFuncName(t.Elem()))
 	}
 	return ""
 }
 
 func (g *generator) requiredFieldCall(t types.Type, value, key string) string {
 	if g.home {
-		return g.elementCall(t, value, "f.must("+key+")")
+		return g.elementCall(t, value, "f.requiredKey("+key+")")
 	}
-	call := map[string]string{"number": "hotline.Number(&f, ", "integer": "hotline.Integer(&f, ",
-		"byteString": "f.Bytes("}[g.codecFunc(t)]
+	call := map[string]string{"readWriteUint": "hotline.Number(&f, ", "readWriteInt": "hotline.Integer(&f, ",
+		"readWriteBytes": "f.Bytes("}[g.codecFuncName(t)]
 	if call == "" {
 		return ""
 	}
@@ -192,9 +195,9 @@ func (g *generator) requiredFieldCall(t types.Type, value, key string) string {
 }
 
 func (g *generator) optionalFieldCall(t types.Type, value, key string) string {
-	item := g.codecFunc(t)
-	call := map[string]string{"number": "MayNumber", "integer": "MayInteger", "text": "MayText",
-		"hash": "MayHash"}[item]
+	item := g.codecFuncName(t)
+	call := map[string]string{"readWriteUint": "MayNumber", "readWriteInt": "MayInteger", "readWriteText": "MayText",
+		"readWriteHash": "MayHash"}[item]
 	switch u := t.Underlying().(type) {
 	case *types.Pointer:
 		call = "MayAny"
@@ -203,16 +206,16 @@ func (g *generator) optionalFieldCall(t types.Type, value, key string) string {
 		}
 	case *types.Slice:
 		call = "MayAnyList"
-		if of := g.codecFunc(u.Elem()); item == "" && g.home {
-			return fmt.Sprintf("mayList(&f, %s, %s, %s)", key, value, of)
-		} else if of == "text" {
+		if of := g.codecFuncName(u.Elem()); item == "" && g.home {
+			return fmt.Sprintf("readWriteOptionalList(&f, %s, %s, %s)", key, value, of)
+		} else if of == "readWriteText" {
 			call = "MayTexts"
 		}
 	}
 	switch item {
-	case "byteString":
+	case "readWriteBytes":
 		return "f.MayBytes(" + key + ", " + value + ")"
-	case "boolean":
+	case "readWriteBool":
 		return "f.MayTrue(" + key + ", " + value + ")"
 	}
 	return fmt.Sprintf("%s%s(&f, %s, %s)", g.from, call, key, value)
