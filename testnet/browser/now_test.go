@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"os/exec"
 	"regexp"
 	"strings"
@@ -154,6 +156,25 @@ func (b *bed) firefox(t *testing.T) {
 	p.click(`form[action^="/sheet/"] #act`)
 	p.see(silent)
 	p.sound()
+	clickOnSlowPage(p)
+}
+
+// Promise: the driver's click waits for a slow style sheet, and scrolls to its element.
+func clickOnSlowPage(p *page) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/slow.css" {
+			time.Sleep(300 * time.Millisecond)
+			w.Header().Set("Content-Type", "text/css")
+			fmt.Fprint(w, `button { margin-top: 3000px }`)
+			return
+		}
+		fmt.Fprint(w, `<!doctype html><link rel="stylesheet" href="/slow.css">`+
+			`<button id="far" onclick="this.id = 'clicked'">Go</button>`)
+	}))
+	defer server.Close()
+	p.must(p.Goto(server.URL))
+	p.click("#far")
+	p.see("#clicked")
 }
 
 // Promise: a console that is opened by address and password does all that the other does. Until a

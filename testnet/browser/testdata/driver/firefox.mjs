@@ -30,6 +30,22 @@ async function connect(child, onEvent) {
 	});
 }
 
+// isVisible and clickPoint run in the page. They measure nothing until it has loaded: Firefox paints
+// no page before its style sheets, but it does lay out the unstyled page for a script that asks.
+function isVisible(selector) {
+	return document.readyState === "complete" && document.querySelector(selector)?.getBoundingClientRect().width > 0;
+}
+
+// clickPoint scrolls an element into view and returns its centre, or null if a click would miss it.
+function clickPoint(selector) {
+	const target = document.readyState === "complete" && document.querySelector(selector);
+	if (!target) return null;
+	target.scrollIntoView({ block: "center", inline: "center", behavior: "instant" });
+	const box = target.getBoundingClientRect();
+	const x = Math.round(box.x + box.width / 2), y = Math.round(box.y + box.height / 2);
+	return target.contains(document.elementFromPoint(x, y)) ? { x, y } : null;
+}
+
 // launch starts Firefox without a network beyond loopback, and returns its verbs.
 export async function launch(program, how, patience) {
 	const profile = mkdtempSync(join(tmpdir(), "firefox-"));
@@ -49,29 +65,40 @@ export async function launch(program, how, patience) {
 		return JSON.parse(result.value ?? "null");
 	}
 
-	// see waits until an element is visible, and returns its box. A page that is loading may refuse.
-	async function see(selector) {
-		for (const end = Date.now() + patience; Date.now() < end; await pause(50)) {
-			const box = await evaluate(`document.querySelector(${JSON.stringify(selector)})?.getBoundingClientRect()`).catch(() => null);
-			if (box?.width) return box;
+	// retry repeats attempt until it returns a true value. Any command can fail while a page loads.
+	async function retry(failure, attempt) {
+		let cause = "";
+		for (const end = Date.now() + patience; Date.now() < end; await pause(30)) {
+			const value = await attempt().catch((e) => { cause = `: ${e.message}`; });
+			if (value) return value;
 		}
-		throw new Error(`${selector} did not appear`);
+		throw new Error(failure + cause);
+	}
+
+	const call = (inPage, selector) => evaluate(`(${inPage})(${JSON.stringify(selector)})`);
+
+	// click presses the mouse once the element is at rest. Only the move is repeated, never the press.
+	async function click(selector) {
+		const mouse = (...actions) => send("input.performActions", { context, actions: [{ type: "pointer", id: "mouse", actions }] });
+		await retry(`${selector} cannot be clicked`, async () => {
+			const point = await call(clickPoint, selector);
+			if (!point) return false;
+			await mouse({ type: "pointerMove", ...point });
+			const after = await call(clickPoint, selector);
+			return after?.x === point.x && after.y === point.y;
+		});
+		await mouse({ type: "pointerDown", button: 0 }, { type: "pointerUp", button: 0 });
 	}
 
 	return {
-		see,
+		click,
+		see: (selector) => retry(`${selector} did not appear`, () => call(isVisible, selector)),
 		eval: evaluate,
 		goto: (url) => send("browsingContext.navigate", { context, url, wait: "none" }),
 		address: () => evaluate("location.href"),
 		text: (selector) => evaluate(`document.querySelector(${JSON.stringify(selector)}).innerText`),
 		faults: () => faults.splice(0),
 		shot: async (path) => writeFileSync(path, (await send("browsingContext.captureScreenshot", { context })).data, "base64"),
-		async click(selector) {
-			const { x, y, width, height } = await see(selector);
-			const move = { type: "pointerMove", x: Math.round(x + width / 2), y: Math.round(y + height / 2) };
-			const actions = [move, { type: "pointerDown", button: 0 }, { type: "pointerUp", button: 0 }];
-			await send("input.performActions", { context, actions: [{ type: "pointer", id: "mouse", actions }] });
-		},
 		async close() {
 			await send("browser.close", {}).catch(() => child.kill());
 			await ended;
