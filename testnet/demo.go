@@ -65,10 +65,10 @@ var demoTranslations = []hotline.Translation{
 // VictimTerritory is the second party's territory, if it has a sensor.
 var VictimTerritory = []string{"203.0.113.0/24"}
 
-// SampleTerritory is the first party's territory in the sample feed, FeedTerritory its territory in
-// the feed of recorded traffic for tests of sensors. By default a network has both, so either feed
-// works without another flag. FeedTerritory is an assumption for tests and says nothing about the
-// holders of these addresses.
+// SampleTerritory holds the first party's networks in the bundled sample feed, and FeedTerritory
+// its networks in the recorded traffic that sensor tests use. A test network has both by default,
+// so either feed works without a flag. FeedTerritory says nothing about the real holders of these
+// addresses.
 var (
 	SampleTerritory = []string{"198.51.100.0/24", "2001:db8:a::/48"}
 	FeedTerritory   = []string{"8.42.77.0/24", "92.63.194.0/24", "54.235.163.0/24"}

@@ -29,7 +29,7 @@ type Report struct {
 	// Hits holds the sensor hits that left the first party's territory, the strongest evidence
 	// first.
 	Hits []HitLine `json:"hits"`
-	// Steps holds the printed steps of the story.
+	// Steps holds the steps of the demonstration, as they were printed.
 	Steps []Step `json:"steps"`
 	// AbuseReport is the file of the XARF report that the party which stopped the attack wrote.
 	AbuseReport string `json:"abuse_report,omitempty"`
@@ -43,7 +43,7 @@ type Report struct {
 	Observations []ObservationLine `json:"observations"`
 	// Requests holds the auditor's counts of requests, outcomes and confirmations.
 	Requests *audit.Requests `json:"requests,omitempty"`
-	// NotJudged lists facts that the exports do not show.
+	// NotJudged lists what the auditor could not check from the exports.
 	NotJudged []string `json:"not_judged"`
 	// Exit is the exit code that hotline-audit gives for these exports: 0 nothing to observe, 1
 	// lapses only, 3 a rule or proof broken.
@@ -214,7 +214,7 @@ func (w *Network) exportAndReport(ctx context.Context, r *Report) error {
 			r.Nodes = append(r.Nodes, NodeLine{n.Name, p.Code, n.Addr, n.PID(), n.Log})
 		}
 	}
-	return r.read(logs)
+	return r.addStatementsAndRungs(logs)
 }
 
 // addresseeCopy identifies a statement at one addressee.
@@ -223,8 +223,8 @@ type addresseeCopy struct {
 	at hotline.Party
 }
 
-// read fills statements and rungs from the entries of all logs.
-func (r *Report) read(logs Logs) error {
+// addStatementsAndRungs fills the report's Statements and Rungs from the entries of all logs.
+func (r *Report) addStatementsAndRungs(logs Logs) error {
 	r.Statements, r.Rungs = []StatementLine{}, []RungLine{}
 	received, acknowledged := map[addresseeCopy]hotline.Time{}, map[addresseeCopy]hotline.Time{}
 	_ = logs.forEachEntry(func(party hotline.Party, e *Logged) error {

@@ -81,8 +81,7 @@ func (w *Network) playStory(ctx context.Context, how Story) (*Report, error) {
 	return s.report, nil
 }
 
-// addStep adds to the report an action in one short line, its recorded result, and what that
-// proves.
+// addStep adds a step to the report: what was done, what the logs recorded, and what that proves.
 func (s *demoScenario) addStep(p *Party, did, fact, proves string) {
 	line := Step{At: time.Since(s.Begin).Milliseconds(), Did: did, Fact: fact, Proves: proves}
 	if p != nil {
@@ -94,7 +93,8 @@ func (s *demoScenario) addStep(p *Party, did, fact, proves string) {
 	}
 }
 
-// reportInitialState reports the state before the first act.
+// reportInitialState adds the story's first step, which describes the network before any officer
+// acts.
 func (s *demoScenario) reportInitialState(ctx context.Context) error {
 	c := s.w.Documents.Convention()
 	var leaders, inForce []string
@@ -118,7 +118,7 @@ func (s *demoScenario) reportInitialState(ctx context.Context) error {
 	return nil
 }
 
-// storyCase is one case in progress.
+// storyCase holds the statements of one case of the demonstration.
 type storyCase struct {
 	id         hotline.CaseID
 	precedence hotline.Precedence
@@ -127,8 +127,8 @@ type storyCase struct {
 	facts      hotline.Facts
 }
 
-// detect adopts a hit, or submits a detection with an operator's text.
-func (s *demoScenario) detect(ctx context.Context, precedence hotline.Precedence, hit *hotline.Hit,
+// submitDetection has XA's operator sign a detection, from a sensor hit or from a text.
+func (s *demoScenario) submitDetection(ctx context.Context, precedence hotline.Precedence, hit *hotline.Hit,
 	text string) (*storyCase, *desk.SubmitView, error) {
 	m := &storyCase{precedence: precedence, detected: now(),
 		facts: hotline.Facts{Nature: 3, Category: 5, Relation: 1, Actor: 1, State: 1}}
@@ -161,8 +161,8 @@ func hitSourceNetworks(hit *hotline.Hit) []string {
 	return list
 }
 
-// assess submits an assessment that requires an alert to XB, with a note.
-func (s *demoScenario) assess(ctx context.Context, m *storyCase, note string) (*desk.SubmitView, error) {
+// submitAssessment has XA's operator sign an assessment that requires an alert to XB.
+func (s *demoScenario) submitAssessment(ctx context.Context, m *storyCase, note string) (*desk.SubmitView, error) {
 	st, v, err := s.xa.Officer("O1").Say(ctx,
 		Letter{Kind: hotline.KindAssessment, Precedence: m.precedence, Case: &m.id, Re: &m.id.ID,
 			Assessed: now(), Verdict: hotline.Notifiable, Notify: []hotline.Party{s.xb.Code},
@@ -171,8 +171,8 @@ func (s *demoScenario) assess(ctx context.Context, m *storyCase, note string) (*
 	return v, err
 }
 
-// alert lets one officer write the alert and another release it.
-func (s *demoScenario) alert(ctx context.Context, m *storyCase, text string) (*hotline.Statement, *desk.SubmitView, error) {
+// draftAndReleaseAlert has one officer of XA draft the alert and another release it.
+func (s *demoScenario) draftAndReleaseAlert(ctx context.Context, m *storyCase, text string) (*hotline.Statement, *desk.SubmitView, error) {
 	id, err := s.xa.Officer("O1").Draft(ctx,
 		Letter{Kind: hotline.KindAlert, Precedence: m.precedence, To: []hotline.Party{s.xb.Code},
 			Case: &m.id, Re: &m.assessment.ID, Detected: m.detected, Assessed: m.assessment.Header.Assessed,
@@ -209,7 +209,8 @@ var sampleTime = regexp.MustCompile(`\d{4}-\d\d-\d\dT[\d:]{8}\.\d{6}`)
 func redateSample(now time.Time) []byte {
 	const layout = "2006-01-02T15:04:05.000000" // All times of the sample are in UTC.
 	parse := func(text []byte) time.Time {
-		at, _ := time.Parse(layout, string(text)) // The sample is part of the program.
+		// Parsing cannot fail, because the sample is embedded in the program.
+		at, _ := time.Parse(layout, string(text))
 		return at
 	}
 	times := sampleTime.FindAll(sampleFeed, -1)
@@ -314,7 +315,7 @@ func (s *demoScenario) playAnsweredAlert(ctx context.Context) error {
 	for i := range hits {
 		s.report.Hits = append(s.report.Hits, HitLine{hits[i], explainHit(&hits[i])})
 	}
-	m, v, err := s.detect(ctx, hotline.Priority, &hits[0], "")
+	m, v, err := s.submitDetection(ctx, hotline.Priority, &hits[0], "")
 	if err != nil {
 		return err
 	}
@@ -322,7 +323,7 @@ func (s *demoScenario) playAnsweredAlert(ctx context.Context) error {
 		fmt.Sprintf("entry %d of XA: detection %s at %s of %s", v.Index, v.ID.Short(), formatTime(v.Time),
 			explainHit(&hits[0])),
 		"from now on XA owes an assessment, and its own ladder runs")
-	if v, err = s.assess(ctx, m, ""); err != nil {
+	if v, err = s.submitAssessment(ctx, m, ""); err != nil {
 		return err
 	}
 	_, judged, err := s.xa.Officer("O1").Show(ctx, v.ID)
@@ -335,7 +336,7 @@ func (s *demoScenario) playAnsweredAlert(ctx context.Context) error {
 			strings.Join(hotline.Strings(judged.Header.Notify), ", ")),
 		"whom to tell is an officer's signed decision; no state is inferred from an address")
 	const text = "Connections from our territory to many hosts of yours were seen. We look into their origin and tell you more."
-	alert, v, err := s.alert(ctx, m, text)
+	alert, v, err := s.draftAndReleaseAlert(ctx, m, text)
 	if err != nil {
 		return err
 	}
@@ -346,7 +347,7 @@ func (s *demoScenario) playAnsweredAlert(ctx context.Context) error {
 	if err := s.awaitDelivery(ctx, alert, v.Time, text); err != nil {
 		return err
 	}
-	return s.acknowledge(ctx, alert)
+	return s.acknowledgeWhenRung(ctx, alert)
 }
 
 // awaitDelivery follows a statement into XB's log and its receipt back into XA's.
@@ -381,8 +382,8 @@ func (s *demoScenario) awaitDelivery(ctx context.Context, st *hotline.Statement,
 	return nil
 }
 
-// acknowledge waits until XB's desk rings, and lets an officer acknowledge.
-func (s *demoScenario) acknowledge(ctx context.Context, st *hotline.Statement) error {
+// acknowledgeWhenRung waits until XB's desk rings, and has an officer of XB acknowledge the alert.
+func (s *demoScenario) acknowledgeWhenRung(ctx context.Context, st *hotline.Statement) error {
 	page, err := s.desk.Wait(ctx, "XB's desk rings", func(e *desk.Event) bool {
 		return e.Type == desk.EventPage && e.ID == st.ID && e.Office == "desk"
 	})

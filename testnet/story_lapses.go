@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline/desk"
 )
 
-// awaitRungs waits for the rungs of a duty one after the other.
+// awaitRungs waits until a duty has reached each escalation step in turn.
 func (s *demoScenario) awaitRungs(ctx context.Context, heard *Watch, subject hotline.ID, duty hotline.Duty,
 	offices ...string) (last *desk.Event, text string, err error) {
 	var steps []string
@@ -29,16 +29,16 @@ func (s *demoScenario) awaitRungs(ctx context.Context, heard *Watch, subject hot
 
 // playUnansweredAlert plays an alert that no officer of XB acknowledges.
 func (s *demoScenario) playUnansweredAlert(ctx context.Context) error {
-	m, _, err := s.detect(ctx, hotline.Flash, nil,
+	m, _, err := s.submitDetection(ctx, hotline.Flash, nil,
 		"A network operator reports by telephone that hosts in our territory flood a service of XB.")
 	if err != nil {
 		return err
 	}
-	if _, err := s.assess(ctx, m, ""); err != nil {
+	if _, err := s.submitAssessment(ctx, m, ""); err != nil {
 		return err
 	}
 	const text = "Hosts in our territory flood a service of yours. We shut them off."
-	alert, v, err := s.alert(ctx, m, text)
+	alert, v, err := s.draftAndReleaseAlert(ctx, m, text)
 	if err != nil {
 		return err
 	}
@@ -80,14 +80,14 @@ func (s *demoScenario) playUnansweredAlert(ctx context.Context) error {
 
 // playUnreleasedAlert plays a case that needs an alert, which no officer of XA releases.
 func (s *demoScenario) playUnreleasedAlert(ctx context.Context) error {
-	m, _, err := s.detect(ctx, hotline.Immediate, nil,
+	m, _, err := s.submitDetection(ctx, hotline.Immediate, nil,
 		"An operator of ours finds that a supplier's update server was used against clients in XB.")
 	if err != nil {
 		return err
 	}
 	m.facts = hotline.Facts{Nature: 1, Category: 3, Relation: 2, Sectors: []uint16{1}, Actor: 1,
 		State: 1, Networks: []string{"198.51.100.0/24"}}
-	v, err := s.assess(ctx, m, "Clients in XB load a changed update from this server. Block it.")
+	v, err := s.submitAssessment(ctx, m, "Clients in XB load a changed update from this server. Block it.")
 	if err != nil {
 		return err
 	}
@@ -122,7 +122,7 @@ func (s *demoScenario) playUnreleasedAlert(ctx context.Context) error {
 	if err := s.awaitDelivery(ctx, alert, e.Time, ""); err != nil {
 		return err
 	}
-	return s.acknowledge(ctx, alert)
+	return s.acknowledgeWhenRung(ctx, alert)
 }
 
 // awaitLineTest waits for a line test and its reply, which prove that the quiet line works.

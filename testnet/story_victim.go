@@ -84,7 +84,7 @@ func (s *demoScenario) playStoppedAttack(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	inquiry, err := s.send(ctx, s.xb, s.xa, hotline.KindInquiry, hit.Key, officer.Answers{"request": {"stop"}},
+	inquiry, err := s.sendAndAcknowledge(ctx, s.xb, s.xa, hotline.KindInquiry, hit.Key, officer.Answers{"request": {"stop"}},
 		"XB asks XA to stop it; address, port and time go along",
 		"nothing went out without two officers, nothing was retyped, and no state was accused")
 	if err != nil {
@@ -93,12 +93,12 @@ func (s *demoScenario) playStoppedAttack(ctx context.Context) error {
 	if len(s.w.Parties) == 2 {
 		err = s.stopAttack(ctx, s.xa, s.xb, inquiry)
 	} else {
-		err = s.passOn(ctx, inquiry)
+		err = s.forwardRequest(ctx, inquiry)
 	}
 	if err != nil {
 		return err
 	}
-	_, err = s.send(ctx, s.xb, s.xa, hotline.KindInformation, inquiry.ID.String(), officer.Answers{"traffic": {"ended"}},
+	_, err = s.sendAndAcknowledge(ctx, s.xb, s.xa, hotline.KindInformation, inquiry.ID.String(), officer.Answers{"traffic": {"ended"}},
 		"XB confirms: the traffic has ended", "the victim's word is on record beside the word of the state that it asked")
 	return err
 }
@@ -107,17 +107,18 @@ func (s *demoScenario) hasStoppedAttack() bool {
 	return s.w.sensor && s.w.Documents.Convention().Suite >= hotline.Suite3
 }
 
-// passOn lets XA follow the trail to XC, and tell XB what came of it.
-func (s *demoScenario) passOn(ctx context.Context, inquiry *hotline.Statement) error {
+// forwardRequest has XA forward XB's request to XC, where the attack comes from, and report XC's
+// answer to XB.
+func (s *demoScenario) forwardRequest(ctx context.Context, inquiry *hotline.Statement) error {
 	xc, id := s.w.Parties[2], inquiry.ID.String()
-	_, err := s.send(ctx, s.xa, s.xb, hotline.KindReply, id,
+	_, err := s.sendAndAcknowledge(ctx, s.xa, s.xb, hotline.KindReply, id,
 		officer.Answers{"outcome": {"stop=leads-on"}, "leads-to": {string(xc.Code)}},
 		"XA replies: the address is leased to a provider in XC",
 		"the outcome is in the signed header, where an auditor counts it; the name of XC is sealed")
 	if err != nil {
 		return err
 	}
-	onward, err := s.send(ctx, s.xa, xc, hotline.KindInquiry, "", officer.Answers{"onward": {id}},
+	onward, err := s.sendAndAcknowledge(ctx, s.xa, xc, hotline.KindInquiry, "", officer.Answers{"onward": {id}},
 		"XA passes the request on to XC, without the victim's address",
 		"XC gets what it needs to find the subscriber, and does not learn who was attacked")
 	if err != nil {
@@ -126,12 +127,13 @@ func (s *demoScenario) passOn(ctx context.Context, inquiry *hotline.Statement) e
 	if err := s.stopAttack(ctx, xc, s.xa, onward); err != nil {
 		return err
 	}
-	_, err = s.send(ctx, s.xa, s.xb, hotline.KindReply, id, officer.Answers{"outcome": {"stop=done"}},
+	_, err = s.sendAndAcknowledge(ctx, s.xa, s.xb, hotline.KindReply, id, officer.Answers{"outcome": {"stop=done"}},
 		"XA passes that on to XB", "a final reply has an outcome for every request")
 	return err
 }
 
-// stopAttack lets p write the abuse report for its provider, and tell the asker that it is done.
+// stopAttack has party p write an abuse report for its provider, and tell the asking party that the
+// attack is stopped.
 func (s *demoScenario) stopAttack(ctx context.Context, p, asker *Party, inquiry *hotline.Statement) error {
 	o, err := p.Officer("O1").openSession(ctx)
 	if err != nil {
@@ -156,15 +158,15 @@ func (s *demoScenario) stopAttack(ctx context.Context, p, asker *Party, inquiry 
 	s.addStep(p, fmt.Sprintf("%s writes the abuse report for its provider (XARF)", p.Code),
 		fmt.Sprintf("%s: %s", s.report.AbuseReport, r.Traffic.WithoutTargets().Rows[0]),
 		"source port and exact time let a provider find one subscriber behind a shared address")
-	_, err = s.send(ctx, p, asker, hotline.KindReply, inquiry.ID.String(), officer.Answers{"outcome": {"stop=done"}},
+	_, err = s.sendAndAcknowledge(ctx, p, asker, hotline.KindReply, inquiry.ID.String(), officer.Answers{"outcome": {"stop=done"}},
 		fmt.Sprintf("the provider cuts the host off, and %s replies: stopped", p.Code),
 		"the record shows that a state says it has acted, not only that it has answered")
 	return err
 }
 
-// send plays one step: an operator fills a form, a releaser signs too if the kind needs one, and
-// the addressee receives the statement and acknowledges it if it must.
-func (s *demoScenario) send(ctx context.Context, from, to *Party, kind hotline.Kind, about string, a officer.Answers,
+// sendAndAcknowledge has an operator fill in a form, and a releaser countersign if the kind needs
+// it. The addressee then receives the statement, and acknowledges it if that is required.
+func (s *demoScenario) sendAndAcknowledge(ctx context.Context, from, to *Party, kind hotline.Kind, about string, a officer.Answers,
 	did, proves string) (*hotline.Statement, error) {
 	if len(kind.Rules().Authors) == 2 {
 		a["releaser"] = []string{from.Officer("R1").Name}

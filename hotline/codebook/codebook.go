@@ -67,7 +67,7 @@ type Book struct {
 var books = func() map[Language]func() *Book {
 	m := map[Language]func() *Book{}
 	for _, l := range Languages {
-		m[l] = sync.OnceValue(func() *Book { return load(l) })
+		m[l] = sync.OnceValue(func() *Book { return loadBook(l) })
 	}
 	return m
 }()
@@ -82,20 +82,20 @@ func Open(l Language) *Book {
 	return open()
 }
 
-func load(l Language) *Book {
+func loadBook(l Language) *Book {
 	b, err := files.ReadFile("text/" + string(l) + ".toml")
 	if err != nil {
 		panic("codebook: " + err.Error())
 	}
-	book, err := parse(l, b)
+	book, err := parseBook(l, b)
 	if err != nil {
 		panic(fmt.Sprintf("codebook: %s: %v", l, err))
 	}
 	return book
 }
 
-// parse reads one text file: the digest of the reviewed texts, and one table for each group.
-func parse(l Language, b []byte) (*Book, error) {
+// parseBook reads one text file: the digest of the reviewed texts, and one table for each group.
+func parseBook(l Language, b []byte) (*Book, error) {
 	var file map[string]any
 	if err := toml.Unmarshal(b, &file); err != nil {
 		return nil, err
@@ -178,12 +178,12 @@ func (b *Book) Text(k Key, args ...string) string {
 			out.WriteString(text[len(before):])
 			return out.String()
 		}
-		out.WriteString(b.value(name, args))
+		out.WriteString(b.slotValue(name, args))
 		text = after
 	}
 }
 
-func (b *Book) value(name string, args []string) string {
+func (b *Book) slotValue(name string, args []string) string {
 	for i := 0; i+1 < len(args); i += 2 {
 		if args[i] == name {
 			return b.Isolate(args[i+1])

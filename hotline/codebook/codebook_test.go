@@ -483,7 +483,7 @@ func TestReviewEndsWithTheTextsThatWereReviewed(t *testing.T) {
 func TestFilesAreStrict(t *testing.T) {
 	for _, text := range []string{"x", "stray = \"text\"", "[kind]\nalert = 1", "reviewed = 1",
 		"[kind]\na = \"x\"\na = \"y\"", "[kind.deep]\na = \"x\""} {
-		if b, err := parse(English, []byte(text)); err == nil {
+		if b, err := parseBook(English, []byte(text)); err == nil {
 			t.Errorf("%q is taken for %v", text, b.texts)
 		}
 	}

@@ -10,10 +10,10 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Group is the name of a set of codes: a table in each text file.
+// Group is the name of a set of codes, and of their table in each language's text file.
 type Group string
 
-// The groups of codes that are words.
+// The groups whose codes [Book.Word] translates.
 const (
 	Stages        Group = "stage"     // stages of a case or of a delivery
 	Directions    Group = "direction" // how a statement entered the ledger
@@ -148,7 +148,7 @@ func (b *Book) Length(d time.Duration) string {
 // characters and a CSS colour name, the same in every language.
 type Mark struct{ Sign, Colour string }
 
-// sgr holds the terminal codes of the colours (ECMA-48 SGR).
+// sgr maps colour names to terminal escape codes (ECMA-48 SGR).
 var sgr = map[string]string{"red": "\x1b[1;31m", "blue": "\x1b[1;34m", "gray": "\x1b[90m"}
 
 // Paint returns text with the sign in its colour, for a terminal.

@@ -17,8 +17,9 @@ type alarm struct {
 	in *conventionDesk
 }
 
-// announce says what waits, without any of its content.
-func (a *alarm) announce(b *codebook.Book) string {
+// announcement returns a sentence that says which alarm waits, without any of the statement's
+// content.
+func (a *alarm) announcement(b *codebook.Book) string {
 	precedence := b.Precedence(a.Precedence)
 	if a.Status != hotline.Actual {
 		precedence = b.Status(a.Status) + " " + precedence
@@ -47,8 +48,8 @@ func (c *Console) alarms() (list []alarm) {
 	return list
 }
 
-// readAlarmSubjects reads ahead what names the cases of the first alarms, because Now asks no node.
-// It returns nil if there is nothing to name.
+// readAlarmSubjects prefetches the statements that give the cases of the first alarms their titles,
+// because the view Now sends no request to a node. It returns nil if there are none.
 func (i *conventionDesk) readAlarmSubjects(ctx context.Context, alarms []view.Task) (m map[hotline.ID]*opened) {
 	for _, t := range alarms[:min(len(alarms), maxAlarmCards)] {
 		if o := i.readCaseSubject(ctx, t.Header); o != nil && o.ID != t.Subject {
@@ -61,8 +62,8 @@ func (i *conventionDesk) readAlarmSubjects(ctx context.Context, alarms []view.Ta
 	return m
 }
 
-// linkToCase returns the link to the case of a header, titled after subject. It returns nil if
-// subject is nil.
+// linkToCase returns a link to the case of h, whose title comes from the statement subject. It
+// returns nil if subject is nil.
 func (r *request) linkToCase(i *conventionDesk, h *hotline.Header, subject *opened) *link {
 	if subject == nil || h.Case == nil {
 		return nil
@@ -77,11 +78,11 @@ const maxAddresses = 6
 type alarmCard struct {
 	task
 	Title, Text, Language string   // the author's own words
-	Advice, Taken         []string // sentences from codes
+	Advice, Taken         []string // the sender's advice and measures, as sentences
 	Requests              []string
 	Addresses             []string // networks and indicators
 	MoreAddresses         int
-	Remarks               []string // what the statement does not mean
+	Remarks               []string // disclaimers, such as that this is an exercise
 	InCase                *link    // nil for an alert, and outside a case
 	Reason                string   // why a statement is retracted
 }
@@ -118,7 +119,8 @@ func (r *request) newAlarmCard(i *conventionDesk, t task) alarmCard {
 	return c
 }
 
-// Tone returns the class of the card: red for an actual FLASH, amber for what is nearly as urgent.
+// Tone returns the CSS class of the card: red for an actual FLASH, amber for an IMMEDIATE or for a
+// FLASH of an exercise.
 func (c alarmCard) Tone() string {
 	switch {
 	case c.Ring() == view.RingFlash:
@@ -131,7 +133,7 @@ func (c alarmCard) Tone() string {
 
 // acknowledgeView prepares the acknowledgement of a statement.
 func acknowledgeView(r *request) (*response, error) {
-	i, err := r.instrument()
+	i, err := r.deskInPath()
 	if err != nil {
 		return nil, err
 	}

@@ -61,8 +61,8 @@ func newPasswordAuthenticator(port int, book func(*http.Request) *codebook.Book)
 	return &authenticator{host: fmt.Sprintf("127.0.0.1:%d", port), password: rand.Text(), book: book}
 }
 
-// admits reports whether a request carries the officer's secret.
-func (d *authenticator) admits(r *http.Request) bool {
+// isAuthenticated reports whether a request carries the officer's secret.
+func (d *authenticator) isAuthenticated(r *http.Request) bool {
 	if d.password != "" {
 		_, password, _ := r.BasicAuth()
 		return secretsEqual(strings.ToUpper(strings.TrimSpace(password)), d.password)
@@ -124,7 +124,7 @@ func (d *authenticator) login(w http.ResponseWriter, r *http.Request) {
 func (d *authenticator) requireSession(next http.Handler) http.Handler {
 	inside := http.NewCrossOriginProtection().Handler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		site := r.Header.Get("Sec-Fetch-Site")
-		switch admitted := d.admits(r); {
+		switch admitted := d.isAuthenticated(r); {
 		case site != "" && site != "same-origin" && site != "none":
 			d.refuse(w, r, http.StatusForbidden, "other-site")
 		case !admitted && d.password != "":

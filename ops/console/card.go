@@ -15,8 +15,8 @@ type statementCard struct {
 	Header   *hotline.Header
 	ID       hotline.ID // the statement's id; zero until it is signed
 	Facts    *hotline.Facts
-	Title    string   // the author's
-	Advice   []string // as sentences
+	Title    string   // the title that the author wrote
+	Advice   []string // the author's coded advice, as sentences
 	Summary  string   // the coded facts as a sentence
 	Words    string   // free text of the author
 	Language string   // language of Words
@@ -49,7 +49,7 @@ func newStatementCard(id hotline.ID, h *hotline.Header, body hotline.Body, b *vi
 		if row.Name == "" {
 			l.Meaning = append(l.Meaning, row.Value)
 		} else if row.Label != "acknowledge" && !l.repeatsFreeText(row) {
-			// The row "acknowledge" names a terminal command, so it is left out.
+			// The browser leaves out the row "acknowledge", which shows a terminal command.
 			l.Fields = append(l.Fields, row)
 		}
 	}
@@ -74,7 +74,6 @@ func (l *statementCard) repeatsFreeText(row view.Row) bool {
 		strings.TrimSpace(codebook.WithoutIsolates(row.Value)) == l.Words
 }
 
-// Traffic returns the table of observations, which an alarm shows without a click.
 func (l *statementCard) Traffic() []view.Row {
 	return slices.DeleteFunc(slices.Clone(l.Fields), func(row view.Row) bool { return row.Label != "observations" })
 }

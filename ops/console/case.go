@@ -21,7 +21,7 @@ type casePage struct {
 	Instrument string
 	Path       string
 	Title      string
-	With       string // the other parties, by name
+	With       string // the names of the other parties
 	Ending     string // says how the case ended; "" while it is open
 	Steps      []milestone
 	Warnings   []string // marks of the case, such as a dispute
@@ -47,17 +47,17 @@ type milestone struct {
 	Label, Class string
 }
 
-// debt is what one or several parties still have to send.
+// debt is a statement that one or several parties still owe in a case.
 type debt struct {
 	What     string
-	Who      string // "" if the case has only one other party
+	Who      string // the parties concerned; "" if the case has only one other party
 	Deadline hotline.Time
 	Count    int
 
 	parties []hotline.Party
 }
 
-// sighting is what a statement says was seen.
+// sighting holds the addresses, times and indicators that a statement reports.
 type sighting struct {
 	*view.Entry
 	Sources, Targets, Indicators shortList
@@ -87,7 +87,7 @@ func (i *conventionDesk) casePath(id hotline.CaseID) string {
 
 // caseView shows a case as a conversation, with what to do next.
 func caseView(r *request) (*response, error) {
-	i, err := r.instrument()
+	i, err := r.deskInPath()
 	if err != nil {
 		return nil, err
 	}
@@ -97,7 +97,7 @@ func caseView(r *request) (*response, error) {
 			"most", 2*len(hotline.ID{}))
 	}
 	in := hotline.CaseID{Party: hotline.Party(r.PathValue("party")), ID: id}
-	c, err := i.Reader().Case(r.Context(), &i.cases, in, r.skip())
+	c, err := i.Reader().Case(r.Context(), &i.cases, in, r.skipParameter())
 	if err != nil {
 		return nil, err
 	}
@@ -108,7 +108,7 @@ func caseView(r *request) (*response, error) {
 	p.Thread.addDrafts(r, i, c.Drafts)
 	p.addActions(r, i)
 	p.addDebts(r)
-	p.addMarks(r)
+	p.addMarksAndLapses(r)
 	if c.Seen != nil {
 		p.Sighting = r.newSighting(i, c.Seen)
 	}
@@ -123,12 +123,13 @@ func caseView(r *request) (*response, error) {
 		p.Composer = r.newComposer(i, p.Thread, c.Parties)
 		p.Composer.joinCase(c.Entries[n-1].ID, c.Status, c.TLP)
 	}
-	return &response{Name: "case", Title: codebook.WithoutIsolates(p.Title), About: r.alarmIn(p.Thread), Data: p}, nil
+	return &response{Name: "case", Title: codebook.WithoutIsolates(p.Title), About: r.shownAlarm(p.Thread), Data: p}, nil
 }
 
-// skip returns how many of the newest items a list leaves out. An invalid value means none.
-func (r *request) skip() int {
-	const most = 1 << 30 // so that sums cannot overflow
+// skipParameter returns how many of the newest items a list leaves out. An invalid value means
+// none.
+func (r *request) skipParameter() int {
+	const most = 1 << 30 // The limit keeps sums of offsets from overflowing.
 	n, _ := strconv.Atoi(r.FormValue("skip"))
 	return min(max(0, n), most)
 }
@@ -181,7 +182,8 @@ func (r *request) labelMilestones(c *view.Case) (list []milestone) {
 			x.Class, next = next, ""
 		}
 		switch {
-		case x.Class != "current" || m.Name == "final": // "Final report" does not read as done.
+		case x.Class != "current" || m.Name == "final":
+			// The label "Final report" needs no prefix to read as pending.
 		case m.Name == "acknowledged":
 			x.Label = r.translate("pending-acknowledgement")
 		default:
@@ -192,13 +194,13 @@ func (r *request) labelMilestones(c *view.Case) (list []milestone) {
 	return list
 }
 
-// owedKinds holds the kind of statement that ends a duty, for the duties that no form fulfils.
+// owedKinds maps each duty that has no form to the kind of statement that fulfils it.
 var owedKinds = map[string]hotline.Kind{"acknowledge": hotline.KindAcknowledgement,
 	"await-acknowledgement": hotline.KindAcknowledgement, "await-supplement": hotline.KindSupplement,
 	"await-progress": hotline.KindProgress, "await-final": hotline.KindFinal, "await-reply": hotline.KindReply,
 	"await-consult": hotline.KindReply, "await-response": hotline.KindAssistanceResponse}
 
-// nameOwed names what ends a duty, such as "Final report".
+// nameOwed returns the name of the statement that fulfils a duty, such as "Final report".
 func (r *request) nameOwed(d *desk.DutyView) string {
 	name := r.Duty(d.Class)
 	if f := officer.FormFor(d.Class); f != nil {
@@ -211,8 +213,8 @@ func (r *request) nameOwed(d *desk.DutyView) string {
 	return codebook.Sentence(name) + r.formatter().SeatSuffix(d.Seat)
 }
 
-// groupDebts merges the duties of one side that have the same name. The earliest deadline comes
-// first.
+// groupDebts merges the duties of our side or the other side that the same kind of statement
+// fulfils. The earliest deadline comes first.
 func (r *request) groupDebts(c *view.CaseSummary, side view.Side) (list []debt) {
 	for _, d := range c.Owed {
 		if view.SideOf(d.Class) != side {
@@ -238,8 +240,8 @@ func (p *casePage) addDebts(r *request) {
 	p.WeOwe, p.TheyOwe = r.groupDebts(&p.CaseSummary, view.Ours), r.groupDebts(&p.CaseSummary, view.Theirs)
 }
 
-// addMarks adds what the ledger notes beside the course of the case, and its missed deadlines.
-func (p *casePage) addMarks(r *request) {
+// addMarksAndLapses adds the marks of the case, such as DISPUTED, and its missed deadlines.
+func (p *casePage) addMarksAndLapses(r *request) {
 	if p.Latest == nil {
 		return
 	}
@@ -303,7 +305,7 @@ func (r *request) newSighting(i *conventionDesk, e *view.Entry) *sighting {
 		s.Copy = label + "\n" + strings.Join(lines, "\n")
 	}
 	if i.Reader().Proof(e.Statement) != view.Verified {
-		return s // exportView would refuse every format, and the conversation shows why
+		return s // An unverified statement cannot be exported, so no format is offered.
 	}
 	formats := []string{indicators.MISP, indicators.STIX}
 	if s.Copy != "" {

@@ -20,7 +20,7 @@ type nextStep struct {
 // maxNextSteps limits the card of next steps. The list of what we owe has the others.
 const maxNextSteps = 3
 
-// shortForms lists the kinds that an officer writes on the page of the case itself.
+// shortForms lists the kinds of statement whose form opens within the page of a case.
 var shortForms = []hotline.Kind{hotline.KindSupplement, hotline.KindProgress, hotline.KindFinal, hotline.KindRetract}
 
 // addActions turns the actions of the case into buttons and links.
@@ -63,7 +63,7 @@ func (i *conventionDesk) isOnlyReleaser(k hotline.Kind, status hotline.Status) b
 	return true
 }
 
-// rankAction puts what this officer can do before what colleagues must do.
+// rankAction returns a sort key that puts this officer's actions before those of colleagues.
 func rankAction(a *view.CaseAction) int {
 	if a.Allowed || a.Do == "release" {
 		return 0
@@ -122,7 +122,7 @@ func (p *casePage) describeStep(r *request, i *conventionDesk, a view.CaseAction
 	return x
 }
 
-// describeFormStep says why a form is the next step.
+// describeFormStep returns a sentence that says why filling in a form is the next step of a case.
 func (r *request) describeFormStep(a *view.CaseAction) string {
 	party := r.formatter().PartyName(a.Party)
 	switch a.Do {
@@ -147,7 +147,7 @@ type reportForm struct {
 	Language codebook.Language
 }
 
-// tab is a link among alternatives.
+// tab is one link in a row of tabs.
 type tab struct {
 	Path, Label string
 	Current     bool
@@ -218,7 +218,7 @@ func proposeAnswer(i *conventionDesk, kind hotline.Kind, about *view.Entry, q *o
 	case q.Name != "releaser":
 		return ""
 	}
-	// The officer who released the statement knows the case.
+	// Propose the officer who released the earlier statement, and so knows the case.
 	o := i.Directory().Officer(about.Header.Authors[len(about.Header.Authors)-1])
 	if o == nil {
 		return ""

@@ -48,7 +48,7 @@ func (i *conventionDesk) openDuties() []desk.DutyView {
 	return nil
 }
 
-// listCases returns the newest cases of a filter without their words; see describeCases.
+// listCases returns the newest cases that match a filter. describeCases adds their titles.
 func (i *conventionDesk) listCases(f officer.CaseFilter, limit int) ([]caseLine, officer.CaseList) {
 	list := i.Profile().ListCases(&i.cases, f, i.openDuties(), limit)
 	lines := make([]caseLine, len(list.Cases))
@@ -64,7 +64,8 @@ func (i *conventionDesk) countOpenCases() uint64 {
 	return uint64(list.Total)
 }
 
-// describeCases adds the words to a page of cases. It reads one statement for each.
+// describeCases adds titles and open duties to a page of cases. It reads one statement for each
+// case.
 func (r *request) describeCases(lines []caseLine) []caseLine {
 	const atOnce = 8
 	var wg sync.WaitGroup
@@ -93,7 +94,7 @@ func casesView(r *request) (*response, error) {
 			l.Filter.Status = s
 		}
 	}
-	skip := r.skip()
+	skip := r.skipParameter()
 	for _, i := range r.console.conventionDesks() {
 		lines, list := i.listCases(l.Filter, skip+casesPerView)
 		l.Cases, l.Total, l.Partial = append(l.Cases, lines...), l.Total+list.Total, l.Partial || !list.Whole

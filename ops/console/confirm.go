@@ -33,11 +33,12 @@ type confirmation struct {
 
 	warning *plannedWarning // a warning of several statements, or nil
 
-	// form identifies the posted text that made this confirmation, or is "". See handleTalk.
+	// form is the hash of the posted message that made this confirmation, or "". It lets handleTalk
+	// recognise a repeated post.
 	form string
 
 	mu    sync.Mutex
-	told  bool     // the check for duplicate reports has run
+	told  bool     // the check for an earlier report of the same event has run
 	tried bool     // signing was attempted, so a retry no longer expires
 	raw   [][]byte // the signed statements, kept for retries; nil for a draft
 	sent  *view.Sent
@@ -52,7 +53,8 @@ type confirmations struct {
 
 func newConfirmations(now func() time.Time) *confirmations { return &confirmations{now: now} }
 
-// add keeps a new confirmation and returns it. If the same post made one before, it returns that.
+// add stores and returns a new confirmation. For a repeated post it returns the earlier
+// confirmation instead.
 func (l *confirmations) add(s *confirmation) *confirmation {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -116,7 +118,7 @@ func confirmationView(r *request) (*response, error) {
 	return renderConfirmation(r, s, nil), nil
 }
 
-// signing is the data of the template "sign", which every review has.
+// signing is the data of the template "sign", the button that ends every confirmation page.
 type signing struct {
 	Key        string
 	Instrument string
@@ -201,19 +203,19 @@ func handleSignAndSend(r *request) (*response, error) {
 		if err := s.acknowledgeAll(r.Context()); err != nil {
 			return renderConfirmation(r, s, officer.Explain(err)), nil
 		}
-		s.in.catchUp(r.Context())
+		s.in.refreshAfterSigning(r.Context())
 		return redirect("/"), nil
 	}
 	sent, err := s.send(r.Context(), r.console.Now())
 	if err != nil {
 		return renderConfirmation(r, s, officer.Explain(err)), nil
 	}
-	s.in.catchUp(r.Context())
+	s.in.refreshAfterSigning(r.Context())
 	return redirect(pathAfterSigning(r.Context(), s.in, sent.Statement)), nil
 }
 
-// send signs and sends the statement. If the same event was already reported, the first call only
-// says so. Later calls are idempotent.
+// send signs and sends the statement. If the same event was already reported, the first call
+// returns a warning instead, and the second one sends. Further calls are idempotent.
 func (s *confirmation) send(ctx context.Context, now time.Time) (*view.Sent, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -3,7 +3,7 @@
 // decides.
 //
 // [Open] makes a [Console], and Run serves it until its context ends. Only a browser that opened
-// the entry file is admitted (auth.go). An instrument is the officer's session under one
+// the entry file is admitted (auth.go). A conventionDesk is the officer's session under one
 // convention, with a snapshot of that group's state (instrument.go).
 //
 // # Adding a page
@@ -14,13 +14,13 @@
 // The top of files/console.css lists the classes. Every other .css and .js file in that directory
 // is loaded too, on every page; the top of files/console.js says what a script can rely on.
 //
-//   - request.instrument finds the convention named in the path. request.say returns a text from
-//     the table "console" in hotline/codebook/text, which must have it in every language.
+//   - request.deskInPath finds the convention named in the path. request.translate returns a text
+//     from the table "console" in hotline/codebook/text, which must have it in every language.
 //   - A returned error becomes a page with cause and hint (officer.Explain). Answer a POST with
 //     redirect.
-//   - There is one way to sign: request.confirm shows exactly what will be signed. Its button
-//     signs, sends, and leads to pathAfterSigning. Only a text is signed where it is typed
-//     (talk.go).
+//   - There is one way to sign: request.redirectToConfirmation shows exactly what will be signed.
+//     Its button signs, sends, and leads to pathAfterSigning. Only a text is signed where it is
+//     typed (talk.go).
 //   - After every change in the group, console.js fetches the page again and patches what differs.
 //     Once the officer has typed into <main>, it patches only elements with an id and data-renew.
 //
@@ -71,11 +71,12 @@ type Console struct {
 	auth          *authenticator
 	lock          *idleLock
 	confirmations *confirmations
-	outlooks      *confirmations // warnings that their form shows in full; each answer adds one
-	subscribers   subscribers
-	bell          terminalBell
-	unsent        *unsentForms
-	books         map[codebook.Language]*templates
+	// warnings that can be signed straight from their form; each change of the form adds one
+	outlooks    *confirmations
+	subscribers subscribers
+	bell        terminalBell
+	unsent      *unsentForms
+	books       map[codebook.Language]*templates
 }
 
 // Open listens on loopback and writes the entry file. The caller must call Run, which ends both.
@@ -154,7 +155,7 @@ func (c *Console) Run(ctx context.Context) error {
 	for _, l := range c.listeners {
 		wg.Go(func() { ended <- server.Serve(l) })
 	}
-	err := <-ended // a console that has lost one address must not continue with the other
+	err := <-ended // Stop when either listener fails: another program could take over its address.
 	if errors.Is(err, http.ErrServerClosed) {
 		err = nil
 	}

@@ -43,7 +43,7 @@ func (w *subscribers) add() chan struct{} {
 		w.open = map[chan struct{}]bool{}
 	}
 	window := make(chan struct{}, 1)
-	window <- struct{}{} // the browser may have missed something
+	window <- struct{}{} // A new stream begins with a change, in case the browser missed one.
 	w.open[window] = true
 	return window
 }
@@ -60,7 +60,8 @@ func (w *subscribers) remove(window chan struct{}) {
 	delete(w.open, window)
 }
 
-// streamEvents sends an event for each change until the browser or the console goes.
+// streamEvents sends a server-sent event for each change, until the browser disconnects or the
+// console stops.
 func (c *Console) streamEvents(w http.ResponseWriter, r *http.Request) {
 	window := c.subscribers.add()
 	if window == nil {

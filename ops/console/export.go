@@ -25,7 +25,7 @@ var exportSuffixes = map[string]string{indicators.MISP: ".misp.json", indicators
 
 // exportView downloads the observations and indicators of a statement for another tool.
 func exportView(r *request) (*response, error) {
-	i, err := r.instrument()
+	i, err := r.deskInPath()
 	if err != nil {
 		return nil, err
 	}

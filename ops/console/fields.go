@@ -35,8 +35,9 @@ type field struct {
 	Failure  *officer.Failure // why the answer must change, or nil
 	Focus    bool
 
-	summary string // the choices with a short label, or ""
-	noBlank bool   // an option already means the same as no answer
+	summary string // the chosen options with a short label, for a folded group; or ""
+	// the menu needs no empty choice, because an option such as "not assessed" replaces it
+	noBlank bool
 }
 
 // option is one choice of a field.
@@ -45,11 +46,11 @@ type option struct {
 	Chosen            bool
 }
 
-// asked is a decision question of the convention with its answer.
+// asked is one of the convention's yes-or-no questions, with the officer's answer.
 type asked struct {
 	Text    string
 	Options []option
-	Open    bool // it has no answer yet
+	Open    bool // the question has no answer yet
 }
 
 const (
@@ -58,7 +59,7 @@ const (
 )
 
 var (
-	// always lists the questions that every statement answers.
+	// always lists the questions that have a value in every statement, and so no empty choice.
 	always = []string{"status", "precedence", "tlp"}
 	// brief lists the free-text fields that get a single line.
 	brief = []string{"case", "re", "language", "means", "share", "onward", "leads-to", "title", "ticket"}
@@ -80,8 +81,8 @@ func (r *request) newField(i *conventionDesk, q *officer.Question, answer []stri
 	case q.Choices != nil:
 		x.Options = r.listOptions(i, q, answer)
 		x.chooseShape()
-		x.mergeBlank()
-		x.summary = r.summarize(x)
+		x.dropRedundantBlank()
+		x.summary = r.summarizeChoices(x)
 	case slices.Contains(fileFields, q.Name):
 		x.Shape = "file"
 	case q.Time:
@@ -118,8 +119,9 @@ func (x *field) chooseShape() {
 	}
 }
 
-// mergeBlank lets "not assessed" replace the empty choice of a menu, because both mean the same.
-func (x *field) mergeBlank() {
+// dropRedundantBlank lets "not assessed" replace the empty choice of a menu, because both mean the
+// same.
+func (x *field) dropRedundantBlank() {
 	n := slices.IndexFunc(x.Options, func(o option) bool { return o.Value == "not-assessed" })
 	if n < 0 || x.Shape != "select" || x.Must {
 		return
@@ -131,8 +133,8 @@ func (x *field) mergeBlank() {
 	}
 }
 
-// summarize returns the choices of a field, after its short label if it has one.
-func (r *request) summarize(x *field) string {
+// summarizeChoices returns the choices of a field, after its short label if it has one.
+func (r *request) summarizeChoices(x *field) string {
 	chosen := r.List(x.Chosen())
 	key := codebook.Key("label." + x.Name)
 	if label := r.First(key, key+"s"); label != "" && chosen != "" {
@@ -187,7 +189,7 @@ func (r *request) listOptions(i *conventionDesk, q *officer.Question, answer []s
 	return list
 }
 
-// Counted returns the number of words as a text.
+// Counted returns the text of the field's word counter.
 func (x *field) Counted() string {
 	return strings.ReplaceAll(x.Counts, "{count}", strconv.Itoa(len(strings.Fields(x.Value))))
 }
@@ -231,8 +233,8 @@ func markFaults(fields []*field, failure *officer.Failure) (explained bool) {
 	return explained
 }
 
-// readAnswers reads the answers of a posted form. An answer that the officer has emptied stays,
-// with no values. A proposal that they left alone is no answer, so that it can follow the other
+// readAnswers reads the answers of a posted form. A field that the officer has emptied is an answer
+// without values. An untouched proposal is left out, so that it is proposed again to fit the other
 // answers.
 func readAnswers(fields []officer.Field, sent url.Values) officer.Answers {
 	a := officer.Answers{}
@@ -241,7 +243,8 @@ func readAnswers(fields []officer.Field, sent url.Values) officer.Answers {
 		proposed, marked := sent["proposed-"+q.Name]
 		sorted := func(list []string) []string { return slices.Sorted(slices.Values(list)) }
 		if q.Name == "answer" {
-			sorted = slices.Clone // the position identifies the question
+			// Order matters here: the nth value answers the convention's nth question.
+			sorted = slices.Clone
 		}
 		if ok && (!marked || !slices.Equal(sorted(list), sorted(splitValues(q, proposed)))) {
 			a[q.Name] = list
@@ -262,7 +265,8 @@ func readAnswer(q officer.Field, sent url.Values) (list []string, ok bool) {
 	return list, list != nil
 }
 
-// splitValues returns the values of a field without blank ones, a line each if it takes several.
+// splitValues returns the non-blank values of a field. A field that takes several values has one on
+// each line.
 func splitValues(q officer.Field, values []string) []string {
 	list := []string{}
 	for _, value := range values {

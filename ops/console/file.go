@@ -13,7 +13,7 @@ import (
 // fileView downloads the file attached to a statement. The decrypted copy is removed once it is
 // sent.
 func fileView(r *request) (*response, error) {
-	i, err := r.instrument()
+	i, err := r.deskInPath()
 	if err != nil {
 		return nil, err
 	}

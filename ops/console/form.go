@@ -17,7 +17,7 @@ type formPage struct {
 	About *reading
 	Hit   *hitRow
 	First []*field // the questions that an officer always answers
-	More  fold     // the others, which have a usual answer or need none
+	More  fold     // optional questions, and those with a default
 	Files bool     // the form takes a file
 }
 
@@ -26,7 +26,7 @@ type formState struct {
 	Unsent  *unsent
 	Stored  bool // the form is on disk
 	Preview preview
-	Failure *officer.Failure // why the last attempt failed, unless a field says so
+	Failure *officer.Failure // why the last attempt failed; nil if the error is shown at a field
 }
 
 func (r *request) newFormState(u *unsent) formState {
@@ -34,13 +34,13 @@ func (r *request) newFormState(u *unsent) formState {
 		Preview: preview{Heading: r.formText("preview"), Language: cmp.Or(u.Preview, r.Language())}}
 }
 
-// fold is a group of questions that is folded away unless one of them needs the officer.
+// fold is a group of questions that is collapsed unless one of them is unanswered or wrong.
 type fold struct {
 	ID, Heading string
 	Fields      []*field
 }
 
-// Open reports whether a question needs the officer.
+// Open reports whether the group has an unanswered or wrong question, and so is expanded.
 func (f fold) Open() bool {
 	return slices.ContainsFunc(f.Fields, func(x *field) bool { return x.Failure != nil || x.isUnanswered() })
 }
@@ -122,7 +122,8 @@ func (d *formPage) addSubject(r *request, i *conventionDesk) {
 func (d *formPage) addPreview(r *request, i *conventionDesk, answers officer.Answers) error {
 	var u *officer.Unsigned
 	if m, err := i.Composer().Fill(r.Context(), d.Form, d.Unsent.About, answers); err == nil {
-		u, _ = i.Composer().Prepare(r.Context(), m) // the review reports what is wrong
+		// An error only leaves the preview empty; the confirmation page reports it.
+		u, _ = i.Composer().Prepare(r.Context(), m)
 	}
 	if u == nil {
 		return nil
@@ -137,5 +138,6 @@ var prominent = []string{"to", "status", "precedence", "releaser", "text", "note
 	"outcome-stop", "outcome-preserve-logs", "outcome-trace", "outcome-inform-owner", "preserved-until", "leads-to",
 	"ground", "title"}
 
-// ranks orders the questions: addressee, content (0), then how to send.
+// ranks holds the sort keys of questions: the addressee first, then the content (0, the default),
+// then status, precedence and releaser.
 var ranks = map[string]int{"to": -1, "status": 1, "precedence": 2, "releaser": 3}

@@ -32,7 +32,7 @@ type frame struct {
 	Lost       []lostGroup
 	Closed     []error // errors of conventions that failed to open
 	attention
-	Readiness ready.Severity // of the worst finding; "" means ready
+	Readiness ready.Severity // severity of the worst readiness finding; "" means ready
 	Locked    bool
 	Now       hotline.Time // the current time by the group's clock
 	Drift     hotline.Time // how far this machine's clock is behind; 0 if it is right
@@ -64,7 +64,7 @@ type section struct {
 	Urgent, Current   bool
 }
 
-// addSections adds the navigation. A section is current if the path begins with one of its words.
+// addSections adds the navigation, and marks the section to which the current path belongs.
 func (f *frame) addSections(r *request, cases, hits uint64) {
 	word, _, _ := strings.Cut(strings.TrimPrefix(f.Path, "/"), "/")
 	add := func(s section, words ...string) {
@@ -94,7 +94,7 @@ type explained struct {
 	Detail            string // technical detail in English, or ""
 }
 
-// shownFor is the time for which every console names the officer of the last acknowledgement.
+// shownFor is how long the console shows a recent acknowledgement or page.
 const shownFor = 10 * time.Minute
 
 func (c *Console) newFrame(r *request, v *response) *frame {
@@ -111,7 +111,7 @@ func (c *Console) newFrame(r *request, v *response) *frame {
 		f.Query = r.URL.Query().Get("q")
 	}
 	if s, err := c.confirmations.find(r.PathValue("sheet")); err == nil {
-		f.About = s.subject()
+		f.About = s.subjectID()
 	}
 	var cases, hits uint64
 	for _, i := range c.conventionDesks() {
@@ -134,7 +134,7 @@ func (c *Console) newFrame(r *request, v *response) *frame {
 			f.Readiness = list[0].Severity
 		}
 	}
-	f.attention = c.attention(r.Book)
+	f.attention = c.currentAttention(r.Book)
 	f.addSections(r, cases, hits)
 	return f
 }
@@ -148,16 +148,17 @@ func reviewNotice(b *codebook.Book) []string {
 	return slices.Compact([]string{b.Text("console.unreviewed"), english.Text("console.unreviewed")})
 }
 
-// Tone returns the class of the dot that shows our readiness.
-func (f *frame) Tone() string { return toneOf(f.Readiness) }
+// Tone returns the CSS class of the dot that shows our group's readiness.
+func (f *frame) Tone() string { return severityClass(f.Readiness) }
 
-// ShowsAlarm reports whether the page shows the most urgent alarm, so that no notice has to.
+// ShowsAlarm reports whether the page itself shows the most urgent alarm. Other pages show a notice
+// about it.
 func (f *frame) ShowsAlarm() bool {
 	return f.Name == "now" || f.Urgent != nil && f.About == f.Urgent.Subject
 }
 
-// subject returns the statement or draft that the officer is about to sign for, or zero.
-func (s *confirmation) subject() (id hotline.ID) {
+// subjectID returns the statement or draft that the officer is about to sign for, or zero.
+func (s *confirmation) subjectID() (id hotline.ID) {
 	switch {
 	case s.draft != nil:
 		return s.draft.Statement.ID
@@ -169,16 +170,18 @@ func (s *confirmation) subject() (id hotline.ID) {
 
 // attention says whether the desk rings, and why.
 type attention struct {
-	Ring     view.Ring
-	Reason   string      // a sentence without any content of a statement, fit for a locked screen
-	Waits    string      // the same for Urgent
-	Urgent   *alarm      // the most urgent alarm, or nil
-	Call     *desk.Event // the newest page that calls this officer, or nil
-	Intrudes bool        // an alarm is a FLASH or is for this officer to answer, so every page announces it
-	Waiting  uint64      // the number of things that need this officer
+	Ring view.Ring
+	// why the desk rings, without a statement's content, so that a locked screen may show it
+	Reason string
+	Waits  string      // a sentence that announces Urgent, also without its content
+	Urgent *alarm      // the most urgent alarm, or nil
+	Call   *desk.Event // the newest page that calls this officer, or nil
+	// every page shows a notice, because an alarm is a FLASH or is for this officer to answer
+	Intrudes bool
+	Waiting  uint64 // the number of things that need this officer
 }
 
-func (c *Console) attention(b *codebook.Book) (a attention) {
+func (c *Console) currentAttention(b *codebook.Book) (a attention) {
 	for _, i := range c.conventionDesks() {
 		p := i.currentSnapshot()
 		for _, e := range p.Calls {
@@ -187,7 +190,7 @@ func (c *Console) attention(b *codebook.Book) (a attention) {
 				a.Reason = b.Text("console.called", "office", b.Word(codebook.Offices, e.Office))
 			}
 		}
-		if p.Lost != nil { // No alarm can arrive from a lost group.
+		if p.Lost != nil { // An unreachable group rings, because its alarms cannot arrive.
 			a.Ring, a.Reason = view.RingSlow, b.Text("console.group-lost", "instrument", i.Name)
 		}
 		if p.Agenda != nil {
@@ -205,10 +208,12 @@ func (c *Console) attention(b *codebook.Book) (a attention) {
 	if len(alarms) == 0 {
 		return a
 	}
-	a.Urgent, a.Waits = &alarms[0], alarms[0].announce(b)
-	for _, x := range alarms { // A ROUTINE report comes before a FLASH of an exercise, but must not mute it.
+	a.Urgent, a.Waits = &alarms[0], alarms[0].announcement(b)
+	for _, x := range alarms {
+		// Ring for the loudest alarm, not the first: an actual ROUTINE report sorts before an
+		// exercise's FLASH, and must not mute it.
 		if a.Ring == "" || bellPauses[x.Ring()] < bellPauses[a.Ring] {
-			a.Ring, a.Reason = x.Ring(), x.announce(b)
+			a.Ring, a.Reason = x.Ring(), x.announcement(b)
 		}
 	}
 	return a

@@ -21,7 +21,7 @@ type hitsPage struct {
 	Groups     []hitGroup
 	Waiting    int    // hits in the queue, whatever the filter
 	Lost       uint64 // hits that a full queue has refused
-	News       string // what the last dismissal did
+	News       string // a message that says how many hits were just dismissed
 	MayRead    bool
 	MayDismiss bool
 	Confirm    []string // keys of the hits that the officer is about to dismiss
@@ -32,7 +32,7 @@ type hitFilter struct {
 	Instrument string
 	Tab        string // outbound, inbound, other, or "" for all
 	Words      string
-	Rule       string // shows one group in full
+	Rule       string // if set, only the hits of this sensor rule are shown, all of them
 }
 
 // Path returns the path of the table with this filter.
@@ -57,7 +57,7 @@ type hitGroup struct {
 	Rule, Direction string
 	Outbound        bool
 	Count           int
-	Keys            string // of all its hits, the folded ones too
+	Keys            string // the keys of all hits in the group, including collapsed ones
 	Rows            []*hitRow
 	All             string // path that shows the folded hits, or ""
 }
@@ -69,7 +69,7 @@ type hitRow struct {
 	Source, Target string
 	Service        string
 	Origin         string   // the sensor or the reporter
-	Notes          []string // what limits the hit as evidence, or who may learn of it
+	Notes          []string // caveats: weak evidence, or limits on who may learn of the hit
 	Steps          []hitStep
 }
 
@@ -92,7 +92,7 @@ func (r *request) hitsDesk() (*conventionDesk, hitFilter, error) {
 	}
 	f.Instrument = cmp.Or(f.Instrument, desks[0].Name)
 	r.SetPathValue("instrument", f.Instrument)
-	i, err := r.instrument()
+	i, err := r.deskInPath()
 	return i, f, err
 }
 
@@ -120,12 +120,12 @@ func hitsView(r *request) (*response, error) {
 		return f.Rule != "" && h.Signatures[0] != f.Rule
 	})
 	d.addTabs(r, hits)
-	hits = slices.DeleteFunc(hits, func(h hotline.Hit) bool { return f.Tab != "" && tabOf(&h) != f.Tab })
+	hits = slices.DeleteFunc(hits, func(h hotline.Hit) bool { return f.Tab != "" && tabForHit(&h) != f.Tab })
 	d.addGroups(r, i, hits, f.Words == "" && f.Rule == "")
 	return v, nil
 }
 
-func tabOf(h *hotline.Hit) string {
+func tabForHit(h *hotline.Hit) string {
 	if h.Direction == hotline.HitOutbound || h.Direction == hotline.HitInbound {
 		return h.Direction.String()
 	}
@@ -135,7 +135,7 @@ func tabOf(h *hotline.Hit) string {
 func (d *hitsPage) addTabs(r *request, hits []hotline.Hit) {
 	counts := map[string]int{"": len(hits)}
 	for n := range hits {
-		counts[tabOf(&hits[n])]++
+		counts[tabForHit(&hits[n])]++
 	}
 	for _, tab := range []string{"", "outbound", "inbound", "other"} {
 		f := d.hitFilter
@@ -157,19 +157,19 @@ func (d *hitsPage) addGroups(r *request, i *conventionDesk, hits []hotline.Hit, 
 	for _, list := range officer.GroupHits(hits) {
 		first := &list[0]
 		g := hitGroup{Rule: first.Signatures[0], Count: len(list), Outbound: first.Direction == hotline.HitOutbound,
-			Direction: r.formText("hits-" + tabOf(first))}
-		if tabOf(first) == "other" {
+			Direction: r.formText("hits-" + tabForHit(first))}
+		if tabForHit(first) == "other" {
 			g.Direction = codebook.Sentence(r.Word(codebook.HitDirections, first.Direction.String()))
 		}
 		for n := range list {
 			g.Keys += list[n].Key + " "
 		}
 		if folded && len(list) > maxGroupRows+1 {
-			list, g.All = list[:maxGroupRows], hitFilter{d.Instrument, tabOf(first), "", g.Rule}.Path()
+			list, g.All = list[:maxGroupRows], hitFilter{d.Instrument, tabForHit(first), "", g.Rule}.Path()
 		}
 		for n := range list {
 			row := r.newHitRow(&list[n])
-			row.Steps = r.nextSteps(i, &list[n], asked[list[n].Key])
+			row.Steps = r.stepsForHit(i, &list[n], asked[list[n].Key])
 			g.Rows = append(g.Rows, row)
 		}
 		d.Groups = append(d.Groups, g)
@@ -201,9 +201,9 @@ func (r *request) newHitRow(h *hotline.Hit) *hitRow {
 	return x
 }
 
-// nextSteps returns what this officer can do about a hit. asked is the draft that asks about it, or
-// nil.
-func (r *request) nextSteps(i *conventionDesk, h *hotline.Hit, asked *view.Draft) (list []hitStep) {
+// stepsForHit returns what this officer can do about a hit. asked is the draft that asks about it,
+// or nil.
+func (r *request) stepsForHit(i *conventionDesk, h *hotline.Hit, asked *view.Draft) (list []hitStep) {
 	if asked != nil {
 		return []hitStep{{Label: r.translate("hits-asked", "officer", i.Profile().Author(r.Book, i.Party(), asked.Next())),
 			Path: "/statement/" + i.Name + "/" + asked.Statement.ID.String()}}
@@ -251,12 +251,12 @@ func dismissHits(r *request) (*response, error) {
 		return &response{Name: "hits", Title: r.translate("hits-dismiss"), Data: d}, nil
 	}
 	dismissed, err := i.Connection().DismissHits(r.Context(), d.Confirm)
-	i.catchUp(r.Context())
+	i.refreshAfterSigning(r.Context())
 	if err != nil && len(dismissed) > 0 {
 		cause := officer.Explain(err)
 		return nil, officer.Say(hotline.Code(cause.Code), cause.Next, "some-dismissed",
 			"count", len(dismissed), "total", len(hits))
 	}
-	f.Rule = "" // the group may be gone
+	f.Rule = "" // The rule may have no hits left, so stop filtering by it.
 	return redirect(f.Path() + "&dismissed=" + strconv.Itoa(len(dismissed))), err
 }

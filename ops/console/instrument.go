@@ -28,14 +28,14 @@ const (
 )
 
 // conventionDesk is the console's session for one convention, with its cached state. A newer
-// document creates a new instrument that shares the state, so a request sees the same documents
+// document creates a new conventionDesk that shares the state, so a request sees the same documents
 // throughout.
 type conventionDesk struct {
 	*officer.Session
 	*state
 }
 
-// state is all that the console keeps of a group.
+// state is what the console caches about one of our groups.
 type state struct {
 	Name string // the convention's short name, used in URLs
 
@@ -66,14 +66,15 @@ type snapshot struct {
 	Status  *desk.StatusView // the group's status; nil before its first answer
 	Drift   hotline.Time     // how far this machine's clock is behind the group's
 	Agenda  *view.Agenda     // set whenever Status is
-	Answers []answer         // the newest acknowledgements of this sitting, the newest first
-	// the newest pages to this officer, without those for an acknowledgement
+	Answers []answer         // our acknowledgements since the console started, the newest first
+	// the newest pages that call this officer for a duty other than an acknowledgement
 	Calls []desk.Event
 	Lost  error // why no node answers; nil while one does
 	backlog
 }
 
-// backlog is the part of a snapshot that is slow to fetch, and that no alarm waits for.
+// backlog is the part of a snapshot that is slow to fetch. It is fetched separately, so that it
+// cannot delay an alarm.
 type backlog struct {
 	Questions []view.Task
 	Hits      []hotline.Hit          // the oldest few
@@ -116,7 +117,7 @@ func (i *conventionDesk) refreshLoop(ctx context.Context) {
 	wg.Go(func() { i.backlogLoop(ctx) })
 	tick := time.NewTicker(renewEvery)
 	defer tick.Stop()
-	newest := i // the goroutines above keep using i
+	newest := i // A separate variable avoids a race with the goroutines that read i.
 	for {
 		newest = newest.withNewDocuments(ctx)
 		newest.refresh(ctx)
@@ -133,7 +134,7 @@ func (i *conventionDesk) refreshLoop(ctx context.Context) {
 	}
 }
 
-// withNewDocuments returns the instrument with the newest documents.
+// withNewDocuments returns a desk that has the newest convention and directories.
 func (i *conventionDesk) withNewDocuments(ctx context.Context) *conventionDesk {
 	i.mu.Lock()
 	published := i.published
@@ -231,12 +232,14 @@ func (i *conventionDesk) refresh(ctx context.Context) {
 	i.refreshing.Lock()
 	defer i.refreshing.Unlock()
 	next := i.currentSnapshot()
-	// first, so that no statement shows as both acknowledged and waiting
+	// Look up acknowledgements before the status, so that no statement shows as both acknowledged
+	// and waiting.
 	i.resolveAcknowledgers(ctx, &next)
 	next.Lost = i.fetchStatus(ctx, &next)
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	next.Calls, next.backlog = i.snapshot.Calls, i.snapshot.backlog // Other goroutines write these.
+	// Keep the calls and the backlog, which other goroutines may have updated meanwhile.
+	next.Calls, next.backlog = i.snapshot.Calls, i.snapshot.backlog
 	i.snapshot = next
 	select {
 	case i.refreshed <- struct{}{}:
@@ -281,9 +284,12 @@ func (i *conventionDesk) backlogLoop(ctx context.Context) {
 // fetchBacklog fetches the backlog. It counts questions again only after an event about one.
 func (i *conventionDesk) fetchBacklog(ctx context.Context, p *snapshot) backlog {
 	b := backlog{Questions: p.Questions}
-	b.Ladder, _ = i.Connection().Ladder(ctx) // Not every role may read it.
+	// The error is ignored, because not every role may read the ladder.
+	b.Ladder, _ = i.Connection().Ladder(ctx)
 	if len(p.Status.Alarms) > 0 {
-		if report, err := i.Client.Ready(ctx); err == nil { // Otherwise the sentences of the status are shown.
+		if report, err := i.Client.Ready(ctx); err == nil {
+			// If the readiness report is unavailable, the views show the status's alarm sentences
+			// instead.
 			b.Findings = report.Findings
 		}
 	}
@@ -325,9 +331,9 @@ func (i *conventionDesk) resolveAcknowledgers(ctx context.Context, next *snapsho
 	next.Answers = next.Answers[:min(len(next.Answers), maxAnswers)]
 }
 
-// catchUp refreshes the snapshot before an officer who has just signed sees the next page, so that
-// it does not still ring for the statement.
-func (i *conventionDesk) catchUp(ctx context.Context) {
+// refreshAfterSigning refreshes the snapshot before an officer who has just signed sees the next
+// page, so that it does not still ring for the statement.
+func (i *conventionDesk) refreshAfterSigning(ctx context.Context) {
 	i.refresh(context.WithoutCancel(ctx))
 	i.changed()
 }

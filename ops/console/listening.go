@@ -11,15 +11,15 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// listenerTimeout is how long a window counts as listening after it said so. It says so at each
-// heartbeat, which a closed, discarded, frozen or muted tab does not.
+// listenerTimeout is how long a browser window counts as able to ring after its last report. A
+// window reports at each heartbeat, unless it is closed, discarded, frozen or muted.
 const listenerTimeout = 2*heartbeat + 5*time.Second
 
 // bellPauses holds the time between two bells in the terminal.
 var bellPauses = map[view.Ring]time.Duration{view.RingFlash: 3 * time.Second, view.RingSlow: time.Minute,
 	view.RingChime: 10 * time.Minute}
 
-// terminalBell rings in the console's terminal while no window can ring.
+// terminalBell rings in the console's terminal while no browser window can ring.
 type terminalBell struct {
 	heard atomic.Int64 // when a window with sound last reported, in Unix milliseconds
 
@@ -45,7 +45,7 @@ func (c *Console) bellLoop(ctx context.Context) {
 func (c *Console) ringIfUnheard() {
 	bell, now, b := &c.bell, c.Now(), codebook.Open(c.Language)
 	listens := c.subscribers.count() > 0 && now.Sub(time.UnixMilli(bell.heard.Load())).Abs() < listenerTimeout
-	a := c.attention(b)
+	a := c.currentAttention(b)
 	if listens || a.Ring == "" {
 		bell.said = ""
 		return

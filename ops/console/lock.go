@@ -31,7 +31,7 @@ func (l *idleLock) isLocked() bool {
 	return len(l.open) == 0
 }
 
-// isLockedFor reports whether a signature for an instrument needs its passphrase.
+// isLockedFor reports whether signing under a convention needs the passphrase.
 func (l *idleLock) isLockedFor(instrument string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -39,7 +39,7 @@ func (l *idleLock) isLockedFor(instrument string) bool {
 	return !l.open[instrument]
 }
 
-// unlockFor opens the lock for an instrument, and restarts the idle time.
+// unlockFor allows signing under a convention without the passphrase, and restarts the idle time.
 func (l *idleLock) unlockFor(instrument string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	maxAlarmCards = 3 // Further alarms are rows.
-	maxHits       = 3 // The others are in the view of hits.
+	maxAlarmCards = 3 // Further alarms are shown as rows of the task list.
+	maxHits       = 3 // Now shows this many sensor hits, and links to the others.
 
 	// dueSoon is how near its deadline must be for a task to need the officer now.
 	dueSoon = 24 * time.Hour
@@ -37,7 +37,7 @@ type nowPage struct {
 	Unknown      bool // some group has not answered since the console started
 }
 
-// task is a task of one convention, with its words and paths.
+// task is a view.Task with the texts and links that Now shows for it.
 type task struct {
 	view.Task
 	Instrument string
@@ -64,12 +64,13 @@ type answered struct {
 	Instrument string
 }
 
-// nowView shows the snapshots. It asks no node, so that a silent one cannot hold up an alarm.
+// nowView shows all that needs the officer, from cached snapshots. It sends no request, so that an
+// unresponsive node cannot delay an alarm.
 func nowView(r *request) (*response, error) {
 	n := new(nowPage)
 	for _, i := range r.console.conventionDesks() {
 		if p := i.currentSnapshot(); p.Status != nil {
-			n.add(r, i, &p)
+			n.addConvention(r, i, &p)
 		} else {
 			n.Unknown = true
 		}
@@ -95,8 +96,8 @@ func nowView(r *request) (*response, error) {
 	return &response{Name: "now", Title: r.translate("nav-now"), Data: n}, nil
 }
 
-// add adds what is open under one convention, except for the alarms.
-func (n *nowPage) add(r *request, i *conventionDesk, p *snapshot) {
+// addConvention adds the tasks, hits, findings and lines of one convention, but not its alarms.
+func (n *nowPage) addConvention(r *request, i *conventionDesk, p *snapshot) {
 	now := i.Time() + p.Drift
 	soon, later := p.splitTasks(now)
 	for _, t := range soon {
@@ -131,7 +132,8 @@ func (n *nowPage) add(r *request, i *conventionDesk, p *snapshot) {
 func (p *snapshot) splitTasks(now hotline.Time) (soon, later []view.Task) {
 	for _, t := range slices.Concat(keepNextReports(p.Agenda.Tasks), p.Questions) {
 		switch {
-		case t.Class == 0 && t.Deadline <= now: // The question has closed.
+		case t.Class == 0 && t.Deadline <= now:
+			// A task without a class is a question; leave it out once it has closed.
 		case t.Deadline-now > hotline.Time(dueSoon.Milliseconds()):
 			later = append(later, t)
 		default:
@@ -169,7 +171,7 @@ func keepNextReports(tasks []view.Task) []view.Task {
 	})
 }
 
-// markReader adds "you" to the reader's name among the officers that rungs page.
+// markReader appends "(you)" to this officer's name wherever a rung of the ladder pages them.
 func (r *request) markReader(rungs []desk.RungView, self string) []desk.RungView {
 	for n := range rungs {
 		if k := slices.Index(rungs[n].Targets, self); k >= 0 {
@@ -198,7 +200,7 @@ func (a *alarm) nextRungs() []desk.RungView {
 	return list
 }
 
-// newTask adds words and paths to a task.
+// newTask adds a headline, a link and a button to a task.
 func (r *request) newTask(i *conventionDesk, of view.Task) task {
 	p, subject := r.formatter(), i.Name+"/"+of.Subject.String()
 	t := task{Task: of, Instrument: i.Name, Words: p.FirstWords(of.Body), Link: "/statement/" + subject}

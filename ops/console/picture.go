@@ -12,7 +12,7 @@ import (
 // weekPicture is the data of the picture's template: the counts of all parties for one week.
 type weekPicture struct {
 	First, Last string // first and last day of the week shown
-	// first days of the weeks next to it; Newer is "" for the last week that is over
+	// first days of the adjacent weeks; Newer is "" if the week shown is the last complete one
 	Newer, Older string
 	Least        int // smallest count that may be shared
 	Instruments  []sharedPicture
@@ -21,7 +21,7 @@ type weekPicture struct {
 // sharedPicture holds the counts under one convention.
 type sharedPicture struct {
 	Instrument string
-	Rows       []pictureRow     // the last one has no party: it adds up the others
+	Rows       []pictureRow     // a row for each party, and a last row with the sum
 	Share      bool             // this officer can send our counts
 	Failure    *officer.Failure // why the counts are unavailable; nil if Rows holds them
 }
@@ -31,7 +31,7 @@ type pictureRow struct {
 	Party hotline.Party
 	Lines []string // empty if the party sent nothing
 	Sum   uint64
-	Width uint64 // of the bar, in percent of the longest one
+	Width uint64 // width of the row's bar, in percent of the longest bar
 }
 
 // pictureView shows what each party saw in a week.
@@ -94,14 +94,14 @@ func pictureRows(p *view.Formatter, list []view.PartyPicture) (rows []pictureRow
 	}
 	sum := hotline.PictureOf(0, all)
 	lines := p.SeenLines(sum.Seen)
-	// The last line says that all other counts are small, which holds per party but not for the
-	// sum.
+	// Drop the closing remark that all other counts are small: it holds for each party, but not for
+	// their sum.
 	return append(rows, pictureRow{Lines: lines[:len(lines)-1], Sum: sum.Sum()})
 }
 
 // handleSharePicture counts our events of a week, and asks the officer to confirm sending them.
 func handleSharePicture(r *request) (*response, error) {
-	i, err := r.instrument()
+	i, err := r.deskInPath()
 	if err != nil {
 		return nil, err
 	}

@@ -11,7 +11,8 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// reading is a statement as forms and reviews show it. The template "reading" renders it.
+// reading is a statement laid out for forms and confirmation pages. The template "reading" renders
+// it.
 type reading struct {
 	Header   *hotline.Header
 	Headline string
@@ -22,15 +23,15 @@ type reading struct {
 	Traffic  view.TrafficTable
 	Rows     []view.Row // the rest of the content
 	Protocol []view.Row // ids, signers and times of issue
-	Remarks  []string   // what became of the author's input
+	Remarks  []string   // notes on input that was changed or left out
 	Meaning  []string   // what the statement does not imply
 }
 
 var protocolLabels = []string{"codes", "from", "signed-by", "waits-for", "case", "re", "supersedes", "issued",
 	"assessed", "language"}
 
-// newReading lays out the rows of a statement for an officer of the party reader. Every row goes to
-// one of the parts, or is repeated by one.
+// newReading lays out a statement as an officer of the party reader will see it. No row is lost:
+// each is either kept or already shown by another field of the result.
 func (r *request) newReading(b *codebook.Book, h *hotline.Header, body hotline.Body, rows []view.Row,
 	reader hotline.Party) *reading {
 	format := &view.Formatter{Book: b}
@@ -55,7 +56,8 @@ func (r *request) newReading(b *codebook.Book, h *hotline.Header, body hotline.B
 			x.Remarks = append(x.Remarks, codebook.Sentence(r.shortenTimes(row.Value)))
 		case slices.Contains(protocolLabels, row.Label), row.Label == "observations" && !split:
 			x.Protocol = append(x.Protocol, row)
-		case row.Label == "acknowledge": // it names a terminal command
+		case row.Label == "acknowledge":
+			// This row shows a terminal command, which is of no use in a browser.
 		case row.Label == "title" && text == x.Title, row.Label == "advice" && x.Advice != nil:
 		case slices.Contains([]string{"text", "note", "questions"}, row.Label) && text == x.Words:
 		default:
@@ -68,7 +70,8 @@ func (r *request) newReading(b *codebook.Book, h *hotline.Header, body hotline.B
 	return x
 }
 
-// shortenTimes rewrites the protocol's times in one of our own sentences as people read them.
+// shortenTimes replaces the ISO 8601 times in a codebook sentence with short ones, such as 03:40
+// UTC.
 func (r *request) shortenTimes(text string) string {
 	return timeInText.ReplaceAllStringFunc(text, func(exact string) string {
 		t, err := time.Parse(time.RFC3339, exact)

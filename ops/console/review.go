@@ -11,7 +11,7 @@ import (
 // reviewView loads a party's waiting statements and redirects to their confirmation page.
 // Statements that arrive later are not included.
 func reviewView(r *request) (*response, error) {
-	i, err := r.instrument()
+	i, err := r.deskInPath()
 	if err != nil {
 		return nil, err
 	}

@@ -37,7 +37,7 @@ type searchMatch struct {
 	With       string // the other parties, by name
 }
 
-// searchView lists the cases of all instruments that match the words in the search box.
+// searchView lists the cases, under all conventions, that match the words in the search box.
 func searchView(r *request) (*response, error) {
 	page := new(searchPage)
 	result := &response{Name: "search", Title: r.translate("search-box"), Data: page}
@@ -51,7 +51,7 @@ func searchView(r *request) (*response, error) {
 		return "/search?" + url.Values{"q": {text}, "skip": {strconv.Itoa(skip)}}.Encode()
 	}
 	for _, i := range r.console.conventionDesks() {
-		found, err := page.add(r, i, text, skip)
+		found, err := page.addMatches(r, i, text, skip)
 		if err != nil {
 			return nil, err
 		}
@@ -66,8 +66,8 @@ func searchView(r *request) (*response, error) {
 	return result, nil
 }
 
-// add searches one instrument, and returns the number of its matches on all pages.
-func (page *searchPage) add(r *request, i *conventionDesk, text string, skip int) (int, error) {
+// addMatches searches the log of one convention, and returns its total number of matches.
+func (page *searchPage) addMatches(r *request, i *conventionDesk, text string, skip int) (int, error) {
 	query, err := i.Profile().ParseQuery(r.Book, text)
 	if err != nil {
 		return 0, err
@@ -109,7 +109,7 @@ func (i *conventionDesk) indexBodiesLoop(ctx context.Context) {
 			return
 		}
 		for shown := time.Now(); sleep.For(ctx, readPause); {
-			// The next search runs into the same error and shows it.
+			// The error can be dropped: the officer's next search meets it too, and shows it.
 			if done, err := i.searcher.ReadOlder(ctx, i.current.Load().Session); done || err != nil {
 				break
 			}

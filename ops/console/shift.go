@@ -24,7 +24,8 @@ type shift struct {
 	Hits          uint64
 	Omitted       int              // open cases and conversations beyond the limits
 	Failure       *officer.Failure // why the lists may be incomplete, or nil
-	Summary       string           // the lists as text
+	// the open cases, conversations and questions as text, proposed for the handover
+	Summary string
 }
 
 // openQuestion is a question on which parties can still take a position.
@@ -101,7 +102,8 @@ func (s *shift) addQuestionsAndDrafts(r *request, i *conventionDesk, status *des
 	if status.Drafts == 0 {
 		return err
 	}
-	// An officer who may not see drafts gets none, and Now reports those that are unreadable.
+	// The error is ignored: not every role may see drafts, and the view Now reports unreadable
+	// ones.
 	drafts, _, _ := i.Reader().StoredDrafts(r.Context())
 	for n := range drafts {
 		if d := &drafts[n]; !d.Expired(i.Time()) {
@@ -125,7 +127,7 @@ func (s *shift) OtherDrafts() []shiftDraft {
 	return slices.DeleteFunc(slices.Clone(s.Drafts), func(d shiftDraft) bool { return d.Handover })
 }
 
-// summarize returns the text that both officers sign, unless they change it.
+// summarize returns the proposed text of a handover: the open cases, conversations and questions.
 func (s *shift) summarize(r *request) string {
 	if s.Quiet() {
 		return r.translate("shift-quiet")
@@ -198,14 +200,14 @@ func (r *request) summarizeCase(c *caseLine) string {
 	return text
 }
 
-// sayDeadline gives a deadline with its date, because a handover is read on later days too.
+// sayDeadline formats a deadline with its date, because a handover is read on later days too.
 func (r *request) sayDeadline(t hotline.Time) string {
 	return r.Say("by", "time", strings.Replace(view.Clock(t)[:len("2006-01-02T15:04")], "T", " ", 1)+" UTC")
 }
 
 // handleHandover prepares the handover of the desk. The other officer signs the same text.
 func handleHandover(r *request) (*response, error) {
-	i, err := r.instrument()
+	i, err := r.deskInPath()
 	if err != nil {
 		return nil, err
 	}

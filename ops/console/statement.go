@@ -18,7 +18,7 @@ type statementPage struct {
 	Item       *desk.InboxItem // the logged statement; nil for a draft
 	Draft      *view.Draft     // the draft; nil for a logged statement
 	WaitsFor   string          // officer who must sign the draft next
-	// says that an automatic alert left before the draft; "" means none did
+	// a notice that our group sent an automatic alert before this draft was released, or ""
 	Overtaken string
 	Mine      bool       // this officer must sign the draft next
 	Author    bool       // this officer is one of the authors of the draft
@@ -45,8 +45,8 @@ var technicalLabels = []string{"", "codes", "case", "re", "supersedes", "assessm
 
 var envelopeLabels = []string{"from", "to", "seat", "signed-by", "waits-for", "issued", "tlp", "acknowledged"}
 
-// respond lays out a statement and its rows, and returns the page.
-func (f *statementPage) respond(r *request, i *conventionDesk, body hotline.Body) *response {
+// layOut lays out a statement and its rows, and returns the page.
+func (f *statementPage) layOut(r *request, i *conventionDesk, body hotline.Body) *response {
 	f.Headline = r.formatter().Headline(f.Letter.Header, body, i.Party())
 	t := view.TrafficOf(body)
 	f.Traffic = view.NewTrafficTable(t, len(t.Rows), i.Time())
@@ -56,7 +56,8 @@ func (f *statementPage) respond(r *request, i *conventionDesk, body hotline.Body
 			f.Proofs = append(f.Proofs, row)
 		case slices.Contains(envelopeLabels, row.Label):
 			f.Envelope = append(f.Envelope, row)
-		case row.Label != "title" && row.Label != "advice": // These are shown above the rows.
+		case row.Label != "title" && row.Label != "advice":
+			// The page shows title and advice separately, above the table of details.
 			f.Details = append(f.Details, row)
 		}
 	}
@@ -65,7 +66,7 @@ func (f *statementPage) respond(r *request, i *conventionDesk, body hotline.Body
 	return &response{Name: "statement", Title: title, Data: f, About: f.Letter.ID}
 }
 
-// arrival is the state of a file that follows a statement.
+// arrival is the download progress of a statement's attached file.
 type arrival struct {
 	Whole bool
 	Part  string // how much of the file has arrived, as text
@@ -83,7 +84,7 @@ func (r *request) fileProgress(i *conventionDesk, body hotline.Body) *arrival {
 // statementView shows a statement and its progress. The URL stays the same from draft to
 // acknowledgement.
 func statementView(r *request) (*response, error) {
-	i, err := r.instrument()
+	i, err := r.deskInPath()
 	if err != nil {
 		return nil, err
 	}
@@ -125,7 +126,7 @@ func statementView(r *request) (*response, error) {
 		f.Unproven = proof
 	}
 	f.Case = st.InCase()
-	return f.respond(r, i, body), nil
+	return f.layOut(r, i, body), nil
 }
 
 // draftView shows a draft that waits for another signature. missing is the error if there is none.
@@ -146,25 +147,25 @@ func draftView(r *request, i *conventionDesk, id string, missing error) (*respon
 	f.Letter = newStatementCard(d.Statement.ID, &d.Statement.Header, d.Body,
 		newFields(r.Book).AddStatement(i.Documents, d.Statement, d.Body).AddMeaning(&d.Statement.Header, d.Body, nil))
 	f.Case = d.Statement.Header.Case
-	return f.respond(r, i, d.Body), nil
+	return f.layOut(r, i, d.Body), nil
 }
 
 // withdrawDraft takes a draft out of the group and goes to Now.
 func withdrawDraft(r *request) (*response, error) {
-	i, err := r.instrument()
+	i, err := r.deskInPath()
 	if err != nil {
 		return nil, err
 	}
 	if _, err := i.Signer().Withdraw(r.Context(), r.PathValue("id")); err != nil {
 		return nil, err
 	}
-	i.catchUp(r.Context())
+	i.refreshAfterSigning(r.Context())
 	return redirect("/"), nil
 }
 
-// releaseView prepares this officer's signature below the draft of another.
+// releaseView opens the confirmation page on which this officer countersigns a colleague's draft.
 func releaseView(r *request) (*response, error) {
-	i, err := r.instrument()
+	i, err := r.deskInPath()
 	if err != nil {
 		return nil, err
 	}

@@ -6,7 +6,7 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// opened is a statement with its body. Neither ever changes.
+// opened is a cached statement with its decrypted body. Both are immutable.
 type opened struct {
 	*hotline.Statement
 	Body hotline.Body
@@ -29,13 +29,14 @@ func (i *conventionDesk) readCaseSubject(ctx context.Context, h *hotline.Header)
 	switch {
 	case len(entries) > 0:
 		return i.cachedStatement(ctx, entries[0].ID)
-	case h.Re != nil: // The list of cases is not read yet.
+	case h.Re != nil:
+		// While the case index is incomplete, fall back on the statement that h refers to.
 		return i.cachedStatement(ctx, *h.Re)
 	}
 	return nil
 }
 
-// maxOpened limits the statement cache of an instrument.
+// maxOpened limits the statements cached for each convention.
 const maxOpened = 128
 
 // cachedStatement returns a statement from the cache or the log, or nil. It does not wait for a

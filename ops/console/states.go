@@ -36,13 +36,14 @@ func (s stateLine) LineClass() string {
 
 // stateList is the data of states.html.
 type stateList struct {
-	Active  []stateLine // the states with which something is going on
+	Active  []stateLine // the states with open cases, recent messages or a faulty line
 	All     []stateLine // set if the convention is too large for a row per state
 	Unknown bool        // some group has not answered yet
 }
 
 const (
-	// maxStateRows limits the states that get a whole row. A compact list has them all.
+	// maxStateRows limits the states that get a detailed row. With more states, a compact index
+	// lists them all.
 	maxStateRows = 12
 	// recentTalk is the time for which a conversation counts as going on after its last text.
 	recentTalk = hotline.Time(24 * 60 * 60 * 1000)
@@ -66,18 +67,20 @@ func (i *conventionDesk) listStates(status *desk.StatusView) (list []stateLine) 
 	return list
 }
 
-// isTalking reports whether the standing conversation with a state is going on.
+// isTalking reports whether the conversation with a state outside any case has recent or
+// unacknowledged messages.
 func (s *stateLine) isTalking(now hotline.Time) bool {
 	return s.Unread || s.Awaited || s.LastWritten != 0 && now-s.LastWritten < recentTalk
 }
 
-// rank orders states by their need for attention; the highest rank means none.
-func (s *stateLine) rank(now hotline.Time) int {
+// attentionRank returns a sort key: the lower it is, the more a state needs the officer's
+// attention.
+func (s *stateLine) attentionRank(now hotline.Time) int {
 	return slices.Index([]bool{s.Unread, s.LineClass() == "bad" || s.LineClass() == "warn", s.isTalking(now),
 		s.OpenCases > 0, true}, true)
 }
 
-// quietRank is the rank of a state with which nothing is going on.
+// quietRank is the rank of a state that needs no attention.
 const quietRank = 4
 
 // addNewestText reads the newest text of the conversation with a state.
@@ -104,11 +107,11 @@ func statesView(r *request) (*response, error) {
 	byName, now := r.compareByName(), r.now()
 	slices.SortStableFunc(all, func(x, y stateLine) int { return byName(x.Party, y.Party) })
 	l.Active = slices.Clone(all)
-	slices.SortStableFunc(l.Active, func(x, y stateLine) int { return cmp.Compare(x.rank(now), y.rank(now)) })
+	slices.SortStableFunc(l.Active, func(x, y stateLine) int { return cmp.Compare(x.attentionRank(now), y.attentionRank(now)) })
 	if len(all) > maxStateRows {
 		l.All = all
 		l.Active = slices.DeleteFunc(l.Active[:maxStateRows],
-			func(s stateLine) bool { return s.rank(now) == quietRank })
+			func(s stateLine) bool { return s.attentionRank(now) == quietRank })
 	}
 	for n := range l.Active {
 		l.Active[n].addNewestText(r, desks[l.Active[n].Instrument])
@@ -133,12 +136,12 @@ const casesOfState = 5
 
 // stateView shows the standing conversation with a state, its line, its contacts and its cases.
 func stateView(r *request) (*response, error) {
-	i, err := r.instrument()
+	i, err := r.deskInPath()
 	if err != nil {
 		return nil, err
 	}
 	party := hotline.Party(r.PathValue("party"))
-	talk, err := i.Reader().Conversation(r.Context(), &i.cases, party, r.skip())
+	talk, err := i.Reader().Conversation(r.Context(), &i.cases, party, r.skipParameter())
 	if err != nil {
 		return nil, err
 	}
@@ -163,5 +166,5 @@ func stateView(r *request) (*response, error) {
 	p.Cases, p.Total = r.describeCases(lines), list.Total
 	p.Thread = r.newThread(i, talk, p.Path, "")
 	p.Composer = r.newComposer(i, p.Thread, []hotline.Party{party})
-	return &response{Name: "state", Title: r.formatter().PartyName(party), About: r.alarmIn(p.Thread), Data: p}, nil
+	return &response{Name: "state", Title: r.formatter().PartyName(party), About: r.shownAlarm(p.Thread), Data: p}, nil
 }

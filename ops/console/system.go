@@ -35,9 +35,9 @@ type finding struct {
 }
 
 // Tone returns the class of a finding's badge.
-func (f finding) Tone() string { return toneOf(f.Severity) }
+func (f finding) Tone() string { return severityClass(f.Severity) }
 
-// remedy returns what an officer does about the worst of some findings.
+// remedy returns a sentence that tells an officer what to do about the worst readiness finding.
 func remedy(b *codebook.Book, list []finding) string {
 	switch {
 	case slices.ContainsFunc(list, func(f finding) bool { return f.Code == ready.NoLeader }):
@@ -48,12 +48,12 @@ func remedy(b *codebook.Book, list []finding) string {
 	return b.Text("console.remedy-later")
 }
 
-func toneOf(s ready.Severity) string {
+func severityClass(s ready.Severity) string {
 	return cmp.Or(map[ready.Severity]string{"": "good", ready.Broken: "bad"}[s], "warn")
 }
 
-// findings returns the findings of a group, the worst first. The status has only their sentences,
-// which are shown until the backlog has their codes.
+// findings returns the readiness findings of a group, the worst first. Until the readiness report
+// is fetched, it makes them from the alarm sentences of the status.
 func (p *snapshot) findings() (list []ready.Finding) {
 	v := p.Status
 	if len(v.Alarms) > 0 {
@@ -104,7 +104,7 @@ func (g group) PeersIn(lines view.LineGroup) []desk.PeerView {
 	})
 }
 
-// maxSpokes limits the ends in the drawing of the lines. More would overlap.
+// maxSpokes limits the circles in the drawing of our lines to other parties. More would overlap.
 const maxSpokes = 8
 
 // spoke is one line in the drawing, which has our party at 0,0.
@@ -114,12 +114,13 @@ type spoke struct {
 	X, Y  int
 }
 
-// layOutSpokes spreads the ends evenly over an ellipse.
+// layOutSpokes places the circles of the other parties evenly on an ellipse around ours.
 func layOutSpokes(lines []view.LineGroup) (list []spoke) {
 	const width, height = 118, 66
 	first := 0.0
 	if len(lines) > 2 {
-		first = math.Pi/float64(len(lines)) - math.Pi/2 // This makes the drawing symmetric.
+		// Starting half a step from the top makes the drawing symmetric.
+		first = math.Pi/float64(len(lines)) - math.Pi/2
 	}
 	for n, g := range lines {
 		sin, cos := math.Sincos(first + 2*math.Pi*float64(n)/float64(len(lines)))

@@ -17,13 +17,14 @@ import (
 // needs no confirmation page.
 type composer struct {
 	Instrument string
-	Path       string // of the conversation
-	Form       string // a random value that tells a repeated post from a repeated text
+	Path       string // path of the page with the conversation
+	// a random token that distinguishes a double submit from the same text written twice
+	Form       string
 	Parties    []hotline.Party
 	To         hotline.Party
 	Case       string // id of a statement in the case, or ""
 	Re         string // id of the statement that the text replies to, or ""
-	Quote      string // first words of that statement
+	Quote      string // first words of the statement that the text replies to
 	Status     hotline.Status
 	TLP        hotline.TLP
 	Precedence string
@@ -76,13 +77,13 @@ func (c *composer) joinCase(statement hotline.ID, status hotline.Status, label h
 // handleTalk signs and sends the text of a composer. Posting twice sends it once. If signing is
 // locked, the confirmation page asks for the passphrase.
 func handleTalk(r *request) (*response, error) {
-	i, err := r.instrument()
+	i, err := r.deskInPath()
 	if err != nil {
 		return nil, err
 	}
 	s, err := r.prepareText(i)
 	if err != nil {
-		return r.keepText(i, officer.Explain(err)), nil
+		return r.renderRefusedText(i, officer.Explain(err)), nil
 	}
 	if r.console.lock.isLockedFor(i.Name) {
 		return redirect("/sheet/" + s.Key), nil
@@ -92,7 +93,7 @@ func handleTalk(r *request) (*response, error) {
 	if err != nil {
 		return renderConfirmation(r, s, officer.Explain(err)), nil
 	}
-	i.catchUp(r.Context())
+	i.refreshAfterSigning(r.Context())
 	return redirect(pathAfterSigning(r.Context(), i, sent.Statement)), nil
 }
 
@@ -108,8 +109,8 @@ func (r *request) prepareText(i *conventionDesk) (*confirmation, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Fill looks only at the statements that the text names. The composer may show a stricter
-	// label.
+	// Composer.Fill takes the TLP label only from the statements that the text refers to. Apply the
+	// label that the officer saw, if it is stricter.
 	m.TLP = min(cmp.Or(m.TLP, hotline.TLPAmber), r.postedLabel())
 	u, err := i.Composer().Prepare(r.Context(), m)
 	if err != nil {
@@ -130,8 +131,9 @@ func (r *request) postedLabel() hotline.TLP {
 	return hotline.TLPAmber
 }
 
-// keepText shows a refused text in a composer of its own, which needs no answer from our group.
-func (r *request) keepText(i *conventionDesk, failure *officer.Failure) *response {
+// renderRefusedText shows a refused message in a composer on a page of its own, so that the text
+// survives even if our group is unreachable.
+func (r *request) renderRefusedText(i *conventionDesk, failure *officer.Failure) *response {
 	c := &composer{Instrument: i.Name, Path: "/states", Form: rand.Text(), To: hotline.Party(r.PostFormValue("to")),
 		Case: r.PostFormValue("case"), Re: r.PostFormValue("re"), Status: hotline.Actual, TLP: r.postedLabel(),
 		Precedence: r.PostFormValue("precedence"), Text: r.PostFormValue("text"), Focus: true, Failure: failure}

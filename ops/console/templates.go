@@ -26,12 +26,12 @@ type templates struct {
 func loadTemplates() map[codebook.Language]*templates {
 	books := map[codebook.Language]*templates{}
 	for _, l := range codebook.Languages {
-		books[l] = loadLanguage(codebook.Open(l))
+		books[l] = parseTemplates(codebook.Open(l))
 	}
 	return books
 }
 
-func loadLanguage(b *codebook.Book) *templates {
+func parseTemplates(b *codebook.Book) *templates {
 	base := template.Must(template.New("base.html").Funcs(templateFuncs(b)).ParseFS(embedded, "html/base.html",
 		"html/parts*.html"))
 	names, err := fs.Glob(embedded, "html/*.html")
@@ -127,8 +127,8 @@ func toStrings(args []any) []string {
 	return list
 }
 
-// piece is a part of a text: a time, which stays on one line and reads from left to right in every
-// language, or other words.
+// piece is either a time or the words between times. Templates keep a time on one line, and left to
+// right in every language.
 type piece struct {
 	Text   string
 	IsTime bool
@@ -145,7 +145,7 @@ func splitAtTimes(text string) (list []piece) {
 	return append(list, piece{Text: text[end:]})
 }
 
-// moment is a time as seen from another one, for the parts "clock" and "left".
+// moment is a time together with the current time, for the templates "clock" and "left".
 type moment struct{ At, Now hotline.Time }
 
 // localTime returns a time by this machine's clock: the hour alone if the day is today.

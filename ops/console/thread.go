@@ -27,7 +27,7 @@ type message struct {
 	At        hotline.Time
 	Ours      bool
 	Minor     bool   // shown as one line between the messages
-	Heading   string // "" for a text, which needs none
+	Heading   string // "" for a free-text message, which has no heading
 	By        string
 	Quote     string // first words of the statement that this one replies to
 	Points    []point
@@ -45,20 +45,20 @@ type message struct {
 	Reply       bool
 }
 
-// proofList holds the proofs of a statement that has no message of its own.
+// proofList holds the proofs of an acknowledgement that the thread shows only as a read mark.
 type proofList struct {
 	Heading string
 	Rows    []view.Row
 }
 
-// point is a request, an outcome or a confirmation.
+// point is one line in a message: a request, its outcome, or a confirmation.
 type point struct{ Text, Result, Class string }
 
-// deliveryMark says how far a message has come.
+// deliveryMark shows whether a message was delivered or read.
 type deliveryMark struct{ Sign, Text, Class string }
 
-// detailLabels name the rows that a message keeps behind its proofs. The heading and the card of
-// what was seen already say most of this.
+// detailLabels names the rows that a message hides under "Details and proofs", because its heading
+// and the case's card "What was seen" already show most of them.
 var detailLabels = []string{"nature", "category", "relation", "state", "sectors", "actor", "title", "incident",
 	"severity", "ticket", "indicators", "typed-indicators", "networks", "observations", "advice", "taken", "hit",
 	"pass-on"}
@@ -85,9 +85,9 @@ func (r *request) newThread(i *conventionDesk, c *view.Conversation, path, title
 	return t
 }
 
-// alarmIn returns the statement or draft of the most urgent alarm if a thread shows it, or else
-// zero. No notice then has to point to it.
-func (r *request) alarmIn(t *thread) hotline.ID {
+// shownAlarm returns the id of the most urgent alarm if the thread shows its statement, and zero
+// otherwise. The page then needs no notice about that alarm.
+func (r *request) shownAlarm(t *thread) hotline.ID {
 	alarms := r.console.alarms()
 	if len(alarms) > 0 && slices.ContainsFunc(t.Messages, func(m *message) bool { return m.ID == alarms[0].Subject }) {
 		return alarms[0].Subject
@@ -95,8 +95,8 @@ func (r *request) alarmIn(t *thread) hotline.ID {
 	return hotline.ID{}
 }
 
-// isShownAsMark reports whether an entry is an acknowledgement that says no more than the mark on
-// the acknowledged message.
+// isShownAsMark reports whether an entry is an acknowledgement without a note. Such an entry is
+// shown only as a read mark on the acknowledged message.
 func isShownAsMark(e *view.Entry) bool {
 	return e.Header.Kind == hotline.KindAcknowledgement && e.Answers != nil && view.TextOf(e.Body) == ""
 }
@@ -104,7 +104,7 @@ func isShownAsMark(e *view.Entry) bool {
 func (r *request) newMessage(i *conventionDesk, e *view.Entry) *message {
 	m := r.layOutStatement(i, e.Statement, e.Body)
 	h := &e.Header
-	m.At, m.Retracted, m.Marks = e.Time(), e.Retracted, r.markDelivery(i, e)
+	m.At, m.Retracted, m.Marks = e.Time(), e.Retracted, r.deliveryMarks(i, e)
 	m.Minor = !h.Kind.Rules().Delivered ||
 		h.Kind.Rules().Class == hotline.ByGroup && h.Kind != hotline.KindAutomaticAlert
 	m.Reply = !e.Ours && !m.Minor
@@ -116,7 +116,7 @@ func (r *request) newMessage(i *conventionDesk, e *view.Entry) *message {
 	if of := e.Answers; of != nil && (h.Kind == hotline.KindText || h.Kind == hotline.KindRetract) {
 		m.Quote = r.formatter().FirstWords(of.Body)
 	}
-	// The row "acknowledge" names a terminal command.
+	// The browser leaves out the row "acknowledge", which shows a terminal command.
 	proofs := slices.DeleteFunc(r.listProofs(i, e), func(row view.Row) bool { return row.Label == "acknowledge" })
 	m.Details, m.Unproven = append(m.Details, proofs...), !isVerified(r.Book, proofs)
 	for _, ack := range e.ReadBy {
@@ -141,7 +141,8 @@ func isVerified(b *codebook.Book, proofs []view.Row) bool {
 	return proofs[0] == newFields(b).AddProof(view.Verified).Rows[0]
 }
 
-// layOutStatement returns the parts of a message that a draft has too.
+// layOutStatement lays out the content of a statement or draft as a message, without delivery marks
+// and proofs.
 func (r *request) layOutStatement(i *conventionDesk, st *hotline.Statement, body hotline.Body) *message {
 	h := &st.Header
 	card := newStatementCard(st.ID, h, body, newFields(r.Book).AddContent(h, body).AddExcerpts(i.Documents, body))
@@ -180,8 +181,8 @@ func (r *request) layOutStatement(i *conventionDesk, st *hotline.Statement, body
 	return m
 }
 
-// withoutRepeatedCodes returns "" if a text is the one that the author's desk wrote for the codes
-// in the header, and else the text.
+// withoutRepeatedCodes returns text, or "" if the author's desk generated it from the outcomes in
+// the header, which the message shows anyway.
 func withoutRepeatedCodes(text, language string, h *hotline.Header) string {
 	l, ok := codebook.ParseLanguage(language)
 	if ok && text == view.CodesAsText(codebook.Open(l), h.Outcomes, h.Confirms) {
@@ -218,8 +219,8 @@ func (r *request) listPoints(h *hotline.Header) (list []point) {
 	return list
 }
 
-// markDelivery returns how far our message has come, or who of us acknowledged a received one.
-func (r *request) markDelivery(i *conventionDesk, e *view.Entry) (list []deliveryMark) {
+// deliveryMarks returns how far our message has come, or who of us acknowledged a received one.
+func (r *request) deliveryMarks(i *conventionDesk, e *view.Entry) (list []deliveryMark) {
 	var readers []string
 	for _, ack := range e.ReadBy {
 		readers = append(readers, i.Profile().AuthorName(ack.Statement))

@@ -47,7 +47,8 @@ func (u *unsent) Place() string {
 		place = "/warn/" + u.Instrument
 	}
 	if u.About != "" || u.Kind == hotline.KindDetection.String() {
-		// A detection without a hit needs the empty parameter to skip the choice of a subject.
+		// A detection without a hit needs an empty "about", or its path would open the list of hits
+		// to choose from.
 		place += "?about=" + u.About
 	}
 	return place
@@ -58,7 +59,8 @@ func (u *unsent) Excerpt() string {
 	return view.Cut(view.OneLine(cmp.Or(u.Answers.Text("text"), u.Answers.Text("question"))), 60)
 }
 
-// unsentForms holds the begun forms in files that only the officer can read.
+// unsentForms stores the forms that the officer has started, in files that only the officer can
+// read.
 type unsentForms struct {
 	dir string
 	mu  sync.Mutex // guards the files

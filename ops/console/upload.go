@@ -59,7 +59,7 @@ func (r *request) readUpload(u *unsent) error {
 		if room -= int64(len(b) + len(part.FormName()) + 1); err != nil {
 			return err
 		} else if room <= 0 {
-			return formTooLarge()
+			return formTooLargeError()
 		}
 		values.Add(part.FormName(), string(b))
 	}
@@ -70,7 +70,7 @@ func (r *request) readUpload(u *unsent) error {
 	return nil
 }
 
-func formTooLarge() error {
+func formTooLargeError() error {
 	return officer.Say(hotline.CodeTooLarge, "", "form-size", "most", view.Bytes(maxForm))
 }
 
@@ -79,7 +79,7 @@ func formTooLarge() error {
 func (r *request) parseForm() error {
 	err := r.ParseForm()
 	if _, large := errors.AsType[*http.MaxBytesError](err); large {
-		return formTooLarge()
+		return formTooLargeError()
 	}
 	return err
 }
@@ -101,7 +101,8 @@ func storeUpload(dir string, part *multipart.Part) (path string, err error) {
 	}
 	_, err = io.Copy(f, io.LimitReader(part, hotline.MaxFile+1))
 	if err = errors.Join(err, f.Close()); err != nil {
-		return "", errors.Join(err, os.Remove(path)) // a part of a file must never pass for the file
+		// Remove a partial upload, so that it cannot be sent as the whole file.
+		return "", errors.Join(err, os.Remove(path))
 	}
 	return path, nil
 }

@@ -43,13 +43,13 @@ type request struct {
 // formatter returns a formatter for the reader's language.
 func (r *request) formatter() *view.Formatter { return &view.Formatter{Book: r.Book, Compact: true} }
 
-// translate returns a text of the console.
+// translate returns a text from the codebook's group "console" in the reader's language.
 func (r *request) translate(name string, args ...string) string {
 	return r.Text(codebook.Key("console."+name), args...)
 }
 
-// instrument returns the instrument that the path names.
-func (r *request) instrument() (*conventionDesk, error) {
+// deskInPath returns the desk of the convention that the URL's path names.
+func (r *request) deskInPath() (*conventionDesk, error) {
 	for _, i := range r.console.conventionDesks() {
 		if i.Name == r.PathValue("instrument") {
 			return i, nil

@@ -14,7 +14,8 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// warningForm is the kind of an unsent form that makes a whole warning.
+// warningForm is the value of unsent.Kind for the form "Warn a state", which makes several
+// statements.
 const warningForm = "warning"
 
 // warnPage is the data of warn.html.
@@ -27,16 +28,17 @@ type warnPage struct {
 	Case    string // path of the case, if an earlier attempt has opened it
 	Main    map[string]*field
 	Folds   []fold
-	Claims  []string // whose the targets are by the lists of networks
+	Claims  []string // sentences that say which party lists each target as its own
 	Missing []*field
 	Follows []consequence // what happens when the officer signs
 	// Misdirected is set if the warning probably goes to the wrong party, and so needs the full
 	// review.
 	Misdirected string
-	// Whole is set if the form shows all that will be signed, and so is its own review.
+	// Whole is set if the form shows everything that will be signed, so that the officer can sign
+	// without a separate review page.
 	Whole *warningReviewPage
 
-	fields []*field // in the order of the page
+	fields []*field // all fields, in the order in which the page shows them
 }
 
 // mainOrder lists the main questions in the order of warn.html.
@@ -53,14 +55,14 @@ func (c *Console) warningDesks() (names []string) {
 	return names
 }
 
-// warningForm returns the desk and the empty form that a request names. Without a convention in the
-// path, it is the first under which the officer can warn.
-func (r *request) warningForm() (*conventionDesk, *unsent, error) {
+// warningFormInPath returns the desk and the empty form that a request names. Without a convention
+// in the path, it is the first under which the officer can warn.
+func (r *request) warningFormInPath() (*conventionDesk, *unsent, error) {
 	if r.PathValue("instrument") == "" {
 		names := append(r.console.warningDesks(), r.console.conventionDesks()[0].Name)
 		r.SetPathValue("instrument", cmp.Or(r.URL.Query().Get("instrument"), names[0]))
 	}
-	i, err := r.instrument()
+	i, err := r.deskInPath()
 	if err != nil {
 		return nil, nil, err
 	}
@@ -70,7 +72,7 @@ func (r *request) warningForm() (*conventionDesk, *unsent, error) {
 
 // warnView shows the form of a warning as the officer has left it.
 func warnView(r *request) (*response, error) {
-	i, u, err := r.warningForm()
+	i, u, err := r.warningFormInPath()
 	if err != nil {
 		return nil, err
 	}
@@ -110,7 +112,7 @@ func submitWarning(r *request) (*response, error) {
 	if err := r.parseForm(); err != nil {
 		return nil, err
 	}
-	i, u, err := r.warningForm()
+	i, u, err := r.warningFormInPath()
 	if err != nil {
 		return nil, err
 	}
@@ -128,7 +130,7 @@ func submitWarning(r *request) (*response, error) {
 	switch {
 	case failure != nil || w.Err() != nil || slices.ContainsFunc(w.Missing, isUnconfirmedTarget):
 		return r.renderWarning(i, u, true, nil)
-	case len(w.Steps) == 0: // everything was signed before
+	case len(w.Steps) == 0: // An earlier attempt has already signed every statement of the warning.
 		return redirect(casePath(i, w.Case)), r.console.unsent.remove(u)
 	}
 	s := &confirmation{in: i, warning: &plannedWarning{Warning: w, form: u}}
@@ -148,8 +150,8 @@ func (r *request) findShownWarning(u *unsent) *confirmation {
 	return s
 }
 
-// isUnconfirmedTarget reports whether a missing answer would withhold targets from the addressee
-// although the officer has not said so.
+// isUnconfirmedTarget reports whether q is the unanswered question whether unlisted targets belong
+// to the addressee. Going on without an answer would silently withhold those targets.
 func isUnconfirmedTarget(q officer.Question) bool { return q.Name == "target" && len(q.Usual) == 0 }
 
 func casePath(i *conventionDesk, in *hotline.CaseID) string {
@@ -166,7 +168,7 @@ func (r *request) planWarning(i *conventionDesk, about string, typed officer.Ans
 	}
 	for _, name := range []string{"observation", "text"} {
 		if len(given[name]) == 0 {
-			delete(given, name) // an emptied field is a missing answer again
+			delete(given, name) // An emptied field counts as unanswered.
 		}
 	}
 	var refused []*officer.Failure
@@ -175,7 +177,9 @@ func (r *request) planWarning(i *conventionDesk, about string, typed officer.Ans
 		if err != nil {
 			f := *officer.Explain(err)
 			if _, own := given["note"]; f.Field == "note" && !own {
-				f.Field = "text" // the note is a copy of it
+				// The assessment's note is a copy of the officer's text, so show the error at the
+				// text.
+				f.Field = "text"
 			}
 			refused = append(refused, &f)
 			if _, ok := given[f.Field]; ok {
@@ -183,7 +187,8 @@ func (r *request) planWarning(i *conventionDesk, about string, typed officer.Ans
 				continue
 			}
 		}
-		// The question about targets comes and goes with the addressees, and its answer with it.
+		// Ignore a refused answer about targets if the present addressees no longer raise that
+		// question.
 		asked := slices.ContainsFunc(w.Questions, func(q officer.Question) bool { return q.Name == "target" })
 		refused = slices.DeleteFunc(refused, func(f *officer.Failure) bool { return f.Field == "target" && !asked })
 		return w, cmp.Or(refused...)
@@ -246,7 +251,9 @@ func (d *warnPage) addFields(r *request, i *conventionDesk, w *officer.Warning) 
 	topics := map[codebook.Key][]*field{}
 	for _, q := range w.Questions {
 		if q.Name == "note" || q.Name == "answer" && len(q.Asks) == 0 {
-			continue // the officer's words are also those of an automatic alert
+			// The form has no field for the assessment's note: the officer's text serves as the
+			// note too.
+			continue
 		}
 		x := r.newWarningField(i, w, q, d.Unsent.Answers)
 		if topic := officer.WarningTopic(q.Name); topic == "" || q.Name == "releaser" && len(q.Choices) > 1 {
@@ -257,7 +264,8 @@ func (d *warnPage) addFields(r *request, i *conventionDesk, w *officer.Warning) 
 	}
 	if x, answers := d.Main["verdict"], d.Main["answer"]; x != nil &&
 		(len(x.Choices) < 2 || answers != nil && answers.isUnanswered()) {
-		delete(d.Main, "verdict") // only an open verdict is the officer's to give
+		// Ask for a verdict only if the answers to the convention's questions leave a choice.
+		delete(d.Main, "verdict")
 	}
 	for _, name := range mainOrder {
 		if x := d.Main[name]; x != nil {
@@ -304,7 +312,7 @@ func (r *request) newWarningField(i *conventionDesk, w *officer.Warning, q offic
 		}
 	case "target":
 		if q.Must = true; answered && len(answer) == 0 {
-			answer = []string{""} // no
+			answer = []string{""} // The empty value stands for the answer "no".
 		}
 	}
 	x := r.newField(i, &q, answer)
@@ -343,8 +351,8 @@ func (d *warnPage) markFailure(failure *officer.Failure, tried bool) {
 	}
 }
 
-// addOutlook adds the alert as its addressee will read it, and what follows the signature. While
-// the convention's questions are open, it shows the warning as it will be if they call for one.
+// addOutlook adds a preview of the alert, and the consequences of signing. While the convention's
+// questions are unanswered, it assumes that every answer is yes.
 func (d *warnPage) addOutlook(r *request, i *conventionDesk, w *officer.Warning) error {
 	if x := d.Main["answer"]; x != nil && x.isUnanswered() {
 		given := officer.Answers{}
@@ -356,7 +364,8 @@ func (d *warnPage) addOutlook(r *request, i *conventionDesk, w *officer.Warning)
 		return nil
 	}
 	d.Misdirected = r.describeMisdirection(w)
-	// A detection, an assessment and an alert to one state fit beside the form. More needs a page.
+	// The form can serve as the review only for a detection, an assessment and an alert to one
+	// state. Anything larger gets a review page.
 	last := &w.Steps[len(w.Steps)-1]
 	if h := &last.Statement.Header; len(w.Steps) == 3 && len(w.Done) == 0 && len(h.To) == 1 && d.Missing == nil &&
 		d.Failure == nil && d.Misdirected == "" && d.Preview.Language == r.Language() &&
@@ -373,7 +382,8 @@ func (d *warnPage) addOutlook(r *request, i *conventionDesk, w *officer.Warning)
 	return r.renderPreview(&d.Preview, &w.Steps[n].Statement.Header, w.Steps[n].Body, nil)
 }
 
-// tidySentences capitalises our own sentences and shortens their times. It drops empty ones.
+// tidySentences capitalises codebook sentences and shortens the times in them. It drops empty
+// sentences.
 func (r *request) tidySentences(texts []string) (list []string) {
 	for _, text := range texts {
 		if text != "" {

@@ -10,8 +10,8 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// plannedWarning is a warning that waits at its review. The mutex of its confirmation guards
-// signed.
+// plannedWarning is a warning that waits for the officer's signature. The mutex of its confirmation
+// guards the field signed.
 type plannedWarning struct {
 	*officer.Warning
 	form   *unsent
@@ -27,7 +27,7 @@ type warningReviewPage struct {
 	Decisions   []view.Row            // the convention's questions with their answers
 	Records     []officer.WarningText // the detection and the assessments
 	Follows     []consequence
-	Claims      []string // whose the targets are by the lists of networks
+	Claims      []string // sentences that say which party lists each target as its own
 	Cautions    []string
 	Misdirected string // see describeMisdirection
 }
@@ -35,7 +35,7 @@ type warningReviewPage struct {
 // consequence is one thing that follows from signing.
 type consequence struct {
 	Text       string
-	Unattended bool // no person has to act for it
+	Unattended bool // it happens automatically, without an officer's action
 }
 
 func (r *request) listConsequences(w *officer.Warning) (list []consequence) {
@@ -73,7 +73,7 @@ func (r *request) describeMisdirection(w *officer.Warning) string {
 	return r.translate("warn-no-addresses", "parties", p.PartyNames(uninformed), "owners", p.PartyNames(owners))
 }
 
-// addressedAlert is an alert under the names of its readers.
+// addressedAlert is the preview of an alert, with a heading that names its addressees.
 type addressedAlert struct {
 	Heading string
 	*reading
@@ -138,17 +138,18 @@ func signWarning(r *request, s *confirmation) (*response, error) {
 		return r.renderWarning(i, w.form, true, err)
 	}
 	sent, err := i.Signer().Warn(r.Context(), w.Warning)
-	i.catchUp(r.Context())
+	i.refreshAfterSigning(r.Context())
 	if err == nil {
 		w.signed = true
 		r.console.deleteForm(w.form)
 		return redirect(casePath(i, w.Case)), nil
 	}
 	if len(sent) > 0 && w.form.About == "" {
-		// The case now identifies the warning. Otherwise changed words would open a second one.
+		// Store the form under its new case. Otherwise a retry with changed words would open a
+		// second case.
 		moved := *w.form
 		moved.About, moved.Answers = w.Case.ID.String(), maps.Clone(moved.Answers)
-		delete(moved.Answers, "observation") // the detection has the rows
+		delete(moved.Answers, "observation") // The signed detection already holds the observations.
 		if err := r.console.unsent.put(&moved); err != nil {
 			return nil, err
 		}

@@ -17,7 +17,7 @@ type formListPage struct {
 	Desks []formsOf
 }
 
-// formsOf lists the forms that the officer of an instrument may sign.
+// formsOf lists the forms that the officer may sign under one convention.
 type formsOf struct {
 	Instrument string
 	Groups     []formGroup
@@ -63,9 +63,9 @@ func (r *request) formText(name string, args ...string) string {
 	return r.Text(codebook.Key("write."+name), args...)
 }
 
-// form returns the form that the path names, for a subject in the field about.
-func (r *request) form() (*conventionDesk, *officer.Form, *unsent, error) {
-	i, err := r.instrument()
+// formInPath returns the form that the path names, for a subject in the field about.
+func (r *request) formInPath() (*conventionDesk, *officer.Form, *unsent, error) {
+	i, err := r.deskInPath()
 	if err != nil {
 		return nil, nil, nil, err
 	}
@@ -94,7 +94,7 @@ func (r *request) now() hotline.Time { return hotline.Time(r.console.Now().UnixM
 // formView shows a form as the officer has left it. A form that needs a subject offers the
 // statements for it first.
 func formView(r *request) (*response, error) {
-	i, f, u, err := r.form()
+	i, f, u, err := r.formInPath()
 	if err != nil {
 		return nil, err
 	}
@@ -107,7 +107,8 @@ func formView(r *request) (*response, error) {
 	return r.renderForm(i, f, u, nil)
 }
 
-// subjects is the data of the view that offers the subjects of a form.
+// subjects is the data of the page on which the officer picks the statement or hit that a form is
+// about.
 type subjects struct {
 	Instrument string
 	*officer.Form
@@ -122,8 +123,8 @@ type subject struct {
 	Words string
 }
 
-// maxSubjects limits the listed statements that have no duty, and those whose first words are
-// shown.
+// maxSubjects limits two things in the list of a form's subjects: the statements without an open
+// duty, and the statements whose first words are read.
 const maxSubjects = 20
 
 func subjectsView(r *request, i *conventionDesk, f *officer.Form) (*response, error) {
@@ -160,8 +161,8 @@ func bodyExcerpt(p *view.Formatter, body hotline.Body) string {
 	return p.FirstWords(body)
 }
 
-// saveForm stores the posted answers in u and on disk, or deletes them if the officer starts
-// afresh. It reports whether they go on to the review.
+// saveForm stores the posted answers in u and on disk, or deletes the stored form if the officer
+// cleared it. It reports whether the officer asked to review and sign.
 func (r *request) saveForm(u *unsent, fields []officer.Field) (review bool, err error) {
 	if r.PostForm.Get("do") == "clear" {
 		return false, r.console.unsent.remove(u)
@@ -181,7 +182,7 @@ func submitForm(r *request) (*response, error) {
 	if err := r.parseForm(); err != nil {
 		return nil, err
 	}
-	i, f, u, err := r.form()
+	i, f, u, err := r.formInPath()
 	if err == nil && isUpload(r.Request) {
 		err = r.readUpload(u)
 	}

@@ -106,14 +106,14 @@ func Start(dir string) (*Browser, error) {
 	if err := b.driver.Start(); err != nil {
 		return nil, err
 	}
-	go b.readReplies(out) // the goroutine ends with the driver, which Close waits for
+	go b.readReplies(out) // The goroutine ends when the driver exits, and Close waits for that.
 	return b, nil
 }
 
 // maxReply limits one line of the driver.
 const maxReply = 16 << 20
 
-// readReplies hands each reply to its request.
+// readReplies passes each reply of the driver to the goroutine that waits for it.
 func (b *Browser) readReplies(out io.Reader) {
 	defer close(b.done)
 	lines := bufio.NewScanner(out)
@@ -161,7 +161,7 @@ func (b *Browser) do(page, verb string, with, value any) error {
 	}
 }
 
-// Close ends the browser and waits for its end.
+// Close stops the browser and waits until it has exited.
 func (b *Browser) Close() error {
 	err := b.in.Close()
 	<-b.done
@@ -177,7 +177,8 @@ type Look struct {
 	Dark     bool   `json:"dark,omitempty"`
 	NoScript bool   `json:"no_script,omitempty"`
 	Password string `json:"password,omitempty"` // for HTTP authentication
-	Firefox  bool   `json:"firefox,omitempty"`  // open the page in Firefox; see firefox.mjs for what it can do
+	// open the page in Firefox; see firefox.mjs for what it can do
+	Firefox bool `json:"firefox,omitempty"`
 }
 
 // Page is a browser tab with its own cookies. Selectors are CSS or Playwright selectors, such as
@@ -271,7 +272,7 @@ type Violation struct {
 	At   []string `json:"at"` // the offending page elements, each with its remedy
 }
 
-// Axe judges the page by the rules of WCAG 2.2, levels A and AA, that a program can check.
+// Axe runs axe-core on the page, and returns its violations of WCAG 2.2, levels A and AA.
 func (p *Page) Axe() (list []Violation, err error) { return list, p.do("axe", nil, &list) }
 
 func (p *Page) do(verb string, with, value any) error { return p.browser.do(p.Name, verb, with, value) }

@@ -27,16 +27,18 @@ const (
 	FillForm              // fill in Task.Form
 )
 
-// Task is one open duty, draft or question. Class is zero for the last two.
+// Task is one open duty, draft or question. Class is zero for a draft or a question.
 type Task struct {
 	desk.DutyView
-	Count, Late uint64          // the similar duties that the task stands for, and the overdue ones
-	Header      *hotline.Header // of the subject; nil if it was not read
-	Body        hotline.Body    // nil if it was not read
-	Action      Action
-	Form        hotline.Kind
-	Signer      string // for a draft, the officer who has to sign it
-	OtherSeat   bool   // officers of another seat have to acknowledge it
+	// how many similar duties the task represents, and how many of them are overdue
+	Count, Late uint64
+	// header of the statement that the task is about; nil if it was not read
+	Header    *hotline.Header
+	Body      hotline.Body // body of that statement; nil if it was not read
+	Action    Action
+	Form      hotline.Kind
+	Signer    string // for a draft, the officer who has to sign it
+	OtherSeat bool   // officers of another seat have to acknowledge it
 }
 
 // Ring is how insistently a task rings.
@@ -44,12 +46,12 @@ type Ring string
 
 // The ways to ring. The zero value is silence.
 const (
-	RingFlash Ring = "flash" // without a pause
+	RingFlash Ring = "flash" // rings continuously
 	RingSlow  Ring = "slow"  // once a minute
 	RingChime Ring = "chime" // softly, every ten minutes
 )
 
-// Ring returns how a task rings while it is among the alarms.
+// Ring returns how insistently a task rings if it is an alarm.
 func (t *Task) Ring() Ring {
 	switch {
 	case t.Status == hotline.Actual && t.Precedence == hotline.Flash:

@@ -14,7 +14,8 @@ type CarriedBody struct {
 	Note  string        `json:"note,omitempty"`
 	Raw   []byte        `json:"assessment"` // the signed assessment
 
-	Traffic *hotline.Traffic `json:"observations,omitempty"` // suite 3; see TrafficOf
+	// set under suite 3 only; TrafficOf works under every suite
+	Traffic *hotline.Traffic `json:"observations,omitempty"`
 }
 
 // Validate checks the facts.
@@ -22,9 +23,9 @@ func (b *CarriedBody) Validate() error {
 	return b.assessment().Validate()
 }
 
-// OpenBody returns the body of a statement, checked against the author's commitment. opened and
-// blind are the parts of a sealed body that the group opened; without them the result is nil, and
-// the body of an automatic alert has no facts.
+// OpenBody returns the body of a statement, checked against the hash that its author signed. For a
+// sealed body, opened and blind are the plaintext and the salt that our group decrypted. Without
+// them the result is nil, and the body of an automatic alert has no facts.
 func OpenBody(st *hotline.Statement, opened, blind []byte) (hotline.Body, error) {
 	shown := len(blind) == len([32]byte{})
 	carries := st.Header.Kind == hotline.KindAutomaticAlert
@@ -67,7 +68,7 @@ func FactsOf(b hotline.Body) *hotline.Facts {
 	return nil
 }
 
-// TextOf returns the free text of a body: of its text or note, else its questions.
+// TextOf returns the free text of a body: its text or note, or else its questions.
 func TextOf(b hotline.Body) string {
 	if b == nil {
 		return ""

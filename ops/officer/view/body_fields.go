@@ -16,7 +16,7 @@ import (
 func (p *Fields) AddContent(h *hotline.Header, body hotline.Body) *Fields {
 	if x, ok := body.(*hotline.Position); ok {
 		if list := options.Of(h.Re); x.Choice > 0 && int(x.Choice) <= len(list) {
-			p.add("choice", strconv.Itoa(int(x.Choice))+": "+p.Isolate(OneLine(list[x.Choice-1])))
+			p.addLabelled("choice", strconv.Itoa(int(x.Choice))+": "+p.Isolate(OneLine(list[x.Choice-1])))
 			rest := *x
 			rest.Choice = 0
 			body = &rest
@@ -33,12 +33,12 @@ func (p *Fields) AddContent(h *hotline.Header, body hotline.Body) *Fields {
 func (p *Fields) AddBody(b hotline.Body) *Fields {
 	switch b := withoutTraffic(b).(type) {
 	case *hotline.AutomaticAlert:
-		// an automatic alert's facts are unreadable; the rest is shown elsewhere
+		// Only an automatic alert's facts could be shown here, and they could not be decrypted.
 	case *CarriedBody:
 		p.addStruct(reflect.ValueOf(b.assessment()).Elem(), "")
 	case *hotline.Question:
 		if b.Salt != nil {
-			p.add("to", p.Say("asked-all"))
+			p.addLabelled("to", p.Say("asked-all"))
 		}
 		p.addStruct(reflect.ValueOf(b).Elem(), "")
 	default:
@@ -63,7 +63,7 @@ func (p *Fields) addStruct(v reflect.Value, language string) {
 		}
 		value := v.Field(i).Interface()
 		if texts, ok := value.([]string); ok && name == "indicators" {
-			if texts = untypedTexts(v, texts); len(texts) == 0 {
+			if texts = untypedIndicators(v, texts); len(texts) == 0 {
 				continue
 			}
 			value = texts
@@ -79,50 +79,50 @@ func (p *Fields) addValue(name, language string, value any) {
 	case *hotline.Facts:
 		p.addStruct(reflect.ValueOf(*v), language)
 	case *hotline.Hit:
-		p.add(name, p.HitLine(v))
+		p.addLabelled(name, p.HitLine(v))
 		if _, notes := hotline.SplitTraffic(v.Notes); len(notes) > 0 {
 			p.addVerbatim("notes", strings.Join(notes, "\n"))
 		}
 	case hotline.Time:
 		p.addVerbatim(name, p.Clock(v))
-	case bool: // false is left out
-		p.add(name, p.Say("yes"))
+	case bool: // A false value gets no row.
+		p.addLabelled(name, p.Say("yes"))
 	case hotline.Party:
 		p.addVerbatim(name, string(v))
 	case []hotline.Party:
-		p.add(name, p.Parties(v))
+		p.addLabelled(name, p.Parties(v))
 	case uint8:
-		p.add(name, p.codeText(name, int(v)))
+		p.addLabelled(name, p.codeText(name, int(v)))
 	case []uint16:
-		p.add(name, p.codeListText(name, v))
+		p.addLabelled(name, p.codeListText(name, v))
 	case []hotline.Indicator:
 		var lines []string
 		for _, i := range v {
 			lines = append(lines, p.Fact("indicator", int(i.Type))+": "+p.Isolate(OneLine(i.Value)))
 		}
-		p.add(name, strings.Join(lines, "\n"))
-	case []hotline.Excerpt: // AddExcerpts has the documents to verify them
+		p.addLabelled(name, strings.Join(lines, "\n"))
+	case []hotline.Excerpt: // AddExcerpts adds these, because verifying them needs the documents.
 	case []hotline.TallyRow:
-		p.add(name, p.formatTally(v))
+		p.addLabelled(name, p.formatTally(v))
 	case hotline.Share:
 		p.addVerbatim(name, fmt.Sprintf("%d/%d", v.Num, v.Den))
 	case *hotline.Record:
-		p.add(name, p.formatRecord(v))
+		p.addLabelled(name, p.formatRecord(v))
 	case *hotline.File:
 		text := fmt.Sprintf("%s\nSHA-256 %s\n%s, %s", p.Isolate(OneLine(v.Name)), v.Hash, Bytes(v.Size),
 			p.Isolate(v.TLP.String()))
 		if v.Sealed != nil {
 			text += "\n" + p.Say("file-follows")
 		}
-		p.add(name, text)
+		p.addLabelled(name, text)
 	case hotline.NetworkText:
 		p.addVerbatim(name, p.formatNetworks(v))
 	case []hotline.ContactPoint:
 		p.addVerbatim(name, p.formatContactPoints(v))
 	case []hotline.SeenCount:
-		p.add(name, strings.Join(p.SeenLines(v), "\n"))
+		p.addLabelled(name, strings.Join(p.SeenLines(v), "\n"))
 	case []hotline.Rung:
-		p.add(name, p.formatRungs(v))
+		p.addLabelled(name, p.formatRungs(v))
 	case []hotline.Rota:
 		p.addVerbatim(name, formatRotas(v))
 	case []hotline.Reach:
@@ -131,11 +131,11 @@ func (p *Fields) addValue(name, language string, value any) {
 		p.addQuote(name, p.Label(name), joinStrings(name, v))
 	case string:
 		if name == "office" {
-			p.add(name, p.Word(codebook.Offices, v))
+			p.addLabelled(name, p.Word(codebook.Offices, v))
 			return
 		}
 		if name == "ticket" {
-			language = "" // a number is in no language
+			language = "" // A number needs no language tag.
 		}
 		p.addFreeText(name, language, v)
 	default:
@@ -143,7 +143,8 @@ func (p *Fields) addValue(name, language string, value any) {
 	}
 }
 
-// formatRotas lists the people of each rota. Their shifts are left to hotline ladder.
+// formatRotas lists the officers of each rota, without their shifts, which the command "hotline
+// ladder" shows.
 func formatRotas(list []hotline.Rota) string {
 	var lines []string
 	for _, r := range list {
@@ -198,7 +199,8 @@ func (p *Formatter) codeListText(name string, list []uint16) string {
 	return p.List(words)
 }
 
-// formatRecord returns a line for the period, and one for each duty.
+// formatRecord formats a party's record of fulfilled duties: a line for the period, and one for
+// each class of duty.
 func (p *Fields) formatRecord(r *hotline.Record) string {
 	lines := []string{p.Clock(r.From) + " – " + p.Clock(r.Until)}
 	for i := range r.Duties {
@@ -223,8 +225,8 @@ func (p *Fields) formatRecord(r *hotline.Record) string {
 // maxListed limits the networks that are listed in full.
 const maxListed = 8
 
-// formatNetworks returns the networks of a text. Of a long list it returns the number, the first
-// and the last.
+// formatNetworks formats a party's list of networks. For a long list it gives only the count, the
+// first network and the last.
 func (p *Fields) formatNetworks(text hotline.NetworkText) string {
 	list := strings.Fields(string(text))
 	if len(list) <= maxListed {

@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/hotline/desk"
 )
 
-// CaseState says whether a case still needs anyone.
+// CaseState says whether a case is open, or how it ended.
 type CaseState string
 
 // The states of a case.
@@ -16,9 +16,9 @@ const (
 	CaseOpen CaseState = "open"
 	// each warned party has acknowledged the final report
 	CaseClosed    CaseState = "closed"
-	CaseRetracted CaseState = "retracted"       // its author took it back
+	CaseRetracted CaseState = "retracted"       // its author retracted the warning
 	CaseBelow     CaseState = "below-threshold" // nobody had to be warned
-	CaseSettled   CaseState = "settled"         // it has no alert, and no duty is open
+	CaseSettled   CaseState = "settled"         // the case has no alert and no open duty
 )
 
 // CaseSummary describes a case without the content of its statements.
@@ -26,9 +26,9 @@ type CaseSummary struct {
 	ID         hotline.CaseID
 	State      CaseState
 	Status     hotline.Status
-	Precedence hotline.Precedence // that of its most urgent statement
+	Precedence hotline.Precedence // the precedence of the case's most urgent statement
 	Parties    []hotline.Party    // the other parties that take part, sorted
-	Subject    hotline.ID         // the statement that says best what the case is about
+	Subject    hotline.ID         // the statement from which the case's title is taken
 	Opened     hotline.Time
 	Changed    hotline.Time // when the newest statement was logged
 	// Owed holds the open duties of both sides, the most urgent first.
@@ -90,7 +90,7 @@ func (e *Entry) Unacknowledged() bool {
 	return e.Record.Item.Ack != nil && !e.Record.Item.Ack.Acknowledged
 }
 
-// Delivery is how far one of our statements has come.
+// Delivery lists the addressees of our statement that have reached one stage, such as received.
 type Delivery struct {
 	Stage   desk.Stage
 	Parties []hotline.Party
@@ -103,7 +103,9 @@ func (e *Entry) Deliveries() (list []Delivery) {
 		d := Delivery{Stage: stage}
 		for _, a := range e.Record.Item.Addressees {
 			if a.Awaited == 0 && slices.ContainsFunc(e.ReadBy, func(x *Entry) bool { return x.Header.From == a.Party }) {
-				a.Stage = desk.StageAcknowledged // the ledger forgets this when it forgets the case
+				// Trust the acknowledgement in the conversation: the ledger drops this stage once
+				// it forgets an old case.
+				a.Stage = desk.StageAcknowledged
 			}
 			if a.Stage == stage {
 				d.Parties = append(d.Parties, a.Party)

@@ -29,9 +29,9 @@ func (p *Fields) AddResult(n *hotline.Count, now hotline.Time) *Fields {
 	} else if !n.Undecided && !n.Partial {
 		total += "\n" + p.Say("share-missed")
 	}
-	p.add("count", total)
+	p.addLabelled("count", total)
 	p.addTallies(n, now)
-	if n.Partial { // we don't know who else has answered
+	if n.Partial { // A partial count cannot tell which parties have no position.
 		return p
 	}
 	p.addOptions(n.Options)
@@ -46,13 +46,13 @@ func (p *Fields) AddResult(n *hotline.Count, now hotline.Time) *Fields {
 		}
 	}
 	if len(voteless) > 0 {
-		p.add("no-vote", strings.Join(voteless, "\n"))
+		p.addLabelled("no-vote", strings.Join(voteless, "\n"))
 	}
 	if len(n.Silent) > 0 {
-		p.add("silent", p.Parties(n.Silent))
+		p.addLabelled("silent", p.Parties(n.Silent))
 	}
 	if len(n.Unreached) > 0 {
-		p.add("unreached", p.Parties(n.Unreached)+"\n"+p.Say("question-unreached"))
+		p.addLabelled("unreached", p.Parties(n.Unreached)+"\n"+p.Say("question-unreached"))
 	}
 	return p
 }

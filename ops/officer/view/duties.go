@@ -14,7 +14,7 @@ import (
 // Side is the party that must act on a duty.
 type Side uint8
 
-// Who has to act on a duty.
+// The sides that a duty can fall on.
 const (
 	Ours   Side = iota // an officer of our party must act
 	Theirs             // the other party must act, and we wait
@@ -33,7 +33,7 @@ func SideOf(d hotline.Duty) Side {
 	return Ours
 }
 
-// Waiting returns the number of statements to a party that wait for their envelope or for the
+// Waiting returns how many of our statements to a party still await delivery by envelope or an
 // acknowledgement, and the time of the oldest.
 func Waiting(v *desk.StatusView, p hotline.Party) (count uint64, oldest hotline.Time) {
 	for _, row := range DutyRows(v).Rows {

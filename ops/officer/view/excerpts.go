@@ -22,11 +22,12 @@ func (p *Fields) AddExcerpts(docs *ceremony.Documents, body hotline.Body) *Field
 		inner := p.Formatter.Fields().AddProof(signers.Proof(docs, st)).AddWithheld(a.Excerpts[i].Withheld())
 		for _, row := range inner.AddStatement(docs, st, shown).Rows {
 			if row.Label != "case" {
-				// The bar keeps a line of foreign text from passing for a field.
+				// Prefix each quoted line with a bar, so that another party's text cannot imitate a
+				// labelled field.
 				lines = append(lines, row.Name+": "+strings.ReplaceAll(row.Value, "\n", "\n| "))
 			}
 		}
-		p.add("excerpts", strings.Join(lines, "\n"))
+		p.addLabelled("excerpts", strings.Join(lines, "\n"))
 	}
 	return p
 }
@@ -38,7 +39,7 @@ func (p *Fields) AddWithheld(parts []hotline.BodyPart) *Fields {
 		words = append(words, p.Label(part.String()))
 	}
 	if words != nil {
-		p.add("withheld", p.List(words))
+		p.addLabelled("withheld", p.List(words))
 	}
 	return p
 }

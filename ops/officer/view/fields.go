@@ -22,8 +22,9 @@ type Fields struct {
 // Fields returns an empty list of rows.
 func (p *Formatter) Fields() *Fields { return &Fields{Formatter: p} }
 
-// add appends a value, which must be isolated or in the reader's language, under a codebook label.
-func (p *Fields) add(label, value string) { p.addRow(label, p.Label(label), value) }
+// addLabelled appends a row with a codebook label. The value must be in the reader's language, or
+// wrapped in bidirectional isolates.
+func (p *Fields) addLabelled(label, value string) { p.addRow(label, p.Label(label), value) }
 
 func (p *Fields) addRow(label, name, value string) {
 	p.Rows = append(p.Rows, Row{label, name, value, ""})
@@ -43,8 +44,8 @@ type Row struct {
 	Label string // name of the field in the codebook's labels; "" means the field has none
 	Name  string
 	Value string // the value may span several lines
-	// Quote is set if Value is text by another party: the same text without isolates, so that a
-	// renderer can wrap it.
+	// Quote is set if Value was written by another party. It holds the same text without
+	// bidirectional isolates, so that a renderer can wrap it.
 	Quote string
 }
 
@@ -57,17 +58,17 @@ func (p *Fields) AddStatement(docs *ceremony.Documents, st *hotline.Statement, b
 	}
 	p.addVerbatim("from", string(h.From))
 	if len(h.To) > 0 {
-		p.add("to", p.Parties(h.To))
+		p.addLabelled("to", p.Parties(h.To))
 	}
 	if h.Seats != 0 {
-		p.add("seat", p.Word(codebook.Seats, h.Seats.String()))
+		p.addLabelled("seat", p.Word(codebook.Seats, h.Seats.String()))
 	}
 	for i, id := range h.Authors {
 		label := "signed-by"
 		if i >= st.Signed {
 			label = "waits-for"
 		}
-		p.add(label, signers.Author(docs, p.Book, h.From, id))
+		p.addLabelled(label, signers.Author(docs, p.Book, h.From, id))
 	}
 	p.addReferences(h)
 	p.addDecisions(docs, h)
@@ -79,7 +80,7 @@ func (p *Fields) AddStatement(docs *ceremony.Documents, st *hotline.Statement, b
 			p.addVerbatim(t.label, p.Clock(t.at))
 		}
 	}
-	p.add("tlp", p.TLP(h.TLP))
+	p.addLabelled("tlp", p.TLP(h.TLP))
 	if in := st.Carried(); in != nil {
 		p.addEmbeddedAssessment(docs, h, in)
 	}
@@ -102,27 +103,27 @@ func (p *Fields) addReferences(h *hotline.Header) {
 // addDecisions adds the author's decisions in a header.
 func (p *Fields) addDecisions(docs *ceremony.Documents, h *hotline.Header) {
 	if h.Verdict != 0 {
-		p.add("verdict", p.Verdict(h.Verdict))
+		p.addLabelled("verdict", p.Verdict(h.Verdict))
 	}
 	if len(h.Notify) > 0 {
-		p.add("notify", p.Parties(h.Notify))
+		p.addLabelled("notify", p.Parties(h.Notify))
 	}
 	if len(h.Answers) > 0 {
-		p.add("answers", p.yesNo(h.Answers))
+		p.addLabelled("answers", p.yesNo(h.Answers))
 	}
 	if h.Always != 0 {
 		p.addVerbatim("always", alwaysNotifiableText(p.Book, docs, h))
 	}
 	if h.Disposition != 0 {
-		p.add("disposition", p.Disposition(h.Disposition))
+		p.addLabelled("disposition", p.Disposition(h.Disposition))
 	}
 	p.addRequestCodes(h)
 	switch {
 	case h.Reason == "":
 	case h.Kind == hotline.KindRetract || h.Kind == hotline.KindLateReason || h.Kind == hotline.KindExplanation:
-		p.add("reason", p.Word(codebook.Reasons, string(h.Reason)))
+		p.addLabelled("reason", p.Word(codebook.Reasons, string(h.Reason)))
 	default:
-		p.add("reason", p.formatRefusal(h.Reason))
+		p.addLabelled("reason", p.formatRefusal(h.Reason))
 	}
 }
 
@@ -142,8 +143,8 @@ func (p *Fields) formatRefusal(c hotline.Code) string {
 	return p.Isolate(string(c))
 }
 
-// alwaysNotifiableText returns an always-notifiable item, or its number where the documents lack
-// that version of the convention.
+// alwaysNotifiableText returns the wording of an item that the convention always requires a warning
+// for, or the item's number if that version of the convention is unknown.
 func alwaysNotifiableText(b *codebook.Book, docs *ceremony.Documents, h *hotline.Header) string {
 	if docs != nil {
 		for _, c := range docs.Conventions {
@@ -158,10 +159,10 @@ func alwaysNotifiableText(b *codebook.Book, docs *ceremony.Documents, h *hotline
 // addEmbeddedAssessment adds the assessment in an automatic alert with its signers, and that no
 // officer released the alert.
 func (p *Fields) addEmbeddedAssessment(docs *ceremony.Documents, h *hotline.Header, in *hotline.Statement) {
-	p.add("released-by", p.Say("not-released"))
+	p.addLabelled("released-by", p.Say("not-released"))
 	p.addVerbatim("assessment", in.ID.String())
 	for _, id := range in.Header.Authors {
-		p.add("assessed-by", signers.Author(docs, p.Book, h.From, id))
+		p.addLabelled("assessed-by", signers.Author(docs, p.Book, h.From, id))
 	}
 	p.addDecisions(docs, &in.Header)
 	p.addVerbatim("assessed", p.Clock(in.Header.Assessed))
@@ -172,12 +173,12 @@ func (p *Fields) AddRetraction(r *desk.Retraction) *Fields {
 	if r == nil {
 		return p
 	}
-	p.add("mark", p.Say("retracted-by", "time", p.Clock(r.Issued), "id", r.ID.Short(),
+	p.addLabelled("mark", p.Say("retracted-by", "time", p.Clock(r.Issued), "id", r.ID.Short(),
 		"reason", p.Word(codebook.Reasons, string(r.Reason))))
 	return p
 }
 
-// Verified is the proof of a statement whose signatures are all valid.
+// Verified is the result of checking a statement whose signatures are all valid.
 const Verified = signers.Verified
 
 // AddEntry adds a logged statement with its retraction, proofs and case.
@@ -186,7 +187,7 @@ func (p *Fields) AddEntry(docs *ceremony.Documents, v *desk.ShowView, st *hotlin
 	p.AddStatement(docs, st, body)
 	p.AddRetraction(v.Item.Retracted)
 	if body == nil || st.Carried() != nil && FactsOf(body) == nil {
-		p.add("body", p.Say("hidden", "why", OneLine(v.Unreadable)))
+		p.addLabelled("body", p.Say("hidden", "why", OneLine(v.Unreadable)))
 	}
 	p.AddProofs(docs, v, st)
 	p.AddCase(v)
@@ -196,7 +197,7 @@ func (p *Fields) AddEntry(docs *ceremony.Documents, v *desk.ShowView, st *hotlin
 // AddProof adds whether the signatures are good. proof is Verified, or the cause.
 func (p *Fields) AddProof(proof string) *Fields {
 	if proof == Verified {
-		p.add("signatures", p.Say("verified"))
+		p.addLabelled("signatures", p.Say("verified"))
 		return p
 	}
 	p.addVerbatim("signatures", OneLine(proof))
@@ -216,7 +217,7 @@ func (p *Fields) AddProofs(docs *ceremony.Documents, v *desk.ShowView, st *hotli
 // acknowledgement.
 func (p *Fields) addLogPositions(v *desk.ShowView) {
 	number := func(n uint64) string { return strconv.FormatUint(n, 10) }
-	p.add("here", p.Say("here", "index", number(v.Item.Index), "time", p.Clock(v.Item.Time),
+	p.addLabelled("here", p.Say("here", "index", number(v.Item.Index), "time", p.Clock(v.Item.Time),
 		"direction", p.Word(codebook.Directions, string(v.Item.Direction))))
 	for _, m := range []struct {
 		mark hotline.Marks
@@ -224,11 +225,11 @@ func (p *Fields) addLogPositions(v *desk.ShowView) {
 	}{{hotline.MarkTimeUnproven, "time-unproven"}, {hotline.MarkSkewed, "skewed"},
 		{hotline.MarkRevokedSince, "revoked-since"}} {
 		if v.Marks&m.mark != 0 {
-			p.add("mark", p.Word(codebook.Marks, m.code))
+			p.addLabelled("mark", p.Word(codebook.Marks, m.code))
 		}
 	}
 	place := func(name string, c *hotline.Claims) {
-		p.add(name, p.Say(name, "index", number(c.Index), "log", fmt.Sprintf("%s/%d", c.Party, c.Generation),
+		p.addLabelled(name, p.Say(name, "index", number(c.Index), "log", fmt.Sprintf("%s/%d", c.Party, c.Generation),
 			"time", p.Clock(c.Time), "voters", number(c.Voters)))
 	}
 	if v.Tender != nil {
@@ -238,30 +239,30 @@ func (p *Fields) addLogPositions(v *desk.ShowView) {
 		place("receipt", &v.Receipts[i])
 	}
 	for _, h := range v.Handed {
-		p.add("handed", p.Say("handed", "party", string(h.Party), "time", p.Clock(h.At), "by", h.By))
+		p.addLabelled("handed", p.Say("handed", "party", string(h.Party), "time", p.Clock(h.At), "by", h.By))
 	}
 	if v.Brought != "" {
-		p.add("brought", p.Say("brought", "by", v.Brought, "party", string(v.Item.From)))
+		p.addLabelled("brought", p.Say("brought", "by", v.Brought, "party", string(v.Item.From)))
 	}
 	for _, a := range v.Item.Addressees {
 		if a.Awaited != 0 {
-			p.add("seat", p.Awaited(a.Awaited))
+			p.addLabelled("seat", p.Awaited(a.Awaited))
 		}
 		p.addNamedRow(p.Isolate(string(a.Party)),
 			p.Say("addressee", "stage", p.Word(codebook.Stages, string(a.Stage)), "sequence", number(a.Sequence)))
 	}
 	command := "  (" + p.Isolate("hotline ack "+v.Item.ID.Short()) + ")"
 	if a := v.Item.Ack; a != nil && a.Seats != 0 {
-		p.add("seat", p.Awaited(a.Seats))
+		p.addLabelled("seat", p.Awaited(a.Seats))
 	}
 	switch a := v.Item.Ack; {
 	case a == nil:
 	case a.Acknowledged:
-		p.add("acknowledged", p.Say("yes"))
+		p.addLabelled("acknowledged", p.Say("yes"))
 	case a.Overdue:
-		p.add("acknowledge", p.Say("overdue-since", "time", p.Clock(a.Deadline))+command)
+		p.addLabelled("acknowledge", p.Say("overdue-since", "time", p.Clock(a.Deadline))+command)
 	default:
-		p.add("acknowledge", p.Say("by", "time", p.Clock(a.Deadline))+command)
+		p.addLabelled("acknowledge", p.Say("by", "time", p.Clock(a.Deadline))+command)
 	}
 }
 
@@ -272,7 +273,7 @@ func (p *Fields) addRelays(v *desk.ShowView) {
 		if w.Answer != "" {
 			answer = p.Refusal(w.Answer)
 		}
-		p.add("way", p.Say("passed-on", "party", string(w.By), "time", p.Clock(w.Time), "to",
+		p.addLabelled("way", p.Say("passed-on", "party", string(w.By), "time", p.Clock(w.Time), "to",
 			string(w.To), "answer", answer))
 	}
 }
@@ -280,13 +281,14 @@ func (p *Fields) addRelays(v *desk.ShowView) {
 // AddCase adds the stage of a case, and its overdue duties.
 func (p *Fields) AddCase(v *desk.ShowView) *Fields {
 	if c := v.Case; c != nil {
-		p.add("case", p.Isolate(c.ID.Key())+"  "+p.Word(codebook.Stages, string(c.Stage)))
+		p.addLabelled("case", p.Isolate(c.ID.Key())+"  "+p.Word(codebook.Stages, string(c.Stage)))
 		if c.Seat != 0 {
-			p.add("seat", p.Say("seat-has", "seat", p.Word(codebook.Seats, c.Seat.String())))
+			p.addLabelled("seat", p.Say("seat-has", "seat", p.Word(codebook.Seats, c.Seat.String())))
 		}
 		for _, l := range c.Lives {
 			var words []string
-			// Without an assessment nobody has to be told, as in a case that an inquiry opened.
+			// A case without an assessment, such as one that an inquiry opened, has no parties to
+			// warn.
 			if l.Stage != "NOT-TOLD" || c.Assessed != 0 {
 				words = append(words, p.Word(codebook.Stages, string(l.Stage)))
 			}
@@ -307,7 +309,7 @@ func (p *Fields) AddCase(v *desk.ShowView) *Fields {
 		}
 	}
 	for i := range v.Late {
-		p.add("late", p.formatOverdue(&v.Late[i]))
+		p.addLabelled("late", p.formatOverdue(&v.Late[i]))
 	}
 	return p
 }
@@ -331,8 +333,9 @@ func (p *Fields) formatOverdue(l *desk.LateView) string {
 // only the statement is known.
 func (p *Fields) AddMeaning(h *hotline.Header, body hotline.Body, v *desk.ShowView) *Fields {
 	if text := p.untypedIndicatorsWarning(body); text != "" && v == nil {
-		// only before signing, while the author can still correct them
-		p.add("mark", text)
+		// Warn about unrecognised indicators only before signing, while the author can still
+		// correct them.
+		p.addLabelled("mark", text)
 	}
 	switch h.Status {
 	case hotline.Exercise:
@@ -374,7 +377,7 @@ func hasAcknowledgement(it *desk.InboxItem) bool {
 func (p *Fields) addNamedRow(name, value string) { p.addRow("", name, value) }
 
 // addVerbatim adds a value that is the same in every language.
-func (p *Fields) addVerbatim(label, value string) { p.add(label, p.Isolate(value)) }
+func (p *Fields) addVerbatim(label, value string) { p.addLabelled(label, p.Isolate(value)) }
 
 // addFreeText adds free text as its author wrote it, with the language that the author named.
 func (p *Fields) addFreeText(label, language, text string) {

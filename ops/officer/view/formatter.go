@@ -55,7 +55,8 @@ func (p *Formatter) Parties(list []hotline.Party) string {
 	return p.Isolate(JoinParties(list))
 }
 
-// Awaited says which seats still have to answer.
+// Awaited returns a phrase that names the seats, diplomatic or technical, that have not
+// acknowledged yet.
 func (p *Formatter) Awaited(seats hotline.Seats) string {
 	return p.Say("seat-awaited", "seat", p.Word(codebook.Seats, seats.String()))
 }
@@ -138,7 +139,7 @@ func (p *Formatter) FirstWords(body hotline.Body) string {
 	text = strings.Join(strings.Fields(OneLine(text)), " ")
 	if part := Cut(text, titleColumns); part != text {
 		if end := strings.LastIndexByte(part, ' '); end > len(part)/2 {
-			// some languages have no spaces
+			// Cut by width too, because some languages have no spaces between words.
 			part = part[:end]
 		}
 		text = part + "…"
@@ -146,13 +147,14 @@ func (p *Formatter) FirstWords(body hotline.Body) string {
 	return p.Isolate(text)
 }
 
-// nameEvent names an event by its nature and category, without those that say nothing.
+// nameEvent names an event by its nature and category, leaving out values such as "other" and "not
+// assessed".
 func (p *Formatter) nameEvent(f *hotline.Facts) string {
 	var words []string
-	if factWord("nature", int(f.Nature)) != "not-assessed" {
+	if factCodeName("nature", int(f.Nature)) != "not-assessed" {
 		words = append(words, p.Fact("nature", int(f.Nature)))
 	}
-	if factWord("category", int(f.Category)) != "other" {
+	if factCodeName("category", int(f.Category)) != "other" {
 		words = append(words, p.Fact("category", int(f.Category)))
 	}
 	if words == nil {
@@ -161,7 +163,7 @@ func (p *Formatter) nameEvent(f *hotline.Facts) string {
 	return strings.Join(words, ", ")
 }
 
-// Part returns the size of a whole file, else the arrived part.
+// Part returns the size of an attached file, or how much of it has arrived if it is incomplete.
 func (p *Formatter) Part(f *desk.FileView) string {
 	if f.Whole {
 		return Bytes(f.Size)
@@ -169,7 +171,8 @@ func (p *Formatter) Part(f *desk.FileView) string {
 	return p.Say("arrived", "part", Bytes(f.Held), "whole", Bytes(f.Total))
 }
 
-// SeenLines returns a line for each count of a picture, and one for the natures without a count.
+// SeenLines returns a line for each count in a party's weekly picture, and one for the natures of
+// event that have no count.
 func (p *Formatter) SeenLines(list []hotline.SeenCount) (lines []string) {
 	rest := "seen-few"
 	for _, x := range list {
@@ -183,13 +186,14 @@ func (p *Formatter) SeenLines(list []hotline.SeenCount) (lines []string) {
 	return append(lines, p.Say(rest, "least", strconv.Itoa(hotline.LeastSeen)))
 }
 
-// Folded says how many duties a row holds, and how many of them are overdue.
+// Folded returns a phrase that says how many similar duties a row represents, and how many of them
+// are overdue.
 func (p *Formatter) Folded(row *desk.DutyRow) string {
 	return p.Say("folded", "count", strconv.FormatUint(row.Count, 10), "late", strconv.FormatUint(row.Overdue, 10))
 }
 
-// Total says how many parties are for the first option, and how many are needed, or that
-// this cannot be told.
+// Total returns a sentence that says how many parties chose a question's first option and how many
+// are needed, or that the count is incomplete.
 func (p *Formatter) Total(n *hotline.Count) string {
 	if n.Partial {
 		return p.partialTotal(n)

@@ -43,13 +43,13 @@ var colons = map[codebook.Language]string{codebook.Chinese: "：", codebook.Fren
 // Event names the event that facts describe, such as "phishing (finance), ended". yours says that
 // the reader's party is the one affected.
 func (p *Formatter) Event(f *hotline.Facts, yours bool) string {
-	nature := factWord("nature", int(f.Nature))
+	nature := factCodeName("nature", int(f.Nature))
 	what := p.Fact("nature", int(f.Nature))
 	if nature == "not-assessed" {
 		what = p.Text("console.headline-incident")
 	}
 	typed := f.Incident != 0 &&
-		!slices.Contains([]string{"other", "undetermined"}, factWord("incident", int(f.Incident)))
+		!slices.Contains([]string{"other", "undetermined"}, factCodeName("incident", int(f.Incident)))
 	if typed {
 		what = p.Fact("incident", int(f.Incident))
 	}

@@ -8,8 +8,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Described returns what a body says about an event: its facts, or a copy of those fields of an
-// inquiry that facts have too. It returns nil for other bodies.
+// Described returns the coded facts of a body. For an inquiry it returns facts made from the fields
+// that both types share. It returns nil for other bodies.
 func Described(b hotline.Body) *hotline.Facts {
 	if q, ok := b.(*hotline.Inquiry); ok {
 		return &hotline.Facts{Indicators: q.Indicators, Networks: q.Networks, Title: q.Title, Incident: q.Incident,
@@ -34,9 +34,9 @@ func (p *Formatter) Sentences(group string, codes []uint16) (list []string) {
 	return list
 }
 
-// untypedTexts returns the indicators of a struct without those that its typed indicators repeat
-// letter for letter.
-func untypedTexts(v reflect.Value, texts []string) []string {
+// untypedIndicators returns the free-text indicators of a body, without those that are also among
+// its typed indicators.
+func untypedIndicators(v reflect.Value, texts []string) []string {
 	field := v.FieldByName("Typed")
 	if !field.IsValid() {
 		return texts
@@ -47,27 +47,28 @@ func untypedTexts(v reflect.Value, texts []string) []string {
 	})
 }
 
-// factWord returns the word of a code in hotline.FactCodes, or its number if it has none.
-func factWord(group string, n int) string {
+// factCodeName returns the word of a code in hotline.FactCodes, or its number if it has none.
+func factCodeName(group string, n int) string {
 	if words := hotline.FactCodes[group]; n >= 1 && n <= len(words) {
 		return words[n-1]
 	}
 	return strconv.Itoa(n)
 }
 
-// nameIncidentCodes replaces the codes of suite 3 in the plain form of f by their words.
+// nameIncidentCodes replaces the numeric codes that suite 3 added to facts with their words, in the
+// JSON form of f.
 func nameIncidentCodes(plain map[string]any, f *hotline.Facts) {
 	for group, code := range map[string]uint8{"incident": f.Incident, "severity": f.Severity} {
 		if code != 0 {
-			plain[group] = factWord(group, int(code))
+			plain[group] = factCodeName(group, int(code))
 		}
 	}
 	for group, codes := range map[string][]uint16{"advice": f.Advice, "taken": f.Taken} {
 		for i, code := range codes {
-			plain[group].([]any)[i] = factWord(group, int(code))
+			plain[group].([]any)[i] = factCodeName(group, int(code))
 		}
 	}
 	for i, x := range f.Typed {
-		plain["typed_indicators"].([]any)[i] = map[string]any{"type": factWord("indicator", int(x.Type)), "value": x.Value}
+		plain["typed_indicators"].([]any)[i] = map[string]any{"type": factCodeName("indicator", int(x.Type)), "value": x.Value}
 	}
 }

@@ -24,8 +24,8 @@ func GroupLines(peers []desk.PeerView) []LineGroup {
 	return slices.DeleteFunc(groups, func(g LineGroup) bool { return len(g.Parties) == 0 })
 }
 
-// SpreadLines splits groups into single parties, the worst first, as long as there are at most
-// limit groups. A drawing thus names the lines that have trouble, and bundles the others.
+// SpreadLines splits groups of lines into single parties, the worst first, until there are limit
+// groups. A drawing can then name each faulty line and bundle the healthy ones.
 func SpreadLines(groups []LineGroup, limit int) (spread []LineGroup) {
 	room := limit - len(groups)
 	for _, g := range groups {

@@ -41,7 +41,7 @@ func (d *Draft) Expired(t hotline.Time) bool {
 	return d.Statement.Header.Issued < t-hotline.Time(hotline.SubmitWindow.Milliseconds())
 }
 
-// Whole returns the statement of a draft with the addressees of all its parts.
+// Whole returns a draft's statement with all its addressees, including those of the further copies.
 func (d *Draft) Whole() *hotline.Statement {
 	st := *d.Statement
 	for _, part := range d.Further {
@@ -50,7 +50,7 @@ func (d *Draft) Whole() *hotline.Statement {
 	return &st
 }
 
-// Counted is a question with its count.
+// Counted is a question to several parties, with the count of their positions.
 type Counted struct {
 	desk.InboxItem
 	Asks  *hotline.Question
@@ -70,8 +70,8 @@ type PartyPicture struct {
 	Party   hotline.Party
 	Sent    hotline.Time // when our log recorded the statement
 	Picture *hotline.Picture
-	// Unreadable is set if Picture is nil although the party sent a picture after the week. It
-	// holds the reason why that picture, and so its week, cannot be read.
+	// Unreadable says why Picture is nil although the party sent a picture after the week ended.
+	// The week that an unreadable picture covers is unknown.
 	Unreadable string
 }
 
@@ -81,7 +81,8 @@ type WrittenEnvelope struct {
 	// path of the sealed file that the statement names
 	Sealed string        `json:"sealed,omitempty"`
 	To     hotline.Party `json:"to,omitempty"`
-	// address for envelopes, "" if the directory names none; nil means a receipt follows
+	// the addressee's postal address for envelopes, "" if its directory names none; nil if it has
+	// nodes and will send a receipt
 	Post *string `json:"post,omitempty"`
 	desk.OutgoingView
 }
@@ -100,17 +101,18 @@ const (
 	EnvelopeKnown = "known" // the log held the statement or the receipt before
 	// the log holds the statement with the code of its rejection; a signed reject goes back
 	EnvelopeRejected  = "rejected"
-	EnvelopeReceipted = "receipted" // the delivery of one of our statements is over
+	EnvelopeReceipted = "receipted" // the envelope held the receipt for one of our statements
 	EnvelopeRefused   = "refused"   // nothing was logged
-	// the log may hold the statement: the same envelope may be read again
+	// it is unknown whether the log holds the statement; importing the envelope again is safe
 	EnvelopeUnknown = "unknown"
 	EnvelopeFile    = "file"  // the group holds the sealed file now
-	EnvelopeOther   = "other" // the envelope is for Party: the file was left alone
+	EnvelopeOther   = "other" // the envelope is addressed to another party, and was not imported
 	// a file or an attachment that is no envelope by name or content
 	EnvelopeSkipped = "skipped"
 )
 
-// ReviewText is a review in the reader's language.
+// ReviewText describes, in the reader's language, many statements that an officer acknowledges
+// together.
 type ReviewText struct {
 	Title    string
 	Contents []ContentText
@@ -118,11 +120,12 @@ type ReviewText struct {
 	Signs    string   // one sentence that says what the officer is about to sign
 }
 
-// ContentText is one content of a review.
+// ContentText describes the statements of a review that have the same content.
 type ContentText struct {
 	Header *hotline.Header
 	Count  string // how many statements say it, and when they came
-	// says that Fields has only the differences from the content before; "" if it has all
+	// a remark that Fields shows only what differs from the previous content; "" if Fields is
+	// complete
 	Same   string
 	Fields []Row
 }

@@ -11,7 +11,8 @@ import (
 	"example.org/hotline/hotline/codebook"
 )
 
-// dictionaries are named one by one, so that the linker leaves out the other languages.
+// dictionaries lists each language's country names explicitly, so that the linker leaves out all
+// other languages.
 var dictionaries = map[codebook.Language]*display.Dictionary{
 	codebook.Arabic: display.Arabic, codebook.Chinese: display.SimplifiedChinese, codebook.English: display.English,
 	codebook.French: display.French, codebook.Russian: display.Russian, codebook.Spanish: display.Spanish,

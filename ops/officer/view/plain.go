@@ -51,7 +51,8 @@ func plainValue(v reflect.Value) any {
 	return v.Interface()
 }
 
-// codeName returns the word of a coded value. Structures and ids are no codes.
+// codeName returns the name of a value of an enumerated type, such as a kind. It does not name
+// structs and ids.
 func codeName(v reflect.Value) (string, bool) {
 	switch v.Kind() {
 	case reflect.Uint, reflect.Uint8, reflect.Uint16, reflect.Uint32, reflect.Uint64:
@@ -122,30 +123,31 @@ func PlainBody(b hotline.Body) any {
 		m["excerpts"] = plainExcerpts(a)
 	}
 	if t := TrafficOf(b); len(t.Rows) > 0 || t.Omitted > 0 {
-		m["observations"] = Plain(t) // under every suite
+		// JSON shows observations under this key, whichever way the suite encodes them.
+		m["observations"] = Plain(t)
 	}
 	if r, ok := b.(*hotline.Reply); ok && r.Ground != 0 {
 		m["ground"] = hotline.FactCodes["ground"][r.Ground-1]
 	}
 	if facts := FactsOf(b); facts != nil {
-		m["facts"] = factWords(facts)
+		m["facts"] = namedFacts(facts)
 	} else if asked := Described(b); asked != nil {
 		nameIncidentCodes(m, asked)
 	}
 	return m
 }
 
-// factWords returns coded facts by their words.
-func factWords(f *hotline.Facts) map[string]any {
+// namedFacts returns coded facts by their words.
+func namedFacts(f *hotline.Facts) map[string]any {
 	out := Plain(f).(map[string]any)
 	for name, n := range map[string]uint8{"nature": f.Nature, "category": f.Category, "relation": f.Relation,
 		"actor": f.Actor, "state": f.State} {
-		out[name] = factWord(name, int(n))
+		out[name] = factCodeName(name, int(n))
 	}
 	nameIncidentCodes(out, f)
 	var sectors []string
 	for _, n := range f.Sectors {
-		sectors = append(sectors, factWord("sector", int(n)))
+		sectors = append(sectors, factCodeName("sector", int(n)))
 	}
 	if sectors != nil {
 		out["sectors"] = sectors

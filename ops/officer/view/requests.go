@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 )
 
-// Requests says where the requests of an inquiry stand. All results are claims of the parties.
+// Requests holds the progress of the requests in an inquiry. Each result is a party's own claim.
 type Requests struct {
 	Inquiry hotline.ID `json:"inquiry"`
 	Parties []Standing `json:"parties"`
@@ -46,7 +46,7 @@ type Step struct {
 	Party   hotline.Party `json:"party"`
 	Command string        `json:"command"`
 	Form    hotline.Kind  `json:"-"` // the form that takes the step; 0 for waiting
-	About   hotline.ID    `json:"-"` // the subject of that form
+	About   hotline.ID    `json:"-"` // the statement that Form is about
 }
 
 // addRequestCodes adds the requests, outcomes, confirmation and duty of a header.
@@ -60,13 +60,13 @@ func (p *Fields) addRequestCodes(h *hotline.Header) {
 	}
 	switch {
 	case len(h.Requests) > 0:
-		p.add("requests", strings.Join(lines, "\n"))
+		p.addLabelled("requests", strings.Join(lines, "\n"))
 	case len(h.Outcomes) > 0:
-		p.add("outcomes", strings.Join(lines, "\n"))
+		p.addLabelled("outcomes", strings.Join(lines, "\n"))
 	case h.Confirms != 0:
-		p.add("confirms", p.Fact("confirmation", int(h.Confirms)))
+		p.addLabelled("confirms", p.Fact("confirmation", int(h.Confirms)))
 	case h.Duty != 0:
-		p.add("duty", p.Duty(h.Duty))
+		p.addLabelled("duty", p.Duty(h.Duty))
 	}
 }
 
@@ -78,7 +78,8 @@ func (p *Fields) outcomeLine(o Outcome) string {
 	return p.Say("outcome", "request", p.Fact("request", int(o.Request)), "result", result)
 }
 
-// recordedRequestLines returns the requests in the record of a question.
+// recordedRequestLines returns a line for each type of request in the party's record that a
+// question cites.
 func (p *Fields) recordedRequestLines(list []hotline.RecordedRequests) (lines []string) {
 	for _, r := range list {
 		line := strconv.FormatUint(r.Count, 10) + " × " + p.outcomeLine(Outcome{r.Request, r.Result})
@@ -115,10 +116,10 @@ func (p *Fields) AddRequests(r *Requests) *Fields {
 		if x.Traffic != 0 {
 			lines = append(lines, p.Say("asker-states", "text", p.Fact("confirmation", int(x.Traffic))))
 		}
-		p.add("standing", strings.Join(lines, "\n"))
+		p.addLabelled("standing", strings.Join(lines, "\n"))
 	}
 	if r.Next != nil {
-		p.add("next-step", p.StepText(r.Next))
+		p.addLabelled("next-step", p.StepText(r.Next))
 	}
 	return p
 }

@@ -57,7 +57,8 @@ func (p *Formatter) MatchHeading(m *Match) string {
 		return m.Title
 	case m.Event != nil:
 		return codebook.Sentence(p.Event(m.Event, false))
-	case m.Opening != "" && m.Kind != hotline.KindInquiry: // inquiries all begin with the same words
+	case m.Opening != "" && m.Kind != hotline.KindInquiry:
+		// An inquiry's first words make a poor heading, because they are the same in every inquiry.
 		return m.Opening
 	}
 	return codebook.Sentence(p.Text("console.from", "kind", p.Kind(m.Kind), "party", p.PartyName(m.From)))

@@ -7,12 +7,12 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// addTallies adds what is wrong with each tally of the asker. A reader without the asker's log gets
-// the result from the tally too.
+// addTallies adds the faults found in each tally, the result that the asking party announced. A
+// reader who lacks that party's log also gets the announced result.
 func (p *Fields) addTallies(n *hotline.Count, now hotline.Time) {
 	asker := string(n.From)
 	if n.Digest != "" && !n.Partial && len(n.Tallies) == 0 && now >= n.Closes {
-		p.add("count", p.Say("tally-due", "command", "hotline send tally "+n.Question[:12]))
+		p.addLabelled("count", p.Say("tally-due", "command", "hotline send tally "+n.Question[:12]))
 	}
 	for _, t := range n.Tallies {
 		if n.Partial {
@@ -20,22 +20,25 @@ func (p *Fields) addTallies(n *hotline.Count, now hotline.Time) {
 			if t.Reached {
 				result = p.Say("share-reached")
 			}
-			if len(n.Tallies) > 1 { // Total shows only the first
+			if len(n.Tallies) > 1 {
+				// List the tallies if there are several, because Formatter.Total shows only the
+				// first.
 				result = p.tallyTotal(n, &t) + "\n" + result
 			}
-			p.add("count", result)
+			p.addLabelled("count", result)
 			p.addOptions(t.Options)
 		}
 		if len(t.LeftOut) > 0 {
-			p.add("count", p.Say("tally-left-out", "party", asker, "parties", JoinParties(t.LeftOut)))
+			p.addLabelled("count", p.Say("tally-left-out", "party", asker, "parties", JoinParties(t.LeftOut)))
 		}
 		if len(t.Unfounded) > 0 {
-			p.add("count", p.Say("tally-unfounded", "party", asker, "parties", JoinParties(t.Unfounded)))
+			p.addLabelled("count", p.Say("tally-unfounded", "party", asker, "parties", JoinParties(t.Unfounded)))
 		}
 	}
 }
 
-// partialTotal is Total for a party that was asked a question to all.
+// partialTotal is like Total, for a party that sees only its own position and the asking party's
+// tally.
 func (p *Formatter) partialTotal(n *hotline.Count) string {
 	if len(n.Tallies) == 0 {
 		return p.Say("tally-awaited", "party", string(n.From), "need", strconv.Itoa(n.Needed),

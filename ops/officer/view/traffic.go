@@ -24,8 +24,8 @@ func (b *CarriedBody) assessment() *hotline.Assessment {
 	return &hotline.Assessment{Facts: b.Facts, Note: b.Note, Traffic: b.Traffic}
 }
 
-// withoutTraffic returns a body without the rows that TrafficOf returns. Before suite 3 they are
-// among the indicators or in the text, where a reader or a tool would take them for something else.
+// withoutTraffic returns a body without its observations. Before suite 3 these are stored among the
+// indicators or in the text, where a reader or a tool would misread them.
 func withoutTraffic(b hotline.Body) hotline.Body {
 	if t := TrafficOf(b); len(t.Rows) == 0 && t.Omitted == 0 {
 		return b
@@ -46,7 +46,8 @@ func withoutTraffic(b hotline.Body) hotline.Body {
 			x.Facts = new(*x.Facts)
 		}
 	}
-	_ = new(hotline.Convention).SetTraffic(rest, hotline.Traffic{}, nil) // removing cannot fail
+	// Setting an empty list of observations cannot fail.
+	_ = new(hotline.Convention).SetTraffic(rest, hotline.Traffic{}, nil)
 	return rest
 }
 
@@ -64,14 +65,14 @@ func (p *Formatter) TrafficLines(t hotline.Traffic) (lines []string) {
 	table := [][]string{{p.Say("row-source"), "→", p.Say("row-target"), "", "", p.Say("row-time")}}
 	widths := make([]int, len(table[0]))
 	for _, r := range t.Rows {
-		count, when := "", rowTime(r.First)
+		count, when := "", formatRowTime(r.First)
 		if r.Count > 1 {
 			count = "×" + strconv.FormatUint(r.Count, 10)
 		}
 		if r.Last != 0 {
-			when += " – " + strings.TrimPrefix(rowTime(r.Last), when[:len("2006-01-02T")])
+			when += " – " + strings.TrimPrefix(formatRowTime(r.Last), when[:len("2006-01-02T")])
 		}
-		table = append(table, []string{rowEnd(r.Source, r.SourcePort), "→", rowEnd(r.Target, r.TargetPort),
+		table = append(table, []string{formatEndpoint(r.Source, r.SourcePort), "→", formatEndpoint(r.Target, r.TargetPort),
 			r.Protocol, count, when})
 	}
 	for _, row := range table {
@@ -96,11 +97,11 @@ func (p *Formatter) TrafficLines(t hotline.Traffic) (lines []string) {
 	return lines
 }
 
-func rowTime(t hotline.Time) string {
+func formatRowTime(t hotline.Time) string {
 	return time.UnixMilli(int64(t)).UTC().Format("2006-01-02T15:04:05.000Z")
 }
 
-func rowEnd(address string, port uint16) string {
+func formatEndpoint(address string, port uint16) string {
 	if port == 0 {
 		return cmp.Or(address, "*")
 	}
@@ -113,7 +114,7 @@ func rowEnd(address string, port uint16) string {
 // TrafficTable holds observations as cells of text.
 type TrafficTable struct {
 	Rows    []TrafficCells
-	More    int    // rows of the statement that the table has no room for
+	More    int    // observations that were left out because of the table's limit
 	Omitted uint64 // rows that the sender left out
 }
 
@@ -129,13 +130,13 @@ type TrafficCells struct {
 // NewTrafficTable lays out at most limit observations, as seen at the time now.
 func NewTrafficTable(t hotline.Traffic, limit int, now hotline.Time) TrafficTable {
 	table := TrafficTable{More: max(0, len(t.Rows)-limit), Omitted: t.Omitted}
-	today := rowTime(now)[:len("2006-01-02")] + " "
+	today := formatRowTime(now)[:len("2006-01-02")] + " "
 	for _, r := range t.Rows[:min(limit, len(t.Rows))] {
 		seen := time.UnixMilli(int64(r.First)).UTC().Format(time.DateTime)
-		cells := TrafficCells{Seen: strings.TrimPrefix(seen, today), Exact: rowTime(r.First), Count: r.Count,
-			Source: rowEnd(r.Source, r.SourcePort), Target: rowEnd(r.Target, r.TargetPort), Protocol: r.Protocol}
+		cells := TrafficCells{Seen: strings.TrimPrefix(seen, today), Exact: formatRowTime(r.First), Count: r.Count,
+			Source: formatEndpoint(r.Source, r.SourcePort), Target: formatEndpoint(r.Target, r.TargetPort), Protocol: r.Protocol}
 		if r.Last != 0 {
-			cells.Exact += " – " + rowTime(r.Last)
+			cells.Exact += " – " + formatRowTime(r.Last)
 		}
 		table.Rows = append(table.Rows, cells)
 	}
