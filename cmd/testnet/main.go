@@ -133,8 +133,10 @@ func (u *upCommand) run(ctx context.Context, out, errOut io.Writer) error {
 	switch {
 	case interrupted:
 		err = errors.New("interrupted before the story was over")
-	case err != nil:
+	case err != nil && u.verbose:
 		fmt.Fprintf(errOut, "\n%s", w.Tails())
+	case err != nil:
+		err = withoutLogLines(err)
 	}
 	closed := w.Close()
 	remove := u.once && !u.keep && closed == nil && (err == nil || interrupted)
@@ -149,6 +151,13 @@ func (u *upCommand) run(ctx context.Context, out, errOut io.Writer) error {
 		return &exitError{exitFailed, err}
 	}
 	return nil
+}
+
+// withoutLogLines shortens an error that quotes a node's log, and says how to see the rest.
+func withoutLogLines(err error) error {
+	first, _, _ := strings.Cut(err.Error(), "\n")
+	first, _, _ = strings.Cut(first, "; its log")
+	return fmt.Errorf("%s; --verbose also prints the end of each node's log", first)
 }
 
 // newNetwork returns a new network, in a temporary directory if the flags name none.

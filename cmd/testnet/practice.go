@@ -30,6 +30,8 @@ var desks = []struct {
 	{0, "L1", "XA's liaison: gets what XB writes."},
 	{1, "O1", "XB's operator: its sensor sees an attack from XA. Ask XA to stop it."},
 	{1, "R1", "XB's releaser."},
+	{0, "L2", "XA's second liaison: takes over the shift from the first."},
+	{1, "L2", "XB's second liaison: takes over the shift from the first."},
 }
 
 // pagesFile is the file in the network's directory that receives what would go to pagers.
@@ -57,6 +59,7 @@ func (u *upCommand) serveDesks(ctx context.Context, w *testnet.Network, out io.W
 		if err != nil {
 			return fmt.Errorf("desk of %s: %w", o.Name, err)
 		}
+		s.Settings.Reporter = fmt.Sprintf("CERT %s <abuse@cert.example>", s.Party())
 		c, err := console.Open(console.Options{Home: o.Home, Sessions: []*officer.Session{s},
 			Language: codebook.English, Lock: 24 * time.Hour, Now: time.Now, Warn: warn, ByAddress: u.byAddress})
 		if err != nil {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"path/filepath"
 	"testing"
 
@@ -19,5 +20,13 @@ func TestNodesAcceptTheDemonstrationsPager(t *testing.T) {
 	defer w.Close()
 	if _, err := config.Load(filepath.Join(dir, "XA", "XA-1", "hotlined.toml")); err != nil {
 		t.Error(err)
+	}
+}
+
+// Promise: a failed demonstration ends with one line, not with the nodes' logs.
+func TestFailureIsOneLine(t *testing.T) {
+	got := withoutLogLines(errors.New("node XB-1 ended (signal: killed); its log /x/log.txt ends:\nfirst\nsecond"))
+	if want := "node XB-1 ended (signal: killed); --verbose also prints the end of each node's log"; got.Error() != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

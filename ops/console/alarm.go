@@ -146,5 +146,5 @@ func acknowledgeView(r *request) (*response, error) {
 		return nil, err
 	}
 	return r.redirectToConfirmation(i, m, r.translate("sign-acknowledgement", "officer", i.Self.Name, "kind",
-		r.Kind(st.Header.Kind), "id", st.ID.Short(), "party", string(st.Header.From)), nil)
+		r.kindName(st.Header.Kind), "id", st.ID.Short(), "party", string(st.Header.From)), nil)
 }

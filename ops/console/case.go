@@ -67,7 +67,8 @@ type sighting struct {
 	Ticket                       string
 	Copy                         string // the addresses and indicators as plain text
 	Formats                      []link
-	NoXARF                       string // why the observations cannot be exported for a provider
+	Setting                      string           // for a technician: the setting that NoXARF asks for, or ""
+	NoXARF                       *officer.Failure // why the observations cannot be exported for a provider
 }
 
 // shortList is a list that shows its first values and folds away the others.
@@ -173,7 +174,7 @@ func (r *request) labelMilestones(c *view.Case) (list []milestone) {
 		"assessed": r.translate("reached-assessed"), "warned": r.translate("reached-warned"),
 		"acknowledged": r.translate("reached-acknowledged"), "asked": r.translate("reached-asked"),
 		"answered": r.translate("reached-answered"), "confirmed": r.translate("reached-confirmed"),
-		"final": codebook.Sentence(r.Kind(hotline.KindFinal)), "closed": r.translate("case-closed"),
+		"final": codebook.Sentence(r.kindName(hotline.KindFinal)), "closed": r.translate("case-closed"),
 		"retracted": r.translate("case-retracted")}
 	next := "current"
 	for _, m := range c.Milestones {
@@ -204,9 +205,9 @@ var owedKinds = map[string]hotline.Kind{"acknowledge": hotline.KindAcknowledgeme
 func (r *request) nameOwed(d *desk.DutyView) string {
 	name := r.Duty(d.Class)
 	if f := officer.FormFor(d.Class); f != nil {
-		name = r.Kind(f.Kind)
+		name = r.kindName(f.Kind)
 	} else if k, ok := owedKinds[d.Class.String()]; ok {
-		name = r.Kind(k)
+		name = r.kindName(k)
 	} else if d.Class == hotline.DutyDeliver {
 		name = r.Label("receipt")
 	}
@@ -313,8 +314,9 @@ func (r *request) newSighting(i *conventionDesk, e *view.Entry) *sighting {
 	}
 	if !e.Retracted && len(traffic.Rows) > 0 {
 		if _, err := i.writeXARF(officer.ReportOf(e.Statement, e.Body)); err != nil {
-			why, _, _ := officer.Explain(err).In(r.Book)
-			s.NoXARF = codebook.Sentence(why)
+			if s.NoXARF = officer.Explain(err); s.NoXARF.Code == string(officer.CodeFile) {
+				s.Setting = `Set reporter = "TEAM <MAIL ADDRESS>" in ` + officer.SettingsFile + ", then restart the console."
+			}
 		} else {
 			formats = append(formats, indicators.XARF)
 		}

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"slices"
 
 	"example.org/hotline/hotline"
@@ -80,10 +81,8 @@ func (p *casePage) linkToForm(r *request, a view.CaseAction) link {
 		x.Path = p.Path + "?write=" + kind + "&about=" + a.About.String()
 	}
 	switch a.Form {
-	case hotline.KindSupplement:
-		x.Label = r.translate("do-supplement")
-	case hotline.KindFinal:
-		x.Label = codebook.Sentence(r.Kind(a.Form))
+	case hotline.KindSupplement, hotline.KindFinal:
+		x.Label = codebook.Sentence(r.kindName(a.Form))
 	case hotline.KindRetract:
 		x.Label = r.translate("do-retract")
 	case hotline.KindEvidence:
@@ -143,7 +142,8 @@ type reportForm struct {
 	Subjects []tab // the statements that the form could be about, if there are several
 	Subject  string
 	Fields   []shortField
-	Required bool // the statement needs a text
+	Text     string // what the officer wrote before leaving the form
+	Required bool   // the statement needs a text
 	Language codebook.Language
 }
 
@@ -197,11 +197,16 @@ func (r *request) newReportForm(i *conventionDesk, c *view.Case) (*reportForm, e
 	if err != nil {
 		return nil, err
 	}
+	var stored officer.Answers
+	if u := r.console.unsent.find(&unsent{Instrument: i.Name, Kind: kind.String(), About: about.ID.String()}); u != nil {
+		stored, f.Text = u.Answers, u.words()
+	}
 	for _, name := range []string{"state", "reason", "releaser"} {
 		for _, q := range g.Questions {
 			f.Required = f.Required || q.Name == "text" && q.Must
 			if q.Name == name && (q.Must || name == "state") {
-				f.Fields = append(f.Fields, r.newShortField(&q, proposeAnswer(i, kind, about, &q)))
+				answer := cmp.Or(stored.Text(name), proposeAnswer(i, kind, about, &q))
+				f.Fields = append(f.Fields, r.newShortField(&q, answer))
 			}
 		}
 	}

@@ -55,7 +55,7 @@ func TestCaseFromWarningToClosed(t *testing.T) {
 	b.Browser.Get("/cases?show=open").Has("No case matches")
 
 	b.Group.Take(b.XA.Acknowledgement(at, report(hotline.KindSupplement, &hotline.Supplement{Facts: hotlinetest.Facts()})))
-	b.Browser.Get(casePathOf(alert)).Lacks("This case is closed")
+	b.Browser.Get(casePathOf(alert)).Has("Follow-up from XB").Lacks("This case is closed", "Supplement")
 }
 
 // Promise: the list of cases can be paged to its end, says what it leaves out, and keeps its
@@ -122,10 +122,10 @@ func TestCaseExportsWhatWasSeen(t *testing.T) {
 		",'=1+1,", ",a;'@SUM(A1),")
 	b.Browser.Get(page.Link(export+"stix")).Has(`"bundle"`, "bad.example")
 	b.Browser.Get(page.Link(export+"misp")).Has(`"Event"`, "198.51.100.77")
-	page.Has("must know who reports").Lacks(export + "xarf")
-	b.Browser.Get(export + "xarf").Has("must know who reports")
+	page.Has("must name our team", "to pass to a technician", "Set reporter").Lacks(export + "xarf")
+	b.Browser.Get(export + "xarf").Has("must name our team")
 	b.Console.Sessions[0].Settings.Reporter = "CERT XA <abuse@cert.example>"
-	page = b.Browser.Get(casePathOf(alert)).Lacks("must know who reports")
+	page = b.Browser.Get(casePathOf(alert)).Lacks("must name our team")
 	b.Browser.Get(page.Link(export+"xarf")).Has("198.51.100.77", "abuse@cert.example").Lacks("203.0.113.60")
 	if s := b.Browser.Get(export + "exe"); s.Status != 404 {
 		t.Errorf("an unknown format gets status %d", s.Status)

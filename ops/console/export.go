@@ -59,7 +59,7 @@ func (i *conventionDesk) writeXARF(report *indicators.Report) ([]byte, error) {
 		return nil, err
 	}
 	if report.Reporter = i.Settings.Reporter; report.Reporter == "" {
-		return nil, officer.Say(officer.CodeFile, "", "no-reporter", "file", officer.SettingsFile)
+		return nil, officer.Say(officer.CodeFile, "", "no-reporter")
 	}
 	return indicators.Write(indicators.XARF, report)
 }

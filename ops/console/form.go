@@ -71,7 +71,7 @@ func (r *request) renderForm(i *conventionDesk, f *officer.Form, u *unsent, fail
 	}
 	g, err := i.Composer().Guide(r.Context(), f, u.About, given)
 	if err != nil {
-		return nil, err
+		return errorView(r, err, u.words()), nil
 	}
 	d := &formPage{Guide: g, formState: r.newFormState(u), More: fold{ID: "more", Heading: r.formText("more")}}
 	d.addSubject(r, i)
@@ -94,7 +94,7 @@ func (r *request) renderForm(i *conventionDesk, f *officer.Form, u *unsent, fail
 		}
 	}
 	slices.SortStableFunc(d.First, func(a, b *field) int { return cmp.Compare(ranks[a.Name], ranks[b.Name]) })
-	v := &response{Name: "form", Title: codebook.Sentence(r.Kind(f.Kind)), Data: d}
+	v := &response{Name: "form", Title: codebook.Sentence(r.kindName(f.Kind)), Data: d}
 	if failure == nil {
 		return v, d.addPreview(r, i, shown)
 	}

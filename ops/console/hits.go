@@ -20,6 +20,7 @@ type hitsPage struct {
 	Tabs       []hitTab
 	Groups     []hitGroup
 	Waiting    int    // hits in the queue, whatever the filter
+	Matching   int    // hits that the filter selects, including collapsed ones
 	Lost       uint64 // hits that a full queue has refused
 	News       string // a message that says how many hits were just dismissed
 	MayRead    bool
@@ -121,6 +122,7 @@ func hitsView(r *request) (*response, error) {
 	})
 	d.addTabs(r, hits)
 	hits = slices.DeleteFunc(hits, func(h hotline.Hit) bool { return f.Tab != "" && tabForHit(&h) != f.Tab })
+	d.Matching = len(hits)
 	d.addGroups(r, i, hits, f.Words == "" && f.Rule == "")
 	return v, nil
 }

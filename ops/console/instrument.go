@@ -77,7 +77,7 @@ type snapshot struct {
 // cannot delay an alarm.
 type backlog struct {
 	Questions []view.Task
-	Hits      []hotline.Hit          // the oldest few
+	Hits      []hotline.Hit          // the few that Now shows
 	Subjects  map[hotline.ID]*opened // by alarm, the statement that gives its case a title
 	Asked     map[string]*view.Draft // the drafts of inquiries, by the key of their hit
 	Ladder    *hotline.Ladder
@@ -301,7 +301,7 @@ func (i *conventionDesk) fetchBacklog(ctx context.Context, p *snapshot) backlog 
 		if err != nil {
 			b.Failed = append(b.Failed, err)
 		}
-		b.Hits = slices.Clone(hits[:min(len(hits), maxHits)])
+		b.Hits = selectHits(hits)
 		b.Asked = i.Reader().Asked(ctx, b.Hits)
 	}
 	if !i.counted.Swap(true) {

@@ -211,7 +211,7 @@ func (r *request) newTask(i *conventionDesk, of view.Task) task {
 	case of.Class == hotline.DutyAcknowledge:
 		t.Headline = r.translate("from-unread", "party", p.PartyName(of.Peer))
 	default:
-		t.Headline, t.Link = codebook.Sentence(r.Duty(of.Class)), "/system"
+		t.Headline, t.Link = codebook.Sentence(dutyName(p, of.Class)), "/system"
 	}
 	if of.Case != nil && of.Signer == "" {
 		t.Link = i.casePath(*of.Case)
@@ -240,7 +240,7 @@ func (r *request) newTask(i *conventionDesk, of view.Task) task {
 		}
 		t.Act = "/write/" + i.Name + "/" + of.Form.String() + "?about=" + of.Subject.String()
 		if t.Label = r.translate("take-position"); of.Class != 0 {
-			t.Label = codebook.Sentence(r.Duty(of.Class))
+			t.Label = codebook.Sentence(dutyName(p, of.Class))
 		}
 	}
 	return t
@@ -259,6 +259,34 @@ func (t task) Pressing() bool {
 		hotline.DutyDeliver, hotline.DutyAwait, hotline.DutyReply}, t.Class)
 }
 
+// selectHits returns the few hits that Now shows: the strongest ones, and always the newest.
+func selectHits(hits []hotline.Hit) []hotline.Hit {
+	if len(hits) == 0 {
+		return nil
+	}
+	hits = slices.SortedStableFunc(slices.Values(hits), func(a, b hotline.Hit) int {
+		return cmp.Or(slices.Compare(hitStrength(&b), hitStrength(&a)), cmp.Compare(b.Last, a.Last))
+	})
+	newest := slices.MaxFunc(hits, func(a, b hotline.Hit) int { return cmp.Compare(a.Last, b.Last) })
+	shown := slices.Clone(hits[:min(len(hits), maxHits)])
+	if !slices.ContainsFunc(shown, func(h hotline.Hit) bool { return h.Key == newest.Key }) {
+		shown[maxHits-1] = newest
+	}
+	return shown
+}
+
+// hitStrength returns a sort key with a 1 for each reason to act on a hit, the weightiest first.
+func hitStrength(h *hotline.Hit) (key []int) {
+	for _, reason := range []bool{h.Direction == hotline.HitOutbound, len(h.SeenFrom()) > 0,
+		h.Evidence == hotline.HitObserved, h.Nature <= hotline.HitAttack, h.RolesConfirmed, h.DestinationKnown,
+		h.Count > 1} {
+		if key = append(key, 0); reason {
+			key[len(key)-1] = 1
+		}
+	}
+	return key
+}
+
 // newWaitingHit offers the next step for a hit. asked is the draft of an inquiry about it, or nil.
 func (r *request) newWaitingHit(i *conventionDesk, h *hotline.Hit, asked *view.Draft) waitingHit {
 	w := waitingHit{Instrument: i.Name, Hit: h, At: hotline.Time(h.Last)}
@@ -270,7 +298,7 @@ func (r *request) newWaitingHit(i *conventionDesk, h *hotline.Hit, asked *view.D
 		w.Act = "/write/" + i.Name + "/inquiry?about=" + h.Key
 		w.Label = r.Text("write.ask-party", "parties", r.formatter().PartyNames(from))
 	default:
-		w.Act, w.Label = "/write/"+i.Name+"/detection?about="+h.Key, codebook.Sentence(r.Kind(hotline.KindDetection))
+		w.Act, w.Label = "/write/"+i.Name+"/detection?about="+h.Key, codebook.Sentence(r.kindName(hotline.KindDetection))
 		if h.Direction == hotline.HitOutbound {
 			w.Act, w.Label = "/warn/"+i.Name+"?about="+h.Key, r.translate("nav-warn")
 		}

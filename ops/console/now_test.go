@@ -165,3 +165,19 @@ func TestNowShowsNextReportOfEachCase(t *testing.T) {
 		t.Errorf("wrong rows in %s", now.Text)
 	}
 }
+
+// Promise: Now shows the strongest hit and the newest one, however many others wait.
+func TestNowShowsStrongestAndNewestHit(t *testing.T) {
+	var hits []hotline.Hit
+	for n := range 10 {
+		h := outboundHit(n)
+		h.Evidence, h.Last = hotline.HitListed, int64(n)
+		hits = append(hits, h)
+	}
+	hits[5].Evidence = hotline.HitObserved
+	hits[7].Direction, hits[7].Last = hotline.HitInbound, 100
+	got := selectHits(hits)
+	if len(got) != maxHits || got[0].Key != hits[5].Key || got[maxHits-1].Key != hits[7].Key {
+		t.Errorf("Now shows %+v", got)
+	}
+}

@@ -114,7 +114,7 @@ func handleSharePicture(r *request) (*response, error) {
 		return nil, err
 	}
 	m := i.Composer().Share(of, officer.Everybody)
-	says := r.Text("write.sign-send", "officer", i.Self.Name, "kind", r.Kind(m.Kind), "parties",
+	says := r.Text("write.sign-send", "officer", i.Self.Name, "kind", r.kindName(m.Kind), "parties",
 		view.JoinParties(m.To))
 	return r.redirectToConfirmation(i, m, says, nil)
 }

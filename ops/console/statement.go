@@ -62,7 +62,7 @@ func (f *statementPage) layOut(r *request, i *conventionDesk, body hotline.Body)
 		}
 	}
 	h := f.Letter.Header
-	title := r.translate("from", "kind", r.Kind(h.Kind), "party", r.formatter().PartyName(h.From))
+	title := r.translate("from", "kind", r.kindName(h.Kind), "party", r.formatter().PartyName(h.From))
 	return &response{Name: "statement", Title: title, Data: f, About: f.Letter.ID}
 }
 
@@ -173,7 +173,7 @@ func releaseView(r *request) (*response, error) {
 	if err != nil {
 		return nil, err
 	}
-	args := []string{"officer", i.Self.Name, "kind", r.Kind(d.Statement.Header.Kind), "parties",
+	args := []string{"officer", i.Self.Name, "kind", r.kindName(d.Statement.Header.Kind), "parties",
 		view.JoinParties(d.Whole().Header.To)}
 	if len(d.Statement.Header.To) == 0 {
 		return r.confirmDraft(i, d, r.formText("sign-log", args...))

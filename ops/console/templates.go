@@ -79,7 +79,12 @@ func templateFuncs(b *codebook.Book) template.FuncMap {
 			return b.Text(codebook.Key("write."+name), toStrings(args)...)
 		},
 		"word": func(group, code string) string { return b.Word(codebook.Group(group), code) },
-		"kind": b.Kind, "status": b.Status, "precedence": b.Precedence, "duty": b.Duty,
+		"kind": format.KindName, "status": b.Status, "precedence": b.Precedence,
+		"kindNamed": func(name string) string {
+			k, _ := hotline.KindByName(name)
+			return format.KindName(k)
+		},
+		"duty": func(d hotline.Duty) string { return dutyName(format, d) },
 		"seat": func(s hotline.Seats) string { return b.Word(codebook.Seats, s.String()) }, "fixed": b.Fixed,
 		"mark":  func(s hotline.Status) string { return codebook.MarkOf(s).Sign },
 		"local": localTime, "utc": utcTime, "iso": view.Clock,
@@ -99,6 +104,14 @@ func templateFuncs(b *codebook.Book) template.FuncMap {
 		"pieces":   splitAtTimes,
 		"at":       func(t, now hotline.Time) moment { return moment{t, now} },
 	}
+}
+
+// dutyName names a duty in the officer's words.
+func dutyName(f *view.Formatter, d hotline.Duty) string {
+	if d == hotline.DutySupplement || d == hotline.DutyAwaitSupplement {
+		return f.KindName(hotline.KindSupplement)
+	}
+	return f.Duty(d)
 }
 
 // assetPaths returns the paths of all style sheets or scripts, console.EXTENSION first. Every page

@@ -95,6 +95,14 @@ func (r *request) shownAlarm(t *thread) hotline.ID {
 	return hotline.ID{}
 }
 
+// Unacknowledged returns the oldest message that this officer still has to acknowledge, or nil.
+func (t *thread) Unacknowledged() *message {
+	if n := slices.IndexFunc(t.Messages, func(m *message) bool { return m.Acknowledge }); n >= 0 {
+		return t.Messages[n]
+	}
+	return nil
+}
+
 // isShownAsMark reports whether an entry is an acknowledgement without a note. Such an entry is
 // shown only as a read mark on the acknowledged message.
 func isShownAsMark(e *view.Entry) bool {
@@ -111,7 +119,7 @@ func (r *request) newMessage(i *conventionDesk, e *view.Entry) *message {
 	m.Acknowledge = e.Unacknowledged() && i.Profile().MayAcknowledge(e.Record.Item.Ack.Seats)
 	if e.Body == nil {
 		m.Unread = r.translate("talk-unreadable")
-		m.Details = append(m.Details, view.Row{Name: r.Label("body"), Value: view.OneLine(e.Record.Unreadable)})
+		m.Details = append(m.Details, view.Row{Name: r.translate("detail"), Value: view.OneLine(e.Record.Unreadable)})
 	}
 	if of := e.Answers; of != nil && (h.Kind == hotline.KindText || h.Kind == hotline.KindRetract) {
 		m.Quote = r.formatter().FirstWords(of.Body)

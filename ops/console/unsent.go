@@ -38,6 +38,11 @@ type unsent struct {
 	Answers    officer.Answers   `json:"answers"`
 	Preview    codebook.Language `json:"preview,omitempty"`
 	At         hotline.Time      `json:"at"`
+	// HitRows holds the observations of the hit that a warning is about, in the form in which an
+	// officer would paste them. They replace the hit if a colleague dismisses it.
+	HitRows string `json:"hit_rows,omitempty"`
+
+	hitGone bool // the hit no longer waits, so the warning is planned without it
 }
 
 // Place returns the path of the form in the console.
@@ -55,9 +60,10 @@ func (u *unsent) Place() string {
 }
 
 // Excerpt returns the first words of the form, or "".
-func (u *unsent) Excerpt() string {
-	return view.Cut(view.OneLine(cmp.Or(u.Answers.Text("text"), u.Answers.Text("question"))), 60)
-}
+func (u *unsent) Excerpt() string { return view.Cut(view.OneLine(u.words()), 60) }
+
+// words returns the free text that the officer has typed into the form.
+func (u *unsent) words() string { return cmp.Or(u.Answers.Text("text"), u.Answers.Text("question")) }
 
 // unsentForms stores the forms that the officer has started, in files that only the officer can
 // read.

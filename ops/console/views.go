@@ -43,6 +43,9 @@ type request struct {
 // formatter returns a formatter for the reader's language.
 func (r *request) formatter() *view.Formatter { return &view.Formatter{Book: r.Book, Compact: true} }
 
+// kindName names a kind of statement in the officer's words.
+func (r *request) kindName(k hotline.Kind) string { return r.formatter().KindName(k) }
+
 // translate returns a text from the codebook's group "console" in the reader's language.
 func (r *request) translate(name string, args ...string) string {
 	return r.Text(codebook.Key("console."+name), args...)
@@ -121,7 +124,7 @@ func (c *Console) respond(w http.ResponseWriter, r *http.Request, show func(*req
 	in := &request{Request: r, Book: c.codebookFor(r), console: c}
 	v, err := show(in)
 	if err != nil {
-		v = errorView(in, err)
+		v = errorView(in, err, "")
 	}
 	if v.cookie != nil {
 		http.SetCookie(w, v.cookie)
@@ -169,7 +172,14 @@ func escapeUnprintable(page string) string {
 	}
 }
 
-func errorView(r *request, err error) *response {
+// errorPage is the data of error.html.
+type errorPage struct {
+	Failure *officer.Failure
+	Typed   string // the officer's words in a form that can no longer be shown
+}
+
+// errorView explains an error, and shows typed, if any, so that the officer can copy it.
+func errorView(r *request, err error, typed string) *response {
 	f := officer.Explain(err)
 	status := http.StatusConflict
 	switch f.Effect {
@@ -181,7 +191,8 @@ func errorView(r *request, err error) *response {
 	if f.Code == string(hotline.CodeNotFound) {
 		status = http.StatusNotFound
 	}
-	return &response{Name: "error", Title: r.translate("refused"), Status: status, Data: f}
+	return &response{Name: "error", Title: r.translate("refused"), Status: status,
+		Data: &errorPage{f, typed}}
 }
 
 // languageCookie holds the language that the reader has chosen.

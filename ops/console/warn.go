@@ -24,6 +24,8 @@ type warnPage struct {
 	Desks   []string // the conventions under which the officer can warn
 	Open    []*unsent
 	Hit     *hitRow
+	HitRows string // see unsent.HitRows
+	HitGone bool
 	Traffic view.TrafficTable
 	Case    string // path of the case, if an earlier attempt has opened it
 	Main    map[string]*field
@@ -34,6 +36,8 @@ type warnPage struct {
 	// Misdirected is set if the warning probably goes to the wrong party, and so needs the full
 	// review.
 	Misdirected string
+	// Sources holds the observed source addresses that the warning leaves out with their targets.
+	Sources shortList
 	// Whole is set if the form shows everything that will be signed, so that the officer can sign
 	// without a separate review page.
 	Whole *warningReviewPage
@@ -126,7 +130,7 @@ func submitWarning(r *request) (*response, error) {
 	if err := i.Signer().SettleWarnings(r.Context()); err != nil {
 		return r.renderWarning(i, u, true, err)
 	}
-	w, failure := r.planWarning(i, u.About, u.Answers)
+	w, failure := r.planForm(i, u)
 	switch {
 	case failure != nil || w.Err() != nil || slices.ContainsFunc(w.Missing, isUnconfirmedTarget):
 		return r.renderWarning(i, u, true, nil)
@@ -156,6 +160,42 @@ func isUnconfirmedTarget(q officer.Question) bool { return q.Name == "target" &&
 
 func casePath(i *conventionDesk, in *hotline.CaseID) string {
 	return "/case/" + i.Name + "/" + in.Key()
+}
+
+// planForm plans the warning of a form. If its hit has left the queue, the form goes on without
+// it, with the hit's observations among its answers.
+func (r *request) planForm(i *conventionDesk, u *unsent) (*officer.Warning, *officer.Failure) {
+	w, failure := r.planWarning(i, u.source(), u.Answers)
+	if u.source() == "" || len(w.Questions) > 0 || failure == nil || failure.Code != string(hotline.CodeNotFound) {
+		return w, failure
+	}
+	answers := officer.Answers{}
+	maps.Copy(answers, u.Answers)
+	if u.HitRows != "" {
+		answers["observation"] = []string{strings.TrimSpace(u.HitRows + "\n" + answers.Text("observation"))}
+	}
+	u.Answers, u.HitRows, u.hitGone = answers, "", true
+	return r.planWarning(i, "", u.Answers)
+}
+
+// source returns the hit or statement from which a warning is planned, or "".
+func (u *unsent) source() string {
+	if u.hitGone {
+		return ""
+	}
+	return u.About
+}
+
+// formatForPaste returns observations as an officer would paste them, one on each line.
+func formatForPaste(t hotline.Traffic) string {
+	var lines []string
+	for n, cells := range view.NewTrafficTable(t, len(t.Rows), 0).Rows {
+		at := time.UnixMilli(int64(t.Rows[n].First)).UTC().Format(time.RFC3339)
+		if t.Rows[n].Source != "" && t.Rows[n].Target != "" {
+			lines = append(lines, at+" "+t.Rows[n].Protocol+" "+cells.Source+" -> "+cells.Target)
+		}
+	}
+	return strings.Join(lines, "\n")
 }
 
 // planWarning plans a warning. It leaves out each refused answer and plans again, so that the form
@@ -210,14 +250,14 @@ func (i *conventionDesk) releaserOnDuty() string {
 // renderWarning shows the form of a warning. If tried is set, the officer has asked for the review
 // or has signed, and the form marks the fields at fault. stopped is why signing failed, or nil.
 func (r *request) renderWarning(i *conventionDesk, u *unsent, tried bool, stopped error) (*response, error) {
-	w, failure := r.planWarning(i, u.About, u.Answers)
+	w, failure := r.planForm(i, u)
 	if len(w.Questions) == 0 && failure != nil {
 		return nil, cmp.Or(stopped, error(failure))
 	}
 	d := &warnPage{formState: r.newFormState(u), Desks: r.console.warningDesks(), Claims: w.Claims(r.Book),
 		Traffic: view.NewTrafficTable(w.Traffic, maxFormRows, r.now())}
-	if w.Hit != nil {
-		d.Hit = r.newHitRow(w.Hit)
+	if d.HitGone = u.hitGone; w.Hit != nil {
+		d.Hit, d.HitRows = r.newHitRow(w.Hit), formatForPaste(w.Hit.Traffic())
 	}
 	if len(w.Done) > 0 {
 		d.Case = casePath(i, w.Case)
@@ -358,12 +398,12 @@ func (d *warnPage) addOutlook(r *request, i *conventionDesk, w *officer.Warning)
 		given := officer.Answers{}
 		maps.Copy(given, d.Unsent.Answers)
 		given["answer"] = slices.Repeat([]string{"yes"}, len(x.Asks))
-		w, _ = r.planWarning(i, d.Unsent.About, given)
+		w, _ = r.planWarning(i, d.Unsent.source(), given)
 	}
 	if len(w.Steps) == 0 {
 		return nil
 	}
-	d.Misdirected = r.describeMisdirection(w)
+	d.Misdirected, d.Sources = r.describeMisdirection(w), newShortList(omittedSources(w))
 	// The form can serve as the review only for a detection, an assessment and an alert to one
 	// state. Anything larger gets a review page.
 	last := &w.Steps[len(w.Steps)-1]

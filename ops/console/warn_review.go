@@ -73,6 +73,24 @@ func (r *request) describeMisdirection(w *officer.Warning) string {
 	return r.translate("warn-no-addresses", "parties", p.PartyNames(uninformed), "owners", p.PartyNames(owners))
 }
 
+// omittedSources returns the observed source addresses that an alert of the warning leaves out,
+// because it has none of the observations and does not name them as indicators.
+func omittedSources(w *officer.Warning) (list []string) {
+	for _, s := range w.Steps {
+		if s.Statement.Header.Kind != hotline.KindAlert || len(view.TrafficOf(s.Body).Rows) > 0 {
+			continue
+		}
+		facts := view.FactsOf(s.Body)
+		named := indicatorTexts(facts.Indicators, facts.Typed)
+		for _, row := range w.Traffic.Rows {
+			if row.Source != "" && !slices.Contains(named, row.Source) {
+				list = append(list, row.Source)
+			}
+		}
+	}
+	return list
+}
+
 // addressedAlert is the preview of an alert, with a heading that names its addressees.
 type addressedAlert struct {
 	Heading string
@@ -144,11 +162,11 @@ func signWarning(r *request, s *confirmation) (*response, error) {
 		r.console.deleteForm(w.form)
 		return redirect(casePath(i, w.Case)), nil
 	}
-	if len(sent) > 0 && w.form.About == "" {
+	if len(sent) > 0 && w.form.source() == "" {
 		// Store the form under its new case. Otherwise a retry with changed words would open a
 		// second case.
 		moved := *w.form
-		moved.About, moved.Answers = w.Case.ID.String(), maps.Clone(moved.Answers)
+		moved.About, moved.Answers, moved.hitGone = w.Case.ID.String(), maps.Clone(moved.Answers), false
 		delete(moved.Answers, "observation") // The signed detection already holds the observations.
 		if err := r.console.unsent.put(&moved); err != nil {
 			return nil, err

@@ -245,12 +245,45 @@ func TestMisdirectedWarningIsNamed(t *testing.T) {
 	}
 	w := &officer.Warning{Victims: &officer.Victims{Proposed: []officer.Victim{{Party: "XB"}}},
 		Steps: []officer.WarningStep{alertTo("XC")}}
-	if got := r.describeMisdirection(w); !strings.Contains(got, "XC will get no addresses") ||
+	if got := r.describeMisdirection(w); !strings.Contains(got, "XC will not get the targets") ||
 		!strings.Contains(got, "belong to XB") {
 		t.Errorf("a warning to XC alone reads %q", got)
 	}
 	w.Done = []officer.WarningStep{alertTo("XB")}
 	if got := r.describeMisdirection(w); got != "" {
 		t.Errorf("after XB is warned, it reads %q", got)
+	}
+}
+
+// Promise: a form keeps the officer's words when a colleague dismisses its hit. A warning also
+// keeps the hit's addresses, and can still be signed.
+func TestFormsOutliveTheirHit(t *testing.T) {
+	b := newBed(t, "O1")
+	hit := outboundHit(1)
+	b.Group.Set(func(m *memory) { m.hits = []hotline.Hit{hit} })
+	place := "/warn/hotline?about=" + hit.Key
+	rows := regexp.MustCompile(`name="hit-rows" value="([^"]+)"`).FindStringSubmatch(b.Browser.Get(place).Text)[1]
+	answers := append([]string{"text", "Words stay.", "target", "203.0.113.60", "hit-rows", html.UnescapeString(rows)},
+		allYes...)
+	b.Group.Set(func(m *memory) { m.hits = nil })
+
+	b.Browser.Post(place, answers...).Has("no longer waits", "Words stay.", "198.51.100.1 -&gt; 203.0.113.60</textarea>")
+	review := b.Browser.Post(place, append(answers, "do", "review")...).Has("Words stay.", "203.0.113.60")
+	b.Browser.Post(review.Link("/sheet/"))
+	if len(b.Group.drafts) != 1 || len(b.Console.unsent.list()) != 0 {
+		t.Errorf("%d drafts, open forms %v", len(b.Group.drafts), b.Console.unsent.list())
+	}
+	b.Browser.Post("/write/hotline/inquiry?about="+outboundHit(2).Key, "question", "Is it yours?").Has("Is it yours?")
+}
+
+// Promise: a warning that withholds its targets offers to include the source addresses.
+func TestWarningWithoutTargetsOffersTheSources(t *testing.T) {
+	for suite := uint64(hotline.Suite1); suite <= hotline.MaxSuite; suite++ {
+		b := newBedUnder(t, suite, "O1", "hotline")
+		hit := outboundHit(1)
+		b.Group.Set(func(m *memory) { m.hits = []hotline.Hit{hit} })
+		place, answers := "/warn/hotline?about="+hit.Key, append([]string{"text", "A worm.", "target", ""}, allYes...)
+		b.Browser.Post(place, answers...).Has(`name="indicator" value="198.51.100.1&#10;"`)
+		b.Browser.Post(place, append(answers, "indicator", "198.51.100.1\n")...).Has(`id="sign"`).Lacks("add-sources")
 	}
 }

@@ -129,7 +129,7 @@ const maxSubjects = 20
 
 func subjectsView(r *request, i *conventionDesk, f *officer.Form) (*response, error) {
 	d, p := &subjects{Instrument: i.Name, Form: f}, r.formatter()
-	v := &response{Name: "subjects", Title: r.Kind(f.Kind), Data: d}
+	v := &response{Name: "subjects", Title: r.kindName(f.Kind), Data: d}
 	if f.Kind == hotline.KindDetection {
 		hits, _, err := i.Reader().Hits(r.Context())
 		for _, h := range hits {
@@ -167,7 +167,7 @@ func (r *request) saveForm(u *unsent, fields []officer.Field) (review bool, err 
 	if r.PostForm.Get("do") == "clear" {
 		return false, r.console.unsent.remove(u)
 	}
-	u.Answers = readAnswers(fields, r.PostForm)
+	u.Answers, u.HitRows = readAnswers(fields, r.PostForm), r.PostForm.Get("hit-rows")
 	if u.Preview, _ = codebook.ParseLanguage(r.PostForm.Get("preview")); u.Preview == r.Language() ||
 		!slices.Contains(codebook.Languages, u.Preview) {
 		u.Preview = "" // the preview follows the language of the desk
@@ -211,7 +211,7 @@ func (c *Console) deleteForm(u *unsent) {
 
 // describeSigning names the act of signing a message in one sentence.
 func (r *request) describeSigning(i *conventionDesk, m *officer.Message) string {
-	args := []string{"officer", i.Self.Name, "kind", r.Kind(m.Kind), "parties", r.formatter().PartyNames(m.To)}
+	args := []string{"officer", i.Self.Name, "kind", r.kindName(m.Kind), "parties", r.formatter().PartyNames(m.To)}
 	switch {
 	case len(m.To) == 0:
 		return r.formText("sign-log", args...)

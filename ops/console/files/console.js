@@ -6,6 +6,7 @@
 //
 //   data-renew  (with an id) is renewed even after the officer has typed elsewhere in <main>
 //   data-keep   is never renewed
+//   data-unsent keeps its text while the officer is on other pages (unsent.js)
 //   data-copy   is a button that copies the attribute's value
 
 export const view = document.getElementById('view');

@@ -14,7 +14,7 @@ import (
 // is built from codes alone, so it is in the reader's language and holds none of the author's
 // words.
 func (p *Formatter) Headline(h *hotline.Header, body hotline.Body, reader hotline.Party) string {
-	from, to, kind := p.PartyName(h.From), p.PartyNames(h.To), p.Kind(h.Kind)
+	from, to, kind := p.PartyName(h.From), p.PartyNames(h.To), p.KindName(h.Kind)
 	if h.Kind == hotline.KindText {
 		kind = p.Text("console.headline-message")
 	}
@@ -36,6 +36,14 @@ func (p *Formatter) Headline(h *hotline.Header, body hotline.Body, reader hotlin
 		lead += cmp.Or(colons[p.Language()], ": ") + p.Event(f, warns && slices.Contains(h.To, reader))
 	}
 	return codebook.Sentence(lead)
+}
+
+// KindName names a kind of statement as the desk's buttons do, which call a supplement a follow-up.
+func (p *Formatter) KindName(k hotline.Kind) string {
+	if k == hotline.KindSupplement {
+		return p.Text("console.follow-up")
+	}
+	return p.Kind(k)
 }
 
 var colons = map[codebook.Language]string{codebook.Chinese: "：", codebook.French: "\u00a0: "}
