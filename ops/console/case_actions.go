@@ -14,6 +14,7 @@ import (
 type nextStep struct {
 	view.CaseAction
 	Text   string
+	Words  string // first words of the statement to acknowledge, or ""
 	Button link   // has no path if this officer cannot take the step
 	Who    string // says who must take the step instead
 }
@@ -98,7 +99,7 @@ func (p *casePage) describeStep(r *request, i *conventionDesk, a view.CaseAction
 	switch a.Do {
 	case "acknowledge":
 		if o := i.cachedStatement(r.Context(), a.About); o != nil {
-			x.Text = words.Headline(&o.Header, nil, i.Party())
+			x.Text, x.Words = words.Headline(&o.Header, nil, i.Party()), words.FirstWords(o.Body)
 		}
 		x.Button = link{Path: "/acknowledge/" + i.Name + "/" + a.About.String(), Label: r.translate("acknowledge")}
 		x.Who = r.translate("step-role", "role",

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -157,13 +158,17 @@ func renderConfirmation(r *request, s *confirmation, failure *officer.Failure) *
 	}
 	ctx, h, reader := r.Context(), &st.Header, s.in.Reader()
 	l := r.newReading(r.Book, h, body, fields.AddMeaning(h, body, nil).Rows, s.in.Party())
-	v := &response{Name: "sheet", Title: r.translate("sign"), Data: &confirmationPage{
+	d := &confirmationPage{
 		signing: r.newSigning(s, failure), Says: s.Says, Letter: l, Answers: r.repliedToExcerpt(s.in, h),
 		InCase:  r.linkToCase(s.in, h, s.in.readCaseSubject(ctx, h)),
 		Readers: r.tidySentences(reader.Readers(ctx, r.Book, h)),
 		Cautions: r.tidySentences(append(l.Remarks, reader.Overtaken(ctx, r.Book, h),
 			reader.WiderLabelWarning(ctx, r.Book, h, s.hit), reader.NoVoteWarning(ctx, r.Book, h))),
-	}}
+	}
+	if d.InCase != nil && strings.HasPrefix(d.InCase.Label, strings.TrimSuffix(d.Answers, "…")) {
+		d.Answers = "" // The title of the case says the same.
+	}
+	v := &response{Name: "sheet", Title: r.translate("sign"), Data: d}
 	if failure != nil {
 		v.Status = 422
 	}

@@ -97,11 +97,15 @@ func (g group) WaitsSince(p hotline.Party) hotline.Time {
 	return oldest
 }
 
-// PeersIn returns the peers of a group of lines.
+// PeersIn returns the peers of a group of lines, in the group's order.
 func (g group) PeersIn(lines view.LineGroup) []desk.PeerView {
-	return slices.DeleteFunc(slices.Clone(g.Peers), func(p desk.PeerView) bool {
-		return !slices.Contains(lines.Parties, p.Party)
-	})
+	list := make([]desk.PeerView, len(lines.Parties))
+	for _, p := range g.Peers {
+		if n := slices.Index(lines.Parties, p.Party); n >= 0 {
+			list[n] = p
+		}
+	}
+	return list
 }
 
 // maxSpokes limits the circles in the drawing of our lines to other parties. More would overlap.
@@ -138,7 +142,11 @@ func systemView(r *request) (*response, error) {
 	var groups []group
 	for _, i := range r.console.conventionDesks() {
 		if p := i.currentSnapshot(); p.Status != nil {
-			groups = append(groups, r.newGroup(i, &p))
+			g := r.newGroup(i, &p)
+			for _, lines := range g.Lines {
+				slices.SortFunc(lines.Parties, r.compareByName())
+			}
+			groups = append(groups, g)
 		}
 	}
 	return &response{Name: "system", Title: r.translate("nav-system"), Data: groups}, nil

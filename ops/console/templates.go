@@ -67,7 +67,7 @@ func templateFuncs(b *codebook.Book) template.FuncMap {
 		},
 		// Some headings are also used as sentences, and lose their full stop here.
 		"heading": func(sentence string) string { return strings.TrimRight(sentence, ".。") },
-		"traffic": newTrafficTable,
+		"traffic": newTrafficTable, "hasIPv6": hasIPv6,
 		"remaining": func(until, now hotline.Time) string {
 			return format.Remaining(time.Duration(until-now) * time.Millisecond)
 		},
@@ -92,7 +92,12 @@ func templateFuncs(b *codebook.Book) template.FuncMap {
 			return view.Span(time.Duration(max(until-now, now-until)) * time.Millisecond)
 		},
 		"remedy": func(list []finding) string { return remedy(b, list) },
-		"lower":  strings.ToLower,
+		"withoutWords": func(rows []view.Row) []view.Row {
+			return slices.DeleteFunc(slices.Clone(rows), func(row view.Row) bool {
+				return row.Label == "title" || row.Label == "text"
+			})
+		},
+		"lower": strings.ToLower,
 		"explain": func(f *officer.Failure) (x explained) {
 			x.Field = f.Field
 			x.Text, x.Next, x.Detail = f.In(b)
@@ -129,6 +134,13 @@ func newTrafficTable(of any, limit int, now hotline.Time) view.TrafficTable {
 		t = view.TrafficOf(body)
 	}
 	return view.NewTrafficTable(t, limit, now)
+}
+
+// hasIPv6 reports whether a table has an IPv6 address, which is too long for a column.
+func hasIPv6(t view.TrafficTable) bool {
+	return slices.ContainsFunc(t.Rows, func(row view.TrafficCells) bool {
+		return strings.Count(row.Source, ":") > 1 || strings.Count(row.Target, ":") > 1
+	})
 }
 
 // toStrings returns the values of a template as texts.

@@ -3,6 +3,7 @@ package console
 import (
 	"maps"
 	"net/http"
+	"net/netip"
 	"slices"
 
 	"example.org/hotline/hotline"
@@ -74,7 +75,7 @@ func (r *request) describeMisdirection(w *officer.Warning) string {
 }
 
 // omittedSources returns the observed source addresses that an alert of the warning leaves out,
-// because it has none of the observations and does not name them as indicators.
+// because it has none of the observations and does not name them as indicators or networks.
 func omittedSources(w *officer.Warning) (list []string) {
 	for _, s := range w.Steps {
 		if s.Statement.Header.Kind != hotline.KindAlert || len(view.TrafficOf(s.Body).Rows) > 0 {
@@ -83,7 +84,12 @@ func omittedSources(w *officer.Warning) (list []string) {
 		facts := view.FactsOf(s.Body)
 		named := indicatorTexts(facts.Indicators, facts.Typed)
 		for _, row := range w.Traffic.Rows {
-			if row.Source != "" && !slices.Contains(named, row.Source) {
+			source, err := netip.ParseAddr(row.Source)
+			inNetwork := func(text string) bool {
+				network, err := netip.ParsePrefix(text)
+				return err == nil && network.Contains(source)
+			}
+			if err == nil && !slices.Contains(named, row.Source) && !slices.ContainsFunc(facts.Networks, inNetwork) {
 				list = append(list, row.Source)
 			}
 		}

@@ -280,9 +280,9 @@ func TestFormsOutliveTheirHit(t *testing.T) {
 func TestWarningWithoutTargetsOffersTheSources(t *testing.T) {
 	for suite := uint64(hotline.Suite1); suite <= hotline.MaxSuite; suite++ {
 		b := newBedUnder(t, suite, "O1", "hotline")
-		hit := outboundHit(1)
-		b.Group.Set(func(m *memory) { m.hits = []hotline.Hit{hit} })
-		place, answers := "/warn/hotline?about="+hit.Key, append([]string{"text", "A worm.", "target", ""}, allYes...)
+		const place = "/warn/hotline"
+		answers := append([]string{"observation", "198.51.100.1 -> 203.0.113.60", "text", "A worm.", "target", ""},
+			allYes...)
 		b.Browser.Post(place, answers...).Has(`name="indicator" value="198.51.100.1&#10;"`)
 		b.Browser.Post(place, append(answers, "indicator", "198.51.100.1\n")...).Has(`id="sign"`).Lacks("add-sources")
 	}
