@@ -14,7 +14,8 @@ import (
 // leader cuts it short.
 const retryPause = 50 * time.Millisecond
 
-// concurrencyLimiters holds one concurrencyLimiter for each member.
+// concurrencyLimiters holds one concurrencyLimiter for each member of the group, so that one
+// member's requests cannot crowd out another's.
 type concurrencyLimiters struct {
 	inside, waiting int64
 
@@ -44,7 +45,7 @@ func (g *concurrencyLimiters) forMember(member string) *concurrencyLimiter {
 // delivered. ErrUnknown means that the leader may have served it.
 func (m *Member) Ask(ctx context.Context, request []byte) ([]byte, error) {
 	for {
-		changed := m.leaderChanged()
+		changed := m.nextLeaderChange()
 		err := error(ErrNoLeader)
 		if leader, ok := m.Leader(); ok {
 			var response []byte
@@ -73,7 +74,8 @@ func (m *Member) Ask(ctx context.Context, request []byte) ([]byte, error) {
 	}
 }
 
-// replacedGrace is the time in which a replaced leader may still answer earlier requests.
+// replacedGrace is how long a request waits for the answer of a leader that has since been
+// replaced.
 const replacedGrace = 200 * time.Millisecond
 
 // contextWhileLeader returns a context that is cancelled soon after leader is replaced. Without it,
@@ -82,14 +84,15 @@ const replacedGrace = 200 * time.Millisecond
 func (m *Member) contextWhileLeader(ctx context.Context, leader string) (_ context.Context, done func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	if leader == m.cfg.ID {
-		// This member is the leader, and its own Serve already ends when it loses leadership.
+		// A request to this member needs no watcher: its Serve already returns when it loses
+		// leadership.
 		return ctx, cancel
 	}
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
 		for {
-			changed := m.leaderChanged()
+			changed := m.nextLeaderChange()
 			if next, ok := m.Leader(); ok && next != leader {
 				break
 			}
@@ -190,7 +193,7 @@ func (m *Member) askSelf(ctx context.Context, kind byte, request []byte) ([]byte
 	defer context.AfterFunc(m.ctx, cancel)()
 	response := m.cfg.Serve(ctx, m.cfg.ID, bytes.Clone(request))
 	if len(response) > MaxResponse {
-		// the request was served, although its answer is too large
+		// The outcome is unknown rather than refused, because Serve has run.
 		return nil, fmt.Errorf("%w: %w: answer of %d bytes, at most %d", ErrUnknown, ErrTooLarge,
 			len(response), MaxResponse)
 	}
@@ -200,7 +203,7 @@ func (m *Member) askSelf(ctx context.Context, kind byte, request []byte) ([]byte
 // roundTrip sends one request on a new stream and returns the answer. The other member serves only
 // complete requests, so one whose stream was not closed was certainly not served.
 func (m *Member) roundTrip(ctx context.Context, member, addr string, kind byte, request []byte) ([]byte, error) {
-	s, _, err := m.links.open(ctx, member, addr, kind)
+	s, _, err := m.links.openStream(ctx, member, addr, kind)
 	if err != nil {
 		return nil, notDeliveredError(err)
 	}
@@ -212,25 +215,25 @@ func (m *Member) roundTrip(ctx context.Context, member, addr string, kind byte, 
 		sendErr = s.Close() // Close fails if the other member has already refused the request.
 	}
 	finished := sendErr == nil
-	// A member that refuses the rest of the request has still sent its answer.
+	// Read even after a failed write: a member that refuses a request early still sends its answer.
 	answer, err := io.ReadAll(io.LimitReader(s, 1+MaxResponse+1))
 	if !finished || err != nil {
 		s.CancelWrite(noReason)
 	}
 	if err != nil || len(answer) == 0 {
-		return nil, exchangeError(finished, member, errors.Join(ctx.Err(), sendErr, noAnswerError(err)))
+		return nil, unansweredRequestError(finished, member, errors.Join(ctx.Err(), sendErr, orUnexpectedEOF(err)))
 	}
 	return parseAnswer(member, answer)
 }
 
-func noAnswerError(err error) error {
+func orUnexpectedEOF(err error) error {
 	if err == nil {
 		return io.ErrUnexpectedEOF
 	}
 	return err
 }
 
-func exchangeError(finished bool, member string, err error) error {
+func unansweredRequestError(finished bool, member string, err error) error {
 	if finished {
 		return fmt.Errorf("%w: no answer from %s: %w", ErrUnknown, member, err)
 	}
@@ -252,7 +255,8 @@ func parseAnswer(member string, answer []byte) ([]byte, error) {
 	case answerFollower:
 		return nil, fmt.Errorf("%w: %s", ErrNotLeader, member)
 	case answerTooLarge:
-		// This member has checked the size of the request, so the answer is too large.
+		// The request's size was checked before it was sent, so the refusal must concern the size
+		// of the answer.
 		return nil, fmt.Errorf("%w: %w: answer of %s", ErrUnknown, ErrTooLarge, member)
 	default:
 		return nil, fmt.Errorf("%w: unknown answer %d of %s", ErrUnknown, answer[0], member)

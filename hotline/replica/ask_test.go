@@ -234,7 +234,7 @@ func TestStreamsDoNotRunOut(t *testing.T) {
 	other := without(without(g.nodes, l), f)[0]
 	rounds := int(QUICConfig().MaxIncomingStreams) + 50
 	conn := func() *quic.Conn {
-		l, err := f.links.get(ctx, l.cfg.ID, l.cfg.Address)
+		l, err := f.links.getOrDial(ctx, l.cfg.ID, l.cfg.Address)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -331,7 +331,7 @@ func TestDeadConnectionIsDialledAgain(t *testing.T) {
 	if _, err := l.AskMember(ctx, f.cfg.ID, nil); err != nil {
 		t.Fatal(err)
 	}
-	old, err := l.links.get(ctx, f.cfg.ID, f.cfg.Address)
+	old, err := l.links.getOrDial(ctx, f.cfg.ID, f.cfg.Address)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -33,8 +33,8 @@ var (
 		"It must not vote again under this name: run hotline node replace where the root key is")
 )
 
-// leaderField returns the value of the Leader field for a message to the given member.
-func (t *serialTransport) leaderField(to raft.ServerID, usual []byte) []byte {
+// leaderFieldFor returns the value of the Leader field for a message to the given member.
+func (t *serialTransport) leaderFieldFor(to raft.ServerID, usual []byte) []byte {
 	voter := func(s raft.Server) bool { return s.ID == to && s.Suffrage == raft.Voter }
 	if r := t.raft(); r != nil && slices.ContainsFunc(r.GetConfiguration().Configuration().Servers, voter) {
 		return []byte(voterForm)
@@ -46,7 +46,7 @@ func (t *serialTransport) leaderField(to raft.ServerID, usual []byte) []byte {
 func (t *serialTransport) InstallSnapshot(id raft.ServerID, at raft.ServerAddress, m *raft.InstallSnapshotRequest,
 	answer *raft.InstallSnapshotResponse, data io.Reader,
 ) error {
-	m.Leader = t.leaderField(id, m.Leader)
+	m.Leader = t.leaderFieldFor(id, m.Leader)
 	return t.NetworkTransport.InstallSnapshot(id, at, m, answer, data)
 }
 
@@ -61,7 +61,8 @@ func (t *serialTransport) refuseIfLogEmpty(rpc raft.RPC) bool {
 	switch m := rpc.Command.(type) {
 	case *raft.AppendEntriesRequest:
 		if leader, _ := r.LeaderWithID(); leader == "" && m.PrevLogEntry == 0 && len(m.Entries) == 0 {
-			// a heartbeat has no voter mark, and answering it would extend the leader's lease
+			// A heartbeat does not say whether we are a voter, and an answer would extend the
+			// leader's lease.
 			rpc.Respond(nil, errBlank)
 			return true
 		}

@@ -18,11 +18,12 @@ import (
 
 // Limits of a bundle. A larger command is an entry of its own.
 const (
-	// maxBundle is the number of commands. SnapshotEvery counts entries, so a restart may apply up
-	// to maxBundle times as many commands.
+	// maxBundle is the largest number of commands in a bundle. SnapshotEvery counts entries, so a
+	// restart may apply up to maxBundle times as many commands.
 	maxBundle = 32
-	// maxBundleBytes is the sum of the commands' sizes. A follower that catches up receives
-	// maxAppend entries in one message, which must arrive within rpcTimeout even over a slow line.
+	// maxBundleBytes limits the total size of the commands in a bundle. A follower that catches up
+	// receives maxAppend entries in one message, which must arrive within rpcTimeout even over a
+	// slow line.
 	maxBundleBytes = 64 << 10
 )
 
@@ -30,10 +31,12 @@ const (
 // leader's hash follows.
 const bundleForm byte = 2
 
-// errBundle is the cause of Stop after an entry in a format that this version cannot read.
+// errBundle is the error with which a member stops after reading an entry in a format that this
+// version does not know.
 var errBundle = errors.New("malformed bundle of commands")
 
-// encodeBundle returns the commands, each after its length in 4 bytes, big endian.
+// encodeBundle concatenates the proposals' commands, each preceded by its length in 4 bytes, big
+// endian.
 func encodeBundle(list []*proposal) []byte {
 	size := 0
 	for _, p := range list {
@@ -50,7 +53,7 @@ func encodeBundle(list []*proposal) []byte {
 // bundledSize returns the bytes that a command takes up in a bundle.
 func bundledSize(p *proposal) int { return 4 + len(p.command) }
 
-// decodeBundle returns the commands in b. They share its memory.
+// decodeBundle splits an encoded bundle into its commands, which share the bundle's memory.
 func decodeBundle(b []byte) (list [][]byte, err error) {
 	for len(b) > 0 {
 		if len(b) < 4 || len(list) == maxBundle {
@@ -91,9 +94,9 @@ func (p *proposal) sendResult(d decision) {
 // proposalQueue holds the proposals not yet handed to Raft, in order of arrival. MaxProposals
 // limits its length.
 type proposalQueue struct {
-	mu   sync.Mutex
-	list []*proposal
-	away bool // away is set while an entry has been handed to Raft and is not decided yet.
+	mu       sync.Mutex
+	list     []*proposal
+	inFlight bool // away is set while an entry has been handed to Raft and is not decided yet.
 }
 
 // put adds a proposal. If an entry is in flight it returns nil. Otherwise it returns the proposals
@@ -102,10 +105,10 @@ func (w *proposalQueue) put(p *proposal) []*proposal {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.list = append(w.list, p)
-	if w.away {
+	if w.inFlight {
 		return nil
 	}
-	w.away = true
+	w.inFlight = true
 	return w.takeBatch()
 }
 
@@ -115,14 +118,14 @@ func (w *proposalQueue) nextBatch() []*proposal {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if len(w.list) == 0 {
-		w.away = false
+		w.inFlight = false
 		return nil
 	}
 	return w.takeBatch()
 }
 
-// takeBatch removes and returns as many of the oldest proposals as fit one entry, at least one.
-// w.mu is held.
+// takeBatch removes and returns as many of the oldest proposals as fit into one log entry, at least
+// one. The caller holds the queue's mutex.
 func (w *proposalQueue) takeBatch() []*proposal {
 	n, size := 1, bundledSize(w.list[0])
 	for n < min(len(w.list), maxBundle) && size+bundledSize(w.list[n]) <= maxBundleBytes {

@@ -67,7 +67,7 @@ func TestWithdrawnProposalIsNotProposed(t *testing.T) {
 	ended, cancel := context.WithCancel(t.Context())
 	cancel()
 	// as with an entry that is never decided
-	m := &Member{ctx: t.Context(), waiting: proposalQueue{away: true}}
+	m := &Member{ctx: t.Context(), waiting: proposalQueue{inFlight: true}}
 	if _, err := m.enqueueAndWait(ended, []byte("left")); !errors.Is(err, ErrBusy) || !errors.Is(err, context.Canceled) ||
 		errors.Is(err, ErrUnknown) {
 		t.Fatalf("a proposal that was withdrawn: %v", err)
@@ -89,7 +89,7 @@ func TestWithdrawnProposalIsNotProposed(t *testing.T) {
 func TestWaitingProposalsHearOfTheEnd(t *testing.T) {
 	t.Parallel()
 	member, stop := context.WithCancel(t.Context())
-	m := &Member{ctx: member, waiting: proposalQueue{away: true}}
+	m := &Member{ctx: member, waiting: proposalQueue{inFlight: true}}
 	asking := &asking{Context: t.Context(), waits: make(chan struct{})}
 	outcome := make(chan error, 1)
 	go func() { _, err := m.enqueueAndWait(asking, []byte("x")); outcome <- err }()
@@ -117,7 +117,7 @@ func (a *asking) Done() <-chan struct{} {
 // Promise: an entry keeps the limits on commands and bytes, and a large first command still fits.
 func TestBundlesAreBounded(t *testing.T) {
 	t.Parallel()
-	w := &proposalQueue{away: true}
+	w := &proposalQueue{inFlight: true}
 	large := make([]byte, MaxCommand)
 	half := make([]byte, maxBundleBytes/2-4)
 	for _, p := range proposalsOf(large, half, half, half, []byte("x")) {
@@ -133,11 +133,11 @@ func TestBundlesAreBounded(t *testing.T) {
 		}
 		sizes = append(sizes, len(list))
 	}
-	if want := []int{1, 2, maxBundle, 7}; !slices.Equal(sizes, want) || w.away {
-		t.Errorf("entries of %v commands, want %v; another is under way: %t", sizes, want, w.away)
+	if want := []int{1, 2, maxBundle, 7}; !slices.Equal(sizes, want) || w.inFlight {
+		t.Errorf("entries of %v commands, want %v; another is under way: %t", sizes, want, w.inFlight)
 	}
 	first := proposalsOf([]byte("z"))[0]
-	if list := w.put(first); len(list) != 1 || list[0] != first || !w.away {
+	if list := w.put(first); len(list) != 1 || list[0] != first || !w.inFlight {
 		t.Error("a proposal that comes alone waits")
 	}
 }

@@ -29,7 +29,7 @@ func (m *timestamp) since() time.Duration { return time.Since(time.Unix(0, m.at.
 // RequestPreVote asks another member whether it would vote for this one.
 func (t *serialTransport) RequestPreVote(id raft.ServerID, at raft.ServerAddress, m *raft.RequestPreVoteRequest,
 	answer *raft.RequestPreVoteResponse) error {
-	t.stood.setToNow()
+	t.lastCandidacy.setToNow()
 	return retryOnEOF(func() error { return t.NetworkTransport.RequestPreVote(id, at, m, answer) })
 }
 
@@ -58,17 +58,17 @@ func (t *serialTransport) interceptVote(rpc raft.RPC) bool {
 		return false
 	}
 	leader, id := r.LeaderWithID()
-	lost := r.State() == raft.Follower && leader != "" && min(t.heard.since(), time.Since(r.LastContact())) >= t.silence
+	lost := r.State() == raft.Follower && leader != "" && min(t.lastHeartbeat.since(), time.Since(r.LastContact())) >= t.silence
 	switch m := rpc.Command.(type) {
 	case *raft.RequestPreVoteRequest:
-		if t.stood.since() < electionWindow && t.id < string(m.ID) && t.holds(m.LastLogIndex, m.LastLogTerm) {
+		if t.lastCandidacy.since() < electionWindow && t.id < string(m.ID) && t.holds(m.LastLogIndex, m.LastLogTerm) {
 			rpc.Respond(&raft.RequestPreVoteResponse{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax},
 				Term: r.CurrentTerm()}, nil)
 			return true
 		}
 		if lost {
-			// Raft refuses every candidate whose address is not the known leader's, so pretend that
-			// it is. Raft's other rules use the candidate's ID.
+			// Raft refuses a pre-vote from any address but the known leader's, so give the request
+			// that address. Raft's other rules use the candidate's ID.
 			m.Addr = t.EncodePeer(id, leader)
 		}
 	case *raft.RequestVoteRequest:

@@ -243,9 +243,9 @@ func TestFlippedBitInMetadataIsContained(t *testing.T) {
 			return err
 		}
 		defer func() { _ = catchPanic(disk.Close) }()
-		s := &checksummedLog{disk: disk, brk: &breaker{trip: func(error) {}}, bound: time.Minute}
+		s := &checksummedLog{disk: disk, brk: &breaker{trip: func(error) {}}, timeout: time.Minute}
 		_, err = s.Get([]byte("CurrentTerm"))
-		return errors.Join(err, s.write("storing something", func() error { return disk.Set([]byte("other"), make([]byte, 8)) }))
+		return errors.Join(err, s.lockAndWrite("storing something", func() error { return disk.Set([]byte("other"), make([]byte, 8)) }))
 	}
 	if err := catchPanic(func() error { return use(whole) }); err != nil {
 		t.Fatalf("undamaged: %v", err)

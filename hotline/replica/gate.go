@@ -9,13 +9,13 @@ import (
 
 // concurrencyLimiter is a FIFO semaphore that also limits the number of waiting callers.
 type concurrencyLimiter struct {
-	places  *semaphore.Weighted
+	slots   *semaphore.Weighted
 	present atomic.Int64 // callers admitted or waiting
 	limit   int64
 }
 
 func newConcurrencyLimiter(inside, waiting int64) *concurrencyLimiter {
-	return &concurrencyLimiter{places: semaphore.NewWeighted(inside), limit: inside + waiting}
+	return &concurrencyLimiter{slots: semaphore.NewWeighted(inside), limit: inside + waiting}
 }
 
 // acquireSlot returns nil when the caller is admitted, and the caller must call releaseSlot.
@@ -25,7 +25,7 @@ func (g *concurrencyLimiter) acquireSlot(ctx context.Context) error {
 		g.present.Add(-1)
 		return ErrBusy
 	}
-	if err := g.places.Acquire(ctx, 1); err != nil {
+	if err := g.slots.Acquire(ctx, 1); err != nil {
 		g.present.Add(-1)
 		return err
 	}
@@ -33,6 +33,6 @@ func (g *concurrencyLimiter) acquireSlot(ctx context.Context) error {
 }
 
 func (g *concurrencyLimiter) releaseSlot() {
-	g.places.Release(1)
+	g.slots.Release(1)
 	g.present.Add(-1)
 }

@@ -265,7 +265,7 @@ func (g *group) leader(ctx context.Context, nodes ...*node) *node {
 		if ctx.Err() != nil {
 			g.t.Fatal(ctx.Err())
 		}
-		changed := nodes[0].leaderChanged()
+		changed := nodes[0].nextLeaderChange()
 		timer := time.NewTimer(retryPause)
 		select {
 		case <-changed:
@@ -280,7 +280,7 @@ func (g *group) leader(ctx context.Context, nodes ...*node) *node {
 func (g *group) leaderOtherThan(ctx context.Context, old *node, rest []*node) *node {
 	g.t.Helper()
 	for {
-		changed := rest[0].leaderChanged()
+		changed := rest[0].nextLeaderChange()
 		if id, ok := rest[0].Leader(); ok && id != old.cfg.ID {
 			return g.leader(ctx, rest...)
 		}

@@ -26,11 +26,12 @@ import (
 type serialTransport struct {
 	*raft.NetworkTransport
 	messages chan raft.RPC
-	// a message for the main loop that was already answered
+	// answered holds a heartbeat that the transport has answered and Raft's main loop has yet to
+	// see.
 	answered chan raft.RPC
 	raft     func() *raft.Raft        // returns the Raft instance; nil before it has started
 	durable  func(index uint64) error // waits until this member's disk holds an entry
-	// reports whether this member's log holds the given entry
+	// holds reports whether this member's log has the entry with the given index and term.
 	holds func(index, term uint64) bool
 	log   raft.LogStore // this member's log, with the newest entries cached
 	trip  func(error)   // stops this member
@@ -38,14 +39,14 @@ type serialTransport struct {
 	id    string        // this member's id
 	dir   string        // this member's directory
 	// silence is the time without a heartbeat after which a leader must have stepped down.
-	silence time.Duration
-	heard   timestamp     // time of the last heartbeat
-	stood   timestamp     // when this member last stood for election
-	ended   chan struct{} // ended is closed when the transport is closed.
-	once    sync.Once
+	silence       time.Duration
+	lastHeartbeat timestamp     // time of the last heartbeat
+	lastCandidacy timestamp     // when this member last stood for election
+	ended         chan struct{} // ended is closed when the transport is closed.
+	once          sync.Once
 }
 
-// newSerialTransport returns the transport. The caller must run forward until Close.
+// newSerialTransport returns the transport. The caller must run forwardLoop until Close.
 func newSerialTransport(inner *raft.NetworkTransport, m *Member, log raft.LogStore) *serialTransport {
 	t := &serialTransport{NetworkTransport: inner, messages: make(chan raft.RPC), answered: make(chan raft.RPC, 1),
 		raft:    m.startedRaft,
@@ -62,11 +63,12 @@ func (t *serialTransport) Consumer() <-chan raft.RPC { return t.messages }
 // SetHeartbeatHandler ignores Raft's handler, as raft.Transport allows.
 func (t *serialTransport) SetHeartbeatHandler(func(raft.RPC)) {}
 
-// forward passes messages and answered heartbeats to the main loop until Close.
-func (t *serialTransport) forward() {
+// forwardLoop passes messages and answered heartbeats to the main loop until Close.
+func (t *serialTransport) forwardLoop() {
 	var offers sync.WaitGroup
 	defer offers.Wait()
-	// offered counts the snapshots being received. Only this goroutine starts one.
+	// offered counts the snapshots being received. Only this goroutine increments it, so it cannot
+	// rise between a check and the next message.
 	var offered atomic.Int32
 	for {
 		select {
@@ -86,8 +88,9 @@ func (t *serialTransport) forward() {
 			case *raft.AppendEntriesRequest:
 				capCommitIndex(m)
 				if offered.Load() == 0 {
-					// Trimming is unsafe while a snapshot is being received. Raft may then refuse
-					// the message, and the leader tries again.
+					// Removing applied entries from a message is unsafe while a snapshot is being
+					// received. Raft may refuse the untrimmed message, and the leader then tries
+					// again.
 					t.trimAppliedEntries(m)
 				}
 			}
@@ -103,7 +106,7 @@ func (t *serialTransport) forward() {
 	}
 }
 
-// passToRaft blocks until the main loop takes a message.
+// passToRaft blocks until Raft's main loop takes the message, or the transport closes.
 func (t *serialTransport) passToRaft(rpc raft.RPC) {
 	select {
 	case t.messages <- rpc:
@@ -111,8 +114,8 @@ func (t *serialTransport) passToRaft(rpc raft.RPC) {
 	}
 }
 
-// handleHeartbeat answers a heartbeat of the member's own term, and passes any other one to the
-// main loop.
+// handleHeartbeat answers a heartbeat of this member's current term at once, and leaves a heartbeat
+// of any other term to Raft's main loop.
 func (t *serialTransport) handleHeartbeat(rpc raft.RPC) {
 	if t.refuseIfLogEmpty(rpc) {
 		return
@@ -124,13 +127,13 @@ func (t *serialTransport) handleHeartbeat(rpc raft.RPC) {
 	}
 	rpc.Respond(&raft.AppendEntriesResponse{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax},
 		Term: said.Term, Success: true}, nil)
-	t.heard.setToNow()
-	t.notifyRaft(said)
+	t.lastHeartbeat.setToNow()
+	t.queueLeaderNotice(said)
 }
 
-// notifyRaft passes the main loop a message from the leader that needs no answer. It drops the
+// queueLeaderNotice passes the main loop a message from the leader that needs no answer. It drops the
 // message if another is pending, since the leader will soon send the next.
-func (t *serialTransport) notifyRaft(m *raft.AppendEntriesRequest) {
+func (t *serialTransport) queueLeaderNotice(m *raft.AppendEntriesRequest) {
 	select {
 	case t.answered <- raft.RPC{Command: m, RespChan: make(chan raft.RPCResponse, 1)}:
 	default:
@@ -143,10 +146,10 @@ func (t *serialTransport) AppendEntries(id raft.ServerID, at raft.ServerAddress,
 	answer *raft.AppendEntriesResponse) error {
 	if n := len(m.Entries); n > 0 || m.PrevLogEntry > 0 {
 		//lint:ignore SA1019 no version of Raft in use reads this field
-		m.Leader = t.leaderField(id, m.Leader)
+		m.Leader = t.leaderFieldFor(id, m.Leader)
 		err := t.NetworkTransport.AppendEntries(id, at, m, answer)
 		if err != nil || !answer.Success {
-			return errors.Join(err, t.checkSent(m))
+			return errors.Join(err, t.verifyRefusedEntries(m))
 		}
 		if n > 0 {
 			return t.durable(m.Entries[n-1].Index)
@@ -166,16 +169,16 @@ func (t *serialTransport) AppendEntries(id raft.ServerID, at raft.ServerAddress,
 	return t.NetworkTransport.AppendEntries(id, at, &beat, answer)
 }
 
-// checkSent verifies the hashes of entries that a follower refused, and of the entry before them.
+// verifyRefusedEntries verifies the hashes of entries that a follower refused, and of the entry before them.
 // If they were corrupted in this leader's memory, it must stop: every follower would refuse them,
 // and it would stay leader without committing anything.
-func (t *serialTransport) checkSent(m *raft.AppendEntriesRequest) error {
+func (t *serialTransport) verifyRefusedEntries(m *raft.AppendEntriesRequest) error {
 	sent, before := m.Entries, new(raft.Log)
 	if t.log.GetLog(m.PrevLogEntry, before) == nil {
 		sent = append([]*raft.Log{before}, sent...)
 	}
 	for _, l := range sent {
-		if err := checkSeal(l); err != nil {
+		if err := verifyChecksum(l); err != nil {
 			err = fmt.Errorf("%w in memory, check the memory of this machine", err)
 			t.trip(err)
 			return err
@@ -184,9 +187,10 @@ func (t *serialTransport) checkSent(m *raft.AppendEntriesRequest) error {
 	return nil
 }
 
-// awaitHeartbeatTick waits until the clock reaches the next multiple of t.beat, and returns nil if
-// the transport closes first. Raft asks for the next heartbeat at least a fifth of t.beat after the
-// last answer, so a call that comes sooner after a multiple is late for that one and does not wait.
+// awaitHeartbeatTick waits until the clock reaches the next multiple of the heartbeat interval. It
+// returns the Raft instance, or nil if the transport closes first. A call in the first fifth of an
+// interval does not wait: Raft pauses at least that long between heartbeats, so the call is late
+// for the tick that just passed.
 func (t *serialTransport) awaitHeartbeatTick() *raft.Raft {
 	now := time.Now()
 	if late := now.Sub(now.Truncate(t.beat)); late >= t.beat/5 {

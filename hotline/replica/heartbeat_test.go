@@ -25,7 +25,7 @@ func TestOldLeaderWritesNothingUnderANewerTerm(t *testing.T) {
 	}
 	for i := last + 1; i <= old.raft.LastIndex(); i++ {
 		var l raft.Log
-		if err := old.log.read(i, &l); err != nil {
+		if err := old.log.readVerified(i, &l); err != nil {
 			t.Fatal(err)
 		}
 		t.Errorf("entry %d stands under term %d; the member led term %d alone", i, l.Term, led)
@@ -50,7 +50,7 @@ func TestHeartbeatsPassASlowDisk(t *testing.T) {
 	written := make(chan error, 1)
 	go func() {
 		var before raft.Log
-		if err := n.log.read(entry.Index-1, &before); err != nil {
+		if err := n.log.readVerified(entry.Index-1, &before); err != nil {
 			written <- err
 			return
 		}

@@ -7,9 +7,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// followLeadership publishes Raft's changes of leadership until Raft has ended. Raft blocks if
+// leadershipLoop publishes Raft's changes of leadership until Raft has ended. Raft blocks if
 // notify is not read.
-func (m *Member) followLeadership(notify <-chan bool, moved <-chan raft.Observation) {
+func (m *Member) leadershipLoop(notify <-chan bool, moved <-chan raft.Observation) {
 	for {
 		select {
 		case leading := <-notify:
@@ -45,7 +45,7 @@ func (m *Member) signalLeaderChange() {
 	m.changed = make(chan struct{})
 }
 
-func (m *Member) leaderChanged() <-chan struct{} {
+func (m *Member) nextLeaderChange() <-chan struct{} {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.changed
@@ -84,7 +84,7 @@ func (m *Member) Leader() (id string, ok bool) {
 // WaitLeader waits until this member knows a leader, and returns the leader's id.
 func (m *Member) WaitLeader(ctx context.Context) (string, error) {
 	for {
-		changed := m.leaderChanged()
+		changed := m.nextLeaderChange()
 		if id, ok := m.Leader(); ok {
 			return id, nil
 		}

@@ -19,10 +19,10 @@ import (
 	"github.com/hashicorp/raft-wal/types"
 )
 
-// errCorrupt is the cause of Stop after damage to stored bytes.
+// errCorrupt is the error with which a member stops when its stored log, term or vote is damaged.
 var errCorrupt = errors.New("corrupt Raft log")
 
-// diskLog is the store on disk below checksummedLog.
+// diskLog stores entries, term and vote on disk. checksummedLog wraps it.
 type diskLog interface {
 	raft.LogStore
 	raft.StableStore
@@ -35,15 +35,15 @@ func openDiskLog(dir string, cfg *Config) (diskLog, error) {
 		return nil, err
 	}
 	w, err := wal.Open(dir, wal.WithLogger(newRaftLogger(cfg.Logger, "raft-wal")),
-		wal.WithSegmentFiler(segment.NewFiler(dir, segments{fs.New()})))
+		wal.WithSegmentFiler(segment.NewFiler(dir, segmentFS{fs.New()})))
 	if err != nil {
 		return nil, err // return a true nil, not a nil pointer in an interface
 	}
 	return w, nil
 }
 
-// Domains of the hashes of entries. They separate these hashes from other uses of SHA-256, and a
-// bundle from a command with the same bytes.
+// These prefixes separate the hashes of entries from other uses of SHA-256, and the hash of a
+// bundle from that of a command with the same bytes.
 const (
 	sealDomain   = "hotline/replica/entry/1\x00"
 	bundleDomain = "hotline/replica/bundle/1\x00"
@@ -68,7 +68,7 @@ func entryChecksum(l *raft.Log) []byte {
 	return h.Sum(form)
 }
 
-// isBundle reports whether an entry is a bundle, sealed or not.
+// isBundle reports whether an entry holds several commands, whether or not it has its checksum yet.
 func isBundle(l *raft.Log) bool {
 	return len(l.Extensions)%sha256.Size == 1 && l.Extensions[0] == bundleForm
 }
@@ -78,8 +78,8 @@ func lacksChecksum(l *raft.Log) bool {
 	return len(l.Extensions) == 0 || len(l.Extensions) == 1 && isBundle(l)
 }
 
-// checkSeal returns an error unless l matches the hash of its leader.
-func checkSeal(l *raft.Log) error {
+// verifyChecksum returns an error unless an entry matches the checksum that the leader computed for it.
+func verifyChecksum(l *raft.Log) error {
 	if !bytes.Equal(l.Extensions, entryChecksum(l)) {
 		return fmt.Errorf("%w: entry %d does not match its hash", errCorrupt, l.Index)
 	}
@@ -94,16 +94,16 @@ func checkSeal(l *raft.Log) error {
 // awaitDurable). A commit thus takes one disk write's time instead of two, and still means that a
 // quorum, including the leader, has the command on disk.
 type checksummedLog struct {
-	disk  diskLog
-	tail  *lastIndexFile
-	brk   *breaker
-	bound time.Duration // timeout of one write to the Raft log
-	votes atomic.Bool   // term and vote have been initialized, so a missing one means corruption
-	cut   atomic.Bool   // the end of the log was truncated, and no entry was written since
+	disk    diskLog
+	tail    *lastIndexFile
+	brk     *breaker
+	timeout time.Duration // timeout of one write to the Raft log
+	votes   atomic.Bool   // term and vote have been initialized, so a missing one means corruption
+	cut     atomic.Bool   // the end of the log was truncated, and no entry was written since
 
-	// shared reports whether the group has another voter. A nil function means that it has none.
-	shared  func() bool
-	writing sync.Mutex // held by the write in progress
+	// hasOtherVoter reports whether the group has another voter. A nil function means that it has none.
+	hasOtherVoter func() bool
+	writing       sync.Mutex // held by the write in progress
 	// pending is the first index of a background write that is in progress or has failed, or 0 if
 	// there is none.
 	pending atomic.Uint64
@@ -113,9 +113,9 @@ func (s *checksummedLog) FirstIndex() (uint64, error) { return s.disk.FirstIndex
 func (s *checksummedLog) LastIndex() (uint64, error)  { return s.disk.LastIndex() }
 func (s *checksummedLog) IsMonotonic() bool           { return s.disk.IsMonotonic() }
 
-// read returns raft.ErrLogNotFound for an entry outside the log, types.ErrClosed after Close, and
-// errCorrupt for every other fault.
-func (s *checksummedLog) read(index uint64, l *raft.Log) (err error) {
+// readVerified reads one entry from disk and verifies its checksum. It returns raft.ErrLogNotFound for an
+// entry outside the log, types.ErrClosed after Close, and errCorrupt for every other fault.
+func (s *checksummedLog) readVerified(index uint64, l *raft.Log) (err error) {
 	defer func() {
 		// The log library's decoder panics on a damaged length, so report that as corruption.
 		if p := recover(); p != nil {
@@ -146,7 +146,7 @@ func (s *checksummedLog) read(index uint64, l *raft.Log) (err error) {
 	case l.Index != index:
 		return fmt.Errorf("%w: entry %d found at index %d", errCorrupt, l.Index, index)
 	}
-	return checkSeal(l)
+	return verifyChecksum(l)
 }
 
 // missingEntryError returns notFound for an entry that was compacted or never written, and
@@ -178,7 +178,7 @@ func (s *checksummedLog) GetLog(index uint64, l *raft.Log) error {
 	if err := s.awaitDurable(index); err != nil {
 		return err
 	}
-	err := s.read(index, l)
+	err := s.readVerified(index, l)
 	if errors.Is(err, errCorrupt) {
 		*l = raft.Log{}
 		s.brk.abort(fmt.Errorf("%w; %s", err, rebuildAdvice))
@@ -188,18 +188,18 @@ func (s *checksummedLog) GetLog(index uint64, l *raft.Log) error {
 
 func (s *checksummedLog) StoreLog(l *raft.Log) error { return s.StoreLogs([]*raft.Log{l}) }
 
-// StoreLogs seals this member's proposals and checks the leader's entries. A wrong hash from the
-// leader fails this request only. A failed write stops the process: the content of the disk is then
-// unknown until it is read again.
+// StoreLogs appends entries. It adds a checksum to those that this member proposes, and verifies
+// those from the leader; a mismatch fails this request only. A failed write stops the process: the
+// content of the disk is then unknown until it is read again.
 func (s *checksummedLog) StoreLogs(logs []*raft.Log) error {
-	proposed := s.shared != nil && len(logs) > 0
+	proposed := s.hasOtherVoter != nil && len(logs) > 0
 	for _, l := range logs {
 		// A membership change may leave this member as the only voter, so it is written
 		// synchronously.
 		proposed = proposed && lacksChecksum(l) && l.Type == raft.LogCommand
 		if lacksChecksum(l) {
 			l.Extensions = entryChecksum(l)
-		} else if err := checkSeal(l); err != nil {
+		} else if err := verifyChecksum(l); err != nil {
 			err = fmt.Errorf("refused entry from the leader: %w", err)
 			if s.cut.Load() {
 				// Raft has truncated the log for this entry but still remembers the old last index,
@@ -216,8 +216,8 @@ func (s *checksummedLog) StoreLogs(logs []*raft.Log) error {
 		s.cut.Store(false)
 		return s.tail.set(logs[len(logs)-1].Index)
 	}
-	if !proposed || !s.shared() {
-		return s.write("storing log entries", store)
+	if !proposed || !s.hasOtherVoter() {
+		return s.lockAndWrite("storing log entries", store)
 	}
 	s.writing.Lock()
 	if !s.pending.CompareAndSwap(0, logs[0].Index) {
@@ -226,7 +226,7 @@ func (s *checksummedLog) StoreLogs(logs []*raft.Log) error {
 	}
 	go func() { // Close waits for this background write to end.
 		defer s.writing.Unlock()
-		if s.writeNow("storing log entries", store) == nil {
+		if s.writeLocked("storing log entries", store) == nil {
 			s.pending.Store(0)
 		}
 	}()
@@ -253,7 +253,7 @@ var errUnwritten = errors.New("this member's disk did not take the entry")
 // DeleteRange removes a prefix of the log (compaction) or a suffix: the uncommitted entries of a
 // former leader, or all entries that a snapshot from the leader replaces.
 func (s *checksummedLog) DeleteRange(low, high uint64) error {
-	return s.write("deleting log entries", func() error {
+	return s.lockAndWrite("deleting log entries", func() error {
 		first, err := s.disk.FirstIndex()
 		if err != nil {
 			return err
@@ -278,18 +278,19 @@ func (s *checksummedLog) DeleteRange(low, high uint64) error {
 	})
 }
 
-func (s *checksummedLog) write(what string, f func() error) error {
+func (s *checksummedLog) lockAndWrite(what string, f func() error) error {
 	s.writing.Lock()
 	defer s.writing.Unlock()
 	if s.pending.Load() > 0 {
 		return errUnwritten
 	}
-	return s.writeNow(what, f)
+	return s.writeLocked(what, f)
 }
 
-// writeNow runs a write. The caller holds s.writing.
-func (s *checksummedLog) writeNow(what string, f func() error) error {
-	err := s.brk.runWithTimeout(what, s.bound, func() error { return catchPanic(f) })
+// writeLocked runs a write to disk under the watchdog, and stops the member if the write fails. The
+// caller holds the write lock.
+func (s *checksummedLog) writeLocked(what string, f func() error) error {
+	err := s.brk.runWithTimeout(what, s.timeout, func() error { return catchPanic(f) })
 	if err != nil && !errors.Is(err, types.ErrClosed) {
 		err = fmt.Errorf("%s failed, check the disk of this node: %w", what, err)
 		s.brk.trip(err)
@@ -309,8 +310,8 @@ func catchPanic(f func() error) (err error) {
 	return f()
 }
 
-// stableDomain is the domain of the hash over term and vote. With a flipped bit in either, a member
-// could vote twice in one term.
+// stableDomain is the prefix of the hash that protects the stored term and vote. With a flipped bit
+// in either, a member could vote twice in one term.
 const stableDomain = "hotline/replica/stable/1\x00"
 
 func stableValueChecksum(key, val []byte) []byte {
@@ -323,7 +324,7 @@ func stableValueChecksum(key, val []byte) []byte {
 // see breaker.abort.
 func (s *checksummedLog) Set(key, val []byte) error {
 	sealed := append(bytes.Clone(val), stableValueChecksum(key, val)...)
-	err := s.write("storing term or vote", func() error { return s.disk.Set(key, sealed) })
+	err := s.lockAndWrite("storing term or vote", func() error { return s.disk.Set(key, sealed) })
 	if err != nil && !errors.Is(err, types.ErrClosed) {
 		s.brk.abort(err)
 	}
@@ -424,7 +425,7 @@ func (s *checksummedLog) verifyAll() error {
 	if err != nil {
 		return err
 	}
-	if err := s.tail.check(last); err != nil {
+	if err := s.tail.checkLogReaches(last); err != nil {
 		return fmt.Errorf("%w; %s", err, rebuildAdvice)
 	}
 	if first == 0 {
@@ -432,7 +433,7 @@ func (s *checksummedLog) verifyAll() error {
 	}
 	var l raft.Log
 	for i := first; i <= last; i++ {
-		if err := s.read(i, &l); err != nil {
+		if err := s.readVerified(i, &l); err != nil {
 			return fmt.Errorf("%w; %s", err, rebuildAdvice)
 		}
 	}

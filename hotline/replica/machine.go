@@ -11,7 +11,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// errMachine is the cause of Stop after a failure of the Machine.
+// errMachine is the error with which a member stops after its Machine has failed.
 var errMachine = errors.New("state machine failed")
 
 // machine adapts a Machine to Raft's FSM interface. A failure of the Machine leaves its state
@@ -23,7 +23,8 @@ type machine struct {
 	done   atomic.Uint64 // index of the last entry that the Machine has finished
 }
 
-// brokenMachine is the result of a committed command after, or during, a failure of the Machine.
+// brokenMachine is the error that a committed command gets as its result once the Machine has
+// failed.
 type brokenMachine struct{ error }
 
 var _ raft.BatchingFSM = (*machine)(nil)
@@ -76,7 +77,7 @@ func (a *machine) applyLogs(logs []*raft.Log) (results []any, counts []int, err 
 	if len(commands) == 0 {
 		return nil, counts, nil
 	}
-	results, err = a.apply(commands)
+	results, err = a.applyCommands(commands)
 	return results, counts, err
 }
 
@@ -85,7 +86,7 @@ func commandsInEntry(l *raft.Log) ([][]byte, error) {
 	if l.Type != raft.LogCommand {
 		return nil, nil
 	}
-	if err := checkSeal(l); err != nil {
+	if err := verifyChecksum(l); err != nil {
 		return nil, fmt.Errorf("%w; %s", err, rebuildAdvice)
 	}
 	if !isBundle(l) {
@@ -96,13 +97,14 @@ func commandsInEntry(l *raft.Log) ([][]byte, error) {
 		return nil, fmt.Errorf("entry %d: %w: the members run different versions", l.Index, err)
 	}
 	for i := range list {
-		// copy, so that retaining part of one command does not retain the whole bundle
+		// Copy each command, so that a Machine that keeps part of one does not keep the whole
+		// bundle in memory.
 		list[i] = bytes.Clone(list[i])
 	}
 	return list, nil
 }
 
-func (a *machine) apply(commands []Command) (results []any, err error) {
+func (a *machine) applyCommands(commands []Command) (results []any, err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			err = fmt.Errorf("%w: panic in Apply of entries %d to %d: %v\n%s", errMachine,

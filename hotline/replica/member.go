@@ -22,12 +22,12 @@ const (
 	// maxAppend is the number of entries in one message to a follower, and in one batch for the
 	// Machine.
 	maxAppend = 64
-	// cachedEntries is the number of newest entries in memory for followers. Each is checked again
-	// before Apply.
+	// cachedEntries is how many of the newest entries stay in memory for sending to followers.
+	// Their checksums are verified again before Apply.
 	cachedEntries = maxAppend
 	// rpcTimeout is the timeout of one Raft RPC. A snapshot gets more time, depending on its size.
 	rpcTimeout = 5 * time.Second
-	// snapshotCheck is the time between Raft's checks of SnapshotEvery.
+	// snapshotCheck is how often Raft checks whether the log has grown enough for a snapshot.
 	snapshotCheck = 30 * time.Second
 	// Timeouts of the steps of Close: the leadership transfer, undecided proposals, and the
 	// member's goroutines. Raft itself aborts a transfer after Timing.Election.
@@ -71,9 +71,9 @@ type Member struct {
 	changed  chan struct{} // closed and replaced after every change of leadership
 
 	handedOver time.Time // when this member last began to transfer leadership
-	// vain is the value that changed had when a caller of CatchUp last timed out waiting for a
-	// leader.
-	vain <-chan struct{}
+	// leaderless remembers that a caller of CatchUp timed out waiting for a leader. It holds the
+	// channel that the next change of leadership closes.
+	leaderless <-chan struct{}
 
 	started   chan struct{} // closed when startup has finished
 	ready     chan struct{} // closed once the Raft instance exists
@@ -104,7 +104,7 @@ func Open(cfg Config) (*Member, error) {
 	}
 	m.links = newConnPool(ctx, cfg.Network)
 	m.layer = newRaftLayer(cfg.ID, m.links, m.addressOf, m.ready)
-	err := m.awaitStart()
+	err := m.startOrAbort()
 	m.mu.Lock()
 	if m.failure != nil {
 		err = m.failure
@@ -124,9 +124,9 @@ func Open(cfg Config) (*Member, error) {
 	return nil, errors.Join(err, m.shutdown())
 }
 
-// awaitStart runs start on a goroutine of its own: breaker.abort ends the calling goroutine, and a
+// startOrAbort runs start on a goroutine of its own: breaker.abort ends the calling goroutine, and a
 // stalled disk must not block Open.
-func (m *Member) awaitStart() error {
+func (m *Member) startOrAbort() error {
 	err := errors.New("start was aborted")
 	go func() {
 		defer close(m.started)
@@ -170,7 +170,7 @@ func (m *Member) start() error {
 		return err
 	}
 	brk := &breaker{trip: m.fail}
-	log := &checksummedLog{disk: m.disk, tail: m.tail, brk: brk, bound: m.cfg.Timing.Write, shared: m.hasOtherVoter}
+	log := &checksummedLog{disk: m.disk, tail: m.tail, brk: brk, timeout: m.cfg.Timing.Write, hasOtherVoter: m.hasOtherVoter}
 	m.log = log
 	if err := log.verifyAll(); err != nil {
 		return err
@@ -197,7 +197,7 @@ func (m *Member) start() error {
 	}
 	// The streams must work before Raft starts, because its first election needs them.
 	m.trans = newSerialTransport(newRaftTransport(m.layer, logger), m, cache)
-	m.wg.Go(m.trans.forward)
+	m.wg.Go(m.trans.forwardLoop)
 	m.state = &machine{m: m.cfg.Machine, brk: brk}
 	return m.runRaft(m.state, cache, log, snapshots, m.trans, logger)
 }
@@ -235,7 +235,7 @@ func (m *Member) raftConfig(logger *raftLogger, notify chan<- bool) *raft.Config
 	c.SnapshotThreshold = m.cfg.SnapshotEvery
 	c.SnapshotInterval = snapshotCheck
 	c.TrailingLogs = m.cfg.Trailing
-	// a removed member stays open, but idle, until Close
+	// A member that is removed from the group stays open, but idle, until Close.
 	c.ShutdownOnRemove = false
 	c.PreVoteDisabled = false
 	c.NoLegacyTelemetry = true
@@ -275,7 +275,7 @@ func (m *Member) runRaft(fsm raft.FSM, logs raft.LogStore, stable raft.StableSto
 		_, ok := o.Data.(raft.LeaderObservation)
 		return ok
 	}))
-	m.wg.Go(func() { m.followLeadership(notify, moved) })
+	m.wg.Go(func() { m.leadershipLoop(notify, moved) })
 	m.wg.Go(m.acceptLoop)
 	return nil
 }
@@ -315,7 +315,7 @@ func removeSupersededLog(log *checksummedLog, snapshots *snapshotStore) error {
 	case err != nil || last == 0:
 		return err
 	case first > list[0].Index+1:
-		// earlier releases could leave a gap between snapshot and log (see offer.go)
+		// Earlier releases could leave a gap between snapshot and log (see offer.go).
 		return fmt.Errorf("%w: entries %d to %d are missing behind the newest snapshot; %s", errCorrupt,
 			list[0].Index+1, first-1, rebuildAdvice)
 	case last >= list[0].Index:
@@ -375,14 +375,14 @@ func (m *Member) Close() error {
 		m.mu.Lock() // Holding the lock keeps undecided.Add from being called after undecided.Wait.
 		m.closing.Store(true)
 		m.mu.Unlock()
-		m.drain()
+		m.awaitUndecided()
 		m.closeErr = m.shutdown()
 	})
 	return m.closeErr
 }
 
-// drain waits until Raft has answered its open requests, or until drainWait is over.
-func (m *Member) drain() {
+// awaitUndecided waits until Raft has answered its open requests, or until drainWait is over.
+func (m *Member) awaitUndecided() {
 	idle := make(chan struct{})
 	// This goroutine may leak, because Raft leaves some requests unanswered when it shuts down.
 	go func() { m.undecided.Wait(); close(idle) }()

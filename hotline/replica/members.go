@@ -206,7 +206,8 @@ func (m *Member) startLeadershipTransfer(to Server) raft.Future {
 	return m.raft.LeadershipTransferToServer(raft.ServerID(to.ID), raft.ServerAddress(to.Address))
 }
 
-// errHandOver is the cause of Stop when Raft never ends a hand-over.
+// errHandOver is the error with which a member stops when Raft never finishes a leadership
+// transfer.
 var errHandOver = errors.New("handing over leadership never ended")
 
 // failIfTransferStuck stops the member if Raft refuses proposals because of a leadership transfer
@@ -272,7 +273,7 @@ func (m *Member) Snapshot(ctx context.Context) error {
 
 // appliedIndex returns the index of the last entry whose commands the Machine has finished. Raft's
 // applied index also counts entries that are only queued, and the Machine's leaves out Raft's
-// internal entries, so applied inspects the entries in between.
+// internal entries, so the entries between the two are inspected.
 func (m *Member) appliedIndex() uint64 {
 	queued, at := m.raft.AppliedIndex(), m.state.done.Load()
 	if at < queued {
@@ -282,7 +283,7 @@ func (m *Member) appliedIndex() uint64 {
 	}
 	for ; at < queued; at++ {
 		var l raft.Log
-		if err := m.log.read(at+1, &l); err != nil || l.Type == raft.LogCommand {
+		if err := m.log.readVerified(at+1, &l); err != nil || l.Type == raft.LogCommand {
 			break // the Machine has not finished this entry
 		}
 	}

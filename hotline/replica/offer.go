@@ -7,7 +7,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// errLongerLog is the cause of Stop after a snapshot replaced a longer log.
+// errLongerLog is the error with which a member stops after the leader's snapshot has replaced a
+// longer log.
 var errLongerLog = errors.New("the leader's snapshot replaced a longer log, start this node again")
 
 // receiveSnapshot handles a snapshot from the leader. Raft drops the whole log when it installs
@@ -17,14 +18,15 @@ var errLongerLog = errors.New("the leader's snapshot replaced a longer log, star
 func (t *serialTransport) receiveSnapshot(rpc raft.RPC) {
 	r := t.raft()
 	if r == nil {
-		// the leader will offer the snapshot again
+		// Refusing is safe, because the leader will send the snapshot again.
 		rpc.Respond(nil, errors.New("this member is starting"))
 		return
 	}
 	said := rpc.Command.(*raft.InstallSnapshotRequest)
 	question := &raft.AppendEntriesRequest{RPCHeader: said.RPCHeader, Term: said.Term}
 	if said.LastLogIndex > r.AppliedIndex() {
-		// probe only an unapplied entry: an applied one matches the leader's, and may be compacted
+		// Ask Raft whether our log has the snapshot's last entry. An applied entry needs no check:
+		// it matches the leader's, and may be compacted.
 		question.PrevLogEntry, question.PrevLogTerm = said.LastLogIndex, said.LastLogTerm
 	}
 	answer, ok := t.askRaft(raft.RPC{Command: question})
@@ -32,12 +34,12 @@ func (t *serialTransport) receiveSnapshot(rpc raft.RPC) {
 		return
 	}
 	if has, _ := answer.Response.(*raft.AppendEntriesResponse); has != nil && has.Success {
-		// drain the snapshot to reach the next message on the stream
+		// Discard the snapshot's bytes, to reach the next message on the stream.
 		_, _ = io.Copy(io.Discard, rpc.Reader)
 		rpc.Respond(&raft.InstallSnapshotResponse{RPCHeader: has.RPCHeader, Term: has.Term, Success: true}, nil)
 		return
 	}
-	// our log is longer if it has entries that were never committed
+	// Our log can reach beyond the snapshot only with entries that were never committed.
 	longer := r.LastIndex() > said.LastLogIndex
 	if answer, ok = t.askRaft(rpc); !ok {
 		return

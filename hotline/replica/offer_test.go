@@ -21,7 +21,7 @@ func (s *scripted) leads(t *testing.T, n *node, term uint64, committed int, line
 	if _, err := s.heartbeat(n, term); err != nil {
 		t.Fatal(err)
 	}
-	if err := n.log.read(n.raft.LastIndex(), &before); err != nil {
+	if err := n.log.readVerified(n.raft.LastIndex(), &before); err != nil {
 		t.Fatal(err)
 	}
 	var entries []*raft.Log

@@ -14,8 +14,8 @@ const (
 	// maxWaitingReaders the number of waiting ones.
 	maxReaders        = 8
 	maxWaitingReaders = 1024
-	// applyPause is the interval at which the applied index is polled. Raft gives no notice when it
-	// applies its internal entries.
+	// applyPause is how often CatchUp polls the applied index. Raft gives no notice when it applies
+	// its internal entries.
 	applyPause = time.Millisecond
 )
 
@@ -33,7 +33,7 @@ func (m *Member) fetchProgress(ctx context.Context, id, address string) (progres
 	return parseProgress(answer)
 }
 
-// Answers returns nil if another member answers a request.
+// Answers probes another member, and returns nil if that member answers.
 func (m *Member) Answers(ctx context.Context, id string) error {
 	address, err := m.addressOf(id)
 	if err != nil {
@@ -53,7 +53,7 @@ func (m *Member) CatchUp(ctx context.Context) error {
 	}
 	defer m.reading.releaseSlot()
 	for {
-		changed := m.leaderChanged()
+		changed := m.nextLeaderChange()
 		id, known := m.Leader()
 		if known {
 			asking, done := m.contextWhileLeader(ctx, id)
@@ -64,9 +64,9 @@ func (m *Member) CatchUp(ctx context.Context) error {
 			}
 		}
 		m.mu.Lock()
-		vain := !known && m.vain == changed
+		waited := !known && m.leaderless == changed
 		m.mu.Unlock()
-		if vain {
+		if waited {
 			return ErrNoLeader
 		}
 		pause := time.NewTimer(retryPause)
@@ -77,7 +77,7 @@ func (m *Member) CatchUp(ctx context.Context) error {
 			return ErrStopped
 		case <-ctx.Done():
 			m.mu.Lock()
-			m.vain = changed
+			m.leaderless = changed
 			m.mu.Unlock()
 			return fmt.Errorf("%w: %w", ErrNoLeader, ctx.Err())
 		}
@@ -88,7 +88,7 @@ func (m *Member) CatchUp(ctx context.Context) error {
 // catchUpWith waits until this member's Machine has applied every entry that the leader had
 // applied. It returns false if the leader does not answer or is replaced.
 func (m *Member) catchUpWith(ctx context.Context, leader string) bool {
-	said := m.status()
+	said := m.localProgress()
 	if leader != m.cfg.ID {
 		address, err := m.addressOf(leader)
 		if err != nil {
@@ -111,14 +111,14 @@ func (m *Member) catchUpWith(ctx context.Context, leader string) bool {
 	// A new leader is known to have applied all of the old leader's commands only once it has
 	// applied an entry of its own term.
 	var l raft.Log
-	err := m.log.read(said.applied, &l)
+	err := m.log.readVerified(said.applied, &l)
 	return said.term >= m.raft.CurrentTerm() &&
 		(errors.Is(err, raft.ErrLogNotFound) || err == nil && l.Term == said.term)
 }
 
-// learnCommitIndex passes Raft the commit index from the leader's answer, as the leader's next
-// message would. Having an entry of a term means knowing that term's leader, so another member's
-// answer is never mistaken for the leader's.
+// learnCommitIndex tells Raft that the entries which the leader has applied are committed, without
+// waiting for the leader's next message. It does so only if our log has the last of them, in the
+// leader's term, and the leader has not changed.
 func (m *Member) learnCommitIndex(leader string, said progress) {
 	if !m.hasEntry(said.applied, said.term) {
 		return
@@ -126,7 +126,7 @@ func (m *Member) learnCommitIndex(leader string, said progress) {
 	if now, known := m.Leader(); !known || now != leader {
 		return
 	}
-	m.trans.notifyRaft(&raft.AppendEntriesRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax,
+	m.trans.queueLeaderNotice(&raft.AppendEntriesRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax,
 		ID: []byte(leader), Addr: []byte(leader)},
 		Term: said.term, PrevLogEntry: said.applied, PrevLogTerm: said.term, LeaderCommitIndex: said.applied})
 }
@@ -135,5 +135,5 @@ func (m *Member) learnCommitIndex(leader string, said progress) {
 // matching property, that entry is the same on every member.
 func (m *Member) hasEntry(index, term uint64) bool {
 	var l raft.Log
-	return m.log.read(index, &l) == nil && l.Term == term
+	return m.log.readVerified(index, &l) == nil && l.Term == term
 }

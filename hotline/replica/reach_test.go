@@ -63,7 +63,7 @@ func TestReadersDoNotWaitForALeaderForEver(t *testing.T) {
 	rest := without(g.nodes, l)[0]
 	l.net.cut()
 	for {
-		changed := rest.leaderChanged()
+		changed := rest.nextLeaderChange()
 		if _, known := rest.Leader(); !known {
 			break
 		}

@@ -267,14 +267,14 @@ func TestSnapshotMetadataIsBound(t *testing.T) {
 		if err := os.WriteFile(path, damaged, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if err := s.checkNewest(); err == nil {
+		if err := s.cleanAndVerifyNewest(); err == nil {
 			t.Errorf("a bit of %s flipped, and the snapshot opens", field)
 		}
 	}
 	if err := os.WriteFile(path, whole, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if err := s.checkNewest(); err != nil {
+	if err := s.cleanAndVerifyNewest(); err != nil {
 		t.Error(err)
 	}
 }
@@ -629,7 +629,7 @@ func TestNoDialBesideClose(t *testing.T) {
 	p.close()
 	ended, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, err := p.get(ended, "b", "addr"); !errors.Is(err, ErrStopped) {
+	if _, err := p.getOrDial(ended, "b", "addr"); !errors.Is(err, ErrStopped) {
 		t.Errorf("a closed member dials: %v", err)
 	}
 }

@@ -119,14 +119,15 @@ type Server struct {
 // Timing holds the durations of a group. Zero means the default. All members should have the same
 // values.
 type Timing struct {
-	// silence of the leader after which a follower stands for election; default 500 ms
+	// Heartbeat is how long a follower hears nothing from the leader before it stands for election;
+	// default 500 ms.
 	Heartbeat time.Duration
 	Election  time.Duration // length of one election round, at least Heartbeat; default 500 ms
-	// time without a quorum after which a leader steps down, at most Heartbeat; default three
-	// quarters of Heartbeat
+	// Lease is how long a leader stays in office without answers from a quorum. It is at most
+	// Heartbeat; default three quarters of Heartbeat.
 	Lease time.Duration
-	// an idle leader repeats the commit index after a random time from Commit to twice Commit;
-	// default 2 s
+	// Commit is how often an idle leader repeats the commit index: after a random time from Commit
+	// to twice Commit; default 2 s.
 	Commit time.Duration
 	Write  time.Duration // longest write to disk before the process stops; default 2 s
 }
@@ -181,7 +182,7 @@ type Stats struct {
 // ends after 5 s. The number of streams follows from the limits above.
 func QUICConfig() *quic.Config {
 	return &quic.Config{
-		// the smallest packet size that every QUIC path supports (RFC 9000 §14)
+		// Every QUIC path supports packets of this size (RFC 9000 §14).
 		InitialPacketSize:       1200,
 		DisablePathMTUDiscovery: true, // larger packets would be lost if a path narrows later
 		HandshakeIdleTimeout:    3 * time.Second,

@@ -39,7 +39,7 @@ func Seed(dir string, self Server, state io.Reader, log *slog.Logger) error {
 	}
 	// Raft needs a transport to encode the members in the snapshot's metadata.
 	_, trans := raft.NewInmemTransport(raft.ServerAddress(self.Address))
-	// the transport has no open connection, so Close cannot fail
+	// The transport has no open connection, so Close cannot fail.
 	defer func() { _ = trans.Close() }()
 	// A group's first entry has index 1 and term 1.
 	self.Voter = true

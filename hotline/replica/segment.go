@@ -8,12 +8,12 @@ import (
 	"github.com/hashicorp/raft-wal/types"
 )
 
-// segments creates the log's segment files. On a journalling file system, a sync costs two writes
+// segmentFS creates the log's segment files. On a journalling file system, a sync costs two writes
 // if it also has to record new blocks or the modification time. So a segment writes zeros ahead of
 // its entries, and then syncs only data.
-type segments struct{ *fs.FS }
+type segmentFS struct{ *fs.FS }
 
-// aheadBytes is the number of zeros that a segment writes at a time.
+// aheadBytes is how many zero bytes a segment file writes ahead of its entries at a time.
 const aheadBytes = 256 << 10
 
 var zeros [aheadBytes]byte
@@ -25,8 +25,8 @@ type segmentFile struct {
 	written int64 // end of the blocks that have been written
 }
 
-// Create returns a new file. Its name and size are durable.
-func (s segments) Create(dir, name string, size uint64) (types.WritableFile, error) {
+// Create returns a new segment file whose name and size are already durable.
+func (s segmentFS) Create(dir, name string, size uint64) (types.WritableFile, error) {
 	f, err := s.FS.Create(dir, name, size)
 	if err != nil {
 		return nil, err
@@ -38,7 +38,7 @@ func (s segments) Create(dir, name string, size uint64) (types.WritableFile, err
 }
 
 // OpenWriter reopens the segment that was being appended to before a restart.
-func (s segments) OpenWriter(dir, name string) (types.WritableFile, error) {
+func (s segmentFS) OpenWriter(dir, name string) (types.WritableFile, error) {
 	f, err := s.FS.OpenWriter(dir, name)
 	if err != nil {
 		return nil, err

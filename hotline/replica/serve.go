@@ -70,8 +70,8 @@ func closeOldestConns(conns []*quic.Conn) []*quic.Conn {
 	return alive
 }
 
-// serveConn answers the streams of one connection. MaxIncomingStreams of the connection limits
-// their number.
+// serveConn serves each stream that another member opens on a connection. QUIC's MaxIncomingStreams
+// limits their number.
 func (m *Member) serveConn(conn *quic.Conn, from string) {
 	stop := context.AfterFunc(m.ctx, func() { _ = conn.CloseWithError(closedByUs, "closing") })
 	defer stop()
@@ -132,7 +132,7 @@ func (m *Member) serveRequest(s *quic.Stream, from string, kind byte) {
 
 func (m *Member) handleRequest(ctx context.Context, s *quic.Stream, from string, kind byte) (byte, []byte) {
 	if kind == kindStatus {
-		return answerOK, m.status().append(nil)
+		return answerOK, m.localProgress().appendEncoded(nil)
 	}
 	if m.cfg.Serve == nil || m.isStopped() {
 		return answerStopped, nil
@@ -173,7 +173,7 @@ const maxUnfit = 256
 
 var errProgress = errors.New("malformed status of a member")
 
-func (p progress) append(b []byte) []byte {
+func (p progress) appendEncoded(b []byte) []byte {
 	b = binary.BigEndian.AppendUint64(b, p.term)
 	b = binary.BigEndian.AppendUint64(b, p.applied)
 	return append(b, p.unfit...)
@@ -186,7 +186,7 @@ func parseProgress(b []byte) (progress, error) {
 	return progress{binary.BigEndian.Uint64(b), binary.BigEndian.Uint64(b[8:]), string(b[16:])}, nil
 }
 
-func (m *Member) status() progress {
+func (m *Member) localProgress() progress {
 	p := progress{term: m.raft.CurrentTerm(), applied: m.appliedIndex()}
 	if m.cfg.CaughtUp != nil {
 		if err := m.cfg.CaughtUp(); err != nil {

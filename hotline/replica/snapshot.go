@@ -64,7 +64,7 @@ func (c *hashChain) add(length [4]byte, data []byte) {
 	h.Sum(c[:0])
 }
 
-// frameWriter writes a snapshot's chain. The caller must call finish at the end.
+// frameWriter writes a snapshot as a hash chain of frames. The caller must call finish at the end.
 type frameWriter struct {
 	w    io.Writer
 	link hashChain
@@ -84,7 +84,7 @@ func (f *frameWriter) Write(p []byte) (int, error) {
 		p = p[n:]
 		written += n
 		if len(f.buf) == maxFrame {
-			if err := f.flush(); err != nil {
+			if err := f.writeFrame(); err != nil {
 				return written, err
 			}
 		}
@@ -92,7 +92,7 @@ func (f *frameWriter) Write(p []byte) (int, error) {
 	return written, nil
 }
 
-func (f *frameWriter) flush() error {
+func (f *frameWriter) writeFrame() error {
 	var length [4]byte
 	binary.BigEndian.PutUint32(length[:], uint32(len(f.buf)))
 	f.link.add(length, f.buf)
@@ -107,14 +107,15 @@ func (f *frameWriter) flush() error {
 
 func (f *frameWriter) finish() error {
 	if len(f.buf) > 0 {
-		if err := f.flush(); err != nil {
+		if err := f.writeFrame(); err != nil {
 			return err
 		}
 	}
-	return f.flush() // a frame of length 0 ends the snapshot
+	return f.writeFrame() // a frame of length 0 ends the snapshot
 }
 
-// frameReader returns the verified data of a chain, and io.EOF only after its last frame.
+// frameReader reads a snapshot and returns only data that matches the hash chain. It returns io.EOF
+// only after the last frame.
 type frameReader struct {
 	r    io.Reader
 	link hashChain
@@ -133,7 +134,7 @@ func newFrameReader(r io.Reader) *frameReader {
 
 func (f *frameReader) Read(p []byte) (int, error) {
 	for len(f.rest) == 0 && f.err == nil {
-		f.rest, f.err = f.next()
+		f.rest, f.err = f.readFrame()
 	}
 	if len(f.rest) > 0 {
 		n := copy(p, f.rest)
@@ -143,7 +144,7 @@ func (f *frameReader) Read(p []byte) (int, error) {
 	return 0, f.err
 }
 
-func (f *frameReader) next() ([]byte, error) {
+func (f *frameReader) readFrame() ([]byte, error) {
 	var length [4]byte
 	if _, err := io.ReadFull(f.r, length[:]); err != nil {
 		return nil, fmt.Errorf("%w: ends too early: %w", errSnapshot, toUnexpectedEOF(err))
@@ -191,12 +192,12 @@ func openSnapshots(dir string, logger *raftLogger, brk *breaker) (*snapshotStore
 		return nil, err
 	}
 	s := &snapshotStore{files: files, dir: filepath.Join(dir, snapshotFolder), brk: brk}
-	return s, s.checkNewest()
+	return s, s.cleanAndVerifyNewest()
 }
 
-// checkNewest removes the unfinished files of a crash and opens the newest finished snapshot. Raft
+// cleanAndVerifyNewest removes the unfinished files of a crash and opens the newest finished snapshot. Raft
 // alone would silently use an older one, and then lack the log entries between the two.
-func (s *snapshotStore) checkNewest() error {
+func (s *snapshotStore) cleanAndVerifyNewest() error {
 	newest, left, err := s.scanDir()
 	if err != nil {
 		return err
@@ -216,7 +217,8 @@ func (s *snapshotStore) checkNewest() error {
 	return nil
 }
 
-// scanDir returns the newest finished snapshot by its name, and the names of unfinished ones.
+// scanDir lists the snapshot directory. It returns the name of the newest finished snapshot, and
+// the names of the unfinished ones.
 func (s *snapshotStore) scanDir() (newest snapshotName, left []string, err error) {
 	entries, err := os.ReadDir(s.dir)
 	for _, e := range entries {
@@ -231,7 +233,7 @@ func (s *snapshotStore) scanDir() (newest snapshotName, left []string, err error
 	return newest, left, err
 }
 
-// snapshotName is a name of FileSnapshotStore: term-index-milliseconds.
+// snapshotName is the parsed name of a snapshot's directory: term-index-milliseconds.
 type snapshotName struct {
 	text  string
 	parts [3]uint64
@@ -239,7 +241,7 @@ type snapshotName struct {
 
 func parseSnapshotName(text string) snapshotName {
 	n := snapshotName{text: text}
-	// A name in another form sorts first. List leaves such names out, too.
+	// A malformed name sorts as the oldest. Raft's list of snapshots leaves such names out, too.
 	if _, err := fmt.Sscanf(text, "%d-%d-%d", &n.parts[0], &n.parts[1], &n.parts[2]); err != nil {
 		n.parts = [3]uint64{}
 	}
@@ -312,7 +314,7 @@ func checkMetadata(id string, meta *raft.SnapshotMeta, first hashChain) error {
 func (s *snapshotStore) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
 	meta, r, err := s.files.Open(id)
 	if errors.Is(err, fs.ErrNotExist) && s.isSuperseded(id) {
-		// the snapshot was replaced between List and Open
+		// Newer snapshots have replaced this one since it was listed, so it is not damaged.
 		return nil, nil, err
 	}
 	var first hashChain
@@ -389,7 +391,7 @@ func (v *verifiedSink) Close() error {
 		return err
 	}
 	if err == nil {
-		err = v.store.checkNotOvertaken(v.ID())
+		err = v.store.checkIsNewest(v.ID())
 	}
 	if err != nil {
 		return errors.Join(err, os.RemoveAll(filepath.Join(v.store.dir, v.ID())))
@@ -397,11 +399,11 @@ func (v *verifiedSink) Close() error {
 	return nil
 }
 
-// checkNotOvertaken returns an error if a finished snapshot covers more entries than snapshot id.
+// checkIsNewest returns an error if a finished snapshot covers more entries than snapshot id.
 // That happens if this member installs the leader's snapshot while writing its own. Raft would take
 // the older one for its newest and assume a shorter log, so the member could vote for a candidate
 // that lacks committed entries.
-func (s *snapshotStore) checkNotOvertaken(id string) error {
+func (s *snapshotStore) checkIsNewest(id string) error {
 	newest, _, err := s.scanDir()
 	if own := parseSnapshotName(id); err == nil && slices.Compare(own.parts[:2], newest.parts[:2]) < 0 {
 		err = fmt.Errorf("snapshot %s is older than %s, which was installed meanwhile", id, newest.text)

@@ -69,7 +69,7 @@ func TestFramesNoticeDamage(t *testing.T) {
 		if _, err := w.Write(part); err != nil {
 			t.Fatal(err)
 		}
-		if err := w.flush(); err != nil {
+		if err := w.writeFrame(); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -205,7 +205,7 @@ func newSealedLog(t *testing.T) (*checksummedLog, *faultyLog, *trips) {
 	var tr trips
 	faulty := newFaultyLog()
 	faulty.diskLog = disk
-	return &checksummedLog{disk: faulty, tail: tail, brk: tr.breaker(), bound: time.Minute}, faulty, &tr
+	return &checksummedLog{disk: faulty, tail: tail, brk: tr.breaker(), timeout: time.Minute}, faulty, &tr
 }
 
 func entries(low, high uint64) (logs []*raft.Log) {
@@ -238,7 +238,7 @@ func TestSealBindsEveryField(t *testing.T) {
 			l := entries(1, 1)[0]
 			l.Extensions = form
 			l.Extensions = entryChecksum(l)
-			if err := checkSeal(l); err != nil {
+			if err := verifyChecksum(l); err != nil {
 				t.Fatal(err)
 			}
 			change(l)
@@ -271,7 +271,7 @@ func TestLeaderChecksRefusedEntries(t *testing.T) {
 		}
 		var tripped error
 		leader := &serialTransport{log: log, trip: func(err error) { tripped = err }}
-		err := leader.checkSent(&raft.AppendEntriesRequest{PrevLogEntry: 1, Entries: list[1:]})
+		err := leader.verifyRefusedEntries(&raft.AppendEntriesRequest{PrevLogEntry: 1, Entries: list[1:]})
 		if errors.Is(err, errCorrupt) != (damaged > 0) || !errors.Is(tripped, err) {
 			t.Errorf("with entry %d damaged: %v, tripped %v", damaged, err, tripped)
 		}
@@ -283,7 +283,7 @@ func TestLeaderChecksRefusedEntries(t *testing.T) {
 func TestSegmentsKeepTheirFormat(t *testing.T) {
 	t.Parallel()
 	var files [2][]byte
-	for i, filer := range []types.VFS{fs.New(), segments{fs.New()}} {
+	for i, filer := range []types.VFS{fs.New(), segmentFS{fs.New()}} {
 		dir := t.TempDir()
 		next := uint64(1)
 		for range 2 { // the second time with the file of the first
@@ -338,28 +338,28 @@ func TestReadClassifies(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, absent := range []uint64{0, 1, 9, 31} {
-		if err := s.read(absent, &l); err != raft.ErrLogNotFound {
+		if err := s.readVerified(absent, &l); err != raft.ErrLogNotFound {
 			t.Fatalf("entry %d: %v", absent, err)
 		}
 	}
 	disk.flip = 12
-	if err := s.read(12, &l); !errors.Is(err, errCorrupt) {
+	if err := s.readVerified(12, &l); !errors.Is(err, errCorrupt) {
 		t.Fatalf("flipped bit: %v", err)
 	}
 	s.disk = compacted{disk}
-	if err := s.read(15, &l); err != raft.ErrLogNotFound {
+	if err := s.readVerified(15, &l); err != raft.ErrLogNotFound {
 		t.Fatalf("compacted away during the read: %v", err)
 	}
 	s.disk = misplaced{disk}
-	if err := s.read(20, &l); !errors.Is(err, errCorrupt) {
+	if err := s.readVerified(20, &l); !errors.Is(err, errCorrupt) {
 		t.Fatalf("entry at another's place: %v", err)
 	}
 	s.disk = hole{disk}
-	if err := s.read(20, &l); !errors.Is(err, errCorrupt) {
+	if err := s.readVerified(20, &l); !errors.Is(err, errCorrupt) {
 		t.Fatalf("hole: %v", err)
 	}
 	s.disk = undecodable{disk}
-	if err := s.read(20, &l); !errors.Is(err, errCorrupt) {
+	if err := s.readVerified(20, &l); !errors.Is(err, errCorrupt) {
 		t.Fatalf("undecodable: %v", err)
 	}
 }
@@ -370,7 +370,7 @@ func TestReadClassifies(t *testing.T) {
 func TestReaderWaitsForTheWriteUnderWay(t *testing.T) {
 	t.Parallel()
 	s, disk, _ := newSealedLog(t)
-	s.shared = func() bool { return true }
+	s.hasOtherVoter = func() bool { return true }
 	written := make(chan struct{})
 	disk.stall = written
 	if err := s.StoreLogs(entries(1, 3)); err != nil {
@@ -563,8 +563,8 @@ func TestMemberWithoutGroupWaits(t *testing.T) {
 func TestStoppedProcessIsNoStalledDisk(t *testing.T) {
 	t.Parallel()
 	over := 0
-	p := &watchdog{left: watchParts, part: time.Hour, over: func() { over++ }}
-	p.begin()
+	p := &watchdog{left: watchParts, part: time.Hour, onStall: func() { over++ }}
+	p.startTimer()
 	p.onTimer() // simulates a late timer
 	if over != 0 {
 		t.Error("one part of the time is taken for all of it")
@@ -575,10 +575,10 @@ func TestStoppedProcessIsNoStalledDisk(t *testing.T) {
 	if over != 1 {
 		t.Errorf("when all of it is over, that is told %d times", over)
 	}
-	p.end()
-	q := &watchdog{left: watchParts, part: time.Hour, over: func() { over++ }}
-	q.begin()
-	q.end()
+	p.stopTimer()
+	q := &watchdog{left: watchParts, part: time.Hour, onStall: func() { over++ }}
+	q.startTimer()
+	q.stopTimer()
 	for range watchParts { // simulates timers that had already fired
 		q.onTimer()
 	}

@@ -13,7 +13,8 @@ import (
 	"github.com/quic-go/quic-go"
 )
 
-// Kinds of streams, as their first byte. The other side notices a stream only after this byte.
+// The first byte of a stream says what the stream carries. QUIC shows the other side a stream only
+// once that byte is sent.
 const (
 	kindRaft    byte = 1 // the stream carries Raft's own protocol until it is closed
 	kindRequest byte = 2 // the stream carries one request for this member
@@ -71,13 +72,13 @@ func newConnPool(ctx context.Context, network Network) *connPool {
 	return &connPool{network: network, ctx: ctx, peers: make(map[string]*pooledConn)}
 }
 
-// open returns a new stream to a member, after writing its first byte. If the connection proves
+// openStream returns a new stream to a member, after writing its first byte. If the connection proves
 // dead, it dials once more. After an error nothing was delivered.
-func (p *connPool) open(ctx context.Context, member, addr string, kind byte) (*quic.Stream, *quic.Conn, error) {
+func (p *connPool) openStream(ctx context.Context, member, addr string, kind byte) (*quic.Stream, *quic.Conn, error) {
 	var err error
 	for range 2 {
 		var l *pooledConn
-		if l, err = p.get(ctx, member, addr); err != nil {
+		if l, err = p.getOrDial(ctx, member, addr); err != nil {
 			return nil, nil, err
 		}
 		var s *quic.Stream
@@ -89,13 +90,13 @@ func (p *connPool) open(ctx context.Context, member, addr string, kind byte) (*q
 		if ctx.Err() != nil {
 			return nil, nil, err
 		}
-		p.drop(member, l)
+		p.closeAndForget(member, l)
 	}
 	return nil, nil, err
 }
 
-// get returns an open connection, and dials if there is none. Simultaneous callers share one dial.
-func (p *connPool) get(ctx context.Context, member, addr string) (*pooledConn, error) {
+// getOrDial returns an open connection, and dials if there is none. Simultaneous callers share one dial.
+func (p *connPool) getOrDial(ctx context.Context, member, addr string) (*pooledConn, error) {
 	p.mu.Lock()
 	if p.closed || p.ctx.Err() != nil {
 		p.mu.Unlock()
@@ -135,7 +136,7 @@ func (p *connPool) dial(l *pooledConn, member, addr string) {
 	}
 }
 
-func (p *connPool) drop(member string, l *pooledConn) {
+func (p *connPool) closeAndForget(member string, l *pooledConn) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.peers[member] == l {
@@ -147,7 +148,7 @@ func (p *connPool) drop(member string, l *pooledConn) {
 // close waits for dials under way and closes their connections. ctx must have ended.
 func (p *connPool) close() {
 	p.mu.Lock()
-	p.closed = true // no new dial begins after this
+	p.closed = true
 	p.mu.Unlock()
 	p.wg.Wait()
 	p.mu.Lock()
@@ -263,7 +264,7 @@ func (r *raftLayer) Dial(member raft.ServerAddress, timeout time.Duration) (net.
 	if err != nil {
 		return nil, err
 	}
-	s, conn, err := r.links.open(ctx, string(member), addr, kindRaft)
+	s, conn, err := r.links.openStream(ctx, string(member), addr, kindRaft)
 	if err != nil {
 		return nil, err
 	}

@@ -14,7 +14,7 @@ import (
 // batch for a torn write and silently drops it, and the member would then vote without entries that
 // it had acknowledged.
 //
-// The mark is written after each write to the log, without a sync, so on disk it is never ahead of
+// The index is written after each write to the log, without a sync, so on disk it is never ahead of
 // the log. It is synced before the log is deliberately truncated.
 type lastIndexFile struct {
 	f *os.File
@@ -34,7 +34,7 @@ func openLastIndexFile(dir string) (*lastIndexFile, error) {
 	return &lastIndexFile{f: f}, nil
 }
 
-func encodeTail(last uint64) []byte {
+func encodeLastIndex(last uint64) []byte {
 	b := binary.BigEndian.AppendUint64(nil, last)
 	sum := sha256.Sum256(append([]byte(tailDomain), b...))
 	return append(b, sum[:]...)
@@ -42,7 +42,7 @@ func encodeTail(last uint64) []byte {
 
 // set stores last as the index of the log's last entry.
 func (t *lastIndexFile) set(last uint64) error {
-	_, err := t.f.WriteAt(encodeTail(last), 0)
+	_, err := t.f.WriteAt(encodeLastIndex(last), 0)
 	return err
 }
 
@@ -51,9 +51,9 @@ func (t *lastIndexFile) lowerAndSync(last uint64) error {
 	return errors.Join(t.set(last), t.f.Sync())
 }
 
-// check returns an error for a log that ends before the mark. An absent mark is no error; a damaged
-// one is, since the same disk holds the log.
-func (t *lastIndexFile) check(last uint64) error {
+// checkLogReaches returns an error if the log ends before the recorded index. A missing record is no error; a
+// damaged one is, since the same disk holds the log.
+func (t *lastIndexFile) checkLogReaches(last uint64) error {
 	b := make([]byte, tailSize)
 	n, err := t.f.ReadAt(b, 0)
 	switch {
@@ -63,7 +63,7 @@ func (t *lastIndexFile) check(last uint64) error {
 		return err
 	}
 	marked := binary.BigEndian.Uint64(b)
-	if string(b) != string(encodeTail(marked)) {
+	if string(b) != string(encodeLastIndex(marked)) {
 		return fmt.Errorf("%w: the mark of its end, %s, is damaged", errCorrupt, t.f.Name())
 	}
 	if last < marked {

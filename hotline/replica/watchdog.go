@@ -8,12 +8,12 @@ import (
 	"time"
 )
 
-// errStalled is the cause of Stop after a disk write timed out.
+// errStalled is the error with which a member stops after a disk write has timed out.
 var errStalled = errors.New("disk write stalled")
 
-// breaker reports fatal failures in the storage layer below Raft.
+// breaker lets the storage code, which Raft calls, stop the member after a fatal failure.
 type breaker struct {
-	// trip reports the first failure; later ones are ignored. It never blocks.
+	// trip stops the member with the given error. Only the first call counts, and no call blocks.
 	trip func(error)
 }
 
@@ -26,33 +26,34 @@ func (b *breaker) abort(err error) {
 	runtime.Goexit()
 }
 
-// runWithTimeout runs one disk write, and trips the breaker if it takes longer than bound; the
-// write itself cannot be interrupted. Without this, a leader with a stalled disk would lead
-// forever, since its heartbeats continue.
+// runWithTimeout runs one disk write, and stops the member if the write exceeds the timeout; the
+// write itself cannot be interrupted. Otherwise a leader with a stalled disk would lead forever,
+// since its heartbeats continue.
 func (b *breaker) runWithTimeout(what string, bound time.Duration, write func() error) error {
-	p := &watchdog{left: watchParts, part: bound / watchParts, over: func() {
+	p := &watchdog{left: watchParts, part: bound / watchParts, onStall: func() {
 		b.trip(fmt.Errorf("%w: %s took longer than %v, check the disk of this node", errStalled, what, bound))
 	}}
-	p.begin()
-	defer p.end()
+	p.startTimer()
+	defer p.stopTimer()
 	return write()
 }
 
 // watchParts is the number of consecutive timers that a write's timeout is split into.
 const watchParts = 8
 
-// watchdog calls over once watchParts consecutive timers have expired. A process that was suspended
-// finds only one of them expired when it resumes, so the pause is not mistaken for a stalled disk.
+// watchdog times one disk write with a series of short timers, and reports a stall when all have
+// expired. A process that was suspended finds only one of them expired when it resumes, so the
+// pause is not mistaken for a stalled disk.
 type watchdog struct {
-	part time.Duration
-	over func()
+	part    time.Duration
+	onStall func()
 
 	mu    sync.Mutex
-	left  int // remaining parts; 0: the time is over, or the write has ended
+	left  int // timers yet to expire; 0 after a stall or the end of the write
 	timer *time.Timer
 }
 
-func (p *watchdog) begin() {
+func (p *watchdog) startTimer() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.timer = time.AfterFunc(p.part, p.onTimer)
@@ -65,13 +66,13 @@ func (p *watchdog) onTimer() {
 		return
 	}
 	if p.left--; p.left == 0 {
-		p.over()
+		p.onStall()
 		return
 	}
 	p.timer.Reset(p.part)
 }
 
-func (p *watchdog) end() {
+func (p *watchdog) stopTimer() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.left = 0
