@@ -233,7 +233,7 @@ func TestStreamsDoNotRunOut(t *testing.T) {
 	f := without(g.nodes, l)[0]
 	other := without(without(g.nodes, l), f)[0]
 	rounds := int(QUICConfig().MaxIncomingStreams) + 50
-	conn := func() *quic.Conn {
+	conn := func() connection {
 		l, err := f.links.getOrDial(ctx, l.cfg.ID, l.cfg.Address)
 		if err != nil {
 			t.Fatal(err)
@@ -303,11 +303,11 @@ func TestStreamEndsAreEOF(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		conn := &streamConn{Stream: far, conn: in}
+		conn := &streamConn{stream: far, conn: quicConnection{in}}
 		if _, err := io.ReadFull(conn, make([]byte, 1)); err != nil {
 			t.Fatal(err)
 		}
-		end(&streamConn{Stream: s, conn: out})
+		end(&streamConn{stream: s, conn: quicConnection{out}})
 		if _, err := conn.Read(make([]byte, 1)); err != io.EOF {
 			t.Fatalf("%s: %v, want EOF", name, err)
 		}

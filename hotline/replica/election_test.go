@@ -1,6 +1,8 @@
 package replica
 
 import (
+	"bytes"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -74,5 +76,57 @@ func TestRestartedMemberIsAskedForItsVote(t *testing.T) {
 	g.restart(asked)
 	if err := ask(); err != nil {
 		t.Errorf("after a restart: %v", err)
+	}
+}
+
+// tornVote is a disk that fails between the two writes of a vote, once armed.
+type tornVote struct {
+	diskLog
+	writesLeft atomic.Int32
+}
+
+func (d *tornVote) Set(key, val []byte) error {
+	if !bytes.Equal(key, keyTerm) && d.writesLeft.Add(-1) == 0 {
+		return errDisk
+	}
+	return d.diskLog.Set(key, val)
+}
+
+// Promise: a member that ends while it stores a vote does not afterwards vote for a candidate that
+// lacks its entries.
+func TestHalfStoredVoteElectsNobody(t *testing.T) {
+	t.Parallel()
+	ctx := within(t)
+	g := newGroup(t)
+	n, second, third := g.prepare("XA-N1"), g.prepare("XA-N2"), g.prepare("XA-N3")
+	stale, current, disk := g.script(second), g.script(third), new(tornVote)
+	for _, x := range g.nodes {
+		n.cfg.Bootstrap = append(n.cfg.Bootstrap, Server{x.cfg.ID, x.cfg.Address, true})
+	}
+	patient(n)
+	n.cfg.openLog = func(dir string, cfg *Config) (_ diskLog, err error) {
+		disk.diskLog, err = openDiskLog(dir, cfg)
+		return disk, err
+	}
+	g.open(n)
+	ask := func(candidate *scripted, term, lastIndex, lastTerm uint64) (granted bool, err error) {
+		var vote raft.RequestVoteResponse
+		err = candidate.RequestVote(raft.ServerID(n.cfg.ID), raft.ServerAddress(n.cfg.ID), &raft.RequestVoteRequest{
+			RPCHeader: candidate.header(), Term: term, LastLogIndex: lastIndex, LastLogTerm: lastTerm,
+			LeadershipTransfer: true}, &vote)
+		return vote.Granted, err
+	}
+	if granted, err := ask(stale, 2, 1, 1); !granted {
+		t.Fatal("no vote in term 2:", err)
+	}
+	current.leads(t, n, 3, 1, "committed")
+	disk.writesLeft.Store(2)
+	_, _ = ask(current, 4, 2, 3) // fails if the member stops before it answers
+	n.mustStop(t, ctx, errDisk)
+	n.closeForRestart(t)
+	g.restart(n)
+	stale.awaitReachable(t, ctx, n, 2)
+	if granted, err := ask(stale, 4, 1, 1); granted || err != nil {
+		t.Errorf("a candidate without the committed entry got the vote: %v, %v", granted, err)
 	}
 }

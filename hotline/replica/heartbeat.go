@@ -131,8 +131,8 @@ func (t *serialTransport) handleHeartbeat(rpc raft.RPC) {
 	t.queueLeaderNotice(said)
 }
 
-// queueLeaderNotice passes the main loop a message from the leader that needs no answer. It drops the
-// message if another is pending, since the leader will soon send the next.
+// queueLeaderNotice passes the main loop a message from the leader that needs no answer. It drops
+// the message if another is pending, since the leader will soon send the next.
 func (t *serialTransport) queueLeaderNotice(m *raft.AppendEntriesRequest) {
 	select {
 	case t.answered <- raft.RPC{Command: m, RespChan: make(chan raft.RPCResponse, 1)}:
@@ -169,9 +169,9 @@ func (t *serialTransport) AppendEntries(id raft.ServerID, at raft.ServerAddress,
 	return t.NetworkTransport.AppendEntries(id, at, &beat, answer)
 }
 
-// verifyRefusedEntries verifies the hashes of entries that a follower refused, and of the entry before them.
-// If they were corrupted in this leader's memory, it must stop: every follower would refuse them,
-// and it would stay leader without committing anything.
+// verifyRefusedEntries verifies the hashes of entries that a follower refused, and of the entry
+// before them. If they were corrupted in this leader's memory, it must stop: every follower would
+// refuse them, and it would stay leader without committing anything.
 func (t *serialTransport) verifyRefusedEntries(m *raft.AppendEntriesRequest) error {
 	sent, before := m.Entries, new(raft.Log)
 	if t.log.GetLog(m.PrevLogEntry, before) == nil {

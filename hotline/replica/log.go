@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"os"
 	"runtime/debug"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -78,7 +77,8 @@ func lacksChecksum(l *raft.Log) bool {
 	return len(l.Extensions) == 0 || len(l.Extensions) == 1 && isBundle(l)
 }
 
-// verifyChecksum returns an error unless an entry matches the checksum that the leader computed for it.
+// verifyChecksum returns an error unless an entry matches the checksum that the leader computed for
+// it.
 func verifyChecksum(l *raft.Log) error {
 	if !bytes.Equal(l.Extensions, entryChecksum(l)) {
 		return fmt.Errorf("%w: entry %d does not match its hash", errCorrupt, l.Index)
@@ -101,20 +101,32 @@ type checksummedLog struct {
 	votes   atomic.Bool   // term and vote have been initialized, so a missing one means corruption
 	cut     atomic.Bool   // the end of the log was truncated, and no entry was written since
 
-	// hasOtherVoter reports whether the group has another voter. A nil function means that it has none.
+	// hasOtherVoter reports whether the group has another voter. A nil function means that it has
+	// none.
 	hasOtherVoter func() bool
-	writing       sync.Mutex // held by the write in progress
+	// writing is a lock that the write in progress holds. It is a channel because virtual time
+	// stands still while a goroutine waits for a mutex.
+	writing chan struct{}
 	// pending is the first index of a background write that is in progress or has failed, or 0 if
 	// there is none.
 	pending atomic.Uint64
+	// voteTerm is the encoded term of the vote that is being stored. Only Raft's main loop uses it.
+	voteTerm []byte
 }
+
+func newChecksummedLog(disk diskLog, tail *lastIndexFile, brk *breaker, timeout time.Duration) *checksummedLog {
+	return &checksummedLog{disk: disk, tail: tail, brk: brk, timeout: timeout, writing: make(chan struct{}, 1)}
+}
+
+func (s *checksummedLog) lockWrites()   { s.writing <- struct{}{} }
+func (s *checksummedLog) unlockWrites() { <-s.writing }
 
 func (s *checksummedLog) FirstIndex() (uint64, error) { return s.disk.FirstIndex() }
 func (s *checksummedLog) LastIndex() (uint64, error)  { return s.disk.LastIndex() }
 func (s *checksummedLog) IsMonotonic() bool           { return s.disk.IsMonotonic() }
 
-// readVerified reads one entry from disk and verifies its checksum. It returns raft.ErrLogNotFound for an
-// entry outside the log, types.ErrClosed after Close, and errCorrupt for every other fault.
+// readVerified reads one entry from disk and verifies its checksum. It returns raft.ErrLogNotFound
+// for an entry outside the log, types.ErrClosed after Close, and errCorrupt for every other fault.
 func (s *checksummedLog) readVerified(index uint64, l *raft.Log) (err error) {
 	defer func() {
 		// The log library's decoder panics on a damaged length, so report that as corruption.
@@ -219,13 +231,13 @@ func (s *checksummedLog) StoreLogs(logs []*raft.Log) error {
 	if !proposed || !s.hasOtherVoter() {
 		return s.lockAndWrite("storing log entries", store)
 	}
-	s.writing.Lock()
+	s.lockWrites()
 	if !s.pending.CompareAndSwap(0, logs[0].Index) {
-		s.writing.Unlock()
+		s.unlockWrites()
 		return errUnwritten
 	}
 	go func() { // Close waits for this background write to end.
-		defer s.writing.Unlock()
+		defer s.unlockWrites()
 		if s.writeLocked("storing log entries", store) == nil {
 			s.pending.Store(0)
 		}
@@ -240,8 +252,8 @@ func (s *checksummedLog) awaitDurable(index uint64) error {
 	if !missing() {
 		return nil
 	}
-	s.writing.Lock()
-	defer s.writing.Unlock()
+	s.lockWrites()
+	defer s.unlockWrites()
 	if missing() {
 		return errUnwritten
 	}
@@ -279,8 +291,8 @@ func (s *checksummedLog) DeleteRange(low, high uint64) error {
 }
 
 func (s *checksummedLog) lockAndWrite(what string, f func() error) error {
-	s.writing.Lock()
-	defer s.writing.Unlock()
+	s.lockWrites()
+	defer s.unlockWrites()
 	if s.pending.Load() > 0 {
 		return errUnwritten
 	}
@@ -322,7 +334,19 @@ func stableValueChecksum(key, val []byte) []byte {
 
 // Set stores the term or vote. Raft would panic on an error, so Set exits the goroutine instead;
 // see breaker.abort.
+//
+// Raft stores a vote as its term and then its candidate. A crash between the two would leave a vote
+// in the new term for the previous candidate, which Raft would then grant without comparing logs.
+// So the term is written last: the old term with the new candidate is harmless, because the current
+// term is already higher.
 func (s *checksummedLog) Set(key, val []byte) error {
+	if err := s.setChecksummed(key, val); err != nil || !bytes.Equal(key, keyVoteFor) || s.voteTerm == nil {
+		return err
+	}
+	return s.setChecksummed(keyVoteTerm, s.voteTerm)
+}
+
+func (s *checksummedLog) setChecksummed(key, val []byte) error {
 	sealed := append(bytes.Clone(val), stableValueChecksum(key, val)...)
 	err := s.lockAndWrite("storing term or vote", func() error { return s.disk.Set(key, sealed) })
 	if err != nil && !errors.Is(err, types.ErrClosed) {
@@ -331,9 +355,14 @@ func (s *checksummedLog) Set(key, val []byte) error {
 	return err
 }
 
-// SetUint64 stores a term; see Set.
+// SetUint64 stores the current term. The term of a vote is stored only with its candidate; see Set.
 func (s *checksummedLog) SetUint64(key []byte, val uint64) error {
-	return s.Set(key, binary.BigEndian.AppendUint64(nil, val))
+	term := binary.BigEndian.AppendUint64(nil, val)
+	if bytes.Equal(key, keyVoteTerm) {
+		s.voteTerm = term
+		return nil
+	}
+	return s.Set(key, term)
 }
 
 // Raft's keys for term and vote, and keyVotes, which records that all of them have been set. A

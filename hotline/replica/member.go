@@ -102,7 +102,7 @@ func Open(cfg Config) (*Member, error) {
 		ready:      make(chan struct{}),
 		quit:       make(chan struct{}),
 	}
-	m.links = newConnPool(ctx, cfg.Network)
+	m.links = newConnPool(ctx, cfg.connector)
 	m.layer = newRaftLayer(cfg.ID, m.links, m.addressOf, m.ready)
 	err := m.startOrAbort()
 	m.mu.Lock()
@@ -124,8 +124,8 @@ func Open(cfg Config) (*Member, error) {
 	return nil, errors.Join(err, m.shutdown())
 }
 
-// startOrAbort runs start on a goroutine of its own: breaker.abort ends the calling goroutine, and a
-// stalled disk must not block Open.
+// startOrAbort runs start on a goroutine of its own: breaker.abort ends the calling goroutine, and
+// a stalled disk must not block Open.
 func (m *Member) startOrAbort() error {
 	err := errors.New("start was aborted")
 	go func() {
@@ -170,7 +170,8 @@ func (m *Member) start() error {
 		return err
 	}
 	brk := &breaker{trip: m.fail}
-	log := &checksummedLog{disk: m.disk, tail: m.tail, brk: brk, timeout: m.cfg.Timing.Write, hasOtherVoter: m.hasOtherVoter}
+	log := newChecksummedLog(m.disk, m.tail, brk, m.cfg.Timing.Write)
+	log.hasOtherVoter = m.hasOtherVoter
 	m.log = log
 	if err := log.verifyAll(); err != nil {
 		return err
@@ -299,8 +300,9 @@ func (m *Member) hasState(logs raft.LogStore, stable raft.StableStore, snapshots
 	return false, stable.SetUint64(keyTerm, 0)
 }
 
-// removeSupersededLog removes a log that ends before the newest snapshot. Such a log remains if the
-// process ended while it installed the leader's snapshot, and later entries would leave a gap.
+// removeSupersededLog removes a log that ends before the newest snapshot, or contradicts it. Such a
+// log remains if the process ended while it installed the leader's snapshot, and the leader's next
+// entries could not follow it.
 func removeSupersededLog(log *checksummedLog, snapshots *snapshotStore) error {
 	list, err := snapshots.List()
 	if err != nil || len(list) == 0 {
@@ -318,8 +320,13 @@ func removeSupersededLog(log *checksummedLog, snapshots *snapshotStore) error {
 		// Earlier releases could leave a gap between snapshot and log (see offer.go).
 		return fmt.Errorf("%w: entries %d to %d are missing behind the newest snapshot; %s", errCorrupt,
 			list[0].Index+1, first-1, rebuildAdvice)
-	case last >= list[0].Index:
+	case first > list[0].Index:
 		return nil
+	case last >= list[0].Index:
+		var l raft.Log
+		if err := log.readVerified(list[0].Index, &l); err != nil || l.Term == list[0].Term {
+			return err
+		}
 	}
 	return log.DeleteRange(first, last)
 }

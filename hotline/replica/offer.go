@@ -7,9 +7,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// errLongerLog is the error with which a member stops after the leader's snapshot has replaced a
-// longer log.
-var errLongerLog = errors.New("the leader's snapshot replaced a longer log, start this node again")
+// errReplacedLog is the error with which a member stops after the leader's snapshot has replaced a
+// log that was at least as long.
+var errReplacedLog = errors.New("the leader's snapshot replaced uncommitted entries, start this node again")
 
 // receiveSnapshot handles a snapshot from the leader. Raft drops the whole log when it installs
 // one, yet still counts the entries after the snapshot as present. Entries that this member has
@@ -39,13 +39,14 @@ func (t *serialTransport) receiveSnapshot(rpc raft.RPC) {
 		rpc.Respond(&raft.InstallSnapshotResponse{RPCHeader: has.RPCHeader, Term: has.Term, Success: true}, nil)
 		return
 	}
-	// Our log can reach beyond the snapshot only with entries that were never committed.
-	longer := r.LastIndex() > said.LastLogIndex
+	// If our log reaches the snapshot's last index, it ends with entries that were never committed.
+	// Raft goes on taking the last of them for the end of the log, until a restart.
+	longer := r.LastIndex() >= said.LastLogIndex
 	if answer, ok = t.askRaft(rpc); !ok {
 		return
 	}
 	if taken, _ := answer.Response.(*raft.InstallSnapshotResponse); longer && taken != nil && taken.Success {
-		t.trip(errLongerLog)
+		t.trip(errReplacedLog)
 	}
 	rpc.Respond(answer.Response, answer.Error)
 }

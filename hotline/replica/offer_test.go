@@ -2,6 +2,7 @@ package replica
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"slices"
 	"testing"
@@ -103,32 +104,55 @@ func TestSnapshotCostsNoEntryBehindIt(t *testing.T) {
 }
 
 // Promise: a follower with entries that were never committed replaces them with the snapshot, and
-// follows the leader after a restart.
+// follows the leader after a restart. That holds also if it ends before it has deleted them.
 func TestSnapshotReplacesUncommittedEntries(t *testing.T) {
 	t.Parallel()
-	ctx := within(t)
-	g, n, leader := newScripted(t, ctx, patient)
-	old := n.raft.CurrentTerm() + 1
-	before := leader.leads(t, n, old, 0, "never committed", "nor this", "nor that")
-	if _, err := leader.heartbeat(n, old+1); err != nil {
-		t.Fatal(err)
+	for name, c := range map[string]struct {
+		covered uint64 // how many of the three entries the snapshot covers
+		restore error
+		stop    error
+	}{
+		"longer log":         {2, nil, errReplacedLog},
+		"log of same length": {3, nil, errReplacedLog},
+		"end during restore": {2, errDisk, errMachine},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			ctx := within(t)
+			g, n, leader := newScripted(t, ctx, patient, func(n *node) { n.journal.refuse = c.restore })
+			term := n.raft.CurrentTerm() + 2
+			last := leader.leads(t, n, term-1, 0, "never committed", "nor this", "nor that").Index + c.covered
+			if _, err := leader.heartbeat(n, term); err != nil {
+				t.Fatal(err)
+			}
+			// fails if the member stops before it answers
+			_, _ = leader.install(n, last, term, "committed")
+			n.mustStop(t, ctx, c.stop)
+			n.closeForRestart(t)
+			g.restart(n)
+			leader.followsSnapshot(t, ctx, n, last, term)
+		})
 	}
-	installed := make(chan error, 1)
-	go func() { _, err := leader.install(n, before.Index+2, old+1, "committed"); installed <- err }()
-	n.mustStop(t, ctx, errLongerLog)
-	n.closeForRestart(t)
-	<-installed // with an error, or without: the member stopped meanwhile
-	g.restart(n)
-	for _, err := leader.heartbeat(n, old+1); err != nil; _, err = leader.heartbeat(n, old+1) {
-		// connections from before the restart fail first
+}
+
+// followsSnapshot checks that a restarted follower takes an entry after the leader's snapshot,
+// which ends at index last of the given term and holds the line "committed".
+func (s *scripted) followsSnapshot(t *testing.T, ctx context.Context, n *node, last, term uint64) {
+	t.Helper()
+	s.awaitReachable(t, ctx, n, term)
+	s.mustAppend(t, n, raft.AppendEntriesRequest{Term: term, PrevLogEntry: last, PrevLogTerm: term,
+		Entries: entriesAfter(last, term, "after"), LeaderCommitIndex: last + 1})
+	if got := n.journal.wait(t, ctx, has("after")); !slices.Equal(got, []string{"committed", "after"}) {
+		t.Fatalf("the follower applied %q", got)
+	}
+}
+
+// awaitReachable sends heartbeats until the streams from before a restart have failed.
+func (s *scripted) awaitReachable(t *testing.T, ctx context.Context, n *node, term uint64) {
+	t.Helper()
+	for _, err := s.heartbeat(n, term); err != nil; _, err = s.heartbeat(n, term) {
 		if ctx.Err() != nil {
 			t.Fatal(err)
 		}
-	}
-	last := before.Index + 2
-	leader.mustAppend(t, n, raft.AppendEntriesRequest{Term: old + 1, PrevLogEntry: last, PrevLogTerm: old + 1,
-		Entries: []*raft.Log{sealedEntry(last+1, old+1, "after")}, LeaderCommitIndex: last + 1})
-	if got := n.journal.wait(t, ctx, has("after")); !slices.Equal(got, []string{"committed", "after"}) {
-		t.Fatalf("the follower applied %q", got)
 	}
 }

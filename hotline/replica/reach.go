@@ -2,8 +2,11 @@ package replica
 
 import (
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
+	"sync"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -88,16 +91,9 @@ func (m *Member) CatchUp(ctx context.Context) error {
 // catchUpWith waits until this member's Machine has applied every entry that the leader had
 // applied. It returns false if the leader does not answer or is replaced.
 func (m *Member) catchUpWith(ctx context.Context, leader string) bool {
-	said := m.localProgress()
-	if leader != m.cfg.ID {
-		address, err := m.addressOf(leader)
-		if err != nil {
-			return false
-		}
-		if said, err = m.fetchProgress(ctx, leader, address); err != nil {
-			return false
-		}
-		m.learnCommitIndex(leader, said)
+	said, err := m.fetchLeaderProgress(ctx, leader)
+	if err != nil {
+		return false
 	}
 	look := time.NewTicker(applyPause)
 	defer look.Stop()
@@ -108,12 +104,84 @@ func (m *Member) catchUpWith(ctx context.Context, leader string) bool {
 			return false
 		}
 	}
-	// A new leader is known to have applied all of the old leader's commands only once it has
-	// applied an entry of its own term.
+	// A leader of an earlier version answers without confirming that it leads, so check what we
+	// can.
 	var l raft.Log
-	err := m.log.readVerified(said.applied, &l)
+	err = m.log.readVerified(said.applied, &l)
 	return said.term >= m.raft.CurrentTerm() &&
 		(errors.Is(err, raft.ErrLogNotFound) || err == nil && l.Term == said.term)
+}
+
+// fetchLeaderProgress returns the leader's progress, after the leader has confirmed that it covers
+// every command answered so far.
+func (m *Member) fetchLeaderProgress(ctx context.Context, leader string) (progress, error) {
+	term := m.raft.CurrentTerm()
+	if leader == m.cfg.ID {
+		return m.confirmProgress(ctx, leader, term)
+	}
+	address, err := m.addressOf(leader)
+	if err != nil {
+		return progress{}, err
+	}
+	answer, err := m.roundTrip(ctx, leader, address, kindStatus, binary.BigEndian.AppendUint64(nil, term))
+	if err != nil {
+		return progress{}, err
+	}
+	said, err := parseProgress(answer)
+	if err == nil {
+		m.learnCommitIndex(leader, said)
+	}
+	return said, err
+}
+
+// confirmProgress returns this member's progress for a reader that is in the given term. It returns
+// ErrNotLeader unless this member has applied every command that any member answered before the
+// reader asked. That takes a leader that has applied an entry of its own term, and so those of all
+// earlier terms, and that has no successor yet.
+func (m *Member) confirmProgress(ctx context.Context, reader string, term uint64) (progress, error) {
+	changed, leads, p := m.nextLeaderChange(), m.IsLeader(), m.localProgress()
+	if !leads || p.term != term || !m.hasEntry(p.applied, term) || !m.quorumIsInTerm(ctx, term, reader, changed) {
+		return progress{}, ErrNotLeader
+	}
+	return p, nil
+}
+
+// quorumIsInTerm reports whether a quorum of voters is still in the given term, so that no later
+// term has had a leader. It asks only if this member and the reader, who are in that term, are no
+// quorum. It gives up when giveUp is closed.
+func (m *Member) quorumIsInTerm(ctx context.Context, term uint64, reader string, giveUp <-chan struct{}) bool {
+	all, err := m.Members()
+	if err != nil {
+		return false
+	}
+	voters := slices.DeleteFunc(all, func(s Server) bool { return !s.Voter })
+	others := slices.DeleteFunc(slices.Clone(voters), func(s Server) bool { return s.ID == m.cfg.ID || s.ID == reader })
+	missing := len(voters)/2 + 1 - (len(voters) - len(others))
+	if missing <= 0 {
+		return true
+	}
+	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
+	var wg sync.WaitGroup
+	defer wg.Wait()
+	defer cancel()
+	inTerm := make(chan bool, len(others))
+	for _, s := range others {
+		wg.Go(func() {
+			p, err := m.fetchProgress(ctx, s.ID, s.Address)
+			inTerm <- err == nil && p.term == term
+		})
+	}
+	for open := len(others); 0 < missing && missing <= open; open-- {
+		select {
+		case confirmed := <-inTerm:
+			if confirmed {
+				missing--
+			}
+		case <-giveUp:
+			return false
+		}
+	}
+	return missing == 0
 }
 
 // learnCommitIndex tells Raft that the entries which the leader has applied are committed, without

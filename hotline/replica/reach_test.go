@@ -3,34 +3,12 @@ package replica
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"testing"
 	"time"
-)
 
-// Promise: after CatchUp a follower has every command that the leader had answered before.
-func TestFollowerCatchesUpWithWhatWasAnswered(t *testing.T) {
-	t.Parallel()
-	ctx := within(t)
-	g := startGroup(t, 3)
-	l := g.leader(ctx)
-	for i := range 20 {
-		line := fmt.Sprintf("command %d", i)
-		l.mustPropose(t, ctx, line)
-		for _, n := range without(g.nodes, l) {
-			if err := n.CatchUp(ctx); err != nil {
-				t.Fatal(err)
-			}
-			n.journal.mu.Lock()
-			found := slices.Contains(n.journal.lines, line)
-			n.journal.mu.Unlock()
-			if !found {
-				t.Fatalf("%s lacks %q", n.cfg.ID, line)
-			}
-		}
-	}
-}
+	"github.com/hashicorp/raft"
+)
 
 // Promise: CatchUp does not wait for the leader's next heartbeat or report, which bring the commit
 // index. Here none comes.
@@ -79,5 +57,56 @@ func TestReadersDoNotWaitForALeaderForEver(t *testing.T) {
 	}
 	if err := rest.Answers(ctx, l.cfg.ID); !errors.Is(err, ErrUnreachable) {
 		t.Fatalf("a member that is cut off: %v", err)
+	}
+}
+
+// Promise: CatchUp does not trust a leader that has yet to commit an entry of its own term. After a
+// restart such a leader has applied nothing.
+func TestCatchUpWaitsForTheLeadersFirstCommit(t *testing.T) {
+	t.Parallel()
+	ctx := within(t)
+	g, n, other := newScripted(t, ctx)
+	n.mustPropose(t, ctx, "answered")
+	other.instead(func(rpc raft.RPC) bool {
+		m, ok := rpc.Command.(*raft.AppendEntriesRequest)
+		if ok = ok && len(m.Entries) > 0; ok {
+			rpc.Respond(nil, errDisk)
+		}
+		return ok
+	})
+	n.closeForRestart(t)
+	g.restart(n)
+	g.hurry()
+	if _, err := n.WaitLeader(ctx); err != nil {
+		t.Fatal(err)
+	}
+	n.mustNotCatchUp(t, ctx)
+}
+
+// Promise: CatchUp does not trust a leader whose followers have moved on to a later term, in which
+// another leader may have answered commands.
+func TestCatchUpAsksAQuorum(t *testing.T) {
+	t.Parallel()
+	ctx := within(t)
+	g := startGroup(t, 2, func(n *node) {
+		n.cfg.Timing = Timing{Heartbeat: time.Hour, Election: time.Hour, Lease: time.Hour / 2, Commit: time.Hour,
+			Write: testTiming.Write}
+	})
+	l := g.leader(ctx)
+	if err := l.CatchUp(ctx); err != nil {
+		t.Fatal(err)
+	}
+	successor := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte("XA-N3"), Addr: []byte("XA-N3")}
+	without(g.nodes, l)[0].trans.askRaft(raft.RPC{
+		Command: &raft.AppendEntriesRequest{RPCHeader: successor, Term: l.raft.CurrentTerm() + 1}})
+	l.mustNotCatchUp(t, ctx)
+}
+
+func (n *node) mustNotCatchUp(t *testing.T, ctx context.Context) {
+	t.Helper()
+	short, cancel := context.WithTimeout(ctx, 2*retryPause)
+	defer cancel()
+	if err := n.CatchUp(short); !errors.Is(err, ErrNoLeader) {
+		t.Fatalf("CatchUp returned %v, want ErrNoLeader", err)
 	}
 }

@@ -235,7 +235,8 @@ func TestMemberThatHasVotedDoesNotBeginAgain(t *testing.T) {
 	for _, voted := range []uint64{0, 3} {
 		log, _, _ := newSealedLog(t)
 		snapshots, _ := newSnapshots(t)
-		if err := errors.Join(log.SetUint64(keyTerm, 3), log.SetUint64(keyVoteTerm, voted)); err != nil {
+		if err := errors.Join(log.SetUint64(keyTerm, 3), log.SetUint64(keyVoteTerm, voted),
+			log.Set(keyVoteFor, nil)); err != nil {
 			t.Fatal(err)
 		}
 		begun, err := new(Member).hasState(log, log, snapshots)
@@ -625,7 +626,7 @@ func (deafNetwork) Accept(ctx context.Context) (*quic.Conn, string, error) {
 func TestNoDialBesideClose(t *testing.T) {
 	t.Parallel()
 	// a context that has not ended yet
-	p := newConnPool(context.WithoutCancel(t.Context()), deafNetwork{})
+	p := newConnPool(context.WithoutCancel(t.Context()), quicConnector{deafNetwork{}})
 	p.close()
 	ended, cancel := context.WithCancel(t.Context())
 	cancel()

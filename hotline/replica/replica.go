@@ -162,6 +162,8 @@ type Config struct {
 
 	// openLog opens the log on disk. Tests replace it to inject faults.
 	openLog func(dir string, cfg *Config) (diskLog, error)
+	// connector takes the place of Network. Tests set it to run a group in memory.
+	connector connector
 }
 
 // Stats is the state of one member, for metrics and status pages.
@@ -222,6 +224,9 @@ func (c *Config) applyDefaults() error {
 	if c.openLog == nil {
 		c.openLog = openDiskLog
 	}
+	if c.connector == nil && c.Network != nil {
+		c.connector = quicConnector{c.Network}
+	}
 	switch {
 	case c.ID == "":
 		return errors.New("replica: no ID, set the member's name")
@@ -229,7 +234,7 @@ func (c *Config) applyDefaults() error {
 		return errors.New("replica: no Address, set where the others dial this member")
 	case c.Dir == "":
 		return errors.New("replica: no Dir, set a directory for this member alone")
-	case c.Network == nil || c.Machine == nil || c.Stop == nil:
+	case c.connector == nil || c.Machine == nil || c.Stop == nil:
 		return errors.New("replica: Network, Machine and Stop must all be set")
 	case len(c.Bootstrap) > MaxMembers:
 		return fmt.Errorf("replica: %d members to start with, at most %d are possible", len(c.Bootstrap), MaxMembers)

@@ -24,7 +24,7 @@ type scripted struct {
 func (g *group) script(n *node) *scripted {
 	g.t.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
-	links := newConnPool(ctx, n.net)
+	links := newConnPool(ctx, quicConnector{n.net})
 	ready := make(chan struct{})
 	close(ready)
 	address := func(id string) (string, error) {
@@ -74,7 +74,7 @@ func acceptStreams(ctx context.Context, wg *sync.WaitGroup, net *testNetwork, la
 					return
 				}
 				var kind [1]byte
-				if _, err := io.ReadFull(stream, kind[:]); err != nil || kind[0] != kindRaft || layer.passToTransport(stream, conn) != nil {
+				if _, err := io.ReadFull(stream, kind[:]); err != nil || kind[0] != kindRaft || layer.passToTransport(stream, quicConnection{conn}) != nil {
 					cancelStream(stream)
 				}
 			}

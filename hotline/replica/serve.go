@@ -7,8 +7,6 @@ import (
 	"io"
 	"time"
 
-	"github.com/quic-go/quic-go"
-
 	"example.org/hotline/hotline/sleep"
 )
 
@@ -33,10 +31,10 @@ const (
 
 // acceptLoop takes inbound connections until the member closes or fails.
 func (m *Member) acceptLoop() {
-	inbound := make(map[string][]*quic.Conn)
+	inbound := make(map[string][]connection)
 	pause := acceptPause
 	for {
-		conn, from, err := m.cfg.Network.Accept(m.ctx)
+		conn, from, err := m.cfg.connector.accept(m.ctx)
 		if m.ctx.Err() != nil {
 			if err == nil {
 				_ = conn.CloseWithError(closedByUs, "closing")
@@ -56,7 +54,7 @@ func (m *Member) acceptLoop() {
 }
 
 // closeOldestConns returns the open connections, and closes the oldest beyond maxInbound.
-func closeOldestConns(conns []*quic.Conn) []*quic.Conn {
+func closeOldestConns(conns []connection) []connection {
 	alive := conns[:0]
 	for _, c := range conns {
 		if c.Context().Err() == nil {
@@ -72,11 +70,11 @@ func closeOldestConns(conns []*quic.Conn) []*quic.Conn {
 
 // serveConn serves each stream that another member opens on a connection. QUIC's MaxIncomingStreams
 // limits their number.
-func (m *Member) serveConn(conn *quic.Conn, from string) {
+func (m *Member) serveConn(conn connection, from string) {
 	stop := context.AfterFunc(m.ctx, func() { _ = conn.CloseWithError(closedByUs, "closing") })
 	defer stop()
 	for {
-		s, err := conn.AcceptStream(m.ctx)
+		s, err := conn.acceptStream(m.ctx)
 		if err != nil {
 			_ = conn.CloseWithError(closedByUs, "closing")
 			return
@@ -85,7 +83,7 @@ func (m *Member) serveConn(conn *quic.Conn, from string) {
 	}
 }
 
-func (m *Member) serveStream(s *quic.Stream, conn *quic.Conn, from string) {
+func (m *Member) serveStream(s stream, conn connection, from string) {
 	var kind [1]byte
 	_ = s.SetReadDeadline(time.Now().Add(headerTimeout))
 	if _, err := io.ReadFull(s, kind[:]); err != nil {
@@ -106,14 +104,14 @@ func (m *Member) serveStream(s *quic.Stream, conn *quic.Conn, from string) {
 }
 
 // cancelStream ends both directions of a stream at once.
-func cancelStream(s *quic.Stream) {
+func cancelStream(s stream) {
 	s.CancelRead(noReason)
 	s.CancelWrite(noReason)
 }
 
 // serveRequest answers one request. It takes a slot before it reads the body, so that queued
 // requests use no memory here.
-func (m *Member) serveRequest(s *quic.Stream, from string, kind byte) {
+func (m *Member) serveRequest(s stream, from string, kind byte) {
 	ctx, cancel := context.WithCancel(s.Context())
 	defer cancel()
 	defer context.AfterFunc(m.ctx, cancel)()
@@ -130,9 +128,9 @@ func (m *Member) serveRequest(s *quic.Stream, from string, kind byte) {
 	_ = s.Close()
 }
 
-func (m *Member) handleRequest(ctx context.Context, s *quic.Stream, from string, kind byte) (byte, []byte) {
+func (m *Member) handleRequest(ctx context.Context, s stream, from string, kind byte) (byte, []byte) {
 	if kind == kindStatus {
-		return answerOK, m.localProgress().appendEncoded(nil)
+		return m.handleStatus(ctx, s, from)
 	}
 	if m.cfg.Serve == nil || m.isStopped() {
 		return answerStopped, nil
@@ -159,6 +157,24 @@ func (m *Member) handleRequest(ctx context.Context, s *quic.Stream, from string,
 		return answerTooLarge, nil
 	}
 	return answerOK, response
+}
+
+// handleStatus answers a request for this member's progress. A request from CatchUp holds the
+// sender's term, and only a leader that can confirm its progress answers it.
+func (m *Member) handleStatus(ctx context.Context, s stream, from string) (byte, []byte) {
+	var term [8]byte
+	_ = s.SetReadDeadline(time.Now().Add(headerTimeout))
+	switch _, err := io.ReadFull(s, term[:]); {
+	case errors.Is(err, io.EOF):
+		return answerOK, m.localProgress().appendEncoded(nil)
+	case err != nil: // the sender aborted the request
+		return answerStopped, nil
+	}
+	p, err := m.confirmProgress(ctx, from, binary.BigEndian.Uint64(term[:]))
+	if err != nil {
+		return answerFollower, nil
+	}
+	return answerOK, p.appendEncoded(nil)
 }
 
 // progress is the answer to kindStatus: a member's term and applied index, and the reason, if any,

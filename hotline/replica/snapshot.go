@@ -195,8 +195,9 @@ func openSnapshots(dir string, logger *raftLogger, brk *breaker) (*snapshotStore
 	return s, s.cleanAndVerifyNewest()
 }
 
-// cleanAndVerifyNewest removes the unfinished files of a crash and opens the newest finished snapshot. Raft
-// alone would silently use an older one, and then lack the log entries between the two.
+// cleanAndVerifyNewest removes the unfinished files of a crash and opens the newest finished
+// snapshot. Raft alone would silently use an older one, and then lack the log entries between the
+// two.
 func (s *snapshotStore) cleanAndVerifyNewest() error {
 	newest, left, err := s.scanDir()
 	if err != nil {

@@ -205,7 +205,7 @@ func newSealedLog(t *testing.T) (*checksummedLog, *faultyLog, *trips) {
 	var tr trips
 	faulty := newFaultyLog()
 	faulty.diskLog = disk
-	return &checksummedLog{disk: faulty, tail: tail, brk: tr.breaker(), timeout: time.Minute}, faulty, &tr
+	return newChecksummedLog(faulty, tail, tr.breaker(), time.Minute), faulty, &tr
 }
 
 func entries(low, high uint64) (logs []*raft.Log) {

@@ -43,7 +43,7 @@ const (
 
 // connPool holds one dialled connection to each other member.
 type connPool struct {
-	network Network
+	network connector
 	ctx     context.Context // ends when the member closes or fails
 
 	mu     sync.Mutex
@@ -55,7 +55,7 @@ type connPool struct {
 // pooledConn is a connection that is being dialled or is in use.
 type pooledConn struct {
 	ready chan struct{} // closed when the dial has finished
-	conn  *quic.Conn
+	conn  connection
 	err   error
 }
 
@@ -68,21 +68,21 @@ func (l *pooledConn) isDead() bool {
 	}
 }
 
-func newConnPool(ctx context.Context, network Network) *connPool {
+func newConnPool(ctx context.Context, network connector) *connPool {
 	return &connPool{network: network, ctx: ctx, peers: make(map[string]*pooledConn)}
 }
 
-// openStream returns a new stream to a member, after writing its first byte. If the connection proves
-// dead, it dials once more. After an error nothing was delivered.
-func (p *connPool) openStream(ctx context.Context, member, addr string, kind byte) (*quic.Stream, *quic.Conn, error) {
+// openStream returns a new stream to a member, after writing its first byte. If the connection
+// proves dead, it dials once more. After an error nothing was delivered.
+func (p *connPool) openStream(ctx context.Context, member, addr string, kind byte) (stream, connection, error) {
 	var err error
 	for range 2 {
 		var l *pooledConn
 		if l, err = p.getOrDial(ctx, member, addr); err != nil {
 			return nil, nil, err
 		}
-		var s *quic.Stream
-		if s, err = l.conn.OpenStreamSync(ctx); err == nil {
+		var s stream
+		if s, err = l.conn.openStream(ctx); err == nil {
 			if _, err = s.Write([]byte{kind}); err == nil {
 				return s, l.conn, nil
 			}
@@ -95,7 +95,8 @@ func (p *connPool) openStream(ctx context.Context, member, addr string, kind byt
 	return nil, nil, err
 }
 
-// getOrDial returns an open connection, and dials if there is none. Simultaneous callers share one dial.
+// getOrDial returns an open connection, and dials if there is none. Simultaneous callers share one
+// dial.
 func (p *connPool) getOrDial(ctx context.Context, member, addr string) (*pooledConn, error) {
 	p.mu.Lock()
 	if p.closed || p.ctx.Err() != nil {
@@ -122,7 +123,7 @@ func (p *connPool) getOrDial(ctx context.Context, member, addr string) (*pooledC
 func (p *connPool) dial(l *pooledConn, member, addr string) {
 	ctx, cancel := context.WithTimeout(p.ctx, dialTimeout)
 	defer cancel()
-	conn, err := p.network.Dial(ctx, member, addr)
+	conn, err := p.network.dial(ctx, member, addr)
 	if err == nil && p.ctx.Err() != nil {
 		_ = conn.CloseWithError(closedByUs, "closing")
 		err = ErrStopped
@@ -163,8 +164,8 @@ func (p *connPool) close() {
 
 // streamConn is a stream with the methods of a net.Conn, for Raft.
 type streamConn struct {
-	*quic.Stream
-	conn   *quic.Conn
+	stream
+	conn   connection
 	closed sync.Once
 	onEnd  func()
 }
@@ -177,7 +178,7 @@ func (s *streamConn) Close() error {
 	var err error
 	s.closed.Do(func() {
 		s.CancelRead(noReason)
-		err = s.Stream.Close()
+		err = s.stream.Close()
 		if s.onEnd != nil {
 			s.onEnd()
 		}
@@ -190,7 +191,7 @@ func (s *streamConn) Close() error {
 func (s *streamConn) Write(p []byte) (int, error) {
 	err := s.TryWriteAll(p)
 	if errors.Is(err, quic.ErrWouldBlock) {
-		return s.Stream.Write(p)
+		return s.stream.Write(p)
 	}
 	if err != nil {
 		return 0, err
@@ -200,7 +201,7 @@ func (s *streamConn) Write(p []byte) (int, error) {
 
 // Read returns io.EOF however the other side ended the stream, because Raft logs every other error.
 func (s *streamConn) Read(p []byte) (int, error) {
-	n, err := s.Stream.Read(p)
+	n, err := s.stream.Read(p)
 	if err != nil && isRemoteClosed(err) {
 		err = io.EOF
 	}
@@ -208,11 +209,11 @@ func (s *streamConn) Read(p []byte) (int, error) {
 }
 
 func isRemoteClosed(err error) bool {
-	var stream *quic.StreamError
+	var cancelled *quic.StreamError
 	var app *quic.ApplicationError
 	var idle *quic.IdleTimeoutError
 	var reset *quic.StatelessResetError
-	return errors.As(err, &stream) || errors.As(err, &app) || errors.As(err, &idle) || errors.As(err, &reset)
+	return errors.As(err, &cancelled) || errors.As(err, &app) || errors.As(err, &idle) || errors.As(err, &reset)
 }
 
 // raftAddr is the address of a member for Raft's transport: the member's ID. The network address is
@@ -268,15 +269,15 @@ func (r *raftLayer) Dial(member raft.ServerAddress, timeout time.Duration) (net.
 	if err != nil {
 		return nil, err
 	}
-	return &streamConn{Stream: s, conn: conn}, nil
+	return &streamConn{stream: s, conn: conn}, nil
 }
 
 // passToTransport passes an accepted stream to Raft's transport, which closes it.
-func (r *raftLayer) passToTransport(s *quic.Stream, conn *quic.Conn) error {
+func (r *raftLayer) passToTransport(s stream, conn connection) error {
 	timer := time.NewTimer(headerTimeout)
 	defer timer.Stop()
 	r.open.Add(1)
-	c := &streamConn{Stream: s, conn: conn, onEnd: r.open.Done}
+	c := &streamConn{stream: s, conn: conn, onEnd: r.open.Done}
 	select {
 	case r.inbound <- c:
 		return nil

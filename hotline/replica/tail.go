@@ -51,8 +51,8 @@ func (t *lastIndexFile) lowerAndSync(last uint64) error {
 	return errors.Join(t.set(last), t.f.Sync())
 }
 
-// checkLogReaches returns an error if the log ends before the recorded index. A missing record is no error; a
-// damaged one is, since the same disk holds the log.
+// checkLogReaches returns an error if the log ends before the recorded index. A missing record is
+// no error; a damaged one is, since the same disk holds the log.
 func (t *lastIndexFile) checkLogReaches(last uint64) error {
 	b := make([]byte, tailSize)
 	n, err := t.f.ReadAt(b, 0)
