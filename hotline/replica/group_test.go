@@ -24,6 +24,10 @@ func TestMain(m *testing.M) {
 	if err := flag.Set("test.parallel", "4"); err != nil {
 		panic(err)
 	}
+	if os.Getenv(searchWorkerVariable) != "" {
+		// A simulated crash may leave goroutines behind, so workers do not check for leaks.
+		os.Exit(m.Run())
+	}
 	goleak.VerifyTestMain(m,
 		// TestHandOverThatNeverEndsStops leaves these goroutines of Raft.
 		goleak.IgnoreTopFunction("github.com/hashicorp/raft.(*Raft).leadershipTransfer"),
