@@ -20,8 +20,9 @@ import (
 // Variable is the environment variable with the path of a Chromium that is not on PATH.
 const Variable = "HOTLINE_CHROMIUM"
 
-// programs lists the names of Chromium on PATH, the first choice first.
-var programs = []string{"chromium", "chromium-browser", "google-chrome"}
+// programs lists the names of Chromium on PATH, the first choice first. The headless shell is
+// the same engine without the browser's own interface, and opens a page much faster.
+var programs = []string{"chromium-headless-shell", "chromium", "chromium-browser", "google-chrome"}
 
 // Browser is a running Chromium. Its methods may be called by several goroutines.
 type Browser struct {
@@ -205,7 +206,7 @@ func (p *Page) Address() (url string, err error) { return url, p.do("address", n
 // Press presses a key, as Enter or Shift+Tab.
 func (p *Page) Press(key string) error { return p.do("press", key, nil) }
 
-// Type types a text, one key after the other.
+// Type enters a text into the element that has the focus.
 func (p *Page) Type(text string) error { return p.do("type", text, nil) }
 
 // Click clicks the first element of a selector.
@@ -274,5 +275,8 @@ type Violation struct {
 
 // Axe runs axe-core on the page, and returns its violations of WCAG 2.2, levels A and AA.
 func (p *Page) Axe() (list []Violation, err error) { return list, p.do("axe", nil, &list) }
+
+// AxeColors is like Axe, but checks only the rules that depend on the colour scheme.
+func (p *Page) AxeColors() (list []Violation, err error) { return list, p.do("colors", nil, &list) }
 
 func (p *Page) do(verb string, with, value any) error { return p.browser.do(p.Name, verb, with, value) }

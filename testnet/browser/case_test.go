@@ -1,6 +1,7 @@
 package browser_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -21,10 +22,11 @@ func (u *user) typeAtFocus(selector, text string) {
 	u.must(u.Type(text))
 }
 
-// open goes to a place of the console without counting an action.
+// open goes to a place of the console as a link would, without counting an action.
 func (p *page) open(path string) {
 	p.t.Helper()
-	p.must(p.Goto(p.origin() + path))
+	p.must(p.Eval(fmt.Sprintf(`import('/files/console.js').then((m) => m.visit(%q))`, path), nil))
+	p.see("#view:not([aria-busy])")
 }
 
 // signShown presses the button of the confirmation page.
@@ -63,6 +65,9 @@ func talk(a *attempt) {
 	writer.fill("#text", question)
 	writer.activate("#send")
 	writer.see(bubble(question) + ` .delivery:has-text("Delivered")`)
+	if left := eval[string](writer.page, `document.getElementById('text').value`); left != "" {
+		a.Errorf("the composer still holds the sent text %q", left)
+	}
 	writer.typeAtFocus("#text", "Half a sentence")
 
 	reader.activate(`main a[href^="/acknowledge/"]`)
@@ -110,6 +115,9 @@ func reportAndClose(a *attempt) {
 		if report.reason != "" {
 			operator.activate(`[name=reason][value=` + report.reason + `]`)
 		}
+		if report.kind == "retract" && !a.keyboard {
+			operator.checkReportSurvives(report.text)
+		}
 		operator.activate("#review")
 		operator.signShown()
 		if clicks := a.spent.actions - before; clicks > 4 {
@@ -119,6 +127,27 @@ func reportAndClose(a *attempt) {
 		operator.acknowledgeShown(bubble(report.text), "XB-L1")
 		operator.see(report.state)
 	}
+}
+
+// Promise: the report form meets WCAG 2.2 AA, and keeps its text and reason when the officer looks
+// at another page or comes back from the review.
+func (p *page) checkReportSurvives(text string) {
+	p.inspect("report")
+	place := eval[string](p, "location.pathname + location.search")
+	checkText := func(after string) {
+		p.see("#report")
+		if got := eval[string](p, `document.querySelector('#report #text').value`); got != text {
+			p.t.Fatalf("after %s the form holds %q", after, got)
+		}
+	}
+	p.open("/cases")
+	p.open(place)
+	checkText("another page")
+	p.click(`[name=reason][value=mistaken]`)
+	p.click("#review")
+	p.click("#back")
+	checkText("the review")
+	p.see(`[name=reason][value=mistaken]:checked`)
 }
 
 // Promise: the handover names the live cases in words, and both officers sign it.

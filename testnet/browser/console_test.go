@@ -20,6 +20,7 @@ func TestConsole(t *testing.T) {
 	b.sendNetworks(t)
 	t.Run("Guide", b.guide) // It comes first, because it needs an empty desk.
 	t.Run("Alarm", b.releaseAndAcknowledge)
+	t.Run("Withdraw", b.withdrawDraft)
 	t.Run("SmallScreen", b.smallScreen)
 	t.Run("Routine", b.routineAndFlash)
 	t.Run("Firefox", b.firefox)

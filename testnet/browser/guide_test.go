@@ -36,7 +36,7 @@ func (b *bed) guide(t *testing.T) {
 	operator.open("/hits")
 	operator.click(`#triage .all`)
 	operator.see(`#selected:text-is("4")`)
-	operator.illustrate("hits", 720)
+	operator.illustrate("hits", 700)
 	operator.clickButton("Dismiss selected")
 	operator.see(`#act[value=dismiss]`)
 	operator.inspect("dismiss")
@@ -89,16 +89,6 @@ func (p *page) clickButton(label string) {
 	p.t.Helper()
 	p.click(`main :is(button, .button):has-text("` + label + `")`)
 	p.see("#view:not([aria-busy])")
-}
-
-// inspect checks the page as it is now against WCAG 2.2 AA, in both themes.
-func (p *page) inspect(name string) {
-	p.t.Helper()
-	p.must(p.Light(false))
-	p.accessible(name + " (dark)")
-	p.must(p.Light(true))
-	p.accessible(name)
-	p.picture(name)
 }
 
 // illustrate writes the top of the page to ops/pictures if the flag -guide is set.

@@ -67,6 +67,17 @@ func (b *bed) releaseAndAcknowledge(t *testing.T) {
 	})
 }
 
+// Promise: a draft that its author withdraws stops ringing at the releaser.
+func (b *bed) withdrawDraft(t *testing.T) {
+	releaser := b.enter(t, "XA-R1", b.console("XA-R1"), browser.Look{})
+	draft := b.draftWarning("A warning that is not sent.")
+	releaser.see(rings)
+	b.hotline("XA-O1", "withdraw", draft)
+	begin := time.Now()
+	releaser.see(silent)
+	t.Logf("the desk falls silent %v after the withdrawal", time.Since(begin))
+}
+
 // Promise: on a small telephone, the button of a long FLASH is on the first screen in every
 // language, and nothing covers it. Markup in the warning stays text. The alarm can be acknowledged
 // with script off.

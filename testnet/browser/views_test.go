@@ -44,7 +44,7 @@ func (p *page) walk(from string, fits func(path string) bool) []string {
 	p.t.Helper()
 	seen, list := map[string]bool{from: true}, []string{from}
 	for n := 0; n < len(list) && n < maxViews; n++ {
-		p.must(p.Goto(p.origin() + list[n]))
+		p.open(list[n])
 		for _, path := range eval[[]string](p, links) {
 			path, _, _ = strings.Cut(path, "#")
 			// Filters and pages of a list do not change its layout.
@@ -112,25 +112,51 @@ func (b *bed) views(t *testing.T, liaison, operator, authority string) {
 	isForm := func(path string) bool { return strings.HasPrefix(path, "/write") }
 	t.Run("Liaison", func(t *testing.T) {
 		t.Parallel()
-		p := b.enter(t, "XB-L1", liaison, browser.Look{Dark: true})
+		p := b.enter(t, "XB-L1", liaison, browser.Look{})
 		p.see(rings)
 		p.looks(append(p.walk("/", func(path string) bool { return !isForm(path) }),
 			"/statement/hotline/"+s.question, "/statement/hotline/"+s.evidence))
 	})
+	b.console("XA-L1") // The subtests run in parallel, and must not start consoles.
+	t.Run("Review", b.reviewMany)
 	t.Run("Authority", func(t *testing.T) {
 		t.Parallel()
-		p := b.enter(t, "XB-A1", authority, browser.Look{Dark: true})
+		p := b.enter(t, "XB-A1", authority, browser.Look{})
 		p.looks([]string{"/write/hotline/question", "/write/hotline/position?about=" + s.question})
 	})
 	t.Run("Operator", func(t *testing.T) {
 		t.Parallel()
-		p := b.enter(t, "XA-O1", operator, browser.Look{Dark: true})
-		p.must(p.Goto(p.origin() + "/hits"))
+		p := b.enter(t, "XA-O1", operator, browser.Look{})
+		p.open("/hits")
 		fromHit := eval[string](p, `document.querySelector('main a[href^="/warn/"]').getAttribute('href')`)
 		// All forms share their templates, and these have every kind of field between them.
 		p.looks([]string{"/hits", "/warn", fromHit, "/write", "/write/hotline/detection", "/write/hotline/inquiry",
 			"/write/hotline/advance-notice", "/write/hotline/evidence?about=" + s.question})
 	})
+}
+
+// Promise: many statements of one state are read and acknowledged together. Their review and the
+// error page fit the window and meet WCAG 2.2 AA.
+func (b *bed) reviewMany(t *testing.T) {
+	t.Parallel()
+	for n := range 10 {
+		_, _, err := b.officer("XB-L1").Say(t.Context(), testnet.Letter{Kind: hotline.KindText,
+			Precedence: hotline.Immediate, To: []hotline.Party{"XA"},
+			Body: &hotline.Note{Language: "en", Text: fmt.Sprintf("Host %d attacks us.", n%2)}})
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	p := b.enter(t, "XA-L1", b.console("XA-L1"), browser.Look{})
+	p.see(`.alarm:has-text("in all: 10")`)
+	p.looks([]string{"/review/hotline/XB"})
+	p.open("/review/hotline/XB")
+	p.click(`form[action^="/sheet/"] #act`)
+	p.see(`.view-now`)
+	p.gone(`a[href^="/review/"]`)
+	p.open("/no-such-view")
+	p.see(".view-error")
+	p.inspect("error")
 }
 
 // looks checks that views fit the window at every width, and meet WCAG 2.2 AA in both themes.
@@ -144,9 +170,8 @@ func (p *page) looks(paths []string) {
 			if *screens == "" && l == []codebook.Language{codebook.Russian, codebook.Arabic}[n%2] {
 				continue
 			}
-			p.must(p.Goto(p.origin() + path))
+			p.open(path)
 			name := fmt.Sprintf("%s-%s-%s", p.Name, cmp.Or(fileName(path), "now"), l)
-			p.must(p.Light(true))
 			for _, width := range widths {
 				p.must(p.Size(width, 800))
 				if list := eval[[]string](p, wide); len(list) > 0 {
@@ -157,10 +182,7 @@ func (p *page) looks(paths []string) {
 				}
 			}
 			if l == codebook.English {
-				p.accessible(path)
-				p.must(p.Light(false))
-				p.accessible(path + " (dark)")
-				p.picture(name + "-dark")
+				p.inspect(name)
 			}
 		}
 	}
@@ -176,7 +198,7 @@ func fileName(path string) string {
 // come between them.
 func (p *page) read(l codebook.Language) {
 	p.t.Helper()
-	p.must(p.Goto(p.origin() + "/"))
+	p.open("/")
 	p.must(p.Eval(fmt.Sprintf(`(() => { const choice = document.getElementById('language'); choice.value = %q; choice.form.requestSubmit(); })()`, l), nil))
 	p.see(`html[lang="` + string(l) + `"]`)
 }
@@ -184,7 +206,24 @@ func (p *page) read(l codebook.Language) {
 // accessible fails the test for each breach of WCAG 2.2 AA that axe finds.
 func (p *page) accessible(path string) {
 	p.t.Helper()
-	list, err := p.Axe()
+	p.report(path, p.Axe)
+}
+
+// inspect checks the page as it is now against WCAG 2.2 AA, in both themes.
+func (p *page) inspect(name string) {
+	p.t.Helper()
+	p.must(p.Light(false))
+	p.report(name+" (dark)", p.AxeColors)
+	p.picture(name + "-dark")
+	p.must(p.Light(true))
+	p.accessible(name)
+	p.picture(name)
+}
+
+// report fails the test for each violation that a check finds.
+func (p *page) report(path string, check func() ([]browser.Violation, error)) {
+	p.t.Helper()
+	list, err := check()
 	p.must(err)
 	for _, v := range list {
 		p.t.Errorf("%s: %s (%s): %s", path, v.Help, v.Rule, strings.Join(v.At[:min(len(v.At), 3)], "\n"))

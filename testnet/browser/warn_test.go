@@ -88,7 +88,7 @@ func (u *user) finishWarning(target string) {
 	liaison.see(silent)
 }
 
-// Promise: an operator filters the hits and dismisses a whole group at once. The others stay, and a
+// Promise: an operator filters the hits and dismisses all matches at once. The others stay, and a
 // colleague sees the same.
 func dismissScans(a *attempt) {
 	scan, other := "SCAN "+a.Name(), "TROJAN "+a.Name()
@@ -99,7 +99,7 @@ func dismissScans(a *attempt) {
 	operator.fill("#filter", "100.40.0.0/24")
 	operator.activate(`form:has(#filter) button`)
 	operator.gone("text=" + other)
-	operator.activate(`#triage .all`)
+	operator.activate("#select-all")
 	operator.see(`#selected:text-is("12")`)
 	operator.picture("hits")
 	operator.activate("#dismiss")
@@ -107,7 +107,7 @@ func dismissScans(a *attempt) {
 	operator.see("text=Dismissed for all officers: 12")
 
 	colleague := a.desk("XA-R1")
-	colleague.must(colleague.Goto(colleague.origin() + "/hits"))
+	colleague.open("/hits")
 	colleague.see("text=" + other)
 	colleague.gone("text=" + scan)
 	a.bed.hotline("XA-R1", "triage", "dismiss", "--match", "trojan", "--yes")

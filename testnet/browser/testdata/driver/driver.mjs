@@ -2,9 +2,8 @@
 //
 // Each line of standard input is one request, {"id": 1, "page": "XA-L1", "do": "press", "with": "Enter"}, and each line of standard output its
 // reply, {"id": 1, "value": …} or {"id": 1, "error": "…"}. Requests run side by side. The end of standard input ends the browser.
-import { createRequire } from "node:module";
-import { readFileSync } from "node:fs";
 import { createInterface } from "node:readline";
+import { setTimeout as pause } from "node:timers/promises";
 import axe from "axe-core";
 import { chromium } from "playwright-core";
 import { launch } from "./firefox.mjs";
@@ -12,12 +11,13 @@ import { launch } from "./firefox.mjs";
 const PATIENCE = 30_000; // ms for one wait
 const MAX_KEYS = 60; // A page that needs more to reach an element is not usable by keyboard.
 const RULES = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa"];
+const COLOR_RULES = ["color-contrast", "link-in-text-block"]; // the only ones that a theme can break
 
 const root = process.getuid?.() === 0;
 const browser = await chromium.launch({
 	executablePath: process.argv[2],
 	chromiumSandbox: !root, // Chromium refuses to start as root with its sandbox
-	args: ["--disable-quic", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE *.localhost"],
+	args: ["--disable-gpu", "--disable-quic", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE *.localhost"],
 });
 
 const pages = new Map(); // by name
@@ -60,18 +60,39 @@ async function open({ page: name, with: how }) {
 // reach presses Tab until an element has the focus, and arrow keys within a group of radio buttons.
 // It returns the number of keys.
 async function reach(page, selector) {
-	const target = page.locator(selector).first();
+	let target;
 	for (let keys = 0; keys <= MAX_KEYS; keys++) {
+		target ??= await page.locator(selector).first().elementHandle();
 		const key = await target.evaluate((e) => {
+			if (!e.isConnected) return null; // A renewed page has replaced it.
 			const held = document.activeElement;
 			if (held === e) return "";
 			if (held.type === "radio" && e.type === "radio" && held.name === e.name) return "ArrowDown";
 			return held.compareDocumentPosition(e) & Node.DOCUMENT_POSITION_PRECEDING ? "Shift+Tab" : "Tab";
 		});
-		if (!key) return keys;
-		await page.keyboard.press(key);
+		if (key === "") return keys;
+		if (key) await page.keyboard.press(key);
+		else target = null;
 	}
 	throw new Error("the keyboard does not reach it");
+}
+
+// waitFor waits until an element is visible, or is not. Playwright's own wait backs off to half a
+// second between two looks, which adds up over hundreds of waits.
+async function waitFor(page, selector, visible) {
+	const target = page.locator(selector).first();
+	let cause = `it is ${visible ? "not" : "still"} visible`;
+	for (const end = Date.now() + PATIENCE; Date.now() < end; await pause(40)) {
+		if (await target.isVisible().catch((e) => { cause = e.message; }) === visible) return;
+	}
+	throw new Error(cause);
+}
+
+// type inserts a text at once, and types only its last character as a key.
+async function type(page, text) {
+	const characters = [...text], last = characters.pop();
+	await page.keyboard.insertText(characters.join(""));
+	await page.keyboard.type(last ?? "");
 }
 
 const verbs = {
@@ -81,10 +102,10 @@ const verbs = {
 	goto: (page, url) => page.goto(url).then(() => null),
 	address: (page) => page.url(),
 	press: (page, key) => page.keyboard.press(key),
-	type: (page, text) => page.keyboard.type(text),
+	type,
 	click: (page, selector) => page.locator(selector).first().click(),
-	see: (page, selector) => page.locator(selector).first().waitFor({ state: "visible" }),
-	gone: (page, selector) => page.locator(selector).first().waitFor({ state: "hidden" }),
+	see: (page, selector) => waitFor(page, selector, true),
+	gone: (page, selector) => waitFor(page, selector, false),
 	text: (page, selector) => page.locator(selector).first().innerText(),
 	attribute: (page, [selector, name]) => page.locator(selector).first().getAttribute(name),
 	eval: (page, expression) => page.evaluate(expression),
@@ -92,12 +113,18 @@ const verbs = {
 	light: (page, on) => page.emulateMedia({ colorScheme: on ? "light" : "dark" }),
 	shot: (page, path) => page.screenshot({ path, fullPage: true }).then(() => null),
 	faults: (page) => page.faults.splice(0),
-	async axe(page) {
-		await page.evaluate(axe.source);
-		const found = await page.evaluate((values) => globalThis.axe.run(document, { runOnly: { type: "tag", values }, resultTypes: ["violations"] }), RULES);
-		return found.violations.map((v) => ({ rule: v.id, help: v.help, at: v.nodes.map((n) => `${n.target.join(" ")}: ${n.failureSummary}`) }));
-	},
+	axe: (page) => judge(page, { type: "tag", values: RULES }),
+	colors: (page) => judge(page, { type: "rule", values: COLOR_RULES }),
 };
+
+// judge returns the violations of some rules of axe. It loads axe once for each document.
+async function judge(page, runOnly) {
+	if (!await page.evaluate(() => "axe" in globalThis)) await page.evaluate(axe.source);
+	return page.evaluate(async (runOnly) => {
+		const { violations } = await globalThis.axe.run(document, { runOnly, resultTypes: ["violations"] });
+		return violations.map((v) => ({ rule: v.id, help: v.help, at: v.nodes.map((n) => `${n.target.join(" ")}: ${n.failureSummary}`) }));
+	}, runOnly);
+}
 
 async function answer(line) {
 	const request = JSON.parse(line);
