@@ -42,12 +42,14 @@ type lineRun struct {
 
 	up                       time.Duration
 	statementSize, frameSize int
-	quiet, busy              flashTimes // without and with a file under way
-	missed                   int        // FLASH texts around which an officer lost the connection
-	fileBytes                uint64
-	nats                     []float64 // like flashTimes.heard
-	failure                  error     // why Hotline's figures are incomplete
-	natsErr                  error     // why NATS has no figures
+	quiet, busy              flashTimes // on an idle line, and while a file is being sent
+	// FLASH texts left untimed because an officer lost the connection
+	missed    int
+	fileBytes uint64
+	// milliseconds from publishing in NATS until the subscriber has the message
+	nats    []float64
+	failure error // why Hotline's figures are incomplete
+	natsErr error // why NATS has no figures
 }
 
 // flashTimes holds one time for each FLASH, in milliseconds.
@@ -62,8 +64,8 @@ const (
 	rowLimit = 7 * time.Minute
 )
 
-// limit returns the least time that the line allows for a FLASH.
-func (r *lineRun) limit() time.Duration {
+// leastFlashTime returns the least time that the line allows for a FLASH.
+func (r *lineRun) leastFlashTime() time.Duration {
 	const payload, headers = 1170, 58 // of a full packet
 	if r.route == thirdParty {
 		return 2 * r.Delay
@@ -71,7 +73,8 @@ func (r *lineRun) limit() time.Duration {
 	return r.Delay + r.TimeFor(r.frameSize+(r.frameSize+payload-1)/payload*headers)
 }
 
-// start lays the lines and starts the nodes. A narrow line stays cut until measure times its start.
+// start connects the sites and starts the nodes. A narrow line stays cut, so that measure can time
+// how long it takes to come up.
 func (r *lineRun) start(ctx context.Context) (err error) {
 	parties := 2
 	if r.route == thirdParty {
@@ -145,7 +148,7 @@ func (r *lineRun) makeNetwork(parties int) (err error) {
 	return nil
 }
 
-// proxyHost is the address of XA's proxy, beside its only node.
+// proxyHost is the address of XA's proxy, a second host at XA's site.
 var proxyHost = wan.Addr(0, 1)
 
 // startProxy starts XA's proxy, if the row has one.
@@ -208,8 +211,8 @@ func (r *lineRun) close(context.Context) error {
 	return errors.Join(errs...)
 }
 
-// pollLine calls ask until it returns nil, for at most lineWait.
-func pollLine(ctx context.Context, ask func() error) error {
+// retryUntilNil calls ask until it returns nil, for at most lineWait.
+func retryUntilNil(ctx context.Context, ask func() error) error {
 	ctx, cancel := context.WithTimeout(ctx, lineWait)
 	defer cancel()
 	for err := ask(); err != nil; err = ask() {
@@ -226,7 +229,7 @@ func (r *lineRun) awaitLine(ctx context.Context, other *Party) error {
 	begun, xa := time.Now(), r.network.Parties[0]
 	for _, ends := range [][2]*Party{{xa, other}, {other, xa}} {
 		isUp := func(p desk.PeerView) bool { return p.Party == ends[1].Code && p.Link == desk.LinkUp }
-		err := pollLine(ctx, func() error {
+		err := retryUntilNil(ctx, func() error {
 			s, err := ends[0].Officer("U1").Status(ctx)
 			if err == nil && !slices.ContainsFunc(s.Peers, isUp) {
 				err = fmt.Errorf("the line of %s to %s is not up", ends[0].Code, ends[1].Code)
@@ -263,9 +266,9 @@ func (r *lineRun) measure(ctx context.Context) error {
 	return context.Cause(ctx)
 }
 
-// pause waits between two messages. The time is random, so that they meet other traffic at any
-// point.
-func (r *lineRun) pause(ctx context.Context) {
+// pauseBetweenMessages waits for a random time, so that messages meet other traffic in
+// every phase.
+func (r *lineRun) pauseBetweenMessages(ctx context.Context) {
 	const shortest = 100 * time.Millisecond
 	sleep.For(ctx, shortest+r.TimeFor(r.frameSize)+rand.N(shortest+r.TimeFor(2*r.frameSize)))
 }
@@ -281,8 +284,8 @@ func (r *lineRun) measureNATS(ctx context.Context) {
 		if r.nats = append(r.nats, millis(took)); err != nil {
 			r.nats, r.natsErr = nil, err
 		}
-		sleep.For(ctx, r.Delay) // as long as Hotline waits for its receipt
-		r.pause(ctx)
+		sleep.For(ctx, r.Delay) // matches the time that Hotline waits for its receipt
+		r.pauseBetweenMessages(ctx)
 	}
 }
 
@@ -328,7 +331,7 @@ func (r *lineRun) signFlash() (*hotline.Statement, error) {
 // sendFlashes sends the row's FLASH texts, each after the receipt for the one before.
 func (r *lineRun) sendFlashes(ctx context.Context, from, to *flashWatch) (times flashTimes, err error) {
 	for len(times.entries) < r.flashes {
-		r.pause(ctx)
+		r.pauseBetweenMessages(ctx)
 		err := r.sendFlash(ctx, from, to, &times)
 		if errors.Is(err, errMissed) && r.missed < maxMissed {
 			r.missed++
@@ -339,8 +342,8 @@ func (r *lineRun) sendFlashes(ctx context.Context, from, to *flashWatch) (times 
 	return times, nil
 }
 
-// maxMissed limits the FLASH texts of a row whose arrival or receipt an officer may fail to hear
-// of.
+// maxMissed limits the FLASH texts of a row that may go untimed because an officer lost the
+// connection.
 const maxMissed = 10
 
 func (r *lineRun) sendFlash(ctx context.Context, from, to *flashWatch, times *flashTimes) error {
@@ -365,7 +368,7 @@ func (r *lineRun) sendFlash(ctx context.Context, from, to *flashWatch, times *fl
 	return err
 }
 
-// sendFile lets XA attach a file as evidence that is too large to arrive during the run.
+// sendFile makes XA send evidence with a file that is too large to arrive during the run.
 func (r *lineRun) sendFile(ctx context.Context) error {
 	xa, to := r.network.Parties[0], []hotline.Party{r.network.Parties[1].Code}
 	plain := make([]byte, 1<<20)
@@ -399,7 +402,7 @@ func (r *lineRun) sendFile(ctx context.Context) error {
 
 // awaitFileBytes waits until XB holds a part of the file, and returns its size.
 func (r *lineRun) awaitFileBytes(ctx context.Context) (held uint64, err error) {
-	err = pollLine(ctx, func() error {
+	err = retryUntilNil(ctx, func() error {
 		err := r.network.Parties[1].Officer("L1").Stream(ctx, &desk.Request{Files: &desk.FilesRequest{}},
 			func(reply *desk.Reply) error {
 				if reply.File != nil {

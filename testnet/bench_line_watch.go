@@ -36,7 +36,8 @@ func watchFlashes(ctx context.Context, p *Party, of desk.EventType) (*flashWatch
 	go func() {
 		defer close(w.events)
 		for again := true; again; again = sleep.For(ctx, watchPause) {
-			// A desk gives up its connection if the machine stalls. await then reports the gap.
+			// A desk drops its connection if the machine stalls. The watch then restarts, and await
+			// reports errMissed.
 			_ = w.officer.Stream(ctx, &desk.Request{Watch: &desk.WatchRequest{}}, func(r *desk.Reply) error {
 				if r.Event != nil && (r.Event.Type == of || r.Event.Type == desk.EventBegin) {
 					w.events <- heardEvent{r.Event, time.Now()}

@@ -13,14 +13,15 @@ import (
 	"example.org/hotline/testnet/internal/wan"
 )
 
-// lineCase is one row of the section "lines": a line, the size of the groups at its ends, and the
-// goals. A zero goal is none.
+// lineCase is one row of the benchmark's section "lines": a line, the size of the groups at its
+// ends, and the goals. A goal of zero is not checked.
 type lineCase struct {
 	wan.Profile
 	nodes   int
 	route   lineRoute
-	flashes int // number of FLASH texts; on a narrow line as many follow while a file is under way
-	// goals: the time until the line is up, and p50 (on a narrow line the slowest) over the limit
+	flashes int // number of FLASH texts; a narrow line gets as many again during a file transfer
+	// upWithin is the goal for the time until the line is up. ratio is the goal for the median time
+	// of a FLASH, or the slowest on a narrow line, as a multiple of the least possible time.
 	upWithin time.Duration
 	ratio    float64
 }
@@ -151,7 +152,7 @@ func (b *bench) addLineResults(r, before *lineRun) {
 			up.setUpperLimit(millis(r.upWithin))
 		}
 	}
-	limit := millis(r.limit())
+	limit := millis(r.leastFlashTime())
 	p50 := add("entry to entry, p50", r.quiet.entries, 0.5).withBaseline("the limit", limit)
 	switch {
 	case r.route == thirdParty:

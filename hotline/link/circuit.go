@@ -21,7 +21,7 @@ type circuit struct {
 	path    *path
 	conn    *quic.Conn
 	inbound bool
-	// ends with the path, with the connection, or when a newer connection replaces this one
+	// ctx ends when the node is removed, the connection closes, or a newer connection replaces it.
 	ctx  context.Context
 	stop context.CancelCauseFunc
 	work sync.WaitGroup // counts the streams being answered
@@ -56,7 +56,7 @@ func (c *circuit) run() error {
 	gone := context.AfterFunc(c.conn.Context(), func() { c.stop(nil) })
 	defer gone()
 	c.path.attachCircuit(c)
-	c.work.Go(c.serve)
+	c.work.Go(c.serveStreams)
 	err := c.helloLoop()
 	if ended := context.Cause(c.conn.Context()); ended != nil {
 		err = errorFromCloseCode(ended)
@@ -143,10 +143,10 @@ func (c *circuit) sendHello() (a *Answer, roundTrip time.Duration, err error) {
 	return a, now.Sub(begun), nil
 }
 
-// serve answers the peer's streams until the circuit ends. It stops accepting streams while the
-// peer has too many in progress or has exceeded its rate limit, so that QUIC flow control slows
+// serveStreams answers the peer's streams until the circuit ends. It stops accepting streams while
+// the peer has too many in progress or has exceeded its rate limit, so that QUIC flow control slows
 // down only this peer.
-func (c *circuit) serve() {
+func (c *circuit) serveStreams() {
 	p := c.path.peer
 	if !c.awaitHello() {
 		return
@@ -182,7 +182,7 @@ func (c *circuit) awaitHello() bool {
 		s, err := c.conn.AcceptStream(ctx)
 		if err != nil {
 			if c.ctx.Err() == nil {
-				c.reject(CloseNoHello)
+				c.rejectConnection(CloseNoHello)
 			}
 			return false
 		}
@@ -191,25 +191,25 @@ func (c *circuit) awaitHello() bool {
 		charged := c.path.peer.takeToken(true)
 		switch {
 		case hotline.CodeOf(err) == hotline.CodeVersion:
-			c.reject(CloseVersion)
+			c.rejectConnection(CloseVersion)
 			return false
 		case err != nil || q.Hello == nil:
-			c.reject(CloseNoHello)
+			c.rejectConnection(CloseNoHello)
 			return false
 		case !charged:
 			c.countEvent(EventFlooded)
-			c.reject(CloseNoHello)
+			c.rejectConnection(CloseNoHello)
 			return false
 		}
 		a := c.answerHello(q.Hello)
-		c.reply(s, shaper.Hello, a)
+		c.sendAnswer(s, shaper.Hello, a)
 		if a.Code == "" {
 			return true
 		}
 	}
 }
 
-func (c *circuit) reject(code quic.ApplicationErrorCode) {
+func (c *circuit) rejectConnection(code quic.ApplicationErrorCode) {
 	c.countEvent(EventNoHello)
 	c.stop(&closeCause{code})
 }
@@ -221,7 +221,7 @@ func (c *circuit) countEvent(event string) {
 // serveStream answers one stream from the peer. An error affects only this stream.
 func (c *circuit) serveStream(s *quic.Stream) {
 	q, err := c.readQuestion(s, time.Now().Add(exchangeTimeout(c.conn, shaper.Ordinary)))
-	class := classOf(q)
+	class := questionClass(q)
 	// Hellos may use the capacity reserved for FLASH, so that a backlog does not look like silence.
 	charged := c.path.peer.takeToken(class <= shaper.Hello)
 	var a *Answer
@@ -237,7 +237,7 @@ func (c *circuit) serveStream(s *quic.Stream) {
 	default:
 		a = c.askHost(s.Context(), q)
 	}
-	c.reply(s, class, a)
+	c.sendAnswer(s, class, a)
 }
 
 // readQuestion reads and decodes one question, and counts failures in the metrics.
@@ -267,8 +267,8 @@ func (c *circuit) readQuestion(s *quic.Stream, until time.Time) (*Question, erro
 // stops waiting.
 func (c *circuit) askHost(asking context.Context, q *Question) *Answer {
 	if q.Hello != nil {
-		// Only repeated hellos get here. The first is always accepted, so that a group that needs
-		// heads and documents to recover can receive them.
+		// The first hello of a connection does not pass through here. It is accepted even if we
+		// take no statements, so that a recovering group can receive heads and documents.
 		a := c.answerHello(q.Hello)
 		if taking := c.path.peer.line.cfg.Taking; a.Code == "" && taking != nil && !taking() {
 			return &Answer{Code: hotline.CodeNotLeader, Text: "this node takes no statements now"}
@@ -276,11 +276,11 @@ func (c *circuit) askHost(asking context.Context, q *Question) *Answer {
 		return a
 	}
 	p := c.path.peer
-	if !p.admit(q.Flash) {
+	if !p.acquireDeliverySlot(q.Flash) {
 		c.countEvent(EventCrowded)
 		return &Answer{Code: hotline.CodeBusy, Text: "too many deliveries of this link at work"}
 	}
-	defer p.release(q.Flash)
+	defer p.releaseDeliverySlot(q.Flash)
 	ctx, cancel := context.WithTimeout(c.ctx, hotline.LinkExchange)
 	defer cancel()
 	defer context.AfterFunc(asking, cancel)()
@@ -326,9 +326,9 @@ func (c *circuit) answerHello(h *Hello) *Answer {
 	return a
 }
 
-// reply sends an answer, stamped with this node's time. An answer that exceeds a limit is our bug:
-// it is logged, and the peer gets CodeInternal.
-func (c *circuit) reply(s *quic.Stream, class shaper.Class, a *Answer) {
+// sendAnswer sends an answer, stamped with this node's time. An answer that exceeds a limit is our
+// bug: it is logged, and the peer gets CodeInternal.
+func (c *circuit) sendAnswer(s *quic.Stream, class shaper.Class, a *Answer) {
 	out := Answer{Code: hotline.CodeInternal}
 	if a != nil {
 		out = *a

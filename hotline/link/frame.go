@@ -42,40 +42,40 @@ type FilePart struct {
 	From uint64
 }
 
-// Hello holds the speaker's name and newest heads. It is the first question of each side on each
-// connection, and is repeated every HelloInterval.
+// Hello holds its sender's name and the newest log heads that the sender knows. It is the first
+// question of each side on each connection, and is repeated every HelloInterval.
 type Hello struct {
 	Party      hotline.Party `cbor:"1,keyasint"`
 	Node       string        `cbor:"2,keyasint"`
 	Convention hotline.ID    `cbor:"3,keyasint"`
-	// number of the speaker's directory in force
+	// Directory is the number of the directory in force at the hello's sender.
 	Directory         uint64 `cbor:"4,keyasint"`
 	ConventionVersion uint64 `cbor:"5,keyasint"`
-	// Head is the newest head of the listener's log that the speaker holds. A listener with an
-	// older log must not sign.
+	// Head is the newest head of the receiver's log that the hello's sender holds. A receiver whose
+	// log is older must not sign.
 	Head *hotline.PeerHead `cbor:"6,keyasint,omitempty"`
-	// Nonce is chosen at random when the speaker's process starts, so a new value shows a restart.
+	// Nonce is chosen at random when the sender's process starts, so a new value shows a restart.
 	Nonce [16]byte `cbor:"7,keyasint"`
-	// Proof proves Head. The listener ignores an unproven Head, since otherwise any peer could stop
-	// a party from signing.
+	// Proof shows that the receiver signed Head. An unproven Head is ignored, since otherwise any
+	// peer could stop a party from signing.
 	Proof *HeadProof `cbor:"8,keyasint,omitempty"`
-	// Unsure means that the speaker may not know its group's newest state, or cannot prove its
-	// newest Head. The listener then draws no conclusion from an old or missing Head.
+	// Unsure means that the sender may not know its group's newest state, or cannot prove its
+	// newest Head. The receiver then draws no conclusion from an old or missing Head.
 	Unsure bool `cbor:"9,keyasint,omitempty"`
-	// Checkpoint proves Head instead of Proof: a checkpoint of the listener, signed by the
-	// listener's log key and cosigned by the speaker's group.
-	// a signed checkpoint of at most hotline.MaxOwnCheckpoint bytes
+	// Checkpoint proves Head in place of Proof. It is a checkpoint of the receiver's log, signed by
+	// its log key and cosigned by the sender's group, of at most hotline.MaxOwnCheckpoint bytes.
 	Checkpoint []byte `cbor:"10,keyasint,omitempty"`
 }
 
-// HeadProof holds a tender or receipt by the listener, and the hash of its leaf. The listener
-// verifies its own signature with its log key.
+// HeadProof holds a tender or receipt that the hello's receiver has signed, and the hash of its
+// leaf. The receiver verifies its own signature with its log key.
 type HeadProof struct {
 	Leaf    [32]byte `cbor:"1,keyasint"`
 	Receipt []byte   `cbor:"2,keyasint"` // a receipt of at most hotline.MaxReceipt bytes
 }
 
-// Delivery is the content of a delivery. Package link does not read its parts.
+// Delivery holds a statement with the sender's log entry and tender for it. This package treats all
+// three as opaque bytes.
 type Delivery = hotline.Delivery
 
 // Answer is the one message from the answering side of a stream. The answer is unsigned: only its
@@ -90,17 +90,18 @@ type Answer struct {
 	Need *Need `cbor:"4,keyasint,omitempty"`
 	// the answering node's clock, for information only
 	Time hotline.Time `cbor:"5,keyasint,omitempty"`
-	// answering a hello: the newest head of the asker's log that the answerer holds
+	// Head, in the answer to a hello, is the newest head of the asker's log that the answering node
+	// holds.
 	Head *hotline.PeerHead `cbor:"6,keyasint,omitempty"`
 	// Cosignature answers a checkpoint: signature lines of a C2SP signed note, at most
 	// MaxCheckpoint.
 	Cosignature []byte `cbor:"7,keyasint,omitempty"`
-	// Leader is a hint: the name of the answering party's leader, which accepts deliveries fastest.
-	// name of the group's leader: printable, at most hotline.MaxRoleName bytes
+	// Leader names the leader of the answering party, as a hint that this node accepts deliveries
+	// fastest. It is printable and has at most hotline.MaxRoleName bytes.
 	Leader string `cbor:"8,keyasint,omitempty"`
 	// Envelope answers an envelope: the addressee's receipt, sealed to the sender.
 	Envelope []byte `cbor:"9,keyasint,omitempty"` // an envelope of at most MaxEnvelope bytes
-	// Piece answers a question for a file.
+	// Piece holds the requested bytes of a sealed file.
 	Piece []byte `cbor:"10,keyasint,omitempty"` // part of a file, at most hotline.MaxPiece bytes
 }
 

@@ -10,9 +10,9 @@ import "example.org/hotline/hotline"
 //
 // Inbox does not deduplicate statements; the receiver's ledger does.
 type Inbox struct {
-	rate    int64 // tokens per second, so thousandths of a token per millisecond
+	rate    int64 // tokens per second, which equals thousandths of a token per millisecond
 	full    int64 // capacity of the token bucket, in thousandths of a token
-	reserve int64 // the part of full that only FLASH and hellos may use
+	reserve int64 // the part of the bucket that only FLASH and hellos may use
 	level   int64
 	last    hotline.Time
 	begun   bool

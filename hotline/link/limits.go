@@ -13,7 +13,8 @@ const (
 	MaxAnswerText = 200                // maximum bytes of an answer's text
 	MaxCode       = 32                 // maximum bytes of a refusal code
 	MaxOrigin     = 64                 // maximum bytes of a log's origin line
-	// bytes of an envelope sent on a line: three blocks of its padding
+	// MaxEnvelope limits the bytes of an envelope on a line. It fits three of the blocks to which
+	// envelopes are padded.
 	MaxEnvelope = 50 << 10
 	prefixSize  = 4 // bytes of a frame's big-endian length prefix
 )
@@ -25,28 +26,33 @@ var sizeClasses = [...]int{512, 1 << 10, 2 << 10, 4 << 10, 8 << 10, 16 << 10, 32
 // Delays before a statement is sent again (SPEC §9.6). Each backoff doubles with every attempt up
 // to its ceiling. Jitter derived from the statement's id shortens it by up to a quarter.
 const (
-	// how long a node may be silent before another is asked too; doubles for each further node
+	// SilentFirst is how long a node may leave a delivery unanswered before another node is asked
+	// too. It doubles for each further node.
 	SilentFirst = 250 * time.Millisecond
 	UsualMax    = time.Second // cap on the samples for the smoothed receipt latency
-	// first backoff after a failed exchange; its ceiling is Terms.NextPath
+	// RetryFirst is the first backoff after a failed exchange. The backoff grows up to
+	// Terms.NextPath.
 	RetryFirst = 500 * time.Millisecond
-	// first backoff after busy; its ceiling is the shorter of BusyMax and Terms.NextPath
+	// BusyFirst is the first backoff after the answer busy. The backoff grows up to BusyMax or
+	// Terms.NextPath, whichever is shorter.
 	BusyFirst  = time.Second
 	BusyMax    = 30 * time.Second
 	RetryMax   = 10 * time.Minute // longest pause before a refused delivery is retried
 	SettleWait = 30 * time.Second // time until an uncommitted receipt is requested again
-	// how long a failed path is avoided if there is another; also the minimum interval between
-	// immediate retries that a reconnecting path triggers
+	// PathPenalty is how long a failed path is avoided if there is another. It is also the minimum
+	// interval between the immediate retries that a reconnecting path triggers.
 	PathPenalty = 15 * time.Second
-	// immediate retries after sending missing documents; later ones back off as after a refusal
+	// NeedAtOnce limits the immediate retries of a delivery after missing documents were sent.
+	// Later retries back off as after a refusal.
 	NeedAtOnce = 3
 )
 
 // Times and limits of connections (SPEC §9.3).
 const (
-	// time between hellos; a missing answer shows a silent node
+	// HelloInterval is the time between hellos. An unanswered hello marks the node as silent.
 	HelloInterval = 30 * time.Second
-	// first pause before redialling; doubles up to hotline.LinkRedialMax
+	// redialFirst is the first pause before a node is dialled again. It doubles up to
+	// hotline.LinkRedialMax.
 	redialFirst = 250 * time.Millisecond
 	MaxPeers    = hotline.MaxParties
 )
@@ -54,16 +60,18 @@ const (
 // Limits that matter on narrow lines (SPEC §9.10). Timeouts grow by the time that the measured line
 // needs for a number of bytes.
 const (
-	// how long a handshake may go without a packet; the whole handshake may take twice as long
+	// handshakeIdle is how long a handshake may go without a packet. The whole handshake may take
+	// twice as long.
 	handshakeIdle = 30 * time.Second
-	// how long a dial may go on before the node is reported as not answering
+	// dialReport is how long a dial may take before the node is reported as not answering.
 	dialReport = 3 * time.Second
-	// bytes of an exchange with its headers, and of what may be sent ahead of it
+	// longestExchange and longestHello are the most bytes that cross the line before an exchange or
+	// a hello is complete, including headers and frames that are sent first.
 	longestExchange = 80 << 10
 	longestHello    = 16 << 10
-	// the longest timeout of an exchange, however slow a peer makes its line appear
+	// maxExchange caps the timeout of an exchange, however slow a peer makes its line appear.
 	maxExchange = 5 * time.Minute
-	// bytes that a line can carry between two hellos, at least
+	// Hellos are far enough apart for the line to carry bytesBetweenHellos between two of them.
 	bytesBetweenHellos = 24 << 10
 	// A piece of a file should take at most pieceTime, so that little is lost with it.
 	pieceTime     = 5 * time.Second

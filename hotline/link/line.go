@@ -36,7 +36,7 @@ type Host interface {
 	// Greeting returns this node's hello; the Line fills in Party and Node. The connection waits
 	// some seconds for the hello.
 	Greeting(ctx context.Context, to hotline.Party) *Hello
-	// Count counts one of the events below.
+	// Count records an event, one of the Event constants, in the metrics.
 	Count(event string, from hotline.Party)
 }
 
@@ -59,7 +59,7 @@ type Keeper interface {
 
 // Events for Host.Count. Unauthenticated input leaves no trace other than these counts.
 const (
-	// connection of a node that is in no directory in force
+	// EventUnauthenticated is a connection from a node that no directory in force lists.
 	EventUnauthenticated = "unauthenticated"
 	EventNoHello         = "no-hello"   // a connection brought no valid hello message
 	EventMalformed       = "malformed"  // a frame was not a canonically encoded request
@@ -254,7 +254,7 @@ func (l *Line) Ask(ctx context.Context, to hotline.Party, path int, flash bool, 
 	}
 	timeout := hotline.LinkExchange
 	if conn := l.usableConn(t, false); conn != nil {
-		timeout = exchangeTimeout(conn, classOf(&out))
+		timeout = exchangeTimeout(conn, questionClass(&out))
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
@@ -267,7 +267,7 @@ func (l *Line) Ask(ctx context.Context, to hotline.Party, path int, flash bool, 
 	if conn == nil {
 		return nil, fmt.Errorf("%w: %s path %d", ErrDown, to, path)
 	}
-	a, err := sendQuestion(ctx, conn, frame, classOf(&out))
+	a, err := sendQuestion(ctx, conn, frame, questionClass(&out))
 	if errors.Is(err, ErrAnswer) {
 		l.cfg.Host.Count(EventBadAnswer, to)
 	}
@@ -337,13 +337,13 @@ func (l *Line) Close() {
 
 func closeWithCode(conn *quic.Conn, code quic.ApplicationErrorCode) {
 	// An error means that the connection is closed already.
-	_ = conn.CloseWithError(code, closeText(code))
+	_ = conn.CloseWithError(code, describeCloseCode(code))
 }
 
 // closeCause is the cause with which a circuit's context ends.
 type closeCause struct{ code quic.ApplicationErrorCode }
 
-func (c *closeCause) Error() string { return closeText(c.code) }
+func (c *closeCause) Error() string { return describeCloseCode(c.code) }
 
 func closeCodeFor(cause error) quic.ApplicationErrorCode {
 	var c *closeCause

@@ -79,7 +79,8 @@ type pendingItem struct {
 	path    int
 	started hotline.Time // start of the current round of attempts
 	asked   uint64       // paths tried in this round, one bit each
-	// in waiting: time of the next attempt; in flying: time to ask another node or end the round
+	// due is the time of the next attempt for a waiting item. For an item in flight it is the time
+	// to ask another node or to end the round.
 	due   hotline.Time
 	fails int
 	needs int
@@ -96,7 +97,7 @@ type lane struct {
 	fresh   queue // deliveries never tried, ordered by sequence number
 	waiting queue // deliveries to retry, ordered by due time, then sequence number
 	flying  queue // deliveries in flight, ordered by due time
-	turn    bool  // the next free slot goes to a retry
+	turn    bool  // whether the next free slot goes to a retry rather than a new item
 }
 
 // Outbox schedules the deliveries to one peer: when to send each, and to which node. It holds at
@@ -116,8 +117,9 @@ type Outbox struct {
 	ordinary int // number of deliveries that are not FLASH
 	nextPath hotline.Durations
 	avoid    []hotline.Time // for each path, the time until which other paths are preferred
-	calm     []hotline.Time // by path: until when a reconnect triggers no immediate retries
-	// path for first attempts: set by Prefer, else the path of the last receipt
+	calm     []hotline.Time // for each path, until when a reconnect triggers no immediate retries
+	// first is the path for first attempts: the one given to Prefer, or else that of the last
+	// receipt.
 	first int
 	usual hotline.Time // smoothed latency from an attempt to its receipt, at most UsualMax
 	now   hotline.Time
@@ -391,8 +393,8 @@ func (o *Outbox) appendHedgedAttempts(l *lane, out []Attempt) []Attempt {
 	return out
 }
 
-// nextUntriedPath returns the next path that is not being avoided and was not yet tried in p's
-// round.
+// nextUntriedPath returns the next path that is not being avoided and was not yet tried in the
+// item's current round.
 func (o *Outbox) nextUntriedPath(p *pendingItem) (path int, ok bool) {
 	for i := 1; i < len(o.avoid); i++ {
 		if path = (p.path + i) % len(o.avoid); o.avoid[path] <= o.now && p.asked&(1<<path) == 0 {
@@ -402,19 +404,20 @@ func (o *Outbox) nextUntriedPath(p *pendingItem) (path int, ok bool) {
 	return 0, false
 }
 
-// scheduleRetry moves p to the waiting queue until due.
+// scheduleRetry moves an item to the waiting queue until its retry is due.
 func (o *Outbox) scheduleRetry(p *pendingItem, due hotline.Time) {
 	p.in.remove(p)
 	p.due = due
 	o.laneFor(p).waiting.put(p)
 }
 
-// capAtRoundEnd caps due at Terms.NextPath after the start of p's last round, as the terms require.
+// capAtRoundEnd limits the time of a retry to Terms.NextPath after the item's last round of
+// attempts began, as the convention requires.
 func (o *Outbox) capAtRoundEnd(p *pendingItem, now, due hotline.Time) hotline.Time {
 	return min(due, max(now, p.started+o.roundTimeout(p)))
 }
 
-// startRound begins a new round of attempts for p.
+// startRound begins a new round of attempts to deliver an item.
 func (o *Outbox) startRound(l *lane, p *pendingItem) Attempt {
 	path := o.nextUsablePath(p.path)
 	switch {

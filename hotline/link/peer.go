@@ -48,13 +48,13 @@ func (p *peer) takeToken(flash bool) bool {
 	return p.inbox.Charge(flash, wallClock())
 }
 
-func (p *peer) admit(flash bool) bool {
+func (p *peer) acquireDeliverySlot(flash bool) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.inbox.Enter(flash)
 }
 
-func (p *peer) release(flash bool) {
+func (p *peer) releaseDeliverySlot(flash bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.inbox.Leave(flash)
@@ -133,7 +133,7 @@ func (t *path) dialLoop() {
 		begun := time.Now()
 		conn, err := t.dial()
 		if err == nil {
-			err = t.runDialled(conn)
+			err = t.serveDialledConn(conn)
 			if time.Since(begun) > HelloInterval {
 				wait = redialFirst
 			}
@@ -177,8 +177,8 @@ func (t *path) reportSlowDial() {
 	}
 }
 
-// runDialled serves a dialled connection, and returns why it ended.
-func (t *path) runDialled(conn *quic.Conn) error {
+// serveDialledConn serves a dialled connection, and returns why it ended.
+func (t *path) serveDialledConn(conn *quic.Conn) error {
 	err := newCircuit(t, conn, false).run()
 	if errors.Is(context.Cause(conn.Context()), &quic.ApplicationError{ErrorCode: CloseSuperseded}) {
 		return errMoved
@@ -203,7 +203,7 @@ func (t *path) recordError(err error) {
 func (t *path) attachCircuit(c *circuit) {
 	l := t.peer.line
 	l.mu.Lock()
-	place := t.circuitField(c)
+	place := t.slotForCircuit(c)
 	old := *place
 	*place = c
 	l.mu.Unlock()
@@ -212,7 +212,7 @@ func (t *path) attachCircuit(c *circuit) {
 	}
 }
 
-func (t *path) circuitField(c *circuit) **circuit {
+func (t *path) slotForCircuit(c *circuit) **circuit {
 	if c.inbound {
 		return &t.accepted
 	}
@@ -225,8 +225,8 @@ func (t *path) setReady(c *circuit, ready bool) {
 	l := t.peer.line
 	l.mu.Lock()
 	c.ready = ready
-	if !ready && *t.circuitField(c) == c {
-		*t.circuitField(c) = nil
+	if !ready && *t.slotForCircuit(c) == c {
+		*t.slotForCircuit(c) = nil
 	}
 	up := t.readyConn(false) != nil
 	changed := up != t.up
@@ -252,7 +252,8 @@ type State string
 
 const (
 	StateDown State = "down" // there is no connection to the peer's node
-	// connected, but hellos go unanswered, or the node is not accepting statements
+	// StateSilent means that the node is connected, but leaves hellos unanswered or accepts no
+	// statements.
 	StateSilent State = "silent"
 	StateUp     State = "up" // the peer's node is connected and answers hello messages
 )

@@ -23,9 +23,10 @@ const ALPN2 = "hotline-link/2"
 // Codes that close a connection (QUIC application errors, SPEC §9.3).
 const (
 	CloseEnd quic.ApplicationErrorCode = 0 // the process is shutting down: dial again later
-	// the directory in force no longer holds this node, key or address
+	// CloseRemoved means that the directory in force no longer lists the node, its key or its
+	// address.
 	CloseRemoved quic.ApplicationErrorCode = 1
-	// the first question was no valid hello, or none came in time
+	// CloseNoHello means that the first question was not a valid hello, or that none came in time.
 	CloseNoHello    quic.ApplicationErrorCode = 2
 	CloseRefused    quic.ApplicationErrorCode = 3 // the peer refused our hello message
 	CloseSuperseded quic.ApplicationErrorCode = 4 // the same node opened a newer connection
@@ -43,8 +44,8 @@ const (
 // urgencies are the priorities of streams, as the urgency values of RFC 9218.
 var urgencies = [...]int8{shaper.Flash: 0, shaper.Hello: 0, shaper.Ordinary: 3, shaper.Background: 7}
 
-// classOf returns the class in which a question is sent. q is nil if it was unreadable.
-func classOf(q *Question) shaper.Class {
+// questionClass returns the class in which a question is sent. q is nil if it was unreadable.
+func questionClass(q *Question) shaper.Class {
 	switch {
 	case q == nil:
 		return shaper.Ordinary
@@ -98,8 +99,8 @@ const (
 // errUnread means that a stream ended before a whole frame: no answer is possible.
 var errUnread = errors.New("stream was cut or timed out before its end")
 
-// readFrame reads s to its end, since QUIC frees a stream only then. It cancels the stream after
-// hotline.MaxFrame bytes. usual is the initial size of the buffer.
+// readFrame reads a stream to its end, since QUIC frees a stream only then. It cancels the stream
+// after hotline.MaxFrame bytes. usual is the expected size of the frame.
 func readFrame(s *quic.Stream, usual int) ([]byte, error) {
 	var frame bytes.Buffer
 	frame.Grow(usual + bytes.MinRead)
@@ -165,7 +166,8 @@ func sendQuestion(ctx context.Context, conn *quic.Conn, frame []byte, class shap
 		a, err = DecodeAnswer(raw)
 	}
 	if err != nil {
-		// Do not wrap err: callers take a Refusal to mean that our question was invalid.
+		// The decoding error is not wrapped, because callers take a Refusal to mean that our
+		// question was invalid.
 		return nil, fmt.Errorf("%w: %s", ErrAnswer, err.Error())
 	}
 	return a, nil
@@ -188,10 +190,10 @@ func errorFromCloseCode(err error) error {
 	if app.Remote {
 		who = "the peer"
 	}
-	return fmt.Errorf("%w: %s closed the connection: %s", ErrDown, who, closeText(app.ErrorCode))
+	return fmt.Errorf("%w: %s closed the connection: %s", ErrDown, who, describeCloseCode(app.ErrorCode))
 }
 
-func closeText(code quic.ApplicationErrorCode) string {
+func describeCloseCode(code quic.ApplicationErrorCode) string {
 	switch code {
 	case CloseEnd:
 		return "its process ends"

@@ -30,7 +30,8 @@ type Target struct {
 
 // Dialer opens QUIC connections over any path. It is safe for concurrent use.
 type Dialer struct {
-	// Wrap, if set before the first dial, is put between QUIC and each TCP connection.
+	// Wrap, if set before the first dial, wraps the packet socket that QUIC uses on each TCP
+	// connection.
 	Wrap WrapFunc
 
 	udp   *quic.Transport
@@ -38,7 +39,7 @@ type Dialer struct {
 
 	ctx    context.Context
 	cancel context.CancelFunc
-	mu     sync.Mutex // orders spawn and Close
+	mu     sync.Mutex // keeps spawn from starting a goroutine once Close waits
 	wg     sync.WaitGroup
 }
 
@@ -130,11 +131,11 @@ func (d *Dialer) dialPath(ctx context.Context, t Target, kind Kind, proceed func
 	if err != nil {
 		return nil, err
 	}
-	return d.dialOver(ctx, tcp, tlsConf, t.QUIC)
+	return d.dialOverTCP(ctx, tcp, tlsConf, t.QUIC)
 }
 
-// dialOver opens a QUIC connection over a TCP connection. The two end together.
-func (d *Dialer) dialOver(ctx context.Context, tcp net.Conn, tlsConf *tls.Config,
+// dialOverTCP opens a QUIC connection over a TCP connection. Closing either closes the other.
+func (d *Dialer) dialOverTCP(ctx context.Context, tcp net.Conn, tlsConf *tls.Config,
 	conf *quic.Config) (*quic.Conn, error) {
 	s, packets := newStream(d.ctx, tcp), newPacketConn(d.ctx, tcp.LocalAddr())
 	transport := &quic.Transport{Conn: d.Wrap.apply(packets)}

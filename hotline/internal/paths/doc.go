@@ -13,7 +13,7 @@ package paths
 // Kind names a path.
 type Kind string
 
-// The paths, best first.
+// The kinds of path, in order of preference.
 const (
 	UDP   Kind = "udp"
 	TCP   Kind = "tcp"

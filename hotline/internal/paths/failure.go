@@ -60,8 +60,8 @@ func (f *Failure) Error() string {
 
 func (f *Failure) Unwrap() error { return f.err }
 
-// classify finds the cause of a failed dial.
-func classify(err error) *Failure {
+// classifyFailure finds the cause of a failed dial.
+func classifyFailure(err error) *Failure {
 	if f, ok := errors.AsType[*Failure](err); ok {
 		return f
 	}

@@ -43,7 +43,7 @@ type Listener struct {
 // caller is the state of one accepted TCP connection.
 type caller struct {
 	release func()
-	mute    *time.Timer // closes the stream unless a handshake begins first
+	mute    *time.Timer // closes the stream if no handshake begins in time
 
 	// Guarded by Listener.mu.
 	begun context.Context // ends with the QUIC connection; nil until its handshake begins
@@ -81,12 +81,13 @@ func (l *Listener) acceptStreams() {
 			_ = conn.Close()
 			continue
 		}
-		l.wg.Go(func() { l.serve(newStream(l.packets.ctx, conn), release) })
+		l.wg.Go(func() { l.serveStream(newStream(l.packets.ctx, conn), release) })
 	}
 }
 
-// serve runs a stream, and then ends its QUIC connection.
-func (l *Listener) serve(s *stream, release func()) {
+// serveStream carries the packets of one TCP connection until it ends, and then closes its QUIC
+// connection.
+func (l *Listener) serveStream(s *stream, release func()) {
 	defer release()
 	c := &caller{release: release, mute: time.AfterFunc(firstPacketTimeout, s.close)}
 	defer c.mute.Stop()
@@ -103,7 +104,8 @@ func (l *Listener) serve(s *stream, release func()) {
 		_ = conn.CloseWithError(0, "")
 	}
 	if begun != nil {
-		// An abandoned handshake keeps its memory until it times out, so it keeps its slot too.
+		// An abandoned handshake holds memory until it times out, so its slot is not released
+		// before then.
 		select {
 		case <-begun.Done():
 		case <-l.packets.ctx.Done():
@@ -128,7 +130,7 @@ func (l *Listener) beginHandshake(ctx context.Context, info *quic.ClientInfo) (c
 	return context.WithValue(ctx, streamKey{}, s), nil
 }
 
-// streamKey finds, in the context of a QUIC connection, the stream on which it began.
+// streamKey is the context key under which a QUIC connection keeps the stream on which it began.
 type streamKey struct{}
 
 // Accept returns the next connection whose handshake is complete.
@@ -155,7 +157,7 @@ func (l *Listener) Accept(ctx context.Context) (*quic.Conn, error) {
 
 // Close ends all connections and waits for their goroutines.
 func (l *Listener) Close() {
-	// Errors do not matter, since nothing is used afterwards.
+	// Errors from closing are ignored, since the sockets are never used again.
 	_ = l.packets.Close()
 	_ = l.tcp.Close()
 	_ = l.transport.Close()

@@ -256,10 +256,10 @@ func TestStallNeedsUnansweredPackets(t *testing.T) {
 	}{{"cut", 3, 0, true}, {"idle after an acknowledgement", 1, 0, false}, {"slow", 3, 2 * time.Second, false}} {
 		var d stallDetector
 		now, s := time.Now(), quic.ConnectionStats{PacketsReceived: 9, PacketsSent: 9, SmoothedRTT: c.roundTrip}
-		d.observe(s, now)
+		d.detectStall(s, now)
 		s.PacketsSent += c.unanswered
-		d.observe(s, now.Add(time.Second))
-		if got := d.observe(s, now.Add(5*time.Second)); got != c.want {
+		d.detectStall(s, now.Add(time.Second))
+		if got := d.detectStall(s, now.Add(5*time.Second)); got != c.want {
 			t.Errorf("%s: stalled is %v", c.name, got)
 		}
 	}
@@ -314,7 +314,7 @@ func TestProxyFailuresNameTheirCause(t *testing.T) {
 			_, _ = io.WriteString(conn, response)
 		})
 		_, err := dialProxy(t.Context(), &url.URL{Host: addr, User: url.UserPassword("xa", password)}, "[::1]:4870")
-		if err == nil || classify(err).Cause != want || strings.Contains(err.Error(), password) {
+		if err == nil || classifyFailure(err).Cause != want || strings.Contains(err.Error(), password) {
 			t.Errorf("%.30q: %v, want %s", response, err, want)
 		}
 	}

@@ -53,7 +53,7 @@ func requestTunnel(conn net.Conn, user *url.Userinfo, addr string) error {
 	resp, err := http.ReadResponse(bufio.NewReader(io.TeeReader(io.LimitReader(conn, maxProxyHeader), &head)), req)
 	switch {
 	case err != nil && head.Len() == 0:
-		return &Failure{Cause: ProxyFailed} // it hung up without a word
+		return &Failure{Cause: ProxyFailed} // the proxy closed the connection without a response
 	case err != nil:
 		return &Failure{Cause: NotProxy}
 	case resp.StatusCode/100 == 2:

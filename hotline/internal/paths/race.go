@@ -33,9 +33,9 @@ type race struct {
 
 	winner    atomic.Pointer[attempt]
 	conn      *quic.Conn
-	undecided context.Context // ends when there is a winner
+	undecided context.Context // ends when one path has won
 	decide    context.CancelFunc
-	waiting   context.Context // also ends when every path has failed once
+	waiting   context.Context // ends when one path has won, or each has failed once
 }
 
 // run starts the paths in order, each after headStart or as soon as the one before has failed. It
@@ -57,7 +57,7 @@ func (r *race) run(ctx context.Context, kinds []Kind) (*quic.Conn, []attempt) {
 			endFirst()
 			firstTries.Done()
 			for r.connect && sleep.For(r.waiting, slowDial) {
-				r.try(ctx, r.waiting, a)
+				r.tryPath(ctx, r.waiting, a)
 			}
 		})
 		if i < len(kinds)-1 {
@@ -84,12 +84,12 @@ func (r *race) tryFirst(ctx context.Context, a *attempt) {
 		silent := attempt{a.kind, &Failure{Cause: NoAnswer}}
 		defer time.AfterFunc(slowDial, func() { r.report(silent) }).Stop()
 	}
-	r.try(ctx, r.undecided, a)
+	r.tryPath(ctx, r.undecided, a)
 }
 
-// try dials over a's path and stores the outcome in a. The dial is abandoned when wanted ends,
+// tryPath dials over a's path and stores the outcome in a. The dial is abandoned when wanted ends,
 // unless it has won.
-func (r *race) try(ctx, wanted context.Context, a *attempt) {
+func (r *race) tryPath(ctx, wanted context.Context, a *attempt) {
 	ctx, abandon := context.WithCancel(ctx)
 	defer abandon()
 	won := func() bool { return r.winner.Load() == a }
@@ -108,11 +108,11 @@ func (r *race) try(ctx, wanted context.Context, a *attempt) {
 		r.conn, a.failure = conn, nil
 	case won() && !r.connect:
 	case wanted.Err() == nil:
-		a.failure = classify(err)
+		a.failure = classifyFailure(err)
 		if r.report != nil {
 			r.report(*a)
 		}
 	case a.failure == nil || won(): // an abandoned retry keeps the earlier cause
-		a.failure = classify(err)
+		a.failure = classifyFailure(err)
 	}
 }

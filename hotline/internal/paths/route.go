@@ -17,15 +17,15 @@ const (
 	// that double up to maxReturn.
 	firstReturn = 2 * time.Second
 	maxReturn   = 2 * time.Minute
-	// A path that fails within maxHold of its first use is avoided twice as long as the last time,
-	// up to maxHold. Some firewalls pass a handshake and drop what follows.
+	// Some firewalls pass a handshake and drop what follows. So if a path fails within maxHold of
+	// its first use, the time for which it is avoided doubles, up to maxHold.
 	maxHold = 15 * time.Minute
 	// Unused paths are tested firstTest after connecting, then every testInterval, and on request
 	// but not within testPause of the last test.
 	firstTest    = time.Minute
 	testInterval = time.Hour
 	testPause    = 2 * time.Second
-	// A test may take ten round trips, within these limits.
+	// The test of a path times out after ten round trips, but within these limits.
 	minTestTimeout = 3 * time.Second
 	maxTestTimeout = time.Minute
 	// maxQuietWait limits how long a move to a better path waits for a pause in the traffic.
@@ -53,7 +53,7 @@ type Route struct {
 	mu       sync.Mutex
 	status   map[Kind]Status
 	current  *quic.Conn // the newest connection, possibly closed
-	inUse    Kind       // the path of current
+	inUse    Kind       // the path of the newest connection
 	next     Kind       // the path that the next dial tries first; "" for the best
 	hold     time.Duration
 	testSoon bool
@@ -84,8 +84,8 @@ func (r *Route) Dial(ctx context.Context, conf *quic.Config) (*quic.Conn, error)
 	r.mu.Unlock()
 	target := r.cfg.Target
 	target.QUIC = conf
-	conn, attempts := (&race{dialer: r.dialer, target: target, connect: true, report: r.record}).run(ctx, kinds)
-	r.record(attempts...)
+	conn, attempts := (&race{dialer: r.dialer, target: target, connect: true, report: r.recordAttempts}).run(ctx, kinds)
+	r.recordAttempts(attempts...)
 	if conn == nil {
 		return nil, dialError(attempts)
 	}
@@ -99,7 +99,7 @@ func (r *Route) Dial(ctx context.Context, conf *quic.Config) (*quic.Conn, error)
 	}
 	if len(kinds) > 1 {
 		target.QUIC = conf.Clone()
-		target.QUIC.Tracer = nil // a test of another path says nothing about the line in use
+		target.QUIC.Tracer = nil // probes of other paths must not affect the shaper's measurements
 		w := &watcher{route: r, target: target, conn: conn, kind: kind, opened: time.Now(), returnPause: hold}
 		r.dialer.spawn(w.run)
 	}
@@ -127,7 +127,7 @@ func (r *Route) Status() (list []Status) {
 	return list
 }
 
-func (r *Route) record(attempts ...attempt) {
+func (r *Route) recordAttempts(attempts ...attempt) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, a := range attempts {
@@ -139,7 +139,7 @@ func (r *Route) otherKinds(except Kind) []Kind {
 	return slices.DeleteFunc(slices.Clone(r.cfg.Kinds), func(k Kind) bool { return k == except })
 }
 
-// takeTestRequest reports whether Test was called since the last time.
+// takeTestRequest reports whether [Route.Test] has asked for a test, and clears the request.
 func (r *Route) takeTestRequest() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -148,15 +148,16 @@ func (r *Route) takeTestRequest() bool {
 	return asked
 }
 
-// setNext chooses the path that the next dial tries first.
-func (r *Route) setNext(kind Kind) {
+// preferForNextDial chooses the path that the next dial tries first.
+func (r *Route) preferForNextDial(kind Kind) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.next = kind
 }
 
-// holdBack sets how long a path that has failed after the given time is left alone.
-func (r *Route) holdBack(lasted time.Duration) {
+// updateReturnDelay doubles the time for which a stalled path is avoided. It resets that time if
+// the connection had lasted longer than maxHold.
+func (r *Route) updateReturnDelay(lasted time.Duration) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.hold = min(2*r.hold, maxHold)

@@ -13,7 +13,7 @@ import (
 
 const (
 	prefixSize = 2    // bytes of the big-endian length before each packet
-	maxPacket  = 1500 // the first bytes of HTTP, TLS and SSH all read as a greater length
+	maxPacket  = 1500 // bytes; as a length prefix, the start of HTTP, TLS or SSH exceeds it
 	// maxQueued limits the bytes that wait for a TCP connection. Further packets are dropped, as a
 	// router would drop them, so that QUIC slows down and a FLASH never waits behind a long queue.
 	maxQueued = 64 << 10
@@ -39,16 +39,16 @@ type stream struct {
 func newStream(ctx context.Context, conn net.Conn) *stream {
 	s := &stream{conn: conn, wake: make(chan struct{}, 1)}
 	s.closing, s.close = context.WithCancel(ctx)
-	limitUnsent(conn)
+	limitSendQueue(conn)
 	return s
 }
 
 func (s *stream) Network() string { return string(TCP) }
 func (s *stream) String() string  { return s.conn.RemoteAddr().String() }
 
-// send queues a packet, or drops it if the queue is full. It never blocks, because one goroutine of
-// a QUIC server writes to all callers.
-func (s *stream) send(p []byte) {
+// queuePacket queues a packet, or drops it if the queue is full. It never blocks, because one
+// goroutine of a QUIC server writes to all callers.
+func (s *stream) queuePacket(p []byte) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if len(s.queued)+prefixSize+len(p) > maxQueued {
@@ -69,7 +69,7 @@ func (s *stream) run(to *packetConn) error {
 	defer context.AfterFunc(s.closing, func() { _ = s.conn.SetDeadline(time.Now().Add(linger)) })()
 	var writer sync.WaitGroup
 	writer.Go(s.writeLoop)
-	err := readPackets(s.conn, func(p []byte) { to.deliver(p, s) })
+	err := readPackets(s.conn, func(p []byte) { to.deliverToQUIC(p, s) })
 	s.close()
 	writer.Wait()
 	return err
@@ -123,7 +123,7 @@ func readPackets(r io.Reader, deliver func([]byte)) error {
 type packetConn struct {
 	local    net.Addr
 	incoming chan packet
-	ctx      context.Context // its cause is the error of ReadFrom
+	ctx      context.Context // ends when the socket fails; ReadFrom then returns its cause
 	fail     context.CancelCauseFunc
 }
 
@@ -138,9 +138,9 @@ func newPacketConn(ctx context.Context, local net.Addr) *packetConn {
 	return c
 }
 
-// deliver waits until QUIC takes a packet. Waiting streams take turns, so a flood on one of them
-// slows only its own sender.
-func (c *packetConn) deliver(p []byte, from *stream) {
+// deliverToQUIC waits until QUIC takes a packet. Waiting streams take turns, so a flood on one of
+// them slows only its own sender.
+func (c *packetConn) deliverToQUIC(p []byte, from *stream) {
 	select {
 	case c.incoming <- packet{append([]byte(nil), p...), from}:
 	case <-c.ctx.Done():
@@ -161,7 +161,7 @@ func (c *packetConn) WriteTo(p []byte, to net.Addr) (int, error) {
 	if !ok || len(p) > maxPacket {
 		return 0, errors.ErrUnsupported
 	}
-	s.send(p)
+	s.queuePacket(p)
 	return len(p), nil
 }
 

@@ -6,12 +6,13 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// maxUnsent limits the bytes that the kernel holds before it sends them. Its default is megabytes,
-// which a FLASH could not overtake.
+// maxUnsent limits the unsent bytes that the kernel queues for a TCP connection. The default is
+// megabytes, and a FLASH would have to wait behind them.
 const maxUnsent = 16 << 10
 
-// limitUnsent applies maxUnsent. Errors are ignored, since the connection works without it.
-func limitUnsent(conn net.Conn) {
+// limitSendQueue limits the kernel's queue of unsent bytes to maxUnsent. Errors are ignored, since
+// the connection works without the limit.
+func limitSendQueue(conn net.Conn) {
 	tcp, ok := conn.(*net.TCPConn)
 	if !ok {
 		return

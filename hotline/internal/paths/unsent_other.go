@@ -4,5 +4,5 @@ package paths
 
 import "net"
 
-// limitUnsent leaves the size of the kernel's send queue as it is.
-func limitUnsent(net.Conn) {}
+// limitSendQueue leaves the size of the kernel's send queue as it is.
+func limitSendQueue(net.Conn) {}

@@ -37,23 +37,23 @@ func (w *watcher) run() {
 		stalled := w.checkStall(now)
 		switch {
 		case stalled && w.route.cfg.Bypassed != nil && w.route.cfg.Bypassed():
-			w.leave("")
+			w.leaveStalledPath("")
 		case now.Sub(tried) < testPause:
 			continue
 		case stalled:
-			if kind := w.probe(ctx, others...); kind != "" && w.checkStall(time.Now()) {
-				w.leave(kind)
+			if kind := w.probePaths(ctx, others...); kind != "" && w.checkStall(time.Now()) {
+				w.leaveStalledPath(kind)
 			}
 		case len(better) > 0 && now.After(returnAt):
-			if kind := w.probe(ctx, better...); kind != "" {
-				w.awaitQuiet(ctx)
-				w.move(kind)
+			if kind := w.probePaths(ctx, better...); kind != "" {
+				w.awaitTrafficPause(ctx)
+				w.moveToPath(kind)
 			}
 			w.returnPause = min(2*w.returnPause, max(maxReturn, w.returnPause))
 			returnAt = time.Now().Add(w.returnPause)
 		case w.route.takeTestRequest() || now.After(testAt):
 			for _, kind := range others {
-				if w.probe(ctx, kind) != "" && slices.Contains(better, kind) && w.returnPause <= maxReturn {
+				if w.probePaths(ctx, kind) != "" && slices.Contains(better, kind) && w.returnPause <= maxReturn {
 					returnAt = now
 				}
 			}
@@ -67,19 +67,19 @@ func (w *watcher) run() {
 
 // checkStall reports whether the connection has stalled, and records each change.
 func (w *watcher) checkStall(now time.Time) bool {
-	stalled := w.stall.observe(w.conn.ConnectionStats(), now)
+	stalled := w.stall.detectStall(w.conn.ConnectionStats(), now)
 	if stalled != w.stalled {
 		a := attempt{kind: w.kind}
 		if w.stalled = stalled; stalled {
 			a.failure = &Failure{Cause: NoAnswer}
 		}
-		w.route.record(a)
+		w.route.recordAttempts(a)
 	}
 	return stalled
 }
 
-// probe returns the first of the paths on which the node proves its key, or "".
-func (w *watcher) probe(ctx context.Context, kinds ...Kind) Kind {
+// probePaths returns the first of the paths on which the node proves its key, or "".
+func (w *watcher) probePaths(ctx context.Context, kinds ...Kind) Kind {
 	timeout := min(max(minTestTimeout, 10*w.conn.ConnectionStats().SmoothedRTT), maxTestTimeout)
 	limited, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
@@ -87,15 +87,16 @@ func (w *watcher) probe(ctx context.Context, kinds ...Kind) Kind {
 	if ctx.Err() != nil {
 		return "" // the test was cut short and shows nothing
 	}
-	w.route.record(attempts...)
+	w.route.recordAttempts(attempts...)
 	if last := attempts[len(attempts)-1]; last.failure == nil {
 		return last.kind
 	}
 	return ""
 }
 
-// awaitQuiet waits for a pause in the traffic, because a move makes open requests start again.
-func (w *watcher) awaitQuiet(ctx context.Context) {
+// awaitTrafficPause waits for a pause in the traffic, because a move makes open requests start
+// again.
+func (w *watcher) awaitTrafficPause(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, maxQuietWait)
 	defer cancel()
 	for {
@@ -107,15 +108,16 @@ func (w *watcher) awaitQuiet(ctx context.Context) {
 	}
 }
 
-// leave gives up a stalled path for another one.
-func (w *watcher) leave(to Kind) {
-	w.route.holdBack(time.Since(w.opened))
-	w.move(to)
+// leaveStalledPath moves a stalled connection to another path, and delays the return to the stalled
+// one.
+func (w *watcher) leaveStalledPath(to Kind) {
+	w.route.updateReturnDelay(time.Since(w.opened))
+	w.moveToPath(to)
 }
 
-// move closes the connection, so that its owner dials again and tries the given path first.
-func (w *watcher) move(to Kind) {
-	w.route.setNext(to)
+// moveToPath closes the connection, so that its owner dials again and tries the given path first.
+func (w *watcher) moveToPath(to Kind) {
+	w.route.preferForNextDial(to)
 	_ = w.conn.CloseWithError(w.route.cfg.Moved, "") // an error means that it is closed already
 }
 
@@ -125,9 +127,9 @@ type stallDetector struct {
 	since          time.Time // when unanswered packets were first seen; zero if there are none
 }
 
-// observe reports whether packets have gone unanswered for several round trips. One unanswered
+// detectStall reports whether packets have gone unanswered for several round trips. One unanswered
 // packet means nothing, because an acknowledgement is not acknowledged; QUIC repeats all others.
-func (d *stallDetector) observe(s quic.ConnectionStats, now time.Time) bool {
+func (d *stallDetector) detectStall(s quic.ConnectionStats, now time.Time) bool {
 	switch {
 	case s.PacketsReceived != d.received:
 		*d = stallDetector{received: s.PacketsReceived, sent: s.PacketsSent}

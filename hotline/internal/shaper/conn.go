@@ -14,8 +14,8 @@ import (
 // probesPerTimeout is the number of datagrams that QUIC sends when an acknowledgement is overdue.
 const probesPerTimeout = 2
 
-// Conn follows the packets of one QUIC connection, as its qlog trace. A nil Conn stands for a
-// connection on a wide line, and changes nothing.
+// Conn observes the packets of one QUIC connection by acting as its qlog trace. A nil Conn is
+// valid: it treats the line as wide and shapes nothing.
 type Conn struct {
 	shaper *Shaper
 	addr   netip.AddrPort
@@ -40,7 +40,7 @@ func (c *Conn) TimeFor(bytes int) time.Duration {
 	}
 	c.line.mu.Lock()
 	defer c.line.mu.Unlock()
-	if !c.line.narrow() {
+	if !c.line.isNarrow() {
 		return 0
 	}
 	return c.line.timeFor(bytes)
@@ -48,7 +48,7 @@ func (c *Conn) TimeFor(bytes int) time.Duration {
 
 // AddProducer implements qlogwriter.Trace. QUIC calls it once, and closes the result.
 func (c *Conn) AddProducer() qlogwriter.Recorder {
-	c.line = c.shaper.join(c.addr)
+	c.line = c.shaper.acquireLine(c.addr)
 	return c
 }
 
@@ -57,7 +57,7 @@ func (c *Conn) Close() error {
 	c.line.mu.Lock()
 	maps.DeleteFunc(c.line.unwanted, func(_ qlog.DatagramPayloadChecksum, of *Conn) bool { return of == c })
 	c.line.mu.Unlock()
-	c.shaper.leave(c.addr)
+	c.shaper.releaseLine(c.addr)
 	return nil
 }
 
@@ -69,7 +69,7 @@ func (c *Conn) RecordEvent(event qlogwriter.Event) {
 	defer l.mu.Unlock()
 	switch e := event.(type) {
 	case qlog.PacketSent:
-		if !c.discard(e.DatagramPayloadChecksum) {
+		if !c.dropIfPremature(e.DatagramPayloadChecksum) {
 			// QUIC computes a checksum only where it may put several packets in one datagram.
 			l.recordSent(packet{conn: c, space: e.Header.PacketType, number: e.Header.PacketNumber,
 				size: e.Raw.Length + udpHeaders, sent: time.Now(), shared: e.DatagramPayloadChecksum != 0},
@@ -88,15 +88,16 @@ func (c *Conn) RecordEvent(event qlogwriter.Event) {
 		}
 	case qlog.PTOCountUpdated:
 		c.earlyLeft = 0
-		if e.PTOCount > 0 && c.timeout == 0 && time.Now().Before(l.ackDue()) {
+		if e.PTOCount > 0 && c.timeout == 0 && time.Now().Before(l.ackDeadline()) {
 			c.earlyLeft = probesPerTimeout
 		}
 	}
 }
 
-// discard reports whether a packet is part of a premature retransmission, and tells the socket to
-// drop its datagram. QUIC takes that for a loss, and tries again after twice the time.
-func (c *Conn) discard(datagram qlog.DatagramPayloadChecksum) bool {
+// dropIfPremature reports whether a packet belongs to a premature retransmission, and if so marks
+// its datagram to be dropped by the socket. QUIC treats the datagram as lost, and retries after
+// twice the timeout.
+func (c *Conn) dropIfPremature(datagram qlog.DatagramPayloadChecksum) bool {
 	switch {
 	case datagram == 0:
 		return false

@@ -18,27 +18,30 @@ const (
 	maxUnacked = 1024
 )
 
-// line is the way to one address. All connections to that address share its queue.
+// line holds the measurements and the send queue for one remote address. All connections to that
+// address share it.
 type line struct {
 	users int // guarded by Shaper.mu
 
 	mu sync.Mutex
 	meter
 	unacked []packet  // in the order of sending
-	idleAt  time.Time // when the packets sent so far will have left the queue
+	idleAt  time.Time // when the line will have transmitted all packets sent so far
 	heard   bool      // whether a packet has arrived from the address
 	lossy   bool      // whether a packet was lost after its connection had opened
 
 	writers  []*writer // frames that wait for a narrow line, the next one first
-	reserved time.Time // when the newest chunk, which QUIC may not have sent yet, will have left
+	reserved time.Time // when the line will have transmitted the newest chunk given to QUIC
 
 	unwanted map[qlog.DatagramPayloadChecksum]*Conn // datagrams that the socket must drop
-	urgent   int                                    // bytes of FLASH that the socket has yet to see
-	budget   *rate.Limiter                          // for copies, in microseconds of the line's time
-	shaped   bool                                   // whether a frame was written with Conn.Write
+	// bytes of FLASH frames that QUIC has not yet written to the socket
+	urgent int
+	// limits copies of packets, in microseconds of transmission time
+	budget *rate.Limiter
+	shaped bool // whether a frame was written with Conn.Write
 }
 
-// packet is a packet that the peer will acknowledge.
+// packet is a sent packet that the peer has yet to acknowledge.
 type packet struct {
 	conn   *Conn
 	space  qlog.PacketType
@@ -57,7 +60,7 @@ func newLine() *line {
 // recordSent adds a packet to the line's queue.
 func (l *line) recordSent(p packet, wantsAck bool) {
 	p.alone = len(l.unacked) == 0
-	l.idleAt = later(l.idleAt, p.sent).Add(l.timeFor(p.size))
+	l.idleAt = laterTime(l.idleAt, p.sent).Add(l.timeFor(p.size))
 	if !wantsAck {
 		return
 	}
@@ -67,8 +70,8 @@ func (l *line) recordSent(p packet, wantsAck bool) {
 	l.unacked = append(l.unacked, p)
 }
 
-// recordAck measures the packets that an acknowledgement covers. A line keeps packets in order, so
-// everything sent before them has left it too, on whichever connection.
+// recordAck measures the round trips of the packets that an acknowledgement covers. A line keeps
+// packets in order, so all earlier packets, of any connection, are no longer queued either.
 func (l *line) recordAck(c *Conn, space qlog.PacketType, ack *qlog.AckFrame, now time.Time) {
 	acked := now.Add(-ack.DelayTime)
 	gone := 0
@@ -84,18 +87,19 @@ func (l *line) recordAck(c *Conn, space qlog.PacketType, ack *qlog.AckFrame, now
 		case !ack.AcksPacket(p.number):
 			l.lossy = l.lossy || space == qlog.PacketType1RTT && !p.shared
 		case !p.shared || p.size >= largePacket:
-			l.record(sample{p.size, max(acked.Sub(p.sent), time.Microsecond)}, p.alone)
+			l.recordRoundTrip(sample{p.size, max(acked.Sub(p.sent), time.Microsecond)}, p.alone)
 		}
 	}
 	if gone == 0 {
 		return
 	}
 	l.unacked = slices.Delete(l.unacked, 0, gone)
-	// The acknowledged packet left the queue a round trip ago, which corrects a wrong estimate.
+	// The acknowledged packet left the queue one round trip ago. Estimating from that moment keeps
+	// errors from accumulating.
 	l.idleAt = acked.Add(-l.base.rtt)
-	if l.narrow() {
+	if l.isNarrow() {
 		for _, p := range l.unacked {
-			l.idleAt = later(l.idleAt, p.sent).Add(l.timeFor(p.size))
+			l.idleAt = laterTime(l.idleAt, p.sent).Add(l.timeFor(p.size))
 		}
 	}
 	l.wakeNextWriter()
@@ -107,23 +111,24 @@ const (
 	laterRetry = 4 * time.Second
 	// firstFlight is the number of packets with which a dial begins.
 	firstFlight = 2
-	// unmeasuredByte is 2,400 bit/s, the rate assumed once a peer is heard but nothing is measured.
+	// unmeasuredByte is the time per byte (2,400 bit/s) that is assumed for a peer that has sent
+	// packets but acknowledged none.
 	unmeasuredByte = time.Second / 300
 )
 
-// ackDue returns the time before which a missing acknowledgement is no sign of a loss.
-func (l *line) ackDue() time.Time {
+// ackDeadline returns the time before which a missing acknowledgement is no sign of a loss.
+func (l *line) ackDeadline() time.Time {
 	if len(l.unacked) == 0 {
 		return time.Time{}
 	}
 	last := l.unacked[len(l.unacked)-1].sent
 	switch {
 	case l.latest > 0:
-		return later(last, l.idleAt).Add(l.latest * 3 / 2)
+		return laterTime(last, l.idleAt).Add(l.latest * 3 / 2)
 	case l.heard:
 		due := l.unacked[0].sent
 		for _, p := range l.unacked {
-			due = later(due, p.sent).Add(time.Duration(p.size) * unmeasuredByte)
+			due = laterTime(due, p.sent).Add(time.Duration(p.size) * unmeasuredByte)
 		}
 		return due
 	case len(l.unacked) <= firstFlight:
@@ -132,7 +137,7 @@ func (l *line) ackDue() time.Time {
 	return last.Add(laterRetry)
 }
 
-func later(a, b time.Time) time.Time {
+func laterTime(a, b time.Time) time.Time {
 	if a.After(b) {
 		return a
 	}

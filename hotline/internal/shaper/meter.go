@@ -6,10 +6,11 @@ const (
 	// Packets up to smallPacket bytes measure a line's delay, and those from largePacket its rate.
 	smallPacket = 160
 	largePacket = 300
-	// keptSamples is the number of samples of each kind from which the best one is taken.
+	// keptSamples is how many recent round trips of small packets, and of large ones, the meter
+	// keeps.
 	keptSamples = 16
-	// assumedDelay is the round trip of a geostationary satellite. Until small packets have shown
-	// more, any longer round trip is put down to the line's rate.
+	// assumedDelay is the round trip over a geostationary satellite. Until small packets have
+	// measured the real delay, any time beyond it is attributed to a low rate.
 	assumedDelay = 700 * time.Millisecond
 	// A line is narrow if a byte takes longer than narrowByte, which is 250 kbit/s.
 	narrowByte = 32 * time.Microsecond
@@ -39,7 +40,7 @@ func (s *samples) add(x sample) {
 // round trip, so the best recent samples are the truest.
 type meter struct {
 	small, large samples
-	base         sample        // the best small sample
+	base         sample        // the fastest round trip of a small packet
 	perByte      time.Duration // 0 until a large packet is measured
 	latest       time.Duration // the newest round trip; 0 until a packet is acknowledged
 }
@@ -49,9 +50,9 @@ func newMeter() meter {
 	return meter{small: samples{assumed}, base: assumed}
 }
 
-// record takes the round trip of a packet. A packet that was not alone on the line may have waited
-// behind our own, so it counts only if it improves the estimate.
-func (m *meter) record(s sample, alone bool) {
+// recordRoundTrip takes the round trip of a packet. A packet that was not alone on the line may
+// have waited behind our own, so it counts only if it improves the estimate.
+func (m *meter) recordRoundTrip(s sample, alone bool) {
 	m.latest = s.rtt
 	switch {
 	case s.size <= smallPacket && (alone || s.rtt < m.base.rtt):
@@ -74,12 +75,12 @@ func (m *meter) record(s sample, alone bool) {
 	}
 }
 
-// byteTime returns the time for one byte according to a large sample.
+// byteTime returns the transmission time per byte that the round trip of a large packet implies.
 func (m *meter) byteTime(s sample) time.Duration {
 	return min(max(s.rtt-m.base.rtt, 0)/time.Duration(s.size-m.base.size), slowestByte)
 }
 
-func (m *meter) narrow() bool { return m.perByte > narrowByte }
+func (m *meter) isNarrow() bool { return m.perByte > narrowByte }
 
 // timeFor returns the time that the line needs to send this many bytes.
 func (m *meter) timeFor(bytes int) time.Duration { return time.Duration(bytes) * m.perByte }

@@ -11,26 +11,28 @@ import (
 var copyDelays = []time.Duration{2 * time.Millisecond, 8 * time.Millisecond}
 
 const (
-	// Below nearRoundTrip QUIC repairs a loss about as fast as a copy would.
+	// No copies are sent if the round trip is below nearRoundTrip, since QUIC then repairs a loss
+	// about as fast.
 	nearRoundTrip = 10 * time.Millisecond
-	// Copies may take an eighth of a line's time, and a quarter of a second at once. The unit is a
-	// microsecond.
+	// Copies of packets may use an eighth of a line's transmission time, in bursts of up to a
+	// quarter of a second. Both values are in microseconds.
 	copyShare = 1_000_000 / 8
 	copyBurst = 1_000_000 / 4
-	// cheapestByte is the least that a copied byte is charged, which limits the copies on a fast
-	// line to 31 KB a second and 62 KB at once.
+	// cheapestByte is the minimum transmission time that a copied byte costs in the budget. On a
+	// fast line it limits copies to 31 KB a second, in bursts of 62 KB.
 	cheapestByte = 4 * time.Microsecond
 	// quietPackets is the most packets in flight on a line that counts as quiet.
 	quietPackets = 6
-	// urgentSlack covers a packet that gets ahead of a FLASH, and maxUrgent limits the bytes that
-	// are taken for FLASH.
+	// The socket cannot see which packets carry a FLASH, so it treats the next bytes after one as
+	// urgent. urgentSlack allows for another packet that comes first, and maxUrgent limits the
+	// total.
 	urgentSlack = 1200
 	maxUrgent   = 64 << 10
 )
 
-// admit decides about datagrams that QUIC writes to the line. It returns whether to send them, and
-// the delays after which to send copies.
-func (l *line) admit(datagrams []byte) (send bool, copies []time.Duration) {
+// planTransmission returns whether to send datagrams that QUIC has written, and the delays after
+// which to send copies of them.
+func (l *line) planTransmission(datagrams []byte) (send bool, copies []time.Duration) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if len(l.unwanted) > 0 {
@@ -41,7 +43,7 @@ func (l *line) admit(datagrams []byte) (send bool, copies []time.Duration) {
 	}
 	urgent := l.urgent > 0
 	l.urgent = max(l.urgent-len(datagrams), 0)
-	if l.narrow() || min(l.base.rtt, l.latest) < nearRoundTrip {
+	if l.isNarrow() || min(l.base.rtt, l.latest) < nearRoundTrip {
 		return true, nil
 	}
 	now := time.Now()

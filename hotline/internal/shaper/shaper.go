@@ -29,7 +29,7 @@ func (s *Shaper) Trace(conf *quic.Config, remote net.Addr) *quic.Config {
 	return conf
 }
 
-func (s *Shaper) join(addr netip.AddrPort) *line {
+func (s *Shaper) acquireLine(addr netip.AddrPort) *line {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.lines == nil {
@@ -42,7 +42,7 @@ func (s *Shaper) join(addr netip.AddrPort) *line {
 	return s.lines[addr]
 }
 
-func (s *Shaper) leave(addr netip.AddrPort) {
+func (s *Shaper) releaseLine(addr netip.AddrPort) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.lines[addr].users--; s.lines[addr].users == 0 {
@@ -50,15 +50,15 @@ func (s *Shaper) leave(addr netip.AddrPort) {
 	}
 }
 
-// admit returns whether to send datagrams to an address, and the delays of their copies.
-func (s *Shaper) admit(datagrams []byte, to net.Addr) (send bool, copies []time.Duration) {
+// planTransmission returns whether to send datagrams to an address, and the delays of their copies.
+func (s *Shaper) planTransmission(datagrams []byte, to net.Addr) (send bool, copies []time.Duration) {
 	s.mu.RLock()
 	l := s.lines[addrPort(to)]
 	s.mu.RUnlock()
 	if l == nil {
 		return true, nil
 	}
-	return l.admit(datagrams)
+	return l.planTransmission(datagrams)
 }
 
 func addrPort(addr net.Addr) netip.AddrPort {
@@ -87,13 +87,13 @@ type udpSocket struct {
 
 // WriteMsgUDP is the method with which QUIC writes to a UDP socket.
 func (u *udpSocket) WriteMsgUDP(b, oob []byte, to *net.UDPAddr) (n, oobn int, err error) {
-	send, copies := u.shaper.admit(b, to)
+	send, copies := u.shaper.planTransmission(b, to)
 	if !send {
 		return len(b), len(oob), nil
 	}
 	if n, oobn, err = u.UDPConn.WriteMsgUDP(b, oob, to); err == nil && len(copies) > 0 {
 		b, oob := bytes.Clone(b), bytes.Clone(oob)
-		repeat(copies, func() { _, _, _ = u.UDPConn.WriteMsgUDP(b, oob, to) })
+		scheduleCopies(copies, func() { _, _, _ = u.UDPConn.WriteMsgUDP(b, oob, to) })
 	}
 	return n, oobn, err
 }
@@ -105,21 +105,21 @@ type plainSocket struct {
 
 // WriteTo is the method with which QUIC writes to any other socket.
 func (p *plainSocket) WriteTo(b []byte, to net.Addr) (n int, err error) {
-	send, copies := p.shaper.admit(b, to)
+	send, copies := p.shaper.planTransmission(b, to)
 	if !send {
 		return len(b), nil
 	}
 	_, mayBeLost := to.(*net.UDPAddr) // TCP repairs losses itself
 	if n, err = p.PacketConn.WriteTo(b, to); err == nil && mayBeLost && len(copies) > 0 {
 		b := bytes.Clone(b)
-		repeat(copies, func() { _, _ = p.PacketConn.WriteTo(b, to) })
+		scheduleCopies(copies, func() { _, _ = p.PacketConn.WriteTo(b, to) })
 	}
 	return n, err
 }
 
-// repeat calls write after each delay. Nothing needs to stop the timers: they end within
+// scheduleCopies calls write after each delay. Nothing needs to stop the timers: they end within
 // milliseconds, and a copy that meets a closed socket is lost like any other packet.
-func repeat(delays []time.Duration, write func()) {
+func scheduleCopies(delays []time.Duration, write func()) {
 	for _, d := range delays {
 		time.AfterFunc(d, write)
 	}

@@ -10,7 +10,7 @@ import (
 // class are sent one after another.
 type Class uint8
 
-// The classes.
+// The classes of frames, most urgent first.
 const (
 	Flash      Class = iota // a FLASH, or the answer to one
 	Hello                   // a hello, or the answer to one
@@ -24,7 +24,8 @@ const (
 	minChunk      = 256
 	maxChunk      = 512
 	maxFlashChunk = 1140
-	// flashLead is how far a FLASH is written ahead of the line, so that the line is never idle.
+	// flashLead is how long before the line is free the next chunk of a FLASH is given to QUIC, so
+	// that the line never idles between chunks.
 	flashLead = 200 * time.Millisecond
 )
 
@@ -40,11 +41,11 @@ func (c *Conn) Write(ctx context.Context, class Class, frame []byte, write func(
 	if c == nil {
 		return write(frame)
 	}
-	w := c.line.enqueue(class, len(frame))
+	w := c.line.enqueueFrame(class, len(frame))
 	if w == nil {
 		return write(frame)
 	}
-	defer c.line.dequeue(w)
+	defer c.line.dequeueFrame(w)
 	for len(frame) > 0 {
 		n, err := c.awaitChunk(ctx, w, len(frame))
 		if err == nil {
@@ -58,12 +59,13 @@ func (c *Conn) Write(ctx context.Context, class Class, frame []byte, write func(
 	return nil
 }
 
-// enqueue announces a frame. It returns nil if the line is wide and the frame need not wait.
-func (l *line) enqueue(class Class, size int) *writer {
+// enqueueFrame adds a frame to the queue of a narrow line, ordered by class. On a wide line it
+// returns nil, and the frame need not wait.
+func (l *line) enqueueFrame(class Class, size int) *writer {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.shaped = true
-	if !l.narrow() {
+	if !l.isNarrow() {
 		if class == Flash {
 			l.urgent = min(l.urgent+size+size/8+urgentSlack, maxUrgent)
 		}
@@ -78,7 +80,7 @@ func (l *line) enqueue(class Class, size int) *writer {
 	return w
 }
 
-func (l *line) dequeue(w *writer) {
+func (l *line) dequeueFrame(w *writer) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.writers = slices.DeleteFunc(l.writers, func(x *writer) bool { return x == w })
@@ -95,7 +97,7 @@ func (l *line) wakeNextWriter() {
 	}
 }
 
-// awaitChunk waits until w may write, and returns how many of its remaining bytes.
+// awaitChunk waits for a frame's turn on the line, and returns the size of the next chunk to write.
 func (c *Conn) awaitChunk(ctx context.Context, w *writer, remaining int) (int, error) {
 	for {
 		n, wait := c.reserveChunk(w, remaining)
@@ -121,14 +123,14 @@ func (c *Conn) reserveChunk(w *writer, remaining int) (n int, wait time.Duration
 	l := c.line
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if !l.narrow() {
+	if !l.isNarrow() {
 		return remaining, 0
 	}
 	if l.writers[0] != w {
 		return 0, 0
 	}
 	now := time.Now()
-	free := later(now, later(l.idleAt, l.reserved))
+	free := laterTime(now, laterTime(l.idleAt, l.reserved))
 	most, lead := maxChunk, time.Duration(0)
 	if w.class == Flash {
 		most, lead = maxFlashChunk, flashLead

@@ -18,8 +18,8 @@ import (
 const (
 	clientPort     = 4222
 	requestTimeout = 10 * time.Second
-	// unreadMessages is how many messages of a subscription may wait. Only late answers to
-	// abandoned requests ever do.
+	// unreadMessages limits the queued messages of a subscription. Only late answers to abandoned
+	// requests are ever left unread.
 	unreadMessages = 64
 )
 
@@ -70,7 +70,7 @@ func (c *client) readLoop() {
 		}
 		words := strings.Fields(line)
 		if strings.HasPrefix(line, "PING") {
-			_, _ = io.WriteString(c.conn, "PONG\r\n") // the next read fails too
+			_, _ = io.WriteString(c.conn, "PONG\r\n") // after an error the next read fails too
 		}
 		if len(words) < 4 || words[0] != "MSG" { // MSG subject subscription [reply] size
 			continue

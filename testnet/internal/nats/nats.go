@@ -38,9 +38,9 @@ type Pair struct {
 	sender, receiver *client
 }
 
-// Start runs nodes servers at each of the first two sites, with their files in dir, and returns
-// when a message has crossed the line. start must start a process. The caller must close the Pair,
-// also after an error.
+// Start runs a cluster of the given size at each of the first two sites, with its files in dir, and
+// returns when a message has crossed the line. It calls start to launch each process. The caller
+// must close the Pair, even after an error.
 func Start(ctx context.Context, sites *wan.Net, nodes int, dir string, start func(*exec.Cmd) error) (*Pair, error) {
 	p := new(Pair)
 	if err := writeCertificate(dir, nodes); err != nil {

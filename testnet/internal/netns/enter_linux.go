@@ -25,7 +25,8 @@ func (ns *Namespace) Do(f func() error) error {
 		if err = ns.enter(); err == nil {
 			err = f()
 		}
-		// If the thread cannot return, it stays locked and ends with this goroutine.
+		// If the thread cannot return to its original namespace, it stays locked and ends with this
+		// goroutine.
 		back := unix.Setns(int(home.Fd()), unix.CLONE_NEWNET)
 		if back == nil {
 			runtime.UnlockOSThread()

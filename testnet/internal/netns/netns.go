@@ -20,7 +20,7 @@ type Namespace struct {
 	name string
 }
 
-// created numbers this process's namespaces.
+// created counts this process's namespaces, to give each a unique name.
 var created atomic.Uint32
 
 // Available returns an error if this process cannot create namespaces.

@@ -16,12 +16,13 @@ func (n *Net) Forward(site int, addr string) (string, error) {
 	}
 	n.open = append(n.open, front)
 	ns := n.Sites[site]
-	n.wg.Go(func() { n.forward(front, ns, addr) })
+	n.wg.Go(func() { n.forwardDatagrams(front, ns, addr) })
 	return front.LocalAddr().String(), nil
 }
 
-// forward passes datagrams on until front is closed. Each client gets its own socket at the site.
-func (n *Net) forward(front *net.UDPConn, ns *netns.Namespace, addr string) {
+// forwardDatagrams passes datagrams on until front is closed. Each client gets its own socket at
+// the site.
+func (n *Net) forwardDatagrams(front *net.UDPConn, ns *netns.Namespace, addr string) {
 	backs := map[netip.AddrPort]net.Conn{}
 	for buf := make([]byte, maxPacket); ; {
 		size, client, err := front.ReadFromUDPAddrPort(buf)
@@ -34,7 +35,7 @@ func (n *Net) forward(front *net.UDPConn, ns *netns.Namespace, addr string) {
 				continue // the client reports that it gets no answer
 			}
 			backs[client] = back
-			n.wg.Go(func() { returnAnswers(back, front, client) })
+			n.wg.Go(func() { forwardReplies(back, front, client) })
 		}
 		_, _ = back.Write(buf[:size]) // a datagram may be lost
 	}
@@ -43,7 +44,7 @@ func (n *Net) forward(front *net.UDPConn, ns *netns.Namespace, addr string) {
 	}
 }
 
-func returnAnswers(back net.Conn, front *net.UDPConn, client netip.AddrPort) {
+func forwardReplies(back net.Conn, front *net.UDPConn, client netip.AddrPort) {
 	for buf := make([]byte, maxPacket); ; {
 		size, err := back.Read(buf)
 		if err != nil {

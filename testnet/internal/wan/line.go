@@ -25,8 +25,8 @@ type Profile struct {
 	Loss  float64 // the probability that a packet is lost, independently of the others
 	Bits  int     // per second, IP headers included; 0 means unlimited
 
-	// A firewall passes only TCP if TCPOnly is set, and only packets from or to OnlyHost if that
-	// is.
+	// If TCPOnly is set, a firewall passes only TCP. If OnlyHost is set, it passes only packets
+	// from or to that address.
 	TCPOnly  bool
 	OnlyHost string
 }
@@ -50,8 +50,8 @@ func (p Profile) TimeFor(bytes int) time.Duration {
 	return time.Duration(bytes) * 8 * time.Second / time.Duration(p.Bits)
 }
 
-// blocks reports whether the firewall drops an IPv4 packet.
-func (p Profile) blocks(packet []byte) bool {
+// firewallDrops reports whether the firewall drops an IPv4 packet.
+func (p Profile) firewallDrops(packet []byte) bool {
 	const protocol, source, destination, tcp = 9, 12, 16, 6
 	isHost := func(at int) bool { return net.IP(packet[at:at+net.IPv4len]).String() == p.OnlyHost }
 	return p.TCPOnly && packet[protocol] != tcp || p.OnlyHost != "" && !isHost(source) && !isHost(destination)
@@ -65,8 +65,8 @@ type Line struct {
 	profile Profile
 }
 
-// carry moves the packets of one direction until from fails.
-func (l *Line) carry(from io.Reader, to io.Writer) {
+// carryPackets delays, drops and forwards the packets of one direction until reading fails.
+func (l *Line) carryPackets(from io.Reader, to io.Writer) {
 	type packet struct {
 		data []byte
 		due  time.Time
@@ -93,7 +93,7 @@ func (l *Line) carry(from io.Reader, to io.Writer) {
 		}
 		now := time.Now()
 		queued := max(idleAt.Sub(now), 0)
-		if l.Cut.Load() || l.profile.blocks(buf[:n]) ||
+		if l.Cut.Load() || l.profile.firewallDrops(buf[:n]) ||
 			queued > l.profile.TimeFor(queueBytes) || len(inFlight) == maxInFlight {
 			continue
 		}

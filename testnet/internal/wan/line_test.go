@@ -14,7 +14,7 @@ func TestLineKeepsItsProfile(t *testing.T) {
 		sender, from := net.Pipe()
 		to, receiver := net.Pipe()
 		l := &Line{profile: Profile{Delay: 300 * time.Millisecond, Loss: 0.25, Bits: 9600}}
-		go l.carry(from, to)
+		go l.carryPackets(from, to)
 		defer sender.Close()
 		begun := time.Now()
 		for i := range packets {

@@ -45,22 +45,23 @@ func New(sites, hosts int) (*Net, error) {
 
 // Connect lays a line between two sites.
 func (n *Net) Connect(a, b int, p Profile) (*Line, error) {
-	atA, err := n.openEnd(a, b)
+	atA, err := n.openLineDevice(a, b)
 	if err != nil {
 		return nil, err
 	}
-	atB, err := n.openEnd(b, a)
+	atB, err := n.openLineDevice(b, a)
 	if err != nil {
 		return nil, err
 	}
 	l := &Line{profile: p}
-	n.wg.Go(func() { l.carry(atA, atB) })
-	n.wg.Go(func() { l.carry(atB, atA) })
+	n.wg.Go(func() { l.carryPackets(atA, atB) })
+	n.wg.Go(func() { l.carryPackets(atB, atA) })
 	return l, nil
 }
 
-// openEnd returns a device that gets the packets of one site for another.
-func (n *Net) openEnd(site, far int) (device io.ReadWriteCloser, err error) {
+// openLineDevice returns a TUN device from which the packets that one site sends to another can be
+// read.
+func (n *Net) openLineDevice(site, far int) (device io.ReadWriteCloser, err error) {
 	ns, name := n.Sites[site], fmt.Sprintf("to%d", far)
 	if err := ns.Do(func() (err error) { device, err = openTUN(name); return err }); err != nil {
 		return nil, fmt.Errorf("open a TUN device: %w", err)

@@ -41,7 +41,7 @@ type Caller struct {
 	Officer *hotline.Officer // nil unless the key belongs to an officer
 }
 
-// losesRights reports whether c is an officer who has lost a role in a newer roster, or whose key
+// losesRights reports whether an officer has lost a role in a newer roster, or has a key that
 // expires sooner there.
 func (c Caller) losesRights(now Caller) bool {
 	if c.Officer == nil || now.Officer == nil {
@@ -67,8 +67,8 @@ type Config struct {
 	Addr    string
 	TCPAddr string   // where to accept packets over TCP; empty for nowhere
 	Proxy   *url.URL // HTTP proxy through which peers may be dialled; nil for none
-	// OpenSocket, if set, opens the UDP socket in place of net.ListenUDP. Its network need not be
-	// the machine's, so nothing is then dialled over TCP.
+	// OpenSocket, if set, opens the UDP socket in place of net.ListenUDP. The socket may belong to
+	// a simulated network, so TCP is then never dialled.
 	OpenSocket func(*net.UDPAddr) (net.PacketConn, error)
 	Key        *keys.Private
 	Roster     Roster
@@ -97,8 +97,9 @@ type Endpoint struct {
 	cancel context.CancelFunc
 	wg     sync.WaitGroup
 
-	mu     sync.Mutex
-	open   map[*quic.Conn]peerKey        // accepted connections, and all connections within the group
+	mu sync.Mutex
+	// accepted connections, and all connections within the group
+	open   map[*quic.Conn]peerKey
 	routes map[hotline.Node]*paths.Route // by the node dialled
 }
 
@@ -144,7 +145,7 @@ func Open(c Config) (*Endpoint, error) {
 		open: map[*quic.Conn]peerKey{}, handshakes: handshakeLimiter{roster: c.Roster, count: c.Count}}
 	e.transport = desk.Transport(e.shaper.Wrap(socket))
 	e.transport.StatelessResetKey = &reset
-	e.handshakes.install(e.transport)
+	e.handshakes.attachToTransport(e.transport)
 	e.dialer, e.routes = paths.NewDialer(e.transport, c.Proxy), map[hotline.Node]*paths.Route{}
 	e.dialer.Wrap = e.shaper.Wrap
 	e.ctx, e.cancel = context.WithCancel(context.Background())
@@ -170,7 +171,7 @@ func (e *Endpoint) Start(serve func(alpn string, conn *quic.Conn, who Caller)) e
 		return nil
 	}
 	tlsConf := keys.ServerTLS(e.cert, []string{link.ALPN2, link.ALPN, replica.ALPN, desk.ALPN}, allow)
-	conf := &quic.Config{GetConfigForClient: e.configFor}
+	conf := &quic.Config{GetConfigForClient: e.configForCaller}
 	ln, err := e.transport.Listen(tlsConf, conf)
 	if err != nil {
 		return err
@@ -200,9 +201,9 @@ func serverConfig() *quic.Config {
 	return c
 }
 
-// configFor returns the configuration for a caller. Any caller outside our group may be a peer
-// behind a narrow line.
-func (e *Endpoint) configFor(caller *quic.ClientInfo) (*quic.Config, error) {
+// configForCaller returns the configuration for a caller. Any caller outside our group may be a
+// peer behind a narrow line.
+func (e *Endpoint) configForCaller(caller *quic.ClientInfo) (*quic.Config, error) {
 	c, addr := serverConfig(), caller.RemoteAddr.String()
 	inGroup := e.cfg.Roster.HasNode(func(n hotline.Node) bool {
 		if n.Addr != addr {
@@ -214,7 +215,7 @@ func (e *Endpoint) configFor(caller *quic.ClientInfo) (*quic.Config, error) {
 	if inGroup {
 		return c, nil
 	}
-	if e.handshakes.maybeSlow(caller.RemoteAddr) {
+	if e.handshakes.allowsSlowHandshake(caller.RemoteAddr) {
 		c.HandshakeIdleTimeout = link.QUICConfig().HandshakeIdleTimeout
 	}
 	return e.shaper.Trace(c, caller.RemoteAddr), nil
@@ -249,7 +250,7 @@ func (e *Endpoint) acceptLoop(accept func(context.Context) (*quic.Conn, error), 
 			continue
 		}
 		e.handshakes.rememberAddress(conn.RemoteAddr())
-		e.dispatch(cs.NegotiatedProtocol, conn, who)
+		e.dispatchConn(cs.NegotiatedProtocol, conn, who)
 	}
 }
 
@@ -284,13 +285,13 @@ func (e *Endpoint) Reauthorize() {
 		case who.alpn == desk.ALPN:
 			code = desk.CloseDenied
 		}
-		// The caller may be applying a log entry and must not block. The goroutine ends at the
-		// latest when the endpoint closes.
+		// Reauthorize may be called while a log entry is applied, so it must not block. The
+		// goroutine ends when the endpoint closes, at the latest.
 		go func() { _ = conn.CloseWithError(code, "this key is not in force any more") }()
 	}
 }
 
-func (e *Endpoint) dispatch(alpn string, conn *quic.Conn, who Caller) {
+func (e *Endpoint) dispatchConn(alpn string, conn *quic.Conn, who Caller) {
 	if alpn == replica.ALPN {
 		select {
 		case e.group <- inbound{conn, who.Name}:

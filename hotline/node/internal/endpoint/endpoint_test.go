@@ -55,7 +55,7 @@ func (l *handshakeLimiter) fillSlots(from net.IP, verified bool) (slots int, aba
 	ctx, cancel := context.WithCancel(context.Background())
 	caller := &quic.ClientInfo{RemoteAddr: &net.UDPAddr{IP: from, Port: 1}, AddrVerified: verified}
 	for ; ; slots++ {
-		if _, err := l.admit(ctx, caller); err != nil {
+		if _, err := l.admitUDP(ctx, caller); err != nil {
 			return slots, cancel
 		}
 	}

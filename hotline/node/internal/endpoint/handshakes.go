@@ -22,10 +22,12 @@ const (
 	// maxHandshakes limits the pending handshakes. Half of the slots are reserved for known
 	// addresses. The largest supported network opens about 500 connections at once.
 	maxHandshakes = 1024
-	// slowStrangers is the number of pending handshakes up to which a stranger too is given the
-	// time that a narrow line needs. A peer behind address translation is a stranger at first.
+	// While fewer than slowStrangers handshakes are pending, unknown addresses also get the long
+	// handshake timeout that a narrow line needs. A peer behind NAT has an unknown address at
+	// first.
 	slowStrangers = 16
-	// knownAddresses is the size of each of the two generations of remembered addresses.
+	// knownAddresses limits the set of recently accepted addresses. A full set is kept as the
+	// previous one while a new set fills.
 	knownAddresses = 1024
 )
 
@@ -49,21 +51,21 @@ type handshake struct {
 
 type handshakeKey struct{}
 
-// install makes the transport consult the limiter about each new caller. It must be called before
-// the transport listens.
-func (l *handshakeLimiter) install(t *quic.Transport) {
+// attachToTransport makes the transport consult the limiter about each new caller. It must be
+// called before the transport listens.
+func (l *handshakeLimiter) attachToTransport(t *quic.Transport) {
 	t.VerifySourceAddress = func(net.Addr) bool {
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		return l.open >= retryThreshold
 	}
-	t.ConnContext = l.admit
+	t.ConnContext = l.admitUDP
 }
 
 var errTooManyHandshakes = errors.New("too many connections are being opened")
 
-// admit reserves a slot for a handshake over UDP, or refuses the caller.
-func (l *handshakeLimiter) admit(ctx context.Context, caller *quic.ClientInfo) (context.Context, error) {
+// admitUDP reserves a slot for a handshake over UDP, or refuses the caller.
+func (l *handshakeLimiter) admitUDP(ctx context.Context, caller *quic.ClientInfo) (context.Context, error) {
 	h := l.reserveSlot(paths.IP(caller.RemoteAddr), caller.AddrVerified)
 	if h == nil {
 		return nil, errTooManyHandshakes
@@ -82,7 +84,7 @@ func (l *handshakeLimiter) admitTCP(from netip.Addr) (release func(), ok bool) {
 func (l *handshakeLimiter) reserveSlot(from netip.Addr, verified bool) *handshake {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.open >= maxHandshakes || l.open >= maxHandshakes/2 && !(verified && l.isKnown(from)) {
+	if l.open >= maxHandshakes || l.open >= maxHandshakes/2 && !(verified && l.isKnownAddress(from)) {
 		l.count("crowded")
 		return nil
 	}
@@ -90,11 +92,11 @@ func (l *handshakeLimiter) reserveSlot(from netip.Addr, verified bool) *handshak
 	return &handshake{l: l}
 }
 
-// maybeSlow reports whether a caller's handshake may take as long as a narrow line needs.
-func (l *handshakeLimiter) maybeSlow(caller net.Addr) bool {
+// allowsSlowHandshake reports whether a caller's handshake may take as long as a narrow line needs.
+func (l *handshakeLimiter) allowsSlowHandshake(caller net.Addr) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.open < slowStrangers || l.isKnown(paths.IP(caller))
+	return l.open < slowStrangers || l.isKnownAddress(paths.IP(caller))
 }
 
 // release frees the slot. It is idempotent.
@@ -123,9 +125,9 @@ func (l *handshakeLimiter) rememberAddress(caller net.Addr) {
 	l.known[paths.IP(caller)] = true
 }
 
-// isKnown reports whether an address is listed in a current directory or belongs to a caller
+// isKnownAddress reports whether an address is listed in a current directory or belongs to a caller
 // accepted earlier. l.mu must be held.
-func (l *handshakeLimiter) isKnown(a netip.Addr) bool {
+func (l *handshakeLimiter) isKnownAddress(a netip.Addr) bool {
 	if l.known[a] || l.before[a] {
 		return true
 	}

@@ -25,9 +25,10 @@ func (e *Endpoint) routeTo(n hotline.Node, alpn []string) *paths.Route {
 	case e.cfg.OpenSocket != nil:
 		cfg.Kinds = []paths.Kind{paths.UDP}
 	case slices.Contains(alpn, replica.ALPN):
-		cfg.Kinds = []paths.Kind{paths.UDP, paths.TCP} // the proxy leads out of the party's network
+		// the group's nodes are inside the proxy's network
+		cfg.Kinds = []paths.Kind{paths.UDP, paths.TCP}
 	default:
-		cfg.Bypassed = func() bool { return e.acceptedOver(n.Key) == paths.TCP }
+		cfg.Bypassed = func() bool { return e.inboundPathKind(n.Key) == paths.TCP }
 	}
 	e.routes[n] = e.dialer.NewRoute(cfg)
 	return e.routes[n]
@@ -51,9 +52,9 @@ func (e *Endpoint) existingRoute(n hotline.Node) *paths.Route {
 	return e.routes[n]
 }
 
-// acceptedOver returns the path on which a peer's node has dialled us, or "" if it has not. A
+// inboundPathKind returns the path on which a peer's node has dialled us, or "" if it has not. A
 // connection through the peer's proxy arrives as TCP.
-func (e *Endpoint) acceptedOver(key keys.Public) (kind paths.Kind) {
+func (e *Endpoint) inboundPathKind(key keys.Public) (kind paths.Kind) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	for conn, who := range e.open {
@@ -68,7 +69,7 @@ func (e *Endpoint) acceptedOver(key keys.Public) (kind paths.Kind) {
 	return kind
 }
 
-// TestPaths has the unused paths to a node tested soon.
+// TestPaths asks for the unused paths to a node to be tested soon.
 func (e *Endpoint) TestPaths(n hotline.Node) {
 	if r := e.existingRoute(n); r != nil {
 		r.Test()
@@ -77,7 +78,7 @@ func (e *Endpoint) TestPaths(n hotline.Node) {
 
 // Paths returns the state of each path to a peer's node.
 func (e *Endpoint) Paths(n hotline.Node) *desk.PathsView {
-	v := &desk.PathsView{Node: n.Name, Addr: n.Addr, Accepted: string(e.acceptedOver(n.Key))}
+	v := &desk.PathsView{Node: n.Name, Addr: n.Addr, Accepted: string(e.inboundPathKind(n.Key))}
 	r := e.existingRoute(n)
 	if r == nil {
 		return v
