@@ -121,9 +121,7 @@ func (r *lineRun) makeNetwork(parties int) (err error) {
 		addrs = append(addrs, net.JoinHostPort(wan.Addr(i/r.nodes, i%r.nodes), "4870"))
 	}
 	tune := func(c *config.Config) {
-		if r.Bits == 0 { // the runbook advises against TCP on a narrow line
-			c.ListenTCP = c.Listen
-		}
+		c.ListenTCP = c.Listen
 		if r.route == overProxy && c.Party == "XA" {
 			c.Proxy.URL = net.JoinHostPort(proxyHost, "3128")
 		}
@@ -181,7 +179,7 @@ func (r *lineRun) startNATS(ctx context.Context) {
 	if !r.withNATS {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
+	ctx, cancel := context.WithTimeoutCause(ctx, 2*time.Minute, errors.New("it did not come up within two minutes"))
 	defer cancel()
 	if r.natsSites, r.natsErr = wan.New(2, r.nodes); r.natsErr != nil {
 		return

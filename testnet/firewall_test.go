@@ -58,15 +58,17 @@ func TestStatementsCrossFirewalls(t *testing.T) {
 	s.send("XB", "XC") // neither can be dialled, so XA passes these on
 	s.send("XC", "XB")
 
+	t.Log("XB's proxy is broken, though XB does not need it now")
+	s.awaitProxyFinding("XB", "the proxy cannot be reached, on the way to XA-1")
+
 	t.Log("UDP is cut in the middle of a conversation")
 	s.send("XA", "XB")
 	s.send("XB", "XA")
 	s.firewall(s.xb.gateway, "table ip cut { chain forward { type filter hook forward priority 0; ip protocol udp drop; }; }")
-	cut := time.Now()
 	s.converse("XB", "XA")
-	t.Logf("both directions work again after %v", time.Since(cut).Round(time.Millisecond))
 	s.awaitPath("XB", "XA", "tcp")
-	s.expectScreen(s.xb.host, "XB", "XA", "UDP: fails", "a firewall drops the packets", "TCP: in use")
+	s.expectScreen(s.xb.host, "XB", "XA", "UDP: fails", "a firewall drops the packets", "TCP: in use",
+		"no other path works: if TCP fails")
 
 	t.Log("UDP is restored")
 	s.firewall(s.xb.gateway, "delete table ip cut")
@@ -170,6 +172,9 @@ func startSites(t *testing.T, internet *netns.Namespace) *sites {
 			if c.Party == "XC" {
 				c.Proxy = proxy
 			}
+			if c.Party == "XB" {
+				c.Proxy.URL = "http://10.1.2.1:3128" // its gateway, where no proxy runs
+			}
 		}})
 	s.must(err)
 	t.Cleanup(func() {
@@ -270,6 +275,27 @@ func (s *sites) awaitPath(from, to hotline.Party, path string) {
 	s.Logf("%s reaches %s by %s after %v", from, to, path, time.Since(begun).Round(time.Millisecond))
 }
 
+// awaitProxyFinding has a party's unused paths tested until its readiness names a fault of its
+// proxy.
+func (s *sites) awaitProxyFinding(party hotline.Party, want string) {
+	s.Helper()
+	s.must(pollUntil(s.Context(), "the proxy is a finding", func() error {
+		c, err := s.w.Party(party).Officer("U1").deskClient(s.Context())
+		if err != nil {
+			return err
+		}
+		if _, err := c.Paths(s.Context(), desk.PathsRequest{Test: true}); err != nil {
+			return err
+		}
+		out, _ := s.xb.host.Command(s.desk, "--home", s.w.Party(party).Officer("U1").Home, "ready").CombinedOutput()
+		if !strings.Contains(strings.Join(strings.Fields(string(out)), " "), want) {
+			return fmt.Errorf("want %q in:\n%s", want, out)
+		}
+		s.Logf("%s", out)
+		return nil
+	}))
+}
+
 func (s *sites) send(from, to hotline.Party) *hotline.Statement {
 	s.Helper()
 	o := s.w.Party(from).Officer("O1")
@@ -287,7 +313,9 @@ func (s *sites) send(from, to hotline.Party) *hotline.Statement {
 // converse sends a statement in each direction and waits for both receipts.
 func (s *sites) converse(a, b hotline.Party) {
 	s.Helper()
+	begun := time.Now()
 	s.awaitReceipts(s.Context(), s.send(a, b), s.send(b, a))
+	s.Logf("%s and %s have their receipts after %v", a, b, time.Since(begun).Round(time.Millisecond))
 }
 
 func (s *sites) awaitReceipts(ctx context.Context, list ...*hotline.Statement) {

@@ -223,7 +223,7 @@ var layers = []layer{
 	{"testnet/", []string{"hotline", "hotline/", "crypto/", "ops/", "testnet", "testnet/", "cmd/"}},
 	{"hotline", []string{"crypto/"}},
 	{"hotline/cborgen", nil},
-	{"hotline/internal/paths", []string{"hotline/sleep", "crypto/keys"}},
+	{"hotline/internal/paths", []string{"hotline/sleep", "crypto/keys", "hotline/internal/shaper"}},
 	{"hotline/sleep", nil},
 	{"hotline/ready", []string{"hotline", "crypto/keys"}},
 	{"hotline/codebook", []string{"hotline", "crypto/"}},

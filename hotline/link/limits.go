@@ -63,6 +63,8 @@ const (
 	// handshakeIdle is how long a handshake may go without a packet. The whole handshake may take
 	// twice as long.
 	handshakeIdle = 30 * time.Second
+	// dialTimeout allows for two whole handshakes, since a Dialer may start again once.
+	dialTimeout = 4 * handshakeIdle
 	// dialReport is how long a dial may take before the node is reported as not answering.
 	dialReport = 3 * time.Second
 	// longestExchange and longestHello are the most bytes that cross the line before an exchange or

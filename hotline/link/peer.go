@@ -154,7 +154,7 @@ func (t *path) dialLoop() {
 // dial opens a connection. That may take a minute on a narrow line, so a node that is merely
 // unreachable is reported before the dial gives up.
 func (t *path) dial() (*quic.Conn, error) {
-	ctx, cancel := context.WithTimeout(t.ctx, 2*handshakeIdle)
+	ctx, cancel := context.WithTimeout(t.ctx, dialTimeout)
 	defer cancel()
 	defer time.AfterFunc(dialReport, t.reportSlowDial).Stop()
 	conn, err := t.peer.line.cfg.Dialer.Dial(ctx, t.node)

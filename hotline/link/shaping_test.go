@@ -56,7 +56,8 @@ func (l *longLine) SendPacket(p simnet.Packet) error {
 		return nil
 	}
 	l.queues[from] = append(l.queues[from], p)
-	time.AfterFunc(queued+l.delay, func() { // timers of one instant fire in any order, so take the oldest
+	time.AfterFunc(queued+l.delay, func() {
+		// timers of one instant fire in any order, so take the oldest
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		_ = l.PerfectRouter.SendPacket(l.queues[from][0])
@@ -188,6 +189,33 @@ func TestNarrowLineCarriesFlashFirst(t *testing.T) {
 					t.Errorf("the line did not stay up: %+v", n)
 				}
 			})
+		})
+	}
+}
+
+// Promise: a FLASH is not held up by a backlog that both sides send as soon as a narrow line is up,
+// when little is known about the line.
+func TestFlashIsFastOnANewNarrowLine(t *testing.T) {
+	for _, delay := range []time.Duration{270 * time.Millisecond, 300 * time.Millisecond} {
+		synctest.Test(t, func(t *testing.T) {
+			line := &longLine{delay: delay, bits: 19200}
+			u := line.connect(t)
+			var backlog sync.WaitGroup
+			defer backlog.Wait()
+			for from, to := range map[*station]hotline.Party{u.a: "XB", u.b: "XA"} {
+				backlog.Go(func() {
+					large := delivery(strings.Repeat("r", 16000))
+					if _, err := from.line.Ask(t.Context(), to, 0, false, large); err != nil {
+						t.Errorf("a large statement to %s: %v", to, err)
+					}
+				})
+			}
+			time.Sleep(line.timeFor(6000))
+			for range 2 {
+				if took, most := u.flash(t), line.limit(flashFrame)*13/10; took > most {
+					t.Errorf("with a delay of %v a FLASH took %v, want at most %v", delay, took, most)
+				}
+			}
 		})
 	}
 }

@@ -103,6 +103,7 @@ func (n *Node) componentFindings() (list []ready.Finding) {
 		add(ready.NotWitnessed, n.local.cosigned.Alarm())
 	}
 	add(ready.GatewayFails, n.peers.gateway.Alarms()...)
+	add(ready.ProxyFails, n.peers.endpoint.ProxyFaults()...)
 	add(ready.PeerForked, n.local.witness.ForkAlarms()...)
 	add(ready.SensorDeaf, n.local.sensors.Alarms()...)
 	if more := len(list) - maxFaults; more > 0 {

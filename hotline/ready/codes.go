@@ -40,6 +40,7 @@ const (
 	BadDocument    Code = "bad-document"
 	SensorDeaf     Code = "sensor-deaf"
 	GatewayFails   Code = "gateway-fails"
+	ProxyFails     Code = "proxy-fails"
 	NotWitnessed   Code = "not-witnessed"
 	PeerForked     Code = "peer-forked"
 	Flood          Code = "flood"
@@ -106,6 +107,9 @@ var usual = map[Code]Finding{
 	BadDocument:  {Severity: Degraded, Fix: "hotlined check tests the documents"},
 	SensorDeaf:   {Severity: Degraded, Fix: "hotlined check tests the sensors"},
 	GatewayFails: {Severity: Degraded, Fix: "the node's log has each cause"},
+	ProxyFails: {Severity: Degraded,
+		Fix: "repair the proxy, or correct [proxy] in hotlined.toml and restart the node; " +
+			"hotline line PARTY --test tests it again"},
 	NotWitnessed: {Severity: Degraded, Fix: "ask the witnesses' watch centres"},
 	PeerForked:   {Severity: Degraded, Fix: "keep the files and tell the authority"},
 	Flood:        {Severity: Degraded, Fix: "a liaison reads them together with hotline ack --from PARTY"},

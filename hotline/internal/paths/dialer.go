@@ -99,9 +99,17 @@ func (d *Dialer) Dial(ctx context.Context, t Target) (*quic.Conn, error) {
 	return conn, nil
 }
 
-// dialPath dials over one path. It calls proceed once the node has proved its key, and abandons the
-// handshake if that returns false.
-func (d *Dialer) dialPath(ctx context.Context, t Target, kind Kind, proceed func() bool) (*quic.Conn, error) {
+// dialTCP opens the TCP connection of the path TCP or Proxy.
+func (d *Dialer) dialTCP(ctx context.Context, kind Kind, addr net.Addr) (net.Conn, error) {
+	if kind == Proxy {
+		return dialProxy(ctx, d.proxy, addr.String())
+	}
+	return new(net.Dialer).DialContext(ctx, "tcp", addr.String())
+}
+
+// clientTLS returns the settings of a handshake with the node. The handshake calls proceed once the
+// node has proved its key, and is abandoned if that returns false.
+func (t Target) clientTLS(proceed func() bool) *tls.Config {
 	tlsConf := keys.ClientTLSFor(t.Cert, t.ALPN, func(shown keys.Public) error {
 		if shown != t.Key {
 			return errWrongKey
@@ -115,29 +123,13 @@ func (d *Dialer) dialPath(ctx context.Context, t Target, kind Kind, proceed func
 		}
 		return &t.Cert, nil
 	}
-	addr, err := net.ResolveUDPAddr("udp", t.Addr)
-	if err != nil {
-		return nil, err
-	}
-	var tcp net.Conn
-	switch kind {
-	case UDP:
-		return d.udp.Dial(ctx, addr, tlsConf, t.QUIC)
-	case TCP:
-		tcp, err = new(net.Dialer).DialContext(ctx, "tcp", addr.String())
-	case Proxy:
-		tcp, err = dialProxy(ctx, d.proxy, addr.String())
-	}
-	if err != nil {
-		return nil, err
-	}
-	return d.dialOverTCP(ctx, tcp, tlsConf, t.QUIC)
+	return tlsConf
 }
 
 // dialOverTCP opens a QUIC connection over a TCP connection. Closing either closes the other.
-func (d *Dialer) dialOverTCP(ctx context.Context, tcp net.Conn, tlsConf *tls.Config,
+func (d *Dialer) dialOverTCP(ctx context.Context, tcp net.Conn, node net.Addr, tlsConf *tls.Config,
 	conf *quic.Config) (*quic.Conn, error) {
-	s, packets := newStream(d.ctx, tcp), newPacketConn(d.ctx, tcp.LocalAddr())
+	s, packets := newStream(d.ctx, tcp, node), newPacketConn(d.ctx, tcp.LocalAddr())
 	transport := &quic.Transport{Conn: d.Wrap.apply(packets)}
 	over, end := context.WithCancel(d.ctx) // ends with the QUIC connection
 	context.AfterFunc(over, s.close)

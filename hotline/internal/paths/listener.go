@@ -81,7 +81,7 @@ func (l *Listener) acceptStreams() {
 			_ = conn.Close()
 			continue
 		}
-		l.wg.Go(func() { l.serveStream(newStream(l.packets.ctx, conn), release) })
+		l.wg.Go(func() { l.serveStream(newStream(l.packets.ctx, conn, conn.RemoteAddr()), release) })
 	}
 }
 
@@ -172,7 +172,7 @@ func IP(a net.Addr) netip.Addr {
 	case *net.TCPAddr:
 		return a.AddrPort().Addr().Unmap()
 	case *stream:
-		return IP(a.conn.RemoteAddr())
+		return IP(a.remote)
 	}
 	return netip.Addr{}
 }

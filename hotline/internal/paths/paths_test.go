@@ -64,6 +64,7 @@ type node struct {
 	blockUDP atomic.Bool
 	full     atomic.Bool  // whether TCP callers are refused
 	slots    atomic.Int32 // admitted TCP callers whose slot is not released
+	callers  atomic.Int32 // TCP connections so far
 	accepted atomic.Int32
 }
 
@@ -104,6 +105,7 @@ func listenOnBoth() (net.Listener, net.PacketConn) {
 }
 
 func (n *node) admit(netip.Addr) (func(), bool) {
+	n.callers.Add(1)
 	if n.full.Load() {
 		return nil, false
 	}
@@ -246,6 +248,52 @@ func TestFailedPathIsRetriedDuringALongDial(t *testing.T) {
 	}
 }
 
+// Promise: a handshake over TCP does not compete with one over UDP that makes progress, and takes
+// over when that stops.
+func TestTCPWaitsWhileUDPAnswers(t *testing.T) {
+	t.Parallel()
+	n := startNode(t)
+	n.blockUDP.Store(true)
+	// UDP answers while the first TCP connection opens, which must then be closed unused.
+	var asked atomic.Int32
+	answers := func() bool { return asked.Add(1) == 2 }
+	r := newDialer(t, nil).NewRoute(RouteConfig{Target: n.Target, Kinds: []Kind{UDP, TCP}, Answers: answers,
+		Log: slog.New(slog.DiscardHandler)})
+	if conn := must(r.Dial(t.Context(), n.QUIC)); !OverTCP(conn) || n.callers.Load() < 2 {
+		t.Errorf("over TCP: %v, after %d TCP connections", OverTCP(conn), n.callers.Load())
+	}
+}
+
+// Promise: when a line returns during a dial, TCP does not win merely because QUIC is between two
+// retransmissions.
+func TestLateConnectRestartsTheRace(t *testing.T) {
+	t.Parallel()
+	n := startNode(t)
+	ctx, restart := context.WithCancelCause(t.Context())
+	defer restart(nil)
+	r := &race{dialer: newDialer(t, nil), target: n.Target, restart: restart, begun: time.Now().Add(-time.Minute)}
+	_, err := r.dialPath(ctx, TCP, func() bool { return true })
+	if err == nil || !errors.Is(context.Cause(ctx), errLineReturned) {
+		t.Errorf("the dial ends with %v, and the race with %v", err, context.Cause(ctx))
+	}
+}
+
+// Promise: the proxy is blamed for its own faults, but not for a node that takes no TCP.
+func TestProxyIsBlamedOnlyForItsFaults(t *testing.T) {
+	refused := &Failure{Cause: Refused}
+	for _, c := range []struct {
+		direct *Failure
+		proxy  Cause
+		want   bool
+	}{{refused, ProxyLogin, true}, {refused, ProxyFailed, false}, {nil, ProxyFailed, true}} {
+		r := new(Dialer).NewRoute(RouteConfig{})
+		r.recordAttempts(attempt{TCP, c.direct}, attempt{Proxy, &Failure{Cause: c.proxy}})
+		if got := r.ProxyFault() != nil; got != c.want {
+			t.Errorf("%s while TCP has the failure %v: blamed is %v", c.proxy, c.direct, got)
+		}
+	}
+}
+
 // Promise: an idle or slow connection does not count as stalled.
 func TestStallNeedsUnansweredPackets(t *testing.T) {
 	for _, c := range []struct {
@@ -317,6 +365,27 @@ func TestProxyFailuresNameTheirCause(t *testing.T) {
 		if err == nil || classifyFailure(err).Cause != want || strings.Contains(err.Error(), password) {
 			t.Errorf("%.30q: %v, want %s", response, err, want)
 		}
+	}
+}
+
+// Promise: packets through a proxy are addressed to the node, so that the shaper finds their line.
+func TestProxiedConnectionHasTheNodesAddress(t *testing.T) {
+	t.Parallel()
+	n := startNode(t)
+	proxy := serveTCP(t, func(client net.Conn) {
+		server := must(net.Dial("tcp", must(http.ReadRequest(bufio.NewReader(client))).Host))
+		defer server.Close()
+		must(io.WriteString(client, "HTTP/1.1 200 OK\r\n\r\n"))
+		go func() { _, _ = io.Copy(client, server) }()
+		_, _ = io.Copy(server, client)
+	})
+	r := &race{dialer: newDialer(t, &url.URL{Host: proxy}), target: n.Target, connect: true}
+	conn, attempts := r.run(t.Context(), []Kind{Proxy})
+	if conn == nil {
+		t.Fatal(dialError(attempts))
+	}
+	if got := conn.RemoteAddr().String(); got != n.Addr {
+		t.Errorf("the remote address is %s, want %s", got, n.Addr)
 	}
 }
 

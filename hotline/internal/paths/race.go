@@ -2,6 +2,8 @@ package paths
 
 import (
 	"context"
+	"errors"
+	"net"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -18,7 +20,12 @@ const (
 	// reported as silent after slowDial, and a path that has failed is tried again at this
 	// interval.
 	slowDial = 3 * time.Second
+	// lateConnect is the earliest time in a race at which TCP repeats a lost SYN.
+	lateConnect = headStart + time.Second
 )
+
+// errLineReturned ends a race in which TCP has connected late, so that UDP gets a fresh start.
+var errLineReturned = errors.New("the node has become reachable during the dial")
 
 // race tries several paths to a node.
 //
@@ -30,17 +37,26 @@ type race struct {
 	target  Target
 	connect bool
 	report  func(...attempt) // if set, receives failures while the race is still open
+	// skipHandshake makes a test of TCP or the proxy pass as soon as TCP has connected.
+	skipHandshake bool
+	// udpAnswers, if set, reports whether the node acknowledges our UDP packets.
+	udpAnswers func() bool
+	// restart, if set, ends the race so that it is run again.
+	restart context.CancelCauseFunc
 
+	begun     time.Time
 	winner    atomic.Pointer[attempt]
 	conn      *quic.Conn
 	undecided context.Context // ends when one path has won
 	decide    context.CancelFunc
 	waiting   context.Context // ends when one path has won, or each has failed once
+	udpOpen   atomic.Bool     // whether a handshake over UDP is under way
 }
 
 // run starts the paths in order, each after headStart or as soon as the one before has failed. It
 // returns the outcomes in that order, ending with the winner's if there is one.
 func (r *race) run(ctx context.Context, kinds []Kind) (*quic.Conn, []attempt) {
+	r.begun = time.Now()
 	r.undecided, r.decide = context.WithCancel(ctx)
 	defer r.decide()
 	waiting, giveUp := context.WithCancel(r.undecided)
@@ -98,7 +114,7 @@ func (r *race) tryPath(ctx, wanted context.Context, a *attempt) {
 			abandon()
 		}
 	})()
-	conn, err := r.dialer.dialPath(ctx, r.target, a.kind, func() bool {
+	conn, err := r.dialPath(ctx, a.kind, func() bool {
 		r.winner.CompareAndSwap(nil, a)
 		r.decide()
 		return r.connect && won()
@@ -107,12 +123,66 @@ func (r *race) tryPath(ctx, wanted context.Context, a *attempt) {
 	case err == nil:
 		r.conn, a.failure = conn, nil
 	case won() && !r.connect:
-	case wanted.Err() == nil:
+	case wanted.Err() == nil && ctx.Err() == nil:
 		a.failure = classifyFailure(err)
 		if r.report != nil {
 			r.report(*a)
 		}
 	case a.failure == nil || won(): // an abandoned retry keeps the earlier cause
 		a.failure = classifyFailure(err)
+	}
+}
+
+// dialPath dials over one path. It calls proceed once the node has proved its key, and abandons the
+// handshake if that returns false.
+func (r *race) dialPath(ctx context.Context, kind Kind, proceed func() bool) (*quic.Conn, error) {
+	addr, err := net.ResolveUDPAddr("udp", r.target.Addr)
+	if err != nil {
+		return nil, err
+	}
+	if kind == UDP {
+		r.udpOpen.Store(true)
+		defer r.udpOpen.Store(false)
+		return r.dialer.udp.Dial(ctx, addr, r.target.clientTLS(proceed), r.target.QUIC)
+	}
+	tcp, err := r.connectBehindUDP(ctx, kind, addr)
+	if err != nil {
+		return nil, err
+	}
+	if r.skipHandshake {
+		proceed()
+		return nil, errors.Join(errEnough, tcp.Close())
+	}
+	return r.dialer.dialOverTCP(ctx, tcp, addr, r.target.clientTLS(proceed), r.target.QUIC)
+}
+
+// connectBehindUDP returns a TCP connection once it is clear that UDP makes no progress, because a
+// narrow line has no room for two handshakes.
+//
+// No timeout can tell a blocked path from a narrow one, but the order of packets can: the SYN
+// follows the first UDP packets through the same queues, so their acknowledgement arrives before
+// TCP has connected. That does not hold if the line was down at first, since QUIC then waits ever
+// longer between its retransmissions. So a late connection restarts the race.
+func (r *race) connectBehindUDP(ctx context.Context, kind Kind, addr net.Addr) (net.Conn, error) {
+	udpProgresses := func() bool { return r.udpAnswers != nil && r.udpOpen.Load() && r.udpAnswers() }
+	for repeated := false; ; repeated = true {
+		for udpProgresses() {
+			if !sleep.For(ctx, headStart) {
+				return nil, ctx.Err()
+			}
+		}
+		begun := time.Now()
+		tcp, err := r.dialer.dialTCP(ctx, kind, addr)
+		yield, late := udpProgresses(), r.restart != nil && time.Since(r.begun) > lateConnect
+		if err != nil || !yield && !late {
+			return tcp, err
+		}
+		_ = tcp.Close() // nothing was sent
+		// During a slow connect QUIC may have sent packets that are still queued. A second
+		// connect waits behind them.
+		if !yield && (repeated || time.Since(begun) < lateConnect) {
+			r.restart(errLineReturned)
+			return nil, ctx.Err()
+		}
 	}
 }

@@ -2,6 +2,7 @@ package paths
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"slices"
 	"sync"
@@ -28,6 +29,8 @@ const (
 	// The test of a path times out after ten round trips, but within these limits.
 	minTestTimeout = 3 * time.Second
 	maxTestTimeout = time.Minute
+	// handshakeBytes is about what a handshake sends in both directions, with a retransmission.
+	handshakeBytes = 8 << 10
 	// maxQuietWait limits how long a move to a better path waits for a pause in the traffic.
 	maxQuietWait = 5 * time.Second
 )
@@ -41,7 +44,10 @@ type RouteConfig struct {
 	// Bypassed, if set, reports whether the node has a connection to us over TCP that can take over
 	// when ours stalls.
 	Bypassed func() bool
-	Log      *slog.Logger
+	// Answers, if set, reports whether the node has acknowledged a packet lately. While it does so
+	// during a handshake over UDP, the other paths wait.
+	Answers func() bool
+	Log     *slog.Logger
 }
 
 // Route keeps the connections to one node on the best path that works, and remembers how each path
@@ -84,7 +90,10 @@ func (r *Route) Dial(ctx context.Context, conf *quic.Config) (*quic.Conn, error)
 	r.mu.Unlock()
 	target := r.cfg.Target
 	target.QUIC = conf
-	conn, attempts := (&race{dialer: r.dialer, target: target, connect: true, report: r.recordAttempts}).run(ctx, kinds)
+	conn, attempts, err := r.runRace(ctx, target, kinds, r.cfg.Answers != nil && kinds[0] == UDP)
+	if errors.Is(err, errLineReturned) {
+		conn, attempts, _ = r.runRace(ctx, target, kinds, false)
+	}
 	r.recordAttempts(attempts...)
 	if conn == nil {
 		return nil, dialError(attempts)
@@ -93,17 +102,42 @@ func (r *Route) Dial(ctx context.Context, conf *quic.Config) (*quic.Conn, error)
 	r.mu.Lock()
 	before, hold := r.inUse, r.hold
 	r.current, r.inUse = conn, kind
+	for _, worse := range r.cfg.Kinds[slices.Index(r.cfg.Kinds, kind)+1:] {
+		if f := r.status[worse].Failure; f != nil && f.Cause == NoAnswer {
+			delete(r.status, worse) // it may only have waited for the winner
+		}
+	}
 	r.mu.Unlock()
 	if kind != before && (before != "" || kind != UDP) {
 		r.cfg.Log.Info("the connection uses another path", "path", kind)
 	}
 	if len(kinds) > 1 {
-		target.QUIC = conf.Clone()
-		target.QUIC.Tracer = nil // probes of other paths must not affect the shaper's measurements
 		w := &watcher{route: r, target: target, conn: conn, kind: kind, opened: time.Now(), returnPause: hold}
 		r.dialer.spawn(w.run)
 	}
 	return conn, nil
+}
+
+// runRace races the paths once, for as long as QUIC allows a handshake. If there is no connection,
+// the error says why the race was cut short, if it was.
+func (r *Route) runRace(ctx context.Context, target Target, kinds []Kind,
+	mayRestart bool) (*quic.Conn, []attempt, error) {
+	ctx, end := context.WithCancelCause(ctx)
+	defer end(nil)
+	if idle := target.QUIC.HandshakeIdleTimeout; idle > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, 2*idle)
+		defer cancel()
+	}
+	race := &race{dialer: r.dialer, target: target, connect: true, report: r.recordAttempts, udpAnswers: r.cfg.Answers}
+	if mayRestart {
+		race.restart = end
+	}
+	conn, attempts := race.run(ctx, kinds)
+	if conn != nil {
+		return conn, attempts, nil
+	}
+	return nil, attempts, context.Cause(ctx)
 }
 
 // Test asks for the unused paths to be tested soon. While there is no connection it has no effect,
@@ -125,6 +159,19 @@ func (r *Route) Status() (list []Status) {
 		list = append(list, s)
 	}
 	return list
+}
+
+// ProxyFault returns the failure of the path through the proxy, or nil if it works or the node may
+// be to blame.
+func (r *Route) ProxyFault() *Failure {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	f, direct := r.status[Proxy].Failure, r.status[TCP]
+	tcpWorks := !direct.Tested.IsZero() && direct.Failure == nil
+	if f != nil && (tcpWorks || slices.Contains([]Cause{ProxyUnreachable, NotProxy, ProxyLogin, ProxyDenied}, f.Cause)) {
+		return f
+	}
+	return nil
 }
 
 func (r *Route) recordAttempts(attempts ...attempt) {

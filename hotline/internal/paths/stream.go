@@ -28,6 +28,7 @@ var errNotPackets = errors.New("the bytes received are not QUIC packets")
 // net.Addr of those packets, so a reply finds its way without a lookup.
 type stream struct {
 	conn    net.Conn
+	remote  net.Addr        // of the node or caller, even if conn leads to a proxy
 	closing context.Context // ends when the stream is to be closed
 	close   context.CancelFunc
 
@@ -36,15 +37,15 @@ type stream struct {
 	wake   chan struct{} // tells the writer that queued has grown
 }
 
-func newStream(ctx context.Context, conn net.Conn) *stream {
-	s := &stream{conn: conn, wake: make(chan struct{}, 1)}
+func newStream(ctx context.Context, conn net.Conn, remote net.Addr) *stream {
+	s := &stream{conn: conn, remote: remote, wake: make(chan struct{}, 1)}
 	s.closing, s.close = context.WithCancel(ctx)
 	limitSendQueue(conn)
 	return s
 }
 
 func (s *stream) Network() string { return string(TCP) }
-func (s *stream) String() string  { return s.conn.RemoteAddr().String() }
+func (s *stream) String() string  { return s.remote.String() }
 
 // queuePacket queues a packet, or drops it if the queue is full. It never blocks, because one
 // goroutine of a QUIC server writes to all callers.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/quic-go/quic-go"
 
+	"example.org/hotline/hotline/internal/shaper"
 	"example.org/hotline/hotline/sleep"
 )
 
@@ -68,6 +69,10 @@ func (w *watcher) run() {
 // checkStall reports whether the connection has stalled, and records each change.
 func (w *watcher) checkStall(now time.Time) bool {
 	stalled := w.stall.detectStall(w.conn.ConnectionStats(), now)
+	if answers := w.route.cfg.Answers; stalled && answers != nil && shaper.Of(w.conn).TimeFor(1) > 0 {
+		// on a narrow line the packets may only be waiting for another connection's
+		stalled = !answers()
+	}
 	if stalled != w.stalled {
 		a := attempt{kind: w.kind}
 		if w.stalled = stalled; stalled {
@@ -78,12 +83,20 @@ func (w *watcher) checkStall(now time.Time) bool {
 	return stalled
 }
 
-// probePaths returns the first of the paths on which the node proves its key, or "".
+// probePaths returns the first of the paths that passes a test, or "".
 func (w *watcher) probePaths(ctx context.Context, kinds ...Kind) Kind {
-	timeout := min(max(minTestTimeout, 10*w.conn.ConnectionStats().SmoothedRTT), maxTestTimeout)
+	test := &race{dialer: w.route.dialer, target: w.target}
+	narrowTime := shaper.Of(w.conn).TimeFor(handshakeBytes)
+	if narrowTime > 0 {
+		test.skipHandshake = true // on a narrow line it would hold up a FLASH for seconds
+	} else {
+		test.target.QUIC = w.target.QUIC.Clone()
+		test.target.QUIC.Tracer = nil // a broken path would make the line look lossy
+	}
+	timeout := min(max(minTestTimeout, 10*w.conn.ConnectionStats().SmoothedRTT)+narrowTime, maxTestTimeout)
 	limited, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	_, attempts := (&race{dialer: w.route.dialer, target: w.target}).run(limited, kinds)
+	_, attempts := test.run(limited, kinds)
 	if ctx.Err() != nil {
 		return "" // the test was cut short and shows nothing
 	}

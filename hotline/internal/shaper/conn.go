@@ -88,7 +88,9 @@ func (c *Conn) RecordEvent(event qlogwriter.Event) {
 		}
 	case qlog.PTOCountUpdated:
 		c.earlyLeft = 0
-		if e.PTOCount > 0 && c.timeout == 0 && time.Now().Before(l.ackDeadline()) {
+		// A FLASH silences the other connections on its line. If their last acknowledgement is then
+		// a little late, they would retransmit into the middle of the FLASH.
+		if e.PTOCount > 0 && (c.timeout == 0 && time.Now().Before(l.ackDeadline()) || l.otherSendsFlash(c)) {
 			c.earlyLeft = probesPerTimeout
 		}
 	}

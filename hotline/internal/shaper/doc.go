@@ -9,5 +9,6 @@
 //   - On a line with room, the socket sends copies of a FLASH's packets, so that a loss costs
 //     milliseconds instead of a round trip. QUIC discards duplicates.
 //   - While a connection opens, the socket drops retransmissions that are certainly too early.
-//     quic-go starts them after 200 ms, which would fill a narrow line for minutes.
+//     quic-go starts them after 200 ms, which would fill a narrow line for minutes. It also drops
+//     those of other connections while a FLASH crosses a narrow line.
 package shaper

@@ -27,6 +27,7 @@ type line struct {
 	meter
 	unacked []packet  // in the order of sending
 	idleAt  time.Time // when the line will have transmitted all packets sent so far
+	ackedAt time.Time // when the newest acknowledgement arrived
 	heard   bool      // whether a packet has arrived from the address
 	lossy   bool      // whether a packet was lost after its connection had opened
 
@@ -93,7 +94,7 @@ func (l *line) recordAck(c *Conn, space qlog.PacketType, ack *qlog.AckFrame, now
 	if gone == 0 {
 		return
 	}
-	l.unacked = slices.Delete(l.unacked, 0, gone)
+	l.unacked, l.ackedAt = slices.Delete(l.unacked, 0, gone), now
 	// The acknowledged packet left the queue one round trip ago. Estimating from that moment keeps
 	// errors from accumulating.
 	l.idleAt = acked.Add(-l.base.rtt)

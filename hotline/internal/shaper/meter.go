@@ -4,7 +4,7 @@ import "time"
 
 const (
 	// Packets up to smallPacket bytes measure a line's delay, and those from largePacket its rate.
-	smallPacket = 160
+	smallPacket = 200
 	largePacket = 300
 	// keptSamples is how many recent round trips of small packets, and of large ones, the meter
 	// keeps.
@@ -12,6 +12,9 @@ const (
 	// assumedDelay is the round trip over a geostationary satellite. Until small packets have
 	// measured the real delay, any time beyond it is attributed to a low rate.
 	assumedDelay = 700 * time.Millisecond
+	// usualDelay replaces assumedDelay once a line is known to be narrow. There it is safer to
+	// guess too short a delay, which makes the rate look too low.
+	usualDelay = 600 * time.Millisecond
 	// A line is narrow if a byte takes longer than narrowByte, which is 250 kbit/s.
 	narrowByte = 32 * time.Microsecond
 	// slowestByte is 1,200 bit/s. No line is taken to be slower, which limits what a peer gains by
@@ -43,6 +46,8 @@ type meter struct {
 	base         sample        // the fastest round trip of a small packet
 	perByte      time.Duration // 0 until a large packet is measured
 	latest       time.Duration // the newest round trip; 0 until a packet is acknowledged
+
+	probes int // small packets that were sent only to measure the delay
 }
 
 func newMeter() meter {
@@ -68,16 +73,41 @@ func (m *meter) recordRoundTrip(s sample, alone bool) {
 			m.base = s
 		}
 	}
-	for i, s := range m.large {
-		if t := m.byteTime(s); i == 0 || t < m.perByte {
-			m.perByte = t
-		}
+	best := slowestByte
+	for _, s := range m.large {
+		best = min(best, m.byteTime(s))
+	}
+	if len(m.large) > 0 {
+		m.perByte = best
 	}
 }
 
 // byteTime returns the transmission time per byte that the round trip of a large packet implies.
 func (m *meter) byteTime(s sample) time.Duration {
-	return min(max(s.rtt-m.base.rtt, 0)/time.Duration(s.size-m.base.size), slowestByte)
+	t := max(s.rtt-m.base.rtt, 0) / time.Duration(s.size-m.base.size)
+	switch {
+	case m.knowsDelay() || t <= narrowByte && !m.isNarrow():
+	case m.isNarrow() && s.rtt+nearRoundTrip < min(m.base.rtt, usualDelay):
+		// All small packets so far must have waited in a queue, so this is no sign of a wide line.
+		return s.rtt / 2 / time.Duration(s.size)
+	case m.base.rtt > usualDelay:
+		return max(s.rtt-usualDelay, 0) / time.Duration(s.size)
+	}
+	return t
+}
+
+// knowsDelay reports whether enough small packets were measured that one of them probably met no
+// queue in either direction.
+func (m *meter) knowsDelay() bool { return len(m.small) >= keptSamples/2 || m.probes == keptSamples }
+
+// takeProbe reports whether a small packet should be sent to measure the delay. A line whose round
+// trip is too short to be narrow gets none.
+func (m *meter) takeProbe() bool {
+	if m.knowsDelay() || m.latest < nearRoundTrip {
+		return false
+	}
+	m.probes++
+	return true
 }
 
 func (m *meter) isNarrow() bool { return m.perByte > narrowByte }

@@ -29,6 +29,25 @@ func (s *Shaper) Trace(conf *quic.Config, remote net.Addr) *quic.Config {
 	return conf
 }
 
+// Answers reports whether an address has acknowledged a packet within the last ten round trips of a
+// full packet.
+func (s *Shaper) Answers(remote net.Addr) bool {
+	l := s.findLine(remote)
+	if l == nil {
+		return false
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return time.Since(l.ackedAt) < 10*max(l.latest, l.timeFor(maxFlashChunk+allHeaders))
+}
+
+// findLine returns the line to an address, or nil if no connection uses it.
+func (s *Shaper) findLine(remote net.Addr) *line {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return s.lines[addrPort(remote)]
+}
+
 func (s *Shaper) acquireLine(addr netip.AddrPort) *line {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -52,9 +71,7 @@ func (s *Shaper) releaseLine(addr netip.AddrPort) {
 
 // planTransmission returns whether to send datagrams to an address, and the delays of their copies.
 func (s *Shaper) planTransmission(datagrams []byte, to net.Addr) (send bool, copies []time.Duration) {
-	s.mu.RLock()
-	l := s.lines[addrPort(to)]
-	s.mu.RUnlock()
+	l := s.findLine(to)
 	if l == nil {
 		return true, nil
 	}
@@ -109,8 +126,10 @@ func (p *plainSocket) WriteTo(b []byte, to net.Addr) (n int, err error) {
 	if !send {
 		return len(b), nil
 	}
-	_, mayBeLost := to.(*net.UDPAddr) // TCP repairs losses itself
-	if n, err = p.PacketConn.WriteTo(b, to); err == nil && mayBeLost && len(copies) > 0 {
+	// TCP repairs losses itself, but needs the copies too: a proxy that uses Nagle's algorithm
+	// holds back the last bytes of a FLASH for up to a round trip, unless more bytes fill their
+	// segment.
+	if n, err = p.PacketConn.WriteTo(b, to); err == nil && len(copies) > 0 {
 		b := bytes.Clone(b)
 		scheduleCopies(copies, func() { _, _ = p.PacketConn.WriteTo(b, to) })
 	}

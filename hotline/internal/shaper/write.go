@@ -27,10 +27,15 @@ const (
 	// flashLead is how long before the line is free the next chunk of a FLASH is given to QUIC, so
 	// that the line never idles between chunks.
 	flashLead = 200 * time.Millisecond
+	// To measure a new line's delay, the first probeChunk bytes of a frame are written probePause
+	// before the rest, so that QUIC sends them in a small packet.
+	probeChunk = 8
+	probePause = time.Millisecond
 )
 
 // writer is a frame that waits for a narrow line.
 type writer struct {
+	conn  *Conn
 	class Class
 	wake  chan struct{}
 }
@@ -41,7 +46,10 @@ func (c *Conn) Write(ctx context.Context, class Class, frame []byte, write func(
 	if c == nil {
 		return write(frame)
 	}
-	w := c.line.enqueueFrame(class, len(frame))
+	if class != Flash {
+		write = c.line.withProbe(write)
+	}
+	w := c.line.enqueueFrame(c, class, len(frame))
 	if w == nil {
 		return write(frame)
 	}
@@ -59,9 +67,29 @@ func (c *Conn) Write(ctx context.Context, class Class, frame []byte, write func(
 	return nil
 }
 
+// withProbe wraps write so that a frame's first bytes go in a small packet of their own if the
+// meter needs one. Frames are padded, so a busy line would otherwise carry only large packets.
+func (l *line) withProbe(write func([]byte) error) func([]byte) error {
+	first := true
+	return func(chunk []byte) error {
+		l.mu.Lock()
+		probe := first && len(chunk) > probeChunk && l.takeProbe()
+		l.mu.Unlock()
+		first = false
+		if probe {
+			if err := write(chunk[:probeChunk]); err != nil {
+				return err
+			}
+			chunk = chunk[probeChunk:]
+			time.Sleep(probePause)
+		}
+		return write(chunk)
+	}
+}
+
 // enqueueFrame adds a frame to the queue of a narrow line, ordered by class. On a wide line it
 // returns nil, and the frame need not wait.
-func (l *line) enqueueFrame(class Class, size int) *writer {
+func (l *line) enqueueFrame(c *Conn, class Class, size int) *writer {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.shaped = true
@@ -71,7 +99,7 @@ func (l *line) enqueueFrame(class Class, size int) *writer {
 		}
 		return nil
 	}
-	w := &writer{class, make(chan struct{}, 1)}
+	w := &writer{c, class, make(chan struct{}, 1)}
 	at := len(l.writers)
 	for at > 0 && l.writers[at-1].class > class {
 		at--
@@ -85,6 +113,11 @@ func (l *line) dequeueFrame(w *writer) {
 	defer l.mu.Unlock()
 	l.writers = slices.DeleteFunc(l.writers, func(x *writer) bool { return x == w })
 	l.wakeNextWriter()
+}
+
+// otherSendsFlash reports whether a connection other than c is writing a FLASH to the narrow line.
+func (l *line) otherSendsFlash(c *Conn) bool {
+	return len(l.writers) > 0 && l.writers[0].class == Flash && l.writers[0].conn != c
 }
 
 func (l *line) wakeNextWriter() {
@@ -135,7 +168,11 @@ func (c *Conn) reserveChunk(w *writer, remaining int) (n int, wait time.Duration
 	if w.class == Flash {
 		most, lead = maxFlashChunk, flashLead
 	}
-	if wait = free.Sub(now) - lead; wait > 0 {
+	wait = free.Sub(now) - lead
+	if w.class == Flash && !l.knowsDelay() {
+		wait -= l.timeFor(most) // the line may be faster than it looks so far
+	}
+	if wait > 0 {
 		return 0, wait
 	}
 	// Keep the chunk small enough to be acknowledged before the timeout, or QUIC would send it
@@ -144,6 +181,12 @@ func (c *Conn) reserveChunk(w *writer, remaining int) (n int, wait time.Duration
 	size := min(max(inTime, minChunk), most)
 	chunks := (remaining + size - 1) / size
 	n = (remaining + chunks - 1) / chunks
-	l.reserved = free.Add(l.timeFor(n + allHeaders))
+	needed := l.timeFor(n + allHeaders)
+	if w.class != Flash && !l.knowsDelay() {
+		// The line may also be slower than it looks so far, and a queue would grow in the modem.
+		// The margin does not hold up a FLASH, which is written flashLead early.
+		needed += min(needed/2, flashLead)
+	}
+	l.reserved = free.Add(needed)
 	return n, 0
 }

@@ -162,6 +162,11 @@ func (p *Sheet) writePaths(nodes []desk.PathsView) {
 		for _, x := range n.Paths {
 			p.Line("  " + p.describePathState(x))
 		}
+		fails := func(x desk.PathView) bool { return x.State == desk.PathFails }
+		working := slices.DeleteFunc(slices.Clone(n.Paths), fails)
+		if len(n.Paths) > 1 && len(working) == 1 && working[0].State == desk.PathInUse {
+			p.Line("  " + p.Say("path-no-fallback", "path", p.pathName(working[0].Path)))
+		}
 		if n.Accepted != "" {
 			p.Line("  " + p.Say("path-accepted", "path", p.pathName(n.Accepted)))
 		}

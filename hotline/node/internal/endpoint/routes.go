@@ -1,8 +1,11 @@
 package endpoint
 
 import (
+	"fmt"
 	"maps"
+	"net"
 	"slices"
+	"strings"
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
@@ -29,6 +32,10 @@ func (e *Endpoint) routeTo(n hotline.Node, alpn []string) *paths.Route {
 		cfg.Kinds = []paths.Kind{paths.UDP, paths.TCP}
 	default:
 		cfg.Bypassed = func() bool { return e.inboundPathKind(n.Key) == paths.TCP }
+		cfg.Answers = func() bool {
+			addr, err := net.ResolveUDPAddr("udp", n.Addr)
+			return err == nil && e.shaper.Answers(addr)
+		}
 	}
 	e.routes[n] = e.dialer.NewRoute(cfg)
 	return e.routes[n]
@@ -96,4 +103,25 @@ func (e *Endpoint) Paths(n hotline.Node) *desk.PathsView {
 		v.Paths = append(v.Paths, path)
 	}
 	return v
+}
+
+// ProxyFaults returns a sentence for each reason why the proxy does not lead to peers' nodes.
+func (e *Endpoint) ProxyFaults() (texts []string) {
+	if e.cfg.Proxy == nil {
+		return nil
+	}
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	nodesByFault := map[string][]string{}
+	for n, r := range e.routes {
+		if fault := r.ProxyFault(); fault != nil {
+			nodesByFault[fault.Error()] = append(nodesByFault[fault.Error()], n.Name)
+		}
+	}
+	for fault, nodes := range nodesByFault {
+		slices.Sort(nodes)
+		texts = append(texts, fmt.Sprintf("%s, on the way to %s", fault, strings.Join(nodes, ", ")))
+	}
+	slices.Sort(texts)
+	return texts
 }
