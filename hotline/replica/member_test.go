@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/hashicorp/raft"
 )
@@ -313,5 +314,27 @@ func TestAmbiguousProposalIsUnknown(t *testing.T) {
 	close(second)
 	if err := <-cutOff; !errors.Is(err, ErrUnknown) {
 		t.Fatalf("proposal of a leader cut off: %v", err)
+	}
+}
+
+// Promise: a membership change is validated against the result of the one before it, even if that
+// one's caller has given up.
+func TestChangeWaitsForAnUndecidedChange(t *testing.T) {
+	t.Parallel()
+	ctx := within(t)
+	disk := newFaultyLog()
+	l := startGroup(t, 1, disk.into).leader(ctx)
+	release := make(chan struct{})
+	defer close(release)
+	disk.set(func() { disk.stall = release })
+	impatient, giveUp := context.WithCancel(ctx)
+	go func() { <-disk.stalled; giveUp() }()
+	if err := l.AddNonvoter(impatient, "XA-N2", "no address"); !errors.Is(err, ErrUnknown) {
+		t.Fatalf("the first change: %v", err)
+	}
+	short, cancel := context.WithTimeout(ctx, 10*time.Millisecond)
+	defer cancel()
+	if err := l.Promote(short, "XA-N2"); !errors.Is(err, context.DeadlineExceeded) {
+		t.Errorf("the second change did not wait: %v", err)
 	}
 }

@@ -159,19 +159,19 @@ func (m *Member) changeMembers(ctx context.Context, prepare func(all []Server) (
 	if err := m.changing.acquireSlot(ctx); err != nil {
 		return err
 	}
-	defer m.changing.releaseSlot()
-	if !m.IsLeader() {
-		return ErrNotLeader
-	}
+	var submit submission
 	all, err := m.Members()
-	if err != nil {
-		return err
+	if !m.IsLeader() {
+		err = ErrNotLeader
+	} else if err == nil {
+		submit, err = prepare(all)
 	}
-	submit, err := prepare(all)
 	if err != nil || submit == nil {
+		m.changing.releaseSlot()
 		return err
 	}
-	return m.submitAndWait(ctx, func() {}, submit)
+	// The next change waits for Raft's decision, even if this caller gives up first.
+	return m.submitAndWait(ctx, m.changing.releaseSlot, submit)
 }
 
 // TransferLeadership hands leadership to a voter that answers, if possible to one with the whole

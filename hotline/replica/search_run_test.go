@@ -359,6 +359,11 @@ func (s *simulation) changeMembership(d dice) {
 	ctx, cancel := requestContext(d)
 	defer cancel()
 	m := p.member.Load()
+	// The voters can be counted only after an earlier change is decided.
+	if m.changing.acquireSlot(ctx) != nil {
+		return
+	}
+	m.changing.releaseSlot()
 	members := m.Stats().Members
 	voters := len(slices.DeleteFunc(slices.Clone(members), func(s Server) bool { return !s.Voter }))
 	chosen, newest := pick(d, members...), members[len(members)-1]
