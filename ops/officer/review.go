@@ -47,8 +47,8 @@ type ack struct {
 	done    bool
 }
 
-// Count returns the number of statements that the review shows.
-func (r *Review) Count() (n int) {
+// count returns the number of statements that the review shows.
+func (r *Review) count() (n int) {
 	for _, c := range r.contents {
 		n += len(c.acks)
 	}
@@ -95,7 +95,7 @@ func (s *Composer) Review(ctx context.Context, from hotline.Party, note *hotline
 	s.warn(s.markRetractedContents(ctx, read))
 	causes = slices.DeleteFunc(causes, func(err error) bool { return err == nil })
 	r := &Review{From: from, contents: mergeEqualContents(read), causes: causes[:min(len(causes), maxCauses)]}
-	r.later = waiting.More + uint64(len(duties)-r.Count())
+	r.later = waiting.More + uint64(len(duties)-r.count())
 	switch {
 	case len(r.contents) > 0:
 		return r, nil
@@ -243,7 +243,7 @@ func (s *Signer) AcknowledgeAll(ctx context.Context, r *Review) ([]hotline.ID, e
 // Describe returns the texts of a review in the language of p.
 func (s *Profile) Describe(p view.Formatter, r *Review) *view.ReviewText {
 	p.Compact = false
-	count, from := strconv.Itoa(r.Count()), string(r.From)
+	count, from := strconv.Itoa(r.count()), string(r.From)
 	text := &view.ReviewText{
 		Title: p.Say("review-title", "party", from, "count", count, "contents", strconv.Itoa(len(r.contents))),
 		Signs: p.Say("review-sign", "officer", s.Self.Name, "party", from, "count", count),

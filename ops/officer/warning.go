@@ -29,7 +29,7 @@ type Warning struct {
 	// Victims says which party owns each target, according to the parties' lists of networks. It is
 	// nil if there are no targets.
 	Victims *Victims
-	NoLists bool // no other party's list of networks is in our log
+	noLists bool // no other party's list of networks is in our log
 
 	Done  []WarningStep // statements that are already signed, oldest first
 	Steps []WarningStep // to be signed, in this order
@@ -357,7 +357,7 @@ func (p *warningPlanner) proposeParties(ctx context.Context) (list []hotline.Par
 	}
 	if len(list) == 0 {
 		lists, err := p.reader.Networks(ctx)
-		p.w.NoLists = len(lists) == 0
+		p.w.noLists = len(lists) == 0
 		return nil, err
 	}
 	return p.Reachable(list), nil
@@ -571,9 +571,9 @@ func (w *Warning) Claims(b *codebook.Book) (list []string) {
 		list = append(list, b.Text(text, "parties", parties, "list", listTargets(claimed[parties])))
 	}
 	switch {
-	case w.NoLists && w.composer.Convention().Suite < hotline.Suite2:
+	case w.noLists && w.composer.Convention().Suite < hotline.Suite2:
 		list = append(list, b.Text("write.warn-lists-never"))
-	case w.NoLists:
+	case w.noLists:
 		list = append(list, b.Text("write.warn-lists-none", "command", "hotline networks send"))
 	}
 	return list
