@@ -233,16 +233,30 @@ const (
 
 var portsTaken atomic.Uint32
 
+// ownPortBlock returns the first port of this process's block. A socket on that port, open until
+// the process ends, keeps other processes from the block, where they could take the port of a node
+// that is down. If all blocks are held, one is shared.
+var ownPortBlock = sync.OnceValues(func() (first int, held *net.UDPConn) {
+	for i := range portBlocks {
+		first = portsFrom + (os.Getpid()+i)%portBlocks*portBlock
+		if c, err := net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1), Port: first}); err == nil {
+			return first, c
+		}
+	}
+	return first, nil
+})
+
 // freePorts returns n unused UDP ports on loopback. If another program takes a port before the node
 // starts, the node reports the port and the network does not start.
 func freePorts(n int) ([]string, error) {
 	var list []string
 	var last error
+	first, _ := ownPortBlock()
 	for range portBlock {
 		if len(list) == n {
 			return list, nil
 		}
-		port := portsFrom + os.Getpid()%portBlocks*portBlock + int(portsTaken.Add(1)%portBlock)
+		port := first + int(portsTaken.Add(1)%portBlock)
 		// Listen on all addresses, so that a port in use on any of them counts as taken.
 		c, err := net.ListenUDP("udp", &net.UDPAddr{Port: port})
 		if err != nil {
