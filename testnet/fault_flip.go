@@ -51,10 +51,10 @@ func testBitFlip(ctx context.Context, x *faultTrial) error {
 	if err := f.saveLogs(ctx); err != nil {
 		return err
 	}
-	for i := range x.Rounds {
+	for i := 0; i < x.Rounds; i += flipsPerStop {
 		n := x.xb.Nodes[x.chance.IntN(len(x.xb.Nodes))]
-		if err := f.runRound(ctx, n); err != nil {
-			return fmt.Errorf("round %d: %w", i+1, err)
+		if err := f.runRounds(ctx, n, i, min(i+flipsPerStop, x.Rounds)); err != nil {
+			return err
 		}
 	}
 	for _, kind := range slices.Sorted(maps.Keys(f.came)) {
@@ -109,15 +109,70 @@ type flip struct {
 
 func (p flip) String() string { return fmt.Sprintf("%s, byte %d, bit %d", p.file, p.at, p.bit) }
 
-// runRound corrupts a node, checks its behaviour, and restores it.
-func (f *bitFlipTrial) runRound(ctx context.Context, n *Node) error {
+// flipsPerStop is the number of rounds that begin with the same files of one node. They share the
+// election and the restart with sound files, which cost more than a round.
+const flipsPerStop = 10
+
+// runRounds stops a node, runs the rounds from first up to but excluding end on its files, and
+// brings it back.
+func (f *bitFlipTrial) runRounds(ctx context.Context, n *Node, first, end int) error {
 	if err := n.Stop(); err != nil {
 		return err
 	}
-	sound := n.dataDir() + ".sound"
-	if err := os.CopyFS(sound, os.DirFS(n.dataDir())); err != nil {
+	sound, err := saveFiles(n.dataDir())
+	if err != nil {
 		return err
 	}
+	for i := first; i < end; i++ {
+		if err := f.runRound(ctx, n); err != nil {
+			return fmt.Errorf("round %d: %w", i+1, err)
+		}
+		if err := restoreFiles(n.dataDir(), sound); err != nil {
+			return err
+		}
+	}
+	if err := n.Start(ctx); err != nil {
+		return fmt.Errorf("%s does not start with sound files: %w", n.Name, err)
+	}
+	return pollUntil(ctx, n.Name+" has caught up", func() error { return f.checkLogsEqual(ctx, f.xb.Nodes...) })
+}
+
+// savedFile is a file or directory in memory. Its content lacks the zeros at the end, which are
+// nearly all of the 64 MiB of Raft's log.
+type savedFile struct {
+	path    string
+	info    fs.FileInfo
+	content []byte
+}
+
+// saveFiles reads dir and everything below it, each directory before its files.
+func saveFiles(dir string) (files []savedFile, err error) {
+	err = filepath.Walk(dir, func(path string, info fs.FileInfo, err error) error {
+		var content []byte
+		if err == nil && !info.IsDir() {
+			content, err = os.ReadFile(path)
+		}
+		files = append(files, savedFile{path, info, bytes.Clone(bytes.TrimRight(content, "\x00"))})
+		return err
+	})
+	return files, err
+}
+
+// restoreFiles replaces dir by the files that saveFiles read from it.
+func restoreFiles(dir string, files []savedFile) error {
+	errs := []error{os.RemoveAll(dir)}
+	for _, f := range files {
+		if f.info.IsDir() {
+			errs = append(errs, os.Mkdir(f.path, f.info.Mode().Perm()))
+		} else {
+			errs = append(errs, os.WriteFile(f.path, f.content, f.info.Mode()), os.Truncate(f.path, f.info.Size()))
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// runRound corrupts a stopped node, checks its behaviour, and kills it.
+func (f *bitFlipTrial) runRound(ctx context.Context, n *Node) error {
 	p, err := f.flipBit(n.dataDir())
 	if err != nil {
 		return err
@@ -139,16 +194,7 @@ func (f *bitFlipTrial) runRound(ctx context.Context, n *Node) error {
 	}
 	// The other nodes must have all entries that the damaged node helped to commit, before the
 	// damaged node gets its old files back.
-	if err := f.awaitOthersAgree(ctx, n); err != nil {
-		return err
-	}
-	if err := errors.Join(os.RemoveAll(n.dataDir()), os.Rename(sound, n.dataDir())); err != nil {
-		return err
-	}
-	if err := n.Start(ctx); err != nil {
-		return fmt.Errorf("%s does not start with sound files: %w", n.Name, err)
-	}
-	return pollUntil(ctx, n.Name+" has caught up", func() error { return f.checkLogsEqual(ctx, f.xb.Nodes...) })
+	return f.awaitOthersAgree(ctx, n)
 }
 
 // flipBit flips one bit of a byte that is not zero, since unwritten bytes are never read. Each kind

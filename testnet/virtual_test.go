@@ -32,20 +32,29 @@ func TestObligationsOverDays(t *testing.T) {
 			days = 6 // one more than the longest delay of an officer
 		}
 	}
+	checkObligations(t, virtualTerms(), func(w *world, begin hotline.Time) {
+		w.end = begin + hotline.Time(days)*day
+		w.planBusyDays(begin, w.end)
+		w.run(w.end)
+	})
+}
+
+// checkObligations starts five parties, lets play move their time forward, and checks the logs.
+func checkObligations(t *testing.T, terms hotline.Terms, play func(w *world, begin hotline.Time)) {
 	dir := fastDir(t)
 	var w *world
 	var logs testnet.Logs
 	var dirs []string
 	shown := open{}
 	synctest.Test(t, func(t *testing.T) {
-		w = makeWorld(t, dir, *virtualSeed, 3, 1, 1, 1, 1)
+		w = makeWorldOf(t, dir, *virtualSeed, terms, false, 3, 1, 1, 1, 1)
 		defer func() {
 			if t.Failed() {
 				t.Logf("seed %d; the last of what happened:\n%s", *virtualSeed, w.history.last())
 			}
 		}()
 		defer w.close()
-		logs, dirs = w.live(days, shown)
+		logs, dirs = w.live(play, shown)
 	})
 	w.judge(t, logs, dirs, shown)
 }
@@ -64,8 +73,8 @@ func fastDir(t *testing.T) string {
 	return dir
 }
 
-// live runs the network for a number of days, and then waits until all statements have arrived.
-func (w *world) live(days int, shown open) (testnet.Logs, []string) {
+// live starts the nodes, calls play, and then waits until all statements have arrived.
+func (w *world) live(play func(w *world, begin hotline.Time), shown open) (testnet.Logs, []string) {
 	for _, p := range w.parties {
 		p.down() // counts as an outage until the first leader acts
 		for _, s := range p.seats {
@@ -73,23 +82,31 @@ func (w *world) live(days int, shown open) (testnet.Logs, []string) {
 		}
 	}
 	time.Sleep(wary)
-	begin, awake := w.now(), time.Now()
-	w.end = begin + hotline.Time(days)*day
-	calm := w.end - day/8
-	for _, p := range w.parties {
-		p.duties(begin, w.end)
-	}
-	w.trouble(begin, calm)
-	w.run(w.end)
+	awake := time.Now()
+	play(w, w.now())
 	w.awake = time.Since(awake)
-	for w.busy.Load() > 0 {
-		time.Sleep(time.Second)
-	}
+	w.awaitActs()
 	time.Sleep(wary)
 	for _, p := range w.parties {
 		shown[p.Code] = p.overdue()
 	}
 	return w.export()
+}
+
+// planBusyDays plans the officers' work and the faults of a period. The faults end three hours
+// before the period does.
+func (w *world) planBusyDays(from, until hotline.Time) {
+	for _, p := range w.parties {
+		p.duties(from, until)
+	}
+	w.trouble(from, until-day/8)
+}
+
+// awaitActs waits until no act is running. Only run starts further ones.
+func (w *world) awaitActs() {
+	for w.busy.Load() > 0 {
+		time.Sleep(time.Second)
+	}
 }
 
 // overdue returns the duties that the group shows as open and overdue.

@@ -60,6 +60,7 @@ type party struct {
 	w     *world
 	code  byte // in addresses
 	seats []*seat
+	nodes []hotline.Node // as listed in its directories
 
 	mu      sync.Mutex
 	seen    map[hotline.ID]bool // received statements for which an officer has a plan
@@ -123,6 +124,7 @@ func makeWorldIn(t *testing.T, dir string, seed uint64, terms hotline.Terms, sui
 			page.Nodes[j].Addr = fmt.Sprintf("10.0.%d.%d:4870", p.code, j+1)
 		}
 		w.must(os.WriteFile(filepath.Join(docs, fmt.Sprintf("directory-%s-1.cbor", p.Code)), p.SignDirectory(page), 0o600))
+		p.nodes = page.Nodes
 		for _, n := range page.Nodes {
 			p.seats = append(p.seats, &seat{cfg: p.configure(n, docs, sizes[i])})
 		}
