@@ -54,12 +54,14 @@ type scene struct {
 // TestDesk runs the scripts in testdata/desk against two parties of one node each, every node a
 // process: the commands of officers, their output, and the effect on the other side.
 func TestDesk(t *testing.T) {
+	t.Parallel()
 	terms, _ := hotline.Profile("crisis")
 	runScenes(t, "desk", terms)
 }
 
 // TestExampleDrill runs the shipped example of an exercise, with each officer at their own machine.
 func TestExampleDrill(t *testing.T) {
+	t.Parallel()
 	terms := testnet.DemoTerms()
 	// the last warning is left until this is over
 	terms.Acknowledge[hotline.Flash-1] = (6 * time.Second).Milliseconds()

@@ -127,6 +127,7 @@ func (a answerAfter) Read(b []byte) (int, error) {
 // Promise: ack --from shows each different content, the rarest first, and signs after a yes for
 // exactly what it showed: not for another party, an unreadable body, or a later arrival.
 func TestAckFromSignsWhatItShows(t *testing.T) {
+	t.Parallel()
 	s, f := newFlooded(t)
 	f.arrive("XB", "This one is true.")
 	f.arrive("XB", "Sealed.").Blind = nil
@@ -153,6 +154,7 @@ func TestAckFromSignsWhatItShows(t *testing.T) {
 
 // Promise: the watch signs a review only after every line of it was on the screen.
 func TestWatchShowsAllOfAReview(t *testing.T) {
+	t.Parallel()
 	s, f := newFlooded(t)
 	for i := range 30 {
 		f.arrive("XB", fmt.Sprintf("Number %d.", i))

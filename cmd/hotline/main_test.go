@@ -2,6 +2,7 @@ package main
 
 import (
 	"errors"
+	"flag"
 	"fmt"
 	"io"
 	"os"
@@ -19,12 +20,17 @@ import (
 )
 
 func TestMain(m *testing.M) {
+	// Most tests wait for daemons, so more run at a time than there are cores.
+	if err := flag.Set("test.parallel", "4"); err != nil {
+		panic(err)
+	}
 	testscript.Main(m, map[string]func(){"hotline": main})
 }
 
 // TestCeremony runs the scripts in testdata: commands without a network, their output and exit
 // codes.
 func TestCeremony(t *testing.T) {
+	t.Parallel()
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata",
 		Setup: func(env *testscript.Env) error {

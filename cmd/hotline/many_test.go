@@ -108,6 +108,7 @@ var toAll = officer.Answers{"to": {officer.Everybody}, "activity": {"exercise"},
 // Promise: where the group takes only a part of an act, hotline retry sends the rest, and no party
 // is told twice.
 func TestRetryFinishesAnAct(t *testing.T) {
+	t.Parallel()
 	c := &fakeGroup{busy: 2}
 	s := sessionAt(t, c, sixty()...)
 	err := s.sendForm(t.Context(), officer.FormOf(hotline.KindAdvanceNotice), "", toAll)
@@ -123,6 +124,7 @@ func TestRetryFinishesAnAct(t *testing.T) {
 // Promise: where an act stops midway, the same command goes on where the act stopped and says so.
 // No party is told twice, and one release sends all drafts of the act.
 func TestSameCommandGoesOn(t *testing.T) {
+	t.Parallel()
 	for name, given := range map[string]officer.Answers{
 		"advance-notice": toAll,
 		"inquiry":        {"to": {officer.Everybody}, "question": {"Who has seen this?"}, "releaser": {"XA-R1"}},

@@ -30,6 +30,7 @@ func ask(t *testing.T, s *session, changes officer.Answers) error {
 
 // Promise: a question that cannot reach its share or its addressees is refused with the cause.
 func TestHopelessQuestionIsRefused(t *testing.T) {
+	t.Parallel()
 	for want, x := range map[string]struct {
 		suite uint64
 		given officer.Answers
@@ -50,6 +51,7 @@ func TestHopelessQuestionIsRefused(t *testing.T) {
 // Promise: a question to all that stops midway goes on as the same question, by the same command or
 // by retry.
 func TestQuestionToAllResumes(t *testing.T) {
+	t.Parallel()
 	for name, again := range map[string]func(*session) error{
 		"retry": func(s *session) error { return s.resubmitPending(t.Context()) },
 		"again": func(s *session) error { return ask(t, s, officer.Answers{"closes": {"2027-06-01T12:00:09Z"}}) },

@@ -98,6 +98,7 @@ func compare(t *testing.T, name, got string) {
 // TestEveryKindIsRendered: every field of every kind's body is shown in every language, without
 // names from the program.
 func TestEveryKindIsRendered(t *testing.T) {
+	t.Parallel()
 	raw := regexp.MustCompile(`\b(label|say|fixed|kind|status)\.[a-z]|[{}]|\[\]|map\[`)
 	for _, l := range codebook.Languages {
 		s, a, _ := readerAt(t, l)

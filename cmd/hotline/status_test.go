@@ -206,6 +206,7 @@ func TestExerciseNeverHidesWhatIsActual(t *testing.T) {
 // TestTextOfOthersBeginsNoLine: on a terminal, a text of another party stays behind its label, so
 // that no line of it looks like a line of this program.
 func TestTextOfOthersBeginsNoLine(t *testing.T) {
+	t.Parallel()
 	for _, l := range codebook.Languages {
 		s, _, _ := readerAt(t, l)
 		for _, terminal := range []int{40, 80, 132} {
