@@ -61,6 +61,7 @@ type Key string
 type Book struct {
 	language Language
 	texts    map[Key]string
+	keys     []Key  // sorted
 	reviewed string // digest that a reviewer recorded in the translation file
 }
 
@@ -120,6 +121,7 @@ func parseBook(l Language, b []byte) (*Book, error) {
 			return nil, fmt.Errorf("%s is neither a group nor a text", name)
 		}
 	}
+	book.keys = slices.Sorted(maps.Keys(book.texts))
 	return book, nil
 }
 
@@ -127,14 +129,14 @@ func parseBook(l Language, b []byte) (*Book, error) {
 func (b *Book) Language() Language { return b.language }
 
 // Keys returns the keys of all texts, sorted.
-func (b *Book) Keys() []Key { return slices.Sorted(maps.Keys(b.texts)) }
+func (b *Book) Keys() []Key { return slices.Clone(b.keys) }
 
 // Digest returns the SHA-256, in hexadecimal, of every key and text in the order of Keys, with a
 // zero byte after each. After a review by a native legal reader, the digest is entered as reviewed
 // in the book's file.
 func (b *Book) Digest() string {
 	h := sha256.New()
-	for _, k := range b.Keys() {
+	for _, k := range slices.Sorted(maps.Keys(b.texts)) {
 		h.Write([]byte(string(k) + "\x00" + b.texts[k] + "\x00"))
 	}
 	return hex.EncodeToString(h.Sum(nil))
@@ -142,7 +144,7 @@ func (b *Book) Digest() string {
 
 // Reviewed reports whether a native legal reader has confirmed these texts. A changed, added or
 // removed text ends the review.
-func (b *Book) Reviewed() bool { return b.reviewed == b.Digest() }
+func (b *Book) Reviewed() bool { return b.reviewed != "" && b.reviewed == b.Digest() }
 
 // Notice returns the disclaimer to show with texts from an unreviewed book: one line in its
 // language, and the same in English. A reviewed book has none.

@@ -76,7 +76,6 @@ type Console struct {
 	subscribers subscribers
 	bell        terminalBell
 	unsent      *unsentForms
-	books       map[codebook.Language]*templates
 }
 
 // Open listens on loopback and writes the entry file. The caller must call Run, which ends both.
@@ -85,7 +84,7 @@ func Open(o Options) (*Console, error) {
 		return nil, errors.New("a console needs a session")
 	}
 	c := &Console{Options: o, lock: newIdleLock(o.Lock, o.Now), confirmations: newConfirmations(o.Now),
-		outlooks: newConfirmations(o.Now), unsent: newUnsentForms(o.Home), books: loadTemplates()}
+		outlooks: newConfirmations(o.Now), unsent: newUnsentForms(o.Home)}
 	names := map[string]bool{}
 	for _, s := range o.Sessions {
 		name := s.Settings.Instrument()

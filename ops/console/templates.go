@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"example.org/hotline/hotline"
@@ -22,14 +23,15 @@ type templates struct {
 	views map[string]*template.Template
 }
 
-// loadTemplates reads the views in every language.
-func loadTemplates() map[codebook.Language]*templates {
-	books := map[codebook.Language]*templates{}
+// templatesIn returns the views of a language. They are parsed on first use, because an officer
+// needs one language and parsing all six would delay the start.
+var templatesIn = func() map[codebook.Language]func() *templates {
+	m := map[codebook.Language]func() *templates{}
 	for _, l := range codebook.Languages {
-		books[l] = parseTemplates(codebook.Open(l))
+		m[l] = sync.OnceValue(func() *templates { return parseTemplates(codebook.Open(l)) })
 	}
-	return books
-}
+	return m
+}()
 
 func parseTemplates(b *codebook.Book) *templates {
 	base := template.Must(template.New("base.html").Funcs(templateFuncs(b)).ParseFS(embedded, "html/base.html",

@@ -142,7 +142,7 @@ func (c *Console) respond(w http.ResponseWriter, r *http.Request, show func(*req
 		return
 	}
 	var page strings.Builder
-	if err := c.books[in.Language()].write(&page, c.newFrame(in, v)); err != nil {
+	if err := templatesIn[in.Language()]().write(&page, c.newFrame(in, v)); err != nil {
 		c.Warn(err)
 		c.auth.refuse(w, r, http.StatusInternalServerError, "broken-view")
 		return
