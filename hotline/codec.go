@@ -9,7 +9,7 @@ import (
 
 // The reflection-based codec. Signed, logged and sent data is deterministic CBOR (RFC 8949 §4.2.1)
 // with exactly one encoding for each value (SPEC §2). These options still accept some non-canonical
-// input, so unmarshalAny also re-encodes and compares.
+// input, so unmarshalByReflection also re-encodes and compares.
 var (
 	encoder = mustEncMode(cbor.EncOptions{
 		Sort:          cbor.SortBytewiseLexical,
@@ -95,12 +95,12 @@ func Unmarshal(b []byte, v any, max int) error {
 	if c, ok := v.(Coded); ok {
 		return decodeWithWire(b, c.Written)
 	}
-	return unmarshalAny(b, v)
+	return unmarshalByReflection(b, v)
 }
 
-// unmarshalAny decodes with the reflection-based codec. It re-encodes the value and compares the
-// bytes to refuse non-canonical input.
-func unmarshalAny(b []byte, v any) error {
+// unmarshalByReflection decodes with the reflection-based codec. It re-encodes the value and
+// compares the bytes to refuse non-canonical input.
+func unmarshalByReflection(b []byte, v any) error {
 	if err := decoder.Unmarshal(b, v); err != nil {
 		return Refuse(CodeMalformed, "not strict cbor: %v", err)
 	}

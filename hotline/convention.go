@@ -399,7 +399,7 @@ func (c *Convention) WitnessesAmong(p Party, keepsLog func(Party) bool) []Party 
 		return nil
 	}
 	list := slices.DeleteFunc(
-		append(c.membersByPermission(at, ActSpeak, false), c.membersByPermission(at, ActSpeak, true)...),
+		append(c.filterMembersByPermission(at, ActSpeak, false), c.filterMembersByPermission(at, ActSpeak, true)...),
 		func(q Party) bool {
 			return q == p || !c.May(q, ActWitness) || !keepsLog(q)
 		})

@@ -157,7 +157,8 @@ func (n *Count) wasDeliveredInTime(p Party, parts map[ID]bool, said []Said) bool
 			return slices.ContainsFunc(s.Seen, logged)
 		}
 		return h.From == p && (h.Kind == KindAcknowledgement || h.Kind.IsPosition()) &&
-			h.Re != nil && parts[*h.Re] && s.earliestPeerRecord() != nil && s.earliestPeerRecord().Time < n.Closes
+			h.Re != nil && parts[*h.Re] && s.earliestSightingByPeer() != nil &&
+			s.earliestSightingByPeer().Time < n.Closes
 	})
 }
 
@@ -173,7 +174,7 @@ func (n *Count) addPositions(p Party, votes bool, question *Statement, parts map
 		if h.From != p || h.Re == nil || in == nil || *in != *question.InCase() || h.Status != question.Header.Status {
 			continue
 		}
-		first := s.earliestPeerRecord()
+		first := s.earliestSightingByPeer()
 		inTime := first != nil && first.Time < n.Closes
 		if h.Kind == KindRetract && inTime {
 			back[h.Re.String()] = true
@@ -210,7 +211,7 @@ func (n *Count) addPositions(p Party, votes bool, question *Statement, parts map
 	switch {
 	case last == nil:
 	case votes:
-		last.State = n.positionState(last, list)
+		last.State = n.classifyPosition(last, list)
 	default:
 		last.State = StandNoVote
 	}
@@ -218,9 +219,9 @@ func (n *Count) addPositions(p Party, votes bool, question *Statement, parts map
 	return last
 }
 
-// positionState decides whether position x counts as its party's vote. list holds all positions of
-// that party.
-func (n *Count) positionState(x *Stand, list []Stand) StandState {
+// classifyPosition decides whether position x counts as its party's vote. list holds all positions
+// of that party.
+func (n *Count) classifyPosition(x *Stand, list []Stand) StandState {
 	twice := slices.ContainsFunc(list, func(y Stand) bool {
 		return y.Statement != x.Statement && y.Generation == x.Generation && y.Index == x.Index && y.issued == x.issued
 	})
@@ -233,8 +234,9 @@ func (n *Count) positionState(x *Stand, list []Stand) StandState {
 	return StandCounted
 }
 
-// earliestPeerRecord returns the earliest record of the statement in another party's log, or nil.
-func (s *Said) earliestPeerRecord() (first *Sighting) {
+// earliestSightingByPeer returns the earliest record of the statement in another party's log, or
+// nil.
+func (s *Said) earliestSightingByPeer() (first *Sighting) {
 	for i := range s.Seen {
 		x := &s.Seen[i]
 		if x.Party == s.Statement.Header.From {

@@ -405,7 +405,7 @@ func parseDirectoryUncached(raw []byte, c *SignedConvention) (*SignedDirectory, 
 	if err != nil {
 		return nil, err
 	}
-	return st.verifiedDirectory(c)
+	return st.decodeDirectoryAndVerifyKeys(c)
 }
 
 // RereadDirectory parses a directory that ParseDirectory accepted before, such as one from a
@@ -421,7 +421,7 @@ func RereadDirectory(raw []byte, c *SignedConvention) (*SignedDirectory, error) 
 	return st.decodeDirectory(c)
 }
 
-func (st *Statement) verifiedDirectory(c *SignedConvention) (*SignedDirectory, error) {
+func (st *Statement) decodeDirectoryAndVerifyKeys(c *SignedConvention) (*SignedDirectory, error) {
 	d, err := st.decodeDirectory(c)
 	if err != nil {
 		return nil, err

@@ -37,7 +37,7 @@ func (b *Brought) Validate() error {
 		return Refuse(CodeMalformed, "%q is no name of an officer or a node", b.By)
 	case b.Directory == 0 || b.Convention == 0:
 		return Refuse(CodeMalformed, "a brought entry names a directory and a version of the convention")
-	case !b.Marks.allKnown():
+	case !b.Marks.hasOnlyDefinedBits():
 		return Refuse(CodeMalformed, "marks %d are not known", uint64(b.Marks))
 	}
 	return nil

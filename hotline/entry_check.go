@@ -28,8 +28,8 @@ func malformedError(err error) error {
 	return Refuse(CodeMalformed, "%v", err)
 }
 
-// allKnown reports whether m holds only the marks of SPEC §3.7.
-func (m Marks) allKnown() bool { return m <= MarkTimeUnproven|MarkSkewed|MarkRevokedSince }
+// hasOnlyDefinedBits reports whether m holds only the marks of SPEC §3.7.
+func (m Marks) hasOnlyDefinedBits() bool { return m <= MarkTimeUnproven|MarkSkewed|MarkRevokedSince }
 
 // Validate requires a party, a generation, a convention id and a rules version.
 func (g *Genesis) Validate() error {
@@ -49,7 +49,7 @@ func (s *Sent) Validate() error {
 
 // validateWithoutStatement validates all fields except the statement, which a SenderEntry omits.
 func (s *Sent) validateWithoutStatement() error {
-	if !s.Marks.allKnown() {
+	if !s.Marks.hasOnlyDefinedBits() {
 		return Refuse(CodeMalformed, "marks %d are not known", uint64(s.Marks))
 	}
 	to := make([]Party, 0, len(s.Sequences))
@@ -79,7 +79,7 @@ func (r *Received) parseProofs() (p Parts, err error) {
 		return p, Refuse(CodeMalformed, "a received entry needs its statement")
 	case r.Code != "" && !r.Code.isWellFormed():
 		return p, Refuse(CodeMalformed, "code is not 1 to 32 lower-case letters, digits and hyphens")
-	case !r.Marks.allKnown():
+	case !r.Marks.hasOnlyDefinedBits():
 		return p, Refuse(CodeMalformed, "marks %d are not known", uint64(r.Marks))
 	}
 	if p.Sender, err = ParseSenderEntry(r.Sender); err != nil {
@@ -140,13 +140,13 @@ func (c *Clock) Validate() error {
 		names = append(names, r.Node)
 	}
 	slices.Sort(names)
-	return checkNodes(names)
+	return checkNodeNames(names)
 }
 
 // Validate requires 1 to MaxNodes voters, sorted.
-func (m *Members) Validate() error { return checkNodes(m.Voters) }
+func (m *Members) Validate() error { return checkNodeNames(m.Voters) }
 
-func checkNodes(names []string) error {
+func checkNodeNames(names []string) error {
 	if len(names) == 0 || len(names) > MaxNodes {
 		return Refuse(CodeMalformed, "%d nodes, 1 to %d are allowed", len(names), MaxNodes)
 	}

@@ -22,7 +22,7 @@ type PageKey [16]byte
 func PageKeyOf(convention ID, party Party, generation, index uint64) (k PageKey) {
 	withPooledEncoding(func(w *Wire) {
 		domain := "hotline/page"
-		w.readWriteExactHead(majorArray, 5)
+		w.readWriteExactCBORHead(majorArray, 5)
 		readWriteText(&domain, w)
 		convention.Written(w)
 		readWriteText(&party, w)
@@ -114,7 +114,7 @@ func (p *Page) Validate() error {
 	if p.Intent() {
 		return p.checkIntent()
 	}
-	return p.checkEnd()
+	return p.checkOutcomeFields()
 }
 
 // Intent reports whether the entry records the intent to page, as opposed to the outcome.
@@ -140,7 +140,7 @@ func (p *Page) checkIntent() error {
 			}
 		}
 		for _, name := range r.Channels {
-			if !validPlainName(name) {
+			if !isValidRotaOrChannelName(name) {
 				return Refuse(CodeMalformed, "%q is no name for a channel", name)
 			}
 		}
@@ -148,7 +148,7 @@ func (p *Page) checkIntent() error {
 	return nil
 }
 
-func (p *Page) checkEnd() error {
+func (p *Page) checkOutcomeFields() error {
 	switch {
 	case p.End > PageStopped:
 		return Refuse(CodeMalformed, "end %d", uint8(p.End))
@@ -157,12 +157,13 @@ func (p *Page) checkEnd() error {
 	case len(p.Attempts) > maxPageAttempts:
 		return Refuse(CodeMalformed, "%d attempts, at most %d", len(p.Attempts), maxPageAttempts)
 	}
-	if err := checkNodes([]string{p.Node}); err != nil {
+	if err := checkNodeNames([]string{p.Node}); err != nil {
 		return err
 	}
 	for i := range p.Attempts {
 		a := &p.Attempts[i]
-		if a.Route >= maxPageRoutes || !validPlainName(a.Channel) || a.Tries == 0 || a.First <= 0 || a.Last <= 0 ||
+		if a.Route >= maxPageRoutes || !isValidRotaOrChannelName(a.Channel) || a.Tries == 0 ||
+			a.First <= 0 || a.Last <= 0 ||
 			a.Result < PageTaken || a.Result > PageCancelled {
 			return Refuse(CodeMalformed,
 				"attempt %d needs a route, a channel, a number of tries, two times and a result", i)

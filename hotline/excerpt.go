@@ -32,7 +32,7 @@ func (e *Excerpt) Withheld() (list []BodyPart) {
 	return list
 }
 
-func (e *Excerpt) checkForm() error {
+func (e *Excerpt) checkWholeOrPartial() error {
 	whole := len(e.Blind) == 32 && len(e.Body) > 0 && e.Parts == nil
 	inPart := e.Blind == nil && e.Body == nil && len(e.Parts) > 0 && len(e.Parts) < len(bodyParts)
 	for i, p := range e.Parts {
@@ -49,7 +49,7 @@ func (e *Excerpt) checkForm() error {
 // Open checks the excerpt against the commitments in its statement's header and decodes it. It
 // verifies no signature. Withheld fields are zero in the body, which may therefore fail Validate.
 func (e *Excerpt) Open() (*Statement, Body, error) {
-	if err := e.checkForm(); err != nil {
+	if err := e.checkWholeOrPartial(); err != nil {
 		return nil, nil, err
 	}
 	st, err := Parse(e.Statement)
@@ -140,7 +140,7 @@ func (e *Excerpt) disclosedParts(k Kind) ([]ShownPart, error) {
 	if e.Parts != nil {
 		return e.Parts, nil
 	}
-	return splitBody(k, [32]byte(e.Blind), e.Body)
+	return splitIntoSaltedParts(k, [32]byte(e.Blind), e.Body)
 }
 
 // admissionDisclosesPart reports whether b is an admission with an excerpt that discloses anything

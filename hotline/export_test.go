@@ -4,7 +4,7 @@ package hotline
 
 type Protected = protected
 
-var UnmarshalAny = unmarshalAny
+var UnmarshalAny = unmarshalByReflection
 
 // MarshalAny is the reflection-based encoder.
 func MarshalAny(v any) ([]byte, error) { return encoder.Marshal(v) }

@@ -123,7 +123,7 @@ func (h *SignedHead) parseUnverified() (*headClaim, error) {
 		return nil, Refuse(CodeMalformed, "%v", err)
 	}
 	// tlog.ClaimedCheckpoint accepts a repeated signature line, so compare the bytes to refuse one.
-	if alone, err := splitSignatures(h.Note); err != nil || len(alone) != 1 || !bytes.Equal(alone[0].Note, h.Note) {
+	if alone, err := splitNoteBySignature(h.Note); err != nil || len(alone) != 1 || !bytes.Equal(alone[0].Note, h.Note) {
 		return nil, Refuse(CodeMalformed, "a checkpoint must have one signature, of its own log")
 	}
 	party, generation, ok := SplitOrigin(c.Origin)
@@ -315,7 +315,7 @@ func (h *SignedHead) findSigner(convention ID, directories []*SignedDirectory) (
 	forms := []SignedHead{*h}
 	if len(h.Note) > 0 {
 		var err error
-		if forms, err = splitSignatures(h.Note); err != nil {
+		if forms, err = splitNoteBySignature(h.Note); err != nil {
 			return nil, nil, Refuse(CodeMalformed, "%v", err)
 		}
 	}
@@ -334,8 +334,8 @@ func (h *SignedHead) findSigner(convention ID, directories []*SignedDirectory) (
 	return nil, nil, Refuse(CodeBadSignature, "a head is not signed with a log key in these directories")
 }
 
-// splitSignatures splits a note with several signatures into notes with one signature each.
-func splitSignatures(b []byte) (list []SignedHead, err error) {
+// splitNoteBySignature splits a note with several signatures into notes with one signature each.
+func splitNoteBySignature(b []byte) (list []SignedHead, err error) {
 	text, lines, err := tlog.SplitNote(b)
 	for _, l := range lines {
 		list = append(list, SignedHead{Note: fmt.Appendf(nil, "%s\n\u2014 %s %s\n", text, l.Name, l.Base64)})

@@ -67,7 +67,7 @@ func isValidIndicatorValue(indicatorType, v string) bool {
 	only := func(s, set string) bool { return s != "" && strings.Trim(s, set) == "" }
 	switch indicatorType {
 	case "address":
-		return isAddress(v)
+		return isCanonicalIPAddress(v)
 	case "network":
 		p, err := netip.ParsePrefix(v)
 		return err == nil && p.Masked().String() == v

@@ -55,14 +55,14 @@ func (a *Admission) Validate() error {
 		return Refuse(CodeMalformed, "an admission needs an adviser, a text and at most %d excerpts", maxExcerpts)
 	}
 	for i := range a.Excerpts {
-		if err := a.Excerpts[i].checkForm(); err != nil {
+		if err := a.Excerpts[i].checkWholeOrPartial(); err != nil {
 			return err
 		}
 	}
 	return checkTexts(a.Language, field{"text", a.Text})
 }
 
-func (a *Admission) check(h *Header) error {
+func (a *Admission) checkAdviserAndExcerpts(h *Header) error {
 	if !slices.Contains(h.To, a.Adviser) {
 		return Refuse(CodeWrongAddressee, "the adviser %s is no addressee", a.Adviser)
 	}

@@ -167,7 +167,7 @@ func (l *Ladder) checkRotas() error {
 	}
 	for i := range l.Rotas {
 		r := &l.Rotas[i]
-		if !validPlainName(r.Name) {
+		if !isValidRotaOrChannelName(r.Name) {
 			return Refuse(CodeLadder,
 				"%q is no name for a rota: use 2 to 32 of a-z, 0-9 and hyphen, a letter first", r.Name)
 		}
@@ -222,7 +222,7 @@ func (l *Ladder) checkContacts() error {
 				len(c.Channels), MaxChannels)
 		}
 		for j, name := range c.Channels {
-			if !validPlainName(name) || slices.Contains(c.Channels[:j], name) {
+			if !isValidRotaOrChannelName(name) || slices.Contains(c.Channels[:j], name) {
 				return Refuse(CodeLadder, "%s: %q is no name for a channel, or is listed twice", c.Officer, name)
 			}
 		}
@@ -318,9 +318,10 @@ func appendUnique(list []string, names ...string) []string {
 	return list
 }
 
-// validPlainName accepts names of rotas and channels such as desk-east: 2 to 32 of a-z, 0-9 and
-// hyphen, starting with a letter. They cannot collide with role names, which are upper case.
-func validPlainName(s string) bool {
+// isValidRotaOrChannelName accepts names of rotas and channels such as desk-east: 2 to 32 of a-z,
+// 0-9 and hyphen, starting with a letter. They cannot collide with role names, which are upper
+// case.
+func isValidRotaOrChannelName(s string) bool {
 	return len(s) >= 2 && len(s) <= MaxRoleName && s[0] >= 'a' && s[0] <= 'z' &&
 		strings.Trim(s, "abcdefghijklmnopqrstuvwxyz0123456789-") == ""
 }

@@ -55,14 +55,14 @@ func (p *Picture) Validate() error {
 			return Refuse(CodeMalformed, "count %d has an unknown nature or sector, or is not from %d to %d",
 				i+1, LeastSeen, MaxSeen)
 		}
-		if i > 0 && compareSeenCounts(p.Seen[i-1], s) >= 0 {
+		if i > 0 && compareByNatureAndSector(p.Seen[i-1], s) >= 0 {
 			return Refuse(CodeMalformed, "count %d is out of order", i+1)
 		}
 	}
 	return nil
 }
 
-func compareSeenCounts(a, b SeenCount) int {
+func compareByNatureAndSector(a, b SeenCount) int {
 	return cmp.Or(cmp.Compare(a.Nature, b.Nature), cmp.Compare(a.Sector, b.Sector))
 }
 
@@ -87,7 +87,7 @@ func PictureOf(week Time, list []SeenCount) *Picture {
 			p.Seen = append(p.Seen, key)
 		}
 	}
-	slices.SortFunc(p.Seen, compareSeenCounts)
+	slices.SortFunc(p.Seen, compareByNatureAndSector)
 	return p
 }
 

@@ -121,14 +121,14 @@ func (c *Convention) Observes(p Party) bool {
 }
 
 // Speakers lists the members that exchange statements, in order.
-func (c *Convention) Speakers() []Party { return c.membersByPermission(0, ActSpeak, true) }
+func (c *Convention) Speakers() []Party { return c.filterMembersByPermission(0, ActSpeak, true) }
 
 // Voters lists the members that vote on amendments, in order.
-func (c *Convention) Voters() []Party { return c.membersByPermission(0, ActVote, true) }
+func (c *Convention) Voters() []Party { return c.filterMembersByPermission(0, ActVote, true) }
 
-// membersByPermission lists the members that may do a or, if may is false, those that may not. The
-// list starts with the member at index at and wraps around.
-func (c *Convention) membersByPermission(at int, a Act, may bool) (list []Party) {
+// filterMembersByPermission lists the members that may do a or, if may is false, those that may
+// not. The list starts with the member at index at and wraps around.
+func (c *Convention) filterMembersByPermission(at int, a Act, may bool) (list []Party) {
 	for i := range c.Parties {
 		if m := &c.Parties[(at+i)%len(c.Parties)]; m.Type().May(a) == may {
 			list = append(list, m.Party)

@@ -62,7 +62,7 @@ var layouts = map[string]bodyLayout{
 // fieldMap is a CBOR map whose values stay encoded.
 type fieldMap map[uint64]cbor.RawMessage
 
-func decodeFields(b []byte) (fieldMap, error) {
+func decodeFieldMap(b []byte) (fieldMap, error) {
 	var m fieldMap
 	if err := Unmarshal(b, &m, MaxStatement); err != nil {
 		return nil, err
@@ -85,7 +85,7 @@ func (l bodyLayout) partOfField(key uint64) BodyPart {
 
 // extractPart returns the encoding of a body with only the fields of one part.
 func (l bodyLayout) extractPart(body []byte, p BodyPart) ([]byte, error) {
-	m, err := decodeFields(body)
+	m, err := decodeFieldMap(body)
 	if err != nil {
 		return nil, err
 	}
@@ -109,7 +109,7 @@ func (l bodyLayout) joinParts(parts [][]byte) (fieldMap, error) {
 	all := fieldMap{}
 	var facts [][]byte
 	for _, part := range parts {
-		m, err := decodeFields(part)
+		m, err := decodeFieldMap(part)
 		if err != nil {
 			return nil, err
 		}
@@ -140,9 +140,9 @@ type ShownPart struct {
 
 func (p *ShownPart) commitment() [32]byte { return seal.Commitment([32]byte(p.Salt), p.Content) }
 
-// splitBody divides a body into its parts, each with a salt. The salts are hashes of blind, so
-// disclosing one reveals neither blind nor the other salts.
-func splitBody(k Kind, blind [32]byte, body []byte) (parts []ShownPart, err error) {
+// splitIntoSaltedParts divides a body into its parts, each with a salt. The salts are hashes of
+// blind, so disclosing one reveals neither blind nor the other salts.
+func splitIntoSaltedParts(k Kind, blind [32]byte, body []byte) (parts []ShownPart, err error) {
 	for _, p := range bodyParts {
 		content, err := layouts[k.String()].extractPart(body, p)
 		if err != nil {
@@ -155,7 +155,7 @@ func splitBody(k Kind, blind [32]byte, body []byte) (parts []ShownPart, err erro
 }
 
 func partCommitments(k Kind, blind [32]byte, body []byte) (list [][32]byte, err error) {
-	parts, err := splitBody(k, blind, body)
+	parts, err := splitIntoSaltedParts(k, blind, body)
 	for i := range parts {
 		list = append(list, parts[i].commitment())
 	}

@@ -43,7 +43,7 @@ type Receipt struct {
 
 // receiptAAD returns the external additional data of a receipt's signature: [domain, protocol,
 // convention] (SPEC §3.3).
-func receiptAAD(convention ID) []byte { return startAAD(3, DomainReceipt, convention).b }
+func receiptAAD(convention ID) []byte { return encodeAADPrefix(3, DomainReceipt, convention).b }
 
 // SignReceipt returns the tender or receipt with these claims. Log signatures are deterministic, so
 // equal arguments give equal bytes.
@@ -72,7 +72,8 @@ func ParseReceipt(raw []byte) (*Receipt, error) {
 	if !r.Party.Valid() || r.Generation == 0 || r.Time <= 0 || r.Voters == 0 {
 		return nil, Refuse(CodeMalformed, "receipt: a claim is out of range")
 	}
-	if r.Of != nil && (!r.Of.Party.Valid() || r.Of.Generation == 0 || r.Of.Sequence == 0 || !r.Of.Marks.allKnown()) {
+	if r.Of != nil && (!r.Of.Party.Valid() || r.Of.Generation == 0 || r.Of.Sequence == 0 ||
+		!r.Of.Marks.hasOnlyDefinedBits()) {
 		return nil, Refuse(CodeMalformed, "receipt: a claim about the sender is out of range")
 	}
 	if p.Proof.Index != r.Index || p.Proof.Size != r.Index+1 {

@@ -266,18 +266,18 @@ type Statement struct {
 // AAD returns the external additional data of a statement's signatures: [domain, protocol,
 // convention, status] (SPEC §3.3).
 func AAD(convention ID, status Status) []byte {
-	w := startAAD(4, DomainStatement, convention)
+	w := encodeAADPrefix(4, DomainStatement, convention)
 	readWriteUint(&status, w)
 	return w.b
 }
 
-// startAAD begins a CBOR array of n items whose first three are the domain, the protocol version
-// and the convention.
-func startAAD(n uint64, domain string, convention ID) *Wire {
+// encodeAADPrefix begins a CBOR array of n items whose first three are the domain, the protocol
+// version and the convention.
+func encodeAADPrefix(n uint64, domain string, convention ID) *Wire {
 	w := &Wire{b: make([]byte, 0, 64), writing: true}
-	w.readWriteExactHead(majorArray, n)
+	w.readWriteExactCBORHead(majorArray, n)
 	readWriteText(&domain, w)
-	w.readWriteHead(majorUint, Protocol)
+	w.readWriteCBORHead(majorUint, Protocol)
 	convention.Written(w)
 	return w
 }
@@ -442,7 +442,7 @@ func (h *Header) check() error {
 		return Refuse(CodeHeader, "seats %d", h.Seats)
 	case h.Parts != nil && len(h.Parts) != len(bodyParts):
 		return Refuse(CodeMalformed, "%d commitments to parts, want %d", len(h.Parts), len(bodyParts))
-	case h.Peer != nil && !validOrigin(h.Peer.Origin):
+	case h.Peer != nil && !isValidLogOrigin(h.Peer.Origin):
 		return Refuse(CodeHeader, "peer origin %q is not hotline/<party>/<generation>", h.Peer.Origin)
 	case h.Case != nil && (!h.Case.Party.Valid() || h.Case.ID.IsZero()):
 		return Refuse(CodeHeader, "case names no party or no statement")
@@ -470,9 +470,9 @@ func (h *Header) check() error {
 	return r.checkHeader(h)
 }
 
-// validOrigin accepts hotline/<party>/<generation>, the origin of a party's log, with a decimal
-// generation from 1 and without leading zeros (SPEC §7.5).
-func validOrigin(s string) bool {
+// isValidLogOrigin accepts hotline/<party>/<generation>, the origin of a party's log, with a
+// decimal generation from 1 and without leading zeros (SPEC §7.5).
+func isValidLogOrigin(s string) bool {
 	rest, ok := strings.CutPrefix(s, "hotline/")
 	party, generation, found := strings.Cut(rest, "/")
 	n, err := strconv.ParseUint(generation, 10, 64)

@@ -91,7 +91,7 @@ func checkBodyAgainstHeader(h *Header, b Body) error {
 	if a, ok := b.(*Admission); ok {
 		// This check uses KindAdmission, so storing it in that kind's Rules would be an
 		// initialization cycle.
-		return a.check(h)
+		return a.checkAdviserAndExcerpts(h)
 	}
 	if check := h.Kind.Rules().CheckBody; check != nil {
 		if err := check(h, b); err != nil {

@@ -75,14 +75,14 @@ func (r TrafficRow) Validate() error {
 		return Refuse(CodeMalformed, "count %d, at most %d", r.Count, uint64(maxCount))
 	}
 	for _, text := range []string{r.Source, r.Target} {
-		if text != "" && !isAddress(text) {
+		if text != "" && !isCanonicalIPAddress(text) {
 			return Refuse(CodeMalformed, "%q is not an IP address in the form of RFC 5952", truncateHitName(text))
 		}
 	}
 	return nil
 }
 
-func isAddress(text string) bool {
+func isCanonicalIPAddress(text string) bool {
 	addr, err := netip.ParseAddr(text)
 	return err == nil && addr.Zone() == "" && addr.Unmap().String() == text
 }
@@ -265,7 +265,7 @@ func (h *Hit) SetTraffic(t Traffic) error {
 		}
 	}
 	_, notes := SplitTraffic(h.Notes)
-	packed, ok := t.linesThatFit(max(MaxHitNotes-1-len(notes), 0), Traffic.toNotes)
+	packed, ok := t.linesThatFit(max(MaxHitNotes-1-len(notes), 0), Traffic.formatAsHitNotes)
 	if !ok {
 		return Refuse(CodeTooLarge, "%d notes leave no room for observations", len(notes))
 	}

@@ -107,9 +107,9 @@ func (t Traffic) formatLines() (lines []string) {
 	return lines
 }
 
-// toNotes formats the rows as notes for a hit, packing as many consecutive rows into each note as
-// fit.
-func (t Traffic) toNotes() (notes []string) {
+// formatAsHitNotes formats the rows as notes for a hit, packing as many consecutive rows into each
+// note as fit.
+func (t Traffic) formatAsHitNotes() (notes []string) {
 	for _, line := range t.formatLines() {
 		if last := len(notes) - 1; last >= 0 && len(notes[last])+len(rowSeparator)+len(line) <= MaxHitText {
 			notes[last] += rowSeparator + line

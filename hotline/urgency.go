@@ -12,11 +12,11 @@ type Urgency struct {
 // Compare sorts the more urgent first: ACTUAL before the rest, then the higher precedence, then the
 // newest. Every list shown to officers uses this order.
 func (u Urgency) Compare(v Urgency) int {
-	return cmp.Or(cmp.Compare(u.rank(), v.rank()), cmp.Compare(v.Since, u.Since))
+	return cmp.Or(cmp.Compare(u.sortKey(), v.sortKey()), cmp.Compare(v.Since, u.Since))
 }
 
-// rank is 1 for ACTUAL FLASH and increases as urgency decreases.
-func (u Urgency) rank() int {
+// sortKey is 1 for ACTUAL FLASH and increases as urgency decreases.
+func (u Urgency) sortKey() int {
 	p := int(u.Precedence)
 	if p == 0 {
 		p = int(Routine) + 1

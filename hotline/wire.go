@@ -48,9 +48,9 @@ type Wire struct {
 	fault   string // first decoding error; "" if there is none
 }
 
-// fail records the first error and discards the remaining input, so that every later read fails
-// too.
-func (w *Wire) fail(fault string) {
+// recordDecodeFailure records the first error and discards the remaining input, so that every later
+// read fails too.
+func (w *Wire) recordDecodeFailure(fault string) {
 	if w.fault == "" {
 		w.fault = fault
 	}
@@ -83,19 +83,19 @@ func withPooledEncoding(write func(*Wire), use func([]byte)) {
 	buffers.Put(w)
 }
 
-// readWriteHead writes a CBOR head (major type and argument), or reads one of this major type and
-// returns its argument.
-func (w *Wire) readWriteHead(major byte, n uint64) uint64 {
+// readWriteCBORHead writes a CBOR head (major type and argument), or reads one of this major type
+// and returns its argument.
+func (w *Wire) readWriteCBORHead(major byte, n uint64) uint64 {
 	if w.writing {
 		w.b = seal.AppendHead(w.b, major, n)
 		return n
 	}
 	if len(w.b) == 0 {
-		w.fail("it ends too early")
+		w.recordDecodeFailure("it ends too early")
 		return 0
 	}
 	if w.b[0]>>5 != major {
-		w.fail("an item of another type was expected")
+		w.recordDecodeFailure("an item of another type was expected")
 		return 0
 	}
 	info := w.b[0] & 31
@@ -103,49 +103,49 @@ func (w *Wire) readWriteHead(major byte, n uint64) uint64 {
 		w.b = w.b[1:]
 		return uint64(info)
 	}
-	return w.readLongHead(info)
+	return w.readMultiByteArgument(info)
 }
 
-func (w *Wire) readLongHead(info byte) (n uint64) {
+func (w *Wire) readMultiByteArgument(info byte) (n uint64) {
 	size := 1 << (info - 24)
 	if info > 27 || len(w.b) < 1+size {
-		w.fail("it ends too early, or is of indefinite length")
+		w.recordDecodeFailure("it ends too early, or is of indefinite length")
 		return 0
 	}
 	for _, c := range w.b[1 : 1+size] {
 		n = n<<8 | uint64(c)
 	}
 	if size == 1 && n < 24 || size > 1 && n>>(4*size) == 0 {
-		w.fail("a head is not in its shortest form")
+		w.recordDecodeFailure("a head is not in its shortest form")
 		return 0
 	}
 	w.b = w.b[1+size:]
 	return n
 }
 
-// readWriteExactHead writes a CBOR head, or reads one and fails unless its argument is n.
-func (w *Wire) readWriteExactHead(major byte, n uint64) {
-	if w.readWriteHead(major, n) != n {
-		w.fail("another length or number was expected")
+// readWriteExactCBORHead writes a CBOR head, or reads one and fails unless its argument is n.
+func (w *Wire) readWriteExactCBORHead(major byte, n uint64) {
+	if w.readWriteCBORHead(major, n) != n {
+		w.recordDecodeFailure("another length or number was expected")
 	}
 }
 
 func readWriteUint[T ~uint8 | ~uint64](v *T, w *Wire) {
-	n := w.readWriteHead(majorUint, uint64(*v))
+	n := w.readWriteCBORHead(majorUint, uint64(*v))
 	if w.writing { // Encoding must not change *v, because other goroutines may be reading it.
 		return
 	}
 	if *v = T(n); uint64(*v) != n {
-		w.fail("a number is too large")
+		w.recordDecodeFailure("a number is too large")
 	}
 }
 
 func readWriteInt[T ~int64](v *T, w *Wire) {
 	if w.writing {
 		if *v < 0 {
-			w.readWriteHead(majorNint, uint64(-1-*v))
+			w.readWriteCBORHead(majorNint, uint64(-1-*v))
 		} else {
-			w.readWriteHead(majorUint, uint64(*v))
+			w.readWriteCBORHead(majorUint, uint64(*v))
 		}
 		return
 	}
@@ -153,9 +153,9 @@ func readWriteInt[T ~int64](v *T, w *Wire) {
 	if len(w.b) > 0 && w.b[0]>>5 == majorNint {
 		major = majorNint
 	}
-	n := w.readWriteHead(major, 0)
+	n := w.readWriteCBORHead(major, 0)
 	if n > math.MaxInt64 {
-		w.fail("an integer does not fit 64 bits with sign")
+		w.recordDecodeFailure("an integer does not fit 64 bits with sign")
 	}
 	if *v = T(n); major == majorNint {
 		*v = -1 - *v
@@ -167,20 +167,20 @@ func readWriteBool(v *bool, w *Wire) {
 	if *v {
 		n = simpleTrue
 	}
-	n = w.readWriteHead(majorSimple, n)
+	n = w.readWriteCBORHead(majorSimple, n)
 	if w.writing {
 		return
 	}
 	if n != simpleFalse && n != simpleTrue {
-		w.fail("true or false was expected")
+		w.recordDecodeFailure("true or false was expected")
 	}
 	*v = n == simpleTrue
 }
 
-// takeBytes returns the next n bytes of the input.
-func (w *Wire) takeBytes(n uint64) []byte {
+// consumeInputBytes returns the next n bytes of the input.
+func (w *Wire) consumeInputBytes(n uint64) []byte {
 	if n > uint64(len(w.b)) {
-		w.fail("it ends too early")
+		w.recordDecodeFailure("it ends too early")
 		return nil
 	}
 	s := w.b[:n:n]
@@ -190,35 +190,35 @@ func (w *Wire) takeBytes(n uint64) []byte {
 
 // readWriteBytes reads or writes a byte string. After reading, *v aliases the input.
 func readWriteBytes(v *[]byte, w *Wire) {
-	n := w.readWriteHead(majorBytes, uint64(len(*v)))
+	n := w.readWriteCBORHead(majorBytes, uint64(len(*v)))
 	if w.writing {
 		w.b = append(w.b, *v...)
 		return
 	}
-	*v = w.takeBytes(n)
+	*v = w.consumeInputBytes(n)
 }
 
 func readWriteText[T ~string](v *T, w *Wire) {
-	n := w.readWriteHead(majorText, uint64(len(*v)))
+	n := w.readWriteCBORHead(majorText, uint64(len(*v)))
 	if w.writing {
 		w.b = append(w.b, *v...)
 		return
 	}
-	s := w.takeBytes(n)
+	s := w.consumeInputBytes(n)
 	if !utf8.Valid(s) {
-		w.fail("text is not UTF-8")
+		w.recordDecodeFailure("text is not UTF-8")
 	}
 	*v = T(s)
 }
 
 // readWriteFixedBytes reads or writes a byte string of exactly len(v) bytes.
 func (w *Wire) readWriteFixedBytes(v []byte) {
-	w.readWriteExactHead(majorBytes, uint64(len(v)))
+	w.readWriteExactCBORHead(majorBytes, uint64(len(v)))
 	if w.writing {
 		w.b = append(w.b, v...)
 		return
 	}
-	copy(v, w.takeBytes(uint64(len(v))))
+	copy(v, w.consumeInputBytes(uint64(len(v))))
 }
 
 func readWriteHash[T ~[32]byte](v *T, w *Wire) { w.readWriteFixedBytes((*v)[:]) }
@@ -253,10 +253,10 @@ func readWriteNullable[T any](v **T, w *Wire, item func(*T, *Wire)) {
 }
 
 func readWriteList[T any](v *[]T, w *Wire, item func(*T, *Wire)) {
-	n := w.readWriteHead(majorArray, uint64(len(*v)))
+	n := w.readWriteCBORHead(majorArray, uint64(len(*v)))
 	if !w.writing {
 		if n > MaxArrayItems || n > uint64(len(w.b)) {
-			w.fail("a list is too long")
+			w.recordDecodeFailure("a list is too long")
 			return
 		}
 		*v = make([]T, n)
@@ -280,7 +280,7 @@ func (w *Wire) Fields() Fields {
 		w.b = append(w.b, majorMap<<5) // Fields.End fills in the map's length later.
 		return Fields{w: w, start: len(w.b) - 1}
 	}
-	return Fields{w: w, pairs: w.readWriteHead(majorMap, 0)}
+	return Fields{w: w, pairs: w.readWriteCBORHead(majorMap, 0)}
 }
 
 // End writes the number of fields into the map's head. When reading, it fails if a field is left.
@@ -288,7 +288,7 @@ func (f *Fields) End() {
 	switch {
 	case !f.w.writing:
 		if f.pairs > 0 {
-			f.w.fail("a field is unknown, out of order, or present and empty")
+			f.w.recordDecodeFailure("a field is unknown, out of order, or present and empty")
 		}
 	case f.pairs < 24:
 		f.w.b[f.start] |= byte(f.pairs)
@@ -298,9 +298,9 @@ func (f *Fields) End() {
 	}
 }
 
-// optionalKey writes the key of an optional field if the field is present, or reads the key if it
-// comes next. It reports whether the field is present.
-func (f *Fields) optionalKey(key int64, present bool) bool {
+// readWriteOptionalKey writes the key of an optional field if the field is present, or reads the
+// key if it comes next. It reports whether the field is present.
+func (f *Fields) readWriteOptionalKey(key int64, present bool) bool {
 	var space [9]byte
 	name := seal.AppendHead(space[:0], majorUint, uint64(key))
 	if key < 0 {
@@ -321,10 +321,10 @@ func (f *Fields) optionalKey(key int64, present bool) bool {
 	return true
 }
 
-// requiredKey writes or reads the key of a field that is always present.
-func (f *Fields) requiredKey(key int64) *Wire {
-	if !f.optionalKey(key, true) {
-		f.w.fail("a field is absent or out of order")
+// readWriteRequiredKey writes or reads the key of a field that is always present.
+func (f *Fields) readWriteRequiredKey(key int64) *Wire {
+	if !f.readWriteOptionalKey(key, true) {
+		f.w.recordDecodeFailure("a field is absent or out of order")
 	}
 	return f.w
 }
@@ -332,16 +332,16 @@ func (f *Fields) requiredKey(key int64) *Wire {
 // requireNonEmpty fails the read of an optional field that is present but empty.
 func (f *Fields) requireNonEmpty(ok bool) {
 	if !ok {
-		f.w.fail("a field is present and empty")
+		f.w.recordDecodeFailure("a field is present and empty")
 	}
 }
 
 // Bytes reads or writes a byte string.
-func (f *Fields) Bytes(key int64, v *[]byte) { readWriteBytes(v, f.requiredKey(key)) }
+func (f *Fields) Bytes(key int64, v *[]byte) { readWriteBytes(v, f.readWriteRequiredKey(key)) }
 
 // MayBytes reads or writes a byte string that is absent if it is empty.
 func (f *Fields) MayBytes(key int64, v *[]byte) {
-	if f.optionalKey(key, len(*v) > 0) {
+	if f.readWriteOptionalKey(key, len(*v) > 0) {
 		readWriteBytes(v, f.w)
 		f.requireNonEmpty(len(*v) > 0)
 	}
@@ -349,29 +349,31 @@ func (f *Fields) MayBytes(key int64, v *[]byte) {
 
 // MayTrue reads or writes a boolean that is absent if it is false.
 func (f *Fields) MayTrue(key int64, v *bool) {
-	if f.optionalKey(key, *v) {
+	if f.readWriteOptionalKey(key, *v) {
 		readWriteBool(v, f.w)
 		f.requireNonEmpty(*v)
 	}
 }
 
 // Number reads or writes a number.
-func Number[T ~uint8 | ~uint64](f *Fields, key int64, v *T) { readWriteUint(v, f.requiredKey(key)) }
+func Number[T ~uint8 | ~uint64](f *Fields, key int64, v *T) {
+	readWriteUint(v, f.readWriteRequiredKey(key))
+}
 
 // MayNumber reads or writes a number that is absent if it is 0.
 func MayNumber[T ~uint8 | ~uint64](f *Fields, key int64, v *T) {
-	if f.optionalKey(key, *v != 0) {
+	if f.readWriteOptionalKey(key, *v != 0) {
 		readWriteUint(v, f.w)
 		f.requireNonEmpty(*v != 0)
 	}
 }
 
 // Integer reads or writes an integer.
-func Integer[T ~int64](f *Fields, key int64, v *T) { readWriteInt(v, f.requiredKey(key)) }
+func Integer[T ~int64](f *Fields, key int64, v *T) { readWriteInt(v, f.readWriteRequiredKey(key)) }
 
 // MayInteger reads or writes an integer that is absent if it is 0.
 func MayInteger[T ~int64](f *Fields, key int64, v *T) {
-	if f.optionalKey(key, *v != 0) {
+	if f.readWriteOptionalKey(key, *v != 0) {
 		readWriteInt(v, f.w)
 		f.requireNonEmpty(*v != 0)
 	}
@@ -379,7 +381,7 @@ func MayInteger[T ~int64](f *Fields, key int64, v *T) {
 
 // MayText reads or writes a text that is absent if it is empty.
 func MayText[T ~string](f *Fields, key int64, v *T) {
-	if f.optionalKey(key, *v != "") {
+	if f.readWriteOptionalKey(key, *v != "") {
 		readWriteText(v, f.w)
 		f.requireNonEmpty(*v != "")
 	}
@@ -387,14 +389,14 @@ func MayText[T ~string](f *Fields, key int64, v *T) {
 
 // MayHash reads or writes 32 bytes that are absent if all are 0.
 func MayHash[T ~[32]byte](f *Fields, key int64, v *T) {
-	if f.optionalKey(key, *v != T{}) {
+	if f.readWriteOptionalKey(key, *v != T{}) {
 		readWriteHash(v, f.w)
 		f.requireNonEmpty(*v != T{})
 	}
 }
 
 func readWriteOptionalList[T any](f *Fields, key int64, v *[]T, item func(*T, *Wire)) {
-	if f.optionalKey(key, len(*v) > 0) {
+	if f.readWriteOptionalKey(key, len(*v) > 0) {
 		readWriteList(v, f.w, item)
 		f.requireNonEmpty(len(*v) > 0)
 	}
@@ -410,7 +412,7 @@ func MayPart[T any, P interface {
 	*T
 	Coded
 }](f *Fields, key int64, v **T) {
-	if f.optionalKey(key, *v != nil) {
+	if f.readWriteOptionalKey(key, *v != nil) {
 		if !f.w.writing {
 			*v = new(T)
 		}
@@ -420,7 +422,7 @@ func MayPart[T any, P interface {
 
 // MayAny reads or writes a value of any type using reflection. The value is absent if it is nil.
 func MayAny[T any](f *Fields, key int64, v **T) {
-	if f.optionalKey(key, *v != nil) {
+	if f.readWriteOptionalKey(key, *v != nil) {
 		if !f.w.writing {
 			*v = new(T)
 		}
@@ -431,7 +433,7 @@ func MayAny[T any](f *Fields, key int64, v **T) {
 // MayAnyList reads or writes a list of any type using reflection. The list is absent if it is
 // empty.
 func MayAnyList[T any](f *Fields, key int64, v *[]T) {
-	if f.optionalKey(key, len(*v) > 0) {
+	if f.readWriteOptionalKey(key, len(*v) > 0) {
 		readWriteByReflection(v, f.w)
 		f.requireNonEmpty(len(*v) > 0)
 	}
@@ -445,12 +447,12 @@ func readWriteByReflection(v any, w *Wire) {
 	}
 	rest, err := decoder.UnmarshalFirst(w.b, v)
 	if err != nil {
-		w.fail(err.Error())
+		w.recordDecodeFailure(err.Error())
 		return
 	}
 	item := w.b[:len(w.b)-len(rest)]
 	if again, err := encoder.Marshal(v); err != nil || !bytes.Equal(again, item) {
-		w.fail("a part is not the one encoding of its value")
+		w.recordDecodeFailure("a part is not the one encoding of its value")
 		return
 	}
 	w.b = rest

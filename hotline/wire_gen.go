@@ -4,7 +4,7 @@ package hotline
 
 // Written is the method of Coded.
 func (v *Entry) Written(w *Wire) {
-	w.readWriteExactHead(majorArray, 6)
+	w.readWriteExactCBORHead(majorArray, 6)
 	readWriteUint(&v.Type, w)
 	readWriteInt(&v.Time, w)
 	readWriteSalt(&v.Salt, w)
@@ -15,7 +15,7 @@ func (v *Entry) Written(w *Wire) {
 
 // Written is the method of Coded.
 func (v *Scope) Written(w *Wire) {
-	w.readWriteExactHead(majorArray, 3)
+	w.readWriteExactCBORHead(majorArray, 3)
 	readWriteUint(&v.Class, w)
 	readWriteNullable(&v.Case, w, (*CaseID).Written)
 	readWriteList(&v.Parties, w, readWriteText)
@@ -23,14 +23,14 @@ func (v *Scope) Written(w *Wire) {
 
 // Written is the method of Coded.
 func (v *CaseID) Written(w *Wire) {
-	w.readWriteExactHead(majorArray, 2)
+	w.readWriteExactCBORHead(majorArray, 2)
 	readWriteText(&v.Party, w)
 	(*ID).Written(&v.ID, w)
 }
 
 // Written is the method of Coded.
 func (v *SenderEntry) Written(w *Wire) {
-	w.readWriteExactHead(majorArray, 5)
+	w.readWriteExactCBORHead(majorArray, 5)
 	readWriteInt(&v.Time, w)
 	readWriteSalt(&v.Salt, w)
 	(*Scope).Written(&v.Scope, w)
@@ -40,7 +40,7 @@ func (v *SenderEntry) Written(w *Wire) {
 
 // Written is the method of Coded.
 func (v *Sequence) Written(w *Wire) {
-	w.readWriteExactHead(majorArray, 2)
+	w.readWriteExactCBORHead(majorArray, 2)
 	readWriteText(&v.To, w)
 	readWriteUint(&v.N, w)
 }
@@ -49,10 +49,10 @@ func (v *Sequence) Written(w *Wire) {
 func (v *Sent) Written(w *Wire) {
 	f := w.Fields()
 	readWriteOptionalList(&f, 1, &v.Sequences, (*Sequence).Written)
-	readWriteUint(&v.Directory, f.requiredKey(2))
-	readWriteUint(&v.Convention, f.requiredKey(3))
+	readWriteUint(&v.Directory, f.readWriteRequiredKey(2))
+	readWriteUint(&v.Convention, f.readWriteRequiredKey(3))
 	MayNumber(&f, 4, &v.Marks)
-	readWriteUint(&v.Voters, f.requiredKey(5))
+	readWriteUint(&v.Voters, f.readWriteRequiredKey(5))
 	f.MayBytes(6, &v.Statement)
 	f.MayBytes(7, &v.Anchor)
 	f.End()
@@ -61,34 +61,34 @@ func (v *Sent) Written(w *Wire) {
 // Written is the method of Coded.
 func (v *Received) Written(w *Wire) {
 	f := w.Fields()
-	readWriteBytes(&v.Statement, f.requiredKey(1))
-	readWriteBytes(&v.Sender, f.requiredKey(2))
-	readWriteBytes(&v.Tender, f.requiredKey(3))
+	readWriteBytes(&v.Statement, f.readWriteRequiredKey(1))
+	readWriteBytes(&v.Sender, f.readWriteRequiredKey(2))
+	readWriteBytes(&v.Tender, f.readWriteRequiredKey(3))
 	MayText(&f, 4, &v.Code)
 	MayNumber(&f, 5, &v.Marks)
-	readWriteUint(&v.Voters, f.requiredKey(6))
+	readWriteUint(&v.Voters, f.readWriteRequiredKey(6))
 	f.End()
 }
 
 // Written is the method of Coded.
 func (v *Receipted) Written(w *Wire) {
 	f := w.Fields()
-	(*ID).Written(&v.Statement, f.requiredKey(1))
-	readWriteUint(&v.Index, f.requiredKey(2))
-	readWriteBytes(&v.Tender, f.requiredKey(3))
-	readWriteBytes(&v.Receipt, f.requiredKey(4))
+	(*ID).Written(&v.Statement, f.readWriteRequiredKey(1))
+	readWriteUint(&v.Index, f.readWriteRequiredKey(2))
+	readWriteBytes(&v.Tender, f.readWriteRequiredKey(3))
+	readWriteBytes(&v.Receipt, f.readWriteRequiredKey(4))
 	f.End()
 }
 
 // Written is the method of Coded.
 func (v *Due) Written(w *Wire) {
 	f := w.Fields()
-	readWriteUint(&v.Duty, f.requiredKey(1))
-	(*ID).Written(&v.Subject, f.requiredKey(2))
+	readWriteUint(&v.Duty, f.readWriteRequiredKey(1))
+	(*ID).Written(&v.Subject, f.readWriteRequiredKey(2))
 	MayText(&f, 3, &v.Peer)
-	readWriteInt(&v.Due, f.requiredKey(4))
-	readWriteUint(&v.Clock, f.requiredKey(5))
-	readWriteUint(&v.Permille, f.requiredKey(6))
+	readWriteInt(&v.Due, f.readWriteRequiredKey(4))
+	readWriteUint(&v.Clock, f.readWriteRequiredKey(5))
+	readWriteUint(&v.Permille, f.readWriteRequiredKey(6))
 	f.MayTrue(7, &v.Overdue)
 	MayText(&f, 8, &v.Office)
 	readWriteOptionalList(&f, 9, &v.Targets, readWriteText)
@@ -99,12 +99,12 @@ func (v *Due) Written(w *Wire) {
 // Written is the method of Coded.
 func (v *Claims) Written(w *Wire) {
 	f := w.Fields()
-	readWriteText(&v.Party, f.requiredKey(1))
-	readWriteUint(&v.Generation, f.requiredKey(2))
-	(*ID).Written(&v.Statement, f.requiredKey(3))
-	readWriteUint(&v.Index, f.requiredKey(4))
-	readWriteInt(&v.Time, f.requiredKey(5))
-	readWriteUint(&v.Voters, f.requiredKey(6))
+	readWriteText(&v.Party, f.readWriteRequiredKey(1))
+	readWriteUint(&v.Generation, f.readWriteRequiredKey(2))
+	(*ID).Written(&v.Statement, f.readWriteRequiredKey(3))
+	readWriteUint(&v.Index, f.readWriteRequiredKey(4))
+	readWriteInt(&v.Time, f.readWriteRequiredKey(5))
+	readWriteUint(&v.Voters, f.readWriteRequiredKey(6))
 	MayPart(&f, 7, &v.Of)
 	f.End()
 }
@@ -112,11 +112,11 @@ func (v *Claims) Written(w *Wire) {
 // Written is the method of Coded.
 func (v *Of) Written(w *Wire) {
 	f := w.Fields()
-	readWriteText(&v.Party, f.requiredKey(1))
-	readWriteUint(&v.Generation, f.requiredKey(2))
-	readWriteUint(&v.Index, f.requiredKey(3))
-	readWriteUint(&v.Sequence, f.requiredKey(4))
-	readWriteSalt(&v.Salt, f.requiredKey(5))
+	readWriteText(&v.Party, f.readWriteRequiredKey(1))
+	readWriteUint(&v.Generation, f.readWriteRequiredKey(2))
+	readWriteUint(&v.Index, f.readWriteRequiredKey(3))
+	readWriteUint(&v.Sequence, f.readWriteRequiredKey(4))
+	readWriteSalt(&v.Salt, f.readWriteRequiredKey(5))
 	MayNumber(&f, 6, &v.Marks)
 	f.End()
 }
@@ -124,29 +124,29 @@ func (v *Of) Written(w *Wire) {
 // Written is the method of Coded.
 func (v *protected) Written(w *Wire) {
 	f := w.Fields()
-	readWriteList(&v.Crit, f.requiredKey(2), readWriteInt)
-	(*Header).Written(&v.Header, f.requiredKey(-70001))
+	readWriteList(&v.Crit, f.readWriteRequiredKey(2), readWriteInt)
+	(*Header).Written(&v.Header, f.readWriteRequiredKey(-70001))
 	f.End()
 }
 
 // Written is the method of Coded.
 func (v *Header) Written(w *Wire) {
 	f := w.Fields()
-	readWriteUint(&v.Kind, f.requiredKey(1))
-	readWriteUint(&v.Status, f.requiredKey(2))
-	readWriteUint(&v.Precedence, f.requiredKey(3))
-	readWriteUint(&v.TLP, f.requiredKey(4))
-	readWriteText(&v.From, f.requiredKey(5))
+	readWriteUint(&v.Kind, f.readWriteRequiredKey(1))
+	readWriteUint(&v.Status, f.readWriteRequiredKey(2))
+	readWriteUint(&v.Precedence, f.readWriteRequiredKey(3))
+	readWriteUint(&v.TLP, f.readWriteRequiredKey(4))
+	readWriteText(&v.From, f.readWriteRequiredKey(5))
 	readWriteOptionalList(&f, 6, &v.To, readWriteText)
-	readWriteList(&v.Authors, f.requiredKey(7), readWriteHash)
-	(*ID).Written(&v.Convention, f.requiredKey(8))
-	readWriteUint(&v.ConventionVersion, f.requiredKey(9))
-	readWriteUint(&v.Directory, f.requiredKey(10))
+	readWriteList(&v.Authors, f.readWriteRequiredKey(7), readWriteHash)
+	(*ID).Written(&v.Convention, f.readWriteRequiredKey(8))
+	readWriteUint(&v.ConventionVersion, f.readWriteRequiredKey(9))
+	readWriteUint(&v.Directory, f.readWriteRequiredKey(10))
 	MayPart(&f, 11, &v.Case)
 	MayPart(&f, 12, &v.Re)
 	MayPart(&f, 13, &v.Supersedes)
 	MayNumber(&f, 14, &v.Cause)
-	readWriteInt(&v.Issued, f.requiredKey(15))
+	readWriteInt(&v.Issued, f.readWriteRequiredKey(15))
 	MayInteger(&f, 16, &v.Detected)
 	MayInteger(&f, 17, &v.Assessed)
 	MayPart(&f, 18, &v.Peer)
@@ -169,7 +169,7 @@ func (v *Header) Written(w *Wire) {
 
 // Written is the method of Coded.
 func (v *PeerHead) Written(w *Wire) {
-	w.readWriteExactHead(majorArray, 3)
+	w.readWriteExactCBORHead(majorArray, 3)
 	readWriteText(&v.Origin, w)
 	readWriteUint(&v.Size, w)
 	readWriteHash(&v.Root, w)
@@ -177,7 +177,7 @@ func (v *PeerHead) Written(w *Wire) {
 
 // Written is the method of Coded.
 func (v *Outcome) Written(w *Wire) {
-	w.readWriteExactHead(majorArray, 2)
+	w.readWriteExactCBORHead(majorArray, 2)
 	readWriteUint(&v.Request, w)
 	readWriteUint(&v.Result, w)
 }
@@ -185,8 +185,8 @@ func (v *Outcome) Written(w *Wire) {
 // Written is the method of Coded.
 func (v *Delivery) Written(w *Wire) {
 	f := w.Fields()
-	readWriteBytes(&v.Statement, f.requiredKey(1))
-	readWriteBytes(&v.Sender, f.requiredKey(2))
-	readWriteBytes(&v.Tender, f.requiredKey(3))
+	readWriteBytes(&v.Statement, f.readWriteRequiredKey(1))
+	readWriteBytes(&v.Sender, f.readWriteRequiredKey(2))
+	readWriteBytes(&v.Tender, f.readWriteRequiredKey(3))
 	f.End()
 }

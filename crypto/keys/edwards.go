@@ -15,7 +15,7 @@ func checkEd25519Point(raw []byte) error {
 	}
 	// SetBytes accepts two non-canonical encodings: an unreduced y, refused here, and x = 0 with
 	// the sign bit set, refused below because those points have order 1 or 2.
-	if !isReduced(raw) {
+	if !isCanonicalYCoordinate(raw) {
 		return errors.New("y is not reduced")
 	}
 	if new(edwards25519.Point).MultByCofactor(p).Equal(edwards25519.NewIdentityPoint()) == 1 {
@@ -24,8 +24,9 @@ func checkEd25519Point(raw []byte) error {
 	return nil
 }
 
-// isReduced reports whether y is below 2^255 - 19. The highest bit is the sign of x, not part of y.
-func isReduced(raw []byte) bool {
+// isCanonicalYCoordinate reports whether y is below 2^255 - 19. The highest bit is the sign of x,
+// not part of y.
+func isCanonicalYCoordinate(raw []byte) bool {
 	if raw[31]|0x80 != 0xff || raw[0] < 0xed {
 		return true
 	}

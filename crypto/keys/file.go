@@ -141,7 +141,7 @@ func (k *SealingPrivate) Encrypt(purpose string, passphrase []byte, cost Cost) (
 }
 
 func encryptSeed(seed [SeedSize]byte, public []byte, purpose string, passphrase []byte, cost Cost) ([]byte, error) {
-	if err := checkPurpose(purpose); err != nil {
+	if err := checkKeyPurposeSyntax(purpose); err != nil {
 		return nil, err
 	}
 	passphrase = normalizePassphrase(passphrase)
@@ -259,16 +259,16 @@ func parseKeyFile(file []byte) (keyFileHeader, container, error) {
 		!bytes.Equal(pem.EncodeToMemory(block), file) {
 		return h, c, fmt.Errorf("%w: want one %q block and nothing else", ErrFile, pemType)
 	}
-	if err := decodeExact(block.Bytes, &c); err != nil {
+	if err := decodeCanonicalCBOR(block.Bytes, &c); err != nil {
 		return h, c, fmt.Errorf("%w: %w", ErrFile, err)
 	}
-	if err := decodeExact(c.Header, &h); err != nil {
+	if err := decodeCanonicalCBOR(c.Header, &h); err != nil {
 		return h, c, fmt.Errorf("%w: header: %w", ErrFile, err)
 	}
 	if h.Format != fileFormat {
 		return h, c, fmt.Errorf("%w: format %q, this program reads %q", ErrFile, h.Format, fileFormat)
 	}
-	if err := checkPurpose(h.Purpose); err != nil {
+	if err := checkKeyPurposeSyntax(h.Purpose); err != nil {
 		return h, c, fmt.Errorf("%w: %w", ErrFile, err)
 	}
 	if _, err := ParsePublic(h.Public); err != nil {
@@ -283,7 +283,7 @@ func parseKeyFile(file []byte) (keyFileHeader, container, error) {
 	return h, c, h.Cost.toCost().check()
 }
 
-func checkPurpose(purpose string) error {
+func checkKeyPurposeSyntax(purpose string) error {
 	if len(purpose) < 1 || len(purpose) > MaxPurpose {
 		return fmt.Errorf("%w: purpose of %d bytes, want 1 to %d", ErrPurpose, len(purpose), MaxPurpose)
 	}
@@ -296,7 +296,7 @@ func checkPurpose(purpose string) error {
 }
 
 // cborEncode and cborDecode are the strict CBOR modes for key files. Decoding is only fully strict
-// through decodeExact.
+// through decodeCanonicalCBOR.
 var cborEncode, cborDecode = keyFileCBORModes()
 
 func keyFileCBORModes() (cbor.EncMode, cbor.DecMode) {
@@ -317,8 +317,8 @@ func keyFileCBORModes() (cbor.EncMode, cbor.DecMode) {
 	return enc, dec
 }
 
-// decodeExact decodes b and refuses it unless encoding gives the same bytes.
-func decodeExact(b []byte, v any) error {
+// decodeCanonicalCBOR decodes b and refuses it unless encoding gives the same bytes.
+func decodeCanonicalCBOR(b []byte, v any) error {
 	if err := cborDecode.Unmarshal(b, v); err != nil {
 		return err
 	}

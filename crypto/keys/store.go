@@ -19,7 +19,7 @@ func Create(path string, data []byte, mode fs.FileMode) error {
 		return &fs.PathError{Op: "create", Path: path, Err: fs.ErrExist}
 	}
 	return writeAtomically("create", path, data, mode, func(whole string) error {
-		return linkIntoPlace(whole, path, data, mode)
+		return linkOrCopyExclusive(whole, path, data, mode)
 	})
 }
 
@@ -55,9 +55,9 @@ func writeAtomically(verb, path string, data []byte, mode fs.FileMode, named fun
 	return nil
 }
 
-// linkIntoPlace hard-links a finished temporary file to path, and fails if path exists. On a medium
-// without hard links, such as a USB stick, it writes a second copy instead.
-func linkIntoPlace(whole, path string, data []byte, mode fs.FileMode) error {
+// linkOrCopyExclusive hard-links a finished temporary file to path, and fails if path exists. On a
+// medium without hard links, such as a USB stick, it writes a second copy instead.
+func linkOrCopyExclusive(whole, path string, data []byte, mode fs.FileMode) error {
 	err := os.Link(whole, path)
 	if err == nil || errors.Is(err, fs.ErrExist) {
 		return err

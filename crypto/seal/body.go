@@ -138,7 +138,7 @@ func sealKeyToRecipients(contentKey, context []byte, to []Recipient) ([]byte, er
 	}
 	list := AppendHead(nil, majorArray, uint64(len(to)))
 	for i, recipient := range to {
-		if !validParty([]byte(recipient.Party)) {
+		if !isValidPartyCode([]byte(recipient.Party)) {
 			return nil, fmt.Errorf("%w: party %d is empty, too long or not UTF-8", ErrRecipients, i+1)
 		}
 		sealed, err := recipient.Key.Seal(hpkeInfo(context, []byte(recipient.Party)), contentKey)
@@ -152,7 +152,7 @@ func sealKeyToRecipients(contentKey, context []byte, to []Recipient) ([]byte, er
 	return list, nil
 }
 
-func validParty(party []byte) bool {
+func isValidPartyCode(party []byte) bool {
 	return len(party) >= 1 && len(party) <= MaxParty && utf8.Valid(party)
 }
 
@@ -250,7 +250,7 @@ func (r *cborReader) readAddressee(e *addresseeEntry) error {
 	if e.sealed, err = r.readString(majorBytes, "a sealed key"); err != nil {
 		return err
 	}
-	if !validParty(e.party) || len(e.id) != len(keys.ID{}) || len(e.sealed) != sealedKeySize {
+	if !isValidPartyCode(e.party) || len(e.id) != len(keys.ID{}) || len(e.sealed) != sealedKeySize {
 		return malformedError("the party, key id or sealed key of an addressee is out of bounds")
 	}
 	return nil

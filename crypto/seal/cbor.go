@@ -152,15 +152,15 @@ func checkCanonicalMap(b []byte, what string) error {
 	if len(b) == 0 || b[0]>>5 != majorMap || b[0] == majorMap<<5 {
 		return malformedError(what + " is not a map with content")
 	}
-	if err := r.skip(MaxNesting); err != nil {
+	if err := r.validateAndSkipItem(MaxNesting); err != nil {
 		return fmt.Errorf("%s: %w", what, err)
 	}
 	return r.expectEnd()
 }
 
-// skip checks the encoding of one CBOR item and discards it. depth is the number of nesting levels
-// still allowed.
-func (r *cborReader) skip(depth int) error {
+// validateAndSkipItem checks the encoding of one CBOR item and discards it. depth is the number of
+// nesting levels still allowed.
+func (r *cborReader) validateAndSkipItem(depth int) error {
 	major, arg, err := r.readHead()
 	if err != nil {
 		return err
@@ -197,7 +197,7 @@ func (r *cborReader) skipArray(n uint64, depth int) error {
 		return malformedError("too deep or too many elements")
 	}
 	for range n {
-		if err := r.skip(depth - 1); err != nil {
+		if err := r.validateAndSkipItem(depth - 1); err != nil {
 			return err
 		}
 	}
@@ -216,7 +216,7 @@ func (r *cborReader) skipMap(n uint64, depth int) error {
 		if len(start) > 0 && start[0]>>5 != majorUint && start[0]>>5 != majorNint && start[0]>>5 != majorText {
 			return malformedError("map key is neither integer nor text")
 		}
-		if err := r.skip(depth - 1); err != nil {
+		if err := r.validateAndSkipItem(depth - 1); err != nil {
 			return err
 		}
 		key := start[:len(start)-len(r.b)]
@@ -224,7 +224,7 @@ func (r *cborReader) skipMap(n uint64, depth int) error {
 			return malformedError("map keys are not in order or stand twice")
 		}
 		last = key
-		if err := r.skip(depth - 1); err != nil {
+		if err := r.validateAndSkipItem(depth - 1); err != nil {
 			return err
 		}
 	}

@@ -246,7 +246,7 @@ func (m *Message) verifySignatures(aad []byte, signers []keys.Public) error {
 		}
 	}
 	tbs := newSigStructure(contextSignature, m.Protected, aad, m.Payload)
-	defer tbs.release()
+	defer tbs.releaseBuffer()
 	for i, s := range m.Signatures {
 		if err := signers[i].Verify(tbs.encode(algorithmHeader(s.Algorithm)), s.Bytes); err != nil {
 			return fmt.Errorf("signature %d of %d: %w", i+1, len(m.Signatures), err)
@@ -323,9 +323,9 @@ func newSigStructure(context string, protected, aad, payload []byte) sigStructur
 	return sigStructure{sigBuffers.Get().(*[]byte), context, protected, aad, payload}
 }
 
-// release returns the buffer to the pool. Call it only after verifying, never after signing: an
-// external Signer could retain the bytes.
-func (t *sigStructure) release() { sigBuffers.Put(t.buf) }
+// releaseBuffer returns the buffer to the pool. Call it only after verifying, never after signing:
+// an external Signer could retain the bytes.
+func (t *sigStructure) releaseBuffer() { sigBuffers.Put(t.buf) }
 
 // encode returns [context, protected, sign_protected, aad, payload]. An empty signProtected leaves
 // out sign_protected, as COSE_Sign1 demands. The result is valid until the next call.

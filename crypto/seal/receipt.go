@@ -151,7 +151,7 @@ func ParseReceipt(raw []byte, maxBytes int) (*Receipt, error) {
 	if receipt.protected, err = r.readString(majorBytes, "the protected header as bytes"); err != nil {
 		return nil, err
 	}
-	if err := receipt.parseProtected(); err != nil {
+	if err := receipt.parseProtectedHeader(); err != nil {
 		return nil, err
 	}
 	proof, err := r.readProofHeader()
@@ -173,7 +173,7 @@ func ParseReceipt(raw []byte, maxBytes int) (*Receipt, error) {
 	return receipt, nil
 }
 
-func (receipt *Receipt) parseProtected() error {
+func (receipt *Receipt) parseProtectedHeader() error {
 	var space [32]byte
 	for _, alg := range [...]keys.Algorithm{keys.Ed25519, keys.ES256, keys.MLDSA44} {
 		prefix := appendReceiptPrefix(space[:0], alg)
@@ -253,7 +253,7 @@ func (receipt *Receipt) Verify(root [32]byte, aad []byte, key keys.Public) error
 			key.Algorithm())
 	}
 	tbs := newSigStructure(contextSignature1, receipt.protected, aad, root[:])
-	defer tbs.release()
+	defer tbs.releaseBuffer()
 	if err := key.Verify(tbs.encode(""), receipt.Signature); err != nil {
 		return fmt.Errorf("receipt: %w", err)
 	}

@@ -34,7 +34,7 @@ func OpenArchive(fsys fs.FS, size uint64) (*Archive, error) {
 			return a, nil
 		}
 	}
-	found, err := a.countFiles(tileDir)
+	found, err := a.checkAndCountDir(tileDir)
 	if err != nil {
 		return nil, fmt.Errorf("open archive: %w", err)
 	}
@@ -77,9 +77,9 @@ func (a *Archive) missingFileError(missing uint64) error {
 	return corruptionError(tileDir, "the files changed while they were counted")
 }
 
-// countFiles counts the files below dir, and refuses a file that does not belong to this log.
+// checkAndCountDir counts the files below dir, and refuses a file that does not belong to this log.
 // Directories have no more levels than the paths of this log.
-func (a *Archive) countFiles(dir string) (uint64, error) {
+func (a *Archive) checkAndCountDir(dir string) (uint64, error) {
 	info, err := fs.Lstat(a.fsys, dir)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -103,7 +103,7 @@ func (a *Archive) countFiles(dir string) (uint64, error) {
 	for {
 		list, err := d.ReadDir(dirBatch)
 		for _, e := range list {
-			n, err := a.countDirEntryFiles(path.Join(dir, e.Name()), e)
+			n, err := a.checkAndCountPath(path.Join(dir, e.Name()), e)
 			if err != nil {
 				return 0, err
 			}
@@ -118,12 +118,12 @@ func (a *Archive) countFiles(dir string) (uint64, error) {
 	}
 }
 
-func (a *Archive) countDirEntryFiles(p string, e fs.DirEntry) (uint64, error) {
+func (a *Archive) checkAndCountPath(p string, e fs.DirEntry) (uint64, error) {
 	if e.IsDir() {
 		if bytes.Count([]byte(p), []byte("/")) > 8 {
 			return 0, corruptionError(p, "does not belong to a log of size %d, remove it", a.size)
 		}
-		return a.countFiles(p)
+		return a.checkAndCountDir(p)
 	}
 	level, n, width, ok := parseTilePath(p)
 	if ok {
@@ -204,7 +204,7 @@ func (a *Archive) streamEntries(from, to uint64, yield func(Leaf, error) bool) e
 		if len(hashes) == 0 {
 			continue
 		}
-		if err := a.compareTile(level, fullTileCount(a.size, level), hashes); err != nil {
+		if err := a.verifyTileFile(level, fullTileCount(a.size, level), hashes); err != nil {
 			return err
 		}
 	}
@@ -231,7 +231,7 @@ func (a *Archive) streamBundle(e *treeEdge, from, to uint64, yield func(Leaf, er
 	r := newBundleReader(f, false)
 	for index := n * tileWidth; index < to; index++ {
 		if index < from {
-			if err := r.skip(); err != nil {
+			if err := r.skipEntry(); err != nil {
 				return wrapReadError(name, index, err)
 			}
 			continue
@@ -248,7 +248,7 @@ func (a *Archive) streamBundle(e *treeEdge, from, to uint64, yield func(Leaf, er
 			return errStop
 		}
 		if e != nil {
-			if err := e.appendLeaf(leaf, a.compareTile); err != nil {
+			if err := e.appendLeaf(leaf, a.verifyTileFile); err != nil {
 				return err
 			}
 		}
@@ -264,9 +264,9 @@ func (a *Archive) streamBundle(e *treeEdge, from, to uint64, yield func(Leaf, er
 	return nil
 }
 
-// compareTile compares a tile file with the computed hashes. It skips level 0, which streamBundle
-// has already compared.
-func (a *Archive) compareTile(level int, n uint64, hashes []Hash) error {
+// verifyTileFile compares a tile file with the computed hashes. It skips level 0, which
+// streamBundle has already compared.
+func (a *Archive) verifyTileFile(level int, n uint64, hashes []Hash) error {
 	if level == 0 {
 		return nil
 	}

@@ -66,7 +66,7 @@ func (w *ArchiveWriter) Reuse(ctx context.Context, earlier, origin string) (dama
 		if damage != nil {
 			return fmt.Errorf("%s: %w", earlier, damage), nil
 		}
-		if err := w.linkOrWrite(tilePath(entriesLevel, n, tileWidth), bundle); err != nil {
+		if err := w.hardLinkOrWriteFile(tilePath(entriesLevel, n, tileWidth), bundle); err != nil {
 			return nil, err
 		}
 		for _, leaf := range leaves {
@@ -128,12 +128,12 @@ func (w *ArchiveWriter) reuseTile(level int, n uint64, hashes []Hash) error {
 	if level > 0 {
 		return w.writeTile(level, n, hashes)
 	}
-	return w.linkOrWrite(tilePath(level, n, tileWidth), appendHashes(nil, hashes))
+	return w.hardLinkOrWriteFile(tilePath(level, n, tileWidth), appendHashes(nil, hashes))
 }
 
-// linkOrWrite hard-links the earlier archive's file, which has this content, or else writes the
-// content.
-func (w *ArchiveWriter) linkOrWrite(name string, data []byte) error {
+// hardLinkOrWriteFile hard-links the earlier archive's file, which has this content, or else writes
+// the content.
+func (w *ArchiveWriter) hardLinkOrWriteFile(name string, data []byte) error {
 	path, err := w.makeParentDirs(name)
 	if err != nil || os.Link(filepath.Join(w.earlier, name), path) == nil {
 		return err

@@ -35,8 +35,8 @@ func (b *bundleReader) next() (entry []byte, leaf Hash, err error) {
 	return entry, leaf, err
 }
 
-// skip reads one entry and drops it.
-func (b *bundleReader) skip() error {
+// skipEntry reads one entry and drops it.
+func (b *bundleReader) skipEntry() error {
 	n, err := b.readEntryLength()
 	if err != nil {
 		return err

@@ -43,7 +43,7 @@ func TestTruncateCrashOrder(t *testing.T) {
 			for n, finished := 0, false; !finished; n++ {
 				restore(t, dir, files)
 				finished = crashTruncate(t, dir, n, target)
-				if s, err := openWithHook(dir, crashAt(n%4)); err == nil {
+				if s, err := openWithFileOpHook(dir, crashAt(n%4)); err == nil {
 					closeStore(t, s)
 				} else if !errors.Is(err, errCrash) {
 					t.Fatal(err)
@@ -184,7 +184,7 @@ func TestLossOfPower(t *testing.T) {
 		promised := 0        // how much of it must be found
 		for round := range rapid.IntRange(2, 6).Draw(t, "rounds") {
 			d := &disk{dir: dir, content: map[string]int64{}, names: map[string]*[]byte{}, dying: -1}
-			s, err := openWithHook(dir, d.step)
+			s, err := openWithFileOpHook(dir, d.step)
 			if err != nil {
 				t.Fatalf("round %d: %v", round, err)
 			}
@@ -269,7 +269,7 @@ func TestNothingOfRemovedHistorySurvives(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "log")
 	restore(t, dir, files)
 	d := &disk{dir: dir, content: map[string]int64{}, names: map[string]*[]byte{}, dying: -1}
-	s, err := openWithHook(dir, d.step)
+	s, err := openWithFileOpHook(dir, d.step)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -284,7 +284,7 @@ func TestNothingOfRemovedHistorySurvives(t *testing.T) {
 	for _, p := range []string{"tile/0/002", "tile/entries/002", "tile/0/003", "tile/entries/003", "edge/4"} {
 		writeFile(t, filepath.Join(dir, p), files[p])
 	}
-	if s, err = openWithHook(dir, d.step); err != nil {
+	if s, err = openWithFileOpHook(dir, d.step); err != nil {
 		t.Fatal(err)
 	}
 	if names := sortedKeys(d.names); len(names) > 0 {
@@ -353,7 +353,7 @@ func TestOpenSyncsWhatACrashLeft(t *testing.T) {
 			closeStore(t, s)
 			finished = crashTruncate(t, dir, n, target) && finished
 			synced := map[string]bool{}
-			s, err := openWithHook(dir, func(op, p string) error {
+			s, err := openWithFileOpHook(dir, func(op, p string) error {
 				if synced[p] = op == "sync"; op != "sync" {
 					delete(synced, p)
 				}
@@ -376,7 +376,7 @@ func TestOpenSyncsWhatACrashLeft(t *testing.T) {
 // whether Open finished first.
 func crashFirstOpen(t *testing.T, dir string, n int) bool {
 	t.Helper()
-	s, err := openWithHook(dir, crashAt(n))
+	s, err := openWithFileOpHook(dir, crashAt(n))
 	if err != nil && !errors.Is(err, errCrash) {
 		t.Fatal(err)
 	}

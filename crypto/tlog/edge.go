@@ -121,7 +121,7 @@ const markMagic = "hotline log mark 1\n"
 
 const maxMark = len(markMagic) + 8 + maxLevels*tileBytes + sha256.Size
 
-func encodeMark(e *treeEdge) []byte {
+func encodeSyncMark(e *treeEdge) []byte {
 	b := append(make([]byte, 0, 4096), markMagic...)
 	b = binary.BigEndian.AppendUint64(b, e.size)
 	for level := range e.tiles {
@@ -131,7 +131,7 @@ func encodeMark(e *treeEdge) []byte {
 	return append(b, sum[:]...)
 }
 
-func parseMark(b []byte) (*treeEdge, error) {
+func parseSyncMark(b []byte) (*treeEdge, error) {
 	head := len(markMagic) + 8
 	if len(b) < head+sha256.Size || len(b) > maxMark || !bytes.HasPrefix(b, []byte(markMagic)) {
 		return nil, corruptionError(markPath, "not a mark file")
@@ -177,15 +177,15 @@ func parseHashes(b []byte) []Hash {
 	return hashes
 }
 
-// appendRecord appends a record of the file edge/<N> (N decimal). The file holds the entries of
-// bundle N while the bundle grows, at most 256 records, each:
+// appendEdgeFileRecord appends a record of the file edge/<N> (N decimal). The file holds the
+// entries of bundle N while the bundle grows, at most 256 records, each:
 //
 //	length  uint16, big-endian
 //	entry   length bytes
 //	leaf    the leaf hash of the entry, 32 bytes
 //
 // The leaf hash separates a whole record from a torn one.
-func appendRecord(b, entry []byte, leaf Hash) []byte {
+func appendEdgeFileRecord(b, entry []byte, leaf Hash) []byte {
 	b = binary.BigEndian.AppendUint16(b, uint16(len(entry)))
 	b = append(b, entry...)
 	return append(b, leaf[:]...)

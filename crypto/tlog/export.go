@@ -17,7 +17,7 @@ func (s *Store) Export(w func(path string, data []byte) error, size uint64) erro
 		n := from / tileWidth
 		width := int(min(size-from, tileWidth))
 		buf = buf[:0]
-		err := s.scanBundle(v, n, 0, width, func(_ uint64, entry []byte) error {
+		err := s.forEachVerifiedEntry(v, n, 0, width, func(_ uint64, entry []byte) error {
 			buf = appendEntry(buf, entry)
 			return e.appendLeaf(LeafHash(entry), func(level int, n uint64, hashes []Hash) error {
 				return w(tilePath(level, n, tileWidth), appendHashes(nil, hashes))
@@ -53,7 +53,7 @@ func (s *Store) Export(w func(path string, data []byte) error, size uint64) erro
 // mark file. ErrCorrupt names the damaged file. Scrub may run concurrently with Append and Sync,
 // but not with Truncate. Call it on parts of the log to spread the load.
 func (s *Store) Scrub(from, to uint64) (read int64, err error) {
-	mark, err := s.readDurableMark()
+	mark, err := s.readSyncMark()
 	if err != nil {
 		return 0, err
 	}
@@ -73,8 +73,8 @@ func (s *Store) Scrub(from, to uint64) (read int64, err error) {
 	}
 	for n := from / tileWidth; n <= (to-1)/tileWidth; n++ {
 		width := int(min(v.edge.size-n*tileWidth, tileWidth))
-		err := s.scanBundle(v, n, 0, width, func(_ uint64, entry []byte) error {
-			read += recordSize(entry)
+		err := s.forEachVerifiedEntry(v, n, 0, width, func(_ uint64, entry []byte) error {
+			read += edgeFileRecordSize(entry)
 			return nil
 		})
 		if err != nil {

@@ -18,10 +18,10 @@ func FuzzEdge(f *testing.F) {
 	}
 	unsynced := snapshot(f, storeOf(f, 0))
 	f.Add(unsynced[markPath], snapshot(f, storeOf(f, 255))["edge/0"])
-	f.Add(unsynced[markPath], bytes.Repeat(appendRecord(nil, []byte("x"), LeafHash([]byte("x"))), 300))
+	f.Add(unsynced[markPath], bytes.Repeat(appendEdgeFileRecord(nil, []byte("x"), LeafHash([]byte("x"))), 300))
 	dir := filepath.Join(f.TempDir(), "log")
 	f.Fuzz(func(t *testing.T, mark, edge []byte) {
-		if m, err := parseMark(mark); err == nil && !bytes.Equal(encodeMark(m), mark) {
+		if m, err := parseSyncMark(mark); err == nil && !bytes.Equal(encodeSyncMark(m), mark) {
 			t.Fatal("a mark has two forms")
 		}
 		restore(t, dir, map[string][]byte{markPath: mark, "edge/0": edge})

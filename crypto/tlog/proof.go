@@ -65,7 +65,7 @@ func ParseProof(b []byte) (*Proof, error) {
 		return nil, fmt.Errorf("%w: the first line is not %s", ErrProof, proofHeader)
 	}
 	p, lines := &Proof{Checkpoint: note}, lines[1:]
-	if err := p.parseExtra(&lines); err != nil {
+	if err := p.parseExtraDataLine(&lines); err != nil {
 		return nil, err
 	}
 	if len(lines) == 0 || len(lines)-1 > MaxPath {
@@ -97,8 +97,9 @@ func parseHashLines(lines []string) (list []Hash, err error) {
 	return list, nil
 }
 
-// parseExtra decodes the optional line of extra data into p.Extra and removes it from lines.
-func (p *Proof) parseExtra(lines *[]string) (err error) {
+// parseExtraDataLine decodes the optional line of extra data into p.Extra and removes it from
+// lines.
+func (p *Proof) parseExtraDataLine(lines *[]string) (err error) {
 	if len(*lines) == 0 {
 		return nil
 	}

@@ -102,12 +102,13 @@ func (s *Store) Entries(from, to uint64) iter.Seq2[[]byte, error] {
 		for from < to {
 			n := from / tileWidth
 			end := min(to, (n+1)*tileWidth)
-			err := s.scanBundle(v, n, int(from%tileWidth), int(end-n*tileWidth), func(_ uint64, entry []byte) error {
-				if !yield(entry, nil) {
-					return errStop
-				}
-				return nil
-			})
+			err := s.forEachVerifiedEntry(v, n, int(from%tileWidth), int(end-n*tileWidth),
+				func(_ uint64, entry []byte) error {
+					if !yield(entry, nil) {
+						return errStop
+					}
+					return nil
+				})
 			if err == errStop {
 				return
 			}
@@ -123,10 +124,10 @@ func (s *Store) Entries(from, to uint64) iter.Seq2[[]byte, error] {
 // errStop is returned by a callback to end a scan early. It is not reported as an error.
 var errStop = errors.New("stop")
 
-// scanBundle calls fn with the entries lo..hi-1 of bundle n, after verifying each against the tree.
-// If hi is the end of a full bundle, the file must end there.
-func (s *Store) scanBundle(v *view, n uint64, lo, hi int, fn func(index uint64, entry []byte) error) error {
-	want, err := s.loadTile(v, 0, n)
+// forEachVerifiedEntry calls fn with the entries lo..hi-1 of bundle n, after verifying each against
+// the tree. If hi is the end of a full bundle, the file must end there.
+func (s *Store) forEachVerifiedEntry(v *view, n uint64, lo, hi int, fn func(index uint64, entry []byte) error) error {
+	want, err := s.loadVerifiedTile(v, 0, n)
 	if err != nil {
 		return err
 	}
@@ -149,7 +150,7 @@ func (s *Store) scanBundle(v *view, n uint64, lo, hi int, fn func(index uint64, 
 	for i := first; i < hi; i++ {
 		index := n*tileWidth + uint64(i)
 		if i < lo {
-			if err := r.skip(); err != nil {
+			if err := r.skipEntry(); err != nil {
 				return wrapReadError(name, index, err)
 			}
 			continue
@@ -202,21 +203,21 @@ func wrapReadError(name string, index uint64, err error) error {
 	return fmt.Errorf("read entry %d from %s: %w", index, name, err)
 }
 
-// loadTile returns the hashes of a tile: a partial tile from memory, a full one from disk. It
-// verifies a full tile against its parent, starting from the root, so that an error names the tile
-// that is really damaged.
-func (s *Store) loadTile(v *view, level int, n uint64) ([]Hash, error) {
+// loadVerifiedTile returns the hashes of a tile: a partial tile from memory, a full one from disk.
+// It verifies a full tile against its parent, starting from the root, so that an error names the
+// tile that is really damaged.
+func (s *Store) loadVerifiedTile(v *view, level int, n uint64) ([]Hash, error) {
 	if n >= fullTileCount(v.edge.size, level) {
 		if n > fullTileCount(v.edge.size, level) {
 			return nil, nil
 		}
 		return v.edge.tiles[level], nil
 	}
-	parent, err := s.loadTile(v, level+1, n/tileWidth)
+	parent, err := s.loadVerifiedTile(v, level+1, n/tileWidth)
 	if err != nil {
 		return nil, err
 	}
-	hashes, err := s.readTile(level, n)
+	hashes, err := s.readUnverifiedTile(level, n)
 	if err != nil {
 		return nil, err
 	}
@@ -226,8 +227,8 @@ func (s *Store) loadTile(v *view, level int, n uint64) ([]Hash, error) {
 	return hashes, nil
 }
 
-// readTile reads a full tile without a check.
-func (s *Store) readTile(level int, n uint64) ([]Hash, error) {
+// readUnverifiedTile reads a full tile without a check.
+func (s *Store) readUnverifiedTile(level int, n uint64) ([]Hash, error) {
 	name := tilePath(level, n, tileWidth)
 	f, err := os.Open(s.fullPath(name))
 	if errors.Is(err, os.ErrNotExist) {
@@ -270,7 +271,7 @@ func (s *Store) hashReader(v *view) sumdb.HashReader {
 			hashes, ok := seen[k]
 			if !ok {
 				var err error
-				if hashes, err = s.loadTile(v, k.level, k.n); err != nil {
+				if hashes, err = s.loadVerifiedTile(v, k.level, k.n); err != nil {
 					return nil, err
 				}
 				seen[k] = hashes
@@ -352,15 +353,15 @@ func (s *Store) readFrontier(v *view) (Frontier, error) {
 	return Frontier{Size: size, Nodes: convertSumdbHashes(nodes)}, nil
 }
 
-// readEdgeAt reads the partial tiles that the tree had at an earlier size.
-func (s *Store) readEdgeAt(v *view, size uint64) (treeEdge, error) {
+// readPartialTilesAt reads the partial tiles that the tree had at an earlier size.
+func (s *Store) readPartialTilesAt(v *view, size uint64) (treeEdge, error) {
 	e := treeEdge{size: size}
 	for level := range e.tiles {
 		w := partialTileWidth(size, level)
 		if w == 0 {
 			continue
 		}
-		hashes, err := s.loadTile(v, level, fullTileCount(size, level))
+		hashes, err := s.loadVerifiedTile(v, level, fullTileCount(size, level))
 		if err != nil {
 			return treeEdge{}, err
 		}
@@ -369,5 +370,5 @@ func (s *Store) readEdgeAt(v *view, size uint64) (treeEdge, error) {
 	return e, nil
 }
 
-// recordSize returns the length of an edge record in bytes.
-func recordSize(entry []byte) int64 { return int64(2 + len(entry) + sha256.Size) }
+// edgeFileRecordSize returns the length of an edge record in bytes.
+func edgeFileRecordSize(entry []byte) int64 { return int64(2 + len(entry) + sha256.Size) }

@@ -16,12 +16,12 @@ import (
 // entries of the growing bundle. Damage there is ErrCorrupt and names the file. Entries above the
 // mark may be damaged after a crash: Open checks all of them, and cuts the log back to the first
 // damage. Use Scrub to check the rest of the log. Afterwards the whole log is durable.
-func Open(dir string) (*Store, error) { return openWithHook(dir, nil) }
+func Open(dir string) (*Store, error) { return openWithFileOpHook(dir, nil) }
 
 // errLocked means that another process has the log open.
 var errLocked = errors.New("another process uses this log, stop it first")
 
-func openWithHook(dir string, hook func(op, path string) error) (_ *Store, err error) {
+func openWithFileOpHook(dir string, hook func(op, path string) error) (_ *Store, err error) {
 	s := &Store{dir: dir, hook: hook}
 	for _, d := range []string{edgeDir, tileDir} {
 		if err := os.MkdirAll(s.fullPath(d), 0o750); err != nil {
@@ -36,15 +36,15 @@ func openWithHook(dir string, hook func(op, path string) error) (_ *Store, err e
 			err = errors.Join(fmt.Errorf("open log in %s: %w", dir, err), s.Close())
 		}
 	}()
-	mark, err := s.readDurableMark()
+	mark, err := s.readSyncMark()
 	if err != nil {
 		return nil, err
 	}
-	if err := s.verifyMarkTiles(mark); err != nil {
+	if err := s.verifySyncMarkTiles(mark); err != nil {
 		return nil, err
 	}
 	s.mark, s.promised = mark.size, mark.size
-	if err := s.rollForward(mark); err != nil {
+	if err := s.rebuildTreeFromSyncMark(mark); err != nil {
 		return nil, err
 	}
 	return s, s.finishRecovery()
@@ -64,7 +64,7 @@ func (s *Store) finishRecovery() error {
 		return corruptionError(tileDir, "the tiles do not lead to one root")
 	}
 	s.next.frontier = f
-	s.publishView()
+	s.publishStateToReaders()
 	if err := s.Sync(); err != nil {
 		return err
 	}
@@ -78,9 +78,9 @@ func (s *Store) finishRecovery() error {
 	return s.removeEdgeFiles(func(n uint64) bool { return n < fullTileCount(s.mark, 0) })
 }
 
-// readDurableMark reads the mark file, which records the durable size. For a new log it creates
+// readSyncMark reads the mark file, which records the durable size. For a new log it creates
 // one.
-func (s *Store) readDurableMark() (*treeEdge, error) {
+func (s *Store) readSyncMark() (*treeEdge, error) {
 	f, err := os.Open(s.fullPath(markPath))
 	if errors.Is(err, os.ErrNotExist) {
 		return s.initSyncMark()
@@ -93,7 +93,7 @@ func (s *Store) readDurableMark() (*treeEdge, error) {
 	if err != nil {
 		return nil, err
 	}
-	return parseMark(b)
+	return parseSyncMark(b)
 }
 
 func (s *Store) initSyncMark() (*treeEdge, error) {
@@ -109,23 +109,23 @@ func (s *Store) initSyncMark() (*treeEdge, error) {
 		}
 	}
 	e := &treeEdge{}
-	return e, s.writeDurableMark(e)
+	return e, s.writeSyncMark(e)
 }
 
-func (s *Store) writeDurableMark(e *treeEdge) error {
+func (s *Store) writeSyncMark(e *treeEdge) error {
 	return s.writeFileAtomically(markPath, edgeDir+"/mark.tmp", true, func(w io.Writer) error {
-		_, err := w.Write(encodeMark(e))
+		_, err := w.Write(encodeSyncMark(e))
 		return err
 	})
 }
 
-// verifyMarkTiles verifies each hash in the mark file's partial tiles against the full tile one
+// verifySyncMarkTiles verifies each hash in the mark file's partial tiles against the full tile one
 // level below.
-func (s *Store) verifyMarkTiles(mark *treeEdge) error {
+func (s *Store) verifySyncMarkTiles(mark *treeEdge) error {
 	for level := 1; level < maxLevels; level++ {
 		first := fullTileCount(mark.size, level) * tileWidth
 		for i, want := range mark.tiles[level] {
-			hashes, err := s.readTile(level-1, first+uint64(i))
+			hashes, err := s.readUnverifiedTile(level-1, first+uint64(i))
 			if err != nil {
 				return err
 			}
@@ -138,9 +138,10 @@ func (s *Store) verifyMarkTiles(mark *treeEdge) error {
 	return nil
 }
 
-// rollForward rebuilds the tree at startup. It starts with the full bundles that the mark file
-// guarantees, and adds each further bundle and the edge file up to the first damaged entry.
-func (s *Store) rollForward(mark *treeEdge) error {
+// rebuildTreeFromSyncMark rebuilds the tree at startup. It starts with the full bundles that the
+// mark file guarantees, and adds each further bundle and the edge file up to the first damaged
+// entry.
+func (s *Store) rebuildTreeFromSyncMark(mark *treeEdge) error {
 	promised := mark.tiles[0]
 	s.next.edge = *mark
 	s.next.edge.size -= uint64(len(promised))
@@ -156,7 +157,7 @@ func (s *Store) rollForward(mark *treeEdge) error {
 			if done || err != nil {
 				return err
 			}
-		} else if err := s.replayLeaves(leaves, true); err != nil {
+		} else if err := s.appendRecoveredLeaves(leaves, true); err != nil {
 			return err
 		}
 		promised = nil
@@ -166,7 +167,7 @@ func (s *Store) rollForward(mark *treeEdge) error {
 // readFullBundle reads bundle n and its hash tile. It fails if the bundle is damaged, or does not
 // start with the leaves that the mark file guarantees.
 func (s *Store) readFullBundle(n uint64, promised []Hash) ([]Hash, error) {
-	tile, err := s.readTile(0, n)
+	tile, err := s.readUnverifiedTile(0, n)
 	if err != nil {
 		return nil, err
 	}
@@ -195,9 +196,9 @@ func (s *Store) readFullBundle(n uint64, promised []Hash) ([]Hash, error) {
 	return tile, nil
 }
 
-// replayLeaves adds leaves to the tree and writes the tiles that become full. If bundled is set,
-// the entry bundle and its level 0 tile are already on disk.
-func (s *Store) replayLeaves(leaves []Hash, bundled bool) error {
+// appendRecoveredLeaves adds leaves to the tree and writes the tiles that become full. If bundled
+// is set, the entry bundle and its level 0 tile are already on disk.
+func (s *Store) appendRecoveredLeaves(leaves []Hash, bundled bool) error {
 	for _, leaf := range leaves {
 		err := s.next.edge.appendLeaf(leaf, func(level int, n uint64, hashes []Hash) error {
 			if level == 0 && bundled {
@@ -242,7 +243,7 @@ func (s *Store) replayEdgeFile(n uint64, promised []Hash, unbundled error) (bool
 	if err := s.truncateEdgeFile(n, offsets[len(offsets)-1]); err != nil {
 		return true, err
 	}
-	if err := s.replayLeaves(leaves, false); err != nil || len(leaves) < tileWidth {
+	if err := s.appendRecoveredLeaves(leaves, false); err != nil || len(leaves) < tileWidth {
 		return true, err
 	}
 	s.file = nil
@@ -256,7 +257,7 @@ func (s *Store) truncateEdgeFile(n uint64, size int64) error {
 	if err != nil || info.Size() == size {
 		return err
 	}
-	if err := s.callHook("truncate", edgeFilePath(n)); err != nil {
+	if err := s.callFileOpHook("truncate", edgeFilePath(n)); err != nil {
 		return err
 	}
 	if err := s.file.Truncate(size); err != nil {
@@ -279,7 +280,7 @@ func scanEdgeFile(r io.Reader) (leaves []Hash, offsets []int64, err error) {
 			return nil, nil, err
 		}
 		leaves = append(leaves, leaf)
-		offsets = append(offsets, offsets[len(offsets)-1]+recordSize(entry))
+		offsets = append(offsets, offsets[len(offsets)-1]+edgeFileRecordSize(entry))
 	}
 	return leaves, offsets, nil
 }

@@ -30,7 +30,7 @@ var ErrClosed = errors.New("log store is closed")
 
 // Store is a log on disk. Full tiles and entry bundles have the paths of C2SP tlog-tiles,
 // tile/<L>/<N> and tile/entries/<N>, and never change. The growing bundle is one append-only file,
-// edge/<N> (see appendRecord), so an append is one write. edge/mark holds the durable size.
+// edge/<N> (see appendEdgeFileRecord), so an append is one write. edge/mark holds the durable size.
 //
 // A Store belongs to one process: Open locks edge/. One goroutine may append, concurrently with any
 // number of readers and one Sync. Readers see a consistent tree while it grows. A read during
@@ -110,7 +110,7 @@ func (s *Store) Append(entries ...[]byte) error {
 		return fmt.Errorf("append: the log would reach %d entries", uint64(MaxSize))
 	}
 	for len(entries) > 0 {
-		n, err := s.appendChunk(entries)
+		n, err := s.appendEntriesThatFit(entries)
 		if err != nil {
 			return s.recordFatalError(fmt.Errorf("append to log: %w", err))
 		}
@@ -119,9 +119,9 @@ func (s *Store) Append(entries ...[]byte) error {
 	return nil
 }
 
-// appendChunk writes as many entries as fit in one write and in the growing bundle, and returns
-// their number.
-func (s *Store) appendChunk(entries [][]byte) (int, error) {
+// appendEntriesThatFit writes as many entries as fit in one write and in the growing bundle, and
+// returns their number.
+func (s *Store) appendEntriesThatFit(entries [][]byte) (int, error) {
 	buf, leaves := s.buf[:0], s.leaves[:0]
 	start := s.next.offsets[len(s.next.offsets)-1]
 	offsets := s.next.offsets
@@ -131,13 +131,13 @@ func (s *Store) appendChunk(entries [][]byte) (int, error) {
 			break
 		}
 		leaf := LeafHash(e)
-		buf = appendRecord(buf, e, leaf)
+		buf = appendEdgeFileRecord(buf, e, leaf)
 		leaves = append(leaves, leaf)
 		offsets = append(offsets, start+int64(len(buf)))
 	}
 	s.buf, s.leaves = buf, leaves
 	n := fullTileCount(s.next.edge.size, 0)
-	if err := s.callHook("write", edgeFilePath(n)); err != nil {
+	if err := s.callFileOpHook("write", edgeFilePath(n)); err != nil {
 		return 0, err
 	}
 	if _, err := s.file.WriteAt(buf, start); err != nil {
@@ -156,7 +156,7 @@ func (s *Store) appendChunk(entries [][]byte) (int, error) {
 			return 0, err
 		}
 	}
-	s.publishView()
+	s.publishStateToReaders()
 	if len(leaves) == room && n*tileWidth >= s.promised {
 		// No entry of the old edge file was ever synced, so it can be removed before its bundle is
 		// durable. Readers find the bundle through the new view.
@@ -188,8 +188,8 @@ func (s *Store) cacheEntries(entries [][]byte) {
 	}
 }
 
-// publishView makes the current state visible to readers.
-func (s *Store) publishView() {
+// publishStateToReaders makes the current state visible to readers.
+func (s *Store) publishStateToReaders() {
 	v := s.next
 	v.frontier, v.file = v.frontier.Clone(), s.file
 	s.view.Store(&v)
@@ -197,7 +197,7 @@ func (s *Store) publishView() {
 
 // createEdgeFile creates the empty edge file for bundle n, to which new entries are then appended.
 func (s *Store) createEdgeFile(n uint64) error {
-	if err := s.callHook("create", edgeFilePath(n)); err != nil {
+	if err := s.callFileOpHook("create", edgeFilePath(n)); err != nil {
 		return err
 	}
 	f, err := os.OpenFile(s.fullPath(edgeFilePath(n)), os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o640)
@@ -268,7 +268,7 @@ func (s *Store) writeBundle(n uint64) error {
 // writeFileAtomically writes a file under a temporary name and renames it, so the file is whole or
 // missing. With durable it also syncs the file and its directory.
 func (s *Store) writeFileAtomically(path, tmp string, durable bool, write func(io.Writer) error) error {
-	if err := s.callHook("write", path); err != nil {
+	if err := s.callFileOpHook("write", path); err != nil {
 		return err
 	}
 	f, err := os.OpenFile(s.fullPath(tmp), os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o640)
@@ -289,7 +289,7 @@ func (s *Store) writeFileAtomically(path, tmp string, durable bool, write func(i
 	if err := os.MkdirAll(filepath.Dir(s.fullPath(path)), 0o750); err != nil {
 		return err
 	}
-	if err := s.callHook("rename", path); err != nil {
+	if err := s.callFileOpHook("rename", path); err != nil {
 		return err
 	}
 	if err := os.Rename(s.fullPath(tmp), s.fullPath(path)); err != nil {
@@ -303,7 +303,7 @@ func (s *Store) writeFileAtomically(path, tmp string, durable bool, write func(i
 
 // removeFile deletes a file, if it exists.
 func (s *Store) removeFile(path string) error {
-	if err := s.callHook("remove", path); err != nil {
+	if err := s.callFileOpHook("remove", path); err != nil {
 		return err
 	}
 	if err := os.Remove(s.fullPath(path)); err != nil && !errors.Is(err, os.ErrNotExist) {
@@ -312,7 +312,7 @@ func (s *Store) removeFile(path string) error {
 	return nil
 }
 
-func (s *Store) callHook(op, path string) error {
+func (s *Store) callFileOpHook(op, path string) error {
 	if s.hook == nil {
 		return nil
 	}

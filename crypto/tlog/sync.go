@@ -58,7 +58,7 @@ func (s *Store) syncUpTo(v *view) error {
 	if err := s.syncPath(edgeDir); err != nil {
 		return err
 	}
-	return s.writeDurableMark(&v.edge)
+	return s.writeSyncMark(&v.edge)
 }
 
 // syncTiles syncs the new full tiles of a level for a log that grew, and all directories above
@@ -93,7 +93,7 @@ func (s *Store) syncDirs(dir string) error {
 }
 
 func (s *Store) syncPath(p string) error {
-	if err := s.callHook("sync", p); err != nil {
+	if err := s.callFileOpHook("sync", p); err != nil {
 		return err
 	}
 	return keys.SyncPath(s.fullPath(p))
@@ -146,7 +146,7 @@ func (s *Store) Truncate(size uint64) error {
 	}
 	// Read before the first change, so that a corrupt tile fails here and leaves the files
 	// unchanged.
-	e, err := s.readEdgeAt(v, size)
+	e, err := s.readPartialTilesAt(v, size)
 	if err != nil {
 		return fmt.Errorf("truncate log to %d: %w", size, err)
 	}
@@ -158,7 +158,7 @@ func (s *Store) Truncate(size uint64) error {
 
 func (s *Store) truncateFiles(v *view, e treeEdge) error {
 	if e.size < s.mark {
-		if err := s.writeDurableMark(&e); err != nil {
+		if err := s.writeSyncMark(&e); err != nil {
 			return err
 		}
 		s.mark = e.size
@@ -183,7 +183,7 @@ func (s *Store) truncateFiles(v *view, e treeEdge) error {
 		return err
 	}
 	s.next.frontier = f
-	s.publishView()
+	s.publishStateToReaders()
 	return s.removeFilesBeyondEnd(e.size)
 }
 
@@ -191,9 +191,9 @@ func (s *Store) truncateFiles(v *view, e treeEdge) error {
 // which new entries are then appended.
 func (s *Store) writeEdgeFromBundle(v *view, n uint64, w int, offsets *[]int64) error {
 	err := s.writeFileAtomically(edgeFilePath(n), edgeDir+"/edge.tmp", true, func(out io.Writer) error {
-		return s.scanBundle(v, n, 0, w, func(_ uint64, entry []byte) error {
-			*offsets = append(*offsets, (*offsets)[len(*offsets)-1]+recordSize(entry))
-			_, err := out.Write(appendRecord(nil, entry, LeafHash(entry)))
+		return s.forEachVerifiedEntry(v, n, 0, w, func(_ uint64, entry []byte) error {
+			*offsets = append(*offsets, (*offsets)[len(*offsets)-1]+edgeFileRecordSize(entry))
+			_, err := out.Write(appendEdgeFileRecord(nil, entry, LeafHash(entry)))
 			return err
 		})
 	})

@@ -26,7 +26,7 @@ func (s *Store) HashTile(path string, size uint64) ([]byte, error) {
 	if last := fullTileCount(size, level); n > last || n == last && width > partialTileWidth(size, level) {
 		return nil, fmt.Errorf("%w: %q is beyond the tree of size %d", ErrNoTile, path, size)
 	}
-	hashes, err := s.loadTile(v, level, n)
+	hashes, err := s.loadVerifiedTile(v, level, n)
 	if err != nil {
 		return nil, err
 	}

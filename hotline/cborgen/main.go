@@ -50,7 +50,7 @@ func writeGeneratedFile(names []string) error {
 		text = append(text, "\nimport \"example.org/hotline/hotline\"\n"...)
 	}
 	for _, name := range names {
-		method, err := g.methodSource(name)
+		method, err := g.writtenMethodSource(name)
 		if err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
@@ -89,9 +89,9 @@ func loadPackageTypes() (*types.Package, error) {
 	return pkg, nil
 }
 
-// methodSource returns the source of a struct's Written method. The fields must be declared in the
-// order of their keys.
-func (g *generator) methodSource(name string) (string, error) {
+// writtenMethodSource returns the source of a struct's Written method. The fields must be declared
+// in the order of their keys.
+func (g *generator) writtenMethodSource(name string) (string, error) {
 	object := g.pkg.Scope().Lookup(name)
 	if object == nil {
 		return "", errors.New("the package has no such type")
@@ -112,11 +112,11 @@ func (g *generator) methodSource(name string) (string, error) {
 		case !field.Exported() || key == "-":
 			continue
 		case array:
-			line = g.elementCall(field.Type(), value, "w")
+			line = g.valueCallSource(field.Type(), value, "w")
 		case strings.Contains(options, "omit"):
-			line = g.optionalFieldCall(field.Type(), value, key)
+			line = g.optionalFieldSource(field.Type(), value, key)
 		default:
-			line = g.requiredFieldCall(field.Type(), value, key)
+			line = g.requiredFieldSource(field.Type(), value, key)
 		}
 		if line == "" || !array && key == "" {
 			return "", fmt.Errorf("%s: cborgen has no call for a %s with the tag %q", field.Name(), field.Type(), tag)
@@ -124,7 +124,7 @@ func (g *generator) methodSource(name string) (string, error) {
 		count, lines = count+1, lines+line+"\n"
 	}
 	if array {
-		lines = fmt.Sprintf("w.readWriteExactHead(majorArray, %d)\n%s", count, lines)
+		lines = fmt.Sprintf("w.readWriteExactCBORHead(majorArray, %d)\n%s", count, lines)
 	} else {
 		lines = "f := w.Fields()\n" + lines + "f.End()\n"
 	}
@@ -167,9 +167,9 @@ func (g *generator) hasWrittenMethod(t types.Type) bool {
 	return method != nil || named.Obj().Pkg() == g.pkg && slices.Contains(g.names, named.Obj().Name())
 }
 
-// elementCall returns the source of the call that reads or writes one value without a key: an array
-// element, or a required field after its key.
-func (g *generator) elementCall(t types.Type, value, wire string) string {
+// valueCallSource returns the source of the call that reads or writes one value without a key: an
+// array element, or a required field after its key.
+func (g *generator) valueCallSource(t types.Type, value, wire string) string {
 	if item := g.codecFuncName(t); item != "" {
 		return fmt.Sprintf("%s(%s, %s)", item, value, wire)
 	}
@@ -182,9 +182,9 @@ func (g *generator) elementCall(t types.Type, value, wire string) string {
 	return ""
 }
 
-func (g *generator) requiredFieldCall(t types.Type, value, key string) string {
+func (g *generator) requiredFieldSource(t types.Type, value, key string) string {
 	if g.home {
-		return g.elementCall(t, value, "f.requiredKey("+key+")")
+		return g.valueCallSource(t, value, "f.readWriteRequiredKey("+key+")")
 	}
 	call := map[string]string{"readWriteUint": "hotline.Number(&f, ", "readWriteInt": "hotline.Integer(&f, ",
 		"readWriteBytes": "f.Bytes("}[g.codecFuncName(t)]
@@ -194,7 +194,7 @@ func (g *generator) requiredFieldCall(t types.Type, value, key string) string {
 	return call + key + ", " + value + ")"
 }
 
-func (g *generator) optionalFieldCall(t types.Type, value, key string) string {
+func (g *generator) optionalFieldSource(t types.Type, value, key string) string {
 	item := g.codecFuncName(t)
 	call := map[string]string{"readWriteUint": "MayNumber", "readWriteInt": "MayInteger", "readWriteText": "MayText",
 		"readWriteHash": "MayHash"}[item]

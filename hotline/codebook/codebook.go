@@ -180,12 +180,12 @@ func (b *Book) Text(k Key, args ...string) string {
 			out.WriteString(text[len(before):])
 			return out.String()
 		}
-		out.WriteString(b.slotValue(name, args))
+		out.WriteString(b.placeholderValue(name, args))
 		text = after
 	}
 }
 
-func (b *Book) slotValue(name string, args []string) string {
+func (b *Book) placeholderValue(name string, args []string) string {
 	for i := 0; i+1 < len(args); i += 2 {
 		if args[i] == name {
 			return b.Isolate(args[i+1])

@@ -26,7 +26,7 @@ var errSent = errors.New("the request was sent")
 // request may have taken effect: retry it with the same id.
 func (c *Client) Do(ctx context.Context, req *Request) (*Reply, error) {
 	if c.local != nil {
-		return c.local.singleReply(ctx, req)
+		return c.local.requestSingleReply(ctx, req)
 	}
 	ctx, cancel := context.WithTimeout(ctx, hotline.DeskExchange)
 	defer cancel()
@@ -36,13 +36,14 @@ func (c *Client) Do(ctx context.Context, req *Request) (*Reply, error) {
 		reply, conn, err := c.tryOneNode(ctx, req, failed)
 		left--
 		sent = sent || errors.Is(err, errSent) || errors.Is(err, ErrAnswer)
-		again := req.effect() != writesOnce || !errors.Is(err, errSent)
+		again := req.readWriteClass() != writesOnce || !errors.Is(err, errSent)
 		if err == nil {
 			code := reply.Code
 			if code == "" {
 				return reply, nil
 			}
-			again = code == hotline.CodeNotLeader || (code == hotline.CodeUnknown && req.effect() != writesOnce) ||
+			again = code == hotline.CodeNotLeader ||
+				(code == hotline.CodeUnknown && req.readWriteClass() != writesOnce) ||
 				// An internal error may affect only this node, for example an entry that it cannot
 				// read.
 				code == hotline.CodeInternal && !req.Changes() && left > 0
@@ -51,36 +52,36 @@ func (c *Client) Do(ctx context.Context, req *Request) (*Reply, error) {
 		}
 		// the node failed, so try the next without a pause
 		next := conn != nil && reply == nil && left > 0
-		if !again || isPermanent(err) || !next && !sleep.For(ctx, hotline.DeskRetry) {
-			return reply, finalError(req, err, sent)
+		if !again || isPermanentError(err) || !next && !sleep.For(ctx, hotline.DeskRetry) {
+			return reply, errorAfterLastAttempt(req, err, sent)
 		}
 		failed = conn
 	}
 }
 
-// isPermanent reports whether a retry would be useless.
-func isPermanent(err error) bool {
+// isPermanentError reports whether a retry would be useless.
+func isPermanentError(err error) bool {
 	code := hotline.CodeOf(err)
 	return errors.Is(err, ErrAnswer) || errors.Is(err, ErrUnreachable) || errors.Is(err, context.Canceled) ||
 		code == hotline.CodeDenied || code == hotline.CodeTooLarge
 }
 
-// finalError returns the error to report after the last attempt.
-func finalError(req *Request, err error, sent bool) error {
+// errorAfterLastAttempt returns the error to report after the last attempt.
+func errorAfterLastAttempt(req *Request, err error, sent bool) error {
 	if Decided(err) {
 		return err
 	}
 	if sent && req.Changes() {
-		return hotline.Refuse(hotline.CodeUnknown, "%s", oneLine(err))
+		return hotline.Refuse(hotline.CodeUnknown, "%s", singleLineErrorText(err))
 	}
 	var refused *hotline.Refusal
 	if errors.As(err, &refused) || errors.Is(err, ErrUnreachable) || errors.Is(err, ErrAnswer) {
 		return err
 	}
 	if errors.Is(err, errSent) {
-		return fmt.Errorf("%w: %s", ErrNoAnswer, oneLine(err))
+		return fmt.Errorf("%w: %s", ErrNoAnswer, singleLineErrorText(err))
 	}
-	return fmt.Errorf("%w: %s", ErrUnreachable, oneLine(err))
+	return fmt.Errorf("%w: %s", ErrUnreachable, singleLineErrorText(err))
 }
 
 // Decided reports whether err is a refusal by the ledger, which guarantees that no attempt took
@@ -107,7 +108,7 @@ func (c *Client) tryOneNode(ctx context.Context, req *Request, failed *quic.Conn
 	ctx, cancel := context.WithTimeout(ctx, attempt)
 	defer cancel()
 	var reply *Reply
-	err = streamRequest(ctx, conn, req, func(r *Reply) error {
+	err = sendAndStreamReplies(ctx, conn, req, func(r *Reply) error {
 		if reply != nil {
 			return fmt.Errorf("%w: a second reply where one belongs", ErrAnswer)
 		}
@@ -144,7 +145,7 @@ func (c *Client) Stream(ctx context.Context, req *Request, fn func(*Reply) error
 		var own, refusal error
 		one, cancel := context.WithCancel(ctx)
 		patience := time.AfterFunc(attempt, cancel)
-		err = streamRequest(one, conn, req, func(r *Reply) error {
+		err = sendAndStreamReplies(one, conn, req, func(r *Reply) error {
 			begun = true
 			patience.Stop() // time spent in fn does not count towards the timeout
 			if req.Watch == nil {
@@ -171,7 +172,7 @@ func (c *Client) Stream(ctx context.Context, req *Request, fn func(*Reply) error
 		case isKeyRejected(err):
 			return errorFromCloseCode(err)
 		case begun:
-			return fmt.Errorf("%w: node %s: %s", ErrNoAnswer, name, oneLine(errorFromCloseCode(err)))
+			return fmt.Errorf("%w: node %s: %s", ErrNoAnswer, name, singleLineErrorText(errorFromCloseCode(err)))
 		case errors.Is(err, errSent):
 			fault = ErrNoAnswer
 		}
@@ -180,9 +181,9 @@ func (c *Client) Stream(ctx context.Context, req *Request, fn func(*Reply) error
 	return fmt.Errorf("%w: every node was asked", fault)
 }
 
-// streamRequest sends one request on a new stream and calls fn for each reply until the end of the
-// stream.
-func streamRequest(ctx context.Context, conn *quic.Conn, req *Request, fn func(*Reply) error) error {
+// sendAndStreamReplies sends one request on a new stream and calls fn for each reply until the end
+// of the stream.
+func sendAndStreamReplies(ctx context.Context, conn *quic.Conn, req *Request, fn func(*Reply) error) error {
 	out := *req
 	out.Version = hotline.Protocol
 	b, err := encodeFrame(&out)
@@ -195,7 +196,7 @@ func streamRequest(ctx context.Context, conn *quic.Conn, req *Request, fn func(*
 	}
 	defer context.AfterFunc(ctx, func() { s.CancelWrite(StreamLate); s.CancelRead(StreamLate) })()
 	defer s.CancelRead(StreamDone) // tells the node to stop sending, even if fn fails
-	within := ackTimeout(req, conn.ConnectionStats().SmoothedRTT)
+	within := packetAckTimeout(req, conn.ConnectionStats().SmoothedRTT)
 	defer closeIfSilent(conn, within, silenceTimeout(req, within))()
 	var cut *quic.StreamError
 	// If the node stops reading our request midway, it has sent a reply that says why. So ignore
@@ -221,7 +222,7 @@ func streamRequest(ctx context.Context, conn *quic.Conn, req *Request, fn func(*
 		}
 		r, err := decodeReply(b)
 		if err != nil {
-			return fmt.Errorf("%w: %s", ErrAnswer, oneLine(err))
+			return fmt.Errorf("%w: %s", ErrAnswer, singleLineErrorText(err))
 		}
 		if err := fn(r); err != nil {
 			return err
@@ -233,10 +234,10 @@ func streamRequest(ctx context.Context, conn *quic.Conn, req *Request, fn func(*
 // a request two or three times.
 const minAckTimeout = 500 * time.Millisecond
 
-// ackTimeout returns how long a node may take to acknowledge any packet of a request. For an
+// packetAckTimeout returns how long a node may take to acknowledge any packet of a request. For an
 // idempotent request it is only a few round trips, since the next node can be tried.
-func ackTimeout(req *Request, roundTrip time.Duration) time.Duration {
-	if req.effect() == writesOnce {
+func packetAckTimeout(req *Request, roundTrip time.Duration) time.Duration {
+	if req.readWriteClass() == writesOnce {
 		return hotline.DeskDeaf
 	}
 	return min(max(minAckTimeout, 8*roundTrip), hotline.DeskDeaf)
@@ -318,7 +319,7 @@ func errorFromCloseCode(err error) error {
 	return errors.New(text)
 }
 
-// oneLine returns an error's text in one line.
-func oneLine(err error) string {
+// singleLineErrorText returns an error's text in one line.
+func singleLineErrorText(err error) string {
 	return strings.Join(strings.Fields(err.Error()), " ")
 }

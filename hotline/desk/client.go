@@ -273,7 +273,7 @@ func (c *Client) dialFirstReachable(ctx context.Context, so *socket, nodes []Nod
 		at := nodes[started]
 		started++
 		wg.Go(func() {
-			conn, err := c.dial(ctx, so, at)
+			conn, err := c.dialNode(ctx, so, at)
 			results <- dialResult{conn, at, err}
 		})
 	}
@@ -307,7 +307,7 @@ func (c *Client) dialFirstReachable(ctx context.Context, so *socket, nodes []Nod
 	return nil, Node{}, unreachableError(errs)
 }
 
-func (c *Client) dial(ctx context.Context, so *socket, n Node) (*quic.Conn, error) {
+func (c *Client) dialNode(ctx context.Context, so *socket, n Node) (*quic.Conn, error) {
 	line := QUICConfig()
 	line.KeepAlivePeriod = beat
 	return so.dialer.Dial(ctx, paths.Target{Addr: n.Addr, Key: n.Key, Cert: c.cert, ALPN: []string{ALPN}, QUIC: line})
@@ -322,9 +322,9 @@ var ErrKeyRefused error = hotline.Refuse(hotline.CodeDenied, "the node knows no 
 func unreachableError(errs []error) error {
 	err := errors.Join(errs...)
 	if isKeyRejected(err) {
-		return fmt.Errorf("%w: %s", ErrKeyRefused, oneLine(err))
+		return fmt.Errorf("%w: %s", ErrKeyRefused, singleLineErrorText(err))
 	}
-	return fmt.Errorf("%w: %s", ErrUnreachable, oneLine(err))
+	return fmt.Errorf("%w: %s", ErrUnreachable, singleLineErrorText(err))
 }
 
 // isKeyRejected reports whether the node ended the handshake or the connection because of our key.

@@ -36,7 +36,7 @@ func (l *localTransport) streamReplies(ctx context.Context, req *Request, fn fun
 	return l.host.Handle(ctx, l.who, asked, func(r *Reply) error { return fn(redactBodies(&l.who, r)) })
 }
 
-func (l *localTransport) singleReply(ctx context.Context, req *Request) (reply *Reply, err error) {
+func (l *localTransport) requestSingleReply(ctx context.Context, req *Request) (reply *Reply, err error) {
 	err = l.streamReplies(ctx, req, func(r *Reply) error {
 		reply = r
 		return nil

@@ -15,8 +15,8 @@ func (s *State) isParticipant(p hotline.Party, t hotline.Time) bool {
 	return s.Convention(t).May(p, hotline.ActSpeak)
 }
 
-// awaitsPeer reports whether a duty only times something that the peer must do.
-func awaitsPeer(d *Duty) bool { return d.Class == hotline.DutyDeliver || d.Class.Provisional() }
+// dutyAwaitsPeer reports whether a duty only times something that the peer must do.
+func dutyAwaitsPeer(d *Duty) bool { return d.Class == hotline.DutyDeliver || d.Class.Provisional() }
 
 // hasLostCounterpart reports whether the other side of a duty is gone under the convention in force
 // at t: there is no party left to owe it to, or to expect the awaited statement from.
@@ -56,7 +56,7 @@ func (s *State) isEndedByAmendment(d *Duty) bool {
 		// Rungs before the deadline still fire, to wake the officers who must read the statement.
 		return clock.Permille >= hotline.Deadline && s.hasLostCounterpart(d, clock.Due)
 	}
-	if awaitsPeer(d) { // keep waiting until the deadline, so that a missing answer is recorded
+	if dutyAwaitsPeer(d) { // keep waiting until the deadline, so that a missing answer is recorded
 		return (d.Overdue || d.Class.Provisional() && !s.isParticipant(s.self, clock.Due)) &&
 			s.hasLostCounterpart(d, clock.Due)
 	}
@@ -67,8 +67,8 @@ func (s *State) isEndedByAmendment(d *Duty) bool {
 // version of the convention. Like isEndedByAmendment, it may depend only on the clock's due time.
 func (r *commandRun) replaceAmendedDuty(d *Duty) {
 	then := &commandRun{s: r.s, c: r.c, t: d.Clocks[d.Next].Due, res: r.res}
-	r.advanceWithoutEntry(then.t)
-	r.s.cancelDuty(d)
+	r.advanceTimeWithoutEntry(then.t)
+	r.s.cancelObsoleteDuty(d)
 	switch d.Class {
 	case hotline.DutyLineAnswered, hotline.DutyLineHeard:
 		then.startLineAlarmTimer(r.s.pairs[d.Peer], d.Class, hotline.ID{})
@@ -79,16 +79,16 @@ func (r *commandRun) replaceAmendedDuty(d *Duty) {
 	}
 }
 
-// sameAddressees reports whether to lists the addressees of our earlier statement what, with or
-// without those that no longer take part at t. A party that has left must not block a follow-up to
-// the others (SPEC §4.4, §4.21).
-func (s *State) sameAddressees(to []hotline.Party, what *Known, t hotline.Time) bool {
+// matchesEarlierAddressees reports whether to lists the addressees of our earlier statement what,
+// with or without those that no longer take part at t. A party that has left must not block a
+// follow-up to the others (SPEC §4.4, §4.21).
+func (s *State) matchesEarlierAddressees(to []hotline.Party, what *Known, t hotline.Time) bool {
 	return slices.Equal(to, what.To) || slices.Equal(to, s.filterParticipants(what.To, t))
 }
 
-// earlierAddressees returns the addressees of the statement that a local retraction or ratification
-// is about. The scope of the new statement names them all (SPEC §7.3).
-func (s *State) earlierAddressees(h *hotline.Header) []hotline.Party {
+// referencedStatementAddressees returns the addressees of the statement that a local retraction or
+// ratification is about. The scope of the new statement names them all (SPEC §7.3).
+func (s *State) referencedStatementAddressees(h *hotline.Header) []hotline.Party {
 	if h.Kind != hotline.KindRetract && h.Kind != hotline.KindRatification {
 		return nil
 	}
@@ -108,10 +108,10 @@ func (r *commandRun) endObsoleteDuties() {
 		return
 	}
 	s.amendedTo = c.Version
-	r.advanceWithoutEntry(min(r.t, c.ValidFrom))
+	r.advanceTimeWithoutEntry(min(r.t, c.ValidFrom))
 	for _, d := range s.OpenDuties() {
 		if d.Next == len(d.Clocks) && s.hasLostCounterpart(d, r.t) {
-			s.cancelDuty(d)
+			s.cancelObsoleteDuty(d)
 		}
 	}
 }

@@ -10,8 +10,8 @@ import (
 // An anchor is logged with a local statement. It holds the cosignatures that witnesses gave this
 // log shortly before (SPEC §7.13). Anchors are optional and never delay a statement.
 
-// validAnchor returns the command's anchor if it is valid for this log, or nil.
-func (r *commandRun) validAnchor() []byte {
+// acceptAnchorIfValid returns the command's anchor if it is valid for this log, or nil.
+func (r *commandRun) acceptAnchorIfValid() []byte {
 	s := r.s
 	if len(r.c.Anchor) == 0 {
 		return nil

@@ -43,22 +43,22 @@ func (s *State) Apply(c *Command) *Result {
 
 func (r *commandRun) apply() {
 	if r.c.Type == Genesis {
-		r.refuseOnError(r.applyGenesis())
+		r.recordRefusal(r.applyGenesis())
 		return
 	}
 	if r.s.self == "" {
-		r.refuseOnError(hotline.Refuse(hotline.CodeInternal, "the log has no genesis yet"))
+		r.recordRefusal(hotline.Refuse(hotline.CodeInternal, "the log has no genesis yet"))
 		return
 	}
 	if r.c.Time > hotline.LastTime {
-		r.refuseOnError(hotline.Refuse(hotline.CodeMalformed,
+		r.recordRefusal(hotline.Refuse(hotline.CodeMalformed,
 			"time %d is after the year 9999: set the clock of this node", r.c.Time))
 		return
 	}
 	r.setTime()
 	r.fireDueClocks()
 	r.s.evictExpired(r.s.time)
-	r.refuseOnError(r.dispatchCommand())
+	r.recordRefusal(r.dispatchCommand())
 	r.fireDueClocks() // a duty that the command opened may have a rung that is due at once
 }
 
@@ -75,17 +75,17 @@ func (r *commandRun) dispatchCommand() error {
 	case Members:
 		return r.applyMembers()
 	case Rules:
-		return r.applyRules()
+		return r.applyRulesVersion()
 	case Document:
 		return r.applyDocument()
 	case Paged:
 		return r.applyPageCommand()
 	case Witness:
-		return r.applyWitness()
+		return r.logWitnessedCheckpoints()
 	case Bring:
-		return r.applyOfflineStatement()
+		return r.applyLoglessPartyStatement()
 	case Hand:
-		return r.applyEnvelopeHandover()
+		return r.recordEnvelopeDispatch()
 	case Hit, Dismiss, Draft, Cosign, Suspend:
 		return r.applyToWorkingState()
 	}
@@ -93,7 +93,7 @@ func (r *commandRun) dispatchCommand() error {
 		"command type %d is unknown to version %d of the rules: update this node", uint64(r.c.Type), r.s.rules)
 }
 
-func (r *commandRun) refuseOnError(err error) {
+func (r *commandRun) recordRefusal(err error) {
 	if err == nil {
 		return
 	}
@@ -166,10 +166,10 @@ func (r *commandRun) appendClockEntryOnce() {
 	}
 }
 
-// advanceWithoutEntry records that the state changed at t although no entry was made. Later
+// advanceTimeWithoutEntry records that the state changed at t although no entry was made. Later
 // commands may not have an earlier time, even without readings, so the readings that justify t are
 // logged now.
-func (r *commandRun) advanceWithoutEntry(t hotline.Time) {
+func (r *commandRun) advanceTimeWithoutEntry(t hotline.Time) {
 	if r.s.NeedsReadings(t) {
 		r.appendClockEntryOnce()
 	}
@@ -263,7 +263,7 @@ func (r *commandRun) applyMembers() error {
 	return nil
 }
 
-func (r *commandRun) applyRules() error {
+func (r *commandRun) applyRulesVersion() error {
 	if r.c.Rules <= r.s.rules || r.c.Rules > RulesVersion {
 		return hotline.Refuse(hotline.CodeOldNumber,
 			"version %d of the rules cannot follow version %d, or is newer than version %d of this program",

@@ -43,7 +43,7 @@ func compareAsks(a, b *Ask) int {
 // requestGroupStatement requests that the group sign a statement.
 func (r *commandRun) requestGroupStatement(a *Ask) {
 	if a.Kind == hotline.KindLineTest || a.Kind == hotline.KindWatchTest {
-		r.closePreviousTestAsk(a)
+		r.closeSupersededTestAsk(a)
 	}
 	r.s.addAsk(a)
 	now := a.clone()
@@ -58,10 +58,10 @@ func (a *Ask) clone() *Ask {
 	return &c
 }
 
-// closePreviousTestAsk closes the request to sign the previous test when the next one is due. A
+// closeSupersededTestAsk closes the request to sign the previous test when the next one is due. A
 // leader may be about to submit the old test, so the request is remembered for a while, like an
 // answered one.
-func (r *commandRun) closePreviousTestAsk(next *Ask) {
+func (r *commandRun) closeSupersededTestAsk(next *Ask) {
 	s := r.s
 	for key, a := range s.openAsks {
 		if a.Kind == next.Kind && a.To[0] == next.To[0] {
@@ -79,7 +79,7 @@ func (s *State) addAsk(a *Ask) {
 	s.asks[key] = a
 	if a.Until == 0 && s.openAsks[key] == nil {
 		s.openAsks[key] = a
-		if a.isPeerDriven() {
+		if a.isRejectOrLineReply() {
 			s.openAnswers[a.To[0]]++
 		}
 	}
@@ -91,7 +91,7 @@ func (s *State) closeAsk(a *Ask) {
 		return
 	}
 	delete(s.openAsks, key)
-	if a.isPeerDriven() {
+	if a.isRejectOrLineReply() {
 		s.openAnswers[a.To[0]]--
 	}
 }
@@ -112,9 +112,9 @@ func (s *State) dropAsksAbout(kind hotline.Kind, re hotline.ID) {
 	s.dropAsks(func(a *Ask) bool { return a.Kind == kind && a.Re == re })
 }
 
-// isPeerDriven reports whether the ask is a direct response to a peer's statement. The peer
+// isRejectOrLineReply reports whether the ask is a direct response to a peer's statement. The peer
 // controls how many of these there are, so they have their own limit.
-func (a *Ask) isPeerDriven() bool {
+func (a *Ask) isRejectOrLineReply() bool {
 	return a.Kind == hotline.KindReject || a.Kind == hotline.KindLineReply
 }
 
@@ -138,7 +138,7 @@ func (s *State) Asks(t hotline.Time) []*Ask {
 	room := map[roomKey]int{}
 	var now []*Ask
 	for _, a := range slices.SortedFunc(maps.Values(s.openAsks), compareAsks) {
-		if c := s.resolveAsk(a, t); c != nil && s.reserveOutboxSlots(room, c) {
+		if c := s.askWithCurrentAddressees(a, t); c != nil && s.reserveOutboxSlots(room, c) {
 			now = append(now, c)
 		}
 	}
@@ -150,7 +150,7 @@ func (s *State) Asks(t hotline.Time) []*Ask {
 func (s *State) Ask(cause uint64, kind hotline.Kind, t hotline.Time) *Ask {
 	a := s.openAsks[askKey{cause, kind}]
 	if a != nil {
-		a = s.resolveAsk(a, t)
+		a = s.askWithCurrentAddressees(a, t)
 	}
 	if a == nil || !s.reserveOutboxSlots(map[roomKey]int{}, a) {
 		return nil
@@ -158,10 +158,10 @@ func (s *State) Ask(cause uint64, kind hotline.Kind, t hotline.Time) *Ask {
 	return a
 }
 
-// resolveAsk returns a copy of an ask with its addressees at t. It returns nil if no addressee is
-// left, or if Apply would refuse the statement because this party or an addressee has left or
-// become an observer (SPEC §6.8).
-func (s *State) resolveAsk(a *Ask, t hotline.Time) *Ask {
+// askWithCurrentAddressees returns a copy of an ask with its addressees at t. It returns nil if no
+// addressee is left, or if Apply would refuse the statement because this party or an addressee has
+// left or become an observer (SPEC §6.8).
+func (s *State) askWithCurrentAddressees(a *Ask, t hotline.Time) *Ask {
 	now := a.clone()
 	now.To = s.askAddressees(a, t)
 	gone := len(s.filterParticipants(now.To, t)) < len(now.To)
@@ -301,7 +301,7 @@ func (r *commandRun) markAskAnswered(a *Ask, st *hotline.Statement, index uint64
 		if k := s.caseByID(a.Case); k != nil {
 			r.markAlerted(k, st.Header.To)
 			for _, p := range st.Header.To {
-				r.openReportDuties(s.reportsToPeer(k, p), st)
+				r.openReportDuties(s.outgoingReportDirection(k, p), st)
 			}
 		}
 	case hotline.KindLineTest:

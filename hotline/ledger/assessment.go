@@ -43,8 +43,8 @@ func (c *Case) setPartiesToAlert(i int, untold []hotline.Party) {
 	}
 }
 
-// alertDuty returns the open duty to alert after an assessment, or nil.
-func (c *Case) alertDuty(assessment hotline.ID) *Duty {
+// findAlertDuty returns the open duty to alert after an assessment, or nil.
+func (c *Case) findAlertDuty(assessment hotline.ID) *Duty {
 	return findDuty(c.Duties, hotline.DutyAlert, assessment, "")
 }
 
@@ -80,7 +80,7 @@ func (r *commandRun) handleLocalAssessment(st *hotline.Statement, k *Case) (func
 		r.findAndDischargeDuty(hotline.DutyAssess, k.Duties, k.ID.ID, "")
 		if h.Verdict == hotline.BelowThreshold {
 			r.endAlertDuties(k)
-		} else if k.alertDuty(k.Assessment) != nil {
+		} else if k.findAlertDuty(k.Assessment) != nil {
 			k.Earlier = append(k.Earlier, Naming{k.Assessment, k.AssessedAt, k.Untold})
 		}
 		k.Assessment, k.AssessedAt, k.Assessed, k.Precedence = st.ID, index, r.t, h.Precedence
@@ -106,7 +106,7 @@ func (s *State) checkAssessmentAllowed(k *Case, h *hotline.Header) error {
 	if further && len(named) == 0 {
 		return nil
 	}
-	waits := h.Verdict == hotline.Notifiable && k.alertDuty(k.Assessment) != nil
+	waits := h.Verdict == hotline.Notifiable && k.findAlertDuty(k.Assessment) != nil
 	late := k.Stage != Detected && k.Stage != BelowThreshold && k.Stage != Retracted &&
 		(k.Stage != Tendered || k.hasUnretractedAlert(s.self))
 	switch {
@@ -135,7 +135,7 @@ func (s *State) mayAddPartiesToNotify(k *Case, h *hotline.Header) bool {
 func (s *State) partiesAlreadyNamed(k *Case, h *hotline.Header) (list []hotline.Party) {
 	for _, p := range h.Notify {
 		waits := slices.ContainsFunc(k.notifiableAssessments(), func(n Naming) bool {
-			return slices.Contains(n.Untold, p) && k.alertDuty(n.Assessment) != nil
+			return slices.Contains(n.Untold, p) && k.findAlertDuty(n.Assessment) != nil
 		})
 		if s.isPartyVisible(p) && (waits || k.unretractedAlert(s.self, p) != nil) {
 			list = append(list, p)
@@ -153,7 +153,7 @@ func (s *State) namesOnlyNewParties(k *Case, h *hotline.Header) bool {
 // endAlertDuties ends every duty to alert in a case that was assessed as below the threshold.
 func (r *commandRun) endAlertDuties(k *Case) {
 	for _, n := range k.notifiableAssessments() {
-		if d := k.alertDuty(n.Assessment); d != nil {
+		if d := k.findAlertDuty(n.Assessment); d != nil {
 			r.withdrawDuty(d)
 		}
 	}
@@ -200,27 +200,27 @@ func (r *commandRun) markAlerted(k *Case, to []hotline.Party) {
 		k.setPartiesToAlert(i, n.Untold)
 		r.dischargeIfAllAlerted(k, n)
 	}
-	k.Earlier = slices.DeleteFunc(k.Earlier, func(n Naming) bool { return k.alertDuty(n.Assessment) == nil })
+	k.Earlier = slices.DeleteFunc(k.Earlier, func(n Naming) bool { return k.findAlertDuty(n.Assessment) == nil })
 }
 
 // dischargeIfAllAlerted ends an assessment's duty to alert if no party is left to alert. After the
 // deadline, a party that no longer takes part does not keep the duty open (SPEC §6.3).
 func (r *commandRun) dischargeIfAllAlerted(k *Case, n Naming) {
 	left := n.Untold
-	if d := k.alertDuty(n.Assessment); d != nil && d.Overdue {
+	if d := k.findAlertDuty(n.Assessment); d != nil && d.Overdue {
 		left = r.s.filterParticipants(left, r.t)
 	}
 	if len(left) > 0 {
-		r.narrowAutomaticAlert(n)
+		r.updateAutomaticAlertAddressees(n)
 		return
 	}
 	r.findAndDischargeDuty(hotline.DutyAlert, k.Duties, n.Assessment, "")
 	r.s.dropAsksAbout(hotline.KindAutomaticAlert, n.Assessment)
 }
 
-// narrowAutomaticAlert removes alerted parties from an automatic alert that is still to be
-// composed.
-func (r *commandRun) narrowAutomaticAlert(n Naming) {
+// updateAutomaticAlertAddressees removes alerted parties from an automatic alert that is still to
+// be composed.
+func (r *commandRun) updateAutomaticAlertAddressees(n Naming) {
 	for _, a := range r.s.openAsks { // each assessment has at most one such request
 		if a.Kind == hotline.KindAutomaticAlert && a.Re == n.Assessment && !slices.Equal(a.To, n.Untold) {
 			a.To = slices.Clone(n.Untold)

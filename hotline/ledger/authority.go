@@ -56,11 +56,11 @@ func (s *State) Verify(c *Command, own func(index uint64) (*Own, error)) error {
 		}
 		return s.verifyAnchor(a)
 	case Receive:
-		return s.verifyReceive(c)
+		return s.verifyPeerStatementAndTender(c)
 	case Bring:
 		st, err := c.ParseStatement()
 		if err == nil {
-			err = s.checkOfflineStatement(st)
+			err = s.checkLoglessPartyStatement(st)
 		}
 		if err != nil {
 			return err
@@ -69,9 +69,9 @@ func (s *State) Verify(c *Command, own func(index uint64) (*Own, error)) error {
 	case Receipt:
 		return s.verifyReceipt(c, own)
 	case Cosign:
-		return s.verifyCosign(c)
+		return s.verifyCheckpointToCosign(c)
 	case Witness:
-		return s.verifyWitnessed(c.Witnessed)
+		return s.verifyWitnessedCheckpoints(c.Witnessed)
 	}
 	return nil
 }
@@ -96,7 +96,7 @@ func (s *State) verifyStatement(st *hotline.Statement) error {
 	return inner.Verify(lookup)
 }
 
-func (s *State) verifyReceive(c *Command) error {
+func (s *State) verifyPeerStatementAndTender(c *Command) error {
 	st, err := c.ParseStatement()
 	if err != nil {
 		return err

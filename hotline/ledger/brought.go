@@ -14,16 +14,16 @@ func (s *State) KeepsLog(p hotline.Party) bool {
 	return d == nil || d.KeepsLog()
 }
 
-// applyOfflineStatement handles a statement from a party without a log. It has no sequence number
-// or tender, so duplicates are detected by id. A refusal makes no entry, and the same envelope may
-// be submitted again.
-func (r *commandRun) applyOfflineStatement() error {
+// applyLoglessPartyStatement handles a statement from a party without a log. It has no sequence
+// number or tender, so duplicates are detected by id. A refusal makes no entry, and the same
+// envelope may be submitted again.
+func (r *commandRun) applyLoglessPartyStatement() error {
 	s := r.s
 	st, err := r.c.ParseStatement()
 	if err != nil {
 		return err
 	}
-	if err := s.checkOfflineStatement(st); err != nil {
+	if err := s.checkLoglessPartyStatement(st); err != nil {
 		return err
 	}
 	h, pair := &st.Header, s.getOrCreatePair(st.Header.From)
@@ -50,7 +50,7 @@ func (r *commandRun) applyOfflineStatement() error {
 	b := &hotline.Brought{Statement: st.Raw, By: r.c.By, Directory: judgedBy.Sent.Directory,
 		Convention: judgedBy.Sent.Convention,
 		// envelopes take hours, so only a time in the future counts as skew
-		Marks: r.timeMarks(max(h.Issued, r.t), r.t)}
+		Marks: r.skewAndUnprovenTimeMarks(max(h.Issued, r.t), r.t)}
 	if err := b.Validate(); err != nil {
 		return err
 	}
@@ -63,9 +63,9 @@ func (r *commandRun) applyOfflineStatement() error {
 	return nil
 }
 
-// checkOfflineStatement checks that a statement is complete, is for this party, and is of a party
-// without a log.
-func (s *State) checkOfflineStatement(st *hotline.Statement) error {
+// checkLoglessPartyStatement checks that a statement is complete, is for this party, and is of a
+// party without a log.
+func (s *State) checkLoglessPartyStatement(st *hotline.Statement) error {
 	h := &st.Header
 	d := s.Directory(h.From)
 	if d == nil {
@@ -79,9 +79,9 @@ func (s *State) checkOfflineStatement(st *hotline.Statement) error {
 	return s.checkAddressedToUs(st)
 }
 
-// applyEnvelopeHandover records that a local statement was dispatched to a party without a log.
+// recordEnvelopeDispatch records that a local statement was dispatched to a party without a log.
 // This entry substitutes for the receipt.
-func (r *commandRun) applyEnvelopeHandover() error {
+func (r *commandRun) recordEnvelopeDispatch() error {
 	s, x := r.s, r.c.Handed
 	if x == nil {
 		return hotline.Refuse(hotline.CodeMalformed, "the command names no statement")
@@ -98,7 +98,7 @@ func (r *commandRun) applyEnvelopeHandover() error {
 	case o.Index != x.Index:
 		return hotline.Refuse(hotline.CodeReference, "the statement is at entry %d, not %d", o.Index, x.Index)
 	}
-	r.addEntry(hotline.EntryHanded, lineScope(s.self, x.To, o.Case), hotline.Outside, x)
+	r.addEntry(hotline.EntryHanded, deliveryEntryScope(s.self, x.To, o.Case), hotline.Outside, x)
 	r.findAndDischargeDuty(hotline.DutyDeliver, s.Duties(o.Case, x.To), o.ID, x.To)
 	r.markDelivered(o, x.To, ToldHanded, hotline.Routine)
 	return nil

@@ -118,17 +118,17 @@ func (s *State) openDuty(d *Duty, rungs []hotline.Rung) {
 	if !s.isDutyVisible(d) {
 		return
 	}
-	s.addClocks(d, rungs, 0)
+	s.addRungClocks(d, rungs, 0)
 	o := s.dutyOwnerOf(d)
 	*o.duties = append(*o.duties, d)
-	s.trackDuty(d, o.key)
+	s.scheduleAndCountDuty(d, o.key)
 	s.recordDutyChange(d, DutyOpened)
 }
 
-// addClocks adds a clock for each rung that is due later than after. It skips rungs that were due
-// before the duty opened, so that no reminder is in the past. Only the deadline may be in the past
-// (for an alert limited by AlertCap), and then fires at once.
-func (s *State) addClocks(d *Duty, rungs []hotline.Rung, after hotline.Time) {
+// addRungClocks adds a clock for each rung that is due later than after. It skips rungs that were
+// due before the duty opened, so that no reminder is in the past. Only the deadline may be in the
+// past (for an alert limited by AlertCap), and then fires at once.
+func (s *State) addRungClocks(d *Duty, rungs []hotline.Rung, after hotline.Time) {
 	o := s.dutyOwnerOf(d)
 	term := d.Deadline - d.Opened
 	for _, r := range rungs {
@@ -147,8 +147,9 @@ func (s *State) addClocks(d *Duty, rungs []hotline.Rung, after hotline.Time) {
 	}
 }
 
-// trackDuty pushes a duty's clocks onto the timer heap and updates the counters of open duties.
-func (s *State) trackDuty(d *Duty, key string) {
+// scheduleAndCountDuty pushes a duty's clocks onto the timer heap and updates the counters of open
+// duties.
+func (s *State) scheduleAndCountDuty(d *Duty, key string) {
 	if d.Class == hotline.DutyAcknowledge {
 		s.unacknowledged[d.Peer]++
 	}
@@ -156,15 +157,15 @@ func (s *State) trackDuty(d *Duty, key string) {
 		// Snapshots do not store the link from a page to its duty, so restore it here.
 		p.duty = d
 	}
-	s.queueClocks(d, key)
+	s.pushClocksOntoHeap(d, key)
 }
 
-// dropDuty ends a duty that was neither done nor withdrawn, and stops its timers.
-func (s *State) dropDuty(d *Duty) { s.endDuty(d, DutyDropped) }
+// endDutyAsDropped ends a duty that was neither done nor withdrawn, and stops its timers.
+func (s *State) endDutyAsDropped(d *Duty) { s.endDuty(d, DutyDropped) }
 
-// cancelDuty drops an obsolete duty and the group statements still requested for it. It queues the
-// case for expiry again, because no further statement may arrive to do so.
-func (s *State) cancelDuty(d *Duty) {
+// cancelObsoleteDuty drops an obsolete duty and the group statements still requested for it. It
+// queues the case for expiry again, because no further statement may arrive to do so.
+func (s *State) cancelObsoleteDuty(d *Duty) {
 	s.endDutyAndAsks(d, DutyDropped)
 	if d.Case != nil {
 		s.expiring = append(s.expiring, expiringCase{d.Case.Key(), s.time + settledMemory})
@@ -262,7 +263,7 @@ func (r *commandRun) fireNextClock(d *Duty, pages map[*Duty]int) {
 	// A party without a log is never overdue, because we cannot know when our envelope reached it.
 	overdue := deadline && !(d.Class.Provisional() && !r.s.KeepsLog(d.Peer))
 	d.Overdue = d.Overdue || overdue
-	last := deadline && awaitsPeer(d) && r.s.hasLostCounterpart(d, c.Due)
+	last := deadline && dutyAwaitsPeer(d) && r.s.hasLostCounterpart(d, c.Due)
 	if last { // the peer is gone and cannot answer, so page nobody
 		c.Targets = nil
 	}
@@ -298,7 +299,7 @@ func (r *commandRun) fireNextClock(d *Duty, pages map[*Duty]int) {
 		r.handleMissedDeadline(d, c, index)
 	}
 	if last {
-		r.s.cancelDuty(d)
+		r.s.cancelObsoleteDuty(d)
 	}
 }
 
@@ -339,7 +340,7 @@ func (r *commandRun) handleMissedDeadline(d *Duty, c Rung, index uint64) {
 			Peer: d.Peer, Status: d.Status, Precedence: d.Precedence, Due: c.Due, Reason: hotline.CodeNoReceipt})
 	case hotline.DutyLineTest:
 		pair := s.pairs[d.Peer]
-		s.dropDuty(d)
+		s.endDutyAsDropped(d)
 		r.scheduleLineTest(pair)
 		if !s.requiresLineTests(s.Convention(r.t), d.Peer) {
 			return // an amendment of the convention has ended the tests
@@ -347,13 +348,13 @@ func (r *commandRun) handleMissedDeadline(d *Duty, c Rung, index uint64) {
 		r.requestGroupStatement(&Ask{Kind: hotline.KindLineTest, Cause: index, To: []hotline.Party{d.Peer},
 			Status: hotline.Test, Precedence: hotline.Routine, Due: c.Due})
 	case hotline.DutyWatchTest:
-		s.dropDuty(d)
+		s.endDutyAsDropped(d)
 		r.scheduleWatchTest(s.pairs[d.Peer])
 		r.requestGroupStatement(&Ask{Kind: hotline.KindWatchTest, Cause: index, To: []hotline.Party{d.Peer},
 			Status: hotline.Test, Precedence: hotline.Immediate, Due: c.Due})
 	case hotline.DutyLineReply:
 		s.pairs[d.Peer].Missed++
-		s.dropDuty(d)
+		s.endDutyAsDropped(d)
 	}
 }
 

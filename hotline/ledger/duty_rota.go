@@ -34,7 +34,7 @@ func (s *State) Repeats(after, until hotline.Time, limit int) (pages []Effect, m
 	again := func(duties []*Duty) {
 		for _, d := range duties {
 			if at, n := d.lastRepeatedPage(until); n > 0 && at > after {
-				pages = append(pages, s.repeatedPage(d, at, n))
+				pages = append(pages, s.repeatedPageEffect(d, at, n))
 			}
 		}
 	}
@@ -71,7 +71,7 @@ func (d *Duty) lastRepeatedPage(t hotline.Time) (at hotline.Time, n int64) {
 	return c.Due + hotline.Time(n)*c.Repeat, n
 }
 
-func (s *State) repeatedPage(d *Duty, at hotline.Time, n int64) Effect {
+func (s *State) repeatedPageEffect(d *Duty, at hotline.Time, n int64) Effect {
 	c := d.Clocks[d.Next-1]
 	if len(c.Posts) > 0 {
 		if now := s.ladderForDuty(d).OnCall(c.Posts, at); len(now) > 0 {

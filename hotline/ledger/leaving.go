@@ -7,12 +7,12 @@ import (
 // Left returns the first version of the convention, in force by t, that no longer lists p. It
 // returns nil if p is a member at t, or never was one.
 func (s *State) Left(p hotline.Party, t hotline.Time) *hotline.SignedConvention {
-	return s.firstVersionWithout(t, func(c *hotline.SignedConvention) bool { return c.Member(p) != nil })
+	return s.conventionWhereConditionEnded(t, func(c *hotline.SignedConvention) bool { return c.Member(p) != nil })
 }
 
-// firstVersionWithout returns the convention version at which the predicate holds last turned from
-// true to false, up to t. It returns nil if the predicate is true at t, or never was.
-func (s *State) firstVersionWithout(t hotline.Time,
+// conventionWhereConditionEnded returns the convention version at which the predicate holds last
+// turned from true to false, up to t. It returns nil if the predicate is true at t, or never was.
+func (s *State) conventionWhereConditionEnded(t hotline.Time,
 	holds func(*hotline.SignedConvention) bool) (since *hotline.SignedConvention) {
 	held := false
 	for _, c := range s.conventions {
@@ -32,10 +32,10 @@ func (s *State) firstVersionWithout(t hotline.Time,
 // overlap is over.
 func (s *State) LineClosed(p hotline.Party, t hotline.Time) bool {
 	c := s.Left(p, t)
-	return c != nil && t >= overlapEnd(c)
+	return c != nil && t >= conventionOverlapEnd(c)
 }
 
-func overlapEnd(c *hotline.SignedConvention) hotline.Time {
+func conventionOverlapEnd(c *hotline.SignedConvention) hotline.Time {
 	return c.ValidFrom + hotline.Time(c.Overlap)
 }
 
@@ -46,15 +46,16 @@ func overlapEnd(c *hotline.SignedConvention) hotline.Time {
 func (s *State) StillGives(h *hotline.Header, logged, t hotline.Time) error {
 	c := s.Left(h.From, t)
 	if c == nil {
-		c = s.firstVersionWithout(t, func(c *hotline.SignedConvention) bool { return c.May(h.From, hotline.ActSpeak) })
-		if c != nil && t >= overlapEnd(c) {
+		c = s.conventionWhereConditionEnded(t,
+			func(c *hotline.SignedConvention) bool { return c.May(h.From, hotline.ActSpeak) })
+		if c != nil && t >= conventionOverlapEnd(c) {
 			return hotline.Refuse(hotline.CodeObserver,
 				"%s only observes since version %d of the convention, and the overlap is over", h.From, c.Version)
 		}
 		return nil
 	}
 	switch {
-	case t >= overlapEnd(c):
+	case t >= conventionOverlapEnd(c):
 		return hotline.Refuse(hotline.CodeConvention,
 			"%s has left with version %d of the convention, and the overlap is over", h.From, c.Version)
 	case logged >= c.ValidFrom && h.Kind.Rules().OpensAck:

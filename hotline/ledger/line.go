@@ -14,18 +14,18 @@ import (
 // the Direct Communications Link, so the two alternate without coordinating.
 func (r *commandRun) scheduleLineTest(pair *Pair) {
 	s := r.s
-	c, at := r.lineTestVersion(pair.Peer, func(t *hotline.Terms) bool { return t.LineTest != 0 })
+	c, at := r.conventionRequiringLineTests(pair.Peer, func(t *hotline.Terms) bool { return t.LineTest != 0 })
 	if c == nil || pair.hasDuty(hotline.DutyLineTest) {
 		return
 	}
 	s.openDuty(&Duty{Class: hotline.DutyLineTest, Peer: pair.Peer, Status: hotline.Test, Precedence: hotline.Routine,
-		Opened: r.t, Deadline: lineTestSlot(c, s.self < pair.Peer, at, 1)}, deadlineOnlyLadder("line", nil))
+		Opened: r.t, Deadline: nthLineTestTime(c, s.self < pair.Peer, at, 1)}, deadlineOnlyLadder("line", nil))
 }
 
-// lineTestVersion returns the current or next convention version that requires tests of the line to
-// p and whose terms satisfy has, and the time from which it applies. It returns nil if there is
-// none.
-func (r *commandRun) lineTestVersion(p hotline.Party,
+// conventionRequiringLineTests returns the current or next convention version that requires tests
+// of the line to p and whose terms satisfy has, and the time from which it applies. It returns nil
+// if there is none.
+func (r *commandRun) conventionRequiringLineTests(p hotline.Party,
 	has func(*hotline.Terms) bool) (*hotline.SignedConvention, hotline.Time) {
 	return r.findConventionVersion(func(c *hotline.SignedConvention) bool {
 		return r.s.requiresLineTests(c, p) && has(&c.Terms)
@@ -66,9 +66,9 @@ func (s *State) conventionSatisfiesSince(t hotline.Time,
 	return since
 }
 
-// lineTestSlot returns the time of a party's n-th line test after at. The two parties of a line
+// nthLineTestTime returns the time of a party's n-th line test after at. The two parties of a line
 // take alternate slots; first is set for the one with the lower code.
-func lineTestSlot(c *hotline.SignedConvention, first bool, at hotline.Time, n uint64) hotline.Time {
+func nthLineTestTime(c *hotline.SignedConvention, first bool, at hotline.Time, n uint64) hotline.Time {
 	interval := hotline.Time(c.Terms.LineTest)
 	slot, parity := at/interval+1, hotline.Time(1)
 	if first {
@@ -118,7 +118,7 @@ func (r *commandRun) markLineAlive(pair *Pair, class hotline.Duty, by hotline.ID
 	case d.Overdue:
 		r.dischargeDuty(d)
 	default:
-		r.s.dropDuty(d)
+		r.s.endDutyAsDropped(d)
 	}
 	r.startLineAlarmTimer(pair, class, by)
 }
@@ -128,7 +128,7 @@ func (r *commandRun) markLineAlive(pair *Pair, class hotline.Duty, by hotline.ID
 // raises the alarm too.
 func (r *commandRun) startLineAlarmTimer(pair *Pair, class hotline.Duty, since hotline.ID) {
 	s := r.s
-	c, at := r.lineTestVersion(pair.Peer, func(t *hotline.Terms) bool { return t.LineAlarm != 0 })
+	c, at := r.conventionRequiringLineTests(pair.Peer, func(t *hotline.Terms) bool { return t.LineAlarm != 0 })
 	if c == nil {
 		return
 	}
@@ -138,7 +138,7 @@ func (r *commandRun) startLineAlarmTimer(pair *Pair, class hotline.Duty, since h
 	if class == hotline.DutyLineHeard {
 		first, at = !first, at+reply
 	}
-	deadline := lineTestSlot(c, first, at, c.Terms.LineAlarm) + reply
+	deadline := nthLineTestTime(c, first, at, c.Terms.LineAlarm) + reply
 	s.openDuty(&Duty{Class: class, Subject: since, Peer: pair.Peer, Status: hotline.Actual,
 		Precedence: hotline.Priority, Opened: r.t, Deadline: deadline},
 		[]hotline.Rung{{Permille: hotline.Deadline, Office: "line", Targets: s.firstRungTargets(), Repeat: lineRepeat}})
@@ -163,7 +163,7 @@ func (s *State) firstRungTargets() []string {
 // the higher code goes half an interval later.
 func (r *commandRun) scheduleWatchTest(pair *Pair) {
 	s := r.s
-	c, at := r.lineTestVersion(pair.Peer, func(t *hotline.Terms) bool { return t.WatchTest != 0 })
+	c, at := r.conventionRequiringLineTests(pair.Peer, func(t *hotline.Terms) bool { return t.WatchTest != 0 })
 	if c == nil || pair.hasDuty(hotline.DutyWatchTest) {
 		return
 	}
@@ -172,14 +172,14 @@ func (r *commandRun) scheduleWatchTest(pair *Pair) {
 	if s.self > pair.Peer {
 		offset = interval / 2
 	}
-	slot := nextWatchSlot(c, s.self, pair.Peer, (at-offset)/interval+1)
+	slot := nextWatchTestTime(c, s.self, pair.Peer, (at-offset)/interval+1)
 	s.openDuty(&Duty{Class: hotline.DutyWatchTest, Peer: pair.Peer, Status: hotline.Test, Precedence: hotline.Immediate,
 		Opened: r.t, Deadline: slot*interval + offset}, deadlineOnlyLadder("line", nil))
 }
 
-// nextWatchSlot returns the first time slot, at or after from, in which a and b test each other's
-// watch. With n parties, each pair meets once every n slots, or every n-1 if n is even.
-func nextWatchSlot(c *hotline.SignedConvention, a, b hotline.Party, from hotline.Time) hotline.Time {
+// nextWatchTestTime returns the first time slot, at or after from, in which a and b test each
+// other's watch. With n parties, each pair meets once every n slots, or every n-1 if n is even.
+func nextWatchTestTime(c *hotline.SignedConvention, a, b hotline.Party, from hotline.Time) hotline.Time {
 	list := c.Speakers()
 	i, j, rounds := slices.Index(list, min(a, b)), slices.Index(list, max(a, b)), len(list)
 	if rounds%2 == 0 {

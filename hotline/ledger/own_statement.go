@@ -120,7 +120,7 @@ func (r *commandRun) handleLocalAlert(st *hotline.Statement, k *Case) (func(uint
 	return func(uint64) {
 		r.markAlerted(k, h.To)
 		for _, p := range h.To {
-			r.openReportDuties(s.reportsToPeer(k, p), st)
+			r.openReportDuties(s.outgoingReportDirection(k, p), st)
 		}
 		if alone {
 			id := k.ID
@@ -137,7 +137,7 @@ func (r *commandRun) handleLocalRatification(st *hotline.Statement, k *Case) (fu
 	if alert == nil || findDuty(k.Duties, hotline.DutyRatify, *h.Re, "") == nil {
 		return nil, hotline.Refuse(hotline.CodeNotOwed, "no alert with this id waits for a ratification")
 	}
-	if !r.s.sameAddressees(h.To, alert, r.t) {
+	if !r.s.matchesEarlierAddressees(h.To, alert, r.t) {
 		return nil, hotline.Refuse(hotline.CodeWrongAddressee, "a ratification goes to the addressees of its alert: %v",
 			r.s.filterParticipants(alert.To, r.t))
 	}
@@ -231,7 +231,7 @@ func (r *commandRun) setLadder(st *hotline.Statement) (func(uint64), error) {
 		return nil, err
 	}
 	l := body.(*hotline.Ladder)
-	for _, place := range r.s.ladderFields(st.Header.Seats) {
+	for _, place := range r.s.ladderPointersForSeats(st.Header.Seats) {
 		if in := *place; in != nil && l.Number <= in.Number {
 			return nil, hotline.Refuse(hotline.CodeOldNumber,
 				"ladder %d is too old: ladder %d is in force; use a higher number", l.Number, in.Number)
@@ -258,15 +258,15 @@ func (r *commandRun) setLadder(st *hotline.Statement) (func(uint64), error) {
 		}
 	}
 	return func(uint64) {
-		for _, place := range r.s.ladderFields(st.Header.Seats) {
+		for _, place := range r.s.ladderPointersForSeats(st.Header.Seats) {
 			*place = l
 		}
 	}, nil
 }
 
-// ladderFields returns pointers to the ladders that a statement replaces: those of its seats, or
-// that of the party.
-func (s *State) ladderFields(seats hotline.Seats) (places []**hotline.Ladder) {
+// ladderPointersForSeats returns pointers to the ladders that a statement replaces: those of its
+// seats, or that of the party.
+func (s *State) ladderPointersForSeats(seats hotline.Seats) (places []**hotline.Ladder) {
 	for _, seat := range seats.Each() {
 		if seat == 0 {
 			return []**hotline.Ladder{&s.ladder}

@@ -79,7 +79,7 @@ func (p *pageState) nextStep(s *State, t hotline.Time) Paging {
 	default:
 		x.Stage = PageRest
 		if at, n := p.duty.lastRepeatedPage(t); n > 0 && uint64(n) > p.Repeat {
-			again := s.repeatedPage(p.duty, at, n)
+			again := s.repeatedPageEffect(p.duty, at, n)
 			again.Index, again.Time = p.Page.Index, p.Page.Time
 			x.Stage, x.Page, x.Repeat = PageIntend, again, uint64(n)
 		}
@@ -145,7 +145,7 @@ func (r *commandRun) recordPageIntent(p *pageState, x *hotline.Page) error {
 	case !p.hasRoutes() && x.Repeat != 0:
 		return hotline.Refuse(hotline.CodeReference, "the first alarm is not recorded: it comes before a repetition")
 	}
-	targets, ok := r.s.pageTargets(p, x.Repeat, r.t)
+	targets, ok := r.s.targetsForPageRepeat(p, x.Repeat, r.t)
 	switch {
 	case !ok:
 		return hotline.Refuse(hotline.CodeNotOwed, "page %d for entry %d is not due", x.Repeat, x.Due)
@@ -157,9 +157,9 @@ func (r *commandRun) recordPageIntent(p *pageState, x *hotline.Page) error {
 	return nil
 }
 
-// pageTargets returns the officers to page, and whether this repetition is due at t. If a
+// targetsForPageRepeat returns the officers to page, and whether this repetition is due at t. If a
 // projection hides the duty, repetitions are assumed to be due and no officers are returned.
-func (s *State) pageTargets(p *pageState, repeat uint64, t hotline.Time) (targets []string, ok bool) {
+func (s *State) targetsForPageRepeat(p *pageState, repeat uint64, t hotline.Time) (targets []string, ok bool) {
 	if repeat == 0 {
 		return p.Page.Targets, true
 	}
@@ -170,7 +170,7 @@ func (s *State) pageTargets(p *pageState, repeat uint64, t hotline.Time) (target
 		return nil, false
 	}
 	c := &p.duty.Clocks[p.duty.Next-1]
-	return s.repeatedPage(p.duty, c.Due+hotline.Time(repeat)*c.Repeat, int64(repeat)).Targets, true
+	return s.repeatedPageEffect(p.duty, c.Due+hotline.Time(repeat)*c.Repeat, int64(repeat)).Targets, true
 }
 
 func (r *commandRun) recordPageResult(p *pageState, x *hotline.Page) error {
@@ -211,9 +211,9 @@ func routesMatchTargets(routes []hotline.PageRoute, targets []string) bool {
 	return slices.Equal(named, want)
 }
 
-// startHiddenPage starts paging for a duty that the projection hides because it concerns only third
-// parties.
-func (r *Replay) startHiddenPage(index uint64, e *hotline.Entry, due *hotline.Due) {
+// startPagingForHiddenDuty starts paging for a duty that the projection hides because it concerns
+// only third parties.
+func (r *Replay) startPagingForHiddenDuty(index uint64, e *hotline.Entry, due *hotline.Due) {
 	if len(due.Targets) == 0 {
 		return
 	}

@@ -49,10 +49,10 @@ func (s *State) isDutyVisible(d *Duty) bool {
 	return d.Peer == "" || s.isPartyVisible(d.Peer) && (d.Case != nil || !s.part.filtersByCase())
 }
 
-// sequenceFromLog returns the sequence number of our statement to p in a replay. next is the number
-// computed from the visible entries, and given is the number in the log. given wins only where
-// hidden entries may have used up sequence numbers.
-func (s *State) sequenceFromLog(p hotline.Party, next, given uint64) uint64 {
+// sequenceNumberForReplay returns the sequence number of our statement to p in a replay. next is
+// the number computed from the visible entries, and given is the number in the log. given wins only
+// where hidden entries may have used up sequence numbers.
+func (s *State) sequenceNumberForReplay(p hotline.Party, next, given uint64) uint64 {
 	switch {
 	case !s.isPartyVisible(p):
 		return given
@@ -104,10 +104,10 @@ func (r *Replay) replayOutOfCaseReject(index uint64, e *hotline.Entry, content a
 	if err != nil || st.Header.Kind != hotline.KindReject {
 		return &Difference{Index: index, Text: "belongs to nothing that is shown"}
 	}
-	run := r.newRun(&Command{Type: Tick, Time: e.Time})
+	run := r.newCommandRun(&Command{Type: Tick, Time: e.Time})
 	run.setTime()
 	if x, ok := content.(*hotline.Received); ok && x.Code == "" {
-		o, err := r.s.rejectedDelivery(st)
+		o, err := r.s.findRejectedDelivery(st)
 		if err != nil {
 			return &Difference{Index: index, Text: err.Error()}
 		}
@@ -139,15 +139,15 @@ func (r *Replay) replayClockEntry(index uint64, e *hotline.Entry, c *hotline.Clo
 // replayDueEntry fires the clock of a due entry. The projection shows every clock of a visible
 // duty, so none may be left out.
 func (r *Replay) replayDueEntry(index uint64, e *hotline.Entry, due *hotline.Due) error {
-	run := r.newRun(&Command{Type: Tick, Time: e.Time})
+	run := r.newCommandRun(&Command{Type: Tick, Time: e.Time})
 	run.setTime()
 	for {
 		next, ok := r.s.NextDeadline()
-		if ok && next <= run.t && r.s.heap[0].matches(due) {
+		if ok && next <= run.t && r.s.heap[0].matchesDueEntry(due) {
 			break
 		}
 		if r.isOwedToHiddenParties(e, due) {
-			r.startHiddenPage(index, e, due)
+			r.startPagingForHiddenDuty(index, e, due)
 			if k := r.s.caseByID(e.Scope.Case); k != nil && due.Overdue {
 				r.s.recordOverdueDuty(&Duty{Class: due.Duty, Subject: due.Subject, Case: e.Scope.Case}, due.Due, index)
 			}
@@ -168,8 +168,8 @@ func (r *Replay) replayDueEntry(index uint64, e *hotline.Entry, due *hotline.Due
 	return r.matchNextEntry(index, e)
 }
 
-// matches reports whether a due entry records the firing of this timer.
-func (c *clockRef) matches(due *hotline.Due) bool {
+// matchesDueEntry reports whether a due entry records the firing of this timer.
+func (c *clockRef) matchesDueEntry(due *hotline.Due) bool {
 	d := c.duty
 	return d.Class == due.Duty && d.Subject == due.Subject && d.Peer == due.Peer && d.Seat == due.Seat &&
 		c.due == due.Due && d.Clocks[d.Next].Permille == due.Permille
@@ -188,7 +188,7 @@ func (r *Replay) checkClocksFired(index uint64, t hotline.Time) error {
 			return &Difference{Index: index, Missing: hotline.EntryDue,
 				Text: fmt.Sprintf("the clock of the duty %s that was due at %d did not fire before it", d.Class, next)}
 		}
-		r.newRun(&Command{Type: Tick, Time: t}).replaceAmendedDuty(d)
+		r.newCommandRun(&Command{Type: Tick, Time: t}).replaceAmendedDuty(d)
 	}
 }
 
@@ -244,7 +244,7 @@ func (r *Replay) inferHiddenState(e *hotline.Entry, content any) (forget func())
 		}
 	case *hotline.Brought:
 		if st, err := hotline.Parse(x.Statement); err == nil {
-			forget = r.inferStateForOfflineStatement(e, st)
+			forget = r.inferStateForLoglessParty(e, st)
 		}
 	case *hotline.Received:
 		st, err := hotline.Parse(x.Statement)
@@ -264,9 +264,9 @@ func (r *Replay) inferHiddenState(e *hotline.Entry, content any) (forget func())
 	return forget
 }
 
-// inferStateForOfflineStatement infers the hidden state for a statement from a party without a log.
+// inferStateForLoglessParty infers the hidden state for a statement from a party without a log.
 // Such a statement is logged only if it was accepted.
-func (r *Replay) inferStateForOfflineStatement(e *hotline.Entry, st *hotline.Statement) (forget func()) {
+func (r *Replay) inferStateForLoglessParty(e *hotline.Entry, st *hotline.Statement) (forget func()) {
 	forget = func() {}
 	if st.InCase() != nil && r.s.part.filtersByParty() {
 		forget = r.inferStateForReceived(e, st, "")
@@ -377,14 +377,14 @@ func (r *Replay) inferStateForSent(e *hotline.Entry, st *hotline.Statement) {
 		!k.hasUnretractedAlert(s.self) && !s.namesOnlyNewParties(k, h) {
 		// Every alert was retracted, the last one in a hidden entry. Before that, a hidden alert
 		// may have reached the remaining parties.
-		if d := k.alertDuty(k.Assessment); d != nil && s.onlyHiddenPartiesToAlert(k, d, e.Time) {
-			s.cancelDuty(d)
+		if d := k.findAlertDuty(k.Assessment); d != nil && s.onlyHiddenPartiesToAlert(k, d, e.Time) {
+			s.cancelObsoleteDuty(d)
 		}
 		k.Stage = Tendered
 	}
 	if h.Kind == hotline.KindAlert && (k.Stage == Detected || k.Stage == BelowThreshold || k.Stage == Retracted) {
 		if d := findDuty(k.Duties, hotline.DutyAssess, k.ID.ID, ""); d != nil {
-			s.dropDuty(d)
+			s.endDutyAsDropped(d)
 		}
 		k.Stage = NotifiableCase
 	}

@@ -29,7 +29,7 @@ func (r *commandRun) applyPeerStatement() error {
 	generation, err := s.checkSender(st, sender)
 	if err != nil {
 		if hotline.CodeOf(err) == hotline.CodeNeed {
-			r.noteMissingDocuments(st.Header.From, sender)
+			r.reportMissingDocuments(st.Header.From, sender)
 		}
 		return err
 	}
@@ -42,7 +42,7 @@ func (r *commandRun) applyPeerStatement() error {
 	if err := r.checkAnswerBacklog(&st.Header, reject); err != nil {
 		return err
 	}
-	marks := sender.Sent.Marks | r.timeMarks(st.Header.Issued, sender.Time)
+	marks := sender.Sent.Marks | r.skewAndUnprovenTimeMarks(st.Header.Issued, sender.Time)
 	if reject == nil && hasRevokedAuthor(st, s.Directory(from)) {
 		marks |= hotline.MarkRevokedSince
 	}
@@ -113,7 +113,7 @@ func (s *State) checkAddressedToUs(st *hotline.Statement) error {
 	return nil
 }
 
-func (r *commandRun) noteMissingDocuments(from hotline.Party, sender *hotline.SenderEntry) {
+func (r *commandRun) reportMissingDocuments(from hotline.Party, sender *hotline.SenderEntry) {
 	r.res.NeedDirectory, r.res.NeedConvention = r.s.Missing(from, sender)
 }
 
@@ -523,16 +523,16 @@ func (r *commandRun) handlePeerAcknowledgement(st *hotline.Statement, k *Case,
 // handlePeerRejection handles a peer's reject: the peer verified a local statement but does not
 // accept it. Its delivery ends.
 func (r *commandRun) handlePeerRejection(st *hotline.Statement) (func(uint64), error) {
-	o, err := r.s.rejectedDelivery(st)
+	o, err := r.s.findRejectedDelivery(st)
 	if err != nil {
 		return nil, err
 	}
 	return func(uint64) { r.endRejectedDelivery(&st.Header, o) }, nil
 }
 
-// rejectedDelivery returns the delivery that a peer's reject refers to. The sequence number must
-// match, so that a reject of another copy cannot end a delivery in progress.
-func (s *State) rejectedDelivery(st *hotline.Statement) (*Sent, error) {
+// findRejectedDelivery returns the delivery that a peer's reject refers to. The sequence number
+// must match, so that a reject of another copy cannot end a delivery in progress.
+func (s *State) findRejectedDelivery(st *hotline.Statement) (*Sent, error) {
 	h := &st.Header
 	o := s.findDelivery(h.From, *h.Re)
 	if o == nil || o.Receipted {
@@ -607,7 +607,7 @@ func (r *commandRun) applyReceipt() error {
 		rc.Of.Sequence != o.Sequence:
 		return hotline.Refuse(hotline.CodeReceipt, "the receipt is not for entry %d, sequence %d", o.Index, o.Sequence)
 	}
-	index := r.addEntry(hotline.EntryReceipted, lineScope(s.self, rc.Party, o.Case), hotline.Outside,
+	index := r.addEntry(hotline.EntryReceipted, deliveryEntryScope(s.self, rc.Party, o.Case), hotline.Outside,
 		&hotline.Receipted{Statement: rc.Statement, Index: o.Index, Tender: r.c.Tender, Receipt: r.c.Receipt})
 	s.getOrCreatePair(rc.Party).Head.advanceIfNewer(&rc.Claims, index)
 	r.findAndDischargeDuty(hotline.DutyDeliver, s.Duties(o.Case, rc.Party), o.ID, rc.Party)
@@ -618,8 +618,8 @@ func (r *commandRun) applyReceipt() error {
 	return nil
 }
 
-// lineScope returns the scope of an entry about a delivery to a peer.
-func lineScope(self, peer hotline.Party, in *hotline.CaseID) hotline.Scope {
+// deliveryEntryScope returns the scope of an entry about a delivery to a peer.
+func deliveryEntryScope(self, peer hotline.Party, in *hotline.CaseID) hotline.Scope {
 	if in != nil {
 		return hotline.CaseScope(*in, self, peer)
 	}

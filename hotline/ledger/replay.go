@@ -157,7 +157,7 @@ func (r *Replay) flushClockEntry(index uint64) error {
 }
 
 func (r *Replay) applyCommand(c *Command, given []hotline.Sequence) error {
-	run := r.newRun(c)
+	run := r.newCommandRun(c)
 	run.given = given
 	run.apply()
 	r.queueExpectedEntries(run)
@@ -170,9 +170,9 @@ func (r *Replay) applyCommand(c *Command, given []hotline.Sequence) error {
 	return nil
 }
 
-// newRun starts a run. It reuses the previous run's memory, since all of that run's entries have
-// been matched.
-func (r *Replay) newRun(c *Command) *commandRun {
+// newCommandRun starts a run. It reuses the previous run's memory, since all of that run's entries
+// have been matched.
+func (r *Replay) newCommandRun(c *Command) *commandRun {
 	return &commandRun{s: r.s, c: c, res: &Result{First: r.s.size, Effects: r.effects[:0]}, replays: true,
 		made: r.space[:0]}
 }

@@ -37,11 +37,11 @@ type reportDirection struct {
 	reportDuties
 }
 
-func (s *State) reportsToPeer(k *Case, told hotline.Party) reportDirection {
+func (s *State) outgoingReportDirection(k *Case, told hotline.Party) reportDirection {
 	return reportDirection{k, s.self, told, told, localReportDuties()}
 }
 
-func (s *State) reportsFromPeer(k *Case, teller hotline.Party) reportDirection {
+func (s *State) incomingReportDirection(k *Case, teller hotline.Party) reportDirection {
 	return reportDirection{k, teller, s.self, teller, peerReportDuties()}
 }
 
@@ -118,20 +118,22 @@ func (r *commandRun) handleLocalReport(st *hotline.Statement, k *Case) (func(uin
 	}
 	return func(uint64) {
 		for _, p := range st.Header.To {
-			r.dischargeReportDuties(s.reportsToPeer(k, p), st)
+			r.dischargeReportDuties(s.outgoingReportDirection(k, p), st)
 		}
 	}, nil
 }
 
 // handlePeerAlert starts timing the reports that a peer owes after its alert.
 func (r *commandRun) handlePeerAlert(st *hotline.Statement) func(uint64) {
-	return func(uint64) { r.openReportDuties(r.s.reportsFromPeer(r.s.caseByID(st.InCase()), st.Header.From), st) }
+	return func(uint64) {
+		r.openReportDuties(r.s.incomingReportDirection(r.s.caseByID(st.InCase()), st.Header.From), st)
+	}
 }
 
 // handlePeerReport handles a peer's report. It may arrive before the alert.
 func (r *commandRun) handlePeerReport(st *hotline.Statement) func(uint64) {
 	return func(uint64) {
-		r.dischargeReportDuties(r.s.reportsFromPeer(r.s.caseByID(st.InCase()), st.Header.From), st)
+		r.dischargeReportDuties(r.s.incomingReportDirection(r.s.caseByID(st.InCase()), st.Header.From), st)
 	}
 }
 
@@ -145,14 +147,14 @@ func (r *commandRun) handleLocalRetraction(st *hotline.Statement, k *Case) (func
 			"%s is no statement of this party in this case that can be retracted", h.Re.Short())
 	case k.isRetracted(s.self, *h.Re):
 		return nil, hotline.Refuse(hotline.CodeDuplicate, "statement %s is already retracted", h.Re.Short())
-	case !s.sameAddressees(h.To, what, r.t):
+	case !s.matchesEarlierAddressees(h.To, what, r.t):
 		return nil, hotline.Refuse(hotline.CodeWrongAddressee,
 			"a retraction goes to the addressees of the retracted statement: %v", s.filterParticipants(what.To, r.t))
 	}
 	back := *what
 	return func(uint64) {
 		for _, p := range back.To { // all addressees, even those that have left or become observers
-			r.endDutiesOfRetracted(s.reportsToPeer(k, p), &back, st)
+			r.endDutiesOfRetracted(s.outgoingReportDirection(k, p), &back, st)
 		}
 		if isAlert(back.Kind) && k.Stage == Tendered && !k.hasUnretractedAlert(s.self) &&
 			findDutyByClass(k.Duties, hotline.DutyAlert, "") == nil {
@@ -211,7 +213,7 @@ func (r *commandRun) handlePeerRetraction(st *hotline.Statement) func(uint64) {
 	return func(uint64) {
 		k := r.s.caseByID(st.InCase())
 		if what := k.findStatement(*st.Header.Re); what != nil && what.From == st.Header.From {
-			r.endDutiesOfRetracted(r.s.reportsFromPeer(k, st.Header.From), what, st)
+			r.endDutiesOfRetracted(r.s.incomingReportDirection(k, st.Header.From), what, st)
 		}
 	}
 }

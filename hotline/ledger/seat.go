@@ -125,16 +125,16 @@ func (s *State) changeLadder(d *Duty, t hotline.Time) {
 	}
 	d.Clocks = slices.Clone(d.Clocks[:d.Next])
 	if d.Next > 0 {
-		s.addCatchUpRung(d, rungs, t)
+		s.scheduleReachedRungNow(d, rungs, t)
 	}
-	s.addClocks(d, rungs, t)
-	s.queueClocks(d, s.dutyOwnerOf(d).key)
+	s.addRungClocks(d, rungs, t)
+	s.pushClocksOntoHeap(d, s.dutyOwnerOf(d).key)
 }
 
-// addCatchUpRung pages the officers of a duty's new ladder at once. It adds a timer at t for the
-// highest of the rungs that the duty has already passed, unless those officers are being paged
-// already.
-func (s *State) addCatchUpRung(d *Duty, rungs []hotline.Rung, t hotline.Time) {
+// scheduleReachedRungNow pages the officers of a duty's new ladder at once. It adds a timer at t
+// for the highest of the rungs that the duty has already passed, unless those officers are being
+// paged already.
+func (s *State) scheduleReachedRungNow(d *Duty, rungs []hotline.Rung, t hotline.Time) {
 	last := &d.Clocks[d.Next-1]
 	var reached *hotline.Rung
 	for i := range rungs {
@@ -168,9 +168,9 @@ func (d *Duty) elapsedPermille(t hotline.Time) uint64 {
 	return uint64(min(int64(t-d.Opened)*hotline.Deadline/int64(term), hotline.MaxPermille))
 }
 
-// queueClocks pushes a duty's remaining clocks onto the timer heap. The clocks they replace have
-// different numbers, so NextDeadline discards those as stale.
-func (s *State) queueClocks(d *Duty, key string) {
+// pushClocksOntoHeap pushes a duty's remaining clocks onto the timer heap. The clocks they replace
+// have different numbers, so NextDeadline discards those as stale.
+func (s *State) pushClocksOntoHeap(d *Duty, key string) {
 	for _, c := range d.Clocks[d.Next:] {
 		heap.Push(&s.heap, clockRef{due: c.Due, owner: key, number: c.Number, duty: d})
 	}

@@ -183,11 +183,11 @@ func (im *snapshot) toState() (*State, error) {
 		c := im.Cases[i].Case
 		s.addCase(&c)
 		for _, d := range c.Duties {
-			s.trackDuty(d, c.dutyOwner().key)
+			s.scheduleAndCountDuty(d, c.dutyOwner().key)
 		}
 	}
 	for _, d := range s.partyDuties.Duties {
-		s.trackDuty(d, s.partyDuties.dutyOwner().key)
+		s.scheduleAndCountDuty(d, s.partyDuties.dutyOwner().key)
 	}
 	slices.SortStableFunc(im.Asks, func(a, b *Ask) int { return cmp.Compare(a.Until, b.Until) })
 	for _, a := range im.Asks {
@@ -218,7 +218,7 @@ func (s *State) restorePair(im *pairSnapshot) {
 	}
 	s.pairs[p.Peer] = &p
 	for _, d := range p.Duties {
-		s.trackDuty(d, p.dutyOwner().key)
+		s.scheduleAndCountDuty(d, p.dutyOwner().key)
 	}
 }
 

@@ -209,18 +209,19 @@ func (p *Pair) countUnreceipted() (n int) {
 func (r *commandRun) buildSentContent(st *hotline.Statement) *hotline.Sent {
 	s, h := r.s, &st.Header
 	sent := &hotline.Sent{Directory: s.Directory(s.self).Number, Convention: s.Convention(r.t).Version,
-		Voters: uint64(len(s.voters)), Statement: st.Raw, Marks: r.timeMarks(h.Issued, r.t), Anchor: r.validAnchor()}
+		Voters: uint64(len(s.voters)), Statement: st.Raw, Marks: r.skewAndUnprovenTimeMarks(h.Issued, r.t),
+		Anchor: r.acceptAnchorIfValid()}
 	for i, p := range h.To {
 		n := s.getOrCreatePair(p).NextOut
 		if i < len(r.given) {
-			n = s.sequenceFromLog(p, n, r.given[i].N)
+			n = s.sequenceNumberForReplay(p, n, r.given[i].N)
 		}
 		sent.Sequences = append(sent.Sequences, hotline.Sequence{To: p, N: n})
 	}
 	return sent
 }
 
-func (r *commandRun) timeMarks(issued, logged hotline.Time) (m hotline.Marks) {
+func (r *commandRun) skewAndUnprovenTimeMarks(issued, logged hotline.Time) (m hotline.Marks) {
 	skew := hotline.Time(hotline.SkewMark.Milliseconds())
 	if r.unproven {
 		m |= hotline.MarkTimeUnproven
@@ -294,7 +295,7 @@ func officersWithRole(d *hotline.SignedDirectory, role hotline.Role, seat hotlin
 // localStatementScope returns the scope of a local statement logged at a time.
 func (s *State) localStatementScope(st *hotline.Statement, at hotline.Time) hotline.Scope {
 	h := &st.Header
-	parties := slices.Concat([]hotline.Party{s.self}, h.To, h.Notify, s.earlierAddressees(h))
+	parties := slices.Concat([]hotline.Party{s.self}, h.To, h.Notify, s.referencedStatementAddressees(h))
 	if h.Kind == hotline.KindNonDelivery {
 		if body, err := st.OpenBody(); err == nil {
 			parties = append(parties, body.(*hotline.NonDelivery).To)

@@ -124,9 +124,9 @@ func (s *State) MayCosign(c *Command) (head Cosigned, err error) {
 	return head, nil
 }
 
-// applyCosign commits a checkpoint before it is cosigned. It repeats the consistency check, because
-// two conflicting checkpoints may both have passed it before either was committed.
-func (r *commandRun) applyCosign() error {
+// storeCheckpointToCosign commits a checkpoint before it is cosigned. It repeats the consistency
+// check, because two conflicting checkpoints may both have passed it before either was committed.
+func (r *commandRun) storeCheckpointToCosign() error {
 	head, err := r.s.MayCosign(r.c)
 	if err != nil {
 		return err
@@ -142,8 +142,8 @@ func (r *commandRun) applyCosign() error {
 	return nil
 }
 
-// applyWitness records the checkpoints cosigned since the last witnessed entry.
-func (r *commandRun) applyWitness() error {
+// logWitnessedCheckpoints records the checkpoints cosigned since the last witnessed entry.
+func (r *commandRun) logWitnessedCheckpoints() error {
 	s, w := r.s, r.c.Witnessed
 	if w == nil {
 		return hotline.Refuse(hotline.CodeMalformed, "the command carries no checkpoints")
@@ -195,8 +195,8 @@ func (s *State) verifyCheckpoint(p hotline.Party, note []byte, generation uint64
 	return hotline.Refuse(hotline.CodeBadSignature, "%v", err)
 }
 
-// verifyCosign checks the signature of a checkpoint to cosign, and its generation.
-func (s *State) verifyCosign(c *Command) error {
+// verifyCheckpointToCosign checks the signature of a checkpoint to cosign, and its generation.
+func (s *State) verifyCheckpointToCosign(c *Command) error {
 	x, head, err := c.checkpointToCosign()
 	if err != nil {
 		return err
@@ -208,7 +208,7 @@ func (s *State) verifyCosign(c *Command) error {
 	return s.verifyCheckpoint(head.Party, x.Note, head.Generation)
 }
 
-func (s *State) verifyWitnessed(w *hotline.Witnessed) error {
+func (s *State) verifyWitnessedCheckpoints(w *hotline.Witnessed) error {
 	if w == nil {
 		return hotline.Refuse(hotline.CodeMalformed, "the command carries no checkpoints")
 	}

@@ -54,7 +54,7 @@ func (s *State) Drafts() []DraftItem { return slices.Clone(s.working.Drafts) }
 func (r *commandRun) applyToWorkingState() error {
 	switch r.c.Type {
 	case Hit:
-		return r.applyHit()
+		return r.queueHitForTriage()
 	case Dismiss:
 		if r.c.By != "" {
 			return r.withdrawDraft()
@@ -64,7 +64,7 @@ func (r *commandRun) applyToWorkingState() error {
 		}
 		return nil
 	case Cosign:
-		return r.applyCosign()
+		return r.storeCheckpointToCosign()
 	case Suspend:
 		return r.suspendOfficer()
 	default:
@@ -72,8 +72,8 @@ func (r *commandRun) applyToWorkingState() error {
 	}
 }
 
-// applyHit queues a sensor hit. It replaces a waiting hit with the same key.
-func (r *commandRun) applyHit() error {
+// queueHitForTriage queues a sensor hit. It replaces a waiting hit with the same key.
+func (r *commandRun) queueHitForTriage() error {
 	h := r.c.Hit
 	if h == nil {
 		return hotline.Refuse(hotline.CodeMalformed, "the command carries no hit")

@@ -64,7 +64,7 @@ func (c *circuit) run() error {
 	c.stop(&closeCause{CloseRefused})
 	closeWithCode(c.conn, closeCodeFor(context.Cause(c.ctx)))
 	c.work.Wait()
-	c.path.setReady(c, false)
+	c.path.setCircuitReady(c, false)
 	return err
 }
 
@@ -82,23 +82,23 @@ func (c *circuit) helloLoop() error {
 		}
 		if err == nil {
 			greeted = true
-			c.path.setReady(c, true)
+			c.path.setCircuitReady(c, true)
 			if l.cfg.Greeted != nil {
 				l.cfg.Greeted(c.path.peer.party, c.path.node.Name, a, roundTrip)
 			}
 		}
-		pause := c.helloPause(HelloInterval)
+		pause := c.helloInterval(HelloInterval)
 		if errors.Is(err, errDeclined) {
-			pause = c.helloPause(declinedPause)
+			pause = c.helloInterval(declinedPause)
 		}
 		sleep.For(c.ctx, pause)
 	}
 	return context.Cause(c.ctx)
 }
 
-// helloPause returns the pause between two hellos: usual, or longer on a line so narrow that hellos
-// would take much of it.
-func (c *circuit) helloPause(usual time.Duration) time.Duration {
+// helloInterval returns the pause between two hellos: usual, or longer on a line so narrow that
+// hellos would take much of it.
+func (c *circuit) helloInterval(usual time.Duration) time.Duration {
 	return max(usual, shaper.Of(c.conn).TimeFor(bytesBetweenHellos))
 }
 
@@ -152,7 +152,7 @@ func (c *circuit) serveStreams() {
 		return
 	}
 	for {
-		p.waitForToken(c.ctx)
+		p.awaitRateLimitToken(c.ctx)
 		select {
 		case p.reading <- struct{}{}:
 		case <-c.ctx.Done():
@@ -163,7 +163,7 @@ func (c *circuit) serveStreams() {
 			<-p.reading
 			return
 		}
-		p.countArrival()
+		p.countIncomingQuestion()
 		c.work.Go(func() {
 			defer func() { <-p.reading }()
 			hotline.Deep()
@@ -186,9 +186,9 @@ func (c *circuit) awaitHello() bool {
 			}
 			return false
 		}
-		c.path.peer.countArrival()
+		c.path.peer.countIncomingQuestion()
 		q, err := c.readQuestion(s, until)
-		charged := c.path.peer.takeToken(true)
+		charged := c.path.peer.takeRateLimitToken(true)
 		switch {
 		case hotline.CodeOf(err) == hotline.CodeVersion:
 			c.rejectConnection(CloseVersion)
@@ -197,7 +197,7 @@ func (c *circuit) awaitHello() bool {
 			c.rejectConnection(CloseNoHello)
 			return false
 		case !charged:
-			c.countEvent(EventFlooded)
+			c.incrementPeerMetric(EventFlooded)
 			c.rejectConnection(CloseNoHello)
 			return false
 		}
@@ -210,32 +210,32 @@ func (c *circuit) awaitHello() bool {
 }
 
 func (c *circuit) rejectConnection(code quic.ApplicationErrorCode) {
-	c.countEvent(EventNoHello)
+	c.incrementPeerMetric(EventNoHello)
 	c.stop(&closeCause{code})
 }
 
-func (c *circuit) countEvent(event string) {
+func (c *circuit) incrementPeerMetric(event string) {
 	c.path.peer.line.cfg.Host.Count(event, c.path.peer.party)
 }
 
 // serveStream answers one stream from the peer. An error affects only this stream.
 func (c *circuit) serveStream(s *quic.Stream) {
 	q, err := c.readQuestion(s, time.Now().Add(exchangeTimeout(c.conn, shaper.Ordinary)))
-	class := questionClass(q)
+	class := trafficClassOf(q)
 	// Hellos may use the capacity reserved for FLASH, so that a backlog does not look like silence.
-	charged := c.path.peer.takeToken(class <= shaper.Hello)
+	charged := c.path.peer.takeRateLimitToken(class <= shaper.Hello)
 	var a *Answer
 	switch {
 	case errors.Is(err, errUnread):
 		s.CancelWrite(StreamAborted)
 		return
 	case !charged:
-		c.countEvent(EventFlooded)
+		c.incrementPeerMetric(EventFlooded)
 		a = &Answer{Code: hotline.CodeBusy, Text: "rate of this link exceeded"}
 	case err != nil:
 		a = errorAnswer(err)
 	default:
-		a = c.askHost(s.Context(), q)
+		a = c.passQuestionToHost(s.Context(), q)
 	}
 	c.sendAnswer(s, class, a)
 }
@@ -252,20 +252,20 @@ func (c *circuit) readQuestion(s *quic.Stream, until time.Time) (*Question, erro
 	switch {
 	case err == nil:
 	case errors.Is(err, errUnread):
-		c.countEvent(EventUnread)
+		c.incrementPeerMetric(EventUnread)
 	case hotline.CodeOf(err) == hotline.CodeTooLarge:
-		c.countEvent(EventTooLarge)
+		c.incrementPeerMetric(EventTooLarge)
 	case hotline.CodeOf(err) == hotline.CodeVersion:
-		c.countEvent(EventVersion)
+		c.incrementPeerMetric(EventVersion)
 	default:
-		c.countEvent(EventMalformed)
+		c.incrementPeerMetric(EventMalformed)
 	}
 	return q, err
 }
 
-// askHost passes a question to the host and returns the answer. asking is cancelled when the peer
-// stops waiting.
-func (c *circuit) askHost(asking context.Context, q *Question) *Answer {
+// passQuestionToHost passes a question to the host and returns the answer. asking is cancelled when
+// the peer stops waiting.
+func (c *circuit) passQuestionToHost(asking context.Context, q *Question) *Answer {
 	if q.Hello != nil {
 		// The first hello of a connection does not pass through here. It is accepted even if we
 		// take no statements, so that a recovering group can receive heads and documents.
@@ -277,7 +277,7 @@ func (c *circuit) askHost(asking context.Context, q *Question) *Answer {
 	}
 	p := c.path.peer
 	if !p.acquireDeliverySlot(q.Flash) {
-		c.countEvent(EventCrowded)
+		c.incrementPeerMetric(EventCrowded)
 		return &Answer{Code: hotline.CodeBusy, Text: "too many deliveries of this link at work"}
 	}
 	defer p.releaseDeliverySlot(q.Flash)
@@ -337,7 +337,7 @@ func (c *circuit) sendAnswer(s *quic.Stream, class shaper.Class, a *Answer) {
 		out.Time = wallClock()
 	}
 	if len(out.Piece) > 0 {
-		class, out.Piece = shaper.Background, c.shortenPiece(out.Piece)
+		class, out.Piece = shaper.Background, c.trimFilePieceForLine(out.Piece)
 	}
 	frame, err := EncodeAnswer(&out)
 	if err != nil {
@@ -352,9 +352,9 @@ func (c *circuit) sendAnswer(s *quic.Stream, class shaper.Class, a *Answer) {
 	_ = writeFrame(ctx, c.conn, s, class, frame)
 }
 
-// shortenPiece returns as much of a piece of a file as a narrow line carries in about pieceTime,
-// cut to fill a size class.
-func (c *circuit) shortenPiece(piece []byte) []byte {
+// trimFilePieceForLine returns as much of a piece of a file as a narrow line carries in about
+// pieceTime, cut to fill a size class.
+func (c *circuit) trimFilePieceForLine(piece []byte) []byte {
 	for _, size := range slices.Backward(sizeClasses[:]) {
 		if size == smallestPiece || shaper.Of(c.conn).TimeFor(size) <= pieceTime {
 			return piece[:min(len(piece), size-pieceOverhead)]

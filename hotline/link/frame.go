@@ -237,7 +237,7 @@ func (h *Hello) check() error {
 	case len(h.Checkpoint) > hotline.MaxOwnCheckpoint:
 		return tooLargeError("checkpoint of a head", len(h.Checkpoint), hotline.MaxOwnCheckpoint)
 	}
-	return checkHead(h.Head)
+	return checkPeerHeadOrigin(h.Head)
 }
 
 func (a *Answer) check() error {
@@ -262,10 +262,10 @@ func (a *Answer) check() error {
 	case a.Time < 0:
 		return hotline.Refuse(hotline.CodeMalformed, "answer: time before 1970")
 	}
-	return checkHead(a.Head)
+	return checkPeerHeadOrigin(a.Head)
 }
 
-func checkHead(h *hotline.PeerHead) error {
+func checkPeerHeadOrigin(h *hotline.PeerHead) error {
 	if h != nil && (h.Origin == "" || len(h.Origin) > MaxOrigin || h.Origin != Sanitize(h.Origin)) {
 		return hotline.Refuse(hotline.CodeMalformed, "head: origin is not 1 to %d printable bytes", MaxOrigin)
 	}

@@ -196,7 +196,7 @@ func (l *Line) setNodes(p *peer, nodes []hotline.Node) {
 // at once.
 func (l *Line) Serve(conn *quic.Conn, from hotline.Party, node string) {
 	l.mu.Lock()
-	t := l.findPath(from, node)
+	t := l.findPathByNodeName(from, node)
 	known := t != nil && !l.closed && hasPeerKey(conn, t.node.Key)
 	if known {
 		l.wg.Add(1)
@@ -223,8 +223,8 @@ func hasPeerKey(conn *quic.Conn, key keys.Public) bool {
 	return err == nil && shown == key
 }
 
-// findPath returns the path to a node, or nil. l.mu is held.
-func (l *Line) findPath(party hotline.Party, node string) *path {
+// findPathByNodeName returns the path to a node, or nil. l.mu is held.
+func (l *Line) findPathByNodeName(party hotline.Party, node string) *path {
 	p := l.peers[party]
 	if p == nil {
 		return nil
@@ -248,17 +248,17 @@ func (l *Line) Ask(ctx context.Context, to hotline.Party, path int, flash bool, 
 	if err != nil {
 		return nil, err
 	}
-	t, err := l.pathTo(to, path)
+	t, err := l.pathByIndex(to, path)
 	if err != nil {
 		return nil, err
 	}
 	timeout := hotline.LinkExchange
 	if conn := l.usableConn(t, false); conn != nil {
-		timeout = exchangeTimeout(conn, questionClass(&out))
+		timeout = exchangeTimeout(conn, trafficClassOf(&out))
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	leave, err := t.acquireSlot(ctx, flash)
+	leave, err := t.acquireQuestionSlot(ctx, flash)
 	if err != nil {
 		return nil, err
 	}
@@ -267,7 +267,7 @@ func (l *Line) Ask(ctx context.Context, to hotline.Party, path int, flash bool, 
 	if conn == nil {
 		return nil, fmt.Errorf("%w: %s path %d", ErrDown, to, path)
 	}
-	a, err := sendQuestion(ctx, conn, frame, questionClass(&out))
+	a, err := sendQuestion(ctx, conn, frame, trafficClassOf(&out))
 	if errors.Is(err, ErrAnswer) {
 		l.cfg.Host.Count(EventBadAnswer, to)
 	}
@@ -302,8 +302,8 @@ func (l *Line) Down(to hotline.Party) bool {
 	return p != nil && !slices.ContainsFunc(p.paths, func(t *path) bool { return t.up || t.lastErr == nil })
 }
 
-// pathTo returns the i-th path to a peer.
-func (l *Line) pathTo(to hotline.Party, i int) (*path, error) {
+// pathByIndex returns the i-th path to a peer.
+func (l *Line) pathByIndex(to hotline.Party, i int) (*path, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	p := l.peers[to]

@@ -185,7 +185,7 @@ func (o *Outbox) Next(now hotline.Time) []Attempt {
 			if p == nil {
 				break
 			}
-			out = append(out, o.startRound(l, p))
+			out = append(out, o.startDeliveryRound(l, p))
 		}
 	}
 	return out
@@ -239,23 +239,25 @@ func (o *Outbox) Answered(a Attempt, outcome Outcome, now hotline.Time) {
 		if a.Path < len(o.avoid) && a.Turn == 0 {
 			o.first = a.Path
 		}
-		o.usual += (min(max(now-a.sent, 0), millis(UsualMax)) - o.usual) / 8
+		o.usual += (min(max(now-a.sent, 0), durationToMillis(UsualMax)) - o.usual) / 8
 		p.fails = 0
-		o.scheduleRetry(p, now+millis(SettleWait))
+		o.scheduleRetry(p, now+durationToMillis(SettleWait))
 	case Needed:
 		if p.needs++; p.needs <= NeedAtOnce {
 			p.again = true
 			o.scheduleRetry(p, now)
 			return
 		}
-		o.scheduleRetry(p, now+p.backoff(o.roundTimeout(p), millis(RetryMax)))
+		o.scheduleRetry(p, now+p.nextRetryDelay(o.deliveryRoundTimeout(p), durationToMillis(RetryMax)))
 	case Busy:
-		pause := p.backoff(millis(BusyFirst), min(millis(BusyMax), o.roundTimeout(p)))
+		pause := p.nextRetryDelay(durationToMillis(BusyFirst),
+			min(durationToMillis(BusyMax), o.deliveryRoundTimeout(p)))
 		o.scheduleRetry(p, o.capAtRoundEnd(p, now, now+pause))
 	case Refused:
-		o.scheduleRetry(p, now+p.backoff(o.roundTimeout(p), millis(RetryMax)))
+		o.scheduleRetry(p, now+p.nextRetryDelay(o.deliveryRoundTimeout(p), durationToMillis(RetryMax)))
 	default:
-		o.scheduleRetry(p, o.capAtRoundEnd(p, now, now+p.backoff(millis(RetryFirst), o.roundTimeout(p))))
+		o.scheduleRetry(p, o.capAtRoundEnd(p, now,
+			now+p.nextRetryDelay(durationToMillis(RetryFirst), o.deliveryRoundTimeout(p))))
 	}
 }
 
@@ -301,7 +303,7 @@ func (o *Outbox) PathFailed(path int, now hotline.Time) {
 	if path < 0 || path >= len(o.avoid) {
 		return
 	}
-	o.avoid[path] = now + millis(PathPenalty)
+	o.avoid[path] = now + durationToMillis(PathPenalty)
 	next := o.nextUsablePath(path)
 	other := o.avoid[next] <= now
 	if o.first == path {
@@ -314,7 +316,8 @@ func (o *Outbox) PathFailed(path int, now hotline.Time) {
 			}
 			p.last = Failed
 			hurry := other && p.fails == 0
-			due := o.capAtRoundEnd(p, now, now+p.backoff(millis(RetryFirst), o.roundTimeout(p)))
+			due := o.capAtRoundEnd(p, now,
+				now+p.nextRetryDelay(durationToMillis(RetryFirst), o.deliveryRoundTimeout(p)))
 			if hurry {
 				due = now
 			}
@@ -334,7 +337,7 @@ func (o *Outbox) PathOpened(path int, now hotline.Time) {
 	if now < o.calm[path] {
 		return
 	}
-	o.calm[path] = now + millis(PathPenalty)
+	o.calm[path] = now + durationToMillis(PathPenalty)
 	for i := range o.lanes {
 		for _, p := range o.lanes[i].waiting.all() {
 			if p.last == Failed {
@@ -347,8 +350,8 @@ func (o *Outbox) PathOpened(path int, now hotline.Time) {
 
 func (o *Outbox) laneFor(p *pendingItem) *lane { return &o.lanes[p.Precedence-hotline.Flash] }
 
-// roundTimeout returns the time after which a round without an answer ends.
-func (o *Outbox) roundTimeout(p *pendingItem) hotline.Time {
+// deliveryRoundTimeout returns the time after which a round without an answer ends.
+func (o *Outbox) deliveryRoundTimeout(p *pendingItem) hotline.Time {
 	return hotline.Time(o.nextPath.At(p.Precedence))
 }
 
@@ -375,7 +378,7 @@ func (o *Outbox) appendHedgedAttempts(l *lane, out []Attempt) []Attempt {
 		if o.first == p.path {
 			o.first = o.nextUsablePath(p.path)
 		}
-		end := p.started + o.roundTimeout(p)
+		end := p.started + o.deliveryRoundTimeout(p)
 		next, ok := o.nextUntriedPath(p)
 		switch {
 		case o.now >= end:
@@ -414,11 +417,11 @@ func (o *Outbox) scheduleRetry(p *pendingItem, due hotline.Time) {
 // capAtRoundEnd limits the time of a retry to Terms.NextPath after the item's last round of
 // attempts began, as the convention requires.
 func (o *Outbox) capAtRoundEnd(p *pendingItem, now, due hotline.Time) hotline.Time {
-	return min(due, max(now, p.started+o.roundTimeout(p)))
+	return min(due, max(now, p.started+o.deliveryRoundTimeout(p)))
 }
 
-// startRound begins a new round of attempts to deliver an item.
-func (o *Outbox) startRound(l *lane, p *pendingItem) Attempt {
+// startDeliveryRound begins a new round of attempts to deliver an item.
+func (o *Outbox) startDeliveryRound(l *lane, p *pendingItem) Attempt {
 	path := o.nextUsablePath(p.path)
 	switch {
 	case p.again:
@@ -441,8 +444,8 @@ func (o *Outbox) startRound(l *lane, p *pendingItem) Attempt {
 // SilentFirst or twice the usual receipt latency, whichever is longer, and doubles for each further
 // node.
 func (o *Outbox) newAttempt(l *lane, p *pendingItem, path int) Attempt {
-	wait := max(millis(SilentFirst), 2*o.usual) << bits.OnesCount64(p.asked)
-	p.path, p.due, p.asked = path, p.started+o.roundTimeout(p), p.asked|1<<path
+	wait := max(durationToMillis(SilentFirst), 2*o.usual) << bits.OnesCount64(p.asked)
+	p.path, p.due, p.asked = path, p.started+o.deliveryRoundTimeout(p), p.asked|1<<path
 	if _, ok := o.nextUntriedPath(p); ok {
 		p.due = min(p.due, o.now+wait)
 	}
@@ -480,10 +483,10 @@ func (l *lane) popReady(now hotline.Time) *pendingItem {
 	return p
 }
 
-// backoff returns the delay before the next attempt: first, doubled for every failure up to limit,
-// minus up to a quarter of jitter. The jitter is derived from the id and the number of failures, so
-// peers do not retry in lockstep and tests can predict it.
-func (p *pendingItem) backoff(first, limit hotline.Time) hotline.Time {
+// nextRetryDelay returns the delay before the next attempt: first, doubled for every failure up to
+// limit, minus up to a quarter of jitter. The jitter is derived from the id and the number of
+// failures, so peers do not retry in lockstep and tests can predict it.
+func (p *pendingItem) nextRetryDelay(first, limit hotline.Time) hotline.Time {
 	pause := limit
 	if p.fails < 24 {
 		pause = min(first<<p.fails, limit)
@@ -493,7 +496,7 @@ func (p *pendingItem) backoff(first, limit hotline.Time) hotline.Time {
 	return max(1, pause-pause/4*jitter/(1<<16))
 }
 
-func millis(d time.Duration) hotline.Time { return hotline.Time(d.Milliseconds()) }
+func durationToMillis(d time.Duration) hotline.Time { return hotline.Time(d.Milliseconds()) }
 
 // queue is a heap of pending items.
 type queue struct {

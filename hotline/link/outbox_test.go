@@ -146,11 +146,11 @@ func TestJitterIsBoundedAndForetellable(t *testing.T) {
 		if p.fails < 20 {
 			full = min(first<<p.fails, limit)
 		}
-		got := p.backoff(first, limit)
+		got := p.nextRetryDelay(first, limit)
 		if got > full || got < full*3/4 {
 			t.Fatalf("pause %d of %d", got, full)
 		}
-		if again := q.backoff(first, limit); again != got {
+		if again := q.nextRetryDelay(first, limit); again != got {
 			t.Fatalf("another time %d", again)
 		}
 	})
@@ -295,7 +295,7 @@ func TestLateAnswers(t *testing.T) {
 		t.Fatalf("still sent after a late receipt: %+v", got)
 	}
 	o.Answered(second, Failed, 5+wait)
-	if at, ok := o.Wake(5 + wait); !ok || at != 3+wait+millis(SettleWait) {
+	if at, ok := o.Wake(5 + wait); !ok || at != 3+wait+durationToMillis(SettleWait) {
 		t.Fatalf("the receipt's wait was disturbed: %d", at)
 	}
 	o.Settle(first.ID)
@@ -355,7 +355,7 @@ func TestWhatWorkedIsTriedFirst(t *testing.T) {
 		t.Fatal("not due at once")
 	}
 	o.Answered(a[0], Failed, now)
-	if at, _ := o.Wake(now); at-now != millis(RetryFirst) {
+	if at, _ := o.Wake(now); at-now != durationToMillis(RetryFirst) {
 		t.Fatalf("pause of %d ms after the line came back", at-now)
 	}
 	now, _ = o.Wake(now)

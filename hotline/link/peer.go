@@ -36,13 +36,13 @@ func newPeer(l *Line, party hotline.Party) *peer {
 	}
 }
 
-func (p *peer) countArrival() {
+func (p *peer) countIncomingQuestion() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.inbox.Arrive()
 }
 
-func (p *peer) takeToken(flash bool) bool {
+func (p *peer) takeRateLimitToken(flash bool) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.inbox.Charge(flash, wallClock())
@@ -60,8 +60,8 @@ func (p *peer) releaseDeliverySlot(flash bool) {
 	p.inbox.Leave(flash)
 }
 
-// waitForToken delays reading the peer's next stream while its token bucket is empty.
-func (p *peer) waitForToken(ctx context.Context) {
+// awaitRateLimitToken delays reading the peer's next stream while its token bucket is empty.
+func (p *peer) awaitRateLimitToken(ctx context.Context) {
 	p.mu.Lock()
 	wait := p.inbox.Pause(wallClock())
 	p.mu.Unlock()
@@ -98,8 +98,8 @@ func newPath(p *peer, n hotline.Node) *path {
 	return t
 }
 
-// acquireSlot waits for a slot among the questions in flight to the node.
-func (t *path) acquireSlot(ctx context.Context, flash bool) (leave func(), err error) {
+// acquireQuestionSlot waits for a slot among the questions in flight to the node.
+func (t *path) acquireQuestionSlot(ctx context.Context, flash bool) (leave func(), err error) {
 	places := t.ordinary
 	if flash {
 		places = t.flash
@@ -203,7 +203,7 @@ func (t *path) recordError(err error) {
 func (t *path) attachCircuit(c *circuit) {
 	l := t.peer.line
 	l.mu.Lock()
-	place := t.slotForCircuit(c)
+	place := t.circuitFieldFor(c)
 	old := *place
 	*place = c
 	l.mu.Unlock()
@@ -212,21 +212,21 @@ func (t *path) attachCircuit(c *circuit) {
 	}
 }
 
-func (t *path) slotForCircuit(c *circuit) **circuit {
+func (t *path) circuitFieldFor(c *circuit) **circuit {
 	if c.inbound {
 		return &t.accepted
 	}
 	return &t.dialled
 }
 
-// setReady records that c became ready or ended, and calls Changed if that brought the path up or
-// down.
-func (t *path) setReady(c *circuit, ready bool) {
+// setCircuitReady records that c became ready or ended, and calls Changed if that brought the path
+// up or down.
+func (t *path) setCircuitReady(c *circuit, ready bool) {
 	l := t.peer.line
 	l.mu.Lock()
 	c.ready = ready
-	if !ready && *t.slotForCircuit(c) == c {
-		*t.slotForCircuit(c) = nil
+	if !ready && *t.circuitFieldFor(c) == c {
+		*t.circuitFieldFor(c) = nil
 	}
 	up := t.readyConn(false) != nil
 	changed := up != t.up
@@ -306,7 +306,7 @@ func (t *path) status(now time.Time) NodeStatus {
 			s.RTT = c.conn.ConnectionStats().SmoothedRTT
 		}
 		declined = declined || c.declined
-		if now.Sub(c.answered) <= c.helloPause(HelloInterval)+exchangeTimeout(c.conn, shaper.Hello) {
+		if now.Sub(c.answered) <= c.helloInterval(HelloInterval)+exchangeTimeout(c.conn, shaper.Hello) {
 			s.State = StateUp
 		}
 		if c.answered.After(s.Answered) {

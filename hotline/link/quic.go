@@ -44,8 +44,8 @@ const (
 // urgencies are the priorities of streams, as the urgency values of RFC 9218.
 var urgencies = [...]int8{shaper.Flash: 0, shaper.Hello: 0, shaper.Ordinary: 3, shaper.Background: 7}
 
-// questionClass returns the class in which a question is sent. q is nil if it was unreadable.
-func questionClass(q *Question) shaper.Class {
+// trafficClassOf returns the class in which a question is sent. q is nil if it was unreadable.
+func trafficClassOf(q *Question) shaper.Class {
 	switch {
 	case q == nil:
 		return shaper.Ordinary

@@ -12,7 +12,7 @@ import (
 func TestSilentNodeIsNotWaitedFor(t *testing.T) {
 	terms := crisis(t)
 	for p := hotline.Flash; p <= hotline.Routine; p++ {
-		wait, first := hotline.Time(terms.NextPath.At(p)), millis(SilentFirst)
+		wait, first := hotline.Time(terms.NextPath.At(p)), durationToMillis(SilentFirst)
 		o := NewOutbox(terms, 3)
 		mustAdd(t, o, item(1, p))
 		begin := hotline.Time(1_000_000)
@@ -44,7 +44,7 @@ func TestAbsentPartyCausesNoStorm(t *testing.T) {
 	o := NewOutbox(terms, paths)
 	mustAdd(t, o, item(1, hotline.Flash))
 	begin := hotline.Time(1)
-	lost := begin + millis(hotline.LinkIdle)
+	lost := begin + durationToMillis(hotline.LinkIdle)
 	var silent, down, late int
 	now := begin
 	for end := begin + 60*wait; now < end; {
@@ -82,7 +82,7 @@ func TestAbsentPartyCausesNoStorm(t *testing.T) {
 func TestSlowPeerIsNotAskedTwice(t *testing.T) {
 	o := NewOutbox(crisis(t), 3)
 	now, tries := hotline.Time(1), 0
-	slow := 3 * millis(SilentFirst)
+	slow := 3 * durationToMillis(SilentFirst)
 	const items = 50
 	for i := range uint64(items) {
 		mustAdd(t, o, item(i+1, hotline.Immediate))

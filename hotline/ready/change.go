@@ -62,13 +62,13 @@ func (p Preview) Err() error {
 func (p Preview) String() string {
 	var b strings.Builder
 	for _, line := range p.Changes {
-		fmt.Fprintf(&b, "    %s\n", oneLine(line))
+		fmt.Fprintf(&b, "    %s\n", printableSingleLine(line))
 	}
 	for _, f := range p.Findings {
-		fmt.Fprintf(&b, "    afterwards, %s: %s\n", f.Severity, oneLine(f.Text))
+		fmt.Fprintf(&b, "    afterwards, %s: %s\n", f.Severity, printableSingleLine(f.Text))
 		if f.Code == LadderStale {
 			// a stale ladder is the only finding that another directory cannot fix
-			fmt.Fprintf(&b, "      fix: %s\n", oneLine(f.Fix))
+			fmt.Fprintf(&b, "      fix: %s\n", printableSingleLine(f.Fix))
 		}
 	}
 	return b.String()

@@ -9,7 +9,7 @@ import (
 // than a person can read and acknowledge one by one within the FLASH deadline.
 const floodSize = 50
 
-func (c *checker) checkFloods() {
+func (c *readinessChecker) checkFloods() {
 	for _, p := range slices.Sorted(maps.Keys(c.Waiting)) {
 		if n := c.Waiting[p]; n >= floodSize {
 			f := c.addFinding(Flood, []string{string(p)}, "%d statements of %s wait for an acknowledgement", n, p)

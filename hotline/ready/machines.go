@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/hotline"
 )
 
-func (c *checker) checkGroupHealth() {
+func (c *readinessChecker) checkGroupHealth() {
 	if c.Leader == "" {
 		c.reportNoLeader()
 	}
@@ -63,7 +63,7 @@ func (c *checker) checkGroupHealth() {
 
 // reportNoLeader reports that this node knows no leader. It claims no more than that, since the
 // other nodes may well have one.
-func (c *checker) reportNoLeader() {
+func (c *readinessChecker) reportNoLeader() {
 	switch {
 	case c.Removed:
 		f := c.addFinding(NoLeader, nil, "node %s has left the directory, and sees no leader", c.Self)
@@ -77,7 +77,7 @@ func (c *checker) reportNoLeader() {
 	}
 }
 
-func (c *checker) checkNode(n *Node) {
+func (c *readinessChecker) checkNode(n *Node) {
 	about := []string{n.Name}
 	if n.Lagging {
 		c.addFinding(NodeLags, about, "node %s is behind its group, at %d entries", n.Name, n.Size)
@@ -115,7 +115,7 @@ func (c *checker) checkNode(n *Node) {
 }
 
 // checkPageAddresses reports the officers on a ladder whom no channel of a node can reach.
-func (c *checker) checkPageAddresses(n *Node) {
+func (c *readinessChecker) checkPageAddresses(n *Node) {
 	var names []string
 	silentRung := false
 	for _, l := range c.Ladders {
@@ -136,9 +136,9 @@ func (c *checker) checkPageAddresses(n *Node) {
 	}
 }
 
-// checkLines reports failed lines to other parties: first the leader's, since it sends every
+// checkLinesToPeers reports failed lines to other parties: first the leader's, since it sends every
 // statement, and then those of other nodes, which would matter after a change of leader.
-func (c *checker) checkLines() {
+func (c *readinessChecker) checkLinesToPeers() {
 	carrier := c.Self
 	if slices.ContainsFunc(c.Nodes, func(n Node) bool { return n.Name == c.Leader && n.Silent == 0 && !n.Unreported }) {
 		carrier = c.Leader
@@ -175,9 +175,9 @@ func (c *checker) checkLines() {
 	}
 }
 
-// checkFaults reports the faults that the nodes detected themselves. A fault that several share
-// becomes one finding.
-func (c *checker) checkFaults() {
+// reportNodeFaults reports the faults that the nodes detected themselves. A fault that several
+// share becomes one finding.
+func (c *readinessChecker) reportNodeFaults() {
 	type fault struct {
 		code Code
 		text string
@@ -200,13 +200,13 @@ func (c *checker) checkFaults() {
 
 // isAdviser reports whether p is an adviser. No warning travels on the line to one, and an adviser
 // need not keep its nodes running.
-func (c *checker) isAdviser(p hotline.Party) bool {
+func (c *readinessChecker) isAdviser(p hotline.Party) bool {
 	return c.Convention != nil && c.Convention.Advises(p)
 }
 
 // adviceToEnableTCP returns advice to enable TCP on nodes that cannot be reached from a network
 // that blocks UDP.
-func (c *checker) adviceToEnableTCP() []string {
+func (c *readinessChecker) adviceToEnableTCP() []string {
 	var names []string
 	for _, n := range c.Nodes {
 		if n.NoTCP {

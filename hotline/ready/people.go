@@ -47,8 +47,8 @@ func hasEnoughSigners(officers []hotline.Officer, signers [][]hotline.Role, t ho
 	return false
 }
 
-// unstaffedJobs returns the jobs for which our party lacks officers at t.
-func (c *checker) unstaffedJobs(t hotline.Time) (list []job) {
+// tasksLackingOfficers returns the jobs for which our party lacks officers at t.
+func (c *readinessChecker) tasksLackingOfficers(t hotline.Time) (list []job) {
 	if c.Convention.Advises(c.Directory.Party) {
 		if !hasEnoughSigners(c.Directory.Officers, advise.signers, t) {
 			return []job{advise}
@@ -65,7 +65,7 @@ func (c *checker) unstaffedJobs(t hotline.Time) (list []job) {
 
 // checkSuspensions reports the suspended keys that the directory still lists. Later checks treat
 // them as revoked.
-func (c *checker) checkSuspensions() {
+func (c *readinessChecker) checkSuspensions() {
 	for _, x := range c.Suspended {
 		if o := c.Directory.Officer(x.Key); o != nil && o.Revoked == 0 {
 			c.addFinding(KeySuspended, []string{x.Officer}, "%s suspended the key of %s on %s", x.By,
@@ -88,7 +88,7 @@ func (f *Facts) revokeSuspendedKeys(d *hotline.Directory) *hotline.Directory {
 	return &out
 }
 
-func (c *checker) checkOfficers() {
+func (c *readinessChecker) checkOfficers() {
 	var ended, early []string
 	// first is the earliest time at which a key that is not yet valid becomes valid.
 	var first hotline.Time
@@ -108,7 +108,7 @@ func (c *checker) checkOfficers() {
 			ends[o.Until/day] = max(ends[o.Until/day], o.Until)
 		}
 	}
-	lost := c.unstaffedJobs(c.Now)
+	lost := c.tasksLackingOfficers(c.Now)
 	for _, j := range lost {
 		f := c.addFinding(NoOfficer, nil, "no officer of %s can %s", c.Directory.Party, j.what)
 		if f.Severity = j.severity; len(early) > 0 {
@@ -122,7 +122,7 @@ func (c *checker) checkOfficers() {
 	for _, d := range slices.Sorted(maps.Keys(ending)) {
 		f := c.addFinding(KeysEnd, ending[d], "the keys of %s end on %s", joinNames(ending[d]), formatDate(ends[d]))
 		f.Date = ends[d]
-		if then := c.unstaffedJobs(f.Date); len(then) > len(lost) {
+		if then := c.tasksLackingOfficers(f.Date); len(then) > len(lost) {
 			f.Text += ", and then no officer can " + then[0].what
 		}
 	}
@@ -133,7 +133,7 @@ func (c *checker) checkOfficers() {
 // people rather than none.
 const rotaWarning = 14 * day
 
-func (c *checker) checkLadders() {
+func (c *readinessChecker) checkLadders() {
 	var gone []string
 	var until hotline.Time
 	for _, l := range c.Ladders {
@@ -170,7 +170,7 @@ func (c *checker) checkLadders() {
 }
 
 // checkOtherParties checks the staffing of the other parties, as far as their directories show it.
-func (c *checker) checkOtherParties() {
+func (c *readinessChecker) checkOtherParties() {
 	var missing, deaf, old []string
 	known := map[hotline.Party]bool{c.Directory.Party: true}
 	term := hotline.Time(c.Convention.Terms.Contacts)

@@ -21,15 +21,17 @@ func (r Report) String() string {
 	for _, f := range r.Findings {
 		// Findings quote untrusted text, such as file names, mail subjects and server replies, so
 		// make each one a single printable line.
-		fmt.Fprintf(&b, "\n%s\n", oneLine(fmt.Sprintf("%s (%s): %s", f.Severity, f.Code, f.Text)))
+		fmt.Fprintf(&b, "\n%s\n", printableSingleLine(fmt.Sprintf("%s (%s): %s", f.Severity, f.Code, f.Text)))
 		if f.Fix != "" {
-			fmt.Fprintf(&b, "  fix: %s\n", oneLine(f.Fix))
+			fmt.Fprintf(&b, "  fix: %s\n", printableSingleLine(f.Fix))
 		}
 	}
 	for _, text := range r.Advice {
-		fmt.Fprintf(&b, "\nadvice: %s\n", oneLine(text))
+		fmt.Fprintf(&b, "\nadvice: %s\n", printableSingleLine(text))
 	}
 	return b.String()
 }
 
-func oneLine(text string) string { return strings.ReplaceAll(hotline.Printable(text), "\n", " ") }
+func printableSingleLine(text string) string {
+	return strings.ReplaceAll(hotline.Printable(text), "\n", " ")
+}

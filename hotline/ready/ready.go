@@ -151,7 +151,7 @@ const (
 
 // Check returns the findings, worst first. A party without findings is ready.
 func Check(f *Facts) Report {
-	c := &checker{Facts: f, found: []Finding{}}
+	c := &readinessChecker{Facts: f, found: []Finding{}}
 	if f.Directory != nil && f.Convention != nil {
 		c.checkSuspensions()
 		c.checkOfficers()
@@ -161,8 +161,8 @@ func Check(f *Facts) Report {
 	c.checkFloods()
 	if len(f.Nodes) > 0 {
 		c.checkGroupHealth()
-		c.checkLines()
-		c.checkFaults()
+		c.checkLinesToPeers()
+		c.reportNodeFaults()
 	}
 	slices.SortStableFunc(c.found, func(a, b Finding) int {
 		worse := slices.Index(severities, a.Severity) - slices.Index(severities, b.Severity)
@@ -184,14 +184,14 @@ func Check(f *Facts) Report {
 	return r
 }
 
-type checker struct {
+type readinessChecker struct {
 	*Facts
 	found []Finding
 }
 
 // addFinding records a finding with the usual severity and fix of its code. The caller may adjust
 // the result until the next call.
-func (c *checker) addFinding(code Code, about []string, format string, args ...any) *Finding {
+func (c *readinessChecker) addFinding(code Code, about []string, format string, args ...any) *Finding {
 	f := code.Finding(fmt.Sprintf(format, args...))
 	f.About = about
 	c.found = append(c.found, f)

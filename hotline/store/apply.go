@@ -27,7 +27,7 @@ func (s *Store) applyCommands(commands []replica.Command) (results []any, effect
 	defer s.mu.Unlock()
 	first := s.state.Size()
 	for _, raw := range commands {
-		c := s.proposals.take(raw.Data)
+		c := s.proposals.removeByEncoding(raw.Data)
 		verified := c != nil
 		if !verified {
 			var err error
@@ -45,7 +45,7 @@ func (s *Store) applyCommands(commands []replica.Command) (results []any, effect
 			s.recents.add(&Applied{Command: c, Result: r, Verified: verified})
 		}
 		entries = append(entries, r.Entries...)
-		effects = append(effects, s.newEffects(r)...)
+		effects = append(effects, s.effectsToCarryOut(r)...)
 		results = append(results, r)
 		if r.Placed && r.Index >= r.First { // a duplicate statement is already indexed
 			if st, err := c.ParseStatement(); err == nil {
@@ -64,10 +64,10 @@ func (s *Store) applyCommands(commands []replica.Command) (results []any, effect
 	return results, effects
 }
 
-// newEffects returns the effects that this node must carry out. It leaves out those of entries
-// written before this process started, so that replaying the Raft log pages nobody again. Open
-// duties are derived from the state instead, and effects for documents are always kept.
-func (s *Store) newEffects(r *ledger.Result) []ledger.Effect {
+// effectsToCarryOut returns the effects that this node must carry out. It leaves out those of
+// entries written before this process started, so that replaying the Raft log pages nobody again.
+// Open duties are derived from the state instead, and effects for documents are always kept.
+func (s *Store) effectsToCarryOut(r *ledger.Result) []ledger.Effect {
 	if r.First >= s.before {
 		return r.Effects
 	}

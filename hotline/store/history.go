@@ -139,7 +139,7 @@ func (s *Store) committedSize() (size uint64, complete bool) {
 // incomplete, and a statement that was not found may still exist.
 func (s *Store) Find(id hotline.ID) (at uint64, ok, all bool) {
 	size, complete := s.committedSize()
-	at, ok, searched := s.index.find(id)
+	at, ok, searched := s.index.findStatementEntry(id)
 	return at, ok && at < s.Size(), complete && searched >= size
 }
 
@@ -163,16 +163,16 @@ func (s *Store) Newest(kinds []hotline.Kind, inCases bool, before uint64) (list 
 			keys[kindKey(k, false)] = true
 		}
 	}
-	return s.newestWithKeys(keys, before)
+	return s.findNewestByIndexKeys(keys, before)
 }
 
 // NewestInCase is like Newest for the statements of one case. The caller must check each statement,
 // because the list may also hold those of a case whose id begins alike.
 func (s *Store) NewestInCase(id hotline.ID, before uint64) (list []uint64, rest uint64, err error) {
-	return s.newestWithKeys(map[hotline.ID]bool{caseKey(id): true}, before)
+	return s.findNewestByIndexKeys(map[hotline.ID]bool{caseKey(id): true}, before)
 }
 
-func (s *Store) newestWithKeys(keys map[hotline.ID]bool, before uint64) (list []uint64, rest uint64, err error) {
+func (s *Store) findNewestByIndexKeys(keys map[hotline.ID]bool, before uint64) (list []uint64, rest uint64, err error) {
 	size, _ := s.committedSize()
 	if before = min(before, size); before == 0 {
 		return nil, 0, nil

@@ -95,8 +95,8 @@ func (x *index) indexedCount() uint64 {
 	return x.next
 }
 
-// flushedSize returns the number of entries in the segments. mu is held.
-func (x *index) flushedSize() uint64 {
+// flushedEntryCount returns the number of entries in the segments. mu is held.
+func (x *index) flushedEntryCount() uint64 {
 	if len(x.segments) == 0 {
 		return 0
 	}
@@ -107,7 +107,7 @@ func (x *index) flushedSize() uint64 {
 func (x *index) unflushedCount() uint64 {
 	x.mu.RLock()
 	defer x.mu.RUnlock()
-	return x.next - x.flushedSize()
+	return x.next - x.flushedEntryCount()
 }
 
 // kindPrefix is the number of leading zero bytes in the key of a kind. Ids are SHA-256 hashes, so
@@ -190,7 +190,7 @@ func (x *index) flush() error {
 	x.flushing.Lock()
 	defer x.flushing.Unlock()
 	x.mu.RLock()
-	batch, from, to := slices.Clone(x.fresh), x.flushedSize(), x.next
+	batch, from, to := slices.Clone(x.fresh), x.flushedEntryCount(), x.next
 	x.mu.RUnlock()
 	if from == to {
 		return nil
@@ -222,7 +222,7 @@ func (x *index) repairAndCompact() error {
 		return fmt.Errorf("index: %w", err)
 	}
 	x.mu.RLock()
-	list, to := slices.Clone(x.segments), x.flushedSize()
+	list, to := slices.Clone(x.segments), x.flushedEntryCount()
 	x.mu.RUnlock()
 	i := slices.IndexFunc(list, func(s *segment) bool { return s.to-s.from <= to-s.to })
 	if i < 0 {
@@ -271,8 +271,9 @@ func (x *index) repair() error {
 	return err
 }
 
-// find returns the first entry of a statement, and the number of entries that were searched.
-func (x *index) find(id hotline.ID) (at uint64, ok bool, searched uint64) {
+// findStatementEntry returns the first entry of a statement, and the number of entries that were
+// searched.
+func (x *index) findStatementEntry(id hotline.ID) (at uint64, ok bool, searched uint64) {
 	x.mu.RLock()
 	defer x.mu.RUnlock()
 	if bytes.Compare(id[:], leastID[:]) < 0 {
@@ -337,7 +338,7 @@ func (x *index) findNewest(keys map[hotline.ID]bool, before uint64) (list []uint
 	if before > x.next {
 		return nil, 0, false
 	}
-	if rest = x.flushedSize(); before > rest {
+	if rest = x.flushedEntryCount(); before > rest {
 		for _, r := range x.fresh {
 			if r.at < before && keys[r.key] {
 				list = append(list, r.at)

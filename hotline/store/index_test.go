@@ -51,7 +51,7 @@ func holds(t *testing.T, x *index, size uint64) {
 	t.Helper()
 	for i := range size + 1 {
 		id := idAt(i)
-		at, ok, searched := x.find(id)
+		at, ok, searched := x.findStatementEntry(id)
 		list, _ := x.findPrefix(id[:6], 8)
 		if ok != (i < size) || ok && at != i || searched != size || ok != slices.Equal(list, []hotline.ID{id}) {
 			t.Fatalf("entry %d of %d is found at %d (%v) among %d, by prefix as %v", i, size, at, ok, searched, list)
@@ -127,7 +127,7 @@ func TestDamagedIndexIsMadeAgain(t *testing.T) {
 		b[at] ^= 1 << (at % 8)
 		must(t, err, os.WriteFile(file, b, 0o600))
 		for i := range uint64(12) {
-			if got, ok, searched := x.find(idAt(i)); ok && got != i || !ok && searched > i {
+			if got, ok, searched := x.findStatementEntry(idAt(i)); ok && got != i || !ok && searched > i {
 				t.Fatalf("byte %d: entry %d is found at %d (%v) among %d", at, i, got, ok, searched)
 			}
 		}

@@ -141,8 +141,8 @@ func (p *proposals) register(raw []byte, c *ledger.Command) (done func()) {
 	}
 }
 
-// take removes and returns the proposed command with exactly these bytes, or nil.
-func (p *proposals) take(raw []byte) *ledger.Command {
+// removeByEncoding removes and returns the proposed command with exactly these bytes, or nil.
+func (p *proposals) removeByEncoding(raw []byte) *ledger.Command {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	c := p.all[string(raw)]

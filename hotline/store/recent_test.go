@@ -63,15 +63,15 @@ func TestProposalsAreKnownByTheirBytes(t *testing.T) {
 	var p proposals
 	c := &ledger.Command{}
 	done := p.register([]byte("proposed"), c)
-	if p.take([]byte("another")) != nil {
+	if p.removeByEncoding([]byte("another")) != nil {
 		t.Error("other bytes were taken for the proposed ones")
 	}
-	if p.take([]byte("proposed")) != c || p.take([]byte("proposed")) != nil {
+	if p.removeByEncoding([]byte("proposed")) != c || p.removeByEncoding([]byte("proposed")) != nil {
 		t.Error("the proposal was not known once")
 	}
 	done()
 	p.register([]byte("given up"), c)()
-	if p.take([]byte("given up")) != nil {
+	if p.removeByEncoding([]byte("given up")) != nil {
 		t.Error("a proposal is known whose proposer has gone")
 	}
 }

@@ -78,8 +78,9 @@ func (d *Dialer) Close() {
 	d.wg.Wait()
 }
 
-// spawn runs f in a goroutine that Close waits for. It returns false if the Dialer is closed.
-func (d *Dialer) spawn(f func()) bool {
+// startGoroutine runs f in a goroutine that Close waits for. It returns false if the Dialer is
+// closed.
+func (d *Dialer) startGoroutine(f func()) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.ctx.Err() != nil {
@@ -92,15 +93,15 @@ func (d *Dialer) spawn(f func()) bool {
 // Dial connects over the first path on which the node proves its key. The error names the failure
 // of each path.
 func (d *Dialer) Dial(ctx context.Context, t Target) (*quic.Conn, error) {
-	conn, attempts := (&race{dialer: d, target: t, connect: true}).run(ctx, d.Kinds())
+	conn, attempts := (&dialRace{dialer: d, target: t, connect: true}).run(ctx, d.Kinds())
 	if conn == nil {
 		return nil, dialError(attempts)
 	}
 	return conn, nil
 }
 
-// dialTCP opens the TCP connection of the path TCP or Proxy.
-func (d *Dialer) dialTCP(ctx context.Context, kind Kind, addr net.Addr) (net.Conn, error) {
+// dialTCPOrProxy opens the TCP connection of the path TCP or Proxy.
+func (d *Dialer) dialTCPOrProxy(ctx context.Context, kind Kind, addr net.Addr) (net.Conn, error) {
 	if kind == Proxy {
 		return dialProxy(ctx, d.proxy, addr.String())
 	}
@@ -126,14 +127,14 @@ func (t Target) clientTLS(proceed func() bool) *tls.Config {
 	return tlsConf
 }
 
-// dialOverTCP opens a QUIC connection over a TCP connection. Closing either closes the other.
-func (d *Dialer) dialOverTCP(ctx context.Context, tcp net.Conn, node net.Addr, tlsConf *tls.Config,
+// dialQUICOverTCP opens a QUIC connection over a TCP connection. Closing either closes the other.
+func (d *Dialer) dialQUICOverTCP(ctx context.Context, tcp net.Conn, node net.Addr, tlsConf *tls.Config,
 	conf *quic.Config) (*quic.Conn, error) {
 	s, packets := newStream(d.ctx, tcp, node), newPacketConn(d.ctx, tcp.LocalAddr())
 	transport := &quic.Transport{Conn: d.Wrap.apply(packets)}
 	over, end := context.WithCancel(d.ctx) // ends with the QUIC connection
 	context.AfterFunc(over, s.close)
-	started := d.spawn(func() {
+	started := d.startGoroutine(func() {
 		defer end()
 		err := s.run(packets)
 		sleep.For(over, linger)

@@ -56,7 +56,7 @@ func Listen(tcp net.Listener, admit AdmitFunc, wrap WrapFunc, tlsConf *tls.Confi
 	conf *quic.Config) (*Listener, error) {
 	l := &Listener{tcp: tcp, admit: admit, callers: map[*stream]*caller{},
 		packets: newPacketConn(context.Background(), tcp.Addr())}
-	l.transport = &quic.Transport{Conn: wrap.apply(l.packets), ConnContext: l.beginHandshake,
+	l.transport = &quic.Transport{Conn: wrap.apply(l.packets), ConnContext: l.bindHandshakeToStream,
 		DisableVersionNegotiationPackets: true}
 	var err error
 	if l.quic, err = l.transport.Listen(tlsConf, conf); err != nil {
@@ -115,8 +115,8 @@ func (l *Listener) serveStream(s *stream, release func()) {
 
 var errSecondHandshake = errors.New("a TCP connection carries only one QUIC connection")
 
-// beginHandshake ties a new QUIC connection to its stream.
-func (l *Listener) beginHandshake(ctx context.Context, info *quic.ClientInfo) (context.Context, error) {
+// bindHandshakeToStream ties a new QUIC connection to its stream.
+func (l *Listener) bindHandshakeToStream(ctx context.Context, info *quic.ClientInfo) (context.Context, error) {
 	s, _ := info.RemoteAddr.(*stream)
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -271,7 +271,7 @@ func TestLateConnectRestartsTheRace(t *testing.T) {
 	n := startNode(t)
 	ctx, restart := context.WithCancelCause(t.Context())
 	defer restart(nil)
-	r := &race{dialer: newDialer(t, nil), target: n.Target, restart: restart, begun: time.Now().Add(-time.Minute)}
+	r := &dialRace{dialer: newDialer(t, nil), target: n.Target, restart: restart, begun: time.Now().Add(-time.Minute)}
 	_, err := r.dialPath(ctx, TCP, func() bool { return true })
 	if err == nil || !errors.Is(context.Cause(ctx), errLineReturned) {
 		t.Errorf("the dial ends with %v, and the race with %v", err, context.Cause(ctx))
@@ -379,7 +379,7 @@ func TestProxiedConnectionHasTheNodesAddress(t *testing.T) {
 		go func() { _, _ = io.Copy(client, server) }()
 		_, _ = io.Copy(server, client)
 	})
-	r := &race{dialer: newDialer(t, &url.URL{Host: proxy}), target: n.Target, connect: true}
+	r := &dialRace{dialer: newDialer(t, &url.URL{Host: proxy}), target: n.Target, connect: true}
 	conn, attempts := r.run(t.Context(), []Kind{Proxy})
 	if conn == nil {
 		t.Fatal(dialError(attempts))
@@ -397,7 +397,7 @@ func TestAnotherProgramOnThePort(t *testing.T) {
 		_, _ = io.WriteString(conn, "HTTP/1.1 400 Bad Request\r\n\r\n")
 		_, _ = io.Copy(io.Discard, conn)
 	})
-	r := &race{dialer: newDialer(t, nil), target: target}
+	r := &dialRace{dialer: newDialer(t, nil), target: target}
 	if _, got := r.run(t.Context(), []Kind{TCP}); got[0].failure.Cause != NotNode {
 		t.Errorf("failure: %v", got[0].failure)
 	}

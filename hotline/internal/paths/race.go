@@ -27,12 +27,12 @@ const (
 // errLineReturned ends a race in which TCP has connected late, so that UDP gets a fresh start.
 var errLineReturned = errors.New("the node has become reachable during the dial")
 
-// race tries several paths to a node.
+// dialRace tries several paths to a node.
 //
 // It is decided when the node has proved its key, before we show ours. Only the winner goes on,
 // since the node would take a second connection for the replacement of the first. Unless connect is
 // set the winner stops there too, which tests a path without disturbing any connection.
-type race struct {
+type dialRace struct {
 	dialer  *Dialer
 	target  Target
 	connect bool
@@ -55,7 +55,7 @@ type race struct {
 
 // run starts the paths in order, each after headStart or as soon as the one before has failed. It
 // returns the outcomes in that order, ending with the winner's if there is one.
-func (r *race) run(ctx context.Context, kinds []Kind) (*quic.Conn, []attempt) {
+func (r *dialRace) run(ctx context.Context, kinds []Kind) (*quic.Conn, []attempt) {
 	r.begun = time.Now()
 	r.undecided, r.decide = context.WithCancel(ctx)
 	defer r.decide()
@@ -69,7 +69,7 @@ func (r *race) run(ctx context.Context, kinds []Kind) (*quic.Conn, []attempt) {
 		first, endFirst := context.WithCancel(r.undecided)
 		firstTries.Add(1)
 		all.Go(func() {
-			r.tryFirst(ctx, a)
+			r.tryPathAndReportDelay(ctx, a)
 			endFirst()
 			firstTries.Done()
 			for r.connect && sleep.For(r.waiting, slowDial) {
@@ -94,8 +94,9 @@ func (r *race) run(ctx context.Context, kinds []Kind) (*quic.Conn, []attempt) {
 	return nil, attempts
 }
 
-// tryFirst makes the first attempt on a path, and reports it as silent if that takes long.
-func (r *race) tryFirst(ctx context.Context, a *attempt) {
+// tryPathAndReportDelay makes the first attempt on a path, and reports it as silent if that takes
+// long.
+func (r *dialRace) tryPathAndReportDelay(ctx context.Context, a *attempt) {
 	if r.report != nil {
 		silent := attempt{a.kind, &Failure{Cause: NoAnswer}}
 		defer time.AfterFunc(slowDial, func() { r.report(silent) }).Stop()
@@ -105,7 +106,7 @@ func (r *race) tryFirst(ctx context.Context, a *attempt) {
 
 // tryPath dials over a's path and stores the outcome in a. The dial is abandoned when wanted ends,
 // unless it has won.
-func (r *race) tryPath(ctx, wanted context.Context, a *attempt) {
+func (r *dialRace) tryPath(ctx, wanted context.Context, a *attempt) {
 	ctx, abandon := context.WithCancel(ctx)
 	defer abandon()
 	won := func() bool { return r.winner.Load() == a }
@@ -135,7 +136,7 @@ func (r *race) tryPath(ctx, wanted context.Context, a *attempt) {
 
 // dialPath dials over one path. It calls proceed once the node has proved its key, and abandons the
 // handshake if that returns false.
-func (r *race) dialPath(ctx context.Context, kind Kind, proceed func() bool) (*quic.Conn, error) {
+func (r *dialRace) dialPath(ctx context.Context, kind Kind, proceed func() bool) (*quic.Conn, error) {
 	addr, err := net.ResolveUDPAddr("udp", r.target.Addr)
 	if err != nil {
 		return nil, err
@@ -145,7 +146,7 @@ func (r *race) dialPath(ctx context.Context, kind Kind, proceed func() bool) (*q
 		defer r.udpOpen.Store(false)
 		return r.dialer.udp.Dial(ctx, addr, r.target.clientTLS(proceed), r.target.QUIC)
 	}
-	tcp, err := r.connectBehindUDP(ctx, kind, addr)
+	tcp, err := r.dialTCPIfUDPStalls(ctx, kind, addr)
 	if err != nil {
 		return nil, err
 	}
@@ -153,17 +154,17 @@ func (r *race) dialPath(ctx context.Context, kind Kind, proceed func() bool) (*q
 		proceed()
 		return nil, errors.Join(errEnough, tcp.Close())
 	}
-	return r.dialer.dialOverTCP(ctx, tcp, addr, r.target.clientTLS(proceed), r.target.QUIC)
+	return r.dialer.dialQUICOverTCP(ctx, tcp, addr, r.target.clientTLS(proceed), r.target.QUIC)
 }
 
-// connectBehindUDP returns a TCP connection once it is clear that UDP makes no progress, because a
-// narrow line has no room for two handshakes.
+// dialTCPIfUDPStalls returns a TCP connection once it is clear that UDP makes no progress, because
+// a narrow line has no room for two handshakes.
 //
 // No timeout can tell a blocked path from a narrow one, but the order of packets can: the SYN
 // follows the first UDP packets through the same queues, so their acknowledgement arrives before
 // TCP has connected. That does not hold if the line was down at first, since QUIC then waits ever
 // longer between its retransmissions. So a late connection restarts the race.
-func (r *race) connectBehindUDP(ctx context.Context, kind Kind, addr net.Addr) (net.Conn, error) {
+func (r *dialRace) dialTCPIfUDPStalls(ctx context.Context, kind Kind, addr net.Addr) (net.Conn, error) {
 	udpProgresses := func() bool { return r.udpAnswers != nil && r.udpOpen.Load() && r.udpAnswers() }
 	for repeated := false; ; repeated = true {
 		for udpProgresses() {
@@ -172,7 +173,7 @@ func (r *race) connectBehindUDP(ctx context.Context, kind Kind, addr net.Addr) (
 			}
 		}
 		begun := time.Now()
-		tcp, err := r.dialer.dialTCP(ctx, kind, addr)
+		tcp, err := r.dialer.dialTCPOrProxy(ctx, kind, addr)
 		yield, late := udpProgresses(), r.restart != nil && time.Since(r.begun) > lateConnect
 		if err != nil || !yield && !late {
 			return tcp, err

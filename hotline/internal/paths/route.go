@@ -84,7 +84,7 @@ func (r *Route) Dial(ctx context.Context, conf *quic.Config) (*quic.Conn, error)
 	r.mu.Lock()
 	kinds := r.cfg.Kinds
 	if r.next != "" {
-		kinds = append([]Kind{r.next}, r.otherKinds(r.next)...)
+		kinds = append([]Kind{r.next}, r.pathKindsExcept(r.next)...)
 	}
 	r.next = ""
 	r.mu.Unlock()
@@ -112,8 +112,8 @@ func (r *Route) Dial(ctx context.Context, conf *quic.Config) (*quic.Conn, error)
 		r.cfg.Log.Info("the connection uses another path", "path", kind)
 	}
 	if len(kinds) > 1 {
-		w := &watcher{route: r, target: target, conn: conn, kind: kind, opened: time.Now(), returnPause: hold}
-		r.dialer.spawn(w.run)
+		w := &pathWatcher{route: r, target: target, conn: conn, kind: kind, opened: time.Now(), returnPause: hold}
+		r.dialer.startGoroutine(w.run)
 	}
 	return conn, nil
 }
@@ -129,7 +129,8 @@ func (r *Route) runRace(ctx context.Context, target Target, kinds []Kind,
 		ctx, cancel = context.WithTimeout(ctx, 2*idle)
 		defer cancel()
 	}
-	race := &race{dialer: r.dialer, target: target, connect: true, report: r.recordAttempts, udpAnswers: r.cfg.Answers}
+	race := &dialRace{dialer: r.dialer, target: target, connect: true, report: r.recordAttempts,
+		udpAnswers: r.cfg.Answers}
 	if mayRestart {
 		race.restart = end
 	}
@@ -168,7 +169,8 @@ func (r *Route) ProxyFault() *Failure {
 	defer r.mu.Unlock()
 	f, direct := r.status[Proxy].Failure, r.status[TCP]
 	tcpWorks := !direct.Tested.IsZero() && direct.Failure == nil
-	if f != nil && (tcpWorks || slices.Contains([]Cause{ProxyUnreachable, NotProxy, ProxyLogin, ProxyDenied}, f.Cause)) {
+	if f != nil && (tcpWorks ||
+		slices.Contains([]Cause{ProxyUnreachable, NotProxy, ProxyLogin, ProxyDenied}, f.Cause)) {
 		return f
 	}
 	return nil
@@ -182,12 +184,12 @@ func (r *Route) recordAttempts(attempts ...attempt) {
 	}
 }
 
-func (r *Route) otherKinds(except Kind) []Kind {
+func (r *Route) pathKindsExcept(except Kind) []Kind {
 	return slices.DeleteFunc(slices.Clone(r.cfg.Kinds), func(k Kind) bool { return k == except })
 }
 
-// takeTestRequest reports whether [Route.Test] has asked for a test, and clears the request.
-func (r *Route) takeTestRequest() bool {
+// consumeTestRequest reports whether [Route.Test] has asked for a test, and clears the request.
+func (r *Route) consumeTestRequest() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	asked := r.testSoon
@@ -202,9 +204,9 @@ func (r *Route) preferForNextDial(kind Kind) {
 	r.next = kind
 }
 
-// updateReturnDelay doubles the time for which a stalled path is avoided. It resets that time if
-// the connection had lasted longer than maxHold.
-func (r *Route) updateReturnDelay(lasted time.Duration) {
+// updateStalledPathBackoff doubles the time for which a stalled path is avoided. It resets that
+// time if the connection had lasted longer than maxHold.
+func (r *Route) updateStalledPathBackoff(lasted time.Duration) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.hold = min(2*r.hold, maxHold)

@@ -11,9 +11,9 @@ import (
 	"example.org/hotline/hotline/sleep"
 )
 
-// watcher looks after one connection of a Route. It leaves a path that has stalled, returns to a
-// better one, and tests the others, so that a broken fallback is found before it is needed.
-type watcher struct {
+// pathWatcher looks after one connection of a Route. It leaves a path that has stalled, returns to
+// a better one, and tests the others, so that a broken fallback is found before it is needed.
+type pathWatcher struct {
 	route  *Route
 	target Target
 	conn   *quic.Conn
@@ -25,11 +25,11 @@ type watcher struct {
 	returnPause time.Duration
 }
 
-func (w *watcher) run() {
+func (w *pathWatcher) run() {
 	ctx, cancel := context.WithCancel(w.conn.Context())
 	defer cancel()
 	defer context.AfterFunc(w.route.dialer.ctx, cancel)()
-	others := w.route.otherKinds(w.kind)
+	others := w.route.pathKindsExcept(w.kind)
 	better := w.route.cfg.Kinds[:slices.Index(w.route.cfg.Kinds, w.kind)]
 	returnAt, testAt := w.opened.Add(w.returnPause), w.opened.Add(firstTest)
 	var tried time.Time // when other paths were last tried
@@ -52,7 +52,7 @@ func (w *watcher) run() {
 			}
 			w.returnPause = min(2*w.returnPause, max(maxReturn, w.returnPause))
 			returnAt = time.Now().Add(w.returnPause)
-		case w.route.takeTestRequest() || now.After(testAt):
+		case w.route.consumeTestRequest() || now.After(testAt):
 			for _, kind := range others {
 				if w.probePaths(ctx, kind) != "" && slices.Contains(better, kind) && w.returnPause <= maxReturn {
 					returnAt = now
@@ -67,7 +67,7 @@ func (w *watcher) run() {
 }
 
 // checkStall reports whether the connection has stalled, and records each change.
-func (w *watcher) checkStall(now time.Time) bool {
+func (w *pathWatcher) checkStall(now time.Time) bool {
 	stalled := w.stall.detectStall(w.conn.ConnectionStats(), now)
 	if answers := w.route.cfg.Answers; stalled && answers != nil && shaper.Of(w.conn).TimeFor(1) > 0 {
 		// on a narrow line the packets may only be waiting for another connection's
@@ -84,8 +84,8 @@ func (w *watcher) checkStall(now time.Time) bool {
 }
 
 // probePaths returns the first of the paths that passes a test, or "".
-func (w *watcher) probePaths(ctx context.Context, kinds ...Kind) Kind {
-	test := &race{dialer: w.route.dialer, target: w.target}
+func (w *pathWatcher) probePaths(ctx context.Context, kinds ...Kind) Kind {
+	test := &dialRace{dialer: w.route.dialer, target: w.target}
 	narrowTime := shaper.Of(w.conn).TimeFor(handshakeBytes)
 	if narrowTime > 0 {
 		test.skipHandshake = true // on a narrow line it would hold up a FLASH for seconds
@@ -109,7 +109,7 @@ func (w *watcher) probePaths(ctx context.Context, kinds ...Kind) Kind {
 
 // awaitTrafficPause waits for a pause in the traffic, because a move makes open requests start
 // again.
-func (w *watcher) awaitTrafficPause(ctx context.Context) {
+func (w *pathWatcher) awaitTrafficPause(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, maxQuietWait)
 	defer cancel()
 	for {
@@ -123,13 +123,13 @@ func (w *watcher) awaitTrafficPause(ctx context.Context) {
 
 // leaveStalledPath moves a stalled connection to another path, and delays the return to the stalled
 // one.
-func (w *watcher) leaveStalledPath(to Kind) {
-	w.route.updateReturnDelay(time.Since(w.opened))
+func (w *pathWatcher) leaveStalledPath(to Kind) {
+	w.route.updateStalledPathBackoff(time.Since(w.opened))
 	w.moveToPath(to)
 }
 
 // moveToPath closes the connection, so that its owner dials again and tries the given path first.
-func (w *watcher) moveToPath(to Kind) {
+func (w *pathWatcher) moveToPath(to Kind) {
 	w.route.preferForNextDial(to)
 	_ = w.conn.CloseWithError(w.route.cfg.Moved, "") // an error means that it is closed already
 }

@@ -43,7 +43,7 @@ func (c *Conn) TimeFor(bytes int) time.Duration {
 	if !c.line.isNarrow() {
 		return 0
 	}
-	return c.line.timeFor(bytes)
+	return c.line.transmissionTime(bytes)
 }
 
 // AddProducer implements qlogwriter.Trace. QUIC calls it once, and closes the result.
@@ -69,11 +69,11 @@ func (c *Conn) RecordEvent(event qlogwriter.Event) {
 	defer l.mu.Unlock()
 	switch e := event.(type) {
 	case qlog.PacketSent:
-		if !c.dropIfPremature(e.DatagramPayloadChecksum) {
+		if !c.dropPrematureRetransmission(e.DatagramPayloadChecksum) {
 			// QUIC computes a checksum only where it may put several packets in one datagram.
 			l.recordSent(packet{conn: c, space: e.Header.PacketType, number: e.Header.PacketNumber,
 				size: e.Raw.Length + udpHeaders, sent: time.Now(), shared: e.DatagramPayloadChecksum != 0},
-				slices.ContainsFunc(e.Frames, wantsAck))
+				slices.ContainsFunc(e.Frames, isAckEliciting))
 		}
 	case qlog.PacketReceived:
 		l.heard, c.earlyLeft = true, 0
@@ -90,16 +90,16 @@ func (c *Conn) RecordEvent(event qlogwriter.Event) {
 		c.earlyLeft = 0
 		// A FLASH silences the other connections on its line. If their last acknowledgement is then
 		// a little late, they would retransmit into the middle of the FLASH.
-		if e.PTOCount > 0 && (c.timeout == 0 && time.Now().Before(l.ackDeadline()) || l.otherSendsFlash(c)) {
+		if e.PTOCount > 0 && (c.timeout == 0 && time.Now().Before(l.ackDeadline()) || l.otherConnSendsFlash(c)) {
 			c.earlyLeft = probesPerTimeout
 		}
 	}
 }
 
-// dropIfPremature reports whether a packet belongs to a premature retransmission, and if so marks
-// its datagram to be dropped by the socket. QUIC treats the datagram as lost, and retries after
-// twice the timeout.
-func (c *Conn) dropIfPremature(datagram qlog.DatagramPayloadChecksum) bool {
+// dropPrematureRetransmission reports whether a packet belongs to a premature retransmission, and
+// if so marks its datagram to be dropped by the socket. QUIC treats the datagram as lost, and
+// retries after twice the timeout.
+func (c *Conn) dropPrematureRetransmission(datagram qlog.DatagramPayloadChecksum) bool {
 	switch {
 	case datagram == 0:
 		return false
@@ -113,7 +113,7 @@ func (c *Conn) dropIfPremature(datagram qlog.DatagramPayloadChecksum) bool {
 	return true
 }
 
-func wantsAck(f qlog.Frame) bool {
+func isAckEliciting(f qlog.Frame) bool {
 	switch f.Frame.(type) {
 	case *qlog.AckFrame, *qlog.ConnectionCloseFrame:
 		return false

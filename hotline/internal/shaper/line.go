@@ -61,7 +61,7 @@ func newLine() *line {
 // recordSent adds a packet to the line's queue.
 func (l *line) recordSent(p packet, wantsAck bool) {
 	p.alone = len(l.unacked) == 0
-	l.idleAt = laterTime(l.idleAt, p.sent).Add(l.timeFor(p.size))
+	l.idleAt = laterTime(l.idleAt, p.sent).Add(l.transmissionTime(p.size))
 	if !wantsAck {
 		return
 	}
@@ -100,7 +100,7 @@ func (l *line) recordAck(c *Conn, space qlog.PacketType, ack *qlog.AckFrame, now
 	l.idleAt = acked.Add(-l.base.rtt)
 	if l.isNarrow() {
 		for _, p := range l.unacked {
-			l.idleAt = laterTime(l.idleAt, p.sent).Add(l.timeFor(p.size))
+			l.idleAt = laterTime(l.idleAt, p.sent).Add(l.transmissionTime(p.size))
 		}
 	}
 	l.wakeNextWriter()

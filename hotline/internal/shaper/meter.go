@@ -62,7 +62,7 @@ func (m *meter) recordRoundTrip(s sample, alone bool) {
 	switch {
 	case s.size <= smallPacket && (alone || s.rtt < m.base.rtt):
 		m.small.add(s)
-	case s.size >= largePacket && (alone || len(m.large) == 0 || m.byteTime(s) < m.perByte):
+	case s.size >= largePacket && (alone || len(m.large) == 0 || m.estimateTimePerByte(s) < m.perByte):
 		m.large.add(s)
 	default:
 		return
@@ -75,18 +75,19 @@ func (m *meter) recordRoundTrip(s sample, alone bool) {
 	}
 	best := slowestByte
 	for _, s := range m.large {
-		best = min(best, m.byteTime(s))
+		best = min(best, m.estimateTimePerByte(s))
 	}
 	if len(m.large) > 0 {
 		m.perByte = best
 	}
 }
 
-// byteTime returns the transmission time per byte that the round trip of a large packet implies.
-func (m *meter) byteTime(s sample) time.Duration {
+// estimateTimePerByte returns the transmission time per byte that the round trip of a large packet
+// implies.
+func (m *meter) estimateTimePerByte(s sample) time.Duration {
 	t := max(s.rtt-m.base.rtt, 0) / time.Duration(s.size-m.base.size)
 	switch {
-	case m.knowsDelay() || t <= narrowByte && !m.isNarrow():
+	case m.hasEnoughDelaySamples() || t <= narrowByte && !m.isNarrow():
 	case m.isNarrow() && s.rtt+nearRoundTrip < min(m.base.rtt, usualDelay):
 		// All small packets so far must have waited in a queue, so this is no sign of a wide line.
 		return s.rtt / 2 / time.Duration(s.size)
@@ -96,14 +97,16 @@ func (m *meter) byteTime(s sample) time.Duration {
 	return t
 }
 
-// knowsDelay reports whether enough small packets were measured that one of them probably met no
-// queue in either direction.
-func (m *meter) knowsDelay() bool { return len(m.small) >= keptSamples/2 || m.probes == keptSamples }
+// hasEnoughDelaySamples reports whether enough small packets were measured that one of them
+// probably met no queue in either direction.
+func (m *meter) hasEnoughDelaySamples() bool {
+	return len(m.small) >= keptSamples/2 || m.probes == keptSamples
+}
 
-// takeProbe reports whether a small packet should be sent to measure the delay. A line whose round
-// trip is too short to be narrow gets none.
-func (m *meter) takeProbe() bool {
-	if m.knowsDelay() || m.latest < nearRoundTrip {
+// reserveDelayProbe reports whether a small packet should be sent to measure the delay. A line
+// whose round trip is too short to be narrow gets none.
+func (m *meter) reserveDelayProbe() bool {
+	if m.hasEnoughDelaySamples() || m.latest < nearRoundTrip {
 		return false
 	}
 	m.probes++
@@ -112,5 +115,5 @@ func (m *meter) takeProbe() bool {
 
 func (m *meter) isNarrow() bool { return m.perByte > narrowByte }
 
-// timeFor returns the time that the line needs to send this many bytes.
-func (m *meter) timeFor(bytes int) time.Duration { return time.Duration(bytes) * m.perByte }
+// transmissionTime returns the time that the line needs to send this many bytes.
+func (m *meter) transmissionTime(bytes int) time.Duration { return time.Duration(bytes) * m.perByte }

@@ -38,7 +38,7 @@ func (s *Shaper) Answers(remote net.Addr) bool {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return time.Since(l.ackedAt) < 10*max(l.latest, l.timeFor(maxFlashChunk+allHeaders))
+	return time.Since(l.ackedAt) < 10*max(l.latest, l.transmissionTime(maxFlashChunk+allHeaders))
 }
 
 // findLine returns the line to an address, or nil if no connection uses it.
@@ -110,7 +110,7 @@ func (u *udpSocket) WriteMsgUDP(b, oob []byte, to *net.UDPAddr) (n, oobn int, er
 	}
 	if n, oobn, err = u.UDPConn.WriteMsgUDP(b, oob, to); err == nil && len(copies) > 0 {
 		b, oob := bytes.Clone(b), bytes.Clone(oob)
-		scheduleCopies(copies, func() { _, _, _ = u.UDPConn.WriteMsgUDP(b, oob, to) })
+		scheduleDuplicatePackets(copies, func() { _, _, _ = u.UDPConn.WriteMsgUDP(b, oob, to) })
 	}
 	return n, oobn, err
 }
@@ -131,14 +131,14 @@ func (p *plainSocket) WriteTo(b []byte, to net.Addr) (n int, err error) {
 	// segment.
 	if n, err = p.PacketConn.WriteTo(b, to); err == nil && len(copies) > 0 {
 		b := bytes.Clone(b)
-		scheduleCopies(copies, func() { _, _ = p.PacketConn.WriteTo(b, to) })
+		scheduleDuplicatePackets(copies, func() { _, _ = p.PacketConn.WriteTo(b, to) })
 	}
 	return n, err
 }
 
-// scheduleCopies calls write after each delay. Nothing needs to stop the timers: they end within
-// milliseconds, and a copy that meets a closed socket is lost like any other packet.
-func scheduleCopies(delays []time.Duration, write func()) {
+// scheduleDuplicatePackets calls write after each delay. Nothing needs to stop the timers: they end
+// within milliseconds, and a copy that meets a closed socket is lost like any other packet.
+func scheduleDuplicatePackets(delays []time.Duration, write func()) {
 	for _, d := range delays {
 		time.AfterFunc(d, write)
 	}

@@ -47,7 +47,7 @@ func (c *Conn) Write(ctx context.Context, class Class, frame []byte, write func(
 		return write(frame)
 	}
 	if class != Flash {
-		write = c.line.withProbe(write)
+		write = c.line.wrapWriteWithDelayProbe(write)
 	}
 	w := c.line.enqueueFrame(c, class, len(frame))
 	if w == nil {
@@ -55,7 +55,7 @@ func (c *Conn) Write(ctx context.Context, class Class, frame []byte, write func(
 	}
 	defer c.line.dequeueFrame(w)
 	for len(frame) > 0 {
-		n, err := c.awaitChunk(ctx, w, len(frame))
+		n, err := c.awaitTurnToWrite(ctx, w, len(frame))
 		if err == nil {
 			err = write(frame[:n])
 		}
@@ -67,13 +67,14 @@ func (c *Conn) Write(ctx context.Context, class Class, frame []byte, write func(
 	return nil
 }
 
-// withProbe wraps write so that a frame's first bytes go in a small packet of their own if the
-// meter needs one. Frames are padded, so a busy line would otherwise carry only large packets.
-func (l *line) withProbe(write func([]byte) error) func([]byte) error {
+// wrapWriteWithDelayProbe wraps write so that a frame's first bytes go in a small packet of their
+// own if the meter needs one. Frames are padded, so a busy line would otherwise carry only large
+// packets.
+func (l *line) wrapWriteWithDelayProbe(write func([]byte) error) func([]byte) error {
 	first := true
 	return func(chunk []byte) error {
 		l.mu.Lock()
-		probe := first && len(chunk) > probeChunk && l.takeProbe()
+		probe := first && len(chunk) > probeChunk && l.reserveDelayProbe()
 		l.mu.Unlock()
 		first = false
 		if probe {
@@ -115,8 +116,9 @@ func (l *line) dequeueFrame(w *writer) {
 	l.wakeNextWriter()
 }
 
-// otherSendsFlash reports whether a connection other than c is writing a FLASH to the narrow line.
-func (l *line) otherSendsFlash(c *Conn) bool {
+// otherConnSendsFlash reports whether a connection other than c is writing a FLASH to the narrow
+// line.
+func (l *line) otherConnSendsFlash(c *Conn) bool {
 	return len(l.writers) > 0 && l.writers[0].class == Flash && l.writers[0].conn != c
 }
 
@@ -130,8 +132,9 @@ func (l *line) wakeNextWriter() {
 	}
 }
 
-// awaitChunk waits for a frame's turn on the line, and returns the size of the next chunk to write.
-func (c *Conn) awaitChunk(ctx context.Context, w *writer, remaining int) (int, error) {
+// awaitTurnToWrite waits for a frame's turn on the line, and returns the size of the next chunk to
+// write.
+func (c *Conn) awaitTurnToWrite(ctx context.Context, w *writer, remaining int) (int, error) {
 	for {
 		n, wait := c.reserveChunk(w, remaining)
 		if n > 0 {
@@ -169,8 +172,8 @@ func (c *Conn) reserveChunk(w *writer, remaining int) (n int, wait time.Duration
 		most, lead = maxFlashChunk, flashLead
 	}
 	wait = free.Sub(now) - lead
-	if w.class == Flash && !l.knowsDelay() {
-		wait -= l.timeFor(most) // the line may be faster than it looks so far
+	if w.class == Flash && !l.hasEnoughDelaySamples() {
+		wait -= l.transmissionTime(most) // the line may be faster than it looks so far
 	}
 	if wait > 0 {
 		return 0, wait
@@ -181,8 +184,8 @@ func (c *Conn) reserveChunk(w *writer, remaining int) (n int, wait time.Duration
 	size := min(max(inTime, minChunk), most)
 	chunks := (remaining + size - 1) / size
 	n = (remaining + chunks - 1) / chunks
-	needed := l.timeFor(n + allHeaders)
-	if w.class != Flash && !l.knowsDelay() {
+	needed := l.transmissionTime(n + allHeaders)
+	if w.class != Flash && !l.hasEnoughDelaySamples() {
 		// The line may also be slower than it looks so far, and a queue would grow in the modem.
 		// The margin does not hold up a FLASH, which is written flashLead early.
 		needed += min(needed/2, flashLead)
