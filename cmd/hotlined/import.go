@@ -155,7 +155,8 @@ func serveImport(n *node.Node) http.HandlerFunc {
 		default: // Let the leader decide on the document, because this node's ledger may be behind.
 			ctx, cancel := context.WithTimeout(req.Context(), importTimeout)
 			defer cancel()
-			err = retryUntilDecided(ctx, func(ctx context.Context) error { return n.Import(ctx, raw, lockOut) })
+			err = retryUntilAcceptedOrRefused(ctx,
+				func(ctx context.Context) error { return n.Import(ctx, raw, lockOut) })
 			if hotline.CodeOf(err) == hotline.CodeOldNumber {
 				// An earlier attempt that got no answer may have imported the document after all.
 				if _, now := n.Preview(ctx, raw); errors.Is(now, node.ErrKnown) {
@@ -179,8 +180,9 @@ func isOutcomeUnknown(err error) bool {
 	return code == hotline.CodeUnknown || code == hotline.CodeNotLeader || code == hotline.CodeBusy
 }
 
-// retryUntilDecided retries handIn until the group accepts or refuses the document, or ctx ends.
-func retryUntilDecided(ctx context.Context, handIn func(context.Context) error) error {
+// retryUntilAcceptedOrRefused retries handIn until the group accepts or refuses the document, or
+// ctx ends.
+func retryUntilAcceptedOrRefused(ctx context.Context, handIn func(context.Context) error) error {
 	for {
 		attempt, cancel := context.WithTimeout(ctx, hotline.GroupExchange)
 		err := handIn(attempt)

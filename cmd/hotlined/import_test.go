@@ -11,7 +11,7 @@ import (
 func TestImportIsRepeatedUntilDecided(t *testing.T) {
 	codes := []hotline.Code{hotline.CodeUnknown, hotline.CodeNotLeader, hotline.CodeMalformed}
 	tries := 0
-	err := retryUntilDecided(t.Context(), func(context.Context) error {
+	err := retryUntilAcceptedOrRefused(t.Context(), func(context.Context) error {
 		tries++
 		return hotline.Refuse(codes[tries-1], "words")
 	})

@@ -21,12 +21,12 @@ func newKeysCmd(path *string) *cobra.Command {
 		Long: "add tests the group's key files in FOLDER with the node's passphrase, and copies those that the node\n" +
 			"lacks. It replaces no key. A running node finds them without a restart, and uses them once a\n" +
 			"directory names them. hotline key rotate makes such a folder.",
-		RunE: func(c *cobra.Command, args []string) error { return addKeys(c.OutOrStdout(), *path, args[0]) },
+		RunE: func(c *cobra.Command, args []string) error { return installGroupKeys(c.OutOrStdout(), *path, args[0]) },
 	})
 	return cmd
 }
 
-func addKeys(out io.Writer, path, folder string) error {
+func installGroupKeys(out io.Writer, path, folder string) error {
 	cfg, path, err := packaged.loadConfig(path)
 	if err != nil {
 		return err

@@ -160,7 +160,7 @@ func printNodeSummary(out io.Writer, cfg *config.Config, docs *ceremony.Document
 	if err := printSealedFileCounts(out, cfg); err != nil {
 		return err
 	}
-	if err := printNetworks(out, cfg, c.Speakers()); err != nil {
+	if err := printPeerNetworkCounts(out, cfg, c.Speakers()); err != nil {
 		return err
 	}
 	seen, err := node.LookAtSensors(cfg)

@@ -10,8 +10,8 @@ import (
 	"example.org/hotline/ops/sensor"
 )
 
-// printNetworks prints how many networks of each other party the sensors know.
-func printNetworks(out io.Writer, cfg *config.Config, parties []hotline.Party) error {
+// printPeerNetworkCounts prints how many networks of each other party the sensors know.
+func printPeerNetworkCounts(out io.Writer, cfg *config.Config, parties []hotline.Party) error {
 	if cfg.Territory.Parties == "" {
 		return nil
 	}

@@ -46,7 +46,7 @@ func TestCheckWarnsOfImplausibleNetworks(t *testing.T) {
 			t.Fatal(err)
 		}
 		var out strings.Builder
-		err := printNetworks(&out, cfg, []hotline.Party{"XA", "XB"})
+		err := printPeerNetworkCounts(&out, cfg, []hotline.Party{"XA", "XB"})
 		if got := out.String(); err != nil || !strings.Contains(got, want) || strings.Contains(got, "warning") != (want != "") {
 			t.Errorf("%s: %q, %v", list, got, err)
 		}

@@ -124,14 +124,14 @@ func (j *recoverJob) run(ctx context.Context, progress io.Writer) (*recoverResul
 		fmt.Fprintf(progress, "This recovery is finished. To begin another, move %s away first.\n", j.cfg.Data)
 	case running:
 		return nil, fmt.Errorf("node %s runs: if the party has lost all disks, stop it first: %s",
-			j.cfg.Node, j.stopCommand())
+			j.cfg.Node, j.commandToStopNode())
 	default:
 		if err := j.advanceRecovery(ctx, r, progress); err != nil {
 			return nil, err
 		}
 	}
 	if r.Record != nil && r.Stage != recovery.Resumed {
-		if err := j.writePortableRecord(r); err != nil {
+		if err := j.writeRecoveryRecordCopy(r); err != nil {
 			return nil, err
 		}
 	}
@@ -171,9 +171,9 @@ func (j *recoverJob) advanceRecovery(ctx context.Context, r *recoverResult, prog
 	return err
 }
 
-// writePortableRecord writes the portable copy of the recovery record, preserving any progress that
-// an authority has noted in it.
-func (j *recoverJob) writePortableRecord(r *recoverResult) error {
+// writeRecoveryRecordCopy writes the portable copy of the recovery record, preserving any progress
+// that an authority has noted in it.
+func (j *recoverJob) writeRecoveryRecordCopy(r *recoverResult) error {
 	if r.File = j.file; r.File == "" {
 		r.File = "recovery-" + j.cfg.Party + ".json"
 	}
@@ -193,7 +193,7 @@ func (j *recoverJob) writePortableRecord(r *recoverResult) error {
 	return nil
 }
 
-func (j *recoverJob) stopCommand() string {
+func (j *recoverJob) commandToStopNode() string {
 	if _, ok := packaged.serviceUser(j.cfg); ok {
 		return "systemctl stop hotlined@" + j.cfg.Node
 	}

@@ -22,21 +22,21 @@ import (
 
 const defaultConfig = "/etc/hotline/hotlined.toml"
 
-// layout holds the paths that the systemd unit hotlined@.service uses.
-type layout struct {
+// systemdLayout holds the paths that the systemd unit hotlined@.service uses.
+type systemdLayout struct {
 	config string // path of the default configuration; each node has a folder next to it
 	data   string // holds the data directory of each node
 	user   string
 }
 
-var packaged = layout{config: defaultConfig, data: "/var/lib/hotline", user: "hotline"}
+var packaged = systemdLayout{config: defaultConfig, data: "/var/lib/hotline", user: "hotline"}
 
 // owner is the Unix user and group of a file.
 type owner struct{ uid, gid int }
 
 // loadConfig reads a configuration and returns it with its path. If the default file does not
 // exist, it uses that of the machine's only node.
-func (l layout) loadConfig(path string) (*config.Config, string, error) {
+func (l systemdLayout) loadConfig(path string) (*config.Config, string, error) {
 	if path == l.config && fileMissing(path) {
 		// if no node is found, config.Load reports the missing file
 		nodes, _ := os.ReadDir(filepath.Dir(path))
@@ -63,7 +63,7 @@ func (l layout) loadConfig(path string) (*config.Config, string, error) {
 }
 
 // readConfig reads a configuration. If the default file is missing, the error suggests --config.
-func (l layout) readConfig(path string) (*config.Config, error) {
+func (l systemdLayout) readConfig(path string) (*config.Config, error) {
 	cfg, err := config.Load(path)
 	if err != nil && path == l.config && fileMissing(path) {
 		err = fmt.Errorf("%w: add --config with the hotlined.toml in the node's folder", err)
@@ -110,7 +110,7 @@ func useLocalCredentialFiles(cfg *config.Config, path string) (files []string, e
 
 // serviceUser returns the user that the systemd unit runs as. It returns false unless the
 // configuration belongs to a packaged node.
-func (l layout) serviceUser(cfg *config.Config) (owner, bool) {
+func (l systemdLayout) serviceUser(cfg *config.Config) (owner, bool) {
 	if filepath.Dir(filepath.Clean(cfg.Data)) != l.data {
 		return owner{}, false
 	}
@@ -127,7 +127,7 @@ func (l layout) serviceUser(cfg *config.Config) (owner, bool) {
 // else the systemd unit's user, or for a new directory the owner of its parent. The configuration
 // cannot name the owner: the service can write that file, and could use it to take over any
 // directory of root.
-func (l layout) dataOwner(cfg *config.Config) owner {
+func (l systemdLayout) dataOwner(cfg *config.Config) owner {
 	info, err := os.Stat(cfg.Data)
 	if err == nil && ownerOf(info).uid != 0 {
 		return ownerOf(info)
@@ -147,7 +147,7 @@ func (l layout) dataOwner(cfg *config.Config) owner {
 
 // writeDataAndChown runs write, which changes the data directory. If root runs it, root's files
 // there are then given to the node's user, who could not open them otherwise.
-func (l layout) writeDataAndChown(cfg *config.Config, write func(*config.Config) error) error {
+func (l systemdLayout) writeDataAndChown(cfg *config.Config, write func(*config.Config) error) error {
 	o := l.dataOwner(cfg)
 	if os.Geteuid() != 0 || o.uid == 0 {
 		return write(cfg)
@@ -187,7 +187,7 @@ func chownRootFiles(dir string, o owner) error {
 
 // warnAboutServiceAccess prints what works in this shell but may not work in the service of a
 // packaged node.
-func (l layout) warnAboutServiceAccess(out io.Writer, cfg *config.Config, path string, credentials []string) {
+func (l systemdLayout) warnAboutServiceAccess(out io.Writer, cfg *config.Config, path string, credentials []string) {
 	o, ok := l.serviceUser(cfg)
 	if !ok {
 		return

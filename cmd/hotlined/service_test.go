@@ -63,7 +63,7 @@ func TestCredentialsOutsideTheService(t *testing.T) {
 // several.
 func TestOnlyNodeIsFound(t *testing.T) {
 	text, etc := readFile(t, prepared(t)), t.TempDir()
-	l := layout{config: filepath.Join(etc, "hotlined.toml")}
+	l := systemdLayout{config: filepath.Join(etc, "hotlined.toml")}
 	if _, _, err := l.loadConfig(l.config); err == nil || !strings.Contains(err.Error(), "--config") {
 		t.Errorf("no node: %v", err)
 	}
@@ -81,7 +81,7 @@ func TestOnlyNodeIsFound(t *testing.T) {
 // Promise: what root writes for a node belongs to the node's user, no other directory of root is
 // given away, and check names a file that the service cannot use.
 func TestRootWritesForTheService(t *testing.T) {
-	l := layout{data: t.TempDir(), user: "nobody"}
+	l := systemdLayout{data: t.TempDir(), user: "nobody"}
 	cfg := &config.Config{Data: filepath.Join(l.data, "XA-1")}
 	service, ok := l.serviceUser(cfg)
 	if os.Geteuid() != 0 || !ok {

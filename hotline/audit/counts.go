@@ -63,14 +63,14 @@ func Articles() []Article { return tally.Articles() }
 
 // Statistics counts the observations, statements, duties and line tests of the report.
 func (r *Report) Statistics() (*Statistics, error) {
-	s, err := tally.NewStatistics(r.judgeReport())
+	s, err := tally.NewStatistics(r.asJudgeReport())
 	return (*Statistics)(s), err
 }
 
 // Review counts the duties with a deadline in [from, until). Duties that no article names are
 // counted in a last article without a name.
 func (r *Report) Review(articles []Article, from, until hotline.Time) (*Review, error) {
-	c := tally.NewReviewCounter(r.judgeReport(), from, until)
+	c := tally.NewReviewCounter(r.asJudgeReport(), from, until)
 	for v, err := range r.Verdicts() {
 		if err == nil {
 			err = c.Add(&v)
@@ -81,7 +81,7 @@ func (r *Report) Review(articles []Article, from, until hotline.Time) (*Review, 
 	}
 	s, err := c.Finish(articles)
 	if err == nil {
-		s.Requests, err = tally.CountRequests(r.judgeReport(), from, until, MaxDirections)
+		s.Requests, err = tally.CountRequests(r.asJudgeReport(), from, until, MaxDirections)
 	}
 	return (*Review)(s), err
 }

@@ -37,7 +37,7 @@ func FuzzBundle(f *testing.F) {
 			return
 		}
 		var again bytes.Buffer
-		if err := export.WriteRecord(&again, h); err != nil {
+		if err := export.WriteLengthPrefixed(&again, h); err != nil {
 			t.Fatal(err)
 		}
 		for i := uint64(0); ; i++ {
@@ -45,7 +45,7 @@ func FuzzBundle(f *testing.F) {
 			if err != nil {
 				break
 			}
-			if err := export.NewRecord(l).Write(&again); err != nil {
+			if err := export.NewBundleRecord(l).Write(&again); err != nil {
 				t.Fatal(err)
 			}
 		}

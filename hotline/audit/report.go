@@ -22,7 +22,7 @@ type Options = judge.Options
 // determination.
 type Report judge.Report
 
-func (r *Report) judgeReport() *judge.Report { return (*judge.Report)(r) }
+func (r *Report) asJudgeReport() *judge.Report { return (*judge.Report)(r) }
 
 const (
 	MaxLogs         = export.MaxLogs        // most exports in one audit
@@ -46,44 +46,44 @@ func Replay(ctx context.Context, dirs []string, opt Options) (*Report, error) {
 }
 
 // Close removes the temporary files.
-func (r *Report) Close() error { return r.judgeReport().Close() }
+func (r *Report) Close() error { return r.asJudgeReport().Close() }
 
 // ExitCode returns the exit code for the most severe observation.
-func (r *Report) ExitCode() int { return r.judgeReport().ExitCode() }
+func (r *Report) ExitCode() int { return r.asJudgeReport().ExitCode() }
 
 // Chronology yields the events of all logs in time order.
-func (r *Report) Chronology() iter.Seq2[Event, error] { return r.judgeReport().Chronology() }
+func (r *Report) Chronology() iter.Seq2[Event, error] { return r.asJudgeReport().Chronology() }
 
 // Statements yields the statements between parties, log by log.
-func (r *Report) Statements() iter.Seq2[Statement, error] { return r.judgeReport().Statements() }
+func (r *Report) Statements() iter.Seq2[Statement, error] { return r.asJudgeReport().Statements() }
 
 // Verdicts yields the duties of all logs in the order of their deadlines.
-func (r *Report) Verdicts() iter.Seq2[Verdict, error] { return r.judgeReport().Verdicts() }
+func (r *Report) Verdicts() iter.Seq2[Verdict, error] { return r.asJudgeReport().Verdicts() }
 
 // Ladders yields the escalation steps that were reached, log by log.
-func (r *Report) Ladders() iter.Seq2[Rung, error] { return r.judgeReport().Ladders() }
+func (r *Report) Ladders() iter.Seq2[Rung, error] { return r.asJudgeReport().Ladders() }
 
 // LineTests yields the line tests, log by log.
-func (r *Report) LineTests() iter.Seq2[LineTest, error] { return r.judgeReport().LineTests() }
+func (r *Report) LineTests() iter.Seq2[LineTest, error] { return r.asJudgeReport().LineTests() }
 
 // Gaps yields the statements, tenders and receipts that one party's log shows and the other party's
 // does not, if Options.Cross was set.
-func (r *Report) Gaps() iter.Seq2[Gap, error] { return r.judgeReport().Gaps() }
+func (r *Report) Gaps() iter.Seq2[Gap, error] { return r.asJudgeReport().Gaps() }
 
 // Interval returns the provable interval of an entry, shown or hidden. It fails if the exports lack
 // the entry or show two histories of its log.
 func (r *Report) Interval(party hotline.Party, generation, entry uint64) (Interval, error) {
-	return r.judgeReport().Interval(party, generation, entry)
+	return r.asJudgeReport().Interval(party, generation, entry)
 }
 
 // Disclose adds the bodies in disclosure files to the output of WritePage. dirs are the report's
 // exports. A body that belongs to no case in them is refused.
-func (r *Report) Disclose(dirs, files []string) error { return r.judgeReport().Disclose(dirs, files) }
+func (r *Report) Disclose(dirs, files []string) error { return r.asJudgeReport().Disclose(dirs, files) }
 
 // Questions counts the positions on each question, in order of closing time, from the disclosure
 // files given. unread lists the questions that cannot be counted because their body is sealed.
 func (r *Report) Questions(files []string) (counts []*hotline.Count, unread []*hotline.Statement, err error) {
-	return r.judgeReport().Questions(files)
+	return r.asJudgeReport().Questions(files)
 }
 
 // Record summarizes a party's conduct in a period, as evidence for a question about its missed
@@ -113,7 +113,7 @@ func (r *Report) Record(p hotline.Party, from, until hotline.Time) (*hotline.Rec
 			list.Duties = list.Duties[1:]
 		}
 	}
-	requests, err := tally.RecordRequests(r.judgeReport(), p, list.From, until)
+	requests, err := tally.CountRequestsToParty(r.asJudgeReport(), p, list.From, until)
 	if err != nil {
 		return nil, err
 	}

@@ -386,14 +386,14 @@ func hideIn(t testing.TB, dir string, index uint64) string {
 	}
 	defer x.Close()
 	var b bytes.Buffer
-	if err := export.WriteRecord(&b, export.BundleHeader(x.Head)); err != nil {
+	if err := export.WriteLengthPrefixed(&b, export.BundleHeader(x.Head)); err != nil {
 		t.Fatal(err)
 	}
 	err = x.Reader.Each(func(l export.Leaf) error {
 		if l.Index == index {
 			l = export.Leaf{Hash: tlog.LeafHash(l.Raw)}
 		}
-		return export.NewRecord(l).Write(&b)
+		return export.NewBundleRecord(l).Write(&b)
 	})
 	if err != nil {
 		t.Fatal(err)

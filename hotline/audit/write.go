@@ -18,7 +18,7 @@ var Tables = render.Tables
 // WriteText writes the whole report as text.
 func (r *Report) WriteText(w io.Writer, how Text) error {
 	b := bufio.NewWriter(w)
-	if err := render.WriteOverview(r.judgeReport(), b, how); err != nil {
+	if err := render.WriteOverview(r.asJudgeReport(), b, how); err != nil {
 		return err
 	}
 	for e, err := range r.Chronology() {
@@ -34,49 +34,49 @@ func (r *Report) WriteText(w io.Writer, how Text) error {
 // Line timers that never expired are left out unless how.All is set.
 func (r *Report) WriteVerdicts(w io.Writer, how Text, keep func(*Verdict) bool) error {
 	list := render.NewVerdictList(w, how)
-	for v, err := range render.Filter(r.judgeReport().VerdictsWithFloods(), keep) {
+	for v, err := range render.Filter(r.asJudgeReport().VerdictsWithFloods(), keep) {
 		if err != nil {
 			return err
 		}
 		list.Add(&v)
 	}
-	return list.EndWithFloods(r.judgeReport())
+	return list.WriteFooterAndFloods(r.asJudgeReport())
 }
 
 // WriteVerdictsJSON writes the report's fields and its verdicts as one JSON object. If keep is not
 // nil, it selects the verdicts.
 func (r *Report) WriteVerdictsJSON(w io.Writer, keep func(*Verdict) bool) error {
-	return render.WriteVerdictsJSON(r.judgeReport(), w, keep)
+	return render.WriteVerdictsJSON(r.asJudgeReport(), w, keep)
 }
 
 // WriteJSON writes the report's fields, statements and chronology as one JSON object.
 func (r *Report) WriteJSON(w io.Writer) error {
-	return render.WriteJSON(r.judgeReport(), w)
+	return render.WriteJSON(r.asJudgeReport(), w)
 }
 
 // WriteCross writes the exchanges and gaps as text.
 func (r *Report) WriteCross(w io.Writer, how Text) error {
-	return render.WriteCross(r.judgeReport(), w, how)
+	return render.WriteCross(r.asJudgeReport(), w, how)
 }
 
 // WriteCrossJSON writes the report's fields and its gaps as one JSON object.
 func (r *Report) WriteCrossJSON(w io.Writer) error {
-	return render.WriteCrossJSON(r.judgeReport(), w)
+	return render.WriteCrossJSON(r.asJudgeReport(), w)
 }
 
 // WriteProtocol writes the observations of class Protocol as text, or nothing if there are none.
 func (r *Report) WriteProtocol(w io.Writer) error {
-	return render.WriteProtocolObservations(r.judgeReport(), w)
+	return render.WriteProtocolObservations(r.asJudgeReport(), w)
 }
 
 // WriteCSV writes one of Tables as CSV (RFC 4180), with cells that look like formulas escaped.
 func (r *Report) WriteCSV(w io.Writer, what string) error {
-	return render.WriteCSV(r.judgeReport(), w, what)
+	return render.WriteCSV(r.asJudgeReport(), w, what)
 }
 
 // WritePage writes the report as one self-contained HTML file. After an error nothing is written.
 func (r *Report) WritePage(w io.Writer, language codebook.Language) error {
-	return render.WritePage(r.judgeReport(), w, language)
+	return render.WritePage(r.asJudgeReport(), w, language)
 }
 
 // WriteQuestions writes the result of Report.Questions as text.

@@ -32,7 +32,7 @@ const recheckSpan = 1024
 // to slow down deliveries.
 func (b *bodyChecker) run(ctx context.Context) {
 	at := b.store.Size()
-	b.recheckRecent(ctx, at)
+	b.recheckRecentBodies(ctx, at)
 	for b.store.Await(ctx, at+1) {
 		integrity.WaitUntilLogIdle(ctx, b.store)
 		for size := b.store.Size(); at < size && ctx.Err() == nil; at++ {
@@ -41,10 +41,10 @@ func (b *bodyChecker) run(ctx context.Context) {
 	}
 }
 
-// recheckRecent checks the bodies in the newest recheckSpan entries of a log of the given size. It
-// skips bodies sealed to a key that we no longer hold: they were checked on arrival, and a failure
-// now would not be the sender's fault.
-func (b *bodyChecker) recheckRecent(ctx context.Context, size uint64) {
+// recheckRecentBodies checks the bodies in the newest recheckSpan entries of a log of the given
+// size. It skips bodies sealed to a key that we no longer hold: they were checked on arrival, and a
+// failure now would not be the sender's fault.
+func (b *bodyChecker) recheckRecentBodies(ctx context.Context, size uint64) {
 	for i := size - min(size, recheckSpan); i < size && ctx.Err() == nil; i++ {
 		if st, err := b.store.Accepted(i); err != nil || !b.isSealedToLostKey(st) {
 			b.checkReadable(ctx, i)

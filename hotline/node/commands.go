@@ -91,7 +91,7 @@ func (h *commandHandler) adoptHit(ctx context.Context, c *ledger.Command) *group
 
 // propose proposes a command on the leader, and turns the result into a reply.
 func (h *commandHandler) propose(ctx context.Context, c *ledger.Command) *group.Reply {
-	if err := h.rotation.Check(ctx, c); err != nil {
+	if err := h.rotation.CheckNewDirectory(ctx, c); err != nil {
 		return group.Refusal(err)
 	}
 	r, err := h.group.Propose(ctx, c)

@@ -41,7 +41,7 @@ func (n *Node) initSigning() error {
 		Log: n.log, Now: n.now}
 	n.heads = &heads.Guard{Docs: n.docs, Store: n.store, Group: n.group, Log: n.log, Now: n.now, Count: n.Count,
 		Current: func() bool { return n.isStarted() && n.group.Current() }}
-	err := n.heads.Load(n.cfg.Data)
+	err := n.heads.LoadRecoveryState(n.cfg.Data)
 	n.roster.Start(n.heads.Restored)
 	return err
 }
@@ -54,14 +54,15 @@ func (n *Node) initLeader() {
 	n.members = &membership.Manager{Self: n.cfg.Node, Docs: n.docs, Store: n.store, Group: n.group, Roster: n.roster,
 		Line: n.peers.line, Log: n.log}
 	n.commands = commandHandler{store: n.store, group: n.group, docs: n.docs, roster: n.roster, rotation: n.rotation,
-		maySign: n.heads.MaySign, checkLockOut: n.local.checker.CheckLockOut, anchor: n.local.collector.Anchor,
-		checkSuite: n.local.checker.CheckSuite}
+		maySign: n.heads.MaySign, checkLockOut: n.local.checker.CheckLockOut,
+		anchor:     n.local.collector.AnchorForNextStatement,
+		checkSuite: n.local.checker.CheckNodesSupportSuite}
 	n.commands.tickets = &ticketIndex{store: n.store, openBody: n.keys.OpenStatement, propose: n.commands.propose,
 		lock: make(chan struct{}, 1), entries: map[ticketID]uint64{}}
 	n.leader = &leader{store: n.store, group: n.group, docs: n.docs, deliverer: &n.peers.deliverer,
 		pager: n.local.pager,
 		log:   n.log, now: n.now, compose: n.composer.Compose, maySign: n.heads.MaySign,
-		checkLockOut: n.local.checker.CheckLockOut, checkSuite: n.local.checker.CheckSuite,
+		checkLockOut: n.local.checker.CheckLockOut, checkSuite: n.local.checker.CheckNodesSupportSuite,
 		recordVoters: n.members.RecordVoters,
 		tasks: []func(context.Context){n.members.Run, n.local.pager.Run, n.local.pager.PageSuspensions,
 			n.local.pager.PageHits, n.peers.bodies.run, n.peers.relay.run, n.local.collector.Run},
@@ -71,7 +72,7 @@ func (n *Node) initLeader() {
 func (n *Node) replicaConfig(bootstrap bool) replica.Config {
 	c := replica.Config{
 		Address: n.roster.Get().Nodes[n.cfg.Node].Addr, Dir: filepath.Join(n.cfg.Data, "raft"),
-		Network: n.peers.endpoint.Group(),
+		Network: n.peers.endpoint.RaftNetwork(),
 		Timing: replica.Timing{Heartbeat: n.cfg.Group.Heartbeat.Duration, Election: n.cfg.Group.Election.Duration,
 			Write: n.cfg.Group.DiskWait.Duration},
 		SnapshotEvery: n.cfg.Group.SnapshotEvery, Trailing: n.cfg.Group.SnapshotEvery, Logger: n.log,
@@ -85,9 +86,9 @@ func (n *Node) replicaConfig(bootstrap bool) replica.Config {
 	return c
 }
 
-// fetchAndFlushLoop runs once a second until ctx ends. It fetches the entries that a restored
-// snapshot left out, and flushes the store's files.
-func (n *Node) fetchAndFlushLoop(ctx context.Context) {
+// fetchHistoryAndFlushLoop runs once a second until ctx ends. It fetches the entries that a
+// restored snapshot left out, and flushes the store's files.
+func (n *Node) fetchHistoryAndFlushLoop(ctx context.Context) {
 	for ; ctx.Err() == nil; sleep.Second(ctx) {
 		err := n.group.FetchHistory(ctx)
 		n.heads.LogSigningChanges()
@@ -128,7 +129,7 @@ func loadCheckedKeys(cfg *config.Config, docs *documents.View, passphrase []byte
 	if d.Node(cfg.Node).Key != k.TLS.Public() {
 		return nil, fmt.Errorf("the tls key in %s differs from the key of %s in the directory", cfg.Keys.Dir, cfg.Node)
 	}
-	if err := k.CheckHoldsKeys(keyring.KeysOf(d)); err != nil {
+	if err := k.CheckHoldsKeys(keyring.GroupKeyIDs(d)); err != nil {
 		return nil, fmt.Errorf("the group's keys in %s differ from those in directory %d of %s: %w; put the newest "+
 			"directory into the documents folder, and add its keys with hotlined keys add FOLDER",
 			cfg.Keys.Dir, d.Number, cfg.Party, err)

@@ -138,7 +138,7 @@ func (s *senders) addDelivery(e *ledger.Effect) {
 	}
 	item := link.Item{Sequence: e.Sequence, ID: e.ID, Precedence: e.Precedence, Index: e.Index}
 	if e.Kind == hotline.KindLineTest {
-		item.Turn = s.lineTestNumber(e.Time)
+		item.Turn = s.lineTestSerialAt(e.Time)
 	}
 	x.mu.Lock()
 	err := x.outbox.Add(item)
@@ -148,10 +148,10 @@ func (s *senders) addDelivery(e *ledger.Effect) {
 		s.log.Warn("outbox is full; the ledger keeps the statement", "peer", e.Peer, "id", e.ID.Short())
 	}
 	if e.Precedence == hotline.Flash && s.line.Down(e.Peer) {
-		wakeUp(s.relayNow)
+		signalWithoutBlocking(s.relayNow)
 	}
 	x.startAttempts()
-	wakeUp(x.wake) // the next attempt may be due earlier now
+	signalWithoutBlocking(x.wake) // the next attempt may be due earlier now
 }
 
 func (s *senders) removeDelivery(e *ledger.Effect) {
@@ -159,10 +159,10 @@ func (s *senders) removeDelivery(e *ledger.Effect) {
 		x.mu.Lock()
 		x.outbox.Settle(e.ID)
 		x.mu.Unlock()
-		wakeUp(x.wake)
+		signalWithoutBlocking(x.wake)
 		if e.LostLog {
 			x.redelivery.lateReceipt.Store(true)
-			wakeUp(x.redelivery.wake)
+			signalWithoutBlocking(x.redelivery.wake)
 		}
 	}
 }
@@ -179,24 +179,25 @@ func (s *senders) applyNewDocuments() {
 		x.mu.Lock()
 		x.outbox.Configure(terms, paths)
 		x.mu.Unlock()
-		wakeUp(x.wake)
-		wakeUp(x.documentsChanged)
-		wakeUp(x.redelivery.wake)
+		signalWithoutBlocking(x.wake)
+		signalWithoutBlocking(x.documentsChanged)
+		signalWithoutBlocking(x.redelivery.wake)
 	}
 }
 
-// wakeUp wakes the goroutine that receives from c, unless a wake-up is already pending.
-func wakeUp(c chan<- struct{}) {
+// signalWithoutBlocking wakes the goroutine that receives from c, unless a wake-up is already
+// pending.
+func signalWithoutBlocking(c chan<- struct{}) {
 	select {
 	case c <- struct{}{}:
 	default:
 	}
 }
 
-// lineTestNumber returns the serial number, from 1, of our line test at the given time. The
+// lineTestSerialAt returns the serial number, from 1, of our line test at the given time. The
 // number selects the peer's node to test. The two parties take turns, so our tests are two
 // intervals apart.
-func (dl *deliverer) lineTestNumber(at hotline.Time) (turn uint64) {
+func (dl *deliverer) lineTestSerialAt(at hotline.Time) (turn uint64) {
 	dl.store.View(func(s *ledger.State) {
 		if c := s.Convention(at); c != nil && c.Terms.LineTest > 0 {
 			turn = uint64(at/hotline.Time(2*c.Terms.LineTest)) + 1
@@ -259,7 +260,7 @@ func (x *sender) attemptDelivery(a link.Attempt) {
 		x.outbox.Prefer(slices.IndexFunc(x.nodesOf(x.peer), is), x.now())
 	}
 	x.mu.Unlock()
-	wakeUp(x.wake)
+	signalWithoutBlocking(x.wake)
 }
 
 // beginAttempt counts an attempt as running. It returns false instead if the same statement is
@@ -377,8 +378,8 @@ func (dl *deliverer) notifyPathChange(to hotline.Party, path int, up bool) {
 		x.outbox.PathFailed(path, dl.now())
 	}
 	x.mu.Unlock()
-	wakeUp(x.wake)
+	signalWithoutBlocking(x.wake)
 	if up {
-		wakeUp(x.documentsChanged)
+		signalWithoutBlocking(x.documentsChanged)
 	}
 }

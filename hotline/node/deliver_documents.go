@@ -113,7 +113,7 @@ func (x *sender) offerDocument(raw []byte) (taken bool, err error) {
 	if a.Need != nil {
 		x.sendNeededDocuments(x.pool.ctx, path, a.Need)
 	}
-	x.recordAmendmentAnswer(raw, a)
+	x.trackAmendmentRefusal(raw, a)
 	return a.Code == "", nil
 }
 
@@ -134,10 +134,10 @@ func (dl *deliverer) newestConvention() (c *hotline.SignedConvention) {
 	return c
 }
 
-// recordAmendmentAnswer remembers whether the peer refused our newest amendment to the convention,
+// trackAmendmentRefusal remembers whether the peer refused our newest amendment to the convention,
 // as it does if its software lacks the amendment's suite. Answers about other documents are
 // ignored.
-func (x *sender) recordAmendmentAnswer(raw []byte, a *link.Answer) {
+func (x *sender) trackAmendmentRefusal(raw []byte, a *link.Answer) {
 	c := x.newestConvention()
 	if c == nil || c.Version == 1 || !bytes.Equal(c.Raw, raw) {
 		return

@@ -29,9 +29,9 @@ type envelopes struct {
 	unseal   func(use func(*keys.SealingPrivate) error) error // calls use with our sealing key
 }
 
-// serveOutgoing answers an officer's request for outgoing envelopes. It sends the statements that
-// await a party's receipt, most urgent first, each with its envelope.
-func (ev *envelopes) serveOutgoing(ctx context.Context, who *desk.Officer, r *desk.OutgoingRequest,
+// serveOutgoingEnvelopes answers an officer's request for outgoing envelopes. It sends the
+// statements that await a party's receipt, most urgent first, each with its envelope.
+func (ev *envelopes) serveOutgoingEnvelopes(ctx context.Context, who *desk.Officer, r *desk.OutgoingRequest,
 	send func(*desk.Reply) error) error {
 	list, err := ev.Pending(r.To)
 	if err == nil && r.ID != "" {
@@ -103,7 +103,7 @@ func (ev *envelopes) Pending(to hotline.Party) (list []ledger.Sent, err error) {
 // findSentByPrefix returns our statement whose hexadecimal id starts with digits. It fails unless
 // the statement is addressed to the given party and may travel in an envelope.
 func (ev *envelopes) findSentByPrefix(to hotline.Party, digits string) (o ledger.Sent, err error) {
-	i, err := logscan.Find(ev.store, digits)
+	i, err := logscan.FindByIDPrefix(ev.store, digits)
 	if err != nil {
 		return o, err
 	}
@@ -169,14 +169,14 @@ func (ev *envelopes) Import(ctx context.Context, by string, raw []byte) (*desk.I
 	case c.Delivery != nil:
 		v.Statement, v.Receipt, err = ev.importDelivery(ctx, from, c.Delivery)
 	case len(c.Statement) > 0:
-		v.Statement, err = ev.importOfflineStatement(ctx, by, c.Statement)
+		v.Statement, err = ev.importFromPartyWithoutLog(ctx, by, c.Statement)
 	}
 	return v, err
 }
 
-// importOfflineStatement commits a statement from a party that keeps no log. An error means that
+// importFromPartyWithoutLog commits a statement from a party that keeps no log. An error means that
 // the statement is not in our log.
-func (ev *envelopes) importOfflineStatement(ctx context.Context, by string, raw []byte) (*desk.EnvelopeItem, error) {
+func (ev *envelopes) importFromPartyWithoutLog(ctx context.Context, by string, raw []byte) (*desk.EnvelopeItem, error) {
 	c := &ledger.Command{Type: ledger.Bring, Statement: raw, By: by}
 	st, err := c.ParseStatement()
 	if err != nil {
@@ -234,7 +234,7 @@ func (ev *envelopes) importDocuments(ctx context.Context, from hotline.Party, li
 	for _, raw := range list {
 		st, err := hotline.Parse(raw)
 		if err == nil {
-			ev.store.View(func(s *ledger.State) { err = documents.CheckNew(s, st) })
+			ev.store.View(func(s *ledger.State) { err = documents.CheckNotInLedger(s, st) })
 			if err != nil {
 				continue
 			}

@@ -44,7 +44,7 @@ func (n *Node) ProposeUnverified(ctx context.Context, c *ledger.Command) (*ledge
 var SetProcessors = adjustMaxProcs
 
 // Recheck opens the newest bodies again, as a new leader does.
-func (n *Node) Recheck(ctx context.Context) { n.peers.bodies.recheckRecent(ctx, n.store.Size()) }
+func (n *Node) Recheck(ctx context.Context) { n.peers.bodies.recheckRecentBodies(ctx, n.store.Size()) }
 
 // Verified returns the number of entries with verified signatures.
 func (n *Node) Verified() uint64 { return n.local.verifier.Progress.Load() }
@@ -154,7 +154,7 @@ func (r *Rebuilt) open() (*store.Store, error) {
 // Find looks up a statement for an officer. See asked for the three errors.
 func (r *Rebuilt) Find(prefix string) (missing, read, indexed error) {
 	return r.asked(func(n *Node) error {
-		_, err := logscan.Find(n.store, prefix)
+		_, err := logscan.FindByIDPrefix(n.store, prefix)
 		return err
 	})
 }

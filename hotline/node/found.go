@@ -67,9 +67,9 @@ func mayBootstrap(cfg *config.Config, restart bool, nodes int) (bool, error) {
 		"a node that lost its disk returns under a new name with join = true", cfg.Data, nodes)
 }
 
-// writeFoundMark creates the file that allows founding the group, so that the next start may try
-// again if this start fails.
-func writeFoundMark(cfg *config.Config) error {
+// writeBootstrapMarker creates the file that allows founding the group, so that the next start may
+// try again if this start fails.
+func writeBootstrapMarker(cfg *config.Config) error {
 	if err := os.WriteFile(filepath.Join(cfg.Data, foundMark), nil, 0o600); err != nil {
 		return err
 	}

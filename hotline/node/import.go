@@ -22,17 +22,17 @@ var ErrKnown = errors.New("the document is known already")
 func (n *Node) Preview(ctx context.Context, raw []byte) (*ready.Preview, error) {
 	_ = n.catchUpWithLeader(ctx) // without a leader, fall back on this node's state
 	if st, err := hotline.Parse(raw); err == nil {
-		if n.store.View(func(s *ledger.State) { err = documents.CheckNew(s, st) }); err != nil {
+		if n.store.View(func(s *ledger.State) { err = documents.CheckNotInLedger(s, st) }); err != nil {
 			return nil, ErrKnown
 		}
 	}
 	if err := n.docs.Check(raw); err != nil {
 		return nil, err
 	}
-	if err := n.local.checker.CheckSuite(raw); err != nil {
+	if err := n.local.checker.CheckNodesSupportSuite(raw); err != nil {
 		return nil, err
 	}
-	return n.local.checker.Preview(raw), nil
+	return n.local.checker.PreviewDirectory(raw), nil
 }
 
 // catchUpWithLeader waits briefly until this node has applied everything that the group has
@@ -40,7 +40,7 @@ func (n *Node) Preview(ctx context.Context, raw []byte) (*ready.Preview, error) 
 func (n *Node) catchUpWithLeader(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, desks.ReadTimeout)
 	defer cancel()
-	return group.CodedError(n.group.CatchUp(ctx))
+	return group.RefusalFromReplicaError(n.group.CatchUp(ctx))
 }
 
 // Import publishes a convention or directory in the group's log. The root key's signature on it is
@@ -56,7 +56,7 @@ func (n *Node) Import(ctx context.Context, raw []byte, lockOut bool) error {
 		n.log.Warn("a directory that locks every officer out is handed in on purpose")
 		a.LockOut = true
 	}
-	if err := n.local.checker.CheckSuite(raw); err != nil {
+	if err := n.local.checker.CheckNodesSupportSuite(raw); err != nil {
 		return err // a leader of an older release would refuse without naming the nodes
 	}
 	t := n.group.AskLeader(ctx, a)

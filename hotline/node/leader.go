@@ -81,7 +81,7 @@ func (l *leader) runTerm(nodeCtx, ctx context.Context) {
 	defer l.group.Leading.Store(false)
 	l.group.ResetClockState()
 	defer l.group.CaughtUp.Close()
-	if !l.prepareLedger(ctx) {
+	if !l.catchUpAndBootstrapLedger(ctx) {
 		return
 	}
 	l.group.LeaderReady.Open()
@@ -135,9 +135,10 @@ func (l *leader) effectLoop(ctx context.Context, senders *senders, queue *compos
 // example because an outbox was full or the log was incomplete.
 const retryInterval = 5 * time.Second
 
-// prepareLedger waits until this node has applied all entries of earlier terms, and then bootstraps
-// the ledger. It retries until the term ends, because a leader that gave up would block its group.
-func (l *leader) prepareLedger(ctx context.Context) bool {
+// catchUpAndBootstrapLedger waits until this node has applied all entries of earlier terms, and
+// then bootstraps the ledger. It retries until the term ends, because a leader that gave up would
+// block its group.
+func (l *leader) catchUpAndBootstrapLedger(ctx context.Context) bool {
 	for logged := false; ctx.Err() == nil; sleep.For(ctx, group.RetryPause) {
 		err := l.group.Barrier(ctx)
 		if err == nil {
@@ -185,7 +186,7 @@ func (l *leader) bootstrapLedger(ctx context.Context) error {
 // proposeFolderDocuments proposes the documents in the folder that the ledger lacks. A refused
 // document is logged and skipped, so that the node can still work.
 func (l *leader) proposeFolderDocuments(ctx context.Context) error {
-	for _, raw := range l.docs.Unpublished() {
+	for _, raw := range l.docs.MissingFromLedger() {
 		err := cmp.Or(l.checkLockOut(raw), l.checkSuite(raw))
 		if err == nil {
 			err = l.group.EnsureApplied(ctx, &ledger.Command{Type: ledger.Document, Document: raw})
@@ -225,7 +226,7 @@ func (l *leader) deadlineLoop(ctx context.Context, changed <-chan struct{}) {
 			return
 		case <-changed:
 		case <-timer.C:
-			l.commitTimeIfDue(ctx)
+			l.commitTimeIfDeadlinePassed(ctx)
 		}
 		wait := sleep.ToSecond()
 		if due, ok := l.store.NextDeadline(); ok {
@@ -235,8 +236,8 @@ func (l *leader) deadlineLoop(ctx context.Context, changed <-chan struct{}) {
 	}
 }
 
-// commitTimeIfDue proposes the time if a deadline has passed.
-func (l *leader) commitTimeIfDue(ctx context.Context) {
+// commitTimeIfDeadlinePassed proposes the time if a deadline has passed.
+func (l *leader) commitTimeIfDeadlinePassed(ctx context.Context) {
 	due, ok := l.store.NextDeadline()
 	if !ok || due > l.now() {
 		return
@@ -274,9 +275,9 @@ func (l *leader) dispatchEffects(s *senders, x *composeQueue, list []ledger.Effe
 		case ledger.Published:
 			s.applyNewDocuments()
 		case ledger.Page:
-			l.pager.Alarm(e)
+			l.pager.NotifyPageDue(e)
 		case ledger.Stop:
-			l.pager.Changed()
+			l.pager.NotifyPagesChanged()
 		}
 	}
 }

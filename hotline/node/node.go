@@ -162,7 +162,7 @@ func (n *Node) joinGroup(bootstrap bool) error {
 		return err
 	}
 	if bootstrap {
-		if err := writeFoundMark(n.cfg); err != nil {
+		if err := writeBootstrapMarker(n.cfg); err != nil {
 			return fmt.Errorf("data directory: %w", err)
 		}
 	}
@@ -183,17 +183,17 @@ func (n *Node) joinGroup(bootstrap bool) error {
 func (n *Node) start() {
 	close(n.started)
 	n.applyRoster()
-	n.spawn(n.leader.run)
-	n.spawn(n.roster.Run)
-	n.spawn(func(ctx context.Context) { n.roster.Cache.Run(ctx, n.store) })
-	n.spawn(n.fetchAndFlushLoop)
-	n.spawn(n.members.FollowNodeChanges)
-	n.spawn(n.members.OfferDirectoryLoop)
-	n.spawn(n.rotation.DestroyLoop)
-	n.spawn(n.peers.passages.run)
-	n.spawn(n.peers.files.Run)
+	n.startGoroutine(n.leader.run)
+	n.startGoroutine(n.roster.Run)
+	n.startGoroutine(func(ctx context.Context) { n.roster.Cache.Run(ctx, n.store) })
+	n.startGoroutine(n.fetchHistoryAndFlushLoop)
+	n.startGoroutine(n.members.FollowNodeChanges)
+	n.startGoroutine(n.members.OfferDirectoryLoop)
+	n.startGoroutine(n.rotation.DestroyLoop)
+	n.startGoroutine(n.peers.passages.run)
+	n.startGoroutine(n.peers.files.Run)
 	if n.peers.gateway != nil {
-		n.spawn(n.peers.gateway.Run)
+		n.startGoroutine(n.peers.gateway.Run)
 	}
 	n.startServices()
 }
@@ -227,8 +227,8 @@ func (n *Node) shutdown() (err error) {
 	return err
 }
 
-// spawn runs f on a goroutine that ends when the node closes.
-func (n *Node) spawn(f func(ctx context.Context)) {
+// startGoroutine runs f on a goroutine that ends when the node closes.
+func (n *Node) startGoroutine(f func(ctx context.Context)) {
 	n.wg.Go(func() { f(n.ctx) })
 }
 

@@ -81,7 +81,7 @@ func (n *Node) wirePeers() {
 		unseal: func(use func(*keys.SealingPrivate) error) error {
 			return n.keys.Group.Unseal(n.docs.OwnDirectory().Sealing.ID(), use)
 		}}
-	p.passages = relayRecorder{log: n.log, header: n.composer.Header, sign: n.composer.Sign, group: n.group,
+	p.passages = relayRecorder{log: n.log, header: n.composer.DefaultHeader, sign: n.composer.Sign, group: n.group,
 		rate:  peerLimiter{pace: rate.Every(hotline.PassedOnPause), burst: hotline.PassedOnBurst},
 		queue: make(chan relayedEnvelope, passageQueueSize)}
 	p.relay = relay{party: party, forwards: n.cfg.Envelopes.PassOn, store: n.store, envelopes: &p.envelopes,
@@ -89,7 +89,7 @@ func (n *Node) wirePeers() {
 		rate:       peerLimiter{pace: hotline.DocumentRate, burst: hotline.DocumentBurst},
 		flashSlots: make(chan struct{}, maxForwardedFlash), wake: relayNow}
 	p.bodies = bodyChecker{store: n.store, log: n.log, open: n.keys.OpenStatement,
-		header: n.composer.Header, submit: n.composer.Submit,
+		header: n.composer.DefaultHeader, submit: n.composer.Submit,
 		sealingKeys: func() []keys.ID { return n.keys.Group.IDs(keys.PurposeSealing, false) }}
 	p.files = filestore.New(filestore.Config{Dir: fileDir(n.cfg), Rate: cmp.Or(n.opt.fileRate, hotline.FileRate),
 		Party: party, Ledger: n.store, Log: n.log, Now: n.now,

@@ -97,10 +97,10 @@ func (n *Node) componentFindings() (list []ready.Finding) {
 		add(ready.ClockWrong, "time is not proven: no majority of the group's clocks agrees with this node's, and deadlines wait")
 	}
 	add(ready.BadDocument, errorText(n.docs.Folder.Fault()))
-	add(ready.BadDocument, n.roster.Cache.Fault(), n.lockoutAlarm())
-	add(ready.AmendmentWaits, n.local.checker.HeldAmendmentAlarm(), n.peers.deliverer.amendmentAlarm())
+	add(ready.BadDocument, n.roster.Cache.WriteFailure(), n.lockoutAlarm())
+	add(ready.AmendmentWaits, n.local.checker.BlockedAmendmentAlarm(), n.peers.deliverer.amendmentAlarm())
 	if n.group.Leading.Load() { // only the leader collects cosignatures
-		add(ready.NotWitnessed, n.local.cosigned.Alarm())
+		add(ready.NotWitnessed, n.local.cosigned.MissingCosignatureAlarm())
 	}
 	add(ready.GatewayFails, n.peers.gateway.Alarms()...)
 	add(ready.ProxyFails, n.peers.endpoint.ProxyFaults()...)
@@ -124,7 +124,7 @@ func errorText(err error) string {
 // peers would refuse what it signs, and it could not open what they send.
 func (n *Node) checkGroupKeys() error {
 	d := n.docs.OwnDirectory()
-	if err := n.keys.CheckHoldsKeys(keyring.KeysOf(d)); err != nil {
+	if err := n.keys.CheckHoldsKeys(keyring.GroupKeyIDs(d)); err != nil {
 		return fmt.Errorf("the group's keys in %s differ from those in directory %d: %w", n.cfg.Keys.Dir, d.Number, err)
 	}
 	return nil

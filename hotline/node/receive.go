@@ -45,9 +45,9 @@ func (rv *receiver) handleDelivery(ctx context.Context, from hotline.Party, sour
 		return rv.refuseDelivery(source,
 			hotline.Refuse(hotline.CodeWrongSender, "a statement of %s came by the line of %s", st.Header.From, from))
 	}
-	t := rv.answerFromLog(st.ID, d)
+	t := rv.answerRepeatFromLocalLog(st.ID, d)
 	if t == nil {
-		if err := rv.checkMembership(c); err != nil {
+		if err := rv.refuseDepartedSender(c); err != nil {
 			return rv.refuseDelivery(source, err)
 		}
 		t = rv.group.AskLeader(ctx, &group.Request{Deliver: d, From: from, Parsed: c})
@@ -64,8 +64,8 @@ func (rv *receiver) handleDelivery(ctx context.Context, from hotline.Party, sour
 	return a
 }
 
-// checkMembership refuses a statement from a party that has left the convention.
-func (rv *receiver) checkMembership(c *ledger.Command) error {
+// refuseDepartedSender refuses a statement from a party that has left the convention.
+func (rv *receiver) refuseDepartedSender(c *ledger.Command) error {
 	st, err := c.ParseStatement()
 	if err != nil {
 		return err
@@ -168,9 +168,9 @@ func (rv *receiver) receiptReply(i uint64) *group.Reply {
 	return &group.Reply{Receipt: receipt, Index: i}
 }
 
-// answerFromLog answers an identical repeat of an accepted statement from this node's log, without
-// asking the leader. It returns nil for any other delivery.
-func (rv *receiver) answerFromLog(id hotline.ID, d *link.Delivery) *group.Reply {
+// answerRepeatFromLocalLog answers an identical repeat of an accepted statement from this node's
+// log, without asking the leader. It returns nil for any other delivery.
+func (rv *receiver) answerRepeatFromLocalLog(id hotline.ID, d *link.Delivery) *group.Reply {
 	i, ok, known := rv.store.Find(id)
 	if !ok || !known {
 		return nil

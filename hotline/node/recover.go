@@ -50,7 +50,7 @@ func (r *recoverer) ownDirectory() *hotline.SignedDirectory {
 	return r.docs.Directory(hotline.Party(r.cfg.Party))
 }
 
-func (r *recoverer) saveRecord() error {
+func (r *recoverer) saveRecoveryRecord() error {
 	return r.record.Write(filepath.Join(r.cfg.Data, recovery.File))
 }
 
@@ -83,7 +83,7 @@ func (r *recoverer) run(ctx context.Context, o recovery.Order) (recovery.Stage, 
 	}
 	if r.record.Superseded(&r.ownDirectory().Directory) {
 		r.record.Generation = r.ownDirectory().Generation
-		if err := r.saveRecord(); err != nil {
+		if err := r.saveRecoveryRecord(); err != nil {
 			return "", err
 		}
 	}
@@ -159,10 +159,10 @@ func (r *recoverer) initDataDir(o recovery.Order) error {
 	if err := CheckKeys(r.cfg, r.docs, r.passphrase); err != nil {
 		return err
 	}
-	return r.replaceDataDir(nil, r.newRecord())
+	return r.replaceDataDir(nil, r.newRecoveryRecord())
 }
 
-func (r *recoverer) newRecord() *recovery.Record {
+func (r *recoverer) newRecoveryRecord() *recovery.Record {
 	own := r.ownDirectory()
 	record := &recovery.Record{Party: own.Party, Generation: own.Generation, Heads: map[hotline.Party]*recovery.Head{}}
 	r.recordAbsentParties(record)
@@ -183,7 +183,7 @@ func (r *recoverer) recordAbsentParties(record *recovery.Record) {
 }
 
 func (r *recoverer) initFromBackup(dir string, documents []string) error {
-	note, err := backupCheckpoint(dir)
+	note, err := readBackupCheckpoint(dir)
 	if err != nil {
 		return fmt.Errorf("%s is no backup: %w", dir, err)
 	}
@@ -210,7 +210,7 @@ func (r *recoverer) initFromBackup(dir string, documents []string) error {
 	if err := r.saveBackupDocuments(s); err != nil {
 		return err
 	}
-	record := r.newRecord()
+	record := r.newRecoveryRecord()
 	record.Generation = m.Generation
 	record.Backup = &recovery.Head{Generation: m.Generation, Size: m.Size, Root: m.Root[:], Checkpoint: note}
 	record.Ladders, record.Open = heads.CustomLadders(s), describeOpenDuties(s)
@@ -326,7 +326,7 @@ func (r *recoverer) collectHeadsFromPeers(ctx context.Context, wait time.Duratio
 	if err != nil {
 		return err
 	}
-	if err := r.saveRecord(); err != nil || ctx.Err() == nil {
+	if err := r.saveRecoveryRecord(); err != nil || ctx.Err() == nil {
 		return err
 	}
 	// Fail, so that a party that had no time to answer is not treated as absent.

@@ -62,7 +62,7 @@ func (rl *relay) run(ctx context.Context) {
 	slots := make(chan struct{}, maxConcurrentRelays)
 	backoffs := map[addressedID]relayBackoff{}
 	for rl.awaitTickOrFlash(ctx) {
-		late := rl.overdueStatements()
+		late := rl.statementsDueForRelay()
 		// the map is rebuilt to drop statements that have a receipt
 		waiting := map[addressedID]relayBackoff{}
 		for _, o := range late {
@@ -103,10 +103,10 @@ type lateStatement struct {
 	wait  hotline.Time // the NextPath timeout, at least a second
 }
 
-// overdueStatements returns the statements that are due for relaying, most urgent first. A
+// statementsDueForRelay returns the statements that are due for relaying, most urgent first. A
 // relaying party learns who writes to whom, so only a FLASH is relayed early, and only if its line
 // is known to be down.
-func (rl *relay) overdueStatements() (list []lateStatement) {
+func (rl *relay) statementsDueForRelay() (list []lateStatement) {
 	now := rl.now()
 	rl.store.View(func(s *ledger.State) {
 		c := s.Convention(now)
@@ -154,7 +154,7 @@ func (rl *relay) sendViaThirdParties(ctx context.Context, o lateStatement, attem
 	asked := 0
 	for i := range others {
 		by := others[(attempt*partiesPerAttempt+i)%len(others)]
-		wait, cancel := context.WithTimeout(ctx, rl.timeoutViaParty(by, o.to))
+		wait, cancel := context.WithTimeout(ctx, rl.forwardingTimeout(by, o.to))
 		a, _, err := rl.line.AskAny(wait, by, 0, o.Precedence == hotline.Flash, q)
 		cancel()
 		if errors.Is(err, link.ErrDown) {
@@ -173,9 +173,9 @@ func (rl *relay) sendViaThirdParties(ctx context.Context, o lateStatement, attem
 	}
 }
 
-// timeoutViaParty returns how long to wait for a third party to relay a statement. Envelopes are
+// forwardingTimeout returns how long to wait for a third party to relay a statement. Envelopes are
 // large, so the time to transfer them over a narrow line is added only if the direct line is down.
-func (rl *relay) timeoutViaParty(by, to hotline.Party) time.Duration {
+func (rl *relay) forwardingTimeout(by, to hotline.Party) time.Duration {
 	if !rl.line.Down(to) {
 		return relayTimeout
 	}

@@ -95,7 +95,7 @@ func raftServerByName(d *hotline.SignedDirectory, name string) replica.Server {
 	return replica.Server{ID: name, Address: d.Node(name).Addr}
 }
 
-func backupCheckpoint(dir string) ([]byte, error) {
+func readBackupCheckpoint(dir string) ([]byte, error) {
 	return ceremony.ReadFile(filepath.Join(dir, hotline.BackupCheckpoint), tlog.MaxCheckpoint)
 }
 
@@ -135,7 +135,7 @@ func openBackup(dir string, own *hotline.SignedDirectory, convention hotline.ID,
 		return nil, fmt.Errorf("%s: for generation %d of %s under convention %s, which does not match this node",
 			hotline.BackupManifest, m.Generation, m.Party, m.Convention.Short())
 	}
-	note, err := backupCheckpoint(dir)
+	note, err := readBackupCheckpoint(dir)
 	if err != nil {
 		return nil, err
 	}

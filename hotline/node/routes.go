@@ -38,7 +38,7 @@ func (n *Node) routeGroupRequest(ctx context.Context, a *group.Request) *group.R
 		}
 		if !n.group.LeaderReady.Await(ctx) {
 			// the command was not proposed, so the caller can safely retry
-			return group.Refusal(group.CodedError(replica.ErrNoLeader))
+			return group.Refusal(group.RefusalFromReplicaError(replica.ErrNoLeader))
 		}
 	}
 	switch {
@@ -57,7 +57,7 @@ func (n *Node) routeGroupRequest(ctx context.Context, a *group.Request) *group.R
 	case a.DirectoryAfter != 0:
 		return n.members.ServeNewerDirectory(a.DirectoryAfter)
 	case a.Piece != nil:
-		return n.peers.files.ServeMember(a.Piece)
+		return n.peers.files.ServeGroupNode(a.Piece)
 	case a.Keys != nil:
 		return n.keys.AnswerKeyQuery(*a.Keys)
 	case a.Report:
@@ -66,7 +66,7 @@ func (n *Node) routeGroupRequest(ctx context.Context, a *group.Request) *group.R
 		return &group.Reply{Cosigned: n.local.collector.Newest()}
 	case a.Size:
 		if !n.group.CaughtUp.Await(ctx) {
-			return group.Refusal(group.CodedError(replica.ErrNoLeader))
+			return group.Refusal(group.RefusalFromReplicaError(replica.ErrNoLeader))
 		}
 		t := &group.Reply{}
 		n.store.View(func(s *ledger.State) { t.Index = s.Size() })

@@ -61,7 +61,7 @@ func (n *Node) openServices() error {
 	n.local.sensors = sensors.Follower{Config: n.cfg, Store: n.store, Log: n.log, Now: n.opt.Now,
 		Commit: n.commitViaLeader,
 		Lines:  m.sensorLines, Hits: m.sensorHits, Gaps: m.sensorGaps}
-	if err := n.local.sensors.Start(n.spawn); err != nil {
+	if err := n.local.sensors.Start(n.startGoroutine); err != nil {
 		return err
 	}
 	n.local.record = record.Server{Store: n.store, Log: n.log, Newest: n.local.cosigned.Newest, Requests: m.record}
@@ -70,14 +70,15 @@ func (n *Node) openServices() error {
 
 // startServices starts the loops that run on every node, leader or not.
 func (n *Node) startServices() {
-	n.spawn(n.local.verifier.Run)
-	n.spawn(n.local.scrubber.Run)
-	n.spawn(func(ctx context.Context) { n.local.pager.TestChannels(ctx, n.cfg.Data, n.fatal) })
-	n.spawn((&pager.Repeater{Pager: n.local.pager, Notify: n.local.watchers.Notify, Leading: n.group.Leading.Load}).Run)
-	n.spawn((&pager.CallReminder{Pager: n.local.pager, Notify: n.local.watchers.Notify,
+	n.startGoroutine(n.local.verifier.Run)
+	n.startGoroutine(n.local.scrubber.Run)
+	n.startGoroutine(func(ctx context.Context) { n.local.pager.TestChannels(ctx, n.cfg.Data, n.fatal) })
+	n.startGoroutine((&pager.Repeater{Pager: n.local.pager, Notify: n.local.watchers.Notify,
 		Leading: n.group.Leading.Load}).Run)
-	n.spawn(n.local.checker.Remind)
-	n.spawn(func(ctx context.Context) {
+	n.startGoroutine((&pager.CallReminder{Pager: n.local.pager, Notify: n.local.watchers.Notify,
+		Leading: n.group.Leading.Load}).Run)
+	n.startGoroutine(n.local.checker.RemindTechniciansLoop)
+	n.startGoroutine(func(ctx context.Context) {
 		n.local.poller.Run(ctx, func(newlySilent bool) {
 			if newlySilent {
 				n.reportUnreachableNodes()
@@ -109,7 +110,7 @@ func (n *Node) openWitnessServices(party hotline.Party) error {
 			return []keys.Signer{n.keys.Signer(keys.PurposeWitness, d.Witness),
 				n.keys.Signer(keys.PurposeWitnessPQ, d.WitnessPQ)}
 		}}
-	n.local.witness.Open(n.cfg.Data)
+	n.local.witness.LoadSavedForks(n.cfg.Data)
 	n.local.collector = witness.Collector{Store: n.store, Log: n.log, Now: n.now,
 		Sign: n.peers.prover.signCheckpoint, Line: n.peers.line,
 		RecordHeads: n.local.witness.RecordHeads, Answers: n.metrics.cosignatures,
@@ -122,13 +123,13 @@ func (n *Node) openWitnessServices(party hotline.Party) error {
 			defer cancel()
 			return n.group.AskLeader(ctx, &group.Request{Cosigned: true}).Cosigned
 		}}
-	return n.local.collector.Open(n.cfg.Data)
+	return n.local.collector.LoadSavedCheckpoint(n.cfg.Data)
 }
 
 func (n *Node) initDesks(party hotline.Party) {
 	n.local.desks = desks.Dispatcher{Now: n.now, CatchUp: n.catchUpWithLeader,
 		Reader: &desks.Reader{Store: n.store, Now: n.now, OpenBody: n.keys.OpenStatement,
-			CacheKey:        n.keys.CacheKey,
+			CacheKey:        n.keys.SearchCacheKey,
 			Receipt:         n.peers.prover.signReceipt,
 			RecordsPassages: func() bool { return conventionSupportsKind(n.store, n.now(), hotline.KindPassedOn) },
 			Tender: func(i uint64) ([]byte, error) {
@@ -147,8 +148,9 @@ func (n *Node) initDesks(party hotline.Party) {
 				return n.submitViaLeader(ctx, &group.Request{Command: c, Once: true})
 			}},
 		Status: &desks.Status{Party: party, Node: n.cfg.Node, Store: n.store, Now: n.now, Member: n.group.Member,
-			Ready: n.Ready, Cosigned: n.local.cosigned.View, Lines: n.lineStatus, PeerView: n.peers.lines.peerView,
-			Peers: func() []link.Peer { return n.roster.Get().Peers }, Endpoint: n.peers.endpoint},
+			Ready: n.Ready, Cosigned: n.local.cosigned.CosignersView, Lines: n.lineStatus,
+			PeerView: n.peers.lines.peerView,
+			Peers:    func() []link.Peer { return n.roster.Get().Peers }, Endpoint: n.peers.endpoint},
 		Admin: &desks.Admin{Import: n.Import, Commit: n.commitViaLeader, CatchUp: n.catchUpWithLeader,
 			Reports: n.local.poller.Reports},
 		Exporter: &desks.Exporter{Store: n.store, Heads: &n.local.cosigned, MaySign: n.heads.MaySign,
@@ -157,8 +159,9 @@ func (n *Node) initDesks(party hotline.Party) {
 			Directory: n.docs.OwnDirectoryInState},
 		Events: &desks.Events{Watchers: n.local.watchers, Store: n.store, Now: n.now,
 			Substitutes: n.substituteOfficers},
-		Envelopes: desks.Envelopes{Outgoing: n.peers.envelopes.serveOutgoing, Incoming: n.peers.envelopes.Import},
-		Files:     desks.Files{Upload: n.peers.files.Upload, Download: n.peers.files.Read, List: n.peers.files.List},
+		Envelopes: desks.Envelopes{Outgoing: n.peers.envelopes.serveOutgoingEnvelopes,
+			Incoming: n.peers.envelopes.Import},
+		Files: desks.Files{Upload: n.peers.files.Upload, Download: n.peers.files.Read, List: n.peers.files.List},
 	}
 }
 

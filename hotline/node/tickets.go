@@ -49,7 +49,7 @@ func (x *ticketIndex) proposeIfTicketNew(ctx context.Context, c *ledger.Command)
 	case x.lock <- struct{}{}:
 		defer func() { <-x.lock }()
 	case <-ctx.Done():
-		return group.Refusal(group.CodedError(ctx.Err()))
+		return group.Refusal(group.RefusalFromReplicaError(ctx.Err()))
 	}
 	if t := x.replyForKnownTicket(ctx, id); t != nil {
 		return t

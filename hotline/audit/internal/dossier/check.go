@@ -122,9 +122,9 @@ func compareJSONRows(stored, made string) error {
 	if given.Size() > 4*own.Size() {
 		return fmt.Errorf("it has %d bytes, and the exports make %d", given.Size(), own.Size())
 	}
-	a, stopA := iter.Pull2(readFactRows(stored))
+	a, stopA := iter.Pull2(readCaseJSONRows(stored))
 	defer stopA()
-	b, stopB := iter.Pull2(readFactRows(made))
+	b, stopB := iter.Pull2(readCaseJSONRows(made))
 	defer stopB()
 	for n := 1; ; n++ {
 		x, err, more := a()
@@ -150,9 +150,9 @@ func compareJSONRows(stored, made string) error {
 	}
 }
 
-// readFactRows yields the objects in a file written by render.WriteFacts: first the header, then
-// each row.
-func readFactRows(name string) iter.Seq2[map[string]any, error] {
+// readCaseJSONRows yields the objects in a file written by render.WriteCaseJSON: first the header,
+// then each row.
+func readCaseJSONRows(name string) iter.Seq2[map[string]any, error] {
 	return func(yield func(map[string]any, error) bool) {
 		f, err := os.Open(name)
 		if err != nil {

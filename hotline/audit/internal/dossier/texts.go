@@ -56,16 +56,16 @@ type dossierText struct {
 	write func(io.Writer) error
 }
 
-func (d *builder) writeDerivedFiles() error {
+func (d *builder) writeAuditResultFiles() error {
 	ofCase := func(v *judge.Verdict) bool { return v.Case == d.sum.Case }
 	list := []dossierText{
 		{"chronology.txt", d.writeChronology},
 		{export.FileChronology, func(w io.Writer) error {
-			return render.WriteFacts(w, d.sum.Case, "chronology", d.caseEvents())
+			return render.WriteCaseJSON(w, d.sum.Case, "chronology", d.caseEvents())
 		}},
 		{"verdicts.txt", func(w io.Writer) error { return render.WriteDossierVerdicts(d.report, w, ofCase) }},
 		{export.FileVerdicts, func(w io.Writer) error {
-			return render.WriteFacts(w, d.sum.Case, "verdicts", render.Filter(d.report.Verdicts(), ofCase))
+			return render.WriteCaseJSON(w, d.sum.Case, "verdicts", render.Filter(d.report.Verdicts(), ofCase))
 		}},
 		{"observations.txt", func(w io.Writer) error { return render.WriteFindings(d.report, w) }},
 		{"bodies.txt", d.writeBodyIndex},

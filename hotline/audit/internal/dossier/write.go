@@ -114,7 +114,7 @@ func (d *builder) writeAllFiles(ctx context.Context, dirs, disclosed []string) e
 		return err
 	}
 	for _, step := range []func() error{d.collectStatements, func() error { return d.readDisclosures(disclosed) },
-		d.writeBodyFiles, d.writeDerivedFiles, d.writeInclusionProofs, d.writeReadme, d.writeManifest} {
+		d.writeBodyFiles, d.writeAuditResultFiles, d.writeInclusionProofs, d.writeReadme, d.writeManifest} {
 		if err := step(); err != nil {
 			return err
 		}
@@ -140,7 +140,7 @@ func (d *builder) writeCaseExports(ctx context.Context, dirs []string) error {
 		return err
 	}
 	defer given.Close()
-	progress := judge.ProgressCounter(given, &d.opt)
+	progress := judge.NewProgressCallback(given, &d.opt)
 	base := filepath.Join(d.dir, export.DirExports)
 	if err := os.Mkdir(base, 0o700); err != nil {
 		return err

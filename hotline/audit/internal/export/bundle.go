@@ -46,8 +46,8 @@ type bundleRecord struct {
 	Bytes []byte
 }
 
-// NewRecord returns the record of a leaf.
-func NewRecord(l Leaf) bundleRecord {
+// NewBundleRecord returns the record of a leaf.
+func NewBundleRecord(l Leaf) bundleRecord {
 	if l.Raw != nil {
 		return bundleRecord{Shown: true, Bytes: l.Raw}
 	}
@@ -55,10 +55,12 @@ func NewRecord(l Leaf) bundleRecord {
 }
 
 // Write writes the record of a leaf.
-func (rec bundleRecord) Write(w io.Writer) error { return WriteRecord(w, hotline.MustMarshal(rec)) }
+func (rec bundleRecord) Write(w io.Writer) error {
+	return WriteLengthPrefixed(w, hotline.MustMarshal(rec))
+}
 
-// WriteRecord writes the length of b in four bytes, and then b.
-func WriteRecord(w io.Writer, b []byte) error {
+// WriteLengthPrefixed writes the length of b in four bytes, and then b.
+func WriteLengthPrefixed(w io.Writer, b []byte) error {
 	if _, err := w.Write(binary.BigEndian.AppendUint32(nil, uint32(len(b)))); err != nil {
 		return err
 	}
@@ -203,14 +205,14 @@ func writeBundleFile(name string, x *Dir, h Head, shows filter) (err error) {
 	}
 	defer func() { err = errors.Join(err, f.Close()) }()
 	w := bufio.NewWriterSize(f, bundleBuffer)
-	if err := WriteRecord(w, BundleHeader(h)); err != nil {
+	if err := WriteLengthPrefixed(w, BundleHeader(h)); err != nil {
 		return err
 	}
 	err = x.scanAndVerify(func(l Leaf, e *hotline.Entry, content any) error {
 		if e != nil && !shows(e, content) {
 			l.Raw = nil
 		}
-		return NewRecord(l).Write(w)
+		return NewBundleRecord(l).Write(w)
 	})
 	if err != nil {
 		return err

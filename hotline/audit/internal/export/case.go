@@ -38,7 +38,7 @@ func WriteCase(dir, outDir string, id hotline.CaseID) error {
 func (x *Dir) WriteCase(outDir string, id hotline.CaseID) error {
 	h := x.Head
 	if h.Case != "" && h.Case != id.Key() {
-		return fmt.Errorf("export: %s is of case %s, not of %s", x.Path, ShortCase(h.Case), id)
+		return fmt.Errorf("export: %s is of case %s, not of %s", x.Path, AbbreviateCaseKey(h.Case), id)
 	}
 	h.Kind, h.Case = Case, id.Key()
 	return WritePartial(x, outDir, h, CaseFilter(id))
@@ -145,8 +145,8 @@ func CaseKey(id *hotline.CaseID) string {
 	return id.Key()
 }
 
-// ShortCase abbreviates a PARTY/ID for display.
-func ShortCase(key string) string {
+// AbbreviateCaseKey abbreviates a PARTY/ID for display.
+func AbbreviateCaseKey(key string) string {
 	if id, err := ParseCase(key); err == nil {
 		return id.String()
 	}

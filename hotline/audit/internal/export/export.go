@@ -302,9 +302,9 @@ func (all Set) Close() {
 	}
 }
 
-// Shows reports whether some export of p's log reaches the given index and must show the entries
-// exchanged with the given party in the given case.
-func (all Set) Shows(p hotline.Party, generation, index uint64, with hotline.Party, inCase string) bool {
+// CoversEntry reports whether some export of p's log reaches the given index and must show the
+// entries exchanged with the given party in the given case.
+func (all Set) CoversEntry(p hotline.Party, generation, index uint64, with hotline.Party, inCase string) bool {
 	return slices.ContainsFunc(all, func(x *Dir) bool {
 		return x.Head.Party == p && x.Head.Generation == generation && index < x.Head.Size &&
 			MustIncludeEntry(&x.Head, with, inCase)

@@ -39,7 +39,7 @@ type chronology struct {
 }
 
 // showsFunc reports whether the audit has an export that must show an entry of p's log; see
-// export.Set.Shows.
+// export.Set.CoversEntry.
 type showsFunc func(p hotline.Party, generation, index uint64, with hotline.Party, inCase string) bool
 
 // deliveryKey identifies the delivery of one statement to one addressee.
@@ -121,7 +121,7 @@ func (t *chronology) newEvent(it *item, status hotline.Status) Event {
 		e.Text = fmt.Sprintf("%s hands statement %s over for %s, by %s; no receipt: %s keeps no log",
 			t.self, c.Statement.Short(), c.To, c.By, c.To)
 	case *hotline.Due:
-		t.describeDue(&e, c)
+		t.describeDueEntry(&e, c)
 	case *hotline.Page:
 		t.describePage(&e, c)
 	case *hotline.Witnessed:
@@ -164,7 +164,7 @@ func statementTitle(st *hotline.Statement) string {
 	if h.Kind == hotline.KindRetract {
 		text += ", " + string(h.Reason)
 	}
-	return text + describeRequestClaims(h)
+	return text + requestTitleSuffix(h)
 }
 
 // seatSuffix returns the seats that a statement names, as the end of a sentence, or "" if it
@@ -305,7 +305,7 @@ func (t *chronology) describeReceipted(e *Event, it *item) {
 		t.self, r.Party, r.Statement.Short(), human.Time(r.Time), r.Index, r.Voters)
 }
 
-func (t *chronology) describeDue(e *Event, d *hotline.Due) {
+func (t *chronology) describeDueEntry(e *Event, d *hotline.Due) {
 	e.Type, e.Kind, e.Peer = "rung", d.Duty.String(), d.Peer
 	if !d.Subject.IsZero() {
 		e.Statement = d.Subject.String()

@@ -20,9 +20,9 @@ type timedEntry struct {
 	time  hotline.Time
 }
 
-// precedesBeyondSkew reports whether the event that provably came later is dated before the earlier
-// event by more than the permitted clock skew.
-func precedesBeyondSkew(later, earlier hotline.Time) bool { return later+maxSkew < earlier }
+// isMisorderedBeyondSkew reports whether the event that provably came later is dated before the
+// earlier event by more than the permitted clock skew.
+func isMisorderedBeyondSkew(later, earlier hotline.Time) bool { return later+maxSkew < earlier }
 
 var maxSkew = hotline.Time(hotline.SkewMark.Milliseconds())
 
@@ -33,7 +33,7 @@ const oneIsFalse = "one of these two times is false, and nothing here shows whic
 // checkTimeOrder reports a clock conflict if an entry is dated well before an entry of another log
 // that provably preceded it. The text is the same whichever log finds it.
 func (j *logAudit) checkTimeOrder(id hotline.ID, later, earlier timedEntry) {
-	if precedesBeyondSkew(later.time, earlier.time) {
+	if isMisorderedBeyondSkew(later.time, earlier.time) {
 		j.queueClockConflict(TimeContradiction, later.party, later.entry, earlier.party,
 			fmt.Sprintf("statement %s: entry %d of %s, at %s, follows entry %d of %s, at %s, and bears a time %s before it: %s",
 				id.Short(), later.entry, later.party, human.Time(later.time), earlier.entry, earlier.party,
@@ -53,19 +53,19 @@ func (j *logAudit) recordLatestProvenEntries(own uint64, f timedEntry) {
 	j.latestProven[f.party] = f
 }
 
-// checkWitnessOwnTime reports a witness that contradicts itself: it dated a cosignature before one
-// of its own entries (word), although the cosigned log already held the proof of that entry. index
-// and k describe the last cosigned entry, whose party is blamed too only if that entry is dated
-// well after the witness's.
-func (j *logAudit) checkWitnessOwnTime(word timedEntry, index uint64, k leafInfo, s cosignature) bool {
+// checkWitnessSelfContradiction reports a witness that contradicts itself: it dated a cosignature
+// before one of its own entries (word), although the cosigned log already held the proof of that
+// entry. index and k describe the last cosigned entry, whose party is blamed too only if that entry
+// is dated well after the witness's.
+func (j *logAudit) checkWitnessSelfContradiction(word timedEntry, index uint64, k leafInfo, s cosignature) bool {
 	end := s.time + wholeSecond
-	if !precedesBeyondSkew(end, word.time) {
+	if !isMisorderedBeyondSkew(end, word.time) {
 		return false
 	}
 	j.queueClockConflict(TimeContradiction, s.by, word.entry, "",
 		fmt.Sprintf("%s cosigned the log of %s at %s, and that log held by then this entry of %s, at %s, %s later: both times are its own word",
 			s.by, j.export.Head.Party, human.Time(s.time), s.by, human.Time(word.time), human.Duration(word.time-end)))
-	if precedesBeyondSkew(word.time, k.time) {
+	if isMisorderedBeyondSkew(word.time, k.time) {
 		j.checkCosignatureTime(index, k, s)
 	}
 	return true
@@ -81,7 +81,7 @@ type earlyCosignature struct {
 // isCosignatureTooEarly reports whether a cosignature contradicts the time of the last entry under
 // it.
 func isCosignatureTooEarly(k leafInfo, s cosignature) bool {
-	return k.shown && !k.unproven && precedesBeyondSkew(s.time+wholeSecond, k.time)
+	return k.shown && !k.unproven && isMisorderedBeyondSkew(s.time+wholeSecond, k.time)
 }
 
 // deferEarlyCosignature queues e for checkEarlyCosignatures. It returns false if the queue is full;
@@ -141,7 +141,7 @@ func (c *crossCheck) entryProvenBy(p *proof) (f timedEntry, err error) {
 		return timedEntry{p.Party, p.Index, p.Time}, nil
 	}
 	for _, j := range c.logs {
-		if h := &j.export.Head; !p.isHead() || h.Party != p.Party || h.Generation != p.Generation ||
+		if h := &j.export.Head; !p.isCheckpoint() || h.Party != p.Party || h.Generation != p.Generation ||
 			p.Index >= j.leaves.Size {
 			continue
 		}
@@ -162,7 +162,7 @@ func (c *crossCheck) entryProvenBy(p *proof) (f timedEntry, err error) {
 func (c *crossCheck) checkEarlyCosignature(n int, words map[hotline.Party]timedEntry, e earlyCosignature) error {
 	j := c.logs[n]
 	k, err := j.leaves.At(e.index)
-	if err != nil || j.checkWitnessOwnTime(words[e.by], e.index, k, e.cosignature) {
+	if err != nil || j.checkWitnessSelfContradiction(words[e.by], e.index, k, e.cosignature) {
 		return err // the cosignature is discredited, so it gives no time bound
 	}
 	j.checkCosignatureTime(e.index, k, e.cosignature)

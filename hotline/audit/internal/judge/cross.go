@@ -63,8 +63,8 @@ const (
 
 func (p *proof) signerLog() logKey { return logKey{p.Party, p.Generation} }
 
-// isHead reports whether the proof is a checkpoint, either named in a statement or cosigned.
-func (p *proof) isHead() bool { return p.Kind == headProof || p.Kind == witnessProof }
+// isCheckpoint reports whether the proof is a checkpoint, either named in a statement or cosigned.
+func (p *proof) isCheckpoint() bool { return p.Kind == headProof || p.Kind == witnessProof }
 
 // coversSingleEntry reports whether the proof covers one entry with its leaf and time. A head and
 // an anchor cover only a tree.
@@ -94,7 +94,7 @@ func (j *logAudit) collectCrossLogProofs(it *item) error {
 			return nil
 		}
 	}
-	if err := j.collectNamedHead(it); err != nil {
+	if err := j.collectHeadCitedByStatement(it); err != nil {
 		return err
 	}
 	if err := j.collectAnchor(it); err != nil {
@@ -280,7 +280,7 @@ func (c *crossCheck) checkAllLogs() error {
 	if err := c.checkUnexportedProofs(); err != nil {
 		return err
 	}
-	c.reportOrderForks()
+	c.reportEntriesAfterLaterSignatures()
 	if err := c.reportForks(); err != nil {
 		// Forks are reported first: other parties can cause many of the later observations, which
 		// must not crowd out a fork.
@@ -305,7 +305,7 @@ func (c *crossCheck) checkAllLogs() error {
 
 func (c *crossCheck) checkProof(holder int, p *proof) error {
 	if p.Kind == answerProof {
-		c.applyAcknowledgement(c.logs[holder].export.Head.Party, p)
+		c.markAcknowledgedAtSender(c.logs[holder].export.Head.Party, p)
 		return nil
 	}
 	if err := c.setLowerTimeBound(holder, p); err != nil {
@@ -328,7 +328,7 @@ func (c *crossCheck) checkProof(holder int, p *proof) error {
 			continue
 		}
 		seen = true
-		if err := c.compareWithLog(holder, n, p); err != nil {
+		if err := c.compareProofWithSignerLog(holder, n, p); err != nil {
 			return err
 		}
 	}
@@ -345,9 +345,9 @@ func (c *crossCheck) checkProof(holder int, p *proof) error {
 	return nil
 }
 
-// applyAcknowledgement marks a statement as acknowledged in its sender's chronology, since the
+// markAcknowledgedAtSender marks a statement as acknowledged in its sender's chronology, since the
 // sender's export may end before the acknowledgement arrived.
-func (c *crossCheck) applyAcknowledgement(by hotline.Party, p *proof) {
+func (c *crossCheck) markAcknowledgedAtSender(by hotline.Party, p *proof) {
 	for _, of := range c.logs {
 		if of.export.Head.Party == p.Party {
 			of.chronology.markAcknowledged(p.Statement, by, p.Seats, p.OwnTime)
@@ -355,22 +355,22 @@ func (c *crossCheck) applyAcknowledgement(by hotline.Party, p *proof) {
 	}
 }
 
-// compareWithLog compares a signature found in export number holder with export number n, which
-// shows the signer's log.
-func (c *crossCheck) compareWithLog(holder, n int, p *proof) error {
+// compareProofWithSignerLog compares a signature found in export number holder with export number
+// n, which shows the signer's log.
+func (c *crossCheck) compareProofWithSignerLog(holder, n int, p *proof) error {
 	of, self := c.logs[n], c.logs[holder].export.Head.Party
 	k, err := of.leaves.At(p.Index)
 	if err != nil {
 		return err
 	}
 	if k.root == p.Root {
-		c.order.recordKnownTree(holder, n, p)
+		c.order.recordLargestProvenTree(holder, n, p)
 		if err := c.setUpperTimeBound(holder, n, p, k); err != nil {
 			return err
 		}
 	}
 	switch {
-	case p.isHead():
+	case p.isCheckpoint():
 		return c.checkHeadAgainstExport(holder, n, p, k)
 	case p.Kind == anchorProof:
 		return c.checkAnchor(holder, n, p, k)

@@ -8,7 +8,8 @@
 //   - [Report] merges the results. It computes verdicts on first use (duties.go).
 //
 // A new rule needs a code in observation.go, and a check in the first step if one log proves it or
-// in the second if it takes two. Facts for a new count are collected in logAudit.collectEvidence.
+// in the second if it takes two. Facts for a new count are collected in
+// logAudit.collectCrossCheckInputs.
 //
 // Package audit aliases most exported types, so their exported fields and methods are public API.
 // Report, Inclusion and ForkProof share only their fields.

@@ -78,7 +78,7 @@ func (c *documents) newestDirectory(p hotline.Party) *hotline.SignedDirectory {
 	return nil
 }
 
-func (c *documents) directory(p hotline.Party, n uint64) *hotline.SignedDirectory {
+func (c *documents) directoryByNumber(p hotline.Party, n uint64) *hotline.SignedDirectory {
 	for _, d := range c.directories[p] {
 		if d.Number == n {
 			return d
@@ -116,7 +116,7 @@ func (c *documents) verifyEntrySignatures(x *preverifier, it *item) error {
 			err = hotline.Refuse(hotline.CodeWrongSender, "a local statement of %s is signed by %s",
 				c.self, st.Header.From)
 		}
-		if d := c.directory(c.self, content.Directory); err == nil && d != nil {
+		if d := c.directoryByNumber(c.self, content.Directory); err == nil && d != nil {
 			_, err = c.verifyAnchor(content.Anchor, c.self, x.generation, it.Index, d.Log)
 		}
 		return err
@@ -131,7 +131,7 @@ func (c *documents) verifyEntrySignatures(x *preverifier, it *item) error {
 	case *hotline.Receipted:
 		return c.verifyReceipted(x, it.Index, content)
 	case *hotline.Witnessed:
-		return c.verifyWitnessed(content)
+		return c.verifyWitnessedCheckpoints(content)
 	}
 	return nil
 }
@@ -149,7 +149,7 @@ func (c *documents) verifyReceived(x *preverifier, content *hotline.Received) er
 	if err != nil {
 		return err
 	}
-	d := c.directory(st.Header.From, sender.Sent.Directory)
+	d := c.directoryByNumber(st.Header.From, sender.Sent.Directory)
 	if d == nil {
 		return hotline.Refuse(hotline.CodeNeed, "directory %d of %s is not in the log",
 			sender.Sent.Directory, st.Header.From)

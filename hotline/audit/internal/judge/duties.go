@@ -340,7 +340,7 @@ func (r *Report) ComputeVerdicts() error {
 		return nil
 	}
 	settled := spill.NewSorter(r.streams.Dir, "verdicts", CompareVerdicts)
-	waits := spill.NewSorter(r.streams.Dir, "waits", compareByBacklogAndTime)
+	waits := spill.NewSorter(r.streams.Dir, "waits", compareByAckQueueAndTime)
 	for same, err := range r.duties.Groups() {
 		if err != nil {
 			return err

@@ -190,7 +190,7 @@ func (c *crossCheck) compareExchanges(sides *spill.Sorter[side]) error {
 		if err != nil {
 			return err
 		}
-		order, both := groupSidesByStatement(same)
+		order, both := pairSentAndReceived(same)
 		for _, key := range order {
 			if err := x.checkStatement(key, both[key]); err != nil {
 				return err
@@ -206,9 +206,9 @@ func (c *crossCheck) compareExchanges(sides *spill.Sorter[side]) error {
 	return nil
 }
 
-// groupSidesByStatement groups the sides by statement and addressee. If several exports show the
+// pairSentAndReceived groups the sides by statement and addressee. If several exports show the
 // same entry, the first wins.
-func groupSidesByStatement(rows []*side) (order []exchangeKey, both map[exchangeKey]*bothSides) {
+func pairSentAndReceived(rows []*side) (order []exchangeKey, both map[exchangeKey]*bothSides) {
 	both = map[exchangeKey]*bothSides{}
 	for _, s := range rows {
 		key := exchangeKey{s.Statement, s.From, s.To}
@@ -262,9 +262,9 @@ func (x *exchangeCheck) checkStatement(key exchangeKey, e *bothSides) error {
 	}
 	switch {
 	case e.sent != nil && e.received == nil && e.receipted == nil:
-		return x.addGap(way, key, e, GapStatement, x.unsignedGapState(key.to, key.from, e.sent), "", e.sent)
+		return x.addGap(way, key, e, GapStatement, x.reasonForUnsignedGap(key.to, key.from, e.sent), "", e.sent)
 	case e.received != nil && e.received.Code == "" && e.sent != nil && e.receipted == nil:
-		return x.addGap(way, key, e, GapReceipt, x.unsignedGapState(key.from, key.to, e.received), "", e.received)
+		return x.addGap(way, key, e, GapReceipt, x.reasonForUnsignedGap(key.from, key.to, e.received), "", e.received)
 	}
 	return nil
 }
@@ -364,9 +364,9 @@ func (j *logAudit) lookUpSignedEntry(other hotline.Party, inCase string, at sign
 	return Unshown, "", nil
 }
 
-// unsignedGapState returns why p's exports lack an entry for a statement that the other party's log
-// shows, when p has signed no tender or receipt for it.
-func (x *exchangeCheck) unsignedGapState(p, other hotline.Party, s *side) GapState {
+// reasonForUnsignedGap returns why p's exports lack an entry for a statement that the other party's
+// log shows, when p has signed no tender or receipt for it.
+func (x *exchangeCheck) reasonForUnsignedGap(p, other hotline.Party, s *side) GapState {
 	state := Unshown
 	for _, j := range x.logs {
 		switch h := &j.export.Head; {

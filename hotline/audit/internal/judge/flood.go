@@ -44,13 +44,13 @@ type waitEdge struct {
 	Step        int64 // change in the number of waiting statements: 1 or -1
 }
 
-func compareByBacklog(a, b *waitEdge) int {
+func compareByAckQueue(a, b *waitEdge) int {
 	return cmp.Or(cmp.Compare(a.Party, b.Party), cmp.Compare(a.Generation, b.Generation),
 		cmp.Compare(a.From, b.From), cmp.Compare(a.Status, b.Status))
 }
 
-func compareByBacklogAndTime(a, b *waitEdge) int {
-	return cmp.Or(compareByBacklog(a, b), cmp.Compare(a.Time, b.Time), cmp.Compare(b.Step, a.Step))
+func compareByAckQueueAndTime(a, b *waitEdge) int {
+	return cmp.Or(compareByAckQueue(a, b), cmp.Compare(a.Time, b.Time), cmp.Compare(b.Step, a.Step))
 }
 
 // addAckStartsAndEnds adds the start and end of each acknowledgement duty in list. A statement to
@@ -93,7 +93,7 @@ func (r *Report) findFloods(edges *spill.Sorter[waitEdge]) error {
 		if err != nil {
 			return err
 		}
-		if compareByBacklog(&before, &e) != 0 {
+		if compareByAckQueue(&before, &e) != 0 {
 			waiting, open = 0, nil
 		}
 		before, waiting = e, waiting+e.Step

@@ -13,8 +13,8 @@ import (
 // the log's key (SPEC §3.2). So named heads are checked last, once all signatures by the log's key
 // are known.
 
-// collectNamedHead records the head that a statement names.
-func (j *logAudit) collectNamedHead(it *item) error {
+// collectHeadCitedByStatement records the head that a statement names.
+func (j *logAudit) collectHeadCitedByStatement(it *item) error {
 	f := &it.facts
 	if f.st == nil || f.st.Header.Peer == nil || f.st.Header.Peer.Size == 0 {
 		return nil
@@ -58,7 +58,7 @@ func (c *crossCheck) checkHeadAgainstExport(holder, n int, p *proof, k leafInfo)
 		return c.recordFork(holder, n, p)
 	case k.root != p.Root:
 		return c.heads.Add(&heldProof{uint64(holder), *p})
-	case !k.shown || k.unproven || p.OwnUnproven || !precedesBeyondSkew(p.OwnTime, k.time):
+	case !k.shown || k.unproven || p.OwnUnproven || !isMisorderedBeyondSkew(p.OwnTime, k.time):
 		return nil
 	}
 	party, entry, what := p.By, p.Stated, "statement "+p.Statement.Short()
@@ -105,7 +105,7 @@ func (c *crossCheck) reportImpossibleHeads() error {
 		case p.Kind != headProof:
 			signed = &p
 		case signed != nil && !(forked && at <= p.Index):
-			c.reportStatementInsideHead(signed, &p)
+			c.reportStatementCitingLaterHead(signed, &p)
 		case signed != nil:
 		case forked && at <= p.Index:
 			passed[key]++
@@ -123,10 +123,10 @@ func (c *crossCheck) reportImpossibleHeads() error {
 	return nil
 }
 
-// reportStatementInsideHead reports a fork: a log shows a statement at an index inside a signed
-// head of that log which the statement itself names. The signed tree is older than the statement,
-// so it cannot contain the statement.
-func (c *crossCheck) reportStatementInsideHead(signed, p *heldProof) {
+// reportStatementCitingLaterHead reports a fork: a log shows a statement at an index inside a
+// signed head of that log which the statement itself names. The signed tree is older than the
+// statement, so it cannot contain the statement.
+func (c *crossCheck) reportStatementCitingLaterHead(signed, p *heldProof) {
 	c.forked[p.signerLog()] = min(p.Own, p.Index)
 	c.logs[p.Holder].addObservation(NewObservation(Fork, p.Party, p.Own,
 		fmt.Sprintf("%s signed a tree of size %d (%s), and shows here, before its end, statement %s, which names it: these are two histories",

@@ -118,7 +118,7 @@ func describePage(x *hotline.Page) string {
 
 // flushOldest moves the n oldest open rungs from memory to the report's temporary file.
 func (c *rungTracker) flushOldest(n int) error {
-	for _, w := range oldestValues(c.open, n, func(a, b *Rung) int { return cmp.Compare(a.Entry, b.Entry) }) {
+	for _, w := range firstSortedValues(c.open, n, func(a, b *Rung) int { return cmp.Compare(a.Entry, b.Entry) }) {
 		delete(c.open, w.Entry)
 		if err := c.rungs.Add(w); err != nil {
 			return err
@@ -181,7 +181,7 @@ func (l *lineTestTracker) finishTest(id hotline.ID, change func(*openTest)) erro
 
 // flushOldest moves the n oldest open line tests from memory to the report's temporary file.
 func (l *lineTestTracker) flushOldest(n int) error {
-	for _, t := range oldestValues(l.open, n, func(a, b *openTest) int { return cmp.Compare(a.entry, b.entry) }) {
+	for _, t := range firstSortedValues(l.open, n, func(a, b *openTest) int { return cmp.Compare(a.entry, b.entry) }) {
 		if err := l.finishTest(t.id, func(*openTest) {}); err != nil {
 			return err
 		}
@@ -189,7 +189,7 @@ func (l *lineTestTracker) flushOldest(n int) error {
 	return nil
 }
 
-// oldestValues returns the first n values of a map in the order of compare.
-func oldestValues[K comparable, V any](m map[K]V, n int, compare func(a, b V) int) []V {
+// firstSortedValues returns the first n values of a map in the order of compare.
+func firstSortedValues[K comparable, V any](m map[K]V, n int, compare func(a, b V) int) []V {
 	return slices.SortedFunc(maps.Values(m), compare)[:n]
 }

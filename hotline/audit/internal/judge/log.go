@@ -216,7 +216,7 @@ func (j *logAudit) processLeaf(it *item) error {
 		j.addDocument(it.Index, d)
 	}
 	if verified {
-		if err := j.collectEvidence(it); err != nil {
+		if err := j.collectCrossCheckInputs(it); err != nil {
 			return err
 		}
 	}
@@ -269,15 +269,15 @@ func (j *logAudit) addDocument(index uint64, d *hotline.Document) {
 	}
 }
 
-// collectEvidence records the facts of a verified entry for the comparison with other logs and
-// archives, and for the counts of questions.
-func (j *logAudit) collectEvidence(it *item) error {
+// collectCrossCheckInputs records the facts of a verified entry for the comparison with other logs
+// and archives, and for the counts of questions.
+func (j *logAudit) collectCrossCheckInputs(it *item) error {
 	if err := j.recordSequences(it); err != nil {
 		return err
 	}
 	j.checkStatementInArchive(it)
 	j.collectQuestionInput(it)
-	if err := j.collectRequestClaims(it); err != nil {
+	if err := j.collectRequestStatement(it); err != nil {
 		return err
 	}
 	return j.collectCrossLogProofs(it)
@@ -380,7 +380,7 @@ func (j *logAudit) replayEntry(it *item) bool {
 		if it.facts.st != nil {
 			c.TakeStatement(it.facts.st)
 		}
-		verified = it.facts.verified && j.stateConfirmsKeys(&it.facts)
+		verified = it.facts.verified && j.ledgerAcceptsPreverifiedKeys(&it.facts)
 		if verified {
 			return nil
 		}
@@ -407,9 +407,9 @@ func (j *logAudit) verifySignaturesOnly(it *item) bool {
 	return false
 }
 
-// stateConfirmsKeys reports whether the ledger's state accepts the keys with which a worker
-// verified the entry.
-func (j *logAudit) stateConfirmsKeys(f *facts) bool {
+// ledgerAcceptsPreverifiedKeys reports whether the ledger's state accepts the keys with which a
+// worker verified the entry.
+func (j *logAudit) ledgerAcceptsPreverifiedKeys(f *facts) bool {
 	s := j.replay.State()
 	if f.st != nil {
 		for _, id := range f.st.Header.Authors[:f.st.Signed] {
@@ -530,7 +530,7 @@ func (j *logAudit) finish() error {
 	switch h := &j.export.Head; {
 	case h.Kind == export.Case:
 		j.addCaveat(showsPart, "%s shows the %d entries of %d that concern case %s%s: other cases and the lines are not shown, and neither is whether an entry of this case is hidden among them from which nothing shown had to follow",
-			h.Party, j.log.Shown, j.log.Size, export.ShortCase(h.Case), andPartySuffix(h.With))
+			h.Party, j.log.Shown, j.log.Size, export.AbbreviateCaseKey(h.Case), andPartySuffix(h.With))
 	case h.Kind == export.Pair:
 		j.addCaveat(showsPart, "%s shows %s the %d entries of %d that concern both: entries of other parties are not shown, and neither is whether one that concerns both is hidden among them",
 			j.export.Head.Party, j.export.Head.With, j.log.Shown, j.log.Size)

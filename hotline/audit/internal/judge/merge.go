@@ -57,7 +57,7 @@ func (r *Report) mergeStatements(logs []*logAudit) error {
 		if err != nil {
 			return err
 		}
-		for _, w := range mergeRows(same) {
+		for _, w := range mergeDuplicateStatementRows(same) {
 			if err := inOrder.Add(w); err != nil {
 				return err
 			}
@@ -74,8 +74,9 @@ func (r *Report) mergeStatements(logs []*logAudit) error {
 	})
 }
 
-// mergeRows returns the first row of each statement and addressee, completed from the later rows.
-func mergeRows(rows []*numberedRow) (list []*numberedRow) {
+// mergeDuplicateStatementRows returns the first row of each statement and addressee, completed from
+// the later rows.
+func mergeDuplicateStatementRows(rows []*numberedRow) (list []*numberedRow) {
 	first := map[mergeKey]*numberedRow{}
 	for _, w := range rows {
 		key := mergeKey{w.ID, w.From, w.To, w.Generation, w.TenderedAs}

@@ -11,8 +11,8 @@ import (
 // XA for an index beyond the end of XA's export. Then XA's entry is newer than that signature but
 // has a lower index, so XA has two histories (SPEC §10.2 rule 5).
 
-// orderEvidence collects what reportOrderForks needs to find an entry that is newer than its
-// party's signature for a higher index.
+// orderEvidence collects what reportEntriesAfterLaterSignatures needs to find an entry that is
+// newer than its party's signature for a higher index.
 type orderEvidence struct {
 	// known holds, for each pair of exports, the first one's proof of the largest tree of the
 	// second.
@@ -34,9 +34,9 @@ func newOrderEvidence() orderEvidence {
 		newest: map[logKey]*heldProof{}}
 }
 
-// recordKnownTree remembers the largest tree of export number n that export number holder proves or
-// names correctly.
-func (o *orderEvidence) recordKnownTree(holder, n int, p *proof) {
+// recordLargestProvenTree remembers the largest tree of export number n that export number holder
+// proves or names correctly.
+func (o *orderEvidence) recordLargestProvenTree(holder, n int, p *proof) {
 	if k := o.known[logPair{holder, n}]; k == nil || p.Index > k.Index {
 		known := *p
 		o.known[logPair{holder, n}] = &known
@@ -52,9 +52,9 @@ func (o *orderEvidence) recordSignatureBeyondEnd(holder int, p *proof) {
 	}
 }
 
-// reportOrderForks reports, once per log, an entry that is newer than a signature for a higher
-// index. It skips logs that are already known to have forked.
-func (c *crossCheck) reportOrderForks() {
+// reportEntriesAfterLaterSignatures reports, once per log, an entry that is newer than a signature
+// for a higher index. It skips logs that are already known to have forked.
+func (c *crossCheck) reportEntriesAfterLaterSignatures() {
 	for n, of := range c.logs {
 		log := logKeyOfExport(&of.export.Head)
 		for holder, by := range c.logs {
@@ -70,8 +70,8 @@ func (c *crossCheck) reportOrderForks() {
 	}
 }
 
-// newestShownEntry returns the entry with the latest time in the exports of a log, or nil.
-func (c *crossCheck) newestShownEntry(log logKey) *heldProof {
+// newestExportedEntry returns the entry with the latest time in the exports of a log, or nil.
+func (c *crossCheck) newestExportedEntry(log logKey) *heldProof {
 	newest, known := c.order.newest[log]
 	if known {
 		return newest
@@ -93,7 +93,7 @@ func (c *crossCheck) newestShownEntry(log logKey) *heldProof {
 // well before the time of an entry inside it. Proofs with a proven time of their own are left to
 // checkUnexportedProofs.
 func (c *crossCheck) checkHeadPredatesEntry(holder int, p *proof) {
-	newest, by := c.newestShownEntry(p.signerLog()), c.logs[holder]
+	newest, by := c.newestExportedEntry(p.signerLog()), c.logs[holder]
 	if newest == nil || p.Kind == headProof || p.coversSingleEntry() && !p.Unproven {
 		return
 	}
@@ -105,7 +105,7 @@ func (c *crossCheck) checkHeadPredatesEntry(holder int, p *proof) {
 		t, unproven, what = p.Time+wholeSecond, false,
 			fmt.Sprintf("a cosignature of %s, at %s,", p.By, human.Time(p.Time))
 	}
-	if unproven || !precedesBeyondSkew(t, newest.Time) {
+	if unproven || !isMisorderedBeyondSkew(t, newest.Time) {
 		return
 	}
 	by.queueClockConflict(TimeContradiction, party, entry, other,

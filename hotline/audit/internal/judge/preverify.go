@@ -199,8 +199,8 @@ func (x *preverifier) cacheKeysAndSentEntries(l export.Leaf) {
 	}
 }
 
-// sentEntry returns the decoded sent entry at index, from the cache or the export.
-func (x *preverifier) sentEntry(index uint64) (*sentEntry, error) {
+// loadSentEntry returns the decoded sent entry at index, from the cache or the export.
+func (x *preverifier) loadSentEntry(index uint64) (*sentEntry, error) {
 	o := x.sent.find(index)
 	if o == nil {
 		raw, err := x.reread(index)
@@ -220,7 +220,7 @@ func (x *preverifier) sentEntryLookup(entry uint64) func(index uint64) (*ledger.
 		if index >= entry {
 			return nil, hotline.Refuse(hotline.CodeReceipt, "entry %d does not stand before it", index)
 		}
-		o, err := x.sentEntry(index)
+		o, err := x.loadSentEntry(index)
 		if err != nil {
 			return nil, err
 		}
@@ -283,7 +283,7 @@ func (x *preverifier) preverifyReceipted(f *facts, index uint64, e *hotline.Entr
 	if f.proof.Of == nil || f.proof.Of.Index >= index {
 		return
 	}
-	o, err := x.sentEntry(f.proof.Of.Index)
+	o, err := x.loadSentEntry(f.proof.Of.Index)
 	if err != nil {
 		return
 	}

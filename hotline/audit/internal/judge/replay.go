@@ -106,7 +106,7 @@ func (r *Report) judgeExports(ctx context.Context, open export.Set, opt Options)
 	if workers <= 0 {
 		workers = runtime.GOMAXPROCS(0)
 	}
-	progress := ProgressCounter(open, &opt)
+	progress := NewProgressCallback(open, &opt)
 	archives, err := export.OpenArchives(opt.Archives)
 	if err != nil {
 		return err
@@ -114,13 +114,13 @@ func (r *Report) judgeExports(ctx context.Context, open export.Set, opt Options)
 	cross := newCrossCheck(r, opt.Proofs)
 	defer cross.close()
 	rows := newDutyRows(r.streams.Dir)
-	r.duties, r.claims = rows.all, spill.NewSorter(r.streams.Dir, "claims", compareRequestClaims)
+	r.duties, r.claims = rows.all, spill.NewSorter(r.streams.Dir, "claims", compareRequestRowsByCase)
 	var sides *spill.Sorter[side]
 	if opt.Cross {
 		sides = spill.NewSorter(r.streams.Dir, "sides", compareByStatementID)
 	}
 	for _, x := range open {
-		j := newLogAudit(x, r.streams.Dir, rows, open.Shows)
+		j := newLogAudit(x, r.streams.Dir, rows, open.CoversEntry)
 		j.sides, j.archives, j.claims = sides, archives, r.claims
 		j.earlier = cross.exportsOfLog(&x.Head)
 		cross.logs = append(cross.logs, j)
@@ -171,8 +171,8 @@ func (r *Report) addLogFindings(j *logAudit) error {
 	return nil
 }
 
-// ProgressCounter returns a function to call for each leaf read. It drives Options.Progress.
-func ProgressCounter(all export.Set, opt *Options) func() {
+// NewProgressCallback returns a function to call for each leaf read. It drives Options.Progress.
+func NewProgressCallback(all export.Set, opt *Options) func() {
 	total, done := uint64(0), uint64(0)
 	for _, x := range all {
 		total += x.Head.Size

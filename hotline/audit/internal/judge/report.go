@@ -178,7 +178,7 @@ type Statement struct {
 // Chronology yields the events of all logs in the order of their times. It may be called until
 // Close.
 func (r *Report) Chronology() iter.Seq2[Event, error] {
-	return spill.Merge(spill.Readers(r.streams.Events), func(a, b *Event) int {
+	return spill.Merge(spill.Iterators(r.streams.Events), func(a, b *Event) int {
 		return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.Party, b.Party))
 	})
 }

@@ -42,12 +42,12 @@ type claimRow struct {
 	Rejected bool
 }
 
-func compareRequestClaims(a, b *claimRow) int { return bytes.Compare(a.Case[:], b.Case[:]) }
+func compareRequestRowsByCase(a, b *claimRow) int { return bytes.Compare(a.Case[:], b.Case[:]) }
 
-// collectRequestClaims records the statement in a verified entry if it makes, answers, confirms or
-// retracts requests. It skips pairs of parties whose replies this export may hide, because their
+// collectRequestStatement records the statement in a verified entry if it makes, answers, confirms
+// or retracts requests. It skips pairs of parties whose replies this export may hide, because their
 // requests would seem unanswered.
-func (j *logAudit) collectRequestClaims(it *item) error {
+func (j *logAudit) collectRequestStatement(it *item) error {
 	st, head := it.facts.st, &j.export.Head
 	if st == nil || st.InCase() == nil || j.claims == nil {
 		return nil
@@ -171,9 +171,9 @@ func (s *RequestState) applyRepliesAndConfirmations(rows []*claimRow) {
 	}
 }
 
-// describeRequestClaims returns the requests, outcomes or confirmation in a header as a bracketed
+// requestTitleSuffix returns the requests, outcomes or confirmation in a header as a bracketed
 // suffix for the statement's title, or "".
-func describeRequestClaims(h *hotline.Header) string {
+func requestTitleSuffix(h *hotline.Header) string {
 	var words []string
 	for _, r := range h.Requests {
 		words = append(words, r.String())

@@ -43,8 +43,8 @@ func newTimeBounds(dir string, logs []*logAudit) *timeBounds {
 	return w
 }
 
-// signerNumber returns the number under which a party is stored, assigning one if needed.
-func (w *timeBounds) signerNumber(p hotline.Party) uint32 {
+// internParty returns the number under which a party is stored, assigning one if needed.
+func (w *timeBounds) internParty(p hotline.Party) uint32 {
 	n, ok := w.number[p]
 	if !ok {
 		n = uint32(len(w.names))
@@ -58,7 +58,7 @@ func (w *timeBounds) signerNumber(p hotline.Party) uint32 {
 func (w *timeBounds) addLowerBound(n int, index uint64, by hotline.Party, t hotline.Time) error {
 	return w.tables[n].Update(index, func(b *leafBounds) {
 		if t > b.after || t == b.after && by < w.names[b.afterBy] {
-			b.after, b.afterBy = t, w.signerNumber(by)
+			b.after, b.afterBy = t, w.internParty(by)
 		}
 	})
 }
@@ -68,7 +68,7 @@ func (w *timeBounds) addLowerBound(n int, index uint64, by hotline.Party, t hotl
 func (w *timeBounds) addUpperBound(n int, index uint64, by hotline.Party, t hotline.Time) error {
 	return w.tables[n].Update(index, func(b *leafBounds) {
 		if b.before == 0 || t < b.before || t == b.before && by < w.names[b.beforeBy] {
-			b.before, b.beforeBy = t, w.signerNumber(by)
+			b.before, b.beforeBy = t, w.internParty(by)
 		}
 	})
 }
@@ -97,7 +97,7 @@ func (c *crossCheck) setLowerTimeBound(holder int, p *proof) error {
 	if p.Kind == anchorProof {
 		by = p.By
 	}
-	if p.isHead() || p.Unproven || by == c.logs[holder].export.Head.Party {
+	if p.isCheckpoint() || p.Unproven || by == c.logs[holder].export.Head.Party {
 		return nil
 	}
 	if p.coversSingleEntry() {
@@ -117,7 +117,7 @@ func (c *crossCheck) setLowerTimeBound(holder int, p *proof) error {
 // existed when the proof was logged in the other export. k is the covered entry's leaf.
 func (c *crossCheck) setUpperTimeBound(holder, n int, p *proof, k leafInfo) error {
 	of, self := c.logs[n].export.Head.Party, c.logs[holder].export.Head.Party
-	if p.isHead() && k.shown && !k.unproven && of != self {
+	if p.isCheckpoint() && k.shown && !k.unproven && of != self {
 		c.logs[holder].recordLatestProvenEntries(p.Own, timedEntry{of, p.Index, k.time})
 		if err := c.bounds.addLowerBound(holder, p.Own, of, k.time); err != nil {
 			return err
@@ -152,7 +152,7 @@ func (c *crossCheck) setBoundsFromCosignatures() error {
 			return err
 		}
 		for _, s := range j.cosignatures {
-			if j.checkWitnessOwnTime(j.latestProven[s.by], j.log.Cosigned-1, k, s) {
+			if j.checkWitnessSelfContradiction(j.latestProven[s.by], j.log.Cosigned-1, k, s) {
 				continue // the cosignature is discredited, so it gives no time bound
 			}
 			j.checkCosignatureTime(j.log.Cosigned-1, k, s)
@@ -178,9 +178,9 @@ const MaxSeconds = math.MaxInt64/1000 - 1
 // (SPEC §7.10 rule 4).
 const wholeSecond hotline.Time = 999
 
-// cosignatures converts verified cosignature lines to the party and time of each witness. It leaves
-// out those dated after MaxSeconds.
-func (c *documents) cosignatures(found []tlog.Cosignature) (list []cosignature) {
+// witnessPartiesAndTimes converts verified cosignature lines to the party and time of each witness.
+// It leaves out those dated after MaxSeconds.
+func (c *documents) witnessPartiesAndTimes(found []tlog.Cosignature) (list []cosignature) {
 	for p := range c.directories {
 		for _, line := range found {
 			if line.Name == tlog.WitnessName(string(p)) && line.Seconds <= MaxSeconds {
@@ -217,7 +217,7 @@ func (j *logAudit) collectAnchor(it *item) error {
 	case *hotline.Received:
 		sent, p.OwnTime, generation, index = &f.sender.Sent, f.sender.Time, f.proof.Generation, f.proof.Index
 	}
-	d := j.docs.directory(from, sent.Directory)
+	d := j.docs.directoryByNumber(from, sent.Directory)
 	if len(sent.Anchor) == 0 || d == nil {
 		return nil
 	}
@@ -233,9 +233,9 @@ func (j *logAudit) collectAnchor(it *item) error {
 	}
 	p.Party, p.Generation, p.Index, p.Root, p.OwnUnproven = a.Party, a.Generation, a.Checkpoint.Size-1,
 		a.Checkpoint.Root, isTimeUnproven(sent.Marks)
-	for _, s := range j.docs.cosignatures(found) {
+	for _, s := range j.docs.witnessPartiesAndTimes(found) {
 		p.By, p.Time = s.by, s.time
-		if !p.OwnUnproven && precedesBeyondSkew(p.OwnTime, p.Time) {
+		if !p.OwnUnproven && isMisorderedBeyondSkew(p.OwnTime, p.Time) {
 			// Blame only the sender: whether or not the witness's time is right, the sender's
 			// ledger had to leave out an anchor from the future (SPEC §7.13 rule 3).
 			j.queueClockConflict(BackDated, from, index, "",

@@ -44,7 +44,7 @@ type contradiction struct {
 	count uint64
 }
 
-func (f *contradiction) recordPair(a, b *heldProof) {
+func (f *contradiction) addSignaturePair(a, b *heldProof) {
 	if f.count++; f.count == 1 {
 		f.a, f.b = *a, *b
 	}
@@ -65,7 +65,7 @@ func (c *crossCheck) checkUnexportedProofs() error {
 			log = unexportedProofScan{}
 		}
 		if log.last == nil {
-			log.newest = c.newestShownEntry(p.signerLog())
+			log.newest = c.newestExportedEntry(p.signerLog())
 		}
 		log.checkNextProof(&p)
 	}
@@ -75,7 +75,7 @@ func (c *crossCheck) checkUnexportedProofs() error {
 func (l *unexportedProofScan) checkNextProof(p *heldProof) {
 	if x := l.last; x != nil && x.Index == p.Index &&
 		(x.Root != p.Root || x.coversSingleEntry() && p.coversSingleEntry() && x.Leaf != p.Leaf) {
-		l.forks.recordPair(x, p)
+		l.forks.addSignaturePair(x, p)
 	}
 	l.last = p
 	if !p.coversSingleEntry() || p.Unproven {
@@ -84,8 +84,8 @@ func (l *unexportedProofScan) checkNextProof(p *heldProof) {
 	switch x := l.newest; {
 	case x == nil || p.Time >= x.Time:
 		l.newest = p
-	case x.Index < p.Index && precedesBeyondSkew(p.Time, x.Time):
-		l.back.recordPair(x, p)
+	case x.Index < p.Index && isMisorderedBeyondSkew(p.Time, x.Time):
+		l.back.addSignaturePair(x, p)
 	}
 }
 
@@ -95,7 +95,7 @@ func (c *crossCheck) reportUnexportedConflicts(l *unexportedProofScan) (err erro
 		o := NewObservation(Fork, f.b.Party, f.b.Index,
 			fmt.Sprintf("%s signed two trees of size %d (%s and %s; %d such in all)",
 				f.b.Party, f.b.Index+1, c.describeSignature(&f.a), c.describeSignature(&f.b), f.count))
-		if o.Proof, err = c.writeUnreachedForkProof(&f.a, &f.b); err != nil {
+		if o.Proof, err = c.writeForkProofBeyondExports(&f.a, &f.b); err != nil {
 			return err
 		}
 		c.addObservation(o)
@@ -109,9 +109,9 @@ func (c *crossCheck) reportUnexportedConflicts(l *unexportedProofScan) (err erro
 	return nil
 }
 
-// writeUnreachedForkProof writes a fork proof from two signatures for different trees of the same
-// size, which no export reaches.
-func (c *crossCheck) writeUnreachedForkProof(a, b *heldProof) (name string, err error) {
+// writeForkProofBeyondExports writes a fork proof from two signatures for different trees of the
+// same size, which no export reaches.
+func (c *crossCheck) writeForkProofBeyondExports(a, b *heldProof) (name string, err error) {
 	if c.proofs == "" {
 		return "", nil
 	}
@@ -165,7 +165,7 @@ func (j *logAudit) checkKeyInForce(it *item, c *hotline.Received) {
 // at the time of the sender's entry.
 func (j *logAudit) invalidSignerName(f *facts) string {
 	t := f.sender.Time
-	if d := j.docs.directory(f.st.Header.From, f.sender.Sent.Directory); d != nil {
+	if d := j.docs.directoryByNumber(f.st.Header.From, f.sender.Sent.Directory); d != nil {
 		for _, id := range f.st.Header.Authors {
 			if o := d.Officer(id); o != nil && !o.InForce(t) {
 				return o.Name

@@ -55,7 +55,7 @@ func (j *logAudit) checkWitnesses() error {
 	}
 	j.log.Cosigned = c.Size
 	j.addWitnesses(both)
-	j.cosignatures = j.docs.cosignatures(found)
+	j.cosignatures = j.docs.witnessPartiesAndTimes(found)
 	return j.addWitnessCaveats()
 }
 
@@ -77,7 +77,7 @@ func (j *logAudit) peerDirectories() (list []*hotline.SignedDirectory) {
 func (j *logAudit) addWitnesses(list []hotline.Cosigned) {
 	for _, c := range list {
 		j.log.Witnesses = append(j.log.Witnesses, Witness{Party: c.Party, Seconds: c.Seconds,
-			Independent: len(j.parties()) > 2 && c.Party != j.export.Head.With && !j.concerned[c.Party],
+			Independent: len(j.conventionMembers()) > 2 && c.Party != j.export.Head.With && !j.concerned[c.Party],
 			Observer:    j.isObserver(c.Party)})
 	}
 }
@@ -94,8 +94,8 @@ func uniqueWitnessKeys(directories []*hotline.SignedDirectory) (list []tlog.Cosi
 	return list
 }
 
-// parties returns the members of the newest convention in the log.
-func (j *logAudit) parties() []hotline.Member {
+// conventionMembers returns the members of the newest convention in the log.
+func (j *logAudit) conventionMembers() []hotline.Member {
 	if list := j.docs.conventions; len(list) > 0 {
 		return list[len(list)-1].Parties
 	}
@@ -105,7 +105,7 @@ func (j *logAudit) parties() []hotline.Member {
 // isObserver reports whether a party is an observer by the newest convention in the log. An
 // observer is independent of every pair (SPEC §7.8).
 func (j *logAudit) isObserver(p hotline.Party) bool {
-	return slices.ContainsFunc(j.parties(), func(m hotline.Member) bool {
+	return slices.ContainsFunc(j.conventionMembers(), func(m hotline.Member) bool {
 		return m.Party == p && !m.Type().May(hotline.ActSpeak)
 	})
 }
@@ -114,7 +114,7 @@ func (j *logAudit) isObserver(p hotline.Party) bool {
 func (j *logAudit) addWitnessCaveats() error {
 	independent := slices.ContainsFunc(j.log.Witnesses, func(w Witness) bool { return w.Independent })
 	switch {
-	case len(j.parties()) == 2:
+	case len(j.conventionMembers()) == 2:
 		j.addCaveat(unwitnessed,
 			"that the log of %s was not rewritten as a whole: in a convention of two parties no independent witness exists",
 			j.export.Head.Party)
@@ -146,8 +146,8 @@ func (j *logAudit) collectWitnessedHeads(it *item, w *hotline.Witnessed) error {
 	return nil
 }
 
-// verifyWitnessed checks that each checkpoint is signed with a log key of its party.
-func (c *documents) verifyWitnessed(w *hotline.Witnessed) error {
+// verifyWitnessedCheckpoints checks that each checkpoint is signed with a log key of its party.
+func (c *documents) verifyWitnessedCheckpoints(w *hotline.Witnessed) error {
 	for i := range w.Heads {
 		h := &w.Heads[i]
 		generation, _, err := h.Head()

@@ -93,9 +93,10 @@ func verdictCells(v *judge.Verdict) []string {
 	}
 	return []string{string(v.Party), string(v.Log), formatCount(v.Generation), v.Duty, string(v.Role),
 		v.Section, string(v.Peer), v.Case, v.Statement, v.Status,
-		v.Precedence, formatRFC3339(v.Opened), formatEntry(v.OpenedBy), formatRFC3339(v.Due), string(v.Outcome),
-		strconv.FormatBool(v.Overdue), formatEntry(v.Said), formatRFC3339(v.Ended),
-		formatEntry(v.Entry), late, string(v.Reason), formatEntry(v.ReasonEntry), by, outcome, differs, v.Text}
+		v.Precedence, formatRFC3339(v.Opened), formatEntryIndex(v.OpenedBy), formatRFC3339(v.Due), string(v.Outcome),
+		strconv.FormatBool(v.Overdue), formatEntryIndex(v.Said), formatRFC3339(v.Ended),
+		formatEntryIndex(v.Entry), late, string(v.Reason), formatEntryIndex(v.ReasonEntry), by,
+		outcome, differs, v.Text}
 }
 
 func observationCells(o *judge.Observation) []string {
@@ -105,8 +106,8 @@ func observationCells(o *judge.Observation) []string {
 
 func formatCount(n uint64) string { return strconv.FormatUint(n, 10) }
 
-// formatEntry formats a log index, or returns "" for 0.
-func formatEntry(n uint64) string {
+// formatEntryIndex formats a log index, or returns "" for 0.
+func formatEntryIndex(n uint64) string {
 	if n == 0 {
 		return ""
 	}

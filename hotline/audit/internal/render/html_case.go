@@ -173,19 +173,22 @@ func (p *htmlReport) addStatement(c *caseTable, s *judge.Statement) {
 		row.ways = append(row.ways, *s)
 	}
 	if e := p.passed[passageKey{s.ID, s.To}]; e != nil {
-		c.addCellLine(row, s.To, p.tr.auditText("passed-on", "party", e.Peer, "time", timeOfDay(e.Passage.Signed)))
+		c.addCellLine(row, s.To,
+			p.tr.translateAuditText("passed-on", "party", e.Peer, "time", timeOfDay(e.Passage.Signed)))
 	}
 	switch {
 	case s.Rejected != "":
-		c.addCellLine(row, s.To, p.tr.auditText("unaccepted", "reason", p.tr.renderCode("refusal", s.Rejected)))
+		c.addCellLine(row, s.To,
+			p.tr.translateAuditText("unaccepted", "reason", p.tr.renderCode("refusal", s.Rejected)))
 		return
 	case s.Received == 0:
-		c.addCellLine(row, s.To, p.tr.auditText("unreceived"))
+		c.addCellLine(row, s.To, p.tr.translateAuditText("unreceived"))
 	default:
-		c.addCellLine(row, s.To, p.tr.auditText("got", "span", p.tr.renderMaxDuration(s.Received-s.Tendered)))
+		c.addCellLine(row, s.To, p.tr.translateAuditText("got", "span", p.tr.renderMaxDuration(s.Received-s.Tendered)))
 	}
 	if s.Acknowledged != 0 {
-		c.addCellLine(row, s.To, p.tr.auditText("had", "span", p.tr.renderMaxDuration(s.Acknowledged-s.Tendered)))
+		c.addCellLine(row, s.To,
+			p.tr.translateAuditText("had", "span", p.tr.renderMaxDuration(s.Acknowledged-s.Tendered)))
 	}
 }
 
@@ -198,13 +201,13 @@ func (c *caseTable) addMissedDeadline(v *judge.Verdict, words translator) {
 	var text template.HTML
 	switch {
 	case v.Role == judge.Provisional:
-		party, text = v.Log, words.auditText("in-vain", "party", v.Party, "duty", duty)
+		party, text = v.Log, words.translateAuditText("in-vain", "party", v.Party, "duty", duty)
 	case v.Outcome == judge.DoneLate:
-		text = words.auditText("late-by", "span", words.renderDuration(v.Late), "duty", duty)
+		text = words.translateAuditText("late-by", "span", words.renderDuration(v.Late), "duty", duty)
 	case v.Outcome == judge.NotDone:
-		text = words.auditText("undone", "duty", duty)
+		text = words.translateAuditText("undone", "duty", duty)
 	default:
-		text = words.auditText("overdue", "duty", duty, "outcome", words.renderCode("outcome", v.Outcome))
+		text = words.translateAuditText("overdue", "duty", duty, "outcome", words.renderCode("outcome", v.Outcome))
 	}
 	row := c.addRow(v.Due, party)
 	if row == nil {
@@ -213,7 +216,7 @@ func (c *caseTable) addMissedDeadline(v *judge.Verdict, words translator) {
 	row.Late, row.lapse = v.Role == judge.Owed, true
 	c.addCellLine(row, party, text)
 	if v.Reason != "" {
-		c.addCellLine(row, party, words.auditText("reason", "reason", words.renderCode("reason", v.Reason)))
+		c.addCellLine(row, party, words.translateAuditText("reason", "reason", words.renderCode("reason", v.Reason)))
 	}
 }
 

@@ -29,9 +29,9 @@ func WriteReviewPage(s *tally.Review, w io.Writer, language codebook.Language) e
 	return words.executeTemplate(w, reviewSource, &htmlReview{s, language, language.Direction(), words.book.Notice()})
 }
 
-// Annex reports whether the review groups duties by articles from the auditor's file, instead of
-// the default of one article per duty.
-func (s *htmlReview) Annex() bool {
+// HasCustomArticles reports whether the review groups duties by articles from the auditor's file,
+// instead of the default of one article per duty.
+func (s *htmlReview) HasCustomArticles() bool {
 	return slices.ContainsFunc(s.Articles, func(a tally.ArticleReview) bool { return !tally.IsSingleDuty(&a) })
 }
 
@@ -41,7 +41,7 @@ func (w translator) articleHeading(a tally.ArticleReview) template.HTML {
 	case tally.IsSingleDuty(&a):
 		return escapeCodebookText(codebook.Sentence(w.book.Word("duty", a.Name)))
 	case a.Name == "":
-		return w.auditText("review-rest")
+		return w.translateAuditText("review-rest")
 	}
 	return escapeCodebookText(hotline.Printable(truncatedText(a.Name)))
 }
@@ -54,7 +54,7 @@ func (w translator) renderDelays(g *tally.ReviewCount) template.HTML {
 	case g.LongestDelay == g.MedianDelay:
 		return escapeCodebookText(string(w.renderDuration(g.LongestDelay)))
 	}
-	return w.auditText("review-delay", "median", w.renderDuration(g.MedianDelay), "longest",
+	return w.translateAuditText("review-delay", "median", w.renderDuration(g.MedianDelay), "longest",
 		w.renderDuration(g.LongestDelay))
 }
 
@@ -73,7 +73,7 @@ func (w translator) renderReasons(g *tally.ReviewCount) template.HTML {
 // renderOutcomes renders the count of each outcome that has no column of its own in the review.
 func (w translator) renderOutcomes(g *tally.ReviewCount) template.HTML {
 	var list []rendered
-	for _, p := range otherOutcomes(g) {
+	for _, p := range outcomesWithoutColumn(g) {
 		list = append(list, w.appendCount(w.renderCode("outcome", p.word), p.count))
 	}
 	return w.joinOrDash(list)

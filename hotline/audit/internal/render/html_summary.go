@@ -108,7 +108,7 @@ func (p *htmlReport) fillSummary() error {
 	room := min(len(rest), tally.MaxTableRows-len(p.Duties))
 	p.DutiesMore += uint64(len(rest) - room)
 	p.Duties = append(p.Duties, rest[:room]...)
-	s.sortIntoReport(p)
+	s.sortAndStoreRows(p)
 	for _, c := range p.Cases {
 		c.sortAndLayOut()
 		c.Timeline = c.drawTimeline(p.tr)
@@ -182,8 +182,8 @@ func (s *summary) countOpenQuestion(text string, v *judge.Verdict, log hotline.P
 	}
 }
 
-// sortIntoReport sorts the summary's rows and stores them in the HTML report.
-func (s *summary) sortIntoReport(p *htmlReport) {
+// sortAndStoreRows sorts the summary's rows and stores them in the HTML report.
+func (s *summary) sortAndStoreRows(p *htmlReport) {
 	p.Warnings = s.warned.Values()
 	slices.SortFunc(p.Warnings, func(a, b warningRow) int {
 		return cmp.Or(tally.CompareStatus(a.Status, b.Status), cmp.Compare(a.First, b.First),
@@ -219,8 +219,8 @@ type caveatRow struct {
 	Parties  []hotline.Party
 }
 
-// Limits returns the report's caveats, grouped by kind.
-func (p *htmlReport) Limits() (list []caveatRow) {
+// CaveatsByKind returns the report's caveats, grouped by kind.
+func (p *htmlReport) CaveatsByKind() (list []caveatRow) {
 	for _, l := range p.AllCaveats() {
 		i := slices.IndexFunc(list, func(x caveatRow) bool { return x.Question == l.Question })
 		if i < 0 {

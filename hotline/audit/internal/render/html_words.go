@@ -16,12 +16,12 @@ type translator struct{ book *codebook.Book }
 
 func (w translator) templateFuncs() template.FuncMap {
 	return template.FuncMap{
-		"say": w.auditText, "word": w.translateCode, "mark": w.statusBadge, "span": w.renderDuration,
+		"say": w.translateAuditText, "word": w.translateCode, "mark": w.statusBadge, "span": w.renderDuration,
 		"bound": w.renderMaxDuration, "list": w.renderPartyList,
 		"text": truncatedText, "id": shortID, "instant": formatRFC3339,
 		"date": human.Day, "clock": timeOfDay, "fixed": func(name string) string { return w.book.Fixed(name) },
 		"label": func(name string) string { return w.book.Label(name) }, "plain": w.renderCode,
-		"reached": w.renderStageShare, "notice": escapeCodebookText, "question": w.renderOpenQuestion,
+		"reached": w.renderAlertShareAndDelay, "notice": escapeCodebookText, "question": w.renderOpenQuestion,
 		"limit": func(l caveatRow) template.HTML {
 			return w.translateText("limit", string(l.Question), "parties", w.renderParties(l.Parties))
 		},
@@ -40,26 +40,27 @@ func (w translator) templateFuncs() template.FuncMap {
 	}
 }
 
-// renderStageShare renders how many of total alerts reached a stage, and the longest time that
-// took.
-func (w translator) renderStageShare(count, total uint64, longest hotline.Time) template.HTML {
+// renderAlertShareAndDelay renders how many of total alerts reached a stage, and the longest time
+// that took.
+func (w translator) renderAlertShareAndDelay(count, total uint64, longest hotline.Time) template.HTML {
 	if count == 0 {
 		return w.translateText("say", "no")
 	}
-	within := w.auditText("within", "span", w.renderMaxDuration(longest))
+	within := w.translateAuditText("within", "span", w.renderMaxDuration(longest))
 	if total == 1 {
 		return within
 	}
-	return w.auditText("share", "count", count, "total", total) + " " + within
+	return w.translateAuditText("share", "count", count, "total", total) + " " + within
 }
 
 func (w translator) renderOpenQuestion(q openQuestion) template.HTML {
-	return w.auditText(q.Text, "party", q.Party, "log", q.Log, "duty", w.renderCode("duty", q.Duty), "count", q.Count)
+	return w.translateAuditText(q.Text, "party", q.Party, "log", q.Log, "duty", w.renderCode("duty", q.Duty),
+		"count", q.Count)
 }
 
-// auditText renders a text of the codebook's group "audit". slots alternate between names and
-// values, as for Book.Text, but a value may be of any type.
-func (w translator) auditText(name string, slots ...any) template.HTML {
+// translateAuditText renders a text of the codebook's group "audit". slots alternate between names
+// and values, as for Book.Text, but a value may be of any type.
+func (w translator) translateAuditText(name string, slots ...any) template.HTML {
 	return w.translateText("audit", name, slots...)
 }
 

@@ -10,8 +10,8 @@ import (
 	"example.org/hotline/hotline/audit/internal/judge"
 )
 
-// WriteFacts writes one JSON object: the case, and a list of facts about it.
-func WriteFacts[T any](w io.Writer, id, name string, list iter.Seq2[T, error]) error {
+// WriteCaseJSON writes one JSON object: the case, and a list of facts about it.
+func WriteCaseJSON[T any](w io.Writer, id, name string, list iter.Seq2[T, error]) error {
 	b := bufio.NewWriter(w)
 	fmt.Fprintf(b, "{%q:%q", "case", id)
 	if err := writeJSONArray(b, name, list); err != nil {

@@ -106,7 +106,7 @@ func debtorCell(g *tally.ReviewCount) string {
 // otherOutcomesCell lists the count of each outcome that has no column of its own, or returns "-".
 func otherOutcomesCell(g *tally.ReviewCount) string {
 	var list []string
-	for _, part := range otherOutcomes(g) {
+	for _, part := range outcomesWithoutColumn(g) {
 		list = append(list, fmt.Sprintf("%d %s", part.count, part.word))
 	}
 	return cmp.Or(strings.Join(list, ", "), "-")
@@ -118,8 +118,8 @@ type outcomeCount struct {
 	count uint64
 }
 
-// otherOutcomes returns the outcomes for which a table has no column of its own.
-func otherOutcomes(g *tally.ReviewCount) []outcomeCount {
+// outcomesWithoutColumn returns the outcomes for which a table has no column of its own.
+func outcomesWithoutColumn(g *tally.ReviewCount) []outcomeCount {
 	return slices.DeleteFunc([]outcomeCount{{judge.Running, g.Running}, {judge.Lifted, g.Cancelled},
 		{judge.Hidden, g.NotShown}},
 		func(p outcomeCount) bool { return p.count == 0 })

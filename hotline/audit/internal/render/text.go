@@ -116,7 +116,7 @@ func writeLogs(r *judge.Report, b *bufio.Writer) {
 	for _, l := range r.Logs {
 		kind := string(l.Kind)
 		if l.Case != "" {
-			kind += " " + export.ShortCase(l.Case)
+			kind += " " + export.AbbreviateCaseKey(l.Case)
 		}
 		if l.With != "" {
 			kind += " with " + string(l.With)

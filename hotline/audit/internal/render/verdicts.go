@@ -78,8 +78,8 @@ func (l *verdictList) writeFooter(r *judge.Report) {
 	writeCaveats(r, l.out)
 }
 
-// EndWithFloods writes the totals, the caveats and the floods, and flushes the output.
-func (l *verdictList) EndWithFloods(r *judge.Report) error {
+// WriteFooterAndFloods writes the totals, the caveats and the floods, and flushes the output.
+func (l *verdictList) WriteFooterAndFloods(r *judge.Report) error {
 	l.writeFooter(r)
 	writeFloods(r, l.out, l.how)
 	return l.out.Flush()

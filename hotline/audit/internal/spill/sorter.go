@@ -37,7 +37,7 @@ func (s *Sorter[T]) Add(v *T) error {
 	s.inMemory = s.inMemory[:0]
 	for level := 0; err == nil && len(s.runs[level]) == MaxRuns; level++ {
 		old := s.runs[level]
-		if err = s.writeSortedRun(level+1, Merge(Readers(old), s.compare)); err != nil {
+		if err = s.writeSortedRun(level+1, Merge(Iterators(old), s.compare)); err != nil {
 			break
 		}
 		s.runs[level] = nil
@@ -85,7 +85,7 @@ func (s *Sorter[T]) All() iter.Seq2[T, error] {
 	var sources []iter.Seq2[T, error]
 	for _, level := range slices.Backward(s.runs) {
 		// Higher levels hold older values, so they are read first to keep the sort stable.
-		sources = append(sources, Readers(level)...)
+		sources = append(sources, Iterators(level)...)
 	}
 	return Merge(append(sources, s.iterateInMemory()), s.compare)
 }
@@ -113,8 +113,8 @@ func (s *Sorter[T]) Groups() iter.Seq2[[]*T, error] {
 	}
 }
 
-// Readers returns an iterator over each spool.
-func Readers[T any](spools []*Spool[T]) (sources []iter.Seq2[T, error]) {
+// Iterators returns an iterator over each spool.
+func Iterators[T any](spools []*Spool[T]) (sources []iter.Seq2[T, error]) {
 	for _, s := range spools {
 		sources = append(sources, s.All())
 	}

@@ -2,12 +2,12 @@ package tally
 
 import "example.org/hotline/hotline/audit/internal/judge"
 
-// column is the one column of a table in which a duty is counted. Statistics, reviews and the HTML
-// report share it, so their numbers agree and each row adds up (SPEC §10.5 rule 7).
-type column uint8
+// outcomeColumn is the one column of a table in which a duty is counted. Statistics, reviews and
+// the HTML report share it, so their numbers agree and each row adds up (SPEC §10.5 rule 7).
+type outcomeColumn uint8
 
 const (
-	ColumnInTime column = iota
+	ColumnInTime outcomeColumn = iota
 	// columnLate holds duties that became overdue and were then done, withdrawn, lifted or no
 	// longer shown.
 	columnLate
@@ -18,7 +18,7 @@ const (
 	columnNotShown  // the exports don't show the outcome
 )
 
-func ColumnOf(v *judge.Verdict) column {
+func ColumnOf(v *judge.Verdict) outcomeColumn {
 	switch {
 	case v.Outcome == judge.NotDone:
 		return ColumnNotDone
@@ -35,7 +35,7 @@ func ColumnOf(v *judge.Verdict) column {
 }
 
 // Missed reports whether the deadline passed before the duty ended.
-func (c column) Missed() bool { return c == columnLate || c == ColumnNotDone }
+func (c outcomeColumn) Missed() bool { return c == columnLate || c == ColumnNotDone }
 
 // onTimePermille returns the share of duties done in time among those done or overdue.
 func onTimePermille(inTime, late, notDone uint64) uint64 {

@@ -114,9 +114,10 @@ func (r *Requests) Left() uint64 {
 	return n
 }
 
-// RecordRequests counts the ACTUAL requests to a party in [from, until), for the record of its
-// conduct that comes with a question (SPEC §4.36).
-func RecordRequests(r *judge.Report, p hotline.Party, from, until hotline.Time) ([]hotline.RecordedRequests, error) {
+// CountRequestsToParty counts the ACTUAL requests to a party in [from, until), for the record of
+// its conduct that comes with a question (SPEC §4.36).
+func CountRequestsToParty(r *judge.Report, p hotline.Party,
+	from, until hotline.Time) ([]hotline.RecordedRequests, error) {
 	// There are at most 72 combinations of request, result and confirmation, so Groups.Get never
 	// returns nil here.
 	var groups Groups[hotline.RecordedRequests]

@@ -73,8 +73,8 @@ func (c *Composer) Sign(h hotline.Header, body hotline.Body) ([]byte, error) {
 	return hotline.Sign(h, hotline.MustMarshal(body), key.Signing)
 }
 
-// Header returns the default header for a statement of the group.
-func (c *Composer) Header(kind hotline.Kind) (h hotline.Header) {
+// DefaultHeader returns the default header for a statement of the group.
+func (c *Composer) DefaultHeader(kind hotline.Kind) (h hotline.Header) {
 	c.Store.View(func(s *ledger.State) {
 		h = hotline.Header{Kind: kind, Status: hotline.Actual, Precedence: hotline.Routine,
 			TLP: hotline.TLPAmber, From: s.Self(),
@@ -91,7 +91,7 @@ func (c *Composer) Header(kind hotline.Kind) (h hotline.Header) {
 }
 
 func (c *Composer) buildHeaderAndBody(a *ledger.Ask) (hotline.Header, hotline.Body, error) {
-	h := c.Header(a.Kind)
+	h := c.DefaultHeader(a.Kind)
 	h.Status, h.Precedence, h.To, h.Case, h.Cause, h.Reason = a.Status, a.Precedence, a.To, a.Case, a.Cause+1, a.Reason
 	h.Seats = a.Seat
 	if !a.Re.IsZero() {

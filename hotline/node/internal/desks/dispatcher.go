@@ -70,7 +70,7 @@ func (d *Dispatcher) dispatch(ctx context.Context, who *desk.Officer, r *desk.Re
 	case r.Duties != nil:
 		return d.Status.listDuties(r.Duties, send)
 	case r.Paths != nil:
-		return d.Status.listPaths(r.Paths, send)
+		return d.Status.listNetworkPaths(r.Paths, send)
 	case r.Ready != nil:
 		return send(&desk.Reply{Ready: new(d.Status.Ready())})
 	case r.Build != nil:
@@ -86,7 +86,7 @@ func (d *Dispatcher) dispatch(ctx context.Context, who *desk.Officer, r *desk.Re
 	case r.Bodies != nil:
 		return d.Reader.listDecryptedBodies(ctx, r.Bodies, send)
 	case r.CacheKey != nil:
-		return d.Reader.sendCacheKey(who, send)
+		return d.Reader.sendSearchCacheKey(who, send)
 	case r.Documents != nil:
 		return d.Reader.listDocuments(r.Documents, send)
 	case r.Drafts != nil:
@@ -114,7 +114,7 @@ func (d *Dispatcher) dispatch(ctx context.Context, who *desk.Officer, r *desk.Re
 	case r.Backup != nil:
 		return d.Exporter.streamBackup(r.Backup, send)
 	case r.Proof != nil:
-		return d.Exporter.sendProof(r.Proof, send)
+		return d.Exporter.sendInclusionProof(r.Proof, send)
 	case r.Keep != nil:
 		return d.Files.Upload(ctx, r.Keep, send)
 	case r.Piece != nil:

@@ -35,8 +35,8 @@ func (c cursor) String() string {
 	return fmt.Sprintf("%s.%d.%d.%s", c.party, c.generation, c.index, c.hash)
 }
 
-// withEntry returns the cursor of an entry in the same log.
-func (c cursor) withEntry(index uint64, entry []byte) cursor {
+// movedToEntry returns the cursor of an entry in the same log.
+func (c cursor) movedToEntry(index uint64, entry []byte) cursor {
 	leaf := tlog.LeafHash(entry)
 	return cursor{c.party, c.generation, index, fmt.Sprintf("%x", leaf[:4])}
 }
@@ -82,7 +82,7 @@ func (ev *Events) listEvents(ctx context.Context, who *desk.Officer, r *desk.Eve
 			if err != nil {
 				return err
 			}
-			v.Next = log.withEntry(next, raw).String()
+			v.Next = log.movedToEntry(next, raw).String()
 			if e != nil {
 				e.Index, e.Cursor = next, v.Next
 				v.Events = append(v.Events, *e)
@@ -115,7 +115,7 @@ func (ev *Events) indexAfterCursor(log cursor, text string) (uint64, error) {
 		return 0, nil
 	case c.generation == log.generation && c.index < ev.Store.Size():
 		raw, err := ev.Store.Entry(c.index)
-		if err != nil || log.withEntry(c.index, raw) == c {
+		if err != nil || log.movedToEntry(c.index, raw) == c {
 			return c.index + 1, err
 		}
 	}

@@ -62,10 +62,10 @@ func (ex *Exporter) sendEntries(from, to uint64, send func(from uint64, list [][
 	return send(from, list)
 }
 
-// sendProof sends a proof that a statement is in our log, or only the entry if no cosigned
+// sendInclusionProof sends a proof that a statement is in our log, or only the entry if no cosigned
 // checkpoint covers it yet. Verifying the proof needs only the public documents (SPEC §7.9).
-func (ex *Exporter) sendProof(r *desk.ProofRequest, send sendFunc) error {
-	i, err := logscan.Find(ex.Store, r.ID)
+func (ex *Exporter) sendInclusionProof(r *desk.ProofRequest, send sendFunc) error {
+	i, err := logscan.FindByIDPrefix(ex.Store, r.ID)
 	if err != nil {
 		return err
 	}

@@ -67,7 +67,7 @@ func (rd *Reader) Inbox(ctx context.Context, who *desk.Officer, r *desk.InboxReq
 			continue
 		}
 		if who.MaySee(st) {
-			view.Items = append(view.Items, rd.buildInboxItem(log.After(i), i, st, e, content))
+			view.Items = append(view.Items, rd.buildInboxItem(log.EntriesAfter(i), i, st, e, content))
 		}
 	}
 	return send(&desk.Reply{Inbox: view})
@@ -136,7 +136,7 @@ func (rd *Reader) buildInboxItem(later laterEntries, i uint64, st *hotline.State
 	}
 	if slices.ContainsFunc(it.Addressees, func(a desk.AddresseeView) bool { return a.Stage == "" }) {
 		// This reads from disk, so it must run outside Store.View, which holds a lock.
-		fillFinalStages(later, i, st, it.Addressees, least)
+		fillFinalDeliveryStages(later, i, st, it.Addressees, least)
 	}
 	return it
 }
@@ -209,10 +209,10 @@ func addresseeViews(s *ledger.State, st *hotline.Statement, sent *hotline.Sent) 
 	return list
 }
 
-// fillFinalStages sets the delivery stage of each addressee in list that has none, by searching
-// later entries for its final answer to the statement at entry i. Without an answer, the stage is
-// the one given as least.
-func fillFinalStages(later laterEntries, i uint64, st *hotline.Statement, list []desk.AddresseeView,
+// fillFinalDeliveryStages sets the delivery stage of each addressee in list that has none, by
+// searching later entries for its final answer to the statement at entry i. Without an answer, the
+// stage is the one given as least.
+func fillFinalDeliveryStages(later laterEntries, i uint64, st *hotline.Statement, list []desk.AddresseeView,
 	least desk.Stage) {
 	stages := map[hotline.Party]desk.Stage{}
 	for _, content := range later {
@@ -221,7 +221,7 @@ func fillFinalStages(later laterEntries, i uint64, st *hotline.Statement, list [
 		}) {
 			break
 		}
-		if p, stage := finalStageInEntry(content, i, st); stages[p] == "" {
+		if p, stage := finalDeliveryStageInEntry(content, i, st); stages[p] == "" {
 			stages[p] = stage
 		}
 	}
@@ -232,10 +232,10 @@ func fillFinalStages(later laterEntries, i uint64, st *hotline.Statement, list [
 	}
 }
 
-// finalStageInEntry returns the party and stage if content is a party's last answer to the
+// finalDeliveryStageInEntry returns the party and stage if content is a party's last answer to the
 // statement at entry i: a reject, an acknowledgement, or the receipt of a statement that needs no
 // acknowledgement.
-func finalStageInEntry(content any, i uint64, st *hotline.Statement) (p hotline.Party, stage desk.Stage) {
+func finalDeliveryStageInEntry(content any, i uint64, st *hotline.Statement) (p hotline.Party, stage desk.Stage) {
 	switch c := content.(type) {
 	case *hotline.Receipted:
 		if rc, err := hotline.ParseReceipt(c.Receipt); err == nil && c.Index == i && !st.Header.Kind.Rules().OpensAck {
@@ -246,18 +246,18 @@ func finalStageInEntry(content any, i uint64, st *hotline.Statement) (p hotline.
 			return c.To, desk.StageHanded
 		}
 	case *hotline.Brought:
-		return stageAfterAnswer(c.Statement, st)
+		return deliveryStageAfterAnswer(c.Statement, st)
 	case *hotline.Received:
 		if c.Code == "" {
-			return stageAfterAnswer(c.Statement, st)
+			return deliveryStageAfterAnswer(c.Statement, st)
 		}
 	}
 	return "", ""
 }
 
-// stageAfterAnswer returns the sender and the resulting stage if raw is a peer's reject or
+// deliveryStageAfterAnswer returns the sender and the resulting stage if raw is a peer's reject or
 // acknowledgement of our statement st.
-func stageAfterAnswer(raw []byte, st *hotline.Statement) (p hotline.Party, stage desk.Stage) {
+func deliveryStageAfterAnswer(raw []byte, st *hotline.Statement) (p hotline.Party, stage desk.Stage) {
 	said, err := hotline.Parse(raw)
 	if err != nil || said.Header.Re == nil || *said.Header.Re != st.ID {
 		return "", ""

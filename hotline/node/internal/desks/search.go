@@ -69,7 +69,7 @@ func (rd *Reader) decryptedBodyView(log *logscan.Cursor, i uint64) (*desk.BodyVi
 	return item, nil
 }
 
-func (rd *Reader) sendCacheKey(who *desk.Officer, send sendFunc) error {
+func (rd *Reader) sendSearchCacheKey(who *desk.Officer, send sendFunc) error {
 	key, err := rd.CacheKey(who.Key)
 	if err != nil {
 		return err

@@ -136,7 +136,7 @@ func (rd *Reader) listDrafts(who *desk.Officer, send sendFunc) error {
 }
 
 func (rd *Reader) showStatement(who *desk.Officer, r *desk.ShowRequest, send sendFunc) error {
-	i, err := logscan.Find(rd.Store, r.ID)
+	i, err := logscan.FindByIDPrefix(rd.Store, r.ID)
 	if err != nil {
 		return err
 	}
@@ -148,7 +148,7 @@ func (rd *Reader) showStatement(who *desk.Officer, r *desk.ShowRequest, send sen
 		return hotline.Refuse(hotline.CodeDenied, "%s reads up to %s, and this statement has a stricter label",
 			who.Name, who.Ceiling())
 	}
-	v := &desk.ShowView{Item: rd.buildInboxItem(logscan.After(rd.Store, i), i, st, e, content),
+	v := &desk.ShowView{Item: rd.buildInboxItem(logscan.EntriesAfter(rd.Store, i), i, st, e, content),
 		Raw: st.Raw, Scope: e.Scope}
 	rd.addDeliveryEvidence(i, content, v)
 	if who.Ceiling() == 0 {
@@ -263,7 +263,7 @@ func (rd *Reader) findHandovers(i uint64, sent *hotline.Sent) (list []desk.Hande
 	if want == 0 {
 		return nil
 	}
-	for e, content := range logscan.After(rd.Store, i) {
+	for e, content := range logscan.EntriesAfter(rd.Store, i) {
 		if h, ok := content.(*hotline.Handed); ok && h.Index == i {
 			list = append(list, desk.HandedView{Party: h.To, At: e.Time, By: h.By})
 		}
@@ -289,7 +289,7 @@ func (rd *Reader) findReceipts(i uint64, id hotline.ID, sent *hotline.Sent) (lis
 	if want == 0 {
 		return nil, 0
 	}
-	for e, content := range logscan.After(rd.Store, i) {
+	for e, content := range logscan.EntriesAfter(rd.Store, i) {
 		if rc, ok := content.(*hotline.Receipted); ok && rc.Index == i {
 			if p, err := hotline.ParseReceipt(rc.Receipt); err == nil {
 				list, last = append(list, p.Claims), e.Time

@@ -71,7 +71,7 @@ func (st *Status) buildView() *desk.StatusView {
 		v.Peers = append(v.Peers, st.peersWithoutLog(s)...)
 		slices.SortFunc(v.Peers, func(a, b desk.PeerView) int { return cmp.Compare(a.Party, b.Party) })
 		open = OpenDuties(s)
-		v.Posts = onDutyViews(s)
+		v.Posts = officersOnDuty(s)
 	})
 	v.SetDuties(open)
 	TrimStatus(v)
@@ -104,9 +104,9 @@ func TrimStatus(v *desk.StatusView) {
 // status.
 const statusReserve = 1 << 10
 
-// onDutyViews returns the officer on duty for each role, skipping those not in our current
+// officersOnDuty returns the officer on duty for each role, skipping those not in our current
 // directory.
-func onDutyViews(s *ledger.State) (views []desk.PostView) {
+func officersOnDuty(s *ledger.State) (views []desk.PostView) {
 	d := s.Directory(s.Self())
 	if d == nil {
 		return nil
@@ -146,8 +146,8 @@ func (st *Status) listDuties(r *desk.DutiesRequest, send sendFunc) error {
 	return r.Answer(open, send)
 }
 
-// listPaths sends the state of the paths to each node of the peers.
-func (st *Status) listPaths(r *desk.PathsRequest, send sendFunc) error {
+// listNetworkPaths sends the state of the paths to each node of the peers.
+func (st *Status) listNetworkPaths(r *desk.PathsRequest, send sendFunc) error {
 	for _, p := range st.Peers() {
 		if r.Party != "" && r.Party != p.Party {
 			continue

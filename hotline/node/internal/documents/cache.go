@@ -84,8 +84,8 @@ func (c *Cache) MarkChanged() {
 	}
 }
 
-// Fault says why the cache could not be written, or returns "".
-func (c *Cache) Fault() string {
+// WriteFailure says why the cache could not be written, or returns "".
+func (c *Cache) WriteFailure() string {
 	if text := c.writeErr.Load(); text != nil {
 		return *text
 	}

@@ -118,7 +118,7 @@ func (v *View) Check(raw []byte) (err error) {
 	var versions []*hotline.SignedConvention
 	v.Store.View(func(s *ledger.State) {
 		versions = s.Conventions()
-		err = CheckNew(s, st)
+		err = CheckNotInLedger(s, st)
 	})
 	if err != nil {
 		return err
@@ -144,8 +144,8 @@ func (v *View) Check(raw []byte) (err error) {
 	return err
 }
 
-// CheckNew returns an error if the ledger already holds this exact convention or directory.
-func CheckNew(s *ledger.State, st *hotline.Statement) error {
+// CheckNotInLedger returns an error if the ledger already holds this exact convention or directory.
+func CheckNotInLedger(s *ledger.State, st *hotline.Statement) error {
 	switch st.Header.Kind {
 	case hotline.KindConvention:
 		for _, c := range s.Conventions() {
@@ -182,9 +182,9 @@ func NewerThan(st *store.Store, convention, directory uint64) [][]byte {
 	return list
 }
 
-// Unpublished returns the documents in the folder that the ledger lacks, in the order to propose
-// them.
-func (v *View) Unpublished() (raws [][]byte) {
+// MissingFromLedger returns the documents in the folder that the ledger lacks, in the order to
+// propose them.
+func (v *View) MissingFromLedger() (raws [][]byte) {
 	var versions int
 	known := map[hotline.Party]uint64{}
 	v.Store.View(func(s *ledger.State) {

@@ -54,10 +54,10 @@ func (c Caller) losesRights(now Caller) bool {
 // Roster says who may connect. Its answers change with the directories; call
 // [Endpoint.Reauthorize] after each change.
 type Roster interface {
-	// Owner returns the owner of a key, and whether the key may use the protocol.
-	Owner(alpn string, key keys.Public) (Caller, bool)
-	// Member returns a node of our group by name.
-	Member(name string) (hotline.Node, bool)
+	// CallerByKey returns the owner of a key, and whether the key may use the protocol.
+	CallerByKey(alpn string, key keys.Public) (Caller, bool)
+	// GroupNodeByName returns a node of our group by name.
+	GroupNodeByName(name string) (hotline.Node, bool)
 	// HasNode reports whether any node of our group or of a peer matches.
 	HasNode(match func(hotline.Node) bool) bool
 }
@@ -164,7 +164,7 @@ func Open(c Config) (*Endpoint, error) {
 func (e *Endpoint) Start(serve func(alpn string, conn *quic.Conn, who Caller)) error {
 	e.serve = serve
 	allow := func(cs tls.ConnectionState, peer keys.Public) error {
-		if _, ok := e.cfg.Roster.Owner(cs.NegotiatedProtocol, peer); !ok {
+		if _, ok := e.cfg.Roster.CallerByKey(cs.NegotiatedProtocol, peer); !ok {
 			e.cfg.Count("unauthenticated")
 			return fmt.Errorf("this key may not use the protocol %q", cs.NegotiatedProtocol)
 		}
@@ -209,7 +209,7 @@ func (e *Endpoint) configForCaller(caller *quic.ClientInfo) (*quic.Config, error
 		if n.Addr != addr {
 			return false
 		}
-		_, ok := e.cfg.Roster.Owner(replica.ALPN, n.Key)
+		_, ok := e.cfg.Roster.CallerByKey(replica.ALPN, n.Key)
 		return ok
 	})
 	if inGroup {
@@ -240,11 +240,11 @@ func (e *Endpoint) acceptLoop(accept func(context.Context) (*quic.Conn, error), 
 			_ = conn.CloseWithError(closeUnknown, "no key")
 			continue
 		}
-		who, _ := e.cfg.Roster.Owner(cs.NegotiatedProtocol, key)
+		who, _ := e.cfg.Roster.CallerByKey(cs.NegotiatedProtocol, key)
 		e.trackConn(conn, peerKey{cs.NegotiatedProtocol, key, who})
 		// Check the roster again now that the connection is tracked: Reauthorize would have missed
 		// it if the roster changed in between.
-		now, ok := e.cfg.Roster.Owner(cs.NegotiatedProtocol, key)
+		now, ok := e.cfg.Roster.CallerByKey(cs.NegotiatedProtocol, key)
 		if !ok || who.losesRights(now) {
 			_ = conn.CloseWithError(closeUnknown, "unknown key")
 			continue
@@ -274,7 +274,7 @@ func (e *Endpoint) Reauthorize() {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	for conn, who := range e.open {
-		now, ok := e.cfg.Roster.Owner(who.alpn, who.key)
+		now, ok := e.cfg.Roster.CallerByKey(who.alpn, who.key)
 		if ok && !who.who.losesRights(now) {
 			continue
 		}
@@ -318,13 +318,13 @@ func (e *Endpoint) Dial(ctx context.Context, n hotline.Node) (*quic.Conn, error)
 // GroupNetwork is Raft's transport on top of an Endpoint.
 type GroupNetwork struct{ e *Endpoint }
 
-// Group returns the network over which Raft reaches the other nodes of our group.
-func (e *Endpoint) Group() GroupNetwork { return GroupNetwork{e} }
+// RaftNetwork returns the network over which Raft reaches the other nodes of our group.
+func (e *Endpoint) RaftNetwork() GroupNetwork { return GroupNetwork{e} }
 
 // Dial connects to a node of our group. It uses the address in the directory, because the one in
 // Raft's configuration may be stale.
 func (g GroupNetwork) Dial(ctx context.Context, member, _ string) (*quic.Conn, error) {
-	n, ok := g.e.cfg.Roster.Member(member)
+	n, ok := g.e.cfg.Roster.GroupNodeByName(member)
 	if !ok {
 		return nil, fmt.Errorf("node %s is not in the directory in force", member)
 	}
@@ -335,7 +335,7 @@ func (g GroupNetwork) Dial(ctx context.Context, member, _ string) (*quic.Conn, e
 		return nil, err
 	}
 	g.e.trackConn(conn, peerKey{alpn: replica.ALPN, key: n.Key})
-	if now, _ := g.e.cfg.Roster.Member(member); now.Key != n.Key {
+	if now, _ := g.e.cfg.Roster.GroupNodeByName(member); now.Key != n.Key {
 		_ = conn.CloseWithError(closeUnknown, "this key is not in force any more")
 		return nil, fmt.Errorf("the key of node %s has just changed", member)
 	}

@@ -43,11 +43,11 @@ func TestSmallSocketBuffersAreOneLogLine(t *testing.T) {
 // oneNode is a roster with a single node, which may use every protocol.
 type oneNode struct{ hotline.Node }
 
-func (r oneNode) Owner(_ string, key keys.Public) (Caller, bool) {
+func (r oneNode) CallerByKey(_ string, key keys.Public) (Caller, bool) {
 	return Caller{Name: r.Name}, key == r.Key
 }
-func (r oneNode) Member(name string) (hotline.Node, bool)    { return r.Node, name == r.Name }
-func (r oneNode) HasNode(match func(hotline.Node) bool) bool { return match(r.Node) }
+func (r oneNode) GroupNodeByName(name string) (hotline.Node, bool) { return r.Node, name == r.Name }
+func (r oneNode) HasNode(match func(hotline.Node) bool) bool       { return match(r.Node) }
 
 // fillSlots starts handshakes from one address until the limiter refuses one. It returns their
 // number and a function that abandons them.

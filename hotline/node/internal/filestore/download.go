@@ -40,9 +40,9 @@ func (s *Store) startDownloads(ctx context.Context, wg *sync.WaitGroup) (next ho
 	missing, next := s.missingFiles()
 	for by, list := range missing {
 		next = 0
-		if s.index.tryLockAuthor(by) {
+		if s.index.tryLockAuthorDownloads(by) {
 			wg.Go(func() {
-				defer s.index.unlockAuthor(by)
+				defer s.index.unlockAuthorDownloads(by)
 				s.downloadAuthorFiles(ctx, list)
 			})
 		}
@@ -52,10 +52,10 @@ func (s *Store) startDownloads(ctx context.Context, wg *sync.WaitGroup) (next ho
 
 // missingFiles returns the files to download now, by author, and the time when the next retry is
 // due.
-func (s *Store) missingFiles() (missing map[hotline.Party][]fileTag, next hotline.Time) {
+func (s *Store) missingFiles() (missing map[hotline.Party][]fileRef, next hotline.Time) {
 	now := s.Now()
-	missing, next = map[hotline.Party][]fileTag{}, now+group.Millis(sweepInterval)
-	for _, t := range s.index.tagsWithinQuota() {
+	missing, next = map[hotline.Party][]fileRef{}, now+group.Millis(sweepInterval)
+	for _, t := range s.index.filesWithinQuota() {
 		if wait := s.index.retryTime(t.fileHash()); now < wait {
 			next = min(next, wait)
 			continue
@@ -80,10 +80,10 @@ const (
 )
 
 // downloadAuthorFiles downloads one author's files, smallest first, for at most timeSlice.
-func (s *Store) downloadAuthorFiles(ctx context.Context, list []fileTag) {
+func (s *Store) downloadAuthorFiles(ctx context.Context, list []fileRef) {
 	ctx, cancel := context.WithTimeout(ctx, timeSlice)
 	defer cancel()
-	slices.SortStableFunc(list, func(a, b fileTag) int { return cmp.Compare(a.file.Size, b.file.Size) })
+	slices.SortStableFunc(list, func(a, b fileRef) int { return cmp.Compare(a.file.Size, b.file.Size) })
 	for i := range list {
 		if pause := s.downloadFile(ctx, &list[i]); pause > 0 && ctx.Err() == nil {
 			s.index.setRetryTime(list[i].fileHash(), s.Now()+group.Millis(pause))
@@ -93,8 +93,8 @@ func (s *Store) downloadAuthorFiles(ctx context.Context, list []fileTag) {
 
 // downloadFile fetches the rest of a file until it is complete or no node supplies more. It returns
 // the delay before the next attempt.
-func (s *Store) downloadFile(ctx context.Context, t *fileTag) (pause time.Duration) {
-	size, sources := t.file.Sealed.Size, s.downloadSources(t)
+func (s *Store) downloadFile(ctx context.Context, t *fileRef) (pause time.Duration) {
+	size, sources := t.file.Sealed.Size, s.nodesToDownloadFrom(t)
 	before, _ := s.folder.Held(t.fileHash())
 	if !s.folder.HasRoom(size) {
 		s.Log.Warn("a sealed file waits: the disk is nearly full", "from", t.by, "statement",
@@ -133,10 +133,10 @@ func (s *Store) downloadFile(ctx context.Context, t *fileTag) (pause time.Durati
 // source fetches the bytes of a file at an offset from one node. It returns nil on failure.
 type source func(ctx context.Context, from uint64) []byte
 
-// downloadSources returns the nodes that may hold a file, starting with the rest of our group. The
-// leader adds the nodes of the statement's author and then those of its addressees, so a party that
-// has lost its own files gets them back.
-func (s *Store) downloadSources(t *fileTag) (list []source) {
+// nodesToDownloadFrom returns the nodes that may hold a file, starting with the rest of our group.
+// The leader adds the nodes of the statement's author and then those of its addressees, so a party
+// that has lost its own files gets them back.
+func (s *Store) nodesToDownloadFrom(t *fileRef) (list []source) {
 	for _, name := range s.Group.OtherNodes() {
 		list = append(list, func(ctx context.Context, from uint64) []byte {
 			return s.fetchFromGroupNode(ctx, name, t.fileHash(), from)
@@ -156,7 +156,7 @@ func (s *Store) downloadSources(t *fileTag) (list []source) {
 // newPeerSource returns a source for a node of another party. It requests one piece at first and
 // doubles that up to hotline.FilePieces concurrent requests, which fills a high-latency link
 // without timing out on a slow one.
-func (s *Store) newPeerSource(t *fileTag, of hotline.Party, path int) source {
+func (s *Store) newPeerSource(t *fileRef, of hotline.Party, path int) source {
 	atOnce := 1
 	return func(ctx context.Context, from uint64) []byte {
 		for ; ; atOnce = 1 {
@@ -175,7 +175,7 @@ func (s *Store) newPeerSource(t *fileTag, of hotline.Party, path int) source {
 
 // fetchPieces requests count consecutive pieces concurrently, and returns the bytes up to the first
 // gap.
-func (s *Store) fetchPieces(ctx context.Context, t *fileTag, of hotline.Party, path int, from uint64,
+func (s *Store) fetchPieces(ctx context.Context, t *fileRef, of hotline.Party, path int, from uint64,
 	count int) (got []byte) {
 	pieces := make([][]byte, count)
 	var wg sync.WaitGroup
@@ -195,7 +195,7 @@ func (s *Store) fetchPieces(ctx context.Context, t *fileTag, of hotline.Party, p
 
 // fetchFromPeer requests one piece from a node of another party. It returns nil on failure, and
 // while urgent statements to that party are pending.
-func (s *Store) fetchFromPeer(ctx context.Context, t *fileTag, of hotline.Party, path int, from uint64) []byte {
+func (s *Store) fetchFromPeer(ctx context.Context, t *fileRef, of hotline.Party, path int, from uint64) []byte {
 	if s.hasUrgentDelivery(of) || s.inRate.WaitN(ctx, hotline.MaxPiece) != nil {
 		return nil
 	}

@@ -46,7 +46,7 @@ type Config struct {
 type Store struct {
 	Config
 	folder          *files.Folder
-	index           tagIndex
+	index           fileRefIndex
 	inRate, outRate *rate.Limiter
 
 	// Only Run uses these fields.
@@ -59,7 +59,7 @@ type Store struct {
 func New(c Config) *Store {
 	limit := func() *rate.Limiter { return rate.NewLimiter(rate.Limit(c.Rate), max(c.Rate, hotline.MaxPiece)) }
 	return &Store{Config: c, folder: files.Open(c.Dir), inRate: limit(), outRate: limit(),
-		index: tagIndex{wait: map[hotline.ID]hotline.Time{}, downloading: map[hotline.Party]bool{}}}
+		index: fileRefIndex{wait: map[hotline.ID]hotline.Time{}, downloading: map[hotline.Party]bool{}}}
 }
 
 // Piece returns part of a file to a peer that is entitled to it. It implements link.Keeper.
@@ -79,9 +79,9 @@ func (s *Store) Piece(_ context.Context, from hotline.Party, f *link.FilePart) *
 	return &link.Answer{Piece: piece}
 }
 
-// ServeMember handles a request from another node of our group. It stores the piece and replies
+// ServeGroupNode handles a request from another node of our group. It stores the piece and replies
 // with how many bytes of the file it now holds or, if p.Size is zero, with the bytes at p.From.
-func (s *Store) ServeMember(p *group.FilePiece) *group.Reply {
+func (s *Store) ServeGroupNode(p *group.FilePiece) *group.Reply {
 	var t group.Reply
 	var err error
 	if p.Size > 0 {
@@ -118,7 +118,7 @@ func (s *Store) Upload(ctx context.Context, r *desk.KeepRequest, send func(*desk
 	for i, name := range others {
 		wg.Go(func() { held[1+i] = s.Group.AskNode(ctx, name, &group.Request{Piece: p}).Index })
 	}
-	t := s.ServeMember(p)
+	t := s.ServeGroupNode(p)
 	held[0] = t.Index
 	wg.Wait()
 	if t.Code != "" {
@@ -134,7 +134,7 @@ func (s *Store) ownFilesSize() (bytes uint64) {
 	for _, f := range s.orphanedFiles() {
 		bytes += f.Size
 	}
-	for _, t := range s.index.tagsWithinQuota() {
+	for _, t := range s.index.filesWithinQuota() {
 		if t.by == s.Party {
 			bytes += t.file.Sealed.Size
 		}
@@ -169,7 +169,7 @@ func (s *Store) Read(ctx context.Context, r *desk.PieceRequest, send func(*desk.
 
 // List sends an officer the files that statements and drafts refer to, newest first.
 func (s *Store) List(send func(*desk.Reply) error) error {
-	list := s.index.tagsWithinQuota()
+	list := s.index.filesWithinQuota()
 	slices.Reverse(list)
 	for i := range list {
 		t := &list[i]

@@ -7,8 +7,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// fileTag describes a sealed file and the statement or draft that refers to it.
-type fileTag struct {
+// fileRef describes a sealed file and the statement or draft that refers to it.
+type fileRef struct {
 	by        hotline.Party   // author of the statement
 	to        []hotline.Party // addressees of the statement; empty for a draft
 	statement hotline.ID
@@ -16,17 +16,17 @@ type fileTag struct {
 	file      hotline.File
 }
 
-func (t *fileTag) fileHash() hotline.ID { return t.file.Sealed.Hash }
+func (t *fileRef) fileHash() hotline.ID { return t.file.Sealed.Hash }
 
 // involvesParty reports whether a party is the statement's author or an addressee, which entitles
 // it to the file.
-func (t *fileTag) involvesParty(p hotline.Party) bool { return t.by == p || slices.Contains(t.to, p) }
+func (t *fileRef) involvesParty(p hotline.Party) bool { return t.by == p || slices.Contains(t.to, p) }
 
-// tagIndex lists the files that the log refers to, and tracks their downloads.
-type tagIndex struct {
+// fileRefIndex lists the files that the log refers to, and tracks their downloads.
+type fileRefIndex struct {
 	mu     sync.Mutex
-	tags   []*fileTag // files attached to logged statements, in log order
-	drafts []*fileTag // files attached to drafts, oldest first
+	tags   []*fileRef // files attached to logged statements, in log order
+	drafts []*fileRef // files attached to drafts, oldest first
 	// earliest time to request each file again; hotline.LastTime means never
 	wait        map[hotline.ID]hotline.Time
 	downloading map[hotline.Party]bool // authors whose files are being downloaded
@@ -34,7 +34,7 @@ type tagIndex struct {
 
 // add indexes the file of a statement. A later statement with the same file only adds its
 // addressees.
-func (x *tagIndex) add(t *fileTag) {
+func (x *fileRefIndex) add(t *fileRef) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	count := 0
@@ -56,25 +56,25 @@ func (x *tagIndex) add(t *fileTag) {
 
 // setDraftsAndPrune replaces the indexed files of drafts, and forgets the files of statements
 // logged before oldest.
-func (x *tagIndex) setDraftsAndPrune(drafts []*fileTag, oldest hotline.Time) {
+func (x *fileRefIndex) setDraftsAndPrune(drafts []*fileRef, oldest hotline.Time) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.drafts = drafts
-	x.tags = slices.DeleteFunc(x.tags, func(t *fileTag) bool { return t.since < oldest })
+	x.tags = slices.DeleteFunc(x.tags, func(t *fileRef) bool { return t.since < oldest })
 }
 
 // dropRemovedFiles forgets the files that an operator has removed, which frees quota. It also
 // clears all retry times, so every file is checked again.
-func (x *tagIndex) dropRemovedFiles(removed func(hotline.ID) bool) {
+func (x *fileRefIndex) dropRemovedFiles(removed func(hotline.ID) bool) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	x.tags = slices.DeleteFunc(x.tags, func(t *fileTag) bool { return removed(t.fileHash()) })
+	x.tags = slices.DeleteFunc(x.tags, func(t *fileRef) bool { return removed(t.fileHash()) })
 	clear(x.wait)
 }
 
-// tagsWithinQuota returns the indexed files that fit into their author's quota of
+// filesWithinQuota returns the indexed files that fit into their author's quota of
 // hotline.FilesOfOne bytes. Files of drafts come last.
-func (x *tagIndex) tagsWithinQuota() (list []fileTag) {
+func (x *fileRefIndex) filesWithinQuota() (list []fileRef) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	used, seen := map[hotline.Party]uint64{}, map[hotline.ID]bool{}
@@ -89,29 +89,29 @@ func (x *tagIndex) tagsWithinQuota() (list []fileTag) {
 }
 
 // partyMayRead reports whether a statement from or to the party refers to the file.
-func (x *tagIndex) partyMayRead(to hotline.Party, name hotline.ID) bool {
+func (x *fileRefIndex) partyMayRead(to hotline.Party, name hotline.ID) bool {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	return slices.ContainsFunc(x.tags, func(t *fileTag) bool { return t.fileHash() == name && t.involvesParty(to) })
+	return slices.ContainsFunc(x.tags, func(t *fileRef) bool { return t.fileHash() == name && t.involvesParty(to) })
 }
 
 // setRetryTime sets the earliest time to request a file again.
-func (x *tagIndex) setRetryTime(name hotline.ID, until hotline.Time) {
+func (x *fileRefIndex) setRetryTime(name hotline.ID, until hotline.Time) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.wait[name] = until
 }
 
 // retryTime returns the earliest time to request a file again.
-func (x *tagIndex) retryTime(name hotline.ID) hotline.Time {
+func (x *fileRefIndex) retryTime(name hotline.ID) hotline.Time {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	return x.wait[name]
 }
 
-// tryLockAuthor claims the download of an author's files until unlockAuthor. It returns false if
-// one is already running.
-func (x *tagIndex) tryLockAuthor(by hotline.Party) bool {
+// tryLockAuthorDownloads claims the download of an author's files until unlockAuthorDownloads. It
+// returns false if one is already running.
+func (x *fileRefIndex) tryLockAuthorDownloads(by hotline.Party) bool {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	free := !x.downloading[by]
@@ -119,7 +119,7 @@ func (x *tagIndex) tryLockAuthor(by hotline.Party) bool {
 	return free
 }
 
-func (x *tagIndex) unlockAuthor(by hotline.Party) {
+func (x *fileRefIndex) unlockAuthorDownloads(by hotline.Party) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	delete(x.downloading, by)

@@ -14,13 +14,13 @@ func TestFilesStayWithinTheQuota(t *testing.T) {
 	dir := t.TempDir()
 	store := New(Config{Dir: dir})
 	s := &store.index
-	tag := func(id byte, size uint64, to ...hotline.Party) *fileTag {
-		return &fileTag{by: "XA", to: to, since: 1, file: hotline.File{Sealed: &hotline.SealedFile{Hash: hotline.ID{id}, Size: size}}}
+	tag := func(id byte, size uint64, to ...hotline.Party) *fileRef {
+		return &fileRef{by: "XA", to: to, since: 1, file: hotline.File{Sealed: &hotline.SealedFile{Hash: hotline.ID{id}, Size: size}}}
 	}
 	keeps := func(when string, want ...byte) {
 		t.Helper()
 		var got []byte
-		for _, k := range s.tagsWithinQuota() {
+		for _, k := range s.filesWithinQuota() {
 			got = append(got, k.fileHash()[0])
 		}
 		if string(got) != string(want) {
@@ -29,7 +29,7 @@ func TestFilesStayWithinTheQuota(t *testing.T) {
 	}
 	s.add(tag(1, hotline.FilesOfOne/2, "XB"))
 	s.add(tag(2, hotline.FilesOfOne/2, "XB"))
-	s.setDraftsAndPrune([]*fileTag{tag(3, 1), tag(2, 1)}, 0)
+	s.setDraftsAndPrune([]*fileRef{tag(3, 1), tag(2, 1)}, 0)
 	keeps("full", 1, 2)
 	if err := os.WriteFile(filepath.Join(dir, hotline.ID{1}.String()+".removed"), nil, 0o600); err != nil {
 		t.Fatal(err)

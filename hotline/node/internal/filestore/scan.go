@@ -33,9 +33,9 @@ func (s *Store) refreshFileIndex(ctx context.Context) bool {
 	if !s.indexFilesInLog(ctx, size) {
 		return false
 	}
-	var tags []*fileTag
+	var tags []*fileRef
 	for _, d := range drafts {
-		if t := s.tagOfStatement(d.Raw, d.Since); t != nil {
+		if t := s.fileRefInStatement(d.Raw, d.Since); t != nil {
 			t.to = nil
 			tags = append(tags, t)
 		}
@@ -68,7 +68,7 @@ func (s *Store) indexFilesInLog(ctx context.Context, size uint64) bool {
 		if err != nil || ctx.Err() != nil {
 			return false
 		}
-		if t := s.tagOfEntry(raw); t != nil {
+		if t := s.fileRefInEntry(raw); t != nil {
 			s.index.add(t)
 		}
 		s.scanned = i + 1
@@ -77,29 +77,29 @@ func (s *Store) indexFilesInLog(ctx context.Context, size uint64) bool {
 	return true
 }
 
-// tagOfEntry describes the sealed file attached to the statement in a log entry, or returns nil if
-// there is none.
-func (s *Store) tagOfEntry(raw []byte) *fileTag {
+// fileRefInEntry describes the sealed file attached to the statement in a log entry, or returns nil
+// if there is none.
+func (s *Store) fileRefInEntry(raw []byte) *fileRef {
 	e, content, err := hotline.DecodeEntry(raw)
 	if err != nil {
 		return nil
 	}
 	switch c := content.(type) {
 	case *hotline.Sent:
-		return s.tagOfStatement(c.Statement, e.Time)
+		return s.fileRefInStatement(c.Statement, e.Time)
 	case *hotline.Brought:
-		return s.tagOfStatement(c.Statement, e.Time)
+		return s.fileRefInStatement(c.Statement, e.Time)
 	case *hotline.Received:
 		if c.Code == "" {
-			return s.tagOfStatement(c.Statement, e.Time)
+			return s.fileRefInStatement(c.Statement, e.Time)
 		}
 	}
 	return nil
 }
 
-// tagOfStatement describes the sealed file attached to a statement. It returns nil if there is no
-// file or we cannot decrypt the statement.
-func (s *Store) tagOfStatement(raw []byte, since hotline.Time) *fileTag {
+// fileRefInStatement describes the sealed file attached to a statement. It returns nil if there is
+// no file or we cannot decrypt the statement.
+func (s *Store) fileRefInStatement(raw []byte, since hotline.Time) *fileRef {
 	st, err := hotline.Parse(raw)
 	if err != nil || st.Header.Kind != hotline.KindEvidence {
 		return nil
@@ -116,7 +116,7 @@ func (s *Store) tagOfStatement(raw []byte, since hotline.Time) *fileTag {
 	if f == nil || f.Sealed == nil {
 		return nil
 	}
-	return &fileTag{by: st.Header.From, to: slices.Clone(st.Header.To), statement: st.ID, since: since, file: *f}
+	return &fileRef{by: st.Header.From, to: slices.Clone(st.Header.To), statement: st.ID, since: since, file: *f}
 }
 
 // removeOrphans deletes the files that nothing refers to. It spares recent ones, whose statement
@@ -139,7 +139,7 @@ func (s *Store) orphanedFiles() []files.Info {
 		s.Log.Warn("the sealed files cannot be listed", "why", err)
 	}
 	named := map[hotline.ID]bool{}
-	for _, t := range s.index.tagsWithinQuota() {
+	for _, t := range s.index.filesWithinQuota() {
 		named[t.fileHash()] = true
 	}
 	return slices.DeleteFunc(list, func(f files.Info) bool { return named[f.Name] })

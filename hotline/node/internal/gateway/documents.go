@@ -78,13 +78,13 @@ func (g *Gateway) sendNewDocuments(ctx context.Context) (err error) {
 	list = slices.DeleteFunc(list, func(d outgoingDocument) bool { return slices.Contains(g.sentDocuments, d.Name) })
 	before := len(g.sentDocuments)
 	for _, d := range list {
-		address := g.mailAddress(d.to)
+		address := g.partyMailAddress(d.to)
 		if g.isMailSuspended(address) || len(g.sentDocuments) == before+batchSize {
 			continue
 		}
 		if failed := g.sendDocument(ctx, &d, address); failed == nil {
 			g.sentDocuments = append(g.sentDocuments, d.Name)
-		} else if address == "" { // mail failures are reported by mailErrors
+		} else if address == "" { // mail failures are reported by joinedMailErrors
 			err = failed
 		}
 	}
@@ -98,7 +98,7 @@ func (g *Gateway) sendNewDocuments(ctx context.Context) (err error) {
 func (g *Gateway) sendDocument(ctx context.Context, d *outgoingDocument, address string) error {
 	if address != "" {
 		subject := fmt.Sprintf("hotline %s: %s for %s to import", g.Party, d.title, d.to)
-		return g.mailFile(ctx, address, subject, documentMailBody, &d.EnvelopeFile)
+		return g.sendFileByMail(ctx, address, subject, documentMailBody, &d.EnvelopeFile)
 	}
 	if files, err := os.ReadDir(g.out); err != nil || len(files) >= maxFiles {
 		return errors.Join(err, g.errOutboxFull())

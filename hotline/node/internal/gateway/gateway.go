@@ -132,12 +132,12 @@ func (g *Gateway) Run(ctx context.Context) {
 func (g *Gateway) Poll(ctx context.Context) (more bool) {
 	var errs []error
 	for _, d := range g.sources {
-		left, err := g.importBatch(ctx, d)
+		left, err := g.importNextFiles(ctx, d)
 		more = more || left
 		errs = append(errs, err, d.stuckFilesError(g.Now()))
 	}
 	left, err := g.sendDueEnvelopes(ctx)
-	err = errors.Join(append(errs, err, g.sendNewDocuments(ctx), g.mailErrors())...)
+	err = errors.Join(append(errs, err, g.sendNewDocuments(ctx), g.joinedMailErrors())...)
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.fault = ""
@@ -160,11 +160,13 @@ func (g *Gateway) Alarms() []string {
 	return []string{g.fault}
 }
 
-// importBatch imports the next batch of files from a drop box, most urgent first. It writes the
+// importNextFiles imports the next batch of files from a drop box, most urgent first. It writes the
 // receipts to "out" before it marks the files as imported.
-func (g *Gateway) importBatch(ctx context.Context, d *fileTracker) (more bool, err error) {
+func (g *Gateway) importNextFiles(ctx context.Context, d *fileTracker) (more bool, err error) {
 	list, more, err := d.readDueFiles(g.Now())
-	slices.SortStableFunc(list, func(a, b *fileImport) int { return cmp.Compare(a.precedence(), b.precedence()) })
+	slices.SortStableFunc(list, func(a, b *fileImport) int {
+		return cmp.Compare(a.mostUrgentPrecedence(), b.mostUrgentPrecedence())
+	})
 	receipts := map[hotline.Party][][]byte{}
 	for _, a := range list {
 		failures := append(g.importFile(ctx, a.content.Envelopes, receipts), a.content.Faults...)
@@ -294,7 +296,7 @@ func (g *Gateway) sendDueEnvelopes(ctx context.Context) (more bool, err error) {
 	sent := 0
 	for i := range list {
 		x := &list[i]
-		address := g.mailAddress(x.to)
+		address := g.partyMailAddress(x.to)
 		if !g.isDueToSend(x) || g.isMailSuspended(address) {
 			continue
 		}
@@ -383,7 +385,7 @@ func (g *Gateway) servedParties() (list []hotline.Party) {
 		}
 	})
 	if g.Settings.OnlyMail {
-		return slices.DeleteFunc(list, func(p hotline.Party) bool { return g.mailAddress(p) == "" })
+		return slices.DeleteFunc(list, func(p hotline.Party) bool { return g.partyMailAddress(p) == "" })
 	}
 	return list
 }
@@ -415,7 +417,7 @@ func (g *Gateway) sendEnvelope(ctx context.Context, x *pendingStatement, address
 	}
 	f := e.Head.FileOf(x.ID.Short(), raw)
 	if address != "" {
-		return g.mailFile(ctx, address, g.mailSubject(x), envelopeMailBody, &f)
+		return g.sendFileByMail(ctx, address, g.mailSubject(x), envelopeMailBody, &f)
 	}
 	return g.writeOutgoingFile(x.to, f)
 }

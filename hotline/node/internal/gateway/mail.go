@@ -30,9 +30,9 @@ type mailBackoff struct {
 	why   error
 }
 
-// mailFile sends a file as an attachment. If the server rejects the address, mail to that
+// sendFileByMail sends a file as an attachment. If the server rejects the address, mail to that
 // address is suspended for gracePeriod; after any other failure, all mail is.
-func (g *Gateway) mailFile(ctx context.Context, to, subject, body string, f *hotline.EnvelopeFile) error {
+func (g *Gateway) sendFileByMail(ctx context.Context, to, subject, body string, f *hotline.EnvelopeFile) error {
 	err := g.post.Send(ctx, to, subject, body, f.Name, f.Raw)
 	if err == nil {
 		return nil
@@ -49,7 +49,7 @@ func (g *Gateway) isMailSuspended(address string) bool {
 	return address != "" && (g.backoff[address].why != nil || g.backoff[""].why != nil)
 }
 
-func (g *Gateway) mailErrors() (err error) {
+func (g *Gateway) joinedMailErrors() (err error) {
 	for _, address := range slices.Sorted(maps.Keys(g.backoff)) {
 		err = errors.Join(err, g.backoff[address].why)
 	}
@@ -80,9 +80,9 @@ func (g *Gateway) mailSubject(x *pendingStatement) string {
 	return what + ", acknowledge within " + b.Length(time.Duration(term)*time.Millisecond)
 }
 
-// mailAddress returns the address for a party's envelopes. It returns "" unless mail is configured
-// and the party keeps no log.
-func (g *Gateway) mailAddress(p hotline.Party) (to string) {
+// partyMailAddress returns the address for a party's envelopes. It returns "" unless mail is
+// configured and the party keeps no log.
+func (g *Gateway) partyMailAddress(p hotline.Party) (to string) {
 	if g.post == nil {
 		return ""
 	}

@@ -44,8 +44,9 @@ func (m mailName) uniqueNameAndFlags() (unique, flags string) {
 	return unique, strings.TrimPrefix(info, "2,")
 }
 
-// key identifies the mail. It includes the folder, because a copy may keep the unique name.
-func (m mailName) key() string {
+// folderAndUniqueName identifies the mail. It includes the folder, because a copy may keep the
+// unique name.
+func (m mailName) folderAndUniqueName() string {
 	unique, _ := m.uniqueNameAndFlags()
 	return filepath.Join(filepath.Dir(filepath.Dir(string(m))), unique)
 }
@@ -68,7 +69,7 @@ func (m *maildir) list() (list []droppedFile, err error) {
 	names, err := m.mailNames()
 	present := make(map[string]bool, len(names))
 	for _, name := range names {
-		key := name.key()
+		key := name.folderAndUniqueName()
 		if present[key] = true; m.done[key] && !name.isUnread() {
 			continue
 		}
@@ -147,10 +148,10 @@ func (m *maildir) markImported(f droppedFile) error {
 	return nil
 }
 
-// dismiss reports whether a person has dealt with a mail that failed to import. Someone who opened
-// the mail before the alarm could not know that an envelope in it was refused, so such a mail is
-// marked unread again.
-func (m *maildir) dismiss(a *fileImport) bool {
+// dismissIfHandled reports whether a person has dealt with a mail that failed to import. Someone
+// who opened the mail before the alarm could not know that an envelope in it was refused, so such a
+// mail is marked unread again.
+func (m *maildir) dismissIfHandled(a *fileImport) bool {
 	name := mailName(a.name)
 	if name.isUnread() {
 		return false

@@ -24,10 +24,10 @@ type dropBox interface {
 	list() ([]droppedFile, error)
 	// markImported removes a file from future lists once its envelopes are in the log.
 	markImported(f droppedFile) error
-	// dismiss reports whether a file that failed to import needs neither a retry nor an alarm. If
-	// so, it removes the file from future lists.
-	dismiss(a *fileImport) bool
-	// flush persists the changes made by markImported and dismiss.
+	// dismissIfHandled reports whether a file that failed to import needs neither a retry nor an
+	// alarm. If so, it removes the file from future lists.
+	dismissIfHandled(a *fileImport) bool
+	// flush persists the changes made by markImported and dismissIfHandled.
 	flush() error
 }
 
@@ -66,8 +66,8 @@ func (d inboundDir) list() (list []droppedFile, err error) {
 func (d inboundDir) markImported(f droppedFile) error {
 	return os.Remove(filepath.Join(string(d), f.name))
 }
-func (inboundDir) dismiss(*fileImport) bool { return false }
-func (inboundDir) flush() error             { return nil }
+func (inboundDir) dismissIfHandled(*fileImport) bool { return false }
+func (inboundDir) flush() error                      { return nil }
 
 // fileTracker schedules the import of the files in a dropBox. A file that fails stays there without
 // blocking the others, and is retried when it changes or with exponential backoff.
@@ -98,7 +98,7 @@ func isPermanentFailure(err error) bool {
 
 // readDueFiles reads the next files that are due, new ones first, and reports whether more are due.
 func (d *fileTracker) readDueFiles(now time.Time) (list []*fileImport, more bool, err error) {
-	due, err := d.dueFiles(now)
+	due, err := d.filesDueForImport(now)
 	envelopes := 0
 	for i, a := range due {
 		if envelopes >= batchSize || i == maxFiles {
@@ -113,8 +113,8 @@ func (d *fileTracker) readDueFiles(now time.Time) (list []*fileImport, more bool
 	return list, false, err
 }
 
-// dueFiles returns the files to read now, and forgets files that are gone.
-func (d *fileTracker) dueFiles(now time.Time) (list []*fileImport, err error) {
+// filesDueForImport returns the files to read now, and forgets files that are gone.
+func (d *fileTracker) filesDueForImport(now time.Time) (list []*fileImport, err error) {
 	files, err := d.list()
 	there := make(map[string]*fileImport, len(d.stuck))
 	for _, f := range files {
@@ -147,7 +147,7 @@ func (d *fileTracker) recordResult(a *fileImport, now time.Time) (report bool) {
 	if a.err == nil {
 		a.err = d.markImported(a.droppedFile)
 	}
-	if a.err == nil || isPermanentFailure(a.err) && d.dismiss(a) {
+	if a.err == nil || isPermanentFailure(a.err) && d.dismissIfHandled(a) {
 		delete(d.stuck, a.key)
 		return a.err != nil && a.content.None == nil && !a.logged
 	}
@@ -188,8 +188,8 @@ func (d *fileTracker) stuckFilesError(now time.Time) error {
 	return fmt.Errorf("%d %s: %s; %s %s", len(stuck), d.alarmPrefix, strings.Join(reasons, "; "), d.advice, d.dir)
 }
 
-// precedence returns the most urgent precedence among the file's envelopes.
-func (a *fileImport) precedence() hotline.Precedence {
+// mostUrgentPrecedence returns the most urgent precedence among the file's envelopes.
+func (a *fileImport) mostUrgentPrecedence() hotline.Precedence {
 	highest := hotline.Routine + 1
 	for _, raw := range a.content.Envelopes {
 		if e, err := hotline.ParseEnvelope(raw); err == nil {

@@ -62,7 +62,7 @@ func (g *Group) Join(s *store.Store, c replica.Config) (err error) {
 			t = Refusal(err)
 		} else if !g.cfg.Started(ctx) {
 			// the request was not handled, so the caller can safely retry
-			t = Refusal(CodedError(replica.ErrStopped))
+			t = Refusal(RefusalFromReplicaError(replica.ErrStopped))
 		} else {
 			t = g.cfg.Answer(ctx, a)
 		}
@@ -128,14 +128,14 @@ func (g *Group) AskNode(ctx context.Context, name string, a *Request) *Reply {
 
 func (g *Group) decodeReply(answer []byte, err error) *Reply {
 	if err != nil {
-		return Refusal(CodedError(err))
+		return Refusal(RefusalFromReplicaError(err))
 	}
 	t := new(Reply)
 	if err := hotline.Unmarshal(answer, t, replica.MaxResponse); err != nil {
 		// The other node handled the request, but its reply is unreadable, so the outcome is
 		// unknown.
 		g.cfg.Log.Error("the answer of the leader cannot be read", "why", err)
-		return Refusal(CodedError(replica.ErrUnknown))
+		return Refusal(RefusalFromReplicaError(replica.ErrUnknown))
 	}
 	return t
 }
@@ -162,7 +162,7 @@ func (g *Group) Propose(ctx context.Context, c *ledger.Command) (*ledger.Result,
 	defer g.store.Expect(b, same)()
 	result, err := g.Member.Propose(ctx, b)
 	if err != nil {
-		return nil, CodedError(err)
+		return nil, RefusalFromReplicaError(err)
 	}
 	r := result.(*ledger.Result)
 	g.updateClockState(c, r)

@@ -89,9 +89,9 @@ func (t *Reply) Err() error {
 	return &hotline.Refusal{Code: t.Code, Text: t.Text}
 }
 
-// CodedError converts an error of the replica to a refusal with a code. CodeUnknown means that the
-// command may have been committed, so the caller must retry with the same id.
-func CodedError(err error) error {
+// RefusalFromReplicaError converts an error of the replica to a refusal with a code. CodeUnknown
+// means that the command may have been committed, so the caller must retry with the same id.
+func RefusalFromReplicaError(err error) error {
 	switch {
 	case err == nil:
 		return nil

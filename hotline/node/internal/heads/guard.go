@@ -24,7 +24,7 @@ import (
 )
 
 // Guard collects the heads of our log that peers have proven, and decides whether the node may
-// sign. Set the fields from Docs to Count, and then call Load.
+// sign. Set the fields from Docs to Count, and then call LoadRecoveryState.
 type Guard struct {
 	Docs  *documents.View
 	Store *store.Store
@@ -51,8 +51,8 @@ type Guard struct {
 	logged   bool      // the inability to sign has been logged
 }
 
-// Load reads from the data directory whether the node was restored or is recovering.
-func (g *Guard) Load(data string) error {
+// LoadRecoveryState reads from the data directory whether the node was restored or is recovering.
+func (g *Guard) LoadRecoveryState(data string) error {
 	g.data, g.markPath, g.nonce = data, filepath.Join(data, recovery.RestoredFile), [16]byte(group.Random(16))
 	g.newest, g.answered = map[hotline.Party]*provenHead{}, map[hotline.Party]bool{}
 	_, err := os.Stat(g.markPath)

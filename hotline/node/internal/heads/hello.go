@@ -118,7 +118,7 @@ func (g *Guard) addPeerHead(of hotline.Party, h *link.Hello) (sure bool) {
 	if known.Size == 0 {
 		return !newer
 	}
-	raw, leaf, err := g.readPeerProof(known.Entry)
+	raw, leaf, err := g.readPeerTenderOrReceipt(known.Entry)
 	if err != nil {
 		g.Log.Warn("the newest head of a peer cannot be proven", "peer", of, "entry", known.Entry, "why", err)
 		return false
@@ -162,9 +162,9 @@ func verifyHead(raw []byte, leaf tlog.Hash, convention hotline.ID, log []keys.Pu
 	return root, err
 }
 
-// readPeerProof reads a peer's tender or receipt from an entry of our log, and rebuilds the leaf of
-// the peer's log that it proves.
-func (g *Guard) readPeerProof(entry uint64) (raw []byte, leaf tlog.Hash, err error) {
+// readPeerTenderOrReceipt reads a peer's tender or receipt from an entry of our log, and rebuilds
+// the leaf of the peer's log that it proves.
+func (g *Guard) readPeerTenderOrReceipt(entry uint64) (raw []byte, leaf tlog.Hash, err error) {
 	b, err := g.Store.Entry(entry)
 	if err != nil {
 		return nil, leaf, err

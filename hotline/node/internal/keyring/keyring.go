@@ -49,8 +49,8 @@ func (k *Keyring) AnswerKeyQuery(g group.Keys) *group.Reply {
 // HasWitnessKeys reports whether the node cosigns. A node may be set up without witness keys.
 func (k *Keyring) HasWitnessKeys() bool { return len(k.Group.IDs(keys.PurposeWitness, false)) > 0 }
 
-// KeysOf returns the ids of the group's keys in a directory.
-func KeysOf(d *hotline.SignedDirectory) group.Keys {
+// GroupKeyIDs returns the ids of the group's keys in a directory.
+func GroupKeyIDs(d *hotline.SignedDirectory) group.Keys {
 	return group.Keys{Log: d.Log.ID(), Service: d.Service.ID(), Witness: d.Witness.ID(),
 		WitnessPQ: d.WitnessPQ.ID(), Sealing: d.Sealing.ID()}
 }
@@ -154,10 +154,10 @@ func (k *Keyring) OpenStatement(st *hotline.Statement) (blind [32]byte, body []b
 	return blind, body, nil
 }
 
-// CacheKey returns the key under which an officer's machine seals its search cache. Every sealing
-// key of this node goes into it, so destroying one also destroys the caches that may hold its
-// bodies.
-func (k *Keyring) CacheKey(officer keys.ID) ([]byte, error) {
+// SearchCacheKey returns the key under which an officer's machine seals its search cache. Every
+// sealing key of this node goes into it, so destroying one also destroys the caches that may hold
+// its bodies.
+func (k *Keyring) SearchCacheKey(officer keys.ID) ([]byte, error) {
 	ids := k.Group.IDs(keys.PurposeSealing, false)
 	slices.SortFunc(ids, func(a, b keys.ID) int { return bytes.Compare(a[:], b[:]) })
 	info := append([]byte("hotline/search-cache/1"), officer[:]...)

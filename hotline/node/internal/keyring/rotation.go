@@ -37,10 +37,10 @@ type Rotation struct {
 	pending atomic.Pointer[string] // why a key ordered destroyed still exists; see DestructionAlarm
 }
 
-// Check refuses a new directory of ours that names keys which a node lacks, or that destroys a key
-// which is still needed. It runs on the leader and outside Apply, because it depends on files and
-// on other machines. It ignores all other faults of a document.
-func (r *Rotation) Check(ctx context.Context, c *ledger.Command) error {
+// CheckNewDirectory refuses a new directory of ours that names keys which a node lacks, or that
+// destroys a key which is still needed. It runs on the leader and outside Apply, because it depends
+// on files and on other machines. It ignores all other faults of a document.
+func (r *Rotation) CheckNewDirectory(ctx context.Context, c *ledger.Command) error {
 	if c.Type != ledger.Document {
 		return nil
 	}
@@ -58,7 +58,7 @@ func (r *Rotation) Check(ctx context.Context, c *ledger.Command) error {
 	if err := r.checkDestruction(old, next); err != nil {
 		return err
 	}
-	if KeysOf(next) == KeysOf(old) {
+	if GroupKeyIDs(next) == GroupKeyIDs(old) {
 		return nil
 	}
 	if lacking := r.nodesWithoutKeys(ctx, old, next); len(lacking) > 0 {
@@ -76,7 +76,7 @@ func (r *Rotation) nodesWithoutKeys(ctx context.Context, old, next *hotline.Sign
 	// The timeout is generous, because each node decrypts five key files.
 	ctx, cancel := context.WithTimeout(ctx, hotline.GroupExchange/2)
 	defer cancel()
-	want := KeysOf(next)
+	want := GroupKeyIDs(next)
 	request := &group.Request{Keys: &want}
 	names := append(r.Group.OtherNodes(), r.Self)
 	slices.Sort(names)

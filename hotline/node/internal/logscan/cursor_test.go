@@ -51,10 +51,10 @@ func TestCursorAgreesWithTheStore(t *testing.T) {
 			t.Fatalf("entry %d differs: %v, %v", i, err, wantErr)
 		}
 		var later, wantLater []any
-		for _, content := range c.After(i) {
+		for _, content := range c.EntriesAfter(i) {
 			later = append(later, content)
 		}
-		for _, content := range After(s, i) {
+		for _, content := range EntriesAfter(s, i) {
 			wantLater = append(wantLater, content)
 		}
 		if uint64(len(later)) != last-i || !reflect.DeepEqual(later, wantLater) {

@@ -11,9 +11,9 @@ import (
 	"example.org/hotline/hotline/store"
 )
 
-// Find returns the log index of the statement whose hexadecimal id starts with prefix. It fails
-// unless exactly one matches.
-func Find(s *store.Store, prefix string) (uint64, error) {
+// FindByIDPrefix returns the log index of the statement whose hexadecimal id starts with prefix. It
+// fails unless exactly one matches.
+func FindByIDPrefix(s *store.Store, prefix string) (uint64, error) {
 	b, err := hex.DecodeString(prefix[:len(prefix)&^1])
 	if err != nil || len(prefix) > 2*len(hotline.ID{}) {
 		return 0, hotline.Refuse(hotline.CodeMalformed,
@@ -56,8 +56,8 @@ func FirstIndexSince(s *store.Store, t hotline.Time) uint64 {
 // answerSpan is the number of entries after a statement that are searched for answers to it.
 const answerSpan = 4096
 
-// After yields up to answerSpan entries that follow entry i, with their decoded contents.
-func After(s *store.Store, i uint64) iter.Seq2[*hotline.Entry, any] {
+// EntriesAfter yields up to answerSpan entries that follow entry i, with their decoded contents.
+func EntriesAfter(s *store.Store, i uint64) iter.Seq2[*hotline.Entry, any] {
 	return func(yield func(*hotline.Entry, any) bool) {
 		for raw, err := range s.Entries(i+1, i+1+answerSpan) {
 			if err != nil {
@@ -70,8 +70,8 @@ func After(s *store.Store, i uint64) iter.Seq2[*hotline.Entry, any] {
 	}
 }
 
-// StatementsOfKindAfter is like After, but yields only the entries that hold a statement of one
-// kind. It finds them in the index, and reads no others.
+// StatementsOfKindAfter is like EntriesAfter, but yields only the entries that hold a statement of
+// one kind. It finds them in the index, and reads no others.
 func StatementsOfKindAfter(s *store.Store, kind hotline.Kind, i uint64) iter.Seq2[*hotline.Entry, any] {
 	return func(yield func(*hotline.Entry, any) bool) {
 		var found []uint64

@@ -44,7 +44,7 @@ func (m *Manager) FollowNodeChanges(ctx context.Context) {
 		if t.learned != nil && t.learned.Number > m.Docs.NewestOwnDirectory().Number {
 			guests = append(guests, t.learned.Nodes...)
 		}
-		m.Roster.SetGuests(guests)
+		m.Roster.AdmitUnlistedNodes(guests)
 		t.snapshotIfNodesChanged(ctx)
 	}
 }

@@ -71,9 +71,9 @@ func (m *Pages) MergedCount(p *ledger.Paging) int {
 	return 0
 }
 
-// Start goes through all open pages and calls start for each unstarted one that should be sent now.
-// start reports whether it began the page.
-func (m *Pages) Start(open []ledger.Paging, now hotline.Time, start func(*ledger.Paging) bool) {
+// StartDuePages goes through all open pages and calls start for each unstarted one that should be
+// sent now. start reports whether it began the page.
+func (m *Pages) StartDuePages(open []ledger.Paging, now hotline.Time, start func(*ledger.Paging) bool) {
 	live := m.recountAndPrune(open, now)
 	var order []audience
 	pending := map[audience][]*ledger.Paging{}

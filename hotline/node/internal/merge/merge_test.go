@@ -30,7 +30,7 @@ func (l *leader) add(n int, peer hotline.Party, precedence hotline.Precedence, o
 func (l *leader) want(now hotline.Time, want string) {
 	l.Helper()
 	var got []string
-	l.Start(l.open, now, func(p *ledger.Paging) bool {
+	l.StartDuePages(l.open, now, func(p *ledger.Paging) bool {
 		got = append(got, fmt.Sprintf("%s#%d/%d", p.Page.Peer, p.Page.Index, l.MergedCount(p)))
 		p.Stage, p.Taken = ledger.PageRest, make([]hotline.PageAttempt, 1)
 		return true

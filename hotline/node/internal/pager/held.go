@@ -17,13 +17,13 @@ import (
 // resolveCanceledPage resolves a cancelled page on each attempted channel that keeps pages open,
 // such as Alertmanager. If a former leader started the page, its attempts are unknown, so all such
 // channels of the page are told.
-func (d *deliveries) resolveCanceledPage(ctx context.Context, p *ledger.Paging, attempts []hotline.PageAttempt) {
+func (d *pageJobs) resolveCanceledPage(ctx context.Context, p *ledger.Paging, attempts []hotline.PageAttempt) {
 	for i := range p.Routes {
 		for _, name := range p.Routes[i].Channels {
 			was := func(a hotline.PageAttempt) bool { return a.Route == uint64(i) && a.Channel == name }
 			if lasting, _ := d.Channels.Lasting(name); lasting &&
 				(p.Stage == ledger.PageBreak || slices.ContainsFunc(attempts, was)) {
-				d.updateHeldPage(ctx, heldRoute{notice: d.noticeForRoute(p, i), channel: name},
+				d.refreshOrResolvePage(ctx, heldRoute{notice: d.noticeForRoute(p, i), channel: name},
 					page.Over, resolveAttempts)
 			}
 		}
@@ -46,10 +46,10 @@ type heldRoute struct {
 
 // resendOpenPages sends an open page again to the channels that keep it open but would let it
 // expire.
-func (d *deliveries) resendOpenPages(ctx context.Context, p *ledger.Paging) {
+func (d *pageJobs) resendOpenPages(ctx context.Context, p *ledger.Paging) {
 	h := d.held[p.Page.Index]
 	if p.Stage == ledger.PageRest && (h == nil || h.repeat != p.Repeat) {
-		fresh := d.routesHoldingPage(p, p.Taken)
+		fresh := d.routesKeepingPageOpen(p, p.Taken)
 		fresh.mergeEarlierRoutes(h)
 		h = fresh
 		d.held[p.Page.Index] = h
@@ -64,14 +64,14 @@ func (d *deliveries) resendOpenPages(ctx context.Context, p *ledger.Paging) {
 		since := time.Since(r.lastSent)
 		if _, again := d.Channels.Lasting(r.channel); again > 0 && !r.unsure && (since >= again || since < 0) {
 			r.lastSent, r.notice.Waiting = time.Now(), d.merge.MergedCount(p)
-			d.updateHeldPage(ctx, *r, page.Due, 1)
+			d.refreshOrResolvePage(ctx, *r, page.Due, 1)
 		}
 	}
 }
 
-// routesHoldingPage returns the routes whose channel keeps the page open: it accepted an attempt,
-// or timed out and so may have accepted it.
-func (d *deliveries) routesHoldingPage(p *ledger.Paging, attempts []hotline.PageAttempt) *heldPage {
+// routesKeepingPageOpen returns the routes whose channel keeps the page open: it accepted an
+// attempt, or timed out and so may have accepted it.
+func (d *pageJobs) routesKeepingPageOpen(p *ledger.Paging, attempts []hotline.PageAttempt) *heldPage {
 	h := &heldPage{repeat: p.Repeat}
 	for _, a := range attempts {
 		unsure := a.Result == hotline.PageTimedOut
@@ -104,9 +104,9 @@ func (h *heldPage) mergeEarlierRoutes(before *heldPage) {
 // resolveAttempts limits the attempts to tell a channel that a page it keeps open is over.
 const resolveAttempts = 5
 
-// updateHeldPage refreshes or resolves a page on a channel that keeps it open. It works in the
-// background, and makes at most the given number of tries.
-func (d *deliveries) updateHeldPage(ctx context.Context, r heldRoute, e page.Event, tries int) {
+// refreshOrResolvePage refreshes or resolves a page on a channel that keeps it open. It works in
+// the background, and makes at most the given number of tries.
+func (d *pageJobs) refreshOrResolvePage(ctx context.Context, r heldRoute, e page.Event, tries int) {
 	r.notice.Event = e
 	d.wg.Go(func() {
 		for try := 1; ctx.Err() == nil; try++ {

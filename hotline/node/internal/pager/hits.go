@@ -21,8 +21,10 @@ func (pg *Pager) PageHits(ctx context.Context) {
 	for sleep.Second(ctx) {
 		var hits []hotline.Hit
 		var targets []string
-		pg.Store.View(func(s *ledger.State) { hits, targets = s.Triage(), firstOnCall(s.Ladder(), false, pg.Now()) })
-		strong, news := strongHits(hits, paged)
+		pg.Store.View(func(s *ledger.State) {
+			hits, targets = s.Triage(), firstRungOfficers(s.Ladder(), false, pg.Now())
+		})
+		strong, news := hitsWorthPaging(hits, paged)
 		if !news {
 			continue
 		}
@@ -42,10 +44,10 @@ func (pg *Pager) PageHits(ctx context.Context) {
 	}
 }
 
-// strongHits returns the keys of the hits that justify waking someone, and reports whether one of
-// them is not in known. Such a hit is an attack out of our networks whose traffic a sensor has
+// hitsWorthPaging returns the keys of the hits that justify waking someone, and reports whether one
+// of them is not in known. Such a hit is an attack out of our networks whose traffic a sensor has
 // seen.
-func strongHits(hits []hotline.Hit, known map[string]bool) (keys map[string]bool, news bool) {
+func hitsWorthPaging(hits []hotline.Hit, known map[string]bool) (keys map[string]bool, news bool) {
 	keys = map[string]bool{}
 	for i := range hits {
 		h := &hits[i]
@@ -56,9 +58,9 @@ func strongHits(hits []hotline.Hit, known map[string]bool) (keys map[string]bool
 	return keys, news
 }
 
-// firstOnCall returns the officers on call for a ladder's first rung: of the rungs for received
-// statements if receiving is set, and otherwise of those for owed duties.
-func firstOnCall(l *hotline.Ladder, receiving bool, now hotline.Time) []string {
+// firstRungOfficers returns the officers on call for a ladder's first rung: of the rungs for
+// received statements if receiving is set, and otherwise of those for owed duties.
+func firstRungOfficers(l *hotline.Ladder, receiving bool, now hotline.Time) []string {
 	if l == nil {
 		return nil
 	}

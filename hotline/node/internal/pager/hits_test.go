@@ -14,8 +14,8 @@ func TestOnlyNewStrongHitsPage(t *testing.T) {
 		{Key: "abused", Direction: hotline.HitOutbound, Evidence: hotline.HitObserved, Nature: hotline.HitReflector},
 		{Key: "strong", Direction: hotline.HitOutbound, Evidence: hotline.HitObserved, Nature: hotline.HitAttack},
 	}
-	keys, news := strongHits(hits, nil)
-	if _, again := strongHits(hits, keys); len(keys) != 1 || !keys["strong"] || !news || again {
+	keys, news := hitsWorthPaging(hits, nil)
+	if _, again := hitsWorthPaging(hits, keys); len(keys) != 1 || !keys["strong"] || !news || again {
 		t.Errorf("strong: %v, new: %v, new again: %v", keys, news, again)
 	}
 }

@@ -61,8 +61,8 @@ type Pager struct {
 // New returns a Pager. It delivers the ledger's pages while Run runs.
 func New(c Config) *Pager { return &Pager{c, make(chan struct{}, 1)} }
 
-// Changed tells Run to read the open pages again. It never blocks.
-func (pg *Pager) Changed() {
+// NotifyPagesChanged tells Run to read the open pages again. It never blocks.
+func (pg *Pager) NotifyPagesChanged() {
 	select {
 	case pg.nudge <- struct{}{}:
 	default:
@@ -72,7 +72,7 @@ func (pg *Pager) Changed() {
 // Run delivers the ledger's open pages until ctx ends. Call it while this node leads. A node
 // without channels starts no new page, but still closes those that a former leader started.
 func (pg *Pager) Run(ctx context.Context) {
-	d := &deliveries{Pager: pg, ended: make(chan jobResult, maxJobs),
+	d := &pageJobs{Pager: pg, ended: make(chan jobResult, maxJobs),
 		jobs: map[uint64]*job{}, held: map[uint64]*heldPage{}}
 	defer d.wg.Wait() // the jobs stop because ctx has ended
 	for ctx.Err() == nil {
@@ -88,9 +88,9 @@ func (pg *Pager) Run(ctx context.Context) {
 	}
 }
 
-// deliveries tracks the pages in progress during one term as leader. Only Run's goroutine uses its
+// pageJobs tracks the pages in progress during one term as leader. Only Run's goroutine uses its
 // maps.
-type deliveries struct {
+type pageJobs struct {
 	*Pager
 	wg    sync.WaitGroup
 	ended chan jobResult
@@ -119,7 +119,7 @@ type jobResult struct {
 
 // finishPageJob removes a finished delivery. It saves right away which channels keep the page open,
 // because the ledger may drop the page before the next reconcileJobs.
-func (d *deliveries) finishPageJob(x jobResult) {
+func (d *pageJobs) finishPageJob(x jobResult) {
 	d.jobs[x.due].stop()
 	delete(d.jobs, x.due)
 	if x.held != nil {
@@ -130,7 +130,7 @@ func (d *deliveries) finishPageJob(x jobResult) {
 
 // reconcileJobs starts and ends jobs until they match the open pages in the ledger, and returns the
 // number of open pages.
-func (d *deliveries) reconcileJobs(ctx context.Context) int {
+func (d *pageJobs) reconcileJobs(ctx context.Context) int {
 	for done := false; !done; {
 		select {
 		case x := <-d.ended:
@@ -143,7 +143,7 @@ func (d *deliveries) reconcileJobs(ctx context.Context) int {
 	now := d.Now()
 	d.Store.View(func(s *ledger.State) { open = s.Pagings(now) })
 	if len(d.Channels.Names()) > 0 {
-		d.merge.Start(open, now, func(p *ledger.Paging) bool { return d.startPageJob(ctx, p) })
+		d.merge.StartDuePages(open, now, func(p *ledger.Paging) bool { return d.startPageJob(ctx, p) })
 	}
 	still := make(map[uint64]bool, len(open))
 	for i := range open {
@@ -171,14 +171,14 @@ func (d *deliveries) reconcileJobs(ctx context.Context) int {
 		if !still[due] {
 			delete(d.held, due)
 			for _, r := range h.routes {
-				d.updateHeldPage(ctx, r, page.Over, resolveAttempts)
+				d.refreshOrResolvePage(ctx, r, page.Over, resolveAttempts)
 			}
 		}
 	}
 	return len(open)
 }
 
-func (d *deliveries) hasFreeSlot(p *ledger.Paging) bool {
+func (d *pageJobs) hasFreeSlot(p *ledger.Paging) bool {
 	if p.Page.Precedence == hotline.Flash {
 		return len(d.jobs) < maxJobs
 	}
@@ -187,7 +187,7 @@ func (d *deliveries) hasFreeSlot(p *ledger.Paging) bool {
 
 // startPageJob starts delivering a page. It returns false if that is already in progress or no slot
 // is free.
-func (d *deliveries) startPageJob(ctx context.Context, p *ledger.Paging) bool {
+func (d *pageJobs) startPageJob(ctx context.Context, p *ledger.Paging) bool {
 	if d.jobs[p.Page.Index] != nil || !d.hasFreeSlot(p) {
 		return false
 	}
@@ -207,10 +207,10 @@ func (d *deliveries) startPageJob(ctx context.Context, p *ledger.Paging) bool {
 // runPageJob commits the intent to page, delivers the page, and commits the outcome. ctx ends when
 // this node stops leading. It returns the routes whose channels keep the page open, or nil if there
 // are none or they are unknown.
-func (d *deliveries) runPageJob(ctx context.Context, j *job, p *ledger.Paging) *heldPage {
+func (d *pageJobs) runPageJob(ctx context.Context, j *job, p *ledger.Paging) *heldPage {
 	entry := hotline.Page{Due: p.Page.Index, Key: p.Key[:], Repeat: p.Repeat}
 	if p.Stage == ledger.PageIntend {
-		p.Routes = d.assignRoutes(p.Page.Targets)
+		p.Routes = d.groupOfficersByChannels(p.Page.Targets)
 		if d.substituteOfficers(p) != nil {
 			p.Routes = []hotline.PageRoute{{Targets: p.Page.Targets, Channels: d.Channels.Names()}}
 		}
@@ -242,7 +242,7 @@ func (d *deliveries) runPageJob(ctx context.Context, j *job, p *ledger.Paging) *
 		d.resolveCanceledPage(ctx, p, entry.Attempts)
 		return nil
 	}
-	return d.routesHoldingPage(p, entry.Attempts)
+	return d.routesKeepingPageOpen(p, entry.Attempts)
 }
 
 // commitPageEntry commits a page entry, and reports whether the log holds it.
@@ -279,13 +279,13 @@ func (pg *Pager) isIntentLogged(x *hotline.Page) (ok bool) {
 	return ok
 }
 
-// assignRoutes groups officers by the channels to try for them, in the ladder's order. If the
-// ladder names no channel that reaches an officer from this node, all of this node's channels are
-// used, so that no officer is silently skipped.
+// groupOfficersByChannels groups officers by the channels to try for them, in the ladder's order.
+// If the ladder names no channel that reaches an officer from this node, all of this node's
+// channels are used, so that no officer is silently skipped.
 //
 // An officer gets a separate route if one of the channels treats that officer differently from
 // others. Otherwise a message that reached one officer would end the attempts for the rest.
-func (pg *Pager) assignRoutes(targets []string) []hotline.PageRoute {
+func (pg *Pager) groupOfficersByChannels(targets []string) []hotline.PageRoute {
 	orders := make([][]string, len(targets))
 	pg.Store.View(func(s *ledger.State) {
 		for i, target := range targets {
@@ -347,7 +347,7 @@ func (pg *Pager) deliverPage(j *job, p *ledger.Paging) (hotline.PageEnd, []hotli
 					pg.logAttempt(&a)
 					mu.Lock()
 					defer mu.Unlock()
-					attempts = mergeAttempt(attempts, uint64(i), &a)
+					attempts = addAttemptToSummaries(attempts, uint64(i), &a)
 				})
 				mu.Lock()
 				defer mu.Unlock()
@@ -369,8 +369,8 @@ func (pg *Pager) deliverPage(j *job, p *ledger.Paging) (hotline.PageEnd, []hotli
 	return hotline.PageFailed, attempts
 }
 
-// mergeAttempt adds an attempt to list, which has one summary per route and channel.
-func mergeAttempt(list []hotline.PageAttempt, route uint64, a *page.Attempt) []hotline.PageAttempt {
+// addAttemptToSummaries adds an attempt to list, which has one summary per route and channel.
+func addAttemptToSummaries(list []hotline.PageAttempt, route uint64, a *page.Attempt) []hotline.PageAttempt {
 	at := hotline.Time(a.At.UnixMilli())
 	i := slices.IndexFunc(list, func(x hotline.PageAttempt) bool { return x.Route == route && x.Channel == a.Channel })
 	if i < 0 {
@@ -419,9 +419,9 @@ func (pg *Pager) noticeForRoute(p *ledger.Paging, route int) page.Notice {
 	return x
 }
 
-// Alarm logs and counts a page that is due, and wakes Run to deliver it.
-func (pg *Pager) Alarm(e *ledger.Effect) {
-	pg.Changed()
+// NotifyPageDue logs and counts a page that is due, and wakes Run to deliver it.
+func (pg *Pager) NotifyPageDue(e *ledger.Effect) {
+	pg.NotifyPagesChanged()
 	pg.Pages.WithLabelValues(e.Office, e.Status.String()).Inc()
 	level := pg.Log.Warn
 	if e.Overdue {

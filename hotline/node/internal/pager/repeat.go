@@ -60,7 +60,7 @@ func (rp *Repeater) sendDueRepeats(after, until hotline.Time) {
 		return
 	}
 	for i := range pages {
-		rp.Pager.Alarm(&pages[i])
+		rp.Pager.NotifyPageDue(&pages[i])
 	}
 	if more > 0 {
 		rp.Pager.Log.Error("too many pages are due again: some wait for their next repetition", "made",

@@ -51,7 +51,8 @@ func dueCallReminders(s *ledger.State, now hotline.Time) (list []call) {
 		terms := s.Convention(now).Terms.Acknowledge
 		for _, o := range s.ForEnvelopes(p) {
 			term := hotline.Time(terms.At(o.Precedence))
-			// Remind only until the duty's deadline. After that, the escalation ladder pages.
+			// RemindTechniciansLoop only until the duty's deadline. After that, the escalation
+			// ladder pages.
 			awaited := func(d *ledger.Duty) bool {
 				return d.Class == hotline.DutyAwait && d.Subject == o.ID && d.Peer == p && now < d.Deadline
 			}
@@ -99,7 +100,7 @@ func (cr *CallReminder) Run(ctx context.Context) {
 		now := pg.Now()
 		pg.Store.View(func(s *ledger.State) {
 			if due = dueCallReminders(s, now); len(due) > 0 {
-				targets = firstOnCall(s.Ladder(), true, now)
+				targets = firstRungOfficers(s.Ladder(), true, now)
 			}
 		})
 		if others := pg.Substitutes(hotline.DutyAwait, targets); others != nil {

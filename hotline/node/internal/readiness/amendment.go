@@ -13,10 +13,10 @@ import (
 // report.
 const unreportedSuite = hotline.Suite2
 
-// CheckSuite refuses an amendment to a suite that some node of our group is not known to support.
-// That node would refuse an entry that the others accept, and its log would diverge. The check runs
-// outside the ledger (SPEC §5.1 rule 7).
-func (ch *Checker) CheckSuite(raw []byte) error {
+// CheckNodesSupportSuite refuses an amendment to a suite that some node of our group is not known
+// to support. That node would refuse an entry that the others accept, and its log would diverge.
+// The check runs outside the ledger (SPEC §5.1 rule 7).
+func (ch *Checker) CheckNodesSupportSuite(raw []byte) error {
 	if st, err := hotline.Parse(raw); err != nil || st.Header.Kind != hotline.KindConvention {
 		return nil
 	}
@@ -45,9 +45,9 @@ func (ch *Checker) CheckSuite(raw []byte) error {
 		next.Version, next.Suite, strings.Join(nodes, ", "), ch.Party)
 }
 
-// HeldAmendmentAlarm returns an alarm text while the log lacks an amendment that CheckSuite has
-// refused.
-func (ch *Checker) HeldAmendmentAlarm() string {
+// BlockedAmendmentAlarm returns an alarm text while the log lacks an amendment that
+// CheckNodesSupportSuite has refused.
+func (ch *Checker) BlockedAmendmentAlarm() string {
 	c, held := ch.heldBack.Load(), 0
 	ch.Store.View(func(s *ledger.State) { held = len(s.Conventions()) })
 	if c == nil || c.Version <= uint64(held) {

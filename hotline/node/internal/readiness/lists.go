@@ -17,10 +17,10 @@ const listBatches = 64
 // joins later should be sent too.
 var listKinds = [...]hotline.Kind{hotline.KindContacts, hotline.KindNetworks}
 
-// sentLists finds when we last sent our lists of contacts and networks. It searches the log
-// incrementally.
-type sentLists struct {
-	searches [len(listKinds)]listSearch // used only by refresh, so they need no lock
+// contactAndNetworkLists finds when we last sent our lists of contacts and networks. It searches
+// the log incrementally.
+type contactAndNetworkLists struct {
+	searches [len(listKinds)]backwardLogSearch // used only by refresh, so they need no lock
 
 	mu     sync.Mutex
 	newest [len(listKinds)]sentList
@@ -32,13 +32,13 @@ type sentList struct {
 	time    hotline.Time
 }
 
-// listSearch is the position of a backward search through the log. The search runs from index top
-// down to done, and has got as far as rest.
-type listSearch struct{ done, rest, top uint64 }
+// backwardLogSearch is the position of a backward search through the log. The search runs from
+// index top down to done, and has got as far as rest.
+type backwardLogSearch struct{ done, rest, top uint64 }
 
-// refresh continues the search of the log for our newest lists of contacts and networks. Calls must
-// not overlap.
-func (l *sentLists) refresh(s *store.Store) {
+// continueLogSearch continues the search of the log for our newest lists of contacts and networks.
+// Calls must not overlap.
+func (l *contactAndNetworkLists) continueLogSearch(s *store.Store) {
 	if s.Complete() != nil {
 		return
 	}
@@ -53,7 +53,7 @@ func (l *sentLists) refresh(s *store.Store) {
 
 // findNewerList searches a limited part of the log for a newer statement of the kind. After an
 // error, the next call tries the same entries again; the scrubber reports a damaged log.
-func (x *listSearch) findNewerList(s *store.Store, kind hotline.Kind) (found sentList, ok bool) {
+func (x *backwardLogSearch) findNewerList(s *store.Store, kind hotline.Kind) (found sentList, ok bool) {
 	if x.rest <= x.done {
 		x.done, x.top = x.top, s.Size()
 		x.rest = x.top
@@ -83,7 +83,7 @@ func (x *listSearch) findNewerList(s *store.Store, kind hotline.Kind) (found sen
 
 // partiesLackingLists returns the parties that could not be addressed when we last sent our
 // contacts or networks, and can be now. A party that we left out on purpose is not among them.
-func (l *sentLists) partiesLackingLists(s *ledger.State, now hotline.Time) (late []hotline.Party) {
+func (l *contactAndNetworkLists) partiesLackingLists(s *ledger.State, now hotline.Time) (late []hotline.Party) {
 	l.mu.Lock()
 	newest := l.newest
 	l.mu.Unlock()

@@ -32,8 +32,8 @@ type Checker struct {
 	Directory func() *hotline.SignedDirectory // our newest directory, even if not yet in the ledger
 	Page      func(context.Context, []ready.Finding) (accepted bool)
 
-	lists sentLists
-	// heldBack is the newest amendment that CheckSuite refused, or nil.
+	lists contactAndNetworkLists
+	// heldBack is the newest amendment that CheckNodesSupportSuite refused, or nil.
 	heldBack atomic.Pointer[hotline.SignedConvention]
 }
 
@@ -78,11 +78,12 @@ func (ch *Checker) collectFacts() *ready.Facts {
 
 func compareNodesByName(a, b ready.Node) int { return cmp.Compare(a.Name, b.Name) }
 
-// Remind logs the findings that persist and pages the technicians about them, until ctx ends.
-func (ch *Checker) Remind(ctx context.Context) {
+// RemindTechniciansLoop logs the findings that persist and pages the technicians about them, until
+// ctx ends.
+func (ch *Checker) RemindTechniciansLoop(ctx context.Context) {
 	var schedule reminder.Schedule
 	for sleep.For(ctx, PollInterval) {
-		ch.lists.refresh(ch.Store)
+		ch.lists.continueLogSearch(ch.Store)
 		facts := ch.collectFacts()
 		due := schedule.DueFindings(ready.Check(facts).Findings, time.UnixMilli(int64(ch.Now())))
 		if due == nil {
@@ -119,9 +120,9 @@ func suspensionFacts(s *ledger.State) (list []ready.Suspension) {
 	return list
 }
 
-// Preview returns what a directory would change. It returns nil if raw is not a valid directory
-// that is newer than the one in force.
-func (ch *Checker) Preview(raw []byte) *ready.Preview {
+// PreviewDirectory returns what a directory would change. It returns nil if raw is not a valid
+// directory that is newer than the one in force.
+func (ch *Checker) PreviewDirectory(raw []byte) *ready.Preview {
 	f := &ready.Facts{Now: ch.Now()}
 	var versions []*hotline.SignedConvention
 	ch.Store.View(func(s *ledger.State) { versions = s.Conventions() })
@@ -155,7 +156,7 @@ func (ch *Checker) CheckLockOut(raw []byte) error {
 	if st, err := hotline.Parse(raw); err != nil || st.Header.From != ch.Party {
 		return nil
 	}
-	if p := ch.Preview(raw); p != nil {
+	if p := ch.PreviewDirectory(raw); p != nil {
 		return p.Err()
 	}
 	return nil

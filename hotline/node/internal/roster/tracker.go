@@ -29,7 +29,7 @@ type Tracker struct {
 
 	// held during a rebuild, so that an older roster never replaces a newer one
 	mu     sync.Mutex
-	listed *Roster        // the current roster without the nodes added by SetGuests
+	listed *Roster        // the current roster without the nodes added by AdmitUnlistedNodes
 	guests []hotline.Node // nodes of our group that the documents in force do not list
 }
 
@@ -45,7 +45,8 @@ func (t *Tracker) Start(restored bool) {
 // Get returns the roster in force.
 func (t *Tracker) Get() *Roster { return t.current.Load() }
 
-// installRoster puts a roster in force, after adding the nodes that SetGuests has admitted.
+// installRoster puts a roster in force, after adding the nodes that AdmitUnlistedNodes has
+// admitted.
 func (t *Tracker) installRoster(r *Roster) {
 	t.listed = r
 	if len(t.guests) > 0 {
@@ -58,8 +59,9 @@ func (t *Tracker) installRoster(r *Roster) {
 	t.current.Store(r)
 }
 
-// SetGuests admits nodes to the group's protocol although the documents in force do not list them.
-func (t *Tracker) SetGuests(guests []hotline.Node) {
+// AdmitUnlistedNodes admits nodes to the group's protocol although the documents in force do not
+// list them.
+func (t *Tracker) AdmitUnlistedNodes(guests []hotline.Node) {
 	t.mu.Lock()
 	same := slices.Equal(guests, t.guests)
 	if !same {
@@ -81,14 +83,14 @@ func (t *Tracker) Update() {
 	}
 }
 
-// Owner implements endpoint.Roster.
-func (t *Tracker) Owner(alpn string, key keys.Public) (endpoint.Caller, bool) {
+// CallerByKey implements endpoint.Roster.
+func (t *Tracker) CallerByKey(alpn string, key keys.Public) (endpoint.Caller, bool) {
 	c, ok := t.Get().callers[alpn][key.ID()]
 	return c, ok
 }
 
-// Member implements endpoint.Roster.
-func (t *Tracker) Member(name string) (hotline.Node, bool) {
+// GroupNodeByName implements endpoint.Roster.
+func (t *Tracker) GroupNodeByName(name string) (hotline.Node, bool) {
 	n, ok := t.Get().Nodes[name]
 	return n, ok
 }

@@ -16,15 +16,15 @@ func TestGuestIsAdmittedToTheGroupAlone(t *testing.T) {
 	tracker := &Tracker{Changed: func() { changes++ }}
 	tracker.installRoster(New("XA", nil))
 	guest := hotline.Node{Name: "XA-4"}
-	tracker.SetGuests([]hotline.Node{guest})
-	tracker.SetGuests([]hotline.Node{guest})
+	tracker.AdmitUnlistedNodes([]hotline.Node{guest})
+	tracker.AdmitUnlistedNodes([]hotline.Node{guest})
 	for alpn, want := range map[string]bool{replica.ALPN: true, link.ALPN: false, desk.ALPN: false} {
-		if _, ok := tracker.Owner(alpn, guest.Key); ok != want {
+		if _, ok := tracker.CallerByKey(alpn, guest.Key); ok != want {
 			t.Errorf("%s: admitted is %v, want %v", alpn, ok, want)
 		}
 	}
-	tracker.SetGuests(nil)
-	if _, ok := tracker.Owner(replica.ALPN, guest.Key); ok || changes != 2 {
+	tracker.AdmitUnlistedNodes(nil)
+	if _, ok := tracker.CallerByKey(replica.ALPN, guest.Key); ok || changes != 2 {
 		t.Errorf("former guest: admitted is %v after %d changes, want false after 2", ok, changes)
 	}
 }

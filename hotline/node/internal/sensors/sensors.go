@@ -36,7 +36,7 @@ type Follower struct {
 
 	Lines, Hits, Gaps *prometheus.CounterVec
 
-	feeds  []*feed
+	feeds  []*sensorFile
 	tables error // why the shared lookup tables could not be read
 }
 
@@ -45,8 +45,8 @@ const (
 	sensorRetry = time.Second            // pause after a failed read or commit
 )
 
-// feed is one sensor's file, with the state behind its metrics and its alarm.
-type feed struct {
+// sensorFile is one sensor's file, with the state behind its metrics and its alarm.
+type sensorFile struct {
 	name      string
 	file      *sensor.Feed
 	counted   sensor.Stats // totals already added to the metrics
@@ -61,7 +61,7 @@ const brokenAlarmTime = time.Hour
 
 // updateAlarm raises the feed's alarm if its file is unreadable or missing, or recently had lines
 // that cannot be parsed, and clears it otherwise.
-func (f *feed) updateAlarm(now time.Time, broken uint64, example string, failed error) {
+func (f *sensorFile) updateAlarm(now time.Time, broken uint64, example string, failed error) {
 	if broken > 0 {
 		f.since, f.broken = now,
 			fmt.Sprintf("sensor %s: %d lines cannot be read, as: %s", f.name, f.counted.Broken, example)
@@ -91,9 +91,9 @@ func (fl *Follower) Alarms() (list []string) {
 	return list
 }
 
-// openLookupTables opens the tables that map IP addresses to countries and to parties. An
+// openIPLookupTables opens the tables that map IP addresses to countries and to parties. An
 // unreadable table is nil, and hits are then reported without that information.
-func openLookupTables(t *config.Territory,
+func openIPLookupTables(t *config.Territory,
 	self hotline.Party) (countries *sensor.Countries, parties *sensor.Parties, err error) {
 	if t.Countries != "" {
 		countries, err = sensor.OpenCountries(t.Countries)
@@ -109,12 +109,12 @@ func openLookupTables(t *config.Territory,
 // openSensorFiles opens the sensors' files. Only err is fatal: it means that the configuration is
 // unusable on this machine. lost has an error for each unusable saved offset, and tables says why
 // the shared lookup tables could not be read.
-func openSensorFiles(cfg *config.Config) (list []*feed, lost []error, tables, err error) {
+func openSensorFiles(cfg *config.Config) (list []*sensorFile, lost []error, tables, err error) {
 	territory, err := sensor.NewPrefixes(cfg.Territory.Prefixes)
 	if err != nil {
 		return nil, nil, nil, err
 	}
-	countries, parties, tables := openLookupTables(&cfg.Territory, hotline.Party(cfg.Party))
+	countries, parties, tables := openIPLookupTables(&cfg.Territory, hotline.Party(cfg.Party))
 	for i := range cfg.Sensors {
 		s := &cfg.Sensors[i]
 		o, err := s.Options()
@@ -131,7 +131,7 @@ func openSensorFiles(cfg *config.Config) (list []*feed, lost []error, tables, er
 		if err != nil {
 			lost = append(lost, fmt.Errorf("sensor %s: %w", s.Name, err))
 		}
-		list = append(list, &feed{name: s.Name, file: file})
+		list = append(list, &sensorFile{name: s.Name, file: file})
 	}
 	return list, lost, tables, nil
 }
@@ -159,7 +159,7 @@ func (fl *Follower) Start(spawn func(func(context.Context))) error {
 }
 
 // followLoop tails one sensor's file and submits its hits until ctx ends.
-func (fl *Follower) followLoop(ctx context.Context, f *feed) {
+func (fl *Follower) followLoop(ctx context.Context, f *sensorFile) {
 	defer func() {
 		if err := f.file.Close(fl.Now()); err != nil {
 			fl.Log.Error("the offset in a sensor's file was not saved: reading will resume at the last saved one",
@@ -187,7 +187,7 @@ func (fl *Follower) followLoop(ctx context.Context, f *feed) {
 }
 
 // logIfNewError logs err unless it is the same as in the previous call.
-func (f *feed) logIfNewError(logger *slog.Logger, what string, err error) {
+func (f *sensorFile) logIfNewError(logger *slog.Logger, what string, err error) {
 	text := ""
 	if err != nil {
 		text = what + err.Error()
@@ -200,7 +200,7 @@ func (f *feed) logIfNewError(logger *slog.Logger, what string, err error) {
 
 // submitHits adds hits to the triage queue, retrying until the group has committed all of them. It
 // returns false if ctx ends first.
-func (fl *Follower) submitHits(ctx context.Context, f *feed, hits []hotline.Hit) bool {
+func (fl *Follower) submitHits(ctx context.Context, f *sensorFile, hits []hotline.Hit) bool {
 	for i := 0; i < len(hits) && ctx.Err() == nil; {
 		err := fl.submitHit(ctx, &hits[i])
 		switch hotline.CodeOf(err) {
@@ -233,7 +233,7 @@ func (fl *Follower) submitHit(ctx context.Context, h *hotline.Hit) error {
 
 // updateMetrics updates the feed's metrics and alarm after a read, and logs lost or unparsable
 // lines.
-func (fl *Follower) updateMetrics(f *feed, failed error) {
+func (fl *Follower) updateMetrics(f *sensorFile, failed error) {
 	now, old := f.file.Stats(), f.counted
 	for what, grown := range map[string]uint64{"alert": now.Events - old.Events, "skipped": now.Skipped - old.Skipped,
 		"broken": now.Broken - old.Broken} {

@@ -29,7 +29,7 @@ func TestMalformedHitIsSkipped(t *testing.T) {
 			}
 			return nil
 		}}
-	done := fl.submitHits(t.Context(), &feed{name: "edge"}, []hotline.Hit{{Key: "bad"}, {Key: "good"}})
+	done := fl.submitHits(t.Context(), &sensorFile{name: "edge"}, []hotline.Hit{{Key: "bad"}, {Key: "good"}})
 	if !done || !slices.Equal(submitted, []string{"bad", "good"}) {
 		t.Errorf("done %t, submitted %v", done, submitted)
 	}

@@ -100,9 +100,9 @@ func selectAnchorSignatures(list []timedLine, here uint64) []timedLine {
 
 func absDiff(a, b uint64) uint64 { return max(a, b) - min(a, b) }
 
-// takeAnchor returns the newest anchor, or nil if it is older than earliest or an anchor was handed
-// out within the last anchorPause.
-func (co *Collector) takeAnchor(earliest hotline.Time) *hotline.Anchor {
+// takeAnchorIfDue returns the newest anchor, or nil if it is older than earliest or an anchor was
+// handed out within the last anchorPause.
+func (co *Collector) takeAnchorIfDue(earliest hotline.Time) *hotline.Anchor {
 	co.mu.Lock()
 	defer co.mu.Unlock()
 	if co.anchor == nil || co.anchor.Time < earliest || time.Since(co.offered) < anchorPause {
@@ -112,12 +112,12 @@ func (co *Collector) takeAnchor(earliest hotline.Time) *hotline.Anchor {
 	return co.anchor
 }
 
-// Anchor returns the anchor to attach to our next statement. It returns nil if there is none, or if
-// it is not much newer than the last one in the log.
-func (co *Collector) Anchor() []byte {
+// AnchorForNextStatement returns the anchor to attach to our next statement. It returns nil if
+// there is none, or if it is not much newer than the last one in the log.
+func (co *Collector) AnchorForNextStatement() []byte {
 	var earliest hotline.Time
 	co.Store.View(func(s *ledger.State) { earliest = s.NextAnchor() })
-	a := co.takeAnchor(earliest)
+	a := co.takeAnchorIfDue(earliest)
 	if a == nil {
 		return nil
 	}

@@ -66,8 +66,9 @@ type Collector struct {
 	offered time.Time       // when the anchor was last attached to a command
 }
 
-// Open loads the cosigned checkpoint that was saved in the data directory. Call it first.
-func (co *Collector) Open(data string) error {
+// LoadSavedCheckpoint loads the cosigned checkpoint that was saved in the data directory. Call it
+// first.
+func (co *Collector) LoadSavedCheckpoint(data string) error {
 	co.path = filepath.Join(data, cosignedFile)
 	b, err := os.ReadFile(co.path)
 	if os.IsNotExist(err) {

@@ -78,8 +78,9 @@ func (hc *HeadCache) Newest() *Head {
 	return is
 }
 
-// View lists the witnesses that cosigned our newest checkpoint, or returns nil if none has yet.
-func (hc *HeadCache) View() *desk.CosignedView {
+// CosignersView lists the witnesses that cosigned our newest checkpoint, or returns nil if none has
+// yet.
+func (hc *HeadCache) CosignersView() *desk.CosignedView {
 	h := hc.Newest()
 	if h == nil {
 		return nil
@@ -104,9 +105,10 @@ func (hc *HeadCache) View() *desk.CosignedView {
 	return v
 }
 
-// Alarm returns an alarm text if an entry has lacked a cosignature for too long, and "" otherwise.
-// It uses only local data, so call it only on the leader, which collects the cosignatures.
-func (hc *HeadCache) Alarm() string {
+// MissingCosignatureAlarm returns an alarm text if an entry has lacked a cosignature for too long,
+// and "" otherwise. It uses only local data, so call it only on the leader, which collects the
+// cosignatures.
+func (hc *HeadCache) MissingCosignatureAlarm() string {
 	size := uint64(hc.Collector.Stats().Size)
 	if h := hc.newest.Load(); h != nil {
 		size = max(size, h.Checkpoint.Size)

@@ -44,8 +44,8 @@ type Witness struct {
 	proven []string                    // the saved forks that have a proof file
 }
 
-// Open loads the list of forks that were saved in the data directory. Call it first.
-func (w *Witness) Open(data string) {
+// LoadSavedForks loads the list of forks that were saved in the data directory. Call it first.
+func (w *Witness) LoadSavedForks(data string) {
 	w.dir, w.last = filepath.Join(data, forksDir), map[hotline.Party]time.Time{}
 	w.forks, w.proven = w.listForks(refusedSuffix), w.listForks(proofSuffix)
 }
