@@ -89,8 +89,8 @@ func (a *app) waitingIDs(ctx context.Context, s *officer.Session) (list []cobra.
 	return list, err
 }
 
-// subjectIDs returns the statements, cases or hits that a form can be about.
-func (a *app) subjectIDs(f *officer.Form) func(context.Context, *officer.Session) ([]cobra.Completion, error) {
+// subjectCompleter returns the statements, cases or hits that a form can be about.
+func (a *app) subjectCompleter(f *officer.Form) func(context.Context, *officer.Session) ([]cobra.Completion, error) {
 	return func(ctx context.Context, s *officer.Session) (list []cobra.Completion, err error) {
 		if f.Kind == hotline.KindDetection || f.Kind == hotline.KindInquiry {
 			hits, _, err := s.Reader().Hits(ctx)

@@ -45,9 +45,9 @@ func newConfirmCmd(a *app) *cobra.Command {
 // requestsWait is the timeout for looking up the replies to an inquiry.
 const requestsWait = 10 * time.Second
 
-// lookUpRequests returns the progress of the requests in the inquiry that st belongs to, or nil. If
-// the lookup fails it only warns, because the statement itself has been shown or sent.
-func (s *session) lookUpRequests(st *hotline.Statement) *view.Requests {
+// fetchInquiryProgress returns the progress of the requests in the inquiry that st belongs to, or
+// nil. If the lookup fails it only warns, because the statement itself has been shown or sent.
+func (s *session) fetchInquiryProgress(st *hotline.Statement) *view.Requests {
 	ctx, cancel := context.WithTimeout(context.Background(), requestsWait)
 	defer cancel()
 	r, err := s.Reader().Requests(ctx, st)
@@ -58,9 +58,9 @@ func (s *session) lookUpRequests(st *hotline.Statement) *view.Requests {
 	return r
 }
 
-// writeRequests prints the progress of an inquiry's requests. It does not wrap the suggested
+// writeInquiryProgress prints the progress of an inquiry's requests. It does not wrap the suggested
 // command, so that the officer can copy it.
-func (s *session) writeRequests(w io.Writer, r *view.Requests) {
+func (s *session) writeInquiryProgress(w io.Writer, r *view.Requests) {
 	if r == nil {
 		return
 	}

@@ -62,7 +62,7 @@ func newConsoleCmd(a *app) *cobra.Command {
 		}
 		c, err := console.Open(console.Options{Home: a.home, Sessions: open, Closed: failed,
 			Language: a.readerCodebook().Language(), Port: port, Lock: lock, Now: a.now, Warn: warn,
-			Ring: a.ringTerminal, ByAddress: byAddress})
+			Ring: a.printAndRingBell, ByAddress: byAddress})
 		if err != nil {
 			return officer.Explain(err)
 		}
@@ -95,8 +95,8 @@ func (a *app) printConsoleAccess(c *console.Console) (string, error) {
 		})
 }
 
-// ringTerminal prints line with the time, unless line is empty, and rings the terminal's bell.
-func (a *app) ringTerminal(line string) {
+// printAndRingBell prints line with the time, unless line is empty, and rings the terminal's bell.
+func (a *app) printAndRingBell(line string) {
 	if line != "" {
 		fmt.Fprintln(a.err, a.now().Format(time.TimeOnly), line)
 	}

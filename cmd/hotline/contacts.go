@@ -13,7 +13,7 @@ import (
 )
 
 func newContactsCmd(a *app) *cobra.Command {
-	return newGroupCmd("contacts", "Exchange telephone numbers with other parties, for the day when a line is dead",
+	return newParentCmd("contacts", "Exchange telephone numbers with other parties, for the day when a line is dead",
 		newContactsSendCmd(a), newContactsFetchCmd(a))
 }
 

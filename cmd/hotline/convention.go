@@ -17,7 +17,7 @@ import (
 )
 
 func newConventionCmd(a *app) *cobra.Command {
-	return newGroupCmd("convention", "Draft, sign and verify the convention", newConventionNewCmd(a),
+	return newParentCmd("convention", "Draft, sign and verify the convention", newConventionNewCmd(a),
 		newConventionSignCmd(a),
 		newConventionFinishCmd(a), newConventionVerifyCmd(a), newConventionShowCmd(a))
 }
@@ -150,7 +150,7 @@ func newConventionNewCmd(a *app) *cobra.Command {
 	}
 	f.register(cmd)
 	out := cmd.Flags().StringP("output", "o", "", "the draft to write")
-	markRequired(cmd, "output")
+	markFlagsRequired(cmd, "output")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		p, err := f.toProposal(cmd)
 		if err != nil {
@@ -274,7 +274,7 @@ func newConventionSignCmd(a *app) *cobra.Command {
 		Args: cobra.ExactArgs(1),
 	}
 	key := cmd.Flags().String("key", "", "the root key file of the party")
-	markRequired(cmd, "key")
+	markFlagsRequired(cmd, "key")
 	f.register(cmd)
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
 		d, err := loadConventionDraft(args[0])

@@ -29,7 +29,7 @@ const feedMemoryTarget = 64 << 20
 // file.
 func newDetectCmd(a *app) *cobra.Command {
 	form := officer.FormOf(hotline.KindDetection)
-	var f feedFlags
+	var f sensorFileFlags
 	cmd := &cobra.Command{
 		Use:   "detect --text TEXT | detect --from KIND FILE|-",
 		Short: "Enter a detection, or put a sensor's hits into the triage queue",
@@ -77,7 +77,7 @@ func newDetectCmd(a *app) *cobra.Command {
 		if f.from == "" {
 			return s.sendForm(ctx, form, "", answersFromFlags(cmd))
 		}
-		return s.importFeed(ctx, args[0], &f)
+		return s.importSensorFile(ctx, args[0], &f)
 	})
 	return cmd
 }
@@ -91,7 +91,7 @@ func (s *session) submitDetectionOnce(ctx context.Context, key string, given off
 	p := s.newPrinter(s.err)
 	p.WriteCautions(nil, m.Body)
 	for _, text := range m.Remarks(p.Book) {
-		writeSentence(p, text)
+		writeWrappedText(p, text)
 	}
 	sent, err := s.Signer().DetectOnce(ctx, m, key)
 	if err != nil {
@@ -103,15 +103,15 @@ func (s *session) submitDetectionOnce(ctx context.Context, key string, given off
 	return s.showSentStatements(sent)
 }
 
-// feedFlags holds the flags that control how a sensor's file is imported.
-type feedFlags struct {
+// sensorFileFlags holds the flags that control how a sensor's file is imported.
+type sensorFileFlags struct {
 	from, place, countries, zone string
 	natures                      []string
 	all                          bool
 	opt                          sensor.Options
 }
 
-func (f *feedFlags) register(cmd *cobra.Command) {
+func (f *sensorFileFlags) register(cmd *cobra.Command) {
 	set := cmd.Flags()
 	set.StringVar(&f.from, "from", "", "kind of feed: "+strings.Join(sensor.Sources(), ", "))
 	set.StringVar(&f.place, "private", "", "private addresses in the feed are inside or outside the territory")
@@ -128,10 +128,10 @@ func (f *feedFlags) register(cmd *cobra.Command) {
 }
 
 // shouldQueue reports whether a hit goes into the triage queue.
-func (f *feedFlags) shouldQueue(h *hotline.Hit) bool { return f.all || f.opt.Rings(h) }
+func (f *sensorFileFlags) shouldQueue(h *hotline.Hit) bool { return f.all || f.opt.Rings(h) }
 
 // validate checks the flags and derives the sensor options from them.
-func (f *feedFlags) validate() error {
+func (f *sensorFileFlags) validate() error {
 	if !slices.Contains(sensor.Sources(), f.from) {
 		return newUsageError("--from: %q is no feed that is known; known are %s", f.from, strings.Join(sensor.Sources(), ", "))
 	}
@@ -167,8 +167,8 @@ func (f *feedFlags) validate() error {
 	return nil
 }
 
-// importFeed reads a sensor's file and queues its hits.
-func (s *session) importFeed(ctx context.Context, path string, how *feedFlags) error {
+// importSensorFile reads a sensor's file and queues its hits.
+func (s *session) importSensorFile(ctx context.Context, path string, how *sensorFileFlags) error {
 	territory, err := sensor.NewPrefixes(s.Settings.Prefixes)
 	if err != nil {
 		return err
@@ -209,17 +209,17 @@ func (s *session) importFeed(ctx context.Context, path string, how *feedFlags) e
 			"receipts": view.Plain(receipts), "omitted": view.Plain(report.Omitted), "no_seconds": report.NoSeconds,
 		}, nil)
 	} else {
-		writeFeed(s.newPrinter(s.out), &report, how, list, taken, receipts)
+		writeSensorReport(s.newPrinter(s.out), &report, how, list, taken, receipts)
 	}
 	if sendErr == nil && err == nil {
-		return checkFeedReadable(&report, how.from)
+		return checkSensorFileReadable(&report, how.from)
 	}
 	return errors.Join(sendErr, err)
 }
 
-// checkFeedReadable returns an error if a file has no events and more invalid lines than valid
-// ones. Such a file is damaged or in another format.
-func checkFeedReadable(r *sensor.Report, kind string) error {
+// checkSensorFileReadable returns an error if a file has no events and more invalid lines than
+// valid ones. Such a file is damaged or in another format.
+func checkSensorFileReadable(r *sensor.Report, kind string) error {
 	if r.Events > 0 || r.Broken <= r.Skipped {
 		return nil
 	}
@@ -234,7 +234,7 @@ func checkFeedReadable(r *sensor.Report, kind string) error {
 		"%d of %d lines cannot be read as %s%s", r.Broken, r.Lines, kind, cause)
 }
 
-func writeFeed(p *terminal.Sheet, r *sensor.Report, how *feedFlags, list []hotline.Hit, taken int,
+func writeSensorReport(p *terminal.Sheet, r *sensor.Report, how *sensorFileFlags, list []hotline.Hit, taken int,
 	receipts []client.Receipt) {
 	var keys []string // keys that the group assigned to the queued hits
 	for i := range receipts {
@@ -285,7 +285,7 @@ func writeFeed(p *terminal.Sheet, r *sensor.Report, how *feedFlags, list []hotli
 const omittedShown = 40
 
 // writeUnqueuedHits names the hits that do not go into the queue, each with its reason.
-func writeUnqueuedHits(p *terminal.Sheet, hits []hotline.Hit, how *feedFlags) {
+func writeUnqueuedHits(p *terminal.Sheet, hits []hotline.Hit, how *sensorFileFlags) {
 	hits = slices.DeleteFunc(slices.Clone(hits), func(h hotline.Hit) bool { return how.shouldQueue(&h) })
 	for _, h := range hits[:min(len(hits), omittedShown)] {
 		reason := "it did not leave your territory"

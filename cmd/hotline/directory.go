@@ -17,7 +17,7 @@ import (
 )
 
 func newDirectoryCmd(a *app) *cobra.Command {
-	return newGroupCmd("directory", "Draft, sign and verify a party's directory", newDirectoryNewCmd(a),
+	return newParentCmd("directory", "Draft, sign and verify a party's directory", newDirectoryNewCmd(a),
 		newDirectorySignCmd(a),
 		newDirectoryVerifyCmd(a), newDirectoryShowCmd(a))
 }
@@ -116,7 +116,7 @@ func newDirectoryNewCmd(a *app) *cobra.Command {
 	out := cmd.Flags().StringP("output", "o", "", "the draft to write")
 	documents := cmd.Flags().StringArray("convention", nil,
 		"documents with the directory before, whose dates are kept (repeat; the folder public beside PAGE)")
-	markRequired(cmd, "output")
+	markFlagsRequired(cmd, "output")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		var p *ceremony.Page
 		var err error
@@ -224,7 +224,7 @@ func newDirectorySignCmd(a *app) *cobra.Command {
 		"the convention and other documents: files, or a directory (repeat)")
 	out := cmd.Flags().StringP("output", "o", "", "the document (directory-PARTY-NUMBER.cbor beside the draft)")
 	lockOut := cmd.Flags().Bool("lock-out", false, lockOutHelp)
-	markRequired(cmd, "key", "convention")
+	markFlagsRequired(cmd, "key", "convention")
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
 		text, err := ceremony.ReadFile(args[0], ceremony.MaxDraft)
 		if err != nil {
@@ -276,7 +276,7 @@ func newDirectoryVerifyCmd(a *app) *cobra.Command {
 	}
 	documents := cmd.Flags().StringArray("convention", nil,
 		"the convention and other documents: files, or a directory (repeat)")
-	markRequired(cmd, "convention")
+	markFlagsRequired(cmd, "convention")
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
 		raw, err := ceremony.ReadFile(args[0], hotline.MaxDocument)
 		if err != nil {

@@ -29,7 +29,7 @@ const (
 var exerciseActivity = uint8(slices.Index(hotline.Activities, "exercise") + 1)
 
 func newDrillCmd(a *app) *cobra.Command {
-	cmd := newGroupCmd("drill", "Announce, run and evaluate a scripted EXERCISE with other parties",
+	cmd := newParentCmd("drill", "Announce, run and evaluate a scripted EXERCISE with other parties",
 		newDrillCheckCmd(a), newDrillAnnounceCmd(a), newDrillRunCmd(a), newDrillEvaluateCmd(a))
 	cmd.Long = `An exercise is a script that all parties have on their own machines: the steps of each party with their times, the expected results,
 and the marks for success. ops/deploy/drill.example.toml is one.

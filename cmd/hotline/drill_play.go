@@ -18,8 +18,8 @@ import (
 // pollInterval is the interval at which the log is polled, in case an event was missed.
 const pollInterval = 5 * time.Second
 
-// player performs our party's steps of a scripted exercise.
-type player struct {
+// drillPlayer performs our party's steps of a scripted exercise.
+type drillPlayer struct {
 	drillRecord
 	notice    *notice
 	yes       bool            // sign without asking
@@ -30,8 +30,8 @@ type player struct {
 	consent func(context.Context) error
 }
 
-func newPlayer(s *session, x *drill.Script, n *notice, yes bool) *player {
-	return &player{drillRecord: drillRecord{session: s, script: x, since: n.index}, notice: n, yes: yes,
+func newDrillPlayer(s *session, x *drill.Script, n *notice, yes bool) *drillPlayer {
+	return &drillPlayer{drillRecord: drillRecord{session: s, script: x, since: n.index}, notice: n, yes: yes,
 		announced: map[string]bool{}, played: map[string]bool{},
 		consent: func(ctx context.Context) error {
 			_, err := s.findAnnouncement(ctx, x)
@@ -42,7 +42,7 @@ func newPlayer(s *session, x *drill.Script, n *notice, yes bool) *player {
 // playDrill performs our steps until all are done and every expectation is decided, or until the
 // exercise's window closes. It then prints the evaluation.
 func (s *session) playDrill(ctx context.Context, x *drill.Script, n *notice, yes bool) error {
-	p := newPlayer(s, x, n, yes)
+	p := newDrillPlayer(s, x, n, yes)
 	heard, stop := s.subscribeToEvents(ctx)
 	defer stop()
 	for {
@@ -94,7 +94,7 @@ func (s *session) subscribeToEvents(ctx context.Context) (heard <-chan struct{},
 
 // playNextStep performs the first of our steps that is due. It returns the time until the following
 // step, and whether the exercise is over.
-func (p *player) playNextStep(ctx context.Context) (wait time.Duration, over bool, err error) {
+func (p *drillPlayer) playNextStep(ctx context.Context) (wait time.Duration, over bool, err error) {
 	now, wait := p.Time(), pollInterval
 	if now >= p.notice.until {
 		return 0, true, nil
@@ -132,7 +132,7 @@ func (p *player) playNextStep(ctx context.Context) (wait time.Duration, over boo
 }
 
 // maySign reports whether this officer may sign a step. If not, it says so, once per step.
-func (p *player) maySign(x *drill.Step) bool {
+func (p *drillPlayer) maySign(x *drill.Step) bool {
 	kind := x.Do.Kind()
 	if kind != 0 && p.Self.Has(kind.Rules().Authors[0]...) {
 		return true
@@ -151,7 +151,7 @@ func (p *player) maySign(x *drill.Step) bool {
 }
 
 // logf prints progress to standard error, leaving standard output to the evaluation.
-func (p *player) logf(format string, args ...any) {
+func (p *drillPlayer) logf(format string, args ...any) {
 	sh := p.newPrinter(p.err)
 	fmt.Fprintf(p.err, "%s %s  %s  %s\n", sh.Sign(hotline.Exercise), sh.Status(hotline.Exercise),
 		view.Clock(p.Time()), view.OneLine(fmt.Sprintf(format, args...)))
@@ -159,7 +159,7 @@ func (p *player) logf(format string, args ...any) {
 
 // dueTime returns when a step is due, and whether that is known yet: the exercise must have begun
 // here, and the statement that the step refers to must have arrived.
-func (p *player) dueTime(x *drill.Step, now hotline.Time) (at hotline.Time, ready bool) {
+func (p *drillPlayer) dueTime(x *drill.Step, now hotline.Time) (at hotline.Time, ready bool) {
 	if x.Do == drill.Detect {
 		return now, true
 	}
@@ -170,14 +170,14 @@ func (p *player) dueTime(x *drill.Step, now hotline.Time) (at hotline.Time, read
 }
 
 // submitStep signs and submits the statement of a step.
-func (p *player) submitStep(ctx context.Context, x *drill.Step) error {
+func (p *drillPlayer) submitStep(ctx context.Context, x *drill.Step) error {
 	if x.Do == drill.Detect && p.Time()+hotline.Time(p.script.Last()) >= p.notice.until {
 		return officer.Refuse(codeConsent, "announce another window: hotline drill announce FILE",
 			"the window ends at %s, before the last step", view.Clock(p.notice.until))
 	}
 	if !p.yes {
-		h := p.stepMessage(x).Header()
-		p.writeReaders(ctx, p.newPrinter(p.err), &h, nil)
+		h := p.buildStepMessage(x).Header()
+		p.writeAudienceAndCautions(ctx, p.newPrinter(p.err), &h, nil)
 		if err := p.promptForYes(fmt.Sprintf("%s: sign this %s of the EXERCISE %s as %s? [y/N] ", x.ID, x.Do,
 			p.script.Name, p.Self.Name)); err != nil {
 			return err
@@ -187,7 +187,7 @@ func (p *player) submitStep(ctx context.Context, x *drill.Step) error {
 	if err := p.consent(ctx); err != nil {
 		return err
 	}
-	sent, err := p.Signer().Deliver(ctx, p.stepMessage(x))
+	sent, err := p.Signer().Deliver(ctx, p.buildStepMessage(x))
 	if err != nil {
 		return err
 	}
@@ -196,9 +196,9 @@ func (p *player) submitStep(ctx context.Context, x *drill.Step) error {
 	return nil
 }
 
-// stepMessage builds the message for one step of an exercise. Its text carries a marker that
+// buildStepMessage builds the message for one step of an exercise. Its text carries a marker that
 // identifies the script and the step.
-func (p *player) stepMessage(x *drill.Step) *officer.Message {
+func (p *drillPlayer) buildStepMessage(x *drill.Step) *officer.Message {
 	s := p.script
 	words := s.Mark(x.Text, x.ID)
 	m := &officer.Message{Kind: x.Do.Kind(), Status: hotline.Exercise, Precedence: x.Precedence,

@@ -53,7 +53,7 @@ func (s *session) findAnnouncement(ctx context.Context, x *drill.Script) (*notic
 		return nil, officer.Refuse(codeConsent, "settle the dispute first: hotline inbox --kind dispute lists it",
 			"the announcement %s is disputed", found.ID.Short())
 	}
-	return n, s.checkConsent(x, &found, n)
+	return n, s.checkDrillAgreed(x, &found, n)
 }
 
 // openAnnouncement decrypts an advance notice and returns it if it announces script x, or else nil.
@@ -72,9 +72,9 @@ func (s *session) openAnnouncement(ctx context.Context, it *desk.InboxItem, x *d
 	return &notice{index: it.Index, from: a.From, until: a.Until}, nil
 }
 
-// checkConsent returns an error unless every party has acknowledged the exercise's announcement and
-// its window is open.
-func (s *session) checkConsent(x *drill.Script, it *desk.InboxItem, n *notice) error {
+// checkDrillAgreed returns an error unless every party has acknowledged the exercise's announcement
+// and its window is open.
+func (s *session) checkDrillAgreed(x *drill.Script, it *desk.InboxItem, n *notice) error {
 	if s.Party() != x.Lead && (it.Ack == nil || !it.Ack.Acknowledged) {
 		return officer.Refuse(codeConsent, "hotline ack "+it.ID.Short(),
 			"nobody of %s has acknowledged the announcement %s", s.Party(), it.ID.Short())

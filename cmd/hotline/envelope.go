@@ -21,7 +21,7 @@ import (
 // newEnvelopeCmd returns the commands that carry statements and receipts as files while a line is
 // down.
 func newEnvelopeCmd(a *app) *cobra.Command {
-	cmd := newGroupCmd("envelope", "Carry statements and receipts by hand while a line is down",
+	cmd := newParentCmd("envelope", "Carry statements and receipts by hand while a line is down",
 		newEnvelopeWriteCmd(a), newEnvelopeReadCmd(a), newEnvelopeStatusCmd(a))
 	cmd.Long = "An envelope is a file that holds one statement, or receipts, sealed to the group of another party. Any way will do: a courier, mail,\n" +
 		"a memory stick, a one-way gateway. Its carrier learns who writes to whom, the precedence and about the size.\n\n" +

@@ -12,7 +12,7 @@ import (
 )
 
 func newFileCmd(a *app) *cobra.Command {
-	return newGroupCmd("file", "List and save the files that follow evidence", newFileListCmd(a), newFileSaveCmd(a))
+	return newParentCmd("file", "List and save the files that follow evidence", newFileListCmd(a), newFileSaveCmd(a))
 }
 
 func newFileListCmd(a *app) *cobra.Command {

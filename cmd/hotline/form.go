@@ -25,7 +25,7 @@ var topLevelCommands = map[hotline.Kind]string{hotline.KindDetection: "adopt", h
 // newFormCmds returns a command for each kind of statement that officers compose. Kinds that are
 // not in topLevelCommands become subcommands of send.
 func newFormCmds(a *app) []*cobra.Command {
-	send := newGroupCmd("send", "Sign a statement for another party, or draft it for a second officer")
+	send := newParentCmd("send", "Sign a statement for another party, or draft it for a second officer")
 	send.Long = send.Short +
 		".\n\nOn a terminal, send alone asks which kind you want to send, and each kind asks for the answers that you do not give."
 	help := send.RunE
@@ -140,7 +140,7 @@ func (a *app) addSubjectArg(cmd *cobra.Command, f *officer.Form) {
 		cmd.Use += " --releaser OFFICER"
 	}
 	if f.About != "" || f.Kind == hotline.KindInquiry {
-		cmd.ValidArgsFunction = a.registerIDCompletion(a.subjectIDs(f))
+		cmd.ValidArgsFunction = a.registerIDCompletion(a.subjectCompleter(f))
 	}
 }
 
@@ -166,7 +166,7 @@ func (s *session) sendForm(ctx context.Context, f *officer.Form, about string, g
 	}
 	m, err := s.Composer().Fill(ctx, f, about, given)
 	assumed := f.Kind == hotline.KindAssessment && given.Text("state") == ""
-	if !s.isInteractive() && defaultsToOngoing(f, given, err) {
+	if !s.isInteractive() && isOnlyStateMissing(f, given, err) {
 		given["state"], assumed = []string{"ongoing"}, true
 		m, err = s.Composer().Fill(ctx, f, about, given)
 	}
@@ -176,15 +176,15 @@ func (s *session) sendForm(ctx context.Context, f *officer.Form, about string, g
 	h, p := m.Header(), s.newPrinter(s.err)
 	p.WriteCautions(m.Hit, m.Body)
 	for _, text := range m.Remarks(p.Book) {
-		writeSentence(p, text)
+		writeWrappedText(p, text)
 	}
-	writeSentence(p, s.Reader().NoVoteWarning(ctx, p.Book, &h))
+	writeWrappedText(p, s.Reader().NoVoteWarning(ctx, p.Book, &h))
 	if m.Cosigner != nil {
 		h.Authors = []keys.ID{s.Self.Key.ID(), m.Cosigner.Key.ID()}
 	}
 	if s.isInteractive() && officer.SingleSignerWarning(p.Book, &h)+
 		s.Reader().UnassessedAddresseeWarning(ctx, p.Book, &h) != "" {
-		return s.confirmRiskyAndSend(ctx, m)
+		return s.sendAfterRiskPrompt(ctx, m)
 	}
 	if err := s.confirmWiderTLP(ctx, &h, m.Hit); err != nil {
 		return err
@@ -198,13 +198,13 @@ func (s *session) sendForm(ctx context.Context, f *officer.Form, about string, g
 	if assumed {
 		fmt.Fprintln(s.err, "hotline: no --state was given, so the facts say ongoing: give --state")
 	}
-	writeSentence(p, s.Reader().Overtaken(ctx, p.Book, &h))
+	writeWrappedText(p, s.Reader().Overtaken(ctx, p.Book, &h))
 	return nil
 }
 
-// confirmRiskyAndSend shows a statement that has no second signer, or goes to a party that no
+// sendAfterRiskPrompt shows a statement that has no second signer, or goes to a party that no
 // assessment names, and sends it only if the officer agrees.
-func (s *session) confirmRiskyAndSend(ctx context.Context, m *officer.Message) error {
+func (s *session) sendAfterRiskPrompt(ctx context.Context, m *officer.Message) error {
 	if err := s.Courier().SendFile(ctx, m); err != nil {
 		return err
 	}
@@ -220,10 +220,10 @@ func (s *session) confirmRiskyAndSend(ctx context.Context, m *officer.Message) e
 	return s.sendConfirmedStatement(ctx, u, m.Hit)
 }
 
-// defaultsToOngoing reports whether err is only about a missing --state, in a command for which
+// isOnlyStateMissing reports whether err is only about a missing --state, in a command for which
 // earlier releases assumed "ongoing". Scripts rely on that default, so they get a warning instead
 // of a refusal.
-func defaultsToOngoing(f *officer.Form, given officer.Answers, err error) bool {
+func isOnlyStateMissing(f *officer.Form, given officer.Answers, err error) bool {
 	var wrong *officer.Failure
 	if !errors.As(err, &wrong) || wrong.Field != "state" || given.Text("state") != "" {
 		return false

@@ -26,7 +26,7 @@ func (s *session) promptForm(ctx context.Context, f *officer.Form, about string,
 	p := s.newPrinter(s.err)
 	if f.About != "" && about == "" {
 		var err error
-		if about, err = s.chooseSubject(ctx, p, f); err != nil {
+		if about, err = s.promptSubject(ctx, p, f); err != nil {
 			return err
 		}
 	}
@@ -60,7 +60,7 @@ func (s *session) writeStatementForReview(ctx context.Context, p *terminal.Sheet
 	fmt.Fprintln(p)
 	p.WritePrepared(s.Documents, st, u.AddTo)
 	p.WriteMeaning(&st.Header, u.Body, nil)
-	s.writeReaders(ctx, p, &st.Header, hit)
+	s.writeAudienceAndCautions(ctx, p, &st.Header, hit)
 }
 
 // sendConfirmedStatement signs and sends a statement that the officer has agreed to.
@@ -164,10 +164,10 @@ func (s *session) promptQuestion(p *terminal.Sheet, q *officer.Question) ([]stri
 		if q.Name == "always" {
 			c.Words = view.InstrumentText(p.Book, &s.Convention().Convention, c.Answer)
 		}
-		fmt.Fprintf(p, "  %2d  %s\n", i+1, choiceText(p, c))
+		fmt.Fprintf(p, "  %2d  %s\n", i+1, choiceLabel(p, c))
 	}
 	for {
-		answer, err := s.promptLine(promptText(p, q))
+		answer, err := s.promptLine(formatInputPrompt(p, q))
 		if err != nil {
 			return nil, err
 		}
@@ -194,8 +194,9 @@ func (a *app) promptLine(question string) (string, error) {
 		officer.Refuse(officer.CodeStopped, "nothing was signed", "the input ended at a question"))
 }
 
-// promptText returns the input prompt for q. It shows the default, which an empty line accepts.
-func promptText(p *terminal.Sheet, q *officer.Question) string {
+// formatInputPrompt returns the input prompt for q. It shows the default, which an empty line
+// accepts.
+func formatInputPrompt(p *terminal.Sheet, q *officer.Question) string {
 	text := ""
 	if q.Many && len(q.Choices) > 1 {
 		text = p.Text("terminal.several") + " "
@@ -214,8 +215,8 @@ func promptText(p *terminal.Sheet, q *officer.Question) string {
 	return text + "> "
 }
 
-// choiceText returns the label of a choice, in the reader's language if it is a code.
-func choiceText(p *terminal.Sheet, c officer.Choice) string {
+// choiceLabel returns the label of a choice, in the reader's language if it is a code.
+func choiceLabel(p *terminal.Sheet, c officer.Choice) string {
 	if c.Text == "" {
 		return p.Isolate(cmp.Or(c.Words, c.Answer))
 	}
@@ -291,9 +292,9 @@ func noSubjectHint(f *officer.Form) string {
 	return "hotline inbox lists the statements"
 }
 
-// chooseSubject asks which statement, case or hit a form refers to. It returns "" if that is
+// promptSubject asks which statement, case or hit a form refers to. It returns "" if that is
 // optional and the officer chose none.
-func (s *session) chooseSubject(ctx context.Context, p *terminal.Sheet, f *officer.Form) (string, error) {
+func (s *session) promptSubject(ctx context.Context, p *terminal.Sheet, f *officer.Form) (string, error) {
 	var ids, lines []string
 	if f.Kind == hotline.KindDetection {
 		hits, _, err := s.Reader().Hits(ctx)
@@ -326,12 +327,12 @@ func (s *session) chooseSubject(ctx context.Context, p *terminal.Sheet, f *offic
 	if f.Kind == hotline.KindDetection {
 		own = p.Text("terminal.own-words") + " "
 	}
-	return s.pickSubject(p, own, ids, lines)
+	return s.pickSubjectFromMenu(p, own, ids, lines)
 }
 
-// pickSubject returns the id that the officer chooses from a menu or types. If own is not "", the
-// menu has an entry 0 with that label, for which the result is "".
-func (s *session) pickSubject(p *terminal.Sheet, own string, ids, lines []string) (string, error) {
+// pickSubjectFromMenu returns the id that the officer chooses from a menu or types. If own is not
+// "", the menu has an entry 0 with that label, for which the result is "".
+func (s *session) pickSubjectFromMenu(p *terminal.Sheet, own string, ids, lines []string) (string, error) {
 	for {
 		i, typed, err := s.pickFromMenu(p, p.Text("write.subject"), own, lines)
 		if err != nil || i >= 0 {

@@ -12,8 +12,8 @@ import (
 
 var formats = []string{indicators.STIX, indicators.MISP, indicators.XARF}
 
-// writeFormat prints an inquiry or a statement with facts in the format of another tool.
-func (s *session) writeFormat(ctx context.Context, v *desk.ShowView, st *hotline.Statement, format string,
+// writeInExportFormat prints an inquiry or a statement with facts in the format of another tool.
+func (s *session) writeInExportFormat(ctx context.Context, v *desk.ShowView, st *hotline.Statement, format string,
 	abuse abuseOptions) error {
 	report, err := s.Reader().Report(ctx, v, st)
 	if err != nil {

@@ -14,9 +14,9 @@ const jobHelp = `
 Run it in the party's folder, on the machine with the root key. It shows what changes and asks
 before it signs. If it is interrupted, run the same command again. It ends with the next commands.`
 
-// makeGuidedJob turns cmd into a guided job on a party's setup folder. It adds the flags that all
-// jobs share, and prints the result of do with the next steps.
-func (a *app) makeGuidedJob(cmd *cobra.Command,
+// configureSetupJobCmd turns cmd into a guided job on a party's setup folder. It adds the flags
+// that all jobs share, and prints the result of do with the next steps.
+func (a *app) configureSetupJobCmd(cmd *cobra.Command,
 	do func(c *setup.Ceremony, args []string) (*setup.Changed, error)) *cobra.Command {
 	c := &setup.Ceremony{}
 	p := &prompter{app: a}
@@ -50,7 +50,7 @@ func (a *app) makeGuidedJob(cmd *cobra.Command,
 func (p *prompter) printChanges(w io.Writer, r *setup.Changed) {
 	fmt.Fprintf(w, "\nDirectory %d of %s is signed. Next:\n", r.Number, r.Party)
 	for i, step := range r.Next {
-		fmt.Fprintf(w, "\n%s\n", p.wrap(fmt.Sprintf("%d. %s", i+1, step.Text)))
+		fmt.Fprintf(w, "\n%s\n", p.wrapToTerminal(fmt.Sprintf("%d. %s", i+1, step.Text)))
 		if step.Command != "" {
 			fmt.Fprintf(w, "\n    %s\n", step.Command)
 		}

@@ -68,7 +68,7 @@ func addKDFFlag(cmd *cobra.Command) func() (keys.Cost, error) {
 }
 
 func newKeyCmd(a *app) *cobra.Command {
-	return newGroupCmd("key", "Look at key files, change their passphrase, and rotate or destroy the group's keys",
+	return newParentCmd("key", "Look at key files, change their passphrase, and rotate or destroy the group's keys",
 		newKeyShowCmd(a), newKeyPassphraseCmd(a), newKeyRotateCmd(a), newKeyDestroyCmd(a))
 }
 
@@ -133,7 +133,7 @@ func newKeyPassphraseCmd(a *app) *cobra.Command {
 	out := cmd.Flags().StringP("output", "o", "", "the new key file")
 	next := cmd.Flags().String("new-passphrase", "prompt", "where the new passphrase comes from")
 	cost := addKDFFlag(cmd)
-	markRequired(cmd, "output")
+	markFlagsRequired(cmd, "output")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		c, err := cost()
 		if err != nil {
@@ -157,8 +157,9 @@ func newKeyPassphraseCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-// markRequired marks flags as required. It panics on an unknown name, which is a programming error.
-func markRequired(cmd *cobra.Command, names ...string) {
+// markFlagsRequired marks flags as required. It panics on an unknown name, which is a programming
+// error.
+func markFlagsRequired(cmd *cobra.Command, names ...string) {
 	for _, name := range names {
 		if err := cmd.MarkFlagRequired(name); err != nil {
 			panic(err)

@@ -22,7 +22,7 @@ import (
 
 // newLadderCmd returns the commands that show and change who is paged when a duty is overdue.
 func newLadderCmd(a *app) *cobra.Command {
-	cmd := newGroupCmd("ladder", "Show, check and submit the escalation of duties", newLadderShowCmd(a),
+	cmd := newParentCmd("ladder", "Show, check and submit the escalation of duties", newLadderShowCmd(a),
 		newLadderCheckCmd(a), newLadderSubmitCmd(a))
 	cmd.Long = `Shows, checks and submits the party's own ladder: the people to wake when a duty is late, on both sides.
 
@@ -45,9 +45,9 @@ hotline status warns two weeks before.`
 	return cmd
 }
 
-// loadLadderContext returns our directory and the convention's terms, against which a ladder file
+// loadLadderSetting returns our directory and the convention's terms, against which a ladder file
 // is checked. It returns the zero value on a machine without a profile.
-func (a *app) loadLadderContext(t hotline.Time, seat string) (in ladder.Setting, err error) {
+func (a *app) loadLadderSetting(t hotline.Time, seat string) (in ladder.Setting, err error) {
 	in.Now, in.Seat = t, hotline.SeatsByName(seat)
 	if _, err := os.Stat(filepath.Join(a.home, officer.SettingsFile)); errors.Is(err, fs.ErrNotExist) {
 		return in, nil // a ladder can be checked without settings
@@ -87,7 +87,7 @@ func newLadderCheckCmd(a *app) *cobra.Command {
 	watches := addWatchesFlag(cmd)
 	seat := addSeatFlag(cmd, "the seat that the ladder serves: diplomatic or technical")
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
-		in, err := a.loadLadderContext(hotline.Time(a.now().UnixMilli()), *seat)
+		in, err := a.loadLadderSetting(hotline.Time(a.now().UnixMilli()), *seat)
 		if err != nil {
 			return err
 		}
@@ -141,7 +141,7 @@ func newLadderShowCmd(a *app) *cobra.Command {
 		if len(args) == 0 {
 			return desked(cmd, args)
 		}
-		in, err := a.loadLadderContext(hotline.Time(a.now().UnixMilli()), *seat)
+		in, err := a.loadLadderSetting(hotline.Time(a.now().UnixMilli()), *seat)
 		if err != nil {
 			return err
 		}

@@ -144,8 +144,8 @@ func checkArguments(cmd *cobra.Command) {
 	}
 }
 
-// newGroupCmd returns a command that only groups subcommands.
-func newGroupCmd(use, short string, verbs ...*cobra.Command) *cobra.Command {
+// newParentCmd returns a command that only groups subcommands.
+func newParentCmd(use, short string, verbs ...*cobra.Command) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: use, Short: short, Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },

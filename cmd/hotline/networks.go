@@ -18,7 +18,7 @@ import (
 )
 
 func newNetworksCmd(a *app) *cobra.Command {
-	return newGroupCmd("networks",
+	return newParentCmd("networks",
 		"Exchange lists of networks with other parties, so that an attack leads to the right party",
 		newNetworksSendCmd(a), newNetworksFetchCmd(a))
 }

@@ -11,7 +11,7 @@ import (
 )
 
 func newNodeCmd(a *app) *cobra.Command {
-	return newGroupCmd("node", "Start a node from its folder, replace its machine, or make its keys",
+	return newParentCmd("node", "Start a node from its folder, replace its machine, or make its keys",
 		newNodeNewCmd(a), newNodeStartCmd(a), newNodeReplaceCmd(a))
 }
 
@@ -33,7 +33,7 @@ func newNodeReplaceCmd(a *app) *cobra.Command {
 	flags.StringVar(&r.Address, "addr", "", "IP:port of the new machine; with --yes the default is that of NODE")
 	flags.StringVar(&r.Settings, "settings", "", "folder or hotlined.toml of a node, as it is on its machine")
 	flags.BoolVar(&r.WithoutChannels, "without-channels", false, "accept settings without a page channel")
-	return a.makeGuidedJob(cmd, func(c *setup.Ceremony, args []string) (*setup.Changed, error) {
+	return a.configureSetupJobCmd(cmd, func(c *setup.Ceremony, args []string) (*setup.Changed, error) {
 		r.Node = args[0]
 		return c.ReplaceNode(r)
 	})
@@ -52,7 +52,7 @@ func newNodeNewCmd(a *app) *cobra.Command {
 	group := cmd.Flags().String("group", "", "directory with the keys of the group, as hotline party init makes it")
 	dir := cmd.Flags().String("dir", "", "the key directory to make")
 	cost := addKDFFlag(cmd)
-	markRequired(cmd, "addr", "group", "dir")
+	markFlagsRequired(cmd, "addr", "group", "dir")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		c, err := cost()
 		if err != nil {

@@ -16,7 +16,7 @@ import (
 )
 
 func newOfficerCmd(a *app) *cobra.Command {
-	return newGroupCmd("officer", "Add, remove, renew or suspend officers", newOfficerAddCmd(a),
+	return newParentCmd("officer", "Add, remove, renew or suspend officers", newOfficerAddCmd(a),
 		newOfficerRemoveCmd(a), newOfficerRenewCmd(a), newOfficerSuspendCmd(a), newOfficerNewCmd(a))
 }
 
@@ -35,7 +35,7 @@ func newOfficerNewCmd(a *app) *cobra.Command {
 		"make the key in a token: pkcs11:token=LABEL;object=LABEL?module-path=FILE; the passphrase is its PIN")
 	existing := cmd.Flags().Bool("existing", false, "with --token: use the key that the token already holds")
 	cost := addKDFFlag(cmd)
-	markRequired(cmd, "dir")
+	markFlagsRequired(cmd, "dir")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if *existing && (*place == "" || cmd.Flags().Changed("alg")) {
 			return newUsageError("--existing needs --token, and takes no --alg: the key has its algorithm")

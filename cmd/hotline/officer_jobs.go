@@ -26,7 +26,7 @@ func newOfficerAddCmd(a *app) *cobra.Command {
 		Args:    cobra.ExactArgs(1),
 	}
 	public := cmd.Flags().String("public", "", "public file of a key that the officer has made")
-	return a.makeGuidedJob(cmd, func(c *setup.Ceremony, args []string) (*setup.Changed, error) {
+	return a.configureSetupJobCmd(cmd, func(c *setup.Ceremony, args []string) (*setup.Changed, error) {
 		return c.AddOfficer(args[0], *public)
 	})
 }
@@ -39,7 +39,7 @@ func newOfficerRemoveCmd(a *app) *cobra.Command {
 		Example: "  hotline officer remove XA-L2 --dir XA",
 		Args:    cobra.MinimumNArgs(1),
 	}
-	return a.makeGuidedJob(cmd, func(c *setup.Ceremony, args []string) (*setup.Changed, error) {
+	return a.configureSetupJobCmd(cmd, func(c *setup.Ceremony, args []string) (*setup.Changed, error) {
 		return c.RemoveOfficers(args)
 	})
 }
@@ -57,7 +57,7 @@ func newOfficerRenewCmd(a *app) *cobra.Command {
 	cmd.Flags().StringVar(&given.Until, "until", "", "end of the keys, like 2031-06-30 (in five years)")
 	cmd.Flags().BoolVar(&given.NewKey, "new-key", false, "make new keys; the old ones stop working")
 	cmd.Flags().StringVar(&given.Public, "public", "", "public file of a new key that the officer has made")
-	return a.makeGuidedJob(cmd, func(c *setup.Ceremony, args []string) (*setup.Changed, error) {
+	return a.configureSetupJobCmd(cmd, func(c *setup.Ceremony, args []string) (*setup.Changed, error) {
 		if given.Names = args; given.Public != "" && len(args) != 1 {
 			return nil, newUsageError("--public is the key of one officer: name exactly one")
 		}
@@ -79,7 +79,7 @@ func newOfficerSuspendCmd(a *app) *cobra.Command {
 			name := strict.Party(args[0])
 			if !yes && s.isInteractive() {
 				p := s.newPrinter(s.err)
-				writeSentence(p, p.Say("suspend-means", "officer", name))
+				writeWrappedText(p, p.Say("suspend-means", "officer", name))
 				if err := s.promptForYes(p.Say("suspend-confirm") + " "); err != nil {
 					return err
 				}

@@ -12,7 +12,7 @@ import (
 )
 
 func newPartyCmd(a *app) *cobra.Command {
-	return newGroupCmd("party", "Make the keys of a party", newPartyInitCmd(a))
+	return newParentCmd("party", "Make the keys of a party", newPartyInitCmd(a))
 }
 
 func newPartyInitCmd(a *app) *cobra.Command {
@@ -29,7 +29,7 @@ func newPartyInitCmd(a *app) *cobra.Command {
 	group := cmd.Flags().String("group-passphrase", "",
 		"where the passphrase of the group's keys comes from, if not from --passphrase")
 	cost := addKDFFlag(cmd)
-	markRequired(cmd, "dir")
+	markFlagsRequired(cmd, "dir")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		c, err := cost()
 		if err != nil {

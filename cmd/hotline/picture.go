@@ -15,7 +15,7 @@ import (
 // shows our counts and sends nothing.
 func newPictureCmd(a *app) *cobra.Command {
 	var week string
-	cmd := newGroupCmd("picture",
+	cmd := newParentCmd("picture",
 		"Count the events that your party saw in a week, and share the counts with all parties",
 		newPictureSendCmd(a, &week), newPictureShowCmd(a, &week))
 	cmd.Long = "picture alone shows your party's counts exactly as they would be sent, and sends nothing. It counts the events of a week that is over, by\n" +

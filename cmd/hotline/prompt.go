@@ -64,19 +64,20 @@ func readInterruptibly(tidy func(), read func() ([]byte, error)) ([]byte, error)
 // maxAnswer limits a typed answer, in bytes. It is the size of the terminal driver's line buffer.
 const maxAnswer = 4096
 
-// writeReaders prints who will be able to read a statement, and any warnings for its signer. hit is
-// the hit that the statement is about, or nil.
-func (s *session) writeReaders(ctx context.Context, p *terminal.Sheet, h *hotline.Header, hit *hotline.Hit) {
+// writeAudienceAndCautions prints who will be able to read a statement, and any warnings for its
+// signer. hit is the hit that the statement is about, or nil.
+func (s *session) writeAudienceAndCautions(ctx context.Context, p *terminal.Sheet, h *hotline.Header,
+	hit *hotline.Hit) {
 	cautions := []string{s.Reader().Overtaken(ctx, p.Book, h), s.Reader().WiderLabelWarning(ctx, p.Book, h, hit),
 		s.Reader().NoVoteWarning(ctx, p.Book, h), s.Reader().UnassessedAddresseeWarning(ctx, p.Book, h),
 		officer.SingleSignerWarning(p.Book, h)}
 	for _, text := range append(s.Reader().Readers(ctx, p.Book, h), cautions...) {
-		writeSentence(p, text)
+		writeWrappedText(p, text)
 	}
 }
 
-// writeSentence prints a text that may be empty, within the width of the terminal.
-func writeSentence(p *terminal.Sheet, text string) {
+// writeWrappedText prints a text that may be empty, within the width of the terminal.
+func writeWrappedText(p *terminal.Sheet, text string) {
 	if p.Columns > 0 && !strings.Contains(text, "\u2068") {
 		// a Unicode bidi isolate must not span lines
 		text = strings.Join(terminal.Wrap(text, max(p.Columns-1, 10)), "\n")
@@ -88,7 +89,7 @@ func writeSentence(p *terminal.Sheet, text string) {
 
 // confirmSigning names the readers of a statement, and asks whether to sign and send it.
 func (s *session) confirmSigning(ctx context.Context, p *terminal.Sheet, h *hotline.Header, hit *hotline.Hit) error {
-	s.writeReaders(ctx, p, h, hit)
+	s.writeAudienceAndCautions(ctx, p, h, hit)
 	return s.promptForYes(p.Say("confirm", "kind", p.Kind(h.Kind), "officer", s.Self.Name) + " ")
 }
 
@@ -129,7 +130,8 @@ func (a *app) readLine(question string) (string, error) {
 		a.lines = bufio.NewReaderSize(a.in, maxAnswer)
 	}
 	read := func() ([]byte, error) {
-		return readInterruptibly(func() { fmt.Fprintln(a.err) }, func() ([]byte, error) { return a.lines.ReadSlice('\n') })
+		return readInterruptibly(func() { fmt.Fprintln(a.err) },
+			func() ([]byte, error) { return a.lines.ReadSlice('\n') })
 	}
 	for {
 		fmt.Fprint(a.err, question)

@@ -36,7 +36,7 @@ func newQuestionCmd(a *app, ask *cobra.Command) *cobra.Command {
 			return err
 		}
 		if *disclose != "" {
-			return s.discloseQuestion(ctx, count, *disclose)
+			return s.writeQuestionDisclosure(ctx, count, *disclose)
 		}
 		view := map[string]any{"header": view.Plain(st.Header), "body": view.PlainBody(asks),
 			"signatures": s.Profile().Proof(st), "count": count}
@@ -48,13 +48,13 @@ func newQuestionCmd(a *app, ask *cobra.Command) *cobra.Command {
 			p.WriteMeaning(&st.Header, asks, nil)
 		})
 	})
-	return newGroupCmd("question", "Ask parties for their positions, and count the positions", ask,
+	return newParentCmd("question", "Ask parties for their positions, and count the positions", ask,
 		show, newQuestionListCmd(a))
 }
 
-// discloseQuestion writes the decrypted bodies of a question and of the positions on it into a new
-// folder, so that an outsider can count the positions again.
-func (s *session) discloseQuestion(ctx context.Context, n *hotline.Count, dir string) error {
+// writeQuestionDisclosure writes the decrypted bodies of a question and of the positions on it into
+// a new folder, so that an outsider can count the positions again.
+func (s *session) writeQuestionDisclosure(ctx context.Context, n *hotline.Count, dir string) error {
 	ids := []string{n.Question}
 	for _, x := range n.Positions {
 		if x.Position != nil {

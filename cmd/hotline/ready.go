@@ -26,7 +26,7 @@ func newReadyCmd(a *app) *cobra.Command {
 				return err
 			})(cmd, args)
 			if err != nil {
-				if report = a.unreachableReport(err); report == nil {
+				if report = a.reportForUnreachableGroup(err); report == nil {
 					return err
 				}
 			}
@@ -39,9 +39,9 @@ func newReadyCmd(a *app) *cobra.Command {
 	}
 }
 
-// unreachableReport turns a failure to reach the group into a readiness report with that finding.
-// It returns nil for local errors.
-func (a *app) unreachableReport(err error) *ready.Report {
+// reportForUnreachableGroup turns a failure to reach the group into a readiness report with that
+// finding. It returns nil for local errors.
+func (a *app) reportForUnreachableGroup(err error) *ready.Report {
 	failure := officer.Explain(err)
 	var f ready.Finding
 	switch {

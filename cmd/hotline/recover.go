@@ -23,7 +23,7 @@ import (
 )
 
 func newRecoverCmd(a *app) *cobra.Command {
-	cmd := newGroupCmd("recover", "Do the steps of a recovery from total loss that need the root key or an officer",
+	cmd := newParentCmd("recover", "Do the steps of a recovery from total loss that need the root key or an officer",
 		newRecoverSignCmd(a), newRecoverFinishCmd(a), newRecoverExportCmd(a))
 	cmd.Long = "A recovery from the loss of all disks begins on a node, with hotlined recover. That command\n" +
 		"writes a file, and says when each of these commands is needed."
@@ -39,7 +39,7 @@ func newRecoverSignCmd(a *app) *cobra.Command {
 	}
 	names := cmd.Flags().StringSlice("absent", nil,
 		"a party that has not answered, and for which we do not wait (repeat)")
-	return a.makeGuidedJob(cmd, func(c *setup.Ceremony, args []string) (*setup.Changed, error) {
+	return a.configureSetupJobCmd(cmd, func(c *setup.Ceremony, args []string) (*setup.Changed, error) {
 		var absent []hotline.Party
 		for _, name := range *names {
 			absent = append(absent, hotline.Party(strict.Party(name)))

@@ -74,7 +74,7 @@ func (s *session) releaseDrafts(ctx context.Context, list []*view.Draft, yes boo
 		st := d.Whole()
 		p.WriteStatement(s.Documents, st, d.Body)
 		p.WriteMeaning(&st.Header, d.Body, nil)
-		s.writeReaders(ctx, p, &st.Header, nil)
+		s.writeAudienceAndCautions(ctx, p, &st.Header, nil)
 	}
 	question := p.Say("confirm", "kind", p.Kind(list[0].Statement.Header.Kind), "officer", s.Self.Name)
 	if len(list) > 1 {
@@ -138,7 +138,7 @@ func (s *session) listDrafts(ctx context.Context) error {
 		for i := range list {
 			d := &list[i]
 			p.Line(p.DraftLine(&d.Statement.Header, d.Statement.ID, d.Since, s.Profile().Author(english, s.Party(), d.Next())))
-			writeSentence(p, s.Reader().Overtaken(ctx, p.Book, &d.Statement.Header))
+			writeWrappedText(p, s.Reader().Overtaken(ctx, p.Book, &d.Statement.Header))
 		}
 		p.Line(p.Say("drafts", "count", strconv.Itoa(len(list))))
 		p.WriteNotice()

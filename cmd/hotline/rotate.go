@@ -9,7 +9,7 @@ import (
 )
 
 func newKeyRotateCmd(a *app) *cobra.Command {
-	return a.makeGuidedJob(&cobra.Command{
+	return a.configureSetupJobCmd(&cobra.Command{
 		Use: "rotate", Short: "Replace the log, service, witness and sealing keys of the group", Args: cobra.NoArgs,
 		Long: "Makes new keys for the group and signs a directory that names them. The group takes that directory\n" +
 			"only when every node holds the new keys, and changes over without a restart. The old keys stay, so\n" +
@@ -28,7 +28,7 @@ func newKeyDestroyCmd(a *app) *cobra.Command {
 	}
 	finish := cmd.Flags().Bool("finish", false,
 		"remove the key from the party's folder, after the group has accepted the order")
-	return a.makeGuidedJob(cmd, func(c *setup.Ceremony, args []string) (*setup.Changed, error) {
+	return a.configureSetupJobCmd(cmd, func(c *setup.Ceremony, args []string) (*setup.Changed, error) {
 		number, err := strconv.ParseUint(args[0], 10, 64)
 		if err != nil {
 			return nil, newUsageError("%q is no number of a directory: write it like 1", args[0])

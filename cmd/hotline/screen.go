@@ -146,7 +146,8 @@ func (s *screen) addEvent(ctx context.Context, e *desk.Event) {
 	}
 	line := p.EventLine(&shown)
 	if e.Type == desk.EventAccepted && e.Kind == hotline.KindAcknowledgement {
-		if _, st, err := s.Connection().Find(ctx, e.ID.String()); err == nil && st.Header.Re != nil && len(st.Header.To) > 0 {
+		if _, st, err := s.Connection().Find(ctx, e.ID.String()); err == nil && st.Header.Re != nil &&
+			len(st.Header.To) > 0 {
 			line = p.Isolate(p.Hour(e.Time)) + "  " + p.Text("console.answered", "officer",
 				s.Profile().AuthorName(st), "id", st.Header.Re.Short(), "party", string(st.Header.To[0]))
 		}
@@ -157,7 +158,7 @@ func (s *screen) addEvent(ctx context.Context, e *desk.Event) {
 // selectMostUrgent shows the most urgent statement, unless the officer is reading another one that
 // still waits.
 func (s *screen) selectMostUrgent(ctx context.Context) {
-	if s.panel == panelSign && s.review == nil && s.dutyIndex(s.chosen.duty.Subject) < 0 {
+	if s.panel == panelSign && s.review == nil && s.indexOfWaitingStatement(s.chosen.duty.Subject) < 0 {
 		// Another officer has acknowledged the selected statement first.
 		s.panel, s.pending = panelAlarm, nil
 	}
@@ -171,8 +172,9 @@ func (s *screen) selectMostUrgent(ctx context.Context) {
 	s.selectStatement(ctx, 0)
 }
 
-// dutyIndex returns the index of statement id among those awaiting acknowledgement, or -1.
-func (s *screen) dutyIndex(id hotline.ID) int {
+// indexOfWaitingStatement returns the index of statement id among those awaiting acknowledgement,
+// or -1.
+func (s *screen) indexOfWaitingStatement(id hotline.ID) int {
 	return slices.IndexFunc(s.open, func(d desk.DutyView) bool { return d.Subject == id })
 }
 
@@ -200,7 +202,7 @@ func (s *screen) handleInput(ctx context.Context, typed string) bool {
 	case panelSign:
 		s.handleSignKey(ctx, key)
 	case panelPages:
-		s.handlePagerKey(ctx, key)
+		s.handleScrollKey(ctx, key)
 	case panelLeave:
 		if key == "\r" {
 			return false
@@ -235,7 +237,8 @@ func (s *screen) handleAlarmKey(ctx context.Context, key string) {
 		if s.chosen == nil || s.chosen.st == nil || !s.Profile().Adoptable(s.chosen.st) {
 			return
 		}
-		m, err := s.Composer().Fill(ctx, officer.FormOf(hotline.KindDetection), s.chosen.st.ID.String(), officer.Answers{})
+		m, err := s.Composer().Fill(ctx, officer.FormOf(hotline.KindDetection), s.chosen.st.ID.String(),
+			officer.Answers{})
 		if err != nil {
 			s.lastResult = officer.Explain(err).Error()
 			return
@@ -255,7 +258,7 @@ func (s *screen) handleAlarmKey(ctx context.Context, key string) {
 		s.openReview(ctx)
 	case "n":
 		if s.chosen != nil && len(s.open) > 0 {
-			s.selectStatement(ctx, (s.dutyIndex(s.chosen.duty.Subject)+1)%len(s.open))
+			s.selectStatement(ctx, (s.indexOfWaitingStatement(s.chosen.duty.Subject)+1)%len(s.open))
 		}
 	case "?", "h":
 		s.panel, s.from, s.pages = panelPages, 0, s.helpLines()
@@ -282,11 +285,11 @@ func (s *screen) handleSignKey(ctx context.Context, key string) {
 // signAndSendPending signs and sends the statement. A locked key needs the passphrase first.
 func (s *screen) signAndSendPending(ctx context.Context) {
 	if s.review != nil {
-		s.sendReview(ctx)
+		s.acknowledgeReviewed(ctx)
 		return
 	}
 	if s.draft != nil {
-		s.sendDraft(ctx)
+		s.releaseOpenDraft(ctx)
 		return
 	}
 	sent, err := s.Signer().Deliver(ctx, s.pending)
@@ -339,8 +342,8 @@ func (s *screen) handlePassphraseInput(ctx context.Context, typed string) {
 	}
 }
 
-// handlePagerKey handles a key in the pager.
-func (s *screen) handlePagerKey(ctx context.Context, key string) {
+// handleScrollKey handles a key in the pager.
+func (s *screen) handleScrollKey(ctx context.Context, key string) {
 	page := s.pageSize()
 	if key == "\r" && s.draft != nil { // Enter does not scroll here, or holding it down would sign.
 		if s.atDraftEnd() {
@@ -517,7 +520,8 @@ func (s *screen) signingLines(width int) []string {
 	if s.pending.Kind == hotline.KindDetection {
 		lines := terminal.Wrap(b.Text("write.sign-log", "officer", s.Settings.Officer, "kind",
 			b.Kind(s.pending.Kind)), width)
-		return append(append(lines, ""), terminal.Wrap(terminal.NewSheet(nil, b).Formatter().HitLine(s.pending.Hit), width)...)
+		return append(append(lines, ""),
+			terminal.Wrap(terminal.NewSheet(nil, b).Formatter().HitLine(s.pending.Hit), width)...)
 	}
 	lines := terminal.Wrap(b.Text("console.sign-acknowledgement", "officer", s.Settings.Officer, "kind",
 		b.Kind(h.Kind), "id", s.chosen.st.ID.Short(), "party", string(h.From)), width)
@@ -541,12 +545,13 @@ func (s *screen) alarmLines(p *terminal.Sheet, width, room int) []string {
 	d := &c.duty
 	title := p.Isolate(codebook.MarkOf(d.Status).Sign) + " " + p.Status(d.Status) + " " +
 		p.Precedence(d.Precedence) + " " + p.Say("of", "party", string(d.Peer)) +
-		"  " + p.Isolate(d.Subject.Short()) + "  " + p.Isolate(fmt.Sprintf("%d/%d", s.dutyIndex(d.Subject)+1, len(s.open)))
+		"  " + p.Isolate(d.Subject.Short()) + "  " +
+		p.Isolate(fmt.Sprintf("%d/%d", s.indexOfWaitingStatement(d.Subject)+1, len(s.open)))
 	lines := append([]string{p.Paint(d.Status, p.Short(title, 0))}, s.aggregateRowLines(p)...)
 	lines = append(append(lines,
 		terminal.Wrap(codebook.Sentence(p.Say("acknowledge-by", "time", p.Clock(d.Deadline)))+", "+s.formatTimeLeft(d),
 			width)...), "")
-	lines = append(lines, s.contentLines(p, width)...)
+	lines = append(lines, s.selectedStatementLines(p, width)...)
 	const events = 4
 	if keep := room - events - 1; len(lines) > keep {
 		lines = append(lines[:keep-1], "…")
@@ -555,9 +560,9 @@ func (s *screen) alarmLines(p *terminal.Sheet, width, room int) []string {
 	return append(lines, newest[max(0, len(newest)-room+len(lines)):]...)
 }
 
-// contentLines returns the content of the chosen statement: its kind, its coded facts as a
-// sentence, and the author's own words.
-func (s *screen) contentLines(p *terminal.Sheet, width int) []string {
+// selectedStatementLines returns the content of the chosen statement: its kind, its coded facts as
+// a sentence, and the author's own words.
+func (s *screen) selectedStatementLines(p *terminal.Sheet, width int) []string {
 	c := s.chosen
 	if c.st == nil {
 		return terminal.Wrap(officer.Explain(c.why).Error(), width)

@@ -47,10 +47,10 @@ func (s *screen) openDraft(ctx context.Context) {
 	p, st := s.newPrinter(&out), d.Whole()
 	p.WriteStatement(s.Documents, st, d.Body)
 	p.WriteMeaning(&st.Header, d.Body, nil)
-	s.writeReaders(ctx, p, &st.Header, nil)
+	s.writeAudienceAndCautions(ctx, p, &st.Header, nil)
 	if first := s.Reader().Reported(ctx, &d.Statement.Header, d.Body); first != nil {
 		text, _, _ := officer.Explain(first).In(p.Book)
-		writeSentence(p, text)
+		writeWrappedText(p, text)
 	}
 	s.panel, s.draft, s.from = panelPages, d, 0
 	s.pages = terminal.Wrap(strings.TrimRight(out.String(), "\n"), s.panelWidth())
@@ -59,8 +59,8 @@ func (s *screen) openDraft(ctx context.Context) {
 // atDraftEnd reports whether the officer has paged to the end of a draft.
 func (s *screen) atDraftEnd() bool { return s.draft != nil && s.from+s.pageSize() >= len(s.pages) }
 
-// sendDraft releases the draft. A locked key needs the passphrase first.
-func (s *screen) sendDraft(ctx context.Context) {
+// releaseOpenDraft releases the draft. A locked key needs the passphrase first.
+func (s *screen) releaseOpenDraft(ctx context.Context) {
 	sent, err := s.Signer().Release(ctx, s.draft)
 	switch b := s.readerCodebook(); {
 	case err == nil:

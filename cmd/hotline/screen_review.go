@@ -41,8 +41,9 @@ func (s *screen) atReviewEnd() bool {
 	return s.review != nil && s.from+s.pageSize() >= len(s.pages)
 }
 
-// sendReview acknowledges the statements of the review. A locked key needs the passphrase first.
-func (s *screen) sendReview(ctx context.Context) {
+// acknowledgeReviewed acknowledges the statements of the review. A locked key needs the passphrase
+// first.
+func (s *screen) acknowledgeReviewed(ctx context.Context) {
 	ids, err := s.Signer().AcknowledgeAll(ctx, s.review)
 	if err != nil && officer.Explain(err).Code == string(officer.CodeLocked) {
 		s.panel = panelUnlock
@@ -62,7 +63,7 @@ func (s *screen) selectedAggregateRow() *desk.DutyRow {
 	if s.chosen == nil {
 		return nil
 	}
-	if i := s.dutyIndex(s.chosen.duty.Subject); i >= 0 && i < len(s.rows) && s.rows[i].Count > 1 {
+	if i := s.indexOfWaitingStatement(s.chosen.duty.Subject); i >= 0 && i < len(s.rows) && s.rows[i].Count > 1 {
 		return &s.rows[i]
 	}
 	return nil

@@ -94,7 +94,7 @@ func (s *session) confirmWiderTLP(ctx context.Context, h *hotline.Header, hit *h
 	if wider != "" && s.isInteractive() {
 		return s.confirmSigning(ctx, p, h, hit)
 	}
-	writeSentence(p, wider)
+	writeWrappedText(p, wider)
 	return nil
 }
 
@@ -111,7 +111,7 @@ func (s *session) showSentStatements(x *view.Sent) error {
 	}
 	var requests *view.Requests
 	if x.Place != nil {
-		requests = s.lookUpRequests(x.Statement)
+		requests = s.fetchInquiryProgress(x.Statement)
 	}
 	if requests != nil {
 		result.(map[string]any)["requests"] = view.Plain(requests)
@@ -121,7 +121,7 @@ func (s *session) showSentStatements(x *view.Sent) error {
 		for _, part := range all {
 			p.WriteSent(part)
 		}
-		s.writeRequests(w, requests)
+		s.writeInquiryProgress(w, requests)
 	})
 }
 

@@ -131,12 +131,12 @@ func (p *prompter) Tell(format string, args ...any) {
 	if p.json {
 		w = p.err
 	}
-	fmt.Fprintln(w, p.wrap(fmt.Sprintf(format, args...)))
+	fmt.Fprintln(w, p.wrapToTerminal(fmt.Sprintf(format, args...)))
 }
 
-// wrap wraps text to the terminal's width, keeping each line's indentation. Commands are not
-// wrapped, so that they can be copied.
-func (p *prompter) wrap(text string) string {
+// wrapToTerminal wraps text to the terminal's width, keeping each line's indentation. Commands are
+// not wrapped, so that they can be copied.
+func (p *prompter) wrapToTerminal(text string) string {
 	columns := p.newPrinter(p.out).Columns
 	if columns == 0 {
 		return text
@@ -169,7 +169,7 @@ func (p *prompter) Answer(q setup.Question) (string, error) {
 		text += "\n    [" + q.Usual + "]"
 	}
 	for {
-		answer, err := p.readLineOrFail(p.wrap(text+": "), errLeft)
+		answer, err := p.readLineOrFail(p.wrapToTerminal(text+": "), errLeft)
 		if q.Optional && errors.Is(err, errLeft) {
 			return q.Usual, nil
 		}
@@ -198,7 +198,7 @@ func (p *prompter) Agree(text string) (bool, error) {
 		return true, nil
 	}
 	for {
-		answer, err := p.readLineOrFail(p.wrap("    "+text+" (yes or no): "), errLeft)
+		answer, err := p.readLineOrFail(p.wrapToTerminal("    "+text+" (yes or no): "), errLeft)
 		if err != nil {
 			return false, err
 		}

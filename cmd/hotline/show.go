@@ -56,7 +56,7 @@ func newShowCmd(a *app) *cobra.Command {
 			return s.writeDisclosure(v, st, disclose, &withhold)
 		}
 		if format != "" {
-			return s.writeFormat(ctx, v, st, format, abuse)
+			return s.writeInExportFormat(ctx, v, st, format, abuse)
 		}
 		s.markRetracted(ctx, &v.Item)
 		return s.showStatement(v, st)
@@ -134,13 +134,13 @@ func (s *session) showStatement(v *desk.ShowView, st *hotline.Statement) error {
 		delete(header, "disposition") // an assessment has no disposition
 		result["carries"] = map[string]any{"id": in.ID.String(), "header": header, "signatures": s.Profile().Proof(in)}
 	}
-	requests := s.lookUpRequests(st)
+	requests := s.fetchInquiryProgress(st)
 	if requests != nil {
 		result["requests"] = view.Plain(requests)
 	}
 	return s.printJSONOrText(result, func(w io.Writer) {
 		s.newPrinter(w).WriteEntry(s.Documents, v, st, body)
-		s.writeRequests(w, requests)
+		s.writeInquiryProgress(w, requests)
 	})
 }
 

@@ -126,7 +126,7 @@ func TestVerbThatDidNothingFails(t *testing.T) {
 		"{\"event_type\":\"stats\",\"timestamp\":\"2026-12-01T12:00:00.000000+0000\"}\n{\"event_ty": "",
 	} {
 		s.in = strings.NewReader(feed)
-		err := s.importFeed(t.Context(), "-", &feedFlags{from: "suricata"})
+		err := s.importSensorFile(t.Context(), "-", &sensorFileFlags{from: "suricata"})
 		if want == "" && err != nil ||
 			want != "" && (err == nil || !strings.Contains(err.Error(), want) || officer.Explain(err).Effect != officer.Refused) {
 			t.Errorf("%.40q: %v, want %q", feed, err, want)

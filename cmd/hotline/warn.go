@@ -39,7 +39,7 @@ func newWarnCmd(a *app) *cobra.Command {
 	}
 	addFieldFlags(cmd, officer.WarningFields())
 	yes := cmd.Flags().Bool("yes", false, "ask nothing")
-	cmd.ValidArgsFunction = a.registerIDCompletion(a.subjectIDs(officer.FormOf(hotline.KindDetection)))
+	cmd.ValidArgsFunction = a.registerIDCompletion(a.subjectCompleter(officer.FormOf(hotline.KindDetection)))
 	var given officer.Answers
 	cmd.PreRunE = func(cmd *cobra.Command, args []string) error {
 		given = answersFromFlags(cmd)
@@ -105,7 +105,7 @@ func (s *session) promptWarning(ctx context.Context, about string, given officer
 	p := s.newPrinter(s.err)
 	if about == "" && given.Text("text") == "" && given.Text("observation") == "" {
 		var err error
-		if about, err = s.chooseWarning(ctx, p); err != nil {
+		if about, err = s.promptWarningSubject(ctx, p); err != nil {
 			return nil, err
 		}
 	}
@@ -113,7 +113,7 @@ func (s *session) promptWarning(ctx context.Context, about string, given officer
 		w, err := s.Composer().PlanWarning(ctx, about, given)
 		if !resumed && len(w.Done) > 0 && len(w.Missing)+len(w.Steps) > 0 {
 			resumed = true
-			writeSentence(p, p.Text("write.warn-resumes", "id", w.Case.ID.Short()))
+			writeWrappedText(p, p.Text("write.warn-resumes", "id", w.Case.ID.Short()))
 		}
 		ask := w.Missing[:min(len(w.Missing), 1)]
 		if err != nil {
@@ -121,7 +121,7 @@ func (s *session) promptWarning(ctx context.Context, about string, given officer
 				return nil, err
 			}
 			text, _, _ := officer.Explain(err).In(p.Book)
-			writeSentence(p, text)
+			writeWrappedText(p, text)
 		}
 		if len(ask) == 0 && len(w.Steps) == 0 {
 			return w, nil
@@ -135,7 +135,7 @@ func (s *session) promptWarning(ctx context.Context, about string, given officer
 			if answer != "+" {
 				return w, requireYes(answer)
 			}
-			if ask, err = s.chooseQuestion(p, w, given); err != nil {
+			if ask, err = s.promptAnswersToChange(p, w, given); err != nil {
 				return nil, err
 			}
 		}
@@ -167,13 +167,13 @@ func questionForError(w *officer.Warning, err error) []officer.Question {
 	return w.Questions[i : i+1]
 }
 
-// chooseQuestion asks which answers the officer wants to change or add. The first menu has the main
-// questions and one entry for each topic of the others.
-func (s *session) chooseQuestion(p *terminal.Sheet, w *officer.Warning,
+// promptAnswersToChange asks which answers the officer wants to change or add. The first menu has
+// the main questions and one entry for each topic of the others.
+func (s *session) promptAnswersToChange(p *terminal.Sheet, w *officer.Warning,
 	given officer.Answers) (list []officer.Question, err error) {
 	var names []string
 	for topics := []codebook.Key{""}; len(topics) > 0; topics = topics[1:] {
-		chosen, err := s.promptQuestion(p, changeAnswerMenu(w.Questions, topics[0]))
+		chosen, err := s.promptQuestion(p, newChangeAnswersMenu(w.Questions, topics[0]))
 		if err != nil {
 			return nil, err
 		}
@@ -195,9 +195,9 @@ func (s *session) chooseQuestion(p *terminal.Sheet, w *officer.Warning,
 	return list, nil
 }
 
-// changeAnswerMenu returns the menu from which the officer picks answers to change: the questions
-// of one topic, or for topic "" the main questions and the topics.
-func changeAnswerMenu(questions []officer.Question, topic codebook.Key) *officer.Question {
+// newChangeAnswersMenu returns the menu from which the officer picks answers to change: the
+// questions of one topic, or for topic "" the main questions and the topics.
+func newChangeAnswersMenu(questions []officer.Question, topic codebook.Key) *officer.Question {
 	menu := &officer.Question{Label: "write.warn-change", Field: officer.Field{Many: true}}
 	for _, x := range questions {
 		if officer.WarningTopic(x.Name) == topic {
@@ -214,9 +214,9 @@ func changeAnswerMenu(questions []officer.Question, topic codebook.Key) *officer
 	return menu
 }
 
-// chooseWarning asks what a warning is about: an unfinished case or a hit. It returns "" for the
-// officer's own observation.
-func (s *session) chooseWarning(ctx context.Context, p *terminal.Sheet) (string, error) {
+// promptWarningSubject asks what a warning is about: an unfinished case or a hit. It returns "" for
+// the officer's own observation.
+func (s *session) promptWarningSubject(ctx context.Context, p *terminal.Sheet) (string, error) {
 	var ids, lines []string
 	for _, k := range []hotline.Kind{hotline.KindAlert, hotline.KindAssessment} {
 		list, err := s.Reader().Subjects(ctx, officer.FormOf(k))
@@ -239,7 +239,7 @@ func (s *session) chooseWarning(ctx context.Context, p *terminal.Sheet) (string,
 	if len(ids) == 0 {
 		return "", nil
 	}
-	return s.pickSubject(p, p.Text("write.warn-own")+" ", ids, lines)
+	return s.pickSubjectFromMenu(p, p.Text("write.warn-own")+" ", ids, lines)
 }
 
 // writeWarning prints a planned warning for review: each statement, then the consequences of
@@ -269,7 +269,7 @@ func (s *session) writeWarning(ctx context.Context, p *terminal.Sheet, w *office
 
 func writeSentences(p *terminal.Sheet, texts []string) {
 	for _, text := range texts {
-		writeSentence(p, text)
+		writeWrappedText(p, text)
 	}
 }
 
@@ -316,8 +316,8 @@ func (s *session) showWarning(w *officer.Warning, sent []*view.Sent) error {
 	return s.printJSONOrText(result, func(out io.Writer) {
 		p := s.newPrinter(out)
 		if len(sent) == 0 {
-			writeSentence(p, p.Text("write.warn-complete"))
-			writeSentence(p, p.Text("write.warn-again", "withdraw", "hotline withdraw", "option", "--detected"))
+			writeWrappedText(p, p.Text("write.warn-complete"))
+			writeWrappedText(p, p.Text("write.warn-again", "withdraw", "hotline withdraw", "option", "--detected"))
 		}
 		for _, step := range all {
 			h := &step.Statement.Header
@@ -335,7 +335,7 @@ func (s *session) showWarning(w *officer.Warning, sent []*view.Sent) error {
 
 func (s *session) writeNextStep(p *terminal.Sheet, w *officer.Warning, drafts []officer.WarningStep) {
 	next := func(text, command string) {
-		writeSentence(p, text)
+		writeWrappedText(p, text)
 		fmt.Fprintf(p, "    %s\n", command)
 	}
 	fmt.Fprintln(p)

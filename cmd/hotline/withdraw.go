@@ -40,7 +40,7 @@ func newWithdrawCmd(a *app) *cobra.Command {
 				return
 			}
 			p.Line(p.Say("draft-withdrawn-late", "id", id.Short()))
-			writeSentence(p, overtaken)
+			writeWrappedText(p, overtaken)
 		})
 	})
 	return cmd

@@ -41,7 +41,7 @@ func (c *Client) iterateEvents(ctx context.Context, after string, follow bool) i
 	return func(yield func(Event, error) bool) {
 		r := &desk.EventsRequest{After: after, Wait: follow}
 		for {
-			v, err := c.nextEvents(ctx, r)
+			v, err := c.fetchEventsWithRetry(ctx, r)
 			if err != nil {
 				yield(Event{}, toClientError(ctx, err))
 				return
@@ -68,8 +68,8 @@ func (c *Client) iterateEvents(ctx context.Context, after string, follow bool) i
 // each node of the largest group.
 const busyAttempts = hotline.MaxNodes
 
-// nextEvents sends a request, and repeats it after temporary failures.
-func (c *Client) nextEvents(ctx context.Context, r *desk.EventsRequest) (*desk.EventsView, error) {
+// fetchEventsWithRetry sends a request, and repeats it after temporary failures.
+func (c *Client) fetchEventsWithRetry(ctx context.Context, r *desk.EventsRequest) (*desk.EventsView, error) {
 	for attempt, warned := 1, false; ; attempt++ {
 		v, err := c.currentSession().Connection().Events(ctx, r)
 		switch {

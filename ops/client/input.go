@@ -96,7 +96,7 @@ func (c *Client) SubmitHits(ctx context.Context, hits []hotline.Hit) (receipts [
 			}
 		}
 		var r *Receipt
-		if r, err = submitBatch(ctx, s, hits[:n]); r != nil {
+		if r, err = submitHitBatch(ctx, s, hits[:n]); r != nil {
 			receipts = append(receipts, *r)
 		}
 		hits = hits[n:]
@@ -104,9 +104,9 @@ func (c *Client) SubmitHits(ctx context.Context, hits []hotline.Hit) (receipts [
 	return receipts, toClientError(ctx, err)
 }
 
-// submitBatch sends hits in one request. It returns both a receipt and an error if the group took
-// only the first of them.
-func submitBatch(ctx context.Context, s *officer.Session, hits []hotline.Hit) (receipt *Receipt, err error) {
+// submitHitBatch sends hits in one request. It returns both a receipt and an error if the group
+// took only the first of them.
+func submitHitBatch(ctx context.Context, s *officer.Session, hits []hotline.Hit) (receipt *Receipt, err error) {
 	r, err := s.Client.Do(ctx, &desk.Request{Hits: &desk.HitsRequest{Hits: hits}})
 	if r != nil && r.Hits != nil && r.Hits.Taken > 0 {
 		var bad error

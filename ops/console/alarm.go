@@ -17,9 +17,9 @@ type alarm struct {
 	in *conventionDesk
 }
 
-// announcement returns a sentence that says which alarm waits, without any of the statement's
+// summarySentence returns a sentence that says which alarm waits, without any of the statement's
 // content.
-func (a *alarm) announcement(b *codebook.Book) string {
+func (a *alarm) summarySentence(b *codebook.Book) string {
 	precedence := b.Precedence(a.Precedence)
 	if a.Status != hotline.Actual {
 		precedence = b.Status(a.Status) + " " + precedence
@@ -68,7 +68,7 @@ func (r *request) linkToCase(i *conventionDesk, h *hotline.Header, subject *open
 	if subject == nil || h.Case == nil {
 		return nil
 	}
-	return &link{Path: i.casePath(*h.Case), Label: r.titleFrom(i, subject)}
+	return &link{Path: i.casePath(*h.Case), Label: r.titleFromSubject(i, subject)}
 }
 
 // maxAddresses limits the networks and indicators on the card of an alarm.
@@ -131,8 +131,8 @@ func (c alarmCard) Tone() string {
 	return ""
 }
 
-// acknowledgeView prepares the acknowledgement of a statement.
-func acknowledgeView(r *request) (*response, error) {
+// prepareAcknowledgement prepares the acknowledgement of a statement.
+func prepareAcknowledgement(r *request) (*response, error) {
 	i, err := r.deskInPath()
 	if err != nil {
 		return nil, err

@@ -106,11 +106,11 @@ func (d *authenticator) login(w http.ResponseWriter, r *http.Request) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if !secretsEqual(r.URL.Query().Get("token"), d.token) {
-		d.refuse(w, r, http.StatusForbidden, "entry-used")
+		d.writeRefusal(w, r, http.StatusForbidden, "entry-used")
 		return
 	}
 	if err := d.rotateToken(); err != nil {
-		d.refuse(w, r, http.StatusInternalServerError, "other")
+		d.writeRefusal(w, r, http.StatusInternalServerError, "other")
 		return
 	}
 	http.SetCookie(w, &http.Cookie{Name: cookieName, Value: d.cookie, Path: "/", HttpOnly: true,
@@ -126,14 +126,14 @@ func (d *authenticator) requireSession(next http.Handler) http.Handler {
 		site := r.Header.Get("Sec-Fetch-Site")
 		switch admitted := d.isAuthenticated(r); {
 		case site != "" && site != "same-origin" && site != "none":
-			d.refuse(w, r, http.StatusForbidden, "other-site")
+			d.writeRefusal(w, r, http.StatusForbidden, "other-site")
 		case !admitted && d.password != "":
 			w.Header().Set("WWW-Authenticate", `Basic realm="hotline console"`)
-			d.refuse(w, r, http.StatusUnauthorized, "no-password")
+			d.writeRefusal(w, r, http.StatusUnauthorized, "no-password")
 		case !admitted:
-			d.refuse(w, r, http.StatusForbidden, "not-yours")
+			d.writeRefusal(w, r, http.StatusForbidden, "not-yours")
 		default:
-			r.Body = http.MaxBytesReader(w, r.Body, maxBody(r))
+			r.Body = http.MaxBytesReader(w, r.Body, maxBodyBytes(r))
 			next.ServeHTTP(w, r)
 		}
 	}))
@@ -143,7 +143,7 @@ func (d *authenticator) requireSession(next http.Handler) http.Handler {
 		}
 		switch {
 		case r.Host != d.host:
-			d.refuse(w, r, http.StatusMisdirectedRequest, "other-address")
+			d.writeRefusal(w, r, http.StatusMisdirectedRequest, "other-address")
 		case r.URL.Path == "/enter" && r.Method == http.MethodGet:
 			d.login(w, r)
 		default:
@@ -163,8 +163,8 @@ var headers = map[string]string{
 	"Cache-Control":                "no-store",
 }
 
-// refuse answers with the codebook text failure.NAME as plain text.
-func (d *authenticator) refuse(w http.ResponseWriter, r *http.Request, status int, name string) {
+// writeRefusal answers with the codebook text failure.NAME as plain text.
+func (d *authenticator) writeRefusal(w http.ResponseWriter, r *http.Request, status int, name string) {
 	http.Error(w, codebook.Sentence(d.book(r).Text(codebook.Key("failure."+name))), status)
 }
 

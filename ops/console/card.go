@@ -26,8 +26,8 @@ type statementCard struct {
 	Retracted bool
 }
 
-// newFields returns an empty list of rows whose times show this machine's local time too.
-func newFields(b *codebook.Book) *view.Fields {
+// newLocalTimeFields returns an empty list of rows whose times show this machine's local time too.
+func newLocalTimeFields(b *codebook.Book) *view.Fields {
 	return (&view.Formatter{Book: b, Zone: time.Local}).Fields()
 }
 

@@ -27,14 +27,14 @@ type casePage struct {
 	Warnings   []string // marks of the case, such as a dispute
 	Late       []string
 	Thread     *thread
-	Composer   *composer   // nil if this officer cannot write in the case
-	Report     *reportForm // replaces the composer while the officer writes a report
+	Composer   *messageBox // nil if this officer cannot write in the case
+	Report     *reportForm // replaces the message box while the officer writes a report
 	NextSteps  []nextStep
 	Reports    []link // follow-up, final report and retraction
 	Further    []link
 	WeOwe      []debt
 	TheyOwe    []debt
-	Sighting   *sighting
+	Sighting   *observationSummary
 	Counts     []questionCount
 }
 
@@ -57,22 +57,24 @@ type debt struct {
 	parties []hotline.Party
 }
 
-// sighting holds the addresses, times and indicators that a statement reports.
-type sighting struct {
+// observationSummary holds the addresses, times and indicators that a statement reports.
+type observationSummary struct {
 	*view.Entry
-	Sources, Targets, Indicators shortList
+	Sources, Targets, Indicators truncatedList
 	First, Last                  hotline.Time
 	Omitted                      uint64
 	Class                        string // incident type and severity
 	Ticket                       string
 	Copy                         string // the addresses and indicators as plain text
 	Formats                      []link
-	Setting                      string           // for a technician: the setting that NoXARF asks for, or ""
-	NoXARF                       *officer.Failure // why the observations cannot be exported for a provider
+	// for a technician: the setting that NoXARF asks for, or ""
+	Setting string
+	// why the observations cannot be exported for a provider
+	NoXARF *officer.Failure
 }
 
-// shortList is a list that shows its first values and folds away the others.
-type shortList struct{ First, Rest []string }
+// truncatedList is a list that shows its first values and folds away the others.
+type truncatedList struct{ First, Rest []string }
 
 // questionCount is the present count of a question in the case.
 type questionCount struct {
@@ -98,38 +100,39 @@ func caseView(r *request) (*response, error) {
 			"most", 2*len(hotline.ID{}))
 	}
 	in := hotline.CaseID{Party: hotline.Party(r.PathValue("party")), ID: id}
-	c, err := i.Reader().Case(r.Context(), &i.cases, in, r.skipParameter())
+	c, err := i.Reader().Case(r.Context(), &i.cases, in, r.pageOffset())
 	if err != nil {
 		return nil, err
 	}
 	p := &casePage{Case: c, Instrument: i.Name, Path: i.casePath(in), Title: r.caseTitle(i, c.Subject),
-		With: r.formatter().PartyNames(c.Parties), Ending: r.describeEnding(c.State), Steps: r.labelMilestones(c)}
+		With: r.formatter().PartyNames(c.Parties), Ending: r.describeCaseEnding(c.State), Steps: r.labelMilestones(c)}
 	p.Thread = r.newThread(i, &c.Conversation, p.Path, p.Title)
 	p.Thread.Several = len(c.Parties) > 1
 	p.Thread.addDrafts(r, i, c.Drafts)
 	p.addActions(r, i)
-	p.addDebts(r)
-	p.addMarksAndLapses(r)
+	p.addOwedStatements(r)
+	p.addMarksAndMissedDeadlines(r)
 	if c.Seen != nil {
-		p.Sighting = r.newSighting(i, c.Seen)
+		p.Sighting = r.newObservationSummary(i, c.Seen)
 	}
 	for _, q := range c.Questions {
 		p.Counts = append(p.Counts,
-			questionCount{q.ID, q.Asks.Text, newFields(r.Book).AddResult(q.Count, r.now()).Rows})
+			questionCount{q.ID, q.Asks.Text, newLocalTimeFields(r.Book).AddResult(q.Count, r.now()).Rows})
 	}
 	if p.Report, err = r.newReportForm(i, c); err != nil {
 		return nil, err
 	}
 	if n := len(c.Entries); p.Report == nil && n > 0 {
-		p.Composer = r.newComposer(i, p.Thread, c.Parties)
-		p.Composer.joinCase(c.Entries[n-1].ID, c.Status, c.TLP)
+		p.Composer = r.newMessageBox(i, p.Thread, c.Parties)
+		p.Composer.attachToCase(c.Entries[n-1].ID, c.Status, c.TLP)
 	}
-	return &response{Name: "case", Title: codebook.WithoutIsolates(p.Title), About: r.shownAlarm(p.Thread), Data: p}, nil
+	return &response{Name: "case", Title: codebook.WithoutIsolates(p.Title), About: r.topAlarmInThread(p.Thread),
+		Data: p}, nil
 }
 
-// skipParameter returns how many of the newest items a list leaves out. An invalid value means
+// pageOffset returns how many of the newest items a list leaves out. An invalid value means
 // none.
-func (r *request) skipParameter() int {
+func (r *request) pageOffset() int {
 	const most = 1 << 30 // The limit keeps sums of offsets from overflowing.
 	n, _ := strconv.Atoi(r.FormValue("skip"))
 	return min(max(0, n), most)
@@ -137,11 +140,12 @@ func (r *request) skipParameter() int {
 
 // caseTitle returns the title of a case: the title or the first words of its subject.
 func (r *request) caseTitle(i *conventionDesk, subject hotline.ID) string {
-	return r.titleFrom(i, i.cachedStatement(r.Context(), subject))
+	return r.titleFromSubject(i, i.cachedStatement(r.Context(), subject))
 }
 
-// titleFrom returns the title of the case whose subject is o, which is nil if it could not be read.
-func (r *request) titleFrom(i *conventionDesk, o *opened) string {
+// titleFromSubject returns the title of the case whose subject is o, which is nil if it could not
+// be read.
+func (r *request) titleFromSubject(i *conventionDesk, o *opened) string {
 	if o == nil {
 		return r.translate("case-untitled")
 	}
@@ -161,8 +165,8 @@ func (r *request) titleFrom(i *conventionDesk, o *opened) string {
 	return cmp.Or(p.FirstWords(o.Body), p.Headline(&o.Header, nil, i.Party()))
 }
 
-// describeEnding says in a sentence how a case ended, or returns "" for an open case.
-func (r *request) describeEnding(s view.CaseState) string {
+// describeCaseEnding says in a sentence how a case ended, or returns "" for an open case.
+func (r *request) describeCaseEnding(s view.CaseState) string {
 	return map[view.CaseState]string{view.CaseClosed: r.translate("case-closed-means"),
 		view.CaseRetracted: r.translate("case-retracted-means"), view.CaseBelow: r.translate("case-below-means"),
 		view.CaseSettled: r.translate("case-settled-means")}[s]
@@ -201,8 +205,8 @@ var owedKinds = map[string]hotline.Kind{"acknowledge": hotline.KindAcknowledgeme
 	"await-progress": hotline.KindProgress, "await-final": hotline.KindFinal, "await-reply": hotline.KindReply,
 	"await-consult": hotline.KindReply, "await-response": hotline.KindAssistanceResponse}
 
-// nameOwed returns the name of the statement that fulfils a duty, such as "Final report".
-func (r *request) nameOwed(d *desk.DutyView) string {
+// owedStatementName returns the name of the statement that fulfils a duty, such as "Final report".
+func (r *request) owedStatementName(d *desk.DutyView) string {
 	name := r.Duty(d.Class)
 	if f := officer.FormFor(d.Class); f != nil {
 		name = r.kindName(f.Kind)
@@ -214,14 +218,14 @@ func (r *request) nameOwed(d *desk.DutyView) string {
 	return codebook.Sentence(name) + r.formatter().SeatSuffix(d.Seat)
 }
 
-// groupDebts merges the duties of our side or the other side that the same kind of statement
-// fulfils. The earliest deadline comes first.
-func (r *request) groupDebts(c *view.CaseSummary, side view.Side) (list []debt) {
+// mergeOwedStatements merges the duties of our side or the other side that the same kind of
+// statement fulfils. The earliest deadline comes first.
+func (r *request) mergeOwedStatements(c *view.CaseSummary, side view.Side) (list []debt) {
 	for _, d := range c.Owed {
 		if view.SideOf(d.Class) != side {
 			continue
 		}
-		what := r.nameOwed(&d)
+		what := r.owedStatementName(&d)
 		n := slices.IndexFunc(list, func(x debt) bool { return x.What == what })
 		if n < 0 {
 			n, list = len(list), append(list, debt{What: what, Deadline: d.Deadline})
@@ -237,17 +241,19 @@ func (r *request) groupDebts(c *view.CaseSummary, side view.Side) (list []debt) 
 	return list
 }
 
-func (p *casePage) addDebts(r *request) {
-	p.WeOwe, p.TheyOwe = r.groupDebts(&p.CaseSummary, view.Ours), r.groupDebts(&p.CaseSummary, view.Theirs)
+func (p *casePage) addOwedStatements(r *request) {
+	p.WeOwe, p.TheyOwe = r.mergeOwedStatements(&p.CaseSummary, view.Ours),
+		r.mergeOwedStatements(&p.CaseSummary, view.Theirs)
 }
 
-// addMarksAndLapses adds the marks of the case, such as DISPUTED, and its missed deadlines.
-func (p *casePage) addMarksAndLapses(r *request) {
+// addMarksAndMissedDeadlines adds the marks of the case, such as DISPUTED, and its missed
+// deadlines.
+func (p *casePage) addMarksAndMissedDeadlines(r *request) {
 	if p.Latest == nil {
 		return
 	}
 	for _, l := range p.Latest.Late {
-		words := []string{r.nameOwed(&desk.DutyView{Class: l.Class, Seat: l.Seat}),
+		words := []string{r.owedStatementName(&desk.DutyView{Class: l.Class, Seat: l.Seat}),
 			r.Say("overdue-since", "time", utcTime(l.Due, r.now())+" UTC")}
 		if l.Done != 0 {
 			words = append(words, r.Say("done", "time", utcTime(l.Done, r.now())+" UTC"))
@@ -271,7 +277,7 @@ func (p *casePage) addMarksAndLapses(r *request) {
 	}
 }
 
-func newShortList(values []string) shortList {
+func newTruncatedList(values []string) truncatedList {
 	const shown = 5
 	var unique []string
 	for _, v := range values {
@@ -280,20 +286,21 @@ func newShortList(values []string) shortList {
 		}
 	}
 	n := min(shown, len(unique))
-	return shortList{unique[:n], unique[n:]}
+	return truncatedList{unique[:n], unique[n:]}
 }
 
-func (r *request) newSighting(i *conventionDesk, e *view.Entry) *sighting {
+func (r *request) newObservationSummary(i *conventionDesk, e *view.Entry) *observationSummary {
 	facts, traffic := view.Described(e.Body), view.TrafficOf(e.Body)
 	signs := slices.Concat(facts.Networks, indicatorTexts(facts.Indicators, facts.Typed))
-	s := &sighting{Entry: e, Omitted: traffic.Omitted, Ticket: facts.Ticket, Indicators: newShortList(signs)}
+	s := &observationSummary{Entry: e, Omitted: traffic.Omitted, Ticket: facts.Ticket,
+		Indicators: newTruncatedList(signs)}
 	var sources, targets, class []string
 	for n, cells := range view.NewTrafficTable(traffic, len(traffic.Rows), r.now()).Rows {
 		row := &traffic.Rows[n]
 		sources, targets = append(sources, cmp.Or(row.Source, "*")), append(targets, cells.Target)
 		s.First, s.Last = min(cmp.Or(s.First, row.First), row.First), max(s.Last, row.First, row.Last)
 	}
-	s.Sources, s.Targets = newShortList(sources), newShortList(targets)
+	s.Sources, s.Targets = newTruncatedList(sources), newTruncatedList(targets)
 	if facts.Incident != 0 {
 		class = append(class, r.Fact("incident", int(facts.Incident)))
 	}

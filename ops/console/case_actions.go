@@ -77,7 +77,7 @@ func rankAction(a *view.CaseAction) int {
 func (p *casePage) linkToForm(r *request, a view.CaseAction) link {
 	kind := a.Form.String()
 	x := link{"do-" + kind, "/write/" + p.Instrument + "/" + kind + "?about=" + a.About.String(),
-		r.formText("does-" + kind)}
+		r.translateFormText("does-" + kind)}
 	if slices.Contains(shortForms, a.Form) {
 		x.Path = p.Path + "?write=" + kind + "&about=" + a.About.String()
 	}
@@ -89,7 +89,7 @@ func (p *casePage) linkToForm(r *request, a view.CaseAction) link {
 	case hotline.KindEvidence:
 		x.Label = r.translate("do-evidence")
 	case hotline.KindDetection:
-		x.Label = r.formText("adopt-inquiry")
+		x.Label = r.translateFormText("adopt-inquiry")
 	}
 	return x
 }
@@ -129,7 +129,7 @@ func (r *request) describeFormStep(a *view.CaseAction) string {
 	case "confirm":
 		return r.translate("step-confirm", "party", party)
 	case "duty", "position":
-		return r.formText("does-" + a.Form.String())
+		return r.translateFormText("does-" + a.Form.String())
 	}
 	return codebook.Sentence(r.Say("step-"+a.Do, "party", party))
 }
@@ -199,23 +199,24 @@ func (r *request) newReportForm(i *conventionDesk, c *view.Case) (*reportForm, e
 		return nil, err
 	}
 	var stored officer.Answers
-	if u := r.console.unsent.find(&unsent{Instrument: i.Name, Kind: kind.String(), About: about.ID.String()}); u != nil {
-		stored, f.Text = u.Answers, u.words()
+	if u := r.console.unsent.find(&unsentForm{Instrument: i.Name, Kind: kind.String(),
+		About: about.ID.String()}); u != nil {
+		stored, f.Text = u.Answers, u.typedText()
 	}
 	for _, name := range []string{"state", "reason", "releaser"} {
 		for _, q := range g.Questions {
 			f.Required = f.Required || q.Name == "text" && q.Must
 			if q.Name == name && (q.Must || name == "state") {
-				answer := cmp.Or(stored.Text(name), proposeAnswer(i, kind, about, &q))
-				f.Fields = append(f.Fields, r.newShortField(&q, answer))
+				answer := cmp.Or(stored.Text(name), preselectedChoice(i, kind, about, &q))
+				f.Fields = append(f.Fields, r.newShortFormField(&q, answer))
 			}
 		}
 	}
 	return f, nil
 }
 
-// proposeAnswer returns the choice that a short form shows as chosen, or "".
-func proposeAnswer(i *conventionDesk, kind hotline.Kind, about *view.Entry, q *officer.Question) string {
+// preselectedChoice returns the choice that a short form shows as chosen, or "".
+func preselectedChoice(i *conventionDesk, kind hotline.Kind, about *view.Entry, q *officer.Question) string {
 	switch {
 	case q.Name == "state" && kind == hotline.KindFinal:
 		return "ended"
@@ -232,7 +233,7 @@ func proposeAnswer(i *conventionDesk, kind hotline.Kind, about *view.Entry, q *o
 	return o.Name
 }
 
-func (r *request) newShortField(q *officer.Question, proposed string) shortField {
+func (r *request) newShortFormField(q *officer.Question, proposed string) shortField {
 	f := shortField{Name: q.Name, Label: r.Text(q.Label)}
 	for _, c := range q.Choices {
 		x := shortChoice{c.Answer, c.Answer, c.Answer == proposed}

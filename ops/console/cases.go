@@ -75,7 +75,8 @@ func (r *request) describeCases(lines []caseLine) []caseLine {
 				c := &part[n]
 				c.Path, c.Title, c.With = c.in.casePath(c.ID), r.caseTitle(c.in, c.Subject),
 					r.formatter().PartyNames(c.Parties)
-				c.WeOwe, c.TheyOwe = r.groupDebts(&c.CaseSummary, view.Ours), r.groupDebts(&c.CaseSummary, view.Theirs)
+				c.WeOwe, c.TheyOwe = r.mergeOwedStatements(&c.CaseSummary, view.Ours),
+					r.mergeOwedStatements(&c.CaseSummary, view.Theirs)
 			}
 		})
 	}
@@ -94,7 +95,7 @@ func casesView(r *request) (*response, error) {
 			l.Filter.Status = s
 		}
 	}
-	skip := r.skipParameter()
+	skip := r.pageOffset()
 	for _, i := range r.console.conventionDesks() {
 		lines, list := i.listCases(l.Filter, skip+casesPerView)
 		l.Cases, l.Total, l.Partial = append(l.Cases, lines...), l.Total+list.Total, l.Partial || !list.Whole

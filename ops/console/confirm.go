@@ -34,8 +34,8 @@ type confirmation struct {
 
 	warning *plannedWarning // a warning of several statements, or nil
 
-	// form is the hash of the posted message that made this confirmation, or "". It lets handleTalk
-	// recognise a repeated post.
+	// form is the hash of the posted message that made this confirmation, or "". It lets
+	// handleSendText recognise a repeated post.
 	form string
 
 	mu    sync.Mutex
@@ -100,8 +100,8 @@ func (r *request) confirmDraft(i *conventionDesk, d *view.Draft, says string) (*
 	return redirect("/sheet/" + r.console.confirmations.add(&confirmation{in: i, Says: says, draft: d}).Key), nil
 }
 
-// statement returns the statement to confirm, as it will be once this officer has signed.
-func (s *confirmation) statement() (*hotline.Statement, hotline.Body) {
+// statementAsSigned returns the statement to confirm, as it will be once this officer has signed.
+func (s *confirmation) statementAsSigned() (*hotline.Statement, hotline.Body) {
 	if s.draft != nil {
 		st := s.draft.Whole()
 		st.Signed++
@@ -119,23 +119,23 @@ func confirmationView(r *request) (*response, error) {
 	return renderConfirmation(r, s, nil), nil
 }
 
-// signing is the data of the template "sign", the button that ends every confirmation page.
-type signing struct {
+// signButton is the data of the template "sign", the button that ends every confirmation page.
+type signButton struct {
 	Key        string
 	Instrument string
 	Locked     bool             // the signature needs the passphrase
 	Failure    *officer.Failure // why the last attempt failed, or nil
 }
 
-func (r *request) newSigning(s *confirmation, failure *officer.Failure) signing {
-	return signing{s.Key, s.in.Name, r.console.lock.isLockedFor(s.in.Name), failure}
+func (r *request) newSignButton(s *confirmation, failure *officer.Failure) signButton {
+	return signButton{s.Key, s.in.Name, r.console.lock.isLockedFor(s.in.Name), failure}
 }
 
 // confirmationPage is the data of sheet.html.
 type confirmationPage struct {
-	signing
+	signButton
 	Says     string
-	Letter   *reading
+	Letter   *statementLayout
 	InCase   *link    // nil for an alert, and outside a case
 	Answers  string   // first words of the other party's statement that this one answers
 	Readers  []string // who may come to read the content, and when
@@ -149,17 +149,17 @@ func renderConfirmation(r *request, s *confirmation, failure *officer.Failure) *
 	if s.warning != nil {
 		return renderWarningReview(r, s, failure)
 	}
-	st, body := s.statement()
-	fields := newFields(r.Book)
+	st, body := s.statementAsSigned()
+	fields := newLocalTimeFields(r.Book)
 	if s.draft != nil {
 		fields.AddStatement(s.in.Documents, st, body)
 	} else {
 		s.fresh.AddTo(fields, s.in.Documents)
 	}
 	ctx, h, reader := r.Context(), &st.Header, s.in.Reader()
-	l := r.newReading(r.Book, h, body, fields.AddMeaning(h, body, nil).Rows, s.in.Party())
+	l := r.newStatementLayout(r.Book, h, body, fields.AddMeaning(h, body, nil).Rows, s.in.Party())
 	d := &confirmationPage{
-		signing: r.newSigning(s, failure), Says: s.Says, Letter: l, Answers: r.repliedToExcerpt(s.in, h),
+		signButton: r.newSignButton(s, failure), Says: s.Says, Letter: l, Answers: r.repliedToExcerpt(s.in, h),
 		InCase:  r.linkToCase(s.in, h, s.in.readCaseSubject(ctx, h)),
 		Readers: r.tidySentences(reader.Readers(ctx, r.Book, h)),
 		Cautions: r.tidySentences(append(l.Remarks, reader.Overtaken(ctx, r.Book, h),
@@ -230,7 +230,7 @@ func (s *confirmation) send(ctx context.Context, now time.Time) (*view.Sent, err
 	if !s.tried && now.Sub(s.made) > sheetTime {
 		return nil, officer.Say(hotline.CodeStale, "", "sheet-old", "span", view.Span(sheetTime))
 	}
-	if st, body := s.statement(); !s.told {
+	if st, body := s.statementAsSigned(); !s.told {
 		s.told = true
 		if first := s.in.Reader().Reported(ctx, &st.Header, body); first != nil {
 			return nil, first

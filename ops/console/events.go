@@ -65,7 +65,7 @@ func (w *subscribers) remove(window chan struct{}) {
 func (c *Console) streamEvents(w http.ResponseWriter, r *http.Request) {
 	window := c.subscribers.add()
 	if window == nil {
-		c.auth.refuse(w, r, http.StatusTooManyRequests, "windows")
+		c.auth.writeRefusal(w, r, http.StatusTooManyRequests, "windows")
 		return
 	}
 	defer c.subscribers.remove(window)

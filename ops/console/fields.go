@@ -80,30 +80,30 @@ func (r *request) newField(i *conventionDesk, q *officer.Question, answer []stri
 		}
 	case q.Choices != nil:
 		x.Options = r.listOptions(i, q, answer)
-		x.chooseShape()
+		x.chooseInputControl()
 		x.dropRedundantBlank()
 		x.summary = r.summarizeChoices(x)
 	case slices.Contains(fileFields, q.Name):
 		x.Shape = "file"
 	case q.Time:
-		x.Shape, x.Hint, x.Example = "line", r.formText("utc"), "2026-01-31 03:31"
+		x.Shape, x.Hint, x.Example = "line", r.translateFormText("utc"), "2026-01-31 03:31"
 	case q.Name == "observation":
 		x.Shape, x.Example = "lines", "03:31:07 TCP 198.51.100.77:51877 -> 203.0.113.60:443"
 	case q.Many:
-		x.Shape, x.Hint = "lines", r.formText("lines")
+		x.Shape, x.Hint = "lines", r.translateFormText("lines")
 	case slices.Contains(brief, q.Name):
 		x.Shape = "line"
 	default:
 		x.Shape = "words"
 		if q.Words != 0 {
-			x.Counts = strings.ReplaceAll(r.formText("words-of"), "{most}", strconv.Itoa(q.Words))
+			x.Counts = strings.ReplaceAll(r.translateFormText("words-of"), "{most}", strconv.Itoa(q.Words))
 		}
 	}
 	return x
 }
 
-// chooseShape picks the control for a field with choices.
-func (x *field) chooseShape() {
+// chooseInputControl picks the control for a field with choices.
+func (x *field) chooseInputControl() {
 	switch wordy := x.Name == "tlp" || x.Name == "category" || x.Name == "choice"; {
 	case x.Many:
 		x.Shape = "chips"
@@ -112,7 +112,7 @@ func (x *field) chooseShape() {
 	default:
 		x.Shape = "select"
 	}
-	if x.Many && x.namesParties() && len(x.Options) > maxParties {
+	if x.Many && x.isPartyField() && len(x.Options) > maxParties {
 		proposed := func(o option) bool { return slices.Contains(x.Usual, o.Value) }
 		x.Others = slices.DeleteFunc(slices.Clone(x.Options), proposed)
 		x.Options = slices.DeleteFunc(x.Options, func(o option) bool { return !proposed(o) })
@@ -143,7 +143,7 @@ func (r *request) summarizeChoices(x *field) string {
 	return chosen
 }
 
-func (x *field) namesParties() bool { return slices.Contains(partyFields, x.Name) }
+func (x *field) isPartyField() bool { return slices.Contains(partyFields, x.Name) }
 
 var partyFields = []string{"to", "notify", "adviser"}
 
@@ -215,9 +215,9 @@ func (x *field) isUnanswered() bool {
 	return x.Must && x.Value == "" && x.Chosen() == nil
 }
 
-// markFaults marks the field that a failure names and every unanswered one, and gives the first of
-// them the focus. It reports whether the fields explain the failure.
-func markFaults(fields []*field, failure *officer.Failure) (explained bool) {
+// markInvalidFields marks the field that a failure names and every unanswered one, and gives the
+// first of them the focus. It reports whether the fields explain the failure.
+func markInvalidFields(fields []*field, failure *officer.Failure) (explained bool) {
 	focused := false
 	for _, x := range fields {
 		x.Failure = nil

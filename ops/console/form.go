@@ -14,39 +14,40 @@ import (
 type formPage struct {
 	*officer.Guide
 	formState
-	About *reading
+	About *statementLayout
 	Hit   *hitRow
-	First []*field // the questions that an officer always answers
-	More  fold     // optional questions, and those with a default
-	Files bool     // the form takes a file
+	First []*field           // the questions that an officer always answers
+	More  collapsibleSection // optional questions, and those with a default
+	Files bool               // the form takes a file
 }
 
 // formState is what every form shows besides its questions.
 type formState struct {
-	Unsent  *unsent
+	Unsent  *unsentForm
 	Stored  bool // the form is on disk
 	Preview preview
 	Failure *officer.Failure // why the last attempt failed; nil if the error is shown at a field
 }
 
-func (r *request) newFormState(u *unsent) formState {
+func (r *request) newFormState(u *unsentForm) formState {
 	return formState{Unsent: u, Stored: r.console.unsent.find(u) != nil,
-		Preview: preview{Heading: r.formText("preview"), Language: cmp.Or(u.Preview, r.Language())}}
+		Preview: preview{Heading: r.translateFormText("preview"), Language: cmp.Or(u.Preview, r.Language())}}
 }
 
-// fold is a group of questions that is collapsed unless one of them is unanswered or wrong.
-type fold struct {
+// collapsibleSection is a group of questions that is collapsed unless one of them is unanswered or
+// wrong.
+type collapsibleSection struct {
 	ID, Heading string
 	Fields      []*field
 }
 
 // Open reports whether the group has an unanswered or wrong question, and so is expanded.
-func (f fold) Open() bool {
+func (f collapsibleSection) Open() bool {
 	return slices.ContainsFunc(f.Fields, func(x *field) bool { return x.Failure != nil || x.isUnanswered() })
 }
 
 // Chosen returns the present choices, which show while the group is folded.
-func (f fold) Chosen() (list []string) {
+func (f collapsibleSection) Chosen() (list []string) {
 	for _, x := range f.Fields {
 		if x.Name == "tlp" {
 			list = append(list, "TLP:"+x.Value)
@@ -59,7 +60,8 @@ func (f fold) Chosen() (list []string) {
 
 // renderForm shows a form with its present answers. failure is the refusal of the last attempt, or
 // nil.
-func (r *request) renderForm(i *conventionDesk, f *officer.Form, u *unsent, failure *officer.Failure) (*response, error) {
+func (r *request) renderForm(i *conventionDesk, f *officer.Form, u *unsentForm,
+	failure *officer.Failure) (*response, error) {
 	given := officer.Answers{}
 	if _, answered := u.Answers["language"]; !answered {
 		given["language"] = []string{string(r.Language())}
@@ -71,9 +73,10 @@ func (r *request) renderForm(i *conventionDesk, f *officer.Form, u *unsent, fail
 	}
 	g, err := i.Composer().Guide(r.Context(), f, u.About, given)
 	if err != nil {
-		return errorView(r, err, u.words()), nil
+		return errorView(r, err, u.typedText()), nil
 	}
-	d := &formPage{Guide: g, formState: r.newFormState(u), More: fold{ID: "more", Heading: r.formText("more")}}
+	d := &formPage{Guide: g, formState: r.newFormState(u),
+		More: collapsibleSection{ID: "more", Heading: r.translateFormText("more")}}
 	d.addSubject(r, i)
 	shown := officer.Answers{}
 	for _, q := range g.Questions {
@@ -98,7 +101,7 @@ func (r *request) renderForm(i *conventionDesk, f *officer.Form, u *unsent, fail
 	if failure == nil {
 		return v, d.addPreview(r, i, shown)
 	}
-	if v.Status = http.StatusUnprocessableEntity; !markFaults(slices.Concat(d.First, d.More.Fields), failure) {
+	if v.Status = http.StatusUnprocessableEntity; !markInvalidFields(slices.Concat(d.First, d.More.Fields), failure) {
 		d.Failure = failure
 	}
 	return v, nil
@@ -114,7 +117,7 @@ func (d *formPage) addSubject(r *request, i *conventionDesk) {
 		d.Hit = r.newHitRow(h)
 	}
 	if st := d.Subject; st != nil {
-		d.About = r.newReading(r.Book, &st.Header, d.Body, nil, i.Party())
+		d.About = r.newStatementLayout(r.Book, &st.Header, d.Body, nil, i.Party())
 	}
 }
 
@@ -128,7 +131,7 @@ func (d *formPage) addPreview(r *request, i *conventionDesk, answers officer.Ans
 	if u == nil {
 		return nil
 	}
-	rows := u.AddTo(newFields(codebook.Open(d.Preview.Language)), i.Documents).Rows
+	rows := u.AddTo(newLocalTimeFields(codebook.Open(d.Preview.Language)), i.Documents).Rows
 	return r.renderPreview(&d.Preview, &u.Whole().Header, u.Body, rows)
 }
 

@@ -98,7 +98,7 @@ type explained struct {
 const shownFor = 10 * time.Minute
 
 func (c *Console) newFrame(r *request, v *response) *frame {
-	f := &frame{response: v, Language: r.Language(), Notice: reviewNotice(r.Book), Path: r.URL.Path,
+	f := &frame{response: v, Language: r.Language(), Notice: unreviewedLanguageNotice(r.Book), Path: r.URL.Path,
 		Several: len(c.current) > 1, Locked: c.lock.isLocked(), Closed: c.Closed,
 		Now: hotline.Time(c.Now().UnixMilli())}
 	for _, l := range codebook.Languages {
@@ -134,13 +134,13 @@ func (c *Console) newFrame(r *request, v *response) *frame {
 			f.Readiness = list[0].Severity
 		}
 	}
-	f.attention = c.currentAttention(r.Book)
+	f.attention = c.currentAttentionSignal(r.Book)
 	f.addSections(r, cases, hits)
 	return f
 }
 
-// reviewNotice is [codebook.Book.Notice] in an officer's words.
-func reviewNotice(b *codebook.Book) []string {
+// unreviewedLanguageNotice is [codebook.Book.Notice] in an officer's words.
+func unreviewedLanguageNotice(b *codebook.Book) []string {
 	if b.Reviewed() {
 		return nil
 	}
@@ -181,7 +181,7 @@ type attention struct {
 	Waiting  uint64 // the number of things that need this officer
 }
 
-func (c *Console) currentAttention(b *codebook.Book) (a attention) {
+func (c *Console) currentAttentionSignal(b *codebook.Book) (a attention) {
 	for _, i := range c.conventionDesks() {
 		p := i.currentSnapshot()
 		for _, e := range p.Calls {
@@ -194,7 +194,7 @@ func (c *Console) currentAttention(b *codebook.Book) (a attention) {
 			a.Ring, a.Reason = view.RingSlow, b.Text("console.group-lost", "instrument", i.Name)
 		}
 		if p.Agenda != nil {
-			soon, _ := p.splitTasks(i.Time() + p.Drift)
+			soon, _ := p.splitTasksByUrgency(i.Time() + p.Drift)
 			a.Waiting += uint64(len(soon))
 		}
 	}
@@ -208,12 +208,12 @@ func (c *Console) currentAttention(b *codebook.Book) (a attention) {
 	if len(alarms) == 0 {
 		return a
 	}
-	a.Urgent, a.Waits = &alarms[0], alarms[0].announcement(b)
+	a.Urgent, a.Waits = &alarms[0], alarms[0].summarySentence(b)
 	for _, x := range alarms {
 		// Ring for the loudest alarm, not the first: an actual ROUTINE report sorts before an
 		// exercise's FLASH, and must not mute it.
 		if a.Ring == "" || bellPauses[x.Ring()] < bellPauses[a.Ring] {
-			a.Ring, a.Reason = x.Ring(), x.announcement(b)
+			a.Ring, a.Reason = x.Ring(), x.summarySentence(b)
 		}
 	}
 	return a

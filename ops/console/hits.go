@@ -82,8 +82,8 @@ type hitStep struct {
 // maxGroupRows limits the hits that a group shows in the unfiltered table.
 const maxGroupRows = 3
 
-// hitsDesk returns the convention that a request names, or the first in which hits wait.
-func (r *request) hitsDesk() (*conventionDesk, hitFilter, error) {
+// deskAndHitFilter returns the convention that a request names, or the first in which hits wait.
+func (r *request) deskAndHitFilter() (*conventionDesk, hitFilter, error) {
 	f := hitFilter{r.FormValue("instrument"), r.FormValue("tab"), r.FormValue("q"), r.FormValue("rule")}
 	desks := r.console.conventionDesks()
 	for _, i := range desks {
@@ -99,7 +99,7 @@ func (r *request) hitsDesk() (*conventionDesk, hitFilter, error) {
 
 // hitsView shows the hits that wait for a person.
 func hitsView(r *request) (*response, error) {
-	i, f, err := r.hitsDesk()
+	i, f, err := r.deskAndHitFilter()
 	if err != nil {
 		return nil, err
 	}
@@ -123,7 +123,7 @@ func hitsView(r *request) (*response, error) {
 	d.addTabs(r, hits)
 	hits = slices.DeleteFunc(hits, func(h hotline.Hit) bool { return f.Tab != "" && tabForHit(&h) != f.Tab })
 	d.Matching = len(hits)
-	d.addGroups(r, i, hits, f.Words == "" && f.Rule == "")
+	d.addHitGroups(r, i, hits, f.Words == "" && f.Rule == "")
 	return v, nil
 }
 
@@ -142,7 +142,8 @@ func (d *hitsPage) addTabs(r *request, hits []hotline.Hit) {
 	for _, tab := range []string{"", "outbound", "inbound", "other"} {
 		f := d.hitFilter
 		if f.Tab = tab; counts[tab] > 0 || tab != "other" || d.Tab == tab {
-			d.Tabs = append(d.Tabs, hitTab{r.formText("hits-" + cmp.Or(tab, "all")), f.Path(), counts[tab], d.Tab == tab})
+			d.Tabs = append(d.Tabs, hitTab{r.translateFormText("hits-" + cmp.Or(tab, "all")), f.Path(),
+				counts[tab], d.Tab == tab})
 		}
 	}
 	for _, i := range r.console.conventionDesks() {
@@ -153,13 +154,13 @@ func (d *hitsPage) addTabs(r *request, hits []hotline.Hit) {
 	}
 }
 
-// addGroups adds the table. If folded is set, a large group shows only its newest hits.
-func (d *hitsPage) addGroups(r *request, i *conventionDesk, hits []hotline.Hit, folded bool) {
+// addHitGroups adds the table. If folded is set, a large group shows only its newest hits.
+func (d *hitsPage) addHitGroups(r *request, i *conventionDesk, hits []hotline.Hit, folded bool) {
 	asked := i.Reader().Asked(r.Context(), hits)
 	for _, list := range officer.GroupHits(hits) {
 		first := &list[0]
 		g := hitGroup{Rule: first.Signatures[0], Count: len(list), Outbound: first.Direction == hotline.HitOutbound,
-			Direction: r.formText("hits-" + tabForHit(first))}
+			Direction: r.translateFormText("hits-" + tabForHit(first))}
 		if tabForHit(first) == "other" {
 			g.Direction = codebook.Sentence(r.Word(codebook.HitDirections, first.Direction.String()))
 		}
@@ -171,7 +172,7 @@ func (d *hitsPage) addGroups(r *request, i *conventionDesk, hits []hotline.Hit, 
 		}
 		for n := range list {
 			row := r.newHitRow(&list[n])
-			row.Steps = r.stepsForHit(i, &list[n], asked[list[n].Key])
+			row.Steps = r.actionsForHit(i, &list[n], asked[list[n].Key])
 			g.Rows = append(g.Rows, row)
 		}
 		d.Groups = append(d.Groups, g)
@@ -203,24 +204,26 @@ func (r *request) newHitRow(h *hotline.Hit) *hitRow {
 	return x
 }
 
-// stepsForHit returns what this officer can do about a hit. asked is the draft that asks about it,
-// or nil.
-func (r *request) stepsForHit(i *conventionDesk, h *hotline.Hit, asked *view.Draft) (list []hitStep) {
+// actionsForHit returns what this officer can do about a hit. asked is the draft that asks about
+// it, or nil.
+func (r *request) actionsForHit(i *conventionDesk, h *hotline.Hit, asked *view.Draft) (list []hitStep) {
 	if asked != nil {
-		return []hitStep{{Label: r.translate("hits-asked", "officer", i.Profile().Author(r.Book, i.Party(), asked.Next())),
+		return []hitStep{{Label: r.translate("hits-asked", "officer",
+			i.Profile().Author(r.Book, i.Party(), asked.Next())),
 			Path: "/statement/" + i.Name + "/" + asked.Statement.ID.String()}}
 	}
 	inbound := h.Direction == hotline.HitInbound
 	if inbound && i.Profile().MaySign(officer.FormOf(hotline.KindInquiry)) {
 		step := hitStep{Label: r.translate("hits-ask"), Path: "/write/" + i.Name + "/inquiry?about=" + h.Key}
 		if from := h.SeenFrom(); len(from) > 0 {
-			step.Label, step.Main = r.formText("ask-party", "parties", r.formatter().PartyNames(from)), true
+			step.Label, step.Main = r.translateFormText("ask-party", "parties", r.formatter().PartyNames(from)), true
 		}
 		list = append(list, step)
 	}
 	if !inbound && i.Profile().MaySign(officer.FormOf(hotline.KindAssessment)) {
 		list = append(list,
-			hitStep{r.translate("hits-warn"), "/warn/" + i.Name + "?about=" + h.Key, h.Direction == hotline.HitOutbound})
+			hitStep{r.translate("hits-warn"), "/warn/" + i.Name + "?about=" + h.Key,
+				h.Direction == hotline.HitOutbound})
 	}
 	return list
 }
@@ -231,7 +234,7 @@ func dismissHits(r *request) (*response, error) {
 	if err := r.parseForm(); err != nil {
 		return nil, err
 	}
-	i, f, err := r.hitsDesk()
+	i, f, err := r.deskAndHitFilter()
 	if err != nil {
 		return nil, err
 	}
@@ -249,7 +252,7 @@ func dismissHits(r *request) (*response, error) {
 		d.Confirm = append(d.Confirm, hits[n].Key)
 	}
 	if r.PostForm.Get("do") != "dismiss" && len(hits) > 0 {
-		d.addGroups(r, i, hits, false)
+		d.addHitGroups(r, i, hits, false)
 		return &response{Name: "hits", Title: r.translate("hits-dismiss"), Data: d}, nil
 	}
 	dismissed, err := i.Connection().DismissHits(r.Context(), d.Confirm)

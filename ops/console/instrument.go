@@ -119,7 +119,7 @@ func (i *conventionDesk) refreshLoop(ctx context.Context) {
 	defer tick.Stop()
 	newest := i // A separate variable avoids a race with the goroutines that read i.
 	for {
-		newest = newest.withNewDocuments(ctx)
+		newest = newest.withLatestDocuments(ctx)
 		newest.refresh(ctx)
 		newest.changed()
 		if !sleep.For(ctx, renewPause) {
@@ -134,8 +134,8 @@ func (i *conventionDesk) refreshLoop(ctx context.Context) {
 	}
 }
 
-// withNewDocuments returns a desk that has the newest convention and directories.
-func (i *conventionDesk) withNewDocuments(ctx context.Context) *conventionDesk {
+// withLatestDocuments returns a desk that has the newest convention and directories.
+func (i *conventionDesk) withLatestDocuments(ctx context.Context) *conventionDesk {
 	i.mu.Lock()
 	published := i.published
 	i.published = false
@@ -301,7 +301,7 @@ func (i *conventionDesk) fetchBacklog(ctx context.Context, p *snapshot) backlog 
 		if err != nil {
 			b.Failed = append(b.Failed, err)
 		}
-		b.Hits = selectHits(hits)
+		b.Hits = selectTopHits(hits)
 		b.Asked = i.Reader().Asked(ctx, b.Hits)
 	}
 	if !i.counted.Swap(true) {

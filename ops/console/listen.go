@@ -51,7 +51,7 @@ func listenIPv4AndIPv6(listen listenFunc, port int) ([]net.Listener, error) {
 // listenTCP is net.Listen that, where the system allows it, also binds an address that is
 // switched off: IPv6 may be switched on while the console runs.
 func listenTCP(network, address string) (net.Listener, error) {
-	config := net.ListenConfig{Control: bindAbsent}
+	config := net.ListenConfig{Control: allowNonlocalBind}
 	return config.Listen(context.Background(), network, address)
 }
 

@@ -2,8 +2,8 @@ package console
 
 import "syscall"
 
-// bindAbsent lets an IPv6 socket bind an address that no interface has yet.
-func bindAbsent(network, _ string, c syscall.RawConn) error {
+// allowNonlocalBind lets an IPv6 socket bind an address that no interface has yet.
+func allowNonlocalBind(network, _ string, c syscall.RawConn) error {
 	if network != "tcp6" {
 		return nil
 	}

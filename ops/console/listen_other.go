@@ -4,5 +4,5 @@ package console
 
 import "syscall"
 
-// bindAbsent does nothing: only Linux lets an ordinary user bind an absent address.
-func bindAbsent(string, string, syscall.RawConn) error { return nil }
+// allowNonlocalBind does nothing: only Linux lets an ordinary user bind an absent address.
+func allowNonlocalBind(string, string, syscall.RawConn) error { return nil }

@@ -23,13 +23,13 @@ var bellPauses = map[view.Ring]time.Duration{view.RingFlash: 3 * time.Second, vi
 type terminalBell struct {
 	heard atomic.Int64 // when a window with sound last reported, in Unix milliseconds
 
-	// Only ringIfUnheard uses the fields below.
+	// Only ringIfNoBrowserListens uses the fields below.
 	rang time.Time
 	said string // the last line printed
 }
 
-// handleListening notes that a window with sound is open.
-func (c *Console) handleListening(w http.ResponseWriter, _ *http.Request) {
+// handleSoundHeartbeat notes that a window with sound is open.
+func (c *Console) handleSoundHeartbeat(w http.ResponseWriter, _ *http.Request) {
 	c.bell.heard.Store(c.Now().UnixMilli())
 	w.WriteHeader(http.StatusNoContent)
 }
@@ -37,15 +37,16 @@ func (c *Console) handleListening(w http.ResponseWriter, _ *http.Request) {
 // bellLoop checks each second whether the terminal has to ring, until ctx ends.
 func (c *Console) bellLoop(ctx context.Context) {
 	for sleep.For(ctx, time.Second) {
-		c.ringIfUnheard()
+		c.ringIfNoBrowserListens()
 	}
 }
 
-// ringIfUnheard rings if something waits and no window listens. It prints each reason once.
-func (c *Console) ringIfUnheard() {
+// ringIfNoBrowserListens rings if something waits and no window listens. It prints each reason
+// once.
+func (c *Console) ringIfNoBrowserListens() {
 	bell, now, b := &c.bell, c.Now(), codebook.Open(c.Language)
 	listens := c.subscribers.count() > 0 && now.Sub(time.UnixMilli(bell.heard.Load())).Abs() < listenerTimeout
-	a := c.currentAttention(b)
+	a := c.currentAttentionSignal(b)
 	if listens || a.Ring == "" {
 		bell.said = ""
 		return

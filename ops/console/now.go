@@ -33,7 +33,7 @@ type nowPage struct {
 	MoreHits     uint64
 	Findings     []finding
 	Answers      []answered
-	Groups       []group
+	Groups       []groupStatus
 	Unknown      bool // some group has not answered since the console started
 }
 
@@ -82,7 +82,7 @@ func nowView(r *request) (*response, error) {
 	for _, a := range r.console.alarms() {
 		if t := r.newTask(a.in, a.Task); len(n.Cards) < maxAlarmCards && a.Ring() != view.RingChime {
 			if len(n.Cards) == 0 {
-				n.Next = r.markReader(a.nextRungs(), a.in.Self.Name)
+				n.Next = r.markSelfInRungs(a.nextRungs(), a.in.Self.Name)
 			}
 			n.Cards = append(n.Cards, r.newAlarmCard(a.in, t))
 		} else if t.Act != "" {
@@ -99,14 +99,14 @@ func nowView(r *request) (*response, error) {
 // addConvention adds the tasks, hits, findings and lines of one convention, but not its alarms.
 func (n *nowPage) addConvention(r *request, i *conventionDesk, p *snapshot) {
 	now := i.Time() + p.Drift
-	soon, later := p.splitTasks(now)
+	soon, later := p.splitTasksByUrgency(now)
 	for _, t := range soon {
 		n.Tasks = append(n.Tasks, r.newTask(i, t))
 	}
 	for _, t := range later {
 		n.Later = append(n.Later, r.newTask(i, t))
 	}
-	for _, t := range keepNextReports(p.Agenda.Waits) {
+	for _, t := range dropLaterReportTasks(p.Agenda.Waits) {
 		n.Waits = append(n.Waits, r.newTask(i, t))
 	}
 	n.More += p.Agenda.More
@@ -124,13 +124,13 @@ func (n *nowPage) addConvention(r *request, i *conventionDesk, p *snapshot) {
 			n.Answers = append(n.Answers, answered{a, i.Name})
 		}
 	}
-	g := r.newGroup(i, p)
+	g := r.newGroupStatus(i, p)
 	n.Groups, n.Findings = append(n.Groups, g), append(n.Findings, g.Findings...)
 }
 
-// splitTasks returns the officer's tasks that are due soon, and the others.
-func (p *snapshot) splitTasks(now hotline.Time) (soon, later []view.Task) {
-	for _, t := range slices.Concat(keepNextReports(p.Agenda.Tasks), p.Questions) {
+// splitTasksByUrgency returns the officer's tasks that are due soon, and the others.
+func (p *snapshot) splitTasksByUrgency(now hotline.Time) (soon, later []view.Task) {
+	for _, t := range slices.Concat(dropLaterReportTasks(p.Agenda.Tasks), p.Questions) {
 		switch {
 		case t.Class == 0 && t.Deadline <= now:
 			// A task without a class is a question; leave it out once it has closed.
@@ -147,9 +147,9 @@ func (p *snapshot) splitTasks(now hotline.Time) (soon, later []view.Task) {
 var reportDuties = []hotline.Duty{hotline.DutySupplement, hotline.DutyProgress, hotline.DutyFinal,
 	hotline.DutyAwaitSupplement, hotline.DutyAwaitProgress, hotline.DutyAwaitFinal}
 
-// keepNextReports sorts tasks by deadline, and keeps only the first report that a party owes in a
-// case. The page of the case lists them all.
-func keepNextReports(tasks []view.Task) []view.Task {
+// dropLaterReportTasks sorts tasks by deadline, and keeps only the first report that a party owes
+// in a case. The page of the case lists them all.
+func dropLaterReportTasks(tasks []view.Task) []view.Task {
 	type debt struct {
 		in hotline.CaseID
 		by hotline.Party // "" for our party
@@ -171,8 +171,8 @@ func keepNextReports(tasks []view.Task) []view.Task {
 	})
 }
 
-// markReader appends "(you)" to this officer's name wherever a rung of the ladder pages them.
-func (r *request) markReader(rungs []desk.RungView, self string) []desk.RungView {
+// markSelfInRungs appends "(you)" to this officer's name wherever a rung of the ladder pages them.
+func (r *request) markSelfInRungs(rungs []desk.RungView, self string) []desk.RungView {
 	for n := range rungs {
 		if k := slices.Index(rungs[n].Targets, self); k >= 0 {
 			rungs[n].Targets = slices.Clone(rungs[n].Targets)
@@ -259,13 +259,13 @@ func (t task) Pressing() bool {
 		hotline.DutyDeliver, hotline.DutyAwait, hotline.DutyReply}, t.Class)
 }
 
-// selectHits returns the few hits that Now shows: the strongest ones, and always the newest.
-func selectHits(hits []hotline.Hit) []hotline.Hit {
+// selectTopHits returns the few hits that Now shows: the strongest ones, and always the newest.
+func selectTopHits(hits []hotline.Hit) []hotline.Hit {
 	if len(hits) == 0 {
 		return nil
 	}
 	hits = slices.SortedStableFunc(slices.Values(hits), func(a, b hotline.Hit) int {
-		return cmp.Or(slices.Compare(hitStrength(&b), hitStrength(&a)), cmp.Compare(b.Last, a.Last))
+		return cmp.Or(slices.Compare(hitPriorityKey(&b), hitPriorityKey(&a)), cmp.Compare(b.Last, a.Last))
 	})
 	newest := slices.MaxFunc(hits, func(a, b hotline.Hit) int { return cmp.Compare(a.Last, b.Last) })
 	shown := slices.Clone(hits[:min(len(hits), maxHits)])
@@ -275,8 +275,8 @@ func selectHits(hits []hotline.Hit) []hotline.Hit {
 	return shown
 }
 
-// hitStrength returns a sort key with a 1 for each reason to act on a hit, the weightiest first.
-func hitStrength(h *hotline.Hit) (key []int) {
+// hitPriorityKey returns a sort key with a 1 for each reason to act on a hit, the weightiest first.
+func hitPriorityKey(h *hotline.Hit) (key []int) {
 	for _, reason := range []bool{h.Direction == hotline.HitOutbound, len(h.SeenFrom()) > 0,
 		h.Evidence == hotline.HitObserved, h.Nature <= hotline.HitAttack, h.RolesConfirmed, h.DestinationKnown,
 		h.Count > 1} {

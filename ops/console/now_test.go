@@ -80,7 +80,7 @@ func TestTerminalRingsWhenNoWindowListens(t *testing.T) {
 		t.Helper()
 		b.Pass(after)
 		rings = nil
-		if b.Console.ringIfUnheard(); !slices.Equal(rings, want) {
+		if b.Console.ringIfNoBrowserListens(); !slices.Equal(rings, want) {
 			t.Errorf("the terminal got %q, want %q", rings, want)
 		}
 	}
@@ -176,7 +176,7 @@ func TestNowShowsStrongestAndNewestHit(t *testing.T) {
 	}
 	hits[5].Evidence = hotline.HitObserved
 	hits[7].Direction, hits[7].Last = hotline.HitInbound, 100
-	got := selectHits(hits)
+	got := selectTopHits(hits)
 	if len(got) != maxHits || got[0].Key != hits[5].Key || got[maxHits-1].Key != hits[7].Key {
 		t.Errorf("Now shows %+v", got)
 	}

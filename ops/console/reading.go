@@ -11,9 +11,9 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// reading is a statement laid out for forms and confirmation pages. The template "reading" renders
-// it.
-type reading struct {
+// statementLayout is a statement laid out for forms and confirmation pages. The template "reading"
+// renders it.
+type statementLayout struct {
 	Header   *hotline.Header
 	Headline string
 	Title    string
@@ -30,12 +30,12 @@ type reading struct {
 var protocolLabels = []string{"codes", "from", "signed-by", "waits-for", "case", "re", "supersedes", "issued",
 	"assessed", "language"}
 
-// newReading lays out a statement as an officer of the party reader will see it. No row is lost:
-// each is either kept or already shown by another field of the result.
-func (r *request) newReading(b *codebook.Book, h *hotline.Header, body hotline.Body, rows []view.Row,
-	reader hotline.Party) *reading {
+// newStatementLayout lays out a statement as an officer of the party reader will see it. No row is
+// lost: each is either kept or already shown by another field of the result.
+func (r *request) newStatementLayout(b *codebook.Book, h *hotline.Header, body hotline.Body, rows []view.Row,
+	reader hotline.Party) *statementLayout {
 	format := &view.Formatter{Book: b}
-	x := &reading{Header: h, Headline: format.Headline(h, body, reader), Title: view.TitleOf(body),
+	x := &statementLayout{Header: h, Headline: format.Headline(h, body, reader), Title: view.TitleOf(body),
 		Words: strings.TrimSpace(view.TextOf(body)), Language: view.LanguageOf(body)}
 	if f := view.FactsOf(body); f != nil {
 		x.Advice = format.Sentences("advice", f.Advice)
@@ -93,11 +93,11 @@ type preview struct {
 func (r *request) renderPreview(p *preview, h *hotline.Header, body hotline.Body, rows []view.Row) error {
 	reader := h.From
 	if len(h.To) > 0 {
-		reader, p.Heading = h.To[0], r.formText("will-read", "parties", r.formatter().PartyNames(h.To))
+		reader, p.Heading = h.To[0], r.translateFormText("will-read", "parties", r.formatter().PartyNames(h.To))
 	}
 	var b strings.Builder
 	err := templatesIn[p.Language]().views["form"].ExecuteTemplate(&b, "reading",
-		r.newReading(codebook.Open(p.Language), h, body, rows, reader))
+		r.newStatementLayout(codebook.Open(p.Language), h, body, rows, reader))
 	p.HTML = template.HTML(b.String())
 	return err
 }

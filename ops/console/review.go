@@ -25,13 +25,13 @@ func reviewView(r *request) (*response, error) {
 // reviewPage is the data of the review's template.
 type reviewPage struct {
 	*view.ReviewText
-	signing
+	signButton
 }
 
 func renderReview(r *request, s *confirmation, failure *officer.Failure) *response {
 	text := s.in.Profile().Describe(*r.formatter(), s.review)
 	v := &response{Name: "review", Title: r.translate("review"),
-		Data: &reviewPage{text, r.newSigning(s, failure)}}
+		Data: &reviewPage{text, r.newSignButton(s, failure)}}
 	if failure != nil {
 		v.Status = 422
 	}

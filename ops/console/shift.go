@@ -66,7 +66,7 @@ func shiftView(r *request) (*response, error) {
 		if err != nil {
 			s.Failure = officer.Explain(err)
 		}
-		s.Summary = s.summarize(r)
+		s.Summary = s.draftHandoverText(r)
 		list = append(list, s)
 	}
 	return &response{Name: "shift", Title: r.translate("shift"), Data: list}, nil
@@ -81,7 +81,7 @@ func (s *shift) addCasesAndConversations(r *request, i *conventionDesk, status *
 	s.Cases = r.describeCases(lines[:min(len(lines), maxShiftRows)])
 	s.Omitted = list.Total - len(s.Cases)
 	for _, x := range i.listStates(status) {
-		if !x.isTalking(r.now()) {
+		if !x.hasActiveConversation(r.now()) {
 			continue
 		}
 		if len(s.Conversations) == maxShiftRows {
@@ -127,8 +127,9 @@ func (s *shift) OtherDrafts() []shiftDraft {
 	return slices.DeleteFunc(slices.Clone(s.Drafts), func(d shiftDraft) bool { return d.Handover })
 }
 
-// summarize returns the proposed text of a handover: the open cases, conversations and questions.
-func (s *shift) summarize(r *request) string {
+// draftHandoverText returns the proposed text of a handover: the open cases, conversations and
+// questions.
+func (s *shift) draftHandoverText(r *request) string {
 	if s.Quiet() {
 		return r.translate("shift-quiet")
 	}
@@ -145,7 +146,7 @@ func (s *shift) summarize(r *request) string {
 		talks = append(talks, line)
 	}
 	for _, q := range s.Questions {
-		questions = append(questions, p.PartyName(q.From)+": "+q.Words+" ("+r.sayDeadline(q.Closes)+")")
+		questions = append(questions, p.PartyName(q.From)+": "+q.Words+" ("+r.formatDeadline(q.Closes)+")")
 	}
 	for _, d := range s.OtherDrafts() {
 		drafts = append(drafts, d.Heading+" ("+r.Label("waits-for")+" "+d.WaitsFor+")")
@@ -191,7 +192,7 @@ func (r *request) summarizeCase(c *caseLine) string {
 	addDebts := func(heading string, debts []debt) {
 		for _, d := range debts {
 			text += "\n  " + heading + ": " +
-				r.List(slices.DeleteFunc([]string{d.What, d.Who, r.sayDeadline(d.Deadline)},
+				r.List(slices.DeleteFunc([]string{d.What, d.Who, r.formatDeadline(d.Deadline)},
 					func(s string) bool { return s == "" }))
 		}
 	}
@@ -200,8 +201,8 @@ func (r *request) summarizeCase(c *caseLine) string {
 	return text
 }
 
-// sayDeadline formats a deadline with its date, because a handover is read on later days too.
-func (r *request) sayDeadline(t hotline.Time) string {
+// formatDeadline formats a deadline with its date, because a handover is read on later days too.
+func (r *request) formatDeadline(t hotline.Time) string {
 	return r.Say("by", "time", strings.Replace(view.Clock(t)[:len("2006-01-02T15:04")], "T", " ", 1)+" UTC")
 }
 

@@ -45,8 +45,8 @@ var technicalLabels = []string{"", "codes", "case", "re", "supersedes", "assessm
 
 var envelopeLabels = []string{"from", "to", "seat", "signed-by", "waits-for", "issued", "tlp", "acknowledged"}
 
-// layOut lays out a statement and its rows, and returns the page.
-func (f *statementPage) layOut(r *request, i *conventionDesk, body hotline.Body) *response {
+// buildResponse lays out a statement and its rows, and returns the page.
+func (f *statementPage) buildResponse(r *request, i *conventionDesk, body hotline.Body) *response {
 	f.Headline = r.formatter().Headline(f.Letter.Header, body, i.Party())
 	t := view.TrafficOf(body)
 	f.Traffic = view.NewTrafficTable(t, len(t.Rows), i.Time())
@@ -109,7 +109,7 @@ func statementView(r *request) (*response, error) {
 		}
 		f.Open = r.now() < count.Closes && i.Profile().MaySign(officer.FormOf(hotline.KindPosition))
 	}
-	fields := newFields(r.Book).AddEntry(i.Documents, v, st, body).AddMeaning(&st.Header, body, v)
+	fields := newLocalTimeFields(r.Book).AddEntry(i.Documents, v, st, body).AddMeaning(&st.Header, body, v)
 	if count != nil {
 		fields.AddCount(count, r.now())
 	}
@@ -126,7 +126,7 @@ func statementView(r *request) (*response, error) {
 		f.Unproven = proof
 	}
 	f.Case = st.InCase()
-	return f.layOut(r, i, body), nil
+	return f.buildResponse(r, i, body), nil
 }
 
 // draftView shows a draft that waits for another signature. missing is the error if there is none.
@@ -145,9 +145,10 @@ func draftView(r *request, i *conventionDesk, id string, missing error) (*respon
 		Author: slices.Contains(d.Statement.Header.Authors, i.Self.Key.ID())}
 	f.File, f.Overtaken = r.fileProgress(i, d.Body), i.Reader().Overtaken(r.Context(), r.Book, &d.Statement.Header)
 	f.Letter = newStatementCard(d.Statement.ID, &d.Statement.Header, d.Body,
-		newFields(r.Book).AddStatement(i.Documents, d.Statement, d.Body).AddMeaning(&d.Statement.Header, d.Body, nil))
+		newLocalTimeFields(r.Book).AddStatement(i.Documents, d.Statement, d.Body).AddMeaning(&d.Statement.Header,
+			d.Body, nil))
 	f.Case = d.Statement.Header.Case
-	return f.layOut(r, i, d.Body), nil
+	return f.buildResponse(r, i, d.Body), nil
 }
 
 // withdrawDraft takes a draft out of the group and goes to Now.
@@ -163,8 +164,9 @@ func withdrawDraft(r *request) (*response, error) {
 	return redirect("/"), nil
 }
 
-// releaseView opens the confirmation page on which this officer countersigns a colleague's draft.
-func releaseView(r *request) (*response, error) {
+// prepareRelease opens the confirmation page on which this officer countersigns a colleague's
+// draft.
+func prepareRelease(r *request) (*response, error) {
 	i, err := r.deskInPath()
 	if err != nil {
 		return nil, err
@@ -176,7 +178,7 @@ func releaseView(r *request) (*response, error) {
 	args := []string{"officer", i.Self.Name, "kind", r.kindName(d.Statement.Header.Kind), "parties",
 		view.JoinParties(d.Whole().Header.To)}
 	if len(d.Statement.Header.To) == 0 {
-		return r.confirmDraft(i, d, r.formText("sign-log", args...))
+		return r.confirmDraft(i, d, r.translateFormText("sign-log", args...))
 	}
 	return r.confirmDraft(i, d, r.translate("sign-release", args...))
 }

@@ -67,16 +67,17 @@ func (i *conventionDesk) listStates(status *desk.StatusView) (list []stateLine) 
 	return list
 }
 
-// isTalking reports whether the conversation with a state outside any case has recent or
-// unacknowledged messages.
-func (s *stateLine) isTalking(now hotline.Time) bool {
+// hasActiveConversation reports whether the conversation with a state outside any case has recent
+// or unacknowledged messages.
+func (s *stateLine) hasActiveConversation(now hotline.Time) bool {
 	return s.Unread || s.Awaited || s.LastWritten != 0 && now-s.LastWritten < recentTalk
 }
 
 // attentionRank returns a sort key: the lower it is, the more a state needs the officer's
 // attention.
 func (s *stateLine) attentionRank(now hotline.Time) int {
-	return slices.Index([]bool{s.Unread, s.LineClass() == "bad" || s.LineClass() == "warn", s.isTalking(now),
+	return slices.Index([]bool{s.Unread, s.LineClass() == "bad" ||
+		s.LineClass() == "warn", s.hasActiveConversation(now),
 		s.OpenCases > 0, true}, true)
 }
 
@@ -107,7 +108,9 @@ func statesView(r *request) (*response, error) {
 	byName, now := r.compareByName(), r.now()
 	slices.SortStableFunc(all, func(x, y stateLine) int { return byName(x.Party, y.Party) })
 	l.Active = slices.Clone(all)
-	slices.SortStableFunc(l.Active, func(x, y stateLine) int { return cmp.Compare(x.attentionRank(now), y.attentionRank(now)) })
+	slices.SortStableFunc(l.Active, func(x, y stateLine) int {
+		return cmp.Compare(x.attentionRank(now), y.attentionRank(now))
+	})
 	if len(all) > maxStateRows {
 		l.All = all
 		l.Active = slices.DeleteFunc(l.Active[:maxStateRows],
@@ -127,7 +130,7 @@ type statePage struct {
 	Cases    []caseLine
 	Total    int // number of all cases with the state
 	Thread   *thread
-	Composer *composer
+	Composer *messageBox
 	MayWarn  bool
 }
 
@@ -141,7 +144,7 @@ func stateView(r *request) (*response, error) {
 		return nil, err
 	}
 	party := hotline.Party(r.PathValue("party"))
-	talk, err := i.Reader().Conversation(r.Context(), &i.cases, party, r.skipParameter())
+	talk, err := i.Reader().Conversation(r.Context(), &i.cases, party, r.pageOffset())
 	if err != nil {
 		return nil, err
 	}
@@ -165,6 +168,7 @@ func stateView(r *request) (*response, error) {
 	lines, list := i.listCases(officer.CaseFilter{Party: party}, casesOfState)
 	p.Cases, p.Total = r.describeCases(lines), list.Total
 	p.Thread = r.newThread(i, talk, p.Path, "")
-	p.Composer = r.newComposer(i, p.Thread, []hotline.Party{party})
-	return &response{Name: "state", Title: r.formatter().PartyName(party), About: r.shownAlarm(p.Thread), Data: p}, nil
+	p.Composer = r.newMessageBox(i, p.Thread, []hotline.Party{party})
+	return &response{Name: "state", Title: r.formatter().PartyName(party), About: r.topAlarmInThread(p.Thread),
+		Data: p}, nil
 }

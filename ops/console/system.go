@@ -14,8 +14,8 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// group is the state of one of our groups and its lines.
-type group struct {
+// groupStatus is the state of one of our groups and its lines.
+type groupStatus struct {
 	Instrument string
 	*desk.StatusView
 	Findings []finding
@@ -37,8 +37,9 @@ type finding struct {
 // Tone returns the class of a finding's badge.
 func (f finding) Tone() string { return severityClass(f.Severity) }
 
-// remedy returns a sentence that tells an officer what to do about the worst readiness finding.
-func remedy(b *codebook.Book, list []finding) string {
+// adviceForWorstFinding returns a sentence that tells an officer what to do about the worst
+// readiness finding.
+func adviceForWorstFinding(b *codebook.Book, list []finding) string {
 	switch {
 	case slices.ContainsFunc(list, func(f finding) bool { return f.Code == ready.NoLeader }):
 		return b.Text("console.remedy-wait")
@@ -70,10 +71,10 @@ func (p *snapshot) findings() (list []ready.Finding) {
 	return list
 }
 
-func (r *request) newGroup(i *conventionDesk, p *snapshot) group {
-	g := group{Instrument: i.Name, StatusView: p.Status, Share: i.Profile().HasPicture(), documents: i.Documents,
+func (r *request) newGroupStatus(i *conventionDesk, p *snapshot) groupStatus {
+	g := groupStatus{Instrument: i.Name, StatusView: p.Status, Share: i.Profile().HasPicture(), documents: i.Documents,
 		Lines: view.GroupLines(p.Status.Peers)}
-	g.Spokes = layOutSpokes(view.SpreadLines(g.Lines, maxSpokes))
+	g.Spokes = layOutPeerDiagram(view.SpreadLines(g.Lines, maxSpokes))
 	for _, f := range p.findings() {
 		g.Findings = append(g.Findings, finding{f, r.First(codebook.Key("finding."+f.Code), "finding.alarm")})
 	}
@@ -84,7 +85,7 @@ func (r *request) newGroup(i *conventionDesk, p *snapshot) group {
 }
 
 // Post returns the address for the envelopes of a party without nodes, or "".
-func (g group) Post(p hotline.Party) string {
+func (g groupStatus) Post(p hotline.Party) string {
 	if d := g.documents.Directory(p); d != nil {
 		return d.Post
 	}
@@ -92,13 +93,13 @@ func (g group) Post(p hotline.Party) string {
 }
 
 // WaitsSince returns the time since which the oldest statement to a party waits; 0 means none does.
-func (g group) WaitsSince(p hotline.Party) hotline.Time {
+func (g groupStatus) WaitsSince(p hotline.Party) hotline.Time {
 	_, oldest := view.Waiting(g.StatusView, p)
 	return oldest
 }
 
 // PeersIn returns the peers of a group of lines, in the group's order.
-func (g group) PeersIn(lines view.LineGroup) []desk.PeerView {
+func (g groupStatus) PeersIn(lines view.LineGroup) []desk.PeerView {
 	list := make([]desk.PeerView, len(lines.Parties))
 	for _, p := range g.Peers {
 		if n := slices.Index(lines.Parties, p.Party); n >= 0 {
@@ -118,8 +119,8 @@ type spoke struct {
 	X, Y  int
 }
 
-// layOutSpokes places the circles of the other parties evenly on an ellipse around ours.
-func layOutSpokes(lines []view.LineGroup) (list []spoke) {
+// layOutPeerDiagram places the circles of the other parties evenly on an ellipse around ours.
+func layOutPeerDiagram(lines []view.LineGroup) (list []spoke) {
 	const width, height = 118, 66
 	first := 0.0
 	if len(lines) > 2 {
@@ -139,10 +140,10 @@ func layOutSpokes(lines []view.LineGroup) (list []spoke) {
 
 // systemView shows the readiness, the nodes and the lines of each group.
 func systemView(r *request) (*response, error) {
-	var groups []group
+	var groups []groupStatus
 	for _, i := range r.console.conventionDesks() {
 		if p := i.currentSnapshot(); p.Status != nil {
-			g := r.newGroup(i, &p)
+			g := r.newGroupStatus(i, &p)
 			for _, lines := range g.Lines {
 				slices.SortFunc(lines.Parties, r.compareByName())
 			}

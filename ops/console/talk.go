@@ -13,9 +13,9 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// composer is the box in which an officer writes a text. It shows all that will be signed, so it
+// messageBox is the box in which an officer writes a text. It shows all that will be signed, so it
 // needs no confirmation page.
-type composer struct {
+type messageBox struct {
 	Instrument string
 	Path       string // path of the page with the conversation
 	// a random token that distinguishes a double submit from the same text written twice
@@ -34,13 +34,13 @@ type composer struct {
 }
 
 // Precedences returns the choices of urgency.
-func (*composer) Precedences() []hotline.Precedence {
+func (*messageBox) Precedences() []hotline.Precedence {
 	return []hotline.Precedence{hotline.Routine, hotline.Priority, hotline.Immediate, hotline.Flash}
 }
 
-// newComposer returns the composer below a thread, or nil if this officer cannot write to any of
-// the parties.
-func (r *request) newComposer(i *conventionDesk, t *thread, parties []hotline.Party) *composer {
+// newMessageBox returns the message box below a thread, or nil if this officer cannot write to any
+// of the parties.
+func (r *request) newMessageBox(i *conventionDesk, t *thread, parties []hotline.Party) *messageBox {
 	parties = slices.DeleteFunc(slices.Clone(parties), func(p hotline.Party) bool {
 		return i.Convention().Member(p) == nil ||
 			i.Convention().Excludes(p, &hotline.Header{Kind: hotline.KindText}) != ""
@@ -52,7 +52,7 @@ func (r *request) newComposer(i *conventionDesk, t *thread, parties []hotline.Pa
 	if !mayWrite {
 		return nil
 	}
-	c := &composer{Instrument: i.Name, Path: t.Path, Form: rand.Text(), Parties: parties, Status: hotline.Actual,
+	c := &messageBox{Instrument: i.Name, Path: t.Path, Form: rand.Text(), Parties: parties, Status: hotline.Actual,
 		TLP: hotline.TLPAmber, Precedence: hotline.Priority.String(), Focus: r.FormValue("write") == "text"}
 	if len(parties) == 1 {
 		c.To = parties[0]
@@ -67,16 +67,16 @@ func (r *request) newComposer(i *conventionDesk, t *thread, parties []hotline.Pa
 	return c
 }
 
-// joinCase makes the text a part of the case of a statement. c may be nil.
-func (c *composer) joinCase(statement hotline.ID, status hotline.Status, label hotline.TLP) {
+// attachToCase makes the text a part of the case of a statement. c may be nil.
+func (c *messageBox) attachToCase(statement hotline.ID, status hotline.Status, label hotline.TLP) {
 	if c != nil {
 		c.Case, c.Status, c.TLP = statement.String(), status, label
 	}
 }
 
-// handleTalk signs and sends the text of a composer. Posting twice sends it once. If signing is
-// locked, the confirmation page asks for the passphrase.
-func handleTalk(r *request) (*response, error) {
+// handleSendText signs and sends the text of a message box. Posting twice sends it once. If signing
+// is locked, the confirmation page asks for the passphrase.
+func handleSendText(r *request) (*response, error) {
 	i, err := r.deskInPath()
 	if err != nil {
 		return nil, err
@@ -111,7 +111,7 @@ func (r *request) prepareText(i *conventionDesk) (*confirmation, error) {
 	}
 	// Composer.Fill takes the TLP label only from the statements that the text refers to. Apply the
 	// label that the officer saw, if it is stricter.
-	m.TLP = min(cmp.Or(m.TLP, hotline.TLPAmber), r.postedLabel())
+	m.TLP = min(cmp.Or(m.TLP, hotline.TLPAmber), r.postedTLP())
 	u, err := i.Composer().Prepare(r.Context(), m)
 	if err != nil {
 		return nil, err
@@ -121,8 +121,8 @@ func (r *request) prepareText(i *conventionDesk) (*confirmation, error) {
 		&confirmation{in: i, Says: r.describeSigning(i, m), fresh: u, form: string(sum[:])}), nil
 }
 
-// postedLabel returns the TLP label that the composer showed, which is never wider than AMBER.
-func (r *request) postedLabel() hotline.TLP {
+// postedTLP returns the TLP label that the message box showed, which is never wider than AMBER.
+func (r *request) postedTLP() hotline.TLP {
 	for _, label := range []hotline.TLP{hotline.TLPRed, hotline.TLPAmberStrict} {
 		if label.String() == r.PostFormValue("tlp") {
 			return label
@@ -131,11 +131,11 @@ func (r *request) postedLabel() hotline.TLP {
 	return hotline.TLPAmber
 }
 
-// renderRefusedText shows a refused message in a composer on a page of its own, so that the text
+// renderRefusedText shows a refused message in a message box on a page of its own, so that the text
 // survives even if our group is unreachable.
 func (r *request) renderRefusedText(i *conventionDesk, failure *officer.Failure) *response {
-	c := &composer{Instrument: i.Name, Path: "/states", Form: rand.Text(), To: hotline.Party(r.PostFormValue("to")),
-		Case: r.PostFormValue("case"), Re: r.PostFormValue("re"), Status: hotline.Actual, TLP: r.postedLabel(),
+	c := &messageBox{Instrument: i.Name, Path: "/states", Form: rand.Text(), To: hotline.Party(r.PostFormValue("to")),
+		Case: r.PostFormValue("case"), Re: r.PostFormValue("re"), Status: hotline.Actual, TLP: r.postedTLP(),
 		Precedence: r.PostFormValue("precedence"), Text: r.PostFormValue("text"), Focus: true, Failure: failure}
 	c.Parties = []hotline.Party{c.To}
 	for _, status := range []hotline.Status{hotline.Exercise, hotline.Test} {

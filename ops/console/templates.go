@@ -93,7 +93,7 @@ func templateFuncs(b *codebook.Book) template.FuncMap {
 		"span": func(until, now hotline.Time) string {
 			return view.Span(time.Duration(max(until-now, now-until)) * time.Millisecond)
 		},
-		"remedy": func(list []finding) string { return remedy(b, list) },
+		"remedy": func(list []finding) string { return adviceForWorstFinding(b, list) },
 		"withoutWords": func(rows []view.Row) []view.Row {
 			return slices.DeleteFunc(slices.Clone(rows), func(row view.Row) bool {
 				return row.Label == "title" || row.Label == "text"

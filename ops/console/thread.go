@@ -67,7 +67,7 @@ var detailLabels = []string{"nature", "category", "relation", "state", "sectors"
 func (r *request) newThread(i *conventionDesk, c *view.Conversation, path, title string) *thread {
 	t := &thread{Conversation: c, Instrument: i.Name, Path: path}
 	for _, e := range c.Entries {
-		if isShownAsMark(e) {
+		if isBareAcknowledgement(e) {
 			continue
 		}
 		m := r.newMessage(i, e)
@@ -85,9 +85,9 @@ func (r *request) newThread(i *conventionDesk, c *view.Conversation, path, title
 	return t
 }
 
-// shownAlarm returns the id of the most urgent alarm if the thread shows its statement, and zero
-// otherwise. The page then needs no notice about that alarm.
-func (r *request) shownAlarm(t *thread) hotline.ID {
+// topAlarmInThread returns the id of the most urgent alarm if the thread shows its statement, and
+// zero otherwise. The page then needs no notice about that alarm.
+func (r *request) topAlarmInThread(t *thread) hotline.ID {
 	alarms := r.console.alarms()
 	if len(alarms) > 0 && slices.ContainsFunc(t.Messages, func(m *message) bool { return m.ID == alarms[0].Subject }) {
 		return alarms[0].Subject
@@ -103,9 +103,9 @@ func (t *thread) Unacknowledged() *message {
 	return nil
 }
 
-// isShownAsMark reports whether an entry is an acknowledgement without a note. Such an entry is
-// shown only as a read mark on the acknowledged message.
-func isShownAsMark(e *view.Entry) bool {
+// isBareAcknowledgement reports whether an entry is an acknowledgement without a note. Such an
+// entry is shown only as a read mark on the acknowledged message.
+func isBareAcknowledgement(e *view.Entry) bool {
 	return e.Header.Kind == hotline.KindAcknowledgement && e.Answers != nil && view.TextOf(e.Body) == ""
 }
 
@@ -140,21 +140,22 @@ func (r *request) newMessage(i *conventionDesk, e *view.Entry) *message {
 }
 
 func (r *request) listProofs(i *conventionDesk, e *view.Entry) []view.Row {
-	return newFields(r.Book).AddProofs(i.Documents, e.Record, e.Statement).Rows
+	return newLocalTimeFields(r.Book).AddProofs(i.Documents, e.Record, e.Statement).Rows
 }
 
 // isVerified reports whether the rows of listProofs say that the signatures are valid. Reading the
 // row saves verifying them a second time.
 func isVerified(b *codebook.Book, proofs []view.Row) bool {
-	return proofs[0] == newFields(b).AddProof(view.Verified).Rows[0]
+	return proofs[0] == newLocalTimeFields(b).AddProof(view.Verified).Rows[0]
 }
 
 // layOutStatement lays out the content of a statement or draft as a message, without delivery marks
 // and proofs.
 func (r *request) layOutStatement(i *conventionDesk, st *hotline.Statement, body hotline.Body) *message {
 	h := &st.Header
-	card := newStatementCard(st.ID, h, body, newFields(r.Book).AddContent(h, body).AddExcerpts(i.Documents, body))
-	m := &message{statementCard: card, Ours: h.From == i.Party(), Points: r.listPoints(h),
+	card := newStatementCard(st.ID, h, body,
+		newLocalTimeFields(r.Book).AddContent(h, body).AddExcerpts(i.Documents, body))
+	m := &message{statementCard: card, Ours: h.From == i.Party(), Points: r.listHeaderDecisions(h),
 		File: r.fileProgress(i, body)}
 	if h.Kind != hotline.KindText {
 		m.Heading = r.formatter().Headline(h, body, i.Party())
@@ -199,8 +200,8 @@ func withoutRepeatedCodes(text, language string, h *hotline.Header) string {
 	return text
 }
 
-// listPoints returns the decisions in a header as lines.
-func (r *request) listPoints(h *hotline.Header) (list []point) {
+// listHeaderDecisions returns the decisions in a header as lines.
+func (r *request) listHeaderDecisions(h *hotline.Header) (list []point) {
 	for _, x := range h.Requests {
 		list = append(list, point{Text: r.Fact("request", int(x))})
 	}

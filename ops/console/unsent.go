@@ -29,9 +29,9 @@ const (
 	maxUnsentFile = 8 * maxForm // JSON escaping can turn one byte into six
 )
 
-// unsent is a form that an officer has started. It is stored once per kind and subject, so that it
-// survives a restart.
-type unsent struct {
+// unsentForm is a form that an officer has started. It is stored once per kind and subject, so that
+// it survives a restart.
+type unsentForm struct {
 	Instrument string            `json:"instrument"`
 	Kind       string            `json:"kind"`
 	About      string            `json:"about,omitempty"`
@@ -46,7 +46,7 @@ type unsent struct {
 }
 
 // Place returns the path of the form in the console.
-func (u *unsent) Place() string {
+func (u *unsentForm) Place() string {
 	place := "/write/" + u.Instrument + "/" + u.Kind
 	if u.Kind == warningForm {
 		place = "/warn/" + u.Instrument
@@ -60,10 +60,12 @@ func (u *unsent) Place() string {
 }
 
 // Excerpt returns the first words of the form, or "".
-func (u *unsent) Excerpt() string { return view.Cut(view.OneLine(u.words()), 60) }
+func (u *unsentForm) Excerpt() string { return view.Cut(view.OneLine(u.typedText()), 60) }
 
-// words returns the free text that the officer has typed into the form.
-func (u *unsent) words() string { return cmp.Or(u.Answers.Text("text"), u.Answers.Text("question")) }
+// typedText returns the free text that the officer has typed into the form.
+func (u *unsentForm) typedText() string {
+	return cmp.Or(u.Answers.Text("text"), u.Answers.Text("question"))
+}
 
 // unsentForms stores the forms that the officer has started, in files that only the officer can
 // read.
@@ -76,36 +78,36 @@ func newUnsentForms(home string) *unsentForms {
 	return &unsentForms{dir: filepath.Join(home, unsentDir)}
 }
 
-func (l *unsentForms) path(u *unsent) string {
+func (l *unsentForms) path(u *unsentForm) string {
 	sum := sha256.Sum256([]byte(u.Place()))
 	return filepath.Join(l.dir, hex.EncodeToString(sum[:16])+".json")
 }
 
 // filesDir returns the directory for the files that the officer has picked in a form.
-func (l *unsentForms) filesDir(u *unsent) string { return l.path(u) + ".files" }
+func (l *unsentForms) filesDir(u *unsentForm) string { return l.path(u) + ".files" }
 
 // find returns the stored form with the same kind and subject, or nil.
-func (l *unsentForms) find(u *unsent) *unsent {
+func (l *unsentForms) find(u *unsentForm) *unsentForm {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	found, err := readUnsent(l.path(u))
+	found, err := readUnsentForm(l.path(u))
 	if err != nil || found.Place() != u.Place() {
 		return nil
 	}
 	return found
 }
 
-func readUnsent(path string) (*unsent, error) {
+func readUnsentForm(path string) (*unsentForm, error) {
 	b, err := ceremony.ReadFile(path, maxUnsentFile)
 	if err != nil {
 		return nil, err
 	}
-	u := new(unsent)
+	u := new(unsentForm)
 	return u, json.Unmarshal(b, u)
 }
 
 // put stores a form durably.
-func (l *unsentForms) put(u *unsent) error {
+func (l *unsentForms) put(u *unsentForm) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	b, err := json.Marshal(u)
@@ -126,7 +128,7 @@ func (l *unsentForms) put(u *unsent) error {
 }
 
 // remove deletes a form with its files, if it is stored.
-func (l *unsentForms) remove(u *unsent) error {
+func (l *unsentForms) remove(u *unsentForm) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if err := os.RemoveAll(l.filesDir(u)); err != nil {
@@ -139,24 +141,24 @@ func (l *unsentForms) remove(u *unsent) error {
 }
 
 // list returns the stored forms, the newest first.
-func (l *unsentForms) list() []*unsent {
+func (l *unsentForms) list() []*unsentForm {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.readAll()
 }
 
 // readAll reads every stored form. It leaves out files that hold none.
-func (l *unsentForms) readAll() (list []*unsent) {
+func (l *unsentForms) readAll() (list []*unsentForm) {
 	entries, _ := os.ReadDir(l.dir) // a missing directory means that there are no forms
 	for _, e := range entries {
 		if strings.HasPrefix(e.Name(), ".") {
 			continue // a temporary file left by an interrupted write
 		}
 		path := filepath.Join(l.dir, e.Name())
-		if u, err := readUnsent(path); err == nil && l.path(u) == path {
+		if u, err := readUnsentForm(path); err == nil && l.path(u) == path {
 			list = append(list, u)
 		}
 	}
-	slices.SortStableFunc(list, func(a, b *unsent) int { return cmp.Compare(b.At, a.At) })
+	slices.SortStableFunc(list, func(a, b *unsentForm) int { return cmp.Compare(b.At, a.At) })
 	return list
 }

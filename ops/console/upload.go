@@ -22,8 +22,8 @@ func isUpload(r *http.Request) bool {
 		strings.HasPrefix(r.Header.Get("Content-Type"), "multipart/form-data")
 }
 
-// maxBody returns the limit of a request's body in bytes.
-func maxBody(r *http.Request) int64 {
+// maxBodyBytes returns the limit of a request's body in bytes.
+func maxBodyBytes(r *http.Request) int64 {
 	if isUpload(r) {
 		return 2*hotline.MaxFile + maxForm
 	}
@@ -33,7 +33,7 @@ func maxBody(r *http.Request) int64 {
 // readUpload reads a posted form into r.PostForm. It stores each picked file with the unsent form,
 // and makes its path the answer. ParseMultipartForm is not used, because it would leave evidence in
 // the machine's shared temporary directory.
-func (r *request) readUpload(u *unsent) error {
+func (r *request) readUpload(u *unsentForm) error {
 	parts, err := r.MultipartReader()
 	if err != nil {
 		return err

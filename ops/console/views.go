@@ -74,15 +74,15 @@ func (c *Console) routes() map[string]func(*request) (*response, error) {
 		"POST /picture/{instrument}":             handleSharePicture,
 		"GET /shift":                             shiftView,
 		"POST /shift/{instrument}":               handleHandover,
-		"GET /acknowledge/{instrument}/{id}":     acknowledgeView,
+		"GET /acknowledge/{instrument}/{id}":     prepareAcknowledgement,
 		"GET /review/{instrument}/{party}":       reviewView,
 		"GET /sheet/{sheet}":                     confirmationView,
 		"POST /sheet/{sheet}":                    handleSignAndSend,
 		"GET /statement/{instrument}/{id}":       statementView,
 		"GET /file/{instrument}/{id}":            fileView,
-		"GET /release/{instrument}/{id}":         releaseView,
+		"GET /release/{instrument}/{id}":         prepareRelease,
 		"POST /withdraw/{instrument}/{id}":       withdrawDraft,
-		"GET /write":                             writeView,
+		"GET /write":                             formListView,
 		"GET /write/{instrument}/{kind}":         formView,
 		"POST /write/{instrument}/{kind}":        submitForm,
 		"POST /language":                         handleSetLanguage,
@@ -90,9 +90,9 @@ func (c *Console) routes() map[string]func(*request) (*response, error) {
 		"GET /export/{instrument}/{id}/{format}": exportView,
 		"GET /states":                            statesView,
 		"GET /state/{instrument}/{party}":        stateView,
-		"POST /talk/{instrument}":                handleTalk,
-		"GET /warn":                              warnView,
-		"GET /warn/{instrument}":                 warnView,
+		"POST /talk/{instrument}":                handleSendText,
+		"GET /warn":                              warningFormView,
+		"GET /warn/{instrument}":                 warningFormView,
 		"POST /warn/{instrument}":                submitWarning,
 		"GET /hits":                              hitsView,
 		"POST /hits":                             dismissHits,
@@ -105,7 +105,7 @@ func (c *Console) handler() http.Handler {
 		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) { c.respond(w, r, show) })
 	}
 	mux.HandleFunc("GET /events", c.streamEvents)
-	mux.HandleFunc("POST /listening", c.handleListening)
+	mux.HandleFunc("POST /listening", c.handleSoundHeartbeat)
 	files, err := fs.Sub(embedded, "files")
 	if err != nil {
 		panic("console: " + err.Error())
@@ -144,7 +144,7 @@ func (c *Console) respond(w http.ResponseWriter, r *http.Request, show func(*req
 	var page strings.Builder
 	if err := templatesIn[in.Language()]().write(&page, c.newFrame(in, v)); err != nil {
 		c.Warn(err)
-		c.auth.refuse(w, r, http.StatusInternalServerError, "broken-view")
+		c.auth.writeRefusal(w, r, http.StatusInternalServerError, "broken-view")
 		return
 	}
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")

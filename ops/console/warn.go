@@ -22,14 +22,14 @@ const warningForm = "warning"
 type warnPage struct {
 	formState
 	Desks   []string // the conventions under which the officer can warn
-	Open    []*unsent
+	Open    []*unsentForm
 	Hit     *hitRow
-	HitRows string // see unsent.HitRows
+	HitRows string // see unsentForm.HitRows
 	HitGone bool
 	Traffic view.TrafficTable
 	Case    string // path of the case, if an earlier attempt has opened it
 	Main    map[string]*field
-	Folds   []fold
+	Folds   []collapsibleSection
 	Claims  []string // sentences that say which party lists each target as its own
 	Missing []*field
 	Follows []consequence // what happens when the officer signs
@@ -37,7 +37,7 @@ type warnPage struct {
 	// review.
 	Misdirected string
 	// Sources holds the observed source addresses that the warning leaves out with their targets.
-	Sources shortList
+	Sources truncatedList
 	// Whole is set if the form shows everything that will be signed, so that the officer can sign
 	// without a separate review page.
 	Whole *warningReviewPage
@@ -49,8 +49,9 @@ type warnPage struct {
 var mainOrder = []string{"observation", "text", "to", "target", "precedence", "status", "releaser", "answer",
 	"always", "verdict"}
 
-// warningDesks returns the names of the conventions under which the officer can begin a warning.
-func (c *Console) warningDesks() (names []string) {
+// conventionsOpenToWarnings returns the names of the conventions under which the officer can begin
+// a warning.
+func (c *Console) conventionsOpenToWarnings() (names []string) {
 	for _, i := range c.conventionDesks() {
 		if i.Profile().MaySign(officer.FormOf(hotline.KindAssessment)) {
 			names = append(names, i.Name)
@@ -61,26 +62,26 @@ func (c *Console) warningDesks() (names []string) {
 
 // warningFormInPath returns the desk and the empty form that a request names. Without a convention
 // in the path, it is the first under which the officer can warn.
-func (r *request) warningFormInPath() (*conventionDesk, *unsent, error) {
+func (r *request) warningFormInPath() (*conventionDesk, *unsentForm, error) {
 	if r.PathValue("instrument") == "" {
-		names := append(r.console.warningDesks(), r.console.conventionDesks()[0].Name)
+		names := append(r.console.conventionsOpenToWarnings(), r.console.conventionDesks()[0].Name)
 		r.SetPathValue("instrument", cmp.Or(r.URL.Query().Get("instrument"), names[0]))
 	}
 	i, err := r.deskInPath()
 	if err != nil {
 		return nil, nil, err
 	}
-	u, err := r.newUnsent(i, warningForm)
+	u, err := r.newUnsentForm(i, warningForm)
 	return i, u, err
 }
 
-// warnView shows the form of a warning as the officer has left it.
-func warnView(r *request) (*response, error) {
+// warningFormView shows the form of a warning as the officer has left it.
+func warningFormView(r *request) (*response, error) {
 	i, u, err := r.warningFormInPath()
 	if err != nil {
 		return nil, err
 	}
-	if !slices.Contains(r.console.warningDesks(), i.Name) {
+	if !slices.Contains(r.console.conventionsOpenToWarnings(), i.Name) {
 		return r.renderOperatorsOnly(i), nil
 	}
 	u = cmp.Or(r.console.unsent.find(u), u)
@@ -120,7 +121,7 @@ func submitWarning(r *request) (*response, error) {
 	if err != nil {
 		return nil, err
 	}
-	if s := r.findShownWarning(u); s != nil {
+	if s := r.findPreviewedWarning(u); s != nil {
 		r.console.lock.unlockFor(i.Name)
 		return signWarning(r, s)
 	}
@@ -130,7 +131,7 @@ func submitWarning(r *request) (*response, error) {
 	if err := i.Signer().SettleWarnings(r.Context()); err != nil {
 		return r.renderWarning(i, u, true, err)
 	}
-	w, failure := r.planForm(i, u)
+	w, failure := r.planWarningFromForm(i, u)
 	switch {
 	case failure != nil || w.Err() != nil || slices.ContainsFunc(w.Missing, isUnconfirmedTarget):
 		return r.renderWarning(i, u, true, nil)
@@ -141,10 +142,10 @@ func submitWarning(r *request) (*response, error) {
 	return redirect("/sheet/" + r.console.confirmations.add(s).Key), nil
 }
 
-// findShownWarning returns the warning that the form showed when the officer pressed its button to
-// sign. It returns nil if an answer has changed since, or the plan is old or needs the passphrase.
-// The officer then gets a review of the new plan, so that nothing is signed unseen.
-func (r *request) findShownWarning(u *unsent) *confirmation {
+// findPreviewedWarning returns the warning that the form showed when the officer pressed its button
+// to sign. It returns nil if an answer has changed since, or the plan is old or needs the
+// passphrase. The officer then gets a review of the new plan, so that nothing is signed unseen.
+func (r *request) findPreviewedWarning(u *unsentForm) *confirmation {
 	s, err := r.console.outlooks.find(r.PostForm.Get("sign"))
 	if err != nil || s.warning.form.Place() != u.Place() || r.console.lock.isLockedFor(u.Instrument) ||
 		r.console.Now().Sub(s.made) > sheetTime ||
@@ -162,11 +163,12 @@ func casePath(i *conventionDesk, in *hotline.CaseID) string {
 	return "/case/" + i.Name + "/" + in.Key()
 }
 
-// planForm plans the warning of a form. If its hit has left the queue, the form goes on without
-// it, with the hit's observations among its answers.
-func (r *request) planForm(i *conventionDesk, u *unsent) (*officer.Warning, *officer.Failure) {
-	w, failure := r.planWarning(i, u.source(), u.Answers)
-	if u.source() == "" || len(w.Questions) > 0 || failure == nil || failure.Code != string(hotline.CodeNotFound) {
+// planWarningFromForm plans the warning of a form. If its hit has left the queue, the form goes on
+// without it, with the hit's observations among its answers.
+func (r *request) planWarningFromForm(i *conventionDesk, u *unsentForm) (*officer.Warning, *officer.Failure) {
+	w, failure := r.planWarning(i, u.warningSourceID(), u.Answers)
+	if u.warningSourceID() == "" || len(w.Questions) > 0 || failure == nil ||
+		failure.Code != string(hotline.CodeNotFound) {
 		return w, failure
 	}
 	answers := officer.Answers{}
@@ -178,8 +180,8 @@ func (r *request) planForm(i *conventionDesk, u *unsent) (*officer.Warning, *off
 	return r.planWarning(i, "", u.Answers)
 }
 
-// source returns the hit or statement from which a warning is planned, or "".
-func (u *unsent) source() string {
+// warningSourceID returns the hit or statement from which a warning is planned, or "".
+func (u *unsentForm) warningSourceID() string {
 	if u.hitGone {
 		return ""
 	}
@@ -200,7 +202,8 @@ func formatForPaste(t hotline.Traffic) string {
 
 // planWarning plans a warning. It leaves out each refused answer and plans again, so that the form
 // keeps all its questions. The failure is the first refusal that the officer can act on.
-func (r *request) planWarning(i *conventionDesk, about string, typed officer.Answers) (*officer.Warning, *officer.Failure) {
+func (r *request) planWarning(i *conventionDesk, about string,
+	typed officer.Answers) (*officer.Warning, *officer.Failure) {
 	given := officer.Answers{"language": {string(r.Language())}}
 	maps.Copy(given, typed)
 	if slices.Contains(given["answer"], "") {
@@ -249,12 +252,12 @@ func (i *conventionDesk) releaserOnDuty() string {
 
 // renderWarning shows the form of a warning. If tried is set, the officer has asked for the review
 // or has signed, and the form marks the fields at fault. stopped is why signing failed, or nil.
-func (r *request) renderWarning(i *conventionDesk, u *unsent, tried bool, stopped error) (*response, error) {
-	w, failure := r.planForm(i, u)
+func (r *request) renderWarning(i *conventionDesk, u *unsentForm, tried bool, stopped error) (*response, error) {
+	w, failure := r.planWarningFromForm(i, u)
 	if len(w.Questions) == 0 && failure != nil {
 		return nil, cmp.Or(stopped, error(failure))
 	}
-	d := &warnPage{formState: r.newFormState(u), Desks: r.console.warningDesks(), Claims: w.Claims(r.Book),
+	d := &warnPage{formState: r.newFormState(u), Desks: r.console.conventionsOpenToWarnings(), Claims: w.Claims(r.Book),
 		Traffic: view.NewTrafficTable(w.Traffic, maxFormRows, r.now())}
 	if d.HitGone = u.hitGone; w.Hit != nil {
 		d.Hit, d.HitRows = r.newHitRow(w.Hit), formatForPaste(w.Hit.Traffic())
@@ -263,7 +266,7 @@ func (r *request) renderWarning(i *conventionDesk, u *unsent, tried bool, stoppe
 		d.Case = casePath(i, w.Case)
 	}
 	if u.About == "" {
-		d.Open = slices.DeleteFunc(r.console.unsent.list(), func(x *unsent) bool {
+		d.Open = slices.DeleteFunc(r.console.unsent.list(), func(x *unsentForm) bool {
 			return x.Kind != warningForm || x.About == ""
 		})
 	}
@@ -279,7 +282,7 @@ func (r *request) renderWarning(i *conventionDesk, u *unsent, tried bool, stoppe
 	if failure != nil {
 		return v, nil
 	}
-	return v, d.addOutlook(r, i, w)
+	return v, d.addAlertPreview(r, i, w)
 }
 
 // maxFormRows limits the observations that the form shows. The review shows all that are sent.
@@ -314,7 +317,8 @@ func (d *warnPage) addFields(r *request, i *conventionDesk, w *officer.Warning) 
 	}
 	for _, topic := range officer.WarningTopics {
 		if list := topics[topic]; list != nil {
-			d.Folds = append(d.Folds, fold{strings.TrimPrefix(string(topic), "write."), r.Text(topic), list})
+			d.Folds = append(d.Folds,
+				collapsibleSection{strings.TrimPrefix(string(topic), "write."), r.Text(topic), list})
 			d.fields = append(d.fields, list...)
 		}
 	}
@@ -332,7 +336,8 @@ func (d *warnPage) addFields(r *request, i *conventionDesk, w *officer.Warning) 
 	}
 }
 
-func (r *request) newWarningField(i *conventionDesk, w *officer.Warning, q officer.Question, typed officer.Answers) *field {
+func (r *request) newWarningField(i *conventionDesk, w *officer.Warning, q officer.Question,
+	typed officer.Answers) *field {
 	answer, answered := typed[q.Name]
 	if !answered {
 		answer = q.Usual
@@ -363,12 +368,12 @@ func (r *request) newWarningField(i *conventionDesk, w *officer.Warning, q offic
 			if term := i.Convention().Terms.Acknowledge[n]; term > 0 {
 				o.Note = r.formatter().Length(time.Duration(term) * time.Millisecond)
 			}
-			x.Hint = r.formText("warn-term")
+			x.Hint = r.translateFormText("warn-term")
 		case "to":
 			if w.Victims != nil && slices.ContainsFunc(w.Victims.Proposed, func(v officer.Victim) bool {
 				return string(v.Party) == o.Value
 			}) {
-				o.Note = r.formText("warn-lists")
+				o.Note = r.translateFormText("warn-lists")
 			}
 		}
 	}
@@ -379,7 +384,7 @@ func (r *request) newWarningField(i *conventionDesk, w *officer.Warning, q offic
 // attempt.
 func (d *warnPage) markFailure(failure *officer.Failure, tried bool) {
 	if tried {
-		markFaults(d.fields, cmp.Or(failure, new(officer.Failure)))
+		markInvalidFields(d.fields, cmp.Or(failure, new(officer.Failure)))
 	}
 	if failure == nil {
 		return
@@ -391,19 +396,19 @@ func (d *warnPage) markFailure(failure *officer.Failure, tried bool) {
 	}
 }
 
-// addOutlook adds a preview of the alert, and the consequences of signing. While the convention's
-// questions are unanswered, it assumes that every answer is yes.
-func (d *warnPage) addOutlook(r *request, i *conventionDesk, w *officer.Warning) error {
+// addAlertPreview adds a preview of the alert, and the consequences of signing. While the
+// convention's questions are unanswered, it assumes that every answer is yes.
+func (d *warnPage) addAlertPreview(r *request, i *conventionDesk, w *officer.Warning) error {
 	if x := d.Main["answer"]; x != nil && x.isUnanswered() {
 		given := officer.Answers{}
 		maps.Copy(given, d.Unsent.Answers)
 		given["answer"] = slices.Repeat([]string{"yes"}, len(x.Asks))
-		w, _ = r.planWarning(i, d.Unsent.source(), given)
+		w, _ = r.planWarning(i, d.Unsent.warningSourceID(), given)
 	}
 	if len(w.Steps) == 0 {
 		return nil
 	}
-	d.Misdirected, d.Sources = r.describeMisdirection(w), newShortList(omittedSources(w))
+	d.Misdirected, d.Sources = r.describeWrongAddressee(w), newTruncatedList(omittedSources(w))
 	// The form can serve as the review only for a detection, an assessment and an alert to one
 	// state. Anything larger gets a review page.
 	last := &w.Steps[len(w.Steps)-1]
@@ -414,7 +419,9 @@ func (d *warnPage) addOutlook(r *request, i *conventionDesk, w *officer.Warning)
 		d.Whole = r.newWarningReview(s, nil)
 	}
 	d.Follows = r.listConsequences(w)
-	n := slices.IndexFunc(w.Steps, func(s officer.WarningStep) bool { return s.Statement.Header.Kind == hotline.KindAlert })
+	n := slices.IndexFunc(w.Steps, func(s officer.WarningStep) bool {
+		return s.Statement.Header.Kind == hotline.KindAlert
+	})
 	if n < 0 {
 		d.Preview.Heading = ""
 		return nil

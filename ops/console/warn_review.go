@@ -15,13 +15,13 @@ import (
 // guards the field signed.
 type plannedWarning struct {
 	*officer.Warning
-	form   *unsent
+	form   *unsentForm
 	signed bool
 }
 
 // warningReviewPage is the data of warn-review.html.
 type warningReviewPage struct {
-	signing
+	signButton
 	Back        string
 	Act         string // the words of the button
 	Alerts      []addressedAlert
@@ -30,7 +30,7 @@ type warningReviewPage struct {
 	Follows     []consequence
 	Claims      []string // sentences that say which party lists each target as its own
 	Cautions    []string
-	Misdirected string // see describeMisdirection
+	Misdirected string // see describeWrongAddressee
 }
 
 // consequence is one thing that follows from signing.
@@ -47,9 +47,9 @@ func (r *request) listConsequences(w *officer.Warning) (list []consequence) {
 	return list
 }
 
-// describeMisdirection says so if an addressee gets none of the observed rows while a party that
+// describeWrongAddressee says so if an addressee gets none of the observed rows while a party that
 // owns their targets is not warned. Otherwise it returns "".
-func (r *request) describeMisdirection(w *officer.Warning) string {
+func (r *request) describeWrongAddressee(w *officer.Warning) string {
 	if w.Victims == nil {
 		return ""
 	}
@@ -100,12 +100,12 @@ func omittedSources(w *officer.Warning) (list []string) {
 // addressedAlert is the preview of an alert, with a heading that names its addressees.
 type addressedAlert struct {
 	Heading string
-	*reading
+	*statementLayout
 }
 
 // renderWarningReview shows every statement of a warning, and all that follows from signing them.
 func renderWarningReview(r *request, s *confirmation, failure *officer.Failure) *response {
-	v := &response{Name: "warn-review", Title: r.formText("warn-review"), Data: r.newWarningReview(s, failure)}
+	v := &response{Name: "warn-review", Title: r.translateFormText("warn-review"), Data: r.newWarningReview(s, failure)}
 	if failure != nil {
 		v.Status = http.StatusUnprocessableEntity
 	}
@@ -114,17 +114,18 @@ func renderWarningReview(r *request, s *confirmation, failure *officer.Failure) 
 
 func (r *request) newWarningReview(s *confirmation, failure *officer.Failure) *warningReviewPage {
 	w, p := s.warning, r.formatter()
-	d := &warningReviewPage{signing: r.newSigning(s, failure), Back: w.form.Place(),
-		Act: r.formText("warn-sign-below"), Follows: r.listConsequences(w.Warning), Claims: w.Claims(r.Book),
+	d := &warningReviewPage{signButton: r.newSignButton(s, failure), Back: w.form.Place(),
+		Act: r.translateFormText("warn-sign-below"), Follows: r.listConsequences(w.Warning), Claims: w.Claims(r.Book),
 		Cautions: r.tidySentences(s.in.Reader().Cautions(r.Context(), p, w.Warning))}
-	d.Misdirected = r.describeMisdirection(w.Warning)
+	d.Misdirected = r.describeWrongAddressee(w.Warning)
 	var to []hotline.Party
 	for n, text := range w.Review(p) {
 		h := text.Header
 		if h.Kind == hotline.KindAlert {
 			to = append(to, h.To...)
-			heading := r.formText("will-read", "parties", p.PartyNames(h.To))
-			d.Alerts = append(d.Alerts, addressedAlert{heading, r.newReading(r.Book, h, w.Steps[n].Body, text.Rows, h.To[0])})
+			heading := r.translateFormText("will-read", "parties", p.PartyNames(h.To))
+			d.Alerts = append(d.Alerts,
+				addressedAlert{heading, r.newStatementLayout(r.Book, h, w.Steps[n].Body, text.Rows, h.To[0])})
 			continue
 		}
 		if c := &s.in.Convention().Convention; d.Decisions == nil && len(h.Answers) == len(c.Questions) {
@@ -141,7 +142,7 @@ func (r *request) newWarningReview(s *confirmation, failure *officer.Failure) *w
 		}
 	}
 	if to != nil {
-		d.Act = r.formText("warn-sign", "parties", p.PartyNames(to))
+		d.Act = r.translateFormText("warn-sign", "parties", p.PartyNames(to))
 	}
 	return d
 }
@@ -156,7 +157,8 @@ func signWarning(r *request, s *confirmation) (*response, error) {
 		return redirect(casePath(i, w.Case)), nil
 	}
 	if r.console.Now().Sub(s.made) > sheetTime {
-		return r.renderWarning(i, w.form, true, officer.Say(hotline.CodeStale, "", "sheet-old", "span", view.Span(sheetTime)))
+		return r.renderWarning(i, w.form, true,
+			officer.Say(hotline.CodeStale, "", "sheet-old", "span", view.Span(sheetTime)))
 	}
 	if err := i.Signer().SettleWarnings(r.Context()); err != nil {
 		return r.renderWarning(i, w.form, true, err)
@@ -168,7 +170,7 @@ func signWarning(r *request, s *confirmation) (*response, error) {
 		r.console.deleteForm(w.form)
 		return redirect(casePath(i, w.Case)), nil
 	}
-	if len(sent) > 0 && w.form.source() == "" {
+	if len(sent) > 0 && w.form.warningSourceID() == "" {
 		// Store the form under its new case. Otherwise a retry with changed words would open a
 		// second case.
 		moved := *w.form

@@ -245,12 +245,12 @@ func TestMisdirectedWarningIsNamed(t *testing.T) {
 	}
 	w := &officer.Warning{Victims: &officer.Victims{Proposed: []officer.Victim{{Party: "XB"}}},
 		Steps: []officer.WarningStep{alertTo("XC")}}
-	if got := r.describeMisdirection(w); !strings.Contains(got, "XC will not get the targets") ||
+	if got := r.describeWrongAddressee(w); !strings.Contains(got, "XC will not get the targets") ||
 		!strings.Contains(got, "belong to XB") {
 		t.Errorf("a warning to XC alone reads %q", got)
 	}
 	w.Done = []officer.WarningStep{alertTo("XB")}
-	if got := r.describeMisdirection(w); got != "" {
+	if got := r.describeWrongAddressee(w); got != "" {
 		t.Errorf("after XB is warned, it reads %q", got)
 	}
 }

@@ -13,7 +13,7 @@ import (
 
 // formListPage is the data of the view that lists the forms.
 type formListPage struct {
-	Open  []*unsent // forms that the officer began and has not sent
+	Open  []*unsentForm // forms that the officer began and has not sent
 	Desks []formsOf
 }
 
@@ -41,12 +41,13 @@ func formGroupOf(k hotline.Kind) int {
 	return 2
 }
 
-// writeView lists the forms: those left open, then all others.
-func writeView(r *request) (*response, error) {
+// formListView lists the forms: those left open, then all others.
+func formListView(r *request) (*response, error) {
 	w := &formListPage{Open: r.console.unsent.list()}
 	for _, i := range r.console.conventionDesks() {
-		of := formsOf{i.Name, []formGroup{{Heading: r.formText("group-report")}, {Heading: r.formText("group-ask")},
-			{Heading: r.formText("group-other")}}}
+		of := formsOf{i.Name, []formGroup{{Heading: r.translateFormText("group-report")},
+			{Heading: r.translateFormText("group-ask")},
+			{Heading: r.translateFormText("group-other")}}}
 		for n := range officer.Forms {
 			if f := &officer.Forms[n]; i.Profile().MaySign(f) {
 				g := &of.Groups[formGroupOf(f.Kind)]
@@ -55,16 +56,16 @@ func writeView(r *request) (*response, error) {
 		}
 		w.Desks = append(w.Desks, of)
 	}
-	return &response{Name: "write", Title: r.formText("choose"), Data: w}, nil
+	return &response{Name: "write", Title: r.translateFormText("choose"), Data: w}, nil
 }
 
-// formText returns a text from the codebook's group "write".
-func (r *request) formText(name string, args ...string) string {
+// translateFormText returns a text from the codebook's group "write".
+func (r *request) translateFormText(name string, args ...string) string {
 	return r.Text(codebook.Key("write."+name), args...)
 }
 
 // formInPath returns the form that the path names, for a subject in the field about.
-func (r *request) formInPath() (*conventionDesk, *officer.Form, *unsent, error) {
+func (r *request) formInPath() (*conventionDesk, *officer.Form, *unsentForm, error) {
 	i, err := r.deskInPath()
 	if err != nil {
 		return nil, nil, nil, err
@@ -74,19 +75,19 @@ func (r *request) formInPath() (*conventionDesk, *officer.Form, *unsent, error) 
 	if f == nil {
 		return nil, nil, nil, officer.Say(hotline.CodeNotFound, "", "no-form", "name", r.PathValue("kind"))
 	}
-	u, err := r.newUnsent(i, k.String())
+	u, err := r.newUnsentForm(i, k.String())
 	return i, f, u, err
 }
 
-// newUnsent returns an empty form about the subject that the request names.
-func (r *request) newUnsent(i *conventionDesk, kind string) (*unsent, error) {
+// newUnsentForm returns an empty form about the subject that the request names.
+func (r *request) newUnsentForm(i *conventionDesk, kind string) (*unsentForm, error) {
 	about := officer.PlainID(cmp.Or(r.PostForm.Get("about"), r.URL.Query().Get("about")))
 	if about != "" {
 		if err := officer.CheckID(about); err != nil {
 			return nil, err
 		}
 	}
-	return &unsent{Instrument: i.Name, Kind: kind, About: about, At: r.now()}, nil
+	return &unsentForm{Instrument: i.Name, Kind: kind, About: about, At: r.now()}, nil
 }
 
 func (r *request) now() hotline.Time { return hotline.Time(r.console.Now().UnixMilli()) }
@@ -163,7 +164,7 @@ func bodyExcerpt(p *view.Formatter, body hotline.Body) string {
 
 // saveForm stores the posted answers in u and on disk, or deletes the stored form if the officer
 // cleared it. It reports whether the officer asked to review and sign.
-func (r *request) saveForm(u *unsent, fields []officer.Field) (review bool, err error) {
+func (r *request) saveForm(u *unsentForm, fields []officer.Field) (review bool, err error) {
 	if r.PostForm.Get("do") == "clear" {
 		return false, r.console.unsent.remove(u)
 	}
@@ -195,7 +196,8 @@ func submitForm(r *request) (*response, error) {
 	m, err := i.Composer().Fill(r.Context(), f, u.About, u.Answers)
 	if err == nil {
 		var v *response
-		if v, err = r.redirectToConfirmation(i, m, r.describeSigning(i, m), func() { r.console.deleteForm(u) }); err == nil {
+		if v, err = r.redirectToConfirmation(i, m, r.describeSigning(i, m),
+			func() { r.console.deleteForm(u) }); err == nil {
 			return v, nil
 		}
 	}
@@ -203,7 +205,7 @@ func submitForm(r *request) (*response, error) {
 }
 
 // deleteForm deletes the stored form of a sent statement.
-func (c *Console) deleteForm(u *unsent) {
+func (c *Console) deleteForm(u *unsentForm) {
 	if err := c.unsent.remove(u); err != nil && c.Warn != nil {
 		c.Warn(err)
 	}
@@ -214,9 +216,9 @@ func (r *request) describeSigning(i *conventionDesk, m *officer.Message) string 
 	args := []string{"officer", i.Self.Name, "kind", r.kindName(m.Kind), "parties", r.formatter().PartyNames(m.To)}
 	switch {
 	case len(m.To) == 0:
-		return r.formText("sign-log", args...)
+		return r.translateFormText("sign-log", args...)
 	case m.Cosigner != nil:
-		return r.formText("sign-draft", append(args, "releaser", m.Cosigner.Name)...)
+		return r.translateFormText("sign-draft", append(args, "releaser", m.Cosigner.Name)...)
 	}
-	return r.formText("sign-send", args...)
+	return r.translateFormText("sign-send", args...)
 }

@@ -82,7 +82,7 @@ func TestPreviewInEveryLanguage(t *testing.T) {
 func TestBegunFormsAreBounded(t *testing.T) {
 	l := newUnsentForms(t.TempDir())
 	for n := range maxUnsent + 3 {
-		u := &unsent{Instrument: "hotline", Kind: "reply", About: strings.Repeat("a", n+8),
+		u := &unsentForm{Instrument: "hotline", Kind: "reply", About: strings.Repeat("a", n+8),
 			Answers: officer.Answers{}, At: hotline.Time(n + 1)}
 		if err := l.put(u); err != nil {
 			t.Fatal(err)

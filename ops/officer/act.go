@@ -49,9 +49,9 @@ func (a *sendBatch) partiesAlreadySent() (list []hotline.Party) {
 	return uniqueSortedParties(list)
 }
 
-// remainingMessage returns the message restricted to the parties that the batch has not reached, or
-// nil if there are none.
-func (a *sendBatch) remainingMessage(m *Message) *Message {
+// messageForRemainingParties returns the message restricted to the parties that the batch has not
+// reached, or nil if there are none.
+func (a *sendBatch) messageForRemainingParties(m *Message) *Message {
 	known := a.partiesAlreadySent()
 	for _, u := range a.left {
 		known = append(known, u.Header.To...)
@@ -79,7 +79,7 @@ func (s *Composer) batchPath(m *Message) string {
 		h.Authors = append(h.Authors, m.Cosigner.Key.ID())
 	}
 	body := m.Body
-	if q := m.questionToAll(); q != nil {
+	if q := m.asQuestionToAll(); q != nil {
 		// Leave out of the hash the fields that differ each time the command runs.
 		same := *q
 		same.Salt, same.Closes, same.Record = nil, 0, nil
@@ -97,7 +97,7 @@ func (s *Composer) batchPath(m *Message) string {
 // resumeBatch loads the interrupted batch for a message, keeping only the statements that the group
 // has. If there is no such batch, it returns an empty one.
 func (s *Composer) resumeBatch(ctx context.Context, m *Message) (*sendBatch, error) {
-	fresh := &sendBatch{path: s.batchPath(m), Question: m.questionToAll(), Case: m.Case}
+	fresh := &sendBatch{path: s.batchPath(m), Question: m.asQuestionToAll(), Case: m.Case}
 	if fresh.Question == nil {
 		// Older programs refuse a batch file with this field, so set it only where needed.
 		fresh.Case = nil

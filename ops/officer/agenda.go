@@ -135,7 +135,7 @@ func (s *Reader) readSubjects(ctx context.Context, a, last *view.Agenda) {
 				if st != nil {
 					t.Header, t.Body = &st.Header, body
 					known[t.Subject] = *t
-				} else if !affectsOneStatement(err) {
+				} else if !isSingleStatementError(err) {
 					// Stop fetching: each further request would wait for the same unresponsive
 					// node.
 					reads = maxAgendaReads

@@ -212,9 +212,9 @@ func (a Answers) setField(v reflect.Value, name string) (err error) {
 		*to, err = a.parseParties(name)
 		*to = uniqueSortedParties(*to)
 	case *hotline.Share:
-		*to, err = parseShare(a.Text(name))
+		*to, err = parseFraction(a.Text(name))
 	case **hotline.Record:
-		*to, err = a.parseRecordStart(name)
+		*to, err = a.parseDutyRecordStart(name)
 	case **hotline.File:
 		*to, err = describeFile(name, a.Text(name))
 	default:

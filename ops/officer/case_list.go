@@ -115,7 +115,7 @@ func (f *CaseFile) deriveStateFromStatements(self hotline.Party) view.CaseState 
 		}
 		alerted = true
 		for _, told := range alert.to {
-			if (alert.from == self || told == self) && !f.isClosedTowards(told, alert.from, standing) {
+			if (alert.from == self || told == self) && !f.isFinalReportAcknowledged(told, alert.from, standing) {
 				return view.CaseOpen
 			}
 		}
@@ -138,9 +138,9 @@ func (f *CaseFile) deriveStateFromStatements(self hotline.Party) view.CaseState 
 	return view.CaseOpen
 }
 
-// isClosedTowards reports whether the last report that one party sent another is a final report,
-// and the receiver has acknowledged it.
-func (f *CaseFile) isClosedTowards(told, teller hotline.Party, reports []report) bool {
+// isFinalReportAcknowledged reports whether the last report that one party sent another is a final
+// report, and the receiver has acknowledged it.
+func (f *CaseFile) isFinalReportAcknowledged(told, teller hotline.Party, reports []report) bool {
 	for _, r := range slices.Backward(reports) {
 		if r.from == teller && slices.Contains(r.to, told) && !isAlert(r.kind) {
 			return r.kind == hotline.KindFinal && slices.ContainsFunc(f.Entries, func(e CaseEntry) bool {

@@ -53,7 +53,7 @@ func (s *Reader) Case(ctx context.Context, index *Cases, id hotline.CaseID, skip
 	if err := s.addNextActions(ctx, c, all); err != nil {
 		return nil, err
 	}
-	s.addFurtherActions(c, all)
+	s.addOptionalActions(c, all)
 	return c, nil
 }
 
@@ -81,7 +81,7 @@ func (s *Reader) entriesForNextActions(ctx context.Context, file *CaseFile,
 func describeCase(c *view.Case, all []*view.Entry) {
 	var others []*view.Entry
 	for _, e := range all {
-		c.TLP, c.Latest = policy.Stricter(c.TLP, e.Header.TLP), e.Record
+		c.TLP, c.Latest = policy.StricterTLP(c.TLP, e.Header.TLP), e.Record
 		if e.Retracted {
 			continue
 		}
@@ -100,15 +100,15 @@ func describeCase(c *view.Case, all []*view.Entry) {
 	c.Retractable = append(c.Retractable, others...)
 	best := 0
 	for _, e := range all {
-		if n := rankAsEventSource(e); n > 0 && n >= best {
+		if n := rankEventDescription(e); n > 0 && n >= best {
 			c.Seen, best = e, n
 		}
 	}
 }
 
-// rankAsEventSource ranks how well a statement describes the observed event; 0 means that it has no
-// facts. A retracted statement still counts, because exporting it revokes its indicators.
-func rankAsEventSource(e *view.Entry) int {
+// rankEventDescription ranks how well a statement describes the observed event; 0 means that it has
+// no facts. A retracted statement still counts, because exporting it revokes its indicators.
+func rankEventDescription(e *view.Entry) int {
 	f := view.Described(e.Body)
 	switch {
 	case f == nil:
@@ -176,12 +176,12 @@ func milestonesOf(c *view.Case, all []*view.Entry) (list []view.Milestone) {
 		add("final", ofKind(hotline.KindFinal))
 		add("closed", nil)
 	}
-	return finishMilestones(c, list, ofKind(hotline.KindRetract))
+	return endMilestonesIfClosed(c, list, ofKind(hotline.KindRetract))
 }
 
-// finishMilestones removes the milestones that a closed or retracted case will never reach, and
-// adds its end.
-func finishMilestones(c *view.Case, list []view.Milestone, retraction *view.Entry) []view.Milestone {
+// endMilestonesIfClosed removes the milestones that a closed or retracted case will never reach,
+// and adds its end.
+func endMilestonesIfClosed(c *view.Case, list []view.Milestone, retraction *view.Entry) []view.Milestone {
 	if c.State != view.CaseClosed && c.State != view.CaseRetracted || list == nil {
 		return list
 	}
@@ -222,7 +222,7 @@ func (s *Reader) countQuestionsIn(ctx context.Context, page *view.Conversation,
 		}
 		if err == nil {
 			list = append(list, x)
-		} else if !affectsOneStatement(err) {
+		} else if !isSingleStatementError(err) {
 			return nil, err
 		}
 	}
@@ -253,7 +253,7 @@ func (s *Reader) addNextActions(ctx context.Context, c *view.Case, all []*view.E
 		}
 		looked++
 		r, err := s.Requests(ctx, e.Statement)
-		if err != nil && !affectsOneStatement(err) {
+		if err != nil && !isSingleStatementError(err) {
 			return err
 		}
 		if r != nil && r.Next != nil && r.Next.Form != 0 {
@@ -298,8 +298,8 @@ func (s *Reader) addFormAction(c *view.Case, a view.CaseAction) {
 	c.Next = append(c.Next, a)
 }
 
-// addFurtherActions sets the forms that this officer may use in a case without being obliged to.
-func (s *Reader) addFurtherActions(c *view.Case, all []*view.Entry) {
+// addOptionalActions sets the forms that this officer may use in a case without being obliged to.
+func (s *Reader) addOptionalActions(c *view.Case, all []*view.Entry) {
 	newest := func(accepts func(*view.Entry) bool) *view.Entry {
 		for _, e := range slices.Backward(all) {
 			if !e.Retracted && accepts(e) {

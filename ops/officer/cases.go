@@ -207,7 +207,7 @@ func (c *Cases) indexStatements(items []desk.InboxItem) {
 			continue
 		}
 		if it.Case == nil {
-			c.indexOutsideCase(it)
+			c.indexCaselessStatement(it)
 			continue
 		}
 		f := c.files[*it.Case]

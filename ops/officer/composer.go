@@ -94,10 +94,10 @@ func (s *Composer) Fill(ctx context.Context, f *Form, about string, a Answers) (
 	if err != nil {
 		return nil, err
 	}
-	if err := cmp.Or(f.Check(about, a), s.checkRequestSuite(f, a)); err != nil {
+	if err := cmp.Or(f.Check(about, a), s.checkSuiteAllowsRequests(f, a)); err != nil {
 		return nil, err
 	}
-	f, a = f.resolveForm(a), f.withImpliedAnswers(a)
+	f, a = f.explanationFormIfRequested(a), f.withImpliedAnswers(a)
 	m := &Message{Kind: f.Kind, Status: hotline.Actual, Precedence: hotline.Priority}
 	named, err := s.inheritFromSubject(ctx, f, m, about)
 	if err != nil {
@@ -130,7 +130,7 @@ func (s *Composer) Fill(ctx context.Context, f *Form, about string, a Answers) (
 		return nil, err
 	}
 	if f.Kind == hotline.KindAssessment {
-		if err := s.fillDecisions(m, a); err != nil {
+		if err := s.fillDecisionAnswers(m, a); err != nil {
 			return nil, err
 		}
 	}
@@ -155,7 +155,7 @@ func (s *Composer) fillBody(ctx context.Context, f *Form, m *Message, about stri
 	if err := m.attachFile(a); err != nil {
 		return nil, err
 	}
-	if err := s.completeBody(ctx, m, named); err != nil {
+	if err := s.addDerivedBodyFields(ctx, m, named); err != nil {
 		return nil, err
 	}
 	if b, ok := m.Body.(*hotline.Admission); ok && b.Validate() == nil {
@@ -167,7 +167,7 @@ func (s *Composer) fillBody(ctx context.Context, f *Form, m *Message, about stri
 	if err := s.attachObservations(ctx, f, m, about, a, record, named); err != nil {
 		return nil, err
 	}
-	if err := s.completeRequests(ctx, m, a); err != nil {
+	if err := s.completeInquiryOrReply(ctx, m, a); err != nil {
 		return nil, err
 	}
 	if d, ok := m.Body.(*hotline.Detection); ok {
@@ -216,7 +216,7 @@ func (f *Form) findInvalidAnswer(a Answers, named hotline.Body, broken error) er
 		}
 	}
 	if suspect != "" {
-		failure.blameField(suspect, a[suspect])
+		failure.setInvalidField(suspect, a[suspect])
 	} else if missing != "" {
 		failure.Field, failure.name, failure.plain = missing, "needed", true
 	}
@@ -293,7 +293,7 @@ func (s *Composer) inheritFromStatement(ctx context.Context, f *Form, m *Message
 	m.Re, m.Case, m.Status, m.Precedence, m.TLP = &st.ID, st.InCase(), h.Status,
 		hotline.UsualPrecedence(f.Kind, h.Precedence), h.TLP
 	if h.From != s.Party() { // never inherit another party's facts, or a label wider than AMBER
-		m.TLP = policy.Stricter(m.TLP, hotline.TLPAmber)
+		m.TLP = policy.StricterTLP(m.TLP, hotline.TLPAmber)
 		if view.FactsOf(body) != nil {
 			body = nil
 		}
@@ -497,9 +497,9 @@ func (s *Composer) checkSigners(m *Message) error {
 	return Say(hotline.CodeMissingAuthor, secondOfficer, "alert-officers")
 }
 
-// fillDecisions sets the answers to the convention's decision questions, and the always-notifiable
-// item.
-func (s *Composer) fillDecisions(m *Message, a Answers) error {
+// fillDecisionAnswers sets the answers to the convention's decision questions, and the
+// always-notifiable item.
+func (s *Composer) fillDecisionAnswers(m *Message, a Answers) error {
 	c := s.Convention()
 	if item := a.Text("always"); item != "" {
 		i := slices.Index(c.Always, item)

@@ -31,7 +31,7 @@ type Connection struct {
 func sendRequest[V any](ctx context.Context, s *Connection, req *desk.Request, pick func(*desk.Reply) *V) (*V, error) {
 	r, err := s.client.Do(ctx, req)
 	if err != nil {
-		return nil, explainOldNode(err)
+		return nil, explainUnsupportedRequest(err)
 	}
 	v := pick(r)
 	if v == nil {
@@ -40,8 +40,9 @@ func sendRequest[V any](ctx context.Context, s *Connection, req *desk.Request, p
 	return v, nil
 }
 
-// explainOldNode explains the refusal of a node that does not know a request, or a part of one.
-func explainOldNode(err error) error {
+// explainUnsupportedRequest explains the refusal of a node that does not know a request, or a part
+// of one.
+func explainUnsupportedRequest(err error) error {
 	var r *hotline.Refusal
 	if !errors.As(err, &r) || r.Code != hotline.CodeMalformed || !strings.HasPrefix(r.Text, "not strict cbor") {
 		return err
@@ -68,7 +69,7 @@ func (s *Connection) streamOutgoingEnvelopes(ctx context.Context, r *desk.Outgoi
 		}
 		return take(reply.Outgoing)
 	})
-	return explainOldNode(err)
+	return explainUnsupportedRequest(err)
 }
 
 // uploadFile sends a sealed file to the group in pieces. If a node fails, it resumes at the offset
@@ -280,9 +281,9 @@ func (s *Connection) newestPeerHead(ctx context.Context, to []hotline.Party) (*h
 	return nil, nil
 }
 
-// dutyRows returns the open duties that r asks for. It takes them from the status v if that lists
-// them all, or if the node is too old for a DutiesRequest. Otherwise it asks the node.
-func (s *Connection) dutyRows(ctx context.Context, v *desk.StatusView,
+// fetchOpenDuties returns the open duties that r asks for. It takes them from the status v if that
+// lists them all, or if the node is too old for a DutiesRequest. Otherwise it asks the node.
+func (s *Connection) fetchOpenDuties(ctx context.Context, v *desk.StatusView,
 	r *desk.DutiesRequest) (*desk.DutiesView, error) {
 	all := new(desk.DutiesView)
 	add := func(reply *desk.Reply) error {

@@ -41,7 +41,7 @@ func (s *Reader) readEntries(ctx context.Context, file *CaseFile, indexed []Case
 			defer func() { <-slots }()
 			v, st, body, err := s.Read(ctx, indexed[n].ID.String())
 			if st == nil {
-				if !affectsOneStatement(err) {
+				if !isSingleStatementError(err) {
 					cancel(err)
 				}
 				return
@@ -55,13 +55,13 @@ func (s *Reader) readEntries(ctx context.Context, file *CaseFile, indexed []Case
 	}
 	wg.Wait()
 	list = slices.DeleteFunc(list, func(e *view.Entry) bool { return e == nil })
-	linkEntries(list)
+	linkRepliesAndAcks(list)
 	return list, context.Cause(ctx)
 }
 
-// linkEntries points each entry to the statement that it answers, and lists each statement's
+// linkRepliesAndAcks points each entry to the statement that it answers, and lists each statement's
 // acknowledgements in ReadBy.
-func linkEntries(list []*view.Entry) {
+func linkRepliesAndAcks(list []*view.Entry) {
 	byID := map[hotline.ID]*view.Entry{}
 	for _, e := range list {
 		byID[e.ID] = e

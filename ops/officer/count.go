@@ -26,7 +26,7 @@ func (s *Reader) Questions(ctx context.Context, limit uint64) ([]view.Counted, e
 		switch {
 		case err == nil:
 			list = append(list, view.Counted{InboxItem: it, Asks: asks, Count: count})
-		case affectsOneStatement(err):
+		case isSingleStatementError(err):
 			s.warn(skippedWarning(it.Kind, it.ID, it.From, err))
 		default:
 			return nil, err

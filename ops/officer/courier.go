@@ -47,12 +47,12 @@ func (s *Courier) WriteEnvelopes(ctx context.Context, to hotline.Party,
 			return fmt.Errorf("%w: %w", desk.ErrAnswer, err)
 		}
 		f := e.Head.FileOf(v.Statement.ID.Short(), v.Envelope)
-		if post := s.postalAddress(to); post != nil {
+		if post := s.envelopeAddress(to); post != nil {
 			f = f.AddressedTo(*post)
 		}
 		path, err := writeEnvelope(dir, f)
 		if err == nil {
-			list = append(list, view.WrittenEnvelope{File: path, To: to, Post: s.postalAddress(to), OutgoingView: *v})
+			list = append(list, view.WrittenEnvelope{File: path, To: to, Post: s.envelopeAddress(to), OutgoingView: *v})
 		}
 		return err
 	})
@@ -61,7 +61,7 @@ func (s *Courier) WriteEnvelopes(ctx context.Context, to hotline.Party,
 			w.Sealed, err = s.writeSealedFile(ctx, w.Statement.ID, dir)
 		}
 	}
-	if s.postalAddress(to) == nil || s.Offline() {
+	if s.envelopeAddress(to) == nil || s.Offline() {
 		return list, err
 	}
 	for i := range list { // tell the group which envelopes were actually written
@@ -76,7 +76,7 @@ func (s *Courier) WriteEnvelopes(ctx context.Context, to hotline.Party,
 func (s *Courier) WaitingFor(ctx context.Context, p hotline.Party) (list []view.WrittenEnvelope, err error) {
 	err = s.conn.streamOutgoingEnvelopes(ctx, &desk.OutgoingRequest{To: p, List: true},
 		func(v *desk.OutgoingView) error {
-			list = append(list, view.WrittenEnvelope{Post: s.postalAddress(p), OutgoingView: *v})
+			list = append(list, view.WrittenEnvelope{Post: s.envelopeAddress(p), OutgoingView: *v})
 			return nil
 		})
 	return list, err

@@ -46,7 +46,7 @@ func (s *Reader) Reported(ctx context.Context, h *hotline.Header, body hotline.B
 	ctx, cancel := context.WithTimeout(ctx, reportsWait)
 	defer cancel()
 	same := func(x *hotline.Header, text hotline.Body) bool {
-		return !reflect.DeepEqual(x, h) && shareAddressee(x, h) && s.isSameEvent(x, text, h, body)
+		return !reflect.DeepEqual(x, h) && haveSameAudience(x, h) && s.isSameEvent(x, text, h, body)
 	}
 	drafts, _ := s.Drafts(ctx)
 	for i := range drafts {
@@ -62,9 +62,9 @@ func alreadyReportedError(next string, k hotline.Kind, id hotline.ID, t hotline.
 	return Say(CodeRepeated, next, "reported-already", "kind", k, "id", id.Short(), "time", view.Clock(t))
 }
 
-// shareAddressee reports whether two statements have the same status and seats, and either have an
-// addressee in common or h has none.
-func shareAddressee(x, h *hotline.Header) bool {
+// haveSameAudience reports whether two statements have the same status and seats, and either have
+// an addressee in common or h has none.
+func haveSameAudience(x, h *hotline.Header) bool {
 	return x.Status == h.Status && x.Seats == h.Seats &&
 		(len(h.To) == 0 || slices.ContainsFunc(x.To, func(p hotline.Party) bool { return slices.Contains(h.To, p) }))
 }

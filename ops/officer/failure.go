@@ -94,9 +94,9 @@ func withHint(err error, next string) error {
 	return &f
 }
 
-// blameField records which form field made a body invalid, and selects the codebook text that
+// setInvalidField records which form field made a body invalid, and selects the codebook text that
 // explains the cause to an officer.
-func (f *Failure) blameField(field string, answer []string) {
+func (f *Failure) setInvalidField(field string, answer []string) {
 	f.Field, f.name, f.plain = field, "unfit", true
 	text := strings.Join(answer, "")
 	hidden := strings.IndexFunc(text, func(r rune) bool {

@@ -50,7 +50,7 @@ type Guide struct {
 // reply to. The answers given so far narrow the choices of other questions.
 func (s *Composer) Guide(ctx context.Context, f *Form, about string, given Answers) (*Guide, error) {
 	g := &Guide{Form: f, Message: &Message{Kind: f.Kind, Status: hotline.Actual, Precedence: hotline.Priority}}
-	named, err := s.inheritFromSubject(ctx, f.resolveForm(given), g.Message, about)
+	named, err := s.inheritFromSubject(ctx, f.explanationFormIfRequested(given), g.Message, about)
 	if err != nil {
 		return nil, err
 	}
@@ -277,7 +277,7 @@ func (s *Composer) setChoices(g *Guide, q *Question, given Answers) {
 		q.Choices = codeChoices("disposition", dispositionChoices(rules))
 	case "verdict":
 		q.Choices = codeChoices("verdict", verdictWords)
-		if s.mustNotify(given) {
+		if s.answersMakeNotifiable(given) {
 			q.Choices = q.Choices[:1]
 		}
 	case "answer":
@@ -300,7 +300,7 @@ func (s *Composer) setChoices(g *Guide, q *Question, given Answers) {
 		}
 	default:
 		if words := codeWords[q.Name]; words != nil {
-			q.Choices = codeChoices(codebookGroup(q.Name), consistentCodes(q.Name, words, given))
+			q.Choices = codeChoices(codebookGroup(q.Name), dropContradictoryCodes(q.Name, words, given))
 		}
 		if g.Kind == hotline.KindAssessment && slices.Contains(factsOfVerdict, q.Name) {
 			q.Must = !below
@@ -340,9 +340,9 @@ func codebookGroup(name string) string {
 	return name
 }
 
-// consistentCodes leaves out the codes that contradict the other answers: an accident has no actor,
-// and is neither a crime nor terrorism.
-func consistentCodes(name string, words []string, given Answers) []string {
+// dropContradictoryCodes leaves out the codes that contradict the other answers: an accident has no
+// actor, and is neither a crime nor terrorism.
+func dropContradictoryCodes(name string, words []string, given Answers) []string {
 	if given.Text("nature") != "accident" {
 		return words
 	}
@@ -357,9 +357,9 @@ func consistentCodes(name string, words []string, given Answers) []string {
 	return words
 }
 
-// mustNotify reports whether the answers make a case notifiable by the convention, with any
-// verdict.
-func (s *Composer) mustNotify(a Answers) bool {
+// answersMakeNotifiable reports whether the answers make a case notifiable by the convention, with
+// any verdict.
+func (s *Composer) answersMakeNotifiable(a Answers) bool {
 	yes := uint64(0)
 	for _, answer := range a["answer"] {
 		if answer == "yes" {

@@ -104,7 +104,7 @@ func (s *Reader) AddTitles(ctx context.Context, items ...*desk.InboxItem) {
 		_, _, body, err := s.Read(ctx, it.ID.String())
 		if err == nil {
 			it.Title = view.TitleOf(body)
-		} else if !affectsOneStatement(err) {
+		} else if !isSingleStatementError(err) {
 			s.warn(err)
 			return
 		}

@@ -17,14 +17,14 @@ import (
 // Propose fills in defaults for the missing answers of three forms: an inquiry about a sensor hit,
 // an inquiry that forwards another, and a confirmation. For other forms it returns given unchanged.
 func (s *Composer) Propose(ctx context.Context, f *Form, about string, given Answers) (Answers, error) {
-	if err := s.checkRequestSuite(f, given); err != nil {
+	if err := s.checkSuiteAllowsRequests(f, given); err != nil {
 		return nil, err
 	}
 	switch {
 	case given.Text("traffic") != "" && about+given.Text("re") != "":
 		return s.proposeConfirmation(ctx, cmp.Or(about, given.Text("re")), given)
 	case f.Kind == hotline.KindInquiry && given.Text("onward") != "":
-		return s.withDefaults(ctx, f, about, given)
+		return s.answersWithDefaults(ctx, f, about, given)
 	case f.Kind != hotline.KindInquiry || about == "":
 		return given, nil
 	}
@@ -39,11 +39,11 @@ func (s *Composer) Propose(ctx context.Context, f *Form, about string, given Ans
 	if from := h.SeenFrom(); len(from) > 1 && given.Text("to") == "" {
 		return nil, SayWrong("to", "claimed", "parties", view.JoinParties(from))
 	}
-	return s.withDefaults(ctx, f, about, given)
+	return s.answersWithDefaults(ctx, f, about, given)
 }
 
-// withDefaults returns the given answers, with the default for each unanswered question.
-func (s *Composer) withDefaults(ctx context.Context, f *Form, about string, given Answers) (Answers, error) {
+// answersWithDefaults returns the given answers, with the default for each unanswered question.
+func (s *Composer) answersWithDefaults(ctx context.Context, f *Form, about string, given Answers) (Answers, error) {
 	g, err := s.Guide(ctx, f, about, given)
 	if err != nil {
 		return nil, err
@@ -108,7 +108,7 @@ func (s *Composer) adoptInquiry(ctx context.Context, m *Message, name string) er
 	}
 	m.Hit = sensor.FromInquiry(st.Header.From, st.ID, v.Item.Time, q, territory)
 	m.asked = hotline.TrafficOf(q)
-	m.Status, m.TLP = st.Header.Status, policy.Stricter(st.Header.TLP, hotline.TLPAmber)
+	m.Status, m.TLP = st.Header.Status, policy.StricterTLP(st.Header.TLP, hotline.TLPAmber)
 	return nil
 }
 

@@ -35,8 +35,8 @@ func Homes(home string) ([]string, error) {
 	return list, nil
 }
 
-// instrumentName derives the short name of a convention from its directory.
-func instrumentName(dir string) string {
+// conventionNameFromDir derives the short name of a convention from its directory.
+func conventionNameFromDir(dir string) string {
 	name := strings.Map(func(r rune) rune {
 		if strings.ContainsRune(instrumentLetters, r) {
 			return r
@@ -88,7 +88,7 @@ func OpenAll(ctx context.Context, o Options) (open []*Session, failed []error, e
 			continue
 		}
 		if s.Settings.Name == "" && home != o.Home {
-			s.Settings.Name = instrumentName(home)
+			s.Settings.Name = conventionNameFromDir(home)
 		}
 		open = append(open, s)
 	}

@@ -28,7 +28,7 @@ func TestEachConventionHasAHome(t *testing.T) {
 	if got, err := Homes(home); err != nil || !slices.Equal(got, want) {
 		t.Errorf("%v, %v", got, err)
 	}
-	if got := instrumentName(want[0]); got != "nuclear-safety" {
+	if got := conventionNameFromDir(want[0]); got != "nuclear-safety" {
 		t.Errorf("%q", got)
 	}
 }

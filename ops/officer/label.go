@@ -25,7 +25,7 @@ func (l sourceLabels) recordHitLabel(h *hotline.Hit) {
 	if isImportedReport(h) {
 		label := policy.HitLabel(h)
 		for _, address := range h.From {
-			l[address] = policy.Stricter(l[address], label)
+			l[address] = policy.StricterTLP(l[address], label)
 		}
 	}
 }
@@ -39,7 +39,7 @@ func (l sourceLabels) tightenLabel(h *hotline.Hit) {
 	own := cmp.Or(policy.HitLabel(h), hotline.TLPAmber)
 	label := own
 	for _, address := range h.From {
-		label = policy.Stricter(label, l[address])
+		label = policy.StricterTLP(label, l[address])
 	}
 	if label != own {
 		h.Notes = slices.Insert(slices.Clone(h.Notes), 0, policy.StricterNote+label.String())
@@ -87,12 +87,13 @@ func (m *Message) allowedLabels() []string {
 	if m.Kind != hotline.KindDetection {
 		return policy.TLPWords
 	}
-	return policy.TLPWords[:policy.Stricter(m.TLP, hotline.TLPAmber)]
+	return policy.TLPWords[:policy.StricterTLP(m.TLP, hotline.TLPAmber)]
 }
 
-// sourceLabel returns the strictest label of the material behind a statement: the hit, the first
-// statement of the case, and the statement that it refers to. Zero means that none has a label.
-func (s *Reader) sourceLabel(ctx context.Context, h *hotline.Header, hit *hotline.Hit) (hotline.TLP, error) {
+// strictestSourceTLP returns the strictest label of the material behind a statement: the hit, the
+// first statement of the case, and the statement that it refers to. Zero means that none has a
+// label.
+func (s *Reader) strictestSourceTLP(ctx context.Context, h *hotline.Header, hit *hotline.Hit) (hotline.TLP, error) {
 	var ids []hotline.ID
 	if h.Case != nil {
 		ids = append(ids, h.Case.ID)
@@ -106,7 +107,7 @@ func (s *Reader) sourceLabel(ctx context.Context, h *hotline.Header, hit *hotlin
 		if isNotFound(err) && h.Case != nil && id == h.Case.ID {
 			st, err = s.newestFromCaseOpener(ctx, h.Case)
 		}
-		if err != nil && !affectsOneStatement(err) {
+		if err != nil && !isSingleStatementError(err) {
 			return 0, err
 		}
 		if st == nil {
@@ -115,10 +116,10 @@ func (s *Reader) sourceLabel(ctx context.Context, h *hotline.Header, hit *hotlin
 		// On a statement that stays in our log, TLP:AMBER is only the default and restricts
 		// nothing.
 		if of := &st.Header; of.Kind.Rules().Delivered || of.TLP < hotline.TLPAmber {
-			label = policy.Stricter(label, of.TLP)
+			label = policy.StricterTLP(label, of.TLP)
 		}
 		if d, ok := body.(*hotline.Detection); ok {
-			label = policy.Stricter(label, policy.HitLabel(d.Hit))
+			label = policy.StricterTLP(label, policy.HitLabel(d.Hit))
 		}
 	}
 	return label, nil
@@ -144,7 +145,7 @@ func (s *Reader) newestFromCaseOpener(ctx context.Context, in *hotline.CaseID) (
 // inheritLabel narrows the default TLP label of a message to the strictest label of its hit, case
 // and referenced statement.
 func (s *Composer) inheritLabel(ctx context.Context, m *Message) error {
-	label, err := s.reader.sourceLabel(ctx, &hotline.Header{Case: m.Case, Re: m.Re}, m.Hit)
+	label, err := s.reader.strictestSourceTLP(ctx, &hotline.Header{Case: m.Case, Re: m.Re}, m.Hit)
 	if label != 0 && label < cmp.Or(m.TLP, hotline.TLPAmber) {
 		m.TLP = label
 	}
@@ -161,7 +162,7 @@ func (s *Reader) WiderLabelWarning(ctx context.Context, b *codebook.Book, h *hot
 	}
 	ctx, cancel := context.WithTimeout(ctx, reportsWait)
 	defer cancel()
-	label, err := s.sourceLabel(ctx, h, hit)
+	label, err := s.strictestSourceTLP(ctx, h, hit)
 	switch {
 	case err != nil:
 		return b.Text("write.wider-unknown", "tlp", own.String())

@@ -47,7 +47,7 @@ func (s *Reader) forEachRecentWithSkips(ctx context.Context, k hotline.Kind, sin
 			if unreadable {
 				err = errors.New(view.OneLine(v.Unreadable))
 			}
-			if unreadable || affectsOneStatement(err) {
+			if unreadable || isSingleStatementError(err) {
 				skip(it, err)
 				s.warn(skippedWarning(it.Kind, it.ID, it.From, err))
 				return true, nil
@@ -70,9 +70,9 @@ func skippedWarning(k hotline.Kind, id hotline.ID, from hotline.Party, cause err
 	return fmt.Errorf("%s %s of %s is left out: %w", k, id.Short(), from, cause)
 }
 
-// affectsOneStatement reports whether an error is the fault of one statement, so that a list
+// isSingleStatementError reports whether an error is the fault of one statement, so that a list
 // continues without it. Other errors concern the group or the line.
-func affectsOneStatement(err error) bool {
+func isSingleStatementError(err error) bool {
 	var own *Failure // a local check failed
 	var r *hotline.Refusal
 	return errors.As(err, &own) || desk.Decided(err) || errors.Is(err, desk.ErrAnswer) ||

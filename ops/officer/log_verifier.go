@@ -42,7 +42,7 @@ func (v LogVerifier) VerifyProof(id string, p *desk.ProofView) (*VerifiedLog, er
 		return nil, badAnswerError(fmt.Errorf("it is of %s at entry %d", st.ID, proof.Index))
 	}
 	log := &VerifiedLog{Note: proof.Checkpoint, Cosigned: proof.Checkpoint}
-	if log.Checkpoint, err = proof.Verify(tlog.LeafHash(p.Entry), v.origin(), v.Directory.Log); err == nil {
+	if log.Checkpoint, err = proof.Verify(tlog.LeafHash(p.Entry), v.checkpointOrigin(), v.Directory.Log); err == nil {
 		err = v.addWitnesses(log, log.Checkpoint)
 	}
 	if err != nil {
@@ -58,7 +58,7 @@ func (v LogVerifier) Fetch(ctx context.Context, node *desk.Client, tiles *tlog.A
 	if err != nil {
 		return nil, err
 	}
-	c, err := tlog.ParseCheckpoint(log.Note, v.origin(), v.Directory.Log)
+	c, err := tlog.ParseCheckpoint(log.Note, v.checkpointOrigin(), v.Directory.Log)
 	if err != nil {
 		return nil, badAnswerError(err)
 	}
@@ -69,7 +69,7 @@ func (v LogVerifier) Fetch(ctx context.Context, node *desk.Client, tiles *tlog.A
 	if log.Checkpoint = c; log.Cosigned == nil {
 		return log, nil
 	}
-	if c, err = tlog.ParseCheckpoint(log.Cosigned, v.origin(), v.Directory.Log); err == nil {
+	if c, err = tlog.ParseCheckpoint(log.Cosigned, v.checkpointOrigin(), v.Directory.Log); err == nil {
 		if root, err := tiles.RootAt(c.Size); err != nil || root != c.Root {
 			return nil, fmt.Errorf("%w: the cosigned checkpoint of size %d is of another history",
 				desk.ErrAnswer, c.Size)
@@ -117,7 +117,7 @@ func (v LogVerifier) addWitnesses(log *VerifiedLog, c tlog.Checkpoint) (err erro
 	return err
 }
 
-func (v LogVerifier) origin() string {
+func (v LogVerifier) checkpointOrigin() string {
 	return tlog.Origin(string(v.Directory.Party), v.Directory.Generation)
 }
 

@@ -88,7 +88,7 @@ func (s *Composer) Prepare(ctx context.Context, m *Message) (*Unsigned, error) {
 	if m.Cosigner != nil && a.Issued != 0 {
 		issued = a.Issued // drafts with the same issue time are released together
 	}
-	if m = a.remainingMessage(m); m != nil {
+	if m = a.messageForRemainingParties(m); m != nil {
 		for _, part := range m.splitByAddressees() {
 			a.applySharedQuestion(part)
 			u, err := s.buildUnsigned(ctx, part, issued)

@@ -16,7 +16,7 @@ func (s *Reader) Overview(ctx context.Context) (*desk.StatusView, error) {
 	if err != nil {
 		return nil, err
 	}
-	if v.Rows, err = s.conn.dutyRows(ctx, v, &desk.DutiesRequest{}); err != nil {
+	if v.Rows, err = s.conn.fetchOpenDuties(ctx, v, &desk.DutiesRequest{}); err != nil {
 		return nil, err
 	}
 	s.OwnSeatFirst(v.Duties)

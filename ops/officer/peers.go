@@ -16,8 +16,8 @@ type peerFile struct {
 	contacts []CaseEntry // the lists of contacts that the party has sent us
 }
 
-// indexOutsideCase indexes a statement that belongs to no case. The caller holds c.mu.
-func (c *Cases) indexOutsideCase(it *desk.InboxItem) {
+// indexCaselessStatement indexes a statement that belongs to no case. The caller holds c.mu.
+func (c *Cases) indexCaselessStatement(it *desk.InboxItem) {
 	peer, received := it.From, it.Direction == desk.Received
 	if !received && len(it.To) > 0 {
 		peer = it.To[0] // texts and acknowledgements have one addressee
@@ -82,16 +82,16 @@ func (s *Reader) Conversation(ctx context.Context, c *Cases, p hotline.Party, sk
 	if err := c.indexNewStatements(ctx, s.conn); err != nil {
 		return nil, err
 	}
-	page, indexed := c.pageOfTexts(p, skip)
+	page, indexed := c.selectConversationPage(p, skip)
 	var err error
 	page.Entries, err = s.readEntries(ctx, new(CaseFile), indexed)
 	page.Incomplete = page.Incomplete || len(page.Entries) < len(indexed)
 	return page, err
 }
 
-// pageOfTexts selects one page of the texts exchanged with a party outside any case. It returns the
-// page without its entries, and the statements that the caller must fetch to fill it.
-func (c *Cases) pageOfTexts(p hotline.Party, skip int) (page *view.Conversation, indexed []CaseEntry) {
+// selectConversationPage selects one page of the texts exchanged with a party outside any case. It
+// returns the page without its entries, and the statements that the caller must fetch to fill it.
+func (c *Cases) selectConversationPage(p hotline.Party, skip int) (page *view.Conversation, indexed []CaseEntry) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	f := c.peers[p]

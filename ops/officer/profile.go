@@ -38,9 +38,9 @@ func (s *Profile) MayTriage() bool {
 	return s.Self.Has(hotline.Operator, hotline.Releaser, hotline.Authority)
 }
 
-// postalAddress returns the address for envelopes to a party. It returns nil if both that party and
-// ours keep a log, or if the party is unknown.
-func (s *Profile) postalAddress(p hotline.Party) *string {
+// envelopeAddress returns the address for envelopes to a party. It returns nil if both that party
+// and ours keep a log, or if the party is unknown.
+func (s *Profile) envelopeAddress(p hotline.Party) *string {
 	d := s.Documents.Directory(p)
 	if d == nil || d.KeepsLog() && !s.Offline() {
 		return nil
@@ -185,14 +185,16 @@ func (s *Profile) AuthorName(st *hotline.Statement) string {
 
 // OfficerName returns the role name of the officer who has a key, or else the party's code.
 func (s *Profile) OfficerName(of hotline.Party, key keys.ID) string {
-	if _, o := signers.Find(s.Documents, of, key); o != nil {
+	if _, o := signers.FindKey(s.Documents, of, key); o != nil {
 		return o.Name
 	}
 	return string(of)
 }
 
 // Proof returns view.Verified, or why the signatures of a statement are invalid.
-func (s *Profile) Proof(st *hotline.Statement) string { return signers.Proof(s.Documents, st) }
+func (s *Profile) Proof(st *hotline.Statement) string {
+	return signers.VerificationText(s.Documents, st)
+}
 
 // Offline reports whether our party keeps no log. Requests are then answered from files on this
 // machine, and every statement travels in an envelope.
@@ -203,7 +205,7 @@ func (s *Profile) Verify(st *hotline.Statement) error { return signers.Verify(s.
 
 // Author returns the name of a key's owner.
 func (s *Profile) Author(b *codebook.Book, from hotline.Party, id keys.ID) string {
-	return signers.Author(s.Documents, b, from, id)
+	return signers.AuthorName(s.Documents, b, from, id)
 }
 
 // minDrift is the smallest clock difference worth reporting, in milliseconds. Network delay stays

@@ -56,10 +56,10 @@ func (a Answers) replaceOptionWithNumber(question hotline.Body) (Answers, error)
 // covers.
 const recordPeriod = 90 * 86400_000
 
-// completeBody adds the parts of a body that do not come from answers, such as a question's record
-// of duties and a file's TLP label. It refuses a position on an option that does not exist, and a
-// question that fails checkQuestion.
-func (s *Composer) completeBody(ctx context.Context, m *Message, named hotline.Body) error {
+// addDerivedBodyFields adds the parts of a body that do not come from answers, such as a question's
+// record of duties and a file's TLP label. It refuses a position on an option that does not exist,
+// and a question that fails checkQuestion.
+func (s *Composer) addDerivedBodyFields(ctx context.Context, m *Message, named hotline.Body) error {
 	switch b := m.Body.(type) {
 	case *hotline.Question:
 		if err := s.checkQuestion(m, b); err != nil {
@@ -102,15 +102,15 @@ func (s *Composer) addDutyRecord(ctx context.Context, q *hotline.Question) (err 
 	return err
 }
 
-// parseRecordStart parses the time from which a question's record of duties begins. Fill computes
-// the record itself.
-func (a Answers) parseRecordStart(name string) (*hotline.Record, error) {
+// parseDutyRecordStart parses the time from which a question's record of duties begins. Fill
+// computes the record itself.
+func (a Answers) parseDutyRecordStart(name string) (*hotline.Record, error) {
 	from, err := a.parseTime(name)
 	return &hotline.Record{From: from, Until: from + 1}, err
 }
 
-// parseShare parses a fraction of the parties, such as 2/3.
-func parseShare(text string) (s hotline.Share, err error) {
+// parseFraction parses a fraction of the parties, such as 2/3.
+func parseFraction(text string) (s hotline.Share, err error) {
 	num, den, ok := strings.Cut(strings.TrimSpace(text), "/")
 	if s.Num, err = strconv.ParseUint(num, 10, 8); err == nil && ok {
 		s.Den, err = strconv.ParseUint(den, 10, 8)

@@ -48,8 +48,8 @@ func (s *Composer) checkQuestion(m *Message, q *hotline.Question) error {
 	return nil
 }
 
-// questionToAll returns the body of a question to all, or nil for any other message.
-func (m *Message) questionToAll() *hotline.Question {
+// asQuestionToAll returns the body of a question to all, or nil for any other message.
+func (m *Message) asQuestionToAll() *hotline.Question {
 	if q, ok := m.Body.(*hotline.Question); ok && q.Salt != nil {
 		return q
 	}

@@ -59,7 +59,7 @@ func (s *Reader) moveWaitingToFront(ctx context.Context, open []desk.DutyView, l
 		switch {
 		case err == nil:
 			first = append(first, v.Item)
-		case affectsOneStatement(err):
+		case isSingleStatementError(err):
 			first = append(first, inboxItemFromDuty(&open[i]))
 		default:
 			return nil, err
@@ -86,13 +86,13 @@ func (s *Reader) Read(ctx context.Context, id string) (*desk.ShowView, *hotline.
 		return v, st, p.body, nil
 	}
 	body, err := view.OpenBody(st, v.Body, v.Blind)
-	options.Learn(st, body)
-	if _, ok := body.(*hotline.Position); ok && st.Header.Re != nil && options.Of(st.Header.Re) == nil {
+	options.RememberFromQuestion(st, body)
+	if _, ok := body.(*hotline.Position); ok && st.Header.Re != nil && options.ForQuestion(st.Header.Re) == nil {
 		if of, asked, err := s.conn.Find(ctx, st.Header.Re.String()); err == nil {
 			// If the question cannot be opened, the position is shown with only the option's
 			// number.
 			asks, _ := view.OpenBody(asked, of.Body, of.Blind)
-			options.Learn(asked, asks)
+			options.RememberFromQuestion(asked, asks)
 		}
 	}
 	return v, st, body, err

@@ -64,7 +64,7 @@ func (r *targetRouter) redactOtherTargets(b hotline.Body, readers []hotline.Part
 	for _, addr := range r.knownTargets() {
 		h := r.record.hit
 		controller := h != nil && h.Nature == hotline.HitInfected && slices.Contains(h.To, addr.String())
-		if !controller && !r.isSoleClaimant(addr, r.self) &&
+		if !controller && !r.isSoleOwner(addr, r.self) &&
 			(len(readers) > 1 || !r.mayReadTarget(readers[0], addr, chosen)) {
 			x.hide = append(x.hide, addr)
 		}

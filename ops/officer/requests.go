@@ -36,7 +36,8 @@ func requestFields(k hotline.Kind) []Field {
 		return []Field{
 			{Name: "request", Many: true, Commas: true,
 				Help: "what the party should do, may be given again: " + strings.Join(requestWords, ", ")},
-			{Name: "pass-on", Switch: true, Help: "the party may pass the addresses of our targets on to a further party"},
+			{Name: "pass-on", Switch: true,
+				Help: "the party may pass the addresses of our targets on to a further party"},
 			{Name: "onward", Help: "id of a received inquiry whose requests and observations go on to a further party"},
 			{Name: "replace-observations", Switch: true,
 				Help: "with --onward: send only the observations that you give, instead of adding them"}}
@@ -158,7 +159,7 @@ func hasResult(list []hotline.Outcome, r hotline.Result) bool {
 	return slices.ContainsFunc(list, func(o hotline.Outcome) bool { return o.Result == r })
 }
 
-func preservesLogs(list []hotline.Outcome) bool {
+func reportsLogsPreserved(list []hotline.Outcome) bool {
 	return slices.Contains(list, hotline.Outcome{Request: hotline.RequestPreserve, Result: hotline.ResultDone})
 }
 
@@ -192,8 +193,8 @@ func (f *Form) withImpliedAnswers(a Answers) Answers {
 	return a
 }
 
-// checkRequestSuite refuses the answers about requests under a suite that cannot carry them.
-func (s *Composer) checkRequestSuite(f *Form, a Answers) error {
+// checkSuiteAllowsRequests refuses the answers about requests under a suite that cannot carry them.
+func (s *Composer) checkSuiteAllowsRequests(f *Form, a Answers) error {
 	c := s.Convention()
 	for _, x := range requestFields(f.Kind) {
 		if c.Suite < hotline.Suite3 && len(a.nonEmptyValues(x.Name)) > 0 && (!x.Switch || a.isYes(x.Name)) {
@@ -204,9 +205,9 @@ func (s *Composer) checkRequestSuite(f *Form, a Answers) error {
 	return nil
 }
 
-// completeRequests adds the parts of a body that belong to requests, and checks the codes against
-// the inquiry that they refer to.
-func (s *Composer) completeRequests(ctx context.Context, m *Message, a Answers) error {
+// completeInquiryOrReply adds the parts of a body that belong to requests, and checks the codes
+// against the inquiry that they refer to.
+func (s *Composer) completeInquiryOrReply(ctx context.Context, m *Message, a Answers) error {
 	switch b := m.Body.(type) {
 	case *hotline.Inquiry:
 		b.PassOn = b.PassOn || a.isYes("pass-on")
@@ -251,8 +252,9 @@ func checkOutcomes(m *Message, requests []hotline.Request) error {
 // neededReplyDetails maps each detail field of a reply, such as "preserved-until", to whether the
 // outcomes require it.
 func neededReplyDetails(list []hotline.Outcome) map[string]bool {
-	return map[string]bool{"preserved-until": preservesLogs(list), "leads-to": hasResult(list, hotline.ResultLeadsOn),
-		"ground": hasResult(list, hotline.ResultRefused)}
+	return map[string]bool{"preserved-until": reportsLogsPreserved(list),
+		"leads-to": hasResult(list, hotline.ResultLeadsOn),
+		"ground":   hasResult(list, hotline.ResultRefused)}
 }
 
 // addReplyDetails adds to a reply's body the details that its outcomes require, such as the ground
@@ -367,9 +369,9 @@ func (g *Guide) codesReplaceText(given Answers) bool {
 // explanation also counts as the late reason, so one statement does both.
 var explanationForm = Form{Kind: hotline.KindExplanation, About: "STATEMENT", To: OwnLog}
 
-// resolveForm returns explanationForm for a late reason that the officer wants to tell the other
-// party, and otherwise f.
-func (f *Form) resolveForm(a Answers) *Form {
+// explanationFormIfRequested returns explanationForm for a late reason that the officer wants to
+// tell the other party, and otherwise f.
+func (f *Form) explanationFormIfRequested(a Answers) *Form {
 	if f.Kind == hotline.KindLateReason && a.isYes("tell") {
 		return &explanationForm
 	}

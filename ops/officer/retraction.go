@@ -30,7 +30,7 @@ func (s *Reader) MarkRetracted(ctx context.Context, items ...*desk.InboxItem) er
 		// A retraction can overtake its statement, but is signed after it.
 		if _, st, err := s.conn.Find(ctx, it.ID.String()); err == nil {
 			since = min(since, st.Header.Issued)
-		} else if !affectsOneStatement(err) {
+		} else if !isSingleStatementError(err) {
 			return err
 		}
 	}

@@ -47,8 +47,8 @@ type ack struct {
 	done    bool
 }
 
-// count returns the number of statements that the review shows.
-func (r *Review) count() (n int) {
+// statementCount returns the number of statements that the review shows.
+func (r *Review) statementCount() (n int) {
 	for _, c := range r.contents {
 		n += len(c.acks)
 	}
@@ -63,7 +63,7 @@ func (s *Composer) Review(ctx context.Context, from hotline.Party, note *hotline
 	if err != nil {
 		return nil, err
 	}
-	waiting, err := s.conn.dutyRows(ctx, v, &desk.DutiesRequest{From: from})
+	waiting, err := s.conn.fetchOpenDuties(ctx, v, &desk.DutiesRequest{From: from})
 	if err != nil {
 		return nil, err
 	}
@@ -80,8 +80,8 @@ func (s *Composer) Review(ctx context.Context, from hotline.Party, note *hotline
 	g.SetLimit(reviewWorkers)
 	for i := range duties {
 		g.Go(func() (err error) {
-			if read[i], err = s.readContent(reading, &duties[i], note); read[i] != nil ||
-				err != nil && !affectsOneStatement(err) {
+			if read[i], err = s.readWaitingContent(reading, &duties[i], note); read[i] != nil ||
+				err != nil && !isSingleStatementError(err) {
 				return err
 			}
 			id := duties[i].Subject.Short()
@@ -95,7 +95,7 @@ func (s *Composer) Review(ctx context.Context, from hotline.Party, note *hotline
 	s.warn(s.markRetractedContents(ctx, read))
 	causes = slices.DeleteFunc(causes, func(err error) bool { return err == nil })
 	r := &Review{From: from, contents: mergeEqualContents(read), causes: causes[:min(len(causes), maxCauses)]}
-	r.later = waiting.More + uint64(len(duties)-r.count())
+	r.later = waiting.More + uint64(len(duties)-r.statementCount())
 	switch {
 	case len(r.contents) > 0:
 		return r, nil
@@ -105,9 +105,10 @@ func (s *Composer) Review(ctx context.Context, from hotline.Party, note *hotline
 	return nil, Say(hotline.CodeNotOwed, "hotline inbox lists the statements", "none-waits", "party", from)
 }
 
-// readContent returns the content of one waiting statement, or nil if it cannot be read or
+// readWaitingContent returns the content of one waiting statement, or nil if it cannot be read or
 // verified.
-func (s *Composer) readContent(ctx context.Context, d *desk.DutyView, note *hotline.Note) (*contentGroup, error) {
+func (s *Composer) readWaitingContent(ctx context.Context, d *desk.DutyView,
+	note *hotline.Note) (*contentGroup, error) {
 	v, st, body, err := s.reader.Read(ctx, d.Subject.String())
 	if st == nil {
 		return nil, err
@@ -243,7 +244,7 @@ func (s *Signer) AcknowledgeAll(ctx context.Context, r *Review) ([]hotline.ID, e
 // Describe returns the texts of a review in the language of p.
 func (s *Profile) Describe(p view.Formatter, r *Review) *view.ReviewText {
 	p.Compact = false
-	count, from := strconv.Itoa(r.count()), string(r.From)
+	count, from := strconv.Itoa(r.statementCount()), string(r.From)
 	text := &view.ReviewText{
 		Title: p.Say("review-title", "party", from, "count", count, "contents", strconv.Itoa(len(r.contents))),
 		Signs: p.Say("review-sign", "officer", s.Self.Name, "party", from, "count", count),

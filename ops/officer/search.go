@@ -75,13 +75,13 @@ func (x *Searcher) ReadOlder(ctx context.Context, s *Session) (done bool, err er
 	defer x.mu.Unlock()
 	if len(x.index.Records) == 0 && x.index.Before == 0 {
 		err = x.updateIndex(ctx, s)
-	} else if !x.isDone() {
+	} else if !x.isIndexingDone() {
 		err = x.indexOlderPage(ctx, s)
 	}
-	return err == nil && x.isDone(), err
+	return err == nil && x.isIndexingDone(), err
 }
 
-func (x *Searcher) isDone() bool { return x.index.Before == 0 || x.full }
+func (x *Searcher) isIndexingDone() bool { return x.index.Before == 0 || x.full }
 
 // updateIndex drops the index if the group's keys or log have changed, and adds the newest
 // statements.
@@ -157,7 +157,7 @@ func (x *Searcher) readPage(ctx context.Context, c *Connection, from, before uin
 	if x.key == nil {
 		read = c.fetchBodiesOneByOne
 	}
-	page, err := read(ctx, &desk.BodiesRequest{Kinds: search.Kinds(), From: from, Before: before})
+	page, err := read(ctx, &desk.BodiesRequest{Kinds: search.IndexedKinds(), From: from, Before: before})
 	if err != nil {
 		return nil, 0, err
 	}

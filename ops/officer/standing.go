@@ -69,15 +69,15 @@ func (s *Reader) inquiryProgress(ctx context.Context, v *desk.ShowView,
 			return nil, err
 		}
 		for i := range list {
-			applyReply(&list[i], st, body)
+			applyReplyToStanding(&list[i], st, body)
 		}
 	}
 	return list, nil
 }
 
-// applyReply updates a party's progress on an inquiry with the next reply or confirmation (SPEC
-// §6.17 rules 2 and 5).
-func applyReply(x *view.Standing, st *hotline.Statement, body hotline.Body) {
+// applyReplyToStanding updates a party's progress on an inquiry with the next reply or confirmation
+// (SPEC §6.17 rules 2 and 5).
+func applyReplyToStanding(x *view.Standing, st *hotline.Statement, body hotline.Body) {
 	h := &st.Header
 	if h.Confirms != 0 && h.To[0] == x.Party {
 		x.Traffic = h.Confirms
@@ -87,7 +87,8 @@ func applyReply(x *view.Standing, st *hotline.Statement, body hotline.Body) {
 	}
 	x.Reply, x.Final = &st.ID, h.Disposition.Concludes()
 	for _, o := range h.Outcomes {
-		if i := slices.IndexFunc(x.Outcomes, func(have view.Outcome) bool { return have.Request == o.Request }); i >= 0 {
+		if i := slices.IndexFunc(x.Outcomes,
+			func(have view.Outcome) bool { return have.Request == o.Request }); i >= 0 {
 			x.Outcomes[i].Result = o.Result
 		}
 	}
@@ -110,7 +111,7 @@ func (s *Reader) nextStepAsAsker(ctx context.Context, inquiry *hotline.Statement
 	list []view.Standing) (*view.Step, error) {
 	if h := &inquiry.Header; h.Case == nil && h.Re != nil {
 		v, first, err := s.conn.Find(ctx, h.Re.String())
-		if err != nil && !affectsOneStatement(err) {
+		if err != nil && !isSingleStatementError(err) {
 			return nil, err
 		}
 		if err == nil && len(first.Header.Requests) > 0 && first.Header.From != s.Party() {
@@ -118,7 +119,7 @@ func (s *Reader) nextStepAsAsker(ctx context.Context, inquiry *hotline.Statement
 			if err != nil {
 				return nil, err
 			}
-			return passBackStep(first.ID, &ours[0], inquiry.ID, list), nil
+			return nextStepAfterForwarding(first.ID, &ours[0], inquiry.ID, list), nil
 		}
 	}
 	id := inquiry.ID
@@ -132,12 +133,12 @@ func (s *Reader) nextStepAsAsker(ctx context.Context, inquiry *hotline.Statement
 				Command: "hotline confirm " + id.Short() + to + " --traffic ended|continues"}, nil
 		}
 	}
-	return waitStep(id, list), nil
+	return awaitReplyStep(id, list), nil
 }
 
-// waitStep returns the next step "wait" for the first party that has not sent a final reply, or nil
-// if all have.
-func waitStep(inquiry hotline.ID, list []view.Standing) *view.Step {
+// awaitReplyStep returns the next step "wait" for the first party that has not sent a final reply,
+// or nil if all have.
+func awaitReplyStep(inquiry hotline.ID, list []view.Standing) *view.Step {
 	i := slices.IndexFunc(list, func(x view.Standing) bool { return !x.Final })
 	if i < 0 {
 		return nil
@@ -158,7 +159,7 @@ func (s *Reader) nextStepAsAddressee(ctx context.Context, v *desk.ShowView, ours
 		if err != nil {
 			return nil, err
 		}
-		return passBackStep(id, ours, inquiry.ID, further), nil
+		return nextStepAfterForwarding(id, ours, inquiry.ID, further), nil
 	case ours.LeadsTo != "" && ours.LeadsTo != v.Item.From && s.Convention().Member(ours.LeadsTo) != nil:
 		return &view.Step{Do: "onward", Party: ours.LeadsTo, Form: hotline.KindInquiry, About: *ours.Reply,
 			Command: "hotline inquire --onward " + id.Short()}, nil
@@ -192,10 +193,12 @@ func (s *Reader) findForwardedInquiry(ctx context.Context,
 	return v, st, err
 }
 
-// passBackStep returns the next step after we have forwarded an inquiry. Once the further party has
-// sent its final reply, its results replace our "leads on" in the reply to the original inquiry.
-func passBackStep(first hotline.ID, ours *view.Standing, next hotline.ID, further []view.Standing) *view.Step {
-	if step := waitStep(next, further); step != nil || ours.Final {
+// nextStepAfterForwarding returns the next step after we have forwarded an inquiry. Once the
+// further party has sent its final reply, its results replace our "leads on" in the reply to the
+// original inquiry.
+func nextStepAfterForwarding(first hotline.ID, ours *view.Standing, next hotline.ID,
+	further []view.Standing) *view.Step {
+	if step := awaitReplyStep(next, further); step != nil || ours.Final {
 		return step
 	}
 	merged := further[0]

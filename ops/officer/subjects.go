@@ -55,7 +55,7 @@ func (s *Reader) listSubjects(ctx context.Context, f *Form, budget int) (list []
 			continue
 		}
 		v, _, err := s.conn.Find(ctx, d.Subject.String())
-		if affectsOneStatement(err) {
+		if isSingleStatementError(err) {
 			continue // Skip a duty whose subject cannot be found, such as that of a line test.
 		}
 		if err != nil {
@@ -169,7 +169,7 @@ func (s *Reader) oldestCaseTime(ctx context.Context, cases map[hotline.CaseID]ho
 		}
 		v, _, err := s.conn.Find(ctx, id.String())
 		switch {
-		case err != nil && !affectsOneStatement(err):
+		case err != nil && !isSingleStatementError(err):
 			return 0, err
 		case err == nil && v.Case != nil:
 			limit = min(limit, v.Case.Opened)

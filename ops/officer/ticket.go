@@ -40,7 +40,7 @@ func (s *Signer) DetectOnce(ctx context.Context, m *Message, ticket string) (*vi
 	}
 	place, err := s.sendPending(ctx, path, req, false)
 	if err != nil {
-		return nil, explainOldNode(err)
+		return nil, explainUnsupportedRequest(err)
 	}
 	if place.ID != st.ID {
 		if _, st, err = s.conn.Find(ctx, place.ID.String()); err != nil {

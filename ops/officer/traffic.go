@@ -124,7 +124,7 @@ func (s *Reader) readCaseTraffic(ctx context.Context, m *Message) (*caseRecord, 
 		case *hotline.Assessment:
 			c.assessments = append(c.assessments, assessed{st.Header.Notify, body})
 		}
-		if err != nil && affectsOneStatement(err) {
+		if err != nil && isSingleStatementError(err) {
 			// Continue without this statement: a warning without observations is better than none.
 			s.warn(skippedWarning(k, id, s.Party(), err))
 			return nil
@@ -177,7 +177,7 @@ func (c *caseRecord) bodyToInheritFrom(m *Message, named hotline.Body) hotline.B
 
 // targetRouter decides which readers of a message may see each target address.
 type targetRouter struct {
-	*claims
+	*addressOwners
 	self   hotline.Party
 	record *caseRecord
 	// the observations that the message could hold, before filtering by reader
@@ -202,7 +202,7 @@ func (s *Composer) attachObservations(ctx context.Context, f *Form, m *Message, 
 	if len(readers) == 0 || len(r.knownTargets()) == 0 && a.Text("target") == "" {
 		return s.setTraffic(m, r.traffic, readers)
 	}
-	if err := s.loadClaims(ctx, r, m, a, named, readers); err != nil {
+	if err := s.loadTargetOwners(ctx, r, m, a, named, readers); err != nil {
 		return err
 	}
 	perVictim := m.Kind == hotline.KindAssessment || m.Kind == hotline.KindAlert
@@ -244,7 +244,7 @@ func (s *Composer) collectObservations(r *targetRouter, m *Message, a Answers, n
 	if err := a.parseObservations(p); err != nil {
 		return err
 	}
-	m.addPasteRemarks(p, at)
+	m.addPastedRowsRemarks(p, at)
 	m.addFutureRowsRemark(joinTraffic(p.Traffic, r.record.traffic), now)
 	given := len(a.nonEmptyValues("observation")) > 0
 	if !given {
@@ -307,11 +307,11 @@ func anyNetworkContains(networks []netip.Prefix, addr netip.Addr) bool {
 	return slices.ContainsFunc(networks, func(n netip.Prefix) bool { return n.Contains(addr) })
 }
 
-// loadClaims determines which party owns each target. It starts from the parties' lists of
+// loadTargetOwners determines which party owns each target. It starts from the parties' lists of
 // networks, and applies the officers' decisions on top, the newest last.
-func (s *Composer) loadClaims(ctx context.Context, r *targetRouter, m *Message, a Answers, named hotline.Body,
+func (s *Composer) loadTargetOwners(ctx context.Context, r *targetRouter, m *Message, a Answers, named hotline.Body,
 	readers []hotline.Party) (err error) {
-	if r.claims, err = s.reader.readAddressClaims(ctx); err != nil {
+	if r.addressOwners, err = s.reader.readAddressOwners(ctx); err != nil {
 		return err
 	}
 	r.assignInquiryTargets(r.record.hit, r.record.traffic)
@@ -345,13 +345,13 @@ func (s *Composer) loadClaims(ctx context.Context, r *targetRouter, m *Message, 
 
 // mayReadTarget reports whether a target may go to p, if p is the only reader.
 func (r *targetRouter) mayReadTarget(p hotline.Party, target netip.Addr, chosen bool) bool {
-	owners := r.claimantsOf(target)
-	return r.isSoleClaimant(target, p) || chosen && (len(owners) == 0 || slices.Contains(owners, r.self))
+	owners := r.ownersOf(target)
+	return r.isSoleOwner(target, p) || chosen && (len(owners) == 0 || slices.Contains(owners, r.self))
 }
 
 // trafficForReaders returns the observations whose target at least one of the readers may see.
 func (r *targetRouter) trafficForReaders(readers []hotline.Party) hotline.Traffic {
-	return filterRows(r.traffic, func(target netip.Addr) bool {
+	return filterTrafficByTarget(r.traffic, func(target netip.Addr) bool {
 		return slices.ContainsFunc(readers, func(p hotline.Party) bool { return r.mayReadTarget(p, target, r.chosen) })
 	})
 }

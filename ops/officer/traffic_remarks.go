@@ -31,7 +31,7 @@ func (m *Message) Remarks(b *codebook.Book) (list []string) {
 	return list
 }
 
-func (m *Message) addPasteRemarks(p *indicators.Paste, at hotline.Time) {
+func (m *Message) addPastedRowsRemarks(p *indicators.Paste, at hotline.Time) {
 	if p.Undated > 0 {
 		m.addRemark("rows-undated", "count", strconv.Itoa(p.Undated), "time", view.Clock(at))
 	}
@@ -65,7 +65,7 @@ func (m *Message) addWithheldTargetsRemarks(r *targetRouter, kept hotline.Traffi
 	targets := map[cause][]string{}
 	for _, row := range r.traffic.Rows {
 		addr := parseAddrOrZero(row.Target)
-		owners := r.claimantsOf(addr)
+		owners := r.ownersOf(addr)
 		_, settled := r.settled[addr]
 		c := cause{"rows-other", view.JoinParties(owners)}
 		switch isKept := slices.Contains(kept.Rows, row); {

@@ -41,14 +41,14 @@ type UnassignedRow struct {
 // Victims splits observations by the parties' lists of networks. hit is the hit that they come
 // from, or nil: the targets of an adopted inquiry are the asker's.
 func (s *Reader) Victims(ctx context.Context, t hotline.Traffic, hit *hotline.Hit) (*Victims, error) {
-	c, err := s.readAddressClaims(ctx)
+	c, err := s.readAddressOwners(ctx)
 	if err != nil {
 		return nil, err
 	}
 	c.assignInquiryTargets(hit, t)
 	v, parties := new(Victims), map[hotline.Party]bool{}
 	for _, row := range t.Rows {
-		switch owners := c.claimantsOf(parseAddrOrZero(row.Target)); {
+		switch owners := c.ownersOf(parseAddrOrZero(row.Target)); {
 		case row.Target == "":
 		case len(owners) == 1 && owners[0] != s.Party():
 			parties[owners[0]] = true
@@ -57,26 +57,26 @@ func (s *Reader) Victims(ctx context.Context, t hotline.Traffic, hit *hotline.Hi
 		}
 	}
 	for _, p := range slices.Sorted(maps.Keys(parties)) {
-		v.Proposed = append(v.Proposed, Victim{p, filterRows(t, func(target netip.Addr) bool {
-			return c.isSoleClaimant(target, p)
+		v.Proposed = append(v.Proposed, Victim{p, filterTrafficByTarget(t, func(target netip.Addr) bool {
+			return c.isSoleOwner(target, p)
 		})})
 	}
 	return v, nil
 }
 
-// claims records which parties say that an IP address is theirs.
-type claims struct {
+// addressOwners records which parties say that an IP address is theirs.
+type addressOwners struct {
 	lists bart.Table[[]hotline.Party]
 	// Addresses whose party an officer or the victim has named. They override the lists.
 	settled map[netip.Addr][]hotline.Party
 }
 
-func (s *Reader) readAddressClaims(ctx context.Context) (*claims, error) {
+func (s *Reader) readAddressOwners(ctx context.Context) (*addressOwners, error) {
 	lists, err := s.Networks(ctx)
 	if err != nil {
 		return nil, err
 	}
-	c := &claims{settled: map[netip.Addr][]hotline.Party{}}
+	c := &addressOwners{settled: map[netip.Addr][]hotline.Party{}}
 	for party, list := range lists {
 		networks, err := list.Networks.Prefixes()
 		if err != nil {
@@ -91,7 +91,7 @@ func (s *Reader) readAddressClaims(ctx context.Context) (*claims, error) {
 // assignInquiryTargets assigns the targets of an adopted inquiry to the party that sent it, so that
 // they go to no one else by default. t may hold more observations than the hit; their targets go to
 // that party only if no list of networks claims them.
-func (c *claims) assignInquiryTargets(hit *hotline.Hit, t hotline.Traffic) {
+func (c *addressOwners) assignInquiryTargets(hit *hotline.Hit, t hotline.Traffic) {
 	if hit == nil || hit.Source != sensor.SourceInquiry {
 		return
 	}
@@ -101,7 +101,8 @@ func (c *claims) assignInquiryTargets(hit *hotline.Hit, t hotline.Traffic) {
 		c.settled[parseAddrOrZero(text)] = []hotline.Party{asker}
 	}
 	if hit.ToTotal > uint(len(hit.To)) {
-		c.assignTargets(asker, filterRows(t, func(target netip.Addr) bool { return len(c.claimantsOf(target)) == 0 }))
+		c.assignTargets(asker, filterTrafficByTarget(t,
+			func(target netip.Addr) bool { return len(c.ownersOf(target)) == 0 }))
 	}
 }
 
@@ -115,7 +116,7 @@ func (p Profile) ourNetworks() (list []netip.Prefix) {
 	return list
 }
 
-func (c *claims) addNetworks(party hotline.Party, networks []netip.Prefix) {
+func (c *addressOwners) addNetworks(party hotline.Party, networks []netip.Prefix) {
 	for _, network := range networks {
 		c.lists.Modify(network, func(parties []hotline.Party, _ bool) ([]hotline.Party, bool) {
 			return append(parties, party), false
@@ -124,7 +125,7 @@ func (c *claims) addNetworks(party hotline.Party, networks []netip.Prefix) {
 }
 
 // assignTargets assigns every target address in t to party, overriding the lists of networks.
-func (c *claims) assignTargets(party hotline.Party, t hotline.Traffic) {
+func (c *addressOwners) assignTargets(party hotline.Party, t hotline.Traffic) {
 	for _, row := range t.Rows {
 		if target := parseAddrOrZero(row.Target); target.IsValid() {
 			c.settled[target] = []hotline.Party{party}
@@ -132,9 +133,9 @@ func (c *claims) assignTargets(party hotline.Party, t hotline.Traffic) {
 	}
 }
 
-// claimantsOf returns the parties that claim an address, sorted. A narrower network does not beat a
+// ownersOf returns the parties that claim an address, sorted. A narrower network does not beat a
 // wider one, or any party could take another's addresses by listing them singly.
-func (c *claims) claimantsOf(addr netip.Addr) (parties []hotline.Party) {
+func (c *addressOwners) ownersOf(addr netip.Addr) (parties []hotline.Party) {
 	if settled, ok := c.settled[addr]; ok || !addr.IsValid() {
 		return settled
 	}
@@ -144,9 +145,9 @@ func (c *claims) claimantsOf(addr netip.Addr) (parties []hotline.Party) {
 	return uniqueSortedParties(parties)
 }
 
-// isSoleClaimant reports whether p, and no other party, claims an address.
-func (c *claims) isSoleClaimant(addr netip.Addr, p hotline.Party) bool {
-	return slices.Equal(c.claimantsOf(addr), []hotline.Party{p})
+// isSoleOwner reports whether p, and no other party, claims an address.
+func (c *addressOwners) isSoleOwner(addr netip.Addr, p hotline.Party) bool {
+	return slices.Equal(c.ownersOf(addr), []hotline.Party{p})
 }
 
 // parseAddrOrZero parses an IP address from an observation. It returns the zero value for "" or
@@ -156,9 +157,10 @@ func parseAddrOrZero(text string) netip.Addr {
 	return addr
 }
 
-// filterRows returns the observations that have no target, or whose target keep accepts. It keeps
-// the count of omitted observations, which may concern any party, unless nothing else is left.
-func filterRows(t hotline.Traffic, keep func(target netip.Addr) bool) hotline.Traffic {
+// filterTrafficByTarget returns the observations that have no target, or whose target keep accepts.
+// It keeps the count of omitted observations, which may concern any party, unless nothing else is
+// left.
+func filterTrafficByTarget(t hotline.Traffic, keep func(target netip.Addr) bool) hotline.Traffic {
 	had := len(t.Rows)
 	t.Rows = slices.DeleteFunc(slices.Clone(t.Rows), func(r hotline.TrafficRow) bool {
 		return r.Target != "" && !keep(parseAddrOrZero(r.Target))

@@ -123,7 +123,7 @@ func (s *Composer) PlanWarning(ctx context.Context, about string, given Answers)
 // and onDuty as the releaser.
 func (s *Composer) ProposeWarning(ctx context.Context, about string, given Answers, onDuty string) (*Warning, error) {
 	given = maps.Clone(given)
-	if s.mustNotify(given) {
+	if s.answersMakeNotifiable(given) {
 		// The convention requires notification, so drop any verdict left over from earlier answers:
 		// the form no longer shows that field.
 		delete(given, "verdict")
@@ -405,7 +405,7 @@ func (p *warningPlanner) effectiveVerdict() (v hotline.Verdict) {
 		return v
 	case src.newest != nil:
 		return src.newest.Verdict
-	case c.Terms.Threshold == 0 || p.mustNotify(p.given):
+	case c.Terms.Threshold == 0 || p.answersMakeNotifiable(p.given):
 		return hotline.Notifiable
 	case len(p.given["answer"]) == len(c.Questions):
 		return hotline.BelowThreshold
@@ -418,7 +418,7 @@ func (p *warningPlanner) planAssessment(ctx context.Context) error {
 	notify := subtractParties(p.to, src.notified, src.alerted)
 	p.w.Below = verdict == hotline.BelowThreshold
 	switch {
-	case p.w.Below && p.mustNotify(p.given):
+	case p.w.Below && p.answersMakeNotifiable(p.given):
 		// The group would refuse the assessment, but only after the detection is signed.
 		return SayWrong("verdict", "must-notify")
 	case p.w.Below && src.newest != nil && src.newest.Verdict == verdict:
@@ -454,7 +454,7 @@ func (p *warningPlanner) planAssessment(ctx context.Context) error {
 		}
 		// Below the convention's threshold the officer chooses the verdict, but only after
 		// answering the decision questions.
-		open := q.Name == "verdict" && src.newest == nil && verdict != 0 && !p.mustNotify(a)
+		open := q.Name == "verdict" && src.newest == nil && verdict != 0 && !p.answersMakeNotifiable(a)
 		if q.Name == "verdict" && verdict == 0 {
 			q.Must = false
 		}

@@ -42,14 +42,14 @@ func (s *Composer) findWarningSource(ctx context.Context, about string, given An
 	var err error
 	if about == "" {
 		src.path = s.observationStatePath(given)
-		id, err = s.readRememberedCase(ctx, src.path)
+		id, err = s.readSavedDetectionID(ctx, src.path)
 	} else {
 		id, src.named, err = s.findCaseDetection(ctx, about)
 	}
 	if err != nil || id.IsZero() {
 		return src, err
 	}
-	return src, s.readProgress(ctx, src, id)
+	return src, s.readWarningProgress(ctx, src, id)
 }
 
 // observationStatePath returns the path of the file that remembers the case opened for an officer's
@@ -62,8 +62,8 @@ func (s *Composer) observationStatePath(given Answers) string {
 	return filepath.Join(s.Settings.Home, actsDir, name.String())
 }
 
-// readRememberedCase returns the detection that a file names, if it is recent and in the log.
-func (s *Composer) readRememberedCase(ctx context.Context, path string) (none hotline.ID, err error) {
+// readSavedDetectionID returns the detection that a file names, if it is recent and in the log.
+func (s *Composer) readSavedDetectionID(ctx context.Context, path string) (none hotline.ID, err error) {
 	b, err := ceremony.ReadFile(path, hotline.MaxDeskMessage)
 	if errors.Is(err, fs.ErrNotExist) {
 		return none, nil
@@ -118,7 +118,7 @@ func (s *Composer) findCaseDetection(ctx context.Context, about string) (id hotl
 			if d, ok := body.(*hotline.Detection); ok && d.Hit != nil && strings.HasPrefix(d.Hit.Key, key) {
 				id, noHit = it.ID, nil
 			}
-			if err != nil && !affectsOneStatement(err) {
+			if err != nil && !isSingleStatementError(err) {
 				return false, err
 			}
 			return id.IsZero() && it.Time >= since, nil
@@ -129,8 +129,8 @@ func (s *Composer) findCaseDetection(ctx context.Context, about string) (id hotl
 	return id, false, err
 }
 
-// readProgress reads our statements and drafts in the case of a detection.
-func (s *Composer) readProgress(ctx context.Context, src *warningSource, id hotline.ID) error {
+// readWarningProgress reads our statements and drafts in the case of a detection.
+func (s *Composer) readWarningProgress(ctx context.Context, src *warningSource, id hotline.ID) error {
 	// Drafts come first: one that is released meanwhile is then found in the log.
 	drafts, err := s.reader.Drafts(ctx)
 	if err != nil {

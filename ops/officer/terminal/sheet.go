@@ -57,7 +57,7 @@ func (p *Sheet) WriteRows(rows ...view.Row) {
 			continue
 		}
 		if r.Quote != "" {
-			r.Value = p.wrapQuote(r.Name, r.Quote)
+			r.Value = p.wrapPeerText(r.Name, r.Quote)
 		}
 		if p.Columns > 0 && !strings.ContainsAny(r.Value, "\x1b\u2068") {
 			// Wrapping would break a colour or an isolate that spans several words.
@@ -79,9 +79,9 @@ func (p *Sheet) Clock(t hotline.Time) string { return p.Formatter().Clock(t) }
 // minValueWidth is the width that a value keeps even on the narrowest terminal.
 const minValueWidth = 10
 
-// wrapQuote wraps another party's text to the value column. Left to the terminal, a long line would
-// continue in the first column, where it could pass for this program's output.
-func (p *Sheet) wrapQuote(name, text string) string {
+// wrapPeerText wraps another party's text to the value column. Left to the terminal, a long line
+// would continue in the first column, where it could pass for this program's output.
+func (p *Sheet) wrapPeerText(name, text string) string {
 	if p.Columns == 0 {
 		return p.Isolate(text)
 	}

@@ -81,7 +81,7 @@ func (p *Sheet) WriteCautions(h *hotline.Hit, body hotline.Body) {
 func (p *Sheet) InboxLines(rows []view.InboxRow) (lines []string) {
 	for _, r := range rows {
 		if lines = append(lines, p.ItemLine(r.Item)); r.Folded != nil {
-			lines = append(lines, p.foldedRowSummary(r.Folded))
+			lines = append(lines, p.aggregateDutySummary(r.Folded))
 		}
 	}
 	return lines

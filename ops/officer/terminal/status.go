@@ -13,9 +13,9 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// foldedRowSummary returns the summary line for a row that aggregates several duties. It is printed
-// below the row's first duty.
-func (p *Sheet) foldedRowSummary(row *desk.DutyRow) string {
+// aggregateDutySummary returns the summary line for a row that aggregates several duties. It is
+// printed below the row's first duty.
+func (p *Sheet) aggregateDutySummary(row *desk.DutyRow) string {
 	line := "    " + p.Formatter().Folded(row)
 	if row.Duty.Class == hotline.DutyAcknowledge {
 		line += "  (" + p.Isolate("hotline ack --from "+view.OneLine(string(row.Duty.Peer))) + ")"
@@ -28,7 +28,7 @@ func (p *Sheet) writeDuties(v *desk.StatusView) {
 	for _, row := range all.Rows {
 		p.Line(p.DutyLine(&row.Duty, v.Clock))
 		if row.Count > 1 {
-			p.Line(p.foldedRowSummary(&row))
+			p.Line(p.aggregateDutySummary(&row))
 		}
 	}
 	if all.More > 0 {
@@ -131,7 +131,7 @@ func (p *Sheet) WriteLines(v *view.Lines) {
 		}
 		rows = append(rows, []string{string(l.Party), p.Word(codebook.Links, string(l.Link)),
 			view.Clock(l.Asked), view.Clock(l.Tested), trip, view.Clock(l.Heard),
-			number(l.Missed), manualTestText(l.There), manualTestText(l.Here), view.Clock(l.Confirmed)})
+			number(l.Missed), describeManualTest(l.There), describeManualTest(l.Here), view.Clock(l.Confirmed)})
 	}
 	p.writeTable(rows)
 	for i := range v.Lines {
@@ -238,8 +238,8 @@ func (p *Sheet) WriteWitnesses(v *desk.CosignedView, total, parties uint64, now 
 	}
 }
 
-// manualTestText returns which officer last ran a manual test and when, or "-".
-func manualTestText(m desk.ManView) string {
+// describeManualTest returns which officer last ran a manual test and when, or "-".
+func describeManualTest(m desk.ManView) string {
 	if m.At == 0 {
 		return "-"
 	}

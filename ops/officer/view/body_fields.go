@@ -15,8 +15,8 @@ import (
 // AddContent adds the body of a statement. A position shows the words of the chosen option.
 func (p *Fields) AddContent(h *hotline.Header, body hotline.Body) *Fields {
 	if x, ok := body.(*hotline.Position); ok {
-		if list := options.Of(h.Re); x.Choice > 0 && int(x.Choice) <= len(list) {
-			p.addLabelled("choice", strconv.Itoa(int(x.Choice))+": "+p.Isolate(OneLine(list[x.Choice-1])))
+		if list := options.ForQuestion(h.Re); x.Choice > 0 && int(x.Choice) <= len(list) {
+			p.addLabelledRow("choice", strconv.Itoa(int(x.Choice))+": "+p.Isolate(OneLine(list[x.Choice-1])))
 			rest := *x
 			rest.Choice = 0
 			body = &rest
@@ -38,7 +38,7 @@ func (p *Fields) AddBody(b hotline.Body) *Fields {
 		p.addStruct(reflect.ValueOf(b.assessment()).Elem(), "")
 	case *hotline.Question:
 		if b.Salt != nil {
-			p.addLabelled("to", p.Say("asked-all"))
+			p.addLabelledRow("to", p.Say("asked-all"))
 		}
 		p.addStruct(reflect.ValueOf(b).Elem(), "")
 	default:
@@ -79,50 +79,50 @@ func (p *Fields) addValue(name, language string, value any) {
 	case *hotline.Facts:
 		p.addStruct(reflect.ValueOf(*v), language)
 	case *hotline.Hit:
-		p.addLabelled(name, p.HitLine(v))
+		p.addLabelledRow(name, p.HitLine(v))
 		if _, notes := hotline.SplitTraffic(v.Notes); len(notes) > 0 {
 			p.addVerbatim("notes", strings.Join(notes, "\n"))
 		}
 	case hotline.Time:
 		p.addVerbatim(name, p.Clock(v))
 	case bool: // A false value gets no row.
-		p.addLabelled(name, p.Say("yes"))
+		p.addLabelledRow(name, p.Say("yes"))
 	case hotline.Party:
 		p.addVerbatim(name, string(v))
 	case []hotline.Party:
-		p.addLabelled(name, p.Parties(v))
+		p.addLabelledRow(name, p.Parties(v))
 	case uint8:
-		p.addLabelled(name, p.codeText(name, int(v)))
+		p.addLabelledRow(name, p.codeText(name, int(v)))
 	case []uint16:
-		p.addLabelled(name, p.codeListText(name, v))
+		p.addLabelledRow(name, p.codeListText(name, v))
 	case []hotline.Indicator:
 		var lines []string
 		for _, i := range v {
 			lines = append(lines, p.Fact("indicator", int(i.Type))+": "+p.Isolate(OneLine(i.Value)))
 		}
-		p.addLabelled(name, strings.Join(lines, "\n"))
+		p.addLabelledRow(name, strings.Join(lines, "\n"))
 	case []hotline.Excerpt: // AddExcerpts adds these, because verifying them needs the documents.
 	case []hotline.TallyRow:
-		p.addLabelled(name, p.formatTally(v))
+		p.addLabelledRow(name, p.formatTally(v))
 	case hotline.Share:
 		p.addVerbatim(name, fmt.Sprintf("%d/%d", v.Num, v.Den))
 	case *hotline.Record:
-		p.addLabelled(name, p.formatRecord(v))
+		p.addLabelledRow(name, p.formatDutyRecord(v))
 	case *hotline.File:
 		text := fmt.Sprintf("%s\nSHA-256 %s\n%s, %s", p.Isolate(OneLine(v.Name)), v.Hash, Bytes(v.Size),
 			p.Isolate(v.TLP.String()))
 		if v.Sealed != nil {
 			text += "\n" + p.Say("file-follows")
 		}
-		p.addLabelled(name, text)
+		p.addLabelledRow(name, text)
 	case hotline.NetworkText:
 		p.addVerbatim(name, p.formatNetworks(v))
 	case []hotline.ContactPoint:
 		p.addVerbatim(name, p.formatContactPoints(v))
 	case []hotline.SeenCount:
-		p.addLabelled(name, strings.Join(p.SeenLines(v), "\n"))
+		p.addLabelledRow(name, strings.Join(p.SeenLines(v), "\n"))
 	case []hotline.Rung:
-		p.addLabelled(name, p.formatRungs(v))
+		p.addLabelledRow(name, p.formatRungs(v))
 	case []hotline.Rota:
 		p.addVerbatim(name, formatRotas(v))
 	case []hotline.Reach:
@@ -131,7 +131,7 @@ func (p *Fields) addValue(name, language string, value any) {
 		p.addQuote(name, p.Label(name), joinStrings(name, v))
 	case string:
 		if name == "office" {
-			p.addLabelled(name, p.Word(codebook.Offices, v))
+			p.addLabelledRow(name, p.Word(codebook.Offices, v))
 			return
 		}
 		if name == "ticket" {
@@ -199,9 +199,9 @@ func (p *Formatter) codeListText(name string, list []uint16) string {
 	return p.List(words)
 }
 
-// formatRecord formats a party's record of fulfilled duties: a line for the period, and one for
+// formatDutyRecord formats a party's record of fulfilled duties: a line for the period, and one for
 // each class of duty.
-func (p *Fields) formatRecord(r *hotline.Record) string {
+func (p *Fields) formatDutyRecord(r *hotline.Record) string {
 	lines := []string{p.Clock(r.From) + " – " + p.Clock(r.Until)}
 	for i := range r.Duties {
 		d := &r.Duties[i]

@@ -29,7 +29,7 @@ func (p *Fields) AddResult(n *hotline.Count, now hotline.Time) *Fields {
 	} else if !n.Undecided && !n.Partial {
 		total += "\n" + p.Say("share-missed")
 	}
-	p.addLabelled("count", total)
+	p.addLabelledRow("count", total)
 	p.addTallies(n, now)
 	if n.Partial { // A partial count cannot tell which parties have no position.
 		return p
@@ -46,13 +46,13 @@ func (p *Fields) AddResult(n *hotline.Count, now hotline.Time) *Fields {
 		}
 	}
 	if len(voteless) > 0 {
-		p.addLabelled("no-vote", strings.Join(voteless, "\n"))
+		p.addLabelledRow("no-vote", strings.Join(voteless, "\n"))
 	}
 	if len(n.Silent) > 0 {
-		p.addLabelled("silent", p.Parties(n.Silent))
+		p.addLabelledRow("silent", p.Parties(n.Silent))
 	}
 	if len(n.Unreached) > 0 {
-		p.addLabelled("unreached", p.Parties(n.Unreached)+"\n"+p.Say("question-unreached"))
+		p.addLabelledRow("unreached", p.Parties(n.Unreached)+"\n"+p.Say("question-unreached"))
 	}
 	return p
 }

@@ -19,7 +19,7 @@ func (p *Fields) AddExcerpts(docs *ceremony.Documents, body hotline.Body) *Field
 			continue
 		}
 		lines := []string{p.Kind(st.Header.Kind) + " " + p.Isolate(st.ID.Short())}
-		inner := p.Formatter.Fields().AddProof(signers.Proof(docs, st)).AddWithheld(a.Excerpts[i].Withheld())
+		inner := p.Formatter.Fields().AddProof(signers.VerificationText(docs, st)).AddWithheld(a.Excerpts[i].Withheld())
 		for _, row := range inner.AddStatement(docs, st, shown).Rows {
 			if row.Label != "case" {
 				// Prefix each quoted line with a bar, so that another party's text cannot imitate a
@@ -27,7 +27,7 @@ func (p *Fields) AddExcerpts(docs *ceremony.Documents, body hotline.Body) *Field
 				lines = append(lines, row.Name+": "+strings.ReplaceAll(row.Value, "\n", "\n| "))
 			}
 		}
-		p.addLabelled("excerpts", strings.Join(lines, "\n"))
+		p.addLabelledRow("excerpts", strings.Join(lines, "\n"))
 	}
 	return p
 }
@@ -39,7 +39,7 @@ func (p *Fields) AddWithheld(parts []hotline.BodyPart) *Fields {
 		words = append(words, p.Label(part.String()))
 	}
 	if words != nil {
-		p.addLabelled("withheld", p.List(words))
+		p.addLabelledRow("withheld", p.List(words))
 	}
 	return p
 }

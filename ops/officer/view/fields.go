@@ -22,9 +22,9 @@ type Fields struct {
 // Fields returns an empty list of rows.
 func (p *Formatter) Fields() *Fields { return &Fields{Formatter: p} }
 
-// addLabelled appends a row with a codebook label. The value must be in the reader's language, or
-// wrapped in bidirectional isolates.
-func (p *Fields) addLabelled(label, value string) { p.addRow(label, p.Label(label), value) }
+// addLabelledRow appends a row with a codebook label. The value must be in the reader's language,
+// or wrapped in bidirectional isolates.
+func (p *Fields) addLabelledRow(label, value string) { p.addRow(label, p.Label(label), value) }
 
 func (p *Fields) addRow(label, name, value string) {
 	p.Rows = append(p.Rows, Row{label, name, value, ""})
@@ -58,17 +58,17 @@ func (p *Fields) AddStatement(docs *ceremony.Documents, st *hotline.Statement, b
 	}
 	p.addVerbatim("from", string(h.From))
 	if len(h.To) > 0 {
-		p.addLabelled("to", p.Parties(h.To))
+		p.addLabelledRow("to", p.Parties(h.To))
 	}
 	if h.Seats != 0 {
-		p.addLabelled("seat", p.Word(codebook.Seats, h.Seats.String()))
+		p.addLabelledRow("seat", p.Word(codebook.Seats, h.Seats.String()))
 	}
 	for i, id := range h.Authors {
 		label := "signed-by"
 		if i >= st.Signed {
 			label = "waits-for"
 		}
-		p.addLabelled(label, signers.Author(docs, p.Book, h.From, id))
+		p.addLabelledRow(label, signers.AuthorName(docs, p.Book, h.From, id))
 	}
 	p.addReferences(h)
 	p.addDecisions(docs, h)
@@ -80,7 +80,7 @@ func (p *Fields) AddStatement(docs *ceremony.Documents, st *hotline.Statement, b
 			p.addVerbatim(t.label, p.Clock(t.at))
 		}
 	}
-	p.addLabelled("tlp", p.TLP(h.TLP))
+	p.addLabelledRow("tlp", p.TLP(h.TLP))
 	if in := st.Carried(); in != nil {
 		p.addEmbeddedAssessment(docs, h, in)
 	}
@@ -103,31 +103,31 @@ func (p *Fields) addReferences(h *hotline.Header) {
 // addDecisions adds the author's decisions in a header.
 func (p *Fields) addDecisions(docs *ceremony.Documents, h *hotline.Header) {
 	if h.Verdict != 0 {
-		p.addLabelled("verdict", p.Verdict(h.Verdict))
+		p.addLabelledRow("verdict", p.Verdict(h.Verdict))
 	}
 	if len(h.Notify) > 0 {
-		p.addLabelled("notify", p.Parties(h.Notify))
+		p.addLabelledRow("notify", p.Parties(h.Notify))
 	}
 	if len(h.Answers) > 0 {
-		p.addLabelled("answers", p.yesNo(h.Answers))
+		p.addLabelledRow("answers", p.formatYesNoList(h.Answers))
 	}
 	if h.Always != 0 {
 		p.addVerbatim("always", alwaysNotifiableText(p.Book, docs, h))
 	}
 	if h.Disposition != 0 {
-		p.addLabelled("disposition", p.Disposition(h.Disposition))
+		p.addLabelledRow("disposition", p.Disposition(h.Disposition))
 	}
 	p.addRequestCodes(h)
 	switch {
 	case h.Reason == "":
 	case h.Kind == hotline.KindRetract || h.Kind == hotline.KindLateReason || h.Kind == hotline.KindExplanation:
-		p.addLabelled("reason", p.Word(codebook.Reasons, string(h.Reason)))
+		p.addLabelledRow("reason", p.Word(codebook.Reasons, string(h.Reason)))
 	default:
-		p.addLabelled("reason", p.formatRefusal(h.Reason))
+		p.addLabelledRow("reason", p.formatRefusal(h.Reason))
 	}
 }
 
-func (p *Fields) yesNo(answers []bool) string {
+func (p *Fields) formatYesNoList(answers []bool) string {
 	var s []string
 	for _, a := range answers {
 		s = append(s, p.Say(map[bool]string{true: "yes", false: "no"}[a]))
@@ -159,10 +159,10 @@ func alwaysNotifiableText(b *codebook.Book, docs *ceremony.Documents, h *hotline
 // addEmbeddedAssessment adds the assessment in an automatic alert with its signers, and that no
 // officer released the alert.
 func (p *Fields) addEmbeddedAssessment(docs *ceremony.Documents, h *hotline.Header, in *hotline.Statement) {
-	p.addLabelled("released-by", p.Say("not-released"))
+	p.addLabelledRow("released-by", p.Say("not-released"))
 	p.addVerbatim("assessment", in.ID.String())
 	for _, id := range in.Header.Authors {
-		p.addLabelled("assessed-by", signers.Author(docs, p.Book, h.From, id))
+		p.addLabelledRow("assessed-by", signers.AuthorName(docs, p.Book, h.From, id))
 	}
 	p.addDecisions(docs, &in.Header)
 	p.addVerbatim("assessed", p.Clock(in.Header.Assessed))
@@ -173,7 +173,7 @@ func (p *Fields) AddRetraction(r *desk.Retraction) *Fields {
 	if r == nil {
 		return p
 	}
-	p.addLabelled("mark", p.Say("retracted-by", "time", p.Clock(r.Issued), "id", r.ID.Short(),
+	p.addLabelledRow("mark", p.Say("retracted-by", "time", p.Clock(r.Issued), "id", r.ID.Short(),
 		"reason", p.Word(codebook.Reasons, string(r.Reason))))
 	return p
 }
@@ -187,7 +187,7 @@ func (p *Fields) AddEntry(docs *ceremony.Documents, v *desk.ShowView, st *hotlin
 	p.AddStatement(docs, st, body)
 	p.AddRetraction(v.Item.Retracted)
 	if body == nil || st.Carried() != nil && FactsOf(body) == nil {
-		p.addLabelled("body", p.Say("hidden", "why", OneLine(v.Unreadable)))
+		p.addLabelledRow("body", p.Say("hidden", "why", OneLine(v.Unreadable)))
 	}
 	p.AddProofs(docs, v, st)
 	p.AddCase(v)
@@ -197,7 +197,7 @@ func (p *Fields) AddEntry(docs *ceremony.Documents, v *desk.ShowView, st *hotlin
 // AddProof adds whether the signatures are good. proof is Verified, or the cause.
 func (p *Fields) AddProof(proof string) *Fields {
 	if proof == Verified {
-		p.addLabelled("signatures", p.Say("verified"))
+		p.addLabelledRow("signatures", p.Say("verified"))
 		return p
 	}
 	p.addVerbatim("signatures", OneLine(proof))
@@ -207,7 +207,7 @@ func (p *Fields) AddProof(proof string) *Fields {
 // AddProofs adds all that is provable of a statement: its signatures, its indexes in the logs, and
 // the state of its acknowledgement.
 func (p *Fields) AddProofs(docs *ceremony.Documents, v *desk.ShowView, st *hotline.Statement) *Fields {
-	p.AddProof(signers.Proof(docs, st))
+	p.AddProof(signers.VerificationText(docs, st))
 	p.addLogPositions(v)
 	p.addRelays(v)
 	return p
@@ -217,7 +217,7 @@ func (p *Fields) AddProofs(docs *ceremony.Documents, v *desk.ShowView, st *hotli
 // acknowledgement.
 func (p *Fields) addLogPositions(v *desk.ShowView) {
 	number := func(n uint64) string { return strconv.FormatUint(n, 10) }
-	p.addLabelled("here", p.Say("here", "index", number(v.Item.Index), "time", p.Clock(v.Item.Time),
+	p.addLabelledRow("here", p.Say("here", "index", number(v.Item.Index), "time", p.Clock(v.Item.Time),
 		"direction", p.Word(codebook.Directions, string(v.Item.Direction))))
 	for _, m := range []struct {
 		mark hotline.Marks
@@ -225,11 +225,11 @@ func (p *Fields) addLogPositions(v *desk.ShowView) {
 	}{{hotline.MarkTimeUnproven, "time-unproven"}, {hotline.MarkSkewed, "skewed"},
 		{hotline.MarkRevokedSince, "revoked-since"}} {
 		if v.Marks&m.mark != 0 {
-			p.addLabelled("mark", p.Word(codebook.Marks, m.code))
+			p.addLabelledRow("mark", p.Word(codebook.Marks, m.code))
 		}
 	}
 	place := func(name string, c *hotline.Claims) {
-		p.addLabelled(name, p.Say(name, "index", number(c.Index), "log", fmt.Sprintf("%s/%d", c.Party, c.Generation),
+		p.addLabelledRow(name, p.Say(name, "index", number(c.Index), "log", fmt.Sprintf("%s/%d", c.Party, c.Generation),
 			"time", p.Clock(c.Time), "voters", number(c.Voters)))
 	}
 	if v.Tender != nil {
@@ -239,30 +239,30 @@ func (p *Fields) addLogPositions(v *desk.ShowView) {
 		place("receipt", &v.Receipts[i])
 	}
 	for _, h := range v.Handed {
-		p.addLabelled("handed", p.Say("handed", "party", string(h.Party), "time", p.Clock(h.At), "by", h.By))
+		p.addLabelledRow("handed", p.Say("handed", "party", string(h.Party), "time", p.Clock(h.At), "by", h.By))
 	}
 	if v.Brought != "" {
-		p.addLabelled("brought", p.Say("brought", "by", v.Brought, "party", string(v.Item.From)))
+		p.addLabelledRow("brought", p.Say("brought", "by", v.Brought, "party", string(v.Item.From)))
 	}
 	for _, a := range v.Item.Addressees {
 		if a.Awaited != 0 {
-			p.addLabelled("seat", p.Awaited(a.Awaited))
+			p.addLabelledRow("seat", p.Awaited(a.Awaited))
 		}
 		p.addNamedRow(p.Isolate(string(a.Party)),
 			p.Say("addressee", "stage", p.Word(codebook.Stages, string(a.Stage)), "sequence", number(a.Sequence)))
 	}
 	command := "  (" + p.Isolate("hotline ack "+v.Item.ID.Short()) + ")"
 	if a := v.Item.Ack; a != nil && a.Seats != 0 {
-		p.addLabelled("seat", p.Awaited(a.Seats))
+		p.addLabelledRow("seat", p.Awaited(a.Seats))
 	}
 	switch a := v.Item.Ack; {
 	case a == nil:
 	case a.Acknowledged:
-		p.addLabelled("acknowledged", p.Say("yes"))
+		p.addLabelledRow("acknowledged", p.Say("yes"))
 	case a.Overdue:
-		p.addLabelled("acknowledge", p.Say("overdue-since", "time", p.Clock(a.Deadline))+command)
+		p.addLabelledRow("acknowledge", p.Say("overdue-since", "time", p.Clock(a.Deadline))+command)
 	default:
-		p.addLabelled("acknowledge", p.Say("by", "time", p.Clock(a.Deadline))+command)
+		p.addLabelledRow("acknowledge", p.Say("by", "time", p.Clock(a.Deadline))+command)
 	}
 }
 
@@ -273,7 +273,7 @@ func (p *Fields) addRelays(v *desk.ShowView) {
 		if w.Answer != "" {
 			answer = p.Refusal(w.Answer)
 		}
-		p.addLabelled("way", p.Say("passed-on", "party", string(w.By), "time", p.Clock(w.Time), "to",
+		p.addLabelledRow("way", p.Say("passed-on", "party", string(w.By), "time", p.Clock(w.Time), "to",
 			string(w.To), "answer", answer))
 	}
 }
@@ -281,9 +281,9 @@ func (p *Fields) addRelays(v *desk.ShowView) {
 // AddCase adds the stage of a case, and its overdue duties.
 func (p *Fields) AddCase(v *desk.ShowView) *Fields {
 	if c := v.Case; c != nil {
-		p.addLabelled("case", p.Isolate(c.ID.Key())+"  "+p.Word(codebook.Stages, string(c.Stage)))
+		p.addLabelledRow("case", p.Isolate(c.ID.Key())+"  "+p.Word(codebook.Stages, string(c.Stage)))
 		if c.Seat != 0 {
-			p.addLabelled("seat", p.Say("seat-has", "seat", p.Word(codebook.Seats, c.Seat.String())))
+			p.addLabelledRow("seat", p.Say("seat-has", "seat", p.Word(codebook.Seats, c.Seat.String())))
 		}
 		for _, l := range c.Lives {
 			var words []string
@@ -309,7 +309,7 @@ func (p *Fields) AddCase(v *desk.ShowView) *Fields {
 		}
 	}
 	for i := range v.Late {
-		p.addLabelled("late", p.formatOverdue(&v.Late[i]))
+		p.addLabelledRow("late", p.formatOverdue(&v.Late[i]))
 	}
 	return p
 }
@@ -335,7 +335,7 @@ func (p *Fields) AddMeaning(h *hotline.Header, body hotline.Body, v *desk.ShowVi
 	if text := p.untypedIndicatorsWarning(body); text != "" && v == nil {
 		// Warn about unrecognised indicators only before signing, while the author can still
 		// correct them.
-		p.addLabelled("mark", text)
+		p.addLabelledRow("mark", text)
 	}
 	switch h.Status {
 	case hotline.Exercise:
@@ -377,7 +377,7 @@ func hasAcknowledgement(it *desk.InboxItem) bool {
 func (p *Fields) addNamedRow(name, value string) { p.addRow("", name, value) }
 
 // addVerbatim adds a value that is the same in every language.
-func (p *Fields) addVerbatim(label, value string) { p.addLabelled(label, p.Isolate(value)) }
+func (p *Fields) addVerbatim(label, value string) { p.addLabelledRow(label, p.Isolate(value)) }
 
 // addFreeText adds free text as its author wrote it, with the language that the author named.
 func (p *Fields) addFreeText(label, language, text string) {

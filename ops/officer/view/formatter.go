@@ -134,7 +134,7 @@ func (p *Formatter) FirstWords(body hotline.Body) string {
 		text = q.Index(0).String()
 	}
 	if facts := FactsOf(body); text == "" && facts != nil {
-		return codebook.Sentence(p.nameEvent(facts))
+		return codebook.Sentence(p.incidentName(facts))
 	}
 	text = strings.Join(strings.Fields(OneLine(text)), " ")
 	if part := Cut(text, titleColumns); part != text {
@@ -147,9 +147,9 @@ func (p *Formatter) FirstWords(body hotline.Body) string {
 	return p.Isolate(text)
 }
 
-// nameEvent names an event by its nature and category, leaving out values such as "other" and "not
-// assessed".
-func (p *Formatter) nameEvent(f *hotline.Facts) string {
+// incidentName names an event by its nature and category, leaving out values such as "other" and
+// "not assessed".
+func (p *Formatter) incidentName(f *hotline.Facts) string {
 	var words []string
 	if factCodeName("nature", int(f.Nature)) != "not-assessed" {
 		words = append(words, p.Fact("nature", int(f.Nature)))
@@ -196,7 +196,7 @@ func (p *Formatter) Folded(row *desk.DutyRow) string {
 // are needed, or that the count is incomplete.
 func (p *Formatter) Total(n *hotline.Count) string {
 	if n.Partial {
-		return p.partialTotal(n)
+		return p.formatPartialCount(n)
 	}
 	if n.Undecided {
 		return p.Say("share-undecided", "parties", strconv.Itoa(n.Parties), "need", strconv.Itoa(n.Needed))
@@ -241,7 +241,7 @@ func (p *Formatter) FactsLine(docs *ceremony.Documents, st *hotline.Statement, b
 	add := func(label, value string) { parts = append(parts, p.Label(label)+": "+value) }
 	if in := st.Carried(); in != nil {
 		add("released-by", p.Say("not-released"))
-		add("assessed-by", signers.Author(docs, p.Book, in.Header.From, in.Header.Authors[0]))
+		add("assessed-by", signers.AuthorName(docs, p.Book, in.Header.From, in.Header.Authors[0]))
 	}
 	f := FactsOf(body)
 	if title := TitleOf(body); title != "" {
@@ -279,7 +279,7 @@ func (p *Formatter) TriageLine(docs *ceremony.Documents, h *hotline.Hit, asked *
 	line := p.HitLine(h)
 	if asked != nil {
 		line += "; " + p.Say("hit-asked", "id", asked.Statement.ID.Short(), "officer",
-			signers.Author(docs, p.Book, asked.Statement.Header.From, asked.Next()))
+			signers.AuthorName(docs, p.Book, asked.Statement.Header.From, asked.Next()))
 	}
 	return line
 }

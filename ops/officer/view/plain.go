@@ -130,15 +130,15 @@ func PlainBody(b hotline.Body) any {
 		m["ground"] = hotline.FactCodes["ground"][r.Ground-1]
 	}
 	if facts := FactsOf(b); facts != nil {
-		m["facts"] = namedFacts(facts)
+		m["facts"] = factsAsWordMap(facts)
 	} else if asked := Described(b); asked != nil {
 		nameIncidentCodes(m, asked)
 	}
 	return m
 }
 
-// namedFacts returns coded facts by their words.
-func namedFacts(f *hotline.Facts) map[string]any {
+// factsAsWordMap returns coded facts by their words.
+func factsAsWordMap(f *hotline.Facts) map[string]any {
 	out := Plain(f).(map[string]any)
 	for name, n := range map[string]uint8{"nature": f.Nature, "category": f.Category, "relation": f.Relation,
 		"actor": f.Actor, "state": f.State} {

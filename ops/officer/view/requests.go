@@ -60,13 +60,13 @@ func (p *Fields) addRequestCodes(h *hotline.Header) {
 	}
 	switch {
 	case len(h.Requests) > 0:
-		p.addLabelled("requests", strings.Join(lines, "\n"))
+		p.addLabelledRow("requests", strings.Join(lines, "\n"))
 	case len(h.Outcomes) > 0:
-		p.addLabelled("outcomes", strings.Join(lines, "\n"))
+		p.addLabelledRow("outcomes", strings.Join(lines, "\n"))
 	case h.Confirms != 0:
-		p.addLabelled("confirms", p.Fact("confirmation", int(h.Confirms)))
+		p.addLabelledRow("confirms", p.Fact("confirmation", int(h.Confirms)))
 	case h.Duty != 0:
-		p.addLabelled("duty", p.Duty(h.Duty))
+		p.addLabelledRow("duty", p.Duty(h.Duty))
 	}
 }
 
@@ -116,10 +116,10 @@ func (p *Fields) AddRequests(r *Requests) *Fields {
 		if x.Traffic != 0 {
 			lines = append(lines, p.Say("asker-states", "text", p.Fact("confirmation", int(x.Traffic))))
 		}
-		p.addLabelled("standing", strings.Join(lines, "\n"))
+		p.addLabelledRow("standing", strings.Join(lines, "\n"))
 	}
 	if r.Next != nil {
-		p.addLabelled("next-step", p.StepText(r.Next))
+		p.addLabelledRow("next-step", p.StepText(r.Next))
 	}
 	return p
 }

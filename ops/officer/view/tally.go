@@ -12,7 +12,7 @@ import (
 func (p *Fields) addTallies(n *hotline.Count, now hotline.Time) {
 	asker := string(n.From)
 	if n.Digest != "" && !n.Partial && len(n.Tallies) == 0 && now >= n.Closes {
-		p.addLabelled("count", p.Say("tally-due", "command", "hotline send tally "+n.Question[:12]))
+		p.addLabelledRow("count", p.Say("tally-due", "command", "hotline send tally "+n.Question[:12]))
 	}
 	for _, t := range n.Tallies {
 		if n.Partial {
@@ -23,31 +23,31 @@ func (p *Fields) addTallies(n *hotline.Count, now hotline.Time) {
 			if len(n.Tallies) > 1 {
 				// List the tallies if there are several, because Formatter.Total shows only the
 				// first.
-				result = p.tallyTotal(n, &t) + "\n" + result
+				result = p.formatClaimedTally(n, &t) + "\n" + result
 			}
-			p.addLabelled("count", result)
+			p.addLabelledRow("count", result)
 			p.addOptions(t.Options)
 		}
 		if len(t.LeftOut) > 0 {
-			p.addLabelled("count", p.Say("tally-left-out", "party", asker, "parties", JoinParties(t.LeftOut)))
+			p.addLabelledRow("count", p.Say("tally-left-out", "party", asker, "parties", JoinParties(t.LeftOut)))
 		}
 		if len(t.Unfounded) > 0 {
-			p.addLabelled("count", p.Say("tally-unfounded", "party", asker, "parties", JoinParties(t.Unfounded)))
+			p.addLabelledRow("count", p.Say("tally-unfounded", "party", asker, "parties", JoinParties(t.Unfounded)))
 		}
 	}
 }
 
-// partialTotal is like Total, for a party that sees only its own position and the asking party's
-// tally.
-func (p *Formatter) partialTotal(n *hotline.Count) string {
+// formatPartialCount is like Total, for a party that sees only its own position and the asking
+// party's tally.
+func (p *Formatter) formatPartialCount(n *hotline.Count) string {
 	if len(n.Tallies) == 0 {
 		return p.Say("tally-awaited", "party", string(n.From), "need", strconv.Itoa(n.Needed),
 			"parties", strconv.Itoa(n.Parties))
 	}
-	return p.tallyTotal(n, &n.Tallies[0])
+	return p.formatClaimedTally(n, &n.Tallies[0])
 }
 
-func (p *Formatter) tallyTotal(n *hotline.Count, t *hotline.TallyCheck) string {
+func (p *Formatter) formatClaimedTally(n *hotline.Count, t *hotline.TallyCheck) string {
 	return p.Say("tally-claim", "party", string(n.From), "count", strconv.Itoa(t.For),
 		"parties", strconv.Itoa(n.Parties), "need", strconv.Itoa(n.Needed))
 }

@@ -67,7 +67,7 @@ func statementItem(n byte, kind hotline.Kind, from hotline.Party, label hotline.
 }
 
 func TestFeed(t *testing.T) {
-	f := &feed{dir: t.TempDir(), cases: t.TempDir(), ceiling: ceiling{hotline.TLPRed}}
+	f := &feed{dir: t.TempDir(), cases: t.TempDir(), ceiling: tlpCeiling{hotline.TLPRed}}
 	alert := statementItem(2, hotline.KindAlert, "XA", hotline.TLPGreen, 0, "one.example.com")
 	path := filepath.Join(f.dir, indicators.CaseUUID(alert.event.Case.Key())+".json")
 	deliver := func(items ...*item) []byte {
@@ -113,7 +113,7 @@ func TestFeed(t *testing.T) {
 // feedOf returns a feed with a ceiling, and a function that reads the event of statementItem's
 // case.
 func feedOf(t *testing.T, label hotline.TLP) (*feed, func() string) {
-	f := &feed{dir: t.TempDir(), cases: t.TempDir(), ceiling: ceiling{label}}
+	f := &feed{dir: t.TempDir(), cases: t.TempDir(), ceiling: tlpCeiling{label}}
 	if err := f.prepare(); err != nil {
 		t.Fatal(err)
 	}
@@ -149,7 +149,7 @@ func TestCaseKeepsItsHighestPrecedence(t *testing.T) {
 
 // targetOver returns an AMBER target whose log holds some statements.
 func targetOver(t *testing.T, s sink, log ...*item) *target {
-	return &target{targetConfig: targetConfig{TLP: ceiling{hotline.TLPAmber}}, sink: s, dir: t.TempDir(),
+	return &target{targetConfig: targetConfig{TLP: tlpCeiling{hotline.TLPAmber}}, sink: s, dir: t.TempDir(),
 		log: slog.New(slog.DiscardHandler),
 		find: func(_ context.Context, id hotline.ID) (*hotline.Statement, error) {
 			for _, it := range log {
@@ -169,12 +169,12 @@ func TestStatementsOfTheGroupFollowTheirSubject(t *testing.T) {
 		statementItem(4, hotline.KindEscalation, "XB", hotline.TLPAmber, 3, ""))
 	for re, want := range map[byte]bool{2: false, 3: true, 4: true, 5: true} {
 		e := statementItem(9, hotline.KindNonDelivery, "XB", hotline.TLPAmber, re, "").event
-		if got, err := x.refersAboveCeiling(t.Context(), e); got != want || err != nil {
+		if got, err := x.refersToRestrictedStatement(t.Context(), e); got != want || err != nil {
 			t.Errorf("about statement %d: withheld %t, %v", re, got, err)
 		}
 	}
 	x.find = func(context.Context, hotline.ID) (*hotline.Statement, error) { return nil, desk.ErrKeyRefused }
-	if _, err := x.findWithinCeiling(t.Context(), hotline.ID{2}); err == nil {
+	if _, err := x.findIfTLPAllows(t.Context(), hotline.ID{2}); err == nil {
 		t.Error("a refused key must fail the delivery, not withhold a statement for good")
 	}
 }

@@ -16,9 +16,9 @@ import (
 // This file handles statements that refer to another statement, when only one of the two is within
 // a target's TLP ceiling.
 
-// findWithinCeiling returns a statement if the target may get it. It returns nil if the statement's
+// findIfTLPAllows returns a statement if the target may get it. It returns nil if the statement's
 // TLP label is too strict, or if the log lacks it.
-func (t *target) findWithinCeiling(ctx context.Context, id hotline.ID) (*hotline.Statement, error) {
+func (t *target) findIfTLPAllows(ctx context.Context, id hotline.ID) (*hotline.Statement, error) {
 	st, err := t.find(ctx, id)
 	if err == nil {
 		if !t.TLP.allows(st.Label()) {
@@ -37,10 +37,10 @@ func (t *target) findWithinCeiling(ctx context.Context, id hotline.ID) (*hotline
 // maxChain limits how many references are followed from one group-signed statement to the next.
 const maxChain = 8
 
-// refersAboveCeiling reports whether an event is a group-signed statement that refers to one that
-// the target may not get. Groups label all their statements TLP:AMBER, but these reveal the id and
-// the case of what they refer to.
-func (t *target) refersAboveCeiling(ctx context.Context, e *client.Event) (bool, error) {
+// refersToRestrictedStatement reports whether an event is a group-signed statement that refers to
+// one that the target may not get. Groups label all their statements TLP:AMBER, but these reveal
+// the id and the case of what they refer to.
+func (t *target) refersToRestrictedStatement(ctx context.Context, e *client.Event) (bool, error) {
 	if t.TLP.allows(hotline.TLPRed) {
 		return false, nil
 	}
@@ -50,7 +50,7 @@ func (t *target) refersAboveCeiling(ctx context.Context, e *client.Event) (bool,
 		if re == nil || kind.Rules().Class != hotline.ByGroup || kind == hotline.KindAutomaticAlert {
 			return false, nil
 		}
-		st, err := t.findWithinCeiling(ctx, *re)
+		st, err := t.findIfTLPAllows(ctx, *re)
 		if st == nil {
 			return true, err
 		}
@@ -66,7 +66,7 @@ func (t *target) announceRetraction(ctx context.Context, e *client.Event) error 
 	if e.Kind != hotline.KindRetract || e.Re == nil {
 		return nil
 	}
-	st, err := t.findWithinCeiling(ctx, *e.Re)
+	st, err := t.findIfTLPAllows(ctx, *e.Re)
 	if err != nil {
 		return err
 	}

@@ -32,15 +32,15 @@ const (
 // targetConfig is one [[target]] table. Mail and webhook have the keys of a node's page channels.
 type targetConfig struct {
 	config.Page
-	TLP   ceiling   `toml:"tlp"`
-	Since startTime `toml:"since"`
-	Dir   string    `toml:"dir"` // directory of the MISP feed, for a target of that kind
+	TLP   tlpCeiling `toml:"tlp"`
+	Since startTime  `toml:"since"`
+	Dir   string     `toml:"dir"` // directory of the MISP feed, for a target of that kind
 }
 
-// ceiling is the strictest TLP label that a target may get.
-type ceiling struct{ hotline.TLP }
+// tlpCeiling is the strictest TLP label that a target may get.
+type tlpCeiling struct{ hotline.TLP }
 
-func (c *ceiling) UnmarshalText(text []byte) error {
+func (c *tlpCeiling) UnmarshalText(text []byte) error {
 	word := "TLP:" + strings.TrimPrefix(strings.ToUpper(strict.Bare(string(text))), "TLP:")
 	for c.TLP = hotline.TLPRed; c.TLP <= hotline.TLPClear; c.TLP++ {
 		if c.String() == word {
@@ -51,7 +51,7 @@ func (c *ceiling) UnmarshalText(text []byte) error {
 }
 
 // allows reports whether a label is within the ceiling. The strictest label has the lowest number.
-func (c ceiling) allows(label hotline.TLP) bool { return label >= c.TLP }
+func (c tlpCeiling) allows(label hotline.TLP) bool { return label >= c.TLP }
 
 // startTime is the time before which a target gets nothing.
 type startTime struct{ at time.Time }

@@ -24,7 +24,7 @@ import (
 type feed struct {
 	dir     string // the feed, for a web server or a MISP on this machine
 	cases   string // directory with one caseRecord for each case
-	ceiling ceiling
+	ceiling tlpCeiling
 
 	manifest map[string]json.RawMessage // the feed's manifest entries, by event UUID
 }
@@ -146,7 +146,7 @@ func (r *caseRecord) retractedAt(party, id string) time.Time {
 
 // currentReports returns the reports within a TLP ceiling, with the retracted ones marked. A party
 // that retracts all its alerts also takes back the indicators that its other statements repeat.
-func (r *caseRecord) currentReports(c ceiling) []indicators.Report {
+func (r *caseRecord) currentReports(c tlpCeiling) []indicators.Report {
 	list := slices.Clone(r.Reports)
 	withdrawn, standing := map[string]time.Time{}, map[string]bool{}
 	for i := range list {

@@ -140,7 +140,7 @@ func (t *target) handleEvent(ctx context.Context, e *client.Event) error {
 		}
 		return t.recordSuccess(e.Cursor)
 	}
-	switch above, err := t.refersAboveCeiling(ctx, e); {
+	switch above, err := t.refersToRestrictedStatement(ctx, e); {
 	case err != nil:
 		return err
 	case above:

@@ -154,7 +154,7 @@ func (a *archive) Handle(ctx context.Context, who desk.Officer, r *desk.Request,
 func (a *archive) loadNewStatements() error {
 	for len(a.list) < hotline.MaxArchive {
 		path := a.statementPath(len(a.list) + 1)
-		x, err := readArchived(path)
+		x, err := readArchivedStatement(path)
 		if errors.Is(err, fs.ErrNotExist) {
 			return nil
 		}
@@ -167,7 +167,7 @@ func (a *archive) loadNewStatements() error {
 	return nil
 }
 
-func readArchived(path string) (x archivedStatement, err error) {
+func readArchivedStatement(path string) (x archivedStatement, err error) {
 	b, err := ceremony.ReadFile(path, hotline.MaxDeskMessage)
 	if err != nil {
 		return x, err
@@ -225,7 +225,7 @@ func (a *archive) isAcknowledgedBy(p hotline.Party, st *hotline.Statement) (done
 // buildStatus reports the statements that wait for an acknowledgement, here or by other parties.
 func (a *archive) buildStatus(who *desk.Officer) (*desk.Reply, error) {
 	now, drafts := a.Now(), 0
-	if err := a.eachDraft(func(x *archivedStatement) error {
+	if err := a.forEachDraft(func(x *archivedStatement) error {
 		if !x.isExpired(now) {
 			drafts++
 		}
@@ -398,7 +398,7 @@ func (a *archive) storeDraft(raw []byte) error {
 	if err != nil {
 		return err
 	}
-	if err := a.eachDraft(func(x *archivedStatement) error {
+	if err := a.forEachDraft(func(x *archivedStatement) error {
 		if x.isExpired(a.Now()) {
 			return os.Remove(a.draftPath(x.st.ID))
 		}
@@ -409,14 +409,14 @@ func (a *archive) storeDraft(raw []byte) error {
 	return keys.Replace(a.draftPath(st.ID), hotline.MustMarshal(&hotline.Archived{At: a.Now(), Statement: raw}), 0o600)
 }
 
-// eachDraft calls visit for each draft, at most hotline.MaxDrafts. It skips a damaged one.
-func (a *archive) eachDraft(visit func(*archivedStatement) error) error {
+// forEachDraft calls visit for each draft, at most hotline.MaxDrafts. It skips a damaged one.
+func (a *archive) forEachDraft(visit func(*archivedStatement) error) error {
 	files, err := os.ReadDir(filepath.Join(a.Dir, draftDir))
 	// a temporary file left by an interrupted write
 	files = slices.DeleteFunc(files, func(f fs.DirEntry) bool { return strings.HasPrefix(f.Name(), ".") })
 	for _, f := range files[:min(len(files), hotline.MaxDrafts)] {
 		path := filepath.Join(a.Dir, draftDir, f.Name())
-		x, err := readArchived(path)
+		x, err := readArchivedStatement(path)
 		if errors.Is(err, fs.ErrNotExist) { // another officer has just released this draft
 			continue
 		}
@@ -434,7 +434,7 @@ func (a *archive) eachDraft(visit func(*archivedStatement) error) error {
 }
 
 func (a *archive) sendDrafts(send func(*desk.Reply) error) error {
-	return a.eachDraft(func(x *archivedStatement) error {
+	return a.forEachDraft(func(x *archivedStatement) error {
 		v := &desk.DraftView{ID: x.st.ID, Raw: x.st.Raw, Since: x.At}
 		v.Body, v.Blind, _ = a.decryptBody(x.st)
 		return send(&desk.Reply{Draft: v})

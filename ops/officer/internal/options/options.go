@@ -16,8 +16,8 @@ var (
 // maxOptionTexts limits the cached questions. A full cache is cleared.
 const maxOptionTexts = 256
 
-// Learn adds the options of a statement that is a question.
-func Learn(st *hotline.Statement, body hotline.Body) {
+// RememberFromQuestion adds the options of a statement that is a question.
+func RememberFromQuestion(st *hotline.Statement, body hotline.Body) {
 	asks, ok := body.(*hotline.Question)
 	if !ok {
 		return
@@ -30,8 +30,8 @@ func Learn(st *hotline.Statement, body hotline.Body) {
 	by[st.ID] = asks.Options
 }
 
-// Of returns the options of a question, or nil.
-func Of(question *hotline.ID) []string {
+// ForQuestion returns the options of a question, or nil.
+func ForQuestion(question *hotline.ID) []string {
 	if question == nil {
 		return nil
 	}

@@ -9,8 +9,8 @@ import (
 	"example.org/hotline/crypto/keys"
 )
 
-// cacheFormat is authenticated with the file. Change it when Record, Kinds or normalize changes:
-// an older cache then fails to open, and is rebuilt from the log.
+// cacheFormat is authenticated with the file. Change it when Record, IndexedKinds or foldAndRefang
+// changes: an older cache then fails to open, and is rebuilt from the log.
 const cacheFormat = "hotline/search-cache/2"
 
 func newAEAD(key []byte) (cipher.AEAD, error) {

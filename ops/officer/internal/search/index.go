@@ -162,14 +162,14 @@ func (t *term) excerpt(r *Record) (view.Excerpt, bool) {
 		if cut := len(before) - excerptLength/3; cut > 0 {
 			before = append([]rune("…"), before[cut:]...)
 		}
-		e.Before, e.Match, e.After = string(before), line[start:end], shorten(line[end:], excerptLength*2/3)
+		e.Before, e.Match, e.After = string(before), line[start:end], truncateWithEllipsis(line[end:], excerptLength*2/3)
 		return e, true
 	}
 	return e, false
 }
 
-// shorten cuts text to a width, and marks the cut.
-func shorten(text string, width int) string {
+// truncateWithEllipsis cuts text to a width, and marks the cut.
+func truncateWithEllipsis(text string, width int) string {
 	if cut := view.Cut(text, width); cut != text {
 		return cut + "…"
 	}

@@ -44,7 +44,7 @@ type period struct{ start, end hotline.Time }
 // Parse reads a query. Coded facts match by their words in the language of b, and parties by their
 // code or name. The result is empty if text has no word.
 func Parse(text string, b *codebook.Book, names map[hotline.Party]string) (q Query) {
-	text = normalize(text)
+	text = foldAndRefang(text)
 	if networks, err := strict.Networks(text); err == nil {
 		// a netmask or a range may contain spaces
 		return Query{{networks: networks}}
@@ -98,7 +98,7 @@ func newTerm(word string, quoted bool, b *codebook.Book, names map[hotline.Party
 		t.id = id
 	}
 	for p, name := range names {
-		if fold(string(p)) == word {
+		if foldCaseAndAccents(string(p)) == word {
 			t.parties, t.whole = []hotline.Party{p}, true
 			return t
 		}
@@ -130,7 +130,7 @@ func wordStems(word string) []string {
 
 // addMatchingCodes adds the coded values that the term names.
 func (t *term) addMatchingCodes(b *codebook.Book) {
-	for _, kind := range Kinds() {
+	for _, kind := range IndexedKinds() {
 		if t.matchesName(b.Kind(kind)) {
 			t.kinds = append(t.kinds, kind)
 		}
@@ -163,7 +163,7 @@ func (t *term) matchingFactCodes(b *codebook.Book, group string) map[uint16]stri
 // joined, any part will do.
 func (t *term) matchesName(name string) bool {
 	first, _ := utf8.DecodeRuneInString(t.words[0])
-	return containsAll(fold(name), t.words, !unicode.In(first, unicode.Han, unicode.Arabic))
+	return containsAll(foldCaseAndAccents(name), t.words, !unicode.In(first, unicode.Han, unicode.Arabic))
 }
 
 // dateLayouts are the accepted forms of a day or a month. A date with slashes is read both ways.

@@ -33,7 +33,7 @@ type Record struct {
 	Title      string
 	Opening    string // the first line of the free text
 	Text       string // all texts of the body, one on each line
-	Normalized string // Text after normalize, as queries are compared with it
+	Normalized string // Text after foldAndRefang, as queries are compared with it
 	Networks   []netip.Prefix
 
 	// These coded facts match by their words in the reader's language.
@@ -41,9 +41,9 @@ type Record struct {
 	Sectors                 []uint16
 }
 
-// Kinds returns the kinds of statement that are worth indexing. Lists of networks are left out,
-// because every address of a party would match them.
-func Kinds() (kinds []hotline.Kind) {
+// IndexedKinds returns the kinds of statement that are worth indexing. Lists of networks are left
+// out, because every address of a party would match them.
+func IndexedKinds() (kinds []hotline.Kind) {
 	for _, r := range hotline.Kinds() {
 		if r.Sealed && r.Kind != hotline.KindNetworks || r.Kind == hotline.KindAutomaticAlert ||
 			r.Kind == hotline.KindRetract {
@@ -69,14 +69,14 @@ func NewRecord(index uint64, at hotline.Time, st *hotline.Statement, body hotlin
 		return r
 	}
 	opening, _, _ := strings.Cut(strings.TrimSpace(view.TextOf(body)), "\n")
-	r.Title, r.Opening = view.TitleOf(body), shorten(view.OneLine(opening), excerptLength)
+	r.Title, r.Opening = view.TitleOf(body), truncateWithEllipsis(view.OneLine(opening), excerptLength)
 	var lines, normalized []string
 	seen := map[string]bool{"": true}
 	visitTexts(reflect.ValueOf(body), func(text string) {
 		for line := range strings.Lines(text) {
 			if line = strings.TrimSpace(line); !seen[line] {
 				seen[line] = true
-				lines, normalized = append(lines, line), append(normalized, normalize(line))
+				lines, normalized = append(lines, line), append(normalized, foldAndRefang(line))
 			}
 		}
 	})

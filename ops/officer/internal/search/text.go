@@ -19,10 +19,10 @@ var variants = map[rune]string{
 	'’': "'", '‘': "'", 'ʼ': "'", '“': `"`, '”': `"`, '„': `"`, '«': `"`, '»': `"`,
 }
 
-// fold returns text in the form in which it is compared: without letter case, accents, vowel marks
-// and invisible characters, and with ASCII digits, hyphens and spaces. Each character is folded
-// alone, so that locate can find a match in the original.
-func fold(text string) string {
+// foldCaseAndAccents returns text in the form in which it is compared: without letter case,
+// accents, vowel marks and invisible characters, and with ASCII digits, hyphens and spaces. Each
+// character is folded alone, so that locate can find a match in the original.
+func foldCaseAndAccents(text string) string {
 	var b strings.Builder
 	b.Grow(len(text))
 	for _, r := range text {
@@ -58,9 +58,9 @@ func foldRune(b *strings.Builder, r rune) {
 	}
 }
 
-// normalize folds text and undoes defanging, so that 198.51.100[.]7 reads as an address.
-func normalize(text string) string {
-	text = strings.Join(strings.Fields(fold(text)), " ")
+// foldAndRefang folds text and undoes defanging, so that 198.51.100[.]7 reads as an address.
+func foldAndRefang(text string) string {
+	text = strings.Join(strings.Fields(foldCaseAndAccents(text)), " ")
 	// Refang is slow, and most lines have nothing for it.
 	if strings.ContainsAny(text, `[({\`) || strings.Contains(text, "://") {
 		return indicators.Refang(text)
@@ -70,7 +70,7 @@ func normalize(text string) string {
 
 // locateFolded returns the byte range of line that equals word after folding, or an empty range.
 func locateFolded(line, word string) (start, end int) {
-	at := strings.Index(fold(line), word)
+	at := strings.Index(foldCaseAndAccents(line), word)
 	if at < 0 {
 		return 0, 0
 	}

@@ -11,9 +11,9 @@ import (
 	"example.org/hotline/ops/ceremony"
 )
 
-// Find finds a key in the directories of a party, the newest first. officer is nil for the
+// FindKey finds a key in the directories of a party, the newest first. officer is nil for the
 // service key of the group.
-func Find(docs *ceremony.Documents, from hotline.Party, id keys.ID) (key keys.Public, officer *hotline.Officer) {
+func FindKey(docs *ceremony.Documents, from hotline.Party, id keys.ID) (key keys.Public, officer *hotline.Officer) {
 	for _, d := range slices.Backward(docs.Of(from)) {
 		if d.Service.ID() == id {
 			return d.Service, nil
@@ -29,7 +29,7 @@ func Find(docs *ceremony.Documents, from hotline.Party, id keys.ID) (key keys.Pu
 // carries, with the keys of the documents.
 func Verify(docs *ceremony.Documents, st *hotline.Statement) error {
 	err := st.Verify(func(id keys.ID) (keys.Public, bool) {
-		key, _ := Find(docs, st.Header.From, id)
+		key, _ := FindKey(docs, st.Header.From, id)
 		return key, !key.IsZero()
 	})
 	if in := st.Carried(); err == nil && in != nil {
@@ -38,9 +38,9 @@ func Verify(docs *ceremony.Documents, st *hotline.Statement) error {
 	return err
 }
 
-// Author returns the name of a key's owner.
-func Author(docs *ceremony.Documents, b *codebook.Book, from hotline.Party, id keys.ID) string {
-	switch key, officer := Find(docs, from, id); {
+// AuthorName returns the name of a key's owner.
+func AuthorName(docs *ceremony.Documents, b *codebook.Book, from hotline.Party, id keys.ID) string {
+	switch key, officer := FindKey(docs, from, id); {
 	case officer != nil:
 		return b.Isolate(officer.Name)
 	case !key.IsZero():
@@ -49,11 +49,11 @@ func Author(docs *ceremony.Documents, b *codebook.Book, from hotline.Party, id k
 	return b.Say("key", "key", id.String()[:16])
 }
 
-// Verified is the result of Proof for valid signatures.
+// Verified is the result of VerificationText for valid signatures.
 const Verified = "verified"
 
-// Proof returns Verified, or why the signatures of a statement are invalid.
-func Proof(docs *ceremony.Documents, st *hotline.Statement) string {
+// VerificationText returns Verified, or why the signatures of a statement are invalid.
+func VerificationText(docs *ceremony.Documents, st *hotline.Statement) string {
 	if err := Verify(docs, st); err != nil {
 		return err.Error()
 	}
