@@ -97,7 +97,7 @@ func startMixed(t *testing.T) *amendment {
 	a.must(os.Mkdir(current, 0o700))
 	a.must(buildWithEdits(ctx, current, nil, "hotline"))
 	begin := time.Now()
-	w, err := New(Options{Dir: filepath.Join(dir, "net"), Parties: 2, Nodes: 3, Terms: faultTerms(),
+	w, err := New(Options{Dir: filepath.Join(dir, "net"), Parties: 2, Nodes: 3, Terms: termsForFaultTrials(),
 		Suite: hotline.Suite2, Territory: SampleTerritory, Sensor: true})
 	a.must(err)
 	t.Cleanup(func() {
@@ -152,7 +152,7 @@ func (a *amendment) openCases() (inquiry, alert, unalerted string) {
 		}
 	}
 	a.until("an old node has the hit", func() error {
-		o := xb.Officer("O1").withNodes(xb.Nodes[2])
+		o := xb.Officer("O1").connectedOnlyTo(xb.Nodes[2])
 		defer o.close()
 		if s, err := o.Status(a.t.Context()); err != nil || s.Triage == 0 {
 			return fmt.Errorf("no hit yet: %v", err)
@@ -275,7 +275,7 @@ func (a *amendment) amendmentFindings(p *Party) (text string, err error) {
 	if err != nil {
 		return "", err
 	}
-	o := p.Officer("T1").withNodes(leader)
+	o := p.Officer("T1").connectedOnlyTo(leader)
 	defer o.close()
 	r, err := o.Ask(a.t.Context(), &desk.Request{Ready: &desk.ReadyRequest{}})
 	if err != nil {

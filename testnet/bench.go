@@ -157,7 +157,8 @@ func Bench(ctx context.Context, opt BenchOptions) (*BenchReport, error) {
 	if opt.Quick {
 		b.count = quickCounts
 	}
-	for _, step := range []func(context.Context) error{b.measureMachineLimits, b.measureBaselineGroups, b.measureGroups,
+	for _, step := range []func(context.Context) error{b.measureMachineLimits, b.measureBaselineGroups,
+		b.measureThreeNodeGroups,
 		b.measureSingleNodeGroups, b.measureRestart, b.measureAgedLogs, b.measureLines} {
 		if err := step(ctx); err != nil {
 			return nil, err
@@ -197,15 +198,15 @@ func (b *bench) add(name, unit string, samples int, values []float64) *BenchFigu
 	return &b.report.Figures[len(b.report.Figures)-1]
 }
 
-// withBaseline sets the baseline with which a result is compared.
-func (f *BenchFigure) withBaseline(on string, floor float64) *BenchFigure {
+// setBaseline sets the baseline with which a result is compared.
+func (f *BenchFigure) setBaseline(on string, floor float64) *BenchFigure {
 	f.On, f.Floor, f.Ratio = on, floor, f.Median/floor
 	return f
 }
 
-// withMaxBaseline sets the machine's maximum as the baseline of a result for which higher is
+// setCeilingBaseline sets the machine's maximum as the baseline of a result for which higher is
 // better.
-func (f *BenchFigure) withMaxBaseline(on string, ceiling float64) *BenchFigure {
+func (f *BenchFigure) setCeilingBaseline(on string, ceiling float64) *BenchFigure {
 	f.On, f.Floor, f.Ratio = on, ceiling, ceiling/f.Median
 	return f
 }
@@ -228,19 +229,20 @@ func quantile(values []float64, q float64) float64 {
 	return s[max(0, min(len(s)-1, int(math.Ceil(q*float64(len(s))))-1))]
 }
 
-func micros(d time.Duration) float64 { return float64(d.Nanoseconds()) / 1e3 }
-func millis(d time.Duration) float64 { return float64(d.Nanoseconds()) / 1e6 }
+func toMicroseconds(d time.Duration) float64 { return float64(d.Nanoseconds()) / 1e3 }
+func toMilliseconds(d time.Duration) float64 { return float64(d.Nanoseconds()) / 1e6 }
 
 // startNetwork starts two parties with the default group settings of hotlined, and with the highest
 // rate limit between peers.
 func (b *bench) startNetwork(ctx context.Context, name string, nodes int) (*Network, error) {
-	w, err := New(Options{Dir: filepath.Join(b.opt.Dir, name), Parties: 2, Nodes: nodes, Terms: quietTerms(),
+	w, err := New(Options{Dir: filepath.Join(b.opt.Dir, name), Parties: 2, Nodes: nodes,
+		Terms:   termsWithoutAutomaticTraffic(),
 		Program: b.opt.Program})
 	if err != nil {
 		return nil, err
 	}
 	for _, n := range w.nodes() {
-		if err := n.useShippedSettings(); err != nil {
+		if err := n.useProductionSettings(); err != nil {
 			return nil, errors.Join(err, w.Close())
 		}
 	}
@@ -250,9 +252,9 @@ func (b *bench) startNetwork(ctx context.Context, name string, nodes int) (*Netw
 	return w, nil
 }
 
-// useShippedSettings rewrites a node's configuration with the default group settings of hotlined,
-// and the highest rate limit for peers.
-func (n *Node) useShippedSettings() error {
+// useProductionSettings rewrites a node's configuration with the default group settings of
+// hotlined, and the highest rate limit for peers.
+func (n *Node) useProductionSettings() error {
 	c, err := config.Load(n.config)
 	if err != nil {
 		return err
@@ -262,8 +264,8 @@ func (n *Node) useShippedSettings() error {
 	return writeTOML(n.config, c)
 }
 
-// measureGroups measures two groups of three nodes.
-func (b *bench) measureGroups(ctx context.Context) (err error) {
+// measureThreeNodeGroups measures two groups of three nodes.
+func (b *bench) measureThreeNodeGroups(ctx context.Context) (err error) {
 	if !b.shouldRun("idle", "load", "failover", "audit") {
 		return nil
 	}
@@ -273,11 +275,11 @@ func (b *bench) measureGroups(ctx context.Context) (err error) {
 		return err
 	}
 	defer func() { err = w.closeWithLogs(err) }()
-	return w.runWhileNodesUp(ctx, func(ctx context.Context) error { return b.runNetworkSections(ctx, w) })
+	return w.runWhileNodesUp(ctx, func(ctx context.Context) error { return b.runThreeNodeMeasurements(ctx, w) })
 }
 
-// runNetworkSections runs the measurements in two groups of three nodes.
-func (b *bench) runNetworkSections(ctx context.Context, w *Network) error {
+// runThreeNodeMeasurements runs the measurements in two groups of three nodes.
+func (b *bench) runThreeNodeMeasurements(ctx context.Context, w *Network) error {
 	if b.shouldRun("idle") {
 		if err := b.measureIdle(ctx, w); err != nil {
 			return fmt.Errorf("idle: %w", err)
@@ -311,7 +313,9 @@ func (b *bench) measureSingleNodeGroups(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	err = w.runWhileNodesUp(ctx, func(ctx context.Context) error { return b.measureLoad(ctx, w, "1+1", floorOfSingles) })
+	err = w.runWhileNodesUp(ctx, func(ctx context.Context) error {
+		return b.measureLoad(ctx, w, "1+1", floorOfSingles)
+	})
 	if err != nil {
 		err = fmt.Errorf("load of single nodes: %w", err)
 	}
@@ -336,18 +340,18 @@ func (b *bench) measureIdle(ctx context.Context, w *Network) error {
 		}
 		most, spent := 0.0, 0.0
 		for name, u := range after {
-			most = max(most, mebibytes(u.resident))
+			most = max(most, toMebibytes(u.resident))
 			spent = max(spent, 100*(u.processor-before[name].processor).Seconds()/b.count.idle.Seconds())
 		}
 		memory, processor = append(memory, most), append(processor, spent)
 	}
-	b.add("memory of an idle node", "MiB", 1, memory).withBaseline("this program before it does anything",
+	b.add("memory of an idle node", "MiB", 1, memory).setBaseline("this program before it does anything",
 		b.floor["memory"]).setUpperLimit(32)
 	b.add("processor time of an idle node", "% of a core", 1, processor).setUpperLimit(1)
 	return nil
 }
 
-func mebibytes(n int64) float64 { return float64(n) / (1 << 20) }
+func toMebibytes(n int64) float64 { return float64(n) / (1 << 20) }
 
 // resourceUsageByNode returns the resource usage of every running node, by name.
 func (w *Network) resourceUsageByNode() (map[string]usage, error) {

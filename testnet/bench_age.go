@@ -71,22 +71,22 @@ func (r *agedLogBench) addFigure(what, unit string, values ...float64) *BenchFig
 func (r *agedLogBench) run(ctx context.Context) (err error) {
 	r.logf("a log of %d entries", r.size)
 	w, err := New(Options{Dir: filepath.Join(r.opt.Dir, fmt.Sprintf("age-%d", r.size)), Parties: agedParties, Nodes: 1,
-		Terms: quietTerms(), Age: agedSpan + time.Hour,
+		Terms: termsWithoutAutomaticTraffic(), Age: agedSpan + time.Hour,
 		Program: []string{filepath.Join(r.programs, "hotlined"), "run", "--config"}})
 	if err != nil {
 		return err
 	}
 	defer func() { err = w.closeWithLogs(err) }()
 	r.node = w.Parties[0].Nodes[0]
-	if err := r.node.useShippedSettings(); err != nil {
+	if err := r.node.useProductionSettings(); err != nil {
 		return err
 	}
 	if r.agedLog, err = w.writeAgedLog(ctx, r.size, (*syntheticLog).addLineTests); err != nil {
 		return err
 	}
-	r.addFigure("index built from nothing", "ms", millis(r.indexing))
+	r.addFigure("index built from nothing", "ms", toMilliseconds(r.indexing))
 	// Kill first: a clean stop would flush the end of the index.
-	if err := errors.Join(r.startAndAwaitIndex(ctx), r.recordPeakAndStop(r.node.Kill)); err != nil {
+	if err := errors.Join(r.startAndAwaitIndex(ctx), r.recordPeakMemoryAndStop(r.node.Kill)); err != nil {
 		return err
 	}
 	if err := r.measureRestarts(ctx, "restart after kill -9", r.node.Kill); err != nil {
@@ -96,7 +96,7 @@ func (r *agedLogBench) run(ctx context.Context) (err error) {
 		return err
 	}
 	if err := errors.Join(r.measureCommands(ctx), r.measureBackupAndExport(ctx, w.Dir),
-		r.recordPeakAndStop(r.node.Stop)); err != nil {
+		r.recordPeakMemoryAndStop(r.node.Stop)); err != nil {
 		return err
 	}
 	if err := r.measureRestarts(ctx, "restart after a stop", r.node.Stop); err != nil {
@@ -120,7 +120,7 @@ func (r *agedLogBench) startAndAwaitIndex(ctx context.Context) (err error) {
 	if err := n.awaitServing(ctx, r.size, r.oldest, true); err != nil {
 		return err
 	}
-	o := n.party.Officer("A1").withNodes(n)
+	o := n.party.Officer("A1").connectedOnlyTo(n)
 	defer o.close()
 	return pollEvery(ctx, answerPause, "the index is complete", func() error {
 		_, _, err := o.Show(ctx, hotline.ID{1})
@@ -131,9 +131,9 @@ func (r *agedLogBench) startAndAwaitIndex(ctx context.Context) (err error) {
 	})
 }
 
-func (r *agedLogBench) recordPeakAndStop(how func() error) error {
+func (r *agedLogBench) recordPeakMemoryAndStop(how func() error) error {
 	u, err := readProcessUsage(r.node.PID())
-	r.peaks = append(r.peaks, mebibytes(u.peak))
+	r.peaks = append(r.peaks, toMebibytes(u.peak))
 	return errors.Join(err, how())
 }
 
@@ -145,12 +145,12 @@ func (r *agedLogBench) measureRestarts(ctx context.Context, what string, end fun
 		if err := r.startAndAwaitIndex(ctx); err != nil {
 			return err
 		}
-		took = append(took, millis(time.Since(began)))
+		took = append(took, toMilliseconds(time.Since(began)))
 		u, err := readProcessUsage(r.node.PID())
-		if err = errors.Join(err, r.recordPeakAndStop(end)); err != nil {
+		if err = errors.Join(err, r.recordPeakMemoryAndStop(end)); err != nil {
 			return err
 		}
-		processor, read = append(processor, millis(u.processor)), append(read, mebibytes(u.read))
+		processor, read = append(processor, toMilliseconds(u.processor)), append(read, toMebibytes(u.read))
 	}
 	r.addFigure(what+", until it serves", "ms", took...).setUpperLimit(5000)
 	r.addFigure(what+", processor time", "ms", processor...)
@@ -173,10 +173,10 @@ func (r *agedLogBench) runHotline(ctx context.Context, post string,
 	if out, err = cmd.Output(); err != nil {
 		return nil, 0, 0, fmt.Errorf("hotline %v: %w: %s", args, err, &trouble)
 	}
-	took = millis(time.Since(began))
+	took = toMilliseconds(time.Since(began))
 	after, err := readProcessUsage(r.node.PID())
 	spent := cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime() + after.processor - before.processor
-	return out, took, millis(spent), err
+	return out, took, toMilliseconds(spent), err
 }
 
 func (r *agedLogBench) measureCommands(ctx context.Context) error {

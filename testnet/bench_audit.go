@@ -51,14 +51,15 @@ func (b *bench) measureAudit(ctx context.Context, w *Network) error {
 			return err
 		}
 		rates, lines = append(rates, float64(signatures)/took.Seconds()), append(lines, float64(size)/took.Seconds())
-		memory = append(memory, mebibytes(own.peak))
+		memory = append(memory, toMebibytes(own.peak))
 	}
-	f := b.add("audit: signatures verified", "1/s", signatures, rates).withMaxBaseline("plain verification on all cores",
+	f := b.add("audit: signatures verified", "1/s", signatures,
+		rates).setCeilingBaseline("plain verification on all cores",
 		b.floor["Ed25519 verify on all cores"])
 	f.setMaxRatio(1 / 0.85)
 	b.add("audit: entries replayed", "1/s", size, lines)
 	b.add("audit: memory, with that of the bench itself", "MiB", 1,
-		memory).withBaseline("this program before it does anything", b.floor["memory"]).setUpperLimit(150)
+		memory).setBaseline("this program before it does anything", b.floor["memory"]).setUpperLimit(150)
 	return nil
 }
 

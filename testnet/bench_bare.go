@@ -374,9 +374,9 @@ func (g *baselineGroups) timeOneStatement(ctx context.Context) (p latencies, err
 	if _, err := io.ReadFull(s, msg[:1]); err != nil {
 		return p, err
 	}
-	p.accepted = micros(time.Since(began))
+	p.accepted = toMicroseconds(time.Since(began))
 	_, err = io.ReadFull(s, msg[:1])
-	p.settled = micros(time.Since(began))
+	p.settled = toMicroseconds(time.Since(began))
 	return p, err
 }
 
@@ -403,7 +403,7 @@ func (b *bench) measureBaselineGroups(ctx context.Context) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, g.close()) }()
-	for _, part := range b.loadTestCases() {
+	for _, part := range b.loadLevels() {
 		s := &loadSeries{}
 		for i := range 1 + b.opt.Repeats {
 			before, err := g.cpuTime()
@@ -420,7 +420,7 @@ func (b *bench) measureBaselineGroups(ctx context.Context) (err error) {
 				return err
 			}
 			if i > 0 { // the first round only warms the caches
-				s.add(passed, took, part.count, resourceUse{all: micros(after-before) / float64(part.count)})
+				s.add(passed, took, part.count, resourceUse{all: toMicroseconds(after-before) / float64(part.count)})
 			}
 		}
 		b.addBaselineResults(part, s)
@@ -433,7 +433,7 @@ func (b *bench) addBaselineResults(part benchPart, s *loadSeries) {
 	f := b.add(name+"submit to settled, p50", "us", part.count, s.settled)
 	if part.outstanding == 1 {
 		b.bare = f.Median
-		f.withBaseline(b.criticalPathTime(floorOfGroups, "QUIC round trip"))
+		f.setBaseline(b.criticalPathTime(floorOfGroups, "QUIC round trip"))
 	}
 	b.add(name+"throughput", "1/s", part.count, s.rate)
 	b.add(name+"processor time of all nodes a statement", "us", part.count, s.all)

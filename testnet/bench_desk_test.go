@@ -96,7 +96,7 @@ func searchAsCommand(b *testing.B, o *Officer) {
 
 // startWithPastCases starts the only node of the first of 20 parties.
 func startWithPastCases(b *testing.B) *Network {
-	w, err := New(Options{Dir: b.TempDir(), Parties: agedParties, Nodes: 1, Terms: quietTerms(),
+	w, err := New(Options{Dir: b.TempDir(), Parties: agedParties, Nodes: 1, Terms: termsWithoutAutomaticTraffic(),
 		Suite: hotline.MaxSuite, Age: agedSpan + time.Hour, Territory: SampleTerritory})
 	if err != nil {
 		b.Fatal(err)
@@ -279,9 +279,9 @@ func (d *deskClient) measure(b *testing.B, name, path string, limit time.Duratio
 			times = append(times, time.Since(began))
 		}
 		slices.Sort(times)
-		b.ReportMetric(millis(times[len(times)-1]), "ms-slowest")
+		b.ReportMetric(toMilliseconds(times[len(times)-1]), "ms-slowest")
 		median := times[len(times)/2]
-		b.ReportMetric(millis(median), "ms-median")
+		b.ReportMetric(toMilliseconds(median), "ms-median")
 		if median > limit {
 			b.Errorf("%s takes %v, want at most %v", path, median, limit)
 		}

@@ -35,17 +35,17 @@ func (b *bench) measureFailover(ctx context.Context, w *Network) error {
 			return err
 		}
 		leader = next
-		group = append(group, millis(first))
+		group = append(group, toMilliseconds(first))
 		if own > 0 {
-			caller = append(caller, millis(own))
+			caller = append(caller, toMilliseconds(own))
 		}
 	}
 	const on = "the election time-out"
-	timeout := millis(config.Default().Group.Election.Duration)
-	b.add("failover: kill -9 of the leader to the next commit", "ms", 1, group).withBaseline(on, timeout)
-	b.add("failover: the same, p99", "ms", len(group), []float64{quantile(group, 0.99)}).withBaseline(on,
+	timeout := toMilliseconds(config.Default().Group.Election.Duration)
+	b.add("failover: kill -9 of the leader to the next commit", "ms", 1, group).setBaseline(on, timeout)
+	b.add("failover: the same, p99", "ms", len(group), []float64{quantile(group, 0.99)}).setBaseline(on,
 		timeout).setUpperLimit(2000)
-	b.add("failover: a request made at that moment, until its answer", "ms", 1, caller).withBaseline(on, timeout)
+	b.add("failover: a request made at that moment, until its answer", "ms", 1, caller).setBaseline(on, timeout)
 	return nil
 }
 
@@ -78,7 +78,7 @@ func (w *Network) timeFailover(ctx context.Context, leader *Node,
 // connectToSurvivors signs a statement and connects its author to the nodes that will survive.
 func (w *Network) connectToSurvivors(ctx context.Context, dies *Node) (*hotline.Statement, *Officer, error) {
 	o := w.Parties[0].Officer("O1")
-	o = o.withNodes(o.Party.otherNodes(dies)...)
+	o = o.connectedOnlyTo(o.Party.otherNodes(dies)...)
 	st, err := o.Sign(Letter{Kind: hotline.KindText, Precedence: hotline.Routine,
 		To: []hotline.Party{w.Parties[1].Code}, Body: &hotline.Note{Text: "The leader ends."}})
 	if err == nil {

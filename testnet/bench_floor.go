@@ -28,7 +28,7 @@ func (b *bench) measureMachineLimits(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	b.addMachineLimit("memory", "MiB", 1, []float64{mebibytes(own.resident)})
+	b.addMachineLimit("memory", "MiB", 1, []float64{toMebibytes(own.resident)})
 	for _, part := range []struct {
 		name  string
 		count int
@@ -88,7 +88,7 @@ func timeRunsWithPause(ctx context.Context, n int, rest time.Duration, f func() 
 		if err := f(); err != nil {
 			return nil, err
 		}
-		list = append(list, micros(time.Since(began)))
+		list = append(list, toMicroseconds(time.Since(began)))
 		if ctx.Err() != nil {
 			return nil, context.Cause(ctx)
 		}
@@ -122,9 +122,9 @@ func (b *bench) timeSigning(ctx context.Context, n int) ([]float64, error) {
 	})
 }
 
-// sampleSignature returns a signature with its message and key. It uses the standard library, so
+// newSampleSignature returns a signature with its message and key. It uses the standard library, so
 // that our faster verification does not lower the baseline.
-func sampleSignature() (key ed25519.PublicKey, msg, sig []byte, err error) {
+func newSampleSignature() (key ed25519.PublicKey, msg, sig []byte, err error) {
 	key, private, err := ed25519.GenerateKey(nil)
 	if err != nil {
 		return nil, nil, nil, err
@@ -136,7 +136,7 @@ func sampleSignature() (key ed25519.PublicKey, msg, sig []byte, err error) {
 var errFloor = errors.New("the library refuses its own signature")
 
 func (b *bench) timeVerifying(ctx context.Context, n int) ([]float64, error) {
-	key, msg, sig, err := sampleSignature()
+	key, msg, sig, err := newSampleSignature()
 	if err != nil {
 		return nil, err
 	}
@@ -150,7 +150,7 @@ func (b *bench) timeVerifying(ctx context.Context, n int) ([]float64, error) {
 
 // measureVerifyRate returns the number of signatures that all cores together verify in a second.
 func measureVerifyRate(n int) (float64, error) {
-	key, msg, sig, err := sampleSignature()
+	key, msg, sig, err := newSampleSignature()
 	if err != nil {
 		return 0, err
 	}
@@ -178,7 +178,7 @@ func (b *bench) timeProcessStart(ctx context.Context) (float64, error) {
 	if !errors.As(err, &ended) {
 		return 0, fmt.Errorf("start of a node without configuration: %w", err)
 	}
-	return millis(took), nil
+	return toMilliseconds(took), nil
 }
 
 var loopback = &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)}
@@ -237,8 +237,8 @@ var (
 	floorOfSingles = criticalPath{syncs: 3, signs: 2, verifies: 4, trips: 2}
 )
 
-// signatureTime returns the processor time of a statement's signatures, in microseconds.
-func (b *bench) signatureTime(s criticalPath) float64 {
+// signatureCPUMicros returns the processor time of a statement's signatures, in microseconds.
+func (b *bench) signatureCPUMicros(s criticalPath) float64 {
 	return float64(s.signs)*b.floor["Ed25519 sign"] + float64(s.verifies)*b.floor["Ed25519 verify"]
 }
 
@@ -247,5 +247,5 @@ func (b *bench) signatureTime(s criticalPath) float64 {
 func (b *bench) criticalPathTime(s criticalPath, trip string) (on string, us float64) {
 	return fmt.Sprintf("%d syncs, %d signatures made, %d verified, %d times %s", s.syncs, s.signs,
 			s.verifies, s.trips, trip),
-		float64(s.syncs)*b.floor["append and fdatasync"] + b.signatureTime(s) + float64(s.trips)*b.floor[trip]
+		float64(s.syncs)*b.floor["append and fdatasync"] + b.signatureCPUMicros(s) + float64(s.trips)*b.floor[trip]
 }

@@ -95,7 +95,7 @@ func (n *Node) growLog(ctx context.Context, documents *ceremony.Documents, size 
 	// node's.
 	kept := config.Default().Group.SnapshotEvery
 	for g.size()+2*kept < size {
-		c, err := g.nextLadder()
+		c, err := g.nextLadderCommand()
 		if err == nil {
 			err = g.apply(c)
 		}
@@ -124,7 +124,7 @@ func (n *Node) growLog(ctx context.Context, documents *ceremony.Documents, size 
 		if err := g.member.Snapshot(ctx); err != nil {
 			return nil, nil, err
 		}
-		took = append(took, millis(time.Since(began)))
+		took = append(took, toMilliseconds(time.Since(began)))
 	}
 	return g, took, nil
 }
@@ -164,8 +164,8 @@ func (g *logGrower) setLeaderFields(c *ledger.Command) {
 	})
 }
 
-// nextLadder returns a command that submits a new signed ladder, to make the log grow.
-func (g *logGrower) nextLadder() (*ledger.Command, error) {
+// nextLadderCommand returns a command that submits a new signed ladder, to make the log grow.
+func (g *logGrower) nextLadderCommand() (*ledger.Command, error) {
 	c := new(ledger.Command)
 	g.setLeaderFields(c)
 	g.made++
@@ -206,7 +206,7 @@ func (g *logGrower) openRaftMember(ctx context.Context, dir string, kept uint64)
 }
 
 func (g *logGrower) proposeNextLadder(ctx context.Context) error {
-	c, err := g.nextLadder()
+	c, err := g.nextLadderCommand()
 	if err != nil {
 		return err
 	}

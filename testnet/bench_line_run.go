@@ -107,7 +107,7 @@ func (r *lineRun) start(ctx context.Context) (err error) {
 	if r.line.Cut.Load() {
 		return nil
 	}
-	if err := r.awaitLine(ctx, r.network.Parties[1]); err != nil {
+	if err := r.awaitLineUp(ctx, r.network.Parties[1]); err != nil {
 		return err
 	}
 	r.startNATS(ctx)
@@ -127,7 +127,7 @@ func (r *lineRun) makeNetwork(parties int) (err error) {
 		}
 	}
 	r.network, err = New(Options{Dir: filepath.Join(r.dir, "hotline"), Parties: parties, Nodes: r.nodes,
-		Terms: quietTerms(), Suite: hotline.Suite2, Program: r.program, Tune: tune, addrs: addrs})
+		Terms: termsWithoutAutomaticTraffic(), Suite: hotline.Suite2, Program: r.program, Tune: tune, addrs: addrs})
 	if err != nil {
 		return err
 	}
@@ -221,9 +221,9 @@ func retryUntilNil(ctx context.Context, ask func() error) error {
 	return nil
 }
 
-// awaitLine waits until both ends of the line between XA and another party report it as up, and
+// awaitLineUp waits until both ends of the line between XA and another party report it as up, and
 // records how long that took.
-func (r *lineRun) awaitLine(ctx context.Context, other *Party) error {
+func (r *lineRun) awaitLineUp(ctx context.Context, other *Party) error {
 	begun, xa := time.Now(), r.network.Parties[0]
 	for _, ends := range [][2]*Party{{xa, other}, {other, xa}} {
 		isUp := func(p desk.PeerView) bool { return p.Party == ends[1].Code && p.Link == desk.LinkUp }
@@ -279,7 +279,7 @@ func (r *lineRun) measureNATS(ctx context.Context) {
 		limited, cancel := context.WithTimeout(ctx, lineWait)
 		took, err := r.servers.Send(limited, r.statementSize)
 		cancel()
-		if r.nats = append(r.nats, millis(took)); err != nil {
+		if r.nats = append(r.nats, toMilliseconds(took)); err != nil {
 			r.nats, r.natsErr = nil, err
 		}
 		sleep.For(ctx, r.Delay) // matches the time that Hotline waits for its receipt
@@ -291,7 +291,7 @@ func (r *lineRun) measureHotline(ctx context.Context) (err error) {
 	parties := r.network.Parties
 	r.line.Cut.Store(r.route == thirdParty)
 	if r.Bits > 0 || r.route == thirdParty {
-		if err := r.awaitLine(ctx, parties[len(parties)-1]); err != nil {
+		if err := r.awaitLineUp(ctx, parties[len(parties)-1]); err != nil {
 			return err
 		}
 	}
@@ -308,14 +308,14 @@ func (r *lineRun) measureHotline(ctx context.Context) (err error) {
 	if err := r.sendFile(ctx); err != nil {
 		return fmt.Errorf("send a file: %w", err)
 	}
-	before, err := r.awaitFileBytes(ctx)
+	before, err := r.awaitFirstFileBytes(ctx)
 	if err != nil {
 		return err
 	}
 	if r.busy, err = r.sendFlashes(ctx, ends[0], ends[1]); err != nil {
 		return err
 	}
-	after, err := r.awaitFileBytes(ctx)
+	after, err := r.awaitFirstFileBytes(ctx)
 	r.fileBytes = after - before
 	return err
 }
@@ -361,7 +361,7 @@ func (r *lineRun) sendFlash(ctx context.Context, from, to *flashWatch, times *fl
 		return err
 	}
 	times.entries = append(times.entries, float64(arrival.Time-entry.Time))
-	times.heard = append(times.heard, millis(arrival.heard.Sub(begun)))
+	times.heard = append(times.heard, toMilliseconds(arrival.heard.Sub(begun)))
 	_, err = from.await(ctx, st.ID)
 	return err
 }
@@ -385,21 +385,24 @@ func (r *lineRun) sendFile(ctx context.Context) error {
 			return err
 		}
 	}
-	question, _, err := xa.Officer("A1").Say(ctx, Letter{Kind: hotline.KindQuestion, Precedence: hotline.Routine, To: to,
-		Body: &hotline.Question{Matter: 1, Text: "Who sees this?", Options: []string{"Both", "None"},
-			Closes: now() + hotline.Time((24 * time.Hour).Milliseconds()), Share: hotline.Share{Num: 1, Den: 1}}})
+	question, _, err := xa.Officer("A1").Say(ctx,
+		Letter{Kind: hotline.KindQuestion, Precedence: hotline.Routine, To: to,
+			Body: &hotline.Question{Matter: 1, Text: "Who sees this?", Options: []string{"Both", "None"},
+				Closes: now() + hotline.Time((24 * time.Hour).Milliseconds()), Share: hotline.Share{Num: 1, Den: 1}}})
 	if err != nil {
 		return err
 	}
 	file := &hotline.File{Name: "disk.img", Hash: sha256.Sum256(plain), Size: uint64(len(plain)), TLP: hotline.TLPAmber,
 		Sealed: name}
-	_, err = xa.Officer("O1").submitJointly(ctx, Letter{Kind: hotline.KindEvidence, Precedence: hotline.Routine, To: to,
-		Case: question.InCase(), With: xa.Officer("R1"), Body: &hotline.Evidence{Obtained: 1, Text: "A copy", File: file}})
+	_, err = xa.Officer("O1").submitWithTwoSignatures(ctx,
+		Letter{Kind: hotline.KindEvidence, Precedence: hotline.Routine, To: to,
+			Case: question.InCase(), With: xa.Officer("R1"),
+			Body: &hotline.Evidence{Obtained: 1, Text: "A copy", File: file}})
 	return err
 }
 
-// awaitFileBytes waits until XB holds a part of the file, and returns its size.
-func (r *lineRun) awaitFileBytes(ctx context.Context) (held uint64, err error) {
+// awaitFirstFileBytes waits until XB holds a part of the file, and returns its size.
+func (r *lineRun) awaitFirstFileBytes(ctx context.Context) (held uint64, err error) {
 	err = retryUntilNil(ctx, func() error {
 		err := r.network.Parties[1].Officer("L1").Stream(ctx, &desk.Request{Files: &desk.FilesRequest{}},
 			func(reply *desk.Reply) error {

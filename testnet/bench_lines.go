@@ -148,31 +148,31 @@ func (b *bench) addLineResults(r, before *lineRun) {
 		return
 	}
 	if r.upWithin > 0 || r.Bits > 0 {
-		if up := add("until the line is up", []float64{millis(r.up)}, 1); r.upWithin > 0 {
-			up.setUpperLimit(millis(r.upWithin))
+		if up := add("until the line is up", []float64{toMilliseconds(r.up)}, 1); r.upWithin > 0 {
+			up.setUpperLimit(toMilliseconds(r.upWithin))
 		}
 	}
-	limit := millis(r.leastFlashTime())
-	p50 := add("entry to entry, p50", r.quiet.entries, 0.5).withBaseline("the limit", limit)
+	limit := toMilliseconds(r.leastFlashTime())
+	p50 := add("entry to entry, p50", r.quiet.entries, 0.5).setBaseline("the limit", limit)
 	switch {
 	case r.route == thirdParty:
-		add("entry to entry, slowest", r.quiet.entries, 1).setUpperLimit(limit + millis(relayAllowance))
+		add("entry to entry, slowest", r.quiet.entries, 1).setUpperLimit(limit + toMilliseconds(relayAllowance))
 	case r.Bits > 0:
-		add("entry to entry, slowest", r.quiet.entries, 1).withBaseline("the limit", limit).setMaxRatio(r.ratio)
+		add("entry to entry, slowest", r.quiet.entries, 1).setBaseline("the limit", limit).setMaxRatio(r.ratio)
 		if len(r.busy.entries) == 0 {
 			break
 		}
-		add("the same beside a file", r.busy.entries, 1).withBaseline("the limit", limit).setMaxRatio(r.ratio)
+		add("the same beside a file", r.busy.entries, 1).setBaseline("the limit", limit).setMaxRatio(r.ratio)
 		b.add(fmt.Sprintf("%v: of the file meanwhile", r.lineCase), "bytes", 1, []float64{float64(r.fileBytes)})
 	case r.Loss > 0 && len(before.quiet.entries) > 0:
 		clean := quantile(before.quiet.entries, 0.95)
-		add("entry to entry, p95", r.quiet.entries, 0.95).withBaseline("the same without loss",
-			clean).setUpperLimit(clean + millis(lossAllowance))
+		add("entry to entry, p95", r.quiet.entries, 0.95).setBaseline("the same without loss",
+			clean).setUpperLimit(clean + toMilliseconds(lossAllowance))
 	default:
 		if r.ratio > 0 {
 			p50.setMaxRatio(r.ratio)
 		}
-		add("entry to entry, p95", r.quiet.entries, 0.95).withBaseline("the limit", limit)
+		add("entry to entry, p95", r.quiet.entries, 0.95).setBaseline("the limit", limit)
 	}
 	if r.missed > 0 {
 		b.report.Notes = append(b.report.Notes, fmt.Sprintf("%v: an officer lost the connection %d times, "+
@@ -186,7 +186,8 @@ func (b *bench) addLineResults(r, before *lineRun) {
 	}
 	for _, percent := range []int{50, 95, 99} {
 		q := float64(percent) / 100
-		f := add(fmt.Sprint("submit to delivered, p", percent), r.quiet.heard, q).withBaseline("NATS", quantile(r.nats, q))
+		f := add(fmt.Sprint("submit to delivered, p", percent), r.quiet.heard, q).setBaseline("NATS",
+			quantile(r.nats, q))
 		if r.Bits > 0 {
 			break // too few samples for more than the median
 		}

@@ -32,7 +32,7 @@ type benchLoad struct {
 	waiting map[hotline.ID]chan time.Time
 }
 
-func (w *Network) newLoad(ctx context.Context) (l *benchLoad, err error) {
+func (w *Network) newLoadGenerator(ctx context.Context) (l *benchLoad, err error) {
 	l = &benchLoad{from: w.Parties[0], to: w.Parties[1], waiting: map[hotline.ID]chan time.Time{}, deaf: func() {}}
 	defer func() {
 		if err != nil {
@@ -46,17 +46,17 @@ func (w *Network) newLoad(ctx context.Context) (l *benchLoad, err error) {
 		return l, err
 	}
 	for _, post := range benchPosts {
-		l.desks = append(l.desks, l.from.Officer(post).withNodes(l.leader))
+		l.desks = append(l.desks, l.from.Officer(post).connectedOnlyTo(l.leader))
 	}
 	for _, post := range []string{"L1", "L2"} {
-		l.answers = append(l.answers, l.to.Officer(post).withNodes(l.far))
+		l.answers = append(l.answers, l.to.Officer(post).connectedOnlyTo(l.far))
 	}
 	return l, l.watchSettled(ctx)
 }
 
 // watchSettled starts to record the settled statements.
 func (l *benchLoad) watchSettled(ctx context.Context) (err error) {
-	l.ears = l.from.Officer("U1").withNodes(l.leader)
+	l.ears = l.from.Officer("U1").connectedOnlyTo(l.leader)
 	ctx, l.deaf = context.WithCancel(ctx)
 	begun, ended := make(chan struct{}), make(chan error, 1)
 	l.wg.Go(func() {
@@ -141,13 +141,13 @@ func (l *benchLoad) timeOneStatement(ctx context.Context, o *Officer, st *hotlin
 	if _, err := o.Submit(ctx, st, ""); err != nil {
 		return p, err
 	}
-	p.accepted = micros(time.Since(began))
+	p.accepted = toMicroseconds(time.Since(began))
 	ask := time.NewTicker(missedWait)
 	defer ask.Stop()
 	for limit := time.Now().Add(waitLimit); time.Now().Before(limit); {
 		select {
 		case at := <-heard:
-			p.settled = micros(at.Sub(began))
+			p.settled = toMicroseconds(at.Sub(began))
 			return p, nil
 		case <-ctx.Done():
 			return p, context.Cause(ctx)
@@ -213,7 +213,7 @@ func (l *benchLoad) awaitIdle(ctx context.Context) error {
 	for _, p := range []*Party{l.to, l.from} {
 		err := pollUntil(ctx, "the lines of "+string(p.Code)+" come to rest", func() error {
 			s, err := p.Officer("U1").Status(ctx)
-			if err == nil && (slices.ContainsFunc(s.Duties, isStatementDuty) || len(s.Peers) == 0 ||
+			if err == nil && (slices.ContainsFunc(s.Duties, dutyEndsWithStatement) || len(s.Peers) == 0 ||
 				s.Peers[0].Outbox > 0) {
 				err = errors.New("duties or deliveries are open")
 			}
@@ -226,9 +226,9 @@ func (l *benchLoad) awaitIdle(ctx context.Context) error {
 	return nil
 }
 
-// isStatementDuty reports whether the duty ends with its statement. Duties about the line and the
-// contact data last as long as the two parties are connected.
-func isStatementDuty(d desk.DutyView) bool {
+// dutyEndsWithStatement reports whether the duty ends with its statement. Duties about the line and
+// the contact data last as long as the two parties are connected.
+func dutyEndsWithStatement(d desk.DutyView) bool {
 	switch d.Class {
 	case hotline.DutyLineTest, hotline.DutyLineAnswered, hotline.DutyLineHeard, hotline.DutyWatchTest,
 		hotline.DutyContacts:
@@ -266,8 +266,9 @@ type resourceUse struct {
 	peak                 float64 // highest memory use of any node so far, in MiB
 }
 
-// measureUsage runs f and returns the network's use of the machine, divided by n statements.
-func (w *Network) measureUsage(roles map[string]string, n int, f func() error) (s resourceUse, err error) {
+// measureResourceUsage runs f and returns the network's use of the machine, divided by n
+// statements.
+func (w *Network) measureResourceUsage(roles map[string]string, n int, f func() error) (s resourceUse, err error) {
 	before, err := w.resourceUsageByNode()
 	if err != nil {
 		return s, err
@@ -290,12 +291,12 @@ func (w *Network) measureUsage(roles map[string]string, n int, f func() error) (
 	s.processor, s.wire = map[string]float64{}, float64(wired-wire)/float64(n)
 	for name, u := range after {
 		old, each := before[name], float64(n)
-		us := micros(u.processor-old.processor) / each
+		us := toMicroseconds(u.processor-old.processor) / each
 		s.processor[roles[name]] += us
 		s.all += us
 		s.wrote += float64(u.wrote-old.wrote) / each
 		s.dirtied += float64(u.dirtied-old.dirtied) / each
-		s.peak = max(s.peak, mebibytes(u.peak))
+		s.peak = max(s.peak, toMebibytes(u.peak))
 	}
 	return s, nil
 }
@@ -325,19 +326,19 @@ func (s *loadSeries) add(passed []latencies, took time.Duration, count int, c re
 // benchPart is one load test: the number of statements, and how many are in flight.
 type benchPart struct{ outstanding, count int }
 
-func (b *bench) loadTestCases() []benchPart {
+func (b *bench) loadLevels() []benchPart {
 	return []benchPart{{1, b.count.alone}, {benchOutstanding, b.count.crowd}}
 }
 
 // measureLoad measures latency and throughput, first with one statement in flight and then with
 // benchOutstanding.
 func (b *bench) measureLoad(ctx context.Context, w *Network, name string, floor criticalPath) error {
-	l, err := w.newLoad(ctx)
+	l, err := w.newLoadGenerator(ctx)
 	if err != nil {
 		return err
 	}
 	defer l.close()
-	for _, part := range b.loadTestCases() {
+	for _, part := range b.loadLevels() {
 		b.logf("%s: %d statements with %d outstanding", name, part.count, part.outstanding)
 		s := &loadSeries{processor: map[string][]float64{}}
 		for i := range 1 + b.opt.Repeats {
@@ -350,7 +351,7 @@ func (b *bench) measureLoad(ctx context.Context, w *Network, name string, floor 
 			}
 			var passed []latencies
 			var took time.Duration
-			c, err := w.measureUsage(l.nodeRoles(), len(list), func() (err error) {
+			c, err := w.measureResourceUsage(l.nodeRoles(), len(list), func() (err error) {
 				passed, took, err = l.run(ctx, list, part.outstanding)
 				return err
 			})
@@ -379,7 +380,7 @@ func (b *bench) addLoadResults(prefix string, outstanding, count, nodes int, flo
 	settled := func(name string, values []float64) *BenchFigure {
 		f := b.add(prefix+name, "us", count, values)
 		if outstanding == 1 {
-			f.withBaseline(on, way)
+			f.setBaseline(on, way)
 		}
 		return f
 	}
@@ -391,32 +392,32 @@ func (b *bench) addLoadResults(prefix string, outstanding, count, nodes int, flo
 	settled("submit to settled, p99", s.late)
 	if outstanding == 1 {
 		b.add(prefix+"the same p50 beside processes at rest", "us", count,
-			s.settled).withBaseline(b.criticalPathTime(floor, restingTrip))
+			s.settled).setBaseline(b.criticalPathTime(floor, restingTrip))
 		if b.bare > 0 && nodes == 6 {
 			b.add(prefix+"the same p50 beside Raft and QUIC alone", "us", count,
-				s.settled).withBaseline(strings.TrimSuffix(bareName, ", "), b.bare)
+				s.settled).setBaseline(strings.TrimSuffix(bareName, ", "), b.bare)
 		}
 	}
-	crypto := b.signatureTime(floor)
+	crypto := b.signatureCPUMicros(floor)
 	f = b.add(prefix+"throughput", "1/s", count,
-		s.rate).withMaxBaseline(fmt.Sprintf("the signatures alone on %d cores", b.report.Cores),
+		s.rate).setCeilingBaseline(fmt.Sprintf("the signatures alone on %d cores", b.report.Cores),
 		float64(b.report.Cores)*1e6/crypto)
 	if outstanding == benchOutstanding && nodes == 6 {
 		f.setLowerLimit(1500)
 	}
 	b.add(prefix+"processor time of all nodes a statement", "us", count,
-		s.all).withBaseline("the signatures alone", crypto)
+		s.all).setBaseline("the signatures alone", crypto)
 	for _, role := range benchRoles {
 		if values := s.processor[role]; len(values) > 0 {
 			b.add(prefix+"processor time of "+role+" a statement", "us", count, values)
 		}
 	}
-	b.add(prefix+"wire a statement", "bytes", count, s.wire).withBaseline("the statement", float64(b.report.Statement))
+	b.add(prefix+"wire a statement", "bytes", count, s.wire).setBaseline("the statement", float64(b.report.Statement))
 	copies := fmt.Sprintf("the statement on %d nodes", nodes)
-	b.add(prefix+"written a statement", "bytes", count, s.wrote).withBaseline(copies, float64(b.report.Statement*nodes))
-	b.add(prefix+"dirtied a statement", "bytes", count, s.dirtied).withBaseline(copies, float64(b.report.Statement*nodes))
+	b.add(prefix+"written a statement", "bytes", count, s.wrote).setBaseline(copies, float64(b.report.Statement*nodes))
+	b.add(prefix+"dirtied a statement", "bytes", count, s.dirtied).setBaseline(copies, float64(b.report.Statement*nodes))
 	if outstanding > 1 {
-		b.add(prefix+"memory of a busy node, peak", "MiB", 1, s.peak).withBaseline("this program before it does anything",
+		b.add(prefix+"memory of a busy node, peak", "MiB", 1, s.peak).setBaseline("this program before it does anything",
 			b.floor["memory"])
 	}
 }

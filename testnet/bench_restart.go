@@ -50,9 +50,9 @@ func (b *bench) measureRestart(ctx context.Context) error {
 		{"memory after the restart", "MiB", short.memory, long.memory, "this program before it does anything",
 			b.floor["memory"], false},
 	} {
-		f := b.add(name(b.count.small, part.what), part.unit, 1, part.short).withBaseline(part.on, part.floor)
+		f := b.add(name(b.count.small, part.what), part.unit, 1, part.short).setBaseline(part.on, part.floor)
 		base := f.Median
-		f = b.add(name(b.count.large, part.what), part.unit, 1, part.long).withBaseline(beside, base)
+		f = b.add(name(b.count.large, part.what), part.unit, 1, part.long).setBaseline(beside, base)
 		if part.promised {
 			f.setMaxRatio(1.5)
 		}
@@ -65,7 +65,7 @@ func (b *bench) measureRestart(ctx context.Context) error {
 func (b *bench) timeRestarts(ctx context.Context, size uint64) (r *restartTimes, err error) {
 	b.logf("a log of %d entries", size)
 	w, err := New(Options{Dir: filepath.Join(b.opt.Dir, fmt.Sprintf("log-%d", size)), Parties: 2,
-		Nodes: 1, Terms: quietTerms(), Program: b.opt.Program})
+		Nodes: 1, Terms: termsWithoutAutomaticTraffic(), Program: b.opt.Program})
 	if err != nil {
 		return nil, err
 	}
@@ -102,9 +102,9 @@ func (b *bench) timeRestarts(ctx context.Context, size uint64) (r *restartTimes,
 			return nil, err
 		}
 		if i > 0 {
-			r.edge = append(r.edge, millis(edge))
-			r.up, r.ready, r.memory = append(r.up, millis(up)), append(r.ready, millis(ready)),
-				append(r.memory, mebibytes(u.resident))
+			r.edge = append(r.edge, toMilliseconds(edge))
+			r.up, r.ready, r.memory = append(r.up, toMilliseconds(up)), append(r.ready, toMilliseconds(ready)),
+				append(r.memory, toMebibytes(u.resident))
 		}
 	}
 	return r, nil
@@ -122,9 +122,9 @@ func (n *Node) timeLogOpen() (time.Duration, error) {
 	return took, store.Close()
 }
 
-// quietTerms returns terms under which the log of a quiet party holds only its officers'
-// statements.
-func quietTerms() hotline.Terms {
+// termsWithoutAutomaticTraffic returns terms under which the log of a quiet party holds only its
+// officers' statements.
+func termsWithoutAutomaticTraffic() hotline.Terms {
 	terms, _ := hotline.Profile("crisis")
 	terms.LineTest = 0
 	return terms
@@ -143,7 +143,7 @@ func (w *Network) backdateDocuments(before time.Duration) error {
 		}
 	}
 	for _, n := range w.nodes() {
-		if err := n.useShippedSettings(); err != nil {
+		if err := n.useProductionSettings(); err != nil {
 			return err
 		}
 	}
@@ -157,7 +157,7 @@ const answerPause = 5 * time.Millisecond
 // it also waits until the node finds the statement newest, because a first start has to build the
 // index.
 func (n *Node) awaitServing(ctx context.Context, size uint64, newest hotline.ID, indexed bool) error {
-	o := n.party.Officer("A1").withNodes(n)
+	o := n.party.Officer("A1").connectedOnlyTo(n)
 	defer o.close()
 	return pollEvery(ctx, answerPause, "node "+n.Name+" is ready", func() error {
 		s, err := o.Status(ctx)

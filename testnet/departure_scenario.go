@@ -114,7 +114,7 @@ func (d *departureScenario) playWarning(ctx context.Context) error {
 		// The officers put the same false time on the alert as their modified node puts in its log.
 		letter.Issued = now() - hotline.Time(time.Hour.Milliseconds())
 	}
-	if d.alert, err = o.submitJointly(ctx, letter); err != nil {
+	if d.alert, err = o.submitWithTwoSignatures(ctx, letter); err != nil {
 		return err
 	}
 	for _, p := range []*Party{d.xa, d.xc} {
@@ -134,7 +134,7 @@ func (d *departureScenario) playWarning(ctx context.Context) error {
 
 // playInquiry lets XA ask about the case, by its name and by the observed attack, and XB reply.
 func (d *departureScenario) playInquiry(ctx context.Context) error {
-	inquiry, err := d.xa.Officer("O1").submitJointly(ctx,
+	inquiry, err := d.xa.Officer("O1").submitWithTwoSignatures(ctx,
 		Letter{Kind: hotline.KindInquiry, Precedence: hotline.Priority, To: []hotline.Party{d.xb.Code},
 			Case: &d.inCase, Re: &d.alert.ID, With: d.xa.Officer("R1"),
 			Body: &hotline.Inquiry{Questions: []string{"Since when was this seen?"},
@@ -145,7 +145,7 @@ func (d *departureScenario) playInquiry(ctx context.Context) error {
 	if err := d.awaitReceipt(ctx, inquiry, d.xb); err != nil {
 		return err
 	}
-	reply, err := d.xb.Officer("O1").submitJointly(ctx,
+	reply, err := d.xb.Officer("O1").submitWithTwoSignatures(ctx,
 		Letter{Kind: hotline.KindReply, Precedence: hotline.Priority, To: []hotline.Party{d.xa.Code},
 			Case: &d.inCase, Re: &inquiry.ID, With: d.xb.Officer("R1"), Disposition: hotline.Conclusive,
 			Body: &hotline.Words{Text: "Since this morning."}})

@@ -93,10 +93,10 @@ func (d *Departure) Party() hotline.Party { return cmp.Or(d.By, departing) }
 // ackTerm is the time limit for acknowledging a FLASH statement in this scenario.
 const ackTerm = 2 * time.Second
 
-// departureTerms returns terms in which only the acknowledgement of a FLASH statement can become
-// overdue.
-func departureTerms() hotline.Terms {
-	t := faultTerms()
+// termsForDepartures returns terms in which only the acknowledgement of a FLASH statement can
+// become overdue.
+func termsForDepartures() hotline.Terms {
+	t := termsForFaultTrials()
 	t.Profile, t.LineTest = "departures", (10 * time.Minute).Milliseconds()
 	t.Acknowledge[0] = ackTerm.Milliseconds()
 	// NextPath is the time after which a delivery is retried over another path.
@@ -107,7 +107,7 @@ func departureTerms() hotline.Terms {
 // Try plays the scenario with the departure and audits the exports. It fails if the observations
 // differ from the expected ones or accuse an honest party.
 func (d *Departure) Try(ctx context.Context, r DepartureRun) (err error) {
-	w, err := New(Options{Dir: r.Dir, Parties: 3, Nodes: 1, Terms: departureTerms(), Suite: hotline.Suite2,
+	w, err := New(Options{Dir: r.Dir, Parties: 3, Nodes: 1, Terms: termsForDepartures(), Suite: hotline.Suite2,
 		Offline: true, Relay: true, Age: 2 * time.Hour})
 	if err != nil {
 		return err

@@ -308,9 +308,9 @@ func (b *DutyBook) applyReport(st *hotline.Statement, in *hotline.CaseID, teller
 	b.openReportDuty(hotline.DutyProgress, st, in, teller, told, b.terms().Progress.At(urgent.Precedence))
 }
 
-// dutyOfRequest returns the duty that a request opens for the asked party, and its time limit. It
-// returns 0 if the statement opens no duty.
-func (b *DutyBook) dutyOfRequest(h *hotline.Header) (hotline.Duty, int64) {
+// dutyOpenedByRequest returns the duty that a request opens for the asked party, and its time
+// limit. It returns 0 if the statement opens no duty.
+func (b *DutyBook) dutyOpenedByRequest(h *hotline.Header) (hotline.Duty, int64) {
 	terms := b.terms()
 	switch {
 	case h == nil || h.Status == hotline.Test:
@@ -330,7 +330,7 @@ func (b *DutyBook) dutyOfRequest(h *hotline.Header) (hotline.Duty, int64) {
 func (b *DutyBook) applyAnswer(st *hotline.Statement, in *hotline.CaseID, peer hotline.Party,
 	request *hotline.Header, away hotline.Duty, rungs []uint64) {
 	h, k := &st.Header, b.cases[*in]
-	owed, term := b.dutyOfRequest(request)
+	owed, term := b.dutyOpenedByRequest(request)
 	concluded := slices.ContainsFunc(k.answers, func(x *hotline.Header) bool {
 		return x.From == h.From && *x.Re == *h.Re && slices.Equal(x.To, h.To) && x.Disposition.Concludes()
 	})
@@ -376,7 +376,7 @@ func (b *DutyBook) applyReceived(st *hotline.Statement) {
 	case h.Kind == hotline.KindRetract:
 		b.retracted[*in] = true
 	default:
-		if owed, term := b.dutyOfRequest(h); owed > 0 && term > 0 {
+		if owed, term := b.dutyOpenedByRequest(h); owed > 0 && term > 0 {
 			b.openDuty(owed, st.ID, h.From, in, term, b.owing)
 		}
 	}
@@ -397,7 +397,7 @@ func (b *DutyBook) applyReceipt(h *hotline.Header, id hotline.ID, from hotline.P
 	}
 	answered := in != nil &&
 		slices.ContainsFunc(b.cases[*in].answers, func(x *hotline.Header) bool { return x.From == from && *x.Re == id })
-	if owed, term := b.dutyOfRequest(h); owed > 0 && term > 0 && !answered {
+	if owed, term := b.dutyOpenedByRequest(h); owed > 0 && term > 0 && !answered {
 		b.openDuty(owed+away, id, from, in, term, overdueRungs(b.receiving))
 	}
 }

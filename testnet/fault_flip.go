@@ -44,11 +44,11 @@ func testBitFlip(ctx context.Context, x *faultTrial) error {
 	if err := x.w.startAndAwaitReady(ctx); err != nil {
 		return err
 	}
-	if err := x.fillLog(ctx); err != nil {
+	if err := x.sendManyTexts(ctx); err != nil {
 		return err
 	}
 	f := &bitFlipTrial{faultTrial: x, came: map[string]map[string]int{}}
-	if err := f.saveLogs(ctx); err != nil {
+	if err := f.exportLogsAndStopNode(ctx); err != nil {
 		return err
 	}
 	for i := 0; i < x.Rounds; i += flipsPerStop {
@@ -66,8 +66,8 @@ func testBitFlip(ctx context.Context, x *faultTrial) error {
 	return x.checkInvariants(ctx)
 }
 
-// fillLog lets XA send many texts to XB.
-func (x *faultTrial) fillLog(ctx context.Context) error {
+// sendManyTexts lets XA send many texts to XB.
+func (x *faultTrial) sendManyTexts(ctx context.Context) error {
 	if err := forEachConcurrently(ctx, flipTexts, 16,
 		func(ctx context.Context, _ int) error { return x.sendText(ctx) }); err != nil {
 		return err
@@ -85,9 +85,9 @@ func (x *faultTrial) sendText(ctx context.Context) error {
 	return err
 }
 
-// saveLogs exports both parties' logs as the reference for later checks, and stops one node of XA
-// so that the test can impersonate it.
-func (f *bitFlipTrial) saveLogs(ctx context.Context) (err error) {
+// exportLogsAndStopNode exports both parties' logs as the reference for later checks, and stops one
+// node of XA so that the test can impersonate it.
+func (f *bitFlipTrial) exportLogsAndStopNode(ctx context.Context) (err error) {
 	if f.logs, err = f.w.exportAndAudit(ctx, filepath.Join(f.Dir, "exports")); err != nil {
 		return err
 	}
@@ -119,7 +119,7 @@ func (f *bitFlipTrial) runRounds(ctx context.Context, n *Node, first, end int) e
 	if err := n.Stop(); err != nil {
 		return err
 	}
-	sound, err := saveFiles(n.dataDir())
+	sound, err := readFileTree(n.dataDir())
 	if err != nil {
 		return err
 	}
@@ -127,7 +127,7 @@ func (f *bitFlipTrial) runRounds(ctx context.Context, n *Node, first, end int) e
 		if err := f.runRound(ctx, n); err != nil {
 			return fmt.Errorf("round %d: %w", i+1, err)
 		}
-		if err := restoreFiles(n.dataDir(), sound); err != nil {
+		if err := restoreFileTree(n.dataDir(), sound); err != nil {
 			return err
 		}
 	}
@@ -145,8 +145,8 @@ type savedFile struct {
 	content []byte
 }
 
-// saveFiles reads dir and everything below it, each directory before its files.
-func saveFiles(dir string) (files []savedFile, err error) {
+// readFileTree reads dir and everything below it, each directory before its files.
+func readFileTree(dir string) (files []savedFile, err error) {
 	err = filepath.Walk(dir, func(path string, info fs.FileInfo, err error) error {
 		var content []byte
 		if err == nil && !info.IsDir() {
@@ -158,8 +158,8 @@ func saveFiles(dir string) (files []savedFile, err error) {
 	return files, err
 }
 
-// restoreFiles replaces dir by the files that saveFiles read from it.
-func restoreFiles(dir string, files []savedFile) error {
+// restoreFileTree replaces dir by the files that readFileTree read from it.
+func restoreFileTree(dir string, files []savedFile) error {
 	errs := []error{os.RemoveAll(dir)}
 	for _, f := range files {
 		if f.info.IsDir() {

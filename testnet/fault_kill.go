@@ -61,7 +61,7 @@ func (x *faultTrial) killOnEvent(ctx context.Context, victim, ear *Node, on desk
 	defer end()
 	err = x.runDuringSubmit(ctx, st, func() error {
 		defer x.w.Mend()
-		if _, err := w.Wait(ctx, fmt.Sprintf("%s says %s", ear.Name, on), matchEvent(on, st.ID)); err != nil {
+		if _, err := w.Wait(ctx, fmt.Sprintf("%s says %s", ear.Name, on), eventMatcher(on, st.ID)); err != nil {
 			return err
 		}
 		return victim.Kill()

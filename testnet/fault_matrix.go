@@ -229,12 +229,12 @@ func (m *matrixCase) releaseAlert(ctx context.Context) (err error) {
 }
 
 func (m *matrixCase) awaitAccepted(ctx context.Context) error {
-	_, err := m.heardA.Wait(ctx, "XA has the alert", matchEvent(desk.EventAccepted, m.alert.ID))
+	_, err := m.heardA.Wait(ctx, "XA has the alert", eventMatcher(desk.EventAccepted, m.alert.ID))
 	return err
 }
 
 func (m *matrixCase) awaitReceived(ctx context.Context) error {
-	_, err := m.heard.Wait(ctx, "XB has the alert", matchEvent(desk.EventReceived, m.alert.ID))
+	_, err := m.heard.Wait(ctx, "XB has the alert", eventMatcher(desk.EventReceived, m.alert.ID))
 	return err
 }
 

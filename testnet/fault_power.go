@@ -53,7 +53,7 @@ func (x *faultTrial) cutPowerDuringAlert(ctx context.Context, p *Party, d *disk,
 	err = x.runDuringSubmit(ctx, st, func() error {
 		if moment == 3 {
 			sleep.For(ctx, time.Duration(x.chance.Int64N(int64(20*time.Millisecond))))
-		} else if _, err := w.Wait(ctx, fmt.Sprintf("%s says %s", ear.Name, on), matchEvent(on, st.ID)); err != nil {
+		} else if _, err := w.Wait(ctx, fmt.Sprintf("%s says %s", ear.Name, on), eventMatcher(on, st.ID)); err != nil {
 			return err
 		}
 		return x.powerCycle(ctx, p, d)

@@ -34,7 +34,7 @@ func testReceiverFailover(ctx context.Context, x *faultTrial) error {
 		if round%2 == 1 {
 			list, kill = &during, time.Duration(x.chance.Int64N(int64(reachDuring)))
 		}
-		took, err := x.timeAlertWithKill(ctx, kill)
+		took, err := x.timeAlertAcrossLeaderKill(ctx, kill)
 		*list = append(*list, took)
 		return err
 	})(ctx, x)
@@ -51,10 +51,11 @@ func testReceiverFailover(ctx context.Context, x *faultTrial) error {
 	return nil
 }
 
-// timeAlertWithKill submits a FLASH alert, and kills XB's leader the given time after the
+// timeAlertAcrossLeaderKill submits a FLASH alert, and kills XB's leader the given time after the
 // submission (before it, if negative). It returns the time from the submission to the committed
 // receipt.
-func (x *faultTrial) timeAlertWithKill(ctx context.Context, kill time.Duration) (took time.Duration, err error) {
+func (x *faultTrial) timeAlertAcrossLeaderKill(ctx context.Context,
+	kill time.Duration) (took time.Duration, err error) {
 	leader, err := x.xb.Leader(ctx, nil)
 	if err != nil {
 		return 0, err
@@ -78,7 +79,7 @@ func (x *faultTrial) timeAlertWithKill(ctx context.Context, kill time.Duration) 
 	begin := time.Now()
 	err = x.xa.Officer("O1").submitWithRetry(ctx, st)
 	if err == nil {
-		_, err = w.Wait(ctx, "XA has XB's receipt", matchEvent(desk.EventSettled, st.ID))
+		_, err = w.Wait(ctx, "XA has XB's receipt", eventMatcher(desk.EventSettled, st.ID))
 	}
 	took = time.Since(begin)
 	if died := <-killed; err == nil {

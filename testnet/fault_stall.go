@@ -35,7 +35,7 @@ func testDiskStall(ctx context.Context, x *faultTrial) error {
 	})(ctx, x)
 	if err == nil {
 		x.Tell("from the stall of the leader's disk to the next commit: %s; %s; each stalled leader stopped itself",
-			formatPercentiles(x.commits), describeOverLimit(x.commits, replacedWithin))
+			formatPercentiles(x.commits), formatCountOverLimit(x.commits, replacedWithin))
 	}
 	return err
 }
@@ -73,7 +73,7 @@ func (x *faultTrial) stallLeader(ctx context.Context, n *Node, d *disk) error {
 // commitViaOtherNode submits a text at a node of XA other than n, and records how long the commit
 // takes.
 func (x *faultTrial) commitViaOtherNode(ctx context.Context, n *Node) error {
-	o := x.xa.Officer("O1").withNodes(x.xa.otherNode(n))
+	o := x.xa.Officer("O1").connectedOnlyTo(x.xa.otherNode(n))
 	defer o.close()
 	st, err := o.Sign(Letter{Kind: hotline.KindText, Precedence: hotline.Routine, To: []hotline.Party{x.xb.Code},
 		Body: &hotline.Note{Text: "Are you there?"}})

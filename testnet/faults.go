@@ -68,7 +68,7 @@ func (f *Fault) Try(ctx context.Context, r FaultRun) (err error) {
 			return fmt.Errorf("%s cannot be tried here: %w", f.Name, err)
 		}
 	}
-	w, err := New(Options{Dir: r.Dir, Parties: 2, Nodes: 3, Terms: faultTerms(), Program: r.Program,
+	w, err := New(Options{Dir: r.Dir, Parties: 2, Nodes: 3, Terms: termsForFaultTrials(), Program: r.Program,
 		Relay: !f.direct, Tune: f.tune})
 	if err != nil {
 		return err
@@ -95,9 +95,9 @@ func useDefaultTiming(c *config.Config) {
 // flashTerm is the term to acknowledge a FLASH alert.
 const flashTerm = 4 * time.Second
 
-// faultTerms returns time limits under which only a FLASH alert becomes overdue within seconds. The
-// timeouts for trying the next path are those of the crisis profile.
-func faultTerms() hotline.Terms {
+// termsForFaultTrials returns time limits under which only a FLASH alert becomes overdue within
+// seconds. The timeouts for trying the next path are those of the crisis profile.
+func termsForFaultTrials() hotline.Terms {
 	t := DemoTerms()
 	crisis, _ := hotline.Profile("crisis")
 	t.NextPath = crisis.NextPath
@@ -161,7 +161,7 @@ func (x *faultTrial) awaitHealthy(ctx context.Context) error {
 	begin := time.Now()
 	for _, p := range x.w.Parties {
 		if err := pollUntil(ctx, fmt.Sprintf("all nodes of %s have one log and nothing waits", p.Code),
-			func() error { return x.w.checkSettled(ctx, p) }); err != nil {
+			func() error { return x.w.checkSyncedAndReceipted(ctx, p) }); err != nil {
 			return err
 		}
 	}
@@ -177,9 +177,9 @@ func (x *faultTrial) restartNode(ctx context.Context, n *Node) error {
 	return x.awaitHealthy(ctx)
 }
 
-// checkSettled returns an error unless all nodes of a party have the same log and no statement
-// waits for a receipt.
-func (w *Network) checkSettled(ctx context.Context, p *Party) error {
+// checkSyncedAndReceipted returns an error unless all nodes of a party have the same log and no
+// statement waits for a receipt.
+func (w *Network) checkSyncedAndReceipted(ctx context.Context, p *Party) error {
 	return checkLogsEqual(ctx, p.Nodes, func(s *desk.StatusView) error {
 		if err := w.whyNotReady(p, s); err != nil {
 			return err
@@ -223,7 +223,7 @@ const requestTimeout = 3 * time.Second
 func (n *Node) fetchStatus(ctx context.Context) (*desk.StatusView, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, requestTimeout, fmt.Errorf("%s does not answer", n.Name))
 	defer cancel()
-	auditor := n.party.Officer("U1").withNodes(n)
+	auditor := n.party.Officer("U1").connectedOnlyTo(n)
 	defer auditor.close()
 	return auditor.Status(ctx)
 }
@@ -342,7 +342,7 @@ func (p *Party) otherNode(n *Node) *Node { return p.otherNodes(n)[0] }
 
 // startWatch starts a watch at a node that no fault will hit.
 func (x *faultTrial) startWatch(ctx context.Context, n *Node) (w *Watch, end func(), err error) {
-	o := n.party.Officer("U1").withNodes(n)
+	o := n.party.Officer("U1").connectedOnlyTo(n)
 	if w, err = o.Watch(ctx); err != nil {
 		o.close()
 		return nil, nil, err
@@ -350,7 +350,7 @@ func (x *faultTrial) startWatch(ctx context.Context, n *Node) (w *Watch, end fun
 	return w, func() { w.Close(); o.close() }, nil
 }
 
-func matchEvent(t desk.EventType, id hotline.ID) func(*desk.Event) bool {
+func eventMatcher(t desk.EventType, id hotline.ID) func(*desk.Event) bool {
 	return func(e *desk.Event) bool { return e.Type == t && e.ID == id }
 }
 
@@ -442,11 +442,11 @@ func (x *faultTrial) printSummary(l Logs, again int) {
 	}
 	x.Tell("%d rounds: %d alerts, each stored and receipted once; %d receipts asked for again, the same to the byte; %d clocks fired once and not early; logs of %d and %d entries agree on all nodes and with the auditor",
 		x.Rounds, len(x.alerts), again, due, len(l[x.xa.Code]), len(l[x.xb.Code]))
-	x.Tell("well again after a fault: %s; %s", formatPercentiles(x.took), describeOverLimit(x.took, healthyWithin))
+	x.Tell("well again after a fault: %s; %s", formatPercentiles(x.took), formatCountOverLimit(x.took, healthyWithin))
 }
 
-// describeOverLimit describes how many of the durations exceed a limit.
-func describeOverLimit(list []time.Duration, than time.Duration) string {
+// formatCountOverLimit describes how many of the durations exceed a limit.
+func formatCountOverLimit(list []time.Duration, than time.Duration) string {
 	n := 0
 	for _, d := range list {
 		if d > than {

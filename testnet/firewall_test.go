@@ -162,7 +162,7 @@ func startSites(t *testing.T, internet *netns.Namespace) *sites {
 		"iifname up0 meta l4proto { tcp, udp } th dport 4870 dnat to 10.1.1.2; }; }")
 	proxy := config.Proxy{URL: "http://10.1.3.1:3128", User: "xc", Password: "file:" + s.writeFile(proxyPassword+"\n")}
 	s.startProxy()
-	terms := faultTerms()
+	terms := termsForFaultTrials()
 	terms.NextPath = hotline.Durations{1000, 1000, 1000, 1000}
 	var err error
 	s.w, err = New(Options{Dir: t.TempDir(), Parties: 3, Nodes: 1, Terms: terms, Suite: hotline.MaxSuite,

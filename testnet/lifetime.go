@@ -35,8 +35,8 @@ var lifetimeJobs = []lifetimeJob{
 	{"renew", "all officers' keys near their end, end, and are renewed", (*lifetimeScenario).renewKeys},
 	{"ceremony", "the ceremony machine's clock is a day fast", (*lifetimeScenario).addKeyWithFastClock},
 	{"officer", "an officer on the ladder is added, suspended and removed", (*lifetimeScenario).addAndRemoveOfficer},
-	{"replace", "the leader's machine is lost, and replaced at the same address", (*lifetimeScenario).replaceMachine},
-	{"move", "a machine is replaced at a new address, and the new node leads", (*lifetimeScenario).moveMachine},
+	{"replace", "the leader's machine is lost, and replaced at the same address", (*lifetimeScenario).playLostMachine},
+	{"move", "a machine is replaced at a new address, and the new node leads", (*lifetimeScenario).playNodeMove},
 	{"rotate", "the group's keys are rotated, and a retired key is destroyed", (*lifetimeScenario).rotateKeys},
 	{"recover", "all disks are lost, and the backup is old", (*lifetimeScenario).recoverFromLoss},
 	{"clock", "a single node's clock jumps 30 days ahead", (*lifetimeScenario).playClockJump},
@@ -244,7 +244,7 @@ func (l *lifetimeScenario) installParties() {
 		l.moveHomeToDesk(party + "-R1")
 	}
 	for _, node := range l.nodes() {
-		l.moveToMachine(node)
+		l.moveNodeFolderToMachine(node)
 		settings, err := os.ReadFile(l.path(nodeConfigPath(node)))
 		l.failOnError(err)
 		l.writeFile(filepath.Join(nodeFolder(node), "page-secret"), l.pager.secret+"\n")

@@ -167,8 +167,8 @@ func (l *lifetimeScenario) otherNodes(but string) []string {
 	return slices.DeleteFunc(slices.Clone(l.xa), func(n string) bool { return n == but })
 }
 
-// moveToMachine moves a node's folder from its party's folder to its machine.
-func (l *lifetimeScenario) moveToMachine(node string) {
+// moveNodeFolderToMachine moves a node's folder from its party's folder to its machine.
+func (l *lifetimeScenario) moveNodeFolderToMachine(node string) {
 	l.failOnError(os.Rename(l.path(partyOfName(node), node), l.path(nodeFolder(node))))
 }
 

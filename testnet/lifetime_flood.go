@@ -94,7 +94,7 @@ func sendFlashAlertToXA(ctx context.Context, o, releaser *Officer, text string) 
 	if err != nil {
 		return err
 	}
-	_, err = o.submitJointly(ctx, Letter{Kind: hotline.KindAlert, Precedence: hotline.Flash, To: to,
+	_, err = o.submitWithTwoSignatures(ctx, Letter{Kind: hotline.KindAlert, Precedence: hotline.Flash, To: to,
 		Case: d.InCase(), Re: &a.ID, With: releaser,
 		Detected: detected, Assessed: a.Header.Assessed,
 		Body: &hotline.Alert{Facts: faultFacts, Language: "en", Text: text}})

@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline/ready"
 )
 
-func (l *lifetimeScenario) replaceMachine() {
+func (l *lifetimeScenario) playLostMachine() {
 	lost := l.awaitLeaderAndVoters()
 	l.killNode(lost)
 	l.failOnError(os.RemoveAll(l.path(nodeFolder(lost))))
@@ -19,9 +19,9 @@ func (l *lifetimeScenario) replaceMachine() {
 	l.replaceNode(lost)
 }
 
-// moveMachine tests moving a node to a new machine. It ends with an election that only the new node
-// can win, and only with the vote of a node that restarted with its original documents.
-func (l *lifetimeScenario) moveMachine() {
+// playNodeMove tests moving a node to a new machine. It ends with an election that only the new
+// node can win, and only with the vote of a node that restarted with its original documents.
+func (l *lifetimeScenario) playNodeMove() {
 	addrs, err := freePorts(1)
 	if l.failOnError(err); l.failed() {
 		return
@@ -56,7 +56,7 @@ func (l *lifetimeScenario) replaceNode(old string, flags ...string) {
 		"directory-XA-2.cbor", l.advanceDirectoryNumber(), "/etc/hotline/XA-2/hotlined.toml",
 		nodeConfigPath(stays)).expectSuccess("published")
 	l.awaitFinding(stays, ready.NodeNotVoting, fresh)
-	l.moveToMachine(fresh)
+	l.moveNodeFolderToMachine(fresh)
 	l.runbookCommand(fresh, "hotline node start XA-4", "XA-4", nodeFolder(fresh)).expectSuccess("people are woken by pager",
 		"node "+fresh+" runs")
 	l.xa = append(l.otherNodes(old), fresh)

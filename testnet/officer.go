@@ -49,9 +49,9 @@ func (o *Officer) deskClient(ctx context.Context) (*desk.Client, error) {
 	return c, nil
 }
 
-// withNodes returns the same officer with a connection to these nodes alone. The caller must
+// connectedOnlyTo returns the same officer with a connection to these nodes alone. The caller must
 // close it.
-func (o *Officer) withNodes(nodes ...*Node) *Officer {
+func (o *Officer) connectedOnlyTo(nodes ...*Node) *Officer {
 	only := &Officer{Name: o.Name, Role: o.Role, Party: o.Party, Home: o.Home, key: o.key, documents: o.documents}
 	for _, d := range o.nodes {
 		if slices.ContainsFunc(nodes, func(n *Node) bool { return n.Name == d.Name }) {
@@ -230,8 +230,8 @@ func (o *Officer) Say(ctx context.Context, l Letter) (*hotline.Statement, *desk.
 	return st, v, err
 }
 
-// submitJointly signs a letter with both officers at once and submits it.
-func (o *Officer) submitJointly(ctx context.Context, l Letter) (*hotline.Statement, error) {
+// submitWithTwoSignatures signs a letter with both officers at once and submits it.
+func (o *Officer) submitWithTwoSignatures(ctx context.Context, l Letter) (*hotline.Statement, error) {
 	st, err := o.Sign(l)
 	if err != nil {
 		return nil, err

@@ -23,7 +23,7 @@ func (w *Network) PreparePractice(ctx context.Context, begin time.Time, tell fun
 	s := &demoScenario{Story: Story{Begin: begin, Tell: tell}, w: w, xa: w.Parties[0], xb: w.Parties[1],
 		report: new(Report)}
 	return w.runWhileNodesUp(ctx, func(ctx context.Context) error {
-		for _, step := range []func(context.Context) error{s.adoptRealDeadlines, s.exchangeNetworks,
+		for _, step := range []func(context.Context) error{s.amendToCrisisDeadlines, s.exchangeNetworks,
 			s.sendUnansweredFlash} {
 			if err := step(ctx); err != nil {
 				return err
@@ -33,9 +33,9 @@ func (w *Network) PreparePractice(ctx context.Context, begin time.Time, tell fun
 	})
 }
 
-// adoptRealDeadlines amends the convention to the time limits of the profile "crisis", because
+// amendToCrisisDeadlines amends the convention to the time limits of the profile "crisis", because
 // nobody can practise against the demonstration's deadlines of seconds.
-func (s *demoScenario) adoptRealDeadlines(ctx context.Context) error {
+func (s *demoScenario) amendToCrisisDeadlines(ctx context.Context) error {
 	before := s.w.Documents.Convention()
 	c := before.Convention
 	c.Terms, _ = hotline.Profile("crisis")

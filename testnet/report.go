@@ -234,7 +234,7 @@ func (r *Report) addStatementsAndRungs(logs Logs) error {
 			if h := &e.Statement.Header; h.Kind == hotline.KindAcknowledgement {
 				acknowledged[addresseeCopy{*h.Re, party}] = e.Entry.Time
 			}
-			r.Statements = append(r.Statements, statementLines(party, e)...)
+			r.Statements = append(r.Statements, reportLinesForStatement(party, e)...)
 		case *hotline.Received:
 			if c.Code == "" {
 				received[addresseeCopy{e.Statement.ID, party}] = e.Entry.Time
@@ -266,9 +266,9 @@ func (r *Report) addStatementsAndRungs(logs Logs) error {
 	return nil
 }
 
-// statementLines returns one line for each addressee of a local statement, and one for a statement
-// without addressees.
-func statementLines(party hotline.Party, e *Logged) (list []StatementLine) {
+// reportLinesForStatement returns one line for each addressee of a local statement, and one for a
+// statement without addressees.
+func reportLinesForStatement(party hotline.Party, e *Logged) (list []StatementLine) {
 	st, h := e.Statement, &e.Statement.Header
 	line := StatementLine{ID: st.ID.String(), Kind: h.Kind.String(), From: party, Tendered: e.Entry.Time,
 		Entry: e.Index, Precedence: h.Precedence.String()}

@@ -71,8 +71,10 @@ func (w *Network) playStory(ctx context.Context, how Story) (*Report, error) {
 		defer heard.Close()
 		*place.watch = heard
 	}
-	for _, chapter := range []func(context.Context) error{s.reportInitialState, s.playStoppedAttack, s.playAnsweredAlert,
-		s.playUnansweredAlert, s.playUnreleasedAlert, s.awaitLineTest, s.acknowledgeLate, s.auditLogs, s.reportOutcomes} {
+	for _, chapter := range []func(context.Context) error{s.reportInitialState, s.playStoppedAttack,
+		s.playAnsweredAlert,
+		s.playUnansweredAlert, s.playUnreleasedAlert, s.awaitLineTest, s.acknowledgeLate, s.auditLogs,
+		s.reportRequestOutcomes} {
 		if err := chapter(ctx); err != nil {
 			return nil, err
 		}
@@ -172,7 +174,8 @@ func (s *demoScenario) submitAssessment(ctx context.Context, m *storyCase, note 
 }
 
 // draftAndReleaseAlert has one officer of XA draft the alert and another release it.
-func (s *demoScenario) draftAndReleaseAlert(ctx context.Context, m *storyCase, text string) (*hotline.Statement, *desk.SubmitView, error) {
+func (s *demoScenario) draftAndReleaseAlert(ctx context.Context, m *storyCase,
+	text string) (*hotline.Statement, *desk.SubmitView, error) {
 	id, err := s.xa.Officer("O1").Draft(ctx,
 		Letter{Kind: hotline.KindAlert, Precedence: m.precedence, To: []hotline.Party{s.xb.Code},
 			Case: &m.id, Re: &m.assessment.ID, Detected: m.detected, Assessed: m.assessment.Header.Assessed,
@@ -198,15 +201,16 @@ func formatInterval(from, at hotline.Time) string {
 // openFeed opens the sensor's feed.
 func (s *demoScenario) openFeed() (io.ReadCloser, error) {
 	if s.Detections == "" {
-		return io.NopCloser(bytes.NewReader(redateSample(time.Now()))), nil
+		return io.NopCloser(bytes.NewReader(sampleFeedWithRecentTimes(time.Now()))), nil
 	}
 	return os.Open(s.Detections)
 }
 
 var sampleTime = regexp.MustCompile(`\d{4}-\d\d-\d\dT[\d:]{8}\.\d{6}`)
 
-// redateSample returns the bundled feed with its times moved, so that it ends a minute before now.
-func redateSample(now time.Time) []byte {
+// sampleFeedWithRecentTimes returns the bundled feed with its times moved, so that it ends a minute
+// before now.
+func sampleFeedWithRecentTimes(now time.Time) []byte {
 	const layout = "2006-01-02T15:04:05.000000" // All times of the sample are in UTC.
 	parse := func(text []byte) time.Time {
 		// Parsing cannot fail, because the sample is embedded in the program.
@@ -224,9 +228,9 @@ func redateSample(now time.Time) []byte {
 // left the territory come first.
 const maxTriage = 256
 
-// triageFeed reads the sensor's feed and submits its hits for triage. It returns the outbound ones,
-// strongest evidence first.
-func (s *demoScenario) triageFeed(ctx context.Context) ([]hotline.Hit, error) {
+// submitFeedHits reads the sensor's feed and submits its hits for triage. It returns the outbound
+// ones, strongest evidence first.
+func (s *demoScenario) submitFeedHits(ctx context.Context) ([]hotline.Hit, error) {
 	in, err := s.openFeed()
 	if err != nil {
 		return nil, fmt.Errorf("sensor feed: %w", err)
@@ -308,7 +312,7 @@ func explainHit(h *hotline.Hit) string {
 
 // playAnsweredAlert plays a warning with a timely answer.
 func (s *demoScenario) playAnsweredAlert(ctx context.Context) error {
-	hits, err := s.triageFeed(ctx)
+	hits, err := s.submitFeedHits(ctx)
 	if err != nil {
 		return err
 	}
@@ -347,11 +351,12 @@ func (s *demoScenario) playAnsweredAlert(ctx context.Context) error {
 	if err := s.awaitDelivery(ctx, alert, v.Time, text); err != nil {
 		return err
 	}
-	return s.acknowledgeWhenRung(ctx, alert)
+	return s.acknowledgeWhenPaged(ctx, alert)
 }
 
 // awaitDelivery follows a statement into XB's log and its receipt back into XA's.
-func (s *demoScenario) awaitDelivery(ctx context.Context, st *hotline.Statement, tendered hotline.Time, text string) error {
+func (s *demoScenario) awaitDelivery(ctx context.Context, st *hotline.Statement, tendered hotline.Time,
+	text string) error {
 	e, err := s.heardB.Wait(ctx, "XB receives the alert", func(e *desk.Event) bool {
 		return e.Type == desk.EventReceived && e.ID == st.ID
 	})
@@ -382,8 +387,8 @@ func (s *demoScenario) awaitDelivery(ctx context.Context, st *hotline.Statement,
 	return nil
 }
 
-// acknowledgeWhenRung waits until XB's desk rings, and has an officer of XB acknowledge the alert.
-func (s *demoScenario) acknowledgeWhenRung(ctx context.Context, st *hotline.Statement) error {
+// acknowledgeWhenPaged waits until XB's desk rings, and has an officer of XB acknowledge the alert.
+func (s *demoScenario) acknowledgeWhenPaged(ctx context.Context, st *hotline.Statement) error {
 	page, err := s.desk.Wait(ctx, "XB's desk rings", func(e *desk.Event) bool {
 		return e.Type == desk.EventPage && e.ID == st.ID && e.Office == "desk"
 	})
@@ -416,8 +421,9 @@ func (s *demoScenario) acknowledgeWhenRung(ctx context.Context, st *hotline.Stat
 	if err != nil {
 		return err
 	}
-	s.addStep(s.xb, "the liaison acknowledges in time", fmt.Sprintf("entry %d of XB, signed by %s, and entry %d of XA %s later",
-		v.Index, l.Signers(ack), e.Index, formatInterval(v.Time, e.Time)),
+	s.addStep(s.xb, "the liaison acknowledges in time",
+		fmt.Sprintf("entry %d of XB, signed by %s, and entry %d of XA %s later",
+			v.Index, l.Signers(ack), e.Index, formatInterval(v.Time, e.Time)),
 		"a person has it, with their own key; that is no agreement and no admission")
 	return nil
 }

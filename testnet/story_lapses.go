@@ -122,7 +122,7 @@ func (s *demoScenario) playUnreleasedAlert(ctx context.Context) error {
 	if err := s.awaitDelivery(ctx, alert, e.Time, ""); err != nil {
 		return err
 	}
-	return s.acknowledgeWhenRung(ctx, alert)
+	return s.acknowledgeWhenPaged(ctx, alert)
 }
 
 // awaitLineTest waits for a line test and its reply, which prove that the quiet line works.

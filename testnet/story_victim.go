@@ -93,7 +93,7 @@ func (s *demoScenario) playStoppedAttack(ctx context.Context) error {
 	if len(s.w.Parties) == 2 {
 		err = s.stopAttack(ctx, s.xa, s.xb, inquiry)
 	} else {
-		err = s.forwardRequest(ctx, inquiry)
+		err = s.forwardInquiryToXC(ctx, inquiry)
 	}
 	if err != nil {
 		return err
@@ -107,9 +107,9 @@ func (s *demoScenario) hasStoppedAttack() bool {
 	return s.w.sensor && s.w.Documents.Convention().Suite >= hotline.Suite3
 }
 
-// forwardRequest has XA forward XB's request to XC, where the attack comes from, and report XC's
-// answer to XB.
-func (s *demoScenario) forwardRequest(ctx context.Context, inquiry *hotline.Statement) error {
+// forwardInquiryToXC has XA forward XB's request to XC, where the attack comes from, and report
+// XC's answer to XB.
+func (s *demoScenario) forwardInquiryToXC(ctx context.Context, inquiry *hotline.Statement) error {
 	xc, id := s.w.Parties[2], inquiry.ID.String()
 	_, err := s.sendAndAcknowledge(ctx, s.xa, s.xb, hotline.KindReply, id,
 		officer.Answers{"outcome": {"stop=leads-on"}, "leads-to": {string(xc.Code)}},
@@ -230,8 +230,8 @@ func (s *demoScenario) detectAttack(ctx context.Context) (*hotline.Hit, error) {
 	return &hits[0], nil
 }
 
-// reportOutcomes reports what the auditor has counted of the requests to stop the attack.
-func (s *demoScenario) reportOutcomes(context.Context) error {
+// reportRequestOutcomes reports what the auditor has counted of the requests to stop the attack.
+func (s *demoScenario) reportRequestOutcomes(context.Context) error {
 	if !s.hasStoppedAttack() {
 		return nil
 	}

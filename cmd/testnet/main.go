@@ -136,7 +136,7 @@ func (u *upCommand) run(ctx context.Context, out, errOut io.Writer) error {
 	case err != nil && u.verbose:
 		fmt.Fprintf(errOut, "\n%s", w.Tails())
 	case err != nil:
-		err = withoutLogLines(err)
+		err = trimQuotedNodeLog(err)
 	}
 	closed := w.Close()
 	remove := u.once && !u.keep && closed == nil && (err == nil || interrupted)
@@ -153,8 +153,8 @@ func (u *upCommand) run(ctx context.Context, out, errOut io.Writer) error {
 	return nil
 }
 
-// withoutLogLines shortens an error that quotes a node's log, and says how to see the rest.
-func withoutLogLines(err error) error {
+// trimQuotedNodeLog shortens an error that quotes a node's log, and says how to see the rest.
+func trimQuotedNodeLog(err error) error {
 	first, _, _ := strings.Cut(err.Error(), "\n")
 	first, _, _ = strings.Cut(first, "; its log")
 	return fmt.Errorf("%s; --verbose also prints the end of each node's log", first)
@@ -234,9 +234,10 @@ func (u *upCommand) printStep(out io.Writer, s testnet.Step) {
 	}
 }
 
-// commandPrefix returns the prefix that a shell command needs to run one of our other programs:
-// nothing if it is in PATH, else this program's directory, or "go run" inside the source tree.
-func commandPrefix() string {
+// shellPrefixForPrograms returns the prefix that a shell command needs to run one of our other
+// programs: nothing if it is in PATH, else this program's directory, or "go run" inside the source
+// tree.
+func shellPrefixForPrograms() string {
 	if self, err := os.Executable(); err == nil {
 		dir := filepath.Dir(self)
 		if beside, err := exec.LookPath(filepath.Join(dir, "hotline")); err == nil {

@@ -72,7 +72,7 @@ func (u *upCommand) serveDesks(ctx context.Context, w *testnet.Network, out io.W
 		})
 		fmt.Fprintf(&list, "\n  %s\n  %s\n", d.use, consoleAddress(c))
 	}
-	u.printCommands(out, w)
+	u.printCommandsToTry(out, w)
 	terms := w.Documents.Convention().Terms
 	book := codebook.Open(codebook.English)
 	if !u.byAddress {
@@ -105,8 +105,8 @@ func consoleAddress(c *console.Console) string {
 	return (&url.URL{Scheme: "file", Path: "/" + strings.TrimPrefix(filepath.ToSlash(c.Entry()), "/")}).String()
 }
 
-// printCommands prints commands to try in other terminals.
-func (u *upCommand) printCommands(out io.Writer, w *testnet.Network) {
+// printCommandsToTry prints commands to try in other terminals.
+func (u *upCommand) printCommandsToTry(out io.Writer, w *testnet.Network) {
 	a, b := w.Parties[0], w.Parties[1]
 	var text strings.Builder
 	fmt.Fprintf(&text, "\nTo try in another terminal:\n\n")
@@ -122,5 +122,5 @@ func (u *upCommand) printCommands(out io.Writer, w *testnet.Network) {
 	if len(b.Nodes) > 1 {
 		fmt.Fprintf(&text, "  kill -9 %d   # ends node %s; the others carry on\n", b.Nodes[1].PID(), b.Nodes[1].Name)
 	}
-	fmt.Fprint(out, strings.ReplaceAll(text.String(), "\n  hotline", "\n  "+commandPrefix()+"hotline"))
+	fmt.Fprint(out, strings.ReplaceAll(text.String(), "\n  hotline", "\n  "+shellPrefixForPrograms()+"hotline"))
 }

@@ -25,7 +25,7 @@ func TestNodesAcceptTheDemonstrationsPager(t *testing.T) {
 
 // Promise: a failed demonstration ends with one line, not with the nodes' logs.
 func TestFailureIsOneLine(t *testing.T) {
-	got := withoutLogLines(errors.New("node XB-1 ended (signal: killed); its log /x/log.txt ends:\nfirst\nsecond"))
+	got := trimQuotedNodeLog(errors.New("node XB-1 ended (signal: killed); its log /x/log.txt ends:\nfirst\nsecond"))
 	if want := "node XB-1 ended (signal: killed); --verbose also prints the end of each node's log"; got.Error() != want {
 		t.Errorf("got %q, want %q", got, want)
 	}

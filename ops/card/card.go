@@ -45,10 +45,10 @@ func Open(home string, now time.Time) (*Deck, error) {
 // card. Without args it returns all cards.
 func (d *Deck) Pick(args []string) ([]Card, error) {
 	if len(args) == 0 {
-		cards := []Card{d.dutyCard()}
+		cards := []Card{d.textDutyCard()}
 		for _, p := range d.Docs.Parties() {
-			if c := d.convention(); p != d.Self && c.Member(p) != nil && !c.Observes(p) && !c.Advises(p) {
-				cards = append(cards, d.outageCard(p))
+			if c := d.conventionInForce(); p != d.Self && c.Member(p) != nil && !c.Observes(p) && !c.Advises(p) {
+				cards = append(cards, d.textOutageCard(p))
 			}
 		}
 		return cards, nil
@@ -56,18 +56,19 @@ func (d *Deck) Pick(args []string) ([]Card, error) {
 	p := hotline.Party(args[0])
 	switch {
 	case args[0] == "duty":
-		return []Card{d.dutyCard()}, nil
-	case p == d.Self || d.Docs.Directory(p) == nil || d.convention().Member(p) == nil:
+		return []Card{d.textDutyCard()}, nil
+	case p == d.Self || d.Docs.Directory(p) == nil || d.conventionInForce().Member(p) == nil:
 		return nil, officer.Refuse(hotline.CodeNotFound, "see hotline documents",
 			"%q is neither duty nor another party of the convention", args[0])
-	case d.convention().Observes(p):
+	case d.conventionInForce().Observes(p):
 		return nil, officer.Refuse(hotline.CodeObserver, "nothing is sent to it",
 			"%s only observes: there is nothing to do without a line to it", p)
 	}
-	return []Card{d.outageCard(p)}, nil
+	return []Card{d.textOutageCard(p)}, nil
 }
 
-// convention returns the version of the convention that is in force when the cards are printed.
-func (d *Deck) convention() *hotline.SignedConvention { return d.Docs.ConventionAt(d.Now) }
+// conventionInForce returns the version of the convention that is in force when the cards are
+// printed.
+func (d *Deck) conventionInForce() *hotline.SignedConvention { return d.Docs.ConventionAt(d.Now) }
 
-func (d *Deck) terms() *hotline.Terms { return &d.convention().Terms }
+func (d *Deck) terms() *hotline.Terms { return &d.conventionInForce().Terms }

@@ -13,10 +13,10 @@ func (d *Deck) headerLines(title string) []string {
 	return []string{title, strings.Repeat("=", len(title)),
 		fmt.Sprintf("Printed %s, directory %d of %s, convention version %d.", view.Clock(d.Now),
 			d.Docs.Directory(d.Self).Number, d.Self,
-			d.convention().Version), ""}
+			d.conventionInForce().Version), ""}
 }
 
-func (d *Deck) dutyCard() Card {
+func (d *Deck) textDutyCard() Card {
 	title := fmt.Sprintf("DUTY CARD of %s: it rings", d.Self)
 	t := d.terms()
 	lines := append(d.headerLines(title),
@@ -58,7 +58,7 @@ func (d *Deck) dutyCard() Card {
 	return Card{Title: title, Lines: append(lines, d.phoneNumberLines(d.Self)...)}
 }
 
-func (d *Deck) outageCard(p hotline.Party) Card {
+func (d *Deck) textOutageCard(p hotline.Party) Card {
 	title := fmt.Sprintf("OUTAGE CARD of %s for %s: the line is dead", d.Self, p)
 	lines := append(d.headerLines(title),
 		"1. WHAT IS DEAD? Ours: call our own house below. Theirs, or the way between: 2.",

@@ -98,7 +98,7 @@ func (d *Deck) printedDutyCard(b *codebook.Book) *printedCard {
 	}
 	return &printedCard{
 		Title: say("duty", "party", string(d.Self)), Headline: say("rings"), Never: say("never"),
-		Printed: d.printedAtLine(b),
+		Printed: d.printDateAndVersions(b),
 		Steps: []step{
 			{say("open"), []string{"hotline console"}},
 			{say("read"), []string{"hotline ack"}},
@@ -123,7 +123,7 @@ func (d *Deck) printedOutageCard(b *codebook.Book, p hotline.Party) *printedCard
 		fields = append(fields, b.Label(name))
 	}
 	s := &printedCard{
-		Title: say("outage", "party", party), Headline: say("dead"), Printed: d.printedAtLine(b),
+		Title: say("outage", "party", party), Headline: say("dead"), Printed: d.printDateAndVersions(b),
 		Voice: say("voices", "party", party),
 		Steps: []step{
 			{say("which"), []string{"hotline status", "hotline line " + party}},
@@ -160,10 +160,10 @@ func newTranslator(b *codebook.Book) func(name string, slots ...string) string {
 	return func(name string, slots ...string) string { return b.Text(codebook.Key("card."+name), slots...) }
 }
 
-func (d *Deck) printedAtLine(b *codebook.Book) string {
+func (d *Deck) printDateAndVersions(b *codebook.Book) string {
 	return newTranslator(b)("printed", "date", formatDate(time.UnixMilli(int64(d.Now))), "party", string(d.Self),
 		"directory", strconv.FormatUint(d.Docs.Directory(d.Self).Number, 10), "version",
-		strconv.FormatUint(d.convention().Version, 10))
+		strconv.FormatUint(d.conventionInForce().Version, 10))
 }
 
 // contactsOf returns the numbers of a party in the order of the file.

@@ -384,7 +384,7 @@ func (d *ConventionDraft) encodeTOML(head string) ([]byte, error) {
 		Overlap: millis(c.Overlap), Suite: c.Suite,
 		Amend: fmt.Sprintf("%d/%d", c.Amend.Num, c.Amend.Den), Witnesses: &c.Witnesses,
 		Depositary: string(c.Depositary), Questions: emptyIfNil(c.Questions), Always: emptyIfNil(c.Always),
-		Terms: termsToText(c.Terms),
+		Terms: termsToDraftForm(c.Terms),
 	}
 	if !d.ID.IsZero() {
 		t.Convention, t.Previous = d.ID.String(), c.Previous.String()
@@ -412,10 +412,10 @@ func (d *ConventionDraft) encodeTOML(head string) ([]byte, error) {
 				Key:       string(key),
 				Signature: hex.EncodeToString(s.Signature)})
 	}
-	return encodeText(head, t)
+	return encodeTOMLWithHeading(head, t)
 }
 
-func encodeText(head string, v any) ([]byte, error) {
+func encodeTOMLWithHeading(head string, v any) ([]byte, error) {
 	var text bytes.Buffer
 	text.WriteString(head)
 	if err := toml.NewEncoder(&text).Encode(v); err != nil {

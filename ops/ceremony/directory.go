@@ -103,8 +103,8 @@ func (p *Page) SetConfirmed(text string) error {
 // SetUTCOffset sets UTCOffset from a text such as "2h" or "-5h30m".
 func (p *Page) SetUTCOffset(text string) error { return p.UTCOffset.UnmarshalText([]byte(text)) }
 
-// parseClosedHead parses SIZE:ROOT into d.Closed. An empty text changes nothing.
-func parseClosedHead(d *hotline.Directory, text string) error {
+// parseClosedLogHead parses SIZE:ROOT into d.Closed. An empty text changes nothing.
+func parseClosedLogHead(d *hotline.Directory, text string) error {
 	if text == "" {
 		return nil
 	}
@@ -125,7 +125,7 @@ func parseClosedHead(d *hotline.Directory, text string) error {
 func DraftDirectory(p *Page, now hotline.Time) (*hotline.Directory, error) {
 	d := &hotline.Directory{Party: hotline.Party(p.Party), Number: p.Number, Generation: max(p.Generation, 1),
 		Issued: cmp.Or(fromStdTime(p.Issued), now), UTCOffset: int64(p.UTCOffset), Confirmed: fromStdTime(p.Confirmed)}
-	if err := parseClosedHead(d, p.Closed); err != nil {
+	if err := parseClosedLogHead(d, p.Closed); err != nil {
 		return nil, err
 	}
 	if p.Post != "" {
@@ -220,9 +220,9 @@ func ListedIn(d *hotline.Directory, name string) *PublicKey {
 	return nil
 }
 
-// draftLinesForKey returns the TOML fields that describe a key in a draft, including its proof of
+// draftFieldsForKey returns the TOML fields that describe a key in a draft, including its proof of
 // possession.
-func (p possessionByKey) draftLinesForKey(k PublicKey) (keyLines, error) {
+func (p possessionByKey) draftFieldsForKey(k PublicKey) (keyLines, error) {
 	text, err := k.hexKey()
 	return keyLines{Fingerprint: k.Fingerprint(), Key: text, Possession: hex.EncodeToString(p[k.Signing])}, err
 }
@@ -232,7 +232,7 @@ func (p possessionByKey) draftLinesForKey(k PublicKey) (keyLines, error) {
 func (p possessionByKey) parseKey(place string, l keyLines) (keys.Public, error) {
 	k, err := parseHexKey(place, l.Key, l.Fingerprint)
 	if err == nil {
-		p[k], err = parseProof(l.Possession)
+		p[k], err = parseHexSignature(l.Possession)
 	}
 	return k, err
 }
@@ -435,21 +435,21 @@ func encodeDirectory(head string, d *hotline.Directory, proved possessionByKey) 
 		t.Closed = fmt.Sprintf("%d:%s", c.Size, c.Root)
 	}
 	for _, k := range groupKeys(d) {
-		lines, err := proved.draftLinesForKey(k)
+		lines, err := proved.draftFieldsForKey(k)
 		if err != nil {
 			return nil, err
 		}
 		t.Group = append(t.Group, keyText{k.Purpose, lines})
 	}
 	for _, n := range d.Nodes {
-		lines, err := proved.draftLinesForKey(PublicKey{Name: n.Name, Signing: n.Key})
+		lines, err := proved.draftFieldsForKey(PublicKey{Name: n.Name, Signing: n.Key})
 		if err != nil {
 			return nil, err
 		}
 		t.Nodes = append(t.Nodes, nodeText{n.Name, n.Addr, lines})
 	}
 	for _, o := range d.Officers {
-		lines, err := proved.draftLinesForKey(PublicKey{Name: o.Name, Signing: o.Key})
+		lines, err := proved.draftFieldsForKey(PublicKey{Name: o.Name, Signing: o.Key})
 		if err != nil {
 			return nil, err
 		}
@@ -467,7 +467,7 @@ func encodeDirectory(head string, d *hotline.Directory, proved possessionByKey) 
 	for _, id := range d.Prefixes {
 		t.Prefixes = append(t.Prefixes, id.String())
 	}
-	return encodeText(head, t)
+	return encodeTOMLWithHeading(head, t)
 }
 
 // groupKeys returns the group's keys of a directory, in the order of GroupPurposes.
@@ -497,7 +497,7 @@ func ParseDirectoryDraft(text []byte) (*hotline.Directory, error) {
 	if t.Confirmed != nil {
 		d.Confirmed = fromStdTime(*t.Confirmed)
 	}
-	if err := parseClosedHead(d, t.Closed); err != nil {
+	if err := parseClosedLogHead(d, t.Closed); err != nil {
 		return nil, err
 	}
 	proved := possessionByKey{}

@@ -26,8 +26,8 @@ type secret interface {
 	Encrypt(purpose string, passphrase []byte, cost keys.Cost) ([]byte, error)
 }
 
-// keyPairFiles makes the private and the public file of one key.
-func keyPairFiles(path string, public *PublicKey, private secret, passphrase []byte,
+// encodeKeyPairFiles makes the private and the public file of one key.
+func encodeKeyPairFiles(path string, public *PublicKey, private secret, passphrase []byte,
 	cost keys.Cost) ([]newFile, error) {
 	locked, err := private.Encrypt(public.Purpose, passphrase, cost)
 	if err != nil {
@@ -54,30 +54,30 @@ func InitParty(dir string, party hotline.Party, rootPass, groupPass []byte,
 	if err != nil {
 		return nil, nil, err
 	}
-	files, err := keyPairFiles(filepath.Join(dir, RootKeyFile), root, private, rootPass, cost)
+	files, err := encodeKeyPairFiles(filepath.Join(dir, RootKeyFile), root, private, rootPass, cost)
 	if err != nil {
 		return nil, nil, err
 	}
-	group, err = initGroup(filepath.Join(dir, GroupDir), party, files, groupPass, cost)
+	group, err = writeNewGroupKeys(filepath.Join(dir, GroupDir), party, files, groupPass, cost)
 	return root, group, err
 }
 
 // NewGroup makes another set of a group's keys (GroupPurposes) in dir, each with its public file.
 func NewGroup(dir string, party hotline.Party, passphrase []byte, cost keys.Cost) error {
-	_, err := initGroup(dir, party, nil, passphrase, cost)
+	_, err := writeNewGroupKeys(dir, party, nil, passphrase, cost)
 	return err
 }
 
-// initGroup makes the keys of a group in dir, and writes their files together with those of the
-// root key.
-func initGroup(dir string, party hotline.Party, files []newFile, passphrase []byte,
+// writeNewGroupKeys makes the keys of a group in dir, and writes their files together with those of
+// the root key.
+func writeNewGroupKeys(dir string, party hotline.Party, files []newFile, passphrase []byte,
 	cost keys.Cost) (group []*PublicKey, err error) {
 	for _, purpose := range GroupPurposes {
 		public, private, err := generateKey(purpose, string(party))
 		if err != nil {
 			return nil, err
 		}
-		pair, err := keyPairFiles(filepath.Join(dir, purpose+KeyExt), public, private, passphrase, cost)
+		pair, err := encodeKeyPairFiles(filepath.Join(dir, purpose+KeyExt), public, private, passphrase, cost)
 		if err != nil {
 			return nil, err
 		}
@@ -111,7 +111,7 @@ func generateSigningKey(public PublicKey, alg keys.Algorithm) (*PublicKey, *keys
 		return nil, nil, err
 	}
 	public.Signing = private.Public()
-	if public.needsProof() {
+	if public.needsPossessionProof() {
 		public.Possession, err = hotline.ProvePossession(partyOfRoleName(public.Name), private)
 	}
 	return &public, private, err
@@ -130,7 +130,7 @@ func NewOfficer(dir, name string, alg keys.Algorithm, passphrase []byte, cost ke
 	if err != nil {
 		return nil, err
 	}
-	files, err := keyPairFiles(filepath.Join(dir, name+KeyExt), public, private, passphrase, cost)
+	files, err := encodeKeyPairFiles(filepath.Join(dir, name+KeyExt), public, private, passphrase, cost)
 	if err != nil {
 		return nil, err
 	}

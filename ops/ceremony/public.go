@@ -146,13 +146,13 @@ func ParsePublicKey(text []byte) (*PublicKey, error) {
 	return k, nil
 }
 
-// needsProof reports whether a directory lists the key with a proof of possession.
-func (k *PublicKey) needsProof() bool {
+// needsPossessionProof reports whether a directory lists the key with a proof of possession.
+func (k *PublicKey) needsPossessionProof() bool {
 	return k.Purpose != keys.PurposeRoot && k.Purpose != keys.PurposeSealing
 }
 
 func (k *PublicKey) parsePossessionProof(text string) (err error) {
-	if !k.needsProof() {
+	if !k.needsPossessionProof() {
 		if text != "" {
 			return fmt.Errorf("a %s key has no proof of possession", k.Purpose)
 		}
@@ -162,7 +162,7 @@ func (k *PublicKey) parsePossessionProof(text string) (err error) {
 		return fmt.Errorf("there is no proof that %s holds the key: take the public file that was made with it",
 			partyOfRoleName(k.Name))
 	}
-	if k.Possession, err = parseProof(text); err != nil {
+	if k.Possession, err = parseHexSignature(text); err != nil {
 		return err
 	}
 	if !hotline.VerifyPossession(partyOfRoleName(k.Name), k.Signing, k.Possession) {
@@ -172,8 +172,8 @@ func (k *PublicKey) parsePossessionProof(text string) (err error) {
 	return nil
 }
 
-// parseProof reads a signature in lower-case hexadecimal. Encode writes no other form.
-func parseProof(text string) ([]byte, error) {
+// parseHexSignature reads a signature in lower-case hexadecimal. Encode writes no other form.
+func parseHexSignature(text string) ([]byte, error) {
 	proof, err := hex.DecodeString(text)
 	if err != nil || hex.EncodeToString(proof) != text {
 		return nil, hotline.Refuse(hotline.CodeDocument,

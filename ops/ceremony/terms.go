@@ -78,10 +78,10 @@ type termsText struct {
 	Contacts     millis  `toml:"contacts" comment:"Contact data confirmed to confirmed again; 0s: no such clock."`
 }
 
-func termsToText(t hotline.Terms) termsText {
+func termsToDraftForm(t hotline.Terms) termsText {
 	text := termsText{Profile: t.Profile, OneOfficer: &t.OneOfficer, Automatic: &t.Automatic,
 		Threshold: &t.Threshold, LineAlarm: &t.LineAlarm}
-	for _, c := range linkTimeLimitFields(&text, &t) {
+	for _, c := range pairTimeLimitFields(&text, &t) {
 		for i, d := range c.lanes {
 			*c.text[i] = millis(*d)
 		}
@@ -91,7 +91,7 @@ func termsToText(t hotline.Terms) termsText {
 
 // blankTermsText returns the terms before a text is read, with every duration missing.
 func blankTermsText() (text termsText) {
-	for _, c := range linkTimeLimitFields(&text, new(hotline.Terms)) {
+	for _, c := range pairTimeLimitFields(&text, new(hotline.Terms)) {
 		for _, m := range c.text {
 			*m = missing
 		}
@@ -110,7 +110,7 @@ func (t termsText) toTerms() (hotline.Terms, error) {
 	}
 	terms := hotline.Terms{Profile: t.Profile, OneOfficer: *t.OneOfficer, Automatic: *t.Automatic,
 		Threshold: *t.Threshold, LineAlarm: *t.LineAlarm}
-	for _, c := range linkTimeLimitFields(&t, &terms) {
+	for _, c := range pairTimeLimitFields(&t, &terms) {
 		for i, d := range c.lanes {
 			*d = int64(*c.text[i])
 		}
@@ -125,11 +125,11 @@ type timeLimit struct {
 	text  []*millis // the fields of the TOML draft that hold the same durations
 }
 
-func timeLimits(t *hotline.Terms) []timeLimit { return linkTimeLimitFields(new(termsText), t) }
+func timeLimits(t *hotline.Terms) []timeLimit { return pairTimeLimitFields(new(termsText), t) }
 
-// linkTimeLimitFields links each time limit in t to the field of the same name in the draft, in the
+// pairTimeLimitFields links each time limit in t to the field of the same name in the draft, in the
 // draft's order.
-func linkTimeLimitFields(text *termsText, t *hotline.Terms) (list []timeLimit) {
+func pairTimeLimitFields(text *termsText, t *hotline.Terms) (list []timeLimit) {
 	drafted, terms := reflect.ValueOf(text).Elem(), reflect.ValueOf(t).Elem()
 	for field, value := range drafted.Fields() {
 		name, _, _ := strings.Cut(field.Tag.Get("toml"), ",")

@@ -88,7 +88,7 @@ func InitGroup(dir string, party hotline.Party, root keys.Public, groupPass []by
 	if err != nil {
 		return nil, nil, fmt.Errorf("root key of %s: %w", party, err)
 	}
-	group, err := initGroup(filepath.Join(dir, GroupDir), party,
+	group, err := writeNewGroupKeys(filepath.Join(dir, GroupDir), party,
 		[]newFile{{filepath.Join(dir, "root"+PublicExt), text, 0o644}}, groupPass, cost)
 	return public, group, err
 }

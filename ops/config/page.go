@@ -75,11 +75,11 @@ func (p *Page) check(hasOfficers bool) string {
 	case p.Timeout.Duration != 0 && (p.Timeout.Duration < MinPageTimeout || p.Timeout.Duration > MaxPageTimeout):
 		return fmt.Sprintf("timeout: %s", checkRange(p.Timeout.Duration, MinPageTimeout, MaxPageTimeout))
 	}
-	if key := p.inapplicableKey(); key != "" {
+	if key := p.inapplicableSetting(); key != "" {
 		return fmt.Sprintf("%s: has no meaning for %s: remove it", key, p.Kind)
 	}
 	for _, source := range []struct{ key, value string }{{"password", p.Password}, {"secret", p.Secret}} {
-		if source.value != "" && !isSecretSource(source.value) {
+		if source.value != "" && !isFileOrCredentialRef(source.value) {
 			// The error must not quote the value, which may be the secret itself.
 			return source.key + ": is no source of a secret: write file:PATH or credential:NAME"
 		}
@@ -99,17 +99,17 @@ func (p *Page) check(hasOfficers bool) string {
 	case p.Kind == "alertmanager" && strings.ContainsRune(p.URL, '?'):
 		return "url: of alertmanager ends with its path: /api/v2/alerts is put behind it"
 	case slices.Contains(keys, "to"):
-		return cmp.Or(p.checkRecipientCount(hasOfficers), p.checkMail(), p.checkServer(tls...))
+		return cmp.Or(p.checkRecipientCount(hasOfficers), p.checkMail(), p.checkServerAndTLS(tls...))
 	case slices.Contains(keys, "server"):
-		return p.checkServer(tls...)
+		return p.checkServerAndTLS(tls...)
 	case slices.Contains(keys, "url"):
 		return p.checkURL()
 	}
 	return p.checkArgv()
 }
 
-// inapplicableKey returns a key that is set although the channel's kind does not have it.
-func (p *Page) inapplicableKey() string {
+// inapplicableSetting returns a key that is set although the channel's kind does not have it.
+func (p *Page) inapplicableSetting() string {
 	keys, _ := kinds.Settings(p.Kind)
 	keys = append(keys, "name", "kind", "timeout")
 	for field, value := range reflect.ValueOf(*p).Fields() {
@@ -123,7 +123,7 @@ func (p *Page) inapplicableKey() string {
 	return ""
 }
 
-func isSecretSource(s string) bool {
+func isFileOrCredentialRef(s string) bool {
 	kind, rest, _ := strings.Cut(s, ":")
 	return (kind == "file" && rest != "") || (kind == "credential" && rest != "" && !strings.ContainsAny(rest, `/\`) && rest != "." && rest != "..")
 }
@@ -197,7 +197,7 @@ func MailAddress(a string) (string, error) {
 	return a[:at+1] + domain, nil
 }
 
-func (p *Page) checkServer(ways ...string) string {
+func (p *Page) checkServerAndTLS(ways ...string) string {
 	host, port, err := net.SplitHostPort(p.Server)
 	if n, bad := strconv.ParseUint(port, 10, 16); err != nil || host == "" || bad != nil || n == 0 {
 		return fmt.Sprintf("server: %q is no host with a port: write it like mail.example.org:587", p.Server)

@@ -36,7 +36,7 @@ func (p Proxy) check() string {
 		return "user and password: go together: write both or neither"
 	case strings.ContainsFunc(p.User, func(r rune) bool { return r == ':' || unicode.IsControl(r) }):
 		return "user: must not contain a colon or a control character: write only the name"
-	case p.Password != "" && !isSecretSource(p.Password):
+	case p.Password != "" && !isFileOrCredentialRef(p.Password):
 		return "password: is not the source of a secret: write file:PATH or credential:NAME"
 	}
 	return ""

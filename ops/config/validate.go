@@ -44,7 +44,7 @@ var rules = []rule{
 		}
 		return ""
 	}},
-	{"node", checkNode},
+	{"node", checkNodeName},
 	{"data", func(c *Config) string { return checkRequired(c.Data, "the directory of the node's state") }},
 	{"listen", func(c *Config) string { return checkAddress(c.Listen, "[::]:4870") }},
 	{"listen_tcp", checkListenTCP},
@@ -67,7 +67,7 @@ var rules = []rule{
 		}
 		return checkRequired(c.Keys.Dir, "the directory of the key files")
 	}},
-	{"keys.passphrase", checkPassphrase},
+	{"keys.passphrase", checkPassphraseSource},
 	{"proxy", func(c *Config) string { return c.Proxy.check() }},
 	{"group.heartbeat", func(c *Config) string {
 		return checkRange(c.Group.Heartbeat.Duration, MinHeartbeat, MaxHeartbeat)
@@ -158,7 +158,7 @@ func (c *Config) Validate() error {
 	return errors.Join(all...)
 }
 
-func checkNode(c *Config) string {
+func checkNodeName(c *Config) string {
 	rest, ok := strings.CutPrefix(c.Node, c.Party+"-")
 	plain := func(r rune) bool { return (r >= 'A' && r <= 'Z') || (r >= '0' && r <= '9') || r == '-' }
 	if !ok || c.Party == "" || rest == "" || len(c.Node) > hotline.MaxRoleName || strings.Trim(rest, "-") == "" ||
@@ -203,7 +203,7 @@ func checkListenTCP(c *Config) string {
 	return ""
 }
 
-func checkPassphrase(c *Config) string {
+func checkPassphraseSource(c *Config) string {
 	kind, rest, named := strings.Cut(c.Keys.Passphrase, ":")
 	switch {
 	case kind == "prompt" && !named:

@@ -75,8 +75,8 @@ func (r *scriptReader) parseHeader() {
 	out.Grace = r.parseDuration("grace", in.Grace, 0)
 }
 
-// parseFacts parses the scenario's coded facts, which are named as in the specification.
-func (r *scriptReader) parseFacts() {
+// parseScenarioFacts parses the scenario's coded facts, which are named as in the specification.
+func (r *scriptReader) parseScenarioFacts() {
 	in, f := &r.in.Facts, &r.out.Facts
 	// Start from the codes that mean "not assessed"; the script overrides them.
 	*f = hotline.Facts{Nature: 3, Category: 5, Relation: 4, Actor: 1, State: 1, Networks: in.Networks}
@@ -158,11 +158,11 @@ func (r *scriptReader) checkStep(path string, i int, x *Step) {
 		x.Do == Inquiry && len(x.Text) > 1900 {
 		r.Fault(path+".text", "the text is too long for %s", x.Do)
 	}
-	r.checkReference(path, x)
+	r.checkStepReference(path, x)
 }
 
-// checkReference checks the reference of a step to another step.
-func (r *scriptReader) checkReference(path string, x *Step) {
+// checkStepReference checks the reference of a step to another step.
+func (r *scriptReader) checkStepReference(path string, x *Step) {
 	if x.Do == Detect {
 		if x.Of != "" {
 			r.Fault(path+".of", "a detection refers to nothing")

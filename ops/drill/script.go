@@ -232,7 +232,7 @@ func Read(text []byte) (*Script, error) {
 		return nil, err
 	}
 	r.parseHeader()
-	r.parseFacts()
+	r.parseScenarioFacts()
 	r.parseSteps()
 	r.parseExpectations()
 	r.out.Pass = Pass(r.in.Pass)

@@ -39,7 +39,7 @@ func (s *envelopeFinder) scanCMS(b []byte, at partPath) bool {
 	}
 	switch string(oid) {
 	case oidSigned:
-		content, complete := signedContent(rest)
+		content, complete := extractSignedContent(rest)
 		before := len(s.Faults)
 		s.scanArchiveMember(bytes.NewReader(content), "", at)
 		if !complete && len(s.Faults) == before {
@@ -55,8 +55,9 @@ func (s *envelopeFinder) scanCMS(b []byte, at partPath) bool {
 	return true
 }
 
-// signedContent joins the pieces of the content of a SignedData. A detached signature has none.
-func signedContent(b []byte) (content []byte, complete bool) {
+// extractSignedContent joins the pieces of the content of a SignedData. A detached signature has
+// none.
+func extractSignedContent(b []byte) (content []byte, complete bool) {
 	inContent := false
 	for len(b) > 0 {
 		var tag byte

@@ -198,13 +198,13 @@ func (s *envelopeFinder) scanFile(b []byte, name string, at partPath) {
 	case strings.Contains(path.Base(name), hotline.EnvelopeSuffix) && !slices.Contains(companions, path.Ext(name)):
 		s.addFault(at, "named like an envelope, but holds none: ask the sender for it again")
 	case name != "" && !strings.HasSuffix(name, "/"):
-		s.recordEmptyPart(at)
+		s.notePartWithoutEnvelope(at)
 	}
 }
 
-// recordEmptyPart notes a part in which no envelope was found, because the part may be an envelope
-// that is damaged beyond recognition.
-func (s *envelopeFinder) recordEmptyPart(at partPath) {
+// notePartWithoutEnvelope notes a part in which no envelope was found, because the part may be an
+// envelope that is damaged beyond recognition.
+func (s *envelopeFinder) notePartWithoutEnvelope(at partPath) {
 	switch n := len(s.Skipped); {
 	case n < maxFaults:
 		s.Skipped = append(s.Skipped, hotline.Refuse(hotline.CodeMalformed, "%s holds no envelope", at))

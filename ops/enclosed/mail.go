@@ -27,7 +27,7 @@ func (s *envelopeFinder) scanMail(b []byte, at partPath) bool {
 		s.scanMbox(b, at)
 		return true
 	}
-	h, body, ok := splitMail(b)
+	h, body, ok := splitHeaderAndBody(b)
 	if ok {
 		s.scanMIMEEntity(h, body, at)
 	}
@@ -51,8 +51,8 @@ func (s *envelopeFinder) scanMbox(b []byte, at partPath) {
 	}
 }
 
-// splitMail returns the header and the body of a mail. ok is false for other bytes.
-func splitMail(b []byte) (h message.Header, body []byte, ok bool) {
+// splitHeaderAndBody returns the header and the body of a mail. ok is false for other bytes.
+func splitHeaderAndBody(b []byte) (h message.Header, body []byte, ok bool) {
 	head := bytes.NewReader(b[:min(len(b), maxHeader)])
 	r := bufio.NewReader(head)
 	fields, err := textproto.ReadHeader(r)
@@ -93,7 +93,7 @@ func (s *envelopeFinder) scanMIMEEntity(h message.Header, body []byte, at partPa
 	if s.results == before && kind != "" && !strings.HasPrefix(kind, "text/") {
 		s.others = append(s.others, fmt.Sprintf("%.60q", cmp.Or(name, kind)))
 		if name == "" {
-			s.recordEmptyPart(at.child(kind))
+			s.notePartWithoutEnvelope(at.child(kind))
 		}
 	}
 }
@@ -136,7 +136,7 @@ func describeMail(raw []byte, others []string) string {
 	if raw = trimBOMAndNewlines(raw); mboxStart.Match(raw) {
 		_, raw, _ = bytes.Cut(raw, []byte("\n"))
 	}
-	h, _, ok := splitMail(raw)
+	h, _, ok := splitHeaderAndBody(raw)
 	if !ok || !h.Has("From") {
 		return "the file"
 	}

@@ -12,7 +12,7 @@ var uuStart = regexp.MustCompile(`\Abegin [0-7]{3,4} (.+)`)
 // an inline forward quotes it.
 func (s *envelopeFinder) scanText(b []byte, at partPath) {
 	start := quotedMailOffset(b)
-	h, body, isMail := splitMail(b[start:])
+	h, body, isMail := splitHeaderAndBody(b[start:])
 	if isMail {
 		b = b[:start]
 	}

@@ -62,9 +62,9 @@ type Content struct {
 // A formatReader collects the JSON values of a file before it interprets them, because a later
 // value can revoke or mark an earlier one.
 type formatReader interface {
-	// collect stores raw, and reports whether it is in the reader's format.
-	collect(raw json.RawMessage, depth int) bool
-	buildClaims()
+	// collectFromJSON stores raw, and reports whether it is in the reader's format.
+	collectFromJSON(raw json.RawMessage, depth int) bool
+	buildTrafficRecords()
 }
 
 // Read returns the content of reports in a format: JSON values one after the other, plain or in
@@ -74,8 +74,8 @@ func Read(format string, in io.Reader) (*Content, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := new(claimCollector)
-	var r formatReader = &stixReader{claimCollector: c}
+	c := new(recordCollector)
+	var r formatReader = &stixReader{recordCollector: c}
 	errNone := errors.New("the file holds no STIX bundle")
 	if format == MISP {
 		r, errNone = newMISPReader(c), errors.New("the file holds no MISP event")
@@ -91,7 +91,7 @@ func Read(format string, in io.Reader) (*Content, error) {
 			cause = errors.Join(cause, err)
 		}
 		for i, raw := range values {
-			if r.collect(raw, 0) {
+			if r.collectFromJSON(raw, 0) {
 				some = true
 			} else {
 				c.addProblem("%s is no report of this format",
@@ -105,8 +105,8 @@ func Read(format string, in io.Reader) (*Content, error) {
 	case !some:
 		return nil, errNone
 	}
-	r.buildClaims()
-	return c.buildContent()
+	r.buildTrafficRecords()
+	return c.buildFindingsAndOmissions()
 }
 
 // splitJSONValues splits a file into its JSON values. It refuses a name that occurs twice in an
@@ -130,7 +130,7 @@ func splitJSONValues(data []byte) ([]json.RawMessage, error) {
 			return values, nil
 		}
 		if fault, ok := errors.AsType[*jsontext.SyntacticError](err); ok {
-			return nil, syntaxError(data, fault)
+			return nil, explainJSONSyntaxError(data, fault)
 		}
 		if err != nil {
 			return nil, err
@@ -139,7 +139,7 @@ func splitJSONValues(data []byte) ([]json.RawMessage, error) {
 	}
 }
 
-func syntaxError(data []byte, fault *jsontext.SyntacticError) error {
+func explainJSONSyntaxError(data []byte, fault *jsontext.SyntacticError) error {
 	at := min(int(fault.ByteOffset), len(data))
 	line := func(before []byte) int { return bytes.Count(before, []byte("\n")) + 1 }
 	before := bytes.TrimSpace(data[:at])
@@ -206,9 +206,10 @@ func firstValidTime(texts ...looseString) time.Time {
 	return time.Time{}
 }
 
-// collectEach calls take on every element of a JSON list and reports whether take accepted any. If
-// so, each rejected element is recorded as a problem.
-func (c *claimCollector) collectEach(list []json.RawMessage, what string, take func(json.RawMessage) bool) bool {
+// collectListElements calls take on every element of a JSON list and reports whether take accepted
+// any. If so, each rejected element is recorded as a problem.
+func (c *recordCollector) collectListElements(list []json.RawMessage, what string,
+	take func(json.RawMessage) bool) bool {
 	var refused []int
 	for i, raw := range list {
 		if !take(raw) {

@@ -15,8 +15,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// STIX and MISP input is reduced to claims. Only this file decides which addresses of a claim
-// become findings; it records all others in Content.Omitted.
+// STIX and MISP input is reduced to traffic records. Only this file decides which addresses of a
+// traffic record become findings; it records all others in Content.Omitted.
 
 // maxFindings limits the pairs of addresses in one file: n sources and m targets make n*m.
 const maxFindings = 500_000
@@ -35,20 +35,21 @@ const (
 	whyMentioned  = "only mentioned in a text or a rule"
 )
 
-// role is the part that an address plays in a claim.
+// role is the part that an address plays in a traffic record.
 type role int
 
 const (
 	roleListed role = iota // the address is called malicious, without a direction
 	roleSource             // the address sends the traffic
-	// A destination is the target if the claim has a source, and otherwise an attacker's server.
+	// A destination is the target if the traffic record has a source, and otherwise an attacker's
+	// server.
 	roleDestination
 	roleTarget // the address receives the traffic
-	// A victim is a target in this claim and in all other claims of the same report.
+	// A victim is a target in this record and in all other traffic records of the same report.
 	roleVictim
 )
 
-// endpoint is an address or a network in a claim, with its role.
+// endpoint is an address or a network in a traffic record, with its role.
 type endpoint struct {
 	net  netip.Prefix // net is the invalid prefix if the host is known only by name.
 	port uint16       // the port written with the address; 0 if none
@@ -60,8 +61,8 @@ type endpoint struct {
 	void     string // the reason to ignore this endpoint, if any
 }
 
-// origin is the metadata that a part of a report inherits from the parts that contain it.
-type origin struct {
+// provenance is the metadata that a part of a report inherits from the parts that contain it.
+type provenance struct {
 	report         string // identifies the report within the file
 	title, author  string
 	tlp            hotline.TLP
@@ -73,28 +74,28 @@ type origin struct {
 }
 
 // setSeenTime sets the time of the activity, unless at is zero.
-func (o *origin) setSeenTime(at time.Time) {
+func (o *provenance) setSeenTime(at time.Time) {
 	if !at.IsZero() {
 		o.at, o.seen = at, true
 	}
 }
 
 // setEditedTime sets the time of the last edit, unless a time of the activity is known.
-func (o *origin) setEditedTime(at time.Time) {
+func (o *provenance) setEditedTime(at time.Time) {
 	if !at.IsZero() && !o.seen {
 		o.at = at
 	}
 }
 
-// claim holds addresses that belong together: each source goes with each target.
-type claim struct {
-	origin
+// trafficRecord holds addresses that belong together: each source goes with each target.
+type trafficRecord struct {
+	provenance
 	ends       []endpoint
 	ports      []uint16
 	sourcePort uint16
 	protocol   string
 	traffic    bool
-	weak       bool // A weak claim is used only if no other claim has the same address.
+	weak       bool // A weak record is used only if no other traffic record has the same address.
 }
 
 type reportAddress struct {
@@ -102,27 +103,27 @@ type reportAddress struct {
 	net    netip.Prefix
 }
 
-// claimCollector turns the claims of a file into its Content.
-type claimCollector struct {
+// recordCollector turns the traffic records of a file into its Content.
+type recordCollector struct {
 	Content
-	claims   []claim
-	size     int // total number of endpoints in all claims
+	records  []trafficRecord
+	size     int // total number of endpoints in all traffic records
 	victims  map[reportAddress]bool
 	labels   map[netip.Prefix]hotline.TLP
 	overflow bool
 }
 
-func (c *claimCollector) addProblem(format string, args ...any) {
+func (c *recordCollector) addProblem(format string, args ...any) {
 	c.Problems = append(c.Problems, fmt.Sprintf(format, args...))
 }
 
-func (c *claimCollector) addClaim(k claim) {
+func (c *recordCollector) addTrafficRecord(k trafficRecord) {
 	c.size += len(k.ends)
 	switch {
 	case c.size > maxFindings:
 		c.overflow = true
 	case slices.ContainsFunc(k.ends, func(e endpoint) bool { return e.net.IsValid() }):
-		c.claims = append(c.claims, k)
+		c.records = append(c.records, k)
 	default:
 		c.Other++
 	}
@@ -130,7 +131,7 @@ func (c *claimCollector) addClaim(k claim) {
 
 // parseAddressOrNetwork parses a value that must be an address or a network, and records a problem
 // otherwise.
-func (c *claimCollector) parseAddressOrNetwork(text string) (netip.Prefix, bool) {
+func (c *recordCollector) parseAddressOrNetwork(text string) (netip.Prefix, bool) {
 	net, _ := parseAddress(text)
 	if !net.IsValid() {
 		c.addProblem("%.80q is not an address", text)
@@ -138,11 +139,11 @@ func (c *claimCollector) parseAddressOrNetwork(text string) (netip.Prefix, bool)
 	return net, net.IsValid()
 }
 
-func (c *claimCollector) buildContent() (*Content, error) {
+func (c *recordCollector) buildFindingsAndOmissions() (*Content, error) {
 	c.victims, c.labels = map[reportAddress]bool{}, map[netip.Prefix]hotline.TLP{}
 	named := map[netip.Prefix]bool{}
-	for i := range c.claims {
-		k := &c.claims[i]
+	for i := range c.records {
+		k := &c.records[i]
 		for _, e := range k.ends {
 			named[e.net] = named[e.net] || !k.weak && e.void != whyMentioned
 			if k.void == whySuperseded || !e.net.IsValid() {
@@ -154,11 +155,11 @@ func (c *claimCollector) buildContent() (*Content, error) {
 			}
 		}
 	}
-	for i := range c.claims {
-		if k := &c.claims[i]; k.weak && named[k.ends[0].net] {
+	for i := range c.records {
+		if k := &c.records[i]; k.weak && named[k.ends[0].net] {
 			c.Other++
 		} else {
-			c.classifyClaimAddresses(k)
+			c.classifyRecordAddresses(k)
 		}
 	}
 	if c.overflow {
@@ -168,9 +169,9 @@ func (c *claimCollector) buildContent() (*Content, error) {
 	return &c.Content, nil
 }
 
-// dedupeSkippedAddresses keeps one omission per address, and none for an address that another claim
-// made the source of a finding.
-func (c *claimCollector) dedupeSkippedAddresses() {
+// dedupeSkippedAddresses keeps one omission per address, and none for an address that another
+// traffic record made the source of a finding.
+func (c *recordCollector) dedupeSkippedAddresses() {
 	told, targets := map[netip.Prefix]bool{}, map[netip.Addr]bool{}
 	for i := range c.Findings {
 		told[singleAddressPrefix(c.Findings[i].From)], targets[c.Findings[i].To] = true, true
@@ -196,10 +197,11 @@ func (c *claimCollector) dedupeSkippedAddresses() {
 	c.Omitted = slices.DeleteFunc(c.Omitted, func(o Omission) bool { return o.Reason == "" })
 }
 
-// classifyClaimAddresses makes a finding or an omission of every address in a claim.
-func (c *claimCollector) classifyClaimAddresses(k *claim) {
+// classifyRecordAddresses makes a finding or an omission of every address in a traffic record.
+func (c *recordCollector) classifyRecordAddresses(k *trafficRecord) {
 	var sources, targets, alone []endpoint
-	// attacked is set if the claim names a source address, even one that yields no finding.
+	// attacked is set if the traffic record names a source address, even one that yields no
+	// finding.
 	attacked := false
 	calls := slices.ContainsFunc(k.ends, func(e endpoint) bool {
 		return e.role == roleDestination || e.role == roleTarget
@@ -240,7 +242,7 @@ func (c *claimCollector) classifyClaimAddresses(k *claim) {
 		}
 	}
 	for _, e := range sources {
-		c.addFindings(k, e, to)
+		c.addFindingsForSource(k, e, to)
 	}
 	for _, e := range alone {
 		switch {
@@ -249,13 +251,13 @@ func (c *claimCollector) classifyClaimAddresses(k *claim) {
 		case e.unmarked:
 			c.skipAddress(k, e, whyUnmarked)
 		default:
-			c.addFindings(&claim{origin: k.origin}, e, nil)
+			c.addFindingsForSource(&trafficRecord{provenance: k.provenance}, e, nil)
 		}
 	}
 }
 
-// addFindings adds the findings of one source.
-func (c *claimCollector) addFindings(k *claim, from endpoint, targets []endpoint) {
+// addFindingsForSource adds the findings of one source.
+func (c *recordCollector) addFindingsForSource(k *trafficRecord, from endpoint, targets []endpoint) {
 	if !from.net.IsSingleIP() {
 		c.skipAddress(k, from, whyNetwork)
 		return
@@ -288,7 +290,7 @@ func (c *claimCollector) addFindings(k *claim, from endpoint, targets []endpoint
 	}
 }
 
-func (c *claimCollector) skipAddress(k *claim, e endpoint, why string) {
+func (c *recordCollector) skipAddress(k *trafficRecord, e endpoint, why string) {
 	if e.net.IsValid() {
 		label := formatTLP(stricterTLP(c.labels[e.net], stricterTLP(k.tlp, e.tlp)))
 		c.Omitted = append(c.Omitted, Omission{e.net, why, k.title, label})
@@ -356,8 +358,8 @@ func addressesInText(text string) (ends []endpoint) {
 	return ends
 }
 
-// addPort adds a port to the claim. A text that is no port number adds nothing.
-func (k *claim) addPort(text string) {
+// addPort adds a port to the traffic record. A text that is no port number adds nothing.
+func (k *trafficRecord) addPort(text string) {
 	if n := parsePortOrZero(text); n > 0 && !slices.Contains(k.ports, n) {
 		k.ports = append(k.ports, n)
 	}
@@ -377,8 +379,8 @@ var transports = map[string]string{
 	"6": "TCP", "17": "UDP", "1": "ICMP", "132": "SCTP",
 }
 
-// addProtocol keeps the first transport among the protocols of a claim.
-func (k *claim) addProtocol(name string) {
+// addProtocol keeps the first transport among the protocols of a traffic record.
+func (k *trafficRecord) addProtocol(name string) {
 	k.protocol = cmp.Or(k.protocol, transports[strings.ToLower(name)])
 }
 
@@ -428,9 +430,9 @@ var (
 		`([ _-](ip|address|host|server|system|machine|network))*)$`)
 )
 
-// exclusionReason returns the reason why these tags exclude a part of a report from detection, or
-// "".
-func exclusionReason(tags []string) string {
+// exclusionReasonFromTags returns the reason why these tags exclude a part of a report from
+// detection, or "".
+func exclusionReasonFromTags(tags []string) string {
 	switch {
 	case slices.ContainsFunc(tags, exerciseTag.MatchString):
 		return whyExercise

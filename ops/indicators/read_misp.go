@@ -80,17 +80,17 @@ type mispPart struct {
 
 func (p *mispPart) tags() []string { return tagTexts(p.Tags, p.EventTags, p.AttributeTags) }
 
-// excludeReason returns the reason to ignore the part, or "".
-func (p *mispPart) excludeReason() string {
+// reasonToIgnore returns the reason to ignore the part, or "".
+func (p *mispPart) reasonToIgnore() string {
 	if p.Deleted.isTrue() {
 		return whyWithdrawn
 	}
-	return exclusionReason(p.tags())
+	return exclusionReasonFromTags(p.tags())
 }
 
 // mispGroup is an object with its attributes, or an attribute that belongs to no object.
 type mispGroup struct {
-	origin
+	provenance
 	// event is the enclosing MISP event, or nil unless the file holds the whole event.
 	event      *mispPart
 	object     *mispPart // the enclosing MISP object; nil for a standalone attribute
@@ -98,7 +98,7 @@ type mispGroup struct {
 }
 
 type mispReader struct {
-	*claimCollector
+	*recordCollector
 	groups []*mispGroup
 	// found holds the objects rebuilt from attributes in a search result, keyed by event and object
 	// ID.
@@ -108,14 +108,14 @@ type mispReader struct {
 	attacked map[looseString]bool
 }
 
-func newMISPReader(c *claimCollector) *mispReader {
+func newMISPReader(c *recordCollector) *mispReader {
 	return &mispReader{
-		claimCollector: c, found: map[[2]looseString]*mispGroup{}, newest: map[looseString]time.Time{},
+		recordCollector: c, found: map[[2]looseString]*mispGroup{}, newest: map[looseString]time.Time{},
 		attacked: map[looseString]bool{},
 	}
 }
 
-func (r *mispReader) collect(raw json.RawMessage, depth int) bool {
+func (r *mispReader) collectFromJSON(raw json.RawMessage, depth int) bool {
 	if depth > maxNesting {
 		return false
 	}
@@ -132,9 +132,9 @@ func (r *mispReader) collect(raw json.RawMessage, depth int) bool {
 	case p.Type != "" && p.Value != "" && !strings.HasSuffix(p.Type.lower(), "-addr"):
 		// The part is a MISP attribute. STIX addresses also have a type and a value, but their
 		// types end in "-addr".
-		r.addAttribute(r.originOf(p), nil, p)
+		r.addAttribute(r.provenanceOf(p), nil, p)
 	case p.Name != "" && p.Info == "" && p.Attributes != nil:
-		r.addObject(r.originOf(p), nil, p)
+		r.addObject(r.provenanceOf(p), nil, p)
 	case p.Events != nil:
 		return r.collectList(p.Events, depth) || len(p.Events) == 0
 	case p.Attributes == nil && p.Objects == nil:
@@ -154,12 +154,12 @@ func (r *mispReader) collect(raw json.RawMessage, depth int) bool {
 // collectList stores the MISP data among the elements of a JSON list, and reports whether there was
 // any. If so, it records the other elements as problems.
 func (r *mispReader) collectList(list []json.RawMessage, depth int) bool {
-	return r.collectEach(list, "MISP event, object or attribute", func(raw json.RawMessage) bool {
-		return r.collect(raw, depth+1)
+	return r.collectListElements(list, "MISP event, object or attribute", func(raw json.RawMessage) bool {
+		return r.collectFromJSON(raw, depth+1)
 	})
 }
 
-func (c *claimCollector) decodeMISPParts(what string, list []json.RawMessage) (parts []*mispPart) {
+func (c *recordCollector) decodeMISPParts(what string, list []json.RawMessage) (parts []*mispPart) {
 	for _, raw := range list {
 		p := new(mispPart)
 		if err := json.Unmarshal(raw, p); err != nil {
@@ -171,28 +171,28 @@ func (c *claimCollector) decodeMISPParts(what string, list []json.RawMessage) (p
 	return parts
 }
 
-func eventOrigin(e *mispPart) origin {
-	return origin{
+func eventProvenance(e *mispPart) provenance {
+	return provenance{
 		report: fmt.Sprintf("%.200s", cmp.Or(e.UUID, e.ID, e.Info)),
 		title:  string(e.Info), author: string(e.Author),
-		tlp: strictestTLP(append(e.tags(), string(e.Info))...), void: e.excludeReason(),
+		tlp: strictestTLP(append(e.tags(), string(e.Info))...), void: e.reasonToIgnore(),
 		at: firstValidTime(e.Date, e.Timestamp),
 	}
 }
 
-// originOf returns the origin of an object or attribute that a search found.
-func (r *mispReader) originOf(p *mispPart) origin {
+// provenanceOf returns the provenance of an object or attribute that a search found.
+func (r *mispReader) provenanceOf(p *mispPart) provenance {
 	for _, e := range r.decodeMISPParts("an event", p.Events) {
-		return eventOrigin(e)
+		return eventProvenance(e)
 	}
-	return origin{report: string(p.EventID)}
+	return provenance{report: string(p.EventID)}
 }
 
 func (r *mispReader) addEvent(e *mispPart) {
 	if at := firstValidTime(e.Timestamp); e.UUID != "" && at.After(r.newest[e.UUID]) {
 		r.newest[e.UUID] = at
 	}
-	o := eventOrigin(e)
+	o := eventProvenance(e)
 	proposals := e.Proposals
 	for _, a := range r.decodeMISPParts("an attribute", e.Attributes) {
 		r.addAttribute(o, e, a)
@@ -207,7 +207,7 @@ func (r *mispReader) addEvent(e *mispPart) {
 	}
 }
 
-func (r *mispReader) addObject(o origin, event, p *mispPart) {
+func (r *mispReader) addObject(o provenance, event, p *mispPart) {
 	r.groups = append(r.groups, &mispGroup{o, event, p, r.decodeMISPParts("an attribute", p.Attributes)})
 	for _, ref := range p.References {
 		if slices.Contains(harms, ref.Type.lower()) {
@@ -220,8 +220,8 @@ func (r *mispReader) addObject(o origin, event, p *mispPart) {
 
 // addAttribute adds an attribute outside an object. A search lists the attributes of an object one
 // by one; they are put together again, or the target of a connection would look like an attacker.
-func (r *mispReader) addAttribute(o origin, event, a *mispPart) {
-	g := &mispGroup{origin: o, event: event}
+func (r *mispReader) addAttribute(o provenance, event, a *mispPart) {
+	g := &mispGroup{provenance: o, event: event}
 	if a.ObjectID != "" && a.ObjectID != "0" && o.void != whyProposed {
 		key := [2]looseString{looseString(o.report), a.ObjectID}
 		if known := r.found[key]; known != nil && known.event == event {
@@ -238,27 +238,27 @@ func (r *mispReader) addAttribute(o origin, event, a *mispPart) {
 	r.groups = append(r.groups, g)
 }
 
-func (r *mispReader) buildClaims() {
+func (r *mispReader) buildTrafficRecords() {
 	delete(r.attacked, "")
 	for _, g := range r.groups {
 		if e := g.event; e != nil && firstValidTime(e.Timestamp).Before(r.newest[e.UUID]) {
 			g.void = whySuperseded
 		}
-		r.addClaim(g.toClaim(r.claimCollector, r.attacked))
+		r.addTrafficRecord(g.toTrafficRecord(r.recordCollector, r.attacked))
 	}
 }
 
-// toClaim interprets the attributes of a group by their relations.
-func (g *mispGroup) toClaim(c *claimCollector, victims map[looseString]bool) claim {
-	k, object := claim{origin: g.origin}, cmp.Or(g.object, new(mispPart))
+// toTrafficRecord interprets the attributes of a group by their relations.
+func (g *mispGroup) toTrafficRecord(c *recordCollector, victims map[looseString]bool) trafficRecord {
+	k, object := trafficRecord{provenance: g.provenance}, cmp.Or(g.object, new(mispPart))
 	k.tlp, k.void = stricterTLP(k.tlp, strictestTLP(append(object.tags(), string(object.Comment))...)),
-		cmp.Or(k.void, object.excludeReason())
+		cmp.Or(k.void, object.reasonToIgnore())
 	k.setEditedTime(firstValidTime(object.Timestamp))
 	k.setSeenTime(firstValidTime(object.FirstSeen))
 	var began, other time.Time
 	for _, a := range g.attributes {
 		relation := splitWords(a.Relation)
-		ends := a.endpoints(c, &k, g.addressRole(a, relation, victims))
+		ends := a.parseEndpoints(c, &k, g.addressRole(a, relation, victims))
 		if len(ends) > 0 && (len(k.ends) == 0 || ends[0].role == roleSource) {
 			k.setEditedTime(firstValidTime(a.Timestamp))
 			began = earlierTime(began, firstValidTime(a.FirstSeen))
@@ -356,9 +356,9 @@ func (g *mispGroup) addressRole(a *mispPart, relation nameWords, victims map[loo
 	return roleListed
 }
 
-// endpoints returns the addresses in a MISP attribute. If the attribute names a target with a port,
-// it adds the port to the claim.
-func (a *mispPart) endpoints(c *claimCollector, k *claim, part role) []endpoint {
+// parseEndpoints returns the addresses in a MISP attribute. If the attribute names a target with a
+// port, it adds the port to the traffic record.
+func (a *mispPart) parseEndpoints(c *recordCollector, k *trafficRecord, part role) []endpoint {
 	value := string(a.Value)
 	first, second, _ := strings.Cut(value, "|")
 	var net netip.Prefix
@@ -394,7 +394,7 @@ func (a *mispPart) endpoints(c *claimCollector, k *claim, part role) []endpoint 
 	// attributes.
 	return []endpoint{{
 		net: net, port: port, role: part, tlp: strictestTLP(append(a.tags(), string(a.Comment))...),
-		void:     a.excludeReason(),
+		void:     a.reasonToIgnore(),
 		unmarked: a.ToIDS != "" && !a.ToIDS.isTrue(),
 	}}
 }

@@ -9,18 +9,18 @@ import (
 	"example.org/hotline/ops/indicators/internal/stixpattern"
 )
 
-// addIndicator adds a claim for each way in which the pattern of an indicator can match.
+// addIndicator adds a traffic record for each way in which the pattern of an indicator can match.
 func (r *stixReader) addIndicator(o *inputObject) {
-	from, text := r.originOf(o, 0), string(o.Pattern)
+	from, text := r.provenanceOf(o, 0), string(o.Pattern)
 	if language := o.PatternType.lower(); language != "" && language != "stix" {
-		r.addClaim(claim{origin: from, ends: addressesInText(text)})
+		r.addTrafficRecord(trafficRecord{provenance: from, ends: addressesInText(text)})
 		return
 	}
 	tree, err := stixpattern.Parse(text)
-	var terms []term
+	var terms []conjunction
 	if err == nil {
 		x := patternExpander{budget: 4096 + 16*len(text)}
-		terms, err = x.expandToTerms(tree)
+		terms, err = x.expandToConjunctions(tree)
 	}
 	if err != nil {
 		r.addProblem("a pattern cannot be read%s: %v, in %.60q", describeAddresses(text), err, o.ID)
@@ -32,7 +32,7 @@ func (r *stixReader) addIndicator(o *inputObject) {
 		if r.overflow {
 			return
 		}
-		k := r.claimFromTerm(t, from)
+		k := r.recordFromConjunction(t, from)
 		if len(k.ends) == 1 {
 			e := endpoint{net: k.ends[0].net, void: k.ends[0].void}
 			if listed[e] {
@@ -45,7 +45,7 @@ func (r *stixReader) addIndicator(o *inputObject) {
 				k.ends[i].role = roleVictim
 			}
 		}
-		r.addClaim(k)
+		r.addTrafficRecord(k)
 	}
 }
 
@@ -96,10 +96,11 @@ type condition struct {
 	property property
 }
 
-// term is one way in which a STIX pattern can match: a list of conditions that must all hold.
-type term []condition
+// conjunction is one way in which a STIX pattern can match: a list of conditions that must all
+// hold.
+type conjunction []condition
 
-func (t term) hasProperty(p property) bool {
+func (t conjunction) hasProperty(p property) bool {
 	return slices.ContainsFunc(t, func(c condition) bool { return c.property == p })
 }
 
@@ -109,16 +110,16 @@ type patternExpander struct{ budget int }
 
 var errTooManyTerms = errors.New("it has too many combinations")
 
-func (x *patternExpander) expandToTerms(n *stixpattern.Node) ([]term, error) {
+func (x *patternExpander) expandToConjunctions(n *stixpattern.Node) ([]conjunction, error) {
 	if n.Op == stixpattern.Compare {
 		if p := comparedProperty(&n.Comparison); p != propertyOther {
-			return []term{{{&n.Comparison, p}}}, nil
+			return []conjunction{{{&n.Comparison, p}}}, nil
 		}
-		return []term{nil}, nil
+		return []conjunction{nil}, nil
 	}
-	var all []term
+	var all []conjunction
 	for i, child := range n.Children {
-		next, err := x.expandToTerms(child)
+		next, err := x.expandToConjunctions(child)
 		switch {
 		case err != nil:
 			return nil, err
@@ -137,15 +138,17 @@ func (x *patternExpander) expandToTerms(n *stixpattern.Node) ([]term, error) {
 
 // areSourceAndDestination reports whether one observation names only sources and the other only
 // destinations. Producers split one connection in this way.
-func areSourceAndDestination(a, b []term) bool {
-	only := func(terms []term, with, without property) bool {
-		return !slices.ContainsFunc(terms, func(t term) bool { return !t.hasProperty(with) || t.hasProperty(without) })
+func areSourceAndDestination(a, b []conjunction) bool {
+	only := func(terms []conjunction, with, without property) bool {
+		return !slices.ContainsFunc(terms, func(t conjunction) bool {
+			return !t.hasProperty(with) || t.hasProperty(without)
+		})
 	}
 	return only(b, propertyDestination, propertySource) && only(a, propertySource, propertyDestination) ||
 		only(b, propertySource, propertyDestination) && only(a, propertyDestination, propertySource)
 }
 
-func (x *patternExpander) crossProduct(left, right []term) (all []term, err error) {
+func (x *patternExpander) crossProduct(left, right []conjunction) (all []conjunction, err error) {
 	for _, a := range left {
 		for _, b := range right {
 			t := slices.Concat(a, b)
@@ -162,8 +165,8 @@ func (x *patternExpander) crossProduct(left, right []term) (all []term, err erro
 	return all, nil
 }
 
-func (r *stixReader) claimFromTerm(t term, from origin) claim {
-	k := claim{origin: from}
+func (r *stixReader) recordFromConjunction(t conjunction, from provenance) trafficRecord {
+	k := trafficRecord{provenance: from}
 	directed := t.hasProperty(propertyDestination) && !t.hasProperty(propertySource)
 	for _, c := range t {
 		equal := !c.Negated && (c.Operator == "=" || c.Operator == "IN")

@@ -77,7 +77,7 @@ type inputObject struct {
 	tlp     hotline.TLP
 	unknown bool // a marking of the object or of a parent is not defined
 	parents []*inputObject
-	origin  *origin
+	origin  *provenance
 }
 
 // knownMarkings are the definitions that producers refer to without including them: TLP 1.0 as STIX
@@ -92,7 +92,7 @@ var knownMarkings = map[looseString]hotline.TLP{
 
 // stixReader holds all objects of a file, from any number of bundles.
 type stixReader struct {
-	*claimCollector
+	*recordCollector
 	objects []*inputObject
 	// current holds the newest version of each object by ID, several times if the file repeats it.
 	current  map[looseString][]*inputObject
@@ -102,14 +102,14 @@ type stixReader struct {
 	edited time.Time
 }
 
-func (r *stixReader) collect(raw json.RawMessage, depth int) bool {
+func (r *stixReader) collectFromJSON(raw json.RawMessage, depth int) bool {
 	if depth > maxNesting {
 		return false
 	}
 	var list []json.RawMessage
-	each := func(raw json.RawMessage) bool { return r.collect(raw, depth+1) }
+	each := func(raw json.RawMessage) bool { return r.collectFromJSON(raw, depth+1) }
 	if raw[0] == '[' && json.Unmarshal(raw, &list) == nil {
-		return r.collectEach(list, "STIX object", each)
+		return r.collectListElements(list, "STIX object", each)
 	}
 	o := decodeSTIXObject(raw)
 	switch {
@@ -121,7 +121,7 @@ func (r *stixReader) collect(raw json.RawMessage, depth int) bool {
 			return false
 		}
 		first := len(r.objects)
-		some := r.collectEach(objects, "STIX object", each)
+		some := r.collectListElements(objects, "STIX object", each)
 		for _, inner := range r.objects[first:] {
 			// STIX defines no markings on a bundle, but their intent is clear: apply them to its
 			// objects.
@@ -198,8 +198,8 @@ func (r *stixReader) addEmbeddedObjects(parent *inputObject) {
 	}
 }
 
-func (r *stixReader) buildClaims() {
-	r.indexVersions()
+func (r *stixReader) buildTrafficRecords() {
+	r.indexNewestVersions()
 	r.applyMarkings()
 	r.findVictims()
 	for _, o := range r.objects {
@@ -209,9 +209,10 @@ func (r *stixReader) buildClaims() {
 		case "network-traffic":
 			r.addTraffic(o)
 		case "ipv4-addr", "ipv6-addr", "domain-name", "url", "hostname", "x-opencti-hostname":
-			k := claim{origin: r.originOf(o, 0), weak: true, ends: []endpoint{r.endpointOfObservable(o, roleListed)}}
+			k := trafficRecord{provenance: r.provenanceOf(o, 0), weak: true,
+				ends: []endpoint{r.endpointOfObservable(o, roleListed)}}
 			k.ends[0].unmarked = o.lacksIDSFlag(false)
-			r.addClaim(k)
+			r.addTrafficRecord(k)
 		case "x-misp-object", "x-misp-attribute", "misp-object", "misp-attribute":
 			r.addWrappedMISP(o)
 		case "identity", "marking-definition", "extension-definition":
@@ -219,12 +220,12 @@ func (r *stixReader) buildClaims() {
 			r.Other++
 		}
 		if o.mentioned != nil {
-			r.addClaim(claim{origin: r.originOf(o, 0), ends: o.mentioned})
+			r.addTrafficRecord(trafficRecord{provenance: r.provenanceOf(o, 0), ends: o.mentioned})
 		}
 	}
 }
 
-func (r *stixReader) indexVersions() {
+func (r *stixReader) indexNewestVersions() {
 	r.current, r.revoked = map[looseString][]*inputObject{}, map[looseString]bool{}
 	for i, o := range r.objects {
 		o.ID = cmp.Or(o.ID, looseString(fmt.Sprint("unnamed ", i)))
@@ -333,15 +334,16 @@ func (r *stixReader) findVictims() {
 	}
 }
 
-// originOf returns what an object says about itself, completed from the objects that contain it.
-func (r *stixReader) originOf(o *inputObject, depth int) origin {
+// provenanceOf returns what an object says about itself, completed from the objects that contain
+// it.
+func (r *stixReader) provenanceOf(o *inputObject, depth int) provenance {
 	if o.origin != nil {
 		return *o.origin
 	}
-	from := origin{at: r.edited}
+	from := provenance{at: r.edited}
 	o.origin = &from // setting the origin first breaks any cycle of references
 	for i := 0; i < len(o.parents) && depth < maxNesting; i++ {
-		parent := r.originOf(o.parents[i], depth+1)
+		parent := r.provenanceOf(o.parents[i], depth+1)
 		// An indicator has its own life cycle; an observable shares that of its container.
 		if o.Type == "indicator" && parent.void != whyExercise {
 			parent.void = ""
@@ -371,7 +373,7 @@ func (r *stixReader) originOf(o *inputObject, depth int) origin {
 	case r.isSuperseded(o):
 		from.void = whySuperseded
 	default:
-		from.void = cmp.Or(exclusionReason(o.tags), from.void)
+		from.void = cmp.Or(exclusionReasonFromTags(o.tags), from.void)
 	}
 	return from
 }
@@ -412,7 +414,7 @@ func (r *stixReader) endpointOfObservable(o *inputObject, part role) endpoint {
 }
 
 func (r *stixReader) addTraffic(o *inputObject) {
-	k := claim{origin: r.originOf(o, 0), traffic: true}
+	k := trafficRecord{provenance: r.provenanceOf(o, 0), traffic: true}
 	k.addPort(string(o.Port))
 	k.sourcePort = parsePortOrZero(string(o.SourcePort))
 	for _, p := range o.Protocols {
@@ -430,12 +432,12 @@ func (r *stixReader) addTraffic(o *inputObject) {
 			k.ends = append(k.ends, e)
 		}
 	}
-	r.addClaim(k)
+	r.addTrafficRecord(k)
 }
 
 // addWrappedMISP reads a MISP object or attribute inside STIX. The converter omits a false to_ids.
 func (r *stixReader) addWrappedMISP(o *inputObject) {
-	g := mispGroup{origin: r.originOf(o, 0), object: &mispPart{Name: cmp.Or(o.MISPName, o.Name)}}
+	g := mispGroup{provenance: r.provenanceOf(o, 0), object: &mispPart{Name: cmp.Or(o.MISPName, o.Name)}}
 	g.attributes = r.decodeMISPParts("an attribute", slices.Concat(o.MISPAttributes, o.Attributes))
 	if value := cmp.Or(o.MISPValue, o.Value); value != "" {
 		g.attributes = append(g.attributes, &mispPart{
@@ -446,5 +448,5 @@ func (r *stixReader) addWrappedMISP(o *inputObject) {
 	for _, a := range g.attributes {
 		a.ToIDS = cmp.Or(a.ToIDS, "false")
 	}
-	r.addClaim(g.toClaim(r.claimCollector, nil))
+	r.addTrafficRecord(g.toTrafficRecord(r.recordCollector, nil))
 }

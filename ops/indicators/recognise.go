@@ -196,7 +196,7 @@ func parseObservable(v, label string, defanged bool) (observable, bool) {
 			return observable{}, false
 		}
 		v = p.String()
-		pattern := "[" + addressType(p.Addr()) + ":value ISSUBSET " + quoteSTIXString(v) + "]"
+		pattern := "[" + stixAddressType(p.Addr()) + ":value ISSUBSET " + quoteSTIXString(v) + "]"
 		return observable{value: v, pattern: pattern, kind: "ip-src", category: networkActivity}, true
 	}
 	if host, kind := parseHost(v, defanged || label != ""); kind == domainType {
@@ -225,7 +225,7 @@ const domainType = "domain-name"
 func parseHost(v string, isHost bool) (host, kind string) {
 	v, rooted := strings.CutSuffix(v, ".")
 	if a, err := netip.ParseAddr(strings.Trim(v, "[]")); err == nil && a.Zone() == "" {
-		return a.Unmap().String(), addressType(a.Unmap())
+		return a.Unmap().String(), stixAddressType(a.Unmap())
 	}
 	host, err := toASCII.ToASCII(v)
 	if err != nil || len(host) > 253 || !hostname.MatchString(host) {
@@ -307,7 +307,7 @@ func quoteSTIXString(s string) string {
 	return "'" + strings.NewReplacer(`\`, `\\`, `'`, `\'`).Replace(s) + "'"
 }
 
-func addressType(a netip.Addr) string {
+func stixAddressType(a netip.Addr) string {
 	if a.Is4() {
 		return "ipv4-addr"
 	}

@@ -129,7 +129,7 @@ func (r *Report) description() string {
 func (r *Report) observables() (list []observable) {
 	add := func(found []observable, remark string) {
 		for _, o := range found {
-			if o.remark = cmp.Or(remark, o.remark); r.coversTarget(o) {
+			if o.remark = cmp.Or(remark, o.remark); r.wouldBlockTarget(o) {
 				o = observable{value: o.value, kind: "text", category: "Other", remark: remarkTarget}
 			}
 			i := slices.IndexFunc(list, func(x observable) bool {
@@ -146,7 +146,7 @@ func (r *Report) observables() (list []observable) {
 		add(parseObservables(text), "")
 	}
 	for _, i := range r.Typed {
-		add(typedObservables(i), "")
+		add(observablesFromTypedIndicator(i), "")
 	}
 	for _, text := range r.Networks {
 		add(parseObservables(text), "origin network")

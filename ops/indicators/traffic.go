@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// coversTarget reports whether blocking a value would block an observed target.
-func (r *Report) coversTarget(o observable) bool {
+// wouldBlockTarget reports whether blocking a value would block an observed target.
+func (r *Report) wouldBlockTarget(o observable) bool {
 	network := o.network()
 	return slices.ContainsFunc(r.Traffic.Rows, func(row hotline.TrafficRow) bool {
 		target, err := netip.ParseAddr(row.Target)
@@ -69,8 +69,8 @@ func (r *Report) trafficRowToSTIX(row hotline.TrafficRow, own func(kind, part st
 		ref     *string
 	}{{row.Source, &traffic.Source}, {row.Target, &traffic.Target}} {
 		if addr, err := netip.ParseAddr(end.address); err == nil {
-			*end.ref = add(addressType(addr), stixObservable{Value: end.address})
-			traffic.Protocols = []string{strings.TrimSuffix(addressType(addr), "-addr")}
+			*end.ref = add(stixAddressType(addr), stixObservable{Value: end.address})
+			traffic.Protocols = []string{strings.TrimSuffix(stixAddressType(addr), "-addr")}
 		}
 	}
 	if row.Protocol != "" {
@@ -131,7 +131,7 @@ func (r *Report) trafficRowToMISP(row hotline.TrafficRow, at string, marks []mis
 	number := func(n uint64) string { return strings.TrimPrefix(strconv.FormatUint(n, 10), "0") }
 	for _, a := range []mispAttribute{
 		{Relation: "ip-src", Type: "ip-src", Category: networkActivity, Value: row.Source,
-			ToIDS: marks == nil && !source.isUnsafeToBlock() && !r.coversTarget(source)},
+			ToIDS: marks == nil && !source.isUnsafeToBlock() && !r.wouldBlockTarget(source)},
 		{Relation: "src-port", Type: "port", Category: networkActivity, Value: number(uint64(row.SourcePort))},
 		{Relation: "ip-dst", Type: "ip-dst", Category: networkActivity, Value: row.Target, Comment: "victim"},
 		{Relation: "dst-port", Type: "port", Category: networkActivity, Value: number(uint64(row.TargetPort))},

@@ -38,9 +38,10 @@ func Typed(indicators []string) (list []hotline.Indicator) {
 	return list
 }
 
-// typedObservables converts a typed indicator to observables. The declared type resolves
-// ambiguities, such as file name or domain, but the checks against unsafe blocking still apply.
-func typedObservables(i hotline.Indicator) []observable {
+// observablesFromTypedIndicator converts a typed indicator to observables. The declared type
+// resolves ambiguities, such as file name or domain, but the checks against unsafe blocking still
+// apply.
+func observablesFromTypedIndicator(i hotline.Indicator) []observable {
 	switch word, _, _ := strings.Cut(i.String(), " "); word {
 	case "file-name":
 		return []observable{newObservable("file:name", "filename", payloadDelivery, i.Value)}

@@ -40,8 +40,8 @@ func (r *ladderReader) expandRota(i int, from, until int64) hotline.Rota {
 	if !c.checkCoverage(slots) {
 		return hotline.Rota{}
 	}
-	slots = c.applyCovers(slots)
-	out := hotline.Rota{Name: x.Name, Zone: x.Zone, People: c.people, Watches: c.slotsToWatches(slots)}
+	slots = c.applySubstitutions(slots)
+	out := hotline.Rota{Name: x.Name, Zone: x.Zone, People: c.people, Watches: c.slotsToOnCallPeriods(slots)}
 	if n := len(out.Watches); n > hotline.MaxWatches {
 		r.Fault("days", "rota %s changes %d times, at most %d can be signed: take fewer days", x.Name,
 			n, hotline.MaxWatches)
@@ -142,7 +142,7 @@ func (c *rotaCalendar) checkCoverage(slots []slot) bool {
 		path := fmt.Sprintf("%s.shift[%d]", c.path, s.shift)
 		switch {
 		case s.from > covered:
-			c.reportGap(before, slots, covered, s.from)
+			c.reportOnCallGap(before, slots, covered, s.from)
 			return false
 		case before >= 0 && s.from < covered:
 			c.r.Fault(path, "rota %s: overlaps the shift on line %d, from %s to %s: put both people into one shift, or use overlap",
@@ -154,13 +154,13 @@ func (c *rotaCalendar) checkCoverage(slots []slot) bool {
 		covered, before = s.until, i
 	}
 	if covered < c.until {
-		c.reportGap(before, slots, covered, c.until)
+		c.reportOnCallGap(before, slots, covered, c.until)
 		return false
 	}
 	return true
 }
 
-func (c *rotaCalendar) reportGap(before int, slots []slot, from, until int64) {
+func (c *rotaCalendar) reportOnCallGap(before int, slots []slot, from, until int64) {
 	path := c.path
 	if before >= 0 {
 		path = fmt.Sprintf("%s.shift[%d]", c.path, slots[before].shift)
@@ -173,9 +173,9 @@ func (c *rotaCalendar) formatMinute(minute int64) string {
 	return time.Unix(minute*60, 0).In(c.zone).Format("Mon 2006-01-02 15:04")
 }
 
-// slotsToWatches returns the periods during which the officers on call do not change. Officers stay
-// on call for the handover overlap after their shift.
-func (c *rotaCalendar) slotsToWatches(slots []slot) []hotline.Watch {
+// slotsToOnCallPeriods returns the periods during which the officers on call do not change.
+// Officers stay on call for the handover overlap after their shift.
+func (c *rotaCalendar) slotsToOnCallPeriods(slots []slot) []hotline.Watch {
 	overlap, _ := parseDuration(c.x.Overlap) // the overlap was validated earlier
 	stay := int64(overlap / time.Minute)
 	changes := []int64{c.from, c.until}

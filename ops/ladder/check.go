@@ -28,8 +28,8 @@ var (
 // weekdays lists the day names that a shift in a ladder file may use.
 var weekdays = []string{"mon", "tue", "wed", "thu", "fri", "sat", "sun"}
 
-// checkFile validates each table of the file on its own, before the ladder is assembled.
-func (r *ladderReader) checkFile() {
+// checkEachTable validates each table of the file on its own, before the ladder is assembled.
+func (r *ladderReader) checkEachTable() {
 	if !partyName.MatchString(r.Party) {
 		r.Fault("party", "party %q is no party's code: write your own, as XA", r.Party)
 		return
@@ -102,9 +102,9 @@ func (r *ladderReader) isOurOfficer(path, name string) bool {
 	return false
 }
 
-// checkReachable records an error unless name is one of this party's officers and has a paging
-// channel.
-func (r *ladderReader) checkReachable(path, name string) {
+// checkOfficerPageable records an error unless name is one of this party's officers and has a
+// paging channel.
+func (r *ladderReader) checkOfficerPageable(path, name string) {
 	if r.isOurOfficer(path, name) &&
 		!slices.ContainsFunc(r.Officers, func(o officerFile) bool { return o.Name == name }) {
 		r.Fault(path, "%s has no channel: add an [[officer]]", name)
@@ -174,7 +174,7 @@ func (r *ladderReader) checkRota(i int) {
 			formatDuration(d), formatDuration(shortest))
 	}
 	for j := range x.Covers {
-		r.checkCover(x, fmt.Sprintf("%s.cover[%d]", path, j), &x.Covers[j])
+		r.checkSubstitution(x, fmt.Sprintf("%s.cover[%d]", path, j), &x.Covers[j])
 	}
 	if n := len(x.officerNames()); n > hotline.MaxTargets {
 		r.Fault(path, "rota %s has %d people, at most %d", x.Name, n, hotline.MaxTargets)
@@ -207,7 +207,7 @@ func (r *ladderReader) checkShift(x *rotaFile, path string, s *shiftFile) (lengt
 		r.Fault(path+".officers", "the shift has no officers: give them by role name")
 	}
 	for i, name := range s.Officers {
-		r.checkReachable(path+".officers", name)
+		r.checkOfficerPageable(path+".officers", name)
 		if slices.Contains(s.Officers[:i], name) {
 			r.Fault(path+".officers", "%s stands there twice", name)
 		}

@@ -34,8 +34,8 @@ func Compile(text []byte, in Setting) (*hotline.Ladder, error) {
 	if err != nil {
 		return nil, err
 	}
-	r.markEndedCovers(in.Now)
-	if r.checkFile(); !partyName.MatchString(r.Party) {
+	r.markEndedSubstitutions(in.Now)
+	if r.checkEachTable(); !partyName.MatchString(r.Party) {
 		return nil, r.Err() // officers cannot be checked without the party's code
 	}
 	l := &hotline.Ladder{Number: r.Number}
@@ -46,8 +46,8 @@ func Compile(text []byte, in Setting) (*hotline.Ladder, error) {
 	}
 	r.expandContactsAndRotas(l, in)
 	if r.Sound() {
-		r.checkEscalates(l, "owing", l.Owing)
-		r.checkEscalates(l, "receiving", l.Receiving)
+		r.checkRungsAddOfficers(l, "owing", l.Owing)
+		r.checkRungsAddOfficers(l, "receiving", l.Receiving)
 	}
 	if in.Directory != nil {
 		r.checkDirectory(l, in)
@@ -62,9 +62,9 @@ func Compile(text []byte, in Setting) (*hotline.Ladder, error) {
 	return l, r.validateCompiled(l)
 }
 
-// markEndedCovers marks the covers that ended before the rotas begin. Later checks skip such a
-// cover, so its officers and shifts may be gone.
-func (r *ladderReader) markEndedCovers(now hotline.Time) {
+// markEndedSubstitutions marks the covers that ended before the rotas begin. Later checks skip such
+// a cover, so its officers and shifts may be gone.
+func (r *ladderReader) markEndedSubstitutions(now hotline.Time) {
 	begins := time.UnixMilli(int64(now)).Truncate(time.Minute)
 	if !r.file.From.IsZero() {
 		begins = r.file.From
@@ -148,7 +148,7 @@ func (r *ladderReader) checkFirstRungAuthorised(l *hotline.Ladder, d *hotline.Di
 			return o.Has(roles...) && o.Serves(seat)
 		})
 	}
-	for _, t := range watchStartTimes(l) {
+	for _, t := range onCallChangeTimes(l) {
 		if !able(t) {
 			when := ""
 			if t != 0 {
@@ -165,16 +165,16 @@ func (r *ladderReader) checkFirstRungAuthorised(l *hotline.Ladder, d *hotline.Di
 	}
 }
 
-// checkEscalates records an error if a rung up to the deadline pages nobody new. Two cases are
-// allowed: after the deadline a rung may page the same officers another way, and during a handover,
-// when both shifts are on call, there may be nobody left to add.
-func (r *ladderReader) checkEscalates(l *hotline.Ladder, side string, rungs []hotline.Rung) {
+// checkRungsAddOfficers records an error if a rung up to the deadline pages nobody new. Two cases
+// are allowed: after the deadline a rung may page the same officers another way, and during a
+// handover, when both shifts are on call, there may be nobody left to add.
+func (r *ladderReader) checkRungsAddOfficers(l *hotline.Ladder, side string, rungs []hotline.Rung) {
 	var handover time.Duration
 	for _, x := range r.Rotas {
 		d, _ := parseDuration(x.Overlap) // the overlap was validated earlier
 		handover = max(handover, d)
 	}
-	times := append(watchStartTimes(l), l.Until)
+	times := append(onCallChangeTimes(l), l.Until)
 	for i := 1; i < len(rungs) && rungs[i].Permille <= hotline.Deadline; i++ {
 		same := func(t hotline.Time) bool {
 			before := l.OnCall(rungs[i-1].Targets, t)
@@ -204,8 +204,8 @@ func errorPrefix(l *hotline.Ladder, t hotline.Time) string {
 	return "at " + formatUTC(t) + " it"
 }
 
-// watchStartTimes returns the beginning of the ladder and of each watch, in order.
-func watchStartTimes(l *hotline.Ladder) []hotline.Time {
+// onCallChangeTimes returns the beginning of the ladder and of each watch, in order.
+func onCallChangeTimes(l *hotline.Ladder) []hotline.Time {
 	list := []hotline.Time{l.From}
 	for _, x := range l.Rotas {
 		t := l.From

@@ -9,8 +9,8 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// coverTime is the start or the end of a cover.
-type coverTime struct {
+// substitutionTime is the start or the end of a substitution, which the file calls a cover.
+type substitutionTime struct {
 	// at is the time as written. Without an offset it is the wall-clock time in the rota's zone,
 	// stored as if it were UTC.
 	at    time.Time
@@ -19,7 +19,7 @@ type coverTime struct {
 }
 
 // UnmarshalText reads a date, or a date and a time with or without an offset.
-func (t *coverTime) UnmarshalText(text []byte) (err error) {
+func (t *substitutionTime) UnmarshalText(text []byte) (err error) {
 	if t.at, t.zoned, err = strict.Time(string(text)); err != nil {
 		return fmt.Errorf("%q is no time: write a day like 2027-01-11, or a local time like 2027-01-11T07:00:00", text)
 	}
@@ -28,13 +28,13 @@ func (t *coverTime) UnmarshalText(text []byte) (err error) {
 }
 
 // extendToEndOfDay moves a date to the end of its day: leave until the 15th includes the 15th.
-func (t *coverTime) extendToEndOfDay() {
+func (t *substitutionTime) extendToEndOfDay() {
 	if t.day {
 		t.at = t.at.AddDate(0, 0, 1)
 	}
 }
 
-func (t coverTime) inZone(zone *time.Location) time.Time {
+func (t substitutionTime) inZone(zone *time.Location) time.Time {
 	if t.zoned {
 		return t.at
 	}
@@ -42,11 +42,11 @@ func (t coverTime) inZone(zone *time.Location) time.Time {
 		t.at.Nanosecond(), zone)
 }
 
-func (r *ladderReader) checkCover(x *rotaFile, path string, c *coverFile) {
+func (r *ladderReader) checkSubstitution(x *rotaFile, path string, c *coverFile) {
 	if c.over {
 		return
 	}
-	r.checkReachable(path+".by", c.By)
+	r.checkOfficerPageable(path+".by", c.By)
 	zone, err := time.LoadLocation(x.Zone)
 	if err != nil {
 		zone = time.UTC // the invalid time zone is reported elsewhere
@@ -71,10 +71,10 @@ type cover struct {
 	used, faulted bool
 }
 
-// applyCovers returns the slots with all substitutions applied. Concurrent ones apply together, so
-// their order in the file does not matter.
-func (c *rotaCalendar) applyCovers(slots []slot) (out []slot) {
-	covers := c.pendingCovers()
+// applySubstitutions returns the slots with all substitutions applied. Concurrent ones apply
+// together, so their order in the file does not matter.
+func (c *rotaCalendar) applySubstitutions(slots []slot) (out []slot) {
+	covers := c.unexpiredSubstitutions()
 	for _, s := range slots {
 		cuts := []int64{s.from, s.until}
 		for _, x := range covers {
@@ -92,16 +92,17 @@ func (c *rotaCalendar) applyCovers(slots []slot) (out []slot) {
 	}
 	for _, x := range covers {
 		if !x.used {
-			c.reportCoverError(x, "", "the cover changes nothing: %s has no watch then in the time that is written out", x.Absent)
+			c.reportSubstitutionError(x, "",
+				"the cover changes nothing: %s has no watch then in the time that is written out", x.Absent)
 		}
 	}
 	return out
 }
 
-// pendingCovers returns the rota's covers that are not over.
-func (c *rotaCalendar) pendingCovers() (list []*cover) {
+// unexpiredSubstitutions returns the rota's covers that are not over.
+func (c *rotaCalendar) unexpiredSubstitutions() (list []*cover) {
 	told := map[string]bool{}
-	minute := func(path string, t coverTime) int64 {
+	minute := func(path string, t substitutionTime) int64 {
 		if t.zoned {
 			return t.at.Unix() / 60
 		}
@@ -117,8 +118,8 @@ func (c *rotaCalendar) pendingCovers() (list []*cover) {
 	return list
 }
 
-// reportCoverError records an error about a cover, unless it already has one.
-func (c *rotaCalendar) reportCoverError(x *cover, key, format string, args ...any) {
+// reportSubstitutionError records an error about a cover, unless it already has one.
+func (c *rotaCalendar) reportSubstitutionError(x *cover, key, format string, args ...any) {
 	if !x.faulted {
 		x.faulted = true
 		c.r.Fault(x.path+key, format, args...)
@@ -130,7 +131,7 @@ func (c *rotaCalendar) reportCoverError(x *cover, key, format string, args ...an
 func (c *rotaCalendar) officersOnCall(s slot, active []*cover) (people uint64) {
 	var last []*cover // for each absent officer, the cover that names the final stand-in
 	for _, name := range c.x.Shifts[s.shift].Officers {
-		if x := c.finalCover(name, s, active); x != nil {
+		if x := c.lastSubstitutionInChain(name, s, active); x != nil {
 			last = append(last, x)
 		} else {
 			people |= c.officerMask([]string{name})
@@ -139,7 +140,7 @@ func (c *rotaCalendar) officersOnCall(s slot, active []*cover) (people uint64) {
 	for _, x := range last {
 		by := c.officerMask([]string{x.By})
 		if people&by != 0 {
-			c.reportCoverError(x, ".by", "%s is already in the shift of %s that begins on %s", x.By, x.Absent,
+			c.reportSubstitutionError(x, ".by", "%s is already in the shift of %s that begins on %s", x.By, x.Absent,
 				c.formatMinute(s.from))
 		}
 		people |= by
@@ -147,10 +148,10 @@ func (c *rotaCalendar) officersOnCall(s slot, active []*cover) (people uint64) {
 	return people
 }
 
-// finalCover follows the chain of covers from an officer to whoever takes the watch, and returns
-// the last cover, or nil if the officer is present. A substitute who is also absent passes the
-// watch on; one who only swaps shifts keeps it.
-func (c *rotaCalendar) finalCover(name string, s slot, active []*cover) (last *cover) {
+// lastSubstitutionInChain follows the chain of covers from an officer to whoever takes the watch,
+// and returns the last cover, or nil if the officer is present. A substitute who is also absent
+// passes the watch on; one who only swaps shifts keeps it.
+func (c *rotaCalendar) lastSubstitutionInChain(name string, s slot, active []*cover) (last *cover) {
 	for range len(active) + 1 {
 		var next *cover
 		for _, x := range active {
@@ -160,7 +161,8 @@ func (c *rotaCalendar) finalCover(name string, s slot, active []*cover) (last *c
 			if next == nil {
 				next = x
 			} else if x.By != next.By && s.until > c.from {
-				c.reportCoverError(x, ".by", "%s already covers %s on %s (line %d): let one cover end before the other begins",
+				c.reportSubstitutionError(x, ".by",
+					"%s already covers %s on %s (line %d): let one cover end before the other begins",
 					next.By, name, c.formatMinute(s.from), c.r.Line(next.path))
 			}
 		}
@@ -172,7 +174,7 @@ func (c *rotaCalendar) finalCover(name string, s slot, active []*cover) (last *c
 			return last
 		}
 	}
-	c.reportCoverError(last, ".by", "%s and %s are both absent on %s: name an officer who is there", last.Absent,
+	c.reportSubstitutionError(last, ".by", "%s and %s are both absent on %s: name an officer who is there", last.Absent,
 		last.By, c.formatMinute(s.from))
 	return last
 }

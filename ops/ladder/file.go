@@ -73,10 +73,10 @@ type shiftFile struct {
 
 // coverFile replaces one officer by another for a time.
 type coverFile struct {
-	Absent string    `toml:"absent"`
-	By     string    `toml:"by"`
-	From   coverTime `toml:"from"`
-	Until  coverTime `toml:"until"`
+	Absent string           `toml:"absent"`
+	By     string           `toml:"by"`
+	From   substitutionTime `toml:"from"`
+	Until  substitutionTime `toml:"until"`
 
 	over bool // over is set if the cover ended before the rotas begin.
 }

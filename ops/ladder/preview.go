@@ -22,29 +22,29 @@ var duties = []escalation{
 	{duty: hotline.DutyAlert,
 		term: func(t *hotline.Terms, p hotline.Precedence) int64 { return min(t.Alert.At(p), t.AlertCap) }},
 	{duty: hotline.DutyRatify, term: func(t *hotline.Terms, _ hotline.Precedence) int64 { return t.Ratify }},
-	{duty: hotline.DutySupplement, term: supplementTerm},
-	{duty: hotline.DutyProgress, term: progressTerm},
-	{duty: hotline.DutyFinal, term: finalTerm},
-	{duty: hotline.DutyReply, term: replyTerm},
-	{duty: hotline.DutyAssist, term: assistTerm},
-	{duty: hotline.DutyConsult, term: consultTerm},
-	{duty: hotline.DutyAcknowledge, receiving: true, term: acknowledgeTerm},
-	{duty: hotline.DutyAwait, receiving: true, late: true, term: acknowledgeTerm},
-	{duty: hotline.DutyAwaitSupplement, receiving: true, late: true, term: supplementTerm},
-	{duty: hotline.DutyAwaitProgress, receiving: true, late: true, term: progressTerm},
-	{duty: hotline.DutyAwaitFinal, receiving: true, late: true, term: finalTerm},
-	{duty: hotline.DutyAwaitReply, receiving: true, late: true, term: replyTerm},
-	{duty: hotline.DutyAwaitAssist, receiving: true, late: true, term: assistTerm},
-	{duty: hotline.DutyAwaitConsult, receiving: true, late: true, term: consultTerm},
+	{duty: hotline.DutySupplement, term: supplementTimeLimit},
+	{duty: hotline.DutyProgress, term: progressTimeLimit},
+	{duty: hotline.DutyFinal, term: finalReportTimeLimit},
+	{duty: hotline.DutyReply, term: replyTimeLimit},
+	{duty: hotline.DutyAssist, term: assistanceTimeLimit},
+	{duty: hotline.DutyConsult, term: consultTimeLimit},
+	{duty: hotline.DutyAcknowledge, receiving: true, term: acknowledgeTimeLimit},
+	{duty: hotline.DutyAwait, receiving: true, late: true, term: acknowledgeTimeLimit},
+	{duty: hotline.DutyAwaitSupplement, receiving: true, late: true, term: supplementTimeLimit},
+	{duty: hotline.DutyAwaitProgress, receiving: true, late: true, term: progressTimeLimit},
+	{duty: hotline.DutyAwaitFinal, receiving: true, late: true, term: finalReportTimeLimit},
+	{duty: hotline.DutyAwaitReply, receiving: true, late: true, term: replyTimeLimit},
+	{duty: hotline.DutyAwaitAssist, receiving: true, late: true, term: assistanceTimeLimit},
+	{duty: hotline.DutyAwaitConsult, receiving: true, late: true, term: consultTimeLimit},
 }
 
-func acknowledgeTerm(t *hotline.Terms, p hotline.Precedence) int64 { return t.Acknowledge.At(p) }
-func supplementTerm(t *hotline.Terms, _ hotline.Precedence) int64  { return t.Supplement }
-func progressTerm(t *hotline.Terms, p hotline.Precedence) int64    { return t.Progress.At(p) }
-func finalTerm(t *hotline.Terms, _ hotline.Precedence) int64       { return t.Final }
-func replyTerm(t *hotline.Terms, p hotline.Precedence) int64       { return t.Reply.At(p) }
-func assistTerm(t *hotline.Terms, p hotline.Precedence) int64      { return t.Assist.At(p) }
-func consultTerm(t *hotline.Terms, _ hotline.Precedence) int64     { return t.Consult }
+func acknowledgeTimeLimit(t *hotline.Terms, p hotline.Precedence) int64 { return t.Acknowledge.At(p) }
+func supplementTimeLimit(t *hotline.Terms, _ hotline.Precedence) int64  { return t.Supplement }
+func progressTimeLimit(t *hotline.Terms, p hotline.Precedence) int64    { return t.Progress.At(p) }
+func finalReportTimeLimit(t *hotline.Terms, _ hotline.Precedence) int64 { return t.Final }
+func replyTimeLimit(t *hotline.Terms, p hotline.Precedence) int64       { return t.Reply.At(p) }
+func assistanceTimeLimit(t *hotline.Terms, p hotline.Precedence) int64  { return t.Assist.At(p) }
+func consultTimeLimit(t *hotline.Terms, _ hotline.Precedence) int64     { return t.Consult }
 
 // Owing returns the duties that escalate along a ladder's "owing" rungs.
 func Owing() []hotline.Duty { return dutiesOfSide(false) }

@@ -30,7 +30,7 @@ func (r *ladderReader) parseRungs(name string, in []rungFile, t *termFile, dutie
 		return nil
 	}
 	if t != nil {
-		s.checkTerm(t, duties)
+		s.checkTimeLimit(t, duties)
 	}
 	var out []hotline.Rung
 	for i := range in {
@@ -52,7 +52,7 @@ func (s *rungList) reportError(i int, key, format string, args ...any) {
 	s.r.Fault(s.fieldPath(i, key), "%s rung %d: %s", s.name, i+1, fmt.Sprintf(format, args...))
 }
 
-func (s *rungList) checkTerm(t *termFile, duties []hotline.Duty) {
+func (s *rungList) checkTimeLimit(t *termFile, duties []hotline.Duty) {
 	path := "term." + s.name
 	if !slices.ContainsFunc(duties, func(d hotline.Duty) bool { return d.String() == t.Duty }) {
 		var names []string
@@ -76,7 +76,7 @@ func (s *rungList) checkTerm(t *termFile, duties []hotline.Duty) {
 
 func (s *rungList) parseRung(i int, before []hotline.Rung) hotline.Rung {
 	in := &s.in[i]
-	place, placed := s.rungPosition(i)
+	place, placed := s.rungPermille(i)
 	out := hotline.Rung{Office: in.Office, Targets: in.Targets, Permille: place}
 	switch {
 	case in.Office == "":
@@ -87,10 +87,10 @@ func (s *rungList) parseRung(i int, before []hotline.Rung) hotline.Rung {
 	switch {
 	case !placed:
 	case place > hotline.MaxPermille:
-		s.reportError(i, s.timingKeyName(i), "it stands at %d permille of the term, at most %d", place,
+		s.reportError(i, s.delayOrPermilleKey(i), "it stands at %d permille of the term, at most %d", place,
 			hotline.MaxPermille)
 	case i > 0 && before[i-1].Permille >= place:
-		s.reportError(i, s.timingKeyName(i), "it stands at %d permille, not above the %d of the rung before",
+		s.reportError(i, s.delayOrPermilleKey(i), "it stands at %d permille, not above the %d of the rung before",
 			out.Permille, before[i-1].Permille)
 	}
 	s.checkTargets(i)
@@ -98,16 +98,16 @@ func (s *rungList) parseRung(i int, before []hotline.Rung) hotline.Rung {
 	return out
 }
 
-func (s *rungList) timingKeyName(i int) string {
+func (s *rungList) delayOrPermilleKey(i int) string {
 	if s.in[i].Permille != nil {
 		return "permille"
 	}
 	return "delay"
 }
 
-// rungPosition returns the position of rung i in thousandths of the time limit; ok is false if the
+// rungPermille returns the position of rung i in thousandths of the time limit; ok is false if the
 // file gives no valid one.
-func (s *rungList) rungPosition(i int) (permille uint64, ok bool) {
+func (s *rungList) rungPermille(i int) (permille uint64, ok bool) {
 	in := &s.in[i]
 	given := s.r.Has(s.fieldPath(i, "delay"))
 	switch {
@@ -115,13 +115,13 @@ func (s *rungList) rungPosition(i int) (permille uint64, ok bool) {
 		s.reportError(i, "", "give either permille or delay")
 		return 0, false
 	case i > 0 && given == (s.in[0].Permille != nil):
-		s.reportError(i, s.timingKeyName(i), "this side's first rung has no %s: use one way throughout",
-			s.timingKeyName(i))
+		s.reportError(i, s.delayOrPermilleKey(i), "this side's first rung has no %s: use one way throughout",
+			s.delayOrPermilleKey(i))
 		return 0, false
 	case !given:
 		return *in.Permille, true
 	case s.term == 0:
-		s.reportMissingTerm(i, "delay")
+		s.reportMissingTimeLimit(i, "delay")
 		return 0, false
 	}
 	d, err := parseDuration(in.Delay)
@@ -136,9 +136,9 @@ func (s *rungList) rungPosition(i int) (permille uint64, ok bool) {
 	return uint64(math.Round(float64(d) * hotline.Deadline / float64(s.term))), true
 }
 
-// reportMissingTerm records, once, the error that a delay is given without a time limit to measure
-// it against.
-func (s *rungList) reportMissingTerm(i int, key string) {
+// reportMissingTimeLimit records, once, the error that a delay is given without a time limit to
+// measure it against.
+func (s *rungList) reportMissingTimeLimit(i int, key string) {
 	if !s.told {
 		s.told = true
 		s.reportError(i, key, "the %s is a length of time, which needs the term of the duty: give [term.%s]",
@@ -165,7 +165,7 @@ func (s *rungList) checkTargets(i int) {
 		if plainName.MatchString(name) {
 			s.reportError(i, "targets", "there is no rota %s", name)
 		} else {
-			s.r.checkReachable(s.fieldPath(i, "targets"), name)
+			s.r.checkOfficerPageable(s.fieldPath(i, "targets"), name)
 		}
 	}
 	slices.Sort(people)
@@ -188,7 +188,7 @@ func (s *rungList) repeatInterval(i int) uint64 {
 		s.reportError(i, "repeat", "repeat %s is shorter than %s: people could not answer between", formatDuration(d),
 			hotline.MinRepeatPause)
 	case s.term == 0:
-		s.reportMissingTerm(i, "repeat")
+		s.reportMissingTimeLimit(i, "repeat")
 	case permille < hotline.MinRepeat || permille > hotline.MaxPermille:
 		s.reportError(i, "repeat", "repeat %s is not between a hundredth of the term of %s and ten times as much",
 			formatDuration(d), formatDuration(s.term))
@@ -245,10 +245,10 @@ func (s *rungList) checkDeadline(rungs []hotline.Rung) {
 func (s *rungList) checkFirstRung(rungs []hotline.Rung) {
 	switch {
 	case s.name == "receiving" && rungs[0].Permille != 0:
-		s.reportError(0, s.timingKeyName(0),
+		s.reportError(0, s.delayOrPermilleKey(0),
 			"no officer is woken when a statement arrives: let the first rung stand at 0")
 	case s.name == "owing" && rungs[0].Permille >= hotline.Deadline:
-		s.reportError(0, s.timingKeyName(0), "no officer is reminded before the deadline: add a rung before it")
+		s.reportError(0, s.delayOrPermilleKey(0), "no officer is reminded before the deadline: add a rung before it")
 	}
 }
 

@@ -84,7 +84,7 @@ func (h *httpChannel) sendToRecipient(ctx context.Context, n *Notice, to recipie
 	// A service that drops duplicates must see the same id for a retry, and another for each
 	// reader.
 	id := sha256.Sum256(fmt.Append(nil, n.ID(), to))
-	r, err := h.template.Build(ctx, request.Values{"address": to.address, "text": n.sentence(to),
+	r, err := h.template.Build(ctx, request.Values{"address": to.address, "text": n.formatSentence(to),
 		"priority": n.ringtonePriority(), "id": fmt.Sprintf("%x", id[:16]),
 		"from": h.from, "user": h.user, "password": h.password, "secret": h.secret})
 	if err != nil {

@@ -174,7 +174,7 @@ func TestEveryPageIsOneSentence(t *testing.T) {
 	}
 	for _, l := range codebook.Languages {
 		for _, n := range notices {
-			s := n.sentence(recipient{officers: n.Targets, language: l})
+			s := n.formatSentence(recipient{officers: n.Targets, language: l})
 			if !strings.HasPrefix(s, codebook.Open(l).Status(hotline.Exercise)) || len([]rune(s)) > 4*67 ||
 				strings.ContainsAny(s, "{}@\n\u2068") || strings.Contains(s, "page.") || strings.Contains(s, n.Statement) {
 				t.Errorf("%s: %s", l, s)

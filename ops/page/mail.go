@@ -124,12 +124,12 @@ func (m *mailer) sendToOfficer(client *mail.Client, n *Notice, r recipient) erro
 	if err != nil {
 		return err
 	}
-	text := n.sentence(r)
+	text := n.formatSentence(r)
 	msg.SetCharset(mail.CharsetUTF8)
 	msg.SetEncoding(mail.EncodingB64)
 	msg.Subject(text)
 	msg.SetMessageIDWithValue(n.ID() + "." + r.officers[0] + "@" + m.domain)
-	msg.SetBodyString(mail.TypeTextPlain, text+"\r\n\r\n"+n.fieldLines())
+	msg.SetBodyString(mail.TypeTextPlain, text+"\r\n\r\n"+n.formatFieldLines())
 	return submitMail(client, msg)
 }
 
@@ -221,11 +221,11 @@ func (m *mailer) buildMessage(n *Notice, to ...string) (*mail.Msg, error) {
 	if n.Event == Due || n.Event == SensorHit || n.Event == Telephone {
 		msg.SetGenHeader("Importance", "high")
 	}
-	msg.SetBodyString(mail.TypeTextPlain, n.fieldLines(), mail.WithPartEncoding(mail.NoEncoding))
+	msg.SetBodyString(mail.TypeTextPlain, n.formatFieldLines(), mail.WithPartEncoding(mail.NoEncoding))
 	return msg, nil
 }
 
-func (n *Notice) fieldLines() string {
+func (n *Notice) formatFieldLines() string {
 	var b strings.Builder
 	for _, f := range n.displayFields() {
 		fmt.Fprintf(&b, "%s: %s\r\n", f.name, f.value)

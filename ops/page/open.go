@@ -147,9 +147,9 @@ func (t *limitedConn) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// dialLimited opens a connection with a read limit. Its signature is that of
+// dialWithReadLimit opens a connection with a read limit. Its signature is that of
 // http.Transport.DialContext.
-func dialLimited(ctx context.Context, network, server string) (net.Conn, error) {
+func dialWithReadLimit(ctx context.Context, network, server string) (net.Conn, error) {
 	var d net.Dialer
 	conn, err := d.DialContext(ctx, network, server)
 	if err != nil {
@@ -161,7 +161,7 @@ func dialLimited(ctx context.Context, network, server string) (net.Conn, error) 
 // dialUntilCancelled opens a connection with a read limit that closes when ctx ends, even during a
 // read or write. The caller must call done.
 func dialUntilCancelled(ctx context.Context, server string) (conn net.Conn, done func(), err error) {
-	if conn, err = dialLimited(ctx, "tcp", server); err != nil {
+	if conn, err = dialWithReadLimit(ctx, "tcp", server); err != nil {
 		return nil, nil, err
 	}
 	stop := context.AfterFunc(ctx, func() { _ = conn.Close() })

@@ -212,7 +212,7 @@ func (n *Notice) JSON() []byte {
 	var recipients []recipientJSON
 	for _, r := range n.recipients {
 		if r.address != "" {
-			recipients = append(recipients, recipientJSON{r.officers, r.address, r.language, n.sentence(r)})
+			recipients = append(recipients, recipientJSON{r.officers, r.address, r.language, n.formatSentence(r)})
 		}
 	}
 	mark := codebook.MarkOf(n.Status)

@@ -8,10 +8,10 @@ import (
 	"example.org/hotline/hotline/codebook"
 )
 
-// sentence returns the notice as one sentence for a person. Status and precedence come first, so
-// that a shortened message still tells an exercise from a real alert. It holds only codes, role
+// formatSentence returns the notice as one sentence for a person. Status and precedence come first,
+// so that a shortened message still tells an exercise from a real alert. It holds only codes, role
 // names and numbers, none of which a chat service can read as markup.
-func (n *Notice) sentence(r recipient) string {
+func (n *Notice) formatSentence(r recipient) string {
 	b := codebook.Open(r.language)
 	mark := b.Status(n.Status)
 	if n.Event != Test {

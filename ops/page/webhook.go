@@ -74,7 +74,7 @@ func webhookSigner(text string) (func([]byte) string, error) {
 func httpClient(trust *x509.CertPool) *http.Client {
 	return &http.Client{
 		Transport: &http.Transport{
-			DialContext: dialLimited, TLSClientConfig: tlsConfig(trust, ""),
+			DialContext: dialWithReadLimit, TLSClientConfig: tlsConfig(trust, ""),
 			// Connections are not reused: pages are rare, and a connection that died while idle
 			// would fail the attempt.
 			DisableKeepAlives: true, ForceAttemptHTTP2: true,

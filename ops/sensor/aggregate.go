@@ -104,7 +104,7 @@ func newAggregator(source string, territory *Prefixes, opt *Options) *aggregator
 func (g *aggregator) addObservation(o *observation) {
 	if g.source != SourceSuricata {
 		e := &event{observation: *o}
-		e.countLine(o)
+		e.addObservation(o)
 		g.addEvent(e)
 		return
 	}
@@ -112,7 +112,7 @@ func (g *aggregator) addObservation(o *observation) {
 	e, waiting := g.pending[id]
 	if !waiting {
 		if len(g.queue) == maxPending {
-			g.flushPacket(g.queue[0])
+			g.flushPendingPacket(g.queue[0])
 			g.queue = g.queue[1:]
 		}
 		e = &event{observation: *o}
@@ -121,15 +121,15 @@ func (g *aggregator) addObservation(o *observation) {
 	} else {
 		e.merge(o)
 	}
-	e.countLine(o)
+	e.addObservation(o)
 }
 
-func (e *event) countLine(o *observation) {
+func (e *event) addObservation(o *observation) {
 	e.lines++
 	if o.listed {
-		e.lists = addSignature(e.lists, o.signature, &e.remarks)
+		e.lists = appendRuleSignature(e.lists, o.signature, &e.remarks)
 	} else {
-		e.signatures = addSignature(e.signatures, o.signature, &e.remarks)
+		e.signatures = appendRuleSignature(e.signatures, o.signature, &e.remarks)
 	}
 }
 
@@ -160,8 +160,8 @@ func (e *event) setNature(n hotline.HitNature) {
 	e.nature = n
 }
 
-// flushPacket stops waiting for more lines about a packet and adds its event to a hit.
-func (g *aggregator) flushPacket(id packetID) {
+// flushPendingPacket stops waiting for more lines about a packet and adds its event to a hit.
+func (g *aggregator) flushPendingPacket(id packetID) {
 	e := g.pending[id]
 	delete(g.pending, id)
 	g.addEvent(e)
@@ -180,7 +180,7 @@ func (g *aggregator) addEvent(e *event) {
 			}
 			return
 		}
-		a = g.newAggregate(group, e)
+		a = g.newOpenHit(group, e)
 		g.insertHit(a)
 	}
 	g.addToHit(a, e)
@@ -232,7 +232,7 @@ func isInHitWindow(anchor, at time.Time, window time.Duration) bool {
 	return at.Sub(anchor).Abs() <= window
 }
 
-func (g *aggregator) newAggregate(id groupID, e *event) *openHit {
+func (g *aggregator) newOpenHit(id groupID, e *event) *openHit {
 	at := e.at.UnixMilli()
 	return &openHit{
 		id: id, room: g.quotaForGroup(&id), anchor: e.at,
@@ -257,7 +257,7 @@ func (g *aggregator) addToHit(a *openHit, e *event) {
 		signatures = e.lists
 	}
 	for _, text := range signatures {
-		h.Signatures = addSignature(h.Signatures, text, &a.remarks)
+		h.Signatures = appendRuleSignature(h.Signatures, text, &a.remarks)
 	}
 	if e.flow != 0 {
 		h.Flows = appendUnique(h.Flows, e.flow, hotline.MaxHitFlows)
@@ -268,7 +268,7 @@ func (g *aggregator) addToHit(a *openHit, e *event) {
 	if e.to.IsValid() {
 		h.To = g.addAddress(a, h.To, a.to, e.to, e.hint[1])
 	}
-	if e.port != 0 && !addDistinct(a.ports, e.port, a.room) {
+	if e.port != 0 && !addToBoundedSet(a.ports, e.port, a.room) {
 		a.remarks |= remarkInexact
 	}
 }
@@ -280,7 +280,7 @@ func (g *aggregator) addAddress(a *openHit, list []string, set map[netip.Addr]st
 	if _, known := set[addr]; known {
 		return list
 	}
-	if !addDistinct(set, addr, a.room) {
+	if !addToBoundedSet(set, addr, a.room) {
 		a.remarks |= remarkInexact
 	}
 	if len(list) >= hotline.MaxHitAddresses {
@@ -295,8 +295,9 @@ func (g *aggregator) addAddress(a *openHit, list []string, set map[netip.Addr]st
 	return appendUnique(list, addr.String(), hotline.MaxHitAddresses)
 }
 
-// addDistinct adds a value to a set. It returns false if the set is full or the quota is used up.
-func addDistinct[T comparable](set map[T]struct{}, value T, r *quota) bool {
+// addToBoundedSet adds a value to a set. It returns false if the set is full or the quota is used
+// up.
+func addToBoundedSet[T comparable](set map[T]struct{}, value T, r *quota) bool {
 	if _, known := set[value]; known {
 		return true
 	}
@@ -311,7 +312,7 @@ func addDistinct[T comparable](set map[T]struct{}, value T, r *quota) bool {
 // flushAllPackets turns every pending packet into an event.
 func (g *aggregator) flushAllPackets() {
 	for _, id := range g.queue {
-		g.flushPacket(id)
+		g.flushPendingPacket(id)
 	}
 	g.queue = g.queue[:0]
 }
@@ -365,7 +366,7 @@ func (g *aggregator) buildHit(a *openHit) hotline.Hit {
 		}
 	}
 	if a.id.Measure == measureParty {
-		h.Hint = partyHint(a.id.Family, h.From)
+		h.Hint = sourcePartyHint(a.id.Family, h.From)
 	} else {
 		h.Hint = g.opt.Countries.countryHint(&h, a.hints)
 	}
@@ -375,13 +376,13 @@ func (g *aggregator) buildHit(a *openHit) hotline.Hit {
 		}
 	}
 	addSeverityNote(&h, a.remarks)
-	addTraffic(&h, a.sample.toTraffic(&h))
+	addTrafficToNotes(&h, a.sample.toTraffic(&h))
 	return h
 }
 
-// addSignature appends the signature of a rule to a hit's list, unless it is there already. If the
-// list is full, it adds a remark that says so.
-func addSignature(list []string, text string, remarks *remark) []string {
+// appendRuleSignature appends the signature of a rule to a hit's list, unless it is there already.
+// If the list is full, it adds a remark that says so.
+func appendRuleSignature(list []string, text string, remarks *remark) []string {
 	if len(list) >= hotline.MaxHitSignatures && !slices.Contains(list, text) {
 		*remarks |= remarkSignatures
 	}

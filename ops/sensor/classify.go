@@ -30,9 +30,9 @@ func severityByWord(word string) remark {
 	return 0
 }
 
-// severityRemark returns the remark for the member alert.severity. An unusable value gives none: it
-// is no reason to lose the alert.
-func severityRemark(m *jsonMember) remark {
+// remarkForSeverity returns the remark for the member alert.severity. An unusable value gives none:
+// it is no reason to lose the alert.
+func remarkForSeverity(m *jsonMember) remark {
 	var r memberReader
 	n := int(r.uintValue(m, 255))
 	if r.err != nil || n == 0 {
@@ -52,9 +52,9 @@ func addSeverityNote(h *hotline.Hit, remarks remark) {
 	}
 }
 
-// inquiryNotes returns hit notes with an inquiry's incident type and severity, which Classify reads
-// back.
-func inquiryNotes(q *hotline.Inquiry) (notes []string) {
+// hitNotesFromInquiry returns hit notes with an inquiry's incident type and severity, which
+// Classify reads back.
+func hitNotesFromInquiry(q *hotline.Inquiry) (notes []string) {
 	if q.Incident != 0 {
 		notes = append(notes, incidentNote+hotline.FactCodes["incident"][q.Incident-1])
 	}

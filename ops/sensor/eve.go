@@ -107,7 +107,7 @@ func (d *eveDecoder) parseMembers(raw []byte, envelopes int) error {
 	if k := d.line.eventType.kind; envelopes == 0 || k != 0 && k != 'n' {
 		return nil
 	}
-	unwrap := d.line.innerEvent
+	unwrap := d.line.unwrapShippedEvent
 	if d.line.log.kind == '"' {
 		unwrap = func() ([]byte, error) { return d.eventFromStdout(unquote(d.line.log.raw)) }
 	} else if d.line.journal.kind == '"' {
@@ -147,8 +147,9 @@ func (d *eveDecoder) eventFromStdout(text string) ([]byte, error) {
 	return nil, errNothing
 }
 
-// innerEvent returns the Suricata event that a log shipper has wrapped in this line, or nil.
-func (l *eveLine) innerEvent() ([]byte, error) {
+// unwrapShippedEvent returns the Suricata event that a log shipper has wrapped in this line, or
+// nil.
+func (l *eveLine) unwrapShippedEvent() ([]byte, error) {
 	holder := l.message
 	if l.event.kind == '{' {
 		var original jsonMember
@@ -246,7 +247,7 @@ func (d *eveDecoder) parseAlert(o *observation) error {
 	case matched.reflects && !o.named && o.protocol == "UDP" && d.opt.isReflectorPort(o.fromPort):
 		o.nature = hotline.HitReflector
 	}
-	o.remarks |= natureRemarks[o.nature] | severityRemark(&a.severity)
+	o.remarks |= natureRemarks[o.nature] | remarkForSeverity(&a.severity)
 	return nil
 }
 

@@ -107,7 +107,7 @@ func OpenFeed(c FeedConfig) (*Feed, error) {
 func (f *Feed) Poll(now time.Time) (hits []hotline.Hit, more bool, err error) {
 	if f.told == nil {
 		f.g.now = now
-		f.followThreadFiles()
+		f.switchToPerThreadLogs()
 		if err := f.saveFirstPosition(now); err != nil {
 			return nil, false, err
 		}
@@ -126,9 +126,9 @@ func (f *Feed) Poll(now time.Time) (hits []hotline.Hit, more bool, err error) {
 	return hits, more, err
 }
 
-// followThreadFiles switches to Suricata's per-thread log files if the configured file never
+// switchToPerThreadLogs switches to Suricata's per-thread log files if the configured file never
 // existed.
-func (f *Feed) followThreadFiles() {
+func (f *Feed) switchToPerThreadLogs() {
 	if one, ok := f.tail.(*fileTailer); ok && !one.isOpen() && f.saved.Position.Offset == 0 {
 		if threads := newThreadFilesTailer(f.cfg.Path); threads != nil {
 			f.tail, f.saved = threads, tailState{}
@@ -391,14 +391,14 @@ func (g *aggregator) restoreHit(s *savedHit) error {
 			if err != nil {
 				return err
 			}
-			addDistinct(set, addr, a.room)
+			addToBoundedSet(set, addr, a.room)
 		}
 	}
 	if err := a.sample.restoreRows(s.Rows); err != nil {
 		return err
 	}
 	for _, port := range s.Ports {
-		addDistinct(a.ports, port, a.room)
+		addToBoundedSet(a.ports, port, a.room)
 	}
 	if s.Totals[0] > uint(len(a.from)) || s.Totals[1] > uint(len(a.to)) || s.Totals[2] > uint(len(a.ports)) {
 		a.remarks |= remarkInexact

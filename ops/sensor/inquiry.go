@@ -66,7 +66,7 @@ func FromInquiry(from hotline.Party, id hotline.ID, arrived hotline.Time, q *hot
 	if len(wide.other) > 0 {
 		h.Notes = append(h.Notes, "the inquiry names networks not known as ours: "+abbreviateList(wide.other))
 	}
-	h.Notes = append(h.Notes, inquiryNotes(q)...)
+	h.Notes = append(h.Notes, hitNotesFromInquiry(q)...)
 	h.From, h.FromTotal = all[:min(len(all), hotline.MaxHitAddresses)], uint(len(all))
 	copyInquiryTraffic(h, traffic)
 	return h
@@ -86,7 +86,7 @@ func copyInquiryTraffic(h *hotline.Hit, t hotline.Traffic) {
 	if len(protocols) == 1 && protocols[0] != "" {
 		h.Protocol = protocols[0]
 	}
-	addTraffic(h, t)
+	addTrafficToNotes(h, t)
 }
 
 // addressesBySide holds distinct addresses or networks, split by whether they overlap the

@@ -56,7 +56,7 @@ func (d *flowDecoder) decode(raw []byte) (*observation, error) {
 	if err := o.setFlowTime(rec.first, rec.received, d.g.opt.Zone); err != nil {
 		return nil, err
 	}
-	if d.g.locateAddress(o.from) == sideOutside {
+	if d.g.insideOrOutsideTerritory(o.from) == sideOutside {
 		return nil, errNothing
 	}
 	switch {
@@ -65,7 +65,7 @@ func (d *flowDecoder) decode(raw []byte) (*observation, error) {
 	case rec.proto == "TCP" && strings.Contains(rec.flags, "S") && !strings.Contains(rec.flags, "A"):
 		d.markScanAttempt(o)
 	case rec.proto == "UDP" && d.g.opt.isReflectorPort(rec.fromPort) && rec.packets > 0 &&
-		rec.bytes/rec.packets >= minReply && d.g.locateAddress(o.to) != sideInside:
+		rec.bytes/rec.packets >= minReply && d.g.insideOrOutsideTerritory(o.to) != sideInside:
 		d.markAmplifiedReply(o)
 	default:
 		return nil, errNothing

@@ -182,9 +182,9 @@ func (g *aggregator) groupByParty(e *event, id *groupID) {
 	}
 }
 
-// partyHint returns a hint that attributes each source address shown in a hit to the networks of
-// the given parties.
-func partyHint(codes string, from []string) *hotline.HitHint {
+// sourcePartyHint returns a hint that attributes each source address shown in a hit to the networks
+// of the given parties.
+func sourcePartyHint(codes string, from []string) *hotline.HitHint {
 	t := &hotline.HitHint{Table: hotline.HitParties}
 	for _, code := range strings.Fields(codes) {
 		for _, addr := range from {

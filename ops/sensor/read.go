@@ -264,8 +264,8 @@ func (r *Report) addRecord(line int, raw []byte, long bool, d decoder, g *aggreg
 // feed.
 const reservedCaveats = 3
 
-// addCaveat adds a problem that concerns the whole feed.
-func (r *Report) addCaveat(text string) {
+// addFeedWideProblem adds a problem that concerns the whole feed.
+func (r *Report) addFeedWideProblem(text string) {
 	r.Problems = append(r.Problems, Problem{Line: r.Lines, Text: text})
 }
 
@@ -289,15 +289,15 @@ func (r *Report) setHitsAndCounts(g *aggregator) {
 	r.Refused = g.refused
 	r.Merged = r.Events - r.Refused - r.Below - len(r.Hits)
 	if noise := r.Refused - g.lost; noise > 0 {
-		r.addCaveat(fmt.Sprintf("%d events that ring nowhere are left out: there are more than %d such hits",
+		r.addFeedWideProblem(fmt.Sprintf("%d events that ring nowhere are left out: there are more than %d such hits",
 			noise, g.opt.MaxHits))
 	}
 	if g.lost > 0 {
-		r.addCaveat(fmt.Sprintf("%d events that would ring are left out: there are more than %d such hits: read the feed in parts",
+		r.addFeedWideProblem(fmt.Sprintf("%d events that would ring are left out: there are more than %d such hits: read the feed in parts",
 			g.lost, g.opt.MaxHits))
 	}
 	if r.noFlags > 0 {
-		r.addCaveat(fmt.Sprintf("%d TCP records have no flags: sweeps cannot be seen in them; have the exporter send TCP flags",
+		r.addFeedWideProblem(fmt.Sprintf("%d TCP records have no flags: sweeps cannot be seen in them; have the exporter send TCP flags",
 			r.noFlags))
 	}
 }

@@ -33,7 +33,7 @@ type Omission struct {
 func (r *Report) readReports(in io.Reader, g *aggregator, now time.Time) error {
 	buffered := bufio.NewReader(&stickyReader{in: in})
 	head, _ := buffered.Peek(8) // The next read returns the error again.
-	if err := refuseOtherPacking(head); err != nil {
+	if err := rejectUnsupportedArchive(head); err != nil {
 		return err
 	}
 	content, err := indicators.Read(g.source, buffered)
@@ -49,16 +49,16 @@ func (r *Report) readReports(in io.Reader, g *aggregator, now time.Time) error {
 		r.addProblem(0, "the file is one page of an answer: fetch the next page from the server too")
 	}
 	for _, o := range content.Omitted {
-		r.addOmission(g, o.Network, o.Reason, reportTitle(o.Label, o.Title))
+		r.addSkippedNetwork(g, o.Network, o.Reason, reportTitle(o.Label, o.Title))
 	}
 	for i := range content.Findings {
 		f := &content.Findings[i]
 		host, title := netip.PrefixFrom(f.From, f.From.BitLen()), reportTitle(f.Label, f.Title)
 		switch {
 		case !f.Until.IsZero() && now.Sub(f.Until) > expiryGrace:
-			r.addOmission(g, host, "expired on "+f.Until.Format(time.DateOnly), title)
+			r.addSkippedNetwork(g, host, "expired on "+f.Until.Format(time.DateOnly), title)
 		case !g.opt.allowsRule(title, ""):
-			r.addOmission(g, host, "its title is not among the signatures that count", title)
+			r.addSkippedNetwork(g, host, "its title is not among the signatures that count", title)
 		default:
 			r.Events++
 			g.addObservation(findingToObservation(f, g.opt, now))
@@ -79,7 +79,7 @@ func (o *Omission) sortKey() int {
 	return 1
 }
 
-func (r *Report) addOmission(g *aggregator, network netip.Prefix, reason, title string) {
+func (r *Report) addSkippedNetwork(g *aggregator, network netip.Prefix, reason, title string) {
 	o := Omission{Address: network.String(), Reason: reason, Report: title}
 	o.Own = g.territory.overlaps(network)
 	if network.IsSingleIP() {

@@ -34,15 +34,15 @@ func (s *trafficSample) addEvent(e *event) {
 		return
 	}
 	at := hotline.Time(e.at.UnixMilli())
-	row := sampleRow{knownAddrPort(e.from, e.sourcePort), knownAddrPort(e.to, e.port), at, at, 1}
+	row := sampleRow{addrPortOrZero(e.from, e.sourcePort), addrPortOrZero(e.to, e.port), at, at, 1}
 	if row.source.IsValid() || row.target.IsValid() {
 		s.insertRow(row)
 	}
 }
 
-// knownAddrPort joins an address and a port. It returns the zero value if the address is missing or
-// unspecified.
-func knownAddrPort(addr netip.Addr, port uint16) netip.AddrPort {
+// addrPortOrZero joins an address and a port. It returns the zero value if the address is missing
+// or unspecified.
+func addrPortOrZero(addr netip.Addr, port uint16) netip.AddrPort {
 	if !addr.IsValid() || addr.IsUnspecified() {
 		return netip.AddrPort{}
 	}
@@ -169,15 +169,16 @@ func (s *trafficSample) restoreRows(lines []string) error {
 		// ParseTrafficRow has checked that each address is valid or empty.
 		source, _ := netip.ParseAddr(r.Source)
 		target, _ := netip.ParseAddr(r.Target)
-		s.insertRow(sampleRow{knownAddrPort(source, r.SourcePort), knownAddrPort(target, r.TargetPort),
+		s.insertRow(sampleRow{addrPortOrZero(source, r.SourcePort), addrPortOrZero(target, r.TargetPort),
 			r.First, max(r.First, r.Last), r.Count})
 	}
 	return nil
 }
 
-// addTraffic puts rows into a hit's notes. If the remarks leave no room for them, the remarks stay,
-// since they say how far the hit can be trusted, and the hit still lists its addresses.
-func addTraffic(h *hotline.Hit, t hotline.Traffic) {
+// addTrafficToNotes puts rows into a hit's notes. If the remarks leave no room for them, the
+// remarks stay, since they say how far the hit can be trusted, and the hit still lists its
+// addresses.
+func addTrafficToNotes(h *hotline.Hit, t hotline.Traffic) {
 	if err := h.SetTraffic(t); err != nil && len(h.Notes) < hotline.MaxHitNotes {
 		h.Notes = append(h.Notes, "the times and ports of single connections are left out: the feed has them")
 	}

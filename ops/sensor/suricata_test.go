@@ -379,8 +379,8 @@ func TestReadingIsBounded(t *testing.T) {
 func TestDistinctValuesShareOneBudget(t *testing.T) {
 	r := quota{spare: 2}
 	set, other := map[int]struct{}{}, map[int]struct{}{}
-	got := []bool{addDistinct(set, 1, &r), addDistinct(set, 1, &r), addDistinct(set, 2, &r), addDistinct(set, 3, &r),
-		addDistinct(other, 1, &r), addDistinct(other, 2, &r)}
+	got := []bool{addToBoundedSet(set, 1, &r), addToBoundedSet(set, 1, &r), addToBoundedSet(set, 2, &r), addToBoundedSet(set, 3, &r),
+		addToBoundedSet(other, 1, &r), addToBoundedSet(other, 2, &r)}
 	if want := []bool{true, true, true, false, true, false}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}

@@ -42,8 +42,8 @@ var otherPackings = []struct{ magic, advice string }{
 
 const workbookAdvice = "the file is a workbook or another office document: save it as CSV first"
 
-// refuseOtherPacking returns an error if a file that starts with head needs another program.
-func refuseOtherPacking(head []byte) error {
+// rejectUnsupportedArchive returns an error if a file that starts with head needs another program.
+func rejectUnsupportedArchive(head []byte) error {
 	for _, p := range otherPackings {
 		if bytes.HasPrefix(head, []byte(p.magic)) {
 			return errors.New(p.advice)
@@ -100,9 +100,9 @@ func (u *unpacker) openByMagic(name string, r io.Reader, depth int) error {
 	case bytes.HasPrefix(head, []byte("\x1f\x8b")):
 		z, err := gzip.NewReader(in)
 		if err != nil {
-			return damagedError(err)
+			return damagedArchiveError(err)
 		}
-		return u.openByMagic(cmp.Or(z.Name, name), u.limitUnpacked(z), depth+1)
+		return u.openByMagic(cmp.Or(z.Name, name), u.limitUnpackedSize(z), depth+1)
 	case isZIP(head):
 		data, err := io.ReadAll(io.LimitReader(in, maxBufferedZIP+1))
 		if err != nil {
@@ -116,14 +116,14 @@ func (u *unpacker) openByMagic(name string, r io.Reader, depth int) error {
 	case len(head) > 262 && string(head[257:262]) == "ustar" && bytes.IndexByte(head[:257], 0) >= 0:
 		return u.openTar(in, depth+1)
 	}
-	if err := refuseOtherPacking(head); err != nil {
+	if err := rejectUnsupportedArchive(head); err != nil {
 		return err
 	}
 	return u.take(name, u.files > 0, in)
 }
 
-// limitUnpacked counts the bytes that r unpacks, and fails once there are too many.
-func (u *unpacker) limitUnpacked(r io.Reader) io.Reader {
+// limitUnpackedSize counts the bytes that r unpacks, and fails once there are too many.
+func (u *unpacker) limitUnpackedSize(r io.Reader) io.Reader {
 	return readerFunc(func(p []byte) (int, error) {
 		n, err := r.Read(p)
 		u.unpacked += int64(n)
@@ -131,7 +131,7 @@ func (u *unpacker) limitUnpacked(r io.Reader) io.Reader {
 			return 0, tooLarge
 		}
 		if err != nil && !errors.Is(err, io.EOF) {
-			err = damagedError(err)
+			err = damagedArchiveError(err)
 		}
 		return n, err
 	})
@@ -151,7 +151,7 @@ func (u *unpacker) checkSize(unpacked int64) error {
 func (u *unpacker) openZIP(r io.ReaderAt, size int64, depth int) error {
 	archive, err := zip.NewReader(r, size)
 	if err != nil && !errors.Is(err, zip.ErrInsecurePath) { // Names are never used as paths.
-		return damagedError(err)
+		return damagedArchiveError(err)
 	}
 	declared := u.unpacked
 	for _, f := range archive.File {
@@ -172,9 +172,9 @@ func (u *unpacker) openZIP(r io.ReaderAt, size int64, depth int) error {
 		}
 		in, err := f.Open()
 		if err != nil {
-			return damagedError(err)
+			return damagedArchiveError(err)
 		}
-		if err := errors.Join(u.openEntry(f.Name, u.limitUnpacked(in), depth), in.Close()); err != nil {
+		if err := errors.Join(u.openEntry(f.Name, u.limitUnpackedSize(in), depth), in.Close()); err != nil {
 			return err
 		}
 	}
@@ -190,7 +190,7 @@ func (u *unpacker) openTar(in io.Reader, depth int) error {
 			_, err = io.Copy(io.Discard, in)
 			return err
 		case err != nil:
-			return damagedError(err)
+			return damagedArchiveError(err)
 		case h.Typeflag == tar.TypeReg:
 			if err := u.openEntry(h.Name, archive, depth); err != nil {
 				return err
@@ -217,6 +217,6 @@ func (u *unpacker) openEntry(name string, in io.Reader, depth int) error {
 // maxShownName limits a file's name in a message, in bytes.
 const maxShownName = 60
 
-func damagedError(err error) error {
+func damagedArchiveError(err error) error {
 	return fmt.Errorf("the packed file is damaged (%w): ask for it again", err)
 }

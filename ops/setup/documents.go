@@ -62,12 +62,13 @@ func (c *Ceremony) draftFirstConvention(path string) error {
 		return c.waitForParties("A convention needs another party: its root key, or its draft, is not here yet.")
 	}
 	p := ceremony.Proposal{Suite: c.chooseSuite(roots)}
-	if p.Name, err = c.answerOrAsk(c.Given.Name,
+	if p.Name, err = c.givenAnswerOrAsk(c.Given.Name,
 		Question{Flag: "name", Usual: "Early warning", Text: "Name of the new convention"}); err != nil {
 		return err
 	}
-	if p.Profile, err = c.answerOrAsk(c.Given.Profile, Question{Flag: "profile", Usual: "crisis", Check: checkProfile,
-		Text: "Its deadlines: crisis counts in minutes, standard in hours"}); err != nil {
+	if p.Profile, err = c.givenAnswerOrAsk(c.Given.Profile,
+		Question{Flag: "profile", Usual: "crisis", Check: checkTermsProfileName,
+			Text: "Its deadlines: crisis counts in minutes, standard in hours"}); err != nil {
 		return err
 	}
 	own, err := ceremony.LoadPartyRoot(string(c.party) + "=" +
@@ -97,7 +98,7 @@ func (c *Ceremony) draftFirstConvention(path string) error {
 	return c.signDraft(draft, path)
 }
 
-func checkProfile(name string) error {
+func checkTermsProfileName(name string) error {
 	if _, ok := hotline.Profile(name); !ok {
 		return fmt.Errorf("%q is not crisis or standard", name)
 	}
@@ -153,7 +154,7 @@ func formatTime(t hotline.Time) string {
 func (c *Ceremony) signDirectory() error {
 	held := c.docs.Directory(c.party)
 	if held != nil && held.Number == c.page.Number {
-		if err := c.rejectUnnumberedEdit(held); err != nil {
+		if err := c.rejectEditWithOldNumber(held); err != nil {
 			return err
 		}
 	}
@@ -206,9 +207,9 @@ func (c *Ceremony) confirmAndSign() (*hotline.SignedDirectory, error) {
 	return ceremony.SignDirectory(d, c.docs, root)
 }
 
-// rejectUnnumberedEdit refuses a party.toml that was edited without raising its number, since the
-// edit would never take effect.
-func (c *Ceremony) rejectUnnumberedEdit(held *hotline.SignedDirectory) error {
+// rejectEditWithOldNumber refuses a party.toml that was edited without raising its number, since
+// the edit would never take effect.
+func (c *Ceremony) rejectEditWithOldNumber(held *hotline.SignedDirectory) error {
 	page, err := ceremony.DraftAfter(held, c.page, held.Issued)
 	if err != nil {
 		return fmt.Errorf("%s: %w", c.pathInFolder(PageFile), err)

@@ -46,7 +46,7 @@ func (c *Ceremony) importFolders() error {
 			}
 			taken += n
 		}
-		if err := c.importVersion(from); err != nil {
+		if err := c.importProgramVersion(from); err != nil {
 			return err
 		}
 		c.People.Tell("    %s: %d new or changed file(s)", from, taken)
@@ -60,7 +60,7 @@ func (c *Ceremony) importFolders() error {
 	}
 	for _, r := range roots {
 		c.People.Tell("    root key of %s: %s", r.Name, r.Fingerprint())
-		c.printVersion(r.Name)
+		c.printPartyProgramVersion(r.Name)
 	}
 	return nil
 }
@@ -159,7 +159,7 @@ func (c *Ceremony) importDraft(path string) (int, error) {
 	}
 	ours, err := c.openDraft()
 	switch own := c.pathInFolder(PublicDir, DraftFile); {
-	case err != nil || c.isSigned(theirs):
+	case err != nil || c.holdsSignedConvention(theirs):
 		return 0, err
 	case ours == nil:
 		return 1, theirs.Save(own, ceremony.WriteDraft)
@@ -177,13 +177,13 @@ func (c *Ceremony) openDraft() (*ceremony.ConventionDraft, error) {
 		return nil, err
 	}
 	d, err := loadDraft(path)
-	if err == nil && c.isSigned(d) {
+	if err == nil && c.holdsSignedConvention(d) {
 		return nil, os.Remove(path)
 	}
 	return d, err
 }
 
-func (c *Ceremony) isSigned(d *ceremony.ConventionDraft) bool {
+func (c *Ceremony) holdsSignedConvention(d *ceremony.ConventionDraft) bool {
 	held := c.docs.Convention()
 	return held != nil && d.Convention.Version <= held.Version
 }

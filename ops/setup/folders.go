@@ -119,7 +119,7 @@ func (c *Ceremony) writeNodeFolder(public string) error {
 	if err := createTOML(filepath.Join(dir, ConfigFile), nodeHead, settings); err != nil {
 		return err
 	}
-	if err := c.addPaging(node.Name); err != nil {
+	if err := c.addPagingToNodeConfig(node.Name); err != nil {
 		return err
 	}
 	// Copy the keys before the documents: a node does not start with a directory whose keys it

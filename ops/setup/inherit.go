@@ -33,30 +33,32 @@ type nodeTemplate struct {
 
 type table = map[string]any
 
-// chooseTemplate selects the configuration that a new node copies. Technicians add paging channels
-// on the nodes' machines, so the copy in the party's folder is suggested only if it has some.
-func (c *Ceremony) chooseTemplate(r Replacement) (*nodeTemplate, error) {
+// chooseNodeTemplate selects the configuration that a new node copies. Technicians add paging
+// channels on the nodes' machines, so the copy in the party's folder is suggested only if it has
+// some.
+func (c *Ceremony) chooseNodeTemplate(r Replacement) (*nodeTemplate, error) {
 	names := []string{r.Node}
 	for _, n := range c.docs.Directory(c.party).Nodes {
 		names = append(names, n.Name)
 	}
 	usual := ""
 	for _, name := range names {
-		if m, err := c.readTemplate(c.pathInFolder(name)); err == nil && (len(m.cfg.Pages) > 0 || r.WithoutChannels) {
+		if m, err := c.readNodeTemplate(c.pathInFolder(name)); err == nil &&
+			(len(m.cfg.Pages) > 0 || r.WithoutChannels) {
 			usual = c.pathInFolder(name)
 			break
 		}
 	}
 	var m *nodeTemplate
 	read := func(place string) (err error) {
-		if m, err = c.readTemplate(place); err == nil && len(m.cfg.Pages) == 0 && !r.WithoutChannels {
+		if m, err = c.readNodeTemplate(place); err == nil && len(m.cfg.Pages) == 0 && !r.WithoutChannels {
 			err = officer.Refuse(hotline.CodeNeed, "bring "+packaged.folders+"/NAME from the machine of a node "+
 				"that has channels, or accept this with --without-channels",
 				"%s has no page channel, so the new node would wake no one", m.file)
 		}
 		return err
 	}
-	place, err := c.answerOrAsk(r.Settings, Question{Flag: "settings", Usual: usual, Check: read,
+	place, err := c.givenAnswerOrAsk(r.Settings, Question{Flag: "settings", Usual: usual, Check: read,
 		Text: "Copy of " + packaged.folders +
 			"/NAME from the machine of this or another node, for its settings and page channels"})
 	if err == nil {
@@ -65,8 +67,8 @@ func (c *Ceremony) chooseTemplate(r Replacement) (*nodeTemplate, error) {
 	return m, err
 }
 
-// readTemplate reads a node's folder or configuration file.
-func (c *Ceremony) readTemplate(place string) (*nodeTemplate, error) {
+// readNodeTemplate reads a node's folder or configuration file.
+func (c *Ceremony) readNodeTemplate(place string) (*nodeTemplate, error) {
 	m := &nodeTemplate{file: place}
 	if info, err := os.Stat(place); err == nil && info.IsDir() {
 		m.file = filepath.Join(place, ConfigFile)
@@ -92,7 +94,7 @@ func (c *Ceremony) readTemplate(place string) (*nodeTemplate, error) {
 // it names from the template's folder.
 func (c *Ceremony) inheritConfig(m *nodeTemplate, name string, addr netip.AddrPort) error {
 	own := c.nodeSettings(name, addr)
-	c.adaptAddresses(m, &own, addr)
+	c.keepValidTemplateAddresses(m, &own, addr)
 	t := m.tree
 	t["party"], t["node"], t["data"], t["listen"] = own.Party, own.Node, own.Data, own.Listen
 	t["documents"], t["convention"], t["keys"], t["metrics"] = own.Documents, own.Convention, own.Keys, own.Metrics
@@ -125,8 +127,9 @@ func (c *Ceremony) inheritConfig(m *nodeTemplate, name string, addr netip.AddrPo
 	return keys.Replace(c.pathInFolder(name, ConfigFile), text, 0o600)
 }
 
-// adaptAddresses keeps those of the template's addresses that are still valid on the new machine.
-func (c *Ceremony) adaptAddresses(m *nodeTemplate, own *nodeText, addr netip.AddrPort) {
+// keepValidTemplateAddresses keeps those of the template's addresses that are still valid on the
+// new machine.
+func (c *Ceremony) keepValidTemplateAddresses(m *nodeTemplate, own *nodeText, addr netip.AddrPort) {
 	listed := c.docs.Directory(c.party).Node(m.cfg.Node)
 	if listed != nil && listed.Addr == addr.String() {
 		own.Listen, own.Metrics.Listen = m.cfg.Listen, cmp.Or(m.cfg.Metrics.Listen, own.Metrics.Listen)
@@ -169,7 +172,7 @@ func (m *nodeTemplate) copyFiles(dir, node string) error {
 			// The systemd unit loads a credential from the configuration's folder.
 			file = credential
 		}
-		name, inside := m.nameInFolder(file)
+		name, inside := m.relativeCopyablePath(file)
 		if !inside || !isFile && !isCredential {
 			return
 		}
@@ -203,9 +206,9 @@ func (m *nodeTemplate) copyFiles(dir, node string) error {
 	return errors.Join(errs...)
 }
 
-// nameInFolder returns a file's path relative to the template's folder. ok is false if the file is
-// outside that folder, or is one that nodes must not share.
-func (m *nodeTemplate) nameInFolder(file string) (name string, ok bool) {
+// relativeCopyablePath returns a file's path relative to the template's folder. ok is false if the
+// file is outside that folder, or is one that nodes must not share.
+func (m *nodeTemplate) relativeCopyablePath(file string) (name string, ok bool) {
 	name = strings.TrimPrefix(path.Clean(file), path.Join(packaged.folders, m.cfg.Node)+"/")
 	if dir, err := filepath.Abs(filepath.Dir(m.file)); err == nil {
 		name = strings.TrimPrefix(name, filepath.ToSlash(dir)+"/")
@@ -234,9 +237,9 @@ func copyTree(from, to string) error {
 	})
 }
 
-// missingFileSteps returns an instruction for each file that a node's settings name but its folder
-// lacks.
-func missingFileSteps(dir string) (steps []Step, err error) {
+// instructionsForMissingFiles returns an instruction for each file that a node's settings name but
+// its folder lacks.
+func instructionsForMissingFiles(dir string) (steps []Step, err error) {
 	text, err := ceremony.ReadFile(filepath.Join(dir, ConfigFile), maxCopied)
 	if err != nil {
 		return nil, err

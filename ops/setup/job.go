@@ -83,14 +83,14 @@ func (c *Ceremony) openPartyFolder() error {
 	return nil
 }
 
-// runJob carries out a guided change of the directory: it edits, previews, confirms and signs the
-// directory, then refreshes the folders. The result's Next says how to import the directory;
-// callers add their own steps.
-func (c *Ceremony) runJob(j job) (*Changed, error) {
+// runDirectoryChange carries out a guided change of the directory: it edits, previews, confirms and
+// signs the directory, then refreshes the folders. The result's Next says how to import the
+// directory; callers add their own steps.
+func (c *Ceremony) runDirectoryChange(j job) (*Changed, error) {
 	if err := c.openPartyFolder(); err != nil {
 		return nil, err
 	}
-	resumed, err := c.isResumed(j)
+	resumed, err := c.hasSavedJobEdit(j)
 	if err != nil {
 		return nil, err
 	}
@@ -106,7 +106,7 @@ func (c *Ceremony) runJob(j job) (*Changed, error) {
 	if err != nil && !errors.Is(err, errNoChange) {
 		return nil, err
 	}
-	if err := errors.Join(c.writeVersion(), c.writeFolders()); err != nil {
+	if err := errors.Join(c.writeProgramVersion(), c.writeFolders()); err != nil {
 		return nil, err
 	}
 	if err := ceremony.ReplaceDraft(c.pathInFolder(ChecklistFile), []byte(c.checklistText())); err != nil {
@@ -115,11 +115,11 @@ func (c *Ceremony) runJob(j job) (*Changed, error) {
 	if err := os.Remove(c.pathInFolder(jobFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
-	return c.jobResult()
+	return c.describeDirectoryChange()
 }
 
-// isResumed reports whether an earlier run of j has saved its edit.
-func (c *Ceremony) isResumed(j job) (bool, error) {
+// hasSavedJobEdit reports whether an earlier run of j has saved its edit.
+func (c *Ceremony) hasSavedJobEdit(j job) (bool, error) {
 	text, err := os.ReadFile(c.pathInFolder(jobFile))
 	if errors.Is(err, fs.ErrNotExist) {
 		return false, nil
@@ -155,7 +155,7 @@ func (c *Ceremony) editAndSign(j job) error {
 		fmt.Appendf(nil, "%d %s\n", c.page.Number, j.name)); err != nil {
 		return err
 	}
-	if err := c.savePartyFile(); err != nil {
+	if err := c.backUpAndWritePartyFile(); err != nil {
 		return err
 	}
 	return c.storeDocument(signed.Raw)
@@ -196,9 +196,9 @@ func unstaffedTasks(p ready.Preview) (gaps []string) {
 	return gaps
 }
 
-// jobResult describes the party's newest directory, with the instructions for importing it into the
-// group.
-func (c *Ceremony) jobResult() (*Changed, error) {
+// describeDirectoryChange describes the party's newest directory, with the instructions for
+// importing it into the group.
+func (c *Ceremony) describeDirectoryChange() (*Changed, error) {
 	d := c.docs.Directory(c.party)
 	name, err := ceremony.DocumentName(d.Raw)
 	if err != nil {
@@ -222,9 +222,9 @@ func (c *Ceremony) jobResult() (*Changed, error) {
 	return r, nil
 }
 
-// savePartyFile writes c.page to party.toml. The previous file, with any hand-written comments, is
-// kept as party.toml.old.
-func (c *Ceremony) savePartyFile() error {
+// backUpAndWritePartyFile writes c.page to party.toml. The previous file, with any hand-written
+// comments, is kept as party.toml.old.
+func (c *Ceremony) backUpAndWritePartyFile() error {
 	old, err := os.ReadFile(c.pathInFolder(PageFile))
 	if err != nil {
 		return err

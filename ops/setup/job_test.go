@@ -37,7 +37,7 @@ func TestJobSignsOnceAndKeepsDates(t *testing.T) {
 	}
 	confirmed, failures := time.Now().Add(-time.Hour).Truncate(time.Second), 1
 	r := doJob(t, a, time.Now().Add(24*time.Hour), func(c *Ceremony) (*Changed, error) {
-		return c.runJob(job{name: "test",
+		return c.runDirectoryChange(job{name: "test",
 			edit: func() error {
 				c.page.Confirmed = confirmed
 				return c.page.SetUTCOffset("-5h30m")

@@ -53,11 +53,11 @@ func (c *Ceremony) makeKeys() error {
 	if err := c.writePublicKeyFile(string(c.party)+ceremony.PublicExt, root); err != nil {
 		return err
 	}
-	return c.writeVersion()
+	return c.writeProgramVersion()
 }
 
 func (c *Ceremony) initParty() error {
-	code, err := c.answerOrAsk(c.Given.Party, partyQuestion)
+	code, err := c.givenAnswerOrAsk(c.Given.Party, partyQuestion)
 	if err != nil {
 		return err
 	}
@@ -141,11 +141,11 @@ func (c *Ceremony) writePublicKeyFile(name string, k *ceremony.PublicKey) error 
 	if err := os.MkdirAll(c.pathInFolder(PublicDir), 0o755); err != nil {
 		return err
 	}
-	return writeOnce(c.pathInFolder(PublicDir, name), text)
+	return writeNewOrIdentical(c.pathInFolder(PublicDir, name), text)
 }
 
-// writeOnce writes a file, and fails if it already exists with different content.
-func writeOnce(path string, data []byte) error {
+// writeNewOrIdentical writes a file, and fails if it already exists with different content.
+func writeNewOrIdentical(path string, data []byte) error {
 	old, err := os.ReadFile(path)
 	switch {
 	case err == nil && bytes.Equal(old, data):
@@ -212,7 +212,7 @@ func (c *Ceremony) makeOfficersAndNodes() error {
 	if err := c.restorePublicFiles(); err != nil {
 		return err
 	}
-	if err := c.makeAddedKeys(); err != nil {
+	if err := c.makeKeysForNewEntries(); err != nil {
 		return err
 	}
 	return c.printPartyFile()
@@ -257,9 +257,9 @@ func (c *Ceremony) printPartyFile() error {
 	return nil
 }
 
-// makeAddedKeys generates keys for the nodes and officers that were added to party.toml. An entry
-// that points outside its own folder names a key made elsewhere.
-func (c *Ceremony) makeAddedKeys() error {
+// makeKeysForNewEntries generates keys for the nodes and officers that were added to party.toml. An
+// entry that points outside its own folder names a key made elsewhere.
+func (c *Ceremony) makeKeysForNewEntries() error {
 	for _, o := range c.page.Officers {
 		if name := roleNameFromPath(o.Key); o.Key == c.pathInFolder(officerPublicKeyPath(name)) {
 			if err := c.makeOfficer(name); err != nil {
@@ -275,7 +275,7 @@ func (c *Ceremony) makeAddedKeys() error {
 			}
 			continue
 		}
-		addr, err := c.answerOrAsk(strings.Join(c.Given.Nodes, " "),
+		addr, err := c.givenAnswerOrAsk(strings.Join(c.Given.Nodes, " "),
 			Question{Flag: "node", Usual: localNodeAddress(), Check: checkNodes,
 				Text: "Address of the new node " + name + ", as other parties reach it"})
 		if err != nil {
@@ -308,7 +308,7 @@ func (c *Ceremony) defaultOfficers() string {
 }
 
 func (c *Ceremony) makeOfficers() (list []officerText, err error) {
-	given, err := c.answerOrAsk(strings.Join(c.Given.Officers, " "),
+	given, err := c.givenAnswerOrAsk(strings.Join(c.Given.Officers, " "),
 		Question{Flag: "officer", Usual: c.defaultOfficers(), Check: c.checkOfficers,
 			Text: "Officers with their roles, parted by blanks. An alert needs two people: an operator writes it, a releaser releases it"})
 	if err != nil {
@@ -401,7 +401,7 @@ func withDefaultPort(addr string) string {
 const defaultPort = 4870
 
 func (c *Ceremony) makeNodes() (list []string, err error) {
-	given, err := c.answerOrAsk(strings.Join(c.Given.Nodes, " "),
+	given, err := c.givenAnswerOrAsk(strings.Join(c.Given.Nodes, " "),
 		Question{Flag: "node", Usual: localNodeAddress(), Check: checkNodes,
 			Text: "Addresses of your nodes, as other parties reach them: one, or three or five parted by blanks"})
 	if err != nil {

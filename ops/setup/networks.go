@@ -18,7 +18,7 @@ func (c *Ceremony) askEnvelopeAddress() (string, error) {
 	if len(c.Given.Nodes) > 0 && c.Given.Post == "" {
 		return "", nil
 	}
-	post, err := c.answerOrAsk(c.Given.Post, Question{Flag: "post", Usual: none, Check: checkEnvelopeAddress,
+	post, err := c.givenAnswerOrAsk(c.Given.Post, Question{Flag: "post", Usual: none, Check: checkEnvelopeAddress,
 		Text: "Address for envelopes, only if the party has officers and no nodes. A party with nodes has none"})
 	if strings.EqualFold(post, none) {
 		post = ""
@@ -44,7 +44,7 @@ func (c *Ceremony) askNetworks() error {
 	if there, err := exists(c.pathInFolder(NetworksFile)); err != nil || there {
 		return err
 	}
-	list, err := c.answerOrAsk(strings.Join(c.Given.Networks, " "),
+	list, err := c.givenAnswerOrAsk(strings.Join(c.Given.Networks, " "),
 		Question{Flag: "network", Usual: none, Check: checkNetworks,
 			Text: "Networks of the party, parted by blanks, like 198.51.100.0/24. They tell whether an attack comes from your own territory"})
 	if err != nil {

@@ -60,12 +60,13 @@ func (c *Ceremony) AddOfficer(given, public string) (*Changed, error) {
 		}
 		return c.rejectIfUnchanged()
 	}
-	r, err := c.runJob(job{name: "hotline officer add " + name + "=" + duties, edit: edit, signed: c.installKeys})
+	r, err := c.runDirectoryChange(job{name: "hotline officer add " + name + "=" + duties, edit: edit,
+		signed: c.installKeys})
 	if err != nil {
 		return nil, err
 	}
-	r.Next = append(r.Next, c.homeHandoverSteps(name)...)
-	if c.page.Post == "" && !c.hasOnlyProgramRoles(name) {
+	r.Next = append(r.Next, c.homeHandoverInstructions(name)...)
+	if c.page.Post == "" && !c.isOnlyReaderOrReporter(name) {
 		r.Next = append(r.Next, Step{Text: "If the party has a ladder of its own, " + name +
 			" is paged only once it names them. An authority adds the name, and runs:",
 			Command: "hotline ladder submit FILE"})
@@ -99,7 +100,7 @@ func (c *Ceremony) RemoveOfficers(names []string) (*Changed, error) {
 		})
 		return c.rejectIfUnchanged()
 	}
-	r, err := c.runJob(job{name: "hotline officer remove " + strings.Join(names, " "), edit: edit})
+	r, err := c.runDirectoryChange(job{name: "hotline officer remove " + strings.Join(names, " "), edit: edit})
 	if err != nil {
 		return nil, err
 	}
@@ -127,13 +128,14 @@ func (c *Ceremony) RenewOfficers(given Renewal) (*Changed, error) {
 	if given.NewKey {
 		name += " --new-key"
 	}
-	r, err := c.runJob(job{name: name, edit: func() error { return c.renewOfficerKeys(given) }, signed: c.installKeys})
+	r, err := c.runDirectoryChange(job{name: name, edit: func() error { return c.renewOfficerKeys(given) },
+		signed: c.installKeys})
 	if err != nil || !given.NewKey {
 		return r, err
 	}
 	for _, o := range c.page.Officers {
 		if name := roleNameFromPath(o.Key); given.includesOfficer(&o) {
-			r.Next = append(r.Next, c.homeHandoverSteps(name)...)
+			r.Next = append(r.Next, c.homeHandoverInstructions(name)...)
 		}
 	}
 	return r, nil
@@ -335,9 +337,9 @@ func (c *Ceremony) archiveKey(file string, next []byte) error {
 	return os.Rename(file, filepath.Join(dir, filepath.Base(file)))
 }
 
-// homeHandoverSteps returns the instruction to hand an officer their home folder, if it is on this
-// machine.
-func (c *Ceremony) homeHandoverSteps(name string) []Step {
+// homeHandoverInstructions returns the instruction to hand an officer their home folder, if it is
+// on this machine.
+func (c *Ceremony) homeHandoverInstructions(name string) []Step {
 	if c.away[name] {
 		return nil
 	}
@@ -353,9 +355,9 @@ func (c *Ceremony) homeHandoverSteps(name string) []Step {
 	return []Step{{Text: text + " The officer tries it:", Command: "hotline --home " + name + " " + verb}}
 }
 
-// hasOnlyProgramRoles reports whether an officer in c.page has only the roles of a reader or a
+// isOnlyReaderOrReporter reports whether an officer in c.page has only the roles of a reader or a
 // reporter, and so cannot answer a page.
-func (c *Ceremony) hasOnlyProgramRoles(name string) bool {
+func (c *Ceremony) isOnlyReaderOrReporter(name string) bool {
 	o := c.findOfficer(name)
 	return o != nil && !slices.ContainsFunc(o.Roles, func(role string) bool {
 		return hotline.Role(role) != hotline.Reporter && hotline.Role(role).Ceiling() == 0

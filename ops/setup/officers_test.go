@@ -117,7 +117,7 @@ func TestSpareRootKey(t *testing.T) {
 // Promise: the public folder says which program its party uses, and the other party keeps that.
 func TestPublicFolderNamesTheProgram(t *testing.T) {
 	a, _ := setUp(t, false)
-	v, _, err := readVersion(staying(t, a, Answers{}).versionFilePath("XB"))
+	v, _, err := readProgramVersion(staying(t, a, Answers{}).versionFilePath("XB"))
 	if err != nil || *v != (version{"XB", hotline.ThisBuild(), hotline.MaxSuite}) {
 		t.Errorf("%+v, %v", v, err)
 	}

@@ -47,7 +47,7 @@ func (c *Ceremony) planPaging() error {
 	if len(c.Given.SendTo) > 0 {
 		return fmt.Errorf("--send-to: %s has nodes, which find every address in the directories: leave it out", c.party)
 	}
-	tree, err := c.readPaging()
+	tree, err := c.readPagingFile()
 	if err != nil || tree["page"] != nil {
 		c.People.Tell("    as in %s", c.pathInFolder(pagingFile))
 		return err
@@ -91,8 +91,9 @@ func (c *Ceremony) askEnvelopeDestinations() error {
 		if d := c.docs.Directory(m.Party); m.Party == c.party || m.Observer || d != nil && !d.KeepsLog() {
 			continue
 		}
-		address, err := c.answerOrAsk(given[string(m.Party)], Question{Flag: "send-to", Usual: none, Optional: true,
-			Text: "Address to which envelopes for " + string(m.Party) + " go"})
+		address, err := c.givenAnswerOrAsk(given[string(m.Party)],
+			Question{Flag: "send-to", Usual: none, Optional: true,
+				Text: "Address to which envelopes for " + string(m.Party) + " go"})
 		if err != nil {
 			return err
 		}
@@ -103,8 +104,8 @@ func (c *Ceremony) askEnvelopeDestinations() error {
 	return nil
 }
 
-// readPaging returns the tables of pagingFile, or nil if there is no such file.
-func (c *Ceremony) readPaging() (table, error) {
+// readPagingFile returns the tables of pagingFile, or nil if there is no such file.
+func (c *Ceremony) readPagingFile() (table, error) {
 	text, err := ceremony.ReadFile(c.pathInFolder(pagingFile), maxCopied)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
@@ -119,10 +120,10 @@ func (c *Ceremony) readPaging() (table, error) {
 	return tree, nil
 }
 
-// addPaging appends the tables of pagingFile to a node's configuration, unless that has a channel.
-// Only the first node mails envelopes, or each party would get them several times.
-func (c *Ceremony) addPaging(node string) error {
-	tree, err := c.readPaging()
+// addPagingToNodeConfig appends the tables of pagingFile to a node's configuration, unless that has
+// a channel. Only the first node mails envelopes, or each party would get them several times.
+func (c *Ceremony) addPagingToNodeConfig(node string) error {
+	tree, err := c.readPagingFile()
 	if err != nil || tree["page"] == nil {
 		return err
 	}
@@ -191,7 +192,7 @@ var services = map[string][]setting{
 		{"to", "Shared mailbox, for tests and for officers without an address", true}},
 }
 
-func parseServices(answer string) (list []string, err error) {
+func parsePagingServiceNames(answer string) (list []string, err error) {
 	for _, name := range splitList(strings.ToLower(answer)) {
 		if services[name] == nil && name != none {
 			return nil, fmt.Errorf("%q is not known: write %s or %s", name,
@@ -212,14 +213,15 @@ func (p *pagingPlan) askAllQuestions() error {
 		}
 		p.given[strings.ToLower(strings.TrimSpace(key))] = strings.TrimSpace(value)
 	}
-	answer, err := p.answerOrAsk(strings.Join(p.Given.Wake, " "), Question{Flag: "wake", Usual: none, Optional: true,
-		Check: func(answer string) error { _, err := parseServices(answer); return err },
-		Text: "How are officers woken? Name, in the order to try: ntfy (an app), kannel (SMS), mattermost, slack, matrix, " +
-			"mail. Include mail if another party has no nodes: its envelopes then leave by mail"})
+	answer, err := p.givenAnswerOrAsk(strings.Join(p.Given.Wake, " "),
+		Question{Flag: "wake", Usual: none, Optional: true,
+			Check: func(answer string) error { _, err := parsePagingServiceNames(answer); return err },
+			Text: "How are officers woken? Name, in the order to try: ntfy (an app), kannel (SMS), mattermost, slack, matrix, " +
+				"mail. Include mail if another party has no nodes: its envelopes then leave by mail"})
 	if err != nil {
 		return err
 	}
-	names, _ := parseServices(answer)
+	names, _ := parsePagingServiceNames(answer)
 	var channels []config.Page
 	for _, name := range names {
 		channel, err := p.askChannel(name)
@@ -246,7 +248,7 @@ func (p *pagingPlan) askSetting(key, text, usual string, check func(string) erro
 	given := p.given[strings.ToLower(key)]
 	delete(p.given, strings.ToLower(key))
 	skipped := func(answer string) bool { return usual == none && strings.EqualFold(answer, none) }
-	answer, err := p.answerOrAsk(given, Question{Flag: "wake-set " + key, Text: text, Usual: usual,
+	answer, err := p.givenAnswerOrAsk(given, Question{Flag: "wake-set " + key, Text: text, Usual: usual,
 		Check: func(answer string) error {
 			if skipped(answer) {
 				return nil

@@ -88,8 +88,8 @@ func (c *Ceremony) printImportSteps() error {
 	return nil
 }
 
-// startCommand returns the command that starts a node on its machine for the first time.
-func (c *Ceremony) startCommand(node string) string {
+// nodeStartCommandLine returns the command that starts a node on its machine for the first time.
+func (c *Ceremony) nodeStartCommandLine(node string) string {
 	command := fmt.Sprintf("hotline node start %s", node)
 	if len(c.page.Nodes) > 1 && !c.joinsExistingGroup(node) {
 		command += " --new-group"

@@ -23,7 +23,8 @@ func (c *Ceremony) CloseLog(file string, absent []hotline.Party) (*Changed, erro
 	if err != nil {
 		return nil, err
 	}
-	changed, err := c.runJob(job{name: "hotline recover sign", edit: func() error { return c.closeLog(r, absent) }})
+	changed, err := c.runDirectoryChange(job{name: "hotline recover sign",
+		edit: func() error { return c.closeLog(r, absent) }})
 	if err != nil {
 		return nil, err
 	}

@@ -30,11 +30,12 @@ type Replacement struct {
 // has forgotten its votes.
 func (c *Ceremony) ReplaceNode(r Replacement) (*Changed, error) {
 	r.Node = strict.Party(r.Node)
-	changed, err := c.runJob(job{name: "hotline node replace " + r.Node, edit: func() error { return c.replaceNodeInDraft(r) }})
+	changed, err := c.runDirectoryChange(job{name: "hotline node replace " + r.Node,
+		edit: func() error { return c.replaceNodeInDraft(r) }})
 	if err != nil {
 		return nil, err
 	}
-	changed.Next, err = c.replacementSteps(r.Node, changed.File)
+	changed.Next, err = c.replacementInstructions(r.Node, changed.File)
 	return changed, err
 }
 
@@ -53,7 +54,7 @@ func (c *Ceremony) replaceNodeInDraft(r Replacement) error {
 	if err != nil {
 		return err
 	}
-	model, err := c.chooseTemplate(r)
+	model, err := c.chooseNodeTemplate(r)
 	if err != nil {
 		return err
 	}
@@ -132,7 +133,7 @@ func (c *Ceremony) askNewNodeAddress(given string, old *hotline.Node) (netip.Add
 		}
 		return nil
 	}
-	text, err := c.answerOrAsk(given, Question{Flag: "addr", Usual: old.Addr, Check: check,
+	text, err := c.givenAnswerOrAsk(given, Question{Flag: "addr", Usual: old.Addr, Check: check,
 		Text: "Address of the new machine, as other parties reach it"})
 	if err != nil {
 		return netip.AddrPort{}, err
@@ -181,9 +182,9 @@ func (c *Ceremony) makeUnlistedNode(name string, addr netip.AddrPort) error {
 	return ceremony.ReplaceDraft(c.pathInFolder(nodePublicKeyPath(name)), text)
 }
 
-// replacementSteps returns the instructions to follow on the machines. They are derived from the
-// party's folder, so a repeated run prints them again.
-func (c *Ceremony) replacementSteps(name, path string) ([]Step, error) {
+// replacementInstructions returns the instructions to follow on the machines. They are derived from
+// the party's folder, so a repeated run prints them again.
+func (c *Ceremony) replacementInstructions(name, path string) ([]Step, error) {
 	old, next := c.findReplacedNode(name)
 	if next == nil {
 		return nil, fmt.Errorf("the directories in %s do not show which node replaces %s",
@@ -210,7 +211,7 @@ func (c *Ceremony) replacementSteps(name, path string) ([]Step, error) {
 	steps = append(steps, Step{Text: fmt.Sprintf("Carry %s to the new machine, at %s. It holds secret keys.",
 		c.pathInFolder(next.Name), next.Addr)})
 	if !c.away[next.Name] {
-		needs, err := missingFileSteps(c.pathInFolder(next.Name))
+		needs, err := instructionsForMissingFiles(c.pathInFolder(next.Name))
 		if err != nil {
 			return nil, err
 		}

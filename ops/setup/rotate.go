@@ -20,7 +20,7 @@ import (
 // RotateKeys replaces all keys of the group. The new ones are in group/N, where N is the number of
 // the directory that first names them. The earlier ones stay, so that old bodies can be read.
 func (c *Ceremony) RotateKeys() (*Changed, error) {
-	r, err := c.runJob(job{name: "hotline key rotate", edit: c.makeNextKeys})
+	r, err := c.runDirectoryChange(job{name: "hotline key rotate", edit: c.makeNextKeys})
 	if err != nil {
 		return nil, err
 	}
@@ -59,7 +59,7 @@ func (c *Ceremony) makeNextKeys() error {
 	// and is about to lose that reference.
 	if _, err := ceremony.OpenKeyring(c.pathInFolder(ceremony.GroupDir),
 		pass).Add(ceremony.OpenKeyring(c.page.Group, pass),
-		c.needsKey); err != nil {
+		c.isKeyStillNeeded); err != nil {
 		return err
 	}
 	c.page.Group = c.pathInFolder(ceremony.GroupDir, strconv.FormatUint(c.page.Number, 10))
@@ -81,8 +81,9 @@ func (c *Ceremony) currentKeysDir() string {
 	return c.pathInFolder(ceremony.GroupDir)
 }
 
-// needsKey reports whether a signed directory of the party names a key that is not destroyed.
-func (c *Ceremony) needsKey(purpose string, id keys.ID) bool {
+// isKeyStillNeeded reports whether a signed directory of the party names a key that is not
+// destroyed.
+func (c *Ceremony) isKeyStillNeeded(purpose string, id keys.ID) bool {
 	if purpose == keys.PurposeSealing && c.docs.Directory(c.party).Destroys(id) {
 		return false
 	}
@@ -102,7 +103,7 @@ func (c *Ceremony) copyKeys(dir string, purposes ...string) error {
 	}
 	_, err = ceremony.OpenKeyring(dir, pass).Add(ceremony.OpenKeyring(c.pathInFolder(ceremony.GroupDir), pass),
 		func(purpose string, id keys.ID) bool {
-			return slices.Contains(purposes, purpose) && c.needsKey(purpose, id)
+			return slices.Contains(purposes, purpose) && c.isKeyStillNeeded(purpose, id)
 		})
 	return err
 }
@@ -166,7 +167,7 @@ func (c *Ceremony) findRetiredKey(number uint64) (retiredKey, error) {
 // refuse the order.
 func (c *Ceremony) DestroyKey(number uint64) (*Changed, error) {
 	name := fmt.Sprintf("hotline key destroy %d", number)
-	r, err := c.runJob(job{name: name, edit: func() error {
+	r, err := c.runDirectoryChange(job{name: name, edit: func() error {
 		k, err := c.findRetiredKey(number)
 		if err != nil {
 			return err
@@ -227,7 +228,7 @@ func (c *Ceremony) FinishDestruction(number uint64) (*Changed, error) {
 			return nil, err
 		}
 	}
-	r, err := c.jobResult()
+	r, err := c.describeDirectoryChange()
 	if err != nil {
 		return nil, err
 	}

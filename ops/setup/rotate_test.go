@@ -61,7 +61,7 @@ func TestFoldersHoldRetiredKeysUntilDestroyed(t *testing.T) {
 	holds("XA-1/keys", own[1:]...)
 
 	doJob(t, a, time.Now(), func(c *Ceremony) (*Changed, error) {
-		return c.runJob(job{name: "test", edit: func() error {
+		return c.runDirectoryChange(job{name: "test", edit: func() error {
 			c.page.Nodes = []string{c.pathInFolder(nodePublicKeyPath("XA-2"))}
 			return c.makeNode("XA-2", "192.0.2.9")
 		}})

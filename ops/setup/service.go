@@ -54,7 +54,7 @@ func (n *Node) startService(ctx context.Context, cfg *config.Config, places serv
 		}
 	}
 	// No second chown is needed: hotlined makes the service user the owner of what it writes.
-	if err := n.checkAndFoundGroup(ctx, dir); err != nil {
+	if err := n.checkFolderAndInitGroup(ctx, dir); err != nil {
 		return err
 	}
 	if out, err := exec.CommandContext(ctx, "systemctl", "enable", "--now", unit).CombinedOutput(); err != nil {

@@ -141,7 +141,7 @@ func (c *Ceremony) Run(ctx context.Context) (*Result, error) {
 	}
 	if c.Dir == "" {
 		var err error
-		if c.Given.Party, err = c.answerOrAsk(c.Given.Party, partyQuestion); err != nil {
+		if c.Given.Party, err = c.givenAnswerOrAsk(c.Given.Party, partyQuestion); err != nil {
 			return r, err
 		}
 		c.Dir = strict.Party(c.Given.Party)
@@ -195,8 +195,8 @@ func exists(path string) (bool, error) {
 	return err == nil, err
 }
 
-// answerOrAsk returns the given answer, or asks.
-func (c *Ceremony) answerOrAsk(given string, q Question) (string, error) {
+// givenAnswerOrAsk returns the given answer, or asks.
+func (c *Ceremony) givenAnswerOrAsk(given string, q Question) (string, error) {
 	if given == "" {
 		return c.People.Answer(q)
 	}

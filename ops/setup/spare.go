@@ -28,7 +28,7 @@ func (c *Ceremony) partyNeedingOnlySpareKey() hotline.Party {
 		return ""
 	}
 	if held := probe.docs.Directory(probe.party); held.Number != probe.page.Number ||
-		probe.rejectUnnumberedEdit(held) != nil {
+		probe.rejectEditWithOldNumber(held) != nil {
 		return ""
 	}
 	return probe.party

@@ -49,7 +49,7 @@ func (c *Ceremony) startSingleNode(ctx context.Context, r *Result) error {
 		dir := c.pathInFolder(node.Name)
 		if len(c.page.Nodes) > 1 || !slices.Contains(localIPs(), addr.Addr()) {
 			c.People.Tell("    Carry %s to the machine with the address %s, and run there, once: %s",
-				dir, addr.Addr(), c.startCommand(node.Name))
+				dir, addr.Addr(), c.nodeStartCommandLine(node.Name))
 			continue
 		}
 		n := Node{Dir: dir, Program: c.Program, Tell: c.People.Tell}
@@ -112,7 +112,7 @@ func (n *Node) Start(ctx context.Context) error {
 	if managed, err := exists(packaged.systemd); err != nil || managed {
 		return errors.Join(err, n.startService(ctx, cfg, packaged))
 	}
-	if err := n.checkAndFoundGroup(ctx, n.Dir); err != nil {
+	if err := n.checkFolderAndInitGroup(ctx, n.Dir); err != nil {
 		return err
 	}
 	ended, err := n.spawnDaemon()
@@ -149,8 +149,8 @@ func findDaemon() (string, error) {
 	return path, nil
 }
 
-// checkAndFoundGroup has hotlined check the folder and, if requested, declare a new group.
-func (n *Node) checkAndFoundGroup(ctx context.Context, dir string) error {
+// checkFolderAndInitGroup has hotlined check the folder and, if requested, declare a new group.
+func (n *Node) checkFolderAndInitGroup(ctx context.Context, dir string) error {
 	verbs := []string{"check"}
 	if n.NewGroup {
 		verbs = append(verbs, "found")

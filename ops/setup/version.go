@@ -28,7 +28,7 @@ type version struct {
 	Suite uint64 `json:"suite"` // the newest suite that the program supports
 }
 
-func (c *Ceremony) writeVersion() error {
+func (c *Ceremony) writeProgramVersion() error {
 	text, err := json.MarshalIndent(version{c.party, hotline.ThisBuild(), hotline.MaxSuite}, "", "  ")
 	if err != nil {
 		return err
@@ -40,7 +40,7 @@ func (c *Ceremony) writeVersion() error {
 	return ceremony.ReplaceDraft(path, text)
 }
 
-func readVersion(path string) (*version, []byte, error) {
+func readProgramVersion(path string) (*version, []byte, error) {
 	text, err := ceremony.ReadFile(path, maxVersionFile)
 	if err != nil {
 		return nil, nil, err
@@ -56,10 +56,10 @@ func (c *Ceremony) versionFilePath(p string) string {
 	return c.pathInFolder(listedDir, p+"-"+versionFile)
 }
 
-// importVersion copies the version file from another party's public folder. A bad one does not stop
-// the ceremony.
-func (c *Ceremony) importVersion(from string) error {
-	v, text, err := readVersion(filepath.Join(from, versionFile))
+// importProgramVersion copies the version file from another party's public folder. A bad one does
+// not stop the ceremony.
+func (c *Ceremony) importProgramVersion(from string) error {
+	v, text, err := readProgramVersion(filepath.Join(from, versionFile))
 	if err != nil {
 		if !errors.Is(err, fs.ErrNotExist) {
 			c.People.Tell("    WARNING: %s: skipped", hotline.Printable(err.Error()))
@@ -72,9 +72,9 @@ func (c *Ceremony) importVersion(from string) error {
 	return ceremony.ReplaceDraft(c.versionFilePath(string(v.Party)), text)
 }
 
-// printVersion shows which program another party uses.
-func (c *Ceremony) printVersion(party string) {
-	v, _, err := readVersion(c.versionFilePath(party))
+// printPartyProgramVersion shows which program another party uses.
+func (c *Ceremony) printPartyProgramVersion(party string) {
+	v, _, err := readProgramVersion(c.versionFilePath(party))
 	if err != nil {
 		c.People.Tell("    program of %s: not known; its own public folder says it, unless the program is older", party)
 		return

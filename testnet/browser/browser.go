@@ -134,8 +134,8 @@ func (b *Browser) readReplies(out io.Reader) {
 	}
 }
 
-// do sends a request and reads the value of its reply into value, unless value is nil.
-func (b *Browser) do(page, verb string, with, value any) error {
+// sendRequest sends a request and reads the value of its reply into value, unless value is nil.
+func (b *Browser) sendRequest(page, verb string, with, value any) error {
 	to := make(chan reply, 1)
 	b.mu.Lock()
 	b.last++
@@ -191,68 +191,70 @@ type Page struct {
 
 // Open opens a page, first closing any page of the same name.
 func (b *Browser) Open(name string, l Look) (*Page, error) {
-	return &Page{name, b}, b.do(name, "open", l, nil)
+	return &Page{name, b}, b.sendRequest(name, "open", l, nil)
 }
 
 // Close closes the page, if it is open.
-func (p *Page) Close() error { return p.do("close", nil, nil) }
+func (p *Page) Close() error { return p.sendRequest("close", nil, nil) }
 
 // Goto loads an address.
-func (p *Page) Goto(url string) error { return p.do("goto", url, nil) }
+func (p *Page) Goto(url string) error { return p.sendRequest("goto", url, nil) }
 
 // Address returns the address of the page.
-func (p *Page) Address() (url string, err error) { return url, p.do("address", nil, &url) }
+func (p *Page) Address() (url string, err error) { return url, p.sendRequest("address", nil, &url) }
 
 // Press presses a key, as Enter or Shift+Tab.
-func (p *Page) Press(key string) error { return p.do("press", key, nil) }
+func (p *Page) Press(key string) error { return p.sendRequest("press", key, nil) }
 
 // Type enters a text into the element that has the focus.
-func (p *Page) Type(text string) error { return p.do("type", text, nil) }
+func (p *Page) Type(text string) error { return p.sendRequest("type", text, nil) }
 
 // Click clicks the first element of a selector.
-func (p *Page) Click(selector string) error { return p.do("click", selector, nil) }
+func (p *Page) Click(selector string) error { return p.sendRequest("click", selector, nil) }
 
 // Reach moves the focus to an element by keyboard, and returns the number of keys pressed.
 func (p *Page) Reach(selector string) (keys int, err error) {
-	err = p.do("reach", selector, &keys)
+	err = p.sendRequest("reach", selector, &keys)
 	return keys, err
 }
 
 // Select picks the option of a select element that has this label.
 func (p *Page) Select(selector, label string) error {
-	return p.do("select", []string{selector, label}, nil)
+	return p.sendRequest("select", []string{selector, label}, nil)
 }
 
 // Upload picks the file with an absolute path in a file input.
 func (p *Page) Upload(selector, path string) error {
-	return p.do("upload", []string{selector, path}, nil)
+	return p.sendRequest("upload", []string{selector, path}, nil)
 }
 
 // See waits until an element is visible.
-func (p *Page) See(selector string) error { return p.do("see", selector, nil) }
+func (p *Page) See(selector string) error { return p.sendRequest("see", selector, nil) }
 
 // Gone waits until an element is not visible.
-func (p *Page) Gone(selector string) error { return p.do("gone", selector, nil) }
+func (p *Page) Gone(selector string) error { return p.sendRequest("gone", selector, nil) }
 
 // Text returns the visible text of an element.
 func (p *Page) Text(selector string) (text string, err error) {
-	return text, p.do("text", selector, &text)
+	return text, p.sendRequest("text", selector, &text)
 }
 
 // Attribute returns an attribute of the first element of a selector.
 func (p *Page) Attribute(selector, name string) (value string, err error) {
-	err = p.do("attribute", []string{selector, name}, &value)
+	err = p.sendRequest("attribute", []string{selector, name}, &value)
 	return value, err
 }
 
 // Eval reads the value of an expression of JavaScript into value.
-func (p *Page) Eval(expression string, value any) error { return p.do("eval", expression, value) }
+func (p *Page) Eval(expression string, value any) error {
+	return p.sendRequest("eval", expression, value)
+}
 
 // Size sets the size of the visible area in CSS pixels.
-func (p *Page) Size(width, height int) error { return p.do("size", []int{width, height}, nil) }
+func (p *Page) Size(width, height int) error { return p.sendRequest("size", []int{width, height}, nil) }
 
 // Light selects the light colour scheme, or the dark one.
-func (p *Page) Light(on bool) error { return p.do("light", on, nil) }
+func (p *Page) Light(on bool) error { return p.sendRequest("light", on, nil) }
 
 // Shot writes a screenshot of the whole page to a PNG file.
 func (p *Page) Shot(path string) error {
@@ -260,11 +262,11 @@ func (p *Page) Shot(path string) error {
 	if err != nil {
 		return err
 	}
-	return p.do("shot", path, nil)
+	return p.sendRequest("shot", path, nil)
 }
 
 // Faults returns the errors of scripts and of loading since the last call.
-func (p *Page) Faults() (list []string, err error) { return list, p.do("faults", nil, &list) }
+func (p *Page) Faults() (list []string, err error) { return list, p.sendRequest("faults", nil, &list) }
 
 // Violation is a breach of WCAG 2.2 AA that axe-core has found.
 type Violation struct {
@@ -274,9 +276,13 @@ type Violation struct {
 }
 
 // Axe runs axe-core on the page, and returns its violations of WCAG 2.2, levels A and AA.
-func (p *Page) Axe() (list []Violation, err error) { return list, p.do("axe", nil, &list) }
+func (p *Page) Axe() (list []Violation, err error) { return list, p.sendRequest("axe", nil, &list) }
 
 // AxeColors is like Axe, but checks only the rules that depend on the colour scheme.
-func (p *Page) AxeColors() (list []Violation, err error) { return list, p.do("colors", nil, &list) }
+func (p *Page) AxeColors() (list []Violation, err error) {
+	return list, p.sendRequest("colors", nil, &list)
+}
 
-func (p *Page) do(verb string, with, value any) error { return p.browser.do(p.Name, verb, with, value) }
+func (p *Page) sendRequest(verb string, with, value any) error {
+	return p.browser.sendRequest(p.Name, verb, with, value)
+}

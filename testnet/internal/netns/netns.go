@@ -36,7 +36,7 @@ func Available() error {
 // "ip netns list". The caller must close it.
 func New(label string) (*Namespace, error) {
 	ns := &Namespace{fmt.Sprintf("hotline-%d-%d-%s", os.Getpid(), created.Add(1), label)}
-	if err := run("ip", "netns", "add", ns.name); err != nil {
+	if err := runCommand("ip", "netns", "add", ns.name); err != nil {
 		return nil, err
 	}
 	if err := ns.Run("ip", "link", "set", "lo", "up"); err != nil {
@@ -47,7 +47,7 @@ func New(label string) (*Namespace, error) {
 
 // Close removes the namespace. The kernel deletes its interfaces once the last process and socket
 // in it are gone, so the caller must also stop what it started there.
-func (ns *Namespace) Close() error { return run("ip", "netns", "delete", ns.name) }
+func (ns *Namespace) Close() error { return runCommand("ip", "netns", "delete", ns.name) }
 
 // Args returns the command line that runs a command in the namespace. The command replaces the
 // wrapper, so signals reach it directly.
@@ -76,7 +76,7 @@ func Inherited() *Namespace {
 }
 
 // Run runs a command in the namespace and waits for it. An error includes the command's output.
-func (ns *Namespace) Run(command ...string) error { return run(ns.Args(command...)...) }
+func (ns *Namespace) Run(command ...string) error { return runCommand(ns.Args(command...)...) }
 
 // Forward makes the namespace a router for IPv4.
 func (ns *Namespace) Forward() error {
@@ -110,7 +110,7 @@ func (e End) configure() error {
 	return e.In.Run("ip", "route", "add", "default", "via", e.Gateway)
 }
 
-func run(command ...string) error {
+func runCommand(command ...string) error {
 	out, err := exec.Command(command[0], command[1:]...).CombinedOutput()
 	if err != nil {
 		return fmt.Errorf("%s: %w: %s", strings.Join(command, " "), err, strings.TrimSpace(string(out)))
