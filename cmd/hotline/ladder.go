@@ -163,7 +163,8 @@ func newLadderShowCmd(a *app) *cobra.Command {
 
 func (a *app) printCalendar(l *hotline.Ladder, seat string) error {
 	if len(l.Rotas) == 0 {
-		return officer.Refuse(hotline.CodeNotFound, "add a [[rota]] to the ladder: hotline ladder --help shows its form",
+		return officer.Refuse(hotline.CodeNotFound,
+			"add a [[rota]] to the ladder: hotline ladder --help shows its form",
 			"the ladder has no rota, and so no watches")
 	}
 	party, _, _ := strings.Cut(l.Rotas[0].People[0], "-") // a role name begins with its party
@@ -301,7 +302,8 @@ func writeEscalationSteps(w io.Writer, c *ladder.Climb) {
 	if c.Precedence != 0 {
 		of = c.Precedence.String()
 	}
-	fmt.Fprintf(w, "%s: %s, %s, within %s\n", side, c.Duty, of, view.Span(time.Duration(c.Term)*time.Millisecond))
+	fmt.Fprintf(w, "%s: %s, %s, within %s\n", side, c.Duty, of,
+		view.FormatDuration(time.Duration(c.Term)*time.Millisecond))
 	for _, s := range c.Steps {
 		var people []string
 		for _, x := range s.Wakes {
@@ -313,7 +315,7 @@ func writeEscalationSteps(w io.Writer, c *ladder.Climb) {
 		}
 		fmt.Fprintf(w, "  %s  %-12s %s", view.Clock(s.Due), view.OneLine(s.Office), strings.Join(people, ", "))
 		if s.Again > 0 {
-			fmt.Fprintf(w, "  again every %s", view.Span(time.Duration(s.Again)*time.Millisecond))
+			fmt.Fprintf(w, "  again every %s", view.FormatDuration(time.Duration(s.Again)*time.Millisecond))
 		}
 		if s.Overdue {
 			fmt.Fprint(w, "  OVERDUE")

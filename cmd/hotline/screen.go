@@ -452,7 +452,7 @@ func (s *screen) renderFrame(width, height int) []string {
 	}
 	if s.drift != 0 {
 		head = append(head, terminal.Wrap(b.Text("console.clock-wrong", "span",
-			view.Span(time.Duration(max(s.drift, -s.drift))*time.Millisecond)), width)...)
+			view.FormatDuration(time.Duration(max(s.drift, -s.drift))*time.Millisecond)), width)...)
 	}
 	if s.panel != panelAlarm && len(s.open) > 0 && (s.chosen == nil || s.chosen.duty.Subject != s.open[0].Subject) {
 		// A more urgent statement arrived while the officer was reading or signing another one.

@@ -147,7 +147,8 @@ func TestWatchFitsTheTerminal(t *testing.T) {
 		for _, left := range []hotline.Time{18_000, -4_000_000} {
 			d.Deadline = s.Time() + left
 			for _, width := range []int{40, 60, 79, 200} {
-				w := &screen{watch: &watch{session: s, open: []desk.DutyView{d}}, pending: &officer.Message{Kind: hotline.KindAcknowledgement}}
+				w := &screen{watch: &watch{session: s, open: []desk.DutyView{d}},
+					pending: &officer.Message{Kind: hotline.KindAcknowledgement}}
 				w.chosen = &selection{duty: d, view: new(desk.ShowView), st: st,
 					body: &hotline.Note{Text: strings.Repeat("A worm writes to controllers. ", 80)}}
 				for range 30 {
@@ -167,7 +168,7 @@ func TestWatchFitsTheTerminal(t *testing.T) {
 				w.panel = panelAlarm
 				text := strings.Join(w.renderFrame(width, 24), "\n")
 				for _, part := range []string{codebook.MarkOf(d.Status).Sign, s.readerCodebook().Status(d.Status),
-					view.Span(time.Duration(max(left, -left)) * time.Millisecond), "XA"} {
+					view.FormatDuration(time.Duration(max(left, -left)) * time.Millisecond), "XA"} {
 					if !strings.Contains(text, part) {
 						t.Errorf("%s, %d columns: no %q in %q", l, width, part, text)
 					}

@@ -75,7 +75,8 @@ func (w *watch) run(ctx context.Context) error {
 	defer wg.Wait()
 	defer cancel()
 	wg.Go(func() {
-		w.Connection().Watch(ctx, func(e *desk.Event) { sendUnlessCanceled(ctx, events, e) }, func(err error) { sendUnlessCanceled(ctx, broken, err) })
+		w.Connection().Watch(ctx, func(e *desk.Event) { sendUnlessCanceled(ctx, events, e) },
+			func(err error) { sendUnlessCanceled(ctx, broken, err) })
 	})
 	var keys <-chan string
 	if w.screen != nil {
@@ -261,9 +262,9 @@ func (w *watch) statusLabel() string {
 func (w *watch) formatTimeLeft(d *desk.DutyView) string {
 	left := time.Duration(d.Deadline-w.groupTime()) * time.Millisecond
 	if left < 0 {
-		return w.readerCodebook().Say("overdue-by", "span", view.Span(-left))
+		return w.readerCodebook().Say("overdue-by", "span", view.FormatDuration(-left))
 	}
-	return w.readerCodebook().Say("in", "span", view.Span(left))
+	return w.readerCodebook().Say("in", "span", view.FormatDuration(left))
 }
 
 func (w *watch) ringBell() {

@@ -83,7 +83,8 @@ func (l *confirmations) find(key string) (*confirmation, error) {
 
 // redirectToConfirmation prepares a message and redirects to its confirmation page. says describes
 // the act in one sentence. after, if not nil, runs once when the statement is sent.
-func (r *request) redirectToConfirmation(i *conventionDesk, m *officer.Message, says string, after func()) (*response, error) {
+func (r *request) redirectToConfirmation(i *conventionDesk, m *officer.Message, says string,
+	after func()) (*response, error) {
 	if err := i.Courier().SendFile(r.Context(), m); err != nil {
 		return nil, err
 	}
@@ -228,7 +229,7 @@ func (s *confirmation) send(ctx context.Context, now time.Time) (*view.Sent, err
 		return s.sent, nil
 	}
 	if !s.tried && now.Sub(s.made) > sheetTime {
-		return nil, officer.Say(hotline.CodeStale, "", "sheet-old", "span", view.Span(sheetTime))
+		return nil, officer.Say(hotline.CodeStale, "", "sheet-old", "span", view.FormatDuration(sheetTime))
 	}
 	if st, body := s.statementAsSigned(); !s.told {
 		s.told = true

@@ -91,7 +91,7 @@ func templateFuncs(b *codebook.Book) template.FuncMap {
 		"mark":  func(s hotline.Status) string { return codebook.MarkOf(s).Sign },
 		"local": localTime, "utc": utcTime, "iso": view.Clock,
 		"span": func(until, now hotline.Time) string {
-			return view.Span(time.Duration(max(until-now, now-until)) * time.Millisecond)
+			return view.FormatDuration(time.Duration(max(until-now, now-until)) * time.Millisecond)
 		},
 		"remedy": func(list []finding) string { return adviceForWorstFinding(b, list) },
 		"withoutWords": func(rows []view.Row) []view.Row {

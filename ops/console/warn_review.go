@@ -158,7 +158,7 @@ func signWarning(r *request, s *confirmation) (*response, error) {
 	}
 	if r.console.Now().Sub(s.made) > sheetTime {
 		return r.renderWarning(i, w.form, true,
-			officer.Say(hotline.CodeStale, "", "sheet-old", "span", view.Span(sheetTime)))
+			officer.Say(hotline.CodeStale, "", "sheet-old", "span", view.FormatDuration(sheetTime)))
 	}
 	if err := i.Signer().SettleWarnings(r.Context()); err != nil {
 		return r.renderWarning(i, w.form, true, err)

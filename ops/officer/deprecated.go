@@ -553,8 +553,8 @@ func SideOf(d hotline.Duty) Side { return view.SideOf(d) }
 
 // Span has moved.
 //
-// Deprecated: Use [view.Span].
-func Span(d time.Duration) string { return view.Span(d) }
+// Deprecated: Use [view.FormatDuration].
+func Span(d time.Duration) string { return view.FormatDuration(d) }
 
 // TextOf has moved.
 //

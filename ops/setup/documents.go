@@ -153,12 +153,12 @@ func formatTime(t hotline.Time) string {
 // signed one.
 func (c *Ceremony) signDirectory() error {
 	held := c.docs.Directory(c.party)
-	if held != nil && held.Number == c.page.Number {
+	if held != nil && held.Number == c.directoryFile.Number {
 		if err := c.rejectEditWithOldNumber(held); err != nil {
 			return err
 		}
 	}
-	if held == nil || held.Number < c.page.Number {
+	if held == nil || held.Number < c.directoryFile.Number {
 		signed, err := c.confirmAndSign()
 		if err != nil {
 			return err
@@ -171,10 +171,10 @@ func (c *Ceremony) signDirectory() error {
 	return nil
 }
 
-// confirmAndSign drafts the directory of c.page, shows what it changes, and signs it.
+// confirmAndSign drafts the directory of c.directoryFile, shows what it changes, and signs it.
 func (c *Ceremony) confirmAndSign() (*hotline.SignedDirectory, error) {
 	held := c.docs.Directory(c.party)
-	d, err := ceremony.DraftAfter(held, c.page, c.currentTime())
+	d, err := ceremony.DraftAfter(held, c.directoryFile, c.currentTime())
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", c.pathInFolder(PageFile), err)
 	}
@@ -210,7 +210,7 @@ func (c *Ceremony) confirmAndSign() (*hotline.SignedDirectory, error) {
 // rejectEditWithOldNumber refuses a party.toml that was edited without raising its number, since
 // the edit would never take effect.
 func (c *Ceremony) rejectEditWithOldNumber(held *hotline.SignedDirectory) error {
-	page, err := ceremony.DraftAfter(held, c.page, held.Issued)
+	page, err := ceremony.DraftAfter(held, c.directoryFile, held.Issued)
 	if err != nil {
 		return fmt.Errorf("%s: %w", c.pathInFolder(PageFile), err)
 	}

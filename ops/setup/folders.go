@@ -70,7 +70,7 @@ const (
 // writeFolders writes the settings and documents of each node and officer. Settings that exist stay
 // as they are: people may have changed them.
 func (c *Ceremony) writeFolders() error {
-	for _, file := range c.page.Nodes {
+	for _, file := range c.directoryFile.Nodes {
 		if c.away[roleNameFromPath(file)] {
 			continue
 		}
@@ -78,7 +78,7 @@ func (c *Ceremony) writeFolders() error {
 			return err
 		}
 	}
-	for _, o := range c.page.Officers {
+	for _, o := range c.directoryFile.Officers {
 		if c.away[roleNameFromPath(o.Key)] {
 			continue
 		}
@@ -201,7 +201,7 @@ func (c *Ceremony) writeOfficerHome(public string) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
-	if c.page.Post != "" {
+	if c.directoryFile.Post != "" {
 		settings.Archive, settings.SendTo = "../archive", c.sendTo
 		settings.Sealing, settings.SealingPassphrase = keys.PurposeSealing+ceremony.KeyExt, folderPassphrase
 		if err := c.copySealingKey(dir); err != nil {

@@ -28,10 +28,10 @@ type job struct {
 	// name is the command with the arguments that tell this job from another one, such as "hotline
 	// officer add XA-L3". An interrupted job continues when the same name is run again.
 	name string
-	// edit changes c.page in memory, and may make keys. c.page.Number is already the new number.
-	// Until the people confirm, nothing else is saved and every run calls edit again, so it must
-	// reuse the files of an earlier run and destroy none. errNoChange ends the job without a new
-	// directory.
+	// edit changes c.directoryFile in memory, and may make keys. c.directoryFile.Number is already
+	// the new number. Until the people confirm, nothing else is saved and every run calls edit
+	// again, so it must reuse the files of an earlier run and destroy none. errNoChange ends the
+	// job without a new directory.
 	edit func() error
 	// signed, if set, runs once the directory is stored and before the folders are filled. It must
 	// be idempotent.
@@ -69,10 +69,10 @@ func (c *Ceremony) openPartyFolder() error {
 		return officer.Refuse(hotline.CodeNeed, "name the folder that hotline setup made with --dir",
 			"%s is not the folder of a party: it has no %s", c.Dir, PageFile)
 	}
-	if c.page, err = ceremony.LoadPage(c.pathInFolder(PageFile)); err != nil {
+	if c.directoryFile, err = ceremony.LoadPage(c.pathInFolder(PageFile)); err != nil {
 		return err
 	}
-	c.party = hotline.Party(c.page.Party)
+	c.party = hotline.Party(c.directoryFile.Party)
 	if err := c.restorePublicFiles(); err != nil {
 		return err
 	}
@@ -95,7 +95,7 @@ func (c *Ceremony) runDirectoryChange(j job) (*Changed, error) {
 		return nil, err
 	}
 	if resumed {
-		c.People.Tell("Going on with directory %d.", c.page.Number)
+		c.People.Tell("Going on with directory %d.", c.directoryFile.Number)
 		err = c.signDirectory()
 	} else {
 		err = c.editAndSign(j)
@@ -129,7 +129,7 @@ func (c *Ceremony) hasSavedJobEdit(j job) (bool, error) {
 	}
 	number, name, _ := strings.Cut(strings.TrimSpace(string(text)), " ")
 	switch {
-	case number != fmt.Sprint(c.page.Number):
+	case number != fmt.Sprint(c.directoryFile.Number):
 		return false, nil
 	case name != j.name:
 		return false, officer.Refuse(officer.CodeStopped, "run it again first: "+name,
@@ -140,7 +140,7 @@ func (c *Ceremony) hasSavedJobEdit(j job) (bool, error) {
 
 // editAndSign saves nothing before the root key has signed, so that a "no" leaves no trace.
 func (c *Ceremony) editAndSign(j job) error {
-	c.page.Number = max(c.page.Number, c.docs.Directory(c.party).Number+1)
+	c.directoryFile.Number = max(c.directoryFile.Number, c.docs.Directory(c.party).Number+1)
 	if err := j.edit(); err != nil {
 		return err
 	}
@@ -152,7 +152,7 @@ func (c *Ceremony) editAndSign(j job) error {
 		return err
 	}
 	if err := ceremony.ReplaceDraft(c.pathInFolder(jobFile),
-		fmt.Appendf(nil, "%d %s\n", c.page.Number, j.name)); err != nil {
+		fmt.Appendf(nil, "%d %s\n", c.directoryFile.Number, j.name)); err != nil {
 		return err
 	}
 	if err := c.backUpAndWritePartyFile(); err != nil {
@@ -166,7 +166,7 @@ func (c *Ceremony) editAndSign(j job) error {
 // at a time.
 func (c *Ceremony) checkRolesStaffed() error {
 	held := c.docs.Directory(c.party)
-	d, err := ceremony.DraftAfter(held, c.page, c.currentTime())
+	d, err := ceremony.DraftAfter(held, c.directoryFile, c.currentTime())
 	if err != nil {
 		return fmt.Errorf("%s: %w", c.pathInFolder(PageFile), err)
 	}
@@ -222,8 +222,8 @@ func (c *Ceremony) describeDirectoryChange() (*Changed, error) {
 	return r, nil
 }
 
-// backUpAndWritePartyFile writes c.page to party.toml. The previous file, with any hand-written
-// comments, is kept as party.toml.old.
+// backUpAndWritePartyFile writes c.directoryFile to party.toml. The previous file, with any
+// hand-written comments, is kept as party.toml.old.
 func (c *Ceremony) backUpAndWritePartyFile() error {
 	old, err := os.ReadFile(c.pathInFolder(PageFile))
 	if err != nil {
@@ -236,7 +236,7 @@ func (c *Ceremony) backUpAndWritePartyFile() error {
 }
 
 func (c *Ceremony) writePartyFile() error {
-	p := c.page
+	p := c.directoryFile
 	text := partyText{Party: p.Party, Number: p.Number, Generation: p.Generation, Closed: p.Closed,
 		Issued: nilIfZero(p.Issued), Group: c.relativePath(p.Group), Post: p.Post,
 		Confirmed: nilIfZero(p.Confirmed), Prefixes: p.Prefixes}

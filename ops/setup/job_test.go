@@ -39,8 +39,8 @@ func TestJobSignsOnceAndKeepsDates(t *testing.T) {
 	r := doJob(t, a, time.Now().Add(24*time.Hour), func(c *Ceremony) (*Changed, error) {
 		return c.runDirectoryChange(job{name: "test",
 			edit: func() error {
-				c.page.Confirmed = confirmed
-				return c.page.SetUTCOffset("-5h30m")
+				c.directoryFile.Confirmed = confirmed
+				return c.directoryFile.SetUTCOffset("-5h30m")
 			},
 			signed: func() error {
 				if failures--; failures == 0 {

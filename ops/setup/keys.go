@@ -203,7 +203,7 @@ func (c *Ceremony) makeOfficersAndNodes() error {
 			return err
 		}
 	}
-	if c.page, err = ceremony.LoadPage(path); err != nil {
+	if c.directoryFile, err = ceremony.LoadPage(path); err != nil {
 		return err
 	}
 	if err := c.askNetworks(); err != nil {
@@ -241,18 +241,19 @@ func (c *Ceremony) makePartyFile(path string) error {
 
 // printPartyFile prints the officers and nodes in party.toml.
 func (c *Ceremony) printPartyFile() error {
-	for _, o := range c.page.Officers {
+	for _, o := range c.directoryFile.Officers {
 		c.People.Tell("    officer %s: %s", roleNameFromPath(o.Key), strings.Join(o.Roles, ", "))
 	}
-	for _, file := range c.page.Nodes {
+	for _, file := range c.directoryFile.Nodes {
 		node, err := ceremony.LoadPublicKey(file, keys.PurposeTLS)
 		if err != nil {
 			return err
 		}
 		c.People.Tell("    node %s at %s", node.Name, node.Address)
 	}
-	if c.page.Post != "" {
-		c.People.Tell("    no nodes: envelopes go to %s, and the officers open them on their own machines", c.page.Post)
+	if c.directoryFile.Post != "" {
+		c.People.Tell("    no nodes: envelopes go to %s, and the officers open them on their own machines",
+			c.directoryFile.Post)
 	}
 	return nil
 }
@@ -260,14 +261,14 @@ func (c *Ceremony) printPartyFile() error {
 // makeKeysForNewEntries generates keys for the nodes and officers that were added to party.toml. An
 // entry that points outside its own folder names a key made elsewhere.
 func (c *Ceremony) makeKeysForNewEntries() error {
-	for _, o := range c.page.Officers {
+	for _, o := range c.directoryFile.Officers {
 		if name := roleNameFromPath(o.Key); o.Key == c.pathInFolder(officerPublicKeyPath(name)) {
 			if err := c.makeOfficer(name); err != nil {
 				return err
 			}
 		}
 	}
-	for _, file := range c.page.Nodes {
+	for _, file := range c.directoryFile.Nodes {
 		name := roleNameFromPath(file)
 		if there, err := exists(file); err != nil || there || file != c.pathInFolder(nodePublicKeyPath(name)) {
 			if err != nil {

@@ -17,7 +17,7 @@ const lineTimeout = 10 * time.Second
 
 // testLines sends a TEST from an operator to each other party.
 func (c *Ceremony) testLines(ctx context.Context, r *Result) error {
-	if c.page.Post != "" {
+	if c.directoryFile.Post != "" {
 		c.People.Tell("    %s has no nodes, and so no line.", c.party)
 		r.Next = "Carry the folders of the officers to their machine, side by side: together they release alerts. An envelope is opened there with:\n\n    hotline --home HOME envelope read FILE"
 		return nil
@@ -122,7 +122,7 @@ func (c *Ceremony) testLine(ctx context.Context, s *officer.Session, p hotline.P
 // operatorHome returns the home of the first operator with a key, or "". An operator may send a
 // TEST and begin a case.
 func (c *Ceremony) operatorHome() (string, error) {
-	for _, o := range c.page.Officers {
+	for _, o := range c.directoryFile.Officers {
 		if !slices.Contains(o.Roles, string(hotline.Operator)) {
 			continue
 		}

@@ -45,8 +45,8 @@ func (c *Ceremony) AddOfficer(given, public string) (*Changed, error) {
 			if err := c.checkHomeIsFree(name, public); err != nil {
 				return err
 			}
-			c.page.Officers = append(c.page.Officers, ceremony.PageOfficer{Roles: roles, Seat: seat})
-			return c.assignNewKey(&c.page.Officers[len(c.page.Officers)-1], name, public)
+			c.directoryFile.Officers = append(c.directoryFile.Officers, ceremony.PageOfficer{Roles: roles, Seat: seat})
+			return c.assignNewKey(&c.directoryFile.Officers[len(c.directoryFile.Officers)-1], name, public)
 		}
 		if o.Roles, o.Seat = roles, seat; public != "" {
 			k, err := ceremony.LoadPublicKey(public, keys.PurposeOfficer)
@@ -66,7 +66,7 @@ func (c *Ceremony) AddOfficer(given, public string) (*Changed, error) {
 		return nil, err
 	}
 	r.Next = append(r.Next, c.homeHandoverInstructions(name)...)
-	if c.page.Post == "" && !c.isOnlyReaderOrReporter(name) {
+	if c.directoryFile.Post == "" && !c.isOnlyReaderOrReporter(name) {
 		r.Next = append(r.Next, Step{Text: "If the party has a ladder of its own, " + name +
 			" is paged only once it names them. An authority adds the name, and runs:",
 			Command: "hotline ladder submit FILE"})
@@ -95,7 +95,7 @@ func (c *Ceremony) RemoveOfficers(names []string) (*Changed, error) {
 				return c.unknownOfficerError(name)
 			}
 		}
-		c.page.Officers = slices.DeleteFunc(c.page.Officers, func(o ceremony.PageOfficer) bool {
+		c.directoryFile.Officers = slices.DeleteFunc(c.directoryFile.Officers, func(o ceremony.PageOfficer) bool {
 			return slices.Contains(names, roleNameFromPath(o.Key))
 		})
 		return c.rejectIfUnchanged()
@@ -104,7 +104,7 @@ func (c *Ceremony) RemoveOfficers(names []string) (*Changed, error) {
 	if err != nil {
 		return nil, err
 	}
-	if c.page.Post == "" {
+	if c.directoryFile.Post == "" {
 		r.Next = append(r.Next, Step{Text: "The import says if the ladder still names " + strings.Join(names, ", ") +
 			". Until it is corrected, a rung without anybody pages all who can act. " +
 			"An authority takes the name out of the ladder's file, and runs:", Command: "hotline ladder submit FILE"})
@@ -133,7 +133,7 @@ func (c *Ceremony) RenewOfficers(given Renewal) (*Changed, error) {
 	if err != nil || !given.NewKey {
 		return r, err
 	}
-	for _, o := range c.page.Officers {
+	for _, o := range c.directoryFile.Officers {
 		if name := roleNameFromPath(o.Key); given.includesOfficer(&o) {
 			r.Next = append(r.Next, c.homeHandoverInstructions(name)...)
 		}
@@ -162,8 +162,8 @@ func (c *Ceremony) renewOfficerKeys(given Renewal) error {
 			return c.unknownOfficerError(name)
 		}
 	}
-	for i := range c.page.Officers {
-		o := &c.page.Officers[i]
+	for i := range c.directoryFile.Officers {
+		o := &c.directoryFile.Officers[i]
 		name := roleNameFromPath(o.Key)
 		switch was := c.docs.Directory(c.party).OfficerByName(name); {
 		case !given.includesOfficer(o):
@@ -199,27 +199,28 @@ func normalizeRoleNames(given []string) (names []string) {
 }
 
 func (c *Ceremony) findOfficer(name string) *ceremony.PageOfficer {
-	i := slices.IndexFunc(c.page.Officers, func(o ceremony.PageOfficer) bool { return roleNameFromPath(o.Key) == name })
+	i := slices.IndexFunc(c.directoryFile.Officers,
+		func(o ceremony.PageOfficer) bool { return roleNameFromPath(o.Key) == name })
 	if i < 0 {
 		return nil
 	}
-	return &c.page.Officers[i]
+	return &c.directoryFile.Officers[i]
 }
 
 func (c *Ceremony) unknownOfficerError(name string) error {
 	var names []string
-	for _, o := range c.page.Officers {
+	for _, o := range c.directoryFile.Officers {
 		names = append(names, roleNameFromPath(o.Key))
 	}
 	return officer.Refuse(hotline.CodeNotFound, "name one of "+strings.Join(names, ", "),
 		"%s has no officer %s", c.party, name)
 }
 
-// rejectIfUnchanged returns errNoChange if c.page lists the nodes and officers of the signed
-// directory.
+// rejectIfUnchanged returns errNoChange if c.directoryFile lists the nodes and officers of the
+// signed directory.
 func (c *Ceremony) rejectIfUnchanged() error {
 	held := c.docs.Directory(c.party)
-	d, err := ceremony.DraftAfter(held, c.page, c.currentTime())
+	d, err := ceremony.DraftAfter(held, c.directoryFile, c.currentTime())
 	if err != nil || !slices.Equal(describeNodesAndOfficers(d), describeNodesAndOfficers(&held.Directory)) {
 		return err
 	}
@@ -228,10 +229,10 @@ func (c *Ceremony) rejectIfUnchanged() error {
 	return errNoChange
 }
 
-// assignNewKey gives an officer in c.page a new key, from the given public file or freshly
+// assignNewKey gives an officer in c.directoryFile a new key, from the given public file or freshly
 // generated.
 func (c *Ceremony) assignNewKey(o *ceremony.PageOfficer, name, public string) error {
-	dir := c.pathInFolder(pendingDir, fmt.Sprint(c.page.Number))
+	dir := c.pathInFolder(pendingDir, fmt.Sprint(c.directoryFile.Number))
 	if public != "" {
 		dir = filepath.Join(dir, "brought")
 	}
@@ -272,8 +273,8 @@ func (c *Ceremony) importOfficerKey(from, name, to string) error {
 // installKeys moves the new keys of the signed directory to their officers' homes.
 func (c *Ceremony) installKeys() error {
 	moved := false
-	for i := range c.page.Officers {
-		o := &c.page.Officers[i]
+	for i := range c.directoryFile.Officers {
+		o := &c.directoryFile.Officers[i]
 		if !strings.HasPrefix(o.Key, c.pathInFolder(pendingDir)+string(filepath.Separator)) {
 			continue
 		}
@@ -329,7 +330,7 @@ func (c *Ceremony) archiveKey(file string, next []byte) error {
 	if errors.Is(err, fs.ErrNotExist) || err == nil && string(old) == string(next) {
 		return nil
 	}
-	dir := c.pathInFolder(replacedDir, fmt.Sprint(c.page.Number))
+	dir := c.pathInFolder(replacedDir, fmt.Sprint(c.directoryFile.Number))
 	if err := errors.Join(err, os.MkdirAll(dir, 0o700)); err != nil {
 		return err
 	}
@@ -355,8 +356,8 @@ func (c *Ceremony) homeHandoverInstructions(name string) []Step {
 	return []Step{{Text: text + " The officer tries it:", Command: "hotline --home " + name + " " + verb}}
 }
 
-// isOnlyReaderOrReporter reports whether an officer in c.page has only the roles of a reader or a
-// reporter, and so cannot answer a page.
+// isOnlyReaderOrReporter reports whether an officer in c.directoryFile has only the roles of a
+// reader or a reporter, and so cannot answer a page.
 func (c *Ceremony) isOnlyReaderOrReporter(name string) bool {
 	o := c.findOfficer(name)
 	return o != nil && !slices.ContainsFunc(o.Roles, func(role string) bool {
@@ -364,7 +365,7 @@ func (c *Ceremony) isOnlyReaderOrReporter(name string) bool {
 	})
 }
 
-// hasOnlyReaderRole reports whether an officer in c.page is a program that only reads.
+// hasOnlyReaderRole reports whether an officer in c.directoryFile is a program that only reads.
 func (c *Ceremony) hasOnlyReaderRole(name string) bool {
 	o := c.findOfficer(name)
 	return o != nil && len(o.Roles) == 1 && hotline.Role(o.Roles[0]).Ceiling() != 0

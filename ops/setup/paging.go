@@ -36,7 +36,7 @@ const folderEnvelopes = folderData + "/envelopes"
 // planPaging asks which channels page the officers, unless that is already configured. The party's
 // first run asks; later runs ask only if Answers.Wake is set.
 func (c *Ceremony) planPaging() error {
-	if len(c.page.Nodes) == 0 {
+	if len(c.directoryFile.Nodes) == 0 {
 		if len(c.Given.Wake)+len(c.Given.WakeSet) > 0 {
 			return fmt.Errorf("--wake: %s has no nodes, and only a node sends pages: leave it out", c.party)
 		}
@@ -52,7 +52,7 @@ func (c *Ceremony) planPaging() error {
 		c.People.Tell("    as in %s", c.pathInFolder(pagingFile))
 		return err
 	}
-	settled := tree != nil || slices.ContainsFunc(c.page.Nodes, func(file string) bool {
+	settled := tree != nil || slices.ContainsFunc(c.directoryFile.Nodes, func(file string) bool {
 		there, _ := exists(c.pathInFolder(roleNameFromPath(file), ConfigFile))
 		return there || c.away[roleNameFromPath(file)]
 	})
@@ -78,7 +78,7 @@ func (c *Ceremony) askEnvelopeDestinations() error {
 		}
 		given[code] = address
 	}
-	if !slices.ContainsFunc(c.page.Officers, func(o ceremony.PageOfficer) bool {
+	if !slices.ContainsFunc(c.directoryFile.Officers, func(o ceremony.PageOfficer) bool {
 		there, _ := exists(c.pathInFolder(roleNameFromPath(o.Key), officer.SettingsFile))
 		return !there && !c.away[roleNameFromPath(o.Key)]
 	}) {
@@ -139,7 +139,7 @@ func (c *Ceremony) addPagingToNodeConfig(node string) error {
 	if len(cfg.Pages) > 0 {
 		return nil
 	}
-	if node != roleNameFromPath(c.page.Nodes[0]) {
+	if node != roleNameFromPath(c.directoryFile.Nodes[0]) {
 		delete(tree, "envelopes")
 	}
 	if err := (&nodeTemplate{file: c.pathInFolder(pagingFile), cfg: cfg, tree: tree}).copyFiles(c.pathInFolder(node),
@@ -362,7 +362,7 @@ func (p *pagingPlan) askMaildir() error {
 
 func (p *pagingPlan) askOfficers(channels []config.Page) (err error) {
 	var officers []config.Officer
-	for _, x := range p.page.Officers {
+	for _, x := range p.directoryFile.Officers {
 		if slices.Equal(x.Roles, []string{string(hotline.Reporter)}) {
 			continue // a reporter is never paged
 		}

@@ -14,8 +14,8 @@ import (
 const listedDir = "listed"
 
 // restorePublicFiles restores public files that are missing because their folder went to a node's
-// machine or to an officer. It rebuilds them from the newest signed directory and points c.page at
-// the copies.
+// machine or to an officer. It rebuilds them from the newest signed directory and points
+// c.directoryFile at the copies.
 func (c *Ceremony) restorePublicFiles() error {
 	if err := c.loadDocuments(); err != nil {
 		return err
@@ -25,13 +25,13 @@ func (c *Ceremony) restorePublicFiles() error {
 	if held == nil {
 		return nil
 	}
-	for i := range c.page.Nodes {
-		if err := c.restorePublicFile(&held.Directory, &c.page.Nodes[i]); err != nil {
+	for i := range c.directoryFile.Nodes {
+		if err := c.restorePublicFile(&held.Directory, &c.directoryFile.Nodes[i]); err != nil {
 			return err
 		}
 	}
-	for i := range c.page.Officers {
-		if err := c.restorePublicFile(&held.Directory, &c.page.Officers[i].Key); err != nil {
+	for i := range c.directoryFile.Officers {
+		if err := c.restorePublicFile(&held.Directory, &c.directoryFile.Officers[i].Key); err != nil {
 			return err
 		}
 	}
@@ -82,7 +82,7 @@ func (c *Ceremony) printImportSteps() error {
 	}
 	c.People.Tell("    A technician or authority gives directory %d to the group that runs:\n\n    hotline --home HOME documents import %s\n",
 		d.Number, strict.Shell(c.pathInFolder(PublicDir, name)))
-	if len(c.page.Nodes) > 1 {
+	if len(c.directoryFile.Nodes) > 1 {
 		c.People.Tell("    A group that has never run needs no import. Start each of its nodes once with: hotline node start NODE --new-group")
 	}
 	return nil
@@ -91,7 +91,7 @@ func (c *Ceremony) printImportSteps() error {
 // nodeStartCommandLine returns the command that starts a node on its machine for the first time.
 func (c *Ceremony) nodeStartCommandLine(node string) string {
 	command := fmt.Sprintf("hotline node start %s", node)
-	if len(c.page.Nodes) > 1 && !c.joinsExistingGroup(node) {
+	if len(c.directoryFile.Nodes) > 1 && !c.joinsExistingGroup(node) {
 		command += " --new-group"
 	}
 	return command

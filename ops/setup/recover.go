@@ -57,7 +57,7 @@ func (c *Ceremony) closeLog(r *recovery.Record, confirmed []hotline.Party) error
 	if err := c.confirmAbsentParties(r.Absent, confirmed); err != nil {
 		return err
 	}
-	c.page.Generation, c.page.Closed = r.Generation+1, fmt.Sprintf("%d:%x", last.Size, last.Root)
+	c.directoryFile.Generation, c.directoryFile.Closed = r.Generation+1, fmt.Sprintf("%d:%x", last.Size, last.Root)
 	return nil
 }
 

@@ -68,7 +68,7 @@ func (c *Ceremony) replaceNodeInDraft(r Replacement) error {
 	// Identify the old node by each file's content, because a public key file made elsewhere may
 	// have any name.
 	var kept []string
-	for _, file := range c.page.Nodes {
+	for _, file := range c.directoryFile.Nodes {
 		node, err := ceremony.LoadPublicKey(file, keys.PurposeTLS)
 		if err != nil {
 			return err
@@ -77,7 +77,7 @@ func (c *Ceremony) replaceNodeInDraft(r Replacement) error {
 			kept = append(kept, file)
 		}
 	}
-	c.page.Nodes = append(kept, c.pathInFolder(nodePublicKeyPath(name)))
+	c.directoryFile.Nodes = append(kept, c.pathInFolder(nodePublicKeyPath(name)))
 	return nil
 }
 
@@ -152,7 +152,7 @@ func (c *Ceremony) unusedNodeName() string {
 			names = append(names, o.Name)
 		}
 	}
-	for _, file := range c.page.Nodes {
+	for _, file := range c.directoryFile.Nodes {
 		names = append(names, roleNameFromPath(file))
 	}
 	highest := 0

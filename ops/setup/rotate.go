@@ -24,7 +24,7 @@ func (c *Ceremony) RotateKeys() (*Changed, error) {
 	if err != nil {
 		return nil, err
 	}
-	set := c.page.Group
+	set := c.directoryFile.Group
 	if !c.docs.Directory(c.party).KeepsLog() {
 		file := keys.PurposeSealing + ceremony.KeyExt
 		r.Next = slices.Insert(r.Next, 0, Step{
@@ -58,25 +58,25 @@ func (c *Ceremony) makeNextKeys() error {
 	// Copy the current keys into group/ first, because party.toml may name a key folder elsewhere
 	// and is about to lose that reference.
 	if _, err := ceremony.OpenKeyring(c.pathInFolder(ceremony.GroupDir),
-		pass).Add(ceremony.OpenKeyring(c.page.Group, pass),
+		pass).Add(ceremony.OpenKeyring(c.directoryFile.Group, pass),
 		c.isKeyStillNeeded); err != nil {
 		return err
 	}
-	c.page.Group = c.pathInFolder(ceremony.GroupDir, strconv.FormatUint(c.page.Number, 10))
-	if _, err := ceremony.LoadGroup(c.page.Group); !errors.Is(err, fs.ErrNotExist) {
+	c.directoryFile.Group = c.pathInFolder(ceremony.GroupDir, strconv.FormatUint(c.directoryFile.Number, 10))
+	if _, err := ceremony.LoadGroup(c.directoryFile.Group); !errors.Is(err, fs.ErrNotExist) {
 		return err // the error is nil if an earlier run has made the keys
 	}
-	if err := os.RemoveAll(c.page.Group); err != nil {
+	if err := os.RemoveAll(c.directoryFile.Group); err != nil {
 		// an incomplete set of keys, which no directory names
 		return err
 	}
-	return ceremony.NewGroup(c.page.Group, c.party, pass, c.Cost)
+	return ceremony.NewGroup(c.directoryFile.Group, c.party, pass, c.Cost)
 }
 
 // currentKeysDir returns the folder with the group's keys that the next directory names.
 func (c *Ceremony) currentKeysDir() string {
-	if c.page != nil {
-		return c.page.Group
+	if c.directoryFile != nil {
+		return c.directoryFile.Group
 	}
 	return c.pathInFolder(ceremony.GroupDir)
 }
@@ -177,7 +177,7 @@ func (c *Ceremony) DestroyKey(number uint64) (*Changed, error) {
 		}
 		c.People.Tell("This cannot be undone. The party will no longer read the bodies and files that were sealed to "+
 			"its key from %s until %s. Other parties keep their copies.", formatTime(k.from), formatTime(k.until))
-		c.page.Prefixes = append(c.page.Prefixes, hotline.DestructionMark(k.id).String())
+		c.directoryFile.Prefixes = append(c.directoryFile.Prefixes, hotline.DestructionMark(k.id).String())
 		return nil
 	}})
 	if err != nil {

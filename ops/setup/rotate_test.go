@@ -62,7 +62,7 @@ func TestFoldersHoldRetiredKeysUntilDestroyed(t *testing.T) {
 
 	doJob(t, a, time.Now(), func(c *Ceremony) (*Changed, error) {
 		return c.runDirectoryChange(job{name: "test", edit: func() error {
-			c.page.Nodes = []string{c.pathInFolder(nodePublicKeyPath("XA-2"))}
+			c.directoryFile.Nodes = []string{c.pathInFolder(nodePublicKeyPath("XA-2"))}
 			return c.makeNode("XA-2", "192.0.2.9")
 		}})
 	})

@@ -105,11 +105,11 @@ type Ceremony struct {
 	Cost    keys.Cost
 	Program string // path of hotlined
 
-	party hotline.Party
-	root  keys.Signer // the root key, opened once per run
-	page  *ceremony.Page
-	docs  *ceremony.Documents
-	away  map[string]bool // nodes and officers whose folders were moved off this machine
+	party         hotline.Party
+	root          keys.Signer // the root key, opened once per run
+	directoryFile *ceremony.Page
+	docs          *ceremony.Documents
+	away          map[string]bool // nodes and officers whose folders were moved off this machine
 	// for a party without nodes, the address to which each party's envelopes go
 	sendTo map[string]string
 }

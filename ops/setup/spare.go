@@ -27,7 +27,7 @@ func (c *Ceremony) partyNeedingOnlySpareKey() hotline.Party {
 	if done, _ := exists(c.pathInFolder(ChecklistFile)); !done || probe.openPartyFolder() != nil {
 		return ""
 	}
-	if held := probe.docs.Directory(probe.party); held.Number != probe.page.Number ||
+	if held := probe.docs.Directory(probe.party); held.Number != probe.directoryFile.Number ||
 		probe.rejectEditWithOldNumber(held) != nil {
 		return ""
 	}

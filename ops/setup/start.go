@@ -33,7 +33,7 @@ func (c *Ceremony) startSingleNode(ctx context.Context, r *Result) error {
 	if err := c.printImportSteps(); err != nil || c.Given.NoStart {
 		return err
 	}
-	for _, public := range c.page.Nodes {
+	for _, public := range c.directoryFile.Nodes {
 		node, err := ceremony.LoadPublicKey(public, keys.PurposeTLS)
 		if err != nil {
 			return err
@@ -43,11 +43,11 @@ func (c *Ceremony) startSingleNode(ctx context.Context, r *Result) error {
 			return err
 		}
 		if c.away[node.Name] || c.docs.Directory(c.party).Number > 1 && !c.joinsExistingGroup(node.Name) &&
-			len(c.page.Nodes) > 1 {
+			len(c.directoryFile.Nodes) > 1 {
 			continue
 		}
 		dir := c.pathInFolder(node.Name)
-		if len(c.page.Nodes) > 1 || !slices.Contains(localIPs(), addr.Addr()) {
+		if len(c.directoryFile.Nodes) > 1 || !slices.Contains(localIPs(), addr.Addr()) {
 			c.People.Tell("    Carry %s to the machine with the address %s, and run there, once: %s",
 				dir, addr.Addr(), c.nodeStartCommandLine(node.Name))
 			continue
@@ -175,7 +175,8 @@ func (n *Node) sendTestPages(ctx context.Context) {
 	out, err := cmd.CombinedOutput()
 	n.Tell("    %s", strings.ReplaceAll(strings.TrimSpace(string(out)), "\n", "\n    "))
 	if err != nil {
-		n.Tell("    WARNING: not everyone is woken. Correct the node's %s, restart it, and run: hotlined test-page", ConfigFile)
+		n.Tell("    WARNING: not everyone is woken. Correct the node's %s, restart it, and run: hotlined test-page",
+			ConfigFile)
 	}
 }
 

@@ -35,7 +35,8 @@ func (c *Ceremony) chooseSuite(others []*ceremony.PublicKey) uint64 {
 	}
 	suite, why := common, strings.Join(limits, "; ")
 	switch {
-	case c.page.Post != "" && (c.Given.Suite == hotline.Suite1 || common == hotline.Suite1 && c.Given.Suite == 0):
+	case c.directoryFile.Post != "" &&
+		(c.Given.Suite == hotline.Suite1 || common == hotline.Suite1 && c.Given.Suite == 0):
 		suite, why = hotline.Suite2, "a party without nodes needs it"
 	case c.Given.Suite != 0:
 		suite, why = c.Given.Suite, "you asked for it"

@@ -28,7 +28,7 @@ func (p *Sheet) WriteOutgoing(to hotline.Party, list []view.WrittenEnvelope, now
 	for i := range list {
 		v := &list[i]
 		line := p.envelopeLine(&v.Statement) + " " + p.Say("envelope-since", "time", p.Clock(v.Tendered),
-			"span", view.Span(time.Duration(now-v.Tendered)*time.Millisecond))
+			"span", view.FormatDuration(time.Duration(now-v.Tendered)*time.Millisecond))
 		if v.File != "" {
 			line += "  " + p.Isolate(view.OneLine(v.File))
 		}

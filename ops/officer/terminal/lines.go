@@ -100,7 +100,7 @@ func (p *Sheet) DutyLine(d *desk.DutyView, now hotline.Time) string {
 	if d.Overdue || left < 0 {
 		line += ", " + p.Say("overdue-since", "time", p.Clock(d.Deadline))
 	} else {
-		line += ", " + p.Say("due", "time", p.Clock(d.Deadline), "span", view.Span(left))
+		line += ", " + p.Say("due", "time", p.Clock(d.Deadline), "span", view.FormatDuration(left))
 	}
 	if n := d.Next; n != nil && n.Office != "" {
 		line += "; " + p.Say("then", "office", p.Word(codebook.Offices, view.OneLine(n.Office)), "targets",

@@ -226,7 +226,7 @@ func (p *Sheet) WriteWitnesses(v *desk.CosignedView, total, parties uint64, now 
 		p.Line(p.Say("cosigned", "size", strconv.FormatUint(v.Size, 10), "total", strconv.FormatUint(total, 10)))
 		for _, w := range v.By {
 			line := p.Say("witness", "party", string(w.Party), "time", p.Clock(w.At), "span",
-				view.Span(time.Duration(max(now-w.At, 0))*time.Millisecond))
+				view.FormatDuration(time.Duration(max(now-w.At, 0))*time.Millisecond))
 			if w.Observer {
 				line += ", " + p.Say("independent")
 			}

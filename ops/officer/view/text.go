@@ -17,8 +17,8 @@ func Clock(t hotline.Time) string {
 	return time.UnixMilli(int64(t)).UTC().Format("2006-01-02T15:04:05Z")
 }
 
-// Span returns a duration as 1:02:03, with a minus before a negative one.
-func Span(d time.Duration) string {
+// FormatDuration returns a duration as 1:02:03, with a minus before a negative one.
+func FormatDuration(d time.Duration) string {
 	sign := ""
 	if d < 0 {
 		sign, d = "-", -d
