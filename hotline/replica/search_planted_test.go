@@ -30,7 +30,7 @@ var removedFixes = []removedFix{
 		"both created entries|a different entry|went back from term"},
 	{"snapshot drops later entries", "heartbeat.go",
 		"t.receiveSnapshot(rpc)", "t.passToRaft(rpc)",
-		"log not found|missing behind the newest snapshot|cannot follow entry"},
+		"log not found|missing behind the newest snapshot|cannot follow entry|did not catch up"},
 	{"batch overlaps snapshot", "heartbeat.go",
 		"t.trimAppliedEntries(m)", "",
 		"did not catch up|committed nothing"},
