@@ -36,6 +36,8 @@ type casePage struct {
 	TheyOwe    []debt
 	Sighting   *observationSummary
 	Counts     []questionCount
+	Withdrawn  bool // the officer has just withdrawn a draft
+	Unwarned   *unwarnedParties
 }
 
 // link is an action with its label.
@@ -115,6 +117,7 @@ func caseView(r *request) (*response, error) {
 	if c.Seen != nil {
 		p.Sighting = r.newObservationSummary(i, c.Seen)
 	}
+	p.describeUnsentWarning(r, i)
 	for _, q := range c.Questions {
 		p.Counts = append(p.Counts,
 			questionCount{q.ID, q.Asks.Text, newLocalTimeFields(r.Book).AddResult(q.Count, r.now()).Rows})
@@ -155,6 +158,9 @@ func (r *request) titleFromSubject(i *conventionDesk, o *opened) string {
 	}
 	if title := view.TitleOf(o.Body); title != "" {
 		return title
+	}
+	if a, ok := o.Body.(*hotline.Assessment); ok && a.Note != "" {
+		return p.FirstWords(&hotline.Detection{Text: a.Note})
 	}
 	if q, ok := o.Body.(*hotline.Inquiry); ok {
 		// An inquiry about a sensor's hit begins with times, which make a poor title.
@@ -290,7 +296,7 @@ func newTruncatedList(values []string) truncatedList {
 }
 
 func (r *request) newObservationSummary(i *conventionDesk, e *view.Entry) *observationSummary {
-	facts, traffic := view.Described(e.Body), view.TrafficOf(e.Body)
+	facts, traffic := cmp.Or(view.Described(e.Body), new(hotline.Facts)), view.TrafficOf(e.Body)
 	signs := slices.Concat(facts.Networks, indicatorTexts(facts.Indicators, facts.Typed))
 	s := &observationSummary{Entry: e, Omitted: traffic.Omitted, Ticket: facts.Ticket,
 		Indicators: newTruncatedList(signs)}
@@ -312,8 +318,8 @@ func (r *request) newObservationSummary(i *conventionDesk, e *view.Entry) *obser
 		label := e.Header.Status.String() + " " + cmp.Or(e.Header.TLP, hotline.TLPAmber).String()
 		s.Copy = label + "\n" + strings.Join(lines, "\n")
 	}
-	if i.Reader().Proof(e.Statement) != view.Verified {
-		return s // An unverified statement cannot be exported, so no format is offered.
+	if e.Header.Kind == hotline.KindDetection || i.Reader().Proof(e.Statement) != view.Verified {
+		return s // A detection or an unverified statement cannot be exported.
 	}
 	formats := []string{indicators.MISP, indicators.STIX}
 	if s.Copy != "" {

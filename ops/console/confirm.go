@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"example.org/hotline/hotline"
@@ -37,6 +38,10 @@ type confirmation struct {
 	// form is the hash of the posted message that made this confirmation, or "". It lets
 	// handleSendText recognise a repeated post.
 	form string
+
+	// outcome is the path of the page that shows the result, or nil until all is signed. It is read
+	// without mu, which is held while a node is slow to answer.
+	outcome atomic.Pointer[string]
 
 	mu    sync.Mutex
 	told  bool     // the check for an earlier report of the same event has run
@@ -117,7 +122,16 @@ func confirmationView(r *request) (*response, error) {
 	if err != nil {
 		return nil, err
 	}
+	if outcome := s.outcome.Load(); outcome != nil { // A redirect would trap the browser's Back button.
+		return &response{Name: "signed", Title: r.translate("signed-already"), Data: *outcome}, nil
+	}
 	return renderConfirmation(r, s, nil), nil
+}
+
+// finish records that everything is signed, and redirects to the page that shows the result.
+func (s *confirmation) finish(path string) *response {
+	s.outcome.Store(&path)
+	return redirect(path)
 }
 
 // signButton is the data of the template "sign", the button that ends every confirmation page.
@@ -141,6 +155,9 @@ type confirmationPage struct {
 	Answers  string   // first words of the other party's statement that this one answers
 	Readers  []string // who may come to read the content, and when
 	Cautions []string // warnings shown before signing
+
+	Draft       *view.Draft // the draft to release, or nil
+	Misdirected string      // see describeMisdirectedDraft
 }
 
 func renderConfirmation(r *request, s *confirmation, failure *officer.Failure) *response {
@@ -165,6 +182,9 @@ func renderConfirmation(r *request, s *confirmation, failure *officer.Failure) *
 		Readers: r.tidySentences(reader.Readers(ctx, r.Book, h)),
 		Cautions: r.tidySentences(append(l.Remarks, reader.Overtaken(ctx, r.Book, h),
 			reader.WiderLabelWarning(ctx, r.Book, h, s.hit), reader.NoVoteWarning(ctx, r.Book, h))),
+	}
+	if d.Draft = s.draft; d.Draft != nil {
+		d.Misdirected = r.describeMisdirectedDraft(s.in, d.Draft)
 	}
 	if d.InCase != nil && strings.HasPrefix(d.InCase.Label, strings.TrimSuffix(d.Answers, "…")) {
 		d.Answers = "" // The title of the case says the same.
@@ -210,14 +230,14 @@ func handleSignAndSend(r *request) (*response, error) {
 			return renderConfirmation(r, s, officer.Explain(err)), nil
 		}
 		s.in.refreshAfterSigning(r.Context())
-		return redirect("/"), nil
+		return s.finish("/"), nil
 	}
 	sent, err := s.send(r.Context(), r.console.Now())
 	if err != nil {
 		return renderConfirmation(r, s, officer.Explain(err)), nil
 	}
 	s.in.refreshAfterSigning(r.Context())
-	return redirect(pathAfterSigning(r.Context(), s.in, sent.Statement)), nil
+	return s.finish(pathAfterSigning(r.Context(), s.in, sent.Statement)), nil
 }
 
 // send signs and sends the statement. If the same event was already reported, the first call

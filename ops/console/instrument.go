@@ -39,6 +39,8 @@ type conventionDesk struct {
 type state struct {
 	Name string // the convention's short name, used in URLs
 
+	shownHits recentHits
+
 	changed   func() // notifies the browsers
 	current   *atomic.Pointer[conventionDesk]
 	stale     chan struct{} // signals that the snapshot needs a refresh

@@ -239,7 +239,9 @@ func (r *request) newTask(i *conventionDesk, of view.Task) task {
 			break
 		}
 		t.Act = "/write/" + i.Name + "/" + of.Form.String() + "?about=" + of.Subject.String()
-		if t.Label = r.translate("take-position"); of.Class != 0 {
+		if t.Label = r.translate("take-position"); of.Class == hotline.DutyAlert {
+			t.Label = r.translate("write-warning")
+		} else if of.Class != 0 {
 			t.Label = codebook.Sentence(dutyName(p, of.Class))
 		}
 	}
@@ -298,7 +300,7 @@ func (r *request) newWaitingHit(i *conventionDesk, h *hotline.Hit, asked *view.D
 		w.Act = "/write/" + i.Name + "/inquiry?about=" + h.Key
 		w.Label = r.Text("write.ask-party", "parties", r.formatter().PartyNames(from))
 	default:
-		w.Act, w.Label = "/write/"+i.Name+"/detection?about="+h.Key, codebook.Sentence(r.kindName(hotline.KindDetection))
+		w.Act, w.Label = "/write/"+i.Name+"/detection?about="+h.Key, r.translate("hit-begin-case")
 		if h.Direction == hotline.HitOutbound {
 			w.Act, w.Label = "/warn/"+i.Name+"?about="+h.Key, r.translate("nav-warn")
 		}

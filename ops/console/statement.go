@@ -151,19 +151,6 @@ func draftView(r *request, i *conventionDesk, id string, missing error) (*respon
 	return f.buildResponse(r, i, d.Body), nil
 }
 
-// withdrawDraft takes a draft out of the group and goes to Now.
-func withdrawDraft(r *request) (*response, error) {
-	i, err := r.deskInPath()
-	if err != nil {
-		return nil, err
-	}
-	if _, err := i.Signer().Withdraw(r.Context(), r.PathValue("id")); err != nil {
-		return nil, err
-	}
-	i.refreshAfterSigning(r.Context())
-	return redirect("/"), nil
-}
-
 // prepareRelease opens the confirmation page on which this officer countersigns a colleague's
 // draft.
 func prepareRelease(r *request) (*response, error) {

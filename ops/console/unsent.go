@@ -38,11 +38,11 @@ type unsentForm struct {
 	Answers    officer.Answers   `json:"answers"`
 	Preview    codebook.Language `json:"preview,omitempty"`
 	At         hotline.Time      `json:"at"`
-	// HitRows holds the observations of the hit that a warning is about, in the form in which an
-	// officer would paste them. They replace the hit if a colleague dismisses it.
-	HitRows string `json:"hit_rows,omitempty"`
+	// Hit is the encoded hit that a warning is about, kept in case a colleague dismisses it.
+	Hit []byte `json:"hit,omitempty"`
 
-	hitGone bool // the hit no longer waits, so the warning is planned without it
+	dismissed *hotline.Hit // the hit no longer waits, so the warning is planned from this copy
+	hitGone   bool         // the hit no longer waits, and there is no copy
 }
 
 // Place returns the path of the form in the console.

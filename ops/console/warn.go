@@ -24,15 +24,14 @@ type warnPage struct {
 	Desks   []string // the conventions under which the officer can warn
 	Open    []*unsentForm
 	Hit     *hitRow
-	HitRows string // see unsentForm.HitRows
-	HitGone bool
+	HitGone string // says that the hit no longer waits, or is ""
 	Traffic view.TrafficTable
 	Case    string // path of the case, if an earlier attempt has opened it
 	Main    map[string]*field
 	Folds   []collapsibleSection
 	Claims  []string // sentences that say which party lists each target as its own
 	Missing []*field
-	Follows []consequence // what happens when the officer signs
+	Follows *consequences // what happens when the officer signs
 	// Misdirected is set if the warning probably goes to the wrong party, and so needs the full
 	// review.
 	Misdirected string
@@ -125,6 +124,9 @@ func submitWarning(r *request) (*response, error) {
 		r.console.lock.unlockFor(i.Name)
 		return signWarning(r, s)
 	}
+	if h := r.recallHit(i, u); h != nil {
+		u.Hit = hotline.MustMarshal(h)
+	}
 	if review, err := r.saveForm(u, officer.WarningFields()); !review {
 		return redirect(u.Place()), err
 	}
@@ -164,20 +166,19 @@ func casePath(i *conventionDesk, in *hotline.CaseID) string {
 }
 
 // planWarningFromForm plans the warning of a form. If its hit has left the queue, the form goes on
-// without it, with the hit's observations among its answers.
+// with the copy that the officer saw.
 func (r *request) planWarningFromForm(i *conventionDesk, u *unsentForm) (*officer.Warning, *officer.Failure) {
-	w, failure := r.planWarning(i, u.warningSourceID(), u.Answers)
+	w, failure := r.planWarning(i, u, u.Answers)
+	if w.Hit != nil {
+		i.shownHits.add(w.Hit)
+	}
 	if u.warningSourceID() == "" || len(w.Questions) > 0 || failure == nil ||
 		failure.Code != string(hotline.CodeNotFound) {
 		return w, failure
 	}
-	answers := officer.Answers{}
-	maps.Copy(answers, u.Answers)
-	if u.HitRows != "" {
-		answers["observation"] = []string{strings.TrimSpace(u.HitRows + "\n" + answers.Text("observation"))}
-	}
-	u.Answers, u.HitRows, u.hitGone = answers, "", true
-	return r.planWarning(i, "", u.Answers)
+	u.dismissed = r.recallHit(i, u)
+	u.hitGone = u.dismissed == nil
+	return r.planWarning(i, u, u.Answers)
 }
 
 // warningSourceID returns the hit or statement from which a warning is planned, or "".
@@ -188,21 +189,9 @@ func (u *unsentForm) warningSourceID() string {
 	return u.About
 }
 
-// formatForPaste returns observations as an officer would paste them, one on each line.
-func formatForPaste(t hotline.Traffic) string {
-	var lines []string
-	for n, cells := range view.NewTrafficTable(t, len(t.Rows), 0).Rows {
-		at := time.UnixMilli(int64(t.Rows[n].First)).UTC().Format(time.RFC3339)
-		if t.Rows[n].Source != "" && t.Rows[n].Target != "" {
-			lines = append(lines, at+" "+t.Rows[n].Protocol+" "+cells.Source+" -> "+cells.Target)
-		}
-	}
-	return strings.Join(lines, "\n")
-}
-
 // planWarning plans a warning. It leaves out each refused answer and plans again, so that the form
 // keeps all its questions. The failure is the first refusal that the officer can act on.
-func (r *request) planWarning(i *conventionDesk, about string,
+func (r *request) planWarning(i *conventionDesk, u *unsentForm,
 	typed officer.Answers) (*officer.Warning, *officer.Failure) {
 	given := officer.Answers{"language": {string(r.Language())}}
 	maps.Copy(given, typed)
@@ -216,7 +205,8 @@ func (r *request) planWarning(i *conventionDesk, about string,
 	}
 	var refused []*officer.Failure
 	for {
-		w, err := i.Composer().ProposeWarning(r.Context(), about, given, i.releaserOnDuty())
+		w, err := i.Composer().WithHit(u.dismissed).ProposeWarning(r.Context(), u.warningSourceID(), given,
+			i.releaserOnDuty())
 		if err != nil {
 			f := *officer.Explain(err)
 			if _, own := given["note"]; f.Field == "note" && !own {
@@ -259,8 +249,13 @@ func (r *request) renderWarning(i *conventionDesk, u *unsentForm, tried bool, st
 	}
 	d := &warnPage{formState: r.newFormState(u), Desks: r.console.conventionsOpenToWarnings(), Claims: w.Claims(r.Book),
 		Traffic: view.NewTrafficTable(w.Traffic, maxFormRows, r.now())}
-	if d.HitGone = u.hitGone; w.Hit != nil {
-		d.Hit, d.HitRows = r.newHitRow(w.Hit), formatForPaste(w.Hit.Traffic())
+	if w.Hit != nil {
+		d.Hit = r.newHitRow(w.Hit)
+	}
+	if u.hitGone {
+		d.HitGone = r.translate("warn-hit-gone")
+	} else if u.dismissed != nil {
+		d.HitGone = r.translate("warn-hit-kept")
 	}
 	if len(w.Done) > 0 {
 		d.Case = casePath(i, w.Case)
@@ -403,7 +398,7 @@ func (d *warnPage) addAlertPreview(r *request, i *conventionDesk, w *officer.War
 		given := officer.Answers{}
 		maps.Copy(given, d.Unsent.Answers)
 		given["answer"] = slices.Repeat([]string{"yes"}, len(x.Asks))
-		w, _ = r.planWarning(i, d.Unsent.warningSourceID(), given)
+		w, _ = r.planWarning(i, d.Unsent, given)
 	}
 	if len(w.Steps) == 0 {
 		return nil

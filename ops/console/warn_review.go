@@ -11,12 +11,10 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// plannedWarning is a warning that waits for the officer's signature. The mutex of its confirmation
-// guards the field signed.
+// plannedWarning is a warning that waits for the officer's signature.
 type plannedWarning struct {
 	*officer.Warning
-	form   *unsentForm
-	signed bool
+	form *unsentForm
 }
 
 // warningReviewPage is the data of warn-review.html.
@@ -27,7 +25,7 @@ type warningReviewPage struct {
 	Alerts      []addressedAlert
 	Decisions   []view.Row            // the convention's questions with their answers
 	Records     []officer.WarningText // the detection and the assessments
-	Follows     []consequence
+	Follows     *consequences
 	Claims      []string // sentences that say which party lists each target as its own
 	Cautions    []string
 	Misdirected string // see describeWrongAddressee
@@ -39,12 +37,23 @@ type consequence struct {
 	Unattended bool // it happens automatically, without an officer's action
 }
 
-func (r *request) listConsequences(w *officer.Warning) (list []consequence) {
-	unattended := w.Unattended(r.formatter())
-	for _, text := range w.Consequences(r.formatter()) {
-		list = append(list, consequence{r.shortenTimes(text), text == unattended})
+// consequences holds what follows from signing: who is warned, and the rest, which is folded.
+type consequences struct {
+	Outcome []consequence
+	Rest    []string
+}
+
+func (r *request) listConsequences(w *officer.Warning) *consequences {
+	p, c := r.formatter(), new(consequences)
+	unattended, outcome := w.Unattended(p), w.Outcome(p)
+	for _, text := range w.Consequences(p) {
+		if outcome == nil || slices.Contains(outcome, text) {
+			c.Outcome = append(c.Outcome, consequence{r.shortenTimes(text), text == unattended})
+		} else {
+			c.Rest = append(c.Rest, r.shortenTimes(text))
+		}
 	}
-	return list
+	return c
 }
 
 // describeWrongAddressee says so if an addressee gets none of the observed rows while a party that
@@ -53,7 +62,7 @@ func (r *request) describeWrongAddressee(w *officer.Warning) string {
 	if w.Victims == nil {
 		return ""
 	}
-	var warned, uninformed, owners []hotline.Party
+	var warned, uninformed []hotline.Party
 	for n, s := range slices.Concat(w.Done, w.Steps) {
 		if h := &s.Statement.Header; h.Kind == hotline.KindAlert {
 			warned = append(warned, h.To...)
@@ -62,7 +71,14 @@ func (r *request) describeWrongAddressee(w *officer.Warning) string {
 			}
 		}
 	}
-	for _, v := range w.Victims.Proposed {
+	return r.describeUnwarnedOwners(w.Victims, warned, uninformed)
+}
+
+// describeUnwarnedOwners says that the uninformed parties get no targets, if an owner of these is
+// not among the warned. Otherwise it returns "".
+func (r *request) describeUnwarnedOwners(victims *officer.Victims, warned, uninformed []hotline.Party) string {
+	var owners []hotline.Party
+	for _, v := range victims.Proposed {
 		if !slices.Contains(warned, v.Party) {
 			owners = append(owners, v.Party)
 		}
@@ -153,8 +169,8 @@ func signWarning(r *request, s *confirmation) (*response, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	w, i := s.warning, s.in
-	if w.signed {
-		return redirect(casePath(i, w.Case)), nil
+	if outcome := s.outcome.Load(); outcome != nil {
+		return redirect(*outcome), nil
 	}
 	if r.console.Now().Sub(s.made) > sheetTime {
 		return r.renderWarning(i, w.form, true,
@@ -166,9 +182,8 @@ func signWarning(r *request, s *confirmation) (*response, error) {
 	sent, err := i.Signer().Warn(r.Context(), w.Warning)
 	i.refreshAfterSigning(r.Context())
 	if err == nil {
-		w.signed = true
 		r.console.deleteForm(w.form)
-		return redirect(casePath(i, w.Case)), nil
+		return s.finish(casePath(i, w.Case)), nil
 	}
 	if len(sent) > 0 && w.form.warningSourceID() == "" {
 		// Store the form under its new case. Otherwise a retry with changed words would open a

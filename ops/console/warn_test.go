@@ -255,25 +255,32 @@ func TestMisdirectedWarningIsNamed(t *testing.T) {
 	}
 }
 
-// Promise: a form keeps the officer's words when a colleague dismisses its hit. A warning also
-// keeps the hit's addresses, and can still be signed.
+// Promise: a colleague's dismissal of a hit changes nothing in a warning about it: not in an open
+// review, and not in a form, even after a restart.
 func TestFormsOutliveTheirHit(t *testing.T) {
-	b := newBed(t, "O1")
-	hit := outboundHit(1)
-	b.Group.Set(func(m *memory) { m.hits = []hotline.Hit{hit} })
-	place := "/warn/hotline?about=" + hit.Key
-	rows := regexp.MustCompile(`name="hit-rows" value="([^"]+)"`).FindStringSubmatch(b.Browser.Get(place).Text)[1]
-	answers := append([]string{"text", "Words stay.", "target", "203.0.113.60", "hit-rows", html.UnescapeString(rows)},
-		allYes...)
-	b.Group.Set(func(m *memory) { m.hits = nil })
-
-	b.Browser.Post(place, answers...).Has("no longer waits", "Words stay.", "198.51.100.1 -&gt; 203.0.113.60</textarea>")
-	review := b.Browser.Post(place, append(answers, "do", "review")...).Has("Words stay.", "203.0.113.60")
-	b.Browser.Post(review.Link("/sheet/"))
-	if len(b.Group.drafts) != 1 || len(b.Console.unsent.list()) != 0 {
-		t.Errorf("%d drafts, open forms %v", len(b.Group.drafts), b.Console.unsent.list())
+	for _, reviewed := range []bool{true, false} {
+		b, hit := newBed(t, "O1"), outboundHit(1)
+		b.Group.Set(func(m *memory) { m.hits = []hotline.Hit{hit} })
+		place := "/warn/hotline?about=" + hit.Key
+		b.Browser.Get(place)
+		answers := append([]string{"text", "Words stay.", "target", "203.0.113.60", "do", "review"}, allYes...)
+		review := b.Browser.Post(place, answers...)
+		b.Group.Set(func(m *memory) { m.hits = nil })
+		if !reviewed {
+			shown := &b.Console.conventionDesks()[0].shownHits
+			shown.mu.Lock()
+			shown.list = nil // as after a restart
+			shown.mu.Unlock()
+			b.Browser.Get(place).Has("keeps everything", "Words stay.")
+			review = b.Browser.Post(place, answers...)
+		}
+		b.Browser.Post(review.Link("/sheet/")).Lacks("begins none").
+			Has("Words stay.", "203.0.113.60", "origin", "&lt;img src=x&gt;")
+		if len(b.Group.drafts) != 1 || len(b.Console.unsent.list()) != 0 {
+			t.Errorf("%d drafts, open forms %v", len(b.Group.drafts), b.Console.unsent.list())
+		}
+		b.Browser.Post("/write/hotline/inquiry?about="+outboundHit(2).Key, "question", "Is it yours?").Has("Is it yours?")
 	}
-	b.Browser.Post("/write/hotline/inquiry?about="+outboundHit(2).Key, "question", "Is it yours?").Has("Is it yours?")
 }
 
 // Promise: a warning that withholds its targets offers to include the source addresses.

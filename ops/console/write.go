@@ -168,7 +168,7 @@ func (r *request) saveForm(u *unsentForm, fields []officer.Field) (review bool, 
 	if r.PostForm.Get("do") == "clear" {
 		return false, r.console.unsent.remove(u)
 	}
-	u.Answers, u.HitRows = readAnswers(fields, r.PostForm), r.PostForm.Get("hit-rows")
+	u.Answers = readAnswers(fields, r.PostForm)
 	if u.Preview, _ = codebook.ParseLanguage(r.PostForm.Get("preview")); u.Preview == r.Language() ||
 		!slices.Contains(codebook.Languages, u.Preview) {
 		u.Preview = "" // the preview follows the language of the desk

@@ -36,7 +36,7 @@ func (s *Reader) Readers(ctx context.Context, b *codebook.Book, h *hotline.Heade
 // notifiedPartiesCaution says when the parties to notify get a NOTIFIABLE assessment (SPEC §4.8).
 func (s *Reader) notifiedPartiesCaution(ctx context.Context, b *codebook.Book, h *hotline.Header) string {
 	parties := b.List(hotline.Strings(h.Notify))
-	if !s.sendsAutomaticAlerts() {
+	if !s.SendsAutomaticAlerts() {
 		return b.Text("write.readers-sealed", "parties", parties)
 	}
 	ctx, cancel := context.WithTimeout(ctx, reportsWait)
@@ -52,7 +52,9 @@ func (s *Reader) notifiedPartiesCaution(ctx context.Context, b *codebook.Book, h
 	return b.Text("write.readers-automatic", "parties", parties, "time", view.Clock(due))
 }
 
-func (s *Profile) sendsAutomaticAlerts() bool {
+// SendsAutomaticAlerts reports whether our group sends an assessment by itself when no alert is
+// released in time (SPEC §4.8).
+func (s *Profile) SendsAutomaticAlerts() bool {
 	c := s.Convention()
 	return s.Directory().KeepsLog() && c.Terms.Automatic && !c.Reserves(s.Party(), hotline.ReserveAutomaticAlert)
 }

@@ -22,6 +22,8 @@ type Composer struct {
 	conn   *Connection
 	reader *Reader
 	record func(ctx context.Context, of hotline.Party, from, until hotline.Time) (*hotline.Record, error)
+
+	keptHit *hotline.Hit // see WithHit
 }
 
 // Check refuses answers that could never make a valid statement. It needs neither key nor network.
@@ -238,6 +240,10 @@ func (s *Composer) inheritFromSubject(ctx context.Context, f *Form, m *Message, 
 				err = other
 			} else if first := s.reader.checkHitNotAdopted(ctx, name); first != nil {
 				err = first
+			} else if s.keepsHit(name) {
+				kept := *s.keptHit
+				m.Hit, err = &kept, nil
+				s.reader.applyAdoptedHitLabels(ctx, m.Hit)
 			}
 		} else if err == nil {
 			s.reader.applyAdoptedHitLabels(ctx, m.Hit)

@@ -135,7 +135,7 @@ func (s *Session) Reader() *Reader { return &Reader{*s.Profile(), s.Connection()
 
 // Composer returns the part that drafts statements.
 func (s *Session) Composer() *Composer {
-	return &Composer{*s.Profile(), s.Connection(), s.Reader(), s.Record}
+	return &Composer{*s.Profile(), s.Connection(), s.Reader(), s.Record, nil}
 }
 
 // Courier returns the part that moves envelopes and files.

@@ -470,7 +470,7 @@ func (p *warningPlanner) planAssessment(ctx context.Context) error {
 		return err
 	}
 	m := p.w.messages[len(p.w.messages)-1]
-	p.w.Due, p.w.Automatic = p.alertDeadline(m.Precedence, cmp.Or(src.opened, p.Time())), p.sendsAutomaticAlerts()
+	p.w.Due, p.w.Automatic = p.alertDeadline(m.Precedence, cmp.Or(src.opened, p.Time())), p.SendsAutomaticAlerts()
 	return nil
 }
 

@@ -123,10 +123,22 @@ func (s *Composer) findCaseDetection(ctx context.Context, about string) (id hotl
 			}
 			return id.IsZero() && it.Time >= since, nil
 		})
-	if err == nil {
+	if err == nil && !s.keepsHit(about) {
 		err = noHit
 	}
 	return id, false, err
+}
+
+// WithHit returns a composer that can still adopt h after a colleague has dismissed it. If a
+// colleague has adopted it instead, a warning goes on in that case.
+func (s *Composer) WithHit(h *hotline.Hit) *Composer {
+	c := *s
+	c.keptHit = h
+	return &c
+}
+
+func (s *Composer) keepsHit(prefix string) bool {
+	return s.keptHit != nil && strings.HasPrefix(s.keptHit.Key, prefix)
 }
 
 // readWarningProgress reads our statements and drafts in the case of a detection.
@@ -282,7 +294,7 @@ func (s *Signer) Warn(ctx context.Context, w *Warning) (list []*view.Sent, err e
 	if err := w.Err(); err != nil {
 		return nil, err
 	}
-	now, err := s.composer.findWarningSource(ctx, w.source.about, w.source.given)
+	now, err := s.composer.WithHit(w.Hit).findWarningSource(ctx, w.source.about, w.source.given)
 	if err != nil {
 		return nil, err
 	}

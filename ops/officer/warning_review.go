@@ -13,6 +13,17 @@ import (
 // Consequences returns what happens when the officer signs a warning, in the order of time: each
 // signature, who reads what, and what follows without a person.
 func (w *Warning) Consequences(p *view.Formatter) (list []string) {
+	list, _ = w.consequences(p)
+	return list
+}
+
+// Outcome returns those sentences of Consequences that say who is warned, and by whom.
+func (w *Warning) Outcome(p *view.Formatter) []string {
+	_, outcome := w.consequences(p)
+	return outcome
+}
+
+func (w *Warning) consequences(p *view.Formatter) (list, outcome []string) {
 	say := func(text codebook.Key, args ...string) { list = append(list, p.Text(text, args...)) }
 	for _, u := range w.unsigned {
 		h := &u.Whole().Header
@@ -29,17 +40,20 @@ func (w *Warning) Consequences(p *view.Formatter) (list []string) {
 		default:
 			say("write.warn-sends", "parties", to)
 		}
+		if h.Kind == hotline.KindAlert || h.Verdict == hotline.BelowThreshold {
+			outcome = append(outcome, list[len(list)-1])
+		}
 		if term := w.composer.Convention().Terms.Acknowledge.At(h.Precedence); h.Kind == hotline.KindAlert && term > 0 {
 			say("write.warn-acknowledge", "parties", to, "length", p.Length(time.Duration(term)*time.Millisecond))
 		}
 	}
 	if text := w.Unattended(p); text != "" {
-		list = append(list, text)
+		list, outcome = append(list, text), append(outcome, text)
 	}
 	if n := len(w.Steps); n > 0 {
 		say("write.readers-own", "tlp", w.Steps[n-1].Statement.Header.TLP.String())
 	}
-	return list
+	return list, outcome
 }
 
 // Unattended returns the sentence of Consequences that says how the assessment can reach other
