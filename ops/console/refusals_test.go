@@ -189,7 +189,7 @@ func TestEveryRefusalHasAName(t *testing.T) {
 }
 
 // nameAt maps each function that takes a codebook name to that argument's index.
-var nameAt = map[string]int{"Say": 2, "SayWrong": 1, "refuse": 3}
+var nameAt = map[string]int{"Say": 2, "SayWrong": 1, "writeRefusal": 3}
 
 // refusalOf returns a call that makes a refusal for an officer, and the name of its function, or
 // "".
@@ -203,7 +203,7 @@ func refusalOf(n ast.Node) (*ast.CallExpr, string) {
 	case *ast.Ident:
 		name = f.Name
 	case *ast.SelectorExpr:
-		if of, ok := f.X.(*ast.Ident); ok && of.Name == "officer" || f.Sel.Name == "refuse" {
+		if of, ok := f.X.(*ast.Ident); ok && of.Name == "officer" || f.Sel.Name == "writeRefusal" {
 			name = f.Sel.Name
 		}
 	}
