@@ -78,6 +78,8 @@ func classifyFailure(err error) *Failure {
 		f.Cause = Refused
 	case errors.Is(err, syscall.ENETUNREACH), errors.Is(err, syscall.EHOSTUNREACH), errors.Is(err, syscall.EPERM):
 		f.Cause = NoRoute
+	case isTransport && !transport.Remote && isBlockedWrite(transport.ErrorMessage):
+		f.Cause = NoRoute
 	case errors.Is(err, context.Canceled), errors.Is(err, errEnough), isNet && timeout.Timeout():
 		f.Cause = NoAnswer
 	case errors.Is(err, errWrongKey):
@@ -88,6 +90,14 @@ func classifyFailure(err error) *Failure {
 		f.Cause, f.Detail = Other, err.Error()
 	}
 	return f
+}
+
+// isBlockedWrite reports whether this machine refused to send a packet. QUIC keeps only the text of
+// that error.
+func isBlockedWrite(message string) bool {
+	return strings.HasSuffix(message, syscall.EPERM.Error()) ||
+		strings.HasSuffix(message, syscall.ENETUNREACH.Error()) ||
+		strings.HasSuffix(message, syscall.EHOSTUNREACH.Error())
 }
 
 // attempt is the outcome of trying one path. A nil failure means that the node proved its key.
