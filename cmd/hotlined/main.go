@@ -13,6 +13,7 @@ import (
 	"net/http"
 	"os"
 	"os/signal"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -86,7 +87,7 @@ func newRootCmd() *cobra.Command {
 			RunE: func(*cobra.Command, []string) error { return run(path) }},
 		&cobra.Command{Use: "check", Short: "check configuration, documents and keys without starting",
 			Args: cobra.NoArgs,
-			RunE: func(c *cobra.Command, _ []string) error { return checkConfig(c.OutOrStdout(), path) }},
+			RunE: func(c *cobra.Command, _ []string) error { return checkConfig(c.Context(), c.OutOrStdout(), path) }},
 		&cobra.Command{Use: "found",
 			Short: "say that the group is new; once on each node of a group of several, before its first run",
 			Args:  cobra.NoArgs,
@@ -107,7 +108,7 @@ func version() string {
 }
 
 // checkConfig reads the configuration, documents and keys as run does, and prints the result.
-func checkConfig(out io.Writer, path string) error {
+func checkConfig(ctx context.Context, out io.Writer, path string) error {
 	cfg, path, err := packaged.loadConfig(path)
 	if err != nil {
 		return err
@@ -135,13 +136,22 @@ func checkConfig(out io.Writer, path string) error {
 	if err != nil {
 		return err
 	}
-	if _, err := cfg.Proxy.Open(); err != nil {
+	proxy, err := cfg.Proxy.Open()
+	if err != nil {
 		return err
 	}
 	if err := node.CheckSensors(cfg); err != nil {
 		return err
 	}
-	return printNodeSummary(out, cfg, docs, channels)
+	if err := printNodeSummary(out, cfg, docs, channels); err != nil {
+		return err
+	}
+	if proxy != nil {
+		fmt.Fprintf(out, "the proxy %s is used where no direct path works; check does not try it, "+
+			"hotline line PARTY --test does\n", proxy.Host)
+	}
+	warnIfRestartNeeded(ctx, out, cfg)
+	return nil
 }
 
 // printNodeSummary prints the convention, the sealed files, the sensors and the page channels of a
@@ -173,10 +183,8 @@ func printNodeSummary(out io.Writer, cfg *config.Config, docs *ceremony.Document
 	}
 	if names := channels.Names(); len(names) > 0 {
 		fmt.Fprintf(out, "people are woken by %s\n", strings.Join(names, ", then "))
-		for _, o := range cfg.Officers {
-			if d := docs.Directory(hotline.Party(cfg.Party)); d != nil && d.OfficerByName(o.Name) == nil {
-				fmt.Fprintf(out, "warning: the directory has no officer %s: correct or remove that [[officer]]\n", o.Name)
-			}
+		if d := docs.Directory(hotline.Party(cfg.Party)); d != nil {
+			warnAboutAddresses(out, cfg, &d.Directory, channels)
 		}
 		for _, text := range page.Unseen(cfg.Pages) {
 			fmt.Fprintln(out, text)
@@ -185,6 +193,33 @@ func printNodeSummary(out io.Writer, cfg *config.Config, docs *ceremony.Document
 		fmt.Fprintln(out, "no page channel is configured: only an open console wakes an officer")
 	}
 	return nil
+}
+
+// warnAboutAddresses compares the [[officer]] tables with the directory. The ladder is in the log,
+// so it considers every officer whom a ladder could name.
+func warnAboutAddresses(out io.Writer, cfg *config.Config, d *hotline.Directory, channels *page.Pager) {
+	for _, o := range cfg.Officers {
+		if d.OfficerByName(o.Name) == nil {
+			fmt.Fprintf(out, "warning: the directory has no officer %s: correct or remove that [[officer]]\n", o.Name)
+		}
+	}
+	for _, channel := range channels.Names() {
+		personal := slices.ContainsFunc(cfg.Officers, func(o config.Officer) bool {
+			return channels.HasAddress(channel, o.Name)
+		})
+		var missing []string
+		for _, o := range d.Officers {
+			if o.Revoked == 0 && o.Has(hotline.Operator, hotline.Releaser, hotline.Liaison, hotline.Authority) &&
+				!channels.HasAddress(channel, o.Name) && (personal || !channels.Reaches(channel, o.Name)) &&
+				!slices.Contains(missing, o.Name) {
+				missing = append(missing, o.Name)
+			}
+		}
+		if len(missing) > 0 {
+			fmt.Fprintf(out, "warning: page channel %s has no address for %s: add each to [[officer]], "+
+				"unless another channel wakes them\n", channel, strings.Join(missing, ", "))
+		}
+	}
 }
 
 // printSealedFileCounts prints how many sealed files the node holds, their size, and how many are
@@ -244,13 +279,14 @@ func run(path string) error {
 	if err != nil {
 		return err
 	}
+	changed := watchConfig(path)
 	pass, err := readPassphrase(cfg.Keys.Passphrase)
 	if err != nil {
 		return err
 	}
 	log := newLogger(cfg.Log)
-	n, err := node.Open(cfg,
-		node.Options{Passphrase: pass, Logger: log, Fatal: func(err error) { exitFatal(log, err, os.Exit) }})
+	n, err := node.Open(cfg, node.Options{Passphrase: pass, Logger: log, ConfigChanged: changed,
+		Fatal: func(err error) { exitFatal(log, err, os.Exit) }})
 	if err != nil {
 		return &failure{exitUsage, err}
 	}

@@ -156,6 +156,7 @@ func TestRunServesHealthAndStopsCleanly(t *testing.T) {
 		!strings.Contains(body, "hotline_ledger_entries") {
 		t.Errorf("metrics:\n%s", body)
 	}
+	wantRestartAdvice(t, path, string(text))
 	if err := cmd.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
@@ -165,6 +166,24 @@ func TestRunServesHealthAndStopsCleanly(t *testing.T) {
 	}
 	if err := cmd.Wait(); err != nil || !stopping {
 		t.Errorf("stopped with %v; told of it: %v", err, stopping)
+	}
+}
+
+// wantRestartAdvice edits the file of a running node. Only a changed setting may ask for a restart.
+func wantRestartAdvice(t *testing.T, path, text string) {
+	t.Helper()
+	writeFile(t, path, text+"\n# a remark\n")
+	if out, _ := daemonCommand("ready", "--config", path).Output(); strings.Contains(string(out), "config-changed") {
+		t.Errorf("ready after a new comment:\n%s", out)
+	}
+	writeFile(t, path, strings.Replace(text, "page = []", "", 1)+
+		"\n[[page]]\nname = 'bell'\nkind = 'command'\nargv = ['/bin/true']\n")
+	wantNotReady(t, path, `"code": "config-changed"`)
+	for _, verb := range []string{"check", "test-page"} {
+		out, err := daemonCommand(verb, "--config", path).CombinedOutput()
+		if err != nil || !strings.Contains(string(out), "old settings and addresses: restart it") {
+			t.Errorf("%s: %v\n%s", verb, err, out)
+		}
 	}
 }
 

@@ -16,8 +16,13 @@ func TestCheckNamesThePageChannels(t *testing.T) {
 		t.Fatal(err)
 	}
 	plain := strings.Replace(string(text), "page = []", "", 1)
+	plain = strings.Replace(plain, "officer = []", "", 1)
 	dir := filepath.Dir(path)
 	if err := os.WriteFile(filepath.Join(dir, "hook"), []byte("whsec_"+strings.Repeat("AAAA", 8)), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	writeFile(t, filepath.Join(dir, "open"), "secret")
+	if err := os.Chmod(filepath.Join(dir, "open"), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	hook := "\n[[page]]\nname = \"hook\"\nkind = \"webhook\"\nurl = \"https://page.example.org/\"\nsecret = \"file:"
@@ -31,6 +36,11 @@ func TestCheckNamesThePageChannels(t *testing.T) {
 		{"two", hook + "hook\"\n" + bell, exitOK, "people are woken by hook, then bell"},
 		{"alertmanager", "\n[[page]]\nname = \"alerts\"\nkind = \"alertmanager\"\nurl = \"http://127.0.0.1:9093\"\n",
 			exitOK, "page channel alerts: the routes of Alertmanager cannot be seen from here"},
+		{"mistyped officer", bell + "[[officer]]\nname = 'XA-01'\naddresses = { bell = 'o1' }\n",
+			exitOK, "warning: page channel bell has no address for XA-"},
+		{"proxy", "\n[proxy]\nurl = 'http://127.0.0.1:3128'\n", exitOK, "the proxy 127.0.0.1:3128 is used"},
+		{"open password file", "\n[proxy]\nurl = '127.0.0.1:3128'\nuser = 'a'\npassword = 'file:open'\n",
+			exitUsage, "proxy: password: " + filepath.Join(dir, "open") + " is open to others"},
 		{"no secret", bell + hook + "nowhere\"\n", exitUsage, "page channel hook: secret: "},
 		{"unknown key", bell + "colour = 1\n", exitUsage, `unknown key "page.colour"`},
 	} {

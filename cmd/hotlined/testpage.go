@@ -32,7 +32,9 @@ func newTestPageCmd(path *string) *cobra.Command {
 			if _, err := useLocalCredentialFiles(cfg, file); err != nil {
 				return err
 			}
-			return sendTestPages(c.Context(), c.OutOrStdout(), cfg, names)
+			err = sendTestPages(c.Context(), c.OutOrStdout(), cfg, names)
+			warnIfRestartNeeded(c.Context(), c.OutOrStdout(), cfg)
+			return err
 		},
 	}
 }

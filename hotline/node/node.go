@@ -38,6 +38,9 @@ type Options struct {
 	// otherwise make a wrong record: the disk fails, or files disagree. Fatal must not wait for the
 	// log, because a stalled disk may stall the log too.
 	Fatal func(error)
+	// ConfigChanged reports whether the configuration's file now differs from what the node was
+	// opened with. It is called concurrently, for each readiness report; nil means never.
+	ConfigChanged func() bool
 
 	// pace of the integrity scan; nil means the default
 	scrub *integrity.Pace

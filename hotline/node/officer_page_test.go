@@ -133,3 +133,53 @@ func TestOfficersArePagedInPerson(t *testing.T) {
 		t.Errorf("two hits within page_every made %d pages", n)
 	}
 }
+
+// Promise: if the ladder's channel fails, the node's other channels are tried at once. Readiness
+// names an officer whose address is missing, and is broken if a rung would reach nobody.
+func TestSpareChannelTakesOver(t *testing.T) {
+	t.Parallel()
+	pages := make(chan string, 256)
+	phones := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if body, _ := io.ReadAll(r.Body); r.URL.Path == "/off" {
+			w.WriteHeader(http.StatusBadGateway)
+		} else {
+			pages <- r.URL.Path + " " + string(body)
+		}
+	}))
+	t.Cleanup(phones.Close)
+	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+	a, b := w.parties["XA"], w.parties["XB"]
+	b.cfgs[0].Pages = []config.Page{{Name: "app", Kind: "http", Preset: "ntfy", URL: phones.URL},
+		{Name: "spare", Kind: "http", Preset: "ntfy", URL: phones.URL}}
+	b.cfgs[0].Officers = []config.Officer{
+		{Name: "XB-L1", Addresses: map[string]string{"app": "off", "spare": "l1"}},
+		{Name: "XB-L2", Addresses: map[string]string{"spare": "l2"}},
+		{Name: "XB-A1", Addresses: map[string]string{"app": "off"}},
+		{Name: "XB-O1", Addresses: map[string]string{"app": "off"}},
+		{Name: "XB-R1", Addresses: map[string]string{"app": "off"}}}
+	w.startAll(a)
+	w.startAll(b)
+	w.ready()
+	ladder := b.Rungs(1)
+	ladder.Receiving[0].Targets = []string{"XB-L1", "XB-L2"}
+	for _, post := range []string{"A1", "L1", "L2", "O1", "R1"} {
+		ladder.Contacts = append(ladder.Contacts, hotline.Reach{Officer: b.Name(post), Channels: []string{"app"}})
+	}
+	b.submit(t, 0, b.By(b.Header(hotline.KindLadder, now()), ladder, "A1"))
+	a.submit(t, 0, a.Text(now(), "XB", "words", hotlinetest.Precedence(hotline.Flash)))
+	nextPage(t, pages, "/l1 ACTUAL FLASH")
+	r := b.nodes[0].Ready()
+	for _, want := range []struct {
+		severity ready.Severity
+		text     string
+	}{
+		{ready.Broken, "app of XB-1 fails, and no other channel reaches XB-A1"},
+		{ready.Degraded, "XB-1 lacks an address for XB-L2:"},
+	} {
+		if !slices.ContainsFunc(r.Findings, func(f ready.Finding) bool {
+			return f.Severity == want.severity && strings.Contains(f.Text, want.text)
+		}) {
+			t.Errorf("no finding %v in:\n%s", want, r)
+		}
+	}
+}

@@ -13,6 +13,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -477,16 +478,20 @@ func TestPageSaysHowLateItIs(t *testing.T) {
 // the retries of the previous delivery.
 func TestDeadRouteHoldsBackNoRepeat(t *testing.T) {
 	t.Parallel()
-	ring := newWebhook(t, nil)
-	dead := newWebhook(t, func(x receivedPage) int {
-		if x.Event == "page" {
+	// Both channels refuse pages for XB-L2, since each is a spare for the other.
+	ring, dead := &webhook{got: make(chan receivedPage, 256)}, &webhook{got: make(chan receivedPage, 256)}
+	both := newWebhook(t, func(x receivedPage) int {
+		if !slices.Contains(x.Targets, "XB-L2") {
+			ring.got <- x
+		} else if x.Event == "page" {
+			dead.got <- x
 			return http.StatusServiceUnavailable
 		}
 		return http.StatusOK
 	})
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
 	a, b := w.parties["XA"], w.parties["XB"]
-	b.cfgs[0].Pages = []config.Page{ring.channel(t, "ring"), dead.channel(t, "dead")}
+	b.cfgs[0].Pages = []config.Page{both.channel(t, "ring"), both.channel(t, "dead")}
 	var ahead atomic.Int64 // offset of XB's clock
 	w.startAll(a)
 	b.nodes = append(b.nodes, w.startAt(b.cfgs[0], func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }))

@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/node/internal/keyring"
 	"example.org/hotline/hotline/ready"
+	"example.org/hotline/ops/config"
 )
 
 // readinessReport returns this node's part of the readiness check: version, disk, channels, lines
@@ -28,12 +29,7 @@ func (n *Node) readinessReport() ready.Node {
 			r.Failing = append(r.Failing, a.Channel)
 		}
 	}
-	for _, o := range n.roster.Get().Officers {
-		reaches := func(channel string) bool { return n.local.channels.Reaches(channel, o.Name) }
-		if len(r.Channels) > 0 && !slices.ContainsFunc(r.Channels, reaches) {
-			r.Unreachable = append(r.Unreachable, o.Name)
-		}
-	}
+	n.addPagingGaps(&r)
 	// Unlike lineStatus, this does not blame the lines for a fault of this node.
 	lines := n.peers.line.Status()
 	n.store.View(func(s *ledger.State) {
@@ -46,6 +42,34 @@ func (n *Node) readinessReport() ready.Node {
 	})
 	r.Clock = n.now()
 	return r
+}
+
+// addPagingGaps adds the officers whom this node's channels reach badly or not at all to r, which
+// must already list the channels and those that fail.
+func (n *Node) addPagingGaps(r *ready.Node) {
+	if len(r.Channels) == 0 {
+		return
+	}
+	personal := slices.ContainsFunc(n.cfg.Officers, func(o config.Officer) bool { return len(o.Addresses) > 0 })
+	present := func(channel string) bool { return slices.Contains(r.Channels, channel) }
+	for _, o := range n.roster.Get().Officers {
+		reaches := func(channel string) bool { return n.local.channels.Reaches(channel, o.Name) }
+		works := func(channel string) bool { return reaches(channel) && !slices.Contains(r.Failing, channel) }
+		hasAddress := func(channel string) bool { return n.local.channels.HasAddress(channel, o.Name) }
+		if !slices.ContainsFunc(r.Channels, reaches) {
+			r.Unreachable = append(r.Unreachable, o.Name)
+			continue
+		}
+		if !slices.ContainsFunc(r.Channels, works) {
+			r.CutOff = append(r.CutOff, o.Name)
+		}
+		var named []string
+		n.store.View(func(s *ledger.State) { named = s.Channels(o.Name) })
+		if personal && !slices.ContainsFunc(r.Channels, hasAddress) ||
+			slices.ContainsFunc(named, present) && !slices.ContainsFunc(named, reaches) {
+			r.Unaddressed = append(r.Unaddressed, o.Name)
+		}
+	}
 }
 
 func (n *Node) readinessReply() *group.Reply {
@@ -82,6 +106,9 @@ func (n *Node) componentFindings() (list []ready.Finding) {
 		add(ready.CannotSign, errorText(err))
 	}
 	add(ready.NodeLags, lags)
+	if n.opt.ConfigChanged != nil && n.opt.ConfigChanged() {
+		add(ready.ConfigChanged, "the configuration file has changed, but the node still runs with the old settings")
+	}
 	add(ready.LadderLost, errorText(n.heads.CheckLadderRestored()))
 	add(ready.ClosedEarly, errorText(n.heads.CheckClosingHead()))
 	add(ready.PeerLostLog, n.peers.deliverer.pendingRedeliveryAlarms()...)

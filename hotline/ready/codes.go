@@ -25,6 +25,7 @@ const (
 	ChannelMissing Code = "channel-missing"
 	ChannelFails   Code = "channel-fails"
 	NoAddress      Code = "no-address"
+	ConfigChanged  Code = "config-changed"
 	DiskFull       Code = "disk-full"
 	ClockWrong     Code = "clock-wrong"
 	ClockJumped    Code = "clock-jumped"
@@ -88,8 +89,9 @@ var usual = map[Code]Finding{
 		Fix: "read the cause in that node's log; after a repair restart the node, or wait an hour for its next test"},
 	NoAddress: {Severity: Degraded,
 		Fix: "give each an [[officer]] table with addresses in hotlined.toml, then restart the node"},
-	DiskFull:   {Severity: Degraded, Fix: "free space or enlarge the disk: a node that cannot write stops"},
-	ClockWrong: {Severity: Degraded, Fix: "check the time service (timedatectl) of these machines"},
+	ConfigChanged: {Severity: Degraded, Fix: "run hotlined check, then restart the node"},
+	DiskFull:      {Severity: Degraded, Fix: "free space or enlarge the disk: a node that cannot write stops"},
+	ClockWrong:    {Severity: Degraded, Fix: "check the time service (timedatectl) of these machines"},
 	ClockJumped: {Severity: Degraded,
 		Fix: "correct the machine's clock; if its new time is right, restart the node"},
 	LogTimeAhead: {Severity: Broken, Fix: "check the clocks; log time never goes back (RUNBOOK, Clocks)"},

@@ -97,7 +97,12 @@ func (c *readinessChecker) checkNode(n *Node) {
 	}
 	if len(n.Failing) > 0 {
 		f := c.addFinding(ChannelFails, about, "the page channel %s of %s fails", joinNames(n.Failing), n.Name)
-		if n.Name == c.Leader && len(n.Failing) == len(n.Channels) {
+		cutOff := c.officersOnLadders(n.CutOff)
+		if len(cutOff) > 0 {
+			f.Text += ", and no other channel reaches " + joinNames(cutOff)
+		}
+		if n.Name == c.Leader && (len(n.Failing) == len(n.Channels) ||
+			len(cutOff) > 0 && c.hasRungOfOnly(slices.Concat(n.CutOff, n.Unreachable))) {
 			f.Severity = Broken
 		}
 	}
@@ -114,26 +119,47 @@ func (c *readinessChecker) checkNode(n *Node) {
 	}
 }
 
-// checkPageAddresses reports the officers on a ladder whom no channel of a node can reach.
+// checkPageAddresses reports the officers on a ladder whose address a node lacks.
 func (c *readinessChecker) checkPageAddresses(n *Node) {
-	var names []string
-	silentRung := false
-	for _, l := range c.Ladders {
-		for _, r := range slices.Concat(l.Owing, l.Receiving) {
-			reachable := func(name string) bool { return !slices.Contains(n.Unreachable, name) }
-			onCall := l.OnCall(r.Targets, c.Now)
-			silentRung = silentRung || len(onCall) > 0 && !slices.ContainsFunc(onCall, reachable)
-			names = append(names, slices.DeleteFunc(l.People(r.Targets), reachable)...)
+	if names := c.officersOnLadders(n.Unreachable); len(names) > 0 {
+		f := c.addFinding(NoAddress, append([]string{n.Name}, names...),
+			"the ladder names %s, whom no page channel of %s can reach", joinNames(names), n.Name)
+		if n.Name == c.Leader && c.hasRungOfOnly(n.Unreachable) {
+			f.Severity = Broken
 		}
 	}
-	if names = uniqueNames(names); len(names) == 0 {
-		return
+	if names := c.officersOnLadders(n.Unaddressed); len(names) > 0 {
+		c.addFinding(NoAddress, append([]string{n.Name}, names...),
+			"%s lacks an address for %s: their pages go to a shared address or by a spare channel",
+			n.Name, joinNames(names))
 	}
-	f := c.addFinding(NoAddress, append([]string{n.Name}, names...),
-		"the ladder names %s, whom no page channel of %s can reach", joinNames(names), n.Name)
-	if silentRung && n.Name == c.Leader {
-		f.Severity = Broken
+}
+
+// officersOnLadders returns those of the officers whom a ladder names, sorted.
+func (c *readinessChecker) officersOnLadders(officers []string) (names []string) {
+	for _, l := range c.Ladders {
+		for _, r := range slices.Concat(l.Owing, l.Receiving) {
+			for _, name := range l.People(r.Targets) {
+				if slices.Contains(officers, name) {
+					names = append(names, name)
+				}
+			}
+		}
 	}
+	return uniqueNames(names)
+}
+
+// hasRungOfOnly reports whether some rung would now page none but these officers.
+func (c *readinessChecker) hasRungOfOnly(officers []string) bool {
+	other := func(name string) bool { return !slices.Contains(officers, name) }
+	for _, l := range c.Ladders {
+		for _, r := range slices.Concat(l.Owing, l.Receiving) {
+			if onCall := l.OnCall(r.Targets, c.Now); len(onCall) > 0 && !slices.ContainsFunc(onCall, other) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // checkLinesToPeers reports failed lines to other parties: first the leader's, since it sends every

@@ -119,6 +119,11 @@ type Node struct {
 	Lines    []Line   `json:"lines,omitempty"`   // only the lines that are not up
 	// Unreachable lists the officers who have no address on any of the node's channels.
 	Unreachable []string `json:"unreachable,omitempty"`
+	// CutOff lists the officers for whom every channel that reaches them fails.
+	CutOff []string `json:"cut_off,omitempty"`
+	// Unaddressed lists the officers whom the node reaches only by a substitute: a shared address
+	// where others have their own, or a channel that the ladder does not name for them.
+	Unaddressed []string `json:"unaddressed,omitempty"`
 	NoTCP       bool     `json:"no_tcp,omitempty"` // the node accepts connections only over UDP
 	// Faults lists the problems that only the node itself can detect. The node sets only their Code
 	// and Text.

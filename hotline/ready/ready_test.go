@@ -121,6 +121,18 @@ func TestFindings(t *testing.T) {
 		{"leader without channels", func(f *ready.Facts) { f.Nodes[0].Channels = nil }, "broken no-channel", "XA-1"},
 		{"one channel fails", func(f *ready.Facts) { f.Nodes[0].Failing = []string{"mail"} }, "degraded channel-fails", "mail of XA-1"},
 		{"all channels fail", func(f *ready.Facts) { f.Nodes[0].Failing = f.Nodes[0].Channels }, "broken channel-fails", "XA-1"},
+		{"the only channel to a rung fails", func(f *ready.Facts) {
+			ladder("XA-L1", 0, "radio")(f)
+			f.Nodes[0].Failing, f.Nodes[0].CutOff = []string{"radio"}, []string{"XA-L1"}
+		}, "broken channel-fails", "no other channel reaches XA-L1"},
+		{"the same on a follower", func(f *ready.Facts) {
+			ladder("XA-L1", 0, "radio")(f)
+			f.Nodes[2].Failing, f.Nodes[2].CutOff = []string{"radio"}, []string{"XA-L1"}
+		}, "degraded channel-fails", "no other channel reaches XA-L1"},
+		{"only a shared address for an officer", func(f *ready.Facts) {
+			ladder("XA-L1", 0)(f)
+			f.Nodes[0].Unaddressed = []string{"XA-L1", "XA-R1"}
+		}, "degraded no-address", "XA-1 lacks an address for XA-L1:"},
 		{"disk fills", func(f *ready.Facts) { f.Nodes[2].DiskFree = 9 << 30 }, "degraded disk-full", "9 %"},
 		{"disk full", func(f *ready.Facts) { f.Nodes[2].DiskFree = 0 }, "broken disk-full", "XA-3"},
 		{"huge disk at 5 %", func(f *ready.Facts) { f.Nodes[2].DiskFree, f.Nodes[2].DiskSize = 100<<30, 2000<<30 }, "", ""},

@@ -89,7 +89,8 @@ func (p Proxy) Open() (*url.URL, error) {
 	}
 	password, err := keys.Passphrase(p.Password, nil)
 	if err != nil {
-		return nil, fmt.Errorf("proxy: password: %w", err)
+		return nil, fmt.Errorf("proxy: password: %s",
+			strings.TrimPrefix(err.Error(), keys.ErrPassphraseSource.Error()+": "))
 	}
 	if text, err := strict.Text(password); err == nil {
 		// A password that is not valid text is used byte for byte.

@@ -3,6 +3,7 @@ package officer
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
@@ -30,7 +31,36 @@ func (s *Reader) Readers(ctx context.Context, b *codebook.Book, h *hotline.Heade
 		abroad = b.Text("write.readers-send", "parties", b.List(hotline.Strings(h.To)))
 	}
 	label := cmp.Or(h.TLP, hotline.TLPAmber).String()
-	return []string{abroad, b.Text("write.readers-own", "tlp", label)}
+	list := []string{abroad, b.Text("write.readers-own", "tlp", label)}
+	if down := s.lineDownWarning(ctx, b, h); down != "" {
+		list = append(list, down)
+	}
+	return list
+}
+
+// lineDownWarning returns a sentence if h is urgent and the line to an addressee is down. Otherwise,
+// or if our group does not answer, it returns "".
+func (s *Reader) lineDownWarning(ctx context.Context, b *codebook.Book, h *hotline.Header) string {
+	urgent := h.Precedence == hotline.Flash || h.Precedence == hotline.Immediate
+	if !urgent || !h.Kind.Rules().Delivered || len(h.To) == 0 || !s.Directory().KeepsLog() {
+		return ""
+	}
+	ctx, cancel := context.WithTimeout(ctx, reportsWait)
+	defer cancel()
+	v, err := s.conn.Status(ctx)
+	if err != nil {
+		return ""
+	}
+	var down []string
+	for _, p := range v.Peers {
+		if slices.Contains(h.To, p.Party) && (p.Link == desk.LinkDown || p.Link == desk.LinkSilent) {
+			down = append(down, string(p.Party))
+		}
+	}
+	if len(down) == 0 {
+		return ""
+	}
+	return b.Text("write.line-is-down", "parties", b.List(down))
 }
 
 // notifiedPartiesCaution says when the parties to notify get a NOTIFIABLE assessment (SPEC §4.8).

@@ -22,7 +22,8 @@ type deskLog struct {
 	shortLog
 	*Session
 	xa, xb *hotlinetest.Party
-	old    bool // refuses filters, as a node without suite 2 does
+	old    bool            // refuses filters, as a node without suite 2 does
+	peers  []desk.PeerView // if set, the status holds only these
 }
 
 var english = codebook.Open(codebook.English)
@@ -42,6 +43,9 @@ func newDeskLog(t *testing.T) *deskLog {
 }
 
 func (l *deskLog) Handle(ctx context.Context, o desk.Officer, r *desk.Request, send func(*desk.Reply) error) error {
+	if r.Status != nil && l.peers != nil {
+		return send(&desk.Reply{Status: &desk.StatusView{Party: "XA", Peers: l.peers}})
+	}
 	if r.Inbox == nil {
 		return l.shortLog.Handle(ctx, o, r, send)
 	}
@@ -133,6 +137,29 @@ func TestEveryKindNamesItsReaders(t *testing.T) {
 			if !strings.Contains(got, part) {
 				t.Errorf("%s: no %q in %q", r.Name, part, got)
 			}
+		}
+	}
+}
+
+// Promise: whoever signs an urgent statement while its line is down is told to telephone.
+func TestSignerLearnsThatTheLineIsDown(t *testing.T) {
+	l := newDeskLog(t)
+	for _, c := range []struct {
+		link       desk.LinkState
+		precedence hotline.Precedence
+		want       bool
+	}{
+		{desk.LinkDown, hotline.Flash, true},
+		{desk.LinkSilent, hotline.Immediate, true},
+		{desk.LinkUp, hotline.Flash, false},
+		{desk.LinkDown, hotline.Routine, false},
+	} {
+		l.peers = []desk.PeerView{{Party: "XB", Link: c.link}, {Party: "XC", Link: desk.LinkDown}}
+		h := l.xa.Header(hotline.KindAlert, l.Time())
+		h.To, h.Precedence = toXB, c.precedence
+		got := strings.Join(l.Reader().Readers(t.Context(), english, &h), " ")
+		if strings.Contains(got, "telephone XB") != c.want || strings.Contains(got, "XC") {
+			t.Errorf("%s, line %s: %s", c.precedence, c.link, got)
 		}
 	}
 }

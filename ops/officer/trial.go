@@ -40,7 +40,7 @@ func (s *Signer) TryLine(ctx context.Context, to hotline.Party) (*Trial, error) 
 		}
 		if !sleep.For(ctx, trialPause) {
 			return nil, Refuse(codeUnreachable,
-				"check that its nodes run and that both firewalls let UDP or TCP through: hotline line shows each path",
+				"hotline line shows why each path fails: check its nodes, both firewalls, and the proxy if you use one",
 				"the line to %s is down, and no test was sent", to)
 		}
 	}

@@ -113,7 +113,7 @@ func (s *Reader) Cautions(ctx context.Context, p *view.Formatter, w *Warning) (l
 		if w.source.in != nil {
 			add(s.Overtaken(ctx, p.Book, h))
 		}
-		add(planned.UnassessedAddresseeWarning(ctx, p.Book, h))
+		add(planned.UnassessedAddresseeWarning(ctx, p.Book, h), s.lineDownWarning(ctx, p.Book, h))
 		if first := s.Reported(ctx, &u.Header, u.Body); first != nil {
 			text, _, _ := Explain(first).In(p.Book)
 			add(text)

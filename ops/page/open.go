@@ -90,7 +90,8 @@ func openChannel(c *config.Page) (Channel, error) {
 func readSecret(source string) (string, error) {
 	b, err := keys.Passphrase(source, nil)
 	if err != nil {
-		return "", err
+		// The caller names the setting, which is not a passphrase.
+		return "", errors.New(strings.TrimPrefix(err.Error(), keys.ErrPassphraseSource.Error()+": "))
 	}
 	if text, err := strict.Text(b); err == nil {
 		// A secret that is not valid text is used byte for byte.

@@ -279,9 +279,9 @@ func (pg *Pager) isIntentLogged(x *hotline.Page) (ok bool) {
 	return ok
 }
 
-// groupOfficersByChannels groups officers by the channels to try for them, in the ladder's order.
-// If the ladder names no channel that reaches an officer from this node, all of this node's
-// channels are used, so that no officer is silently skipped.
+// groupOfficersByChannels groups officers by the channels to try for them: those of the ladder in
+// its order, then the node's other channels, so that one dead channel cannot silence a page. If the
+// ladder names no channel that reaches an officer from this node, the node's own order is used.
 //
 // An officer gets a separate route if one of the channels treats that officer differently from
 // others. Otherwise a message that reached one officer would end the attempts for the rest.
@@ -305,7 +305,9 @@ func (pg *Pager) groupOfficersByChannels(targets []string) []hotline.PageRoute {
 			}
 			order = here
 		}
-		key := strings.Join(order, " ")
+		named := strings.Join(order, " ")
+		order = pg.withSpareChannels(order, target)
+		key := named + "; " + strings.Join(order, " ")
 		if slices.ContainsFunc(order, func(name string) bool {
 			return pg.Channels.HasAddress(name, target) || slices.Contains(here, name) &&
 				!pg.Channels.Reaches(name, target)
@@ -320,6 +322,21 @@ func (pg *Pager) groupOfficersByChannels(targets []string) []hotline.PageRoute {
 		routes[i].Targets = append(routes[i].Targets, target)
 	}
 	return routes
+}
+
+// withSpareChannels returns order, followed by the node's other channels that reach the officer.
+func (pg *Pager) withSpareChannels(order []string, officer string) []string {
+	all := slices.Clone(order)
+	for _, name := range pg.Channels.Names() {
+		if !slices.Contains(all, name) && pg.Channels.Reaches(name, officer) {
+			all = append(all, name)
+		}
+	}
+	if len(all) > hotline.MaxChannels {
+		// The ledger would refuse the route. A node has no more channels than a route may name.
+		all = slices.DeleteFunc(all, func(name string) bool { return !pg.Channels.Reaches(name, officer) })
+	}
+	return all
 }
 
 func (pg *Pager) substituteOfficers(p *ledger.Paging) []string {
