@@ -30,7 +30,9 @@ For scripts, --yes asks nothing: it takes the flags, the usual answer of each qu
 and fingerprint. Compare the fingerprints elsewhere then.
 
 --wake-set answers the questions that follow --wake. Its keys are SERVICE.url, .user, .from, .password, .secret and .ca (the last three
-name files); mail.server, mail.to and mail.maildir; OFFICER.language; and OFFICER.SERVICE for an address.`
+name files); mail.server, mail.to and mail.maildir; OFFICER.language; and OFFICER.SERVICE for an address.
+
+Setup does not overwrite what an earlier run has settled. It refuses an option that differs from that, and names the file to edit.`
 
 func newSetupCmd(a *app) *cobra.Command {
 	var given setup.Answers

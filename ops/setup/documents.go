@@ -18,10 +18,18 @@ import (
 func (c *Ceremony) agreeOnConvention() error {
 	path := c.pathInFolder(PublicDir, DraftFile)
 	if draft, err := c.openDraft(); err != nil || draft != nil {
+		if err == nil {
+			err = c.checkGivenConvention(&draft.Convention)
+		}
 		if err != nil {
 			return err
 		}
 		return c.signDraft(draft, path)
+	}
+	if held := c.docs.Convention(); held != nil {
+		if err := c.checkGivenConvention(&held.Convention); err != nil {
+			return err
+		}
 	}
 	named, err := c.rootKeyMatches(c.docs.Convention())
 	if err != nil {
@@ -49,7 +57,7 @@ func memberCodes(c *hotline.Convention) (list []string) {
 // draftFirstConvention drafts version 1 of a convention with all parties whose root keys we have.
 func (c *Ceremony) draftFirstConvention(path string) error {
 	if held := c.docs.Convention(); held != nil {
-		return c.waitForParties(fmt.Sprintf("The convention of %s does not name %s yet: one of them drafts an amendment with %s.pub (ops/CONVENTION.md, Join).",
+		return c.waitForParties(fmt.Sprintf("The convention of %s does not name %s yet: one of them drafts an amendment with %s.pub and puts it into the folder that you get (ops/CONVENTION.md, Join).",
 			strings.Join(memberCodes(&held.Convention), ", "), c.party, c.party))
 	}
 	roots, err := c.otherRootKeys()
@@ -143,6 +151,23 @@ func (c *Ceremony) signDraft(d *ceremony.ConventionDraft, path string) error {
 	}
 	c.People.Tell("    Every party has signed. Id of the convention: %s", signed.ID)
 	return os.Remove(path)
+}
+
+// stepsToJoin says what remains to do for a party that an amendment admitted, or returns "". The
+// other parties' nodes accept nothing from it until one of them has imported its documents.
+func (c *Ceremony) stepsToJoin() (string, error) {
+	d := c.docs.Directory(c.party)
+	i := slices.IndexFunc(c.docs.Conventions, func(v *hotline.SignedConvention) bool { return v.Member(c.party) != nil })
+	if i <= 0 || d.Number > 1 {
+		return "", nil
+	}
+	v := c.docs.Conventions[i]
+	convention, errConvention := ceremony.DocumentName(v.Raw)
+	directory, err := ceremony.DocumentName(d.Raw)
+	return fmt.Sprintf("The others know %[1]s only when one of them has imported its documents.\n"+
+		"Unless that is done, give the folder %[2]s to a party with nodes. Its technician runs, in that folder:\n\n"+
+		"    hotline --home HOME documents import %[3]s %[4]s\n\n%[1]s takes part from %[5]s.\n",
+		c.party, c.pathInFolder(PublicDir), convention, directory, formatTime(v.ValidFrom)), cmp.Or(errConvention, err)
 }
 
 func formatTime(t hotline.Time) string {

@@ -39,7 +39,7 @@ func (c *Ceremony) importFolders() error {
 			pattern string
 			take    func(path string) (int, error)
 		}{{"*" + ceremony.PublicExt, c.importRootKey}, {"*" + ceremony.DocumentExt, c.importDocument},
-			{DraftFile, c.importDraft}} {
+			{"*.toml", c.importDraft}} {
 			n, err := importMatchingFiles(from, kind.pattern, kind.take)
 			if err != nil {
 				return err
@@ -148,9 +148,13 @@ func (c *Ceremony) importRootKey(path string) (int, error) {
 }
 
 // importDraft imports a draft of the convention's next version, or the signatures that our copy
-// lacks.
+// lacks. A draft may have any name, but only DraftFile must be one.
 func (c *Ceremony) importDraft(path string) (int, error) {
 	theirs, err := loadDraft(path)
+	if err != nil && filepath.Base(path) != DraftFile {
+		c.People.Tell("    WARNING: not read as a draft of the convention: %s", hotline.Printable(err.Error()))
+		return 0, nil
+	}
 	if err != nil {
 		return 0, err
 	}
@@ -257,12 +261,8 @@ func (c *Ceremony) waitForParties(reason string, parties ...string) error {
 	if len(parties) > 0 {
 		to = strings.Join(parties, ", ")
 	}
-	rootKey := ""
-	if c.Given.RootKey != "" {
-		rootKey = " --root-key " + strict.Shell(c.Given.RootKey)
-	}
 	return waiting{reason, fmt.Sprintf("Give the folder %s to %s: on a USB stick or by mail; it holds no secret.\nWhen you have their public folder, go on with:\n\n    hotline setup %s --from FOLDER%s",
-		c.pathInFolder(PublicDir), to, strict.Shell(c.Dir), rootKey)}
+		c.pathInFolder(PublicDir), to, strict.Shell(c.Dir), c.optionsStillNeeded())}
 }
 
 // rootKeyMatches reports whether a version of the convention names the party with the root key in

@@ -72,6 +72,10 @@ func (c *Ceremony) initParty() error {
 		}
 		return c.initRootKeyInToken(party, groupPass)
 	}
+	if made := c.pathInFolder(ceremony.RootKeyFile); c.rootKeyPath() != made {
+		c.People.Tell("    WARNING: a new root key is made in %s. Move it to %s before the next run.", made,
+			c.Given.RootKey)
+	}
 	c.People.Tell("    The root key signs the convention and every directory. One of you keeps its medium, the other its passphrase.")
 	pass, err := c.People.Secret("passphrase of the root key", true)
 	if err != nil {
@@ -213,6 +217,9 @@ func (c *Ceremony) makeOfficersAndNodes() error {
 		return err
 	}
 	if err := c.makeKeysForNewEntries(); err != nil {
+		return err
+	}
+	if err := c.checkGivenMembers(); err != nil {
 		return err
 	}
 	return c.printPartyFile()

@@ -32,8 +32,8 @@ func (c *Ceremony) testLines(ctx context.Context, r *Result) error {
 		c.People.Tell("    No signed directory of %s is here yet, so no line to them is tested.", missing)
 		if len(lines) == 0 {
 			r.Next = fmt.Sprintf("Give the folder %s to %s. When they have run setup with it, fetch their public "+
-				"folders again, and go on with:\n\n    hotline setup %s --from FOLDER",
-				c.pathInFolder(PublicDir), missing, strict.Shell(c.Dir))
+				"folders again, and go on with:\n\n    hotline setup %s --from FOLDER%s",
+				c.pathInFolder(PublicDir), missing, strict.Shell(c.Dir), c.optionsStillNeeded())
 			return nil
 		}
 	}

@@ -41,8 +41,10 @@ const networksHead = `# Networks of the party, one network or range a line. The 
 
 // askNetworks writes the file of the party's own networks unless one exists.
 func (c *Ceremony) askNetworks() error {
-	if there, err := exists(c.pathInFolder(NetworksFile)); err != nil || there {
+	if there, err := exists(c.pathInFolder(NetworksFile)); err != nil {
 		return err
+	} else if there {
+		return c.checkGivenNetworks()
 	}
 	list, err := c.givenAnswerOrAsk(strings.Join(c.Given.Networks, " "),
 		Question{Flag: "network", Usual: none, Check: checkNetworks,

@@ -37,26 +37,26 @@ const folderEnvelopes = folderData + "/envelopes"
 // first run asks; later runs ask only if Answers.Wake is set.
 func (c *Ceremony) planPaging() error {
 	if len(c.directoryFile.Nodes) == 0 {
-		if len(c.Given.Wake)+len(c.Given.WakeSet) > 0 {
-			return fmt.Errorf("--wake: %s has no nodes, and only a node sends pages: leave it out", c.party)
-		}
 		c.People.Tell("    %s has no nodes, so no page wakes its officers: have the mailbox watched day and night",
 			c.party)
 		return c.askEnvelopeDestinations()
 	}
-	if len(c.Given.SendTo) > 0 {
-		return fmt.Errorf("--send-to: %s has nodes, which find every address in the directories: leave it out", c.party)
-	}
 	tree, err := c.readPagingFile()
-	if err != nil || tree["page"] != nil {
-		c.People.Tell("    as in %s", c.pathInFolder(pagingFile))
+	if err == nil && c.wakeGiven() {
+		err = c.checkGivenWaking(tree)
+	}
+	if err != nil {
 		return err
+	}
+	if tree["page"] != nil {
+		c.People.Tell("    as in %s", c.pathInFolder(pagingFile))
+		return nil
 	}
 	settled := tree != nil || slices.ContainsFunc(c.directoryFile.Nodes, func(file string) bool {
 		there, _ := exists(c.pathInFolder(roleNameFromPath(file), ConfigFile))
 		return there || c.away[roleNameFromPath(file)]
 	})
-	if settled && len(c.Given.Wake)+len(c.Given.WakeSet) == 0 {
+	if settled && !c.wakeGiven() {
 		c.People.Tell("    as in the settings of the nodes; if they have no channel, --wake adds one")
 		return nil
 	}
@@ -65,6 +65,18 @@ func (c *Ceremony) planPaging() error {
 		return err
 	}
 	return plan.save()
+}
+
+// keepGivenWaking saves the answers on waking people of a run that ends before their step.
+func (c *Ceremony) keepGivenWaking() error {
+	if !c.wakeGiven() {
+		return nil
+	}
+	if err := c.planPaging(); err != nil {
+		return err
+	}
+	c.People.Tell("    How people are woken is saved in %s, for the next run.", c.pathInFolder(pagingFile))
+	return nil
 }
 
 // askEnvelopeDestinations asks a party without nodes for the address of each other party's
@@ -84,11 +96,14 @@ func (c *Ceremony) askEnvelopeDestinations() error {
 	}) {
 		c.People.Tell("    The officers' settings stay as they are: [send_to] in %s says where envelopes go",
 			officer.SettingsFile)
-		return nil
+		return c.checkGivenDestinations(given)
 	}
 	c.sendTo = map[string]string{}
 	for _, m := range c.docs.Convention().Parties {
 		if d := c.docs.Directory(m.Party); m.Party == c.party || m.Observer || d != nil && !d.KeepsLog() {
+			if given[string(m.Party)] != "" {
+				return fmt.Errorf("--send-to %s: only another party with nodes needs an address here: leave it out", m.Party)
+			}
 			continue
 		}
 		address, err := c.givenAnswerOrAsk(given[string(m.Party)],
@@ -207,11 +222,11 @@ func parsePagingServiceNames(answer string) (list []string, err error) {
 
 func (p *pagingPlan) askAllQuestions() error {
 	for _, pair := range p.Given.WakeSet {
-		key, value, ok := strings.Cut(pair, "=")
+		key, value, ok := splitWakeSetting(pair)
 		if !ok {
 			return errors.New("--wake-set: write KEY=VALUE, like ntfy.url=https://ntfy.example.org")
 		}
-		p.given[strings.ToLower(strings.TrimSpace(key))] = strings.TrimSpace(value)
+		p.given[key] = value
 	}
 	answer, err := p.givenAnswerOrAsk(strings.Join(p.Given.Wake, " "),
 		Question{Flag: "wake", Usual: none, Optional: true,
@@ -409,13 +424,19 @@ func addressFormatHint(service string) string {
 
 // validate returns the faults that a node would find in these tables.
 func (p *pagingPlan) validate(tree table) error {
-	whole := table{"party": p.party, "node": p.party + "-1", "documents": documentsDir, "keys": table{"dir": keysDir}}
+	_, err := p.parsePagingTables(tree)
+	return err
+}
+
+// parsePagingTables reads the tables as part of a node's configuration.
+func (c *Ceremony) parsePagingTables(tree table) (*config.Config, error) {
+	whole := table{"party": c.party, "node": c.party + "-1", "documents": documentsDir, "keys": table{"dir": keysDir}}
 	maps.Copy(whole, tree)
 	text, err := toml.Marshal(whole)
-	if err == nil {
-		_, err = config.Parse(text)
+	if err != nil {
+		return nil, err
 	}
-	return err
+	return config.Parse(text)
 }
 
 // save writes pagingFile last, so that an interrupted run asks again.

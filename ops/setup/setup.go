@@ -139,6 +139,9 @@ func (c *Ceremony) Run(ctx context.Context) (*Result, error) {
 	if there, err := exists(c.Dir); err == nil && !there {
 		c.People.Tell("%s", welcome)
 	}
+	if len(c.Given.Nodes) > 0 && c.Given.Post != "" && !sameAnswer(c.Given.Post, "") {
+		return r, errors.New("--post is for a party without nodes: leave out --post or --node")
+	}
 	if c.Dir == "" {
 		var err error
 		if c.Given.Party, err = c.givenAnswerOrAsk(c.Given.Party, partyQuestion); err != nil {
@@ -157,7 +160,13 @@ func (c *Ceremony) Run(ctx context.Context) (*Result, error) {
 		{"Keys of the party", c.makeKeys},
 		{"Officers and nodes", c.makeOfficersAndNodes},
 		{"Other parties", c.importFolders},
-		{"Convention", c.agreeOnConvention},
+		{"Convention", func() error {
+			err := c.agreeOnConvention()
+			if errors.As(err, new(waiting)) {
+				return cmp.Or(c.keepGivenWaking(), err)
+			}
+			return err
+		}},
 		{"Directory", c.signDirectory},
 		{"Waking people", c.planPaging},
 		{"Folders of nodes and officers", c.writeFolders},
@@ -178,7 +187,9 @@ func (c *Ceremony) Run(ctx context.Context) (*Result, error) {
 			return r, err
 		}
 	}
-	return r, nil
+	joining, err := c.stepsToJoin()
+	r.Next = joining + r.Next
+	return r, err
 }
 
 func (c *Ceremony) pathInFolder(names ...string) string {

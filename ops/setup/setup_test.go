@@ -317,8 +317,15 @@ func TestPartyJoinsAConvention(t *testing.T) {
 	}
 	run(t, a, Answers{}, false)
 	run(t, b, public(a), false)
-	if r := run(t, c, public(b), false); r.Waits != "" {
-		t.Errorf("XC still waits: %s", r.Waits)
+	// The draft may have any name, and other TOML files do no harm.
+	if err := os.Rename(filepath.Join(b, PublicDir, DraftFile), filepath.Join(b, PublicDir, "c2.toml")); err != nil {
+		t.Fatal(err)
+	}
+	writeFiles(t, filepath.Join(b, PublicDir), map[string]string{"ladder.toml": `party = "XB"`})
+	if r := run(t, c, public(b), false); r.Waits != "" ||
+		!strings.Contains(r.Next, "documents import convention-2.cbor directory-XC-1.cbor") ||
+		!strings.Contains(r.Next, "XC takes part from "+formatTime(p.ValidFrom)) {
+		t.Errorf("XC waits for %q, and goes on with %q", r.Waits, r.Next)
 	}
 	if r := run(t, a, public(c), false); r.Waits != "" {
 		t.Errorf("XA waits: %s", r.Waits)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/token"
@@ -20,7 +21,9 @@ var errNoSpare = errors.New("--spare: a key in a token cannot be copied; see RUN
 // partyNeedingOnlySpareKey returns the party if its setup is complete, and the spare copy is all
 // that this run has to do. Otherwise it returns "", and the steps of the run report any fault.
 func (c *Ceremony) partyNeedingOnlySpareKey() hotline.Party {
-	if c.Given.Spare == "" || !c.Given.NoStart || len(c.Given.From) > 0 || c.Given.Party != "" {
+	g := c.Given
+	others := slices.Concat(g.From, g.Nodes, g.Networks, g.Officers, g.Advisers, g.Wake, g.WakeSet, g.SendTo)
+	if g.Spare == "" || !g.NoStart || len(others) > 0 || g.Party+g.Post+g.Name+g.Profile != "" || g.Suite != 0 {
 		return ""
 	}
 	probe := *c

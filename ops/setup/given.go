@@ -1,0 +1,299 @@
+package setup
+
+import (
+	"bytes"
+	"fmt"
+	"net/netip"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/strict"
+)
+
+// This file sees to it that no answer given in advance is dropped. An answer to a question that is
+// already settled must agree with the folder, so that the same command can be repeated. An answer
+// for a step that the run does not reach is saved, or becomes part of the next command.
+
+// refuseSettled returns the error for an option that contradicts what is settled in a file.
+func refuseSettled(option, file, next string) error {
+	return officer.Refuse(hotline.CodeDocument, "leave the option out; "+next,
+		"%s differs from %s, which setup does not overwrite", option, file)
+}
+
+// checkGivenMembers refuses nodes, officers and an address for envelopes that party.toml lacks.
+func (c *Ceremony) checkGivenMembers() error {
+	page, path := c.directoryFile, c.pathInFolder(PageFile)
+	const edit = "to change the party, edit that file, raise its number if it is signed, and run setup again"
+	if post := c.Given.Post; post != "" && !sameAnswer(post, page.Post) {
+		return refuseSettled("--post "+post, path, edit)
+	}
+	var held []netip.AddrPort
+	for _, file := range page.Nodes {
+		node, err := ceremony.LoadPublicKey(file, keys.PurposeTLS)
+		if err != nil {
+			return err
+		}
+		if addr, err := netip.ParseAddrPort(node.Address); err == nil {
+			held = append(held, addr)
+		}
+	}
+	for _, text := range splitList(strings.Join(c.Given.Nodes, " ")) {
+		if addr, err := netip.ParseAddrPort(withDefaultPort(text)); err != nil || !slices.Contains(held, addr) {
+			return refuseSettled("--node "+text, path, "another address needs a new node (ops/RUNBOOK.md)")
+		}
+	}
+	for _, text := range parseOfficerList(strings.Join(c.Given.Officers, " ")) {
+		name, duties, _ := strings.Cut(text, "=")
+		roles, seat, err := ceremony.ParseDuties(duties)
+		if err != nil {
+			return fmt.Errorf("--officer: %w", err)
+		}
+		slices.Sort(roles)
+		if !slices.ContainsFunc(page.Officers, func(o ceremony.PageOfficer) bool {
+			return roleNameFromPath(o.Key) == strict.Party(name) && o.Seat == seat &&
+				slices.Equal(slices.Sorted(slices.Values(o.Roles)), roles)
+		}) {
+			return refuseSettled("--officer "+text, path, edit+", or use hotline officer add")
+		}
+	}
+	if len(page.Nodes) == 0 && c.wakeGiven() {
+		return fmt.Errorf("--wake: %s has no nodes, and only a node sends pages: leave it out", c.party)
+	}
+	if len(page.Nodes) > 0 && len(c.Given.SendTo) > 0 {
+		return fmt.Errorf("--send-to: %s has nodes, which find every address in the directories: leave it out", c.party)
+	}
+	return nil
+}
+
+// sameAnswer reports whether an answer names a stored value; "none" names the empty one.
+func sameAnswer(answer, stored string) bool {
+	return answer == stored || stored == "" && strings.EqualFold(answer, none)
+}
+
+// checkGivenNetworks refuses networks that the existing list does not cover.
+func (c *Ceremony) checkGivenNetworks() error {
+	if len(c.Given.Networks) == 0 {
+		return nil
+	}
+	held, err := c.readPartyNetworks()
+	if err != nil {
+		return err
+	}
+	answer := strings.Join(c.Given.Networks, " ")
+	refusal := refuseSettled("--network "+answer, c.pathInFolder(NetworksFile),
+		"to change the networks, edit that file, and prefixes in the existing settings of nodes and officers")
+	given := parseNetworkList(answer)
+	if len(given) == 0 && len(held) > 0 {
+		return refusal
+	}
+	for _, text := range given {
+		prefixes, err := strict.Networks(text)
+		if err != nil {
+			return fmt.Errorf("--network: %w", err)
+		}
+		for _, p := range prefixes {
+			if !slices.ContainsFunc(held, func(text string) bool {
+				h, err := netip.ParsePrefix(text)
+				return err == nil && h.Bits() <= p.Bits() && h.Contains(p.Addr())
+			}) {
+				return refusal
+			}
+		}
+	}
+	return nil
+}
+
+// checkGivenConvention refuses options for a new convention that an existing one contradicts.
+func (c *Ceremony) checkGivenConvention(v *hotline.Convention) error {
+	refuse := func(option, has string) error {
+		return officer.Refuse(hotline.CodeDocument,
+			"leave the option out, or agree on another draft or an amendment (ops/CONVENTION.md)",
+			"%s is for a new convention, but version %d is drafted or signed already, with %s", option, v.Version, has)
+	}
+	given := c.Given
+	raised := given.Suite == hotline.Suite1 && c.directoryFile.Post != "" // see chooseSuite
+	switch {
+	case given.Name != "" && strings.TrimSpace(given.Name) != strings.TrimSpace(v.Name):
+		return refuse("--name", fmt.Sprintf("the name %q", v.Name))
+	case given.Profile != "" && given.Profile != v.Terms.Profile:
+		return refuse("--profile", fmt.Sprintf("the profile %q", v.Terms.Profile))
+	case given.Suite != 0 && given.Suite != v.Suite && !raised:
+		return refuse("--suite", fmt.Sprintf("suite %d", v.Suite))
+	}
+	for _, code := range given.Advisers {
+		if m := v.Member(hotline.Party(strict.Party(code))); m == nil || !m.Adviser {
+			return refuse("--adviser", "no adviser "+code)
+		}
+	}
+	return nil
+}
+
+// checkGivenDestinations refuses addresses for envelopes that the officers' settings lack.
+func (c *Ceremony) checkGivenDestinations(given map[string]string) error {
+	for party, address := range given {
+		for _, o := range c.directoryFile.Officers {
+			home := c.pathInFolder(roleNameFromPath(o.Key))
+			if settings, _, err := officer.Load(home); err != nil || !sameAnswer(address, settings.SendTo[party]) {
+				return refuseSettled("--send-to "+party, filepath.Join(home, officer.SettingsFile),
+					"write the address under [send_to] in that file of each officer")
+			}
+		}
+	}
+	return nil
+}
+
+func (c *Ceremony) wakeGiven() bool { return len(c.Given.Wake)+len(c.Given.WakeSet) > 0 }
+
+// checkGivenWaking refuses answers on waking people that would not reach the nodes, because
+// pagingFile, with the given tables, or a node's configuration already has other channels.
+func (c *Ceremony) checkGivenWaking(planned table) error {
+	const edit = "change [[page]] or [[officer]] in " + ConfigFile + " of each node, and restart the nodes " +
+		"(ops/RUNBOOK.md, Wake people)"
+	var away []string
+	for _, file := range c.directoryFile.Nodes {
+		node := roleNameFromPath(file)
+		path := c.pathInFolder(node, ConfigFile)
+		if c.away[node] {
+			away = append(away, node)
+		}
+		if there, _ := exists(path); !there {
+			continue
+		}
+		text, err := ceremony.ReadFile(path, maxCopied)
+		if err != nil {
+			return err
+		}
+		cfg, err := config.Parse(text)
+		if err != nil {
+			return fmt.Errorf("%s: %w", path, err)
+		}
+		if node != roleNameFromPath(c.directoryFile.Nodes[0]) {
+			// only the first node has one
+			cfg.Envelopes.Maildir = c.givenWakeSetting("mail.maildir")
+		}
+		if option := c.differingWakeOption(cfg, filepath.Dir(path)); len(cfg.Pages) > 0 && option != "" {
+			return refuseSettled(option, path, edit)
+		}
+	}
+	if len(away) == len(c.directoryFile.Nodes) {
+		return officer.Refuse(hotline.CodeDocument, "leave the option out; "+edit,
+			"--wake cannot reach %s: no node's folder is on this machine", strings.Join(away, ", "))
+	}
+	if len(away) > 0 {
+		c.People.Tell("    WARNING: --wake does not reach %s, on other machines: %s", strings.Join(away, ", "), edit)
+	}
+	if planned["page"] == nil {
+		return nil
+	}
+	cfg, err := c.parsePagingTables(planned)
+	if err != nil {
+		return fmt.Errorf("%s: %w", c.pathInFolder(pagingFile), err)
+	}
+	if option := c.differingWakeOption(cfg, c.Dir); option != "" {
+		return refuseSettled(option, c.pathInFolder(pagingFile), "edit that file, or remove it and give all answers again")
+	}
+	return nil
+}
+
+// splitWakeSetting returns the key, in lower case, and the value of an entry of Answers.WakeSet.
+func splitWakeSetting(pair string) (key, value string, ok bool) {
+	key, value, ok = strings.Cut(pair, "=")
+	return strings.ToLower(strings.TrimSpace(key)), strings.TrimSpace(value), ok
+}
+
+// givenWakeSetting returns the last value that Answers.WakeSet has for a key.
+func (c *Ceremony) givenWakeSetting(key string) (value string) {
+	for _, pair := range c.Given.WakeSet {
+		if k, v, _ := splitWakeSetting(pair); k == key {
+			value = v
+		}
+	}
+	return value
+}
+
+// differingWakeOption returns the first option on waking people that cfg, a configuration in dir,
+// contradicts, or "". It leaves out the value, which may be a secret.
+func (c *Ceremony) differingWakeOption(cfg *config.Config, dir string) string {
+	names, err := parsePagingServiceNames(strings.Join(c.Given.Wake, " "))
+	if len(c.Given.Wake) > 0 && (err != nil ||
+		!slices.EqualFunc(names, cfg.Pages, func(name string, p config.Page) bool { return name == p.Name })) {
+		return "--wake"
+	}
+	for _, pair := range c.Given.WakeSet {
+		key, value, ok := splitWakeSetting(pair)
+		if !ok {
+			return "--wake-set without KEY=VALUE"
+		}
+		if !hasWakeSetting(cfg, dir, key, value) {
+			return "--wake-set " + strings.TrimSpace(pair[:strings.Index(pair, "=")])
+		}
+	}
+	return ""
+}
+
+// hasWakeSetting reports whether cfg, a configuration in dir, has this value of Answers.WakeSet.
+func hasWakeSetting(cfg *config.Config, dir, key, value string) bool {
+	owner, field, _ := strings.Cut(key, ".")
+	i := slices.IndexFunc(cfg.Officers, func(o config.Officer) bool { return strings.EqualFold(o.Name, owner) })
+	if i >= 0 && field == "language" {
+		language := cfg.Officers[i].Language // without the region of a tag such as fr-CH
+		return language != "" && strings.HasPrefix(strings.ToLower(value), language)
+	}
+	for _, p := range cfg.Pages {
+		sameAddress := func(stored string) bool {
+			address, err := p.Address(value)
+			return sameAnswer(value, stored) || err == nil && address == stored
+		}
+		if i >= 0 && p.Name == field {
+			return sameAddress(cfg.Officers[i].Addresses[field])
+		}
+		if p.Name != owner {
+			continue
+		}
+		if stored, ok := map[string]string{"password": p.Password, "secret": p.Secret, "ca": p.CA}[field]; ok {
+			given, errGiven := ceremony.ReadFile(strings.TrimPrefix(value, "file:"), maxCopied)
+			held, err := ceremony.ReadFile(strict.Path(dir, strings.TrimPrefix(stored, "file:")), maxCopied)
+			return sameAnswer(value, stored) || errGiven == nil && err == nil && bytes.Equal(given, held)
+		}
+		stored, ok := map[string]string{"url": p.URL, "server": p.Server, "user": p.User, "from": p.From,
+			"to": strings.Join(p.To, ","), "maildir": cfg.Envelopes.Maildir}[field]
+		return ok && sameAddress(stored)
+	}
+	return false
+}
+
+// optionsStillNeeded returns the options of this run that the next one must repeat, quoted for a
+// shell, each after a blank.
+func (c *Ceremony) optionsStillNeeded() string {
+	var b strings.Builder
+	add := func(flag string, values ...string) {
+		for _, v := range values {
+			if v != "" {
+				fmt.Fprintf(&b, " --%s %s", flag, strict.Shell(v))
+			}
+		}
+	}
+	add("root-key", c.Given.RootKey)
+	if drafted, _ := exists(c.pathInFolder(PublicDir, DraftFile)); !drafted && c.docs.Convention() == nil {
+		add("name", c.Given.Name)
+		add("profile", c.Given.Profile)
+		add("adviser", c.Given.Advisers...)
+		if c.Given.Suite != 0 {
+			add("suite", strconv.FormatUint(c.Given.Suite, 10))
+		}
+	}
+	if c.docs.Directory(c.party) == nil {
+		add("send-to", c.Given.SendTo...)
+	}
+	if c.Given.NoStart {
+		b.WriteString(" --no-start")
+	}
+	return b.String()
+}
