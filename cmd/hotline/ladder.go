@@ -26,7 +26,7 @@ func newLadderCmd(a *app) *cobra.Command {
 		newLadderCheckCmd(a), newLadderSubmitCmd(a))
 	cmd.Long = `Shows, checks and submits the party's own ladder: the people to wake when a duty is late, on both sides.
 
-A ladder's file is TOML; ops/deploy/ladder.example.toml is one. It names
+A ladder's file is TOML. It names
   channels   ways to reach people, by name and type; the daemon's own configuration holds their addresses
   officer    each person in the ladder, with their channels in order
   rota       shifts in the local time of a zone, with handovers, that begin again after one or more weeks, and covers for leave
@@ -41,9 +41,48 @@ measured against one term that the file names. So one ladder serves every preced
 
 A rung that would wake no one, or the wrong person, is refused here with its line and not discovered at night. Local time is turned into
 minutes in UTC for so many days as the file says: these an authority signs. After the last day, every person in a rota is woken;
-hotline status warns two weeks before.`
+hotline status warns two weeks before.
+
+Each rung up to the deadline must add an officer to the rung before, so two officers need two rungs on each side. This ladder fits the
+officers and the channel of hotline setup --wake ntfy. ops/deploy/ladder.example.toml shows rotas, delays and repeats.
+
+` + smallLadder
 	return cmd
 }
+
+// smallLadder is a complete ladder for the two officers that setup proposes.
+const smallLadder = `  party = "XA"
+
+  [channels.ntfy]
+  type = "http"
+
+  [[officer]]
+  name = "XA-O1"
+  channels = ["ntfy"]
+
+  [[officer]]
+  name = "XA-R1"
+  channels = ["ntfy"]
+
+  [[owing]]
+  permille = 500
+  office = "desk"
+  targets = ["XA-O1"]
+
+  [[owing]]
+  permille = 1000
+  office = "director"
+  targets = ["XA-O1", "XA-R1"]
+
+  [[receiving]]
+  permille = 0
+  office = "desk"
+  targets = ["XA-O1"]
+
+  [[receiving]]
+  permille = 1000
+  office = "director"
+  targets = ["XA-O1", "XA-R1"]`
 
 // loadLadderSetting returns our directory and the convention's terms, against which a ladder file
 // is checked. It returns the zero value on a machine without a profile.
@@ -63,13 +102,21 @@ func (a *app) loadLadderSetting(t hotline.Time, seat string) (in ladder.Setting,
 	return in, nil
 }
 
-// loadLadder reads an escalation ladder from a file. Its error names the file and each faulty line.
-func loadLadder(path string, in ladder.Setting) (*hotline.Ladder, error) {
+// loadLadder reads an escalation ladder from a file. Its error names the file and the faulty line.
+// Several faults are printed before the error, one on each line.
+func (a *app) loadLadder(path string, in ladder.Setting) (*hotline.Ladder, error) {
 	text, err := ceremony.ReadFile(path, ladder.MaxFile)
 	if err != nil {
 		return nil, err
 	}
 	l, err := ladder.Compile(text, in)
+	var faults ladder.Faults
+	if errors.As(err, &faults) && len(faults) > 1 && !a.json {
+		for _, f := range faults {
+			fmt.Fprint(a.err, hotline.ErrorLine("hotline", fmt.Sprintf("%s: line %d: %s", path, f.Line, f.Text)))
+		}
+		err = fmt.Errorf("%d faults", len(faults))
+	}
 	if err != nil {
 		return nil, officer.Refuse(hotline.CodeLadder, "correct the ladder: hotline ladder --help shows its form",
 			"%s: %v", path, err)
@@ -91,7 +138,7 @@ func newLadderCheckCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		l, err := loadLadder(args[0], in)
+		l, err := a.loadLadder(args[0], in)
 		if err != nil {
 			return err
 		}
@@ -149,7 +196,7 @@ func newLadderShowCmd(a *app) *cobra.Command {
 			return officer.Refuse(hotline.CodeNeed, "give the settings of an officer with --home",
 				"the terms are in the convention, and there are no settings here")
 		}
-		l, err := loadLadder(args[0], in)
+		l, err := a.loadLadder(args[0], in)
 		if err != nil {
 			return err
 		}
@@ -207,7 +254,7 @@ func newLadderSubmitCmd(a *app) *cobra.Command {
 	name := addSeatFlag(cmd, "the ladder of this seat alone: diplomatic or technical")
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, args []string) error {
 		seat := hotline.SeatsByName(*name)
-		l, err := loadLadder(args[0],
+		l, err := a.loadLadder(args[0],
 			ladder.Setting{Now: s.Time(), Directory: &s.Directory().Directory, Terms: &s.Convention().Terms,
 				Seat: seat})
 		if err != nil {

@@ -45,12 +45,13 @@ func Compile(text []byte, in Setting) (*hotline.Ladder, error) {
 		return nil, err
 	}
 	r.expandContactsAndRotas(l, in)
-	if r.Sound() {
-		r.checkRungsAddOfficers(l, "owing", l.Owing)
-		r.checkRungsAddOfficers(l, "receiving", l.Receiving)
-	}
+	expanded := r.Sound()
 	if in.Directory != nil {
 		r.checkDirectory(l, in)
+	}
+	if expanded {
+		r.checkRungsAddOfficers(l, "owing", l.Owing)
+		r.checkRungsAddOfficers(l, "receiving", l.Receiving)
 	}
 	if in.Terms != nil {
 		r.checkTerms("owing", r.Term.Owing, in.Terms)
@@ -188,12 +189,29 @@ func (r *ladderReader) checkRungsAddOfficers(l *hotline.Ladder, side string, run
 			}
 			if same(t) && (len(r.Rotas) == 0 || times[j+1]-since > hotline.Time(handover.Milliseconds())) {
 				r.Fault(fmt.Sprintf("%s[%d].targets", side, i),
-					"%s rung %d: %s wakes only officers of the rung before: name a further officer, or let that rung repeat",
-					side, i+1, errorPrefix(l, since))
+					"%s rung %d: %s wakes only officers of the rung before: name a further officer%s",
+					side, i+1, errorPrefix(l, since), r.otherRemedy(side, rungs, i))
 				break
 			}
 		}
 	}
+}
+
+// otherRemedy says how to correct rung i, which adds nobody, without a further officer, or returns
+// "". The first rung and the one at the deadline cannot be removed.
+func (r *ladderReader) otherRemedy(side string, rungs []hotline.Rung, i int) string {
+	if rungs[i].Permille == hotline.Deadline {
+		i--
+	}
+	switch {
+	case i == 0 && len(rungs[0].Targets) == 1:
+		return ""
+	case i == 0:
+		return ", or take one of them off rung 1"
+	case r.Has(fmt.Sprintf("%s[%d].delay", side, i)):
+		return fmt.Sprintf(", or remove rung %d and add its delay to the next", i+1)
+	}
+	return fmt.Sprintf(", or remove rung %d", i+1)
 }
 
 // errorPrefix returns the opening words of an error message, with the time if the ladder has rotas.

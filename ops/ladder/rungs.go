@@ -1,6 +1,7 @@
 package ladder
 
 import (
+	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -29,6 +30,7 @@ func (r *ladderReader) parseRungs(name string, in []rungFile, t *termFile, dutie
 			len(in), hotline.MaxRungs)
 		return nil
 	}
+	earlier := r.faultCount()
 	if t != nil {
 		s.checkTimeLimit(t, duties)
 	}
@@ -36,12 +38,18 @@ func (r *ladderReader) parseRungs(name string, in []rungFile, t *termFile, dutie
 	for i := range in {
 		out = append(out, s.parseRung(i, out))
 	}
-	if r.Sound() {
+	if r.faultCount() == earlier { // faults elsewhere in the file do not hide those of this side
 		s.checkDeadline(out)
 		s.checkFirstRung(out)
 		s.checkRepeats(out)
 	}
 	return out
+}
+
+func (r *ladderReader) faultCount() int {
+	var faults Faults
+	errors.As(r.Err(), &faults)
+	return len(faults)
 }
 
 func (s *rungList) fieldPath(i int, key string) string {
