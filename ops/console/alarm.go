@@ -77,6 +77,7 @@ const maxAddresses = 6
 // alarmCard is an alarm with all that an officer needs to understand it.
 type alarmCard struct {
 	task
+	Author                string   // the other party, or our colleague
 	Title, Text, Language string   // the author's own words
 	Advice, Taken         []string // the sender's advice and measures, as sentences
 	Requests              []string
@@ -93,6 +94,9 @@ func (r *request) newAlarmCard(i *conventionDesk, t task) alarmCard {
 		return c
 	}
 	c.Title, c.Text, c.Language = view.TitleOf(t.Body), strings.TrimSpace(view.TextOf(t.Body)), view.LanguageOf(t.Body)
+	if c.Author = r.formatter().PartyName(t.Header.From); t.Header.From == i.Party() && len(t.Header.Authors) > 0 {
+		c.Author = i.Profile().OfficerName(i.Party(), t.Header.Authors[0])
+	}
 	c.InCase = r.linkToCase(i, t.Header, i.currentSnapshot().Subjects[t.Subject])
 	if t.Header.Kind == hotline.KindRetract {
 		c.Reason = r.Word(codebook.Reasons, string(t.Header.Reason))

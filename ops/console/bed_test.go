@@ -25,6 +25,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer"
 )
@@ -177,6 +178,7 @@ type memory struct {
 	submits   atomic.Int64
 	drafts    []*desk.DraftView
 	hits      []hotline.Hit
+	findings  []ready.Finding
 	sealed    []byte // a sealed file
 	decayed   bool   // the sealed file is corrupt until a request asks the node to verify it
 	file      desk.FileView
@@ -338,6 +340,10 @@ func (m *memory) Handle(ctx context.Context, _ desk.Officer, r *desk.Request, se
 		defer m.mu.Unlock()
 		m.hits = slices.DeleteFunc(m.hits, func(h hotline.Hit) bool { return h.Key == r.Dismiss.Key })
 		return send(&desk.Reply{})
+	case r.Ready != nil:
+		m.mu.Lock()
+		defer m.mu.Unlock()
+		return send(&desk.Reply{Ready: &ready.Report{Findings: m.findings}})
 	case r.Ladder != nil:
 		return send(&desk.Reply{Ladder: m.party.Rungs(1)})
 	case r.Submit != nil:

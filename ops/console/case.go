@@ -30,6 +30,7 @@ type casePage struct {
 	Composer   *messageBox // nil if this officer cannot write in the case
 	Report     *reportForm // replaces the message box while the officer writes a report
 	NextSteps  []nextStep
+	Received   *receivedWarning
 	Reports    []link // follow-up, final report and retraction
 	Further    []link
 	WeOwe      []debt
@@ -112,6 +113,7 @@ func caseView(r *request) (*response, error) {
 	p.Thread.Several = len(c.Parties) > 1
 	p.Thread.addDrafts(r, i, c.Drafts)
 	p.addActions(r, i)
+	p.Received = r.newReceivedWarning(c)
 	p.addOwedStatements(r)
 	p.addMarksAndMissedDeadlines(r)
 	if c.Seen != nil {
@@ -186,19 +188,18 @@ func (r *request) labelMilestones(c *view.Case) (list []milestone) {
 		"answered": r.translate("reached-answered"), "confirmed": r.translate("reached-confirmed"),
 		"final": codebook.Sentence(r.kindName(hotline.KindFinal)), "closed": r.translate("case-closed"),
 		"retracted": r.translate("case-retracted")}
+	pending := map[string]string{"assessed": r.translate("pending-assessment"),
+		"warned": r.translate("pending-warning"), "acknowledged": r.translate("pending-acknowledgement"),
+		"answered": r.translate("pending-answer"), "confirmed": r.translate("pending-confirmation"),
+		"closed": r.translate("pending-closing")}
 	next := "current"
 	for _, m := range c.Milestones {
 		x := milestone{m, labels[m.Name], "done"}
 		if m.Reached == 0 {
 			x.Class, next = next, ""
 		}
-		switch {
-		case x.Class != "current" || m.Name == "final":
-			// The label "Final report" needs no prefix to read as pending.
-		case m.Name == "acknowledged":
-			x.Label = r.translate("pending-acknowledgement")
-		default:
-			x.Label = r.translate("pending-step", "step", x.Label)
+		if x.Class == "current" {
+			x.Label = cmp.Or(pending[m.Name], x.Label)
 		}
 		list = append(list, x)
 	}

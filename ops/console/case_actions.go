@@ -19,6 +19,32 @@ type nextStep struct {
 	Who    string // says who must take the step instead
 }
 
+// receivedWarning is another party's warning that still calls for action outside the hotline.
+type receivedWarning struct {
+	Advice []string // the advice of the newest report, as sentences
+}
+
+// newReceivedWarning returns nil unless the case is open and the newest report on the event is
+// another party's warning or an update of it.
+func (r *request) newReceivedWarning(c *view.Case) *receivedWarning {
+	if c.State != view.CaseOpen {
+		return nil
+	}
+	for _, e := range slices.Backward(c.Entries) {
+		facts := view.FactsOf(e.Body)
+		if facts == nil || e.Ours || e.Retracted {
+			continue
+		}
+		switch e.Header.Kind {
+		case hotline.KindFinal:
+			return nil
+		case hotline.KindAlert, hotline.KindAutomaticAlert, hotline.KindSupplement, hotline.KindProgress:
+			return &receivedWarning{r.formatter().Sentences("advice", facts.Advice)}
+		}
+	}
+	return nil
+}
+
 // maxNextSteps limits the card of next steps. The list of what we owe has the others.
 const maxNextSteps = 3
 
@@ -31,7 +57,13 @@ func (p *casePage) addActions(r *request, i *conventionDesk) {
 	for n := range next {
 		next[n].Allowed = next[n].Allowed && !i.isOnlyReleaser(next[n].Form, p.Status)
 	}
-	slices.SortStableFunc(next, func(x, y view.CaseAction) int { return rankAction(&x) - rankAction(&y) })
+	slices.SortStableFunc(next, func(x, y view.CaseAction) int {
+		return cmp.Or(rankAction(&x)-rankAction(&y), cmp.Compare(formDeadline(&x), formDeadline(&y)))
+	})
+	// One acknowledgement is enough here, since each message has its own button.
+	next = slices.CompactFunc(next, func(x, y view.CaseAction) bool {
+		return x.Do == "acknowledge" && y.Do == x.Do && x.Allowed == y.Allowed
+	})
 	for n, a := range next {
 		// A report that is due later needs no attention while an earlier step waits.
 		if n < maxNextSteps && (n == 0 || a.Do != "duty" || a.Duty.Overdue) {
@@ -71,6 +103,15 @@ func rankAction(a *view.CaseAction) int {
 		return 0
 	}
 	return 1
+}
+
+// formDeadline returns when the form that a duty asks for is due. It returns 0 for other actions,
+// which come first.
+func formDeadline(a *view.CaseAction) hotline.Time {
+	if a.Do != "duty" {
+		return 0
+	}
+	return a.Duty.Deadline
 }
 
 // linkToForm returns the link to the form of an action.
@@ -158,6 +199,7 @@ type tab struct {
 type shortField struct {
 	Name, Label string
 	Choices     []shortChoice
+	Several     bool // any number of choices can be chosen, also none
 }
 
 type shortChoice struct {
@@ -212,7 +254,27 @@ func (r *request) newReportForm(i *conventionDesk, c *view.Case) (*reportForm, e
 			}
 		}
 	}
+	for _, q := range g.Questions {
+		if (q.Name == "advice" || q.Name == "taken") && len(q.Usual)+len(stored[q.Name]) > 0 {
+			f.Fields = append(f.Fields, r.newRepeatedField(kind, q, stored))
+		}
+	}
 	return f, nil
+}
+
+// newRepeatedField offers the sentences that a report would repeat from the last one, so that none
+// is sent unseen. A final report repeats advice only if the officer chooses it.
+func (r *request) newRepeatedField(kind hotline.Kind, q officer.Question, stored officer.Answers) shortField {
+	chosen, answered := stored[q.Name]
+	if !answered && (kind != hotline.KindFinal || q.Name != "advice") {
+		chosen = q.Usual
+	}
+	f := r.newShortFormField(&q, chosen...)
+	f.Several = true
+	f.Choices = slices.DeleteFunc(f.Choices, func(c shortChoice) bool {
+		return !c.Chosen && !slices.Contains(q.Usual, c.Value)
+	})
+	return f
 }
 
 // preselectedChoice returns the choice that a short form shows as chosen, or "".
@@ -233,10 +295,10 @@ func preselectedChoice(i *conventionDesk, kind hotline.Kind, about *view.Entry, 
 	return o.Name
 }
 
-func (r *request) newShortFormField(q *officer.Question, proposed string) shortField {
+func (r *request) newShortFormField(q *officer.Question, chosen ...string) shortField {
 	f := shortField{Name: q.Name, Label: r.Text(q.Label)}
 	for _, c := range q.Choices {
-		x := shortChoice{c.Answer, c.Answer, c.Answer == proposed}
+		x := shortChoice{c.Answer, c.Answer, slices.Contains(chosen, c.Answer)}
 		if c.Text != "" {
 			x.Label = codebook.Sentence(r.Text(c.Text))
 		}

@@ -226,6 +226,9 @@ func TestRetractedAlertIsMarked(t *testing.T) {
 	b.Group.Take(b.XB.By(h, &hotline.Note{Text: "Wrong."}, "O1", "R1"))
 	b.Until(b.Until("/cases", ">Retracted</b>").Link("/case/"), "</b> "+mark)
 	b.Browser.Get("/statement/hotline/"+alert.ID.String()).Has(mark, "RETRACTED by its author")
+	if page := b.Browser.Get(casePathOf(alert)); strings.Count(page.Text, `href="/acknowledge/`) != 3 {
+		t.Errorf("want a button at each of two messages, and one as the next step:\n%s", page.Text)
+	}
 	named := `Case: <a href="` + casePathOf(alert) + `">`
 	now := b.Until("/", named).Has("Reason: <b>")
 	b.Browser.Get(now.Link("/acknowledge/")).Has(named)

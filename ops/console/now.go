@@ -233,6 +233,9 @@ func (r *request) newTask(i *conventionDesk, of view.Task) task {
 		t.Act, t.Label = "/review/"+i.Name+"/"+string(of.Peer), r.translate("review")
 	case view.Release:
 		t.Act, t.Label = "/release/"+subject, r.translate("release")
+		if t.IsHandover() {
+			t.Label = r.translate("shift-take")
+		}
 	case view.FillForm:
 		if i.isOnlyReleaser(of.Form, of.Status) {
 			t.Who = r.translate("step-role", "role", r.Word(codebook.Roles, string(hotline.Operator)))
@@ -247,6 +250,9 @@ func (r *request) newTask(i *conventionDesk, of view.Task) task {
 	}
 	return t
 }
+
+// IsHandover reports whether the task is about a handover of the desk.
+func (t task) IsHandover() bool { return t.Header != nil && t.Header.Kind == hotline.KindHandover }
 
 // AwaitedKind returns the name of the kind of statement that another party owes us.
 func (t task) AwaitedKind() string {

@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/officer"
 )
 
@@ -180,4 +181,17 @@ func TestNowShowsStrongestAndNewestHit(t *testing.T) {
 	if len(got) != maxHits || got[0].Key != hits[5].Key || got[maxHits-1].Key != hits[7].Key {
 		t.Errorf("Now shows %+v", got)
 	}
+}
+
+// Promise: the list of our nodes marks the one that does not answer.
+func TestSystemMarksSilentNode(t *testing.T) {
+	b := newBed(t, "L1")
+	silent := ready.NodeSilent.Finding("node XA-3 does not answer")
+	silent.About = []string{"XA-3"}
+	b.Group.Set(func(m *memory) {
+		m.status.Voters, m.status.Alarms = []string{"XA-1", "XA-2", "XA-3"}, []string{silent.Text}
+		m.findings = []ready.Finding{silent}
+	})
+	b.Group.Tell(&desk.Event{Type: desk.EventSettled})
+	b.Until("/system", "A node does not answer.").Has(`XA-3</bdi> <b class="badge bad">Does not answer`, "XA-2</bdi></li>")
 }

@@ -58,6 +58,14 @@ func TestBothOfficersSignTheHandover(t *testing.T) {
 	}
 }
 
+// Promise: Now names a handover as the Shift page does, and says which colleague wrote it.
+func TestNowOffersToTakeOver(t *testing.T) {
+	b := newBed(t, "L1")
+	sheet := b.Browser.Post(b.Until("/shift", "Hand over the desk").Link("/shift/"), "to", "XA-L2", "text", "Quiet.")
+	b.Browser.Post(sheet.Link("/sheet/"))
+	b.Colleague("L2").Until("/", `href="/release/`).Has("Read and take over", "XA-L1 writes:").Lacks("and release")
+}
+
 // Promise: an officer who cannot hand over the desk is told why.
 func TestShiftExplainsAMissingHandover(t *testing.T) {
 	newBed(t, "R1").Until("/shift", "You have no handover to sign")

@@ -84,6 +84,13 @@ func (r *request) newGroupStatus(i *conventionDesk, p *snapshot) groupStatus {
 	return g
 }
 
+// IsSilent reports whether a finding says that one of our nodes does not answer.
+func (g groupStatus) IsSilent(node string) bool {
+	return slices.ContainsFunc(g.Findings, func(f finding) bool {
+		return f.Code == ready.NodeSilent && slices.Contains(f.About, node)
+	})
+}
+
 // Post returns the address for the envelopes of a party without nodes, or "".
 func (g groupStatus) Post(p hotline.Party) string {
 	if d := g.documents.Directory(p); d != nil {

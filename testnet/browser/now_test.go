@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"os/exec"
 	"regexp"
 	"strings"
@@ -217,4 +218,24 @@ func (b *bed) byAddress(t *testing.T) {
 	p.see(rings + `:has-text("The window is open now.")`)
 	p.acknowledge()
 	p.see(silent)
+	p.checkLostConsole(cmd.Process)
+}
+
+// Promise: a window whose console has ended says so, rings and notifies the desktop, even if the
+// officer has just typed. It no longer claims to be ready, and keeps the typed text.
+func (p *page) checkLostConsole(console *os.Process) {
+	p.see(`#sound-on`)
+	p.open("/state/hotline/XA")
+	p.write("#text", "Half a sentence")
+	p.must(p.Eval(recordWaking, nil))
+	p.must(console.Kill())
+	p.see(`body[data-woken*="660 Hz"] #stopped:has-text("use its new window")`)
+	p.see(`#disconnected`)
+	if !eval[bool](p, `['#readiness', '#sound-on', '.clock'].every((s) => !document.querySelector(s).checkVisibility())
+		&& document.title.includes('Disconnected') && waking.some((w) => w.includes('disconnected'))
+		&& document.getElementById('text').value === 'Half a sentence'`) {
+		p.t.Error("the window looks alive, did not notify the desktop, or has lost the text")
+	}
+	p.report("lost console", p.Axe)
+	p.picture("lost-console")
 }

@@ -2,7 +2,8 @@
 // stay in one document, because a browser allows sound only in a document that was touched.
 //
 // The script of a view listens on document, since elements come and go. The event "view" follows each
-// change of the page; its detail.moved is true for a new place. A script may import visit and patch.
+// change of the page; its detail.moved is true for a new place. The event "stopped" says that the
+// window has lost the console. A script may import visit and patch.
 //
 //   data-renew  (with an id) is renewed even after the officer has typed elsewhere in <main>
 //   data-keep   is never renewed
@@ -12,6 +13,7 @@
 export const view = document.getElementById('view');
 const byId = (id) => document.getElementById(id);
 let place = location.pathname + location.search;
+let { title } = document;
 let typed = false; // The officer has typed into <main>, or it shows a refused form.
 let ahead = Number(view.dataset.now) - Date.now(); // the group's clock minus this machine's, in ms
 
@@ -19,8 +21,12 @@ let ahead = Number(view.dataset.now) - Date.now(); // the group's clock minus th
 export const state = { stopped: false, waiting: false };
 const dismissed = new Set(); // ids of the notices that the officer has closed on this page
 function setState(change) {
+  const stops = change.stopped && !state.stopped;
   Object.assign(state, change);
   byId('stopped').hidden = !state.stopped;
+  document.body.classList.toggle('stopped', state.stopped);
+  document.title = state.stopped ? `(!) ${byId('disconnected').textContent} · Hotline` : title;
+  if (stops) document.dispatchEvent(new Event('stopped'));
   byId('waiting').hidden = !state.waiting;
   for (const button of view.querySelectorAll('.toast .dismiss')) {
     button.hidden = false;
@@ -88,7 +94,8 @@ function show(text, moved) {
   const next = new DOMParser().parseFromString(text, 'text/html'), fresh = next.getElementById('view');
   if (!fresh) return false;
   Object.assign(view.dataset, fresh.dataset);
-  document.title = next.title;
+  ({ title } = next);
+  patch(byId('stopped'), next.getElementById('stopped'));
   document.documentElement.lang = next.documentElement.lang;
   document.documentElement.dir = next.documentElement.dir;
   ahead = Number(view.dataset.now) - Date.now();
@@ -148,8 +155,10 @@ async function renew() {
   try {
     const text = await (await fetch(asked)).text();
     if (asked !== place || number !== visits) again = true;
-    else if (show(text, false)) announce(false);
-    setState({ stopped: false });
+    else if (show(text, false)) {
+      setState({ stopped: false }); // Another answer may be the refusal of a restarted console.
+      announce(false);
+    }
   } catch {
     setState({ stopped: true });
   }
@@ -204,6 +213,7 @@ addEventListener('popstate', () => {
 const others = new BroadcastChannel('hotline');
 let heard = Date.now();
 function hear(type) {
+  if (type === 'lost') { setState({ stopped: true }); return; }
   heard = Date.now();
   document.dispatchEvent(new Event('heard'));
   if (type === 'change') renew();
@@ -212,12 +222,15 @@ function hear(type) {
 others.onmessage = (e) => hear(e.data);
 navigator.locks.request('stream', () => new Promise(() => {
   const stream = new EventSource('/events');
-  for (const type of ['change', 'beat']) {
-    stream.addEventListener(type, () => {
-      others.postMessage(type);
-      hear(type);
-    });
-  }
+  let losing;
+  const tell = (type) => {
+    clearTimeout(losing);
+    others.postMessage(type);
+    hear(type);
+  };
+  for (const type of ['change', 'beat']) stream.addEventListener(type, () => tell(type));
+  // The stream also breaks when this window closes. The delay keeps that from alarming the others.
+  stream.onerror = () => { losing = setTimeout(tell, 1000, 'lost'); };
 }));
 
 // countDown runs the deadlines that are less than an hour away. The others change with the page.

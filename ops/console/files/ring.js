@@ -45,8 +45,9 @@ document.addEventListener('heard', report);
 let notice;
 function notify() {
   notice?.close();
-  if (!view.dataset.reason || globalThis.Notification?.permission !== 'granted' || document.hasFocus()) return;
-  notice = new Notification('Hotline', { body: view.dataset.reason, tag: 'hotline', requireInteraction: view.dataset.ring !== 'chime' });
+  const body = state.stopped ? byId('stopped').firstElementChild.textContent : view.dataset.reason;
+  if (!body || globalThis.Notification?.permission !== 'granted' || document.hasFocus()) return;
+  notice = new Notification('Hotline', { body, tag: 'hotline', requireInteraction: state.stopped || view.dataset.ring !== 'chime' });
   notice.onclick = () => { focus(); notice.close(); };
 }
 
@@ -65,6 +66,11 @@ function ring() {
   play(tune);
 }
 setInterval(ring, 1000);
+document.addEventListener('stopped', () => {
+  quietUntil = rang = 0;
+  ring();
+  notify();
+});
 for (const type of ['pointerdown', 'keydown']) document.addEventListener(type, () => { quietUntil = Date.now() + 60000; });
 
 // A browser allows sound only after a touch, so any touch turns it on. The button also plays the alarm.
