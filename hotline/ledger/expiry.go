@@ -6,10 +6,10 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// expiringIDSet is a set of ids that expire, which limits its memory (SPEC §6.6). Lookups take the
+// recents is a set of ids that expire, which limits its memory (SPEC §6.6). Lookups take the
 // caller's time and ignore expired ids that are not evicted yet, so no result depends on when
 // eviction runs (SPEC §7.3).
-type expiringIDSet struct {
+type recents struct {
 	at    map[hotline.ID]recentEntry
 	queue []recent // remembered ids, in order of expiry
 }
@@ -25,15 +25,15 @@ type recentEntry struct {
 	until hotline.Time
 }
 
-func newExpiringIDSet() expiringIDSet { return expiringIDSet{at: map[hotline.ID]recentEntry{}} }
+func newExpiringIDSet() recents { return recents{at: map[hotline.ID]recentEntry{}} }
 
-func (r *expiringIDSet) find(id hotline.ID, t hotline.Time) (uint64, bool) {
+func (r *recents) find(id hotline.ID, t hotline.Time) (uint64, bool) {
 	k, ok := r.at[id]
 	return k.index, ok && k.until >= t
 }
 
 // add remembers an id that is unknown at t.
-func (r *expiringIDSet) add(id hotline.ID, index uint64, t, until hotline.Time) {
+func (r *recents) add(id hotline.ID, index uint64, t, until hotline.Time) {
 	switch k, ok := r.at[id]; {
 	case ok && k.until >= t:
 		return
@@ -48,7 +48,7 @@ func (r *expiringIDSet) add(id hotline.ID, index uint64, t, until hotline.Time) 
 	r.queue = slices.Insert(r.queue, i, recent{id, index, until})
 }
 
-func (r *expiringIDSet) evictExpired(t hotline.Time) {
+func (r *recents) evictExpired(t hotline.Time) {
 	n := 0
 	for n < len(r.queue) && r.queue[n].Until < t {
 		delete(r.at, r.queue[n].ID)

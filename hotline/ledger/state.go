@@ -73,7 +73,7 @@ type State struct {
 	partyDuties partyState
 	pagings     map[uint64]*pageState // pages in progress, by the index of their due entry
 	expiring    []expiringCase        // cases to forget, in order of expiry
-	ownRecent   expiringIDSet         // ids of local statements, to detect duplicates
+	ownRecent   recents               // ids of local statements, to detect duplicates
 
 	// Statements that the group is asked to sign.
 	asks       map[askKey]*Ask
@@ -130,9 +130,9 @@ type Pair struct {
 	Sent      map[hotline.ID]*Sent // statements that still lack a receipt or an acknowledgement
 	// Seen remembers the peer's accepted statements that belong to no case, to resolve references
 	// and detect duplicates.
-	Seen expiringIDSet
+	Seen recents
 	// Done remembers our fully answered statements without a case, to resolve late references.
-	Done      expiringIDSet
+	Done      recents
 	Duties    []*Duty
 	Missed    uint64       // number of consecutive unanswered line tests
 	Asked     hotline.Time // time of our newest line test
