@@ -114,8 +114,8 @@ func unmarshalByReflection(b []byte, v any) error {
 	return nil
 }
 
-// wrapError prefixes an error with context and preserves its code.
-func wrapError(err error, format string, args ...any) error {
+// prefixError prefixes an error with context and preserves its code.
+func prefixError(err error, format string, args ...any) error {
 	if err == nil {
 		return nil
 	}

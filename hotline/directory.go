@@ -203,7 +203,7 @@ func (d *Directory) checkPartyWithoutLog() error {
 }
 
 func (n *Node) validate(p Party) error {
-	if !validRoleName(n.Name) || !strings.HasPrefix(n.Name, string(p)+"-") {
+	if !isValidRoleName(n.Name) || !strings.HasPrefix(n.Name, string(p)+"-") {
 		return Refuse(CodeDocument, "node name %q does not begin with %s-", n.Name, p)
 	}
 	if a, err := netip.ParseAddrPort(n.Addr); err != nil || a.String() != n.Addr || a.Port() == 0 {
@@ -216,7 +216,7 @@ func (n *Node) validate(p Party) error {
 }
 
 func (o *Officer) validate(p Party) error {
-	if !validRoleName(o.Name) || !strings.HasPrefix(o.Name, string(p)+"-") {
+	if !isValidRoleName(o.Name) || !strings.HasPrefix(o.Name, string(p)+"-") {
 		return Refuse(CodeDocument, "officer name %q does not begin with %s-", o.Name, p)
 	}
 	if o.Key.IsZero() || (o.Key.Algorithm() != keys.Ed25519 && o.Key.Algorithm() != keys.ES256) {

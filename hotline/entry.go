@@ -378,7 +378,7 @@ func DecodeEntry(b []byte) (*Entry, any, error) {
 		return nil, nil, Refuse(CodeMalformed, "entry type %d is not known", uint64(e.Type))
 	}
 	if err := Unmarshal(e.Content, c, MaxEntry); err != nil {
-		return nil, nil, wrapError(err, "content of entry type %d", uint64(e.Type))
+		return nil, nil, prefixError(err, "content of entry type %d", uint64(e.Type))
 	}
 	if err := e.validate(); err != nil {
 		return nil, nil, err
@@ -390,7 +390,7 @@ func DecodeEntry(b []byte) (*Entry, any, error) {
 		err = c.Validate()
 	}
 	if err != nil {
-		return nil, nil, wrapError(err, "content of entry type %d", uint64(e.Type))
+		return nil, nil, prefixError(err, "content of entry type %d", uint64(e.Type))
 	}
 	return &e, c, nil
 }
@@ -453,17 +453,17 @@ func SenderEntryOf(e *Entry, s *Sent) *SenderEntry {
 func ParseSenderEntry(b []byte) (*SenderEntry, error) {
 	var s SenderEntry
 	if err := Unmarshal(b, &s, MaxReceipt); err != nil {
-		return nil, wrapError(err, "sender's entry")
+		return nil, prefixError(err, "sender's entry")
 	}
 	if len(s.Sent.Statement) != 0 {
 		return nil, Refuse(CodeMalformed, "sender's entry repeats the statement")
 	}
 	e := Entry{Type: EntrySent, Time: s.Time, Scope: s.Scope, Cause: s.Cause}
 	if err := e.validate(); err != nil {
-		return nil, wrapError(err, "sender's entry")
+		return nil, prefixError(err, "sender's entry")
 	}
 	if err := s.Sent.validateWithoutStatement(); err != nil {
-		return nil, wrapError(err, "sender's entry")
+		return nil, prefixError(err, "sender's entry")
 	}
 	return &s, nil
 }

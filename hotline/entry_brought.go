@@ -33,7 +33,7 @@ func (b *Brought) Validate() error {
 	switch {
 	case len(b.Statement) == 0:
 		return Refuse(CodeMalformed, "a brought entry needs its statement")
-	case !validRoleName(b.By):
+	case !isValidRoleName(b.By):
 		return Refuse(CodeMalformed, "%q is no name of an officer or a node", b.By)
 	case b.Directory == 0 || b.Convention == 0:
 		return Refuse(CodeMalformed, "a brought entry names a directory and a version of the convention")
@@ -50,7 +50,7 @@ func (h *Handed) Validate() error {
 		return Refuse(CodeMalformed, "a handed entry needs the id of its statement")
 	case !h.To.Valid():
 		return Refuse(CodeMalformed, "addressee %q is no party code", h.To)
-	case !validRoleName(h.By):
+	case !isValidRoleName(h.By):
 		return Refuse(CodeMalformed, "%q is no name of an officer or a node", h.By)
 	}
 	return nil

@@ -86,7 +86,7 @@ func (r *Received) parseProofs() (p Parts, err error) {
 		return p, err
 	}
 	p.Tender, err = ParseReceipt(r.Tender)
-	return p, wrapError(err, "tender")
+	return p, prefixError(err, "tender")
 }
 
 // Validate requires a statement's id, and checks the form of tender and receipt.
@@ -100,7 +100,7 @@ func (r *Receipted) parseProofs() (p Parts, err error) {
 		return p, Refuse(CodeMalformed, "a receipted entry needs the id of its statement")
 	}
 	if p.Tender, err = ParseReceipt(r.Tender); err != nil {
-		return p, wrapError(err, "tender")
+		return p, prefixError(err, "tender")
 	}
 	p.Receipt, err = ParseReceipt(r.Receipt)
 	return p, err
@@ -123,7 +123,7 @@ func (d *Due) Validate() error {
 		return Refuse(CodeMalformed, "seat %d: a duty belongs to one seat, or to the party as a whole", uint8(d.Seat))
 	}
 	for _, t := range d.Targets {
-		if !validRoleName(t) {
+		if !isValidRoleName(t) {
 			return Refuse(CodeMalformed, "target %q is no role name", t)
 		}
 	}

@@ -135,7 +135,7 @@ func (p *Page) checkIntent() error {
 				MaxTargets, MaxChannels)
 		}
 		for _, name := range r.Targets {
-			if !validRoleName(name) {
+			if !isValidRoleName(name) {
 				return Refuse(CodeMalformed, "target %q is no role name", name)
 			}
 		}

@@ -96,7 +96,7 @@ func SealEnvelope(h EnvelopeHead, c *EnvelopeContent, to keys.SealingPublic) ([]
 	}
 	sealed, err := to.Seal(h.hpkeInfo(), padded)
 	if err != nil {
-		return nil, wrapError(err, "envelope to %s", h.To)
+		return nil, prefixError(err, "envelope to %s", h.To)
 	}
 	return Marshal(&Envelope{Format: envelopeFormat, Head: h, Sealed: sealed})
 }
@@ -184,7 +184,7 @@ func (c *EnvelopeContent) check(h *EnvelopeHead) error {
 	for _, raw := range c.Receipts {
 		r, err := ParseReceipt(raw)
 		if err != nil {
-			return wrapError(err, "envelope")
+			return prefixError(err, "envelope")
 		}
 		if r.Of == nil || r.Of.Party != h.To || r.Party != h.From {
 			return Refuse(CodeWrongSender, "envelope from %s to %s: a receipt is of another pair", h.From, h.To)
@@ -207,7 +207,7 @@ func (h *EnvelopeHead) checkStatement(statement []byte) error {
 	st, err := Parse(statement)
 	switch {
 	case err != nil:
-		return wrapError(err, "envelope")
+		return prefixError(err, "envelope")
 	case st.Header.From != h.From:
 		return Refuse(CodeWrongSender, "envelope from %s: its statement is of %s", h.From, st.Header.From)
 	case !slices.Contains(st.Header.To, h.To):

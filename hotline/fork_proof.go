@@ -70,7 +70,7 @@ func (h *ProvenHead) Form() string {
 func ParseForkProof(raw []byte) (*ForkProof, error) {
 	p := new(ForkProof)
 	if err := Unmarshal(raw, p, MaxForkProof); err != nil {
-		return nil, wrapError(err, "fork proof")
+		return nil, prefixError(err, "fork proof")
 	}
 	switch {
 	case p.Magic != forkMagic:
@@ -85,7 +85,7 @@ func ParseForkProof(raw []byte) (*ForkProof, error) {
 	}
 	for _, h := range []*SignedHead{&p.Older, &p.Newer} {
 		if _, err := h.parseUnverified(); err != nil {
-			return nil, wrapError(err, "fork proof")
+			return nil, prefixError(err, "fork proof")
 		}
 	}
 	return p, nil
@@ -123,7 +123,8 @@ func (h *SignedHead) parseUnverified() (*headClaim, error) {
 		return nil, Refuse(CodeMalformed, "%v", err)
 	}
 	// tlog.ClaimedCheckpoint accepts a repeated signature line, so compare the bytes to refuse one.
-	if alone, err := splitNoteBySignature(h.Note); err != nil || len(alone) != 1 || !bytes.Equal(alone[0].Note, h.Note) {
+	if alone, err := splitNoteBySignature(h.Note); err != nil || len(alone) != 1 ||
+		!bytes.Equal(alone[0].Note, h.Note) {
 		return nil, Refuse(CodeMalformed, "a checkpoint must have one signature, of its own log")
 	}
 	party, generation, ok := SplitOrigin(c.Origin)
@@ -158,7 +159,7 @@ func (p *ForkProof) Check(pin ID) (*Fork, error) {
 			ErrNoFork, older.party, older.generation, newer.party, newer.generation)
 	}
 	f := &Fork{Party: older.party, Generation: older.generation}
-	directories, err := f.readDocuments(p.Documents, pin)
+	directories, err := f.parseAndVerifyDocuments(p.Documents, pin)
 	if err != nil {
 		return nil, err
 	}
@@ -188,17 +189,17 @@ func (p *ForkProof) Check(pin ID) (*Fork, error) {
 	return f, f.checkContradiction(p.Path)
 }
 
-// readDocuments verifies the documents, from version 1 of the convention to the party's
+// parseAndVerifyDocuments verifies the documents, from version 1 of the convention to the party's
 // directories.
-func (f *Fork) readDocuments(list [][]byte, pin ID) (directories []*SignedDirectory, err error) {
+func (f *Fork) parseAndVerifyDocuments(list [][]byte, pin ID) (directories []*SignedDirectory, err error) {
 	for i, raw := range list {
 		st, err := Parse(raw)
 		if err != nil {
-			return nil, wrapError(err, "document %d", i+1)
+			return nil, prefixError(err, "document %d", i+1)
 		}
 		if i == 0 || st.Header.Kind == KindConvention {
 			if f.Convention, err = ParseConvention(raw, f.Convention); err != nil {
-				return nil, wrapError(err, "document %d", i+1)
+				return nil, prefixError(err, "document %d", i+1)
 			}
 			if i == 0 && !pin.IsZero() && f.Convention.ID != pin {
 				return nil, Refuse(CodeConvention, "the proof is about convention %s, not about %s, which was demanded",
@@ -208,7 +209,7 @@ func (f *Fork) readDocuments(list [][]byte, pin ID) (directories []*SignedDirect
 		}
 		d, err := ParseDirectory(raw, f.Convention)
 		if err != nil {
-			return nil, wrapError(err, "document %d", i+1)
+			return nil, prefixError(err, "document %d", i+1)
 		}
 		if d.Party != f.Party {
 			return nil, Refuse(CodeDocument, "document %d is a directory of %s; the heads are of %s",
@@ -302,7 +303,7 @@ func orderProofDocuments(conventions []*SignedConvention, directories []*SignedD
 			_, err = ParseDirectory(d.Raw, conventions[next])
 		}
 		if err != nil {
-			return nil, wrapError(err, "directory %d of %s", d.Number, d.Party)
+			return nil, prefixError(err, "directory %d of %s", d.Number, d.Party)
 		}
 		list = append(list, d.Raw)
 	}

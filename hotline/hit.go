@@ -237,7 +237,7 @@ func (h *Hit) validateIdentity() error {
 			return errors.New("territory is no hash in lower-case hexadecimal")
 		}
 	}
-	if h.Reporter != "" && !validRoleName(h.Reporter) {
+	if h.Reporter != "" && !isValidRoleName(h.Reporter) {
 		return fmt.Errorf("reporter %q is no role name", truncateHitName(h.Reporter))
 	}
 	for _, name := range []string{h.Source, h.Sensor, h.Protocol} {

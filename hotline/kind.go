@@ -192,7 +192,7 @@ func (r *Rules) checkHeader(h *Header) error {
 		{"reason", r.Reason, h.Reason != ""},
 		{"detected", r.Detected, h.Detected != 0},
 		{"assessed", r.Assessed, h.Assessed != 0},
-		{"disposition", requiredOrForbidden(r.Dispositions != nil), h.Disposition != 0},
+		{"disposition", presenceRequiredOnlyIf(r.Dispositions != nil), h.Disposition != 0},
 		{"answers", r.Answers, len(h.Answers) > 0},
 		{"always", r.Answers, h.Always != 0},
 		{"seats", r.Seats, h.Seats != 0},
@@ -202,11 +202,12 @@ func (r *Rules) checkHeader(h *Header) error {
 		{"digest", r.Digest, h.Digest != nil},
 		{"duty", r.Duty, h.Duty != 0},
 		{"parts", r.Parts, len(h.Parts) > 0},
-		{"to", requiredOrForbidden(r.Delivered), len(h.To) > 0},
-		{"commitment", requiredOrForbidden(r.Sealed), h.Commitment != [32]byte{}},
-		{"convention", requiredOrForbidden(r.Kind != KindConvention || h.ConventionVersion > 1), h.Convention != ID{}},
+		{"to", presenceRequiredOnlyIf(r.Delivered), len(h.To) > 0},
+		{"commitment", presenceRequiredOnlyIf(r.Sealed), h.Commitment != [32]byte{}},
+		{"convention", presenceRequiredOnlyIf(r.Kind != KindConvention || h.ConventionVersion > 1),
+			h.Convention != ID{}},
 		{"convention version", Must, h.ConventionVersion != 0},
-		{"directory", requiredOrForbidden(r.Kind != KindConvention), h.Directory != 0},
+		{"directory", presenceRequiredOnlyIf(r.Kind != KindConvention), h.Directory != 0},
 	}
 	for _, f := range fields {
 		if f.rule == Must && !f.here {
@@ -239,7 +240,7 @@ func (r *Rules) checkHeader(h *Header) error {
 	return r.checkAuthors(h)
 }
 
-func requiredOrForbidden(b bool) Presence {
+func presenceRequiredOnlyIf(b bool) Presence {
 	if b {
 		return Must
 	}
@@ -296,10 +297,10 @@ func (r *Rules) decodeBody(b []byte) (Body, error) {
 		err = Unmarshal(b, body, MaxStatement)
 	}
 	if err != nil {
-		return nil, wrapError(err, "%s body", r.Name)
+		return nil, prefixError(err, "%s body", r.Name)
 	}
 	if err := body.Validate(); err != nil {
-		return nil, wrapError(err, "%s body", r.Name)
+		return nil, prefixError(err, "%s body", r.Name)
 	}
 	return body, nil
 }

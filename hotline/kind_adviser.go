@@ -77,7 +77,7 @@ func (a *Admission) checkAdviserAndExcerpts(h *Header) error {
 			_, _, err = a.Excerpts[i].Open()
 		}
 		if err != nil {
-			return wrapError(err, "excerpt %d", i+1)
+			return prefixError(err, "excerpt %d", i+1)
 		}
 	}
 	return nil

@@ -210,7 +210,7 @@ type AutomaticAlert struct {
 func (a *AutomaticAlert) Open() (*Statement, error) {
 	s, err := Parse(a.Assessment)
 	if err != nil {
-		return nil, wrapError(err, "embedded assessment")
+		return nil, prefixError(err, "embedded assessment")
 	}
 	if s.Header.Kind != KindAssessment || s.Header.Verdict != Notifiable || !s.Complete() {
 		return nil, Refuse(CodeMalformed, "the embedded statement is no signed NOTIFIABLE assessment")

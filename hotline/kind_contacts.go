@@ -37,7 +37,7 @@ func (c *Contacts) Validate() error {
 	}
 	for i := range c.Points {
 		if err := c.Points[i].validate(); err != nil {
-			return wrapError(err, "contact point %d", i+1)
+			return prefixError(err, "contact point %d", i+1)
 		}
 	}
 	return nil

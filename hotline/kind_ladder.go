@@ -142,7 +142,7 @@ func (l *Ladder) checkTargets(targets []string) error {
 		return fmt.Errorf("%d targets, 1 to %d are allowed", len(targets), MaxTargets)
 	}
 	for _, t := range targets {
-		if !validRoleName(t) && l.findRota(t) == nil {
+		if !isValidRoleName(t) && l.findRota(t) == nil {
 			return fmt.Errorf("target %q is no officer's role name and no rota of this ladder", t)
 		}
 	}
@@ -192,7 +192,7 @@ func (r *Rota) check(minutes uint64) error {
 			len(r.Watches), MaxTargets, MaxWatches)
 	}
 	for i, p := range r.People {
-		if !validRoleName(p) || slices.Contains(r.People[:i], p) {
+		if !isValidRoleName(p) || slices.Contains(r.People[:i], p) {
 			return fmt.Errorf("%q is no officer's role name, or is listed twice", p)
 		}
 	}
@@ -214,7 +214,7 @@ func (l *Ladder) checkContacts() error {
 		return Refuse(CodeLadder, "%d contacts, at most %d", len(l.Contacts), MaxOfficers)
 	}
 	for i, c := range l.Contacts {
-		if !validRoleName(c.Officer) || i > 0 && l.Contacts[i-1].Officer >= c.Officer {
+		if !isValidRoleName(c.Officer) || i > 0 && l.Contacts[i-1].Officer >= c.Officer {
 			return Refuse(CodeLadder, "contact %d is no officer's role name, or is out of order", i+1)
 		}
 		if len(c.Channels) == 0 || len(c.Channels) > MaxChannels {
@@ -281,7 +281,7 @@ func (l *Ladder) OnCall(targets []string, t Time) []string {
 		switch r := l.findRota(name); {
 		case r != nil:
 			list = appendUnique(list, r.officersOnWatchAt(t-l.From)...)
-		case validRoleName(name):
+		case isValidRoleName(name):
 			list = appendUnique(list, name)
 		}
 	}
@@ -326,7 +326,7 @@ func isValidRotaOrChannelName(s string) bool {
 		strings.Trim(s, "abcdefghijklmnopqrstuvwxyz0123456789-") == ""
 }
 
-// validRoleName accepts names such as XA-L3: 3 to 32 of A-Z, 0-9 and hyphen.
-func validRoleName(s string) bool {
+// isValidRoleName accepts names such as XA-L3: 3 to 32 of A-Z, 0-9 and hyphen.
+func isValidRoleName(s string) bool {
 	return len(s) >= 3 && len(s) <= MaxRoleName && strings.Trim(s, "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-") == ""
 }

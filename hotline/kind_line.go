@@ -140,7 +140,7 @@ type LineTest struct {
 
 // Validate checks the number and the node's name.
 func (l *LineTest) Validate() error {
-	if l.Serial == 0 || !validRoleName(l.Node) {
+	if l.Serial == 0 || !isValidRoleName(l.Node) {
 		return Refuse(CodeMalformed, "a line test needs a serial from 1 and a node's name")
 	}
 	return nil

@@ -67,7 +67,7 @@ func ParseReceipt(raw []byte) (*Receipt, error) {
 	}
 	r := &Receipt{Raw: raw, proof: p}
 	if err := Unmarshal(p.Claims, &r.Claims, MaxReceipt); err != nil {
-		return nil, wrapError(err, "receipt")
+		return nil, prefixError(err, "receipt")
 	}
 	if !r.Party.Valid() || r.Generation == 0 || r.Time <= 0 || r.Voters == 0 {
 		return nil, Refuse(CodeMalformed, "receipt: a claim is out of range")

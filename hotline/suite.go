@@ -109,7 +109,7 @@ func (c *Convention) checkDirectorySuite(d *Directory) error {
 			}
 		}
 	}
-	return wrapError(checkFeaturesInSuite(c, CodeDocument, directoryAdditions, d), "directory of %s", d.Party)
+	return prefixError(checkFeaturesInSuite(c, CodeDocument, directoryAdditions, d), "directory of %s", d.Party)
 }
 
 func checkFeaturesInSuite[T any](c *Convention, code Code, additions []addition[T], v *T) error {

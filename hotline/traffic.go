@@ -52,7 +52,7 @@ func (t *Traffic) Validate() error {
 	}
 	for i := range t.Rows {
 		if err := t.Rows[i].Validate(); err != nil {
-			return wrapError(err, "observation %d", i+1)
+			return prefixError(err, "observation %d", i+1)
 		}
 	}
 	return nil
@@ -222,11 +222,11 @@ func (c *Convention) SetTraffic(b Body, t Traffic, readers []Party) error {
 		}
 		indicators = append(indicators, lines...)
 	}
-	p.setAll(typed, indicators, strings.Join(text, "\n"))
+	p.setPresentFields(typed, indicators, strings.Join(text, "\n"))
 	return nil
 }
 
-func (p trafficFields) setAll(typed *Traffic, indicators []string, text string) {
+func (p trafficFields) setPresentFields(typed *Traffic, indicators []string, text string) {
 	if p.typed != nil {
 		*p.typed = typed
 	}

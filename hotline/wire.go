@@ -329,8 +329,8 @@ func (f *Fields) readWriteRequiredKey(key int64) *Wire {
 	return f.w
 }
 
-// requireNonEmpty fails the read of an optional field that is present but empty.
-func (f *Fields) requireNonEmpty(ok bool) {
+// failUnlessNonEmpty fails the read of an optional field that is present but empty.
+func (f *Fields) failUnlessNonEmpty(ok bool) {
 	if !ok {
 		f.w.recordDecodeFailure("a field is present and empty")
 	}
@@ -343,7 +343,7 @@ func (f *Fields) Bytes(key int64, v *[]byte) { readWriteBytes(v, f.readWriteRequ
 func (f *Fields) MayBytes(key int64, v *[]byte) {
 	if f.readWriteOptionalKey(key, len(*v) > 0) {
 		readWriteBytes(v, f.w)
-		f.requireNonEmpty(len(*v) > 0)
+		f.failUnlessNonEmpty(len(*v) > 0)
 	}
 }
 
@@ -351,7 +351,7 @@ func (f *Fields) MayBytes(key int64, v *[]byte) {
 func (f *Fields) MayTrue(key int64, v *bool) {
 	if f.readWriteOptionalKey(key, *v) {
 		readWriteBool(v, f.w)
-		f.requireNonEmpty(*v)
+		f.failUnlessNonEmpty(*v)
 	}
 }
 
@@ -364,7 +364,7 @@ func Number[T ~uint8 | ~uint64](f *Fields, key int64, v *T) {
 func MayNumber[T ~uint8 | ~uint64](f *Fields, key int64, v *T) {
 	if f.readWriteOptionalKey(key, *v != 0) {
 		readWriteUint(v, f.w)
-		f.requireNonEmpty(*v != 0)
+		f.failUnlessNonEmpty(*v != 0)
 	}
 }
 
@@ -375,7 +375,7 @@ func Integer[T ~int64](f *Fields, key int64, v *T) { readWriteInt(v, f.readWrite
 func MayInteger[T ~int64](f *Fields, key int64, v *T) {
 	if f.readWriteOptionalKey(key, *v != 0) {
 		readWriteInt(v, f.w)
-		f.requireNonEmpty(*v != 0)
+		f.failUnlessNonEmpty(*v != 0)
 	}
 }
 
@@ -383,7 +383,7 @@ func MayInteger[T ~int64](f *Fields, key int64, v *T) {
 func MayText[T ~string](f *Fields, key int64, v *T) {
 	if f.readWriteOptionalKey(key, *v != "") {
 		readWriteText(v, f.w)
-		f.requireNonEmpty(*v != "")
+		f.failUnlessNonEmpty(*v != "")
 	}
 }
 
@@ -391,14 +391,14 @@ func MayText[T ~string](f *Fields, key int64, v *T) {
 func MayHash[T ~[32]byte](f *Fields, key int64, v *T) {
 	if f.readWriteOptionalKey(key, *v != T{}) {
 		readWriteHash(v, f.w)
-		f.requireNonEmpty(*v != T{})
+		f.failUnlessNonEmpty(*v != T{})
 	}
 }
 
 func readWriteOptionalList[T any](f *Fields, key int64, v *[]T, item func(*T, *Wire)) {
 	if f.readWriteOptionalKey(key, len(*v) > 0) {
 		readWriteList(v, f.w, item)
-		f.requireNonEmpty(len(*v) > 0)
+		f.failUnlessNonEmpty(len(*v) > 0)
 	}
 }
 
@@ -435,7 +435,7 @@ func MayAny[T any](f *Fields, key int64, v **T) {
 func MayAnyList[T any](f *Fields, key int64, v *[]T) {
 	if f.readWriteOptionalKey(key, len(*v) > 0) {
 		readWriteByReflection(v, f.w)
-		f.requireNonEmpty(len(*v) > 0)
+		f.failUnlessNonEmpty(len(*v) > 0)
 	}
 }
 

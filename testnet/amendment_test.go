@@ -152,7 +152,7 @@ func (a *amendment) openCases() (inquiry, alert, unalerted string) {
 		}
 	}
 	a.until("an old node has the hit", func() error {
-		o := xb.Officer("O1").connectedOnlyTo(xb.Nodes[2])
+		o := xb.Officer("O1").cloneConnectedTo(xb.Nodes[2])
 		defer o.close()
 		if s, err := o.Status(a.t.Context()); err != nil || s.Triage == 0 {
 			return fmt.Errorf("no hit yet: %v", err)
@@ -275,7 +275,7 @@ func (a *amendment) amendmentFindings(p *Party) (text string, err error) {
 	if err != nil {
 		return "", err
 	}
-	o := p.Officer("T1").connectedOnlyTo(leader)
+	o := p.Officer("T1").cloneConnectedTo(leader)
 	defer o.close()
 	r, err := o.Ask(a.t.Context(), &desk.Request{Ready: &desk.ReadyRequest{}})
 	if err != nil {

@@ -157,7 +157,7 @@ func Bench(ctx context.Context, opt BenchOptions) (*BenchReport, error) {
 	if opt.Quick {
 		b.count = quickCounts
 	}
-	for _, step := range []func(context.Context) error{b.measureMachineLimits, b.measureBaselineGroups,
+	for _, step := range []func(context.Context) error{b.measureUnavoidableCosts, b.measureBaselineGroups,
 		b.measureThreeNodeGroups,
 		b.measureSingleNodeGroups, b.measureRestart, b.measureAgedLogs, b.measureLines} {
 		if err := step(ctx); err != nil {
@@ -247,7 +247,7 @@ func (b *bench) startNetwork(ctx context.Context, name string, nodes int) (*Netw
 		}
 	}
 	if err := w.startAndAwaitReady(ctx); err != nil {
-		return nil, w.closeWithLogs(err)
+		return nil, w.closeAndAttachLogTails(err)
 	}
 	return w, nil
 }
@@ -274,7 +274,7 @@ func (b *bench) measureThreeNodeGroups(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	defer func() { err = w.closeWithLogs(err) }()
+	defer func() { err = w.closeAndAttachLogTails(err) }()
 	return w.runWhileNodesUp(ctx, func(ctx context.Context) error { return b.runThreeNodeMeasurements(ctx, w) })
 }
 
@@ -319,7 +319,7 @@ func (b *bench) measureSingleNodeGroups(ctx context.Context) error {
 	if err != nil {
 		err = fmt.Errorf("load of single nodes: %w", err)
 	}
-	return w.closeWithLogs(err)
+	return w.closeAndAttachLogTails(err)
 }
 
 // measureIdle adds the memory and processor time of nodes without work to the report.

@@ -76,7 +76,7 @@ func (r *agedLogBench) run(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	defer func() { err = w.closeWithLogs(err) }()
+	defer func() { err = w.closeAndAttachLogTails(err) }()
 	r.node = w.Parties[0].Nodes[0]
 	if err := r.node.useProductionSettings(); err != nil {
 		return err
@@ -120,7 +120,7 @@ func (r *agedLogBench) startAndAwaitIndex(ctx context.Context) (err error) {
 	if err := n.awaitServing(ctx, r.size, r.oldest, true); err != nil {
 		return err
 	}
-	o := n.party.Officer("A1").connectedOnlyTo(n)
+	o := n.party.Officer("A1").cloneConnectedTo(n)
 	defer o.close()
 	return pollEvery(ctx, answerPause, "the index is complete", func() error {
 		_, _, err := o.Show(ctx, hotline.ID{1})

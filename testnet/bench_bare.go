@@ -403,7 +403,7 @@ func (b *bench) measureBaselineGroups(ctx context.Context) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, g.close()) }()
-	for _, part := range b.loadLevels() {
+	for _, part := range b.concurrencyLevels() {
 		s := &loadSeries{}
 		for i := range 1 + b.opt.Repeats {
 			before, err := g.cpuTime()

@@ -78,7 +78,7 @@ func (w *Network) timeFailover(ctx context.Context, leader *Node,
 // connectToSurvivors signs a statement and connects its author to the nodes that will survive.
 func (w *Network) connectToSurvivors(ctx context.Context, dies *Node) (*hotline.Statement, *Officer, error) {
 	o := w.Parties[0].Officer("O1")
-	o = o.connectedOnlyTo(o.Party.otherNodes(dies)...)
+	o = o.cloneConnectedTo(o.Party.otherNodes(dies)...)
 	st, err := o.Sign(Letter{Kind: hotline.KindText, Precedence: hotline.Routine,
 		To: []hotline.Party{w.Parties[1].Code}, Body: &hotline.Note{Text: "The leader ends."}})
 	if err == nil {

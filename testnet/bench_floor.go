@@ -20,15 +20,15 @@ import (
 // floorBytes is the message size in the baseline measurements: that of a small statement.
 const floorBytes = 600
 
-// measureMachineLimits measures the baseline: costs that no design can avoid on this machine. Each
-// repeat yields the median of its samples.
-func (b *bench) measureMachineLimits(ctx context.Context) error {
+// measureUnavoidableCosts measures the baseline: costs that no design can avoid on this machine.
+// Each repeat yields the median of its samples.
+func (b *bench) measureUnavoidableCosts(ctx context.Context) error {
 	b.logf("the floor of this machine")
 	own, err := readProcessUsage(os.Getpid())
 	if err != nil {
 		return err
 	}
-	b.addMachineLimit("memory", "MiB", 1, []float64{toMebibytes(own.resident)})
+	b.addUnavoidableCost("memory", "MiB", 1, []float64{toMebibytes(own.resident)})
 	for _, part := range []struct {
 		name  string
 		count int
@@ -49,7 +49,7 @@ func (b *bench) measureMachineLimits(ctx context.Context) error {
 			}
 			medians = append(medians, quantile(each, 0.5))
 		}
-		b.addMachineLimit(part.name, "us", part.count, medians)
+		b.addUnavoidableCost(part.name, "us", part.count, medians)
 	}
 	var rates, starts []float64
 	for range b.opt.Repeats {
@@ -63,12 +63,12 @@ func (b *bench) measureMachineLimits(ctx context.Context) error {
 		}
 		rates, starts = append(rates, rate), append(starts, start)
 	}
-	b.addMachineLimit("Ed25519 verify on all cores", "1/s", b.count.signatures, rates)
-	b.addMachineLimit("start of a process", "ms", 1, starts)
+	b.addUnavoidableCost("Ed25519 verify on all cores", "1/s", b.count.signatures, rates)
+	b.addUnavoidableCost("start of a process", "ms", 1, starts)
 	return nil
 }
 
-func (b *bench) addMachineLimit(name, unit string, samples int, values []float64) {
+func (b *bench) addUnavoidableCost(name, unit string, samples int, values []float64) {
 	b.floor[name] = b.add("floor: "+name, unit, samples, values).Median
 }
 

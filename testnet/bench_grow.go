@@ -141,7 +141,7 @@ func (g *logGrower) bootstrap(documents *ceremony.Documents) error {
 		list = append(list, &ledger.Command{Type: ledger.Document, Document: raw})
 	}
 	for _, c := range list {
-		g.setLeaderFields(c)
+		g.stampCommandAsLeader(c)
 		if err := g.apply(c); err != nil {
 			return fmt.Errorf("command of type %d: %w", c.Type, err)
 		}
@@ -149,8 +149,8 @@ func (g *logGrower) bootstrap(documents *ceremony.Documents) error {
 	return nil
 }
 
-// setLeaderFields sets the fields of a command that a leader would set.
-func (g *logGrower) setLeaderFields(c *ledger.Command) {
+// stampCommandAsLeader sets the fields of a command that a leader would set.
+func (g *logGrower) stampCommandAsLeader(c *ledger.Command) {
 	g.at += hotline.Time(growthStep.Milliseconds())
 	if t := now(); g.at > t {
 		g.at = t
@@ -167,7 +167,7 @@ func (g *logGrower) setLeaderFields(c *ledger.Command) {
 // nextLadderCommand returns a command that submits a new signed ladder, to make the log grow.
 func (g *logGrower) nextLadderCommand() (*ledger.Command, error) {
 	c := new(ledger.Command)
-	g.setLeaderFields(c)
+	g.stampCommandAsLeader(c)
 	g.made++
 	convention, directory := g.author.documents.Convention(), g.author.documents.Directory(g.node.party.Code)
 	rung := []hotline.Rung{{Permille: hotline.Deadline, Office: "director", Targets: []string{g.author.Name}}}

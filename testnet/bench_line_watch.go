@@ -31,7 +31,7 @@ func watchFlashes(ctx context.Context, p *Party, of desk.EventType) (*flashWatch
 	if err != nil {
 		return nil, err
 	}
-	w := &flashWatch{officer: p.Officer("O1").connectedOnlyTo(leader), events: make(chan heardEvent, unreadEvents)}
+	w := &flashWatch{officer: p.Officer("O1").cloneConnectedTo(leader), events: make(chan heardEvent, unreadEvents)}
 	ctx, w.stop = context.WithCancel(ctx)
 	go func() {
 		defer close(w.events)

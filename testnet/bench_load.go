@@ -46,17 +46,17 @@ func (w *Network) newLoadGenerator(ctx context.Context) (l *benchLoad, err error
 		return l, err
 	}
 	for _, post := range benchPosts {
-		l.desks = append(l.desks, l.from.Officer(post).connectedOnlyTo(l.leader))
+		l.desks = append(l.desks, l.from.Officer(post).cloneConnectedTo(l.leader))
 	}
 	for _, post := range []string{"L1", "L2"} {
-		l.answers = append(l.answers, l.to.Officer(post).connectedOnlyTo(l.far))
+		l.answers = append(l.answers, l.to.Officer(post).cloneConnectedTo(l.far))
 	}
-	return l, l.watchSettled(ctx)
+	return l, l.watchSettledStatements(ctx)
 }
 
-// watchSettled starts to record the settled statements.
-func (l *benchLoad) watchSettled(ctx context.Context) (err error) {
-	l.ears = l.from.Officer("U1").connectedOnlyTo(l.leader)
+// watchSettledStatements starts to record the settled statements.
+func (l *benchLoad) watchSettledStatements(ctx context.Context) (err error) {
+	l.ears = l.from.Officer("U1").cloneConnectedTo(l.leader)
 	ctx, l.deaf = context.WithCancel(ctx)
 	begun, ended := make(chan struct{}), make(chan error, 1)
 	l.wg.Go(func() {
@@ -213,7 +213,7 @@ func (l *benchLoad) awaitIdle(ctx context.Context) error {
 	for _, p := range []*Party{l.to, l.from} {
 		err := pollUntil(ctx, "the lines of "+string(p.Code)+" come to rest", func() error {
 			s, err := p.Officer("U1").Status(ctx)
-			if err == nil && (slices.ContainsFunc(s.Duties, dutyEndsWithStatement) || len(s.Peers) == 0 ||
+			if err == nil && (slices.ContainsFunc(s.Duties, isPerStatementDuty) || len(s.Peers) == 0 ||
 				s.Peers[0].Outbox > 0) {
 				err = errors.New("duties or deliveries are open")
 			}
@@ -226,9 +226,9 @@ func (l *benchLoad) awaitIdle(ctx context.Context) error {
 	return nil
 }
 
-// dutyEndsWithStatement reports whether the duty ends with its statement. Duties about the line and
+// isPerStatementDuty reports whether the duty ends with its statement. Duties about the line and
 // the contact data last as long as the two parties are connected.
-func dutyEndsWithStatement(d desk.DutyView) bool {
+func isPerStatementDuty(d desk.DutyView) bool {
 	switch d.Class {
 	case hotline.DutyLineTest, hotline.DutyLineAnswered, hotline.DutyLineHeard, hotline.DutyWatchTest,
 		hotline.DutyContacts:
@@ -326,7 +326,7 @@ func (s *loadSeries) add(passed []latencies, took time.Duration, count int, c re
 // benchPart is one load test: the number of statements, and how many are in flight.
 type benchPart struct{ outstanding, count int }
 
-func (b *bench) loadLevels() []benchPart {
+func (b *bench) concurrencyLevels() []benchPart {
 	return []benchPart{{1, b.count.alone}, {benchOutstanding, b.count.crowd}}
 }
 
@@ -338,7 +338,7 @@ func (b *bench) measureLoad(ctx context.Context, w *Network, name string, floor 
 		return err
 	}
 	defer l.close()
-	for _, part := range b.loadLevels() {
+	for _, part := range b.concurrencyLevels() {
 		b.logf("%s: %d statements with %d outstanding", name, part.count, part.outstanding)
 		s := &loadSeries{processor: map[string][]float64{}}
 		for i := range 1 + b.opt.Repeats {
@@ -415,9 +415,11 @@ func (b *bench) addLoadResults(prefix string, outstanding, count, nodes int, flo
 	b.add(prefix+"wire a statement", "bytes", count, s.wire).setBaseline("the statement", float64(b.report.Statement))
 	copies := fmt.Sprintf("the statement on %d nodes", nodes)
 	b.add(prefix+"written a statement", "bytes", count, s.wrote).setBaseline(copies, float64(b.report.Statement*nodes))
-	b.add(prefix+"dirtied a statement", "bytes", count, s.dirtied).setBaseline(copies, float64(b.report.Statement*nodes))
+	b.add(prefix+"dirtied a statement", "bytes", count, s.dirtied).setBaseline(copies,
+		float64(b.report.Statement*nodes))
 	if outstanding > 1 {
-		b.add(prefix+"memory of a busy node, peak", "MiB", 1, s.peak).setBaseline("this program before it does anything",
+		b.add(prefix+"memory of a busy node, peak", "MiB", 1,
+			s.peak).setBaseline("this program before it does anything",
 			b.floor["memory"])
 	}
 }

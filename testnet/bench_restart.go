@@ -69,7 +69,7 @@ func (b *bench) timeRestarts(ctx context.Context, size uint64) (r *restartTimes,
 	if err != nil {
 		return nil, err
 	}
-	defer func() { err = w.closeWithLogs(err) }()
+	defer func() { err = w.closeAndAttachLogTails(err) }()
 	if err := w.backdateDocuments(time.Duration(size/2+8) * growthStep); err != nil {
 		return nil, err
 	}
@@ -157,7 +157,7 @@ const answerPause = 5 * time.Millisecond
 // it also waits until the node finds the statement newest, because a first start has to build the
 // index.
 func (n *Node) awaitServing(ctx context.Context, size uint64, newest hotline.ID, indexed bool) error {
-	o := n.party.Officer("A1").connectedOnlyTo(n)
+	o := n.party.Officer("A1").cloneConnectedTo(n)
 	defer o.close()
 	return pollEvery(ctx, answerPause, "node "+n.Name+" is ready", func() error {
 		s, err := o.Status(ctx)

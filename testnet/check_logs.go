@@ -126,7 +126,7 @@ func (w *Network) anyLogGrew(ctx context.Context, all Logs) (grown bool, err err
 
 // exportLog writes a full export of the log from this node alone.
 func (n *Node) exportLog(ctx context.Context, dir string) ([][]byte, error) {
-	auditor := n.party.Officer("U1").connectedOnlyTo(n)
+	auditor := n.party.Officer("U1").cloneConnectedTo(n)
 	defer auditor.close()
 	return n.party.exportLogAs(ctx, auditor, dir)
 }

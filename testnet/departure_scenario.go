@@ -262,7 +262,7 @@ func (d *departureScenario) playLateAck(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := d.submitInvalid(ctx, o, untrue, "forge", hotline.CodeBadSignature); err != nil {
+	if err := d.submitInvalidStatement(ctx, o, untrue, "forge", hotline.CodeBadSignature); err != nil {
 		return err
 	}
 	_, err = d.heard[d.xa.Code].Wait(ctx, "XA's own clock says that no acknowledgement came", func(e *desk.Event) bool {
@@ -279,9 +279,10 @@ func (d *departureScenario) playLateAck(ctx context.Context) error {
 	return d.awaitReceipt(ctx, ack, d.xa)
 }
 
-// submitInvalid submits a statement that an honest node must refuse with the given code, and that a
-// node running the named departure must accept.
-func (d *departureScenario) submitInvalid(ctx context.Context, o *Officer, st *hotline.Statement, departure string,
+// submitInvalidStatement submits a statement that an honest node must refuse with the given code,
+// and that a node running the named departure must accept.
+func (d *departureScenario) submitInvalidStatement(ctx context.Context, o *Officer, st *hotline.Statement,
+	departure string,
 	code hotline.Code) error {
 	_, err := o.Submit(ctx, st, "")
 	switch {
@@ -315,7 +316,7 @@ func (d *departureScenario) playRevocation(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := d.submitInvalid(ctx, d.xb.Officer("O1"), st, "revoked", hotline.CodeRevoked); err != nil ||
+	if err := d.submitInvalidStatement(ctx, d.xb.Officer("O1"), st, "revoked", hotline.CodeRevoked); err != nil ||
 		d.departure != "revoked" {
 		return err
 	}

@@ -116,7 +116,7 @@ func (d *Departure) Try(ctx context.Context, r DepartureRun) (err error) {
 		if err != nil {
 			err = fmt.Errorf("%s: %w", d.Name, err)
 		}
-		err = w.closeWithLogs(err)
+		err = w.closeAndAttachLogTails(err)
 	}()
 	for _, n := range w.Party(departing).Nodes {
 		n.program = []string{r.Program, "run", "--config"}
@@ -127,7 +127,8 @@ func (d *Departure) Try(ctx context.Context, r DepartureRun) (err error) {
 	if err := w.startAndAwaitReady(ctx); err != nil {
 		return err
 	}
-	if err := w.runWhileNodesUp(ctx, func(ctx context.Context) error { return w.playDeparture(ctx, d.Name) }); err != nil {
+	if err := w.runWhileNodesUp(ctx,
+		func(ctx context.Context) error { return w.playDeparture(ctx, d.Name) }); err != nil {
 		return err
 	}
 	return d.auditExports(ctx, w, r.Tell)
@@ -182,12 +183,13 @@ func (d *Departure) auditExports(ctx context.Context, w *Network, tell func(stri
 		shown = append(shown, dir)
 	}
 	return errors.Join(
-		d.expectCodes(ctx, w, tell, "the exports of XA and XC alone", others, d.Others),
-		d.expectCodes(ctx, w, tell, "with what XB shows", shown, d.Shown))
+		d.auditAndExpectCodes(ctx, w, tell, "the exports of XA and XC alone", others, d.Others),
+		d.auditAndExpectCodes(ctx, w, tell, "with what XB shows", shown, d.Shown))
 }
 
-// expectCodes audits exports and returns an error unless the observed codes are the expected ones.
-func (d *Departure) expectCodes(ctx context.Context, w *Network, tell func(string, ...any), what string,
+// auditAndExpectCodes audits exports and returns an error unless the observed codes are the
+// expected ones.
+func (d *Departure) auditAndExpectCodes(ctx context.Context, w *Network, tell func(string, ...any), what string,
 	dirs []string, want []audit.Code) error {
 	archive, err := d.offlineArchiveForAudit(w)
 	if err != nil {

@@ -80,7 +80,7 @@ func (b *DutyBook) applyEntry(e *Logged) error {
 	case *hotline.Received:
 		if c.Code == "" {
 			b.recordStatement(e.Statement)
-			b.applyReceived(e.Statement)
+			b.applyReceivedStatement(e.Statement)
 		}
 	case *hotline.Receipted:
 		rc := e.Entry.Parts.Receipt
@@ -166,7 +166,8 @@ func (b *DutyBook) applyLocalStatement(st *hotline.Statement) error {
 	h, in, terms := &st.Header, st.InCase(), b.terms()
 	for _, p := range h.To {
 		if h.Kind.Rules().Undeliver {
-			b.openDuty(hotline.DutyDeliver, st.ID, p, in, terms.NonDelivery.At(h.Precedence), []uint64{hotline.Deadline})
+			b.openDuty(hotline.DutyDeliver, st.ID, p, in, terms.NonDelivery.At(h.Precedence),
+				[]uint64{hotline.Deadline})
 		}
 	}
 	switch {
@@ -237,9 +238,9 @@ func (b *DutyBook) applyAlert(st *hotline.Statement, in *hotline.CaseID) {
 	}
 }
 
-// dutyForOurSide returns a duty's class, rungs and other party as seen from this party's side. The
+// dutyAsSeenByUs returns a duty's class, rungs and other party as seen from this party's side. The
 // waiting party's duty class is six higher than the owing party's.
-func (b *DutyBook) dutyForOurSide(owed hotline.Duty,
+func (b *DutyBook) dutyAsSeenByUs(owed hotline.Duty,
 	teller, told hotline.Party) (hotline.Duty, []uint64, hotline.Party) {
 	if teller == b.self {
 		return owed, b.owing, told
@@ -247,8 +248,8 @@ func (b *DutyBook) dutyForOurSide(owed hotline.Duty,
 	return owed + (hotline.DutyAwaitSupplement - hotline.DutySupplement), overdueRungs(b.receiving), teller
 }
 
-// headersBetween returns the headers of one party's statements of a kind to another in a case.
-func (k *caseHistory) headersBetween(teller, told hotline.Party, is func(hotline.Kind) bool) []*hotline.Header {
+// headersSentFromTo returns the headers of one party's statements of a kind to another in a case.
+func (k *caseHistory) headersSentFromTo(teller, told hotline.Party, is func(hotline.Kind) bool) []*hotline.Header {
 	return slices.DeleteFunc(slices.Clone(k.told), func(h *hotline.Header) bool {
 		return h.From != teller || !slices.Contains(h.To, told) || !is(h.Kind)
 	})
@@ -262,10 +263,10 @@ func kindMatcher(kind hotline.Kind) func(hotline.Kind) bool {
 // reset.
 func (b *DutyBook) openReportDuties(st *hotline.Statement, in *hotline.CaseID, teller, told hotline.Party) {
 	k, terms := b.cases[*in], b.terms()
-	if st.Header.Status == hotline.Test || len(k.headersBetween(teller, told, kindMatcher(hotline.KindFinal))) > 0 {
+	if st.Header.Status == hotline.Test || len(k.headersSentFromTo(teller, told, kindMatcher(hotline.KindFinal))) > 0 {
 		return
 	}
-	if len(k.headersBetween(teller, told, kindMatcher(hotline.KindSupplement))) == 0 {
+	if len(k.headersSentFromTo(teller, told, kindMatcher(hotline.KindSupplement))) == 0 {
 		b.openReportDuty(hotline.DutySupplement, st, in, teller, told, terms.Supplement)
 	}
 	b.openReportDuty(hotline.DutyProgress, st, in, teller, told, terms.Progress.At(st.Header.Precedence))
@@ -274,7 +275,7 @@ func (b *DutyBook) openReportDuties(st *hotline.Statement, in *hotline.CaseID, t
 
 func (b *DutyBook) openReportDuty(owed hotline.Duty, st *hotline.Statement, in *hotline.CaseID,
 	teller, told hotline.Party, term int64) {
-	class, rungs, peer := b.dutyForOurSide(owed, teller, told)
+	class, rungs, peer := b.dutyAsSeenByUs(owed, teller, told)
 	runs := func(o *Owed) bool { return o.Class == class && o.Peer == peer && o.Case != nil && *o.Case == *in }
 	if term > 0 && !slices.ContainsFunc(b.open, runs) {
 		b.openDuty(class, st.ID, peer, in, term, rungs)
@@ -282,7 +283,7 @@ func (b *DutyBook) openReportDuty(owed hotline.Duty, st *hotline.Statement, in *
 }
 
 func (b *DutyBook) closeReportDuty(owed hotline.Duty, in *hotline.CaseID, teller, told hotline.Party) {
-	class, _, peer := b.dutyForOurSide(owed, teller, told)
+	class, _, peer := b.dutyAsSeenByUs(owed, teller, told)
 	b.closeDuties(func(o *Owed) bool { return o.Class == class && o.Peer == peer && o.Case != nil && *o.Case == *in })
 }
 
@@ -298,9 +299,9 @@ func (b *DutyBook) applyReport(st *hotline.Statement, in *hotline.CaseID, teller
 	case hotline.KindSupplement:
 		b.closeReportDuty(hotline.DutySupplement, in, teller, told)
 	}
-	alerts := k.headersBetween(teller, told, isAlert)
+	alerts := k.headersSentFromTo(teller, told, isAlert)
 	if len(alerts) == 0 || st.Header.Status == hotline.Test ||
-		len(k.headersBetween(teller, told, kindMatcher(hotline.KindFinal))) > 0 {
+		len(k.headersSentFromTo(teller, told, kindMatcher(hotline.KindFinal))) > 0 {
 		return
 	}
 	urgent := slices.MinFunc(alerts, func(a, b *hotline.Header) int { return int(a.Precedence) - int(b.Precedence) })
@@ -353,8 +354,8 @@ func (b *DutyBook) applyAnswer(st *hotline.Statement, in *hotline.CaseID, peer h
 // for it.
 const away = hotline.DutyAwaitSupplement - hotline.DutySupplement
 
-// applyReceived updates the duties for an accepted statement of another party.
-func (b *DutyBook) applyReceived(st *hotline.Statement) {
+// applyReceivedStatement updates the duties for an accepted statement of another party.
+func (b *DutyBook) applyReceivedStatement(st *hotline.Statement) {
 	h, in := &st.Header, st.InCase()
 	if h.Kind.Rules().OpensAck {
 		b.openDuty(hotline.DutyAcknowledge, st.ID, h.From, in, b.terms().Acknowledge.At(h.Precedence), b.receiving)

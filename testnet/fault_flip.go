@@ -249,7 +249,7 @@ func dataFileKind(path string) string {
 // repaired flip from one in bytes that were never read.
 func (f *bitFlipTrial) observeDamagedNode(ctx context.Context, n *Node, logged int64) (string, error) {
 	if err := n.Start(ctx); err != nil {
-		said, err := n.logSince(logged)
+		said, err := n.readOutputFrom(logged)
 		if err == nil && (strings.TrimSpace(said) == "" || strings.Contains(said, "goroutine ")) {
 			err = fmt.Errorf("it ends by a panic, or does not say why:\n%s", said)
 		}
@@ -271,7 +271,7 @@ func (f *bitFlipTrial) observeDamagedNode(ctx context.Context, n *Node, logged i
 	if err == nil {
 		err = f.checkServedData(ctx, n)
 	}
-	said, readErr := n.logSince(logged)
+	said, readErr := n.readOutputFrom(logged)
 	select {
 	case <-ends:
 		if !strings.Contains(said, "must stop") || strings.Contains(said, "goroutine ") {
@@ -304,7 +304,9 @@ func (f *bitFlipTrial) checkLogsEqual(ctx context.Context, nodes ...*Node) error
 
 // awaitOthersAgree waits until the two undamaged nodes have the same log.
 func (f *bitFlipTrial) awaitOthersAgree(ctx context.Context, but *Node) error {
-	return pollUntil(ctx, "the others have one log", func() error { return f.checkLogsEqual(ctx, f.xb.otherNodes(but)...) })
+	return pollUntil(ctx, "the others have one log", func() error {
+		return f.checkLogsEqual(ctx, f.xb.otherNodes(but)...)
+	})
 }
 
 // checkServedData fetches the whole log and some receipts from a corrupted node and compares them

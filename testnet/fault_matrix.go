@@ -36,10 +36,10 @@ var steps = []step{
 	{"assess", partyXA, nil, (*matrixCase).submitAssessment},
 	{"draft", partyXA, nil, (*matrixCase).submitDraft},
 	{"submit", partyXA, nil, (*matrixCase).releaseAlert},
-	{"deliver", partyXA, (*matrixCase).awaitAccepted, nil},
-	{"receive", partyXB, (*matrixCase).awaitAccepted, nil},
-	{"receipt", partyXA, (*matrixCase).awaitReceived, nil},
-	{"alarm", partyXB, (*matrixCase).awaitReceived, nil},
+	{"deliver", partyXA, (*matrixCase).awaitSenderAcceptedAlert, nil},
+	{"receive", partyXB, (*matrixCase).awaitSenderAcceptedAlert, nil},
+	{"receipt", partyXA, (*matrixCase).awaitAlertAtReceiver, nil},
+	{"alarm", partyXB, (*matrixCase).awaitAlertAtReceiver, nil},
 	{"acknowledge", partyXB, nil, (*matrixCase).acknowledge},
 	{"escalate", partyXB, (*matrixCase).awaitDeputyPaged, (*matrixCase).awaitOverdue},
 	{"replay", partyXB, nil, (*matrixCase).exportAndAudit},
@@ -228,12 +228,12 @@ func (m *matrixCase) releaseAlert(ctx context.Context) (err error) {
 	return err
 }
 
-func (m *matrixCase) awaitAccepted(ctx context.Context) error {
+func (m *matrixCase) awaitSenderAcceptedAlert(ctx context.Context) error {
 	_, err := m.heardA.Wait(ctx, "XA has the alert", eventMatcher(desk.EventAccepted, m.alert.ID))
 	return err
 }
 
-func (m *matrixCase) awaitReceived(ctx context.Context) error {
+func (m *matrixCase) awaitAlertAtReceiver(ctx context.Context) error {
 	_, err := m.heard.Wait(ctx, "XB has the alert", eventMatcher(desk.EventReceived, m.alert.ID))
 	return err
 }

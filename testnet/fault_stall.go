@@ -73,7 +73,7 @@ func (x *faultTrial) stallLeader(ctx context.Context, n *Node, d *disk) error {
 // commitViaOtherNode submits a text at a node of XA other than n, and records how long the commit
 // takes.
 func (x *faultTrial) commitViaOtherNode(ctx context.Context, n *Node) error {
-	o := x.xa.Officer("O1").connectedOnlyTo(x.xa.otherNode(n))
+	o := x.xa.Officer("O1").cloneConnectedTo(x.xa.otherNode(n))
 	defer o.close()
 	st, err := o.Sign(Letter{Kind: hotline.KindText, Precedence: hotline.Routine, To: []hotline.Party{x.xb.Code},
 		Body: &hotline.Note{Text: "Are you there?"}})
@@ -108,8 +108,8 @@ func (n *Node) logSize() (int64, error) {
 	return f.Size(), nil
 }
 
-// logSince returns the node's log output after an offset.
-func (n *Node) logSince(at int64) (string, error) {
+// readOutputFrom returns the node's log output after an offset.
+func (n *Node) readOutputFrom(at int64) (string, error) {
 	b, err := os.ReadFile(n.Log)
 	if err != nil {
 		return "", err
@@ -119,7 +119,7 @@ func (n *Node) logSince(at int64) (string, error) {
 
 // checkLogContains returns an error unless the node's log output after an offset holds the text.
 func (n *Node) checkLogContains(at int64, text string) error {
-	got, err := n.logSince(at)
+	got, err := n.readOutputFrom(at)
 	if err == nil && !strings.Contains(got, text) {
 		err = fmt.Errorf("the log of %s does not say %q", n.Name, text)
 	}

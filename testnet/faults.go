@@ -223,7 +223,7 @@ const requestTimeout = 3 * time.Second
 func (n *Node) fetchStatus(ctx context.Context) (*desk.StatusView, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, requestTimeout, fmt.Errorf("%s does not answer", n.Name))
 	defer cancel()
-	auditor := n.party.Officer("U1").connectedOnlyTo(n)
+	auditor := n.party.Officer("U1").cloneConnectedTo(n)
 	defer auditor.close()
 	return auditor.Status(ctx)
 }
@@ -342,7 +342,7 @@ func (p *Party) otherNode(n *Node) *Node { return p.otherNodes(n)[0] }
 
 // startWatch starts a watch at a node that no fault will hit.
 func (x *faultTrial) startWatch(ctx context.Context, n *Node) (w *Watch, end func(), err error) {
-	o := n.party.Officer("U1").connectedOnlyTo(n)
+	o := n.party.Officer("U1").cloneConnectedTo(n)
 	if w, err = o.Watch(ctx); err != nil {
 		o.close()
 		return nil, nil, err

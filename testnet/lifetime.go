@@ -33,7 +33,7 @@ type lifetimeJob struct {
 
 var lifetimeJobs = []lifetimeJob{
 	{"renew", "all officers' keys near their end, end, and are renewed", (*lifetimeScenario).renewKeys},
-	{"ceremony", "the ceremony machine's clock is a day fast", (*lifetimeScenario).addKeyWithFastClock},
+	{"ceremony", "the ceremony machine's clock is a day fast", (*lifetimeScenario).addOfficerWithClockAhead},
 	{"officer", "an officer on the ladder is added, suspended and removed", (*lifetimeScenario).addAndRemoveOfficer},
 	{"replace", "the leader's machine is lost, and replaced at the same address", (*lifetimeScenario).playLostMachine},
 	{"move", "a machine is replaced at a new address, and the new node leads", (*lifetimeScenario).playNodeMove},

@@ -49,26 +49,29 @@ func (l *lifetimeScenario) replaceNode(old string, flags ...string) {
 	l.replaced++
 	stays, fresh := l.otherNodes(old)[0], fmt.Sprintf("XA-%d", 3+l.replaced)
 	stick := filepath.Join("stick", stays)
-	l.copySettings(stays, stick)
-	l.runbookCommand(safe, "hotline node replace XA-1 --settings /media/stick/XA-2", "XA-1", old, "/media/stick/XA-2", stick).
+	l.copyNodeSettings(stays, stick)
+	l.runbookCommand(safe, "hotline node replace XA-1 --settings /media/stick/XA-2", "XA-1", old,
+		"/media/stick/XA-2", stick).
 		withArgs("--dir", "XA").withArgs(flags...).expectSuccess("pager", "is signed")
 	l.runbookCommand(stays, "hotlined import directory-XA-2.cbor --config /etc/hotline/XA-2/hotlined.toml",
 		"directory-XA-2.cbor", l.advanceDirectoryNumber(), "/etc/hotline/XA-2/hotlined.toml",
 		nodeConfigPath(stays)).expectSuccess("published")
 	l.awaitFinding(stays, ready.NodeNotVoting, fresh)
 	l.moveNodeFolderToMachine(fresh)
-	l.runbookCommand(fresh, "hotline node start XA-4", "XA-4", nodeFolder(fresh)).expectSuccess("people are woken by pager",
+	l.runbookCommand(fresh, "hotline node start XA-4", "XA-4",
+		nodeFolder(fresh)).expectSuccess("people are woken by pager",
 		"node "+fresh+" runs")
 	l.xa = append(l.otherNodes(old), fresh)
-	l.runbookCommand(fresh, "hotlined ready --config /etc/hotline/XA-4/hotlined.toml", "/etc/hotline/XA-4/hotlined.toml",
+	l.runbookCommand(fresh, "hotlined ready --config /etc/hotline/XA-4/hotlined.toml",
+		"/etc/hotline/XA-4/hotlined.toml",
 		nodeConfigPath(fresh)).
 		retryUntilSuccess()
 	l.awaitLeaderAndVoters()
 	l.failOnError(os.RemoveAll(l.path(stick)))
 }
 
-// copySettings copies what a packaged node has in /etc/hotline: its folder without the data.
-func (l *lifetimeScenario) copySettings(node, to string) {
+// copyNodeSettings copies what a packaged node has in /etc/hotline: its folder without the data.
+func (l *lifetimeScenario) copyNodeSettings(node, to string) {
 	for _, dir := range []string{"documents", "keys"} {
 		l.failOnError(os.CopyFS(l.path(to, dir), os.DirFS(l.path(nodeFolder(node), dir))))
 	}
@@ -118,7 +121,8 @@ func (l *lifetimeScenario) recoverFromLoss() {
 	l.printStep("both FLASH are delivered to the new generation, paged, read and acknowledged")
 
 	l.awaitFinding(first, ready.LadderLost)
-	l.runbookCommand("XA-R1", "hotline recover finish recovery-XA.json").withArgs("--yes").expectSuccess("night-desk", "Told: XB XC")
+	l.runbookCommand("XA-R1", "hotline recover finish recovery-XA.json").withArgs("--yes").expectSuccess("night-desk",
+		"Told: XB XC")
 	l.runbookCommand("XA-O1", "hotline backup DIR", "DIR", "new-backup").expectSuccess()
 	old := filepath.Join("exports", "XA-generation-1")
 	l.runbookCommand("XA-R1", "hotline recover export BACKUP XA-generation-1", "BACKUP", "old-backup",

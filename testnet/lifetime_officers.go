@@ -67,9 +67,9 @@ func (l *lifetimeScenario) renewKeys() {
 	l.printStep("the FLASH that came while no key was valid is paged, read and acknowledged")
 }
 
-// addKeyWithFastClock adds a key on a machine whose clock is ahead. That key and all older ones
-// must work at once.
-func (l *lifetimeScenario) addKeyWithFastClock() {
+// addOfficerWithClockAhead adds a key on a machine whose clock is ahead. That key and all older
+// ones must work at once.
+func (l *lifetimeScenario) addOfficerWithClockAhead() {
 	const ahead = 24 * time.Hour
 	add := l.runbookCommand(safe, "hotline officer add XA-L2=liaison --dir XA", "XA-L2=liaison", "XA-T1=technician")
 	add.ahead = ahead
@@ -82,7 +82,8 @@ func (l *lifetimeScenario) addKeyWithFastClock() {
 }
 
 func (l *lifetimeScenario) addAndRemoveOfficer() {
-	l.runbookCommand(safe, "hotline officer add XA-L2=liaison --dir XA", "XA-L2=liaison", "XA-L2=operator,liaison").expectSuccess()
+	l.runbookCommand(safe, "hotline officer add XA-L2=liaison --dir XA", "XA-L2=liaison",
+		"XA-L2=operator,liaison").expectSuccess()
 	l.importDirectory()
 	l.moveHomeToDesk("XA-L2")
 	l.runbookCommand("XA-L2", "hotline --home XA-L2 status", "XA-L2", officerHome("XA-L2")).retryUntilSuccess()

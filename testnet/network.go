@@ -621,9 +621,9 @@ func (w *Network) Close() error {
 	return err
 }
 
-// closeWithLogs closes the network. If err is not nil, it is returned with the last lines of each
-// node's log.
-func (w *Network) closeWithLogs(err error) error {
+// closeAndAttachLogTails closes the network. If err is not nil, it is returned with the last lines
+// of each node's log.
+func (w *Network) closeAndAttachLogTails(err error) error {
 	if err != nil {
 		err = fmt.Errorf("%w\n%s", err, w.Tails())
 	}

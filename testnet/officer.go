@@ -49,9 +49,9 @@ func (o *Officer) deskClient(ctx context.Context) (*desk.Client, error) {
 	return c, nil
 }
 
-// connectedOnlyTo returns the same officer with a connection to these nodes alone. The caller must
+// cloneConnectedTo returns the same officer with a connection to these nodes alone. The caller must
 // close it.
-func (o *Officer) connectedOnlyTo(nodes ...*Node) *Officer {
+func (o *Officer) cloneConnectedTo(nodes ...*Node) *Officer {
 	only := &Officer{Name: o.Name, Role: o.Role, Party: o.Party, Home: o.Home, key: o.key, documents: o.documents}
 	for _, d := range o.nodes {
 		if slices.ContainsFunc(nodes, func(n *Node) bool { return n.Name == d.Name }) {

@@ -94,7 +94,7 @@ func (r *relays) allowsTraffic(from, to *Node) bool {
 	return from == nil || !r.cut[[2]*Node{from, to}]
 }
 
-func (r *relays) nodeAt(a netip.AddrPort) *Node {
+func (r *relays) nodeByAddress(a netip.AddrPort) *Node {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	return r.nodes[a]
@@ -113,7 +113,7 @@ func (x *relay) forwardToNode() {
 		}
 		from = netip.AddrPortFrom(from.Addr().Unmap(), from.Port())
 		flow := x.socketFor(from)
-		if flow != nil && x.of.allowsTraffic(x.of.nodeAt(from), x.node) {
+		if flow != nil && x.of.allowsTraffic(x.of.nodeByAddress(from), x.node) {
 			// If the node is down, the datagram is lost, as on a real network.
 			_, _ = flow.Write(b[:n])
 		}
@@ -148,7 +148,7 @@ func (x *relay) forwardFromNode(f *net.UDPConn, to netip.AddrPort) {
 		if err != nil {
 			continue // A UDP read error means that the node is down; it may come back.
 		}
-		if x.of.allowsTraffic(x.node, x.of.nodeAt(to)) {
+		if x.of.allowsTraffic(x.node, x.of.nodeByAddress(to)) {
 			_, _ = x.public.WriteToUDPAddrPort(b[:n], to)
 		}
 	}

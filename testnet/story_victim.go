@@ -77,14 +77,15 @@ func (o *Officer) submitForm(ctx context.Context, kind hotline.Kind, about strin
 // playStoppedAttack plays an attack from XA's networks that only its victim XB sees. XB asks to
 // stop it, and confirms its end. With a third party the trail leads on to XC; else XA stops it.
 func (s *demoScenario) playStoppedAttack(ctx context.Context) error {
-	if !s.hasStoppedAttack() {
+	if !s.canPlayStoppedAttack() {
 		return nil
 	}
 	hit, err := s.detectAttack(ctx)
 	if err != nil {
 		return err
 	}
-	inquiry, err := s.sendAndAcknowledge(ctx, s.xb, s.xa, hotline.KindInquiry, hit.Key, officer.Answers{"request": {"stop"}},
+	inquiry, err := s.sendAndAcknowledge(ctx, s.xb, s.xa, hotline.KindInquiry, hit.Key,
+		officer.Answers{"request": {"stop"}},
 		"XB asks XA to stop it; address, port and time go along",
 		"nothing went out without two officers, nothing was retyped, and no state was accused")
 	if err != nil {
@@ -98,12 +99,14 @@ func (s *demoScenario) playStoppedAttack(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	_, err = s.sendAndAcknowledge(ctx, s.xb, s.xa, hotline.KindInformation, inquiry.ID.String(), officer.Answers{"traffic": {"ended"}},
-		"XB confirms: the traffic has ended", "the victim's word is on record beside the word of the state that it asked")
+	_, err = s.sendAndAcknowledge(ctx, s.xb, s.xa, hotline.KindInformation, inquiry.ID.String(),
+		officer.Answers{"traffic": {"ended"}},
+		"XB confirms: the traffic has ended",
+		"the victim's word is on record beside the word of the state that it asked")
 	return err
 }
 
-func (s *demoScenario) hasStoppedAttack() bool {
+func (s *demoScenario) canPlayStoppedAttack() bool {
 	return s.w.sensor && s.w.Documents.Convention().Suite >= hotline.Suite3
 }
 
@@ -158,7 +161,8 @@ func (s *demoScenario) stopAttack(ctx context.Context, p, asker *Party, inquiry 
 	s.addStep(p, fmt.Sprintf("%s writes the abuse report for its provider (XARF)", p.Code),
 		fmt.Sprintf("%s: %s", s.report.AbuseReport, r.Traffic.WithoutTargets().Rows[0]),
 		"source port and exact time let a provider find one subscriber behind a shared address")
-	_, err = s.sendAndAcknowledge(ctx, p, asker, hotline.KindReply, inquiry.ID.String(), officer.Answers{"outcome": {"stop=done"}},
+	_, err = s.sendAndAcknowledge(ctx, p, asker, hotline.KindReply, inquiry.ID.String(),
+		officer.Answers{"outcome": {"stop=done"}},
 		fmt.Sprintf("the provider cuts the host off, and %s replies: stopped", p.Code),
 		"the record shows that a state says it has acted, not only that it has answered")
 	return err
@@ -166,7 +170,8 @@ func (s *demoScenario) stopAttack(ctx context.Context, p, asker *Party, inquiry 
 
 // sendAndAcknowledge has an operator fill in a form, and a releaser countersign if the kind needs
 // it. The addressee then receives the statement, and acknowledges it if that is required.
-func (s *demoScenario) sendAndAcknowledge(ctx context.Context, from, to *Party, kind hotline.Kind, about string, a officer.Answers,
+func (s *demoScenario) sendAndAcknowledge(ctx context.Context, from, to *Party, kind hotline.Kind,
+	about string, a officer.Answers,
 	did, proves string) (*hotline.Statement, error) {
 	if len(kind.Rules().Authors) == 2 {
 		a["releaser"] = []string{from.Officer("R1").Name}
@@ -204,7 +209,8 @@ func (s *demoScenario) detectAttack(ctx context.Context) (*hotline.Hit, error) {
 	var lines strings.Builder
 	first := time.Now().UTC().Add(-events * pause)
 	for i := range events {
-		fmt.Fprintf(&lines, guessingLine, first.Add(time.Duration(i)*pause).Format(eveTime), 880143210070000+int64(i), 51877+i)
+		fmt.Fprintf(&lines, guessingLine, first.Add(time.Duration(i)*pause).Format(eveTime),
+			880143210070000+int64(i), 51877+i)
 	}
 	if err := s.w.appendToFeed(lines.String()); err != nil {
 		return nil, err
@@ -232,7 +238,7 @@ func (s *demoScenario) detectAttack(ctx context.Context) (*hotline.Hit, error) {
 
 // reportRequestOutcomes reports what the auditor has counted of the requests to stop the attack.
 func (s *demoScenario) reportRequestOutcomes(context.Context) error {
-	if !s.hasStoppedAttack() {
+	if !s.canPlayStoppedAttack() {
 		return nil
 	}
 	if s.report.Requests == nil {
@@ -242,9 +248,11 @@ func (s *demoScenario) reportRequestOutcomes(context.Context) error {
 	var rows []string
 	for _, c := range s.report.Requests.Counts {
 		asked, done, ended = asked+c.Count, done+c.Done, ended+c.Ended
-		rows = append(rows, fmt.Sprintf("%s asked %s to %s: %d done, %d confirmed", c.Asker, c.Party, c.Request, c.Done, c.Ended))
+		rows = append(rows, fmt.Sprintf("%s asked %s to %s: %d done, %d confirmed", c.Asker, c.Party,
+			c.Request, c.Done, c.Ended))
 	}
-	s.addStep(nil, fmt.Sprintf("the auditor counts requests to stop: %d made, %d done, %d confirmed", asked, done, ended),
+	s.addStep(nil, fmt.Sprintf("the auditor counts requests to stop: %d made, %d done, %d confirmed",
+		asked, done, ended),
 		strings.Join(rows, "; "), "the counts need no content. "+s.report.Requests.Note)
 	return nil
 }

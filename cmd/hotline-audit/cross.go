@@ -19,7 +19,7 @@ func newCrossCmd(code *int) *cobra.Command {
 			exitCodes,
 		Args: cobra.MinimumNArgs(2),
 		RunE: func(cmd *cobra.Command, dirs []string) error {
-			return in.auditAndUseReport(cmd, dirs, code, func(r *audit.Report) error {
+			return in.withAuditReport(cmd, dirs, code, func(r *audit.Report) error {
 				if asJSON {
 					return r.WriteCrossJSON(cmd.OutOrStdout())
 				}

@@ -24,7 +24,7 @@ func newCSVCmd(code *int) *cobra.Command {
 			if !slices.Contains(audit.Tables, what) {
 				return fmt.Errorf("--what %q is no table: choose one of %s", what, strings.Join(audit.Tables, ", "))
 			}
-			return in.auditAndUseReport(cmd, dirs, code,
+			return in.withAuditReport(cmd, dirs, code,
 				func(r *audit.Report) error { return r.WriteCSV(cmd.OutOrStdout(), what) })
 		},
 	}

@@ -128,12 +128,13 @@ func (r *dossierFlags) printSummary(w io.Writer, sum *audit.Dossier) error {
 		return err
 	}
 	_, err = fmt.Fprintf(w, "Texts in other words than those of this program: %s.\nTheir facts were not compared. To read today's texts, make the dossier again from %s and the files in %s:\n  hotline-audit dossier %s --out NEW %s\n",
-		sum.Reworded, filepath.Join(r.check, "exports"), filepath.Join(r.check, "bodies"), sum.Case, r.argsToRebuild())
+		sum.Reworded, filepath.Join(r.check, "exports"), filepath.Join(r.check, "bodies"), sum.Case,
+		r.shellArgsToRebuildDossier())
 	return err
 }
 
-// argsToRebuild returns the arguments that would make the checked dossier again.
-func (r *dossierFlags) argsToRebuild() string {
+// shellArgsToRebuildDossier returns the arguments that would make the checked dossier again.
+func (r *dossierFlags) shellArgsToRebuildDossier() string {
 	var words []string
 	exports, _ := fs.Glob(os.DirFS(r.check), "exports/*") // Glob fails only for a bad pattern
 	for _, name := range exports {

@@ -47,9 +47,9 @@ func parseConventionID(text string) (id hotline.ID, err error) {
 	return id, nil
 }
 
-// auditAndUseReport audits the exports in dirs together, sets the exit code, and hands the report
+// withAuditReport audits the exports in dirs together, sets the exit code, and hands the report
 // to use.
-func (in *auditFlags) auditAndUseReport(cmd *cobra.Command, dirs []string, code *int,
+func (in *auditFlags) withAuditReport(cmd *cobra.Command, dirs []string, code *int,
 	use func(*audit.Report) error) error {
 	opt := audit.Options{Workers: in.workers, TempDir: in.temp, Proofs: in.proofs, Cross: in.cross}
 	var err error

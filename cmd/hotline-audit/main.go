@@ -1,6 +1,6 @@
 // Command hotline-audit verifies and replays exported logs on the auditor's machine, without a
 // network or a private key. Package hotline/audit does the work. newRootCmd lists the subcommands;
-// most of them call auditFlags.auditAndUseReport.
+// most of them call auditFlags.withAuditReport.
 package main
 
 import (
@@ -73,7 +73,7 @@ func newReplayCmd(code *int) *cobra.Command {
 		Long:  "replay audits what `hotline export` wrote, full, pair or case exports, together.\n\n" + exitCodes,
 		Args:  cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, dirs []string) error {
-			return in.auditAndUseReport(cmd, dirs, code, func(r *audit.Report) error {
+			return in.withAuditReport(cmd, dirs, code, func(r *audit.Report) error {
 				if asJSON {
 					return r.WriteJSON(cmd.OutOrStdout())
 				}

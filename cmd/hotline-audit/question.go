@@ -26,7 +26,7 @@ func newQuestionCmd(code *int) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return in.auditAndUseReport(cmd, exports, code, func(r *audit.Report) error {
+			return in.withAuditReport(cmd, exports, code, func(r *audit.Report) error {
 				counts, unread, err := r.Questions(append(bodies, disclosed...))
 				if err != nil {
 					return err

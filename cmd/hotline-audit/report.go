@@ -37,7 +37,7 @@ func newReportCmd(code *int) *cobra.Command {
 			if !ok {
 				return fmt.Errorf("--lang: %q is not one of %s", lang, languageList())
 			}
-			return in.auditAndUseReport(cmd, dirs, code, func(r *audit.Report) error {
+			return in.withAuditReport(cmd, dirs, code, func(r *audit.Report) error {
 				if err := r.Disclose(dirs, disclosed); err != nil {
 					return err
 				}

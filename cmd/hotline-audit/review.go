@@ -51,7 +51,7 @@ func newReviewCmd(code *int) *cobra.Command {
 			if !ok {
 				return fmt.Errorf("--lang: %q is not one of %s", flags.lang, languageList())
 			}
-			return in.auditAndUseReport(cmd, dirs, code, func(r *audit.Report) error {
+			return in.withAuditReport(cmd, dirs, code, func(r *audit.Report) error {
 				s, err := r.Review(articles, from, until)
 				if err != nil {
 					return err

@@ -22,7 +22,7 @@ func newStatsCmd(code *int) *cobra.Command {
 			audit.MinSample, audit.MinTail) + exitCodes,
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, dirs []string) error {
-			return in.auditAndUseReport(cmd, dirs, code, func(r *audit.Report) error {
+			return in.withAuditReport(cmd, dirs, code, func(r *audit.Report) error {
 				s, err := r.Statistics()
 				if err != nil {
 					return err

@@ -39,7 +39,7 @@ func newVerdictsCmd(code *int) *cobra.Command {
 			if p := hotline.Party(which.party); p != "" && !p.Valid() {
 				return fmt.Errorf("--party: %q is no code of a party", which.party)
 			}
-			return in.auditAndUseReport(cmd, dirs, code, func(r *audit.Report) error {
+			return in.withAuditReport(cmd, dirs, code, func(r *audit.Report) error {
 				if asJSON {
 					return r.WriteVerdictsJSON(cmd.OutOrStdout(), which.matches)
 				}

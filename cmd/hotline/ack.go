@@ -40,7 +40,7 @@ func newAckCmd(a *app) *cobra.Command {
 				return newUsageError("--from takes no ID and no --seat: it shows all that waits for your seats")
 			}
 		}
-		return checkIDs(cmd, args)
+		return normalizeAndCheckIDs(cmd, args)
 	}
 	cmd.Flags().StringVar(&note.Text, "note", "", "words to the sender")
 	cmd.Flags().StringVar(&note.Language, "language", "", "language of the note, as en or fr-CA")
@@ -124,7 +124,7 @@ func (s *session) acknowledge(ctx context.Context, id string, note *hotline.Note
 	if err != nil {
 		return err
 	}
-	result := sentJSONFields(sent)
+	result := sentLocationJSON(sent)
 	result["acknowledged"] = map[string]any{"id": st.ID.String(), "kind": view.Plain(h.Kind),
 		"from": string(h.From), "status": view.Plain(h.Status),
 		"precedence": view.Plain(h.Precedence), "words": s.newPrinter(s.out).Formatter().FirstWords(body)}

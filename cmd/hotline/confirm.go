@@ -22,7 +22,7 @@ func newConfirmCmd(a *app) *cobra.Command {
 		Short: "Tell the party that replied to your inquiry whether the traffic has ended",
 		Long: "An auditor counts your confirmation beside the outcomes that the party stated. Both are claims.\n" +
 			"You may confirm again; the newest confirmation counts.",
-		Args: cobra.ExactArgs(1), PreRunE: checkIDs,
+		Args: cobra.ExactArgs(1), PreRunE: normalizeAndCheckIDs,
 	}
 	cmd.ValidArgsFunction = a.registerIDCompletion(a.newestIDs)
 	flags := cmd.Flags()

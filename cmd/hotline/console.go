@@ -42,7 +42,7 @@ func newConsoleCmd(a *app) *cobra.Command {
 		return nil
 	}
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		ctx, stop := commandContext(cmd)
+		ctx, stop := interruptibleContext(cmd)
 		defer stop()
 		warn := func(err error) { fmt.Fprint(a.err, hotline.ErrorLine("hotline", officer.Explain(err).Error())) }
 		// Options.Keep is unset, so the officer's key is not handed to a background agent.

@@ -133,7 +133,8 @@ func (f *sensorFileFlags) shouldQueue(h *hotline.Hit) bool { return f.all || f.o
 // validate checks the flags and derives the sensor options from them.
 func (f *sensorFileFlags) validate() error {
 	if !slices.Contains(sensor.Sources(), f.from) {
-		return newUsageError("--from: %q is no feed that is known; known are %s", f.from, strings.Join(sensor.Sources(), ", "))
+		return newUsageError("--from: %q is no feed that is known; known are %s", f.from,
+			strings.Join(sensor.Sources(), ", "))
 	}
 	var ok bool
 	if f.opt.Place, ok = sensor.PlaceByName(f.place); !ok {
@@ -257,7 +258,7 @@ func writeSensorReport(p *terminal.Sheet, r *sensor.Report, how *sensorFileFlags
 	}
 	if r.NoOffset > 0 {
 		fmt.Fprintf(p, "times without an offset: %d, read in %s: choose another with --zone\n",
-			r.NoOffset, zoneName(how.opt.Zone))
+			r.NoOffset, describeTimeZone(how.opt.Zone))
 	}
 	if r.NoSeconds > 0 {
 		fmt.Fprintf(p, "times without seconds: %d, as a spreadsheet saves them: "+
@@ -317,8 +318,8 @@ func printOmittedAddresses(w io.Writer, list []sensor.Omission) {
 	}
 }
 
-// zoneName returns the name of a time zone for a person.
-func zoneName(zone *time.Location) string {
+// describeTimeZone returns the name of a time zone for a person.
+func describeTimeZone(zone *time.Location) string {
 	if zone == time.Local {
 		return "the zone of this machine (now UTC" + time.Now().Format("-07:00") + ")"
 	}

@@ -189,7 +189,7 @@ type directoryView struct {
 }
 
 func (a *app) showDirectory(d *hotline.Directory, path, state string) error {
-	hash, err := contentHash(d)
+	hash, err := directoryPayloadHash(d)
 	if err != nil {
 		return err
 	}
@@ -201,7 +201,7 @@ func (a *app) showDirectory(d *hotline.Directory, path, state string) error {
 	})
 }
 
-func contentHash(d *hotline.Directory) (string, error) {
+func directoryPayloadHash(d *hotline.Directory) (string, error) {
 	payload, err := hotline.Marshal(d)
 	if err != nil {
 		return "", err
@@ -290,7 +290,7 @@ func newDirectoryVerifyCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		hash, err := contentHash(d)
+		hash, err := directoryPayloadHash(d)
 		if err != nil {
 			return err
 		}
@@ -321,7 +321,7 @@ func newDirectoryShowCmd(a *app) *cobra.Command {
 			if err != nil {
 				return fmt.Errorf("%s: %w", args[0], err)
 			}
-			if v.Hash, err = contentHash(d); err != nil {
+			if v.Hash, err = directoryPayloadHash(d); err != nil {
 				return err
 			}
 			if !v.Draft {

@@ -187,7 +187,7 @@ func newDrillEvaluateCmd(a *app) *cobra.Command {
 	var file string
 	cmd := &cobra.Command{
 		Use: "evaluate CASE", Short: "Judge an exercise from your own party's ledger", Args: cobra.ExactArgs(1),
-		PreRunE: checkIDs,
+		PreRunE: normalizeAndCheckIDs,
 		Long: "Judges by the script that is given, which must be that of the exercise, or else by the terms alone: that everything was received\n" +
 			"and acknowledged in time, and each inquiry answered. Only entries of the ledger count.\n\n" +
 			"Exit codes: 0 everything expected was met, 1 not everything, 2 this script or case cannot be judged.",
@@ -213,7 +213,7 @@ func newDrillEvaluateCmd(a *app) *cobra.Command {
 			if err := o.readNewStatements(ctx); err != nil {
 				return err
 			}
-			if x != nil && !o.hasScriptMark(x) {
+			if x != nil && !o.hasStatementFromScript(x) {
 				return unusableScriptError("give the file that was announced",
 					"no statement of case %s carries the mark of this script, %s", in, x.Short())
 			}
@@ -237,7 +237,8 @@ func writeEvaluation(p *terminal.Sheet, v *drill.Evaluation) {
 	p.Line(p.Sign(hotline.Exercise)+" "+p.Status(hotline.Exercise), p.Isolate(strings.TrimSpace(v.Name+" "+v.Script)),
 		p.Isolate("case "+v.Case.String()),
 		p.Isolate("by the ledger of "+string(v.Party)))
-	fmt.Fprintf(p, "  T0 %s  adopted %s  assessed %s\n", formatMillis(v.T0), formatMillis(v.Adopted), formatMillis(v.Assessed))
+	fmt.Fprintf(p, "  T0 %s  adopted %s  assessed %s\n", formatMillis(v.T0), formatMillis(v.Adopted),
+		formatMillis(v.Assessed))
 	for i := range v.Ways {
 		w := &v.Ways[i]
 		fmt.Fprintf(p, "  %-8s %s %s %s→%s  tendered %s  received %s", w.Step, w.Precedence, w.Kind,

@@ -37,7 +37,7 @@ func (s *session) findAnnouncement(ctx context.Context, x *drill.Script) (*notic
 		if it.Kind == hotline.KindAdvanceNotice && it.From == x.Lead && it.Code == "" &&
 			it.Status == hotline.Actual && gone[it.ID] != hotline.KindRetract {
 			found = *it
-			n, err = s.openAnnouncement(ctx, it, x)
+			n, err = s.readIfAnnouncesScript(ctx, it, x)
 		}
 		return n == nil, err
 	})
@@ -56,8 +56,9 @@ func (s *session) findAnnouncement(ctx context.Context, x *drill.Script) (*notic
 	return n, s.checkDrillAgreed(x, &found, n)
 }
 
-// openAnnouncement decrypts an advance notice and returns it if it announces script x, or else nil.
-func (s *session) openAnnouncement(ctx context.Context, it *desk.InboxItem, x *drill.Script) (*notice, error) {
+// readIfAnnouncesScript decrypts an advance notice and returns it if it announces script x, or else
+// nil.
+func (s *session) readIfAnnouncesScript(ctx context.Context, it *desk.InboxItem, x *drill.Script) (*notice, error) {
 	_, st, body, err := s.Reader().Read(ctx, it.ID.String())
 	if err != nil {
 		return nil, err
@@ -231,9 +232,9 @@ func (o *drillRecord) recordIncidentTimes(h *hotline.Header, it *desk.InboxItem)
 	}
 }
 
-// hasScriptMark reports whether any statement of the exercise carries the marker that identifies
-// script x.
-func (o *drillRecord) hasScriptMark(x *drill.Script) bool {
+// hasStatementFromScript reports whether any statement of the exercise carries the marker that
+// identifies script x.
+func (o *drillRecord) hasStatementFromScript(x *drill.Script) bool {
 	return slices.ContainsFunc(o.known.Statements, func(st drill.Statement) bool { return st.Script == x.Short() })
 }
 

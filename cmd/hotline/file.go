@@ -42,7 +42,7 @@ func newFileSaveCmd(a *app) *cobra.Command {
 			"still do harm: open it on a machine that may be lost.\n\n" +
 			"PATH is a new file or a directory. In a directory, and without PATH in the working directory, the file gets a harmless form of its name.",
 		Args: cobra.RangeArgs(1, 2), ValidArgsFunction: a.registerIDCompletion(a.newestIDs),
-		PreRunE: func(cmd *cobra.Command, args []string) error { return checkIDs(cmd, args[:1]) },
+		PreRunE: func(cmd *cobra.Command, args []string) error { return normalizeAndCheckIDs(cmd, args[:1]) },
 	}
 	wait := save.Flags().Bool("wait", false, "wait until the whole file has arrived")
 	save.RunE = a.withSession(func(ctx context.Context, s *session, args []string) error {

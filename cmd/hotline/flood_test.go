@@ -172,7 +172,7 @@ func TestWatchShowsAllOfAReview(t *testing.T) {
 	if press("n", "m", "a"); w.screen.panel != panelPages {
 		t.Fatalf("the first page offers the signature:\n%s", &seen)
 	}
-	for !w.screen.atReviewEnd() {
+	for !w.screen.isOnLastReviewPage() {
 		press(" ")
 	}
 	for _, line := range w.screen.pages {

@@ -93,7 +93,7 @@ func newFormCmd(a *app, verb string, f *officer.Form) *cobra.Command {
 				return newUsageError("--file holds the whole body: leave out --%s and every other flag of the body", x.Name)
 			}
 		}
-		return checkIDs(cmd, args)
+		return normalizeAndCheckIDs(cmd, args)
 	}
 	run := a.withSession(func(ctx context.Context, s *session, args []string) error {
 		return s.sendOrPrompt(ctx, f, strings.Join(args, ""), given, file == "" && a.isInteractive())
@@ -125,7 +125,8 @@ func (a *app) addSubjectArg(cmd *cobra.Command, f *officer.Form) {
 	case f.Kind == hotline.KindDetection:
 		cmd.Use, cmd.Args = cmd.Use+" KEY | "+cmd.Use+" INQUIRY | "+cmd.Use+" --text TEXT", cobra.MaximumNArgs(1)
 	case f.Kind == hotline.KindInquiry:
-		cmd.Use, cmd.Args = cmd.Use+" KEY | "+cmd.Use+" --to PARTY | "+cmd.Use+" --onward INQUIRY", cobra.MaximumNArgs(1)
+		cmd.Use, cmd.Args = cmd.Use+" KEY | "+cmd.Use+" --to PARTY | "+cmd.Use+" --onward INQUIRY",
+			cobra.MaximumNArgs(1)
 	case f.About != "":
 		cmd.Use += " " + f.About
 		cmd.Args = func(cmd *cobra.Command, args []string) error {
@@ -166,7 +167,7 @@ func (s *session) sendForm(ctx context.Context, f *officer.Form, about string, g
 	}
 	m, err := s.Composer().Fill(ctx, f, about, given)
 	assumed := f.Kind == hotline.KindAssessment && given.Text("state") == ""
-	if !s.isInteractive() && isOnlyStateMissing(f, given, err) {
+	if !s.isInteractive() && canDefaultMissingState(f, given, err) {
 		given["state"], assumed = []string{"ongoing"}, true
 		m, err = s.Composer().Fill(ctx, f, about, given)
 	}
@@ -184,7 +185,7 @@ func (s *session) sendForm(ctx context.Context, f *officer.Form, about string, g
 	}
 	if s.isInteractive() && officer.SingleSignerWarning(p.Book, &h)+
 		s.Reader().UnassessedAddresseeWarning(ctx, p.Book, &h) != "" {
-		return s.sendAfterRiskPrompt(ctx, m)
+		return s.confirmAndSendRisky(ctx, m)
 	}
 	if err := s.confirmWiderTLP(ctx, &h, m.Hit); err != nil {
 		return err
@@ -202,9 +203,9 @@ func (s *session) sendForm(ctx context.Context, f *officer.Form, about string, g
 	return nil
 }
 
-// sendAfterRiskPrompt shows a statement that has no second signer, or goes to a party that no
+// confirmAndSendRisky shows a statement that has no second signer, or goes to a party that no
 // assessment names, and sends it only if the officer agrees.
-func (s *session) sendAfterRiskPrompt(ctx context.Context, m *officer.Message) error {
+func (s *session) confirmAndSendRisky(ctx context.Context, m *officer.Message) error {
 	if err := s.Courier().SendFile(ctx, m); err != nil {
 		return err
 	}
@@ -220,10 +221,10 @@ func (s *session) sendAfterRiskPrompt(ctx context.Context, m *officer.Message) e
 	return s.sendConfirmedStatement(ctx, u, m.Hit)
 }
 
-// isOnlyStateMissing reports whether err is only about a missing --state, in a command for which
-// earlier releases assumed "ongoing". Scripts rely on that default, so they get a warning instead
-// of a refusal.
-func isOnlyStateMissing(f *officer.Form, given officer.Answers, err error) bool {
+// canDefaultMissingState reports whether err is only about a missing --state, in a command for
+// which earlier releases assumed "ongoing". Scripts rely on that default, so they get a warning
+// instead of a refusal.
+func canDefaultMissingState(f *officer.Form, given officer.Answers, err error) bool {
 	var wrong *officer.Failure
 	if !errors.As(err, &wrong) || wrong.Field != "state" || given.Text("state") != "" {
 		return false
@@ -300,8 +301,8 @@ func answersFromFlags(cmd *cobra.Command) officer.Answers {
 // maxBodyFile limits the size of a file that holds a statement's body.
 const maxBodyFile = 256 << 10
 
-// checkIDs reads the arguments of a command as ids or cases, and refuses others.
-func checkIDs(_ *cobra.Command, args []string) error {
+// normalizeAndCheckIDs reads the arguments of a command as ids or cases, and refuses others.
+func normalizeAndCheckIDs(_ *cobra.Command, args []string) error {
 	for i := range args {
 		args[i] = officer.PlainID(args[i]) // in place, so that the command sees the normalised ids
 		if err := officer.CheckID(args[i]); err != nil {

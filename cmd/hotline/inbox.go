@@ -81,8 +81,8 @@ func newInboxCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		s.markRetracted(ctx, itemPointers(items)...)
-		s.Reader().AddTitles(ctx, itemPointers(items)...)
+		s.markRetracted(ctx, pointersToInboxItems(items)...)
+		s.Reader().AddTitles(ctx, pointersToInboxItems(items)...)
 		return s.printJSONOrText(view.Plain(result), func(w io.Writer) {
 			p := s.newPrinter(w)
 			for _, line := range lines {

@@ -84,9 +84,9 @@ const smallLadder = `  party = "XA"
   office = "director"
   targets = ["XA-O1", "XA-R1"]`
 
-// loadLadderSetting returns our directory and the convention's terms, against which a ladder file
-// is checked. It returns the zero value on a machine without a profile.
-func (a *app) loadLadderSetting(t hotline.Time, seat string) (in ladder.Setting, err error) {
+// loadDirectoryAndTerms returns our directory and the convention's terms, against which a ladder
+// file is checked. It returns the zero value on a machine without a profile.
+func (a *app) loadDirectoryAndTerms(t hotline.Time, seat string) (in ladder.Setting, err error) {
 	in.Now, in.Seat = t, hotline.SeatsByName(seat)
 	if _, err := os.Stat(filepath.Join(a.home, officer.SettingsFile)); errors.Is(err, fs.ErrNotExist) {
 		return in, nil // a ladder can be checked without settings
@@ -134,7 +134,7 @@ func newLadderCheckCmd(a *app) *cobra.Command {
 	watches := addWatchesFlag(cmd)
 	seat := addSeatFlag(cmd, "the seat that the ladder serves: diplomatic or technical")
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
-		in, err := a.loadLadderSetting(hotline.Time(a.now().UnixMilli()), *seat)
+		in, err := a.loadDirectoryAndTerms(hotline.Time(a.now().UnixMilli()), *seat)
 		if err != nil {
 			return err
 		}
@@ -188,7 +188,7 @@ func newLadderShowCmd(a *app) *cobra.Command {
 		if len(args) == 0 {
 			return desked(cmd, args)
 		}
-		in, err := a.loadLadderSetting(hotline.Time(a.now().UnixMilli()), *seat)
+		in, err := a.loadDirectoryAndTerms(hotline.Time(a.now().UnixMilli()), *seat)
 		if err != nil {
 			return err
 		}

@@ -85,7 +85,7 @@ func newNodeStartCmd(a *app) *cobra.Command {
 	cmd.Flags().BoolVar(&newGroup, "new-group", false,
 		"first start of a group of several nodes; never for a node that has lost its data")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		ctx, stop := commandContext(cmd)
+		ctx, stop := interruptibleContext(cmd)
 		defer stop()
 		n := setup.Node{Dir: args[0], NewGroup: newGroup, Tell: (&prompter{app: a}).Tell}
 		return n.Start(ctx)

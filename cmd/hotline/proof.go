@@ -35,7 +35,7 @@ func newProofCmd(a *app) *cobra.Command {
 			"told beside. While no cosigned checkpoint covers the entry the verb refuses, or with --wait asks again until one does.",
 		Args: cobra.ExactArgs(1),
 	}
-	cmd.PreRunE = checkIDs
+	cmd.PreRunE = normalizeAndCheckIDs
 	cmd.Flags().StringVar(&f.out, "out", "",
 		"write the proof to this file, by custom NAME.tlog-proof, and not to standard output")
 	cmd.Flags().StringVar(&f.entry, "entry", "", "write the bytes of the entry to this file")

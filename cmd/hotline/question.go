@@ -26,7 +26,7 @@ func newQuestionCmd(a *app, ask *cobra.Command) *cobra.Command {
 		Short: "Show a question, every position on it with its proof, and the count",
 		Long: "The count follows from signed statements alone, and no log holds it. The last position of each party counts that another party logged\n" +
 			"before the question closed. Silence is no consent. hotline-audit question makes the same count from exports.",
-		Args: cobra.ExactArgs(1), PreRunE: checkIDs, ValidArgsFunction: a.registerIDCompletion(a.newestIDs),
+		Args: cobra.ExactArgs(1), PreRunE: normalizeAndCheckIDs, ValidArgsFunction: a.registerIDCompletion(a.newestIDs),
 	}
 	disclose := show.Flags().String("disclose", "",
 		"write the question, its positions and its tally into this new folder, for hotline-audit")
@@ -87,7 +87,8 @@ const maxQuestionsListed = 30
 
 // warnIfListTruncated tells the officer if the list of questions was truncated.
 func (s *session) warnIfListTruncated(ctx context.Context) error {
-	v, err := s.Connection().List(ctx, &officer.Filter{Kinds: []hotline.Kind{hotline.KindQuestion}}, maxQuestionsListed, 0)
+	v, err := s.Connection().List(ctx, &officer.Filter{Kinds: []hotline.Kind{hotline.KindQuestion}},
+		maxQuestionsListed, 0)
 	if err == nil && v.More {
 		p := s.newPrinter(s.err)
 		before := strconv.FormatUint(v.Items[len(v.Items)-1].Index, 10)

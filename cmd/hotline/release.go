@@ -27,7 +27,7 @@ func newReleaseCmd(a *app) *cobra.Command {
 		if yes && len(args) == 0 {
 			return newUsageError("--yes releases no draft without its ID; hotline release lists the drafts that wait")
 		}
-		return checkIDs(cmd, args)
+		return normalizeAndCheckIDs(cmd, args)
 	}
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")
 	cmd.ValidArgsFunction = a.registerIDCompletion(a.draftIDs)
@@ -86,7 +86,8 @@ func (s *session) releaseDrafts(ctx context.Context, list []*view.Draft, yes boo
 		}
 	}
 	for _, d := range list {
-		if err := s.confirmDuplicateReport(ctx, &d.Statement.Header, d.Body, nil, !yes && s.isInteractive()); err != nil {
+		if err := s.confirmDuplicateReport(ctx, &d.Statement.Header, d.Body, nil, !yes &&
+			s.isInteractive()); err != nil {
 			return err
 		}
 	}
@@ -137,7 +138,8 @@ func (s *session) listDrafts(ctx context.Context) error {
 		p := s.newPrinter(w)
 		for i := range list {
 			d := &list[i]
-			p.Line(p.DraftLine(&d.Statement.Header, d.Statement.ID, d.Since, s.Profile().Author(english, s.Party(), d.Next())))
+			p.Line(p.DraftLine(&d.Statement.Header, d.Statement.ID, d.Since,
+				s.Profile().Author(english, s.Party(), d.Next())))
 			writeWrappedText(p, s.Reader().Overtaken(ctx, p.Book, &d.Statement.Header))
 		}
 		p.Line(p.Say("drafts", "count", strconv.Itoa(len(list))))

@@ -346,13 +346,13 @@ func (s *screen) handlePassphraseInput(ctx context.Context, typed string) {
 func (s *screen) handleScrollKey(ctx context.Context, key string) {
 	page := s.pageSize()
 	if key == "\r" && s.draft != nil { // Enter does not scroll here, or holding it down would sign.
-		if s.atDraftEnd() {
+		if s.isOnLastDraftPage() {
 			s.signAndSendPending(ctx)
 		}
 		return
 	}
 	if key == "a" && s.review != nil {
-		if s.atReviewEnd() {
+		if s.isOnLastReviewPage() {
 			s.panel, s.readers = panelSign, nil
 		}
 		return
@@ -378,7 +378,7 @@ func (s *screen) detailLines(ctx context.Context) []string {
 	var out strings.Builder
 	p := s.newPrinter(&out)
 	list, err := s.Reader().StatementsInCase(ctx, s.chosen.view)
-	err = cmp.Or(err, s.Reader().MarkRetracted(ctx, append(itemPointers(list), &s.chosen.view.Item)...))
+	err = cmp.Or(err, s.Reader().MarkRetracted(ctx, append(pointersToInboxItems(list), &s.chosen.view.Item)...))
 	p.WriteEntry(s.Documents, s.chosen.view, s.chosen.st, s.chosen.body)
 	p.Line()
 	for i := range list {
@@ -481,9 +481,9 @@ func (s *screen) renderFrame(width, height int) []string {
 			strings.Repeat("*", utf8.RuneCount(s.pass))}, say("keys-sign")
 	case panelPages:
 		lines, help = s.pages[min(s.from, len(s.pages)):], say("keys-pages")
-		if s.atReviewEnd() {
+		if s.isOnLastReviewPage() {
 			help = say("keys-reviewed")
-		} else if s.atDraftEnd() {
+		} else if s.isOnLastDraftPage() {
 			help = say("keys-sign")
 		}
 	case panelLeave:

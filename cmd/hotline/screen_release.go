@@ -56,8 +56,10 @@ func (s *screen) openDraft(ctx context.Context) {
 	s.pages = terminal.Wrap(strings.TrimRight(out.String(), "\n"), s.panelWidth())
 }
 
-// atDraftEnd reports whether the officer has paged to the end of a draft.
-func (s *screen) atDraftEnd() bool { return s.draft != nil && s.from+s.pageSize() >= len(s.pages) }
+// isOnLastDraftPage reports whether the officer has paged to the end of a draft.
+func (s *screen) isOnLastDraftPage() bool {
+	return s.draft != nil && s.from+s.pageSize() >= len(s.pages)
+}
 
 // releaseOpenDraft releases the draft. A locked key needs the passphrase first.
 func (s *screen) releaseOpenDraft(ctx context.Context) {

@@ -36,8 +36,9 @@ func (s *screen) pageSize() int {
 	return height - 4
 }
 
-// atReviewEnd reports whether the officer has paged to the end of a review. No key skips a page.
-func (s *screen) atReviewEnd() bool {
+// isOnLastReviewPage reports whether the officer has paged to the end of a review. No key skips a
+// page.
+func (s *screen) isOnLastReviewPage() bool {
 	return s.review != nil && s.from+s.pageSize() >= len(s.pages)
 }
 

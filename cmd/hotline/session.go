@@ -28,7 +28,7 @@ type session struct {
 func (a *app) withSession(run func(ctx context.Context, s *session,
 	args []string) error) func(*cobra.Command, []string) error {
 	return func(cmd *cobra.Command, args []string) error {
-		ctx, stop := commandContext(cmd)
+		ctx, stop := interruptibleContext(cmd)
 		defer stop()
 		o := officer.Options{Home: a.home, Known: true, Brought: a.brought, Ask: a.secret, Keep: a.startAgent,
 			Now: a.now, Warn: a.printWarning}
@@ -102,7 +102,7 @@ func (s *session) showSentStatements(x *view.Sent) error {
 	all := append([]*view.Sent{x}, x.Further...)
 	var views []any
 	for _, part := range all {
-		result := sentJSONFields(part)
+		result := sentLocationJSON(part)
 		views = append(views, result)
 	}
 	result := any(views[0])
@@ -125,9 +125,9 @@ func (s *session) showSentStatements(x *view.Sent) error {
 	})
 }
 
-// sentJSONFields returns the JSON fields that say where a sent statement now is: its log entry, the
-// next signer of a draft, or the envelope files of a party without a log.
-func sentJSONFields(x *view.Sent) map[string]any {
+// sentLocationJSON returns the JSON fields that say where a sent statement now is: its log entry,
+// the next signer of a draft, or the envelope files of a party without a log.
+func sentLocationJSON(x *view.Sent) map[string]any {
 	if x.Place == nil {
 		return map[string]any{"draft": x.Statement.ID.String(), "waits_for": x.WaitsFor.Name}
 	}

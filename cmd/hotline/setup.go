@@ -68,7 +68,8 @@ func newSetupCmd(a *app) *cobra.Command {
 		"PARTY=ADDRESS: where a party without nodes sends its envelopes (repeat)")
 	flags.StringSliceVar(&given.Wake, "wake", nil,
 		"how officers are woken, in order: ntfy, kannel, mattermost, slack, matrix, mail, or none")
-	flags.StringArrayVar(&given.WakeSet, "wake-set", nil, "KEY=VALUE: a setting of a service, or of an officer (repeat)")
+	flags.StringArrayVar(&given.WakeSet, "wake-set", nil,
+		"KEY=VALUE: a setting of a service, or of an officer (repeat)")
 	flags.BoolVar(&given.LockOut, "lock-out", false, lockOutHelp)
 	flags.BoolVar(&given.NoStart, "no-start", false, "start no node on this machine")
 	flags.BoolVar(&yes, "yes", false, "ask nothing")
@@ -83,7 +84,7 @@ func newSetupCmd(a *app) *cobra.Command {
 				return err
 			}
 		}
-		ctx, stop := commandContext(cmd)
+		ctx, stop := interruptibleContext(cmd)
 		defer stop()
 		s := setup.Ceremony{Given: given, People: &prompter{app: a, yes: yes}, Now: a.now, Cost: c}
 		if len(args) == 1 {
@@ -104,8 +105,8 @@ func newSetupCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-// commandContext returns the command's context, which an interrupt cancels.
-func commandContext(cmd *cobra.Command) (context.Context, context.CancelFunc) {
+// interruptibleContext returns the command's context, which an interrupt cancels.
+func interruptibleContext(cmd *cobra.Command) (context.Context, context.CancelFunc) {
 	return signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM)
 }
 

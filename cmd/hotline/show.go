@@ -37,7 +37,7 @@ func newShowCmd(a *app) *cobra.Command {
 			"targets only if the inquiry allows passing them on, and is refused under TLP:RED and TLP:AMBER+STRICT.",
 		Args: cobra.MaximumNArgs(1),
 	}
-	cmd.PreRunE = checkIDs
+	cmd.PreRunE = normalizeAndCheckIDs
 	cmd.ValidArgsFunction = a.registerIDCompletion(a.newestIDs)
 	cmd.Flags().StringVar(&disclose, "disclose", "", "write the body and its proof to this file")
 	withhold.register(cmd)
@@ -93,8 +93,8 @@ func (s *session) markRetracted(ctx context.Context, items ...*desk.InboxItem) {
 	}
 }
 
-// itemPointers returns the address of each item.
-func itemPointers(items []desk.InboxItem) (list []*desk.InboxItem) {
+// pointersToInboxItems returns the address of each item.
+func pointersToInboxItems(items []desk.InboxItem) (list []*desk.InboxItem) {
 	for i := range items {
 		list = append(list, &items[i])
 	}

@@ -43,7 +43,7 @@ func newWarnCmd(a *app) *cobra.Command {
 	var given officer.Answers
 	cmd.PreRunE = func(cmd *cobra.Command, args []string) error {
 		given = answersFromFlags(cmd)
-		return checkIDs(cmd, args)
+		return normalizeAndCheckIDs(cmd, args)
 	}
 	run := a.withSession(func(ctx context.Context, s *session, args []string) error {
 		if err := s.Signer().SettleWarnings(ctx); err != nil {
@@ -299,7 +299,7 @@ func (s *session) showWarning(w *officer.Warning, sent []*view.Sent) error {
 		h := &step.Statement.Header
 		fields := map[string]any{}
 		if i >= len(w.Done) {
-			fields = sentJSONFields(sent[i-len(w.Done)])
+			fields = sentLocationJSON(sent[i-len(w.Done)])
 		}
 		if step.WaitsFor != nil {
 			fields["draft"], fields["waits_for"] = step.Statement.ID.String(), step.WaitsFor.Name

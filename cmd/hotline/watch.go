@@ -148,7 +148,7 @@ func (w *watch) handleEvent(ctx context.Context, e *desk.Event) {
 	if e.Type == desk.EventPage || e.Type == desk.EventWake {
 		w.ringBell()
 	}
-	w.printFacts(ctx, e)
+	w.printReceivedWarningFacts(ctx, e)
 	// The group's nodes may have changed, possibly while no stream was open.
 	if e.Type == desk.EventPublished || e.Type == desk.EventBegin || e.Type == desk.EventLost {
 		if err := w.Update(ctx); err != nil {
@@ -200,9 +200,9 @@ func (w *watch) refreshWaiting(ctx context.Context) {
 	}
 }
 
-// printFacts prints the facts of a received warning below its event. It prints nothing for an
-// officer whose role does not read bodies.
-func (w *watch) printFacts(ctx context.Context, e *desk.Event) {
+// printReceivedWarningFacts prints the facts of a received warning below its event. It prints
+// nothing for an officer whose role does not read bodies.
+func (w *watch) printReceivedWarningFacts(ctx context.Context, e *desk.Event) {
 	if w.json || w.screen != nil || e.Type != desk.EventReceived || !e.Kind.Rules().OpensAck {
 		return
 	}

@@ -15,7 +15,7 @@ func newWithdrawCmd(a *app) *cobra.Command {
 			"The duty to alert goes on, and the group may still send the automatic alert.\n" +
 			"A statement that was sent is taken back with hotline retract.",
 		Args:    cobra.ExactArgs(1),
-		PreRunE: checkIDs,
+		PreRunE: normalizeAndCheckIDs,
 	}
 	cmd.ValidArgsFunction = a.registerIDCompletion(a.draftIDs)
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, args []string) error {

@@ -39,7 +39,7 @@ func serveControl(data string, n *node.Node) (stop func(), err error) {
 		return nil, err
 	}
 	var l *net.UnixListener
-	if err := withSocketPath(data, func(path string) (err error) {
+	if err := withShortControlSocketPath(data, func(path string) (err error) {
 		l, err = net.ListenUnix("unix", &net.UnixAddr{Name: path})
 		return err
 	}); err != nil {
@@ -64,8 +64,8 @@ func serveControl(data string, n *node.Node) (stop func(), err error) {
 	}, nil
 }
 
-// withSocketPath calls f with a path to the control socket that fits a socket address.
-func withSocketPath(data string, f func(path string) error) error {
+// withShortControlSocketPath calls f with a path to the control socket that fits a socket address.
+func withShortControlSocketPath(data string, f func(path string) error) error {
 	path := filepath.Join(data, controlSocket)
 	if len(path) <= maxSocketPath {
 		return f(path)
@@ -83,7 +83,7 @@ func askRunningNode[Reply any](ctx context.Context, data, method, route string, 
 	client := &http.Client{Timeout: controlTimeout, Transport: &http.Transport{
 		DisableKeepAlives: true,
 		DialContext: func(ctx context.Context, _, _ string) (conn net.Conn, err error) {
-			err = withSocketPath(data, func(path string) (err error) {
+			err = withShortControlSocketPath(data, func(path string) (err error) {
 				conn, err = new(net.Dialer).DialContext(ctx, "unix", path)
 				return err
 			})

@@ -50,7 +50,7 @@ func installGroupKeys(out io.Writer, path, folder string) error {
 	}
 	if len(added) > 0 && os.Geteuid() == 0 {
 		// Hand the new key files to the service's user, who could not open files owned by root.
-		err = errors.Join(err, chownRootFiles(filepath.Join(cfg.Keys.Dir, ceremony.KeyringDir), ownerOf(info)))
+		err = errors.Join(err, chownFilesOwnedByRoot(filepath.Join(cfg.Keys.Dir, ceremony.KeyringDir), ownerOf(info)))
 	}
 	switch {
 	case err != nil:

@@ -126,7 +126,7 @@ func (j *recoverJob) run(ctx context.Context, progress io.Writer) (*recoverResul
 		return nil, fmt.Errorf("node %s runs: if the party has lost all disks, stop it first: %s",
 			j.cfg.Node, j.commandToStopNode())
 	default:
-		if err := j.advanceRecovery(ctx, r, progress); err != nil {
+		if err := j.runNextRecoveryStage(ctx, r, progress); err != nil {
 			return nil, err
 		}
 	}
@@ -143,7 +143,7 @@ func (j *recoverJob) run(ctx context.Context, progress io.Writer) (*recoverResul
 	return r, nil
 }
 
-func (j *recoverJob) advanceRecovery(ctx context.Context, r *recoverResult, progress io.Writer) error {
+func (j *recoverJob) runNextRecoveryStage(ctx context.Context, r *recoverResult, progress io.Writer) error {
 	if j.order.Wait <= 0 {
 		return errors.New("--wait must be a time such as 30s or 10m")
 	}
@@ -159,7 +159,7 @@ func (j *recoverJob) advanceRecovery(ctx context.Context, r *recoverResult, prog
 	// files written as root must be handed to the service's user even after a failure
 	var failed error
 	err = packaged.writeDataAndChown(j.cfg, func(cfg *config.Config) error {
-		if r.Stage, r.Record, failed = node.Recover(ctx, cfg, j.order, pass); fileMissing(cfg.Data) {
+		if r.Stage, r.Record, failed = node.Recover(ctx, cfg, j.order, pass); isFileMissing(cfg.Data) {
 			return failed
 		}
 		return nil
@@ -178,7 +178,7 @@ func (j *recoverJob) writeRecoveryRecordCopy(r *recoverResult) error {
 		r.File = "recovery-" + j.cfg.Party + ".json"
 	}
 	carried := *r.Record
-	if !fileMissing(r.File) {
+	if !isFileMissing(r.File) {
 		old, err := recovery.Read(r.File)
 		if err != nil {
 			return fmt.Errorf("%w: name another file with --out", err)
@@ -203,7 +203,7 @@ func (j *recoverJob) commandToStopNode() string {
 // installedConfigPath returns the path that the configuration will have after "hotline node start".
 // On a machine with systemd, that command installs it with the packaged configurations.
 func (j *recoverJob) installedConfigPath() string {
-	if fileMissing("/run/systemd/system") {
+	if isFileMissing("/run/systemd/system") {
 		return j.path
 	}
 	return filepath.Join(filepath.Dir(packaged.config), j.cfg.Node, filepath.Base(packaged.config))

@@ -37,13 +37,13 @@ type owner struct{ uid, gid int }
 // loadConfig reads a configuration and returns it with its path. If the default file does not
 // exist, it uses that of the machine's only node.
 func (l systemdLayout) loadConfig(path string) (*config.Config, string, error) {
-	if path == l.config && fileMissing(path) {
+	if path == l.config && isFileMissing(path) {
 		// if no node is found, config.Load reports the missing file
 		nodes, _ := os.ReadDir(filepath.Dir(path))
 		var found []string
 		for _, e := range nodes {
 			file := filepath.Join(filepath.Dir(path), e.Name(), filepath.Base(path))
-			if e.IsDir() && !fileMissing(file) {
+			if e.IsDir() && !isFileMissing(file) {
 				found = append(found, file)
 			}
 		}
@@ -65,13 +65,13 @@ func (l systemdLayout) loadConfig(path string) (*config.Config, string, error) {
 // readConfig reads a configuration. If the default file is missing, the error suggests --config.
 func (l systemdLayout) readConfig(path string) (*config.Config, error) {
 	cfg, err := config.Load(path)
-	if err != nil && path == l.config && fileMissing(path) {
+	if err != nil && path == l.config && isFileMissing(path) {
 		err = fmt.Errorf("%w: add --config with the hotlined.toml in the node's folder", err)
 	}
 	return cfg, err
 }
 
-func fileMissing(path string) bool {
+func isFileMissing(path string) bool {
 	_, err := os.Stat(path)
 	return errors.Is(err, fs.ErrNotExist)
 }
@@ -96,7 +96,7 @@ func useLocalCredentialFiles(cfg *config.Config, path string) (files []string, e
 		if err != nil {
 			return nil, err
 		}
-		if fileMissing(file) {
+		if isFileMissing(file) {
 			return nil, fmt.Errorf("outside the service, %s is read from %s, which does not exist: "+
 				"put the secret there with mode 600, or set CREDENTIALS_DIRECTORY", *source, file)
 		}
@@ -153,21 +153,22 @@ func (l systemdLayout) writeDataAndChown(cfg *config.Config, write func(*config.
 		return write(cfg)
 	}
 	made := filepath.Clean(cfg.Data) // the topmost data directory that may have to be created
-	for fileMissing(filepath.Dir(made)) {
+	for isFileMissing(filepath.Dir(made)) {
 		made = filepath.Dir(made)
 	}
 	if err := write(cfg); err != nil {
 		return err
 	}
-	if err := chownRootFiles(made, o); err != nil {
+	if err := chownFilesOwnedByRoot(made, o); err != nil {
 		return fmt.Errorf("%s is written, but not given to the node's user: %w: run chown -R %d:%d %s",
 			cfg.Data, err, o.uid, o.gid, strict.Shell(made))
 	}
 	return nil
 }
 
-// chownRootFiles changes the owner of root's files in dir to o. It follows no symlink out of dir.
-func chownRootFiles(dir string, o owner) error {
+// chownFilesOwnedByRoot changes the owner of root's files in dir to o. It follows no symlink out of
+// dir.
+func chownFilesOwnedByRoot(dir string, o owner) error {
 	root, err := os.OpenRoot(dir)
 	if err != nil {
 		return err
@@ -207,7 +208,7 @@ func (l systemdLayout) warnAboutServiceAccess(out io.Writer, cfg *config.Config,
 		}
 	}
 	if folder := filepath.Dir(path); folder != filepath.Dir(l.config) {
-		if info, err := os.Stat(folder); err == nil && !modeAllows(info, o, 0) {
+		if info, err := os.Stat(folder); err == nil && !hasFilePermission(info, o, 0) {
 			report(folder, read)
 			return
 		}
@@ -222,7 +223,7 @@ func (l systemdLayout) warnAboutServiceAccess(out io.Writer, cfg *config.Config,
 // permissions, or "".
 func firstInaccessibleFile(top string, o owner, need fs.FileMode) (denied string) {
 	_ = filepath.WalkDir(top, func(name string, _ fs.DirEntry, _ error) error {
-		if info, err := os.Stat(name); err == nil && !modeAllows(info, o, need) {
+		if info, err := os.Stat(name); err == nil && !hasFilePermission(info, o, need) {
 			denied = name
 			return fs.SkipAll
 		}
@@ -231,9 +232,9 @@ func firstInaccessibleFile(top string, o owner, need fs.FileMode) (denied string
 	return denied
 }
 
-// modeAllows reports whether a file's mode gives the user the needed permissions and, for a
+// hasFilePermission reports whether a file's mode gives the user the needed permissions and, for a
 // directory, the right to enter it.
-func modeAllows(info fs.FileInfo, o owner, need fs.FileMode) bool {
+func hasFilePermission(info fs.FileInfo, o owner, need fs.FileMode) bool {
 	mode := info.Mode().Perm()
 	if info.IsDir() {
 		need |= 1

@@ -34,7 +34,7 @@ func OpenArchive(fsys fs.FS, size uint64) (*Archive, error) {
 			return a, nil
 		}
 	}
-	found, err := a.checkAndCountDir(tileDir)
+	found, err := a.checkAndCountFiles(tileDir)
 	if err != nil {
 		return nil, fmt.Errorf("open archive: %w", err)
 	}
@@ -77,9 +77,9 @@ func (a *Archive) missingFileError(missing uint64) error {
 	return corruptionError(tileDir, "the files changed while they were counted")
 }
 
-// checkAndCountDir counts the files below dir, and refuses a file that does not belong to this log.
-// Directories have no more levels than the paths of this log.
-func (a *Archive) checkAndCountDir(dir string) (uint64, error) {
+// checkAndCountFiles counts the files below dir, and refuses a file that does not belong to this
+// log. Directories have no more levels than the paths of this log.
+func (a *Archive) checkAndCountFiles(dir string) (uint64, error) {
 	info, err := fs.Lstat(a.fsys, dir)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -123,7 +123,7 @@ func (a *Archive) checkAndCountPath(p string, e fs.DirEntry) (uint64, error) {
 		if bytes.Count([]byte(p), []byte("/")) > 8 {
 			return 0, corruptionError(p, "does not belong to a log of size %d, remove it", a.size)
 		}
-		return a.checkAndCountDir(p)
+		return a.checkAndCountFiles(p)
 	}
 	level, n, width, ok := parseTilePath(p)
 	if ok {

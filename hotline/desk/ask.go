@@ -36,14 +36,14 @@ func (c *Client) Do(ctx context.Context, req *Request) (*Reply, error) {
 		reply, conn, err := c.tryOneNode(ctx, req, failed)
 		left--
 		sent = sent || errors.Is(err, errSent) || errors.Is(err, ErrAnswer)
-		again := req.readWriteClass() != writesOnce || !errors.Is(err, errSent)
+		again := req.effectOnState() != writesOnce || !errors.Is(err, errSent)
 		if err == nil {
 			code := reply.Code
 			if code == "" {
 				return reply, nil
 			}
 			again = code == hotline.CodeNotLeader ||
-				(code == hotline.CodeUnknown && req.readWriteClass() != writesOnce) ||
+				(code == hotline.CodeUnknown && req.effectOnState() != writesOnce) ||
 				// An internal error may affect only this node, for example an entry that it cannot
 				// read.
 				code == hotline.CodeInternal && !req.Changes() && left > 0
@@ -237,7 +237,7 @@ const minAckTimeout = 500 * time.Millisecond
 // packetAckTimeout returns how long a node may take to acknowledge any packet of a request. For an
 // idempotent request it is only a few round trips, since the next node can be tried.
 func packetAckTimeout(req *Request, roundTrip time.Duration) time.Duration {
-	if req.readWriteClass() == writesOnce {
+	if req.effectOnState() == writesOnce {
 		return hotline.DeskDeaf
 	}
 	return min(max(minAckTimeout, 8*roundTrip), hotline.DeskDeaf)

@@ -61,10 +61,10 @@ const (
 )
 
 // Changes reports whether the request changes the group's state.
-func (r *Request) Changes() bool { return r.readWriteClass() >= writes }
+func (r *Request) Changes() bool { return r.effectOnState() >= writes }
 
-// readWriteClass classifies the request. A malformed request counts as a read.
-func (r *Request) readWriteClass() effect {
+// effectOnState classifies the request. A malformed request counts as a read.
+func (r *Request) effectOnState() effect {
 	right, err := accessRuleFor(r)
 	if err != nil {
 		return reads

@@ -43,7 +43,7 @@ func (r *commandRun) scheduleContactCheck() {
 	}
 	from, term := at, hotline.Time(c.Terms.Contacts)
 	if s.partyDuties.Confirmed = d.Confirmed; d.Confirmed != 0 {
-		from = max(d.Confirmed, s.conventionSatisfiesSince(at, knows)-term)
+		from = max(d.Confirmed, s.timeSinceConditionHolds(at, knows)-term)
 	}
 	targets := s.officersToPage(hotline.Authority)
 	rungs := []hotline.Rung{{Permille: 900, Office: "contacts", Targets: targets},

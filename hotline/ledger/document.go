@@ -122,7 +122,7 @@ func (s *State) TakesDirectory(d *hotline.SignedDirectory, t hotline.Time) error
 	if err := s.checkClosedLog(newest, d); err != nil {
 		return err
 	}
-	return s.checkKeyUse(&d.Directory)
+	return s.checkNoKeyReuse(&d.Directory)
 }
 
 // checkClosedLog checks the final head that a directory declares for a closed log generation
@@ -155,9 +155,9 @@ func (s *State) checkClosedLog(before, d *hotline.SignedDirectory) error {
 	return nil
 }
 
-// checkKeyUse refuses a key that is already listed for another role, holder or party. Earlier
+// checkNoKeyReuse refuses a key that is already listed for another role, holder or party. Earlier
 // directories of the party may list it for the same holder.
-func (s *State) checkKeyUse(d *hotline.Directory) error {
+func (s *State) checkNoKeyReuse(d *hotline.Directory) error {
 	var taken []string
 	for id, uses := range d.Uses() {
 		if use, ok := s.keyUses[id]; ok && use != uses[0] {

@@ -15,7 +15,7 @@ import (
 func (r *commandRun) scheduleLineTest(pair *Pair) {
 	s := r.s
 	c, at := r.conventionRequiringLineTests(pair.Peer, func(t *hotline.Terms) bool { return t.LineTest != 0 })
-	if c == nil || pair.hasDuty(hotline.DutyLineTest) {
+	if c == nil || pair.hasDutyOfClass(hotline.DutyLineTest) {
 		return
 	}
 	s.openDuty(&Duty{Class: hotline.DutyLineTest, Peer: pair.Peer, Status: hotline.Test, Precedence: hotline.Routine,
@@ -51,9 +51,9 @@ func (r *commandRun) findConventionVersion(
 	return nil, 0
 }
 
-// conventionSatisfiesSince returns the time since which every convention version, up to the one in
+// timeSinceConditionHolds returns the time since which every convention version, up to the one in
 // force at t, has satisfied the predicate. 0 means since the beginning of the log.
-func (s *State) conventionSatisfiesSince(t hotline.Time,
+func (s *State) timeSinceConditionHolds(t hotline.Time,
 	knows func(*hotline.SignedConvention) bool) (since hotline.Time) {
 	i := int(s.Convention(t).Version) - 1
 	for i > 0 && knows(s.conventions[i]) {
@@ -80,7 +80,7 @@ func nthLineTestTime(c *hotline.SignedConvention, first bool, at hotline.Time, n
 	return (slot + 2*hotline.Time(n-1)) * interval
 }
 
-func (p *Pair) hasDuty(class hotline.Duty) bool { return p.dutyOfClass(class) != nil }
+func (p *Pair) hasDutyOfClass(class hotline.Duty) bool { return p.dutyOfClass(class) != nil }
 
 // dutyOfClass returns the pair's open duty of this class, for classes that allow only one.
 func (p *Pair) dutyOfClass(class hotline.Duty) *Duty {
@@ -164,7 +164,7 @@ func (s *State) firstRungTargets() []string {
 func (r *commandRun) scheduleWatchTest(pair *Pair) {
 	s := r.s
 	c, at := r.conventionRequiringLineTests(pair.Peer, func(t *hotline.Terms) bool { return t.WatchTest != 0 })
-	if c == nil || pair.hasDuty(hotline.DutyWatchTest) {
+	if c == nil || pair.hasDutyOfClass(hotline.DutyWatchTest) {
 		return
 	}
 	interval := hotline.Time(c.Terms.WatchTest)

@@ -58,12 +58,12 @@ func (s *State) Pagings(t hotline.Time) []Paging {
 	})
 	list := make([]Paging, len(open))
 	for i, p := range open {
-		list[i] = p.nextStep(s, t)
+		list[i] = p.nextPagingStep(s, t)
 	}
 	return list
 }
 
-func (p *pageState) nextStep(s *State, t hotline.Time) Paging {
+func (p *pageState) nextPagingStep(s *State, t hotline.Time) Paging {
 	x := Paging{Key: p.Key, Page: p.Page, Repeat: p.Repeat, Routes: p.Routes, Taken: p.Taken}
 	if p.duty != nil {
 		x.Page.Deadline, x.Page.Overdue = p.duty.Deadline, p.duty.Overdue

@@ -199,7 +199,7 @@ func (r *commandRun) checkPeerStatement(st *hotline.Statement, sender *hotline.S
 		return nil, hotline.Refuse(hotline.CodeHeader,
 			"a statement without a case needs exactly one addressee: send one to each")
 	}
-	if r.alreadyAccepted(st) {
+	if r.isDuplicatePeerStatement(st) {
 		return nil, hotline.Refuse(hotline.CodeDuplicate, "statement %s is already accepted under another sequence",
 			st.ID.Short())
 	}
@@ -241,9 +241,9 @@ func (r *commandRun) checkPeerStatement(st *hotline.Statement, sender *hotline.S
 	}, nil
 }
 
-// alreadyAccepted reports whether a peer's statement was accepted before. This catches a duplicate
-// sent under a new sequence number (SPEC §6.6).
-func (r *commandRun) alreadyAccepted(st *hotline.Statement) bool {
+// isDuplicatePeerStatement reports whether a peer's statement was accepted before. This catches a
+// duplicate sent under a new sequence number (SPEC §6.6).
+func (r *commandRun) isDuplicatePeerStatement(st *hotline.Statement) bool {
 	s, from := r.s, st.Header.From
 	if in := st.InCase(); in != nil {
 		k := s.caseByID(in)
@@ -268,8 +268,8 @@ func (s *State) caseOfPeerStatement(st *hotline.Statement, t hotline.Time) (*Cas
 	}
 	k, admits := s.caseByID(in), s.admitsUsAsAdviser(h)
 	if (in.Party == h.From || admits) && (k == nil || s.isCaseExpired(k, t)) {
-		if s.limitReached(len(s.cases), hotline.MaxOpenCases) ||
-			s.limitReached(s.openCases[in.Party], hotline.MaxCasesOfOne) {
+		if s.hasReachedLimit(len(s.cases), hotline.MaxOpenCases) ||
+			s.hasReachedLimit(s.openCases[in.Party], hotline.MaxCasesOfOne) {
 			return nil, hotline.Refuse(hotline.CodeBusy, "%d cases are open here, %d of them by %s",
 				len(s.cases), s.openCases[in.Party], in.Party)
 		}
@@ -281,9 +281,9 @@ func (s *State) caseOfPeerStatement(st *hotline.Statement, t hotline.Time) (*Cas
 	return s.caseForStatement(in, h, t)
 }
 
-// limitReached reports whether n has reached a limit. A projection cannot count hidden items, so it
-// goes by the replayed entry instead.
-func (s *State) limitReached(n, bound int) bool {
+// hasReachedLimit reports whether n has reached a limit. A projection cannot count hidden items, so
+// it goes by the replayed entry instead.
+func (s *State) hasReachedLimit(n, bound int) bool {
 	if s.part != nil {
 		return s.atBound
 	}
@@ -297,7 +297,7 @@ func (s *State) checkUnacknowledgedLimit(h *hotline.Header) error {
 	if h.Precedence != hotline.Flash {
 		bound -= hotline.FlashReserve
 	}
-	if n := s.unacknowledged[h.From]; h.Kind.Rules().OpensAck && s.limitReached(n, bound) {
+	if n := s.unacknowledged[h.From]; h.Kind.Rules().OpensAck && s.hasReachedLimit(n, bound) {
 		return hotline.Refuse(hotline.CodeBusy, "%d statements of %s wait for an acknowledgement", n, h.From)
 	}
 	return nil
@@ -444,9 +444,9 @@ func (s *State) wasSentTo(p hotline.Party, id hotline.ID, k *Case, t hotline.Tim
 	return ok
 }
 
-// finishDelivery removes a local statement from the outbox once it is fully answered. If it has no
-// case, its id is remembered for a while, for late references.
-func (r *commandRun) finishDelivery(p hotline.Party, o *Sent) {
+// removeAnsweredFromOutbox removes a local statement from the outbox once it is fully answered. If
+// it has no case, its id is remembered for a while, for late references.
+func (r *commandRun) removeAnsweredFromOutbox(p hotline.Party, o *Sent) {
 	pair := r.s.pairs[p]
 	delete(pair.Sent, o.ID)
 	if o.Case == nil {
@@ -515,7 +515,7 @@ func (r *commandRun) handlePeerAcknowledgement(st *hotline.Statement, k *Case,
 			return
 		}
 		if o.Receipted && o.Acknowledged {
-			r.finishDelivery(h.From, o)
+			r.removeAnsweredFromOutbox(h.From, o)
 		}
 	}, nil
 }
@@ -636,7 +636,7 @@ func (r *commandRun) markDelivered(o *Sent, to hotline.Party, stage TellStage, t
 		k.setDeliveryStage(to, o.ID, stage)
 	}
 	if !o.Kind.Rules().OpensAck || o.Acknowledged {
-		r.finishDelivery(to, o)
+		r.removeAnsweredFromOutbox(to, o)
 	} else {
 		wait := hotline.Time(s.Convention(r.t).Terms.Acknowledge.At(term))
 		for _, seat := range (o.Seats &^ o.AckedBy).Each() {

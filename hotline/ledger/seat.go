@@ -99,7 +99,7 @@ func (r *commandRun) assignCaseToSeat(st *hotline.Statement, k *Case) (func(uint
 		k.Seat = seat
 		for _, d := range k.Duties {
 			if d.Class != hotline.DutyAcknowledge || d.Seat == 0 {
-				r.s.changeLadder(d, r.t)
+				r.s.rescheduleDutyRungs(d, r.t)
 			}
 		}
 	}, nil
@@ -110,15 +110,15 @@ func (r *commandRun) assignCaseToSeat(st *hotline.Statement, k *Case) (func(uint
 func (r *commandRun) reassignVacantSeats(vacant hotline.Seats) {
 	for _, d := range r.s.OpenDuties() {
 		if r.s.responsibleSeat(d)&vacant != 0 {
-			r.s.changeLadder(d, r.t)
+			r.s.rescheduleDutyRungs(d, r.t)
 		}
 	}
 }
 
-// changeLadder replaces a duty's rungs after t with those of its new ladder. The term and deadline
-// stay the same. If the duty had already reached a rung, an extra rung at t pages the new ladder's
-// officers at once, instead of those paged so far.
-func (s *State) changeLadder(d *Duty, t hotline.Time) {
+// rescheduleDutyRungs replaces a duty's rungs after t with those of its new ladder. The term and
+// deadline stay the same. If the duty had already reached a rung, an extra rung at t pages the new
+// ladder's officers at once, instead of those paged so far.
+func (s *State) rescheduleDutyRungs(d *Duty, t hotline.Time) {
 	rungs := s.rungsForDuty(d)
 	if rungs == nil {
 		return

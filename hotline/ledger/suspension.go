@@ -39,8 +39,8 @@ func (s *State) Authorities() (names []string) {
 	return names
 }
 
-// officerCanAct reports whether an officer's key is in force and not suspended.
-func (r *commandRun) officerCanAct(o *hotline.Officer) bool {
+// canOfficerAct reports whether an officer's key is in force and not suspended.
+func (r *commandRun) canOfficerAct(o *hotline.Officer) bool {
 	return o != nil && o.Revoked == 0 && o.InForce(r.t) && !r.s.isSuspended(o)
 }
 
@@ -57,7 +57,7 @@ func (r *commandRun) suspendOfficer() error {
 	}
 	o, by := d.OfficerByName(r.c.Key), d.OfficerByName(r.c.By)
 	switch {
-	case !r.officerCanAct(by) || !by.Has(hotline.Authority):
+	case !r.canOfficerAct(by) || !by.Has(hotline.Authority):
 		return hotline.Refuse(hotline.CodeDenied, "%s is no authority in force", r.c.By)
 	case o == nil:
 		return hotline.Refuse(hotline.CodeNotFound, "directory %d has no officer %q", d.Number, r.c.Key)
@@ -93,13 +93,13 @@ func (r *commandRun) suspendOfficer() error {
 // It checks each seat separately, because the ledger's rules ignore suspensions and so would not
 // let the other seat step in.
 func (r *commandRun) roleHeldOnlyBy(d *hotline.SignedDirectory, o *hotline.Officer) string {
-	if !r.officerCanAct(o) || o.IsReader() {
+	if !r.canOfficerAct(o) || o.IsReader() {
 		return ""
 	}
 	for _, role := range o.Roles {
 		var covered hotline.Seats
 		for i := range d.Officers {
-			if other := &d.Officers[i]; other != o && other.Has(role) && r.officerCanAct(other) {
+			if other := &d.Officers[i]; other != o && other.Has(role) && r.canOfficerAct(other) {
 				covered |= cmp.Or(other.Seat, hotline.BothSeats)
 			}
 		}

@@ -252,11 +252,11 @@ func (o *Outbox) Answered(a Attempt, outcome Outcome, now hotline.Time) {
 	case Busy:
 		pause := p.nextRetryDelay(durationToMillis(BusyFirst),
 			min(durationToMillis(BusyMax), o.deliveryRoundTimeout(p)))
-		o.scheduleRetry(p, o.capAtRoundEnd(p, now, now+pause))
+		o.scheduleRetry(p, o.capRetryAtRoundEnd(p, now, now+pause))
 	case Refused:
 		o.scheduleRetry(p, now+p.nextRetryDelay(o.deliveryRoundTimeout(p), durationToMillis(RetryMax)))
 	default:
-		o.scheduleRetry(p, o.capAtRoundEnd(p, now,
+		o.scheduleRetry(p, o.capRetryAtRoundEnd(p, now,
 			now+p.nextRetryDelay(durationToMillis(RetryFirst), o.deliveryRoundTimeout(p))))
 	}
 }
@@ -316,7 +316,7 @@ func (o *Outbox) PathFailed(path int, now hotline.Time) {
 			}
 			p.last = Failed
 			hurry := other && p.fails == 0
-			due := o.capAtRoundEnd(p, now,
+			due := o.capRetryAtRoundEnd(p, now,
 				now+p.nextRetryDelay(durationToMillis(RetryFirst), o.deliveryRoundTimeout(p)))
 			if hurry {
 				due = now
@@ -414,9 +414,9 @@ func (o *Outbox) scheduleRetry(p *pendingItem, due hotline.Time) {
 	o.laneFor(p).waiting.put(p)
 }
 
-// capAtRoundEnd limits the time of a retry to Terms.NextPath after the item's last round of
+// capRetryAtRoundEnd limits the time of a retry to Terms.NextPath after the item's last round of
 // attempts began, as the convention requires.
-func (o *Outbox) capAtRoundEnd(p *pendingItem, now, due hotline.Time) hotline.Time {
+func (o *Outbox) capRetryAtRoundEnd(p *pendingItem, now, due hotline.Time) hotline.Time {
 	return min(due, max(now, p.started+o.deliveryRoundTimeout(p)))
 }
 

@@ -86,9 +86,9 @@ func (n *Node) replicaConfig(bootstrap bool) replica.Config {
 	return c
 }
 
-// fetchHistoryAndFlushLoop runs once a second until ctx ends. It fetches the entries that a
+// fetchHistoryFlushStoreLoop runs once a second until ctx ends. It fetches the entries that a
 // restored snapshot left out, and flushes the store's files.
-func (n *Node) fetchHistoryAndFlushLoop(ctx context.Context) {
+func (n *Node) fetchHistoryFlushStoreLoop(ctx context.Context) {
 	for ; ctx.Err() == nil; sleep.Second(ctx) {
 		err := n.group.FetchHistory(ctx)
 		n.heads.LogSigningChanges()

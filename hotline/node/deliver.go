@@ -101,7 +101,7 @@ func (s *senders) stop() {
 // senderFor returns the sender for a peer, starting it on first use. After stop it starts none and
 // may return nil.
 func (s *senders) senderFor(p hotline.Party) *sender {
-	terms, paths := s.termsAndPathCount(p)
+	terms, paths := s.termsAndPeerNodeCount(p)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	x := s.all[p]
@@ -119,7 +119,7 @@ func (s *senders) senderFor(p hotline.Party) *sender {
 	return x
 }
 
-func (dl *deliverer) termsAndPathCount(p hotline.Party) (t hotline.Terms, paths int) {
+func (dl *deliverer) termsAndPeerNodeCount(p hotline.Party) (t hotline.Terms, paths int) {
 	dl.store.View(func(s *ledger.State) {
 		if c := s.Convention(dl.now()); c != nil {
 			t = c.Terms
@@ -138,7 +138,7 @@ func (s *senders) addDelivery(e *ledger.Effect) {
 	}
 	item := link.Item{Sequence: e.Sequence, ID: e.ID, Precedence: e.Precedence, Index: e.Index}
 	if e.Kind == hotline.KindLineTest {
-		item.Turn = s.lineTestSerialAt(e.Time)
+		item.Turn = s.lineTestNumberAt(e.Time)
 	}
 	x.mu.Lock()
 	err := x.outbox.Add(item)
@@ -150,7 +150,7 @@ func (s *senders) addDelivery(e *ledger.Effect) {
 	if e.Precedence == hotline.Flash && s.line.Down(e.Peer) {
 		signalWithoutBlocking(s.relayNow)
 	}
-	x.startAttempts()
+	x.startDueAttempts()
 	signalWithoutBlocking(x.wake) // the next attempt may be due earlier now
 }
 
@@ -175,7 +175,7 @@ func (s *senders) applyNewDocuments() {
 		if x == nil {
 			continue
 		}
-		terms, paths := s.termsAndPathCount(p.Party)
+		terms, paths := s.termsAndPeerNodeCount(p.Party)
 		x.mu.Lock()
 		x.outbox.Configure(terms, paths)
 		x.mu.Unlock()
@@ -194,10 +194,10 @@ func signalWithoutBlocking(c chan<- struct{}) {
 	}
 }
 
-// lineTestSerialAt returns the serial number, from 1, of our line test at the given time. The
+// lineTestNumberAt returns the serial number, from 1, of our line test at the given time. The
 // number selects the peer's node to test. The two parties take turns, so our tests are two
 // intervals apart.
-func (dl *deliverer) lineTestSerialAt(at hotline.Time) (turn uint64) {
+func (dl *deliverer) lineTestNumberAt(at hotline.Time) (turn uint64) {
 	dl.store.View(func(s *ledger.State) {
 		if c := s.Convention(at); c != nil && c.Terms.LineTest > 0 {
 			turn = uint64(at/hotline.Time(2*c.Terms.LineTest)) + 1
@@ -210,7 +210,7 @@ func (x *sender) run() {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	for {
-		x.startAttempts()
+		x.startDueAttempts()
 		now := x.now()
 		x.mu.Lock()
 		at, ok := x.outbox.Wake(now)
@@ -229,9 +229,9 @@ func (x *sender) run() {
 	}
 }
 
-// startAttempts starts the delivery attempts that are due. senders.addDelivery calls it too, so a
-// new statement need not wait for run to wake up.
-func (x *sender) startAttempts() {
+// startDueAttempts starts the delivery attempts that are due. senders.addDelivery calls it too, so
+// a new statement need not wait for run to wake up.
+func (x *sender) startDueAttempts() {
 	x.mu.Lock()
 	list := x.outbox.Next(x.now())
 	x.mu.Unlock()
@@ -245,7 +245,7 @@ func (x *sender) startAttempts() {
 // outbox.
 func (x *sender) attemptDelivery(a link.Attempt) {
 	key := attemptKey{a.ID, a.Path}
-	if !x.beginAttempt(key) {
+	if !x.tryMarkAttemptRunning(key) {
 		return // an earlier attempt is still running; the outbox retries if that one fails
 	}
 	out, leader := x.sendStatement(a)
@@ -263,9 +263,10 @@ func (x *sender) attemptDelivery(a link.Attempt) {
 	signalWithoutBlocking(x.wake)
 }
 
-// beginAttempt counts an attempt as running. It returns false instead if the same statement is
-// still on its way to the same node over a narrow line, which a second copy would only clog.
-func (x *sender) beginAttempt(key attemptKey) bool {
+// tryMarkAttemptRunning counts an attempt as running. It returns false instead if the same
+// statement is still on its way to the same node over a narrow line, which a second copy would only
+// clog.
+func (x *sender) tryMarkAttemptRunning(key attemptKey) bool {
 	needs, _ := x.line.TransferTime(x.peer, typicalExchangeBytes)
 	x.mu.Lock()
 	defer x.mu.Unlock()

@@ -45,7 +45,7 @@ func (ev *envelopes) serveOutgoingEnvelopes(ctx context.Context, who *desk.Offic
 		return ev.RecordHandover(ctx, r.To, &list[0], who.Name)
 	}
 	for i := range list {
-		v := &desk.OutgoingView{Statement: newEnvelopeItem(&list[i]), Tendered: list[i].Time}
+		v := &desk.OutgoingView{Statement: envelopeItemForStatement(&list[i]), Tendered: list[i].Time}
 		if !r.List {
 			if v.Envelope, err = ev.Seal(r.To, list[i].Index, true); err != nil {
 				return err
@@ -77,7 +77,7 @@ func (ev *envelopes) RecordHandover(ctx context.Context, to hotline.Party, o *le
 	return t.Err()
 }
 
-func newEnvelopeItem(o *ledger.Sent) desk.EnvelopeItem {
+func envelopeItemForStatement(o *ledger.Sent) desk.EnvelopeItem {
 	return desk.EnvelopeItem{ID: o.ID, Kind: o.Kind, Status: o.Status, Precedence: o.Precedence}
 }
 

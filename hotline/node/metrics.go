@@ -68,13 +68,13 @@ func newMetrics(n *Node) *metrics {
 	gauge("start_seconds", "When this node started, in seconds since 1970. Its counters begin then.").
 		WithLabelValues().Set(float64(n.opt.Now().UnixMilli()) / 1000)
 	m.registerGauges(n)
-	m.initSeries(n.cfg)
+	m.precreateLabelledCounters(n.cfg)
 	return m
 }
 
-// initSeries creates the counters whose labels are known in advance, so that alerting rules find a
-// series before the first event.
-func (m *metrics) initSeries(cfg *config.Config) {
+// precreateLabelledCounters creates the counters whose labels are known in advance, so that
+// alerting rules find a series before the first event.
+func (m *metrics) precreateLabelledCounters(cfg *config.Config) {
 	m.pageEnds.WithLabelValues(hotline.PageFailed.String())
 	m.record.WithLabelValues("limited")
 	m.events.WithLabelValues("crowded", "")

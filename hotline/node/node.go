@@ -189,7 +189,7 @@ func (n *Node) start() {
 	n.startGoroutine(n.leader.run)
 	n.startGoroutine(n.roster.Run)
 	n.startGoroutine(func(ctx context.Context) { n.roster.Cache.Run(ctx, n.store) })
-	n.startGoroutine(n.fetchHistoryAndFlushLoop)
+	n.startGoroutine(n.fetchHistoryFlushStoreLoop)
 	n.startGoroutine(n.members.FollowNodeChanges)
 	n.startGoroutine(n.members.OfferDirectoryLoop)
 	n.startGoroutine(n.rotation.DestroyLoop)

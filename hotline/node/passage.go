@@ -32,9 +32,9 @@ type relayRecorder struct {
 // go unconfirmed.
 const passageQueueSize = 256
 
-// enqueueConfirmation queues the confirmation of a relayed envelope, unless the queue is full or
-// the envelope's sender exceeds the rate limit.
-func (p *relayRecorder) enqueueConfirmation(x relayedEnvelope) {
+// enqueueRelayConfirmation queues the confirmation of a relayed envelope, unless the queue is full
+// or the envelope's sender exceeds the rate limit.
+func (p *relayRecorder) enqueueRelayConfirmation(x relayedEnvelope) {
 	if !p.rate.allow(x.from) {
 		return
 	}

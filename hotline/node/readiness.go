@@ -113,7 +113,7 @@ func (n *Node) componentFindings() (list []ready.Finding) {
 	add(ready.ClosedEarly, errorText(n.heads.CheckClosingHead()))
 	add(ready.PeerLostLog, n.peers.deliverer.pendingRedeliveryAlarms()...)
 	add(ready.SendAgain, n.peers.deliverer.refusedRedeliveryAlarms()...)
-	add(ready.WrongKeys, errorText(n.checkGroupKeys()))
+	add(ready.WrongKeys, errorText(n.checkHoldsGroupKeys()))
 	add(ready.RetiredKeyMissing, n.keys.MissingRetiredKeys())
 	add(ready.KeyNotDestroyed, n.rotation.DestructionAlarm())
 	if jump, _ := n.clock.HeldJump(); jump != 0 {
@@ -147,9 +147,9 @@ func errorText(err error) string {
 	return err.Error()
 }
 
-// checkGroupKeys returns an error if the directory in force names group keys that this node lacks:
-// peers would refuse what it signs, and it could not open what they send.
-func (n *Node) checkGroupKeys() error {
+// checkHoldsGroupKeys returns an error if the directory in force names group keys that this node
+// lacks: peers would refuse what it signs, and it could not open what they send.
+func (n *Node) checkHoldsGroupKeys() error {
 	d := n.docs.OwnDirectory()
 	if err := n.keys.CheckHoldsKeys(keyring.GroupKeyIDs(d)); err != nil {
 		return fmt.Errorf("the group's keys in %s differ from those in directory %d: %w", n.cfg.Keys.Dir, d.Number, err)
@@ -178,7 +178,7 @@ func (n *Node) Healthy() error {
 // canAcceptStatements reports whether a peer's statement would get a receipt now. Peers learn
 // nothing else about our readiness.
 func (n *Node) canAcceptStatements() bool {
-	return n.isStarted() && n.Healthy() == nil && n.checkGroupKeys() == nil
+	return n.isStarted() && n.Healthy() == nil && n.checkHoldsGroupKeys() == nil
 }
 
 // reportUnreachableNodes logs the unreachable nodes of our group, and alerts the desks that watch

@@ -45,7 +45,7 @@ func (rv *receiver) handleDelivery(ctx context.Context, from hotline.Party, sour
 		return rv.refuseDelivery(source,
 			hotline.Refuse(hotline.CodeWrongSender, "a statement of %s came by the line of %s", st.Header.From, from))
 	}
-	t := rv.answerRepeatFromLocalLog(st.ID, d)
+	t := rv.answerIdenticalDeliveryLocally(st.ID, d)
 	if t == nil {
 		if err := rv.refuseDepartedSender(c); err != nil {
 			return rv.refuseDelivery(source, err)
@@ -168,9 +168,9 @@ func (rv *receiver) receiptReply(i uint64) *group.Reply {
 	return &group.Reply{Receipt: receipt, Index: i}
 }
 
-// answerRepeatFromLocalLog answers an identical repeat of an accepted statement from this node's
-// log, without asking the leader. It returns nil for any other delivery.
-func (rv *receiver) answerRepeatFromLocalLog(id hotline.ID, d *link.Delivery) *group.Reply {
+// answerIdenticalDeliveryLocally answers an identical repeat of an accepted statement from this
+// node's log, without asking the leader. It returns nil for any other delivery.
+func (rv *receiver) answerIdenticalDeliveryLocally(id hotline.ID, d *link.Delivery) *group.Reply {
 	i, ok, known := rv.store.Find(id)
 	if !ok || !known {
 		return nil
@@ -204,7 +204,7 @@ func (rv *receiver) answerDuplicate(c *ledger.Command) *group.Reply {
 	case err != nil:
 		rv.log.Error("an entry cannot be read back", "entry", i, "why", err)
 		return &group.Reply{Code: hotline.CodeBusy, Text: "ask again"}
-	case !rv.hasSameSequence(rec, c):
+	case !rv.hasSameSequenceNumber(rec, c):
 		return group.Refusal(hotline.Refuse(hotline.CodeDuplicate,
 			"this statement was tendered under another sequence before"))
 	case rec.Code != "":
@@ -213,10 +213,10 @@ func (rv *receiver) answerDuplicate(c *ledger.Command) *group.Reply {
 	return rv.receiptReply(i)
 }
 
-// hasSameSequence reports whether a logged statement and its new delivery have the same sequence
-// number and generation. The store's index finds only the first entry with an id (SPEC §6.6 rule
-// 4), and that entry may have another sequence number.
-func (rv *receiver) hasSameSequence(rec *hotline.Received, c *ledger.Command) bool {
+// hasSameSequenceNumber reports whether a logged statement and its new delivery have the same
+// sequence number and generation. The store's index finds only the first entry with an id (SPEC
+// §6.6 rule 4), and that entry may have another sequence number.
+func (rv *receiver) hasSameSequenceNumber(rec *hotline.Received, c *ledger.Command) bool {
 	type number struct{ generation, sequence uint64 }
 	numberOf := func(c *ledger.Command) number {
 		sender, err := c.ParseSender()

@@ -258,7 +258,7 @@ func (rl *relay) Carry(ctx context.Context, from hotline.Party, q *link.Question
 	}
 	rl.log.Info("an envelope was passed on", "from", from, "to", h.To, "code", code)
 	if q.Statement != nil && conventionSupportsKind(rl.store, rl.now(), hotline.KindPassedOn) {
-		rl.passages.enqueueConfirmation(relayedEnvelope{from,
+		rl.passages.enqueueRelayConfirmation(relayedEnvelope{from,
 			hotline.PassedOn{To: h.To, Statement: *q.Statement, Envelope: sha256.Sum256(q.Envelope), Code: code}})
 	}
 	if err != nil || a.Code == hotline.CodeNeed {

@@ -46,7 +46,7 @@ type localServices struct {
 func (n *Node) openServices() error {
 	party, m := hotline.Party(n.cfg.Party), n.metrics
 	n.local.pager = pager.New(pager.Config{Party: party, Node: n.cfg.Node, Channels: n.local.channels, Store: n.store,
-		Log: n.log, Now: n.now, Commit: n.group.ProposeWithRetry, Substitutes: n.substituteOfficers,
+		Log: n.log, Now: n.now, Commit: n.group.ProposeWithRetry, Substitutes: n.officersOrSubstitutes,
 		HitPause: n.cfg.Hits.PageEvery.Duration,
 		Pages:    m.pages, Attempts: m.pageAttempts, Ends: m.pageEnds, Failing: m.pageFailing})
 	n.local.verifier = integrity.Verifier{Store: n.store, Log: n.log, Fatal: n.fatal,
@@ -158,7 +158,7 @@ func (n *Node) initDesks(party hotline.Party) {
 			Checkpoint: n.peers.prover.signCheckpoint, CheckRoot: n.peers.prover.checkRootOnDisk,
 			Directory: n.docs.OwnDirectoryInState},
 		Events: &desks.Events{Watchers: n.local.watchers, Store: n.store, Now: n.now,
-			Substitutes: n.substituteOfficers},
+			Substitutes: n.officersOrSubstitutes},
 		Envelopes: desks.Envelopes{Outgoing: n.peers.envelopes.serveOutgoingEnvelopes,
 			Incoming: n.peers.envelopes.Import},
 		Files: desks.Files{Upload: n.peers.files.Upload, Download: n.peers.files.Read, List: n.peers.files.List},
@@ -174,7 +174,7 @@ func (n *Node) commitViaLeader(ctx context.Context, c *ledger.Command) error {
 	return n.group.AskLeader(ctx, &group.Request{Command: c}).Err()
 }
 
-func (n *Node) substituteOfficers(duty hotline.Duty, targets []string) []string {
+func (n *Node) officersOrSubstitutes(duty hotline.Duty, targets []string) []string {
 	return n.roster.Get().Substitutes(duty, targets, n.now())
 }
 

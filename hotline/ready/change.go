@@ -46,7 +46,7 @@ func (f *Facts) locksOutAllOfficers(next *hotline.Directory) bool {
 	if f.Convention != nil && !f.Convention.May(next.Party, hotline.ActSpeak) {
 		roles = hotline.Roles
 	}
-	return !hasEnoughSigners(f.revokeSuspendedKeys(next).Officers, [][]hotline.Role{roles}, f.Now)
+	return !hasEnoughSigners(f.withSuspendedKeysRevoked(next).Officers, [][]hotline.Role{roles}, f.Now)
 }
 
 // Err returns the refusal of a directory that locks the party out, or nil.

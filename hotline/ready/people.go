@@ -73,11 +73,11 @@ func (c *readinessChecker) checkSuspensions() {
 		}
 	}
 	facts := *c.Facts
-	facts.Directory, c.Facts = c.revokeSuspendedKeys(c.Directory), &facts
+	facts.Directory, c.Facts = c.withSuspendedKeysRevoked(c.Directory), &facts
 }
 
-// revokeSuspendedKeys returns a copy of d in which the suspended keys are revoked.
-func (f *Facts) revokeSuspendedKeys(d *hotline.Directory) *hotline.Directory {
+// withSuspendedKeysRevoked returns a copy of d in which the suspended keys are revoked.
+func (f *Facts) withSuspendedKeysRevoked(d *hotline.Directory) *hotline.Directory {
 	out := *d
 	out.Officers = slices.Clone(d.Officers)
 	for _, x := range f.Suspended {
@@ -169,8 +169,9 @@ func (c *readinessChecker) checkLadders() {
 	}
 }
 
-// checkOtherParties checks the staffing of the other parties, as far as their directories show it.
-func (c *readinessChecker) checkOtherParties() {
+// checkOtherPartiesStaffing checks the staffing of the other parties, as far as their directories
+// show it.
+func (c *readinessChecker) checkOtherPartiesStaffing() {
 	var missing, deaf, old []string
 	known := map[hotline.Party]bool{c.Directory.Party: true}
 	term := hotline.Time(c.Convention.Terms.Contacts)

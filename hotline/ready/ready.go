@@ -161,7 +161,7 @@ func Check(f *Facts) Report {
 		c.checkSuspensions()
 		c.checkOfficers()
 		c.checkLadders()
-		c.checkOtherParties()
+		c.checkOtherPartiesStaffing()
 	}
 	c.checkFloods()
 	if len(f.Nodes) > 0 {

@@ -155,9 +155,9 @@ func (m *Member) submitBatch(list []*proposal) {
 	// Nothing waits for this goroutine, because a Raft future cannot be cancelled. Raft resolves
 	// every future while it runs, at the latest when leadership is lost.
 	go func() {
-		m.awaitResults(list, f)
+		m.awaitAndSendResults(list, f)
 		for list := m.waiting.nextBatch(); list != nil; list = m.waiting.nextBatch() {
-			m.awaitResults(list, m.raft.ApplyLog(entryFromProposals(list), enqueueWait))
+			m.awaitAndSendResults(list, m.raft.ApplyLog(entryFromProposals(list), enqueueWait))
 		}
 	}()
 }
@@ -169,8 +169,9 @@ func entryFromProposals(list []*proposal) raft.Log {
 	return raft.Log{Data: encodeBundle(list), Extensions: []byte{bundleForm}}
 }
 
-// awaitResults waits until an entry is decided and sends each proposer the result of its command.
-func (m *Member) awaitResults(list []*proposal, f raft.ApplyFuture) {
+// awaitAndSendResults waits until an entry is decided and sends each proposer the result of its
+// command.
+func (m *Member) awaitAndSendResults(list []*proposal, f raft.ApplyFuture) {
 	err := f.Error()
 	m.failIfTransferStuck(err)
 	err = classifyProposalError(err)

@@ -50,15 +50,16 @@ func retryOnEOF(request func() error) (err error) {
 	return err
 }
 
-// interceptVote adjusts a candidate's request before Raft's main loop sees it. It returns true if
-// it has answered the request itself.
-func (t *serialTransport) interceptVote(rpc raft.RPC) bool {
+// interceptVoteRequest adjusts a candidate's request before Raft's main loop sees it. It returns
+// true if it has answered the request itself.
+func (t *serialTransport) interceptVoteRequest(rpc raft.RPC) bool {
 	r := t.raft()
 	if r == nil {
 		return false
 	}
 	leader, id := r.LeaderWithID()
-	lost := r.State() == raft.Follower && leader != "" && min(t.lastHeartbeat.since(), time.Since(r.LastContact())) >= t.silence
+	lost := r.State() == raft.Follower && leader != "" &&
+		min(t.lastHeartbeat.since(), time.Since(r.LastContact())) >= t.silence
 	switch m := rpc.Command.(type) {
 	case *raft.RequestPreVoteRequest:
 		if t.lastCandidacy.since() < electionWindow && t.id < string(m.ID) && t.holds(m.LastLogIndex, m.LastLogTerm) {

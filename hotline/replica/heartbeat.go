@@ -49,7 +49,7 @@ type serialTransport struct {
 // newSerialTransport returns the transport. The caller must run forwardLoop until Close.
 func newSerialTransport(inner *raft.NetworkTransport, m *Member, log raft.LogStore) *serialTransport {
 	t := &serialTransport{NetworkTransport: inner, messages: make(chan raft.RPC), answered: make(chan raft.RPC, 1),
-		raft:    m.startedRaft,
+		raft:    m.raftIfStarted,
 		durable: m.log.awaitDurable, holds: m.hasEntry, log: log, trip: m.fail, beat: m.cfg.Timing.Lease * 2 / 3,
 		id: m.cfg.ID, dir: m.cfg.Dir, silence: (m.cfg.Timing.Lease + m.cfg.Timing.Heartbeat) / 2,
 		ended: make(chan struct{})}
@@ -94,11 +94,11 @@ func (t *serialTransport) forwardLoop() {
 					t.trimAppliedEntries(m)
 				}
 			}
-			if !t.interceptVote(rpc) {
+			if !t.interceptVoteRequest(rpc) {
 				t.passToRaft(rpc)
 			}
 		case rpc := <-t.answered:
-			t.expandCommitIndex(rpc.Command.(*raft.AppendEntriesRequest))
+			t.unpackHeartbeatCommitIndex(rpc.Command.(*raft.AppendEntriesRequest))
 			t.passToRaft(rpc)
 		case <-t.ended:
 			return
@@ -149,7 +149,7 @@ func (t *serialTransport) AppendEntries(id raft.ServerID, at raft.ServerAddress,
 		m.Leader = t.leaderFieldFor(id, m.Leader)
 		err := t.NetworkTransport.AppendEntries(id, at, m, answer)
 		if err != nil || !answer.Success {
-			return errors.Join(err, t.verifyRefusedEntries(m))
+			return errors.Join(err, t.verifyRefusedEntryChecksums(m))
 		}
 		if n > 0 {
 			return t.durable(m.Entries[n-1].Index)
@@ -169,10 +169,10 @@ func (t *serialTransport) AppendEntries(id raft.ServerID, at raft.ServerAddress,
 	return t.NetworkTransport.AppendEntries(id, at, &beat, answer)
 }
 
-// verifyRefusedEntries verifies the hashes of entries that a follower refused, and of the entry
-// before them. If they were corrupted in this leader's memory, it must stop: every follower would
-// refuse them, and it would stay leader without committing anything.
-func (t *serialTransport) verifyRefusedEntries(m *raft.AppendEntriesRequest) error {
+// verifyRefusedEntryChecksums verifies the hashes of entries that a follower refused, and of the
+// entry before them. If they were corrupted in this leader's memory, it must stop: every follower
+// would refuse them, and it would stay leader without committing anything.
+func (t *serialTransport) verifyRefusedEntryChecksums(m *raft.AppendEntriesRequest) error {
 	sent, before := m.Entries, new(raft.Log)
 	if t.log.GetLog(m.PrevLogEntry, before) == nil {
 		sent = append([]*raft.Log{before}, sent...)
@@ -209,9 +209,9 @@ func (t *serialTransport) awaitHeartbeatTick() *raft.Raft {
 // Earlier versions send the leader's name there.
 const commitForm = 0
 
-// expandCommitIndex rewrites a heartbeat that carries a new commit index as the AppendEntries
-// message with which Raft would announce that index, provided our log has the entry.
-func (t *serialTransport) expandCommitIndex(m *raft.AppendEntriesRequest) {
+// unpackHeartbeatCommitIndex rewrites a heartbeat that carries a new commit index as the
+// AppendEntries message with which Raft would announce that index, provided our log has the entry.
+func (t *serialTransport) unpackHeartbeatCommitIndex(m *raft.AppendEntriesRequest) {
 	//lint:ignore SA1019 no version of Raft in use reads this field
 	commit := m.Leader
 	if len(commit) != 9 || commit[0] != commitForm {

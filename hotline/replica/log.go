@@ -340,13 +340,13 @@ func stableValueChecksum(key, val []byte) []byte {
 // So the term is written last: the old term with the new candidate is harmless, because the current
 // term is already higher.
 func (s *checksummedLog) Set(key, val []byte) error {
-	if err := s.setChecksummed(key, val); err != nil || !bytes.Equal(key, keyVoteFor) || s.voteTerm == nil {
+	if err := s.storeValueWithChecksum(key, val); err != nil || !bytes.Equal(key, keyVoteFor) || s.voteTerm == nil {
 		return err
 	}
-	return s.setChecksummed(keyVoteTerm, s.voteTerm)
+	return s.storeValueWithChecksum(keyVoteTerm, s.voteTerm)
 }
 
-func (s *checksummedLog) setChecksummed(key, val []byte) error {
+func (s *checksummedLog) storeValueWithChecksum(key, val []byte) error {
 	sealed := append(bytes.Clone(val), stableValueChecksum(key, val)...)
 	err := s.lockAndWrite("storing term or vote", func() error { return s.disk.Set(key, sealed) })
 	if err != nil && !errors.Is(err, types.ErrClosed) {
@@ -375,9 +375,9 @@ var (
 	keyVotes    = []byte("hotline/votes")
 )
 
-// initVotes writes any missing term and vote keys before Raft starts. An empty vote in term 0 means
-// no vote.
-func (s *checksummedLog) initVotes() error {
+// initTermAndVoteKeys writes any missing term and vote keys before Raft starts. An empty vote in
+// term 0 means no vote.
+func (s *checksummedLog) initTermAndVoteKeys() error {
 	said, err := s.Get(keyVotes)
 	if err != nil {
 		return err

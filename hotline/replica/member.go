@@ -176,7 +176,7 @@ func (m *Member) start() error {
 	if err := log.verifyAll(); err != nil {
 		return err
 	}
-	if err := log.initVotes(); err != nil {
+	if err := log.initTermAndVoteKeys(); err != nil {
 		return err
 	}
 	logger := newRaftLogger(m.cfg.Logger.With("member", m.cfg.ID), "raft")
@@ -214,8 +214,8 @@ func newRaftTransport(layer *raftLayer, logger *raftLogger) *raft.NetworkTranspo
 	})
 }
 
-// startedRaft returns nil before Raft has started.
-func (m *Member) startedRaft() *raft.Raft {
+// raftIfStarted returns nil before Raft has started.
+func (m *Member) raftIfStarted() *raft.Raft {
 	select {
 	case <-m.ready:
 		return m.raft
@@ -255,12 +255,12 @@ func (m *Member) runRaft(fsm raft.FSM, logs raft.LogStore, stable raft.StableSto
 		return err
 	}
 	if known && len(m.cfg.Bootstrap) > 0 {
-		if known, err = m.hasState(logs, stable, snapshots); err != nil {
+		if known, err = m.hasStoredRaftState(logs, stable, snapshots); err != nil {
 			return err
 		}
 	}
 	if !known && len(m.cfg.Bootstrap) > 0 {
-		err := raft.BootstrapCluster(c, logs, stable, snapshots, trans, raftConfiguration(m.cfg.Bootstrap))
+		err := raft.BootstrapCluster(c, logs, stable, snapshots, trans, raftMembershipOf(m.cfg.Bootstrap))
 		if err != nil {
 			return fmt.Errorf("first configuration: %w", err)
 		}
@@ -281,10 +281,11 @@ func (m *Member) runRaft(fsm raft.FSM, logs raft.LogStore, stable raft.StableSto
 	return nil
 }
 
-// hasState reports whether this member has a log, a snapshot or a vote. It returns false after a
-// first start that crashed before storing the members, so that the bootstrap is repeated; otherwise
-// the member would never know its group.
-func (m *Member) hasState(logs raft.LogStore, stable raft.StableStore, snapshots raft.SnapshotStore) (bool, error) {
+// hasStoredRaftState reports whether this member has a log, a snapshot or a vote. It returns false
+// after a first start that crashed before storing the members, so that the bootstrap is repeated;
+// otherwise the member would never know its group.
+func (m *Member) hasStoredRaftState(logs raft.LogStore, stable raft.StableStore,
+	snapshots raft.SnapshotStore) (bool, error) {
 	last, err := logs.LastIndex()
 	if err != nil || last > 0 {
 		return true, err
@@ -331,7 +332,7 @@ func removeSupersededLog(log *checksummedLog, snapshots *snapshotStore) error {
 	return log.DeleteRange(first, last)
 }
 
-func raftConfiguration(servers []Server) raft.Configuration {
+func raftMembershipOf(servers []Server) raft.Configuration {
 	var c raft.Configuration
 	for _, s := range servers {
 		suffrage := raft.Nonvoter
@@ -382,14 +383,15 @@ func (m *Member) Close() error {
 		m.mu.Lock() // Holding the lock keeps undecided.Add from being called after undecided.Wait.
 		m.closing.Store(true)
 		m.mu.Unlock()
-		m.awaitUndecided()
+		m.awaitOpenRaftRequests()
 		m.closeErr = m.shutdown()
 	})
 	return m.closeErr
 }
 
-// awaitUndecided waits until Raft has answered its open requests, or until drainWait is over.
-func (m *Member) awaitUndecided() {
+// awaitOpenRaftRequests waits until Raft has answered its open requests, or until drainWait is
+// over.
+func (m *Member) awaitOpenRaftRequests() {
 	idle := make(chan struct{})
 	// This goroutine may leak, because Raft leaves some requests unanswered when it shuts down.
 	go func() { m.undecided.Wait(); close(idle) }()

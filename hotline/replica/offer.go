@@ -29,7 +29,7 @@ func (t *serialTransport) receiveSnapshot(rpc raft.RPC) {
 		// it matches the leader's, and may be compacted.
 		question.PrevLogEntry, question.PrevLogTerm = said.LastLogIndex, said.LastLogTerm
 	}
-	answer, ok := t.askRaft(raft.RPC{Command: question})
+	answer, ok := t.passToRaftAndWait(raft.RPC{Command: question})
 	if !ok {
 		return
 	}
@@ -42,7 +42,7 @@ func (t *serialTransport) receiveSnapshot(rpc raft.RPC) {
 	// If our log reaches the snapshot's last index, it ends with entries that were never committed.
 	// Raft goes on taking the last of them for the end of the log, until a restart.
 	longer := r.LastIndex() >= said.LastLogIndex
-	if answer, ok = t.askRaft(rpc); !ok {
+	if answer, ok = t.passToRaftAndWait(rpc); !ok {
 		return
 	}
 	if taken, _ := answer.Response.(*raft.InstallSnapshotResponse); longer && taken != nil && taken.Success {
@@ -51,8 +51,8 @@ func (t *serialTransport) receiveSnapshot(rpc raft.RPC) {
 	rpc.Respond(answer.Response, answer.Error)
 }
 
-// askRaft passes a message to the main loop and returns the answer, or false after Close.
-func (t *serialTransport) askRaft(rpc raft.RPC) (raft.RPCResponse, bool) {
+// passToRaftAndWait passes a message to the main loop and returns the answer, or false after Close.
+func (t *serialTransport) passToRaftAndWait(rpc raft.RPC) (raft.RPCResponse, bool) {
 	answers := make(chan raft.RPCResponse, 1)
 	rpc.RespChan = answers
 	t.passToRaft(rpc)

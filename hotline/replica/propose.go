@@ -40,7 +40,7 @@ func (m *Member) enqueueAndWait(ctx context.Context, command []byte) (any, error
 	if err != nil {
 		return nil, err
 	}
-	if !m.beginRequest() {
+	if !m.tryCountOpenRequest() {
 		free()
 		return nil, ErrStopped
 	}
@@ -66,13 +66,13 @@ func (m *Member) enqueueAndWait(ctx context.Context, command []byte) (any, error
 		// If the decision has arrived by the time the wait ends, return the decision.
 		return d.result, d.err
 	default:
-		return nil, m.unknownOutcome(ctx)
+		return nil, m.unknownOutcomeError(ctx)
 	}
 }
 
-// beginRequest counts one undecided request, or returns false if the member is stopped. After true
-// the caller must call undecided.Done.
-func (m *Member) beginRequest() bool {
+// tryCountOpenRequest counts one undecided request, or returns false if the member is stopped.
+// After true the caller must call undecided.Done.
+func (m *Member) tryCountOpenRequest() bool {
 	// Close sets closing under mu, so the lock keeps undecided.Add from being called after
 	// undecided.Wait.
 	m.mu.Lock()
@@ -84,8 +84,8 @@ func (m *Member) beginRequest() bool {
 	return true
 }
 
-// unknownOutcome returns the error for a request that Raft has not answered.
-func (m *Member) unknownOutcome(ctx context.Context) error {
+// unknownOutcomeError returns the error for a request that Raft has not answered.
+func (m *Member) unknownOutcomeError(ctx context.Context) error {
 	if err := ctx.Err(); err != nil {
 		return fmt.Errorf("%w: %w", ErrUnknown, err)
 	}
@@ -130,7 +130,7 @@ func (m *Member) Barrier(ctx context.Context) error {
 // cannot be cancelled, so a separate goroutine waits for it. Raft resolves every future while it
 // runs, at the latest when leadership is lost.
 func (m *Member) submitAndWait(ctx context.Context, release func(), submit func(wait time.Duration) raft.Future) error {
-	if !m.beginRequest() {
+	if !m.tryCountOpenRequest() {
 		release()
 		return ErrStopped
 	}
@@ -157,7 +157,7 @@ func (m *Member) submitAndWait(ctx context.Context, release func(), submit func(
 		// If Raft's answer has arrived by the time the wait ends, return the answer.
 		return classifyProposalError(err)
 	default:
-		return m.unknownOutcome(ctx)
+		return m.unknownOutcomeError(ctx)
 	}
 }
 

@@ -117,7 +117,7 @@ func (m *Member) catchUpWith(ctx context.Context, leader string) bool {
 func (m *Member) fetchLeaderProgress(ctx context.Context, leader string) (progress, error) {
 	term := m.raft.CurrentTerm()
 	if leader == m.cfg.ID {
-		return m.confirmProgress(ctx, leader, term)
+		return m.progressIfStillLeader(ctx, leader, term)
 	}
 	address, err := m.addressOf(leader)
 	if err != nil {
@@ -129,16 +129,16 @@ func (m *Member) fetchLeaderProgress(ctx context.Context, leader string) (progre
 	}
 	said, err := parseProgress(answer)
 	if err == nil {
-		m.learnCommitIndex(leader, said)
+		m.passCommitIndexToRaft(leader, said)
 	}
 	return said, err
 }
 
-// confirmProgress returns this member's progress for a reader that is in the given term. It returns
-// ErrNotLeader unless this member has applied every command that any member answered before the
-// reader asked. That takes a leader that has applied an entry of its own term, and so those of all
-// earlier terms, and that has no successor yet.
-func (m *Member) confirmProgress(ctx context.Context, reader string, term uint64) (progress, error) {
+// progressIfStillLeader returns this member's progress for a reader that is in the given term. It
+// returns ErrNotLeader unless this member has applied every command that any member answered before
+// the reader asked. That takes a leader that has applied an entry of its own term, and so those of
+// all earlier terms, and that has no successor yet.
+func (m *Member) progressIfStillLeader(ctx context.Context, reader string, term uint64) (progress, error) {
 	changed, leads, p := m.nextLeaderChange(), m.IsLeader(), m.localProgress()
 	if !leads || p.term != term || !m.hasEntry(p.applied, term) || !m.quorumIsInTerm(ctx, term, reader, changed) {
 		return progress{}, ErrNotLeader
@@ -184,10 +184,10 @@ func (m *Member) quorumIsInTerm(ctx context.Context, term uint64, reader string,
 	return missing == 0
 }
 
-// learnCommitIndex tells Raft that the entries which the leader has applied are committed, without
-// waiting for the leader's next message. It does so only if our log has the last of them, in the
-// leader's term, and the leader has not changed.
-func (m *Member) learnCommitIndex(leader string, said progress) {
+// passCommitIndexToRaft tells Raft that the entries which the leader has applied are committed,
+// without waiting for the leader's next message. It does so only if our log has the last of them,
+// in the leader's term, and the leader has not changed.
+func (m *Member) passCommitIndexToRaft(leader string, said progress) {
 	if !m.hasEntry(said.applied, said.term) {
 		return
 	}

@@ -97,7 +97,7 @@ func TestCatchUpAsksAQuorum(t *testing.T) {
 		t.Fatal(err)
 	}
 	successor := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte("XA-N3"), Addr: []byte("XA-N3")}
-	without(g.nodes, l)[0].trans.askRaft(raft.RPC{
+	without(g.nodes, l)[0].trans.passToRaftAndWait(raft.RPC{
 		Command: &raft.AppendEntriesRequest{RPCHeader: successor, Term: l.raft.CurrentTerm() + 1}})
 	l.mustNotCatchUp(t, ctx)
 }

@@ -150,7 +150,7 @@ func TestVotesOfAnEarlierVersionAreKept(t *testing.T) {
 		t.Fatal(err)
 	}
 	for range 2 {
-		if err := s.initVotes(); err != nil {
+		if err := s.initTermAndVoteKeys(); err != nil {
 			t.Fatal(err)
 		}
 		if term, err := s.GetUint64(keyTerm); term != 7 || err != nil {
@@ -239,7 +239,7 @@ func TestMemberThatHasVotedDoesNotBeginAgain(t *testing.T) {
 			log.Set(keyVoteFor, nil)); err != nil {
 			t.Fatal(err)
 		}
-		begun, err := new(Member).hasState(log, log, snapshots)
+		begun, err := new(Member).hasStoredRaftState(log, log, snapshots)
 		if err != nil || begun != (voted > 0) {
 			t.Errorf("the last vote was in term %d: the member has begun: %t, %v", voted, begun, err)
 		}

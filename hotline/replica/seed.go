@@ -43,7 +43,7 @@ func Seed(dir string, self Server, state io.Reader, log *slog.Logger) error {
 	defer func() { _ = trans.Close() }()
 	// A group's first entry has index 1 and term 1.
 	self.Voter = true
-	sink, err := snapshots.Create(raft.SnapshotVersionMax, 1, 1, raftConfiguration([]Server{self}), 1, trans)
+	sink, err := snapshots.Create(raft.SnapshotVersionMax, 1, 1, raftMembershipOf([]Server{self}), 1, trans)
 	if err != nil {
 		return fmt.Errorf("replica: %w", err)
 	}

@@ -170,7 +170,7 @@ func (m *Member) handleStatus(ctx context.Context, s stream, from string) (byte,
 	case err != nil: // the sender aborted the request
 		return answerStopped, nil
 	}
-	p, err := m.confirmProgress(ctx, from, binary.BigEndian.Uint64(term[:]))
+	p, err := m.progressIfStillLeader(ctx, from, binary.BigEndian.Uint64(term[:]))
 	if err != nil {
 		return answerFollower, nil
 	}

@@ -289,13 +289,14 @@ func (s *snapshotStore) List() ([]*raft.SnapshotMeta, error) {
 	// found.
 	list, err := s.files.List()
 	if err == nil && newest.text != "" && (len(list) == 0 || parseSnapshotName(list[0].ID).less(newest)) {
-		err = s.failDamaged(newest.text, fmt.Errorf("%w: its metadata cannot be read", errSnapshot))
+		err = s.failOnDamagedSnapshot(newest.text, fmt.Errorf("%w: its metadata cannot be read", errSnapshot))
 	}
 	return list, err
 }
 
-// failDamaged stops the process because a finished snapshot is damaged, and returns the error.
-func (s *snapshotStore) failDamaged(id string, why error) error {
+// failOnDamagedSnapshot stops the process because a finished snapshot is damaged, and returns the
+// error.
+func (s *snapshotStore) failOnDamagedSnapshot(id string, why error) error {
 	err := fmt.Errorf("snapshot %s cannot be opened: %w; %s", filepath.Join(s.dir, id), why, rebuildAdvice)
 	s.brk.trip(err)
 	return err
@@ -328,7 +329,7 @@ func (s *snapshotStore) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, erro
 		}
 	}
 	if err != nil {
-		return nil, nil, s.failDamaged(id, err)
+		return nil, nil, s.failOnDamagedSnapshot(id, err)
 	}
 	return meta, rawSnapshot{io.MultiReader(bytes.NewReader(first[:]), r), r}, nil
 }

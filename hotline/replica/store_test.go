@@ -271,7 +271,7 @@ func TestLeaderChecksRefusedEntries(t *testing.T) {
 		}
 		var tripped error
 		leader := &serialTransport{log: log, trip: func(err error) { tripped = err }}
-		err := leader.verifyRefusedEntries(&raft.AppendEntriesRequest{PrevLogEntry: 1, Entries: list[1:]})
+		err := leader.verifyRefusedEntryChecksums(&raft.AppendEntriesRequest{PrevLogEntry: 1, Entries: list[1:]})
 		if errors.Is(err, errCorrupt) != (damaged > 0) || !errors.Is(tripped, err) {
 			t.Errorf("with entry %d damaged: %v, tripped %v", damaged, err, tripped)
 		}

@@ -60,7 +60,7 @@ func (s *Store) applyCommands(commands []replica.Command) (results []any, effect
 		// from them.
 		panic("ledger files: " + err.Error())
 	}
-	s.notifyGrowth()
+	s.wakeGrowthWaiters()
 	return results, effects
 }
 
@@ -166,7 +166,7 @@ func (s *Store) Restore(r io.Reader) error {
 func (s *Store) replaceState(state *ledger.State) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	defer s.notifyGrowth()
+	defer s.wakeGrowthWaiters()
 	s.state, s.backlog, s.size = state, nil, 0
 	s.recents.clear()
 	s.judge.Store(nil)

@@ -71,7 +71,7 @@ func (s *Store) Fill(from uint64, entries [][]byte) error {
 	if err := s.files.Sync(); err != nil {
 		return err
 	}
-	defer s.notifyGrowth()
+	defer s.wakeGrowthWaiters()
 	return s.endHistoryFetch()
 }
 
@@ -148,7 +148,7 @@ func (s *Store) Find(id hotline.ID) (at uint64, ok, all bool) {
 func (s *Store) FindPrefix(p []byte, max int) (list []hotline.ID, all bool) {
 	// read the size first, since the search may miss a statement that arrives during it
 	size, complete := s.committedSize()
-	list, searched := s.index.findPrefix(p, max)
+	list, searched := s.index.findIDsWithPrefix(p, max)
 	return list, complete && searched >= size
 }
 
@@ -177,7 +177,7 @@ func (s *Store) findNewestByIndexKeys(keys map[hotline.ID]bool, before uint64) (
 	if before = min(before, size); before == 0 {
 		return nil, 0, nil
 	}
-	list, rest, ok := s.index.findNewest(keys, before)
+	list, rest, ok := s.index.findNewestEntriesByKeys(keys, before)
 	if ok {
 		return list, rest, nil
 	}

@@ -295,9 +295,9 @@ func (x *index) findStatementEntry(id hotline.ID) (at uint64, ok bool, searched 
 	return at, ok, x.next
 }
 
-// findPrefix returns the distinct ids that begin with p: about limit from the segments, and all
-// from memory. It also returns the number of entries searched.
-func (x *index) findPrefix(p []byte, limit int) (list []hotline.ID, searched uint64) {
+// findIDsWithPrefix returns the distinct ids that begin with p: about limit from the segments, and
+// all from memory. It also returns the number of entries searched.
+func (x *index) findIDsWithPrefix(p []byte, limit int) (list []hotline.ID, searched uint64) {
 	x.mu.RLock()
 	defer x.mu.RUnlock()
 	var least hotline.ID
@@ -327,12 +327,12 @@ func (x *index) findPrefix(p []byte, limit int) (list []hotline.ID, searched uin
 	return slices.Collect(maps.Keys(found)), searched
 }
 
-// listBatch limits the entries that one call of findNewest returns.
+// listBatch limits the entries that one call of findNewestEntriesByKeys returns.
 const listBatch = 128
 
-// findNewest returns the indexes in [rest, before) of the entries that have one of these keys,
-// newest first. ok is false if that part of the index is not built yet, or is damaged.
-func (x *index) findNewest(keys map[hotline.ID]bool, before uint64) (list []uint64, rest uint64, ok bool) {
+// findNewestEntriesByKeys returns the indexes in [rest, before) of the entries that have one of
+// these keys, newest first. ok is false if that part of the index is not built yet, or is damaged.
+func (x *index) findNewestEntriesByKeys(keys map[hotline.ID]bool, before uint64) (list []uint64, rest uint64, ok bool) {
 	x.mu.RLock()
 	defer x.mu.RUnlock()
 	if before > x.next {

@@ -52,12 +52,12 @@ func holds(t *testing.T, x *index, size uint64) {
 	for i := range size + 1 {
 		id := idAt(i)
 		at, ok, searched := x.findStatementEntry(id)
-		list, _ := x.findPrefix(id[:6], 8)
+		list, _ := x.findIDsWithPrefix(id[:6], 8)
 		if ok != (i < size) || ok && at != i || searched != size || ok != slices.Equal(list, []hotline.ID{id}) {
 			t.Fatalf("entry %d of %d is found at %d (%v) among %d, by prefix as %v", i, size, at, ok, searched, list)
 		}
 	}
-	if list, _ := x.findPrefix(make([]byte, 4), 8); len(list) > 0 {
+	if list, _ := x.findIDsWithPrefix(make([]byte, 4), 8); len(list) > 0 {
 		t.Fatalf("keys of kinds are found as ids: %v", list)
 	}
 	for _, keys := range []map[hotline.ID]bool{{kindAt(0): true}, {kindAt(0): true, kindAt(1): true}, {kindAt(63): true}} {
@@ -68,7 +68,7 @@ func holds(t *testing.T, x *index, size uint64) {
 			}
 		}
 		for before := size; before > 0; {
-			list, rest, ok := x.findNewest(keys, before)
+			list, rest, ok := x.findNewestEntriesByKeys(keys, before)
 			if !ok || rest >= before {
 				t.Fatalf("no progress before entry %d", before)
 			}

@@ -183,8 +183,8 @@ func (s *Store) Await(ctx context.Context, size uint64) bool {
 	return false
 }
 
-// notifyGrowth wakes the goroutines that wait on Grown. mu is held.
-func (s *Store) notifyGrowth() {
+// wakeGrowthWaiters wakes the goroutines that wait on Grown. mu is held.
+func (s *Store) wakeGrowthWaiters() {
 	close(s.grown)
 	s.grown = make(chan struct{})
 }

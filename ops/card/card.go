@@ -37,7 +37,7 @@ func Open(home string, now time.Time) (*Deck, error) {
 		return nil, err
 	}
 	d := &Deck{Self: hotline.Party(settings.Party), Docs: docs, Now: hotline.Time(now.UnixMilli())}
-	d.Contacts, err = readAllContacts(home)
+	d.Contacts, err = readOwnAndReceivedContacts(home)
 	return d, err
 }
 

@@ -104,8 +104,8 @@ type contactList struct {
 	Contact []Contact `toml:"contact"`
 }
 
-// readContacts reads a file of numbers in an officer's home directory. A missing file has none.
-func readContacts(home, name string) ([]Contact, error) {
+// readContactsFile reads a file of numbers in an officer's home directory. A missing file has none.
+func readContactsFile(home, name string) ([]Contact, error) {
 	path := filepath.Join(home, name)
 	text, err := ceremony.ReadFile(path, maxContacts)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -121,14 +121,14 @@ func readContacts(home, name string) ([]Contact, error) {
 	return list, nil
 }
 
-// readAllContacts returns the telephone numbers in the officer's contacts file, followed by any
-// additional ones received from other parties.
-func readAllContacts(home string) ([]Contact, error) {
-	list, err := readContacts(home, ContactsFile)
+// readOwnAndReceivedContacts returns the telephone numbers in the officer's contacts file, followed
+// by any additional ones received from other parties.
+func readOwnAndReceivedContacts(home string) ([]Contact, error) {
+	list, err := readContactsFile(home, ContactsFile)
 	if err != nil {
 		return nil, err
 	}
-	received, err := readContacts(home, receivedFile)
+	received, err := readContactsFile(home, receivedFile)
 	if err != nil {
 		return nil, err
 	}
@@ -148,7 +148,7 @@ func readAllContacts(home string) ([]Contact, error) {
 // OwnPoints returns the entries of a party in the officer's own file, as contact points for other
 // parties.
 func OwnPoints(home string, p hotline.Party) (list []hotline.ContactPoint, err error) {
-	all, err := readContacts(home, ContactsFile)
+	all, err := readContactsFile(home, ContactsFile)
 	if err != nil {
 		return nil, err
 	}

@@ -98,7 +98,7 @@ func (d *Deck) printedDutyCard(b *codebook.Book) *printedCard {
 	}
 	return &printedCard{
 		Title: say("duty", "party", string(d.Self)), Headline: say("rings"), Never: say("never"),
-		Printed: d.printDateAndVersions(b),
+		Printed: d.formatDateAndVersions(b),
 		Steps: []step{
 			{say("open"), []string{"hotline console"}},
 			{say("read"), []string{"hotline ack"}},
@@ -123,7 +123,7 @@ func (d *Deck) printedOutageCard(b *codebook.Book, p hotline.Party) *printedCard
 		fields = append(fields, b.Label(name))
 	}
 	s := &printedCard{
-		Title: say("outage", "party", party), Headline: say("dead"), Printed: d.printDateAndVersions(b),
+		Title: say("outage", "party", party), Headline: say("dead"), Printed: d.formatDateAndVersions(b),
 		Voice: say("voices", "party", party),
 		Steps: []step{
 			{say("which"), []string{"hotline status", "hotline line " + party}},
@@ -160,7 +160,7 @@ func newTranslator(b *codebook.Book) func(name string, slots ...string) string {
 	return func(name string, slots ...string) string { return b.Text(codebook.Key("card."+name), slots...) }
 }
 
-func (d *Deck) printDateAndVersions(b *codebook.Book) string {
+func (d *Deck) formatDateAndVersions(b *codebook.Book) string {
 	return newTranslator(b)("printed", "date", formatDate(time.UnixMilli(int64(d.Now))), "party", string(d.Self),
 		"directory", strconv.FormatUint(d.Docs.Directory(d.Self).Number, 10), "version",
 		strconv.FormatUint(d.conventionInForce().Version, 10))

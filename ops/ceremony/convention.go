@@ -266,7 +266,7 @@ func (d *ConventionDraft) Finish(before *hotline.SignedConvention) (*hotline.Sig
 // are the root keys in this version. strangers counts the other signatures; in a valid document
 // they come from root keys of the version before.
 func InspectConvention(raw []byte) (d *ConventionDraft, strangers int, err error) {
-	st, c, err := decodeUnverified[*hotline.Convention](raw, "convention")
+	st, c, err := decodeUnverifiedDocument[*hotline.Convention](raw, "convention")
 	if err != nil {
 		return nil, 0, err
 	}
@@ -458,7 +458,9 @@ func ParseConventionDraft(text []byte) (*ConventionDraft, error) {
 		c.Translations = append(c.Translations, hotline.Translation{Language: strings.ToLower(strict.Bare(x.Language)),
 			Questions: nilIfEmpty(x.Questions), Always: nilIfEmpty(x.Always)})
 	}
-	slices.SortFunc(c.Translations, func(a, b hotline.Translation) int { return strings.Compare(a.Language, b.Language) })
+	slices.SortFunc(c.Translations, func(a, b hotline.Translation) int {
+		return strings.Compare(a.Language, b.Language)
+	})
 	d := &ConventionDraft{Issued: fromStdTime(t.Issued)}
 	var err error
 	if c.Amend.Num, c.Amend.Den, err = ParseFraction(t.Amend); err != nil {

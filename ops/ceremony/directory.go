@@ -160,7 +160,7 @@ func DraftDirectory(p *Page, now hotline.Time) (*hotline.Directory, error) {
 	}
 	slices.SortFunc(d.Nodes, func(a, b hotline.Node) int { return cmp.Compare(a.Name, b.Name) })
 	slices.SortFunc(d.Officers, func(a, b hotline.Officer) int { return cmp.Compare(a.Name, b.Name) })
-	proved.appendToDirectory(d)
+	proved.appendProofsToDirectory(d)
 	return d, d.Validate()
 }
 
@@ -188,15 +188,15 @@ func (p possessionByKey) loadGroupKeys(d *hotline.Directory, dir string) error {
 	return nil
 }
 
-// appendToDirectory appends the proofs to d, in the order of d's keys.
-func (p possessionByKey) appendToDirectory(d *hotline.Directory) {
+// appendProofsToDirectory appends the proofs to d, in the order of d's keys.
+func (p possessionByKey) appendProofsToDirectory(d *hotline.Directory) {
 	for _, k := range d.ListedKeys() {
 		d.Possession = append(d.Possession, p[k.Key])
 	}
 }
 
-// possessionProofs returns the proofs of possession in d.
-func possessionProofs(d *hotline.Directory) possessionByKey {
+// indexPossessionProofs returns the proofs of possession in d.
+func indexPossessionProofs(d *hotline.Directory) possessionByKey {
 	p := possessionByKey{}
 	for i, k := range d.ListedKeys() {
 		if i < len(d.Possession) {
@@ -209,7 +209,7 @@ func possessionProofs(d *hotline.Directory) possessionByKey {
 // ListedIn returns the public key of the named node or officer in d, with everything that its
 // public file holds, or nil.
 func ListedIn(d *hotline.Directory, name string) *PublicKey {
-	proved := possessionProofs(d)
+	proved := indexPossessionProofs(d)
 	if n := d.Node(name); n != nil {
 		return &PublicKey{Purpose: keys.PurposeTLS, Name: n.Name, Address: n.Addr, Signing: n.Key,
 			Possession: proved[n.Key]}
@@ -394,7 +394,7 @@ const directoryHead = `# Draft of a directory. The keeper of the root key reads 
 // EncodeDirectory returns a draft as TOML, with every key and its proof of possession. The same
 // directory always gives the same text.
 func EncodeDirectory(d *hotline.Directory) ([]byte, error) {
-	return encodeDirectory(directoryHead, d, possessionProofs(d))
+	return encodeDirectory(directoryHead, d, indexPossessionProofs(d))
 }
 
 // DirectoryContent returns the text of EncodeDirectory for readers: without the instructions at its
@@ -403,12 +403,12 @@ func DirectoryContent(d *hotline.Directory) ([]byte, error) { return encodeDirec
 
 // InspectDirectory returns a signed directory without verification, for people to read.
 func InspectDirectory(raw []byte) (*hotline.Directory, error) {
-	_, d, err := decodeUnverified[*hotline.Directory](raw, "directory")
+	_, d, err := decodeUnverifiedDocument[*hotline.Directory](raw, "directory")
 	return d, err
 }
 
-// decodeUnverified returns a signed document and its body without verification.
-func decodeUnverified[B hotline.Body](raw []byte, kind string) (st *hotline.Statement, b B, err error) {
+// decodeUnverifiedDocument returns a signed document and its body without verification.
+func decodeUnverifiedDocument[B hotline.Body](raw []byte, kind string) (st *hotline.Statement, b B, err error) {
 	if st, err = hotline.Parse(raw); err != nil {
 		return nil, b, err
 	}
@@ -434,7 +434,7 @@ func encodeDirectory(head string, d *hotline.Directory, proved possessionByKey) 
 	if c := d.Closed; c != nil {
 		t.Closed = fmt.Sprintf("%d:%s", c.Size, c.Root)
 	}
-	for _, k := range groupKeys(d) {
+	for _, k := range groupPublicKeys(d) {
 		lines, err := proved.draftFieldsForKey(k)
 		if err != nil {
 			return nil, err
@@ -470,8 +470,8 @@ func encodeDirectory(head string, d *hotline.Directory, proved possessionByKey) 
 	return encodeTOMLWithHeading(head, t)
 }
 
-// groupKeys returns the group's keys of a directory, in the order of GroupPurposes.
-func groupKeys(d *hotline.Directory) []PublicKey {
+// groupPublicKeys returns the group's keys of a directory, in the order of GroupPurposes.
+func groupPublicKeys(d *hotline.Directory) []PublicKey {
 	name := string(d.Party)
 	if !d.KeepsLog() {
 		return []PublicKey{{Purpose: keys.PurposeSealing, Name: name, Sealing: d.Sealing}}
@@ -525,7 +525,7 @@ func ParseDirectoryDraft(text []byte) (*hotline.Directory, error) {
 		}
 		d.Prefixes = append(d.Prefixes, id)
 	}
-	proved.appendToDirectory(d)
+	proved.appendProofsToDirectory(d)
 	return d, d.Validate()
 }
 

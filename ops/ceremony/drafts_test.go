@@ -260,7 +260,7 @@ func TestObserversSignForThemselvesAlone(t *testing.T) {
 // term stays off.
 func TestTermsAreSetByName(t *testing.T) {
 	terms := hotlinetest.Terms("crisis")
-	for _, c := range timeLimits(&terms) {
+	for _, c := range timeLimitFieldsOf(&terms) {
 		for lane, d := range c.lanes {
 			name := c.name
 			if len(c.lanes) > 1 {

@@ -37,7 +37,7 @@ func encodeKeyPairFiles(path string, public *PublicKey, private secret, passphra
 	if err != nil {
 		return nil, err
 	}
-	return []newFile{{path, locked, 0o600}, {publicPath(path), text, 0o644}}, nil
+	return []newFile{{path, locked, 0o600}, {publicKeyPathFor(path), text, 0o644}}, nil
 }
 
 // InitParty makes the keys of a party in dir: root.key, which belongs on an offline medium, and in
@@ -188,7 +188,7 @@ func encodeGroupFile(group, purpose string, party hotline.Party, passphrase []by
 	if key.Purpose != purpose {
 		return nil, fmt.Errorf("%s: %w: this file is for %q, want %q", path, keys.ErrPurpose, key.Purpose, purpose)
 	}
-	public, err := LoadPublicKey(publicPath(path), purpose)
+	public, err := LoadPublicKey(publicKeyPathFor(path), purpose)
 	if err != nil {
 		return nil, err
 	}

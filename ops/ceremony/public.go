@@ -276,8 +276,8 @@ func InspectKey(path string) (k *PublicKey, private bool, err error) {
 	return k, true, nil
 }
 
-// publicPath returns the path of the public file for a private key file.
-func publicPath(path string) string { return strings.TrimSuffix(path, KeyExt) + PublicExt }
+// publicKeyPathFor returns the path of the public file for a private key file.
+func publicKeyPathFor(path string) string { return strings.TrimSuffix(path, KeyExt) + PublicExt }
 
 // newFile is one of a set of files that are either all written or not at all.
 type newFile struct {

@@ -81,7 +81,7 @@ type termsText struct {
 func termsToDraftForm(t hotline.Terms) termsText {
 	text := termsText{Profile: t.Profile, OneOfficer: &t.OneOfficer, Automatic: &t.Automatic,
 		Threshold: &t.Threshold, LineAlarm: &t.LineAlarm}
-	for _, c := range pairTimeLimitFields(&text, &t) {
+	for _, c := range linkTimeLimitFields(&text, &t) {
 		for i, d := range c.lanes {
 			*c.text[i] = millis(*d)
 		}
@@ -91,7 +91,7 @@ func termsToDraftForm(t hotline.Terms) termsText {
 
 // blankTermsText returns the terms before a text is read, with every duration missing.
 func blankTermsText() (text termsText) {
-	for _, c := range pairTimeLimitFields(&text, new(hotline.Terms)) {
+	for _, c := range linkTimeLimitFields(&text, new(hotline.Terms)) {
 		for _, m := range c.text {
 			*m = missing
 		}
@@ -110,7 +110,7 @@ func (t termsText) toTerms() (hotline.Terms, error) {
 	}
 	terms := hotline.Terms{Profile: t.Profile, OneOfficer: *t.OneOfficer, Automatic: *t.Automatic,
 		Threshold: *t.Threshold, LineAlarm: *t.LineAlarm}
-	for _, c := range pairTimeLimitFields(&t, &terms) {
+	for _, c := range linkTimeLimitFields(&t, &terms) {
 		for i, d := range c.lanes {
 			*d = int64(*c.text[i])
 		}
@@ -125,11 +125,11 @@ type timeLimit struct {
 	text  []*millis // the fields of the TOML draft that hold the same durations
 }
 
-func timeLimits(t *hotline.Terms) []timeLimit { return pairTimeLimitFields(new(termsText), t) }
+func timeLimitFieldsOf(t *hotline.Terms) []timeLimit { return linkTimeLimitFields(new(termsText), t) }
 
-// pairTimeLimitFields links each time limit in t to the field of the same name in the draft, in the
+// linkTimeLimitFields links each time limit in t to the field of the same name in the draft, in the
 // draft's order.
-func pairTimeLimitFields(text *termsText, t *hotline.Terms) (list []timeLimit) {
+func linkTimeLimitFields(text *termsText, t *hotline.Terms) (list []timeLimit) {
 	drafted, terms := reflect.ValueOf(text).Elem(), reflect.ValueOf(t).Elem()
 	for field, value := range drafted.Fields() {
 		name, _, _ := strings.Cut(field.Tag.Get("toml"), ",")
@@ -153,7 +153,7 @@ func ScaleTerms(t *hotline.Terms, num, den int64) error {
 	if num < 1 || den < 1 || num > most || den > most {
 		return hotline.Refuse(hotline.CodeDocument, "scale %d/%d: both numbers are 1 to %d", num, den, most)
 	}
-	for _, c := range timeLimits(t) {
+	for _, c := range timeLimitFieldsOf(t) {
 		for _, d := range c.lanes {
 			if *d != 0 {
 				*d = max(*d*num/den, 1000)
@@ -190,7 +190,7 @@ func SetTerm(t *hotline.Terms, setting string) error {
 		return nil
 	}
 	name, precedence, single := strings.Cut(name, ".")
-	all := timeLimits(t)
+	all := timeLimitFieldsOf(t)
 	i := slices.IndexFunc(all, func(c timeLimit) bool { return c.name == name })
 	if i < 0 || single && len(all[i].lanes) == 1 {
 		return hotline.Refuse(hotline.CodeDocument,

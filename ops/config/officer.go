@@ -33,7 +33,7 @@ func (o *Officer) normalize() {
 var roleName = regexp.MustCompile(`^[A-Z0-9-]{3,32}$`)
 
 func checkOfficers(c *Config) string {
-	return checkTableArray("officer", hotline.MaxOfficers, c.Officers,
+	return checkNamedTOMLTables("officer", hotline.MaxOfficers, c.Officers,
 		func(o *Officer) (name, fault string) { return o.Name, o.check(c) })
 }
 

@@ -40,13 +40,13 @@ const (
 var pageName = regexp.MustCompile(`^[a-z][a-z0-9-]{1,31}$`)
 
 func checkPages(c *Config) string {
-	return checkTableArray("channel", MaxPages, c.Pages,
+	return checkNamedTOMLTables("channel", MaxPages, c.Pages,
 		func(p *Page) (name, fault string) { return p.Name, p.check(c.hasOfficerAddress(p.Name)) })
 }
 
-// checkTableArray returns the first error in an array of TOML tables, or "". Their names must be
-// unique.
-func checkTableArray[T any](sort string, most int, list []T, check func(*T) (name, fault string)) string {
+// checkNamedTOMLTables returns the first error in an array of TOML tables, or "". Their names must
+// be unique.
+func checkNamedTOMLTables[T any](sort string, most int, list []T, check func(*T) (name, fault string)) string {
 	if len(list) > most {
 		return fmt.Sprintf("%d %ss: configure at most %d", len(list), sort, most)
 	}
@@ -146,7 +146,8 @@ func (p *Page) checkHTTP(hasOfficers bool) string {
 	if err != nil {
 		return err.Error()
 	}
-	for _, key := range []struct{ name, value string }{{"user", p.User}, {"password", p.Password}, {"secret", p.Secret}} {
+	for _, key := range []struct{ name, value string }{{"user", p.User}, {"password", p.Password},
+		{"secret", p.Secret}} {
 		if key.value == "" && t.Uses(key.name) {
 			return key.name + ": missing: the request needs it"
 		}

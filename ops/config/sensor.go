@@ -83,7 +83,7 @@ func (s *Sensor) check() string {
 }
 
 func checkSensors(c *Config) string {
-	return checkTableArray("sensor", MaxSensors, c.Sensors,
+	return checkNamedTOMLTables("sensor", MaxSensors, c.Sensors,
 		func(s *Sensor) (name, fault string) { return s.Name, s.check() })
 }
 

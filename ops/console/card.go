@@ -48,7 +48,7 @@ func newStatementCard(id hotline.ID, h *hotline.Header, body hotline.Body, b *vi
 	for _, row := range b.Rows {
 		if row.Name == "" {
 			l.Meaning = append(l.Meaning, row.Value)
-		} else if row.Label != "acknowledge" && !l.repeatsFreeText(row) {
+		} else if row.Label != "acknowledge" && !l.isDuplicateTextRow(row) {
 			// The browser leaves out the row "acknowledge", which shows a terminal command.
 			l.Fields = append(l.Fields, row)
 		}
@@ -68,8 +68,8 @@ func (i *conventionDesk) isRetracted(in *hotline.CaseID, author hotline.Party, i
 // Status returns the class of the statement's status in the style sheet.
 func (l *statementCard) Status() string { return strings.ToLower(l.Header.Status.String()) }
 
-// repeatsFreeText reports whether a row only repeats the free text shown above the rows.
-func (l *statementCard) repeatsFreeText(row view.Row) bool {
+// isDuplicateTextRow reports whether a row only repeats the free text shown above the rows.
+func (l *statementCard) isDuplicateTextRow(row view.Row) bool {
 	return slices.Contains([]string{"text", "note", "questions"}, row.Label) &&
 		strings.TrimSpace(codebook.WithoutIsolates(row.Value)) == l.Words
 }

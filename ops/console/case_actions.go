@@ -67,7 +67,7 @@ func (p *casePage) addActions(r *request, i *conventionDesk) {
 	for n, a := range next {
 		// A report that is due later needs no attention while an earlier step waits.
 		if n < maxNextSteps && (n == 0 || a.Do != "duty" || a.Duty.Overdue) {
-			p.NextSteps = append(p.NextSteps, p.describeStep(r, i, a))
+			p.NextSteps = append(p.NextSteps, p.nextStepForAction(r, i, a))
 		}
 	}
 	for _, a := range p.More {
@@ -135,7 +135,7 @@ func (p *casePage) linkToForm(r *request, a view.CaseAction) link {
 	return x
 }
 
-func (p *casePage) describeStep(r *request, i *conventionDesk, a view.CaseAction) nextStep {
+func (p *casePage) nextStepForAction(r *request, i *conventionDesk, a view.CaseAction) nextStep {
 	x, words := nextStep{CaseAction: a}, r.formatter()
 	switch a.Do {
 	case "acknowledge":

@@ -101,8 +101,9 @@ func (r *request) redirectToConfirmation(i *conventionDesk, m *officer.Message, 
 	return redirect("/sheet/" + r.console.confirmations.add(s).Key), nil
 }
 
-// confirmDraft redirects to the confirmation page for releasing another officer's draft.
-func (r *request) confirmDraft(i *conventionDesk, d *view.Draft, says string) (*response, error) {
+// redirectToDraftConfirmation redirects to the confirmation page for releasing another officer's
+// draft.
+func (r *request) redirectToDraftConfirmation(i *conventionDesk, d *view.Draft, says string) (*response, error) {
 	return redirect("/sheet/" + r.console.confirmations.add(&confirmation{in: i, Says: says, draft: d}).Key), nil
 }
 
@@ -122,7 +123,8 @@ func confirmationView(r *request) (*response, error) {
 	if err != nil {
 		return nil, err
 	}
-	if outcome := s.outcome.Load(); outcome != nil { // A redirect would trap the browser's Back button.
+	if outcome := s.outcome.Load(); outcome != nil {
+		// A redirect would trap the browser's Back button.
 		return &response{Name: "signed", Title: r.translate("signed-already"), Data: *outcome}, nil
 	}
 	return renderConfirmation(r, s, nil), nil
@@ -143,7 +145,7 @@ type signButton struct {
 }
 
 func (r *request) newSignButton(s *confirmation, failure *officer.Failure) signButton {
-	return signButton{s.Key, s.in.Name, r.console.lock.isLockedFor(s.in.Name), failure}
+	return signButton{s.Key, s.in.Name, r.console.lock.isLockedForConvention(s.in.Name), failure}
 }
 
 // confirmationPage is the data of sheet.html.
@@ -179,8 +181,8 @@ func renderConfirmation(r *request, s *confirmation, failure *officer.Failure) *
 	d := &confirmationPage{
 		signButton: r.newSignButton(s, failure), Says: s.Says, Letter: l, Answers: r.repliedToExcerpt(s.in, h),
 		InCase:  r.linkToCase(s.in, h, s.in.readCaseSubject(ctx, h)),
-		Readers: r.tidySentences(reader.Readers(ctx, r.Book, h)),
-		Cautions: r.tidySentences(append(l.Remarks, reader.Overtaken(ctx, r.Book, h),
+		Readers: r.capitalizeAndShortenTimes(reader.Readers(ctx, r.Book, h)),
+		Cautions: r.capitalizeAndShortenTimes(append(l.Remarks, reader.Overtaken(ctx, r.Book, h),
 			reader.WiderLabelWarning(ctx, r.Book, h, s.hit), reader.NoVoteWarning(ctx, r.Book, h))),
 	}
 	if d.Draft = s.draft; d.Draft != nil {
@@ -216,12 +218,12 @@ func handleSignAndSend(r *request) (*response, error) {
 	if err != nil {
 		return nil, err
 	}
-	if r.console.lock.isLockedFor(s.in.Name) {
+	if r.console.lock.isLockedForConvention(s.in.Name) {
 		if err := s.in.CheckPassphrase([]byte(r.PostFormValue("passphrase"))); err != nil {
 			return renderConfirmation(r, s, officer.Explain(err)), nil
 		}
 	}
-	r.console.lock.unlockFor(s.in.Name)
+	r.console.lock.unlockForConvention(s.in.Name)
 	if s.warning != nil {
 		return signWarning(r, s)
 	}

@@ -93,7 +93,7 @@ func Open(o Options) (*Console, error) {
 				"two instruments have the name %s", name)
 		}
 		names[name] = true
-		c.lock.unlockFor(name)
+		c.lock.unlockForConvention(name)
 		c.current = append(c.current, newConventionDesk(s, c.subscribers.notify))
 	}
 	var err error

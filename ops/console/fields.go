@@ -81,7 +81,7 @@ func (r *request) newField(i *conventionDesk, q *officer.Question, answer []stri
 	case q.Choices != nil:
 		x.Options = r.listOptions(i, q, answer)
 		x.chooseInputControl()
-		x.dropRedundantBlank()
+		x.mergeBlankWithNotAssessed()
 		x.summary = r.summarizeChoices(x)
 	case slices.Contains(fileFields, q.Name):
 		x.Shape = "file"
@@ -119,9 +119,9 @@ func (x *field) chooseInputControl() {
 	}
 }
 
-// dropRedundantBlank lets "not assessed" replace the empty choice of a menu, because both mean the
-// same.
-func (x *field) dropRedundantBlank() {
+// mergeBlankWithNotAssessed lets "not assessed" replace the empty choice of a menu, because both
+// mean the same.
+func (x *field) mergeBlankWithNotAssessed() {
 	n := slices.IndexFunc(x.Options, func(o option) bool { return o.Value == "not-assessed" })
 	if n < 0 || x.Shape != "select" || x.Must {
 		return

@@ -64,8 +64,8 @@ type section struct {
 	Urgent, Current   bool
 }
 
-// addSections adds the navigation, and marks the section to which the current path belongs.
-func (f *frame) addSections(r *request, cases, hits uint64) {
+// addNavigation adds the navigation, and marks the section to which the current path belongs.
+func (f *frame) addNavigation(r *request, cases, hits uint64) {
 	word, _, _ := strings.Cut(strings.TrimPrefix(f.Path, "/"), "/")
 	add := func(s section, words ...string) {
 		s.Current = slices.Contains(words, word)
@@ -115,7 +115,7 @@ func (c *Console) newFrame(r *request, v *response) *frame {
 	}
 	var cases, hits uint64
 	for _, i := range c.conventionDesks() {
-		f.Self, f.Party, f.Convention, f.Roles = i.Self.Name, i.Party(), i.Name, listRoles(r.Book, i.Self.Roles)
+		f.Self, f.Party, f.Convention, f.Roles = i.Self.Name, i.Party(), i.Name, formatRoleList(r.Book, i.Self.Roles)
 		p := i.currentSnapshot()
 		if p.Status != nil {
 			cases, hits = cases+i.countOpenCases(), hits+p.Status.Triage
@@ -135,7 +135,7 @@ func (c *Console) newFrame(r *request, v *response) *frame {
 		}
 	}
 	f.attention = c.currentAttentionSignal(r.Book)
-	f.addSections(r, cases, hits)
+	f.addNavigation(r, cases, hits)
 	return f
 }
 
@@ -219,7 +219,7 @@ func (c *Console) currentAttentionSignal(b *codebook.Book) (a attention) {
 	return a
 }
 
-func listRoles(b *codebook.Book, roles []hotline.Role) string {
+func formatRoleList(b *codebook.Book, roles []hotline.Role) string {
 	var words []string
 	for _, role := range roles {
 		words = append(words, b.Word(codebook.Roles, string(role)))

@@ -200,7 +200,7 @@ func (r *request) newHitRow(h *hotline.Hit) *hitRow {
 	if h.Nature > hotline.HitAttack {
 		x.Notes = append(x.Notes, r.Word(codebook.HitNatures, h.Nature.String()))
 	}
-	x.Notes = r.tidySentences(append(x.Notes, r.formatter().Cautions(h, nil)...))
+	x.Notes = r.capitalizeAndShortenTimes(append(x.Notes, r.formatter().Cautions(h, nil)...))
 	return x
 }
 

@@ -116,7 +116,7 @@ func (i *conventionDesk) refreshLoop(ctx context.Context) {
 	wg.Go(func() { i.Connection().Watch(ctx, i.onEvent, i.onConnectionLost) })
 	wg.Go(func() { i.indexCasesLoop(ctx) })
 	wg.Go(func() { i.indexBodiesLoop(ctx) })
-	wg.Go(func() { i.backlogLoop(ctx) })
+	wg.Go(func() { i.fetchBacklogLoop(ctx) })
 	tick := time.NewTicker(renewEvery)
 	defer tick.Stop()
 	newest := i // A separate variable avoids a race with the goroutines that read i.
@@ -262,8 +262,8 @@ func (i *conventionDesk) fetchStatus(ctx context.Context, next *snapshot) error 
 // backlogPause is the least time between two fetches of the backlog.
 const backlogPause = 250 * time.Millisecond
 
-// backlogLoop fetches the backlog after each new snapshot, until ctx ends.
-func (i *conventionDesk) backlogLoop(ctx context.Context) {
+// fetchBacklogLoop fetches the backlog after each new snapshot, until ctx ends.
+func (i *conventionDesk) fetchBacklogLoop(ctx context.Context) {
 	for {
 		select {
 		case <-i.refreshed:

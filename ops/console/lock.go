@@ -31,16 +31,17 @@ func (l *idleLock) isLocked() bool {
 	return len(l.open) == 0
 }
 
-// isLockedFor reports whether signing under a convention needs the passphrase.
-func (l *idleLock) isLockedFor(instrument string) bool {
+// isLockedForConvention reports whether signing under a convention needs the passphrase.
+func (l *idleLock) isLockedForConvention(instrument string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.lockIfIdle()
 	return !l.open[instrument]
 }
 
-// unlockFor allows signing under a convention without the passphrase, and restarts the idle time.
-func (l *idleLock) unlockFor(instrument string) {
+// unlockForConvention allows signing under a convention without the passphrase, and restarts the
+// idle time.
+func (l *idleLock) unlockForConvention(instrument string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.lockIfIdle()

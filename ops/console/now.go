@@ -106,7 +106,7 @@ func (n *nowPage) addConvention(r *request, i *conventionDesk, p *snapshot) {
 	for _, t := range later {
 		n.Later = append(n.Later, r.newTask(i, t))
 	}
-	for _, t := range dropLaterReportTasks(p.Agenda.Waits) {
+	for _, t := range keepFirstReportPerCase(p.Agenda.Waits) {
 		n.Waits = append(n.Waits, r.newTask(i, t))
 	}
 	n.More += p.Agenda.More
@@ -130,7 +130,7 @@ func (n *nowPage) addConvention(r *request, i *conventionDesk, p *snapshot) {
 
 // splitTasksByUrgency returns the officer's tasks that are due soon, and the others.
 func (p *snapshot) splitTasksByUrgency(now hotline.Time) (soon, later []view.Task) {
-	for _, t := range slices.Concat(dropLaterReportTasks(p.Agenda.Tasks), p.Questions) {
+	for _, t := range slices.Concat(keepFirstReportPerCase(p.Agenda.Tasks), p.Questions) {
 		switch {
 		case t.Class == 0 && t.Deadline <= now:
 			// A task without a class is a question; leave it out once it has closed.
@@ -147,9 +147,9 @@ func (p *snapshot) splitTasksByUrgency(now hotline.Time) (soon, later []view.Tas
 var reportDuties = []hotline.Duty{hotline.DutySupplement, hotline.DutyProgress, hotline.DutyFinal,
 	hotline.DutyAwaitSupplement, hotline.DutyAwaitProgress, hotline.DutyAwaitFinal}
 
-// dropLaterReportTasks sorts tasks by deadline, and keeps only the first report that a party owes
+// keepFirstReportPerCase sorts tasks by deadline, and keeps only the first report that a party owes
 // in a case. The page of the case lists them all.
-func dropLaterReportTasks(tasks []view.Task) []view.Task {
+func keepFirstReportPerCase(tasks []view.Task) []view.Task {
 	type debt struct {
 		in hotline.CaseID
 		by hotline.Party // "" for our party

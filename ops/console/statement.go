@@ -165,7 +165,7 @@ func prepareRelease(r *request) (*response, error) {
 	args := []string{"officer", i.Self.Name, "kind", r.kindName(d.Statement.Header.Kind), "parties",
 		view.JoinParties(d.Whole().Header.To)}
 	if len(d.Statement.Header.To) == 0 {
-		return r.confirmDraft(i, d, r.translateFormText("sign-log", args...))
+		return r.redirectToDraftConfirmation(i, d, r.translateFormText("sign-log", args...))
 	}
-	return r.confirmDraft(i, d, r.translate("sign-release", args...))
+	return r.redirectToDraftConfirmation(i, d, r.translate("sign-release", args...))
 }

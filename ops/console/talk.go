@@ -81,14 +81,14 @@ func handleSendText(r *request) (*response, error) {
 	if err != nil {
 		return nil, err
 	}
-	s, err := r.prepareText(i)
+	s, err := r.confirmationForPostedText(i)
 	if err != nil {
 		return r.renderRefusedText(i, officer.Explain(err)), nil
 	}
-	if r.console.lock.isLockedFor(i.Name) {
+	if r.console.lock.isLockedForConvention(i.Name) {
 		return redirect("/sheet/" + s.Key), nil
 	}
-	r.console.lock.unlockFor(i.Name)
+	r.console.lock.unlockForConvention(i.Name)
 	sent, err := s.send(r.Context(), r.console.Now())
 	if err != nil {
 		return renderConfirmation(r, s, officer.Explain(err)), nil
@@ -97,8 +97,9 @@ func handleSendText(r *request) (*response, error) {
 	return redirect(pathAfterSigning(r.Context(), i, sent.Statement)), nil
 }
 
-// prepareText returns the confirmation of a posted text: a new one, or that of the same post.
-func (r *request) prepareText(i *conventionDesk) (*confirmation, error) {
+// confirmationForPostedText returns the confirmation of a posted text: a new one, or that of the
+// same post.
+func (r *request) confirmationForPostedText(i *conventionDesk) (*confirmation, error) {
 	a := officer.Answers{"text": {officer.Typed(r.PostFormValue("text"))}}
 	for _, name := range []string{"to", "case", "re", "precedence", "status"} {
 		if value := r.PostFormValue(name); value != "" {

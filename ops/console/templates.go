@@ -108,7 +108,7 @@ func templateFuncs(b *codebook.Book) template.FuncMap {
 		"join":     func(list []string) string { return strings.Join(list, " ") },
 		"sentence": codebook.Sentence,
 		"list":     func(values ...any) []any { return values },
-		"pieces":   splitAtTimes,
+		"pieces":   splitTextAtTimestamps,
 		"at":       func(t, now hotline.Time) moment { return moment{t, now} },
 	}
 }
@@ -163,7 +163,7 @@ type piece struct {
 
 var timeInText = regexp.MustCompile(`\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ`)
 
-func splitAtTimes(text string) (list []piece) {
+func splitTextAtTimestamps(text string) (list []piece) {
 	end := 0
 	for _, at := range timeInText.FindAllStringIndex(text, -1) {
 		list = append(list, piece{Text: text[end:at[0]]}, piece{text[at[0]:at[1]], true})

@@ -125,10 +125,10 @@ func (r *request) newMessage(i *conventionDesk, e *view.Entry) *message {
 		m.Quote = r.formatter().FirstWords(of.Body)
 	}
 	// The browser leaves out the row "acknowledge", which shows a terminal command.
-	proofs := slices.DeleteFunc(r.listProofs(i, e), func(row view.Row) bool { return row.Label == "acknowledge" })
+	proofs := slices.DeleteFunc(r.proofRows(i, e), func(row view.Row) bool { return row.Label == "acknowledge" })
 	m.Details, m.Unproven = append(m.Details, proofs...), !isVerified(r.Book, proofs)
 	for _, ack := range e.ReadBy {
-		rows := r.listProofs(i, ack)
+		rows := r.proofRows(i, ack)
 		m.Unproven = m.Unproven || !isVerified(r.Book, rows)
 		m.Acknowledgements = append(m.Acknowledgements,
 			proofList{r.formatter().Headline(&ack.Header, nil, i.Party()), rows})
@@ -139,11 +139,11 @@ func (r *request) newMessage(i *conventionDesk, e *view.Entry) *message {
 	return m
 }
 
-func (r *request) listProofs(i *conventionDesk, e *view.Entry) []view.Row {
+func (r *request) proofRows(i *conventionDesk, e *view.Entry) []view.Row {
 	return newLocalTimeFields(r.Book).AddProofs(i.Documents, e.Record, e.Statement).Rows
 }
 
-// isVerified reports whether the rows of listProofs say that the signatures are valid. Reading the
+// isVerified reports whether the rows of proofRows say that the signatures are valid. Reading the
 // row saves verifying them a second time.
 func isVerified(b *codebook.Book, proofs []view.Row) bool {
 	return proofs[0] == newLocalTimeFields(b).AddProof(view.Verified).Rows[0]
@@ -155,7 +155,7 @@ func (r *request) layOutStatement(i *conventionDesk, st *hotline.Statement, body
 	h := &st.Header
 	card := newStatementCard(st.ID, h, body,
 		newLocalTimeFields(r.Book).AddContent(h, body).AddExcerpts(i.Documents, body))
-	m := &message{statementCard: card, Ours: h.From == i.Party(), Points: r.listHeaderDecisions(h),
+	m := &message{statementCard: card, Ours: h.From == i.Party(), Points: r.headerDecisionLines(h),
 		File: r.fileProgress(i, body)}
 	if h.Kind != hotline.KindText {
 		m.Heading = r.formatter().Headline(h, body, i.Party())
@@ -200,8 +200,8 @@ func withoutRepeatedCodes(text, language string, h *hotline.Header) string {
 	return text
 }
 
-// listHeaderDecisions returns the decisions in a header as lines.
-func (r *request) listHeaderDecisions(h *hotline.Header) (list []point) {
+// headerDecisionLines returns the decisions in a header as lines.
+func (r *request) headerDecisionLines(h *hotline.Header) (list []point) {
 	for _, x := range h.Requests {
 		list = append(list, point{Text: r.Fact("request", int(x))})
 	}

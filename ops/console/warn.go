@@ -81,7 +81,7 @@ func warningFormView(r *request) (*response, error) {
 		return nil, err
 	}
 	if !slices.Contains(r.console.conventionsOpenToWarnings(), i.Name) {
-		return r.renderOperatorsOnly(i), nil
+		return r.renderOperatorRequiredPage(i), nil
 	}
 	u = cmp.Or(r.console.unsent.find(u), u)
 	if to := r.URL.Query().Get("to"); to != "" { // the officer comes from the page of that state
@@ -99,8 +99,8 @@ type operatorsOnlyPage struct {
 	MayWrite   bool
 }
 
-// renderOperatorsOnly tells an officer of another role who can begin a warning.
-func (r *request) renderOperatorsOnly(i *conventionDesk) *response {
+// renderOperatorRequiredPage tells an officer of another role who can begin a warning.
+func (r *request) renderOperatorRequiredPage(i *conventionDesk) *response {
 	d := &operatorsOnlyPage{Instrument: i.Name, MayWrite: i.Profile().MaySign(officer.FormOf(hotline.KindText))}
 	for _, o := range i.Directory().Officers {
 		if o.Has(hotline.Operator) && o.InForce(r.now()) {
@@ -121,7 +121,7 @@ func submitWarning(r *request) (*response, error) {
 		return nil, err
 	}
 	if s := r.findPreviewedWarning(u); s != nil {
-		r.console.lock.unlockFor(i.Name)
+		r.console.lock.unlockForConvention(i.Name)
 		return signWarning(r, s)
 	}
 	if h := r.recallHit(i, u); h != nil {
@@ -135,7 +135,7 @@ func submitWarning(r *request) (*response, error) {
 	}
 	w, failure := r.planWarningFromForm(i, u)
 	switch {
-	case failure != nil || w.Err() != nil || slices.ContainsFunc(w.Missing, isUnconfirmedTarget):
+	case failure != nil || w.Err() != nil || slices.ContainsFunc(w.Missing, isUnansweredTargetQuestion):
 		return r.renderWarning(i, u, true, nil)
 	case len(w.Steps) == 0: // An earlier attempt has already signed every statement of the warning.
 		return redirect(casePath(i, w.Case)), r.console.unsent.remove(u)
@@ -149,7 +149,7 @@ func submitWarning(r *request) (*response, error) {
 // passphrase. The officer then gets a review of the new plan, so that nothing is signed unseen.
 func (r *request) findPreviewedWarning(u *unsentForm) *confirmation {
 	s, err := r.console.outlooks.find(r.PostForm.Get("sign"))
-	if err != nil || s.warning.form.Place() != u.Place() || r.console.lock.isLockedFor(u.Instrument) ||
+	if err != nil || s.warning.form.Place() != u.Place() || r.console.lock.isLockedForConvention(u.Instrument) ||
 		r.console.Now().Sub(s.made) > sheetTime ||
 		!maps.EqualFunc(s.warning.form.Answers, readAnswers(officer.WarningFields(), r.PostForm), slices.Equal) {
 		return nil
@@ -157,9 +157,11 @@ func (r *request) findPreviewedWarning(u *unsentForm) *confirmation {
 	return s
 }
 
-// isUnconfirmedTarget reports whether q is the unanswered question whether unlisted targets belong
-// to the addressee. Going on without an answer would silently withhold those targets.
-func isUnconfirmedTarget(q officer.Question) bool { return q.Name == "target" && len(q.Usual) == 0 }
+// isUnansweredTargetQuestion reports whether q is the unanswered question whether unlisted targets
+// belong to the addressee. Going on without an answer would silently withhold those targets.
+func isUnansweredTargetQuestion(q officer.Question) bool {
+	return q.Name == "target" && len(q.Usual) == 0
+}
 
 func casePath(i *conventionDesk, in *hotline.CaseID) string {
 	return "/case/" + i.Name + "/" + in.Key()
@@ -267,7 +269,7 @@ func (r *request) renderWarning(i *conventionDesk, u *unsentForm, tried bool, st
 	}
 	d.addFields(r, i, w)
 	v := &response{Name: "warn", Title: r.translate("nav-warn"), Data: d}
-	d.markFailure(failure, tried)
+	d.showFailureAtField(failure, tried)
 	if tried {
 		v.Status = http.StatusUnprocessableEntity
 	}
@@ -375,9 +377,9 @@ func (r *request) newWarningField(i *conventionDesk, w *officer.Warning, q offic
 	return x
 }
 
-// markFailure shows a refused answer at its field. Missing answers are marked only after an
+// showFailureAtField shows a refused answer at its field. Missing answers are marked only after an
 // attempt.
-func (d *warnPage) markFailure(failure *officer.Failure, tried bool) {
+func (d *warnPage) showFailureAtField(failure *officer.Failure, tried bool) {
 	if tried {
 		markInvalidFields(d.fields, cmp.Or(failure, new(officer.Failure)))
 	}
@@ -403,13 +405,13 @@ func (d *warnPage) addAlertPreview(r *request, i *conventionDesk, w *officer.War
 	if len(w.Steps) == 0 {
 		return nil
 	}
-	d.Misdirected, d.Sources = r.describeWrongAddressee(w), newTruncatedList(omittedSources(w))
+	d.Misdirected, d.Sources = r.describeWrongAddressee(w), newTruncatedList(omittedSourceAddresses(w))
 	// The form can serve as the review only for a detection, an assessment and an alert to one
 	// state. Anything larger gets a review page.
 	last := &w.Steps[len(w.Steps)-1]
 	if h := &last.Statement.Header; len(w.Steps) == 3 && len(w.Done) == 0 && len(h.To) == 1 && d.Missing == nil &&
 		d.Failure == nil && d.Misdirected == "" && d.Preview.Language == r.Language() &&
-		!r.console.lock.isLockedFor(i.Name) {
+		!r.console.lock.isLockedForConvention(i.Name) {
 		s := r.console.outlooks.add(&confirmation{in: i, warning: &plannedWarning{Warning: w, form: d.Unsent}})
 		d.Whole = r.newWarningReview(s, nil)
 	}
@@ -424,9 +426,9 @@ func (d *warnPage) addAlertPreview(r *request, i *conventionDesk, w *officer.War
 	return r.renderPreview(&d.Preview, &w.Steps[n].Statement.Header, w.Steps[n].Body, nil)
 }
 
-// tidySentences capitalises codebook sentences and shortens the times in them. It drops empty
-// sentences.
-func (r *request) tidySentences(texts []string) (list []string) {
+// capitalizeAndShortenTimes capitalises codebook sentences and shortens the times in them. It drops
+// empty sentences.
+func (r *request) capitalizeAndShortenTimes(texts []string) (list []string) {
 	for _, text := range texts {
 		if text != "" {
 			list = append(list, codebook.Sentence(r.shortenTimes(text)))

@@ -90,9 +90,9 @@ func (r *request) describeUnwarnedOwners(victims *officer.Victims, warned, uninf
 	return r.translate("warn-no-addresses", "parties", p.PartyNames(uninformed), "owners", p.PartyNames(owners))
 }
 
-// omittedSources returns the observed source addresses that an alert of the warning leaves out,
-// because it has none of the observations and does not name them as indicators or networks.
-func omittedSources(w *officer.Warning) (list []string) {
+// omittedSourceAddresses returns the observed source addresses that an alert of the warning leaves
+// out, because it has none of the observations and does not name them as indicators or networks.
+func omittedSourceAddresses(w *officer.Warning) (list []string) {
 	for _, s := range w.Steps {
 		if s.Statement.Header.Kind != hotline.KindAlert || len(view.TrafficOf(s.Body).Rows) > 0 {
 			continue
@@ -132,7 +132,7 @@ func (r *request) newWarningReview(s *confirmation, failure *officer.Failure) *w
 	w, p := s.warning, r.formatter()
 	d := &warningReviewPage{signButton: r.newSignButton(s, failure), Back: w.form.Place(),
 		Act: r.translateFormText("warn-sign-below"), Follows: r.listConsequences(w.Warning), Claims: w.Claims(r.Book),
-		Cautions: r.tidySentences(s.in.Reader().Cautions(r.Context(), p, w.Warning))}
+		Cautions: r.capitalizeAndShortenTimes(s.in.Reader().Cautions(r.Context(), p, w.Warning))}
 	d.Misdirected = r.describeWrongAddressee(w.Warning)
 	var to []hotline.Party
 	for n, text := range w.Review(p) {

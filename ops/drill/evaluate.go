@@ -175,7 +175,7 @@ func (r *Record) judgeStep(s *Script, x Expectation, terms *hotline.Terms) Resul
 	case x.Is == Tendered:
 		res.Due -= hotline.Time(of.At)
 	case x.Within == 0:
-		res.Due += hotline.Time(timeLimit(x.Is, of.Precedence, terms))
+		res.Due += hotline.Time(timeLimitForEvent(x.Is, of.Precedence, terms))
 	}
 	if r.T0 > 0 && r.Now >= res.Due {
 		res.Outcome = Missing
@@ -202,8 +202,9 @@ func (r *Record) Find(s *Script, x *Step) *Statement {
 	return nil
 }
 
-// timeLimit returns the convention's time limit for an event in milliseconds, or 0 if it has none.
-func timeLimit(is Event, p hotline.Precedence, terms *hotline.Terms) int64 {
+// timeLimitForEvent returns the convention's time limit for an event in milliseconds, or 0 if it
+// has none.
+func timeLimitForEvent(is Event, p hotline.Precedence, terms *hotline.Terms) int64 {
 	switch is {
 	case Received:
 		return terms.NonDelivery.At(p)
@@ -237,7 +238,7 @@ func (r *Record) judgeExpectation(x Expectation, st *Statement, terms *hotline.T
 	}
 	within := int64(x.Within)
 	if within == 0 {
-		within = timeLimit(x.Is, st.Precedence, terms)
+		within = timeLimitForEvent(x.Is, st.Precedence, terms)
 	}
 	if within == 0 {
 		res.Outcome, res.Why = Missing, "the terms know no time for it, and the script gives none"

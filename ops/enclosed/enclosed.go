@@ -124,8 +124,8 @@ func (s *envelopeFinder) addFault(at partPath, format string, args ...any) {
 	}
 }
 
-// stopAtLimit ends the search, and reports that the file as a whole exceeds a limit.
-func (s *envelopeFinder) stopAtLimit(limit int, unit string) {
+// stopWithLimitFault ends the search, and reports that the file as a whole exceeds a limit.
+func (s *envelopeFinder) stopWithLimitFault(limit int, unit string) {
 	if !s.stopped {
 		s.stopped = true
 		s.results++
@@ -138,7 +138,7 @@ func (s *envelopeFinder) stopAtLimit(limit int, unit string) {
 // scanByType searches a file or a part according to its type.
 func (s *envelopeFinder) scanByType(b []byte, at partPath) {
 	if s.parts++; s.parts > maxParts {
-		s.stopAtLimit(maxParts, "parts")
+		s.stopWithLimitFault(maxParts, "parts")
 	}
 	switch {
 	case s.stopped:
@@ -163,7 +163,7 @@ func (s *envelopeFinder) readWithinLimits(r io.Reader) ([]byte, error) {
 	}
 	b, err := io.ReadAll(io.LimitReader(r, min(s.left, MaxFile)+1))
 	if s.left -= int64(len(b)); s.left < 0 {
-		s.stopAtLimit(maxBytes>>20, "MiB")
+		s.stopWithLimitFault(maxBytes>>20, "MiB")
 	} else if len(b) > MaxFile {
 		err = fmt.Errorf("larger than %d MiB", MaxFile>>20)
 	}
@@ -252,7 +252,7 @@ func (s *envelopeFinder) scanRawBytes(b []byte, at partPath) {
 			s.addFault(at, "an envelope is incomplete or damaged")
 		}
 		if s.parts++; s.parts > maxParts {
-			s.stopAtLimit(maxParts, "parts")
+			s.stopWithLimitFault(maxParts, "parts")
 		}
 		i = next
 	}
@@ -263,7 +263,7 @@ func (s *envelopeFinder) addEnvelope(raw []byte) {
 	switch {
 	case slices.ContainsFunc(s.Envelopes, func(e []byte) bool { return bytes.Equal(e, raw) }):
 	case len(s.Envelopes) == maxEnvelopes:
-		s.stopAtLimit(maxEnvelopes, "envelopes")
+		s.stopWithLimitFault(maxEnvelopes, "envelopes")
 	default:
 		// The envelope is copied, because a slice would keep the whole file in memory.
 		s.Envelopes = append(s.Envelopes, bytes.Clone(raw))

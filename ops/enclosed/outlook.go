@@ -37,16 +37,16 @@ func (s *envelopeFinder) scanTNEF(b []byte, at partPath) {
 			s.scanFile(data, name, at.child(name))
 			name = ""
 		case nested >= 0: // The property list holds an attached mail.
-			s.scanByType(nestedTNEF(data, nested), at.child(name))
+			s.scanByType(extractNestedTNEF(data, nested), at.child(name))
 		default:
 			s.scanByType(data, at.child(""))
 		}
 	}
 }
 
-// nestedTNEF returns the attached mail that starts at an offset in a TNEF property list. The mail
-// is preceded by a length and an interface id; the length counts the id too.
-func nestedTNEF(data []byte, offset int) []byte {
+// extractNestedTNEF returns the attached mail that starts at an offset in a TNEF property list. The
+// mail is preceded by a length and an interface id; the length counts the id too.
+func extractNestedTNEF(data []byte, offset int) []byte {
 	const id = 16
 	stream := data[offset:]
 	if offset >= id+4 {

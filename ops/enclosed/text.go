@@ -38,7 +38,7 @@ func quotedMailOffset(b []byte) int {
 // scanEncodedFiles searches the files that are written out in a text, uuencoded or as base64.
 func (s *envelopeFinder) scanEncodedFiles(b []byte, at partPath) {
 	for len(b) > 0 && !s.stopped {
-		line, rest := cutUnquotedLine(b)
+		line, rest := cutLineStrippingQuotes(b)
 		switch {
 		case uuStart.Match(line):
 			var file []byte
@@ -58,8 +58,9 @@ func (s *envelopeFinder) scanEncodedFiles(b []byte, at partPath) {
 	}
 }
 
-// cutUnquotedLine returns the first line of b, without indentation and the quote marks of a reply.
-func cutUnquotedLine(b []byte) (line, rest []byte) {
+// cutLineStrippingQuotes returns the first line of b, without indentation and the quote marks of a
+// reply.
+func cutLineStrippingQuotes(b []byte) (line, rest []byte) {
 	line, rest, _ = bytes.Cut(b, []byte("\n"))
 	return bytes.TrimSpace(bytes.TrimLeft(line, "> \t")), rest
 }
@@ -74,7 +75,7 @@ func isBase64(line []byte) bool {
 func decodeBase64Block(b []byte) (file, rest []byte) {
 	var text []byte
 	for !bytes.HasSuffix(text, []byte("=")) {
-		line, next := cutUnquotedLine(b)
+		line, next := cutLineStrippingQuotes(b)
 		if !isBase64(line) {
 			break
 		}

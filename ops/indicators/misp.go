@@ -78,7 +78,7 @@ func (r *Report) encodeMISP() ([]byte, error) {
 // source becomes the comment on the attribute that holds the author's text.
 func (r *Report) mispEvent(at, source string) mispEvent {
 	e := mispEvent{UUID: r.partUUID("event"), Info: r.title(), Date: r.Time.UTC().Format("2006-01-02"),
-		Timestamp: at, ThreatLevel: cmp.Or(mispThreatLevels[r.labelValue("severity")], mispUndefined),
+		Timestamp: at, ThreatLevel: cmp.Or(mispThreatLevels[r.valueOfLabel("severity")], mispUndefined),
 		Analysis: mispOngoing, Distribution: mispOwnTeam, Author: mispTeamForParty(r.Party),
 		Attributes: []mispAttribute{}, Tags: []mispTag{{mispTLPTag(r.TLP)}}}
 	for _, l := range r.Labels {

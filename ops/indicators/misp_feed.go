@@ -43,7 +43,7 @@ func MergeCase(id string, reports []Report, modified time.Time) (*FeedEvent, err
 			r.ID, label = id, min(label, r.TLP)
 			e := r.mispEvent(at, r.title())
 			attributes, objects = append(attributes, e.Attributes...), append(objects, e.Objects...)
-			if current == nil || r.labelValue("nature") != "" {
+			if current == nil || r.valueOfLabel("nature") != "" {
 				current = &r
 			}
 		}
@@ -77,7 +77,7 @@ func mergeLabels(reports []Report, inForce bool) (labels []string) {
 			if r.Retracted.IsZero() != inForce || (r.Party == reports[0].Party) != ofFirstParty {
 				continue
 			}
-			highest = max(highest, slices.Index(precedenceWords, r.labelValue("precedence")))
+			highest = max(highest, slices.Index(precedenceWords, r.valueOfLabel("precedence")))
 			given := map[string][]string{}
 			for _, l := range r.Labels {
 				name, _, _ := strings.Cut(l, ":")

@@ -59,7 +59,7 @@ func (p *Paste) Read(text string) error {
 	for i := start; i < len(lines); i++ {
 		var wrong *PasteError
 		switch line := lines[i]; {
-		case !strings.ContainsFunc(line, isNotTableFiller), strings.HasPrefix(strings.TrimSpace(line), "#"):
+		case !strings.ContainsFunc(line, isContentRune), strings.HasPrefix(strings.TrimSpace(line), "#"):
 		case table != nil:
 			wrong = p.readRecord(table, line)
 		default:
@@ -78,9 +78,9 @@ func (p *Paste) Read(text string) error {
 var invisible = strings.NewReplacer("\u200b", "", "\u200e", "", "\u200f", "", "\u2060", "", "\u2066", "",
 	"\u2067", "", "\u2068", "", "\u2069", "", "\ufeff", "", "\u00ad", "")
 
-// isNotTableFiller is false for the spaces and punctuation that make up an empty table row or a
+// isContentRune is false for the spaces and punctuation that make up an empty table row or a
 // horizontal rule.
-func isNotTableFiller(r rune) bool { return !strings.ContainsRune(" \t,;|\"-+=:\x1a", r) }
+func isContentRune(r rune) bool { return !strings.ContainsRune(" \t,;|\"-+=:\x1a", r) }
 
 var (
 	forward   = regexp.MustCompile(`[-=–—]*>+|[→⇒⟶➔➜]|(?i)\bto\b`)
@@ -171,7 +171,7 @@ func isProtocol(word string) bool { return slices.Contains(protocols, strings.To
 // else on the line describes a connection. Otherwise the line is a list of addresses.
 func (p *Paste) addRowsForAddresses(row hotline.TrafficRow, ends []netip.AddrPort, arrowAt int, reversed bool,
 	line string) *PasteError {
-	if arrowAt < 0 && len(ends) == 2 && (row != hotline.TrafficRow{} || p.leadsFromSourceToTarget(ends)) {
+	if arrowAt < 0 && len(ends) == 2 && (row != hotline.TrafficRow{} || p.isSourceTargetPair(ends)) {
 		arrowAt = 1
 	}
 	var pairs [][2]netip.AddrPort
@@ -201,9 +201,9 @@ func (p *Paste) addRowsForAddresses(row hotline.TrafficRow, ends []netip.AddrPor
 	return nil
 }
 
-// leadsFromSourceToTarget reports whether the first of two addresses has a port and satisfies
+// isSourceTargetPair reports whether the first of two addresses has a port and satisfies
 // IsSource, while the second does not satisfy IsSource.
-func (p *Paste) leadsFromSourceToTarget(ends []netip.AddrPort) bool {
+func (p *Paste) isSourceTargetPair(ends []netip.AddrPort) bool {
 	return ends[0].Port() != 0 && p.IsSource != nil && p.IsSource(ends[0].Addr()) && !p.IsSource(ends[1].Addr())
 }
 

@@ -121,14 +121,14 @@ func (r *mispReader) collectFromJSON(raw json.RawMessage, depth int) bool {
 	}
 	var list []json.RawMessage
 	if raw[0] == '[' && json.Unmarshal(raw, &list) == nil {
-		return r.collectList(list, depth)
+		return r.collectFromJSONList(list, depth)
 	}
 	p := new(mispPart)
 	switch {
 	case raw[0] != '{' || json.Unmarshal(raw, p) != nil:
 		return false
 	case p.Response != nil:
-		return r.collectList(p.Response, depth) || len(p.Response) == 0
+		return r.collectFromJSONList(p.Response, depth) || len(p.Response) == 0
 	case p.Type != "" && p.Value != "" && !strings.HasSuffix(p.Type.lower(), "-addr"):
 		// The part is a MISP attribute. STIX addresses also have a type and a value, but their
 		// types end in "-addr".
@@ -136,7 +136,7 @@ func (r *mispReader) collectFromJSON(raw json.RawMessage, depth int) bool {
 	case p.Name != "" && p.Info == "" && p.Attributes != nil:
 		r.addObject(r.provenanceOf(p), nil, p)
 	case p.Events != nil:
-		return r.collectList(p.Events, depth) || len(p.Events) == 0
+		return r.collectFromJSONList(p.Events, depth) || len(p.Events) == 0
 	case p.Attributes == nil && p.Objects == nil:
 		if p.Info == "" {
 			return false
@@ -144,16 +144,16 @@ func (r *mispReader) collectFromJSON(raw json.RawMessage, depth int) bool {
 		r.addProblem("the event %.80q is listed without attributes: export the whole event", p.Info)
 	case p.Info == "" && p.UUID == "" && p.Date == "" && p.Author == "" && p.tags() == nil:
 		list = slices.Concat(p.Attributes, p.Objects)
-		return r.collectList(list, depth) || len(list) == 0
+		return r.collectFromJSONList(list, depth) || len(list) == 0
 	default:
 		r.addEvent(p)
 	}
 	return true
 }
 
-// collectList stores the MISP data among the elements of a JSON list, and reports whether there was
-// any. If so, it records the other elements as problems.
-func (r *mispReader) collectList(list []json.RawMessage, depth int) bool {
+// collectFromJSONList stores the MISP data among the elements of a JSON list, and reports whether
+// there was any. If so, it records the other elements as problems.
+func (r *mispReader) collectFromJSONList(list []json.RawMessage, depth int) bool {
 	return r.collectListElements(list, "MISP event, object or attribute", func(raw json.RawMessage) bool {
 		return r.collectFromJSON(raw, depth+1)
 	})

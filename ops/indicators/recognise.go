@@ -91,7 +91,7 @@ func parseObservables(text string) []observable {
 	for {
 		m := listItem.FindStringSubmatch(rest)
 		var found []observable
-		if m != nil && namesAttackerRole(m[3]+m[4]) {
+		if m != nil && isEmptyOrAttackerRoles(m[3]+m[4]) {
 			found = parseWordObservables(m[2], strings.ToLower(m[1]), defanged)
 		}
 		if found == nil || slices.ContainsFunc(found, observable.isUnsafeToBlock) {
@@ -107,9 +107,9 @@ func parseObservables(text string) []observable {
 	}
 }
 
-// namesAttackerRole reports whether the remark after an indicator is empty, or consists only of
-// attacker roles such as "c2" or "scanner".
-func namesAttackerRole(remark string) bool {
+// isEmptyOrAttackerRoles reports whether the remark after an indicator is empty, or consists only
+// of attacker roles such as "c2" or "scanner".
+func isEmptyOrAttackerRoles(remark string) bool {
 	for part := range strings.SplitSeq(remark, ",") {
 		if part = strings.Trim(part, " ;"); part != "" && !accusation.MatchString(part) {
 			return false
@@ -215,7 +215,7 @@ func parseObservable(v, label string, defanged bool) (observable, bool) {
 	if o, ok := parseURL(v); ok {
 		return o, true
 	}
-	return parseMail(v)
+	return parseEmailAddress(v)
 }
 
 const domainType = "domain-name"
@@ -284,11 +284,12 @@ func parseURL(v string) (observable, bool) {
 		return newObservable("url:value", "url", networkActivity, u.Scheme+"://"+rest), true
 	}
 	// A URL in STIX needs a scheme.
-	pattern := "[url:value = " + quoteSTIXString("http://"+rest) + " OR url:value = " + quoteSTIXString("https://"+rest) + "]"
+	pattern := "[url:value = " + quoteSTIXString("http://"+rest) + " OR url:value = " +
+		quoteSTIXString("https://"+rest) + "]"
 	return observable{value: rest, pattern: pattern, kind: "url", category: networkActivity}, true
 }
 
-func parseMail(v string) (observable, bool) {
+func parseEmailAddress(v string) (observable, bool) {
 	if a, err := mail.ParseAddress(v); err != nil || a.Address != v {
 		return observable{}, false
 	}
@@ -299,7 +300,8 @@ func parseMail(v string) (observable, bool) {
 
 // newObservable returns an observable whose STIX pattern compares the property at path with value.
 func newObservable(path, kind, category, value string) observable {
-	return observable{value: value, pattern: "[" + path + " = " + quoteSTIXString(value) + "]", kind: kind, category: category}
+	return observable{value: value, pattern: "[" + path + " = " + quoteSTIXString(value) + "]",
+		kind: kind, category: category}
 }
 
 // quoteSTIXString returns a string literal of a STIX pattern.

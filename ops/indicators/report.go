@@ -76,8 +76,8 @@ func uuidInNamespace(space []byte, name string) string {
 	return strings.Join([]string{text[:8], text[8:12], text[12:16], text[16:20], text[20:]}, "-")
 }
 
-// labelValue returns the value of the report's first label of the form name:value, or "".
-func (r *Report) labelValue(name string) string {
+// valueOfLabel returns the value of the report's first label of the form name:value, or "".
+func (r *Report) valueOfLabel(name string) string {
 	for _, l := range r.Labels {
 		if word, ok := strings.CutPrefix(l, name+":"); ok {
 			return word

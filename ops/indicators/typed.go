@@ -66,7 +66,7 @@ var rsitClasses = []struct {
 
 // rsitTag returns the report's incident type as a tag of MISP's taxonomy "rsit", or "".
 func (r *Report) rsitTag() string {
-	word := r.labelValue("incident")
+	word := r.valueOfLabel("incident")
 	code := slices.Index(hotline.FactCodes["incident"], word) + 1
 	for _, class := range rsitClasses {
 		if code > 0 && code <= class.last {

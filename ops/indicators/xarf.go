@@ -126,7 +126,7 @@ func (r *Report) xarfReportForSource(rows []hotline.TrafficRow, reporter xarfCon
 		first, last = min(first, row.First), max(last, row.First, row.Last)
 		lines = fmt.Appendln(lines, row)
 	}
-	incident := cmp.Or(r.labelValue("incident"), "undetermined")
+	incident := cmp.Or(r.valueOfLabel("incident"), "undetermined")
 	x := &xarfReport{Version: "4.0.0", ID: r.partUUID("xarf:" + row.Source), Timestamp: formatTimeMillis(row.First),
 		Reporter: reporter, Sender: reporter, Source: row.Source, SourcePort: row.SourcePort,
 		Protocol: strings.ToLower(row.Protocol), Target: row.Target, TargetPort: row.TargetPort,
@@ -138,7 +138,7 @@ func (r *Report) xarfReportForSource(rows []hotline.TrafficRow, reporter xarfCon
 	if r.Traffic.Omitted > 0 {
 		x.Description += " The observations are a sample."
 	}
-	if severity := r.labelValue("severity"); severity != "" {
+	if severity := r.valueOfLabel("severity"); severity != "" {
 		x.Tags = append(x.Tags, "severity:"+severity)
 	}
 	if word := r.exerciseLabel(); word != "" {

@@ -28,8 +28,9 @@ var (
 // weekdays lists the day names that a shift in a ladder file may use.
 var weekdays = []string{"mon", "tue", "wed", "thu", "fri", "sat", "sun"}
 
-// checkEachTable validates each table of the file on its own, before the ladder is assembled.
-func (r *ladderReader) checkEachTable() {
+// checkTablesSeparately validates each table of the file on its own, before the ladder is
+// assembled.
+func (r *ladderReader) checkTablesSeparately() {
 	if !partyName.MatchString(r.Party) {
 		r.Fault("party", "party %q is no party's code: write your own, as XA", r.Party)
 		return

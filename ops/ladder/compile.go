@@ -35,7 +35,7 @@ func Compile(text []byte, in Setting) (*hotline.Ladder, error) {
 		return nil, err
 	}
 	r.markEndedSubstitutions(in.Now)
-	if r.checkEachTable(); !partyName.MatchString(r.Party) {
+	if r.checkTablesSeparately(); !partyName.MatchString(r.Party) {
 		return nil, r.Err() // officers cannot be checked without the party's code
 	}
 	l := &hotline.Ladder{Number: r.Number}
@@ -47,15 +47,15 @@ func Compile(text []byte, in Setting) (*hotline.Ladder, error) {
 	r.expandContactsAndRotas(l, in)
 	expanded := r.Sound()
 	if in.Directory != nil {
-		r.checkDirectory(l, in)
+		r.checkAgainstDirectory(l, in)
 	}
 	if expanded {
 		r.checkRungsAddOfficers(l, "owing", l.Owing)
 		r.checkRungsAddOfficers(l, "receiving", l.Receiving)
 	}
 	if in.Terms != nil {
-		r.checkTerms("owing", r.Term.Owing, in.Terms)
-		r.checkTerms("receiving", r.Term.Receiving, in.Terms)
+		r.checkTermAgainstConvention("owing", r.Term.Owing, in.Terms)
+		r.checkTermAgainstConvention("receiving", r.Term.Receiving, in.Terms)
 	}
 	if err := r.Err(); err != nil {
 		return nil, err
@@ -113,7 +113,7 @@ func (r *ladderReader) expandContactsAndRotas(l *hotline.Ladder, in Setting) {
 	}
 }
 
-func (r *ladderReader) checkDirectory(l *hotline.Ladder, in Setting) {
+func (r *ladderReader) checkAgainstDirectory(l *hotline.Ladder, in Setting) {
 	d := in.Directory
 	if string(d.Party) != r.Party {
 		r.Fault("party", "the file is of %s, the directory of %s", r.Party, d.Party)
@@ -236,7 +236,7 @@ func onCallChangeTimes(l *hotline.Ladder) []hotline.Time {
 	return slices.Compact(list)
 }
 
-func (r *ladderReader) checkTerms(name string, t *termFile, terms *hotline.Terms) {
+func (r *ladderReader) checkTermAgainstConvention(name string, t *termFile, terms *hotline.Terms) {
 	if t == nil {
 		return
 	}

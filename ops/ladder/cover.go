@@ -170,7 +170,7 @@ func (c *rotaCalendar) lastSubstitutionInChain(name string, s slot, active []*co
 			return last
 		}
 		next.used = next.used || s.until > c.from
-		if last, name = next, next.By; c.swapsShifts(name, active) {
+		if last, name = next, next.By; c.isInSubstitutionCycle(name, active) {
 			return last
 		}
 	}
@@ -179,9 +179,9 @@ func (c *rotaCalendar) lastSubstitutionInChain(name string, s slot, active []*co
 	return last
 }
 
-// swapsShifts reports whether an officer has shifts, and the active covers lead back to that
-// officer.
-func (c *rotaCalendar) swapsShifts(name string, active []*cover) bool {
+// isInSubstitutionCycle reports whether an officer has shifts, and the active covers lead back to
+// that officer.
+func (c *rotaCalendar) isInSubstitutionCycle(name string, active []*cover) bool {
 	if !slices.ContainsFunc(c.x.Shifts, func(s shiftFile) bool { return slices.Contains(s.Officers, name) }) {
 		return false
 	}

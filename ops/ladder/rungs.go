@@ -32,14 +32,14 @@ func (r *ladderReader) parseRungs(name string, in []rungFile, t *termFile, dutie
 	}
 	earlier := r.faultCount()
 	if t != nil {
-		s.checkTimeLimit(t, duties)
+		s.checkDeclaredTerm(t, duties)
 	}
 	var out []hotline.Rung
 	for i := range in {
 		out = append(out, s.parseRung(i, out))
 	}
 	if r.faultCount() == earlier { // faults elsewhere in the file do not hide those of this side
-		s.checkDeadline(out)
+		s.checkOverdueRung(out)
 		s.checkFirstRung(out)
 		s.checkRepeats(out)
 	}
@@ -60,7 +60,7 @@ func (s *rungList) reportError(i int, key, format string, args ...any) {
 	s.r.Fault(s.fieldPath(i, key), "%s rung %d: %s", s.name, i+1, fmt.Sprintf(format, args...))
 }
 
-func (s *rungList) checkTimeLimit(t *termFile, duties []hotline.Duty) {
+func (s *rungList) checkDeclaredTerm(t *termFile, duties []hotline.Duty) {
 	path := "term." + s.name
 	if !slices.ContainsFunc(duties, func(d hotline.Duty) bool { return d.String() == t.Duty }) {
 		var names []string
@@ -206,9 +206,9 @@ func (s *rungList) repeatInterval(i int) uint64 {
 	return 0
 }
 
-// checkDeadline records a fault unless exactly one rung is at the deadline: the delays up to that
-// rung must add up to the term.
-func (s *rungList) checkDeadline(rungs []hotline.Rung) {
+// checkOverdueRung records a fault unless exactly one rung is at the deadline: the delays up to
+// that rung must add up to the term.
+func (s *rungList) checkOverdueRung(rungs []hotline.Rung) {
 	marked := -1
 	for i := range s.in {
 		switch {

@@ -152,7 +152,7 @@ func (s *Composer) resumeBatch(ctx context.Context, m *Message) (*sendBatch, err
 
 // pendingStatement returns the stored submission with this id whose outcome is unknown, or nil.
 func (s *Composer) pendingStatement(id hotline.ID, body hotline.Body) (*Unsigned, error) {
-	req, err := readSubmission(filepath.Join(s.Settings.Home, pendingDir, id.String()))
+	req, err := readPendingSubmission(filepath.Join(s.Settings.Home, pendingDir, id.String()))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}

@@ -47,10 +47,10 @@ func (s *Profile) adviserChoices() []Choice {
 	return list
 }
 
-// completeAdmission adds the adviser to the addressees of an admission, and excerpts of the case's
-// statements to its body. It warns about each statement that it omits, or cuts further than the
-// officer asked.
-func (s *Composer) completeAdmission(ctx context.Context, m *Message, b *hotline.Admission, a Answers) error {
+// addAdviserAndExcerpts adds the adviser to the addressees of an admission, and excerpts of the
+// case's statements to its body. It warns about each statement that it omits, or cuts further than
+// the officer asked.
+func (s *Composer) addAdviserAndExcerpts(ctx context.Context, m *Message, b *hotline.Admission, a Answers) error {
 	if !s.Convention().Advises(b.Adviser) {
 		return SayWrong("adviser", "no-adviser", "party", b.Adviser)
 	}
@@ -79,7 +79,7 @@ func (s *Composer) completeAdmission(ctx context.Context, m *Message, b *hotline
 	for _, x := range earlier {
 		e := s.excerptForAdviser(h, b, x, withheld)
 		if e == nil || slices.ContainsFunc(passed[x.st.ID],
-			func(old hotline.Excerpt) bool { return excerptCovers(&old, e) }) {
+			func(old hotline.Excerpt) bool { return isExcerptSuperset(&old, e) }) {
 			continue
 		}
 		alone, with := *b, *b
@@ -100,8 +100,8 @@ func (s *Composer) completeAdmission(ctx context.Context, m *Message, b *hotline
 	return nil
 }
 
-// excerptCovers reports whether e shows every part of a statement's body that other shows.
-func excerptCovers(e, other *hotline.Excerpt) bool {
+// isExcerptSuperset reports whether e shows every part of a statement's body that other shows.
+func isExcerptSuperset(e, other *hotline.Excerpt) bool {
 	return !slices.ContainsFunc(e.Withheld(), func(p hotline.BodyPart) bool {
 		return !slices.Contains(other.Withheld(), p)
 	})

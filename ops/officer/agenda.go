@@ -36,7 +36,7 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *view
 		s.addDrafts(ctx, a)
 	}
 	slices.SortStableFunc(a.Alarms, func(x, y view.Task) int { return view.CompareUrgency(&x, &y) })
-	s.readSubjects(ctx, a, last)
+	s.readTaskSubjects(ctx, a, last)
 	return a
 }
 
@@ -89,7 +89,7 @@ func (s *Reader) addDrafts(ctx context.Context, a *view.Agenda) {
 			t.Signer = o.Name
 		}
 		replaced := func(duty view.Task) bool {
-			if !draftFulfils(h, &duty) {
+			if !wouldDraftFulfilDuty(h, &duty) {
 				return false
 			}
 			t.Deadline, t.Overdue, t.Next = duty.Deadline, duty.Overdue, duty.Next
@@ -105,14 +105,14 @@ func (s *Reader) addDrafts(ctx context.Context, a *view.Agenda) {
 	}
 }
 
-// draftFulfils reports whether releasing a draft with this header would end a duty.
-func draftFulfils(h *hotline.Header, duty *view.Task) bool {
+// wouldDraftFulfilDuty reports whether releasing a draft with this header would end a duty.
+func wouldDraftFulfilDuty(h *hotline.Header, duty *view.Task) bool {
 	return duty.Count == 1 && fulfils[duty.Class] == h.Kind && h.Re != nil && *h.Re == duty.Subject &&
 		(duty.Peer == "" || slices.Contains(h.To, duty.Peer))
 }
 
-// readSubjects fetches the statement that each task is about, starting with the alarms.
-func (s *Reader) readSubjects(ctx context.Context, a, last *view.Agenda) {
+// readTaskSubjects fetches the statement that each task is about, starting with the alarms.
+func (s *Reader) readTaskSubjects(ctx context.Context, a, last *view.Agenda) {
 	known := map[hotline.ID]view.Task{}
 	if last != nil {
 		for _, t := range slices.Concat(last.Alarms, last.Tasks, last.Waits) {

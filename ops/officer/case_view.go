@@ -66,7 +66,7 @@ func (s *Reader) entriesForNextActions(ctx context.Context, file *CaseFile,
 			return !e.Kind.Rules().Opens && !slices.Contains(reportKinds, e.Kind) && e.Kind != hotline.KindReply &&
 				e.verdict == 0
 		})
-		return s.readEntries(ctx, file, list[:min(len(list), ConversationPage)])
+		return s.readAndLinkEntries(ctx, file, list[:min(len(list), ConversationPage)])
 	}
 	older, err := decisive(file.Entries[:page.Older])
 	if err != nil {
@@ -100,15 +100,15 @@ func describeCase(c *view.Case, all []*view.Entry) {
 	c.Retractable = append(c.Retractable, others...)
 	best := 0
 	for _, e := range all {
-		if n := rankEventDescription(e); n > 0 && n >= best {
+		if n := rankByIncidentDetail(e); n > 0 && n >= best {
 			c.Seen, best = e, n
 		}
 	}
 }
 
-// rankEventDescription ranks how well a statement describes the observed event; 0 means that it has
+// rankByIncidentDetail ranks how well a statement describes the observed event; 0 means that it has
 // no facts. A retracted statement still counts, because exporting it revokes its indicators.
-func rankEventDescription(e *view.Entry) int {
+func rankByIncidentDetail(e *view.Entry) int {
 	f := view.Described(e.Body)
 	switch {
 	case f == nil:
@@ -361,7 +361,7 @@ func (s *Reader) UnclosedQuestions(ctx context.Context, index *Cases) ([]*view.E
 	}
 	index.mu.Unlock()
 	slices.SortFunc(indexed, func(x, y CaseEntry) int { return cmp.Compare(y.Index, x.Index) })
-	list, err := s.readEntries(ctx, new(CaseFile), indexed[:min(len(indexed), questionsRead)])
+	list, err := s.readAndLinkEntries(ctx, new(CaseFile), indexed[:min(len(indexed), questionsRead)])
 	return slices.DeleteFunc(list, func(e *view.Entry) bool {
 		q, ok := e.Body.(*hotline.Question)
 		return !ok || q.Closes <= s.Time()

@@ -111,14 +111,14 @@ func (s *Composer) Fill(ctx context.Context, f *Form, about string, a Answers) (
 	if err := s.inheritLabel(ctx, m); err != nil {
 		return nil, err
 	}
-	labels := m.allowedLabels()
+	labels := m.allowedTLPLabels()
 	if err := errors.Join(f.fillHeader(m, a), a.checkTimes(s.Time())); err != nil {
 		return nil, err
 	}
 	if int(m.TLP) > len(labels) {
 		return nil, invalidChoiceError("tlp", a.Text("tlp"), labels)
 	}
-	s.expandEverybody(m)
+	s.expandEverybodyToParties(m)
 	if err := s.dropAlreadyNotified(ctx, m); err != nil {
 		return nil, err
 	}
@@ -161,7 +161,7 @@ func (s *Composer) fillBody(ctx context.Context, f *Form, m *Message, about stri
 		return nil, err
 	}
 	if b, ok := m.Body.(*hotline.Admission); ok && b.Validate() == nil {
-		if err := s.completeAdmission(ctx, m, b, a); err != nil {
+		if err := s.addAdviserAndExcerpts(ctx, m, b, a); err != nil {
 			return nil, err
 		}
 	}
@@ -277,7 +277,7 @@ func (s *Composer) inheritFromSubject(ctx context.Context, f *Form, m *Message, 
 
 // inheritFromStatement is inheritFromSubject for a form whose subject is one statement.
 func (s *Composer) inheritFromStatement(ctx context.Context, f *Form, m *Message, name string) (hotline.Body, error) {
-	v, st, body, err := s.reader.Read(ctx, statementIDPart(name))
+	v, st, body, err := s.reader.Read(ctx, stripPartyPrefix(name))
 	if err == nil && slices.Contains(reportKinds, f.Kind) && st.InCase() != nil &&
 		(st.Header.From != s.Party() || len(st.Header.To) == 0) {
 		// The officer named the case by a statement that is not ours or has no addressees. Take the
@@ -391,7 +391,7 @@ func (s *Composer) inheritFromAssessment(ctx context.Context, m *Message, name s
 // BELOW-THRESHOLD verdict.
 func (s *Reader) partiesToNotify(ctx context.Context,
 	in *hotline.CaseID) (newest *hotline.Statement, to []hotline.Party, err error) {
-	err = s.conn.scanLog(ctx, desk.InboxRequest{Kinds: caseKinds(), Case: in},
+	err = s.conn.scanLog(ctx, desk.InboxRequest{Kinds: kindsAllowedInCase(), Case: in},
 		func(it *desk.InboxItem) (bool, error) {
 			switch {
 			case it.Case == nil || *it.Case != *in || it.From != s.Party():

@@ -13,7 +13,7 @@ func (s *Signer) SendContacts(ctx context.Context, points []hotline.ContactPoint
 	to []hotline.Party) (*view.Sent, error) {
 	m := &Message{Kind: hotline.KindContacts, Status: hotline.Actual, Precedence: hotline.Routine,
 		To: to, Body: &hotline.Contacts{Points: points}}
-	s.composer.expandEverybody(m)
+	s.composer.expandEverybodyToParties(m)
 	return s.Deliver(ctx, m)
 }
 

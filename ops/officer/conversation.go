@@ -22,14 +22,14 @@ func (s *Reader) readConversation(ctx context.Context, file *CaseFile, skip, siz
 	end := len(file.Entries) - min(max(skip, 0), max(len(file.Entries)-1, 0))
 	start := max(0, end-size)
 	c := view.Conversation{Size: size, Older: start, Newer: len(file.Entries) - end, Incomplete: !file.Complete}
-	entries, err := s.readEntries(ctx, file, file.Entries[start:end])
+	entries, err := s.readAndLinkEntries(ctx, file, file.Entries[start:end])
 	c.Entries, c.Incomplete = entries, c.Incomplete || len(entries) < end-start
 	return c, err
 }
 
-// readEntries reads indexed statements and links them to each other. It leaves out those that the
-// group does not show.
-func (s *Reader) readEntries(ctx context.Context, file *CaseFile, indexed []CaseEntry) ([]*view.Entry, error) {
+// readAndLinkEntries reads indexed statements and links them to each other. It leaves out those
+// that the group does not show.
+func (s *Reader) readAndLinkEntries(ctx context.Context, file *CaseFile, indexed []CaseEntry) ([]*view.Entry, error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	list := make([]*view.Entry, len(indexed))

@@ -27,7 +27,7 @@ func (s *Reader) Questions(ctx context.Context, limit uint64) ([]view.Counted, e
 		case err == nil:
 			list = append(list, view.Counted{InboxItem: it, Asks: asks, Count: count})
 		case isSingleStatementError(err):
-			s.warn(skippedWarning(it.Kind, it.ID, it.From, err))
+			s.warn(skippedStatementWarning(it.Kind, it.ID, it.From, err))
 		default:
 			return nil, err
 		}
@@ -143,7 +143,7 @@ func (s *Profile) CountSaid(st *hotline.Statement, asks *hotline.Question,
 			return false
 		}
 		err := s.Verify(x.Statement)
-		s.warn(skippedWarning(x.Statement.Header.Kind, x.Statement.ID, x.Statement.Header.From, err))
+		s.warn(skippedStatementWarning(x.Statement.Header.Kind, x.Statement.ID, x.Statement.Header.From, err))
 		return err != nil
 	})
 	return hotline.CountPositions(st, asks, &s.Documents.Conventions[i].Convention, said), nil

@@ -82,7 +82,8 @@ var Forms = []Form{
 			"matched and a question; your answers replace these.", Chosen},
 	{hotline.KindReply, "REQUEST", "Reply to an inquiry or a consult",
 		"The disposition is interim or final; after interim another term begins. A final reply has an outcome for each\n" +
-			"request of the inquiry. With outcomes, you need no text, and the reply is final unless a trail leads on.", Sender},
+			"request of the inquiry. With outcomes, you need no text, and the reply is final unless a trail leads on.",
+		Sender},
 	{hotline.KindQuestion, "", "Ask parties, as an authority, for their position",
 		"The first option is the proposal, and the share is the share of all parties that it needs. No log holds an outcome: hotline question\n" +
 			"show counts the positions. A question about the repeated lapses of one party takes the record of its duties from our log.",
@@ -199,7 +200,7 @@ func appendBodyFields(body reflect.Type, list []Field) []Field {
 		if f.Type == reflect.TypeFor[*hotline.Hit]() || f.Name == "Excerpts" || slices.Contains(unasked, f.Name) {
 			continue
 		}
-		if inner, ok := asFactsType(f.Type); ok {
+		if inner, ok := derefAndMatchFactsType(f.Type); ok {
 			list = appendBodyFields(inner, list)
 			continue
 		}
@@ -222,7 +223,7 @@ var unasked = []string{"Traffic", "PassOn", "Typed", "Salt", "Rows"}
 // phrases lists the form fields whose values may contain commas, and so are not split at them.
 var phrases = []string{"indicator", "question", "option"}
 
-func asFactsType(t reflect.Type) (reflect.Type, bool) {
+func derefAndMatchFactsType(t reflect.Type) (reflect.Type, bool) {
 	if t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}

@@ -126,7 +126,7 @@ func (s *Composer) loadSubject(ctx context.Context, g *Guide, about string) (err
 	case g.Message.Re != nil:
 		id = g.Message.Re.String()
 	default:
-		id = statementIDPart(about)
+		id = stripPartyPrefix(about)
 	}
 	_, g.Subject, g.Body, err = s.reader.Read(ctx, id)
 	if g.Subject == nil {
@@ -140,7 +140,7 @@ func (s *Composer) defaultAnswers(g *Guide, named hotline.Body, given Answers) A
 	m, a := g.Message, Answers{}
 	a["status"], a["precedence"] = []string{m.Status.String()}, []string{m.Precedence.String()}
 	if m.TLP != 0 {
-		a["tlp"] = tlpAnswer(m.TLP)
+		a["tlp"] = tlpFieldValue(m.TLP)
 	}
 	if st := g.Subject; st != nil && g.About == "" {
 		a["re"], a["status"] = []string{st.ID.String()}, []string{st.Header.Status.String()}
@@ -236,7 +236,7 @@ func (s *Composer) setChoices(g *Guide, q *Question, given Answers) {
 	rules := g.Kind.Rules()
 	below := strings.EqualFold(given.Text("verdict"), verdictWords[hotline.BelowThreshold-1])
 	q.Must, q.Time = needsAnswer(g.Kind, q.Name), slices.Contains(times, q.Name)
-	q.Must = q.Must && (q.Name != "text" || !g.codesReplaceText(given))
+	q.Must = q.Must && (q.Name != "text" || !g.canCodesReplaceText(given))
 	switch q.Name {
 	case "to", "notify":
 		q.Choices = s.addresseeChoices(g.Kind)
@@ -264,7 +264,7 @@ func (s *Composer) setChoices(g *Guide, q *Question, given Answers) {
 	case "case", "seat":
 		s.setSeatChoices(g, q, given)
 	case "tlp":
-		for _, word := range g.Message.allowedLabels() {
+		for _, word := range g.Message.allowedTLPLabels() {
 			q.Choices = append(q.Choices,
 				Choice{Answer: word, Text: codebook.Key("tlp.tlp-" +
 					strings.ToLower(strings.ReplaceAll(word, "+", "-")))})
@@ -277,7 +277,7 @@ func (s *Composer) setChoices(g *Guide, q *Question, given Answers) {
 		q.Choices = codeChoices("disposition", dispositionChoices(rules))
 	case "verdict":
 		q.Choices = codeChoices("verdict", verdictWords)
-		if s.answersMakeNotifiable(given) {
+		if s.isNotifiableByAnswers(given) {
 			q.Choices = q.Choices[:1]
 		}
 	case "answer":
@@ -292,7 +292,8 @@ func (s *Composer) setChoices(g *Guide, q *Question, given Answers) {
 		q.Choices = s.adviserChoices()
 	case "withhold":
 		q.Usual = withholdWords[:1]
-		q.Choices = append(codeChoices("label", withholdWords[:2]), Choice{Answer: withholdWords[2], Text: "write.nothing"})
+		q.Choices = append(codeChoices("label", withholdWords[:2]),
+			Choice{Answer: withholdWords[2], Text: "write.nothing"})
 	case "always":
 		q.Choices = []Choice{}
 		for _, item := range s.Convention().Always {
@@ -357,9 +358,9 @@ func dropContradictoryCodes(name string, words []string, given Answers) []string
 	return words
 }
 
-// answersMakeNotifiable reports whether the answers make a case notifiable by the convention, with
+// isNotifiableByAnswers reports whether the answers make a case notifiable by the convention, with
 // any verdict.
-func (s *Composer) answersMakeNotifiable(a Answers) bool {
+func (s *Composer) isNotifiableByAnswers(a Answers) bool {
 	yes := uint64(0)
 	for _, answer := range a["answer"] {
 		if answer == "yes" {

@@ -22,7 +22,7 @@ func (s *Composer) Propose(ctx context.Context, f *Form, about string, given Ans
 	}
 	switch {
 	case given.Text("traffic") != "" && about+given.Text("re") != "":
-		return s.proposeConfirmation(ctx, cmp.Or(about, given.Text("re")), given)
+		return s.addConfirmationDefaults(ctx, cmp.Or(about, given.Text("re")), given)
 	case f.Kind == hotline.KindInquiry && given.Text("onward") != "":
 		return s.answersWithDefaults(ctx, f, about, given)
 	case f.Kind != hotline.KindInquiry || about == "":

@@ -81,9 +81,9 @@ func (s *Reader) applyAdoptedHitLabels(ctx context.Context, h *hotline.Hit) {
 	labels.tightenLabel(h)
 }
 
-// allowedLabels returns the labels that an officer may give a message, the strictest first. The
+// allowedTLPLabels returns the labels that an officer may give a message, the strictest first. The
 // label of a detection is that of its case, and can only be narrowed.
-func (m *Message) allowedLabels() []string {
+func (m *Message) allowedTLPLabels() []string {
 	if m.Kind != hotline.KindDetection {
 		return policy.TLPWords
 	}
@@ -128,7 +128,7 @@ func (s *Reader) strictestSourceTLP(ctx context.Context, h *hotline.Header, hit 
 // newestFromCaseOpener returns the newest statement with content by the party that opened a case,
 // or nil. It tells the label of a case whose detection stays in that party's log.
 func (s *Reader) newestFromCaseOpener(ctx context.Context, in *hotline.CaseID) (st *hotline.Statement, err error) {
-	err = s.conn.scanLog(ctx, desk.InboxRequest{Kinds: caseKinds(), Case: in},
+	err = s.conn.scanLog(ctx, desk.InboxRequest{Kinds: kindsAllowedInCase(), Case: in},
 		func(it *desk.InboxItem) (more bool, err error) {
 			if !isInCase(it, in) || it.From != in.Party {
 				return true, nil
@@ -172,5 +172,5 @@ func (s *Reader) WiderLabelWarning(ctx context.Context, b *codebook.Book, h *hot
 	return b.Text("write.wider", "tlp", own.String(), "source", label.String())
 }
 
-// tlpAnswer formats a TLP label as the value of the form field "tlp".
-func tlpAnswer(t hotline.TLP) []string { return []string{strings.TrimPrefix(t.String(), "TLP:")} }
+// tlpFieldValue formats a TLP label as the value of the form field "tlp".
+func tlpFieldValue(t hotline.TLP) []string { return []string{strings.TrimPrefix(t.String(), "TLP:")} }

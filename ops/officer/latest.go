@@ -15,12 +15,12 @@ import (
 // Signing time decides, because an envelope can deliver an old statement late.
 func (s *Reader) forEachRecent(ctx context.Context, k hotline.Kind, since hotline.Time,
 	take func(it *desk.InboxItem, body hotline.Body) (replaces bool)) error {
-	return s.forEachRecentWithSkips(ctx, k, since, func(*desk.InboxItem, error) {}, take)
+	return s.forEachRecentReportingSkips(ctx, k, since, func(*desk.InboxItem, error) {}, take)
 }
 
-// forEachRecentWithSkips is like forEachRecent, but also calls skip for each statement that was
-// rejected or cannot be read.
-func (s *Reader) forEachRecentWithSkips(ctx context.Context, k hotline.Kind, since hotline.Time,
+// forEachRecentReportingSkips is like forEachRecent, but also calls skip for each statement that
+// was rejected or cannot be read.
+func (s *Reader) forEachRecentReportingSkips(ctx context.Context, k hotline.Kind, since hotline.Time,
 	skip func(it *desk.InboxItem, why error), take func(it *desk.InboxItem, body hotline.Body) (replaces bool),
 ) error {
 	// per party, the signing time of the newest statement taken
@@ -49,7 +49,7 @@ func (s *Reader) forEachRecentWithSkips(ctx context.Context, k hotline.Kind, sin
 			}
 			if unreadable || isSingleStatementError(err) {
 				skip(it, err)
-				s.warn(skippedWarning(it.Kind, it.ID, it.From, err))
+				s.warn(skippedStatementWarning(it.Kind, it.ID, it.From, err))
 				return true, nil
 			}
 			if err != nil {
@@ -62,8 +62,9 @@ func (s *Reader) forEachRecentWithSkips(ctx context.Context, k hotline.Kind, sin
 		})
 }
 
-// skippedWarning returns the warning that a list omits a statement, or nil if cause is nil.
-func skippedWarning(k hotline.Kind, id hotline.ID, from hotline.Party, cause error) error {
+// skippedStatementWarning returns the warning that a list omits a statement, or nil if cause is
+// nil.
+func skippedStatementWarning(k hotline.Kind, id hotline.ID, from hotline.Party, cause error) error {
 	if cause == nil {
 		return nil
 	}

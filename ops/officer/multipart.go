@@ -21,9 +21,9 @@ import (
 // Everybody is the answer to the questions "to" and "notify" that names every other party.
 const Everybody = "all"
 
-// expandEverybody replaces Everybody by all parties that can be addressed with the message's
-// status. A party without a directory is skipped with a warning.
-func (s *Composer) expandEverybody(m *Message) {
+// expandEverybodyToParties replaces Everybody by all parties that can be addressed with the
+// message's status. A party without a directory is skipped with a warning.
+func (s *Composer) expandEverybodyToParties(m *Message) {
 	list := &m.To
 	if slices.Contains(m.Notify, Everybody) {
 		list = &m.Notify

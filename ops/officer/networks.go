@@ -23,7 +23,7 @@ func (s *Signer) SendNetworks(ctx context.Context, list []netip.Prefix,
 	for i, text := range parts {
 		m := &Message{Kind: hotline.KindNetworks, Status: hotline.Actual, Precedence: hotline.Routine, To: to,
 			Body: &hotline.Networks{List: id, Part: uint64(i + 1), Parts: uint64(len(parts)), Networks: text}}
-		s.composer.expandEverybody(m)
+		s.composer.expandEverybodyToParties(m)
 		sent, err := s.Deliver(ctx, m)
 		if err != nil {
 			return nil, err

@@ -26,7 +26,7 @@ type onward struct {
 // readInquiryToForward reads a received inquiry, and refuses it if its TLP label forbids
 // forwarding.
 func (s *Composer) readInquiryToForward(ctx context.Context, id string) (*onward, error) {
-	v, st, body, err := s.reader.Read(ctx, statementIDPart(PlainID(id)))
+	v, st, body, err := s.reader.Read(ctx, stripPartyPrefix(PlainID(id)))
 	if err != nil {
 		return nil, err
 	}
@@ -48,7 +48,7 @@ func (s *Composer) readInquiryToForward(ctx context.Context, id string) (*onward
 func (s *Composer) loadForwardingDefaults(ctx context.Context, g *Guide, given Answers) (err error) {
 	id := given.Text("onward")
 	if st := g.Subject; id == "" && st != nil && st.Header.From == s.Party() &&
-		hasResult(st.Header.Outcomes, hotline.ResultLeadsOn) {
+		hasOutcomeWithResult(st.Header.Outcomes, hotline.ResultLeadsOn) {
 		id = st.Header.Re.String()
 	}
 	if id == "" || g.Kind != hotline.KindInquiry {

@@ -108,7 +108,7 @@ func (s *Reader) loggedSightings(ctx context.Context, since hotline.Time) (detec
 // Everybody.
 func (s *Composer) Share(p *hotline.Picture, to ...hotline.Party) *Message {
 	m := &Message{Kind: hotline.KindPicture, Status: hotline.Actual, Precedence: hotline.Routine, To: to, Body: p}
-	s.expandEverybody(m)
+	s.expandEverybodyToParties(m)
 	return m
 }
 
@@ -132,13 +132,14 @@ func (s *Reader) Pictures(ctx context.Context, week hotline.Time) ([]view.PartyP
 			of.Unreadable = view.OneLine(why.Error())
 		}
 	}
-	err := s.forEachRecentWithSkips(ctx, hotline.KindPicture, week, skip, func(it *desk.InboxItem, body hotline.Body) bool {
-		of, p := at[it.From], body.(*hotline.Picture)
-		if of == nil || p.Week != week {
-			return false
-		}
-		of.Sent, of.Picture, of.Unreadable = it.Time, p, ""
-		return true
-	})
+	err := s.forEachRecentReportingSkips(ctx, hotline.KindPicture, week, skip,
+		func(it *desk.InboxItem, body hotline.Body) bool {
+			of, p := at[it.From], body.(*hotline.Picture)
+			if of == nil || p.Week != week {
+				return false
+			}
+			of.Sent, of.Picture, of.Unreadable = it.Time, p, ""
+			return true
+		})
 	return list, err
 }

@@ -28,7 +28,7 @@ func (s *Session) Import(ctx context.Context, raw []byte, lockOut bool) (*ready.
 			return nil, err
 		}
 	}
-	preview := s.previewDirectory(ctx, next, raw)
+	preview := s.previewDirectoryChanges(ctx, next, raw)
 	if preview != nil && preview.LocksOut && !lockOut {
 		// Refuse the directory here, because an older node would accept it despite the lock-out.
 		return preview, preview.Err()
@@ -60,9 +60,10 @@ func (s *Session) hasDocument(raw []byte) bool {
 	return slices.ContainsFunc(s.Documents.Raw(), func(have []byte) bool { return bytes.Equal(have, raw) })
 }
 
-// previewDirectory reports what the directory raw changes. It returns nil unless raw is the newest
-// directory of its party in documents.
-func (s *Session) previewDirectory(ctx context.Context, documents *ceremony.Documents, raw []byte) *ready.Preview {
+// previewDirectoryChanges reports what the directory raw changes. It returns nil unless raw is the
+// newest directory of its party in documents.
+func (s *Session) previewDirectoryChanges(ctx context.Context, documents *ceremony.Documents,
+	raw []byte) *ready.Preview {
 	d, err := ceremony.InspectDirectory(raw)
 	if err != nil || documents.Newest(d.Party) != d.Number {
 		return nil

@@ -74,7 +74,7 @@ func (s *Composer) addDerivedBodyFields(ctx context.Context, m *Message, named h
 			m.Kind = hotline.KindQuietPosition
 		}
 	case *hotline.Tally:
-		return s.completeTally(ctx, m)
+		return s.countAndAddressTally(ctx, m)
 	case *hotline.Evidence:
 		if b.File != nil && b.File.TLP == 0 {
 			b.File.TLP = cmp.Or(m.TLP, hotline.TLPAmber)

@@ -39,7 +39,7 @@ func (s *Composer) checkQuestion(m *Message, q *hotline.Question) error {
 	}
 	if !m.toAll { // the officer may have named every party
 		all := &Message{Kind: m.Kind, Status: m.Status, To: []hotline.Party{Everybody}}
-		if s.expandEverybody(all); !slices.Equal(uniqueSortedParties(all.To), to) {
+		if s.expandEverybodyToParties(all); !slices.Equal(uniqueSortedParties(all.To), to) {
 			return SayWrong("to", "ask-all", "most", hotline.MaxAddressees)
 		}
 	}
@@ -74,9 +74,9 @@ func (a *sendBatch) recordOpenedCase(u *Unsigned) error {
 	return err
 }
 
-// completeTally counts the positions on our question to all that m refers to, and addresses the
-// result to every party that was asked.
-func (s *Composer) completeTally(ctx context.Context, m *Message) error {
+// countAndAddressTally counts the positions on our question to all that m refers to, and addresses
+// the result to every party that was asked.
+func (s *Composer) countAndAddressTally(ctx context.Context, m *Message) error {
 	_, st, _, n, err := s.reader.CountQuestion(ctx, m.Re.String())
 	switch {
 	case err != nil:
@@ -89,7 +89,8 @@ func (s *Composer) completeTally(ctx context.Context, m *Message) error {
 			"time", view.Clock(n.Closes))
 	}
 	m.Re, m.digest, m.Body = nil, st.Header.Digest, n.Tally()
-	m.To = slices.DeleteFunc(s.Reachable(n.Asked), func(p hotline.Party) bool { return s.Documents.Directory(p) == nil })
+	m.To = slices.DeleteFunc(s.Reachable(n.Asked),
+		func(p hotline.Party) bool { return s.Documents.Directory(p) == nil })
 	return nil
 }
 

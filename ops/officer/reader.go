@@ -102,7 +102,7 @@ func (s *Reader) Read(ctx context.Context, id string) (*desk.ShowView, *hotline.
 // statement too. A case has the id of its detection, which only the detecting party holds; other
 // parties get the newest statement of the case instead.
 func (s *Reader) FindCase(ctx context.Context, name string) (*hotline.Statement, *hotline.CaseID, error) {
-	id := statementIDPart(name)
+	id := stripPartyPrefix(name)
 	_, st, err := s.conn.Find(ctx, id)
 	if hotline.CodeOf(err) == hotline.CodeNotFound {
 		if newest, failed := s.newestInCase(ctx, id); newest != nil || failed != nil {
@@ -123,7 +123,7 @@ func (s *Reader) FindCase(ctx context.Context, name string) (*hotline.Statement,
 // newestInCase returns the newest statement of the one case whose id begins with digits, or nil.
 func (s *Reader) newestInCase(ctx context.Context, digits string) (*hotline.Statement, error) {
 	var newest desk.InboxItem
-	err := s.conn.scanLog(ctx, desk.InboxRequest{Kinds: caseKinds(), InCases: true},
+	err := s.conn.scanLog(ctx, desk.InboxRequest{Kinds: kindsAllowedInCase(), InCases: true},
 		func(it *desk.InboxItem) (more bool, err error) {
 			switch {
 			case it.Case == nil || !strings.HasPrefix(it.Case.ID.String(), digits):
@@ -202,8 +202,8 @@ func findByPrefix[E any](list []E, prefix, next string, key func(*E) string) (*E
 
 func isLowerHex(s string) bool { return strings.Trim(s, "0123456789abcdef") == "" }
 
-// statementIDPart returns the id in PARTY/ID, or name itself.
-func statementIDPart(name string) string {
+// stripPartyPrefix returns the id in PARTY/ID, or name itself.
+func stripPartyPrefix(name string) string {
 	if _, id, ok := strings.Cut(name, "/"); ok {
 		return id
 	}
@@ -224,7 +224,7 @@ func PlainID(text string) string {
 
 // CheckID refuses a text that is not an id, a long enough prefix of one, or PARTY/ID.
 func CheckID(text string) error {
-	id := statementIDPart(text)
+	id := stripPartyPrefix(text)
 	if n := len(id); n < hotline.MinIDDigits || n > 2*len(hotline.ID{}) || !isLowerHex(id) {
 		return withHint(SayWrong("", "no-id", "answer", id, "least", hotline.MinIDDigits, "most", 2*len(hotline.ID{})),
 			"hotline inbox lists the ids")

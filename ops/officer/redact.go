@@ -80,7 +80,7 @@ type redactor struct {
 	found   []string
 }
 
-func (x *redactor) recordIfHidden(addr netip.Addr) bool {
+func (x *redactor) matchAndRecordAddress(addr netip.Addr) bool {
 	_, hidden := slices.BinarySearchFunc(x.hide, addr, netip.Addr.Compare)
 	if hidden && !slices.Contains(x.found, addr.String()) {
 		x.found = append(x.found, addr.String())
@@ -89,21 +89,21 @@ func (x *redactor) recordIfHidden(addr netip.Addr) bool {
 }
 
 func (x *redactor) redactText(s string) string {
-	return indicators.ReplaceAddresses(s, hiddenTarget, x.recordIfHidden)
+	return indicators.ReplaceAddresses(s, hiddenTarget, x.matchAndRecordAddress)
 }
 
 // revealsTarget reports whether a list entry is a hidden address, or a network that contains one. A
 // network that also contains a source describes the attack's origin, and is kept.
 func (x *redactor) revealsTarget(entry string) bool {
 	if addr, err := netip.ParseAddr(entry); err == nil {
-		return x.recordIfHidden(addr)
+		return x.matchAndRecordAddress(addr)
 	}
 	network, err := netip.ParsePrefix(entry)
 	if err != nil || !network.IsSingleIP() && slices.ContainsFunc(x.sources, network.Contains) {
 		return false
 	}
 	return slices.ContainsFunc(x.hide, func(addr netip.Addr) bool {
-		return network.Contains(addr) && x.recordIfHidden(addr)
+		return network.Contains(addr) && x.matchAndRecordAddress(addr)
 	})
 }
 

@@ -155,11 +155,11 @@ func (f *Form) fillRequests(m *Message, a Answers) (err error) {
 	return err
 }
 
-func hasResult(list []hotline.Outcome, r hotline.Result) bool {
+func hasOutcomeWithResult(list []hotline.Outcome, r hotline.Result) bool {
 	return slices.ContainsFunc(list, func(o hotline.Outcome) bool { return o.Result == r })
 }
 
-func reportsLogsPreserved(list []hotline.Outcome) bool {
+func hasLogsPreservedOutcome(list []hotline.Outcome) bool {
 	return slices.Contains(list, hotline.Outcome{Request: hotline.RequestPreserve, Result: hotline.ResultDone})
 }
 
@@ -167,7 +167,7 @@ func reportsLogsPreserved(list []hotline.Outcome) bool {
 // party, and otherwise "final". An interim reply keeps the inquiry open, so that the further
 // party's result can be passed back.
 func defaultDisposition(list []hotline.Outcome) string {
-	if hasResult(list, hotline.ResultLeadsOn) {
+	if hasOutcomeWithResult(list, hotline.ResultLeadsOn) {
 		return "interim"
 	}
 	return "final"
@@ -252,9 +252,9 @@ func checkOutcomes(m *Message, requests []hotline.Request) error {
 // neededReplyDetails maps each detail field of a reply, such as "preserved-until", to whether the
 // outcomes require it.
 func neededReplyDetails(list []hotline.Outcome) map[string]bool {
-	return map[string]bool{"preserved-until": reportsLogsPreserved(list),
-		"leads-to": hasResult(list, hotline.ResultLeadsOn),
-		"ground":   hasResult(list, hotline.ResultRefused)}
+	return map[string]bool{"preserved-until": hasLogsPreservedOutcome(list),
+		"leads-to": hasOutcomeWithResult(list, hotline.ResultLeadsOn),
+		"ground":   hasOutcomeWithResult(list, hotline.ResultRefused)}
 }
 
 // addReplyDetails adds to a reply's body the details that its outcomes require, such as the ground
@@ -292,10 +292,10 @@ func (s *Composer) addReplyDetails(m *Message, words *hotline.Words, a Answers) 
 	return nil
 }
 
-// proposeConfirmation adds the inquiry and the asked party to the answers of a confirmation. about
-// names our inquiry, or a reply to it.
-func (s *Composer) proposeConfirmation(ctx context.Context, about string, a Answers) (Answers, error) {
-	_, st, err := s.conn.Find(ctx, statementIDPart(about))
+// addConfirmationDefaults adds the inquiry and the asked party to the answers of a confirmation.
+// about names our inquiry, or a reply to it.
+func (s *Composer) addConfirmationDefaults(ctx context.Context, about string, a Answers) (Answers, error) {
+	_, st, err := s.conn.Find(ctx, stripPartyPrefix(about))
 	if err != nil {
 		return nil, err
 	}
@@ -358,9 +358,9 @@ func (s *Composer) setRequestChoices(g *Guide, q *Question, given Answers) {
 	}
 }
 
-// codesReplaceText reports whether the codes of a statement can replace its text; see
+// canCodesReplaceText reports whether the codes of a statement can replace its text; see
 // withImpliedAnswers.
-func (g *Guide) codesReplaceText(given Answers) bool {
+func (g *Guide) canCodesReplaceText(given Answers) bool {
 	outcomes, _ := given.parseOutcomes()
 	return g.Kind == hotline.KindReply && len(outcomes) > 0 || given.Text("traffic") != ""
 }

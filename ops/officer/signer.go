@@ -83,15 +83,15 @@ func (s *Signer) storePending(st *hotline.Statement, req *desk.SubmitRequest) (p
 }
 
 func (s *Signer) resubmit(ctx context.Context, path string) (*desk.SubmitView, error) {
-	req, err := readSubmission(path)
+	req, err := readPendingSubmission(path)
 	if err != nil {
 		return nil, err
 	}
 	return s.sendPending(ctx, path, req, true)
 }
 
-// readSubmission reads a file written by storePending.
-func readSubmission(path string) (*desk.SubmitRequest, error) {
+// readPendingSubmission reads a file written by storePending.
+func readPendingSubmission(path string) (*desk.SubmitRequest, error) {
 	b, err := ceremony.ReadFile(path, hotline.MaxDeskMessage)
 	if err != nil {
 		return nil, err
@@ -133,7 +133,7 @@ func (s *Signer) Retry(ctx context.Context) (places []*desk.SubmitView, tried in
 	// that case.
 	var opening, others []fs.DirEntry
 	for _, e := range entries {
-		if opensCase(filepath.Join(dir, e.Name())) {
+		if isCaseOpeningSubmission(filepath.Join(dir, e.Name())) {
 			opening = append(opening, e)
 		} else {
 			others = append(others, e)
@@ -238,9 +238,9 @@ func (s *Signer) Sign(u *Unsigned) ([]byte, error) {
 	return hotline.Sign(u.Header, u.payload, s.key)
 }
 
-// opensCase reports whether a pending submission opens a case.
-func opensCase(path string) bool {
-	req, err := readSubmission(path)
+// isCaseOpeningSubmission reports whether a pending submission opens a case.
+func isCaseOpeningSubmission(path string) bool {
+	req, err := readPendingSubmission(path)
 	if err != nil {
 		return false
 	}

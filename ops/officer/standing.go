@@ -133,12 +133,12 @@ func (s *Reader) nextStepAsAsker(ctx context.Context, inquiry *hotline.Statement
 				Command: "hotline confirm " + id.Short() + to + " --traffic ended|continues"}, nil
 		}
 	}
-	return awaitReplyStep(id, list), nil
+	return stepIfReplyOutstanding(id, list), nil
 }
 
-// awaitReplyStep returns the next step "wait" for the first party that has not sent a final reply,
-// or nil if all have.
-func awaitReplyStep(inquiry hotline.ID, list []view.Standing) *view.Step {
+// stepIfReplyOutstanding returns the next step "wait" for the first party that has not sent a final
+// reply, or nil if all have.
+func stepIfReplyOutstanding(inquiry hotline.ID, list []view.Standing) *view.Step {
 	i := slices.IndexFunc(list, func(x view.Standing) bool { return !x.Final })
 	if i < 0 {
 		return nil
@@ -198,7 +198,7 @@ func (s *Reader) findForwardedInquiry(ctx context.Context,
 // original inquiry.
 func nextStepAfterForwarding(first hotline.ID, ours *view.Standing, next hotline.ID,
 	further []view.Standing) *view.Step {
-	if step := awaitReplyStep(next, further); step != nil || ours.Final {
+	if step := stepIfReplyOutstanding(next, further); step != nil || ours.Final {
 		return step
 	}
 	merged := further[0]

@@ -134,7 +134,7 @@ func (s *Reader) candidateSubjects(ctx context.Context, f *Form, duties []desk.D
 			return left > 0, nil
 		})
 	}
-	if err := walk(caseKinds(), recent); err != nil {
+	if err := walk(kindsAllowedInCase(), recent); err != nil {
 		return nil, false, err
 	}
 	if cut {
@@ -143,14 +143,14 @@ func (s *Reader) candidateSubjects(ctx context.Context, f *Form, duties []desk.D
 	}
 	since, err := s.oldestCaseTime(ctx, live, recent)
 	if err == nil && since < recent {
-		err = walk(caseKinds(), since)
+		err = walk(kindsAllowedInCase(), since)
 	}
 	return list, cut, err
 }
 
 // subjectKinds returns the kinds of statement that acceptsSubject can accept.
 func (f *Form) subjectKinds() []hotline.Kind {
-	return slices.DeleteFunc(caseKinds(), func(k hotline.Kind) bool {
+	return slices.DeleteFunc(kindsAllowedInCase(), func(k hotline.Kind) bool {
 		it := &desk.InboxItem{Kind: k, Case: new(hotline.CaseID), To: make([]hotline.Party, hotline.MaxAddressees)}
 		if k == hotline.KindAssessment {
 			it.Verdict = hotline.Notifiable
@@ -178,8 +178,8 @@ func (s *Reader) oldestCaseTime(ctx context.Context, cases map[hotline.CaseID]ho
 	return limit, nil
 }
 
-// caseKinds lists the kinds of statements that can belong to a case.
-func caseKinds() (list []hotline.Kind) {
+// kindsAllowedInCase lists the kinds of statements that can belong to a case.
+func kindsAllowedInCase() (list []hotline.Kind) {
 	for _, r := range hotline.Kinds() {
 		if r.Opens || r.Case != hotline.Never {
 			list = append(list, r.Kind)
@@ -190,7 +190,7 @@ func caseKinds() (list []hotline.Kind) {
 
 // StatementsInCase returns all statements in the case of a shown statement, the newest first.
 func (s *Reader) StatementsInCase(ctx context.Context, v *desk.ShowView) (list []desk.InboxItem, err error) {
-	in, r := v.Item.Case, desk.InboxRequest{Kinds: caseKinds(), Case: v.Item.Case}
+	in, r := v.Item.Case, desk.InboxRequest{Kinds: kindsAllowedInCase(), Case: v.Item.Case}
 	if in == nil {
 		return nil, nil
 	}

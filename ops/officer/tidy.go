@@ -46,7 +46,7 @@ func normalizerFor(name string) func(string) ([]string, error) {
 	}
 	switch {
 	case name == "network":
-		return readNetworks
+		return parseNetworkList
 	case name == "target":
 		return func(text string) ([]string, error) { return splitList(refang(text)), nil }
 	case name == "concerned":
@@ -95,8 +95,8 @@ func asMalformedFailure(err error) error {
 	return f
 }
 
-// readNetworks reads a list of networks, ranges and addresses. An address is a network of one.
-func readNetworks(text string) (list []string, err error) {
+// parseNetworkList reads a list of networks, ranges and addresses. An address is a network of one.
+func parseNetworkList(text string) (list []string, err error) {
 	for _, part := range splitList(refang(codebook.WithoutIsolates(text))) {
 		words := []string{part}
 		if _, err := strict.Networks(part); err != nil {

@@ -126,7 +126,7 @@ func (s *Reader) readCaseTraffic(ctx context.Context, m *Message) (*caseRecord, 
 		}
 		if err != nil && isSingleStatementError(err) {
 			// Continue without this statement: a warning without observations is better than none.
-			s.warn(skippedWarning(k, id, s.Party(), err))
+			s.warn(skippedStatementWarning(k, id, s.Party(), err))
 			return nil
 		}
 		return err
@@ -134,7 +134,7 @@ func (s *Reader) readCaseTraffic(ctx context.Context, m *Message) (*caseRecord, 
 	if err := read(hotline.KindDetection, m.Case.ID); err != nil || c.detected == 0 {
 		return c, err
 	}
-	return c, s.conn.scanLog(ctx, desk.InboxRequest{Kinds: caseKinds(), Case: m.Case},
+	return c, s.conn.scanLog(ctx, desk.InboxRequest{Kinds: kindsAllowedInCase(), Case: m.Case},
 		func(it *desk.InboxItem) (more bool, err error) {
 			if isInCase(it, m.Case) && it.From == s.Party() && it.Kind == hotline.KindAssessment &&
 				it.Verdict == hotline.Notifiable {
@@ -245,7 +245,7 @@ func (s *Composer) collectObservations(r *targetRouter, m *Message, a Answers, n
 		return err
 	}
 	m.addPastedRowsRemarks(p, at)
-	m.addFutureRowsRemark(joinTraffic(p.Traffic, r.record.traffic), now)
+	m.addFutureRowsRemark(mergeTrafficSamples(p.Traffic, r.record.traffic), now)
 	given := len(a.nonEmptyValues("observation")) > 0
 	if !given {
 		// The body may hold observations already, if it came from a file or has them among its
@@ -257,7 +257,7 @@ func (s *Composer) collectObservations(r *targetRouter, m *Message, a Answers, n
 	switch {
 	case m.Kind == hotline.KindDetection && len(r.traffic.Rows) > 0:
 		// A detection's own observations take the place of its hit's, so they must include those.
-		r.traffic = joinTraffic(r.traffic, r.record.traffic)
+		r.traffic = mergeTrafficSamples(r.traffic, r.record.traffic)
 	case m.Kind == hotline.KindDetection && len(m.asked.Rows) > len(r.record.traffic.Rows):
 		r.traffic = m.asked
 	case given, m.Kind == hotline.KindDetection:
@@ -282,18 +282,18 @@ func (c *caseRecord) trafficForAlert(to []hotline.Party, retarget bool) (t hotli
 			rows = hotline.TrafficOf(own.body)
 			shared := len(own.notify) > 1 && (len(rows.Rows) > 0 || rows.Omitted > 0)
 			if retarget && rows.HasTargets() {
-				rows = joinTraffic(rows, c.traffic)
+				rows = mergeTrafficSamples(rows, c.traffic)
 			} else if (shared || retarget) && c.traffic.HasTargets() {
 				rows = c.traffic
 			}
 		}
-		t = joinTraffic(t, rows)
+		t = mergeTrafficSamples(t, rows)
 	}
 	return t
 }
 
-// joinTraffic merges two samples of the same traffic, without duplicate observations.
-func joinTraffic(a, b hotline.Traffic) hotline.Traffic {
+// mergeTrafficSamples merges two samples of the same traffic, without duplicate observations.
+func mergeTrafficSamples(a, b hotline.Traffic) hotline.Traffic {
 	t := hotline.Traffic{Rows: slices.Clone(a.Rows), Omitted: max(a.Omitted, b.Omitted)}
 	for _, row := range b.Rows {
 		if !slices.Contains(a.Rows, row) {

@@ -123,7 +123,7 @@ func (s *Composer) PlanWarning(ctx context.Context, about string, given Answers)
 // and onDuty as the releaser.
 func (s *Composer) ProposeWarning(ctx context.Context, about string, given Answers, onDuty string) (*Warning, error) {
 	given = maps.Clone(given)
-	if s.answersMakeNotifiable(given) {
+	if s.isNotifiableByAnswers(given) {
 		// The convention requires notification, so drop any verdict left over from earlier answers:
 		// the form no longer shows that field.
 		delete(given, "verdict")
@@ -262,7 +262,7 @@ func (p *warningPlanner) planDetection(ctx context.Context) error {
 	src, f := p.w.source, FormOf(hotline.KindDetection)
 	a := p.answersForForm(f)
 	if src.in != nil {
-		return src.checkUnchanged(a)
+		return src.checkAnswersMatchDetection(a)
 	}
 	if label := strings.ToUpper(a.Text("tlp")); strings.HasSuffix(label, "GREEN") || strings.HasSuffix(label, "CLEAR") {
 		delete(a, "tlp") // a case is never wider than AMBER; the alert may be
@@ -319,7 +319,7 @@ func (p *warningPlanner) chooseAddressees(ctx context.Context) error {
 	if len(p.w.messages) > 0 {
 		m.Status = p.w.messages[0].Status
 	}
-	p.expandEverybody(m)
+	p.expandEverybodyToParties(m)
 	if p.to = uniqueSortedParties(m.To); len(p.to) == 1 && !below && len(subtractParties(p.to, src.notified)) == 1 {
 		p.addTargetsQuestion()
 	}
@@ -405,7 +405,7 @@ func (p *warningPlanner) effectiveVerdict() (v hotline.Verdict) {
 		return v
 	case src.newest != nil:
 		return src.newest.Verdict
-	case c.Terms.Threshold == 0 || p.answersMakeNotifiable(p.given):
+	case c.Terms.Threshold == 0 || p.isNotifiableByAnswers(p.given):
 		return hotline.Notifiable
 	case len(p.given["answer"]) == len(c.Questions):
 		return hotline.BelowThreshold
@@ -418,7 +418,7 @@ func (p *warningPlanner) planAssessment(ctx context.Context) error {
 	notify := subtractParties(p.to, src.notified, src.alerted)
 	p.w.Below = verdict == hotline.BelowThreshold
 	switch {
-	case p.w.Below && p.answersMakeNotifiable(p.given):
+	case p.w.Below && p.isNotifiableByAnswers(p.given):
 		// The group would refuse the assessment, but only after the detection is signed.
 		return SayWrong("verdict", "must-notify")
 	case p.w.Below && src.newest != nil && src.newest.Verdict == verdict:
@@ -440,7 +440,7 @@ func (p *warningPlanner) planAssessment(ctx context.Context) error {
 	}
 	for _, q := range questions {
 		if p.proposes && q.Must && len(q.Usual) == 0 {
-			q.Usual = p.neutralDefault(q.Name)
+			q.Usual = p.leastAssertiveDefault(q.Name)
 		}
 		usual := q.Usual
 		if list, ok := a[q.Name]; ok {
@@ -454,7 +454,7 @@ func (p *warningPlanner) planAssessment(ctx context.Context) error {
 		}
 		// Below the convention's threshold the officer chooses the verdict, but only after
 		// answering the decision questions.
-		open := q.Name == "verdict" && src.newest == nil && verdict != 0 && !p.answersMakeNotifiable(a)
+		open := q.Name == "verdict" && src.newest == nil && verdict != 0 && !p.isNotifiableByAnswers(a)
 		if q.Name == "verdict" && verdict == 0 {
 			q.Must = false
 		}
@@ -477,9 +477,9 @@ func (p *warningPlanner) planAssessment(ctx context.Context) error {
 // recentEvent is how long after its last sighting an event is proposed as ongoing.
 const recentEvent = hotline.Time(time.Hour / time.Millisecond)
 
-// neutralDefault returns the default for a coded fact that asserts the least, such as "not
+// leastAssertiveDefault returns the default for a coded fact that asserts the least, such as "not
 // assessed", or nil if the officer must choose.
-func (p *warningPlanner) neutralDefault(name string) []string {
+func (p *warningPlanner) leastAssertiveDefault(name string) []string {
 	code := map[string]int{"nature": natureNotAssessed, "category": categoryOther, "relation": relationUnknown}[name]
 	if name == "state" {
 		last := p.Time() // Without observations, assume that the officer reports a current event.

@@ -41,7 +41,7 @@ func (s *Composer) findWarningSource(ctx context.Context, about string, given An
 	var id hotline.ID
 	var err error
 	if about == "" {
-		src.path = s.observationStatePath(given)
+		src.path = s.savedDetectionIDPath(given)
 		id, err = s.readSavedDetectionID(ctx, src.path)
 	} else {
 		id, src.named, err = s.findCaseDetection(ctx, about)
@@ -52,10 +52,10 @@ func (s *Composer) findWarningSource(ctx context.Context, about string, given An
 	return src, s.readWarningProgress(ctx, src, id)
 }
 
-// observationStatePath returns the path of the file that remembers the case opened for an officer's
+// savedDetectionIDPath returns the path of the file that remembers the case opened for an officer's
 // own observation. The log cannot tell a repeated command from a new event, because an undated
 // observation gets the time of each attempt.
-func (s *Composer) observationStatePath(given Answers) string {
+func (s *Composer) savedDetectionIDPath(given Answers) string {
 	seen := []string{strings.Join(given["observation"], "\n"), given.Text("text"), given.Text("detected"),
 		strings.ToUpper(given.Text("status"))}
 	name := hotline.ID(sha256.Sum256(hotline.MustMarshal(seen)))
@@ -87,11 +87,11 @@ func (s *Composer) readSavedDetectionID(ctx context.Context, path string) (none 
 // the case.
 func (s *Composer) findCaseDetection(ctx context.Context, about string) (id hotline.ID, named bool, err error) {
 	since, key := s.Time()-hotline.Time(repeatSpan.Milliseconds()), about
-	_, noHit := s.reader.Hit(ctx, statementIDPart(about))
+	_, noHit := s.reader.Hit(ctx, stripPartyPrefix(about))
 	if !isNotFound(noHit) {
 		return id, false, noHit // a hit leaves triage when it is adopted
 	}
-	v, st, err := s.conn.Find(ctx, statementIDPart(about))
+	v, st, err := s.conn.Find(ctx, stripPartyPrefix(about))
 	switch {
 	case isNotFound(err):
 	case err != nil:
@@ -171,13 +171,14 @@ func (s *Composer) readWarningProgress(ctx context.Context, src *warningSource, 
 		}
 		src.done, src.alerted = append(src.done, WarningStep{Statement: st}), append(src.alerted, st.Header.To...)
 		if h := &st.Header; h.Kind == hotline.KindAssessment {
-			src.newest, src.facts, src.notified = h, view.FactsOf(body), uniqueSortedParties(append(src.notified, h.Notify...))
+			src.newest, src.facts, src.notified = h, view.FactsOf(body),
+				uniqueSortedParties(append(src.notified, h.Notify...))
 			if h.Verdict == hotline.BelowThreshold {
 				src.notified = nil
 			}
 		}
 	}
-	if len(src.alerted) == 0 && len(subtractParties(src.notified, s.retractedSinceAssessment(history))) == 0 &&
+	if len(src.alerted) == 0 && len(subtractParties(src.notified, s.addresseesOfRetractedAlerts(history))) == 0 &&
 		len(src.notified) > 0 {
 		// All alerts were retracted, so the ledger requires a new assessment before the next one.
 		src.newest, src.facts, src.notified = nil, nil, nil
@@ -192,16 +193,17 @@ func (s *Composer) readWarningProgress(ctx context.Context, src *warningSource, 
 	return nil
 }
 
-// retractedSinceAssessment returns the addressees of the alerts that we retracted after our
+// addresseesOfRetractedAlerts returns the addressees of the alerts that we retracted after our
 // newest assessment. history has the newest statement first.
-func (s *Composer) retractedSinceAssessment(history []desk.InboxItem) (list []hotline.Party) {
+func (s *Composer) addresseesOfRetractedAlerts(history []desk.InboxItem) (list []hotline.Party) {
 	for _, it := range history {
 		switch {
 		case it.From != s.Party() || it.Code != "":
 		case it.Kind == hotline.KindAssessment:
 			return list
 		case slices.ContainsFunc(history, func(alert desk.InboxItem) bool {
-			return (alert.Kind == hotline.KindAlert || alert.Kind == hotline.KindAutomaticAlert) && isRetractionOf(&it, &alert)
+			return (alert.Kind == hotline.KindAlert || alert.Kind == hotline.KindAutomaticAlert) &&
+				isRetractionOf(&it, &alert)
 		}):
 			list = append(list, it.To...)
 		}
@@ -213,8 +215,8 @@ func isAlertInCase(h *hotline.Header, in *hotline.CaseID) bool {
 	return h.Kind == hotline.KindAlert && h.Case != nil && *h.Case == *in
 }
 
-// checkUnchanged refuses an answer that contradicts the detection in the log.
-func (src *warningSource) checkUnchanged(a Answers) error {
+// checkAnswersMatchDetection refuses an answer that contradicts the detection in the log.
+func (src *warningSource) checkAnswersMatchDetection(a Answers) error {
 	status, opening := src.status, &src.done[0].Statement.Header
 	if err := parseCodeInto(a, "status", statusWords, &status); err != nil {
 		return err
@@ -269,7 +271,7 @@ func (s *Signer) SettleWarnings(ctx context.Context) error {
 	for _, e := range entries {
 		path := filepath.Join(dir, e.Name())
 		// Retry reports a damaged file. Here it must not hold up a warning.
-		if req, err := readSubmission(path); err == nil && !strings.HasPrefix(e.Name(), ".") {
+		if req, err := readPendingSubmission(path); err == nil && !strings.HasPrefix(e.Name(), ".") {
 			if st, err := hotline.Parse(req.Statement); err == nil {
 				paths[st.Header.Kind] = append(paths[st.Header.Kind], path)
 			}
@@ -334,7 +336,7 @@ func (s *Reader) DraftsInCase(ctx context.Context, id string) (list []*view.Draf
 	seen := map[hotline.ID]bool{}
 	for _, d := range all {
 		h := &d.Statement.Header
-		if in == nil && h.Case != nil && strings.HasPrefix(h.Case.ID.String(), statementIDPart(id)) {
+		if in == nil && h.Case != nil && strings.HasPrefix(h.Case.ID.String(), stripPartyPrefix(id)) {
 			in = h.Case
 		}
 		if in == nil || !isAlertInCase(h, in) || d.Next() != s.Self.Key.ID() || seen[d.Statement.ID] {

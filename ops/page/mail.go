@@ -143,13 +143,16 @@ func submitMail(client *mail.Client, msg *mail.Msg) error {
 
 // connect opens an SMTP session with the channel's server. The caller must call done to close it.
 func (m *mailer) connect(ctx context.Context) (client *mail.Client, done func(), err error) {
-	conn, done, err := dialUntilCancelled(ctx, m.server)
+	conn, done, err := dialAndCloseOnCancel(ctx, m.server)
 	if err != nil {
 		return nil, nil, err
 	}
 	client, err = mail.NewClient(m.host,
 		append(m.options[:len(m.options):len(m.options)], mail.WithHELO(heloName(conn)), mail.WithDialContextFunc(
-			func(ctx context.Context, _, _ string) (net.Conn, error) { return m.handshakeIfImplicitTLS(ctx, conn) }))...)
+			func(ctx context.Context,
+				_, _ string) (net.Conn, error) {
+				return m.handshakeIfImplicitTLS(ctx, conn)
+			}))...)
 	if err == nil {
 		err = client.DialWithContext(ctx)
 	}

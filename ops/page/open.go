@@ -159,9 +159,9 @@ func dialWithReadLimit(ctx context.Context, network, server string) (net.Conn, e
 	return &limitedConn{conn, maxAnswer}, nil
 }
 
-// dialUntilCancelled opens a connection with a read limit that closes when ctx ends, even during a
-// read or write. The caller must call done.
-func dialUntilCancelled(ctx context.Context, server string) (conn net.Conn, done func(), err error) {
+// dialAndCloseOnCancel opens a connection with a read limit that closes when ctx ends, even during
+// a read or write. The caller must call done.
+func dialAndCloseOnCancel(ctx context.Context, server string) (conn net.Conn, done func(), err error) {
 	if conn, err = dialWithReadLimit(ctx, "tcp", server); err != nil {
 		return nil, nil, err
 	}

@@ -40,7 +40,7 @@ func newSyslog(c *config.Page, trust *x509.CertPool) (Channel, error) {
 func (s *syslog) Lasting() (bool, time.Duration) { return false, 0 }
 
 func (s *syslog) Send(ctx context.Context, n *Notice) error {
-	conn, done, err := dialUntilCancelled(ctx, s.server)
+	conn, done, err := dialAndCloseOnCancel(ctx, s.server)
 	if err != nil {
 		return err
 	}

@@ -149,13 +149,13 @@ func (e *event) merge(o *observation) {
 	}
 	if e.listed && !o.listed {
 		e.family, e.listed = o.family, false
-		e.setNature(o.nature)
+		e.setNatureAndRemark(o.nature)
 	} else if o.listed == e.listed && o.nature == hotline.HitAttack {
-		e.setNature(o.nature)
+		e.setNatureAndRemark(o.nature)
 	}
 }
 
-func (e *event) setNature(n hotline.HitNature) {
+func (e *event) setNatureAndRemark(n hotline.HitNature) {
 	e.remarks = e.remarks&^natureRemarks[e.nature] | natureRemarks[n]
 	e.nature = n
 }
@@ -337,18 +337,18 @@ func (g *aggregator) buildAllHits() (hits []hotline.Hit, below int) {
 func (a *openHit) reachedThreshold(opt *Options) bool {
 	switch a.id.Measure {
 	case measureTargets:
-		return a.distinctCount(1) >= uint(opt.Sweep)
+		return a.countDistinctInDimension(1) >= uint(opt.Sweep)
 	case measureSources:
-		return a.distinctCount(0) >= uint(opt.Reflectors)
+		return a.countDistinctInDimension(0) >= uint(opt.Reflectors)
 	case measureParty:
 		return a.hit.Count >= uint64(opt.PartyThreshold)
 	}
 	return a.hit.Count >= uint64(opt.Threshold)
 }
 
-// distinctCount returns how many distinct sources (i = 0), targets (1) or ports (2) the hit is
-// known to have.
-func (a *openHit) distinctCount(i int) uint {
+// countDistinctInDimension returns how many distinct sources (i = 0), targets (1) or ports (2) the
+// hit is known to have.
+func (a *openHit) countDistinctInDimension(i int) uint {
 	return max(a.base[i], []uint{uint(len(a.from)), uint(len(a.to)), uint(len(a.ports))}[i])
 }
 
@@ -357,9 +357,9 @@ func (g *aggregator) buildHit(a *openHit) hotline.Hit {
 	h := a.hit
 	h.From, h.To, h.Signatures, h.Flows = slices.Clone(h.From), slices.Clone(h.To), slices.Clone(h.Signatures),
 		slices.Clone(h.Flows)
-	h.FromTotal = max(a.distinctCount(0), uint(len(h.From)))
-	h.ToTotal = max(a.distinctCount(1), uint(len(h.To)))
-	h.PortTotal = a.distinctCount(2)
+	h.FromTotal = max(a.countDistinctInDimension(0), uint(len(h.From)))
+	h.ToTotal = max(a.countDistinctInDimension(1), uint(len(h.To)))
+	h.PortTotal = a.countDistinctInDimension(2)
 	if h.Port = 0; h.PortTotal == 1 && len(a.ports) == 1 && a.remarks&remarkInexact == 0 {
 		for port := range a.ports {
 			h.Port = port

@@ -109,9 +109,9 @@ func (d *eveDecoder) parseMembers(raw []byte, envelopes int) error {
 	}
 	unwrap := d.line.unwrapShippedEvent
 	if d.line.log.kind == '"' {
-		unwrap = func() ([]byte, error) { return d.eventFromStdout(unquote(d.line.log.raw)) }
+		unwrap = func() ([]byte, error) { return d.extractEventFromStdoutLine(unquote(d.line.log.raw)) }
 	} else if d.line.journal.kind == '"' {
-		unwrap = func() ([]byte, error) { return d.eventFromStdout(unquote(d.line.journal.raw) + "\n") }
+		unwrap = func() ([]byte, error) { return d.extractEventFromStdoutLine(unquote(d.line.journal.raw) + "\n") }
 	}
 	inside, err := unwrap()
 	if err != nil || inside == nil {
@@ -124,10 +124,10 @@ func (d *eveDecoder) parseMembers(raw []byte, envelopes int) error {
 // line break.
 const dockerPiece = 16 << 10
 
-// eventFromStdout extracts the event from a line of Suricata's standard output. It returns
-// errNothing for Suricata's log messages, which share that stream, and for an incomplete fragment
-// of a line.
-func (d *eveDecoder) eventFromStdout(text string) ([]byte, error) {
+// extractEventFromStdoutLine extracts the event from a line of Suricata's standard output. It
+// returns errNothing for Suricata's log messages, which share that stream, and for an incomplete
+// fragment of a line.
+func (d *eveDecoder) extractEventFromStdoutLine(text string) ([]byte, error) {
 	if strings.HasPrefix(text, `{"timestamp"`) {
 		d.pieces = nil // a truncated line must not corrupt the next one
 	}

@@ -317,7 +317,8 @@ func (f *Feed) saveState(now time.Time) error {
 		}
 		st.Hits = append(st.Hits,
 			savedHit{groupID: a.id, Anchor: a.anchor, Touched: a.touched, Told: a.told, Dirty: a.dirty, Lines: a.lines,
-				Totals: [3]uint{a.distinctCount(0), a.distinctCount(1), a.distinctCount(2)}, Ports: ports,
+				Totals: [3]uint{a.countDistinctInDimension(0), a.countDistinctInDimension(1),
+					a.countDistinctInDimension(2)}, Ports: ports,
 				Remarks: a.remarks, Hit: a.hit,
 				Rows: a.sample.formatRows()})
 	}
@@ -394,7 +395,7 @@ func (g *aggregator) restoreHit(s *savedHit) error {
 			addToBoundedSet(set, addr, a.room)
 		}
 	}
-	if err := a.sample.restoreRows(s.Rows); err != nil {
+	if err := a.sample.parseAndInsertRows(s.Rows); err != nil {
 		return err
 	}
 	for _, port := range s.Ports {

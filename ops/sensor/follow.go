@@ -100,7 +100,7 @@ func (t *fileTailer) resume(old tailState) error {
 	}
 	copied := ""
 	for _, name := range append([]string{t.path}, names...) {
-		same, ok := matchesPosition(name, p)
+		same, ok := compareFileWithPosition(name, p)
 		if ok && same {
 			return t.openFile(name, p)
 		}
@@ -115,9 +115,9 @@ func (t *fileTailer) resume(old tailState) error {
 	return nil
 }
 
-// matchesPosition reports whether the file holds the bytes before a position, and whether it is the
-// same file by identity.
-func matchesPosition(name string, p *Position) (same, ok bool) {
+// compareFileWithPosition reports whether the file holds the bytes before a position, and whether
+// it is the same file by identity.
+func compareFileWithPosition(name string, p *Position) (same, ok bool) {
 	f, info, err := openRegularFile(name)
 	if err != nil {
 		return false, false
@@ -422,7 +422,7 @@ func (t *fileTailer) resumeAfterTruncate() error {
 		return err
 	}
 	for _, name := range slices.Backward(names) {
-		if _, ok := matchesPosition(name, &p); ok {
+		if _, ok := compareFileWithPosition(name, &p); ok {
 			return t.openFile(name, &p)
 		}
 	}

@@ -70,7 +70,7 @@ func (g *aggregator) groupForEvent(e *event) groupID {
 // setDirection sets the direction of an event's group, from whether its source and destination are
 // inside the party's territory.
 func (g *aggregator) setDirection(e *event, id *groupID) {
-	from, to := g.insideOrOutsideTerritory(e.from), g.insideOrOutsideTerritory(e.to)
+	from, to := g.territorySideOf(e.from), g.territorySideOf(e.to)
 	id.Known = e.to.IsValid() && (isPublicAddress(e.to) || to == sideInside)
 	id.Direction = trafficDirection(from, to)
 	switch {
@@ -103,9 +103,9 @@ const (
 	sideOutside
 )
 
-// insideOrOutsideTerritory returns whether an address is inside or outside the party's territory.
+// territorySideOf returns whether an address is inside or outside the party's territory.
 // The party's prefixes take precedence; for other private addresses, Options.Place decides.
-func (g *aggregator) insideOrOutsideTerritory(addr netip.Addr) side {
+func (g *aggregator) territorySideOf(addr netip.Addr) side {
 	switch {
 	case !addr.IsValid():
 		return sideUnknown

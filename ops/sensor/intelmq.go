@@ -37,11 +37,11 @@ func (d *intelMQDecoder) parseMembers(raw []byte) error {
 	if err := d.scan.read(raw, d.flat); err != nil || d.flat["classification.type"].kind != 0 {
 		return err
 	}
-	return (&jsonMember{kind: '{', raw: raw}).readNested(d.flat)
+	return (&jsonMember{kind: '{', raw: raw}).readNestedMembers(d.flat)
 }
 
-// readNested reads members such as source.geolocation.cc from objects within objects.
-func (m *jsonMember) readNested(wanted fields) error {
+// readNestedMembers reads members such as source.geolocation.cc from objects within objects.
+func (m *jsonMember) readNestedMembers(wanted fields) error {
 	here, below := fields{}, map[string]fields{}
 	for name, into := range wanted {
 		head, rest, nested := strings.Cut(name, ".")
@@ -60,7 +60,7 @@ func (m *jsonMember) readNested(wanted fields) error {
 	}
 	for head, wanted := range below {
 		if here[head].kind == '{' {
-			if err := here[head].readNested(wanted); err != nil {
+			if err := here[head].readNestedMembers(wanted); err != nil {
 				return err
 			}
 		}

@@ -56,7 +56,7 @@ func (d *flowDecoder) decode(raw []byte) (*observation, error) {
 	if err := o.setFlowTime(rec.first, rec.received, d.g.opt.Zone); err != nil {
 		return nil, err
 	}
-	if d.g.insideOrOutsideTerritory(o.from) == sideOutside {
+	if d.g.territorySideOf(o.from) == sideOutside {
 		return nil, errNothing
 	}
 	switch {
@@ -65,7 +65,7 @@ func (d *flowDecoder) decode(raw []byte) (*observation, error) {
 	case rec.proto == "TCP" && strings.Contains(rec.flags, "S") && !strings.Contains(rec.flags, "A"):
 		d.markScanAttempt(o)
 	case rec.proto == "UDP" && d.g.opt.isReflectorPort(rec.fromPort) && rec.packets > 0 &&
-		rec.bytes/rec.packets >= minReply && d.g.insideOrOutsideTerritory(o.to) != sideInside:
+		rec.bytes/rec.packets >= minReply && d.g.territorySideOf(o.to) != sideInside:
 		d.markAmplifiedReply(o)
 	default:
 		return nil, errNothing
@@ -108,7 +108,8 @@ func (d *flowDecoder) parseRecord(raw []byte) (rec flowRecord, err error) {
 	var r memberReader
 	rec = flowRecord{typ: r.stringValue(&typ), first: r.stringValue(&first), received: r.stringValue(&received),
 		proto: transportProtocolName(&proto, &r), flags: r.stringValue(&flags),
-		from: cmp.Or(r.stringValue(&from4), r.stringValue(&from6)), to: cmp.Or(r.stringValue(&to4), r.stringValue(&to6)),
+		from:     cmp.Or(r.stringValue(&from4), r.stringValue(&from6)),
+		to:       cmp.Or(r.stringValue(&to4), r.stringValue(&to6)),
 		fromPort: uint16(r.uintValue(&fromPort, math.MaxUint16)), toPort: uint16(r.uintValue(&toPort, math.MaxUint16)),
 		packets: r.uintValue(&packets, math.MaxUint64), bytes: r.uintValue(&size, math.MaxUint64)}
 	if at, ms, ok := strings.Cut(r.stringValue(&older), "."); rec.first == "" && at != "" {

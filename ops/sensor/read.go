@@ -157,7 +157,7 @@ func Read(source string, r io.Reader, territory *Prefixes, opt Options) (Report,
 	}
 	g := newAggregator(source, territory, &opt)
 	if source == SourceSTIX || source == SourceMISP {
-		err = report.readReports(r, g, time.Now())
+		err = report.readIndicatorReports(r, g, time.Now())
 	} else {
 		u := unpacker{take: func(name string, inArchive bool, in *bufio.Reader) error {
 			if inArchive {

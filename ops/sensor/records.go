@@ -24,7 +24,7 @@ type recordSplitter struct {
 // MaxLine, found gets no bytes.
 func (r *recordSplitter) addLine(line []byte, long bool, found func(raw []byte, long bool)) {
 	r.line++
-	if r.table != nil && r.depth == 0 && r.addRow(line, long, found) {
+	if r.table != nil && r.depth == 0 && r.tryAddTableLine(line, long, found) {
 		return
 	}
 	if r.depth > 0 && (long || len(bytes.TrimSpace(line)) == 0 || r.startsNewRecord(line)) {
@@ -48,9 +48,9 @@ func (r *recordSplitter) addLine(line []byte, long bool, found func(raw []byte, 
 	}
 }
 
-// addRow handles a line of a table, and reports false if it is JSON or too long. A quoted cell may
-// span lines, but a stray quote must not swallow the rows after it.
-func (r *recordSplitter) addRow(line []byte, long bool, found func(raw []byte, long bool)) bool {
+// tryAddTableLine handles a line of a table, and reports false if it is JSON or too long. A quoted
+// cell may span lines, but a stray quote must not swallow the rows after it.
+func (r *recordSplitter) tryAddTableLine(line []byte, long bool, found func(raw []byte, long bool)) bool {
 	if len(r.part) > 0 && (long || r.table.isWholeRow(line) || len(r.part)+len(line) >= MaxLine) {
 		r.flush(found)
 	}

@@ -28,9 +28,9 @@ type Omission struct {
 	Report string `json:"report"`
 }
 
-// readReports reads reports of other teams. An address that a report names without traffic is weak
-// evidence, as an address list is.
-func (r *Report) readReports(in io.Reader, g *aggregator, now time.Time) error {
+// readIndicatorReports reads reports of other teams. An address that a report names without traffic
+// is weak evidence, as an address list is.
+func (r *Report) readIndicatorReports(in io.Reader, g *aggregator, now time.Time) error {
 	buffered := bufio.NewReader(&stickyReader{in: in})
 	head, _ := buffered.Peek(8) // The next read returns the error again.
 	if err := rejectUnsupportedArchive(head); err != nil {

@@ -160,7 +160,7 @@ func (s *trafficSample) formatRows() (lines []string) {
 	return lines
 }
 
-func (s *trafficSample) restoreRows(lines []string) error {
+func (s *trafficSample) parseAndInsertRows(lines []string) error {
 	for _, line := range lines {
 		r, err := hotline.ParseTrafficRow(line)
 		if err != nil {

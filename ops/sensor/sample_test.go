@@ -67,11 +67,11 @@ func TestSampleKeepsTheQuietVictim(t *testing.T) {
 		t.Errorf("%v", got)
 	}
 	var restored trafficSample
-	if err := restored.restoreRows(strings.Split(hotline.Traffic{Rows: got.Rows}.String(), "\n")); err != nil {
+	if err := restored.parseAndInsertRows(strings.Split(hotline.Traffic{Rows: got.Rows}.String(), "\n")); err != nil {
 		t.Fatal(err)
 	}
 	var again trafficSample
-	if err := again.restoreRows(restored.formatRows()); err != nil ||
+	if err := again.parseAndInsertRows(restored.formatRows()); err != nil ||
 		!slices.Equal(again.toTraffic(&r.Hits[0]).Rows, got.Rows) {
 		t.Errorf("%v, %v", again.toTraffic(&r.Hits[0]), err)
 	}

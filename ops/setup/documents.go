@@ -31,7 +31,7 @@ func (c *Ceremony) agreeOnConvention() error {
 			return err
 		}
 	}
-	named, err := c.rootKeyMatches(c.docs.Convention())
+	named, err := c.isOurRootKeyIn(c.docs.Convention())
 	if err != nil {
 		return err
 	}
@@ -157,7 +157,8 @@ func (c *Ceremony) signDraft(d *ceremony.ConventionDraft, path string) error {
 // other parties' nodes accept nothing from it until one of them has imported its documents.
 func (c *Ceremony) stepsToJoin() (string, error) {
 	d := c.docs.Directory(c.party)
-	i := slices.IndexFunc(c.docs.Conventions, func(v *hotline.SignedConvention) bool { return v.Member(c.party) != nil })
+	i := slices.IndexFunc(c.docs.Conventions,
+		func(v *hotline.SignedConvention) bool { return v.Member(c.party) != nil })
 	if i <= 0 || d.Number > 1 {
 		return "", nil
 	}

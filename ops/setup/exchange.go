@@ -19,9 +19,9 @@ import (
 // maxPublic limits the files of another party's public folder.
 const maxPublic = 4096
 
-// importFolders imports root keys, documents and drafts from other parties' public folders. All
-// documents are verified before any is stored.
-func (c *Ceremony) importFolders() error {
+// importPeerPublicFolders imports root keys, documents and drafts from other parties' public
+// folders. All documents are verified before any is stored.
+func (c *Ceremony) importPeerPublicFolders() error {
 	for _, from := range c.Given.From {
 		if whole, err := exists(filepath.Join(from, PublicDir)); err == nil && whole {
 			// the user named the party's folder instead of its public subfolder
@@ -265,9 +265,9 @@ func (c *Ceremony) waitForParties(reason string, parties ...string) error {
 		c.pathInFolder(PublicDir), to, strict.Shell(c.Dir), c.optionsStillNeeded())}
 }
 
-// rootKeyMatches reports whether a version of the convention names the party with the root key in
+// isOurRootKeyIn reports whether a version of the convention names the party with the root key in
 // the folder.
-func (c *Ceremony) rootKeyMatches(version *hotline.SignedConvention) (bool, error) {
+func (c *Ceremony) isOurRootKeyIn(version *hotline.SignedConvention) (bool, error) {
 	if version == nil {
 		return false, nil
 	}

@@ -110,7 +110,7 @@ func (c *Ceremony) writeNodeFolder(public string) error {
 		return err
 	}
 	settings := c.nodeSettings(node.Name, addr)
-	if c.joinsExistingGroup(node.Name) {
+	if c.isNodeAddedLater(node.Name) {
 		settings.Group = &groupText{Join: true}
 	}
 	if settings.Territory.Prefixes, err = c.readPartyNetworks(); err != nil {
@@ -192,7 +192,7 @@ func (c *Ceremony) writeOfficerHome(public string) error {
 	settings := profileText{Party: string(c.party), Officer: name, Passphrase: source, Documents: documentsDir,
 		Convention: c.docs.Convention().ID.String()}
 	var err error
-	if settings.Key, err = keyLocation(public); err != nil {
+	if settings.Key, err = keyFileOrTokenAddress(public); err != nil {
 		return err
 	}
 	if settings.Prefixes, err = c.readPartyNetworks(); err != nil {
@@ -239,9 +239,9 @@ func WriteTokenAddress(dir, name, address string) error {
 	return keys.Replace(filepath.Join(dir, name+tokenExt), []byte(address+"\n"), 0o600)
 }
 
-// keyLocation returns the key setting for an officer's profile: a token address, or a file in the
-// officer's home.
-func keyLocation(public string) (string, error) {
+// keyFileOrTokenAddress returns the key setting for an officer's profile: a token address, or a
+// file in the officer's home.
+func keyFileOrTokenAddress(public string) (string, error) {
 	base, file := strings.TrimSuffix(public, ceremony.PublicExt), roleNameFromPath(public)+ceremony.KeyExt
 	if there, err := exists(base + ceremony.KeyExt); err != nil || there {
 		return file, err

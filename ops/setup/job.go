@@ -90,7 +90,7 @@ func (c *Ceremony) runDirectoryChange(j job) (*Changed, error) {
 	if err := c.openPartyFolder(); err != nil {
 		return nil, err
 	}
-	resumed, err := c.hasSavedJobEdit(j)
+	resumed, err := c.isJobEditSaved(j)
 	if err != nil {
 		return nil, err
 	}
@@ -98,7 +98,7 @@ func (c *Ceremony) runDirectoryChange(j job) (*Changed, error) {
 		c.People.Tell("Going on with directory %d.", c.directoryFile.Number)
 		err = c.signDirectory()
 	} else {
-		err = c.editAndSign(j)
+		err = c.editAndSignDirectory(j)
 	}
 	if err == nil && j.signed != nil {
 		err = j.signed()
@@ -118,8 +118,8 @@ func (c *Ceremony) runDirectoryChange(j job) (*Changed, error) {
 	return c.describeDirectoryChange()
 }
 
-// hasSavedJobEdit reports whether an earlier run of j has saved its edit.
-func (c *Ceremony) hasSavedJobEdit(j job) (bool, error) {
+// isJobEditSaved reports whether an earlier run of j has saved its edit.
+func (c *Ceremony) isJobEditSaved(j job) (bool, error) {
 	text, err := os.ReadFile(c.pathInFolder(jobFile))
 	if errors.Is(err, fs.ErrNotExist) {
 		return false, nil
@@ -138,8 +138,9 @@ func (c *Ceremony) hasSavedJobEdit(j job) (bool, error) {
 	return true, nil
 }
 
-// editAndSign saves nothing before the root key has signed, so that a "no" leaves no trace.
-func (c *Ceremony) editAndSign(j job) error {
+// editAndSignDirectory saves nothing before the root key has signed, so that a "no" leaves no
+// trace.
+func (c *Ceremony) editAndSignDirectory(j job) error {
 	c.directoryFile.Number = max(c.directoryFile.Number, c.docs.Directory(c.party).Number+1)
 	if err := j.edit(); err != nil {
 		return err

@@ -24,8 +24,8 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// makeKeys makes the root key and the keys of the group.
-func (c *Ceremony) makeKeys() error {
+// makeRootAndGroupKeys makes the root key and the keys of the group.
+func (c *Ceremony) makeRootAndGroupKeys() error {
 	public := c.pathInFolder("root" + ceremony.PublicExt)
 	there, err := exists(public)
 	if err != nil {
@@ -110,9 +110,10 @@ func (c *Ceremony) initRootKeyInToken(party hotline.Party, groupPass []byte) err
 	return err
 }
 
-var partyQuestion = Question{Flag: "party", Text: "Code of your party in the convention, like XA", Check: checkParty}
+var partyQuestion = Question{Flag: "party", Text: "Code of your party in the convention, like XA",
+	Check: checkPartyCode}
 
-func checkParty(code string) error {
+func checkPartyCode(code string) error {
 	if !hotline.Party(strict.Party(code)).Valid() {
 		return fmt.Errorf("%q is no code of a party: write 2 to 8 letters and digits, beginning with a letter, like XA", code)
 	}

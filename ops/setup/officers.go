@@ -61,7 +61,7 @@ func (c *Ceremony) AddOfficer(given, public string) (*Changed, error) {
 		return c.rejectIfUnchanged()
 	}
 	r, err := c.runDirectoryChange(job{name: "hotline officer add " + name + "=" + duties, edit: edit,
-		signed: c.installKeys})
+		signed: c.installPendingOfficerKeys})
 	if err != nil {
 		return nil, err
 	}
@@ -129,7 +129,7 @@ func (c *Ceremony) RenewOfficers(given Renewal) (*Changed, error) {
 		name += " --new-key"
 	}
 	r, err := c.runDirectoryChange(job{name: name, edit: func() error { return c.renewOfficerKeys(given) },
-		signed: c.installKeys})
+		signed: c.installPendingOfficerKeys})
 	if err != nil || !given.NewKey {
 		return r, err
 	}
@@ -270,8 +270,8 @@ func (c *Ceremony) importOfficerKey(from, name, to string) error {
 	return ceremony.ReplaceDraft(to, text)
 }
 
-// installKeys moves the new keys of the signed directory to their officers' homes.
-func (c *Ceremony) installKeys() error {
+// installPendingOfficerKeys moves the new keys of the signed directory to their officers' homes.
+func (c *Ceremony) installPendingOfficerKeys() error {
 	moved := false
 	for i := range c.directoryFile.Officers {
 		o := &c.directoryFile.Officers[i]
@@ -279,7 +279,7 @@ func (c *Ceremony) installKeys() error {
 			continue
 		}
 		name := roleNameFromPath(o.Key)
-		if err := c.installKey(filepath.Dir(o.Key), name); err != nil {
+		if err := c.copyKeyToHome(filepath.Dir(o.Key), name); err != nil {
 			return err
 		}
 		o.Key, moved = c.pathInFolder(officerPublicKeyPath(name)), true
@@ -293,9 +293,9 @@ func (c *Ceremony) installKeys() error {
 	return os.RemoveAll(c.pathInFolder(pendingDir))
 }
 
-// installKey copies an officer's key files to their home. A key that the officer has made has only
-// its public file here.
-func (c *Ceremony) installKey(from, name string) error {
+// copyKeyToHome copies an officer's key files to their home. A key that the officer has made has
+// only its public file here.
+func (c *Ceremony) copyKeyToHome(from, name string) error {
 	home := c.pathInFolder(name)
 	if err := os.MkdirAll(home, 0o700); err != nil {
 		return err

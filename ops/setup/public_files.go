@@ -59,8 +59,8 @@ func (c *Ceremony) restorePublicFile(d *hotline.Directory, path *string) error {
 	return ceremony.ReplaceDraft(*path, text)
 }
 
-// joinsExistingGroup reports whether a node was added to a group that has nodes already.
-func (c *Ceremony) joinsExistingGroup(node string) bool {
+// isNodeAddedLater reports whether a node was added to a group that has nodes already.
+func (c *Ceremony) isNodeAddedLater(node string) bool {
 	newest := c.docs.Directory(c.party)
 	for _, d := range c.docs.Directories[c.party] {
 		if d.Generation == newest.Generation {
@@ -91,7 +91,7 @@ func (c *Ceremony) printImportSteps() error {
 // nodeStartCommandLine returns the command that starts a node on its machine for the first time.
 func (c *Ceremony) nodeStartCommandLine(node string) string {
 	command := fmt.Sprintf("hotline node start %s", node)
-	if len(c.directoryFile.Nodes) > 1 && !c.joinsExistingGroup(node) {
+	if len(c.directoryFile.Nodes) > 1 && !c.isNodeAddedLater(node) {
 		command += " --new-group"
 	}
 	return command

@@ -149,7 +149,7 @@ func (c *Ceremony) Run(ctx context.Context) (*Result, error) {
 		}
 		c.Dir = strict.Party(c.Given.Party)
 	}
-	if party := c.partyNeedingOnlySpareKey(); party != "" {
+	if party := c.partyIfSpareOnlyRun(); party != "" {
 		r.Party, r.Next = string(party), "Return each copy of the root key to its safe."
 		return r, c.offerSpareKey()
 	}
@@ -157,9 +157,9 @@ func (c *Ceremony) Run(ctx context.Context) (*Result, error) {
 		title string
 		do    func() error
 	}{
-		{"Keys of the party", c.makeKeys},
+		{"Keys of the party", c.makeRootAndGroupKeys},
 		{"Officers and nodes", c.makeOfficersAndNodes},
-		{"Other parties", c.importFolders},
+		{"Other parties", c.importPeerPublicFolders},
 		{"Convention", func() error {
 			err := c.agreeOnConvention()
 			if errors.As(err, new(waiting)) {

@@ -18,9 +18,9 @@ const spareDir = "spare"
 
 var errNoSpare = errors.New("--spare: a key in a token cannot be copied; see RUNBOOK, Root key")
 
-// partyNeedingOnlySpareKey returns the party if its setup is complete, and the spare copy is all
+// partyIfSpareOnlyRun returns the party if its setup is complete, and the spare copy is all
 // that this run has to do. Otherwise it returns "", and the steps of the run report any fault.
-func (c *Ceremony) partyNeedingOnlySpareKey() hotline.Party {
+func (c *Ceremony) partyIfSpareOnlyRun() hotline.Party {
 	g := c.Given
 	others := slices.Concat(g.From, g.Nodes, g.Networks, g.Officers, g.Advisers, g.Wake, g.WakeSet, g.SendTo)
 	if g.Spare == "" || !g.NoStart || len(others) > 0 || g.Party+g.Post+g.Name+g.Profile != "" || g.Suite != 0 {

@@ -30,9 +30,9 @@ const (
 	maxUrgent   = 64 << 10
 )
 
-// planTransmission returns whether to send datagrams that QUIC has written, and the delays after
+// planSendAndCopies returns whether to send datagrams that QUIC has written, and the delays after
 // which to send copies of them.
-func (l *line) planTransmission(datagrams []byte) (send bool, copies []time.Duration) {
+func (l *line) planSendAndCopies(datagrams []byte) (send bool, copies []time.Duration) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if len(l.unwanted) > 0 {

@@ -24,7 +24,7 @@ type Shaper struct {
 func (s *Shaper) Trace(conf *quic.Config, remote net.Addr) *quic.Config {
 	conf = conf.Clone()
 	conf.Tracer = func(context.Context, bool, quic.ConnectionID) qlogwriter.Trace {
-		return &Conn{shaper: s, addr: addrPort(remote)}
+		return &Conn{shaper: s, addr: toUnmappedAddrPort(remote)}
 	}
 	return conf
 }
@@ -45,7 +45,7 @@ func (s *Shaper) Answers(remote net.Addr) bool {
 func (s *Shaper) findLine(remote net.Addr) *line {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
-	return s.lines[addrPort(remote)]
+	return s.lines[toUnmappedAddrPort(remote)]
 }
 
 func (s *Shaper) acquireLine(addr netip.AddrPort) *line {
@@ -69,16 +69,17 @@ func (s *Shaper) releaseLine(addr netip.AddrPort) {
 	}
 }
 
-// planTransmission returns whether to send datagrams to an address, and the delays of their copies.
-func (s *Shaper) planTransmission(datagrams []byte, to net.Addr) (send bool, copies []time.Duration) {
+// planSendAndCopies returns whether to send datagrams to an address, and the delays of their
+// copies.
+func (s *Shaper) planSendAndCopies(datagrams []byte, to net.Addr) (send bool, copies []time.Duration) {
 	l := s.findLine(to)
 	if l == nil {
 		return true, nil
 	}
-	return l.planTransmission(datagrams)
+	return l.planSendAndCopies(datagrams)
 }
 
-func addrPort(addr net.Addr) netip.AddrPort {
+func toUnmappedAddrPort(addr net.Addr) netip.AddrPort {
 	var a netip.AddrPort
 	if udp, ok := addr.(*net.UDPAddr); ok {
 		a = udp.AddrPort()
@@ -104,7 +105,7 @@ type udpSocket struct {
 
 // WriteMsgUDP is the method with which QUIC writes to a UDP socket.
 func (u *udpSocket) WriteMsgUDP(b, oob []byte, to *net.UDPAddr) (n, oobn int, err error) {
-	send, copies := u.shaper.planTransmission(b, to)
+	send, copies := u.shaper.planSendAndCopies(b, to)
 	if !send {
 		return len(b), len(oob), nil
 	}
@@ -122,7 +123,7 @@ type plainSocket struct {
 
 // WriteTo is the method with which QUIC writes to any other socket.
 func (p *plainSocket) WriteTo(b []byte, to net.Addr) (n int, err error) {
-	send, copies := p.shaper.planTransmission(b, to)
+	send, copies := p.shaper.planSendAndCopies(b, to)
 	if !send {
 		return len(b), nil
 	}

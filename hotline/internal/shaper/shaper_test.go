@@ -11,7 +11,7 @@ import (
 
 // openLine returns a connection to addr whose line has acknowledged one packet.
 func openLine(s *Shaper, addr net.Addr, measured sample) *Conn {
-	c := &Conn{shaper: s, addr: addrPort(addr), timeout: time.Minute}
+	c := &Conn{shaper: s, addr: toUnmappedAddrPort(addr), timeout: time.Minute}
 	c.AddProducer()
 	c.line.recordRoundTrip(measured, true)
 	return c
@@ -54,7 +54,7 @@ func TestRetransmissionsYieldToFlash(t *testing.T) {
 	retransmits := func(c *Conn, datagram ...byte) bool {
 		c.RecordEvent(qlog.PTOCountUpdated{PTOCount: 1})
 		c.RecordEvent(qlog.PacketSent{DatagramPayloadChecksum: qlog.CalculateDatagramPayloadChecksum(datagram)})
-		send, _ := s.planTransmission(datagram, addr)
+		send, _ := s.planSendAndCopies(datagram, addr)
 		return send
 	}
 	w := flash.line.enqueueFrame(flash, Flash, 4096)

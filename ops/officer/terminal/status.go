@@ -40,7 +40,7 @@ func (p *Sheet) writeDuties(v *desk.StatusView) {
 func (p *Sheet) WriteStatus(v *desk.StatusView) {
 	if v.Generation == 0 { // generation 0 means a party without a log (SPEC §5.5)
 		p.Line(p.Say("no-log", "party", string(v.Party), "size", strconv.FormatUint(v.Size, 10)))
-		p.writeSuite(v)
+		p.writeSuiteNumber(v)
 		p.writePeersAndDuties(v)
 		return
 	}
@@ -70,13 +70,13 @@ func (p *Sheet) WriteStatus(v *desk.StatusView) {
 	p.Line(p.Say("documents", "convention", v.Convention.Short(), "version", number(v.ConventionVersion),
 		"directory", number(v.Directory),
 		"ladder", number(v.Ladder)))
-	p.writeSuite(v)
+	p.writeSuiteNumber(v)
 	p.WriteWitnesses(v.Cosigned, v.Size, v.Parties, v.Clock)
 	p.Line(p.Say("waiting", "hits", number(v.Triage), "drafts", number(v.Drafts)))
 	p.writePeersAndDuties(v)
 }
 
-func (p *Sheet) writeSuite(v *desk.StatusView) {
+func (p *Sheet) writeSuiteNumber(v *desk.StatusView) {
 	if v.Suite != 0 {
 		p.Line(p.Say("suite", "suite", strconv.FormatUint(v.Suite, 10)))
 	}

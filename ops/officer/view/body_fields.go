@@ -81,14 +81,14 @@ func (p *Fields) addValue(name, language string, value any) {
 	case *hotline.Hit:
 		p.addLabelledRow(name, p.HitLine(v))
 		if _, notes := hotline.SplitTraffic(v.Notes); len(notes) > 0 {
-			p.addVerbatim("notes", strings.Join(notes, "\n"))
+			p.addUntranslatedValue("notes", strings.Join(notes, "\n"))
 		}
 	case hotline.Time:
-		p.addVerbatim(name, p.Clock(v))
+		p.addUntranslatedValue(name, p.Clock(v))
 	case bool: // A false value gets no row.
 		p.addLabelledRow(name, p.Say("yes"))
 	case hotline.Party:
-		p.addVerbatim(name, string(v))
+		p.addUntranslatedValue(name, string(v))
 	case []hotline.Party:
 		p.addLabelledRow(name, p.Parties(v))
 	case uint8:
@@ -105,7 +105,7 @@ func (p *Fields) addValue(name, language string, value any) {
 	case []hotline.TallyRow:
 		p.addLabelledRow(name, p.formatTally(v))
 	case hotline.Share:
-		p.addVerbatim(name, fmt.Sprintf("%d/%d", v.Num, v.Den))
+		p.addUntranslatedValue(name, fmt.Sprintf("%d/%d", v.Num, v.Den))
 	case *hotline.Record:
 		p.addLabelledRow(name, p.formatDutyRecord(v))
 	case *hotline.File:
@@ -116,17 +116,17 @@ func (p *Fields) addValue(name, language string, value any) {
 		}
 		p.addLabelledRow(name, text)
 	case hotline.NetworkText:
-		p.addVerbatim(name, p.formatNetworks(v))
+		p.addUntranslatedValue(name, p.formatNetworks(v))
 	case []hotline.ContactPoint:
-		p.addVerbatim(name, p.formatContactPoints(v))
+		p.addUntranslatedValue(name, p.formatContactPoints(v))
 	case []hotline.SeenCount:
 		p.addLabelledRow(name, strings.Join(p.SeenLines(v), "\n"))
 	case []hotline.Rung:
 		p.addLabelledRow(name, p.formatRungs(v))
 	case []hotline.Rota:
-		p.addVerbatim(name, formatRotas(v))
+		p.addUntranslatedValue(name, formatRotas(v))
 	case []hotline.Reach:
-		p.addVerbatim(name, formatContacts(v))
+		p.addUntranslatedValue(name, formatContacts(v))
 	case []string:
 		p.addQuote(name, p.Label(name), joinStrings(name, v))
 	case string:
@@ -139,7 +139,7 @@ func (p *Fields) addValue(name, language string, value any) {
 		}
 		p.addFreeText(name, language, v)
 	default:
-		p.addVerbatim(name, fmt.Sprint(Plain(v)))
+		p.addUntranslatedValue(name, fmt.Sprint(Plain(v)))
 	}
 }
 

@@ -15,7 +15,7 @@ func (p *Fields) AddExcerpts(docs *ceremony.Documents, body hotline.Body) *Field
 	for i := 0; ok && i < len(a.Excerpts); i++ {
 		st, shown, err := a.Excerpts[i].Open()
 		if err != nil {
-			p.addVerbatim("excerpts", OneLine(err.Error()))
+			p.addUntranslatedValue("excerpts", OneLine(err.Error()))
 			continue
 		}
 		lines := []string{p.Kind(st.Header.Kind) + " " + p.Isolate(st.ID.Short())}
@@ -44,8 +44,8 @@ func (p *Fields) AddWithheld(parts []hotline.BodyPart) *Fields {
 	return p
 }
 
-// plainExcerpts returns the statements that an admission passes on, opened.
-func plainExcerpts(a *hotline.Admission) []any {
+// openExcerptsForJSON returns the statements that an admission passes on, opened.
+func openExcerptsForJSON(a *hotline.Admission) []any {
 	list := []any{}
 	for _, e := range a.Excerpts {
 		st, body, err := e.Open()

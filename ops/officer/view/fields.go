@@ -54,9 +54,9 @@ type Row struct {
 func (p *Fields) AddStatement(docs *ceremony.Documents, st *hotline.Statement, body hotline.Body) *Fields {
 	h := &st.Header
 	if p.Language() != codebook.English {
-		p.addVerbatim("codes", fmt.Sprintf("%s %s %s %s", h.Kind, h.Status, h.Precedence, h.TLP))
+		p.addUntranslatedValue("codes", fmt.Sprintf("%s %s %s %s", h.Kind, h.Status, h.Precedence, h.TLP))
 	}
-	p.addVerbatim("from", string(h.From))
+	p.addUntranslatedValue("from", string(h.From))
 	if len(h.To) > 0 {
 		p.addLabelledRow("to", p.Parties(h.To))
 	}
@@ -77,7 +77,7 @@ func (p *Fields) AddStatement(docs *ceremony.Documents, st *hotline.Statement, b
 		at    hotline.Time
 	}{{"detected", h.Detected}, {"assessed", h.Assessed}, {"issued", h.Issued}} {
 		if t.at != 0 {
-			p.addVerbatim(t.label, p.Clock(t.at))
+			p.addUntranslatedValue(t.label, p.Clock(t.at))
 		}
 	}
 	p.addLabelledRow("tlp", p.TLP(h.TLP))
@@ -90,13 +90,13 @@ func (p *Fields) AddStatement(docs *ceremony.Documents, st *hotline.Statement, b
 // addReferences adds the ids that a header names.
 func (p *Fields) addReferences(h *hotline.Header) {
 	if h.Case != nil {
-		p.addVerbatim("case", h.Case.Key())
+		p.addUntranslatedValue("case", h.Case.Key())
 	}
 	if h.Re != nil {
-		p.addVerbatim("re", h.Re.String())
+		p.addUntranslatedValue("re", h.Re.String())
 	}
 	if h.Supersedes != nil {
-		p.addVerbatim("supersedes", h.Supersedes.String())
+		p.addUntranslatedValue("supersedes", h.Supersedes.String())
 	}
 }
 
@@ -112,7 +112,7 @@ func (p *Fields) addDecisions(docs *ceremony.Documents, h *hotline.Header) {
 		p.addLabelledRow("answers", p.formatYesNoList(h.Answers))
 	}
 	if h.Always != 0 {
-		p.addVerbatim("always", alwaysNotifiableText(p.Book, docs, h))
+		p.addUntranslatedValue("always", alwaysNotifiableText(p.Book, docs, h))
 	}
 	if h.Disposition != 0 {
 		p.addLabelledRow("disposition", p.Disposition(h.Disposition))
@@ -160,12 +160,12 @@ func alwaysNotifiableText(b *codebook.Book, docs *ceremony.Documents, h *hotline
 // officer released the alert.
 func (p *Fields) addEmbeddedAssessment(docs *ceremony.Documents, h *hotline.Header, in *hotline.Statement) {
 	p.addLabelledRow("released-by", p.Say("not-released"))
-	p.addVerbatim("assessment", in.ID.String())
+	p.addUntranslatedValue("assessment", in.ID.String())
 	for _, id := range in.Header.Authors {
 		p.addLabelledRow("assessed-by", signers.AuthorName(docs, p.Book, h.From, id))
 	}
 	p.addDecisions(docs, &in.Header)
-	p.addVerbatim("assessed", p.Clock(in.Header.Assessed))
+	p.addUntranslatedValue("assessed", p.Clock(in.Header.Assessed))
 }
 
 // AddRetraction adds that a statement was retracted, when and why.
@@ -200,7 +200,7 @@ func (p *Fields) AddProof(proof string) *Fields {
 		p.addLabelledRow("signatures", p.Say("verified"))
 		return p
 	}
-	p.addVerbatim("signatures", OneLine(proof))
+	p.addUntranslatedValue("signatures", OneLine(proof))
 	return p
 }
 
@@ -248,7 +248,7 @@ func (p *Fields) addLogPositions(v *desk.ShowView) {
 		if a.Awaited != 0 {
 			p.addLabelledRow("seat", p.Awaited(a.Awaited))
 		}
-		p.addNamedRow(p.Isolate(string(a.Party)),
+		p.addRowWithLiteralName(p.Isolate(string(a.Party)),
 			p.Say("addressee", "stage", p.Word(codebook.Stages, string(a.Stage)), "sequence", number(a.Sequence)))
 	}
 	command := "  (" + p.Isolate("hotline ack "+v.Item.ID.Short()) + ")"
@@ -296,7 +296,7 @@ func (p *Fields) AddCase(v *desk.ShowView) *Fields {
 				words = append(words, p.Word(codebook.Stages, m))
 			}
 			if words != nil {
-				p.addNamedRow(p.Isolate(string(l.Teller)+" → "+string(l.Told)), strings.Join(words, ", "))
+				p.addRowWithLiteralName(p.Isolate(string(l.Teller)+" → "+string(l.Told)), strings.Join(words, ", "))
 			}
 		}
 		for _, t := range []struct {
@@ -304,7 +304,7 @@ func (p *Fields) AddCase(v *desk.ShowView) *Fields {
 			at    hotline.Time
 		}{{"detected", c.Detected}, {"adopted", c.Opened}, {"assessed", c.Assessed}} {
 			if c.Detected != 0 && t.at != 0 {
-				p.addVerbatim(t.label, p.Clock(t.at))
+				p.addUntranslatedValue(t.label, p.Clock(t.at))
 			}
 		}
 	}
@@ -373,11 +373,11 @@ func hasAcknowledgement(it *desk.InboxItem) bool {
 		slices.ContainsFunc(it.Addressees, func(a desk.AddresseeView) bool { return a.Stage == desk.StageAcknowledged })
 }
 
-// addNamedRow adds a value under a name that is not a codebook label.
-func (p *Fields) addNamedRow(name, value string) { p.addRow("", name, value) }
+// addRowWithLiteralName adds a value under a name that is not a codebook label.
+func (p *Fields) addRowWithLiteralName(name, value string) { p.addRow("", name, value) }
 
-// addVerbatim adds a value that is the same in every language.
-func (p *Fields) addVerbatim(label, value string) { p.addLabelledRow(label, p.Isolate(value)) }
+// addUntranslatedValue adds a value that is the same in every language.
+func (p *Fields) addUntranslatedValue(label, value string) { p.addLabelledRow(label, p.Isolate(value)) }
 
 // addFreeText adds free text as its author wrote it, with the language that the author named.
 func (p *Fields) addFreeText(label, language, text string) {

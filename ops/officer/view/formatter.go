@@ -84,7 +84,7 @@ func (p *Formatter) HitLine(h *hotline.Hit) string {
 	}
 	to := ""
 	if len(h.To) > 0 {
-		to = " → " + firstWithRestCount(h.To, h.ToTotal)
+		to = " → " + formatFirstPlusCount(h.To, h.ToTotal)
 	}
 	port := ""
 	if h.Port != 0 {
@@ -93,7 +93,7 @@ func (p *Formatter) HitLine(h *hotline.Hit) string {
 	if h.Reporter != "" {
 		port += " [" + p.Isolate(h.Reporter) + "]"
 	}
-	text += " " + p.Isolate(firstWithRestCount(h.From, h.FromTotal)+to) + port +
+	text += " " + p.Isolate(formatFirstPlusCount(h.From, h.FromTotal)+to) + port +
 		" " + p.Isolate(fmt.Sprintf("×%d %s: %s", h.Count, h.Protocol, h.Signatures[0]))
 	return strings.Join(append([]string{text}, p.hitCautions(h)...), "; ")
 }
@@ -225,8 +225,8 @@ const (
 	factsColumns = 120
 )
 
-// firstWithRestCount returns the first of a list, with the number of the others.
-func firstWithRestCount(list []string, total uint) string {
+// formatFirstPlusCount returns the first of a list, with the number of the others.
+func formatFirstPlusCount(list []string, total uint) string {
 	if total > 1 {
 		return fmt.Sprintf("%s (+%d)", list[0], total-1)
 	}
@@ -263,7 +263,7 @@ func (p *Formatter) FactsLine(docs *ceremony.Documents, st *hotline.Statement, b
 	}
 	add("state", p.codeText("state", int(f.State)))
 	if len(f.Networks) > 0 {
-		add("networks", p.Isolate(OneLine(firstWithRestCount(f.Networks, uint(len(f.Networks))))))
+		add("networks", p.Isolate(OneLine(formatFirstPlusCount(f.Networks, uint(len(f.Networks))))))
 	}
 	for _, name := range []string{"Text", "Note"} {
 		if text := reflect.ValueOf(body).Elem().FieldByName(name); text.IsValid() && text.String() != "" {

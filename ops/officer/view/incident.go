@@ -55,9 +55,9 @@ func factCodeName(group string, n int) string {
 	return strconv.Itoa(n)
 }
 
-// nameIncidentCodes replaces the numeric codes that suite 3 added to facts with their words, in the
-// JSON form of f.
-func nameIncidentCodes(plain map[string]any, f *hotline.Facts) {
+// replaceIncidentCodesWithWords replaces the numeric codes that suite 3 added to facts with their
+// words, in the JSON form of f.
+func replaceIncidentCodesWithWords(plain map[string]any, f *hotline.Facts) {
 	for group, code := range map[string]uint8{"incident": f.Incident, "severity": f.Severity} {
 		if code != 0 {
 			plain[group] = factCodeName(group, int(code))
@@ -69,6 +69,7 @@ func nameIncidentCodes(plain map[string]any, f *hotline.Facts) {
 		}
 	}
 	for i, x := range f.Typed {
-		plain["typed_indicators"].([]any)[i] = map[string]any{"type": factCodeName("indicator", int(x.Type)), "value": x.Value}
+		plain["typed_indicators"].([]any)[i] = map[string]any{"type": factCodeName("indicator", int(x.Type)),
+			"value": x.Value}
 	}
 }

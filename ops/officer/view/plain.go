@@ -40,7 +40,7 @@ func plainValue(v reflect.Value) any {
 		return out
 	case reflect.Slice, reflect.Array:
 		if v.Type().Elem().Kind() == reflect.Uint8 && v.Type().Elem().PkgPath() == "" {
-			return plainBytes(v)
+			return bytesAsHex(v)
 		}
 		out := make([]any, v.Len())
 		for i := range out {
@@ -65,7 +65,7 @@ func codeName(v reflect.Value) (string, bool) {
 	return "", false
 }
 
-func plainBytes(v reflect.Value) string {
+func bytesAsHex(v reflect.Value) string {
 	b := make([]byte, v.Len())
 	reflect.Copy(reflect.ValueOf(b), v)
 	return hex.EncodeToString(b)
@@ -120,7 +120,7 @@ func PlainBody(b hotline.Body) any {
 		return nil
 	}
 	if a, ok := b.(*hotline.Admission); ok {
-		m["excerpts"] = plainExcerpts(a)
+		m["excerpts"] = openExcerptsForJSON(a)
 	}
 	if t := TrafficOf(b); len(t.Rows) > 0 || t.Omitted > 0 {
 		// JSON shows observations under this key, whichever way the suite encodes them.
@@ -132,7 +132,7 @@ func PlainBody(b hotline.Body) any {
 	if facts := FactsOf(b); facts != nil {
 		m["facts"] = factsAsWordMap(facts)
 	} else if asked := Described(b); asked != nil {
-		nameIncidentCodes(m, asked)
+		replaceIncidentCodesWithWords(m, asked)
 	}
 	return m
 }
@@ -144,7 +144,7 @@ func factsAsWordMap(f *hotline.Facts) map[string]any {
 		"actor": f.Actor, "state": f.State} {
 		out[name] = factCodeName(name, int(n))
 	}
-	nameIncidentCodes(out, f)
+	replaceIncidentCodesWithWords(out, f)
 	var sectors []string
 	for _, n := range f.Sectors {
 		sectors = append(sectors, factCodeName("sector", int(n)))

@@ -191,7 +191,7 @@ func TestWithheldRetractionEndsItsAlert(t *testing.T) {
 		if overtakes {
 			x = targetOver(t, f)
 			err = errors.Join(x.handleEvent(ctx, retraction), f.deliver(ctx, alert),
-				x.announceEarlyRetraction(ctx, alert.event))
+				x.sendDeferredRetractionNotice(ctx, alert.event))
 		} else {
 			err = errors.Join(f.deliver(ctx, alert), x.handleEvent(ctx, retraction))
 		}

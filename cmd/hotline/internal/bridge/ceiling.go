@@ -84,9 +84,9 @@ func (t *target) announceRetraction(ctx context.Context, e *client.Event) error 
 		Case: st.InCase(), Precedence: h.Precedence, Status: h.Status, TLP: st.Label(), Cursor: e.Cursor}, e.Time))
 }
 
-// announceEarlyRetraction sends the retraction notice for a statement that arrived after its
+// sendDeferredRetractionNotice sends the retraction notice for a statement that arrived after its
 // retraction, if the target could not be given that retraction.
-func (t *target) announceEarlyRetraction(ctx context.Context, e *client.Event) error {
+func (t *target) sendDeferredRetractionNotice(ctx context.Context, e *client.Event) error {
 	var at hotline.Time
 	if err := readJSON(t.retractionTimePath(e.From, e.ID), &at); err != nil || at == 0 {
 		return err

@@ -134,7 +134,8 @@ func (t *target) handleEvent(ctx context.Context, e *client.Event) error {
 		return nil
 	}
 	if !t.TLP.allows(e.TLP) {
-		t.log.Info("withheld: the label is above the target's ceiling", "kind", e.Kind, "id", e.ID.Short(), "tlp", e.TLP)
+		t.log.Info("withheld: the label is above the target's ceiling", "kind", e.Kind, "id",
+			e.ID.Short(), "tlp", e.TLP)
 		if err := t.announceRetraction(ctx, e); err != nil {
 			return err
 		}
@@ -166,7 +167,7 @@ func (t *target) handleEvent(ctx context.Context, e *client.Event) error {
 	if err := t.sink.deliver(ctx, it); err != nil {
 		return err
 	}
-	if err := t.announceEarlyRetraction(ctx, e); err != nil {
+	if err := t.sendDeferredRetractionNotice(ctx, e); err != nil {
 		return err
 	}
 	return t.recordSuccess(e.Cursor)

@@ -146,7 +146,7 @@ func (d *builder) writeReadme() error {
 	for i, x := range d.exports {
 		h := &x.Head
 		fmt.Fprintf(&b, "  exports/%-16s log of %s, generation %d, first %d entries%s\n", d.names[i],
-			h.Party, h.Generation, h.Size, partialExportParty(h))
+			h.Party, h.Generation, h.Size, shownToPartySuffix(h))
 	}
 	withheld := ""
 	if d.sum.InPart > 0 {
@@ -163,8 +163,8 @@ func (d *builder) writeReadme() error {
 	return export.WriteFile(d.dir, "README.txt", []byte(b.String()))
 }
 
-// partialExportParty names the party for which a partial export was made, or returns "".
-func partialExportParty(h *export.Head) string {
+// shownToPartySuffix names the party for which a partial export was made, or returns "".
+func shownToPartySuffix(h *export.Head) string {
 	if h.With == "" {
 		return ""
 	}

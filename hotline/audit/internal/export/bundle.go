@@ -208,7 +208,7 @@ func writeBundleFile(name string, x *Dir, h Head, shows filter) (err error) {
 	if err := WriteLengthPrefixed(w, BundleHeader(h)); err != nil {
 		return err
 	}
-	err = x.scanAndVerify(func(l Leaf, e *hotline.Entry, content any) error {
+	err = x.scanLeavesAndCheckRoot(func(l Leaf, e *hotline.Entry, content any) error {
 		if e != nil && !shows(e, content) {
 			l.Raw = nil
 		}
@@ -220,10 +220,10 @@ func writeBundleFile(name string, x *Dir, h Head, shows filter) (err error) {
 	return w.Flush()
 }
 
-// scanAndVerify passes each leaf to the callback, with its decoded entry unless that is hidden, and
-// then checks the leaves against the checkpoint's root. It does not verify the checkpoint's
-// signature.
-func (x *Dir) scanAndVerify(look func(l Leaf, e *hotline.Entry, content any) error) error {
+// scanLeavesAndCheckRoot passes each leaf to the callback, with its decoded entry unless that is
+// hidden, and then checks the leaves against the checkpoint's root. It does not verify the
+// checkpoint's signature.
+func (x *Dir) scanLeavesAndCheckRoot(look func(l Leaf, e *hotline.Entry, content any) error) error {
 	var tree tlog.Frontier
 	err := x.Reader.Each(func(l Leaf) error {
 		tree.Append(l.Sum())

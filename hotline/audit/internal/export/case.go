@@ -20,7 +20,7 @@ func WriteCase(dir, outDir string, id hotline.CaseID) error {
 	}
 	defer x.Close()
 	found := false
-	err = x.scanAndVerify(func(_ Leaf, e *hotline.Entry, _ any) error {
+	err = x.scanLeavesAndCheckRoot(func(_ Leaf, e *hotline.Entry, _ any) error {
 		found = found || e != nil && e.Scope.Case != nil && *e.Scope.Case == id
 		return nil
 	})
@@ -111,7 +111,7 @@ func FindCase(dirs []string, name string) (hotline.CaseID, error) {
 		if err != nil {
 			return hotline.CaseID{}, err
 		}
-		err = x.scanAndVerify(func(_ Leaf, e *hotline.Entry, _ any) error {
+		err = x.scanLeavesAndCheckRoot(func(_ Leaf, e *hotline.Entry, _ any) error {
 			if e == nil {
 				return nil
 			}

@@ -22,7 +22,7 @@ func WritePair(fullDir, outDir string, with hotline.Party) error {
 		return fmt.Errorf("export: a pair export is made of a full export of %s and another party", h.Party)
 	}
 	cases := caseSet{}
-	err = x.scanAndVerify(func(_ Leaf, e *hotline.Entry, _ any) error {
+	err = x.scanLeavesAndCheckRoot(func(_ Leaf, e *hotline.Entry, _ any) error {
 		if e != nil && e.Scope.Case != nil && slices.Contains(e.Scope.Parties, with) {
 			cases[e.Scope.Case.Key()] = true
 		}

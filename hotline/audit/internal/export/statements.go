@@ -11,8 +11,8 @@ import (
 // OfficerNames holds the role names of officers, by their keys.
 type OfficerNames map[keys.ID]string
 
-// addFromEntry adds the officers of a directory, if the entry holds one.
-func (p OfficerNames) addFromEntry(content any) {
+// addOfficersFromDirectoryEntry adds the officers of a directory, if the entry holds one.
+func (p OfficerNames) addOfficersFromDirectoryEntry(content any) {
 	document, ok := content.(*hotline.Document)
 	if !ok {
 		return
@@ -41,7 +41,7 @@ func (p OfficerNames) ScanStatements(x *Dir, take func(st, carrier *hotline.Stat
 			return nil
 		}
 		if e.Scope.Class == hotline.ScopeCommon {
-			p.addFromEntry(content)
+			p.addOfficersFromDirectoryEntry(content)
 			return nil
 		}
 		st := StatementOf(content)

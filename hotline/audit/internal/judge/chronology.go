@@ -311,7 +311,7 @@ func (t *chronology) describeDueEntry(e *Event, d *hotline.Due) {
 		e.Statement = d.Subject.String()
 	}
 	if len(d.Targets) > 0 {
-		t.countRung(d)
+		t.countClimbedRung(d)
 	}
 	subject, due := d.Subject.Short(), human.Time(d.Due)
 	switch {
@@ -375,7 +375,7 @@ func (t *chronology) describeRecurringDuty(e *Event, d *hotline.Due) bool {
 	return true
 }
 
-func (t *chronology) countRung(d *hotline.Due) {
+func (t *chronology) countClimbedRung(d *hotline.Due) {
 	k := RungCount{Duty: d.Duty.String(), Office: d.Office}
 	if _, ok := t.rungCount[k]; !ok && len(t.rungCount) >= maxRungs {
 		k.Office = "others"

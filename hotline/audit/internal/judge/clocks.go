@@ -41,9 +41,9 @@ func (j *logAudit) checkTimeOrder(id hotline.ID, later, earlier timedEntry) {
 	}
 }
 
-// recordLatestProvenEntries remembers, for each other party, its newest entry that is proven in the
-// cosigned part of this log.
-func (j *logAudit) recordLatestProvenEntries(own uint64, f timedEntry) {
+// recordNewestProvenPeerEntry remembers, for each other party, its newest entry that is proven in
+// the cosigned part of this log.
+func (j *logAudit) recordNewestProvenPeerEntry(own uint64, f timedEntry) {
 	if own >= j.log.Cosigned || f.time <= j.latestProven[f.party].time {
 		return
 	}
@@ -137,7 +137,7 @@ func (c *crossCheck) checkEarlyCosignatures() error {
 // entryProvenBy returns the other log's entry that p proves, or the zero value if p proves no entry
 // with a trustworthy time.
 func (c *crossCheck) entryProvenBy(p *proof) (f timedEntry, err error) {
-	if p.coversSingleEntry() && !p.Unproven {
+	if p.isTenderOrReceipt() && !p.Unproven {
 		return timedEntry{p.Party, p.Index, p.Time}, nil
 	}
 	for _, j := range c.logs {

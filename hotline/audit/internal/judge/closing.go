@@ -97,7 +97,7 @@ func (c *crossCheck) checkAgainstClosingHead(holder int, p *proof) {
 // adds an observation for each contradiction.
 func (c *crossCheck) reportClosingHeadConflicts() error {
 	for _, j := range c.logs {
-		f := c.closed[logKeyOfExport(&j.export.Head)]
+		f := c.closed[partyAndGenerationOf(&j.export.Head)]
 		if f == nil || j.leaves.Size < f.size {
 			continue
 		}
@@ -136,7 +136,7 @@ func (c *crossCheck) reportClosingHeadConflicts() error {
 // longestExportSize returns the size of the longest export of a log.
 func (c *crossCheck) longestExportSize(log logKey) (size uint64) {
 	for _, j := range c.logs {
-		if logKeyOfExport(&j.export.Head) == log {
+		if partyAndGenerationOf(&j.export.Head) == log {
 			size = max(size, j.leaves.Size)
 		}
 	}

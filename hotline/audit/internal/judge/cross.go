@@ -66,9 +66,9 @@ func (p *proof) signerLog() logKey { return logKey{p.Party, p.Generation} }
 // isCheckpoint reports whether the proof is a checkpoint, either named in a statement or cosigned.
 func (p *proof) isCheckpoint() bool { return p.Kind == headProof || p.Kind == witnessProof }
 
-// coversSingleEntry reports whether the proof covers one entry with its leaf and time. A head and
+// isTenderOrReceipt reports whether the proof covers one entry with its leaf and time. A head and
 // an anchor cover only a tree.
-func (p *proof) coversSingleEntry() bool { return p.Kind == tenderProof || p.Kind == receiptProof }
+func (p *proof) isTenderOrReceipt() bool { return p.Kind == tenderProof || p.Kind == receiptProof }
 
 // collectCrossLogProofs extracts the signatures over other logs from a verified entry, and checks
 // their times against the entry's.
@@ -397,7 +397,7 @@ func (c *crossCheck) compareProofWithSignerLog(holder, n int, p *proof) error {
 			return err
 		}
 	}
-	c.checkCaseOpened(of, self, p)
+	c.reportReceiptInUnopenedCase(of, self, p)
 	if p.Kind == tenderProof && k.leaf == p.Leaf {
 		of.chronology.markReceived(p.Statement, self, p.OwnTime, p.Rejected)
 	}

@@ -87,8 +87,8 @@ func (c *documents) directoryByNumber(p hotline.Party, n uint64) *hotline.Signed
 	return nil
 }
 
-// keyLookup returns a function that finds p's officer and service keys by ID.
-func (c *documents) keyLookup(p hotline.Party) func(keys.ID) (keys.Public, bool) {
+// signerKeyFinder returns a function that finds p's officer and service keys by ID.
+func (c *documents) signerKeyFinder(p hotline.Party) func(keys.ID) (keys.Public, bool) {
 	return func(id keys.ID) (keys.Public, bool) {
 		for _, d := range c.directories[p] {
 			if d.Service.ID() == id {
@@ -197,7 +197,7 @@ func (c *documents) verifyAnchor(raw []byte, party hotline.Party, generation, in
 
 // verifyStatement verifies a statement, and in an automatic alert the embedded assessment.
 func (c *documents) verifyStatement(st *hotline.Statement) error {
-	if err := st.Verify(c.keyLookup(st.Header.From)); err != nil || st.Header.Kind != hotline.KindAutomaticAlert {
+	if err := st.Verify(c.signerKeyFinder(st.Header.From)); err != nil || st.Header.Kind != hotline.KindAutomaticAlert {
 		return err
 	}
 	body, err := st.OpenBody()
@@ -208,7 +208,7 @@ func (c *documents) verifyStatement(st *hotline.Statement) error {
 	if err != nil {
 		return err
 	}
-	return inner.Verify(c.keyLookup(st.Header.From))
+	return inner.Verify(c.signerKeyFinder(st.Header.From))
 }
 
 func (c *documents) verifyReceipted(x *preverifier, entry uint64, content *hotline.Receipted) error {

@@ -91,7 +91,7 @@ func (d *dutyTracker) recordStatement(it *item, st *hotline.Statement) error {
 	received, _ := it.content.(*hotline.Received)
 	alert := h.Kind == hotline.KindAlert || h.Kind == hotline.KindAutomaticAlert
 	switch {
-	case own && givesLateReason(h.Kind) && h.Re != nil && h.Cause != 0:
+	case own && isLatenessExplanation(h.Kind) && h.Re != nil && h.Cause != 0:
 		row.RowKind, row.Subject, row.Said, row.Reason, row.ReasonEntry = rowReason, *h.Re, h.Cause-1,
 			h.Reason, it.Index
 	case h.Kind == hotline.KindExplanation && received != nil && received.Code == "":
@@ -179,7 +179,7 @@ func (d *dutyTracker) outcomeOfEndedDuty(it *item, t *ledger.DutyChange) Outcome
 		return Withdrawn
 	case t.What == ledger.DutyDropped && class == hotline.DutyLineReply:
 		return NotDone
-	case t.What == ledger.DutyDropped && d.mayHideDutyEnd(class):
+	case t.What == ledger.DutyDropped && d.canExportHideDutyEnd(class):
 		return Hidden
 	case t.What == ledger.DutyDropped && !class.Recurs() && !(lineAlarm && received), lineAlarm && !received:
 		return Lifted
@@ -189,10 +189,10 @@ func (d *dutyTracker) outcomeOfEndedDuty(it *item, t *ledger.DutyChange) Outcome
 	return InTime
 }
 
-// mayHideDutyEnd reports whether this export may hide the entry that ends a duty of this class: a
-// partial export hides alerts to third parties, and assessments that name third parties (SPEC
-// §7.6).
-func (d *dutyTracker) mayHideDutyEnd(class hotline.Duty) bool {
+// canExportHideDutyEnd reports whether this export may hide the entry that ends a duty of this
+// class: a partial export hides alerts to third parties, and assessments that name third parties
+// (SPEC §7.6).
+func (d *dutyTracker) canExportHideDutyEnd(class hotline.Duty) bool {
 	return d.head.With != "" && (class == hotline.DutyAssess || class == hotline.DutyAlert)
 }
 
@@ -202,7 +202,7 @@ func (d *dutyTracker) finish(stopped bool) error {
 		switch {
 		case stopped:
 			v.Outcome = Unjudged
-		case d.mayHideDutyEnd(v.Class):
+		case d.canExportHideDutyEnd(v.Class):
 			v.Outcome = Hidden
 		case v.Overdue:
 			v.Outcome = NotDone
@@ -282,7 +282,7 @@ type overdueEntry struct {
 
 func dutyKeyOf(v *Verdict) dutyKey {
 	key := dutyKey{party: v.Party, peer: v.Peer, class: v.Class, subject: v.Subject, seat: v.Seat}
-	if roleForDuty(v.Class) == Clock {
+	if verdictRoleOfDuty(v.Class) == Clock {
 		key.clock = v.OpenedBy
 	}
 	if owed := awaits[v.Class]; owed != 0 {
@@ -309,12 +309,12 @@ func (v *Verdict) outcomeRank() int {
 // attachWaitingPartyView adds the waiting party's view of a duty to the duty itself. It returns
 // false if no other log holds the duty.
 func attachWaitingPartyView(v *Verdict, same []*Verdict) bool {
-	if roleForDuty(v.Class) != Provisional {
+	if verdictRoleOfDuty(v.Class) != Provisional {
 		return false
 	}
 	var owed *Verdict
 	for _, o := range same {
-		if roleForDuty(o.Class) == Owed && (owed == nil || owed.outcomeRank() < o.outcomeRank()) {
+		if verdictRoleOfDuty(o.Class) == Owed && (owed == nil || owed.outcomeRank() < o.outcomeRank()) {
 			owed = o
 		}
 	}
@@ -346,7 +346,7 @@ func (r *Report) ComputeVerdicts() error {
 			return err
 		}
 		list, alerts := mergeDutyRows(same)
-		if err := addAckStartsAndEnds(waits, list); err != nil {
+		if err := addAckWaitBoundaries(waits, list); err != nil {
 			return err
 		}
 		if err := r.addAlertIntervals(alerts); err != nil {

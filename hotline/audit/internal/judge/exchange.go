@@ -262,9 +262,10 @@ func (x *exchangeCheck) checkStatement(key exchangeKey, e *bothSides) error {
 	}
 	switch {
 	case e.sent != nil && e.received == nil && e.receipted == nil:
-		return x.addGap(way, key, e, GapStatement, x.reasonForUnsignedGap(key.to, key.from, e.sent), "", e.sent)
+		return x.addGap(way, key, e, GapStatement, x.explainGapWithoutSignature(key.to, key.from, e.sent), "", e.sent)
 	case e.received != nil && e.received.Code == "" && e.sent != nil && e.receipted == nil:
-		return x.addGap(way, key, e, GapReceipt, x.reasonForUnsignedGap(key.from, key.to, e.received), "", e.received)
+		return x.addGap(way, key, e, GapReceipt, x.explainGapWithoutSignature(key.from, key.to, e.received),
+			"", e.received)
 	}
 	return nil
 }
@@ -364,9 +365,9 @@ func (j *logAudit) lookUpSignedEntry(other hotline.Party, inCase string, at sign
 	return Unshown, "", nil
 }
 
-// reasonForUnsignedGap returns why p's exports lack an entry for a statement that the other party's
-// log shows, when p has signed no tender or receipt for it.
-func (x *exchangeCheck) reasonForUnsignedGap(p, other hotline.Party, s *side) GapState {
+// explainGapWithoutSignature returns why p's exports lack an entry for a statement that the other
+// party's log shows, when p has signed no tender or receipt for it.
+func (x *exchangeCheck) explainGapWithoutSignature(p, other hotline.Party, s *side) GapState {
 	state := Unshown
 	for _, j := range x.logs {
 		switch h := &j.export.Head; {

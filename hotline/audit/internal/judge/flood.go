@@ -53,9 +53,9 @@ func compareByAckQueueAndTime(a, b *waitEdge) int {
 	return cmp.Or(compareByAckQueue(a, b), cmp.Compare(a.Time, b.Time), cmp.Compare(b.Step, a.Step))
 }
 
-// addAckStartsAndEnds adds the start and end of each acknowledgement duty in list. A statement to
+// addAckWaitBoundaries adds the start and end of each acknowledgement duty in list. A statement to
 // two seats counts once, until both have answered.
-func addAckStartsAndEnds(edges *spill.Sorter[waitEdge], list []*Verdict) error {
+func addAckWaitBoundaries(edges *spill.Sorter[waitEdge], list []*Verdict) error {
 	var waits []Verdict
 	for _, v := range list {
 		if v.Class != hotline.DutyAcknowledge || v.Opened == 0 || v.Outcome == Hidden || v.Outcome == Unjudged {

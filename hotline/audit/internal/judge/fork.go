@@ -92,8 +92,8 @@ func (c *crossCheck) compareExportsOfSameLog() error {
 			if k.root == l.root {
 				continue
 			}
-			c.bounds.forked[logKeyOfExport(&y.export.Head)] = true
-			c.markForked(logKeyOfExport(&y.export.Head), 0)
+			c.bounds.forked[partyAndGenerationOf(&y.export.Head)] = true
+			c.markForked(partyAndGenerationOf(&y.export.Head), 0)
 			o := NewObservation(Fork, y.export.Head.Party, size-1,
 				fmt.Sprintf("%s and %s are of one log and differ at size %d or before: %s signed both",
 					x.export.Path, y.export.Path, size, y.export.Head.Party))
@@ -169,7 +169,7 @@ func (c *crossCheck) writeForkProof(of, by *logAudit, head hotline.SignedHead, s
 	if err != nil {
 		return "", err
 	}
-	return c.writeConflictingHeadsProof(logKeyOfExport(&of.export.Head), size, of, by,
+	return c.writeConflictingHeadsProof(partyAndGenerationOf(&of.export.Head), size, of, by,
 		hotline.SignedHead{Note: of.export.Checkpoint},
 		head, path)
 }

@@ -80,7 +80,7 @@ func (c *rungTracker) processEntry(it *item, e *Event) error {
 			return nil
 		}
 		if len(c.open) >= maxOpenRungs {
-			if err := c.flushOldest(len(c.open) / 2); err != nil {
+			if err := c.spillOldestRungs(len(c.open) / 2); err != nil {
 				return err
 			}
 		}
@@ -116,9 +116,9 @@ func describePage(x *hotline.Page) string {
 	return text
 }
 
-// flushOldest moves the n oldest open rungs from memory to the report's temporary file.
-func (c *rungTracker) flushOldest(n int) error {
-	for _, w := range firstSortedValues(c.open, n, func(a, b *Rung) int { return cmp.Compare(a.Entry, b.Entry) }) {
+// spillOldestRungs moves the n oldest open rungs from memory to the report's temporary file.
+func (c *rungTracker) spillOldestRungs(n int) error {
+	for _, w := range smallestMapValues(c.open, n, func(a, b *Rung) int { return cmp.Compare(a.Entry, b.Entry) }) {
 		delete(c.open, w.Entry)
 		if err := c.rungs.Add(w); err != nil {
 			return err
@@ -148,7 +148,7 @@ func (l *lineTestTracker) processEntry(it *item, e *Event) error {
 			return nil
 		}
 		if len(l.open) >= maxOpenTests {
-			if err := l.flushOldest(len(l.open) / 2); err != nil {
+			if err := l.spillOldestTests(len(l.open) / 2); err != nil {
 				return err
 			}
 		}
@@ -179,9 +179,9 @@ func (l *lineTestTracker) finishTest(id hotline.ID, change func(*openTest)) erro
 	return l.tests.Add(&t.LineTest)
 }
 
-// flushOldest moves the n oldest open line tests from memory to the report's temporary file.
-func (l *lineTestTracker) flushOldest(n int) error {
-	for _, t := range firstSortedValues(l.open, n, func(a, b *openTest) int { return cmp.Compare(a.entry, b.entry) }) {
+// spillOldestTests moves the n oldest open line tests from memory to the report's temporary file.
+func (l *lineTestTracker) spillOldestTests(n int) error {
+	for _, t := range smallestMapValues(l.open, n, func(a, b *openTest) int { return cmp.Compare(a.entry, b.entry) }) {
 		if err := l.finishTest(t.id, func(*openTest) {}); err != nil {
 			return err
 		}
@@ -189,7 +189,7 @@ func (l *lineTestTracker) flushOldest(n int) error {
 	return nil
 }
 
-// firstSortedValues returns the first n values of a map in the order of compare.
-func firstSortedValues[K comparable, V any](m map[K]V, n int, compare func(a, b V) int) []V {
+// smallestMapValues returns the first n values of a map in the order of compare.
+func smallestMapValues[K comparable, V any](m map[K]V, n int, compare func(a, b V) int) []V {
 	return slices.SortedFunc(maps.Values(m), compare)[:n]
 }

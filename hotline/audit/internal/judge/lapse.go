@@ -43,7 +43,7 @@ func (j *logAudit) trackMissedDeadlines(it *item, verified bool) {
 		}
 	}
 	if st := it.facts.st; verified && st != nil && st.Header.From == j.export.Head.Party &&
-		givesLateReason(st.Header.Kind) {
+		isLatenessExplanation(st.Header.Kind) {
 		j.addLateReason(st.Header.Cause-1, st.Header.Reason, it.Index)
 	}
 	if j.stopped {
@@ -70,8 +70,8 @@ func (j *logAudit) trackMissedDeadlines(it *item, verified bool) {
 	}
 }
 
-// givesLateReason reports whether a kind explains an overdue duty of its sender (SPEC §4.43).
-func givesLateReason(k hotline.Kind) bool {
+// isLatenessExplanation reports whether a kind explains an overdue duty of its sender (SPEC §4.43).
+func isLatenessExplanation(k hotline.Kind) bool {
 	return k == hotline.KindLateReason || k == hotline.KindExplanation
 }
 
@@ -110,9 +110,9 @@ func (j *logAudit) describeMissedDeadline(e *hotline.Entry, due *hotline.Due) st
 	return fmt.Sprintf(what, due.Subject.Short()) + where + " by " + human.Time(due.Due)
 }
 
-// annotateOpenLapses adds to the observation of each duty that is still overdue at the end of the
-// log whether it was left undone, or its outcome is not shown or not judged.
-func (j *logAudit) annotateOpenLapses() {
+// annotateStillOverdueDuties adds to the observation of each duty that is still overdue at the end
+// of the log whether it was left undone, or its outcome is not shown or not judged.
+func (j *logAudit) annotateStillOverdueDuties() {
 	for key, n := range j.lapses {
 		switch {
 		case j.stopped:

@@ -14,9 +14,9 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// ledgerPartOfExport returns the parties and the case to which an export is limited, or nil for a
+// partialExportScope returns the parties and the case to which an export is limited, or nil for a
 // full export.
-func ledgerPartOfExport(h *export.Head) *ledger.Part {
+func partialExportScope(h *export.Head) *ledger.Part {
 	if h.Kind == export.Full {
 		return nil
 	}
@@ -106,7 +106,7 @@ type dutyID struct {
 
 func newLogAudit(x *export.Dir, tmp string, rows *dutyRows, others showsFunc) *logAudit {
 	h := x.Head
-	j := &logAudit{export: x, replay: ledger.NewReplay(ledgerPartOfExport(&h)), docs: newDocuments(h.Party),
+	j := &logAudit{export: x, replay: ledger.NewReplay(partialExportScope(&h)), docs: newDocuments(h.Party),
 		sequences: map[hotline.Party]*spill.Array[sequenced]{},
 		more:      map[Class]uint64{}, lapses: map[dutyID]int{}, reasoned: map[uint64]bool{},
 		overdues: overdueDuties{owed: map[dutyID]bool{}}, known: map[author]bool{}, concerned: map[hotline.Party]bool{},
@@ -272,11 +272,11 @@ func (j *logAudit) addDocument(index uint64, d *hotline.Document) {
 // collectCrossCheckInputs records the facts of a verified entry for the comparison with other logs
 // and archives, and for the counts of questions.
 func (j *logAudit) collectCrossCheckInputs(it *item) error {
-	if err := j.recordSequences(it); err != nil {
+	if err := j.indexStatementBySequenceNumber(it); err != nil {
 		return err
 	}
 	j.checkStatementInArchive(it)
-	j.collectQuestionInput(it)
+	j.collectStatementForQuestionCount(it)
 	if err := j.collectRequestStatement(it); err != nil {
 		return err
 	}
@@ -454,9 +454,9 @@ func (j *logAudit) checkSequenceGap(it *item) bool {
 	return true
 }
 
-// recordSequences stores which statement has each sequence number. It ignores addressees outside
-// the convention, so that a hostile log cannot make us open any number of files.
-func (j *logAudit) recordSequences(it *item) error {
+// indexStatementBySequenceNumber stores which statement has each sequence number. It ignores
+// addressees outside the convention, so that a hostile log cannot make us open any number of files.
+func (j *logAudit) indexStatementBySequenceNumber(it *item) error {
 	sent, ok := it.content.(*hotline.Sent)
 	if !ok || it.facts.st == nil {
 		return nil
@@ -522,7 +522,7 @@ func (j *logAudit) trackDuties(it *item, verified bool) error {
 }
 
 func (j *logAudit) finish() error {
-	j.annotateOpenLapses()
+	j.annotateStillOverdueDuties()
 	if err := j.duties.finish(j.stopped); err != nil {
 		return err
 	}
@@ -530,7 +530,7 @@ func (j *logAudit) finish() error {
 	switch h := &j.export.Head; {
 	case h.Kind == export.Case:
 		j.addCaveat(showsPart, "%s shows the %d entries of %d that concern case %s%s: other cases and the lines are not shown, and neither is whether an entry of this case is hidden among them from which nothing shown had to follow",
-			h.Party, j.log.Shown, j.log.Size, export.AbbreviateCaseKey(h.Case), andPartySuffix(h.With))
+			h.Party, j.log.Shown, j.log.Size, export.AbbreviateCaseKey(h.Case), formatOptionalSecondParty(h.With))
 	case h.Kind == export.Pair:
 		j.addCaveat(showsPart, "%s shows %s the %d entries of %d that concern both: entries of other parties are not shown, and neither is whether one that concerns both is hidden among them",
 			j.export.Head.Party, j.export.Head.With, j.log.Shown, j.log.Size)
@@ -538,8 +538,8 @@ func (j *logAudit) finish() error {
 	return nil
 }
 
-// andPartySuffix returns " and PARTY", or "" for no party.
-func andPartySuffix(with hotline.Party) string {
+// formatOptionalSecondParty returns " and PARTY", or "" for no party.
+func formatOptionalSecondParty(with hotline.Party) string {
 	if with == "" {
 		return ""
 	}

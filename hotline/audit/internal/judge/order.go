@@ -56,7 +56,7 @@ func (o *orderEvidence) recordSignatureBeyondEnd(holder int, p *proof) {
 // for a higher index. It skips logs that are already known to have forked.
 func (c *crossCheck) reportEntriesAfterLaterSignatures() {
 	for n, of := range c.logs {
-		log := logKeyOfExport(&of.export.Head)
+		log := partyAndGenerationOf(&of.export.Head)
 		for holder, by := range c.logs {
 			p, k := c.order.placed[placedKey{holder, log}], c.order.known[logPair{n, holder}]
 			if _, told := c.forked[log]; told || p == nil || k == nil || k.Index < p.Own {
@@ -94,7 +94,7 @@ func (c *crossCheck) newestExportedEntry(log logKey) *heldProof {
 // checkUnexportedProofs.
 func (c *crossCheck) checkHeadPredatesEntry(holder int, p *proof) {
 	newest, by := c.newestExportedEntry(p.signerLog()), c.logs[holder]
-	if newest == nil || p.Kind == headProof || p.coversSingleEntry() && !p.Unproven {
+	if newest == nil || p.Kind == headProof || p.isTenderOrReceipt() && !p.Unproven {
 		return
 	}
 	party, entry, other := by.export.Head.Party, p.Own, p.Party

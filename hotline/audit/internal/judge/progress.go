@@ -167,7 +167,7 @@ func (t *chronology) finish() error {
 			return err
 		}
 	}
-	return errors.Join(t.ladder.flushOldest(len(t.ladder.open)), t.lines.flushOldest(len(t.lines.open)),
+	return errors.Join(t.ladder.spillOldestRungs(len(t.ladder.open)), t.lines.spillOldestTests(len(t.lines.open)),
 		t.rows.Finish(),
 		t.ladder.rungs.Finish(), t.lines.tests.Finish(), t.events.Finish())
 }

@@ -23,9 +23,9 @@ type countInput struct {
 	seen *hotline.Sighting
 }
 
-// collectQuestionInput records the statement in a verified entry if it affects the count of a
-// question.
-func (j *logAudit) collectQuestionInput(it *item) {
+// collectStatementForQuestionCount records the statement in a verified entry if it affects the
+// count of a question.
+func (j *logAudit) collectStatementForQuestionCount(it *item) {
 	v := countInput{st: it.facts.st, generation: j.export.Head.Generation, index: it.Index}
 	here := &hotline.Sighting{Party: j.export.Head.Party, Generation: j.export.Head.Generation, Index: it.Index,
 		Time: it.entry.Time}

@@ -29,7 +29,7 @@ type logKey struct {
 	Generation uint64
 }
 
-func logKeyOfExport(h *export.Head) logKey { return logKey{h.Party, h.Generation} }
+func partyAndGenerationOf(h *export.Head) logKey { return logKey{h.Party, h.Generation} }
 
 func newTimeBounds(dir string, logs []*logAudit) *timeBounds {
 	w := &timeBounds{logs: map[logKey][]*spill.Array[leafBounds]{}, forked: map[logKey]bool{},
@@ -37,7 +37,7 @@ func newTimeBounds(dir string, logs []*logAudit) *timeBounds {
 		number: map[hotline.Party]uint32{}}
 	for _, j := range logs {
 		t := newLeafBounds(dir, j.leaves.Size)
-		key := logKeyOfExport(&j.export.Head)
+		key := partyAndGenerationOf(&j.export.Head)
 		w.tables, w.logs[key] = append(w.tables, t), append(w.logs[key], t)
 	}
 	return w
@@ -100,8 +100,8 @@ func (c *crossCheck) setLowerTimeBound(holder int, p *proof) error {
 	if p.isCheckpoint() || p.Unproven || by == c.logs[holder].export.Head.Party {
 		return nil
 	}
-	if p.coversSingleEntry() {
-		c.logs[holder].recordLatestProvenEntries(p.Own, timedEntry{by, p.Index, p.Time})
+	if p.isTenderOrReceipt() {
+		c.logs[holder].recordNewestProvenPeerEntry(p.Own, timedEntry{by, p.Index, p.Time})
 	}
 	if err := c.bounds.addLowerBound(holder, p.Own, by, p.Time); err != nil || p.Kind != receiptProof {
 		return err
@@ -118,7 +118,7 @@ func (c *crossCheck) setLowerTimeBound(holder int, p *proof) error {
 func (c *crossCheck) setUpperTimeBound(holder, n int, p *proof, k leafInfo) error {
 	of, self := c.logs[n].export.Head.Party, c.logs[holder].export.Head.Party
 	if p.isCheckpoint() && k.shown && !k.unproven && of != self {
-		c.logs[holder].recordLatestProvenEntries(p.Own, timedEntry{of, p.Index, k.time})
+		c.logs[holder].recordNewestProvenPeerEntry(p.Own, timedEntry{of, p.Index, k.time})
 		if err := c.bounds.addLowerBound(holder, p.Own, of, k.time); err != nil {
 			return err
 		}

@@ -67,18 +67,18 @@ func (c *crossCheck) checkUnexportedProofs() error {
 		if log.last == nil {
 			log.newest = c.newestExportedEntry(p.signerLog())
 		}
-		log.checkNextProof(&p)
+		log.compareProofWithEarlierOnes(&p)
 	}
 	return c.reportUnexportedConflicts(&log)
 }
 
-func (l *unexportedProofScan) checkNextProof(p *heldProof) {
+func (l *unexportedProofScan) compareProofWithEarlierOnes(p *heldProof) {
 	if x := l.last; x != nil && x.Index == p.Index &&
-		(x.Root != p.Root || x.coversSingleEntry() && p.coversSingleEntry() && x.Leaf != p.Leaf) {
+		(x.Root != p.Root || x.isTenderOrReceipt() && p.isTenderOrReceipt() && x.Leaf != p.Leaf) {
 		l.forks.addSignaturePair(x, p)
 	}
 	l.last = p
-	if !p.coversSingleEntry() || p.Unproven {
+	if !p.isTenderOrReceipt() || p.Unproven {
 		return
 	}
 	switch x := l.newest; {
@@ -157,13 +157,13 @@ func (j *logAudit) checkKeyInForce(it *item, c *hotline.Received) {
 	h, number := &f.st.Header, f.sender.Sent.Directory
 	j.addObservation(NewObservation(KeyNotInForce, h.From, f.place.index,
 		fmt.Sprintf("statement %s, logged at %s, bears the signature of %s, and directory %d of %s says that the key is not in force (%s; the tender is in entry %d of %s)",
-			f.st.ID.Short(), human.Time(f.sender.Time), j.invalidSignerName(f), number, h.From, c.Code,
+			f.st.ID.Short(), human.Time(f.sender.Time), j.nameOfAuthorNotInForce(f), number, h.From, c.Code,
 			it.Index, j.export.Head.Party)))
 }
 
-// invalidSignerName returns the role name of a statement's first author whose key was not in force
-// at the time of the sender's entry.
-func (j *logAudit) invalidSignerName(f *facts) string {
+// nameOfAuthorNotInForce returns the role name of a statement's first author whose key was not in
+// force at the time of the sender's entry.
+func (j *logAudit) nameOfAuthorNotInForce(f *facts) string {
 	t := f.sender.Time
 	if d := j.docs.directoryByNumber(f.st.Header.From, f.sender.Sent.Directory); d != nil {
 		for _, id := range f.st.Header.Authors {
@@ -192,9 +192,9 @@ func (j *logAudit) recordUnopenedCase(it *item) {
 	}
 }
 
-// checkCaseOpened reports a party that receipted a statement in its own case although its log never
-// opens the case.
-func (c *crossCheck) checkCaseOpened(of *logAudit, self hotline.Party, p *proof) {
+// reportReceiptInUnopenedCase reports a party that receipted a statement in its own case although
+// its log never opens the case.
+func (c *crossCheck) reportReceiptInUnopenedCase(of *logAudit, self hotline.Party, p *proof) {
 	if p.Kind == receiptProof && of.unopened.Party != "" && p.Case == of.unopened.Key() {
 		of.addObservation(NewObservation(OpeningNotInLog, p.Party, p.Index,
 			fmt.Sprintf("%s signed that it received %s %s in case %s, which it opened; no entry before opens that case (the signature is in entry %d of %s)",

@@ -137,7 +137,7 @@ func (r *Report) Verdicts() iter.Seq2[Verdict, error] {
 
 // setDerivedFields sets the fields that follow from the stored ones.
 func (v *Verdict) setDerivedFields() {
-	v.Duty, v.Role, v.Section = v.Class.String(), roleForDuty(v.Class), "6.3"
+	v.Duty, v.Role, v.Section = v.Class.String(), verdictRoleOfDuty(v.Class), "6.3"
 	if !v.Subject.IsZero() {
 		v.Statement = v.Subject.String()
 	}
@@ -153,7 +153,7 @@ func (v *Verdict) setDerivedFields() {
 	v.Text = v.describe()
 }
 
-func roleForDuty(d hotline.Duty) Role {
+func verdictRoleOfDuty(d hotline.Duty) Role {
 	switch {
 	case d.Owned():
 		return Owed

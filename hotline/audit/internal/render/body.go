@@ -132,7 +132,7 @@ func formatDutyRecord(r *hotline.Record) string {
 		}
 		lines = append(lines, line)
 	}
-	lines = append(lines, formatRecordedRequests(r.Requests)...)
+	lines = append(lines, formatRequestOutcomeCounts(r.Requests)...)
 	return strings.Join(lines, "\n")
 }
 

@@ -70,5 +70,5 @@ func writeGaps(r *judge.Report, b *bufio.Writer) error {
 
 // WriteCrossJSON writes one JSON object: the fields of Report, then the array gaps.
 func WriteCrossJSON(r *judge.Report, w io.Writer) error {
-	return writeReportObject(r, w, func(b *bufio.Writer) error { return writeJSONArray(b, "gaps", r.Gaps()) })
+	return writeReportAsJSONObject(r, w, func(b *bufio.Writer) error { return writeJSONArray(b, "gaps", r.Gaps()) })
 }

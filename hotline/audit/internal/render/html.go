@@ -162,8 +162,8 @@ func (p *htmlReport) RungsByStatus() []tally.StatusPart[judge.Rung] {
 	return tally.SplitByStatus(p.Rungs, func(w *judge.Rung) string { return w.Status })
 }
 
-// truncatedText returns a value as text of at most MaxPageText characters.
-func truncatedText(v any) string { return truncateString(fmt.Sprint(v), MaxPageText) }
+// formatValueTruncated returns a value as text of at most MaxPageText characters.
+func formatValueTruncated(v any) string { return truncateString(fmt.Sprint(v), MaxPageText) }
 
 func truncateString(s string, limit int) string {
 	n := utf8.RuneCountInString(s)
@@ -186,5 +186,5 @@ func abbreviateHex(s string) string {
 	if len(s) == 2*len(hotline.ID{}) {
 		return s[:12]
 	}
-	return truncatedText(s)
+	return formatValueTruncated(s)
 }

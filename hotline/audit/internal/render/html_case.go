@@ -109,7 +109,7 @@ func (p *htmlReport) fillCases() error {
 			if e.Verdict != 0 {
 				words = append(words, p.tr.renderCode("verdict", e.Verdict))
 			}
-			c.addCellLine(row, e.Party, p.tr.joinAsList(words...))
+			c.addLineToPartyCell(row, e.Party, p.tr.joinAsList(words...))
 		}
 	}
 	return nil
@@ -166,28 +166,29 @@ func (p *htmlReport) addStatement(c *caseTable, s *judge.Statement) {
 		}
 		c.sent[s.ID] = row
 		p.setTimeInterval(c, row, s.From, s.Generation, s.TenderedAs)
-		c.addCellLine(row, s.From,
+		c.addLineToPartyCell(row, s.From,
 			p.tr.joinAsList(p.tr.renderCode("kind", s.Kind), p.tr.renderCode("precedence", s.Precedence)))
 	}
 	if s.Rejected == "" && len(row.ways) < MaxLanes {
 		row.ways = append(row.ways, *s)
 	}
 	if e := p.passed[passageKey{s.ID, s.To}]; e != nil {
-		c.addCellLine(row, s.To,
+		c.addLineToPartyCell(row, s.To,
 			p.tr.translateAuditText("passed-on", "party", e.Peer, "time", timeOfDay(e.Passage.Signed)))
 	}
 	switch {
 	case s.Rejected != "":
-		c.addCellLine(row, s.To,
+		c.addLineToPartyCell(row, s.To,
 			p.tr.translateAuditText("unaccepted", "reason", p.tr.renderCode("refusal", s.Rejected)))
 		return
 	case s.Received == 0:
-		c.addCellLine(row, s.To, p.tr.translateAuditText("unreceived"))
+		c.addLineToPartyCell(row, s.To, p.tr.translateAuditText("unreceived"))
 	default:
-		c.addCellLine(row, s.To, p.tr.translateAuditText("got", "span", p.tr.renderMaxDuration(s.Received-s.Tendered)))
+		c.addLineToPartyCell(row, s.To,
+			p.tr.translateAuditText("got", "span", p.tr.renderMaxDuration(s.Received-s.Tendered)))
 	}
 	if s.Acknowledged != 0 {
-		c.addCellLine(row, s.To,
+		c.addLineToPartyCell(row, s.To,
 			p.tr.translateAuditText("had", "span", p.tr.renderMaxDuration(s.Acknowledged-s.Tendered)))
 	}
 }
@@ -214,9 +215,10 @@ func (c *caseTable) addMissedDeadline(v *judge.Verdict, words translator) {
 		return
 	}
 	row.Late, row.lapse = v.Role == judge.Owed, true
-	c.addCellLine(row, party, text)
+	c.addLineToPartyCell(row, party, text)
 	if v.Reason != "" {
-		c.addCellLine(row, party, words.translateAuditText("reason", "reason", words.renderCode("reason", v.Reason)))
+		c.addLineToPartyCell(row, party,
+			words.translateAuditText("reason", "reason", words.renderCode("reason", v.Reason)))
 	}
 }
 
@@ -231,8 +233,8 @@ func (c *caseTable) addRow(at hotline.Time, by hotline.Party) *caseRow {
 	return row
 }
 
-// addCellLine adds a line of text to a party's cell in a row of the case's table.
-func (c *caseTable) addCellLine(row *caseRow, party hotline.Party, line template.HTML) {
+// addLineToPartyCell adds a line of text to a party's cell in a row of the case's table.
+func (c *caseTable) addLineToPartyCell(row *caseRow, party hotline.Party, line template.HTML) {
 	if row == nil {
 		return
 	}

@@ -43,7 +43,7 @@ func (w translator) articleHeading(a tally.ArticleReview) template.HTML {
 	case a.Name == "":
 		return w.translateAuditText("review-rest")
 	}
-	return escapeCodebookText(hotline.Printable(truncatedText(a.Name)))
+	return escapeCodebookText(hotline.Printable(formatValueTruncated(a.Name)))
 }
 
 // renderDelays renders the median and the longest delay.
@@ -62,10 +62,10 @@ func (w translator) renderDelays(g *tally.ReviewCount) template.HTML {
 func (w translator) renderReasons(g *tally.ReviewCount) template.HTML {
 	var list []rendered
 	for _, code := range slices.Sorted(maps.Keys(g.Reasons)) {
-		list = append(list, w.appendCount(w.renderCode("reason", code), g.Reasons[code]))
+		list = append(list, w.labelWithCount(w.renderCode("reason", code), g.Reasons[code]))
 	}
 	if g.NoReason > 0 {
-		list = append(list, w.appendCount(rendered(w.book.Text("audit.review-silent")), g.NoReason))
+		list = append(list, w.labelWithCount(rendered(w.book.Text("audit.review-silent")), g.NoReason))
 	}
 	return w.joinOrDash(list)
 }
@@ -74,12 +74,12 @@ func (w translator) renderReasons(g *tally.ReviewCount) template.HTML {
 func (w translator) renderOutcomes(g *tally.ReviewCount) template.HTML {
 	var list []rendered
 	for _, p := range outcomesWithoutColumn(g) {
-		list = append(list, w.appendCount(w.renderCode("outcome", p.word), p.count))
+		list = append(list, w.labelWithCount(w.renderCode("outcome", p.word), p.count))
 	}
 	return w.joinOrDash(list)
 }
 
-func (w translator) appendCount(text rendered, n uint64) rendered {
+func (w translator) labelWithCount(text rendered, n uint64) rendered {
 	return text + ": " + rendered(formatCount(n))
 }
 

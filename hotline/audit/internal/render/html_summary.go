@@ -108,7 +108,7 @@ func (p *htmlReport) fillSummary() error {
 	room := min(len(rest), tally.MaxTableRows-len(p.Duties))
 	p.DutiesMore += uint64(len(rest) - room)
 	p.Duties = append(p.Duties, rest[:room]...)
-	s.sortAndStoreRows(p)
+	s.storeSortedRowsInReport(p)
 	for _, c := range p.Cases {
 		c.sortAndLayOut()
 		c.Timeline = c.drawTimeline(p.tr)
@@ -182,8 +182,8 @@ func (s *summary) countOpenQuestion(text string, v *judge.Verdict, log hotline.P
 	}
 }
 
-// sortAndStoreRows sorts the summary's rows and stores them in the HTML report.
-func (s *summary) sortAndStoreRows(p *htmlReport) {
+// storeSortedRowsInReport sorts the summary's rows and stores them in the HTML report.
+func (s *summary) storeSortedRowsInReport(p *htmlReport) {
 	p.Warnings = s.warned.Values()
 	slices.SortFunc(p.Warnings, func(a, b warningRow) int {
 		return cmp.Or(tally.CompareStatus(a.Status, b.Status), cmp.Compare(a.First, b.First),

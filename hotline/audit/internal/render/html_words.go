@@ -18,7 +18,7 @@ func (w translator) templateFuncs() template.FuncMap {
 	return template.FuncMap{
 		"say": w.translateAuditText, "word": w.translateCode, "mark": w.statusBadge, "span": w.renderDuration,
 		"bound": w.renderMaxDuration, "list": w.renderPartyList,
-		"text": truncatedText, "id": shortID, "instant": formatRFC3339,
+		"text": formatValueTruncated, "id": shortID, "instant": formatRFC3339,
 		"date": human.Day, "clock": timeOfDay, "fixed": func(name string) string { return w.book.Fixed(name) },
 		"label": func(name string) string { return w.book.Label(name) }, "plain": w.renderCode,
 		"reached": w.renderAlertShareAndDelay, "notice": escapeCodebookText, "question": w.renderOpenQuestion,
@@ -71,14 +71,14 @@ func (w translator) translateText(group, name string, slots ...any) template.HTM
 			args[i] = string(known)
 			continue
 		}
-		args[i] = hotline.Printable(truncatedText(v))
+		args[i] = hotline.Printable(formatValueTruncated(v))
 	}
 	return escapeCodebookText(w.book.Text(codebook.Key(group+"."+name), args...))
 }
 
 // translateCode renders the translation of a code in a codebook group.
 func (w translator) translateCode(group string, code any) template.HTML {
-	return escapeCodebookText(w.book.Word(codebook.Group(group), hotline.Printable(truncatedText(code))))
+	return escapeCodebookText(w.book.Word(codebook.Group(group), hotline.Printable(formatValueTruncated(code))))
 }
 
 // bidi replaces the codebook's Unicode direction isolates, which are meant for terminals, with bdi
@@ -120,7 +120,7 @@ func (w translator) renderPartyList(parties []hotline.Party) template.HTML {
 func (w translator) renderParties(parties []hotline.Party) rendered {
 	var list []string
 	for _, p := range parties {
-		list = append(list, w.book.Isolate(hotline.Printable(truncatedText(p))))
+		list = append(list, w.book.Isolate(hotline.Printable(formatValueTruncated(p))))
 	}
 	return rendered(w.book.List(list))
 }
@@ -139,7 +139,7 @@ var noIsolates = strings.NewReplacer("\u2068", "", "\u2069", "")
 
 // renderCode translates a code, for use as a value in a sentence of the codebook.
 func (w translator) renderCode(group codebook.Group, code any) rendered {
-	return rendered(noIsolates.Replace(w.book.Word(group, hotline.Printable(truncatedText(code)))))
+	return rendered(noIsolates.Replace(w.book.Word(group, hotline.Printable(formatValueTruncated(code)))))
 }
 
 // timeOfDay returns the UTC time of day.

@@ -21,9 +21,9 @@ func WriteCaseJSON[T any](w io.Writer, id, name string, list iter.Seq2[T, error]
 	return b.Flush()
 }
 
-// writeReportObject writes one JSON object: the report's fields, followed by the members that the
-// given functions write.
-func writeReportObject(r *judge.Report, w io.Writer, more ...func(*bufio.Writer) error) error {
+// writeReportAsJSONObject writes one JSON object: the report's fields, followed by the members that
+// the given functions write.
+func writeReportAsJSONObject(r *judge.Report, w io.Writer, more ...func(*bufio.Writer) error) error {
 	if err := r.ComputeVerdicts(); err != nil { // computing the verdicts also detects floods
 		return err
 	}
@@ -47,7 +47,7 @@ func writeReportObject(r *judge.Report, w io.Writer, more ...func(*bufio.Writer)
 // WriteJSON writes one JSON object: the fields of Report, then the arrays statements (of Statement)
 // and chronology (of Event).
 func WriteJSON(r *judge.Report, w io.Writer) error {
-	return writeReportObject(r, w,
+	return writeReportAsJSONObject(r, w,
 		func(b *bufio.Writer) error { return writeJSONArray(b, "statements", r.Statements()) },
 		func(b *bufio.Writer) error { return writeJSONArray(b, "chronology", r.Chronology()) })
 }

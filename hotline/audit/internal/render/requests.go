@@ -44,9 +44,9 @@ func requestCells(g *tally.RequestCount) []string {
 	return cells
 }
 
-// formatRecordedRequests formats the requests in the record of a party's conduct that comes with a
-// question.
-func formatRecordedRequests(list []hotline.RecordedRequests) (lines []string) {
+// formatRequestOutcomeCounts formats the requests in the record of a party's conduct that comes
+// with a question.
+func formatRequestOutcomeCounts(list []hotline.RecordedRequests) (lines []string) {
 	for _, r := range list {
 		line := fmt.Sprintf("%d × %s: no outcome", r.Count, r.Request)
 		if r.Result != 0 {

@@ -75,7 +75,7 @@ func WriteOverview(r *judge.Report, b *bufio.Writer, how Text) error {
 	} else {
 		fmt.Fprintf(b, "\nConvention %s: this id is what the logs say of themselves.\nCompare it with one known from elsewhere, or give that with --convention.\n", r.Convention)
 	}
-	writeLogs(r, b)
+	writeAuditedLogSummaries(r, b)
 	writeFloods(r, b, how)
 	writeObservations(r, b, lead, how)
 	writeOverdueDisagreements(r, b)
@@ -111,7 +111,7 @@ func writeCaveats(r *judge.Report, b *bufio.Writer) {
 	}
 }
 
-func writeLogs(r *judge.Report, b *bufio.Writer) {
+func writeAuditedLogSummaries(r *judge.Report, b *bufio.Writer) {
 	fmt.Fprintf(b, "\nLogs\n")
 	for _, l := range r.Logs {
 		kind := string(l.Kind)
@@ -216,7 +216,7 @@ func WriteFindings(r *judge.Report, w io.Writer) error {
 	b := bufio.NewWriter(w)
 	fmt.Fprintln(b, Disclaimer)
 	lead.write(b)
-	writeLogs(r, b)
+	writeAuditedLogSummaries(r, b)
 	writeObservations(r, b, lead, Text{})
 	writeOverdueDisagreements(r, b)
 	writeCaveats(r, b)

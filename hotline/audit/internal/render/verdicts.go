@@ -184,7 +184,7 @@ func writeIntervalSummary(r *judge.Report, b *bufio.Writer) {
 // WriteVerdictsJSON writes one JSON object: the fields of Report, then the array verdicts of the
 // duties that keep accepts; a nil keep accepts all.
 func WriteVerdictsJSON(r *judge.Report, w io.Writer, keep func(*judge.Verdict) bool) error {
-	return writeReportObject(r, w, func(b *bufio.Writer) error {
+	return writeReportAsJSONObject(r, w, func(b *bufio.Writer) error {
 		return writeJSONArray(b, "verdicts", Filter(r.VerdictsWithFloods(), keep))
 	})
 }

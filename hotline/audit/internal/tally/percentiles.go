@@ -34,10 +34,10 @@ func (d *delays) add(group uint64, time hotline.Time) error {
 	return d.all.Add(&delay{group, time})
 }
 
-// forEachGroupPercentiles passes the requested percentiles of each group to the callback, in group
+// visitPercentilesByGroup passes the requested percentiles of each group to the callback, in group
 // order, skipping groups with too few delays. A percentile is by nearest rank: the smallest delay
 // that the given percentage of the group does not exceed.
-func (d *delays) forEachGroupPercentiles(least uint64, percents []uint64,
+func (d *delays) visitPercentilesByGroup(least uint64, percents []uint64,
 	found func(group uint64, values []hotline.Time)) error {
 	place := uint64(0) // rank within the group
 	var values []hotline.Time

@@ -37,7 +37,7 @@ func TestPercentilesAreExact(t *testing.T) {
 		t.Errorf("%d temporary files, %v", len(files), err)
 	}
 	told := 0
-	if err := k.forEachGroupPercentiles(5, []uint64{50, 95}, func(g uint64, values []hotline.Time) {
+	if err := k.visitPercentilesByGroup(5, []uint64{50, 95}, func(g uint64, values []hotline.Time) {
 		told++
 		all := groups[g]
 		slices.Sort(all)

@@ -159,12 +159,12 @@ func NewReviewCounter(r *judge.Report, from, until hotline.Time) *reviewCounter 
 // Finish returns the review, with the counts grouped by article.
 func (c *reviewCounter) Finish(articles []Article) (*Review, error) {
 	s := c.review
-	err := c.delays.forEachGroupPercentiles(1, []uint64{50, 100}, func(n uint64, values []hotline.Time) {
+	err := c.delays.visitPercentilesByGroup(1, []uint64{50, 100}, func(n uint64, values []hotline.Time) {
 		c.counts[n].MedianDelay, c.counts[n].LongestDelay = values[0], values[1]
 	})
 	for _, a := range append(slices.Clone(articles), Article{Duties: dutiesWithoutArticle(articles)}) {
 		if len(a.Duties) > 0 {
-			s.Articles = append(s.Articles, c.articleCounts(a, s.Parties))
+			s.Articles = append(s.Articles, c.buildArticleReview(a, s.Parties))
 		}
 	}
 	return s, err
@@ -225,8 +225,9 @@ func (g *ReviewCount) add(v *judge.Verdict, whole bool) {
 	}
 }
 
-// articleCounts returns the counts of one article, ACTUAL first, and the parties without a count.
-func (c *reviewCounter) articleCounts(a Article, parties []Coverage) ArticleReview {
+// buildArticleReview returns the counts of one article, ACTUAL first, and the parties without a
+// count.
+func (c *reviewCounter) buildArticleReview(a Article, parties []Coverage) ArticleReview {
 	out := ArticleReview{Name: a.Name, Counts: []ReviewCount{}}
 	for _, d := range a.Duties {
 		out.Duties = append(out.Duties, d.String())

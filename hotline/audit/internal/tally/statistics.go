@@ -215,7 +215,7 @@ func countDuties(r *judge.Report, s *Statistics) error {
 			}
 		}
 	}
-	err := delays.forEachGroupPercentiles(MinSample, []uint64{50, 95}, func(n uint64, values []hotline.Time) {
+	err := delays.visitPercentilesByGroup(MinSample, []uint64{50, 95}, func(n uint64, values []hotline.Time) {
 		g := groups.list[n]
 		g.Figures = &Figures{Done: delays.counts[n], OnTimePermille: onTimePermille(g.InTime, g.Late, g.NotDone),
 			Median: values[0]}

@@ -35,8 +35,8 @@ func (c cursor) String() string {
 	return fmt.Sprintf("%s.%d.%d.%s", c.party, c.generation, c.index, c.hash)
 }
 
-// movedToEntry returns the cursor of an entry in the same log.
-func (c cursor) movedToEntry(index uint64, entry []byte) cursor {
+// withEntryPosition returns the cursor of an entry in the same log.
+func (c cursor) withEntryPosition(index uint64, entry []byte) cursor {
 	leaf := tlog.LeafHash(entry)
 	return cursor{c.party, c.generation, index, fmt.Sprintf("%x", leaf[:4])}
 }
@@ -82,7 +82,7 @@ func (ev *Events) listEvents(ctx context.Context, who *desk.Officer, r *desk.Eve
 			if err != nil {
 				return err
 			}
-			v.Next = log.movedToEntry(next, raw).String()
+			v.Next = log.withEntryPosition(next, raw).String()
 			if e != nil {
 				e.Index, e.Cursor = next, v.Next
 				v.Events = append(v.Events, *e)
@@ -115,7 +115,7 @@ func (ev *Events) indexAfterCursor(log cursor, text string) (uint64, error) {
 		return 0, nil
 	case c.generation == log.generation && c.index < ev.Store.Size():
 		raw, err := ev.Store.Entry(c.index)
-		if err != nil || log.movedToEntry(c.index, raw) == c {
+		if err != nil || log.withEntryPosition(c.index, raw) == c {
 			return c.index + 1, err
 		}
 	}
@@ -153,7 +153,7 @@ func (ev *Events) eventForEntry(who *desk.Officer, raw []byte) (*desk.Event, err
 		}
 		e.Type, e.Duty, e.Peer, e.Due, e.Case = desk.EventDue, c.Duty, c.Peer, c.Due, entry.Scope.Case
 		e.Overdue, e.Office, e.Targets, e.Seat = c.Overdue, c.Office, c.Targets, c.Seat
-		st, err = ev.findOpeningStatement(c.Subject)
+		st, err = ev.findStatementThatOpenedDuty(c.Subject)
 	case *hotline.Document:
 		return documentPublishedEvent(entry.Time, c.Raw)
 	case *hotline.Genesis:
@@ -178,7 +178,7 @@ func (ev *Events) eventForEntry(who *desk.Officer, raw []byte) (*desk.Event, err
 		if h.Kind != hotline.KindRetract || e.Type != desk.EventReceived && e.Type != desk.EventAccepted {
 			return nil, nil
 		}
-		if of, err := ev.findOpeningStatement(*h.Re); of == nil || of.Header.From != h.From || !who.MaySee(of) {
+		if of, err := ev.findStatementThatOpenedDuty(*h.Re); of == nil || of.Header.From != h.From || !who.MaySee(of) {
 			return nil, err
 		}
 	}
@@ -190,8 +190,8 @@ func (ev *Events) eventForEntry(who *desk.Officer, raw []byte) (*desk.Event, err
 	return e, nil
 }
 
-// findOpeningStatement returns the statement that opened a duty, or nil if no statement did.
-func (ev *Events) findOpeningStatement(id hotline.ID) (*hotline.Statement, error) {
+// findStatementThatOpenedDuty returns the statement that opened a duty, or nil if no statement did.
+func (ev *Events) findStatementThatOpenedDuty(id hotline.ID) (*hotline.Statement, error) {
 	if id.IsZero() {
 		return nil, nil
 	}

@@ -27,7 +27,7 @@ func (rd *Reader) Inbox(ctx context.Context, who *desk.Officer, r *desk.InboxReq
 	if r.Since > 0 {
 		first = logscan.FirstIndexSince(rd.Store, r.Since)
 	}
-	kinds, log := selectedKinds(r), &logscan.Cursor{Store: rd.Store}
+	kinds, log := kindsMatchingRequest(r), &logscan.Cursor{Store: rd.Store}
 	// Only a filtered request may get an empty partial list: older desks, which don't filter,
 	// cannot continue after one.
 	filtered := len(r.Kinds) > 0 || r.NoLineTests || r.InCases || r.Case != nil || who.Ceiling() != 0
@@ -83,8 +83,8 @@ func (rd *Reader) requireFullHistory() error {
 	return nil
 }
 
-// selectedKinds returns the statement kinds that pass the request's filters.
-func selectedKinds(r *desk.InboxRequest) (kinds []hotline.Kind) {
+// kindsMatchingRequest returns the statement kinds that pass the request's filters.
+func kindsMatchingRequest(r *desk.InboxRequest) (kinds []hotline.Kind) {
 	for _, rules := range hotline.Kinds() {
 		k := rules.Kind
 		lineTest := k == hotline.KindLineTest || k == hotline.KindLineReply
@@ -246,18 +246,18 @@ func finalDeliveryStageInEntry(content any, i uint64, st *hotline.Statement) (p 
 			return c.To, desk.StageHanded
 		}
 	case *hotline.Brought:
-		return deliveryStageAfterAnswer(c.Statement, st)
+		return stageFromAckOrReject(c.Statement, st)
 	case *hotline.Received:
 		if c.Code == "" {
-			return deliveryStageAfterAnswer(c.Statement, st)
+			return stageFromAckOrReject(c.Statement, st)
 		}
 	}
 	return "", ""
 }
 
-// deliveryStageAfterAnswer returns the sender and the resulting stage if raw is a peer's reject or
+// stageFromAckOrReject returns the sender and the resulting stage if raw is a peer's reject or
 // acknowledgement of our statement st.
-func deliveryStageAfterAnswer(raw []byte, st *hotline.Statement) (p hotline.Party, stage desk.Stage) {
+func stageFromAckOrReject(raw []byte, st *hotline.Statement) (p hotline.Party, stage desk.Stage) {
 	said, err := hotline.Parse(raw)
 	if err != nil || said.Header.Re == nil || *said.Header.Re != st.ID {
 		return "", ""

@@ -41,9 +41,9 @@ type Caller struct {
 	Officer *hotline.Officer // nil unless the key belongs to an officer
 }
 
-// losesRights reports whether an officer has lost a role in a newer roster, or has a key that
+// hasLostRightsIn reports whether an officer has lost a role in a newer roster, or has a key that
 // expires sooner there.
-func (c Caller) losesRights(now Caller) bool {
+func (c Caller) hasLostRightsIn(now Caller) bool {
 	if c.Officer == nil || now.Officer == nil {
 		return false
 	}
@@ -215,7 +215,7 @@ func (e *Endpoint) configForCaller(caller *quic.ClientInfo) (*quic.Config, error
 	if inGroup {
 		return c, nil
 	}
-	if e.handshakes.allowsSlowHandshake(caller.RemoteAddr) {
+	if e.handshakes.canAllowSlowHandshake(caller.RemoteAddr) {
 		c.HandshakeIdleTimeout = link.QUICConfig().HandshakeIdleTimeout
 	}
 	return e.shaper.Trace(c, caller.RemoteAddr), nil
@@ -245,7 +245,7 @@ func (e *Endpoint) acceptLoop(accept func(context.Context) (*quic.Conn, error), 
 		// Check the roster again now that the connection is tracked: Reauthorize would have missed
 		// it if the roster changed in between.
 		now, ok := e.cfg.Roster.CallerByKey(cs.NegotiatedProtocol, key)
-		if !ok || who.losesRights(now) {
+		if !ok || who.hasLostRightsIn(now) {
 			_ = conn.CloseWithError(closeUnknown, "unknown key")
 			continue
 		}
@@ -275,7 +275,7 @@ func (e *Endpoint) Reauthorize() {
 	defer e.mu.Unlock()
 	for conn, who := range e.open {
 		now, ok := e.cfg.Roster.CallerByKey(who.alpn, who.key)
-		if ok && !who.who.losesRights(now) {
+		if ok && !who.who.hasLostRightsIn(now) {
 			continue
 		}
 		code := closeUnknown

@@ -92,8 +92,9 @@ func (l *handshakeLimiter) reserveSlot(from netip.Addr, verified bool) *handshak
 	return &handshake{l: l}
 }
 
-// allowsSlowHandshake reports whether a caller's handshake may take as long as a narrow line needs.
-func (l *handshakeLimiter) allowsSlowHandshake(caller net.Addr) bool {
+// canAllowSlowHandshake reports whether a caller's handshake may take as long as a narrow line
+// needs.
+func (l *handshakeLimiter) canAllowSlowHandshake(caller net.Addr) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.open < slowStrangers || l.isKnownAddress(paths.IP(caller))

@@ -53,7 +53,7 @@ func (e *Endpoint) pruneRoutes() {
 	maps.DeleteFunc(e.routes, func(n hotline.Node, _ *paths.Route) bool { return !listed[n] })
 }
 
-func (e *Endpoint) existingRoute(n hotline.Node) *paths.Route {
+func (e *Endpoint) cachedRouteTo(n hotline.Node) *paths.Route {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return e.routes[n]
@@ -78,7 +78,7 @@ func (e *Endpoint) inboundPathKind(key keys.Public) (kind paths.Kind) {
 
 // TestPaths asks for the unused paths to a node to be tested soon.
 func (e *Endpoint) TestPaths(n hotline.Node) {
-	if r := e.existingRoute(n); r != nil {
+	if r := e.cachedRouteTo(n); r != nil {
 		r.Test()
 	}
 }
@@ -86,7 +86,7 @@ func (e *Endpoint) TestPaths(n hotline.Node) {
 // Paths returns the state of each path to a peer's node.
 func (e *Endpoint) Paths(n hotline.Node) *desk.PathsView {
 	v := &desk.PathsView{Node: n.Name, Addr: n.Addr, Accepted: string(e.inboundPathKind(n.Key))}
-	r := e.existingRoute(n)
+	r := e.cachedRouteTo(n)
 	if r == nil {
 		return v
 	}
@@ -98,7 +98,8 @@ func (e *Endpoint) Paths(n hotline.Node) *desk.PathsView {
 		case s.Tested.IsZero():
 			path.State, path.Tested = desk.PathUntested, 0
 		case s.Failure != nil:
-			path.State, path.Cause, path.Detail = desk.PathFails, string(s.Failure.Cause), link.Sanitize(s.Failure.Detail)
+			path.State, path.Cause, path.Detail = desk.PathFails, string(s.Failure.Cause),
+				link.Sanitize(s.Failure.Detail)
 		}
 		v.Paths = append(v.Paths, path)
 	}

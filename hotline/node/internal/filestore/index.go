@@ -54,9 +54,9 @@ func (x *fileRefIndex) add(t *fileRef) {
 	}
 }
 
-// setDraftsAndPrune replaces the indexed files of drafts, and forgets the files of statements
-// logged before oldest.
-func (x *fileRefIndex) setDraftsAndPrune(drafts []*fileRef, oldest hotline.Time) {
+// replaceDraftsDropOldRefs replaces the indexed files of drafts, and forgets the files of
+// statements logged before oldest.
+func (x *fileRefIndex) replaceDraftsDropOldRefs(drafts []*fileRef, oldest hotline.Time) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.drafts = drafts

@@ -29,14 +29,14 @@ func TestFilesStayWithinTheQuota(t *testing.T) {
 	}
 	s.add(tag(1, hotline.FilesOfOne/2, "XB"))
 	s.add(tag(2, hotline.FilesOfOne/2, "XB"))
-	s.setDraftsAndPrune([]*fileRef{tag(3, 1), tag(2, 1)}, 0)
+	s.replaceDraftsDropOldRefs([]*fileRef{tag(3, 1), tag(2, 1)}, 0)
 	keeps("full", 1, 2)
 	if err := os.WriteFile(filepath.Join(dir, hotline.ID{1}.String()+".removed"), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
 	s.dropRemovedFiles(store.folder.Removed)
 	keeps("removed by an operator", 2, 3)
-	s.setDraftsAndPrune(nil, 0)
+	s.replaceDraftsDropOldRefs(nil, 0)
 	keeps("withdrawn", 2)
 	for party, want := range map[hotline.Party]bool{"XA": true, "XB": true, "XC": false} {
 		if got := s.partyMayRead(party, hotline.ID{2}); got != want {

@@ -40,7 +40,7 @@ func (s *Store) refreshFileIndex(ctx context.Context) bool {
 			tags = append(tags, t)
 		}
 	}
-	s.index.setDraftsAndPrune(tags, oldest)
+	s.index.replaceDraftsDropOldRefs(tags, oldest)
 	if time.Since(s.swept) >= sweepInterval {
 		s.index.dropRemovedFiles(s.folder.Removed)
 		s.removeOrphans()

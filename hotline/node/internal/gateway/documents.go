@@ -101,7 +101,7 @@ func (g *Gateway) sendDocument(ctx context.Context, d *outgoingDocument, address
 		return g.sendFileByMail(ctx, address, subject, documentMailBody, &d.EnvelopeFile)
 	}
 	if files, err := os.ReadDir(g.out); err != nil || len(files) >= maxFiles {
-		return errors.Join(err, g.errOutboxFull())
+		return errors.Join(err, g.outboxFullError())
 	}
 	return g.writeOutgoingFile(d.to, d.EnvelopeFile)
 }

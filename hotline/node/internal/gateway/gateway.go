@@ -163,7 +163,7 @@ func (g *Gateway) Alarms() []string {
 // importNextFiles imports the next batch of files from a drop box, most urgent first. It writes the
 // receipts to "out" before it marks the files as imported.
 func (g *Gateway) importNextFiles(ctx context.Context, d *fileTracker) (more bool, err error) {
-	list, more, err := d.readDueFiles(g.Now())
+	list, more, err := d.readNextImportBatch(g.Now())
 	slices.SortStableFunc(list, func(a, b *fileImport) int {
 		return cmp.Compare(a.mostUrgentPrecedence(), b.mostUrgentPrecedence())
 	})
@@ -252,7 +252,7 @@ func (g *Gateway) importEnvelope(ctx context.Context, raw []byte, receipts map[h
 // writeReceipts seals receipts for a party into envelopes and writes them to "out".
 func (g *Gateway) writeReceipts(to hotline.Party, receipts [][]byte) error {
 	if files, err := os.ReadDir(g.out); err != nil || len(files) >= maxFiles {
-		return errors.Join(err, g.errOutboxFull())
+		return errors.Join(err, g.outboxFullError())
 	}
 	var own, peer *hotline.SignedDirectory
 	var convention hotline.ID
@@ -304,7 +304,7 @@ func (g *Gateway) sendDueEnvelopes(ctx context.Context) (more bool, err error) {
 			break
 		}
 		if address == "" && len(files)+sent >= maxFiles {
-			full = g.errOutboxFull()
+			full = g.outboxFullError()
 			continue
 		}
 		if err := g.sendEnvelope(ctx, x, address); err == nil {
@@ -371,7 +371,7 @@ func (g *Gateway) recordHandovers(ctx context.Context, list []pendingStatement) 
 	return nil
 }
 
-func (g *Gateway) errOutboxFull() error {
+func (g *Gateway) outboxFullError() error {
 	return fmt.Errorf("%s holds %d files: the gateway must take them away", g.out, maxFiles)
 }
 

@@ -66,7 +66,7 @@ func (m mailName) isUnread() bool {
 // list returns the mails that no person has opened, and those that the node has not processed.
 func (m *maildir) list() (list []droppedFile, err error) {
 	loadErr := m.loadProcessedList()
-	names, err := m.mailNames()
+	names, err := m.listMailFiles()
 	present := make(map[string]bool, len(names))
 	for _, name := range names {
 		key := name.folderAndUniqueName()
@@ -103,14 +103,14 @@ func (m *maildir) skipOldMail(list []droppedFile) []droppedFile {
 	return slices.DeleteFunc(list, func(f droppedFile) bool {
 		old := !mailName(f.name).isUnread() && newest.Sub(f.info.ModTime()) > hotline.SettledMemory
 		if old {
-			m.markProcessed(f.key)
+			m.addToProcessedList(f.key)
 		}
 		return old
 	})
 }
 
-// mailNames returns the mails of the inbox, then those of the Maildir++ folders.
-func (m *maildir) mailNames() (names []mailName, failed error) {
+// listMailFiles returns the mails of the inbox, then those of the Maildir++ folders.
+func (m *maildir) listMailFiles() (names []mailName, failed error) {
 	entries, err := os.ReadDir(m.dir)
 	if err != nil {
 		return nil, err
@@ -144,7 +144,7 @@ func (m *maildir) markImported(f droppedFile) error {
 			return err
 		}
 	}
-	m.markProcessed(f.key)
+	m.addToProcessedList(f.key)
 	return nil
 }
 
@@ -157,7 +157,7 @@ func (m *maildir) dismissIfHandled(a *fileImport) bool {
 		return false
 	}
 	if a.alarmed || a.content.None != nil || name.isArchived() {
-		m.markProcessed(a.key)
+		m.addToProcessedList(a.key)
 		return true
 	}
 	if renamed, err := m.setSeenFlag(name, false); err == nil {
@@ -179,7 +179,7 @@ func (m *maildir) setSeenFlag(name mailName, seen bool) (string, error) {
 	return renamed, os.Rename(filepath.Join(m.dir, string(name)), filepath.Join(m.dir, renamed))
 }
 
-func (m *maildir) markProcessed(key string) { m.done[key], m.dirty = true, true }
+func (m *maildir) addToProcessedList(key string) { m.done[key], m.dirty = true, true }
 
 // loadProcessedList reads the list of processed mails on first use. If the list is lost, mails are
 // imported again, which is idempotent.

@@ -96,8 +96,9 @@ func isPermanentFailure(err error) bool {
 	return !group.IsTransient(err) && hotline.CodeOf(err) != hotline.CodeInternal
 }
 
-// readDueFiles reads the next files that are due, new ones first, and reports whether more are due.
-func (d *fileTracker) readDueFiles(now time.Time) (list []*fileImport, more bool, err error) {
+// readNextImportBatch reads the next files that are due, new ones first, and reports whether more
+// are due.
+func (d *fileTracker) readNextImportBatch(now time.Time) (list []*fileImport, more bool, err error) {
 	due, err := d.filesDueForImport(now)
 	envelopes := 0
 	for i, a := range due {

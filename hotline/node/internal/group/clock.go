@@ -111,9 +111,9 @@ func (g *Group) readClock(ctx context.Context, voter string) *hotline.Reading {
 	return &hotline.Reading{Node: voter, Time: t.Time + (back-sent)/2}
 }
 
-// updateClockState records whether a quorum of clocks confirmed the time of a command. A command
-// that wrote no entries proves nothing either way.
-func (g *Group) updateClockState(c *ledger.Command, r *ledger.Result) {
+// recordWhetherTimeConfirmed records whether a quorum of clocks confirmed the time of a command. A
+// command that wrote no entries proves nothing either way.
+func (g *Group) recordWhetherTimeConfirmed(c *ledger.Command, r *ledger.Result) {
 	switch {
 	case len(r.Entries) == 0:
 	case r.Time < c.Time:

@@ -165,7 +165,7 @@ func (g *Group) Propose(ctx context.Context, c *ledger.Command) (*ledger.Result,
 		return nil, RefusalFromReplicaError(err)
 	}
 	r := result.(*ledger.Result)
-	g.updateClockState(c, r)
+	g.recordWhetherTimeConfirmed(c, r)
 	return r, nil
 }
 

@@ -22,9 +22,9 @@ func (g *Guard) Hello(from hotline.Party, _ string, h *link.Hello) *link.Answer 
 	if h.Convention != id {
 		return &link.Answer{Code: hotline.CodeConvention, Text: "the peer has another convention"}
 	}
-	g.recordProvenHead(from, h)
+	g.recordOwnHeadFromHello(from, h)
 	var held link.Hello
-	g.addPeerHead(from, &held)
+	g.addPeerHeadToHello(from, &held)
 	return &link.Answer{Time: g.Now(), Head: held.Head}
 }
 
@@ -46,14 +46,14 @@ func (g *Guard) Greeting(ctx context.Context, to hotline.Party) *link.Hello {
 		h.Convention = g.Docs.Folder.Conventions[0].ID
 	}
 	complete := g.Group.AwaitLog(ctx)
-	sure := g.addPeerHead(to, h)
+	sure := g.addPeerHeadToHello(to, h)
 	h.Unsure = !complete || !sure
 	return h
 }
 
-// recordProvenHead remembers the head of our log in a peer's hello. It ignores a head without a
-// valid proof, or any peer could stop us from signing.
-func (g *Guard) recordProvenHead(from hotline.Party, hello *link.Hello) {
+// recordOwnHeadFromHello remembers the head of our log in a peer's hello. It ignores a head without
+// a valid proof, or any peer could stop us from signing.
+func (g *Guard) recordOwnHeadFromHello(from hotline.Party, hello *link.Hello) {
 	var head *provenHead
 	if hello.Head != nil && (hello.Proof != nil || len(hello.Checkpoint) > 0) {
 		h, err := g.verifyHello(hello)
@@ -89,9 +89,9 @@ func (g *Guard) verifyHello(hello *link.Hello) (*provenHead, error) {
 	return &provenHead{Head: h}, h.Verify(own, g.Docs.Folder.Conventions[0].ID, g.Docs.LogKeys())
 }
 
-// addPeerHead adds to a hello the newest head of the peer's log that this node can prove. It
+// addPeerHeadToHello adds to a hello the newest head of the peer's log that this node can prove. It
 // returns false if there may be a newer head that this node cannot prove.
-func (g *Guard) addPeerHead(of hotline.Party, h *link.Hello) (sure bool) {
+func (g *Guard) addPeerHeadToHello(of hotline.Party, h *link.Hello) (sure bool) {
 	var known ledger.Head
 	var cosigned ledger.Cosigned
 	var log []keys.Public

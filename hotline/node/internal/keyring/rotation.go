@@ -55,7 +55,7 @@ func (r *Rotation) CheckNewDirectory(ctx context.Context, c *ledger.Command) err
 	if err != nil || next.Number <= old.Number || next.Generation != old.Generation {
 		return nil
 	}
-	if err := r.checkDestruction(old, next); err != nil {
+	if err := r.refuseDestroyingNeededKey(old, next); err != nil {
 		return err
 	}
 	if GroupKeyIDs(next) == GroupKeyIDs(old) {
@@ -106,10 +106,10 @@ func describeKeyReply(node string, reply *group.Reply) string {
 	return node + " runs a version that cannot change keys: upgrade it"
 }
 
-// checkDestruction refuses a directory whose only change is to destroy a key that is still needed.
-// A directory with other changes is accepted, since it may revoke a stolen key; the nodes then
-// postpone the destruction.
-func (r *Rotation) checkDestruction(old, next *hotline.SignedDirectory) error {
+// refuseDestroyingNeededKey refuses a directory whose only change is to destroy a key that is still
+// needed. A directory with other changes is accepted, since it may revoke a stolen key; the nodes
+// then postpone the destruction.
+func (r *Rotation) refuseDestroyingNeededKey(old, next *hotline.SignedDirectory) error {
 	if next.Destroys(next.Sealing.ID()) || next.Destroys(old.Sealing.ID()) {
 		return hotline.Refuse(hotline.CodeDocument,
 			"directory %d destroys the sealing key that is in force: first import the directory that replaces the key",

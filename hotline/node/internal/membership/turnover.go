@@ -37,7 +37,7 @@ func (m *Manager) FollowNodeChanges(ctx context.Context) {
 		members, _ := m.Group.Members() // Raft answers from memory and cannot fail
 		if _, led := m.Group.Leader(); !led {
 			t.fetchDirectory(ctx, members)
-			t.readmitVoters(ctx, members)
+			t.readmitDepartedVotersForQuorum(ctx, members)
 		}
 		t.recalled = slices.DeleteFunc(t.recalled, func(x hotline.Node) bool { return !isVoter(members, x.Name) })
 		guests := slices.Clone(t.recalled)
@@ -92,10 +92,10 @@ func (m *Manager) ServeNewerDirectory(number uint64) *group.Reply {
 	return &group.Reply{}
 }
 
-// readmitVoters readmits voters that have left the directory until the group has removed them, but
-// only if the others are no quorum. A stolen machine thus stays locked out of a group that can do
-// without it.
-func (t *nodeChangeTracker) readmitVoters(ctx context.Context, members []replica.Server) {
+// readmitDepartedVotersForQuorum readmits voters that have left the directory until the group has
+// removed them, but only if the others are no quorum. A stolen machine thus stays locked out of a
+// group that can do without it.
+func (t *nodeChangeTracker) readmitDepartedVotersForQuorum(ctx context.Context, members []replica.Server) {
 	admitted, directories := t.Roster.Get().Nodes, t.Docs.OwnDirectoriesOfGeneration()
 	var left []hotline.Node
 	for _, member := range members {

@@ -36,7 +36,7 @@ type queue struct {
 	precedence hotline.Precedence
 }
 
-func queueForPage(p *ledger.Paging) queue {
+func queueKeyOfPage(p *ledger.Paging) queue {
 	return queue{p.Page.Duty, p.Page.Peer, p.Page.Seat, p.Page.Status, p.Page.Precedence}
 }
 
@@ -65,7 +65,8 @@ type Pages struct {
 // merged with others.
 func (m *Pages) MergedCount(p *ledger.Paging) int {
 	_, merged := m.covers[p.Page.Index]
-	if n := m.sizes[queueForPage(p)]; n > maxUnmergedLocal || p.Page.Peer != "" && n > maxUnmerged || merged && n > 1 {
+	if n := m.sizes[queueKeyOfPage(p)]; n > maxUnmergedLocal || p.Page.Peer != "" && n > maxUnmerged ||
+		merged && n > 1 {
 		return n
 	}
 	return 0
@@ -74,7 +75,7 @@ func (m *Pages) MergedCount(p *ledger.Paging) int {
 // StartDuePages goes through all open pages and calls start for each unstarted one that should be
 // sent now. start reports whether it began the page.
 func (m *Pages) StartDuePages(open []ledger.Paging, now hotline.Time, start func(*ledger.Paging) bool) {
-	live := m.recountAndPrune(open, now)
+	live := m.recountQueuesDropFinished(open, now)
 	var order []audience
 	pending := map[audience][]*ledger.Paging{}
 	for i := range open {
@@ -84,9 +85,9 @@ func (m *Pages) StartDuePages(open []ledger.Paging, now hotline.Time, start func
 		case p.Stage != ledger.PageIntend:
 		case !merged && m.MergedCount(p) == 0:
 			start(p)
-		case c.repeat == p.Repeat && coversMergedPages(live[c.by]):
+		case c.repeat == p.Repeat && canCoverMergedPages(live[c.by]):
 		default:
-			a := audience{queueForPage(p), p.Page.Office, strings.Join(p.Page.Targets, " ")}
+			a := audience{queueKeyOfPage(p), p.Page.Office, strings.Join(p.Page.Targets, " ")}
 			if pending[a] == nil {
 				order = append(order, a)
 			}
@@ -113,9 +114,9 @@ func (m *Pages) StartDuePages(open []ledger.Paging, now hotline.Time, start func
 	}
 }
 
-// recountAndPrune recounts the queues, and forgets finished pages and expired pauses. It returns
-// the pages of open duties by the index of their Due entry.
-func (m *Pages) recountAndPrune(open []ledger.Paging, now hotline.Time) map[uint64]*ledger.Paging {
+// recountQueuesDropFinished recounts the queues, and forgets finished pages and expired pauses. It
+// returns the pages of open duties by the index of their Due entry.
+func (m *Pages) recountQueuesDropFinished(open []ledger.Paging, now hotline.Time) map[uint64]*ledger.Paging {
 	if m.covers == nil {
 		m.covers, m.last = map[uint64]cover{}, map[audience]hotline.Time{}
 	}
@@ -124,7 +125,7 @@ func (m *Pages) recountAndPrune(open []ledger.Paging, now hotline.Time) map[uint
 	for i := range open {
 		if p := &open[i]; p.Stage != ledger.PageBreak {
 			live[p.Page.Index] = p
-			m.sizes[queueForPage(p)]++
+			m.sizes[queueKeyOfPage(p)]++
 		}
 	}
 	maps.DeleteFunc(m.covers, func(due uint64, _ cover) bool { return live[due] == nil })
@@ -132,8 +133,8 @@ func (m *Pages) recountAndPrune(open []ledger.Paging, now hotline.Time) map[uint
 	return live
 }
 
-// coversMergedPages reports whether a page still stands for the pages merged into it: its duty is
+// canCoverMergedPages reports whether a page still stands for the pages merged into it: its duty is
 // open, and it has not failed on every channel.
-func coversMergedPages(p *ledger.Paging) bool {
+func canCoverMergedPages(p *ledger.Paging) bool {
 	return p != nil && (p.Stage != ledger.PageRest || len(p.Taken) > 0)
 }

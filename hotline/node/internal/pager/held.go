@@ -23,7 +23,7 @@ func (d *pageJobs) resolveCanceledPage(ctx context.Context, p *ledger.Paging, at
 			was := func(a hotline.PageAttempt) bool { return a.Route == uint64(i) && a.Channel == name }
 			if lasting, _ := d.Channels.Lasting(name); lasting &&
 				(p.Stage == ledger.PageBreak || slices.ContainsFunc(attempts, was)) {
-				d.refreshOrResolvePage(ctx, heldRoute{notice: d.noticeForRoute(p, i), channel: name},
+				d.sendHeldPageEvent(ctx, heldRoute{notice: d.noticeForRoute(p, i), channel: name},
 					page.Over, resolveAttempts)
 			}
 		}
@@ -64,7 +64,7 @@ func (d *pageJobs) resendOpenPages(ctx context.Context, p *ledger.Paging) {
 		since := time.Since(r.lastSent)
 		if _, again := d.Channels.Lasting(r.channel); again > 0 && !r.unsure && (since >= again || since < 0) {
 			r.lastSent, r.notice.Waiting = time.Now(), d.merge.MergedCount(p)
-			d.refreshOrResolvePage(ctx, *r, page.Due, 1)
+			d.sendHeldPageEvent(ctx, *r, page.Due, 1)
 		}
 	}
 }
@@ -104,9 +104,9 @@ func (h *heldPage) mergeEarlierRoutes(before *heldPage) {
 // resolveAttempts limits the attempts to tell a channel that a page it keeps open is over.
 const resolveAttempts = 5
 
-// refreshOrResolvePage refreshes or resolves a page on a channel that keeps it open. It works in
+// sendHeldPageEvent refreshes or resolves a page on a channel that keeps it open. It works in
 // the background, and makes at most the given number of tries.
-func (d *pageJobs) refreshOrResolvePage(ctx context.Context, r heldRoute, e page.Event, tries int) {
+func (d *pageJobs) sendHeldPageEvent(ctx context.Context, r heldRoute, e page.Event, tries int) {
 	r.notice.Event = e
 	d.wg.Go(func() {
 		for try := 1; ctx.Err() == nil; try++ {

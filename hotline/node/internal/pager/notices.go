@@ -77,7 +77,7 @@ func (pg *Pager) PageTechnicians(ctx context.Context, findings []ready.Finding, 
 // pageOfficers sends a notice that has no log entry. It tries each channel of each route once, and
 // reports whether some, and whether all, routes were served.
 func (pg *Pager) pageOfficers(ctx context.Context, notice page.Notice, targets []string) (some, all bool) {
-	routes := pg.groupOfficersByChannels(targets)
+	routes := pg.buildPageRoutes(targets)
 	if len(routes) == 0 {
 		routes = []hotline.PageRoute{{Channels: pg.Channels.Names()}}
 	}

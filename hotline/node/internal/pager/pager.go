@@ -171,7 +171,7 @@ func (d *pageJobs) reconcileJobs(ctx context.Context) int {
 		if !still[due] {
 			delete(d.held, due)
 			for _, r := range h.routes {
-				d.refreshOrResolvePage(ctx, r, page.Over, resolveAttempts)
+				d.sendHeldPageEvent(ctx, r, page.Over, resolveAttempts)
 			}
 		}
 	}
@@ -210,8 +210,8 @@ func (d *pageJobs) startPageJob(ctx context.Context, p *ledger.Paging) bool {
 func (d *pageJobs) runPageJob(ctx context.Context, j *job, p *ledger.Paging) *heldPage {
 	entry := hotline.Page{Due: p.Page.Index, Key: p.Key[:], Repeat: p.Repeat}
 	if p.Stage == ledger.PageIntend {
-		p.Routes = d.groupOfficersByChannels(p.Page.Targets)
-		if d.substituteOfficers(p) != nil {
+		p.Routes = d.buildPageRoutes(p.Page.Targets)
+		if d.officersOrSubstitutes(p) != nil {
 			p.Routes = []hotline.PageRoute{{Targets: p.Page.Targets, Channels: d.Channels.Names()}}
 		}
 		intent := entry
@@ -279,13 +279,13 @@ func (pg *Pager) isIntentLogged(x *hotline.Page) (ok bool) {
 	return ok
 }
 
-// groupOfficersByChannels groups officers by the channels to try for them: those of the ladder in
+// buildPageRoutes groups officers by the channels to try for them: those of the ladder in
 // its order, then the node's other channels, so that one dead channel cannot silence a page. If the
 // ladder names no channel that reaches an officer from this node, the node's own order is used.
 //
 // An officer gets a separate route if one of the channels treats that officer differently from
 // others. Otherwise a message that reached one officer would end the attempts for the rest.
-func (pg *Pager) groupOfficersByChannels(targets []string) []hotline.PageRoute {
+func (pg *Pager) buildPageRoutes(targets []string) []hotline.PageRoute {
 	orders := make([][]string, len(targets))
 	pg.Store.View(func(s *ledger.State) {
 		for i, target := range targets {
@@ -339,7 +339,7 @@ func (pg *Pager) withSpareChannels(order []string, officer string) []string {
 	return all
 }
 
-func (pg *Pager) substituteOfficers(p *ledger.Paging) []string {
+func (pg *Pager) officersOrSubstitutes(p *ledger.Paging) []string {
 	return pg.Substitutes(p.Page.Duty, p.Page.Targets)
 }
 
@@ -351,7 +351,7 @@ func (pg *Pager) deliverPage(j *job, p *ledger.Paging) (hotline.PageEnd, []hotli
 	var wg sync.WaitGroup
 	for i := range p.Routes {
 		orders := [][]string{p.Routes[i].Channels}
-		if pg.substituteOfficers(p) != nil {
+		if pg.officersOrSubstitutes(p) != nil {
 			// Substitute officers are paged on every channel, since each may be reachable on a
 			// different one.
 			orders = slices.Collect(slices.Chunk(p.Routes[i].Channels, 1))
@@ -364,7 +364,7 @@ func (pg *Pager) deliverPage(j *job, p *ledger.Paging) (hotline.PageEnd, []hotli
 					pg.logAttempt(&a)
 					mu.Lock()
 					defer mu.Unlock()
-					attempts = addAttemptToSummaries(attempts, uint64(i), &a)
+					attempts = tallyPageAttempt(attempts, uint64(i), &a)
 				})
 				mu.Lock()
 				defer mu.Unlock()
@@ -386,8 +386,8 @@ func (pg *Pager) deliverPage(j *job, p *ledger.Paging) (hotline.PageEnd, []hotli
 	return hotline.PageFailed, attempts
 }
 
-// addAttemptToSummaries adds an attempt to list, which has one summary per route and channel.
-func addAttemptToSummaries(list []hotline.PageAttempt, route uint64, a *page.Attempt) []hotline.PageAttempt {
+// tallyPageAttempt adds an attempt to list, which has one summary per route and channel.
+func tallyPageAttempt(list []hotline.PageAttempt, route uint64, a *page.Attempt) []hotline.PageAttempt {
 	at := hotline.Time(a.At.UnixMilli())
 	i := slices.IndexFunc(list, func(x hotline.PageAttempt) bool { return x.Route == route && x.Channel == a.Channel })
 	if i < 0 {
@@ -418,7 +418,7 @@ func (pg *Pager) noticeForRoute(p *ledger.Paging, route int) page.Notice {
 		Status: e.Status, Precedence: e.Precedence, Duty: e.Duty.String(), Seat: e.Seat, Peer: e.Peer,
 		Office: e.Office, Targets: p.Routes[route].Targets,
 		Since: time.UnixMilli(int64(e.Time)), Overdue: e.Overdue}
-	if names := pg.substituteOfficers(p); names != nil {
+	if names := pg.officersOrSubstitutes(p); names != nil {
 		x.Targets = names
 	}
 	if e.Deadline != 0 {

@@ -36,9 +36,9 @@ type sentList struct {
 // index top down to done, and has got as far as rest.
 type backwardLogSearch struct{ done, rest, top uint64 }
 
-// continueLogSearch continues the search of the log for our newest lists of contacts and networks.
-// Calls must not overlap.
-func (l *contactAndNetworkLists) continueLogSearch(s *store.Store) {
+// searchForNewestLists continues the search of the log for our newest lists of contacts and
+// networks. Calls must not overlap.
+func (l *contactAndNetworkLists) searchForNewestLists(s *store.Store) {
 	if s.Complete() != nil {
 		return
 	}
@@ -81,9 +81,9 @@ func (x *backwardLogSearch) findNewerList(s *store.Store, kind hotline.Kind) (fo
 	return found, false
 }
 
-// partiesLackingLists returns the parties that could not be addressed when we last sent our
+// newPartiesLackingOurLists returns the parties that could not be addressed when we last sent our
 // contacts or networks, and can be now. A party that we left out on purpose is not among them.
-func (l *contactAndNetworkLists) partiesLackingLists(s *ledger.State, now hotline.Time) (late []hotline.Party) {
+func (l *contactAndNetworkLists) newPartiesLackingOurLists(s *ledger.State, now hotline.Time) (late []hotline.Party) {
 	l.mu.Lock()
 	newest := l.newest
 	l.mu.Unlock()

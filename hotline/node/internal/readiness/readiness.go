@@ -60,7 +60,7 @@ func (ch *Checker) collectFacts() *ready.Facts {
 		f.Voters, f.LogTime, f.Ladders = s.Voters(), s.Time(), s.Ladders()
 		f.Suspended = suspensionFacts(s)
 		f.Waiting = countUnacknowledged(s)
-		f.Joined = ch.lists.partiesLackingLists(s, f.Now)
+		f.Joined = ch.lists.newPartiesLackingOurLists(s, f.Now)
 		if c := s.Convention(f.Now); c != nil {
 			f.Convention = &c.Convention
 		}
@@ -83,7 +83,7 @@ func compareNodesByName(a, b ready.Node) int { return cmp.Compare(a.Name, b.Name
 func (ch *Checker) RemindTechniciansLoop(ctx context.Context) {
 	var schedule reminder.Schedule
 	for sleep.For(ctx, PollInterval) {
-		ch.lists.continueLogSearch(ch.Store)
+		ch.lists.searchForNewestLists(ch.Store)
 		facts := ch.collectFacts()
 		due := schedule.DueFindings(ready.Check(facts).Findings, time.UnixMilli(int64(ch.Now())))
 		if due == nil {

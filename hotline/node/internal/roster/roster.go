@@ -118,9 +118,9 @@ func (r *Roster) Substitutes(duty hotline.Duty, targets []string, t hotline.Time
 	return r.ActiveOfficers(t, hotline.Operator, hotline.Releaser, hotline.Liaison, hotline.Authority)
 }
 
-// overrideOwnNodes takes addresses and keys of our nodes from a directory that the ledger lacks.
-// Nodes missing from that directory stay, because they may still be voters.
-func (r *Roster) overrideOwnNodes(nodes []hotline.Node) {
+// setOwnNodeAddressesAndKeys takes addresses and keys of our nodes from a directory that the ledger
+// lacks. Nodes missing from that directory stay, because they may still be voters.
+func (r *Roster) setOwnNodeAddressesAndKeys(nodes []hotline.Node) {
 	for _, n := range nodes {
 		delete(r.callers[replica.ALPN], r.Nodes[n.Name].Key.ID())
 	}

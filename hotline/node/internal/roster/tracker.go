@@ -53,7 +53,7 @@ func (t *Tracker) installRoster(r *Roster) {
 		with := *r
 		with.Nodes, with.callers = maps.Clone(r.Nodes), maps.Clone(r.callers)
 		with.callers[replica.ALPN] = maps.Clone(r.callers[replica.ALPN])
-		with.overrideOwnNodes(t.guests)
+		with.setOwnNodeAddressesAndKeys(t.guests)
 		r = &with
 	}
 	t.current.Store(r)
@@ -175,7 +175,7 @@ func (t *Tracker) rebuildFromLedger() bool {
 	// If all nodes of a group have moved, they find each other only at the new addresses. The
 	// ledger takes the new directory only after they have a leader.
 	if d := t.Docs.OwnDirectoryInFolder(); d.Number > number && d.Generation == generation {
-		r.overrideOwnNodes(d.Nodes)
+		r.setOwnNodeAddressesAndKeys(d.Nodes)
 	}
 	t.installRoster(r)
 	return true

@@ -170,7 +170,7 @@ func (co *Collector) startCosigningRound(a *schedule) bool {
 	a.round, a.covered, a.wait = &round{checkpoint: c, note: note, lines: map[hotline.Party][]byte{},
 		refused: map[hotline.Party]bool{}}, needed, checkpointRetry
 	a.retry, a.refresh = time.Now().Add(a.wait), time.Now().Add(hotline.AnchorRefresh)
-	co.recordCheckpointTime()
+	co.markCheckpointMadeNow()
 	return true
 }
 
@@ -208,7 +208,7 @@ func (co *Collector) renewCosignatures(ctx context.Context, r *round, old map[ho
 	}
 }
 
-func (co *Collector) recordCheckpointTime() {
+func (co *Collector) markCheckpointMadeNow() {
 	co.mu.Lock()
 	defer co.mu.Unlock()
 	co.made = time.Now()

@@ -77,13 +77,13 @@ func (w *Witness) commitCheckpoint(ctx context.Context, c *ledger.Command) (head
 	if err != nil || known.Generation == head.Generation && known.Size == head.Size {
 		return head, err // this checkpoint is committed already
 	}
-	if !w.allowCosignCommit(c.Peer) {
+	if !w.tryTakeCosignRateSlot(c.Peer) {
 		return head, hotline.Refuse(hotline.CodeBusy, "a checkpoint of this log was cosigned just now")
 	}
 	return head, w.Commit(ctx, c)
 }
 
-func (w *Witness) allowCosignCommit(p hotline.Party) bool {
+func (w *Witness) tryTakeCosignRateSlot(p hotline.Party) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if time.Since(w.last[p]) < cosignPause {

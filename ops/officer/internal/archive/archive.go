@@ -132,9 +132,9 @@ func (a *archive) Handle(ctx context.Context, who desk.Officer, r *desk.Request,
 	case r.Incoming != nil:
 		return one(a.acceptEnvelope(r.Incoming.Envelope))
 	case r.Keep != nil:
-		return one(a.storePiece(r.Keep))
+		return one(a.storeFilePiece(r.Keep))
 	case r.Piece != nil:
-		return one(a.readPiece(r.Piece))
+		return one(a.readFilePiece(r.Piece))
 	case r.Files != nil:
 		return a.listFiles(send)
 	case r.Duties != nil:
@@ -205,8 +205,8 @@ func (a *archive) storeStatement(x archivedStatement) (number int, err error) {
 	}
 }
 
-// findNumberByID returns the number of the statement with an id, or 0.
-func (a *archive) findNumberByID(id hotline.ID) int {
+// findStatementNumber returns the number of the statement with an id, or 0.
+func (a *archive) findStatementNumber(id hotline.ID) int {
 	return 1 + slices.IndexFunc(a.list, func(x archivedStatement) bool { return x.st.ID == id })
 }
 
@@ -322,7 +322,7 @@ func (a *archive) submitStatement(raw []byte) (*desk.Reply, error) {
 		return nil, err
 	}
 	now := a.Now()
-	number := a.findNumberByID(st.ID)
+	number := a.findStatementNumber(st.ID)
 	v := &desk.SubmitView{ID: st.ID, Index: uint64(number), Time: now, Existing: number > 0}
 	if v.Existing {
 		v.Time = a.list[number-1].At
@@ -360,17 +360,17 @@ func (a *archive) verifyStatement(st *hotline.Statement) error {
 		return err
 	}
 	if h.Kind == hotline.KindAcknowledgement {
-		if n := a.findNumberByID(*h.Re); n == 0 || !a.awaitsAcknowledgement(&a.list[n-1]) {
+		if n := a.findStatementNumber(*h.Re); n == 0 || !a.awaitsAcknowledgement(&a.list[n-1]) {
 			return a.Refuse(hotline.CodeNotOwed,
 				fmt.Sprintf("hotline envelope write %s DIR writes the file again", h.To[0]),
 				"statement %s is acknowledged already", h.Re.Short())
 		}
 	}
-	return st.Verify(a.keyLookup(h.From))
+	return st.Verify(a.keyFinderForParty(h.From))
 }
 
-// keyLookup returns a function that finds a key in any known directory of p.
-func (a *archive) keyLookup(p hotline.Party) func(keys.ID) (keys.Public, bool) {
+// keyFinderForParty returns a function that finds a key in any known directory of p.
+func (a *archive) keyFinderForParty(p hotline.Party) func(keys.ID) (keys.Public, bool) {
 	return func(id keys.ID) (keys.Public, bool) {
 		for _, d := range slices.Backward(a.docs.Directories[p]) {
 			if d.KeepsLog() && d.ServiceID() == id {

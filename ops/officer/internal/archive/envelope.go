@@ -114,7 +114,7 @@ func (a *archive) acceptEnvelope(raw []byte) (*desk.Reply, error) {
 		return nil, err
 	}
 	item := envelopeItem(x.st)
-	if item.Known = a.findNumberByID(x.st.ID) > 0; !item.Known {
+	if item.Known = a.findStatementNumber(x.st.ID) > 0; !item.Known {
 		_, err = a.storeStatement(x)
 	}
 	return &desk.Reply{Incoming: &desk.IncomingView{From: e.Head.From, Statement: &item}}, err
@@ -142,7 +142,7 @@ func (a *archive) verifyDelivery(d *hotline.Delivery) (*hotline.Statement, error
 		return nil, hotline.Refuse(hotline.CodeNeed, "directory %d of %s is not here", sender.Sent.Directory, from)
 	}
 	page := a.docs.Directories[from][i]
-	if err := st.Verify(a.keyLookup(from)); err != nil {
+	if err := st.Verify(a.keyFinderForParty(from)); err != nil {
 		return nil, err
 	}
 	if err := page.CheckAuthors(st, sender.Time); err != nil {

@@ -14,14 +14,14 @@ import (
 // fileDir is the archive's subdirectory for sealed files.
 const fileDir = "files"
 
-// storePiece stores a piece of a sealed file.
-func (a *archive) storePiece(r *desk.KeepRequest) (*desk.Reply, error) {
+// storeFilePiece stores a piece of a sealed file.
+func (a *archive) storeFilePiece(r *desk.KeepRequest) (*desk.Reply, error) {
 	held, err := a.files.Add(r.Name, r.Size, r.From, r.Piece)
 	return &desk.Reply{Keep: &desk.KeepView{Held: held}}, err
 }
 
-// readPiece returns the next bytes of a sealed file.
-func (a *archive) readPiece(r *desk.PieceRequest) (*desk.Reply, error) {
+// readFilePiece returns the next bytes of a sealed file.
+func (a *archive) readFilePiece(r *desk.PieceRequest) (*desk.Reply, error) {
 	piece, err := a.files.Piece(r.Name, r.From, hotline.DeskPiece)
 	return &desk.Reply{Piece: &desk.PieceView{Bytes: piece}}, err
 }

@@ -123,7 +123,9 @@ func allRetracted(records []*Record) bool {
 		alerts = records[:1]
 	}
 	for _, alert := range alerts {
-		if !slices.ContainsFunc(records, func(r *Record) bool { return r.Retracts == alert.ID && r.From == alert.From }) {
+		if !slices.ContainsFunc(records, func(r *Record) bool {
+			return r.Retracts == alert.ID && r.From == alert.From
+		}) {
 			return false
 		}
 	}
@@ -152,17 +154,18 @@ func (t *term) excerpt(r *Record) (view.Excerpt, bool) {
 			continue
 		}
 		line := view.OneLine(lines[i])
-		start, end := locateFolded(line, spelling)
+		start, end := findFoldedWordRange(line, spelling)
 		if start == end {
 			// The line has the address in defanged form, so show the normalized line instead.
 			line = normalized
-			start, end = locateFolded(line, spelling)
+			start, end = findFoldedWordRange(line, spelling)
 		}
 		before := []rune(line[:start])
 		if cut := len(before) - excerptLength/3; cut > 0 {
 			before = append([]rune("…"), before[cut:]...)
 		}
-		e.Before, e.Match, e.After = string(before), line[start:end], truncateWithEllipsis(line[end:], excerptLength*2/3)
+		e.Before, e.Match, e.After = string(before), line[start:end],
+			truncateWithEllipsis(line[end:], excerptLength*2/3)
 		return e, true
 	}
 	return e, false

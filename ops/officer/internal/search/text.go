@@ -68,8 +68,9 @@ func foldAndRefang(text string) string {
 	return text
 }
 
-// locateFolded returns the byte range of line that equals word after folding, or an empty range.
-func locateFolded(line, word string) (start, end int) {
+// findFoldedWordRange returns the byte range of line that equals word after folding, or an empty
+// range.
+func findFoldedWordRange(line, word string) (start, end int) {
 	at := strings.Index(foldCaseAndAccents(line), word)
 	if at < 0 {
 		return 0, 0
