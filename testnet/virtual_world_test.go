@@ -91,12 +91,8 @@ func virtualTerms() hotline.Terms {
 	return t
 }
 
-// makeWorld returns a world with one party for each number of nodes in sizes. The parties do not
-// witness each other. It must run inside the bubble.
-func makeWorld(t *testing.T, dir string, seed uint64, sizes ...int) *world {
-	return makeWorldOf(t, dir, seed, virtualTerms(), false, sizes...)
-}
-
+// makeWorldOf returns a world with one party for each number of nodes in sizes. It must run inside
+// the bubble.
 func makeWorldOf(t *testing.T, dir string, seed uint64, terms hotline.Terms, witnesses bool, sizes ...int) *world {
 	return makeWorldIn(t, dir, seed, terms, 0, witnesses, sizes...)
 }
