@@ -294,6 +294,18 @@ func TestProxyIsBlamedOnlyForItsFaults(t *testing.T) {
 	}
 }
 
+// Promise: a routine test of the unused paths waits for a pause on a narrow line, but not forever.
+func TestRoutineTestWaitsForAPause(t *testing.T) {
+	for _, c := range []struct {
+		late       time.Duration
+		busy, want bool
+	}{{-time.Second, false, false}, {time.Second, false, true}, {time.Minute, true, false}, {time.Hour, true, true}} {
+		if got := isTestDue(c.late, c.busy); got != c.want {
+			t.Errorf("%v after its time, busy %v: due is %v", c.late, c.busy, got)
+		}
+	}
+}
+
 // Promise: an idle or slow connection does not count as stalled.
 func TestStallNeedsUnansweredPackets(t *testing.T) {
 	for _, c := range []struct {

@@ -26,6 +26,8 @@ const (
 	firstTest    = time.Minute
 	testInterval = time.Hour
 	testPause    = 2 * time.Second
+	// maxTestDelay limits how long a routine test waits for a pause on a narrow line.
+	maxTestDelay = 15 * time.Minute
 	// The test of a path times out after ten round trips, but within these limits.
 	minTestTimeout = 3 * time.Second
 	maxTestTimeout = time.Minute

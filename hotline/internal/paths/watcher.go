@@ -52,7 +52,7 @@ func (w *pathWatcher) run() {
 			}
 			w.returnPause = min(2*w.returnPause, max(maxReturn, w.returnPause))
 			returnAt = time.Now().Add(w.returnPause)
-		case w.route.consumeTestRequest() || now.After(testAt):
+		case w.route.consumeTestRequest() || isTestDue(now.Sub(testAt), shaper.Of(w.conn).Busy()):
 			for _, kind := range others {
 				if w.probePaths(ctx, kind) != "" && slices.Contains(better, kind) && w.returnPause <= maxReturn {
 					returnAt = now
@@ -64,6 +64,13 @@ func (w *pathWatcher) run() {
 		}
 		tried = time.Now()
 	}
+}
+
+// isTestDue reports whether a routine test of the unused paths should begin, late after its time.
+// It waits while a narrow line is busy: TCP would repeat its SYN for as long as that is queued, and
+// take seconds from a FLASH.
+func isTestDue(late time.Duration, busy bool) bool {
+	return late > 0 && !busy || late > maxTestDelay
 }
 
 // checkStall reports whether the connection has stalled, and records each change.

@@ -46,6 +46,18 @@ func (c *Conn) TimeFor(bytes int) time.Duration {
 	return c.line.transmissionTime(bytes)
 }
 
+// Busy reports whether a narrow line is carrying a frame in either direction. It is false on any
+// other line.
+func (c *Conn) Busy() bool {
+	if c == nil {
+		return false
+	}
+	l := c.line
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.isNarrow() && time.Since(l.largeAt) < l.transmissionTime(2*(maxFlashChunk+allHeaders))
+}
+
 // AddProducer implements qlogwriter.Trace. QUIC calls it once, and closes the result.
 func (c *Conn) AddProducer() qlogwriter.Recorder {
 	c.line = c.shaper.acquireLine(c.addr)
@@ -77,6 +89,9 @@ func (c *Conn) RecordEvent(event qlogwriter.Event) {
 		}
 	case qlog.PacketReceived:
 		l.heard, c.earlyLeft = true, 0
+		if e.Raw.Length+udpHeaders >= largePacket {
+			l.largeAt = time.Now()
+		}
 		for _, f := range e.Frames {
 			if ack, ok := f.Frame.(*qlog.AckFrame); ok {
 				l.recordAck(c, e.Header.PacketType, ack, time.Now())
@@ -88,12 +103,29 @@ func (c *Conn) RecordEvent(event qlogwriter.Event) {
 		}
 	case qlog.PTOCountUpdated:
 		c.earlyLeft = 0
-		// A FLASH silences the other connections on its line. If their last acknowledgement is then
-		// a little late, they would retransmit into the middle of the FLASH.
-		if e.PTOCount > 0 && (c.timeout == 0 && time.Now().Before(l.ackDeadline()) || l.otherConnSendsFlash(c)) {
-			c.earlyLeft = probesPerTimeout
+		if e.PTOCount > 0 {
+			c.earlyLeft = c.probesToDrop()
 		}
 	}
+}
+
+// probesToDrop returns how many of the datagrams that follow a timeout must not be sent.
+func (c *Conn) probesToDrop() int {
+	l := c.line
+	switch {
+	case c.timeout == 0 && time.Now().Before(l.ackDeadline()):
+		return probesPerTimeout
+	case l.otherConnSendsFlash(c):
+		// A FLASH silences the other connections on its line. If their last acknowledgement is then
+		// a little late, they would retransmit into the middle of the FLASH.
+		return probesPerTimeout
+	case c.timeout > 0 && l.isNarrow():
+		// Two full packets may take longer than the timeout. QUIC would then time out again before
+		// it has measured the longer round trip, and fill the line with the same bytes over and
+		// over. The last datagram is kept, because QUIC waits for its acknowledgement.
+		return probesPerTimeout - 1
+	}
+	return 0
 }
 
 // dropPrematureRetransmission reports whether a packet belongs to a premature retransmission, and

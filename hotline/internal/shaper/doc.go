@@ -10,5 +10,6 @@
 //     milliseconds instead of a round trip. QUIC discards duplicates.
 //   - While a connection opens, the socket drops retransmissions that are certainly too early.
 //     quic-go starts them after 200 ms, which would fill a narrow line for minutes. It also drops
-//     those of other connections while a FLASH crosses a narrow line.
+//     those of other connections while a FLASH crosses a narrow line, and otherwise one of the
+//     two that follow a timeout there.
 package shaper

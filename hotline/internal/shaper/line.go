@@ -28,6 +28,7 @@ type line struct {
 	unacked []packet  // in the order of sending
 	idleAt  time.Time // when the line will have transmitted all packets sent so far
 	ackedAt time.Time // when the newest acknowledgement arrived
+	largeAt time.Time // when a large packet was last sent or received
 	heard   bool      // whether a packet has arrived from the address
 	lossy   bool      // whether a packet was lost after its connection had opened
 
@@ -62,6 +63,9 @@ func newLine() *line {
 func (l *line) recordSent(p packet, wantsAck bool) {
 	p.alone = len(l.unacked) == 0
 	l.idleAt = laterTime(l.idleAt, p.sent).Add(l.transmissionTime(p.size))
+	if p.size >= largePacket {
+		l.largeAt = p.sent
+	}
 	if !wantsAck {
 		return
 	}

@@ -2,11 +2,13 @@ package shaper
 
 import (
 	"net"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/quic-go/quic-go/qlog"
+	"github.com/quic-go/quic-go/qlogwriter"
 )
 
 // openLine returns a connection to addr whose line has acknowledged one packet.
@@ -51,18 +53,56 @@ func TestRetransmissionsYieldToFlash(t *testing.T) {
 	var s Shaper
 	addr, narrow := &net.UDPAddr{Port: 4870}, sample{1200, 2 * time.Second}
 	flash, file := openLine(&s, addr, narrow), openLine(&s, addr, narrow)
-	retransmits := func(c *Conn, datagram ...byte) bool {
-		c.RecordEvent(qlog.PTOCountUpdated{PTOCount: 1})
-		c.RecordEvent(qlog.PacketSent{DatagramPayloadChecksum: qlog.CalculateDatagramPayloadChecksum(datagram)})
-		send, _ := s.planSendAndCopies(datagram, addr)
-		return send
-	}
 	w := flash.line.enqueueFrame(flash, Flash, 4096)
-	if other, own := retransmits(file, 1), retransmits(flash, 2); other || !own {
-		t.Errorf("during a FLASH its own connection retransmits: %v, and another: %v", own, other)
+	if other, own := timeOut(file, addr), timeOut(flash, addr); other != nil || own == nil {
+		t.Errorf("during a FLASH its own connection retransmits %v, and another %v", own, other)
 	}
 	flash.line.dequeueFrame(w)
-	if !retransmits(file, 3) {
+	if timeOut(file, addr) == nil {
 		t.Error("retransmissions are still dropped after the FLASH")
 	}
+}
+
+// timeOut lets QUIC retransmit the datagrams 1 and 2, and returns those that reach the line.
+func timeOut(c *Conn, addr net.Addr) (sent []byte) {
+	c.RecordEvent(qlog.PTOCountUpdated{PTOCount: 1})
+	for _, datagram := range [][]byte{{1}, {2}} {
+		c.RecordEvent(qlog.PacketSent{DatagramPayloadChecksum: qlog.CalculateDatagramPayloadChecksum(datagram)})
+		if send, _ := c.shaper.planSendAndCopies(datagram, addr); send {
+			sent = append(sent, datagram...)
+		}
+	}
+	return sent
+}
+
+// Promise: a timeout costs a narrow line one packet, the one whose acknowledgement QUIC awaits.
+func TestNarrowLineRetransmitsOnePacket(t *testing.T) {
+	for rtt, want := range map[time.Duration][]byte{4 * time.Second: {2}, 100 * time.Millisecond: {1, 2}} {
+		addr := &net.UDPAddr{Port: 4870}
+		if got := timeOut(openLine(new(Shaper), addr, sample{1200, rtt}), addr); !slices.Equal(got, want) {
+			t.Errorf("with a round trip of %v the line carries the datagrams %v, want %v", rtt, got, want)
+		}
+	}
+}
+
+// Promise: a narrow line is busy between the packets of a frame in either direction, and
+// keep-alives do not make it so.
+func TestBusyFollowsFrames(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := openLine(new(Shaper), &net.UDPAddr{Port: 4870}, sample{1200, 4 * time.Second})
+		full, small := qlog.RawInfo{Length: 1100}, qlog.RawInfo{Length: 30}
+		for _, e := range []qlogwriter.Event{qlog.PacketSent{Raw: full}, qlog.PacketReceived{Raw: full}} {
+			c.RecordEvent(e)
+			time.Sleep(4 * time.Second)
+			if !c.Busy() {
+				t.Errorf("the line is not busy after a large %T", e)
+			}
+			time.Sleep(4 * time.Second)
+			c.RecordEvent(qlog.PacketSent{Raw: small})
+			c.RecordEvent(qlog.PacketReceived{Raw: small})
+			if c.Busy() {
+				t.Error("the line is busy with small packets")
+			}
+		}
+	})
 }
