@@ -13,6 +13,8 @@ import (
 	"time"
 
 	sumdb "golang.org/x/mod/sumdb/tlog"
+
+	"example.org/hotline/testnet/long"
 )
 
 func exportOf(t testing.TB, s *Store, size uint64) map[string][]byte {
@@ -145,6 +147,7 @@ func TestTilePaths(t *testing.T) {
 // path of one of the two.
 func TestArchiveBitFlips(t *testing.T) {
 	t.Parallel()
+	long.Test(t, "changes each byte of an archive in turn")
 	s := openStore(t, storeOf(t, 270))
 	want, _ := s.RootAt(270)
 	files := exportOf(t, s, 270)

@@ -12,6 +12,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"example.org/hotline/testnet/long"
 )
 
 var errCrash = errors.New("crash")
@@ -31,6 +33,7 @@ func crashAt(n int) func(op, path string) error {
 // crashes too.
 func TestTruncateCrashOrder(t *testing.T) {
 	t.Parallel()
+	long.Test(t, "crashes at each step of a truncation")
 	const size = 1030
 	ref := newReference(t, size)
 	for _, synced := range []int{0, size} {

@@ -13,6 +13,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"example.org/hotline/testnet/long"
 )
 
 func openStore(t testing.TB, dir string) *Store {
@@ -250,6 +252,7 @@ func TestTruncateToEverySize(t *testing.T) {
 // with all complete entries; otherwise it is reported as corrupt.
 func TestTornEdge(t *testing.T) {
 	t.Parallel()
+	long.Test(t, "opens the store after each possible torn write")
 	const synced, size = 270, 281
 	ref := newReference(t, size)
 	dir := storeOf(t, synced)
@@ -349,6 +352,7 @@ func TestTornTiles(t *testing.T) {
 // names the file.
 func TestStoreBitFlips(t *testing.T) {
 	t.Parallel()
+	long.Test(t, "changes each byte of a store in turn")
 	dir := storeOf(t, 270)
 	for p, b := range snapshot(t, dir) {
 		name := filepath.Join(dir, p)
