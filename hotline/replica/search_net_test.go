@@ -315,7 +315,8 @@ func (s *simStream) send(message []byte) {
 	}
 	if s.kind == kindRaft && dice.chance(faults.repeat) {
 		record("message repeated")
-		time.AfterFunc(dice.scaled(time.Millisecond, 4*time.Second), func() { s.conn.resend(message) })
+		whole := message // a delay below reslices message
+		time.AfterFunc(dice.scaled(time.Millisecond, 4*time.Second), func() { s.conn.resend(whole) })
 	}
 	switch {
 	case dice.chance(faults.lose):
