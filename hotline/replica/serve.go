@@ -21,7 +21,8 @@ const (
 )
 
 const (
-	// transferTimeout limits reading one request, and writing one answer.
+	// transferTimeout limits reading one request, writing one answer, and a pause within one of
+	// Raft's messages.
 	transferTimeout = 30 * time.Second
 	// acceptPause is the backoff after a failed Network.Accept. It doubles after each further
 	// failure, up to maxAcceptPause.

@@ -208,6 +208,32 @@ func (s *streamConn) Read(p []byte) (int, error) {
 	return n, err
 }
 
+// inboundConn is a stream on which another member sends Raft's messages. It may be idle between
+// messages, but not within one: Raft's main loop reads a snapshot without a deadline, and does not
+// vote meanwhile.
+type inboundConn struct {
+	*streamConn
+	inMessage bool // bytes have come since the last answer; Raft never reads and writes at once
+}
+
+func (c *inboundConn) Read(p []byte) (int, error) {
+	if c.inMessage {
+		_ = c.SetReadDeadline(time.Now().Add(transferTimeout))
+		defer c.SetReadDeadline(time.Time{})
+	}
+	n, err := c.streamConn.Read(p)
+	if errors.Is(err, os.ErrDeadlineExceeded) {
+		c.CancelRead(noReason) // or Raft would wait again, to drain the message
+	}
+	c.inMessage = true
+	return n, err
+}
+
+func (c *inboundConn) Write(p []byte) (int, error) {
+	c.inMessage = false
+	return c.streamConn.Write(p)
+}
+
 func isRemoteClosed(err error) bool {
 	var cancelled *quic.StreamError
 	var app *quic.ApplicationError
@@ -277,7 +303,7 @@ func (r *raftLayer) passToTransport(s stream, conn connection) error {
 	timer := time.NewTimer(headerTimeout)
 	defer timer.Stop()
 	r.open.Add(1)
-	c := &streamConn{stream: s, conn: conn, onEnd: r.open.Done}
+	c := &inboundConn{streamConn: &streamConn{stream: s, conn: conn, onEnd: r.open.Done}}
 	select {
 	case r.inbound <- c:
 		return nil
