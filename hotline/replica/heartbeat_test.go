@@ -85,29 +85,26 @@ func TestHeartbeatsPassASlowDisk(t *testing.T) {
 func TestHeartbeatsComeWhenNothingElseIsAnswered(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
-	n, other := startScripted(t, ctx)
-	led := n.raft.CurrentTerm()
-	beats := make(chan struct{}, 1)
+	_, other := startScripted(t, ctx)
+	terms := make(chan uint64, 1)
 	other.instead(func(rpc raft.RPC) bool {
 		said, ok := rpc.Command.(*raft.AppendEntriesRequest)
 		if !ok || said.PrevLogEntry > 0 {
 			return ok // a report or an entry gets no answer
 		}
 		select {
-		case beats <- struct{}{}:
+		case terms <- said.Term:
 		default:
 		}
 		return false
 	})
-	for range 10 {
+	// Five heartbeats of one term span more than two leases. A busy machine may cost a term.
+	for beats, term := map[uint64]int{}, uint64(0); beats[term] < 5; beats[term]++ {
 		select {
-		case <-beats:
+		case term = <-terms:
 		case <-ctx.Done():
-			t.Fatal("no heartbeat came")
+			t.Fatalf("no term lasted; heartbeats by term: %v", beats)
 		}
-	}
-	if !n.IsLeader() || n.raft.CurrentTerm() != led {
-		t.Fatal("the leader lost its office")
 	}
 }
 

@@ -141,8 +141,8 @@ func (m *Member) submitAndWait(ctx context.Context, release func(), submit func(
 	answered := make(chan error, 1)
 	go func() {
 		defer m.undecided.Done()
-		defer release()
 		err := submit(wait).Error()
+		release() // before the answer, so that the caller's next request finds the slot free
 		m.failIfTransferStuck(err)
 		answered <- err
 	}()
