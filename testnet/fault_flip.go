@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
@@ -270,6 +271,13 @@ func (f *bitFlipTrial) observeDamagedNode(ctx context.Context, n *Node, logged i
 	})
 	if err == nil {
 		err = f.checkServedData(ctx, n)
+	}
+	if r, ok := errors.AsType[*hotline.Refusal](err); ok && r.Code == hotline.CodeInternal {
+		// A node that has met the damage checks its files, and must then stop.
+		select {
+		case <-ends:
+		case <-time.After(waitLimit):
+		}
 	}
 	said, readErr := n.readOutputFrom(logged)
 	select {

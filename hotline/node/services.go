@@ -127,7 +127,7 @@ func (n *Node) openWitnessServices(party hotline.Party) error {
 }
 
 func (n *Node) initDesks(party hotline.Party) {
-	n.local.desks = desks.Dispatcher{Now: n.now, CatchUp: n.catchUpWithLeader,
+	n.local.desks = desks.Dispatcher{Now: n.now, Log: n.log, CatchUp: n.catchUpWithLeader,
 		Reader: &desks.Reader{Store: n.store, Now: n.now, OpenBody: n.keys.OpenStatement,
 			CacheKey:        n.keys.SearchCacheKey,
 			Receipt:         n.peers.prover.signReceipt,

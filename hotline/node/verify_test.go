@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -233,7 +234,47 @@ func TestScrubFindsFlippedBit(t *testing.T) {
 		case <-time.After(10 * time.Millisecond):
 		}
 	}
-	name := filepath.Join(a.cfgs[0].Data, "ledger", "tile", "entries", "000")
+	damageFirstBundle(t, a.cfgs[0])
+	awaitStopOverFirstBundle(t, why)
+	if _, err := a.ask(t, 0, &desk.Request{Status: &desk.StatusRequest{}}); err != nil {
+		t.Errorf("status: %v", err)
+	}
+}
+
+// Promise: a node that meets damage while it answers a desk logs the cause, and stops without
+// waiting for the daily scrub.
+func TestDamageMetByAReaderStopsTheNode(t *testing.T) {
+	t.Parallel()
+	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+	a := w.parties["XA"]
+	log, err := os.Create(filepath.Join(t.TempDir(), "log"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { log.Close() })
+	why := w.startStopping(a, func(o *node.Options) {
+		o.ScrubAt(24 * time.Hour)
+		o.Logger = slog.New(slog.NewTextHandler(log, nil))
+	})
+	w.startAll(w.parties["XB"])
+	w.ready()
+	for w.size(t) <= 300 {
+		a.submit(t, 0, a.Text(now(), "XB", "words"))
+	}
+	verified(t, a.nodes[0], w.size(t))
+	damageFirstBundle(t, a.cfgs[0])
+	if _, err := a.ask(t, 0, &desk.Request{Export: &desk.ExportRequest{}}); err == nil {
+		t.Fatal("a damaged log was exported")
+	}
+	if said, _ := os.ReadFile(log.Name()); !regexp.MustCompile(`request failed.*tile/entries/000`).Match(said) {
+		t.Errorf("the log does not say why the export failed:\n%s", said)
+	}
+	awaitStopOverFirstBundle(t, why)
+}
+
+func damageFirstBundle(t *testing.T, c *config.Config) {
+	t.Helper()
+	name := filepath.Join(c.Data, "ledger", "tile", "entries", "000")
 	b, err := os.ReadFile(name)
 	if err != nil {
 		t.Fatal(err)
@@ -242,15 +283,16 @@ func TestScrubFindsFlippedBit(t *testing.T) {
 	if err := os.WriteFile(name, b, 0o600); err != nil {
 		t.Fatal(err)
 	}
+}
+
+func awaitStopOverFirstBundle(t *testing.T, why <-chan stopped) {
+	t.Helper()
 	select {
 	case s := <-why:
 		if !strings.Contains(s.why.Error(), "tile/entries/000") {
 			t.Errorf("it stopped without naming the file: %v", s.why)
 		}
-	case <-limit.C:
+	case <-time.After(deadline):
 		t.Fatal("a flipped bit was not found")
-	}
-	if _, err := a.ask(t, 0, &desk.Request{Status: &desk.StatusRequest{}}); err != nil {
-		t.Errorf("status: %v", err)
 	}
 }

@@ -2,6 +2,7 @@ package store
 
 import (
 	"bytes"
+	"errors"
 	"iter"
 
 	"example.org/hotline/crypto/tlog"
@@ -11,7 +12,10 @@ import (
 
 // Entries reads a range of entries from the log files, in order. It stops at the end of the files.
 func (s *Store) Entries(from, to uint64) iter.Seq2[[]byte, error] {
-	return s.files.Entries(from, min(to, s.Size()))
+	entries := s.files.Entries(from, min(to, s.Size()))
+	return func(yield func([]byte, error) bool) {
+		entries(func(raw []byte, err error) bool { return yield(raw, s.signalIfCorrupt(err)) })
+	}
 }
 
 // Entry reads one entry from the files and checks its hash.
@@ -19,7 +23,22 @@ func (s *Store) Entry(i uint64) ([]byte, error) {
 	if i >= s.Size() {
 		return nil, hotline.Refuse(hotline.CodeNotFound, "entry %d is not on this node", i)
 	}
-	return s.files.Entry(i)
+	raw, err := s.files.Entry(i)
+	return raw, s.signalIfCorrupt(err)
+}
+
+// Suspect receives a value after a read found wrong content in the files. Only Scrub can tell
+// whether they are damaged, because a truncation under a reader looks the same.
+func (s *Store) Suspect() <-chan struct{} { return s.suspect }
+
+func (s *Store) signalIfCorrupt(err error) error {
+	if errors.Is(err, tlog.ErrCorrupt) {
+		select {
+		case s.suspect <- struct{}{}:
+		default:
+		}
+	}
+	return err
 }
 
 // readBatch is the number of entries read or written at once: one entry bundle of the log. Apply is

@@ -46,8 +46,9 @@ type Store struct {
 	restored func()
 	// before is the number of entries in the files at startup. Their effects were carried out by an
 	// earlier process.
-	before uint64
-	index  *index
+	before  uint64
+	index   *index
+	suspect chan struct{}
 
 	// Guarded by mu, which Apply holds while it writes.
 	mu      sync.RWMutex
@@ -79,7 +80,7 @@ func Open(dir string, log *slog.Logger, emit func([]ledger.Effect), restored fun
 		return nil, fmt.Errorf("ledger files: %w", err)
 	}
 	s := &Store{Files: files, files: files, emit: emit, restored: restored, before: files.Size(),
-		grown: make(chan struct{}), state: ledger.New()}
+		suspect: make(chan struct{}, 1), grown: make(chan struct{}), state: ledger.New()}
 	if s.checked, s.marked, err = openNumberFile(filepath.Join(dir, "fetching")); err != nil {
 		return nil, errors.Join(fmt.Errorf("mark of fetched history: %w", err), files.Close())
 	}

@@ -5,6 +5,8 @@ package desks
 
 import (
 	"context"
+	"errors"
+	"log/slog"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
@@ -17,6 +19,7 @@ type sendFunc = func(*desk.Reply) error
 // Dispatcher passes each request to its handler. It implements desk.Host.
 type Dispatcher struct {
 	Now func() hotline.Time
+	Log *slog.Logger
 	// CatchUp waits briefly until this node has applied all that the group has committed.
 	CatchUp func(context.Context) error
 
@@ -45,9 +48,23 @@ type Files struct {
 	List     func(sendFunc) error
 }
 
-// Handle answers a request. Before a read it catches up with the leader, so an officer finds every
-// statement that any node of the group has confirmed.
+// Handle answers a request. It logs a fault of this node, because the desk is only told to look at
+// the log.
 func (d *Dispatcher) Handle(ctx context.Context, who desk.Officer, r *desk.Request, send sendFunc) error {
+	var sendErr error
+	err := d.catchUpAndDispatch(ctx, who, r, func(reply *desk.Reply) error {
+		sendErr = send(reply)
+		return sendErr
+	})
+	if _, refused := errors.AsType[*hotline.Refusal](err); err != nil && !refused && sendErr == nil && ctx.Err() == nil {
+		d.Log.Error("a desk's request failed", "officer", who.Name, "why", err)
+	}
+	return err
+}
+
+// catchUpAndDispatch catches up with the leader before a read, so that an officer finds every
+// statement that any node of the group has confirmed.
+func (d *Dispatcher) catchUpAndDispatch(ctx context.Context, who desk.Officer, r *desk.Request, send sendFunc) error {
 	if r.Changes() {
 		return d.dispatch(ctx, &who, r, send)
 	}

@@ -40,21 +40,23 @@ var defaultPace = Pace{After: time.Minute, Every: 24 * time.Hour, Rate: 4 << 20}
 // scrubBatch is the number of entries that are read at once: one bundle of the log.
 const scrubBatch = 256
 
-// Run checks the log's files and the attached files once per interval, until ctx ends.
+// Run checks the log's files and the attached files once per interval, and whenever a reader meets
+// damage, until ctx ends.
 func (sc *Scrubber) Run(ctx context.Context) {
 	p := defaultPace
 	if sc.Pace != nil {
 		p = *sc.Pace
 	}
-	sleep.For(ctx, p.After)
+	suspect := sc.sleepUnlessSuspect(ctx, p.After)
 	for ctx.Err() == nil {
 		due := hotline.Time(sc.LastPass.Load()) + group.Millis(p.Every)
-		if wait := due - sc.Now(); wait > 0 && wait <= group.Millis(p.Every) {
+		if wait := due - sc.Now(); !suspect && wait > 0 && wait <= group.Millis(p.Every) {
 			// Sleep until the next pass is due. A wait longer than the interval means that the
 			// clock was set back, and then the pass starts at once.
-			sleep.For(ctx, time.Duration(wait)*time.Millisecond)
+			suspect = sc.sleepUnlessSuspect(ctx, time.Duration(wait)*time.Millisecond)
 			continue
 		}
+		suspect = false
 		if err := sc.scrubLog(ctx, p.Rate); err != nil {
 			// Stop the process: with a damaged log it could no longer prove what it has signed.
 			sc.Fatal(fmt.Errorf("ledger files: %w; rebuild this node from its group, or restore a backup", err))
@@ -62,6 +64,19 @@ func (sc *Scrubber) Run(ctx context.Context) {
 		}
 		sc.ScrubFiles(ctx, p.Rate)
 	}
+}
+
+// sleepUnlessSuspect waits for d, but returns true as soon as a reader meets damage. A leader that
+// cannot read a statement cannot deliver it, and must not keep leading until the next daily pass.
+func (sc *Scrubber) sleepUnlessSuspect(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-sc.Store.Suspect():
+		sc.Log.Warn("a ledger file seems damaged: reading all of them again")
+		return true
+	case <-time.After(d):
+	case <-ctx.Done():
+	}
+	return false
 }
 
 // scrubLog reads all entries once, including those appended meanwhile. It returns an error only if
