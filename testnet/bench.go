@@ -275,11 +275,11 @@ func (b *bench) measureThreeNodeGroups(ctx context.Context) (err error) {
 		return err
 	}
 	defer func() { err = w.closeAndAttachLogTails(err) }()
-	return w.runWhileNodesUp(ctx, func(ctx context.Context) error { return b.runThreeNodeMeasurements(ctx, w) })
+	return w.runWhileNodesUp(ctx, func(ctx context.Context) error { return b.runSelectedSections(ctx, w) })
 }
 
-// runThreeNodeMeasurements runs the measurements in two groups of three nodes.
-func (b *bench) runThreeNodeMeasurements(ctx context.Context, w *Network) error {
+// runSelectedSections runs the measurements in two groups of three nodes.
+func (b *bench) runSelectedSections(ctx context.Context, w *Network) error {
 	if b.shouldRun("idle") {
 		if err := b.measureIdle(ctx, w); err != nil {
 			return fmt.Errorf("idle: %w", err)

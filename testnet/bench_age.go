@@ -160,11 +160,11 @@ func (r *agedLogBench) measureRestarts(ctx context.Context, what string, end fun
 
 // runHotline runs the officers' program. It returns the output, the time, and the processor time of
 // program and node together.
-func (r *agedLogBench) runHotline(ctx context.Context, post string,
-	args ...string) (out []byte, took, processor float64, err error) {
+func (r *agedLogBench) runHotline(ctx context.Context, officerPost string,
+	args ...string) (out []byte, wallMillis, cpuMillis float64, err error) {
 	cmd := exec.CommandContext(ctx, filepath.Join(r.programs, "hotline"), args...)
 	var trouble bytes.Buffer
-	cmd.Env, cmd.Stderr = append(os.Environ(), "HOTLINE_HOME="+r.node.party.Officer(post).Home), &trouble
+	cmd.Env, cmd.Stderr = append(os.Environ(), "HOTLINE_HOME="+r.node.party.Officer(officerPost).Home), &trouble
 	before, err := readProcessUsage(r.node.PID())
 	if err != nil {
 		return nil, 0, 0, err
@@ -173,10 +173,10 @@ func (r *agedLogBench) runHotline(ctx context.Context, post string,
 	if out, err = cmd.Output(); err != nil {
 		return nil, 0, 0, fmt.Errorf("hotline %v: %w: %s", args, err, &trouble)
 	}
-	took = toMilliseconds(time.Since(began))
+	wallMillis = toMilliseconds(time.Since(began))
 	after, err := readProcessUsage(r.node.PID())
 	spent := cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime() + after.processor - before.processor
-	return out, took, toMilliseconds(spent), err
+	return out, wallMillis, toMilliseconds(spent), err
 }
 
 func (r *agedLogBench) measureCommands(ctx context.Context) error {

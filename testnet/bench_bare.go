@@ -351,7 +351,7 @@ func (g *baselineGroups) close() error {
 	for _, h := range g.all {
 		// Tell all processes to quit before waiting for any, because each takes time to hand over
 		// leadership.
-		h.quit()
+		h.closeInput()
 	}
 	var err error
 	for _, h := range g.all {

@@ -153,13 +153,13 @@ func (h *helperProcess) readLine() (string, error) {
 	return strings.TrimSpace(text), err
 }
 
-// quit closes the helper's standard input, which ends it.
+// closeInput closes the helper's standard input, which ends it.
 // Close fails only if the input is closed already.
-func (h *helperProcess) quit() { _ = h.in.Close() }
+func (h *helperProcess) closeInput() { _ = h.in.Close() }
 
 // stop asks the helper process to quit, and waits until it has.
 func (h *helperProcess) stop() error {
-	h.quit()
+	h.closeInput()
 	return h.cmd.Wait()
 }
 

@@ -30,14 +30,14 @@ func (b *bench) measureFailover(ctx context.Context, w *Network) error {
 	}
 	for i := range b.count.failovers {
 		b.logf("failover %d of %d", i+1, b.count.failovers)
-		first, own, next, err := w.timeFailover(ctx, leader, i < failoverAsked)
+		first, original, next, err := w.timeFailover(ctx, leader, i < failoverAsked)
 		if err != nil {
 			return err
 		}
 		leader = next
 		group = append(group, toMilliseconds(first))
-		if own > 0 {
-			caller = append(caller, toMilliseconds(own))
+		if original > 0 {
+			caller = append(caller, toMilliseconds(original))
 		}
 	}
 	const on = "the election time-out"
@@ -51,11 +51,11 @@ func (b *bench) measureFailover(ctx context.Context, w *Network) error {
 
 // timeFailover kills the leader, resubmits a statement until the group commits it, and restarts the
 // killed node. first is the time until any request was answered, and next is the new leader. If
-// both is set, own is the time until the request made at the moment of the kill was answered. No
-// request uses a connection to the killed node, because it would wait for that connection to time
-// out.
+// awaitOriginal is set, original is the time until the request made at the moment of the kill was
+// answered. No request uses a connection to the killed node, because it would wait for that
+// connection to time out.
 func (w *Network) timeFailover(ctx context.Context, leader *Node,
-	both bool) (first, own time.Duration, next *Node, err error) {
+	awaitOriginal bool) (first, original time.Duration, next *Node, err error) {
 	st, desk, err := w.connectToSurvivors(ctx, leader)
 	if err != nil {
 		return 0, 0, nil, err
@@ -65,14 +65,14 @@ func (w *Network) timeFailover(ctx context.Context, leader *Node,
 		return 0, 0, nil, err
 	}
 	h := &hedgedSubmit{desk: desk, st: st, began: time.Now(), done: make(chan time.Duration, 1)}
-	if first, own, err = h.submitUntilAnswered(ctx, both); err != nil {
+	if first, original, err = h.submitUntilAnswered(ctx, awaitOriginal); err != nil {
 		return 0, 0, nil, err
 	}
 	if err := leader.Start(ctx); err != nil {
 		return 0, 0, nil, err
 	}
 	next, err = leader.awaitCaughtUp(ctx, desk)
-	return first, own, next, err
+	return first, original, next, err
 }
 
 // connectToSurvivors signs a statement and connects its author to the nodes that will survive.
@@ -111,11 +111,12 @@ func (h *hedgedSubmit) timeRequest(ctx context.Context) time.Duration {
 	return took
 }
 
-func (h *hedgedSubmit) submitUntilAnswered(ctx context.Context, both bool) (first, own time.Duration, err error) {
+func (h *hedgedSubmit) submitUntilAnswered(ctx context.Context,
+	awaitOriginal bool) (first, original time.Duration, err error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, waitLimit,
 		errors.New("the group commits nothing after its leader's death"))
 	defer cancel()
-	h.wg.Go(func() { own = h.timeRequest(ctx) })
+	h.wg.Go(func() { original = h.timeRequest(ctx) })
 	again := time.NewTicker(failoverHedge)
 	defer again.Stop()
 	for first == 0 && err == nil {
@@ -131,14 +132,14 @@ func (h *hedgedSubmit) submitUntilAnswered(ctx context.Context, both bool) (firs
 			})
 		}
 	}
-	if !both {
+	if !awaitOriginal {
 		cancel()
 	}
 	h.wg.Wait()
-	if both && err == nil && own == 0 {
+	if awaitOriginal && err == nil && original == 0 {
 		err = errors.New("a request made at the moment of the leader's death was never answered")
 	}
-	return first, own, err
+	return first, original, err
 }
 
 // awaitCaughtUp waits until the node follows another leader and has every entry of the node that

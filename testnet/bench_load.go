@@ -51,11 +51,11 @@ func (w *Network) newLoadGenerator(ctx context.Context) (l *benchLoad, err error
 	for _, post := range []string{"L1", "L2"} {
 		l.answers = append(l.answers, l.to.Officer(post).cloneConnectedTo(l.far))
 	}
-	return l, l.watchSettledStatements(ctx)
+	return l, l.watchReceipts(ctx)
 }
 
-// watchSettledStatements starts to record the settled statements.
-func (l *benchLoad) watchSettledStatements(ctx context.Context) (err error) {
+// watchReceipts starts to record the settled statements.
+func (l *benchLoad) watchReceipts(ctx context.Context) (err error) {
 	l.ears = l.from.Officer("U1").cloneConnectedTo(l.leader)
 	ctx, l.deaf = context.WithCancel(ctx)
 	begun, ended := make(chan struct{}), make(chan error, 1)
@@ -67,7 +67,7 @@ func (l *benchLoad) watchSettledStatements(ctx context.Context) (err error) {
 			case r.Event.Type == desk.EventBegin:
 				close(begun)
 			case r.Event.Type == desk.EventSettled:
-				l.markSettled(r.Event.ID)
+				l.recordReceiptTime(r.Event.ID)
 			}
 			return nil
 		})
@@ -80,7 +80,7 @@ func (l *benchLoad) watchSettledStatements(ctx context.Context) (err error) {
 	}
 }
 
-func (l *benchLoad) markSettled(id hotline.ID) {
+func (l *benchLoad) recordReceiptTime(id hotline.ID) {
 	at := time.Now()
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -90,7 +90,7 @@ func (l *benchLoad) markSettled(id hotline.ID) {
 	}
 }
 
-func (l *benchLoad) notifyWhenSettled(id hotline.ID) <-chan time.Time {
+func (l *benchLoad) notifyOnReceipt(id hotline.ID) <-chan time.Time {
 	c := make(chan time.Time, 1)
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -136,7 +136,7 @@ const missedWait = 3 * time.Second
 var errMissed = errors.New("the moment of settlement was not heard")
 
 func (l *benchLoad) timeOneStatement(ctx context.Context, o *Officer, st *hotline.Statement) (p latencies, err error) {
-	heard := l.notifyWhenSettled(st.ID)
+	heard := l.notifyOnReceipt(st.ID)
 	began := time.Now()
 	if _, err := o.Submit(ctx, st, ""); err != nil {
 		return p, err

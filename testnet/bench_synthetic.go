@@ -240,7 +240,7 @@ func (w *Network) writeAgedLog(ctx context.Context, size uint64, addRound func(*
 		return nil, err
 	}
 	result.yesterday = filepath.Join(w.Dir, "yesterday")
-	return result, errors.Join(n.seedRaftState(state, tree, a.at), n.hardLinkExport(result.yesterday, yesterday))
+	return result, errors.Join(n.seedRaftState(state, tree, a.at), n.symlinkExport(result.yesterday, yesterday))
 }
 
 // seedRaftState initialises the node's Raft group with a ledger state, after replacing its tree and
@@ -265,9 +265,9 @@ func (n *Node) seedRaftState(state []byte, tree tlog.Frontier, at hotline.Time) 
 		replica.Server{ID: n.Name, Address: n.Addr}, bytes.NewReader(state), slog.New(slog.DiscardHandler)))
 }
 
-// hardLinkExport makes a directory that serves as an earlier export, without a second copy of the
+// symlinkExport makes a directory that serves as an earlier export, without a second copy of the
 // log.
-func (n *Node) hardLinkExport(dir string, c tlog.Checkpoint) error {
+func (n *Node) symlinkExport(dir string, c tlog.Checkpoint) error {
 	file := filepath.Join(n.party.dir, ceremony.GroupDir, keys.PurposeLog+ceremony.KeyExt)
 	key, err := keys.Load(file, keys.PurposeLog, []byte(Passphrase))
 	if err != nil {

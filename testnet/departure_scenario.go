@@ -27,8 +27,8 @@ type departureScenario struct {
 	inCase     hotline.CaseID           // the case that XB opens
 }
 
-// playDeparture plays the departure scenario.
-func (w *Network) playDeparture(ctx context.Context, departure string) error {
+// playProtocolViolation plays the departure scenario.
+func (w *Network) playProtocolViolation(ctx context.Context, departure string) error {
 	d := &departureScenario{w: w, departure: departure, xa: w.Party("XA"), xb: w.Party("XB"), xc: w.Party("XC"),
 		heard: map[hotline.Party]*Watch{}}
 	for _, p := range w.Parties {

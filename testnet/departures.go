@@ -128,7 +128,7 @@ func (d *Departure) Try(ctx context.Context, r DepartureRun) (err error) {
 		return err
 	}
 	if err := w.runWhileNodesUp(ctx,
-		func(ctx context.Context) error { return w.playDeparture(ctx, d.Name) }); err != nil {
+		func(ctx context.Context) error { return w.playProtocolViolation(ctx, d.Name) }); err != nil {
 		return err
 	}
 	return d.auditExports(ctx, w, r.Tell)

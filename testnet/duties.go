@@ -149,9 +149,9 @@ func (b *DutyBook) closeDuty(class hotline.Duty, subject hotline.ID, peer hotlin
 	b.closeDuties(func(o *Owed) bool { return o.Class == class && o.Subject == subject && o.Peer == peer })
 }
 
-// overdueRungs returns the rungs at and after the deadline. Only those apply to a party that waits
-// for another, since it gets no earlier reminder.
-func overdueRungs(rungs []uint64) []uint64 {
+// rungsFromDeadline returns the rungs at and after the deadline. Only those apply to a party that
+// waits for another, since it gets no earlier reminder.
+func rungsFromDeadline(rungs []uint64) []uint64 {
 	return slices.DeleteFunc(slices.Clone(rungs), func(permille uint64) bool { return permille < hotline.Deadline })
 }
 
@@ -245,7 +245,7 @@ func (b *DutyBook) dutyAsSeenByUs(owed hotline.Duty,
 	if teller == b.self {
 		return owed, b.owing, told
 	}
-	return owed + (hotline.DutyAwaitSupplement - hotline.DutySupplement), overdueRungs(b.receiving), teller
+	return owed + (hotline.DutyAwaitSupplement - hotline.DutySupplement), rungsFromDeadline(b.receiving), teller
 }
 
 // headersSentFromTo returns the headers of one party's statements of a kind to another in a case.
@@ -368,7 +368,7 @@ func (b *DutyBook) applyReceivedStatement(st *hotline.Statement) {
 		b.applyReport(st, in, h.From, b.self)
 		b.cases[*in].told = append(b.cases[*in].told, h)
 	case h.Kind == hotline.KindReply || h.Kind == hotline.KindAssistanceResponse:
-		b.applyAnswer(st, in, h.From, b.known[*h.Re], away, overdueRungs(b.receiving))
+		b.applyAnswer(st, in, h.From, b.known[*h.Re], away, rungsFromDeadline(b.receiving))
 	case h.Kind == hotline.KindAcknowledgement:
 		b.acknowledged[addresseeCopy{*h.Re, h.From}] = true
 		b.closeDuty(hotline.DutyAwait, *h.Re, h.From)
@@ -394,11 +394,11 @@ func (b *DutyBook) applyReceipt(h *hotline.Header, id hotline.ID, from hotline.P
 		in = &hotline.CaseID{Party: b.self, ID: id}
 	}
 	if h.Kind.Rules().OpensAck && !b.acknowledged[addresseeCopy{id, from}] {
-		b.openDuty(hotline.DutyAwait, id, from, in, b.terms().Acknowledge.At(h.Precedence), overdueRungs(b.receiving))
+		b.openDuty(hotline.DutyAwait, id, from, in, b.terms().Acknowledge.At(h.Precedence), rungsFromDeadline(b.receiving))
 	}
 	answered := in != nil &&
 		slices.ContainsFunc(b.cases[*in].answers, func(x *hotline.Header) bool { return x.From == from && *x.Re == id })
 	if owed, term := b.dutyOpenedByRequest(h); owed > 0 && term > 0 && !answered {
-		b.openDuty(owed+away, id, from, in, term, overdueRungs(b.receiving))
+		b.openDuty(owed+away, id, from, in, term, rungsFromDeadline(b.receiving))
 	}
 }

@@ -55,8 +55,8 @@ func makeDisk(ctx context.Context, at string) (*disk, error) {
 	return d, d.mount(ctx)
 }
 
-// newDisk creates and mounts a disk for the data of nodes that have never run.
-func (x *faultTrial) newDisk(ctx context.Context, name string, nodes ...*Node) (*disk, error) {
+// putNodesOnDisk creates and mounts a disk for the data of nodes that have never run.
+func (x *faultTrial) putNodesOnDisk(ctx context.Context, name string, nodes ...*Node) (*disk, error) {
 	d, err := makeDisk(ctx, filepath.Join(x.w.Dir, name))
 	if err != nil {
 		return nil, err

@@ -16,7 +16,9 @@ type disk struct{}
 
 func makeDisk(context.Context, string) (*disk, error) { return nil, errNoDisk }
 
-func (*faultTrial) newDisk(context.Context, string, ...*Node) (*disk, error) { return nil, errNoDisk }
+func (*faultTrial) putNodesOnDisk(context.Context, string, ...*Node) (*disk, error) {
+	return nil, errNoDisk
+}
 
 func (*disk) mount(context.Context) error   { return errNoDisk }
 func (*disk) unmount(context.Context) error { return errNoDisk }

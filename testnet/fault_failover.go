@@ -3,7 +3,7 @@ package testnet
 import "context"
 
 // testFailover kills XA's leader and submits a statement at another node at the same moment. The
-// nodes use hotlined's default timeouts, and connect without relays.
+// nodes use hotlined's default timeouts, and connect without proxies.
 func testFailover(ctx context.Context, x *faultTrial) error {
 	err := repeatRounds(func(ctx context.Context, x *faultTrial, _ int) error {
 		leader, err := x.xa.Leader(ctx, nil)

@@ -178,7 +178,7 @@ func (f *bitFlipTrial) runRound(ctx context.Context, n *Node) error {
 	if err != nil {
 		return err
 	}
-	logged, err := n.logSize()
+	logged, err := n.outputSize()
 	if err != nil {
 		return err
 	}

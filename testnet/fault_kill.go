@@ -49,19 +49,19 @@ func (x *faultTrial) dropPacketsBetween(from, to *Party) {
 	}
 }
 
-// killOnEvent submits a statement, and kills victim as soon as the node ear reports the given event
-// for that statement. It then restores the network, restarts victim, and waits until all nodes are
-// healthy.
-func (x *faultTrial) killOnEvent(ctx context.Context, victim, ear *Node, on desk.EventType,
+// killOnEvent submits a statement, and kills victim as soon as the node observer reports the given
+// event for that statement. It then restores the network, restarts victim, and waits until all
+// nodes are healthy.
+func (x *faultTrial) killOnEvent(ctx context.Context, victim, observer *Node, on desk.EventType,
 	st *hotline.Statement) error {
-	w, end, err := x.startWatch(ctx, ear)
+	w, end, err := x.startWatch(ctx, observer)
 	if err != nil {
 		return err
 	}
 	defer end()
 	err = x.runDuringSubmit(ctx, st, func() error {
 		defer x.w.Mend()
-		if _, err := w.Wait(ctx, fmt.Sprintf("%s says %s", ear.Name, on), eventMatcher(on, st.ID)); err != nil {
+		if _, err := w.Wait(ctx, fmt.Sprintf("%s says %s", observer.Name, on), eventMatcher(on, st.ID)); err != nil {
 			return err
 		}
 		return victim.Kill()

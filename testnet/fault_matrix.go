@@ -64,13 +64,13 @@ var faultKinds = []faultKind{
 		func(_ context.Context, x *faultTrial, _ *Node) error { x.w.Mend(); return nil }},
 }
 
-// isolateNode cuts a node off in one direction: it drops the node's outgoing packets if says is
-// true, and its incoming ones otherwise.
-func (x *faultTrial) isolateNode(n *Node, says bool) {
+// isolateNode cuts a node off in one direction: it drops either the node's outgoing packets or its
+// incoming ones.
+func (x *faultTrial) isolateNode(n *Node, outgoing bool) {
 	for _, other := range x.w.nodes() {
 		switch {
 		case other == n:
-		case says:
+		case outgoing:
 			x.w.Cut(n, other)
 		default:
 			x.w.Cut(other, n)

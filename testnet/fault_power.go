@@ -18,7 +18,7 @@ import (
 func testPowerCut(ctx context.Context, x *faultTrial) error {
 	disks := map[*Party]*disk{}
 	for _, p := range x.w.Parties {
-		d, err := x.newDisk(ctx, "disk-"+string(p.Code), p.Nodes...)
+		d, err := x.putNodesOnDisk(ctx, "disk-"+string(p.Code), p.Nodes...)
 		if err != nil {
 			return err
 		}

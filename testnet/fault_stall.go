@@ -20,7 +20,7 @@ const replacedWithin = 5 * time.Second
 func testDiskStall(ctx context.Context, x *faultTrial) error {
 	disks := map[*Node]*disk{}
 	for _, n := range x.xa.Nodes {
-		d, err := x.newDisk(ctx, "disk-"+n.Name, n)
+		d, err := x.putNodesOnDisk(ctx, "disk-"+n.Name, n)
 		if err != nil {
 			return err
 		}
@@ -41,7 +41,7 @@ func testDiskStall(ctx context.Context, x *faultTrial) error {
 }
 
 func (x *faultTrial) stallLeader(ctx context.Context, n *Node, d *disk) error {
-	logged, err := n.logSize()
+	logged, err := n.outputSize()
 	if err != nil {
 		return err
 	}
@@ -52,7 +52,7 @@ func (x *faultTrial) stallLeader(ctx context.Context, n *Node, d *disk) error {
 	err = x.commitViaOtherNode(ctx, n)
 	if err == nil {
 		err = pollUntil(ctx, n.Name+" says that it stops", func() error {
-			return n.checkLogContains(logged, "the process must stop")
+			return n.checkOutputContains(logged, "the process must stop")
 		})
 	}
 	// The kernel cannot end the process before its disk answers again.
@@ -99,8 +99,8 @@ func (n *Node) expectExit() <-chan struct{} {
 	return n.running.done
 }
 
-// logSize returns the size of the node's log output, in bytes.
-func (n *Node) logSize() (int64, error) {
+// outputSize returns the size of the node's log output, in bytes.
+func (n *Node) outputSize() (int64, error) {
 	f, err := os.Stat(n.Log)
 	if err != nil {
 		return 0, err
@@ -117,8 +117,8 @@ func (n *Node) readOutputFrom(at int64) (string, error) {
 	return string(b[min(at, int64(len(b))):]), nil
 }
 
-// checkLogContains returns an error unless the node's log output after an offset holds the text.
-func (n *Node) checkLogContains(at int64, text string) error {
+// checkOutputContains returns an error unless the node's log output after an offset holds the text.
+func (n *Node) checkOutputContains(at int64, text string) error {
 	got, err := n.readOutputFrom(at)
 	if err == nil && !strings.Contains(got, text) {
 		err = fmt.Errorf("the log of %s does not say %q", n.Name, text)

@@ -23,7 +23,7 @@ type Fault struct {
 	// Needs returns an error if this machine lacks something that the test requires.
 	Needs func() error
 
-	direct bool                 // connect the nodes directly, without relays
+	direct bool                 // connect the nodes directly, without proxies
 	tune   func(*config.Config) // adjusts the nodes' configuration; nil keeps the default
 	run    func(context.Context, *faultTrial) error
 }

@@ -32,12 +32,12 @@ type lifetimeJob struct {
 }
 
 var lifetimeJobs = []lifetimeJob{
-	{"renew", "all officers' keys near their end, end, and are renewed", (*lifetimeScenario).renewKeys},
+	{"renew", "all officers' keys near their end, end, and are renewed", (*lifetimeScenario).renewOfficerKeys},
 	{"ceremony", "the ceremony machine's clock is a day fast", (*lifetimeScenario).addOfficerWithClockAhead},
 	{"officer", "an officer on the ladder is added, suspended and removed", (*lifetimeScenario).addAndRemoveOfficer},
 	{"replace", "the leader's machine is lost, and replaced at the same address", (*lifetimeScenario).playLostMachine},
 	{"move", "a machine is replaced at a new address, and the new node leads", (*lifetimeScenario).playNodeMove},
-	{"rotate", "the group's keys are rotated, and a retired key is destroyed", (*lifetimeScenario).rotateKeys},
+	{"rotate", "the group's keys are rotated, and a retired key is destroyed", (*lifetimeScenario).rotateGroupKeys},
 	{"recover", "all disks are lost, and the backup is old", (*lifetimeScenario).recoverFromLoss},
 	{"clock", "a single node's clock jumps 30 days ahead", (*lifetimeScenario).playClockJump},
 	{"disk", "a node's disk fills", (*lifetimeScenario).playFullDisk},
@@ -84,10 +84,10 @@ func (t *Lifetime) Play(ctx context.Context, out io.Writer) error {
 	if err := l.setUp(); err != nil {
 		return errors.Join(err, l.close())
 	}
-	l.runJob("install", "three parties sign a convention, and start their nodes", (*lifetimeScenario).installParties)
+	l.playRunbookJob("install", "three parties sign a convention, and start their nodes", (*lifetimeScenario).installParties)
 	for _, j := range lifetimeJobs {
 		if len(t.Only) == 0 || slices.Contains(t.Only, j.name) {
-			l.runJob(j.name, j.what, j.play)
+			l.playRunbookJob(j.name, j.what, j.play)
 		}
 	}
 	l.printHeading("audit", "both verifiers check all logs")
@@ -158,7 +158,7 @@ func (l *lifetimeScenario) close() error {
 	return errors.Join(errs...)
 }
 
-func (l *lifetimeScenario) runJob(name, what string, play func(*lifetimeScenario)) {
+func (l *lifetimeScenario) playRunbookJob(name, what string, play func(*lifetimeScenario)) {
 	if l.failed() {
 		return
 	}
@@ -235,7 +235,7 @@ func (l *lifetimeScenario) installParties() {
 		"XB --from XA/public", "XC --from XB/public", "XB --from XC/public",
 		"XA --from XB/public", "XB --from XA/public", "XC --from XA/public",
 	} {
-		l.mustRun(l.command(safe, "hotline setup --no-start "+args))
+		l.runWithoutPrinting(l.command(safe, "hotline setup --no-start "+args))
 	}
 	l.printStep("hotline setup has made XA, XB and XC")
 	l.xa = []string{"XA-1", "XA-2", "XA-3"}
@@ -274,9 +274,9 @@ func (l *lifetimeScenario) auditAllLogs() {
 	logs := l.oldLogs
 	for _, party := range []string{"XA", "XB", "XC"} {
 		logs = append(logs, filepath.Join("exports", party))
-		l.mustRun(l.command(party+"-R1", "hotline export "+logs[len(logs)-1]))
+		l.runWithoutPrinting(l.command(party+"-R1", "hotline export "+logs[len(logs)-1]))
 	}
-	l.mustRun(l.command("auditor", "hotline-audit replay "+strings.Join(logs, " ")))
+	l.runWithoutPrinting(l.command("auditor", "hotline-audit replay "+strings.Join(logs, " ")))
 	l.printStep("hotline-audit has nothing to observe in %d logs", len(logs))
 
 	root, err := moduleDir(l.ctx)

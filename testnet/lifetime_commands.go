@@ -145,8 +145,8 @@ func (c *programCall) expectFailure(why string) {
 	c.life.printStep("%s$ %s: stops with %q", c.where, c.line, why)
 }
 
-// mustRun runs a supporting command, which is not printed as a step.
-func (l *lifetimeScenario) mustRun(c *programCall, words ...string) {
+// runWithoutPrinting runs a supporting command, which is not printed as a step.
+func (l *lifetimeScenario) runWithoutPrinting(c *programCall, words ...string) {
 	l.failOnError(c.runAndCheck(true, words...))
 }
 

@@ -7,8 +7,9 @@ import (
 	"strings"
 )
 
-// rotateKeys plays the runbook's sections "Rotate the group's keys" and "Destroy a retired key".
-func (l *lifetimeScenario) rotateKeys() {
+// rotateGroupKeys plays the runbook's sections "Rotate the group's keys" and "Destroy a retired
+// key".
+func (l *lifetimeScenario) rotateGroupKeys() {
 	old := l.playFlashWarning("XA-O1")
 	open := l.sendFlashWarning("XB", "XA")
 	l.awaitStatementAtDesk("XB-O1", open.id, "RECEIVED")

@@ -41,9 +41,9 @@ func (l *lifetimeScenario) setLadder(first string) {
 	l.runbookCommand("XA-R1", "hotline ladder submit ladder.toml").expectSuccess()
 }
 
-// renewKeys lets the officers' keys expire and then renews them. It shortens their validity to
-// seconds instead of waiting five years.
-func (l *lifetimeScenario) renewKeys() {
+// renewOfficerKeys lets the officers' keys expire and then renews them. It shortens their validity
+// to seconds instead of waiting five years.
+func (l *lifetimeScenario) renewOfficerKeys() {
 	endIn := func(d time.Duration) {
 		l.command(safe, "hotline officer renew --dir XA --until "+
 			time.Now().Add(d).UTC().Format(time.RFC3339)).expectSuccess()

@@ -97,7 +97,7 @@ type Network struct {
 	reader         hotline.Role
 	program        []string
 	tune           func(*config.Config)
-	relays         *relays // relays between the nodes; nil if they connect directly
+	proxies        *udpProxies // proxies between the nodes; nil if they connect directly
 	spawner        *spawner
 	failed         chan error // the first process that exited unexpectedly
 	closing        sync.Once
@@ -151,10 +151,10 @@ func New(opt Options) (*Network, error) {
 		return nil, err
 	}
 	if opt.Relay {
-		w.relays = newRelays()
+		w.proxies = newUDPProxies()
 	}
 	if err := w.makeParties(opt); err != nil {
-		return nil, errors.Join(err, w.relays.close())
+		return nil, errors.Join(err, w.proxies.close())
 	}
 	w.spawner = newSpawner()
 	return w, nil
@@ -286,8 +286,8 @@ func (w *Network) makeParty(p *Party, addrs []string) error {
 	}
 	for i, addr := range addrs {
 		n := newNode(w, p, fmt.Sprintf("%s-%d", p.Code, i+1), addr)
-		if w.relays != nil {
-			if n.Addr, err = w.relays.add(n); err != nil {
+		if w.proxies != nil {
+			if n.Addr, err = w.proxies.add(n); err != nil {
 				return err
 			}
 			addr = n.Addr
@@ -616,7 +616,7 @@ func (w *Network) Close() error {
 		stopped := forEachConcurrently(context.Background(), len(list), len(list),
 			func(_ context.Context, i int) error { return list[i].Stop() })
 		w.spawner.close()
-		err = errors.Join(stopped, w.relays.close())
+		err = errors.Join(stopped, w.proxies.close())
 	})
 	return err
 }

@@ -23,7 +23,7 @@ func (w *Network) PreparePractice(ctx context.Context, begin time.Time, tell fun
 	s := &demoScenario{Story: Story{Begin: begin, Tell: tell}, w: w, xa: w.Parties[0], xb: w.Parties[1],
 		report: new(Report)}
 	return w.runWhileNodesUp(ctx, func(ctx context.Context) error {
-		for _, step := range []func(context.Context) error{s.amendToCrisisDeadlines, s.exchangeNetworks,
+		for _, step := range []func(context.Context) error{s.amendToCrisisDeadlines, s.exchangeNetworkLists,
 			s.sendUnansweredFlash} {
 			if err := step(ctx); err != nil {
 				return err
@@ -68,11 +68,11 @@ func (s *demoScenario) amendToCrisisDeadlines(ctx context.Context) error {
 	return s.w.Documents.Add(signed.Raw)
 }
 
-// exchangeNetworks lets XA and XB tell each other their networks, so that a desk can propose whom a
-// hit concerns.
-func (s *demoScenario) exchangeNetworks(ctx context.Context) error {
+// exchangeNetworkLists lets XA and XB tell each other their networks, so that a desk can propose
+// whom a hit concerns.
+func (s *demoScenario) exchangeNetworkLists(ctx context.Context) error {
 	for _, pair := range [][2]*Party{{s.xa, s.xb}, {s.xb, s.xa}} {
-		if err := sendNetworks(ctx, pair[0], pair[1]); err != nil {
+		if err := sendNetworkList(ctx, pair[0], pair[1]); err != nil {
 			return fmt.Errorf("networks of %s: %w", pair[0].Code, err)
 		}
 	}
@@ -82,7 +82,7 @@ func (s *demoScenario) exchangeNetworks(ctx context.Context) error {
 	return nil
 }
 
-func sendNetworks(ctx context.Context, from, to *Party) error {
+func sendNetworkList(ctx context.Context, from, to *Party) error {
 	session, err := from.Officer("A1").openSession(ctx)
 	if err != nil {
 		return err

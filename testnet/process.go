@@ -32,7 +32,7 @@ type Node struct {
 	party   *Party
 	network *Network
 	dir     string
-	listen  string // IP:port of the process; differs from Addr if it is behind a relay
+	listen  string // IP:port of the process; differs from Addr if it is behind a proxy
 	config  string
 	program []string // program, if not nil, is run instead of the network's program.
 	env     []string // env holds extra environment variables for the node's process.

@@ -8,19 +8,19 @@ import (
 	"sync"
 )
 
-// relays are UDP proxies in front of a network's nodes; the directory lists the proxy's address
+// udpProxies stand in front of a network's nodes; the directory lists the proxy's address
 // instead of the node's. A node sends from the port on which it listens, so a proxy knows the
 // sender and can drop traffic between two nodes in one direction.
-type relays struct {
+type udpProxies struct {
 	mu    sync.RWMutex
 	nodes map[netip.AddrPort]*Node // each node, by the address that it sends from
 	cut   map[[2]*Node]bool        // pairs of sender and receiver whose datagrams are dropped
-	all   []*relay
+	all   []*udpProxy
 }
 
-// relay passes the datagrams of one node.
-type relay struct {
-	of     *relays
+// udpProxy passes the datagrams of one node.
+type udpProxy struct {
+	of     *udpProxies
 	node   *Node
 	inside netip.AddrPort
 	public *net.UDPConn
@@ -31,19 +31,19 @@ type relay struct {
 	flows  map[netip.AddrPort]*net.UDPConn // sockets towards the node, by the sender's address
 }
 
-// Limits of one relay.
+// Limits of one proxy.
 const (
 	maxFlows    = 4096      // senders to one node; datagrams of further ones are dropped
 	maxDatagram = 64 << 10  // size limit of a datagram, in bytes
-	relayBuffer = 512 << 10 // size of each socket buffer, in bytes
+	proxyBuffer = 512 << 10 // size of each socket buffer, in bytes
 )
 
-func newRelays() *relays {
-	return &relays{nodes: map[netip.AddrPort]*Node{}, cut: map[[2]*Node]bool{}}
+func newUDPProxies() *udpProxies {
+	return &udpProxies{nodes: map[netip.AddrPort]*Node{}, cut: map[[2]*Node]bool{}}
 }
 
-// add puts a relay in front of a node and returns the address on which it listens.
-func (r *relays) add(n *Node) (string, error) {
+// add puts a proxy in front of a node and returns the address on which it listens.
+func (r *udpProxies) add(n *Node) (string, error) {
 	inside, err := netip.ParseAddrPort(n.listen)
 	if err != nil {
 		return "", fmt.Errorf("relay: %w", err)
@@ -52,9 +52,9 @@ func (r *relays) add(n *Node) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("relay: %w", err)
 	}
-	x := &relay{of: r, node: n, inside: inside, public: public, flows: map[netip.AddrPort]*net.UDPConn{}}
+	x := &udpProxy{of: r, node: n, inside: inside, public: public, flows: map[netip.AddrPort]*net.UDPConn{}}
 	for _, set := range []func(int) error{public.SetReadBuffer, public.SetWriteBuffer} {
-		_ = set(relayBuffer) // If this fails, the system's default buffer size works too.
+		_ = set(proxyBuffer) // If this fails, the system's default buffer size works too.
 	}
 	r.mu.Lock()
 	r.nodes[inside] = n
@@ -64,8 +64,8 @@ func (r *relays) add(n *Node) (string, error) {
 	return public.LocalAddr().String(), nil
 }
 
-// close stops every relay and waits for its goroutines. It does nothing on a nil receiver.
-func (r *relays) close() error {
+// close stops every proxy and waits for its goroutines. It does nothing on a nil receiver.
+func (r *udpProxies) close() error {
 	if r == nil {
 		return nil
 	}
@@ -88,20 +88,20 @@ func (r *relays) close() error {
 
 // allowsTraffic reports whether datagrams may pass from one node to another. A nil sender stands
 // for an officer, who is never cut off.
-func (r *relays) allowsTraffic(from, to *Node) bool {
+func (r *udpProxies) allowsTraffic(from, to *Node) bool {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	return from == nil || !r.cut[[2]*Node{from, to}]
 }
 
-func (r *relays) nodeByAddress(a netip.AddrPort) *Node {
+func (r *udpProxies) nodeByAddress(a netip.AddrPort) *Node {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	return r.nodes[a]
 }
 
-// forwardToNode passes datagrams to the node until the relay is closed.
-func (x *relay) forwardToNode() {
+// forwardToNode passes datagrams to the node until the proxy is closed.
+func (x *udpProxy) forwardToNode() {
 	b := make([]byte, maxDatagram)
 	for {
 		n, from, err := x.public.ReadFromUDPAddrPort(b)
@@ -122,7 +122,7 @@ func (x *relay) forwardToNode() {
 
 // socketFor returns the socket that forwards one sender's datagrams to the node, opening it if
 // needed. It returns nil if there are already maxFlows senders.
-func (x *relay) socketFor(from netip.AddrPort) *net.UDPConn {
+func (x *udpProxy) socketFor(from netip.AddrPort) *net.UDPConn {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	if f := x.flows[from]; f != nil || x.closed || len(x.flows) == maxFlows {
@@ -137,8 +137,8 @@ func (x *relay) socketFor(from netip.AddrPort) *net.UDPConn {
 	return f
 }
 
-// forwardFromNode passes the node's answers back to one address until the relay is closed.
-func (x *relay) forwardFromNode(f *net.UDPConn, to netip.AddrPort) {
+// forwardFromNode passes the node's answers back to one address until the proxy is closed.
+func (x *udpProxy) forwardFromNode(f *net.UDPConn, to netip.AddrPort) {
 	b := make([]byte, maxDatagram)
 	for {
 		n, err := f.Read(b)
@@ -155,16 +155,16 @@ func (x *relay) forwardFromNode(f *net.UDPConn, to netip.AddrPort) {
 }
 
 // Cut drops all datagrams from one node to another until Mend; the other direction stays open. The
-// network must have relays.
+// network needs Options.Relay.
 func (w *Network) Cut(from, to *Node) {
-	w.relays.mu.Lock()
-	defer w.relays.mu.Unlock()
-	w.relays.cut[[2]*Node{from, to}] = true
+	w.proxies.mu.Lock()
+	defer w.proxies.mu.Unlock()
+	w.proxies.cut[[2]*Node{from, to}] = true
 }
 
 // Mend restores every connection dropped by Cut.
 func (w *Network) Mend() {
-	w.relays.mu.Lock()
-	defer w.relays.mu.Unlock()
-	clear(w.relays.cut)
+	w.proxies.mu.Lock()
+	defer w.proxies.mu.Unlock()
+	clear(w.proxies.cut)
 }
