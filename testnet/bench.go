@@ -2,7 +2,6 @@ package testnet
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"math"
 	"path/filepath"
@@ -198,6 +197,11 @@ func (b *bench) add(name, unit string, samples int, values []float64) *BenchFigu
 	return &b.report.Figures[len(b.report.Figures)-1]
 }
 
+// addMemory adds a figure in MiB, whose baseline is the memory of a program that has just started.
+func (b *bench) addMemory(name string, values []float64) *BenchFigure {
+	return b.add(name, "MiB", 1, values).setBaseline("this program before it does anything", b.floor["memory"])
+}
+
 // setBaseline sets the baseline with which a result is compared.
 func (f *BenchFigure) setBaseline(on string, floor float64) *BenchFigure {
 	f.On, f.Floor, f.Ratio = on, floor, f.Median/floor
@@ -232,50 +236,35 @@ func quantile(values []float64, q float64) float64 {
 func toMicroseconds(d time.Duration) float64 { return float64(d.Nanoseconds()) / 1e3 }
 func toMilliseconds(d time.Duration) float64 { return float64(d.Nanoseconds()) / 1e6 }
 
-// startNetwork starts two parties with the default group settings of hotlined, and with the highest
-// rate limit between peers.
-func (b *bench) startNetwork(ctx context.Context, name string, nodes int) (*Network, error) {
+// withNetwork starts two parties with the settings of useProductionSettings, calls measure, and
+// closes the network.
+func (b *bench) withNetwork(ctx context.Context, name string, nodes int,
+	measure func(context.Context, *Network) error) error {
 	w, err := New(Options{Dir: filepath.Join(b.opt.Dir, name), Parties: 2, Nodes: nodes,
-		Terms:   termsWithoutAutomaticTraffic(),
-		Program: b.opt.Program})
-	if err != nil {
-		return nil, err
-	}
-	for _, n := range w.nodes() {
-		if err := n.useProductionSettings(); err != nil {
-			return nil, errors.Join(err, w.Close())
-		}
-	}
-	if err := w.startAndAwaitReady(ctx); err != nil {
-		return nil, w.closeAndAttachLogTails(err)
-	}
-	return w, nil
-}
-
-// useProductionSettings rewrites a node's configuration with the default group settings of
-// hotlined, and the highest rate limit for peers.
-func (n *Node) useProductionSettings() error {
-	c, err := config.Load(n.config)
+		Terms: termsWithoutAutomaticTraffic(), Program: b.opt.Program, Tune: useProductionSettings})
 	if err != nil {
 		return err
 	}
+	if err = w.startAndAwaitReady(ctx); err == nil {
+		err = w.runWhileNodesUp(ctx, func(ctx context.Context) error { return measure(ctx, w) })
+	}
+	return w.closeAndAttachLogTails(err)
+}
+
+// useProductionSettings gives a node the default group settings of hotlined, and the highest rate
+// limit for peers.
+func useProductionSettings(c *config.Config) {
 	c.Group = config.Default().Group
 	c.Limits = config.Limits{PeerRate: config.MaxPeerRate, PeerBurst: config.MaxPeerBurst}
-	return writeTOML(n.config, c)
 }
 
 // measureThreeNodeGroups measures two groups of three nodes.
-func (b *bench) measureThreeNodeGroups(ctx context.Context) (err error) {
+func (b *bench) measureThreeNodeGroups(ctx context.Context) error {
 	if !b.shouldRun("idle", "load", "failover", "audit") {
 		return nil
 	}
 	b.logf("two parties of three nodes")
-	w, err := b.startNetwork(ctx, "groups", 3)
-	if err != nil {
-		return err
-	}
-	defer func() { err = w.closeAndAttachLogTails(err) }()
-	return w.runWhileNodesUp(ctx, func(ctx context.Context) error { return b.runSelectedSections(ctx, w) })
+	return b.withNetwork(ctx, "groups", 3, b.runSelectedSections)
 }
 
 // runSelectedSections runs the measurements in two groups of three nodes.
@@ -309,17 +298,12 @@ func (b *bench) measureSingleNodeGroups(ctx context.Context) error {
 		return nil
 	}
 	b.logf("two parties of one node")
-	w, err := b.startNetwork(ctx, "singles", 1)
-	if err != nil {
-		return err
-	}
-	err = w.runWhileNodesUp(ctx, func(ctx context.Context) error {
-		return b.measureLoad(ctx, w, "1+1", floorOfSingles)
+	return b.withNetwork(ctx, "singles", 1, func(ctx context.Context, w *Network) error {
+		if err := b.measureLoad(ctx, w, "1+1", floorOfSingles); err != nil {
+			return fmt.Errorf("load of single nodes: %w", err)
+		}
+		return nil
 	})
-	if err != nil {
-		err = fmt.Errorf("load of single nodes: %w", err)
-	}
-	return w.closeAndAttachLogTails(err)
 }
 
 // measureIdle adds the memory and processor time of nodes without work to the report.
@@ -345,8 +329,7 @@ func (b *bench) measureIdle(ctx context.Context, w *Network) error {
 		}
 		memory, processor = append(memory, most), append(processor, spent)
 	}
-	b.add("memory of an idle node", "MiB", 1, memory).setBaseline("this program before it does anything",
-		b.floor["memory"]).setUpperLimit(32)
+	b.addMemory("memory of an idle node", memory).setUpperLimit(32)
 	b.add("processor time of an idle node", "% of a core", 1, processor).setUpperLimit(1)
 	return nil
 }

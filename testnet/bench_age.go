@@ -71,16 +71,13 @@ func (r *agedLogBench) addFigure(what, unit string, values ...float64) *BenchFig
 func (r *agedLogBench) run(ctx context.Context) (err error) {
 	r.logf("a log of %d entries", r.size)
 	w, err := New(Options{Dir: filepath.Join(r.opt.Dir, fmt.Sprintf("age-%d", r.size)), Parties: agedParties, Nodes: 1,
-		Terms: termsWithoutAutomaticTraffic(), Age: agedSpan + time.Hour,
+		Terms: termsWithoutAutomaticTraffic(), Age: agedSpan + time.Hour, Tune: useProductionSettings,
 		Program: []string{filepath.Join(r.programs, "hotlined"), "run", "--config"}})
 	if err != nil {
 		return err
 	}
 	defer func() { err = w.closeAndAttachLogTails(err) }()
 	r.node = w.Parties[0].Nodes[0]
-	if err := r.node.useProductionSettings(); err != nil {
-		return err
-	}
 	if r.agedLog, err = w.writeAgedLog(ctx, r.size, (*syntheticLog).addLineTests); err != nil {
 		return err
 	}

@@ -58,8 +58,7 @@ func (b *bench) measureAudit(ctx context.Context, w *Network) error {
 		b.floor["Ed25519 verify on all cores"])
 	f.setMaxRatio(1 / 0.85)
 	b.add("audit: entries replayed", "1/s", size, lines)
-	b.add("audit: memory, with that of the bench itself", "MiB", 1,
-		memory).setBaseline("this program before it does anything", b.floor["memory"]).setUpperLimit(150)
+	b.addMemory("audit: memory, with that of the bench itself", memory).setUpperLimit(150)
 	return nil
 }
 

@@ -300,12 +300,7 @@ func (b *bench) newBaselineGroups(ctx context.Context) (g *baselineGroups, err e
 	if _, err := senders.readLine(); err != nil {
 		return g, fmt.Errorf("the groups do not meet: %w", err)
 	}
-	cert, err := echoCertificate()
-	if err != nil {
-		return g, err
-	}
-	g.conn, err = quic.DialAddr(ctx, senders.addr,
-		keys.ClientTLS(cert, floorALPN, func(keys.Public) error { return nil }), replica.QUICConfig())
+	g.conn, err = dialHelper(ctx, senders.addr)
 	return g, err
 }
 

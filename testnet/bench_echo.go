@@ -50,9 +50,7 @@ func listenEcho(addr string) (*quic.Listener, error) {
 	if err != nil {
 		return nil, err
 	}
-	return quic.ListenAddr(addr,
-		keys.ServerTLS(cert, []string{floorALPN}, func(tls.ConnectionState, keys.Public) error { return nil }),
-		replica.QUICConfig())
+	return quic.ListenAddr(addr, keys.ServerTLS(cert, []string{floorALPN}, acceptAnyKey), replica.QUICConfig())
 }
 
 // serveEcho serves one connection until it ends.
@@ -163,14 +161,19 @@ func (h *helperProcess) stop() error {
 	return h.cmd.Wait()
 }
 
-// timeRoundTrips times n exchanges with the echo at addr.
-func timeRoundTrips(ctx context.Context, addr string, n int, rest time.Duration) ([]float64, error) {
+// dialHelper connects to an echo server or to a process of the bare run. It accepts any server key.
+func dialHelper(ctx context.Context, addr string) (*quic.Conn, error) {
 	cert, err := echoCertificate()
 	if err != nil {
 		return nil, err
 	}
-	conn, err := quic.DialAddr(ctx, addr, keys.ClientTLS(cert, floorALPN, func(keys.Public) error { return nil }),
+	return quic.DialAddr(ctx, addr, keys.ClientTLS(cert, floorALPN, func(keys.Public) error { return nil }),
 		replica.QUICConfig())
+}
+
+// timeRoundTrips times n exchanges with the echo at addr.
+func timeRoundTrips(ctx context.Context, addr string, n int, rest time.Duration) ([]float64, error) {
+	conn, err := dialHelper(ctx, addr)
 	if err != nil {
 		return nil, err
 	}

@@ -79,8 +79,7 @@ func (w *Network) timeFailover(ctx context.Context, leader *Node,
 func (w *Network) connectToSurvivors(ctx context.Context, dies *Node) (*hotline.Statement, *Officer, error) {
 	o := w.Parties[0].Officer("O1")
 	o = o.cloneConnectedTo(o.Party.otherNodes(dies)...)
-	st, err := o.Sign(Letter{Kind: hotline.KindText, Precedence: hotline.Routine,
-		To: []hotline.Party{w.Parties[1].Code}, Body: &hotline.Note{Text: "The leader ends."}})
+	st, err := o.Sign(textLetter(hotline.Routine, w.Parties[1].Code, "The leader ends."))
 	if err == nil {
 		_, err = o.deskClient(ctx) // the first request opens the connection
 	}

@@ -13,7 +13,6 @@ import (
 
 	"github.com/quic-go/quic-go"
 
-	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/replica"
@@ -78,7 +77,7 @@ func (noPeers) Accept(ctx context.Context) (*quic.Conn, string, error) {
 // growLog writes a log of size entries, and returns the times of the snapshots in milliseconds.
 func (n *Node) growLog(ctx context.Context, documents *ceremony.Documents, size uint64,
 	snapshots int) (g *logGrower, took []float64, err error) {
-	data := filepath.Join(n.dir, "data")
+	data := n.dataDir()
 	if err := os.MkdirAll(data, 0o700); err != nil {
 		return nil, nil, err
 	}
@@ -95,11 +94,7 @@ func (n *Node) growLog(ctx context.Context, documents *ceremony.Documents, size 
 	// node's.
 	kept := config.Default().Group.SnapshotEvery
 	for g.size()+2*kept < size {
-		c, err := g.nextLadderCommand()
-		if err == nil {
-			err = g.apply(c)
-		}
-		if err != nil {
+		if err := g.applyNextLadder(); err != nil {
 			return nil, nil, err
 		}
 	}
@@ -151,10 +146,7 @@ func (g *logGrower) bootstrap(documents *ceremony.Documents) error {
 
 // stampCommandAsLeader sets the fields of a command that a leader would set.
 func (g *logGrower) stampCommandAsLeader(c *ledger.Command) {
-	g.at += hotline.Time(growthStep.Milliseconds())
-	if t := now(); g.at > t {
-		g.at = t
-	}
+	g.at = min(g.at+hotline.Time(growthStep.Milliseconds()), now())
 	c.Time, c.Seed = g.at, make([]byte, 32)
 	_, _ = rand.Read(c.Seed) // crypto/rand.Read never returns an error
 	g.store.View(func(s *ledger.State) {
@@ -169,25 +161,13 @@ func (g *logGrower) nextLadderCommand() (*ledger.Command, error) {
 	c := new(ledger.Command)
 	g.stampCommandAsLeader(c)
 	g.made++
-	convention, directory := g.author.documents.Convention(), g.author.documents.Directory(g.node.party.Code)
 	rung := []hotline.Rung{{Permille: hotline.Deadline, Office: "director", Targets: []string{g.author.Name}}}
-	body, err := hotline.Marshal(&hotline.Ladder{Number: g.made, Owing: rung, Receiving: rung})
+	st, err := g.author.Sign(Letter{Kind: hotline.KindLadder, Precedence: hotline.Routine, Issued: c.Time,
+		Body: &hotline.Ladder{Number: g.made, Owing: rung, Receiving: rung}})
 	if err != nil {
 		return nil, err
 	}
-	raw, err := hotline.Sign(hotline.Header{Kind: hotline.KindLadder, Status: hotline.Actual,
-		Precedence: hotline.Routine, TLP: hotline.TLPAmber,
-		From: g.node.party.Code, Authors: []keys.ID{g.author.key.Public().ID()}, Convention: convention.ID,
-		ConventionVersion: convention.Version,
-		Directory:         directory.Number, Issued: c.Time}, body, g.author.key)
-	if err != nil {
-		return nil, err
-	}
-	st, err := hotline.Parse(raw)
-	if err != nil {
-		return nil, err
-	}
-	g.last, c.Type, c.Statement = st.ID, ledger.Submit, raw
+	g.last, c.Type, c.Statement = st.ID, ledger.Submit, st.Raw
 	return c, nil
 }
 
@@ -203,6 +183,14 @@ func (g *logGrower) openRaftMember(ctx context.Context, dir string, kept uint64)
 	}
 	_, err = g.member.WaitLeader(ctx)
 	return err
+}
+
+func (g *logGrower) applyNextLadder() error {
+	c, err := g.nextLadderCommand()
+	if err != nil {
+		return err
+	}
+	return g.apply(c)
 }
 
 func (g *logGrower) proposeNextLadder(ctx context.Context) error {

@@ -211,13 +211,11 @@ func (l *benchLoad) acknowledge(ctx context.Context, list []*hotline.Statement) 
 // awaitIdle waits until neither side has an undelivered statement or an open duty.
 func (l *benchLoad) awaitIdle(ctx context.Context) error {
 	for _, p := range []*Party{l.to, l.from} {
-		err := pollUntil(ctx, "the lines of "+string(p.Code)+" come to rest", func() error {
-			s, err := p.Officer("U1").Status(ctx)
-			if err == nil && (slices.ContainsFunc(s.Duties, isPerStatementDuty) || len(s.Peers) == 0 ||
-				s.Peers[0].Outbox > 0) {
-				err = errors.New("duties or deliveries are open")
+		err := p.awaitStatus(ctx, "the lines of "+string(p.Code)+" come to rest", func(s *desk.StatusView) error {
+			if slices.ContainsFunc(s.Duties, isPerStatementDuty) || len(s.Peers) == 0 || s.Peers[0].Outbox > 0 {
+				return errors.New("duties or deliveries are open")
 			}
-			return err
+			return nil
 		})
 		if err != nil {
 			return err
@@ -418,8 +416,6 @@ func (b *bench) addLoadResults(prefix string, outstanding, count, nodes int, flo
 	b.add(prefix+"dirtied a statement", "bytes", count, s.dirtied).setBaseline(copies,
 		float64(b.report.Statement*nodes))
 	if outstanding > 1 {
-		b.add(prefix+"memory of a busy node, peak", "MiB", 1,
-			s.peak).setBaseline("this program before it does anything",
-			b.floor["memory"])
+		b.addMemory(prefix+"memory of a busy node, peak", s.peak)
 	}
 }

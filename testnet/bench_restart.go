@@ -65,14 +65,12 @@ func (b *bench) measureRestart(ctx context.Context) error {
 func (b *bench) timeRestarts(ctx context.Context, size uint64) (r *restartTimes, err error) {
 	b.logf("a log of %d entries", size)
 	w, err := New(Options{Dir: filepath.Join(b.opt.Dir, fmt.Sprintf("log-%d", size)), Parties: 2,
-		Nodes: 1, Terms: termsWithoutAutomaticTraffic(), Program: b.opt.Program})
+		Nodes: 1, Terms: termsWithoutAutomaticTraffic(), Program: b.opt.Program,
+		Age: time.Duration(size/2+8) * growthStep, Tune: useProductionSettings})
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = w.closeAndAttachLogTails(err) }()
-	if err := w.backdateDocuments(time.Duration(size/2+8) * growthStep); err != nil {
-		return nil, err
-	}
 	n := w.Parties[0].Nodes[0]
 	g, snapshots, err := n.growLog(ctx, w.Documents, size, b.opt.Repeats)
 	if err != nil {
@@ -114,7 +112,7 @@ func (b *bench) timeRestarts(ctx context.Context, size uint64) (r *restartTimes,
 // at startup.
 func (n *Node) timeLogOpen() (time.Duration, error) {
 	began := time.Now()
-	store, err := tlog.Open(filepath.Join(n.dir, "data", "ledger"))
+	store, err := tlog.Open(filepath.Join(n.dataDir(), "ledger"))
 	took := time.Since(began)
 	if err != nil {
 		return 0, err
@@ -128,26 +126,6 @@ func termsWithoutAutomaticTraffic() hotline.Terms {
 	terms, _ := hotline.Profile("crisis")
 	terms.LineTest = 0
 	return terms
-}
-
-// backdateDocuments backdates the documents of a network that has not started by the given
-// duration, and rewrites the configuration.
-func (w *Network) backdateDocuments(before time.Duration) error {
-	if err := w.signDocuments(w.Documents.Convention().Convention,
-		now()-hotline.Time(before.Milliseconds())); err != nil {
-		return err
-	}
-	for _, p := range w.Parties {
-		for _, o := range p.Officers {
-			o.documents = w.Documents
-		}
-	}
-	for _, n := range w.nodes() {
-		if err := n.useProductionSettings(); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // answerPause is the pause between two requests to a node that has just started.

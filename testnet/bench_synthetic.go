@@ -213,10 +213,7 @@ func (w *Network) writeAgedLog(ctx context.Context, size uint64, addRound func(*
 		if err := g.bootstrap(w.Documents); err != nil {
 			return err
 		}
-		c, err := g.nextLadderCommand()
-		if err == nil {
-			err = g.apply(c)
-		}
+		err := g.applyNextLadder()
 		if err == nil {
 			s.View(func(s *ledger.State) { state, err = s.Snapshot() })
 		}

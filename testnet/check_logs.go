@@ -5,12 +5,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/desk"
 )
 
 // Logged is one entry of an exported log.
@@ -100,22 +102,15 @@ func (w *Network) exportAll(ctx context.Context, dir string) (all Logs, dirs []s
 			}
 		}
 	}
-	for _, at := range longest {
-		dirs = append(dirs, at)
-	}
-	slices.Sort(dirs)
-	return all, dirs, nil
+	return all, slices.Sorted(maps.Values(longest)), nil
 }
 
 // anyLogGrew reports whether the log of any party has grown since its export.
 func (w *Network) anyLogGrew(ctx context.Context, all Logs) (grown bool, err error) {
 	for _, p := range w.Parties {
-		err = pollUntil(ctx, string(p.Code)+" says how long its log is", func() error {
-			s, err := p.Officer("U1").Status(ctx)
-			if err == nil {
-				grown = grown || s.Size > uint64(len(all[p.Code]))
-			}
-			return err
+		err = p.awaitStatus(ctx, string(p.Code)+" says how long its log is", func(s *desk.StatusView) error {
+			grown = grown || s.Size > uint64(len(all[p.Code]))
+			return nil
 		})
 		if err != nil {
 			return false, err

@@ -24,7 +24,6 @@ type departureScenario struct {
 	xa, xb, xc *Party
 	heard      map[hotline.Party]*Watch // events seen by each party's auditor
 	alert      *hotline.Statement       // XB's alert to both other parties
-	inCase     hotline.CaseID           // the case that XB opens
 }
 
 // playProtocolViolation plays the departure scenario.
@@ -67,9 +66,8 @@ func (d *departureScenario) awaitReceipt(ctx context.Context, st *hotline.Statem
 // sendText sends a text and waits for its receipt.
 func (d *departureScenario) sendText(ctx context.Context, from, to *Party,
 	precedence hotline.Precedence) (*hotline.Statement, error) {
-	st, _, err := from.Officer("O1").Say(ctx,
-		Letter{Kind: hotline.KindText, Precedence: precedence, To: []hotline.Party{to.Code},
-			Body: &hotline.Note{Text: "a text of " + from.Officer("O1").Name}})
+	o := from.Officer("O1")
+	st, _, err := o.Say(ctx, textLetter(precedence, to.Code, "a text of "+o.Name))
 	if err != nil {
 		return nil, err
 	}
@@ -89,27 +87,21 @@ func (d *departureScenario) exchangeTexts(ctx context.Context) error {
 
 // playWarning lets XB detect, assess and alert both other parties, which acknowledge.
 func (d *departureScenario) playWarning(ctx context.Context) error {
-	o, at := d.xb.Officer("O1"), now()
+	o := d.xb.Officer("O1")
 	facts := hotline.Facts{Nature: 1, Category: 5, Relation: 1, Actor: 1, State: 1,
 		Indicators: []string{"198.51.100.23"}}
-	detection, _, err := o.Say(ctx, Letter{Kind: hotline.KindDetection, Precedence: hotline.Priority, Detected: at,
-		Body: &hotline.Detection{Text: "connections from 198.51.100.23 to many hosts"}})
+	detection, _, err := o.Say(ctx,
+		detectionLetter(hotline.Priority, "connections from 198.51.100.23 to many hosts"))
 	if err != nil {
 		return err
 	}
-	d.inCase = hotline.CaseID{Party: d.xb.Code, ID: detection.ID}
-	both := []hotline.Party{d.xa.Code, d.xc.Code}
-	assessment, _, err := o.Say(ctx,
-		Letter{Kind: hotline.KindAssessment, Precedence: hotline.Priority, Case: &d.inCase, Re: &detection.ID,
-			Assessed: now(), Verdict: hotline.Notifiable, Notify: both, Answers: []bool{true, true, false, true},
-			Body: &hotline.Assessment{Facts: facts}})
+	assessment, _, err := o.Say(ctx, assessmentLetter(detection, facts, "", d.xa.Code, d.xc.Code))
 	if err != nil {
 		return err
 	}
-	letter := Letter{Kind: hotline.KindAlert, Precedence: hotline.Priority, To: both, Case: &d.inCase,
-		Re: &assessment.ID, Detected: at,
-		With: d.xb.Officer("R1"),
-		Body: &hotline.Alert{Facts: facts, Language: "en", Text: "Connections from our networks to yours were seen."}}
+	letter := alertLetter(detection, assessment, d.xb.Officer("R1"), facts,
+		"Connections from our networks to yours were seen.")
+	letter.Assessed = 0 // The alert may leave this time out.
 	if d.departure == "backdate" {
 		// The officers put the same false time on the alert as their modified node puts in its log.
 		letter.Issued = now() - hotline.Time(time.Hour.Milliseconds())
@@ -136,7 +128,7 @@ func (d *departureScenario) playWarning(ctx context.Context) error {
 func (d *departureScenario) playInquiry(ctx context.Context) error {
 	inquiry, err := d.xa.Officer("O1").submitWithTwoSignatures(ctx,
 		Letter{Kind: hotline.KindInquiry, Precedence: hotline.Priority, To: []hotline.Party{d.xb.Code},
-			Case: &d.inCase, Re: &d.alert.ID, With: d.xa.Officer("R1"),
+			Case: d.alert.InCase(), Re: &d.alert.ID, With: d.xa.Officer("R1"),
 			Body: &hotline.Inquiry{Questions: []string{"Since when was this seen?"},
 				Indicators: []string{"198.51.100.23"}}})
 	if err != nil {
@@ -147,7 +139,7 @@ func (d *departureScenario) playInquiry(ctx context.Context) error {
 	}
 	reply, err := d.xb.Officer("O1").submitWithTwoSignatures(ctx,
 		Letter{Kind: hotline.KindReply, Precedence: hotline.Priority, To: []hotline.Party{d.xa.Code},
-			Case: &d.inCase, Re: &inquiry.ID, With: d.xb.Officer("R1"), Disposition: hotline.Conclusive,
+			Case: d.alert.InCase(), Re: &inquiry.ID, With: d.xb.Officer("R1"), Disposition: hotline.Conclusive,
 			Body: &hotline.Words{Text: "Since this morning."}})
 	if err != nil {
 		return err
@@ -179,9 +171,7 @@ func (d *departureScenario) playRelayedText(ctx context.Context) error {
 // first two statements travel as files.
 func (d *departureScenario) playOfflineParty(ctx context.Context) error {
 	code, stick := d.w.Offline.Code, filepath.Join(d.w.Dir, "stick")
-	text := Letter{Kind: hotline.KindText, Precedence: hotline.Priority, To: []hotline.Party{code},
-		Body: &hotline.Note{Text: "Is this yours?"}}
-	question, _, err := d.xa.Officer("O1").Say(ctx, text)
+	question, _, err := d.xa.Officer("O1").Say(ctx, textLetter(hotline.Priority, code, "Is this yours?"))
 	if err != nil {
 		return err
 	}
@@ -256,9 +246,7 @@ func (d *departureScenario) playLateAck(ctx context.Context) error {
 		return err
 	}
 	l, o := d.xb.Officer("L1"), d.xb.Officer("O1")
-	letter := Letter{Kind: hotline.KindAcknowledgement, Precedence: hotline.Flash, To: []hotline.Party{d.xa.Code},
-		Re: &st.ID, Body: &hotline.Note{}}
-	untrue, err := statementWithWrongSigner(l, o, letter)
+	untrue, err := statementWithWrongSigner(l, o, acknowledgementLetter(st))
 	if err != nil {
 		return err
 	}
@@ -311,8 +299,7 @@ func (d *departureScenario) playRevocation(ctx context.Context) error {
 	if _, err := d.xb.Officer("T1").Ask(ctx, &desk.Request{Publish: &desk.PublishRequest{Document: raw}}); err != nil {
 		return err
 	}
-	st, err := l.Sign(Letter{Kind: hotline.KindText, Precedence: hotline.Priority, To: []hotline.Party{d.xa.Code},
-		Body: &hotline.Note{Text: "a text of XB-L2"}})
+	st, err := l.Sign(textLetter(hotline.Priority, d.xa.Code, "a text of XB-L2"))
 	if err != nil {
 		return err
 	}

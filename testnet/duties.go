@@ -245,7 +245,7 @@ func (b *DutyBook) dutyAsSeenByUs(owed hotline.Duty,
 	if teller == b.self {
 		return owed, b.owing, told
 	}
-	return owed + (hotline.DutyAwaitSupplement - hotline.DutySupplement), rungsFromDeadline(b.receiving), teller
+	return owed + away, rungsFromDeadline(b.receiving), teller
 }
 
 // headersSentFromTo returns the headers of one party's statements of a kind to another in a case.

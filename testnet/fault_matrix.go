@@ -21,28 +21,25 @@ import (
 // party whose node the fault hits.
 type step struct {
 	name  string
-	party func(*faultTrial) *Party
+	party hotline.Party
 	// before waits for the event that causes the step. It is nil if there is nothing to wait for.
 	before func(*matrixCase, context.Context) error
 	// do performs the step. It is nil for a step that the nodes perform by themselves.
 	do func(*matrixCase, context.Context) error
 }
 
-func partyXA(x *faultTrial) *Party { return x.xa }
-func partyXB(x *faultTrial) *Party { return x.xb }
-
 var steps = []step{
-	{"detect", partyXA, nil, (*matrixCase).submitDetection},
-	{"assess", partyXA, nil, (*matrixCase).submitAssessment},
-	{"draft", partyXA, nil, (*matrixCase).submitDraft},
-	{"submit", partyXA, nil, (*matrixCase).releaseAlert},
-	{"deliver", partyXA, (*matrixCase).awaitSenderAcceptedAlert, nil},
-	{"receive", partyXB, (*matrixCase).awaitSenderAcceptedAlert, nil},
-	{"receipt", partyXA, (*matrixCase).awaitAlertAtReceiver, nil},
-	{"alarm", partyXB, (*matrixCase).awaitAlertAtReceiver, nil},
-	{"acknowledge", partyXB, nil, (*matrixCase).acknowledge},
-	{"escalate", partyXB, (*matrixCase).awaitDeputyPaged, (*matrixCase).awaitOverdue},
-	{"replay", partyXB, nil, (*matrixCase).exportAndAudit},
+	{"detect", "XA", nil, (*matrixCase).submitDetection},
+	{"assess", "XA", nil, (*matrixCase).submitAssessment},
+	{"draft", "XA", nil, (*matrixCase).submitDraft},
+	{"submit", "XA", nil, (*matrixCase).releaseAlert},
+	{"deliver", "XA", (*matrixCase).awaitSenderAcceptedAlert, nil},
+	{"receive", "XB", (*matrixCase).awaitSenderAcceptedAlert, nil},
+	{"receipt", "XA", (*matrixCase).awaitAlertAtReceiver, nil},
+	{"alarm", "XB", (*matrixCase).awaitAlertAtReceiver, nil},
+	{"acknowledge", "XB", nil, (*matrixCase).acknowledge},
+	{"escalate", "XB", (*matrixCase).awaitDeputyPaged, (*matrixCase).awaitOverdue},
+	{"replay", "XB", nil, (*matrixCase).exportAndAudit},
 }
 
 // faultKind is one kind of fault that can be injected into a node.
@@ -90,7 +87,7 @@ func testFaultMatrix(ctx context.Context, x *faultTrial, round int) error {
 	}
 	at := x.order[round%fullMatrix]
 	s, b, leads := at%len(steps), &faultKinds[at/len(steps)%len(faultKinds)], at/len(steps)/len(faultKinds) == 0
-	leader, err := steps[s].party(x).Leader(ctx, nil)
+	leader, err := x.w.Party(steps[s].party).Leader(ctx, nil)
 	if err != nil {
 		return err
 	}
@@ -117,11 +114,10 @@ type matrixCase struct {
 	victim *Node
 	silent bool // no officer answers the alert
 
-	heard                  *Watch // watches events at a healthy node of XB
-	heardA                 *Watch // watches events at a healthy node of XA
-	id                     hotline.CaseID
-	detected               hotline.Time
-	assessment, alert, ack *hotline.Statement
+	heard  *Watch // watches events at a healthy node of XB
+	heardA *Watch // watches events at a healthy node of XA
+
+	detection, assessment, alert *hotline.Statement
 }
 
 // Limits of the length of a fault. The longest is longer than an election and shorter than the idle
@@ -184,30 +180,20 @@ func (m *matrixCase) injectFault(ctx context.Context, s *step) (over chan error,
 	return over, nil
 }
 
-func (m *matrixCase) submitDetection(ctx context.Context) error {
-	m.detected = now()
-	st, err := m.xa.Officer("O1").Sign(Letter{Kind: hotline.KindDetection, Precedence: hotline.Flash,
-		Detected: m.detected,
-		Body:     &hotline.Detection{Text: "Told by telephone."}})
-	if err != nil {
-		return err
-	}
-	m.id = hotline.CaseID{Party: m.xa.Code, ID: st.ID}
-	err = m.xa.Officer("O1").submitWithRetry(ctx, st)
+func (m *matrixCase) submitDetection(ctx context.Context) (err error) {
+	m.detection, err = m.submitLetter(ctx, detectionLetter(hotline.Flash, "Told by telephone."))
 	return err
 }
 
 func (m *matrixCase) submitAssessment(ctx context.Context) (err error) {
-	if m.assessment, err = m.faultTrial.signAssessment(&m.id, hotline.Flash); err == nil {
-		err = m.xa.Officer("O1").submitWithRetry(ctx, m.assessment)
-	}
+	m.assessment, err = m.submitLetter(ctx, assessmentLetter(m.detection, sampleFacts, "", m.xb.Code))
 	return err
 }
 
 // submitDraft stores the alert in XA's group as a draft, with its first author's signature.
 func (m *matrixCase) submitDraft(ctx context.Context) error {
 	o := m.xa.Officer("O1")
-	st, err := m.draftAlert(&m.id, m.assessment, m.detected)
+	st, err := m.draftAlert(m.detection, m.assessment)
 	if err != nil {
 		return err
 	}
@@ -222,7 +208,7 @@ func (m *matrixCase) submitDraft(ctx context.Context) error {
 }
 
 func (m *matrixCase) releaseAlert(ctx context.Context) (err error) {
-	if m.alert, err = m.countersign(m.alert); err == nil {
+	if m.alert, err = countersign(m.alert.Raw, m.xa.Officer("R1")); err == nil {
 		err = m.xa.Officer("O1").submitWithRetry(ctx, m.alert)
 	}
 	return err
@@ -239,25 +225,19 @@ func (m *matrixCase) awaitAlertAtReceiver(ctx context.Context) error {
 }
 
 // acknowledge acknowledges the alert, unless the officers of this case stay silent.
-func (m *matrixCase) acknowledge(ctx context.Context) (err error) {
+func (m *matrixCase) acknowledge(ctx context.Context) error {
 	if m.silent {
 		return nil
 	}
-	l := m.xb.Officer("L1")
-	err = pollUntil(ctx, "XB-L1 sees the alert", func() error {
-		_, _, err := l.Show(ctx, m.alert.ID)
+	if _, err := m.xb.awaitStatement(ctx, m.alert); err != nil {
 		return err
-	})
+	}
+	l := m.xb.Officer("L1")
+	ack, err := l.Sign(acknowledgementLetter(m.alert))
 	if err != nil {
 		return err
 	}
-	m.ack, err = l.Sign(Letter{Kind: hotline.KindAcknowledgement, Precedence: m.alert.Header.Precedence,
-		To:   []hotline.Party{m.xa.Code},
-		Case: m.alert.Header.Case, Re: &m.alert.ID, Body: &hotline.Note{}})
-	if err == nil {
-		err = l.submitWithRetry(ctx, m.ack)
-	}
-	return err
+	return l.submitWithRetry(ctx, ack)
 }
 
 // awaitDeputyPaged waits until XB's deputy is woken, shortly before the deadline.
@@ -270,11 +250,7 @@ func (m *matrixCase) awaitDeputyPaged(ctx context.Context) error {
 
 // awaitOverdue waits until XB's own log calls the acknowledgement overdue.
 func (m *matrixCase) awaitOverdue(ctx context.Context) error {
-	return pollUntil(ctx, "XB's log says overdue", func() error {
-		s, err := m.xb.Officer("U1").Status(ctx)
-		if err != nil {
-			return err
-		}
+	return m.xb.awaitStatus(ctx, "XB's log says overdue", func(s *desk.StatusView) error {
 		for _, d := range s.Duties {
 			if d.Subject == m.alert.ID && d.Overdue {
 				return nil

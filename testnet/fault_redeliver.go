@@ -98,7 +98,7 @@ func newFakePeer(w *Network, n *Node) (*fakePeer, error) {
 	if _, err := rand.Read(k.nonce[:]); err != nil {
 		return nil, err
 	}
-	socket, err := net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
+	socket, err := net.ListenUDP("udp", loopback)
 	if err != nil {
 		return nil, err
 	}

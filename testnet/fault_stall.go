@@ -75,8 +75,7 @@ func (x *faultTrial) stallLeader(ctx context.Context, n *Node, d *disk) error {
 func (x *faultTrial) commitViaOtherNode(ctx context.Context, n *Node) error {
 	o := x.xa.Officer("O1").cloneConnectedTo(x.xa.otherNode(n))
 	defer o.close()
-	st, err := o.Sign(Letter{Kind: hotline.KindText, Precedence: hotline.Routine, To: []hotline.Party{x.xb.Code},
-		Body: &hotline.Note{Text: "Are you there?"}})
+	st, err := o.Sign(textLetter(hotline.Routine, x.xb.Code, "Are you there?"))
 	if err != nil {
 		return err
 	}
@@ -93,9 +92,7 @@ func (x *faultTrial) commitViaOtherNode(ctx context.Context, n *Node) error {
 func (n *Node) expectExit() <-chan struct{} {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.running.mu.Lock()
-	defer n.running.mu.Unlock()
-	n.running.asked = true
+	n.running.asked.Store(true)
 	return n.running.done
 }
 

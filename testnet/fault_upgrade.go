@@ -73,25 +73,20 @@ func testRollingUpgrade(ctx context.Context, x *faultTrial) error {
 			return err
 		}
 	}
-	return x.w.runWhileNodesUp(ctx, func(ctx context.Context) error {
-		if err := x.w.startAndAwaitReady(ctx); err != nil {
-			return err
-		}
-		for i := range x.Rounds {
-			for _, version := range []struct {
-				name    string
-				program []string
-			}{{"this version", nil}, {"the released version", []string{released, "node"}}} {
-				x.Tell("round %d: XA changes to %s", i+1, version.name)
-				if err := x.runUnderTraffic(ctx, func() error {
-					return x.rollingRestart(ctx, version.program)
-				}); err != nil {
-					return fmt.Errorf("round %d, change to %s: %w", i+1, version.name, err)
-				}
+	return repeatRounds(func(ctx context.Context, x *faultTrial, round int) error {
+		for _, version := range []struct {
+			name    string
+			program []string
+		}{{"this version", nil}, {"the released version", []string{released, "node"}}} {
+			x.Tell("round %d: XA changes to %s", round+1, version.name)
+			if err := x.runUnderTraffic(ctx, func() error {
+				return x.rollingRestart(ctx, version.program)
+			}); err != nil {
+				return fmt.Errorf("change to %s: %w", version.name, err)
 			}
 		}
-		return x.checkInvariants(ctx)
-	})
+		return nil
+	})(ctx, x)
 }
 
 // writeReleasedConfig writes a configuration with keys that every release knows.

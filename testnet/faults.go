@@ -276,60 +276,39 @@ func (x *faultTrial) runDuringSubmit(ctx context.Context, st *hotline.Statement,
 // prepareAlert submits a detection and an assessment, and returns an alert from XA to XB that two
 // officers have signed and that is not submitted.
 func (x *faultTrial) prepareAlert(ctx context.Context, p hotline.Precedence) (*hotline.Statement, error) {
-	o, at := x.xa.Officer("O1"), now()
-	detection, err := o.Sign(Letter{Kind: hotline.KindDetection, Precedence: p, Detected: at,
-		Body: &hotline.Detection{Text: "Told by telephone."}})
+	detection, err := x.submitLetter(ctx, detectionLetter(p, "Told by telephone."))
 	if err != nil {
 		return nil, err
 	}
-	if err := o.submitWithRetry(ctx, detection); err != nil {
-		return nil, err
-	}
-	id := hotline.CaseID{Party: x.xa.Code, ID: detection.ID}
-	assessment, err := x.signAssessment(&id, p)
+	assessment, err := x.submitLetter(ctx, assessmentLetter(detection, sampleFacts, "", x.xb.Code))
 	if err != nil {
 		return nil, err
 	}
-	if err := o.submitWithRetry(ctx, assessment); err != nil {
-		return nil, err
-	}
-	st, err := x.draftAlert(&id, assessment, at)
+	st, err := x.draftAlert(detection, assessment)
 	if err != nil {
 		return nil, err
 	}
-	return x.countersign(st)
+	return countersign(st.Raw, x.xa.Officer("R1"))
 }
 
-var faultFacts = hotline.Facts{Nature: 3, Category: 5, Relation: 1, Actor: 1, State: 1}
-
-func (x *faultTrial) signAssessment(id *hotline.CaseID, p hotline.Precedence) (*hotline.Statement, error) {
-	return x.xa.Officer("O1").Sign(Letter{Kind: hotline.KindAssessment, Precedence: p, Case: id,
-		Re: &id.ID, Assessed: now(),
-		Verdict: hotline.Notifiable, Notify: []hotline.Party{x.xb.Code}, Answers: []bool{true, true, false, true},
-		Body: &hotline.Assessment{Facts: faultFacts}})
+// submitLetter has XA's operator sign a letter, and submit it until it is accepted or refused.
+func (x *faultTrial) submitLetter(ctx context.Context, l Letter) (*hotline.Statement, error) {
+	o := x.xa.Officer("O1")
+	st, err := o.Sign(l)
+	if err != nil {
+		return nil, err
+	}
+	return st, o.submitWithRetry(ctx, st)
 }
 
 // draftAlert returns an alert with the first officer's signature.
-func (x *faultTrial) draftAlert(id *hotline.CaseID, assessment *hotline.Statement,
-	detected hotline.Time) (*hotline.Statement, error) {
-	st, err := x.xa.Officer("O1").Sign(Letter{Kind: hotline.KindAlert, Precedence: assessment.Header.Precedence,
-		To:   []hotline.Party{x.xb.Code},
-		Case: id, Re: &assessment.ID, Detected: detected, Assessed: assessment.Header.Assessed,
-		With: x.xa.Officer("R1"),
-		Body: &hotline.Alert{Facts: faultFacts, Language: "en", Text: "We look into it."}})
+func (x *faultTrial) draftAlert(detection, assessment *hotline.Statement) (*hotline.Statement, error) {
+	st, err := x.xa.Officer("O1").Sign(
+		alertLetter(detection, assessment, x.xa.Officer("R1"), sampleFacts, "We look into it."))
 	if err == nil {
 		x.alerts = append(x.alerts, st.ID)
 	}
 	return st, err
-}
-
-// countersign returns the statement with the second officer's signature.
-func (x *faultTrial) countersign(st *hotline.Statement) (*hotline.Statement, error) {
-	raw, err := hotline.Countersign(st.Raw, x.xa.Officer("R1").key)
-	if err != nil {
-		return nil, err
-	}
-	return hotline.Parse(raw)
 }
 
 // otherNodes returns the nodes of the party without n.
@@ -357,11 +336,8 @@ func eventMatcher(t desk.EventType, id hotline.ID) func(*desk.Event) bool {
 // checkInvariants waits until every due timer has fired, and checks the logs of all nodes.
 func (x *faultTrial) checkInvariants(ctx context.Context) error {
 	for _, p := range x.w.Parties {
-		err := pollUntil(ctx, fmt.Sprintf("every clock of %s that is due has fired", p.Code), func() error {
-			s, err := p.Officer("U1").Status(ctx)
-			if err != nil {
-				return err
-			}
+		what := fmt.Sprintf("every clock of %s that is due has fired", p.Code)
+		err := p.awaitStatus(ctx, what, func(s *desk.StatusView) error {
 			for _, d := range s.Duties {
 				if !d.Overdue && d.Deadline < now()+hotline.Time(2*flashTerm.Milliseconds()) {
 					return fmt.Errorf("the deadline of a duty to %s is at hand", d.Class)

@@ -235,7 +235,7 @@ func (l *lifetimeScenario) installParties() {
 		"XB --from XA/public", "XC --from XB/public", "XB --from XC/public",
 		"XA --from XB/public", "XB --from XA/public", "XC --from XA/public",
 	} {
-		l.runWithoutPrinting(l.command(safe, "hotline setup --no-start "+args))
+		l.command(safe, "hotline setup --no-start "+args).runWithoutPrinting()
 	}
 	l.printStep("hotline setup has made XA, XB and XC")
 	l.xa = []string{"XA-1", "XA-2", "XA-3"}
@@ -274,9 +274,9 @@ func (l *lifetimeScenario) auditAllLogs() {
 	logs := l.oldLogs
 	for _, party := range []string{"XA", "XB", "XC"} {
 		logs = append(logs, filepath.Join("exports", party))
-		l.runWithoutPrinting(l.command(party+"-R1", "hotline export "+logs[len(logs)-1]))
+		l.command(party+"-R1", "hotline export "+logs[len(logs)-1]).runWithoutPrinting()
 	}
-	l.runWithoutPrinting(l.command("auditor", "hotline-audit replay "+strings.Join(logs, " ")))
+	l.command("auditor", "hotline-audit replay "+strings.Join(logs, " ")).runWithoutPrinting()
 	l.printStep("hotline-audit has nothing to observe in %d logs", len(logs))
 
 	root, err := moduleDir(l.ctx)

@@ -110,7 +110,7 @@ func (l *lifetimeScenario) awaitStatementAtDesk(officer, id string, words ...str
 func (l *lifetimeScenario) answerWarning(w warning, officer string) (node string) {
 	node = l.awaitPage(page.Due, officer, w.id)
 	l.awaitStatementAtDesk(officer, w.id, w.text)
-	l.runWithoutPrinting(l.command(officer, "hotline ack", w.id))
+	l.command(officer, "hotline ack", w.id).runWithoutPrinting()
 	l.awaitStatementAtDesk(w.from+"-O1", w.id, "ACKNOWLEDGED")
 	return node
 }

@@ -129,7 +129,7 @@ func (c *programCall) runAndCheck(ok bool, words ...string) error {
 
 // expectSuccess runs a step that must exit with 0 and print the words.
 func (c *programCall) expectSuccess(words ...string) {
-	c.life.failOnError(c.runAndCheck(true, words...))
+	c.runWithoutPrinting(words...)
 	c.life.printStep("%s$ %s", c.where, c.line)
 }
 
@@ -146,8 +146,8 @@ func (c *programCall) expectFailure(why string) {
 }
 
 // runWithoutPrinting runs a supporting command, which is not printed as a step.
-func (l *lifetimeScenario) runWithoutPrinting(c *programCall, words ...string) {
-	l.failOnError(c.runAndCheck(true, words...))
+func (c *programCall) runWithoutPrinting(words ...string) {
+	c.life.failOnError(c.runAndCheck(true, words...))
 }
 
 // runForJSON returns the JSON that a command prints, whatever its exit code.

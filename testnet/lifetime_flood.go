@@ -81,22 +81,14 @@ func (l *lifetimeScenario) loadOfficer(name string) *Officer {
 
 // sendFlashAlertToXA opens a FLASH case, assesses it and alerts XA.
 func sendFlashAlertToXA(ctx context.Context, o, releaser *Officer, text string) error {
-	detected, to := now(), []hotline.Party{"XA"}
-	d, _, err := o.Say(ctx, Letter{Kind: hotline.KindDetection, Precedence: hotline.Flash, Detected: detected,
-		Body: &hotline.Detection{Text: text}})
+	detection, _, err := o.Say(ctx, detectionLetter(hotline.Flash, text))
 	if err != nil {
 		return err
 	}
-	a, _, err := o.Say(ctx, Letter{Kind: hotline.KindAssessment, Precedence: hotline.Flash,
-		Case: d.InCase(), Re: &d.ID, Assessed: now(),
-		Verdict: hotline.Notifiable, Notify: to, Answers: []bool{true, true, false, true},
-		Body: &hotline.Assessment{Facts: faultFacts}})
+	assessment, _, err := o.Say(ctx, assessmentLetter(detection, sampleFacts, "", "XA"))
 	if err != nil {
 		return err
 	}
-	_, err = o.submitWithTwoSignatures(ctx, Letter{Kind: hotline.KindAlert, Precedence: hotline.Flash, To: to,
-		Case: d.InCase(), Re: &a.ID, With: releaser,
-		Detected: detected, Assessed: a.Header.Assessed,
-		Body: &hotline.Alert{Facts: faultFacts, Language: "en", Text: text}})
+	_, err = o.submitWithTwoSignatures(ctx, alertLetter(detection, assessment, releaser, sampleFacts, text))
 	return err
 }

@@ -287,9 +287,7 @@ func (o *Officer) Release(ctx context.Context, id hotline.ID) (*hotline.Statemen
 // Acknowledge signs and submits the officer's acknowledgement of a statement.
 func (o *Officer) Acknowledge(ctx context.Context,
 	st *hotline.Statement) (*hotline.Statement, *desk.SubmitView, error) {
-	return o.Say(ctx, Letter{Kind: hotline.KindAcknowledgement, Precedence: st.Header.Precedence,
-		To:   []hotline.Party{st.Header.From},
-		Case: st.InCase(), Re: &st.ID, Body: &hotline.Note{}})
+	return o.Say(ctx, acknowledgementLetter(st))
 }
 
 // Watch holds every event that one officer has received since its beginning. It is for networks
@@ -361,8 +359,7 @@ const waitLimit = 60 * time.Second
 // Wait returns the first matching event since the watch began. If none comes within waitLimit, the
 // error names the awaited event.
 func (w *Watch) Wait(ctx context.Context, what string, fits func(*desk.Event) bool) (*desk.Event, error) {
-	limit := time.NewTimer(waitLimit)
-	defer limit.Stop()
+	limit := time.After(waitLimit)
 	for i := 0; ; {
 		e, next, grown := w.firstMatchFrom(i, fits)
 		if e != nil {
@@ -373,7 +370,7 @@ func (w *Watch) Wait(ctx context.Context, what string, fits func(*desk.Event) bo
 		case <-grown:
 		case <-ctx.Done():
 			return nil, fmt.Errorf("%s: waiting until %s: %w", w.officer.Name, what, context.Cause(ctx))
-		case <-limit.C:
+		case <-limit:
 			return nil, fmt.Errorf("%s: waited %v until %s, in vain", w.officer.Name, waitLimit, what)
 		}
 	}
@@ -397,11 +394,7 @@ func (w *Network) startAndAwaitReady(ctx context.Context) error {
 // all others.
 func (w *Network) Ready(ctx context.Context) error {
 	for _, p := range w.Parties {
-		err := pollUntil(ctx, string(p.Code)+" is ready", func() error {
-			s, err := p.Officer("U1").Status(ctx)
-			if err != nil {
-				return err
-			}
+		err := p.awaitStatus(ctx, string(p.Code)+" is ready", func(s *desk.StatusView) error {
 			return w.whyNotReady(p, s)
 		})
 		if err != nil {
@@ -411,15 +404,22 @@ func (w *Network) Ready(ctx context.Context) error {
 	return nil
 }
 
-// Leader waits until the party has a leader, and returns it. If but is not nil, that node is
-// neither accepted as the leader nor believed when it names one.
-func (p *Party) Leader(ctx context.Context, but *Node) (*Node, error) {
-	var leader *Node
-	err := pollUntil(ctx, string(p.Code)+" has a new leader", func() error {
+// awaitStatus polls the party's status, as its auditor, until check returns nil.
+func (p *Party) awaitStatus(ctx context.Context, what string, check func(*desk.StatusView) error) error {
+	return pollUntil(ctx, what, func() error {
 		s, err := p.Officer("U1").Status(ctx)
 		if err != nil {
 			return err
 		}
+		return check(s)
+	})
+}
+
+// Leader waits until the party has a leader, and returns it. If but is not nil, that node is
+// neither accepted as the leader nor believed when it names one.
+func (p *Party) Leader(ctx context.Context, but *Node) (*Node, error) {
+	var leader *Node
+	err := p.awaitStatus(ctx, string(p.Code)+" has a new leader", func(s *desk.StatusView) error {
 		if leader = p.node(s.Leader); leader == nil || but != nil && (leader == but || s.Node == but.Name) {
 			return fmt.Errorf("%s says that %q leads", s.Node, s.Leader)
 		}

@@ -15,6 +15,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -59,8 +60,7 @@ type process struct {
 	done  chan struct{} // closed when the process has ended; then err may be read
 	err   error
 
-	mu    sync.Mutex
-	asked bool // asked is set once the test has asked the process to exit.
+	asked atomic.Bool // asked is set once the test has asked the process to exit.
 }
 
 // Timeouts for a process, and how much of its log is shown.
@@ -86,14 +86,12 @@ func (n *Node) Start(ctx context.Context) error {
 		return fmt.Errorf("start node %s: %w", n.Name, err)
 	}
 	n.running = p
-	limit := time.NewTimer(startLimit)
-	defer limit.Stop()
 	select {
 	case <-p.up:
 		return nil
 	case <-p.done:
 		return n.exitError(p)
-	case <-limit.C:
+	case <-time.After(startLimit):
 		return fmt.Errorf("node %s is not up after %v; its log ends:\n%s", n.Name, startLimit, n.Tail())
 	case <-ctx.Done():
 		return context.Cause(ctx)
@@ -141,9 +139,7 @@ func (n *Node) watchProcess(p *process, stdout io.Reader) {
 		}
 	}
 	p.err = p.cmd.Wait()
-	p.mu.Lock()
-	asked := p.asked
-	p.mu.Unlock()
+	asked := p.asked.Load()
 	close(p.done)
 	if !asked {
 		n.network.reportNodeFailure(n.exitError(p))
@@ -237,9 +233,7 @@ func (n *Node) terminate(ask func(*process) error) error {
 		return nil
 	}
 	n.running = nil
-	p.mu.Lock()
-	p.asked = true
-	p.mu.Unlock()
+	p.asked.Store(true)
 	select {
 	case <-p.done:
 		return nil
@@ -248,12 +242,10 @@ func (n *Node) terminate(ask func(*process) error) error {
 	if err := ask(p); err != nil && !errors.Is(err, os.ErrProcessDone) {
 		return fmt.Errorf("end node %s: %w", n.Name, err)
 	}
-	limit := time.NewTimer(stopLimit)
-	defer limit.Stop()
 	select {
 	case <-p.done:
 		return nil
-	case <-limit.C:
+	case <-time.After(stopLimit):
 	}
 	err := p.cmd.Process.Kill()
 	<-p.done

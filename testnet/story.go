@@ -122,32 +122,33 @@ func (s *demoScenario) reportInitialState(ctx context.Context) error {
 
 // storyCase holds the statements of one case of the demonstration.
 type storyCase struct {
-	id         hotline.CaseID
-	precedence hotline.Precedence
-	detected   hotline.Time
-	assessment *hotline.Statement
-	facts      hotline.Facts
+	detection, assessment *hotline.Statement
+	facts                 hotline.Facts
+}
+
+// concerns reports whether an event is about this case.
+func (m *storyCase) concerns(e *desk.Event) bool {
+	return e.Case != nil && *e.Case == *m.detection.InCase()
 }
 
 // submitDetection has XA's operator sign a detection, from a sensor hit or from a text.
 func (s *demoScenario) submitDetection(ctx context.Context, precedence hotline.Precedence, hit *hotline.Hit,
 	text string) (*storyCase, *desk.SubmitView, error) {
-	m := &storyCase{precedence: precedence, detected: now(),
-		facts: hotline.Facts{Nature: 3, Category: 5, Relation: 1, Actor: 1, State: 1}}
-	adopts := ""
+	m := &storyCase{facts: sampleFacts}
+	letter, adopts := detectionLetter(precedence, text), ""
 	if hit != nil {
 		adopts = hit.Key
-		m.detected = min(hotline.Time(hit.First), m.detected)
+		letter.Detected = min(hotline.Time(hit.First), letter.Detected)
+		letter.Body = &hotline.Detection{Text: text, Hit: hit}
 		m.facts.Indicators = hit.Signatures
 		m.facts.Networks = hitSourceNetworks(hit)
 	}
 	o := s.xa.Officer("O1")
-	st, err := o.Sign(Letter{Kind: hotline.KindDetection, Precedence: precedence, Detected: m.detected,
-		Body: &hotline.Detection{Text: text, Hit: hit}})
+	st, err := o.Sign(letter)
 	if err != nil {
 		return nil, nil, err
 	}
-	m.id = hotline.CaseID{Party: s.xa.Code, ID: st.ID}
+	m.detection = st
 	v, err := o.Submit(ctx, st, adopts)
 	return m, v, err
 }
@@ -165,10 +166,7 @@ func hitSourceNetworks(hit *hotline.Hit) []string {
 
 // submitAssessment has XA's operator sign an assessment that requires an alert to XB.
 func (s *demoScenario) submitAssessment(ctx context.Context, m *storyCase, note string) (*desk.SubmitView, error) {
-	st, v, err := s.xa.Officer("O1").Say(ctx,
-		Letter{Kind: hotline.KindAssessment, Precedence: m.precedence, Case: &m.id, Re: &m.id.ID,
-			Assessed: now(), Verdict: hotline.Notifiable, Notify: []hotline.Party{s.xb.Code},
-			Answers: []bool{true, true, false, true}, Body: &hotline.Assessment{Facts: m.facts, Note: note}})
+	st, v, err := s.xa.Officer("O1").Say(ctx, assessmentLetter(m.detection, m.facts, note, s.xb.Code))
 	m.assessment = st
 	return v, err
 }
@@ -177,16 +175,11 @@ func (s *demoScenario) submitAssessment(ctx context.Context, m *storyCase, note 
 func (s *demoScenario) draftAndReleaseAlert(ctx context.Context, m *storyCase,
 	text string) (*hotline.Statement, *desk.SubmitView, error) {
 	id, err := s.xa.Officer("O1").Draft(ctx,
-		Letter{Kind: hotline.KindAlert, Precedence: m.precedence, To: []hotline.Party{s.xb.Code},
-			Case: &m.id, Re: &m.assessment.ID, Detected: m.detected, Assessed: m.assessment.Header.Assessed,
-			With: s.xa.Officer("R1"),
-			Body: &hotline.Alert{Facts: m.facts, Language: "en", Text: text}})
+		alertLetter(m.detection, m.assessment, s.xa.Officer("R1"), m.facts, text))
 	if err != nil {
 		return nil, nil, err
 	}
-	_, err = s.releaser.Wait(ctx, "the draft waits for the releaser", func(e *desk.Event) bool {
-		return e.Type == desk.EventWake && e.ID == id
-	})
+	_, err = s.releaser.Wait(ctx, "the draft waits for the releaser", eventMatcher(desk.EventWake, id))
 	if err != nil {
 		return nil, nil, err
 	}
@@ -357,9 +350,7 @@ func (s *demoScenario) playAnsweredAlert(ctx context.Context) error {
 // awaitDelivery follows a statement into XB's log and its receipt back into XA's.
 func (s *demoScenario) awaitDelivery(ctx context.Context, st *hotline.Statement, tendered hotline.Time,
 	text string) error {
-	e, err := s.heardB.Wait(ctx, "XB receives the alert", func(e *desk.Event) bool {
-		return e.Type == desk.EventReceived && e.ID == st.ID
-	})
+	e, err := s.heardB.Wait(ctx, "XB receives the alert", eventMatcher(desk.EventReceived, st.ID))
 	if err != nil {
 		return err
 	}
@@ -415,9 +406,7 @@ func (s *demoScenario) acknowledgeWhenPaged(ctx context.Context, st *hotline.Sta
 	if err != nil {
 		return err
 	}
-	e, err := s.heardA.Wait(ctx, "XA has XB's acknowledgement", func(e *desk.Event) bool {
-		return e.Type == desk.EventReceived && e.ID == ack.ID
-	})
+	e, err := s.heardA.Wait(ctx, "XA has XB's acknowledgement", eventMatcher(desk.EventReceived, ack.ID))
 	if err != nil {
 		return err
 	}

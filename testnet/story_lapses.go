@@ -62,7 +62,7 @@ func (s *demoScenario) playUnansweredAlert(ctx context.Context) error {
 		fmt.Sprintf("%s; entry %d of XB: OVERDUE", rungs, last.Index),
 		"XB's own nodes record XB's lapse, once and not before its time; nobody can switch that off quietly")
 	e, err := s.heardA.Wait(ctx, "XB's escalation reaches XA", func(e *desk.Event) bool {
-		return e.Type == desk.EventReceived && e.Kind == hotline.KindEscalation && e.Case != nil && *e.Case == m.id
+		return e.Type == desk.EventReceived && e.Kind == hotline.KindEscalation && m.concerns(e)
 	})
 	if err != nil {
 		return err
@@ -106,7 +106,7 @@ func (s *demoScenario) playUnreleasedAlert(ctx context.Context) error {
 		fmt.Sprintf("%s; entry %d of XA: OVERDUE", rungs, last.Index),
 		"a party's own nodes record its own lapse")
 	e, err := s.heardA.Wait(ctx, "the automatic alert goes out", func(e *desk.Event) bool {
-		return e.Type == desk.EventAccepted && e.Kind == hotline.KindAutomaticAlert && e.Case != nil && *e.Case == m.id
+		return e.Type == desk.EventAccepted && e.Kind == hotline.KindAutomaticAlert && m.concerns(e)
 	})
 	if err != nil {
 		return err
@@ -181,9 +181,8 @@ func (s *demoScenario) acknowledgeLate(ctx context.Context) error {
 			return err
 		}
 	}
-	stop, err := s.heardB.Wait(ctx, "the pages for the late alert stop", func(e *desk.Event) bool {
-		return e.Type == desk.EventStop && e.ID == s.unread.ID
-	})
+	stop, err := s.heardB.Wait(ctx, "the pages for the late alert stop",
+		eventMatcher(desk.EventStop, s.unread.ID))
 	if err != nil {
 		return err
 	}

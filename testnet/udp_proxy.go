@@ -48,7 +48,7 @@ func (r *udpProxies) add(n *Node) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("relay: %w", err)
 	}
-	public, err := net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
+	public, err := net.ListenUDP("udp", loopback)
 	if err != nil {
 		return "", fmt.Errorf("relay: %w", err)
 	}
