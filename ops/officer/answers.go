@@ -114,21 +114,21 @@ func (a Answers) checkTimes(now hotline.Time) error {
 	return nil
 }
 
-// readBody builds a statement's body from the answers. Facts without an answer are inherited from
-// named, the body of the statement that the form refers to.
-func (f *Form) readBody(a Answers, named hotline.Body) (hotline.Body, error) {
+// bodyFromAnswers builds a statement's body from the answers. Facts without an answer are inherited
+// from subject, the body of the statement that the form refers to.
+func (f *Form) bodyFromAnswers(a Answers, subject hotline.Body) (hotline.Body, error) {
 	b := f.Kind.Rules().Body()
 	if text := a.Text("body"); text != "" {
 		return b, bodyFromJSON([]byte(text), b)
 	}
 	if f.Kind == hotline.KindPosition {
 		var err error
-		if a, err = a.replaceOptionWithNumber(named); err != nil {
+		if a, err = a.replaceOptionWithNumber(subject); err != nil {
 			return b, err
 		}
 	}
 	var inherited hotline.Facts
-	if of := view.FactsOf(named); of != nil {
+	if of := view.FactsOf(subject); of != nil {
 		inherited = *of
 	}
 	if p, ok := b.(*hotline.Progress); ok {

@@ -123,7 +123,7 @@ func (f *CaseFile) deriveStateFromStatements(self hotline.Party) view.CaseState 
 	switch {
 	case alerted:
 		return view.CaseClosed
-	case f.allRetracted():
+	case f.allAlertsRetracted():
 		return view.CaseRetracted
 	case f.Entries[0].Kind != hotline.KindDetection:
 		return view.CaseSettled

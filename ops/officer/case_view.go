@@ -45,7 +45,7 @@ func (s *Reader) Case(ctx context.Context, index *Cases, id hotline.CaseID, skip
 			return d.Expired(s.Time()) || d.Statement.Header.Case == nil || *d.Statement.Header.Case != id
 		})
 	}
-	describeCase(c, all)
+	deriveCaseDetails(c, all)
 	c.Milestones = milestonesOf(c, all)
 	if c.Questions, err = s.countQuestionsIn(ctx, &c.Conversation, all); err != nil {
 		return nil, err
@@ -76,9 +76,9 @@ func (s *Reader) entriesForNextActions(ctx context.Context, file *CaseFile,
 	return slices.Concat(older, page.Entries, newer), err
 }
 
-// describeCase derives from a case's statements its TLP label, our alerts, what we can retract, and
-// the statement that best describes the event.
-func describeCase(c *view.Case, all []*view.Entry) {
+// deriveCaseDetails derives from a case's statements its TLP label, our alerts, what we can
+// retract, and the statement that best describes the event.
+func deriveCaseDetails(c *view.Case, all []*view.Entry) {
 	var others []*view.Entry
 	for _, e := range all {
 		c.TLP, c.Latest = policy.StricterTLP(c.TLP, e.Header.TLP), e.Record

@@ -41,9 +41,9 @@ func (f *CaseFile) Retracted(author hotline.Party, id hotline.ID) bool {
 	return slices.ContainsFunc(f.retractions, func(by desk.InboxItem) bool { return isRetractionOf(&by, it) })
 }
 
-// allRetracted reports whether each alert of the case was retracted. In a case without alerts, the
-// first statement decides.
-func (f *CaseFile) allRetracted() bool {
+// allAlertsRetracted reports whether each alert of the case was retracted. In a case without
+// alerts, the first statement decides.
+func (f *CaseFile) allAlertsRetracted() bool {
 	alerts := slices.DeleteFunc(slices.Clone(f.Entries), func(e CaseEntry) bool {
 		return !isAlert(e.Kind)
 	})

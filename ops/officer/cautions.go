@@ -21,7 +21,7 @@ func (s *Reader) Readers(ctx context.Context, b *codebook.Book, h *hotline.Heade
 	var abroad string
 	switch last := len(h.Authors) - 1; {
 	case len(h.Notify) > 0:
-		abroad = s.notifiedPartiesCaution(ctx, b, h)
+		abroad = s.describeAssessmentDelivery(ctx, b, h)
 	case !rules.Delivered:
 		abroad = b.Text("write.readers-none")
 	case last > 0 && h.Authors[last] != s.Self.Key.ID():
@@ -38,14 +38,14 @@ func (s *Reader) Readers(ctx context.Context, b *codebook.Book, h *hotline.Heade
 	return list
 }
 
-// lineDownWarning returns a sentence if h is urgent and the line to an addressee is down. Otherwise,
-// or if our group does not answer, it returns "".
+// lineDownWarning returns a sentence if h is urgent and the line to an addressee is down.
+// Otherwise, or if our group does not answer, it returns "".
 func (s *Reader) lineDownWarning(ctx context.Context, b *codebook.Book, h *hotline.Header) string {
 	urgent := h.Precedence == hotline.Flash || h.Precedence == hotline.Immediate
 	if !urgent || !h.Kind.Rules().Delivered || len(h.To) == 0 || !s.Directory().KeepsLog() {
 		return ""
 	}
-	ctx, cancel := context.WithTimeout(ctx, reportsWait)
+	ctx, cancel := context.WithTimeout(ctx, advisoryTimeout)
 	defer cancel()
 	v, err := s.conn.Status(ctx)
 	if err != nil {
@@ -63,13 +63,14 @@ func (s *Reader) lineDownWarning(ctx context.Context, b *codebook.Book, h *hotli
 	return b.Text("write.line-is-down", "parties", b.List(down))
 }
 
-// notifiedPartiesCaution says when the parties to notify get a NOTIFIABLE assessment (SPEC §4.8).
-func (s *Reader) notifiedPartiesCaution(ctx context.Context, b *codebook.Book, h *hotline.Header) string {
+// describeAssessmentDelivery says when the parties to notify get a NOTIFIABLE assessment (SPEC
+// §4.8).
+func (s *Reader) describeAssessmentDelivery(ctx context.Context, b *codebook.Book, h *hotline.Header) string {
 	parties := b.List(hotline.Strings(h.Notify))
 	if !s.SendsAutomaticAlerts() {
 		return b.Text("write.readers-sealed", "parties", parties)
 	}
-	ctx, cancel := context.WithTimeout(ctx, reportsWait)
+	ctx, cancel := context.WithTimeout(ctx, advisoryTimeout)
 	defer cancel()
 	v, _, err := s.conn.Find(ctx, h.Case.ID.String())
 	if err != nil {
@@ -102,7 +103,7 @@ func (s *Reader) Overtaken(ctx context.Context, b *codebook.Book, h *hotline.Hea
 	if h.Kind != hotline.KindAlert || h.Case == nil {
 		return ""
 	}
-	ctx, cancel := context.WithTimeout(ctx, reportsWait)
+	ctx, cancel := context.WithTimeout(ctx, advisoryTimeout)
 	defer cancel()
 	var first *desk.InboxItem
 	var told []hotline.Party

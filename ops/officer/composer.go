@@ -23,7 +23,7 @@ type Composer struct {
 	reader *Reader
 	record func(ctx context.Context, of hotline.Party, from, until hotline.Time) (*hotline.Record, error)
 
-	keptHit *hotline.Hit // see WithHit
+	pinnedHit *hotline.Hit // see WithHit
 }
 
 // Check refuses answers that could never make a valid statement. It needs neither key nor network.
@@ -55,11 +55,11 @@ func (f *Form) Check(about string, a Answers) error {
 		return err
 	}
 	if f.Kind == hotline.KindAssessment {
-		if err := checkVerdict(a); err != nil {
+		if err := checkAnswersFitVerdict(a); err != nil {
 			return err
 		}
 	}
-	body, err := f.readBody(a, nil)
+	body, err := f.bodyFromAnswers(a, nil)
 	if err == nil && f.Kind == hotline.KindText && view.TextOf(body) == "" {
 		return SayWrong("text", "no-words")
 	}
@@ -69,9 +69,9 @@ func (f *Form) Check(about string, a Answers) error {
 // factsOfVerdict lists the coded facts that a notifiable case needs.
 var factsOfVerdict = []string{"nature", "category", "relation", "state"}
 
-// checkVerdict refuses a NOTIFIABLE assessment that lacks a required answer, and a BELOW-THRESHOLD
-// one that names parties to notify.
-func checkVerdict(a Answers) error {
+// checkAnswersFitVerdict refuses a NOTIFIABLE assessment that lacks a required answer, and a
+// BELOW-THRESHOLD one that names parties to notify.
+func checkAnswersFitVerdict(a Answers) error {
 	if strings.EqualFold(a.Text("verdict"), verdictWords[hotline.BelowThreshold-1]) {
 		if len(a["notify"]) > 0 {
 			return SayWrong("notify", "notifies-none")
@@ -101,7 +101,7 @@ func (s *Composer) Fill(ctx context.Context, f *Form, about string, a Answers) (
 	}
 	f, a = f.explanationFormIfRequested(a), f.withImpliedAnswers(a)
 	m := &Message{Kind: f.Kind, Status: hotline.Actual, Precedence: hotline.Priority}
-	named, err := s.inheritFromSubject(ctx, f, m, about)
+	subject, err := s.inheritFromSubject(ctx, f, m, about)
 	if err != nil {
 		return nil, err
 	}
@@ -128,7 +128,7 @@ func (s *Composer) Fill(ctx context.Context, f *Form, about string, a Answers) (
 	if m.Cosigner, err = s.findCosigner(a.Text("releaser")); err != nil {
 		return nil, err
 	}
-	if err := s.checkSigners(m); err != nil {
+	if err := s.checkCosignerNamed(m); err != nil {
 		return nil, err
 	}
 	if f.Kind == hotline.KindAssessment {
@@ -136,19 +136,19 @@ func (s *Composer) Fill(ctx context.Context, f *Form, about string, a Answers) (
 			return nil, err
 		}
 	}
-	return s.fillBody(ctx, f, m, about, a, named)
+	return s.fillBody(ctx, f, m, about, a, subject)
 }
 
-// fillBody adds the body to a message whose header is complete. named is the body of the
+// fillBody adds the body to a message whose header is complete. subject is the body of the
 // statement that the form refers to, or is nil.
 func (s *Composer) fillBody(ctx context.Context, f *Form, m *Message, about string, a Answers,
-	named hotline.Body) (*Message, error) {
+	subject hotline.Body) (*Message, error) {
 	record, err := s.reader.readCaseTraffic(ctx, m)
 	if err != nil {
 		return nil, err
 	}
-	named = record.bodyToInheritFrom(m, named)
-	if m.Body, err = f.readBody(a, named); err != nil {
+	subject = record.bodyToInheritFrom(m, subject)
+	if m.Body, err = f.bodyFromAnswers(a, subject); err != nil {
 		return nil, err
 	}
 	if err := s.completeIncidentFacts(m, a); err != nil {
@@ -157,7 +157,7 @@ func (s *Composer) fillBody(ctx context.Context, f *Form, m *Message, about stri
 	if err := m.attachFile(a); err != nil {
 		return nil, err
 	}
-	if err := s.addDerivedBodyFields(ctx, m, named); err != nil {
+	if err := s.addDerivedBodyFields(ctx, m, subject); err != nil {
 		return nil, err
 	}
 	if b, ok := m.Body.(*hotline.Admission); ok && b.Validate() == nil {
@@ -166,7 +166,7 @@ func (s *Composer) fillBody(ctx context.Context, f *Form, m *Message, about stri
 		}
 	}
 	m.noteOmittedAddresses()
-	if err := s.attachObservations(ctx, f, m, about, a, record, named); err != nil {
+	if err := s.attachObservations(ctx, f, m, about, a, record, subject); err != nil {
 		return nil, err
 	}
 	if err := s.completeInquiryOrReply(ctx, m, a); err != nil {
@@ -176,12 +176,12 @@ func (s *Composer) fillBody(ctx context.Context, f *Form, m *Message, about stri
 		d.Hit = m.Hit
 	}
 	if err := m.Body.Validate(); err != nil {
-		return nil, f.findInvalidAnswer(a, named, err)
+		return nil, f.findInvalidAnswer(a, subject, err)
 	}
 	if m.Kind == hotline.KindDetection {
 		return m, s.setDetectionTime(m, a)
 	}
-	if err := checkEventState(m, a, named); err != nil {
+	if err := checkEventStateGiven(m, a, subject); err != nil {
 		return nil, err
 	}
 	return m, nil
@@ -189,14 +189,14 @@ func (s *Composer) fillBody(ctx context.Context, f *Form, m *Message, about stri
 
 // findInvalidAnswer finds the field responsible for an invalid body: one without which the body is
 // valid, or else one whose removal changes the error, or else a required one that is missing.
-func (f *Form) findInvalidAnswer(a Answers, named hotline.Body, broken error) error {
+func (f *Form) findInvalidAnswer(a Answers, subject hotline.Body, broken error) error {
 	failure := invalidBodyFailure(broken)
 	if a.Text("body") != "" {
 		return failure
 	}
 	var suspect, missing string
 	for _, field := range f.Fields() {
-		// checkEventState validates the field "state", except in a progress report.
+		// checkEventStateGiven validates the field "state", except in a progress report.
 		inFacts := field.Name == "state" && f.Kind != hotline.KindProgress
 		if a.Text(field.Name) == "" && !inFacts && needsAnswer(f.Kind, field.Name) {
 			missing = cmp.Or(missing, field.Name)
@@ -206,7 +206,7 @@ func (f *Form) findInvalidAnswer(a Answers, named hotline.Body, broken error) er
 		}
 		rest := maps.Clone(a)
 		delete(rest, field.Name)
-		b, err := f.readBody(rest, named)
+		b, err := f.bodyFromAnswers(rest, subject)
 		if err == nil {
 			err = b.Validate()
 		}
@@ -240,8 +240,8 @@ func (s *Composer) inheritFromSubject(ctx context.Context, f *Form, m *Message, 
 				err = other
 			} else if first := s.reader.checkHitNotAdopted(ctx, name); first != nil {
 				err = first
-			} else if s.keepsHit(name) {
-				kept := *s.keptHit
+			} else if s.isPinnedHit(name) {
+				kept := *s.pinnedHit
 				m.Hit, err = &kept, nil
 				s.reader.applyAdoptedHitLabels(ctx, m.Hit)
 			}
@@ -488,8 +488,8 @@ func (f *Form) fillHeader(m *Message, a Answers) (err error) {
 		parseCodeInto(tlp, "tlp", policy.TLPWords, &m.TLP))
 }
 
-// checkSigners refuses a message that needs a second officer and names none.
-func (s *Composer) checkSigners(m *Message) error {
+// checkCosignerNamed refuses a message that needs a second officer and names none.
+func (s *Composer) checkCosignerNamed(m *Message) error {
 	rules := m.Kind.Rules()
 	if m.Cosigner != nil || len(rules.Authors) < 2 || rules.OneOfficer != nil && m.Status != hotline.Actual {
 		return nil

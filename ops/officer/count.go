@@ -89,7 +89,7 @@ func (s *Reader) NoVoteWarning(ctx context.Context, b *codebook.Book, h *hotline
 	if !h.Kind.IsPosition() || h.Re == nil {
 		return ""
 	}
-	ctx, cancel := context.WithTimeout(ctx, reportsWait)
+	ctx, cancel := context.WithTimeout(ctx, advisoryTimeout)
 	defer cancel()
 	votes := s.Convention().May(s.Party(), hotline.ActVote)
 	if _, question, err := s.conn.Find(ctx, h.Re.String()); err == nil {

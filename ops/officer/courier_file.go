@@ -29,7 +29,7 @@ func (s *Courier) writeSealedFile(ctx context.Context, id hotline.ID, dir string
 	if err != nil || !ok || e.File == nil || e.File.Sealed == nil {
 		return "", err
 	}
-	return s.copySealedFile(ctx, e.File.Sealed, dir)
+	return s.downloadSealedFile(ctx, e.File.Sealed, dir)
 }
 
 // BackUpFiles copies the group's sealed files into dir, from which hotline envelope read can
@@ -55,7 +55,7 @@ func (s *Courier) BackUpNewFiles(ctx context.Context, dir, previous string,
 			continue
 		}
 		if previous == "" || !reuseSealedFile(f.Sealed, previous, dir) {
-			if _, err := s.copySealedFile(ctx, &hotline.SealedFile{Hash: f.Sealed, Size: f.Total}, dir); err != nil {
+			if _, err := s.downloadSealedFile(ctx, &hotline.SealedFile{Hash: f.Sealed, Size: f.Total}, dir); err != nil {
 				return kept, left, err
 			}
 		}
@@ -93,8 +93,8 @@ func reuseSealedFile(hash hotline.ID, from, to string) bool {
 	return errors.Join(err, out.Close()) == nil
 }
 
-// copySealedFile writes a sealed file of the group to a directory, and returns its path.
-func (s *Courier) copySealedFile(ctx context.Context, f *hotline.SealedFile, dir string) (string, error) {
+// downloadSealedFile writes a sealed file of the group to a directory, and returns its path.
+func (s *Courier) downloadSealedFile(ctx context.Context, f *hotline.SealedFile, dir string) (string, error) {
 	path := filepath.Join(dir, f.Hash.String()+sealedSuffix)
 	to, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o644)
 	if err != nil {

@@ -318,7 +318,7 @@ func TestReportsAssumeNothing(t *testing.T) {
 func TestEmptiedAnswerStaysEmpty(t *testing.T) {
 	alert := hotlinetest.AlertBody()
 	alert.Facts.Indicators, alert.Facts.Actor = []string{"secret.example.org"}, 3
-	b, err := FormOf(hotline.KindAlert).readBody(Answers{"indicator": {}, "actor": {""}}, alert)
+	b, err := FormOf(hotline.KindAlert).bodyFromAnswers(Answers{"indicator": {}, "actor": {""}}, alert)
 	if got := FactsOf(b); err != nil || got.Indicators != nil || got.Actor != actorNotAssessed {
 		t.Errorf("%+v, %v", got, err)
 	}

@@ -22,7 +22,7 @@ const (
 	// detections by two officers this close are probably of one event
 	sameMinutes = 10 * 60_000
 	// timeout for advisory checks, so that a slow node cannot hold up a warning
-	reportsWait = 3 * time.Second
+	advisoryTimeout = 3 * time.Second
 )
 
 // reports lists the kinds that report an event, where a duplicate would look like a second event.
@@ -43,10 +43,10 @@ func (s *Reader) Reported(ctx context.Context, h *hotline.Header, body hotline.B
 	if h.Status != hotline.Actual || !slices.Contains(reports, h.Kind) {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, reportsWait)
+	ctx, cancel := context.WithTimeout(ctx, advisoryTimeout)
 	defer cancel()
 	same := func(x *hotline.Header, text hotline.Body) bool {
-		return !reflect.DeepEqual(x, h) && haveSameAudience(x, h) && s.isSameEvent(x, text, h, body)
+		return !reflect.DeepEqual(x, h) && audiencesOverlap(x, h) && s.isSameEvent(x, text, h, body)
 	}
 	drafts, _ := s.Drafts(ctx)
 	for i := range drafts {
@@ -55,16 +55,16 @@ func (s *Reader) Reported(ctx context.Context, h *hotline.Header, body hotline.B
 			return alreadyReportedError("hotline release lists the drafts that wait", h.Kind, d.Statement.ID, d.Since)
 		}
 	}
-	return s.findRecentReport(ctx, h.Kind, same)
+	return s.checkNotRecentlyReported(ctx, h.Kind, same)
 }
 
 func alreadyReportedError(next string, k hotline.Kind, id hotline.ID, t hotline.Time) error {
 	return Say(CodeRepeated, next, "reported-already", "kind", k, "id", id.Short(), "time", view.Clock(t))
 }
 
-// haveSameAudience reports whether two statements have the same status and seats, and either have
+// audiencesOverlap reports whether two statements have the same status and seats, and either have
 // an addressee in common or h has none.
-func haveSameAudience(x, h *hotline.Header) bool {
+func audiencesOverlap(x, h *hotline.Header) bool {
 	return x.Status == h.Status && x.Seats == h.Seats &&
 		(len(h.To) == 0 || slices.ContainsFunc(x.To, func(p hotline.Party) bool { return slices.Contains(h.To, p) }))
 }
@@ -89,9 +89,9 @@ func (s *Reader) isSameEvent(x *hotline.Header, text hotline.Body, h *hotline.He
 	return reflect.DeepEqual(text, body)
 }
 
-// findRecentReport returns a failure that names our newest statement of a kind for which same
-// returns true.
-func (s *Reader) findRecentReport(ctx context.Context, k hotline.Kind,
+// checkNotRecentlyReported returns a failure that names our newest statement of a kind for which
+// same returns true.
+func (s *Reader) checkNotRecentlyReported(ctx context.Context, k hotline.Kind,
 	same func(*hotline.Header, hotline.Body) bool) (found error) {
 	opened, since := 0, s.Time()-hotline.Time(repeatSpan.Milliseconds())
 	_ = s.conn.scanLog(ctx, desk.InboxRequest{Kinds: []hotline.Kind{k}, Since: since},
@@ -112,7 +112,7 @@ func (s *Reader) findRecentReport(ctx context.Context, k hotline.Kind,
 // checkHitNotAdopted returns a failure that names the detection which adopted the hit with this
 // key; nil means there is none.
 func (s *Reader) checkHitNotAdopted(ctx context.Context, key string) error {
-	return s.findRecentReport(ctx, hotline.KindDetection, func(_ *hotline.Header, body hotline.Body) bool {
+	return s.checkNotRecentlyReported(ctx, hotline.KindDetection, func(_ *hotline.Header, body hotline.Body) bool {
 		d, ok := body.(*hotline.Detection)
 		return ok && d.Hit != nil && strings.HasPrefix(d.Hit.Key, key)
 	})

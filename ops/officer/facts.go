@@ -31,7 +31,8 @@ func (a Answers) hasFacts() bool {
 }
 
 // fillFacts returns the inherited facts, overridden by the answers. A missing code defaults to the
-// neutral one, such as "not assessed". The event's state has no neutral code; see checkEventState.
+// neutral one, such as "not assessed". The event's state has no neutral code; see
+// checkEventStateGiven.
 func (a Answers) fillFacts(inherited hotline.Facts) (hotline.Facts, error) {
 	f := inherited
 	err := a.fillBody(reflect.ValueOf(&f).Elem(), inherited)
@@ -41,9 +42,9 @@ func (a Answers) fillFacts(inherited hotline.Facts) (hotline.Facts, error) {
 	return f, err
 }
 
-// checkEventState refuses a message that would report a state of the event, such as "ongoing", that
-// no officer entered. A final report closes the case, so it never inherits "ongoing".
-func checkEventState(m *Message, a Answers, named hotline.Body) error {
+// checkEventStateGiven refuses a message that would report a state of the event, such as "ongoing",
+// that no officer entered. A final report closes the case, so it never inherits "ongoing".
+func checkEventStateGiven(m *Message, a Answers, subject hotline.Body) error {
 	facts := view.FactsOf(m.Body)
 	if facts == nil || !m.Kind.Rules().Delivered || a.Text("body") != "" {
 		return nil
@@ -57,7 +58,7 @@ func checkEventState(m *Message, a Answers, named hotline.Body) error {
 		return nil
 	case final && facts.State == stateOngoing:
 		return SayWrong("state", "final-state")
-	case answered || view.FactsOf(named) == nil:
+	case answered || view.FactsOf(subject) == nil:
 		return SayWrong("state", "no-state")
 	}
 	return nil
@@ -97,8 +98,8 @@ func (s *Reader) readAlertOfCase(ctx context.Context,
 
 // lastReportedFacts returns a body with the facts and the state that the addressees of a report
 // were last told, so that the next report does not undo a correction. If they were told nothing, it
-// returns the body named.
-func (s *Reader) lastReportedFacts(ctx context.Context, m *Message, named hotline.Body) (hotline.Body, error) {
+// returns subject.
+func (s *Reader) lastReportedFacts(ctx context.Context, m *Message, subject hotline.Body) (hotline.Body, error) {
 	var state uint8
 	retracted := map[hotline.ID]bool{}
 	r := desk.InboxRequest{Kinds: append([]hotline.Kind{hotline.KindRetract}, reportKinds...), Case: m.Case}
@@ -115,18 +116,18 @@ func (s *Reader) lastReportedFacts(ctx context.Context, m *Message, named hotlin
 				return true, nil
 			}
 			if view.FactsOf(body) != nil {
-				named = body
+				subject = body
 			}
 			return false, err
 		}
 		return it.ID != *m.Re || it.Kind == hotline.KindProgress, nil
 	})
-	facts := view.FactsOf(named)
+	facts := view.FactsOf(subject)
 	if err != nil || facts == nil {
-		return named, err
+		return subject, err
 	}
 	facts.State = cmp.Or(state, facts.State)
-	traffic := view.TrafficOf(named)
+	traffic := view.TrafficOf(subject)
 	return &hotline.Supplement{Facts: *facts, Traffic: &traffic}, nil
 }
 

@@ -54,7 +54,7 @@ func TestFormsFillTheWholeBody(t *testing.T) {
 			t.Errorf("%s: %v", f.Kind, err)
 			continue
 		}
-		body, err := f.readBody(given, nil)
+		body, err := f.bodyFromAnswers(given, nil)
 		if err != nil {
 			t.Errorf("%s: %v", f.Kind, err)
 			continue
@@ -108,7 +108,7 @@ func TestFactsComeFromTheNamedStatement(t *testing.T) {
 	alert := &hotline.Alert{Facts: hotline.Facts{Nature: 1, Category: 4, Relation: 1, Sectors: []uint16{1},
 		Actor: 1, State: 1, Measures: "Two hosts are isolated."}}
 	f := FormOf(hotline.KindFinal)
-	b, err := f.readBody(Answers{"text": {"Over."}, "state": {"ended"}}, alert)
+	b, err := f.bodyFromAnswers(Answers{"text": {"Over."}, "state": {"ended"}}, alert)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -116,7 +116,7 @@ func TestFactsComeFromTheNamedStatement(t *testing.T) {
 		got.Facts.Measures != alert.Facts.Measures || got.Measures != "" {
 		t.Errorf("%+v", got)
 	}
-	if b, err = f.readBody(Answers{"text": {"Over."}}, nil); err != nil || b.(*hotline.Final).Facts.Nature != 3 {
+	if b, err = f.bodyFromAnswers(Answers{"text": {"Over."}}, nil); err != nil || b.(*hotline.Final).Facts.Nature != 3 {
 		t.Errorf("%+v, %v", b, err)
 	}
 }
@@ -180,14 +180,14 @@ func TestPositionTakesTheWordsOfAnOption(t *testing.T) {
 	f, of := FormOf(hotline.KindPosition), &hotline.Question{Options: []string{"Yes", "Not now"}}
 	for answer, want := range map[string]uint8{"2": 2, "not now": 2, "YES": 1} {
 		given := Answers{"choice": {answer}, "confidence": {"high"}}
-		if _, err := f.readBody(given, nil); err != nil {
+		if _, err := f.bodyFromAnswers(given, nil); err != nil {
 			t.Errorf("%q before the question is known: %v", answer, err)
 		}
-		if b, err := f.readBody(given, of); err != nil || b.(*hotline.Position).Choice != want {
+		if b, err := f.bodyFromAnswers(given, of); err != nil || b.(*hotline.Position).Choice != want {
 			t.Errorf("%q: %+v, %v, want option %d", answer, b, err, want)
 		}
 	}
-	if _, err := f.readBody(Answers{"choice": {"3"}}, of); err == nil || !strings.Contains(err.Error(), "1 (Yes), 2 (Not now)") {
+	if _, err := f.bodyFromAnswers(Answers{"choice": {"3"}}, of); err == nil || !strings.Contains(err.Error(), "1 (Yes), 2 (Not now)") {
 		t.Errorf("an option that the question does not have: %v", err)
 	}
 }

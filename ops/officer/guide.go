@@ -50,7 +50,7 @@ type Guide struct {
 // reply to. The answers given so far narrow the choices of other questions.
 func (s *Composer) Guide(ctx context.Context, f *Form, about string, given Answers) (*Guide, error) {
 	g := &Guide{Form: f, Message: &Message{Kind: f.Kind, Status: hotline.Actual, Precedence: hotline.Priority}}
-	named, err := s.inheritFromSubject(ctx, f.explanationFormIfRequested(given), g.Message, about)
+	subject, err := s.inheritFromSubject(ctx, f.explanationFormIfRequested(given), g.Message, about)
 	if err != nil {
 		return nil, err
 	}
@@ -68,13 +68,13 @@ func (s *Composer) Guide(ctx context.Context, f *Form, about string, given Answe
 	if err := s.inheritLabel(ctx, g.Message); err != nil {
 		return nil, err
 	}
-	s.buildQuestions(g, named, given)
+	s.buildQuestions(g, subject, given)
 	return g, nil
 }
 
-// buildQuestions sets g.Questions. The defaults for the coded facts come from the body named.
-func (s *Composer) buildQuestions(g *Guide, named hotline.Body, given Answers) {
-	usual := s.defaultAnswers(g, named, given)
+// buildQuestions sets g.Questions. The defaults for the coded facts come from subject.
+func (s *Composer) buildQuestions(g *Guide, subject hotline.Body, given Answers) {
+	usual := s.defaultAnswers(g, subject, given)
 	maps.Copy(usual, g.onward)
 	if list, _ := given.parseOutcomes(); len(list) > 0 {
 		usual["disposition"] = []string{defaultDisposition(list)}
@@ -136,7 +136,7 @@ func (s *Composer) loadSubject(ctx context.Context, g *Guide, about string) (err
 }
 
 // defaultAnswers returns the proposed answers of a form, by name.
-func (s *Composer) defaultAnswers(g *Guide, named hotline.Body, given Answers) Answers {
+func (s *Composer) defaultAnswers(g *Guide, subject hotline.Body, given Answers) Answers {
 	m, a := g.Message, Answers{}
 	a["status"], a["precedence"] = []string{m.Status.String()}, []string{m.Precedence.String()}
 	if m.TLP != 0 {
@@ -156,14 +156,14 @@ func (s *Composer) defaultAnswers(g *Guide, named hotline.Body, given Answers) A
 	for _, p := range m.To {
 		a["to"] = append(a["to"], string(p))
 	}
-	if f := view.FactsOf(named); f != nil {
+	if f := view.FactsOf(subject); f != nil {
 		a.addFactDefaults(f)
 		a.addIncidentDefaults(f)
 	}
 	if g.Kind == hotline.KindFinal {
 		a.adjustFinalReportDefaults(given)
 	}
-	if note, ok := named.(*hotline.Assessment); ok && note.Note != "" {
+	if note, ok := subject.(*hotline.Assessment); ok && note.Note != "" {
 		// The assessment's note was written for the parties to notify, so it is the default text.
 		a["text"] = []string{note.Note}
 	}
@@ -378,7 +378,7 @@ func (s *Composer) oneSignerSuffices(g *Guide, given Answers) bool {
 		parseCodeInto(given, "precedence", precedenceWords, &m.Precedence) != nil {
 		return false
 	}
-	return s.checkSigners(&m) == nil
+	return s.checkCosignerNamed(&m) == nil
 }
 
 // needsAnswer reports whether a form field is required for a kind of statement.

@@ -95,7 +95,7 @@ func (s *Reader) AddTitles(ctx context.Context, items ...*desk.InboxItem) {
 	if s.Convention().Suite < hotline.Suite3 {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, reportsWait)
+	ctx, cancel := context.WithTimeout(ctx, advisoryTimeout)
 	defer cancel()
 	for _, it := range items {
 		if it.Code != "" || !mayHaveTitle(it.Kind) {

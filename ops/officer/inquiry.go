@@ -64,7 +64,7 @@ func (a Answers) addInquiryDefaults(h *hotline.Hit, language string) {
 	if from := h.SeenFrom(); len(from) == 1 {
 		a["to"] = []string{string(from[0])}
 	}
-	a["indicator"], a["network"] = append(redactedRuleTexts(h), tallyFromHit(h).String()), hostPrefixes(h.From)
+	a["indicator"], a["network"] = append(redactedRuleTexts(h), hitCountOf(h).String()), hostPrefixes(h.From)
 	b := codebookFor(language)
 	traffic := h.Protocol
 	if h.Port != 0 {

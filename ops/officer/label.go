@@ -69,10 +69,10 @@ func (s *Reader) applyAdoptedHitLabels(ctx context.Context, h *hotline.Hit) {
 	if !isImportedReport(h) {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, reportsWait)
+	ctx, cancel := context.WithTimeout(ctx, advisoryTimeout)
 	defer cancel()
 	labels := sourceLabels{}
-	_ = s.findRecentReport(ctx, hotline.KindDetection, func(_ *hotline.Header, body hotline.Body) bool {
+	_ = s.checkNotRecentlyReported(ctx, hotline.KindDetection, func(_ *hotline.Header, body hotline.Body) bool {
 		if d, ok := body.(*hotline.Detection); ok {
 			labels.recordHitLabel(d.Hit)
 		}
@@ -160,7 +160,7 @@ func (s *Reader) WiderLabelWarning(ctx context.Context, b *codebook.Book, h *hot
 	if own == hotline.TLPRed || h.Kind == hotline.KindAcknowledgement || !h.Kind.Rules().Delivered {
 		return ""
 	}
-	ctx, cancel := context.WithTimeout(ctx, reportsWait)
+	ctx, cancel := context.WithTimeout(ctx, advisoryTimeout)
 	defer cancel()
 	label, err := s.strictestSourceTLP(ctx, h, hit)
 	switch {

@@ -54,7 +54,7 @@ func (v LogVerifier) VerifyProof(id string, p *desk.ProofView) (*VerifiedLog, er
 // Fetch appends the entries that tiles lacks. It checks that our log key signed the resulting tree,
 // and that the cosigned checkpoint, if any, belongs to the same history.
 func (v LogVerifier) Fetch(ctx context.Context, node *desk.Client, tiles *tlog.ArchiveWriter) (*VerifiedLog, error) {
-	log, err := downloadLog(ctx, node, tiles)
+	log, err := downloadUnverifiedLog(ctx, node, tiles)
 	if err != nil {
 		return nil, err
 	}
@@ -82,8 +82,9 @@ func (v LogVerifier) Fetch(ctx context.Context, node *desk.Client, tiles *tlog.A
 	return log, nil
 }
 
-// downloadLog streams the missing entries into tiles. It sets only Note and Cosigned, unverified.
-func downloadLog(ctx context.Context, node *desk.Client, tiles *tlog.ArchiveWriter) (*VerifiedLog, error) {
+// downloadUnverifiedLog streams the missing entries into tiles. It sets only Note and Cosigned,
+// unverified.
+func downloadUnverifiedLog(ctx context.Context, node *desk.Client, tiles *tlog.ArchiveWriter) (*VerifiedLog, error) {
 	log := new(VerifiedLog)
 	err := node.Stream(ctx, &desk.Request{Export: &desk.ExportRequest{From: tiles.Size()}}, func(r *desk.Reply) error {
 		e := r.Export

@@ -45,9 +45,9 @@ type Message struct {
 	toAll bool              // the officer addressed Everybody instead of naming parties
 	head  *hotline.PeerHead // head of the addressee's log; if nil, Prepare asks the group
 
-	asked   hotline.Traffic // all observations of an adopted inquiry; its hit may hold fewer
-	shares  []share         // one body for each victim; if set, these are sent instead of Body
-	remarks []remark
+	asked        hotline.Traffic // all observations of an adopted inquiry; its hit may hold fewer
+	victimBodies []victimBody    // one body for each victim; if set, these are sent instead of Body
+	remarks      []remark
 
 	digest *hotline.ID // identifies the question to all that this message is a part or the tally of
 }
@@ -90,7 +90,7 @@ func (s *Composer) Prepare(ctx context.Context, m *Message) (*Unsigned, error) {
 	}
 	if m = a.messageForRemainingParties(m); m != nil {
 		for _, part := range m.splitByAddressees() {
-			a.applySharedQuestion(part)
+			a.copyQuestionTo(part)
 			u, err := s.buildUnsigned(ctx, part, issued)
 			if err == nil {
 				err = a.recordOpenedCase(u)

@@ -48,7 +48,7 @@ func (s *Composer) expandEverybodyToParties(m *Message) {
 // splitByAddressees divides a message into copies whose addressees, or parties to notify, each fit
 // in one statement.
 func (m *Message) splitByAddressees() (list []*Message) {
-	if len(m.shares) > 0 {
+	if len(m.victimBodies) > 0 {
 		return m.partsByVictim()
 	}
 	if notify := uniqueSortedParties(m.Notify); len(notify) > hotline.MaxAddressees {

@@ -12,12 +12,12 @@ import (
 	"example.org/hotline/hotline/desk"
 )
 
-// An onward is a received inquiry whose requests we forward to a further party.
+// An inquiryToForward is a received inquiry whose requests we forward to a further party.
 //
 // The new inquiry opens its own case, because the id of the first case would name the victim. It
 // refers to the first inquiry only by its hash, by which we find that inquiry again when the
 // further party replies.
-type onward struct {
+type inquiryToForward struct {
 	view *desk.ShowView
 	st   *hotline.Statement
 	body *hotline.Inquiry
@@ -25,7 +25,7 @@ type onward struct {
 
 // readInquiryToForward reads a received inquiry, and refuses it if its TLP label forbids
 // forwarding.
-func (s *Composer) readInquiryToForward(ctx context.Context, id string) (*onward, error) {
+func (s *Composer) readInquiryToForward(ctx context.Context, id string) (*inquiryToForward, error) {
 	v, st, body, err := s.reader.Read(ctx, stripPartyPrefix(PlainID(id)))
 	if err != nil {
 		return nil, err
@@ -39,7 +39,7 @@ func (s *Composer) readInquiryToForward(ctx context.Context, id string) (*onward
 		return nil, Say(hotline.CodeReference, "hotline send text asks "+string(st.Header.From)+" for permission",
 			"onward-label", "label", st.Header.TLP.String())
 	}
-	return &onward{v, st, q}, nil
+	return &inquiryToForward{v, st, q}, nil
 }
 
 // loadForwardingDefaults sets g's defaults if the form forwards a received inquiry. That inquiry is
@@ -68,7 +68,7 @@ func (s *Composer) loadForwardingDefaults(ctx context.Context, g *Guide, given A
 // forwardingDefaults returns the default answers for forwarding an inquiry. Free text may name the
 // victim, so the original questions are never copied, and the indicators only with the victim's
 // permission.
-func (s *Composer) forwardingDefaults(ctx context.Context, o *onward, language string) (Answers, error) {
+func (s *Composer) forwardingDefaults(ctx context.Context, o *inquiryToForward, language string) (Answers, error) {
 	h, b := &o.st.Header, codebookFor(language)
 	a := Answers{"onward": {o.st.ID.String()}, "status": {h.Status.String()}, "precedence": {h.Precedence.String()},
 		"question": {codebook.WithoutIsolates(b.Text("write.onward-question"))}, "language": {string(b.Language())}}

@@ -26,7 +26,7 @@ func WeekOf(day string, now hotline.Time) (hotline.Time, error) {
 // Picture counts our events in a week (SPEC §4.42): those of the hits in triage, and of our ACTUAL
 // detections and inquiries. It refuses a week that is not over.
 func (s *Reader) Picture(ctx context.Context, week hotline.Time) (*hotline.Picture, error) {
-	if err := s.checkHasPicture(); err != nil {
+	if err := s.checkSuiteAllowsPicture(); err != nil {
 		return nil, err
 	}
 	of := &hotline.Picture{Week: week}
@@ -40,12 +40,12 @@ func (s *Reader) Picture(ctx context.Context, week hotline.Time) (*hotline.Pictu
 	if lost > 0 {
 		s.warn(fmt.Errorf("the counts may be too low: %d hits did not fit into triage", lost))
 	}
-	list, asked, err := s.loggedSightings(ctx, week)
+	list, asked, err := s.readLoggedHitSummaries(ctx, week)
 	if err != nil {
 		return nil, err
 	}
 	for i := range hits {
-		list = append(list, sightingFromHit(&hits[i]))
+		list = append(list, summarizeHit(&hits[i]))
 	}
 	for _, x := range asked { // a hit can be asked about twice, or be adopted as well
 		if !slices.ContainsFunc(list, x.isSameHit) {
@@ -66,8 +66,9 @@ func (s *Reader) Picture(ctx context.Context, week hotline.Time) (*hotline.Pictu
 	return hotline.PictureOf(week, seen), nil
 }
 
-// loggedSightings returns what our ACTUAL detections and inquiries since a time report.
-func (s *Reader) loggedSightings(ctx context.Context, since hotline.Time) (detected, asked []sighting, err error) {
+// readLoggedHitSummaries returns what our ACTUAL detections and inquiries since a time report.
+func (s *Reader) readLoggedHitSummaries(ctx context.Context,
+	since hotline.Time) (detected, asked []hitSummary, err error) {
 	assessed := map[hotline.CaseID][]uint16{}
 	kinds := []hotline.Kind{hotline.KindDetection, hotline.KindAssessment, hotline.KindInquiry}
 	err = s.conn.scanLog(ctx, desk.InboxRequest{Kinds: kinds, Since: since}, func(it *desk.InboxItem) (bool, error) {
@@ -88,15 +89,15 @@ func (s *Reader) loggedSightings(ctx context.Context, since hotline.Time) (detec
 				assessed[*st.InCase()] = b.Facts.Sectors
 			}
 		case *hotline.Detection:
-			x := sighting{tally: tally{count: 1, first: st.Header.Detected}}
+			x := hitSummary{hitCount: hitCount{count: 1, first: st.Header.Detected}}
 			if b.Hit != nil {
-				x = sightingFromHit(b.Hit)
+				x = summarizeHit(b.Hit)
 			}
 			x.sectors = assessed[*st.InCase()]
 			detected = append(detected, x)
 		case *hotline.Inquiry:
-			if t, ok := tallyFromIndicators(b); ok {
-				asked = append(asked, sighting{tally: t, sources: b.Networks})
+			if t, ok := hitCountInInquiry(b); ok {
+				asked = append(asked, hitSummary{hitCount: t, sources: b.Networks})
 			}
 		}
 		return true, nil
@@ -115,7 +116,7 @@ func (s *Composer) Share(p *hotline.Picture, to ...hotline.Party) *Message {
 // Pictures returns the newest picture of each party about a week, with our party. Picture is nil
 // for a party without a readable one. It verifies the signature of each statement.
 func (s *Reader) Pictures(ctx context.Context, week hotline.Time) ([]view.PartyPicture, error) {
-	if err := s.checkHasPicture(); err != nil {
+	if err := s.checkSuiteAllowsPicture(); err != nil {
 		return nil, err
 	}
 	list := []view.PartyPicture{{Party: s.Party()}}

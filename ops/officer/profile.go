@@ -152,9 +152,9 @@ func (s *Profile) Reachable(to []hotline.Party) []hotline.Party {
 // HasPicture reports whether the convention in force includes the shared situation picture.
 func (s *Profile) HasPicture() bool { return s.Convention().Suite >= hotline.KindPicture.Rules().Suite }
 
-// checkHasPicture refuses a convention without the shared situation picture, whose parties would
-// wrongly appear to have reported nothing.
-func (s *Profile) checkHasPicture() error {
+// checkSuiteAllowsPicture refuses a convention without the shared situation picture, whose parties
+// would wrongly appear to have reported nothing.
+func (s *Profile) checkSuiteAllowsPicture() error {
 	if s.HasPicture() {
 		return nil
 	}

@@ -58,16 +58,16 @@ const recordPeriod = 90 * 86400_000
 
 // addDerivedBodyFields adds the parts of a body that do not come from answers, such as a question's
 // record of duties and a file's TLP label. It refuses a position on an option that does not exist,
-// and a question that fails checkQuestion.
-func (s *Composer) addDerivedBodyFields(ctx context.Context, m *Message, named hotline.Body) error {
+// and a question that fails checkAndSaltQuestion.
+func (s *Composer) addDerivedBodyFields(ctx context.Context, m *Message, subject hotline.Body) error {
 	switch b := m.Body.(type) {
 	case *hotline.Question:
-		if err := s.checkQuestion(m, b); err != nil {
+		if err := s.checkAndSaltQuestion(m, b); err != nil {
 			return err
 		}
 		return s.addDutyRecord(ctx, b)
 	case *hotline.Position:
-		if of, ok := named.(*hotline.Question); ok && int(b.Choice) > len(of.Options) {
+		if of, ok := subject.(*hotline.Question); ok && int(b.Choice) > len(of.Options) {
 			return SayWrong("choice", "no-option", "most", len(of.Options))
 		}
 		if s.Convention().Suite >= hotline.Suite3 && m.Seats == 0 {

@@ -13,9 +13,9 @@ import (
 // A question with more addressees than one statement can hold is a "question to all" (SPEC §4.36).
 // It is sent as a batch of statements that share one salted body.
 
-// checkQuestion refuses a question that asks too few voters to reach its required share, or more
-// parties than the suite allows. It adds the random salt to a question to all.
-func (s *Composer) checkQuestion(m *Message, q *hotline.Question) error {
+// checkAndSaltQuestion refuses a question that asks too few voters to reach its required share, or
+// more parties than the suite allows. It adds the random salt to a question to all.
+func (s *Composer) checkAndSaltQuestion(m *Message, q *hotline.Question) error {
 	c, to := s.Convention(), uniqueSortedParties(m.To)
 	voters := c.Voters()
 	votes := 0
@@ -56,9 +56,9 @@ func (m *Message) asQuestionToAll() *hotline.Question {
 	return nil
 }
 
-// applySharedQuestion gives m the body, case and digest of the batch's question to all, if the
+// copyQuestionTo gives m the body, case and digest of the batch's question to all, if the
 // batch has one.
-func (a *sendBatch) applySharedQuestion(m *Message) {
+func (a *sendBatch) copyQuestionTo(m *Message) {
 	if a.Question != nil {
 		m.Body, m.Case, m.digest = a.Question, a.Case, new(a.Question.Digest())
 	}

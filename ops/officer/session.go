@@ -102,7 +102,7 @@ func Open(ctx context.Context, o Options) (*Session, error) {
 	} else {
 		s.Client, err = connect(ctx, s.Key, s.groupNodes())
 	}
-	if err != nil && own.KeepsLog() && s.addEnvelopeDocuments(o.Brought) {
+	if err != nil && own.KeepsLog() && s.addDocumentsInMemory(o.Brought) {
 		s.Client, err = connect(ctx, s.Key, s.groupNodes())
 	}
 	if err != nil {
@@ -166,9 +166,9 @@ func (s *Session) reportWarning(err error) {
 	}
 }
 
-// addEnvelopeDocuments adds the valid documents in list to the session, in memory only, and reports
+// addDocumentsInMemory adds the valid documents in list to the session, in memory only, and reports
 // whether our directory changed. It ignores invalid ones, which Publish reports.
-func (s *Session) addEnvelopeDocuments(list [][]byte) bool {
+func (s *Session) addDocumentsInMemory(list [][]byte) bool {
 	before := s.Directory()
 	for _, raw := range list {
 		_ = s.Documents.Add(raw)

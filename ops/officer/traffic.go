@@ -93,23 +93,23 @@ func (a Answers) parseTargets() (list []netip.Prefix, err error) {
 	return list, nil
 }
 
-// caseRecord is what our own statements in a case say about its traffic.
-type caseRecord struct {
+// caseTraffic is what our own statements in a case say about its traffic.
+type caseTraffic struct {
 	hit         *hotline.Hit
 	detected    hotline.Time
-	traffic     hotline.Traffic // the observations in the case's detection
-	assessments []assessed      // the case's NOTIFIABLE assessments, newest first
+	traffic     hotline.Traffic  // the observations in the case's detection
+	assessments []caseAssessment // the case's NOTIFIABLE assessments, newest first
 }
 
-type assessed struct {
+type caseAssessment struct {
 	notify []hotline.Party
 	body   hotline.Body
 }
 
 // readCaseTraffic returns the observations and assessments in the message's case. The result is
 // empty unless we opened the case.
-func (s *Reader) readCaseTraffic(ctx context.Context, m *Message) (*caseRecord, error) {
-	c := &caseRecord{hit: m.Hit}
+func (s *Reader) readCaseTraffic(ctx context.Context, m *Message) (*caseTraffic, error) {
+	c := &caseTraffic{hit: m.Hit}
 	if m.Hit != nil {
 		c.detected, c.traffic = hotline.Time(m.Hit.First), m.Hit.Traffic()
 	}
@@ -122,7 +122,7 @@ func (s *Reader) readCaseTraffic(ctx context.Context, m *Message) (*caseRecord, 
 		case *hotline.Detection:
 			c.hit, c.detected, c.traffic = body.Hit, st.Header.Detected, hotline.TrafficOf(body)
 		case *hotline.Assessment:
-			c.assessments = append(c.assessments, assessed{st.Header.Notify, body})
+			c.assessments = append(c.assessments, caseAssessment{st.Header.Notify, body})
 		}
 		if err != nil && isSingleStatementError(err) {
 			// Continue without this statement: a warning without observations is better than none.
@@ -145,7 +145,7 @@ func (s *Reader) readCaseTraffic(ctx context.Context, m *Message) (*caseRecord, 
 }
 
 // newestAssessmentNaming returns the newest assessment that names all the parties, or nil.
-func (c *caseRecord) newestAssessmentNaming(parties []hotline.Party) *assessed {
+func (c *caseTraffic) newestAssessmentNaming(parties []hotline.Party) *caseAssessment {
 	for i, x := range c.assessments {
 		if !slices.ContainsFunc(parties, func(p hotline.Party) bool { return !slices.Contains(x.notify, p) }) {
 			return &c.assessments[i]
@@ -156,30 +156,31 @@ func (c *caseRecord) newestAssessmentNaming(parties []hotline.Party) *assessed {
 
 // notifiesOtherParties reports whether an assessment of the case names a party that is not among
 // readers.
-func (c *caseRecord) notifiesOtherParties(readers []hotline.Party) bool {
-	return slices.ContainsFunc(c.assessments, func(x assessed) bool {
+func (c *caseTraffic) notifiesOtherParties(readers []hotline.Party) bool {
+	return slices.ContainsFunc(c.assessments, func(x caseAssessment) bool {
 		return slices.ContainsFunc(x.notify, func(p hotline.Party) bool { return !slices.Contains(readers, p) })
 	})
 }
 
 // bodyToInheritFrom returns the body whose facts a message inherits. An alert to a victim with an
 // assessment of its own takes that one, since the newest may describe another victim.
-func (c *caseRecord) bodyToInheritFrom(m *Message, named hotline.Body) hotline.Body {
-	if m.Kind != hotline.KindAlert ||
-		!slices.ContainsFunc(c.assessments, func(x assessed) bool { return hotline.TrafficOf(x.body).HasTargets() }) {
-		return named
+func (c *caseTraffic) bodyToInheritFrom(m *Message, subject hotline.Body) hotline.Body {
+	if m.Kind != hotline.KindAlert || !slices.ContainsFunc(c.assessments, func(x caseAssessment) bool {
+		return hotline.TrafficOf(x.body).HasTargets()
+	}) {
+		return subject
 	}
 	if own := c.newestAssessmentNaming(m.To); own != nil {
 		return own.body
 	}
-	return named
+	return subject
 }
 
 // targetRouter decides which readers of a message may see each target address.
 type targetRouter struct {
 	*addressOwners
 	self   hotline.Party
-	record *caseRecord
+	record *caseTraffic
 	// the observations that the message could hold, before filtering by reader
 	traffic hotline.Traffic
 	// chosen is set if the officer entered the observations for these readers, or if we are the
@@ -190,19 +191,19 @@ type targetRouter struct {
 // attachObservations sets the observations of a filled message. A target address may go only to the
 // party that owns it, so a message for several victims is either split or holds no targets.
 func (s *Composer) attachObservations(ctx context.Context, f *Form, m *Message, about string, a Answers,
-	record *caseRecord, named hotline.Body) error {
+	record *caseTraffic, subject hotline.Body) error {
 	if !hasTrafficField(m.Kind) {
 		return nil
 	}
 	r := &targetRouter{self: s.Party(), record: record}
-	if err := s.collectObservations(r, m, a, named); err != nil {
+	if err := s.collectObservations(r, m, a, subject); err != nil {
 		return err
 	}
 	readers := uniqueSortedParties(slices.Concat(m.To, m.Notify))
 	if len(readers) == 0 || len(r.knownTargets()) == 0 && a.Text("target") == "" {
 		return s.setTraffic(m, r.traffic, readers)
 	}
-	if err := s.loadTargetOwners(ctx, r, m, a, named, readers); err != nil {
+	if err := s.loadTargetOwners(ctx, r, m, a, subject, readers); err != nil {
 		return err
 	}
 	perVictim := m.Kind == hotline.KindAssessment || m.Kind == hotline.KindAlert
@@ -230,7 +231,7 @@ func (s *Composer) attachObservations(ctx context.Context, f *Form, m *Message, 
 
 // collectObservations sets r.traffic to the observations that a message could hold: those that the
 // officer entered, or else those inherited from the hit or the case.
-func (s *Composer) collectObservations(r *targetRouter, m *Message, a Answers, named hotline.Body) error {
+func (s *Composer) collectObservations(r *targetRouter, m *Message, a Answers, subject hotline.Body) error {
 	now, territory := s.Time(), s.ourNetworks()
 	at := min(cmp.Or(r.record.detected, now), now)
 	if t, err := a.parseTime("detected"); err == nil {
@@ -268,14 +269,14 @@ func (s *Composer) collectObservations(r *targetRouter, m *Message, a Answers, n
 	case m.Kind == hotline.KindAlert:
 		r.traffic = r.record.trafficForAlert(m.To, a.Text("target") != "")
 	case m.Kind == hotline.KindSupplement, m.Kind == hotline.KindFinal:
-		r.traffic = view.TrafficOf(named)
+		r.traffic = view.TrafficOf(subject)
 	}
 	return nil
 }
 
 // trafficForAlert returns the observations for an alert: those of each addressee's own assessment.
 // An assessment for several parties has no targets, so the detection supplies them.
-func (c *caseRecord) trafficForAlert(to []hotline.Party, retarget bool) (t hotline.Traffic) {
+func (c *caseTraffic) trafficForAlert(to []hotline.Party, retarget bool) (t hotline.Traffic) {
 	for _, p := range to {
 		own, rows := c.newestAssessmentNaming([]hotline.Party{p}), c.traffic
 		if own != nil {
@@ -309,7 +310,7 @@ func anyNetworkContains(networks []netip.Prefix, addr netip.Addr) bool {
 
 // loadTargetOwners determines which party owns each target. It starts from the parties' lists of
 // networks, and applies the officers' decisions on top, the newest last.
-func (s *Composer) loadTargetOwners(ctx context.Context, r *targetRouter, m *Message, a Answers, named hotline.Body,
+func (s *Composer) loadTargetOwners(ctx context.Context, r *targetRouter, m *Message, a Answers, subject hotline.Body,
 	readers []hotline.Party) (err error) {
 	if r.addressOwners, err = s.reader.readAddressOwners(ctx); err != nil {
 		return err
@@ -322,7 +323,7 @@ func (s *Composer) loadTargetOwners(ctx context.Context, r *targetRouter, m *Mes
 	}
 	if FormOf(m.Kind).To == Same && len(readers) == 1 && len(a["to"]) == 0 {
 		// The reader has already received these targets in the statement that this one refers to.
-		r.assignTargets(readers[0], view.TrafficOf(named))
+		r.assignTargets(readers[0], view.TrafficOf(subject))
 	}
 	networks, err := a.parseTargets()
 	if len(networks) > 0 && len(readers) > 1 {
@@ -387,13 +388,14 @@ func (s *Composer) splitByVictim(ctx context.Context, f *Form, m *Message, about
 		if err := s.setTraffic(part, r.trafficForReaders(group), group); err != nil {
 			return err
 		}
-		m.shares, m.remarks = append(m.shares, share{group, part.Body}), append(m.remarks, part.remarks...)
+		m.victimBodies = append(m.victimBodies, victimBody{group, part.Body})
+		m.remarks = append(m.remarks, part.remarks...)
 	}
 	return nil
 }
 
-// share is the body that some readers of a split message get.
-type share struct {
+// victimBody is the body that some readers of a split message get.
+type victimBody struct {
 	readers []hotline.Party
 	body    hotline.Body
 }
@@ -401,10 +403,10 @@ type share struct {
 // partsByVictim is splitByAddressees for a message that has one body for each victim. It skips
 // readers that are no longer among the message's addressees.
 func (m *Message) partsByVictim() (list []*Message) {
-	for _, x := range m.shares {
+	for _, x := range m.victimBodies {
 		other := func(p hotline.Party) bool { return !slices.Contains(x.readers, p) }
 		part := *m
-		part.Body, part.shares = x.body, nil
+		part.Body, part.victimBodies = x.body, nil
 		part.To, part.Notify = slices.DeleteFunc(slices.Clone(m.To), other),
 			slices.DeleteFunc(slices.Clone(m.Notify), other)
 		if len(part.To)+len(part.Notify) > 0 {

@@ -553,7 +553,7 @@ func (w *Warning) Claims(b *codebook.Book) (list []string) {
 	}
 	for _, v := range w.Victims.Proposed {
 		list = append(list, b.Text("write.warn-listed", "party", (&view.Formatter{Book: b}).PartyName(v.Party),
-			"list", listTargets(v.Traffic.Rows)))
+			"list", joinTargetAddresses(v.Traffic.Rows)))
 	}
 	claimed := map[string][]hotline.TrafficRow{}
 	for _, x := range w.Victims.Unassigned {
@@ -568,7 +568,7 @@ func (w *Warning) Claims(b *codebook.Book) (list []string) {
 		case string(w.composer.Party()):
 			text = "write.warn-ours"
 		}
-		list = append(list, b.Text(text, "parties", parties, "list", listTargets(claimed[parties])))
+		list = append(list, b.Text(text, "parties", parties, "list", joinTargetAddresses(claimed[parties])))
 	}
 	switch {
 	case w.noLists && w.composer.Convention().Suite < hotline.Suite2:
@@ -579,8 +579,8 @@ func (w *Warning) Claims(b *codebook.Book) (list []string) {
 	return list
 }
 
-// listTargets lists the target addresses of observations, each once.
-func listTargets(rows []hotline.TrafficRow) string {
+// joinTargetAddresses lists the target addresses of observations, each once.
+func joinTargetAddresses(rows []hotline.TrafficRow) string {
 	var list []string
 	for _, row := range rows {
 		if row.Target != "" && !slices.Contains(list, row.Target) {

@@ -123,7 +123,7 @@ func (s *Composer) findCaseDetection(ctx context.Context, about string) (id hotl
 			}
 			return id.IsZero() && it.Time >= since, nil
 		})
-	if err == nil && !s.keepsHit(about) {
+	if err == nil && !s.isPinnedHit(about) {
 		err = noHit
 	}
 	return id, false, err
@@ -133,12 +133,12 @@ func (s *Composer) findCaseDetection(ctx context.Context, about string) (id hotl
 // colleague has adopted it instead, a warning goes on in that case.
 func (s *Composer) WithHit(h *hotline.Hit) *Composer {
 	c := *s
-	c.keptHit = h
+	c.pinnedHit = h
 	return &c
 }
 
-func (s *Composer) keepsHit(prefix string) bool {
-	return s.keptHit != nil && strings.HasPrefix(s.keptHit.Key, prefix)
+func (s *Composer) isPinnedHit(prefix string) bool {
+	return s.pinnedHit != nil && strings.HasPrefix(s.pinnedHit.Key, prefix)
 }
 
 // readWarningProgress reads our statements and drafts in the case of a detection.

@@ -128,7 +128,7 @@ func (s *Reader) UnassessedAddresseeWarning(ctx context.Context, b *codebook.Boo
 	if h.Kind != hotline.KindAlert || h.Case == nil {
 		return ""
 	}
-	ctx, cancel := context.WithTimeout(ctx, reportsWait)
+	ctx, cancel := context.WithTimeout(ctx, advisoryTimeout)
 	defer cancel()
 	_, named, err := s.partiesToNotify(ctx, h.Case)
 	s.warn(err) // the parties that were not found count as unnamed

@@ -234,8 +234,8 @@ func (k *Key) Public() keys.Public { return k.public }
 
 // Sign returns the agent's signature, or that of the key that this process has opened again.
 func (k *Key) Sign(msg []byte) ([]byte, error) {
-	if Local := k.Local.Load(); Local != nil {
-		return Local.Sign(msg)
+	if local := k.Local.Load(); local != nil {
+		return local.Sign(msg)
 	}
 	reply, err := k.callAgent(agentRequest{Sign: msg})
 	if err != nil {

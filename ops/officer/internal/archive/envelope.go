@@ -141,12 +141,12 @@ func (a *archive) verifyDelivery(d *hotline.Delivery) (*hotline.Statement, error
 	if i < 0 {
 		return nil, hotline.Refuse(hotline.CodeNeed, "directory %d of %s is not here", sender.Sent.Directory, from)
 	}
-	page := a.docs.Directories[from][i]
+	directory := a.docs.Directories[from][i]
 	if err := st.Verify(a.keyFinderForParty(from)); err != nil {
 		return nil, err
 	}
-	if err := page.CheckAuthors(st, sender.Time); err != nil {
+	if err := directory.CheckAuthors(st, sender.Time); err != nil {
 		return nil, err
 	}
-	return st, hotline.VerifyTender(tender, st, sender, a.docs.Convention().ID, page.Log)
+	return st, hotline.VerifyTender(tender, st, sender, a.docs.Convention().ID, directory.Log)
 }

@@ -87,7 +87,7 @@ func (q Query) buildMatch(records []*Record) view.Match {
 	first := records[0]
 	m := view.Match{Case: first.Case, Statement: first.ID, Kind: first.Kind, From: first.From, Status: first.Status,
 		Precedence: first.Precedence, First: first.Time, Last: records[len(records)-1].Time,
-		Statements: len(records), Retracted: allRetracted(records)}
+		Statements: len(records), Retracted: allAlertsRetracted(records)}
 	for _, r := range records {
 		m.Title, m.Opening = cmp.Or(m.Title, r.Title), cmp.Or(m.Opening, r.Opening)
 		if r.Nature != 0 {
@@ -113,9 +113,9 @@ func (q Query) buildMatch(records []*Record) view.Match {
 	return m
 }
 
-// allRetracted reports whether the authors have retracted each alert of a case or, if it has none,
-// its first statement.
-func allRetracted(records []*Record) bool {
+// allAlertsRetracted reports whether the authors have retracted each alert of a case or, if it has
+// none, its first statement.
+func allAlertsRetracted(records []*Record) bool {
 	alerts := slices.DeleteFunc(slices.Clone(records), func(r *Record) bool {
 		return r.Kind != hotline.KindAlert && r.Kind != hotline.KindAutomaticAlert
 	})
@@ -145,7 +145,7 @@ func (t *term) excerpt(r *Record) (view.Excerpt, bool) {
 		if len(t.words) > 0 && containsAll(normalized, t.words[:1], t.whole) {
 			spelling = t.words[0]
 		}
-		networksIn(normalized, func(p netip.Prefix, text string) {
+		visitNetworks(normalized, func(p netip.Prefix, text string) {
 			if spelling == "" && t.overlapsNetwork(p) {
 				spelling = text
 			}

@@ -81,7 +81,7 @@ func NewRecord(index uint64, at hotline.Time, st *hotline.Statement, body hotlin
 		}
 	})
 	r.Text, r.Normalized = strings.Join(lines, "\n"), strings.Join(normalized, "\n")
-	networksIn(r.Normalized, func(p netip.Prefix, _ string) { r.Networks = append(r.Networks, p) })
+	visitNetworks(r.Normalized, func(p netip.Prefix, _ string) { r.Networks = append(r.Networks, p) })
 	if f := view.Described(body); f != nil {
 		r.Nature, r.Incident, r.State, r.Sectors = f.Nature, f.Incident, f.State, f.Sectors
 	}

@@ -21,7 +21,7 @@ var variants = map[rune]string{
 
 // foldCaseAndAccents returns text in the form in which it is compared: without letter case,
 // accents, vowel marks and invisible characters, and with ASCII digits, hyphens and spaces. Each
-// character is folded alone, so that locate can find a match in the original.
+// character is folded alone, so that findFoldedWordRange can find a match in the original.
 func foldCaseAndAccents(text string) string {
 	var b strings.Builder
 	b.Grow(len(text))
@@ -90,9 +90,9 @@ func findFoldedWordRange(line, word string) (start, end int) {
 	return start, len(line)
 }
 
-// networksIn calls visit with each address and network in normalized text, and with its spelling.
-// An address is a network of one.
-func networksIn(text string, visit func(network netip.Prefix, spelling string)) {
+// visitNetworks calls visit with each address and network in normalized text, and with its
+// spelling. An address is a network of one.
+func visitNetworks(text string, visit func(network netip.Prefix, spelling string)) {
 	notWord := func(r rune) bool { return !strings.ContainsRune("0123456789abcdefghijklmnopqrstuvwxyz.:/", r) }
 	notIPv4 := func(r rune) bool { return r != '.' && (r < '0' || r > '9') }
 	for word := range strings.FieldsFuncSeq(text, notWord) {

@@ -26,7 +26,7 @@ const actsDir = "acts"
 // disk, so that interrupted sending can resume.
 type sendBatch struct {
 	Issued     hotline.Time `cbor:"1,keyasint"`
-	Statements []actPart    `cbor:"2,keyasint"`
+	Statements []batchPart  `cbor:"2,keyasint"`
 	// Question and Case are shared by all statements of a question to all parties (SPEC §4.36).
 	Question *hotline.Question `cbor:"3,keyasint,omitempty"`
 	Case     *hotline.CaseID   `cbor:"4,keyasint,omitempty"`
@@ -35,8 +35,8 @@ type sendBatch struct {
 	left []*Unsigned // statements that an earlier attempt signed, whose outcome is unknown
 }
 
-// actPart is one statement of a batch, with its addressees or the parties that it notifies.
-type actPart struct {
+// batchPart is one statement of a batch, with its addressees or the parties that it notifies.
+type batchPart struct {
 	ID      hotline.ID      `cbor:"1,keyasint"`
 	Parties []hotline.Party `cbor:"2,keyasint"`
 }
@@ -87,7 +87,7 @@ func (s *Composer) batchPath(m *Message) string {
 	}
 	h.Digest = m.digest
 	content := append(hotline.MustMarshal(&h), hotline.MustMarshal(body)...)
-	for _, x := range m.shares {
+	for _, x := range m.victimBodies {
 		content = append(content, hotline.MustMarshal(x.body)...)
 	}
 	name := hotline.ID(sha256.Sum256(content))
@@ -118,7 +118,7 @@ func (s *Composer) resumeBatch(ctx context.Context, m *Message) (*sendBatch, err
 		return nil, err
 	}
 	signed, again := before.Statements, *m
-	before.applySharedQuestion(&again)
+	before.copyQuestionTo(&again)
 	before.Statements = nil
 	for _, part := range signed {
 		if u, err := s.pendingStatement(part.ID, again.Body); err != nil {
@@ -174,7 +174,7 @@ func (a *sendBatch) save(signed [][]byte) error {
 			return err
 		}
 		a.Issued = max(a.Issued, st.Header.Issued)
-		a.Statements = append(a.Statements, actPart{st.ID, slices.Concat(st.Header.To, st.Header.Notify)})
+		a.Statements = append(a.Statements, batchPart{st.ID, slices.Concat(st.Header.To, st.Header.Notify)})
 	}
 	if err := os.MkdirAll(filepath.Dir(a.path), 0o700); err != nil {
 		return err
