@@ -15,8 +15,7 @@ func (p *Sheet) envelopeLine(it *desk.EnvelopeItem) string {
 		return p.Isolate(it.ID.Short())
 	}
 	return p.Sign(it.Status) + " " + p.Isolate(it.ID.Short()) + "  " +
-		p.Column("precedence", p.Precedence(it.Precedence)) + " " +
-		p.Column("status", p.Status(it.Status)) + " " + p.Column("kind", p.Kind(it.Kind))
+		p.headerColumns(it.Precedence, it.Status, it.Kind)
 }
 
 // WriteOutgoing prints the statements that wait for a party's receipt, with the file for each.
@@ -30,15 +29,15 @@ func (p *Sheet) WriteOutgoing(to hotline.Party, list []view.WrittenEnvelope, now
 		line := p.envelopeLine(&v.Statement) + " " + p.Say("envelope-since", "time", p.Clock(v.Tendered),
 			"span", view.FormatDuration(time.Duration(now-v.Tendered)*time.Millisecond))
 		if v.File != "" {
-			line += "  " + p.Isolate(view.OneLine(v.File))
+			line += "  " + p.isolatedLine(v.File)
 		}
 		if v.Sealed != "" {
-			line += "  " + p.Isolate(view.OneLine(v.Sealed))
+			line += "  " + p.isolatedLine(v.Sealed)
 		}
 		p.Line(line)
 	}
 	if post := list[0].Post; post != nil {
-		p.Line(strings.TrimSpace(p.Say("envelope-hand", "party", string(to)) + "  " + p.Isolate(view.OneLine(*post))))
+		p.Line(strings.TrimSpace(p.Say("envelope-hand", "party", string(to)) + "  " + p.isolatedLine(*post)))
 		return
 	}
 	p.Line(p.Say("envelope-until", "party", string(to)))
@@ -56,15 +55,15 @@ func (p *Sheet) WriteIncoming(list []view.EnvelopeOutcome, answers []string) {
 		if o.Code != "" {
 			line += "  " + p.Isolate(string(o.Code)+": "+view.OneLine(o.Text))
 		} else if o.Result == view.EnvelopeSkipped {
-			line += "  " + p.Isolate(view.OneLine(o.Text))
+			line += "  " + p.isolatedLine(o.Text)
 		}
-		p.Line(line + "  " + p.Isolate(view.OneLine(o.File)))
+		p.Line(line + "  " + p.isolatedLine(o.File))
 	}
 	if len(answers) > 0 {
 		p.Line(p.Say("envelope-answers"))
 	}
 	for _, path := range answers {
-		p.Line("  " + p.Isolate(view.OneLine(path)))
+		p.Line("  " + p.isolatedLine(path))
 	}
 }
 

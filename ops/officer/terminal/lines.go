@@ -2,7 +2,6 @@ package terminal
 
 import (
 	"fmt"
-	"strconv"
 	"strings"
 	"time"
 
@@ -24,7 +23,7 @@ func (p *Sheet) QuestionLines(q *view.Counted) []string {
 // FileLine returns a line for a file: statement, author, arrived part, label and name.
 func (p *Sheet) FileLine(f *desk.FileView) string {
 	return p.Short(strings.Join([]string{f.Statement.Short(), p.Isolate(string(f.From)), p.Formatter().Part(f),
-		p.Isolate(f.TLP.String()), p.Isolate(view.OneLine(f.Name))}, "  "), 0)
+		p.Isolate(f.TLP.String()), p.isolatedLine(f.Name)}, "  "), 0)
 }
 
 // ItemLine returns a statement of the inbox as one line.
@@ -35,8 +34,7 @@ func (p *Sheet) ItemLine(it *desk.InboxItem) string {
 	}
 	parts := []string{p.Sign(it.Status) + " " + p.Isolate(it.ID.Short()), p.Isolate(p.Clock(it.Time)),
 		p.Column("direction", p.Word(codebook.Directions, string(it.Direction))) + " " +
-			p.Column("precedence", p.Precedence(it.Precedence)) + " " +
-			p.Column("status", p.Status(it.Status)) + " " + p.Column("kind", p.Kind(it.Kind)) + " " + p.Isolate(route)}
+			p.headerColumns(it.Precedence, it.Status, it.Kind) + " " + p.Isolate(route)}
 	if it.Retracted != nil {
 		parts = append(parts, p.Word(codebook.Stages, "retracted"))
 	}
@@ -70,7 +68,7 @@ func (p *Sheet) ItemLine(it *desk.InboxItem) string {
 	if it.Title != "" {
 		// The title comes last and is quoted, so that the sender's text cannot be mistaken for
 		// another column.
-		parts = append(parts, `"`+p.Isolate(view.OneLine(it.Title))+`"`)
+		parts = append(parts, `"`+p.isolatedLine(it.Title)+`"`)
 	}
 	return strings.Join(parts, "  ")
 }
@@ -78,8 +76,7 @@ func (p *Sheet) ItemLine(it *desk.InboxItem) string {
 // DraftLine returns a draft as one line.
 func (p *Sheet) DraftLine(h *hotline.Header, id hotline.ID, since hotline.Time, waitsFor string) string {
 	return strings.Join([]string{p.Sign(h.Status) + " " + p.Isolate(id.Short()), p.Isolate(p.Clock(since)),
-		p.Column("precedence", p.Precedence(h.Precedence)) + " " + p.Column("status", p.Status(h.Status)) +
-			" " + p.Column("kind", p.Kind(h.Kind)) + " → " +
+		p.headerColumns(h.Precedence, h.Status, h.Kind) + " → " +
 			p.Formatter().Parties(h.To), p.Say("draft-waits", "officer", waitsFor)}, "  ")
 }
 
@@ -139,16 +136,16 @@ func (p *Sheet) EventLine(e *desk.Event) string {
 	}
 	if e.Office != "" {
 		add(p.Word(codebook.Offices, view.OneLine(e.Office)) + " (" +
-			p.Isolate(view.OneLine(strings.Join(e.Targets, " "))) + ")")
+			p.isolatedLine(strings.Join(e.Targets, " ")) + ")")
 	}
 	if e.Text != "" {
-		add(p.Isolate(view.OneLine(e.Text)))
+		add(p.isolatedLine(e.Text))
 	}
 	switch e.Type {
 	case desk.EventBegin:
-		add(p.Say("at-entry", "index", strconv.FormatUint(e.Index, 10)))
+		add(p.Say("at-entry", "index", decimal(e.Index)))
 	case desk.EventLost:
-		add(p.Say("missed", "count", strconv.FormatUint(e.Index, 10), "command", "hotline status, hotline inbox"))
+		add(p.Say("missed", "count", decimal(e.Index), "command", "hotline status, hotline inbox"))
 	}
 	return strings.Join(parts, " ")
 }

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"strconv"
 	"strings"
 	"time"
 
@@ -137,6 +138,15 @@ func (p *Sheet) columnWidth(group string, most int) int {
 // Column pads text to the width of the longest text in a codebook group.
 func (p *Sheet) Column(group, text string) string { return Pad(text, p.columnWidth(group, 16)) }
 
+// headerColumns returns a statement's precedence, status and kind as aligned columns.
+func (p *Sheet) headerColumns(precedence hotline.Precedence, s hotline.Status, k hotline.Kind) string {
+	return p.Column("precedence", p.Precedence(precedence)) + " " + p.Column("status", p.Status(s)) + " " +
+		p.Column("kind", p.Kind(k))
+}
+
+// isolatedLine returns untrusted text as one printable line that cannot reorder the text around it.
+func (p *Sheet) isolatedLine(text string) string { return p.Isolate(view.OneLine(text)) }
+
 // Sign returns the symbol of a status (ACTUAL, EXERCISE or TEST), in that status's colour.
 func (p *Sheet) Sign(s hotline.Status) string { return p.Paint(s, p.Isolate(codebook.MarkOf(s).Sign)) }
 
@@ -165,7 +175,7 @@ func (p *Sheet) writeTable(rows [][]string) {
 	for _, row := range rows {
 		var b strings.Builder
 		for i, cell := range row {
-			b.WriteString(Pad(p.Isolate(view.OneLine(cmp.Or(cell, "-"))), widths[i]))
+			b.WriteString(Pad(p.isolatedLine(cmp.Or(cell, "-")), widths[i]))
 			b.WriteString("  ")
 		}
 		p.Line(strings.TrimRight(b.String(), " "))
@@ -190,3 +200,5 @@ func (p *Sheet) Hour(t hotline.Time) string {
 	}
 	return time.UnixMilli(int64(t)).In(p.Zone).Format("15:04:05")
 }
+
+func decimal(n uint64) string { return strconv.FormatUint(n, 10) }

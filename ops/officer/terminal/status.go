@@ -3,7 +3,6 @@ package terminal
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -32,14 +31,14 @@ func (p *Sheet) writeDuties(v *desk.StatusView) {
 		}
 	}
 	if all.More > 0 {
-		p.Line(p.Say("more-duties", "count", strconv.FormatUint(all.More, 10)))
+		p.Line(p.Say("more-duties", "count", decimal(all.More)))
 	}
 }
 
 // WriteStatus prints the state of the group, its lines and its duties.
 func (p *Sheet) WriteStatus(v *desk.StatusView) {
 	if v.Generation == 0 { // generation 0 means a party without a log (SPEC §5.5)
-		p.Line(p.Say("no-log", "party", string(v.Party), "size", strconv.FormatUint(v.Size, 10)))
+		p.Line(p.Say("no-log", "party", string(v.Party), "size", decimal(v.Size)))
 		p.writeSuiteNumber(v)
 		p.writePeersAndDuties(v)
 		return
@@ -54,7 +53,6 @@ func (p *Sheet) WriteStatus(v *desk.StatusView) {
 	if len(v.Learners) > 0 {
 		line += ", " + p.Say("learning", "learners", strings.Join(v.Learners, " "))
 	}
-	number := func(n uint64) string { return strconv.FormatUint(n, 10) }
 	p.Line(line)
 	for _, program := range v.Programs {
 		p.Line(p.Say("build", "build", view.OneLine(program.String())))
@@ -65,31 +63,30 @@ func (p *Sheet) WriteStatus(v *desk.StatusView) {
 	if v.Observer {
 		p.Line(p.Say("observes", "party", string(v.Party)))
 	}
-	p.Line(p.Say("log", "generation", number(v.Generation), "size", number(v.Size), "time",
+	p.Line(p.Say("log", "generation", decimal(v.Generation), "size", decimal(v.Size), "time",
 		p.Clock(v.Time), "root", v.Root.Short()))
-	p.Line(p.Say("documents", "convention", v.Convention.Short(), "version", number(v.ConventionVersion),
-		"directory", number(v.Directory),
-		"ladder", number(v.Ladder)))
+	p.Line(p.Say("documents", "convention", v.Convention.Short(), "version", decimal(v.ConventionVersion),
+		"directory", decimal(v.Directory),
+		"ladder", decimal(v.Ladder)))
 	p.writeSuiteNumber(v)
 	p.WriteWitnesses(v.Cosigned, v.Size, v.Parties, v.Clock)
-	p.Line(p.Say("waiting", "hits", number(v.Triage), "drafts", number(v.Drafts)))
+	p.Line(p.Say("waiting", "hits", decimal(v.Triage), "drafts", decimal(v.Drafts)))
 	p.writePeersAndDuties(v)
 }
 
 func (p *Sheet) writeSuiteNumber(v *desk.StatusView) {
 	if v.Suite != 0 {
-		p.Line(p.Say("suite", "suite", strconv.FormatUint(v.Suite, 10)))
+		p.Line(p.Say("suite", "suite", decimal(v.Suite)))
 	}
 }
 
 // writePeersAndDuties prints the lines to other parties and the duties.
 func (p *Sheet) writePeersAndDuties(v *desk.StatusView) {
-	number := func(n uint64) string { return strconv.FormatUint(n, 10) }
 	for i := range v.Peers {
 		l := &v.Peers[i]
 		if l.Link == desk.LinkNone {
 			count, since := view.Waiting(v, l.Party)
-			line := p.Say("line-none", "party", Pad(string(l.Party), 8), "count", number(max(count, l.Outbox)))
+			line := p.Say("line-none", "party", Pad(string(l.Party), 8), "count", decimal(max(count, l.Outbox)))
 			if since != 0 {
 				line += "; " + p.Say("line-oldest") + " " + p.Clock(since)
 			}
@@ -103,7 +100,7 @@ func (p *Sheet) writePeersAndDuties(v *desk.StatusView) {
 		}
 		p.Line(p.Say("line", "party", Pad(string(l.Party), 8), "link",
 			p.Column("link", p.Word(codebook.Links, string(l.Link))),
-			"outbox", number(l.Outbox), "tested", view.Clock(l.Tested), "missed", number(l.Missed)))
+			"outbox", decimal(l.Outbox), "tested", view.Clock(l.Tested), "missed", decimal(l.Missed)))
 	}
 	for _, post := range v.Posts {
 		p.Line(p.Say("post", "role", p.Word(codebook.Roles, string(post.Role)), "officer", post.Officer,
@@ -118,20 +115,17 @@ func (p *Sheet) writePeersAndDuties(v *desk.StatusView) {
 
 // WriteLines prints a row for each line, its alarms, and a row for the path to each node.
 func (p *Sheet) WriteLines(v *view.Lines) {
-	number := func(n uint64) string { return strconv.FormatUint(n, 10) }
-	rows := [][]string{{p.Say("column-party"), p.Say("column-state"), p.Say("column-sent"),
-		p.Say("column-answered"), p.Say("column-ms"),
-		p.Say("column-heard"), p.Say("column-missed"), p.Say("column-there"), p.Say("column-here"),
-		p.Say("column-confirmed")}}
+	rows := [][]string{p.tableHeadings("column-party", "column-state", "column-sent", "column-answered",
+		"column-ms", "column-heard", "column-missed", "column-there", "column-here", "column-confirmed")}
 	for i := range v.Lines {
 		l := &v.Lines[i]
 		trip := ""
 		if l.Tested != 0 {
-			trip = number(l.RoundTrip)
+			trip = decimal(l.RoundTrip)
 		}
 		rows = append(rows, []string{string(l.Party), p.Word(codebook.Links, string(l.Link)),
 			view.Clock(l.Asked), view.Clock(l.Tested), trip, view.Clock(l.Heard),
-			number(l.Missed), describeManualTest(l.There), describeManualTest(l.Here), view.Clock(l.Confirmed)})
+			decimal(l.Missed), describeManualTest(l.There), describeManualTest(l.Here), view.Clock(l.Confirmed)})
 	}
 	p.writeTable(rows)
 	for i := range v.Lines {
@@ -141,9 +135,8 @@ func (p *Sheet) WriteLines(v *view.Lines) {
 	}
 	p.Line()
 	p.Line(p.Say("line-paths", "node", v.Node))
-	rows = [][]string{{p.Say("column-node"), p.Say("column-state"), p.Say("column-since"),
-		p.Say("column-ms"), p.Say("column-clock"), p.Say("column-tests"),
-		p.Say("column-failed"), p.Say("column-newest")}}
+	rows = [][]string{p.tableHeadings("column-node", "column-state", "column-since", "column-ms",
+		"column-clock", "column-tests", "column-failed", "column-newest")}
 	for i := range v.Lines {
 		for _, x := range v.Lines[i].Nodes {
 			rows = append(rows, p.nodeLinkRow(&x))
@@ -152,6 +145,14 @@ func (p *Sheet) WriteLines(v *view.Lines) {
 	p.writeTable(rows)
 	p.writePaths(v.Paths)
 	p.WriteNotice()
+}
+
+// tableHeadings returns the codebook's text for each name.
+func (p *Sheet) tableHeadings(names ...string) (row []string) {
+	for _, name := range names {
+		row = append(row, p.Say(name))
+	}
+	return row
 }
 
 // writePaths prints which of UDP, TCP and the proxy lead to each node, and why the others fail.
@@ -193,7 +194,7 @@ func (p *Sheet) describePathState(x desk.PathView) string {
 			cause = p.Say("path-cause-" + x.Cause)
 		}
 		if x.Detail != "" {
-			cause += " (" + p.Isolate(view.OneLine(x.Detail)) + ")"
+			cause += " (" + p.isolatedLine(x.Detail) + ")"
 		}
 		return p.Say("path-fails", "path", name, "time", at) + " " + cause
 	}
@@ -213,8 +214,8 @@ func (p *Sheet) nodeLinkRow(x *desk.NodeView) []string {
 		ahead = fmt.Sprintf("%+d", x.Ahead)
 	}
 	return []string{x.Node, p.Word(codebook.Links, string(x.Link)), view.Clock(x.Since), trip, ahead,
-		strconv.FormatUint(x.Taken, 10),
-		strconv.FormatUint(x.Failed, 10), view.Clock(x.TakenAt)}
+		decimal(x.Taken),
+		decimal(x.Failed), view.Clock(x.TakenAt)}
 }
 
 // WriteWitnesses prints how much of a log of total entries is cosigned, and by which parties, as of
@@ -223,7 +224,7 @@ func (p *Sheet) WriteWitnesses(v *desk.CosignedView, total, parties uint64, now 
 	if v == nil || len(v.By) == 0 {
 		p.Line(p.Say("no-witness"))
 	} else {
-		p.Line(p.Say("cosigned", "size", strconv.FormatUint(v.Size, 10), "total", strconv.FormatUint(total, 10)))
+		p.Line(p.Say("cosigned", "size", decimal(v.Size), "total", decimal(total)))
 		for _, w := range v.By {
 			line := p.Say("witness", "party", string(w.Party), "time", p.Clock(w.At), "span",
 				view.FormatDuration(time.Duration(max(now-w.At, 0))*time.Millisecond))

@@ -53,15 +53,15 @@ func (p *Fields) addStruct(v reflect.Value, language string) {
 	if own := v.FieldByName("Language"); own.IsValid() {
 		language = own.String()
 	}
-	for i := range v.NumField() {
-		name, _, _ := strings.Cut(v.Type().Field(i).Tag.Get("json"), ",")
-		if v.Field(i).IsZero() || name == "language" || name == "-" {
+	for field, x := range v.Fields() {
+		name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
+		if x.IsZero() || name == "language" || name == "-" {
 			continue
 		}
 		if name == "from" {
 			name = "begins"
 		}
-		value := v.Field(i).Interface()
+		value := x.Interface()
 		if texts, ok := value.([]string); ok && name == "indicators" {
 			if texts = untypedIndicators(v, texts); len(texts) == 0 {
 				continue
@@ -74,17 +74,15 @@ func (p *Fields) addStruct(v reflect.Value, language string) {
 
 func (p *Fields) addValue(name, language string, value any) {
 	switch v := value.(type) {
-	case hotline.Facts:
-		p.addStruct(reflect.ValueOf(v), language)
-	case *hotline.Facts:
-		p.addStruct(reflect.ValueOf(*v), language)
+	case hotline.Facts, *hotline.Facts:
+		p.addStruct(reflect.Indirect(reflect.ValueOf(v)), language)
 	case *hotline.Hit:
 		p.addLabelledRow(name, p.HitLine(v))
 		if _, notes := hotline.SplitTraffic(v.Notes); len(notes) > 0 {
 			p.addUntranslatedValue("notes", strings.Join(notes, "\n"))
 		}
 	case hotline.Time:
-		p.addUntranslatedValue(name, p.Clock(v))
+		p.addTime(name, v)
 	case bool: // A false value gets no row.
 		p.addLabelledRow(name, p.Say("yes"))
 	case hotline.Party:
@@ -96,11 +94,7 @@ func (p *Fields) addValue(name, language string, value any) {
 	case []uint16:
 		p.addLabelledRow(name, p.codeListText(name, v))
 	case []hotline.Indicator:
-		var lines []string
-		for _, i := range v {
-			lines = append(lines, p.Fact("indicator", int(i.Type))+": "+p.Isolate(OneLine(i.Value)))
-		}
-		p.addLabelledRow(name, strings.Join(lines, "\n"))
+		p.addLabelledRow(name, joinLines(v, p.formatIndicator))
 	case []hotline.Excerpt: // AddExcerpts adds these, because verifying them needs the documents.
 	case []hotline.TallyRow:
 		p.addLabelledRow(name, p.formatTally(v))
@@ -118,15 +112,15 @@ func (p *Fields) addValue(name, language string, value any) {
 	case hotline.NetworkText:
 		p.addUntranslatedValue(name, p.formatNetworks(v))
 	case []hotline.ContactPoint:
-		p.addUntranslatedValue(name, p.formatContactPoints(v))
+		p.addUntranslatedValue(name, joinLines(v, p.formatContactPoint))
 	case []hotline.SeenCount:
 		p.addLabelledRow(name, strings.Join(p.SeenLines(v), "\n"))
 	case []hotline.Rung:
-		p.addLabelledRow(name, p.formatRungs(v))
+		p.addLabelledRow(name, joinLines(v, p.formatRung))
 	case []hotline.Rota:
-		p.addUntranslatedValue(name, formatRotas(v))
+		p.addUntranslatedValue(name, joinLines(v, formatRota))
 	case []hotline.Reach:
-		p.addUntranslatedValue(name, formatContacts(v))
+		p.addUntranslatedValue(name, joinLines(v, formatReach))
 	case []string:
 		p.addQuote(name, p.Label(name), joinStrings(name, v))
 	case string:
@@ -143,23 +137,26 @@ func (p *Fields) addValue(name, language string, value any) {
 	}
 }
 
-// formatRotas lists the officers of each rota, without their shifts, which the command "hotline
-// ladder" shows.
-func formatRotas(list []hotline.Rota) string {
+// joinLines formats each element of a list as a line.
+func joinLines[E any](list []E, format func(E) string) string {
 	var lines []string
-	for _, r := range list {
-		lines = append(lines, fmt.Sprintf("%s (%s): %s", r.Name, r.Zone, strings.Join(r.People, " ")))
+	for _, e := range list {
+		lines = append(lines, format(e))
 	}
 	return strings.Join(lines, "\n")
 }
 
-func formatContacts(list []hotline.Reach) string {
-	var lines []string
-	for _, c := range list {
-		lines = append(lines, c.Officer+": "+strings.Join(c.Channels, " "))
-	}
-	return strings.Join(lines, "\n")
+func (p *Fields) formatIndicator(i hotline.Indicator) string {
+	return p.Fact("indicator", int(i.Type)) + ": " + p.Isolate(OneLine(i.Value))
 }
+
+// formatRota lists the officers of a rota, without their shifts, which the command "hotline ladder"
+// shows.
+func formatRota(r hotline.Rota) string {
+	return fmt.Sprintf("%s (%s): %s", r.Name, r.Zone, strings.Join(r.People, " "))
+}
+
+func formatReach(c hotline.Reach) string { return c.Officer + ": " + strings.Join(c.Channels, " ") }
 
 // joinStrings puts questions and options on a line each, and identifiers on one line.
 func joinStrings(name string, list []string) string {
@@ -235,31 +232,21 @@ func (p *Fields) formatNetworks(text hotline.NetworkText) string {
 	return p.Say("network-count", "count", strconv.Itoa(len(list)), "first", list[0], "last", list[len(list)-1])
 }
 
-// formatContactPoints returns a line for each contact point.
-func (p *Fields) formatContactPoints(list []hotline.ContactPoint) string {
-	var lines []string
-	for _, c := range list {
-		parts := []string{OneLine(c.Office) + ": " + OneLine(c.Number)}
-		if c.Hours != "" {
-			parts = append(parts, OneLine(c.Hours))
-		}
-		parts = append(parts, c.Languages...)
-		if c.Tried == 0 {
-			parts = append(parts, p.Say("point-unreached"))
-		} else {
-			parts = append(parts, p.Say("point-reached", "time", p.Clock(c.Tried)))
-		}
-		lines = append(lines, strings.Join(parts, ", "))
+func (p *Fields) formatContactPoint(c hotline.ContactPoint) string {
+	parts := []string{OneLine(c.Office) + ": " + OneLine(c.Number)}
+	if c.Hours != "" {
+		parts = append(parts, OneLine(c.Hours))
 	}
-	return strings.Join(lines, "\n")
+	parts = append(parts, c.Languages...)
+	if c.Tried == 0 {
+		parts = append(parts, p.Say("point-unreached"))
+	} else {
+		parts = append(parts, p.Say("point-reached", "time", p.Clock(c.Tried)))
+	}
+	return strings.Join(parts, ", ")
 }
 
-func (p *Fields) formatRungs(list []hotline.Rung) string {
-	var lines []string
-	for _, r := range list {
-		lines = append(lines, p.Say("rung", "office", p.Word(codebook.Offices, r.Office), "targets",
-			strings.Join(r.Targets, " "),
-			"permille", strconv.FormatUint(r.Permille, 10)))
-	}
-	return strings.Join(lines, "\n")
+func (p *Fields) formatRung(r hotline.Rung) string {
+	return p.Say("rung", "office", p.Word(codebook.Offices, r.Office), "targets", strings.Join(r.Targets, " "),
+		"permille", decimal(r.Permille))
 }

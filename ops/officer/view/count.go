@@ -85,23 +85,20 @@ func (p *Fields) formatPosition(x *hotline.Stand, open bool) string {
 	if x.First != nil {
 		text += p.Say("position-proof", "party", string(x.First.Party), "time", p.Clock(x.First.Time))
 	}
-	switch x.State {
-	case hotline.StandLate:
-		late := "position-late"
-		if open {
-			late = "position-waits"
-		}
-		text += "\n" + p.Say(late)
-	case hotline.StandChanged:
-		text += "\n" + p.Say("position-changed")
-	case hotline.StandRetracted:
-		text += "\n" + p.Say("position-retracted")
-	case hotline.StandUnread:
-		text += "\n" + p.Say("position-sealed")
-	case hotline.StandVoid:
-		text += "\n" + p.Say("position-void")
-	case hotline.StandNoVote:
-		text += "\n" + p.Say("position-no-vote")
+	if x.State == hotline.StandLate && open {
+		text += "\n" + p.Say("position-waits")
+	} else if why, ok := uncountedTexts[x.State]; ok {
+		text += "\n" + p.Say(why)
 	}
 	return text
+}
+
+// uncountedTexts names the sentence that says why a position in each state does not count.
+var uncountedTexts = map[hotline.StandState]string{
+	hotline.StandLate:      "position-late",
+	hotline.StandChanged:   "position-changed",
+	hotline.StandRetracted: "position-retracted",
+	hotline.StandUnread:    "position-sealed",
+	hotline.StandVoid:      "position-void",
+	hotline.StandNoVote:    "position-no-vote",
 }

@@ -2,7 +2,6 @@ package view
 
 import (
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -104,7 +103,7 @@ func OpenWork(b *codebook.Book, v *desk.StatusView) string {
 		}
 	}
 	if omitted > 0 {
-		more := b.Say("more-duties", "count", strconv.FormatUint(omitted, 10))
+		more := b.Say("more-duties", "count", decimal(omitted))
 		lines = append(lines, codebook.WithoutIsolates(more))
 	}
 	return strings.Join(lines, "\n")

@@ -3,7 +3,6 @@ package view
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"example.org/hotline/hotline"
@@ -72,14 +71,9 @@ func (p *Fields) AddStatement(docs *ceremony.Documents, st *hotline.Statement, b
 	}
 	p.addReferences(h)
 	p.addDecisions(docs, h)
-	for _, t := range []struct {
-		label string
-		at    hotline.Time
-	}{{"detected", h.Detected}, {"assessed", h.Assessed}, {"issued", h.Issued}} {
-		if t.at != 0 {
-			p.addUntranslatedValue(t.label, p.Clock(t.at))
-		}
-	}
+	p.addTime("detected", h.Detected)
+	p.addTime("assessed", h.Assessed)
+	p.addTime("issued", h.Issued)
 	p.addLabelledRow("tlp", p.TLP(h.TLP))
 	if in := st.Carried(); in != nil {
 		p.addEmbeddedAssessment(docs, h, in)
@@ -153,7 +147,7 @@ func alwaysNotifiableText(b *codebook.Book, docs *ceremony.Documents, h *hotline
 			}
 		}
 	}
-	return strconv.FormatUint(h.Always, 10)
+	return decimal(h.Always)
 }
 
 // addEmbeddedAssessment adds the assessment in an automatic alert with its signers, and that no
@@ -216,8 +210,7 @@ func (p *Fields) AddProofs(docs *ceremony.Documents, v *desk.ShowView, st *hotli
 // addLogPositions adds the indexes of a statement in the logs, and the state of its
 // acknowledgement.
 func (p *Fields) addLogPositions(v *desk.ShowView) {
-	number := func(n uint64) string { return strconv.FormatUint(n, 10) }
-	p.addLabelledRow("here", p.Say("here", "index", number(v.Item.Index), "time", p.Clock(v.Item.Time),
+	p.addLabelledRow("here", p.Say("here", "index", decimal(v.Item.Index), "time", p.Clock(v.Item.Time),
 		"direction", p.Word(codebook.Directions, string(v.Item.Direction))))
 	for _, m := range []struct {
 		mark hotline.Marks
@@ -229,8 +222,8 @@ func (p *Fields) addLogPositions(v *desk.ShowView) {
 		}
 	}
 	place := func(name string, c *hotline.Claims) {
-		p.addLabelledRow(name, p.Say(name, "index", number(c.Index), "log", fmt.Sprintf("%s/%d", c.Party, c.Generation),
-			"time", p.Clock(c.Time), "voters", number(c.Voters)))
+		p.addLabelledRow(name, p.Say(name, "index", decimal(c.Index), "log", fmt.Sprintf("%s/%d", c.Party, c.Generation),
+			"time", p.Clock(c.Time), "voters", decimal(c.Voters)))
 	}
 	if v.Tender != nil {
 		place("tender", v.Tender)
@@ -248,8 +241,8 @@ func (p *Fields) addLogPositions(v *desk.ShowView) {
 		if a.Awaited != 0 {
 			p.addLabelledRow("seat", p.Awaited(a.Awaited))
 		}
-		p.addRowWithLiteralName(p.Isolate(string(a.Party)),
-			p.Say("addressee", "stage", p.Word(codebook.Stages, string(a.Stage)), "sequence", number(a.Sequence)))
+		p.addRow("", p.Isolate(string(a.Party)),
+			p.Say("addressee", "stage", p.Word(codebook.Stages, string(a.Stage)), "sequence", decimal(a.Sequence)))
 	}
 	command := "  (" + p.Isolate("hotline ack "+v.Item.ID.Short()) + ")"
 	if a := v.Item.Ack; a != nil && a.Seats != 0 {
@@ -296,16 +289,13 @@ func (p *Fields) AddCase(v *desk.ShowView) *Fields {
 				words = append(words, p.Word(codebook.Stages, m))
 			}
 			if words != nil {
-				p.addRowWithLiteralName(p.Isolate(string(l.Teller)+" → "+string(l.Told)), strings.Join(words, ", "))
+				p.addRow("", p.Isolate(string(l.Teller)+" → "+string(l.Told)), strings.Join(words, ", "))
 			}
 		}
-		for _, t := range []struct {
-			label string
-			at    hotline.Time
-		}{{"detected", c.Detected}, {"adopted", c.Opened}, {"assessed", c.Assessed}} {
-			if c.Detected != 0 && t.at != 0 {
-				p.addUntranslatedValue(t.label, p.Clock(t.at))
-			}
+		if c.Detected != 0 {
+			p.addTime("detected", c.Detected)
+			p.addTime("adopted", c.Opened)
+			p.addTime("assessed", c.Assessed)
 		}
 	}
 	for i := range v.Late {
@@ -319,7 +309,7 @@ func (p *Fields) AddCase(v *desk.ShowView) *Fields {
 func (p *Fields) formatOverdue(l *desk.LateView) string {
 	parts := []string{p.Duty(l.Class) + " " + p.Isolate(strings.TrimSpace(l.Subject.Short()+" "+string(l.Peer))) +
 		p.SeatSuffix(l.Seat),
-		p.Say("overdue-since", "time", p.Clock(l.Due)), p.Say("at-entry", "index", strconv.FormatUint(l.Entry, 10))}
+		p.Say("overdue-since", "time", p.Clock(l.Due)), p.Say("at-entry", "index", decimal(l.Entry))}
 	if l.Done != 0 {
 		parts = append(parts, p.Say("done", "time", p.Clock(l.Done)))
 	}
@@ -358,7 +348,7 @@ func (p *Fields) AddMeaning(h *hotline.Header, body hotline.Body, v *desk.ShowVi
 	if h.Kind == hotline.KindAcknowledgement || v != nil && hasAcknowledgement(&v.Item) {
 		p.addRemark("acknowledgement")
 	}
-	if body != nil && FactsOf(body) != nil {
+	if FactsOf(body) != nil {
 		p.addRemark("territory")
 	}
 	if p.Language() != codebook.English {
@@ -373,8 +363,12 @@ func hasAcknowledgement(it *desk.InboxItem) bool {
 		slices.ContainsFunc(it.Addressees, func(a desk.AddresseeView) bool { return a.Stage == desk.StageAcknowledged })
 }
 
-// addRowWithLiteralName adds a value under a name that is not a codebook label.
-func (p *Fields) addRowWithLiteralName(name, value string) { p.addRow("", name, value) }
+// addTime adds a time, unless it is zero.
+func (p *Fields) addTime(label string, t hotline.Time) {
+	if t != 0 {
+		p.addUntranslatedValue(label, p.Clock(t))
+	}
+}
 
 // addUntranslatedValue adds a value that is the same in every language.
 func (p *Fields) addUntranslatedValue(label, value string) { p.addLabelledRow(label, p.Isolate(value)) }

@@ -181,7 +181,7 @@ func (p *Formatter) SeenLines(list []hotline.SeenCount) (lines []string) {
 			sector = p.Fact("sector", int(x.Sector))
 		}
 		words := p.List([]string{p.Word(codebook.HitNatures, x.Nature.String()), sector})
-		lines, rest = append(lines, words+": "+strconv.FormatUint(x.Count, 10)), "seen-rest"
+		lines, rest = append(lines, words+": "+decimal(x.Count)), "seen-rest"
 	}
 	return append(lines, p.Say(rest, "least", strconv.Itoa(hotline.LeastSeen)))
 }
@@ -189,7 +189,7 @@ func (p *Formatter) SeenLines(list []hotline.SeenCount) (lines []string) {
 // Folded returns a phrase that says how many similar duties a row represents, and how many of them
 // are overdue.
 func (p *Formatter) Folded(row *desk.DutyRow) string {
-	return p.Say("folded", "count", strconv.FormatUint(row.Count, 10), "late", strconv.FormatUint(row.Overdue, 10))
+	return p.Say("folded", "count", decimal(row.Count), "late", decimal(row.Overdue))
 }
 
 // Total returns a sentence that says how many parties chose a question's first option and how many

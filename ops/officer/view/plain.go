@@ -26,9 +26,6 @@ func plainValue(v reflect.Value) any {
 	}
 	switch v.Kind() {
 	case reflect.Pointer, reflect.Interface:
-		if v.IsNil() {
-			return nil
-		}
 		return plainValue(v.Elem())
 	case reflect.Struct:
 		return plainStruct(v)
@@ -77,20 +74,19 @@ func plainStruct(v reflect.Value) any {
 	}
 	out := map[string]any{}
 	var absent []string
-	for i := range v.NumField() {
-		f := v.Type().Field(i)
+	for f, value := range v.Fields() {
 		if !f.IsExported() {
 			continue
 		}
 		name, options, _ := strings.Cut(f.Tag.Get("json"), ",")
-		if name == "-" || options != "" && v.Field(i).IsZero() {
+		if name == "-" || options != "" && value.IsZero() {
 			continue
 		}
 		if name == "" {
 			name = snakeCase(f.Name)
 		}
-		out[name] = plainValue(v.Field(i))
-		if text, ok := out[name].(string); ok && v.Field(i).IsZero() && strings.HasSuffix(text, "(0)") {
+		out[name] = plainValue(value)
+		if text, ok := out[name].(string); ok && value.IsZero() && strings.HasSuffix(text, "(0)") {
 			absent = append(absent, name)
 		}
 	}

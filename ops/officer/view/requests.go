@@ -2,7 +2,6 @@ package view
 
 import (
 	"slices"
-	"strconv"
 	"strings"
 
 	"example.org/hotline/hotline"
@@ -82,7 +81,7 @@ func (p *Fields) outcomeLine(o Outcome) string {
 // question cites.
 func (p *Fields) recordedRequestLines(list []hotline.RecordedRequests) (lines []string) {
 	for _, r := range list {
-		line := strconv.FormatUint(r.Count, 10) + " × " + p.outcomeLine(Outcome{r.Request, r.Result})
+		line := decimal(r.Count) + " × " + p.outcomeLine(Outcome{r.Request, r.Result})
 		if r.Confirms != 0 {
 			line += " " + p.Say("asker-states", "text", p.Fact("confirmation", int(r.Confirms)))
 		}

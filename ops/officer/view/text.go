@@ -2,6 +2,7 @@ package view
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
 	"time"
 	"unicode"
@@ -81,3 +82,5 @@ func Cut(s string, n int) string {
 	}
 	return s
 }
+
+func decimal(n uint64) string { return strconv.FormatUint(n, 10) }

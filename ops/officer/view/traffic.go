@@ -67,7 +67,7 @@ func (p *Formatter) TrafficLines(t hotline.Traffic) (lines []string) {
 	for _, r := range t.Rows {
 		count, when := "", formatRowTime(r.First)
 		if r.Count > 1 {
-			count = "×" + strconv.FormatUint(r.Count, 10)
+			count = "×" + decimal(r.Count)
 		}
 		if r.Last != 0 {
 			when += " – " + strings.TrimPrefix(formatRowTime(r.Last), when[:len("2006-01-02T")])
@@ -92,7 +92,7 @@ func (p *Formatter) TrafficLines(t hotline.Traffic) (lines []string) {
 		}
 	}
 	if t.Omitted > 0 {
-		lines = append(lines, codebook.WithoutIsolates(p.Say("rows-omitted", "count", strconv.FormatUint(t.Omitted, 10))))
+		lines = append(lines, codebook.WithoutIsolates(p.Say("rows-omitted", "count", decimal(t.Omitted))))
 	}
 	return lines
 }
