@@ -78,8 +78,9 @@ func (s *Composer) addAdviserAndExcerpts(ctx context.Context, m *Message, b *hot
 	room, more := maxBodySize(len(m.To)+1), 0
 	for _, x := range earlier {
 		e := s.excerptForAdviser(h, b, x, withheld)
+		// Skip a statement of which the adviser has already seen at least as much.
 		if e == nil || slices.ContainsFunc(passed[x.st.ID],
-			func(old hotline.Excerpt) bool { return isExcerptSuperset(&old, e) }) {
+			func(old hotline.Excerpt) bool { return containsAll(e.Withheld(), old.Withheld()) }) {
 			continue
 		}
 		alone, with := *b, *b
@@ -98,13 +99,6 @@ func (s *Composer) addAdviserAndExcerpts(ctx context.Context, m *Message, b *hot
 		s.warn(Say(codeWithheld, "", "more-to-pass", "count", more))
 	}
 	return nil
-}
-
-// isExcerptSuperset reports whether e shows every part of a statement's body that other shows.
-func isExcerptSuperset(e, other *hotline.Excerpt) bool {
-	return !slices.ContainsFunc(e.Withheld(), func(p hotline.BodyPart) bool {
-		return !slices.Contains(other.Withheld(), p)
-	})
 }
 
 // maxBodySize returns the size of the largest body that fits in a statement sealed to this many

@@ -25,6 +25,13 @@ func (a Answers) Text(name string) string {
 	return a[name][0]
 }
 
+// setUnlessEmpty makes text the only answer of a field, unless it is "".
+func (a Answers) setUnlessEmpty(name, text string) {
+	if text != "" {
+		a[name] = []string{text}
+	}
+}
+
 var (
 	statusWords     = []string{"ACTUAL", "EXERCISE", "TEST"}
 	precedenceWords = []string{"FLASH", "IMMEDIATE", "PRIORITY", "ROUTINE"}
@@ -143,8 +150,8 @@ func (f *Form) bodyFromAnswers(a Answers, subject hotline.Body) (hotline.Body, e
 
 // fillBody sets the fields of a body to their answers.
 func (a Answers) fillBody(body reflect.Value, inherited hotline.Facts) (err error) {
-	for i := range body.NumField() {
-		switch to := body.Field(i).Addr().Interface().(type) {
+	for field, value := range body.Fields() {
+		switch to := value.Addr().Interface().(type) {
 		case *hotline.Facts:
 			*to, err = a.fillFacts(inherited)
 		case **hotline.Facts: // the facts are optional in this kind of body
@@ -153,7 +160,7 @@ func (a Answers) fillBody(body reflect.Value, inherited hotline.Facts) (err erro
 				**to, err = a.fillFacts(inherited)
 			}
 		default:
-			err = a.setField(body.Field(i), formFieldName(body.Type().Field(i)))
+			err = a.setField(value, formFieldName(field))
 		}
 		if err != nil {
 			return err

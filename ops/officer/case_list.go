@@ -51,7 +51,7 @@ func (s *Profile) ListCases(c *Cases, f CaseFilter, duties []desk.DutyView, limi
 		}
 		chosen = append(chosen, file)
 	}
-	slices.SortFunc(chosen, func(x, y *CaseFile) int { return cmp.Compare(y.lastIndex(), x.lastIndex()) })
+	slices.SortFunc(chosen, compareNewestFirst)
 	list := CaseList{Total: len(chosen), Whole: c.begun && c.from == 0}
 	for _, file := range chosen[:min(limit, len(chosen))] {
 		list.Cases = append(list.Cases, file.summarize(s.Party(), owed[file.ID]))

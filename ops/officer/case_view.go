@@ -30,7 +30,7 @@ func (s *Reader) Case(ctx context.Context, index *Cases, id hotline.CaseID, skip
 	s.OwnSeatFirst(status.Duties)
 	c := &view.Case{CaseSummary: file.summarize(s.Party(), dutiesByCase(status.Duties)[id]), TLP: hotline.TLPAmber,
 		MoreDuties: status.MoreDuties}
-	if c.Conversation, err = s.readConversation(ctx, &file, skip, ConversationPage); err != nil {
+	if c.Conversation, err = s.readConversation(ctx, &file, skip); err != nil {
 		return nil, err
 	}
 	all, err := s.entriesForNextActions(ctx, &file, &c.Conversation)

@@ -3,6 +3,7 @@ package officer
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"sync"
 
@@ -37,8 +38,7 @@ type CaseFile struct {
 
 // Retracted reports whether a statement of the case was retracted by its author.
 func (f *CaseFile) Retracted(author hotline.Party, id hotline.ID) bool {
-	it := &desk.InboxItem{ID: id, From: author, Case: &f.ID}
-	return slices.ContainsFunc(f.retractions, func(by desk.InboxItem) bool { return isRetractionOf(&by, it) })
+	return isRetractedIn(f.retractions, &desk.InboxItem{ID: id, From: author, Case: &f.ID})
 }
 
 // allAlertsRetracted reports whether each alert of the case was retracted. In a case without
@@ -102,7 +102,7 @@ func (c *Cases) Read(ctx context.Context, s *Session) (done bool, err error) {
 	if from == 0 || c.statementCount() >= maxCaseEntries {
 		return true, nil
 	}
-	rest, err := c.indexRange(ctx, s.Connection(), from, max(from, 1)-1)
+	rest, err := c.indexRange(ctx, s.Connection(), from, from-1)
 	return err == nil && rest.from == 0, err
 }
 
@@ -255,11 +255,7 @@ func (c *Cases) File(id hotline.CaseID) CaseFile {
 func (c *Cases) Newest(skip, limit int) (list []CaseFile, total int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	all := make([]*CaseFile, 0, len(c.files))
-	for _, f := range c.files {
-		all = append(all, f)
-	}
-	slices.SortFunc(all, func(x, y *CaseFile) int { return int(int64(y.lastIndex()) - int64(x.lastIndex())) })
+	all := slices.SortedFunc(maps.Values(c.files), compareNewestFirst)
 	for _, f := range all[min(skip, len(all)):min(skip+limit, len(all))] {
 		copied := *f
 		copied.Entries = slices.Clone(f.Entries)
@@ -269,3 +265,5 @@ func (c *Cases) Newest(skip, limit int) (list []CaseFile, total int) {
 }
 
 func (f *CaseFile) lastIndex() uint64 { return f.Entries[len(f.Entries)-1].Index }
+
+func compareNewestFirst(x, y *CaseFile) int { return cmp.Compare(y.lastIndex(), x.lastIndex()) }

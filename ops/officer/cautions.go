@@ -42,7 +42,7 @@ func (s *Reader) Readers(ctx context.Context, b *codebook.Book, h *hotline.Heade
 // Otherwise, or if our group does not answer, it returns "".
 func (s *Reader) lineDownWarning(ctx context.Context, b *codebook.Book, h *hotline.Header) string {
 	urgent := h.Precedence == hotline.Flash || h.Precedence == hotline.Immediate
-	if !urgent || !h.Kind.Rules().Delivered || len(h.To) == 0 || !s.Directory().KeepsLog() {
+	if !urgent || !h.Kind.Rules().Delivered || len(h.To) == 0 || s.Offline() {
 		return ""
 	}
 	ctx, cancel := context.WithTimeout(ctx, advisoryTimeout)
@@ -87,7 +87,7 @@ func (s *Reader) describeAssessmentDelivery(ctx context.Context, b *codebook.Boo
 // released in time (SPEC §4.8).
 func (s *Profile) SendsAutomaticAlerts() bool {
 	c := s.Convention()
-	return s.Directory().KeepsLog() && c.Terms.Automatic && !c.Reserves(s.Party(), hotline.ReserveAutomaticAlert)
+	return !s.Offline() && c.Terms.Automatic && !c.Reserves(s.Party(), hotline.ReserveAutomaticAlert)
 }
 
 // alertDeadline returns the deadline for the alert, if a case that was opened at the given time is

@@ -3,14 +3,12 @@ package officer
 import (
 	"slices"
 	"strings"
-
-	"example.org/hotline/hotline"
 )
 
 // Choices returns the questions of a form, each with the answers that the convention and
 // directories allow. Unlike Guide, it reads no statement from the log.
 func (s *Composer) Choices(f *Form, given Answers) []Question {
-	g := &Guide{Form: f, Message: &Message{Kind: f.Kind, Status: hotline.Actual, Precedence: hotline.Priority}}
+	g := &Guide{Form: f, Message: f.newMessage()}
 	s.buildQuestions(g, nil, given)
 	return g.Questions
 }

@@ -90,6 +90,11 @@ func checkAnswersFitVerdict(a Answers) error {
 	return nil
 }
 
+// newMessage returns a message of the form's kind with the default status and precedence.
+func (f *Form) newMessage() *Message {
+	return &Message{Kind: f.Kind, Status: hotline.Actual, Precedence: hotline.Priority}
+}
+
 // Fill makes the message of a form. about names the statement, case or hit that the form is about.
 func (s *Composer) Fill(ctx context.Context, f *Form, about string, a Answers) (*Message, error) {
 	a, err := a.normalized()
@@ -100,7 +105,7 @@ func (s *Composer) Fill(ctx context.Context, f *Form, about string, a Answers) (
 		return nil, err
 	}
 	f, a = f.explanationFormIfRequested(a), f.withImpliedAnswers(a)
-	m := &Message{Kind: f.Kind, Status: hotline.Actual, Precedence: hotline.Priority}
+	m := f.newMessage()
 	subject, err := s.inheritFromSubject(ctx, f, m, about)
 	if err != nil {
 		return nil, err
@@ -419,9 +424,7 @@ func (s *Composer) dropAlreadyNotified(ctx context.Context, m *Message) error {
 		return nil
 	}
 	_, before, err := s.reader.partiesToNotify(ctx, m.Case)
-	others := slices.DeleteFunc(slices.Clone(m.Notify),
-		func(p hotline.Party) bool { return slices.Contains(before, p) })
-	if len(others) > 0 {
+	if others := subtractParties(m.Notify, before); len(others) > 0 {
 		m.Notify = others
 	}
 	return err
@@ -560,7 +563,7 @@ func (s *Composer) Acknowledge(v *desk.ShowView, st *hotline.Statement, note *ho
 	}
 	if v.Item.Ack != nil && v.Item.Ack.Acknowledged {
 		next := "nothing more is to be done"
-		if !s.Directory().KeepsLog() {
+		if s.Offline() {
 			next = fmt.Sprintf("hotline envelope write %s DIR writes the file again", h.From)
 		}
 		return nil, Say(hotline.CodeNotOwed, next, "acknowledged-already", "kind", h.Kind, "id", st.ID.Short())

@@ -35,9 +35,14 @@ func sendRequest[V any](ctx context.Context, s *Connection, req *desk.Request, p
 	}
 	v := pick(r)
 	if v == nil {
-		return nil, fmt.Errorf("%w: the reply holds no %T", desk.ErrAnswer, v)
+		return nil, badAnswer("the reply holds no %T", v)
 	}
 	return v, nil
+}
+
+// badAnswer returns the error for a reply that breaks the desk protocol.
+func badAnswer(format string, args ...any) error {
+	return fmt.Errorf("%w: %w", desk.ErrAnswer, fmt.Errorf(format, args...))
 }
 
 // explainUnsupportedRequest explains the refusal of a node that does not know a request, or a part
@@ -65,7 +70,7 @@ func (s *Connection) streamOutgoingEnvelopes(ctx context.Context, r *desk.Outgoi
 	take func(*desk.OutgoingView) error) error {
 	err := s.client.Stream(ctx, &desk.Request{Outgoing: r}, func(reply *desk.Reply) error {
 		if reply.Outgoing == nil {
-			return fmt.Errorf("%w: no envelope", desk.ErrAnswer)
+			return badAnswer("no envelope")
 		}
 		return take(reply.Outgoing)
 	})
@@ -87,7 +92,7 @@ func (s *Connection) uploadFile(ctx context.Context, src io.ReaderAt, f *hotline
 			return err
 		}
 		if r.Keep == nil {
-			return fmt.Errorf("%w: no number of bytes", desk.ErrAnswer)
+			return badAnswer("no number of bytes")
 		}
 		if r.Keep.Held > held {
 			tries = 0
@@ -103,7 +108,7 @@ func (s *Connection) uploadFile(ctx context.Context, src io.ReaderAt, f *hotline
 func (s *Connection) Files(ctx context.Context) (list []desk.FileView, err error) {
 	err = s.client.Stream(ctx, &desk.Request{Files: &desk.FilesRequest{}}, func(r *desk.Reply) error {
 		if r.File == nil || len(list) >= hotline.MaxFileTags*hotline.MaxParties {
-			return fmt.Errorf("%w: no file", desk.ErrAnswer)
+			return badAnswer("no file")
 		}
 		list = append(list, *r.File)
 		return nil
@@ -136,7 +141,7 @@ func (s *Connection) downloadPieces(ctx context.Context, to *os.File, f *hotline
 			return false, err
 		}
 		if r.Piece == nil || held+uint64(len(r.Piece.Bytes)) > f.Size {
-			return false, fmt.Errorf("%w: no piece of the file", desk.ErrAnswer)
+			return false, badAnswer("no piece of the file")
 		}
 		if len(r.Piece.Bytes) == 0 {
 			return false, Say(hotline.CodeBusy, "hotline file list shows the progress", "file-waits",
@@ -187,7 +192,7 @@ func (s *Connection) fetchInboxPage(ctx context.Context, r *desk.InboxRequest) (
 		return s.fetchInboxPage(ctx, r)
 	}
 	if err == nil && uint64(len(v.Items)) > r.Limit {
-		return nil, fmt.Errorf("%w: %d statements instead of %d", desk.ErrAnswer, len(v.Items), r.Limit)
+		return nil, badAnswer("%d statements instead of %d", len(v.Items), r.Limit)
 	}
 	return v, err
 }
@@ -249,10 +254,10 @@ func (s *Connection) Find(ctx context.Context, id string) (*desk.ShowView, *hotl
 	}
 	st, err := hotline.Parse(v.Raw)
 	if err != nil {
-		return nil, nil, fmt.Errorf("%w: %w", desk.ErrAnswer, err)
+		return nil, nil, badAnswer("%w", err)
 	}
 	if !view.HasID(st, id) || st.ID != v.Item.ID {
-		return nil, nil, fmt.Errorf("%w: asked for %s, got %s", desk.ErrAnswer, id, st.ID)
+		return nil, nil, badAnswer("asked for %s, got %s", id, st.ID)
 	}
 	return v, st, nil
 }
@@ -288,7 +293,7 @@ func (s *Connection) fetchOpenDuties(ctx context.Context, v *desk.StatusView,
 	all := new(desk.DutiesView)
 	add := func(reply *desk.Reply) error {
 		if reply.Duties == nil || len(all.Rows) > maxDutyRows {
-			return fmt.Errorf("%w: no list of duties", desk.ErrAnswer)
+			return badAnswer("no list of duties")
 		}
 		all.Rows, all.More = append(all.Rows, reply.Duties.Rows...), all.More+reply.Duties.More
 		return nil
@@ -307,7 +312,7 @@ func (s *Connection) streamDocuments(ctx context.Context, req *desk.DocumentsReq
 	take func(raw []byte) error) error {
 	return s.client.Stream(ctx, &desk.Request{Documents: req}, func(r *desk.Reply) error {
 		if r.Documents == nil {
-			return fmt.Errorf("%w: no documents", desk.ErrAnswer)
+			return badAnswer("no documents")
 		}
 		for _, raw := range r.Documents.Raw {
 			if err := take(raw); err != nil {
@@ -322,7 +327,7 @@ func (s *Connection) streamDocuments(ctx context.Context, req *desk.DocumentsReq
 func (s *Connection) Published(ctx context.Context) (list [][]byte, err error) {
 	err = s.streamDocuments(ctx, &desk.DocumentsRequest{}, func(raw []byte) error {
 		if len(list) == ceremony.MaxDocumentFiles {
-			return fmt.Errorf("%w: too many documents", desk.ErrAnswer)
+			return badAnswer("too many documents")
 		}
 		list = append(list, raw)
 		return nil

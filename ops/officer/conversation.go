@@ -18,10 +18,11 @@ const (
 
 // readConversation fetches one page of a case's statements, after skipping the newest skip
 // statements.
-func (s *Reader) readConversation(ctx context.Context, file *CaseFile, skip, size int) (view.Conversation, error) {
+func (s *Reader) readConversation(ctx context.Context, file *CaseFile, skip int) (view.Conversation, error) {
 	end := len(file.Entries) - min(max(skip, 0), max(len(file.Entries)-1, 0))
-	start := max(0, end-size)
-	c := view.Conversation{Size: size, Older: start, Newer: len(file.Entries) - end, Incomplete: !file.Complete}
+	start := max(0, end-ConversationPage)
+	c := view.Conversation{Size: ConversationPage, Older: start, Newer: len(file.Entries) - end,
+		Incomplete: !file.Complete}
 	entries, err := s.readAndLinkEntries(ctx, file, file.Entries[start:end])
 	c.Entries, c.Incomplete = entries, c.Incomplete || len(entries) < end-start
 	return c, err

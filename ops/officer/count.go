@@ -54,7 +54,7 @@ func (s *Reader) CountQuestion(ctx context.Context,
 	}
 	about := []hotline.ID{st.ID}
 	// A position may arrive before its question, because the two come from different parties.
-	since := min(st.Header.Issued, v.Item.Time) - hotline.Time(hotline.SubmitWindow.Milliseconds())
+	since := min(st.Header.Issued, v.Item.Time) - submitWindow
 	kinds := []hotline.Kind{hotline.KindPosition, hotline.KindRetract}
 	if s.Convention().Suite >= hotline.Suite3 { // older nodes don't know these kinds
 		kinds = append(kinds, hotline.KindQuietPosition, hotline.KindTally)

@@ -44,7 +44,7 @@ func (s *Courier) WriteEnvelopes(ctx context.Context, to hotline.Party,
 	err = s.conn.streamOutgoingEnvelopes(ctx, &desk.OutgoingRequest{To: to, ID: id}, func(v *desk.OutgoingView) error {
 		e, err := hotline.ParseEnvelope(v.Envelope)
 		if err != nil {
-			return fmt.Errorf("%w: %w", desk.ErrAnswer, err)
+			return badAnswer("%w", err)
 		}
 		f := e.Head.FileOf(v.Statement.ID.Short(), v.Envelope)
 		if post := s.envelopeAddress(to); post != nil {

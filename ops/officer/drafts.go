@@ -2,7 +2,6 @@ package officer
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -33,7 +32,7 @@ func (s *Reader) Drafts(ctx context.Context) ([]view.Draft, error) {
 func (s *Reader) StoredDrafts(ctx context.Context) (list []view.Draft, bad []*BadDraft, err error) {
 	err = s.conn.client.Stream(ctx, &desk.Request{Drafts: &desk.DraftsRequest{}}, func(r *desk.Reply) error {
 		if r.Draft == nil || len(list)+len(bad) >= hotline.MaxDrafts {
-			return fmt.Errorf("%w: no draft", desk.ErrAnswer)
+			return badAnswer("no draft")
 		}
 		if d, err := s.openDraft(r.Draft); err != nil {
 			bad = append(bad, &BadDraft{r.Draft.ID, badDraftFailure(r.Draft.ID, err)})

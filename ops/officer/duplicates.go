@@ -16,7 +16,7 @@ import (
 // report before sending, and may still send.
 
 const (
-	repeatSpan = hotline.SubmitWindow // how far back to look for a duplicate report
+	repeatSpan = submitWindow // how far back to look for a duplicate report
 	// most statements that one search for duplicates opens, newest first
 	mostReports = 64
 	// detections by two officers this close are probably of one event
@@ -93,7 +93,7 @@ func (s *Reader) isSameEvent(x *hotline.Header, text hotline.Body, h *hotline.He
 // same returns true.
 func (s *Reader) checkNotRecentlyReported(ctx context.Context, k hotline.Kind,
 	same func(*hotline.Header, hotline.Body) bool) (found error) {
-	opened, since := 0, s.Time()-hotline.Time(repeatSpan.Milliseconds())
+	opened, since := 0, s.Time()-repeatSpan
 	_ = s.conn.scanLog(ctx, desk.InboxRequest{Kinds: []hotline.Kind{k}, Since: since},
 		func(it *desk.InboxItem) (bool, error) {
 			if it.Kind != k || it.From != s.Party() {

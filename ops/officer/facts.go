@@ -80,7 +80,7 @@ func (s *Reader) readAlertOfCase(ctx context.Context,
 	var choices []string
 	for _, it := range items {
 		if isAlert(it.Kind) && it.From == s.Party() &&
-			!slices.ContainsFunc(items, func(by desk.InboxItem) bool { return isRetractionOf(&by, &it) }) &&
+			!isRetractedIn(items, &it) &&
 			!slices.ContainsFunc(alerts, func(newer desk.InboxItem) bool { return slices.Equal(newer.To, it.To) }) {
 			alerts, choices = append(alerts, it), append(choices, it.ID.Short()+" ("+view.JoinParties(it.To)+")")
 		}
@@ -104,12 +104,11 @@ func (s *Reader) lastReportedFacts(ctx context.Context, m *Message, subject hotl
 	retracted := map[hotline.ID]bool{}
 	r := desk.InboxRequest{Kinds: append([]hotline.Kind{hotline.KindRetract}, reportKinds...), Case: m.Case}
 	err := s.conn.scanLog(ctx, r, func(it *desk.InboxItem) (bool, error) {
-		untold := func(p hotline.Party) bool { return !slices.Contains(it.To, p) }
 		switch {
 		case !isInCase(it, m.Case) || it.From != s.Party() || retracted[it.ID]:
 		case it.Kind == hotline.KindRetract && it.Re != nil:
 			retracted[*it.Re] = true
-		case slices.Contains(reportKinds, it.Kind) && !slices.ContainsFunc(m.To, untold):
+		case slices.Contains(reportKinds, it.Kind) && containsAll(it.To, m.To):
 			_, _, body, err := s.Read(ctx, it.ID.String())
 			if p, ok := body.(*hotline.Progress); ok {
 				state = cmp.Or(state, p.State)

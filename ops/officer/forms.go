@@ -195,13 +195,12 @@ func seatFieldHelp(k hotline.Kind) string {
 
 // appendBodyFields appends a form field for each struct field of a body, skipping duplicates.
 func appendBodyFields(body reflect.Type, list []Field) []Field {
-	for i := range body.NumField() {
-		f := body.Field(i)
+	for f := range body.Fields() {
 		if f.Type == reflect.TypeFor[*hotline.Hit]() || f.Name == "Excerpts" || slices.Contains(unasked, f.Name) {
 			continue
 		}
-		if inner, ok := derefAndMatchFactsType(f.Type); ok {
-			list = appendBodyFields(inner, list)
+		if facts := reflect.TypeFor[hotline.Facts](); f.Type == facts || f.Type == reflect.PointerTo(facts) {
+			list = appendBodyFields(facts, list)
 			continue
 		}
 		name := formFieldName(f)
@@ -222,13 +221,6 @@ var unasked = []string{"Traffic", "PassOn", "Typed", "Salt", "Rows"}
 
 // phrases lists the form fields whose values may contain commas, and so are not split at them.
 var phrases = []string{"indicator", "question", "option"}
-
-func derefAndMatchFactsType(t reflect.Type) (reflect.Type, bool) {
-	if t.Kind() == reflect.Pointer {
-		t = t.Elem()
-	}
-	return t, t == reflect.TypeFor[hotline.Facts]()
-}
 
 // formFieldName returns the name of the form field for a struct field of a body: its JSON name, or
 // a clearer one.

@@ -49,7 +49,7 @@ type Guide struct {
 // statement, case or hit, or is "". For a form that needs no subject, about names the statement to
 // reply to. The answers given so far narrow the choices of other questions.
 func (s *Composer) Guide(ctx context.Context, f *Form, about string, given Answers) (*Guide, error) {
-	g := &Guide{Form: f, Message: &Message{Kind: f.Kind, Status: hotline.Actual, Precedence: hotline.Priority}}
+	g := &Guide{Form: f, Message: f.newMessage()}
 	subject, err := s.inheritFromSubject(ctx, f.explanationFormIfRequested(given), g.Message, about)
 	if err != nil {
 		return nil, err
@@ -163,9 +163,9 @@ func (s *Composer) defaultAnswers(g *Guide, subject hotline.Body, given Answers)
 	if g.Kind == hotline.KindFinal {
 		a.adjustFinalReportDefaults(given)
 	}
-	if note, ok := subject.(*hotline.Assessment); ok && note.Note != "" {
+	if note, ok := subject.(*hotline.Assessment); ok {
 		// The assessment's note was written for the parties to notify, so it is the default text.
-		a["text"] = []string{note.Note}
+		a.setUnlessEmpty("text", note.Note)
 	}
 	if d, ok := g.Body.(*hotline.Detection); ok && d.Hit != nil && g.Kind == hotline.KindAssessment {
 		a.addHitDefaults(d.Hit)
@@ -190,11 +190,8 @@ func (a Answers) addFactDefaults(f *hotline.Facts) {
 		a["sector"] = append(a["sector"], codeWords["sector"][code-1])
 	}
 	a["indicator"], a["network"] = f.Indicators, f.Networks
-	for name, text := range map[string]string{"measures": f.Measures, "help-offered": f.Help} {
-		if text != "" {
-			a[name] = []string{text}
-		}
-	}
+	a.setUnlessEmpty("measures", f.Measures)
+	a.setUnlessEmpty("help-offered", f.Help)
 }
 
 // adjustFinalReportDefaults removes the defaults that would mean something else in a final report:
@@ -222,9 +219,7 @@ func (a Answers) addHitDefaults(h *hotline.Hit) {
 		return
 	}
 	a["relation"], a["network"] = codeWords["relation"][:1], hostPrefixes(h.From)
-	if text := omittedAddressesNote(h, ""); text != "" {
-		a["note"] = []string{text}
-	}
+	a.setUnlessEmpty("note", omittedAddressesNote(h, ""))
 }
 
 // times lists the form fields whose value is a time.
@@ -395,9 +390,7 @@ func needsAnswer(k hotline.Kind, name string) bool {
 			return true
 		}
 	}
-	body := reflect.TypeOf(k.Rules().Body()).Elem()
-	for i := range body.NumField() {
-		f := body.Field(i)
+	for f := range reflect.TypeOf(k.Rules().Body()).Elem().Fields() {
 		if formFieldName(f) == name {
 			return !strings.Contains(f.Tag.Get("cbor"), "omitempty")
 		}

@@ -49,11 +49,8 @@ func (s *Composer) completeIncidentFacts(m *Message, a Answers) error {
 
 // addIncidentDefaults adds default answers for the facts that suite 3 added, taken from f.
 func (a Answers) addIncidentDefaults(f *hotline.Facts) {
-	for name, text := range map[string]string{"title": f.Title, "ticket": f.Ticket} {
-		if text != "" {
-			a[name] = []string{text}
-		}
-	}
+	a.setUnlessEmpty("title", f.Title)
+	a.setUnlessEmpty("ticket", f.Ticket)
 	for name, codes := range map[string][]uint16{"incident": {uint16(f.Incident)}, "severity": {uint16(f.Severity)},
 		"advice": f.Advice, "taken": f.Taken} {
 		for _, code := range codes {
@@ -75,11 +72,8 @@ func (a Answers) addIncidentDefaults(f *hotline.Facts) {
 // default answers.
 func (a Answers) addClassificationDefaults(h *hotline.Hit) {
 	incident, severity := sensor.Classify(h)
-	for name, word := range map[string]string{"incident": incident, "severity": severity} {
-		if word != "" {
-			a[name] = []string{word}
-		}
-	}
+	a.setUnlessEmpty("incident", incident)
+	a.setUnlessEmpty("severity", severity)
 }
 
 // mayHaveTitle reports whether the body of this kind of statement can hold a title.

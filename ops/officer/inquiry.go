@@ -3,6 +3,7 @@ package officer
 import (
 	"cmp"
 	"context"
+	"maps"
 	"net/netip"
 	"slices"
 	"strconv"
@@ -52,9 +53,7 @@ func (s *Composer) answersWithDefaults(ctx context.Context, f *Form, about strin
 	for _, q := range g.Questions {
 		all[q.Name] = q.Usual
 	}
-	for name, list := range given {
-		all[name] = list
-	}
+	maps.Copy(all, given)
 	return all, nil
 }
 
@@ -122,11 +121,8 @@ func notAdoptableError(st *hotline.Statement) error {
 func draftAsksAboutHit(d *view.Draft, h *hotline.Hit) bool {
 	q, ok := d.Body.(*hotline.Inquiry)
 	from := h.SeenFrom()
-	if !ok || len(from) == 0 ||
-		slices.ContainsFunc(d.Statement.Header.To, func(p hotline.Party) bool { return !slices.Contains(from, p) }) {
-		return false
-	}
-	return !slices.ContainsFunc(hostPrefixes(h.From), func(n string) bool { return !slices.Contains(q.Networks, n) })
+	return ok && len(from) > 0 && containsAll(from, d.Statement.Header.To) &&
+		containsAll(q.Networks, hostPrefixes(h.From))
 }
 
 // Asked returns the draft inquiries about the given hits, by hit key. Such a hit stays in triage

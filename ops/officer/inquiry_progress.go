@@ -61,7 +61,7 @@ func (s *Reader) inquiryProgress(ctx context.Context, v *desk.ShowView,
 	for _, it := range slices.Backward(items) {
 		if it.Kind != hotline.KindReply && it.Kind != hotline.KindInformation || it.Re == nil ||
 			*it.Re != inquiry.ID || it.Code != "" ||
-			slices.ContainsFunc(items, func(by desk.InboxItem) bool { return isRetractionOf(&by, &it) }) {
+			isRetractedIn(items, &it) {
 			continue
 		}
 		_, st, body, err := s.Read(ctx, it.ID.String())

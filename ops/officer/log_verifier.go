@@ -2,7 +2,6 @@ package officer
 
 import (
 	"context"
-	"fmt"
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
@@ -32,21 +31,21 @@ type VerifiedLog struct {
 func (v LogVerifier) VerifyProof(id string, p *desk.ProofView) (*VerifiedLog, error) {
 	_, st, err := hotline.StatementIn(p.Entry)
 	if err != nil {
-		return nil, badAnswerError(err)
+		return nil, badAnswer("%w", err)
 	}
 	proof, err := tlog.ParseProof(p.Proof)
 	if err != nil {
-		return nil, badAnswerError(err)
+		return nil, badAnswer("%w", err)
 	}
 	if !view.HasID(st, id) || proof.Index != p.Index {
-		return nil, badAnswerError(fmt.Errorf("it is of %s at entry %d", st.ID, proof.Index))
+		return nil, badAnswer("it is of %s at entry %d", st.ID, proof.Index)
 	}
 	log := &VerifiedLog{Note: proof.Checkpoint, Cosigned: proof.Checkpoint}
 	if log.Checkpoint, err = proof.Verify(tlog.LeafHash(p.Entry), v.checkpointOrigin(), v.Directory.Log); err == nil {
 		err = v.addWitnesses(log, log.Checkpoint)
 	}
 	if err != nil {
-		return nil, badAnswerError(err)
+		return nil, badAnswer("%w", err)
 	}
 	return log, nil
 }
@@ -60,24 +59,22 @@ func (v LogVerifier) Fetch(ctx context.Context, node *desk.Client, tiles *tlog.A
 	}
 	c, err := tlog.ParseCheckpoint(log.Note, v.checkpointOrigin(), v.Directory.Log)
 	if err != nil {
-		return nil, badAnswerError(err)
+		return nil, badAnswer("%w", err)
 	}
 	if c.Size != tiles.Size() || c.Root != tiles.Root() {
-		return nil, fmt.Errorf("%w: %d entries are not the tree of size %d that the log key signed",
-			desk.ErrAnswer, tiles.Size(), c.Size)
+		return nil, badAnswer("%d entries are not the tree of size %d that the log key signed", tiles.Size(), c.Size)
 	}
 	if log.Checkpoint = c; log.Cosigned == nil {
 		return log, nil
 	}
 	if c, err = tlog.ParseCheckpoint(log.Cosigned, v.checkpointOrigin(), v.Directory.Log); err == nil {
 		if root, err := tiles.RootAt(c.Size); err != nil || root != c.Root {
-			return nil, fmt.Errorf("%w: the cosigned checkpoint of size %d is of another history",
-				desk.ErrAnswer, c.Size)
+			return nil, badAnswer("the cosigned checkpoint of size %d is of another history", c.Size)
 		}
 		err = v.addWitnesses(log, c)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%w: cosigned checkpoint: %w", desk.ErrAnswer, err)
+		return nil, badAnswer("cosigned checkpoint: %w", err)
 	}
 	return log, nil
 }
@@ -94,7 +91,7 @@ func downloadUnverifiedLog(ctx context.Context, node *desk.Client, tiles *tlog.A
 			}
 		}
 		if e == nil || log.Note != nil || e.From != tiles.Size() || e.From+uint64(len(e.Entries)) > e.Size {
-			return fmt.Errorf("%w: entries out of order", desk.ErrAnswer)
+			return badAnswer("entries out of order")
 		}
 		if len(e.Checkpoint) > 0 {
 			log.Note, log.Cosigned = e.Checkpoint, e.Cosigned
@@ -102,7 +99,7 @@ func downloadUnverifiedLog(ctx context.Context, node *desk.Client, tiles *tlog.A
 		return tiles.Append(e.Entries...)
 	})
 	if err == nil && log.Note == nil {
-		err = fmt.Errorf("%w: the export ends without a checkpoint", desk.ErrAnswer)
+		err = badAnswer("the export ends without a checkpoint")
 	}
 	return log, err
 }
@@ -121,5 +118,3 @@ func (v LogVerifier) addWitnesses(log *VerifiedLog, c tlog.Checkpoint) (err erro
 func (v LogVerifier) checkpointOrigin() string {
 	return tlog.Origin(string(v.Directory.Party), v.Directory.Generation)
 }
-
-func badAnswerError(err error) error { return fmt.Errorf("%w: %w", desk.ErrAnswer, err) }

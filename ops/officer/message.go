@@ -122,15 +122,11 @@ func (s *Composer) buildUnsigned(ctx context.Context, m *Message, issued hotline
 			"own-party", "party", s.Party())
 	}
 	convention, rules := s.Convention(), m.Kind.Rules()
-	h := hotline.Header{Kind: m.Kind, Status: m.Status, Precedence: m.Precedence,
-		TLP: cmp.Or(m.TLP, hotline.TLPAmber), From: s.Party(), To: uniqueSortedParties(m.To),
-		Authors: []keys.ID{s.Self.Key.ID()}, Convention: convention.ID, ConventionVersion: convention.Version,
-		Directory: s.Directory().Number,
-		Case:      m.Case, Re: m.Re, Issued: issued, Detected: m.Detected, Assessed: m.Assessed,
-		Verdict: m.Verdict, Notify: uniqueSortedParties(m.Notify),
-		Answers: m.Answers, Always: m.Always, Reason: m.Reason, Disposition: m.Disposition, Cause: m.Cause,
-		Seats: m.Seats, Requests: m.Requests, Outcomes: m.Outcomes, Confirms: m.Confirms, Duty: m.Duty,
-		Digest: m.digest}
+	h := m.Header()
+	h.From, h.Authors, h.Issued = s.Party(), []keys.ID{s.Self.Key.ID()}, issued
+	h.Convention, h.ConventionVersion, h.Directory = convention.ID, convention.Version, s.Directory().Number
+	h.Assessed, h.Cause, h.Duty, h.Digest = m.Assessed, m.Cause, m.Duty, m.digest
+	h.TLP = cmp.Or(m.TLP, hotline.TLPAmber)
 	if m.Cosigner != nil {
 		h.Authors = append(h.Authors, m.Cosigner.Key.ID())
 	}
@@ -215,10 +211,10 @@ func (s *Composer) encryptBody(h *hotline.Header, body []byte) ([]byte, error) {
 
 // uniqueSortedParties returns the parties of a list once each, sorted.
 func uniqueSortedParties(list []hotline.Party) []hotline.Party {
-	if len(list) == 0 {
-		return nil
-	}
-	list = slices.Clone(list)
-	slices.Sort(list)
-	return slices.Compact(list)
+	return slices.Compact(slices.Sorted(slices.Values(list)))
+}
+
+// containsAll reports whether list has every element of wanted.
+func containsAll[E comparable](list, wanted []E) bool {
+	return !slices.ContainsFunc(wanted, func(e E) bool { return !slices.Contains(list, e) })
 }

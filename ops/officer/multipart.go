@@ -5,7 +5,6 @@ import (
 	"errors"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"reflect"
 	"slices"
 
@@ -43,6 +42,13 @@ func (s *Composer) expandEverybodyToParties(m *Message) {
 			s.warn(Say(hotline.CodeWrongAddressee, "hotline documents import FILE adds it", "no-directory", "party", p))
 		}
 	}
+}
+
+// routineMessage returns an ACTUAL, ROUTINE message outside any case. to may be Everybody.
+func (s *Composer) routineMessage(k hotline.Kind, to []hotline.Party, body hotline.Body) *Message {
+	m := &Message{Kind: k, Status: hotline.Actual, Precedence: hotline.Routine, To: to, Body: body}
+	s.expandEverybodyToParties(m)
+	return m
 }
 
 // splitByAddressees divides a message into copies whose addressees, or parties to notify, each fit
@@ -146,7 +152,7 @@ func (s *Signer) explainPartialSend(signed [][]byte, i int, cause error) error {
 	if i == 0 && hotline.CodeOf(cause) != hotline.CodeUnknown {
 		for _, raw := range signed[1:] {
 			if st, err := hotline.Parse(raw); err == nil {
-				cause = errors.Join(cause, os.Remove(filepath.Join(s.Settings.Home, pendingDir, st.ID.String())))
+				cause = errors.Join(cause, os.Remove(s.pendingPath(st.ID)))
 			}
 		}
 		return cause

@@ -21,10 +21,8 @@ func (s *Signer) SendNetworks(ctx context.Context, list []netip.Prefix,
 		return nil, SayWrong("", "networks-size", "count", len(list), "most", hotline.MaxNetworkParts)
 	}
 	for i, text := range parts {
-		m := &Message{Kind: hotline.KindNetworks, Status: hotline.Actual, Precedence: hotline.Routine, To: to,
-			Body: &hotline.Networks{List: id, Part: uint64(i + 1), Parts: uint64(len(parts)), Networks: text}}
-		s.composer.expandEverybodyToParties(m)
-		sent, err := s.Deliver(ctx, m)
+		body := &hotline.Networks{List: id, Part: uint64(i + 1), Parts: uint64(len(parts)), Networks: text}
+		sent, err := s.Deliver(ctx, s.composer.routineMessage(hotline.KindNetworks, to, body))
 		if err != nil {
 			return nil, err
 		}

@@ -108,9 +108,7 @@ func (s *Reader) readLoggedHitSummaries(ctx context.Context,
 // Share returns the message that sends our weekly situation picture to other parties. to may be
 // Everybody.
 func (s *Composer) Share(p *hotline.Picture, to ...hotline.Party) *Message {
-	m := &Message{Kind: hotline.KindPicture, Status: hotline.Actual, Precedence: hotline.Routine, To: to, Body: p}
-	s.expandEverybodyToParties(m)
-	return m
+	return s.routineMessage(hotline.KindPicture, to, p)
 }
 
 // Pictures returns the newest picture of each party about a week, with our party. Picture is nil

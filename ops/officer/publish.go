@@ -103,6 +103,6 @@ func (s *Session) wasDocumentAccepted(ctx context.Context, raw []byte, lost erro
 // isLockedOut reports whether our newest directory leaves this officer no right to ask for
 // documents.
 func (s *Session) isLockedOut() bool {
-	o, now := s.Directory().Officer(s.Key.Public().ID()), s.Time()
-	return o == nil || o.Revoked != 0 || now < o.From || now >= o.Until || o.Has(hotline.Reporter)
+	o := s.Directory().Officer(s.Key.Public().ID())
+	return whyKeyUnusable(o, s.Time()) != "" || o.Has(hotline.Reporter)
 }

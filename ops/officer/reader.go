@@ -150,7 +150,7 @@ func (s *Reader) Hits(ctx context.Context) (list []hotline.Hit, lost uint64, err
 	seen := 0
 	err = s.conn.client.Stream(ctx, &desk.Request{Triage: &desk.TriageRequest{}}, func(r *desk.Reply) error {
 		if r.Triage == nil || seen+len(r.Triage.Hits) > hotline.MaxTriage {
-			return fmt.Errorf("%w: no triage queue", desk.ErrAnswer)
+			return badAnswer("no triage queue")
 		}
 		seen += len(r.Triage.Hits)
 		for i := range r.Triage.Hits {

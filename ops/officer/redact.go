@@ -110,13 +110,11 @@ func (x *redactor) revealsTarget(entry string) bool {
 func (x *redactor) redactValue(v reflect.Value) {
 	switch v.Kind() {
 	case reflect.Pointer:
-		if !v.IsNil() {
-			x.redactValue(v.Elem())
-		}
+		x.redactValue(v.Elem())
 	case reflect.Struct:
-		for i := range v.NumField() {
-			if v.Type().Field(i).IsExported() {
-				x.redactValue(v.Field(i))
+		for field, value := range v.Fields() {
+			if field.IsExported() {
+				x.redactValue(value)
 			}
 		}
 	case reflect.String:

@@ -60,6 +60,11 @@ func (s *Reader) MarkRetracted(ctx context.Context, items ...*desk.InboxItem) er
 // isRetractionOf reports whether the statement "by" is an accepted retraction of "it" by the same
 // party (SPEC §4.21).
 func isRetractionOf(by, it *desk.InboxItem) bool {
-	return by.Kind == hotline.KindRetract && by.Code == "" && by.From == it.From &&
-		by.Re != nil && *by.Re == it.ID && by.Case != nil && *by.Case == *it.Case
+	return by.Kind == hotline.KindRetract && by.From == it.From && by.Re != nil && *by.Re == it.ID &&
+		isInCase(by, it.Case)
+}
+
+// isRetractedIn reports whether one of the statements in list retracts it.
+func isRetractedIn(list []desk.InboxItem, it *desk.InboxItem) bool {
+	return slices.ContainsFunc(list, func(by desk.InboxItem) bool { return isRetractionOf(&by, it) })
 }

@@ -162,13 +162,13 @@ func (x *Searcher) readPage(ctx context.Context, c *Connection, from, before uin
 		return nil, 0, err
 	}
 	if before != 0 && page.Before >= before {
-		return nil, 0, fmt.Errorf("%w: the list of statements does not advance", desk.ErrAnswer)
+		return nil, 0, badAnswer("the list of statements does not advance")
 	}
 	records := make([]search.Record, len(page.Items))
 	for i, item := range page.Items {
 		st, err := hotline.Parse(item.Raw)
 		if err != nil {
-			return nil, 0, fmt.Errorf("%w: %w", desk.ErrAnswer, err)
+			return nil, 0, badAnswer("%w", err)
 		}
 		body, err := view.OpenBody(st, item.Body, item.Blind)
 		if err != nil || st.SealedPart() != nil && item.Body == nil {

@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
@@ -21,6 +22,9 @@ import (
 
 // actsDir is the subdirectory of home that holds one sendBatch file for each batch of statements.
 const actsDir = "acts"
+
+// submitWindow is how long after signing the ledger still takes a statement.
+const submitWindow = hotline.Time(hotline.SubmitWindow / time.Millisecond)
 
 // sendBatch lists the statements that together carry one message to many parties. It is stored on
 // disk, so that interrupted sending can resume.
@@ -57,10 +61,8 @@ func (a *sendBatch) messageForRemainingParties(m *Message) *Message {
 		known = append(known, u.Header.To...)
 		known = append(known, u.Header.Notify...)
 	}
-	reached := func(p hotline.Party) bool { return slices.Contains(known, p) }
 	part := *m
-	part.To, part.Notify = slices.DeleteFunc(slices.Clone(m.To), reached),
-		slices.DeleteFunc(slices.Clone(m.Notify), reached)
+	part.To, part.Notify = subtractParties(m.To, known), subtractParties(m.Notify, known)
 	if len(part.To)+len(part.Notify) == 0 {
 		return nil
 	}
@@ -102,15 +104,8 @@ func (s *Composer) resumeBatch(ctx context.Context, m *Message) (*sendBatch, err
 		// Older programs refuse a batch file with this field, so set it only where needed.
 		fresh.Case = nil
 	}
-	b, err := ceremony.ReadFile(fresh.path, hotline.MaxDeskMessage)
-	if errors.Is(err, fs.ErrNotExist) {
-		return fresh, nil
-	}
-	before := sendBatch{path: fresh.path}
-	if err == nil {
-		err = hotline.Unmarshal(b, &before, hotline.MaxDeskMessage)
-	}
-	if err != nil || s.Time()-before.Issued > hotline.Time(hotline.SubmitWindow.Milliseconds()) {
+	before, err := s.readRecentBatch(fresh.path)
+	if before == nil {
 		return fresh, err
 	}
 	drafts, err := s.reader.Drafts(ctx)
@@ -147,19 +142,32 @@ func (s *Composer) resumeBatch(ctx context.Context, m *Message) (*sendBatch, err
 	if q := before.Question; q != nil && q.Closes != fresh.Question.Closes {
 		s.warn(fmt.Errorf("the question keeps the closing time of the first attempt, %s", view.Clock(q.Closes)))
 	}
-	return &before, nil
+	return before, nil
+}
+
+// readRecentBatch reads a batch file. It returns nil if there is none, or if its statements are too
+// old to be submitted.
+func (s *Composer) readRecentBatch(path string) (*sendBatch, error) {
+	b, err := ceremony.ReadFile(path, hotline.MaxDeskMessage)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	batch := &sendBatch{path: path}
+	if err == nil {
+		err = hotline.Unmarshal(b, batch, hotline.MaxDeskMessage)
+	}
+	if err != nil || s.Time()-batch.Issued > submitWindow {
+		return nil, err
+	}
+	return batch, nil
 }
 
 // pendingStatement returns the stored submission with this id whose outcome is unknown, or nil.
 func (s *Composer) pendingStatement(id hotline.ID, body hotline.Body) (*Unsigned, error) {
-	req, err := readPendingSubmission(filepath.Join(s.Settings.Home, pendingDir, id.String()))
+	st, err := readPendingStatement(s.pendingPath(id))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
-	if err != nil {
-		return nil, err
-	}
-	st, err := hotline.Parse(req.Statement)
 	if err != nil {
 		return nil, err
 	}
@@ -188,7 +196,7 @@ func (a *sendBatch) removeExpiredFiles() (failed error) {
 	entries, err := os.ReadDir(dir)
 	for _, e := range entries {
 		info, err := e.Info()
-		if err == nil && info.ModTime().UnixMilli() < int64(a.Issued)-hotline.SubmitWindow.Milliseconds() {
+		if err == nil && info.ModTime().UnixMilli() < int64(a.Issued-submitWindow) {
 			failed = errors.Join(failed, os.Remove(filepath.Join(dir, e.Name())))
 		}
 	}

@@ -58,6 +58,26 @@ func (s *Signer) Send(ctx context.Context, raw []byte, hit string) (*view.Sent, 
 // pendingDir is the subdirectory of home for submissions whose outcome is unknown.
 const pendingDir = "unsettled"
 
+// pendingPath returns the file that holds a submission until its outcome is known.
+func (s *Profile) pendingPath(id hotline.ID) string {
+	return filepath.Join(s.Settings.Home, pendingDir, id.String())
+}
+
+// listPendingFiles returns the paths of the submissions whose outcome is unknown.
+func (s *Signer) listPendingFiles() (paths []string, err error) {
+	dir := filepath.Join(s.Settings.Home, pendingDir)
+	entries, err := os.ReadDir(dir)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+	for _, e := range entries {
+		if !strings.HasPrefix(e.Name(), ".") { // not a temporary file of an interrupted write
+			paths = append(paths, filepath.Join(dir, e.Name()))
+		}
+	}
+	return paths, nil
+}
+
 // storeAndSubmit stores the submission on disk until its outcome is known, so that a retry sends
 // the same statement.
 func (s *Signer) storeAndSubmit(ctx context.Context, st *hotline.Statement, hit string) (*desk.SubmitView, error) {
@@ -74,11 +94,10 @@ func (s *Signer) storeAndSubmit(ctx context.Context, st *hotline.Statement, hit 
 
 // storePending stores a submission on this machine and returns the path of its file.
 func (s *Signer) storePending(st *hotline.Statement, req *desk.SubmitRequest) (path string, err error) {
-	dir := filepath.Join(s.Settings.Home, pendingDir)
-	if err := os.MkdirAll(dir, 0o700); err != nil {
+	path = s.pendingPath(st.ID)
+	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return "", err
 	}
-	path = filepath.Join(dir, st.ID.String())
 	return path, keys.Write(path, hotline.MustMarshal(req))
 }
 
@@ -98,6 +117,15 @@ func readPendingSubmission(path string) (*desk.SubmitRequest, error) {
 	}
 	req := new(desk.SubmitRequest)
 	return req, hotline.Unmarshal(b, req, hotline.MaxDeskMessage)
+}
+
+// readPendingStatement returns the statement in a file written by storePending.
+func readPendingStatement(path string) (*hotline.Statement, error) {
+	req, err := readPendingSubmission(path)
+	if err != nil {
+		return nil, err
+	}
+	return hotline.Parse(req.Statement)
 }
 
 // sendPending submits the request stored at path, and removes the file once the outcome is known.
@@ -124,38 +152,33 @@ func (s *Signer) sendPending(ctx context.Context, path string, req *desk.SubmitR
 // Retry resubmits each statement whose outcome is unknown. It returns the log positions now known
 // and the number of statements tried.
 func (s *Signer) Retry(ctx context.Context) (places []*desk.SubmitView, tried int, err error) {
-	dir := filepath.Join(s.Settings.Home, pendingDir)
-	entries, err := os.ReadDir(dir)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+	paths, err := s.listPendingFiles()
+	if err != nil {
 		return nil, 0, err
 	}
 	// Resubmit statements that open a case first: the other parts of a question to all depend on
 	// that case.
-	var opening, others []fs.DirEntry
-	for _, e := range entries {
-		if isCaseOpeningSubmission(filepath.Join(dir, e.Name())) {
-			opening = append(opening, e)
+	var opening, others []string
+	for _, path := range paths {
+		if st, err := readPendingStatement(path); err == nil && st.Header.Case == nil && st.InCase() != nil {
+			opening = append(opening, path)
 		} else {
-			others = append(others, e)
+			others = append(others, path)
 		}
 	}
 	var failed error
-	for _, e := range append(opening, others...) {
-		if strings.HasPrefix(e.Name(), ".") { // a temporary file left by an interrupted write
-			continue
-		}
-		tried++
-		switch v, err := s.resubmit(ctx, filepath.Join(dir, e.Name())); {
+	for _, path := range append(opening, others...) {
+		switch v, err := s.resubmit(ctx, path); {
 		case err == nil:
 			places = append(places, v)
 		case hotline.CodeOf(err) == hotline.CodeUnknown:
 			// Put an unknown outcome first, because the first failure decides the exit code.
-			failed = errors.Join(fmt.Errorf("%s: %w", e.Name(), err), failed)
+			failed = errors.Join(fmt.Errorf("%s: %w", filepath.Base(path), err), failed)
 		default:
-			failed = errors.Join(failed, fmt.Errorf("%s: %w", e.Name(), err))
+			failed = errors.Join(failed, fmt.Errorf("%s: %w", filepath.Base(path), err))
 		}
 	}
-	return places, tried, failed
+	return places, len(paths), failed
 }
 
 // Withdraw removes a draft, and its copies for further addressees, from the group, and returns its
@@ -236,14 +259,4 @@ func (s *Signer) Sign(u *Unsigned) ([]byte, error) {
 		return u.signed, nil
 	}
 	return hotline.Sign(u.Header, u.payload, s.key)
-}
-
-// isCaseOpeningSubmission reports whether a pending submission opens a case.
-func isCaseOpeningSubmission(path string) bool {
-	req, err := readPendingSubmission(path)
-	if err != nil {
-		return false
-	}
-	st, err := hotline.Parse(req.Statement)
-	return err == nil && st.Header.Case == nil && st.InCase() != nil
 }

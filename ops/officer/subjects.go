@@ -229,7 +229,7 @@ func (f *Form) acceptsSubject(it *desk.InboxItem, own bool) bool {
 	case hotline.KindAlert:
 		return own && it.Verdict == hotline.Notifiable
 	case hotline.KindSupplement, hotline.KindProgress, hotline.KindFinal:
-		return own && (it.Kind == hotline.KindAlert || it.Kind == hotline.KindAutomaticAlert)
+		return own && isAlert(it.Kind)
 	case hotline.KindReply:
 		return !own && (it.Kind == hotline.KindInquiry || it.Kind == hotline.KindConsult)
 	case hotline.KindAssistanceResponse, hotline.KindAssistanceDelivered:

@@ -147,7 +147,7 @@ func (s *Reader) readCaseTraffic(ctx context.Context, m *Message) (*caseTraffic,
 // newestAssessmentNaming returns the newest assessment that names all the parties, or nil.
 func (c *caseTraffic) newestAssessmentNaming(parties []hotline.Party) *caseAssessment {
 	for i, x := range c.assessments {
-		if !slices.ContainsFunc(parties, func(p hotline.Party) bool { return !slices.Contains(x.notify, p) }) {
+		if containsAll(x.notify, parties) {
 			return &c.assessments[i]
 		}
 	}
@@ -157,9 +157,7 @@ func (c *caseTraffic) newestAssessmentNaming(parties []hotline.Party) *caseAsses
 // notifiesOtherParties reports whether an assessment of the case names a party that is not among
 // readers.
 func (c *caseTraffic) notifiesOtherParties(readers []hotline.Party) bool {
-	return slices.ContainsFunc(c.assessments, func(x caseAssessment) bool {
-		return slices.ContainsFunc(x.notify, func(p hotline.Party) bool { return !slices.Contains(readers, p) })
-	})
+	return slices.ContainsFunc(c.assessments, func(x caseAssessment) bool { return !containsAll(readers, x.notify) })
 }
 
 // bodyToInheritFrom returns the body whose facts a message inherits. An alert to a victim with an

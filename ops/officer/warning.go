@@ -42,9 +42,8 @@ type Warning struct {
 
 	composer *Composer // sees the planned Steps as if they were logged
 	source   *warningSource
-	proposed bool // made by ProposeWarning
-	messages []*Message
-	unsigned []*Unsigned // the prepared statement for each element of messages
+	proposed bool        // made by ProposeWarning
+	unsigned []*Unsigned // the prepared statement of each form, with its message
 }
 
 // WarningStep is one statement of a warning.
@@ -254,7 +253,7 @@ func (p *warningPlanner) addStep(ctx context.Context, f *Form, about string, a A
 		}
 		p.w.Case, p.w.Steps = st.InCase(), append(p.w.Steps, WarningStep{st, part.Body, m.Cosigner})
 	}
-	p.w.messages, p.w.unsigned = append(p.w.messages, m), append(p.w.unsigned, u)
+	p.w.unsigned = append(p.w.unsigned, u)
 	return nil
 }
 
@@ -316,8 +315,8 @@ func (p *warningPlanner) chooseAddressees(ctx context.Context) error {
 	if m.To, err = chosen.parseParties("to"); err != nil {
 		return err
 	}
-	if len(p.w.messages) > 0 {
-		m.Status = p.w.messages[0].Status
+	if len(p.w.unsigned) > 0 {
+		m.Status = p.w.unsigned[0].message.Status
 	}
 	p.expandEverybodyToParties(m)
 	if p.to = uniqueSortedParties(m.To); len(p.to) == 1 && !below && len(subtractParties(p.to, src.notified)) == 1 {
@@ -469,7 +468,7 @@ func (p *warningPlanner) planAssessment(ctx context.Context) error {
 	if err := p.addStep(ctx, f, p.w.Case.ID.String(), a); err != nil || p.w.Below || p.w.Err() != nil {
 		return err
 	}
-	m := p.w.messages[len(p.w.messages)-1]
+	m := p.w.unsigned[len(p.w.unsigned)-1].message
 	p.w.Due, p.w.Automatic = p.alertDeadline(m.Precedence, cmp.Or(src.opened, p.Time())), p.SendsAutomaticAlerts()
 	return nil
 }

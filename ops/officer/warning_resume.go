@@ -3,16 +3,12 @@ package officer
 import (
 	"context"
 	"crypto/sha256"
-	"errors"
-	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/sensor"
 )
@@ -64,15 +60,8 @@ func (s *Composer) savedDetectionIDPath(given Answers) string {
 
 // readSavedDetectionID returns the detection that a file names, if it is recent and in the log.
 func (s *Composer) readSavedDetectionID(ctx context.Context, path string) (none hotline.ID, err error) {
-	b, err := ceremony.ReadFile(path, hotline.MaxDeskMessage)
-	if errors.Is(err, fs.ErrNotExist) {
-		return none, nil
-	}
-	var before sendBatch
-	if err == nil {
-		err = hotline.Unmarshal(b, &before, hotline.MaxDeskMessage)
-	}
-	if err != nil || len(before.Statements) == 0 || s.Time()-before.Issued > hotline.Time(repeatSpan.Milliseconds()) {
+	before, err := s.readRecentBatch(path)
+	if before == nil || len(before.Statements) == 0 {
 		return none, err
 	}
 	id := before.Statements[0].ID
@@ -86,7 +75,7 @@ func (s *Composer) readSavedDetectionID(ctx context.Context, path string) (none 
 // to. It is zero for a hit or an inquiry that no one has adopted. named is set for a statement of
 // the case.
 func (s *Composer) findCaseDetection(ctx context.Context, about string) (id hotline.ID, named bool, err error) {
-	since, key := s.Time()-hotline.Time(repeatSpan.Milliseconds()), about
+	since, key := s.Time()-repeatSpan, about
 	_, noHit := s.reader.Hit(ctx, stripPartyPrefix(about))
 	if !isNotFound(noHit) {
 		return id, false, noHit // a hit leaves triage when it is adopted
@@ -161,7 +150,7 @@ func (s *Composer) readWarningProgress(ctx context.Context, src *warningSource, 
 		return err
 	}
 	for _, it := range slices.Backward(history) {
-		retracted := slices.ContainsFunc(history, func(by desk.InboxItem) bool { return isRetractionOf(&by, &it) })
+		retracted := isRetractedIn(history, &it)
 		if it.From != s.Party() || it.Code != "" || retracted || !slices.Contains(warningKinds, it.Kind) {
 			continue
 		}
@@ -202,8 +191,7 @@ func (s *Composer) addresseesOfRetractedAlerts(history []desk.InboxItem) (list [
 		case it.Kind == hotline.KindAssessment:
 			return list
 		case slices.ContainsFunc(history, func(alert desk.InboxItem) bool {
-			return (alert.Kind == hotline.KindAlert || alert.Kind == hotline.KindAutomaticAlert) &&
-				isRetractionOf(&it, &alert)
+			return isAlert(alert.Kind) && isRetractionOf(&it, &alert)
 		}):
 			list = append(list, it.To...)
 		}
@@ -262,19 +250,15 @@ func (src *warningSource) answersFromAssessment(c *hotline.SignedConvention) Ans
 // SettleWarnings submits again the detections, assessments and alerts whose outcome is unknown, so
 // that a plan rests on what the log holds. A statement that the group refuses is only reported.
 func (s *Signer) SettleWarnings(ctx context.Context) error {
-	dir := filepath.Join(s.Settings.Home, pendingDir)
-	entries, err := os.ReadDir(dir)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+	pending, err := s.listPendingFiles()
+	if err != nil {
 		return err
 	}
 	paths := map[hotline.Kind][]string{}
-	for _, e := range entries {
-		path := filepath.Join(dir, e.Name())
+	for _, path := range pending {
 		// Retry reports a damaged file. Here it must not hold up a warning.
-		if req, err := readPendingSubmission(path); err == nil && !strings.HasPrefix(e.Name(), ".") {
-			if st, err := hotline.Parse(req.Statement); err == nil {
-				paths[st.Header.Kind] = append(paths[st.Header.Kind], path)
-			}
+		if st, err := readPendingStatement(path); err == nil {
+			paths[st.Header.Kind] = append(paths[st.Header.Kind], path)
 		}
 	}
 	for _, k := range warningKinds {
@@ -303,13 +287,13 @@ func (s *Signer) Warn(ctx context.Context, w *Warning) (list []*view.Sent, err e
 	if !slices.EqualFunc(now.done, w.Done, func(a, b WarningStep) bool { return a.Statement.ID == b.Statement.ID }) {
 		return nil, Say(hotline.CodeDuplicate, "hotline warn CASE goes on from there", "case-changed")
 	}
-	for i, u := range w.unsigned {
+	for _, u := range w.unsigned {
 		signed, err := s.SignAll(u)
 		if err != nil {
 			return list, err
 		}
 		hit := ""
-		if m := w.messages[i]; m.Kind == hotline.KindDetection && m.Hit != nil {
+		if m := u.message; m.Kind == hotline.KindDetection && m.Hit != nil {
 			hit = m.Hit.Key
 		} else if m.Kind == hotline.KindDetection {
 			if err := (&sendBatch{path: w.source.path}).save(signed); err != nil {

@@ -95,8 +95,8 @@ func (s *Reader) Cautions(ctx context.Context, p *view.Formatter, w *Warning) (l
 		}
 	}
 	planned := w.composer.reader
-	for i, u := range w.unsigned {
-		m, h := w.messages[i], &u.Whole().Header
+	for _, u := range w.unsigned {
+		m, h := u.message, &u.Whole().Header
 		var typed hotline.Body // only indicators that the officer gave are theirs to correct
 		if len(w.source.given.nonEmptyValues("indicator")) > 0 {
 			typed = m.Body

@@ -19,7 +19,7 @@ func (s *Connection) Watch(ctx context.Context, event func(*desk.Event), lost fu
 		pause := watchRetry
 		err := s.client.Stream(ctx, &desk.Request{Watch: &desk.WatchRequest{}}, func(r *desk.Reply) error {
 			if r.Event == nil {
-				return fmt.Errorf("%w: no event", desk.ErrAnswer)
+				return badAnswer("no event")
 			}
 			if r.Event.Type == desk.EventBegin && s.hasNoLeader(ctx) {
 				return errNoLeader

@@ -18,6 +18,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/files"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/officer/internal/signers"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -366,22 +367,7 @@ func (a *archive) verifyStatement(st *hotline.Statement) error {
 				"statement %s is acknowledged already", h.Re.Short())
 		}
 	}
-	return st.Verify(a.keyFinderForParty(h.From))
-}
-
-// keyFinderForParty returns a function that finds a key in any known directory of p.
-func (a *archive) keyFinderForParty(p hotline.Party) func(keys.ID) (keys.Public, bool) {
-	return func(id keys.ID) (keys.Public, bool) {
-		for _, d := range slices.Backward(a.docs.Directories[p]) {
-			if d.KeepsLog() && d.ServiceID() == id {
-				return d.Service, true
-			}
-			if o := d.Officer(id); o != nil {
-				return o.Key, true
-			}
-		}
-		return keys.Public{}, false
-	}
+	return st.Verify(signers.KeyFinder(a.docs, h.From))
 }
 
 func (a *archive) draftPath(id hotline.ID) string { return filepath.Join(a.Dir, draftDir, id.String()) }

@@ -6,6 +6,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/internal/signers"
 )
 
 // This file writes and reads the envelopes of a party without a log (SPEC §5.5, §9.7).
@@ -142,7 +143,7 @@ func (a *archive) verifyDelivery(d *hotline.Delivery) (*hotline.Statement, error
 		return nil, hotline.Refuse(hotline.CodeNeed, "directory %d of %s is not here", sender.Sent.Directory, from)
 	}
 	directory := a.docs.Directories[from][i]
-	if err := st.Verify(a.keyFinderForParty(from)); err != nil {
+	if err := st.Verify(signers.KeyFinder(a.docs, from)); err != nil {
 		return nil, err
 	}
 	if err := directory.CheckAuthors(st, sender.Time); err != nil {

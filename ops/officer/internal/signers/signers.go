@@ -25,13 +25,18 @@ func FindKey(docs *ceremony.Documents, from hotline.Party, id keys.ID) (key keys
 	return keys.Public{}, nil
 }
 
+// KeyFinder returns a function that finds a key in any known directory of a party.
+func KeyFinder(docs *ceremony.Documents, from hotline.Party) func(keys.ID) (keys.Public, bool) {
+	return func(id keys.ID) (keys.Public, bool) {
+		key, _ := FindKey(docs, from, id)
+		return key, !key.IsZero()
+	}
+}
+
 // Verify checks the signatures of a statement, and of the assessment that an automatic alert
 // carries, with the keys of the documents.
 func Verify(docs *ceremony.Documents, st *hotline.Statement) error {
-	err := st.Verify(func(id keys.ID) (keys.Public, bool) {
-		key, _ := FindKey(docs, st.Header.From, id)
-		return key, !key.IsZero()
-	})
+	err := st.Verify(KeyFinder(docs, st.Header.From))
 	if in := st.Carried(); err == nil && in != nil {
 		return Verify(docs, in)
 	}
