@@ -218,7 +218,7 @@ func (d *Documents) addConvention(st *hotline.Statement) error {
 	for _, m := range c.Parties {
 		uses[m.Root.ID()] = hotline.KeyUse{Party: m.Party, Place: "root key"}
 	}
-	if err := d.checkKeyUniqueness(uses); err != nil {
+	if err := d.registerKeyUses(uses); err != nil {
 		return err
 	}
 	d.Conventions = append(d.Conventions, c)
@@ -263,7 +263,7 @@ func (d *Documents) addDirectory(next *hotline.SignedDirectory, version uint64) 
 	for id, places := range next.Uses() {
 		uses[id] = places[0]
 	}
-	if err := d.checkKeyUniqueness(uses); err != nil {
+	if err := d.registerKeyUses(uses); err != nil {
 		return err
 	}
 	if d.Directories == nil {
@@ -376,9 +376,9 @@ func verifyDocumentFiles(found []documentFile, pin hotline.ID) *Documents {
 	return d
 }
 
-// checkKeyUniqueness enforces SPEC §5.3 rule 3 across all documents: a key has one owner and one
+// registerKeyUses enforces SPEC §5.3 rule 3 across all documents: a key has one owner and one
 // use, for ever.
-func (d *Documents) checkKeyUniqueness(uses map[keys.ID]hotline.KeyUse) error {
+func (d *Documents) registerKeyUses(uses map[keys.ID]hotline.KeyUse) error {
 	var clashes []string
 	for id, use := range uses {
 		if other, ok := d.keyof[id]; ok && other != use {

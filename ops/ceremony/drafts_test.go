@@ -604,7 +604,7 @@ func TestDraftCarriesTranslations(t *testing.T) {
 	if got := c.Translate("Serious?", "fr") + c.Translate("hospital", "es"); got != "Grave ?" {
 		t.Errorf("translated: %q", got)
 	}
-	(&Proposal{Questions: []string{"Unusual?"}}).applyDecisionQuestions(c)
+	(&Proposal{Questions: []string{"Unusual?"}}).applyAssessmentQuestions(c)
 	if len(c.Translations) != 1 || c.Translate("Unusual?", "fr") != "" || c.Translate("hospital", "fr") != "hôpital" {
 		t.Errorf("after new questions: %+v", c.Translations)
 	}

@@ -31,7 +31,7 @@ func GatherDocuments(name string) ([]Gathered, error) {
 		return nil, err
 	}
 	if info.IsDir() {
-		return findPublicFiles(name, os.DirFS(name))
+		return gatherDocumentsFS(name, os.DirFS(name))
 	}
 	if !info.Mode().IsRegular() || !strings.EqualFold(filepath.Ext(name), ".zip") {
 		f, err := readDocument(name)
@@ -42,10 +42,10 @@ func GatherDocuments(name string) ([]Gathered, error) {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
 	defer archive.Close()
-	return findPublicFiles(name, archive)
+	return gatherDocumentsFS(name, archive)
 }
 
-func findPublicFiles(root string, in fs.FS) (found []Gathered, err error) {
+func gatherDocumentsFS(root string, in fs.FS) (found []Gathered, err error) {
 	seen := 0
 	err = fs.WalkDir(in, ".", func(name string, e fs.DirEntry, err error) error {
 		place := filepath.Join(root, name)

@@ -120,7 +120,7 @@ func generateSigningKey(public PublicKey, alg keys.Algorithm) (*PublicKey, *keys
 // NewOfficer makes name.key and name.pub in dir. The public file goes to the keeper of the party's
 // directory; the private one never leaves the officer. alg is Ed25519 or ES256.
 func NewOfficer(dir, name string, alg keys.Algorithm, passphrase []byte, cost keys.Cost) (*PublicKey, error) {
-	if err := checkRoleName(name); err != nil {
+	if err := checkKeyHolderName(name); err != nil {
 		return nil, err
 	}
 	if alg != keys.Ed25519 && alg != keys.ES256 {
@@ -142,7 +142,7 @@ func NewOfficer(dir, name string, alg keys.Algorithm, passphrase []byte, cost ke
 // files; the TLS key gets the same, so one passphrase starts the node. addr is the IP:port under
 // which others reach the node.
 func NewNode(dir, name, addr, group string, passphrase []byte, cost keys.Cost) (*PublicKey, error) {
-	if err := checkRoleName(name); err != nil {
+	if err := checkKeyHolderName(name); err != nil {
 		return nil, err
 	}
 	if err := checkAddress(addr); err != nil {
@@ -164,7 +164,7 @@ func NewNode(dir, name, addr, group string, passphrase []byte, cost keys.Cost) (
 	files := []newFile{{filepath.Join(dir, TLSKeyFile), locked, 0o600},
 		{filepath.Join(dir, name+PublicExt), text, 0o644}}
 	for _, purpose := range GroupPurposes {
-		file, err := encodeGroupFile(group, purpose, partyOfRoleName(name), passphrase)
+		file, err := readVerifiedGroupKey(group, purpose, partyOfRoleName(name), passphrase)
 		if err != nil {
 			return nil, err
 		}
@@ -173,9 +173,9 @@ func NewNode(dir, name, addr, group string, passphrase []byte, cost keys.Cost) (
 	return public, writeAllOrNone(files)
 }
 
-// encodeGroupFile returns the bytes of a group key file. It decrypts them first, so that a wrong
-// passphrase is noticed now and not when the node starts.
-func encodeGroupFile(group, purpose string, party hotline.Party, passphrase []byte) ([]byte, error) {
+// readVerifiedGroupKey returns the bytes of a group key file. It decrypts them first, so that a
+// wrong passphrase is noticed now and not when the node starts.
+func readVerifiedGroupKey(group, purpose string, party hotline.Party, passphrase []byte) ([]byte, error) {
 	path := filepath.Join(group, purpose+KeyExt)
 	file, err := ReadFile(path, keys.MaxFile)
 	if err != nil {

@@ -108,16 +108,16 @@ func (p *Proposal) Version(before *hotline.SignedConvention) (hotline.Convention
 	if p.Amend != nil {
 		c.Amend = *p.Amend
 	}
-	p.applyDecisionQuestions(&c)
+	p.applyAssessmentQuestions(&c)
 	if err := p.applyTerms(&c.Terms); err != nil {
 		return c, err
 	}
 	return c, p.applyMembers(&c)
 }
 
-// applyDecisionQuestions replaces the convention's decision questions and always-notifiable items.
-// It drops the translations of a changed list, or officers would answer outdated questions.
-func (p *Proposal) applyDecisionQuestions(c *hotline.Convention) {
+// applyAssessmentQuestions replaces the convention's decision questions and always-notifiable
+// items. It drops the translations of a changed list, or officers would answer outdated questions.
+func (p *Proposal) applyAssessmentQuestions(c *hotline.Convention) {
 	before := *c
 	if len(p.Questions) > 0 {
 		c.Questions = p.Questions

@@ -191,9 +191,9 @@ func (k *PublicKey) checkNameAndPurpose() error {
 		keys.PurposeSealing:
 		return checkParty(k.Name)
 	case keys.PurposeOfficer:
-		return checkRoleName(k.Name)
+		return checkKeyHolderName(k.Name)
 	case keys.PurposeTLS:
-		return errors.Join(checkRoleName(k.Name), checkAddress(k.Address))
+		return errors.Join(checkKeyHolderName(k.Name), checkAddress(k.Address))
 	}
 	return fmt.Errorf("a key for %q is of no use here", k.Purpose)
 }
@@ -206,9 +206,9 @@ func checkParty(name string) error {
 	return nil
 }
 
-// checkRoleName returns an error unless name is a valid name of an officer or node (SPEC §5.3 rule
-// 2).
-func checkRoleName(name string) error {
+// checkKeyHolderName returns an error unless name is a valid name of an officer or node (SPEC §5.3
+// rule 2).
+func checkKeyHolderName(name string) error {
 	party, rest, ok := strings.Cut(name, "-")
 	good := ok && hotline.Party(party).Valid() && rest != "" && len(name) <= hotline.MaxRoleName &&
 		strings.Trim(rest, "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-") == ""

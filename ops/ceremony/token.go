@@ -61,7 +61,7 @@ func AdoptInToken(address string, pin []byte) (keys.Signer, error) {
 
 // ShowOfficer writes name.pub in dir for an officer whose private key is in a token.
 func ShowOfficer(dir, name string, key keys.Signer) (*PublicKey, error) {
-	if err := checkRoleName(name); err != nil {
+	if err := checkKeyHolderName(name); err != nil {
 		return nil, err
 	}
 	public := &PublicKey{Purpose: keys.PurposeOfficer, Name: name, Signing: key.Public()}

@@ -220,7 +220,7 @@ func (c *recordCollector) collectListElements(list []json.RawMessage, what strin
 		return false
 	}
 	for _, i := range refused {
-		c.addProblem("element %d of a list is no %s%s", i+1, what, describeAddresses(string(list[i])))
+		c.addProblem("element %d of a list is no %s%s", i+1, what, mentionedAddressesSuffix(string(list[i])))
 	}
 	return true
 }

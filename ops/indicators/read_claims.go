@@ -450,9 +450,9 @@ var (
 	harmedBy = []string{"targeted-by", "attacked-by", "exploited-by", "impacted-by", "victim-of"}
 )
 
-// describeAddresses lists the addresses in an unreadable part, for use in the message that reports
-// it.
-func describeAddresses(text string) string {
+// mentionedAddressesSuffix lists the addresses in an unreadable part, for use in the message that
+// reports it.
+func mentionedAddressesSuffix(text string) string {
 	const most = 3
 	ends, list := addressesInText(text), []string(nil)
 	for _, e := range ends[:min(most, len(ends))] {

@@ -163,7 +163,7 @@ func (c *recordCollector) decodeMISPParts(what string, list []json.RawMessage) (
 	for _, raw := range list {
 		p := new(mispPart)
 		if err := json.Unmarshal(raw, p); err != nil {
-			c.addProblem("%s cannot be read%s: %v", what, describeAddresses(string(raw)), err)
+			c.addProblem("%s cannot be read%s: %v", what, mentionedAddressesSuffix(string(raw)), err)
 			continue
 		}
 		parts = append(parts, p)

@@ -23,7 +23,7 @@ func (r *stixReader) addIndicator(o *inputObject) {
 		terms, err = x.expandToConjunctions(tree)
 	}
 	if err != nil {
-		r.addProblem("a pattern cannot be read%s: %v, in %.60q", describeAddresses(text), err, o.ID)
+		r.addProblem("a pattern cannot be read%s: %v, in %.60q", mentionedAddressesSuffix(text), err, o.ID)
 		return
 	}
 	// listed keeps a pattern such as "source is A or destination is A" from naming A twice.

@@ -178,14 +178,14 @@ func decodeSTIXObject(raw json.RawMessage) *inputObject {
 func (r *stixReader) addEmbeddedObjects(parent *inputObject) {
 	var inner map[looseString]json.RawMessage
 	if err := json.Unmarshal(parent.Objects, &inner); err != nil {
-		r.addProblem("observed data cannot be read%s: %v", describeAddresses(string(parent.Objects)), err)
+		r.addProblem("observed data cannot be read%s: %v", mentionedAddressesSuffix(string(parent.Objects)), err)
 		return
 	}
 	scope := looseString(fmt.Sprintf("embedded %d ", len(r.objects)))
 	for _, key := range slices.Sorted(maps.Keys(inner)) {
 		o := decodeSTIXObject(inner[key])
 		if o == nil {
-			r.addProblem("an observed object cannot be read%s", describeAddresses(string(inner[key])))
+			r.addProblem("an observed object cannot be read%s", mentionedAddressesSuffix(string(inner[key])))
 			continue
 		}
 		for _, ref := range []*looseString{&o.From, &o.To} {

@@ -91,7 +91,7 @@ func parseObservables(text string) []observable {
 	for {
 		m := listItem.FindStringSubmatch(rest)
 		var found []observable
-		if m != nil && isEmptyOrAttackerRoles(m[3]+m[4]) {
+		if m != nil && remarkAllowsBlocking(m[3]+m[4]) {
 			found = parseWordObservables(m[2], strings.ToLower(m[1]), defanged)
 		}
 		if found == nil || slices.ContainsFunc(found, observable.isUnsafeToBlock) {
@@ -107,9 +107,9 @@ func parseObservables(text string) []observable {
 	}
 }
 
-// isEmptyOrAttackerRoles reports whether the remark after an indicator is empty, or consists only
+// remarkAllowsBlocking reports whether the remark after an indicator is empty, or consists only
 // of attacker roles such as "c2" or "scanner".
-func isEmptyOrAttackerRoles(remark string) bool {
+func remarkAllowsBlocking(remark string) bool {
 	for part := range strings.SplitSeq(remark, ",") {
 		if part = strings.Trim(part, " ;"); part != "" && !accusation.MatchString(part) {
 			return false

@@ -69,7 +69,7 @@ func (r *ladderReader) checkChannels() {
 func (r *ladderReader) checkOfficers() {
 	for i, o := range r.Officers {
 		path := fmt.Sprintf("officer[%d]", i)
-		if !r.isOurOfficer(path+".name", o.Name) {
+		if !r.checkOfficerName(path+".name", o.Name) {
 			continue
 		}
 		if j := slices.IndexFunc(r.Officers[:i], func(x officerFile) bool { return x.Name == o.Name }); j >= 0 {
@@ -90,8 +90,9 @@ func (r *ladderReader) checkOfficers() {
 	}
 }
 
-// isOurOfficer reports whether name is one of this party's officers, and records an error if not.
-func (r *ladderReader) isOurOfficer(path, name string) bool {
+// checkOfficerName reports whether name is one of this party's officers, and records an error if
+// not.
+func (r *ladderReader) checkOfficerName(path, name string) (ours bool) {
 	switch {
 	case !roleName.MatchString(name):
 		r.Fault(path, "%q is no officer's role name, as %s-L1", name, r.Party)
@@ -106,7 +107,7 @@ func (r *ladderReader) isOurOfficer(path, name string) bool {
 // checkOfficerPageable records an error unless name is one of this party's officers and has a
 // paging channel.
 func (r *ladderReader) checkOfficerPageable(path, name string) {
-	if r.isOurOfficer(path, name) &&
+	if r.checkOfficerName(path, name) &&
 		!slices.ContainsFunc(r.Officers, func(o officerFile) bool { return o.Name == name }) {
 		r.Fault(path, "%s has no channel: add an [[officer]]", name)
 	}

@@ -190,16 +190,16 @@ func (r *ladderReader) checkRungsAddOfficers(l *hotline.Ladder, side string, run
 			if same(t) && (len(r.Rotas) == 0 || times[j+1]-since > hotline.Time(handover.Milliseconds())) {
 				r.Fault(fmt.Sprintf("%s[%d].targets", side, i),
 					"%s rung %d: %s wakes only officers of the rung before: name a further officer%s",
-					side, i+1, errorPrefix(l, since), r.otherRemedy(side, rungs, i))
+					side, i+1, rungMessageSubject(l, since), r.rungRemovalHint(side, rungs, i))
 				break
 			}
 		}
 	}
 }
 
-// otherRemedy says how to correct rung i, which adds nobody, without a further officer, or returns
-// "". The first rung and the one at the deadline cannot be removed.
-func (r *ladderReader) otherRemedy(side string, rungs []hotline.Rung, i int) string {
+// rungRemovalHint says how to correct rung i, which adds nobody, without a further officer, or
+// returns "". The first rung and the one at the deadline cannot be removed.
+func (r *ladderReader) rungRemovalHint(side string, rungs []hotline.Rung, i int) string {
 	if rungs[i].Permille == hotline.Deadline {
 		i--
 	}
@@ -214,8 +214,9 @@ func (r *ladderReader) otherRemedy(side string, rungs []hotline.Rung, i int) str
 	return fmt.Sprintf(", or remove rung %d", i+1)
 }
 
-// errorPrefix returns the opening words of an error message, with the time if the ladder has rotas.
-func errorPrefix(l *hotline.Ladder, t hotline.Time) string {
+// rungMessageSubject returns the opening words of an error message, with the time if the ladder has
+// rotas.
+func rungMessageSubject(l *hotline.Ladder, t hotline.Time) string {
 	if len(l.Rotas) == 0 {
 		return "it"
 	}

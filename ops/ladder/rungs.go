@@ -102,7 +102,7 @@ func (s *rungList) parseRung(i int, before []hotline.Rung) hotline.Rung {
 			out.Permille, before[i-1].Permille)
 	}
 	s.checkTargets(i)
-	out.Repeat = s.repeatInterval(i)
+	out.Repeat = s.repeatPermille(i)
 	return out
 }
 
@@ -182,7 +182,7 @@ func (s *rungList) checkTargets(i int) {
 	}
 }
 
-func (s *rungList) repeatInterval(i int) uint64 {
+func (s *rungList) repeatPermille(i int) uint64 {
 	in := &s.in[i]
 	if !s.r.Has(s.fieldPath(i, "repeat")) {
 		return 0

@@ -102,7 +102,7 @@ func (m *mailer) Send(ctx context.Context, n *Notice) error {
 	if shared {
 		if failed := m.sendToChannelAddresses(client, n, m.to...); failed != nil {
 			err = errors.Join(err, failed)
-			m.sendToEachRecipient(client, n, failed)
+			m.retryAddressesSeparately(client, n, failed)
 		}
 	}
 	_ = client.Close()
@@ -180,9 +180,9 @@ func heloName(conn net.Conn) string {
 	}
 }
 
-// sendToEachRecipient retries each recipient separately after the server refused one of several, in
-// which case the library sends to none. The attempt still counts as failed.
-func (m *mailer) sendToEachRecipient(client *mail.Client, n *Notice, why error) {
+// retryAddressesSeparately retries each recipient separately after the server refused one of
+// several, in which case the library sends to none. The attempt still counts as failed.
+func (m *mailer) retryAddressesSeparately(client *mail.Client, n *Notice, why error) {
 	var at *mail.SendError
 	if len(m.to) < 2 || !errors.As(why, &at) || at.Reason != mail.ErrSMTPRcptTo {
 		return

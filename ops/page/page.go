@@ -130,8 +130,9 @@ func (n *Notice) Line() string {
 	return toPrintableASCII(b.String())
 }
 
-// seatName returns the name of the duty's seat, or "" if the duty is one of the party as a whole.
-func (n *Notice) seatName() string {
+// dutySeatName returns the name of the duty's seat, or "" if the duty is one of the party as a
+// whole.
+func (n *Notice) dutySeatName() string {
 	if n.Seat == 0 {
 		return ""
 	}
@@ -145,7 +146,7 @@ func (n *Notice) displayFields() []field {
 	mark := codebook.MarkOf(n.Status)
 	list := []field{{"event", string(n.Event)}, {"status", n.Status.String()}, {"sign", mark.Sign},
 		{"colour", mark.Colour}, {"precedence", n.Precedence.String()}, {"party", string(n.Party)},
-		{"node", n.Node}, {"duty", n.Duty}, {"seat", n.seatName()}, {"peer", string(n.Peer)}, {"due", formatUTC(n.Due)}}
+		{"node", n.Node}, {"duty", n.Duty}, {"seat", n.dutySeatName()}, {"peer", string(n.Peer)}, {"due", formatUTC(n.Due)}}
 	if n.Waiting > 0 {
 		list = append(list, field{"waiting", strconv.Itoa(n.Waiting)})
 	}

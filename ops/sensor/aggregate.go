@@ -119,7 +119,7 @@ func (g *aggregator) addObservation(o *observation) {
 		g.pending[id] = e
 		g.queue = append(g.queue, id)
 	} else {
-		e.merge(o)
+		e.mergeSamePacket(o)
 	}
 	e.addObservation(o)
 }
@@ -133,10 +133,10 @@ func (e *event) addObservation(o *observation) {
 	}
 }
 
-// merge adds another log line about the same packet to the event. Where the lines disagree, their
-// order does not matter: a rule that names attacker and target beats one that does not, a rule
-// about behaviour beats an address list, and an attack beats every other nature.
-func (e *event) merge(o *observation) {
+// mergeSamePacket adds another log line about the same packet to the event. Where the lines
+// disagree, their order does not matter: a rule that names attacker and target beats one that does
+// not, a rule about behaviour beats an address list, and an attack beats every other nature.
+func (e *event) mergeSamePacket(o *observation) {
 	e.remarks |= o.remarks &^ (remarkRoles | natureRemarks[o.nature])
 	switch {
 	case e.remarks&remarkOpposed != 0:

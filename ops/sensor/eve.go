@@ -308,7 +308,7 @@ func (d *eveDecoder) classifyRule(a *eveAlert, r *memberReader) rule {
 	m := rule{signature: signature, family: ruleFamily(signature, category),
 		counts:   d.opt.allowsRule(signature, category),
 		listed:   hasWordPrefix(signature, d.opt.Lists) || hasWordPrefix(category, d.opt.Lists),
-		reflects: containsWord(signature, "amplif", "reflect", "monlist"), called: containsWord(signature, "sinkhole")}
+		reflects: containsAnyFold(signature, "amplif", "reflect", "monlist"), called: containsAnyFold(signature, "sinkhole")}
 	if !nameless {
 		if len(d.rules) == maxCached {
 			clear(d.rules)

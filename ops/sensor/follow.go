@@ -117,7 +117,7 @@ func (t *fileTailer) resume(old tailState) error {
 
 // compareFileWithPosition reports whether the file holds the bytes before a position, and whether
 // it is the same file by identity.
-func compareFileWithPosition(name string, p *Position) (same, ok bool) {
+func compareFileWithPosition(name string, p *Position) (sameInode, sameBytes bool) {
 	f, info, err := openRegularFile(name)
 	if err != nil {
 		return false, false

@@ -133,7 +133,7 @@ func (o *observation) setAddresses(from, to string) (err error) {
 
 // isDoSVictim reports whether an event is about the target of a denial of service.
 func isDoSVictim(kind, identifier string) bool {
-	return (kind == "ddos" || kind == "dos") && containsWord(identifier, "victim")
+	return (kind == "ddos" || kind == "dos") && containsAnyFold(identifier, "victim")
 }
 
 func countryCodeOrEmpty(text string) string {
@@ -168,9 +168,9 @@ func (o *observation) setSignatureAndNature(opt *Options, kind, identifier, deta
 	flood := kind == "ddos" || kind == "dos"
 	switch {
 	case flood && !o.from.IsUnspecified() &&
-		(containsWord(identifier, "amplif", "reflect") || (o.protocol == "UDP" && opt.isReflectorPort(o.fromPort))):
+		(containsAnyFold(identifier, "amplif", "reflect") || (o.protocol == "UDP" && opt.isReflectorPort(o.fromPort))):
 		o.nature, o.named = hotline.HitReflector, false
-	case is(infectedTypes) || containsWord(identifier, "sinkhole"):
+	case is(infectedTypes) || containsAnyFold(identifier, "sinkhole"):
 		o.nature = hotline.HitInfected
 	case is(exposureTypes):
 		o.nature, o.named = hotline.HitExposure, false

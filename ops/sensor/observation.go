@@ -137,8 +137,8 @@ func hasWordPrefix(text string, lists []string) bool {
 	return false
 }
 
-// containsWord reports whether text holds one of the words, which are in lower case.
-func containsWord(text string, words ...string) bool {
+// containsAnyFold reports whether text holds one of the words, which are in lower case.
+func containsAnyFold(text string, words ...string) bool {
 	text = strings.ToLower(text)
 	for _, w := range words {
 		if strings.Contains(text, w) {

@@ -134,8 +134,8 @@ type Options struct {
 // values.
 func (o *Options) Settle() error {
 	o.setDefaults()
-	o.Lists, o.Signatures, o.Ignore = normalizePrefixes(o.Lists), normalizePrefixes(o.Signatures),
-		normalizePrefixes(o.Ignore)
+	o.Lists, o.Signatures, o.Ignore = normalizeSignaturePrefixes(o.Lists), normalizeSignaturePrefixes(o.Signatures),
+		normalizeSignaturePrefixes(o.Ignore)
 	if o.Window < time.Second || o.Window > MaxWindow {
 		return fmt.Errorf("sensor: window %v is out of bounds: choose %v to %v", o.Window, time.Second, MaxWindow)
 	}
@@ -170,8 +170,9 @@ func (o *Options) Settle() error {
 	return nil
 }
 
-// normalizePrefixes normalises signature prefixes: it collapses spaces and removes a trailing "*".
-func normalizePrefixes(list []string) []string {
+// normalizeSignaturePrefixes normalises signature prefixes: it collapses spaces and removes a
+// trailing "*".
+func normalizeSignaturePrefixes(list []string) []string {
 	if list == nil {
 		return nil
 	}

@@ -76,7 +76,7 @@ func (d *shadowserverDecoder) reportType() (string, error) {
 		return d.report, nil
 	}
 	infection := strings.ReplaceAll(strings.ToLower(d.cellText("infection")), "-", "_")
-	if containsWord(infection, "ddos_participant", "ddos_amp", "brute_force", "_scan") {
+	if containsAnyFold(infection, "ddos_participant", "ddos_amp", "brute_force", "_scan") {
 		return sanitizeForDisplay(infection, hotline.MaxHitName), nil
 	}
 	return "", errors.New("the type of report is unknown: name the file as Shadowserver did, " +

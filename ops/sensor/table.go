@@ -93,7 +93,7 @@ func (t *tableReader) noHeaderError() error {
 // readHeader reports whether a line is a header, and if so adopts its columns. A header may come
 // again where files were joined.
 func (t *tableReader) readHeader(raw []byte) bool {
-	if t.header != "" && !containsFold(raw, t.required[0][0]) {
+	if t.header != "" && !mayContainWord(raw, t.required[0][0]) {
 		return false
 	}
 	for _, separator := range []byte("\t,;|") {
@@ -118,8 +118,8 @@ func (t *tableReader) readHeader(raw []byte) bool {
 	return false
 }
 
-// containsFold reports whether raw holds a word in lower case, upper case or with a capital.
-func containsFold(raw []byte, word string) bool {
+// mayContainWord reports whether raw holds a word in lower case, upper case or with a capital.
+func mayContainWord(raw []byte, word string) bool {
 	return bytes.Contains(raw, []byte(word[1:])) || bytes.Contains(raw, []byte(strings.ToUpper(word)))
 }
 

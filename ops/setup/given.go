@@ -21,8 +21,8 @@ import (
 // already settled must agree with the folder, so that the same command can be repeated. An answer
 // for a step that the run does not reach is saved, or becomes part of the next command.
 
-// refuseSettled returns the error for an option that contradicts what is settled in a file.
-func refuseSettled(option, file, next string) error {
+// optionConflictError returns the error for an option that contradicts what is settled in a file.
+func optionConflictError(option, file, next string) error {
 	return officer.Refuse(hotline.CodeDocument, "leave the option out; "+next,
 		"%s differs from %s, which setup does not overwrite", option, file)
 }
@@ -32,7 +32,7 @@ func (c *Ceremony) checkGivenMembers() error {
 	page, path := c.directoryFile, c.pathInFolder(PageFile)
 	const edit = "to change the party, edit that file, raise its number if it is signed, and run setup again"
 	if post := c.Given.Post; post != "" && !sameAnswer(post, page.Post) {
-		return refuseSettled("--post "+post, path, edit)
+		return optionConflictError("--post "+post, path, edit)
 	}
 	var held []netip.AddrPort
 	for _, file := range page.Nodes {
@@ -46,7 +46,7 @@ func (c *Ceremony) checkGivenMembers() error {
 	}
 	for _, text := range splitList(strings.Join(c.Given.Nodes, " ")) {
 		if addr, err := netip.ParseAddrPort(withDefaultPort(text)); err != nil || !slices.Contains(held, addr) {
-			return refuseSettled("--node "+text, path, "another address needs a new node (ops/RUNBOOK.md)")
+			return optionConflictError("--node "+text, path, "another address needs a new node (ops/RUNBOOK.md)")
 		}
 	}
 	for _, text := range parseOfficerList(strings.Join(c.Given.Officers, " ")) {
@@ -60,10 +60,10 @@ func (c *Ceremony) checkGivenMembers() error {
 			return roleNameFromPath(o.Key) == strict.Party(name) && o.Seat == seat &&
 				slices.Equal(slices.Sorted(slices.Values(o.Roles)), roles)
 		}) {
-			return refuseSettled("--officer "+text, path, edit+", or use hotline officer add")
+			return optionConflictError("--officer "+text, path, edit+", or use hotline officer add")
 		}
 	}
-	if len(page.Nodes) == 0 && c.wakeGiven() {
+	if len(page.Nodes) == 0 && c.hasWakeOptions() {
 		return fmt.Errorf("--wake: %s has no nodes, and only a node sends pages: leave it out", c.party)
 	}
 	if len(page.Nodes) > 0 && len(c.Given.SendTo) > 0 {
@@ -87,7 +87,7 @@ func (c *Ceremony) checkGivenNetworks() error {
 		return err
 	}
 	answer := strings.Join(c.Given.Networks, " ")
-	refusal := refuseSettled("--network "+answer, c.pathInFolder(NetworksFile),
+	refusal := optionConflictError("--network "+answer, c.pathInFolder(NetworksFile),
 		"to change the networks, edit that file, and prefixes in the existing settings of nodes and officers")
 	given := parseNetworkList(answer)
 	if len(given) == 0 && len(held) > 0 {
@@ -135,13 +135,13 @@ func (c *Ceremony) checkGivenConvention(v *hotline.Convention) error {
 	return nil
 }
 
-// checkGivenDestinations refuses addresses for envelopes that the officers' settings lack.
-func (c *Ceremony) checkGivenDestinations(given map[string]string) error {
+// checkSendToOptions refuses addresses for envelopes that the officers' settings lack.
+func (c *Ceremony) checkSendToOptions(given map[string]string) error {
 	for party, address := range given {
 		for _, o := range c.directoryFile.Officers {
 			home := c.pathInFolder(roleNameFromPath(o.Key))
 			if settings, _, err := officer.Load(home); err != nil || !sameAnswer(address, settings.SendTo[party]) {
-				return refuseSettled("--send-to "+party, filepath.Join(home, officer.SettingsFile),
+				return optionConflictError("--send-to "+party, filepath.Join(home, officer.SettingsFile),
 					"write the address under [send_to] in that file of each officer")
 			}
 		}
@@ -149,11 +149,11 @@ func (c *Ceremony) checkGivenDestinations(given map[string]string) error {
 	return nil
 }
 
-func (c *Ceremony) wakeGiven() bool { return len(c.Given.Wake)+len(c.Given.WakeSet) > 0 }
+func (c *Ceremony) hasWakeOptions() bool { return len(c.Given.Wake)+len(c.Given.WakeSet) > 0 }
 
-// checkGivenWaking refuses answers on waking people that would not reach the nodes, because
+// checkWakeOptions refuses answers on waking people that would not reach the nodes, because
 // pagingFile, with the given tables, or a node's configuration already has other channels.
-func (c *Ceremony) checkGivenWaking(planned table) error {
+func (c *Ceremony) checkWakeOptions(planned table) error {
 	const edit = "change [[page]] or [[officer]] in " + ConfigFile + " of each node, and restart the nodes " +
 		"(ops/RUNBOOK.md, Wake people)"
 	var away []string
@@ -179,7 +179,7 @@ func (c *Ceremony) checkGivenWaking(planned table) error {
 			cfg.Envelopes.Maildir = c.givenWakeSetting("mail.maildir")
 		}
 		if option := c.differingWakeOption(cfg, filepath.Dir(path)); len(cfg.Pages) > 0 && option != "" {
-			return refuseSettled(option, path, edit)
+			return optionConflictError(option, path, edit)
 		}
 	}
 	if len(away) == len(c.directoryFile.Nodes) {
@@ -197,7 +197,7 @@ func (c *Ceremony) checkGivenWaking(planned table) error {
 		return fmt.Errorf("%s: %w", c.pathInFolder(pagingFile), err)
 	}
 	if option := c.differingWakeOption(cfg, c.Dir); option != "" {
-		return refuseSettled(option, c.pathInFolder(pagingFile), "edit that file, or remove it and give all answers again")
+		return optionConflictError(option, c.pathInFolder(pagingFile), "edit that file, or remove it and give all answers again")
 	}
 	return nil
 }

@@ -245,11 +245,11 @@ func (c *Ceremony) writePartyFile() error {
 		text.UTCOffset = (time.Duration(p.UTCOffset) * time.Millisecond).String()
 	}
 	for _, file := range p.Nodes {
-		text.Nodes = append(text.Nodes, c.partyFilePath(file, nodePublicKeyPath))
+		text.Nodes = append(text.Nodes, c.keyPathForTOML(file, nodePublicKeyPath))
 	}
 	for _, o := range p.Officers {
 		text.Officers = append(text.Officers,
-			officerText{Key: c.partyFilePath(o.Key, officerPublicKeyPath), Roles: o.Roles,
+			officerText{Key: c.keyPathForTOML(o.Key, officerPublicKeyPath), Roles: o.Roles,
 				Seat: o.Seat, From: nilIfZero(o.From), Until: nilIfZero(o.Until), Revoked: nilIfZero(o.Revoked),
 				Person: o.Person})
 	}
@@ -260,9 +260,9 @@ func (c *Ceremony) writePartyFile() error {
 	return ceremony.ReplaceDraft(c.pathInFolder(PageFile), out.Bytes())
 }
 
-// partyFilePath returns the path of a public key file as party.toml should name it. For a copy that
-// restorePublicFiles made, that is the original path.
-func (c *Ceremony) partyFilePath(file string, usual func(name string) string) string {
+// keyPathForTOML returns the path of a public key file as party.toml should name it. For a copy
+// that restorePublicFiles made, that is the original path.
+func (c *Ceremony) keyPathForTOML(file string, usual func(name string) string) string {
 	if name := roleNameFromPath(file); c.away[name] && filepath.Dir(file) == c.pathInFolder(listedDir) {
 		return filepath.ToSlash(usual(name))
 	}

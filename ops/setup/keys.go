@@ -36,7 +36,7 @@ func (c *Ceremony) makeRootAndGroupKeys() error {
 			return err
 		}
 	} else if c.Given.Spare != "" {
-		if err := c.offerSpareKey(); err != nil {
+		if err := c.ensureSpareKey(); err != nil {
 			return err
 		}
 	}
@@ -211,7 +211,7 @@ func (c *Ceremony) makeOfficersAndNodes() error {
 	if c.directoryFile, err = ceremony.LoadPage(path); err != nil {
 		return err
 	}
-	if err := c.askNetworks(); err != nil {
+	if err := c.ensureNetworksFile(); err != nil {
 		return err
 	}
 	if err := c.restorePublicFiles(); err != nil {

@@ -39,8 +39,8 @@ const networksHead = `# Networks of the party, one network or range a line. The 
 # hotline networks send FILE tells the other parties.
 `
 
-// askNetworks writes the file of the party's own networks unless one exists.
-func (c *Ceremony) askNetworks() error {
+// ensureNetworksFile writes the file of the party's own networks unless one exists.
+func (c *Ceremony) ensureNetworksFile() error {
 	if there, err := exists(c.pathInFolder(NetworksFile)); err != nil {
 		return err
 	} else if there {

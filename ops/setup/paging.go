@@ -42,8 +42,8 @@ func (c *Ceremony) planPaging() error {
 		return c.askEnvelopeDestinations()
 	}
 	tree, err := c.readPagingFile()
-	if err == nil && c.wakeGiven() {
-		err = c.checkGivenWaking(tree)
+	if err == nil && c.hasWakeOptions() {
+		err = c.checkWakeOptions(tree)
 	}
 	if err != nil {
 		return err
@@ -56,7 +56,7 @@ func (c *Ceremony) planPaging() error {
 		there, _ := exists(c.pathInFolder(roleNameFromPath(file), ConfigFile))
 		return there || c.away[roleNameFromPath(file)]
 	})
-	if settled && !c.wakeGiven() {
+	if settled && !c.hasWakeOptions() {
 		c.People.Tell("    as in the settings of the nodes; if they have no channel, --wake adds one")
 		return nil
 	}
@@ -67,9 +67,9 @@ func (c *Ceremony) planPaging() error {
 	return plan.save()
 }
 
-// keepGivenWaking saves the answers on waking people of a run that ends before their step.
-func (c *Ceremony) keepGivenWaking() error {
-	if !c.wakeGiven() {
+// saveWakeOptions saves the answers on waking people of a run that ends before their step.
+func (c *Ceremony) saveWakeOptions() error {
+	if !c.hasWakeOptions() {
 		return nil
 	}
 	if err := c.planPaging(); err != nil {
@@ -96,7 +96,7 @@ func (c *Ceremony) askEnvelopeDestinations() error {
 	}) {
 		c.People.Tell("    The officers' settings stay as they are: [send_to] in %s says where envelopes go",
 			officer.SettingsFile)
-		return c.checkGivenDestinations(given)
+		return c.checkSendToOptions(given)
 	}
 	c.sendTo = map[string]string{}
 	for _, m := range c.docs.Convention().Parties {

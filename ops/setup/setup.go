@@ -149,9 +149,9 @@ func (c *Ceremony) Run(ctx context.Context) (*Result, error) {
 		}
 		c.Dir = strict.Party(c.Given.Party)
 	}
-	if party := c.partyIfSpareOnlyRun(); party != "" {
+	if party := c.partyAwaitingSpareKey(); party != "" {
 		r.Party, r.Next = string(party), "Return each copy of the root key to its safe."
-		return r, c.offerSpareKey()
+		return r, c.ensureSpareKey()
 	}
 	steps := []struct {
 		title string
@@ -163,7 +163,7 @@ func (c *Ceremony) Run(ctx context.Context) (*Result, error) {
 		{"Convention", func() error {
 			err := c.agreeOnConvention()
 			if errors.As(err, new(waiting)) {
-				return cmp.Or(c.keepGivenWaking(), err)
+				return cmp.Or(c.saveWakeOptions(), err)
 			}
 			return err
 		}},

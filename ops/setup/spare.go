@@ -18,9 +18,9 @@ const spareDir = "spare"
 
 var errNoSpare = errors.New("--spare: a key in a token cannot be copied; see RUNBOOK, Root key")
 
-// partyIfSpareOnlyRun returns the party if its setup is complete, and the spare copy is all
+// partyAwaitingSpareKey returns the party if its setup is complete, and the spare copy is all
 // that this run has to do. Otherwise it returns "", and the steps of the run report any fault.
-func (c *Ceremony) partyIfSpareOnlyRun() hotline.Party {
+func (c *Ceremony) partyAwaitingSpareKey() hotline.Party {
 	g := c.Given
 	others := slices.Concat(g.From, g.Nodes, g.Networks, g.Officers, g.Advisers, g.Wake, g.WakeSet, g.SendTo)
 	if g.Spare == "" || !g.NoStart || len(others) > 0 || g.Party+g.Post+g.Name+g.Profile != "" || g.Suite != 0 {
@@ -37,8 +37,8 @@ func (c *Ceremony) partyIfSpareOnlyRun() hotline.Party {
 	return probe.party
 }
 
-// offerSpareKey makes or tests the spare copy of a root key that an earlier run made.
-func (c *Ceremony) offerSpareKey() error {
+// ensureSpareKey makes or tests the spare copy of a root key that an earlier run made.
+func (c *Ceremony) ensureSpareKey() error {
 	if token.IsAddress(c.Given.RootKey) {
 		return errNoSpare
 	}
