@@ -76,8 +76,7 @@ func (d *Deck) WriteSheets(w io.Writer, cards []Card, b *codebook.Book) error {
 			view.Sheets = append(view.Sheets, d.printedOutageCard(b, c.about))
 		}
 	}
-	say := func(name string) string { return b.Text(codebook.Key("card." + name)) }
-	t, err := template.New("sheets").Funcs(template.FuncMap{"say": say}).Parse(page)
+	t, err := template.New("sheets").Funcs(template.FuncMap{"say": newTranslator(b)}).Parse(page)
 	if err == nil {
 		err = t.Execute(w, view)
 	}

@@ -165,23 +165,22 @@ func (d *Documents) verifyCachedDocuments() error {
 	if d.unread == nil {
 		return nil
 	}
-	var found []documentFile
-	add := func(raw []byte) error {
-		st, err := hotline.Parse(raw)
-		found = append(found, documentFile{fmt.Sprintf("document %d", len(found)+1), st})
-		return err
-	}
+	var raws [][]byte
 	for _, c := range d.Conventions {
-		if err := add(c.Raw); err != nil {
-			return err
-		}
+		raws = append(raws, c.Raw)
 	}
 	for _, list := range d.unread.files {
 		for _, x := range list {
-			if err := add(x.raw); err != nil {
-				return err
-			}
+			raws = append(raws, x.raw)
 		}
+	}
+	var found []documentFile
+	for i, raw := range raws {
+		st, err := hotline.Parse(raw)
+		if err != nil {
+			return err
+		}
+		found = append(found, documentFile{fmt.Sprintf("document %d", i+1), st})
 	}
 	all := verifyDocumentFiles(found, d.pin)
 	if len(all.Refused) > 0 {

@@ -49,7 +49,7 @@ type ConventionSigner struct {
 // Fewer signers than the previous version requires are refused.
 func DraftConvention(c hotline.Convention, before *hotline.SignedConvention, signers []hotline.Party,
 	issued hotline.Time) (*ConventionDraft, error) {
-	d := &ConventionDraft{Convention: c, Issued: issued}
+	d := &ConventionDraft{Issued: issued}
 	c.Parties = slices.Clone(c.Parties)
 	for i := range c.Parties {
 		c.Parties[i].Reservations = slices.Clone(c.Parties[i].Reservations)
@@ -416,9 +416,8 @@ func (d *ConventionDraft) encodeTOML(head string) ([]byte, error) {
 }
 
 func encodeTOMLWithHeading(head string, v any) ([]byte, error) {
-	var text bytes.Buffer
-	text.WriteString(head)
-	if err := toml.NewEncoder(&text).Encode(v); err != nil {
+	text := bytes.NewBufferString(head)
+	if err := toml.NewEncoder(text).Encode(v); err != nil {
 		return nil, fmt.Errorf("draft: %w", err)
 	}
 	return text.Bytes(), nil

@@ -91,12 +91,17 @@ func LoadPage(path string) (*Page, error) {
 }
 
 // SetConfirmed sets Confirmed from a text for ParseTime. An empty text changes nothing.
-func (p *Page) SetConfirmed(text string) error {
+func (p *Page) SetConfirmed(text string) error { return setOptionalTime(&p.Confirmed, text) }
+
+// setOptionalTime sets target from a text for ParseTime, unless the text is empty.
+func setOptionalTime(target *time.Time, text string) error {
 	if text == "" {
 		return nil
 	}
 	t, err := ParseTime(text)
-	p.Confirmed = toStdTime(t)
+	if err == nil {
+		*target = toStdTime(t)
+	}
 	return err
 }
 
@@ -116,6 +121,18 @@ func parseClosedLogHead(d *hotline.Directory, text string) error {
 			"%q is no head of a closed log: write SIZE:ROOT, the root in 64 hexadecimal digits", text)
 	}
 	d.Closed = &hotline.ClosedLog{Size: n, Root: hotline.ID(b)}
+	return nil
+}
+
+// parsePrefixHashes parses the salted hashes of network prefixes into d.Prefixes.
+func parsePrefixHashes(d *hotline.Directory, texts []string) error {
+	for _, text := range texts {
+		id, err := ParseID(text)
+		if err != nil {
+			return err
+		}
+		d.Prefixes = append(d.Prefixes, id)
+	}
 	return nil
 }
 
@@ -151,12 +168,8 @@ func DraftDirectory(p *Page, now hotline.Time) (*hotline.Directory, error) {
 		proved[officer.Key] = proof
 		d.Officers = append(d.Officers, officer)
 	}
-	for _, text := range p.Prefixes {
-		id, err := ParseID(text)
-		if err != nil {
-			return nil, err
-		}
-		d.Prefixes = append(d.Prefixes, id)
+	if err := parsePrefixHashes(d, p.Prefixes); err != nil {
+		return nil, err
 	}
 	slices.SortFunc(d.Nodes, func(a, b hotline.Node) int { return cmp.Compare(a.Name, b.Name) })
 	slices.SortFunc(d.Officers, func(a, b hotline.Officer) int { return cmp.Compare(a.Name, b.Name) })
@@ -240,20 +253,10 @@ func (p possessionByKey) parseKey(place string, l keyLines) (keys.Public, error)
 // SetValidity sets From and Until from texts for ParseTime. An empty text leaves the default of
 // DraftDirectory.
 func (o *PageOfficer) SetValidity(from, until string) error {
-	for _, end := range []struct {
-		text   string
-		target *time.Time
-	}{{from, &o.From}, {until, &o.Until}} {
-		if end.text == "" {
-			continue
-		}
-		t, err := ParseTime(end.text)
-		if err != nil {
-			return err
-		}
-		*end.target = toStdTime(t)
+	if err := setOptionalTime(&o.From, from); err != nil {
+		return err
 	}
-	return nil
+	return setOptionalTime(&o.Until, until)
 }
 
 func (o *PageOfficer) loadOfficer(now hotline.Time) (officer hotline.Officer, proof []byte, err error) {
@@ -428,8 +431,7 @@ func encodeDirectory(head string, d *hotline.Directory, proved possessionByKey) 
 		Generation: d.Generation, Post: d.Post,
 		UTCOffset: millis(d.UTCOffset), Prefixes: []string{}}
 	if d.Confirmed != 0 {
-		confirmed := toStdTime(d.Confirmed)
-		t.Confirmed = &confirmed
+		t.Confirmed = new(toStdTime(d.Confirmed))
 	}
 	if c := d.Closed; c != nil {
 		t.Closed = fmt.Sprintf("%d:%s", c.Size, c.Root)
@@ -456,8 +458,7 @@ func encodeDirectory(head string, d *hotline.Directory, proved possessionByKey) 
 		line := officerText{Name: o.Name, Roles: hotline.Strings(o.Roles), Seat: o.Seat,
 			From: toStdTime(o.From), Until: toStdTime(o.Until), keyLines: lines}
 		if o.Revoked != 0 {
-			revoked := toStdTime(o.Revoked)
-			line.Revoked = &revoked
+			line.Revoked = new(toStdTime(o.Revoked))
 		}
 		if !o.Person.IsZero() {
 			line.Person = o.Person.String()
@@ -518,12 +519,8 @@ func ParseDirectoryDraft(text []byte) (*hotline.Directory, error) {
 		}
 		d.Officers = append(d.Officers, officer)
 	}
-	for _, text := range t.Prefixes {
-		id, err := ParseID(text)
-		if err != nil {
-			return nil, err
-		}
-		d.Prefixes = append(d.Prefixes, id)
+	if err := parsePrefixHashes(d, t.Prefixes); err != nil {
+		return nil, err
 	}
 	proved.appendProofsToDirectory(d)
 	return d, d.Validate()

@@ -89,17 +89,15 @@ func (r *Keyring) readKeyFile(path string) (*keyFile, error) {
 	if err != nil {
 		return nil, err
 	}
-	purpose, public, err := keys.Inspect(data)
+	k, err := parsePrivateKeyHeader(data)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
-	f := &keyFile{path: path, data: data, purpose: purpose}
-	if k, err := keys.ParsePublic(public); err == nil {
-		f.id = k.ID()
-	} else if k, err := keys.ParseSealingPublic(public); err == nil {
-		f.id = k.ID()
+	f := &keyFile{path: path, data: data, purpose: k.Purpose}
+	if k.Sealing.IsZero() {
+		f.id = k.Signing.ID()
 	} else {
-		return nil, fmt.Errorf("%s: %w", path, err)
+		f.id = k.Sealing.ID()
 	}
 	f.open = sync.OnceValues(func() (keys.Key, error) {
 		key, err := keys.Decrypt(data, r.passphrase)

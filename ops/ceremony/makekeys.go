@@ -153,16 +153,12 @@ func NewNode(dir, name, addr, group string, passphrase []byte, cost keys.Cost) (
 	if err != nil {
 		return nil, err
 	}
-	locked, err := private.Encrypt(keys.PurposeTLS, passphrase, cost)
+	files, err := encodeKeyPairFiles(filepath.Join(dir, TLSKeyFile), public, private, passphrase, cost)
 	if err != nil {
 		return nil, err
 	}
-	text, err := public.Encode()
-	if err != nil {
-		return nil, err
-	}
-	files := []newFile{{filepath.Join(dir, TLSKeyFile), locked, 0o600},
-		{filepath.Join(dir, name+PublicExt), text, 0o644}}
+	// The public file leaves the folder, so it is named after the node.
+	files[1].path = filepath.Join(dir, name+PublicExt)
 	for _, purpose := range GroupPurposes {
 		file, err := readVerifiedGroupKey(group, purpose, partyOfRoleName(name), passphrase)
 		if err != nil {
@@ -177,13 +173,9 @@ func NewNode(dir, name, addr, group string, passphrase []byte, cost keys.Cost) (
 // wrong passphrase is noticed now and not when the node starts.
 func readVerifiedGroupKey(group, purpose string, party hotline.Party, passphrase []byte) ([]byte, error) {
 	path := filepath.Join(group, purpose+KeyExt)
-	file, err := ReadFile(path, keys.MaxFile)
+	file, key, err := decryptKeyFile(path, passphrase)
 	if err != nil {
 		return nil, err
-	}
-	key, err := keys.Decrypt(file, passphrase)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	if key.Purpose != purpose {
 		return nil, fmt.Errorf("%s: %w: this file is for %q, want %q", path, keys.ErrPurpose, key.Purpose, purpose)
@@ -236,13 +228,9 @@ func OfficerAlgorithm(name string) (keys.Algorithm, error) {
 // Relock writes the key of the file at path to a new file under another passphrase. The old file
 // stays.
 func Relock(path, to string, old, passphrase []byte, cost keys.Cost) error {
-	file, err := ReadFile(path, keys.MaxFile)
+	_, key, err := decryptKeyFile(path, old)
 	if err != nil {
 		return err
-	}
-	key, err := keys.Decrypt(file, old)
-	if err != nil {
-		return fmt.Errorf("%s: %w", path, err)
 	}
 	private := secret(key.Signing)
 	if key.Sealing != nil {
@@ -253,4 +241,15 @@ func Relock(path, to string, old, passphrase []byte, cost keys.Cost) error {
 		return fmt.Errorf("%s: %w", to, err)
 	}
 	return keys.Create(to, locked, 0o600)
+}
+
+// decryptKeyFile returns the bytes of a private key file, and the key in them.
+func decryptKeyFile(path string, passphrase []byte) (file []byte, key keys.Key, err error) {
+	if file, err = ReadFile(path, keys.MaxFile); err != nil {
+		return nil, key, err
+	}
+	if key, err = keys.Decrypt(file, passphrase); err != nil {
+		err = fmt.Errorf("%s: %w", path, err)
+	}
+	return file, key, err
 }

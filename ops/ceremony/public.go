@@ -2,6 +2,7 @@ package ceremony
 
 import (
 	"bytes"
+	"encoding"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -127,11 +128,11 @@ func ParsePublicKey(text []byte) (*PublicKey, error) {
 		return nil, fmt.Errorf("%w: no public key file: %w", keys.ErrKey, err)
 	}
 	k := &PublicKey{Purpose: f.Purpose, Name: f.Name, Address: f.Address}
-	target := any(&k.Signing)
+	var target encoding.TextUnmarshaler = &k.Signing
 	if f.Purpose == keys.PurposeSealing {
 		target = &k.Sealing
 	}
-	if err := target.(interface{ UnmarshalText([]byte) error }).UnmarshalText([]byte(f.Key)); err != nil {
+	if err := target.UnmarshalText([]byte(f.Key)); err != nil {
 		return nil, err
 	}
 	if f.Algorithm != k.Algorithm() || f.Fingerprint != k.Fingerprint() {
@@ -158,16 +159,17 @@ func (k *PublicKey) parsePossessionProof(text string) (err error) {
 		}
 		return nil
 	}
+	party := partyOfRoleName(k.Name)
 	if text == "" {
 		return fmt.Errorf("there is no proof that %s holds the key: take the public file that was made with it",
-			partyOfRoleName(k.Name))
+			party)
 	}
 	if k.Possession, err = parseHexSignature(text); err != nil {
 		return err
 	}
-	if !hotline.VerifyPossession(partyOfRoleName(k.Name), k.Signing, k.Possession) {
+	if !hotline.VerifyPossession(party, k.Signing, k.Possession) {
 		return fmt.Errorf("the key does not prove that %s holds it: take the public file that was made with it, for %s",
-			partyOfRoleName(k.Name), partyOfRoleName(k.Name))
+			party, party)
 	}
 	return nil
 }
@@ -257,23 +259,28 @@ func InspectKey(path string) (k *PublicKey, private bool, err error) {
 	if err != nil {
 		return nil, false, err
 	}
-	if !bytes.HasPrefix(data, []byte("-----BEGIN ")) {
-		if k, err = ParsePublicKey(data); err != nil {
-			return nil, false, fmt.Errorf("%s: %w", path, err)
-		}
-		return k, false, nil
+	if private = bytes.HasPrefix(data, []byte("-----BEGIN ")); private {
+		k, err = parsePrivateKeyHeader(data)
+	} else {
+		k, err = ParsePublicKey(data)
 	}
+	if err != nil {
+		return nil, private, fmt.Errorf("%s: %w", path, err)
+	}
+	return k, private, nil
+}
+
+// parsePrivateKeyHeader returns the purpose and the public key that a private key file states.
+func parsePrivateKeyHeader(data []byte) (*PublicKey, error) {
 	purpose, public, err := keys.Inspect(data)
 	if err != nil {
-		return nil, true, fmt.Errorf("%s: %w", path, err)
+		return nil, err
 	}
-	k = &PublicKey{Purpose: purpose}
+	k := &PublicKey{Purpose: purpose}
 	if k.Signing, err = keys.ParsePublic(public); err != nil {
-		if k.Sealing, err = keys.ParseSealingPublic(public); err != nil {
-			return nil, true, fmt.Errorf("%s: %w", path, err)
-		}
+		k.Sealing, err = keys.ParseSealingPublic(public)
 	}
-	return k, true, nil
+	return k, err
 }
 
 // publicKeyPathFor returns the path of the public file for a private key file.

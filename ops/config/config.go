@@ -154,8 +154,7 @@ func Default() *Config {
 		Keys:   Keys{Passphrase: "prompt"},
 		Group: Group{Heartbeat: Duration{400 * time.Millisecond}, Election: Duration{400 * time.Millisecond},
 			DiskWait: Duration{2 * time.Second}, SnapshotEvery: 1024},
-		Limits:  Limits{PeerRate: 200, PeerBurst: 400},
-		Metrics: Metrics{Listen: ""},
+		Limits: Limits{PeerRate: 200, PeerBurst: 400},
 		Envelopes: Envelopes{Parties: []string{}, After: Duration{time.Minute}, Again: Duration{time.Hour},
 			PassOn: true},
 		Territory: Territory{Prefixes: []string{}},
@@ -223,9 +222,7 @@ func (c *Config) resolvePaths(base string) {
 	for _, p := range []*string{&c.Data, &c.Documents, &c.Keys.Dir} {
 		*p = strict.Path(base, *p)
 	}
-	if file, ok := strings.CutPrefix(c.Keys.Passphrase, "file:"); ok {
-		c.Keys.Passphrase = "file:" + strict.Path(base, file)
-	}
+	resolveSecretPath(base, &c.Keys.Passphrase)
 	c.Proxy.ResolvePaths(base)
 	for i := range c.Pages {
 		c.Pages[i].resolvePaths(base)
@@ -238,5 +235,12 @@ func (c *Config) resolvePaths(base string) {
 		if *p != "" {
 			*p = strict.Path(base, *p)
 		}
+	}
+}
+
+// resolveSecretPath resolves a secret's source of the form file:PATH against the directory base.
+func resolveSecretPath(base string, source *string) {
+	if file, ok := strings.CutPrefix(*source, "file:"); ok && file != "" {
+		*source = "file:" + strict.Path(base, file)
 	}
 }

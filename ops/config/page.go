@@ -72,8 +72,9 @@ func (p *Page) check(hasOfficers bool) string {
 		return fmt.Sprintf("name: %q is no name of a channel: write 2 to 32 lower-case letters, digits and hyphens, beginning with a letter", p.Name)
 	case !slices.Contains(ladder.ChannelTypes, p.Kind):
 		return "kind: " + checkOneOf(p.Kind, ladder.ChannelTypes...)
-	case p.Timeout.Duration != 0 && (p.Timeout.Duration < MinPageTimeout || p.Timeout.Duration > MaxPageTimeout):
-		return fmt.Sprintf("timeout: %s", checkRange(p.Timeout.Duration, MinPageTimeout, MaxPageTimeout))
+	}
+	if text := checkRange(p.AttemptTimeout(), MinPageTimeout, MaxPageTimeout); text != "" {
+		return "timeout: " + text
 	}
 	if key := p.inapplicableSetting(); key != "" {
 		return fmt.Sprintf("%s: has no meaning for %s: remove it", key, p.Kind)
@@ -251,11 +252,8 @@ func (p *Page) Settle(base string) error {
 
 // resolvePaths resolves the channel's relative paths against the directory base.
 func (p *Page) resolvePaths(base string) {
-	for _, s := range []*string{&p.Password, &p.Secret} {
-		if file, ok := strings.CutPrefix(*s, "file:"); ok {
-			*s = "file:" + strict.Path(base, file)
-		}
-	}
+	resolveSecretPath(base, &p.Password)
+	resolveSecretPath(base, &p.Secret)
 	if p.CA != "" {
 		p.CA = strict.Path(base, p.CA)
 	}
@@ -263,8 +261,5 @@ func (p *Page) resolvePaths(base string) {
 
 // AttemptTimeout returns the time limit of one attempt.
 func (p *Page) AttemptTimeout() time.Duration {
-	if p.Timeout.Duration == 0 {
-		return DefaultPageTimeout
-	}
-	return p.Timeout.Duration
+	return cmp.Or(p.Timeout.Duration, DefaultPageTimeout)
 }

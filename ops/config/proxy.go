@@ -67,11 +67,7 @@ func (p Proxy) hostPort() (addr, fault string) {
 }
 
 // ResolvePaths resolves a relative path to the password file against the directory base.
-func (p *Proxy) ResolvePaths(base string) {
-	if file, ok := strings.CutPrefix(p.Password, "file:"); ok && file != "" {
-		p.Password = "file:" + strict.Path(base, file)
-	}
-}
+func (p *Proxy) ResolvePaths(base string) { resolveSecretPath(base, &p.Password) }
 
 // Open checks the settings, reads the password, and returns the proxy's URL with its port and
 // login, or nil if there is no proxy. The result must not be logged.

@@ -52,10 +52,7 @@ var rules = []rule{
 		return checkRequired(c.Documents, "the directory with the convention and the directories of all parties")
 	}},
 	{"convention", func(c *Config) string {
-		if c.Convention == "" {
-			return ""
-		}
-		if b, err := hex.DecodeString(c.Convention); err != nil || len(b) != 32 || hotline.ID(b).IsZero() {
+		if c.Convention != "" && c.Pin().IsZero() {
 			// An id of all zeros is refused, because zero means that no convention is pinned.
 			return fmt.Sprintf("%q is not the id of a convention: write its 64 hexadecimal digits", c.Convention)
 		}
@@ -160,9 +157,8 @@ func (c *Config) Validate() error {
 
 func checkNodeName(c *Config) string {
 	rest, ok := strings.CutPrefix(c.Node, c.Party+"-")
-	plain := func(r rune) bool { return (r >= 'A' && r <= 'Z') || (r >= '0' && r <= '9') || r == '-' }
-	if !ok || c.Party == "" || rest == "" || len(c.Node) > hotline.MaxRoleName || strings.Trim(rest, "-") == "" ||
-		strings.ContainsFunc(rest, func(r rune) bool { return !plain(r) }) {
+	if !ok || c.Party == "" || len(c.Node) > hotline.MaxRoleName || strings.Trim(rest, "-") == "" ||
+		strings.Trim(rest, "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-") != "" {
 		return fmt.Sprintf("%q is not a node of party %q: write its code, a hyphen, and letters or digits, like XA-1",
 			c.Node, c.Party)
 	}
@@ -204,13 +200,7 @@ func checkListenTCP(c *Config) string {
 }
 
 func checkPassphraseSource(c *Config) string {
-	kind, rest, named := strings.Cut(c.Keys.Passphrase, ":")
-	switch {
-	case kind == "prompt" && !named:
-		return ""
-	case kind == "file" && rest != "":
-		return ""
-	case kind == "credential" && rest != "" && !strings.ContainsAny(rest, `/\`) && rest != "." && rest != "..":
+	if c.Keys.Passphrase == "prompt" || isFileOrCredentialRef(c.Keys.Passphrase) {
 		return ""
 	}
 	// The error must not quote the value, which may be the passphrase itself.

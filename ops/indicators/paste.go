@@ -100,7 +100,7 @@ func (p *Paste) readLine(line string) *PasteError {
 		return nil
 	}
 	var row hotline.TrafficRow
-	rest, wrong := p.extractTimes(&row, refang(line))
+	rest, wrong := p.extractTimes(&row, Refang(line))
 	if wrong != nil {
 		return wrong
 	}
@@ -284,7 +284,7 @@ var leadingZeros = regexp.MustCompile(`(^|\.)0+(\d)`)
 func ReplaceAddresses(text, with string, hide func(netip.Addr) bool) string {
 	replace := func(match string) string {
 		// A colon may join an IPv6 address to a label before it or a port after it.
-		plain := leadingZeros.ReplaceAllString(refang(match), "$1$2")
+		plain := leadingZeros.ReplaceAllString(Refang(match), "$1$2")
 		_, unlabelled, _ := strings.Cut(plain, ":")
 		for _, s := range []string{plain, unlabelled} {
 			for _, s := range []string{s, s[:max(0, strings.LastIndexByte(s, ':'))]} {

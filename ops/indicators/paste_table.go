@@ -165,7 +165,7 @@ var protocolNumbers = map[string]string{"1": "ICMP", "6": "TCP", "17": "UDP", "4
 func (p *Paste) setField(row *hotline.TrafficRow, c column, text string) *PasteError {
 	ok := true
 	setEnd := func(address *string, port *uint16) {
-		end, isEnd := parseEndpoint(refang(text))
+		end, isEnd := parseEndpoint(Refang(text))
 		if *address, ok = formatAddress(end.Addr()), isEnd; end.Port() != 0 {
 			*port = end.Port()
 		}
@@ -188,9 +188,7 @@ func (p *Paste) setField(row *hotline.TrafficRow, c column, text string) *PasteE
 		}
 		ok = strings.TrimSpace(rest) == ""
 	case columnProtocol:
-		if row.Protocol = protocolNumbers[text]; row.Protocol == "" {
-			row.Protocol = strings.ToUpper(text)
-		}
+		row.Protocol = cmp.Or(protocolNumbers[text], strings.ToUpper(text))
 	case columnSource:
 		setEnd(&row.Source, &row.SourcePort)
 	case columnTarget:

@@ -195,11 +195,7 @@ func firstValidTime(texts ...looseString) time.Time {
 			}
 			return time.UnixMilli(int64(n * 1000)).UTC()
 		}
-		at, _, err := strict.Time(string(text))
-		if err != nil {
-			at, err = time.Parse(time.DateOnly, string(text))
-		}
-		if err == nil && at.Unix() > 0 {
+		if at, _, err := strict.Time(string(text)); err == nil && at.Unix() > 0 {
 			return at
 		}
 	}

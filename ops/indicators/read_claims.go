@@ -305,7 +305,7 @@ func singleAddressPrefix(a netip.Addr) netip.Prefix {
 // parseAddress reads an address, an address with a port, or a network, also if it is defanged.
 // Any other text gives an invalid prefix.
 func parseAddress(text string) (net netip.Prefix, port uint16) {
-	text = refang(strings.TrimSpace(text))
+	text = Refang(strings.TrimSpace(text))
 	if a, err := netip.ParseAddr(strings.Trim(text, "[]")); err == nil {
 		return singleAddressPrefix(a), 0
 	}
@@ -327,7 +327,7 @@ func parseHostAddress(text string) netip.Prefix {
 	if net, _ := parseAddress(text); net.IsValid() {
 		return net
 	}
-	text = refang(strings.TrimSpace(text))
+	text = Refang(strings.TrimSpace(text))
 	if _, rest, ok := strings.Cut(text, "://"); ok {
 		text = rest
 	}
@@ -347,7 +347,7 @@ func addressesInText(text string) (ends []endpoint) {
 	separates := func(r rune) bool {
 		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("./:", r)
 	}
-	for word := range strings.FieldsFuncSeq(refang(text), separates) {
+	for word := range strings.FieldsFuncSeq(Refang(text), separates) {
 		if strings.Count(word, ".") < 3 && strings.Count(word, ":") < 7 && !strings.Contains(word, "::") {
 			continue
 		}

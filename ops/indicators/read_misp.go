@@ -379,11 +379,11 @@ func (a *mispPart) parseEndpoints(c *recordCollector, k *trafficRecord, part rol
 		}
 	default:
 		if net, _ = parseAddress(value); !net.IsValid() || part == roleListed {
-			ends := addressesInText(value)
+			ends, tlp := addressesInText(value), strictestTLP(a.tags()...)
 			for i := range ends {
-				ends[i].tlp = strictestTLP(a.tags()...)
+				ends[i].tlp = tlp
 			}
-			k.tlp = stricterTLP(k.tlp, strictestTLP(a.tags()...))
+			k.tlp = stricterTLP(k.tlp, tlp)
 			return ends
 		}
 	}

@@ -167,37 +167,27 @@ func (x *patternExpander) crossProduct(left, right []conjunction) (all []conjunc
 
 func (r *stixReader) recordFromConjunction(t conjunction, from provenance) trafficRecord {
 	k := trafficRecord{provenance: from}
-	directed := t.hasProperty(propertyDestination) && !t.hasProperty(propertySource)
+	roles := map[property]role{propertyAddress: roleListed, propertyHost: roleListed,
+		propertySource: roleSource, propertyDestination: roleDestination}
+	if t.hasProperty(propertyDestination) && !t.hasProperty(propertySource) {
+		roles[propertyAddress] = roleSource
+	}
 	for _, c := range t {
 		equal := !c.Negated && (c.Operator == "=" || c.Operator == "IN")
+		part, isEndpoint := roles[c.property]
 		for _, value := range c.Values {
-			switch c.property {
-			case propertyAddress:
-				if directed {
-					k.ends = append(k.ends, r.endpointOfCondition(c, value, roleSource))
-				} else {
-					k.ends = append(k.ends, r.endpointOfCondition(c, value, roleListed))
-				}
-			case propertyHost:
-				k.ends = append(k.ends, r.endpointOfCondition(c, value, roleListed))
-			case propertySource:
-				k.ends = append(k.ends, r.endpointOfCondition(c, value, roleSource))
-			case propertyDestination:
-				k.ends = append(k.ends, r.endpointOfCondition(c, value, roleDestination))
-			case propertyMention:
+			switch {
+			case isEndpoint:
+				k.ends = append(k.ends, r.endpointOfCondition(c, value, part))
+			case c.property == propertyMention:
 				k.ends = append(k.ends, addressesInText(value)...)
-			case propertyPort:
-				if equal {
-					k.addPort(value)
-				}
-			case propertyProtocol:
-				if equal {
-					k.addProtocol(value)
-				}
-			case propertyStart:
-				if equal {
-					k.setSeenTime(firstValidTime(looseString(value)))
-				}
+			case !equal:
+			case c.property == propertyPort:
+				k.addPort(value)
+			case c.property == propertyProtocol:
+				k.addProtocol(value)
+			case c.property == propertyStart:
+				k.setSeenTime(firstValidTime(looseString(value)))
 			}
 		}
 	}

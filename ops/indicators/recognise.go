@@ -45,9 +45,7 @@ var refangs = []struct {
 }
 
 // Refang returns text with its defanged addresses, names and URLs in their usual form.
-func Refang(text string) string { return refang(text) }
-
-func refang(text string) string {
+func Refang(text string) string {
 	for _, r := range refangs {
 		text = r.ReplaceAllString(text, r.with)
 	}
@@ -85,7 +83,7 @@ var (
 // the whole as plain text: an address in a sentence may be the victim's.
 func parseObservables(text string) []observable {
 	tidy := width.Fold.String(strict.Bare(strings.Join(strings.Fields(text), " ")))
-	rest := refang(tidy)
+	rest := Refang(tidy)
 	defanged := rest != tidy
 	var all []observable
 	for {

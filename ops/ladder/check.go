@@ -20,7 +20,6 @@ var ChannelTypes = kinds.Names()
 
 var (
 	plainName = regexp.MustCompile(`^[a-z][a-z0-9-]{1,31}$`)
-	partyName = regexp.MustCompile(`^[A-Z][A-Z0-9]{1,7}$`)
 	roleName  = regexp.MustCompile(`^[A-Z0-9-]{3,32}$`)
 	wallTime  = regexp.MustCompile(`^([01][0-9]|2[0-3]):[0-5][0-9]$|^24:00$`)
 )
@@ -31,10 +30,6 @@ var weekdays = []string{"mon", "tue", "wed", "thu", "fri", "sat", "sun"}
 // checkTablesSeparately validates each table of the file on its own, before the ladder is
 // assembled.
 func (r *ladderReader) checkTablesSeparately() {
-	if !partyName.MatchString(r.Party) {
-		r.Fault("party", "party %q is no party's code: write your own, as XA", r.Party)
-		return
-	}
 	r.checkChannels()
 	r.checkOfficers()
 	r.checkRotaPeriod()

@@ -34,10 +34,12 @@ func Compile(text []byte, in Setting) (*hotline.Ladder, error) {
 	if err != nil {
 		return nil, err
 	}
-	r.markEndedSubstitutions(in.Now)
-	if r.checkTablesSeparately(); !partyName.MatchString(r.Party) {
+	if !hotline.Party(r.Party).Valid() {
+		r.Fault("party", "party %q is no party's code: write your own, as XA", r.Party)
 		return nil, r.Err() // officers cannot be checked without the party's code
 	}
+	r.markEndedSubstitutions(in.Now)
+	r.checkTablesSeparately()
 	l := &hotline.Ladder{Number: r.Number}
 	l.Owing = r.parseRungs("owing", r.Owing, r.Term.Owing, Owing())
 	l.Receiving = r.parseRungs("receiving", r.Receiving, r.Term.Receiving, Receiving())
@@ -249,7 +251,7 @@ func (r *ladderReader) checkTermAgainstConvention(name string, t *termFile, term
 			r.Fault("term."+name+".duty", "the convention in force gives %s no term for %s", t.Duty, t.Precedence)
 		default:
 			r.Fault("term."+name+".is", "the convention in force gives %s %s for %s, not %s", t.Duty,
-				formatDuration(millisToDuration(is)), t.Precedence, formatDuration(d))
+				formatDuration(time.Duration(is)*time.Millisecond), t.Precedence, formatDuration(d))
 		}
 	}
 }

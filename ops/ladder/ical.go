@@ -23,7 +23,7 @@ func Calendar(l *hotline.Ladder, owner string, now hotline.Time) []byte {
 	for _, r := range l.Rotas {
 		from := l.From
 		for _, w := range r.Watches {
-			until := from + hotline.Time(w.Minutes)*hotline.Time(time.Minute.Milliseconds())
+			until := from + hotline.Time(w.Minutes)*minute
 			line("BEGIN:VEVENT")
 			line("UID:%s", escapeText.Replace(fmt.Sprintf("%s-%s@%s.hotline", r.Name, stamp(from), owner)))
 			line("DTSTAMP:%s", stamp(now))

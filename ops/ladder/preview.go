@@ -131,8 +131,6 @@ func previewSteps(l *hotline.Ladder, c *escalation, term int64, at hotline.Time)
 	return list
 }
 
-func millisToDuration(ms int64) time.Duration { return time.Duration(ms) * time.Millisecond }
-
 func formatUTC(t hotline.Time) string {
 	return time.UnixMilli(int64(t)).UTC().Format("2006-01-02 15:04Z")
 }

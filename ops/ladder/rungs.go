@@ -62,11 +62,11 @@ func (s *rungList) reportError(i int, key, format string, args ...any) {
 
 func (s *rungList) checkDeclaredTerm(t *termFile, duties []hotline.Duty) {
 	path := "term." + s.name
-	if !slices.ContainsFunc(duties, func(d hotline.Duty) bool { return d.String() == t.Duty }) {
-		var names []string
-		for _, d := range duties {
-			names = append(names, d.String())
-		}
+	var names []string
+	for _, d := range duties {
+		names = append(names, d.String())
+	}
+	if !slices.Contains(names, t.Duty) {
 		s.r.Fault(path+".duty", "the %s side serves no duty %q, but %s", s.name, t.Duty, strings.Join(names, ", "))
 	}
 	if hotline.PrecedenceByName(t.Precedence) == 0 {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/x509"
 	"encoding/json"
-	"fmt"
 	"net/http"
 	"strconv"
 	"strings"
@@ -50,8 +49,8 @@ func newAlertmanager(c *config.Page, trust *x509.CertPool) (Channel, error) {
 	a := &alertmanager{url: strings.TrimSuffix(c.URL, "/") + "/api/v2/alerts", client: httpClient(trust), user: c.User}
 	if c.User != "" {
 		var err error
-		if a.password, err = readSecret(c.Password); err != nil {
-			return nil, fmt.Errorf("password: %w", err)
+		if a.password, err = readSecret("password", c.Password); err != nil {
+			return nil, err
 		}
 	}
 	return a, nil

@@ -12,7 +12,10 @@ import (
 // commandChannel runs a program of the party, without a shell, with the JSON of a page on standard
 // input. A page is delivered if the program exits with 0. At the end of the attempt the whole
 // process group is killed: a child process must not prolong the attempt or outlive it.
-type commandChannel struct{ argv []string }
+type commandChannel struct {
+	oneShot
+	argv []string
+}
 
 // killWait limits the wait for a paging program to exit after it was killed.
 const killWait = time.Second
@@ -20,8 +23,6 @@ const killWait = time.Second
 // commandPath is the whole environment of the program: the daemon's own environment may hold
 // secrets.
 var commandPath = []string{"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"}
-
-func (c *commandChannel) Lasting() (bool, time.Duration) { return false, 0 }
 
 func (c *commandChannel) Send(ctx context.Context, n *Notice) error {
 	cmd := exec.CommandContext(ctx, c.argv[0], c.argv[1:]...)

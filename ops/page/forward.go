@@ -48,14 +48,11 @@ func (w *webhook) forward(ctx context.Context, it *Item) error {
 }
 
 func (m *mailer) forward(ctx context.Context, it *Item) error {
-	msg := mail.NewMsg() // UTF-8 in quoted-printable, which needs no extension of the server
-	if err := msg.From(m.from); err != nil {
+	// The default is UTF-8 in quoted-printable, which needs no extension of the server.
+	msg, err := m.newMessage(it.Subject, m.to)
+	if err != nil {
 		return err
 	}
-	if err := msg.To(m.to...); err != nil {
-		return err
-	}
-	msg.Subject(it.Subject)
 	msg.SetDate()
 	msg.SetMessageIDWithValue(it.ID + "@" + m.domain)
 	if it.Thread != "" {
@@ -64,14 +61,5 @@ func (m *mailer) forward(ctx context.Context, it *Item) error {
 	}
 	msg.SetGenHeader("Auto-Submitted", "auto-generated")
 	msg.SetBodyString(mail.TypeTextPlain, it.Text)
-	client, done, err := m.connect(ctx)
-	if err != nil {
-		return err
-	}
-	defer done()
-	if err := submitMail(client, msg); err != nil {
-		return err
-	}
-	_ = client.Close() // the server has accepted the mail, so a close error does not matter
-	return nil
+	return m.connectAndSubmit(ctx, msg)
 }

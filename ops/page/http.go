@@ -12,7 +12,6 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
-	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/config"
@@ -22,6 +21,7 @@ import (
 // httpChannel sends a page as a sentence, in one request for each address. A page is delivered if
 // every answer is 2xx and begins as the template expects.
 type httpChannel struct {
+	oneShot
 	template *request.Template
 	client   *http.Client
 	shared   []string // addresses for officers who have none of their own
@@ -47,13 +47,13 @@ func newHTTPChannel(c *config.Page, trust *x509.CertPool) (*httpChannel, error) 
 		h.shared = []string{""}
 	}
 	if c.Password != "" {
-		if h.password, err = readSecret(c.Password); err != nil {
-			return nil, fmt.Errorf("password: %w", err)
+		if h.password, err = readSecret("password", c.Password); err != nil {
+			return nil, err
 		}
 	}
 	if c.Secret != "" {
-		if h.secret, err = readSecret(c.Secret); err != nil {
-			return nil, fmt.Errorf("secret: %w", err)
+		if h.secret, err = readSecret("secret", c.Secret); err != nil {
+			return nil, err
 		}
 		h.secret = strings.TrimSpace(h.secret)
 		// Chat services hand out a URL that ends in the secret, and people save the whole URL as
@@ -64,8 +64,6 @@ func newHTTPChannel(c *config.Page, trust *x509.CertPool) (*httpChannel, error) 
 	}
 	return h, nil
 }
-
-func (h *httpChannel) Lasting() (bool, time.Duration) { return false, 0 }
 
 func (h *httpChannel) Send(ctx context.Context, n *Notice) (err error) {
 	for _, r := range n.recipients {

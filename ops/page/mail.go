@@ -1,6 +1,7 @@
 package page
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -9,9 +10,9 @@ import (
 	"net"
 	"net/netip"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/wneessen/go-mail"
 
@@ -21,13 +22,14 @@ import (
 // mailer sends a page as one mail to each officer with an address, and for the others as one mail
 // to all addresses of the channel (RFC 5321). A page is delivered if the server accepts them all.
 type mailer struct {
+	oneShot
 	server   string
 	from     string
 	to       []string
 	options  []mail.Option
 	host     string
 	domain   string
-	security *tls.Config // TLS settings; nil means no TLS
+	security *tls.Config // unused if the channel has no TLS
 	direct   bool        // TLS from the first byte (RFC 8314), not STARTTLS
 }
 
@@ -45,7 +47,7 @@ func newMailer(c *config.Page, trust *x509.CertPool) (Channel, error) {
 	if err != nil {
 		return nil, err
 	}
-	m := &mailer{server: c.Server, host: host, direct: c.TLS == "tls"}
+	m := &mailer{server: c.Server, host: host, security: tlsConfig(trust, host), direct: c.TLS == "tls"}
 	if m.from, err = config.MailAddress(c.From); err != nil {
 		return nil, err
 	}
@@ -62,18 +64,16 @@ func newMailer(c *config.Page, trust *x509.CertPool) (Channel, error) {
 		mail.WithoutSMTPUTF8(), mail.WithoutNoop()}
 	switch c.TLS {
 	case "starttls":
-		m.security = tlsConfig(trust, host)
 		m.options = append(m.options, mail.WithTLSPolicy(mail.TLSMandatory), mail.WithTLSConfig(m.security))
 	case "tls":
-		m.security = tlsConfig(trust, host)
 		m.options = append(m.options, mail.WithSSL(), mail.WithTLSConfig(m.security))
 	default:
 		m.options = append(m.options, mail.WithTLSPolicy(mail.NoTLS))
 	}
 	if c.User != "" {
-		password, err := readSecret(c.Password)
+		password, err := readSecret("password", c.Password)
 		if err != nil {
-			return nil, fmt.Errorf("password: %w", err)
+			return nil, err
 		}
 		m.options = append(m.options, mail.WithUsername(c.User), mail.WithPassword(password),
 			mail.WithOpportunisticSMTPAuth(mailAuth...))
@@ -82,8 +82,6 @@ func newMailer(c *config.Page, trust *x509.CertPool) (Channel, error) {
 	_, err = mail.NewClient(host, m.options...)
 	return m, err
 }
-
-func (m *mailer) Lasting() (bool, time.Duration) { return false, 0 }
 
 func (m *mailer) Send(ctx context.Context, n *Notice) error {
 	client, done, err := m.connect(ctx)
@@ -141,18 +139,29 @@ func submitMail(client *mail.Client, msg *mail.Msg) error {
 	return nil
 }
 
+// connectAndSubmit sends one mail in a session of its own.
+func (m *mailer) connectAndSubmit(ctx context.Context, msg *mail.Msg) error {
+	client, done, err := m.connect(ctx)
+	if err != nil {
+		return err
+	}
+	defer done()
+	if err := submitMail(client, msg); err != nil {
+		return err
+	}
+	_ = client.Close() // the server has accepted the mail, so a close error does not matter
+	return nil
+}
+
 // connect opens an SMTP session with the channel's server. The caller must call done to close it.
 func (m *mailer) connect(ctx context.Context) (client *mail.Client, done func(), err error) {
 	conn, done, err := dialAndCloseOnCancel(ctx, m.server)
 	if err != nil {
 		return nil, nil, err
 	}
+	dial := func(ctx context.Context, _, _ string) (net.Conn, error) { return m.handshakeIfImplicitTLS(ctx, conn) }
 	client, err = mail.NewClient(m.host,
-		append(m.options[:len(m.options):len(m.options)], mail.WithHELO(heloName(conn)), mail.WithDialContextFunc(
-			func(ctx context.Context,
-				_, _ string) (net.Conn, error) {
-				return m.handshakeIfImplicitTLS(ctx, conn)
-			}))...)
+		append(slices.Clip(m.options), mail.WithHELO(heloName(conn)), mail.WithDialContextFunc(dial))...)
 	if err == nil {
 		err = client.DialWithContext(ctx)
 	}
@@ -202,17 +211,23 @@ func (m *mailer) handshakeIfImplicitTLS(ctx context.Context, conn net.Conn) (net
 	return c, c.HandshakeContext(ctx)
 }
 
+// asciiOnly are the options of a mail in plain ASCII.
+var asciiOnly = []mail.MsgOption{mail.WithCharset(mail.CharsetASCII), mail.WithEncoding(mail.EncodingUSASCII)}
+
+// newMessage starts a mail from the channel's sender.
+func (m *mailer) newMessage(subject string, to []string, options ...mail.MsgOption) (*mail.Msg, error) {
+	msg := mail.NewMsg(options...)
+	msg.Subject(subject)
+	return msg, cmp.Or(msg.From(m.from), msg.To(to...))
+}
+
 // buildMessage returns the mail of a notice in plain ASCII, because a server may lack 8BITMIME. The
 // same notice always has the same Message-ID, and all mails of one key form one thread.
 func (m *mailer) buildMessage(n *Notice, to ...string) (*mail.Msg, error) {
-	msg := mail.NewMsg(mail.WithCharset(mail.CharsetASCII), mail.WithEncoding(mail.EncodingUSASCII))
-	if err := msg.From(m.from); err != nil {
+	msg, err := m.newMessage(n.Line(), to, asciiOnly...)
+	if err != nil {
 		return nil, err
 	}
-	if err := msg.To(to...); err != nil {
-		return nil, err
-	}
-	msg.Subject(n.Line())
 	msg.SetDateWithValue(n.At)
 	msg.SetMessageIDWithValue(n.ID() + "@" + m.domain)
 	if n.ID() != n.Key {

@@ -35,7 +35,7 @@ func OpenFor(list []config.Page, officers []config.Officer) (*Pager, error) {
 	if err := errors.Join(all...); err != nil {
 		return nil, err
 	}
-	return newPager(lanes), nil
+	return &Pager{channels: lanes}, nil
 }
 
 // Unseen returns a warning, with a hint, for each channel that depends on settings outside this
@@ -86,12 +86,12 @@ func openChannel(c *config.Page) (Channel, error) {
 }
 
 // readSecret returns a secret from file:PATH or credential:NAME, without the byte order mark and
-// line ends that editors add.
-func readSecret(source string) (string, error) {
+// line ends that editors add. The error begins with key, the name of the setting.
+func readSecret(key, source string) (string, error) {
 	b, err := keys.Passphrase(source, nil)
 	if err != nil {
-		// The caller names the setting, which is not a passphrase.
-		return "", errors.New(strings.TrimPrefix(err.Error(), keys.ErrPassphraseSource.Error()+": "))
+		// The library's error speaks of a passphrase, which this setting is not.
+		return "", fmt.Errorf("%s: %s", key, strings.TrimPrefix(err.Error(), keys.ErrPassphraseSource.Error()+": "))
 	}
 	if text, err := strict.Text(b); err == nil {
 		// A secret that is not valid text is used byte for byte.

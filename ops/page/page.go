@@ -88,24 +88,23 @@ func (n *Notice) ID() string {
 // Line returns the notice in one line of printable ASCII. The status comes first: an exercise must
 // never pass as real.
 func (n *Notice) Line() string {
+	return toPrintableASCII(n.Status.String() + " " + codebook.MarkOf(n.Status).Sign + " " + n.describeEvent())
+}
+
+// describeEvent returns the part of Line that follows the status.
+func (n *Notice) describeEvent() string {
 	var b strings.Builder
-	b.WriteString(n.Status.String() + " " + codebook.MarkOf(n.Status).Sign + " ")
 	switch n.Event {
 	case Test:
-		fmt.Fprintf(&b, "hotline %s tests this channel; nothing is to be done", n.Party)
-		return toPrintableASCII(b.String())
+		return fmt.Sprintf("hotline %s tests this channel; nothing is to be done", n.Party)
 	case Fault:
-		fmt.Fprintf(&b, "hotline %s: page channel %s of node %s fails its test", n.Party, n.Channel, n.Node)
-		return toPrintableASCII(b.String())
+		return fmt.Sprintf("hotline %s: page channel %s of node %s fails its test", n.Party, n.Channel, n.Node)
 	case NotReady:
-		fmt.Fprintf(&b, "hotline %s needs a technician (%s): run hotline ready", n.Party, n.Duty)
-		return toPrintableASCII(b.String())
+		return fmt.Sprintf("hotline %s needs a technician (%s): run hotline ready", n.Party, n.Duty)
 	case Suspended:
-		fmt.Fprintf(&b, "hotline %s: an authority has suspended a key: run hotline ready", n.Party)
-		return toPrintableASCII(b.String())
+		return fmt.Sprintf("hotline %s: an authority has suspended a key: run hotline ready", n.Party)
 	case SensorHit, Telephone:
-		fmt.Fprintf(&b, "%s hotline %s: %s", n.Precedence, n.Party, n.actionText(codebook.Open(codebook.English)))
-		return toPrintableASCII(b.String())
+		return fmt.Sprintf("%s hotline %s: %s", n.Precedence, n.Party, n.actionText(codebook.Open(codebook.English)))
 	case Over:
 		b.WriteString("OVER ")
 	default:
@@ -127,7 +126,7 @@ func (n *Notice) Line() string {
 	if n.Office != "" {
 		fmt.Fprintf(&b, " [%s]", n.Office)
 	}
-	return toPrintableASCII(b.String())
+	return b.String()
 }
 
 // dutySeatName returns the name of the duty's seat, or "" if the duty is one of the party as a
@@ -206,10 +205,7 @@ type recipientJSON struct {
 
 // JSON encodes the notice for webhooks and commands; noticeJSON defines the members.
 func (n *Notice) JSON() []byte {
-	targets := n.Targets
-	if targets == nil {
-		targets = []string{}
-	}
+	targets := append([]string{}, n.Targets...) // never null
 	var recipients []recipientJSON
 	for _, r := range n.recipients {
 		if r.address != "" {
@@ -256,6 +252,11 @@ type Channel interface {
 	// again is the interval at which an open page must be resent, or 0 if it need not be.
 	Lasting() (lasting bool, again time.Duration)
 }
+
+// oneShot is embedded by the channels whose alarm systems keep no page open.
+type oneShot struct{}
+
+func (oneShot) Lasting() (bool, time.Duration) { return false, 0 }
 
 // Attempt is the result of sending a notice once over one channel.
 type Attempt struct {

@@ -47,8 +47,6 @@ func newChannelState(name string, c Channel, timeout time.Duration) *channelStat
 		flash: make(chan struct{}, flashAtOnce)}
 }
 
-func newPager(lanes []*channelState) *Pager { return &Pager{channels: lanes} }
-
 // Names returns the names of the channels in configured order.
 func (p *Pager) Names() []string {
 	var names []string
@@ -113,14 +111,11 @@ func (p *Pager) Deliver(ctx context.Context, enough <-chan struct{}, n Notice, o
 		if round == maxRounds || !usable {
 			return ""
 		}
-		pause := time.NewTimer(wait)
 		select {
-		case <-pause.C:
+		case <-time.After(wait):
 		case <-enough:
-			pause.Stop()
 			return ""
 		case <-ctx.Done():
-			pause.Stop()
 			return ""
 		}
 		wait = min(2*wait, maxBackoff)
@@ -175,14 +170,12 @@ func (l *channelState) acquireSlot(ctx context.Context, flash bool) (leave func(
 	if !flash {
 		reserved = nil // Only FLASH may use the reserved slots: select never picks a nil channel.
 	}
-	limit := time.NewTimer(slotWait)
-	defer limit.Stop()
 	select {
 	case l.slots <- struct{}{}:
 		return func() { <-l.slots }
 	case reserved <- struct{}{}:
 		return func() { <-l.flash }
-	case <-limit.C:
+	case <-time.After(slotWait):
 	case <-ctx.Done():
 	}
 	return nil
@@ -203,11 +196,9 @@ func (p *Pager) send(ctx context.Context, l *channelState, n *Notice, leave func
 	select {
 	case err = <-answer:
 	case <-ctx.Done():
-		limit := time.NewTimer(resultGrace)
-		defer limit.Stop()
 		select {
 		case err = <-answer: // Channels return soon after ctx ends, and may still report success.
-		case <-limit.C:
+		case <-time.After(resultGrace):
 			return ctx.Err()
 		}
 	}

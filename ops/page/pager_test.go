@@ -48,7 +48,7 @@ func fakes(list ...*fake) *Pager {
 	for i, f := range list {
 		lanes = append(lanes, newChannelState(string(rune('a'+i)), f, 10*time.Second))
 	}
-	return newPager(lanes)
+	return &Pager{channels: lanes}
 }
 
 // note returns a function that appends each attempt to list, as "a refused".

@@ -39,14 +39,10 @@ func Refused(err error) bool {
 // Send sends a file as the attachment of one mail. It returns nil once the server has accepted the
 // mail.
 func (p *Post) Send(ctx context.Context, to, subject, text, name string, file []byte) error {
-	msg := mail.NewMsg(mail.WithCharset(mail.CharsetASCII), mail.WithEncoding(mail.EncodingUSASCII))
-	if err := msg.From(p.mailer.from); err != nil {
+	msg, err := p.mailer.newMessage(subject, []string{to}, asciiOnly...)
+	if err != nil {
 		return err
 	}
-	if err := msg.To(to); err != nil {
-		return err
-	}
-	msg.Subject(subject)
 	msg.SetDate()
 	msg.SetMessageID()
 	msg.SetBodyString(mail.TypeTextPlain, text, mail.WithPartEncoding(mail.NoEncoding))
@@ -54,14 +50,5 @@ func (p *Post) Send(ctx context.Context, to, subject, text, name string, file []
 		mail.WithFileContentType(mail.TypeAppOctetStream)); err != nil {
 		return err
 	}
-	client, done, err := p.mailer.connect(ctx)
-	if err != nil {
-		return err
-	}
-	defer done()
-	if err := submitMail(client, msg); err != nil {
-		return err
-	}
-	_ = client.Close() // the server has accepted the mail, so a close error does not matter
-	return nil
+	return p.mailer.connectAndSubmit(ctx, msg)
 }

@@ -10,7 +10,6 @@ import (
 	"io"
 	"net"
 	"strings"
-	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/config"
@@ -20,6 +19,7 @@ import (
 // over TLS (RFC 5425). Syslog has no answer. A page counts as delivered when the receiver has read
 // the stream to its end and closed its own half: an orderly receiver does so, a dead one does not.
 type syslog struct {
+	oneShot
 	server   string
 	facility int
 	security *tls.Config // TLS settings; nil means no TLS
@@ -36,8 +36,6 @@ func newSyslog(c *config.Page, trust *x509.CertPool) (Channel, error) {
 	}
 	return s, nil
 }
-
-func (s *syslog) Lasting() (bool, time.Duration) { return false, 0 }
 
 func (s *syslog) Send(ctx context.Context, n *Notice) error {
 	conn, done, err := dialAndCloseOnCancel(ctx, s.server)

@@ -35,9 +35,9 @@ const (
 )
 
 func newWebhook(c *config.Page, trust *x509.CertPool) (Channel, error) {
-	text, err := readSecret(c.Secret)
+	text, err := readSecret("secret", c.Secret)
 	if err != nil {
-		return nil, fmt.Errorf("secret: %w", err)
+		return nil, err
 	}
 	w := &webhook{url: c.URL, client: httpClient(trust)}
 	w.sign, err = webhookSigner(text)

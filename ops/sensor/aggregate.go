@@ -200,11 +200,14 @@ func (g *aggregator) windowKeyOf(id groupID, at time.Time) windowKey {
 
 // findHit returns the hit of a group for an event at a time, or nil. A group may have several hits,
 // because the events of a report may come in any order of their times.
+//
+// A hit's window extends to both sides of its first event, because lines may be out of order. It
+// does not slide, so a long attack alerts the operator again in each window.
 func (g *aggregator) findHit(id groupID, at time.Time) *openHit {
 	o := g.windowKeyOf(id, at)
 	for _, window := range []int64{o.window, o.window - 1, o.window + 1} {
 		o.window = window
-		if a := g.open[o]; a != nil && isInHitWindow(a.anchor, at, g.opt.Window) {
+		if a := g.open[o]; a != nil && at.Sub(a.anchor).Abs() <= g.opt.Window {
 			return a
 		}
 	}
@@ -223,13 +226,6 @@ func (g *aggregator) insertHit(a *openHit) {
 	a.room.hits++
 	g.open[g.windowKeyOf(a.id, a.anchor)] = a
 	g.all = append(g.all, a)
-}
-
-// isInHitWindow reports whether an event is close enough in time to join the hit whose first line
-// has the time anchor. The window extends to both sides, because lines may be out of order. It does
-// not slide, so a long attack alerts the operator again in each window.
-func isInHitWindow(anchor, at time.Time, window time.Duration) bool {
-	return at.Sub(anchor).Abs() <= window
 }
 
 func (g *aggregator) newOpenHit(id groupID, e *event) *openHit {
@@ -264,9 +260,9 @@ func (g *aggregator) addToHit(a *openHit, e *event) {
 	}
 	a.remarks |= e.remarks
 	a.sample.addEvent(e)
-	h.From = g.addAddress(a, h.From, a.from, e.from, e.hint[0])
+	h.From = a.addAddress(h.From, a.from, e.from, e.hint[0])
 	if e.to.IsValid() {
-		h.To = g.addAddress(a, h.To, a.to, e.to, e.hint[1])
+		h.To = a.addAddress(h.To, a.to, e.to, e.hint[1])
 	}
 	if e.port != 0 && !addToBoundedSet(a.ports, e.port, a.room) {
 		a.remarks |= remarkInexact
@@ -275,8 +271,7 @@ func (g *aggregator) addToHit(a *openHit, e *event) {
 
 // addAddress counts a new source or target address of a hit. It returns the hit's list of shown
 // addresses, with the address appended if there is room.
-func (g *aggregator) addAddress(a *openHit, list []string, set map[netip.Addr]struct{}, addr netip.Addr,
-	hint string) []string {
+func (a *openHit) addAddress(list []string, set map[netip.Addr]struct{}, addr netip.Addr, hint string) []string {
 	if _, known := set[addr]; known {
 		return list
 	}
@@ -335,21 +330,21 @@ func (g *aggregator) buildAllHits() (hits []hotline.Hit, below int) {
 
 // reachedThreshold reports whether there are enough events for a hit.
 func (a *openHit) reachedThreshold(opt *Options) bool {
+	sources, targets, _ := a.distinctCounts()
 	switch a.id.Measure {
 	case measureTargets:
-		return a.countDistinctInDimension(1) >= uint(opt.Sweep)
+		return targets >= uint(opt.Sweep)
 	case measureSources:
-		return a.countDistinctInDimension(0) >= uint(opt.Reflectors)
+		return sources >= uint(opt.Reflectors)
 	case measureParty:
 		return a.hit.Count >= uint64(opt.PartyThreshold)
 	}
 	return a.hit.Count >= uint64(opt.Threshold)
 }
 
-// countDistinctInDimension returns how many distinct sources (i = 0), targets (1) or ports (2) the
-// hit is known to have.
-func (a *openHit) countDistinctInDimension(i int) uint {
-	return max(a.base[i], []uint{uint(len(a.from)), uint(len(a.to)), uint(len(a.ports))}[i])
+// distinctCounts returns how many distinct sources, targets and ports the hit is known to have.
+func (a *openHit) distinctCounts() (sources, targets, ports uint) {
+	return max(a.base[0], uint(len(a.from))), max(a.base[1], uint(len(a.to))), max(a.base[2], uint(len(a.ports)))
 }
 
 // buildHit returns the hit with its totals, hint and notes.
@@ -357,9 +352,8 @@ func (g *aggregator) buildHit(a *openHit) hotline.Hit {
 	h := a.hit
 	h.From, h.To, h.Signatures, h.Flows = slices.Clone(h.From), slices.Clone(h.To), slices.Clone(h.Signatures),
 		slices.Clone(h.Flows)
-	h.FromTotal = max(a.countDistinctInDimension(0), uint(len(h.From)))
-	h.ToTotal = max(a.countDistinctInDimension(1), uint(len(h.To)))
-	h.PortTotal = a.countDistinctInDimension(2)
+	sources, targets, ports := a.distinctCounts()
+	h.FromTotal, h.ToTotal, h.PortTotal = max(sources, uint(len(h.From))), max(targets, uint(len(h.To))), ports
 	if h.Port = 0; h.PortTotal == 1 && len(a.ports) == 1 && a.remarks&remarkInexact == 0 {
 		for port := range a.ports {
 			h.Port = port

@@ -5,6 +5,7 @@ import (
 	"io"
 	"net/netip"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/oschwald/maxminddb-golang/v2"
@@ -91,20 +92,18 @@ func (c *Countries) countryHint(h *hotline.Hit, feed map[netip.Addr]string) *hot
 	if c != nil {
 		t.Table, t.Built = c.name, c.built
 	}
-	for _, list := range [][]string{h.From, h.To} {
-		for _, text := range list {
-			addr, err := netip.ParseAddr(text)
-			if err != nil || seen[text] {
-				continue
-			}
-			seen[text] = true
-			code := feed[addr]
-			if c != nil {
-				code = c.countryOf(addr)
-			}
-			if code != "" {
-				t.Countries = append(t.Countries, text+"="+code)
-			}
+	for _, text := range slices.Concat(h.From, h.To) {
+		addr, err := netip.ParseAddr(text)
+		if err != nil || seen[text] {
+			continue
+		}
+		seen[text] = true
+		code := feed[addr]
+		if c != nil {
+			code = c.countryOf(addr)
+		}
+		if code != "" {
+			t.Countries = append(t.Countries, text+"="+code)
 		}
 	}
 	if len(t.Countries) == 0 {

@@ -2,6 +2,7 @@ package sensor
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -107,13 +108,7 @@ func (d *eveDecoder) parseMembers(raw []byte, envelopes int) error {
 	if k := d.line.eventType.kind; envelopes == 0 || k != 0 && k != 'n' {
 		return nil
 	}
-	unwrap := d.line.unwrapShippedEvent
-	if d.line.log.kind == '"' {
-		unwrap = func() ([]byte, error) { return d.extractEventFromStdoutLine(unquote(d.line.log.raw)) }
-	} else if d.line.journal.kind == '"' {
-		unwrap = func() ([]byte, error) { return d.extractEventFromStdoutLine(unquote(d.line.journal.raw) + "\n") }
-	}
-	inside, err := unwrap()
+	inside, err := d.unwrapShippedEvent()
 	if err != nil || inside == nil {
 		return err
 	}
@@ -149,7 +144,14 @@ func (d *eveDecoder) extractEventFromStdoutLine(text string) ([]byte, error) {
 
 // unwrapShippedEvent returns the Suricata event that a log shipper has wrapped in this line, or
 // nil.
-func (l *eveLine) unwrapShippedEvent() ([]byte, error) {
+func (d *eveDecoder) unwrapShippedEvent() ([]byte, error) {
+	l := &d.line
+	if l.log.kind == '"' {
+		return d.extractEventFromStdoutLine(unquote(l.log.raw))
+	}
+	if l.journal.kind == '"' {
+		return d.extractEventFromStdoutLine(unquote(l.journal.raw) + "\n")
+	}
 	holder := l.message
 	if l.event.kind == '{' {
 		var original jsonMember
@@ -197,9 +199,7 @@ func (d *eveDecoder) toObservation() (*observation, error) {
 	if o.sensor == "" {
 		o.sensor = l.sensorName()
 	}
-	if o.protocol = sanitizeForDisplay(strings.ToUpper(protocol), hotline.MaxHitName); o.protocol == "" {
-		o.protocol = "UNKNOWN"
-	}
+	o.protocol = cmp.Or(sanitizeForDisplay(strings.ToUpper(protocol), hotline.MaxHitName), "UNKNOWN")
 	return o, d.parseAlert(o)
 }
 

@@ -84,7 +84,7 @@ func OpenFeed(c FeedConfig) (*Feed, error) {
 	if err := c.Options.Settle(); err != nil {
 		return nil, err
 	}
-	f := &Feed{cfg: c, tail: tailer(newFileTailer(c.Path))}
+	f := &Feed{cfg: c, tail: newFileTailer(c.Path)}
 	if isGlobPattern(c.Path) {
 		f.tail = newGlobTailer(c.Path)
 	}
@@ -315,12 +315,10 @@ func (f *Feed) saveState(now time.Time) error {
 		if len(a.ports) <= hotline.MaxHitAddresses {
 			ports = slices.Sorted(maps.Keys(a.ports))
 		}
-		st.Hits = append(st.Hits,
-			savedHit{groupID: a.id, Anchor: a.anchor, Touched: a.touched, Told: a.told, Dirty: a.dirty, Lines: a.lines,
-				Totals: [3]uint{a.countDistinctInDimension(0), a.countDistinctInDimension(1),
-					a.countDistinctInDimension(2)}, Ports: ports,
-				Remarks: a.remarks, Hit: a.hit,
-				Rows: a.sample.formatRows()})
+		sources, targets, portCount := a.distinctCounts()
+		st.Hits = append(st.Hits, savedHit{groupID: a.id, Anchor: a.anchor, Touched: a.touched, Told: a.told,
+			Dirty: a.dirty, Lines: a.lines, Totals: [3]uint{sources, targets, portCount}, Ports: ports,
+			Remarks: a.remarks, Hit: a.hit, Rows: a.sample.formatRows()})
 	}
 	data, err := json.Marshal(&st)
 	if err != nil {

@@ -94,18 +94,18 @@ func (t *fileTailer) resume(old tailState) error {
 		_, err := t.openNextRotatedFile()
 		return err
 	}
-	names, err := t.newestRotatedFiles()
+	files, err := t.newestRotatedFiles()
 	if err != nil {
 		return err
 	}
 	copied := ""
-	for _, name := range append([]string{t.path}, names...) {
-		same, ok := compareFileWithPosition(name, p)
-		if ok && same {
-			return t.openFile(name, p)
+	for _, f := range append([]changedFile{{name: t.path}}, files...) {
+		sameInode, sameBytes := compareFileWithPosition(f.name, p)
+		if sameBytes && sameInode {
+			return t.openFile(f.name, p)
 		}
-		if ok && copied == "" {
-			copied = name
+		if sameBytes && copied == "" {
+			copied = f.name
 		}
 	}
 	if copied != "" {
@@ -146,7 +146,7 @@ func isRotatedName(name, base string) bool {
 }
 
 // rotatedFiles returns the rotated files of path that changed after a time, oldest first.
-func (t *fileTailer) rotatedFiles(after time.Time) ([]string, error) {
+func (t *fileTailer) rotatedFiles(after time.Time) (found []changedFile, err error) {
 	if t.alone {
 		return nil, nil
 	}
@@ -154,11 +154,6 @@ func (t *fileTailer) rotatedFiles(after time.Time) ([]string, error) {
 	if err != nil {
 		return nil, fmt.Errorf("sensor feed: %w", err)
 	}
-	type sibling struct {
-		name    string
-		changed time.Time
-	}
-	var found []sibling
 	base := filepath.Base(t.path)
 	for _, entry := range list {
 		name := entry.Name()
@@ -167,22 +162,18 @@ func (t *fileTailer) rotatedFiles(after time.Time) ([]string, error) {
 		}
 		info, err := entry.Info()
 		if err == nil && info.Mode().IsRegular() && info.ModTime().After(after) {
-			found = append(found, sibling{filepath.Join(filepath.Dir(t.path), name), info.ModTime()})
+			found = append(found, changedFile{filepath.Join(filepath.Dir(t.path), name), info.ModTime()})
 		}
 	}
-	slices.SortStableFunc(found, func(a, b sibling) int { return a.changed.Compare(b.changed) })
-	names := make([]string, len(found))
-	for i := range found {
-		names[i] = found[i].name
-	}
-	return names, nil
+	slices.SortStableFunc(found, func(a, b changedFile) int { return a.changed.Compare(b.changed) })
+	return found, nil
 }
 
 // newestRotatedFiles returns the newest rotated versions of the log, at most maxRotatedFiles,
 // oldest first.
-func (t *fileTailer) newestRotatedFiles() ([]string, error) {
-	names, err := t.rotatedFiles(time.Time{})
-	return names[max(0, len(names)-maxRotatedFiles):], err
+func (t *fileTailer) newestRotatedFiles() ([]changedFile, error) {
+	files, err := t.rotatedFiles(time.Time{})
+	return files[max(0, len(files)-maxRotatedFiles):], err
 }
 
 // startFresh opens the file for the first time, and sets the time after which rotated files count
@@ -381,11 +372,11 @@ func (t *fileTailer) switchToNextFile(take func([]byte, bool)) (more bool, err e
 // oldestRotatedFile returns the name of the oldest rotated version of the log that changed after a
 // time, or "".
 func (t *fileTailer) oldestRotatedFile(after time.Time) (string, error) {
-	names, err := t.rotatedFiles(after)
-	if err != nil || len(names) == 0 {
+	files, err := t.rotatedFiles(after)
+	if err != nil || len(files) == 0 {
 		return "", err
 	}
-	return names[0], nil
+	return files[0].name, nil
 }
 
 // openNextRotatedFile opens the oldest unread rotated file, unless it is already open, and reports
@@ -417,13 +408,13 @@ func (t *fileTailer) openNextRotatedFile() (bool, error) {
 // Without a copy these lines are lost.
 func (t *fileTailer) resumeAfterTruncate() error {
 	p := t.position()
-	names, err := t.newestRotatedFiles()
+	files, err := t.newestRotatedFiles()
 	if err != nil {
 		return err
 	}
-	for _, name := range slices.Backward(names) {
-		if _, ok := compareFileWithPosition(name, &p); ok {
-			return t.openFile(name, &p)
+	for _, f := range slices.Backward(files) {
+		if _, sameBytes := compareFileWithPosition(f.name, &p); sameBytes {
+			return t.openFile(f.name, &p)
 		}
 	}
 	t.gaps++

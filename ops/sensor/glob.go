@@ -97,14 +97,14 @@ func (p *globTailer) startFresh(now time.Time) error {
 	return err
 }
 
-// globMatch is a file that matches the glob.
-type globMatch struct {
+// changedFile is a file with the time of its last change.
+type changedFile struct {
 	name    string
 	changed time.Time
 }
 
 // filesChangedSince returns the files that changed after a time, the oldest first.
-func (p *globTailer) filesChangedSince(after time.Time) (found []globMatch, err error) {
+func (p *globTailer) filesChangedSince(after time.Time) (found []changedFile, err error) {
 	var names []string
 	for _, glob := range p.globs {
 		list, err := filepath.Glob(glob)
@@ -115,10 +115,10 @@ func (p *globTailer) filesChangedSince(after time.Time) (found []globMatch, err 
 	}
 	for _, name := range names {
 		if info, err := os.Stat(name); err == nil && info.Mode().IsRegular() && info.ModTime().After(after) {
-			found = append(found, globMatch{name, info.ModTime()})
+			found = append(found, changedFile{name, info.ModTime()})
 		}
 	}
-	slices.SortFunc(found, func(a, b globMatch) int { return a.changed.Compare(b.changed) })
+	slices.SortFunc(found, func(a, b changedFile) int { return a.changed.Compare(b.changed) })
 	return found, nil
 }
 

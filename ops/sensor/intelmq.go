@@ -1,6 +1,7 @@
 package sensor
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"net/netip"
@@ -81,16 +82,12 @@ func (d *intelMQDecoder) decode(raw []byte) (*observation, error) {
 	from, to := text("source.ip"), text("destination.ip")
 	kind, identifier := text("classification.type"), text("classification.identifier")
 	d.seen = observation{named: true, fromPort: number("source.port"), port: number("destination.port"),
-		destPort: number("destination.port"),
 		sensor:   d.opt.Sensor,
-		protocol: sanitizeForDisplay(strings.ToUpper(text("protocol.transport")), hotline.MaxHitName)}
+		protocol: cmp.Or(sanitizeForDisplay(strings.ToUpper(text("protocol.transport")), hotline.MaxHitName), "UNKNOWN")}
 	o := &d.seen
 	o.sourcePort = o.fromPort
 	if o.sensor == "" {
 		o.sensor = sanitizeForDisplay(text("feed.name"), hotline.MaxHitName)
-	}
-	if o.protocol == "" {
-		o.protocol = "UNKNOWN"
 	}
 	o.hint = [2]string{countryCodeOrEmpty(text("source.geolocation.cc")),
 		countryCodeOrEmpty(text("destination.geolocation.cc"))}

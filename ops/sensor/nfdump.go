@@ -24,8 +24,6 @@ type flowDecoder struct {
 	seen observation
 }
 
-func newFlowDecoder(g *aggregator) *flowDecoder { return &flowDecoder{g: g} }
-
 // flowRecord holds the fields of an nfdump record that the decoder uses.
 type flowRecord struct {
 	typ, first, received, proto, flags string
@@ -45,7 +43,7 @@ func (d *flowDecoder) decode(raw []byte) (*observation, error) {
 		return nil, errNothing
 	}
 	o := &d.seen
-	*o = observation{sensor: d.g.opt.Sensor, fromPort: rec.fromPort, port: rec.toPort, destPort: rec.toPort,
+	*o = observation{sensor: d.g.opt.Sensor, fromPort: rec.fromPort, port: rec.toPort,
 		sourcePort: rec.fromPort, remarks: remarkFlows}
 	if o.from, err = parseAddress("source address", rec.from); err != nil {
 		return nil, err
@@ -63,10 +61,10 @@ func (d *flowDecoder) decode(raw []byte) (*observation, error) {
 	case rec.proto == "TCP" && strings.Trim(rec.flags, ".") == "":
 		return nil, errNoFlags
 	case rec.proto == "TCP" && strings.Contains(rec.flags, "S") && !strings.Contains(rec.flags, "A"):
-		d.markScanAttempt(o)
+		o.markScanAttempt()
 	case rec.proto == "UDP" && d.g.opt.isReflectorPort(rec.fromPort) && rec.packets > 0 &&
 		rec.bytes/rec.packets >= minReply && d.g.territorySideOf(o.to) != sideInside:
-		d.markAmplifiedReply(o)
+		o.markAmplifiedReply()
 	default:
 		return nil, errNothing
 	}
@@ -78,7 +76,7 @@ var errNoFlags = fmt.Errorf("%w: no TCP flags", errNothing)
 
 // markScanAttempt marks o as a TCP connection that the source opened but never completed, as in a
 // scan.
-func (d *flowDecoder) markScanAttempt(o *observation) {
+func (o *observation) markScanAttempt() {
 	port := strconv.Itoa(int(o.port))
 	o.nature, o.measure, o.protocol = hotline.HitAttack, measureTargets, "TCP"
 	o.family = "sweep of TCP port " + port
@@ -86,7 +84,7 @@ func (d *flowDecoder) markScanAttempt(o *observation) {
 }
 
 // markAmplifiedReply marks o as a large reply from a service known to be abused for amplification.
-func (d *flowDecoder) markAmplifiedReply(o *observation) {
+func (o *observation) markAmplifiedReply() {
 	o.nature, o.measure, o.protocol = hotline.HitReflector, measureSources, "UDP"
 	o.family = "large answers"
 	o.signature = "large answers from UDP port " + strconv.Itoa(int(o.fromPort))

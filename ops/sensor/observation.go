@@ -97,7 +97,7 @@ type observation struct {
 	fromPort   uint16 // port of the packet's sender
 	sourcePort uint16 // port of the address in from, the presumed attacker
 	port       uint16
-	destPort   uint16
+	destPort   uint16 // port of the packet's addressee; only Suricata's lines need it
 	named      bool
 	listed     bool
 	nature     hotline.HitNature

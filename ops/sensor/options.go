@@ -1,6 +1,7 @@
 package sensor
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -184,34 +185,24 @@ func normalizeSignaturePrefixes(list []string) []string {
 }
 
 func (o *Options) setDefaults() {
-	if o.Zone == nil {
-		o.Zone = time.UTC
-	}
-	setIfZero(&o.Window, DefaultWindow)
-	setIfZero(&o.MaxHits, DefaultMaxHits)
-	setIfZero(&o.Threshold, 1)
-	setIfZero(&o.PartyThreshold, DefaultPartyThreshold)
-	setIfZero(&o.Sweep, DefaultSweep)
-	setIfZero(&o.Reflectors, DefaultReflectors)
-	setIfNil(&o.Lists, DefaultLists)
-	setIfNil(&o.Attacks, DefaultAttacks)
-	setIfNil(&o.ReflectorPorts, DefaultReflectorPorts)
-	setIfNil(&o.Merge, func() []string { return []string{MergeFamily} })
-	setIfNil(&o.Directions, func() []hotline.HitDirection {
-		return []hotline.HitDirection{hotline.HitOutbound, hotline.HitUnconfirmed}
-	})
-	setIfNil(&o.Natures, func() []hotline.HitNature { return []hotline.HitNature{hotline.HitAttack} })
+	o.Zone = cmp.Or(o.Zone, time.UTC)
+	o.Window = cmp.Or(o.Window, DefaultWindow)
+	o.MaxHits = cmp.Or(o.MaxHits, DefaultMaxHits)
+	o.Threshold = cmp.Or(o.Threshold, 1)
+	o.PartyThreshold = cmp.Or(o.PartyThreshold, DefaultPartyThreshold)
+	o.Sweep = cmp.Or(o.Sweep, DefaultSweep)
+	o.Reflectors = cmp.Or(o.Reflectors, DefaultReflectors)
+	setIfNil(&o.Lists, DefaultLists()...)
+	setIfNil(&o.Attacks, DefaultAttacks()...)
+	setIfNil(&o.ReflectorPorts, DefaultReflectorPorts()...)
+	setIfNil(&o.Merge, MergeFamily)
+	setIfNil(&o.Directions, hotline.HitOutbound, hotline.HitUnconfirmed)
+	setIfNil(&o.Natures, hotline.HitAttack)
 }
 
-func setIfZero[T int | time.Duration](v *T, def T) {
-	if *v == 0 {
-		*v = def
-	}
-}
-
-func setIfNil[T any](list *[]T, def func() []T) {
+func setIfNil[T any](list *[]T, defaults ...T) {
 	if *list == nil {
-		*list = def()
+		*list = defaults
 	}
 }
 

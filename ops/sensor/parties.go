@@ -133,18 +133,15 @@ func (p *Parties) loadPartyFile(name, code string) error {
 	party := hotline.Party(code)
 	p.counts[party] += 0 // create the count, so that an empty file is reported as empty
 	return forEachNetwork(name, party, func(network netip.Prefix) error {
-		if codes, _ := p.table.Get(network); !strings.Contains(codes, code) {
+		codes, _ := p.table.Get(network)
+		if !strings.Contains(codes, code) {
 			p.counts[party]++
 		}
-		if p.addNetwork(network, code); p.table.Size() > MaxPartyPrefixes {
+		if p.table.Insert(network, joinCodes(codes, code)); p.table.Size() > MaxPartyPrefixes {
 			return fmt.Errorf("all files together list more than %d networks: summarise them", MaxPartyPrefixes)
 		}
 		return nil
 	})
-}
-
-func (p *Parties) addNetwork(network netip.Prefix, code string) {
-	p.table.Modify(network, func(codes string, _ bool) (string, bool) { return joinCodes(codes, code), false })
 }
 
 // joinCodes returns the codes of two lists once each, sorted, with spaces between them.

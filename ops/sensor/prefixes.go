@@ -21,7 +21,6 @@ const MaxPrefixes = 100_000
 // set is immutable and safe for concurrent use.
 type Prefixes struct {
 	table  *bart.Lite
-	size   int
 	digest string
 }
 
@@ -41,9 +40,8 @@ func NewPrefixes(list []string) (*Prefixes, error) {
 		p.table.Insert(prefix)
 		texts = append(texts, prefix.String())
 	}
-	p.size = p.table.Size()
 	slices.Sort(texts)
-	if sum := sha256.Sum256([]byte(strings.Join(slices.Compact(texts), "\n") + "\n")); p.size > 0 {
+	if sum := sha256.Sum256([]byte(strings.Join(slices.Compact(texts), "\n") + "\n")); p.table.Size() > 0 {
 		p.digest = hex.EncodeToString(sum[:])
 	}
 	return p, nil
@@ -82,7 +80,7 @@ func (p *Prefixes) Len() int {
 	if p == nil {
 		return 0
 	}
-	return p.size
+	return p.table.Size()
 }
 
 // localUse lists the non-global ranges that net/netip has no test for: "this network" (RFC 791),

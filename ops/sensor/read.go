@@ -130,7 +130,7 @@ func newDecoder(g *aggregator, fileName string) (decoder, recordSplitter, error)
 	case SourceIntelMQ:
 		return newIntelMQDecoder(g.opt), recordSplitter{}, nil
 	case SourceNfdump:
-		return newFlowDecoder(g), recordSplitter{}, nil
+		return &flowDecoder{g: g}, recordSplitter{}, nil
 	case SourceXARF:
 		return newXARFDecoder(g.opt), recordSplitter{}, nil
 	case SourceZeek:

@@ -103,10 +103,9 @@ func collapseWhitespace(text string) string {
 
 // findingToObservation returns the observation for a finding.
 func findingToObservation(f *indicators.Finding, opt *Options, now time.Time) *observation {
-	title := reportTitle(f.Label, f.Title)
 	o := &observation{
-		at: f.At.UTC(), from: f.From, to: f.To, port: f.Port, destPort: f.Port, named: true,
-		nature: hotline.HitAttack, protocol: f.Protocol, signature: title, family: title,
+		at: f.At.UTC(), from: f.From, to: f.To, port: f.Port, named: true,
+		nature: hotline.HitAttack, protocol: f.Protocol, family: reportTitle(f.Label, f.Title),
 		sensor: cmp.Or(opt.Sensor, sanitizeForDisplay(collapseWhitespace(f.Author), hotline.MaxHitName)),
 		listed: !f.Traffic,
 		label:  f.Label, sourcePort: f.FromPort,

@@ -3,6 +3,7 @@ package sensor
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"encoding/csv"
 	"errors"
 	"fmt"
@@ -282,11 +283,6 @@ func (o *observation) readEndpoints(t *tableReader, from, fromPort, to, toPort [
 	o.fromPort, errs[1] = t.cellPort(fromPort...)
 	o.to, errs[2] = t.cellAddress(to...)
 	o.port, errs[3] = t.cellPort(toPort...)
-	o.sourcePort, o.destPort = o.fromPort, o.port
-	for _, err := range errs {
-		if err != nil {
-			return err
-		}
-	}
-	return nil
+	o.sourcePort = o.fromPort
+	return cmp.Or(errs[:]...)
 }

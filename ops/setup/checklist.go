@@ -29,16 +29,16 @@ func (c *Ceremony) writeChecklist() error {
 func (c *Ceremony) checklistText() string {
 	var b strings.Builder
 	line := func(format string, args ...any) { fmt.Fprintf(&b, format+"\n", args...) }
-	convention, directory := c.docs.Convention(), c.docs.Directory(c.party)
+	convention, directory := c.docs.Convention(), c.ourDirectory()
 	line("RECORD OF THE KEY CEREMONY OF %s\n", c.party)
 	line("Place ______________________   Date ______________   Begin ________   End ________\n")
 	line("[ ] The machine that made the keys had no network.")
 	line("[ ] Root key of %s, read by one person and compared by the other:", c.party)
-	line("      %s", fingerprintOf(convention, c.party))
+	line("      %s", fingerprintOnOneLine(convention.Member(c.party).Root))
 	for _, m := range convention.Parties {
 		if m.Party != c.party {
 			line("[ ] Root key of %s, read to us by %s over ______________________ :", m.Party, m.Party)
-			line("      %s", fingerprintOf(convention, m.Party))
+			line("      %s", fingerprintOnOneLine(m.Root))
 		}
 	}
 	line("[ ] Convention \"%s\", version %d. Every party reads the same id:", convention.Name, convention.Version)
@@ -72,10 +72,6 @@ func (c *Ceremony) checklistText() string {
 	}
 	line("\nKeeper of the root key ______________________   Keeper of its passphrase ______________________")
 	return b.String()
-}
-
-func fingerprintOf(v *hotline.SignedConvention, p hotline.Party) string {
-	return fingerprintOnOneLine(v.Member(p).Root)
 }
 
 func fingerprintOnOneLine(k keys.Public) string {

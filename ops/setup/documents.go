@@ -26,19 +26,19 @@ func (c *Ceremony) agreeOnConvention() error {
 		}
 		return c.signDraft(draft, path)
 	}
-	if held := c.docs.Convention(); held != nil {
-		if err := c.checkGivenConvention(&held.Convention); err != nil {
+	v := c.docs.Convention()
+	if v != nil {
+		if err := c.checkGivenConvention(&v.Convention); err != nil {
 			return err
 		}
 	}
-	named, err := c.isOurRootKeyIn(c.docs.Convention())
+	named, err := c.isOurRootKeyIn(v)
 	if err != nil {
 		return err
 	}
 	if !named {
 		return c.draftFirstConvention(path)
 	}
-	v := c.docs.Convention()
 	c.People.Tell("    %s, version %d, of %s\n    id %s", v.Name, v.Version,
 		strings.Join(memberCodes(&v.Convention), ", "), v.ID)
 	return nil
@@ -156,7 +156,7 @@ func (c *Ceremony) signDraft(d *ceremony.ConventionDraft, path string) error {
 // stepsToJoin says what remains to do for a party that an amendment admitted, or returns "". The
 // other parties' nodes accept nothing from it until one of them has imported its documents.
 func (c *Ceremony) stepsToJoin() (string, error) {
-	d := c.docs.Directory(c.party)
+	d := c.ourDirectory()
 	i := slices.IndexFunc(c.docs.Conventions,
 		func(v *hotline.SignedConvention) bool { return v.Member(c.party) != nil })
 	if i <= 0 || d.Number > 1 {
@@ -178,7 +178,7 @@ func formatTime(t hotline.Time) string {
 // signDirectory signs the directory that party.toml describes, if its number is above the newest
 // signed one.
 func (c *Ceremony) signDirectory() error {
-	held := c.docs.Directory(c.party)
+	held := c.ourDirectory()
 	if held != nil && held.Number == c.directoryFile.Number {
 		if err := c.rejectEditWithOldNumber(held); err != nil {
 			return err
@@ -193,16 +193,25 @@ func (c *Ceremony) signDirectory() error {
 			return err
 		}
 	}
-	c.People.Tell("    directory %d of %s is signed", c.docs.Directory(c.party).Number, c.party)
+	c.People.Tell("    directory %d of %s is signed", c.ourDirectory().Number, c.party)
 	return nil
+}
+
+// draftDirectory returns the directory that c.directoryFile describes at a time.
+func (c *Ceremony) draftDirectory(now hotline.Time) (*hotline.Directory, error) {
+	d, err := ceremony.DraftAfter(c.ourDirectory(), c.directoryFile, now)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", c.pathInFolder(PageFile), err)
+	}
+	return d, nil
 }
 
 // confirmAndSign drafts the directory of c.directoryFile, shows what it changes, and signs it.
 func (c *Ceremony) confirmAndSign() (*hotline.SignedDirectory, error) {
-	held := c.docs.Directory(c.party)
-	d, err := ceremony.DraftAfter(held, c.directoryFile, c.currentTime())
+	held := c.ourDirectory()
+	d, err := c.draftDirectory(c.currentTime())
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", c.pathInFolder(PageFile), err)
+		return nil, err
 	}
 	preview := c.docs.Preview(d, c.currentTime())
 	c.People.Tell("    Directory %d of %s. This machine's clock says %s.\n%s", d.Number, c.party,
@@ -236,9 +245,9 @@ func (c *Ceremony) confirmAndSign() (*hotline.SignedDirectory, error) {
 // rejectEditWithOldNumber refuses a party.toml that was edited without raising its number, since
 // the edit would never take effect.
 func (c *Ceremony) rejectEditWithOldNumber(held *hotline.SignedDirectory) error {
-	page, err := ceremony.DraftAfter(held, c.directoryFile, held.Issued)
+	page, err := c.draftDirectory(held.Issued)
 	if err != nil {
-		return fmt.Errorf("%s: %w", c.pathInFolder(PageFile), err)
+		return err
 	}
 	if slices.Equal(describeNodesAndOfficers(page), describeNodesAndOfficers(&held.Directory)) {
 		return nil

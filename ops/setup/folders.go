@@ -1,7 +1,7 @@
 package setup
 
 import (
-	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -17,6 +17,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/token"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/officer"
 )
 
@@ -25,16 +26,16 @@ const ConfigFile = "hotlined.toml"
 
 // nodeText is the configuration that setup writes. The daemon's defaults hold for all other keys.
 type nodeText struct {
-	Party      string      `toml:"party"`
-	Node       string      `toml:"node"`
-	Data       string      `toml:"data" comment:"Paths begin at this file. As a service of systemd the node keeps its data in /var/lib/hotline/NAME."`
-	Listen     string      `toml:"listen"`
-	ListenTCP  string      `toml:"listen_tcp" comment:"For callers whose network blocks UDP."`
-	Documents  string      `toml:"documents"`
-	Convention string      `toml:"convention"`
-	Keys       keysText    `toml:"keys"`
-	Group      *groupText  `toml:"group,omitempty" comment:"The node was added to a group that exists."`
-	Metrics    metricsText `toml:"metrics" comment:"Health and metrics, for this machine alone."`
+	Party      string         `toml:"party"`
+	Node       string         `toml:"node"`
+	Data       string         `toml:"data" comment:"Paths begin at this file. As a service of systemd the node keeps its data in /var/lib/hotline/NAME."`
+	Listen     string         `toml:"listen"`
+	ListenTCP  string         `toml:"listen_tcp" comment:"For callers whose network blocks UDP."`
+	Documents  string         `toml:"documents"`
+	Convention string         `toml:"convention"`
+	Keys       config.Keys    `toml:"keys"`
+	Group      *groupText     `toml:"group,omitempty" comment:"The node was added to a group that exists."`
+	Metrics    config.Metrics `toml:"metrics" comment:"Health and metrics, for this machine alone."`
 
 	Territory territoryText `toml:"territory" comment:"The party's own networks: sensors tell by them whether an attack comes from here."`
 }
@@ -45,15 +46,6 @@ type territoryText struct {
 
 type groupText struct {
 	Join bool `toml:"join"`
-}
-
-type keysText struct {
-	Dir        string `toml:"dir"`
-	Passphrase string `toml:"passphrase"`
-}
-
-type metricsText struct {
-	Listen string `toml:"listen"`
 }
 
 const nodeHead = `# Configuration of one node. The example file of hotlined explains every key: also how people are woken ([[page]]) and
@@ -106,7 +98,7 @@ func (c *Ceremony) writeNodeFolder(public string) error {
 	if err != nil {
 		return err
 	}
-	if err := createIfMissing(filepath.Join(dir, passphraseFile), append(pass, '\n'), 0o600); err != nil {
+	if err := createIfMissing(filepath.Join(dir, passphraseFile), append(pass, '\n')); err != nil {
 		return err
 	}
 	settings := c.nodeSettings(node.Name, addr)
@@ -116,7 +108,7 @@ func (c *Ceremony) writeNodeFolder(public string) error {
 	if settings.Territory.Prefixes, err = c.readPartyNetworks(); err != nil {
 		return err
 	}
-	if err := createTOML(filepath.Join(dir, ConfigFile), nodeHead, settings); err != nil {
+	if err := writeTOML(filepath.Join(dir, ConfigFile), nodeHead, settings, createIfMissing); err != nil {
 		return err
 	}
 	if err := c.addPagingToNodeConfig(node.Name); err != nil {
@@ -134,11 +126,24 @@ func (c *Ceremony) writeNodeFolder(public string) error {
 	return nil
 }
 
+// readNodeConfig returns a node's configuration, with its paths as written, and its text.
+func readNodeConfig(path string) (*config.Config, []byte, error) {
+	text, err := ceremony.ReadFile(path, maxCopied)
+	if err != nil {
+		return nil, nil, err
+	}
+	cfg, err := config.Parse(text)
+	if err != nil {
+		return nil, nil, fmt.Errorf("%s: %w", path, err)
+	}
+	return cfg, text, nil
+}
+
 func (c *Ceremony) nodeSettings(name string, addr netip.AddrPort) nodeText {
 	return nodeText{Party: string(c.party), Node: name, Data: folderData, Listen: listenAddress(addr),
 		ListenTCP: listenAddress(addr), Documents: documentsDir,
-		Convention: c.docs.Convention().ID.String(), Keys: keysText{Dir: keysDir, Passphrase: folderPassphrase},
-		Metrics: metricsText{Listen: fmt.Sprintf("127.0.0.1:%d", metricsPort(addr.Port()))}}
+		Convention: c.docs.Convention().ID.String(), Keys: config.Keys{Dir: keysDir, Passphrase: folderPassphrase},
+		Metrics: config.Metrics{Listen: fmt.Sprintf("127.0.0.1:%d", metricsPort(addr.Port()))}}
 }
 
 // metricsPort returns the TCP port for the metrics of a node: 9470 for the default port. It differs
@@ -185,12 +190,8 @@ type profileText struct {
 func (c *Ceremony) writeOfficerHome(public string) error {
 	name := roleNameFromPath(public)
 	dir := c.pathInFolder(name)
-	source := c.Given.Source
-	if source == "" {
-		source = "prompt"
-	}
-	settings := profileText{Party: string(c.party), Officer: name, Passphrase: source, Documents: documentsDir,
-		Convention: c.docs.Convention().ID.String()}
+	settings := profileText{Party: string(c.party), Officer: name, Passphrase: cmp.Or(c.Given.Source, "prompt"),
+		Documents: documentsDir, Convention: c.docs.Convention().ID.String()}
 	var err error
 	if settings.Key, err = keyFileOrTokenAddress(public); err != nil {
 		return err
@@ -208,8 +209,8 @@ func (c *Ceremony) writeOfficerHome(public string) error {
 			return err
 		}
 	}
-	if err := createTOML(filepath.Join(dir, officer.SettingsFile),
-		"# Settings of an officer's machine: hotline --help explains them.\n\n", settings); err != nil {
+	if err := writeTOML(filepath.Join(dir, officer.SettingsFile),
+		"# Settings of an officer's machine: hotline --help explains them.\n\n", settings, createIfMissing); err != nil {
 		return err
 	}
 	if err := c.docs.Store(filepath.Join(dir, documentsDir)); err != nil {
@@ -261,7 +262,7 @@ func (c *Ceremony) copySealingKey(dir string) error {
 		if err != nil {
 			return err
 		}
-		if err := createIfMissing(filepath.Join(dir, name), data, 0o600); err != nil {
+		if err := createIfMissing(filepath.Join(dir, name), data); err != nil {
 			return err
 		}
 	}
@@ -281,17 +282,18 @@ func homeHasKey(home string) (bool, error) {
 	return exists(settings.Key)
 }
 
-func createTOML(path, head string, v any) error {
-	text := bytes.NewBufferString(head)
-	if err := toml.NewEncoder(text).Encode(v); err != nil {
+// writeTOML encodes v below the comment head, and stores it with write.
+func writeTOML(path, head string, v any, write func(path string, text []byte) error) error {
+	text, err := toml.Marshal(v)
+	if err != nil {
 		return fmt.Errorf("%s: %w", path, err)
 	}
-	return createIfMissing(path, text.Bytes(), 0o600)
+	return write(path, append([]byte(head), text...))
 }
 
-// createIfMissing writes a file unless one exists.
-func createIfMissing(path string, data []byte, mode os.FileMode) error {
-	if err := keys.Create(path, data, mode); !errors.Is(err, fs.ErrExist) {
+// createIfMissing writes a file for its owner alone, unless one exists.
+func createIfMissing(path string, data []byte) error {
+	if err := keys.Create(path, data, 0o600); !errors.Is(err, fs.ErrExist) {
 		return err
 	}
 	return nil

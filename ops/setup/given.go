@@ -166,13 +166,9 @@ func (c *Ceremony) checkWakeOptions(planned table) error {
 		if there, _ := exists(path); !there {
 			continue
 		}
-		text, err := ceremony.ReadFile(path, maxCopied)
+		cfg, _, err := readNodeConfig(path)
 		if err != nil {
 			return err
-		}
-		cfg, err := config.Parse(text)
-		if err != nil {
-			return fmt.Errorf("%s: %w", path, err)
 		}
 		if node != roleNameFromPath(c.directoryFile.Nodes[0]) {
 			// only the first node has one
@@ -289,7 +285,7 @@ func (c *Ceremony) optionsStillNeeded() string {
 			add("suite", strconv.FormatUint(c.Given.Suite, 10))
 		}
 	}
-	if c.docs.Directory(c.party) == nil {
+	if c.ourDirectory() == nil {
 		add("send-to", c.Given.SendTo...)
 	}
 	if c.Given.NoStart {

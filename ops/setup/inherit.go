@@ -38,7 +38,7 @@ type table = map[string]any
 // some.
 func (c *Ceremony) chooseNodeTemplate(r Replacement) (*nodeTemplate, error) {
 	names := []string{r.Node}
-	for _, n := range c.docs.Directory(c.party).Nodes {
+	for _, n := range c.ourDirectory().Nodes {
 		names = append(names, n.Name)
 	}
 	usual := ""
@@ -73,14 +73,12 @@ func (c *Ceremony) readNodeTemplate(place string) (*nodeTemplate, error) {
 	if info, err := os.Stat(place); err == nil && info.IsDir() {
 		m.file = filepath.Join(place, ConfigFile)
 	}
-	text, err := ceremony.ReadFile(m.file, maxCopied)
+	cfg, text, err := readNodeConfig(m.file)
 	if err != nil {
 		return nil, err
 	}
-	if m.cfg, err = config.Parse(text); err == nil {
-		_, err = strict.Read(text, maxCopied, &m.tree)
-	}
-	if err != nil {
+	m.cfg = cfg
+	if _, err := strict.Read(text, maxCopied, &m.tree); err != nil {
 		return nil, fmt.Errorf("%s: %w", m.file, err)
 	}
 	if pin := m.cfg.Pin(); m.cfg.Party != string(c.party) || !pin.IsZero() && pin != c.docs.Convention().ID {
@@ -130,7 +128,7 @@ func (c *Ceremony) inheritConfig(m *nodeTemplate, name string, addr netip.AddrPo
 // keepValidTemplateAddresses keeps those of the template's addresses that are still valid on the
 // new machine.
 func (c *Ceremony) keepValidTemplateAddresses(m *nodeTemplate, own *nodeText, addr netip.AddrPort) {
-	listed := c.docs.Directory(c.party).Node(m.cfg.Node)
+	listed := c.ourDirectory().Node(m.cfg.Node)
 	if listed != nil && listed.Addr == addr.String() {
 		own.Listen, own.Metrics.Listen = m.cfg.Listen, cmp.Or(m.cfg.Metrics.Listen, own.Metrics.Listen)
 		own.ListenTCP = m.cfg.ListenTCP
@@ -240,13 +238,9 @@ func copyTree(from, to string) error {
 // instructionsForMissingFiles returns an instruction for each file that a node's settings name but
 // its folder lacks.
 func instructionsForMissingFiles(dir string) (steps []Step, err error) {
-	text, err := ceremony.ReadFile(filepath.Join(dir, ConfigFile), maxCopied)
+	cfg, _, err := readNodeConfig(filepath.Join(dir, ConfigFile))
 	if err != nil {
 		return nil, err
-	}
-	cfg, err := config.Parse(text)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", filepath.Join(dir, ConfigFile), err)
 	}
 	need := func(file, what string) {
 		if credential, ok := strings.CutPrefix(file, "credential:"); ok {

@@ -1,7 +1,6 @@
 package setup
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -10,8 +9,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/pelletier/go-toml/v2"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ready"
@@ -76,7 +73,7 @@ func (c *Ceremony) openPartyFolder() error {
 	if err := c.restorePublicFiles(); err != nil {
 		return err
 	}
-	if c.docs.Directory(c.party) == nil {
+	if c.ourDirectory() == nil {
 		return officer.Refuse(hotline.CodeNeed, "finish hotline setup "+strict.Shell(c.Dir)+" first",
 			"%s has no signed directory yet", c.party)
 	}
@@ -141,7 +138,7 @@ func (c *Ceremony) isJobEditSaved(j job) (bool, error) {
 // editAndSignDirectory saves nothing before the root key has signed, so that a "no" leaves no
 // trace.
 func (c *Ceremony) editAndSignDirectory(j job) error {
-	c.directoryFile.Number = max(c.directoryFile.Number, c.docs.Directory(c.party).Number+1)
+	c.directoryFile.Number = max(c.directoryFile.Number, c.ourDirectory().Number+1)
 	if err := j.edit(); err != nil {
 		return err
 	}
@@ -166,17 +163,16 @@ func (c *Ceremony) editAndSignDirectory(j job) error {
 // warning. Gaps that the signed directory already has are allowed, so that they can be closed one
 // at a time.
 func (c *Ceremony) checkRolesStaffed() error {
-	held := c.docs.Directory(c.party)
-	d, err := ceremony.DraftAfter(held, c.directoryFile, c.currentTime())
+	d, err := c.draftDirectory(c.currentTime())
 	if err != nil {
-		return fmt.Errorf("%s: %w", c.pathInFolder(PageFile), err)
+		return err
 	}
 	preview := c.docs.Preview(d, c.currentTime())
 	if c.Given.LockOut || preview.LocksOut {
 		// a directory that locks the officers out is refused at signing
 		return nil
 	}
-	before := unstaffedTasks(c.docs.Preview(&held.Directory, c.currentTime()))
+	before := unstaffedTasks(c.docs.Preview(&c.ourDirectory().Directory, c.currentTime()))
 	gaps := slices.DeleteFunc(unstaffedTasks(preview), func(gap string) bool { return slices.Contains(before, gap) })
 	if len(gaps) == 0 {
 		return nil
@@ -200,7 +196,7 @@ func unstaffedTasks(p ready.Preview) (gaps []string) {
 // describeDirectoryChange describes the party's newest directory, with the instructions for
 // importing it into the group.
 func (c *Ceremony) describeDirectoryChange() (*Changed, error) {
-	d := c.docs.Directory(c.party)
+	d := c.ourDirectory()
 	name, err := ceremony.DocumentName(d.Raw)
 	if err != nil {
 		return nil, err
@@ -253,11 +249,7 @@ func (c *Ceremony) writePartyFile() error {
 				Seat: o.Seat, From: nilIfZero(o.From), Until: nilIfZero(o.Until), Revoked: nilIfZero(o.Revoked),
 				Person: o.Person})
 	}
-	out := bytes.NewBufferString(pageHead)
-	if err := toml.NewEncoder(out).Encode(text); err != nil {
-		return fmt.Errorf("%s: %w", c.pathInFolder(PageFile), err)
-	}
-	return ceremony.ReplaceDraft(c.pathInFolder(PageFile), out.Bytes())
+	return writeTOML(c.pathInFolder(PageFile), pageHead, text, ceremony.ReplaceDraft)
 }
 
 // keyPathForTOML returns the path of a public key file as party.toml should name it. For a copy

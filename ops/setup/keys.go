@@ -15,8 +15,6 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/pelletier/go-toml/v2"
-
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/token"
 	"example.org/hotline/hotline"
@@ -124,10 +122,9 @@ func checkPartyCode(code string) error {
 // It is stored next to the keys, because nodes start unattended.
 func (c *Ceremony) groupPassphrase() ([]byte, error) {
 	path := c.pathInFolder(ceremony.GroupDir, passphraseFile)
-	if there, err := exists(path); err != nil || there {
-		if err != nil {
-			return nil, err
-		}
+	if there, err := exists(path); err != nil {
+		return nil, err
+	} else if there {
 		return keys.Passphrase("file:"+path, nil)
 	}
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
@@ -139,14 +136,20 @@ func (c *Ceremony) groupPassphrase() ([]byte, error) {
 
 // writePublicKeyFile puts a public key into the public folder.
 func (c *Ceremony) writePublicKeyFile(name string, k *ceremony.PublicKey) error {
+	return savePublicKey(k, c.pathInFolder(PublicDir, name), 0o755, writeNewOrIdentical)
+}
+
+// savePublicKey stores a public key file with write, and makes its folder if necessary.
+func savePublicKey(k *ceremony.PublicKey, path string, folderMode fs.FileMode,
+	write func(path string, text []byte) error) error {
 	text, err := k.Encode()
 	if err != nil {
 		return err
 	}
-	if err := os.MkdirAll(c.pathInFolder(PublicDir), 0o755); err != nil {
+	if err := os.MkdirAll(filepath.Dir(path), folderMode); err != nil {
 		return err
 	}
-	return writeNewOrIdentical(c.pathInFolder(PublicDir, name), text)
+	return write(path, text)
 }
 
 // writeNewOrIdentical writes a file, and fails if it already exists with different content.
@@ -239,12 +242,7 @@ func (c *Ceremony) makePartyFile(path string) error {
 	if err != nil {
 		return err
 	}
-	var text bytes.Buffer
-	text.WriteString(pageHead)
-	if err := toml.NewEncoder(&text).Encode(page); err != nil {
-		return fmt.Errorf("%s: %w", path, err)
-	}
-	return ceremony.WriteDraft(path, text.Bytes())
+	return writeTOML(path, pageHead, page, ceremony.WriteDraft)
 }
 
 // printPartyFile prints the officers and nodes in party.toml.
@@ -271,7 +269,7 @@ func (c *Ceremony) printPartyFile() error {
 func (c *Ceremony) makeKeysForNewEntries() error {
 	for _, o := range c.directoryFile.Officers {
 		if name := roleNameFromPath(o.Key); o.Key == c.pathInFolder(officerPublicKeyPath(name)) {
-			if err := c.makeOfficer(name); err != nil {
+			if err := c.makeOfficerKey(c.pathInFolder(name), name); err != nil {
 				return err
 			}
 		}
@@ -284,9 +282,7 @@ func (c *Ceremony) makeKeysForNewEntries() error {
 			}
 			continue
 		}
-		addr, err := c.givenAnswerOrAsk(strings.Join(c.Given.Nodes, " "),
-			Question{Flag: "node", Usual: localNodeAddress(), Check: checkNodes,
-				Text: "Address of the new node " + name + ", as other parties reach it"})
+		addr, err := c.askNodeAddresses("Address of the new node " + name + ", as other parties reach it")
 		if err != nil {
 			return err
 		}
@@ -331,17 +327,17 @@ func (c *Ceremony) makeOfficers() (list []officerText, err error) {
 			return nil, err
 		}
 		list = append(list, officerText{Key: officerPublicKeyPath(name), Roles: roles, Seat: seat})
-		if err := c.makeOfficer(name); err != nil {
+		if err := c.makeOfficerKey(c.pathInFolder(name), name); err != nil {
 			return nil, err
 		}
 	}
 	return list, nil
 }
 
-// makeOfficer makes the key of an officer, unless the officer has brought the public file of their
-// own key.
-func (c *Ceremony) makeOfficer(name string) error {
-	if there, err := exists(c.pathInFolder(officerPublicKeyPath(name))); err != nil || there {
+// makeOfficerKey makes the key of an officer in dir, unless its public file is there: from an
+// earlier run, or because the officer has brought it.
+func (c *Ceremony) makeOfficerKey(dir, name string) error {
+	if there, err := exists(filepath.Join(dir, name+ceremony.PublicExt)); err != nil || there {
 		return err
 	}
 	pass, err := c.People.Secret("passphrase of officer "+name, true)
@@ -349,7 +345,7 @@ func (c *Ceremony) makeOfficer(name string) error {
 		return err
 	}
 	defer clear(pass)
-	_, err = ceremony.NewOfficer(c.pathInFolder(name), name, keys.Ed25519, pass, c.Cost)
+	_, err = ceremony.NewOfficer(dir, name, keys.Ed25519, pass, c.Cost)
 	return err
 }
 
@@ -372,7 +368,7 @@ func (c *Ceremony) checkOfficers(list string) error {
 		}
 		for _, role := range list {
 			if !slices.Contains(hotline.Roles, hotline.Role(role)) {
-				return fmt.Errorf("%s: there is no role %q: choose from %s", name, role, fmt.Sprint(hotline.Roles))
+				return fmt.Errorf("%s: there is no role %q: choose from %s", name, role, hotline.Roles)
 			}
 		}
 	}
@@ -409,10 +405,14 @@ func withDefaultPort(addr string) string {
 // defaultPort is the default port of a node.
 const defaultPort = 4870
 
+func (c *Ceremony) askNodeAddresses(question string) (string, error) {
+	return c.givenAnswerOrAsk(strings.Join(c.Given.Nodes, " "),
+		Question{Flag: "node", Usual: localNodeAddress(), Check: checkNodes, Text: question})
+}
+
 func (c *Ceremony) makeNodes() (list []string, err error) {
-	given, err := c.givenAnswerOrAsk(strings.Join(c.Given.Nodes, " "),
-		Question{Flag: "node", Usual: localNodeAddress(), Check: checkNodes,
-			Text: "Addresses of your nodes, as other parties reach them: one, or three or five parted by blanks"})
+	given, err := c.askNodeAddresses(
+		"Addresses of your nodes, as other parties reach them: one, or three or five parted by blanks")
 	if err != nil {
 		return nil, err
 	}

@@ -2,7 +2,6 @@ package setup
 
 import (
 	"fmt"
-	"net/netip"
 	"strings"
 
 	"example.org/hotline/ops/ceremony"
@@ -81,7 +80,7 @@ func (c *Ceremony) readPartyNetworks() ([]string, error) {
 	list, err := sensor.ReadNetworksOf(c.pathInFolder(NetworksFile), c.party)
 	texts := []string{}
 	for _, p := range list {
-		texts = append(texts, netip.Prefix.String(p))
+		texts = append(texts, p.String())
 	}
 	return texts, err
 }

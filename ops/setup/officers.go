@@ -30,10 +30,11 @@ const (
 // AddOfficer adds an officer, given as NAME=ROLE,ROLE[@SEAT], or sets the roles of one who is
 // listed. public is the public file of a key that the officer has made; without it, one is made.
 func (c *Ceremony) AddOfficer(given, public string) (*Changed, error) {
-	name, duties, _ := strings.Cut(strings.Join(strings.Fields(given), ""), "=")
+	given = strings.Join(strings.Fields(given), "")
+	name, duties, _ := strings.Cut(given, "=")
 	name = strict.Party(name)
 	edit := func() error {
-		if err := c.checkOfficers(strings.Join(strings.Fields(given), "")); err != nil {
+		if err := c.checkOfficers(given); err != nil {
 			return officer.Wrong("", "%v", err)
 		}
 		roles, seat, err := ceremony.ParseDuties(duties)
@@ -53,7 +54,7 @@ func (c *Ceremony) AddOfficer(given, public string) (*Changed, error) {
 			if err != nil {
 				return err
 			}
-			if c.docs.Directory(c.party).Officer(k.Signing.ID()) == nil {
+			if c.ourDirectory().Officer(k.Signing.ID()) == nil {
 				return officer.Refuse(hotline.CodeDuplicate, "run hotline officer renew "+name+" --public FILE",
 					"%s is listed already, with another key", name)
 			}
@@ -165,7 +166,7 @@ func (c *Ceremony) renewOfficerKeys(given Renewal) error {
 	for i := range c.directoryFile.Officers {
 		o := &c.directoryFile.Officers[i]
 		name := roleNameFromPath(o.Key)
-		switch was := c.docs.Directory(c.party).OfficerByName(name); {
+		switch was := c.ourDirectory().OfficerByName(name); {
 		case !given.includesOfficer(o):
 		case given.NewKey:
 			o.From, o.Until, o.Revoked = time.Time{}, until, time.Time{}
@@ -219,7 +220,7 @@ func (c *Ceremony) unknownOfficerError(name string) error {
 // rejectIfUnchanged returns errNoChange if c.directoryFile lists the nodes and officers of the
 // signed directory.
 func (c *Ceremony) rejectIfUnchanged() error {
-	held := c.docs.Directory(c.party)
+	held := c.ourDirectory()
 	d, err := ceremony.DraftAfter(held, c.directoryFile, c.currentTime())
 	if err != nil || !slices.Equal(describeNodesAndOfficers(d), describeNodesAndOfficers(&held.Directory)) {
 		return err
@@ -240,16 +241,7 @@ func (c *Ceremony) assignNewKey(o *ceremony.PageOfficer, name, public string) er
 	if public != "" {
 		return c.importOfficerKey(public, name, o.Key)
 	}
-	if there, err := exists(o.Key); err != nil || there {
-		return err
-	}
-	pass, err := c.People.Secret("passphrase of officer "+name, true)
-	if err != nil {
-		return err
-	}
-	defer clear(pass)
-	_, err = ceremony.NewOfficer(dir, name, keys.Ed25519, pass, c.Cost)
-	return err
+	return c.makeOfficerKey(dir, name)
 }
 
 func (c *Ceremony) importOfficerKey(from, name, to string) error {
@@ -260,14 +252,7 @@ func (c *Ceremony) importOfficerKey(from, name, to string) error {
 	if k.Name != name {
 		return hotline.Refuse(hotline.CodeDocument, "%s holds the key of %s, not of %s", from, k.Name, name)
 	}
-	text, err := k.Encode()
-	if err != nil {
-		return err
-	}
-	if err := os.MkdirAll(filepath.Dir(to), 0o700); err != nil {
-		return err
-	}
-	return ceremony.ReplaceDraft(to, text)
+	return savePublicKey(k, to, 0o700, ceremony.ReplaceDraft)
 }
 
 // installPendingOfficerKeys moves the new keys of the signed directory to their officers' homes.

@@ -143,16 +143,9 @@ func (c *Ceremony) addPagingToNodeConfig(node string) error {
 		return err
 	}
 	path := c.pathInFolder(node, ConfigFile)
-	text, err := ceremony.ReadFile(path, maxCopied)
-	if err != nil {
+	cfg, text, err := readNodeConfig(path)
+	if err != nil || len(cfg.Pages) > 0 {
 		return err
-	}
-	cfg, err := config.Parse(text)
-	if err != nil {
-		return fmt.Errorf("%s: %w", path, err)
-	}
-	if len(cfg.Pages) > 0 {
-		return nil
 	}
 	if node != roleNameFromPath(c.directoryFile.Nodes[0]) {
 		delete(tree, "envelopes")

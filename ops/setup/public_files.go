@@ -1,9 +1,6 @@
 package setup
 
 import (
-	"fmt"
-	"os"
-
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/strict"
@@ -21,7 +18,7 @@ func (c *Ceremony) restorePublicFiles() error {
 		return err
 	}
 	c.away = map[string]bool{}
-	held := c.docs.Directory(c.party)
+	held := c.ourDirectory()
 	if held == nil {
 		return nil
 	}
@@ -48,20 +45,13 @@ func (c *Ceremony) restorePublicFile(d *hotline.Directory, path *string) error {
 	if k == nil {
 		return nil
 	}
-	text, err := k.Encode()
-	if err != nil {
-		return err
-	}
-	if err := os.MkdirAll(c.pathInFolder(listedDir), 0o755); err != nil {
-		return err
-	}
 	*path, c.away[k.Name] = c.pathInFolder(listedDir, k.Name+ceremony.PublicExt), true
-	return ceremony.ReplaceDraft(*path, text)
+	return savePublicKey(k, *path, 0o755, ceremony.ReplaceDraft)
 }
 
 // isNodeAddedLater reports whether a node was added to a group that has nodes already.
 func (c *Ceremony) isNodeAddedLater(node string) bool {
-	newest := c.docs.Directory(c.party)
+	newest := c.ourDirectory()
 	for _, d := range c.docs.Directories[c.party] {
 		if d.Generation == newest.Generation {
 			return d.Node(node) == nil
@@ -72,7 +62,7 @@ func (c *Ceremony) isNodeAddedLater(node string) bool {
 
 // printImportSteps prints how to import the new directory into the running group.
 func (c *Ceremony) printImportSteps() error {
-	d := c.docs.Directory(c.party)
+	d := c.ourDirectory()
 	if d.Number == 1 {
 		return nil
 	}
@@ -90,7 +80,7 @@ func (c *Ceremony) printImportSteps() error {
 
 // nodeStartCommandLine returns the command that starts a node on its machine for the first time.
 func (c *Ceremony) nodeStartCommandLine(node string) string {
-	command := fmt.Sprintf("hotline node start %s", node)
+	command := "hotline node start " + node
 	if len(c.directoryFile.Nodes) > 1 && !c.isNodeAddedLater(node) {
 		command += " --new-group"
 	}

@@ -46,7 +46,7 @@ func (c *Ceremony) closeLog(r *recovery.Record, confirmed []hotline.Party) error
 			r.Absent = append(r.Absent, m.Party)
 		}
 	}
-	held := c.docs.Directory(c.party)
+	held := c.ourDirectory()
 	switch r.Next(&held.Directory) {
 	case recovery.Opened:
 		return errNoChange
@@ -64,7 +64,7 @@ func (c *Ceremony) closeLog(r *recovery.Record, confirmed []hotline.Party) error
 // largestVerifiedHead verifies the log heads in a recovery record, and returns the largest. The
 // record is not trusted, because it came from a networked machine.
 func (c *Ceremony) largestVerifiedHead(r *recovery.Record) (*recovery.Head, error) {
-	held := c.docs.Directory(c.party)
+	held := c.ourDirectory()
 	switch {
 	case r.Party != c.party:
 		return nil, officer.Refuse(hotline.CodeDocument, "name the folder of that party with --dir",
@@ -82,8 +82,9 @@ func (c *Ceremony) largestVerifiedHead(r *recovery.Record) (*recovery.Head, erro
 	for _, d := range c.docs.Of(c.party) {
 		log = append(log, d.Log)
 	}
+	log = slices.Compact(log)
 	for _, h := range r.Proven() {
-		if err := h.Verify(c.party, c.docs.Convention().ID, slices.Compact(slices.Clone(log))); err != nil {
+		if err := h.Verify(c.party, c.docs.Convention().ID, log); err != nil {
 			return nil, officer.Refuse(hotline.CodeBadSignature, "carry the file here again",
 				"the head of %d entries is not signed by the log key of %s: %v", h.Size, c.party, err)
 		}

@@ -40,7 +40,7 @@ func (c *Ceremony) ReplaceNode(r Replacement) (*Changed, error) {
 }
 
 func (c *Ceremony) replaceNodeInDraft(r Replacement) error {
-	held := c.docs.Directory(c.party)
+	held := c.ourDirectory()
 	old := held.Node(r.Node)
 	if old == nil {
 		return c.alreadyReplacedError(r)
@@ -84,7 +84,7 @@ func (c *Ceremony) replaceNodeInDraft(r Replacement) error {
 // alreadyReplacedError returns errNoChange if an earlier run has replaced the node as requested,
 // and a refusal otherwise.
 func (c *Ceremony) alreadyReplacedError(r Replacement) error {
-	held := c.docs.Directory(c.party)
+	held := c.ourDirectory()
 	_, next := c.findReplacedNode(r.Node)
 	if next == nil {
 		var names []string
@@ -126,7 +126,7 @@ func (c *Ceremony) askNewNodeAddress(given string, old *hotline.Node) (netip.Add
 		if err != nil || a.Addr().IsUnspecified() || a.Port() == 0 {
 			return fmt.Errorf("%q is no address of a node: write IP:port, like 192.0.2.1:%d", text, defaultPort)
 		}
-		for _, n := range c.docs.Directory(c.party).Nodes {
+		for _, n := range c.ourDirectory().Nodes {
 			if n.Addr == a.String() && n.Name != old.Name {
 				return fmt.Errorf("%s is the address of %s, which stays: give another one", a, n.Name)
 			}
@@ -170,16 +170,13 @@ func (c *Ceremony) makeUnlistedNode(name string, addr netip.AddrPort) error {
 	if err := c.makeNode(name, addr.String()); err != nil {
 		return err
 	}
-	public, err := ceremony.LoadPublicKey(c.pathInFolder(nodePublicKeyPath(name)), keys.PurposeTLS)
+	path := c.pathInFolder(nodePublicKeyPath(name))
+	public, err := ceremony.LoadPublicKey(path, keys.PurposeTLS)
 	if err != nil || public.Address == addr.String() {
 		return err
 	}
 	public.Address = addr.String()
-	text, err := public.Encode()
-	if err != nil {
-		return err
-	}
-	return ceremony.ReplaceDraft(c.pathInFolder(nodePublicKeyPath(name)), text)
+	return savePublicKey(public, path, 0o700, ceremony.ReplaceDraft)
 }
 
 // replacementInstructions returns the instructions to follow on the machines. They are derived from
@@ -190,7 +187,7 @@ func (c *Ceremony) replacementInstructions(name, path string) ([]Step, error) {
 		return nil, fmt.Errorf("the directories in %s do not show which node replaces %s",
 			c.pathInFolder(PublicDir), name)
 	}
-	nodes := c.docs.Directory(c.party).Nodes
+	nodes := c.ourDirectory().Nodes
 	survivor := nodes[slices.IndexFunc(nodes, func(n hotline.Node) bool {
 		return n.Name != next.Name || len(nodes) == 1
 	})].Name

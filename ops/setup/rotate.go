@@ -25,7 +25,7 @@ func (c *Ceremony) RotateKeys() (*Changed, error) {
 		return nil, err
 	}
 	set := c.directoryFile.Group
-	if !c.docs.Directory(c.party).KeepsLog() {
+	if !c.ourDirectory().KeepsLog() {
 		file := keys.PurposeSealing + ceremony.KeyExt
 		r.Next = slices.Insert(r.Next, 0, Step{
 			Text: "Carry " + filepath.Join(set, file) +
@@ -84,7 +84,7 @@ func (c *Ceremony) currentKeysDir() string {
 // isKeyStillNeeded reports whether a signed directory of the party names a key that is not
 // destroyed.
 func (c *Ceremony) isKeyStillNeeded(purpose string, id keys.ID) bool {
-	if purpose == keys.PurposeSealing && c.docs.Directory(c.party).Destroys(id) {
+	if purpose == keys.PurposeSealing && c.ourDirectory().Destroys(id) {
 		return false
 	}
 	return slices.ContainsFunc(c.docs.Of(c.party), func(d *hotline.SignedDirectory) bool {
@@ -136,7 +136,7 @@ func (c *Ceremony) retiredKeys() (list []retiredKey) {
 // findRetiredKey returns the retired sealing key of the directory with this number. If there is
 // none, the error lists the keys that can be destroyed.
 func (c *Ceremony) findRetiredKey(number uint64) (retiredKey, error) {
-	newest := c.docs.Directory(c.party)
+	newest := c.ourDirectory()
 	if !newest.KeepsLog() {
 		return retiredKey{}, officer.Refuse(hotline.CodeDocument,
 			"to erase old bodies, remove the key's files from the officers' homes yourself",
@@ -172,7 +172,7 @@ func (c *Ceremony) DestroyKey(number uint64) (*Changed, error) {
 		if err != nil {
 			return err
 		}
-		if c.docs.Directory(c.party).Destroys(k.id) {
+		if c.ourDirectory().Destroys(k.id) {
 			return errNoChange
 		}
 		c.People.Tell("This cannot be undone. The party will no longer read the bodies and files that were sealed to "+
@@ -199,7 +199,7 @@ func (c *Ceremony) FinishDestruction(number uint64) (*Changed, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !c.docs.Directory(c.party).Destroys(k.id) {
+	if !c.ourDirectory().Destroys(k.id) {
 		return nil, officer.Refuse(hotline.CodeNeed, "run the command without --finish first",
 			"no directory orders the key %x destroyed", k.id[:8])
 	}

@@ -34,8 +34,8 @@ func (n *Node) startService(ctx context.Context, cfg *config.Config, places serv
 	if os.Geteuid() != 0 {
 		return fmt.Errorf("only root starts the service %s: run this command with sudo", unit)
 	}
-	dir := filepath.Join(places.folders, cfg.Node)
-	if err := moveRecoveredData(cfg.Data, filepath.Join(places.data, cfg.Node)); err != nil {
+	dir, data := filepath.Join(places.folders, cfg.Node), filepath.Join(places.data, cfg.Node)
+	if err := moveRecoveredData(cfg.Data, data); err != nil {
 		return err
 	}
 	there, err := exists(dir)
@@ -43,12 +43,12 @@ func (n *Node) startService(ctx context.Context, cfg *config.Config, places serv
 		return err
 	}
 	if !there {
-		if err := installNodeFolder(n.Dir, dir, filepath.Join(places.data, cfg.Node)); err != nil {
+		if err := installNodeFolder(n.Dir, dir, data); err != nil {
 			return err
 		}
 		n.Tell("    %s is the folder of the service; remove %s", dir, n.Dir)
 	}
-	for _, owned := range []string{dir, filepath.Join(places.data, cfg.Node)} {
+	for _, owned := range []string{dir, data} {
 		if err := chownTree(owned, places.user); err != nil {
 			return err
 		}

@@ -139,7 +139,7 @@ func (c *Ceremony) Run(ctx context.Context) (*Result, error) {
 	if there, err := exists(c.Dir); err == nil && !there {
 		c.People.Tell("%s", welcome)
 	}
-	if len(c.Given.Nodes) > 0 && c.Given.Post != "" && !sameAnswer(c.Given.Post, "") {
+	if len(c.Given.Nodes) > 0 && !sameAnswer(c.Given.Post, "") {
 		return r, errors.New("--post is for a party without nodes: leave out --post or --node")
 	}
 	if c.Dir == "" {
@@ -197,6 +197,9 @@ func (c *Ceremony) pathInFolder(names ...string) string {
 }
 
 func (c *Ceremony) currentTime() hotline.Time { return hotline.Time(c.Now().UnixMilli()) }
+
+// ourDirectory returns the party's newest signed directory, or nil.
+func (c *Ceremony) ourDirectory() *hotline.SignedDirectory { return c.docs.Directory(c.party) }
 
 func exists(path string) (bool, error) {
 	_, err := os.Stat(path)

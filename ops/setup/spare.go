@@ -1,6 +1,7 @@
 package setup
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -53,10 +54,7 @@ func (c *Ceremony) ensureSpareKey() error {
 // makeSpareKey copies the root key to the spare folder unless it is already there, then tests the
 // copy by reading, decrypting and signing with it.
 func (c *Ceremony) makeSpareKey(original string, pass []byte) error {
-	dir := c.Given.Spare
-	if dir == "" {
-		dir = c.pathInFolder(spareDir)
-	}
+	dir := cmp.Or(c.Given.Spare, c.pathInFolder(spareDir))
 	spare := filepath.Join(dir, ceremony.RootKeyFile)
 	a, errSpare := os.Stat(spare)
 	if b, err := os.Stat(original); errSpare == nil && err == nil && os.SameFile(a, b) {

@@ -42,7 +42,7 @@ func (c *Ceremony) startSingleNode(ctx context.Context, r *Result) error {
 		if err != nil {
 			return err
 		}
-		if c.away[node.Name] || c.docs.Directory(c.party).Number > 1 && !c.isNodeAddedLater(node.Name) &&
+		if c.away[node.Name] || c.ourDirectory().Number > 1 && !c.isNodeAddedLater(node.Name) &&
 			len(c.directoryFile.Nodes) > 1 {
 			continue
 		}
