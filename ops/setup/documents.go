@@ -40,12 +40,13 @@ func (c *Ceremony) agreeOnConvention() error {
 		return c.draftFirstConvention(path)
 	}
 	c.People.Tell("    %s, version %d, of %s\n    id %s", v.Name, v.Version,
-		strings.Join(memberCodes(&v.Convention), ", "), v.ID)
+		strings.Join(memberCodes(v.Parties), ", "), v.ID)
 	return nil
 }
 
-func memberCodes(c *hotline.Convention) (list []string) {
-	for _, m := range c.Parties {
+// memberCodes returns the members' codes for display, with advisers marked as such.
+func memberCodes(members []hotline.Member) (list []string) {
+	for _, m := range members {
 		if m.Adviser {
 			m.Party += " (adviser)"
 		}
@@ -58,7 +59,7 @@ func memberCodes(c *hotline.Convention) (list []string) {
 func (c *Ceremony) draftFirstConvention(path string) error {
 	if held := c.docs.Convention(); held != nil {
 		return c.waitForParties(fmt.Sprintf("The convention of %s does not name %s yet: one of them drafts an amendment with %s.pub and puts it into the folder that you get (ops/CONVENTION.md, Join).",
-			strings.Join(memberCodes(&held.Convention), ", "), c.party, c.party))
+			strings.Join(memberCodes(held.Parties), ", "), c.party, c.party))
 	}
 	roots, err := c.otherRootKeys()
 	if err != nil {
@@ -121,7 +122,7 @@ func (c *Ceremony) signDraft(d *ceremony.ConventionDraft, path string) error {
 	}
 	c.People.Tell("    %s, version %d, of %s, valid from %s\n    hash %s\n    The text is %s: read it.",
 		d.Convention.Name, d.Convention.Version,
-		strings.Join(memberCodes(&d.Convention), ", "), formatTime(d.Convention.ValidFrom), hash, path)
+		strings.Join(memberCodes(d.Convention.Parties), ", "), formatTime(d.Convention.ValidFrom), hash, path)
 	if slices.Contains(d.WaitsFor(), string(c.party)) {
 		if err := c.requireConsent(fmt.Sprintf("Does every party read the same hash, and does %s sign this convention?",
 			c.party)); err != nil {

@@ -77,9 +77,10 @@ func (c *Ceremony) testLines(ctx context.Context, r *Result) error {
 
 // partiesWithoutDirectory returns the other members whose signed directory has not arrived.
 func (c *Ceremony) partiesWithoutDirectory() []string {
-	return slices.DeleteFunc(memberCodes(&c.docs.Convention().Convention), func(code string) bool {
-		return code == string(c.party) || slices.Contains(c.docs.Parties(), hotline.Party(code))
-	})
+	members := slices.Clone(c.docs.Convention().Parties)
+	return memberCodes(slices.DeleteFunc(members, func(m hotline.Member) bool {
+		return m.Party == c.party || c.docs.Directory(m.Party) != nil
+	}))
 }
 
 // testableParties returns the parties to which a TEST can be sent.

@@ -335,3 +335,15 @@ func TestPartyJoinsAConvention(t *testing.T) {
 		t.Errorf("the folder of XA's node lacks version 2 or the directory of XC: %v", err)
 	}
 }
+
+// Promise: setup asks for an adviser's directory only until it has arrived.
+func TestAdviserWithDirectoryIsNotMissing(t *testing.T) {
+	members := []hotline.Member{{Party: "XA"}, {Party: "XB", Adviser: true}, {Party: "XC", Adviser: true}}
+	c := Ceremony{party: "XA", docs: &ceremony.Documents{
+		Conventions: []*hotline.SignedConvention{{Convention: hotline.Convention{Parties: members}}},
+		Directories: map[hotline.Party][]*hotline.SignedDirectory{"XB": {{}}},
+	}}
+	if got, want := c.partiesWithoutDirectory(), []string{"XC (adviser)"}; !slices.Equal(got, want) {
+		t.Errorf("parties without a directory: %q, want %q", got, want)
+	}
+}
