@@ -28,7 +28,7 @@ var departureEdits = []edit{
 	// Hook for the departures "backdate" and "undetected".
 	{"hotline/ledger/submit.go", "index := r.addEntry(hotline.EntrySent, s.localStatementScope(st, r.t), hotline.Outside, sent)", "index := r.addSentOrCheat(st, sent)"},
 	// Hook for the departure "carrier".
-	{"hotline/node/passage.go", "p.group.Commit(ctx, &ledger.Command{Type: ledger.Submit, Statement: raw}).Err()", "thisNode.claimPassage(ctx, x.from, &ledger.Command{Type: ledger.Submit, Statement: raw})"},
+	{"hotline/node/relay_recorder.go", "p.group.Commit(ctx, &ledger.Command{Type: ledger.Submit, Statement: raw}).Err()", "thisNode.claimPassage(ctx, x.from, &ledger.Command{Type: ledger.Submit, Statement: raw})"},
 	// Hook for the departure "silent".
 	{"hotline/ledger/deadline.go", "	c := d.Clocks[d.Next]\n	d.Next++\n",
 		"	c := d.Clocks[d.Next]\n	d.Next++\n	if Departs(\"silent\") && d.Class == hotline.DutyAcknowledge && c.Permille >= hotline.Deadline {\n		return\n	}\n"},
@@ -238,7 +238,7 @@ func (n *Node) applyToCopy(ctx context.Context, c *ledger.Command) (*ledger.Stat
 	}
 	n.group.Stamp(ctx, c)
 	r := s.Apply(c)
-	return s, r, group.Refused(r)
+	return s, r, group.ResultError(r)
 }
 
 // exportRealOrForged answers an officer's request for an export. The departure "rewrite" gives

@@ -123,8 +123,8 @@ func (h *commandHandler) completeDuplicateReply(t *group.Reply) {
 	}
 }
 
-// prepareCommand checks a command before it is proposed, and adds an anchor to a statement.
-func (h *commandHandler) prepareCommand(c *ledger.Command) error {
+// checkAndAnchorCommand checks a command before it is proposed, and adds an anchor to a statement.
+func (h *commandHandler) checkAndAnchorCommand(c *ledger.Command) error {
 	if err := h.maySign(); err != nil {
 		return err
 	}
@@ -146,7 +146,7 @@ func (h *commandHandler) verify(c *ledger.Command) error {
 	if c.Type != ledger.Document {
 		return h.store.Judge().Verify(c, h.store.Own) // takes no lock, so it does not delay Apply
 	}
-	return h.docs.Check(c.Document)
+	return h.docs.ValidateDocument(c.Document)
 }
 
 // checkSuspended refuses a statement or draft whose author has a suspended key. Suspensions are

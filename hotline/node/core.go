@@ -22,15 +22,15 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// initBaseComponents builds the components that must exist before the store and the keys are
+// initComponentsBeforeStore builds the components that must exist before the store and the keys are
 // opened.
-func (n *Node) initBaseComponents() {
+func (n *Node) initComponentsBeforeStore() {
 	n.docs = &documents.View{Party: hotline.Party(n.cfg.Party), Now: n.now}
 	n.roster = &roster.Tracker{Docs: n.docs, Cache: documents.OpenCache(n.cfg.Data, n.log), Changed: n.applyRoster}
 	n.local.watchers, n.peers.lines = desks.NewWatchers(), newLineStats(n.now)
 	n.metrics = newMetrics(n)
 	n.group = group.New(group.Config{Self: n.cfg.Node, Log: n.log, Now: n.now, Answer: n.routeGroupRequest,
-		Started: n.awaitStarted, Prepare: n.commands.prepareCommand, CountUnproven: n.metrics.unproven.Inc})
+		Started: n.awaitStarted, Prepare: n.commands.checkAndAnchorCommand, CountUnproven: n.metrics.unproven.Inc})
 }
 
 // initSigning builds the components that decide whether and what the group signs. The store and the

@@ -167,9 +167,9 @@ func (s *senders) removeDelivery(e *ledger.Effect) {
 	}
 }
 
-// applyNewDocuments gives each sender the current terms and number of peer nodes after a new
-// convention or directory, and makes it offer the new documents to its peer.
-func (s *senders) applyNewDocuments() {
+// reconfigureAndOfferDocuments gives each sender the current terms and number of peer nodes after a
+// new convention or directory, and makes it offer the new documents to its peer.
+func (s *senders) reconfigureAndOfferDocuments() {
 	for _, p := range s.peers() {
 		x := s.senderFor(p.Party)
 		if x == nil {

@@ -41,14 +41,14 @@ func (x *sender) sendNeededDocuments(ctx context.Context, path int, need *link.N
 		path = by
 		if err != nil || a.Code != "" {
 			x.log.Warn("peer did not accept a document that it needs", "peer", x.peer, "why",
-				describeOfferFailure(a, err))
+				describeFailedAnswer(a, err))
 			return true
 		}
 	}
 	return true
 }
 
-func describeOfferFailure(a *link.Answer, err error) string {
+func describeFailedAnswer(a *link.Answer, err error) string {
 	if err != nil {
 		return err.Error()
 	}

@@ -234,7 +234,7 @@ func (ev *envelopes) importDocuments(ctx context.Context, from hotline.Party, li
 	for _, raw := range list {
 		st, err := hotline.Parse(raw)
 		if err == nil {
-			ev.store.View(func(s *ledger.State) { err = documents.CheckNotInLedger(s, st) })
+			ev.store.View(func(s *ledger.State) { err = documents.RefuseKnownDocument(s, st) })
 			if err != nil {
 				continue
 			}

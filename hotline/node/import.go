@@ -22,11 +22,11 @@ var ErrKnown = errors.New("the document is known already")
 func (n *Node) Preview(ctx context.Context, raw []byte) (*ready.Preview, error) {
 	_ = n.catchUpWithLeader(ctx) // without a leader, fall back on this node's state
 	if st, err := hotline.Parse(raw); err == nil {
-		if n.store.View(func(s *ledger.State) { err = documents.CheckNotInLedger(s, st) }); err != nil {
+		if n.store.View(func(s *ledger.State) { err = documents.RefuseKnownDocument(s, st) }); err != nil {
 			return nil, ErrKnown
 		}
 	}
-	if err := n.docs.Check(raw); err != nil {
+	if err := n.docs.ValidateDocument(raw); err != nil {
 		return nil, err
 	}
 	if err := n.local.checker.CheckNodesSupportSuite(raw); err != nil {
@@ -69,9 +69,9 @@ func (n *Node) Import(ctx context.Context, raw []byte, lockOut bool) error {
 	return t.Err()
 }
 
-// lockoutAlarm returns an alarm text if our newest directory in the documents folder is refused
-// because it would leave no officer able to act.
-func (n *Node) lockoutAlarm() string {
+// refusedDirectoryAlarm returns an alarm text if our newest directory in the documents folder is
+// refused because it would leave no officer able to act.
+func (n *Node) refusedDirectoryAlarm() string {
 	d, newer := n.docs.OwnDirectoryInFolder(), false
 	n.store.View(func(s *ledger.State) {
 		newer = s.Directory(d.Party) != nil && s.Directory(d.Party).Number < d.Number

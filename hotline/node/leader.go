@@ -173,7 +173,7 @@ func (l *leader) bootstrapLedger(ctx context.Context) error {
 		first := l.docs.Folder.Conventions[0]
 		c := &ledger.Command{Type: ledger.Genesis, Genesis: &hotline.Genesis{Party: d.Party, Generation: d.Generation,
 			Convention: first.ID, Rules: ledger.RulesFor(d.Generation)}}
-		if err := l.group.EnsureApplied(ctx, c); err != nil {
+		if err := l.group.ProposeAllowingDuplicate(ctx, c); err != nil {
 			return err
 		}
 	}
@@ -189,7 +189,7 @@ func (l *leader) proposeFolderDocuments(ctx context.Context) error {
 	for _, raw := range l.docs.MissingFromLedger() {
 		err := cmp.Or(l.checkLockOut(raw), l.checkSuite(raw))
 		if err == nil {
-			err = l.group.EnsureApplied(ctx, &ledger.Command{Type: ledger.Document, Document: raw})
+			err = l.group.ProposeAllowingDuplicate(ctx, &ledger.Command{Type: ledger.Document, Document: raw})
 		}
 		if err != nil && (group.IsTransient(err) || ctx.Err() != nil) {
 			return err
@@ -273,7 +273,7 @@ func (l *leader) dispatchEffects(s *senders, x *composeQueue, list []ledger.Effe
 		case ledger.Compose:
 			x.addIfNotPending(e.Ask)
 		case ledger.Published:
-			s.applyNewDocuments()
+			s.reconfigureAndOfferDocuments()
 		case ledger.Page:
 			l.pager.NotifyPageDue(e)
 		case ledger.Stop:
@@ -302,7 +302,7 @@ func (l *leader) resumeOpenWork(s *senders, x *composeQueue) {
 	// Apply.
 	l.dispatchEffects(s, x, append(open, l.pendingDeliveries()...))
 	l.queueGroupStatements(x)
-	s.applyNewDocuments()
+	s.reconfigureAndOfferDocuments()
 }
 
 // pendingDeliveries returns a Deliver effect for each of our statements that has no receipt yet.

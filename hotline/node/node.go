@@ -97,7 +97,7 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 	n := &Node{cfg: cfg, opt: opt, clock: clock, log: opt.Logger.With("node", cfg.Node), started: make(chan struct{})}
 	n.ctx, n.cancel = context.WithCancel(context.Background())
 	n.stop = sync.OnceValue(n.shutdown)
-	n.initBaseComponents()
+	n.initComponentsBeforeStore()
 	bootstrap, err := n.openStoreAndKeys()
 	if err == nil {
 		err = n.joinGroup(bootstrap)
@@ -120,14 +120,14 @@ func (n *Node) openStoreAndKeys() (bootstrap bool, err error) {
 		return false, err
 	}
 	openStore := sync.OnceValue(func() (err error) {
-		n.store, err = store.Open(n.cfg.Data, n.log, n.routeEffects, n.roster.Update)
+		n.store, err = store.Open(n.cfg.Data, n.log, n.routeEffects, n.roster.RebuildRoster)
 		return err
 	})
 	if restart {
 		// Open the store while the keys are decrypted: with a long log, both take equally long.
 		go openStore()
 	}
-	if err = n.loadCredentials(); err == nil {
+	if err = n.loadDocumentsAndSecrets(); err == nil {
 		bootstrap, err = mayBootstrap(n.cfg, restart, len(n.docs.OwnDirectoryInFolder().Nodes))
 	}
 	if restart || err == nil { // a refused first start writes no file
@@ -136,8 +136,8 @@ func (n *Node) openStoreAndKeys() (bootstrap bool, err error) {
 	return bootstrap, err
 }
 
-// loadCredentials reads the documents, the keys and the secrets of the page channels.
-func (n *Node) loadCredentials() (err error) {
+// loadDocumentsAndSecrets reads the documents, the keys and the secrets of the page channels.
+func (n *Node) loadDocumentsAndSecrets() (err error) {
 	if n.docs.Folder, err = OpenDocuments(n.cfg); err != nil {
 		return fmt.Errorf("documents: %w", err)
 	}
@@ -161,7 +161,7 @@ func (n *Node) joinGroup(bootstrap bool) error {
 	}
 	// Open the socket before Raft starts: an unreachable member would call elections that it cannot
 	// win.
-	if err := n.openPeerServices(); err != nil {
+	if err := n.openGatewayAndSocket(); err != nil {
 		return err
 	}
 	if bootstrap {
@@ -193,7 +193,7 @@ func (n *Node) start() {
 	n.startGoroutine(n.members.FollowNodeChanges)
 	n.startGoroutine(n.members.OfferDirectoryLoop)
 	n.startGoroutine(n.rotation.DestroyLoop)
-	n.startGoroutine(n.peers.passages.run)
+	n.startGoroutine(n.peers.recorder.run)
 	n.startGoroutine(n.peers.files.Run)
 	if n.peers.gateway != nil {
 		n.startGoroutine(n.peers.gateway.Run)

@@ -31,14 +31,14 @@ type peerServices struct {
 	deliverer deliverer
 	envelopes envelopes
 	relay     relay
-	passages  relayRecorder
+	recorder  relayRecorder
 	bodies    bodyChecker
 	gateway   *gateway.Gateway // nil if the envelope gateway is disabled
 	files     *filestore.Store
 }
 
-// openPeerServices opens the gateway and the socket, and starts accepting connections.
-func (n *Node) openPeerServices() (err error) {
+// openGatewayAndSocket opens the gateway and the socket, and starts accepting connections.
+func (n *Node) openGatewayAndSocket() (err error) {
 	p := &n.peers
 	if p.gateway, err = n.openGateway(n.cfg.Envelopes); err != nil {
 		return err
@@ -81,11 +81,11 @@ func (n *Node) wirePeers() {
 		unseal: func(use func(*keys.SealingPrivate) error) error {
 			return n.keys.Group.Unseal(n.docs.OwnDirectory().Sealing.ID(), use)
 		}}
-	p.passages = relayRecorder{log: n.log, header: n.composer.DefaultHeader, sign: n.composer.Sign, group: n.group,
+	p.recorder = relayRecorder{log: n.log, header: n.composer.DefaultHeader, sign: n.composer.Sign, group: n.group,
 		rate:  peerLimiter{pace: rate.Every(hotline.PassedOnPause), burst: hotline.PassedOnBurst},
-		queue: make(chan relayedEnvelope, passageQueueSize)}
+		queue: make(chan relayedEnvelope, confirmationQueueSize)}
 	p.relay = relay{party: party, forwards: n.cfg.Envelopes.PassOn, store: n.store, envelopes: &p.envelopes,
-		line: p.line, passages: &p.passages, log: n.log, now: n.now, peers: peers, refused: m.refused,
+		line: p.line, recorder: &p.recorder, log: n.log, now: n.now, peers: peers, refused: m.refused,
 		rate:       peerLimiter{pace: hotline.DocumentRate, burst: hotline.DocumentBurst},
 		flashSlots: make(chan struct{}, maxForwardedFlash), wake: relayNow}
 	p.bodies = bodyChecker{store: n.store, log: n.log, open: n.keys.OpenStatement,

@@ -110,7 +110,7 @@ func (n *Node) componentFindings() (list []ready.Finding) {
 		add(ready.ConfigChanged, "the configuration file has changed, but the node still runs with the old settings")
 	}
 	add(ready.LadderLost, errorText(n.heads.CheckLadderRestored()))
-	add(ready.ClosedEarly, errorText(n.heads.CheckClosingHead()))
+	add(ready.ClosedEarly, errorText(n.heads.CheckPreviousGenerationHeads()))
 	add(ready.PeerLostLog, n.peers.deliverer.pendingRedeliveryAlarms()...)
 	add(ready.SendAgain, n.peers.deliverer.refusedRedeliveryAlarms()...)
 	add(ready.WrongKeys, errorText(n.checkHoldsGroupKeys()))
@@ -124,7 +124,7 @@ func (n *Node) componentFindings() (list []ready.Finding) {
 		add(ready.ClockWrong, "time is not proven: no majority of the group's clocks agrees with this node's, and deadlines wait")
 	}
 	add(ready.BadDocument, errorText(n.docs.Folder.Fault()))
-	add(ready.BadDocument, n.roster.Cache.WriteFailure(), n.lockoutAlarm())
+	add(ready.BadDocument, n.roster.Cache.WriteFailure(), n.refusedDirectoryAlarm())
 	add(ready.AmendmentWaits, n.local.checker.BlockedAmendmentAlarm(), n.peers.deliverer.amendmentAlarm())
 	if n.group.Leading.Load() { // only the leader collects cosignatures
 		add(ready.NotWitnessed, n.local.cosigned.MissingCosignatureAlarm())
@@ -181,9 +181,9 @@ func (n *Node) canAcceptStatements() bool {
 	return n.isStarted() && n.Healthy() == nil && n.checkHoldsGroupKeys() == nil
 }
 
-// reportUnreachableNodes logs the unreachable nodes of our group, and alerts the desks that watch
+// alertDesksToSilentNodes logs the unreachable nodes of our group, and alerts the desks that watch
 // this node.
-func (n *Node) reportUnreachableNodes() {
+func (n *Node) alertDesksToSilentNodes() {
 	var list []ledger.Effect
 	for _, text := range n.SilentNodes() {
 		n.log.Error(text)

@@ -28,7 +28,7 @@ type relay struct {
 	store     *store.Store
 	envelopes *envelopes
 	line      *link.Line
-	passages  *relayRecorder
+	recorder  *relayRecorder
 	log       *slog.Logger
 	now       func() hotline.Time
 	peers     func() []link.Peer
@@ -142,12 +142,12 @@ func (rl *relay) sendViaThirdParties(ctx context.Context, o lateStatement, attem
 		return
 	}
 	q := &link.Question{Envelope: raw}
-	if conventionSupportsKind(rl.store, rl.now(), hotline.KindPassedOn) && !rl.isAdviser(rl.party) {
+	if conventionSupportsKind(rl.store, rl.now(), hotline.KindPassedOn) && !rl.isAdvisoryParty(rl.party) {
 		q.Statement = &o.id
 	}
 	var others []hotline.Party
 	for _, p := range rl.peers() {
-		if p.Party != o.to && !rl.isAdviser(p.Party) {
+		if p.Party != o.to && !rl.isAdvisoryParty(p.Party) {
 			others = append(others, p.Party)
 		}
 	}
@@ -165,7 +165,7 @@ func (rl *relay) sendViaThirdParties(ctx context.Context, o lateStatement, attem
 		}
 		if err != nil || a.Code != "" {
 			rl.log.Info("relaying returned no receipt", "peer", o.to, "by", by, "id", o.id.Short(),
-				"why", describeOfferFailure(a, err))
+				"why", describeFailedAnswer(a, err))
 		}
 		if asked++; asked == partiesPerAttempt || ctx.Err() != nil {
 			return
@@ -183,9 +183,9 @@ func (rl *relay) forwardingTimeout(by, to hotline.Party) time.Duration {
 	return relayTimeout + needs
 }
 
-// isAdviser reports whether the convention lists p as an adviser. An adviser must not learn who
-// writes to whom, so we never ask it to relay, and never tell it that we relayed an envelope.
-func (rl *relay) isAdviser(p hotline.Party) (is bool) {
+// isAdvisoryParty reports whether the convention lists p as an adviser. An adviser must not learn
+// who writes to whom, so we never ask it to relay, and never tell it that we relayed an envelope.
+func (rl *relay) isAdvisoryParty(p hotline.Party) (is bool) {
 	rl.store.View(func(s *ledger.State) {
 		c := s.Convention(rl.now())
 		is = c != nil && c.Advises(p)
@@ -258,7 +258,7 @@ func (rl *relay) Carry(ctx context.Context, from hotline.Party, q *link.Question
 	}
 	rl.log.Info("an envelope was passed on", "from", from, "to", h.To, "code", code)
 	if q.Statement != nil && conventionSupportsKind(rl.store, rl.now(), hotline.KindPassedOn) {
-		rl.passages.enqueueRelayConfirmation(relayedEnvelope{from,
+		rl.recorder.enqueueConfirmation(relayedEnvelope{from,
 			hotline.PassedOn{To: h.To, Statement: *q.Statement, Envelope: sha256.Sum256(q.Envelope), Code: code}})
 	}
 	if err != nil || a.Code == hotline.CodeNeed {

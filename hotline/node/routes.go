@@ -57,7 +57,7 @@ func (n *Node) routeGroupRequest(ctx context.Context, a *group.Request) *group.R
 	case a.DirectoryAfter != 0:
 		return n.members.ServeNewerDirectory(a.DirectoryAfter)
 	case a.Piece != nil:
-		return n.peers.files.ServeGroupNode(a.Piece)
+		return n.peers.files.StoreOrReadPiece(a.Piece)
 	case a.Keys != nil:
 		return n.keys.AnswerKeyQuery(*a.Keys)
 	case a.Report:
@@ -89,7 +89,7 @@ func (n *Node) routeEffects(list []ledger.Effect) {
 		}
 	}
 	if published {
-		n.roster.Update()
+		n.roster.RebuildRoster()
 	}
 	if n.group.Leading.Load() {
 		n.leader.enqueueEffects(list)
@@ -137,7 +137,7 @@ func (n *Node) Carry(ctx context.Context, from hotline.Party, q *link.Question) 
 
 // Piece returns part of a sealed file to a peer. It implements link.Keeper.
 func (n *Node) Piece(ctx context.Context, from hotline.Party, f *link.FilePart) *link.Answer {
-	return n.peers.files.Piece(ctx, from, f)
+	return n.peers.files.ServePieceToPeer(ctx, from, f)
 }
 
 // Handle answers an officer's request. It implements desk.Host.

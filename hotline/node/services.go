@@ -81,7 +81,7 @@ func (n *Node) startServices() {
 	n.startGoroutine(func(ctx context.Context) {
 		n.local.poller.Run(ctx, func(newlySilent bool) {
 			if newlySilent {
-				n.reportUnreachableNodes()
+				n.alertDesksToSilentNodes()
 			}
 			n.confirmClockJump()
 		})
@@ -104,7 +104,7 @@ func (n *Node) initReadiness(party hotline.Party) {
 
 func (n *Node) openWitnessServices(party hotline.Party) error {
 	n.local.witness = witness.Witness{Party: party, Store: n.store, Log: n.log, Now: n.now, MaySign: n.heads.MaySign,
-		Verify: n.commands.verify, Commit: n.commitViaLeader, Propose: n.group.EnsureApplied,
+		Verify: n.commands.verify, Commit: n.commitViaLeader, Propose: n.group.ProposeAllowingDuplicate,
 		Signers: func() []keys.Signer {
 			d := n.docs.OwnDirectory()
 			return []keys.Signer{n.keys.Signer(keys.PurposeWitness, d.Witness),
@@ -129,9 +129,9 @@ func (n *Node) openWitnessServices(party hotline.Party) error {
 func (n *Node) initDesks(party hotline.Party) {
 	n.local.desks = desks.Dispatcher{Now: n.now, Log: n.log, CatchUp: n.catchUpWithLeader,
 		Reader: &desks.Reader{Store: n.store, Now: n.now, OpenBody: n.keys.OpenStatement,
-			CacheKey:        n.keys.SearchCacheKey,
-			Receipt:         n.peers.prover.signReceipt,
-			RecordsPassages: func() bool { return conventionSupportsKind(n.store, n.now(), hotline.KindPassedOn) },
+			CacheKey:      n.keys.SearchCacheKey,
+			Receipt:       n.peers.prover.signReceipt,
+			RecordsRelays: func() bool { return conventionSupportsKind(n.store, n.now(), hotline.KindPassedOn) },
 			Tender: func(i uint64) ([]byte, error) {
 				p, err := n.peers.prover.signTender(i)
 				if err != nil {
@@ -161,7 +161,7 @@ func (n *Node) initDesks(party hotline.Party) {
 			Substitutes: n.officersOrSubstitutes},
 		Envelopes: desks.Envelopes{Outgoing: n.peers.envelopes.serveOutgoingEnvelopes,
 			Incoming: n.peers.envelopes.Import},
-		Files: desks.Files{Upload: n.peers.files.Upload, Download: n.peers.files.Read, List: n.peers.files.List},
+		Files: desks.Files{Upload: n.peers.files.Upload, Download: n.peers.files.SendPiece, List: n.peers.files.SendFileList},
 	}
 }
 
@@ -205,8 +205,8 @@ func (n *Node) Checkpoint(ctx context.Context, from hotline.Party, raw []byte) *
 // LookAtSensors describes the newest lines of each sensor's file, by sensor name. If a file cannot
 // be read, its description is the error.
 func LookAtSensors(cfg *config.Config) (map[string]string, error) {
-	return sensors.DescribeNewestLines(cfg)
+	return sensors.DescribeRecentSensorOutput(cfg)
 }
 
 // CheckSensors reports whether the configured sensors' files and tables can be opened.
-func CheckSensors(cfg *config.Config) error { return sensors.Check(cfg) }
+func CheckSensors(cfg *config.Config) error { return sensors.CheckFilesOpen(cfg) }

@@ -128,12 +128,12 @@ func (t *serialTransport) handleHeartbeat(rpc raft.RPC) {
 	rpc.Respond(&raft.AppendEntriesResponse{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax},
 		Term: said.Term, Success: true}, nil)
 	t.lastHeartbeat.setToNow()
-	t.queueLeaderNotice(said)
+	t.tryPassToRaft(said)
 }
 
-// queueLeaderNotice passes the main loop a message from the leader that needs no answer. It drops
+// tryPassToRaft passes the main loop a message from the leader that needs no answer. It drops
 // the message if another is pending, since the leader will soon send the next.
-func (t *serialTransport) queueLeaderNotice(m *raft.AppendEntriesRequest) {
+func (t *serialTransport) tryPassToRaft(m *raft.AppendEntriesRequest) {
 	select {
 	case t.answered <- raft.RPC{Command: m, RespChan: make(chan raft.RPCResponse, 1)}:
 	default:
@@ -146,7 +146,7 @@ func (t *serialTransport) AppendEntries(id raft.ServerID, at raft.ServerAddress,
 	answer *raft.AppendEntriesResponse) error {
 	if n := len(m.Entries); n > 0 || m.PrevLogEntry > 0 {
 		//lint:ignore SA1019 no version of Raft in use reads this field
-		m.Leader = t.leaderFieldFor(id, m.Leader)
+		m.Leader = t.markVoterInLeaderField(id, m.Leader)
 		err := t.NetworkTransport.AppendEntries(id, at, m, answer)
 		if err != nil || !answer.Success {
 			return errors.Join(err, t.verifyRefusedEntryChecksums(m))

@@ -160,7 +160,7 @@ func (m *Member) start() error {
 	if m.lock, err = lockDir(m.cfg.Dir); err != nil {
 		return err
 	}
-	if err := checkLostDisk(m.cfg.Dir); err != nil {
+	if err := checkLostDiskMarker(m.cfg.Dir); err != nil {
 		return err
 	}
 	if m.disk, err = m.cfg.openLog(filepath.Join(m.cfg.Dir, logFolder), &m.cfg); err != nil {
@@ -318,7 +318,7 @@ func removeSupersededLog(log *checksummedLog, snapshots *snapshotStore) error {
 	case err != nil || last == 0:
 		return err
 	case first > list[0].Index+1:
-		// Earlier releases could leave a gap between snapshot and log (see offer.go).
+		// Earlier releases could leave a gap between snapshot and log (see install_snapshot.go).
 		return fmt.Errorf("%w: entries %d to %d are missing behind the newest snapshot; %s", errCorrupt,
 			list[0].Index+1, first-1, rebuildAdvice)
 	case first > list[0].Index:

@@ -131,7 +131,7 @@ func (m *Member) serveRequest(s stream, from string, kind byte) {
 
 func (m *Member) handleRequest(ctx context.Context, s stream, from string, kind byte) (byte, []byte) {
 	if kind == kindStatus {
-		return m.handleStatus(ctx, s, from)
+		return m.handleProgressRequest(ctx, s, from)
 	}
 	if m.cfg.Serve == nil || m.isStopped() {
 		return answerStopped, nil
@@ -160,9 +160,9 @@ func (m *Member) handleRequest(ctx context.Context, s stream, from string, kind 
 	return answerOK, response
 }
 
-// handleStatus answers a request for this member's progress. A request from CatchUp holds the
-// sender's term, and only a leader that can confirm its progress answers it.
-func (m *Member) handleStatus(ctx context.Context, s stream, from string) (byte, []byte) {
+// handleProgressRequest answers a request for this member's progress. A request from CatchUp holds
+// the sender's term, and only a leader that can confirm its progress answers it.
+func (m *Member) handleProgressRequest(ctx context.Context, s stream, from string) (byte, []byte) {
 	var term [8]byte
 	_ = s.SetReadDeadline(time.Now().Add(headerTimeout))
 	switch _, err := io.ReadFull(s, term[:]); {

@@ -153,7 +153,7 @@ func (ev *Events) eventForEntry(who *desk.Officer, raw []byte) (*desk.Event, err
 		}
 		e.Type, e.Duty, e.Peer, e.Due, e.Case = desk.EventDue, c.Duty, c.Peer, c.Due, entry.Scope.Case
 		e.Overdue, e.Office, e.Targets, e.Seat = c.Overdue, c.Office, c.Targets, c.Seat
-		st, err = ev.findStatementThatOpenedDuty(c.Subject)
+		st, err = ev.findStatementByID(c.Subject)
 	case *hotline.Document:
 		return documentPublishedEvent(entry.Time, c.Raw)
 	case *hotline.Genesis:
@@ -178,7 +178,7 @@ func (ev *Events) eventForEntry(who *desk.Officer, raw []byte) (*desk.Event, err
 		if h.Kind != hotline.KindRetract || e.Type != desk.EventReceived && e.Type != desk.EventAccepted {
 			return nil, nil
 		}
-		if of, err := ev.findStatementThatOpenedDuty(*h.Re); of == nil || of.Header.From != h.From || !who.MaySee(of) {
+		if of, err := ev.findStatementByID(*h.Re); of == nil || of.Header.From != h.From || !who.MaySee(of) {
 			return nil, err
 		}
 	}
@@ -190,8 +190,9 @@ func (ev *Events) eventForEntry(who *desk.Officer, raw []byte) (*desk.Event, err
 	return e, nil
 }
 
-// findStatementThatOpenedDuty returns the statement that opened a duty, or nil if no statement did.
-func (ev *Events) findStatementThatOpenedDuty(id hotline.ID) (*hotline.Statement, error) {
+// findStatementByID returns the logged statement with this id, or nil if there is none: not every
+// duty is about a statement.
+func (ev *Events) findStatementByID(id hotline.ID) (*hotline.Statement, error) {
 	if id.IsZero() {
 		return nil, nil
 	}

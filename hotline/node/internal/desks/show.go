@@ -21,7 +21,7 @@ type Reader struct {
 	// Tender signs the tender for a statement that we sent, and Receipt signs the receipt for one
 	// that we received.
 	Tender, Receipt func(index uint64) ([]byte, error)
-	RecordsPassages func() bool // whether the convention lets relays record what they forward
+	RecordsRelays   func() bool // whether the convention lets relays record what they forward
 }
 
 func (rd *Reader) showLadder(r *desk.LadderRequest, send sendFunc) error {
@@ -243,7 +243,7 @@ func (rd *Reader) addDeliveryEvidence(i uint64, content any, v *desk.ShowView) {
 		var last hotline.Time
 		v.Receipts, last = rd.findReceipts(i, v.Item.ID, c)
 		v.Handed = rd.findHandovers(i, c)
-		if rd.RecordsPassages() && !v.Item.Kind.ByLineAlone() && rd.mayHaveBeenRelayed(&v.Item, len(v.Receipts), last) {
+		if rd.RecordsRelays() && !v.Item.Kind.ByLineAlone() && rd.mayHaveBeenRelayed(&v.Item, len(v.Receipts), last) {
 			v.PassedOn = findRelayReports(logscan.StatementsOfKindAfter(rd.Store, hotline.KindPassedOn, i), v.Item.ID)
 		}
 	}

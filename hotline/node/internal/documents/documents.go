@@ -107,10 +107,10 @@ func NewestDirectoriesInFolder(docs *ceremony.Documents) []*hotline.SignedDirect
 	return list
 }
 
-// Check refuses a document that Apply would refuse, so that a peer cannot fill the Raft log with
-// bad documents. It verifies signatures only of unknown documents, and without the store's lock,
-// because a large directory takes a while.
-func (v *View) Check(raw []byte) (err error) {
+// ValidateDocument refuses a document that Apply would refuse, so that a peer cannot fill the Raft
+// log with bad documents. It verifies signatures only of unknown documents, and without the store's
+// lock, because a large directory takes a while.
+func (v *View) ValidateDocument(raw []byte) (err error) {
 	st, err := hotline.Parse(raw)
 	if err != nil {
 		return err
@@ -118,7 +118,7 @@ func (v *View) Check(raw []byte) (err error) {
 	var versions []*hotline.SignedConvention
 	v.Store.View(func(s *ledger.State) {
 		versions = s.Conventions()
-		err = CheckNotInLedger(s, st)
+		err = RefuseKnownDocument(s, st)
 	})
 	if err != nil {
 		return err
@@ -144,8 +144,9 @@ func (v *View) Check(raw []byte) (err error) {
 	return err
 }
 
-// CheckNotInLedger returns an error if the ledger already holds this exact convention or directory.
-func CheckNotInLedger(s *ledger.State, st *hotline.Statement) error {
+// RefuseKnownDocument returns an error if the ledger already holds this exact convention or
+// directory.
+func RefuseKnownDocument(s *ledger.State, st *hotline.Statement) error {
 	switch st.Header.Kind {
 	case hotline.KindConvention:
 		for _, c := range s.Conventions() {

@@ -130,13 +130,13 @@ func (s *Store) downloadFile(ctx context.Context, t *fileRef) (pause time.Durati
 	return 0
 }
 
-// source fetches the bytes of a file at an offset from one node. It returns nil on failure.
-type source func(ctx context.Context, from uint64) []byte
+// pieceSource fetches the bytes of a file at an offset from one node. It returns nil on failure.
+type pieceSource func(ctx context.Context, from uint64) []byte
 
 // nodesToDownloadFrom returns the nodes that may hold a file, starting with the rest of our group.
 // The leader adds the nodes of the statement's author and then those of its addressees, so a party
 // that has lost its own files gets them back.
-func (s *Store) nodesToDownloadFrom(t *fileRef) (list []source) {
+func (s *Store) nodesToDownloadFrom(t *fileRef) (list []pieceSource) {
 	for _, name := range s.Group.OtherNodes() {
 		list = append(list, func(ctx context.Context, from uint64) []byte {
 			return s.fetchFromGroupNode(ctx, name, t.fileHash(), from)
@@ -156,7 +156,7 @@ func (s *Store) nodesToDownloadFrom(t *fileRef) (list []source) {
 // newPeerSource returns a source for a node of another party. It requests one piece at first and
 // doubles that up to hotline.FilePieces concurrent requests, which fills a high-latency link
 // without timing out on a slow one.
-func (s *Store) newPeerSource(t *fileRef, of hotline.Party, path int) source {
+func (s *Store) newPeerSource(t *fileRef, of hotline.Party, path int) pieceSource {
 	atOnce := 1
 	return func(ctx context.Context, from uint64) []byte {
 		for ; ; atOnce = 1 {

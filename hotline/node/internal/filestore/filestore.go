@@ -62,8 +62,8 @@ func New(c Config) *Store {
 		index: fileRefIndex{wait: map[hotline.ID]hotline.Time{}, downloading: map[hotline.Party]bool{}}}
 }
 
-// Piece returns part of a file to a peer that is entitled to it. It implements link.Keeper.
-func (s *Store) Piece(_ context.Context, from hotline.Party, f *link.FilePart) *link.Answer {
+// ServePieceToPeer returns part of a file to a peer that is entitled to it.
+func (s *Store) ServePieceToPeer(_ context.Context, from hotline.Party, f *link.FilePart) *link.Answer {
 	switch {
 	case !s.index.partyMayRead(from, f.Name):
 		return &link.Answer{Code: hotline.CodeNotFound, Text: "no statement of yours or to you names this file"}
@@ -79,9 +79,10 @@ func (s *Store) Piece(_ context.Context, from hotline.Party, f *link.FilePart) *
 	return &link.Answer{Piece: piece}
 }
 
-// ServeGroupNode handles a request from another node of our group. It stores the piece and replies
-// with how many bytes of the file it now holds or, if p.Size is zero, with the bytes at p.From.
-func (s *Store) ServeGroupNode(p *group.FilePiece) *group.Reply {
+// StoreOrReadPiece handles a request from another node of our group. It stores the piece and
+// replies with how many bytes of the file it now holds or, if p.Size is zero, with the bytes at
+// p.From.
+func (s *Store) StoreOrReadPiece(p *group.FilePiece) *group.Reply {
 	var t group.Reply
 	var err error
 	if p.Size > 0 {
@@ -118,7 +119,7 @@ func (s *Store) Upload(ctx context.Context, r *desk.KeepRequest, send func(*desk
 	for i, name := range others {
 		wg.Go(func() { held[1+i] = s.Group.AskNode(ctx, name, &group.Request{Piece: p}).Index })
 	}
-	t := s.ServeGroupNode(p)
+	t := s.StoreOrReadPiece(p)
 	held[0] = t.Index
 	wg.Wait()
 	if t.Code != "" {
@@ -145,9 +146,9 @@ func (s *Store) ownFilesSize() (bytes uint64) {
 // memberTimeout limits a request to another node of our group.
 const memberTimeout = 3 * time.Second
 
-// Read sends an officer part of a sealed file, fetching it from another node of our group if
+// SendPiece sends an officer part of a sealed file, fetching it from another node of our group if
 // necessary.
-func (s *Store) Read(ctx context.Context, r *desk.PieceRequest, send func(*desk.Reply) error) error {
+func (s *Store) SendPiece(ctx context.Context, r *desk.PieceRequest, send func(*desk.Reply) error) error {
 	if r.Verify {
 		if err := s.folder.Verify(r.Name); err != nil {
 			s.Log.Error("a sealed file is damaged: check the disk", "why", err)
@@ -167,8 +168,8 @@ func (s *Store) Read(ctx context.Context, r *desk.PieceRequest, send func(*desk.
 	return send(&desk.Reply{Piece: &desk.PieceView{Bytes: piece}})
 }
 
-// List sends an officer the files that statements and drafts refer to, newest first.
-func (s *Store) List(send func(*desk.Reply) error) error {
+// SendFileList sends an officer the files that statements and drafts refer to, newest first.
+func (s *Store) SendFileList(send func(*desk.Reply) error) error {
 	list := s.index.filesWithinQuota()
 	slices.Reverse(list)
 	for i := range list {

@@ -25,7 +25,7 @@ func (t *fileRef) involvesParty(p hotline.Party) bool { return t.by == p || slic
 // fileRefIndex lists the files that the log refers to, and tracks their downloads.
 type fileRefIndex struct {
 	mu     sync.Mutex
-	tags   []*fileRef // files attached to logged statements, in log order
+	refs   []*fileRef // files attached to logged statements, in log order
 	drafts []*fileRef // files attached to drafts, oldest first
 	// earliest time to request each file again; hotline.LastTime means never
 	wait        map[hotline.ID]hotline.Time
@@ -38,7 +38,7 @@ func (x *fileRefIndex) add(t *fileRef) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	count := 0
-	for _, known := range x.tags {
+	for _, known := range x.refs {
 		if known.by != t.by {
 			continue
 		}
@@ -50,7 +50,7 @@ func (x *fileRefIndex) add(t *fileRef) {
 		count++
 	}
 	if count < hotline.MaxFileTags {
-		x.tags = append(x.tags, t)
+		x.refs = append(x.refs, t)
 	}
 }
 
@@ -60,7 +60,7 @@ func (x *fileRefIndex) replaceDraftsDropOldRefs(drafts []*fileRef, oldest hotlin
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.drafts = drafts
-	x.tags = slices.DeleteFunc(x.tags, func(t *fileRef) bool { return t.since < oldest })
+	x.refs = slices.DeleteFunc(x.refs, func(t *fileRef) bool { return t.since < oldest })
 }
 
 // dropRemovedFiles forgets the files that an operator has removed, which frees quota. It also
@@ -68,7 +68,7 @@ func (x *fileRefIndex) replaceDraftsDropOldRefs(drafts []*fileRef, oldest hotlin
 func (x *fileRefIndex) dropRemovedFiles(removed func(hotline.ID) bool) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	x.tags = slices.DeleteFunc(x.tags, func(t *fileRef) bool { return removed(t.fileHash()) })
+	x.refs = slices.DeleteFunc(x.refs, func(t *fileRef) bool { return removed(t.fileHash()) })
 	clear(x.wait)
 }
 
@@ -78,7 +78,7 @@ func (x *fileRefIndex) filesWithinQuota() (list []fileRef) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	used, seen := map[hotline.Party]uint64{}, map[hotline.ID]bool{}
-	for _, t := range slices.Concat(x.tags, x.drafts) {
+	for _, t := range slices.Concat(x.refs, x.drafts) {
 		if size := t.file.Sealed.Size; !seen[t.fileHash()] && used[t.by]+size <= hotline.FilesOfOne {
 			used[t.by] += size
 			seen[t.fileHash()] = true
@@ -92,7 +92,7 @@ func (x *fileRefIndex) filesWithinQuota() (list []fileRef) {
 func (x *fileRefIndex) partyMayRead(to hotline.Party, name hotline.ID) bool {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	return slices.ContainsFunc(x.tags, func(t *fileRef) bool { return t.fileHash() == name && t.involvesParty(to) })
+	return slices.ContainsFunc(x.refs, func(t *fileRef) bool { return t.fileHash() == name && t.involvesParty(to) })
 }
 
 // setRetryTime sets the earliest time to request a file again.

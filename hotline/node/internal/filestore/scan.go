@@ -33,14 +33,14 @@ func (s *Store) refreshFileIndex(ctx context.Context) bool {
 	if !s.indexFilesInLog(ctx, size) {
 		return false
 	}
-	var tags []*fileRef
+	var refs []*fileRef
 	for _, d := range drafts {
 		if t := s.fileRefInStatement(d.Raw, d.Since); t != nil {
 			t.to = nil
-			tags = append(tags, t)
+			refs = append(refs, t)
 		}
 	}
-	s.index.replaceDraftsDropOldRefs(tags, oldest)
+	s.index.replaceDraftsDropOldRefs(refs, oldest)
 	if time.Since(s.swept) >= sweepInterval {
 		s.index.dropRemovedFiles(s.folder.Removed)
 		s.removeOrphans()

@@ -72,7 +72,7 @@ type Gateway struct {
 
 	// Only Poll uses these fields.
 	sources []*fileTracker
-	written map[outgoing]hotline.Time // when each pending statement was last sent
+	written map[addressedID]hotline.Time // when each pending statement was last sent
 	// retry backoff by mail address; the key "" suspends all mail
 	backoff       map[string]mailBackoff
 	sentDocuments []string // names of the documents already sent
@@ -83,8 +83,8 @@ type Gateway struct {
 
 func (g *Gateway) nowMillis() hotline.Time { return hotline.Time(g.Now().UnixMilli()) }
 
-// outgoing identifies a statement on its way to one of its addressees.
-type outgoing struct {
+// addressedID identifies a statement on its way to one of its addressees.
+type addressedID struct {
 	to hotline.Party
 	id hotline.ID
 }
@@ -95,7 +95,7 @@ func Open(cfg Config) (*Gateway, error) {
 	if c.Dir == "" {
 		return nil, nil
 	}
-	g := &Gateway{Config: cfg, out: filepath.Join(c.Dir, "out"), written: map[outgoing]hotline.Time{},
+	g := &Gateway{Config: cfg, out: filepath.Join(c.Dir, "out"), written: map[addressedID]hotline.Time{},
 		backoff: map[string]mailBackoff{}}
 	var err error
 	if g.post, err = newMailer(c.Mail, cfg.Channels); err != nil {
@@ -275,7 +275,7 @@ func (g *Gateway) writeReceipts(to hotline.Party, receipts [][]byte) error {
 // a log.
 type pendingStatement struct {
 	*ledger.Sent
-	outgoing
+	addressedID
 	noLog bool // the addressee keeps no log
 }
 
@@ -309,7 +309,7 @@ func (g *Gateway) sendDueEnvelopes(ctx context.Context) (more bool, err error) {
 		}
 		if err := g.sendEnvelope(ctx, x, address); err == nil {
 			sent++
-			g.written[x.outgoing] = g.nowMillis()
+			g.written[x.addressedID] = g.nowMillis()
 		} else if !g.isMailSuspended(address) {
 			failed = err
 		}
@@ -320,7 +320,7 @@ func (g *Gateway) sendDueEnvelopes(ctx context.Context) (more bool, err error) {
 // pendingStatements returns the statements that await a receipt or handover, for all parties, most
 // urgent first. It also forgets the send times of statements that no longer wait.
 func (g *Gateway) pendingStatements() (list []pendingStatement, err error) {
-	written := map[outgoing]hotline.Time{}
+	written := map[addressedID]hotline.Time{}
 	for _, p := range g.servedParties() {
 		noLog := false
 		g.Store.View(func(s *ledger.State) { noLog = !s.KeepsLog(p) })
@@ -329,9 +329,9 @@ func (g *Gateway) pendingStatements() (list []pendingStatement, err error) {
 			return nil, err
 		}
 		for i := range waiting {
-			x := pendingStatement{&waiting[i], outgoing{p, waiting[i].ID}, noLog}
-			if at, ok := g.written[x.outgoing]; ok {
-				written[x.outgoing] = at
+			x := pendingStatement{&waiting[i], addressedID{p, waiting[i].ID}, noLog}
+			if at, ok := g.written[x.addressedID]; ok {
+				written[x.addressedID] = at
 			}
 			list = append(list, x)
 		}
@@ -347,7 +347,7 @@ func (g *Gateway) isDueToSend(x *pendingStatement) bool {
 	if !x.noLog { // give the direct line time to bring the receipt
 		due += hotline.Time(g.Settings.After.Milliseconds())
 	}
-	last, before := g.written[x.outgoing]
+	last, before := g.written[x.addressedID]
 	again := !before || now < last || now-last >= hotline.Time(g.Settings.Again.Milliseconds())
 	return !x.Receipted && now >= due && again
 }
@@ -357,7 +357,7 @@ func (g *Gateway) isDueToSend(x *pendingStatement) bool {
 func (g *Gateway) recordHandovers(ctx context.Context, list []pendingStatement) error {
 	for i := range list {
 		x := &list[i]
-		if _, written := g.written[x.outgoing]; !x.noLog || x.Receipted || !written {
+		if _, written := g.written[x.addressedID]; !x.noLog || x.Receipted || !written {
 			continue
 		}
 		head := hotline.EnvelopeHead{From: g.Party, To: x.to, Precedence: x.Precedence}

@@ -178,7 +178,7 @@ func (g *Group) ProposeWithRetry(ctx context.Context, c *ledger.Command) error {
 	for {
 		r, err := g.Propose(ctx, c)
 		if err == nil {
-			return Refused(r)
+			return ResultError(r)
 		}
 		if !IsTransient(err) || !sleep.For(ctx, RetryPause) {
 			return err
@@ -186,11 +186,12 @@ func (g *Group) ProposeWithRetry(ctx context.Context, c *ledger.Command) error {
 	}
 }
 
-// EnsureApplied proposes a command, and also succeeds if the ledger has applied it before.
-func (g *Group) EnsureApplied(ctx context.Context, c *ledger.Command) error {
+// ProposeAllowingDuplicate proposes a command, and also succeeds if the ledger has applied it
+// before.
+func (g *Group) ProposeAllowingDuplicate(ctx context.Context, c *ledger.Command) error {
 	r, err := g.Propose(ctx, c)
 	if err == nil {
-		err = Refused(r)
+		err = ResultError(r)
 	}
 	if c := hotline.CodeOf(err); c == hotline.CodeDuplicate || c == hotline.CodeOldNumber {
 		return nil

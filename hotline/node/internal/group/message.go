@@ -117,8 +117,8 @@ func IsTransient(err error) bool {
 	return false
 }
 
-// Refused returns the refusal in a result, or nil.
-func Refused(r *ledger.Result) error {
+// ResultError returns the refusal in a result, or nil.
+func ResultError(r *ledger.Result) error {
 	if r.Code == "" {
 		return nil
 	}

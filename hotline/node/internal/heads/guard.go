@@ -197,10 +197,10 @@ func (g *Guard) LogSigningChanges() {
 	g.Log.Info("this node may sign again")
 }
 
-// CheckClosingHead returns an error if a peer holds a head of our log's previous generation beyond
-// the point at which our directory closed that generation. Such a peer refuses the directory, and
-// so every statement of the current generation.
-func (g *Guard) CheckClosingHead() error {
+// CheckPreviousGenerationHeads returns an error if a peer holds a head of our log's previous
+// generation beyond the point at which our directory closed that generation. Such a peer refuses
+// the directory, and so every statement of the current generation.
+func (g *Guard) CheckPreviousGenerationHeads() error {
 	var d *hotline.SignedDirectory
 	g.Store.View(func(s *ledger.State) { d = s.Directory(s.Self()) })
 	g.mu.Lock()

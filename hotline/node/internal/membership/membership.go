@@ -201,7 +201,7 @@ func (m *Manager) RecordVoters(ctx context.Context) error {
 	if slices.Equal(voters, known) || len(voters) == 0 {
 		return nil
 	}
-	return m.Group.EnsureApplied(ctx, &ledger.Command{Type: ledger.Members, Voters: voters})
+	return m.Group.ProposeAllowingDuplicate(ctx, &ledger.Command{Type: ledger.Members, Voters: voters})
 }
 
 func (m *Manager) logMemberChange(what, name string, err error) {

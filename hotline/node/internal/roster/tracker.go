@@ -74,9 +74,9 @@ func (t *Tracker) AdmitUnlistedNodes(guests []hotline.Node) {
 	}
 }
 
-// Update rebuilds the roster after the ledger's documents have changed. It runs inside Apply and
-// Restore, so it must not block.
-func (t *Tracker) Update() {
+// RebuildRoster rebuilds the roster after the ledger's documents have changed. It runs inside Apply
+// and Restore, so it must not block.
+func (t *Tracker) RebuildRoster() {
 	t.Cache.MarkChanged()
 	if t.rebuildFromLedger() {
 		t.Changed()
@@ -127,7 +127,7 @@ func (t *Tracker) Run(ctx context.Context) {
 		var closed []hotline.Party
 		t.Docs.Store.View(func(s *ledger.State) { closed = partiesWithoutLine(s, t.Docs.Now()) })
 		if !slices.Equal(closed, t.Get().closed) {
-			t.Update()
+			t.RebuildRoster()
 		}
 	}
 }

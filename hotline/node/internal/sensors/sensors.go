@@ -36,7 +36,7 @@ type Follower struct {
 
 	Lines, Hits, Gaps *prometheus.CounterVec
 
-	feeds  []*sensorFile
+	files  []*sensorFile
 	tables error // why the shared lookup tables could not be read
 }
 
@@ -83,7 +83,7 @@ func (fl *Follower) Alarms() (list []string) {
 	if fl.tables != nil {
 		list = append(list, strings.ReplaceAll(fl.tables.Error(), "\n", "; ")+"; then restart the node")
 	}
-	for _, f := range fl.feeds {
+	for _, f := range fl.files {
 		if text := f.alarm.Load(); text != nil && *text != "" {
 			list = append(list, *text)
 		}
@@ -151,7 +151,7 @@ func (fl *Follower) Start(spawn func(func(context.Context))) error {
 	if len(list) > 0 && len(fl.Config.Territory.Prefixes) == 0 {
 		fl.Log.Warn("no territory prefixes are configured: the direction of a hit is unknown")
 	}
-	fl.feeds = list
+	fl.files = list
 	for _, f := range list {
 		spawn(func(ctx context.Context) { fl.followLoop(ctx, f) })
 	}
@@ -254,9 +254,9 @@ func (fl *Follower) updateMetrics(f *sensorFile, failed error) {
 	f.updateAlarm(fl.Now(), broken, now.Problem, failed)
 }
 
-// DescribeNewestLines describes the newest lines of each sensor's file, by sensor name. If a file
-// cannot be read, its description is the error.
-func DescribeNewestLines(cfg *config.Config) (map[string]string, error) {
+// DescribeRecentSensorOutput describes the newest lines of each sensor's file, by sensor name. If a
+// file cannot be read, its description is the error.
+func DescribeRecentSensorOutput(cfg *config.Config) (map[string]string, error) {
 	territory, err := sensor.NewPrefixes(cfg.Territory.Prefixes)
 	if err != nil {
 		return nil, err
@@ -277,8 +277,9 @@ func DescribeNewestLines(cfg *config.Config) (map[string]string, error) {
 	return found, nil
 }
 
-// Check opens and closes the configured sensors' files and lookup tables, and returns every error.
-func Check(cfg *config.Config) error {
+// CheckFilesOpen opens and closes the configured sensors' files and lookup tables, and returns
+// every error.
+func CheckFilesOpen(cfg *config.Config) error {
 	list, lost, tables, err := openSensorFiles(cfg)
 	for _, f := range list {
 		f.file.Discard()

@@ -34,7 +34,7 @@ type timedLine struct {
 // updateAnchor builds an anchor from a round's cosignatures, and keeps it if it is newer than the
 // current one. It drops cosignatures dated in the future: the ledger ignores those (SPEC §7.13 rule
 // 3), and they would displace valid anchors.
-func (co *Collector) updateAnchor(r *round, now hotline.Time) {
+func (co *Collector) updateAnchor(r *cosigningRound, now hotline.Time) {
 	latest := now + group.Millis(hotline.SkewMark)
 	var list []timedLine
 	for p, lines := range r.lines {
@@ -61,7 +61,7 @@ func (co *Collector) updateAnchor(r *round, now hotline.Time) {
 }
 
 // findEd25519Signature returns the Ed25519 line among the verified lines of a witness.
-func findEd25519Signature(r *round, p hotline.Party, lines []byte) (s timedLine, ok bool) {
+func findEd25519Signature(r *cosigningRound, p hotline.Party, lines []byte) (s timedLine, ok bool) {
 	_, all, err := tlog.SplitNote(slices.Concat(r.note, lines))
 	if err != nil {
 		return s, false

@@ -44,7 +44,7 @@ func TestWitnessWithAWrongTimeKeepsNoAnchorAway(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			g.updateAnchor(&round{checkpoint: c, note: note, lines: lines}, now)
+			g.updateAnchor(&cosigningRound{checkpoint: c, note: note, lines: lines}, now)
 		}
 		if g.anchor == nil || g.anchor.Time != now+hotline.Time(x.want.Milliseconds()) {
 			t.Errorf("%s: the anchor is %+v", name, g.anchor)

@@ -106,8 +106,8 @@ func (co *Collector) Newest() []byte {
 	return bytes.Clone(co.note)
 }
 
-// round tracks which witnesses have cosigned one checkpoint.
-type round struct {
+// cosigningRound tracks which witnesses have cosigned one checkpoint.
+type cosigningRound struct {
 	checkpoint tlog.Checkpoint
 	note       []byte
 	lines      map[hotline.Party][]byte
@@ -115,9 +115,9 @@ type round struct {
 	missing    int                    // number of witnesses that have not answered yet
 }
 
-// schedule tracks the current round, and when the leader must next contact the witnesses.
-type schedule struct {
-	round *round // the current round of collecting cosignatures; nil before the first
+// witnessSchedule tracks the current round, and when the leader must next contact the witnesses.
+type witnessSchedule struct {
+	round *cosigningRound // the current round of collecting cosignatures; nil before the first
 	// covered is the log size that needed a checkpoint when the last one was signed.
 	covered uint64
 	old     map[hotline.Party]uint64 // the log size that each witness last cosigned, if known
@@ -133,7 +133,7 @@ type schedule struct {
 // on each wakeup would never fire in a busy log. While no witness is missing, Run sends no request
 // and writes no file.
 func (co *Collector) Run(ctx context.Context) {
-	a := &schedule{old: map[hotline.Party]uint64{}, refresh: time.Now().Add(hotline.AnchorRefresh),
+	a := &witnessSchedule{old: map[hotline.Party]uint64{}, refresh: time.Now().Add(hotline.AnchorRefresh),
 		wait: checkpointRetry, retry: time.Now().Add(checkpointRetry)}
 	for ctx.Err() == nil {
 		grown := co.Store.Grown()
@@ -157,7 +157,7 @@ func (co *Collector) Run(ctx context.Context) {
 
 // startCosigningRound signs a new checkpoint for the witnesses if an entry since the last
 // checkpoint needs one. It reports whether it did.
-func (co *Collector) startCosigningRound(a *schedule) bool {
+func (co *Collector) startCosigningRound(a *witnessSchedule) bool {
 	var needed uint64
 	co.Store.View(func(s *ledger.State) { needed = s.CheckpointSize() })
 	if needed <= a.covered {
@@ -167,7 +167,7 @@ func (co *Collector) startCosigningRound(a *schedule) bool {
 	if err != nil {
 		return false
 	}
-	a.round, a.covered, a.wait = &round{checkpoint: c, note: note, lines: map[hotline.Party][]byte{},
+	a.round, a.covered, a.wait = &cosigningRound{checkpoint: c, note: note, lines: map[hotline.Party][]byte{},
 		refused: map[hotline.Party]bool{}}, needed, checkpointRetry
 	a.retry, a.refresh = time.Now().Add(a.wait), time.Now().Add(hotline.AnchorRefresh)
 	co.markCheckpointMadeNow()
@@ -176,7 +176,7 @@ func (co *Collector) startCosigningRound(a *schedule) bool {
 
 // retryWitnesses asks the missing witnesses again, with exponential backoff. While the log is in
 // active use, it also periodically asks all witnesses, to get a fresh anchor (SPEC §7.13 rule 6).
-func (co *Collector) retryWitnesses(ctx context.Context, a *schedule) {
+func (co *Collector) retryWitnesses(ctx context.Context, a *witnessSchedule) {
 	now := time.Now()
 	if !now.Before(a.refresh) {
 		a.refresh = now.Add(hotline.AnchorRefresh)
@@ -197,8 +197,8 @@ func (co *Collector) retryWitnesses(ctx context.Context, a *schedule) {
 
 // renewCosignatures asks all witnesses again for a cosignature of the same checkpoint. The first
 // cosignatures are kept: an earlier time proves more about the same tree.
-func (co *Collector) renewCosignatures(ctx context.Context, r *round, old map[hotline.Party]uint64) {
-	again := &round{checkpoint: r.checkpoint, note: r.note, lines: map[hotline.Party][]byte{}, refused: r.refused}
+func (co *Collector) renewCosignatures(ctx context.Context, r *cosigningRound, old map[hotline.Party]uint64) {
+	again := &cosigningRound{checkpoint: r.checkpoint, note: r.note, lines: map[hotline.Party][]byte{}, refused: r.refused}
 	co.askWitnesses(ctx, again, old)
 	for p, lines := range again.lines {
 		if r.lines[p] == nil {
@@ -242,7 +242,7 @@ func (co *Collector) roundTimeout(witnesses []hotline.Party) time.Duration {
 
 // askWitnesses concurrently asks every witness that has not cosigned the round's checkpoint, and
 // saves the result. It updates old, the log size that each witness last cosigned.
-func (co *Collector) askWitnesses(ctx context.Context, r *round, old map[hotline.Party]uint64) {
+func (co *Collector) askWitnesses(ctx context.Context, r *cosigningRound, old map[hotline.Party]uint64) {
 	list := co.assignedWitnesses()
 	ctx, cancel := context.WithTimeout(ctx, co.roundTimeout(list))
 	defer cancel()
@@ -288,7 +288,7 @@ func (co *Collector) askWitnesses(ctx context.Context, r *round, old map[hotline
 
 // askWitness tries one witness's nodes until one cosigns. last is the log size that the witness has
 // cosigned. refused means that a retry for this checkpoint is pointless.
-func (co *Collector) askWitness(ctx context.Context, p hotline.Party, r *round,
+func (co *Collector) askWitness(ctx context.Context, p hotline.Party, r *cosigningRound,
 	old uint64) (lines []byte, last uint64, refused bool) {
 	path := 0 // index of the witness's node to try first
 	for range len(co.Nodes(p)) + 2 {
@@ -333,7 +333,7 @@ func (co *Collector) askWitness(ctx context.Context, p hotline.Party, r *round,
 
 // verifyCosignature checks that lines holds exactly one valid signature by each of the witness's
 // two keys.
-func (co *Collector) verifyCosignature(p hotline.Party, r *round, lines []byte) error {
+func (co *Collector) verifyCosignature(p hotline.Party, r *cosigningRound, lines []byte) error {
 	var list []tlog.Cosigner
 	co.Store.View(func(s *ledger.State) {
 		if d := s.Directory(p); d != nil {

@@ -67,7 +67,7 @@ func (hc *HeadCache) Newest() *Head {
 	if fresh || hc.Store.Complete() != nil {
 		return was
 	}
-	note := hc.Fetch(hc.Context, hc.Store.Size())
+	note := hc.FetchCosignedUpTo(hc.Context, hc.Store.Size())
 	hc.refreshed = time.Now()
 	c, err := tlog.ClaimedCheckpoint(note)
 	if err != nil || was != nil && was.Checkpoint.Origin == c.Origin && was.Checkpoint.Size > c.Size {
@@ -136,9 +136,9 @@ func (hc *HeadCache) MissingCosignatureAlarm() string {
 	return ""
 }
 
-// Fetch returns the newest cosigned checkpoint that covers at most size entries of our log, or nil.
-// It prefers the leader's, and falls back to the one this node saved when it last led.
-func (hc *HeadCache) Fetch(ctx context.Context, size uint64) []byte {
+// FetchCosignedUpTo returns the newest cosigned checkpoint that covers at most size entries of our
+// log, or nil. It prefers the leader's, and falls back to the one this node saved when it last led.
+func (hc *HeadCache) FetchCosignedUpTo(ctx context.Context, size uint64) []byte {
 	for _, note := range [][]byte{hc.AskLeader(ctx), hc.Collector.Newest()} {
 		c, err := tlog.ClaimedCheckpoint(note)
 		if err != nil || c.Origin == "" || c.Size > size {

@@ -28,13 +28,13 @@ type relayRecorder struct {
 	queue chan relayedEnvelope
 }
 
-// passageQueueSize limits the relayed envelopes whose confirmation waits to be committed. Any more
-// go unconfirmed.
-const passageQueueSize = 256
+// confirmationQueueSize limits the relayed envelopes whose confirmation waits to be committed. Any
+// more go unconfirmed.
+const confirmationQueueSize = 256
 
-// enqueueRelayConfirmation queues the confirmation of a relayed envelope, unless the queue is full
+// enqueueConfirmation queues the confirmation of a relayed envelope, unless the queue is full
 // or the envelope's sender exceeds the rate limit.
-func (p *relayRecorder) enqueueRelayConfirmation(x relayedEnvelope) {
+func (p *relayRecorder) enqueueConfirmation(x relayedEnvelope) {
 	if !p.rate.allow(x.from) {
 		return
 	}

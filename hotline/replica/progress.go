@@ -194,7 +194,7 @@ func (m *Member) passCommitIndexToRaft(leader string, said progress) {
 	if now, known := m.Leader(); !known || now != leader {
 		return
 	}
-	m.trans.queueLeaderNotice(&raft.AppendEntriesRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax,
+	m.trans.tryPassToRaft(&raft.AppendEntriesRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax,
 		ID: []byte(leader), Addr: []byte(leader)},
 		Term: said.term, PrevLogEntry: said.applied, PrevLogTerm: said.term, LeaderCommitIndex: said.applied})
 }

@@ -33,8 +33,8 @@ var (
 		"It must not vote again under this name: run hotline node replace where the root key is")
 )
 
-// leaderFieldFor returns the value of the Leader field for a message to the given member.
-func (t *serialTransport) leaderFieldFor(to raft.ServerID, usual []byte) []byte {
+// markVoterInLeaderField returns the value of the Leader field for a message to the given member.
+func (t *serialTransport) markVoterInLeaderField(to raft.ServerID, usual []byte) []byte {
 	voter := func(s raft.Server) bool { return s.ID == to && s.Suffrage == raft.Voter }
 	if r := t.raft(); r != nil && slices.ContainsFunc(r.GetConfiguration().Configuration().Servers, voter) {
 		return []byte(voterForm)
@@ -46,7 +46,7 @@ func (t *serialTransport) leaderFieldFor(to raft.ServerID, usual []byte) []byte 
 func (t *serialTransport) InstallSnapshot(id raft.ServerID, at raft.ServerAddress, m *raft.InstallSnapshotRequest,
 	answer *raft.InstallSnapshotResponse, data io.Reader,
 ) error {
-	m.Leader = t.leaderFieldFor(id, m.Leader)
+	m.Leader = t.markVoterInLeaderField(id, m.Leader)
 	return t.NetworkTransport.InstallSnapshot(id, at, m, answer, data)
 }
 
@@ -82,9 +82,9 @@ func (t *serialTransport) refuseIfLogEmpty(rpc raft.RPC) bool {
 	return true
 }
 
-// checkLostDisk refuses to start a member that was found to have lost its disk, even if no leader
-// is running to say so again.
-func checkLostDisk(dir string) error {
+// checkLostDiskMarker refuses to start a member that was found to have lost its disk, even if no
+// leader is running to say so again.
+func checkLostDiskMarker(dir string) error {
 	switch _, err := os.Stat(filepath.Join(dir, lostDiskFile)); {
 	case err == nil:
 		return errLostDisk
