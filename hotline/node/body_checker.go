@@ -3,25 +3,23 @@ package node
 import (
 	"context"
 	"log/slog"
-	"slices"
 
-	"example.org/hotline/crypto/keys"
-	"example.org/hotline/crypto/seal"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/composer"
+	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/node/internal/integrity"
+	"example.org/hotline/hotline/node/internal/keyring"
 	"example.org/hotline/hotline/store"
 )
 
 // bodyChecker runs on the leader and decrypts the body of each received statement, so that the
 // sender learns of a warning that nobody here can read.
 type bodyChecker struct {
-	store       *store.Store
-	log         *slog.Logger
-	open        func(*hotline.Statement) (blind [32]byte, body []byte, err error)
-	sealingKeys func() []keys.ID // the keys that this node still holds
-	header      func(hotline.Kind) hotline.Header
-	submit      func(context.Context, hotline.Header, hotline.Body)
+	store    *store.Store
+	log      *slog.Logger
+	docs     *documents.View
+	keys     *keyring.Keyring
+	composer *composer.Composer
 }
 
 // recheckSpan is how many recent entries a new leader checks again. The previous leader may have
@@ -46,35 +44,10 @@ func (b *bodyChecker) run(ctx context.Context) {
 // failure now would not be the sender's fault.
 func (b *bodyChecker) recheckRecentBodies(ctx context.Context, size uint64) {
 	for i := size - min(size, recheckSpan); i < size && ctx.Err() == nil; i++ {
-		if st, err := b.store.Accepted(i); err != nil || !b.isSealedToLostKey(st) {
+		if st, err := b.store.Accepted(i); err != nil || !b.keys.IsSealedToLostKey(st) {
 			b.checkReadable(ctx, i)
 		}
 	}
-}
-
-// isSealedToLostKey reports whether a statement is sealed to a key of ours that this node no longer
-// holds.
-func (b *bodyChecker) isSealedToLostKey(st *hotline.Statement) bool {
-	sealed := st.SealedPart()
-	if sealed == nil {
-		return false
-	}
-	list, err := seal.Recipients(sealed.Payload)
-	if err != nil {
-		return false
-	}
-	to := map[keys.ID]bool{}
-	for _, r := range list {
-		to[r.Key] = true
-	}
-	before := false
-	b.store.View(func(s *ledger.State) {
-		for _, d := range s.Directories(s.Self()) {
-			before = before || to[d.Sealing.ID()]
-		}
-	})
-	held := slices.ContainsFunc(b.sealingKeys(), func(id keys.ID) bool { return to[id] })
-	return before && !held
 }
 
 // checkReadable decrypts and validates the body of a received statement. If that fails it tells the
@@ -97,29 +70,22 @@ func (b *bodyChecker) checkReadable(ctx context.Context, index uint64) {
 	}
 	b.log.Error("the body of a received statement cannot be read", "from", st.Header.From, "id",
 		st.ID.Short(), "code", hotline.CodeOf(err))
-	h := b.header(hotline.KindUnreadable)
-	id := st.ID
+	h := b.composer.DefaultHeader(hotline.KindUnreadable)
 	h.Status, h.Precedence, h.To, h.Case, h.Re = st.Header.Status, st.Header.Precedence,
-		[]hotline.Party{st.Header.From}, st.InCase(), &id
+		[]hotline.Party{st.Header.From}, st.InCase(), new(st.ID)
 	h.Cause, h.Reason = index+1, hotline.CodeUnreadable
-	b.submit(ctx, h, &hotline.Service{})
+	b.composer.Submit(ctx, h, &hotline.Service{})
 }
 
 // validateSealedBody decrypts a sealed body and validates it against the convention version that
 // its header names. Desks still show a body that decodes but breaks that version's rules, because
 // it may be a real warning.
 func (b *bodyChecker) validateSealedBody(sealed *hotline.Statement) error {
-	_, raw, err := b.open(sealed)
+	body, err := b.keys.OpenBody(sealed)
 	if err != nil {
 		return err
 	}
-	body, err := hotline.DecodeBody(sealed.Header.Kind, raw)
-	if err != nil {
-		return err
-	}
-	var versions []*hotline.SignedConvention
-	b.store.View(func(s *ledger.State) { versions = s.Conventions() })
-	for _, c := range versions {
+	for _, c := range b.docs.ConventionsInLedger() {
 		if c.Version == sealed.Header.ConventionVersion {
 			return c.CheckBody(&sealed.Header, body)
 		}

@@ -10,6 +10,8 @@ import (
 	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/node/internal/keyring"
+	"example.org/hotline/hotline/node/internal/logscan"
+	"example.org/hotline/hotline/node/internal/readiness"
 	"example.org/hotline/hotline/node/internal/roster"
 	"example.org/hotline/hotline/store"
 )
@@ -23,11 +25,10 @@ type commandHandler struct {
 	roster   *roster.Tracker
 	rotation *keyring.Rotation
 	tickets  *ticketIndex
+	checker  *readiness.Checker
 
-	maySign      func() error
-	checkLockOut func(document []byte) error
-	checkSuite   func(document []byte) error
-	anchor       func() []byte
+	maySign func() error
+	anchor  func() []byte
 
 	// held during an adoption, so that a second officer sees the outcome of the first
 	mu        sync.Mutex
@@ -48,12 +49,12 @@ const keptAdoptions = 64
 func (h *commandHandler) handleCommand(ctx context.Context, a *group.Request) *group.Reply {
 	c := a.Command
 	if c.Type == ledger.Document && !a.LockOut {
-		if err := h.checkLockOut(c.Document); err != nil {
+		if err := h.checker.CheckLockOut(c.Document); err != nil {
 			return group.Refusal(err)
 		}
 	}
 	if c.Type == ledger.Document {
-		if err := h.checkSuite(c.Document); err != nil {
+		if err := h.checker.CheckNodesSupportSuite(c.Document); err != nil {
 			return group.Refusal(err)
 		}
 	}
@@ -112,14 +113,10 @@ func (h *commandHandler) propose(ctx context.Context, c *ledger.Command) *group.
 // completeDuplicateReply completes the reply to a repeated submission with the time and sequence
 // numbers of the logged statement, so that a retry gets the same reply as the first attempt.
 func (h *commandHandler) completeDuplicateReply(t *group.Reply) {
-	raw, err := h.store.Entry(t.Index)
-	if err != nil {
-		return // this node's log is incomplete, so the reply holds only the index
-	}
-	if e, content, err := hotline.DecodeEntry(raw); err == nil {
-		if sent, ok := content.(*hotline.Sent); ok {
-			t.Time, t.Sequences = e.Time, sent.Sequences
-		}
+	// If this node's log is incomplete, the reply holds only the index.
+	e, content, err := logscan.ReadEntry(h.store, t.Index)
+	if sent, ok := content.(*hotline.Sent); err == nil && ok {
+		t.Time, t.Sequences = e.Time, sent.Sequences
 	}
 }
 

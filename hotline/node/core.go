@@ -54,16 +54,12 @@ func (n *Node) initLeader() {
 	n.members = &membership.Manager{Self: n.cfg.Node, Docs: n.docs, Store: n.store, Group: n.group, Roster: n.roster,
 		Line: n.peers.line, Log: n.log}
 	n.commands = commandHandler{store: n.store, group: n.group, docs: n.docs, roster: n.roster, rotation: n.rotation,
-		maySign: n.heads.MaySign, checkLockOut: n.local.checker.CheckLockOut,
-		anchor:     n.local.collector.AnchorForNextStatement,
-		checkSuite: n.local.checker.CheckNodesSupportSuite}
-	n.commands.tickets = &ticketIndex{store: n.store, openBody: n.keys.OpenStatement, propose: n.commands.propose,
+		checker: &n.local.checker, maySign: n.heads.MaySign, anchor: n.local.collector.AnchorForNextStatement}
+	n.commands.tickets = &ticketIndex{store: n.store, keys: n.keys, propose: n.commands.propose,
 		lock: make(chan struct{}, 1), entries: map[ticketID]uint64{}}
 	n.leader = &leader{store: n.store, group: n.group, docs: n.docs, deliverer: &n.peers.deliverer,
-		pager: n.local.pager,
-		log:   n.log, now: n.now, compose: n.composer.Compose, maySign: n.heads.MaySign,
-		checkLockOut: n.local.checker.CheckLockOut, checkSuite: n.local.checker.CheckNodesSupportSuite,
-		recordVoters: n.members.RecordVoters,
+		pager: n.local.pager, checker: &n.local.checker, log: n.log, now: n.now,
+		compose: n.composer.Compose, maySign: n.heads.MaySign, recordVoters: n.members.RecordVoters,
 		tasks: []func(context.Context){n.members.Run, n.local.pager.Run, n.local.pager.PageSuspensions,
 			n.local.pager.PageHits, n.peers.bodies.run, n.peers.relay.run, n.local.collector.Run},
 		effects: make(chan []ledger.Effect, effectQueueSize), overflow: make(chan struct{}, 1)}

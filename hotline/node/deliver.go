@@ -1,8 +1,10 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
+	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -13,7 +15,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/node/internal/group"
+	"example.org/hotline/hotline/node/internal/roster"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
 )
@@ -21,15 +25,15 @@ import (
 // deliverer sends our statements to peers while this node leads, and retries each until its receipt
 // is committed. link.Outbox decides the order, timing and path of the attempts.
 type deliverer struct {
-	store   *store.Store
-	prover  *prover
-	line    *link.Line
-	lines   *lineStats
-	log     *slog.Logger
-	now     func() hotline.Time
-	peers   func() []link.Peer
-	nodesOf func(hotline.Party) []hotline.Node
-	group   *group.Group
+	store  *store.Store
+	prover *prover
+	line   *link.Line
+	lines  *lineStats
+	log    *slog.Logger
+	now    func() hotline.Time
+	docs   *documents.View
+	roster *roster.Tracker
+	group  *group.Group
 	// testPaths starts a test of the network paths to a peer's node that are not in use.
 	testPaths func(hotline.Node)
 	relayNow  chan<- struct{} // wakes the relay
@@ -119,6 +123,17 @@ func (s *senders) senderFor(p hotline.Party) *sender {
 	return x
 }
 
+// currentSenders returns the senders of this term, sorted by peer, or nil unless this node leads.
+func (dl *deliverer) currentSenders() []*sender {
+	s := dl.current.Load()
+	if s == nil {
+		return nil
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.SortedFunc(maps.Values(s.all), func(a, b *sender) int { return cmp.Compare(a.peer, b.peer) })
+}
+
 func (dl *deliverer) termsAndPeerNodeCount(p hotline.Party) (t hotline.Terms, paths int) {
 	dl.store.View(func(s *ledger.State) {
 		if c := s.Convention(dl.now()); c != nil {
@@ -170,7 +185,7 @@ func (s *senders) removeDelivery(e *ledger.Effect) {
 // reconfigureAndOfferDocuments gives each sender the current terms and number of peer nodes after a
 // new convention or directory, and makes it offer the new documents to its peer.
 func (s *senders) reconfigureAndOfferDocuments() {
-	for _, p := range s.peers() {
+	for _, p := range s.roster.Get().Peers {
 		x := s.senderFor(p.Party)
 		if x == nil {
 			continue
@@ -257,7 +272,7 @@ func (x *sender) attemptDelivery(a link.Attempt) {
 	x.outbox.Answered(a, out, x.now())
 	if leader != "" {
 		is := func(node hotline.Node) bool { return node.Name == leader }
-		x.outbox.Prefer(slices.IndexFunc(x.nodesOf(x.peer), is), x.now())
+		x.outbox.Prefer(slices.IndexFunc(x.roster.Get().NodesOf(x.peer), is), x.now())
 	}
 	x.mu.Unlock()
 	signalWithoutBlocking(x.wake)
@@ -299,14 +314,14 @@ func (x *sender) sendStatement(a link.Attempt) (out link.Outcome, leader string)
 	case link.Receipted:
 		return x.commitReceipt(a, p, answer.Receipt), leader
 	case link.Needed:
-		if !x.sendNeededDocuments(x.pool.ctx, a.Path, answer.Need) {
+		if !x.sendNeededDocuments(a.Path, answer.Need) {
 			out = link.Busy // retry once the documents have arrived
 		}
 	case link.Refused:
 		x.log.Warn("peer refuses a statement", "peer", x.peer, "id", a.ID.Short(), "code", answer.Code,
 			"why", answer.Text)
 	}
-	x.attempts.WithLabelValues(string(x.peer), deliveryOutcomeLabel(out)).Inc()
+	x.attempts.WithLabelValues(string(x.peer), outcomeLabels[out]).Inc()
 	return out, leader
 }
 
@@ -317,12 +332,12 @@ func (x *sender) recordLineTest(a link.Attempt, out link.Outcome) {
 		return
 	}
 	name := ""
-	if nodes := x.nodesOf(x.peer); a.Path < len(nodes) {
+	if nodes := x.roster.Get().NodesOf(x.peer); a.Path < len(nodes) {
 		// The path is out of range only if its node has just left the peer's directory.
 		name = nodes[a.Path].Name
 		x.testPaths(nodes[a.Path])
 	}
-	x.lineTests.WithLabelValues(string(x.peer), name, deliveryOutcomeLabel(out)).Inc()
+	x.lineTests.WithLabelValues(string(x.peer), name, outcomeLabels[out]).Inc()
 	x.lines.recordLineTest(x.peer, name, out == link.Receipted, x.now())
 }
 
@@ -355,11 +370,9 @@ func (x *sender) commitReceipt(a link.Attempt, p *hotline.Delivery, receipt []by
 	return link.Receipted
 }
 
-func deliveryOutcomeLabel(o link.Outcome) string {
-	names := map[link.Outcome]string{link.Failed: "failed", link.Receipted: "receipted",
-		link.Needed: "need", link.Busy: "busy", link.Refused: "refused"}
-	return names[o]
-}
+// outcomeLabels names the outcomes of delivery attempts in metrics.
+var outcomeLabels = map[link.Outcome]string{link.Failed: "failed", link.Receipted: "receipted",
+	link.Needed: "need", link.Busy: "busy", link.Refused: "refused"}
 
 // notifyPathChange tells a peer's sender that the connection to one of the peer's nodes came up or
 // went down.

@@ -2,11 +2,8 @@ package node
 
 import (
 	"bytes"
-	"context"
 	"crypto/sha256"
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
 	"time"
 
@@ -23,7 +20,7 @@ const documentsInterval = 2 * time.Second
 // sendNeededDocuments sends the documents that the peer says it lacks. It sends nothing and returns
 // false while another call is running and for documentsInterval afterwards, so a peer cannot demand
 // all documents with every statement.
-func (x *sender) sendNeededDocuments(ctx context.Context, path int, need *link.Need) bool {
+func (x *sender) sendNeededDocuments(path int, need *link.Need) bool {
 	x.mu.Lock()
 	due := !x.sendingDocuments && time.Since(x.documentsSent) >= documentsInterval
 	x.sendingDocuments = x.sendingDocuments || due
@@ -37,7 +34,7 @@ func (x *sender) sendNeededDocuments(ctx context.Context, path int, need *link.N
 		x.mu.Unlock()
 	}()
 	for _, raw := range documents.NewerThan(x.store, need.Convention, need.Directory) {
-		a, by, err := x.line.AskAny(ctx, x.peer, path, false, &link.Question{Document: raw})
+		a, by, err := x.line.AskAny(x.pool.ctx, x.peer, path, false, &link.Question{Document: raw})
 		path = by
 		if err != nil || a.Code != "" {
 			x.log.Warn("peer did not accept a document that it needs", "peer", x.peer, "why",
@@ -111,7 +108,7 @@ func (x *sender) offerDocument(raw []byte) (taken bool, err error) {
 		return false, err
 	}
 	if a.Need != nil {
-		x.sendNeededDocuments(x.pool.ctx, path, a.Need)
+		x.sendNeededDocuments(path, a.Need)
 	}
 	x.trackAmendmentRefusal(raw, a)
 	return a.Code == "", nil
@@ -125,13 +122,11 @@ type amendmentRefusal struct {
 }
 
 // newestConvention returns the newest version of the convention in the ledger, or nil.
-func (dl *deliverer) newestConvention() (c *hotline.SignedConvention) {
-	dl.store.View(func(s *ledger.State) {
-		if versions := s.Conventions(); len(versions) > 0 {
-			c = versions[len(versions)-1]
-		}
-	})
-	return c
+func (dl *deliverer) newestConvention() *hotline.SignedConvention {
+	if versions := dl.docs.ConventionsInLedger(); len(versions) > 0 {
+		return versions[len(versions)-1]
+	}
+	return nil
 }
 
 // trackAmendmentRefusal remembers whether the peer refused our newest amendment to the convention,
@@ -155,18 +150,14 @@ func (x *sender) trackAmendmentRefusal(raw []byte, a *link.Answer) {
 // amendmentAlarm returns an alarm text that names the peers that refuse the newest version of the
 // convention, or "". Only the leader offers documents, so followers always return "".
 func (dl *deliverer) amendmentAlarm() string {
-	s, c := dl.current.Load(), dl.newestConvention()
-	if s == nil || c == nil {
+	c := dl.newestConvention()
+	if c == nil {
 		return ""
 	}
-	s.mu.Lock()
-	all := maps.Clone(s.all)
-	s.mu.Unlock()
 	var parties, reasons []string
-	for _, p := range slices.Sorted(maps.Keys(all)) {
-		x := all[p]
+	for _, x := range dl.currentSenders() {
 		x.mu.Lock()
-		if x.refusal.version == c.Version && c.Member(p) != nil {
+		if p := x.peer; x.refusal.version == c.Version && c.Member(p) != nil {
 			parties, reasons = append(parties, string(p)), append(reasons, fmt.Sprintf("%s says %q", p, x.refusal.text))
 		}
 		x.mu.Unlock()

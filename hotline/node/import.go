@@ -72,11 +72,8 @@ func (n *Node) Import(ctx context.Context, raw []byte, lockOut bool) error {
 // refusedDirectoryAlarm returns an alarm text if our newest directory in the documents folder is
 // refused because it would leave no officer able to act.
 func (n *Node) refusedDirectoryAlarm() string {
-	d, newer := n.docs.OwnDirectoryInFolder(), false
-	n.store.View(func(s *ledger.State) {
-		newer = s.Directory(d.Party) != nil && s.Directory(d.Party).Number < d.Number
-	})
-	if !newer || n.local.checker.CheckLockOut(d.Raw) == nil {
+	d := n.docs.OwnDirectoryInFolder()
+	if n.docs.OwnDirectory().Number >= d.Number || n.local.checker.CheckLockOut(d.Raw) == nil {
 		return ""
 	}
 	return fmt.Sprintf("directory %d in %s is refused, because it leaves no officer able to act",

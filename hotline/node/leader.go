@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/node/internal/pager"
+	"example.org/hotline/hotline/node/internal/readiness"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
 )
@@ -24,13 +25,12 @@ type leader struct {
 	docs      *documents.View
 	deliverer *deliverer
 	pager     *pager.Pager
+	checker   *readiness.Checker
 	log       *slog.Logger
 	now       func() hotline.Time
 
 	compose      composeFunc
 	maySign      func() error
-	checkLockOut func(document []byte) error
-	checkSuite   func(document []byte) error
 	recordVoters func(context.Context) error
 	// Each task runs on its own goroutine during a term, so it never delays a warning or a
 	// deadline.
@@ -68,10 +68,7 @@ func (l *leader) enqueueEffects(list []ledger.Effect) {
 	select {
 	case l.effects <- list:
 	default:
-		select {
-		case l.overflow <- struct{}{}:
-		default:
-		}
+		signalWithoutBlocking(l.overflow)
 	}
 }
 
@@ -124,10 +121,7 @@ func (l *leader) effectLoop(ctx context.Context, senders *senders, queue *compos
 			}
 			continue
 		}
-		select {
-		case tick <- struct{}{}:
-		default:
-		}
+		signalWithoutBlocking(tick)
 	}
 }
 
@@ -187,7 +181,7 @@ func (l *leader) bootstrapLedger(ctx context.Context) error {
 // document is logged and skipped, so that the node can still work.
 func (l *leader) proposeFolderDocuments(ctx context.Context) error {
 	for _, raw := range l.docs.MissingFromLedger() {
-		err := cmp.Or(l.checkLockOut(raw), l.checkSuite(raw))
+		err := cmp.Or(l.checker.CheckLockOut(raw), l.checker.CheckNodesSupportSuite(raw))
 		if err == nil {
 			err = l.group.ProposeAllowingDuplicate(ctx, &ledger.Command{Type: ledger.Document, Document: raw})
 		}

@@ -68,15 +68,14 @@ func (b *lineStats) peerView(s *ledger.State, p link.PeerStatus) desk.PeerView {
 	v := desk.PeerView{Party: p.Party, Link: b.linkState(s, p), Outbox: uint64(len(s.Outbox(p.Party))),
 		Nodes: b.nodeViews(p)}
 	if pair := s.Pair(p.Party); pair != nil {
-		v.Tested, v.Missed = pair.Tested, pair.Missed
+		fillLineTestResults(pair, &v)
 	}
 	if d := s.Directory(p.Party); d != nil {
-		v.Directory = d.Number
+		v.Directory, v.Confirmed = d.Number, d.Confirmed
 	}
 	v.Head = witness.PeerHead(s, p.Party)
 	if c := s.Convention(b.now()); c != nil {
 		v.Observer = c.Observes(p.Party)
 	}
-	fillLineTestResults(s, &v)
 	return v
 }

@@ -143,20 +143,15 @@ func truncateUTF8(text string, bytes int) string {
 	return strings.ToValidUTF8(text[:min(len(text), bytes)], "")
 }
 
-// fillLineTestResults copies into a peer's view the results of line tests, and the time when the
-// peer last confirmed its contact data.
-func fillLineTestResults(s *ledger.State, v *desk.PeerView) {
-	if pair := s.Pair(v.Party); pair != nil {
-		v.Asked, v.RoundTrip, v.Heard = pair.Asked, uint64(pair.RoundTrip), pair.Heard
-		v.Here, v.There = desk.ManView(pair.Here), desk.ManView(pair.There)
-		for _, d := range pair.Duties {
-			if d.Overdue && (d.Class == hotline.DutyLineAnswered || d.Class == hotline.DutyLineHeard) {
-				v.Rings = append(v.Rings, d.Class)
-			}
+// fillLineTestResults copies the results of line tests into a peer's view.
+func fillLineTestResults(pair *ledger.Pair, v *desk.PeerView) {
+	v.Tested, v.Missed = pair.Tested, pair.Missed
+	v.Asked, v.RoundTrip, v.Heard = pair.Asked, uint64(pair.RoundTrip), pair.Heard
+	v.Here, v.There = desk.ManView(pair.Here), desk.ManView(pair.There)
+	for _, d := range pair.Duties {
+		if d.Overdue && (d.Class == hotline.DutyLineAnswered || d.Class == hotline.DutyLineHeard) {
+			v.Rings = append(v.Rings, d.Class)
 		}
-	}
-	if d := s.Directory(v.Party); d != nil {
-		v.Confirmed = d.Confirmed
 	}
 }
 
@@ -233,12 +228,8 @@ func collectPeerMetrics(p *desk.PeerView, gauge func(*prometheus.Desc, float64, 
 	gauge(descTrip, float64(p.RoundTrip)/1000, peer)
 	gauge(descHeard, millisToSeconds(p.Heard), peer)
 	gauge(descMissed, float64(p.Missed), peer)
-	rings := map[hotline.Duty]bool{}
-	for _, d := range p.Rings {
-		rings[d] = true
-	}
-	gauge(descRings, boolGauge(rings[hotline.DutyLineAnswered]), peer, "answered")
-	gauge(descRings, boolGauge(rings[hotline.DutyLineHeard]), peer, "heard")
+	gauge(descRings, boolGauge(slices.Contains(p.Rings, hotline.DutyLineAnswered)), peer, "answered")
+	gauge(descRings, boolGauge(slices.Contains(p.Rings, hotline.DutyLineHeard)), peer, "heard")
 	gauge(descManned, millisToSeconds(p.Here.At), peer, "here")
 	gauge(descManned, millisToSeconds(p.There.At), peer, "there")
 	gauge(descConfirmed, millisToSeconds(p.Confirmed), peer)

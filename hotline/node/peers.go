@@ -52,7 +52,7 @@ func (n *Node) openGatewayAndSocket() (err error) {
 		Roster: n.roster, Log: n.log, Count: func(event string) { n.Count(event, "") }, Fatal: n.fatal}); err != nil {
 		return err
 	}
-	p.line = link.New(link.Config{Party: hotline.Party(n.cfg.Party), Node: n.cfg.Node, Host: n, Witness: n,
+	p.line = link.New(link.Config{Party: n.docs.Party, Node: n.cfg.Node, Host: n, Witness: n,
 		Carrier: n, Keeper: n, Dialer: p.endpoint, Logger: n.log, Rate: n.cfg.Limits.PeerRate,
 		Burst: n.cfg.Limits.PeerBurst, Changed: p.deliverer.notifyPathChange, Greeted: p.lines.recordHello,
 		Taking: n.canAcceptStatements})
@@ -64,41 +64,36 @@ func (n *Node) openGatewayAndSocket() (err error) {
 // must be open; the group need not be.
 func (n *Node) wirePeers() {
 	p := &n.peers
-	party, m := hotline.Party(n.cfg.Party), n.metrics
-	peers := func() []link.Peer { return n.roster.Get().Peers }
-	nodesOf := func(of hotline.Party) []hotline.Node { return n.roster.Get().NodesOf(of) }
-	p.prover = prover{store: n.store, maySign: n.heads.MaySign, logKey: n.keys.LogKey, tenderKey: n.keys.TenderKey,
-		fatal: n.fatal}
+	party, m := n.docs.Party, n.metrics
+	p.prover = prover{store: n.store, maySign: n.heads.MaySign, keys: n.keys, fatal: n.fatal}
 	p.receiver = receiver{party: party, store: n.store, prover: &p.prover, log: n.log, now: n.now,
 		refused: m.refused, group: n.group,
 		documentRate: peerLimiter{pace: hotline.DocumentRate, burst: hotline.DocumentBurst}}
 	relayNow := make(chan struct{}, 1)
 	p.deliverer = deliverer{store: n.store, prover: &p.prover, line: p.line, lines: p.lines, log: n.log, now: n.now,
-		peers: peers, nodesOf: nodesOf, group: n.group, testPaths: p.endpoint.TestPaths, relayNow: relayNow,
+		docs: n.docs, roster: n.roster, group: n.group, testPaths: p.endpoint.TestPaths, relayNow: relayNow,
 		attempts: m.attempts, refused: m.refused, lineTests: m.lineTests}
 	p.envelopes = envelopes{store: n.store, prover: &p.prover, receiver: &p.receiver, log: n.log, now: n.now,
 		group: n.group,
 		unseal: func(use func(*keys.SealingPrivate) error) error {
 			return n.keys.Group.Unseal(n.docs.OwnDirectory().Sealing.ID(), use)
 		}}
-	p.recorder = relayRecorder{log: n.log, header: n.composer.DefaultHeader, sign: n.composer.Sign, group: n.group,
+	p.recorder = relayRecorder{log: n.log, composer: n.composer, group: n.group,
 		rate:  peerLimiter{pace: rate.Every(hotline.PassedOnPause), burst: hotline.PassedOnBurst},
 		queue: make(chan relayedEnvelope, confirmationQueueSize)}
 	p.relay = relay{party: party, forwards: n.cfg.Envelopes.PassOn, store: n.store, envelopes: &p.envelopes,
-		line: p.line, recorder: &p.recorder, log: n.log, now: n.now, peers: peers, refused: m.refused,
+		line: p.line, recorder: &p.recorder, log: n.log, now: n.now, roster: n.roster, refused: m.refused,
 		rate:       peerLimiter{pace: hotline.DocumentRate, burst: hotline.DocumentBurst},
 		flashSlots: make(chan struct{}, maxForwardedFlash), wake: relayNow}
-	p.bodies = bodyChecker{store: n.store, log: n.log, open: n.keys.OpenStatement,
-		header: n.composer.DefaultHeader, submit: n.composer.Submit,
-		sealingKeys: func() []keys.ID { return n.keys.Group.IDs(keys.PurposeSealing, false) }}
+	p.bodies = bodyChecker{store: n.store, log: n.log, docs: n.docs, keys: n.keys, composer: n.composer}
 	p.files = filestore.New(filestore.Config{Dir: fileDir(n.cfg), Rate: cmp.Or(n.opt.fileRate, hotline.FileRate),
-		Party: party, Ledger: n.store, Log: n.log, Now: n.now,
-		OpenSealed: n.keys.Group.OpenSealed, Group: n.group, NodesOf: nodesOf, AskPeer: p.line.Ask,
+		Party: party, Ledger: n.store, Log: n.log, Now: n.now, Group: n.group, Keys: n.keys, Roster: n.roster,
+		Line:    p.line,
 		Enabled: func() bool { return conventionSupportsKind(n.store, n.now(), hotline.KindEvidence) }})
 }
 
 func (n *Node) openGateway(c config.Envelopes) (*gateway.Gateway, error) {
-	return gateway.Open(gateway.Config{Settings: c, Channels: n.cfg.Pages, Party: hotline.Party(n.cfg.Party),
+	return gateway.Open(gateway.Config{Settings: c, Channels: n.cfg.Pages, Party: n.docs.Party,
 		Node: n.cfg.Node, Envelopes: &n.peers.envelopes, Store: n.store, Log: n.log, Now: n.opt.Now})
 }
 

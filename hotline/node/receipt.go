@@ -3,20 +3,19 @@ package node
 import (
 	"fmt"
 
-	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/keyring"
 	"example.org/hotline/hotline/store"
 )
 
 // prover signs the proofs about our log: tenders, receipts and checkpoints.
 type prover struct {
-	store     *store.Store
-	maySign   func() error
-	logKey    func() keys.Signer
-	tenderKey func(directory uint64) keys.Signer
-	fatal     func(error)
+	store   *store.Store
+	maySign func() error
+	keys    *keyring.Keyring
+	fatal   func(error)
 }
 
 // checkCanSign returns an error if this node may not sign, or lacks part of its log.
@@ -71,7 +70,7 @@ func (pr *prover) signTender(i uint64) (*hotline.Delivery, error) {
 	}
 	c := hotline.Claims{Party: p.self, Generation: p.generation, Statement: st.ID, Index: i,
 		Time: p.Entry.Time, Voters: sent.Voters}
-	tender, err := hotline.SignReceipt(c, p.convention, p.Root, p.Path, pr.tenderKey(sent.Directory))
+	tender, err := hotline.SignReceipt(c, p.convention, p.Root, p.Path, pr.keys.TenderKey(sent.Directory))
 	if err != nil {
 		return nil, err
 	}
@@ -106,7 +105,7 @@ func (pr *prover) signReceipt(i uint64) ([]byte, error) {
 		Time: p.Entry.Time, Voters: rec.Voters,
 		Of: &hotline.Of{Party: st.Header.From, Generation: tender.Generation, Index: tender.Index,
 			Sequence: sender.Sent.SequenceFor(p.self), Salt: p.Entry.Salt, Marks: rec.Marks}}
-	return hotline.SignReceipt(c, p.convention, p.Root, p.Path, pr.logKey())
+	return hotline.SignReceipt(c, p.convention, p.Root, p.Path, pr.keys.LogKey())
 }
 
 // signCheckpoint signs the current size and root hash of this node's log.
@@ -120,7 +119,7 @@ func (pr *prover) signCheckpoint() (c tlog.Checkpoint, note []byte, err error) {
 	if err := pr.checkRootOnDisk(c.Size, c.Root); err != nil {
 		return c, nil, err
 	}
-	note, err = tlog.SignCheckpoint(c, pr.logKey())
+	note, err = tlog.SignCheckpoint(c, pr.keys.LogKey())
 	return c, note, err
 }
 

@@ -47,7 +47,7 @@ func (rv *receiver) handleDelivery(ctx context.Context, from hotline.Party, sour
 	}
 	t := rv.answerIdenticalDeliveryLocally(st.ID, d)
 	if t == nil {
-		if err := rv.refuseDepartedSender(c); err != nil {
+		if err := rv.refuseDepartedSender(&st.Header, c); err != nil {
 			return rv.refuseDelivery(source, err)
 		}
 		t = rv.group.AskLeader(ctx, &group.Request{Deliver: d, From: from, Parsed: c})
@@ -55,26 +55,18 @@ func (rv *receiver) handleDelivery(ctx context.Context, from hotline.Party, sour
 	if t.Code != "" && t.Code != hotline.CodeNeed && !group.IsTransient(t.Err()) {
 		return rv.refuseDelivery(source, t.Err())
 	}
-	t = redactForPeer(t)
-	a := &link.Answer{Code: t.Code, Text: t.Text, Receipt: t.Receipt, Time: rv.now()}
+	a := rv.answerForPeer(from, t)
 	a.Leader, _ = rv.group.Leader()
-	if t.Code == hotline.CodeNeed {
-		a.Need = newDocumentRequest(rv.store, from, t)
-	}
 	return a
 }
 
 // refuseDepartedSender refuses a statement from a party that has left the convention.
-func (rv *receiver) refuseDepartedSender(c *ledger.Command) error {
-	st, err := c.ParseStatement()
-	if err != nil {
-		return err
-	}
+func (rv *receiver) refuseDepartedSender(h *hotline.Header, c *ledger.Command) error {
 	sender, err := c.ParseSender()
 	if err != nil {
 		return err
 	}
-	rv.store.View(func(s *ledger.State) { err = s.StillGives(&st.Header, sender.Time, rv.now()) })
+	rv.store.View(func(s *ledger.State) { err = s.StillGives(h, sender.Time, rv.now()) })
 	return err
 }
 
@@ -103,6 +95,16 @@ func redactForPeer(t *group.Reply) *group.Reply {
 		return &group.Reply{Code: t.Code}
 	}
 	return t
+}
+
+// answerForPeer turns a reply of our group into the answer for a peer.
+func (rv *receiver) answerForPeer(from hotline.Party, t *group.Reply) *link.Answer {
+	t = redactForPeer(t)
+	a := &link.Answer{Code: t.Code, Text: t.Text, Receipt: t.Receipt, Time: rv.now()}
+	if t.Code == hotline.CodeNeed {
+		a.Need = newDocumentRequest(rv.store, from, t)
+	}
+	return a
 }
 
 // newDocumentRequest tells a peer which convention version and which of its directories we have, so
@@ -142,10 +144,9 @@ func (rv *receiver) commitStatement(ctx context.Context, from hotline.Party, c *
 	if hotline.CodeOf(err) == hotline.CodeNeed {
 		return rv.missingDocumentReply(from, c, err)
 	}
-	if err != nil {
-		return group.Refusal(err)
-	}
 	switch {
+	case err != nil:
+		return group.Refusal(err)
 	case r.Code == hotline.CodeDuplicate:
 		return rv.answerDuplicate(c)
 	case r.Code != "":
@@ -264,10 +265,5 @@ func (rv *receiver) acceptDocument(ctx context.Context, from hotline.Party, raw 
 		rv.refused.WithLabelValues(string(from), string(t.Code)).Inc()
 		rv.log.Warn("document refused", "from", from, "code", t.Code, "why", t.Text)
 	}
-	t = redactForPeer(t)
-	a := &link.Answer{Code: t.Code, Text: t.Text, Time: rv.now()}
-	if t.Code == hotline.CodeNeed {
-		a.Need = newDocumentRequest(rv.store, from, t)
-	}
-	return a
+	return rv.answerForPeer(from, t)
 }

@@ -3,7 +3,6 @@ package node
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -136,7 +135,7 @@ func (x *sender) redeliverStatement(o *ledger.Sent, generation uint64) link.Outc
 			return link.Busy
 		}
 	case out == link.Needed:
-		x.sendNeededDocuments(x.pool.ctx, path, a.Need)
+		x.sendNeededDocuments(path, a.Need)
 	case out == link.Refused && a.Code == hotline.CodeInternal:
 		return link.Busy
 	case out == link.Refused:
@@ -149,15 +148,8 @@ func (x *sender) redeliverStatement(o *ledger.Sent, generation uint64) link.Outc
 // forEachRedelivery calls f for each peer that has lost its log. It does nothing unless this node
 // leads.
 func (dl *deliverer) forEachRedelivery(f func(opened *hotline.SignedDirectory, waiting int, refused []hotline.ID)) {
-	s := dl.current.Load()
-	if s == nil {
-		return
-	}
-	s.mu.Lock()
-	all := maps.Clone(s.all)
-	s.mu.Unlock()
-	for _, p := range slices.Sorted(maps.Keys(all)) {
-		r := &all[p].redelivery
+	for _, x := range dl.currentSenders() {
+		r := &x.redelivery
 		r.mu.Lock()
 		opened, waiting, refused := r.opened, r.waiting, slices.Clone(r.refused)
 		r.mu.Unlock()

@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/node/internal/group"
+	"example.org/hotline/hotline/node/internal/roster"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
 )
@@ -31,7 +32,7 @@ type relay struct {
 	recorder  *relayRecorder
 	log       *slog.Logger
 	now       func() hotline.Time
-	peers     func() []link.Peer
+	roster    *roster.Tracker
 	refused   *prometheus.CounterVec
 	wake      <-chan struct{} // signals a FLASH for a peer whose line is down
 
@@ -146,7 +147,7 @@ func (rl *relay) sendViaThirdParties(ctx context.Context, o lateStatement, attem
 		q.Statement = &o.id
 	}
 	var others []hotline.Party
-	for _, p := range rl.peers() {
+	for _, p := range rl.roster.Get().Peers {
 		if p.Party != o.to && !rl.isAdvisoryParty(p.Party) {
 			others = append(others, p.Party)
 		}

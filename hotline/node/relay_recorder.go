@@ -6,6 +6,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/composer"
 	"example.org/hotline/hotline/node/internal/group"
 )
 
@@ -19,10 +20,9 @@ type relayedEnvelope struct {
 // confirmation is a statement of our group (SPEC §4.39), made in the background so that forwarding
 // never waits for a commit.
 type relayRecorder struct {
-	log    *slog.Logger
-	header func(hotline.Kind) hotline.Header
-	sign   func(hotline.Header, hotline.Body) ([]byte, error)
-	group  *group.Group
+	log      *slog.Logger
+	composer *composer.Composer
+	group    *group.Group
 
 	rate  peerLimiter // limits how many forwarded envelopes are recorded per sender
 	queue chan relayedEnvelope
@@ -52,9 +52,9 @@ func (p *relayRecorder) run(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case x := <-p.queue:
-			h := p.header(hotline.KindPassedOn)
+			h := p.composer.DefaultHeader(hotline.KindPassedOn)
 			h.To = []hotline.Party{x.from}
-			raw, err := p.sign(h, &x.body)
+			raw, err := p.composer.Sign(h, &x.body)
 			if err == nil {
 				err = p.group.Commit(ctx, &ledger.Command{Type: ledger.Submit, Statement: raw}).Err()
 			}

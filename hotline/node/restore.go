@@ -61,7 +61,7 @@ func openBackupForNode(cfg *config.Config, docs *ceremony.Documents, dir string,
 	if err != nil {
 		return nil, err
 	}
-	kept, err := openBackup(dir, findBackupSigningDirectory(dir, docs, own), docs.Conventions[0].ID,
+	kept, err := openBackup(dir, docs, own,
 		func(sealed []byte) (b []byte, err error) {
 			err = k.Group.Unseal(own.Sealing.ID(), func(key *keys.SealingPrivate) (err error) {
 				b, err = key.Open(desks.WaitingInfo, sealed)
@@ -117,13 +117,14 @@ type openedBackup struct {
 }
 
 // openBackup verifies a backup. open decrypts the sealed triage queue and drafts.
-func openBackup(dir string, own *hotline.SignedDirectory, convention hotline.ID,
+func openBackup(dir string, docs *ceremony.Documents, own *hotline.SignedDirectory,
 	open func([]byte) ([]byte, error)) (*openedBackup, error) {
 	raw, err := ceremony.ReadFile(filepath.Join(dir, hotline.BackupManifest), hotline.MaxBackupManifest)
 	if err != nil {
 		return nil, err
 	}
-	b := &openedBackup{}
+	own = findBackupSigningDirectory(raw, docs, own)
+	b, convention := &openedBackup{}, docs.Conventions[0].ID
 	if b.manifest, err = hotline.OpenBackup(raw, own.Log); err != nil {
 		return nil, fmt.Errorf("%s: %w", hotline.BackupManifest, err)
 	}
@@ -237,20 +238,16 @@ func renameDurably(from, to string) error {
 	return keys.SyncDir(filepath.Dir(to))
 }
 
-// findBackupSigningDirectory returns our directory whose log key signed the backup in dir,
+// findBackupSigningDirectory returns our directory whose log key signed a backup's manifest,
 // searching only the generation of own. If there is none it returns own, and verifying the backup
 // then reports the fault.
-func findBackupSigningDirectory(dir string, docs *ceremony.Documents,
+func findBackupSigningDirectory(manifest []byte, docs *ceremony.Documents,
 	own *hotline.SignedDirectory) *hotline.SignedDirectory {
-	raw, err := ceremony.ReadFile(filepath.Join(dir, hotline.BackupManifest), hotline.MaxBackupManifest)
-	if err != nil {
-		return own
-	}
 	for _, d := range slices.Backward(docs.Of(own.Party)) {
 		if d.Generation != own.Generation {
 			continue
 		}
-		if _, err := hotline.OpenBackup(raw, d.Log); err == nil {
+		if _, err := hotline.OpenBackup(manifest, d.Log); err == nil {
 			return d
 		}
 	}

@@ -110,8 +110,8 @@ func (n *Node) applyRoster() {
 }
 
 // Hello answers a peer's greeting. It refuses a peer with another convention.
-func (n *Node) Hello(from hotline.Party, node string, h *link.Hello) *link.Answer {
-	return n.heads.Hello(from, node, h)
+func (n *Node) Hello(from hotline.Party, _ string, h *link.Hello) *link.Answer {
+	return n.heads.Hello(from, h)
 }
 
 // Greeting returns this node's hello for a new connection.

@@ -5,9 +5,7 @@ import (
 	"context"
 	"path/filepath"
 
-	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/node/internal/desks"
@@ -44,18 +42,18 @@ type localServices struct {
 
 // openServices wires the services. The store, the line and the Raft member must be open.
 func (n *Node) openServices() error {
-	party, m := hotline.Party(n.cfg.Party), n.metrics
-	n.local.pager = pager.New(pager.Config{Party: party, Node: n.cfg.Node, Channels: n.local.channels, Store: n.store,
-		Log: n.log, Now: n.now, Commit: n.group.ProposeWithRetry, Substitutes: n.officersOrSubstitutes,
-		HitPause: n.cfg.Hits.PageEvery.Duration,
-		Pages:    m.pages, Attempts: m.pageAttempts, Ends: m.pageEnds, Failing: m.pageFailing})
+	m := n.metrics
+	n.local.pager = pager.New(pager.Config{Party: n.docs.Party, Node: n.cfg.Node, Channels: n.local.channels,
+		Store: n.store, Log: n.log, Now: n.now, Commit: n.group.ProposeWithRetry,
+		Substitutes: n.officersOrSubstitutes, HitPause: n.cfg.Hits.PageEvery.Duration,
+		Pages: m.pages, Attempts: m.pageAttempts, Ends: m.pageEnds, Failing: m.pageFailing})
 	n.local.verifier = integrity.Verifier{Store: n.store, Log: n.log, Fatal: n.fatal,
 		Progress: store.OpenNumber(filepath.Join(n.cfg.Data, "verified"))}
 	n.local.scrubber = integrity.Scrubber{Store: n.store, Log: n.log, Now: n.now, Fatal: n.fatal, Pace: n.opt.scrub,
 		LastPass: store.OpenNumber(filepath.Join(n.cfg.Data, "scrubbed")), ScrubFiles: n.peers.files.Scrub}
-	n.initReadiness(party)
-	n.initDesks(party)
-	if err := n.openWitnessServices(party); err != nil {
+	n.initReadiness()
+	n.initDesks()
+	if err := n.openWitnessServices(); err != nil {
 		return err
 	}
 	n.local.sensors = sensors.Follower{Config: n.cfg, Store: n.store, Log: n.log, Now: n.opt.Now,
@@ -88,90 +86,53 @@ func (n *Node) startServices() {
 	})
 }
 
-func (n *Node) initReadiness(party hotline.Party) {
-	n.local.poller = readiness.Poller{Node: n.cfg.Node, Store: n.store, Now: n.now, Others: n.group.OtherNodes,
-		Up: n.metrics.nodeUp,
-		Ask: func(ctx context.Context, node string) ([]byte, bool) {
-			reply := n.group.AskNode(ctx, node, &group.Request{Report: true})
-			return reply.Report, !group.IsTransient(reply.Err())
-		}}
-	n.local.checker = readiness.Checker{Party: party, Node: n.cfg.Node, Store: n.store, Log: n.log, Now: n.now,
-		Member: n.group.Member, Poller: &n.local.poller, Self: n.readinessReport, Directory: n.docs.NewestOwnDirectory,
+func (n *Node) initReadiness() {
+	n.local.poller = readiness.Poller{Node: n.cfg.Node, Store: n.store, Now: n.now, Group: n.group,
+		Up: n.metrics.nodeUp}
+	n.local.checker = readiness.Checker{Node: n.cfg.Node, Docs: n.docs, Store: n.store, Log: n.log, Now: n.now,
+		Member: n.group.Member, Poller: &n.local.poller, Self: n.readinessReport,
 		Page: func(ctx context.Context, due []ready.Finding) bool {
 			return len(n.cfg.Pages) == 0 || n.local.pager.PageTechnicians(ctx, due, n.roster.Get().Technicians(n.now()))
 		}}
 }
 
-func (n *Node) openWitnessServices(party hotline.Party) error {
-	n.local.witness = witness.Witness{Party: party, Store: n.store, Log: n.log, Now: n.now, MaySign: n.heads.MaySign,
-		Verify: n.commands.verify, Commit: n.commitViaLeader, Propose: n.group.ProposeAllowingDuplicate,
-		Signers: func() []keys.Signer {
-			d := n.docs.OwnDirectory()
-			return []keys.Signer{n.keys.Signer(keys.PurposeWitness, d.Witness),
-				n.keys.Signer(keys.PurposeWitnessPQ, d.WitnessPQ)}
-		}}
+func (n *Node) openWitnessServices() error {
+	n.local.witness = witness.Witness{Docs: n.docs, Keys: n.keys, Group: n.group, Store: n.store, Log: n.log,
+		Now: n.now, MaySign: n.heads.MaySign, Verify: n.commands.verify}
 	n.local.witness.LoadSavedForks(n.cfg.Data)
 	n.local.collector = witness.Collector{Store: n.store, Log: n.log, Now: n.now,
-		Sign: n.peers.prover.signCheckpoint, Line: n.peers.line,
-		RecordHeads: n.local.witness.RecordHeads, Answers: n.metrics.cosignatures,
-		Nodes: func(p hotline.Party) []hotline.Node { return n.roster.Get().NodesOf(p) }}
+		Sign: n.peers.prover.signCheckpoint, Line: n.peers.line, Roster: n.roster,
+		RecordHeads: n.local.witness.RecordHeads, Answers: n.metrics.cosignatures}
 	n.local.cosigned = witness.HeadCache{Context: n.ctx, Store: n.store, Log: n.log, Now: n.now,
-		Collector: &n.local.collector,
-		LogKey:    n.keys.LogKey, LogKeys: n.docs.LogKeys,
-		AskLeader: func(ctx context.Context) []byte {
-			ctx, cancel := context.WithTimeout(ctx, group.GateTimeout)
-			defer cancel()
-			return n.group.AskLeader(ctx, &group.Request{Cosigned: true}).Cosigned
-		}}
+		Collector: &n.local.collector, Group: n.group, Keys: n.keys, Docs: n.docs}
 	return n.local.collector.LoadSavedCheckpoint(n.cfg.Data)
 }
 
-func (n *Node) initDesks(party hotline.Party) {
+func (n *Node) initDesks() {
 	n.local.desks = desks.Dispatcher{Now: n.now, Log: n.log, CatchUp: n.catchUpWithLeader,
-		Reader: &desks.Reader{Store: n.store, Now: n.now, OpenBody: n.keys.OpenStatement,
-			CacheKey:      n.keys.SearchCacheKey,
-			Receipt:       n.peers.prover.signReceipt,
-			RecordsRelays: func() bool { return conventionSupportsKind(n.store, n.now(), hotline.KindPassedOn) },
-			Tender: func(i uint64) ([]byte, error) {
-				p, err := n.peers.prover.signTender(i)
-				if err != nil {
-					return nil, err
-				}
-				return p.Tender, nil
-			}},
-		Submitter: &desks.Submitter{Party: party, Node: n.cfg.Node, Store: n.store, Now: n.now, Member: n.group.Member,
-			MaySign: n.heads.MaySign, ServiceKey: n.keys.ServiceKey, Refused: n.metrics.refused, Log: n.log,
-			Commit: func(ctx context.Context, c *ledger.Command) (*desk.SubmitView, error) {
-				return n.submitViaLeader(ctx, &group.Request{Command: c})
-			},
-			CommitOnce: func(ctx context.Context, c *ledger.Command) (*desk.SubmitView, error) {
-				return n.submitViaLeader(ctx, &group.Request{Command: c, Once: true})
-			}},
-		Status: &desks.Status{Party: party, Node: n.cfg.Node, Store: n.store, Now: n.now, Member: n.group.Member,
-			Ready: n.Ready, Cosigned: n.local.cosigned.CosignersView, Lines: n.lineStatus,
-			PeerView: n.peers.lines.peerView,
-			Peers:    func() []link.Peer { return n.roster.Get().Peers }, Endpoint: n.peers.endpoint},
+		Reader: &desks.Reader{Store: n.store, Now: n.now, Keys: n.keys,
+			Tender: n.peers.prover.signTender, Receipt: n.peers.prover.signReceipt,
+			RecordsRelays: func() bool { return conventionSupportsKind(n.store, n.now(), hotline.KindPassedOn) }},
+		Submitter: &desks.Submitter{Party: n.docs.Party, Node: n.cfg.Node, Store: n.store, Now: n.now, Group: n.group,
+			MaySign: n.heads.MaySign, ServiceKey: n.keys.ServiceKey, Refused: n.metrics.refused, Log: n.log},
+		Status: &desks.Status{Party: n.docs.Party, Node: n.cfg.Node, Store: n.store, Now: n.now,
+			Member: n.group.Member, Ready: n.Ready, Cosigned: n.local.cosigned.CosignersView, Lines: n.lineStatus,
+			PeerView: n.peers.lines.peerView, Roster: n.roster, Endpoint: n.peers.endpoint},
 		Admin: &desks.Admin{Import: n.Import, Commit: n.commitViaLeader, CatchUp: n.catchUpWithLeader,
 			Reports: n.local.poller.Reports},
-		Exporter: &desks.Exporter{Store: n.store, Heads: &n.local.cosigned, MaySign: n.heads.MaySign,
-			LogKey:     n.keys.LogKey,
-			Checkpoint: n.peers.prover.signCheckpoint, CheckRoot: n.peers.prover.checkRootOnDisk,
-			Directory: n.docs.OwnDirectoryInState},
+		Exporter: &desks.Exporter{Store: n.store, Heads: &n.local.cosigned, Keys: n.keys, Docs: n.docs,
+			CanSign: n.peers.prover.checkCanSign, Checkpoint: n.peers.prover.signCheckpoint,
+			CheckRoot: n.peers.prover.checkRootOnDisk},
 		Events: &desks.Events{Watchers: n.local.watchers, Store: n.store, Now: n.now,
 			Substitutes: n.officersOrSubstitutes},
 		Envelopes: desks.Envelopes{Outgoing: n.peers.envelopes.serveOutgoingEnvelopes,
 			Incoming: n.peers.envelopes.Import},
-		Files: desks.Files{Upload: n.peers.files.Upload, Download: n.peers.files.SendPiece, List: n.peers.files.SendFileList},
+		Files: n.peers.files,
 	}
 }
 
-func (n *Node) submitViaLeader(ctx context.Context, a *group.Request) (*desk.SubmitView, error) {
-	t := n.group.AskLeader(ctx, a)
-	return &desk.SubmitView{Index: t.Index, Existing: t.Existing, Time: t.Time, Sequences: t.Sequences}, t.Err()
-}
-
 func (n *Node) commitViaLeader(ctx context.Context, c *ledger.Command) error {
-	return n.group.AskLeader(ctx, &group.Request{Command: c}).Err()
+	return n.group.Commit(ctx, c).Err()
 }
 
 func (n *Node) officersOrSubstitutes(duty hotline.Duty, targets []string) []string {
@@ -188,16 +149,14 @@ func (n *Node) Checkpoint(ctx context.Context, from hotline.Party, raw []byte) *
 	if err != nil {
 		t = group.Refusal(err)
 	}
-	t = redactForPeer(t)
-	n.metrics.witnessed.WithLabelValues(string(from), cmp.Or(string(t.Code), "done")).Inc()
-	a := &link.Answer{Code: t.Code, Text: t.Text, Cosignature: lines, Time: n.now()}
-	switch t.Code {
-	case hotline.CodeNeed:
-		a.Need = newDocumentRequest(n.store, from, t)
+	a := n.peers.receiver.answerForPeer(from, t)
+	a.Cosignature = lines
+	n.metrics.witnessed.WithLabelValues(string(from), cmp.Or(string(a.Code), "done")).Inc()
+	switch a.Code {
 	case hotline.CodeConflict:
 		n.store.View(func(s *ledger.State) { a.Head = witness.PeerHead(s, from) })
 	case hotline.CodeInconsistent:
-		n.local.witness.SaveFork(from, raw, t.Text)
+		n.local.witness.SaveFork(from, raw, a.Text)
 	}
 	return a
 }

@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/node/internal/group"
+	"example.org/hotline/hotline/node/internal/keyring"
 	"example.org/hotline/hotline/store"
 )
 
@@ -16,9 +17,9 @@ import (
 // at first use and only kept in memory, so no plaintext reaches the disk and a new leader needs
 // nothing from the old one.
 type ticketIndex struct {
-	store    *store.Store
-	openBody func(*hotline.Statement) (blind [32]byte, body []byte, err error)
-	propose  func(context.Context, *ledger.Command) *group.Reply
+	store   *store.Store
+	keys    *keyring.Keyring
+	propose func(context.Context, *ledger.Command) *group.Reply
 
 	// lock guards the fields below. It is a channel so that a request can stop waiting while
 	// another holds it during a commit.
@@ -118,11 +119,7 @@ func (x *ticketIndex) ticketOf(st *hotline.Statement) (id ticketID, ok bool) {
 	if st.Header.Kind != hotline.KindDetection {
 		return id, false
 	}
-	blind, opened, err := x.openBody(st)
-	if err != nil {
-		return id, false
-	}
-	body, err := st.Disclose(blind, opened)
+	body, err := x.keys.OpenBody(st)
 	if err != nil {
 		return id, false
 	}

@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/node/internal/keyring"
+	"example.org/hotline/hotline/node/internal/logscan"
 	"example.org/hotline/hotline/node/internal/witness"
 	"example.org/hotline/hotline/store"
 )
@@ -95,8 +96,7 @@ func (c *Composer) buildHeaderAndBody(a *ledger.Ask) (hotline.Header, hotline.Bo
 	h.Status, h.Precedence, h.To, h.Case, h.Cause, h.Reason = a.Status, a.Precedence, a.To, a.Case, a.Cause+1, a.Reason
 	h.Seats = a.Seat
 	if !a.Re.IsZero() {
-		re := a.Re
-		h.Re = &re
+		h.Re = new(a.Re)
 	}
 	c.Store.View(func(s *ledger.State) {
 		for _, p := range h.To {
@@ -120,11 +120,7 @@ func (c *Composer) buildHeaderAndBody(a *ledger.Ask) (hotline.Header, hotline.Bo
 func (c *Composer) buildBody(a *ledger.Ask) (hotline.Body, error) {
 	switch a.Kind {
 	case hotline.KindAutomaticAlert:
-		raw, err := c.Store.Entry(a.Source)
-		if err != nil {
-			return nil, err
-		}
-		_, content, err := hotline.DecodeEntry(raw)
+		_, content, err := logscan.ReadEntry(c.Store, a.Source)
 		if err != nil {
 			return nil, err
 		}

@@ -23,11 +23,11 @@ func (ex *Exporter) streamBackup(r *desk.BackupRequest, send sendFunc) error {
 	if err != nil {
 		return err
 	}
-	manifest, err := hotline.SignBackup(b, ex.LogKey())
+	manifest, err := hotline.SignBackup(b, ex.Keys.LogKey())
 	if err != nil {
 		return err
 	}
-	note, err := tlog.SignCheckpoint(b.Checkpoint(), ex.LogKey())
+	note, err := tlog.SignCheckpoint(b.Checkpoint(), ex.Keys.LogKey())
 	if err != nil {
 		return err
 	}
@@ -51,16 +51,15 @@ func (ex *Exporter) streamBackup(r *desk.BackupRequest, send sendFunc) error {
 // captureBackup takes a consistent snapshot of the ledger's state, size and root hash. It checks
 // the root against the files on disk, because the caller will sign it.
 func (ex *Exporter) captureBackup() (b *hotline.Backup, state []byte, err error) {
-	if err := ex.MaySign(); err != nil {
+	if err := ex.CanSign(); err != nil {
 		return nil, nil, err
-	}
-	if err := ex.Store.Complete(); err != nil {
-		return nil, nil, hotline.Refuse(hotline.CodeBusy, "%v", err)
 	}
 	ex.Store.View(func(s *ledger.State) {
 		b = &hotline.Backup{Party: s.Self(), Generation: s.Generation(), Convention: s.ConventionID(),
 			Size: s.Size(), Root: s.Root()}
-		state, err = s.Backup(func(b []byte) ([]byte, error) { return ex.Directory(s).Sealing.Seal(WaitingInfo, b) })
+		state, err = s.Backup(func(b []byte) ([]byte, error) {
+			return ex.Docs.OwnDirectoryInState(s).Sealing.Seal(WaitingInfo, b)
+		})
 	})
 	if err != nil {
 		return nil, nil, err

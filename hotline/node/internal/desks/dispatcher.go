@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/filestore"
 )
 
 // sendFunc sends one reply. A request that streams calls it several times.
@@ -30,7 +31,7 @@ type Dispatcher struct {
 	Exporter  *Exporter
 	Events    *Events
 	Envelopes Envelopes
-	Files     Files
+	Files     *filestore.Store
 
 	open connLimiter
 }
@@ -39,13 +40,6 @@ type Dispatcher struct {
 type Envelopes struct {
 	Outgoing func(context.Context, *desk.Officer, *desk.OutgoingRequest, sendFunc) error
 	Incoming func(ctx context.Context, by string, envelope []byte) (*desk.IncomingView, error)
-}
-
-// Files are the handlers for the sealed files that are attached to statements.
-type Files struct {
-	Upload   func(context.Context, *desk.KeepRequest, sendFunc) error
-	Download func(context.Context, *desk.PieceRequest, sendFunc) error
-	List     func(sendFunc) error
 }
 
 // Handle answers a request. It logs a fault of this node, because the desk is only told to look at
@@ -135,9 +129,9 @@ func (d *Dispatcher) dispatch(ctx context.Context, who *desk.Officer, r *desk.Re
 	case r.Keep != nil:
 		return d.Files.Upload(ctx, r.Keep, send)
 	case r.Piece != nil:
-		return d.Files.Download(ctx, r.Piece, send)
+		return d.Files.SendPiece(ctx, r.Piece, send)
 	case r.Files != nil:
-		return d.Files.List(send)
+		return d.Files.SendFileList(send)
 	case r.Outgoing != nil:
 		return d.Envelopes.Outgoing(ctx, who, r.Outgoing, send)
 	case r.Incoming != nil:

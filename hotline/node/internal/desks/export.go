@@ -3,11 +3,11 @@ package desks
 import (
 	"context"
 
-	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/documents"
+	"example.org/hotline/hotline/node/internal/keyring"
 	"example.org/hotline/hotline/node/internal/logscan"
 	"example.org/hotline/hotline/node/internal/witness"
 	"example.org/hotline/hotline/store"
@@ -15,14 +15,15 @@ import (
 
 // Exporter handles requests for signed copies of the log: exports, backups and inclusion proofs.
 type Exporter struct {
-	Store      *store.Store
-	Heads      *witness.HeadCache
-	MaySign    func() error
-	LogKey     func() keys.Signer
+	Store *store.Store
+	Heads *witness.HeadCache
+	Keys  *keyring.Keyring
+	Docs  *documents.View
+	// CanSign fails if this node may not sign, or lacks part of its log.
+	CanSign    func() error
 	Checkpoint func() (tlog.Checkpoint, []byte, error) // signs a checkpoint of the whole log
 	// CheckRoot verifies that the log's files on disk have this root hash at this size.
 	CheckRoot func(size uint64, root tlog.Hash) error
-	Directory func(*ledger.State) *hotline.SignedDirectory // returns our party's directory
 }
 
 // export streams the log up to the size that this node can sign now.

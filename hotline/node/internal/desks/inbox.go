@@ -107,7 +107,7 @@ func (rd *Reader) buildInboxItem(later laterEntries, i uint64, st *hotline.State
 	it := desk.InboxItem{Index: i, Time: e.Time, ID: st.ID, Kind: h.Kind, From: h.From, To: h.To,
 		Case: st.InCase(), Re: h.Re,
 		Precedence: h.Precedence, Status: h.Status, Direction: desk.Kept, Verdict: h.Verdict, Seats: h.Seats}
-	over, least := false, desk.StageReceived
+	needsAck, least := false, desk.StageReceived
 	rd.Store.View(func(s *ledger.State) {
 		if i >= s.Size() {
 			least = desk.StageTendered
@@ -115,23 +115,18 @@ func (rd *Reader) buildInboxItem(later laterEntries, i uint64, st *hotline.State
 		switch c := content.(type) {
 		case *hotline.Received:
 			it.Direction, it.Code = desk.Received, c.Code
-			if c.Code == "" && h.Kind.Rules().OpensAck {
-				it.Ack = acknowledgementView(s, i, st, rd.Now())
-				over = it.Ack == nil
-			}
 		case *hotline.Brought:
 			it.Direction = desk.Received
-			if h.Kind.Rules().OpensAck {
-				it.Ack = acknowledgementView(s, i, st, rd.Now())
-				over = it.Ack == nil
-			}
 		case *hotline.Sent:
 			if len(c.Sequences) > 0 {
 				it.Direction, it.Addressees = desk.Sent, addresseeViews(s, st, c)
 			}
 		}
+		if needsAck = it.Direction == desk.Received && it.Code == "" && h.Kind.Rules().OpensAck; needsAck {
+			it.Ack = acknowledgementView(s, i, st, rd.Now())
+		}
 	})
-	if over && hasAcknowledgement(later, st) {
+	if needsAck && it.Ack == nil && hasAcknowledgement(later, st) {
 		it.Ack = &desk.AckView{Acknowledged: true}
 	}
 	if slices.ContainsFunc(it.Addressees, func(a desk.AddresseeView) bool { return a.Stage == "" }) {

@@ -62,7 +62,7 @@ func (rd *Reader) decryptedBodyView(log *logscan.Cursor, i uint64) (*desk.BodyVi
 	}
 	item := &desk.BodyView{Index: i, Time: e.Time, Raw: st.Raw}
 	if sealed := st.SealedPart(); sealed != nil {
-		if blind, body, err := rd.OpenBody(sealed); err == nil {
+		if blind, body, err := rd.Keys.OpenStatement(sealed); err == nil {
 			item.Body, item.Blind = body, blind[:]
 		}
 	}
@@ -70,7 +70,7 @@ func (rd *Reader) decryptedBodyView(log *logscan.Cursor, i uint64) (*desk.BodyVi
 }
 
 func (rd *Reader) sendSearchCacheKey(who *desk.Officer, send sendFunc) error {
-	key, err := rd.CacheKey(who.Key)
+	key, err := rd.Keys.SearchCacheKey(who.Key)
 	if err != nil {
 		return err
 	}

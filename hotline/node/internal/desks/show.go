@@ -1,27 +1,27 @@
 package desks
 
 import (
-	"iter"
 	"slices"
 
-	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/documents"
+	"example.org/hotline/hotline/node/internal/keyring"
 	"example.org/hotline/hotline/node/internal/logscan"
 	"example.org/hotline/hotline/store"
 )
 
 // Reader handles requests that read the log and the ledger's state.
 type Reader struct {
-	Store    *store.Store
-	Now      func() hotline.Time
-	OpenBody func(*hotline.Statement) (blind [32]byte, body []byte, err error)
-	CacheKey func(officer keys.ID) ([]byte, error)
+	Store *store.Store
+	Now   func() hotline.Time
+	Keys  *keyring.Keyring
 	// Tender signs the tender for a statement that we sent, and Receipt signs the receipt for one
 	// that we received.
-	Tender, Receipt func(index uint64) ([]byte, error)
-	RecordsRelays   func() bool // whether the convention lets relays record what they forward
+	Tender        func(index uint64) (*hotline.Delivery, error)
+	Receipt       func(index uint64) ([]byte, error)
+	RecordsRelays func() bool // whether the convention lets relays record what they forward
 }
 
 func (rd *Reader) showLadder(r *desk.LadderRequest, send sendFunc) error {
@@ -43,8 +43,8 @@ func (rd *Reader) listDocuments(r *desk.DocumentsRequest, send sendFunc) error {
 	var directories [][]*hotline.SignedDirectory
 	rd.Store.View(func(s *ledger.State) {
 		versions = s.Conventions()
-		for _, p := range append(s.Peers(), s.Self()) {
-			if d := s.Directory(p); d != nil && d.Number > have[d.Party] {
+		for _, d := range documents.NewestDirectoriesInLedger(s) {
+			if d.Number > have[d.Party] {
 				directories = append(directories, s.Directories(d.Party))
 			}
 		}
@@ -124,7 +124,7 @@ func (rd *Reader) listDrafts(who *desk.Officer, send sendFunc) error {
 	for _, d := range list {
 		v := &desk.DraftView{ID: d.ID, Raw: d.Raw, Since: d.Since}
 		if st, err := hotline.Parse(d.Raw); err == nil && who.MayRead() && st.Header.Kind.Rules().Sealed {
-			if blind, body, err := rd.OpenBody(st); err == nil {
+			if blind, body, err := rd.Keys.OpenStatement(st); err == nil {
 				v.Body, v.Blind = body, blind[:]
 			}
 		}
@@ -148,16 +148,17 @@ func (rd *Reader) showStatement(who *desk.Officer, r *desk.ShowRequest, send sen
 		return hotline.Refuse(hotline.CodeDenied, "%s reads up to %s, and this statement has a stricter label",
 			who.Name, who.Ceiling())
 	}
-	v := &desk.ShowView{Item: rd.buildInboxItem(logscan.EntriesAfter(rd.Store, i), i, st, e, content),
-		Raw: st.Raw, Scope: e.Scope}
-	rd.addDeliveryEvidence(i, content, v)
+	log := logscan.Cursor{Store: rd.Store}
+	later := log.EntriesAfter(i)
+	v := &desk.ShowView{Item: rd.buildInboxItem(later, i, st, e, content), Raw: st.Raw, Scope: e.Scope}
+	rd.addDeliveryEvidence(later, i, content, v)
 	if who.Ceiling() == 0 {
 		// A reader with a ceiling gets neither view: they reveal other statements, whatever their
 		// TLP label.
 		rd.Store.View(func(s *ledger.State) { v.Case, v.Late = caseView(s, st), overdueDutyViews(s, st) })
 	}
 	if sealed := st.SealedPart(); sealed != nil {
-		switch blind, body, err := rd.OpenBody(sealed); {
+		switch blind, body, err := rd.Keys.OpenStatement(sealed); {
 		case !who.MayRead():
 			v.Unreadable = "this role does not read bodies"
 		case err != nil:
@@ -216,7 +217,7 @@ func overdueDutyViews(s *ledger.State, st *hotline.Statement) (views []desk.Late
 
 // addDeliveryEvidence adds to v the evidence of delivery for entry i: tender, receipts, handovers
 // and relays.
-func (rd *Reader) addDeliveryEvidence(i uint64, content any, v *desk.ShowView) {
+func (rd *Reader) addDeliveryEvidence(later laterEntries, i uint64, content any, v *desk.ShowView) {
 	switch c := content.(type) {
 	case *hotline.Received:
 		v.Marks = c.Marks
@@ -235,14 +236,14 @@ func (rd *Reader) addDeliveryEvidence(i uint64, content any, v *desk.ShowView) {
 		if len(c.Sequences) == 0 {
 			return
 		}
-		if raw, err := rd.Tender(i); err == nil {
-			if t, err := hotline.ParseReceipt(raw); err == nil {
+		if d, err := rd.Tender(i); err == nil {
+			if t, err := hotline.ParseReceipt(d.Tender); err == nil {
 				v.Tender = &t.Claims
 			}
 		}
 		var last hotline.Time
-		v.Receipts, last = rd.findReceipts(i, v.Item.ID, c)
-		v.Handed = rd.findHandovers(i, c)
+		v.Receipts, last = rd.findReceipts(later, i, v.Item.ID, c)
+		v.Handed = rd.findHandovers(later, i, c)
 		if rd.RecordsRelays() && !v.Item.Kind.ByLineAlone() && rd.mayHaveBeenRelayed(&v.Item, len(v.Receipts), last) {
 			v.PassedOn = findRelayReports(logscan.StatementsOfKindAfter(rd.Store, hotline.KindPassedOn, i), v.Item.ID)
 		}
@@ -251,7 +252,7 @@ func (rd *Reader) addDeliveryEvidence(i uint64, content any, v *desk.ShowView) {
 
 // findHandovers reports who exported the envelope of our statement at entry i, and when, for each
 // addressee that keeps no log.
-func (rd *Reader) findHandovers(i uint64, sent *hotline.Sent) (list []desk.HandedView) {
+func (rd *Reader) findHandovers(later laterEntries, i uint64, sent *hotline.Sent) (list []desk.HandedView) {
 	want := 0
 	rd.Store.View(func(s *ledger.State) {
 		for _, q := range sent.Sequences {
@@ -263,7 +264,7 @@ func (rd *Reader) findHandovers(i uint64, sent *hotline.Sent) (list []desk.Hande
 	if want == 0 {
 		return nil
 	}
-	for e, content := range logscan.EntriesAfter(rd.Store, i) {
+	for e, content := range later {
 		if h, ok := content.(*hotline.Handed); ok && h.Index == i {
 			list = append(list, desk.HandedView{Party: h.To, At: e.Time, By: h.By})
 		}
@@ -277,7 +278,8 @@ func (rd *Reader) findHandovers(i uint64, sent *hotline.Sent) (list []desk.Hande
 // findReceipts searches the entries after entry i for the peers' receipts of our statement, and
 // returns them with the time of the last one. It does not search for receipts that are still
 // outstanding.
-func (rd *Reader) findReceipts(i uint64, id hotline.ID, sent *hotline.Sent) (list []hotline.Claims, last hotline.Time) {
+func (rd *Reader) findReceipts(later laterEntries, i uint64, id hotline.ID,
+	sent *hotline.Sent) (list []hotline.Claims, last hotline.Time) {
 	want := 0
 	rd.Store.View(func(s *ledger.State) {
 		for _, q := range sent.Sequences {
@@ -289,7 +291,7 @@ func (rd *Reader) findReceipts(i uint64, id hotline.ID, sent *hotline.Sent) (lis
 	if want == 0 {
 		return nil, 0
 	}
-	for e, content := range logscan.EntriesAfter(rd.Store, i) {
+	for e, content := range later {
 		if rc, ok := content.(*hotline.Receipted); ok && rc.Index == i {
 			if p, err := hotline.ParseReceipt(rc.Receipt); err == nil {
 				list, last = append(list, p.Claims), e.Time
@@ -315,7 +317,7 @@ func (rd *Reader) mayHaveBeenRelayed(it *desk.InboxItem, receipts int, last hotl
 
 // findRelayReports finds, among entries, other parties' reports that they relayed our statement
 // with this id.
-func findRelayReports(entries iter.Seq2[*hotline.Entry, any], id hotline.ID) (list []desk.PassedOnView) {
+func findRelayReports(entries laterEntries, id hotline.ID) (list []desk.PassedOnView) {
 	for _, content := range entries {
 		c, ok := content.(*hotline.Received)
 		if !ok || c.Code != "" {

@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/node/internal/endpoint"
+	"example.org/hotline/hotline/node/internal/roster"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/replica"
 	"example.org/hotline/hotline/store"
@@ -25,7 +26,7 @@ type Status struct {
 	Cosigned func() *desk.CosignedView
 	Lines    func() []link.PeerStatus
 	PeerView func(*ledger.State, link.PeerStatus) desk.PeerView
-	Peers    func() []link.Peer
+	Roster   *roster.Tracker
 	Endpoint *endpoint.Endpoint
 }
 
@@ -148,7 +149,7 @@ func (st *Status) listDuties(r *desk.DutiesRequest, send sendFunc) error {
 
 // listNetworkPaths sends the state of the paths to each node of the peers.
 func (st *Status) listNetworkPaths(r *desk.PathsRequest, send sendFunc) error {
-	for _, p := range st.Peers() {
+	for _, p := range st.Roster.Get().Peers {
 		if r.Party != "" && r.Party != p.Party {
 			continue
 		}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
-	"errors"
 	"log/slog"
 	"slices"
 	"time"
@@ -15,7 +14,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/hotline/replica"
+	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/store"
 )
 
@@ -26,16 +25,11 @@ const ReadTimeout = 2 * time.Second
 // Submitter handles requests that add statements, drafts and hits. Officers sign on their own
 // machines: their keys never reach a node.
 type Submitter struct {
-	Party  hotline.Party
-	Node   string
-	Store  *store.Store
-	Now    func() hotline.Time
-	Member *replica.Member
-	// Commit sends a command to the leader, and returns its position in the log or a
-	// *hotline.Refusal.
-	Commit func(context.Context, *ledger.Command) (*desk.SubmitView, error)
-	// CommitOnce is like Commit, but logs a detection only if no earlier one has the same ticket.
-	CommitOnce func(context.Context, *ledger.Command) (*desk.SubmitView, error)
+	Party      hotline.Party
+	Node       string
+	Store      *store.Store
+	Now        func() hotline.Time
+	Group      *group.Group
 	MaySign    func() error
 	ServiceKey func() keys.Signer
 	Refused    *prometheus.CounterVec
@@ -44,7 +38,7 @@ type Submitter struct {
 
 // commitAndReply sends a command to the leader, and replies once it is committed.
 func (sb *Submitter) commitAndReply(ctx context.Context, c *ledger.Command, send sendFunc) error {
-	if _, err := sb.Commit(ctx, c); err != nil {
+	if err := sb.Group.Commit(ctx, c).Err(); err != nil {
 		return err
 	}
 	return send(&desk.Reply{})
@@ -53,7 +47,7 @@ func (sb *Submitter) commitAndReply(ctx context.Context, c *ledger.Command, send
 // dismissHit takes a hit out of triage. Hits are not in the Merkle log, so the daemon's log is the
 // only record of who dismissed it.
 func (sb *Submitter) dismissHit(ctx context.Context, who *desk.Officer, key string, send sendFunc) error {
-	if _, err := sb.Commit(ctx, &ledger.Command{Type: ledger.Dismiss, Key: key}); err != nil {
+	if err := sb.Group.Commit(ctx, &ledger.Command{Type: ledger.Dismiss, Key: key}).Err(); err != nil {
 		return err
 	}
 	sb.Log.Info("a hit was dismissed", "officer", who.Name, "key", key)
@@ -91,21 +85,18 @@ func (sb *Submitter) submitStatement(ctx context.Context, r *desk.SubmitRequest,
 	if err != nil {
 		return err
 	}
-	commit := sb.Commit
-	if r.Once {
-		commit = sb.CommitOnce
+	t := sb.Group.AskLeader(ctx, &group.Request{Command: c, Once: r.Once})
+	if t.Code != "" {
+		sb.Refused.WithLabelValues("desk", string(t.Code)).Inc()
+		return t.Err()
 	}
-	v, err := commit(ctx, c)
-	if err != nil {
-		sb.Refused.WithLabelValues("desk", string(hotline.CodeOf(err))).Inc()
-		return err
-	}
+	v := &desk.SubmitView{Index: t.Index, Existing: t.Existing, Time: t.Time, Sequences: t.Sequences}
 	// Wait briefly until this node has applied the statement, so that the officer can read it back
 	// here at once.
 	wctx, cancel := context.WithTimeout(ctx, ReadTimeout)
 	defer cancel()
-	if !sb.Member.IsLeader() {
-		_ = sb.Member.CatchUp(wctx) // faster than waiting for the leader's next heartbeat
+	if !sb.Group.IsLeader() {
+		_ = sb.Group.CatchUp(wctx) // faster than waiting for the leader's next heartbeat
 	}
 	sb.Store.Await(wctx, v.Index+1)
 	if r.Once && v.Existing {
@@ -126,14 +117,13 @@ func (sb *Submitter) submitHits(ctx context.Context, who *desk.Officer, r *desk.
 	if err := sb.MaySign(); err != nil {
 		return err
 	}
-	reply, view := &desk.Reply{}, &desk.HitsView{}
-	reply.Hits = view
+	view := &desk.HitsView{}
+	reply := &desk.Reply{Hits: view}
 	var taken []string
 	for i := range r.Hits {
 		h := addReporterToHit(who, r.Hits[i])
-		_, err := sb.Commit(ctx, &ledger.Command{Type: ledger.Hit, Hit: &h})
-		if refusal, ok := errors.AsType[*hotline.Refusal](err); ok {
-			reply.Code, reply.Text = refusal.Code, refusal.Text
+		if t := sb.Group.Commit(ctx, &ledger.Command{Type: ledger.Hit, Hit: &h}); t.Code != "" {
+			reply.Code, reply.Text = t.Code, t.Text
 			break
 		}
 		taken = append(taken, h.Key)

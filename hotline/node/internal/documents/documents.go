@@ -25,13 +25,24 @@ type View struct {
 // OwnDirectoryInFolder returns our newest directory in the folder.
 func (v *View) OwnDirectoryInFolder() *hotline.SignedDirectory { return v.Folder.Directory(v.Party) }
 
-// Conventions returns the versions of the convention from whichever source has more, oldest first.
-func (v *View) Conventions() (list []*hotline.SignedConvention) {
+// ConventionsInLedger returns the versions of the convention that the ledger holds, oldest first.
+func (v *View) ConventionsInLedger() (list []*hotline.SignedConvention) {
 	v.Store.View(func(s *ledger.State) { list = s.Conventions() })
-	if len(list) > len(v.Folder.Conventions) {
+	return list
+}
+
+// Conventions returns the versions of the convention from whichever source has more, oldest first.
+func (v *View) Conventions() []*hotline.SignedConvention {
+	if list := v.ConventionsInLedger(); len(list) > len(v.Folder.Conventions) {
 		return list
 	}
 	return v.Folder.Conventions
+}
+
+// OwnDirectoryInLedger returns our newest directory in the ledger, or nil.
+func (v *View) OwnDirectoryInLedger() (d *hotline.SignedDirectory) {
+	v.Store.View(func(s *ledger.State) { d = s.Directory(s.Self()) })
+	return d
 }
 
 // OwnDirectoryInState returns our directory in force in the ledger's state or, while the state has
@@ -58,11 +69,10 @@ func (v *View) OwnDirectoriesInLedger() (list []*hotline.SignedDirectory) {
 // OwnDirectoriesOfGeneration returns our directories of the current generation, from the ledger and
 // the folder, newest first. The list is never empty.
 func (v *View) OwnDirectoriesOfGeneration() []*hotline.SignedDirectory {
-	party := v.Party
-	list, generation := slices.Clone(v.Folder.Of(party)), v.Folder.Directory(party).Generation
+	list, generation := slices.Clone(v.Folder.Of(v.Party)), v.OwnDirectoryInFolder().Generation
 	v.Store.View(func(s *ledger.State) {
-		if s.Directory(party) != nil {
-			list, generation = append(list, s.Directories(party)...), s.Generation()
+		if s.Directory(v.Party) != nil {
+			list, generation = append(list, s.Directories(v.Party)...), s.Generation()
 		}
 	})
 	list = slices.DeleteFunc(list, func(d *hotline.SignedDirectory) bool { return d.Generation != generation })

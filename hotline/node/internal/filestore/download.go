@@ -146,7 +146,7 @@ func (s *Store) nodesToDownloadFrom(t *fileRef) (list []pieceSource) {
 		return list
 	}
 	for _, party := range slices.Concat([]hotline.Party{t.by}, t.to) {
-		for path := range s.NodesOf(party) {
+		for path := range s.Roster.Get().NodesOf(party) {
 			list = append(list, s.newPeerSource(t, party, path))
 		}
 	}
@@ -199,7 +199,7 @@ func (s *Store) fetchFromPeer(ctx context.Context, t *fileRef, of hotline.Party,
 	if s.hasUrgentDelivery(of) || s.inRate.WaitN(ctx, hotline.MaxPiece) != nil {
 		return nil
 	}
-	a, err := s.AskPeer(ctx, of, path, false, &link.Question{File: &link.FilePart{Name: t.fileHash(), From: from}})
+	a, err := s.Line.Ask(ctx, of, path, false, &link.Question{File: &link.FilePart{Name: t.fileHash(), From: from}})
 	if err != nil || a.Code != "" {
 		return nil
 	}

@@ -19,6 +19,8 @@ import (
 	"example.org/hotline/hotline/files"
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/node/internal/group"
+	"example.org/hotline/hotline/node/internal/keyring"
+	"example.org/hotline/hotline/node/internal/roster"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
 )
@@ -30,15 +32,13 @@ type Config struct {
 	Party  hotline.Party
 	Ledger *store.Store
 	Group  *group.Group
+	Keys   *keyring.Keyring
+	Roster *roster.Tracker
+	Line   *link.Line
 	Log    *slog.Logger
 	Now    func() hotline.Time
 
-	Enabled    func() bool // whether the convention in force allows files
-	OpenSealed func(*hotline.Statement) (blind [32]byte, body []byte, err error)
-
-	// NodesOf lists the nodes of another party, and AskPeer sends a question to one of them.
-	NodesOf func(hotline.Party) []hotline.Node
-	AskPeer func(ctx context.Context, to hotline.Party, path int, flash bool, q *link.Question) (*link.Answer, error)
+	Enabled func() bool // whether the convention in force allows files
 }
 
 // Store holds sealed files, downloads missing ones, and serves them to officers, peers and the
@@ -99,10 +99,9 @@ func (s *Store) StoreOrReadPiece(p *group.FilePiece) *group.Reply {
 // Upload stores a piece of an officer's file on every reachable node of our group. It replies with
 // the number of bytes that a quorum holds, which is the offset at which the client continues.
 func (s *Store) Upload(ctx context.Context, r *desk.KeepRequest, send func(*desk.Reply) error) error {
-	if !s.Enabled() {
-		return hotline.Refuse(hotline.CodeUnknownKind, "files need a convention of suite %d", hotline.Suite2)
-	}
 	switch {
+	case !s.Enabled():
+		return hotline.Refuse(hotline.CodeUnknownKind, "files need a convention of suite %d", hotline.Suite2)
 	case r.From == 0 && s.ownFilesSize()+r.Size > hotline.FilesOfOne:
 		return hotline.Refuse(hotline.CodeTooLarge,
 			"the files of %s fill their %d MiB: have a technician remove old ones, or name the file without attaching it",
@@ -170,10 +169,7 @@ func (s *Store) SendPiece(ctx context.Context, r *desk.PieceRequest, send func(*
 
 // SendFileList sends an officer the files that statements and drafts refer to, newest first.
 func (s *Store) SendFileList(send func(*desk.Reply) error) error {
-	list := s.index.filesWithinQuota()
-	slices.Reverse(list)
-	for i := range list {
-		t := &list[i]
+	for _, t := range slices.Backward(s.index.filesWithinQuota()) {
 		held, whole := s.folder.Held(t.fileHash())
 		v := &desk.FileView{Statement: t.statement, From: t.by, Since: t.since, Name: t.file.Name,
 			Size: t.file.Size, TLP: t.file.TLP,

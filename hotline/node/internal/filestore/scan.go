@@ -104,11 +104,7 @@ func (s *Store) fileRefInStatement(raw []byte, since hotline.Time) *fileRef {
 	if err != nil || st.Header.Kind != hotline.KindEvidence {
 		return nil
 	}
-	blind, sealed, err := s.OpenSealed(st)
-	if err != nil {
-		return nil
-	}
-	body, err := st.Disclose(blind, sealed)
+	body, err := s.Keys.OpenBody(st)
 	if err != nil {
 		return nil
 	}

@@ -74,8 +74,7 @@ type Reply struct {
 
 // Refusal returns the reply that reports err.
 func Refusal(err error) *Reply {
-	var r *hotline.Refusal
-	if errors.As(err, &r) {
+	if r, ok := errors.AsType[*hotline.Refusal](err); ok {
 		return &Reply{Code: r.Code, Text: r.Text}
 	}
 	return &Reply{Code: hotline.CodeOf(err), Text: err.Error()}

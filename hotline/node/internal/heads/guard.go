@@ -201,8 +201,7 @@ func (g *Guard) LogSigningChanges() {
 // generation beyond the point at which our directory closed that generation. Such a peer refuses
 // the directory, and so every statement of the current generation.
 func (g *Guard) CheckPreviousGenerationHeads() error {
-	var d *hotline.SignedDirectory
-	g.Store.View(func(s *ledger.State) { d = s.Directory(s.Self()) })
+	d := g.Docs.OwnDirectoryInLedger()
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for _, p := range slices.Sorted(maps.Keys(g.newest)) {

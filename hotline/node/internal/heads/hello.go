@@ -1,6 +1,7 @@
 package heads
 
 import (
+	"cmp"
 	"context"
 
 	"example.org/hotline/crypto/keys"
@@ -8,18 +9,14 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/node/internal/logscan"
 	"example.org/hotline/ops/recovery"
 )
 
 // Hello answers a peer's greeting. It refuses a peer with another convention, since the peer
 // belongs to another network.
-func (g *Guard) Hello(from hotline.Party, _ string, h *link.Hello) *link.Answer {
-	var id hotline.ID
-	g.Store.View(func(s *ledger.State) { id = s.ConventionID() })
-	if id.IsZero() {
-		id = g.Docs.Folder.Conventions[0].ID
-	}
-	if h.Convention != id {
+func (g *Guard) Hello(from hotline.Party, h *link.Hello) *link.Answer {
+	if h.Convention != g.conventionID() {
 		return &link.Answer{Code: hotline.CodeConvention, Text: "the peer has another convention"}
 	}
 	g.recordOwnHeadFromHello(from, h)
@@ -28,23 +25,17 @@ func (g *Guard) Hello(from hotline.Party, _ string, h *link.Hello) *link.Answer 
 	return &link.Answer{Time: g.Now(), Head: held.Head}
 }
 
+// conventionID returns the id of our convention, from the documents folder while the log is empty.
+func (g *Guard) conventionID() (id hotline.ID) {
+	g.Store.View(func(s *ledger.State) { id = s.ConventionID() })
+	return cmp.Or(id, g.Docs.Folder.Conventions[0].ID)
+}
+
 // Greeting returns this node's hello for a new connection. Until the ledger holds documents, the
 // hello names those of the documents folder.
 func (g *Guard) Greeting(ctx context.Context, to hotline.Party) *link.Hello {
-	h := &link.Hello{Nonce: g.nonce, ConventionVersion: uint64(len(g.Docs.Folder.Conventions)),
-		Directory: g.Docs.OwnDirectoryInFolder().Number}
-	g.Store.View(func(s *ledger.State) {
-		h.Convention = s.ConventionID()
-		if v := len(s.Conventions()); v > 0 {
-			h.ConventionVersion = uint64(v)
-		}
-		if d := s.Directory(s.Self()); d != nil {
-			h.Directory = d.Number
-		}
-	})
-	if h.Convention.IsZero() {
-		h.Convention = g.Docs.Folder.Conventions[0].ID
-	}
+	h := &link.Hello{Nonce: g.nonce, Convention: g.conventionID(), Directory: g.Docs.OwnDirectory().Number,
+		ConventionVersion: uint64(cmp.Or(len(g.Docs.ConventionsInLedger()), len(g.Docs.Folder.Conventions)))}
 	complete := g.Group.AwaitLog(ctx)
 	sure := g.addPeerHeadToHello(to, h)
 	h.Unsure = !complete || !sure
@@ -165,11 +156,7 @@ func verifyHead(raw []byte, leaf tlog.Hash, convention hotline.ID, log []keys.Pu
 // readPeerTenderOrReceipt reads a peer's tender or receipt from an entry of our log, and rebuilds
 // the leaf of the peer's log that it proves.
 func (g *Guard) readPeerTenderOrReceipt(entry uint64) (raw []byte, leaf tlog.Hash, err error) {
-	b, err := g.Store.Entry(entry)
-	if err != nil {
-		return nil, leaf, err
-	}
-	_, content, err := hotline.DecodeEntry(b)
+	_, content, err := logscan.ReadEntry(g.Store, entry)
 	if err != nil {
 		return nil, leaf, err
 	}

@@ -1,6 +1,7 @@
 package integrity
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -43,10 +44,7 @@ const scrubBatch = 256
 // Run checks the log's files and the attached files once per interval, and whenever a reader meets
 // damage, until ctx ends.
 func (sc *Scrubber) Run(ctx context.Context) {
-	p := defaultPace
-	if sc.Pace != nil {
-		p = *sc.Pace
-	}
+	p := cmp.Or(sc.Pace, &defaultPace)
 	suspect := sc.sleepUnlessSuspect(ctx, p.After)
 	for ctx.Err() == nil {
 		due := hotline.Time(sc.LastPass.Load()) + group.Millis(p.Every)

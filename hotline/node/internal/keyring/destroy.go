@@ -125,13 +125,14 @@ func (r *Rotation) pendingDraftsAndStatements() (drafts []ledger.DraftItem, open
 	return drafts, open
 }
 
-func isSealedTo(st *hotline.Statement, key keys.ID) bool {
+// isSealedTo reports whether a statement has a sealed part that one of the keys opens.
+func isSealedTo(st *hotline.Statement, ids ...keys.ID) bool {
 	sealed := st.SealedPart()
 	if sealed == nil {
 		return false
 	}
 	readers, _ := seal.Recipients(sealed.Payload) // a malformed payload needs no key
-	return slices.ContainsFunc(readers, func(r seal.Addressee) bool { return r.Key == key })
+	return slices.ContainsFunc(readers, func(r seal.Addressee) bool { return slices.Contains(ids, r.Key) })
 }
 
 // describeEnvelopeInTransit returns a text that names a party whose envelope, sealed to a retired

@@ -154,6 +154,28 @@ func (k *Keyring) OpenStatement(st *hotline.Statement) (blind [32]byte, body []b
 	return blind, body, nil
 }
 
+// OpenBody decrypts and decodes the sealed body of a statement.
+func (k *Keyring) OpenBody(st *hotline.Statement) (hotline.Body, error) {
+	blind, body, err := k.decryptBody(st)
+	if err != nil {
+		return nil, err
+	}
+	return st.Disclose(blind, body)
+}
+
+// IsSealedToLostKey reports whether a statement is sealed to a key of ours that this node no longer
+// holds.
+func (k *Keyring) IsSealedToLostKey(st *hotline.Statement) bool {
+	if st.SealedPart() == nil {
+		return false
+	}
+	var ours []keys.ID
+	for _, d := range k.docs.OwnDirectoriesInLedger() {
+		ours = append(ours, d.Sealing.ID())
+	}
+	return isSealedTo(st, ours...) && !isSealedTo(st, k.Group.IDs(keys.PurposeSealing, false)...)
+}
+
 // SearchCacheKey returns the key under which an officer's machine seals its search cache. Every
 // sealing key of this node goes into it, so destroying one also destroys the caches that may hold
 // its bodies.

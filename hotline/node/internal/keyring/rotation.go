@@ -48,9 +48,7 @@ func (r *Rotation) CheckNewDirectory(ctx context.Context, c *ledger.Command) err
 	if err != nil || st.Header.Kind != hotline.KindDirectory || st.Header.From != r.Docs.Party {
 		return nil
 	}
-	var versions []*hotline.SignedConvention
-	r.Store.View(func(s *ledger.State) { versions = s.Conventions() })
-	next, err := hotline.ProveDirectory(c.Document, versions)
+	next, err := hotline.ProveDirectory(c.Document, r.Docs.ConventionsInLedger())
 	old := r.Docs.OwnDirectory()
 	if err != nil || next.Number <= old.Number || next.Generation != old.Generation {
 		return nil

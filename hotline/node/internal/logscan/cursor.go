@@ -38,11 +38,7 @@ func (c *Cursor) readEntry(i uint64) (*hotline.Entry, any, error) {
 	if i-first < uint64(len(b.entries)) {
 		return hotline.DecodeEntry(b.entries[i-first])
 	}
-	raw, err := c.Store.Entry(i)
-	if err != nil {
-		return nil, nil, err
-	}
-	return hotline.DecodeEntry(raw)
+	return ReadEntry(c.Store, i)
 }
 
 // Statement returns the statement at entry i, like [store.Store.Statement] but through the cursor's

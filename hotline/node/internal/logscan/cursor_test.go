@@ -54,7 +54,11 @@ func TestCursorAgreesWithTheStore(t *testing.T) {
 		for _, content := range c.EntriesAfter(i) {
 			later = append(later, content)
 		}
-		for _, content := range EntriesAfter(s, i) {
+		for k := i + 1; k <= last; k++ {
+			_, content, err := ReadEntry(s, k)
+			if err != nil {
+				t.Fatal(err)
+			}
 			wantLater = append(wantLater, content)
 		}
 		if uint64(len(later)) != last-i || !reflect.DeepEqual(later, wantLater) {

@@ -41,14 +41,19 @@ func FindByIDPrefix(s *store.Store, prefix string) (uint64, error) {
 	return i, nil
 }
 
+// ReadEntry reads and decodes entry i.
+func ReadEntry(s *store.Store, i uint64) (e *hotline.Entry, content any, err error) {
+	raw, err := s.Entry(i)
+	if err != nil {
+		return nil, nil, err
+	}
+	return hotline.DecodeEntry(raw)
+}
+
 // FirstIndexSince returns the index of the first entry at or after time t.
 func FirstIndexSince(s *store.Store, t hotline.Time) uint64 {
 	return uint64(sort.Search(int(s.Size()), func(i int) bool {
-		raw, err := s.Entry(uint64(i))
-		if err != nil {
-			return true
-		}
-		e, _, err := hotline.DecodeEntry(raw)
+		e, _, err := ReadEntry(s, uint64(i))
 		return err != nil || e.Time >= t
 	}))
 }
@@ -56,22 +61,8 @@ func FirstIndexSince(s *store.Store, t hotline.Time) uint64 {
 // answerSpan is the number of entries after a statement that are searched for answers to it.
 const answerSpan = 4096
 
-// EntriesAfter yields up to answerSpan entries that follow entry i, with their decoded contents.
-func EntriesAfter(s *store.Store, i uint64) iter.Seq2[*hotline.Entry, any] {
-	return func(yield func(*hotline.Entry, any) bool) {
-		for raw, err := range s.Entries(i+1, i+1+answerSpan) {
-			if err != nil {
-				return
-			}
-			if e, content, err := hotline.DecodeEntry(raw); err != nil || !yield(e, content) {
-				return
-			}
-		}
-	}
-}
-
-// StatementsOfKindAfter is like EntriesAfter, but yields only the entries that hold a statement of
-// one kind. It finds them in the index, and reads no others.
+// StatementsOfKindAfter is like [Cursor.EntriesAfter], but yields only the entries that hold a
+// statement of one kind. It finds them in the index, and reads no others.
 func StatementsOfKindAfter(s *store.Store, kind hotline.Kind, i uint64) iter.Seq2[*hotline.Entry, any] {
 	return func(yield func(*hotline.Entry, any) bool) {
 		var found []uint64

@@ -62,12 +62,7 @@ func (m *Manager) whyUnfitToLead() string {
 	if m.Group.IsClockWrong() {
 		return "this node's clock disagrees with the majority's"
 	}
-	var left bool
-	m.Store.View(func(s *ledger.State) {
-		d := s.Directory(s.Self())
-		left = d != nil && d.Node(m.Self) == nil
-	})
-	if left {
+	if d := m.Docs.OwnDirectoryInLedger(); d != nil && d.Node(m.Self) == nil {
 		return "this node has left the directory, so peers and new nodes turn it away"
 	}
 	return ""
@@ -91,19 +86,14 @@ func (m *Manager) reconcileMembers(ctx context.Context) {
 	if err != nil {
 		return
 	}
-	var want []hotline.Node
-	m.Store.View(func(s *ledger.State) {
-		if d := s.Directory(s.Self()); d != nil {
-			want = slices.Clone(d.Nodes)
-		}
-	})
-	if len(want) == 0 {
+	d := m.Docs.OwnDirectoryInLedger()
+	if d == nil || len(d.Nodes) == 0 {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, hotline.GroupExchange)
 	defer cancel()
-	if !m.addOrPromote(ctx, members, want) {
-		m.removeDepartedMember(ctx, members, want)
+	if !m.addOrPromote(ctx, members, d.Nodes) {
+		m.removeDepartedMember(ctx, members, d.Nodes)
 	}
 }
 

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/node/internal/group"
@@ -122,8 +121,7 @@ func (t *nodeChangeTracker) readmitDepartedVotersForQuorum(ctx context.Context, 
 // snapshotIfNodesChanged takes a snapshot after the directory's nodes have changed. A restart
 // restores it before the first election, so the roster is then as new as Raft's list of members.
 func (t *nodeChangeTracker) snapshotIfNodesChanged(ctx context.Context) {
-	var d *hotline.SignedDirectory
-	t.Store.View(func(s *ledger.State) { d = s.Directory(s.Self()) })
+	d := t.Docs.OwnDirectoryInLedger()
 	if d == nil || d.Number <= t.saved.Number || slices.Equal(d.Nodes, t.saved.Nodes) {
 		return
 	}
@@ -145,8 +143,7 @@ func (m *Manager) OfferDirectoryLoop(ctx context.Context) {
 		if !led || leader == m.Self {
 			continue
 		}
-		var d *hotline.SignedDirectory
-		m.Store.View(func(s *ledger.State) { d = s.Directory(s.Self()) })
+		d := m.Docs.OwnDirectoryInLedger()
 		if d == nil || d.Node(leader) == nil {
 			continue
 		}

@@ -42,15 +42,14 @@ func (ch *Checker) CheckNodesSupportSuite(raw []byte) error {
 	ch.heldBack.Store(next)
 	return hotline.Refuse(hotline.CodeVersion, "version %d of the convention has suite %d, but %s: "+
 		"update every node of %s, or replace one that is lost, and import the version again",
-		next.Version, next.Suite, strings.Join(nodes, ", "), ch.Party)
+		next.Version, next.Suite, strings.Join(nodes, ", "), ch.Docs.Party)
 }
 
 // BlockedAmendmentAlarm returns an alarm text while the log lacks an amendment that
 // CheckNodesSupportSuite has refused.
 func (ch *Checker) BlockedAmendmentAlarm() string {
-	c, held := ch.heldBack.Load(), 0
-	ch.Store.View(func(s *ledger.State) { held = len(s.Conventions()) })
-	if c == nil || c.Version <= uint64(held) {
+	c := ch.heldBack.Load()
+	if c == nil || c.Version <= uint64(len(ch.Docs.ConventionsInLedger())) {
 		return ""
 	}
 	why := "every node speaks that suite now"
@@ -70,7 +69,7 @@ func DescribeAmendment(c *hotline.SignedConvention) string {
 // describeNodesLackingSuite returns a sentence for each other node of the group that is not known
 // to support a suite. For an unreachable node, its last answer counts.
 func (p *Poller) describeNodesLackingSuite(suite uint64) (list []string) {
-	names := p.Others()
+	names := p.Group.OtherNodes()
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, name := range names {

@@ -20,7 +20,7 @@ var listKinds = [...]hotline.Kind{hotline.KindContacts, hotline.KindNetworks}
 // contactAndNetworkLists finds when we last sent our lists of contacts and networks. It searches
 // the log incrementally.
 type contactAndNetworkLists struct {
-	searches [len(listKinds)]backwardLogSearch // used only by refresh, so they need no lock
+	searches [len(listKinds)]backwardLogSearch // only searchForNewestLists uses them
 
 	mu     sync.Mutex
 	newest [len(listKinds)]sentList

@@ -11,6 +11,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
@@ -29,14 +30,11 @@ const (
 // Poller asks the other nodes of the group for their reports. Every node polls, so a follower's
 // fault is found before it leads, and any node can judge readiness even without a leader.
 type Poller struct {
-	Node   string
-	Store  *store.Store
-	Now    func() hotline.Time
-	Others func() []string // names of the other nodes
-	// Ask returns a node's readiness report as JSON. A node of an older release answers without a
-	// report.
-	Ask func(ctx context.Context, node string) (report []byte, answered bool)
-	Up  *prometheus.GaugeVec
+	Node  string
+	Store *store.Store
+	Now   func() hotline.Time
+	Group *group.Group
+	Up    *prometheus.GaugeVec
 
 	mu    sync.Mutex
 	nodes map[string]*nodeState
@@ -57,7 +55,7 @@ type nodeState struct {
 // silence has just become a finding.
 func (p *Poller) Run(ctx context.Context, polled func(newlySilent bool)) {
 	for ; ctx.Err() == nil; sleep.For(ctx, PollInterval) {
-		names := p.Others()
+		names := p.Group.OtherNodes()
 		answers := make([]*ready.Node, len(names))
 		var wg sync.WaitGroup
 		for i, name := range names {
@@ -88,13 +86,13 @@ func (p *Poller) fetchReport(ctx context.Context, name string) *ready.Node {
 	ctx, cancel := context.WithTimeout(ctx, PollTimeout)
 	defer cancel()
 	sent := p.Now()
-	report, answered := p.Ask(ctx, name)
+	reply := p.Group.AskNode(ctx, name, &group.Request{Report: true})
 	back := p.Now()
 	r := new(ready.Node)
 	switch {
-	case !answered:
+	case group.IsTransient(reply.Err()):
 		return nil
-	case json.Unmarshal(report, r) != nil:
+	case json.Unmarshal(reply.Report, r) != nil: // an older release answers without a report
 		return &ready.Node{Name: name, Unreported: true}
 	}
 	// The node read its clock at some time during the round trip, so count only the offset beyond

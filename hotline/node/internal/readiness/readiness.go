@@ -12,6 +12,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/node/internal/reminder"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/replica"
@@ -21,16 +22,15 @@ import (
 
 // Checker decides whether the party can warn and be warned.
 type Checker struct {
-	Party     hotline.Party
-	Node      string
-	Store     *store.Store
-	Log       *slog.Logger
-	Now       func() hotline.Time
-	Member    *replica.Member
-	Poller    *Poller
-	Self      func() ready.Node               // returns this node's readiness report
-	Directory func() *hotline.SignedDirectory // our newest directory, even if not yet in the ledger
-	Page      func(context.Context, []ready.Finding) (accepted bool)
+	Node   string
+	Docs   *documents.View
+	Store  *store.Store
+	Log    *slog.Logger
+	Now    func() hotline.Time
+	Member *replica.Member
+	Poller *Poller
+	Self   func() ready.Node // returns this node's readiness report
+	Page   func(context.Context, []ready.Finding) (accepted bool)
 
 	lists contactAndNetworkLists
 	// heldBack is the newest amendment that CheckNodesSupportSuite refused, or nil.
@@ -41,7 +41,7 @@ type Checker struct {
 // nodes' reports are at most a few seconds old.
 func (ch *Checker) Check() ready.Report {
 	r := ready.Check(ch.collectFacts())
-	r.Party = ch.Party
+	r.Party = ch.Docs.Party
 	return r
 }
 
@@ -49,7 +49,7 @@ func (ch *Checker) collectFacts() *ready.Facts {
 	f := &ready.Facts{Now: ch.Now(), Self: ch.Node, Nodes: ch.Poller.Reports()}
 	f.Leader, _ = ch.Member.Leader()
 	members, _ := ch.Member.Members() // Raft answers from memory and cannot fail
-	f.Unjoined, f.Removed = len(members) == 0, ch.Directory().Node(ch.Node) == nil
+	f.Unjoined, f.Removed = len(members) == 0, ch.Docs.NewestOwnDirectory().Node(ch.Node) == nil
 	own := ch.Self()
 	if i := slices.IndexFunc(f.Nodes, func(x ready.Node) bool { return x.Name == own.Name }); i >= 0 {
 		own.Lagging, f.Nodes = f.Nodes[i].Lagging, slices.Delete(f.Nodes, i, i+1)
@@ -124,8 +124,7 @@ func suspensionFacts(s *ledger.State) (list []ready.Suspension) {
 // directory that is newer than the one in force.
 func (ch *Checker) PreviewDirectory(raw []byte) *ready.Preview {
 	f := &ready.Facts{Now: ch.Now()}
-	var versions []*hotline.SignedConvention
-	ch.Store.View(func(s *ledger.State) { versions = s.Conventions() })
+	versions := ch.Docs.ConventionsInLedger()
 	next, err := hotline.ProveDirectory(raw, versions)
 	if err != nil {
 		return nil // not a valid directory; the caller's own check reports why
@@ -143,7 +142,7 @@ func (ch *Checker) PreviewDirectory(raw []byte) *ready.Preview {
 		return nil
 	}
 	p := f.Preview(&next.Directory)
-	if next.Party != ch.Party { // another party's staffing is not ours to judge
+	if next.Party != ch.Docs.Party { // another party's staffing is not ours to judge
 		p.Findings, p.LocksOut = []ready.Finding{}, false
 	}
 	return &p
@@ -153,7 +152,7 @@ func (ch *Checker) PreviewDirectory(raw []byte) *ready.Preview {
 // ledger rule: logs that hold such a directory must still replay, and peers must accept it (SPEC
 // §5.3).
 func (ch *Checker) CheckLockOut(raw []byte) error {
-	if st, err := hotline.Parse(raw); err != nil || st.Header.From != ch.Party {
+	if st, err := hotline.Parse(raw); err != nil || st.Header.From != ch.Docs.Party {
 		return nil
 	}
 	if p := ch.PreviewDirectory(raw); p != nil {

@@ -151,21 +151,14 @@ func (t *Tracker) rebuildFromLedger() bool {
 	if number == 0 {
 		return false
 	}
-	// Parties without a directory in the ledger get the one from the documents folder.
-	have := map[hotline.Party]bool{}
-	for _, d := range list {
-		have[d.Party] = true
-	}
 	for _, d := range documents.NewestDirectoriesInFolder(t.Docs.Folder) {
-		// A restored log accepts nothing until its peers answer, so their new addresses can only
-		// come from the folder.
-		older := func(x *hotline.SignedDirectory) bool { return x.Party == d.Party && x.Number < d.Number }
-		if i := slices.IndexFunc(list, older); i >= 0 && t.restored &&
-			d.Party != t.Docs.Party {
-			list[i] = d
-		}
-		if !have[d.Party] {
+		switch i := slices.IndexFunc(list, func(x *hotline.SignedDirectory) bool { return x.Party == d.Party }); {
+		case i < 0: // a party without a directory in the ledger gets the one from the folder
 			list = append(list, d)
+		case t.restored && d.Party != t.Docs.Party && list[i].Number < d.Number:
+			// A restored log accepts nothing until its peers answer, so their new addresses can
+			// only come from the folder.
+			list[i] = d
 		}
 	}
 	list = slices.DeleteFunc(list, func(d *hotline.SignedDirectory) bool { return slices.Contains(closed, d.Party) })

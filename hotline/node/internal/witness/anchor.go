@@ -81,10 +81,7 @@ func findEd25519Signature(r *cosigningRound, p hotline.Party, lines []byte) (s t
 // two witnesses could exclude the other.
 func selectAnchorSignatures(list []timedLine, here uint64) []timedLine {
 	slices.SortFunc(list, func(a, b timedLine) int {
-		if a.seconds != b.seconds {
-			return cmp.Compare(a.seconds, b.seconds)
-		}
-		return cmp.Compare(a.party, b.party)
+		return cmp.Or(cmp.Compare(a.seconds, b.seconds), cmp.Compare(a.party, b.party))
 	})
 	median, pause := list[(len(list)-1)/2].seconds, uint64(hotline.AnchorPause/time.Second)
 	if other := list[len(list)/2].seconds; absDiff(other, here) < absDiff(median, here) {

@@ -18,6 +18,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/node/internal/roster"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
 )
@@ -43,12 +44,12 @@ const (
 // them (SPEC §7.5, §7.8). It keeps the newest result and the newest anchor. Statements never wait
 // for it.
 type Collector struct {
-	Store *store.Store
-	Log   *slog.Logger
-	Now   func() hotline.Time
-	Sign  func() (tlog.Checkpoint, []byte, error) // signs a checkpoint of the whole log
-	Line  *link.Line
-	Nodes func(hotline.Party) []hotline.Node
+	Store  *store.Store
+	Log    *slog.Logger
+	Now    func() hotline.Time
+	Sign   func() (tlog.Checkpoint, []byte, error) // signs a checkpoint of the whole log
+	Line   *link.Line
+	Roster *roster.Tracker
 	// logs the peers' checkpoints that we cosigned; called whenever the log grows
 	RecordHeads func(context.Context)
 	Answers     *prometheus.CounterVec
@@ -198,7 +199,8 @@ func (co *Collector) retryWitnesses(ctx context.Context, a *witnessSchedule) {
 // renewCosignatures asks all witnesses again for a cosignature of the same checkpoint. The first
 // cosignatures are kept: an earlier time proves more about the same tree.
 func (co *Collector) renewCosignatures(ctx context.Context, r *cosigningRound, old map[hotline.Party]uint64) {
-	again := &cosigningRound{checkpoint: r.checkpoint, note: r.note, lines: map[hotline.Party][]byte{}, refused: r.refused}
+	again := &cosigningRound{checkpoint: r.checkpoint, note: r.note, lines: map[hotline.Party][]byte{},
+		refused: r.refused}
 	co.askWitnesses(ctx, again, old)
 	for p, lines := range again.lines {
 		if r.lines[p] == nil {
@@ -291,7 +293,7 @@ func (co *Collector) askWitnesses(ctx context.Context, r *cosigningRound, old ma
 func (co *Collector) askWitness(ctx context.Context, p hotline.Party, r *cosigningRound,
 	old uint64) (lines []byte, last uint64, refused bool) {
 	path := 0 // index of the witness's node to try first
-	for range len(co.Nodes(p)) + 2 {
+	for range len(co.Roster.Get().NodesOf(p)) + 2 {
 		x := &tlog.Extension{Old: old, Note: r.note}
 		if old > r.checkpoint.Size {
 			co.Log.Error("a witness has cosigned entries of this log that this node lacks", "witness",

@@ -14,7 +14,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/node/internal/group"
+	"example.org/hotline/hotline/node/internal/keyring"
 	"example.org/hotline/hotline/store"
 )
 
@@ -41,10 +43,9 @@ type HeadCache struct {
 	Log       *slog.Logger
 	Now       func() hotline.Time
 	Collector *Collector
-	// fetches the leader's newest cosigned checkpoint, or nil
-	AskLeader func(context.Context) []byte
-	LogKey    func() keys.Signer
-	LogKeys   func() []keys.Public // returns our log keys, including retired ones
+	Group     *group.Group
+	Keys      *keyring.Keyring
+	Docs      *documents.View
 
 	refreshing sync.Mutex // held by the one caller that is fetching a newer checkpoint
 	refreshed  time.Time  // time of the last fetch; guarded by refreshing
@@ -62,7 +63,7 @@ func (hc *HeadCache) Newest() *Head {
 		return was
 	}
 	defer hc.refreshing.Unlock()
-	was, key := hc.newest.Load(), hc.LogKey().Public()
+	was, key := hc.newest.Load(), hc.Keys.LogKey().Public()
 	fresh := time.Since(hc.refreshed) < hotline.RecordFresh && (was == nil || was.key == key)
 	if fresh || hc.Store.Complete() != nil {
 		return was
@@ -139,7 +140,10 @@ func (hc *HeadCache) MissingCosignatureAlarm() string {
 // FetchCosignedUpTo returns the newest cosigned checkpoint that covers at most size entries of our
 // log, or nil. It prefers the leader's, and falls back to the one this node saved when it last led.
 func (hc *HeadCache) FetchCosignedUpTo(ctx context.Context, size uint64) []byte {
-	for _, note := range [][]byte{hc.AskLeader(ctx), hc.Collector.Newest()} {
+	ctx, cancel := context.WithTimeout(ctx, group.GateTimeout)
+	defer cancel()
+	reply := hc.Group.AskLeader(ctx, &group.Request{Cosigned: true})
+	for _, note := range [][]byte{reply.Cosigned, hc.Collector.Newest()} {
 		c, err := tlog.ClaimedCheckpoint(note)
 		if err != nil || c.Origin == "" || c.Size > size {
 			continue
@@ -160,11 +164,11 @@ func (hc *HeadCache) FetchCosignedUpTo(ctx context.Context, size uint64) []byte 
 // it, signs it again with the current one. The cosignatures stay valid, because they cover only the
 // checkpoint.
 func (hc *HeadCache) resignWithCurrentKey(note []byte, origin string) (c tlog.Checkpoint, signed []byte, err error) {
-	current := hc.LogKey()
+	current := hc.Keys.LogKey()
 	if c, err = tlog.ParseCheckpoint(note, origin, current.Public()); err == nil {
 		return c, note, nil
 	}
-	for _, retired := range hc.LogKeys() {
+	for _, retired := range hc.Docs.LogKeys() {
 		if c, err = tlog.ParseCheckpoint(note, origin, retired); err != nil {
 			continue
 		}

@@ -14,6 +14,9 @@ import (
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/documents"
+	"example.org/hotline/hotline/node/internal/group"
+	"example.org/hotline/hotline/node/internal/keyring"
 	"example.org/hotline/hotline/store"
 )
 
@@ -24,17 +27,14 @@ const cosignPause = 500 * time.Millisecond
 // Witness cosigns checkpoints of other parties' logs. The group commits each checkpoint before the
 // cosignature is sent, so no node of ours can later cosign a conflicting one.
 type Witness struct {
-	Party   hotline.Party
+	Docs    *documents.View
+	Keys    *keyring.Keyring
+	Group   *group.Group
 	Store   *store.Store
 	Log     *slog.Logger
 	Now     func() hotline.Time
 	MaySign func() error
-	Signers func() []keys.Signer // returns both witness keys
 	Verify  func(*ledger.Command) error
-	// commits a command through the group's leader
-	Commit func(context.Context, *ledger.Command) error
-	// commits a command on this node, which must be the leader
-	Propose func(context.Context, *ledger.Command) error
 
 	dir string // directory for evidence of forks
 
@@ -80,7 +80,7 @@ func (w *Witness) commitCheckpoint(ctx context.Context, c *ledger.Command) (head
 	if !w.tryTakeCosignRateSlot(c.Peer) {
 		return head, hotline.Refuse(hotline.CodeBusy, "a checkpoint of this log was cosigned just now")
 	}
-	return head, w.Commit(ctx, c)
+	return head, w.Group.Commit(ctx, c).Err()
 }
 
 func (w *Witness) tryTakeCosignRateSlot(p hotline.Party) bool {
@@ -101,8 +101,10 @@ func (w *Witness) Cosign(ctx context.Context, from hotline.Party, raw []byte) (l
 		return nil, err
 	}
 	c := tlog.Checkpoint{Origin: tlog.Origin(string(head.Party), head.Generation), Size: head.Size, Root: head.Root}
-	for _, k := range w.Signers() {
-		line, err := tlog.Cosign(c, tlog.WitnessName(string(w.Party)), uint64(w.Now()/1000), k)
+	d := w.Docs.OwnDirectory()
+	for _, k := range []keys.Signer{w.Keys.Signer(keys.PurposeWitness, d.Witness),
+		w.Keys.Signer(keys.PurposeWitnessPQ, d.WitnessPQ)} {
+		line, err := tlog.Cosign(c, tlog.WitnessName(string(w.Docs.Party)), uint64(w.Now()/1000), k)
 		if err != nil {
 			return nil, err
 		}
@@ -119,7 +121,8 @@ func (w *Witness) RecordHeads(ctx context.Context) {
 	if heads == nil || w.MaySign() != nil {
 		return
 	}
-	if err := w.Propose(ctx, &ledger.Command{Type: ledger.Witness, Witnessed: heads}); err != nil && ctx.Err() == nil {
+	err := w.Group.ProposeAllowingDuplicate(ctx, &ledger.Command{Type: ledger.Witness, Witnessed: heads})
+	if err != nil && ctx.Err() == nil {
 		w.Log.Warn("the cosigned heads could not be recorded yet", "why", err)
 	}
 }
