@@ -50,7 +50,7 @@ func newAckCmd(a *app) *cobra.Command {
 	a.registerFlagCompletion(cmd, "from", func(s *officer.Session) []cobra.Completion {
 		return hotline.Strings(s.Documents.Parties())
 	})
-	cmd.ValidArgsFunction = a.registerIDCompletion(a.waitingIDs)
+	cmd.ValidArgsFunction = a.newIDCompleter(a.waitingIDs)
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, args []string) error {
 		if len(args) == 1 {
 			return s.acknowledge(ctx, args[0], &note, seats, false)
@@ -124,7 +124,7 @@ func (s *session) acknowledge(ctx context.Context, id string, note *hotline.Note
 	if err != nil {
 		return err
 	}
-	result := sentLocationJSON(sent)
+	result := sentStatementJSON(sent)
 	result["acknowledged"] = map[string]any{"id": st.ID.String(), "kind": view.Plain(h.Kind),
 		"from": string(h.From), "status": view.Plain(h.Status),
 		"precedence": view.Plain(h.Precedence), "words": s.newPrinter(s.out).Formatter().FirstWords(body)}

@@ -54,9 +54,9 @@ func (a *app) registerFlagCompletion(cmd *cobra.Command, flag string,
 	}
 }
 
-// registerIDCompletion completes the first argument of a command with ids from the group. It asks
+// newIDCompleter completes the first argument of a command with ids from the group. It asks
 // for no passphrase: while the key is locked there is no completion.
-func (a *app) registerIDCompletion(ids func(context.Context,
+func (a *app) newIDCompleter(ids func(context.Context,
 	*officer.Session) ([]cobra.Completion, error)) cobra.CompletionFunc {
 	return func(_ *cobra.Command, args []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
 		if len(args) > 0 {

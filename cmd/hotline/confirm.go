@@ -24,7 +24,7 @@ func newConfirmCmd(a *app) *cobra.Command {
 			"You may confirm again; the newest confirmation counts.",
 		Args: cobra.ExactArgs(1), PreRunE: normalizeAndCheckIDs,
 	}
-	cmd.ValidArgsFunction = a.registerIDCompletion(a.newestIDs)
+	cmd.ValidArgsFunction = a.newIDCompleter(a.newestIDs)
 	flags := cmd.Flags()
 	flags.String("traffic", "", "what you see now: ended or continues")
 	flags.String("to", "", "the party that replied, if you asked several")
@@ -72,6 +72,6 @@ func (s *session) writeInquiryProgress(w io.Writer, r *view.Requests) {
 	}
 }
 
-// isOutcomeField reports whether a form field, such as "outcome-stop", holds the result of one
-// request of an inquiry.
-func isOutcomeField(name string) bool { return strings.HasPrefix(name, "outcome-") }
+// isRequestOutcomeField reports whether a form field, such as "outcome-stop", holds the result of
+// one request of an inquiry.
+func isRequestOutcomeField(name string) bool { return strings.HasPrefix(name, "outcome-") }

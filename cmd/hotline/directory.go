@@ -327,7 +327,7 @@ func newDirectoryShowCmd(a *app) *cobra.Command {
 			if !v.Draft {
 				v.Signed = []string{string(d.Party)}
 			}
-			if err := v.setContent(ceremony.DirectoryContent(d)); err != nil {
+			if err := v.setContentFromTOML(ceremony.DirectoryContent(d)); err != nil {
 				return err
 			}
 			return a.printJSONOrText(v, v.write)

@@ -88,10 +88,10 @@ func newConventionView(path string) (*documentView, error) {
 	if strangers > 0 {
 		v.Signed = append(v.Signed, fmt.Sprintf("%d root key(s) that are not in this version", strangers))
 	}
-	return v, v.setContent(d.Content())
+	return v, v.setContentFromTOML(d.Content())
 }
 
-func (v *documentView) setContent(text []byte, err error) error {
+func (v *documentView) setContentFromTOML(text []byte, err error) error {
 	if err != nil {
 		return err
 	}
@@ -124,7 +124,7 @@ func newConventionVerifyCmd(a *app) *cobra.Command {
 			return err
 		}
 		if ceremony.IsDraft(raw) {
-			return verifyDraft(args[0])
+			return unfinishedDraftError(args[0])
 		}
 		if _, _, err := ceremony.InspectConvention(raw); err != nil {
 			// Name the file in the error, because the user may have passed a party's directory
@@ -150,9 +150,9 @@ func newConventionVerifyCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-// verifyDraft always fails, with an error that says what the draft still needs. Only finished
-// documents can be verified.
-func verifyDraft(path string) error {
+// unfinishedDraftError always fails, with an error that says what the draft still needs. Only
+// finished documents can be verified.
+func unfinishedDraftError(path string) error {
 	d, err := loadConventionDraft(path)
 	if err != nil {
 		return err

@@ -21,17 +21,17 @@ const pollInterval = 5 * time.Second
 // drillPlayer performs our party's steps of a scripted exercise.
 type drillPlayer struct {
 	drillRecord
-	notice    *notice
-	yes       bool            // sign without asking
-	announced map[string]bool // steps of other officers that were already announced
-	played    map[string]bool // steps already submitted, which the log may not show yet
+	announcement *drillAnnouncement
+	yes          bool            // sign without asking
+	announced    map[string]bool // steps of other officers that were already announced
+	played       map[string]bool // steps already submitted, which the log may not show yet
 
 	// fails once consent is withdrawn or the exercise's window has closed (SPEC §6.13 rule 3)
 	consent func(context.Context) error
 }
 
-func newDrillPlayer(s *session, x *drill.Script, n *notice, yes bool) *drillPlayer {
-	return &drillPlayer{drillRecord: drillRecord{session: s, script: x, since: n.index}, notice: n, yes: yes,
+func newDrillPlayer(s *session, x *drill.Script, n *drillAnnouncement, yes bool) *drillPlayer {
+	return &drillPlayer{drillRecord: drillRecord{session: s, script: x, since: n.index}, announcement: n, yes: yes,
 		announced: map[string]bool{}, played: map[string]bool{},
 		consent: func(ctx context.Context) error {
 			_, err := s.findAnnouncement(ctx, x)
@@ -41,7 +41,7 @@ func newDrillPlayer(s *session, x *drill.Script, n *notice, yes bool) *drillPlay
 
 // playDrill performs our steps until all are done and every expectation is decided, or until the
 // exercise's window closes. It then prints the evaluation.
-func (s *session) playDrill(ctx context.Context, x *drill.Script, n *notice, yes bool) error {
+func (s *session) playDrill(ctx context.Context, x *drill.Script, n *drillAnnouncement, yes bool) error {
 	p := newDrillPlayer(s, x, n, yes)
 	heard, stop := s.subscribeToEvents(ctx)
 	defer stop()
@@ -96,7 +96,7 @@ func (s *session) subscribeToEvents(ctx context.Context) (heard <-chan struct{},
 // step, and whether the exercise is over.
 func (p *drillPlayer) playNextStep(ctx context.Context) (wait time.Duration, over bool, err error) {
 	now, wait := p.Time(), pollInterval
-	if now >= p.notice.until {
+	if now >= p.announcement.until {
 		return 0, true, nil
 	}
 	// patience is how long to wait for a statement from another party that a step depends on.
@@ -171,9 +171,9 @@ func (p *drillPlayer) dueTime(x *drill.Step, now hotline.Time) (at hotline.Time,
 
 // submitStep signs and submits the statement of a step.
 func (p *drillPlayer) submitStep(ctx context.Context, x *drill.Step) error {
-	if x.Do == drill.Detect && p.Time()+hotline.Time(p.script.Last()) >= p.notice.until {
+	if x.Do == drill.Detect && p.Time()+hotline.Time(p.script.Last()) >= p.announcement.until {
 		return officer.Refuse(codeConsent, "announce another window: hotline drill announce FILE",
-			"the window ends at %s, before the last step", view.Clock(p.notice.until))
+			"the window ends at %s, before the last step", view.Clock(p.announcement.until))
 	}
 	if !p.yes {
 		h := p.buildStepMessage(x).Header()

@@ -12,15 +12,15 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// notice is the advance notice of an exercise, as recorded in our log.
-type notice struct {
+// drillAnnouncement is the advance notice of an exercise, as recorded in our log.
+type drillAnnouncement struct {
 	index       uint64
 	from, until hotline.Time
 }
 
 // findAnnouncement finds the announcement of a script. It refuses unless every other party has
 // acknowledged the announcement and the window is open.
-func (s *session) findAnnouncement(ctx context.Context, x *drill.Script) (*notice, error) {
+func (s *session) findAnnouncement(ctx context.Context, x *drill.Script) (*drillAnnouncement, error) {
 	if !slices.Contains(x.Parties(), s.Party()) {
 		return nil, officer.Refuse(hotline.CodeWrongSender,
 			"give another script: hotline drill check FILE names the parties", "%s takes no part in the exercise %s",
@@ -28,7 +28,7 @@ func (s *session) findAnnouncement(ctx context.Context, x *drill.Script) (*notic
 	}
 	gone := map[hotline.ID]hotline.Kind{} // statements that were later retracted or disputed
 	var found desk.InboxItem
-	var n *notice
+	var n *drillAnnouncement
 	err := s.Connection().Search(ctx, func(it *desk.InboxItem) (more bool, err error) {
 		if it.Re != nil && it.Code == "" && (it.Kind == hotline.KindRetract || it.Kind == hotline.KindDispute) &&
 			gone[it.ID] != hotline.KindRetract && gone[*it.Re] != hotline.KindRetract {
@@ -58,7 +58,7 @@ func (s *session) findAnnouncement(ctx context.Context, x *drill.Script) (*notic
 
 // readIfAnnouncesScript decrypts an advance notice and returns it if it announces script x, or else
 // nil.
-func (s *session) readIfAnnouncesScript(ctx context.Context, it *desk.InboxItem, x *drill.Script) (*notice, error) {
+func (s *session) readIfAnnouncesScript(ctx context.Context, it *desk.InboxItem, x *drill.Script) (*drillAnnouncement, error) {
 	_, st, body, err := s.Reader().Read(ctx, it.ID.String())
 	if err != nil {
 		return nil, err
@@ -70,12 +70,12 @@ func (s *session) readIfAnnouncesScript(ctx context.Context, it *desk.InboxItem,
 	if !slices.Equal(st.Header.To, x.With) {
 		return nil, nil
 	}
-	return &notice{index: it.Index, from: a.From, until: a.Until}, nil
+	return &drillAnnouncement{index: it.Index, from: a.From, until: a.Until}, nil
 }
 
 // checkDrillAgreed returns an error unless every party has acknowledged the exercise's announcement
 // and its window is open.
-func (s *session) checkDrillAgreed(x *drill.Script, it *desk.InboxItem, n *notice) error {
+func (s *session) checkDrillAgreed(x *drill.Script, it *desk.InboxItem, n *drillAnnouncement) error {
 	if s.Party() != x.Lead && (it.Ack == nil || !it.Ack.Acknowledged) {
 		return officer.Refuse(codeConsent, "hotline ack "+it.ID.Short(),
 			"nobody of %s has acknowledged the announcement %s", s.Party(), it.ID.Short())

@@ -32,7 +32,7 @@ func classifyFailure(cmd *cobra.Command, err error) (*officer.Failure, int) {
 	if f.Effect == officer.Invalid && f.Next == "" {
 		f.Next = "see " + cmd.CommandPath() + " --help"
 	}
-	if isOutcomeField(f.Field) {
+	if isRequestOutcomeField(f.Field) {
 		f.Field = "outcome" // The --outcome-REQUEST flags are hidden, so name the documented one.
 	}
 	if f.Field != "" {

@@ -41,7 +41,7 @@ func newFileSaveCmd(a *app) *cobra.Command {
 		Long: "The saved bytes have the size and the SHA-256 that the signed statement names, or nothing is saved. No file is ever replaced. The file may\n" +
 			"still do harm: open it on a machine that may be lost.\n\n" +
 			"PATH is a new file or a directory. In a directory, and without PATH in the working directory, the file gets a harmless form of its name.",
-		Args: cobra.RangeArgs(1, 2), ValidArgsFunction: a.registerIDCompletion(a.newestIDs),
+		Args: cobra.RangeArgs(1, 2), ValidArgsFunction: a.newIDCompleter(a.newestIDs),
 		PreRunE: func(cmd *cobra.Command, args []string) error { return normalizeAndCheckIDs(cmd, args[:1]) },
 	}
 	wait := save.Flags().Bool("wait", false, "wait until the whole file has arrived")

@@ -141,7 +141,7 @@ func (a *app) addSubjectArg(cmd *cobra.Command, f *officer.Form) {
 		cmd.Use += " --releaser OFFICER"
 	}
 	if f.About != "" || f.Kind == hotline.KindInquiry {
-		cmd.ValidArgsFunction = a.registerIDCompletion(a.subjectCompleter(f))
+		cmd.ValidArgsFunction = a.newIDCompleter(a.subjectCompleter(f))
 	}
 }
 
@@ -167,7 +167,7 @@ func (s *session) sendForm(ctx context.Context, f *officer.Form, about string, g
 	}
 	m, err := s.Composer().Fill(ctx, f, about, given)
 	assumed := f.Kind == hotline.KindAssessment && given.Text("state") == ""
-	if !s.isInteractive() && canDefaultMissingState(f, given, err) {
+	if !s.isInteractive() && mayAssumeOngoingState(f, given, err) {
 		given["state"], assumed = []string{"ongoing"}, true
 		m, err = s.Composer().Fill(ctx, f, about, given)
 	}
@@ -221,10 +221,10 @@ func (s *session) confirmAndSendRisky(ctx context.Context, m *officer.Message) e
 	return s.sendConfirmedStatement(ctx, u, m.Hit)
 }
 
-// canDefaultMissingState reports whether err is only about a missing --state, in a command for
+// mayAssumeOngoingState reports whether err is only about a missing --state, in a command for
 // which earlier releases assumed "ongoing". Scripts rely on that default, so they get a warning
 // instead of a refusal.
-func canDefaultMissingState(f *officer.Form, given officer.Answers, err error) bool {
+func mayAssumeOngoingState(f *officer.Form, given officer.Answers, err error) bool {
 	var wrong *officer.Failure
 	if !errors.As(err, &wrong) || wrong.Field != "state" || given.Text("state") != "" {
 		return false
@@ -277,7 +277,7 @@ func addFieldFlags(cmd *cobra.Command, fields []officer.Field) {
 			flags.String(rowsFileFlag, "", "file with rows, addresses or a table with a header; -: standard input")
 		}
 		// Users give all outcomes with --outcome, so the flag for each single request is hidden.
-		flags.Lookup(x.Name).Hidden = isOutcomeField(x.Name)
+		flags.Lookup(x.Name).Hidden = isRequestOutcomeField(x.Name)
 	}
 }
 

@@ -147,13 +147,13 @@ func (s *session) buildStatement(ctx context.Context, g *officer.Guide, about st
 func isAlwaysAsked(g *officer.Guide, q *officer.Question) bool {
 	return q.Must || q.Name == "text" || q.Name == "note" || q.Name == "precedence" && g.Subject == nil ||
 		q.Name == "case" && g.Kind == hotline.KindHandover ||
-		q.Name == "request" || q.Name == "tell" || isOutcomeField(q.Name)
+		q.Name == "request" || q.Name == "tell" || isRequestOutcomeField(q.Name)
 }
 
 // promptQuestion prompts for the answer to q until it is valid.
 func (s *session) promptQuestion(p *terminal.Sheet, q *officer.Question) ([]string, error) {
 	if len(q.Asks) > 0 {
-		return s.promptDecision(p, q)
+		return s.promptDecisionQuestions(p, q)
 	}
 	if len(q.Choices) == 1 && q.Must {
 		q.Usual = []string{q.Choices[0].Answer}
@@ -262,8 +262,8 @@ func parseAnswer(q *officer.Question, line string) (list []string, wrong string)
 	return list, ""
 }
 
-// promptDecision asks the convention's decision questions.
-func (s *session) promptDecision(p *terminal.Sheet, q *officer.Question) (list []string, err error) {
+// promptDecisionQuestions asks the convention's decision questions.
+func (s *session) promptDecisionQuestions(p *terminal.Sheet, q *officer.Question) (list []string, err error) {
 	for i, text := range q.Asks {
 		text = view.InstrumentText(p.Book, &s.Convention().Convention, text)
 		for {

@@ -123,13 +123,13 @@ func newRootCmd() *cobra.Command {
 		newExportCmd(a), newBackupCmd(a), newProofCmd(a), newEnvelopeCmd(a), newFileCmd(a), newDrillCmd(a),
 		newDocumentsCmd(a), newResendCmd(a), newRetryCmd(a), newLockCmd(a), newAgentCmd(a))
 	root.AddCommand(newEventsCmd(a), newBridgeCmd(a))
-	checkArguments(root)
+	installArgumentChecks(root)
 	return root
 }
 
-// checkArguments makes wrong arguments and unknown subcommands exit as usage errors, for cmd and
-// all commands below it.
-func checkArguments(cmd *cobra.Command) {
+// installArgumentChecks makes wrong arguments and unknown subcommands exit as usage errors, for cmd
+// and all commands below it.
+func installArgumentChecks(cmd *cobra.Command) {
 	rejectRepeatedFlags(cmd)
 	if check := cmd.Args; check != nil {
 		cmd.Args = func(cmd *cobra.Command, args []string) error {
@@ -140,7 +140,7 @@ func checkArguments(cmd *cobra.Command) {
 		}
 	}
 	for _, child := range cmd.Commands() {
-		checkArguments(child)
+		installArgumentChecks(child)
 	}
 }
 

@@ -26,7 +26,7 @@ func newQuestionCmd(a *app, ask *cobra.Command) *cobra.Command {
 		Short: "Show a question, every position on it with its proof, and the count",
 		Long: "The count follows from signed statements alone, and no log holds it. The last position of each party counts that another party logged\n" +
 			"before the question closed. Silence is no consent. hotline-audit question makes the same count from exports.",
-		Args: cobra.ExactArgs(1), PreRunE: normalizeAndCheckIDs, ValidArgsFunction: a.registerIDCompletion(a.newestIDs),
+		Args: cobra.ExactArgs(1), PreRunE: normalizeAndCheckIDs, ValidArgsFunction: a.newIDCompleter(a.newestIDs),
 	}
 	disclose := show.Flags().String("disclose", "",
 		"write the question, its positions and its tally into this new folder, for hotline-audit")

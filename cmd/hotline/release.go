@@ -30,7 +30,7 @@ func newReleaseCmd(a *app) *cobra.Command {
 		return normalizeAndCheckIDs(cmd, args)
 	}
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")
-	cmd.ValidArgsFunction = a.registerIDCompletion(a.draftIDs)
+	cmd.ValidArgsFunction = a.newIDCompleter(a.draftIDs)
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, args []string) error {
 		var list []*view.Draft
 		var err error

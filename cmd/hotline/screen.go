@@ -191,7 +191,7 @@ func (s *screen) selectStatement(ctx context.Context, i int) {
 }
 
 // handleInput handles keyboard input. It returns false if the officer quits.
-func (s *screen) handleInput(ctx context.Context, typed string) bool {
+func (s *screen) handleInput(ctx context.Context, typed string) (keepRunning bool) {
 	key := firstKeystroke(typed)
 	if key == "\x03" {
 		return false
@@ -255,7 +255,7 @@ func (s *screen) handleAlarmKey(ctx context.Context, key string) {
 	case "r":
 		s.openDraft(ctx)
 	case "m":
-		s.openReview(ctx)
+		s.openBulkAcknowledgement(ctx)
 	case "n":
 		if s.chosen != nil && len(s.open) > 0 {
 			s.selectStatement(ctx, (s.indexOfWaitingStatement(s.chosen.duty.Subject)+1)%len(s.open))
@@ -495,7 +495,7 @@ func (s *screen) renderFrame(width, height int) []string {
 		if s.chosen != nil && s.chosen.st != nil && s.Profile().Adoptable(s.chosen.st) {
 			help = say("key-adopt") + "  " + help
 		}
-		if s.selectedAggregateRow() != nil {
+		if s.selectedMultiStatementRow() != nil {
 			help = say("key-review") + "  " + help
 		}
 		if len(s.drafts) > 0 {
@@ -547,7 +547,7 @@ func (s *screen) alarmLines(p *terminal.Sheet, width, room int) []string {
 		p.Precedence(d.Precedence) + " " + p.Say("of", "party", string(d.Peer)) +
 		"  " + p.Isolate(d.Subject.Short()) + "  " +
 		p.Isolate(fmt.Sprintf("%d/%d", s.indexOfWaitingStatement(d.Subject)+1, len(s.open)))
-	lines := append([]string{p.Paint(d.Status, p.Short(title, 0))}, s.aggregateRowLines(p)...)
+	lines := append([]string{p.Paint(d.Status, p.Short(title, 0))}, s.multiStatementRowLines(p)...)
 	lines = append(append(lines,
 		terminal.Wrap(codebook.Sentence(p.Say("acknowledge-by", "time", p.Clock(d.Deadline)))+", "+s.formatTimeLeft(d),
 			width)...), "")

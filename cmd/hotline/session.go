@@ -102,7 +102,7 @@ func (s *session) showSentStatements(x *view.Sent) error {
 	all := append([]*view.Sent{x}, x.Further...)
 	var views []any
 	for _, part := range all {
-		result := sentLocationJSON(part)
+		result := sentStatementJSON(part)
 		views = append(views, result)
 	}
 	result := any(views[0])
@@ -125,9 +125,9 @@ func (s *session) showSentStatements(x *view.Sent) error {
 	})
 }
 
-// sentLocationJSON returns the JSON fields that say where a sent statement now is: its log entry,
+// sentStatementJSON returns the JSON fields that say where a sent statement now is: its log entry,
 // the next signer of a draft, or the envelope files of a party without a log.
-func sentLocationJSON(x *view.Sent) map[string]any {
+func sentStatementJSON(x *view.Sent) map[string]any {
 	if x.Place == nil {
 		return map[string]any{"draft": x.Statement.ID.String(), "waits_for": x.WaitsFor.Name}
 	}

@@ -38,7 +38,7 @@ func newShowCmd(a *app) *cobra.Command {
 		Args: cobra.MaximumNArgs(1),
 	}
 	cmd.PreRunE = normalizeAndCheckIDs
-	cmd.ValidArgsFunction = a.registerIDCompletion(a.newestIDs)
+	cmd.ValidArgsFunction = a.newIDCompleter(a.newestIDs)
 	cmd.Flags().StringVar(&disclose, "disclose", "", "write the body and its proof to this file")
 	withhold.register(cmd)
 	cmd.Flags().StringVar(&disclosed, "disclosed", "", "check the body in this file")

@@ -39,7 +39,7 @@ func newWarnCmd(a *app) *cobra.Command {
 	}
 	addFieldFlags(cmd, officer.WarningFields())
 	yes := cmd.Flags().Bool("yes", false, "ask nothing")
-	cmd.ValidArgsFunction = a.registerIDCompletion(a.subjectCompleter(officer.FormOf(hotline.KindDetection)))
+	cmd.ValidArgsFunction = a.newIDCompleter(a.subjectCompleter(officer.FormOf(hotline.KindDetection)))
 	var given officer.Answers
 	cmd.PreRunE = func(cmd *cobra.Command, args []string) error {
 		given = answersFromFlags(cmd)
@@ -61,7 +61,7 @@ func newWarnCmd(a *app) *cobra.Command {
 		if err != nil {
 			return s.partialWarningError(w, sent, err)
 		}
-		return s.showWarning(w, sent)
+		return s.showSentWarning(w, sent)
 	})
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if !*yes && !a.isInteractive() {
@@ -95,7 +95,7 @@ func (s *session) planWarning(ctx context.Context, about string, given officer.A
 		writeSentences(p, s.Reader().Cautions(ctx, p.Formatter(), w))
 	case len(w.Steps) > 0:
 		writeSentences(p, claims)
-		s.writeWarning(ctx, p, w)
+		s.writeWarningForReview(ctx, p, w)
 	}
 	return w, nil
 }
@@ -127,7 +127,7 @@ func (s *session) promptWarning(ctx context.Context, about string, given officer
 			return w, nil
 		}
 		if len(ask) == 0 {
-			s.writeWarning(ctx, p, w)
+			s.writeWarningForReview(ctx, p, w)
 			answer, err := s.promptLine("\n" + p.Text("write.warn-confirm", "officer", s.Self.Name) + " ")
 			if err != nil {
 				return nil, err
@@ -242,9 +242,9 @@ func (s *session) promptWarningSubject(ctx context.Context, p *terminal.Sheet) (
 	return s.pickSubjectFromMenu(p, p.Text("write.warn-own")+" ", ids, lines)
 }
 
-// writeWarning prints a planned warning for review: each statement, then the consequences of
-// signing.
-func (s *session) writeWarning(ctx context.Context, p *terminal.Sheet, w *officer.Warning) {
+// writeWarningForReview prints a planned warning for review: each statement, then the consequences
+// of signing.
+func (s *session) writeWarningForReview(ctx context.Context, p *terminal.Sheet, w *officer.Warning) {
 	for _, part := range w.Review(p.Formatter()) {
 		fmt.Fprintln(p)
 		p.Line(p.Signed(part.Header.Status), p.Precedence(part.Header.Precedence), part.Title)
@@ -290,8 +290,8 @@ func (s *session) partialWarningError(w *officer.Warning, sent []*view.Sent, cau
 	return &f
 }
 
-// showWarning prints where each statement of the warning now is, and what comes next.
-func (s *session) showWarning(w *officer.Warning, sent []*view.Sent) error {
+// showSentWarning prints where each statement of the warning now is, and what comes next.
+func (s *session) showSentWarning(w *officer.Warning, sent []*view.Sent) error {
 	all := slices.Concat(w.Done, w.Steps)
 	var statements []map[string]any
 	var drafts []officer.WarningStep
@@ -299,7 +299,7 @@ func (s *session) showWarning(w *officer.Warning, sent []*view.Sent) error {
 		h := &step.Statement.Header
 		fields := map[string]any{}
 		if i >= len(w.Done) {
-			fields = sentLocationJSON(sent[i-len(w.Done)])
+			fields = sentStatementJSON(sent[i-len(w.Done)])
 		}
 		if step.WaitsFor != nil {
 			fields["draft"], fields["waits_for"] = step.Statement.ID.String(), step.WaitsFor.Name

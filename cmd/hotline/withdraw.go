@@ -17,7 +17,7 @@ func newWithdrawCmd(a *app) *cobra.Command {
 		Args:    cobra.ExactArgs(1),
 		PreRunE: normalizeAndCheckIDs,
 	}
-	cmd.ValidArgsFunction = a.registerIDCompletion(a.draftIDs)
+	cmd.ValidArgsFunction = a.newIDCompleter(a.draftIDs)
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, args []string) error {
 		drafts, err := s.Reader().Drafts(ctx)
 		if err != nil {

@@ -54,7 +54,7 @@ func newImportCmd(path *string) *cobra.Command {
 	dryRun := cmd.Flags().Bool("dry-run", false, "only say what would change")
 	asJSON := cmd.Flags().Bool("json", false, "print one JSON value instead of text")
 	cmd.RunE = func(c *cobra.Command, args []string) error {
-		cfg, _, err := packaged.loadConfig(*path)
+		cfg, _, err := packaged.findAndLoadConfig(*path)
 		if err != nil {
 			return err
 		}

@@ -27,7 +27,7 @@ func newKeysCmd(path *string) *cobra.Command {
 }
 
 func installGroupKeys(out io.Writer, path, folder string) error {
-	cfg, path, err := packaged.loadConfig(path)
+	cfg, path, err := packaged.findAndLoadConfig(path)
 	if err != nil {
 		return err
 	}

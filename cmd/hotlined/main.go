@@ -92,7 +92,7 @@ func newRootCmd() *cobra.Command {
 			Short: "say that the group is new; once on each node of a group of several, before its first run",
 			Args:  cobra.NoArgs,
 			RunE: func(c *cobra.Command, _ []string) error {
-				return writeDataDirMarker(c.OutOrStdout(), path, node.Found, "may found its group when it runs")
+				return markForNextStart(c.OutOrStdout(), path, node.Found, "may found its group when it runs")
 			}},
 		newReadyCmd(&path), newImportCmd(&path), newKeysCmd(&path), newRecoverCmd(&path),
 		newRestoreCmd(&path), newTestPageCmd(&path), manual.Command("8"),
@@ -109,7 +109,7 @@ func version() string {
 
 // checkConfig reads the configuration, documents and keys as run does, and prints the result.
 func checkConfig(ctx context.Context, out io.Writer, path string) error {
-	cfg, path, err := packaged.loadConfig(path)
+	cfg, path, err := packaged.findAndLoadConfig(path)
 	if err != nil {
 		return err
 	}
@@ -239,14 +239,14 @@ func printSealedFileCounts(out io.Writer, cfg *config.Config) error {
 	return nil
 }
 
-// writeDataDirMarker loads the configuration, runs the given function to write a marker file into
+// markForNextStart loads the configuration, calls mark to write a marker file into
 // the node's data directory, and prints a sentence about its effect.
-func writeDataDirMarker(out io.Writer, path string, by func(*config.Config) error, effect string) error {
-	cfg, _, err := packaged.loadConfig(path)
+func markForNextStart(out io.Writer, path string, mark func(*config.Config) error, effect string) error {
+	cfg, _, err := packaged.findAndLoadConfig(path)
 	if err != nil {
 		return err
 	}
-	if err := packaged.writeDataAndChown(cfg, by); err != nil {
+	if err := packaged.writeDataAndChown(cfg, mark); err != nil {
 		return err
 	}
 	fmt.Fprintf(out, "node %s of %s %s\n", cfg.Node, cfg.Party, effect)
@@ -275,7 +275,7 @@ func newLogger(c config.Log) *slog.Logger {
 }
 
 func run(path string) error {
-	cfg, err := packaged.readConfig(path)
+	cfg, err := packaged.loadConfigAt(path)
 	if err != nil {
 		return err
 	}

@@ -44,7 +44,7 @@ func newReadyCmd(path *string) *cobra.Command {
 }
 
 func fetchReadiness(ctx context.Context, path string) (*ready.Report, error) {
-	cfg, _, err := packaged.loadConfig(path)
+	cfg, _, err := packaged.findAndLoadConfig(path)
 	if err != nil {
 		return nil, err
 	}

@@ -77,7 +77,7 @@ func newRecoverCmd(path *string) *cobra.Command {
 	cmd.RunE = func(c *cobra.Command, _ []string) (err error) {
 		ctx, stop := signal.NotifyContext(c.Context(), os.Interrupt, syscall.SIGTERM)
 		defer stop()
-		if j.cfg, j.path, err = packaged.loadConfig(*path); err != nil {
+		if j.cfg, j.path, err = packaged.findAndLoadConfig(*path); err != nil {
 			return err
 		}
 		if j.noLadder {

@@ -30,7 +30,7 @@ func newRestoreCmd(path *string) *cobra.Command {
 	cmd.MarkFlagsOneRequired("from", "confirm-without-peers")
 	cmd.RunE = func(c *cobra.Command, _ []string) error {
 		if confirm {
-			return writeDataDirMarker(c.OutOrStdout(), *path, node.ConfirmWithoutPeers,
+			return markForNextStart(c.OutOrStdout(), *path, node.ConfirmWithoutPeers,
 				"signs from its next start on without having heard every party")
 		}
 		return restoreFromBackup(c.OutOrStdout(), *path, from)
@@ -39,7 +39,7 @@ func newRestoreCmd(path *string) *cobra.Command {
 }
 
 func restoreFromBackup(out io.Writer, path, from string) error {
-	cfg, path, err := packaged.loadConfig(path)
+	cfg, path, err := packaged.findAndLoadConfig(path)
 	if err != nil {
 		return err
 	}

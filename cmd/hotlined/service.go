@@ -34,9 +34,9 @@ var packaged = systemdLayout{config: defaultConfig, data: "/var/lib/hotline", us
 // owner is the Unix user and group of a file.
 type owner struct{ uid, gid int }
 
-// loadConfig reads a configuration and returns it with its path. If the default file does not
-// exist, it uses that of the machine's only node.
-func (l systemdLayout) loadConfig(path string) (*config.Config, string, error) {
+// findAndLoadConfig reads a configuration and returns it with its path. If the default file does
+// not exist, it uses that of the machine's only node.
+func (l systemdLayout) findAndLoadConfig(path string) (*config.Config, string, error) {
 	if path == l.config && isFileMissing(path) {
 		// if no node is found, config.Load reports the missing file
 		nodes, _ := os.ReadDir(filepath.Dir(path))
@@ -55,15 +55,15 @@ func (l systemdLayout) loadConfig(path string) (*config.Config, string, error) {
 			path = found[0]
 		}
 	}
-	cfg, err := l.readConfig(path)
+	cfg, err := l.loadConfigAt(path)
 	if errors.Is(err, fs.ErrPermission) {
 		err = fmt.Errorf("%w: run this command with sudo", err)
 	}
 	return cfg, path, err
 }
 
-// readConfig reads a configuration. If the default file is missing, the error suggests --config.
-func (l systemdLayout) readConfig(path string) (*config.Config, error) {
+// loadConfigAt reads a configuration. If the default file is missing, the error suggests --config.
+func (l systemdLayout) loadConfigAt(path string) (*config.Config, error) {
 	cfg, err := config.Load(path)
 	if err != nil && path == l.config && isFileMissing(path) {
 		err = fmt.Errorf("%w: add --config with the hotlined.toml in the node's folder", err)

@@ -64,16 +64,16 @@ func TestCredentialsOutsideTheService(t *testing.T) {
 func TestOnlyNodeIsFound(t *testing.T) {
 	text, etc := readFile(t, prepared(t)), t.TempDir()
 	l := systemdLayout{config: filepath.Join(etc, "hotlined.toml")}
-	if _, _, err := l.loadConfig(l.config); err == nil || !strings.Contains(err.Error(), "--config") {
+	if _, _, err := l.findAndLoadConfig(l.config); err == nil || !strings.Contains(err.Error(), "--config") {
 		t.Errorf("no node: %v", err)
 	}
 	first := filepath.Join(etc, "XA-1", "hotlined.toml")
 	writeFile(t, first, text)
-	if _, path, err := l.loadConfig(l.config); err != nil || path != first {
+	if _, path, err := l.findAndLoadConfig(l.config); err != nil || path != first {
 		t.Errorf("one node: %s, %v", path, err)
 	}
 	writeFile(t, filepath.Join(etc, "XA-2", "hotlined.toml"), text)
-	if _, _, err := l.loadConfig(l.config); err == nil || !strings.Contains(err.Error(), "several nodes") {
+	if _, _, err := l.findAndLoadConfig(l.config); err == nil || !strings.Contains(err.Error(), "several nodes") {
 		t.Errorf("two nodes: %v", err)
 	}
 }

@@ -23,7 +23,7 @@ func newTestPageCmd(path *string) *cobra.Command {
 		Long: "Sends a TEST to each address of these officers, in their language, and prints each result. Without names it\n" +
 			"tests every [[officer]], and each channel's own destination. The node need not run. Exit code 1: a test failed.",
 		RunE: func(c *cobra.Command, names []string) error {
-			cfg, file, err := packaged.loadConfig(*path)
+			cfg, file, err := packaged.findAndLoadConfig(*path)
 			if err != nil {
 				return err
 			}

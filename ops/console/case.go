@@ -119,7 +119,7 @@ func caseView(r *request) (*response, error) {
 	if c.Seen != nil {
 		p.Sighting = r.newObservationSummary(i, c.Seen)
 	}
-	p.describeUnsentWarning(r, i)
+	p.addUnsentWarning(r, i)
 	for _, q := range c.Questions {
 		p.Counts = append(p.Counts,
 			questionCount{q.ID, q.Asks.Text, newLocalTimeFields(r.Book).AddResult(q.Count, r.now()).Rows})
@@ -327,7 +327,7 @@ func (r *request) newObservationSummary(i *conventionDesk, e *view.Entry) *obser
 		formats = append(formats, "csv")
 	}
 	if !e.Retracted && len(traffic.Rows) > 0 {
-		if _, err := i.writeXARF(officer.ReportOf(e.Statement, e.Body)); err != nil {
+		if _, err := i.encodeXARF(officer.ReportOf(e.Statement, e.Body)); err != nil {
 			if s.NoXARF = officer.Explain(err); s.NoXARF.Code == string(officer.CodeFile) {
 				s.Setting = `Set reporter = "TEAM <MAIL ADDRESS>" in ` + officer.SettingsFile + ", then restart the console."
 			}

@@ -256,15 +256,15 @@ func (r *request) newReportForm(i *conventionDesk, c *view.Case) (*reportForm, e
 	}
 	for _, q := range g.Questions {
 		if (q.Name == "advice" || q.Name == "taken") && len(q.Usual)+len(stored[q.Name]) > 0 {
-			f.Fields = append(f.Fields, r.newRepeatedField(kind, q, stored))
+			f.Fields = append(f.Fields, r.newCarriedOverField(kind, q, stored))
 		}
 	}
 	return f, nil
 }
 
-// newRepeatedField offers the sentences that a report would repeat from the last one, so that none
-// is sent unseen. A final report repeats advice only if the officer chooses it.
-func (r *request) newRepeatedField(kind hotline.Kind, q officer.Question, stored officer.Answers) shortField {
+// newCarriedOverField offers the sentences that a report would repeat from the last one, so that
+// none is sent unseen. A final report repeats advice only if the officer chooses it.
+func (r *request) newCarriedOverField(kind hotline.Kind, q officer.Question, stored officer.Answers) shortField {
 	chosen, answered := stored[q.Name]
 	if !answered && (kind != hotline.KindFinal || q.Name != "advice") {
 		chosen = q.Usual

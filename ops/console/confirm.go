@@ -15,9 +15,9 @@ import (
 )
 
 const (
-	maxSheets = 64 // most pending confirmations; a new one evicts the oldest
+	maxConfirmations = 64 // most pending confirmations; a new one evicts the oldest
 	// A confirmation expires after this time, because its statement carries the time of issue.
-	sheetTime = 15 * time.Minute
+	confirmationLifetime = 15 * time.Minute
 )
 
 // confirmation is a statement, draft or review that waits for this officer's signature, exactly as
@@ -71,7 +71,7 @@ func (l *confirmations) add(s *confirmation) *confirmation {
 	}
 	s.Key, s.made = rand.Text(), l.now()
 	l.list = append(l.list, s)
-	l.list = slices.Clone(l.list[max(0, len(l.list)-maxSheets):])
+	l.list = slices.Clone(l.list[max(0, len(l.list)-maxConfirmations):])
 	return s
 }
 
@@ -164,7 +164,7 @@ type confirmationPage struct {
 
 func renderConfirmation(r *request, s *confirmation, failure *officer.Failure) *response {
 	if s.review != nil {
-		return renderReview(r, s, failure)
+		return renderBulkAcknowledgement(r, s, failure)
 	}
 	if s.warning != nil {
 		return renderWarningReview(r, s, failure)
@@ -250,8 +250,8 @@ func (s *confirmation) send(ctx context.Context, now time.Time) (*view.Sent, err
 	if s.sent != nil {
 		return s.sent, nil
 	}
-	if !s.tried && now.Sub(s.made) > sheetTime {
-		return nil, officer.Say(hotline.CodeStale, "", "sheet-old", "span", view.FormatDuration(sheetTime))
+	if !s.tried && now.Sub(s.made) > confirmationLifetime {
+		return nil, officer.Say(hotline.CodeStale, "", "sheet-old", "span", view.FormatDuration(confirmationLifetime))
 	}
 	if st, body := s.statementAsSigned(); !s.told {
 		s.told = true

@@ -4,7 +4,7 @@
 //
 // [Open] makes a [Console], and Run serves it until its context ends. Only a browser that opened
 // the entry file is admitted (auth.go). A conventionDesk is the officer's session under one
-// convention, with a snapshot of that group's state (instrument.go).
+// convention, with a snapshot of that group's state (convention_desk.go).
 //
 // # Adding a page
 //
@@ -72,10 +72,10 @@ type Console struct {
 	lock          *idleLock
 	confirmations *confirmations
 	// warnings that can be signed straight from their form; each change of the form adds one
-	outlooks    *confirmations
-	subscribers subscribers
-	bell        terminalBell
-	unsent      *unsentForms
+	previewedWarnings *confirmations
+	subscribers       subscribers
+	bell              terminalBell
+	unsent            *unsentForms
 }
 
 // Open listens on loopback and writes the entry file. The caller must call Run, which ends both.
@@ -84,7 +84,7 @@ func Open(o Options) (*Console, error) {
 		return nil, errors.New("a console needs a session")
 	}
 	c := &Console{Options: o, lock: newIdleLock(o.Lock, o.Now), confirmations: newConfirmations(o.Now),
-		outlooks: newConfirmations(o.Now), unsent: newUnsentForms(o.Home)}
+		previewedWarnings: newConfirmations(o.Now), unsent: newUnsentForms(o.Home)}
 	names := map[string]bool{}
 	for _, s := range o.Sessions {
 		name := s.Settings.Instrument()

@@ -122,9 +122,9 @@ func (r *request) describeMisdirectedDraft(i *conventionDesk, d *view.Draft) str
 	return r.describeUnwarnedOwners(victims, append(warnedParties(c), h.To...), h.To)
 }
 
-// describeUnsentWarning completes the page of a case whose warning has not left yet: it names the
+// addUnsentWarning completes the page of a case whose warning has not left yet: it names the
 // parties to warn, and shows our own observations if the assessment holds none.
-func (p *casePage) describeUnsentWarning(r *request, i *conventionDesk) {
+func (p *casePage) addUnsentWarning(r *request, i *conventionDesk) {
 	p.Withdrawn, p.Unwarned = r.URL.Query().Has("withdrawn"), r.newUnwarnedParties(i, p.Case)
 	if len(p.Parties) > 0 {
 		return

@@ -19,12 +19,12 @@ type download struct {
 	data []byte
 }
 
-// exportSuffixes holds the end of the file name for each format of exportView.
+// exportSuffixes holds the end of the file name for each format of downloadExport.
 var exportSuffixes = map[string]string{indicators.MISP: ".misp.json", indicators.STIX: ".stix.json",
 	indicators.XARF: ".xarf.jsonl", "csv": ".csv"}
 
-// exportView downloads the observations and indicators of a statement for another tool.
-func exportView(r *request) (*response, error) {
+// downloadExport downloads the observations and indicators of a statement for another tool.
+func downloadExport(r *request) (*response, error) {
 	i, err := r.deskInPath()
 	if err != nil {
 		return nil, err
@@ -44,17 +44,17 @@ func exportView(r *request) (*response, error) {
 	file := &download{name: "hotline-" + string(st.Header.From) + "-" + st.ID.Short() + exportSuffixes[format]}
 	switch format {
 	case "csv":
-		file.data, err = writeCSV(report, st.Header.Status)
+		file.data, err = encodeCSV(report, st.Header.Status)
 	case indicators.XARF:
-		file.data, err = i.writeXARF(report)
+		file.data, err = i.encodeXARF(report)
 	default:
 		file.data, err = indicators.Write(format, report)
 	}
 	return &response{download: file}, err
 }
 
-// writeXARF returns a report as a file for a provider, or the reason why there can be none.
-func (i *conventionDesk) writeXARF(report *indicators.Report) ([]byte, error) {
+// encodeXARF returns a report as a file for a provider, or the reason why there can be none.
+func (i *conventionDesk) encodeXARF(report *indicators.Report) ([]byte, error) {
 	if err := officer.CheckForProvider(report); err != nil {
 		return nil, err
 	}
@@ -64,9 +64,9 @@ func (i *conventionDesk) writeXARF(report *indicators.Report) ([]byte, error) {
 	return indicators.Write(indicators.XARF, report)
 }
 
-// writeCSV returns a row for each observation, indicator and network of a report. Every row has
+// encodeCSV returns a row for each observation, indicator and network of a report. Every row has
 // the status and the TLP label, because people copy single rows.
-func writeCSV(r *indicators.Report, status hotline.Status) ([]byte, error) {
+func encodeCSV(r *indicators.Report, status hotline.Status) ([]byte, error) {
 	mark := status.String()
 	if !r.Retracted.IsZero() {
 		mark = "RETRACTED " + mark

@@ -10,9 +10,9 @@ import (
 	"time"
 )
 
-// fileView downloads the file attached to a statement. The decrypted copy is removed once it is
+// downloadFile downloads the file attached to a statement. The decrypted copy is removed once it is
 // sent.
-func fileView(r *request) (*response, error) {
+func downloadFile(r *request) (*response, error) {
 	i, err := r.deskInPath()
 	if err != nil {
 		return nil, err

@@ -13,7 +13,7 @@ import (
 // formPage is the data of form.html.
 type formPage struct {
 	*officer.Guide
-	formState
+	commonFormData
 	About *statementLayout
 	Hit   *hitRow
 	First []*field           // the questions that an officer always answers
@@ -21,16 +21,16 @@ type formPage struct {
 	Files bool               // the form takes a file
 }
 
-// formState is what every form shows besides its questions.
-type formState struct {
+// commonFormData is what every form shows besides its questions.
+type commonFormData struct {
 	Unsent  *unsentForm
 	Stored  bool // the form is on disk
 	Preview preview
 	Failure *officer.Failure // why the last attempt failed; nil if the error is shown at a field
 }
 
-func (r *request) newFormState(u *unsentForm) formState {
-	return formState{Unsent: u, Stored: r.console.unsent.find(u) != nil,
+func (r *request) newCommonFormData(u *unsentForm) commonFormData {
+	return commonFormData{Unsent: u, Stored: r.console.unsent.find(u) != nil,
 		Preview: preview{Heading: r.translateFormText("preview"), Language: cmp.Or(u.Preview, r.Language())}}
 }
 
@@ -75,7 +75,7 @@ func (r *request) renderForm(i *conventionDesk, f *officer.Form, u *unsentForm,
 	if err != nil {
 		return errorView(r, err, u.typedText()), nil
 	}
-	d := &formPage{Guide: g, formState: r.newFormState(u),
+	d := &formPage{Guide: g, commonFormData: r.newCommonFormData(u),
 		More: collapsibleSection{ID: "more", Heading: r.translateFormText("more")}}
 	d.addSubject(r, i)
 	shown := officer.Answers{}

@@ -31,7 +31,7 @@ type frame struct {
 	Several    bool // the officer works under more than one convention
 	Lost       []lostGroup
 	Closed     []error // errors of conventions that failed to open
-	attention
+	ringState
 	Readiness ready.Severity // severity of the worst readiness finding; "" means ready
 	Locked    bool
 	Now       hotline.Time // the current time by the group's clock
@@ -134,7 +134,7 @@ func (c *Console) newFrame(r *request, v *response) *frame {
 			f.Readiness = list[0].Severity
 		}
 	}
-	f.attention = c.currentAttentionSignal(r.Book)
+	f.ringState = c.currentRingState(r.Book)
 	f.addNavigation(r, cases, hits)
 	return f
 }
@@ -168,8 +168,8 @@ func (s *confirmation) subjectID() (id hotline.ID) {
 	return id
 }
 
-// attention says whether the desk rings, and why.
-type attention struct {
+// ringState says whether the desk rings, and why.
+type ringState struct {
 	Ring view.Ring
 	// why the desk rings, without a statement's content, so that a locked screen may show it
 	Reason string
@@ -181,7 +181,7 @@ type attention struct {
 	Waiting  uint64 // the number of things that need this officer
 }
 
-func (c *Console) currentAttentionSignal(b *codebook.Book) (a attention) {
+func (c *Console) currentRingState(b *codebook.Book) (a ringState) {
 	for _, i := range c.conventionDesks() {
 		p := i.currentSnapshot()
 		for _, e := range p.Calls {

@@ -120,7 +120,7 @@ func (l *unsentForms) put(u *unsentForm) error {
 	if err := keys.Replace(l.path(u), b, 0o600); err != nil {
 		return fmt.Errorf("keep the form: %w", err)
 	}
-	list := l.readAll()
+	list := l.listLocked()
 	for _, old := range list[min(len(list), maxUnsent):] {
 		err = errors.Join(err, os.Remove(l.path(old)), os.RemoveAll(l.filesDir(old)))
 	}
@@ -144,11 +144,11 @@ func (l *unsentForms) remove(u *unsentForm) error {
 func (l *unsentForms) list() []*unsentForm {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.readAll()
+	return l.listLocked()
 }
 
-// readAll reads every stored form. It leaves out files that hold none.
-func (l *unsentForms) readAll() (list []*unsentForm) {
+// listLocked reads every stored form. It leaves out files that hold none. The caller holds mu.
+func (l *unsentForms) listLocked() (list []*unsentForm) {
 	entries, _ := os.ReadDir(l.dir) // a missing directory means that there are no forms
 	for _, e := range entries {
 		if strings.HasPrefix(e.Name(), ".") {

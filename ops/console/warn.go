@@ -20,7 +20,7 @@ const warningForm = "warning"
 
 // warnPage is the data of warn.html.
 type warnPage struct {
-	formState
+	commonFormData
 	Desks   []string // the conventions under which the officer can warn
 	Open    []*unsentForm
 	Hit     *hitRow
@@ -135,7 +135,7 @@ func submitWarning(r *request) (*response, error) {
 	}
 	w, failure := r.planWarningFromForm(i, u)
 	switch {
-	case failure != nil || w.Err() != nil || slices.ContainsFunc(w.Missing, isUnansweredTargetQuestion):
+	case failure != nil || w.Err() != nil || slices.ContainsFunc(w.Missing, needsUnlistedTargetsAnswer):
 		return r.renderWarning(i, u, true, nil)
 	case len(w.Steps) == 0: // An earlier attempt has already signed every statement of the warning.
 		return redirect(casePath(i, w.Case)), r.console.unsent.remove(u)
@@ -148,18 +148,18 @@ func submitWarning(r *request) (*response, error) {
 // to sign. It returns nil if an answer has changed since, or the plan is old or needs the
 // passphrase. The officer then gets a review of the new plan, so that nothing is signed unseen.
 func (r *request) findPreviewedWarning(u *unsentForm) *confirmation {
-	s, err := r.console.outlooks.find(r.PostForm.Get("sign"))
+	s, err := r.console.previewedWarnings.find(r.PostForm.Get("sign"))
 	if err != nil || s.warning.form.Place() != u.Place() || r.console.lock.isLockedForConvention(u.Instrument) ||
-		r.console.Now().Sub(s.made) > sheetTime ||
+		r.console.Now().Sub(s.made) > confirmationLifetime ||
 		!maps.EqualFunc(s.warning.form.Answers, readAnswers(officer.WarningFields(), r.PostForm), slices.Equal) {
 		return nil
 	}
 	return s
 }
 
-// isUnansweredTargetQuestion reports whether q is the unanswered question whether unlisted targets
+// needsUnlistedTargetsAnswer reports whether q is the unanswered question whether unlisted targets
 // belong to the addressee. Going on without an answer would silently withhold those targets.
-func isUnansweredTargetQuestion(q officer.Question) bool {
+func needsUnlistedTargetsAnswer(q officer.Question) bool {
 	return q.Name == "target" && len(q.Usual) == 0
 }
 
@@ -249,7 +249,7 @@ func (r *request) renderWarning(i *conventionDesk, u *unsentForm, tried bool, st
 	if len(w.Questions) == 0 && failure != nil {
 		return nil, cmp.Or(stopped, error(failure))
 	}
-	d := &warnPage{formState: r.newFormState(u), Desks: r.console.conventionsOpenToWarnings(), Claims: w.Claims(r.Book),
+	d := &warnPage{commonFormData: r.newCommonFormData(u), Desks: r.console.conventionsOpenToWarnings(), Claims: w.Claims(r.Book),
 		Traffic: view.NewTrafficTable(w.Traffic, maxFormRows, r.now())}
 	if w.Hit != nil {
 		d.Hit = r.newHitRow(w.Hit)
@@ -412,7 +412,7 @@ func (d *warnPage) addAlertPreview(r *request, i *conventionDesk, w *officer.War
 	if h := &last.Statement.Header; len(w.Steps) == 3 && len(w.Done) == 0 && len(h.To) == 1 && d.Missing == nil &&
 		d.Failure == nil && d.Misdirected == "" && d.Preview.Language == r.Language() &&
 		!r.console.lock.isLockedForConvention(i.Name) {
-		s := r.console.outlooks.add(&confirmation{in: i, warning: &plannedWarning{Warning: w, form: d.Unsent}})
+		s := r.console.previewedWarnings.add(&confirmation{in: i, warning: &plannedWarning{Warning: w, form: d.Unsent}})
 		d.Whole = r.newWarningReview(s, nil)
 	}
 	d.Follows = r.listConsequences(w)

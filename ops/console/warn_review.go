@@ -172,9 +172,9 @@ func signWarning(r *request, s *confirmation) (*response, error) {
 	if outcome := s.outcome.Load(); outcome != nil {
 		return redirect(*outcome), nil
 	}
-	if r.console.Now().Sub(s.made) > sheetTime {
+	if r.console.Now().Sub(s.made) > confirmationLifetime {
 		return r.renderWarning(i, w.form, true,
-			officer.Say(hotline.CodeStale, "", "sheet-old", "span", view.FormatDuration(sheetTime)))
+			officer.Say(hotline.CodeStale, "", "sheet-old", "span", view.FormatDuration(confirmationLifetime)))
 	}
 	if err := i.Signer().SettleWarnings(r.Context()); err != nil {
 		return r.renderWarning(i, w.form, true, err)

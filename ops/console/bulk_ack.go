@@ -8,9 +8,9 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// reviewView loads a party's waiting statements and redirects to their confirmation page.
-// Statements that arrive later are not included.
-func reviewView(r *request) (*response, error) {
+// prepareBulkAcknowledgement loads a party's waiting statements and redirects to their confirmation
+// page. Statements that arrive later are not included.
+func prepareBulkAcknowledgement(r *request) (*response, error) {
 	i, err := r.deskInPath()
 	if err != nil {
 		return nil, err
@@ -28,7 +28,7 @@ type reviewPage struct {
 	signButton
 }
 
-func renderReview(r *request, s *confirmation, failure *officer.Failure) *response {
+func renderBulkAcknowledgement(r *request, s *confirmation, failure *officer.Failure) *response {
 	text := s.in.Profile().Describe(*r.formatter(), s.review)
 	v := &response{Name: "review", Title: r.translate("review"),
 		Data: &reviewPage{text, r.newSignButton(s, failure)}}

@@ -72,12 +72,12 @@ type snapshot struct {
 	// the newest pages that call this officer for a duty other than an acknowledgement
 	Calls []desk.Event
 	Lost  error // why no node answers; nil while one does
-	backlog
+	slowDetails
 }
 
-// backlog is the part of a snapshot that is slow to fetch. It is fetched separately, so that it
+// slowDetails is the part of a snapshot that is slow to fetch. It is fetched separately, so that it
 // cannot delay an alarm.
-type backlog struct {
+type slowDetails struct {
 	Questions []view.Task
 	Hits      []hotline.Hit          // the few that Now shows
 	Subjects  map[hotline.ID]*opened // by alarm, the statement that gives its case a title
@@ -116,7 +116,7 @@ func (i *conventionDesk) refreshLoop(ctx context.Context) {
 	wg.Go(func() { i.Connection().Watch(ctx, i.onEvent, i.onConnectionLost) })
 	wg.Go(func() { i.indexCasesLoop(ctx) })
 	wg.Go(func() { i.indexBodiesLoop(ctx) })
-	wg.Go(func() { i.fetchBacklogLoop(ctx) })
+	wg.Go(func() { i.fetchSlowDetailsLoop(ctx) })
 	tick := time.NewTicker(renewEvery)
 	defer tick.Stop()
 	newest := i // A separate variable avoids a race with the goroutines that read i.
@@ -240,8 +240,8 @@ func (i *conventionDesk) refresh(ctx context.Context) {
 	next.Lost = i.fetchStatus(ctx, &next)
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	// Keep the calls and the backlog, which other goroutines may have updated meanwhile.
-	next.Calls, next.backlog = i.snapshot.Calls, i.snapshot.backlog
+	// Keep the calls and the slow details, which other goroutines may have updated meanwhile.
+	next.Calls, next.slowDetails = i.snapshot.Calls, i.snapshot.slowDetails
 	i.snapshot = next
 	select {
 	case i.refreshed <- struct{}{}:
@@ -259,11 +259,11 @@ func (i *conventionDesk) fetchStatus(ctx context.Context, next *snapshot) error 
 	return nil
 }
 
-// backlogPause is the least time between two fetches of the backlog.
-const backlogPause = 250 * time.Millisecond
+// slowDetailsPause is the least time between two fetches of the slow details.
+const slowDetailsPause = 250 * time.Millisecond
 
-// fetchBacklogLoop fetches the backlog after each new snapshot, until ctx ends.
-func (i *conventionDesk) fetchBacklogLoop(ctx context.Context) {
+// fetchSlowDetailsLoop fetches the slow details after each new snapshot, until ctx ends.
+func (i *conventionDesk) fetchSlowDetailsLoop(ctx context.Context) {
 	for {
 		select {
 		case <-i.refreshed:
@@ -271,21 +271,22 @@ func (i *conventionDesk) fetchBacklogLoop(ctx context.Context) {
 			return
 		}
 		if p := i.currentSnapshot(); p.Status != nil && p.Lost == nil {
-			next := i.current.Load().fetchBacklog(ctx, &p)
+			next := i.current.Load().fetchSlowDetails(ctx, &p)
 			i.mu.Lock()
-			i.snapshot.backlog = next
+			i.snapshot.slowDetails = next
 			i.mu.Unlock()
-			if !reflect.DeepEqual(next, p.backlog) {
+			if !reflect.DeepEqual(next, p.slowDetails) {
 				i.changed()
 			}
 		}
-		sleep.For(ctx, backlogPause)
+		sleep.For(ctx, slowDetailsPause)
 	}
 }
 
-// fetchBacklog fetches the backlog. It counts questions again only after an event about one.
-func (i *conventionDesk) fetchBacklog(ctx context.Context, p *snapshot) backlog {
-	b := backlog{Questions: p.Questions}
+// fetchSlowDetails fetches the slow details. It counts questions again only after an event about
+// one.
+func (i *conventionDesk) fetchSlowDetails(ctx context.Context, p *snapshot) slowDetails {
+	b := slowDetails{Questions: p.Questions}
 	// The error is ignored, because not every role may read the ladder.
 	b.Ladder, _ = i.Connection().Ladder(ctx)
 	if len(p.Status.Alarms) > 0 {

@@ -10,8 +10,9 @@ import (
 	"example.org/hotline/ops/officer/terminal"
 )
 
-// openReview shows every waiting statement of the chosen statement's sender, grouped by content.
-func (s *screen) openReview(ctx context.Context) {
+// openBulkAcknowledgement shows every waiting statement of the chosen statement's sender, grouped
+// by content.
+func (s *screen) openBulkAcknowledgement(ctx context.Context) {
 	if s.chosen == nil {
 		return
 	}
@@ -58,9 +59,9 @@ func (s *screen) acknowledgeReviewed(ctx context.Context) {
 	s.refreshWaiting(ctx)
 }
 
-// selectedAggregateRow returns the selected statement's row if that row aggregates several
+// selectedMultiStatementRow returns the selected statement's row if that row aggregates several
 // statements, or else nil.
-func (s *screen) selectedAggregateRow() *desk.DutyRow {
+func (s *screen) selectedMultiStatementRow() *desk.DutyRow {
 	if s.chosen == nil {
 		return nil
 	}
@@ -70,10 +71,10 @@ func (s *screen) selectedAggregateRow() *desk.DutyRow {
 	return nil
 }
 
-// aggregateRowLines describes a row that aggregates several statements: the selected one, or else
-// the first.
-func (s *screen) aggregateRowLines(p *terminal.Sheet) []string {
-	if row := s.selectedAggregateRow(); row != nil {
+// multiStatementRowLines describes a row that aggregates several statements: the selected one, or
+// else the first.
+func (s *screen) multiStatementRowLines(p *terminal.Sheet) []string {
+	if row := s.selectedMultiStatementRow(); row != nil {
 		return []string{p.Short(p.Formatter().Folded(row), 0)}
 	}
 	for _, row := range s.rows {
