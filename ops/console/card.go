@@ -17,7 +17,6 @@ type statementCard struct {
 	Facts    *hotline.Facts
 	Title    string   // the title that the author wrote
 	Advice   []string // the author's coded advice, as sentences
-	Summary  string   // the coded facts as a sentence
 	Words    string   // free text of the author
 	Language string   // language of Words
 	Fields   []view.Row
@@ -31,19 +30,12 @@ func newLocalTimeFields(b *codebook.Book) *view.Fields {
 	return (&view.Formatter{Book: b, Zone: time.Local}).Fields()
 }
 
-// newStatementCard lays out a statement and its fields for the template "letter".
+// newStatementCard lays out a statement and its fields.
 func newStatementCard(id hotline.ID, h *hotline.Header, body hotline.Body, b *view.Fields) *statementCard {
 	l := &statementCard{Header: h, ID: id, Facts: view.FactsOf(body), Words: strings.TrimSpace(view.TextOf(body)),
 		Language: view.LanguageOf(body), Title: view.TitleOf(body)}
 	if f := l.Facts; f != nil {
-		l.Summary, l.Advice = b.Sentence(h.From, f), b.Sentences("advice", f.Advice)
-		var sectors []string
-		for _, n := range f.Sectors {
-			sectors = append(sectors, b.Fact("sector", int(n)))
-		}
-		if sectors != nil {
-			l.Summary += " " + b.Text("console.facts-sectors", "sectors", b.List(sectors))
-		}
+		l.Advice = b.Sentences("advice", f.Advice)
 	}
 	for _, row := range b.Rows {
 		if row.Name == "" {
@@ -65,15 +57,8 @@ func (i *conventionDesk) isRetracted(in *hotline.CaseID, author hotline.Party, i
 	return file.Retracted(author, id)
 }
 
-// Status returns the class of the statement's status in the style sheet.
-func (l *statementCard) Status() string { return strings.ToLower(l.Header.Status.String()) }
-
 // isDuplicateTextRow reports whether a row only repeats the free text shown above the rows.
 func (l *statementCard) isDuplicateTextRow(row view.Row) bool {
 	return slices.Contains([]string{"text", "note", "questions"}, row.Label) &&
 		strings.TrimSpace(codebook.WithoutIsolates(row.Value)) == l.Words
-}
-
-func (l *statementCard) Traffic() []view.Row {
-	return slices.DeleteFunc(slices.Clone(l.Fields), func(row view.Row) bool { return row.Label != "observations" })
 }
