@@ -2,6 +2,7 @@ package main
 
 import (
 	"github.com/spf13/cobra"
+	"io"
 
 	"example.org/hotline/hotline/audit"
 )
@@ -19,11 +20,11 @@ func newCrossCmd(code *int) *cobra.Command {
 			exitCodes,
 		Args: cobra.MinimumNArgs(2),
 		RunE: func(cmd *cobra.Command, dirs []string) error {
-			return in.withAuditReport(cmd, dirs, code, func(r *audit.Report) error {
+			return in.withAuditReport(cmd, dirs, code, func(out io.Writer, r *audit.Report) error {
 				if asJSON {
-					return r.WriteCrossJSON(cmd.OutOrStdout())
+					return r.WriteCrossJSON(out)
 				}
-				return r.WriteCross(cmd.OutOrStdout(), audit.Text{Colour: useColour(cmd.OutOrStdout())})
+				return r.WriteCross(out, audit.Text{Colour: useColour(out)})
 			})
 		},
 	}

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 
@@ -25,7 +26,7 @@ func newCSVCmd(code *int) *cobra.Command {
 				return fmt.Errorf("--what %q is no table: choose one of %s", what, strings.Join(audit.Tables, ", "))
 			}
 			return in.withAuditReport(cmd, dirs, code,
-				func(r *audit.Report) error { return r.WriteCSV(cmd.OutOrStdout(), what) })
+				func(out io.Writer, r *audit.Report) error { return r.WriteCSV(out, what) })
 		},
 	}
 	c.Flags().StringVar(&what, "what", audit.Tables[0], "which table: "+strings.Join(audit.Tables, ", "))

@@ -20,9 +20,7 @@ func newJSONCmd(code *int) *cobra.Command {
 			exitCodes,
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, dirs []string) error {
-			return in.withAuditReport(cmd, dirs, code, func(r *audit.Report) error {
-				return writeFullJSON(cmd.OutOrStdout(), r)
-			})
+			return in.withAuditReport(cmd, dirs, code, writeFullJSON)
 		},
 	}
 	in.registerFlags(c)

@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"io"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -47,10 +48,10 @@ func parseConventionID(text string) (id hotline.ID, err error) {
 	return id, nil
 }
 
-// withAuditReport audits the exports in dirs together, sets the exit code, and hands the report
-// to use.
+// withAuditReport audits the exports in dirs together, sets the exit code, and calls write with
+// the standard output and the report.
 func (in *auditFlags) withAuditReport(cmd *cobra.Command, dirs []string, code *int,
-	use func(*audit.Report) error) error {
+	write func(io.Writer, *audit.Report) error) error {
 	opt := audit.Options{Workers: in.workers, TempDir: in.temp, Proofs: in.proofs, Cross: in.cross}
 	var err error
 	if opt.Convention, err = parseConventionID(in.pin); err != nil {
@@ -67,7 +68,7 @@ func (in *auditFlags) withAuditReport(cmd *cobra.Command, dirs []string, code *i
 		return err
 	}
 	*code = report.ExitCode()
-	return errors.Join(use(report), report.Close())
+	return errors.Join(write(cmd.OutOrStdout(), report), report.Close())
 }
 
 // parseArchives reads the values of --archive.

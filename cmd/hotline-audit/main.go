@@ -56,11 +56,9 @@ func newRootCmd(code *int) *cobra.Command {
 		DisableSuggestions: true, // keeps each error message to one line
 	}
 	root.SetVersionTemplate("{{.Version}}\n")
-	root.AddCommand(newReplayCmd(code), newVersionCmd())
-	root.AddCommand(newVerdictsCmd(code), newCrossCmd(code), newQuestionCmd(code))
-	root.AddCommand(newReportCmd(code), newReviewCmd(code), newStatsCmd(code), newCSVCmd(code), newJSONCmd(code))
-	root.AddCommand(newProofCmd(code), newInclusionCmd())
-	root.AddCommand(newDossierCmd(code), manual.Command("1"))
+	root.AddCommand(newReplayCmd(code), newVerdictsCmd(code), newCrossCmd(code), newQuestionCmd(code),
+		newReportCmd(code), newReviewCmd(code), newStatsCmd(code), newCSVCmd(code), newJSONCmd(code),
+		newProofCmd(code), newInclusionCmd(), newDossierCmd(code), newVersionCmd(), manual.Command("1"))
 	return root
 }
 
@@ -73,11 +71,11 @@ func newReplayCmd(code *int) *cobra.Command {
 		Long:  "replay audits what `hotline export` wrote, full, pair or case exports, together.\n\n" + exitCodes,
 		Args:  cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, dirs []string) error {
-			return in.withAuditReport(cmd, dirs, code, func(r *audit.Report) error {
+			return in.withAuditReport(cmd, dirs, code, func(out io.Writer, r *audit.Report) error {
 				if asJSON {
-					return r.WriteJSON(cmd.OutOrStdout())
+					return r.WriteJSON(out)
 				}
-				return r.WriteText(cmd.OutOrStdout(), audit.Text{All: all, Colour: useColour(cmd.OutOrStdout())})
+				return r.WriteText(out, audit.Text{All: all, Colour: useColour(out)})
 			})
 		},
 	}

@@ -2,6 +2,7 @@ package main
 
 import (
 	"errors"
+	"io"
 
 	"github.com/spf13/cobra"
 
@@ -26,16 +27,15 @@ func newQuestionCmd(code *int) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return in.withAuditReport(cmd, exports, code, func(r *audit.Report) error {
+			return in.withAuditReport(cmd, exports, code, func(out io.Writer, r *audit.Report) error {
 				counts, unread, err := r.Questions(append(bodies, disclosed...))
 				if err != nil {
 					return err
 				}
 				if asJSON {
-					return audit.WriteQuestionsJSON(cmd.OutOrStdout(), counts, unread)
+					return audit.WriteQuestionsJSON(out, counts, unread)
 				}
-				return errors.Join(audit.WriteQuestions(cmd.OutOrStdout(), counts, unread),
-					r.WriteProtocol(cmd.OutOrStdout()))
+				return errors.Join(audit.WriteQuestions(out, counts, unread), r.WriteProtocol(out))
 			})
 		},
 	}

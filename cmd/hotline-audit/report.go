@@ -37,13 +37,13 @@ func newReportCmd(code *int) *cobra.Command {
 			if !ok {
 				return fmt.Errorf("--lang: %q is not one of %s", lang, languageList())
 			}
-			return in.withAuditReport(cmd, dirs, code, func(r *audit.Report) error {
+			return in.withAuditReport(cmd, dirs, code, func(out io.Writer, r *audit.Report) error {
 				if err := r.Disclose(dirs, disclosed); err != nil {
 					return err
 				}
 				write := func(w io.Writer) error { return r.WritePage(w, language) }
 				if html == "-" {
-					return write(cmd.OutOrStdout())
+					return write(out)
 				}
 				return writeFileAtomically(html, write)
 			})

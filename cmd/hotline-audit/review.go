@@ -51,12 +51,12 @@ func newReviewCmd(code *int) *cobra.Command {
 			if !ok {
 				return fmt.Errorf("--lang: %q is not one of %s", flags.lang, languageList())
 			}
-			return in.withAuditReport(cmd, dirs, code, func(r *audit.Report) error {
+			return in.withAuditReport(cmd, dirs, code, func(out io.Writer, r *audit.Report) error {
 				s, err := r.Review(articles, from, until)
 				if err != nil {
 					return err
 				}
-				return flags.writeReview(cmd.OutOrStdout(), s, language)
+				return flags.writeReview(out, s, language)
 			})
 		},
 	}

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"io"
 
 	"github.com/spf13/cobra"
 
@@ -22,15 +23,15 @@ func newStatsCmd(code *int) *cobra.Command {
 			audit.MinSample, audit.MinTail) + exitCodes,
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, dirs []string) error {
-			return in.withAuditReport(cmd, dirs, code, func(r *audit.Report) error {
+			return in.withAuditReport(cmd, dirs, code, func(out io.Writer, r *audit.Report) error {
 				s, err := r.Statistics()
 				if err != nil {
 					return err
 				}
 				if asJSON {
-					return s.WriteJSON(cmd.OutOrStdout())
+					return s.WriteJSON(out)
 				}
-				return s.WriteText(cmd.OutOrStdout(), audit.Text{Colour: useColour(cmd.OutOrStdout())})
+				return s.WriteText(out, audit.Text{Colour: useColour(out)})
 			})
 		},
 	}

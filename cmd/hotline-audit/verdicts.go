@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"io"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -39,12 +40,11 @@ func newVerdictsCmd(code *int) *cobra.Command {
 			if p := hotline.Party(which.party); p != "" && !p.Valid() {
 				return fmt.Errorf("--party: %q is no code of a party", which.party)
 			}
-			return in.withAuditReport(cmd, dirs, code, func(r *audit.Report) error {
+			return in.withAuditReport(cmd, dirs, code, func(out io.Writer, r *audit.Report) error {
 				if asJSON {
-					return r.WriteVerdictsJSON(cmd.OutOrStdout(), which.matches)
+					return r.WriteVerdictsJSON(out, which.matches)
 				}
-				return r.WriteVerdicts(cmd.OutOrStdout(), audit.Text{All: all, Colour: useColour(cmd.OutOrStdout())},
-					which.matches)
+				return r.WriteVerdicts(out, audit.Text{All: all, Colour: useColour(out)}, which.matches)
 			})
 		},
 	}

@@ -3,13 +3,13 @@ package main
 import (
 	"cmp"
 	"context"
-	"io"
 	"strconv"
 
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/strict"
 )
@@ -47,10 +47,8 @@ func newAckCmd(a *app) *cobra.Command {
 	cmd.Flags().StringVar(&seat, "seat", "",
 		"seat for which you answer: diplomatic, technical or both; default: yours, where it is addressed")
 	cmd.Flags().StringVar(&from, "from", "", "review and acknowledge all waiting statements of this party")
-	a.registerFlagCompletion(cmd, "from", func(s *officer.Session) []cobra.Completion {
-		return hotline.Strings(s.Documents.Parties())
-	})
-	cmd.ValidArgsFunction = a.newIDCompleter(a.waitingIDs)
+	a.registerFlagCompletion(cmd, "from", partyCompletions)
+	cmd.ValidArgsFunction = a.newIDCompleter(waitingIDs)
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, args []string) error {
 		if len(args) == 1 {
 			return s.acknowledge(ctx, args[0], &note, seats, false)
@@ -90,7 +88,7 @@ func (s *session) acknowledgeAll(ctx context.Context, from hotline.Party, note *
 		return err
 	}
 	result := map[string]any{"from": string(from), "statements": view.Plain(ids)}
-	return s.printJSONOrText(result, func(w io.Writer) { s.newPrinter(w).Line(s.formatAcknowledgedCount(r, ids)) })
+	return s.printJSONOrSheet(result, func(p *terminal.Sheet) { p.Line(s.formatAcknowledgedCount(r, ids)) })
 }
 
 func (s *session) formatAcknowledgedCount(r *officer.Review, ids []hotline.ID) string {
@@ -128,8 +126,7 @@ func (s *session) acknowledge(ctx context.Context, id string, note *hotline.Note
 	result["acknowledged"] = map[string]any{"id": st.ID.String(), "kind": view.Plain(h.Kind),
 		"from": string(h.From), "status": view.Plain(h.Status),
 		"precedence": view.Plain(h.Precedence), "words": s.newPrinter(s.out).Formatter().FirstWords(body)}
-	return s.printJSONOrText(result, func(w io.Writer) {
-		p := s.newPrinter(w)
+	return s.printJSONOrSheet(result, func(p *terminal.Sheet) {
 		p.WriteSent(sent)
 		p.Line("  "+p.Say("acknowledged"), p.Title(h, body))
 	})

@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -22,7 +23,9 @@ func newCodebookCmd(a *app) *cobra.Command {
 		RunE: func(cmd *cobra.Command, args []string) error {
 			keys := a.readerCodebook().Keys()
 			if len(args) == 1 {
-				keys = keysInGroup(keys, args[0])
+				keys = slices.DeleteFunc(keys, func(k codebook.Key) bool {
+					return !strings.HasPrefix(string(k), args[0]+".")
+				})
 			}
 			if len(keys) == 0 {
 				return newUsageError("%q is not one of %s", args[0], strings.Join(codebookGroups(a.readerCodebook().Keys()), ", "))
@@ -32,26 +35,14 @@ func newCodebookCmd(a *app) *cobra.Command {
 	}
 }
 
-func keysInGroup(keys []codebook.Key, group string) []codebook.Key {
-	var list []codebook.Key
-	for _, k := range keys {
-		if strings.HasPrefix(string(k), group+".") {
-			list = append(list, k)
-		}
-	}
-	return list
-}
-
 // codebookGroups returns the distinct codebook groups of keys, which must be sorted.
 func codebookGroups(keys []codebook.Key) []string {
 	var list []string
 	for _, k := range keys {
 		group, _, _ := strings.Cut(string(k), ".")
-		if len(list) == 0 || list[len(list)-1] != group {
-			list = append(list, group)
-		}
+		list = append(list, group)
 	}
-	return list
+	return slices.Compact(list)
 }
 
 func (a *app) showCodebook(keys []codebook.Key) error {

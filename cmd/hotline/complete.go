@@ -54,8 +54,13 @@ func (a *app) registerFlagCompletion(cmd *cobra.Command, flag string,
 	}
 }
 
-// newIDCompleter completes the first argument of a command with ids from the group. It asks
-// for no passphrase: while the key is locked there is no completion.
+// partyCompletions returns the codes of all parties.
+func partyCompletions(s *officer.Session) []cobra.Completion {
+	return hotline.Strings(s.Documents.Parties())
+}
+
+// newIDCompleter returns a function that completes the first argument of a command with ids from
+// the group. It asks for no passphrase: while the key is locked there is no completion.
 func (a *app) newIDCompleter(ids func(context.Context,
 	*officer.Session) ([]cobra.Completion, error)) cobra.CompletionFunc {
 	return func(_ *cobra.Command, args []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
@@ -79,7 +84,7 @@ func (a *app) newIDCompleter(ids func(context.Context,
 }
 
 // waitingIDs returns the statements that wait for an acknowledgement, the most urgent first.
-func (a *app) waitingIDs(ctx context.Context, s *officer.Session) (list []cobra.Completion, err error) {
+func waitingIDs(ctx context.Context, s *officer.Session) (list []cobra.Completion, err error) {
 	open, err := s.Reader().Waiting(ctx)
 	for i := range open {
 		d := &open[i]
@@ -90,7 +95,7 @@ func (a *app) waitingIDs(ctx context.Context, s *officer.Session) (list []cobra.
 }
 
 // subjectCompleter returns the statements, cases or hits that a form can be about.
-func (a *app) subjectCompleter(f *officer.Form) func(context.Context, *officer.Session) ([]cobra.Completion, error) {
+func subjectCompleter(f *officer.Form) func(context.Context, *officer.Session) ([]cobra.Completion, error) {
 	return func(ctx context.Context, s *officer.Session) (list []cobra.Completion, err error) {
 		if f.Kind == hotline.KindDetection || f.Kind == hotline.KindInquiry {
 			hits, _, err := s.Reader().Hits(ctx)
@@ -109,7 +114,7 @@ func (a *app) subjectCompleter(f *officer.Form) func(context.Context, *officer.S
 }
 
 // draftIDs returns the drafts that this officer can release.
-func (a *app) draftIDs(ctx context.Context, s *officer.Session) (list []cobra.Completion, err error) {
+func draftIDs(ctx context.Context, s *officer.Session) (list []cobra.Completion, err error) {
 	drafts, err := s.Reader().Drafts(ctx)
 	for i := range drafts {
 		if d := &drafts[i]; d.Next() == s.Self.Key.ID() {
@@ -120,7 +125,7 @@ func (a *app) draftIDs(ctx context.Context, s *officer.Session) (list []cobra.Co
 }
 
 // newestIDs returns the newest statements of the log.
-func (a *app) newestIDs(ctx context.Context, s *officer.Session) (list []cobra.Completion, err error) {
+func newestIDs(ctx context.Context, s *officer.Session) (list []cobra.Completion, err error) {
 	v, err := s.Connection().List(ctx, new(officer.Filter), maxMenuItems, 0)
 	if err != nil {
 		return nil, err

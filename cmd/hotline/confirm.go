@@ -24,7 +24,7 @@ func newConfirmCmd(a *app) *cobra.Command {
 			"You may confirm again; the newest confirmation counts.",
 		Args: cobra.ExactArgs(1), PreRunE: normalizeAndCheckIDs,
 	}
-	cmd.ValidArgsFunction = a.newIDCompleter(a.newestIDs)
+	cmd.ValidArgsFunction = a.newIDCompleter(newestIDs)
 	flags := cmd.Flags()
 	flags.String("traffic", "", "what you see now: ended or continues")
 	flags.String("to", "", "the party that replied, if you asked several")

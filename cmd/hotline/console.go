@@ -47,7 +47,7 @@ func newConsoleCmd(a *app) *cobra.Command {
 		warn := func(err error) { fmt.Fprint(a.err, hotline.ErrorLine("hotline", officer.Explain(err).Error())) }
 		// Options.Keep is unset, so the officer's key is not handed to a background agent.
 		o := officer.Options{Home: a.home, Ask: a.secret, Now: a.now, Warn: warn, Later: true}
-		if f := cmd.Flags().Lookup("passphrase"); f != nil && f.Changed {
+		if cmd.Flags().Changed("passphrase") {
 			o.Passphrase = a.passphrase
 		}
 		open, failed, err := officer.OpenAll(ctx, o)

@@ -156,7 +156,7 @@ func newConventionNewCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		now := hotline.Time(a.now().UnixMilli())
+		now := a.protocolTime()
 		before, err := verifyEarlierVersions(f.amends)
 		if err != nil {
 			return err
@@ -257,10 +257,16 @@ func (f *finishFlags) writeDocument(d *ceremony.ConventionDraft, draft string) (
 	if err != nil {
 		return "", err
 	}
-	if f.out == "" {
-		return ceremony.StoreDocument(filepath.Dir(draft), c.Raw)
+	return storeDocument(c.Raw, f.out, draft)
+}
+
+// storeDocument writes a signed document to out, or beside its draft if out is empty. It returns
+// the document's path.
+func storeDocument(raw []byte, out, draft string) (string, error) {
+	if out == "" {
+		return ceremony.StoreDocument(filepath.Dir(draft), raw)
 	}
-	return f.out, ceremony.WriteDocument(f.out, c.Raw)
+	return out, ceremony.WriteDocument(out, raw)
 }
 
 func newConventionSignCmd(a *app) *cobra.Command {

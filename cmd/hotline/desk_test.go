@@ -496,7 +496,7 @@ func TestDrillStepIsEnteredOnce(t *testing.T) {
 		return send(&desk.Reply{Status: &desk.StatusView{Party: "XA", Clock: hotline.Time(clock.Load())}})
 	}))
 	clock.Store(int64(s.Time()))
-	p := newDrillPlayer(s, x, &notice{until: s.Time() + 1<<40}, true)
+	p := newDrillPlayer(s, x, &drillAnnouncement{until: s.Time() + 1<<40}, true)
 	p.consent = func(context.Context) error { return nil }
 	for range 3 {
 		if err := p.readNewStatements(t.Context()); err != nil {
@@ -532,7 +532,7 @@ func TestDrillPlaysNoStepWithoutLeave(t *testing.T) {
 		"the window is over":      {until: s.Time(), consent: func(context.Context) error { return nil }, over: true},
 		"the notice is retracted": {until: s.Time() + 1<<40, code: codeConsent},
 	} {
-		p := newDrillPlayer(s, x, &notice{until: c.until}, true)
+		p := newDrillPlayer(s, x, &drillAnnouncement{until: c.until}, true)
 		if c.consent != nil {
 			p.consent = c.consent
 		}

@@ -51,7 +51,8 @@ func newDetectCmd(a *app) *cobra.Command {
 	cmd.Flags().VisitAll(func(x *pflag.Flag) { ofText[x.Name] = true })
 	f.register(cmd)
 	cmd.PreRunE = func(_ *cobra.Command, args []string) (err error) {
-		for name := range answersFromFlags(cmd) {
+		given := answersFromFlags(cmd)
+		for name := range given {
 			switch own := cmd.LocalFlags().Lookup(name) != nil; {
 			case own && !ofText[name] && name != "from" && f.from == "":
 				return newUsageError("--%s applies only to a feed: leave it out, or give --from and a file", name)
@@ -61,11 +62,10 @@ func newDetectCmd(a *app) *cobra.Command {
 				return newUsageError("--%s does not apply to a feed: give it to hotline adopt KEY", name)
 			}
 		}
-		given := answersFromFlags(cmd)
 		switch {
 		case f.from == "" && len(args) == 0 && given.Text("text")+given.Text("observation") != "":
-			return form.Check("", answersFromFlags(cmd))
-		case f.from == "" || answersFromFlags(cmd).Text("text") != "" || len(args) != 1:
+			return form.Check("", given)
+		case f.from == "" || given.Text("text") != "" || len(args) != 1:
 			return newUsageError("give either --text, or --from and a file")
 		}
 		return f.validate()
@@ -90,9 +90,7 @@ func (s *session) submitDetectionOnce(ctx context.Context, key string, given off
 	}
 	p := s.newPrinter(s.err)
 	p.WriteCautions(nil, m.Body)
-	for _, text := range m.Remarks(p.Book) {
-		writeWrappedText(p, text)
-	}
+	writeWrappedText(p, m.Remarks(p.Book)...)
 	sent, err := s.Signer().DetectOnce(ctx, m, key)
 	if err != nil {
 		return err
@@ -197,20 +195,20 @@ func (s *session) importSensorFile(ctx context.Context, path string, how *sensor
 		}
 	}
 	receipts, sendErr := client.New(s.Session).SubmitHits(ctx, list)
-	taken := 0
+	var queued []string // keys that the group assigned to the hits
 	for i := range receipts {
-		taken += len(receipts[i].Keys)
+		queued = append(queued, receipts[i].Keys...)
 	}
 	if s.json {
 		err = s.printJSONOrText(map[string]any{
 			"lines": report.Lines, "alerts": report.Events, "merged": report.Merged, "skipped": report.Skipped,
 			"broken": report.Broken, "refused": report.Refused, "below": report.Below,
-			"hits": view.Plain(report.Hits), "queued": taken, "left_out": len(report.Hits) - len(list),
+			"hits": view.Plain(report.Hits), "queued": len(queued), "left_out": len(report.Hits) - len(list),
 			"no_offset": report.NoOffset, "zone": how.opt.Zone.String(), "problems": view.Plain(report.Problems),
 			"receipts": view.Plain(receipts), "omitted": view.Plain(report.Omitted), "no_seconds": report.NoSeconds,
 		}, nil)
 	} else {
-		writeSensorReport(s.newPrinter(s.out), &report, how, list, taken, receipts)
+		writeSensorReport(s.newPrinter(s.out), &report, how, list, queued, receipts)
 	}
 	if sendErr == nil && err == nil {
 		return checkSensorFileReadable(&report, how.from)
@@ -235,16 +233,12 @@ func checkSensorFileReadable(r *sensor.Report, kind string) error {
 		"%d of %d lines cannot be read as %s%s", r.Broken, r.Lines, kind, cause)
 }
 
-func writeSensorReport(p *terminal.Sheet, r *sensor.Report, how *sensorFileFlags, list []hotline.Hit, taken int,
-	receipts []client.Receipt) {
-	var keys []string // keys that the group assigned to the queued hits
-	for i := range receipts {
-		keys = append(keys, receipts[i].Keys...)
-	}
+func writeSensorReport(p *terminal.Sheet, r *sensor.Report, how *sensorFileFlags, list []hotline.Hit,
+	queued []string, receipts []client.Receipt) {
 	for i := range list {
 		key, mark := list[i].Key, "NOT QUEUED"
-		if i < min(taken, len(keys)) {
-			key, mark = keys[i], "queued"
+		if i < len(queued) {
+			key, mark = queued[i], "queued"
 		}
 		p.Line(key[:12], mark, p.Formatter().HitLine(&list[i]))
 	}
@@ -279,7 +273,7 @@ func writeSensorReport(p *terminal.Sheet, r *sensor.Report, how *sensorFileFlags
 			receipts[i].Node, view.Clock(receipts[i].Time), len(receipts[i].Keys))
 	}
 	fmt.Fprintf(p, "lines: %d; alerts: %d, merged: %d, skipped: %d, broken: %d; hits: %d, queued: %d, left out: %d\n",
-		r.Lines, r.Events, r.Merged, r.Skipped, r.Broken, len(r.Hits), taken, len(r.Hits)-len(list))
+		r.Lines, r.Events, r.Merged, r.Skipped, r.Broken, len(r.Hits), len(queued), len(r.Hits)-len(list))
 }
 
 // omittedShown limits how many skipped addresses are listed.

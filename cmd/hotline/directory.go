@@ -4,7 +4,6 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -137,7 +136,7 @@ func newDirectoryNewCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		d, err := ceremony.DraftAfter(held, p, hotline.Time(a.now().UnixMilli()))
+		d, err := ceremony.DraftAfter(held, p, a.protocolTime())
 		if err != nil {
 			return err
 		}
@@ -195,10 +194,9 @@ func (a *app) showDirectory(d *hotline.Directory, path, state string) error {
 	}
 	v := directoryView{File: path, Party: string(d.Party), Number: d.Number, Nodes: len(d.Nodes),
 		Officers: len(d.Officers), Hash: hash}
-	return a.printJSONOrText(v, func(w io.Writer) {
-		fmt.Fprintf(w, "%s: %s of directory %d of %s: %d node(s), %d officer(s)\nhash of the content %s\n",
-			path, state, v.Number, v.Party, v.Nodes, v.Officers, v.Hash)
-	})
+	return a.printJSONOrTextf(v,
+		"%s: %s of directory %d of %s: %d node(s), %d officer(s)\nhash of the content %s\n",
+		path, state, v.Number, v.Party, v.Nodes, v.Officers, v.Hash)
 }
 
 func directoryPayloadHash(d *hotline.Directory) (string, error) {
@@ -240,7 +238,7 @@ func newDirectorySignCmd(a *app) *cobra.Command {
 			return err
 		}
 		if held := known.Directory(d.Party); held != nil && held.Number < d.Number {
-			preview := known.Preview(d, hotline.Time(a.now().UnixMilli()))
+			preview := known.Preview(d, a.protocolTime())
 			fmt.Fprintf(a.err, "Since directory %d:\n%s", held.Number, preview)
 			if err := preview.Err(); err != nil && !*lockOut {
 				return fmt.Errorf("%s: %w", args[0], err)
@@ -254,12 +252,7 @@ func newDirectorySignCmd(a *app) *cobra.Command {
 		if err != nil {
 			return fmt.Errorf("%s: %w", args[0], err)
 		}
-		path := *out
-		if path == "" {
-			path, err = ceremony.StoreDocument(filepath.Dir(args[0]), signed.Raw)
-		} else {
-			err = ceremony.WriteDocument(path, signed.Raw)
-		}
+		path, err := storeDocument(signed.Raw, *out, args[0])
 		if err != nil {
 			return err
 		}

@@ -150,8 +150,8 @@ func newConventionVerifyCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-// unfinishedDraftError always fails, with an error that says what the draft still needs. Only
-// finished documents can be verified.
+// unfinishedDraftError returns an error that says what the draft still needs. Only finished
+// documents can be verified.
 func unfinishedDraftError(path string) error {
 	d, err := loadConventionDraft(path)
 	if err != nil {

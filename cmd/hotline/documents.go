@@ -63,18 +63,16 @@ func (s *session) describeWitnesses(c *hotline.SignedConvention, self hotline.Pa
 		return d != nil && !d.KeepsLog()
 	})
 	independent := slices.DeleteFunc(slices.Clone(list), func(p hotline.Party) bool { return !c.Observes(p) })
+	witnessed := "the log of " + string(self) + " is witnessed by " + view.JoinParties(list)
 	switch {
 	case len(list) == 0:
 		return "no party witnesses the log of " + string(self)
 	case len(c.Parties) == 2:
-		return "the log of " + string(self) + " is witnessed by " + view.JoinParties(list) +
-			": in a convention of two no independent witness exists, agree on an observer"
+		return witnessed + ": in a convention of two no independent witness exists, agree on an observer"
 	case len(independent) == 0:
-		return "the log of " + string(self) + " is witnessed by " + view.JoinParties(list) +
-			": each is independent where it has no part itself"
+		return witnessed + ": each is independent where it has no part itself"
 	}
-	return "the log of " + string(self) + " is witnessed by " + view.JoinParties(list) +
-		"; independent of every pair: " + view.JoinParties(independent)
+	return witnessed + "; independent of every pair: " + view.JoinParties(independent)
 }
 
 func (s *session) writeDocuments(w io.Writer) {

@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 	"time"
@@ -73,7 +72,7 @@ func newDrillCheckCmd(a *app) *cobra.Command {
 			view := map[string]any{"name": s.Name, "lead": s.Lead, "with": s.With,
 				"digest": fmt.Sprintf("%x", s.Digest), "lasts_ms": int64(s.Lasts),
 				"steps": view.Plain(s.Steps), "expect": view.Plain(s.Expect), "pass": view.Plain(s.Pass)}
-			return a.printJSONOrText(view, func(w io.Writer) { a.writeScript(a.newPrinter(w), s) })
+			return a.printJSONOrSheet(view, func(p *terminal.Sheet) { a.writeScript(p, s) })
 		},
 	}
 }
@@ -225,7 +224,7 @@ func newDrillEvaluateCmd(a *app) *cobra.Command {
 
 // showEvaluation prints an evaluation. It returns an error unless every expectation is met.
 func (s *session) showEvaluation(v *drill.Evaluation) error {
-	err := s.printJSONOrText(view.Plain(v), func(w io.Writer) { writeEvaluation(s.newPrinter(w), v) })
+	err := s.printJSONOrSheet(view.Plain(v), func(p *terminal.Sheet) { writeEvaluation(p, v) })
 	if err == nil && !v.AllMet {
 		err = officer.Refuse(codeNotMet, "read the evaluation, and talk about it with the others",
 			"%d of %d expectations are met", v.OnTime, v.Judged)

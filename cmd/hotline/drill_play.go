@@ -60,15 +60,12 @@ func (s *session) playDrill(ctx context.Context, x *drill.Script, n *drillAnnoun
 			}
 			return s.showEvaluation(p.evaluate())
 		}
-		timer := time.NewTimer(min(wait, pollInterval))
 		select {
 		case <-heard:
-		case <-timer.C:
+		case <-time.After(min(wait, pollInterval)):
 		case <-ctx.Done():
-			timer.Stop()
 			return ctx.Err()
 		}
-		timer.Stop()
 	}
 }
 

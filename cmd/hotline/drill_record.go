@@ -58,16 +58,14 @@ func (s *session) findAnnouncement(ctx context.Context, x *drill.Script) (*drill
 
 // readIfAnnouncesScript decrypts an advance notice and returns it if it announces script x, or else
 // nil.
-func (s *session) readIfAnnouncesScript(ctx context.Context, it *desk.InboxItem, x *drill.Script) (*drillAnnouncement, error) {
+func (s *session) readIfAnnouncesScript(ctx context.Context, it *desk.InboxItem,
+	x *drill.Script) (*drillAnnouncement, error) {
 	_, st, body, err := s.Reader().Read(ctx, it.ID.String())
 	if err != nil {
 		return nil, err
 	}
 	a, ok := body.(*hotline.AdvanceNotice)
-	if !ok || a.Activity != exerciseActivity || !x.Announces(a.Text) {
-		return nil, nil
-	}
-	if !slices.Equal(st.Header.To, x.With) {
+	if !ok || a.Activity != exerciseActivity || !x.Announces(a.Text) || !slices.Equal(st.Header.To, x.With) {
 		return nil, nil
 	}
 	return &drillAnnouncement{index: it.Index, from: a.From, until: a.Until}, nil

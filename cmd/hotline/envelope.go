@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/strict"
 )
@@ -51,7 +53,7 @@ func newEnvelopeWriteCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return s.printJSONOrText(view.Plain(list), func(w io.Writer) { s.newPrinter(w).WriteOutgoing(to, list, s.Time()) })
+		return s.printJSONOrSheet(view.Plain(list), func(p *terminal.Sheet) { p.WriteOutgoing(to, list, s.Time()) })
 	})
 	return cmd
 }
@@ -69,11 +71,7 @@ func newEnvelopeReadCmd(a *app) *cobra.Command {
 	}
 	cmd.Flags().StringVar(&answers, "answers", "", "directory for the receipts")
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, args []string) error {
-		dir := answers
-		if dir == "" {
-			dir = dirOrParent(args[0])
-		}
-		list, files, err := s.Courier().ReadEnvelopes(ctx, args, dir)
+		list, files, err := s.Courier().ReadEnvelopes(ctx, args, cmp.Or(answers, dirOrParent(args[0])))
 		tried := slices.DeleteFunc(slices.Clone(list),
 			func(o view.EnvelopeOutcome) bool { return o.Result == view.EnvelopeSkipped })
 		if len(tried) == 0 && err == nil {
@@ -84,8 +82,7 @@ func newEnvelopeReadCmd(a *app) *cobra.Command {
 			return err
 		}
 		view := map[string]any{"envelopes": view.Plain(list), "answers": append([]string{}, files...)}
-		return errors.Join(s.printJSONOrText(view, func(w io.Writer) {
-			p := s.newPrinter(w)
+		return errors.Join(s.printJSONOrSheet(view, func(p *terminal.Sheet) {
 			p.WriteIncoming(list, files)
 			if s.Profile().Offline() {
 				p.Line(p.Say("envelope-next"))

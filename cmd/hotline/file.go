@@ -3,11 +3,11 @@ package main
 import (
 	"context"
 	"fmt"
-	"io"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -23,8 +23,7 @@ func newFileListCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return s.printJSONOrText(map[string]any{"files": view.Plain(files)}, func(w io.Writer) {
-			p := s.newPrinter(w)
+		return s.printJSONOrSheet(map[string]any{"files": view.Plain(files)}, func(p *terminal.Sheet) {
 			for i := range files {
 				fmt.Fprintln(p, p.FileLine(&files[i]))
 			}
@@ -41,7 +40,7 @@ func newFileSaveCmd(a *app) *cobra.Command {
 		Long: "The saved bytes have the size and the SHA-256 that the signed statement names, or nothing is saved. No file is ever replaced. The file may\n" +
 			"still do harm: open it on a machine that may be lost.\n\n" +
 			"PATH is a new file or a directory. In a directory, and without PATH in the working directory, the file gets a harmless form of its name.",
-		Args: cobra.RangeArgs(1, 2), ValidArgsFunction: a.newIDCompleter(a.newestIDs),
+		Args: cobra.RangeArgs(1, 2), ValidArgsFunction: a.newIDCompleter(newestIDs),
 		PreRunE: func(cmd *cobra.Command, args []string) error { return normalizeAndCheckIDs(cmd, args[:1]) },
 	}
 	wait := save.Flags().Bool("wait", false, "wait until the whole file has arrived")
@@ -55,8 +54,7 @@ func newFileSaveCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return s.printJSONOrText(view.Plain(f), func(w io.Writer) {
-			p := s.newPrinter(w)
+		return s.printJSONOrSheet(view.Plain(f), func(p *terminal.Sheet) {
 			fmt.Fprintln(p, p.Say("file-saved", "file", p.Isolate(f.Path), "size", view.Bytes(f.Size),
 				"party", p.Isolate(string(f.From)), "id", f.Statement.Short()))
 		})

@@ -141,15 +141,15 @@ func (a *app) addSubjectArg(cmd *cobra.Command, f *officer.Form) {
 		cmd.Use += " --releaser OFFICER"
 	}
 	if f.About != "" || f.Kind == hotline.KindInquiry {
-		cmd.ValidArgsFunction = a.newIDCompleter(a.subjectCompleter(f))
+		cmd.ValidArgsFunction = a.newIDCompleter(subjectCompleter(f))
 	}
 }
 
 // sendOrPrompt sends a form with the given answers. If asks is set, it prompts for missing ones.
 func (s *session) sendOrPrompt(ctx context.Context, f *officer.Form, about string, given officer.Answers,
 	asks bool) error {
-	if asks && about == "" && f.About != "" && f.Kind != hotline.KindDetection ||
-		asks && isMissingAnswer(f.Check(about, given), given) {
+	if asks && (about == "" && f.About != "" && f.Kind != hotline.KindDetection ||
+		isMissingAnswer(f.Check(about, given), given)) {
 		return s.promptForm(ctx, f, about, given)
 	}
 	err := s.sendForm(ctx, f, about, given)
@@ -176,9 +176,7 @@ func (s *session) sendForm(ctx context.Context, f *officer.Form, about string, g
 	}
 	h, p := m.Header(), s.newPrinter(s.err)
 	p.WriteCautions(m.Hit, m.Body)
-	for _, text := range m.Remarks(p.Book) {
-		writeWrappedText(p, text)
-	}
+	writeWrappedText(p, m.Remarks(p.Book)...)
 	writeWrappedText(p, s.Reader().NoVoteWarning(ctx, p.Book, &h))
 	if m.Cosigner != nil {
 		h.Authors = []keys.ID{s.Self.Key.ID(), m.Cosigner.Key.ID()}

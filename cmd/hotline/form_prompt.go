@@ -295,37 +295,40 @@ func noSubjectHint(f *officer.Form) string {
 // promptSubject asks which statement, case or hit a form refers to. It returns "" if that is
 // optional and the officer chose none.
 func (s *session) promptSubject(ctx context.Context, p *terminal.Sheet, f *officer.Form) (string, error) {
-	var ids, lines []string
 	if f.Kind == hotline.KindDetection {
-		hits, _, err := s.Reader().Hits(ctx)
-		if err != nil {
-			return "", err
+		return s.pickSubjectOrHit(ctx, p, p.Text("terminal.own-words")+" ", nil, nil)
+	}
+	list, err := s.Reader().Subjects(ctx, f)
+	if err != nil {
+		return "", err
+	}
+	if len(list) == 0 {
+		return "", officer.Refuse(hotline.CodeNotFound, noSubjectHint(f), "no case or statement waits for this")
+	}
+	var ids, lines []string
+	for _, x := range list {
+		line := p.ItemLine(&x.InboxItem)
+		if x.Owed != nil {
+			line = p.DutyLine(x.Owed, s.Time())
 		}
-		for i := range hits {
-			ids, lines = append(ids, hits[i].Key), append(lines, p.Formatter().HitLine(&hits[i]))
-		}
-	} else {
-		list, err := s.Reader().Subjects(ctx, f)
-		if err != nil {
-			return "", err
-		}
-		for i := range list {
-			line := p.ItemLine(&list[i].InboxItem)
-			if list[i].Owed != nil {
-				line = p.DutyLine(list[i].Owed, s.Time())
-			}
-			ids, lines = append(ids, list[i].ID.String()), append(lines, line)
-		}
-		if len(ids) == 0 {
-			return "", officer.Refuse(hotline.CodeNotFound, noSubjectHint(f), "no case or statement waits for this")
-		}
+		ids, lines = append(ids, x.ID.String()), append(lines, line)
+	}
+	return s.pickSubjectFromMenu(p, "", ids, lines)
+}
+
+// pickSubjectOrHit is pickSubjectFromMenu with the waiting hits added to the menu. If the menu is
+// empty, it returns "" without asking.
+func (s *session) pickSubjectOrHit(ctx context.Context, p *terminal.Sheet, own string,
+	ids, lines []string) (string, error) {
+	hits, _, err := s.Reader().Hits(ctx)
+	if err != nil {
+		return "", err
+	}
+	for i := range hits {
+		ids, lines = append(ids, hits[i].Key), append(lines, p.Formatter().HitLine(&hits[i]))
 	}
 	if len(ids) == 0 {
 		return "", nil
-	}
-	own := ""
-	if f.Kind == hotline.KindDetection {
-		own = p.Text("terminal.own-words") + " "
 	}
 	return s.pickSubjectFromMenu(p, own, ids, lines)
 }
@@ -420,10 +423,11 @@ func (s *session) chooseDrafts(ctx context.Context) ([]*view.Draft, error) {
 		return nil, nil
 	}
 	for {
-		if i, _, err := s.pickFromMenu(p, p.Text("console.waits-for-you"), "", lines); err != nil || i >= 0 {
-			if err != nil {
-				return nil, err
-			}
+		i, _, err := s.pickFromMenu(p, p.Text("console.waits-for-you"), "", lines)
+		if err != nil {
+			return nil, err
+		}
+		if i >= 0 {
 			return s.findDrafts(ctx, ids[i])
 		}
 	}

@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 	"time"
@@ -13,6 +12,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/strict"
 )
@@ -52,16 +52,7 @@ func newInboxCmd(a *app) *cobra.Command {
 		return err
 	}
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, _ []string) error {
-		list := s.Connection().Inbox
-		if filter != nil {
-			if slices.Contains(filter.Kinds, hotline.KindPosition) && s.Profile().Convention().Suite >= hotline.Suite3 {
-				filter.Kinds = append(filter.Kinds, hotline.KindQuietPosition)
-			}
-			list = func(ctx context.Context, limit, before uint64) (*desk.InboxView, error) {
-				return s.Connection().List(ctx, filter, limit, before)
-			}
-		}
-		result, err := list(ctx, limit, before)
+		result, err := s.fetchInbox(ctx, filter, limit, before)
 		if err != nil {
 			return err
 		}
@@ -83,8 +74,7 @@ func newInboxCmd(a *app) *cobra.Command {
 		}
 		s.markRetracted(ctx, pointersToInboxItems(items)...)
 		s.Reader().AddTitles(ctx, pointersToInboxItems(items)...)
-		return s.printJSONOrText(view.Plain(result), func(w io.Writer) {
-			p := s.newPrinter(w)
+		return s.printJSONOrSheet(view.Plain(result), func(p *terminal.Sheet) {
 			for _, line := range lines {
 				p.Line(line)
 			}
@@ -100,6 +90,18 @@ func newInboxCmd(a *app) *cobra.Command {
 	return cmd
 }
 
+// fetchInbox returns a page of the statements that match filter. A nil filter matches all.
+func (s *session) fetchInbox(ctx context.Context, filter *officer.Filter,
+	limit, before uint64) (*desk.InboxView, error) {
+	if filter == nil {
+		return s.Connection().Inbox(ctx, limit, before)
+	}
+	if slices.Contains(filter.Kinds, hotline.KindPosition) && s.Profile().Convention().Suite >= hotline.Suite3 {
+		filter.Kinds = append(filter.Kinds, hotline.KindQuietPosition)
+	}
+	return s.Connection().List(ctx, filter, limit, before)
+}
+
 func (c *inboxFlags) register(a *app, cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.StringSliceVar(&c.kinds, "kind", nil, "only these kinds, as alert,inquiry")
@@ -107,9 +109,7 @@ func (c *inboxFlags) register(a *app, cmd *cobra.Command) {
 	flags.StringVar(&c.since, "since", "",
 		"only those since a time, as 2026-01-31T12:00:00Z, or of the last hours or days, as 8h or 2d")
 	flags.BoolVar(&c.lineTests, "line-tests", false, "line tests and their replies too")
-	a.registerFlagCompletion(cmd, "party", func(s *officer.Session) []cobra.Completion {
-		return hotline.Strings(s.Documents.Parties())
-	})
+	a.registerFlagCompletion(cmd, "party", partyCompletions)
 	a.registerFlagCompletion(cmd, "kind", func(*officer.Session) (list []cobra.Completion) {
 		for i := range officer.Forms {
 			list = append(list, officer.Forms[i].Kind.String())

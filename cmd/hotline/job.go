@@ -33,10 +33,8 @@ func (a *app) configureSetupJobCmd(cmd *cobra.Command,
 		if c.Cost, err = cost(); err != nil {
 			return err
 		}
-		if cmd.Flags().Changed("passphrase") {
-			if c.Given.Source, err = absPassphraseSource(a.passphrase); err != nil {
-				return err
-			}
+		if c.Given.Source, err = a.givenPassphraseSource(cmd); err != nil {
+			return err
 		}
 		result, err := do(c, args)
 		if err != nil {

@@ -150,9 +150,7 @@ func newKeyPassphraseCmd(a *app) *cobra.Command {
 		if err := ceremony.Relock(args[0], *out, old, pass, c); err != nil {
 			return err
 		}
-		return a.printJSONOrText(map[string]string{"file": *out}, func(w io.Writer) {
-			fmt.Fprintf(w, "%s opens with the new passphrase\n", *out)
-		})
+		return a.printJSONOrTextf(map[string]string{"file": *out}, "%s opens with the new passphrase\n", *out)
 	}
 	return cmd
 }

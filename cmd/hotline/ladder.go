@@ -86,8 +86,8 @@ const smallLadder = `  party = "XA"
 
 // loadDirectoryAndTerms returns our directory and the convention's terms, against which a ladder
 // file is checked. It returns the zero value on a machine without a profile.
-func (a *app) loadDirectoryAndTerms(t hotline.Time, seat string) (in ladder.Setting, err error) {
-	in.Now, in.Seat = t, hotline.SeatsByName(seat)
+func (a *app) loadDirectoryAndTerms(seat string) (in ladder.Setting, err error) {
+	in.Now, in.Seat = a.protocolTime(), hotline.SeatsByName(seat)
 	if _, err := os.Stat(filepath.Join(a.home, officer.SettingsFile)); errors.Is(err, fs.ErrNotExist) {
 		return in, nil // a ladder can be checked without settings
 	}
@@ -98,7 +98,7 @@ func (a *app) loadDirectoryAndTerms(t hotline.Time, seat string) (in ladder.Sett
 	if d := docs.Directory(hotline.Party(settings.Party)); d != nil {
 		in.Directory = &d.Directory
 	}
-	in.Terms = &docs.ConventionAt(t).Terms
+	in.Terms = &docs.ConventionAt(in.Now).Terms
 	return in, nil
 }
 
@@ -134,7 +134,7 @@ func newLadderCheckCmd(a *app) *cobra.Command {
 	watches := addWatchesFlag(cmd)
 	seat := addSeatFlag(cmd, "the seat that the ladder serves: diplomatic or technical")
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
-		in, err := a.loadDirectoryAndTerms(hotline.Time(a.now().UnixMilli()), *seat)
+		in, err := a.loadDirectoryAndTerms(*seat)
 		if err != nil {
 			return err
 		}
@@ -188,7 +188,7 @@ func newLadderShowCmd(a *app) *cobra.Command {
 		if len(args) == 0 {
 			return desked(cmd, args)
 		}
-		in, err := a.loadDirectoryAndTerms(hotline.Time(a.now().UnixMilli()), *seat)
+		in, err := a.loadDirectoryAndTerms(*seat)
 		if err != nil {
 			return err
 		}
@@ -216,14 +216,14 @@ func (a *app) printCalendar(l *hotline.Ladder, seat string) error {
 	}
 	party, _, _ := strings.Cut(l.Rotas[0].People[0], "-") // a role name begins with its party
 	owner := strings.ToLower(strings.TrimSuffix(party+"."+seat, "."))
-	_, err := a.out.Write(ladder.Calendar(l, owner, hotline.Time(a.now().UnixMilli())))
+	_, err := a.out.Write(ladder.Calendar(l, owner, a.protocolTime()))
 	return err
 }
 
 // parseTime parses a time, absolute or in words. The empty string means now.
 func (a *app) parseTime(text string) (hotline.Time, error) {
 	if text == "" || text == "now" {
-		return hotline.Time(a.now().UnixMilli()), nil
+		return a.protocolTime(), nil
 	}
 	return ceremony.ParseTime(text)
 }

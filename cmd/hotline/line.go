@@ -2,8 +2,6 @@ package main
 
 import (
 	"context"
-	"fmt"
-	"io"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -11,6 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/strict"
 )
@@ -50,7 +49,7 @@ func newLineCmd(a *app) *cobra.Command {
 			if lines.Paths, err = s.Client.Paths(ctx, desk.PathsRequest{Party: only}); err != nil {
 				return err
 			}
-			return s.printJSONOrText(view.Plain(&lines), func(w io.Writer) { s.newPrinter(w).WriteLines(&lines) })
+			return s.printJSONOrSheet(view.Plain(&lines), func(p *terminal.Sheet) { p.WriteLines(&lines) })
 		}),
 	}
 	cmd.Flags().BoolVar(&test, "test", false, "send a TEST to PARTY and wait for its receipt")
@@ -76,10 +75,9 @@ func (s *session) testLine(ctx context.Context, args []string) error {
 	}
 	view := map[string]any{"party": t.Party, "id": t.ID.String(), "receipt": t.Receipt,
 		"milliseconds": t.Took.Milliseconds()}
-	return s.printJSONOrText(view, func(w io.Writer) {
-		fmt.Fprintf(w, "the line to %s works: test %s is entry %d of its log, and the receipt was here after %v\n",
-			t.Party, t.ID.Short(), t.Receipt, t.Took.Round(time.Millisecond))
-	})
+	return s.printJSONOrTextf(view,
+		"the line to %s works: test %s is entry %d of its log, and the receipt was here after %v\n",
+		t.Party, t.ID.Short(), t.Receipt, t.Took.Round(time.Millisecond))
 }
 
 func filterPeersByParty(peers []desk.PeerView, p hotline.Party) []desk.PeerView {

@@ -1,16 +1,13 @@
 package main
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"os/exec"
-	"os/signal"
 	"path/filepath"
 	"strings"
-	"syscall"
 
 	"github.com/spf13/cobra"
 
@@ -53,13 +50,13 @@ func newAgentCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use: agentCommand, Hidden: true, Short: "Hold the key for a sitting; commands start this by themselves",
 		Args: cobra.NoArgs,
-		RunE: func(*cobra.Command, []string) error {
+		RunE: func(cmd *cobra.Command, _ []string) error {
 			protectMemory()
 			pass, err := io.ReadAll(io.LimitReader(a.in, keys.MaxPassphrase+1))
 			if err != nil {
 				return err
 			}
-			ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)
+			ctx, stop := interruptibleContext(cmd)
 			defer stop()
 			return officer.HoldKey(ctx, a.home, pass, func() {
 				fmt.Fprintln(os.Stdout, "open")

@@ -23,6 +23,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer/terminal"
 )
 
 // app holds the global flags, the clock and the standard streams. Commands use no others, so that
@@ -114,15 +115,13 @@ func newRootCmd() *cobra.Command {
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error { return newUsageError("%v", err) })
 	root.AddCommand(newSetupCmd(a), newPartyCmd(a), newOfficerCmd(a), newNodeCmd(a), newConventionCmd(a),
 		newDirectoryCmd(a), newKeyCmd(a), newRecoverCmd(a), newCodebookCmd(a), newManCmd(a))
-	root.AddCommand(newSearchCmd(a))
-	root.AddCommand(newWarnCmd(a))
 	root.AddCommand(newFormCmds(a)...)
 	root.AddCommand(newDetectCmd(a), newTriageCmd(a), newReleaseCmd(a), newWithdrawCmd(a), newInboxCmd(a),
 		newShowCmd(a), newAckCmd(a), newWatchCmd(a), newConsoleCmd(a), newStatusCmd(a), newReadyCmd(a),
 		newLineCmd(a), newCardCmd(a), newContactsCmd(a), newPictureCmd(a), newNetworksCmd(a), newLadderCmd(a),
 		newExportCmd(a), newBackupCmd(a), newProofCmd(a), newEnvelopeCmd(a), newFileCmd(a), newDrillCmd(a),
-		newDocumentsCmd(a), newResendCmd(a), newRetryCmd(a), newLockCmd(a), newAgentCmd(a))
-	root.AddCommand(newEventsCmd(a), newBridgeCmd(a))
+		newDocumentsCmd(a), newResendCmd(a), newRetryCmd(a), newLockCmd(a), newAgentCmd(a),
+		newSearchCmd(a), newWarnCmd(a), newEventsCmd(a), newBridgeCmd(a))
 	installArgumentChecks(root)
 	return root
 }
@@ -179,6 +178,19 @@ func (a *app) printJSONOrText(v any, text func(w io.Writer)) error {
 	}
 	return nil
 }
+
+// printJSONOrSheet prints v as JSON, or calls text with a printer for the standard output.
+func (a *app) printJSONOrSheet(v any, text func(p *terminal.Sheet)) error {
+	return a.printJSONOrText(v, func(w io.Writer) { text(a.newPrinter(w)) })
+}
+
+// printJSONOrTextf prints v as JSON, or else the formatted text.
+func (a *app) printJSONOrTextf(v any, format string, args ...any) error {
+	return a.printJSONOrText(v, func(w io.Writer) { fmt.Fprintf(w, format, args...) })
+}
+
+// protocolTime returns the current time as statements and documents hold it.
+func (a *app) protocolTime() hotline.Time { return hotline.Time(a.now().UnixMilli()) }
 
 // readExistingPassphrase returns the passphrase that unlocks existing keys.
 func (a *app) readExistingPassphrase() ([]byte, error) {

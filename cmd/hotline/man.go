@@ -1,9 +1,6 @@
 package main
 
 import (
-	"fmt"
-	"io"
-
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/ops/manual"
@@ -20,9 +17,7 @@ func newManCmd(a *app) *cobra.Command {
 			if err := manual.Write(cmd.Root(), "1", dir); err != nil {
 				return err
 			}
-			return a.printJSONOrText(map[string]string{"dir": dir}, func(w io.Writer) {
-				fmt.Fprintf(w, "man pages are in %s\n", dir)
-			})
+			return a.printJSONOrTextf(map[string]string{"dir": dir}, "man pages are in %s\n", dir)
 		},
 	}
 }

@@ -2,8 +2,6 @@ package main
 
 import (
 	"context"
-	"fmt"
-	"io"
 
 	"github.com/spf13/cobra"
 
@@ -87,10 +85,9 @@ func newOfficerSuspendCmd(a *app) *cobra.Command {
 			if err := s.Suspend(ctx, name); err != nil {
 				return err
 			}
-			return s.printJSONOrText(map[string]string{"suspended": name}, func(w io.Writer) {
-				fmt.Fprintf(w, "The key of %[1]s is suspended.\nNext, where the root key is, run one of:\n\n"+
+			return s.printJSONOrTextf(map[string]string{"suspended": name},
+				"The key of %[1]s is suspended.\nNext, where the root key is, run one of:\n\n"+
 					"    hotline officer renew %[1]s --new-key\n    hotline officer remove %[1]s\n", name)
-			})
 		}),
 	}
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"path/filepath"
@@ -39,11 +40,7 @@ func newPartyInitCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		source := *group
-		if source == "" {
-			source = a.passphrase
-		}
-		groupPass, err := a.readNewPassphrase(source, "passphrase of the group's keys")
+		groupPass, err := a.readNewPassphrase(cmp.Or(*group, a.passphrase), "passphrase of the group's keys")
 		if err != nil {
 			return err
 		}

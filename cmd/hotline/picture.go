@@ -2,12 +2,12 @@ package main
 
 import (
 	"context"
-	"io"
 
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -28,8 +28,8 @@ func newPictureCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return s.printJSONOrText(map[string]any{"picture": view.PlainBody(of)},
-			func(w io.Writer) { s.newPrinter(w).WriteBody(of) })
+		return s.printJSONOrSheet(map[string]any{"picture": view.PlainBody(of)},
+			func(p *terminal.Sheet) { p.WriteBody(of) })
 	})
 	return cmd
 }
@@ -82,8 +82,7 @@ func newPictureShowCmd(a *app, week *string) *cobra.Command {
 			}
 			parties = append(parties, result)
 		}
-		return s.printJSONOrText(map[string]any{"week": int64(of), "parties": parties}, func(w io.Writer) {
-			p := s.newPrinter(w)
+		return s.printJSONOrSheet(map[string]any{"week": int64(of), "parties": parties}, func(p *terminal.Sheet) {
 			for i := range list {
 				p.Line(p.PictureLine(&list[i]))
 			}

@@ -68,22 +68,23 @@ const maxAnswer = 4096
 // signer. hit is the hit that the statement is about, or nil.
 func (s *session) writeAudienceAndCautions(ctx context.Context, p *terminal.Sheet, h *hotline.Header,
 	hit *hotline.Hit) {
-	cautions := []string{s.Reader().Overtaken(ctx, p.Book, h), s.Reader().WiderLabelWarning(ctx, p.Book, h, hit),
-		s.Reader().NoVoteWarning(ctx, p.Book, h), s.Reader().UnassessedAddresseeWarning(ctx, p.Book, h),
-		officer.SingleSignerWarning(p.Book, h)}
-	for _, text := range append(s.Reader().Readers(ctx, p.Book, h), cautions...) {
-		writeWrappedText(p, text)
-	}
+	r := s.Reader()
+	writeWrappedText(p, r.Readers(ctx, p.Book, h)...)
+	writeWrappedText(p, r.Overtaken(ctx, p.Book, h), r.WiderLabelWarning(ctx, p.Book, h, hit),
+		r.NoVoteWarning(ctx, p.Book, h), r.UnassessedAddresseeWarning(ctx, p.Book, h),
+		officer.SingleSignerWarning(p.Book, h))
 }
 
-// writeWrappedText prints a text that may be empty, within the width of the terminal.
-func writeWrappedText(p *terminal.Sheet, text string) {
-	if p.Columns > 0 && !strings.Contains(text, "\u2068") {
-		// a Unicode bidi isolate must not span lines
-		text = strings.Join(terminal.Wrap(text, max(p.Columns-1, 10)), "\n")
-	}
-	if text != "" {
-		p.Line(text)
+// writeWrappedText prints each text that is not empty, within the width of the terminal.
+func writeWrappedText(p *terminal.Sheet, texts ...string) {
+	for _, text := range texts {
+		if p.Columns > 0 && !strings.Contains(text, "\u2068") {
+			// a Unicode bidi isolate must not span lines
+			text = strings.Join(terminal.Wrap(text, max(p.Columns-1, 10)), "\n")
+		}
+		if text != "" {
+			p.Line(text)
+		}
 	}
 }
 

@@ -2,8 +2,6 @@ package main
 
 import (
 	"context"
-	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -14,6 +12,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/strict"
 )
@@ -26,7 +25,7 @@ func newQuestionCmd(a *app, ask *cobra.Command) *cobra.Command {
 		Short: "Show a question, every position on it with its proof, and the count",
 		Long: "The count follows from signed statements alone, and no log holds it. The last position of each party counts that another party logged\n" +
 			"before the question closed. Silence is no consent. hotline-audit question makes the same count from exports.",
-		Args: cobra.ExactArgs(1), PreRunE: normalizeAndCheckIDs, ValidArgsFunction: a.newIDCompleter(a.newestIDs),
+		Args: cobra.ExactArgs(1), PreRunE: normalizeAndCheckIDs, ValidArgsFunction: a.newIDCompleter(newestIDs),
 	}
 	disclose := show.Flags().String("disclose", "",
 		"write the question, its positions and its tally into this new folder, for hotline-audit")
@@ -40,8 +39,7 @@ func newQuestionCmd(a *app, ask *cobra.Command) *cobra.Command {
 		}
 		view := map[string]any{"header": view.Plain(st.Header), "body": view.PlainBody(asks),
 			"signatures": s.Profile().Proof(st), "count": count}
-		return s.printJSONOrText(view, func(w io.Writer) {
-			p := s.newPrinter(w)
+		return s.printJSONOrSheet(view, func(p *terminal.Sheet) {
 			p.WriteStatement(s.Documents, st, asks)
 			p.WriteProof(s.Profile().Proof(st))
 			p.WriteCount(count, s.Time())
@@ -76,10 +74,9 @@ func (s *session) writeQuestionDisclosure(ctx context.Context, n *hotline.Count,
 			return err
 		}
 	}
-	return s.printJSONOrText(map[string]any{"disclosed": ids, "folder": dir}, func(w io.Writer) {
-		fmt.Fprintf(w, "%s holds the texts of %d statements; hotline-audit question EXPORT --disclose %s counts them\n",
-			dir, len(ids), strict.Shell(dir))
-	})
+	return s.printJSONOrTextf(map[string]any{"disclosed": ids, "folder": dir},
+		"%s holds the texts of %d statements; hotline-audit question EXPORT --disclose %s counts them\n",
+		dir, len(ids), strict.Shell(dir))
 }
 
 // maxQuestionsListed limits how many questions are listed.
@@ -111,8 +108,7 @@ func newQuestionListCmd(a *app) *cobra.Command {
 		for i := range questions {
 			counts = append(counts, questions[i].Count)
 		}
-		return s.printJSONOrText(map[string]any{"questions": counts}, func(w io.Writer) {
-			p := s.newPrinter(w)
+		return s.printJSONOrSheet(map[string]any{"questions": counts}, func(p *terminal.Sheet) {
 			for i := range questions {
 				for _, line := range p.QuestionLines(&questions[i]) {
 					p.Line(line)

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -73,10 +72,9 @@ func newRecoverFinishCmd(a *app) *cobra.Command {
 		if err := errors.Join(s.restoreLadders(ctx, p, r), s.reportLostEntries(ctx, p, r, args[0])); err != nil {
 			return err
 		}
-		return s.printJSONOrText(map[string]any{"generation": own.Generation, "told": hotline.Strings(r.Told)}, func(w io.Writer) {
-			fmt.Fprintf(w, "Generation %d of %s runs. Told: %s. Next: hotline ready\n",
-				own.Generation, own.Party, strings.Join(hotline.Strings(r.Told), " "))
-		})
+		return s.printJSONOrTextf(map[string]any{"generation": own.Generation, "told": hotline.Strings(r.Told)},
+			"Generation %d of %s runs. Told: %s. Next: hotline ready\n",
+			own.Generation, own.Party, strings.Join(hotline.Strings(r.Told), " "))
 	})
 	return cmd
 }
@@ -177,11 +175,9 @@ func newRecoverExportCmd(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return a.printJSONOrText(map[string]any{"dir": args[1], "size": c.Size, "root": view.Plain(c.Root)},
-				func(w io.Writer) {
-					fmt.Fprintf(w, "%s holds %d entries of %s, root %s\n", args[1], c.Size, c.Origin,
-						hotline.ID(c.Root).Short())
-				})
+			return a.printJSONOrTextf(map[string]any{"dir": args[1], "size": c.Size, "root": view.Plain(c.Root)},
+				"%s holds %d entries of %s, root %s\n", args[1], c.Size, c.Origin,
+				hotline.ID(c.Root).Short())
 		},
 	}
 }

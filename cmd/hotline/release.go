@@ -3,13 +3,13 @@ package main
 import (
 	"cmp"
 	"context"
-	"io"
 	"slices"
 	"strconv"
 
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -30,7 +30,7 @@ func newReleaseCmd(a *app) *cobra.Command {
 		return normalizeAndCheckIDs(cmd, args)
 	}
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")
-	cmd.ValidArgsFunction = a.newIDCompleter(a.draftIDs)
+	cmd.ValidArgsFunction = a.newIDCompleter(draftIDs)
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, args []string) error {
 		var list []*view.Draft
 		var err error
@@ -71,10 +71,7 @@ func (s *session) releaseDrafts(ctx context.Context, list []*view.Draft, yes boo
 		if i > 0 {
 			p.Line()
 		}
-		st := d.Whole()
-		p.WriteStatement(s.Documents, st, d.Body)
-		p.WriteMeaning(&st.Header, d.Body, nil)
-		s.writeAudienceAndCautions(ctx, p, &st.Header, nil)
+		s.writeDraftForReview(ctx, p, d)
 	}
 	question := p.Say("confirm", "kind", p.Kind(list[0].Statement.Header.Kind), "officer", s.Self.Name)
 	if len(list) > 1 {
@@ -111,6 +108,14 @@ func (s *session) releaseDrafts(ctx context.Context, list []*view.Draft, yes boo
 	return cmp.Or(s.showSentStatements(all[0]), failed)
 }
 
+// writeDraftForReview prints a draft with its readers, before the officer releases it.
+func (s *session) writeDraftForReview(ctx context.Context, p *terminal.Sheet, d *view.Draft) {
+	st := d.Whole()
+	p.WriteStatement(s.Documents, st, d.Body)
+	p.WriteMeaning(&st.Header, d.Body, nil)
+	s.writeAudienceAndCautions(ctx, p, &st.Header, nil)
+}
+
 // storedDrafts returns the drafts that the group holds, and names those that cannot be released.
 func (s *session) storedDrafts(ctx context.Context) ([]view.Draft, error) {
 	list, bad, err := s.Reader().StoredDrafts(ctx)
@@ -134,8 +139,7 @@ func (s *session) listDrafts(ctx context.Context) error {
 			"expired":   d.Expired(s.Time())})
 	}
 	list = slices.DeleteFunc(list, func(d view.Draft) bool { return d.Expired(s.Time()) })
-	return s.printJSONOrText(result, func(w io.Writer) {
-		p := s.newPrinter(w)
+	return s.printJSONOrSheet(result, func(p *terminal.Sheet) {
 		for i := range list {
 			d := &list[i]
 			p.Line(p.DraftLine(&d.Statement.Header, d.Statement.ID, d.Since,

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -33,8 +34,5 @@ func (s *session) resubmitPending(ctx context.Context) error {
 		}
 		fmt.Fprintf(w, "%d of %d are settled\n", len(places), tried)
 	})
-	if failed != nil {
-		return failed
-	}
-	return err
+	return cmp.Or(failed, err)
 }

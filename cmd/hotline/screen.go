@@ -427,16 +427,8 @@ func (s *screen) panelWidth() int {
 func (s *screen) draw() {
 	width, height := s.terminalSize()
 	lines := s.renderFrame(width-1, height)
-	var out strings.Builder
-	out.WriteString(escape + "[H")
-	for i, line := range lines {
-		if i > 0 {
-			out.WriteString("\r\n")
-		}
-		out.WriteString(line + escape + "[K")
-	}
-	out.WriteString(escape + "[J")
-	fmt.Fprint(s.out, out.String())
+	const home, clearLine, clearBelow = escape + "[H", escape + "[K", escape + "[J"
+	fmt.Fprint(s.out, home+strings.Join(lines, clearLine+"\r\n")+clearLine+clearBelow)
 }
 
 // renderFrame returns the lines of the screen: the time, the panel, and the keys that it takes.
@@ -458,7 +450,7 @@ func (s *screen) renderFrame(width, height int) []string {
 		// A more urgent statement arrived while the officer was reading or signing another one.
 		d := &s.open[0]
 		head = append(head, p.Paint(d.Status,
-			p.Short(s.statusLabel()+"  "+b.Text("console.waits", "precedence", b.Precedence(d.Precedence),
+			p.Short(s.statusLabel(d.Status)+"  "+b.Text("console.waits", "precedence", b.Precedence(d.Precedence),
 				"party", string(d.Peer)), 0)))
 	}
 	if len(s.drafts) > 0 && s.draft == nil {
@@ -568,10 +560,14 @@ func (s *screen) selectedStatementLines(p *terminal.Sheet, width int) []string {
 		return terminal.Wrap(officer.Explain(c.why).Error(), width)
 	}
 	lines := []string{strings.ToUpper(p.Kind(c.st.Header.Kind))}
-	if title := view.TitleOf(c.body); title != "" {
-		for _, line := range terminal.Wrap(title, width-2) {
+	// The sender's words are indented, so that they cannot be mistaken for this program's output.
+	quote := func(text string) {
+		for _, line := range terminal.Wrap(text, width-2) {
 			lines = append(lines, "  "+p.Isolate(line))
 		}
+	}
+	if title := view.TitleOf(c.body); title != "" {
+		quote(title)
 	}
 	if f := view.FactsOf(c.body); f != nil {
 		lines = append(lines, terminal.Wrap(p.Formatter().Sentence(c.st.Header.From, f), width)...)
@@ -581,10 +577,7 @@ func (s *screen) selectedStatementLines(p *terminal.Sheet, width int) []string {
 	}
 	if text := view.TextOf(c.body); text != "" {
 		lines = append(lines, "")
-		for _, line := range terminal.Wrap(text, width-2) {
-			// Indent the sender's text, so that it cannot be mistaken for this program's output.
-			lines = append(lines, "  "+p.Isolate(line))
-		}
+		quote(text)
 	}
 	if c.body == nil {
 		lines = append(lines, terminal.Wrap(p.Say("hidden", "why", view.OneLine(c.view.Unreadable)), width)...)

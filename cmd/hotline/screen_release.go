@@ -4,7 +4,6 @@ import (
 	"context"
 	"strings"
 
-	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
@@ -14,8 +13,7 @@ import (
 // draftStatusLine returns the line that tells the officer that a draft waits for their signature.
 func (w *watch) draftStatusLine() string {
 	d, b := &w.drafts[0], w.readerCodebook()
-	line := b.Isolate(codebook.MarkOf(d.Status).Sign) + " " + b.Status(d.Status) + "  " +
-		b.Text("console.draft-for-you", "precedence", b.Precedence(d.Precedence))
+	line := w.statusLabel(d.Status) + "  " + b.Text("console.draft-for-you", "precedence", b.Precedence(d.Precedence))
 	if d.Deadline != 0 {
 		line += "  " + w.formatTimeLeft(&d.DutyView)
 	}
@@ -44,10 +42,8 @@ func (s *screen) openDraft(ctx context.Context) {
 		return
 	}
 	var out strings.Builder
-	p, st := s.newPrinter(&out), d.Whole()
-	p.WriteStatement(s.Documents, st, d.Body)
-	p.WriteMeaning(&st.Header, d.Body, nil)
-	s.writeAudienceAndCautions(ctx, p, &st.Header, nil)
+	p := s.newPrinter(&out)
+	s.writeDraftForReview(ctx, p, d)
 	if first := s.Reader().Reported(ctx, &d.Statement.Header, d.Body); first != nil {
 		text, _, _ := officer.Explain(first).In(p.Book)
 		writeWrappedText(p, text)

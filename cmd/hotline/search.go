@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"io"
 	"slices"
 	"strconv"
 	"strings"
@@ -48,7 +47,7 @@ func newSearchCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return s.printJSONOrText(view.Plain(found), func(w io.Writer) { s.writeSearchResults(s.newPrinter(w), found) })
+		return s.printJSONOrSheet(view.Plain(found), func(p *terminal.Sheet) { s.writeSearchResults(p, found) })
 	})
 	return cmd
 }

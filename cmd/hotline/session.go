@@ -32,7 +32,7 @@ func (a *app) withSession(run func(ctx context.Context, s *session,
 		defer stop()
 		o := officer.Options{Home: a.home, Known: true, Brought: a.brought, Ask: a.secret, Keep: a.startAgent,
 			Now: a.now, Warn: a.printWarning}
-		if f := cmd.Flags().Lookup("passphrase"); f != nil && f.Changed {
+		if cmd.Flags().Changed("passphrase") {
 			o.Passphrase = a.passphrase
 		}
 		s, err := officer.Open(ctx, o)
@@ -100,12 +100,11 @@ func (s *session) confirmWiderTLP(ctx context.Context, h *hotline.Header, hit *h
 
 func (s *session) showSentStatements(x *view.Sent) error {
 	all := append([]*view.Sent{x}, x.Further...)
-	var views []any
+	var views []map[string]any
 	for _, part := range all {
-		result := sentStatementJSON(part)
-		views = append(views, result)
+		views = append(views, sentStatementJSON(part))
 	}
-	result := any(views[0])
+	result := views[0]
 	if len(views) > 1 { // the addressees did not fit into one statement
 		result = map[string]any{"statements": views}
 	}
@@ -114,7 +113,7 @@ func (s *session) showSentStatements(x *view.Sent) error {
 		requests = s.fetchInquiryProgress(x.Statement)
 	}
 	if requests != nil {
-		result.(map[string]any)["requests"] = view.Plain(requests)
+		result["requests"] = view.Plain(requests)
 	}
 	return s.printJSONOrText(result, func(w io.Writer) {
 		p := s.newPrinter(w)

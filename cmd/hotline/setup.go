@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -79,10 +80,8 @@ func newSetupCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		if cmd.Flags().Changed("passphrase") {
-			if given.Source, err = absPassphraseSource(a.passphrase); err != nil {
-				return err
-			}
+		if given.Source, err = a.givenPassphraseSource(cmd); err != nil {
+			return err
 		}
 		ctx, stop := interruptibleContext(cmd)
 		defer stop()
@@ -110,12 +109,15 @@ func interruptibleContext(cmd *cobra.Command) (context.Context, context.CancelFu
 	return signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM)
 }
 
-// absPassphraseSource makes the path in a passphrase source absolute, because the settings are
-// later read from another working directory.
-func absPassphraseSource(source string) (string, error) {
-	file, ok := strings.CutPrefix(source, "file:")
+// givenPassphraseSource returns the value of --passphrase, or "" if the flag was not given. It
+// makes a path absolute, because the settings are later read from another working directory.
+func (a *app) givenPassphraseSource(cmd *cobra.Command) (string, error) {
+	if !cmd.Flags().Changed("passphrase") {
+		return "", nil
+	}
+	file, ok := strings.CutPrefix(a.passphrase, "file:")
 	if !ok {
-		return source, nil
+		return a.passphrase, nil
 	}
 	path, err := filepath.Abs(file)
 	return "file:" + path, err
@@ -179,9 +181,7 @@ func (p *prompter) Answer(q setup.Question) (string, error) {
 		if err != nil {
 			return "", err
 		}
-		if answer == "" {
-			answer = q.Usual
-		}
+		answer = cmp.Or(answer, q.Usual)
 		if answer == "" {
 			continue
 		}

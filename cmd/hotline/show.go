@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/strict"
 )
@@ -38,7 +39,7 @@ func newShowCmd(a *app) *cobra.Command {
 		Args: cobra.MaximumNArgs(1),
 	}
 	cmd.PreRunE = normalizeAndCheckIDs
-	cmd.ValidArgsFunction = a.newIDCompleter(a.newestIDs)
+	cmd.ValidArgsFunction = a.newIDCompleter(newestIDs)
 	cmd.Flags().StringVar(&disclose, "disclose", "", "write the body and its proof to this file")
 	withhold.register(cmd)
 	cmd.Flags().StringVar(&disclosed, "disclosed", "", "check the body in this file")
@@ -166,10 +167,9 @@ func (s *session) writeDisclosure(v *desk.ShowView, st *hotline.Statement, path 
 	if parts := d.Withheld(); parts != nil {
 		result["withheld"], what = view.Plain(parts), "%s %s without its "+audit.JoinParts(parts)
 	}
-	return s.printJSONOrText(result, func(w io.Writer) {
-		fmt.Fprintf(w, "%s holds "+what+"; hotline show --disclosed %s checks it\n", path,
-			sealed.Header.Kind, sealed.ID.Short(), strict.Shell(path))
-	})
+	return s.printJSONOrTextf(result,
+		"%s holds "+what+"; hotline show --disclosed %s checks it\n", path,
+		sealed.Header.Kind, sealed.ID.Short(), strict.Shell(path))
 }
 
 // checkDisclosure verifies a disclosed body without a key.
@@ -198,8 +198,7 @@ func (a *app) checkDisclosure(path, documents string) error {
 	if parts := d.Withheld(); parts != nil {
 		result["withheld"] = view.Plain(parts)
 	}
-	return a.printJSONOrText(result, func(w io.Writer) {
-		p := a.newPrinter(w)
+	return a.printJSONOrSheet(result, func(p *terminal.Sheet) {
 		p.WriteStatement(s.Documents, st, body)
 		p.WriteRows(p.Formatter().Fields().AddWithheld(d.Withheld()).Rows...)
 		p.Field("commitment", p.Say("committed"))

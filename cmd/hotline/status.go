@@ -2,10 +2,10 @@ package main
 
 import (
 	"context"
-	"io"
 
 	"github.com/spf13/cobra"
 
+	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -28,7 +28,7 @@ func newStatusCmd(a *app) *cobra.Command {
 			}
 			v.Findings, v.Programs = report.Findings, report.Programs
 			v.Suite = s.Convention().Suite
-			return s.printJSONOrText(view.Plain(v), func(w io.Writer) { s.newPrinter(w).WriteStatus(v) })
+			return s.printJSONOrSheet(view.Plain(v), func(p *terminal.Sheet) { p.WriteStatus(v) })
 		}),
 	}
 }

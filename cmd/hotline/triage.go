@@ -13,6 +13,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -32,9 +33,8 @@ func newTriageCmd(a *app) *cobra.Command {
 			for key, d := range asked {
 				drafts[key] = d.Statement.ID.String()
 			}
-			return s.printJSONOrText(map[string]any{"hits": view.Plain(hits), "lost": lost, "asked": drafts},
-				func(w io.Writer) {
-					p := s.newPrinter(w)
+			return s.printJSONOrSheet(map[string]any{"hits": view.Plain(hits), "lost": lost, "asked": drafts},
+				func(p *terminal.Sheet) {
 					for i := range hits {
 						p.Line(p.Isolate(hits[i].Key[:12]), p.Isolate(view.Clock(hotline.Time(hits[i].Last))),
 							p.Formatter().TriageLine(s.Documents, &hits[i], asked[hits[i].Key]))

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 
@@ -39,7 +38,7 @@ func newWarnCmd(a *app) *cobra.Command {
 	}
 	addFieldFlags(cmd, officer.WarningFields())
 	yes := cmd.Flags().Bool("yes", false, "ask nothing")
-	cmd.ValidArgsFunction = a.newIDCompleter(a.subjectCompleter(officer.FormOf(hotline.KindDetection)))
+	cmd.ValidArgsFunction = a.newIDCompleter(subjectCompleter(officer.FormOf(hotline.KindDetection)))
 	var given officer.Answers
 	cmd.PreRunE = func(cmd *cobra.Command, args []string) error {
 		given = answersFromFlags(cmd)
@@ -59,7 +58,7 @@ func newWarnCmd(a *app) *cobra.Command {
 		}
 		sent, err := s.Signer().Warn(ctx, w)
 		if err != nil {
-			return s.partialWarningError(w, sent, err)
+			return partialWarningError(w, sent, err)
 		}
 		return s.showSentWarning(w, sent)
 	})
@@ -92,9 +91,9 @@ func (s *session) planWarning(ctx context.Context, about string, given officer.A
 	case err != nil:
 		return nil, err
 	case s.json:
-		writeSentences(p, s.Reader().Cautions(ctx, p.Formatter(), w))
+		writeWrappedText(p, s.Reader().Cautions(ctx, p.Formatter(), w)...)
 	case len(w.Steps) > 0:
-		writeSentences(p, claims)
+		writeWrappedText(p, claims...)
 		s.writeWarningForReview(ctx, p, w)
 	}
 	return w, nil
@@ -142,7 +141,7 @@ func (s *session) promptWarning(ctx context.Context, about string, given officer
 		for _, q := range ask {
 			if q.Name == "to" && w.Victims != nil {
 				fmt.Fprintln(p)
-				writeSentences(p, w.Claims(p.Book))
+				writeWrappedText(p, w.Claims(p.Book)...)
 			}
 			if len(q.Asks) > 0 {
 				fmt.Fprintf(p, "\n%s\n", p.Text(q.Label))
@@ -229,17 +228,7 @@ func (s *session) promptWarningSubject(ctx context.Context, p *terminal.Sheet) (
 			}
 		}
 	}
-	hits, _, err := s.Reader().Hits(ctx)
-	if err != nil {
-		return "", err
-	}
-	for i := range hits {
-		ids, lines = append(ids, hits[i].Key), append(lines, p.Formatter().HitLine(&hits[i]))
-	}
-	if len(ids) == 0 {
-		return "", nil
-	}
-	return s.pickSubjectFromMenu(p, p.Text("write.warn-own")+" ", ids, lines)
+	return s.pickSubjectOrHit(ctx, p, p.Text("write.warn-own")+" ", ids, lines)
 }
 
 // writeWarningForReview prints a planned warning for review: each statement, then the consequences
@@ -267,15 +256,9 @@ func (s *session) writeWarningForReview(ctx context.Context, p *terminal.Sheet, 
 	p.WriteNotice()
 }
 
-func writeSentences(p *terminal.Sheet, texts []string) {
-	for _, text := range texts {
-		writeWrappedText(p, text)
-	}
-}
-
 // partialWarningError returns the error for a warning that stopped midway. If anything may have
 // been sent, the exit code must not say that nothing was done.
-func (s *session) partialWarningError(w *officer.Warning, sent []*view.Sent, cause error) error {
+func partialWarningError(w *officer.Warning, sent []*view.Sent, cause error) error {
 	f := *officer.Explain(cause)
 	if len(sent) == 0 && f.Effect != officer.Unknown {
 		return &f
@@ -313,8 +296,7 @@ func (s *session) showSentWarning(w *officer.Warning, sent []*view.Sent) error {
 	if w.Automatic && len(drafts) > 0 {
 		result["automatic_alert"] = int64(w.Due)
 	}
-	return s.printJSONOrText(result, func(out io.Writer) {
-		p := s.newPrinter(out)
+	return s.printJSONOrSheet(result, func(p *terminal.Sheet) {
 		if len(sent) == 0 {
 			writeWrappedText(p, p.Text("write.warn-complete"))
 			writeWrappedText(p, p.Text("write.warn-again", "withdraw", "hotline withdraw", "option", "--detected"))
@@ -329,11 +311,11 @@ func (s *session) showSentWarning(w *officer.Warning, sent []*view.Sent) error {
 				p.WriteSent(x)
 			}
 		}
-		s.writeNextStep(p, w, drafts)
+		writeNextStep(p, w, drafts)
 	})
 }
 
-func (s *session) writeNextStep(p *terminal.Sheet, w *officer.Warning, drafts []officer.WarningStep) {
+func writeNextStep(p *terminal.Sheet, w *officer.Warning, drafts []officer.WarningStep) {
 	next := func(text, command string) {
 		writeWrappedText(p, text)
 		fmt.Fprintf(p, "    %s\n", command)

@@ -241,7 +241,7 @@ func (w *watch) countdownLine() string {
 	if d.Seat != 0 {
 		seat = b.Word(codebook.Seats, d.Seat.String()) + ": "
 	}
-	return b.Isolate(view.Clock(w.groupTime())) + "  " + w.statusLabel() + "  " + seat +
+	return b.Isolate(view.Clock(w.groupTime())) + "  " + w.statusLabel(d.Status) + "  " + seat +
 		b.Say("countdown", "count", strconv.FormatUint(w.count, 10), "precedence", b.Precedence(d.Precedence),
 			"id", d.Subject.Short(), "party", string(d.Peer), "when", w.formatTimeLeft(d), "command",
 			"hotline ack "+d.Subject.Short())
@@ -251,11 +251,10 @@ func (w *watch) countdownLine() string {
 // is wrong.
 func (w *watch) groupTime() hotline.Time { return w.Time() + w.drift }
 
-// statusLabel returns the symbol and name of the status (ACTUAL, EXERCISE or TEST) of the most
-// urgent statement.
-func (w *watch) statusLabel() string {
-	status := w.open[0].Status
-	return w.readerCodebook().Isolate(codebook.MarkOf(status).Sign) + " " + w.readerCodebook().Status(status)
+// statusLabel returns the symbol and name of a status: ACTUAL, EXERCISE or TEST.
+func (w *watch) statusLabel(status hotline.Status) string {
+	b := w.readerCodebook()
+	return b.Isolate(codebook.MarkOf(status).Sign) + " " + b.Status(status)
 }
 
 // formatTimeLeft formats the time remaining until a duty's deadline, or how long it is overdue.

@@ -2,9 +2,10 @@ package main
 
 import (
 	"context"
-	"io"
 
 	"github.com/spf13/cobra"
+
+	"example.org/hotline/ops/officer/terminal"
 )
 
 func newWithdrawCmd(a *app) *cobra.Command {
@@ -17,7 +18,7 @@ func newWithdrawCmd(a *app) *cobra.Command {
 		Args:    cobra.ExactArgs(1),
 		PreRunE: normalizeAndCheckIDs,
 	}
-	cmd.ValidArgsFunction = a.newIDCompleter(a.draftIDs)
+	cmd.ValidArgsFunction = a.newIDCompleter(draftIDs)
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, args []string) error {
 		drafts, err := s.Reader().Drafts(ctx)
 		if err != nil {
@@ -27,8 +28,7 @@ func newWithdrawCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return s.printJSONOrText(map[string]string{"withdrawn": id.String()}, func(w io.Writer) {
-			p := s.newPrinter(w)
+		return s.printJSONOrSheet(map[string]string{"withdrawn": id.String()}, func(p *terminal.Sheet) {
 			overtaken := ""
 			for i := range drafts {
 				if st := drafts[i].Statement; st.ID == id {

@@ -64,10 +64,10 @@ func newImportCmd(path *string) *cobra.Command {
 			return err
 		}
 		if slices.ContainsFunc(results, func(r importResult) bool { return r.Outcome == outcomeRefused }) {
-			err = cmp.Or(err, error(&failure{exitStopped, errors.New("a document was refused")}))
+			err = cmp.Or(err, error(runFailure{errors.New("a document was refused")}))
 		}
 		if slices.ContainsFunc(results, func(r importResult) bool { return r.Outcome == outcomeUnconfirmed }) {
-			err = cmp.Or(err, error(&failure{exitStopped, errors.New("a document was not confirmed")}))
+			err = cmp.Or(err, error(runFailure{errors.New("a document was not confirmed")}))
 		}
 		return errors.Join(err, printImported(c.OutOrStdout(), results, *asJSON))
 	}
@@ -103,7 +103,7 @@ func importDocuments(ctx context.Context, cfg *config.Config, route string,
 				cfg.Node, err, cfg.Documents)
 		}
 		if err != nil {
-			return results, &failure{exitStopped, err}
+			return results, runFailure{err}
 		}
 		r.File = f.Path
 		// DocumentName cannot fail here: the node has already refused anything but a document.

@@ -15,6 +15,7 @@ import (
 	"os/signal"
 	"slices"
 	"strings"
+	"sync"
 	"syscall"
 	"time"
 
@@ -40,13 +41,8 @@ const (
 	exitUsage   = 2 // the configuration, documents or keys are invalid
 )
 
-// failure carries an exit code to main.
-type failure struct {
-	code int
-	err  error
-}
-
-func (f *failure) Error() string { return f.err.Error() }
+// runFailure is an error for which the program exits with exitStopped instead of exitUsage.
+type runFailure struct{ error }
 
 func main() {
 	err := newRootCmd().Execute()
@@ -54,9 +50,8 @@ func main() {
 		os.Exit(exitOK)
 	}
 	fmt.Fprint(os.Stderr, hotline.ErrorLine("hotlined", err.Error()))
-	var f *failure
-	if errors.As(err, &f) {
-		os.Exit(f.code)
+	if errors.As(err, new(runFailure)) {
+		os.Exit(exitStopped)
 	}
 	os.Exit(exitUsage)
 }
@@ -288,7 +283,7 @@ func run(path string) error {
 	n, err := node.Open(cfg, node.Options{Passphrase: pass, Logger: log, ConfigChanged: changed,
 		Fatal: func(err error) { exitFatal(log, err, os.Exit) }})
 	if err != nil {
-		return &failure{exitUsage, err}
+		return err
 	}
 	node.Tune()
 	stopHTTP, err := serveHTTP(cfg.Metrics.Listen, n)
@@ -311,7 +306,7 @@ func run(path string) error {
 	stopHTTP()
 	stopControl()
 	if err := n.Close(); err != nil {
-		return &failure{exitStopped, err}
+		return runFailure{err}
 	}
 	return nil
 }
@@ -382,13 +377,10 @@ func serveHTTP(addr string, n *node.Node) (stop func(), err error) {
 
 func serveInBackground(l net.Listener, h http.Handler) (stop func()) {
 	s := &http.Server{Handler: h, ReadHeaderTimeout: 5 * time.Second}
-	done := make(chan struct{})
-	go func() { // The returned stop function ends this goroutine.
-		defer close(done)
-		_ = s.Serve(l)
-	}()
+	var wg sync.WaitGroup
+	wg.Go(func() { _ = s.Serve(l) })
 	return func() {
 		_ = s.Close()
-		<-done
+		wg.Wait()
 	}
 }

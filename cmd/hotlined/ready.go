@@ -37,8 +37,8 @@ func newReadyCmd(path *string) *cobra.Command {
 		if err != nil || report.Ready {
 			return err
 		}
-		return &failure{exitStopped,
-			fmt.Errorf("not-ready: findings: %d; fix the first, then run hotlined ready again", len(report.Findings))}
+		return runFailure{fmt.Errorf("not-ready: findings: %d; fix the first, then run hotlined ready again",
+			len(report.Findings))}
 	}
 	return cmd
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -93,7 +94,7 @@ func newRecoverCmd(path *string) *cobra.Command {
 			r.print(c.OutOrStdout(), j.cfg)
 		}
 		if err == nil && (r.Stage == recovery.Waiting || r.Stage == recovery.NeedsRoot) {
-			return &failure{exitStopped, errors.New("the recovery is not finished")}
+			return runFailure{errors.New("the recovery is not finished")}
 		}
 		return err
 	}
@@ -174,9 +175,7 @@ func (j *recoverJob) runNextRecoveryStage(ctx context.Context, r *recoverResult,
 // writeRecoveryRecordCopy writes the portable copy of the recovery record, preserving any progress
 // that an authority has noted in it.
 func (j *recoverJob) writeRecoveryRecordCopy(r *recoverResult) error {
-	if r.File = j.file; r.File == "" {
-		r.File = "recovery-" + j.cfg.Party + ".json"
-	}
+	r.File = cmp.Or(j.file, "recovery-"+j.cfg.Party+".json")
 	carried := *r.Record
 	if !isFileMissing(r.File) {
 		old, err := recovery.Read(r.File)

@@ -103,8 +103,7 @@ func sendTestPages(ctx context.Context, out io.Writer, cfg *config.Config, names
 			cmp.Or(t.officer, "the channel's own destination"), result)
 	}
 	if failed > 0 {
-		return &failure{exitStopped,
-			fmt.Errorf("%d of %d tests failed: correct the channel or the address", failed, len(tests))}
+		return runFailure{fmt.Errorf("%d of %d tests failed: correct the channel or the address", failed, len(tests))}
 	}
 	fmt.Fprintln(out, "ask each officer whether the TEST has arrived, and would wake them")
 	return nil

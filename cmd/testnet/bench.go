@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -55,7 +54,7 @@ func (b *benchCommand) run(ctx context.Context, out, errOut io.Writer) error {
 	if dir == "" {
 		var err error
 		if dir, err = os.MkdirTemp("", "hotline-bench-"); err != nil {
-			return &exitError{exitFailed, err}
+			return runFailure{err}
 		}
 	}
 	var entries []uint64
@@ -74,17 +73,12 @@ func (b *benchCommand) run(ctx context.Context, out, errOut io.Writer) error {
 	} else if err == nil || b.dir == "" {
 		err = errors.Join(err, os.RemoveAll(dir))
 	}
-	if err != nil {
-		return &exitError{exitFailed, err}
-	}
-	return nil
+	return asRunFailure(err)
 }
 
 func (b *benchCommand) printReport(out io.Writer, r *testnet.BenchReport) error {
-	if !b.json {
-		return r.WriteTable(out)
+	if b.json {
+		return printJSON(out, r)
 	}
-	e := json.NewEncoder(out)
-	e.SetIndent("", "  ")
-	return e.Encode(r)
+	return r.WriteTable(out)
 }

@@ -16,13 +16,8 @@ import (
 	"example.org/hotline/testnet"
 )
 
-// departuresCommand holds the flags of testnet departures.
-type departuresCommand struct {
-	dir string
-}
-
 func newDeparturesCmd() *cobra.Command {
-	var d departuresCommand
+	var dir string
 	cmd := &cobra.Command{
 		Use:   "departures [NAME...]",
 		Short: "have one party depart from the protocol, and see what the auditor observes",
@@ -30,9 +25,11 @@ func newDeparturesCmd() *cobra.Command {
 		Long: "departures builds a daemon that departs from the protocol in one of the ways below (it needs the go command and runs in a checkout),\n" +
 			"has XB run it through one day with XA, XC, and XD, which keeps no log, and audits what XA and XC hold, and then also what XB shows. The same day of the same\n" +
 			"daemon without a departure is the control. Exit code 0 only if each is shown, the control is clean, and nobody else is accused.\n\n" + listDepartures(),
-		RunE: func(c *cobra.Command, names []string) error { return d.run(c.Context(), c.OutOrStdout(), names) },
+		RunE: func(c *cobra.Command, names []string) error {
+			return runDepartures(c.Context(), c.OutOrStdout(), dir, names)
+		},
 	}
-	cmd.Flags().StringVar(&d.dir, "dir", "",
+	cmd.Flags().StringVar(&dir, "dir", "",
 		"directory in which everything stays; must be empty or not exist (default a temporary one, removed)")
 	return cmd
 }
@@ -45,26 +42,25 @@ func listDepartures() string {
 	return b.String()
 }
 
-func (d *departuresCommand) run(ctx context.Context, out io.Writer, names []string) (err error) {
+func runDepartures(ctx context.Context, out io.Writer, dir string, names []string) (err error) {
 	for _, name := range names {
 		if !slices.ContainsFunc(testnet.Departures, func(x testnet.Departure) bool { return x.Name == name }) {
 			return fmt.Errorf("%s: no such departure; testnet departures --help lists them", name)
 		}
 	}
-	dir := d.dir
 	if dir == "" {
 		if dir, err = os.MkdirTemp("", "hotline-departures-"); err != nil {
-			return &exitError{exitFailed, err}
+			return runFailure{err}
 		}
 		defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	}
 	built := filepath.Join(dir, "build")
 	if err := os.MkdirAll(built, 0o700); err != nil {
-		return &exitError{exitFailed, err}
+		return runFailure{err}
 	}
 	program, err := testnet.BuildDeparting(ctx, built)
 	if err != nil {
-		return &exitError{exitFailed, err}
+		return runFailure{err}
 	}
 	var errs []error
 	for _, x := range append([]testnet.Departure{testnet.Control}, testnet.Departures...) {
@@ -72,10 +68,7 @@ func (d *departuresCommand) run(ctx context.Context, out io.Writer, names []stri
 			errs = append(errs, runDeparture(ctx, out, &x, program, dir))
 		}
 	}
-	if err := errors.Join(errs...); err != nil {
-		return &exitError{exitFailed, err}
-	}
-	return nil
+	return asRunFailure(errors.Join(errs...))
 }
 
 // runDeparture runs one departure and prints the result.

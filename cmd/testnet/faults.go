@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -63,7 +64,7 @@ func (f *faultsCommand) run(ctx context.Context, out io.Writer) (err error) {
 	dir := f.dir
 	if dir == "" {
 		if dir, err = os.MkdirTemp("", "hotline-faults-"); err != nil {
-			return &exitError{exitFailed, err}
+			return runFailure{err}
 		}
 		defer func() {
 			if err == nil || ctx.Err() != nil { // Only a failed run leaves files worth inspecting.
@@ -82,17 +83,11 @@ func (f *faultsCommand) run(ctx context.Context, out io.Writer) (err error) {
 			errs = append(errs, f.runFault(ctx, out, x, dir))
 		}
 	}
-	if err := errors.Join(errs...); err != nil {
-		return &exitError{exitFailed, err}
-	}
-	return nil
+	return asRunFailure(errors.Join(errs...))
 }
 
 func (f *faultsCommand) runFault(ctx context.Context, out io.Writer, x *testnet.Fault, dir string) error {
-	rounds := x.Rounds
-	if f.rounds > 0 {
-		rounds = f.rounds
-	}
+	rounds := cmp.Or(f.rounds, x.Rounds)
 	fmt.Fprintf(out, "%s: %s\n", x.Name, x.Promise)
 	if x.Needs != nil {
 		if err := x.Needs(); err != nil {

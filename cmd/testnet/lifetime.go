@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -21,10 +22,7 @@ func newLifetimeCmd() *cobra.Command {
 			"command, and runs in a checkout.\n\n" + l.Jobs(),
 		PreRunE: func(*cobra.Command, []string) error { return l.Check() },
 		RunE: func(c *cobra.Command, _ []string) error {
-			if err := playLifetime(c.Context(), c.OutOrStdout(), l); err != nil {
-				return &exitError{exitFailed, err}
-			}
-			return nil
+			return asRunFailure(playLifetime(c.Context(), c.OutOrStdout(), l))
 		},
 	}
 	cmd.Flags().StringSliceVar(&l.Only, "only", nil, "jobs to play, by name (default all)")
@@ -44,8 +42,5 @@ func playLifetime(ctx context.Context, out io.Writer, l testnet.Lifetime) (err e
 		fmt.Fprintf(out, "everything stays in %s; commands.log has the output of each command\n", l.Dir)
 		return err
 	}
-	if removed := os.RemoveAll(l.Dir); err == nil {
-		err = removed
-	}
-	return err
+	return cmp.Or(err, os.RemoveAll(l.Dir))
 }

@@ -7,6 +7,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -32,13 +33,16 @@ const (
 	exitUsage  = 2
 )
 
-// exitError carries an exit code to main.
-type exitError struct {
-	code int
-	err  error
-}
+// runFailure is an error of a run, not of the command line. The program exits with exitFailed.
+type runFailure struct{ error }
 
-func (f *exitError) Error() string { return f.err.Error() }
+// asRunFailure returns err as a runFailure, or nil if err is nil.
+func asRunFailure(err error) error {
+	if err == nil {
+		return nil
+	}
+	return runFailure{err}
+}
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
@@ -48,12 +52,10 @@ func main() {
 		return
 	}
 	fmt.Fprint(os.Stderr, hotline.ErrorLine("testnet", err.Error()))
-	code := exitUsage
-	var f *exitError
-	if errors.As(err, &f) {
-		code = f.code
+	if errors.As(err, new(runFailure)) {
+		os.Exit(exitFailed)
 	}
-	os.Exit(code)
+	os.Exit(exitUsage)
 }
 
 func newRootCmd() *cobra.Command {
@@ -143,14 +145,10 @@ func (u *upCommand) run(ctx context.Context, out, errOut io.Writer) error {
 	if err = errors.Join(err, closed); !remove {
 		fmt.Fprintf(people, "\nThe network has ended. Its keys, documents and logs are left in %s\nTo remove them: rm -r %s\n",
 			w.Dir, w.Dir)
-	}
-	if remove {
+	} else {
 		err = errors.Join(err, os.RemoveAll(w.Dir))
 	}
-	if err != nil {
-		return &exitError{exitFailed, err}
-	}
-	return nil
+	return asRunFailure(err)
 }
 
 // trimQuotedNodeLog shortens an error that quotes a node's log, and says how to see the rest.
@@ -166,7 +164,7 @@ func (u *upCommand) newNetwork() (*testnet.Network, error) {
 	if dir == "" {
 		var err error
 		if dir, err = os.MkdirTemp("", "hotline-testnet-"); err != nil {
-			return nil, &exitError{exitFailed, err}
+			return nil, runFailure{err}
 		}
 	}
 	w, err := testnet.New(testnet.Options{Dir: dir, Parties: u.parties, Nodes: u.nodes,
@@ -205,9 +203,7 @@ func (u *upCommand) runNetwork(ctx context.Context, w *testnet.Network, begin ti
 // and the elapsed time.
 func (u *upCommand) printResult(out, people io.Writer, r *testnet.Report) error {
 	if u.json {
-		e := json.NewEncoder(out)
-		e.SetIndent("", "  ")
-		return e.Encode(r)
+		return printJSON(out, r)
 	}
 	if u.verbose || u.detections != "" {
 		fmt.Fprintf(people, "\nhits that left XA's territory (a hit is a machine's remark, never a finding):\n")
@@ -224,11 +220,7 @@ func (u *upCommand) printResult(out, people io.Writer, r *testnet.Report) error 
 
 // printStep prints one step of the story.
 func (u *upCommand) printStep(out io.Writer, s testnet.Step) {
-	party := string(s.Party)
-	if party == "" {
-		party = "all"
-	}
-	fmt.Fprintf(out, "%4.1f s  %-3s  %s\n", float64(s.At)/1000, party, s.Did)
+	fmt.Fprintf(out, "%4.1f s  %-3s  %s\n", float64(s.At)/1000, cmp.Or(s.Party, "all"), s.Did)
 	if u.verbose {
 		fmt.Fprintf(out, "             fact:   %s\n             proves: %s\n", s.Fact, s.Proves)
 	}
@@ -251,4 +243,11 @@ func shellPrefixForPrograms() string {
 		return "go run ./cmd/"
 	}
 	return ""
+}
+
+// printJSON prints v as indented JSON.
+func printJSON[T any](out io.Writer, v *T) error {
+	e := json.NewEncoder(out)
+	e.SetIndent("", "  ")
+	return e.Encode(v)
 }

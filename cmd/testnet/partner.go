@@ -26,13 +26,10 @@ func newPartnerCmd() *cobra.Command {
 func runPartner(ctx context.Context, out io.Writer, public string) (err error) {
 	dir, err := os.MkdirTemp("", "hotline-partner-")
 	if err != nil {
-		return &exitError{exitFailed, err}
+		return runFailure{err}
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	p := testnet.Partner{Dir: dir, Public: public,
 		Tell: func(format string, args ...any) { fmt.Fprintf(out, format+"\n", args...) }}
-	if err := p.Run(ctx); err != nil {
-		return &exitError{exitFailed, err}
-	}
-	return nil
+	return asRunFailure(p.Run(ctx))
 }

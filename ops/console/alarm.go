@@ -103,12 +103,7 @@ func (r *request) newAlarmCard(i *conventionDesk, t task) alarmCard {
 	}
 	if f := view.Described(t.Body); f != nil {
 		c.Advice, c.Taken = r.formatter().Sentences("advice", f.Advice), r.formatter().Sentences("taken", f.Taken)
-		all := slices.Concat(f.Networks, f.Indicators)
-		for _, x := range f.Typed {
-			if !slices.Contains(all, x.Value) {
-				all = append(all, x.Value)
-			}
-		}
+		all := indicatorTexts(slices.Concat(f.Networks, f.Indicators), f.Typed)
 		c.Addresses, c.MoreAddresses = all[:min(len(all), maxAddresses)], max(0, len(all)-maxAddresses)
 	}
 	for _, request := range t.Header.Requests {
@@ -136,11 +131,7 @@ func (c alarmCard) Tone() string {
 }
 
 // prepareAcknowledgement prepares the acknowledgement of a statement.
-func prepareAcknowledgement(r *request) (*response, error) {
-	i, err := r.deskInPath()
-	if err != nil {
-		return nil, err
-	}
+func prepareAcknowledgement(r *request, i *conventionDesk) (*response, error) {
 	v, st, _, err := i.Reader().Read(r.Context(), r.PathValue("id"))
 	if st == nil { // an unreadable body does not prevent an acknowledgement
 		return nil, err

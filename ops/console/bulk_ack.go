@@ -4,38 +4,23 @@ import (
 	"context"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
 
 // prepareBulkAcknowledgement loads a party's waiting statements and redirects to their confirmation
 // page. Statements that arrive later are not included.
-func prepareBulkAcknowledgement(r *request) (*response, error) {
-	i, err := r.deskInPath()
-	if err != nil {
-		return nil, err
-	}
+func prepareBulkAcknowledgement(r *request, i *conventionDesk) (*response, error) {
 	review, err := i.Composer().Review(r.Context(), hotline.Party(r.PathValue("party")), new(hotline.Note))
 	if err != nil {
 		return nil, err
 	}
-	return redirect("/sheet/" + r.console.confirmations.add(&confirmation{in: i, review: review}).Key), nil
+	return r.redirectToSheet(&confirmation{in: i, review: review}), nil
 }
 
 // reviewPage is the data of the review's template.
 type reviewPage struct {
 	*view.ReviewText
 	signButton
-}
-
-func renderBulkAcknowledgement(r *request, s *confirmation, failure *officer.Failure) *response {
-	text := s.in.Profile().Describe(*r.formatter(), s.review)
-	v := &response{Name: "review", Title: r.translate("review"),
-		Data: &reviewPage{text, r.newSignButton(s, failure)}}
-	if failure != nil {
-		v.Status = 422
-	}
-	return v
 }
 
 // acknowledgeAll acknowledges the statements of the review. After an error, another call continues

@@ -92,11 +92,7 @@ func (i *conventionDesk) casePath(id hotline.CaseID) string {
 }
 
 // caseView shows a case as a conversation, with what to do next.
-func caseView(r *request) (*response, error) {
-	i, err := r.deskInPath()
-	if err != nil {
-		return nil, err
-	}
+func caseView(r *request, i *conventionDesk) (*response, error) {
 	id, err := strict.ID(r.PathValue("id"))
 	if err != nil {
 		return nil, officer.SayWrong("", "no-id", "answer", r.PathValue("id"), "least", hotline.MinIDDigits,
@@ -114,7 +110,7 @@ func caseView(r *request) (*response, error) {
 	p.Thread.addDrafts(r, i, c.Drafts)
 	p.addActions(r, i)
 	p.Received = r.newReceivedWarning(c)
-	p.addOwedStatements(r)
+	p.WeOwe, p.TheyOwe = r.owedStatements(&c.CaseSummary)
 	p.addMarksAndMissedDeadlines(r)
 	if c.Seen != nil {
 		p.Sighting = r.newObservationSummary(i, c.Seen)
@@ -248,9 +244,9 @@ func (r *request) mergeOwedStatements(c *view.CaseSummary, side view.Side) (list
 	return list
 }
 
-func (p *casePage) addOwedStatements(r *request) {
-	p.WeOwe, p.TheyOwe = r.mergeOwedStatements(&p.CaseSummary, view.Ours),
-		r.mergeOwedStatements(&p.CaseSummary, view.Theirs)
+// owedStatements returns the statements that each side still owes in a case.
+func (r *request) owedStatements(c *view.CaseSummary) (ours, theirs []debt) {
+	return r.mergeOwedStatements(c, view.Ours), r.mergeOwedStatements(c, view.Theirs)
 }
 
 // addMarksAndMissedDeadlines adds the marks of the case, such as DISPUTED, and its missed

@@ -75,8 +75,7 @@ func (r *request) describeCases(lines []caseLine) []caseLine {
 				c := &part[n]
 				c.Path, c.Title, c.With = c.in.casePath(c.ID), r.caseTitle(c.in, c.Subject),
 					r.formatter().PartyNames(c.Parties)
-				c.WeOwe, c.TheyOwe = r.mergeOwedStatements(&c.CaseSummary, view.Ours),
-					r.mergeOwedStatements(&c.CaseSummary, view.Theirs)
+				c.WeOwe, c.TheyOwe = r.owedStatements(&c.CaseSummary)
 			}
 		})
 	}

@@ -3,6 +3,7 @@ package console
 import (
 	"context"
 	"crypto/rand"
+	"net/http"
 	"slices"
 	"strings"
 	"sync"
@@ -57,8 +58,6 @@ type confirmations struct {
 	list []*confirmation
 }
 
-func newConfirmations(now func() time.Time) *confirmations { return &confirmations{now: now} }
-
 // add stores and returns a new confirmation. For a repeated post it returns the earlier
 // confirmation instead.
 func (l *confirmations) add(s *confirmation) *confirmation {
@@ -97,14 +96,12 @@ func (r *request) redirectToConfirmation(i *conventionDesk, m *officer.Message, 
 	if err != nil {
 		return nil, err
 	}
-	s := &confirmation{in: i, Says: says, fresh: u, after: after, hit: m.Hit}
-	return redirect("/sheet/" + r.console.confirmations.add(s).Key), nil
+	return r.redirectToSheet(&confirmation{in: i, Says: says, fresh: u, after: after, hit: m.Hit}), nil
 }
 
-// redirectToDraftConfirmation redirects to the confirmation page for releasing another officer's
-// draft.
-func (r *request) redirectToDraftConfirmation(i *conventionDesk, d *view.Draft, says string) (*response, error) {
-	return redirect("/sheet/" + r.console.confirmations.add(&confirmation{in: i, Says: says, draft: d}).Key), nil
+// redirectToSheet stores a confirmation and redirects to its page.
+func (r *request) redirectToSheet(s *confirmation) *response {
+	return redirect("/sheet/" + r.console.confirmations.add(s).Key)
 }
 
 // statementAsSigned returns the statement to confirm, as it will be once this officer has signed.
@@ -162,13 +159,29 @@ type confirmationPage struct {
 	Misdirected string      // see describeMisdirectedDraft
 }
 
+// renderConfirmation shows what the officer is about to sign. failure is why the last attempt
+// failed, or nil.
 func renderConfirmation(r *request, s *confirmation, failure *officer.Failure) *response {
-	if s.review != nil {
-		return renderBulkAcknowledgement(r, s, failure)
+	v, button := new(response), r.newSignButton(s, failure)
+	switch {
+	case s.review != nil:
+		v.Name, v.Title = "review", r.translate("review")
+		v.Data = &reviewPage{s.in.Profile().Describe(*r.formatter(), s.review), button}
+	case s.warning != nil:
+		v.Name, v.Title = "warn-review", r.translateFormText("warn-review")
+		v.Data = r.newWarningReview(s, button)
+	default:
+		v.Name, v.Title = "sheet", r.translate("sign")
+		v.Data = r.newConfirmationPage(s, button)
 	}
-	if s.warning != nil {
-		return renderWarningReview(r, s, failure)
+	if failure != nil {
+		v.Status = http.StatusUnprocessableEntity
 	}
+	return v
+}
+
+// newConfirmationPage lays out a single statement or draft for signing.
+func (r *request) newConfirmationPage(s *confirmation, button signButton) *confirmationPage {
 	st, body := s.statementAsSigned()
 	fields := newLocalTimeFields(r.Book)
 	if s.draft != nil {
@@ -179,7 +192,7 @@ func renderConfirmation(r *request, s *confirmation, failure *officer.Failure) *
 	ctx, h, reader := r.Context(), &st.Header, s.in.Reader()
 	l := r.newStatementLayout(r.Book, h, body, fields.AddMeaning(h, body, nil).Rows, s.in.Party())
 	d := &confirmationPage{
-		signButton: r.newSignButton(s, failure), Says: s.Says, Letter: l, Answers: r.repliedToExcerpt(s.in, h),
+		signButton: button, Says: s.Says, Letter: l, Answers: r.repliedToExcerpt(s.in, h),
 		InCase:  r.linkToCase(s.in, h, s.in.readCaseSubject(ctx, h)),
 		Readers: r.capitalizeAndShortenTimes(reader.Readers(ctx, r.Book, h)),
 		Cautions: r.capitalizeAndShortenTimes(append(l.Remarks, reader.Overtaken(ctx, r.Book, h),
@@ -191,11 +204,7 @@ func renderConfirmation(r *request, s *confirmation, failure *officer.Failure) *
 	if d.InCase != nil && strings.HasPrefix(d.InCase.Label, strings.TrimSuffix(d.Answers, "…")) {
 		d.Answers = "" // The title of the case says the same.
 	}
-	v := &response{Name: "sheet", Title: r.translate("sign"), Data: d}
-	if failure != nil {
-		v.Status = 422
-	}
-	return v
+	return d
 }
 
 // repliedToExcerpt returns the first words of another party's statement that a header answers, or

@@ -8,14 +8,14 @@
 //
 // # Adding a page
 //
-// A page is a func(*request) (*response, error), listed in Console.routes, with a template in html
-// that defines "main". base.html adds the navigation, the search box and the notices. Every page
-// can use the parts in html/parts*.html, such as "marks", "clock", "left", "traffic" and "proofs".
-// The top of files/console.css lists the classes. Every other .css and .js file in that directory
-// is loaded too, on every page; the top of files/console.js says what a script can rely on.
+// A page is a viewFunc, listed in Console.routes, with a template in html that defines "main".
+// base.html adds the navigation, the search box and the notices. Every page can use the parts in
+// html/parts*.html, such as "marks", "clock", "left", "traffic" and "proofs". The top of
+// files/console.css lists the classes. Every other .css and .js file in that directory is loaded
+// too, on every page; the top of files/console.js says what a script can rely on.
 //
-//   - request.deskInPath finds the convention named in the path. request.translate returns a text
-//     from the table "console" in hotline/codebook/text, which must have it in every language.
+//   - withDesk finds the convention named in the path. request.translate returns a text from the
+//     table "console" in hotline/codebook/text, which must have it in every language.
 //   - A returned error becomes a page with cause and hint (officer.Explain). Answer a POST with
 //     redirect.
 //   - There is one way to sign: request.redirectToConfirmation shows exactly what will be signed.
@@ -83,8 +83,8 @@ func Open(o Options) (*Console, error) {
 	if len(o.Sessions) == 0 {
 		return nil, errors.New("a console needs a session")
 	}
-	c := &Console{Options: o, lock: newIdleLock(o.Lock, o.Now), confirmations: newConfirmations(o.Now),
-		previewedWarnings: newConfirmations(o.Now), unsent: newUnsentForms(o.Home)}
+	c := &Console{Options: o, lock: newIdleLock(o.Lock, o.Now), confirmations: &confirmations{now: o.Now},
+		previewedWarnings: &confirmations{now: o.Now}, unsent: newUnsentForms(o.Home)}
 	names := map[string]bool{}
 	for _, s := range o.Sessions {
 		name := s.Settings.Instrument()

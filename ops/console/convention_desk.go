@@ -47,6 +47,7 @@ type state struct {
 	grown     chan struct{} // signals that the log may have new statements
 	refreshed chan struct{} // signals that there is a new snapshot
 	counted   atomic.Bool   // the open questions in the snapshot are up to date
+	renewed   atomic.Bool   // no document was published since the session was renewed
 	cases     officer.Cases
 
 	refreshing sync.Mutex // keeps an older snapshot from replacing a newer one
@@ -54,9 +55,8 @@ type state struct {
 	searcher officer.Searcher
 	searched chan struct{} // signals that a search has found the index incomplete
 
-	mu        sync.Mutex // guards the fields below
-	published bool       // there may be newer documents
-	snapshot  snapshot
+	mu       sync.Mutex // guards the fields below
+	snapshot snapshot
 	// our acknowledgements whose signer is not looked up yet, the oldest first
 	acks []hotline.ID
 	read map[hotline.ID]*opened
@@ -99,7 +99,7 @@ func newConventionDesk(s *officer.Session, changed func()) *atomic.Pointer[conve
 	current := new(atomic.Pointer[conventionDesk])
 	current.Store(&conventionDesk{s, &state{Name: s.Settings.Instrument(), changed: changed, current: current,
 		stale: make(chan struct{}, 1), grown: make(chan struct{}, 1), refreshed: make(chan struct{}, 1),
-		searched: make(chan struct{}, 1), published: true}})
+		searched: make(chan struct{}, 1)}})
 	return current
 }
 
@@ -138,18 +138,12 @@ func (i *conventionDesk) refreshLoop(ctx context.Context) {
 
 // withLatestDocuments returns a desk that has the newest convention and directories.
 func (i *conventionDesk) withLatestDocuments(ctx context.Context) *conventionDesk {
-	i.mu.Lock()
-	published := i.published
-	i.published = false
-	i.mu.Unlock()
-	if !published {
+	if i.renewed.Swap(true) {
 		return i
 	}
 	s, err := i.Renewed(ctx)
 	if err != nil {
-		i.mu.Lock()
-		i.published = true // fetch the documents again next time
-		i.mu.Unlock()
+		i.renewed.Store(false) // fetch the documents again next time
 		if ctx.Err() == nil && !errors.Is(err, desk.ErrUnreachable) {
 			// every page already reports an unreachable group
 			i.Warn(err)
@@ -189,9 +183,7 @@ func (i *conventionDesk) onEvent(e *desk.Event) {
 	}
 	// Documents may have been published while we were disconnected, even one that renews our key.
 	if e.Type == desk.EventPublished || e.Type == desk.EventLost || e.Type == desk.EventBegin {
-		i.mu.Lock()
-		i.published = true
-		i.mu.Unlock()
+		i.renewed.Store(false)
 	}
 	if e.Type == desk.EventLost || e.Type == desk.EventBegin || e.Kind == hotline.KindQuestion ||
 		officer.TakesSides(e.Kind) {
@@ -221,11 +213,15 @@ func (i *conventionDesk) onConnectionLost(err error) {
 }
 
 func (i *conventionDesk) scheduleRefresh() {
-	for _, to := range []chan struct{}{i.stale, i.grown} {
-		select {
-		case to <- struct{}{}:
-		default:
-		}
+	trySignal(i.stale)
+	trySignal(i.grown)
+}
+
+// trySignal sends on a buffered channel, unless a signal is pending already.
+func trySignal(ch chan<- struct{}) {
+	select {
+	case ch <- struct{}{}:
+	default:
 	}
 }
 
@@ -243,10 +239,7 @@ func (i *conventionDesk) refresh(ctx context.Context) {
 	// Keep the calls and the slow details, which other goroutines may have updated meanwhile.
 	next.Calls, next.slowDetails = i.snapshot.Calls, i.snapshot.slowDetails
 	i.snapshot = next
-	select {
-	case i.refreshed <- struct{}{}:
-	default:
-	}
+	trySignal(i.refreshed)
 }
 
 func (i *conventionDesk) fetchStatus(ctx context.Context, next *snapshot) error {

@@ -12,11 +12,7 @@ import (
 
 // withdrawDraft takes a draft out of the group. It goes to the draft's case, which says what is
 // still owed, or else to Now.
-func withdrawDraft(r *request) (*response, error) {
-	i, err := r.deskInPath()
-	if err != nil {
-		return nil, err
-	}
+func withdrawDraft(r *request, i *conventionDesk) (*response, error) {
 	drafts, _, err := i.Reader().StoredDrafts(r.Context())
 	if err != nil {
 		return nil, err

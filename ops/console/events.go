@@ -25,10 +25,7 @@ func (w *subscribers) notify() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for window := range w.open {
-		select {
-		case window <- struct{}{}:
-		default:
-		}
+		trySignal(window)
 	}
 }
 

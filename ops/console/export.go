@@ -3,6 +3,7 @@ package console
 import (
 	"bytes"
 	"encoding/csv"
+	"net/http"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,22 +14,12 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// download is a file that the console has made for the officer.
-type download struct {
-	name string
-	data []byte
-}
-
 // exportSuffixes holds the end of the file name for each format of downloadExport.
 var exportSuffixes = map[string]string{indicators.MISP: ".misp.json", indicators.STIX: ".stix.json",
 	indicators.XARF: ".xarf.jsonl", "csv": ".csv"}
 
 // downloadExport downloads the observations and indicators of a statement for another tool.
-func downloadExport(r *request) (*response, error) {
-	i, err := r.deskInPath()
-	if err != nil {
-		return nil, err
-	}
+func downloadExport(r *request, i *conventionDesk) (*response, error) {
 	format := r.PathValue("format")
 	if exportSuffixes[format] == "" {
 		return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
@@ -41,16 +32,19 @@ func downloadExport(r *request) (*response, error) {
 	if err != nil {
 		return nil, err
 	}
-	file := &download{name: "hotline-" + string(st.Header.From) + "-" + st.ID.Short() + exportSuffixes[format]}
+	name := "hotline-" + string(st.Header.From) + "-" + st.ID.Short() + exportSuffixes[format]
+	var data []byte
 	switch format {
 	case "csv":
-		file.data, err = encodeCSV(report, st.Header.Status)
+		data, err = encodeCSV(report, st.Header.Status)
 	case indicators.XARF:
-		file.data, err = i.encodeXARF(report)
+		data, err = i.encodeXARF(report)
 	default:
-		file.data, err = indicators.Write(format, report)
+		data, err = indicators.Write(format, report)
 	}
-	return &response{download: file}, err
+	return &response{download: func(w http.ResponseWriter, r *http.Request) {
+		sendAttachment(w, r, name, bytes.NewReader(data))
+	}}, err
 }
 
 // encodeXARF returns a report as a file for a provider, or the reason why there can be none.

@@ -12,11 +12,7 @@ import (
 
 // downloadFile downloads the file attached to a statement. The decrypted copy is removed once it is
 // sent.
-func downloadFile(r *request) (*response, error) {
-	i, err := r.deskInPath()
-	if err != nil {
-		return nil, err
-	}
+func downloadFile(r *request, i *conventionDesk) (*response, error) {
 	dir, err := os.MkdirTemp(i.Settings.Home, "file-*")
 	if err != nil {
 		return nil, err
@@ -25,7 +21,7 @@ func downloadFile(r *request) (*response, error) {
 	if err != nil {
 		return nil, errors.Join(err, os.RemoveAll(dir))
 	}
-	return &response{file: f.Path}, nil
+	return &response{download: func(w http.ResponseWriter, r *http.Request) { sendFile(w, r, f.Path) }}, nil
 }
 
 // sendFile sends a saved file as a download, and removes its directory.

@@ -100,7 +100,7 @@ const shownFor = 10 * time.Minute
 func (c *Console) newFrame(r *request, v *response) *frame {
 	f := &frame{response: v, Language: r.Language(), Notice: unreviewedLanguageNotice(r.Book), Path: r.URL.Path,
 		Several: len(c.current) > 1, Locked: c.lock.isLocked(), Closed: c.Closed,
-		Now: hotline.Time(c.Now().UnixMilli())}
+		Now: r.now()}
 	for _, l := range codebook.Languages {
 		f.Languages = append(f.Languages, language{l, languageNames[l]})
 	}

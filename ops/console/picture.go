@@ -36,7 +36,7 @@ type pictureRow struct {
 
 // pictureView shows what each party saw in a week.
 func pictureView(r *request) (*response, error) {
-	now := hotline.Time(r.console.Now().UnixMilli())
+	now := r.now()
 	week, err := officer.WeekOf(r.FormValue("week"), now)
 	if err != nil {
 		return nil, err
@@ -100,11 +100,7 @@ func pictureRows(p *view.Formatter, list []view.PartyPicture) (rows []pictureRow
 }
 
 // handleSharePicture counts our events of a week, and asks the officer to confirm sending them.
-func handleSharePicture(r *request) (*response, error) {
-	i, err := r.deskInPath()
-	if err != nil {
-		return nil, err
-	}
+func handleSharePicture(r *request, i *conventionDesk) (*response, error) {
 	week, err := officer.WeekOf(r.PostFormValue("week"), i.Time())
 	if err != nil {
 		return nil, err

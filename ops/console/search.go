@@ -84,10 +84,7 @@ func (page *searchPage) addMatches(r *request, i *conventionDesk, text string, s
 	}
 	if !found.Complete {
 		page.Reading = page.Reading || !done
-		select {
-		case i.searched <- struct{}{}:
-		default:
-		}
+		trySignal(i.searched)
 	}
 	p := r.formatter()
 	for _, m := range found.Matches {

@@ -207,11 +207,7 @@ func (r *request) formatDeadline(t hotline.Time) string {
 }
 
 // handleHandover prepares the handover of the desk. The other officer signs the same text.
-func handleHandover(r *request) (*response, error) {
-	i, err := r.deskInPath()
-	if err != nil {
-		return nil, err
-	}
+func handleHandover(r *request, i *conventionDesk) (*response, error) {
 	to := r.PostFormValue("to")
 	m, err := i.Composer().Fill(r.Context(), officer.FormOf(hotline.KindHandover), "",
 		officer.Answers{"releaser": {to}, "text": {officer.Typed(r.PostFormValue("text"))},

@@ -83,11 +83,7 @@ func (r *request) fileProgress(i *conventionDesk, body hotline.Body) *arrival {
 
 // statementView shows a statement and its progress. The URL stays the same from draft to
 // acknowledgement.
-func statementView(r *request) (*response, error) {
-	i, err := r.deskInPath()
-	if err != nil {
-		return nil, err
-	}
+func statementView(r *request, i *conventionDesk) (*response, error) {
 	id := r.PathValue("id")
 	v, st, body, err := i.Reader().Read(r.Context(), id)
 	if st == nil {
@@ -153,19 +149,16 @@ func draftView(r *request, i *conventionDesk, id string, missing error) (*respon
 
 // prepareRelease opens the confirmation page on which this officer countersigns a colleague's
 // draft.
-func prepareRelease(r *request) (*response, error) {
-	i, err := r.deskInPath()
-	if err != nil {
-		return nil, err
-	}
+func prepareRelease(r *request, i *conventionDesk) (*response, error) {
 	d, err := i.Reader().Draft(r.Context(), r.PathValue("id"))
 	if err != nil {
 		return nil, err
 	}
 	args := []string{"officer", i.Self.Name, "kind", r.kindName(d.Statement.Header.Kind), "parties",
 		view.JoinParties(d.Whole().Header.To)}
+	says := r.translate("sign-release", args...)
 	if len(d.Statement.Header.To) == 0 {
-		return r.redirectToDraftConfirmation(i, d, r.translateFormText("sign-log", args...))
+		says = r.translateFormText("sign-log", args...)
 	}
-	return r.redirectToDraftConfirmation(i, d, r.translate("sign-release", args...))
+	return r.redirectToSheet(&confirmation{in: i, Says: says, draft: d}), nil
 }

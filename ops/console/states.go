@@ -138,11 +138,7 @@ type statePage struct {
 const casesOfState = 5
 
 // stateView shows the standing conversation with a state, its line, its contacts and its cases.
-func stateView(r *request) (*response, error) {
-	i, err := r.deskInPath()
-	if err != nil {
-		return nil, err
-	}
+func stateView(r *request, i *conventionDesk) (*response, error) {
 	party := hotline.Party(r.PathValue("party"))
 	talk, err := i.Reader().Conversation(r.Context(), &i.cases, party, r.pageOffset())
 	if err != nil {

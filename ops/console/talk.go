@@ -76,11 +76,7 @@ func (c *messageBox) attachToCase(statement hotline.ID, status hotline.Status, l
 
 // handleSendText signs and sends the text of a message box. Posting twice sends it once. If signing
 // is locked, the confirmation page asks for the passphrase.
-func handleSendText(r *request) (*response, error) {
-	i, err := r.deskInPath()
-	if err != nil {
-		return nil, err
-	}
+func handleSendText(r *request, i *conventionDesk) (*response, error) {
 	s, err := r.confirmationForPostedText(i)
 	if err != nil {
 		return r.renderRefusedText(i, officer.Explain(err)), nil

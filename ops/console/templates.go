@@ -19,39 +19,37 @@ import (
 )
 
 // templates holds every view in one language, by name.
-type templates struct {
-	views map[string]*template.Template
-}
+type templates map[string]*template.Template
 
 // templatesIn returns the views of a language. They are parsed on first use, because an officer
 // needs one language and parsing all six would delay the start.
-var templatesIn = func() map[codebook.Language]func() *templates {
-	m := map[codebook.Language]func() *templates{}
+var templatesIn = func() map[codebook.Language]func() templates {
+	m := map[codebook.Language]func() templates{}
 	for _, l := range codebook.Languages {
-		m[l] = sync.OnceValue(func() *templates { return parseTemplates(codebook.Open(l)) })
+		m[l] = sync.OnceValue(func() templates { return parseTemplates(codebook.Open(l)) })
 	}
 	return m
 }()
 
-func parseTemplates(b *codebook.Book) *templates {
+func parseTemplates(b *codebook.Book) templates {
 	base := template.Must(template.New("base.html").Funcs(templateFuncs(b)).ParseFS(embedded, "html/base.html",
 		"html/parts*.html"))
 	names, err := fs.Glob(embedded, "html/*.html")
 	if err != nil {
 		panic("console: " + err.Error())
 	}
-	t := &templates{map[string]*template.Template{}}
+	t := templates{}
 	for _, name := range names {
 		if short := strings.TrimSuffix(path.Base(name), ".html"); short != "base" &&
 			!strings.HasPrefix(short, "parts") {
-			t.views[short] = template.Must(template.Must(base.Clone()).ParseFS(embedded, name))
+			t[short] = template.Must(template.Must(base.Clone()).ParseFS(embedded, name))
 		}
 	}
 	return t
 }
 
-func (t *templates) write(w io.Writer, f *frame) error {
-	return t.views[f.Name].ExecuteTemplate(w, "base.html", f)
+func (t templates) write(w io.Writer, f *frame) error {
+	return t[f.Name].ExecuteTemplate(w, "base.html", f)
 }
 
 // templateFuncs returns the functions of the templates, in the language of a codebook.

@@ -1,7 +1,6 @@
 package console
 
 import (
-	"bytes"
 	"embed"
 	"io"
 	"io/fs"
@@ -23,11 +22,10 @@ type response struct {
 	Title    string // page title in the reader's language
 	Status   int    // HTTP status; 0 means 200
 	Data     any
-	About    hotline.ID   // the statement or draft that the page shows, if it is only one
-	location string       // if set, redirect to this path
-	cookie   *http.Cookie // cookie to set, or nil
-	file     string       // path of a saved file to send, instead of a template
-	download *download    // a file to send from memory, instead of a template
+	About    hotline.ID       // the statement or draft that the page shows, if it is only one
+	location string           // if set, redirect to this path
+	cookie   *http.Cookie     // cookie to set, or nil
+	download http.HandlerFunc // if set, sends a file instead of a template
 }
 
 // redirect redirects the browser, so that a reload does not repeat a POST.
@@ -61,36 +59,50 @@ func (r *request) deskInPath() (*conventionDesk, error) {
 	return nil, officer.Say(hotline.CodeNotFound, "", "unknown-instrument", "name", r.PathValue("instrument"))
 }
 
+// viewFunc answers a request.
+type viewFunc func(*request) (*response, error)
+
+// withDesk adapts a view that needs the desk of the convention in the URL's path.
+func withDesk(show func(*request, *conventionDesk) (*response, error)) viewFunc {
+	return func(r *request) (*response, error) {
+		i, err := r.deskInPath()
+		if err != nil {
+			return nil, err
+		}
+		return show(r, i)
+	}
+}
+
 // routes lists the function of each view by its pattern.
-func (c *Console) routes() map[string]func(*request) (*response, error) {
-	return map[string]func(*request) (*response, error){
+func (c *Console) routes() map[string]viewFunc {
+	return map[string]viewFunc{
 		"GET /{$}":                               nowView,
 		"GET /board":                             nowView,
 		"GET /system":                            systemView,
 		"GET /cases":                             casesView,
-		"GET /case/{instrument}/{party}/{id}":    caseView,
+		"GET /case/{instrument}/{party}/{id}":    withDesk(caseView),
 		"GET /search":                            searchView,
 		"GET /picture":                           pictureView,
-		"POST /picture/{instrument}":             handleSharePicture,
+		"POST /picture/{instrument}":             withDesk(handleSharePicture),
 		"GET /shift":                             shiftView,
-		"POST /shift/{instrument}":               handleHandover,
-		"GET /acknowledge/{instrument}/{id}":     prepareAcknowledgement,
-		"GET /review/{instrument}/{party}":       prepareBulkAcknowledgement,
+		"POST /shift/{instrument}":               withDesk(handleHandover),
+		"GET /acknowledge/{instrument}/{id}":     withDesk(prepareAcknowledgement),
+		"GET /review/{instrument}/{party}":       withDesk(prepareBulkAcknowledgement),
 		"GET /sheet/{sheet}":                     confirmationView,
 		"POST /sheet/{sheet}":                    handleSignAndSend,
-		"GET /statement/{instrument}/{id}":       statementView,
-		"GET /file/{instrument}/{id}":            downloadFile,
-		"GET /release/{instrument}/{id}":         prepareRelease,
-		"POST /withdraw/{instrument}/{id}":       withdrawDraft,
+		"GET /statement/{instrument}/{id}":       withDesk(statementView),
+		"GET /file/{instrument}/{id}":            withDesk(downloadFile),
+		"GET /release/{instrument}/{id}":         withDesk(prepareRelease),
+		"POST /withdraw/{instrument}/{id}":       withDesk(withdrawDraft),
 		"GET /write":                             formListView,
 		"GET /write/{instrument}/{kind}":         formView,
 		"POST /write/{instrument}/{kind}":        submitForm,
 		"POST /language":                         handleSetLanguage,
 		"POST /lock":                             handleLock,
-		"GET /export/{instrument}/{id}/{format}": downloadExport,
+		"GET /export/{instrument}/{id}/{format}": withDesk(downloadExport),
 		"GET /states":                            statesView,
-		"GET /state/{instrument}/{party}":        stateView,
-		"POST /talk/{instrument}":                handleSendText,
+		"GET /state/{instrument}/{party}":        withDesk(stateView),
+		"POST /talk/{instrument}":                withDesk(handleSendText),
 		"GET /warn":                              warningFormView,
 		"GET /warn/{instrument}":                 warningFormView,
 		"POST /warn/{instrument}":                submitWarning,
@@ -120,7 +132,7 @@ func (c *Console) handler() http.Handler {
 }
 
 // respond runs a view and writes its response, or an error page.
-func (c *Console) respond(w http.ResponseWriter, r *http.Request, show func(*request) (*response, error)) {
+func (c *Console) respond(w http.ResponseWriter, r *http.Request, show viewFunc) {
 	in := &request{Request: r, Book: c.codebookFor(r), console: c}
 	v, err := show(in)
 	if err != nil {
@@ -133,12 +145,8 @@ func (c *Console) respond(w http.ResponseWriter, r *http.Request, show func(*req
 		http.Redirect(w, r, v.location, http.StatusSeeOther)
 		return
 	}
-	if v.file != "" {
-		sendFile(w, r, v.file)
-		return
-	}
 	if v.download != nil {
-		sendAttachment(w, r, v.download.name, bytes.NewReader(v.download.data))
+		v.download(w, r)
 		return
 	}
 	var page strings.Builder

@@ -138,10 +138,9 @@ func submitWarning(r *request) (*response, error) {
 	case failure != nil || w.Err() != nil || slices.ContainsFunc(w.Missing, needsUnlistedTargetsAnswer):
 		return r.renderWarning(i, u, true, nil)
 	case len(w.Steps) == 0: // An earlier attempt has already signed every statement of the warning.
-		return redirect(casePath(i, w.Case)), r.console.unsent.remove(u)
+		return redirect(i.casePath(*w.Case)), r.console.unsent.remove(u)
 	}
-	s := &confirmation{in: i, warning: &plannedWarning{Warning: w, form: u}}
-	return redirect("/sheet/" + r.console.confirmations.add(s).Key), nil
+	return r.redirectToSheet(&confirmation{in: i, warning: &plannedWarning{Warning: w, form: u}}), nil
 }
 
 // findPreviewedWarning returns the warning that the form showed when the officer pressed its button
@@ -161,10 +160,6 @@ func (r *request) findPreviewedWarning(u *unsentForm) *confirmation {
 // belong to the addressee. Going on without an answer would silently withhold those targets.
 func needsUnlistedTargetsAnswer(q officer.Question) bool {
 	return q.Name == "target" && len(q.Usual) == 0
-}
-
-func casePath(i *conventionDesk, in *hotline.CaseID) string {
-	return "/case/" + i.Name + "/" + in.Key()
 }
 
 // planWarningFromForm plans the warning of a form. If its hit has left the queue, the form goes on
@@ -249,8 +244,8 @@ func (r *request) renderWarning(i *conventionDesk, u *unsentForm, tried bool, st
 	if len(w.Questions) == 0 && failure != nil {
 		return nil, cmp.Or(stopped, error(failure))
 	}
-	d := &warnPage{commonFormData: r.newCommonFormData(u), Desks: r.console.conventionsOpenToWarnings(), Claims: w.Claims(r.Book),
-		Traffic: view.NewTrafficTable(w.Traffic, maxFormRows, r.now())}
+	d := &warnPage{commonFormData: r.newCommonFormData(u), Desks: r.console.conventionsOpenToWarnings(),
+		Claims: w.Claims(r.Book), Traffic: view.NewTrafficTable(w.Traffic, maxFormRows, r.now())}
 	if w.Hit != nil {
 		d.Hit = r.newHitRow(w.Hit)
 	}
@@ -260,7 +255,7 @@ func (r *request) renderWarning(i *conventionDesk, u *unsentForm, tried bool, st
 		d.HitGone = r.translate("warn-hit-kept")
 	}
 	if len(w.Done) > 0 {
-		d.Case = casePath(i, w.Case)
+		d.Case = i.casePath(*w.Case)
 	}
 	if u.About == "" {
 		d.Open = slices.DeleteFunc(r.console.unsent.list(), func(x *unsentForm) bool {
@@ -413,7 +408,7 @@ func (d *warnPage) addAlertPreview(r *request, i *conventionDesk, w *officer.War
 		d.Failure == nil && d.Misdirected == "" && d.Preview.Language == r.Language() &&
 		!r.console.lock.isLockedForConvention(i.Name) {
 		s := r.console.previewedWarnings.add(&confirmation{in: i, warning: &plannedWarning{Warning: w, form: d.Unsent}})
-		d.Whole = r.newWarningReview(s, nil)
+		d.Whole = r.newWarningReview(s, r.newSignButton(s, nil))
 	}
 	d.Follows = r.listConsequences(w)
 	n := slices.IndexFunc(w.Steps, func(s officer.WarningStep) bool {

@@ -2,7 +2,6 @@ package console
 
 import (
 	"maps"
-	"net/http"
 	"net/netip"
 	"slices"
 
@@ -119,18 +118,10 @@ type addressedAlert struct {
 	*statementLayout
 }
 
-// renderWarningReview shows every statement of a warning, and all that follows from signing them.
-func renderWarningReview(r *request, s *confirmation, failure *officer.Failure) *response {
-	v := &response{Name: "warn-review", Title: r.translateFormText("warn-review"), Data: r.newWarningReview(s, failure)}
-	if failure != nil {
-		v.Status = http.StatusUnprocessableEntity
-	}
-	return v
-}
-
-func (r *request) newWarningReview(s *confirmation, failure *officer.Failure) *warningReviewPage {
+// newWarningReview lays out every statement of a warning, and all that follows from signing them.
+func (r *request) newWarningReview(s *confirmation, button signButton) *warningReviewPage {
 	w, p := s.warning, r.formatter()
-	d := &warningReviewPage{signButton: r.newSignButton(s, failure), Back: w.form.Place(),
+	d := &warningReviewPage{signButton: button, Back: w.form.Place(),
 		Act: r.translateFormText("warn-sign-below"), Follows: r.listConsequences(w.Warning), Claims: w.Claims(r.Book),
 		Cautions: r.capitalizeAndShortenTimes(s.in.Reader().Cautions(r.Context(), p, w.Warning))}
 	d.Misdirected = r.describeWrongAddressee(w.Warning)
@@ -183,7 +174,7 @@ func signWarning(r *request, s *confirmation) (*response, error) {
 	i.refreshAfterSigning(r.Context())
 	if err == nil {
 		r.console.deleteForm(w.form)
-		return s.finish(casePath(i, w.Case)), nil
+		return s.finish(i.casePath(*w.Case)), nil
 	}
 	if len(sent) > 0 && w.form.warningSourceID() == "" {
 		// Store the form under its new case. Otherwise a retry with changed words would open a

@@ -102,10 +102,7 @@ func formView(r *request) (*response, error) {
 	if f.About != "" && u.About == "" && (f.Kind != hotline.KindDetection || !r.URL.Query().Has("about")) {
 		return subjectsView(r, i, f)
 	}
-	if found := r.console.unsent.find(u); found != nil {
-		u = found
-	}
-	return r.renderForm(i, f, u, nil)
+	return r.renderForm(i, f, cmp.Or(r.console.unsent.find(u), u), nil)
 }
 
 // subjects is the data of the page on which the officer picks the statement or hit that a form is
