@@ -325,13 +325,14 @@ func (c *Convention) checkTexts() error {
 	if err := checkText("name", c.Name, 200); err != nil {
 		return err
 	}
-	if err := checkInstrumentTexts(c.Questions, c.Always); err != nil {
+	if err := checkDecisionTexts(c.Questions, c.Always); err != nil {
 		return err
 	}
 	return c.checkTranslations()
 }
 
-func checkInstrumentTexts(questions, always []string) error {
+// checkDecisionTexts checks the decision questions and the always-notifiable items.
+func checkDecisionTexts(questions, always []string) error {
 	for _, list := range []struct {
 		name  string
 		texts []string

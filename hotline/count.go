@@ -111,7 +111,7 @@ func CountPositions(question *Statement, asks *Question, c *Convention, said []S
 		n.Options = append(n.Options, OptionCount{Text: text, Parties: []Party{}})
 	}
 	if h.Digest != nil {
-		said = n.prepareQuestionToAll(question, c, said)
+		said = n.prepareAllPartyCount(question, c, said)
 	}
 	parts := map[ID]bool{question.ID: true}
 	for _, s := range said {
@@ -126,7 +126,7 @@ func CountPositions(question *Statement, asks *Question, c *Convention, said []S
 		case last != nil && last.State == StandUnread:
 			unread++
 		case last != nil || p == h.From:
-		case n.wasDeliveredInTime(p, parts, said):
+		case n.hadQuestionInTime(p, parts, said):
 			n.Silent = append(n.Silent, p)
 		default:
 			n.Unreached = append(n.Unreached, p)
@@ -143,10 +143,10 @@ func CountPositions(question *Statement, asks *Question, c *Convention, said []S
 	return n
 }
 
-// wasDeliveredInTime reports whether p provably had the question before it closed: p logged it, or
+// hadQuestionInTime reports whether p provably had the question before it closed: p logged it, or
 // another party logged p's answer. For a party without a log, which gives no receipts, only an
 // answer is proof.
-func (n *Count) wasDeliveredInTime(p Party, parts map[ID]bool, said []Said) bool {
+func (n *Count) hadQuestionInTime(p Party, parts map[ID]bool, said []Said) bool {
 	if !slices.ContainsFunc(said, func(s Said) bool { return parts[s.Statement.ID] }) {
 		return true
 	}

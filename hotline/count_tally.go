@@ -19,10 +19,10 @@ type TallyCheck struct {
 	Unfounded []Party `json:"unfounded,omitempty"`
 }
 
-// prepareQuestionToAll prepares n for counting a question to all parties. Only the asker's log
+// prepareAllPartyCount prepares n for counting a question to all parties. Only the asker's log
 // decides whether another party's position came in time, so it returns said without the sightings
 // of those positions in other logs.
-func (n *Count) prepareQuestionToAll(question *Statement, c *Convention, said []Said) []Said {
+func (n *Count) prepareAllPartyCount(question *Statement, c *Convention, said []Said) []Said {
 	h := &question.Header
 	n.Digest, n.Asked, n.Partial = h.Digest.String(), nil, true
 	for _, m := range c.Parties {

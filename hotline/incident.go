@@ -91,31 +91,31 @@ func isValidIndicatorValue(indicatorType, v string) bool {
 	return true
 }
 
-// descriptiveFields holds the fields that suite 3 adds to both Facts and Inquiry: title, ticket
+// incidentDetails holds the fields that suite 3 adds to both Facts and Inquiry: title, ticket
 // number, classification and typed indicators.
-type descriptiveFields struct {
+type incidentDetails struct {
 	title, ticket      string
 	incident, severity uint8
 	typed              []Indicator
 	advice, taken      []uint16
 }
 
-func (f *Facts) descriptiveFields() descriptiveFields {
-	return descriptiveFields{f.Title, f.Ticket, f.Incident, f.Severity, f.Typed, f.Advice, f.Taken}
+func (f *Facts) incidentDetails() incidentDetails {
+	return incidentDetails{f.Title, f.Ticket, f.Incident, f.Severity, f.Typed, f.Advice, f.Taken}
 }
 
-func (i *Inquiry) descriptiveFields() descriptiveFields {
-	return descriptiveFields{title: i.Title, ticket: i.Ticket, incident: i.Incident, severity: i.Severity,
+func (i *Inquiry) incidentDetails() incidentDetails {
+	return incidentDetails{title: i.Title, ticket: i.Ticket, incident: i.Incident, severity: i.Severity,
 		typed: i.Typed}
 }
 
-// descriptiveFieldsOf returns the descriptive fields of a body, or the zero value if its kind has
+// incidentDetailsOf returns the incident details of a body, or the zero value if its kind has
 // none.
-func descriptiveFieldsOf(b Body) descriptiveFields {
+func incidentDetailsOf(b Body) incidentDetails {
 	var f *Facts
 	switch b := b.(type) {
 	case *Inquiry:
-		return b.descriptiveFields()
+		return b.incidentDetails()
 	case *Assessment:
 		f = &b.Facts
 	case *Alert:
@@ -132,12 +132,12 @@ func descriptiveFieldsOf(b Body) descriptiveFields {
 		f = b.Facts
 	}
 	if f == nil {
-		return descriptiveFields{}
+		return incidentDetails{}
 	}
-	return f.descriptiveFields()
+	return f.incidentDetails()
 }
 
-func (d descriptiveFields) validate() error {
+func (d incidentDetails) validate() error {
 	switch {
 	case len(d.typed) > MaxIndicators:
 		return Refuse(CodeTooLarge, "%d typed indicators, at most %d", len(d.typed), MaxIndicators)

@@ -285,7 +285,7 @@ var FactCodes = map[string][]string{
 
 // Validate refuses unknown codes, unsorted sectors, and lists and texts over their limits.
 func (f *Facts) Validate() error {
-	if err := f.descriptiveFields().validate(); err != nil {
+	if err := f.incidentDetails().validate(); err != nil {
 		return err
 	}
 	for _, c := range []struct {

@@ -50,7 +50,7 @@ type Inquiry struct {
 
 // Validate checks all fields, and refuses an inquiry without a question.
 func (i *Inquiry) Validate() error {
-	if err := i.descriptiveFields().validate(); err != nil {
+	if err := i.incidentDetails().validate(); err != nil {
 		return err
 	}
 	if err := i.Traffic.Validate(); err != nil {

@@ -11,8 +11,8 @@ const deep = 24 << 10
 //go:noinline
 func Deep() {
 	var room [deep]byte
-	keepOnStack(&room)
+	touchStackBuffer(&room)
 }
 
 //go:noinline
-func keepOnStack(room *[deep]byte) { room[0] = 1 } // keeps the compiler from optimizing room away
+func touchStackBuffer(room *[deep]byte) { room[0] = 1 } // so that room is not optimized away

@@ -118,44 +118,44 @@ func (t Traffic) truncatedTo(n int) Traffic {
 	return t
 }
 
-// trafficFields points to the fields in which a body can hold traffic rows. From suite 3 on they go
-// into typed; earlier suites carry them as lines in indicators or text.
-type trafficFields struct {
+// trafficFieldRefs points to the fields in which a body can hold traffic rows. From suite 3 on they
+// go into typed; earlier suites carry them as lines in indicators or text.
+type trafficFieldRefs struct {
 	typed      **Traffic
 	indicators *[]string
 	text       *string
 }
 
-func trafficFieldsOf(b Body) trafficFields {
+func trafficFieldRefsOf(b Body) trafficFieldRefs {
 	switch b := b.(type) {
 	case *Detection:
-		return trafficFields{&b.Traffic, nil, &b.Text}
+		return trafficFieldRefs{&b.Traffic, nil, &b.Text}
 	case *Assessment:
-		return trafficFields{&b.Traffic, &b.Facts.Indicators, nil}
+		return trafficFieldRefs{&b.Traffic, &b.Facts.Indicators, nil}
 	case *Alert:
-		return trafficFields{&b.Traffic, &b.Facts.Indicators, nil}
+		return trafficFieldRefs{&b.Traffic, &b.Facts.Indicators, nil}
 	case *Supplement:
-		return trafficFields{&b.Traffic, &b.Facts.Indicators, nil}
+		return trafficFieldRefs{&b.Traffic, &b.Facts.Indicators, nil}
 	case *Progress:
-		return trafficFields{&b.Traffic, nil, &b.Text}
+		return trafficFieldRefs{&b.Traffic, nil, &b.Text}
 	case *Final:
-		return trafficFields{&b.Traffic, &b.Facts.Indicators, nil}
+		return trafficFieldRefs{&b.Traffic, &b.Facts.Indicators, nil}
 	case *Information:
 		if b.Facts != nil {
-			return trafficFields{&b.Traffic, &b.Facts.Indicators, &b.Text}
+			return trafficFieldRefs{&b.Traffic, &b.Facts.Indicators, &b.Text}
 		}
-		return trafficFields{&b.Traffic, nil, &b.Text}
+		return trafficFieldRefs{&b.Traffic, nil, &b.Text}
 	case *Inquiry:
-		return trafficFields{&b.Traffic, &b.Indicators, nil}
+		return trafficFieldRefs{&b.Traffic, &b.Indicators, nil}
 	case *ThirdPartyReport:
-		return trafficFields{&b.Traffic, &b.Facts.Indicators, nil}
+		return trafficFieldRefs{&b.Traffic, &b.Facts.Indicators, nil}
 	}
-	return trafficFields{}
+	return trafficFieldRefs{}
 }
 
 // structuredTrafficField returns the field that suite 3 adds to a body, or nil.
 func structuredTrafficField(b Body) *Traffic {
-	if p := trafficFieldsOf(b); p.typed != nil {
+	if p := trafficFieldRefsOf(b); p.typed != nil {
 		return *p.typed
 	}
 	return nil
@@ -168,7 +168,7 @@ func TrafficOf(b Body) Traffic {
 		return t.truncatedTo(len(t.Rows))
 	}
 	var lines []string
-	p := trafficFieldsOf(b)
+	p := trafficFieldRefsOf(b)
 	if p.indicators != nil {
 		lines = append(lines, *p.indicators...)
 	}
@@ -187,7 +187,7 @@ func TrafficOf(b Body) Traffic {
 // notify; target addresses are refused if there is more than one. After an error the body is
 // unchanged.
 func (c *Convention) SetTraffic(b Body, t Traffic, readers []Party) error {
-	p := trafficFieldsOf(b)
+	p := trafficFieldRefsOf(b)
 	t = t.truncatedTo(MaxTrafficRows)
 	empty := len(t.Rows) == 0 && t.Omitted == 0
 	if !empty {
@@ -222,11 +222,11 @@ func (c *Convention) SetTraffic(b Body, t Traffic, readers []Party) error {
 		}
 		indicators = append(indicators, lines...)
 	}
-	p.setPresentFields(typed, indicators, strings.Join(text, "\n"))
+	p.writeToBody(typed, indicators, strings.Join(text, "\n"))
 	return nil
 }
 
-func (p trafficFields) setPresentFields(typed *Traffic, indicators []string, text string) {
+func (p trafficFieldRefs) writeToBody(typed *Traffic, indicators []string, text string) {
 	if p.typed != nil {
 		*p.typed = typed
 	}

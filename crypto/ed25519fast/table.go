@@ -104,7 +104,7 @@ func newTableForKey(key string) (*tableBuilder, error) {
 }
 
 // addRow adds one row, and reports whether the table is complete.
-func (b *tableBuilder) addRow() bool {
+func (b *tableBuilder) addRow() (complete bool) {
 	base := b.next.toAffine(new(field.Element).Invert(&b.next.z))
 	var row [128]extendedPoint
 	p := identityPoint()

@@ -18,19 +18,19 @@ func Create(path string, data []byte, mode fs.FileMode) error {
 	if _, err := os.Lstat(path); err == nil {
 		return &fs.PathError{Op: "create", Path: path, Err: fs.ErrExist}
 	}
-	return writeAtomically("create", path, data, mode, func(whole string) error {
-		return linkOrCopyExclusive(whole, path, data, mode)
+	return writeViaTempFile("create", path, data, mode, func(tmp string) error {
+		return linkOrCopyExclusive(tmp, path, data, mode)
 	})
 }
 
 // Replace is like Create, but atomically replaces an existing file.
 func Replace(path string, data []byte, mode fs.FileMode) error {
-	return writeAtomically("replace", path, data, mode, func(whole string) error { return os.Rename(whole, path) })
+	return writeViaTempFile("replace", path, data, mode, func(tmp string) error { return os.Rename(tmp, path) })
 }
 
-// writeAtomically writes data to a temporary file next to path, and then calls the function named
+// writeViaTempFile writes data to a temporary file next to path, and then calls the function named
 // to move that file into place.
-func writeAtomically(verb, path string, data []byte, mode fs.FileMode, named func(whole string) error) error {
+func writeViaTempFile(verb, path string, data []byte, mode fs.FileMode, install func(tmp string) error) error {
 	f, err := os.CreateTemp(filepath.Dir(path), ".new-")
 	if err != nil {
 		return fmt.Errorf("%s %s: %w", verb, path, err)
@@ -44,7 +44,7 @@ func writeAtomically(verb, path string, data []byte, mode fs.FileMode, named fun
 	}
 	err = errors.Join(err, f.Chmod(mode), f.Sync(), f.Close())
 	if err == nil {
-		err = named(f.Name())
+		err = install(f.Name())
 	}
 	if err == nil {
 		err = SyncDir(filepath.Dir(path))
@@ -57,8 +57,8 @@ func writeAtomically(verb, path string, data []byte, mode fs.FileMode, named fun
 
 // linkOrCopyExclusive hard-links a finished temporary file to path, and fails if path exists. On a
 // medium without hard links, such as a USB stick, it writes a second copy instead.
-func linkOrCopyExclusive(whole, path string, data []byte, mode fs.FileMode) error {
-	err := os.Link(whole, path)
+func linkOrCopyExclusive(tmp, path string, data []byte, mode fs.FileMode) error {
+	err := os.Link(tmp, path)
 	if err == nil || errors.Is(err, fs.ErrExist) {
 		return err
 	}

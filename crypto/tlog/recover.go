@@ -214,14 +214,14 @@ func (s *Store) appendRecoveredLeaves(leaves []Hash, bundled bool) error {
 }
 
 // replayEdgeFile adds the entries of edge file n to the tree. It returns true if the log ends
-// there, and false if the file was full and has become a bundle. unbundled is the reason why bundle
+// there, and false if the file was full and has become a bundle. bundleErr is the reason why bundle
 // n itself could not be read.
-func (s *Store) replayEdgeFile(n uint64, promised []Hash, unbundled error) (bool, error) {
+func (s *Store) replayEdgeFile(n uint64, promised []Hash, bundleErr error) (logEnds bool, err error) {
 	f, err := os.OpenFile(s.fullPath(edgeFilePath(n)), os.O_RDWR, 0)
 	if errors.Is(err, os.ErrNotExist) {
 		if len(promised) > 0 {
 			return true, corruptionError(edgeFilePath(n), "missing, with %d entries that were made durable (%v)",
-				len(promised), unbundled)
+				len(promised), bundleErr)
 		}
 		return true, s.createEdgeFile(n)
 	}
