@@ -205,55 +205,31 @@ func parseBody(payload []byte) (sealedBody, error) {
 	if len(payload) > maxSealed {
 		return body, fmt.Errorf("%w: sealed body of %d bytes, at most %d", ErrTooLarge, len(payload), maxSealed)
 	}
-	r := cborReader{payload}
-	if err := r.expectHead(majorMap, 2, "a map of 2"); err != nil {
-		return body, err
-	}
-	if err := r.expectHead(majorUint, 1, "key 1"); err != nil {
-		return body, err
-	}
-	var err error
-	if body.ciphertext, err = r.readString(majorBytes, "a ciphertext"); err != nil {
-		return body, err
-	}
+	r := cborReader{b: payload}
+	r.expectHead(majorMap, 2, "a map of 2")
+	r.expectHead(majorUint, 1, "key 1")
+	body.ciphertext = r.readString(majorBytes, "a ciphertext")
 	if n := len(body.ciphertext) - gcmTag; n < minPadded || n > maxPadded || n != paddedSize(n) {
-		return body, malformedError("the ciphertext is not of a size class")
+		r.fail("the ciphertext is not of a size class")
 	}
-	if err := r.expectHead(majorUint, 2, "key 2"); err != nil {
-		return body, err
-	}
+	r.expectHead(majorUint, 2, "key 2")
 	body.list = r.b
-	n, err := r.readArrayLen(1, MaxRecipients, "1 to 64 addressees")
-	if err != nil {
-		return body, err
-	}
-	body.entries = make([]addresseeEntry, n)
+	body.entries = make([]addresseeEntry, r.readArrayLen(1, MaxRecipients, "1 to 64 addressees"))
 	for i := range body.entries {
-		if err := r.readAddressee(&body.entries[i]); err != nil {
-			return body, err
-		}
+		body.entries[i] = r.readAddressee()
 	}
-	return body, r.expectEnd()
+	return body, r.finish()
 }
 
-func (r *cborReader) readAddressee(e *addresseeEntry) error {
-	if err := r.expectHead(majorArray, 3, "an addressee as an array of 3"); err != nil {
-		return err
-	}
-	var err error
-	if e.party, err = r.readString(majorText, "a party"); err != nil {
-		return err
-	}
-	if e.id, err = r.readString(majorBytes, "a key id"); err != nil {
-		return err
-	}
-	if e.sealed, err = r.readString(majorBytes, "a sealed key"); err != nil {
-		return err
-	}
+func (r *cborReader) readAddressee() (e addresseeEntry) {
+	r.expectHead(majorArray, 3, "an addressee as an array of 3")
+	e.party = r.readString(majorText, "a party")
+	e.id = r.readString(majorBytes, "a key id")
+	e.sealed = r.readString(majorBytes, "a sealed key")
 	if !isValidPartyCode(e.party) || len(e.id) != len(keys.ID{}) || len(e.sealed) != sealedKeySize {
-		return malformedError("the party, key id or sealed key of an addressee is out of bounds")
+		r.fail("the party, key id or sealed key of an addressee is out of bounds")
 	}
-	return nil
+	return e
 }
 
 // Recipients returns the addressees of a payload, in order. Only OpenBody proves that the list is

@@ -2,6 +2,7 @@ package seal
 
 import (
 	"bytes"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"math"
@@ -43,27 +44,44 @@ const (
 func malformedError(what string) error { return fmt.Errorf("%w: %s", ErrMalformed, what) }
 
 // cborReader decodes CBOR items from the front of b. Each method refuses an item that is not in its
-// shortest form.
-type cborReader struct{ b []byte }
+// shortest form. The reader keeps its first error and then has no input left, so a parser may read
+// on and take the error from finish. Values read after an error are meaningless.
+type cborReader struct {
+	b   []byte
+	err error
+}
+
+// check records err, unless it is nil or there is an earlier error.
+func (r *cborReader) check(err error) {
+	if err != nil && r.err == nil {
+		r.b, r.err = nil, err
+	}
+}
+
+// fail records that the input is malformed, unless there is an earlier error.
+func (r *cborReader) fail(what string) {
+	if r.err == nil {
+		r.check(malformedError(what))
+	}
+}
 
 // readHead reads the head of an item: its major type and argument.
-func (r *cborReader) readHead() (major byte, arg uint64, err error) {
+func (r *cborReader) readHead() (major byte, arg uint64) {
 	if len(r.b) == 0 {
-		return 0, 0, malformedError("it ends too early")
+		r.fail("it ends too early")
+		return 0, 0
 	}
 	major, info := r.b[0]>>5, r.b[0]&31
+	r.b = r.b[1:]
 	if info < 24 {
-		r.b = r.b[1:]
-		return major, uint64(info), nil
+		return major, uint64(info)
 	}
 	if info > 27 {
-		return 0, 0, malformedError("indefinite length or reserved head")
+		r.fail("indefinite length or reserved head")
+		return 0, 0
 	}
-	size := 1 << (info - 24)
-	if len(r.b) < 1+size {
-		return 0, 0, malformedError("it ends too early")
-	}
-	for _, c := range r.b[1 : 1+size] {
+	size := uint64(1) << (info - 24)
+	for _, c := range r.readBytes(size) {
 		arg = arg<<8 | uint64(c)
 	}
 	shortest := arg >= 24
@@ -71,164 +89,132 @@ func (r *cborReader) readHead() (major byte, arg uint64, err error) {
 		shortest = arg>>(4*size) != 0
 	}
 	if !shortest {
-		return 0, 0, malformedError("a head is not in its shortest form")
+		r.fail("a head is not in its shortest form")
+		return 0, 0
 	}
-	r.b = r.b[1+size:]
-	return major, arg, nil
+	return major, arg
 }
 
 // expectHead reads a head that must have this type and argument.
-func (r *cborReader) expectHead(major byte, arg uint64, what string) error {
-	m, a, err := r.readHead()
-	if err != nil {
-		return err
+func (r *cborReader) expectHead(major byte, arg uint64, what string) {
+	if r.readArgument(major, what) != arg {
+		r.fail("want " + what)
 	}
-	if m != major || a != arg {
-		return malformedError("want " + what)
+}
+
+// readArgument reads a head that must have this type, and returns its argument.
+func (r *cborReader) readArgument(major byte, what string) uint64 {
+	m, arg := r.readHead()
+	if m != major {
+		r.fail("want " + what)
 	}
-	return nil
+	return arg
 }
 
 // readString reads a byte or text string, and returns a part of the input.
-func (r *cborReader) readString(major byte, what string) ([]byte, error) {
-	m, n, err := r.readHead()
-	if err != nil {
-		return nil, err
-	}
-	if m != major {
-		return nil, malformedError("want " + what)
-	}
-	return r.readBytes(n)
+func (r *cborReader) readString(major byte, what string) []byte {
+	return r.readBytes(r.readArgument(major, what))
 }
 
-func (r *cborReader) readBytes(n uint64) ([]byte, error) {
+func (r *cborReader) readBytes(n uint64) []byte {
 	if n > uint64(len(r.b)) {
-		return nil, malformedError("it ends too early")
+		r.fail("it ends too early")
+		return nil
 	}
 	s := r.b[:n:n]
 	r.b = r.b[n:]
-	return s, nil
-}
-
-// readInt reads a signed integer that fits 64 bits.
-func (r *cborReader) readInt(what string) (int64, error) {
-	m, n, err := r.readHead()
-	if err != nil {
-		return 0, err
-	}
-	if m > majorNint || n > math.MaxInt64 {
-		return 0, malformedError("want " + what)
-	}
-	if m == majorNint {
-		return -1 - int64(n), nil
-	}
-	return int64(n), nil
+	return s
 }
 
 // readArrayLen reads the head of an array of at least low and at most high elements.
-func (r *cborReader) readArrayLen(low, high uint64, what string) (int, error) {
-	m, n, err := r.readHead()
-	if err != nil {
-		return 0, err
+func (r *cborReader) readArrayLen(low, high uint64, what string) int {
+	n := r.readArgument(majorArray, what)
+	if r.err != nil || n < low || n > high {
+		r.fail("want " + what)
+		return 0
 	}
-	if m != majorArray || n < low || n > high {
-		return 0, malformedError("want " + what)
-	}
-	return int(n), nil
+	return int(n)
 }
 
-func (r *cborReader) expectEnd() error {
+// finish refuses further input, and returns the reader's first error.
+func (r *cborReader) finish() error {
 	if len(r.b) != 0 {
-		return malformedError("bytes follow the end")
+		r.fail("bytes follow the end")
 	}
-	return nil
+	return r.err
 }
 
 // checkCanonicalMap checks that b is one non-empty CBOR map in deterministic encoding, within
 // MaxNesting, MaxElements and MaxPairs. An empty map is refused because COSE allows two encodings
 // for it (RFC 9052 section 3).
 func checkCanonicalMap(b []byte, what string) error {
-	r := cborReader{b}
+	r := cborReader{b: b}
 	if len(b) == 0 || b[0]>>5 != majorMap || b[0] == majorMap<<5 {
 		return malformedError(what + " is not a map with content")
 	}
-	if err := r.validateAndSkipItem(MaxNesting); err != nil {
-		return fmt.Errorf("%s: %w", what, err)
+	r.validateAndSkipItem(MaxNesting)
+	if r.err != nil {
+		return fmt.Errorf("%s: %w", what, r.err)
 	}
-	return r.expectEnd()
+	return r.finish()
 }
 
 // validateAndSkipItem checks the encoding of one CBOR item and discards it. depth is the number of
 // nesting levels still allowed.
-func (r *cborReader) validateAndSkipItem(depth int) error {
-	major, arg, err := r.readHead()
-	if err != nil {
-		return err
-	}
-	switch major {
+func (r *cborReader) validateAndSkipItem(depth int) {
+	switch major, arg := r.readHead(); major {
 	case majorUint, majorNint:
 		if arg > math.MaxInt64 {
-			return malformedError("integer does not fit 64 bits with sign")
+			r.fail("integer does not fit 64 bits with sign")
 		}
-		return nil
 	case majorBytes:
-		_, err = r.readBytes(arg)
-		return err
+		r.readBytes(arg)
 	case majorText:
-		text, err := r.readBytes(arg)
-		if err == nil && !utf8.Valid(text) {
-			return malformedError("text is not UTF-8")
+		if !utf8.Valid(r.readBytes(arg)) {
+			r.fail("text is not UTF-8")
 		}
-		return err
 	case majorArray:
-		return r.skipArray(arg, depth)
+		r.skipArray(arg, depth)
 	case majorMap:
-		return r.skipMap(arg, depth)
-	case majorSimple:
-		if arg >= simpleFalse && arg <= simpleNull {
-			return nil
+		r.skipMap(arg, depth)
+	default:
+		if major != majorSimple || arg < simpleFalse || arg > simpleNull {
+			r.fail("tag, floating point number or unassigned value")
 		}
 	}
-	return malformedError("tag, floating point number or unassigned value")
 }
 
-func (r *cborReader) skipArray(n uint64, depth int) error {
+func (r *cborReader) skipArray(n uint64, depth int) {
 	if depth == 0 || n > MaxElements {
-		return malformedError("too deep or too many elements")
+		r.fail("too deep or too many elements")
+		return
 	}
 	for range n {
-		if err := r.validateAndSkipItem(depth - 1); err != nil {
-			return err
-		}
+		r.validateAndSkipItem(depth - 1)
 	}
-	return nil
 }
 
 // skipMap demands keys in ascending bytewise order (RFC 8949 section 4.2.1), so no key is repeated.
 // Keys are integers or text.
-func (r *cborReader) skipMap(n uint64, depth int) error {
+func (r *cborReader) skipMap(n uint64, depth int) {
 	if depth == 0 || n > MaxPairs {
-		return malformedError("too deep or too many pairs")
+		r.fail("too deep or too many pairs")
+		return
 	}
 	var last []byte
 	for range n {
 		start := r.b
 		if len(start) > 0 && start[0]>>5 != majorUint && start[0]>>5 != majorNint && start[0]>>5 != majorText {
-			return malformedError("map key is neither integer nor text")
+			r.fail("map key is neither integer nor text")
 		}
-		if err := r.validateAndSkipItem(depth - 1); err != nil {
-			return err
-		}
+		r.validateAndSkipItem(depth - 1)
 		key := start[:len(start)-len(r.b)]
 		if last != nil && bytes.Compare(last, key) >= 0 {
-			return malformedError("map keys are not in order or stand twice")
+			r.fail("map keys are not in order or stand twice")
 		}
 		last = key
-		if err := r.validateAndSkipItem(depth - 1); err != nil {
-			return err
-		}
+		r.validateAndSkipItem(depth - 1)
 	}
-	return nil
 }
 
 // AppendHead appends the shortest head of an item: its major type and its argument (RFC 8949
@@ -241,15 +227,11 @@ func AppendHead(b []byte, major byte, arg uint64) []byte {
 	case arg <= math.MaxUint8:
 		return append(b, m|24, byte(arg))
 	case arg <= math.MaxUint16:
-		return append(b, m|25, byte(arg>>8), byte(arg))
+		return binary.BigEndian.AppendUint16(append(b, m|25), uint16(arg))
 	case arg <= math.MaxUint32:
-		return append(b, m|26, byte(arg>>24), byte(arg>>16), byte(arg>>8), byte(arg))
+		return binary.BigEndian.AppendUint32(append(b, m|26), uint32(arg))
 	}
-	b = append(b, m|27)
-	for shift := 56; shift >= 0; shift -= 8 {
-		b = append(b, byte(arg>>shift))
-	}
-	return b
+	return binary.BigEndian.AppendUint64(append(b, m|27), arg)
 }
 
 func appendBytes(b, s []byte) []byte {

@@ -99,22 +99,27 @@ func AddSignature(raw, aad []byte, s keys.Signer) ([]byte, error) {
 }
 
 func makeSignature(tbs *sigStructure, s keys.Signer) (Signature, error) {
-	public := s.Public()
-	alg := public.Algorithm()
+	alg := s.Public().Algorithm()
 	if !alg.Valid() {
 		return Signature{}, fmt.Errorf("%w: zero key", ErrSigners)
 	}
-	msg := tbs.encode(algorithmHeader(alg))
+	sig, err := signAndVerify("sign", s, tbs.encode(encodeAlgorithmHeader(alg)))
+	return Signature{Algorithm: alg, Bytes: sig}, err
+}
+
+// signAndVerify signs msg, and verifies the result if the signer is external and so may be faulty.
+// verb begins the error of a signer that fails.
+func signAndVerify(verb string, s keys.Signer, msg []byte) ([]byte, error) {
 	sig, err := s.Sign(msg)
 	if err != nil {
-		return Signature{}, fmt.Errorf("sign: %w", err)
+		return nil, fmt.Errorf("%s: %w", verb, err)
 	}
 	if _, ours := s.(*keys.Private); !ours {
-		if err := public.Verify(msg, sig); err != nil {
-			return Signature{}, fmt.Errorf("signer %s returned a bad signature: %w", public, err)
+		if err := s.Public().Verify(msg, sig); err != nil {
+			return nil, fmt.Errorf("signer %s returned a bad signature: %w", s.Public(), err)
 		}
 	}
-	return Signature{Algorithm: alg, Bytes: sig}, nil
+	return sig, nil
 }
 
 func encodeMessage(protected, payload []byte, signatures []Signature) []byte {
@@ -130,7 +135,7 @@ func encodeMessage(protected, payload []byte, signatures []Signature) []byte {
 	b = AppendHead(b, majorArray, uint64(len(signatures)))
 	for _, s := range signatures {
 		b = AppendHead(b, majorArray, 3)
-		b = append(b, encodedAlgorithmHeader(s.Algorithm)...)
+		b = appendBytes(b, []byte(encodeAlgorithmHeader(s.Algorithm)))
 		b = AppendHead(b, majorMap, 0)
 		b = appendBytes(b, s.Bytes)
 	}
@@ -147,67 +152,37 @@ func Parse(raw []byte, maxBytes int) (*Message, error) {
 		return nil, fmt.Errorf("%w: message of %d bytes, at most %d", ErrTooLarge, len(raw), maxBytes)
 	}
 	m := &Message{Raw: raw}
-	r := cborReader{raw}
-	if err := r.expectHead(majorTag, tagSign, "tag 98 (COSE_Sign)"); err != nil {
-		return nil, err
-	}
-	if err := r.expectHead(majorArray, 4, "an array of 4"); err != nil {
-		return nil, err
-	}
-	var err error
-	if m.Protected, err = r.readString(majorBytes, "the protected header as bytes"); err != nil {
-		return nil, err
-	}
-	if err := checkCanonicalMap(m.Protected, "protected header"); err != nil {
-		return nil, err
-	}
-	if err := r.expectHead(majorMap, 0, "an empty unprotected header"); err != nil {
-		return nil, err
-	}
-	if m.Payload, err = r.readString(majorBytes, "a payload of bytes"); err != nil {
-		return nil, err
-	}
-	n, err := r.readArrayLen(1, MaxSignatures, "1 to 256 signatures")
-	if err != nil {
-		return nil, err
-	}
-	m.Signatures = make([]Signature, n)
+	r := cborReader{b: raw}
+	r.expectHead(majorTag, tagSign, "tag 98 (COSE_Sign)")
+	r.expectHead(majorArray, 4, "an array of 4")
+	m.Protected = r.readString(majorBytes, "the protected header as bytes")
+	r.check(checkCanonicalMap(m.Protected, "protected header"))
+	r.expectHead(majorMap, 0, "an empty unprotected header")
+	m.Payload = r.readString(majorBytes, "a payload of bytes")
+	m.Signatures = make([]Signature, r.readArrayLen(1, MaxSignatures, "1 to 256 signatures"))
 	for i := range m.Signatures {
-		if err := r.readSignature(&m.Signatures[i]); err != nil {
-			return nil, err
-		}
+		m.Signatures[i] = r.readSignature()
 	}
-	if err := r.expectEnd(); err != nil {
+	if err := r.finish(); err != nil {
 		return nil, err
 	}
 	return m, nil
 }
 
-func (r *cborReader) readSignature(s *Signature) error {
-	if err := r.expectHead(majorArray, 3, "a signature as an array of 3"); err != nil {
-		return err
-	}
-	header, err := r.readString(majorBytes, "a signature's protected header as bytes")
-	if err != nil {
-		return err
-	}
-	if s.Algorithm, err = parseAlgorithmHeader(header); err != nil {
-		return err
-	}
-	if err := r.expectHead(majorMap, 0, "an empty unprotected header"); err != nil {
-		return err
-	}
-	s.Bytes, err = r.readSignatureBytes(s.Algorithm)
-	return err
+func (r *cborReader) readSignature() Signature {
+	r.expectHead(majorArray, 3, "a signature as an array of 3")
+	alg := r.readAlgorithmHeader()
+	r.expectHead(majorMap, 0, "an empty unprotected header")
+	return Signature{Algorithm: alg, Bytes: r.readSignatureBytes(alg)}
 }
 
 // readSignatureBytes reads a signature of the algorithm's length.
-func (r *cborReader) readSignatureBytes(alg keys.Algorithm) ([]byte, error) {
-	sig, err := r.readString(majorBytes, "a signature of bytes")
-	if err == nil && len(sig) != alg.SignatureSize() {
-		return nil, malformedError("a signature's length is not that of its algorithm")
+func (r *cborReader) readSignatureBytes(alg keys.Algorithm) []byte {
+	sig := r.readString(majorBytes, "a signature of bytes")
+	if len(sig) != alg.SignatureSize() {
+		r.fail("a signature's length is not that of its algorithm")
 	}
-	return sig, err
+	return sig
 }
 
 // Verify checks that the message has exactly the signatures of these signers over this aad, in this
@@ -248,7 +223,7 @@ func (m *Message) verifySignatures(aad []byte, signers []keys.Public) error {
 	tbs := newSigStructure(contextSignature, m.Protected, aad, m.Payload)
 	defer tbs.releaseBuffer()
 	for i, s := range m.Signatures {
-		if err := signers[i].Verify(tbs.encode(algorithmHeader(s.Algorithm)), s.Bytes); err != nil {
+		if err := signers[i].Verify(tbs.encode(encodeAlgorithmHeader(s.Algorithm)), s.Bytes); err != nil {
 			return fmt.Errorf("signature %d of %d: %w", i+1, len(m.Signatures), err)
 		}
 	}
@@ -282,30 +257,28 @@ func ID(domain string, protected, payload []byte) [32]byte {
 	return id
 }
 
-// encodedAlgorithmHeader returns the encoded byte string that holds {1: alg}, as in a message and
-// in a Sig_structure.
-func encodedAlgorithmHeader(alg keys.Algorithm) string {
+// encodeAlgorithmHeader returns the map {1: alg}.
+func encodeAlgorithmHeader(alg keys.Algorithm) string {
 	switch alg {
 	case keys.Ed25519:
-		return "\x43\xa1\x01\x32"
+		return "\xa1\x01\x32"
 	case keys.ES256:
-		return "\x43\xa1\x01\x26"
+		return "\xa1\x01\x26"
 	case keys.MLDSA44:
-		return "\x44\xa1\x01\x38\x2f"
+		return "\xa1\x01\x38\x2f"
 	}
 	return ""
 }
 
-// algorithmHeader returns the map {1: alg}.
-func algorithmHeader(alg keys.Algorithm) string { return encodedAlgorithmHeader(alg)[1:] }
-
-func parseAlgorithmHeader(b []byte) (keys.Algorithm, error) {
+func (r *cborReader) readAlgorithmHeader() keys.Algorithm {
+	header := r.readString(majorBytes, "a signature's protected header as bytes")
 	for _, alg := range [...]keys.Algorithm{keys.Ed25519, keys.ES256, keys.MLDSA44} {
-		if string(b) == algorithmHeader(alg) {
-			return alg, nil
+		if string(header) == encodeAlgorithmHeader(alg) {
+			return alg
 		}
 	}
-	return 0, malformedError("a signature's protected header is not {1: alg} with a known algorithm")
+	r.fail("a signature's protected header is not {1: alg} with a known algorithm")
+	return 0
 }
 
 // sigStructure builds the Sig_structure of RFC 9052 section 4.4, in one buffer for all signatures.

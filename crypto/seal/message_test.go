@@ -421,10 +421,10 @@ func widened(t testing.TB, raw []byte) (out [][]byte) {
 	t.Helper()
 	var walk func(at int) int
 	walk = func(at int) int {
-		r := cborReader{raw[at:]}
-		major, arg, err := r.readHead()
-		if err != nil {
-			t.Fatal(err)
+		r := cborReader{b: raw[at:]}
+		major, arg := r.readHead()
+		if r.err != nil {
+			t.Fatal(r.err)
 		}
 		next := len(raw) - len(r.b)
 		size := next - at - 1 // bytes of the argument

@@ -87,15 +87,9 @@ func SignReceipt(claims []byte, root [32]byte, proof InclusionProof, aad []byte,
 	}
 	protected := append(appendReceiptPrefix(make([]byte, 0, 32+len(claims)), alg), claims...)
 	tbs := newSigStructure(contextSignature1, protected, aad, root[:])
-	msg := tbs.encode("")
-	sig, err := s.Sign(msg)
+	sig, err := signAndVerify("sign receipt", s, tbs.encode(""))
 	if err != nil {
-		return nil, fmt.Errorf("sign receipt: %w", err)
-	}
-	if _, ours := s.(*keys.Private); !ours {
-		if err := s.Public().Verify(msg, sig); err != nil {
-			return nil, fmt.Errorf("signer %s returned a bad signature: %w", s.Public(), err)
-		}
+		return nil, err
 	}
 	return encodeReceipt(protected, proof, sig), nil
 }
@@ -140,34 +134,17 @@ func ParseReceipt(raw []byte, maxBytes int) (*Receipt, error) {
 		return nil, fmt.Errorf("%w: receipt of %d bytes, at most %d", ErrTooLarge, len(raw), maxBytes)
 	}
 	receipt := &Receipt{Raw: raw}
-	r := cborReader{raw}
-	if err := r.expectHead(majorTag, tagSign1, "tag 18 (COSE_Sign1)"); err != nil {
-		return nil, err
-	}
-	if err := r.expectHead(majorArray, 4, "an array of 4"); err != nil {
-		return nil, err
-	}
-	var err error
-	if receipt.protected, err = r.readString(majorBytes, "the protected header as bytes"); err != nil {
-		return nil, err
-	}
-	if err := receipt.parseProtectedHeader(); err != nil {
-		return nil, err
-	}
-	proof, err := r.readProofHeader()
-	if err != nil {
-		return nil, err
-	}
-	if receipt.Proof, err = parseProof(proof); err != nil {
-		return nil, err
-	}
-	if err := r.expectHead(majorSimple, simpleNull, "a detached payload (null)"); err != nil {
-		return nil, err
-	}
-	if receipt.Signature, err = r.readSignatureBytes(receipt.Algorithm); err != nil {
-		return nil, err
-	}
-	if err := r.expectEnd(); err != nil {
+	r := cborReader{b: raw}
+	r.expectHead(majorTag, tagSign1, "tag 18 (COSE_Sign1)")
+	r.expectHead(majorArray, 4, "an array of 4")
+	receipt.protected = r.readString(majorBytes, "the protected header as bytes")
+	r.check(receipt.parseProtectedHeader())
+	proof, err := parseProof(r.readProofHeader())
+	r.check(err)
+	receipt.Proof = proof
+	r.expectHead(majorSimple, simpleNull, "a detached payload (null)")
+	receipt.Signature = r.readSignatureBytes(receipt.Algorithm)
+	if err := r.finish(); err != nil {
 		return nil, err
 	}
 	return receipt, nil
@@ -187,59 +164,32 @@ func (receipt *Receipt) parseProtectedHeader() error {
 }
 
 // readProofHeader reads the unprotected header {396: {-1: [bstr]}}.
-func (r *cborReader) readProofHeader() ([]byte, error) {
+func (r *cborReader) readProofHeader() []byte {
 	const want = "the unprotected header {396: {-1: [proof]}}"
-	for _, label := range [...]int64{labelVDP, proofInclusion} {
-		if err := r.expectHead(majorMap, 1, want); err != nil {
-			return nil, err
-		}
-		got, err := r.readInt(want)
-		if err != nil {
-			return nil, err
-		}
-		if got != label {
-			return nil, malformedError("want " + want)
-		}
-	}
-	if err := r.expectHead(majorArray, 1, want); err != nil {
-		return nil, err
-	}
+	r.expectHead(majorMap, 1, want)
+	r.expectHead(majorUint, labelVDP, want)
+	r.expectHead(majorMap, 1, want)
+	r.expectHead(majorNint, -1-proofInclusion, want) // CBOR writes a negative n as -1-n
+	r.expectHead(majorArray, 1, want)
 	return r.readString(majorBytes, want)
 }
 
 func parseProof(b []byte) (InclusionProof, error) {
 	const want = "a proof [size, index, path]"
 	var p InclusionProof
-	r := cborReader{b}
-	if err := r.expectHead(majorArray, 3, want); err != nil {
-		return p, err
-	}
-	for _, field := range [...]*uint64{&p.Size, &p.Index} {
-		major, n, err := r.readHead()
-		if err != nil {
-			return p, err
-		}
-		if major != majorUint {
-			return p, malformedError("want " + want)
-		}
-		*field = n
-	}
-	n, err := r.readArrayLen(0, MaxPath, want)
-	if err != nil {
-		return p, err
-	}
-	p.Path = make([][32]byte, n)
+	r := cborReader{b: b}
+	r.expectHead(majorArray, 3, want)
+	p.Size = r.readArgument(majorUint, want)
+	p.Index = r.readArgument(majorUint, want)
+	p.Path = make([][32]byte, r.readArrayLen(0, MaxPath, want))
 	for i := range p.Path {
-		hash, err := r.readString(majorBytes, want)
-		if err != nil {
-			return p, err
-		}
+		hash := r.readString(majorBytes, want)
 		if len(hash) != hashSize {
-			return p, malformedError("a hash of the path does not have 32 bytes")
+			r.fail("a hash of the path does not have 32 bytes")
 		}
-		p.Path[i] = [32]byte(hash)
+		copy(p.Path[i][:], hash)
 	}
-	if err := r.expectEnd(); err != nil {
+	if err := r.finish(); err != nil {
 		return p, err
 	}
 	return p, p.checkPathLength()
