@@ -2,6 +2,7 @@ package keys
 
 import (
 	"bytes"
+	"crypto/cipher"
 	"crypto/rand"
 	"encoding/pem"
 	"errors"
@@ -171,12 +172,7 @@ func encryptSeed(seed [SeedSize]byte, public []byte, purpose string, passphrase 
 	return pem.EncodeToMemory(&pem.Block{Type: pemType, Bytes: body}), nil
 }
 
-type sealOpener interface {
-	Seal(dst, nonce, plaintext, additionalData []byte) []byte
-	Open(dst, nonce, ciphertext, additionalData []byte) ([]byte, error)
-}
-
-func deriveFileCipher(passphrase []byte, h keyFileHeader) (sealOpener, error) {
+func deriveFileCipher(passphrase []byte, h keyFileHeader) (cipher.AEAD, error) {
 	key := argon2.IDKey(passphrase, h.Salt, h.Cost.Passes, h.Cost.MemoryKiB, h.Cost.Lanes, chacha20poly1305.KeySize)
 	defer clear(key)
 	aead, err := chacha20poly1305.NewX(key)

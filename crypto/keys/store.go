@@ -28,8 +28,8 @@ func Replace(path string, data []byte, mode fs.FileMode) error {
 	return writeViaTempFile("replace", path, data, mode, func(tmp string) error { return os.Rename(tmp, path) })
 }
 
-// writeViaTempFile writes data to a temporary file next to path, and then calls the function named
-// to move that file into place.
+// writeViaTempFile writes data to a temporary file next to path, and then calls install to move
+// that file into place.
 func writeViaTempFile(verb, path string, data []byte, mode fs.FileMode, install func(tmp string) error) error {
 	f, err := os.CreateTemp(filepath.Dir(path), ".new-")
 	if err != nil {

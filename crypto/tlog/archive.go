@@ -1,13 +1,13 @@
 package tlog
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"iter"
 	"path"
+	"strings"
 )
 
 // Archive reads a log exported as a C2SP tlog-tiles directory. The directory may come from an
@@ -120,7 +120,7 @@ func (a *Archive) checkAndCountFiles(dir string) (uint64, error) {
 
 func (a *Archive) checkAndCountPath(p string, e fs.DirEntry) (uint64, error) {
 	if e.IsDir() {
-		if bytes.Count([]byte(p), []byte("/")) > 8 {
+		if strings.Count(p, "/") > 8 {
 			return 0, corruptionError(p, "does not belong to a log of size %d, remove it", a.size)
 		}
 		return a.checkAndCountFiles(p)
@@ -200,13 +200,8 @@ func (a *Archive) streamEntries(from, to uint64, yield func(Leaf, error) bool) e
 	if e == nil || to != a.size {
 		return nil
 	}
-	for level, hashes := range e.tiles {
-		if len(hashes) == 0 {
-			continue
-		}
-		if err := a.verifyTileFile(level, fullTileCount(a.size, level), hashes); err != nil {
-			return err
-		}
+	if err := e.forEachPartialTile(a.verifyTileFile); err != nil {
+		return err
 	}
 	root := e.root()
 	a.root = &root
@@ -256,12 +251,7 @@ func (a *Archive) streamBundle(e *treeEdge, from, to uint64, yield func(Leaf, er
 	if to%tileWidth != 0 && to != a.size {
 		return nil
 	}
-	if end, err := r.atEnd(); err != nil {
-		return wrapReadError(name, to, err)
-	} else if !end {
-		return corruptionError(name, "bytes after the last entry of the bundle")
-	}
-	return nil
+	return r.expectEnd(name, to)
 }
 
 // verifyTileFile compares a tile file with the computed hashes. It skips level 0, which

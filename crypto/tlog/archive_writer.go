@@ -231,13 +231,8 @@ func (w *ArchiveWriter) Extends(size uint64) error {
 
 // Finish writes the partial tiles, and makes everything below dir/tile durable.
 func (w *ArchiveWriter) Finish() error {
-	for level, hashes := range w.edge.tiles {
-		if len(hashes) == 0 {
-			continue
-		}
-		if err := w.writeTile(level, fullTileCount(w.edge.size, level), hashes); err != nil {
-			return err
-		}
+	if err := w.edge.forEachPartialTile(w.writeTile); err != nil {
+		return err
 	}
 	for path := range w.unsynced {
 		if err := keys.SyncPath(path); err != nil {

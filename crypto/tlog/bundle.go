@@ -61,6 +61,16 @@ func (b *bundleReader) atEnd() (bool, error) {
 	return false, err
 }
 
+// expectEnd refuses further bytes in the bundle file name. index is that of the next entry.
+func (b *bundleReader) expectEnd(name string, index uint64) error {
+	if end, err := b.atEnd(); err != nil {
+		return wrapReadError(name, index, err)
+	} else if !end {
+		return corruptionError(name, "bytes after the last entry of the bundle")
+	}
+	return nil
+}
+
 func (b *bundleReader) readEntryLength() (int, error) {
 	var head [2]byte
 	if _, err := io.ReadFull(b.r, head[:]); err != nil {

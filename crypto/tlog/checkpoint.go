@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -145,14 +146,17 @@ type noteKey struct {
 	signer keys.Signer // nil if the key is only used to verify
 }
 
-// newNoteKey computes the key ID as signed-note recommends:
-// SHA-256(name || 0x0A || 0x01 || public key)[:4].
 func newNoteKey(name string, public keys.Public) (*noteKey, error) {
 	if public.Algorithm() != keys.Ed25519 {
 		return nil, fmt.Errorf("%w: a log key must be Ed25519, not %v", keys.ErrAlgorithm, public.Algorithm())
 	}
-	sum := sha256.Sum256(append([]byte(name), append([]byte{0x0A, noteEd25519}, public.Raw()...)...))
-	return &noteKey{name: name, hash: binary.BigEndian.Uint32(sum[:4]), public: public}, nil
+	return &noteKey{name: name, hash: noteKeyID(name, noteEd25519, public), public: public}, nil
+}
+
+// noteKeyID returns the key ID of signed-note: SHA-256(name || 0x0A || type || key)[:4].
+func noteKeyID(name string, keyType byte, key keys.Public) uint32 {
+	sum := sha256.Sum256(slices.Concat([]byte(name), []byte{0x0A, keyType}, key.Raw()))
+	return binary.BigEndian.Uint32(sum[:4])
 }
 
 func (k *noteKey) Name() string                { return k.name }

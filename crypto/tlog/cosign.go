@@ -2,7 +2,6 @@ package tlog
 
 import (
 	"bytes"
-	"crypto/sha256"
 	"encoding/base64"
 	"encoding/binary"
 	"errors"
@@ -72,7 +71,7 @@ func Cosign(c Checkpoint, name string, seconds uint64, s keys.Signer) ([]byte, e
 	return fmt.Appendf(nil, "— %s %s\n", name, base64.StdEncoding.EncodeToString(append(b, sig...))), nil
 }
 
-// keyID returns the key ID of signed-note: SHA-256(name || 0x0A || type || key)[:4].
+// keyID checks the cosigner's name and algorithm, and returns the key ID of its signature lines.
 func (w Cosigner) keyID() (uint32, error) {
 	var form byte
 	switch w.Key.Algorithm() {
@@ -87,8 +86,7 @@ func (w Cosigner) keyID() (uint32, error) {
 		// a key name has the same limits as an origin
 		return 0, fmt.Errorf("%w: name %q", ErrCosignature, w.Name)
 	}
-	sum := sha256.Sum256(append([]byte(w.Name+"\n"), append([]byte{form}, w.Key.Raw()...)...))
-	return binary.BigEndian.Uint32(sum[:4]), nil
+	return noteKeyID(w.Name, form, w.Key), nil
 }
 
 // signedMessage returns the bytes that a cosignature signs.
@@ -204,14 +202,7 @@ type Extension struct {
 
 // Encode returns the body: the old size, one line for each hash, an empty line, and the note.
 func (x *Extension) Encode() []byte {
-	var b bytes.Buffer
-	fmt.Fprintf(&b, "old %d\n", x.Old)
-	for _, h := range x.Proof {
-		b.WriteString(base64.StdEncoding.EncodeToString(h[:]) + "\n")
-	}
-	b.WriteByte('\n')
-	b.Write(x.Note)
-	return b.Bytes()
+	return appendHashesAndNote(fmt.Appendf(nil, "old %d\n", x.Old), x.Proof, x.Note)
 }
 
 // ParseExtension decodes a body strictly, so that no two bodies mean the same. It does not check

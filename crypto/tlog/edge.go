@@ -56,6 +56,19 @@ func (e *treeEdge) appendLeaf(leaf Hash, full func(level int, n uint64, hashes [
 	return nil
 }
 
+// forEachPartialTile calls fn for each tile that is not full yet, lowest level first.
+func (e *treeEdge) forEachPartialTile(fn func(level int, n uint64, hashes []Hash) error) error {
+	for level, hashes := range e.tiles {
+		if len(hashes) == 0 {
+			continue
+		}
+		if err := fn(level, fullTileCount(e.size, level), hashes); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // root returns the Merkle tree hash.
 func (e *treeEdge) root() Hash {
 	var acc Hash
@@ -151,7 +164,7 @@ func parseSyncMark(b []byte) (*treeEdge, error) {
 			return nil, corruptionError(markPath, "too short for size %d", e.size)
 		}
 		if n > 0 {
-			e.tiles[level] = append(make([]Hash, 0, tileWidth), parseHashes(rest[:n])...)
+			e.tiles[level] = parseHashes(rest[:n])
 		}
 		rest = rest[n:]
 	}
@@ -186,7 +199,5 @@ func parseHashes(b []byte) []Hash {
 //
 // The leaf hash separates a whole record from a torn one.
 func appendEdgeFileRecord(b, entry []byte, leaf Hash) []byte {
-	b = binary.BigEndian.AppendUint16(b, uint16(len(entry)))
-	b = append(b, entry...)
-	return append(b, leaf[:]...)
+	return append(appendEntry(b, entry), leaf[:]...)
 }

@@ -11,17 +11,18 @@ func (s *Store) Export(w func(path string, data []byte) error, size uint64) erro
 	if size > v.edge.size {
 		return fmt.Errorf("export log of size %d: it has %d entries", size, v.edge.size)
 	}
+	writeTile := func(level int, n uint64, hashes []Hash) error {
+		return w(tilePath(level, n, len(hashes)), appendHashes(nil, hashes))
+	}
 	var e treeEdge
 	var buf []byte
 	for from := uint64(0); from < size; from += tileWidth {
 		n := from / tileWidth
 		width := int(min(size-from, tileWidth))
 		buf = buf[:0]
-		err := s.forEachVerifiedEntry(v, n, 0, width, func(_ uint64, entry []byte) error {
+		err := s.forEachVerifiedEntry(v, n, 0, width, func(entry []byte) error {
 			buf = appendEntry(buf, entry)
-			return e.appendLeaf(LeafHash(entry), func(level int, n uint64, hashes []Hash) error {
-				return w(tilePath(level, n, tileWidth), appendHashes(nil, hashes))
-			})
+			return e.appendLeaf(LeafHash(entry), writeTile)
 		})
 		if err != nil {
 			return err
@@ -37,15 +38,7 @@ func (s *Store) Export(w func(path string, data []byte) error, size uint64) erro
 	if e.root() != want {
 		return corruptionError(tileDir, "the entries do not lead to the root of size %d", size)
 	}
-	for level, hashes := range e.tiles {
-		if len(hashes) == 0 {
-			continue
-		}
-		if err := w(tilePath(level, fullTileCount(size, level), len(hashes)), appendHashes(nil, hashes)); err != nil {
-			return err
-		}
-	}
-	return nil
+	return e.forEachPartialTile(writeTile)
 }
 
 // Scrub rereads the files that hold the entries from..to-1, in whole bundles, and returns the
@@ -73,7 +66,7 @@ func (s *Store) Scrub(from, to uint64) (read int64, err error) {
 	}
 	for n := from / tileWidth; n <= (to-1)/tileWidth; n++ {
 		width := int(min(v.edge.size-n*tileWidth, tileWidth))
-		err := s.forEachVerifiedEntry(v, n, 0, width, func(_ uint64, entry []byte) error {
+		err := s.forEachVerifiedEntry(v, n, 0, width, func(entry []byte) error {
 			read += edgeFileRecordSize(entry)
 			return nil
 		})

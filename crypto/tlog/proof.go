@@ -37,17 +37,19 @@ type Proof struct {
 // Encode returns the file: the header, the extra data if there is any, the index in decimal, one
 // line for each hash, an empty line, and the checkpoint.
 func (p *Proof) Encode() []byte {
-	b := bytes.NewBufferString(proofHeader + "\n")
+	b := []byte(proofHeader + "\n")
 	if len(p.Extra) > 0 {
-		b.WriteString("extra " + base64.StdEncoding.EncodeToString(p.Extra) + "\n")
+		b = fmt.Appendf(b, "extra %s\n", base64.StdEncoding.EncodeToString(p.Extra))
 	}
-	b.WriteString("index " + strconv.FormatUint(p.Index, 10) + "\n")
-	for _, h := range p.Path {
-		b.WriteString(base64.StdEncoding.EncodeToString(h[:]) + "\n")
+	return appendHashesAndNote(fmt.Appendf(b, "index %d\n", p.Index), p.Path, p.Checkpoint)
+}
+
+// appendHashesAndNote appends one line for each hash, an empty line, and a signed note.
+func appendHashesAndNote(b []byte, hashes []Hash, note []byte) []byte {
+	for _, h := range hashes {
+		b = append(base64.StdEncoding.AppendEncode(b, h[:]), '\n')
 	}
-	b.WriteByte('\n')
-	b.Write(p.Checkpoint)
-	return b.Bytes()
+	return append(append(b, '\n'), note...)
 }
 
 // ParseProof decodes a tlog-proof strictly, so that no two files mean the same. Verify checks the

@@ -103,7 +103,7 @@ func (s *Store) Entries(from, to uint64) iter.Seq2[[]byte, error] {
 			n := from / tileWidth
 			end := min(to, (n+1)*tileWidth)
 			err := s.forEachVerifiedEntry(v, n, int(from%tileWidth), int(end-n*tileWidth),
-				func(_ uint64, entry []byte) error {
+				func(entry []byte) error {
 					if !yield(entry, nil) {
 						return errStop
 					}
@@ -126,7 +126,7 @@ var errStop = errors.New("stop")
 
 // forEachVerifiedEntry calls fn with the entries lo..hi-1 of bundle n, after verifying each against
 // the tree. If hi is the end of a full bundle, the file must end there.
-func (s *Store) forEachVerifiedEntry(v *view, n uint64, lo, hi int, fn func(index uint64, entry []byte) error) error {
+func (s *Store) forEachVerifiedEntry(v *view, n uint64, lo, hi int, fn func(entry []byte) error) error {
 	want, err := s.loadVerifiedTile(v, 0, n)
 	if err != nil {
 		return err
@@ -162,19 +162,14 @@ func (s *Store) forEachVerifiedEntry(v *view, n uint64, lo, hi int, fn func(inde
 		if got := LeafHash(entry); got != want[i] || records && leaf != got {
 			return corruptionError(name, "entry %d does not have the leaf hash of the tree", index)
 		}
-		if err := fn(index, entry); err != nil {
+		if err := fn(entry); err != nil {
 			return err
 		}
 	}
 	if hi < tileWidth || records {
 		return nil
 	}
-	if end, err := r.atEnd(); err != nil {
-		return wrapReadError(name, n*tileWidth+tileWidth, err)
-	} else if !end {
-		return corruptionError(name, "bytes after the last entry of the bundle")
-	}
-	return nil
+	return r.expectEnd(name, (n+1)*tileWidth)
 }
 
 // openBundle opens the file that holds the entries of bundle n: the edge file if the bundle is
@@ -187,11 +182,17 @@ func (s *Store) openBundle(v *view, n uint64) (f *os.File, name string, records 
 		}
 	}
 	name = tilePath(entriesLevel, n, tileWidth)
-	f, err = os.Open(s.fullPath(name))
-	if errors.Is(err, os.ErrNotExist) {
-		err = corruptionError(name, "missing")
-	}
+	f, err = s.openRequiredFile(name)
 	return f, name, false, err
+}
+
+// openRequiredFile opens a file of the log. If it is missing, the log is corrupt.
+func (s *Store) openRequiredFile(name string) (*os.File, error) {
+	f, err := os.Open(s.fullPath(name))
+	if errors.Is(err, os.ErrNotExist) {
+		return nil, corruptionError(name, "missing")
+	}
+	return f, err
 }
 
 // wrapReadError adds the file and index to an error of a bundleReader. A premature end means
@@ -230,10 +231,7 @@ func (s *Store) loadVerifiedTile(v *view, level int, n uint64) ([]Hash, error) {
 // readUnverifiedTile reads a full tile without a check.
 func (s *Store) readUnverifiedTile(level int, n uint64) ([]Hash, error) {
 	name := tilePath(level, n, tileWidth)
-	f, err := os.Open(s.fullPath(name))
-	if errors.Is(err, os.ErrNotExist) {
-		return nil, corruptionError(name, "missing")
-	}
+	f, err := s.openRequiredFile(name)
 	if err != nil {
 		return nil, err
 	}

@@ -113,10 +113,7 @@ func (s *Store) initSyncMark() (*treeEdge, error) {
 }
 
 func (s *Store) writeSyncMark(e *treeEdge) error {
-	return s.writeFileAtomically(markPath, edgeDir+"/mark.tmp", true, func(w io.Writer) error {
-		_, err := w.Write(encodeSyncMark(e))
-		return err
-	})
+	return s.writeFileAtomically(markPath, edgeDir+"/mark.tmp", true, writeBytes(encodeSyncMark(e)))
 }
 
 // verifySyncMarkTiles verifies each hash in the mark file's partial tiles against the full tile one
@@ -172,10 +169,7 @@ func (s *Store) readFullBundle(n uint64, promised []Hash) ([]Hash, error) {
 		return nil, err
 	}
 	name := tilePath(entriesLevel, n, tileWidth)
-	f, err := os.Open(s.fullPath(name))
-	if errors.Is(err, os.ErrNotExist) {
-		err = corruptionError(name, "missing")
-	}
+	f, err := s.openRequiredFile(name)
 	if err != nil {
 		return nil, err
 	}

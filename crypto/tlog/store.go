@@ -227,10 +227,20 @@ func (s *Store) writeTile(level int, n uint64, hashes []Hash) error {
 		old := s.next.bundles[max(0, len(s.next.bundles)+1-maxBundles):]
 		s.next.bundles = append(slices.Clone(old), bundle{n, hashes, s.next.offsets})
 	}
-	return s.writeFileAtomically(tilePath(level, n, tileWidth), edgeDir+"/tile.tmp", false, func(w io.Writer) error {
-		_, err := w.Write(appendHashes(make([]byte, 0, tileBytes), hashes))
+	return s.writeTileFile(level, n, writeBytes(appendHashes(make([]byte, 0, tileBytes), hashes)))
+}
+
+// writeTileFile writes a full tile or bundle, without a sync.
+func (s *Store) writeTileFile(level int, n uint64, write func(io.Writer) error) error {
+	return s.writeFileAtomically(tilePath(level, n, tileWidth), edgeDir+"/tile.tmp", false, write)
+}
+
+// writeBytes returns a function that writes b.
+func writeBytes(b []byte) func(io.Writer) error {
+	return func(w io.Writer) error {
+		_, err := w.Write(b)
 		return err
-	})
+	}
 }
 
 // writeBundle writes the full bundle n, from memory or else from the edge file, and then removes
@@ -238,31 +248,26 @@ func (s *Store) writeTile(level int, n uint64, hashes []Hash) error {
 // first.
 func (s *Store) writeBundle(n uint64) error {
 	if s.held != nil && crc32.Checksum(s.held, castagnoli) == s.sum {
-		return s.writeFileAtomically(tilePath(entriesLevel, n, tileWidth), edgeDir+"/tile.tmp", false,
-			func(w io.Writer) error {
-				_, err := w.Write(s.held)
-				return err
-			})
+		return s.writeTileFile(entriesLevel, n, writeBytes(s.held))
 	}
 	in, err := os.Open(s.fullPath(edgeFilePath(n)))
 	if err != nil {
 		return err
 	}
 	defer in.Close()
-	return s.writeFileAtomically(tilePath(entriesLevel, n, tileWidth), edgeDir+"/tile.tmp", false,
-		func(w io.Writer) error {
-			r := newBundleReader(in, true)
-			for i := range tileWidth {
-				entry, leaf, err := r.next()
-				if err != nil || LeafHash(entry) != leaf {
-					return corruptionError(edgeFilePath(n), "record %d is damaged", i)
-				}
-				if _, err := w.Write(appendEntry(nil, entry)); err != nil {
-					return err
-				}
+	return s.writeTileFile(entriesLevel, n, func(w io.Writer) error {
+		r := newBundleReader(in, true)
+		for i := range tileWidth {
+			entry, leaf, err := r.next()
+			if err != nil || LeafHash(entry) != leaf {
+				return corruptionError(edgeFilePath(n), "record %d is damaged", i)
 			}
-			return nil
-		})
+			if _, err := w.Write(appendEntry(nil, entry)); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
 }
 
 // writeFileAtomically writes a file under a temporary name and renames it, so the file is whole or

@@ -41,10 +41,7 @@ func (s *Store) Sync() error {
 // syncUpTo syncs the files written since the last sync, and then records the size of v as durable
 // in the mark file.
 func (s *Store) syncUpTo(v *view) error {
-	if err := s.syncTiles(entriesLevel, s.mark, v.edge.size); err != nil {
-		return err
-	}
-	for level := range maxLevels {
+	for level := entriesLevel; level < maxLevels; level++ {
 		if err := s.syncTiles(level, s.mark, v.edge.size); err != nil {
 			return err
 		}
@@ -191,7 +188,7 @@ func (s *Store) truncateFiles(v *view, e treeEdge) error {
 // which new entries are then appended.
 func (s *Store) writeEdgeFromBundle(v *view, n uint64, w int, offsets *[]int64) error {
 	err := s.writeFileAtomically(edgeFilePath(n), edgeDir+"/edge.tmp", true, func(out io.Writer) error {
-		return s.forEachVerifiedEntry(v, n, 0, w, func(_ uint64, entry []byte) error {
+		return s.forEachVerifiedEntry(v, n, 0, w, func(entry []byte) error {
 			*offsets = append(*offsets, (*offsets)[len(*offsets)-1]+edgeFileRecordSize(entry))
 			_, err := out.Write(appendEdgeFileRecord(nil, entry, LeafHash(entry)))
 			return err

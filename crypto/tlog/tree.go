@@ -134,10 +134,8 @@ func (f Frontier) LastProof() []Hash {
 	}
 	// All siblings of the newest leaf lie to its left, and they are exactly the
 	// perfect subtrees of the leaves before it.
-	path := make([]Hash, 0, len(f.Nodes)-1)
-	for i := len(f.Nodes) - 2; i >= 0; i-- {
-		path = append(path, f.Nodes[i])
-	}
+	path := slices.Clone(f.Nodes[:len(f.Nodes)-1])
+	slices.Reverse(path)
 	return path
 }
 
