@@ -11,7 +11,7 @@ import (
 // with exactly one encoding for each value (SPEC §2). These options still accept some non-canonical
 // input, so unmarshalByReflection also re-encodes and compares.
 var (
-	encoder = mustEncMode(cbor.EncOptions{
+	encoder = mustMode(cbor.EncOptions{
 		Sort:          cbor.SortBytewiseLexical,
 		ShortestFloat: cbor.ShortestFloatNone,
 		NaNConvert:    cbor.NaNConvertReject,
@@ -21,8 +21,8 @@ var (
 		TagsMd:        cbor.TagsForbidden,
 		// Encoding a nil list as null would give the empty list two encodings.
 		NilContainers: cbor.NilContainerAsEmpty,
-	})
-	decoder = mustDecMode(cbor.DecOptions{
+	}.EncMode())
+	decoder = mustMode(cbor.DecOptions{
 		DupMapKey:         cbor.DupMapKeyEnforcedAPF,
 		IndefLength:       cbor.IndefLengthForbidden,
 		TagsMd:            cbor.TagsForbidden,
@@ -36,23 +36,14 @@ var (
 		MaxNestedLevels:   MaxNesting,
 		MaxArrayElements:  MaxArrayItems,
 		MaxMapPairs:       MaxMapPairs,
-	})
+	}.DecMode())
 )
 
-func mustEncMode(o cbor.EncOptions) cbor.EncMode {
-	m, err := o.EncMode()
+func mustMode[M any](mode M, err error) M {
 	if err != nil {
-		panic("hotline: cbor encoder options: " + err.Error())
+		panic("hotline: cbor options: " + err.Error())
 	}
-	return m
-}
-
-func mustDecMode(o cbor.DecOptions) cbor.DecMode {
-	m, err := o.DecMode()
-	if err != nil {
-		panic("hotline: cbor decoder options: " + err.Error())
-	}
-	return m
+	return mode
 }
 
 // Marshal returns the canonical encoding of v.

@@ -1,6 +1,7 @@
 package hotline
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"maps"
 	"slices"
@@ -16,7 +17,7 @@ import (
 var KindConvention = registerKind(Rules{
 	Kind: 17, Name: "convention", Class: ByRoots,
 	ActualOnly: true,
-	Body:       func() Body { return new(Convention) },
+	Body:       newBody[Convention],
 })
 
 // Convention is the agreement that the parties sign.
@@ -322,13 +323,11 @@ func (c *Convention) Validate() error {
 // checkTexts checks the length of every text in the convention, and refuses an empty decision
 // question or always-notifiable item.
 func (c *Convention) checkTexts() error {
-	if err := checkText("name", c.Name, 200); err != nil {
-		return err
-	}
-	if err := checkDecisionTexts(c.Questions, c.Always); err != nil {
-		return err
-	}
-	return c.checkTranslations()
+	return cmp.Or(
+		checkText("name", c.Name, 200),
+		checkDecisionTexts(c.Questions, c.Always),
+		c.checkTranslations(),
+	)
 }
 
 // checkDecisionTexts checks the decision questions and the always-notifiable items.
@@ -518,9 +517,8 @@ func (c *SignedConvention) checkSuccessorOf(before *SignedConvention, h *Header)
 // all members. A later version needs enough parties of the version before, and every member that is
 // new or has a new root key or role.
 func (c *SignedConvention) checkSigners(st *Statement, before *SignedConvention) error {
-	roots := map[keys.ID]keys.Public{}
-	owner := map[keys.ID]Party{}
-	add := func(m Member) { roots[m.Root.ID()], owner[m.Root.ID()] = m.Root, m.Party }
+	byRoot := map[keys.ID]Member{}
+	add := func(m Member) { byRoot[m.Root.ID()] = m }
 	var deciders []Party
 	need := 0
 	for _, m := range c.Parties {
@@ -536,20 +534,20 @@ func (c *SignedConvention) checkSigners(st *Statement, before *SignedConvention)
 	}
 	signed := map[keys.ID]bool{}
 	for i, id := range st.Header.Authors {
-		p, ok := owner[id]
+		m, ok := byRoot[id]
 		if !ok {
 			return Refuse(CodeExtraAuthor, "author %d: key %s is no root key of a party that signs this version",
 				i+1, id)
 		}
 		if i >= st.Signed {
-			return Refuse(CodeMissingAuthor, "the signature of %s is missing", p)
+			return Refuse(CodeMissingAuthor, "the signature of %s is missing", m.Party)
 		}
 		signed[id] = true
 	}
-	if err := st.Verify(func(id keys.ID) (keys.Public, bool) { k, ok := roots[id]; return k, ok }); err != nil {
+	if err := st.Verify(func(id keys.ID) (keys.Public, bool) { m, ok := byRoot[id]; return m.Root, ok }); err != nil {
 		return err
 	}
-	if p := owner[st.Header.Authors[0]]; p != st.Header.From {
+	if p := byRoot[st.Header.Authors[0]].Party; p != st.Header.From {
 		return Refuse(CodeWrongSender, "from is %s, but the first author is %s", st.Header.From, p)
 	}
 	for _, m := range c.Parties {

@@ -184,9 +184,7 @@ func (n *Count) addPositions(p Party, votes bool, question *Statement, parts map
 		}
 		x := Stand{Party: p, Statement: s.Statement.ID.String(), Generation: s.Generation, Index: s.Index,
 			First: first, State: StandLate}
-		if body, ok := s.Body.(*Position); ok {
-			x.Position = body
-		}
+		x.Position, _ = s.Body.(*Position)
 		if inTime {
 			x.State = StandChanged
 		}

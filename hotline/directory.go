@@ -1,6 +1,7 @@
 package hotline
 
 import (
+	"cmp"
 	"net/netip"
 	"slices"
 	"strings"
@@ -14,7 +15,7 @@ import (
 var KindDirectory = registerKind(Rules{
 	Kind: 16, Name: "directory", Class: ByRoots,
 	ActualOnly: true,
-	Body:       func() Body { return new(Directory) },
+	Body:       newBody[Directory],
 })
 
 // Directory lists the nodes, group keys and officers of a party.
@@ -140,10 +141,7 @@ func (d *Directory) Validate() error {
 			return Refuse(CodeDocument, "officers are unsorted or have duplicates at %s", d.Officers[i].Name)
 		}
 	}
-	if err := d.checkNoDuplicateKeys(); err != nil {
-		return err
-	}
-	return d.checkPossessionProofLengths()
+	return cmp.Or(d.checkNoDuplicateKeys(), d.checkPossessionProofLengths())
 }
 
 // checkNodesAndKeys checks the nodes and keys of a party with a log.
@@ -401,28 +399,7 @@ func ParseDirectory(raw []byte, c *SignedConvention) (*SignedDirectory, error) {
 }
 
 func parseDirectoryUncached(raw []byte, c *SignedConvention) (*SignedDirectory, error) {
-	st, err := Parse(raw)
-	if err != nil {
-		return nil, err
-	}
-	return st.decodeDirectoryAndVerifyKeys(c)
-}
-
-// RereadDirectory parses a directory that ParseDirectory accepted before, such as one from a
-// snapshot. It skips the proofs of possession, which take most of the time.
-func RereadDirectory(raw []byte, c *SignedConvention) (*SignedDirectory, error) {
-	if d := provenDirectories.find(documentCacheKey(raw, c)); d != nil {
-		return d, nil
-	}
-	st, err := Parse(raw)
-	if err != nil {
-		return nil, err
-	}
-	return st.decodeDirectory(c)
-}
-
-func (st *Statement) decodeDirectoryAndVerifyKeys(c *SignedConvention) (*SignedDirectory, error) {
-	d, err := st.decodeDirectory(c)
+	d, err := decodeDirectory(raw, c)
 	if err != nil {
 		return nil, err
 	}
@@ -432,7 +409,21 @@ func (st *Statement) decodeDirectoryAndVerifyKeys(c *SignedConvention) (*SignedD
 	return d, nil
 }
 
-func (st *Statement) decodeDirectory(c *SignedConvention) (*SignedDirectory, error) {
+// RereadDirectory parses a directory that ParseDirectory accepted before, such as one from a
+// snapshot. It skips the proofs of possession, which take most of the time.
+func RereadDirectory(raw []byte, c *SignedConvention) (*SignedDirectory, error) {
+	if d := provenDirectories.find(documentCacheKey(raw, c)); d != nil {
+		return d, nil
+	}
+	return decodeDirectory(raw, c)
+}
+
+// decodeDirectory parses a directory and verifies all but its proofs of possession.
+func decodeDirectory(raw []byte, c *SignedConvention) (*SignedDirectory, error) {
+	st, err := Parse(raw)
+	if err != nil {
+		return nil, err
+	}
 	if st.Header.Kind != KindDirectory {
 		return nil, Refuse(CodeDocument, "this is a %s, not a directory", st.Header.Kind)
 	}
@@ -506,9 +497,9 @@ func NewestNaming(p Party, versions []*SignedConvention) *SignedConvention {
 // ProveDirectory is like ParseDirectory, but verifies under the newest convention version that
 // lists the party; see NewestNaming. The ledger decides whether the party is still a member.
 func ProveDirectory(raw []byte, versions []*SignedConvention) (*SignedDirectory, error) {
-	for i := len(versions) - 1; i >= 0; i-- {
-		if d := provenDirectories.find(documentCacheKey(raw, versions[i])); d != nil &&
-			NewestNaming(d.Party, versions) == versions[i] {
+	for _, c := range slices.Backward(versions) {
+		d := provenDirectories.find(documentCacheKey(raw, c))
+		if d != nil && NewestNaming(d.Party, versions) == c {
 			return d, nil
 		}
 	}
@@ -525,13 +516,9 @@ func ProveDirectory(raw []byte, versions []*SignedConvention) (*SignedDirectory,
 
 // officerWithNonObserverRole returns an officer with a role that observers must not have, or nil.
 func (d *Directory) officerWithNonObserverRole() *Officer {
-	i := slices.IndexFunc(d.Officers, func(o Officer) bool {
+	return findFirst(d.Officers, func(o *Officer) bool {
 		return slices.ContainsFunc(o.Roles, func(r Role) bool { return r != Auditor && r != Technician })
 	})
-	if i < 0 {
-		return nil
-	}
-	return &d.Officers[i]
 }
 
 // DirectoryHeader returns the statement header with which the root key signs d.

@@ -2,6 +2,7 @@ package hotline
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 
 	"github.com/fxamacker/cbor/v2"
@@ -297,27 +298,18 @@ func newEntryContent(t EntryType) content {
 // EncodeEntry returns the leaf bytes of an entry.
 func EncodeEntry(t EntryType, at Time, salt [16]byte, scope Scope, cause Cause, content any) (out []byte, err error) {
 	e := Entry{Type: t, Time: at, Salt: salt, Scope: scope, Cause: cause}
-	withEncodedEntry(&e, content, func(b []byte, fault error) {
-		if err = fault; err == nil {
-			out = bytes.Clone(b)
-		}
-	})
+	err = withEncodedEntry(&e, content, func(b []byte) { out = bytes.Clone(b) })
 	return out, err
 }
 
 // hashEntry returns the leaf hash of an entry.
 func hashEntry(e *Entry, content any) (leaf tlog.Hash, err error) {
-	withEncodedEntry(e, content, func(b []byte, fault error) {
-		if err = fault; err == nil {
-			leaf = tlog.LeafHash(b)
-		}
-	})
+	err = withEncodedEntry(e, content, func(b []byte) { leaf = tlog.LeafHash(b) })
 	return leaf, err
 }
 
-// withEncodedEntry encodes an entry and passes the bytes, or the error, to use. use must not retain
-// the bytes.
-func withEncodedEntry(e *Entry, content any, use func([]byte, error)) {
+// withEncodedEntry encodes an entry and passes the bytes to use, which must not retain them.
+func withEncodedEntry(e *Entry, content any, use func([]byte)) (err error) {
 	var write func(*Wire)
 	if c, ok := content.(Coded); ok {
 		// The entry is encoded without its content, so the content's encoding is appended.
@@ -325,8 +317,7 @@ func withEncodedEntry(e *Entry, content any, use func([]byte, error)) {
 	} else {
 		b, err := encoder.Marshal(content)
 		if err != nil {
-			use(nil, err)
-			return
+			return err
 		}
 		whole := *e
 		whole.Content = b
@@ -334,11 +325,12 @@ func withEncodedEntry(e *Entry, content any, use func([]byte, error)) {
 	}
 	withPooledEncoding(write, func(b []byte) {
 		if len(b) > MaxEntry {
-			use(nil, Refuse(CodeTooLarge, "entry of %d bytes, at most %d", len(b), MaxEntry))
+			err = Refuse(CodeTooLarge, "entry of %d bytes, at most %d", len(b), MaxEntry)
 			return
 		}
-		use(b, nil)
+		use(b)
 	})
+	return err
 }
 
 // StatementIn decodes a leaf and the statement in it, and verifies no signature. The error has
@@ -396,7 +388,7 @@ func DecodeEntry(b []byte) (*Entry, any, error) {
 }
 
 func (s *Scope) validate() error {
-	ok := true
+	var ok bool
 	switch s.Class {
 	case ScopeCommon:
 		ok = s.Case == nil && len(s.Parties) == 0
@@ -404,8 +396,6 @@ func (s *Scope) validate() error {
 		ok = s.Case == nil && len(s.Parties) == 2
 	case ScopeCase:
 		ok = s.Case != nil && len(s.Parties) >= 1
-	default:
-		ok = false
 	}
 	if !ok {
 		return Refuse(CodeMalformed, "scope of class %d does not fit its case and parties", s.Class)
@@ -459,10 +449,7 @@ func ParseSenderEntry(b []byte) (*SenderEntry, error) {
 		return nil, Refuse(CodeMalformed, "sender's entry repeats the statement")
 	}
 	e := Entry{Type: EntrySent, Time: s.Time, Scope: s.Scope, Cause: s.Cause}
-	if err := e.validate(); err != nil {
-		return nil, prefixError(err, "sender's entry")
-	}
-	if err := s.Sent.validateWithoutStatement(); err != nil {
+	if err := cmp.Or(e.validate(), s.Sent.validateWithoutStatement()); err != nil {
 		return nil, prefixError(err, "sender's entry")
 	}
 	return &s, nil

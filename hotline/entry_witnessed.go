@@ -57,11 +57,12 @@ func (w *Witnessed) Validate() error {
 
 // SplitOrigin parses the origin of a party's log (SPEC §7.5).
 func SplitOrigin(s string) (p Party, generation uint64, ok bool) {
-	f := strings.Split(s, "/")
-	if len(f) != 3 {
+	if strings.Count(s, "/") != 2 {
 		return "", 0, false
 	}
-	generation, err := strconv.ParseUint(f[2], 10, 64)
-	p = Party(f[1])
-	return p, generation, err == nil && p.Valid() && generation > 0 && tlog.Origin(f[1], generation) == s
+	_, rest, _ := strings.Cut(s, "/")
+	party, number, _ := strings.Cut(rest, "/")
+	generation, err := strconv.ParseUint(number, 10, 64)
+	p = Party(party)
+	return p, generation, err == nil && p.Valid() && generation > 0 && tlog.Origin(party, generation) == s
 }

@@ -149,10 +149,7 @@ func (e *Envelope) Open(key *keys.SealingPrivate) (*EnvelopeContent, error) {
 		return nil, Refuse(CodeUnreadable,
 			"envelope: a byte was changed on its way, or it is sealed to another key than that of the group")
 	}
-	end := len(padded) - 1
-	for end >= 0 && padded[end] == 0 {
-		end--
-	}
+	end := len(bytes.TrimRight(padded, "\x00")) - 1
 	if end < 0 || padded[end] != paddingMark || len(padded)-end > envelopeStep {
 		return nil, Refuse(CodeUnreadable, "envelope: the padding is not that of its size")
 	}

@@ -3,6 +3,7 @@ package hotline
 import (
 	"errors"
 	"fmt"
+	"strings"
 )
 
 // Code is the reason of a refusal, on the wire and in entries. A published code keeps its meaning
@@ -86,12 +87,8 @@ const (
 // isWellFormed reports whether c consists of 1 to 32 characters from a-z, 0-9 and hyphen. A newer
 // peer may send an unknown code, but never one with terminal control characters.
 func (c Code) isWellFormed() bool {
-	for _, b := range []byte(c) {
-		if (b < 'a' || b > 'z') && (b < '0' || b > '9') && b != '-' {
-			return false
-		}
-	}
-	return len(c) >= 1 && len(c) <= 32
+	return len(c) >= 1 && len(c) <= 32 &&
+		strings.Trim(string(c), "abcdefghijklmnopqrstuvwxyz0123456789-") == ""
 }
 
 // Refusal is an error that fails one request and leaves the node running. It always has a code.

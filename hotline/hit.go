@@ -1,10 +1,9 @@
 package hotline
 
 import (
-	"encoding/hex"
+	"cmp"
 	"errors"
 	"fmt"
-	"net/netip"
 	"slices"
 	"strings"
 	"unicode"
@@ -207,22 +206,15 @@ func (h *Hit) SeenFrom() (list []Party) {
 
 // Validate returns an error for the first broken rule. The error refuses only this hit.
 func (h *Hit) Validate() error {
-	checks := []func() error{h.validateIdentity, h.validateTimes, h.validateCodes, h.validateAddressesAndFlows,
-		h.validateTexts}
-	for _, check := range checks {
-		if err := check(); err != nil {
-			return fmt.Errorf("hit: %w", err)
-		}
-	}
-	return nil
+	return prefixError(cmp.Or(h.validateIdentity(), h.validateTimes(), h.validateCodes(),
+		h.validateAddressesAndFlows(), h.validateTexts()), "hit")
 }
 
 func (h *Hit) validateIdentity() error {
 	if len(h.Key) != HitKeyLength {
 		return fmt.Errorf("key has %d characters, want %d", len(h.Key), HitKeyLength)
 	}
-	raw, err := hex.DecodeString(h.Key)
-	if err != nil || hex.EncodeToString(raw) != h.Key {
+	if !isLowerHex(h.Key, HitKeyLength) {
 		return errors.New("key is not lower-case hexadecimal")
 	}
 	if h.Source == "" {
@@ -231,11 +223,8 @@ func (h *Hit) validateIdentity() error {
 	if h.Protocol == "" {
 		return errors.New("protocol is empty")
 	}
-	if h.Territory != "" {
-		if raw, err := hex.DecodeString(h.Territory); err != nil || len(raw) != HitKeyLength/2 ||
-			hex.EncodeToString(raw) != h.Territory {
-			return errors.New("territory is no hash in lower-case hexadecimal")
-		}
+	if h.Territory != "" && !isLowerHex(h.Territory, HitKeyLength) {
+		return errors.New("territory is no hash in lower-case hexadecimal")
 	}
 	if h.Reporter != "" && !isValidRoleName(h.Reporter) {
 		return fmt.Errorf("reporter %q is no role name", truncateHitName(h.Reporter))
@@ -318,8 +307,7 @@ func (t *HitHint) validate() error {
 	}
 	for _, c := range t.Countries {
 		text, country, _ := strings.Cut(c, "=")
-		addr, err := netip.ParseAddr(text)
-		if err != nil || addr.Zone() != "" || addr.Unmap().String() != text || len(country) != 2 ||
+		if !isCanonicalIPAddress(text) || len(country) != 2 ||
 			strings.Trim(country, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") != "" {
 			return fmt.Errorf("hint %q is not ADDRESS=CC", truncateHitName(c))
 		}
@@ -339,16 +327,13 @@ func checkHitAddresses(side string, list []string, total uint, least int) error 
 	if total < uint(len(list)) || total > MaxHitTotal || (len(list) == 0 && total > 0) {
 		return fmt.Errorf("%s total is %d, want %d to %d", side, total, len(list), MaxHitTotal)
 	}
-	seen := make(map[string]bool, len(list))
-	for _, text := range list {
-		addr, err := netip.ParseAddr(text)
-		if err != nil || addr.Zone() != "" || addr.Unmap().String() != text {
+	for i, text := range list {
+		if !isCanonicalIPAddress(text) {
 			return fmt.Errorf("%s address %q is not in its one written form", side, text)
 		}
-		if seen[text] {
+		if slices.Contains(list[:i], text) {
 			return fmt.Errorf("%s address %s is given twice", side, text)
 		}
-		seen[text] = true
 	}
 	return nil
 }
@@ -383,4 +368,9 @@ func checkHitText(text string, bound int) error {
 		}
 	}
 	return nil
+}
+
+// isLowerHex reports whether s consists of exactly n lower-case hexadecimal digits.
+func isLowerHex(s string, n int) bool {
+	return len(s) == n && strings.Trim(s, "0123456789abcdef") == ""
 }

@@ -3,7 +3,6 @@ package hotline
 import (
 	"crypto/sha256"
 	"fmt"
-	"strings"
 
 	"example.org/hotline/crypto/keys"
 )
@@ -65,7 +64,7 @@ func OpenHitReceipt(raw []byte, service keys.Public) (*HitReceipt, error) {
 		return nil, Refuse(CodeMalformed, "receipt for hits: a field is out of range")
 	}
 	for _, key := range r.Keys {
-		if len(key) != HitKeyLength || strings.Trim(key, "0123456789abcdef") != "" {
+		if !isLowerHex(key, HitKeyLength) {
 			return nil, Refuse(CodeMalformed, "receipt for hits: %q is no key of a hit", truncateHitName(key))
 		}
 	}

@@ -1,6 +1,7 @@
 package hotline
 
 import (
+	"cmp"
 	"net/netip"
 	"slices"
 	"strings"
@@ -76,11 +77,11 @@ func isValidIndicatorValue(indicatorType, v string) bool {
 			return !only(label, "abcdefghijklmnopqrstuvwxyz_-"+digits)
 		})
 	case "md5":
-		return len(v) == 32 && only(v, digits+"abcdef")
+		return isLowerHex(v, 32)
 	case "sha1":
-		return len(v) == 40 && only(v, digits+"abcdef")
+		return isLowerHex(v, 40)
 	case "sha256":
-		return len(v) == 64 && only(v, digits+"abcdef")
+		return isLowerHex(v, 64)
 	case "cve":
 		parts := strings.Split(v, "-")
 		return len(parts) == 3 && parts[0] == "CVE" && len(parts[1]) == 4 && len(parts[2]) >= 4 &&
@@ -155,10 +156,10 @@ func (d incidentDetails) validate() error {
 			return err
 		}
 	}
-	if err := checkSingleLineText("title", d.title, MaxName); err != nil {
-		return err
-	}
-	return checkSingleLineText("ticket", d.ticket, MaxTicket)
+	return cmp.Or(
+		checkSingleLineText("title", d.title, MaxName),
+		checkSingleLineText("ticket", d.ticket, MaxTicket),
+	)
 }
 
 // areSortedUniqueCodes reports whether a list holds codes of 1 to last, sorted and without

@@ -1,6 +1,7 @@
 package hotline
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -50,6 +51,9 @@ var Roles = append([]Role{Operator, Releaser, Liaison, Authority, Auditor, Techn
 
 // readers lists the roles of readers in the order of the TLP labels.
 var readers = []Role{ReaderRed, ReaderAmberStrict, ReaderAmber, ReaderGreen, ReaderClear}
+
+// drafterAndReleaser are the Authors of a kind that one officer drafts and another releases.
+var drafterAndReleaser = [][]Role{{Operator, Releaser}, {Releaser}}
 
 // Ceiling returns the strictest TLP label that a reader role may see, or 0 for any other role.
 func (r Role) Ceiling() TLP { return TLP(slices.Index(readers, r) + 1) }
@@ -124,6 +128,14 @@ type Rules struct {
 
 // Body is the content of a statement of one kind.
 type Body interface{ Validate() error }
+
+// newBody returns an empty body of type *T.
+func newBody[T any, P interface {
+	*T
+	Body
+}]() Body {
+	return P(new(T))
+}
 
 // Presence tells whether a header field must, may or must not be set.
 type Presence uint8
@@ -279,11 +291,7 @@ func (r *Rules) checkPayload(h *Header, payload []byte) error {
 
 // checkSize checks the length of a whole statement.
 func (r *Rules) checkSize(n int) error {
-	most := MaxStatement
-	if r.MaxSize != 0 {
-		most = r.MaxSize
-	}
-	if n > most {
+	if most := cmp.Or(r.MaxSize, MaxStatement); n > most {
 		return Refuse(CodeTooLarge, "%s of %d bytes, at most %d", r.Name, n, most)
 	}
 	return nil
@@ -296,10 +304,10 @@ func (r *Rules) decodeBody(b []byte) (Body, error) {
 		body = r.extended()
 		err = Unmarshal(b, body, MaxStatement)
 	}
-	if err != nil {
-		return nil, prefixError(err, "%s body", r.Name)
+	if err == nil {
+		err = body.Validate()
 	}
-	if err := body.Validate(); err != nil {
+	if err != nil {
 		return nil, prefixError(err, "%s body", r.Name)
 	}
 	return body, nil

@@ -1,15 +1,18 @@
 package hotline
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // KindAdmission lets an adviser into one case, and passes earlier statements of the case on to it
 // (SPEC §4.44). It also goes to the parties whose words it holds, and wakes no one.
 var KindAdmission = registerKind(Rules{
 	Kind: 44, Name: "admission", Class: ByOfficers, Suite: Suite3, Act: ActAsk,
-	Authors: [][]Role{{Operator, Releaser}, {Releaser}}, OneOfficer: isExerciseOrTest,
+	Authors: drafterAndReleaser, OneOfficer: isExerciseOrTest,
 	Delivered: true, Sealed: true, Undeliver: true, Rejects: true,
 	Case: Must, Re: May,
-	Body: func() Body { return new(Admission) },
+	Body: newBody[Admission],
 })
 
 // KindFinding is the signed opinion of an adviser on a case (SPEC §4.45). It binds no one.
@@ -18,7 +21,7 @@ var KindFinding = registerKind(Rules{
 	Authors:   [][]Role{{Authority}},
 	Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
 	Case: Must, Re: May,
-	Body: func() Body { return new(Finding) },
+	Body: newBody[Finding],
 })
 
 // adviserSends and adviserReceives list the only kinds that an adviser may send and receive (SPEC
@@ -120,13 +123,9 @@ func (f *Finding) Validate() error {
 	if f.Text == "" {
 		return Refuse(CodeMalformed, "the finding has no text: say what you found")
 	}
-	if err := checkFactCode("confidence", f.Confidence); err != nil {
-		return err
-	}
-	if f.Facts != nil {
-		if err := f.Facts.Validate(); err != nil {
-			return err
-		}
-	}
-	return checkTexts(f.Language, field{"text", f.Text})
+	return cmp.Or(
+		checkFactCode("confidence", f.Confidence),
+		f.Facts.Validate(),
+		checkTexts(f.Language, field{"text", f.Text}),
+	)
 }

@@ -1,6 +1,7 @@
 package hotline
 
 import (
+	"cmp"
 	"net/netip"
 	"slices"
 	"strings"
@@ -14,7 +15,7 @@ var KindDetection = registerKind(Rules{
 	Kind: 1, Name: "detection", Class: ByOfficers, Act: ActAlert,
 	Authors: [][]Role{{Operator}},
 	Opens:   true, Sealed: true, Detected: Must,
-	Body: func() Body { return new(Detection) },
+	Body: newBody[Detection],
 })
 
 // Detection holds the operator's words, the sensor's hit, or both.
@@ -82,7 +83,7 @@ var KindAssessment = registerKind(Rules{
 	Sealed:  true, Case: Must, Re: Must, Verdict: Must, Notify: May, Assessed: Must, Answers: May,
 	MaxSize: MaxAssessment,
 	Check:   checkVerdict,
-	Body:    func() Body { return new(Assessment) },
+	Body:    newBody[Assessment],
 })
 
 // checkVerdict requires parties to notify with NOTIFIABLE, and none with BELOW-THRESHOLD.
@@ -110,13 +111,7 @@ type Assessment struct {
 
 // Validate checks the note and the facts.
 func (a *Assessment) Validate() error {
-	if err := a.Traffic.Validate(); err != nil {
-		return err
-	}
-	if err := checkText("note", a.Note, MaxText); err != nil {
-		return err
-	}
-	return a.Facts.Validate()
+	return cmp.Or(a.Traffic.Validate(), checkText("note", a.Note, MaxText), a.Facts.Validate())
 }
 
 // KindAlert is the obligatory first notice: coded facts and at most 200 words (SPEC §4.3). An
@@ -124,11 +119,11 @@ func (a *Assessment) Validate() error {
 // an authority ratifies it later.
 var KindAlert = registerKind(Rules{
 	Kind: 3, Name: "alert", Class: ByOfficers, Act: ActAlert,
-	Authors:    [][]Role{{Operator, Releaser}, {Releaser}},
+	Authors:    drafterAndReleaser,
 	OneOfficer: func(h *Header) bool { return h.Status != Actual || h.Precedence == Flash },
 	Delivered:  true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
 	Case: Must, Re: May, Detected: May, Assessed: May,
-	Body: func() Body { return new(Alert) },
+	Body: newBody[Alert],
 })
 
 // Alert is the body of a statement that warns another party: the facts of an attack, and a text.
@@ -153,10 +148,7 @@ func (a *Alert) Validate() error {
 		return Refuse(CodeTooLarge, "alert text of %d words, at most %d: send the rest as a supplement",
 			n, MaxAlertWords)
 	}
-	if err := checkLanguage(a.Language); err != nil {
-		return err
-	}
-	return a.Facts.Validate()
+	return cmp.Or(checkLanguage(a.Language), a.Facts.Validate())
 }
 
 // KindRatification confirms an ACTUAL FLASH alert that one officer released alone (SPEC §4.4). An
@@ -166,7 +158,7 @@ var KindRatification = registerKind(Rules{
 	Authors:   [][]Role{{Authority}},
 	Delivered: true, Sealed: true, Undeliver: true, Rejects: true,
 	Case: Must, Re: Must,
-	Body: func() Body { return new(Note) },
+	Body: newBody[Note],
 })
 
 // KindAutomaticAlert is sent when an officer has signed NOTIFIABLE and no alert was released in
@@ -176,7 +168,7 @@ var KindAutomaticAlert = registerKind(Rules{
 	Kind: 8, Name: "automatic-alert", Class: ByGroup, Act: ActAlert,
 	Delivered: true, OpensAck: true, Undeliver: true, Rejects: true,
 	Case: Must, Re: Must, Cause: Must,
-	Body: func() Body { return new(AutomaticAlert) }, CheckBody: checkAutomaticAlert,
+	Body: newBody[AutomaticAlert], CheckBody: checkAutomaticAlert,
 })
 
 // checkAutomaticAlert makes sure that an automatic alert says no more than the assessment that the
@@ -283,8 +275,12 @@ var FactCodes = map[string][]string{
 	"request": requestCodes, "result": resultCodes, "ground": groundCodes, "confirmation": confirmationCodes,
 }
 
-// Validate refuses unknown codes, unsorted sectors, and lists and texts over their limits.
+// Validate refuses unknown codes, unsorted sectors, and lists and texts over their limits. It
+// accepts nil, since the facts of some bodies are optional.
 func (f *Facts) Validate() error {
+	if f == nil {
+		return nil
+	}
 	if err := f.incidentDetails().validate(); err != nil {
 		return err
 	}
@@ -302,21 +298,15 @@ func (f *Facts) Validate() error {
 	if len(f.Sectors) > maxSector {
 		return Refuse(CodeTooLarge, "%d sectors, at most %d", len(f.Sectors), maxSector)
 	}
-	for i, s := range f.Sectors {
-		if s < 1 || s > maxSector || (i > 0 && f.Sectors[i-1] >= s) {
-			return Refuse(CodeMalformed, "sectors must be sorted codes of 1 to %d", maxSector)
-		}
+	if !areSortedUniqueCodes(f.Sectors, maxSector) {
+		return Refuse(CodeMalformed, "sectors must be sorted codes of 1 to %d", maxSector)
 	}
-	if err := checkNetworks(f.Networks); err != nil {
-		return err
-	}
-	if err := checkIndicators(f.Indicators); err != nil {
-		return err
-	}
-	if err := checkText("measures", f.Measures, MaxText); err != nil {
-		return err
-	}
-	return checkText("help", f.Help, MaxText)
+	return cmp.Or(
+		checkNetworks(f.Networks),
+		checkIndicators(f.Indicators),
+		checkText("measures", f.Measures, MaxText),
+		checkText("help", f.Help, MaxText),
+	)
 }
 
 // checkNetworks accepts at most MaxNetworks prefixes without host bits.

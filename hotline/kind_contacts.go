@@ -8,7 +8,7 @@ var KindContacts = registerKind(Rules{
 	Kind: 40, Name: "contacts", Class: ByOfficers, Suite: Suite2,
 	Authors:   [][]Role{{Liaison, Authority, Technician}},
 	Delivered: true, Sealed: true, Undeliver: true, Rejects: true,
-	Body: func() Body { return new(Contacts) },
+	Body: newBody[Contacts],
 })
 
 // Contacts lists contact points in calling order. A party's newest list replaces its earlier ones.

@@ -1,6 +1,7 @@
 package hotline
 
 import (
+	"cmp"
 	"strings"
 	"unicode/utf8"
 )
@@ -14,7 +15,7 @@ var KindText = registerKind(Rules{
 	Authors:   [][]Role{{Operator, Releaser, Liaison, Authority, Technician}},
 	Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
 	Case: May, Re: May,
-	Body: func() Body { return new(Note) },
+	Body: newBody[Note],
 })
 
 // KindAcknowledgement is a liaison officer's personal signature over the id of one statement (SPEC
@@ -24,7 +25,7 @@ var KindAcknowledgement = registerKind(Rules{
 	Authors:   [][]Role{{Liaison}},
 	Delivered: true, Sealed: true, Undeliver: true, Rejects: true,
 	Case: May, Re: Must, Seats: May,
-	Body: func() Body { return new(Note) },
+	Body: newBody[Note],
 })
 
 // KindHandover passes the desk from its first author to the second: two liaisons or two operators
@@ -40,7 +41,7 @@ var KindHandover = registerKind(Rules{
 		}
 		return nil
 	},
-	Body: func() Body { return new(Note) },
+	Body: newBody[Note],
 })
 
 // KindLateReason explains an overdue duty (SPEC §4.32). An operator signs it; it stays in the
@@ -51,7 +52,7 @@ var KindLateReason = registerKind(Rules{
 	Authors: [][]Role{{Operator}},
 	Sealed:  true, Case: May, Re: Must, Cause: Must, Reason: Must,
 	Check: func(h *Header) error { return checkReasonCode(h, LateReasons) },
-	Body:  func() Body { return new(Words) },
+	Body:  newBody[Words],
 })
 
 // LateReasons lists the reasons for a duty done late or not at all (SPEC §10.3).
@@ -65,7 +66,7 @@ var KindSuspension = registerKind(Rules{
 	Authors:   [][]Role{{Authority}},
 	Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
 	Case: May, Dispositions: []Disposition{Suspended, Resumed},
-	Body: func() Body { return new(Words) },
+	Body: newBody[Words],
 })
 
 // Note is a body of free text, which may be empty.
@@ -76,10 +77,7 @@ type Note struct {
 
 // Validate checks the text.
 func (n *Note) Validate() error {
-	if err := checkLanguage(n.Language); err != nil {
-		return err
-	}
-	return checkText("text", n.Text, MaxText)
+	return cmp.Or(checkLanguage(n.Language), checkText("text", n.Text, MaxText))
 }
 
 // Words is a body of free text, which must not be empty.

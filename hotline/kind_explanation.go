@@ -13,5 +13,5 @@ var KindExplanation = registerKind(Rules{
 		}
 		return checkReasonCode(h, LateReasons)
 	},
-	Body: func() Body { return new(Words) },
+	Body: newBody[Words],
 })

@@ -13,7 +13,7 @@ var KindLadder = registerKind(Rules{
 	Kind: 7, Name: "ladder", Class: ByOfficers,
 	Authors:    [][]Role{{Authority}},
 	ActualOnly: true, Seats: May,
-	Body: func() Body { return new(Ladder) },
+	Body: newBody[Ladder],
 })
 
 // Ladder is an escalation policy: whom to wake while a duty is not done. Rungs are placed at

@@ -11,7 +11,7 @@ var KindEscalation = registerKind(Rules{
 	Kind: 9, Name: "escalation", Class: ByGroup,
 	Delivered: true, Undeliver: true, Rejects: true,
 	Case: May, Re: Must, Cause: Must, Seats: May,
-	Body: func() Body { return new(Escalation) },
+	Body: newBody[Escalation],
 })
 
 // Escalation is the body of an escalation: the missed deadline, and the office on the ladder that
@@ -38,7 +38,7 @@ func (e *Escalation) Validate() error {
 var KindNonDelivery = registerKind(Rules{
 	Kind: 10, Name: "non-delivery", Class: ByGroup,
 	Case: May, Re: Must, Cause: Must, Reason: Must,
-	Body: func() Body { return new(NonDelivery) },
+	Body: newBody[NonDelivery],
 })
 
 // NonDelivery is the body of a notice that an addressee sent no receipt in time.
@@ -60,7 +60,7 @@ func (n *NonDelivery) Validate() error {
 var KindReject = registerKind(Rules{
 	Kind: 13, Name: "reject", Class: ByGroup,
 	Delivered: true, Undeliver: true, Case: May, Re: Must, Cause: Must, Reason: Must,
-	Body: func() Body { return new(Reject) },
+	Body: newBody[Reject],
 })
 
 // Reject is the body of a reject. It names the sequence number that the rejected statement used up.
@@ -82,7 +82,7 @@ func (r *Reject) Validate() error {
 var KindUnreadable = registerKind(Rules{
 	Kind: 14, Name: "unreadable", Class: ByGroup,
 	Delivered: true, Undeliver: true, Case: May, Re: Must, Cause: Must, Reason: Must,
-	Body: func() Body { return new(Service) },
+	Body: newBody[Service],
 })
 
 // KindService informs the other side's technicians about the line itself: maintenance, degradation
@@ -90,7 +90,7 @@ var KindUnreadable = registerKind(Rules{
 var KindService = registerKind(Rules{
 	Kind: 15, Name: "service", Class: ByGroup,
 	Delivered: true, Undeliver: true, Rejects: true, Reason: May, Re: May,
-	Body: func() Body { return new(Service) },
+	Body: newBody[Service],
 })
 
 // Service is the body of a short notice that the group signs without an officer.
@@ -106,14 +106,14 @@ func (s *Service) Validate() error { return checkText("text", s.Text, 2000) }
 var KindLineTest = registerKind(Rules{
 	Kind: 11, Name: "line-test", Class: ByGroup,
 	Delivered: true, Undeliver: true, Rejects: true, Cause: Must,
-	Body: func() Body { return new(LineTest) },
+	Body: newBody[LineTest],
 })
 
 // KindLineReply answers a line test, and so tests the return path (SPEC §4.12).
 var KindLineReply = registerKind(Rules{
 	Kind: 12, Name: "line-reply", Class: ByGroup,
 	Delivered: true, Undeliver: true, Rejects: true, Re: Must, Cause: Must,
-	Body: func() Body { return new(LineTest) },
+	Body: newBody[LineTest],
 })
 
 // KindWatchTest asks the officer on watch to acknowledge by name, because a line test proves
@@ -128,7 +128,7 @@ var KindWatchTest = registerKind(Rules{
 		}
 		return nil
 	},
-	Body: func() Body { return new(LineTest) },
+	Body: newBody[LineTest],
 })
 
 // LineTest is the body of a line test or its reply: the test's serial number between the two
@@ -150,7 +150,7 @@ func (l *LineTest) Validate() error {
 var KindPassedOn = registerKind(Rules{
 	Kind: 39, Name: "passed-on", Class: ByGroup, Suite: Suite2,
 	Delivered: true, Rejects: true,
-	Body: func() Body { return new(PassedOn) },
+	Body: newBody[PassedOn],
 	CheckBody: func(h *Header, b Body) error {
 		if to := b.(*PassedOn).To; to == h.From || slices.Contains(h.To, to) {
 			return Refuse(CodeMalformed, "an envelope to %s passes through a third party", to)

@@ -11,7 +11,7 @@ var KindNetworks = registerKind(Rules{
 	Kind: 41, Name: "networks", Class: ByOfficers, Suite: Suite2,
 	Authors:   [][]Role{{Operator, Liaison, Authority, Technician}},
 	Delivered: true, Sealed: true, Undeliver: true, Rejects: true,
-	Body: func() Body { return new(Networks) },
+	Body: newBody[Networks],
 })
 
 // Networks holds one part of the list of a party's IP networks. A new list replaces the earlier

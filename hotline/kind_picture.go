@@ -11,7 +11,7 @@ var KindPicture = registerKind(Rules{
 	Kind: 42, Name: "picture", Class: ByOfficers, Act: ActInform, Suite: Suite2,
 	Authors:   [][]Role{{Releaser, Authority}},
 	Delivered: true, Sealed: true, Undeliver: true, Rejects: true,
-	Body: func() Body { return new(Picture) },
+	Body: newBody[Picture],
 })
 
 // Picture counts the attacks and other events that a party saw in one week. The newest picture of a

@@ -1,6 +1,9 @@
 package hotline
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // The kinds for joint decisions: a question, the parties' positions on it, and evidence. No
 // statement holds the outcome; CountPositions computes it from the positions.
@@ -12,7 +15,7 @@ var KindQuestion = registerKind(Rules{
 	Opens:   true, Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
 	Case: May, Digest: May,
 	Check: checkAskerOpenedCase, CheckBody: checkQuestionDigest,
-	Body: func() Body { return new(Question) },
+	Body: newBody[Question],
 })
 
 // KindPosition is the position of a party on a question (SPEC §4.37). An authority signs it.
@@ -21,16 +24,16 @@ var KindPosition = registerKind(Rules{
 	Authors:   [][]Role{{Authority}},
 	Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
 	Case: Must, Re: Must,
-	Body: func() Body { return new(Position) },
+	Body: newBody[Position],
 })
 
 // KindEvidence shows facts, indicators or the hash of a file to the parties of a case (SPEC §4.38).
 var KindEvidence = registerKind(Rules{
 	Kind: 38, Name: "evidence", Class: ByOfficers, Suite: Suite2, Act: ActInform,
-	Authors: [][]Role{{Operator, Releaser}, {Releaser}}, OneOfficer: isExerciseOrTest,
+	Authors: drafterAndReleaser, OneOfficer: isExerciseOrTest,
 	Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
 	Case: Must, Re: May,
-	Body: func() Body { return new(Evidence) },
+	Body: newBody[Evidence],
 })
 
 // RepeatedLapses is the matter code of a question that cites a Record of missed duties.
@@ -153,10 +156,10 @@ func (p *Position) Validate() error {
 	if p.Choice < 1 || p.Choice > MaxOptions {
 		return Refuse(CodeMalformed, "option %d, 1 to %d are possible", p.Choice, MaxOptions)
 	}
-	if err := checkFactCode("confidence", p.Confidence); err != nil {
-		return err
-	}
-	return checkTexts(p.Language, field{"text", p.Text})
+	return cmp.Or(
+		checkFactCode("confidence", p.Confidence),
+		checkTexts(p.Language, field{"text", p.Text}),
+	)
 }
 
 // Evidence holds facts or describes a file, with a code that says how the party obtained them.
@@ -173,20 +176,12 @@ func (e *Evidence) Validate() error {
 	if e.Text == "" {
 		return Refuse(CodeMalformed, "the evidence has no text: say what it shows")
 	}
-	if err := checkFactCode("obtained", e.Obtained); err != nil {
-		return err
-	}
-	if e.Facts != nil {
-		if err := e.Facts.Validate(); err != nil {
-			return err
-		}
-	}
-	if f := e.File; f != nil {
-		if err := f.validate(); err != nil {
-			return err
-		}
-	}
-	return checkTexts(e.Language, field{"text", e.Text})
+	return cmp.Or(
+		checkFactCode("obtained", e.Obtained),
+		e.Facts.Validate(),
+		e.File.validate(),
+		checkTexts(e.Language, field{"text", e.Text}),
+	)
 }
 
 // File describes an attachment. If Sealed is set, the file is transferred after the statement;
@@ -207,6 +202,9 @@ type SealedFile struct {
 }
 
 func (f *File) validate() error {
+	if f == nil { // evidence need not have a file
+		return nil
+	}
 	if f.Name == "" || f.Hash.IsZero() || f.Size < 1 || f.Size > MaxFile || f.TLP < TLPRed || f.TLP > TLPClear {
 		return Refuse(CodeMalformed, "a file needs a name, a hash, a size of 1 to %d bytes and a TLP label", MaxFile)
 	}

@@ -1,6 +1,9 @@
 package hotline
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // This file defines the reports that follow an alert, and the reports that a party sends
 // voluntarily.
@@ -13,10 +16,10 @@ func isExerciseOrTest(h *Header) bool { return h.Status != Actual }
 // §4.18).
 var KindSupplement = registerKind(Rules{
 	Kind: 18, Name: "supplement", Class: ByOfficers, Act: ActAlert,
-	Authors: [][]Role{{Operator, Releaser}, {Releaser}}, OneOfficer: isExerciseOrTest,
+	Authors: drafterAndReleaser, OneOfficer: isExerciseOrTest,
 	Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
 	Case: Must, Re: May, Detected: May, Assessed: May,
-	Body: func() Body { return new(Supplement) },
+	Body: newBody[Supplement],
 })
 
 // Supplement is the body of a supplement. Its fields follow Article 5 of the Convention on Early
@@ -43,21 +46,20 @@ func (s *Supplement) Validate() error {
 	if s.Began < 0 {
 		return Refuse(CodeMalformed, "began must be positive")
 	}
-	if err := checkTexts(s.Language, field{"text", s.Text}, field{"impact", s.Impact},
-		field{"outlook", s.Outlook}); err != nil {
-		return err
-	}
-	return s.Facts.Validate()
+	return cmp.Or(
+		checkTexts(s.Language, field{"text", s.Text}, field{"impact", s.Impact}, field{"outlook", s.Outlook}),
+		s.Facts.Validate(),
+	)
 }
 
 // KindProgress reports the state of a case: periodically while a FLASH case is open, or on request
 // (SPEC §4.19).
 var KindProgress = registerKind(Rules{
 	Kind: 19, Name: "progress", Class: ByOfficers, Act: ActAlert,
-	Authors: [][]Role{{Operator, Releaser}, {Releaser}}, OneOfficer: isExerciseOrTest,
+	Authors: drafterAndReleaser, OneOfficer: isExerciseOrTest,
 	Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
 	Case: Must, Re: May,
-	Body: func() Body { return new(Progress) },
+	Body: newBody[Progress],
 })
 
 // Progress is the body of a progress report: the state of the event and the news since the last
@@ -89,10 +91,10 @@ func (p *Progress) Validate() error {
 // KindFinal ends the staged reports of a case (SPEC §4.20).
 var KindFinal = registerKind(Rules{
 	Kind: 20, Name: "final", Class: ByOfficers, Act: ActAlert,
-	Authors: [][]Role{{Operator, Releaser}, {Releaser}}, OneOfficer: isExerciseOrTest,
+	Authors: drafterAndReleaser, OneOfficer: isExerciseOrTest,
 	Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
 	Case: Must, Re: May, Detected: May, Assessed: May,
-	Body: func() Body { return new(Final) },
+	Body: newBody[Final],
 })
 
 // Final is the body of a final report: the facts, the cause and the measures taken.
@@ -120,11 +122,10 @@ func (f *Final) Validate() error {
 	if f.Text == "" {
 		return Refuse(CodeMalformed, "the final report has no text: say what is known at the end")
 	}
-	if err := checkTexts(f.Language, field{"text", f.Text}, field{"cause", f.Cause},
-		field{"measures", f.Measures}); err != nil {
-		return err
-	}
-	return f.Facts.Validate()
+	return cmp.Or(
+		checkTexts(f.Language, field{"text", f.Text}, field{"cause", f.Cause}, field{"measures", f.Measures}),
+		f.Facts.Validate(),
+	)
 }
 
 // KindRetract withdraws an earlier statement, which nevertheless stays in every log (SPEC §4.21).
@@ -132,11 +133,11 @@ func (f *Final) Validate() error {
 // acknowledge the retraction.
 var KindRetract = registerKind(Rules{
 	Kind: 21, Name: "retract", Class: ByOfficers,
-	Authors: [][]Role{{Operator, Releaser}, {Releaser}}, OneOfficer: isExerciseOrTest,
+	Authors: drafterAndReleaser, OneOfficer: isExerciseOrTest,
 	Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
 	Case: Must, Re: Must, Reason: Must,
 	Check: func(h *Header) error { return checkReasonCode(h, RetractReasons) },
-	Body:  func() Body { return new(Words) },
+	Body:  newBody[Words],
 })
 
 // RetractReasons lists the reasons of a retraction (SPEC §10.3).
@@ -156,7 +157,7 @@ var KindDispute = registerKind(Rules{
 	Authors:   [][]Role{{Authority}},
 	Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
 	Case: Must, Re: Must,
-	Body: func() Body { return new(Words) },
+	Body: newBody[Words],
 })
 
 // KindInformation reports something without an obligation to report (SPEC §4.22).
@@ -166,7 +167,7 @@ var KindInformation = registerKind(Rules{
 	Opens:   true, Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
 	Case: May, Re: May, Detected: May, Confirms: May,
 	Check: checkConfirmation,
-	Body:  func() Body { return new(Information) },
+	Body:  newBody[Information],
 })
 
 // Information holds a text, and coded facts if there are any.
@@ -187,10 +188,7 @@ func (i *Information) Validate() error {
 	if i.Text == "" {
 		return Refuse(CodeMalformed, "the information has no text")
 	}
-	if err := checkTexts(i.Language, field{"text", i.Text}); err != nil || i.Facts == nil {
-		return err
-	}
-	return i.Facts.Validate()
+	return cmp.Or(checkTexts(i.Language, field{"text", i.Text}), i.Facts.Validate())
 }
 
 // KindAdvanceNotice announces an activity that could be mistaken for an attack: a scan, a takedown,
@@ -199,7 +197,7 @@ var KindAdvanceNotice = registerKind(Rules{
 	Kind: 23, Name: "advance-notice", Class: ByOfficers, Act: ActAlert,
 	Authors: [][]Role{{Operator}},
 	Opens:   true, Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
-	Body: func() Body { return new(AdvanceNotice) },
+	Body: newBody[AdvanceNotice],
 })
 
 // Activities lists the activities of an advance notice, by number from 1.
@@ -226,10 +224,7 @@ func (a *AdvanceNotice) Validate() error {
 	if a.From <= 0 || a.Until <= a.From {
 		return Refuse(CodeMalformed, "the window must end after it begins")
 	}
-	if err := checkNetworks(a.Networks); err != nil {
-		return err
-	}
-	return checkTexts(a.Language, field{"text", a.Text})
+	return cmp.Or(checkNetworks(a.Networks), checkTexts(a.Language, field{"text", a.Text}))
 }
 
 // KindThirdPartyReport reports an observation that concerns others: from the territory of one
@@ -239,7 +234,7 @@ var KindThirdPartyReport = registerKind(Rules{
 	Authors: [][]Role{{Operator}},
 	Opens:   true, Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
 	Case: May, Re: May, Detected: May,
-	Body: func() Body { return new(ThirdPartyReport) },
+	Body: newBody[ThirdPartyReport],
 })
 
 // ThirdPartyReport holds the observation and the states concerned.
@@ -264,11 +259,9 @@ func (r *ThirdPartyReport) Validate() error {
 	if len(r.Concerned) == 0 {
 		return Refuse(CodeMalformed, "the third-party report names no state that it concerns: add one")
 	}
-	if err := malformedError(checkParties("concerned", r.Concerned, MaxAddressees)); err != nil {
-		return err
-	}
-	if err := checkTexts(r.Language, field{"text", r.Text}); err != nil {
-		return err
-	}
-	return r.Facts.Validate()
+	return cmp.Or(
+		malformedError(checkParties("concerned", r.Concerned, MaxAddressees)),
+		checkTexts(r.Language, field{"text", r.Text}),
+		r.Facts.Validate(),
+	)
 }

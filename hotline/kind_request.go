@@ -1,15 +1,17 @@
 package hotline
 
+import "cmp"
+
 // The kinds that ask another party for something, and their answers.
 
 // KindInquiry asks another party to explain or to confirm (SPEC §4.24). It opens that party's duty
 // to reply.
 var KindInquiry = registerKind(Rules{
 	Kind: 24, Name: "inquiry", Class: ByOfficers, Act: ActAsk,
-	Authors: [][]Role{{Operator, Releaser}, {Releaser}}, OneOfficer: isExerciseOrTest,
+	Authors: drafterAndReleaser, OneOfficer: isExerciseOrTest,
 	Opens: true, Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
 	Case: May, Re: May, Requests: May,
-	Body: func() Body { return new(Inquiry) },
+	Body: newBody[Inquiry],
 })
 
 // KindReply answers an inquiry or a consult: INTERIM or FINAL (SPEC §4.25).
@@ -18,8 +20,8 @@ var KindReply = registerKind(Rules{
 	Authors: [][]Role{{Operator, Releaser, Authority}, {Releaser, Authority}}, OneOfficer: isExerciseOrTest,
 	Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
 	Case: Must, Re: Must, Dispositions: []Disposition{Interim, Conclusive}, Outcomes: May,
-	Body: func() Body { return new(Words) }, CheckBody: checkReplyDetails,
-	extended: func() Body { return new(Reply) },
+	Body: newBody[Words], CheckBody: checkReplyDetails,
+	extended: newBody[Reply],
 })
 
 // maxQuestions limits the questions of an inquiry, and those of a convention.
@@ -67,13 +69,11 @@ func (i *Inquiry) Validate() error {
 			return err
 		}
 	}
-	if err := checkIndicators(i.Indicators); err != nil {
-		return err
-	}
-	if err := checkNetworks(i.Networks); err != nil {
-		return err
-	}
-	return checkLanguage(i.Language)
+	return cmp.Or(
+		checkIndicators(i.Indicators),
+		checkNetworks(i.Networks),
+		checkLanguage(i.Language),
+	)
 }
 
 // KindConsult calls for a meeting (SPEC §4.30). It opens the other side's duty to reply.
@@ -82,7 +82,7 @@ var KindConsult = registerKind(Rules{
 	Authors: [][]Role{{Authority}},
 	Opens:   true, Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
 	Case: May, Re: May,
-	Body: func() Body { return new(Consult) },
+	Body: newBody[Consult],
 })
 
 // Consult is the body of a call for a meeting: its subject, how to meet, and a proposed time.
@@ -108,7 +108,7 @@ var KindAssistanceRequest = registerKind(Rules{
 	Authors: [][]Role{{Operator, Authority}},
 	Opens:   true, Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
 	Case: May, Re: May,
-	Body: func() Body { return new(AssistanceRequest) },
+	Body: newBody[AssistanceRequest],
 })
 
 // KindAssistanceResponse answers an assistance request: APPROVED, DENIED or PENDING, with the
@@ -118,7 +118,7 @@ var KindAssistanceResponse = registerKind(Rules{
 	Authors:   [][]Role{{Operator, Authority}},
 	Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
 	Case: Must, Re: Must, Dispositions: []Disposition{Approved, Denied, Pending},
-	Body: func() Body { return new(Words) },
+	Body: newBody[Words],
 })
 
 // KindAssistanceDelivered describes the help given on an approved request (SPEC §4.29).
@@ -127,7 +127,7 @@ var KindAssistanceDelivered = registerKind(Rules{
 	Authors:   [][]Role{{Operator, Authority}},
 	Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
 	Case: Must, Re: Must,
-	Body: func() Body { return new(Words) },
+	Body: newBody[Words],
 })
 
 // AssistanceForms lists the forms of help, by number from 1.
@@ -148,10 +148,8 @@ func (a *AssistanceRequest) Validate() error {
 	if len(a.Forms) == 0 || len(a.Forms) > len(AssistanceForms) {
 		return Refuse(CodeMalformed, "%d forms of assistance, 1 to %d are allowed", len(a.Forms), len(AssistanceForms))
 	}
-	for i, f := range a.Forms {
-		if f < 1 || int(f) > len(AssistanceForms) || (i > 0 && a.Forms[i-1] >= f) {
-			return Refuse(CodeMalformed, "forms of assistance must be sorted codes of 1 to %d", len(AssistanceForms))
-		}
+	if !areSortedUniqueCodes(a.Forms, len(AssistanceForms)) {
+		return Refuse(CodeMalformed, "forms of assistance must be sorted codes of 1 to %d", len(AssistanceForms))
 	}
 	if a.Text == "" || a.Wanted < 0 {
 		return Refuse(CodeMalformed, "an assistance request needs a text, and its time must be positive")

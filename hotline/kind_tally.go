@@ -12,7 +12,7 @@ var KindQuietPosition = registerKind(Rules{
 	Authors:   [][]Role{{Authority}},
 	Delivered: true, Sealed: true, Undeliver: true, Rejects: true,
 	Case: Must, Re: Must,
-	Body: func() Body { return new(Position) },
+	Body: newBody[Position],
 })
 
 // KindTally is the asker's signed list of the positions on its question to all (SPEC §4.47).
@@ -22,7 +22,7 @@ var KindTally = registerKind(Rules{
 	Delivered: true, Sealed: true, Undeliver: true, Rejects: true,
 	Case: Must, Digest: Must,
 	Check: checkAskerOpenedCase,
-	Body:  func() Body { return new(Tally) },
+	Body:  newBody[Tally],
 })
 
 // IsPosition reports whether k is KindPosition or KindQuietPosition.

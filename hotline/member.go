@@ -60,14 +60,7 @@ var allowed = [...][]Act{
 }
 
 // May reports whether a member of this type has permission a.
-func (t MemberType) May(a Act) bool {
-	for _, x := range allowed[t] {
-		if x == a {
-			return true
-		}
-	}
-	return false
-}
+func (t MemberType) May(a Act) bool { return slices.Contains(allowed[t], a) }
 
 // Type returns the member's type.
 func (m *Member) Type() MemberType {

@@ -98,7 +98,7 @@ func (d *Directory) checkSeats(h *Header, last *Officer, t Time) error {
 		return nil
 	}
 	return Refuse(CodeRole, "%s belongs to the %s seat: an officer of the %s seat must sign", last.Name,
-		last.Seat, otherSeat[last.Seat])
+		last.Seat, BothSeats&^last.Seat)
 }
 
 // ActingOfficer returns o with Seat extended to every seat that o may act for at t, including
@@ -111,5 +111,3 @@ func (d *Directory) ActingOfficer(o *Officer, t Time) *Officer {
 	both.Seat = 0
 	return &both
 }
-
-var otherSeat = map[Seats]Seats{Diplomatic: Technical, Technical: Diplomatic}

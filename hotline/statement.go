@@ -4,8 +4,6 @@ import (
 	"encoding/hex"
 	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/seal"
@@ -327,8 +325,7 @@ func IDOf(h Header, payload []byte) (ID, error) {
 	if err := h.check(); err != nil {
 		return ID{}, err
 	}
-	prot, err := Marshal(&protected{Crit: []int64{HeaderLabel}, Header: h})
-	return ID(seal.ID(DomainStatement, prot, payload)), err
+	return StatementID(h, payload)
 }
 
 // Countersign adds the signature of the draft's next author.
@@ -473,10 +470,8 @@ func (h *Header) check() error {
 // isValidLogOrigin accepts hotline/<party>/<generation>, the origin of a party's log, with a
 // decimal generation from 1 and without leading zeros (SPEC §7.5).
 func isValidLogOrigin(s string) bool {
-	rest, ok := strings.CutPrefix(s, "hotline/")
-	party, generation, found := strings.Cut(rest, "/")
-	n, err := strconv.ParseUint(generation, 10, 64)
-	return ok && found && Party(party).Valid() && err == nil && n > 0 && strconv.FormatUint(n, 10) == generation
+	_, _, ok := SplitOrigin(s)
+	return ok
 }
 
 // checkParties checks that a list of parties is sorted, without duplicates and within its limit.

@@ -195,11 +195,9 @@ func (c *Client) Leave() {
 func (c *Client) Close() {
 	c.mu.Lock()
 	c.closed = true
-	conn, so := c.conn, c.socket
+	so := c.socket
 	c.mu.Unlock()
-	if conn != nil {
-		_ = conn.CloseWithError(CloseEnd, "")
-	}
+	c.Leave()
 	if so != nil {
 		so.close()
 	}

@@ -8,6 +8,7 @@
 package hotlinetest
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"slices"
@@ -187,12 +188,7 @@ func Draft(terms hotline.Terms, parties ...*Party) *hotline.Convention {
 	for _, p := range parties {
 		c.Parties = append(c.Parties, hotline.Member{Party: p.Code, Root: p.Root.Public()})
 	}
-	slices.SortFunc(c.Parties, func(a, b hotline.Member) int {
-		if a.Party < b.Party {
-			return -1
-		}
-		return 1
-	})
+	slices.SortFunc(c.Parties, func(a, b hotline.Member) int { return cmp.Compare(a.Party, b.Party) })
 	return c
 }
 
@@ -242,31 +238,27 @@ func Amend(before *hotline.SignedConvention, c *hotline.Convention, signers ...*
 
 // Page returns the party's unsigned directory with the given number.
 func (p *Party) Page(number uint64) *hotline.Directory {
+	d := &hotline.Directory{Party: p.Code, Number: number, Issued: Epoch + hotline.Time(number),
+		Sealing: p.Sealing.Public(), Officers: p.directoryOfficers()}
 	if p.OfficersOnly {
-		return p.directoryWithoutLog(number)
+		d.Post = "hotline@" + string(p.Code) + ".example"
+	} else {
+		d.Generation, d.Nodes = 1, p.directoryNodes()
+		d.Log, d.Service = p.Log.Public(), p.Service.Public()
+		d.Witness, d.WitnessPQ = p.Witness.Public(), p.WitnessPQ.Public()
 	}
-	d := &hotline.Directory{
-		Party: p.Code, Number: number, Issued: Epoch + hotline.Time(number), Generation: 1,
-		Log: p.Log.Public(), Service: p.Service.Public(), Witness: p.Witness.Public(),
-		WitnessPQ: p.WitnessPQ.Public(), Sealing: p.Sealing.Public(),
-	}
-	net := sha256.Sum256([]byte(p.Code))
-	for n := 1; n <= len(p.Nodes); n++ {
-		name := p.Name(fmt.Sprint(n))
-		d.Nodes = append(d.Nodes, hotline.Node{Name: name, Key: p.Nodes[name].Public(),
-			Addr: fmt.Sprintf("10.%d.%d.%d:7001", net[0], net[1], n)})
-	}
-	d.Officers = p.directoryOfficers()
 	d.Possession = p.Possession(d)
 	return d
 }
 
-func (p *Party) directoryWithoutLog(number uint64) *hotline.Directory {
-	d := &hotline.Directory{Party: p.Code, Number: number, Issued: Epoch + hotline.Time(number),
-		Sealing:  p.Sealing.Public(),
-		Officers: p.directoryOfficers(), Post: "hotline@" + string(p.Code) + ".example"}
-	d.Possession = p.Possession(d)
-	return d
+func (p *Party) directoryNodes() (list []hotline.Node) {
+	net := sha256.Sum256([]byte(p.Code))
+	for n := 1; n <= len(p.Nodes); n++ {
+		name := p.Name(fmt.Sprint(n))
+		list = append(list, hotline.Node{Name: name, Key: p.Nodes[name].Public(),
+			Addr: fmt.Sprintf("10.%d.%d.%d:7001", net[0], net[1], n)})
+	}
+	return list
 }
 
 func (p *Party) directoryOfficers() (list []hotline.Officer) {

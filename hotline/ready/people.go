@@ -1,6 +1,7 @@
 package ready
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -184,11 +185,7 @@ func (c *readinessChecker) checkOtherPartiesStaffing() {
 		if d != c.Directory && !hasEnoughSigners(d.Officers, jobs[0].signers, c.Now) {
 			deaf = append(deaf, string(d.Party))
 		}
-		confirmed := d.Confirmed
-		if confirmed == 0 {
-			confirmed = d.Issued
-		}
-		if term > 0 && confirmed+term <= c.Now {
+		if term > 0 && cmp.Or(d.Confirmed, d.Issued)+term <= c.Now {
 			old = append(old, string(d.Party))
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"iter"
 	"os"
 	"path/filepath"
+	"slices"
 	"sort"
 
 	"example.org/hotline/crypto/keys"
@@ -164,7 +165,7 @@ func mergeSegmentRows(list []*segment) iter.Seq2[row, error] {
 				return
 			}
 			if c.read == c.rows {
-				open = append(open[:least], open[least+1:]...)
+				open = slices.Delete(open, least, least+1)
 			} else if err := c.readNextRow(); err != nil {
 				yield(row{}, err)
 				return
