@@ -104,6 +104,21 @@ func (d *disk) unmount(ctx context.Context) error {
 	return runProgram(ctx, "umount", d.at)
 }
 
+// restorePower mounts what a power cut has left on the disk. It mounts a copy, because any mount
+// namespace created meanwhile keeps the dead file system alive, and mount would reuse that.
+func (d *disk) restorePower(ctx context.Context) error {
+	if err := d.unmount(ctx); err != nil {
+		return err
+	}
+	if err := runProgram(ctx, "cp", "--sparse=always", d.file, d.file+".new"); err != nil {
+		return err
+	}
+	if err := os.Rename(d.file+".new", d.file); err != nil {
+		return err
+	}
+	return d.mount(ctx)
+}
+
 // These ioctl request codes are documented in ioctl_ext4(2) and ioctl_fs(2).
 const (
 	ext4Shutdown     = 0x8004587d

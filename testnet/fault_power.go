@@ -76,7 +76,7 @@ func (x *faultTrial) powerCycle(ctx context.Context, p *Party, d *disk) error {
 	for _, n := range p.Nodes {
 		errs = append(errs, n.Kill())
 	}
-	if err := errors.Join(append(errs, d.unmount(ctx), d.mount(ctx))...); err != nil {
+	if err := errors.Join(append(errs, d.restorePower(ctx))...); err != nil {
 		return err
 	}
 	for _, n := range p.Nodes {
