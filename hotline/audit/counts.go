@@ -113,5 +113,5 @@ func (s *Review) WriteCSV(w io.Writer) error {
 
 // WritePage writes the review as one self-contained HTML file.
 func (s *Review) WritePage(w io.Writer, language codebook.Language) error {
-	return render.WriteReviewPage((*tally.Review)(s), w, language)
+	return render.WriteHTMLReview((*tally.Review)(s), w, language)
 }

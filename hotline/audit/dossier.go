@@ -35,4 +35,4 @@ func CheckDossier(ctx context.Context, dir string, opt Options) (*Dossier, error
 
 // Inputs expands each dossier in dirs to its exports and disclosure files. Any other directory is
 // returned as an export.
-func Inputs(dirs []string) (exports, bodies []string, err error) { return export.Inputs(dirs) }
+func Inputs(dirs []string) (exports, bodies []string, err error) { return export.ExpandDossiers(dirs) }

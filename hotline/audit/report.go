@@ -61,7 +61,7 @@ func (r *Report) Statements() iter.Seq2[Statement, error] { return r.asJudgeRepo
 func (r *Report) Verdicts() iter.Seq2[Verdict, error] { return r.asJudgeReport().Verdicts() }
 
 // Ladders yields the escalation steps that were reached, log by log.
-func (r *Report) Ladders() iter.Seq2[Rung, error] { return r.asJudgeReport().Ladders() }
+func (r *Report) Ladders() iter.Seq2[Rung, error] { return r.asJudgeReport().ReachedRungs() }
 
 // LineTests yields the line tests, log by log.
 func (r *Report) LineTests() iter.Seq2[LineTest, error] { return r.asJudgeReport().LineTests() }
@@ -78,12 +78,14 @@ func (r *Report) Interval(party hotline.Party, generation, entry uint64) (Interv
 
 // Disclose adds the bodies in disclosure files to the output of WritePage. dirs are the report's
 // exports. A body that belongs to no case in them is refused.
-func (r *Report) Disclose(dirs, files []string) error { return r.asJudgeReport().Disclose(dirs, files) }
+func (r *Report) Disclose(dirs, files []string) error {
+	return r.asJudgeReport().AddDisclosedBodies(dirs, files)
+}
 
 // Questions counts the positions on each question, in order of closing time, from the disclosure
 // files given. unread lists the questions that cannot be counted because their body is sealed.
 func (r *Report) Questions(files []string) (counts []*hotline.Count, unread []*hotline.Statement, err error) {
-	return r.asJudgeReport().Questions(files)
+	return r.asJudgeReport().CountDisclosedQuestions(files)
 }
 
 // Record summarizes a party's conduct in a period, as evidence for a question about its missed

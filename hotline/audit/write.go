@@ -56,12 +56,12 @@ func (r *Report) WriteJSON(w io.Writer) error {
 
 // WriteCross writes the exchanges and gaps as text.
 func (r *Report) WriteCross(w io.Writer, how Text) error {
-	return render.WriteCross(r.asJudgeReport(), w, how)
+	return render.WriteCrossCheck(r.asJudgeReport(), w, how)
 }
 
 // WriteCrossJSON writes the report's fields and its gaps as one JSON object.
 func (r *Report) WriteCrossJSON(w io.Writer) error {
-	return render.WriteCrossJSON(r.asJudgeReport(), w)
+	return render.WriteCrossCheckJSON(r.asJudgeReport(), w)
 }
 
 // WriteProtocol writes the observations of class Protocol as text, or nothing if there are none.
@@ -76,7 +76,7 @@ func (r *Report) WriteCSV(w io.Writer, what string) error {
 
 // WritePage writes the report as one self-contained HTML file. After an error nothing is written.
 func (r *Report) WritePage(w io.Writer, language codebook.Language) error {
-	return render.WritePage(r.asJudgeReport(), w, language)
+	return render.WriteHTMLReport(r.asJudgeReport(), w, language)
 }
 
 // WriteQuestions writes the result of Report.Questions as text.

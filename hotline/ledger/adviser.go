@@ -2,8 +2,8 @@ package ledger
 
 import "example.org/hotline/hotline"
 
-// checkAdmission refuses an admission that does not go to exactly one adviser (SPEC §4.44).
-func checkAdmission(c *hotline.Convention, h *hotline.Header) error {
+// checkAdviserAdmission refuses an admission that does not go to exactly one adviser (SPEC §4.44).
+func checkAdviserAdmission(c *hotline.Convention, h *hotline.Header) error {
 	if h.Kind != hotline.KindAdmission {
 		return nil
 	}

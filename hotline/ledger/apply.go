@@ -20,10 +20,10 @@ type commandRun struct {
 	unproven bool         // no quorum confirmed the leader's time, so t was capped
 	clock    bool         // a clock entry must be written before any other
 	res      *Result
-	newest   hotline.Entry // the last entry made, without its content
-	content  any           // content of the last entry made
-	replays  bool          // set in a replay, which collects entries instead of encoding them
-	made     []made        // entries made by a replay
+	newest   hotline.Entry   // the last entry made, without its content
+	content  any             // content of the last entry made
+	replays  bool            // set in a replay, which collects entries instead of encoding them
+	made     []expectedEntry // entries made by a replay
 	// given holds the sequence numbers in the replayed entry, because the replay of a partial log
 	// cannot compute those for hidden parties.
 	given []hotline.Sequence
@@ -185,7 +185,7 @@ func (r *commandRun) appendEntry(t hotline.EntryType, scope hotline.Scope, cause
 		r.s.checkpointSize = r.s.size
 	}
 	if r.replays {
-		r.made = append(r.made, made{r.newest, content})
+		r.made = append(r.made, expectedEntry{r.newest, content})
 		return index
 	}
 	r.newest.Salt = r.deriveSalt(index)

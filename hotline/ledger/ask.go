@@ -135,7 +135,7 @@ func (r *commandRun) checkAnswerBacklog(h *hotline.Header, reject error) error {
 // gets as many as its outbox has room for, oldest first; the rest stay open. A new leader resumes
 // from this list.
 func (s *State) Asks(t hotline.Time) []*Ask {
-	room := map[roomKey]int{}
+	room := map[outboxLimitKey]int{}
 	var now []*Ask
 	for _, a := range slices.SortedFunc(maps.Values(s.openAsks), compareAsks) {
 		if c := s.askWithCurrentAddressees(a, t); c != nil && s.reserveOutboxSlots(room, c) {
@@ -152,7 +152,7 @@ func (s *State) Ask(cause uint64, kind hotline.Kind, t hotline.Time) *Ask {
 	if a != nil {
 		a = s.askWithCurrentAddressees(a, t)
 	}
-	if a == nil || !s.reserveOutboxSlots(map[roomKey]int{}, a) {
+	if a == nil || !s.reserveOutboxSlots(map[outboxLimitKey]int{}, a) {
 		return nil
 	}
 	return a
@@ -171,9 +171,9 @@ func (s *State) askWithCurrentAddressees(a *Ask, t hotline.Time) *Ask {
 	return now
 }
 
-// roomKey identifies a limit on one peer's outbox: either the limit on all statements, or the one
-// on the group's automatic answers.
-type roomKey struct {
+// outboxLimitKey identifies a limit on one peer's outbox: either the limit on all statements, or
+// the one on the group's automatic answers.
+type outboxLimitKey struct {
 	peer    hotline.Party
 	limit   int
 	answers bool
@@ -181,14 +181,14 @@ type roomKey struct {
 
 // reserveOutboxSlots takes outbox slots for an ask from room, the count of free slots, and reports
 // whether there were enough.
-func (s *State) reserveOutboxSlots(room map[roomKey]int, a *Ask) bool {
+func (s *State) reserveOutboxSlots(room map[outboxLimitKey]int, a *Ask) bool {
 	if a.Kind == hotline.KindAutomaticAlert {
 		return true
 	}
 	for _, p := range a.To {
-		keys := []roomKey{{p, outboxLimit(a.Precedence), false}}
+		keys := []outboxLimitKey{{p, outboxLimit(a.Precedence), false}}
 		if isAutomaticAnswer(a.Kind) {
-			keys = append(keys, roomKey{p, hotline.AnswerPlaces, true})
+			keys = append(keys, outboxLimitKey{p, hotline.AnswerPlaces, true})
 		}
 		for _, key := range keys {
 			if _, ok := room[key]; !ok {
@@ -205,7 +205,7 @@ func (s *State) reserveOutboxSlots(room map[roomKey]int, a *Ask) bool {
 	return true
 }
 
-func (s *State) countFreeOutboxSlots(key roomKey) int {
+func (s *State) countFreeOutboxSlots(key outboxLimitKey) int {
 	pair := s.pairs[key.peer]
 	switch {
 	case pair == nil:

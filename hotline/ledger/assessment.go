@@ -73,7 +73,7 @@ func (r *commandRun) handleLocalAssessment(st *hotline.Statement, k *Case) (func
 	if err := s.checkAssessmentAllowed(k, h); err != nil {
 		return nil, err
 	}
-	if err := s.checkVerdict(h); err != nil {
+	if err := s.checkVerdictAgainstAnswers(h); err != nil {
 		return nil, err
 	}
 	return func(index uint64) {
@@ -160,11 +160,11 @@ func (r *commandRun) endAlertDuties(k *Case) {
 	k.Stage, k.Untold, k.Earlier = BelowThreshold, nil, nil
 }
 
-// checkVerdict checks a verdict against the decision instrument of the convention version that the
-// officer used (SPEC §6.11). An officer may choose NOTIFIABLE where the instrument leaves it open,
-// but never BELOW-THRESHOLD where it says notifiable. After a refusal the officer can simply answer
-// again; the deadline keeps running.
-func (s *State) checkVerdict(h *hotline.Header) error {
+// checkVerdictAgainstAnswers checks a verdict against the decision instrument of the convention
+// version that the officer used (SPEC §6.11). An officer may choose NOTIFIABLE where the instrument
+// leaves it open, but never BELOW-THRESHOLD where it says notifiable. After a refusal the officer
+// can simply answer again; the deadline keeps running.
+func (s *State) checkVerdictAgainstAnswers(h *hotline.Header) error {
 	c := s.conventions[h.ConventionVersion-1]
 	yes := uint64(0)
 	for _, a := range h.Answers {

@@ -50,7 +50,7 @@ func (r *commandRun) applyLoglessPartyStatement() error {
 	b := &hotline.Brought{Statement: st.Raw, By: r.c.By, Directory: judgedBy.Sent.Directory,
 		Convention: judgedBy.Sent.Convention,
 		// envelopes take hours, so only a time in the future counts as skew
-		Marks: r.skewAndUnprovenTimeMarks(max(h.Issued, r.t), r.t)}
+		Marks: r.computeTimeMarks(max(h.Issued, r.t), r.t)}
 	if err := b.Validate(); err != nil {
 		return err
 	}
@@ -98,7 +98,7 @@ func (r *commandRun) recordEnvelopeDispatch() error {
 	case o.Index != x.Index:
 		return hotline.Refuse(hotline.CodeReference, "the statement is at entry %d, not %d", o.Index, x.Index)
 	}
-	r.addEntry(hotline.EntryHanded, deliveryEntryScope(s.self, x.To, o.Case), hotline.Outside, x)
+	r.addEntry(hotline.EntryHanded, scopeWithPeer(s.self, x.To, o.Case), hotline.Outside, x)
 	r.findAndDischargeDuty(hotline.DutyDeliver, s.Duties(o.Case, x.To), o.ID, x.To)
 	r.markDelivered(o, x.To, ToldHanded, hotline.Routine)
 	return nil

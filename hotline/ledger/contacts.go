@@ -13,7 +13,7 @@ type partyState struct {
 	Confirmed hotline.Time // when the contact data was last checked, according to our directory
 }
 
-func (h *partyState) dutyOwner() owner { return owner{"~", &h.NextClock, &h.Duties} }
+func (h *partyState) dutyOwner() dutyOwner { return dutyOwner{"~", &h.NextClock, &h.Duties} }
 
 // PartyDuties returns the open duties of this party that concern no peer and no case.
 func (s *State) PartyDuties() []*Duty { return slices.Clone(s.partyDuties.Duties) }
@@ -43,7 +43,7 @@ func (r *commandRun) scheduleContactCheck() {
 	}
 	from, term := at, hotline.Time(c.Terms.Contacts)
 	if s.partyDuties.Confirmed = d.Confirmed; d.Confirmed != 0 {
-		from = max(d.Confirmed, s.timeSinceConditionHolds(at, knows)-term)
+		from = max(d.Confirmed, s.conditionStartTime(at, knows)-term)
 	}
 	targets := s.officersToPage(hotline.Authority)
 	rungs := []hotline.Rung{{Permille: 900, Office: "contacts", Targets: targets},

@@ -90,17 +90,17 @@ func (c *clockRef) isPending() bool {
 	return !c.duty.done && c.duty.Next < len(c.duty.Clocks) && c.duty.Clocks[c.duty.Next].Number == c.number
 }
 
-// owner is the case, line or party that holds a list of duties and numbers their timers.
-type owner struct {
+// dutyOwner is the case, line or party that holds a list of duties and numbers their timers.
+type dutyOwner struct {
 	key    string
 	next   *uint64
 	duties *[]*Duty
 }
 
-func (c *Case) dutyOwner() owner { return owner{c.ID.Key(), &c.NextClock, &c.Duties} }
-func (p *Pair) dutyOwner() owner { return owner{"~" + string(p.Peer), &p.NextClock, &p.Duties} }
+func (c *Case) dutyOwner() dutyOwner { return dutyOwner{c.ID.Key(), &c.NextClock, &c.Duties} }
+func (p *Pair) dutyOwner() dutyOwner { return dutyOwner{"~" + string(p.Peer), &p.NextClock, &p.Duties} }
 
-func (s *State) dutyOwnerOf(d *Duty) owner {
+func (s *State) dutyOwnerOf(d *Duty) dutyOwner {
 	if d.Case == nil && d.Peer == "" {
 		return s.partyDuties.dutyOwner()
 	}

@@ -119,16 +119,16 @@ func (s *State) TakesDirectory(d *hotline.SignedDirectory, t hotline.Time) error
 			"too many directories of %s at once: the ledger takes one more every %v (§5.3)", d.Party,
 			hotline.DirectoryPace)
 	}
-	if err := s.checkClosedLog(newest, d); err != nil {
+	if err := s.checkGenerationEnd(newest, d); err != nil {
 		return err
 	}
 	return s.checkNoKeyReuse(&d.Directory)
 }
 
-// checkClosedLog checks the final head that a directory declares for a closed log generation
+// checkGenerationEnd checks the final head that a directory declares for a closed log generation
 // against the previous directory and the heads that we hold proof of. This keeps a root key from
 // cutting off entries for which others hold signatures (SPEC §7.5).
-func (s *State) checkClosedLog(before, d *hotline.SignedDirectory) error {
+func (s *State) checkGenerationEnd(before, d *hotline.SignedDirectory) error {
 	if before == nil || d.Number < before.Number || d.Closed == nil {
 		return nil
 	}

@@ -53,8 +53,8 @@ func (r *commandRun) handleLocalDispute(st *hotline.Statement, k *Case) (func(ui
 	return nil, nil
 }
 
-// handlePeerDispute handles a peer's objection to a local statement.
-func (r *commandRun) handlePeerDispute(st *hotline.Statement, k *Case) error {
+// checkPeerDispute checks that a peer objects to a local statement that was sent to it.
+func (r *commandRun) checkPeerDispute(st *hotline.Statement, k *Case) error {
 	h := &st.Header
 	if k != nil {
 		if x := k.findStatement(*h.Re); x != nil && x.From == r.s.self && x.isAddressedTo(h.From) {

@@ -51,9 +51,9 @@ func (r *commandRun) findConventionVersion(
 	return nil, 0
 }
 
-// timeSinceConditionHolds returns the time since which every convention version, up to the one in
+// conditionStartTime returns the time since which every convention version, up to the one in
 // force at t, has satisfied the predicate. 0 means since the beginning of the log.
-func (s *State) timeSinceConditionHolds(t hotline.Time,
+func (s *State) conditionStartTime(t hotline.Time,
 	knows func(*hotline.SignedConvention) bool) (since hotline.Time) {
 	i := int(s.Convention(t).Version) - 1
 	for i > 0 && knows(s.conventions[i]) {
@@ -141,16 +141,16 @@ func (r *commandRun) startLineAlarmTimer(pair *Pair, class hotline.Duty, since h
 	deadline := nthLineTestTime(c, first, at, c.Terms.LineAlarm) + reply
 	s.openDuty(&Duty{Class: class, Subject: since, Peer: pair.Peer, Status: hotline.Actual,
 		Precedence: hotline.Priority, Opened: r.t, Deadline: deadline},
-		[]hotline.Rung{{Permille: hotline.Deadline, Office: "line", Targets: s.firstRungTargets(), Repeat: lineRepeat}})
+		[]hotline.Rung{{Permille: hotline.Deadline, Office: "line", Targets: s.firstReceivingRungTargets(), Repeat: lineRepeat}})
 }
 
 // lineRepeat is the interval between repeated alarms about a dead line, in thousandths of the time
 // until the first alarm: about an hour with the built-in profiles.
 const lineRepeat = 200
 
-// firstRungTargets returns the targets of the first rung of the receiving ladder, which is the
-// desk.
-func (s *State) firstRungTargets() []string {
+// firstReceivingRungTargets returns the targets of the first rung of the receiving ladder, which is
+// the desk.
+func (s *State) firstReceivingRungTargets() []string {
 	if l := s.Ladder(); len(l.Receiving) > 0 {
 		return l.Receiving[0].Targets
 	}
@@ -172,14 +172,14 @@ func (r *commandRun) scheduleWatchTest(pair *Pair) {
 	if s.self > pair.Peer {
 		offset = interval / 2
 	}
-	slot := nextWatchTestTime(c, s.self, pair.Peer, (at-offset)/interval+1)
+	slot := nextWatchTestSlot(c, s.self, pair.Peer, (at-offset)/interval+1)
 	s.openDuty(&Duty{Class: hotline.DutyWatchTest, Peer: pair.Peer, Status: hotline.Test, Precedence: hotline.Immediate,
 		Opened: r.t, Deadline: slot*interval + offset}, deadlineOnlyLadder("line", nil))
 }
 
-// nextWatchTestTime returns the first time slot, at or after from, in which a and b test each
+// nextWatchTestSlot returns the first time slot, at or after from, in which a and b test each
 // other's watch. With n parties, each pair meets once every n slots, or every n-1 if n is even.
-func nextWatchTestTime(c *hotline.SignedConvention, a, b hotline.Party, from hotline.Time) hotline.Time {
+func nextWatchTestSlot(c *hotline.SignedConvention, a, b hotline.Party, from hotline.Time) hotline.Time {
 	list := c.Speakers()
 	i, j, rounds := slices.Index(list, min(a, b)), slices.Index(list, max(a, b)), len(list)
 	if rounds%2 == 0 {
@@ -193,8 +193,8 @@ func nextWatchTestTime(c *hotline.SignedConvention, a, b hotline.Party, from hot
 	return from + (hotline.Time(i+j)%n-from%n+n)%n
 }
 
-// recordAcknowledgement notes which officer acknowledged a TEST, and when.
-func (m *Manned) recordAcknowledgement(d *hotline.SignedDirectory, st *hotline.Statement, t hotline.Time) {
+// recordTestAcknowledgement notes which officer acknowledged a TEST, and when.
+func (m *Manned) recordTestAcknowledgement(d *hotline.SignedDirectory, st *hotline.Statement, t hotline.Time) {
 	if o := d.Officer(st.Header.Authors[0]); o != nil {
 		m.At, m.By = t, o.Name
 	}

@@ -59,7 +59,7 @@ func (r *commandRun) dispatchLocalStatement(k *Case, st *hotline.Statement) (fun
 	case hotline.KindAcknowledgement:
 		return r.handleLocalAcknowledgement(st)
 	case hotline.KindLadder:
-		return r.setLadder(st)
+		return r.handleLocalLadder(st)
 	case hotline.KindSupplement, hotline.KindProgress, hotline.KindFinal:
 		return r.handleLocalReport(st, k)
 	case hotline.KindRetract:
@@ -67,7 +67,7 @@ func (r *commandRun) dispatchLocalStatement(k *Case, st *hotline.Statement) (fun
 	case hotline.KindReply, hotline.KindAssistanceResponse:
 		return r.handleLocalAnswer(st, k)
 	case hotline.KindAssistanceDelivered:
-		return r.handleLocalAssistance(st, k)
+		return r.handleLocalAssistanceDelivered(st, k)
 	case hotline.KindHandover:
 		if k != nil {
 			return r.assignCaseToSeat(st, k)
@@ -204,7 +204,7 @@ func (r *commandRun) handleLocalAcknowledgement(st *hotline.Statement) (func(uin
 			r.s.dropEscalation(d)
 		}
 		if h.Status == hotline.Test {
-			r.s.getOrCreatePair(h.To[0]).Here.recordAcknowledgement(r.s.Directory(r.s.self), st, r.t)
+			r.s.getOrCreatePair(h.To[0]).Here.recordTestAcknowledgement(r.s.Directory(r.s.self), st, r.t)
 		}
 	}, nil
 }
@@ -225,7 +225,7 @@ func (r *commandRun) dischargeDuty(d *Duty) {
 		Case: d.Case, Time: r.t})
 }
 
-func (r *commandRun) setLadder(st *hotline.Statement) (func(uint64), error) {
+func (r *commandRun) handleLocalLadder(st *hotline.Statement) (func(uint64), error) {
 	body, err := st.OpenBody()
 	if err != nil {
 		return nil, err

@@ -42,7 +42,7 @@ func (r *commandRun) applyPeerStatement() error {
 	if err := r.checkAnswerBacklog(&st.Header, reject); err != nil {
 		return err
 	}
-	marks := sender.Sent.Marks | r.skewAndUnprovenTimeMarks(st.Header.Issued, sender.Time)
+	marks := sender.Sent.Marks | r.computeTimeMarks(st.Header.Issued, sender.Time)
 	if reject == nil && hasRevokedAuthor(st, s.Directory(from)) {
 		marks |= hotline.MarkRevokedSince
 	}
@@ -385,7 +385,7 @@ func (r *commandRun) dispatchPeerStatement(st *hotline.Statement, k *Case,
 	case hotline.KindInformation:
 		return nil, checkConfirmation(h, k)
 	case hotline.KindDispute:
-		return nil, r.handlePeerDispute(st, k)
+		return nil, r.checkPeerDispute(st, k)
 	case hotline.KindSuspension:
 		return r.handleSuspension(st, k)
 	case hotline.KindEscalation:
@@ -499,7 +499,7 @@ func (r *commandRun) handlePeerAcknowledgement(st *hotline.Statement, k *Case,
 		o.AckedBy |= h.Seats
 		o.Acknowledged = o.AckedBy == o.Seats
 		if o.Status == hotline.Test {
-			s.pairs[h.From].There.recordAcknowledgement(d, st, r.t)
+			s.pairs[h.From].There.recordTestAcknowledgement(d, st, r.t)
 		}
 		if k != nil && o.Acknowledged {
 			k.setDeliveryStage(h.From, *h.Re, ToldAcknowledged)
@@ -607,7 +607,7 @@ func (r *commandRun) applyReceipt() error {
 		rc.Of.Sequence != o.Sequence:
 		return hotline.Refuse(hotline.CodeReceipt, "the receipt is not for entry %d, sequence %d", o.Index, o.Sequence)
 	}
-	index := r.addEntry(hotline.EntryReceipted, deliveryEntryScope(s.self, rc.Party, o.Case), hotline.Outside,
+	index := r.addEntry(hotline.EntryReceipted, scopeWithPeer(s.self, rc.Party, o.Case), hotline.Outside,
 		&hotline.Receipted{Statement: rc.Statement, Index: o.Index, Tender: r.c.Tender, Receipt: r.c.Receipt})
 	s.getOrCreatePair(rc.Party).Head.advanceIfNewer(&rc.Claims, index)
 	r.findAndDischargeDuty(hotline.DutyDeliver, s.Duties(o.Case, rc.Party), o.ID, rc.Party)
@@ -618,8 +618,8 @@ func (r *commandRun) applyReceipt() error {
 	return nil
 }
 
-// deliveryEntryScope returns the scope of an entry about a delivery to a peer.
-func deliveryEntryScope(self, peer hotline.Party, in *hotline.CaseID) hotline.Scope {
+// scopeWithPeer returns the scope of an entry about a delivery to a peer.
+func scopeWithPeer(self, peer hotline.Party, in *hotline.CaseID) hotline.Scope {
 	if in != nil {
 		return hotline.CaseScope(*in, self, peer)
 	}

@@ -15,16 +15,16 @@ import (
 // for the hidden ones.
 type Replay struct {
 	s        *State
-	pending  []made         // entries that the replay produced and the log has yet to match
-	clock    *hotline.Entry // a clock entry held back until its command is known
+	pending  []expectedEntry // entries that the replay produced and the log has yet to match
+	clock    *hotline.Entry  // a clock entry held back until its command is known
 	readings []hotline.Reading
-	space    []made // backing array of the pending entries, kept for reuse
+	space    []expectedEntry // backing array of the pending entries, kept for reuse
 	effects  []Effect
 	changes  []DutyChange
 }
 
-// made is an entry that the replay produced, with its content not yet encoded.
-type made struct {
+// expectedEntry is an entry that the replay produced, with its content not yet encoded.
+type expectedEntry struct {
 	entry   hotline.Entry
 	content any
 }
@@ -189,7 +189,7 @@ func (r *Replay) matchNextEntry(index uint64, e *hotline.Entry) error {
 		return &Difference{Index: index, Text: "the decisions make no entry here"}
 	}
 	want, content := r.pending[0].entry, r.pending[0].content
-	r.pending[0] = made{} // let the entry's content be garbage collected
+	r.pending[0] = expectedEntry{} // let the entry's content be garbage collected
 	r.pending = r.pending[1:]
 	if r.s.part.filtersByParty() {
 		content = copyClockNumber(&want, content, e)

@@ -156,9 +156,9 @@ func (r *commandRun) startAnswerTimer(o *Sent, peer hotline.Party) {
 	r.openAnswerDuty(k, o.Kind, a.await, peer, o.ID, o.Precedence)
 }
 
-// handleLocalAssistance handles the local statement that help was delivered; the request must have
-// been approved.
-func (r *commandRun) handleLocalAssistance(st *hotline.Statement, k *Case) (func(uint64), error) {
+// handleLocalAssistanceDelivered handles the local statement that help was delivered; the request
+// must have been approved.
+func (r *commandRun) handleLocalAssistanceDelivered(st *hotline.Statement, k *Case) (func(uint64), error) {
 	h := &st.Header
 	for _, p := range h.To {
 		if r.s.isPartyVisible(p) && !k.isRequestApproved(r.s.self, p, *h.Re) {

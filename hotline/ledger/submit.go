@@ -119,7 +119,7 @@ func (s *State) checkConventionAllows(h *hotline.Header) error {
 				c.Member(p).Type(), h.Kind, p)
 		}
 	}
-	return checkAdmission(&c.Convention, h)
+	return checkAdviserAdmission(&c.Convention, h)
 }
 
 // checkOutbox refuses a statement if an addressee's outbox is full; the last slots are reserved for
@@ -209,7 +209,7 @@ func (p *Pair) countUnreceipted() (n int) {
 func (r *commandRun) buildSentContent(st *hotline.Statement) *hotline.Sent {
 	s, h := r.s, &st.Header
 	sent := &hotline.Sent{Directory: s.Directory(s.self).Number, Convention: s.Convention(r.t).Version,
-		Voters: uint64(len(s.voters)), Statement: st.Raw, Marks: r.skewAndUnprovenTimeMarks(h.Issued, r.t),
+		Voters: uint64(len(s.voters)), Statement: st.Raw, Marks: r.computeTimeMarks(h.Issued, r.t),
 		Anchor: r.acceptAnchorIfValid()}
 	for i, p := range h.To {
 		n := s.getOrCreatePair(p).NextOut
@@ -221,7 +221,7 @@ func (r *commandRun) buildSentContent(st *hotline.Statement) *hotline.Sent {
 	return sent
 }
 
-func (r *commandRun) skewAndUnprovenTimeMarks(issued, logged hotline.Time) (m hotline.Marks) {
+func (r *commandRun) computeTimeMarks(issued, logged hotline.Time) (m hotline.Marks) {
 	skew := hotline.Time(hotline.SkewMark.Milliseconds())
 	if r.unproven {
 		m |= hotline.MarkTimeUnproven

@@ -72,14 +72,14 @@ func Check(ctx context.Context, dir string, opt judge.Options) (sum *Dossier, er
 		slices.Contains(d.earlierCounts, count) {
 		d.sum.Outdated, now[export.FileQuestions] = true, count
 	}
-	d.sum.Reworded, err = compareManifests(dir, again, stored, now)
+	d.sum.Reworded, err = compareWithRebuiltDossier(dir, again, stored, now)
 	return &d.sum, err
 }
 
-// compareManifests compares a stored dossier with one rebuilt from its exports and bodies. It
-// returns the names of the text files that differ only in wording, or an error that names the first
-// file whose facts differ.
-func compareManifests(dir, again string, stored, now map[string]string) (reworded string, err error) {
+// compareWithRebuiltDossier compares a stored dossier with one rebuilt from its exports and bodies.
+// It returns the names of the text files that differ only in wording, or an error that names the
+// first file whose facts differ.
+func compareWithRebuiltDossier(dir, again string, stored, now map[string]string) (reworded string, err error) {
 	for _, name := range slices.Sorted(maps.Keys(now)) {
 		if stored[name] == "" {
 			return "", export.Unusable(dir, name, "is missing: the exports and bodies of this dossier make it")

@@ -67,11 +67,11 @@ func (d *builder) writeAuditResultFiles() error {
 		{export.FileVerdicts, func(w io.Writer) error {
 			return render.WriteCaseJSON(w, d.sum.Case, "verdicts", render.Filter(d.report.Verdicts(), ofCase))
 		}},
-		{"observations.txt", func(w io.Writer) error { return render.WriteFindings(d.report, w) }},
+		{"observations.txt", func(w io.Writer) error { return render.WriteDossierObservations(d.report, w) }},
 		{"bodies.txt", d.writeBodyIndex},
 	}
 	if counts, unread := d.report.CountQuestions(d.shown, hotline.CountPositions); len(counts)+len(unread) > 0 {
-		for _, count := range []judge.CountFunc{judge.CountWithNonVoters, judge.CountIgnoringUndisclosed} {
+		for _, count := range []judge.CountFunc{judge.CountPositionsWithNonVoters, judge.CountPositionsIgnoringUndisclosed} {
 			earlier, _ := d.report.CountQuestions(d.shown, count)
 			hash := sha256.New()
 			if err := render.WriteQuestionsJSON(hash, earlier, unread); err != nil {
@@ -146,7 +146,7 @@ func (d *builder) writeReadme() error {
 	for i, x := range d.exports {
 		h := &x.Head
 		fmt.Fprintf(&b, "  exports/%-16s log of %s, generation %d, first %d entries%s\n", d.names[i],
-			h.Party, h.Generation, h.Size, shownToPartySuffix(h))
+			h.Party, h.Generation, h.Size, describeExportRecipient(h))
 	}
 	withheld := ""
 	if d.sum.InPart > 0 {
@@ -163,8 +163,8 @@ func (d *builder) writeReadme() error {
 	return export.WriteFile(d.dir, "README.txt", []byte(b.String()))
 }
 
-// shownToPartySuffix names the party for which a partial export was made, or returns "".
-func shownToPartySuffix(h *export.Head) string {
+// describeExportRecipient names the party for which a partial export was made, or returns "".
+func describeExportRecipient(h *export.Head) string {
 	if h.With == "" {
 		return ""
 	}

@@ -132,9 +132,9 @@ func ReadDossierInputs(dir string, root *os.Root) (id hotline.CaseID, exports, b
 	return id, exports, bodies, err
 }
 
-// Inputs expands each dossier in dirs to its exports and disclosure files. Any other directory is
-// returned as an export.
-func Inputs(dirs []string) (exports, bodies []string, err error) {
+// ExpandDossiers expands each dossier in dirs to its exports and disclosure files. Any other
+// directory is returned as an export.
+func ExpandDossiers(dirs []string) (exports, bodies []string, err error) {
 	for _, dir := range dirs {
 		if _, err := os.Stat(filepath.Join(dir, FileManifest)); err != nil {
 			// Treat the directory as an export. Open refuses it later if it is none.

@@ -32,7 +32,7 @@ type chronology struct {
 	others     showsFunc // tells which entries the other parties' exports show
 	events     *spill.Spool[Event]
 	rows       *spill.Spool[Statement]
-	open       map[deliveryKey]*openStatement
+	open       map[deliveryKey]*openDelivery
 	rungCount  map[RungCount]uint64
 	ladder     rungTracker
 	lines      lineTestTracker
@@ -48,7 +48,7 @@ type deliveryKey struct {
 	to hotline.Party
 }
 
-type openStatement struct {
+type openDelivery struct {
 	Statement
 	id   hotline.ID
 	kind hotline.Kind
@@ -59,7 +59,7 @@ type openStatement struct {
 
 func newChronology(c *documents, h *export.Head, tmp string, others showsFunc) *chronology {
 	return &chronology{docs: c, self: h.Party, generation: h.Generation, others: others,
-		open:      map[deliveryKey]*openStatement{},
+		open:      map[deliveryKey]*openDelivery{},
 		rungCount: map[RungCount]uint64{},
 		events:    spill.NewSpool[Event](tmp, "events"), rows: spill.NewSpool[Statement](tmp, "statements"),
 		ladder: rungTracker{open: map[uint64]*Rung{}, rungs: spill.NewSpool[Rung](tmp, "rungs")},
@@ -71,11 +71,11 @@ func newChronology(c *documents, h *export.Head, tmp string, others showsFunc) *
 // already; then only the progress of statements is updated.
 func (t *chronology) processEntry(it *item, status hotline.Status, verified, told bool) error {
 	e := t.newEvent(it, status)
-	if !verified && e.Type != "" && hasSignature(it.content) {
+	if !verified && e.Type != "" && holdsSignature(it.content) {
 		e.Passage = nil
 		e.Text += "; not verified: the signatures within do not hold, or their keys are not known here"
 	}
-	if err := t.trackStatement(it, verified); err != nil || told {
+	if err := t.trackDelivery(it, verified); err != nil || told {
 		return err
 	}
 	if err := t.ladder.processEntry(it, &e); err != nil {
@@ -131,8 +131,8 @@ func (t *chronology) newEvent(it *item, status hotline.Status) Event {
 	return e
 }
 
-// hasSignature reports whether an entry holds a signature that the audit verifies.
-func hasSignature(content any) bool {
+// holdsSignature reports whether an entry holds a signature that the audit verifies.
+func holdsSignature(content any) bool {
 	switch content.(type) {
 	case *hotline.Sent, *hotline.Received, *hotline.Receipted, *hotline.Witnessed, *hotline.Brought:
 		return true

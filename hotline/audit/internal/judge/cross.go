@@ -113,7 +113,7 @@ func (j *logAudit) collectCrossLogProofs(it *item) error {
 			j.checkTimeOrder(p.Statement, timedEntry{f.proof.Party, f.proof.Index, f.proof.Time},
 				timedEntry{j.export.Head.Party, p.Stated, f.sentTime})
 		}
-		if err := j.collectForkedTender(it); err != nil {
+		if err := j.collectTenderFromOtherTree(it); err != nil {
 			return err
 		}
 	}
@@ -150,10 +150,10 @@ func (j *logAudit) proofInEntry(it *item) proof {
 	return p
 }
 
-// collectForkedTender records evidence that this party tendered a statement from a tree other than
-// the one in its export. Any of its log keys may have signed, since keys rotate; an unsigned tender
-// proves nothing.
-func (j *logAudit) collectForkedTender(it *item) error {
+// collectTenderFromOtherTree records evidence that this party tendered a statement from a tree
+// other than the one in its export. Any of its log keys may have signed, since keys rotate; an
+// unsigned tender proves nothing.
+func (j *logAudit) collectTenderFromOtherTree(it *item) error {
 	f, t, self := &it.facts, it.entry.Parts.Tender, j.export.Head.Party
 	if t.Party != self || t.Generation != j.export.Head.Generation || t.Index != f.proof.Of.Index ||
 		f.tendered == (tlog.Hash{}) {
@@ -219,7 +219,7 @@ type crossCheck struct {
 func newCrossCheck(r *Report, proofs string) *crossCheck {
 	return &crossCheck{report: r, unchecked: map[uncheckedSignatureGroup]uint64{}, forks: map[logPair]*forkEvidence{},
 		closed: map[logKey]*closedGeneration{}, forked: map[logKey]uint64{}, order: newOrderEvidence(),
-		unreached: spill.NewSorter(r.streams.Dir, "unseen", compareByIndex),
+		unreached: spill.NewSorter(r.streams.Dir, "unseen", compareBySignedIndex),
 		heads:     spill.NewSorter(r.streams.Dir, "heads", compareHeads),
 		tenders:   spill.NewSorter(r.streams.Dir, "tenders", compareTenders), proofs: proofs}
 }
@@ -254,7 +254,7 @@ func (m uncheckedSignatureGroup) addCaveat(r *Report, n uint64) {
 // checkAllLogs compares the signatures found in every log with the logs that they are about, and
 // reports the conflicts.
 func (c *crossCheck) checkAllLogs() error {
-	c.collectClosingHeads()
+	c.collectGenerationEnds()
 	for n, j := range c.logs {
 		for p, err := range j.proofs.All() {
 			if err != nil {
@@ -286,7 +286,7 @@ func (c *crossCheck) checkAllLogs() error {
 		// must not crowd out a fork.
 		return err
 	}
-	if err := c.reportClosingHeadConflicts(); err != nil {
+	if err := c.reportGenerationEndConflicts(); err != nil {
 		return err
 	}
 	if err := c.reportImpossibleHeads(); err != nil {
@@ -314,7 +314,7 @@ func (c *crossCheck) checkProof(holder int, p *proof) error {
 	if err := c.recordTender(holder, p); err != nil {
 		return err
 	}
-	c.checkAgainstClosingHead(holder, p)
+	c.checkAgainstGenerationEnd(holder, p)
 	found, seen := false, false
 	for n, of := range c.logs {
 		if of.export.Head.Party != p.Party || of.export.Head.Generation != p.Generation {

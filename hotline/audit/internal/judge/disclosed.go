@@ -18,10 +18,10 @@ type DisclosedBody struct {
 	Body hotline.Body
 }
 
-// Disclose adds disclosed bodies (SPEC §3.6) for the HTML report. dirs are the report's exports,
-// and files come from `hotline show --disclose`. A body that belongs to no case in these exports is
-// refused with its file name.
-func (r *Report) Disclose(dirs, files []string) error {
+// AddDisclosedBodies adds disclosed bodies (SPEC §3.6) for the HTML report. dirs are the report's
+// exports, and files come from `hotline show --disclose`. A body that belongs to no case in these
+// exports is refused with its file name.
+func (r *Report) AddDisclosedBodies(dirs, files []string) error {
 	if len(files) == 0 {
 		return nil
 	}

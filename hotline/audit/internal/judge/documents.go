@@ -19,13 +19,13 @@ type documents struct {
 	directories map[hotline.Party][]*hotline.SignedDirectory
 	// closings holds the final head declared for each closed generation, and at most one more that
 	// contradicts it.
-	closings     map[logKey][]closingHead
+	closings     map[logKey][]generationEnd
 	moreClosings uint64 // closing heads dropped because of maxClosings
 }
 
 func newDocuments(self hotline.Party) *documents {
 	return &documents{self: self, directories: map[hotline.Party][]*hotline.SignedDirectory{},
-		closings: map[logKey][]closingHead{}}
+		closings: map[logKey][]generationEnd{}}
 }
 
 // add verifies a convention or directory against the root keys and stores it. An invalid document
@@ -51,7 +51,7 @@ func (c *documents) add(raw []byte) error {
 	if err != nil {
 		return err
 	}
-	c.recordClosingHead(d)
+	c.recordGenerationEnd(d)
 	list := c.directories[d.Party]
 	if slices.ContainsFunc(list, func(x *hotline.SignedDirectory) bool { return x.Number == d.Number }) {
 		return nil

@@ -49,17 +49,17 @@ const (
 	rowExplanation dutyRowKind = 3
 )
 
-// key returns the sort key that brings together a duty, the other side's view of it, its reason and
+// sortKey returns the key that brings together a duty, the other side's view of it, its reason and
 // its notification: a prefix of the opening statement's ID or, for a timer without a statement, the
 // opening entry.
-func (d *dutyRow) key() uint64 {
+func (d *dutyRow) sortKey() uint64 {
 	if d.Subject.IsZero() {
 		return d.OpenedBy
 	}
 	return binary.BigEndian.Uint64(d.Subject[:8])
 }
 
-func compareDutyRows(a, b *dutyRow) int { return cmp.Compare(a.key(), b.key()) }
+func compareDutyRows(a, b *dutyRow) int { return cmp.Compare(a.sortKey(), b.sortKey()) }
 
 func newDutyTracker(h *export.Head, rows *dutyRows) *dutyTracker {
 	return &dutyTracker{head: h, rows: rows, open: map[dutyID]*Verdict{}}
@@ -91,7 +91,7 @@ func (d *dutyTracker) recordStatement(it *item, st *hotline.Statement) error {
 	received, _ := it.content.(*hotline.Received)
 	alert := h.Kind == hotline.KindAlert || h.Kind == hotline.KindAutomaticAlert
 	switch {
-	case own && isLatenessExplanation(h.Kind) && h.Re != nil && h.Cause != 0:
+	case own && explainsLateness(h.Kind) && h.Re != nil && h.Cause != 0:
 		row.RowKind, row.Subject, row.Said, row.Reason, row.ReasonEntry = rowReason, *h.Re, h.Cause-1,
 			h.Reason, it.Index
 	case h.Kind == hotline.KindExplanation && received != nil && received.Code == "":
@@ -324,13 +324,13 @@ func attachWaitingPartyView(v *Verdict, same []*Verdict) bool {
 	if owed.Awaited == nil {
 		owed.Awaited = &Awaited{Party: v.Log, Generation: v.Generation, Due: v.Due, Outcome: v.Outcome,
 			Overdue: v.Overdue, Said: v.Said,
-			Ended: v.Ended, Entry: v.Entry, Differs: owed.isDecided() && v.isDecided() && owed.Overdue != v.Overdue}
+			Ended: v.Ended, Entry: v.Entry, Differs: owed.isTimelinessKnown() && v.isTimelinessKnown() && owed.Overdue != v.Overdue}
 	}
 	return true
 }
 
-// isDecided reports whether the log shows if the deadline was met.
-func (v *Verdict) isDecided() bool {
+// isTimelinessKnown reports whether the log shows if the deadline was met.
+func (v *Verdict) isTimelinessKnown() bool {
 	return v.Overdue || v.Outcome == InTime
 }
 
@@ -340,13 +340,13 @@ func (r *Report) ComputeVerdicts() error {
 		return nil
 	}
 	settled := spill.NewSorter(r.streams.Dir, "verdicts", CompareVerdicts)
-	waits := spill.NewSorter(r.streams.Dir, "waits", compareByAckQueueAndTime)
+	waits := spill.NewSorter(r.streams.Dir, "waits", compareByBacklogThenTime)
 	for same, err := range r.duties.Groups() {
 		if err != nil {
 			return err
 		}
 		list, alerts := mergeDutyRows(same)
-		if err := addAckWaitBoundaries(waits, list); err != nil {
+		if err := addAckBacklogChanges(waits, list); err != nil {
 			return err
 		}
 		if err := r.addAlertIntervals(alerts); err != nil {

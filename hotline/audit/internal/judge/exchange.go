@@ -102,8 +102,8 @@ func (r *Report) Gaps() iter.Seq2[Gap, error] {
 	return r.gaps.All()
 }
 
-// side is the entry about a statement in the log of either its sender or its receiver.
-type side struct {
+// exchangeSide is the entry about a statement in the log of either its sender or its receiver.
+type exchangeSide struct {
 	Role       sideRole
 	Statement  hotline.ID
 	From, To   hotline.Party
@@ -130,12 +130,14 @@ type signedIndex struct {
 	Leaf              tlog.Hash
 }
 
-func compareByStatementID(a, b *side) int { return bytes.Compare(a.Statement[:], b.Statement[:]) }
+func compareByStatementID(a, b *exchangeSide) int {
+	return bytes.Compare(a.Statement[:], b.Statement[:])
+}
 
 // recordExchangedStatement records this log's side of a statement exchanged with another party.
 func (j *logAudit) recordExchangedStatement(it *item, verified bool) error {
 	f, self := &it.facts, j.export.Head.Party
-	s := side{Generation: j.export.Head.Generation, Entry: it.Index, Time: it.entry.Time}
+	s := exchangeSide{Generation: j.export.Head.Generation, Entry: it.Index, Time: it.entry.Time}
 	if f.st != nil {
 		s.Statement, s.Kind, s.Case = f.st.ID, f.st.Header.Kind, export.CaseKey(f.st.InCase())
 	}
@@ -166,7 +168,7 @@ func (j *logAudit) recordExchangedStatement(it *item, verified bool) error {
 // bothSides holds the entries about one statement to one addressee; each is nil if no export shows
 // it.
 type bothSides struct {
-	sent, received, receipted *side
+	sent, received, receipted *exchangeSide
 	kind                      hotline.Kind
 	// the case as PARTY/ID, or "" if there is none or it is not shown
 	inCase string
@@ -183,7 +185,7 @@ type exchangeCheck struct {
 	ways map[[2]hotline.Party]*Exchange
 }
 
-func (c *crossCheck) compareExchanges(sides *spill.Sorter[side]) error {
+func (c *crossCheck) compareExchanges(sides *spill.Sorter[exchangeSide]) error {
 	x := &exchangeCheck{crossCheck: c, ways: map[[2]hotline.Party]*Exchange{}}
 	c.report.gaps = spill.NewSorter(c.report.streams.Dir, "gaps", compareGaps)
 	for same, err := range sides.Groups() {
@@ -208,7 +210,7 @@ func (c *crossCheck) compareExchanges(sides *spill.Sorter[side]) error {
 
 // pairSentAndReceived groups the sides by statement and addressee. If several exports show the
 // same entry, the first wins.
-func pairSentAndReceived(rows []*side) (order []exchangeKey, both map[exchangeKey]*bothSides) {
+func pairSentAndReceived(rows []*exchangeSide) (order []exchangeKey, both map[exchangeKey]*bothSides) {
 	both = map[exchangeKey]*bothSides{}
 	for _, s := range rows {
 		key := exchangeKey{s.Statement, s.From, s.To}
@@ -218,7 +220,7 @@ func pairSentAndReceived(rows []*side) (order []exchangeKey, both map[exchangeKe
 			both[key], order = e, append(order, key)
 		}
 		e.kind, e.inCase = cmp.Or(e.kind, s.Kind), cmp.Or(e.inCase, s.Case)
-		to := map[sideRole]**side{sentSide: &e.sent, receivedSide: &e.received, receiptedSide: &e.receipted}[s.Role]
+		to := map[sideRole]**exchangeSide{sentSide: &e.sent, receivedSide: &e.received, receiptedSide: &e.receipted}[s.Role]
 		if *to == nil {
 			*to = s
 		}
@@ -367,7 +369,7 @@ func (j *logAudit) lookUpSignedEntry(other hotline.Party, inCase string, at sign
 
 // explainGapWithoutSignature returns why p's exports lack an entry for a statement that the other
 // party's log shows, when p has signed no tender or receipt for it.
-func (x *exchangeCheck) explainGapWithoutSignature(p, other hotline.Party, s *side) GapState {
+func (x *exchangeCheck) explainGapWithoutSignature(p, other hotline.Party, s *exchangeSide) GapState {
 	state := Unshown
 	for _, j := range x.logs {
 		switch h := &j.export.Head; {
@@ -383,7 +385,7 @@ func (x *exchangeCheck) explainGapWithoutSignature(p, other hotline.Party, s *si
 
 // addGap adds a gap. s is the entry of the side that shows the statement.
 func (x *exchangeCheck) addGap(way *Exchange, key exchangeKey, e *bothSides, what GapWhat, state GapState,
-	code Code, s *side) error {
+	code Code, s *exchangeSide) error {
 	g := &Gap{From: key.from, To: key.to, Statement: key.statement.String(), What: what, State: state,
 		Holder: key.from, Generation: s.Generation,
 		Entry: s.Entry, Missing: key.to, Code: code, Section: "8.3"}

@@ -35,8 +35,8 @@ type Flood struct {
 	Others uint64 `json:"others"`
 }
 
-// waitEdge is the moment at which a statement starts or stops waiting for acknowledgement.
-type waitEdge struct {
+// ackBacklogChange is the moment at which a statement starts or stops waiting for acknowledgement.
+type ackBacklogChange struct {
 	Party, From hotline.Party
 	Generation  uint64
 	Status      string
@@ -44,18 +44,18 @@ type waitEdge struct {
 	Step        int64 // change in the number of waiting statements: 1 or -1
 }
 
-func compareByAckQueue(a, b *waitEdge) int {
+func compareByPartiesAndStatus(a, b *ackBacklogChange) int {
 	return cmp.Or(cmp.Compare(a.Party, b.Party), cmp.Compare(a.Generation, b.Generation),
 		cmp.Compare(a.From, b.From), cmp.Compare(a.Status, b.Status))
 }
 
-func compareByAckQueueAndTime(a, b *waitEdge) int {
-	return cmp.Or(compareByAckQueue(a, b), cmp.Compare(a.Time, b.Time), cmp.Compare(b.Step, a.Step))
+func compareByBacklogThenTime(a, b *ackBacklogChange) int {
+	return cmp.Or(compareByPartiesAndStatus(a, b), cmp.Compare(a.Time, b.Time), cmp.Compare(b.Step, a.Step))
 }
 
-// addAckWaitBoundaries adds the start and end of each acknowledgement duty in list. A statement to
+// addAckBacklogChanges adds the start and end of each acknowledgement duty in list. A statement to
 // two seats counts once, until both have answered.
-func addAckWaitBoundaries(edges *spill.Sorter[waitEdge], list []*Verdict) error {
+func addAckBacklogChanges(edges *spill.Sorter[ackBacklogChange], list []*Verdict) error {
 	var waits []Verdict
 	for _, v := range list {
 		if v.Class != hotline.DutyAcknowledge || v.Opened == 0 || v.Outcome == Hidden || v.Outcome == Unjudged {
@@ -71,13 +71,13 @@ func addAckWaitBoundaries(edges *spill.Sorter[waitEdge], list []*Verdict) error 
 		}
 	}
 	for _, w := range waits {
-		if err := edges.Add(&waitEdge{w.Log, w.Peer, w.Generation, w.Status, w.Opened, 1}); err != nil {
+		if err := edges.Add(&ackBacklogChange{w.Log, w.Peer, w.Generation, w.Status, w.Opened, 1}); err != nil {
 			return err
 		}
 		if w.Ended == 0 {
 			continue
 		}
-		if err := edges.Add(&waitEdge{w.Log, w.Peer, w.Generation, w.Status, w.Ended, -1}); err != nil {
+		if err := edges.Add(&ackBacklogChange{w.Log, w.Peer, w.Generation, w.Status, w.Ended, -1}); err != nil {
 			return err
 		}
 	}
@@ -85,15 +85,15 @@ func addAckWaitBoundaries(edges *spill.Sorter[waitEdge], list []*Verdict) error 
 }
 
 // findFloods fills Report.Floods, and counts the deadlines missed during each flood.
-func (r *Report) findFloods(edges *spill.Sorter[waitEdge]) error {
-	var before waitEdge
+func (r *Report) findFloods(edges *spill.Sorter[ackBacklogChange]) error {
+	var before ackBacklogChange
 	var waiting int64
 	var open *Flood
 	for e, err := range edges.All() {
 		if err != nil {
 			return err
 		}
-		if compareByAckQueue(&before, &e) != 0 {
+		if compareByPartiesAndStatus(&before, &e) != 0 {
 			waiting, open = 0, nil
 		}
 		before, waiting = e, waiting+e.Step

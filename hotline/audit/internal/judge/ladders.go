@@ -55,8 +55,8 @@ const (
 	maxPageLength = 600 // Rung.Page is truncated to this many characters
 )
 
-// Ladders yields the climbed rungs, log by log. It may be called until Close.
-func (r *Report) Ladders() iter.Seq2[Rung, error] {
+// ReachedRungs yields the climbed rungs, log by log. It may be called until Close.
+func (r *Report) ReachedRungs() iter.Seq2[Rung, error] {
 	return spill.Concat(r.streams.Rungs)
 }
 
@@ -94,14 +94,14 @@ func (c *rungTracker) processEntry(it *item, e *Event) error {
 		c.open[e.Entry] = w
 	case *hotline.Page:
 		if w := c.open[x.Due]; w != nil && !x.Intent() && len(w.Page) < maxPageLength {
-			w.Page += describePage(x)
+			w.Page += formatPageResult(x)
 		}
 	}
 	return nil
 }
 
-// describePage returns the result of one page as an element of a list.
-func describePage(x *hotline.Page) string {
+// formatPageResult returns the result of one page as an element of a list.
+func formatPageResult(x *hotline.Page) string {
 	text := x.End.String()
 	if x.Repeat > 0 {
 		text = fmt.Sprintf("; repeat %d %s", x.Repeat, x.End)

@@ -43,7 +43,7 @@ func (j *logAudit) trackMissedDeadlines(it *item, verified bool) {
 		}
 	}
 	if st := it.facts.st; verified && st != nil && st.Header.From == j.export.Head.Party &&
-		isLatenessExplanation(st.Header.Kind) {
+		explainsLateness(st.Header.Kind) {
 		j.addLateReason(st.Header.Cause-1, st.Header.Reason, it.Index)
 	}
 	if j.stopped {
@@ -70,8 +70,8 @@ func (j *logAudit) trackMissedDeadlines(it *item, verified bool) {
 	}
 }
 
-// isLatenessExplanation reports whether a kind explains an overdue duty of its sender (SPEC §4.43).
-func isLatenessExplanation(k hotline.Kind) bool {
+// explainsLateness reports whether a kind explains an overdue duty of its sender (SPEC §4.43).
+func explainsLateness(k hotline.Kind) bool {
 	return k == hotline.KindLateReason || k == hotline.KindExplanation
 }
 

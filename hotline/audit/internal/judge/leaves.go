@@ -49,19 +49,20 @@ func decodeLeafInfo(b []byte, k *leafInfo) {
 		offset: int64(binary.BigEndian.Uint64(b[72:])), shown: b[80]&flagShown != 0, unproven: b[80]&flagUnproven != 0}
 }
 
-// sequenced identifies the sent statement that has one sequence number, by its ID and log index.
-type sequenced struct {
+// sequenceHolder identifies the sent statement that has one sequence number, by its ID and log
+// index.
+type sequenceHolder struct {
 	id    hotline.ID
 	index uint64
 }
 
 // newSequenceArray returns an empty array for the statements sent to one peer. Sequence number n is
 // stored at index n-1.
-func newSequenceArray(dir string) *spill.Array[sequenced] {
-	return spill.NewArray(dir, "sequences", 0, 32+8, func(b []byte, s *sequenced) {
+func newSequenceArray(dir string) *spill.Array[sequenceHolder] {
+	return spill.NewArray(dir, "sequences", 0, 32+8, func(b []byte, s *sequenceHolder) {
 		copy(b, s.id[:])
 		binary.BigEndian.PutUint64(b[32:], s.index)
-	}, func(b []byte, s *sequenced) {
-		*s = sequenced{hotline.ID(b[:32]), binary.BigEndian.Uint64(b[32:])}
+	}, func(b []byte, s *sequenceHolder) {
+		*s = sequenceHolder{hotline.ID(b[:32]), binary.BigEndian.Uint64(b[32:])}
 	})
 }

@@ -41,15 +41,15 @@ type logAudit struct {
 	tree        tlog.Frontier
 
 	leaves     *spill.Array[leafInfo]
-	sequences  map[hotline.Party]*spill.Array[sequenced]
+	sequences  map[hotline.Party]*spill.Array[sequenceHolder]
 	proofs     *spill.Spool[proof]
 	chronology *chronology
 	// claims collects statements about requests, and is shared by all logs. It is nil if requests
 	// are not counted.
-	claims *spill.Sorter[claimRow]
+	claims *spill.Sorter[requestRow]
 	duties *dutyTracker
 	// nil unless logs are cross-checked (Options.Cross)
-	sides    *spill.Sorter[side]
+	sides    *spill.Sorter[exchangeSide]
 	archives map[hotline.Party]*export.Archive // archives of the parties without a log
 	log      Log
 
@@ -107,7 +107,7 @@ type dutyID struct {
 func newLogAudit(x *export.Dir, tmp string, rows *dutyRows, others showsFunc) *logAudit {
 	h := x.Head
 	j := &logAudit{export: x, replay: ledger.NewReplay(partialExportScope(&h)), docs: newDocuments(h.Party),
-		sequences: map[hotline.Party]*spill.Array[sequenced]{},
+		sequences: map[hotline.Party]*spill.Array[sequenceHolder]{},
 		more:      map[Class]uint64{}, lapses: map[dutyID]int{}, reasoned: map[uint64]bool{},
 		overdues: overdueDuties{owed: map[dutyID]bool{}}, known: map[author]bool{}, concerned: map[hotline.Party]bool{},
 		tmp: tmp,
@@ -184,7 +184,7 @@ func (j *logAudit) verifyCheckpoint() error {
 			"the entries do not lead to its root: one of the files was changed")
 	}
 	j.log.Root = hex.EncodeToString(c.Root[:])
-	return j.checkWitnesses()
+	return j.verifyCosignedCheckpoint()
 }
 
 // processLeaf judges one leaf. A fault of the log becomes an observation; an error stops the audit.
@@ -473,7 +473,7 @@ func (j *logAudit) indexStatementBySequenceNumber(it *item) error {
 		if q.N != s.Size+1 {
 			continue
 		}
-		if err := s.Add(sequenced{it.facts.st.ID, it.Index}); err != nil {
+		if err := s.Add(sequenceHolder{it.facts.st.ID, it.Index}); err != nil {
 			return err
 		}
 	}
@@ -530,7 +530,7 @@ func (j *logAudit) finish() error {
 	switch h := &j.export.Head; {
 	case h.Kind == export.Case:
 		j.addCaveat(showsPart, "%s shows the %d entries of %d that concern case %s%s: other cases and the lines are not shown, and neither is whether an entry of this case is hidden among them from which nothing shown had to follow",
-			h.Party, j.log.Shown, j.log.Size, export.AbbreviateCaseKey(h.Case), formatOptionalSecondParty(h.With))
+			h.Party, j.log.Shown, j.log.Size, export.AbbreviateCaseKey(h.Case), formatAndParty(h.With))
 	case h.Kind == export.Pair:
 		j.addCaveat(showsPart, "%s shows %s the %d entries of %d that concern both: entries of other parties are not shown, and neither is whether one that concerns both is hidden among them",
 			j.export.Head.Party, j.export.Head.With, j.log.Shown, j.log.Size)
@@ -538,8 +538,8 @@ func (j *logAudit) finish() error {
 	return nil
 }
 
-// formatOptionalSecondParty returns " and PARTY", or "" for no party.
-func formatOptionalSecondParty(with hotline.Party) string {
+// formatAndParty returns " and PARTY", or "" for no party.
+func formatAndParty(with hotline.Party) string {
 	if with == "" {
 		return ""
 	}

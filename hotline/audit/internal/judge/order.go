@@ -70,8 +70,8 @@ func (c *crossCheck) reportEntriesAfterLaterSignatures() {
 	}
 }
 
-// newestExportedEntry returns the entry with the latest time in the exports of a log, or nil.
-func (c *crossCheck) newestExportedEntry(log logKey) *heldProof {
+// latestEntryAsProof returns the entry with the latest time in the exports of a log, or nil.
+func (c *crossCheck) latestEntryAsProof(log logKey) *heldProof {
 	newest, known := c.order.newest[log]
 	if known {
 		return newest
@@ -93,7 +93,7 @@ func (c *crossCheck) newestExportedEntry(log logKey) *heldProof {
 // well before the time of an entry inside it. Proofs with a proven time of their own are left to
 // checkUnexportedProofs.
 func (c *crossCheck) checkHeadPredatesEntry(holder int, p *proof) {
-	newest, by := c.newestExportedEntry(p.signerLog()), c.logs[holder]
+	newest, by := c.latestEntryAsProof(p.signerLog()), c.logs[holder]
 	if newest == nil || p.Kind == headProof || p.isTenderOrReceipt() && !p.Unproven {
 		return
 	}

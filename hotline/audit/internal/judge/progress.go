@@ -10,11 +10,11 @@ import (
 	"example.org/hotline/hotline/audit/internal/export"
 )
 
-// trackStatement follows statements from the tender to the acknowledgement. The sender's log
+// trackDelivery follows statements from the tender to the acknowledgement. The sender's log
 // decides, since it holds the receiver's signatures for the later times. The receiver's log counts
 // only if the sender's log was not given. An act of another party counts only with a verified
 // signature.
-func (t *chronology) trackStatement(it *item, verified bool) error {
+func (t *chronology) trackDelivery(it *item, verified bool) error {
 	if _, own := it.content.(*hotline.Sent); !own && !verified {
 		return nil
 	}
@@ -27,8 +27,8 @@ func (t *chronology) trackStatement(it *item, verified bool) error {
 		return t.trackEnvelopeStatement(it)
 	case *hotline.Receipted:
 		if r := it.facts.proof; r != nil {
-			return t.updateOpenStatement(deliveryKey{r.Statement, r.Party},
-				func(w *openStatement) { w.Received = r.Time })
+			return t.updateOpenDelivery(deliveryKey{r.Statement, r.Party},
+				func(w *openDelivery) { w.Received = r.Time })
 		}
 	}
 	return nil
@@ -40,15 +40,15 @@ func (t *chronology) trackSent(it *item, c *hotline.Sent) error {
 		return nil
 	}
 	for _, q := range c.Sequences {
-		w := newOpenStatement(st, q.To, q.N, t.generation, it.Index)
+		w := newOpenDelivery(st, q.To, q.N, t.generation, it.Index)
 		w.Tendered = it.entry.Time
-		if err := t.addOpenStatement(w); err != nil {
+		if err := t.addOpenDelivery(w); err != nil {
 			return err
 		}
 	}
 	if h := &st.Header; h.Kind == hotline.KindAcknowledgement {
-		return t.updateOpenStatement(deliveryKey{*h.Re, t.self},
-			func(w *openStatement) { w.acknowledge(h.Seats, it.entry.Time) })
+		return t.updateOpenDelivery(deliveryKey{*h.Re, t.self},
+			func(w *openDelivery) { w.acknowledge(h.Seats, it.entry.Time) })
 	}
 	return nil
 }
@@ -60,12 +60,12 @@ func (t *chronology) trackReceived(it *item, c *hotline.Received) error {
 	}
 	h := &f.st.Header
 	if !t.others(h.From, f.proof.Generation, f.proof.Index, t.self, export.CaseKey(f.st.InCase())) {
-		w := newOpenStatement(f.st, t.self, f.sender.Sent.SequenceFor(t.self), f.proof.Generation, f.proof.Index)
+		w := newOpenDelivery(f.st, t.self, f.sender.Sent.SequenceFor(t.self), f.proof.Generation, f.proof.Index)
 		w.Tendered, w.Received, w.Rejected = f.sender.Time, it.entry.Time, c.Code
-		if err := t.addOpenStatement(w); err != nil {
+		if err := t.addOpenDelivery(w); err != nil {
 			return err
 		}
-		if err := t.updateOpenStatement(deliveryKey{f.st.ID, t.self}, func(*openStatement) {}); err != nil {
+		if err := t.updateOpenDelivery(deliveryKey{f.st.ID, t.self}, func(*openDelivery) {}); err != nil {
 			return err
 		}
 	}
@@ -73,10 +73,10 @@ func (t *chronology) trackReceived(it *item, c *hotline.Received) error {
 	case c.Code != "" || h.Re == nil:
 		return nil
 	case h.Kind == hotline.KindAcknowledgement:
-		return t.updateOpenStatement(deliveryKey{*h.Re, h.From},
-			func(w *openStatement) { w.acknowledge(h.Seats, f.sender.Time) })
+		return t.updateOpenDelivery(deliveryKey{*h.Re, h.From},
+			func(w *openDelivery) { w.acknowledge(h.Seats, f.sender.Time) })
 	case h.Kind == hotline.KindReject:
-		return t.updateOpenStatement(deliveryKey{*h.Re, h.From}, func(w *openStatement) { w.Rejected = h.Reason })
+		return t.updateOpenDelivery(deliveryKey{*h.Re, h.From}, func(w *openDelivery) { w.Rejected = h.Reason })
 	}
 	return nil
 }
@@ -87,23 +87,23 @@ func (t *chronology) trackEnvelopeStatement(it *item) error {
 	if st == nil {
 		return nil
 	}
-	w := newOpenStatement(st, t.self, 0, 0, 0)
+	w := newOpenDelivery(st, t.self, 0, 0, 0)
 	w.Tendered, w.Received = st.Header.Issued, it.entry.Time
-	if err := t.addOpenStatement(w); err != nil {
+	if err := t.addOpenDelivery(w); err != nil {
 		return err
 	}
-	if err := t.updateOpenStatement(deliveryKey{st.ID, t.self}, func(*openStatement) {}); err != nil ||
+	if err := t.updateOpenDelivery(deliveryKey{st.ID, t.self}, func(*openDelivery) {}); err != nil ||
 		st.Header.Kind != hotline.KindAcknowledgement {
 		return err
 	}
-	return t.updateOpenStatement(deliveryKey{*st.Header.Re, st.Header.From}, func(w *openStatement) {
+	return t.updateOpenDelivery(deliveryKey{*st.Header.Re, st.Header.From}, func(w *openDelivery) {
 		w.acknowledge(st.Header.Seats, it.entry.Time)
 	})
 }
 
-func newOpenStatement(st *hotline.Statement, to hotline.Party, sequence, generation, index uint64) *openStatement {
+func newOpenDelivery(st *hotline.Statement, to hotline.Party, sequence, generation, index uint64) *openDelivery {
 	h := &st.Header
-	return &openStatement{id: st.ID, kind: h.Kind, seats: h.Seats,
+	return &openDelivery{id: st.ID, kind: h.Kind, seats: h.Seats,
 		Statement: Statement{ID: st.ID.String(), Kind: h.Kind.String(), Status: h.Status.String(),
 			Precedence: h.Precedence.String(), From: h.From, To: to, Sequence: sequence,
 			Generation: generation, TenderedAs: index, Case: export.CaseKey(st.InCase())}}
@@ -111,21 +111,21 @@ func newOpenStatement(st *hotline.Statement, to hotline.Party, sequence, generat
 
 // acknowledge records an acknowledgement by some seats. The statement counts as acknowledged once
 // its last addressed seat has done so.
-func (w *openStatement) acknowledge(by hotline.Seats, at hotline.Time) {
+func (w *openDelivery) acknowledge(by hotline.Seats, at hotline.Time) {
 	if w.seats &^= by; w.seats == 0 {
 		w.Acknowledged = at
 	}
 }
 
-func (t *chronology) addOpenStatement(w *openStatement) error {
+func (t *chronology) addOpenDelivery(w *openDelivery) error {
 	key := deliveryKey{w.id, w.To}
 	if t.open[key] != nil {
 		return nil
 	}
 	if len(t.open) >= maxOpenRows {
-		rows := t.listOpenStatements()
+		rows := t.listOpenDeliveries()
 		for _, old := range rows[:len(rows)/2] {
-			if err := t.closeStatement(old); err != nil {
+			if err := t.closeDelivery(old); err != nil {
 				return err
 			}
 		}
@@ -134,27 +134,27 @@ func (t *chronology) addOpenStatement(w *openStatement) error {
 	return nil
 }
 
-// updateOpenStatement applies a change to a statement in progress. Once the statement is rejected
+// updateOpenDelivery applies a change to a statement in progress. Once the statement is rejected
 // or fully answered, it moves to the report's temporary file.
-func (t *chronology) updateOpenStatement(key deliveryKey, change func(*openStatement)) error {
+func (t *chronology) updateOpenDelivery(key deliveryKey, change func(*openDelivery)) error {
 	w := t.open[key]
 	if w == nil {
 		return nil
 	}
 	change(w)
 	if w.Rejected != "" || (w.Received != 0 && (w.Acknowledged != 0 || !w.kind.Rules().OpensAck)) {
-		return t.closeStatement(w)
+		return t.closeDelivery(w)
 	}
 	return nil
 }
 
-func (t *chronology) closeStatement(w *openStatement) error {
+func (t *chronology) closeDelivery(w *openDelivery) error {
 	delete(t.open, deliveryKey{w.id, w.To})
 	return t.rows.Add(&w.Statement)
 }
 
-func (t *chronology) listOpenStatements() []*openStatement {
-	return slices.SortedFunc(maps.Values(t.open), func(a, b *openStatement) int {
+func (t *chronology) listOpenDeliveries() []*openDelivery {
+	return slices.SortedFunc(maps.Values(t.open), func(a, b *openDelivery) int {
 		return cmp.Or(cmp.Compare(a.Tendered, b.Tendered), cmp.Compare(a.TenderedAs, b.TenderedAs),
 			cmp.Compare(a.To, b.To))
 	})
@@ -162,8 +162,8 @@ func (t *chronology) listOpenStatements() []*openStatement {
 
 // finish writes out everything that is still open. No entry may be processed afterwards.
 func (t *chronology) finish() error {
-	for _, w := range t.listOpenStatements() {
-		if err := t.closeStatement(w); err != nil {
+	for _, w := range t.listOpenDeliveries() {
+		if err := t.closeDelivery(w); err != nil {
 			return err
 		}
 	}

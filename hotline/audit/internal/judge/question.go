@@ -77,25 +77,26 @@ func (j *logAudit) affectsQuestionCount(h *hotline.Header) bool {
 // CountFunc counts the parties' positions on a question, as hotline.CountPositions does.
 type CountFunc func(*hotline.Statement, *hotline.Question, *hotline.Convention, []hotline.Said) *hotline.Count
 
-// CountWithNonVoters counts as the first releases did: it includes members without a vote, and
-// calls an addressee silent without proof of delivery. It exists only to recognize their dossiers.
-func CountWithNonVoters(question *hotline.Statement, asks *hotline.Question, c *hotline.Convention,
+// CountPositionsWithNonVoters counts as the first releases did: it includes members without a vote,
+// and calls an addressee silent without proof of delivery. It exists only to recognize their
+// dossiers.
+func CountPositionsWithNonVoters(question *hotline.Statement, asks *hotline.Question, c *hotline.Convention,
 	said []hotline.Said) *hotline.Count {
 	everybody := &hotline.Convention{}
 	for _, m := range c.Parties {
 		everybody.Parties = append(everybody.Parties, hotline.Member{Party: m.Party})
 	}
 	said = slices.DeleteFunc(slices.Clone(said), func(s hotline.Said) bool { return s.Statement.ID == question.ID })
-	n := CountIgnoringUndisclosed(question, asks, everybody, said)
+	n := CountPositionsIgnoringUndisclosed(question, asks, everybody, said)
 	n.Parties = len(c.Voters())
 	n.Needed = asks.Share.Of(n.Parties)
 	n.Reached = n.For >= n.Needed
 	return n
 }
 
-// CountIgnoringUndisclosed counts like the releases that said "not reached" even when undisclosed
-// positions could have reached the share. It exists only to recognize their dossiers.
-func CountIgnoringUndisclosed(question *hotline.Statement, asks *hotline.Question, c *hotline.Convention,
+// CountPositionsIgnoringUndisclosed counts like the releases that said "not reached" even when
+// undisclosed positions could have reached the share. It exists only to recognize their dossiers.
+func CountPositionsIgnoringUndisclosed(question *hotline.Statement, asks *hotline.Question, c *hotline.Convention,
 	said []hotline.Said) *hotline.Count {
 	n := hotline.CountPositions(question, asks, c, said)
 	n.Undecided = false
@@ -154,10 +155,10 @@ func (r *Report) CountQuestions(shown map[hotline.ID]hotline.Body,
 	return counts, unread
 }
 
-// Questions returns the counts of the questions in the exports, by closing time. files hold
-// disclosed bodies, as `hotline show --disclose` writes them. unread lists the questions without a
-// disclosed body: nothing can be counted there.
-func (r *Report) Questions(files []string) (counts []*hotline.Count, unread []*hotline.Statement, err error) {
+// CountDisclosedQuestions returns the counts of the questions in the exports, by closing time.
+// files hold disclosed bodies, as `hotline show --disclose` writes them. unread lists the questions
+// without a disclosed body: nothing can be counted there.
+func (r *Report) CountDisclosedQuestions(files []string) (counts []*hotline.Count, unread []*hotline.Statement, err error) {
 	given := map[hotline.ID]hotline.Body{}
 	for _, name := range files {
 		_, st, body, err := export.ReadDisclosure(name)

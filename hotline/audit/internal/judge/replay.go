@@ -115,7 +115,7 @@ func (r *Report) judgeExports(ctx context.Context, open export.Set, opt Options)
 	defer cross.close()
 	rows := newDutyRows(r.streams.Dir)
 	r.duties, r.claims = rows.all, spill.NewSorter(r.streams.Dir, "claims", compareRequestRowsByCase)
-	var sides *spill.Sorter[side]
+	var sides *spill.Sorter[exchangeSide]
 	if opt.Cross {
 		sides = spill.NewSorter(r.streams.Dir, "sides", compareByStatementID)
 	}

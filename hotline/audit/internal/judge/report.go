@@ -42,7 +42,7 @@ type Report struct {
 	streams     Streams
 	bounds      *timeBounds
 	duties      *spill.Sorter[dutyRow]
-	claims      *spill.Sorter[claimRow]
+	claims      *spill.Sorter[requestRow]
 	gaps        *spill.Sorter[Gap]
 	said        map[string][]DisclosedBody // disclosed bodies by case, for the HTML report
 	countInputs []countInput               // statements that affect the counts of questions
@@ -75,7 +75,7 @@ func (r *Report) ConventionVersions() []*hotline.SignedConvention { return r.con
 // AllCaveats returns the structured form of NotJudged.
 func (r *Report) AllCaveats() []Caveat { return r.limits }
 
-// DisclosedBodiesOfCase returns the bodies of a case that were added with Disclose.
+// DisclosedBodiesOfCase returns the bodies of a case that were added with AddDisclosedBodies.
 func (r *Report) DisclosedBodiesOfCase(caseKey string) []DisclosedBody { return r.said[caseKey] }
 
 // MaxObservations limits the listed observations of one class for one log. The first of each kind

@@ -26,9 +26,9 @@ type RequestState struct {
 	Withdrawn bool // the inquiry was retracted, and the request has no outcome
 }
 
-// claimRow is one logged statement about requests, from one party to one other: an inquiry that
+// requestRow is one logged statement about requests, from one party to one other: an inquiry that
 // makes them, a reply with their outcomes, a confirmation, or a retraction.
-type claimRow struct {
+type requestRow struct {
 	Case, ID, Re hotline.ID
 	Kind         hotline.Kind
 	From, To     hotline.Party
@@ -42,7 +42,7 @@ type claimRow struct {
 	Rejected bool
 }
 
-func compareRequestRowsByCase(a, b *claimRow) int { return bytes.Compare(a.Case[:], b.Case[:]) }
+func compareRequestRowsByCase(a, b *requestRow) int { return bytes.Compare(a.Case[:], b.Case[:]) }
 
 // collectRequestStatement records the statement in a verified entry if it makes, answers, confirms
 // or retracts requests. It skips pairs of parties whose replies this export may hide, because their
@@ -56,7 +56,7 @@ func (j *logAudit) collectRequestStatement(it *item) error {
 	if len(h.Requests) == 0 && len(h.Outcomes) == 0 && h.Confirms == 0 && h.Kind != hotline.KindRetract {
 		return nil
 	}
-	row := claimRow{Case: st.InCase().ID, ID: st.ID, Kind: h.Kind, From: h.From, Status: h.Status, Issued: h.Issued,
+	row := requestRow{Case: st.InCase().ID, ID: st.ID, Kind: h.Kind, From: h.From, Status: h.Status, Issued: h.Issued,
 		Final: h.Disposition.Concludes(), Confirms: h.Confirms}
 	switch c := it.content.(type) {
 	case *hotline.Sent, *hotline.Brought:
@@ -103,38 +103,38 @@ func (r *Report) RequestStates() iter.Seq2[RequestState, error] {
 	}
 }
 
-// claimKey identifies a statement from one party to another.
-type claimKey struct {
+// requestRowKey identifies a statement from one party to another.
+type requestRowKey struct {
 	id       hotline.ID
 	from, to hotline.Party
 }
 
 // requestsOfCase returns the requests among the rows of one case.
-func requestsOfCase(rows []*claimRow) (list []RequestState) {
-	rejected, retracted := map[claimKey]bool{}, map[claimKey]bool{}
+func requestsOfCase(rows []*requestRow) (list []RequestState) {
+	rejected, retracted := map[requestRowKey]bool{}, map[requestRowKey]bool{}
 	for _, x := range rows {
 		if x.Rejected {
-			rejected[claimKey{x.ID, x.From, x.To}] = true
+			rejected[requestRowKey{x.ID, x.From, x.To}] = true
 		}
 	}
-	rows = slices.DeleteFunc(rows, func(x *claimRow) bool { return rejected[claimKey{x.ID, x.From, x.To}] })
-	slices.SortFunc(rows, func(a, b *claimRow) int {
+	rows = slices.DeleteFunc(rows, func(x *requestRow) bool { return rejected[requestRowKey{x.ID, x.From, x.To}] })
+	slices.SortFunc(rows, func(a, b *requestRow) int {
 		return cmp.Or(cmp.Compare(a.Issued, b.Issued), bytes.Compare(a.ID[:], b.ID[:]), cmp.Compare(a.To, b.To))
 	})
-	rows = slices.CompactFunc(rows, func(a, b *claimRow) bool { return *a == *b })
+	rows = slices.CompactFunc(rows, func(a, b *requestRow) bool { return *a == *b })
 	for _, x := range rows {
 		if x.Kind == hotline.KindRetract {
-			retracted[claimKey{x.Re, x.From, x.To}] = true
+			retracted[requestRowKey{x.Re, x.From, x.To}] = true
 		}
 	}
 	// answers groups the rows by the inquiry that they refer to.
-	answers := map[claimKey][]*claimRow{}
+	answers := map[requestRowKey][]*requestRow{}
 	for _, x := range rows {
-		key := claimKey{x.Re, x.From, x.To}
+		key := requestRowKey{x.Re, x.From, x.To}
 		if x.Kind == hotline.KindReply {
 			key.from, key.to = x.To, x.From
 		}
-		if !retracted[claimKey{x.ID, x.From, x.To}] {
+		if !retracted[requestRowKey{x.ID, x.From, x.To}] {
 			answers[key] = append(answers[key], x)
 		}
 	}
@@ -143,7 +143,7 @@ func requestsOfCase(rows []*claimRow) (list []RequestState) {
 			if x.Kind != hotline.KindInquiry || asked == 0 {
 				continue
 			}
-			key := claimKey{x.ID, x.From, x.To}
+			key := requestRowKey{x.ID, x.From, x.To}
 			s := RequestState{Case: x.Case, Asker: x.From, Asked: x.To, Status: x.Status, Issued: x.Issued,
 				Request: hotline.Request(request)}
 			s.applyRepliesAndConfirmations(answers[key])
@@ -156,7 +156,7 @@ func requestsOfCase(rows []*claimRow) (list []RequestState) {
 
 // applyRepliesAndConfirmations applies the replies and confirmations of an inquiry, oldest first. A
 // confirmation is about the result that stood when it was given, so a new result ends it.
-func (s *RequestState) applyRepliesAndConfirmations(rows []*claimRow) {
+func (s *RequestState) applyRepliesAndConfirmations(rows []*requestRow) {
 	final := false
 	for _, x := range rows {
 		result := hotline.Result(x.Codes[s.Request])

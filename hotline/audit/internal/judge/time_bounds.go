@@ -36,7 +36,7 @@ func newTimeBounds(dir string, logs []*logAudit) *timeBounds {
 		names:  []hotline.Party{""},
 		number: map[hotline.Party]uint32{}}
 	for _, j := range logs {
-		t := newLeafBounds(dir, j.leaves.Size)
+		t := newLeafBoundsArray(dir, j.leaves.Size)
 		key := partyAndGenerationOf(&j.export.Head)
 		w.tables, w.logs[key] = append(w.tables, t), append(w.logs[key], t)
 	}
@@ -265,7 +265,7 @@ type leafBounds struct {
 	afterBy, beforeBy uint32
 }
 
-func newLeafBounds(dir string, size uint64) *spill.Array[leafBounds] {
+func newLeafBoundsArray(dir string, size uint64) *spill.Array[leafBounds] {
 	return spill.NewArray(dir, "weave", size, 8+8+4+4, func(b []byte, x *leafBounds) {
 		binary.BigEndian.PutUint64(b, uint64(x.after))
 		binary.BigEndian.PutUint64(b[8:], uint64(x.before))

@@ -15,7 +15,7 @@ func TestTimeBoundsMatchAPlainSearch(t *testing.T) {
 	const size = 7*spill.BlockRecords*spill.MaxBlocks + 13
 	w := &timeBounds{names: []hotline.Party{""}, number: map[hotline.Party]uint32{}, logs: map[logKey][]*spill.Array[leafBounds]{}}
 	defer w.close()
-	table := newLeafBounds(t.TempDir(), size)
+	table := newLeafBoundsArray(t.TempDir(), size)
 	key := logKey{"XA", 1}
 	w.tables, w.logs[key] = append(w.tables, table), append(w.logs[key], table)
 	random := rand.New(rand.NewPCG(1, 2))

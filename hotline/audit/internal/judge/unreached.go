@@ -15,7 +15,7 @@ type heldProof struct {
 	proof
 }
 
-func compareByIndex(a, b *heldProof) int {
+func compareBySignedIndex(a, b *heldProof) int {
 	return cmp.Or(cmp.Compare(a.Party, b.Party), cmp.Compare(a.Generation, b.Generation), cmp.Compare(a.Index, b.Index),
 		cmp.Compare(a.Holder, b.Holder), cmp.Compare(a.Own, b.Own))
 }
@@ -65,7 +65,7 @@ func (c *crossCheck) checkUnexportedProofs() error {
 			log = unexportedProofScan{}
 		}
 		if log.last == nil {
-			log.newest = c.newestExportedEntry(p.signerLog())
+			log.newest = c.latestEntryAsProof(p.signerLog())
 		}
 		log.compareProofWithEarlierOnes(&p)
 	}

@@ -10,9 +10,9 @@ import (
 	"example.org/hotline/hotline/audit/internal/export"
 )
 
-// checkWitnesses verifies the cosigned checkpoint of the export, and sets the witnesses of the log
-// (SPEC §7.8). Any log key of the party counts: the key may have changed since.
-func (j *logAudit) checkWitnesses() error {
+// verifyCosignedCheckpoint verifies the cosigned checkpoint of the export, and sets the witnesses
+// of the log (SPEC §7.8). Any log key of the party counts: the key may have changed since.
+func (j *logAudit) verifyCosignedCheckpoint() error {
 	x := j.export
 	if x.Cosigned == nil {
 		return j.addWitnessCaveats()

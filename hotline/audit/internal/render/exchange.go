@@ -8,8 +8,8 @@ import (
 	"example.org/hotline/hotline/audit/internal/judge"
 )
 
-// WriteCross writes the exchanges and gaps as text.
-func WriteCross(r *judge.Report, w io.Writer, how Text) error {
+// WriteCrossCheck writes the exchanges and gaps as text.
+func WriteCrossCheck(r *judge.Report, w io.Writer, how Text) error {
 	lead, err := newHeadline(r)
 	if err != nil {
 		return err
@@ -68,7 +68,7 @@ func writeGaps(r *judge.Report, b *bufio.Writer) error {
 	return nil
 }
 
-// WriteCrossJSON writes one JSON object: the fields of Report, then the array gaps.
-func WriteCrossJSON(r *judge.Report, w io.Writer) error {
+// WriteCrossCheckJSON writes one JSON object: the fields of Report, then the array gaps.
+func WriteCrossCheckJSON(r *judge.Report, w io.Writer) error {
 	return writeReportAsJSONObject(r, w, func(b *bufio.Writer) error { return writeJSONArray(b, "gaps", r.Gaps()) })
 }

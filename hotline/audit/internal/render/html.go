@@ -49,7 +49,7 @@ type htmlReport struct {
 	BrokenMore  uint64
 	Warnings    []warningRow
 	Lapses      []lapseRow
-	Questions   []openQuestion
+	Questions   []latenessDoubt
 	Requests    *tally.Requests // Requests is nil if no party made a request.
 	GroupsMore  uint64          // number of summary rows that are omitted
 	Cases       []*caseTable
@@ -67,9 +67,9 @@ type htmlReport struct {
 	tr translator
 }
 
-// WritePage writes the report as one HTML page in a language. It builds the page in memory first,
-// so after an error nothing is written.
-func WritePage(r *judge.Report, w io.Writer, language codebook.Language) error {
+// WriteHTMLReport writes the report as one HTML page in a language. It builds the page in memory
+// first, so after an error nothing is written.
+func WriteHTMLReport(r *judge.Report, w io.Writer, language codebook.Language) error {
 	words := translator{codebook.Open(language)}
 	p := &htmlReport{Report: r, Language: language, Direction: language.Direction(), Notices: words.book.Notice(),
 		tr: words}
@@ -128,7 +128,7 @@ func (p *htmlReport) fillViolations() {
 
 // fillRungs lists the escalation steps that were reached, up to MaxPageRungs, and counts the rest.
 func (p *htmlReport) fillRungs() error {
-	for w, err := range p.Ladders() {
+	for w, err := range p.ReachedRungs() {
 		switch {
 		case err != nil:
 			return err

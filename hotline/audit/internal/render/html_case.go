@@ -104,7 +104,7 @@ func (p *htmlReport) fillCases() error {
 		}
 		if c := shown[e.Case]; c != nil && slices.Contains(localKinds, e.Kind) && e.Type == "sent" {
 			row := c.addRow(e.Time, e.Party)
-			p.setTimeInterval(c, row, e.Party, e.Generation, e.Entry)
+			p.recordProvenTimeSpan(c, row, e.Party, e.Generation, e.Entry)
 			words := []rendered{p.tr.renderCode("kind", e.Kind)}
 			if e.Verdict != 0 {
 				words = append(words, p.tr.renderCode("verdict", e.Verdict))
@@ -165,7 +165,7 @@ func (p *htmlReport) addStatement(c *caseTable, s *judge.Statement) {
 			return
 		}
 		c.sent[s.ID] = row
-		p.setTimeInterval(c, row, s.From, s.Generation, s.TenderedAs)
+		p.recordProvenTimeSpan(c, row, s.From, s.Generation, s.TenderedAs)
 		c.addLineToPartyCell(row, s.From,
 			p.tr.joinAsList(p.tr.renderCode("kind", s.Kind), p.tr.renderCode("precedence", s.Precedence)))
 	}
@@ -250,8 +250,8 @@ func (c *caseTable) addLineToPartyCell(row *caseRow, party hotline.Party, line t
 	row.said[party] = append(row.said[party], line)
 }
 
-// setTimeInterval records how tightly other parties' signatures bound the time of a row.
-func (p *htmlReport) setTimeInterval(c *caseTable, row *caseRow, party hotline.Party, generation, entry uint64) {
+// recordProvenTimeSpan records how tightly other parties' signatures bound the time of a row.
+func (p *htmlReport) recordProvenTimeSpan(c *caseTable, row *caseRow, party hotline.Party, generation, entry uint64) {
 	if row == nil {
 		return
 	}

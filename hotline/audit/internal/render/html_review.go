@@ -23,8 +23,8 @@ type htmlReview struct {
 	Notices   []string
 }
 
-// WriteReviewPage writes the review as one HTML page in a language.
-func WriteReviewPage(s *tally.Review, w io.Writer, language codebook.Language) error {
+// WriteHTMLReview writes the review as one HTML page in a language.
+func WriteHTMLReview(s *tally.Review, w io.Writer, language codebook.Language) error {
 	words := translator{codebook.Open(language)}
 	return words.executeTemplate(w, reviewSource, &htmlReview{s, language, language.Direction(), words.book.Notice()})
 }

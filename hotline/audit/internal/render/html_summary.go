@@ -39,8 +39,8 @@ type lapseRow struct {
 // maxReasons limits the reasons for lateness in one row.
 const maxReasons = 3
 
-// openQuestion is a question about lateness that the signatures do not answer.
-type openQuestion struct {
+// latenessDoubt is a question about lateness that the signatures do not answer.
+type latenessDoubt struct {
 	Text       string // a key in the codebook's group "audit"
 	Status     string
 	Party, Log hotline.Party
@@ -62,7 +62,7 @@ const (
 type summary struct {
 	warned    tally.Groups[warningRow]
 	late      tally.Groups[lapseRow]
-	questions tally.Groups[openQuestion]
+	questions tally.Groups[latenessDoubt]
 	more      uint64 // events dropped because a table was full
 }
 
@@ -142,13 +142,13 @@ func (s *summary) addVerdict(v *judge.Verdict) {
 		return
 	case v.Role == judge.Provisional:
 		if v.Overdue {
-			s.countOpenQuestion(oneSided, v, v.Log)
+			s.countLatenessDoubt(oneSided, v, v.Log)
 		}
 		return
 	case !v.Overdue && v.Awaited != nil && v.Awaited.Overdue:
-		s.countOpenQuestion(disputed, v, v.Awaited.Party)
+		s.countLatenessDoubt(disputed, v, v.Awaited.Party)
 	case v.Outcome == judge.InTime && (v.Provable == nil || v.Provable.Before == 0 || v.Provable.Before > v.Due):
-		s.countOpenQuestion(ownWord, v, v.Log)
+		s.countLatenessDoubt(ownWord, v, v.Log)
 	}
 	column := tally.ColumnOf(v)
 	if !column.Missed() && column != tally.ColumnInTime {
@@ -173,8 +173,8 @@ func (s *summary) addVerdict(v *judge.Verdict) {
 	}
 }
 
-func (s *summary) countOpenQuestion(text string, v *judge.Verdict, log hotline.Party) {
-	if g, _ := s.questions.Get(openQuestion{Text: text, Status: v.Status, Party: v.Party, Log: log,
+func (s *summary) countLatenessDoubt(text string, v *judge.Verdict, log hotline.Party) {
+	if g, _ := s.questions.Get(latenessDoubt{Text: text, Status: v.Status, Party: v.Party, Log: log,
 		Duty: v.Duty}); g != nil {
 		g.Count++
 	} else {
@@ -196,7 +196,7 @@ func (s *summary) storeSortedRowsInReport(p *htmlReport) {
 			cmp.Compare(a.Duty, b.Duty))
 	})
 	p.Questions = s.questions.Values()
-	slices.SortFunc(p.Questions, func(a, b openQuestion) int {
+	slices.SortFunc(p.Questions, func(a, b latenessDoubt) int {
 		return cmp.Or(tally.CompareStatus(a.Status, b.Status), cmp.Compare(a.Text, b.Text),
 			cmp.Compare(a.Party, b.Party),
 			cmp.Compare(a.Log, b.Log), cmp.Compare(a.Duty, b.Duty))

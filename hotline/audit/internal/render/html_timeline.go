@@ -160,13 +160,13 @@ func (c *caseTable) drawTimeline(words translator) *timeline {
 		d.Acts = append(d.Acts, act)
 	}
 	for _, v := range c.duties {
-		d.Duties = append(d.Duties, drawDuty(&v, scale, words))
+		d.Duties = append(d.Duties, drawDutyBar(&v, scale, words))
 	}
 	d.Ticks = scale.axisLabels(times)
 	return d
 }
 
-func drawDuty(v *judge.Verdict, scale timeScale, words translator) drawnDuty {
+func drawDutyBar(v *judge.Verdict, scale timeScale, words translator) drawnDuty {
 	d := drawnDuty{Party: v.Party, Duty: v.Duty, Class: "open", Result: words.translateCode("outcome", v.Outcome),
 		Opened: scale.positionOf(v.Opened), Due: scale.positionOf(v.Due), Ended: scale.positionOf(v.Ended)}
 	switch {

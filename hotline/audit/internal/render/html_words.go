@@ -21,7 +21,7 @@ func (w translator) templateFuncs() template.FuncMap {
 		"text": formatValueTruncated, "id": shortID, "instant": formatRFC3339,
 		"date": human.Day, "clock": timeOfDay, "fixed": func(name string) string { return w.book.Fixed(name) },
 		"label": func(name string) string { return w.book.Label(name) }, "plain": w.renderCode,
-		"reached": w.renderAlertShareAndDelay, "notice": escapeCodebookText, "question": w.renderOpenQuestion,
+		"reached": w.renderAlertShareAndDelay, "notice": escapeCodebookText, "question": w.renderLatenessDoubt,
 		"limit": func(l caveatRow) template.HTML {
 			return w.translateText("limit", string(l.Question), "parties", w.renderParties(l.Parties))
 		},
@@ -53,7 +53,7 @@ func (w translator) renderAlertShareAndDelay(count, total uint64, longest hotlin
 	return w.translateAuditText("share", "count", count, "total", total) + " " + within
 }
 
-func (w translator) renderOpenQuestion(q openQuestion) template.HTML {
+func (w translator) renderLatenessDoubt(q latenessDoubt) template.HTML {
 	return w.translateAuditText(q.Text, "party", q.Party, "log", q.Log, "duty", w.renderCode("duty", q.Duty),
 		"count", q.Count)
 }

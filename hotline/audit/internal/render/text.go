@@ -207,8 +207,9 @@ func writeStatement(b *bufio.Writer, s *judge.Statement, how Text) {
 	fmt.Fprintln(b)
 }
 
-// WriteFindings writes the observations.txt of a dossier: headline, logs, observations and caveats.
-func WriteFindings(r *judge.Report, w io.Writer) error {
+// WriteDossierObservations writes the observations.txt of a dossier: headline, logs, observations
+// and caveats.
+func WriteDossierObservations(r *judge.Report, w io.Writer) error {
 	lead, err := newHeadline(r)
 	if err != nil {
 		return err

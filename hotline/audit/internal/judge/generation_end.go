@@ -10,23 +10,23 @@ import (
 // maxClosings limits how many final heads of closed generations are collected from one log.
 const maxClosings = 1 << 12
 
-// closingHead is the head at which a party's root key closed a generation of its log, by a
+// generationEnd is the head at which a party's root key closed a generation of its log, by a
 // directory of the next generation (SPEC §7.5).
-type closingHead struct {
+type generationEnd struct {
 	size      uint64
 	root      tlog.Hash
 	directory uint64 // number of the directory
 	holder    hotline.Party
 }
 
-// recordClosingHead stores the final head that a directory declares for the previous generation:
+// recordGenerationEnd stores the final head that a directory declares for the previous generation:
 // the first one seen, and the first that differs from it.
-func (c *documents) recordClosingHead(d *hotline.SignedDirectory) {
+func (c *documents) recordGenerationEnd(d *hotline.SignedDirectory) {
 	if d.Closed == nil {
 		return
 	}
 	log := logKey{d.Party, d.Generation - 1}
-	list, x := c.closings[log], closingHead{d.Closed.Size, tlog.Hash(d.Closed.Root), d.Number, c.self}
+	list, x := c.closings[log], generationEnd{d.Closed.Size, tlog.Hash(d.Closed.Root), d.Number, c.self}
 	switch {
 	case len(list) == 0 && len(c.closings) >= maxClosings:
 		c.moreClosings++
@@ -35,30 +35,30 @@ func (c *documents) recordClosingHead(d *hotline.SignedDirectory) {
 	}
 }
 
-func (x *closingHead) equal(y *closingHead) bool { return x.size == y.size && x.root == y.root }
+func (x *generationEnd) equal(y *generationEnd) bool { return x.size == y.size && x.root == y.root }
 
 // describe says where the closing head was found.
-func (x *closingHead) describe() string {
+func (x *generationEnd) describe() string {
 	return fmt.Sprintf("directory %d, in the log of %s", x.directory, x.holder)
 }
 
 // closedGeneration holds the evidence about one closed generation.
 type closedGeneration struct {
-	closingHead
+	generationEnd
 	shown bool   // whether an export or a proof reaches the closing head
 	at    uint64 // lowest index that contradicts the head
 	text  string // describes the contradiction in English; empty if there is none
 	count uint64
 }
 
-// collectClosingHeads gathers the closing heads of all logs and compares them.
-func (c *crossCheck) collectClosingHeads() {
+// collectGenerationEnds gathers the closing heads of all logs and compares them.
+func (c *crossCheck) collectGenerationEnds() {
 	for _, j := range c.logs {
 		for log, list := range j.docs.closings {
 			for i := range list {
 				x := &list[i]
 				if f := c.closed[log]; f == nil {
-					c.closed[log] = &closedGeneration{closingHead: *x}
+					c.closed[log] = &closedGeneration{generationEnd: *x}
 				} else if !f.equal(x) {
 					f.recordContradiction(x.size-1,
 						fmt.Sprintf("%s names another head of size %d", x.describe(), x.size))
@@ -79,9 +79,9 @@ func (f *closedGeneration) recordContradiction(at uint64, text string) {
 	}
 }
 
-// checkAgainstClosingHead checks that a signature over a closed generation of a log is consistent
+// checkAgainstGenerationEnd checks that a signature over a closed generation of a log is consistent
 // with the final head that the party declared for that generation.
-func (c *crossCheck) checkAgainstClosingHead(holder int, p *proof) {
+func (c *crossCheck) checkAgainstGenerationEnd(holder int, p *proof) {
 	f := c.closed[p.signerLog()]
 	if f == nil || p.Kind == headProof || p.Index+1 < f.size {
 		return
@@ -93,9 +93,9 @@ func (c *crossCheck) checkAgainstClosingHead(holder int, p *proof) {
 	}
 }
 
-// reportClosingHeadConflicts compares the final heads of closed generations with the exports, and
+// reportGenerationEndConflicts compares the final heads of closed generations with the exports, and
 // adds an observation for each contradiction.
-func (c *crossCheck) reportClosingHeadConflicts() error {
+func (c *crossCheck) reportGenerationEndConflicts() error {
 	for _, j := range c.logs {
 		f := c.closed[partyAndGenerationOf(&j.export.Head)]
 		if f == nil || j.leaves.Size < f.size {
