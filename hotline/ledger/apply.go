@@ -86,8 +86,16 @@ func (r *commandRun) dispatchCommand() error {
 		return r.applyLoglessPartyStatement()
 	case Hand:
 		return r.recordEnvelopeDispatch()
-	case Hit, Dismiss, Draft, Cosign, Suspend:
-		return r.applyToWorkingState()
+	case Hit:
+		return r.queueHitForTriage()
+	case Dismiss:
+		return r.applyDismissal()
+	case Draft:
+		return r.applyDraft()
+	case Cosign:
+		return r.storeCheckpointToCosign()
+	case Suspend:
+		return r.suspendOfficer()
 	}
 	return hotline.Refuse(hotline.CodeInternal,
 		"command type %d is unknown to version %d of the rules: update this node", uint64(r.c.Type), r.s.rules)

@@ -299,10 +299,7 @@ func (r *commandRun) markAskAnswered(a *Ask, st *hotline.Statement, index uint64
 	switch a.Kind {
 	case hotline.KindAutomaticAlert:
 		if k := s.caseByID(a.Case); k != nil {
-			r.markAlerted(k, st.Header.To)
-			for _, p := range st.Header.To {
-				r.openReportDuties(s.outgoingReportDirection(k, p), st)
-			}
+			r.markAlerted(k, st)
 		}
 	case hotline.KindLineTest:
 		peer := a.To[0]

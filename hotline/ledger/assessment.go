@@ -191,9 +191,10 @@ func (s *State) checkVerdictAgainstAnswers(h *hotline.Header) error {
 	return nil
 }
 
-// markAlerted removes parties from the lists of those still to alert, and discharges each duty to
-// alert that is now complete.
-func (r *commandRun) markAlerted(k *Case, to []hotline.Party) {
+// markAlerted removes the addressees of our alert from the lists of those still to alert,
+// discharges each duty to alert that is now complete, and opens the duties to report.
+func (r *commandRun) markAlerted(k *Case, alert *hotline.Statement) {
+	to := alert.Header.To
 	k.Stage = Tendered
 	for i, n := range k.notifiableAssessments() {
 		n.Untold = slices.DeleteFunc(n.Untold, func(p hotline.Party) bool { return slices.Contains(to, p) })
@@ -201,6 +202,9 @@ func (r *commandRun) markAlerted(k *Case, to []hotline.Party) {
 		r.dischargeIfAllAlerted(k, n)
 	}
 	k.Earlier = slices.DeleteFunc(k.Earlier, func(n Naming) bool { return k.findAlertDuty(n.Assessment) == nil })
+	for _, p := range to {
+		r.openReportDuties(r.s.outgoingReportDirection(k, p), alert)
+	}
 }
 
 // dischargeIfAllAlerted ends an assessment's duty to alert if no party is left to alert. After the

@@ -26,7 +26,7 @@ func (s *State) checkConventionVersion(v, inForce uint64, t hotline.Time) error 
 		return hotline.Refuse(hotline.CodeConvention, "version %d of the convention is unknown here", inForce)
 	}
 	c := s.conventions[inForce-1]
-	if v == inForce || (v == inForce-1 && t < c.ValidFrom+hotline.Time(c.Overlap)) {
+	if v == inForce || (v == inForce-1 && t < conventionOverlapEnd(c)) {
 		return nil
 	}
 	return hotline.Refuse(hotline.CodeConvention,

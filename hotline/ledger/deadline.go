@@ -160,9 +160,6 @@ func (s *State) scheduleAndCountDuty(d *Duty, key string) {
 	s.pushClocksOntoHeap(d, key)
 }
 
-// endDutyAsDropped ends a duty that was neither done nor withdrawn, and stops its timers.
-func (s *State) endDutyAsDropped(d *Duty) { s.endDuty(d, DutyDropped) }
-
 // cancelObsoleteDuty drops an obsolete duty and the group statements still requested for it. It
 // queues the case for expiry again, because no further statement may arrive to do so.
 func (s *State) cancelObsoleteDuty(d *Duty) {
@@ -188,6 +185,7 @@ func (s *State) dropEscalation(d *Duty) {
 	s.dropAsks(func(a *Ask) bool { return a.Kind == hotline.KindEscalation && a.Re == d.Subject && a.Seat == d.Seat })
 }
 
+// endDuty ends a duty and stops its timers and pages.
 func (s *State) endDuty(d *Duty, how TurnType) {
 	d.done = true
 	if d.Class == hotline.DutyAcknowledge {
@@ -306,17 +304,13 @@ func (r *commandRun) fireNextClock(d *Duty, pages map[*Duty]int) {
 // dutyScope returns the scope of entries about a duty: this party, the peer and the case, if there
 // are any.
 func (s *State) dutyScope(d *Duty) hotline.Scope {
-	parties := []hotline.Party{s.self}
-	if d.Peer != "" {
-		parties = append(parties, d.Peer)
+	switch {
+	case d.Peer != "":
+		return scopeWithPeer(s.self, d.Peer, d.Case)
+	case d.Case != nil:
+		return hotline.CaseScope(*d.Case, s.self)
 	}
-	if d.Case != nil {
-		return hotline.CaseScope(*d.Case, parties...)
-	}
-	if d.Peer == "" {
-		return hotline.Common()
-	}
-	return hotline.PairScope(s.self, d.Peer)
+	return hotline.Common()
 }
 
 // handleMissedDeadline carries out the consequences of a missed deadline.
@@ -340,7 +334,7 @@ func (r *commandRun) handleMissedDeadline(d *Duty, c Rung, index uint64) {
 			Peer: d.Peer, Status: d.Status, Precedence: d.Precedence, Due: c.Due, Reason: hotline.CodeNoReceipt})
 	case hotline.DutyLineTest:
 		pair := s.pairs[d.Peer]
-		s.endDutyAsDropped(d)
+		s.endDuty(d, DutyDropped)
 		r.scheduleLineTest(pair)
 		if !s.requiresLineTests(s.Convention(r.t), d.Peer) {
 			return // an amendment of the convention has ended the tests
@@ -348,13 +342,13 @@ func (r *commandRun) handleMissedDeadline(d *Duty, c Rung, index uint64) {
 		r.requestGroupStatement(&Ask{Kind: hotline.KindLineTest, Cause: index, To: []hotline.Party{d.Peer},
 			Status: hotline.Test, Precedence: hotline.Routine, Due: c.Due})
 	case hotline.DutyWatchTest:
-		s.endDutyAsDropped(d)
+		s.endDuty(d, DutyDropped)
 		r.scheduleWatchTest(s.pairs[d.Peer])
 		r.requestGroupStatement(&Ask{Kind: hotline.KindWatchTest, Cause: index, To: []hotline.Party{d.Peer},
 			Status: hotline.Test, Precedence: hotline.Immediate, Due: c.Due})
 	case hotline.DutyLineReply:
 		s.pairs[d.Peer].Missed++
-		s.endDutyAsDropped(d)
+		s.endDuty(d, DutyDropped)
 	}
 }
 

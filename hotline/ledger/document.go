@@ -45,16 +45,20 @@ func (r *commandRun) applyConvention() error {
 		}
 	}
 	r.addEntry(hotline.EntryDocument, hotline.Common(), hotline.Outside, &hotline.Document{Raw: r.c.Document})
-	s.conventions = append(s.conventions, c)
-	for _, m := range c.Parties {
-		s.keyUses[m.Root.ID()] = hotline.KeyUse{Party: m.Party, Place: "root key"}
-	}
+	s.addConvention(c)
 	for _, p := range s.Peers() {
 		r.scheduleMissingTests(s.getOrCreatePair(p))
 	}
 	r.scheduleContactCheck()
 	r.addEffect(Effect{Type: Published, Kind: hotline.KindConvention, Sequence: c.Version, Time: r.t})
 	return nil
+}
+
+func (s *State) addConvention(c *hotline.SignedConvention) {
+	s.conventions = append(s.conventions, c)
+	for _, m := range c.Parties {
+		s.keyUses[m.Root.ID()] = hotline.KeyUse{Party: m.Party, Place: "root key"}
+	}
 }
 
 // applyDirectory adds a party's next directory, or a missing older one that statements in flight
@@ -210,9 +214,9 @@ func (s *State) SignsLog(p hotline.Party, generation uint64, log keys.Public) bo
 // LogKeys returns the log keys in the remembered directories of p, newest first.
 func (s *State) LogKeys(p hotline.Party) []keys.Public {
 	var list []keys.Public
-	for i := len(s.directories[p]) - 1; i >= 0; i-- {
-		if k := s.directories[p][i].Log; !slices.Contains(list, k) {
-			list = append(list, k)
+	for _, d := range slices.Backward(s.directories[p]) {
+		if !slices.Contains(list, d.Log) {
+			list = append(list, d.Log)
 		}
 	}
 	return list

@@ -25,7 +25,13 @@ type recentEntry struct {
 	until hotline.Time
 }
 
-func newExpiringIDSet() recents { return recents{at: map[hotline.ID]recentEntry{}} }
+func newExpiringIDSet(list ...recent) recents {
+	r := recents{at: map[hotline.ID]recentEntry{}}
+	for _, e := range list {
+		r.add(e.ID, e.Index, 0, e.Until)
+	}
+	return r
+}
 
 func (r *recents) find(id hotline.ID, t hotline.Time) (uint64, bool) {
 	k, ok := r.at[id]

@@ -39,23 +39,21 @@ func (r *commandRun) handleLocalHandover(st *hotline.Statement) func(uint64) {
 	}
 }
 
-// handleLocalDispute handles a local objection to a statement of its addressee.
-func (r *commandRun) handleLocalDispute(st *hotline.Statement, k *Case) (func(uint64), error) {
-	h := &st.Header
+// checkLocalDispute checks that we object to a statement of the dispute's addressee.
+func checkLocalDispute(h *hotline.Header, k *Case) error {
 	if len(h.To) != 1 {
-		return nil, hotline.Refuse(hotline.CodeWrongAddressee,
+		return hotline.Refuse(hotline.CodeWrongAddressee,
 			"a dispute needs one addressee, the sender of the disputed statement")
 	}
 	if x := k.findStatement(*h.Re); x == nil || x.From != h.To[0] {
-		return nil, hotline.Refuse(hotline.CodeReference, "statement %s was not sent by %s in this case",
+		return hotline.Refuse(hotline.CodeReference, "statement %s was not sent by %s in this case",
 			h.Re.Short(), h.To[0])
 	}
-	return nil, nil
+	return nil
 }
 
 // checkPeerDispute checks that a peer objects to a local statement that was sent to it.
-func (r *commandRun) checkPeerDispute(st *hotline.Statement, k *Case) error {
-	h := &st.Header
+func (r *commandRun) checkPeerDispute(h *hotline.Header, k *Case) error {
 	if k != nil {
 		if x := k.findStatement(*h.Re); x != nil && x.From == r.s.self && x.isAddressedTo(h.From) {
 			return nil

@@ -42,14 +42,14 @@ func (j *Judge) Entry(raw []byte, own func(index uint64) (*Own, error)) (judged 
 		return true, nil
 	}
 	c, _ := commandForEntry(e, content)
-	if err = j.s.Verify(c, own); err != nil && j.needsEvictedDirectory(content) {
+	if err = j.s.Verify(c, own); err != nil && j.needsEvictedDirectory(e, content) {
 		return false, nil
 	}
 	return true, err
 }
 
 // needsEvictedDirectory reports whether an entry depends on a directory older than those retained.
-func (j *Judge) needsEvictedDirectory(content any) bool {
+func (j *Judge) needsEvictedDirectory(e *hotline.Entry, content any) bool {
 	older := func(p hotline.Party, number uint64) bool {
 		list := j.s.directories[p]
 		return len(list) == hotline.DirectoryMemory && number < list[0].Number
@@ -59,20 +59,13 @@ func (j *Judge) needsEvictedDirectory(content any) bool {
 		return older(j.s.self, c.Directory)
 	case *hotline.Received:
 		st, err := hotline.Parse(c.Statement)
-		if err != nil {
-			return false
-		}
-		sender, err := hotline.ParseSenderEntry(c.Sender)
-		return err == nil && older(st.Header.From, sender.Sent.Directory)
+		return err == nil && older(st.Header.From, e.Parts.Sender.Sent.Directory)
 	case *hotline.Brought:
 		st, err := hotline.Parse(c.Statement)
 		return err == nil && older(st.Header.From, c.Directory)
 	case *hotline.Receipted:
 		// A receipt names no directory, so its time determines which directory it needs.
-		rc, err := hotline.ParseReceipt(c.Receipt)
-		if err != nil {
-			return false
-		}
+		rc := e.Parts.Receipt
 		list := j.s.directories[rc.Party]
 		return len(list) == hotline.DirectoryMemory && rc.Time < list[0].Issued
 	case *hotline.Witnessed:

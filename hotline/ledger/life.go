@@ -91,12 +91,8 @@ func (s *State) Life(k *Case, teller, told hotline.Party) Life {
 func (s *State) lifeStage(k *Case, alert *Known, told hotline.Party, inquiry bool) LifeStage {
 	teller := alert.From
 	if final := k.newestStatement(teller, told, hotline.KindFinal); final != nil {
-		after := func(kind hotline.Kind) bool {
-			x := k.newestStatement(teller, told, kind)
-			return x != nil && x.Index > final.Index
-		}
-		switch {
-		case after(hotline.KindSupplement):
+		switch x := k.newestStatement(teller, told, hotline.KindSupplement); {
+		case x != nil && x.Index > final.Index:
 			return LifeSupplemented // a later supplement opens the case again
 		case !inquiry && k.isAcknowledgedBy(told, final.ID):
 			return LifeClosed

@@ -15,7 +15,7 @@ import (
 func (r *commandRun) scheduleLineTest(pair *Pair) {
 	s := r.s
 	c, at := r.conventionRequiringLineTests(pair.Peer, func(t *hotline.Terms) bool { return t.LineTest != 0 })
-	if c == nil || pair.hasDutyOfClass(hotline.DutyLineTest) {
+	if c == nil || pair.dutyOfClass(hotline.DutyLineTest) != nil {
 		return
 	}
 	s.openDuty(&Duty{Class: hotline.DutyLineTest, Peer: pair.Peer, Status: hotline.Test, Precedence: hotline.Routine,
@@ -80,15 +80,9 @@ func nthLineTestTime(c *hotline.SignedConvention, first bool, at hotline.Time, n
 	return (slot + 2*hotline.Time(n-1)) * interval
 }
 
-func (p *Pair) hasDutyOfClass(class hotline.Duty) bool { return p.dutyOfClass(class) != nil }
-
 // dutyOfClass returns the pair's open duty of this class, for classes that allow only one.
 func (p *Pair) dutyOfClass(class hotline.Duty) *Duty {
-	i := slices.IndexFunc(p.Duties, func(d *Duty) bool { return d.Class == class })
-	if i < 0 {
-		return nil
-	}
-	return p.Duties[i]
+	return findDutyByClass(p.Duties, class, p.Peer)
 }
 
 // scheduleMissingTests opens any missing test duties of a line. The line alarm needs our directory,
@@ -118,7 +112,7 @@ func (r *commandRun) markLineAlive(pair *Pair, class hotline.Duty, by hotline.ID
 	case d.Overdue:
 		r.dischargeDuty(d)
 	default:
-		r.s.endDutyAsDropped(d)
+		r.s.endDuty(d, DutyDropped)
 	}
 	r.startLineAlarmTimer(pair, class, by)
 }
@@ -141,7 +135,8 @@ func (r *commandRun) startLineAlarmTimer(pair *Pair, class hotline.Duty, since h
 	deadline := nthLineTestTime(c, first, at, c.Terms.LineAlarm) + reply
 	s.openDuty(&Duty{Class: class, Subject: since, Peer: pair.Peer, Status: hotline.Actual,
 		Precedence: hotline.Priority, Opened: r.t, Deadline: deadline},
-		[]hotline.Rung{{Permille: hotline.Deadline, Office: "line", Targets: s.firstReceivingRungTargets(), Repeat: lineRepeat}})
+		[]hotline.Rung{{Permille: hotline.Deadline, Office: "line", Targets: s.firstReceivingRungTargets(),
+			Repeat: lineRepeat}})
 }
 
 // lineRepeat is the interval between repeated alarms about a dead line, in thousandths of the time
@@ -164,7 +159,7 @@ func (s *State) firstReceivingRungTargets() []string {
 func (r *commandRun) scheduleWatchTest(pair *Pair) {
 	s := r.s
 	c, at := r.conventionRequiringLineTests(pair.Peer, func(t *hotline.Terms) bool { return t.WatchTest != 0 })
-	if c == nil || pair.hasDutyOfClass(hotline.DutyWatchTest) {
+	if c == nil || pair.dutyOfClass(hotline.DutyWatchTest) != nil {
 		return
 	}
 	interval := hotline.Time(c.Terms.WatchTest)
@@ -213,14 +208,14 @@ func (s *State) requiresLineTests(c *hotline.SignedConvention, p hotline.Party) 
 
 func (r *commandRun) handlePeerLineReply(st *hotline.Statement) (func(uint64), error) {
 	s, h := r.s, &st.Header
-	pair := s.pairs[h.From]
-	if pair == nil || findDuty(pair.Duties, hotline.DutyLineReply, *h.Re, h.From) == nil {
+	d := findDuty(s.Duties(nil, h.From), hotline.DutyLineReply, *h.Re, h.From)
+	if d == nil {
 		return nil, hotline.Refuse(hotline.CodeNotOwed, "no line test with this id waits for a reply")
 	}
 	return func(uint64) {
-		d := findDuty(pair.Duties, hotline.DutyLineReply, *h.Re, h.From)
+		pair := s.pairs[h.From]
 		pair.Missed, pair.Tested, pair.RoundTrip = 0, r.t, r.t-d.Opened
 		r.markLineAlive(pair, hotline.DutyLineAnswered, st.ID)
-		r.findAndDischargeDuty(hotline.DutyLineReply, pair.Duties, *h.Re, h.From)
+		r.dischargeDuty(d)
 	}, nil
 }

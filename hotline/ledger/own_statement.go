@@ -80,7 +80,7 @@ func (r *commandRun) dispatchLocalStatement(k *Case, st *hotline.Statement) (fun
 	case hotline.KindInformation:
 		return nil, checkConfirmation(h, k)
 	case hotline.KindDispute:
-		return r.handleLocalDispute(st, k)
+		return nil, checkLocalDispute(h, k)
 	case hotline.KindSuspension:
 		return r.handleSuspension(st, k)
 	}
@@ -118,10 +118,7 @@ func (r *commandRun) handleLocalAlert(st *hotline.Statement, k *Case) (func(uint
 		return nil, hotline.Refuse(hotline.CodeMissingAuthor, "an ACTUAL alert needs two officers by the terms")
 	}
 	return func(uint64) {
-		r.markAlerted(k, h.To)
-		for _, p := range h.To {
-			r.openReportDuties(s.outgoingReportDirection(k, p), st)
-		}
+		r.markAlerted(k, st)
 		if alone {
 			id := k.ID
 			s.openDutyWithLadder(&Duty{Class: hotline.DutyRatify, Subject: st.ID, Case: &id, Status: h.Status,
@@ -166,10 +163,13 @@ func checkPeerRatification(d *hotline.SignedDirectory, h *hotline.Header, k *Cas
 		return hotline.Refuse(hotline.CodeReference, "%s cannot have released an alert in a case of %s",
 			h.From, h.Case.Party)
 	}
-	if k == nil || k.findStatement(*h.Re) == nil || k.findStatement(*h.Re).From != h.From {
+	if k == nil {
 		return nil
 	}
 	alert := k.findStatement(*h.Re)
+	if alert == nil || alert.From != h.From {
+		return nil
+	}
 	if alert.Kind != hotline.KindAlert {
 		return hotline.Refuse(hotline.CodeReference, "%s is no alert", h.Re.Short())
 	}

@@ -244,7 +244,7 @@ func (r *Replay) inferHiddenState(e *hotline.Entry, content any) (forget func())
 		}
 	case *hotline.Brought:
 		if st, err := hotline.Parse(x.Statement); err == nil {
-			forget = r.inferStateForLoglessParty(e, st)
+			forget = r.inferStateForPeerStatement(e, st, "") // it is logged only if it was accepted
 		}
 	case *hotline.Received:
 		st, err := hotline.Parse(x.Statement)
@@ -252,27 +252,24 @@ func (r *Replay) inferHiddenState(e *hotline.Entry, content any) (forget func())
 			return forget
 		}
 		r.s.atBound = x.Code == hotline.CodeBusy
-		if st.InCase() != nil && r.s.part.filtersByParty() {
-			forget = r.inferStateForReceived(e, st, x.Code)
-		}
+		forget = r.inferStateForPeerStatement(e, st, x.Code)
 		if r.s.part.filtersByCase() {
 			r.inferUsedSequences(st, e.Parts.Sender)
-			elsewhere, more := r.inferStatementInHiddenCase(st, x.Code, e.Time), forget
-			forget = func() { elsewhere(); more() }
 		}
 	}
 	return forget
 }
 
-// inferStateForLoglessParty infers the hidden state for a statement from a party without a log.
-// Such a statement is logged only if it was accepted.
-func (r *Replay) inferStateForLoglessParty(e *hotline.Entry, st *hotline.Statement) (forget func()) {
+// inferStateForPeerStatement infers the hidden state for a peer's statement that was logged with
+// this code.
+func (r *Replay) inferStateForPeerStatement(e *hotline.Entry, st *hotline.Statement,
+	code hotline.Code) (forget func()) {
 	forget = func() {}
 	if st.InCase() != nil && r.s.part.filtersByParty() {
-		forget = r.inferStateForReceived(e, st, "")
+		forget = r.inferCaseState(e, st, code)
 	}
 	if r.s.part.filtersByCase() {
-		elsewhere, more := r.inferStatementInHiddenCase(st, "", e.Time), forget
+		elsewhere, more := r.inferStatementInHiddenCase(st, code, e.Time), forget
 		forget = func() { elsewhere(); more() }
 	}
 	return forget
@@ -305,11 +302,11 @@ func (r *Replay) inferStatementInHiddenCase(st *hotline.Statement, code hotline.
 	return func() { delete(pair.Sent, o.ID) }
 }
 
-// inferStateForReceived infers the state that hidden entries gave the case of a peer's statement,
+// inferCaseState infers the state that hidden entries gave the case of a peer's statement,
 // from the code with which the statement was logged. Only the case's status, its parties and the
 // limit on open cases need inferring: if the case may have been forgotten, its part between the two
 // parties has expired, and all else is decided the same either way.
-func (r *Replay) inferStateForReceived(e *hotline.Entry, st *hotline.Statement, code hotline.Code) (forget func()) {
+func (r *Replay) inferCaseState(e *hotline.Entry, st *hotline.Statement, code hotline.Code) (forget func()) {
 	s, h, in := r.s, &st.Header, st.InCase()
 	s.caseGone = code == hotline.CodeCase || code == hotline.CodeBusy && (in.Party == h.From || s.admitsUsAsAdviser(h))
 	if code == hotline.CodeCase {
@@ -384,7 +381,7 @@ func (r *Replay) inferStateForSent(e *hotline.Entry, st *hotline.Statement) {
 	}
 	if h.Kind == hotline.KindAlert && (k.Stage == Detected || k.Stage == BelowThreshold || k.Stage == Retracted) {
 		if d := findDuty(k.Duties, hotline.DutyAssess, k.ID.ID, ""); d != nil {
-			s.endDutyAsDropped(d)
+			s.endDuty(d, DutyDropped)
 		}
 		k.Stage = NotifiableCase
 	}

@@ -29,7 +29,7 @@ func (r *commandRun) applyPeerStatement() error {
 	generation, err := s.checkSender(st, sender)
 	if err != nil {
 		if hotline.CodeOf(err) == hotline.CodeNeed {
-			r.reportMissingDocuments(st.Header.From, sender)
+			r.res.NeedDirectory, r.res.NeedConvention = s.Missing(st.Header.From, sender)
 		}
 		return err
 	}
@@ -111,10 +111,6 @@ func (s *State) checkAddressedToUs(st *hotline.Statement) error {
 		return hotline.Refuse(hotline.CodeMissingAuthor, "%d of %d authors have signed", st.Signed, len(h.Authors))
 	}
 	return nil
-}
-
-func (r *commandRun) reportMissingDocuments(from hotline.Party, sender *hotline.SenderEntry) {
-	r.res.NeedDirectory, r.res.NeedConvention = r.s.Missing(from, sender)
 }
 
 // Missing returns the numbers of the sender's directory and of the convention version that a
@@ -346,7 +342,6 @@ func (r *commandRun) addPeerStatement(st *hotline.Statement, k *Case, index uint
 		r.s.addCase(k)
 	}
 	k.addStatement(st, index, r.t)
-	k.addParties(slices.Concat([]hotline.Party{h.From}, h.To)...)
 }
 
 // openAcknowledgeDuties opens our duty to acknowledge a statement, one for each addressed seat,
@@ -385,10 +380,10 @@ func (r *commandRun) dispatchPeerStatement(st *hotline.Statement, k *Case,
 	case hotline.KindInformation:
 		return nil, checkConfirmation(h, k)
 	case hotline.KindDispute:
-		return nil, r.checkPeerDispute(st, k)
+		return nil, r.checkPeerDispute(h, k)
 	case hotline.KindSuspension:
 		return r.handleSuspension(st, k)
-	case hotline.KindEscalation:
+	case hotline.KindEscalation, hotline.KindUnreadable:
 		if !r.s.wasSentTo(h.From, *h.Re, k, r.t) {
 			return nil, hotline.Refuse(hotline.CodeReference, "no statement with this id was sent to %s", h.From)
 		}
@@ -404,10 +399,6 @@ func (r *commandRun) dispatchPeerStatement(st *hotline.Statement, k *Case,
 		return r.handlePeerLineReply(st)
 	case hotline.KindReject:
 		return r.handlePeerRejection(st)
-	case hotline.KindUnreadable:
-		if !r.s.wasSentTo(h.From, *h.Re, k, r.t) {
-			return nil, hotline.Refuse(hotline.CodeReference, "no statement with this id was sent to %s", h.From)
-		}
 	}
 	return nil, nil
 }
@@ -618,7 +609,7 @@ func (r *commandRun) applyReceipt() error {
 	return nil
 }
 
-// scopeWithPeer returns the scope of an entry about a delivery to a peer.
+// scopeWithPeer returns the scope of an entry about a peer, in a case or else on the line.
 func scopeWithPeer(self, peer hotline.Party, in *hotline.CaseID) hotline.Scope {
 	if in != nil {
 		return hotline.CaseScope(*in, self, peer)

@@ -229,10 +229,7 @@ func (r *Replay) End() error {
 		return &Difference{Index: r.s.size - uint64(len(r.pending)), Missing: r.pending[0].entry.Type,
 			Text: "the log ends before an entry that its last command makes"}
 	}
-	if err := r.flushClockEntry(r.s.size); err != nil {
-		return err
-	}
-	return nil
+	return r.flushClockEntry(r.s.size)
 }
 
 // commandForEntry reconstructs the command that caused an entry. For a local statement it also

@@ -16,14 +16,6 @@ type reportDuties struct {
 	supplement, progress, final hotline.Duty
 }
 
-func localReportDuties() reportDuties {
-	return reportDuties{hotline.DutySupplement, hotline.DutyProgress, hotline.DutyFinal}
-}
-
-func peerReportDuties() reportDuties {
-	return reportDuties{hotline.DutyAwaitSupplement, hotline.DutyAwaitProgress, hotline.DutyAwaitFinal}
-}
-
 func (x *reportDuties) allClasses() []hotline.Duty {
 	return []hotline.Duty{x.supplement, x.progress, x.final}
 }
@@ -38,11 +30,13 @@ type reportDirection struct {
 }
 
 func (s *State) outgoingReportDirection(k *Case, told hotline.Party) reportDirection {
-	return reportDirection{k, s.self, told, told, localReportDuties()}
+	return reportDirection{k, s.self, told, told,
+		reportDuties{hotline.DutySupplement, hotline.DutyProgress, hotline.DutyFinal}}
 }
 
 func (s *State) incomingReportDirection(k *Case, teller hotline.Party) reportDirection {
-	return reportDirection{k, teller, s.self, teller, peerReportDuties()}
+	return reportDirection{k, teller, s.self, teller,
+		reportDuties{hotline.DutyAwaitSupplement, hotline.DutyAwaitProgress, hotline.DutyAwaitFinal}}
 }
 
 // openReportDuties opens the duties to report after an alert. A second alert does not move open

@@ -114,10 +114,7 @@ func (s *State) toSnapshot() *snapshot {
 
 func snapshotPair(p *Pair) pairSnapshot {
 	im := pairSnapshot{Pair: *p, Above: slices.Sorted(maps.Keys(p.In.Above)), Seen: p.Seen.queue, Done: p.Done.queue}
-	for _, o := range p.Sent {
-		im.Out = append(im.Out, o)
-	}
-	slices.SortFunc(im.Out, func(a, b *Sent) int { return cmp.Compare(a.Sequence, b.Sequence) })
+	im.Out = slices.SortedFunc(maps.Values(p.Sent), compareBySequence)
 	im.Pair.Sent, im.In.Above = nil, nil
 	return im
 }
@@ -170,9 +167,7 @@ func (im *snapshot) toState() (*State, error) {
 	for _, p := range im.Pagings {
 		s.pagings[p.Page.Index] = p
 	}
-	for _, e := range im.Recent {
-		s.ownRecent.add(e.ID, e.Index, 0, e.Until)
-	}
+	s.ownRecent = newExpiringIDSet(im.Recent...)
 	if err := s.restoreDocuments(im); err != nil {
 		return nil, fmt.Errorf("snapshot: %w", err)
 	}
@@ -203,18 +198,12 @@ func (im *snapshot) toState() (*State, error) {
 func (s *State) restorePair(im *pairSnapshot) {
 	p := im.Pair
 	p.Sent, p.In.Above = map[hotline.ID]*Sent{}, map[uint64]bool{}
-	p.Seen, p.Done = newExpiringIDSet(), newExpiringIDSet()
+	p.Seen, p.Done = newExpiringIDSet(im.Seen...), newExpiringIDSet(im.Done...)
 	for _, n := range im.Above {
 		p.In.Above[n] = true
 	}
 	for _, o := range im.Out {
 		p.Sent[o.ID] = o
-	}
-	for _, e := range im.Seen {
-		p.Seen.add(e.ID, e.Index, 0, e.Until)
-	}
-	for _, e := range im.Done {
-		p.Done.add(e.ID, e.Index, 0, e.Until)
 	}
 	s.pairs[p.Peer] = &p
 	for _, d := range p.Duties {
@@ -229,17 +218,15 @@ func (s *State) restoreDocuments(im *snapshot) error {
 		if err != nil {
 			return fmt.Errorf("convention version %d: %w", i+1, err)
 		}
-		s.conventions, before = append(s.conventions, c), c
-		for _, m := range c.Parties {
-			s.keyUses[m.Root.ID()] = hotline.KeyUse{Party: m.Party, Place: "root key"}
-		}
+		s.addConvention(c)
+		before = c
 	}
 	for _, raw := range im.Directories {
 		var d *hotline.SignedDirectory
 		var err error
 		// A directory was verified under the convention of its time.
-		for i := len(s.conventions) - 1; i >= 0; i-- {
-			if d, err = hotline.RereadDirectory(raw, s.conventions[i]); err == nil {
+		for _, c := range slices.Backward(s.conventions) {
+			if d, err = hotline.RereadDirectory(raw, c); err == nil {
 				break
 			}
 		}

@@ -174,6 +174,8 @@ type Sent struct {
 	AckedBy      hotline.Seats `cbor:",omitempty"` // the addressed seats that have acknowledged
 }
 
+func compareBySequence(a, b *Sent) int { return cmp.Compare(a.Sequence, b.Sequence) }
+
 // Urgency returns the statement's sort key.
 func (o *Sent) Urgency() hotline.Urgency {
 	return hotline.Urgency{Status: o.Status, Precedence: o.Precedence, Since: o.Time}
@@ -377,12 +379,7 @@ func (s *State) Cases() []*Case {
 func (s *State) Case(id hotline.CaseID) *Case { return s.cases[id.Key()] }
 
 // Ladder returns the ladder in force: the committed one, or a default made from the directory.
-func (s *State) Ladder() *hotline.Ladder {
-	if s.ladder != nil {
-		return s.ladder
-	}
-	return s.directoryLadder
-}
+func (s *State) Ladder() *hotline.Ladder { return cmp.Or(s.ladder, s.directoryLadder) }
 
 // LadderNumber returns the number of the committed ladder; 0: there is none.
 func (s *State) LadderNumber() uint64 {
@@ -404,7 +401,7 @@ func (s *State) Outbox(p hotline.Party) []*Sent {
 			list = append(list, o)
 		}
 	}
-	slices.SortFunc(list, func(a, b *Sent) int { return cmp.Compare(a.Sequence, b.Sequence) })
+	slices.SortFunc(list, compareBySequence)
 	return list
 }
 
@@ -415,19 +412,17 @@ func (s *State) ForEnvelopes(p hotline.Party) []*Sent {
 	if pair == nil || s.KeepsLog(p) {
 		return s.Outbox(p)
 	}
-	return slices.SortedFunc(maps.Values(pair.Sent),
-		func(a, b *Sent) int { return cmp.Compare(a.Sequence, b.Sequence) })
+	return slices.SortedFunc(maps.Values(pair.Sent), compareBySequence)
 }
 
 // Key returns a public key from a remembered directory of p, for the check of a signature. Apply
 // decides whether the key was allowed to sign.
 func (s *State) Key(p hotline.Party, id keys.ID) (keys.Public, bool) {
-	list := s.directories[p]
-	for i := len(list) - 1; i >= 0; i-- {
-		if list[i].ServiceID() == id {
-			return list[i].Service, true
+	for _, d := range slices.Backward(s.directories[p]) {
+		if d.ServiceID() == id {
+			return d.Service, true
 		}
-		if o := list[i].Officer(id); o != nil {
+		if o := d.Officer(id); o != nil {
 			return o.Key, true
 		}
 	}

@@ -328,11 +328,12 @@ func (r *commandRun) addLocalStatement(st *hotline.Statement, index uint64) {
 	}
 	if k != nil {
 		k.addStatement(st, index, r.t)
-		k.addParties(slices.Concat([]hotline.Party{h.From}, h.To)...)
 		r.s.markCaseChanged(k, r.t)
 	}
 }
 
+// addStatement remembers a statement in the case, and adds its sender and addressees to the
+// parties.
 func (c *Case) addStatement(st *hotline.Statement, index uint64, t hotline.Time) {
 	h := &st.Header
 	x := Known{ID: st.ID, Kind: h.Kind, From: h.From, To: h.To, Index: index, Time: t, Precedence: h.Precedence,
@@ -344,6 +345,8 @@ func (c *Case) addStatement(st *hotline.Statement, index uint64, t hotline.Time)
 		x.Alone = h.Authors[0]
 	}
 	c.Known = append(c.Known, x)
+	c.addParties(h.From)
+	c.addParties(h.To...)
 	c.Touched = t
 }
 

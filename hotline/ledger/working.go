@@ -51,25 +51,15 @@ func (s *State) Lost() uint64 { return s.working.Lost }
 // Drafts returns the statements that wait for a signature, oldest first.
 func (s *State) Drafts() []DraftItem { return slices.Clone(s.working.Drafts) }
 
-func (r *commandRun) applyToWorkingState() error {
-	switch r.c.Type {
-	case Hit:
-		return r.queueHitForTriage()
-	case Dismiss:
-		if r.c.By != "" {
-			return r.withdrawDraft()
-		}
-		if !r.s.dropHit(r.c.Key) {
-			return hotline.Refuse(hotline.CodeNotFound, "triage has no hit %q", r.c.Key)
-		}
-		return nil
-	case Cosign:
-		return r.storeCheckpointToCosign()
-	case Suspend:
-		return r.suspendOfficer()
-	default:
-		return r.applyDraft()
+// applyDismissal drops a draft or a hit.
+func (r *commandRun) applyDismissal() error {
+	if r.c.By != "" {
+		return r.withdrawDraft()
 	}
+	if !r.s.dropHit(r.c.Key) {
+		return hotline.Refuse(hotline.CodeNotFound, "triage has no hit %q", r.c.Key)
+	}
+	return nil
 }
 
 // queueHitForTriage queues a sensor hit. It replaces a waiting hit with the same key.
@@ -120,15 +110,12 @@ func (r *commandRun) withdrawDraft() error {
 	return nil
 }
 
-func (s *State) dropHit(key string) bool {
-	n := len(s.working.Hits)
-	if key != "" {
-		s.working.Hits = slices.DeleteFunc(s.working.Hits, func(h hotline.Hit) bool { return h.Key == key })
-	}
-	if len(s.working.Hits) == n {
+func (s *State) dropHit(key string) (found bool) {
+	if key == "" || !s.InTriage(key) {
 		return false
 	}
 	w := &s.working
+	w.Hits = slices.DeleteFunc(w.Hits, func(h hotline.Hit) bool { return h.Key == key })
 	if w.Settled = append(w.Settled, key); len(w.Settled) > hotline.MaxSettledHits {
 		w.Settled = slices.Delete(w.Settled, 0, 1)
 	}
