@@ -70,19 +70,7 @@ func (r *Report) Statistics() (*Statistics, error) {
 // Review counts the duties with a deadline in [from, until). Duties that no article names are
 // counted in a last article without a name.
 func (r *Report) Review(articles []Article, from, until hotline.Time) (*Review, error) {
-	c := tally.NewReviewCounter(r.asJudgeReport(), from, until)
-	for v, err := range r.Verdicts() {
-		if err == nil {
-			err = c.Add(&v)
-		}
-		if err != nil {
-			return nil, err
-		}
-	}
-	s, err := c.Finish(articles)
-	if err == nil {
-		s.Requests, err = tally.CountRequests(r.asJudgeReport(), from, until, MaxDirections)
-	}
+	s, err := tally.NewReview(r.asJudgeReport(), articles, from, until)
 	return (*Review)(s), err
 }
 
@@ -93,7 +81,7 @@ func (s *Statistics) WriteText(w io.Writer, how Text) error {
 
 // WriteJSON writes the statistics as one JSON object.
 func (s *Statistics) WriteJSON(w io.Writer) error {
-	return render.WriteStatisticsJSON((*tally.Statistics)(s), w)
+	return render.WriteCountsJSON((*tally.Statistics)(s), w)
 }
 
 // WriteText writes the review as text, with one table for each article.
@@ -103,7 +91,7 @@ func (s *Review) WriteText(w io.Writer, how Text) error {
 
 // WriteJSON writes the review as one JSON object.
 func (s *Review) WriteJSON(w io.Writer) error {
-	return render.WriteReviewJSON((*tally.Review)(s), w)
+	return render.WriteCountsJSON((*tally.Review)(s), w)
 }
 
 // WriteCSV writes the review as CSV. Cells are empty where the exports do not show the duties.

@@ -1,7 +1,6 @@
 package audit
 
 import (
-	"bufio"
 	"io"
 
 	"example.org/hotline/hotline"
@@ -17,30 +16,13 @@ var Tables = render.Tables
 
 // WriteText writes the whole report as text.
 func (r *Report) WriteText(w io.Writer, how Text) error {
-	b := bufio.NewWriter(w)
-	if err := render.WriteOverview(r.asJudgeReport(), b, how); err != nil {
-		return err
-	}
-	for e, err := range r.Chronology() {
-		if err != nil {
-			return err
-		}
-		render.WriteEvent(b, &e, how)
-	}
-	return b.Flush()
+	return render.WriteTextReport(r.asJudgeReport(), w, how)
 }
 
 // WriteVerdicts writes the verdicts on duties as text. If keep is not nil, it selects the verdicts.
 // Line timers that never expired are left out unless how.All is set.
 func (r *Report) WriteVerdicts(w io.Writer, how Text, keep func(*Verdict) bool) error {
-	list := render.NewVerdictList(w, how)
-	for v, err := range render.Filter(r.asJudgeReport().VerdictsWithFloods(), keep) {
-		if err != nil {
-			return err
-		}
-		list.Add(&v)
-	}
-	return list.WriteFooterAndFloods(r.asJudgeReport())
+	return render.WriteVerdicts(r.asJudgeReport(), w, how, keep)
 }
 
 // WriteVerdictsJSON writes the report's fields and its verdicts as one JSON object. If keep is not

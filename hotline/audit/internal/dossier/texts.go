@@ -71,7 +71,9 @@ func (d *builder) writeAuditResultFiles() error {
 		{"bodies.txt", d.writeBodyIndex},
 	}
 	if counts, unread := d.report.CountQuestions(d.shown, hotline.CountPositions); len(counts)+len(unread) > 0 {
-		for _, count := range []judge.CountFunc{judge.CountPositionsWithNonVoters, judge.CountPositionsIgnoringUndisclosed} {
+		for _, count := range []judge.CountFunc{
+			judge.CountPositionsWithNonVoters, judge.CountPositionsIgnoringUndisclosed,
+		} {
 			earlier, _ := d.report.CountQuestions(d.shown, count)
 			hash := sha256.New()
 			if err := render.WriteQuestionsJSON(hash, earlier, unread); err != nil {

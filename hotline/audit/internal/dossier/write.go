@@ -110,7 +110,7 @@ func (d *builder) writeAllFiles(ctx context.Context, dirs, disclosed []string) e
 		return err
 	}
 	d.sum.Convention, d.sum.Exports, d.sum.Exit = d.report.Convention, len(d.names), d.report.ExitCode()
-	if err := os.Remove(opt.Proofs); err != nil && !errors.Is(err, fs.ErrNotExist) && d.forkCount() == 0 {
+	if err := os.Remove(opt.Proofs); err != nil && !errors.Is(err, fs.ErrNotExist) && !d.hasForkProof() {
 		return err
 	}
 	for _, step := range []func() error{d.collectStatements, func() error { return d.readDisclosures(disclosed) },
@@ -122,14 +122,9 @@ func (d *builder) writeAllFiles(ctx context.Context, dirs, disclosed []string) e
 	return nil
 }
 
-// forkCount returns the number of forks with a proof file.
-func (d *builder) forkCount() (n int) {
-	for i := range d.report.Observations {
-		if d.report.Observations[i].Proof != "" {
-			n++
-		}
-	}
-	return n
+// hasForkProof reports whether the audit wrote the proof of a fork.
+func (d *builder) hasForkProof() bool {
+	return slices.ContainsFunc(d.report.Observations, func(o judge.Observation) bool { return o.Proof != "" })
 }
 
 // writeCaseExports reduces each given export to the case, drops duplicates, and stores the results

@@ -189,11 +189,7 @@ func readGenesis(bundle []byte) (*hotline.Genesis, error) {
 	if len(bundle) < 2 || len(bundle)-2 < int(binary.BigEndian.Uint16(bundle)) {
 		return nil, errors.New("the first bundle holds no entry")
 	}
-	return decodeGenesis(bundle[2 : 2+int(binary.BigEndian.Uint16(bundle))])
-}
-
-func decodeGenesis(raw []byte) (*hotline.Genesis, error) {
-	_, content, err := hotline.DecodeEntry(raw)
+	_, content, err := hotline.DecodeEntry(bundle[2 : 2+int(binary.BigEndian.Uint16(bundle))])
 	if err != nil {
 		return nil, fmt.Errorf("entry 0: %w", err)
 	}

@@ -15,7 +15,7 @@ func Time(t hotline.Time) string {
 
 // Duration returns a duration for display.
 func Duration(ms hotline.Time) string {
-	return (time.Duration(ms) * time.Millisecond).Round(time.Millisecond).String()
+	return (time.Duration(ms) * time.Millisecond).String()
 }
 
 // Day returns the UTC day of a time, or "".

@@ -1,8 +1,6 @@
 package judge
 
 import (
-	"fmt"
-
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit/internal/human"
 )
@@ -20,12 +18,11 @@ func (j *logAudit) checkStatementInArchive(it *item) {
 	case a == nil || a.Ids[st.ID]:
 	case h.Issued > a.Last && !a.Ended:
 		a.Ended = true
-		j.notJudged = append(j.notJudged,
-			fmt.Sprintf("statements of %s after %s: the given archive ends there", h.From, human.Time(a.Last)))
-		j.caveats = append(j.caveats, Caveat{endsEarly, h.From})
+		j.report.addCaveat(endsEarly, h.From, "statements of %s after %s: the given archive ends there",
+			h.From, human.Time(a.Last))
 	case h.Issued <= a.Last:
 		j.addObservation(NewObservation(NotInArchive, h.From, it.Index,
-			fmt.Sprintf("entry %d of %s holds %s, signed by %s, and the archive that %s shows lacks the statement",
-				it.Index, j.export.Head.Party, statementTitle(st), j.chronology.signerNames(st), h.From)))
+			"entry %d of %s holds %s, signed by %s, and the archive that %s shows lacks the statement",
+			it.Index, j.Party, statementTitle(st), j.chronology.signerNames(st), h.From))
 	}
 }

@@ -34,6 +34,5 @@ func (r *Report) addCaveat(q CaveatKind, about hotline.Party, format string, arg
 
 // addCaveat records a caveat about this log, with its English text.
 func (j *logAudit) addCaveat(q CaveatKind, format string, args ...any) {
-	j.notJudged = append(j.notJudged, fmt.Sprintf(format, args...))
-	j.caveats = append(j.caveats, Caveat{q, j.export.Head.Party})
+	j.report.addCaveat(q, j.Party, format, args...)
 }

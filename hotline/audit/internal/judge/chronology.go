@@ -410,9 +410,8 @@ func (t *chronology) signerNames(st *hotline.Statement) string {
 }
 
 func (t *chronology) officerName(p hotline.Party, id keys.ID) string {
-	list := t.docs.directories[p]
-	for i := len(list) - 1; i >= 0; i-- {
-		if o := list[i].Officer(id); o != nil {
+	for _, d := range slices.Backward(t.docs.directories[p]) {
+		if o := d.Officer(id); o != nil {
 			return o.Name
 		}
 	}

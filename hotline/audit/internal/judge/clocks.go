@@ -2,7 +2,6 @@ package judge
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 
@@ -35,9 +34,9 @@ const oneIsFalse = "one of these two times is false, and nothing here shows whic
 func (j *logAudit) checkTimeOrder(id hotline.ID, later, earlier timedEntry) {
 	if isMisorderedBeyondSkew(later.time, earlier.time) {
 		j.queueClockConflict(TimeContradiction, later.party, later.entry, earlier.party,
-			fmt.Sprintf("statement %s: entry %d of %s, at %s, follows entry %d of %s, at %s, and bears a time %s before it: %s",
-				id.Short(), later.entry, later.party, human.Time(later.time), earlier.entry, earlier.party,
-				human.Time(earlier.time), human.Duration(earlier.time-later.time), oneIsFalse))
+			"statement %s: entry %d of %s, at %s, follows entry %d of %s, at %s, and bears a time %s before it: %s",
+			id.Short(), later.entry, later.party, human.Time(later.time), earlier.entry, earlier.party,
+			human.Time(earlier.time), human.Duration(earlier.time-later.time), oneIsFalse)
 	}
 }
 
@@ -46,9 +45,6 @@ func (j *logAudit) checkTimeOrder(id hotline.ID, later, earlier timedEntry) {
 func (j *logAudit) recordNewestProvenPeerEntry(own uint64, f timedEntry) {
 	if own >= j.log.Cosigned || f.time <= j.latestProven[f.party].time {
 		return
-	}
-	if j.latestProven == nil {
-		j.latestProven = map[hotline.Party]timedEntry{}
 	}
 	j.latestProven[f.party] = f
 }
@@ -63,17 +59,16 @@ func (j *logAudit) checkWitnessSelfContradiction(word timedEntry, index uint64, 
 		return false
 	}
 	j.queueClockConflict(TimeContradiction, s.by, word.entry, "",
-		fmt.Sprintf("%s cosigned the log of %s at %s, and that log held by then this entry of %s, at %s, %s later: both times are its own word",
-			s.by, j.export.Head.Party, human.Time(s.time), s.by, human.Time(word.time), human.Duration(word.time-end)))
+		"%s cosigned the log of %s at %s, and that log held by then this entry of %s, at %s, %s later: both times are its own word",
+		s.by, j.Party, human.Time(s.time), s.by, human.Time(word.time), human.Duration(word.time-end))
 	if isMisorderedBeyondSkew(word.time, k.time) {
 		j.checkCosignatureTime(index, k, s)
 	}
 	return true
 }
 
-// earlyCosignature is a cosignature in an anchor that is dated before the last entry it covers. It
-// is checked only after all logs were read.
-type earlyCosignature struct {
+// treeCosignature is a cosignature with the extent of the tree that it signs.
+type treeCosignature struct {
 	index uint64 // last entry that the cosignature covers
 	cosignature
 }
@@ -84,12 +79,10 @@ func isCosignatureTooEarly(k leafInfo, s cosignature) bool {
 	return k.shown && !k.unproven && isMisorderedBeyondSkew(s.time+wholeSecond, k.time)
 }
 
-// deferEarlyCosignature queues e for checkEarlyCosignatures. It returns false if the queue is full;
-// the caller then blames both the log and the witness.
-func (j *logAudit) deferEarlyCosignature(e earlyCosignature) bool {
-	if j.earlyCosignatures == nil {
-		j.earlyCosignatures = map[earlyCosignature]bool{}
-	}
+// deferEarlyCosignature queues an anchor's cosignature that is dated before the last entry it
+// covers, to be checked after all logs were read. It returns false if the queue is full; the caller
+// then blames both the log and the witness.
+func (j *logAudit) deferEarlyCosignature(e treeCosignature) bool {
 	if !j.earlyCosignatures[e] && len(j.earlyCosignatures) >= MaxObservations {
 		return false
 	}
@@ -103,16 +96,16 @@ func (c *crossCheck) checkEarlyCosignatures() error {
 		if len(j.earlyCosignatures) == 0 {
 			continue
 		}
-		list := slices.SortedFunc(maps.Keys(j.earlyCosignatures), func(a, b earlyCosignature) int {
+		list := slices.SortedFunc(maps.Keys(j.earlyCosignatures), func(a, b treeCosignature) int {
 			return cmp.Or(cmp.Compare(a.index, b.index), cmp.Compare(a.by, b.by), cmp.Compare(a.time, b.time))
 		})
-		words := map[hotline.Party]timedEntry{}
+		proven := map[hotline.Party]timedEntry{}
 		for p, err := range j.proofs.All() {
 			if err != nil {
 				return err
 			}
 			for len(list) > 0 && list[0].index < p.Own {
-				if err := c.checkEarlyCosignature(n, words, list[0]); err != nil {
+				if err := c.setBoundFromCosignature(n, proven, list[0]); err != nil {
 					return err
 				}
 				list = list[1:]
@@ -121,12 +114,12 @@ func (c *crossCheck) checkEarlyCosignatures() error {
 			if err != nil {
 				return err
 			}
-			if f.time > words[p.Party].time {
-				words[p.Party] = f
+			if f.time > proven[p.Party].time {
+				proven[p.Party] = f
 			}
 		}
 		for _, e := range list {
-			if err := c.checkEarlyCosignature(n, words, e); err != nil {
+			if err := c.setBoundFromCosignature(n, proven, e); err != nil {
 				return err
 			}
 		}
@@ -141,8 +134,7 @@ func (c *crossCheck) entryProvenBy(p *proof) (f timedEntry, err error) {
 		return timedEntry{p.Party, p.Index, p.Time}, nil
 	}
 	for _, j := range c.logs {
-		if h := &j.export.Head; !p.isCheckpoint() || h.Party != p.Party || h.Generation != p.Generation ||
-			p.Index >= j.leaves.Size {
+		if !p.isCheckpoint() || j.logKey != p.signerLog() || p.Index >= j.leaves.Size {
 			continue
 		}
 		k, err := j.leaves.At(p.Index)
@@ -156,13 +148,13 @@ func (c *crossCheck) entryProvenBy(p *proof) (f timedEntry, err error) {
 	return f, nil
 }
 
-// checkEarlyCosignature judges a cosignature that is dated before the last entry that it covers. If
-// it also contradicts the witness's own proven entry, the witness is blamed; otherwise it conflicts
-// only with the cosigned log.
-func (c *crossCheck) checkEarlyCosignature(n int, words map[hotline.Party]timedEntry, e earlyCosignature) error {
+// setBoundFromCosignature sets an upper time bound in export number n. A cosignature that
+// contradicts the witness's own proven entry sets none, and the witness is blamed. One
+// that is only dated before the last entry that it covers conflicts with the cosigned log.
+func (c *crossCheck) setBoundFromCosignature(n int, proven map[hotline.Party]timedEntry, e treeCosignature) error {
 	j := c.logs[n]
 	k, err := j.leaves.At(e.index)
-	if err != nil || j.checkWitnessSelfContradiction(words[e.by], e.index, k, e.cosignature) {
+	if err != nil || j.checkWitnessSelfContradiction(proven[e.by], e.index, k, e.cosignature) {
 		return err // the cosignature is discredited, so it gives no time bound
 	}
 	j.checkCosignatureTime(e.index, k, e.cosignature)
@@ -172,8 +164,8 @@ func (c *crossCheck) checkEarlyCosignature(n int, words map[hotline.Party]timedE
 // queueClockConflict queues an observation about two clocks. It is reported after forks, because
 // a peer with a wrong clock causes one per statement, and those must not crowd out a fork.
 func (j *logAudit) queueClockConflict(code Code, party hotline.Party, entry uint64, other hotline.Party,
-	text string) {
-	o := NewObservation(code, party, entry, text)
+	format string, args ...any) {
+	o := NewObservation(code, party, entry, format, args...)
 	if other != party {
 		o.Other = other
 	}

@@ -1,7 +1,6 @@
 package judge
 
 import (
-	"fmt"
 	"slices"
 
 	"example.org/hotline/crypto/tlog"
@@ -88,7 +87,7 @@ func (j *logAudit) collectCrossLogProofs(it *item) error {
 	case *hotline.Witnessed:
 		return j.collectWitnessedHeads(it, c)
 	case *hotline.Sent:
-		if f.st == nil || f.st.Header.From != j.export.Head.Party {
+		if f.st == nil || f.st.Header.From != j.Party {
 			// The entry logs another party's statement as sent, so it proves neither a time nor a
 			// head.
 			return nil
@@ -111,14 +110,14 @@ func (j *logAudit) collectCrossLogProofs(it *item) error {
 	if p.Kind == receiptProof {
 		if proven {
 			j.checkTimeOrder(p.Statement, timedEntry{f.proof.Party, f.proof.Index, f.proof.Time},
-				timedEntry{j.export.Head.Party, p.Stated, f.sentTime})
+				timedEntry{j.Party, p.Stated, f.sentTime})
 		}
 		if err := j.collectTenderFromOtherTree(it); err != nil {
 			return err
 		}
 	}
 	if proven {
-		j.checkTimeOrder(p.Statement, timedEntry{j.export.Head.Party, it.Index, it.entry.Time},
+		j.checkTimeOrder(p.Statement, timedEntry{j.Party, it.Index, it.entry.Time},
 			timedEntry{p.Party, p.Index, p.Time})
 	}
 	return j.proofs.Add(&p)
@@ -138,7 +137,7 @@ func (j *logAudit) proofInEntry(it *item) proof {
 	p.Case = export.CaseKey(st.InCase())
 	switch c := it.content.(type) {
 	case *hotline.Received:
-		p.Kind, p.Sequence, p.Rejected = tenderProof, f.sender.Sent.SequenceFor(j.export.Head.Party), c.Code
+		p.Kind, p.Sequence, p.Rejected = tenderProof, f.sender.Sent.SequenceFor(j.Party), c.Code
 		p.OwnUnproven, p.Unproven = isTimeUnproven(c.Marks), isTimeUnproven(f.sender.Sent.Marks)
 	case *hotline.Receipted:
 		// A receipted entry has no mark for an unproven time. Its time counts as unproven if it is
@@ -154,8 +153,8 @@ func (j *logAudit) proofInEntry(it *item) proof {
 // other than the one in its export. Any of its log keys may have signed, since keys rotate; an
 // unsigned tender proves nothing.
 func (j *logAudit) collectTenderFromOtherTree(it *item) error {
-	f, t, self := &it.facts, it.entry.Parts.Tender, j.export.Head.Party
-	if t.Party != self || t.Generation != j.export.Head.Generation || t.Index != f.proof.Of.Index ||
+	f, t, self := &it.facts, it.entry.Parts.Tender, j.Party
+	if t.Party != self || t.Generation != j.Generation || t.Index != f.proof.Of.Index ||
 		f.tendered == (tlog.Hash{}) {
 		return nil
 	}
@@ -305,7 +304,7 @@ func (c *crossCheck) checkAllLogs() error {
 
 func (c *crossCheck) checkProof(holder int, p *proof) error {
 	if p.Kind == answerProof {
-		c.markAcknowledgedAtSender(c.logs[holder].export.Head.Party, p)
+		c.markAcknowledgedAtSender(c.logs[holder].Party, p)
 		return nil
 	}
 	if err := c.setLowerTimeBound(holder, p); err != nil {
@@ -317,7 +316,7 @@ func (c *crossCheck) checkProof(holder int, p *proof) error {
 	c.checkAgainstGenerationEnd(holder, p)
 	found, seen := false, false
 	for n, of := range c.logs {
-		if of.export.Head.Party != p.Party || of.export.Head.Generation != p.Generation {
+		if of.logKey != p.signerLog() {
 			continue
 		}
 		found = true
@@ -333,7 +332,7 @@ func (c *crossCheck) checkProof(holder int, p *proof) error {
 		}
 	}
 	if !found {
-		c.unchecked[uncheckedSignatureGroup{p.Party, p.Generation, c.logs[holder].export.Head.Party}]++
+		c.unchecked[uncheckedSignatureGroup{p.Party, p.Generation, c.logs[holder].Party}]++
 	}
 	if !seen {
 		if found {
@@ -349,7 +348,7 @@ func (c *crossCheck) checkProof(holder int, p *proof) error {
 // sender's export may end before the acknowledgement arrived.
 func (c *crossCheck) markAcknowledgedAtSender(by hotline.Party, p *proof) {
 	for _, of := range c.logs {
-		if of.export.Head.Party == p.Party {
+		if of.Party == p.Party {
 			of.chronology.markAcknowledged(p.Statement, by, p.Seats, p.OwnTime)
 		}
 	}
@@ -358,7 +357,7 @@ func (c *crossCheck) markAcknowledgedAtSender(by hotline.Party, p *proof) {
 // compareProofWithSignerLog compares a signature found in export number holder with export number
 // n, which shows the signer's log.
 func (c *crossCheck) compareProofWithSignerLog(holder, n int, p *proof) error {
-	of, self := c.logs[n], c.logs[holder].export.Head.Party
+	of, self := c.logs[n], c.logs[holder].Party
 	k, err := of.leaves.At(p.Index)
 	if err != nil {
 		return err
@@ -372,8 +371,10 @@ func (c *crossCheck) compareProofWithSignerLog(holder, n int, p *proof) error {
 	switch {
 	case p.isCheckpoint():
 		return c.checkHeadAgainstExport(holder, n, p, k)
+	case p.Kind == anchorProof && k.root != p.Root:
+		return c.recordFork(holder, n, p)
 	case p.Kind == anchorProof:
-		return c.checkAnchor(holder, n, p, k)
+		return nil
 	}
 	if k.leaf != p.Leaf {
 		code, what := TenderNotInLog, "tendered"
@@ -381,16 +382,16 @@ func (c *crossCheck) compareProofWithSignerLog(holder, n int, p *proof) error {
 			code, what = ReceiptNotInLog, "receipted"
 		}
 		of.addObservation(NewObservation(code, p.Party, p.Index,
-			fmt.Sprintf("%s signed that it %s statement %s in this place; another entry stands here (the signature is in entry %d of %s)",
-				p.Party, what, p.Statement.Short(), p.Own, self)))
+			"%s signed that it %s statement %s in this place; another entry stands here (the signature is in entry %d of %s)",
+			p.Party, what, p.Statement.Short(), p.Own, self))
 		if err := c.checkSequenceReuse(of, self, p); err != nil {
 			return err
 		}
 	}
 	if k.leaf == p.Leaf && !k.shown && export.MustIncludeEntry(&of.export.Head, self, p.Case) {
 		of.addObservation(NewObservation(NotShown, p.Party, p.Index,
-			fmt.Sprintf("%s shows statement %s in this place as a hash: the export must show it in full, because it concerns the export's subject (entry %d of %s proves it)",
-				p.Party, p.Statement.Short(), p.Own, self)))
+			"%s shows statement %s in this place as a hash: the export must show it in full, because it concerns the export's subject (entry %d of %s proves it)",
+			p.Party, p.Statement.Short(), p.Own, self))
 	}
 	if k.root != p.Root {
 		if err := c.recordFork(holder, n, p); err != nil {
@@ -407,17 +408,14 @@ func (c *crossCheck) compareProofWithSignerLog(holder, n int, p *proof) error {
 // checkSequenceReuse reports two statements with the same sequence number.
 func (c *crossCheck) checkSequenceReuse(of *logAudit, self hotline.Party, p *proof) error {
 	s := of.sequences[self]
-	if p.Kind != tenderProof || s == nil {
-		return nil
-	}
-	if p.Sequence == 0 || p.Sequence > s.Size {
+	if p.Kind != tenderProof || s == nil || p.Sequence == 0 || p.Sequence > s.Size {
 		return nil
 	}
 	here, err := s.At(p.Sequence - 1)
 	if err == nil && here.id != p.Statement {
 		of.addObservation(NewObservation(SequenceReused, p.Party, here.index,
-			fmt.Sprintf("sequence %d to %s is statement %s here, and statement %s by the tender in entry %d of %s",
-				p.Sequence, self, here.id.Short(), p.Statement.Short(), p.Own, self)))
+			"sequence %d to %s is statement %s here, and statement %s by the tender in entry %d of %s",
+			p.Sequence, self, here.id.Short(), p.Statement.Short(), p.Own, self))
 	}
 	return err
 }

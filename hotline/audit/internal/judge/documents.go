@@ -121,7 +121,7 @@ func (c *documents) verifyEntrySignatures(x *preverifier, it *item) error {
 		}
 		return err
 	case *hotline.Received:
-		return c.verifyReceived(x, content)
+		return c.verifyReceived(x, it.entry, content)
 	case *hotline.Brought:
 		st, err := hotline.Parse(content.Statement)
 		if err != nil {
@@ -129,26 +129,19 @@ func (c *documents) verifyEntrySignatures(x *preverifier, it *item) error {
 		}
 		return c.verifyStatement(st)
 	case *hotline.Receipted:
-		return c.verifyReceipted(x, it.Index, content)
+		return c.verifyReceipted(x, it, content)
 	case *hotline.Witnessed:
 		return c.verifyWitnessedCheckpoints(content)
 	}
 	return nil
 }
 
-func (c *documents) verifyReceived(x *preverifier, content *hotline.Received) error {
+func (c *documents) verifyReceived(x *preverifier, e *hotline.Entry, content *hotline.Received) error {
 	st, err := hotline.Parse(content.Statement)
 	if err != nil {
 		return err
 	}
-	sender, err := hotline.ParseSenderEntry(content.Sender)
-	if err != nil {
-		return err
-	}
-	tender, err := hotline.ParseReceipt(content.Tender)
-	if err != nil {
-		return err
-	}
+	sender, tender := e.Parts.Sender, e.Parts.Tender
 	d := c.directoryByNumber(st.Header.From, sender.Sent.Directory)
 	if d == nil {
 		return hotline.Refuse(hotline.CodeNeed, "directory %d of %s is not in the log",
@@ -211,15 +204,12 @@ func (c *documents) verifyStatement(st *hotline.Statement) error {
 	return inner.Verify(c.signerKeyFinder(st.Header.From))
 }
 
-func (c *documents) verifyReceipted(x *preverifier, entry uint64, content *hotline.Receipted) error {
-	r, err := hotline.ParseReceipt(content.Receipt)
-	if err != nil {
-		return err
-	}
+func (c *documents) verifyReceipted(x *preverifier, it *item, content *hotline.Receipted) error {
+	r := it.entry.Parts.Receipt
 	if r.Of == nil {
 		return hotline.Refuse(hotline.CodeReceipt, "a tender where a receipt belongs")
 	}
-	own, err := x.sentEntryLookup(entry)(r.Of.Index)
+	own, err := x.sentEntryLookup(it.Index)(r.Of.Index)
 	if err != nil {
 		return hotline.Refuse(hotline.CodeReceipt, "own entry %d: %v", r.Of.Index, err)
 	}
@@ -229,12 +219,12 @@ func (c *documents) verifyReceipted(x *preverifier, entry uint64, content *hotli
 		last = hotline.Refuse(hotline.CodeReceipt, "no directory of %s in the log opens generation %d",
 			r.Party, r.Generation)
 	}
-	for i := len(list) - 1; i >= 0; i-- {
-		if list[i].Generation != r.Generation {
+	for _, d := range slices.Backward(list) {
+		if d.Generation != r.Generation {
 			continue
 		}
 		last = hotline.VerifyReceipt(r, r.Party, own.Statement, r.Of.Index, x.generation, own.Sender,
-			content.Tender, x.convention, list[i].Log)
+			content.Tender, x.convention, d.Log)
 		if last == nil {
 			return nil
 		}

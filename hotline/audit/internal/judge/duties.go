@@ -61,10 +61,6 @@ func (d *dutyRow) sortKey() uint64 {
 
 func compareDutyRows(a, b *dutyRow) int { return cmp.Compare(a.sortKey(), b.sortKey()) }
 
-func newDutyTracker(h *export.Head, rows *dutyRows) *dutyTracker {
-	return &dutyTracker{head: h, rows: rows, open: map[dutyID]*Verdict{}}
-}
-
 // processEntry applies one entry and the duty changes that it caused. verified means that the
 // entry's signatures are valid.
 func (d *dutyTracker) processEntry(it *item, verified bool, changes []ledger.DutyChange) error {
@@ -281,12 +277,9 @@ type overdueEntry struct {
 }
 
 func dutyKeyOf(v *Verdict) dutyKey {
-	key := dutyKey{party: v.Party, peer: v.Peer, class: v.Class, subject: v.Subject, seat: v.Seat}
+	key := dutyKey{party: v.Party, peer: v.Peer, class: DebtorDutyClass(v), subject: v.Subject, seat: v.Seat}
 	if verdictRoleOfDuty(v.Class) == Clock {
 		key.clock = v.OpenedBy
-	}
-	if owed := awaits[v.Class]; owed != 0 {
-		key.class = owed
 	}
 	return key
 }
@@ -323,8 +316,8 @@ func attachWaitingPartyView(v *Verdict, same []*Verdict) bool {
 	}
 	if owed.Awaited == nil {
 		owed.Awaited = &Awaited{Party: v.Log, Generation: v.Generation, Due: v.Due, Outcome: v.Outcome,
-			Overdue: v.Overdue, Said: v.Said,
-			Ended: v.Ended, Entry: v.Entry, Differs: owed.isTimelinessKnown() && v.isTimelinessKnown() && owed.Overdue != v.Overdue}
+			Overdue: v.Overdue, Said: v.Said, Ended: v.Ended, Entry: v.Entry,
+			Differs: owed.isTimelinessKnown() && v.isTimelinessKnown() && owed.Overdue != v.Overdue}
 	}
 	return true
 }

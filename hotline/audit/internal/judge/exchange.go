@@ -136,8 +136,8 @@ func compareByStatementID(a, b *exchangeSide) int {
 
 // recordExchangedStatement records this log's side of a statement exchanged with another party.
 func (j *logAudit) recordExchangedStatement(it *item, verified bool) error {
-	f, self := &it.facts, j.export.Head.Party
-	s := exchangeSide{Generation: j.export.Head.Generation, Entry: it.Index, Time: it.entry.Time}
+	f, self := &it.facts, j.Party
+	s := exchangeSide{Generation: j.Generation, Entry: it.Index, Time: it.entry.Time}
 	if f.st != nil {
 		s.Statement, s.Kind, s.Case = f.st.ID, f.st.Header.Kind, export.CaseKey(f.st.InCase())
 	}
@@ -203,7 +203,7 @@ func (c *crossCheck) compareExchanges(sides *spill.Sorter[exchangeSide]) error {
 		c.report.Exchanges = append(c.report.Exchanges, *way)
 	}
 	slices.SortFunc(c.report.Exchanges, func(a, b Exchange) int {
-		return cmp.Or(strings.Compare(string(a.From), string(b.From)), strings.Compare(string(a.To), string(b.To)))
+		return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To))
 	})
 	return nil
 }
@@ -220,7 +220,8 @@ func pairSentAndReceived(rows []*exchangeSide) (order []exchangeKey, both map[ex
 			both[key], order = e, append(order, key)
 		}
 		e.kind, e.inCase = cmp.Or(e.kind, s.Kind), cmp.Or(e.inCase, s.Case)
-		to := map[sideRole]**exchangeSide{sentSide: &e.sent, receivedSide: &e.received, receiptedSide: &e.receipted}[s.Role]
+		to := map[sideRole]**exchangeSide{sentSide: &e.sent, receivedSide: &e.received,
+			receiptedSide: &e.receipted}[s.Role]
 		if *to == nil {
 			*to = s
 		}
@@ -236,7 +237,7 @@ func (x *exchangeCheck) exchangeBetween(from, to hotline.Party) *Exchange {
 		return w
 	}
 	given := func(p hotline.Party) bool {
-		return slices.ContainsFunc(x.logs, func(j *logAudit) bool { return j.export.Head.Party == p })
+		return slices.ContainsFunc(x.logs, func(j *logAudit) bool { return j.Party == p })
 	}
 	if !given(from) || !given(to) {
 		return nil
@@ -330,17 +331,16 @@ func (x *exchangeCheck) findSignedEntry(p, other hotline.Party, inCase string,
 	at signedIndex) (best GapState, code Code, err error) {
 	rank := []GapState{Unshown, NotYet, "", LeftOut}
 	best = Unshown // the result if only another generation of the log was exported
-	first := true
 	for _, j := range x.logs {
-		if j.export.Head.Party != p || j.export.Head.Generation != at.Generation {
+		if j.Party != p || j.Generation != at.Generation {
 			continue
 		}
 		state, why, err := j.lookUpSignedEntry(other, inCase, at)
 		if err != nil {
 			return "", "", err
 		}
-		if first || slices.Index(rank, state) > slices.Index(rank, best) {
-			best, code, first = state, why, false
+		if slices.Index(rank, state) > slices.Index(rank, best) {
+			best, code = state, why
 		}
 	}
 	return best, code, nil
@@ -440,8 +440,8 @@ func (g *Gap) describe() string {
 }
 
 func compareGaps(a, b *Gap) int {
-	return cmp.Or(strings.Compare(string(a.From), string(b.From)), strings.Compare(string(a.To), string(b.To)),
-		strings.Compare(string(a.Holder), string(b.Holder)),
+	return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To),
+		cmp.Compare(a.Holder, b.Holder),
 		cmp.Compare(a.Generation, b.Generation), cmp.Compare(a.Entry, b.Entry),
-		strings.Compare(a.Statement, b.Statement), strings.Compare(string(a.What), string(b.What)))
+		strings.Compare(a.Statement, b.Statement), cmp.Compare(a.What, b.What))
 }

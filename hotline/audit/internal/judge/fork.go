@@ -57,9 +57,9 @@ func (c *crossCheck) reportForks() error {
 			if f == nil {
 				continue
 			}
-			o := NewObservation(Fork, of.export.Head.Party, f.least.Index,
-				fmt.Sprintf("%s signed another tree of size %d than that of the log which it shows (the signature is in entry %d of %s; %d such in all)",
-					of.export.Head.Party, f.least.Index+1, f.least.Own, by.export.Head.Party, f.count))
+			o := NewObservation(Fork, of.Party, f.least.Index,
+				"%s signed another tree of size %d than that of the log which it shows (the signature is in entry %d of %s; %d such in all)",
+				of.Party, f.least.Index+1, f.least.Own, by.Party, f.count)
 			head, err := by.rereadSignedHead(&f.least)
 			if err != nil {
 				return fmt.Errorf("entry %d of %s: %w", f.least.Own, by.export.Path, err)
@@ -77,7 +77,7 @@ func (c *crossCheck) reportForks() error {
 func (c *crossCheck) compareExportsOfSameLog() error {
 	for a, x := range c.logs {
 		for _, y := range c.logs[a+1:] {
-			if x.export.Head.Party != y.export.Head.Party || x.export.Head.Generation != y.export.Head.Generation {
+			if x.logKey != y.logKey {
 				continue
 			}
 			size := min(x.leaves.Size, y.leaves.Size)
@@ -92,11 +92,11 @@ func (c *crossCheck) compareExportsOfSameLog() error {
 			if k.root == l.root {
 				continue
 			}
-			c.bounds.forked[partyAndGenerationOf(&y.export.Head)] = true
-			c.markForked(partyAndGenerationOf(&y.export.Head), 0)
-			o := NewObservation(Fork, y.export.Head.Party, size-1,
-				fmt.Sprintf("%s and %s are of one log and differ at size %d or before: %s signed both",
-					x.export.Path, y.export.Path, size, y.export.Head.Party))
+			c.bounds.forked[y.logKey] = true
+			c.markForked(y.logKey, 0)
+			o := NewObservation(Fork, y.Party, size-1,
+				"%s and %s are of one log and differ at size %d or before: %s signed both",
+				x.export.Path, y.export.Path, size, y.Party)
 			shorter, longer := x, y
 			if y.leaves.Size < x.leaves.Size {
 				shorter, longer = y, x
@@ -169,7 +169,7 @@ func (c *crossCheck) writeForkProof(of, by *logAudit, head hotline.SignedHead, s
 	if err != nil {
 		return "", err
 	}
-	return c.writeConflictingHeadsProof(partyAndGenerationOf(&of.export.Head), size, of, by,
+	return c.writeConflictingHeadsProof(of.logKey, size, of, by,
 		hotline.SignedHead{Note: of.export.Checkpoint},
 		head, path)
 }

@@ -68,7 +68,7 @@ func (c *crossCheck) collectGenerationEnds() {
 		if n := j.docs.moreClosings; n > 0 {
 			j.addCaveat(unjudgedSignatures,
 				"%d directories in the log of %s that close a generation: they are too many",
-				n, j.export.Head.Party)
+				n, j.Party)
 		}
 	}
 }
@@ -97,7 +97,7 @@ func (c *crossCheck) checkAgainstGenerationEnd(holder int, p *proof) {
 // adds an observation for each contradiction.
 func (c *crossCheck) reportGenerationEndConflicts() error {
 	for _, j := range c.logs {
-		f := c.closed[partyAndGenerationOf(&j.export.Head)]
+		f := c.closed[j.logKey]
 		if f == nil || j.leaves.Size < f.size {
 			continue
 		}
@@ -115,8 +115,8 @@ func (c *crossCheck) reportGenerationEndConflicts() error {
 	for log, f := range c.closed {
 		if f.count > 0 {
 			c.addObservation(NewObservation(ClosedOtherwise, log.Party, f.at,
-				fmt.Sprintf("the root key of %s closed generation %d of its log at size %d (%s), but %s (%d such in all)",
-					log.Party, log.Generation, f.size, f.describe(), f.text, f.count)))
+				"the root key of %s closed generation %d of its log at size %d (%s), but %s (%d such in all)",
+				log.Party, log.Generation, f.size, f.describe(), f.text, f.count))
 			continue
 		}
 		if !f.shown {
@@ -135,10 +135,8 @@ func (c *crossCheck) reportGenerationEndConflicts() error {
 
 // longestExportSize returns the size of the longest export of a log.
 func (c *crossCheck) longestExportSize(log logKey) (size uint64) {
-	for _, j := range c.logs {
-		if partyAndGenerationOf(&j.export.Head) == log {
-			size = max(size, j.leaves.Size)
-		}
+	for _, j := range c.exportsOfLog(log) {
+		size = max(size, j.leaves.Size)
 	}
 	return size
 }

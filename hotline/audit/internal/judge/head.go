@@ -3,7 +3,6 @@ package judge
 import (
 	"bytes"
 	"cmp"
-	"fmt"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit/internal/human"
@@ -44,7 +43,7 @@ func compareHeads(a, b *heldProof) int {
 		}
 		return 0
 	}
-	return cmp.Or(cmp.Compare(a.Party, b.Party), cmp.Compare(a.Generation, b.Generation), cmp.Compare(a.Index, b.Index),
+	return cmp.Or(compareLogKeys(a.signerLog(), b.signerLog()), cmp.Compare(a.Index, b.Index),
 		bytes.Compare(a.Root[:], b.Root[:]), cmp.Compare(word(a), word(b)), cmp.Compare(a.Holder, b.Holder),
 		cmp.Compare(a.Own, b.Own))
 }
@@ -63,13 +62,13 @@ func (c *crossCheck) checkHeadAgainstExport(holder, n int, p *proof, k leafInfo)
 	}
 	party, entry, what := p.By, p.Stated, "statement "+p.Statement.Short()
 	if p.Kind == witnessProof {
-		party, entry, what = by.export.Head.Party, p.Own, "the cosigned checkpoint"
+		party, entry, what = by.Party, p.Own, "the cosigned checkpoint"
 	}
-	by.queueClockConflict(BackDated, party, entry, of.export.Head.Party,
-		fmt.Sprintf("%s was logged by %s at %s, but names a checkpoint of %s whose last entry, %d, is of %s, %s later: %s",
-			what, party, human.Time(p.OwnTime), of.export.Head.Party, p.Index, human.Time(k.time),
-			human.Duration(k.time-p.OwnTime),
-			oneIsFalse))
+	by.queueClockConflict(BackDated, party, entry, of.Party,
+		"%s was logged by %s at %s, but names a checkpoint of %s whose last entry, %d, is of %s, %s later: %s",
+		what, party, human.Time(p.OwnTime), of.Party, p.Index, human.Time(k.time),
+		human.Duration(k.time-p.OwnTime),
+		oneIsFalse)
 	return nil
 }
 
@@ -78,9 +77,7 @@ func (c *crossCheck) checkHeadAgainstExport(holder, n int, p *proof, k leafInfo)
 // it is false if it reaches the statement's own index, because the log was shorter then.
 func (c *crossCheck) recordProofBeyondExport(holder int, p *proof) error {
 	c.unchecked[uncheckedSignatureGroup{party: p.Party}]++
-	self := &c.logs[holder].export.Head
-	if own := p.Party == self.Party && p.Generation == self.Generation; p.Kind == headProof &&
-		!(own && p.Index >= p.Own) {
+	if own := p.signerLog() == c.logs[holder].logKey; p.Kind == headProof && !(own && p.Index >= p.Own) {
 		return nil
 	}
 	return c.heads.Add(&heldProof{uint64(holder), *p})
@@ -95,8 +92,7 @@ func (c *crossCheck) reportImpossibleHeads() error {
 		if err != nil {
 			return err
 		}
-		if signed != nil && (signed.Party != p.Party || signed.Generation != p.Generation ||
-			signed.Index != p.Index || signed.Root != p.Root) {
+		if signed != nil && (signed.signerLog() != p.signerLog() || signed.Index != p.Index || signed.Root != p.Root) {
 			signed = nil
 		}
 		key := p.signerLog()
@@ -110,9 +106,9 @@ func (c *crossCheck) reportImpossibleHeads() error {
 		case forked && at <= p.Index:
 			passed[key]++
 		default:
-			c.logs[p.Holder].addObservation(NewObservation(HeadNotInLog, p.By, p.Stated, fmt.Sprintf(
+			c.logs[p.Holder].addObservation(NewObservation(HeadNotInLog, p.By, p.Stated,
 				"statement %s of %s names a checkpoint of %s at size %d that its log, as it is shown, cannot have had; which of the two is false, the statement or that log, is not shown",
-				p.Statement.Short(), p.By, p.Party, p.Index+1)))
+				p.Statement.Short(), p.By, p.Party, p.Index+1))
 		}
 	}
 	for key, n := range passed {
@@ -129,6 +125,6 @@ func (c *crossCheck) reportImpossibleHeads() error {
 func (c *crossCheck) reportStatementCitingLaterHead(signed, p *heldProof) {
 	c.forked[p.signerLog()] = min(p.Own, p.Index)
 	c.logs[p.Holder].addObservation(NewObservation(Fork, p.Party, p.Own,
-		fmt.Sprintf("%s signed a tree of size %d (%s), and shows here, before its end, statement %s, which names it: these are two histories",
-			p.Party, p.Index+1, c.describeSignature(signed), p.Statement.Short())))
+		"%s signed a tree of size %d (%s), and shows here, before its end, statement %s, which names it: these are two histories",
+		p.Party, p.Index+1, c.describeSignature(signed), p.Statement.Short()))
 }

@@ -31,8 +31,7 @@ func (j *logAudit) trackMissedDeadlines(it *item, verified bool) {
 		j.overdues.add(due, it.Index, export.CaseKey(it.entry.Scope.Case))
 	}
 	if due, ok := it.content.(*hotline.Due); ok && due.Overdue && lapseCodes[due.Duty] != "" {
-		o := NewObservation(lapseCodes[due.Duty], j.export.Head.Party, it.Index,
-			j.describeMissedDeadline(it.entry, due))
+		o := NewObservation(lapseCodes[due.Duty], j.Party, it.Index, "%s", j.describeMissedDeadline(it.entry, due))
 		o.Due = due.Due
 		if s := j.statusOfEntry(it); s != 0 {
 			o.Status = s.String()
@@ -42,7 +41,7 @@ func (j *logAudit) trackMissedDeadlines(it *item, verified bool) {
 			j.lapses[dutyID{due.Duty, due.Subject, due.Peer, due.Seat}] = n
 		}
 	}
-	if st := it.facts.st; verified && st != nil && st.Header.From == j.export.Head.Party &&
+	if st := it.facts.st; verified && st != nil && st.Header.From == j.Party &&
 		explainsLateness(st.Header.Kind) {
 		j.addLateReason(st.Header.Cause-1, st.Header.Reason, it.Index)
 	}

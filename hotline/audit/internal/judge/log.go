@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
 	"errors"
@@ -34,6 +35,8 @@ func partialExportScope(h *export.Head) *ledger.Part {
 // logAudit is the state of the audit of one export. One goroutine uses it; the verifying workers
 // call only rereadEntry.
 type logAudit struct {
+	logKey
+	report      *Report
 	export      *export.Dir
 	preverifier *preverifier
 	replay      *ledger.Replay
@@ -44,10 +47,7 @@ type logAudit struct {
 	sequences  map[hotline.Party]*spill.Array[sequenceHolder]
 	proofs     *spill.Spool[proof]
 	chronology *chronology
-	// claims collects statements about requests, and is shared by all logs. It is nil if requests
-	// are not counted.
-	claims *spill.Sorter[requestRow]
-	duties *dutyTracker
+	duties     *dutyTracker
 	// nil unless logs are cross-checked (Options.Cross)
 	sides    *spill.Sorter[exchangeSide]
 	archives map[hotline.Party]*export.Archive // archives of the parties without a log
@@ -58,7 +58,7 @@ type logAudit struct {
 	latestProven map[hotline.Party]timedEntry
 	// earlyCosignatures holds the anchors' cosignatures that are dated before the last entry they
 	// cover.
-	earlyCosignatures map[earlyCosignature]bool
+	earlyCosignatures map[treeCosignature]bool
 	latest            timedEntry // the shown entry with the latest proven time
 
 	observations   []Observation
@@ -69,16 +69,13 @@ type logAudit struct {
 	lapses         map[dutyID]int // for each overdue duty still open, its position in observations
 	// reasoned holds the indexes of the overdue entries whose observation already quotes the
 	// party's signed reason.
-	reasoned  map[uint64]bool
-	overdues  overdueDuties
-	notJudged []string
-	caveats   []Caveat // what the audit could not judge, in structured form
+	reasoned map[uint64]bool
+	overdues overdueDuties
 	// stopped is set once the replay has found a difference between the log and the ledger's
 	// decision.
 	stopped bool
 	// a case of this party that its log uses but never opens; zero if none
 	unopened    hotline.CaseID
-	unjudged    uint64
 	countInputs []countInput
 	asked       map[hotline.ID]bool // ids of the questions whose positions are counted
 	// known caches the signing keys that the ledger's state has confirmed. Each new document clears
@@ -87,7 +84,6 @@ type logAudit struct {
 	statuses  statusCache
 	concerned map[hotline.Party]bool // parties that a case export concerns
 	earlier   []*logAudit            // exports of the same log that were read before
-	tmp       string
 }
 
 // author is a signing key and the party that it belongs to.
@@ -104,20 +100,31 @@ type dutyID struct {
 	seat    hotline.Seats // the seat that owes the duty or is awaited, or 0 for the whole party
 }
 
-func newLogAudit(x *export.Dir, tmp string, rows *dutyRows, others showsFunc) *logAudit {
-	h := x.Head
-	j := &logAudit{export: x, replay: ledger.NewReplay(partialExportScope(&h)), docs: newDocuments(h.Party),
+func newLogAudit(x *export.Dir, r *Report, rows *dutyRows, others showsFunc) *logAudit {
+	h, tmp := &x.Head, r.streams.Dir
+	j := &logAudit{
+		logKey: logKey{h.Party, h.Generation}, report: r, export: x,
+		replay:    ledger.NewReplay(partialExportScope(h)),
+		docs:      newDocuments(h.Party),
+		leaves:    newLeafInfoArray(tmp),
 		sequences: map[hotline.Party]*spill.Array[sequenceHolder]{},
-		more:      map[Class]uint64{}, lapses: map[dutyID]int{}, reasoned: map[uint64]bool{},
-		overdues: overdueDuties{owed: map[dutyID]bool{}}, known: map[author]bool{}, concerned: map[hotline.Party]bool{},
-		tmp: tmp,
-		log: Log{Dir: x.Path, Kind: h.Kind, Party: h.Party, With: h.With, Case: h.Case, Generation: h.Generation,
-			Size: h.Size}}
-	j.duties = newDutyTracker(&x.Head, rows)
+		proofs:    spill.NewSpool[proof](tmp, "proofs"),
+		duties:    &dutyTracker{head: h, rows: rows, open: map[dutyID]*Verdict{}},
+		log: Log{Dir: x.Path, Kind: h.Kind, Party: h.Party, With: h.With, Case: h.Case,
+			Generation: h.Generation, Size: h.Size},
+		latestProven:      map[hotline.Party]timedEntry{},
+		earlyCosignatures: map[treeCosignature]bool{},
+		more:              map[Class]uint64{},
+		lapses:            map[dutyID]int{},
+		reasoned:          map[uint64]bool{},
+		overdues:          overdueDuties{owed: map[dutyID]bool{}},
+		asked:             map[hotline.ID]bool{},
+		known:             map[author]bool{},
+		concerned:         map[hotline.Party]bool{},
+	}
 	j.preverifier = &preverifier{generation: h.Generation, convention: x.Convention, keyring: newKeyring(),
 		sent: sentCache{at: map[uint64]*sentEntry{}}, reread: j.rereadEntry}
-	j.leaves, j.proofs, j.chronology = newLeafInfoArray(tmp), spill.NewSpool[proof](tmp, "proofs"),
-		newChronology(j.docs, &h, tmp, others)
+	j.chronology = newChronology(j.docs, h, tmp, others)
 	return j
 }
 
@@ -184,7 +191,11 @@ func (j *logAudit) verifyCheckpoint() error {
 			"the entries do not lead to its root: one of the files was changed")
 	}
 	j.log.Root = hex.EncodeToString(c.Root[:])
-	return j.verifyCosignedCheckpoint()
+	if err := j.verifyCosignedCheckpoint(); err != nil {
+		return err
+	}
+	j.addWitnessCaveats()
+	return nil
 }
 
 // processLeaf judges one leaf. A fault of the log becomes an observation; an error stops the audit.
@@ -198,8 +209,8 @@ func (j *logAudit) processLeaf(it *item) error {
 	}
 	j.log.Shown++
 	if it.err != nil {
-		j.addObservation(NewObservation(EntryMalformed, j.export.Head.Party, it.Index,
-			"the entry cannot be read: "+it.err.Error()))
+		j.addObservation(NewObservation(EntryMalformed, j.Party, it.Index,
+			"the entry cannot be read: %v", it.err))
 		j.stopReplay(it.Index)
 		return nil
 	}
@@ -208,7 +219,7 @@ func (j *logAudit) processLeaf(it *item) error {
 			return err
 		}
 	}
-	j.updateFirstAndLastTime(it.entry.Time)
+	j.log.First, j.log.Last = cmp.Or(j.log.First, it.entry.Time), it.entry.Time
 	j.addConcernedParties(it)
 	j.recordUnopenedCase(it)
 	verified := j.replayEntry(it)
@@ -243,7 +254,7 @@ func (j *logAudit) addLeaf(it *item) (leafInfo, error) {
 	if it.entry != nil {
 		k.time, k.unproven = it.entry.Time, j.isTimeUnproven(it)
 		if !k.unproven && k.time > j.latest.time {
-			j.latest = timedEntry{j.export.Head.Party, it.Index, k.time}
+			j.latest = timedEntry{j.Party, it.Index, k.time}
 		}
 	}
 	return k, j.leaves.Add(k)
@@ -264,8 +275,8 @@ func (j *logAudit) addConcernedParties(it *item) {
 func (j *logAudit) addDocument(index uint64, d *hotline.Document) {
 	clear(j.known)
 	if err := j.docs.add(d.Raw); err != nil && j.stopped {
-		j.addObservation(NewObservation(SignatureInvalid, j.export.Head.Party, index,
-			"the document does not prove itself: "+err.Error()))
+		j.addObservation(NewObservation(SignatureInvalid, j.Party, index,
+			"the document does not prove itself: %v", err))
 	}
 }
 
@@ -329,13 +340,6 @@ func (j *logAudit) statusOfEntry(it *item) hotline.Status {
 	return 0
 }
 
-func (j *logAudit) updateFirstAndLastTime(t hotline.Time) {
-	if j.log.First == 0 {
-		j.log.First = t
-	}
-	j.log.Last = t
-}
-
 func (j *logAudit) skipHiddenEntry(index uint64) error {
 	if index == 0 {
 		return export.Unusable(j.export.Path, export.LeavesFileName(&j.export.Head), "the genesis is not shown")
@@ -344,7 +348,7 @@ func (j *logAudit) skipHiddenEntry(index uint64) error {
 		return nil
 	}
 	if err := j.replay.Skip(index + 1); err != nil {
-		j.addObservation(NewObservation(NotShown, j.export.Head.Party, index, err.Error()))
+		j.addObservation(NewObservation(NotShown, j.Party, index, "%v", err))
 		j.stopReplay(index)
 	}
 	return nil
@@ -368,7 +372,6 @@ func (j *logAudit) checkGenesis(it *item) error {
 // it only checks signatures. It reports whether they are valid.
 func (j *logAudit) replayEntry(it *item) bool {
 	if j.stopped {
-		j.unjudged++
 		return j.verifySignaturesOnly(it)
 	}
 	if j.checkSequenceGap(it) {
@@ -402,7 +405,7 @@ func (j *logAudit) verifySignaturesOnly(it *item) bool {
 		return true
 	}
 	if hotline.CodeOf(err) != hotline.CodeNeed {
-		j.addObservation(NewObservation(codeOfRefusal(err), j.export.Head.Party, it.Index, err.Error()))
+		j.addObservation(NewObservation(codeOfRefusal(err), j.Party, it.Index, "%v", err))
 	}
 	return false
 }
@@ -447,9 +450,9 @@ func (j *logAudit) checkSequenceGap(it *item) bool {
 	if n <= last+1 {
 		return false
 	}
-	j.addObservation(NewObservation(NotShown, j.export.Head.Party, it.Index,
-		fmt.Sprintf("the sequence to %s is %d after %d: the export does not show the statements between them",
-			j.export.Head.With, n, last)))
+	j.addObservation(NewObservation(NotShown, j.Party, it.Index,
+		"the sequence to %s is %d after %d: the export does not show the statements between them",
+		j.export.Head.With, n, last))
 	j.stopReplay(it.Index)
 	return true
 }
@@ -467,7 +470,7 @@ func (j *logAudit) indexStatementBySequenceNumber(it *item) error {
 		}
 		s := j.sequences[q.To]
 		if s == nil {
-			s = newSequenceArray(j.tmp)
+			s = newSequenceArray(j.report.TempDir())
 			j.sequences[q.To] = s
 		}
 		if q.N != s.Size+1 {
@@ -490,7 +493,7 @@ func (j *logAudit) reportReplayMismatch(index uint64, err, refused error) {
 	} else {
 		d = &ledger.Difference{Index: index}
 	}
-	j.addObservation(NewObservation(codeOfReplayDifference(d, refused), j.export.Head.Party, index, text))
+	j.addObservation(NewObservation(codeOfReplayDifference(d, refused), j.Party, index, "%s", text))
 	j.stopReplay(index)
 }
 
@@ -498,7 +501,7 @@ func (j *logAudit) stopReplay(index uint64) {
 	if !j.stopped {
 		j.stopped = true
 		j.addCaveat(Undecided, "the decisions of %s after entry %d were not made again: after a difference there is nothing to compare with; signatures, tree and proofs were checked",
-			j.export.Head.Party, index)
+			j.Party, index)
 	}
 }
 
@@ -533,7 +536,7 @@ func (j *logAudit) finish() error {
 			h.Party, j.log.Shown, j.log.Size, export.AbbreviateCaseKey(h.Case), formatAndParty(h.With))
 	case h.Kind == export.Pair:
 		j.addCaveat(showsPart, "%s shows %s the %d entries of %d that concern both: entries of other parties are not shown, and neither is whether one that concerns both is hidden among them",
-			j.export.Head.Party, j.export.Head.With, j.log.Shown, j.log.Size)
+			j.Party, j.export.Head.With, j.log.Shown, j.log.Size)
 	}
 	return nil
 }

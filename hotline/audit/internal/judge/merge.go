@@ -6,14 +6,13 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/internal/export"
 	"example.org/hotline/hotline/audit/internal/spill"
 )
 
-// exportsOfLog returns the exports read so far that have the same party and generation as h.
-func (c *crossCheck) exportsOfLog(h *export.Head) (list []*logAudit) {
+// exportsOfLog returns the exports read so far that show one log.
+func (c *crossCheck) exportsOfLog(log logKey) (list []*logAudit) {
 	for _, j := range c.logs {
-		if j.export.Head.Party == h.Party && j.export.Head.Generation == h.Generation {
+		if j.logKey == log {
 			list = append(list, j)
 		}
 	}

@@ -39,64 +39,39 @@ type Widths struct {
 // Bounded returns the number of intervals with a width.
 func (w *Widths) Bounded() uint64 { return w.Notifications - w.Unbounded - w.Contradicting }
 
-// widthCounter computes Widths. It sorts all interval widths in temporary files to find the median.
-type widthCounter struct {
-	Widths
-	all *spill.Sorter[hotline.Time]
-}
-
-func newWidthCounter(dir string) *widthCounter {
-	return &widthCounter{all: spill.NewSorter(dir, "widths",
-		func(a, b *hotline.Time) int { return cmp.Compare(*a, *b) })}
-}
-
-func (w *widthCounter) add(i *Interval) error {
-	w.Notifications++
-	switch {
-	case i == nil || !i.Bounded():
-		w.Unbounded++
-		return nil
-	case i.After > i.Before:
-		w.Contradicting++
-		return nil
-	}
-	width := i.Before - i.After
-	return w.all.Add(&width)
-}
-
-// finish sets the median: the least width that at least half of the widths do not exceed.
-func (w *widthCounter) finish() (Widths, error) {
-	place := uint64(0)
-	for v, err := range w.all.All() {
-		if err != nil {
-			return w.Widths, err
-		}
-		if place++; 2*place >= w.Bounded() {
-			w.Median = v
-			break
-		}
-	}
-	return w.Widths, nil
-}
-
-// countIntervalWidths counts the notifications of all logs, each once.
-func (r *Report) countIntervalWidths(notifications *spill.Sorter[dutyRow]) (Widths, error) {
-	w := newWidthCounter(r.streams.Dir)
+// countIntervalWidths counts the notifications of all logs, each once. It sorts the widths in
+// temporary files to find the median: the least width that at least half of them do not exceed.
+func (r *Report) countIntervalWidths(notifications *spill.Sorter[dutyRow]) (w Widths, err error) {
+	widths := spill.NewSorter(r.streams.Dir, "widths", func(a, b *hotline.Time) int { return cmp.Compare(*a, *b) })
 	for same, err := range notifications.Groups() {
 		if err != nil {
-			return w.Widths, err
+			return w, err
 		}
 		_, alerts := mergeDutyRows(same)
 		if err := r.addAlertIntervals(alerts); err != nil {
-			return w.Widths, err
+			return w, err
 		}
 		for _, a := range alerts {
-			if err := w.add(a.Provable); err != nil {
-				return w.Widths, err
+			w.Notifications++
+			switch i := a.Provable; {
+			case i == nil || !i.Bounded():
+				w.Unbounded++
+			case i.After > i.Before:
+				w.Contradicting++
+			default:
+				if err := widths.Add(new(i.Before - i.After)); err != nil {
+					return w, err
+				}
 			}
 		}
 	}
-	return w.finish()
+	rank := uint64(0)
+	for w.Median, err = range widths.All() {
+		if rank++; err != nil || 2*rank >= w.Bounded() {
+			break
+		}
+	}
+	return w, err
 }
 
 // addAlertIntervals sets the provable intervals of notifications.

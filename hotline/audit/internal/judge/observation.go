@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"fmt"
 	"slices"
 
 	"example.org/hotline/hotline"
@@ -185,9 +186,11 @@ func SelectObservations(list []Observation, limit int) []Observation {
 	return out
 }
 
-func NewObservation(code Code, party hotline.Party, entry uint64, text string) Observation {
+// NewObservation returns an observation about an entry, with a text formatted as by fmt.Sprintf.
+func NewObservation(code Code, party hotline.Party, entry uint64, format string, args ...any) Observation {
 	info := codeInfo[code]
-	return Observation{Class: info.Class, Code: code, Section: info.Section, Party: party, Entry: entry, Text: text}
+	return Observation{Class: info.Class, Code: code, Section: info.Section, Party: party, Entry: entry,
+		Text: fmt.Sprintf(format, args...)}
 }
 
 // codeOfReplayDifference returns the observation code for an entry that differs from what the

@@ -56,7 +56,7 @@ func (o *orderEvidence) recordSignatureBeyondEnd(holder int, p *proof) {
 // for a higher index. It skips logs that are already known to have forked.
 func (c *crossCheck) reportEntriesAfterLaterSignatures() {
 	for n, of := range c.logs {
-		log := partyAndGenerationOf(&of.export.Head)
+		log := of.logKey
 		for holder, by := range c.logs {
 			p, k := c.order.placed[placedKey{holder, log}], c.order.known[logPair{n, holder}]
 			if _, told := c.forked[log]; told || p == nil || k == nil || k.Index < p.Own {
@@ -64,8 +64,8 @@ func (c *crossCheck) reportEntriesAfterLaterSignatures() {
 			}
 			c.markForked(log, k.Own)
 			of.addObservation(NewObservation(Fork, log.Party, k.Own,
-				fmt.Sprintf("%s signed a tree of size %d (%s), and shows here, before its end, an entry that rests on the log of %s up to entry %d, which has that signature in it: these are two histories",
-					log.Party, p.Index+1, c.describeSignature(p), by.export.Head.Party, k.Index)))
+				"%s signed a tree of size %d (%s), and shows here, before its end, an entry that rests on the log of %s up to entry %d, which has that signature in it: these are two histories",
+				log.Party, p.Index+1, c.describeSignature(p), by.Party, k.Index))
 		}
 	}
 }
@@ -77,7 +77,7 @@ func (c *crossCheck) latestEntryAsProof(log logKey) *heldProof {
 		return newest
 	}
 	for n, j := range c.logs {
-		if h := &j.export.Head; h.Party != log.Party || h.Generation != log.Generation || j.latest.time == 0 {
+		if j.logKey != log || j.latest.time == 0 {
 			continue
 		}
 		if newest == nil || j.latest.time > newest.Time {
@@ -97,7 +97,7 @@ func (c *crossCheck) checkHeadPredatesEntry(holder int, p *proof) {
 	if newest == nil || p.Kind == headProof || p.isTenderOrReceipt() && !p.Unproven {
 		return
 	}
-	party, entry, other := by.export.Head.Party, p.Own, p.Party
+	party, entry, other := by.Party, p.Own, p.Party
 	t, unproven, what := p.OwnTime, p.OwnUnproven,
 		fmt.Sprintf("entry %d of %s, at %s,", p.Own, party, human.Time(p.OwnTime))
 	if p.Kind == anchorProof {
@@ -109,7 +109,7 @@ func (c *crossCheck) checkHeadPredatesEntry(holder int, p *proof) {
 		return
 	}
 	by.queueClockConflict(TimeContradiction, party, entry, other,
-		fmt.Sprintf("%s has a tree of %d entries of %s, of which entry %d, at %s, is one by the log that %s shows, %s later: %s",
-			what, p.Index+1, p.Party, newest.Index, human.Time(newest.Time), p.Party,
-			human.Duration(newest.Time-t), oneIsFalse))
+		"%s has a tree of %d entries of %s, of which entry %d, at %s, is one by the log that %s shows, %s later: %s",
+		what, p.Index+1, p.Party, newest.Index, human.Time(newest.Time), p.Party,
+		human.Duration(newest.Time-t), oneIsFalse)
 }

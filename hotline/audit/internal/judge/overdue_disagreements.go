@@ -76,18 +76,18 @@ func (o *overdueDuties) add(due *hotline.Due, entry uint64, inCase string) {
 func (c *crossCheck) reportOverdueDisagreements() {
 	for _, j := range c.logs {
 		for _, w := range j.overdues.waited {
-			if c.debtorLogCoversDeadline(w, j.export.Head.Party) && !c.debtorAdmitsOverdue(w, j.export.Head.Party) {
+			if c.debtorLogCoversDeadline(w, j.Party) && !c.debtorAdmitsOverdue(w, j.Party) {
 				c.report.Views = append(c.report.Views,
-					View{Party: j.export.Head.Party, Entry: w.entry, Of: w.peer, Duty: w.duty.String(),
+					View{Party: j.Party, Entry: w.entry, Of: w.peer, Duty: w.duty.String(),
 						Statement: w.subject.String(), Due: w.due,
 						Text: fmt.Sprintf("%s waited in vain for %s to %s by %s, by its own log; the log of %s does not call it overdue",
-							j.export.Head.Party, w.debtorName(), describeDuty(w.duty, w.subject),
+							j.Party, w.debtorName(), describeDuty(w.duty, w.subject),
 							human.Time(w.due), w.peer)})
 			}
 		}
 		if n := j.overdues.more; n > 0 {
-			c.report.addCaveat(unjudgedSignatures, j.export.Head.Party,
-				"%d overdue duties in the log of %s were not compared with the other side's", n, j.export.Head.Party)
+			c.report.addCaveat(unjudgedSignatures, j.Party,
+				"%d overdue duties in the log of %s were not compared with the other side's", n, j.Party)
 		}
 	}
 }
@@ -97,7 +97,7 @@ func (c *crossCheck) reportOverdueDisagreements() {
 func (c *crossCheck) debtorLogCoversDeadline(w awaitedDuty, by hotline.Party) bool {
 	past := false
 	for _, j := range c.logs {
-		if j.export.Head.Party != w.peer || !export.MustIncludeEntry(&j.export.Head, by, w.inCase) {
+		if j.Party != w.peer || !export.MustIncludeEntry(&j.export.Head, by, w.inCase) {
 			continue
 		}
 		if j.stopped || j.overdues.more > 0 {
@@ -111,7 +111,7 @@ func (c *crossCheck) debtorLogCoversDeadline(w awaitedDuty, by hotline.Party) bo
 // debtorAdmitsOverdue reports whether a log of the debtor calls the duty overdue.
 func (c *crossCheck) debtorAdmitsOverdue(w awaitedDuty, by hotline.Party) bool {
 	for _, j := range c.logs {
-		if j.export.Head.Party == w.peer && j.overdues.owed[dutyID{w.duty, w.subject, by, w.seat}] {
+		if j.Party == w.peer && j.overdues.owed[dutyID{w.duty, w.subject, by, w.seat}] {
 			return true
 		}
 	}

@@ -107,7 +107,7 @@ func readLeafBatches(ctx context.Context, src export.LeafReader, x *preverifier,
 // signature itself. Tests compare its result with that of the concurrent pipeline. proofs counts
 // the signatures over other logs that it found.
 func ReplaySequentially(x *export.Dir, tmp string) (log Log, proofs uint64, err error) {
-	j := newLogAudit(x, tmp, newDutyRows(tmp), export.Set{}.CoversEntry)
+	j := newLogAudit(x, NewReport(Streams{Dir: tmp}), newDutyRows(tmp), export.Set{}.CoversEntry)
 	defer j.close()
 	err = x.Reader.Each(func(l export.Leaf) error {
 		it := &item{Leaf: l}

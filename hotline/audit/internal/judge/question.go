@@ -26,8 +26,8 @@ type countInput struct {
 // collectStatementForQuestionCount records the statement in a verified entry if it affects the
 // count of a question.
 func (j *logAudit) collectStatementForQuestionCount(it *item) {
-	v := countInput{st: it.facts.st, generation: j.export.Head.Generation, index: it.Index}
-	here := &hotline.Sighting{Party: j.export.Head.Party, Generation: j.export.Head.Generation, Index: it.Index,
+	v := countInput{st: it.facts.st, generation: j.Generation, index: it.Index}
+	here := &hotline.Sighting{Party: j.Party, Generation: j.Generation, Index: it.Index,
 		Time: it.entry.Time}
 	switch c := it.content.(type) {
 	case *hotline.Sent:
@@ -50,15 +50,12 @@ func (j *logAudit) collectStatementForQuestionCount(it *item) {
 	}
 	if len(j.countInputs) == maxCountInputs {
 		j.addCaveat(Undecided, "%s shows more than %d statements about questions: the count of its later ones is not whole",
-			j.export.Head.Party, maxCountInputs)
+			j.Party, maxCountInputs)
 	}
 	if len(j.countInputs) <= maxCountInputs {
 		v.st = &hotline.Statement{ID: v.st.ID, Header: v.st.Header}
 		j.countInputs = append(j.countInputs, v)
 		if v.st.Header.Kind == hotline.KindQuestion {
-			if j.asked == nil {
-				j.asked = map[hotline.ID]bool{}
-			}
 			j.asked[v.st.ID] = true
 		}
 	}
@@ -158,7 +155,8 @@ func (r *Report) CountQuestions(shown map[hotline.ID]hotline.Body,
 // CountDisclosedQuestions returns the counts of the questions in the exports, by closing time.
 // files hold disclosed bodies, as `hotline show --disclose` writes them. unread lists the questions
 // without a disclosed body: nothing can be counted there.
-func (r *Report) CountDisclosedQuestions(files []string) (counts []*hotline.Count, unread []*hotline.Statement, err error) {
+func (r *Report) CountDisclosedQuestions(files []string) (counts []*hotline.Count,
+	unread []*hotline.Statement, err error) {
 	given := map[hotline.ID]hotline.Body{}
 	for _, name := range files {
 		_, st, body, err := export.ReadDisclosure(name)

@@ -3,7 +3,6 @@ package judge
 import (
 	"bytes"
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 
@@ -22,8 +21,7 @@ type tenderedAt struct {
 // compareTenders groups the tenders of one statement from one log, whoever holds them: a sender may
 // have tendered different indexes to different addressees.
 func compareTenders(a, b *tenderedAt) int {
-	return cmp.Or(bytes.Compare(a.Statement[:], b.Statement[:]), cmp.Compare(a.Party, b.Party),
-		cmp.Compare(a.Generation, b.Generation))
+	return cmp.Or(bytes.Compare(a.Statement[:], b.Statement[:]), compareLogKeys(a.logKey, b.logKey))
 }
 
 // repetition holds the first two tenders of one statement from different indexes of a log, and the
@@ -62,19 +60,16 @@ func (c *crossCheck) reportRepeatedTenders() error {
 			f.count++
 		}
 	}
-	logs := slices.SortedFunc(maps.Keys(found), func(a, b logKey) int {
-		return cmp.Or(cmp.Compare(a.Party, b.Party), cmp.Compare(a.Generation, b.Generation))
-	})
-	for _, log := range logs {
+	for _, log := range slices.SortedFunc(maps.Keys(found), compareLogKeys) {
 		f := found[log]
 		one, two := f.one, f.two
 		if one.Index > two.Index {
 			one, two = two, one
 		}
 		c.addObservation(NewObservation(StatementRepeated, log.Party, two.Index,
-			fmt.Sprintf("%s signed that statement %s stands in this place and in entry %d of its log (the tenders are in entry %d of %s and entry %d of %s; %d such in all)",
-				log.Party, two.Statement.Short(), one.Index, two.Own, c.logs[two.Holder].export.Head.Party,
-				one.Own, c.logs[one.Holder].export.Head.Party, f.count)))
+			"%s signed that statement %s stands in this place and in entry %d of its log (the tenders are in entry %d of %s and entry %d of %s; %d such in all)",
+			log.Party, two.Statement.Short(), one.Index, two.Own, c.logs[two.Holder].Party,
+			one.Own, c.logs[one.Holder].Party, f.count))
 	}
 	return nil
 }

@@ -120,9 +120,8 @@ func (r *Report) judgeExports(ctx context.Context, open export.Set, opt Options)
 		sides = spill.NewSorter(r.streams.Dir, "sides", compareByStatementID)
 	}
 	for _, x := range open {
-		j := newLogAudit(x, r.streams.Dir, rows, open.CoversEntry)
-		j.sides, j.archives, j.claims = sides, archives, r.claims
-		j.earlier = cross.exportsOfLog(&x.Head)
+		j := newLogAudit(x, r, rows, open.CoversEntry)
+		j.sides, j.archives, j.earlier = sides, archives, cross.exportsOfLog(j.logKey)
 		cross.logs = append(cross.logs, j)
 		if err := j.auditSingleLog(ctx, workers, progress); err != nil {
 			return err
@@ -164,8 +163,6 @@ func (r *Report) addLogFindings(j *logAudit) error {
 		r.conventions = j.docs.conventions
 	}
 	r.Observations = append(r.Observations, j.observations...)
-	r.NotJudged = append(r.NotJudged, j.notJudged...)
-	r.limits = append(r.limits, j.caveats...)
 	r.MoreProtocol += j.more[Protocol]
 	r.MoreTerms += j.more[Terms]
 	return nil

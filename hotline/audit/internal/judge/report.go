@@ -69,6 +69,17 @@ func NewReport(s Streams) *Report {
 // TempDir returns a directory for temporary files, which Close removes.
 func (r *Report) TempDir() string { return r.streams.Dir }
 
+// TimeSpan returns the times of the first and the last shown entry of all logs.
+func (r *Report) TimeSpan() (first, last hotline.Time) {
+	for _, l := range r.Logs {
+		if l.First != 0 && (first == 0 || l.First < first) {
+			first = l.First
+		}
+		last = max(last, l.Last)
+	}
+	return first, last
+}
+
 // ConventionVersions returns the longest chain of convention versions found in any one log.
 func (r *Report) ConventionVersions() []*hotline.SignedConvention { return r.conventions }
 
@@ -212,34 +223,24 @@ const (
 
 // ExitCode returns the exit code for the most severe observation.
 func (r *Report) ExitCode() int {
-	code := ExitClean
-	if r.MoreTerms > 0 {
-		code = ExitTerms
-	}
-	for i := range r.Observations {
-		if r.Observations[i].Class == Protocol {
-			return ExitProtocol
-		}
-		code = ExitTerms
-	}
-	if r.MoreProtocol > 0 {
+	switch {
+	case r.MoreProtocol > 0,
+		slices.ContainsFunc(r.Observations, func(o Observation) bool { return o.Class == Protocol }):
 		return ExitProtocol
+	case r.MoreTerms > 0 || len(r.Observations) > 0:
+		return ExitTerms
 	}
-	return code
+	return ExitClean
 }
 
-// sortFindings puts logs and observations into an order that does not depend on the order of the
-// directories.
+// sortFindings sorts observations and caveats, and drops duplicates. Replay has sorted the logs.
 func (r *Report) sortFindings() {
-	slices.SortStableFunc(r.Logs, func(a, b Log) int {
-		return cmp.Or(cmp.Compare(a.Party, b.Party), cmp.Compare(a.Generation, b.Generation))
-	})
 	slices.SortStableFunc(r.Observations, func(a, b Observation) int {
 		// Compare Other and Text too, so that duplicates from two logs become adjacent.
 		return cmp.Or(cmp.Compare(a.Party, b.Party), cmp.Compare(a.Entry, b.Entry), cmp.Compare(a.Code, b.Code),
 			cmp.Compare(a.Other, b.Other), cmp.Compare(a.Text, b.Text))
 	})
-	r.Observations = slices.CompactFunc(r.Observations, func(a, b Observation) bool { return a == b })
+	r.Observations = slices.Compact(r.Observations)
 	slices.Sort(r.NotJudged)
 	r.NotJudged = slices.Compact(r.NotJudged)
 }

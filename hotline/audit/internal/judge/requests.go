@@ -49,7 +49,7 @@ func compareRequestRowsByCase(a, b *requestRow) int { return bytes.Compare(a.Cas
 // requests would seem unanswered.
 func (j *logAudit) collectRequestStatement(it *item) error {
 	st, head := it.facts.st, &j.export.Head
-	if st == nil || st.InCase() == nil || j.claims == nil {
+	if st == nil || st.InCase() == nil || j.report.claims == nil {
 		return nil
 	}
 	h := &st.Header
@@ -79,7 +79,7 @@ func (j *logAudit) collectRequestStatement(it *item) error {
 		if !slices.Contains(pair, head.Party) || head.With != "" && !slices.Contains(pair, head.With) {
 			continue
 		}
-		if err := j.claims.Add(&row); err != nil {
+		if err := j.report.claims.Add(&row); err != nil {
 			return err
 		}
 	}

@@ -1,13 +1,12 @@
 package judge
 
 import (
+	"cmp"
 	"encoding/binary"
-	"fmt"
 	"math"
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/internal/export"
 	"example.org/hotline/hotline/audit/internal/human"
 	"example.org/hotline/hotline/audit/internal/spill"
 )
@@ -29,7 +28,9 @@ type logKey struct {
 	Generation uint64
 }
 
-func partyAndGenerationOf(h *export.Head) logKey { return logKey{h.Party, h.Generation} }
+func compareLogKeys(a, b logKey) int {
+	return cmp.Or(cmp.Compare(a.Party, b.Party), cmp.Compare(a.Generation, b.Generation))
+}
 
 func newTimeBounds(dir string, logs []*logAudit) *timeBounds {
 	w := &timeBounds{logs: map[logKey][]*spill.Array[leafBounds]{}, forked: map[logKey]bool{},
@@ -37,8 +38,7 @@ func newTimeBounds(dir string, logs []*logAudit) *timeBounds {
 		number: map[hotline.Party]uint32{}}
 	for _, j := range logs {
 		t := newLeafBoundsArray(dir, j.leaves.Size)
-		key := partyAndGenerationOf(&j.export.Head)
-		w.tables, w.logs[key] = append(w.tables, t), append(w.logs[key], t)
+		w.tables, w.logs[j.logKey] = append(w.tables, t), append(w.logs[j.logKey], t)
 	}
 	return w
 }
@@ -97,7 +97,7 @@ func (c *crossCheck) setLowerTimeBound(holder int, p *proof) error {
 	if p.Kind == anchorProof {
 		by = p.By
 	}
-	if p.isCheckpoint() || p.Unproven || by == c.logs[holder].export.Head.Party {
+	if p.isCheckpoint() || p.Unproven || by == c.logs[holder].Party {
 		return nil
 	}
 	if p.isTenderOrReceipt() {
@@ -116,7 +116,7 @@ func (c *crossCheck) setLowerTimeBound(holder int, p *proof) error {
 // setUpperTimeBound bounds the time of the entry that a proof covers in export number n: that entry
 // existed when the proof was logged in the other export. k is the covered entry's leaf.
 func (c *crossCheck) setUpperTimeBound(holder, n int, p *proof, k leafInfo) error {
-	of, self := c.logs[n].export.Head.Party, c.logs[holder].export.Head.Party
+	of, self := c.logs[n].Party, c.logs[holder].Party
 	if p.isCheckpoint() && k.shown && !k.unproven && of != self {
 		c.logs[holder].recordNewestProvenPeerEntry(p.Own, timedEntry{of, p.Index, k.time})
 		if err := c.bounds.addLowerBound(holder, p.Own, of, k.time); err != nil {
@@ -130,7 +130,7 @@ func (c *crossCheck) setUpperTimeBound(holder, n int, p *proof, k leafInfo) erro
 	case anchorProof:
 		by, t, unproven = p.By, p.Time+wholeSecond, false
 		if s := (cosignature{p.By, p.Time}); isCosignatureTooEarly(k, s) &&
-			c.logs[n].deferEarlyCosignature(earlyCosignature{p.Index, s}) {
+			c.logs[n].deferEarlyCosignature(treeCosignature{p.Index, s}) {
 			return nil // cosignatures that are too early are judged after all proofs
 		}
 		c.logs[n].checkCosignatureTime(p.Index, k, cosignature{p.By, p.Time})
@@ -144,19 +144,8 @@ func (c *crossCheck) setUpperTimeBound(holder, n int, p *proof, k leafInfo) erro
 // setBoundsFromCosignatures sets upper time bounds from each export's cosigned checkpoint.
 func (c *crossCheck) setBoundsFromCosignatures() error {
 	for n, j := range c.logs {
-		if len(j.cosignatures) == 0 {
-			continue
-		}
-		k, err := j.leaves.At(j.log.Cosigned - 1)
-		if err != nil {
-			return err
-		}
 		for _, s := range j.cosignatures {
-			if j.checkWitnessSelfContradiction(j.latestProven[s.by], j.log.Cosigned-1, k, s) {
-				continue // the cosignature is discredited, so it gives no time bound
-			}
-			j.checkCosignatureTime(j.log.Cosigned-1, k, s)
-			if err := c.bounds.addUpperBound(n, j.log.Cosigned-1, s.by, s.time+wholeSecond); err != nil {
+			if err := c.setBoundFromCosignature(n, j.latestProven, treeCosignature{j.log.Cosigned - 1, s}); err != nil {
 				return err
 			}
 		}
@@ -196,10 +185,10 @@ func (c *documents) witnessPartiesAndTimes(found []tlog.Cosignature) (list []cos
 func (j *logAudit) checkCosignatureTime(index uint64, k leafInfo, s cosignature) {
 	end := s.time + wholeSecond
 	if isCosignatureTooEarly(k, s) {
-		j.queueClockConflict(TimeContradiction, j.export.Head.Party, index, s.by,
-			fmt.Sprintf("%s cosigned the log of %s at %s, %s before the time of the last entry that it covers, %s: %s",
-				s.by, j.export.Head.Party, human.Time(s.time), human.Duration(k.time-end),
-				human.Time(k.time), oneIsFalse))
+		j.queueClockConflict(TimeContradiction, j.Party, index, s.by,
+			"%s cosigned the log of %s at %s, %s before the time of the last entry that it covers, %s: %s",
+			s.by, j.Party, human.Time(s.time), human.Duration(k.time-end),
+			human.Time(k.time), oneIsFalse)
 	}
 }
 
@@ -210,7 +199,7 @@ func (j *logAudit) collectAnchor(it *item) error {
 		return nil
 	}
 	p := proof{Kind: anchorProof, Own: it.Index, OwnTime: it.entry.Time, Statement: f.st.ID}
-	sent, from, generation, index := &hotline.Sent{}, f.st.Header.From, j.export.Head.Generation, it.Index
+	sent, from, generation, index := &hotline.Sent{}, f.st.Header.From, j.Generation, it.Index
 	switch c := it.content.(type) {
 	case *hotline.Sent:
 		sent = c
@@ -239,21 +228,12 @@ func (j *logAudit) collectAnchor(it *item) error {
 			// Blame only the sender: whether or not the witness's time is right, the sender's
 			// ledger had to leave out an anchor from the future (SPEC §7.13 rule 3).
 			j.queueClockConflict(BackDated, from, index, "",
-				fmt.Sprintf("statement %s was logged at %s, but stands on a cosignature of %s of %s, which a ledger that keeps the rules leaves out",
-					f.st.ID.Short(), human.Time(p.OwnTime), s.by, human.Time(p.Time)))
+				"statement %s was logged at %s, but stands on a cosignature of %s of %s, which a ledger that keeps the rules leaves out",
+				f.st.ID.Short(), human.Time(p.OwnTime), s.by, human.Time(p.Time))
 		}
 		if err := j.proofs.Add(&p); err != nil {
 			return err
 		}
-	}
-	return nil
-}
-
-// checkAnchor compares the cosigned head in a statement's anchor with an export of the anchored
-// log.
-func (c *crossCheck) checkAnchor(holder, n int, p *proof, k leafInfo) error {
-	if k.root != p.Root {
-		return c.recordFork(holder, n, p)
 	}
 	return nil
 }

@@ -16,7 +16,7 @@ type heldProof struct {
 }
 
 func compareBySignedIndex(a, b *heldProof) int {
-	return cmp.Or(cmp.Compare(a.Party, b.Party), cmp.Compare(a.Generation, b.Generation), cmp.Compare(a.Index, b.Index),
+	return cmp.Or(compareLogKeys(a.signerLog(), b.signerLog()), cmp.Compare(a.Index, b.Index),
 		cmp.Compare(a.Holder, b.Holder), cmp.Compare(a.Own, b.Own))
 }
 
@@ -58,7 +58,7 @@ func (c *crossCheck) checkUnexportedProofs() error {
 		if err != nil {
 			return err
 		}
-		if log.last != nil && (log.last.Party != p.Party || log.last.Generation != p.Generation) {
+		if log.last != nil && log.last.signerLog() != p.signerLog() {
 			if err := c.reportUnexportedConflicts(&log); err != nil {
 				return err
 			}
@@ -93,8 +93,8 @@ func (c *crossCheck) reportUnexportedConflicts(l *unexportedProofScan) (err erro
 	if f := &l.forks; f.count > 0 {
 		c.markForked(f.b.signerLog(), f.b.Index)
 		o := NewObservation(Fork, f.b.Party, f.b.Index,
-			fmt.Sprintf("%s signed two trees of size %d (%s and %s; %d such in all)",
-				f.b.Party, f.b.Index+1, c.describeSignature(&f.a), c.describeSignature(&f.b), f.count))
+			"%s signed two trees of size %d (%s and %s; %d such in all)",
+			f.b.Party, f.b.Index+1, c.describeSignature(&f.a), c.describeSignature(&f.b), f.count)
 		if o.Proof, err = c.writeForkProofBeyondExports(&f.a, &f.b); err != nil {
 			return err
 		}
@@ -102,9 +102,9 @@ func (c *crossCheck) reportUnexportedConflicts(l *unexportedProofScan) (err erro
 	}
 	if f := &l.back; f.count > 0 {
 		c.addObservation(NewObservation(TimeContradiction, f.b.Party, f.b.Index,
-			fmt.Sprintf("%s signed that this entry is of %s, and that entry %d before it is of %s, %s later (%s and %s; %d such in all)",
-				f.b.Party, human.Time(f.b.Time), f.a.Index, human.Time(f.a.Time), human.Duration(f.a.Time-f.b.Time),
-				c.describeSignature(&f.b), c.describeSignature(&f.a), f.count)))
+			"%s signed that this entry is of %s, and that entry %d before it is of %s, %s later (%s and %s; %d such in all)",
+			f.b.Party, human.Time(f.b.Time), f.a.Index, human.Time(f.a.Time), human.Duration(f.a.Time-f.b.Time),
+			c.describeSignature(&f.b), c.describeSignature(&f.a), f.count))
 	}
 	return nil
 }
@@ -143,7 +143,7 @@ func (c *crossCheck) describeSignature(p *heldProof) string {
 	}
 	what := map[proofKind]string{tenderProof: "its tender", receiptProof: "its receipt",
 		witnessProof: "its checkpoint", anchorProof: "its checkpoint in an anchor"}[p.Kind]
-	return fmt.Sprintf("%s is in entry %d of %s", what, p.Own, c.logs[p.Holder].export.Head.Party)
+	return fmt.Sprintf("%s is in entry %d of %s", what, p.Own, c.logs[p.Holder].Party)
 }
 
 // checkKeyInForce reports a peer that logged and tendered a statement under an officer's key that
@@ -156,9 +156,9 @@ func (j *logAudit) checkKeyInForce(it *item, c *hotline.Received) {
 	f := &it.facts
 	h, number := &f.st.Header, f.sender.Sent.Directory
 	j.addObservation(NewObservation(KeyNotInForce, h.From, f.place.index,
-		fmt.Sprintf("statement %s, logged at %s, bears the signature of %s, and directory %d of %s says that the key is not in force (%s; the tender is in entry %d of %s)",
-			f.st.ID.Short(), human.Time(f.sender.Time), j.nameOfAuthorNotInForce(f), number, h.From, c.Code,
-			it.Index, j.export.Head.Party)))
+		"statement %s, logged at %s, bears the signature of %s, and directory %d of %s says that the key is not in force (%s; the tender is in entry %d of %s)",
+		f.st.ID.Short(), human.Time(f.sender.Time), j.nameOfAuthorNotInForce(f), number, h.From, c.Code,
+		it.Index, j.Party))
 }
 
 // nameOfAuthorNotInForce returns the role name of a statement's first author whose key was not in
@@ -179,7 +179,7 @@ func (j *logAudit) nameOfAuthorNotInForce(f *facts) string {
 // opened. Partial exports are skipped, because they may hide the opening entry.
 func (j *logAudit) recordUnopenedCase(it *item) {
 	st := it.facts.st
-	if st == nil || st.Header.Case == nil || st.Header.Case.Party != j.export.Head.Party ||
+	if st == nil || st.Header.Case == nil || st.Header.Case.Party != j.Party ||
 		j.export.Head.Kind != export.Full ||
 		j.stopped {
 		return
@@ -197,7 +197,7 @@ func (j *logAudit) recordUnopenedCase(it *item) {
 func (c *crossCheck) reportReceiptInUnopenedCase(of *logAudit, self hotline.Party, p *proof) {
 	if p.Kind == receiptProof && of.unopened.Party != "" && p.Case == of.unopened.Key() {
 		of.addObservation(NewObservation(OpeningNotInLog, p.Party, p.Index,
-			fmt.Sprintf("%s signed that it received %s %s in case %s, which it opened; no entry before opens that case (the signature is in entry %d of %s)",
-				p.Party, p.What, p.Statement.Short(), of.unopened, p.Own, self)))
+			"%s signed that it received %s %s in case %s, which it opened; no entry before opens that case (the signature is in entry %d of %s)",
+			p.Party, p.What, p.Statement.Short(), of.unopened, p.Own, self))
 	}
 }

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"iter"
-	"strings"
+	"slices"
 
 	"example.org/hotline/hotline"
 )
@@ -137,12 +137,9 @@ func (r *Report) Verdicts() iter.Seq2[Verdict, error] {
 
 // setDerivedFields sets the fields that follow from the stored ones.
 func (v *Verdict) setDerivedFields() {
-	v.Duty, v.Role, v.Section = v.Class.String(), verdictRoleOfDuty(v.Class), "6.3"
+	v.Duty, v.Role, v.Section = DebtorDutyClass(v).String(), verdictRoleOfDuty(v.Class), "6.3"
 	if !v.Subject.IsZero() {
 		v.Statement = v.Subject.String()
-	}
-	if owed := awaits[v.Class]; owed != 0 {
-		v.Duty = owed.String()
 	}
 	if v.Outcome == DoneLate {
 		v.Late = v.Ended - v.Due
@@ -197,11 +194,11 @@ func (v *Verdict) describe() string {
 
 // CompareVerdicts orders verdicts by deadline, then by party.
 func CompareVerdicts(a, b *Verdict) int {
-	return cmp.Or(cmp.Compare(a.Due, b.Due), strings.Compare(string(a.Party), string(b.Party)),
-		strings.Compare(string(a.Log), string(b.Log)),
+	return cmp.Or(cmp.Compare(a.Due, b.Due), cmp.Compare(a.Party, b.Party),
+		cmp.Compare(a.Log, b.Log),
 		cmp.Compare(a.Generation, b.Generation), cmp.Compare(a.OpenedBy, b.OpenedBy),
 		cmp.Compare(a.Said, b.Said), cmp.Compare(a.Class, b.Class),
-		strings.Compare(string(a.Peer), string(b.Peer)), strings.Compare(string(a.Subject[:]), string(b.Subject[:])),
+		cmp.Compare(a.Peer, b.Peer), slices.Compare(a.Subject[:], b.Subject[:]),
 		cmp.Compare(a.Seat, b.Seat))
 }
 

@@ -15,7 +15,7 @@ import (
 func (j *logAudit) verifyCosignedCheckpoint() error {
 	x := j.export
 	if x.Cosigned == nil {
-		return j.addWitnessCaveats()
+		return nil
 	}
 	var c tlog.Checkpoint
 	var err error
@@ -56,14 +56,14 @@ func (j *logAudit) verifyCosignedCheckpoint() error {
 	j.log.Cosigned = c.Size
 	j.addWitnesses(both)
 	j.cosignatures = j.docs.witnessPartiesAndTimes(found)
-	return j.addWitnessCaveats()
+	return nil
 }
 
 // peerDirectories returns the directories of the other parties in the log, the newest of each
 // first: a witness may have new keys since it cosigned.
 func (j *logAudit) peerDirectories() (list []*hotline.SignedDirectory) {
 	for p, directories := range j.docs.directories {
-		if p != j.export.Head.Party {
+		if p != j.Party {
 			directories = slices.Clone(directories)
 			slices.Reverse(directories)
 			list = append(list, directories...)
@@ -75,10 +75,11 @@ func (j *logAudit) peerDirectories() (list []*hotline.SignedDirectory) {
 // addWitnesses adds the witnesses of the log. A party counts once, and only if both keys of one
 // of its directories have signed.
 func (j *logAudit) addWitnesses(list []hotline.Cosigned) {
+	convention := j.docs.newestConvention()
 	for _, c := range list {
 		j.log.Witnesses = append(j.log.Witnesses, Witness{Party: c.Party, Seconds: c.Seconds,
-			Independent: len(j.conventionMembers()) > 2 && c.Party != j.export.Head.With && !j.concerned[c.Party],
-			Observer:    j.isObserver(c.Party)})
+			Independent: len(convention.Parties) > 2 && c.Party != j.export.Head.With && !j.concerned[c.Party],
+			Observer:    convention.Observes(c.Party)})
 	}
 }
 
@@ -94,39 +95,28 @@ func uniqueWitnessKeys(directories []*hotline.SignedDirectory) (list []tlog.Cosi
 	return list
 }
 
-// conventionMembers returns the members of the newest convention in the log.
-func (j *logAudit) conventionMembers() []hotline.Member {
-	if list := j.docs.conventions; len(list) > 0 {
-		return list[len(list)-1].Parties
-	}
-	return nil
-}
-
-// isObserver reports whether a party is an observer by the newest convention in the log. An
-// observer is independent of every pair (SPEC §7.8).
-func (j *logAudit) isObserver(p hotline.Party) bool {
-	return slices.ContainsFunc(j.conventionMembers(), func(m hotline.Member) bool {
-		return m.Party == p && !m.Type().May(hotline.ActSpeak)
-	})
+// newestConvention returns the newest convention in the log. There is one once the checkpoint has
+// been verified.
+func (c *documents) newestConvention() *hotline.SignedConvention {
+	return c.conventions[len(c.conventions)-1]
 }
 
 // addWitnessCaveats records which part of the log no independent witness has cosigned.
-func (j *logAudit) addWitnessCaveats() error {
+func (j *logAudit) addWitnessCaveats() {
 	independent := slices.ContainsFunc(j.log.Witnesses, func(w Witness) bool { return w.Independent })
 	switch {
-	case len(j.conventionMembers()) == 2:
+	case len(j.docs.newestConvention().Parties) == 2:
 		j.addCaveat(unwitnessed,
 			"that the log of %s was not rewritten as a whole: in a convention of two parties no independent witness exists",
-			j.export.Head.Party)
+			j.Party)
 	case !independent:
 		j.addCaveat(unwitnessed,
 			"that the log of %s was not rewritten as a whole: no independent witness has cosigned it",
-			j.export.Head.Party)
+			j.Party)
 	case j.log.Cosigned < j.log.Size:
 		j.addCaveat(newestUnwitnessed, "%d entries at the end of the log of %s are not cosigned yet",
-			j.log.Size-j.log.Cosigned, j.export.Head.Party)
+			j.log.Size-j.log.Cosigned, j.Party)
 	}
-	return nil
 }
 
 // collectWitnessedHeads records as proofs the checkpoints of other logs that an entry lists as

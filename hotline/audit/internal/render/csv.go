@@ -20,21 +20,18 @@ var Tables = []string{"statements", "chronology", "verdicts", "observations"}
 // milliseconds; a value that the exports do not show is empty. A cell that a spreadsheet could read
 // as a formula begins with an apostrophe.
 func WriteCSV(r *judge.Report, w io.Writer, what string) error {
-	out := csv.NewWriter(w)
-	out.UseCRLF = true
-	var err error
 	switch what {
 	case "statements":
-		err = writeCSVRows(out, "id,kind,status,precedence,case,from,to,sequence,generation,tendered_as,tendered,received,acknowledged,rejected",
+		return writeCSVTable(w, "id,kind,status,precedence,case,from,to,sequence,generation,tendered_as,tendered,received,acknowledged,rejected",
 			r.Statements(), statementCells)
 	case "chronology":
-		err = writeCSVRows(out, "time,party,generation,entry,type,kind,peer,statement,case,status,routine,text",
+		return writeCSVTable(w, "time,party,generation,entry,type,kind,peer,statement,case,status,routine,text",
 			r.Chronology(), eventCells)
 	case "verdicts":
-		err = writeCSVRows(out, "party,log,generation,duty,role,section,peer,case,statement,status,precedence,opened,opened_by,due,outcome,overdue,said,ended,entry,"+
+		return writeCSVTable(w, "party,log,generation,duty,role,section,peer,case,statement,status,precedence,opened,opened_by,due,outcome,overdue,said,ended,entry,"+
 			"late_ms,reason,reason_entry,awaited_by,awaited_outcome,differs,text", r.Verdicts(), verdictCells)
 	case "observations":
-		err = writeCSVRows(out, "class,code,section,party,other,entry,status,due,done,text",
+		return writeCSVTable(w, "class,code,section,party,other,entry,status,due,done,text",
 			func(yield func(judge.Observation, error) bool) {
 				for _, o := range r.Observations {
 					if !yield(o, nil) {
@@ -42,17 +39,13 @@ func WriteCSV(r *judge.Report, w io.Writer, what string) error {
 					}
 				}
 			}, observationCells)
-	default:
-		return fmt.Errorf("there is no table %q: choose one of %s", what, strings.Join(Tables, ", "))
 	}
-	if err != nil {
-		return err
-	}
-	out.Flush()
-	return out.Error()
+	return fmt.Errorf("there is no table %q: choose one of %s", what, strings.Join(Tables, ", "))
 }
 
-func writeCSVRows[T any](out *csv.Writer, head string, all iter.Seq2[T, error], cells func(*T) []string) error {
+func writeCSVTable[T any](w io.Writer, head string, all iter.Seq2[T, error], cells func(*T) []string) error {
+	out := csv.NewWriter(w)
+	out.UseCRLF = true
 	if err := out.Write(strings.Split(head, ",")); err != nil {
 		return err
 	}
@@ -68,7 +61,8 @@ func writeCSVRows[T any](out *csv.Writer, head string, all iter.Seq2[T, error], 
 			return err
 		}
 	}
-	return nil
+	out.Flush()
+	return out.Error()
 }
 
 func statementCells(s *judge.Statement) []string {

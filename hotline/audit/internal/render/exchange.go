@@ -10,13 +10,11 @@ import (
 
 // WriteCrossCheck writes the exchanges and gaps as text.
 func WriteCrossCheck(r *judge.Report, w io.Writer, how Text) error {
-	lead, err := newHeadline(r)
+	b := bufio.NewWriter(w)
+	lead, err := writeHeadline(r, b)
 	if err != nil {
 		return err
 	}
-	b := bufio.NewWriter(w)
-	fmt.Fprintln(b, Disclaimer)
-	lead.write(b)
 	fmt.Fprintf(b, "\nWhat passed between two parties, held against the logs of both (SPEC §8): found / all\n")
 	if len(r.Exchanges) == 0 {
 		fmt.Fprintln(b, "  nothing: the logs of two parties are needed")

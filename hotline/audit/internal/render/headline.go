@@ -89,8 +89,13 @@ func (h *headline) sentences(b *codebook.Book) []string {
 	return list
 }
 
-// write prints the headline as a paragraph, in English.
-func (h *headline) write(w io.Writer) {
+// writeHeadline begins a text report with the disclaimer and the headline, in English.
+func writeHeadline(r *judge.Report, w io.Writer) (*headline, error) {
+	h, err := newHeadline(r)
+	if err != nil {
+		return nil, err
+	}
 	sentences := h.sentences(codebook.Open(codebook.English))
-	fmt.Fprintf(w, "\n%s\n", noIsolates.Replace(strings.Join(sentences, "\n")))
+	fmt.Fprintf(w, "%s\n\n%s\n", Disclaimer, noIsolates.Replace(strings.Join(sentences, "\n")))
+	return h, nil
 }

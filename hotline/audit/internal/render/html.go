@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"html/template"
 	"io"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -73,16 +74,11 @@ func WriteHTMLReport(r *judge.Report, w io.Writer, language codebook.Language) e
 	words := translator{codebook.Open(language)}
 	p := &htmlReport{Report: r, Language: language, Direction: language.Direction(), Notices: words.book.Notice(),
 		tr: words}
-	for i := range r.Logs {
-		l := &r.Logs[i]
-		if n := len(p.Parties); n == 0 || p.Parties[n-1] != l.Party {
-			p.Parties = append(p.Parties, l.Party)
-		}
-		if l.First != 0 && (p.First == 0 || l.First < p.First) {
-			p.First = l.First
-		}
-		p.Last = max(p.Last, l.Last)
+	for _, l := range r.Logs {
+		p.Parties = append(p.Parties, l.Party)
 	}
+	p.Parties = slices.Compact(p.Parties)
+	p.First, p.Last = r.TimeSpan()
 	lead, err := newHeadline(r)
 	if err != nil {
 		return err
@@ -163,14 +159,12 @@ func (p *htmlReport) RungsByStatus() []tally.StatusPart[judge.Rung] {
 }
 
 // formatValueTruncated returns a value as text of at most MaxPageText characters.
-func formatValueTruncated(v any) string { return truncateString(fmt.Sprint(v), MaxPageText) }
-
-func truncateString(s string, limit int) string {
-	n := utf8.RuneCountInString(s)
-	if n <= limit {
-		return s
+func formatValueTruncated(v any) string {
+	s := fmt.Sprint(v)
+	if over := utf8.RuneCountInString(s) - MaxPageText; over > 0 {
+		return fmt.Sprintf("%s… (+%d)", string([]rune(s)[:MaxPageText]), over)
 	}
-	return fmt.Sprintf("%s… (+%d)", string([]rune(s)[:limit]), n-limit)
+	return s
 }
 
 // shortID abbreviates an id for display. In a case's PARTY/ID it keeps the party.

@@ -184,19 +184,17 @@ func (s *summary) countLatenessDoubt(text string, v *judge.Verdict, log hotline.
 
 // storeSortedRowsInReport sorts the summary's rows and stores them in the HTML report.
 func (s *summary) storeSortedRowsInReport(p *htmlReport) {
-	p.Warnings = s.warned.Values()
-	slices.SortFunc(p.Warnings, func(a, b warningRow) int {
+	p.Warnings = s.warned.Sorted(func(a, b warningRow) int {
 		return cmp.Or(tally.CompareStatus(a.Status, b.Status), cmp.Compare(a.First, b.First),
 			cmp.Compare(a.From, b.From),
 			cmp.Compare(a.To, b.To))
 	})
-	p.Lapses = slices.DeleteFunc(s.late.Values(), func(l lapseRow) bool { return l.Missed == 0 })
-	slices.SortFunc(p.Lapses, func(a, b lapseRow) int {
+	p.Lapses = s.late.Sorted(func(a, b lapseRow) int {
 		return cmp.Or(tally.CompareStatus(a.Status, b.Status), cmp.Compare(a.Party, b.Party),
 			cmp.Compare(a.Duty, b.Duty))
 	})
-	p.Questions = s.questions.Values()
-	slices.SortFunc(p.Questions, func(a, b latenessDoubt) int {
+	p.Lapses = slices.DeleteFunc(p.Lapses, func(l lapseRow) bool { return l.Missed == 0 })
+	p.Questions = s.questions.Sorted(func(a, b latenessDoubt) int {
 		return cmp.Or(tally.CompareStatus(a.Status, b.Status), cmp.Compare(a.Text, b.Text),
 			cmp.Compare(a.Party, b.Party),
 			cmp.Compare(a.Log, b.Log), cmp.Compare(a.Duty, b.Duty))
@@ -272,8 +270,7 @@ func (p *htmlReport) fillLineTestTable() error {
 			g.since = 0
 		}
 	}
-	p.Lines = lines.Values()
-	slices.SortFunc(p.Lines, func(a, b lineOutage) int {
+	p.Lines = lines.Sorted(func(a, b lineOutage) int {
 		return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To))
 	})
 	p.GroupsMore += truncateList(&p.Lines, MaxPageGroups)

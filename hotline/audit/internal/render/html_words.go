@@ -19,8 +19,8 @@ func (w translator) templateFuncs() template.FuncMap {
 		"say": w.translateAuditText, "word": w.translateCode, "mark": w.statusBadge, "span": w.renderDuration,
 		"bound": w.renderMaxDuration, "list": w.renderPartyList,
 		"text": formatValueTruncated, "id": shortID, "instant": formatRFC3339,
-		"date": human.Day, "clock": timeOfDay, "fixed": func(name string) string { return w.book.Fixed(name) },
-		"label": func(name string) string { return w.book.Label(name) }, "plain": w.renderCode,
+		"date": human.Day, "clock": timeOfDay, "fixed": w.book.Fixed,
+		"label": w.book.Label, "plain": w.renderCode,
 		"reached": w.renderAlertShareAndDelay, "notice": escapeCodebookText, "question": w.renderLatenessDoubt,
 		"limit": func(l caveatRow) template.HTML {
 			return w.translateText("limit", string(l.Question), "parties", w.renderParties(l.Parties))

@@ -3,8 +3,6 @@ package render
 import (
 	"bufio"
 	"cmp"
-	"encoding/csv"
-	"errors"
 	"fmt"
 	"io"
 	"iter"
@@ -12,17 +10,10 @@ import (
 	"slices"
 	"strings"
 
-	"example.org/hotline/hotline/audit/internal/export"
 	"example.org/hotline/hotline/audit/internal/human"
 	"example.org/hotline/hotline/audit/internal/judge"
 	"example.org/hotline/hotline/audit/internal/tally"
 )
-
-// WriteReviewJSON writes the review as one JSON object.
-func WriteReviewJSON(s *tally.Review, w io.Writer) error {
-	_, err := w.Write(export.IndentedJSON(s))
-	return err
-}
 
 // WriteReview writes the review as text, with one table for each article.
 func WriteReview(s *tally.Review, w io.Writer, how Text) error {
@@ -179,21 +170,17 @@ type reviewLine struct {
 // line for each article, with 0 duties if its log shows so, and with empty cells if the exports do
 // not show its duties. If there are requests, they add lines and columns at the end.
 func WriteReviewCSV(s *tally.Review, w io.Writer) error {
-	out := csv.NewWriter(w)
-	out.UseCRLF = true
 	head, added := reviewColumns, 0
 	if s.Requests != nil {
 		head, added = head+","+requestColumns, strings.Count(requestColumns, ",")+1
 	}
-	err := writeCSVRows(out, head, reviewCSVLines(s), func(l *reviewLine) []string {
+	return writeCSVTable(w, head, reviewCSVLines(s), func(l *reviewLine) []string {
 		if g := l.requests; g != nil {
 			line := []string{requestsTitle, "", g.Status, string(g.Party), string(g.Asker), "", "yes"}
 			return slices.Concat(line, make([]string, dutyColumns), requestCells(g))
 		}
 		return append(l.cells(), make([]string, added)...)
 	})
-	out.Flush()
-	return errors.Join(err, out.Error())
 }
 
 func reviewCSVLines(s *tally.Review) iter.Seq2[reviewLine, error] {

@@ -12,8 +12,8 @@ import (
 	"example.org/hotline/hotline/audit/internal/tally"
 )
 
-// WriteStatisticsJSON writes the statistics as one JSON object.
-func WriteStatisticsJSON(s *tally.Statistics, w io.Writer) error {
+// WriteCountsJSON writes statistics or a review as one JSON object.
+func WriteCountsJSON[T tally.Statistics | tally.Review](s *T, w io.Writer) error {
 	_, err := w.Write(export.IndentedJSON(s))
 	return err
 }

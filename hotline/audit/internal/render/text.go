@@ -62,14 +62,13 @@ func (t Text) statusPrefix(status string) string {
 	return m.Sign + " " + status + " "
 }
 
-// WriteOverview writes the text report up to and including the heading of the chronology.
-func WriteOverview(r *judge.Report, b *bufio.Writer, how Text) error {
-	lead, err := newHeadline(r)
+// WriteTextReport writes the whole report as text.
+func WriteTextReport(r *judge.Report, w io.Writer, how Text) error {
+	b := bufio.NewWriter(w)
+	lead, err := writeHeadline(r, b)
 	if err != nil {
 		return err
 	}
-	fmt.Fprintln(b, Disclaimer)
-	lead.write(b)
 	if r.Pinned {
 		fmt.Fprintf(b, "\nConvention %s, as demanded.\n", r.Convention)
 	} else {
@@ -90,7 +89,13 @@ func WriteOverview(r *judge.Report, b *bufio.Writer, how Text) error {
 		}
 	}
 	fmt.Fprintf(b, "\nChronology (UTC)\n")
-	return nil
+	for e, err := range r.Chronology() {
+		if err != nil {
+			return err
+		}
+		WriteEvent(b, &e, how)
+	}
+	return b.Flush()
 }
 
 // WriteEvent writes one line of the chronology. It skips routine events unless how.All is set.
@@ -210,13 +215,11 @@ func writeStatement(b *bufio.Writer, s *judge.Statement, how Text) {
 // WriteDossierObservations writes the observations.txt of a dossier: headline, logs, observations
 // and caveats.
 func WriteDossierObservations(r *judge.Report, w io.Writer) error {
-	lead, err := newHeadline(r)
+	b := bufio.NewWriter(w)
+	lead, err := writeHeadline(r, b)
 	if err != nil {
 		return err
 	}
-	b := bufio.NewWriter(w)
-	fmt.Fprintln(b, Disclaimer)
-	lead.write(b)
 	writeAuditedLogSummaries(r, b)
 	writeObservations(r, b, lead, Text{})
 	writeOverdueDisagreements(r, b)

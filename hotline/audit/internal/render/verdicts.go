@@ -30,59 +30,53 @@ func writeFloods(r *judge.Report, w io.Writer, how Text) {
 	}
 }
 
+// WriteVerdicts writes the verdicts that keep accepts, and the floods, as text. A nil keep accepts
+// all.
+func WriteVerdicts(r *judge.Report, w io.Writer, how Text, keep func(*judge.Verdict) bool) error {
+	b := bufio.NewWriter(w)
+	if err := writeVerdictList(r, b, how, Filter(r.VerdictsWithFloods(), keep)); err != nil {
+		return err
+	}
+	writeFloods(r, b, how)
+	return b.Flush()
+}
+
 // WriteDossierVerdicts writes the verdicts.txt of a dossier. It leaves out floods, because earlier
 // releases check dossiers too, byte for byte.
 func WriteDossierVerdicts(r *judge.Report, w io.Writer, keep func(*judge.Verdict) bool) error {
-	list := NewVerdictList(w, Text{All: true})
-	for v, err := range Filter(r.Verdicts(), keep) {
-		if err != nil {
+	b := bufio.NewWriter(w)
+	if err := writeVerdictList(r, b, Text{All: true}, Filter(r.Verdicts(), keep)); err != nil {
+		return err
+	}
+	return b.Flush()
+}
+
+// writeVerdictList writes duties one by one, then the totals and the caveats. Routine duties are
+// only counted, unless how.All is set.
+func writeVerdictList(r *judge.Report, b *bufio.Writer, how Text, list iter.Seq2[judge.Verdict, error]) error {
+	fmt.Fprintln(b, Disclaimer)
+	fmt.Fprintf(b, "\nDuties in the order of their deadlines (SPEC §6.3; times are UTC, by the log that is named; a provable interval rests on signatures of other parties, SPEC §7.10)\n")
+	shown, routine := 0, 0
+	for v, err := range list {
+		switch {
+		case err != nil:
 			return err
+		case !how.All && v.Routine():
+			routine++
+		default:
+			shown++
+			writeVerdict(b, &v, how)
 		}
-		list.Add(&v)
 	}
-	list.writeFooter(r)
-	return list.out.Flush()
-}
-
-// verdictList prints duties one by one, and counts the routine ones that it leaves out.
-type verdictList struct {
-	out            *bufio.Writer
-	how            Text
-	shown, routine int
-}
-
-func NewVerdictList(w io.Writer, how Text) *verdictList {
-	l := &verdictList{out: bufio.NewWriter(w), how: how}
-	fmt.Fprintln(l.out, Disclaimer)
-	fmt.Fprintf(l.out, "\nDuties in the order of their deadlines (SPEC §6.3; times are UTC, by the log that is named; a provable interval rests on signatures of other parties, SPEC §7.10)\n")
-	return l
-}
-
-func (l *verdictList) Add(v *judge.Verdict) {
-	if !l.how.All && v.Routine() {
-		l.routine++
-		return
+	if shown == 0 {
+		fmt.Fprintln(b, "  none")
 	}
-	l.shown++
-	writeVerdict(l.out, v, l.how)
-}
-
-func (l *verdictList) writeFooter(r *judge.Report) {
-	if l.shown == 0 {
-		fmt.Fprintln(l.out, "  none")
+	if routine > 0 {
+		fmt.Fprintf(b, "  and %d clocks of the line, which --all shows\n", routine)
 	}
-	if l.routine > 0 {
-		fmt.Fprintf(l.out, "  and %d clocks of the line, which --all shows\n", l.routine)
-	}
-	writeIntervalSummary(r, l.out)
-	writeCaveats(r, l.out)
-}
-
-// WriteFooterAndFloods writes the totals, the caveats and the floods, and flushes the output.
-func (l *verdictList) WriteFooterAndFloods(r *judge.Report) error {
-	l.writeFooter(r)
-	writeFloods(r, l.out, l.how)
-	return l.out.Flush()
+	writeIntervalSummary(r, b)
+	writeCaveats(r, b)
+	return nil
 }
 
 func writeVerdict(b *bufio.Writer, v *judge.Verdict, how Text) {

@@ -72,8 +72,7 @@ func CountRequests(r *judge.Report, from, until hotline.Time, limit uint64) (*Re
 		return nil, nil
 	}
 	order := hotline.FactCodes["request"]
-	out.Counts = groups.Values()
-	slices.SortFunc(out.Counts, func(a, b RequestCount) int {
+	out.Counts = groups.Sorted(func(a, b RequestCount) int {
 		return cmp.Or(CompareStatus(a.Status, b.Status), cmp.Compare(a.Party, b.Party), cmp.Compare(a.Asker, b.Asker),
 			cmp.Compare(slices.Index(order, a.Request), slices.Index(order, b.Request)))
 	})
@@ -130,5 +129,8 @@ func CountRequestsToParty(r *judge.Report, p hotline.Party,
 			g.Count++
 		}
 	}
-	return slices.SortedFunc(slices.Values(groups.Values()), hotline.RecordedRequests.Compare), nil
+	if len(groups.list) == 0 {
+		return nil, nil
+	}
+	return groups.Sorted(hotline.RecordedRequests.Compare), nil
 }

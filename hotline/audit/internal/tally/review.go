@@ -3,7 +3,6 @@ package tally
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit/internal/export"
@@ -144,8 +143,8 @@ type reviewCounter struct {
 	whole       map[hotline.Party]bool // the exports show every entry of the party in the period
 }
 
-// NewReviewCounter returns a counter for the duties with a deadline in [from, until).
-func NewReviewCounter(r *judge.Report, from, until hotline.Time) *reviewCounter {
+// NewReview counts the duties with a deadline in [from, until), grouped by article.
+func NewReview(r *judge.Report, articles []Article, from, until hotline.Time) (*Review, error) {
 	c := &reviewCounter{from: from, until: until, keys: Groups[reviewKey]{limit: MaxDirections},
 		delays: newDelays(r.TempDir()), whole: map[hotline.Party]bool{},
 		review: &Review{Convention: r.Convention, Pinned: r.Pinned, From: human.Day(from), To: human.Day(until),
@@ -153,11 +152,14 @@ func NewReviewCounter(r *judge.Report, from, until hotline.Time) *reviewCounter 
 	for _, p := range c.review.Parties {
 		c.whole[p.Party] = p.Shown == ShownWhole
 	}
-	return c
-}
-
-// Finish returns the review, with the counts grouped by article.
-func (c *reviewCounter) Finish(articles []Article) (*Review, error) {
+	for v, err := range r.Verdicts() {
+		if err == nil {
+			err = c.add(&v)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
 	s := c.review
 	err := c.delays.visitPercentilesByGroup(1, []uint64{50, 100}, func(n uint64, values []hotline.Time) {
 		c.counts[n].MedianDelay, c.counts[n].LongestDelay = values[0], values[1]
@@ -166,6 +168,9 @@ func (c *reviewCounter) Finish(articles []Article) (*Review, error) {
 		if len(a.Duties) > 0 {
 			s.Articles = append(s.Articles, c.buildArticleReview(a, s.Parties))
 		}
+	}
+	if err == nil {
+		s.Requests, err = CountRequests(r, from, until, MaxDirections)
 	}
 	return s, err
 }
@@ -177,8 +182,8 @@ func dutiesWithoutArticle(articles []Article) []hotline.Duty {
 	})
 }
 
-// Add counts a duty, unless it is outside the period or not one of ReviewDuties.
-func (c *reviewCounter) Add(v *judge.Verdict) error {
+// add counts a duty, unless it is outside the period or not one of ReviewDuties.
+func (c *reviewCounter) add(v *judge.Verdict) error {
 	if v.Due < c.from || v.Due >= c.until || !slices.Contains(ReviewDuties, judge.DebtorDutyClass(v)) {
 		return nil
 	}
@@ -238,16 +243,15 @@ func (c *reviewCounter) buildArticleReview(a Article, parties []Coverage) Articl
 			continue
 		}
 		if g.InTime+g.Late+g.NotDone > 0 {
-			share := onTimePermille(g.InTime, g.Late, g.NotDone)
-			g.OnTimePermille = &share
+			g.OnTimePermille = new(onTimePermille(g.InTime, g.Late, g.NotDone))
 		}
 		out.Counts, counted[g.Party] = append(out.Counts, *g), true
 	}
 	slices.SortFunc(out.Counts, func(a, b ReviewCount) int {
 		return cmp.Or(CompareStatus(a.Status, b.Status),
 			cmp.Compare(slices.Index(out.Duties, a.Duty), slices.Index(out.Duties, b.Duty)),
-			strings.Compare(string(a.Party), string(b.Party)), strings.Compare(string(a.Peer), string(b.Peer)),
-			strings.Compare(string(a.Log), string(b.Log)))
+			cmp.Compare(a.Party, b.Party), cmp.Compare(a.Peer, b.Peer),
+			cmp.Compare(a.Log, b.Log))
 	})
 	// Replies to line tests are judged by the logs of the testing parties, not by the log of the
 	// party that owes them.

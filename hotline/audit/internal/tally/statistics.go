@@ -121,9 +121,7 @@ type LineCount struct {
 // does not grow with the logs.
 func NewStatistics(r *judge.Report) (s *Statistics, err error) {
 	s = &Statistics{Logs: []LogCount{}, Observations: countObservations(r), More: r.MoreProtocol + r.MoreTerms}
-	var first, last hotline.Time
-	for i := range r.Logs {
-		l := &r.Logs[i]
+	for _, l := range r.Logs {
 		n := 0
 		for _, w := range l.Witnesses {
 			if w.Independent {
@@ -131,11 +129,8 @@ func NewStatistics(r *judge.Report) (s *Statistics, err error) {
 			}
 		}
 		s.Logs = append(s.Logs, LogCount{l.Party, l.Generation, l.Kind, l.With, l.Size, l.Shown, n})
-		if l.First != 0 && (first == 0 || l.First < first) {
-			first = l.First
-		}
-		last = max(last, l.Last)
 	}
+	first, last := r.TimeSpan()
 	s.From, s.To = human.Day(first), human.Day(last)
 	for _, count := range []func(*judge.Report, *Statistics) error{countStatements, countDuties, countLineTests} {
 		if err := count(r, s); err != nil {
@@ -157,11 +152,10 @@ func countObservations(r *judge.Report) []ObservationCount {
 			g.Count++
 		}
 	}
-	slices.SortFunc(groups.list, func(a, b *ObservationCount) int {
+	return groups.Sorted(func(a, b ObservationCount) int {
 		return cmp.Or(cmp.Compare(a.Party, b.Party), cmp.Compare(a.Other, b.Other), cmp.Compare(a.Code, b.Code),
 			CompareStatus(a.Status, b.Status))
 	})
-	return groups.Values()
 }
 
 func countStatements(r *judge.Report, s *Statistics) error {
@@ -183,12 +177,11 @@ func countStatements(r *judge.Report, s *Statistics) error {
 			g.Rejected++
 		}
 	}
-	slices.SortFunc(groups.list, func(a, b *StatementCount) int {
-		return cmp.Or(CompareStatus(a.Status, b.Status), strings.Compare(string(a.From), string(b.From)),
+	s.Statements = groups.Sorted(func(a, b StatementCount) int {
+		return cmp.Or(CompareStatus(a.Status, b.Status), cmp.Compare(a.From, b.From),
 			strings.Compare(a.Kind, b.Kind),
 			comparePrecedence(a.Precedence, b.Precedence))
 	})
-	s.Statements = groups.Values()
 	return nil
 }
 
@@ -223,12 +216,11 @@ func countDuties(r *judge.Report, s *Statistics) error {
 			g.Figures.Percentile95 = &values[1]
 		}
 	})
-	slices.SortFunc(groups.list, func(a, b *DutyCount) int {
-		return cmp.Or(CompareStatus(a.Status, b.Status), strings.Compare(string(a.Party), string(b.Party)),
+	s.Duties = groups.Sorted(func(a, b DutyCount) int {
+		return cmp.Or(CompareStatus(a.Status, b.Status), cmp.Compare(a.Party, b.Party),
 			strings.Compare(a.Duty, b.Duty),
-			strings.Compare(string(a.Role), string(b.Role)), comparePrecedence(a.Precedence, b.Precedence))
+			cmp.Compare(a.Role, b.Role), comparePrecedence(a.Precedence, b.Precedence))
 	})
-	s.Duties = groups.Values()
 	return err
 }
 
@@ -261,15 +253,13 @@ func countLineTests(r *judge.Report, s *Statistics) error {
 	}
 	for _, g := range groups.list {
 		if n := g.Answered + g.Missed; n > 0 {
-			share := g.Answered * 1000 / n
-			g.Availability = &share
+			g.Availability = new(g.Answered * 1000 / n)
 		}
 	}
-	slices.SortFunc(groups.list, func(a, b *LineCount) int {
-		return cmp.Or(strings.Compare(string(a.From), string(b.From)), strings.Compare(string(a.To), string(b.To)),
+	s.Lines = groups.Sorted(func(a, b LineCount) int {
+		return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To),
 			CompareStatus(a.Status, b.Status))
 	})
-	s.Lines = groups.Values()
 	return nil
 }
 
@@ -299,11 +289,13 @@ func (g *Groups[T]) Get(key T) (*T, uint64) {
 	return g.list[n], n
 }
 
-func (g *Groups[T]) Values() []T {
+// Sorted returns copies of the rows, in the order of compare. The result is never nil.
+func (g *Groups[T]) Sorted(compare func(a, b T) int) []T {
 	list := make([]T, 0, len(g.list))
 	for _, v := range g.list {
 		list = append(list, *v)
 	}
+	slices.SortFunc(list, compare)
 	return list
 }
 
