@@ -124,8 +124,8 @@ func (g *Guard) checkLogExtendsHeads() error {
 				"this log has %d entries of generation %d, but %s holds a signed head of %d entries of generation %d: nothing is signed here",
 				size, generation, p, h.Size, h.Generation)
 		case g.Store.Size() < h.Size:
-			return hotline.Refuse(hotline.CodeBehind,
-				"the ledger files end before the head of %d entries that %s holds: nothing is signed here", h.Size, p)
+			// Nothing is lost: the state came as a snapshot, and the files follow it.
+			return hotline.Refuse(hotline.CodeBusy, "this node is still fetching its group's log: ask again in a moment")
 		}
 		if root, err := g.Store.RootAt(h.Size); err != nil || !slices.Equal(root[:], h.Root) {
 			return hotline.Refuse(hotline.CodeBehind,
