@@ -68,10 +68,10 @@ func (b Build) String() string {
 	return fmt.Sprintf("%s (commit %.12s, %s)", b.Version, b.Commit, b.Date)
 }
 
-// Suites formats the list of suites up to newest, as in "suites 1, 2".
-func Suites(newest uint64) string {
+// FormatSuiteList formats the list of suites up to maxSuite, as in "suites 1, 2".
+func FormatSuiteList(maxSuite uint64) string {
 	text := "suites 1"
-	for s := uint64(Suite2); s <= min(newest, 99); s++ {
+	for s := uint64(Suite2); s <= min(maxSuite, 99); s++ {
 		// The loop is capped, because another program may claim any suite number.
 		text += fmt.Sprintf(", %d", s)
 	}

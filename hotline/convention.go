@@ -278,7 +278,7 @@ func (c *Convention) Validate() error {
 	case c.Version > 1 && c.Previous == ID{}:
 		return Refuse(CodeDocument, "version %d does not name its previous version", c.Version)
 	case c.Suite < Suite1 || c.Suite > MaxSuite:
-		return Refuse(CodeDocument, "suite %d is unknown: this program speaks %s", c.Suite, Suites(MaxSuite))
+		return Refuse(CodeDocument, "suite %d is unknown: this program speaks %s", c.Suite, FormatSuiteList(MaxSuite))
 	case c.ValidFrom <= 0 || c.ValidFrom > LastTime || c.Overlap < 0 || c.Overlap > 90*day:
 		return Refuse(CodeDocument, "valid-from must be positive and at most %d, and overlap 0 to 90 days", LastTime)
 	case len(c.Parties) < 2 || len(c.Parties) > MaxParties:
@@ -331,12 +331,12 @@ func (c *Convention) checkTexts() error {
 }
 
 // checkDecisionTexts checks the decision questions and the always-notifiable items.
-func checkDecisionTexts(questions, always []string) error {
+func checkDecisionTexts(questions, alwaysNotifiable []string) error {
 	for _, list := range []struct {
 		name  string
 		texts []string
 		most  int
-	}{{"question", questions, 500}, {"always-notifiable item", always, 200}} {
+	}{{"question", questions, 500}, {"always-notifiable item", alwaysNotifiable, 200}} {
 		for i, text := range list.texts {
 			if text == "" {
 				return Refuse(CodeDocument, "%s %d is empty", list.name, i+1)
@@ -406,14 +406,14 @@ func (c *Convention) WitnessesAmong(p Party, keepsLog func(Party) bool) []Party 
 	return list[:min(len(list), int(c.Witnesses))]
 }
 
-// Demands reports whether member m must sign the convention version after c, because m is new or
+// Demands reports whether a member must sign the convention version after c, because it is new or
 // its root key or observer status changes. c is nil before version 1.
-func (c *SignedConvention) Demands(m Member) bool {
+func (c *SignedConvention) Demands(nextVersionSigner Member) bool {
 	if c == nil {
 		return true
 	}
-	old := c.Member(m.Party)
-	return old == nil || old.Root != m.Root || old.Observer != m.Observer
+	old := c.Member(nextVersionSigner.Party)
+	return old == nil || old.Root != nextVersionSigner.Root || old.Observer != nextVersionSigner.Observer
 }
 
 // Reserves reports whether party p made reservation r to the convention.
@@ -432,16 +432,16 @@ type SignedConvention struct {
 
 // ParseConvention decodes a convention version and verifies it against the previous one, which is
 // nil for version 1. The result is cached and shared: do not change it.
-func ParseConvention(raw []byte, before *SignedConvention) (*SignedConvention, error) {
-	return provenConventions.getOrVerify(raw, before, parseConventionUncached)
+func ParseConvention(raw []byte, previous *SignedConvention) (*SignedConvention, error) {
+	return provenConventions.getOrVerify(raw, previous, parseConventionUncached)
 }
 
-func parseConventionUncached(raw []byte, before *SignedConvention) (*SignedConvention, error) {
-	c, st, err := decodeConvention(raw, before)
+func parseConventionUncached(raw []byte, previous *SignedConvention) (*SignedConvention, error) {
+	c, st, err := decodeConvention(raw, previous)
 	if err != nil {
 		return nil, err
 	}
-	if err := c.checkSigners(st, before); err != nil {
+	if err := c.checkSigners(st, previous); err != nil {
 		return nil, err
 	}
 	return c, nil
@@ -449,15 +449,15 @@ func parseConventionUncached(raw []byte, before *SignedConvention) (*SignedConve
 
 // RereadConvention parses a convention version that ParseConvention accepted before, without
 // verifying the signatures again.
-func RereadConvention(raw []byte, before *SignedConvention) (*SignedConvention, error) {
-	if c := provenConventions.find(documentCacheKey(raw, before)); c != nil {
+func RereadConvention(alreadyVerified []byte, previous *SignedConvention) (*SignedConvention, error) {
+	if c := provenConventions.find(documentCacheKey(alreadyVerified, previous)); c != nil {
 		return c, nil
 	}
-	c, _, err := decodeConvention(raw, before)
+	c, _, err := decodeConvention(alreadyVerified, previous)
 	return c, err
 }
 
-func decodeConvention(raw []byte, before *SignedConvention) (*SignedConvention, *Statement, error) {
+func decodeConvention(raw []byte, previous *SignedConvention) (*SignedConvention, *Statement, error) {
 	st, err := Parse(raw)
 	if err != nil {
 		return nil, nil, err
@@ -470,66 +470,66 @@ func decodeConvention(raw []byte, before *SignedConvention) (*SignedConvention, 
 		return nil, nil, err
 	}
 	c := &SignedConvention{Convention: *body.(*Convention), Hash: ID(sha256.Sum256(st.Payload)), Raw: raw}
-	return c, st, c.checkSuccessorOf(before, &st.Header)
+	return c, st, c.checkSuccessorOf(previous, &st.Header)
 }
 
-func (c *SignedConvention) checkSuccessorOf(before *SignedConvention, h *Header) error {
+func (c *SignedConvention) checkSuccessorOf(previous *SignedConvention, h *Header) error {
 	if h.ConventionVersion != c.Version {
 		return Refuse(CodeDocument, "the header has version %d, the convention version %d",
 			h.ConventionVersion, c.Version)
 	}
-	if before == nil {
+	if previous == nil {
 		if c.Version != 1 {
 			return Refuse(CodeNeed, "version %d needs the versions before it: add them", c.Version)
 		}
 		c.ID = c.Hash
 		return nil
 	}
-	c.ID = before.ID
+	c.ID = previous.ID
 	switch {
-	case c.Version <= before.Version:
-		return Refuse(CodeOldNumber, "version %d, but %d is in force", c.Version, before.Version)
-	case h.Convention != before.ID:
+	case c.Version <= previous.Version:
+		return Refuse(CodeOldNumber, "version %d, but %d is in force", c.Version, previous.Version)
+	case h.Convention != previous.ID:
 		return Refuse(CodeConvention, "signed under another convention's id")
-	case c.Version != before.Version+1:
+	case c.Version != previous.Version+1:
 		return Refuse(CodeNeed, "version %d needs version %d", c.Version, c.Version-1)
-	case c.Previous != before.Hash:
+	case c.Previous != previous.Hash:
 		return Refuse(CodeDocument, "version %d follows a different version %d than the one in force",
-			c.Version, before.Version)
-	case c.ValidFrom < before.ValidFrom:
-		return Refuse(CodeDocument, "version %d would be valid before version %d", c.Version, before.Version)
+			c.Version, previous.Version)
+	case c.ValidFrom < previous.ValidFrom:
+		return Refuse(CodeDocument, "version %d would be valid before version %d", c.Version, previous.Version)
 	case slices.ContainsFunc(c.Parties, func(m Member) bool {
-		old := before.Member(m.Party)
+		old := previous.Member(m.Party)
 		return old != nil && (old.Secretariat != m.Secretariat || old.Technical != m.Technical ||
 			old.Adviser != m.Adviser)
 	}):
 		return Refuse(CodeDocument,
 			"a party cannot become a secretariat, technical community or adviser, nor the reverse: "+
 				"let the member join under a new code")
-	case c.Suite < before.Suite:
+	case c.Suite < previous.Suite:
 		return Refuse(CodeDocument, "version %d has suite %d, but version %d has suite %d: keep the suite",
-			c.Version, c.Suite, before.Version, before.Suite)
+			c.Version, c.Suite, previous.Version, previous.Suite)
 	}
-	return c.checkAccession(before)
+	return c.checkAccession(previous)
 }
 
 // checkSigners accepts only the root keys of parties that may sign this version. Version 1 needs
 // all members. A later version needs enough parties of the version before, and every member that is
 // new or has a new root key or role.
-func (c *SignedConvention) checkSigners(st *Statement, before *SignedConvention) error {
+func (c *SignedConvention) checkSigners(st *Statement, previous *SignedConvention) error {
 	byRoot := map[keys.ID]Member{}
 	add := func(m Member) { byRoot[m.Root.ID()] = m }
 	var deciders []Party
 	need := 0
 	for _, m := range c.Parties {
-		if before.Demands(m) {
+		if previous.Demands(m) {
 			add(m)
 		}
 	}
-	if before != nil {
-		deciders, need = before.Deciders(&c.Convention)
+	if previous != nil {
+		deciders, need = previous.Deciders(&c.Convention)
 		for _, p := range deciders {
-			add(*before.Member(p))
+			add(*previous.Member(p))
 		}
 	}
 	signed := map[keys.ID]bool{}
@@ -551,14 +551,14 @@ func (c *SignedConvention) checkSigners(st *Statement, before *SignedConvention)
 		return Refuse(CodeWrongSender, "from is %s, but the first author is %s", st.Header.From, p)
 	}
 	for _, m := range c.Parties {
-		if before.Demands(m) && !signed[m.Root.ID()] {
+		if previous.Demands(m) && !signed[m.Root.ID()] {
 			return Refuse(CodeMissingAuthor,
 				"the signature of %s is missing: a party that is new or has a new root key or role must sign", m.Party)
 		}
 	}
 	count := 0
 	for _, p := range deciders {
-		if signed[before.Member(p).Root.ID()] {
+		if signed[previous.Member(p).Root.ID()] {
 			count++
 		}
 	}

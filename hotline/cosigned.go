@@ -14,14 +14,14 @@ type Cosigned struct {
 	Seconds uint64
 }
 
-// CosignedBy returns the parties that cosigned c in a note, sorted. pages holds the directories of
-// the possible witnesses; a party may have several, but both of its keys must come from the same
+// CosignedBy returns the parties that cosigned c in a note, sorted. witnesses holds the directories
+// of the possible cosigners; a party may have several, but both of its keys must come from the same
 // one. others counts the signatures by unknown keys, not including that of c's log. An invalid
 // signature by a known key is an error that wraps tlog.ErrCosignature.
-func CosignedBy(note []byte, c tlog.Checkpoint, pages []*SignedDirectory) (list []Cosigned, others int, err error) {
+func CosignedBy(note []byte, c tlog.Checkpoint, witnesses []*SignedDirectory) (list []Cosigned, others int, err error) {
 	own, _, _ := SplitOrigin(c.Origin)
 	var keys []tlog.Cosigner
-	for _, d := range pages {
+	for _, d := range witnesses {
 		for _, k := range d.Cosigners() {
 			if d.Party != own && !slices.Contains(keys, k) {
 				keys = append(keys, k)
@@ -36,7 +36,7 @@ func CosignedBy(note []byte, c tlog.Checkpoint, pages []*SignedDirectory) (list 
 	for _, f := range found {
 		at[f.Cosigner] = f.Seconds
 	}
-	for _, d := range pages {
+	for _, d := range witnesses {
 		name := tlog.WitnessName(string(d.Party))
 		first, one := at[tlog.Cosigner{Name: name, Key: d.Witness}]
 		second, two := at[tlog.Cosigner{Name: name, Key: d.WitnessPQ}]

@@ -98,10 +98,10 @@ type Said struct {
 }
 
 // CountPositions counts the positions on a question. c is the convention version that the question
-// names. said holds the question itself, its other parts, their acknowledgements, and the
+// names. statements holds the question itself, its other parts, their acknowledgements, and the
 // positions, retractions and tallies of the case, each once, in any order; other statements have no
-// effect. If said lacks the question, every addressee is taken to have received it.
-func CountPositions(question *Statement, asks *Question, c *Convention, said []Said) *Count {
+// effect. If statements lacks the question, every addressee is taken to have received it.
+func CountPositions(question *Statement, asks *Question, c *Convention, statements []Said) *Count {
 	h := &question.Header
 	n := &Count{Question: question.ID.String(), Case: question.InCase().Key(), Text: asks.Text,
 		From: h.From, Asked: h.To, Closes: asks.Closes, Silent: []Party{}, Positions: []Stand{}}
@@ -111,22 +111,22 @@ func CountPositions(question *Statement, asks *Question, c *Convention, said []S
 		n.Options = append(n.Options, OptionCount{Text: text, Parties: []Party{}})
 	}
 	if h.Digest != nil {
-		said = n.prepareAllPartyCount(question, c, said)
+		statements = n.prepareAllPartyCount(question, c, statements)
 	}
 	parts := map[ID]bool{question.ID: true}
-	for _, s := range said {
+	for _, s := range statements {
 		parts[s.Statement.ID] = question.SameQuestion(s.Statement)
 	}
 	unread := 0
 	for _, p := range append([]Party{h.From}, n.Asked...) {
-		switch last := n.addPositions(p, c.May(p, ActVote), question, parts, said); {
+		switch last := n.addPositions(p, c.May(p, ActVote), question, parts, statements); {
 		case last != nil && last.State == StandCounted:
 			o := &n.Options[last.Position.Choice-1]
 			o.Parties = append(o.Parties, p)
 		case last != nil && last.State == StandUnread:
 			unread++
 		case last != nil || p == h.From:
-		case n.hadQuestionInTime(p, parts, said):
+		case n.hadQuestionInTime(p, parts, statements):
 			n.Silent = append(n.Silent, p)
 		default:
 			n.Unreached = append(n.Unreached, p)
@@ -139,37 +139,37 @@ func CountPositions(question *Statement, asks *Question, c *Convention, said []S
 	n.Reached = n.For >= n.Needed
 	n.Undecided = !n.Reached && (n.Partial || n.For+unread >= n.Needed)
 	slices.SortStableFunc(n.Positions, func(a, b Stand) int { return cmp.Compare(a.Party, b.Party) })
-	n.checkTallies(question, c, said)
+	n.checkTallies(question, c, statements)
 	return n
 }
 
 // hadQuestionInTime reports whether p provably had the question before it closed: p logged it, or
 // another party logged p's answer. For a party without a log, which gives no receipts, only an
 // answer is proof.
-func (n *Count) hadQuestionInTime(p Party, parts map[ID]bool, said []Said) bool {
-	if !slices.ContainsFunc(said, func(s Said) bool { return parts[s.Statement.ID] }) {
+func (n *Count) hadQuestionInTime(p Party, questionParts map[ID]bool, statements []Said) bool {
+	if !slices.ContainsFunc(statements, func(s Said) bool { return questionParts[s.Statement.ID] }) {
 		return true
 	}
 	logged := func(x Sighting) bool { return x.Party == p && x.Time < n.Closes }
-	return slices.ContainsFunc(said, func(s Said) bool {
+	return slices.ContainsFunc(statements, func(s Said) bool {
 		h := &s.Statement.Header
-		if parts[s.Statement.ID] {
+		if questionParts[s.Statement.ID] {
 			return slices.ContainsFunc(s.Seen, logged)
 		}
 		return h.From == p && (h.Kind == KindAcknowledgement || h.Kind.IsPosition()) &&
-			h.Re != nil && parts[*h.Re] && s.earliestSightingByPeer() != nil &&
+			h.Re != nil && questionParts[*h.Re] && s.earliestSightingByPeer() != nil &&
 			s.earliestSightingByPeer().Time < n.Closes
 	})
 }
 
 // addPositions adds the positions of party p to the count, and returns the one that is p's vote, or
 // nil.
-func (n *Count) addPositions(p Party, votes bool, question *Statement, parts map[ID]bool,
-	said []Said) (last *Stand) {
+func (n *Count) addPositions(p Party, mayVote bool, question *Statement, questionParts map[ID]bool,
+	statements []Said) (vote *Stand) {
 	var list []Stand
 	back := map[string]bool{}
-	for i := range said {
-		s, h := &said[i], &said[i].Statement.Header
+	for i := range statements {
+		s, h := &statements[i], &statements[i].Statement.Header
 		in := s.Statement.InCase()
 		if h.From != p || h.Re == nil || in == nil || *in != *question.InCase() || h.Status != question.Header.Status {
 			continue
@@ -179,7 +179,7 @@ func (n *Count) addPositions(p Party, votes bool, question *Statement, parts map
 		if h.Kind == KindRetract && inTime {
 			back[h.Re.String()] = true
 		}
-		if !h.Kind.IsPosition() || !parts[*h.Re] {
+		if !h.Kind.IsPosition() || !questionParts[*h.Re] {
 			continue
 		}
 		x := Stand{Party: p, Statement: s.Statement.ID.String(), Generation: s.Generation, Index: s.Index,
@@ -203,18 +203,18 @@ func (n *Count) addPositions(p Party, votes bool, question *Statement, parts map
 			x.State = StandRetracted
 		}
 		if x.State == StandChanged {
-			last = x
+			vote = x
 		}
 	}
 	switch {
-	case last == nil:
-	case votes:
-		last.State = n.classifyPosition(last, list)
+	case vote == nil:
+	case mayVote:
+		vote.State = n.classifyPosition(vote, list)
 	default:
-		last.State = StandNoVote
+		vote.State = StandNoVote
 	}
 	n.Positions = append(n.Positions, list...)
-	return last
+	return vote
 }
 
 // classifyPosition decides whether position x counts as its party's vote. list holds all positions

@@ -20,9 +20,10 @@ type TallyCheck struct {
 }
 
 // prepareAllPartyCount prepares n for counting a question to all parties. Only the asker's log
-// decides whether another party's position came in time, so it returns said without the sightings
-// of those positions in other logs.
-func (n *Count) prepareAllPartyCount(question *Statement, c *Convention, said []Said) []Said {
+// decides whether another party's position came in time, so it returns the statements without the
+// sightings of those positions in other logs.
+func (n *Count) prepareAllPartyCount(question *Statement, c *Convention,
+	statements []Said) (withAskerSightings []Said) {
 	h := &question.Header
 	n.Digest, n.Asked, n.Partial = h.Digest.String(), nil, true
 	for _, m := range c.Parties {
@@ -30,9 +31,9 @@ func (n *Count) prepareAllPartyCount(question *Statement, c *Convention, said []
 			n.Asked = append(n.Asked, m.Party)
 		}
 	}
-	said = slices.Clone(said)
-	for i := range said {
-		s := &said[i]
+	statements = slices.Clone(statements)
+	for i := range statements {
+		s := &statements[i]
 		if s.AtSender && question.SameQuestion(s.Statement) {
 			n.Partial = false
 		}
@@ -40,12 +41,12 @@ func (n *Count) prepareAllPartyCount(question *Statement, c *Convention, said []
 			s.Seen = slices.DeleteFunc(slices.Clone(s.Seen), func(at Sighting) bool { return at.Party != h.From })
 		}
 	}
-	return said
+	return statements
 }
 
 // checkTallies compares each distinct tally that the asking party published with the count.
-func (n *Count) checkTallies(question *Statement, c *Convention, said []Said) {
-	tallies := slices.DeleteFunc(slices.Clone(said), func(s Said) bool {
+func (n *Count) checkTallies(question *Statement, c *Convention, statements []Said) {
+	tallies := slices.DeleteFunc(slices.Clone(statements), func(s Said) bool {
 		_, shown := s.Body.(*Tally)
 		return !shown || !question.sharesQuestionDigest(s.Statement)
 	})

@@ -411,11 +411,11 @@ func parseDirectoryUncached(raw []byte, c *SignedConvention) (*SignedDirectory, 
 
 // RereadDirectory parses a directory that ParseDirectory accepted before, such as one from a
 // snapshot. It skips the proofs of possession, which take most of the time.
-func RereadDirectory(raw []byte, c *SignedConvention) (*SignedDirectory, error) {
-	if d := provenDirectories.find(documentCacheKey(raw, c)); d != nil {
+func RereadDirectory(alreadyVerified []byte, c *SignedConvention) (*SignedDirectory, error) {
+	if d := provenDirectories.find(documentCacheKey(alreadyVerified, c)); d != nil {
 		return d, nil
 	}
-	return decodeDirectory(raw, c)
+	return decodeDirectory(alreadyVerified, c)
 }
 
 // decodeDirectory parses a directory and verifies all but its proofs of possession.

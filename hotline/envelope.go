@@ -221,22 +221,22 @@ type EnvelopeFile struct {
 	Raw  []byte
 }
 
-// FileOf pairs an envelope with a file name. what describes the content and becomes part of the
-// name.
-func (h *EnvelopeHead) FileOf(what string, raw []byte) EnvelopeFile {
-	return EnvelopeFile{Name: strings.Join([]string{string(h.From), "to", string(h.To), h.Precedence.String(), what},
-		"-") + EnvelopeSuffix, Raw: raw}
+// FileOf pairs an envelope with a file name. nameLabel describes the content and becomes part of
+// the name.
+func (h *EnvelopeHead) FileOf(nameLabel string, raw []byte) EnvelopeFile {
+	return EnvelopeFile{Name: strings.Join([]string{string(h.From), "to", string(h.To), h.Precedence.String(),
+		nameLabel}, "-") + EnvelopeSuffix, Raw: raw}
 }
 
-// AddressedTo returns the file with the address of a party without a log at the end of its name,
-// before the extension, so that whoever finds the file knows where it goes. Characters that file
-// systems or shells treat specially become underscores. An empty address changes nothing.
-func (f EnvelopeFile) AddressedTo(post string) EnvelopeFile {
+// WithAddressInName returns the file with the address of a party without a log at the end of its
+// name, before the extension, so that whoever finds the file knows where it goes. Characters that
+// file systems or shells treat specially become underscores. An empty address changes nothing.
+func (f EnvelopeFile) WithAddressInName(address string) EnvelopeFile {
 	// Limit the address, so that the name fits the length limit of every file system.
 	const most = 128
-	if dot := strings.LastIndexByte(f.Name, '.'); dot >= 0 && post != "" {
-		post = unsafeInName.ReplaceAllString(post, "_")
-		f.Name = f.Name[:dot] + "=" + post[:min(len(post), most)] + f.Name[dot:]
+	if dot := strings.LastIndexByte(f.Name, '.'); dot >= 0 && address != "" {
+		address = unsafeInName.ReplaceAllString(address, "_")
+		f.Name = f.Name[:dot] + "=" + address[:min(len(address), most)] + f.Name[dot:]
 	}
 	return f
 }

@@ -110,9 +110,10 @@ func (n HitNature) String() string {
 	return fmt.Sprintf("nature-%d", uint(n))
 }
 
-// HitNatureByName finds a nature by its word.
-func HitNatureByName(word string) (HitNature, bool) {
-	i := slices.Index(hitNatures, word)
+// HitNatureByName returns the nature with the given name: a possible attack, or a kind of traffic
+// that only looks like one.
+func HitNatureByName(name string) (HitNature, bool) {
+	i := slices.Index(hitNatures, name)
 	return HitNature(max(i, 0)), i > 0
 }
 

@@ -92,31 +92,31 @@ func isValidIndicatorValue(indicatorType, v string) bool {
 	return true
 }
 
-// incidentDetails holds the fields that suite 3 adds to both Facts and Inquiry: title, ticket
+// suite3Fields holds the fields that suite 3 adds to both Facts and Inquiry: title, ticket
 // number, classification and typed indicators.
-type incidentDetails struct {
+type suite3Fields struct {
 	title, ticket      string
 	incident, severity uint8
 	typed              []Indicator
 	advice, taken      []uint16
 }
 
-func (f *Facts) incidentDetails() incidentDetails {
-	return incidentDetails{f.Title, f.Ticket, f.Incident, f.Severity, f.Typed, f.Advice, f.Taken}
+func (f *Facts) suite3Fields() suite3Fields {
+	return suite3Fields{f.Title, f.Ticket, f.Incident, f.Severity, f.Typed, f.Advice, f.Taken}
 }
 
-func (i *Inquiry) incidentDetails() incidentDetails {
-	return incidentDetails{title: i.Title, ticket: i.Ticket, incident: i.Incident, severity: i.Severity,
+func (i *Inquiry) suite3Fields() suite3Fields {
+	return suite3Fields{title: i.Title, ticket: i.Ticket, incident: i.Incident, severity: i.Severity,
 		typed: i.Typed}
 }
 
-// incidentDetailsOf returns the incident details of a body, or the zero value if its kind has
+// suite3FieldsOf returns the suite 3 fields of a body, or the zero value if its kind has
 // none.
-func incidentDetailsOf(b Body) incidentDetails {
+func suite3FieldsOf(b Body) suite3Fields {
 	var f *Facts
 	switch b := b.(type) {
 	case *Inquiry:
-		return b.incidentDetails()
+		return b.suite3Fields()
 	case *Assessment:
 		f = &b.Facts
 	case *Alert:
@@ -133,12 +133,12 @@ func incidentDetailsOf(b Body) incidentDetails {
 		f = b.Facts
 	}
 	if f == nil {
-		return incidentDetails{}
+		return suite3Fields{}
 	}
-	return f.incidentDetails()
+	return f.suite3Fields()
 }
 
-func (d incidentDetails) validate() error {
+func (d suite3Fields) validate() error {
 	switch {
 	case len(d.typed) > MaxIndicators:
 		return Refuse(CodeTooLarge, "%d typed indicators, at most %d", len(d.typed), MaxIndicators)

@@ -281,7 +281,7 @@ func (f *Facts) Validate() error {
 	if f == nil {
 		return nil
 	}
-	if err := f.incidentDetails().validate(); err != nil {
+	if err := f.suite3Fields().validate(); err != nil {
 		return err
 	}
 	for _, c := range []struct {

@@ -39,8 +39,8 @@ const (
 // WeekOf returns the start of the week that holds a time: Monday, 00:00 UTC.
 func WeekOf(t Time) Time { return t - (t-Time(firstMonday))%Time(week) }
 
-// LastWeek returns the start of the last week that was over at a time.
-func LastWeek(t Time) Time { return WeekOf(t) - Time(week) }
+// LastWeek returns the start of the last week that is over at now.
+func LastWeek(now Time) Time { return WeekOf(now) - Time(week) }
 
 // End returns the end of the picture's week.
 func (p *Picture) End() Time { return p.Week + Time(week) }

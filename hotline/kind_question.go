@@ -101,7 +101,7 @@ type Record struct {
 	Until  Time       `cbor:"2,keyasint" json:"until"`
 	Duties []Recorded `cbor:"3,keyasint" json:"duties"`
 	// Requests counts the requests made to the party in the period, by outcome. Suite 3 adds it.
-	Requests []RecordedRequests `cbor:"4,keyasint,omitempty" json:"requests,omitempty"`
+	Requests []RequestCountRow `cbor:"4,keyasint,omitempty" json:"requests,omitempty"`
 }
 
 // Recorded is one duty in a Record, with its deadline and the time when it was done.
@@ -123,7 +123,7 @@ func (r *Record) validate() error {
 	if r.From < 1 || r.Until <= r.From || r.Until > LastTime {
 		return Refuse(CodeMalformed, "the period of the record ends before it begins")
 	}
-	if err := checkRecordedRequests(r.Requests); err != nil {
+	if err := checkRequestCountRows(r.Requests); err != nil {
 		return err
 	}
 	if len(r.Duties) > MaxRecorded {

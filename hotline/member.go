@@ -119,11 +119,11 @@ func (c *Convention) Speakers() []Party { return c.filterMembersByPermission(0, 
 // Voters lists the members that vote on amendments, in order.
 func (c *Convention) Voters() []Party { return c.filterMembersByPermission(0, ActVote, true) }
 
-// filterMembersByPermission lists the members that may do a or, if may is false, those that may
-// not. The list starts with the member at index at and wraps around.
-func (c *Convention) filterMembersByPermission(at int, a Act, may bool) (list []Party) {
+// filterMembersByPermission lists the members that may do a or, if permitted is false, those that
+// may not. The list starts with the member at startIndex and wraps around.
+func (c *Convention) filterMembersByPermission(startIndex int, a Act, permitted bool) (list []Party) {
 	for i := range c.Parties {
-		if m := &c.Parties[(at+i)%len(c.Parties)]; m.Type().May(a) == may {
+		if m := &c.Parties[(startIndex+i)%len(c.Parties)]; m.Type().May(a) == permitted {
 			list = append(list, m.Party)
 		}
 	}

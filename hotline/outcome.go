@@ -149,9 +149,9 @@ func checkReplyDetails(h *Header, b Body) error {
 	return nil
 }
 
-// RecordedRequests is one row of a Record: the number of requests with the same action, result and
+// RequestCountRow is one row of a Record: the number of requests with the same action, result and
 // confirmation.
-type RecordedRequests struct {
+type RequestCountRow struct {
 	_       struct{} `cbor:",toarray"`
 	Request Request  `json:"request"`
 	// Result is the outcome of the requests, or 0 if they have none.
@@ -162,15 +162,15 @@ type RecordedRequests struct {
 }
 
 // Compare orders rows by their codes, as a Record lists them.
-func (r RecordedRequests) Compare(s RecordedRequests) int {
+func (r RequestCountRow) Compare(s RequestCountRow) int {
 	return cmp.Or(cmp.Compare(r.Request, s.Request), cmp.Compare(r.Result, s.Result),
 		cmp.Compare(r.Confirms, s.Confirms))
 }
 
-func checkRecordedRequests(list []RecordedRequests) error {
-	for i, r := range list {
+func checkRequestCountRows(rows []RequestCountRow) error {
+	for i, r := range rows {
 		if r.Request < 1 || r.Request > RequestInformOwner || r.Result > ResultRefused ||
-			r.Confirms > TrafficContinues || r.Count < 1 || r.Count > maxCount || i > 0 && list[i-1].Compare(r) >= 0 {
+			r.Confirms > TrafficContinues || r.Count < 1 || r.Count > maxCount || i > 0 && rows[i-1].Compare(r) >= 0 {
 			return Refuse(CodeMalformed, "row %d of the record's requests is out of range or out of order", i+1)
 		}
 	}

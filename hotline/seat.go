@@ -85,7 +85,7 @@ func (d *Directory) VacantSeats(t Time) Seats {
 
 // checkSeats refuses an acknowledgement, ladder or handover for a seat that its last author may not
 // act for at t.
-func (d *Directory) checkSeats(h *Header, last *Officer, t Time) error {
+func (d *Directory) checkSeats(h *Header, lastSigner *Officer, t Time) error {
 	switch {
 	case h.Kind.Rules().OpensAck:
 		// In a statement that needs an acknowledgement, Seats names the addressees' seats and not
@@ -94,17 +94,17 @@ func (d *Directory) checkSeats(h *Header, last *Officer, t Time) error {
 	case h.Kind == KindHandover && h.Seats == BothSeats:
 		// This handover returns the case to the whole party, for which any officer may act.
 		return nil
-	case last.Serves(h.Seats), last.Serves(h.Seats &^ d.VacantSeats(t)):
+	case lastSigner.Serves(h.Seats), lastSigner.Serves(h.Seats &^ d.VacantSeats(t)):
 		return nil
 	}
-	return Refuse(CodeRole, "%s belongs to the %s seat: an officer of the %s seat must sign", last.Name,
-		last.Seat, BothSeats&^last.Seat)
+	return Refuse(CodeRole, "%s belongs to the %s seat: an officer of the %s seat must sign", lastSigner.Name,
+		lastSigner.Seat, BothSeats&^lastSigner.Seat)
 }
 
-// ActingOfficer returns o with Seat extended to every seat that o may act for at t, including
-// vacant ones.
-func (d *Directory) ActingOfficer(o *Officer, t Time) *Officer {
-	if o == nil || o.Seat == 0 || o.Seat|d.VacantSeats(t) != BothSeats {
+// ActingOfficer returns o with Seat extended to every seat that o may act for at the given time,
+// including vacant ones.
+func (d *Directory) ActingOfficer(o *Officer, vacanciesAt Time) *Officer {
+	if o == nil || o.Seat == 0 || o.Seat|d.VacantSeats(vacanciesAt) != BothSeats {
 		return o
 	}
 	both := *o

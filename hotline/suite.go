@@ -25,13 +25,13 @@ var headerAdditions = []addition[Header]{
 // because they come only with outcomes, which the header check covers.
 var bodyAdditions = []addition[Body]{
 	{Suite3, "field for observations", func(b *Body) bool { return structuredTrafficField(*b) != nil }},
-	{Suite3, "title", func(b *Body) bool { return incidentDetailsOf(*b).title != "" }},
-	{Suite3, "incident type", func(b *Body) bool { return incidentDetailsOf(*b).incident != 0 }},
-	{Suite3, "severity", func(b *Body) bool { return incidentDetailsOf(*b).severity != 0 }},
-	{Suite3, "ticket number", func(b *Body) bool { return incidentDetailsOf(*b).ticket != "" }},
-	{Suite3, "typed indicators", func(b *Body) bool { return len(incidentDetailsOf(*b).typed) > 0 }},
-	{Suite3, "coded advice", func(b *Body) bool { return len(incidentDetailsOf(*b).advice) > 0 }},
-	{Suite3, "coded measures", func(b *Body) bool { return len(incidentDetailsOf(*b).taken) > 0 }},
+	{Suite3, "title", func(b *Body) bool { return suite3FieldsOf(*b).title != "" }},
+	{Suite3, "incident type", func(b *Body) bool { return suite3FieldsOf(*b).incident != 0 }},
+	{Suite3, "severity", func(b *Body) bool { return suite3FieldsOf(*b).severity != 0 }},
+	{Suite3, "ticket number", func(b *Body) bool { return suite3FieldsOf(*b).ticket != "" }},
+	{Suite3, "typed indicators", func(b *Body) bool { return len(suite3FieldsOf(*b).typed) > 0 }},
+	{Suite3, "coded advice", func(b *Body) bool { return len(suite3FieldsOf(*b).advice) > 0 }},
+	{Suite3, "coded measures", func(b *Body) bool { return len(suite3FieldsOf(*b).taken) > 0 }},
 	{Suite3, "question in parts", func(b *Body) bool {
 		q, ok := (*b).(*Question)
 		return ok && q.Salt != nil

@@ -37,7 +37,7 @@ func suite3Body(w *world, k Kind) Body {
 		a.Excerpts = []Excerpt{*w.wholeExcerpt(KindText, nil), *must(w.wholeExcerpt(KindReply, nil).Without(PartText))}
 	}
 	if q, ok := b.(*Question); ok {
-		q.Record.Requests = []RecordedRequests{{Request: RequestStop, Count: 2},
+		q.Record.Requests = []RequestCountRow{{Request: RequestStop, Count: 2},
 			{Request: RequestStop, Result: ResultDone, Confirms: TrafficContinues, Count: 1}}
 	}
 	added := map[string]any{"Traffic": fullTraffic(), "PassOn": true, "Title": "Attack on a hospital",

@@ -28,15 +28,15 @@ func (u Urgency) sortKey() int {
 }
 
 // UsualPrecedence returns the default precedence for a statement of kind k that refers to one of
-// precedence named. Follow-ups to an alert need not wake anyone. A retraction is as urgent as the
-// statement it retracts, because people may be acting on that statement.
-func UsualPrecedence(k Kind, named Precedence) Precedence {
+// precedence ofReferenced. Follow-ups to an alert need not wake anyone. A retraction is as urgent
+// as the statement it retracts, because people may be acting on that statement.
+func UsualPrecedence(k Kind, ofReferenced Precedence) Precedence {
 	switch k {
 	case KindSupplement, KindReply, KindAssistanceResponse, KindDispute:
 		// Cap the urgency at PRIORITY. A lower number is more urgent, hence max.
-		return max(Priority, named)
+		return max(Priority, ofReferenced)
 	case KindProgress, KindFinal, KindAssistanceDelivered, KindExplanation, KindAdmission, KindFinding:
 		return Routine
 	}
-	return named
+	return ofReferenced
 }

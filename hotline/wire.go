@@ -411,12 +411,12 @@ func MayTexts[T ~string](f *Fields, key int64, v *[]T) {
 func MayPart[T any, P interface {
 	*T
 	Coded
-}](f *Fields, key int64, v **T) {
-	if f.readWriteOptionalKey(key, *v != nil) {
+}](f *Fields, key int64, optionalField **T) {
+	if f.readWriteOptionalKey(key, *optionalField != nil) {
 		if !f.w.writing {
-			*v = new(T)
+			*optionalField = new(T)
 		}
-		P(*v).Written(f.w)
+		P(*optionalField).Written(f.w)
 	}
 }
 
@@ -432,10 +432,10 @@ func MayAny[T any](f *Fields, key int64, v **T) {
 
 // MayAnyList reads or writes a list of any type using reflection. The list is absent if it is
 // empty.
-func MayAnyList[T any](f *Fields, key int64, v *[]T) {
-	if f.readWriteOptionalKey(key, len(*v) > 0) {
-		readWriteByReflection(v, f.w)
-		f.failUnlessNonEmpty(len(*v) > 0)
+func MayAnyList[T any](f *Fields, key int64, optionalList *[]T) {
+	if f.readWriteOptionalKey(key, len(*optionalList) > 0) {
+		readWriteByReflection(optionalList, f.w)
+		f.failUnlessNonEmpty(len(*optionalList) > 0)
 	}
 }
 

@@ -124,7 +124,7 @@ func (b *progressBar) clear() {
 
 func version() string {
 	return fmt.Sprintf("hotline-audit %s, protocol %d, export format %d, %s",
-		hotline.ThisBuild(), hotline.Protocol, audit.FormatVersion, hotline.Suites(hotline.MaxSuite))
+		hotline.ThisBuild(), hotline.Protocol, audit.FormatVersion, hotline.FormatSuiteList(hotline.MaxSuite))
 }
 
 func newVersionCmd() *cobra.Command {

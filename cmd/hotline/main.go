@@ -93,7 +93,7 @@ func newRootCmd() *cobra.Command {
 			"  proxy.password = \"file:proxy.txt\"  # or credential:NAME\n\n" +
 			"It shows whether agreed procedure was followed. It does not attribute, and it makes no legal determination.",
 		Version: fmt.Sprintf("hotline %s, protocol %d, %s", hotline.ThisBuild(), hotline.Protocol,
-			hotline.Suites(hotline.MaxSuite)),
+			hotline.FormatSuiteList(hotline.MaxSuite)),
 		SilenceErrors: true, SilenceUsage: true,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },

@@ -99,7 +99,7 @@ func newRootCmd() *cobra.Command {
 
 func version() string {
 	return fmt.Sprintf("hotlined %s, protocol %d, %s", hotline.ThisBuild(), hotline.Protocol,
-		hotline.Suites(hotline.MaxSuite))
+		hotline.FormatSuiteList(hotline.MaxSuite))
 }
 
 // checkConfig reads the configuration, documents and keys as run does, and prints the result.

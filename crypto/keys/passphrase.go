@@ -79,7 +79,7 @@ func readCredential(name string) ([]byte, error) {
 	return readPassphrase(filepath.Join(dir, name), false)
 }
 
-func readPassphrase(path string, private bool) ([]byte, error) {
+func readPassphrase(path string, requireOwnerOnly bool) ([]byte, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, err
@@ -92,7 +92,7 @@ func readPassphrase(path string, private bool) ([]byte, error) {
 	if !info.Mode().IsRegular() {
 		return nil, fmt.Errorf("%s is not a regular file", path)
 	}
-	if private {
+	if requireOwnerOnly {
 		if err := checkOwnerOnlyAccess(path, info); err != nil {
 			return nil, err
 		}

@@ -118,7 +118,7 @@ func (a *Archive) checkAndCountFiles(dir string) (uint64, error) {
 	}
 }
 
-func (a *Archive) checkAndCountPath(p string, e fs.DirEntry) (uint64, error) {
+func (a *Archive) checkAndCountPath(p string, e fs.DirEntry) (files uint64, _ error) {
 	if e.IsDir() {
 		if strings.Count(p, "/") > 8 {
 			return 0, corruptionError(p, "does not belong to a log of size %d, remove it", a.size)

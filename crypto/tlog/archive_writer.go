@@ -210,15 +210,15 @@ func (w *ArchiveWriter) RootAt(size uint64) (Hash, error) {
 	return e.root(), nil
 }
 
-// Extends returns an error if the new log, whose final size is given, cannot extend the reused
-// archive. Call it as soon as the size is known, to compare sizes, and again after the last entry,
-// to compare roots.
-func (w *ArchiveWriter) Extends(size uint64) error {
-	if size < w.base.Size {
+// CheckExtendsEarlier returns an error if the new log, whose final size is given, cannot extend the
+// reused archive. Call it as soon as the size is known, to compare sizes, and again after the last
+// entry, to compare roots.
+func (w *ArchiveWriter) CheckExtendsEarlier(finalSize uint64) error {
+	if finalSize < w.base.Size {
 		return fmt.Errorf("the log has %d entries, but %s holds %d: keep it, and ask another node",
-			size, w.earlier, w.base.Size)
+			finalSize, w.earlier, w.base.Size)
 	}
-	if w.earlier == "" || w.edge.size < size {
+	if w.earlier == "" || w.edge.size < finalSize {
 		return nil
 	}
 	root, err := w.RootAt(w.base.Size)

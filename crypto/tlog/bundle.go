@@ -7,15 +7,15 @@ import (
 	"io"
 )
 
-// bundleReader reads entries one at a time from a bundle or, if records is set, from an edge file,
-// where each entry is followed by its leaf hash.
+// bundleReader reads entries one at a time from a bundle or, if isEdgeFile is set, from an edge
+// file, where each entry is followed by its leaf hash.
 type bundleReader struct {
-	r       *bufio.Reader
-	records bool
+	r          *bufio.Reader
+	isEdgeFile bool
 }
 
-func newBundleReader(r io.Reader, records bool) *bundleReader {
-	return &bundleReader{r: bufio.NewReaderSize(r, 1<<16), records: records}
+func newBundleReader(r io.Reader, isEdgeFile bool) *bundleReader {
+	return &bundleReader{r: bufio.NewReaderSize(r, 1<<16), isEdgeFile: isEdgeFile}
 }
 
 // next returns the next entry in a new slice and, for an edge file, the unverified leaf hash stored
@@ -29,7 +29,7 @@ func (b *bundleReader) next() (entry []byte, leaf Hash, err error) {
 	if err := b.readFull(entry); err != nil {
 		return nil, leaf, err
 	}
-	if b.records {
+	if b.isEdgeFile {
 		err = b.readFull(leaf[:])
 	}
 	return entry, leaf, err
@@ -41,7 +41,7 @@ func (b *bundleReader) skipEntry() error {
 	if err != nil {
 		return err
 	}
-	if b.records {
+	if b.isEdgeFile {
 		n += sha256.Size
 	}
 	if _, err := b.r.Discard(n); err == io.EOF {

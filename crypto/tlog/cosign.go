@@ -207,8 +207,8 @@ func (x *Extension) Encode() []byte {
 
 // ParseExtension decodes a body strictly, so that no two bodies mean the same. It does not check
 // the note. Every error wraps ErrCheckpoint.
-func ParseExtension(b []byte) (*Extension, error) {
-	head, rest, ok := bytes.Cut(b, []byte("\n\n"))
+func ParseExtension(addCheckpointBody []byte) (*Extension, error) {
+	head, rest, ok := bytes.Cut(addCheckpointBody, []byte("\n\n"))
 	lines := strings.Split(string(head), "\n")
 	size, is := strings.CutPrefix(lines[0], "old ")
 	if !ok || !is || len(lines)-1 > MaxPath {
@@ -223,7 +223,7 @@ func ParseExtension(b []byte) (*Extension, error) {
 	if x.Proof, err = parseHashLines(lines[1:]); err != nil {
 		return nil, fmt.Errorf("%w: proof: %w", ErrCheckpoint, err)
 	}
-	if !bytes.Equal(x.Encode(), b) {
+	if !bytes.Equal(x.Encode(), addCheckpointBody) {
 		return nil, fmt.Errorf("%w: size or proof not in canonical form", ErrCheckpoint)
 	}
 	return x, nil

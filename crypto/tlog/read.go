@@ -57,12 +57,12 @@ func (s *Store) readEntryAtOffsets(v *view, index uint64, want Hash, offsets []i
 		}
 		// The edge file is closed once its bundle is complete, so fall back to the bundle file.
 	}
-	f, name, records, err := s.openBundle(v, index/tileWidth)
+	f, name, isEdgeFile, err := s.openBundle(v, index/tileWidth)
 	if err != nil {
 		return nil, err
 	}
 	defer f.Close()
-	if !records {
+	if !isEdgeFile {
 		start -= int64(index%tileWidth) * sha256.Size
 		end -= int64(index%tileWidth+1) * sha256.Size
 	}
@@ -70,7 +70,7 @@ func (s *Store) readEntryAtOffsets(v *view, index uint64, want Hash, offsets []i
 	if _, err := f.ReadAt(b, start); err != nil {
 		return nil, wrapReadError(name, index, err)
 	}
-	entry := extractVerifiedEntry(b, want, records)
+	entry := extractVerifiedEntry(b, want, isEdgeFile)
 	if entry == nil {
 		return nil, corruptionError(name, "entry %d does not have the leaf hash of the tree", index)
 	}
@@ -79,9 +79,9 @@ func (s *Store) readEntryAtOffsets(v *view, index uint64, want Hash, offsets []i
 
 // extractVerifiedEntry extracts the entry from b, a length-prefixed entry that is followed by its
 // leaf hash if record is set. It returns nil unless the entry has the leaf hash want.
-func extractVerifiedEntry(b []byte, want Hash, record bool) []byte {
+func extractVerifiedEntry(b []byte, want Hash, isEdgeFile bool) []byte {
 	entry, leaf := b[2:], want
-	if record {
+	if isEdgeFile {
 		entry, leaf = b[2:len(b)-sha256.Size], Hash(b[len(b)-sha256.Size:])
 	}
 	if int(binary.BigEndian.Uint16(b)) != len(entry) || leaf != want || LeafHash(entry) != want {
@@ -134,19 +134,19 @@ func (s *Store) forEachVerifiedEntry(v *view, n uint64, lo, hi int, fn func(entr
 	if hi > len(want) {
 		return fmt.Errorf("read entry %d: not in the log", n*tileWidth+uint64(len(want)))
 	}
-	f, name, records, err := s.openBundle(v, n)
+	f, name, isEdgeFile, err := s.openBundle(v, n)
 	if err != nil {
 		return err
 	}
 	defer f.Close()
 	first := 0
-	if records {
+	if isEdgeFile {
 		first = lo
 		if _, err := f.Seek(v.offsets[lo], io.SeekStart); err != nil {
 			return fmt.Errorf("read %s: %w", name, err)
 		}
 	}
-	r := newBundleReader(f, records)
+	r := newBundleReader(f, isEdgeFile)
 	for i := first; i < hi; i++ {
 		index := n*tileWidth + uint64(i)
 		if i < lo {
@@ -159,14 +159,14 @@ func (s *Store) forEachVerifiedEntry(v *view, n uint64, lo, hi int, fn func(entr
 		if err != nil {
 			return wrapReadError(name, index, err)
 		}
-		if got := LeafHash(entry); got != want[i] || records && leaf != got {
+		if got := LeafHash(entry); got != want[i] || isEdgeFile && leaf != got {
 			return corruptionError(name, "entry %d does not have the leaf hash of the tree", index)
 		}
 		if err := fn(entry); err != nil {
 			return err
 		}
 	}
-	if hi < tileWidth || records {
+	if hi < tileWidth || isEdgeFile {
 		return nil
 	}
 	return r.expectEnd(name, (n+1)*tileWidth)
@@ -174,7 +174,7 @@ func (s *Store) forEachVerifiedEntry(v *view, n uint64, lo, hi int, fn func(entr
 
 // openBundle opens the file that holds the entries of bundle n: the edge file if the bundle is
 // still unfinished, and otherwise the bundle file.
-func (s *Store) openBundle(v *view, n uint64) (f *os.File, name string, records bool, err error) {
+func (s *Store) openBundle(v *view, n uint64) (f *os.File, name string, isEdgeFile bool, err error) {
 	if n == fullTileCount(v.edge.size, 0) {
 		f, err = os.Open(s.fullPath(edgeFilePath(n)))
 		if !errors.Is(err, os.ErrNotExist) {

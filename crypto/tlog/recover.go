@@ -139,31 +139,31 @@ func (s *Store) verifySyncMarkTiles(mark *treeEdge) error {
 // mark file guarantees, and adds each further bundle and the edge file up to the first damaged
 // entry.
 func (s *Store) rebuildTreeFromSyncMark(mark *treeEdge) error {
-	promised := mark.tiles[0]
+	syncedLeaves := mark.tiles[0]
 	s.next.edge = *mark
-	s.next.edge.size -= uint64(len(promised))
+	s.next.edge.size -= uint64(len(syncedLeaves))
 	s.next.edge.tiles[0] = nil
 	for {
 		n := fullTileCount(s.next.edge.size, 0)
-		leaves, whole := s.readFullBundle(n, promised)
+		leaves, whole := s.readFullBundle(n, syncedLeaves)
 		if whole != nil && !errors.Is(whole, ErrCorrupt) {
 			return whole // The disk failed, which is not damage that recovery can cut off.
 		}
 		if whole != nil {
-			done, err := s.replayEdgeFile(n, promised, whole)
+			done, err := s.replayEdgeFile(n, syncedLeaves, whole)
 			if done || err != nil {
 				return err
 			}
 		} else if err := s.appendRecoveredLeaves(leaves, true); err != nil {
 			return err
 		}
-		promised = nil
+		syncedLeaves = nil
 	}
 }
 
 // readFullBundle reads bundle n and its hash tile. It fails if the bundle is damaged, or does not
 // start with the leaves that the mark file guarantees.
-func (s *Store) readFullBundle(n uint64, promised []Hash) ([]Hash, error) {
+func (s *Store) readFullBundle(n uint64, syncedLeaves []Hash) ([]Hash, error) {
 	tile, err := s.readUnverifiedTile(0, n)
 	if err != nil {
 		return nil, err
@@ -180,7 +180,7 @@ func (s *Store) readFullBundle(n uint64, promised []Hash) ([]Hash, error) {
 		if err != nil {
 			return nil, wrapReadError(name, n*tileWidth+uint64(i), err)
 		}
-		if LeafHash(entry) != tile[i] || i < len(promised) && promised[i] != tile[i] {
+		if LeafHash(entry) != tile[i] || i < len(syncedLeaves) && syncedLeaves[i] != tile[i] {
 			return nil, corruptionError(name, "entry %d does not have the leaf hash of the tree", n*tileWidth+uint64(i))
 		}
 	}
@@ -190,12 +190,12 @@ func (s *Store) readFullBundle(n uint64, promised []Hash) ([]Hash, error) {
 	return tile, nil
 }
 
-// appendRecoveredLeaves adds leaves to the tree and writes the tiles that become full. If bundled
-// is set, the entry bundle and its level 0 tile are already on disk.
-func (s *Store) appendRecoveredLeaves(leaves []Hash, bundled bool) error {
+// appendRecoveredLeaves adds leaves to the tree and writes the tiles that become full. If
+// bundleOnDisk is set, the entry bundle and its level 0 tile are already on disk.
+func (s *Store) appendRecoveredLeaves(leaves []Hash, bundleOnDisk bool) error {
 	for _, leaf := range leaves {
 		err := s.next.edge.appendLeaf(leaf, func(level int, n uint64, hashes []Hash) error {
-			if level == 0 && bundled {
+			if level == 0 && bundleOnDisk {
 				return nil
 			}
 			return s.writeTile(level, n, hashes)
@@ -207,17 +207,18 @@ func (s *Store) appendRecoveredLeaves(leaves []Hash, bundled bool) error {
 	return nil
 }
 
-// replayEdgeFile adds the entries of edge file n to the tree. It returns true if the log ends
-// there, and false if the file was full and has become a bundle. bundleErr is the reason why bundle
-// n itself could not be read.
-func (s *Store) replayEdgeFile(n uint64, promised []Hash, bundleErr error) (logEnds bool, err error) {
-	f, err := os.OpenFile(s.fullPath(edgeFilePath(n)), os.O_RDWR, 0)
+// replayEdgeFile adds the entries of an unfinished bundle, which are in its edge file, to the tree.
+// They must begin with syncedLeaves. It returns true if the log ends there, and false if the file
+// was full and has become a bundle. bundleReadErr says why the finished bundle could not be read,
+// and only goes into an error message.
+func (s *Store) replayEdgeFile(bundle uint64, syncedLeaves []Hash, bundleReadErr error) (logEnds bool, err error) {
+	f, err := os.OpenFile(s.fullPath(edgeFilePath(bundle)), os.O_RDWR, 0)
 	if errors.Is(err, os.ErrNotExist) {
-		if len(promised) > 0 {
-			return true, corruptionError(edgeFilePath(n), "missing, with %d entries that were made durable (%v)",
-				len(promised), bundleErr)
+		if len(syncedLeaves) > 0 {
+			return true, corruptionError(edgeFilePath(bundle), "missing, with %d entries that were made durable (%v)",
+				len(syncedLeaves), bundleReadErr)
 		}
-		return true, s.createEdgeFile(n)
+		return true, s.createEdgeFile(bundle)
 	}
 	if err != nil {
 		return true, err
@@ -225,16 +226,16 @@ func (s *Store) replayEdgeFile(n uint64, promised []Hash, bundleErr error) (logE
 	s.file, s.held = f, nil
 	leaves, offsets, err := scanEdgeFile(f)
 	if err != nil {
-		return true, fmt.Errorf("read %s: %w", edgeFilePath(n), err)
+		return true, fmt.Errorf("read %s: %w", edgeFilePath(bundle), err)
 	}
-	for i, want := range promised {
+	for i, want := range syncedLeaves {
 		if i >= len(leaves) || leaves[i] != want {
-			return true, corruptionError(edgeFilePath(n), "entry %d, which was made durable, is damaged",
-				n*tileWidth+uint64(i))
+			return true, corruptionError(edgeFilePath(bundle), "entry %d, which was made durable, is damaged",
+				bundle*tileWidth+uint64(i))
 		}
 	}
 	s.next.offsets = offsets
-	if err := s.truncateEdgeFile(n, offsets[len(offsets)-1]); err != nil {
+	if err := s.truncateEdgeFile(bundle, offsets[len(offsets)-1]); err != nil {
 		return true, err
 	}
 	if err := s.appendRecoveredLeaves(leaves, false); err != nil || len(leaves) < tileWidth {

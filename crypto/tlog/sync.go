@@ -171,7 +171,7 @@ func (s *Store) truncateFiles(v *view, e treeEdge) error {
 		if err := s.syncPath(edgeFilePath(n)); err != nil {
 			return err
 		}
-	} else if err := s.writeEdgeFromBundle(v, n, w, &offsets); err != nil {
+	} else if err := s.convertBundleToEdgeFile(v, n, w, &offsets); err != nil {
 		return err
 	}
 	s.next = view{edge: e, offsets: offsets}
@@ -184,12 +184,13 @@ func (s *Store) truncateFiles(v *view, e treeEdge) error {
 	return s.removeFilesBeyondEnd(e.size)
 }
 
-// writeEdgeFromBundle turns the first w entries of the full bundle n back into an edge file, to
-// which new entries are then appended.
-func (s *Store) writeEdgeFromBundle(v *view, n uint64, w int, offsets *[]int64) error {
-	err := s.writeFileAtomically(edgeFilePath(n), edgeDir+"/edge.tmp", true, func(out io.Writer) error {
-		return s.forEachVerifiedEntry(v, n, 0, w, func(entry []byte) error {
-			*offsets = append(*offsets, (*offsets)[len(*offsets)-1]+edgeFileRecordSize(entry))
+// convertBundleToEdgeFile turns the first entryCount entries of a full bundle back into an edge
+// file, to which new entries are then appended. It appends the end offset of each record to
+// offsetsOut.
+func (s *Store) convertBundleToEdgeFile(v *view, bundle uint64, entryCount int, offsetsOut *[]int64) error {
+	err := s.writeFileAtomically(edgeFilePath(bundle), edgeDir+"/edge.tmp", true, func(out io.Writer) error {
+		return s.forEachVerifiedEntry(v, bundle, 0, entryCount, func(entry []byte) error {
+			*offsetsOut = append(*offsetsOut, (*offsetsOut)[len(*offsetsOut)-1]+edgeFileRecordSize(entry))
 			_, err := out.Write(appendEdgeFileRecord(nil, entry, LeafHash(entry)))
 			return err
 		})
@@ -197,7 +198,7 @@ func (s *Store) writeEdgeFromBundle(v *view, n uint64, w int, offsets *[]int64) 
 	if err != nil {
 		return err
 	}
-	f, err := os.OpenFile(s.fullPath(edgeFilePath(n)), os.O_RDWR, 0)
+	f, err := os.OpenFile(s.fullPath(edgeFilePath(bundle)), os.O_RDWR, 0)
 	if err != nil {
 		return err
 	}

@@ -75,9 +75,9 @@ func TestSmallBuffer(t *testing.T) {
 			c.buffer, c.code = 1024, code
 
 			_, errCreate := Create(a, keys.Ed25519, pin)
-			_, errAdopt := Adopt(old, pin)
+			_, errTestSigning := OpenAndTestSigning(old, pin)
 			_, errSign := inUse.Sign(make([]byte, 2000))
-			for _, err := range []error{errCreate, errAdopt, errSign} {
+			for _, err := range []error{errCreate, errTestSigning, errSign} {
 				if !errors.Is(err, errTooLarge) || !Caused(err) {
 					t.Errorf("Ed25519: %v", err)
 				}

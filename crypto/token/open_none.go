@@ -16,13 +16,13 @@ func unsupportedError(a Address) error {
 }
 
 // Open returns ErrBuild.
-func Open(a Address, _ []byte) (*Key, error) { return nil, unsupportedError(a) }
+func Open(a Address, pin []byte) (*Key, error) { return nil, unsupportedError(a) }
 
 // Create returns ErrBuild.
-func Create(a Address, _ keys.Algorithm, _ []byte) (*Key, error) { return nil, unsupportedError(a) }
+func Create(a Address, _ keys.Algorithm, pin []byte) (*Key, error) { return nil, unsupportedError(a) }
 
-// Adopt returns ErrBuild.
-func Adopt(a Address, _ []byte) (*Key, error) { return nil, unsupportedError(a) }
+// OpenAndTestSigning returns ErrBuild.
+func OpenAndTestSigning(a Address, pin []byte) (*Key, error) { return nil, unsupportedError(a) }
 
 // Inspect returns ErrBuild.
 func Inspect(a Address) (keys.Public, error) { return keys.Public{}, unsupportedError(a) }

@@ -51,14 +51,15 @@ func Inspect(a Address) (keys.Public, error) {
 // Open returns the key of an address. The token checks pin, even if another of its keys is open.
 func Open(a Address, pin []byte) (*Key, error) { return openKey(a, pin, (*session).findPair) }
 
-// Adopt is like Open, for a key that is about to be published for the first time. It refuses a key
-// that cannot sign the largest statement, so that nobody finds this out in a crisis.
-func Adopt(a Address, pin []byte) (*Key, error) {
+// OpenAndTestSigning is like Open, for a key that is about to be published for the first time. It
+// refuses a key that cannot sign the largest statement, so that nobody finds this out in a crisis.
+func OpenAndTestSigning(a Address, pin []byte) (*Key, error) {
 	return openKey(a, pin, func(s *session) (pair, error) { return s.findAndTestPair(pin) })
 }
 
-// Create generates a non-extractable key in the token, and checks it as Adopt does. Algorithm 0
-// means ES256, which can sign messages of any size, or Ed25519 if the token lacks ES256.
+// Create generates a non-extractable key in the token, and checks it as OpenAndTestSigning does.
+// Algorithm 0 means ES256, which can sign messages of any size, or Ed25519 if the token lacks
+// ES256.
 func Create(a Address, alg keys.Algorithm, pin []byte) (*Key, error) {
 	if alg != 0 && alg != keys.ES256 && alg != keys.Ed25519 {
 		return nil, fmt.Errorf("%w: a token makes keys for Ed25519 and ES256", keys.ErrAlgorithm)

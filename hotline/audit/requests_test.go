@@ -90,7 +90,7 @@ func TestRequestsAreCountedOnce(t *testing.T) {
 	}
 	record, err := audited(t, a.pair("XB")).Record("XB", 1, w.now)
 	stop, done := hotline.RequestStop, hotline.ResultDone
-	want := []hotline.RecordedRequests{{Request: stop, Count: 1}, {Request: stop, Result: done, Count: 1},
+	want := []hotline.RequestCountRow{{Request: stop, Count: 1}, {Request: stop, Result: done, Count: 1},
 		{Request: stop, Result: done, Confirms: hotline.TrafficEnded, Count: 1},
 		{Request: stop, Result: done, Confirms: hotline.TrafficContinues, Count: 1},
 		{Request: stop, Result: hotline.ResultNotOurs, Count: 1}}

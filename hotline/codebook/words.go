@@ -51,13 +51,13 @@ func (b *Book) First(keys ...Key) string {
 	return ""
 }
 
-// Sentence returns text with its first letter in upper case.
-func Sentence(text string) string {
-	first, n := utf8.DecodeRuneInString(text)
+// Sentence returns its argument with the first letter in upper case.
+func Sentence(uncapitalized string) string {
+	first, n := utf8.DecodeRuneInString(uncapitalized)
 	if n == 0 {
 		return ""
 	}
-	return string(unicode.ToUpper(first)) + text[n:]
+	return string(unicode.ToUpper(first)) + uncapitalized[n:]
 }
 
 // keyForCode returns the key of a code's text: the code in lower case, with a hyphen for every run
@@ -99,13 +99,13 @@ func (b *Book) Disposition(d hotline.Disposition) string { return b.Word("dispos
 // Refusal renders the meaning of a code of refusal.
 func (b *Book) Refusal(c hotline.Code) string { return b.Word("refusal", string(c)) }
 
-// Fact renders code n, from 1, of a coded field of hotline.FactCodes.
-func (b *Book) Fact(field string, n int) string {
-	words := hotline.FactCodes[field]
-	if n < 1 || n > len(words) {
-		return strconv.Itoa(n)
+// Fact renders a code, from 1, of a coded field of hotline.FactCodes.
+func (b *Book) Fact(codedField string, code int) string {
+	words := hotline.FactCodes[codedField]
+	if code < 1 || code > len(words) {
+		return strconv.Itoa(code)
 	}
-	return b.Word(Group(field), words[n-1])
+	return b.Word(Group(codedField), words[code-1])
 }
 
 // Label returns the name of a field for display before its value.

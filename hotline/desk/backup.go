@@ -93,7 +93,7 @@ func (f *backupFiles) download(ctx context.Context, c *Client, next uint64) erro
 	err := c.Stream(ctx, &Request{Backup: &BackupRequest{From: next}}, func(r *Reply) error {
 		p := r.Backup
 		if p != nil && (len(p.Manifest) > 0 || p.Size < f.tiles.Size()) {
-			if err := f.tiles.Extends(p.Size); err != nil {
+			if err := f.tiles.CheckExtendsEarlier(p.Size); err != nil {
 				return err
 			}
 		}

@@ -205,7 +205,7 @@ func (c *Client) Close() {
 
 // connect returns the open connection, or dials the nodes. If the caller found a connection broken,
 // it passes it as failed and gets a new one.
-func (c *Client) connect(ctx context.Context, failed *quic.Conn) (*quic.Conn, string, error) {
+func (c *Client) connect(ctx context.Context, failed *quic.Conn) (_ *quic.Conn, nodeName string, _ error) {
 	c.dialing.Lock()
 	defer c.dialing.Unlock()
 	c.mu.Lock()

@@ -98,16 +98,16 @@ func (f *Folder) Add(name hotline.ID, size, offset uint64, piece []byte) (held u
 }
 
 // verifyAndRename renames a completed file to its final name, or deletes it if the hash is wrong.
-func (f *Folder) verifyAndRename(name hotline.ID, held uint64, file *os.File) (uint64, error) {
+func (f *Folder) verifyAndRename(name hotline.ID, size uint64, file *os.File) (bytesKept uint64, _ error) {
 	if same, err := matchesHash(file, name); err != nil {
-		return held, err
+		return size, err
 	} else if !same {
 		return 0, errors.Join(ErrOther, os.Remove(file.Name()))
 	}
 	if err := file.Sync(); err != nil {
-		return held, err
+		return size, err
 	}
-	return held, os.Rename(file.Name(), f.filePath(name))
+	return size, os.Rename(file.Name(), f.filePath(name))
 }
 
 // matchesHash reports whether a file has the hash of its name.

@@ -28,7 +28,7 @@ type PrintedCommand struct {
 // PrintedCommands returns the command lines of a program in the documents and Go sources below dir.
 // It finds lines of their own, commands in back quotes, and commands after "see", "run" or "with".
 func PrintedCommands(dir, program string) (list []PrintedCommand, err error) {
-	find := newCommandFinder(program)
+	find := newPrintedCommandFinder(program)
 	err = filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
 		if err != nil {
 			return err
@@ -59,12 +59,12 @@ func PrintedCommands(dir, program string) (list []PrintedCommand, err error) {
 	return list, err
 }
 
-// commandFinder finds the command lines of one program.
-type commandFinder struct{ own, quoted, named *regexp.Regexp }
+// printedCommandFinder finds the command lines of one program.
+type printedCommandFinder struct{ own, quoted, named *regexp.Regexp }
 
-func newCommandFinder(program string) *commandFinder {
+func newPrintedCommandFinder(program string) *printedCommandFinder {
 	name := `(?:go run \./cmd/)?` + regexp.QuoteMeta(program)
-	return &commandFinder{
+	return &printedCommandFinder{
 		own:    regexp.MustCompile(`^\s*(?:\$ )?` + name + ` (.+)$`),
 		quoted: regexp.MustCompile("[`\"]" + name + " ([^`\"]+)[`\"]"),
 		named:  regexp.MustCompile(`\b(?:see|run|with) ` + name + ` ([a-z][a-z-]*)`),
@@ -73,7 +73,7 @@ func newCommandFinder(program string) *commandFinder {
 
 // findInText finds command lines in text, which starts at line first of the file. A command on a
 // line of its own must be in a code block in Markdown, and indented in other text.
-func (f *commandFinder) findInText(path string, first int, text string, markdown bool) (list []PrintedCommand) {
+func (f *printedCommandFinder) findInText(path string, first int, text string, markdown bool) (list []PrintedCommand) {
 	fenced := false
 	for i, line := range strings.Split(text, "\n") {
 		add := func(command string, whole bool) {
@@ -100,7 +100,7 @@ func (f *commandFinder) findInText(path string, first int, text string, markdown
 
 // findInGoSource returns the command lines in the strings of a Go file, with %s for each part that
 // the program fills in.
-func (f *commandFinder) findInGoSource(path string, source []byte) (list []PrintedCommand, err error) {
+func (f *printedCommandFinder) findInGoSource(path string, source []byte) (list []PrintedCommand, err error) {
 	set := token.NewFileSet()
 	file, err := parser.ParseFile(set, path, source, parser.SkipObjectResolution)
 	if err != nil {

@@ -53,7 +53,8 @@ func (j *Journal) AppendRaw(entry []byte) {
 }
 
 // Prove returns a signed tender or receipt for the journal's newest entry.
-func (j *Journal) Prove(c hotline.Claims) []byte {
+func (j *Journal) Prove(tenderOrReceipt hotline.Claims) []byte {
+	c := tenderOrReceipt
 	c.Party, c.Generation, c.Index, c.Voters = j.Party.Code, j.Generation, j.tree.Size-1, j.Voters
 	return must(hotline.SignReceipt(c, j.Party.Convention.ID, j.tree.Root(), j.tree.LastProof(), j.Party.Log))
 }

@@ -111,23 +111,23 @@ func NewParty(code hotline.Party, seed string) *Party {
 }
 
 // Seed returns the seed of this party's key with the given name.
-func (p *Party) Seed(place string) [keys.SeedSize]byte {
-	return sha256.Sum256([]byte("hotlinetest/" + p.seed + "/" + string(p.Code) + "/" + place))
+func (p *Party) Seed(keyName string) [keys.SeedSize]byte {
+	return sha256.Sum256([]byte("hotlinetest/" + p.seed + "/" + string(p.Code) + "/" + keyName))
 }
 
 // Key returns this party's private key with the given name, and adds it to the held keys.
-func (p *Party) Key(alg keys.Algorithm, place string) *keys.Private {
-	key := must(keys.FromSeed(alg, p.Seed(place)))
+func (p *Party) Key(alg keys.Algorithm, keyName string) *keys.Private {
+	key := must(keys.FromSeed(alg, p.Seed(keyName)))
 	p.Hold(key)
 	return key
 }
 
 // Hold gives the party a private key, its own or a stolen one, so that it can make proofs of
 // possession for it.
-func (p *Party) Hold(key *keys.Private) {
+func (p *Party) Hold(possessedKey *keys.Private) {
 	p.held.Lock()
 	defer p.held.Unlock()
-	p.held.private[key.Public().ID()] = key
+	p.held.private[possessedKey.Public().ID()] = possessedKey
 }
 
 // Name returns the role name of a post: XA-L1 for L1 of XA.
@@ -237,8 +237,8 @@ func Amend(before *hotline.SignedConvention, c *hotline.Convention, signers ...*
 }
 
 // Page returns the party's unsigned directory with the given number.
-func (p *Party) Page(number uint64) *hotline.Directory {
-	d := &hotline.Directory{Party: p.Code, Number: number, Issued: Epoch + hotline.Time(number),
+func (p *Party) Page(directoryNumber uint64) *hotline.Directory {
+	d := &hotline.Directory{Party: p.Code, Number: directoryNumber, Issued: Epoch + hotline.Time(directoryNumber),
 		Sealing: p.Sealing.Public(), Officers: p.directoryOfficers()}
 	if p.OfficersOnly {
 		d.Post = "hotline@" + string(p.Code) + ".example"
@@ -300,10 +300,10 @@ func (p *Party) SignDirectory(d *hotline.Directory) []byte {
 	return p.SignPage(&proved)
 }
 
-// SignPage is like SignDirectory, but keeps the proofs of possession already in d.
-func (p *Party) SignPage(d *hotline.Directory) []byte {
-	h := hotline.DirectoryHeader(d, p.Convention.ID, p.Convention.Version, p.Root.Public())
-	return must(hotline.Sign(h, hotline.MustMarshal(d), p.Root))
+// SignPage is like SignDirectory, but keeps the proofs of possession already in the directory.
+func (p *Party) SignPage(directory *hotline.Directory) []byte {
+	h := hotline.DirectoryHeader(directory, p.Convention.ID, p.Convention.Version, p.Root.Public())
+	return must(hotline.Sign(h, hotline.MustMarshal(directory), p.Root))
 }
 
 // Directory returns the party's signed and verified directory with a number.
@@ -318,7 +318,7 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-// Introduce lets p and q seal to each other without a shared convention.
-func (p *Party) Introduce(q *Party) {
-	p.peers[q.Code], q.peers[p.Code] = q, p
+// Introduce lets p and mutualPeer seal to each other without a shared convention.
+func (p *Party) Introduce(mutualPeer *Party) {
+	p.peers[mutualPeer.Code], mutualPeer.peers[p.Code] = mutualPeer, p
 }

@@ -200,11 +200,11 @@ func (p *Party) Acknowledgement(issued hotline.Time, of *hotline.Statement, opti
 }
 
 // Rungs returns a ladder whose rungs page the party's officers L1, L2 and A1.
-func (p *Party) Rungs(number uint64) *hotline.Ladder {
+func (p *Party) Rungs(ladderNumber uint64) *hotline.Ladder {
 	rung := func(permille uint64, office, post string) hotline.Rung {
 		return hotline.Rung{Permille: permille, Office: office, Targets: []string{p.Name(post)}}
 	}
-	return &hotline.Ladder{Number: number,
+	return &hotline.Ladder{Number: ladderNumber,
 		Owing: []hotline.Rung{rung(500, "desk", "O1"), rung(750, "deputy", "R1"),
 			rung(hotline.Deadline, "director", "A1"), rung(2000, "authority", "A1")},
 		Receiving: []hotline.Rung{rung(0, "desk", "L1"), rung(300, "deputy", "L2"), rung(500, "second-site", "L2"),
@@ -213,11 +213,11 @@ func (p *Party) Rungs(number uint64) *hotline.Ladder {
 }
 
 // Watches returns the ladder of Rungs, with a rota on the first receiving rung and page channels
-// for every officer. The rota begins in the minute of from and lasts two hours: L1 has the first
-// hour and a quarter, and L2 the second hour.
-func (p *Party) Watches(number uint64, from hotline.Time) *hotline.Ladder {
-	l := p.Rungs(number)
-	l.From = from - from%60_000
+// for every officer. The rota begins in the minute of rotaStart and lasts two hours: L1 has the
+// first hour and a quarter, and L2 the second hour.
+func (p *Party) Watches(ladderNumber uint64, rotaStart hotline.Time) *hotline.Ladder {
+	l := p.Rungs(ladderNumber)
+	l.From = rotaStart - rotaStart%60_000
 	l.Until = l.From + 2*3600_000
 	l.Rotas = []hotline.Rota{{Name: "desk", Zone: "Etc/UTC", People: []string{p.Name("L1"), p.Name("L2")},
 		Watches: []hotline.Watch{{Minutes: 60, People: 1}, {Minutes: 15, People: 3}, {Minutes: 45, People: 2}}}}

@@ -42,7 +42,7 @@ func (n *Node) initSigning() error {
 	n.heads = &heads.Guard{Docs: n.docs, Store: n.store, Group: n.group, Log: n.log, Now: n.now, Count: n.Count,
 		Current: func() bool { return n.isStarted() && n.group.Current() }}
 	err := n.heads.LoadRecoveryState(n.cfg.Data)
-	n.roster.Start(n.heads.Restored)
+	n.roster.InstallInitialRoster(n.heads.Restored)
 	return err
 }
 

@@ -147,9 +147,9 @@ func (x *sender) trackAmendmentRefusal(raw []byte, a *link.Answer) {
 	}
 }
 
-// amendmentAlarm returns an alarm text that names the peers that refuse the newest version of the
-// convention, or "". Only the leader offers documents, so followers always return "".
-func (dl *deliverer) amendmentAlarm() string {
+// refusedAmendmentAlarm returns an alarm text that names the peers that refuse the newest version
+// of the convention, or "". Only the leader offers documents, so followers always return "".
+func (dl *deliverer) refusedAmendmentAlarm() (alarmText string) {
 	c := dl.newestConvention()
 	if c == nil {
 		return ""

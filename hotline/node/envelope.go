@@ -249,7 +249,7 @@ func (ev *envelopes) importDocuments(ctx context.Context, from hotline.Party, li
 // importDelivery commits a peer's statement and returns the receipt. An error means that the
 // statement is not in our log.
 func (ev *envelopes) importDelivery(ctx context.Context, from hotline.Party,
-	d *hotline.Delivery) (*desk.EnvelopeItem, []byte, error) {
+	d *hotline.Delivery) (_ *desk.EnvelopeItem, receipt []byte, _ error) {
 	st, err := hotline.Parse(d.Statement)
 	if err != nil {
 		return nil, nil, err

@@ -249,7 +249,7 @@ func (l *leader) commitTimeIfDeadlinePassed(ctx context.Context) {
 		sleep.For(ctx, group.RetryPause)
 	case r.Time < due:
 		// No quorum of clocks confirms this node's time, so the deadline has to wait.
-		l.group.RecordUnprovenTime(c)
+		l.group.ReportNoClockQuorum(c)
 		sleep.For(ctx, group.RetryPause)
 	}
 }

@@ -111,9 +111,9 @@ func (b *lineStats) lastReceipt(p hotline.Party) hotline.Time {
 }
 
 // recordLineTest records whether a peer's node accepted a line test.
-func (b *lineStats) recordLineTest(p hotline.Party, name string, took bool, at hotline.Time) {
-	b.updateNodeStats(p, name, func(x *nodeStats) {
-		if took {
+func (b *lineStats) recordLineTest(p hotline.Party, nodeName string, accepted bool, at hotline.Time) {
+	b.updateNodeStats(p, nodeName, func(x *nodeStats) {
+		if accepted {
 			x.taken, x.takenAt = x.taken+1, at
 		} else {
 			x.failed++

@@ -114,7 +114,7 @@ func (n *Node) componentFindings() (list []ready.Finding) {
 	add(ready.PeerLostLog, n.peers.deliverer.pendingRedeliveryAlarms()...)
 	add(ready.SendAgain, n.peers.deliverer.refusedRedeliveryAlarms()...)
 	add(ready.WrongKeys, errorText(n.checkHoldsGroupKeys()))
-	add(ready.RetiredKeyMissing, n.keys.MissingRetiredKeys())
+	add(ready.RetiredKeyMissing, n.keys.DescribeMissingRetiredKeys())
 	add(ready.KeyNotDestroyed, n.rotation.DestructionAlarm())
 	if jump, _ := n.clock.HeldJump(); jump != 0 {
 		add(ready.ClockJumped, fmt.Sprintf("the machine's clock has jumped by %v, and the node keeps its earlier time",
@@ -125,7 +125,7 @@ func (n *Node) componentFindings() (list []ready.Finding) {
 	}
 	add(ready.BadDocument, errorText(n.docs.Folder.Fault()))
 	add(ready.BadDocument, n.roster.Cache.WriteFailure(), n.refusedDirectoryAlarm())
-	add(ready.AmendmentWaits, n.local.checker.BlockedAmendmentAlarm(), n.peers.deliverer.amendmentAlarm())
+	add(ready.AmendmentWaits, n.local.checker.BlockedAmendmentAlarm(), n.peers.deliverer.refusedAmendmentAlarm())
 	if n.group.Leading.Load() { // only the leader collects cosignatures
 		add(ready.NotWitnessed, n.local.cosigned.MissingCosignatureAlarm())
 	}

@@ -73,9 +73,9 @@ func (x *sender) redeliver() {
 // unacknowledged statements, most urgent first. The ledger does not record which generation
 // receipted them.
 func statementsToRedeliver(s *ledger.State,
-	newest *hotline.SignedDirectory) (opened *hotline.SignedDirectory, list []ledger.Sent) {
+	newest *hotline.SignedDirectory) (firstOfGeneration *hotline.SignedDirectory, list []ledger.Sent) {
 	all := s.Directories(newest.Party)
-	opened = all[slices.IndexFunc(all,
+	firstOfGeneration = all[slices.IndexFunc(all,
 		func(d *hotline.SignedDirectory) bool { return d.Generation == newest.Generation })]
 	if pair := s.Pair(newest.Party); pair != nil {
 		for _, o := range pair.Sent {
@@ -87,7 +87,7 @@ func statementsToRedeliver(s *ledger.State,
 	slices.SortFunc(list, func(a, b ledger.Sent) int {
 		return cmp.Or(a.Urgency().Compare(b.Urgency()), cmp.Compare(a.Sequence, b.Sequence))
 	})
-	return opened, list
+	return firstOfGeneration, list
 }
 
 // redeliverAll retries until the peer has receipted or refused every statement, or our term ends.

@@ -131,8 +131,8 @@ func (n *Node) Deliver(ctx context.Context, from hotline.Party, _ string, d *lin
 
 // Carry accepts an envelope addressed to us, or forwards it to its addressee. It implements
 // link.Carrier.
-func (n *Node) Carry(ctx context.Context, from hotline.Party, q *link.Question) *link.Answer {
-	return n.peers.relay.Carry(ctx, from, q)
+func (n *Node) Carry(ctx context.Context, from hotline.Party, envelopeRequest *link.Question) *link.Answer {
+	return n.peers.relay.Carry(ctx, from, envelopeRequest)
 }
 
 // Piece returns part of a sealed file to a peer. It implements link.Keeper.

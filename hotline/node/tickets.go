@@ -87,7 +87,7 @@ func (x *ticketIndex) indexNewDetections(ctx context.Context) error {
 	size := x.store.Size()
 	var found []uint64
 	for before := size; before > x.indexed; {
-		list, rest, err := x.store.Newest([]hotline.Kind{hotline.KindDetection}, true, before)
+		list, rest, err := x.store.NewestOfKinds([]hotline.Kind{hotline.KindDetection}, true, before)
 		if err != nil {
 			return err
 		}

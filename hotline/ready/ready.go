@@ -69,7 +69,7 @@ type Program struct {
 }
 
 func (p Program) String() string {
-	return fmt.Sprintf("%s, %s (%s)", p.Build, hotline.Suites(p.Suite), p.Node)
+	return fmt.Sprintf("%s, %s (%s)", p.Build, hotline.FormatSuiteList(p.Suite), p.Node)
 }
 
 // Facts is what one node knows about its party at one moment. If Nodes is empty, Check examines

@@ -148,9 +148,10 @@ func (m *Member) askMemberOnce(ctx context.Context, member string, kind byte, re
 	return m.roundTrip(ctx, member, addr, kind, request)
 }
 
-// Here runs f if this member is the leader, in one of the slots for the leader's own requests. If
-// it returns ErrNotLeader, ErrBusy, ErrStopped or ctx's error, f did not run.
-func (m *Member) Here(ctx context.Context, f func(ctx context.Context)) error {
+// Here calls runIfLeader if this member is the leader, in one of the slots for the leader's own
+// requests. If it returns ErrNotLeader, ErrBusy, ErrStopped or ctx's error, the function did not
+// run.
+func (m *Member) Here(ctx context.Context, runIfLeader func(ctx context.Context)) error {
 	if m.isStopped() {
 		return ErrStopped
 	}
@@ -165,7 +166,7 @@ func (m *Member) Here(ctx context.Context, f func(ctx context.Context)) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(m.ctx, cancel)()
-	f(ctx)
+	runIfLeader(ctx)
 	return nil
 }
 
@@ -233,8 +234,8 @@ func orUnexpectedEOF(err error) error {
 	return err
 }
 
-func unansweredRequestError(finished bool, member string, err error) error {
-	if finished {
+func unansweredRequestError(fullySent bool, member string, err error) error {
+	if fullySent {
 		return fmt.Errorf("%w: no answer from %s: %w", ErrUnknown, member, err)
 	}
 	return fmt.Errorf("%w: %s: %w", ErrUnreachable, member, err)

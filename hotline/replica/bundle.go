@@ -101,7 +101,7 @@ type proposalQueue struct {
 
 // put adds a proposal. If an entry is in flight it returns nil. Otherwise it returns the proposals
 // for the next entry, including p, and the caller must send them.
-func (w *proposalQueue) put(p *proposal) []*proposal {
+func (w *proposalQueue) put(p *proposal) (sendNow []*proposal) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.list = append(w.list, p)

@@ -50,9 +50,9 @@ func retryOnEOF(request func() error) (err error) {
 	return err
 }
 
-// interceptVoteRequest adjusts a candidate's request before Raft's main loop sees it. It returns
+// adjustOrAnswerVote adjusts a candidate's request before Raft's main loop sees it. It returns
 // true if it has answered the request itself.
-func (t *serialTransport) interceptVoteRequest(rpc raft.RPC) bool {
+func (t *serialTransport) adjustOrAnswerVote(rpc raft.RPC) (answered bool) {
 	r := t.raft()
 	if r == nil {
 		return false

@@ -243,7 +243,7 @@ func TestFlippedBitInMetadataIsContained(t *testing.T) {
 			return err
 		}
 		defer func() { _ = catchPanic(disk.Close) }()
-		s := newChecksummedLog(disk, nil, &breaker{trip: func(error) {}}, time.Minute)
+		s := newChecksummedLog(disk, nil, &memberStopper{trip: func(error) {}}, time.Minute)
 		_, err = s.Get([]byte("CurrentTerm"))
 		return errors.Join(err, s.lockAndWrite("storing something", func() error { return disk.Set([]byte("other"), make([]byte, 8)) }))
 	}

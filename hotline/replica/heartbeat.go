@@ -46,7 +46,7 @@ type serialTransport struct {
 	once          sync.Once
 }
 
-// newSerialTransport returns the transport. The caller must run forwardLoop until Close.
+// newSerialTransport returns the transport. The caller must run passIncomingToRaft until Close.
 func newSerialTransport(inner *raft.NetworkTransport, m *Member, log raft.LogStore) *serialTransport {
 	t := &serialTransport{NetworkTransport: inner, messages: make(chan raft.RPC), answered: make(chan raft.RPC, 1),
 		raft:    m.raftIfStarted,
@@ -63,8 +63,8 @@ func (t *serialTransport) Consumer() <-chan raft.RPC { return t.messages }
 // SetHeartbeatHandler ignores Raft's handler, as raft.Transport allows.
 func (t *serialTransport) SetHeartbeatHandler(func(raft.RPC)) {}
 
-// forwardLoop passes messages and answered heartbeats to the main loop until Close.
-func (t *serialTransport) forwardLoop() {
+// passIncomingToRaft passes messages and answered heartbeats to the main loop until Close.
+func (t *serialTransport) passIncomingToRaft() {
 	var offers sync.WaitGroup
 	defer offers.Wait()
 	// offered counts the snapshots being received. Only this goroutine increments it, so it cannot
@@ -94,7 +94,7 @@ func (t *serialTransport) forwardLoop() {
 					t.trimAppliedEntries(m)
 				}
 			}
-			if !t.interceptVoteRequest(rpc) {
+			if !t.adjustOrAnswerVote(rpc) {
 				t.passToRaft(rpc)
 			}
 		case rpc := <-t.answered:
@@ -146,7 +146,7 @@ func (t *serialTransport) AppendEntries(id raft.ServerID, at raft.ServerAddress,
 	answer *raft.AppendEntriesResponse) error {
 	if n := len(m.Entries); n > 0 || m.PrevLogEntry > 0 {
 		//lint:ignore SA1019 no version of Raft in use reads this field
-		m.Leader = t.markVoterInLeaderField(id, m.Leader)
+		m.Leader = t.markIfRecipientVotes(id, m.Leader)
 		err := t.NetworkTransport.AppendEntries(id, at, m, answer)
 		if err != nil || !answer.Success {
 			return errors.Join(err, t.verifyRefusedEntryChecksums(m))

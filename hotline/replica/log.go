@@ -96,7 +96,7 @@ func verifyChecksum(l *raft.Log) error {
 type checksummedLog struct {
 	disk    diskLog
 	tail    *lastIndexFile
-	brk     *breaker
+	stopper *memberStopper
 	timeout time.Duration // timeout of one write to the Raft log
 	votes   atomic.Bool   // term and vote have been initialized, so a missing one means corruption
 	cut     atomic.Bool   // the end of the log was truncated, and no entry was written since
@@ -114,8 +114,9 @@ type checksummedLog struct {
 	voteTerm []byte
 }
 
-func newChecksummedLog(disk diskLog, tail *lastIndexFile, brk *breaker, timeout time.Duration) *checksummedLog {
-	return &checksummedLog{disk: disk, tail: tail, brk: brk, timeout: timeout, writing: make(chan struct{}, 1)}
+func newChecksummedLog(disk diskLog, tail *lastIndexFile, stopper *memberStopper,
+	timeout time.Duration) *checksummedLog {
+	return &checksummedLog{disk: disk, tail: tail, stopper: stopper, timeout: timeout, writing: make(chan struct{}, 1)}
 }
 
 func (s *checksummedLog) lockWrites()   { s.writing <- struct{}{} }
@@ -193,7 +194,7 @@ func (s *checksummedLog) GetLog(index uint64, l *raft.Log) error {
 	err := s.readVerified(index, l)
 	if errors.Is(err, errCorrupt) {
 		*l = raft.Log{}
-		s.brk.abort(fmt.Errorf("%w; %s", err, rebuildAdvice))
+		s.stopper.abort(fmt.Errorf("%w; %s", err, rebuildAdvice))
 	}
 	return err
 }
@@ -216,7 +217,7 @@ func (s *checksummedLog) StoreLogs(logs []*raft.Log) error {
 			if s.cut.Load() {
 				// Raft has truncated the log for this entry but still remembers the old last index,
 				// so the process must stop. After a restart the log is consistent.
-				s.brk.trip(fmt.Errorf("%w; start this node again", err))
+				s.stopper.trip(fmt.Errorf("%w; start this node again", err))
 			}
 			return err
 		}
@@ -238,7 +239,7 @@ func (s *checksummedLog) StoreLogs(logs []*raft.Log) error {
 	}
 	go func() { // Close waits for this background write to end.
 		defer s.unlockWrites()
-		if s.writeLocked("storing log entries", store) == nil {
+		if s.writeWithWatchdogLocked("storing log entries", store) == nil {
 			s.pending.Store(0)
 		}
 	}()
@@ -290,22 +291,22 @@ func (s *checksummedLog) DeleteRange(low, high uint64) error {
 	})
 }
 
-func (s *checksummedLog) lockAndWrite(what string, f func() error) error {
+func (s *checksummedLog) lockAndWrite(operation string, write func() error) error {
 	s.lockWrites()
 	defer s.unlockWrites()
 	if s.pending.Load() > 0 {
 		return errUnwritten
 	}
-	return s.writeLocked(what, f)
+	return s.writeWithWatchdogLocked(operation, write)
 }
 
-// writeLocked runs a write to disk under the watchdog, and stops the member if the write fails. The
-// caller holds the write lock.
-func (s *checksummedLog) writeLocked(what string, f func() error) error {
-	err := s.brk.runWithTimeout(what, s.timeout, func() error { return catchPanic(f) })
+// writeWithWatchdogLocked runs a write to disk under the watchdog, and stops the member if the
+// write fails. The caller holds the write lock.
+func (s *checksummedLog) writeWithWatchdogLocked(operation string, write func() error) error {
+	err := s.stopper.runWithTimeout(operation, s.timeout, func() error { return catchPanic(write) })
 	if err != nil && !errors.Is(err, types.ErrClosed) {
-		err = fmt.Errorf("%s failed, check the disk of this node: %w", what, err)
-		s.brk.trip(err)
+		err = fmt.Errorf("%s failed, check the disk of this node: %w", operation, err)
+		s.stopper.trip(err)
 	}
 	return err
 }
@@ -333,7 +334,7 @@ func stableValueChecksum(key, val []byte) []byte {
 }
 
 // Set stores the term or vote. Raft would panic on an error, so Set exits the goroutine instead;
-// see breaker.abort.
+// see memberStopper.abort.
 //
 // Raft stores a vote as its term and then its candidate. A crash between the two would leave a vote
 // in the new term for the previous candidate, which Raft would then grant without comparing logs.
@@ -350,7 +351,7 @@ func (s *checksummedLog) storeValueWithChecksum(key, val []byte) error {
 	sealed := append(bytes.Clone(val), stableValueChecksum(key, val)...)
 	err := s.lockAndWrite("storing term or vote", func() error { return s.disk.Set(key, sealed) })
 	if err != nil && !errors.Is(err, types.ErrClosed) {
-		s.brk.abort(err)
+		s.stopper.abort(err)
 	}
 	return err
 }
@@ -417,11 +418,11 @@ func (s *checksummedLog) Get(key []byte) ([]byte, error) {
 		return nil, err
 	case err != nil:
 		err = fmt.Errorf("reading term or vote failed, check the disk of this node: %w", err)
-		s.brk.trip(err)
+		s.stopper.trip(err)
 		return nil, err
 	case len(sealed) == 0 && s.votes.Load():
 		err := fmt.Errorf("%w: %s is not there any more; %s", errCorrupt, key, rebuildAdvice)
-		s.brk.trip(err)
+		s.stopper.trip(err)
 		return nil, err
 	case len(sealed) == 0:
 		return nil, nil
@@ -429,7 +430,7 @@ func (s *checksummedLog) Get(key []byte) ([]byte, error) {
 	at := len(sealed) - sha256.Size
 	if at < 0 || !bytes.Equal(sealed[at:], stableValueChecksum(key, sealed[:at])) {
 		err := fmt.Errorf("%w: %s does not match its hash; %s", errCorrupt, key, rebuildAdvice)
-		s.brk.trip(err)
+		s.stopper.trip(err)
 		return nil, err
 	}
 	return sealed[:at], nil

@@ -33,20 +33,21 @@ var (
 		"It must not vote again under this name: run hotline node replace where the root key is")
 )
 
-// markVoterInLeaderField returns the value of the Leader field for a message to the given member.
-func (t *serialTransport) markVoterInLeaderField(to raft.ServerID, usual []byte) []byte {
-	voter := func(s raft.Server) bool { return s.ID == to && s.Suffrage == raft.Voter }
+// markIfRecipientVotes returns the value of the Leader field for a message to the given member: a
+// mark if it is a voter, by which it can tell that it has lost its disk.
+func (t *serialTransport) markIfRecipientVotes(recipient raft.ServerID, leaderField []byte) []byte {
+	voter := func(s raft.Server) bool { return s.ID == recipient && s.Suffrage == raft.Voter }
 	if r := t.raft(); r != nil && slices.ContainsFunc(r.GetConfiguration().Configuration().Servers, voter) {
 		return []byte(voterForm)
 	}
-	return usual
+	return leaderField
 }
 
 // InstallSnapshot sends a snapshot of this leader to a follower.
 func (t *serialTransport) InstallSnapshot(id raft.ServerID, at raft.ServerAddress, m *raft.InstallSnapshotRequest,
 	answer *raft.InstallSnapshotResponse, data io.Reader,
 ) error {
-	m.Leader = t.markVoterInLeaderField(id, m.Leader)
+	m.Leader = t.markIfRecipientVotes(id, m.Leader)
 	return t.NetworkTransport.InstallSnapshot(id, at, m, answer, data)
 }
 

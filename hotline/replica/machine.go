@@ -17,10 +17,10 @@ var errMachine = errors.New("state machine failed")
 // machine adapts a Machine to Raft's FSM interface. A failure of the Machine leaves its state
 // undefined and stops the process; until then, machine neither changes nor snapshots that state.
 type machine struct {
-	m      Machine
-	brk    *breaker
-	broken atomic.Pointer[brokenMachine]
-	done   atomic.Uint64 // index of the last entry that the Machine has finished
+	m       Machine
+	stopper *memberStopper
+	broken  atomic.Pointer[brokenMachine]
+	done    atomic.Uint64 // index of the last entry that the Machine has finished
 }
 
 // brokenMachine is the error that a committed command gets as its result once the Machine has
@@ -31,7 +31,7 @@ var _ raft.BatchingFSM = (*machine)(nil)
 
 func (a *machine) fail(err error) {
 	a.broken.CompareAndSwap(nil, &brokenMachine{err})
-	a.brk.trip(err)
+	a.stopper.trip(err)
 }
 
 func (a *machine) Apply(l *raft.Log) any { return a.ApplyBatch([]*raft.Log{l})[0] }
@@ -58,12 +58,12 @@ func (a *machine) ApplyBatch(logs []*raft.Log) []any {
 }
 
 // applyLogs returns one result for each command, and the number of commands in each entry.
-func (a *machine) applyLogs(logs []*raft.Log) (results []any, counts []int, err error) {
+func (a *machine) applyLogs(logs []*raft.Log) (results []any, commandsPerEntry []int, err error) {
 	if a.broken.Load() != nil {
 		return nil, nil, nil
 	}
 	commands := make([]Command, 0, len(logs))
-	counts = make([]int, len(logs))
+	commandsPerEntry = make([]int, len(logs))
 	for i, l := range logs {
 		list, err := commandsInEntry(l)
 		if err != nil {
@@ -72,13 +72,13 @@ func (a *machine) applyLogs(logs []*raft.Log) (results []any, counts []int, err 
 		for _, data := range list {
 			commands = append(commands, Command{Index: l.Index, Data: data})
 		}
-		counts[i] = len(list)
+		commandsPerEntry[i] = len(list)
 	}
 	if len(commands) == 0 {
-		return nil, counts, nil
+		return nil, commandsPerEntry, nil
 	}
 	results, err = a.applyCommands(commands)
-	return results, counts, err
+	return results, commandsPerEntry, err
 }
 
 // commandsInEntry returns the commands of an entry. Raft's own entries have none.

@@ -124,8 +124,8 @@ func Open(cfg Config) (*Member, error) {
 	return nil, errors.Join(err, m.shutdown())
 }
 
-// startOrAbort runs start on a goroutine of its own: breaker.abort ends the calling goroutine, and
-// a stalled disk must not block Open.
+// startOrAbort runs start on a goroutine of its own: memberStopper.abort ends the calling
+// goroutine, and a stalled disk must not block Open.
 func (m *Member) startOrAbort() error {
 	err := errors.New("start was aborted")
 	go func() {
@@ -169,8 +169,8 @@ func (m *Member) start() error {
 	if m.tail, err = openLastIndexFile(m.cfg.Dir); err != nil {
 		return err
 	}
-	brk := &breaker{trip: m.fail}
-	log := newChecksummedLog(m.disk, m.tail, brk, m.cfg.Timing.Write)
+	stopper := &memberStopper{trip: m.fail}
+	log := newChecksummedLog(m.disk, m.tail, stopper, m.cfg.Timing.Write)
 	log.hasOtherVoter = m.hasOtherVoter
 	m.log = log
 	if err := log.verifyAll(); err != nil {
@@ -180,7 +180,7 @@ func (m *Member) start() error {
 		return err
 	}
 	logger := newRaftLogger(m.cfg.Logger.With("member", m.cfg.ID), "raft")
-	snapshots, err := openSnapshots(m.cfg.Dir, logger, brk)
+	snapshots, err := openSnapshots(m.cfg.Dir, logger, stopper)
 	if err != nil {
 		return err
 	}
@@ -198,8 +198,8 @@ func (m *Member) start() error {
 	}
 	// The streams must work before Raft starts, because its first election needs them.
 	m.trans = newSerialTransport(newRaftTransport(m.layer, logger), m, cache)
-	m.wg.Go(m.trans.forwardLoop)
-	m.state = &machine{m: m.cfg.Machine, brk: brk}
+	m.wg.Go(m.trans.passIncomingToRaft)
+	m.state = &machine{m: m.cfg.Machine, stopper: stopper}
 	return m.runRaft(m.state, cache, log, snapshots, m.trans, logger)
 }
 

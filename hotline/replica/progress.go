@@ -37,12 +37,12 @@ func (m *Member) fetchProgress(ctx context.Context, id, address string) (progres
 }
 
 // Answers probes another member, and returns nil if that member answers.
-func (m *Member) Answers(ctx context.Context, id string) error {
-	address, err := m.addressOf(id)
+func (m *Member) Answers(ctx context.Context, memberToProbe string) error {
+	address, err := m.addressOf(memberToProbe)
 	if err != nil {
 		return err
 	}
-	_, err = m.fetchProgress(ctx, id, address)
+	_, err = m.fetchProgress(ctx, memberToProbe, address)
 	return err
 }
 

@@ -40,7 +40,7 @@ func (m *Member) enqueueAndWait(ctx context.Context, command []byte) (any, error
 	if err != nil {
 		return nil, err
 	}
-	if !m.tryCountOpenRequest() {
+	if !m.admitRequestUnlessStopped() {
 		free()
 		return nil, ErrStopped
 	}
@@ -70,9 +70,9 @@ func (m *Member) enqueueAndWait(ctx context.Context, command []byte) (any, error
 	}
 }
 
-// tryCountOpenRequest counts one undecided request, or returns false if the member is stopped.
-// After true the caller must call undecided.Done.
-func (m *Member) tryCountOpenRequest() bool {
+// admitRequestUnlessStopped counts one undecided request, or returns false if the member is
+// stopped. After true the caller must call undecided.Done.
+func (m *Member) admitRequestUnlessStopped() bool {
 	// Close sets closing under mu, so the lock keeps undecided.Add from being called after
 	// undecided.Wait.
 	m.mu.Lock()
@@ -130,7 +130,7 @@ func (m *Member) Barrier(ctx context.Context) error {
 // cannot be cancelled, so a separate goroutine waits for it. Raft resolves every future while it
 // runs, at the latest when leadership is lost.
 func (m *Member) submitAndWait(ctx context.Context, release func(), submit func(wait time.Duration) raft.Future) error {
-	if !m.tryCountOpenRequest() {
+	if !m.admitRequestUnlessStopped() {
 		release()
 		return ErrStopped
 	}

@@ -28,12 +28,12 @@ func Seed(dir string, self Server, state io.Reader, log *slog.Logger) error {
 	}
 	var mu sync.Mutex
 	var broken error
-	brk := &breaker{trip: func(err error) {
+	stopper := &memberStopper{trip: func(err error) {
 		mu.Lock()
 		defer mu.Unlock()
 		broken = errors.Join(broken, err)
 	}}
-	snapshots, err := openSnapshots(dir, newRaftLogger(log, "seed"), brk)
+	snapshots, err := openSnapshots(dir, newRaftLogger(log, "seed"), stopper)
 	if err != nil {
 		return fmt.Errorf("replica: %w", err)
 	}

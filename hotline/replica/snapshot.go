@@ -181,17 +181,17 @@ func toUnexpectedEOF(err error) error {
 // snapshotStore verifies every snapshot after writing it. It stops the process if a finished
 // snapshot can no longer be opened: as leader, this member would keep a new member waiting forever.
 type snapshotStore struct {
-	files *raft.FileSnapshotStore
-	dir   string // directory of the finished snapshots
-	brk   *breaker
+	files   *raft.FileSnapshotStore
+	dir     string // directory of the finished snapshots
+	stopper *memberStopper
 }
 
-func openSnapshots(dir string, logger *raftLogger, brk *breaker) (*snapshotStore, error) {
+func openSnapshots(dir string, logger *raftLogger, stopper *memberStopper) (*snapshotStore, error) {
 	files, err := raft.NewFileSnapshotStoreWithLogger(dir, retainSnapshots, logger)
 	if err != nil {
 		return nil, err
 	}
-	s := &snapshotStore{files: files, dir: filepath.Join(dir, snapshotFolder), brk: brk}
+	s := &snapshotStore{files: files, dir: filepath.Join(dir, snapshotFolder), stopper: stopper}
 	return s, s.cleanAndVerifyNewest()
 }
 
@@ -220,18 +220,18 @@ func (s *snapshotStore) cleanAndVerifyNewest() error {
 
 // scanDir lists the snapshot directory. It returns the name of the newest finished snapshot, and
 // the names of the unfinished ones.
-func (s *snapshotStore) scanDir() (newest snapshotName, left []string, err error) {
+func (s *snapshotStore) scanDir() (newest snapshotName, unfinishedNames []string, err error) {
 	entries, err := os.ReadDir(s.dir)
 	for _, e := range entries {
 		switch name := parseSnapshotName(e.Name()); {
 		case !e.IsDir():
 		case strings.HasSuffix(e.Name(), unfinished):
-			left = append(left, e.Name())
+			unfinishedNames = append(unfinishedNames, e.Name())
 		case newest.less(name):
 			newest = name
 		}
 	}
-	return newest, left, err
+	return newest, unfinishedNames, err
 }
 
 // snapshotName is the parsed name of a snapshot's directory: term-index-milliseconds.
@@ -258,7 +258,7 @@ func (n snapshotName) less(other snapshotName) bool {
 
 // verify reads a finished snapshot completely. It returns the hash of the raw bytes even if the
 // frames in them are wrong.
-func (s *snapshotStore) verify(id string) ([]byte, error) {
+func (s *snapshotStore) verify(id string) (checksum []byte, _ error) {
 	meta, r, err := s.files.Open(id)
 	if err != nil {
 		return nil, err
@@ -298,7 +298,7 @@ func (s *snapshotStore) List() ([]*raft.SnapshotMeta, error) {
 // error.
 func (s *snapshotStore) failOnDamagedSnapshot(id string, why error) error {
 	err := fmt.Errorf("snapshot %s cannot be opened: %w; %s", filepath.Join(s.dir, id), why, rebuildAdvice)
-	s.brk.trip(err)
+	s.stopper.trip(err)
 	return err
 }
 
@@ -389,7 +389,7 @@ func (v *verifiedSink) Close() error {
 	if raw == nil || !bytes.Equal(raw, v.written.Sum(nil)) {
 		err = fmt.Errorf("%w: snapshot %s does not read back as written: %w; %s", errSnapshot, v.ID(),
 			err, rebuildAdvice)
-		v.store.brk.trip(err)
+		v.store.stopper.trip(err)
 		return err
 	}
 	if err == nil {

@@ -93,17 +93,17 @@ func TestFramesNoticeDamage(t *testing.T) {
 	}
 }
 
-// trips records the errors passed to a breaker.
+// trips records the errors passed to a memberStopper.
 type trips struct{ errs []error }
 
-func (tr *trips) breaker() *breaker {
-	return &breaker{trip: func(err error) { tr.errs = append(tr.errs, err) }}
+func (tr *trips) memberStopper() *memberStopper {
+	return &memberStopper{trip: func(err error) { tr.errs = append(tr.errs, err) }}
 }
 
 func newSnapshots(t *testing.T) (*snapshotStore, *trips) {
 	t.Helper()
 	var tr trips
-	s, err := openSnapshots(t.TempDir(), newRaftLogger(slog.New(slog.DiscardHandler), "raft"), tr.breaker())
+	s, err := openSnapshots(t.TempDir(), newRaftLogger(slog.New(slog.DiscardHandler), "raft"), tr.memberStopper())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -205,7 +205,7 @@ func newSealedLog(t *testing.T) (*checksummedLog, *faultyLog, *trips) {
 	var tr trips
 	faulty := newFaultyLog()
 	faulty.diskLog = disk
-	return newChecksummedLog(faulty, tail, tr.breaker(), time.Minute), faulty, &tr
+	return newChecksummedLog(faulty, tail, tr.memberStopper(), time.Minute), faulty, &tr
 }
 
 func entries(low, high uint64) (logs []*raft.Log) {
@@ -454,7 +454,7 @@ func TestDamageEndsTheReader(t *testing.T) {
 	}
 }
 
-// Promise: a failed write of entries trips the breaker, since the content of the disk is unknown.
+// Promise: a failed write of entries stops the member, since the content of the disk is unknown.
 func TestFailedWriteTrips(t *testing.T) {
 	t.Parallel()
 	s, _, tr := newSealedLog(t)

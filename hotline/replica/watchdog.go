@@ -11,8 +11,8 @@ import (
 // errStalled is the error with which a member stops after a disk write has timed out.
 var errStalled = errors.New("disk write stalled")
 
-// breaker lets the storage code, which Raft calls, stop the member after a fatal failure.
-type breaker struct {
+// memberStopper lets the storage code, which Raft calls, stop the member after a fatal failure.
+type memberStopper struct {
 	// trip stops the member with the given error. Only the first call counts, and no call blocks.
 	trip func(error)
 }
@@ -21,17 +21,17 @@ type breaker struct {
 // an error (a lost vote or term, an unreadable committed entry) Raft would otherwise panic, and end
 // the process before Stop could give the reason. This is also why Open starts Raft on a separate
 // goroutine.
-func (b *breaker) abort(err error) {
-	b.trip(err)
+func (s *memberStopper) abort(err error) {
+	s.trip(err)
 	runtime.Goexit()
 }
 
 // runWithTimeout runs one disk write, and stops the member if the write exceeds the timeout; the
 // write itself cannot be interrupted. Otherwise a leader with a stalled disk would lead forever,
 // since its heartbeats continue.
-func (b *breaker) runWithTimeout(what string, bound time.Duration, write func() error) error {
-	p := &watchdog{left: watchParts, part: bound / watchParts, onStall: func() {
-		b.trip(fmt.Errorf("%w: %s took longer than %v, check the disk of this node", errStalled, what, bound))
+func (s *memberStopper) runWithTimeout(operation string, timeout time.Duration, write func() error) error {
+	p := &watchdog{left: watchParts, part: timeout / watchParts, onStall: func() {
+		s.trip(fmt.Errorf("%w: %s took longer than %v, check the disk of this node", errStalled, operation, timeout))
 	}}
 	p.startTimer()
 	defer p.stopTimer()

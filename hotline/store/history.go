@@ -101,11 +101,11 @@ func (s *Store) Flush() error {
 
 // Index indexes the entries that Apply has not: those from before startup, and fetched history. It
 // blocks Apply for only one batch at a time. After an error the process must stop.
-func (s *Store) Index() error { return s.IndexUntil(context.Background()) }
+func (s *Store) Index() error { return s.IndexContext(context.Background()) }
 
-// IndexUntil is like Index, but returns nil early when ctx ends, since indexing a long log takes
+// IndexContext is like Index, but returns nil early when ctx ends, since indexing a long log takes
 // minutes.
-func (s *Store) IndexUntil(ctx context.Context) (err error) {
+func (s *Store) IndexContext(ctx context.Context) (err error) {
 	for more := true; more && err == nil && ctx.Err() == nil; {
 		if err = s.index.repairAndCompact(); err == nil {
 			more, err = s.indexNextBatch()
@@ -139,8 +139,8 @@ func (s *Store) committedSize() (size uint64, complete bool) {
 // incomplete, and a statement that was not found may still exist.
 func (s *Store) Find(id hotline.ID) (at uint64, ok, all bool) {
 	size, complete := s.committedSize()
-	at, ok, searched := s.index.findStatementEntry(id)
-	return at, ok && at < s.Size(), complete && searched >= size
+	at, ok, indexedLogSize := s.index.findStatementEntry(id)
+	return at, ok && at < s.Size(), complete && indexedLogSize >= size
 }
 
 // FindPrefix returns the ids that begin with p: at most max from the index files, and all from
@@ -148,46 +148,49 @@ func (s *Store) Find(id hotline.ID) (at uint64, ok, all bool) {
 func (s *Store) FindPrefix(p []byte, max int) (list []hotline.ID, all bool) {
 	// read the size first, since the search may miss a statement that arrives during it
 	size, complete := s.committedSize()
-	list, searched := s.index.findIDsWithPrefix(p, max)
-	return list, complete && searched >= size
+	list, indexedLogSize := s.index.findIDsWithPrefix(p, max)
+	return list, complete && indexedLogSize >= size
 }
 
-// Newest returns the indexes of the entries that hold a statement of one of these kinds, newest
-// first. If inCases is set, the statement must belong to a case. Results are paginated: one call
-// covers the indexes in [rest, before), and the next call passes rest as before.
-func (s *Store) Newest(kinds []hotline.Kind, inCases bool, before uint64) (list []uint64, rest uint64, err error) {
+// NewestOfKinds returns the indexes of the entries that hold a statement of one of these kinds,
+// newest first. If onlyInCases is set, the statement must belong to a case. Results are paginated:
+// one call covers the indexes in [nextBefore, before), and the next call passes nextBefore as
+// before.
+func (s *Store) NewestOfKinds(kinds []hotline.Kind, onlyInCases bool,
+	before uint64) (list []uint64, nextBefore uint64, err error) {
 	keys := map[hotline.ID]bool{}
 	for _, k := range kinds {
 		keys[kindKey(k, true)] = true
-		if !inCases {
+		if !onlyInCases {
 			keys[kindKey(k, false)] = true
 		}
 	}
 	return s.findNewestByIndexKeys(keys, before)
 }
 
-// NewestInCase is like Newest for the statements of one case. The caller must check each statement,
-// because the list may also hold those of a case whose id begins alike.
-func (s *Store) NewestInCase(id hotline.ID, before uint64) (list []uint64, rest uint64, err error) {
+// NewestInCase is like NewestOfKinds for the statements of one case. The caller must check each
+// statement, because the list may also hold those of a case whose id begins alike.
+func (s *Store) NewestInCase(id hotline.ID, before uint64) (list []uint64, nextBefore uint64, err error) {
 	return s.findNewestByIndexKeys(map[hotline.ID]bool{caseKey(id): true}, before)
 }
 
-func (s *Store) findNewestByIndexKeys(keys map[hotline.ID]bool, before uint64) (list []uint64, rest uint64, err error) {
+func (s *Store) findNewestByIndexKeys(keys map[hotline.ID]bool,
+	before uint64) (list []uint64, nextBefore uint64, err error) {
 	size, _ := s.committedSize()
 	if before = min(before, size); before == 0 {
 		return nil, 0, nil
 	}
-	list, rest, ok := s.index.findNewestEntriesByKeys(keys, before)
+	list, nextBefore, ok := s.index.findNewestEntriesByKeys(keys, before)
 	if ok {
-		return list, rest, nil
+		return list, nextBefore, nil
 	}
 	// scan the log itself while the index is being built
-	rest = (before - 1) / readBatch * readBatch
-	entries, err := s.readEntries(rest, before)
-	for _, r := range slices.Backward(rowsForEntries(rest, entries)) {
+	nextBefore = (before - 1) / readBatch * readBatch
+	entries, err := s.readEntries(nextBefore, before)
+	for _, r := range slices.Backward(rowsForEntries(nextBefore, entries)) {
 		if keys[r.key] {
 			list = append(list, r.at)
 		}
 	}
-	return list, rest, err
+	return list, nextBefore, err
 }

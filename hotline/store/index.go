@@ -273,7 +273,7 @@ func (x *index) repair() error {
 
 // findStatementEntry returns the first entry of a statement, and the number of entries that were
 // searched.
-func (x *index) findStatementEntry(id hotline.ID) (at uint64, ok bool, searched uint64) {
+func (x *index) findStatementEntry(id hotline.ID) (at uint64, ok bool, indexedLogSize uint64) {
 	x.mu.RLock()
 	defer x.mu.RUnlock()
 	if bytes.Compare(id[:], leastID[:]) < 0 {
@@ -297,7 +297,7 @@ func (x *index) findStatementEntry(id hotline.ID) (at uint64, ok bool, searched 
 
 // findIDsWithPrefix returns the distinct ids that begin with p: about limit from the segments, and
 // all from memory. It also returns the number of entries searched.
-func (x *index) findIDsWithPrefix(p []byte, limit int) (list []hotline.ID, searched uint64) {
+func (x *index) findIDsWithPrefix(p []byte, limit int) (list []hotline.ID, indexedLogSize uint64) {
 	x.mu.RLock()
 	defer x.mu.RUnlock()
 	var least hotline.ID
@@ -306,7 +306,7 @@ func (x *index) findIDsWithPrefix(p []byte, limit int) (list []hotline.ID, searc
 		least = leastID
 	}
 	found := map[hotline.ID]bool{}
-	searched = x.next
+	indexedLogSize = x.next
 	for _, s := range x.segments {
 		err := s.walkRows(row{key: least}, 1, func(r row) bool {
 			more := len(found) < limit && bytes.HasPrefix(r.key[:], p)
@@ -316,7 +316,7 @@ func (x *index) findIDsWithPrefix(p []byte, limit int) (list []hotline.ID, searc
 			return more
 		})
 		if x.markIfDamaged(err) {
-			searched = min(searched, s.from)
+			indexedLogSize = min(indexedLogSize, s.from)
 		}
 	}
 	for id := range x.first {
@@ -324,21 +324,23 @@ func (x *index) findIDsWithPrefix(p []byte, limit int) (list []hotline.ID, searc
 			found[id] = true
 		}
 	}
-	return slices.Collect(maps.Keys(found)), searched
+	return slices.Collect(maps.Keys(found)), indexedLogSize
 }
 
 // listBatch limits the entries that one call of findNewestEntriesByKeys returns.
 const listBatch = 128
 
-// findNewestEntriesByKeys returns the indexes in [rest, before) of the entries that have one of
-// these keys, newest first. ok is false if that part of the index is not built yet, or is damaged.
-func (x *index) findNewestEntriesByKeys(keys map[hotline.ID]bool, before uint64) (list []uint64, rest uint64, ok bool) {
+// findNewestEntriesByKeys returns the indexes in [nextBefore, before) of the entries that have one
+// of these keys, newest first. indexUsable is false if that part of the index is not built yet, or
+// is damaged.
+func (x *index) findNewestEntriesByKeys(keys map[hotline.ID]bool,
+	before uint64) (list []uint64, nextBefore uint64, indexUsable bool) {
 	x.mu.RLock()
 	defer x.mu.RUnlock()
 	if before > x.next {
 		return nil, 0, false
 	}
-	if rest = x.flushedEntryCount(); before > rest {
+	if nextBefore = x.flushedEntryCount(); before > nextBefore {
 		for _, r := range x.fresh {
 			if r.at < before && keys[r.key] {
 				list = append(list, r.at)
@@ -346,7 +348,7 @@ func (x *index) findNewestEntriesByKeys(keys map[hotline.ID]bool, before uint64)
 		}
 	} else if i := slices.IndexFunc(x.segments, func(s *segment) bool { return before <= s.to }); i >= 0 {
 		s := x.segments[i]
-		rest = s.from
+		nextBefore = s.from
 		for key := range keys {
 			end := len(list) + listBatch
 			err := s.walkRows(row{key, before}, -1, func(r row) bool {
@@ -363,10 +365,10 @@ func (x *index) findNewestEntriesByKeys(keys map[hotline.ID]bool, before uint64)
 	slices.Sort(list)
 	if len(list) >= listBatch {
 		list = list[len(list)-listBatch:]
-		rest = list[0]
+		nextBefore = list[0]
 	}
 	slices.Reverse(list)
-	return list, rest, true
+	return list, nextBefore, true
 }
 
 // close flushes the index and closes its files.

@@ -164,7 +164,7 @@ func TestStoreListsKindsWithAndWithoutIndex(t *testing.T) {
 		for inCases, want := range map[bool][]uint64{false: {2, 1}, true: {1}} {
 			var got []uint64
 			for before := s.Size(); before > 0; {
-				list, rest, err := s.Newest(kinds, inCases, before)
+				list, rest, err := s.NewestOfKinds(kinds, inCases, before)
 				must(t, err)
 				got, before = append(got, list...), rest
 			}

@@ -21,8 +21,8 @@ type Number struct {
 }
 
 // OpenNumber reads a number from its file. A file that is absent or cannot be read counts as 0.
-func OpenNumber(path string) *Number {
-	n, _, _ := openNumberFile(path)
+func OpenNumber(progressFile string) *Number {
+	n, _, _ := openNumberFile(progressFile)
 	return n
 }
 

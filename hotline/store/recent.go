@@ -122,8 +122,8 @@ type proposals struct {
 
 // Expect caches a parsed and verified command, so that Apply need not parse it again. Call it
 // before proposing raw, and call done once the proposal has finished or been abandoned.
-func (s *Store) Expect(raw []byte, c *ledger.Command) (done func()) {
-	return s.proposals.register(raw, c)
+func (s *Store) Expect(raw []byte, parsedToCache *ledger.Command) (done func()) {
+	return s.proposals.register(raw, parsedToCache)
 }
 
 func (p *proposals) register(raw []byte, c *ledger.Command) (done func()) {

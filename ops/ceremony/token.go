@@ -52,7 +52,7 @@ func AdoptInToken(address string, pin []byte) (keys.Signer, error) {
 	if err != nil {
 		return nil, err
 	}
-	key, err := token.Adopt(a, pin)
+	key, err := token.OpenAndTestSigning(a, pin)
 	if err != nil {
 		return nil, err
 	}

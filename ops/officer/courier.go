@@ -48,7 +48,7 @@ func (s *Courier) WriteEnvelopes(ctx context.Context, to hotline.Party,
 		}
 		f := e.Head.FileOf(v.Statement.ID.Short(), v.Envelope)
 		if post := s.envelopeAddress(to); post != nil {
-			f = f.AddressedTo(*post)
+			f = f.WithAddressInName(*post)
 		}
 		path, err := writeEnvelope(dir, f)
 		if err == nil {

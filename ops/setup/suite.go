@@ -30,7 +30,7 @@ func (c *Ceremony) chooseSuite(others []*ceremony.PublicKey) uint64 {
 			limits = append(limits, "no public folder of "+other.Name+" names its suites")
 		case v.Suite < hotline.MaxSuite:
 			common = min(common, v.Suite)
-			limits = append(limits, "the program of "+other.Name+" speaks "+hotline.Suites(v.Suite))
+			limits = append(limits, "the program of "+other.Name+" speaks "+hotline.FormatSuiteList(v.Suite))
 		}
 	}
 	suite, why := common, strings.Join(limits, "; ")

@@ -79,5 +79,5 @@ func (c *Ceremony) printPartyProgramVersion(party string) {
 		c.People.Tell("    program of %s: not known; its own public folder says it, unless the program is older", party)
 		return
 	}
-	c.People.Tell("    program of %s: %s, %s", party, view.OneLine(v.Build.String()), hotline.Suites(v.Suite))
+	c.People.Tell("    program of %s: %s, %s", party, view.OneLine(v.Build.String()), hotline.FormatSuiteList(v.Suite))
 }

@@ -52,7 +52,7 @@ func (w *pathWatcher) run() {
 			}
 			w.returnPause = min(2*w.returnPause, max(maxReturn, w.returnPause))
 			returnAt = time.Now().Add(w.returnPause)
-		case w.route.consumeTestRequest() || isTestDue(now.Sub(testAt), shaper.Of(w.conn).Busy()):
+		case w.route.consumeTestRequest() || isTestDue(now.Sub(testAt), shaper.Of(w.conn).NarrowLineInUse()):
 			for _, kind := range others {
 				if w.probePaths(ctx, kind) != "" && slices.Contains(better, kind) && w.returnPause <= maxReturn {
 					returnAt = now

@@ -46,9 +46,9 @@ func (c *Conn) TimeFor(bytes int) time.Duration {
 	return c.line.transmissionTime(bytes)
 }
 
-// Busy reports whether a narrow line is carrying a frame in either direction. It is false on any
-// other line.
-func (c *Conn) Busy() bool {
+// NarrowLineInUse reports whether a narrow line is carrying a frame in either direction. It is
+// false on any other line.
+func (c *Conn) NarrowLineInUse() bool {
 	if c == nil {
 		return false
 	}
@@ -104,13 +104,13 @@ func (c *Conn) RecordEvent(event qlogwriter.Event) {
 	case qlog.PTOCountUpdated:
 		c.earlyLeft = 0
 		if e.PTOCount > 0 {
-			c.earlyLeft = c.probesToDrop()
+			c.earlyLeft = c.lossProbesToSuppress()
 		}
 	}
 }
 
-// probesToDrop returns how many of the datagrams that follow a timeout must not be sent.
-func (c *Conn) probesToDrop() int {
+// lossProbesToSuppress returns how many of the datagrams that follow a timeout must not be sent.
+func (c *Conn) lossProbesToSuppress() int {
 	l := c.line
 	switch {
 	case c.timeout == 0 && time.Now().Before(l.ackDeadline()):

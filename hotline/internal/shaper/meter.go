@@ -57,12 +57,12 @@ func newMeter() meter {
 
 // recordRoundTrip takes the round trip of a packet. A packet that was not alone on the line may
 // have waited behind our own, so it counts only if it improves the estimate.
-func (m *meter) recordRoundTrip(s sample, alone bool) {
+func (m *meter) recordRoundTrip(s sample, onlyPacketInFlight bool) {
 	m.latest = s.rtt
 	switch {
-	case s.size <= smallPacket && (alone || s.rtt < m.base.rtt):
+	case s.size <= smallPacket && (onlyPacketInFlight || s.rtt < m.base.rtt):
 		m.small.add(s)
-	case s.size >= largePacket && (alone || len(m.large) == 0 || m.estimateTimePerByte(s) < m.perByte):
+	case s.size >= largePacket && (onlyPacketInFlight || len(m.large) == 0 || m.estimateTimePerByte(s) < m.perByte):
 		m.large.add(s)
 	default:
 		return

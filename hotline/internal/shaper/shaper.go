@@ -29,9 +29,9 @@ func (s *Shaper) Trace(conf *quic.Config, remote net.Addr) *quic.Config {
 	return conf
 }
 
-// Answers reports whether an address has acknowledged a packet within the last ten round trips of a
-// full packet.
-func (s *Shaper) Answers(remote net.Addr) bool {
+// AcknowledgedRecently reports whether an address has acknowledged a packet within the last ten
+// round trips of a full packet.
+func (s *Shaper) AcknowledgedRecently(remote net.Addr) bool {
 	l := s.findLine(remote)
 	if l == nil {
 		return false

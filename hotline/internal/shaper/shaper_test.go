@@ -94,13 +94,13 @@ func TestBusyFollowsFrames(t *testing.T) {
 		for _, e := range []qlogwriter.Event{qlog.PacketSent{Raw: full}, qlog.PacketReceived{Raw: full}} {
 			c.RecordEvent(e)
 			time.Sleep(4 * time.Second)
-			if !c.Busy() {
+			if !c.NarrowLineInUse() {
 				t.Errorf("the line is not busy after a large %T", e)
 			}
 			time.Sleep(4 * time.Second)
 			c.RecordEvent(qlog.PacketSent{Raw: small})
 			c.RecordEvent(qlog.PacketReceived{Raw: small})
-			if c.Busy() {
+			if c.NarrowLineInUse() {
 				t.Error("the line is busy with small packets")
 			}
 		}

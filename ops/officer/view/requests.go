@@ -79,7 +79,7 @@ func (p *Fields) outcomeLine(o Outcome) string {
 
 // recordedRequestLines returns a line for each type of request in the party's record that a
 // question cites.
-func (p *Fields) recordedRequestLines(list []hotline.RecordedRequests) (lines []string) {
+func (p *Fields) recordedRequestLines(list []hotline.RequestCountRow) (lines []string) {
 	for _, r := range list {
 		line := decimal(r.Count) + " × " + p.outcomeLine(Outcome{r.Request, r.Result})
 		if r.Confirms != 0 {

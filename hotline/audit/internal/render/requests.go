@@ -46,7 +46,7 @@ func requestCells(g *tally.RequestCount) []string {
 
 // formatRequestOutcomeCounts formats the requests in the record of a party's conduct that comes
 // with a question.
-func formatRequestOutcomeCounts(list []hotline.RecordedRequests) (lines []string) {
+func formatRequestOutcomeCounts(list []hotline.RequestCountRow) (lines []string) {
 	for _, r := range list {
 		line := fmt.Sprintf("%d × %s: no outcome", r.Count, r.Request)
 		if r.Result != 0 {

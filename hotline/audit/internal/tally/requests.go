@@ -116,21 +116,21 @@ func (r *Requests) Left() uint64 {
 // CountRequestsToParty counts the ACTUAL requests to a party in [from, until), for the record of
 // its conduct that comes with a question (SPEC §4.36).
 func CountRequestsToParty(r *judge.Report, p hotline.Party,
-	from, until hotline.Time) ([]hotline.RecordedRequests, error) {
+	from, until hotline.Time) ([]hotline.RequestCountRow, error) {
 	// There are at most 72 combinations of request, result and confirmation, so Groups.Get never
 	// returns nil here.
-	var groups Groups[hotline.RecordedRequests]
+	var groups Groups[hotline.RequestCountRow]
 	for s, err := range r.RequestStates() {
 		if err != nil {
 			return nil, err
 		}
 		if s.Asked == p && s.Status == hotline.Actual && !s.Withdrawn && s.Issued >= from && s.Issued < until {
-			g, _ := groups.Get(hotline.RecordedRequests{Request: s.Request, Result: s.Result, Confirms: s.Confirms})
+			g, _ := groups.Get(hotline.RequestCountRow{Request: s.Request, Result: s.Result, Confirms: s.Confirms})
 			g.Count++
 		}
 	}
 	if len(groups.list) == 0 {
 		return nil, nil
 	}
-	return groups.Sorted(hotline.RecordedRequests.Compare), nil
+	return groups.Sorted(hotline.RequestCountRow.Compare), nil
 }

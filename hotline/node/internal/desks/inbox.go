@@ -51,7 +51,7 @@ func (rd *Reader) Inbox(ctx context.Context, who *desk.Officer, r *desk.InboxReq
 			if r.Case != nil {
 				next, rest, err = rd.Store.NewestInCase(r.Case.ID, rest)
 			} else {
-				next, rest, err = rd.Store.Newest(kinds, r.InCases, rest)
+				next, rest, err = rd.Store.NewestOfKinds(kinds, r.InCases, rest)
 			}
 			if err != nil {
 				return err
@@ -67,7 +67,7 @@ func (rd *Reader) Inbox(ctx context.Context, who *desk.Officer, r *desk.InboxReq
 			continue
 		}
 		if who.MaySee(st) {
-			view.Items = append(view.Items, rd.buildInboxItem(log.EntriesAfter(i), i, st, e, content))
+			view.Items = append(view.Items, rd.buildInboxItem(log.EntriesWithContentAfter(i), i, st, e, content))
 		}
 	}
 	return send(&desk.Reply{Inbox: view})
@@ -107,10 +107,10 @@ func (rd *Reader) buildInboxItem(later laterEntries, i uint64, st *hotline.State
 	it := desk.InboxItem{Index: i, Time: e.Time, ID: st.ID, Kind: h.Kind, From: h.From, To: h.To,
 		Case: st.InCase(), Re: h.Re,
 		Precedence: h.Precedence, Status: h.Status, Direction: desk.Kept, Verdict: h.Verdict, Seats: h.Seats}
-	needsAck, least := false, desk.StageReceived
+	needsAck, defaultStage := false, desk.StageReceived
 	rd.Store.View(func(s *ledger.State) {
 		if i >= s.Size() {
-			least = desk.StageTendered
+			defaultStage = desk.StageTendered
 		}
 		switch c := content.(type) {
 		case *hotline.Received:
@@ -131,7 +131,7 @@ func (rd *Reader) buildInboxItem(later laterEntries, i uint64, st *hotline.State
 	}
 	if slices.ContainsFunc(it.Addressees, func(a desk.AddresseeView) bool { return a.Stage == "" }) {
 		// This reads from disk, so it must run outside Store.View, which holds a lock.
-		fillFinalDeliveryStages(later, i, st, it.Addressees, least)
+		fillMissingDeliveryStages(later, i, st, it.Addressees, defaultStage)
 	}
 	return it
 }
@@ -204,11 +204,11 @@ func addresseeViews(s *ledger.State, st *hotline.Statement, sent *hotline.Sent) 
 	return list
 }
 
-// fillFinalDeliveryStages sets the delivery stage of each addressee in list that has none, by
-// searching later entries for its final answer to the statement at entry i. Without an answer, the
-// stage is the one given as least.
-func fillFinalDeliveryStages(later laterEntries, i uint64, st *hotline.Statement, list []desk.AddresseeView,
-	least desk.Stage) {
+// fillMissingDeliveryStages sets the delivery stage of each addressee in list that has none, by
+// searching later entries for its final answer to the statement at entryIndex. Without an answer,
+// the stage is defaultStage.
+func fillMissingDeliveryStages(later laterEntries, entryIndex uint64, st *hotline.Statement, list []desk.AddresseeView,
+	defaultStage desk.Stage) {
 	stages := map[hotline.Party]desk.Stage{}
 	for _, content := range later {
 		if !slices.ContainsFunc(list, func(v desk.AddresseeView) bool {
@@ -216,13 +216,13 @@ func fillFinalDeliveryStages(later laterEntries, i uint64, st *hotline.Statement
 		}) {
 			break
 		}
-		if p, stage := finalDeliveryStageInEntry(content, i, st); stages[p] == "" {
+		if p, stage := finalDeliveryStageInEntry(content, entryIndex, st); stages[p] == "" {
 			stages[p] = stage
 		}
 	}
 	for k := range list {
 		if v := &list[k]; v.Stage == "" {
-			v.Stage = cmp.Or(stages[v.Party], least)
+			v.Stage = cmp.Or(stages[v.Party], defaultStage)
 		}
 	}
 }

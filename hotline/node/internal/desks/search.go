@@ -22,7 +22,7 @@ func (rd *Reader) listDecryptedBodies(ctx context.Context, r *desk.BodiesRequest
 	log := &logscan.Cursor{Store: rd.Store}
 	full := func() bool { return size >= maxBatchBytes || len(page.Items) == hotline.MaxArrayItems }
 	for page.Before > r.From {
-		list, rest, err := rd.Store.Newest(r.Kinds, false, page.Before)
+		list, rest, err := rd.Store.NewestOfKinds(r.Kinds, false, page.Before)
 		if err != nil {
 			return err
 		}

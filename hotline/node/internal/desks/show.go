@@ -149,7 +149,7 @@ func (rd *Reader) showStatement(who *desk.Officer, r *desk.ShowRequest, send sen
 			who.Name, who.Ceiling())
 	}
 	log := logscan.Cursor{Store: rd.Store}
-	later := log.EntriesAfter(i)
+	later := log.EntriesWithContentAfter(i)
 	v := &desk.ShowView{Item: rd.buildInboxItem(later, i, st, e, content), Raw: st.Raw, Scope: e.Scope}
 	rd.addDeliveryEvidence(later, i, content, v)
 	if who.Ceiling() == 0 {

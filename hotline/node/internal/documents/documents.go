@@ -208,7 +208,7 @@ func (v *View) MissingFromLedger() (raws [][]byte) {
 		raws = append(raws, c.Raw)
 	}
 	for _, of := range v.Folder.Directories {
-		for _, d := range v.publishableDirectories(of) {
+		for _, d := range v.directoriesOurLogAccepts(of) {
 			if d.Number > known[d.Party] {
 				raws = append(raws, d.Raw)
 			}
@@ -217,10 +217,10 @@ func (v *View) MissingFromLedger() (raws [][]byte) {
 	return raws
 }
 
-// publishableDirectories returns those of a party's directories that our log can accept. It returns
-// only as many as the ledger remembers, because more would exceed the rate limit of SPEC §5.3 rule
-// 13.
-func (v *View) publishableDirectories(all []*hotline.SignedDirectory) []*hotline.SignedDirectory {
+// directoriesOurLogAccepts returns those of a party's directories that our log can accept. It
+// returns only as many as the ledger remembers, because more would exceed the rate limit of SPEC
+// §5.3 rule 13.
+func (v *View) directoriesOurLogAccepts(all []*hotline.SignedDirectory) []*hotline.SignedDirectory {
 	list := slices.Clone(all[max(0, len(all)-hotline.DirectoryMemory):])
 	var generation uint64
 	v.Store.View(func(s *ledger.State) { generation = s.Generation() })

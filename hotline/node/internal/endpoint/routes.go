@@ -34,7 +34,7 @@ func (e *Endpoint) routeTo(n hotline.Node, alpn []string) *paths.Route {
 		cfg.Bypassed = func() bool { return e.inboundPathKind(n.Key) == paths.TCP }
 		cfg.Answers = func() bool {
 			addr, err := net.ResolveUDPAddr("udp", n.Addr)
-			return err == nil && e.shaper.Answers(addr)
+			return err == nil && e.shaper.AcknowledgedRecently(addr)
 		}
 	}
 	e.routes[n] = e.dialer.NewRoute(cfg)

@@ -40,9 +40,9 @@ func (s *Store) startDownloads(ctx context.Context, wg *sync.WaitGroup) (next ho
 	missing, next := s.missingFiles()
 	for by, list := range missing {
 		next = 0
-		if s.index.tryLockAuthorDownloads(by) {
+		if s.index.tryClaimDownloadSlot(by) {
 			wg.Go(func() {
-				defer s.index.unlockAuthorDownloads(by)
+				defer s.index.releaseDownloadSlot(by)
 				s.downloadAuthorFiles(ctx, list)
 			})
 		}
@@ -115,7 +115,7 @@ func (s *Store) downloadFile(ctx context.Context, t *fileRef) (pause time.Durati
 			if len(sources) == 0 {
 				// The delay grows with the statement's age, so a file that everyone has lost causes
 				// little traffic.
-				return min(maxRetryDelay, time.Duration(s.Now()-t.since)*time.Millisecond/16)
+				return min(maxRetryDelay, time.Duration(s.Now()-t.recordedAt)*time.Millisecond/16)
 			}
 			if piece = sources[0](ctx, held); piece == nil {
 				// drop the failed node, so that its timeout is not paid for each piece
@@ -131,23 +131,23 @@ func (s *Store) downloadFile(ctx context.Context, t *fileRef) (pause time.Durati
 }
 
 // pieceSource fetches the bytes of a file at an offset from one node. It returns nil on failure.
-type pieceSource func(ctx context.Context, from uint64) []byte
+type pieceSource func(ctx context.Context, offset uint64) []byte
 
 // nodesToDownloadFrom returns the nodes that may hold a file, starting with the rest of our group.
 // The leader adds the nodes of the statement's author and then those of its addressees, so a party
 // that has lost its own files gets them back.
 func (s *Store) nodesToDownloadFrom(t *fileRef) (list []pieceSource) {
 	for _, name := range s.Group.OtherNodes() {
-		list = append(list, func(ctx context.Context, from uint64) []byte {
-			return s.fetchFromGroupNode(ctx, name, t.fileHash(), from)
+		list = append(list, func(ctx context.Context, offset uint64) []byte {
+			return s.fetchFromGroupNode(ctx, name, t.fileHash(), offset)
 		})
 	}
 	if !s.Group.IsLeader() {
 		return list
 	}
 	for _, party := range slices.Concat([]hotline.Party{t.by}, t.to) {
-		for path := range s.Roster.Get().NodesOf(party) {
-			list = append(list, s.newPeerSource(t, party, path))
+		for nodeIndex := range s.Roster.Get().NodesOf(party) {
+			list = append(list, s.newPeerSource(t, party, nodeIndex))
 		}
 	}
 	return list
@@ -156,11 +156,11 @@ func (s *Store) nodesToDownloadFrom(t *fileRef) (list []pieceSource) {
 // newPeerSource returns a source for a node of another party. It requests one piece at first and
 // doubles that up to hotline.FilePieces concurrent requests, which fills a high-latency link
 // without timing out on a slow one.
-func (s *Store) newPeerSource(t *fileRef, of hotline.Party, path int) pieceSource {
+func (s *Store) newPeerSource(t *fileRef, peer hotline.Party, nodeIndex int) pieceSource {
 	atOnce := 1
-	return func(ctx context.Context, from uint64) []byte {
+	return func(ctx context.Context, offset uint64) []byte {
 		for ; ; atOnce = 1 {
-			got := s.fetchPieces(ctx, t, of, path, from, atOnce)
+			got := s.fetchPieces(ctx, t, peer, nodeIndex, offset, atOnce)
 			switch {
 			case len(got) == atOnce*hotline.MaxPiece:
 				atOnce = min(2*atOnce, hotline.FilePieces)
@@ -175,13 +175,13 @@ func (s *Store) newPeerSource(t *fileRef, of hotline.Party, path int) pieceSourc
 
 // fetchPieces requests count consecutive pieces concurrently, and returns the bytes up to the first
 // gap.
-func (s *Store) fetchPieces(ctx context.Context, t *fileRef, of hotline.Party, path int, from uint64,
+func (s *Store) fetchPieces(ctx context.Context, t *fileRef, peer hotline.Party, nodeIndex int, offset uint64,
 	count int) (got []byte) {
 	pieces := make([][]byte, count)
 	var wg sync.WaitGroup
 	for i := range pieces {
-		if at := from + uint64(i)*hotline.MaxPiece; at < t.file.Sealed.Size {
-			wg.Go(func() { pieces[i] = s.fetchFromPeer(ctx, t, of, path, at) })
+		if at := offset + uint64(i)*hotline.MaxPiece; at < t.file.Sealed.Size {
+			wg.Go(func() { pieces[i] = s.fetchFromPeer(ctx, t, peer, nodeIndex, at) })
 		}
 	}
 	wg.Wait()
@@ -195,11 +195,13 @@ func (s *Store) fetchPieces(ctx context.Context, t *fileRef, of hotline.Party, p
 
 // fetchFromPeer requests one piece from a node of another party. It returns nil on failure, and
 // while urgent statements to that party are pending.
-func (s *Store) fetchFromPeer(ctx context.Context, t *fileRef, of hotline.Party, path int, from uint64) []byte {
-	if s.hasUrgentDelivery(of) || s.inRate.WaitN(ctx, hotline.MaxPiece) != nil {
+func (s *Store) fetchFromPeer(ctx context.Context, t *fileRef, peer hotline.Party, nodeIndex int,
+	offset uint64) []byte {
+	if s.hasUrgentDelivery(peer) || s.inRate.WaitN(ctx, hotline.MaxPiece) != nil {
 		return nil
 	}
-	a, err := s.Line.Ask(ctx, of, path, false, &link.Question{File: &link.FilePart{Name: t.fileHash(), From: from}})
+	a, err := s.Line.Ask(ctx, peer, nodeIndex, false,
+		&link.Question{File: &link.FilePart{Name: t.fileHash(), From: offset}})
 	if err != nil || a.Code != "" {
 		return nil
 	}
@@ -207,10 +209,10 @@ func (s *Store) fetchFromPeer(ctx context.Context, t *fileRef, of hotline.Party,
 }
 
 // fetchFromGroupNode requests one piece from another node of our group. It returns nil on failure.
-func (s *Store) fetchFromGroupNode(ctx context.Context, node string, name hotline.ID, from uint64) []byte {
+func (s *Store) fetchFromGroupNode(ctx context.Context, node string, name hotline.ID, offset uint64) []byte {
 	ctx, cancel := context.WithTimeout(ctx, memberTimeout)
 	defer cancel()
-	return s.Group.AskNode(ctx, node, &group.Request{Piece: &group.FilePiece{Name: name, From: from}}).Piece
+	return s.Group.AskNode(ctx, node, &group.Request{Piece: &group.FilePiece{Name: name, From: offset}}).Piece
 }
 
 // hasUrgentDelivery reports whether a FLASH or IMMEDIATE statement awaits the party's receipt.

@@ -171,7 +171,7 @@ func (s *Store) SendPiece(ctx context.Context, r *desk.PieceRequest, send func(*
 func (s *Store) SendFileList(send func(*desk.Reply) error) error {
 	for _, t := range slices.Backward(s.index.filesWithinQuota()) {
 		held, whole := s.folder.Held(t.fileHash())
-		v := &desk.FileView{Statement: t.statement, From: t.by, Since: t.since, Name: t.file.Name,
+		v := &desk.FileView{Statement: t.statement, From: t.by, Since: t.recordedAt, Name: t.file.Name,
 			Size: t.file.Size, TLP: t.file.TLP,
 			Sealed: t.fileHash(), Total: t.file.Sealed.Size, Held: held, Whole: whole, Draft: len(t.to) == 0}
 		if err := send(&desk.Reply{File: v}); err != nil {

@@ -9,11 +9,11 @@ import (
 
 // fileRef describes a sealed file and the statement or draft that refers to it.
 type fileRef struct {
-	by        hotline.Party   // author of the statement
-	to        []hotline.Party // addressees of the statement; empty for a draft
-	statement hotline.ID
-	since     hotline.Time
-	file      hotline.File
+	by         hotline.Party   // author of the statement
+	to         []hotline.Party // addressees of the statement; empty for a draft
+	statement  hotline.ID
+	recordedAt hotline.Time
+	file       hotline.File
 }
 
 func (t *fileRef) fileHash() hotline.ID { return t.file.Sealed.Hash }
@@ -60,7 +60,7 @@ func (x *fileRefIndex) replaceDraftsDropOldRefs(drafts []*fileRef, oldest hotlin
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.drafts = drafts
-	x.refs = slices.DeleteFunc(x.refs, func(t *fileRef) bool { return t.since < oldest })
+	x.refs = slices.DeleteFunc(x.refs, func(t *fileRef) bool { return t.recordedAt < oldest })
 }
 
 // dropRemovedFiles forgets the files that an operator has removed, which frees quota. It also
@@ -109,18 +109,18 @@ func (x *fileRefIndex) retryTime(name hotline.ID) hotline.Time {
 	return x.wait[name]
 }
 
-// tryLockAuthorDownloads claims the download of an author's files until unlockAuthorDownloads. It
+// tryClaimDownloadSlot claims the download of an author's files until releaseDownloadSlot. It
 // returns false if one is already running.
-func (x *fileRefIndex) tryLockAuthorDownloads(by hotline.Party) bool {
+func (x *fileRefIndex) tryClaimDownloadSlot(author hotline.Party) bool {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	free := !x.downloading[by]
-	x.downloading[by] = true
+	free := !x.downloading[author]
+	x.downloading[author] = true
 	return free
 }
 
-func (x *fileRefIndex) unlockAuthorDownloads(by hotline.Party) {
+func (x *fileRefIndex) releaseDownloadSlot(author hotline.Party) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	delete(x.downloading, by)
+	delete(x.downloading, author)
 }

@@ -15,7 +15,8 @@ func TestFilesStayWithinTheQuota(t *testing.T) {
 	store := New(Config{Dir: dir})
 	s := &store.index
 	tag := func(id byte, size uint64, to ...hotline.Party) *fileRef {
-		return &fileRef{by: "XA", to: to, since: 1, file: hotline.File{Sealed: &hotline.SealedFile{Hash: hotline.ID{id}, Size: size}}}
+		return &fileRef{by: "XA", to: to, recordedAt: 1,
+			file: hotline.File{Sealed: &hotline.SealedFile{Hash: hotline.ID{id}, Size: size}}}
 	}
 	keeps := func(when string, want ...byte) {
 		t.Helper()

@@ -17,7 +17,7 @@ const sweepInterval = time.Hour
 
 // refreshFileIndex updates the index from new log entries and from the current drafts. It returns
 // false while this node lacks part of the log.
-func (s *Store) refreshFileIndex(ctx context.Context) bool {
+func (s *Store) refreshFileIndex(ctx context.Context) (upToDate bool) {
 	if s.Ledger.Complete() != nil {
 		return false
 	}
@@ -54,7 +54,7 @@ func (s *Store) refreshFileIndex(ctx context.Context) bool {
 func (s *Store) indexFilesInLog(ctx context.Context, size uint64) bool {
 	var found []uint64
 	for rest := size; rest > s.scanned; {
-		list, below, err := s.Ledger.Newest([]hotline.Kind{hotline.KindEvidence}, false, rest)
+		list, below, err := s.Ledger.NewestOfKinds([]hotline.Kind{hotline.KindEvidence}, false, rest)
 		if err != nil || ctx.Err() != nil {
 			return false
 		}
@@ -99,7 +99,7 @@ func (s *Store) fileRefInEntry(raw []byte) *fileRef {
 
 // fileRefInStatement describes the sealed file attached to a statement. It returns nil if there is
 // no file or we cannot decrypt the statement.
-func (s *Store) fileRefInStatement(raw []byte, since hotline.Time) *fileRef {
+func (s *Store) fileRefInStatement(raw []byte, recordedAt hotline.Time) *fileRef {
 	st, err := hotline.Parse(raw)
 	if err != nil || st.Header.Kind != hotline.KindEvidence {
 		return nil
@@ -112,7 +112,8 @@ func (s *Store) fileRefInStatement(raw []byte, since hotline.Time) *fileRef {
 	if f == nil || f.Sealed == nil {
 		return nil
 	}
-	return &fileRef{by: st.Header.From, to: slices.Clone(st.Header.To), statement: st.ID, since: since, file: *f}
+	return &fileRef{by: st.Header.From, to: slices.Clone(st.Header.To), statement: st.ID,
+		recordedAt: recordedAt, file: *f}
 }
 
 // removeOrphans deletes the files that nothing refers to. It spares recent ones, whose statement

@@ -185,7 +185,7 @@ func (g *Gateway) importNextFiles(ctx context.Context, d *fileTracker) (more boo
 			g.Log.Warn("a file is not taken", "file", filepath.Join(d.dir, a.name), "why", a.err)
 		}
 	}
-	return more, errors.Join(err, unanswered, d.flush())
+	return more, errors.Join(err, unanswered, d.saveProcessedList())
 }
 
 // importFile imports the envelopes in one file and returns the failures. An envelope that we sent
@@ -394,7 +394,7 @@ func (g *Gateway) servedParties() (list []hotline.Party) {
 func (g *Gateway) outgoingFilePath(to hotline.Party, f hotline.EnvelopeFile) string {
 	g.Store.View(func(s *ledger.State) {
 		if d := s.Directory(to); d != nil {
-			f = f.AddressedTo(d.Post)
+			f = f.WithAddressInName(d.Post)
 		}
 	})
 	return filepath.Join(g.out, f.Name)

@@ -148,10 +148,10 @@ func (m *maildir) markImported(f droppedFile) error {
 	return nil
 }
 
-// dismissIfPersonHandled reports whether a person has dealt with a mail that failed to import.
+// stopTrackingIfRead reports whether a person has dealt with a mail that failed to import.
 // Someone who opened the mail before the alarm could not know that an envelope in it was refused,
 // so such a mail is marked unread again.
-func (m *maildir) dismissIfPersonHandled(a *fileImport) bool {
+func (m *maildir) stopTrackingIfRead(a *fileImport) bool {
 	name := mailName(a.name)
 	if name.isUnread() {
 		return false
@@ -198,7 +198,7 @@ func (m *maildir) loadProcessedList() error {
 	return err
 }
 
-func (m *maildir) flush() error {
+func (m *maildir) saveProcessedList() error {
 	if !m.dirty {
 		return nil
 	}

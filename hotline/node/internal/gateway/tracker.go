@@ -24,11 +24,11 @@ type dropBox interface {
 	list() ([]droppedFile, error)
 	// markImported removes a file from future lists once its envelopes are in the log.
 	markImported(f droppedFile) error
-	// dismissIfPersonHandled reports whether a file that failed to import needs neither a retry nor
+	// stopTrackingIfRead reports whether a file that failed to import needs neither a retry nor
 	// an alarm. If so, it removes the file from future lists.
-	dismissIfPersonHandled(a *fileImport) bool
-	// flush persists the changes made by markImported and dismissIfPersonHandled.
-	flush() error
+	stopTrackingIfRead(a *fileImport) bool
+	// saveProcessedList persists the changes made by markImported and stopTrackingIfRead.
+	saveProcessedList() error
 }
 
 // droppedFile is a file found in a dropBox.
@@ -66,8 +66,8 @@ func (d inboundDir) list() (list []droppedFile, err error) {
 func (d inboundDir) markImported(f droppedFile) error {
 	return os.Remove(filepath.Join(string(d), f.name))
 }
-func (inboundDir) dismissIfPersonHandled(*fileImport) bool { return false }
-func (inboundDir) flush() error                            { return nil }
+func (inboundDir) stopTrackingIfRead(*fileImport) bool { return false }
+func (inboundDir) saveProcessedList() error            { return nil }
 
 // fileTracker schedules the import of the files in a dropBox. A file that fails stays there without
 // blocking the others, and is retried when it changes or with exponential backoff.
@@ -148,7 +148,7 @@ func (d *fileTracker) recordResult(a *fileImport, now time.Time) (report bool) {
 	if a.err == nil {
 		a.err = d.markImported(a.droppedFile)
 	}
-	if a.err == nil || isPermanentFailure(a.err) && d.dismissIfPersonHandled(a) {
+	if a.err == nil || isPermanentFailure(a.err) && d.stopTrackingIfRead(a) {
 		delete(d.stuck, a.key)
 		return a.err != nil && a.content.None == nil && !a.logged
 	}

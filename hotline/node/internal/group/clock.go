@@ -117,14 +117,14 @@ func (g *Group) recordWhetherTimeConfirmed(c *ledger.Command, r *ledger.Result) 
 	switch {
 	case len(r.Entries) == 0:
 	case r.Time < c.Time:
-		g.RecordUnprovenTime(c)
+		g.ReportNoClockQuorum(c)
 	case len(c.Readings) > 0:
 		g.ResetClockState()
 	}
 }
 
-// RecordUnprovenTime records that no quorum of clocks confirmed the time of a command.
-func (g *Group) RecordUnprovenTime(c *ledger.Command) {
+// ReportNoClockQuorum counts and logs that no quorum of clocks confirmed the time of a command.
+func (g *Group) ReportNoClockQuorum(c *ledger.Command) {
 	g.cfg.CountUnproven()
 	var voters int
 	g.store.View(func(s *ledger.State) { voters = len(s.Voters()) })

@@ -55,7 +55,7 @@ func (g *Group) FetchHistory(ctx context.Context) error {
 	for ctx.Err() == nil {
 		from, to, behind := g.store.Missing()
 		if !behind {
-			return g.store.IndexUntil(ctx)
+			return g.store.IndexContext(ctx)
 		}
 		if entries := g.fetchEntries(ctx, &EntryRange{from, to}); entries == nil {
 			sleep.For(ctx, RetryPause)

@@ -82,16 +82,16 @@ func (g *Guard) verifyHello(hello *link.Hello) (*provenHead, error) {
 
 // addPeerHeadToHello adds to a hello the newest head of the peer's log that this node can prove. It
 // returns false if there may be a newer head that this node cannot prove.
-func (g *Guard) addPeerHeadToHello(of hotline.Party, h *link.Hello) (sure bool) {
+func (g *Guard) addPeerHeadToHello(peer hotline.Party, h *link.Hello) (isNewest bool) {
 	var known ledger.Head
 	var cosigned ledger.Cosigned
 	var log []keys.Public
 	var convention hotline.ID
 	g.Store.View(func(s *ledger.State) {
-		if p := s.Pair(of); p != nil {
+		if p := s.Pair(peer); p != nil {
 			known = p.Head
 		}
-		cosigned, log, convention = s.Cosigned(of), s.LogKeys(of), s.ConventionID()
+		cosigned, log, convention = s.Cosigned(peer), s.LogKeys(peer), s.ConventionID()
 	})
 	if g.Store.Complete() != nil {
 		return false
@@ -99,9 +99,9 @@ func (g *Guard) addPeerHeadToHello(of hotline.Party, h *link.Hello) (sure bool) 
 	newer := cosigned.Generation > known.Generation || cosigned.Generation == known.Generation &&
 		cosigned.Size > known.Size
 	if newer {
-		generation, c, err := verifyCheckpoint(of, cosigned.Note, log)
+		generation, c, err := verifyCheckpoint(peer, cosigned.Note, log)
 		if err == nil {
-			h.Head = &hotline.PeerHead{Origin: tlog.Origin(string(of), generation), Size: c.Size, Root: c.Root}
+			h.Head = &hotline.PeerHead{Origin: tlog.Origin(string(peer), generation), Size: c.Size, Root: c.Root}
 			h.Checkpoint = cosigned.Note
 			return true
 		}
@@ -111,14 +111,14 @@ func (g *Guard) addPeerHeadToHello(of hotline.Party, h *link.Hello) (sure bool) 
 	}
 	raw, leaf, err := g.readPeerTenderOrReceipt(known.Entry)
 	if err != nil {
-		g.Log.Warn("the newest head of a peer cannot be proven", "peer", of, "entry", known.Entry, "why", err)
+		g.Log.Warn("the newest head of a peer cannot be proven", "peer", peer, "entry", known.Entry, "why", err)
 		return false
 	}
 	root, err := verifyHead(raw, leaf, convention, log)
 	if err != nil {
 		return false // signed with a log key that the ledger no longer remembers
 	}
-	h.Head = &hotline.PeerHead{Origin: tlog.Origin(string(of), known.Generation), Size: known.Size, Root: root}
+	h.Head = &hotline.PeerHead{Origin: tlog.Origin(string(peer), known.Generation), Size: known.Size, Root: root}
 	h.Proof = &link.HeadProof{Leaf: leaf, Receipt: raw}
 	return !newer
 }

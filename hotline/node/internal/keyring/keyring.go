@@ -197,8 +197,9 @@ func (k *Keyring) SearchCacheKey(officer keys.ID) ([]byte, error) {
 	return sum[:], nil
 }
 
-// MissingRetiredKeys describes the keys of earlier directories that this node lacks, or returns "".
-func (k *Keyring) MissingRetiredKeys() string {
+// DescribeMissingRetiredKeys describes the keys of earlier directories that this node lacks, or
+// returns "".
+func (k *Keyring) DescribeMissingRetiredKeys() (alarmText string) {
 	list := k.docs.OwnDirectoriesInLedger()
 	var missing []string
 	for i, d := range list[:max(len(list)-1, 0)] {

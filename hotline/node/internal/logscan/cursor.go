@@ -58,9 +58,9 @@ func (c *Cursor) Statement(i uint64) (st *hotline.Statement, e *hotline.Entry, c
 	return st, e, content, err
 }
 
-// EntriesAfter yields up to answerSpan entries that follow entry i, reading them through the
-// cursor's cache.
-func (c *Cursor) EntriesAfter(i uint64) iter.Seq2[*hotline.Entry, any] {
+// EntriesWithContentAfter yields up to answerSpan entries that follow entry i, each with its
+// decoded content, reading them through the cursor's cache.
+func (c *Cursor) EntriesWithContentAfter(i uint64) iter.Seq2[*hotline.Entry, any] {
 	return func(yield func(*hotline.Entry, any) bool) {
 		for next := i + 1; next <= i+answerSpan; next++ {
 			if e, content, err := c.readEntry(next); err != nil || !yield(e, content) {

@@ -51,7 +51,7 @@ func TestCursorAgreesWithTheStore(t *testing.T) {
 			t.Fatalf("entry %d differs: %v, %v", i, err, wantErr)
 		}
 		var later, wantLater []any
-		for _, content := range c.EntriesAfter(i) {
+		for _, content := range c.EntriesWithContentAfter(i) {
 			later = append(later, content)
 		}
 		for k := i + 1; k <= last; k++ {
@@ -81,7 +81,7 @@ func TestCursorAgreesWithTheStore(t *testing.T) {
 		if !reflect.DeepEqual(got, want) {
 			t.Errorf("got %d texts after entry 101, want these %d in order", len(got), len(want))
 		}
-		if err := s.IndexUntil(t.Context()); err != nil {
+		if err := s.IndexContext(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -61,13 +61,13 @@ func FirstIndexSince(s *store.Store, t hotline.Time) uint64 {
 // answerSpan is the number of entries after a statement that are searched for answers to it.
 const answerSpan = 4096
 
-// StatementsOfKindAfter is like [Cursor.EntriesAfter], but yields only the entries that hold a
-// statement of one kind. It finds them in the index, and reads no others.
+// StatementsOfKindAfter is like [Cursor.EntriesWithContentAfter], but yields only the entries that
+// hold a statement of one kind. It finds them in the index, and reads no others.
 func StatementsOfKindAfter(s *store.Store, kind hotline.Kind, i uint64) iter.Seq2[*hotline.Entry, any] {
 	return func(yield func(*hotline.Entry, any) bool) {
 		var found []uint64
 		for before := i + 1 + answerSpan; before > i+1; {
-			list, rest, err := s.Newest([]hotline.Kind{kind}, false, before)
+			list, rest, err := s.NewestOfKinds([]hotline.Kind{kind}, false, before)
 			if err != nil {
 				return
 			}

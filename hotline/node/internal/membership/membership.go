@@ -99,7 +99,7 @@ func (m *Manager) reconcileMembers(ctx context.Context) {
 
 // addOrPromote adds a node that is no member, or gives a vote to a member that has caught up. It
 // returns false if neither was possible.
-func (m *Manager) addOrPromote(ctx context.Context, members []replica.Server, want []hotline.Node) bool {
+func (m *Manager) addOrPromote(ctx context.Context, members []replica.Server, want []hotline.Node) (changed bool) {
 	for _, w := range want {
 		i := slices.IndexFunc(members, func(x replica.Server) bool { return x.ID == w.Name })
 		switch {

@@ -43,7 +43,7 @@ func (l *contactAndNetworkLists) searchForNewestLists(s *store.Store) {
 		return
 	}
 	for i, kind := range listKinds {
-		if found, ok := l.searches[i].findNewerList(s, kind); ok {
+		if found, ok := l.searches[i].findNewlySentList(s, kind); ok {
 			l.mu.Lock()
 			l.newest[i] = found
 			l.mu.Unlock()
@@ -51,15 +51,16 @@ func (l *contactAndNetworkLists) searchForNewestLists(s *store.Store) {
 	}
 }
 
-// findNewerList searches a limited part of the log for a newer statement of the kind. After an
-// error, the next call tries the same entries again; the scrubber reports a damaged log.
-func (x *backwardLogSearch) findNewerList(s *store.Store, kind hotline.Kind) (found sentList, ok bool) {
+// findNewlySentList searches a limited part of the log for a list of contacts or networks that we
+// sent since the last finished search. After an error, the next call tries the same entries again;
+// the scrubber reports a damaged log.
+func (x *backwardLogSearch) findNewlySentList(s *store.Store, listKind hotline.Kind) (found sentList, ok bool) {
 	if x.rest <= x.done {
 		x.done, x.top = x.top, s.Size()
 		x.rest = x.top
 	}
 	for n := 0; n < listBatches && x.rest > x.done; n++ {
-		indexes, rest, err := s.Newest([]hotline.Kind{kind}, false, x.rest)
+		indexes, rest, err := s.NewestOfKinds([]hotline.Kind{listKind}, false, x.rest)
 		if err != nil {
 			return found, false
 		}

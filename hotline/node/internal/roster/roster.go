@@ -65,11 +65,11 @@ func (r *Roster) addOwnDirectory(d *hotline.SignedDirectory) {
 	}
 }
 
-// removeSuspended removes the officers whose keys have these ids.
-func (r *Roster) removeSuspended(ids []string) {
+// removeSuspendedOfficers removes the officers whose keys have these ids.
+func (r *Roster) removeSuspendedOfficers(keyIDs []string) {
 	r.Suspended = map[keys.ID]string{}
 	r.Officers = slices.DeleteFunc(r.Officers, func(o *hotline.Officer) bool {
-		if len(ids) == 0 || !slices.Contains(ids, o.Key.ID().String()) {
+		if len(keyIDs) == 0 || !slices.Contains(keyIDs, o.Key.ID().String()) {
 			return false
 		}
 		r.Suspended[o.Key.ID()] = o.Name

@@ -33,12 +33,11 @@ type Tracker struct {
 	guests []hotline.Node // nodes of our group that the documents in force do not list
 }
 
-// Start puts the roster of the documents folder in force. restored says that the node started from
-// a backup.
-func (t *Tracker) Start(restored bool) {
-	t.restored = restored
+// InstallInitialRoster puts the roster of the documents folder in force.
+func (t *Tracker) InstallInitialRoster(restoredFromBackup bool) {
+	t.restored = restoredFromBackup
 	r := New(t.Docs.Party, documents.NewestDirectoriesInFolder(t.Docs.Folder))
-	r.removeSuspended(t.Cache.SuspendedKeyIDs(0, nil))
+	r.removeSuspendedOfficers(t.Cache.SuspendedKeyIDs(0, nil))
 	t.installRoster(r)
 }
 
@@ -164,7 +163,7 @@ func (t *Tracker) rebuildFromLedger() bool {
 	list = slices.DeleteFunc(list, func(d *hotline.SignedDirectory) bool { return slices.Contains(closed, d.Party) })
 	r := New(t.Docs.Party, list)
 	r.closed = closed
-	r.removeSuspended(suspended)
+	r.removeSuspendedOfficers(suspended)
 	// If all nodes of a group have moved, they find each other only at the new addresses. The
 	// ledger takes the new directory only after they have a leader.
 	if d := t.Docs.OwnDirectoryInFolder(); d.Number > number && d.Generation == generation {

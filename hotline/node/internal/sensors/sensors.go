@@ -107,33 +107,33 @@ func openIPLookupTables(t *config.Territory,
 }
 
 // openSensorFiles opens the sensors' files. Only err is fatal: it means that the configuration is
-// unusable on this machine. lost has an error for each unusable saved offset, and tables says why
-// the shared lookup tables could not be read.
-func openSensorFiles(cfg *config.Config) (list []*sensorFile, lost []error, tables, err error) {
+// unusable on this machine. offsetErrs has an error for each unusable saved offset, and
+// lookupTableErr says why the shared lookup tables could not be read.
+func openSensorFiles(cfg *config.Config) (list []*sensorFile, offsetErrs []error, lookupTableErr, err error) {
 	territory, err := sensor.NewPrefixes(cfg.Territory.Prefixes)
 	if err != nil {
 		return nil, nil, nil, err
 	}
-	countries, parties, tables := openIPLookupTables(&cfg.Territory, hotline.Party(cfg.Party))
+	countries, parties, lookupTableErr := openIPLookupTables(&cfg.Territory, hotline.Party(cfg.Party))
 	for i := range cfg.Sensors {
 		s := &cfg.Sensors[i]
 		o, err := s.Options()
 		if err != nil {
-			return nil, nil, tables, fmt.Errorf("sensor %s: %w", s.Name, err)
+			return nil, nil, lookupTableErr, fmt.Errorf("sensor %s: %w", s.Name, err)
 		}
 		o.Countries, o.Parties = countries, parties
 		file, err := sensor.OpenFeed(sensor.FeedConfig{Source: s.Kind, Path: s.File,
 			State:     filepath.Join(cfg.Data, "sensor-"+s.Name+".json"),
 			Territory: territory, Options: o})
 		if file == nil {
-			return nil, nil, tables, fmt.Errorf("sensor %s: %w", s.Name, err)
+			return nil, nil, lookupTableErr, fmt.Errorf("sensor %s: %w", s.Name, err)
 		}
 		if err != nil {
-			lost = append(lost, fmt.Errorf("sensor %s: %w", s.Name, err))
+			offsetErrs = append(offsetErrs, fmt.Errorf("sensor %s: %w", s.Name, err))
 		}
 		list = append(list, &sensorFile{name: s.Name, file: file})
 	}
-	return list, lost, tables, nil
+	return list, offsetErrs, lookupTableErr, nil
 }
 
 // Start opens the sensors' files, and uses spawn to run one goroutine for each.

@@ -80,16 +80,17 @@ func (c *Clock) HeldJump() (jump, age time.Duration) {
 const minAge = time.Minute
 
 // ConfirmJump accepts a held-back jump if it has lasted for minAge and more of the other clocks
-// agree with it than with monotonic time, as they do after a virtual machine was paused. others
-// holds how far each of those clocks is ahead of Now. ConfirmJump returns the accepted jump, or 0.
-func (c *Clock) ConfirmJump(others []time.Duration) time.Duration {
+// agree with it than with monotonic time, as they do after a virtual machine was paused.
+// otherClockOffsets holds how far each of those clocks is ahead of Now. ConfirmJump returns the
+// accepted jump, or 0.
+func (c *Clock) ConfirmJump(otherClockOffsets []time.Duration) (acceptedJump time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if _, uptime := c.readAndDetectJump(); c.jump == 0 || uptime-c.since < minAge {
 		return 0
 	}
 	votes := 0
-	for _, lead := range others {
+	for _, lead := range otherClockOffsets {
 		switch {
 		case (lead - c.jump).Abs() <= maxStep/2:
 			votes++

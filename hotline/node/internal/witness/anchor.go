@@ -24,8 +24,8 @@ const anchorPause = time.Second
 // ed25519LineSize is the decoded size of an Ed25519 cosignature: key hash, timestamp and signature.
 const ed25519LineSize = 4 + 8 + 64
 
-// timedLine is a witness's Ed25519 cosignature line with its timestamp.
-type timedLine struct {
+// cosignatureLine is a witness's Ed25519 cosignature line with its timestamp.
+type cosignatureLine struct {
 	party   hotline.Party
 	seconds uint64
 	line    string
@@ -36,7 +36,7 @@ type timedLine struct {
 // 3), and they would displace valid anchors.
 func (co *Collector) updateAnchor(r *cosigningRound, now hotline.Time) {
 	latest := now + group.Millis(hotline.SkewMark)
-	var list []timedLine
+	var list []cosignatureLine
 	for p, lines := range r.lines {
 		if s, ok := findEd25519Signature(r, p, lines); ok && s.seconds <= uint64(latest)/1000 {
 			list = append(list, s)
@@ -61,7 +61,7 @@ func (co *Collector) updateAnchor(r *cosigningRound, now hotline.Time) {
 }
 
 // findEd25519Signature returns the Ed25519 line among the verified lines of a witness.
-func findEd25519Signature(r *cosigningRound, p hotline.Party, lines []byte) (s timedLine, ok bool) {
+func findEd25519Signature(r *cosigningRound, p hotline.Party, lines []byte) (s cosignatureLine, ok bool) {
 	_, all, err := tlog.SplitNote(slices.Concat(r.note, lines))
 	if err != nil {
 		return s, false
@@ -69,7 +69,8 @@ func findEd25519Signature(r *cosigningRound, p hotline.Party, lines []byte) (s t
 	for _, line := range all {
 		b, err := base64.StdEncoding.DecodeString(line.Base64)
 		if err == nil && line.Name == tlog.WitnessName(string(p)) && len(b) == ed25519LineSize {
-			return timedLine{p, binary.BigEndian.Uint64(b[4:]), "\u2014 " + line.Name + " " + line.Base64 + "\n"}, true
+			return cosignatureLine{p, binary.BigEndian.Uint64(b[4:]),
+				"\u2014 " + line.Name + " " + line.Base64 + "\n"}, true
 		}
 	}
 	return s, false
@@ -79,19 +80,19 @@ func findEd25519Signature(r *cosigningRound, p hotline.Party, lines []byte) (s t
 // outliers from the median time: an early one proves nothing new, and a late one would block later
 // anchors. With an even count, the median is the middle value nearer to our clock; otherwise one of
 // two witnesses could exclude the other.
-func selectAnchorSignatures(list []timedLine, here uint64) []timedLine {
-	slices.SortFunc(list, func(a, b timedLine) int {
+func selectAnchorSignatures(list []cosignatureLine, nowSeconds uint64) []cosignatureLine {
+	slices.SortFunc(list, func(a, b cosignatureLine) int {
 		return cmp.Or(cmp.Compare(a.seconds, b.seconds), cmp.Compare(a.party, b.party))
 	})
 	median, pause := list[(len(list)-1)/2].seconds, uint64(hotline.AnchorPause/time.Second)
-	if other := list[len(list)/2].seconds; absDiff(other, here) < absDiff(median, here) {
+	if other := list[len(list)/2].seconds; absDiff(other, nowSeconds) < absDiff(median, nowSeconds) {
 		median = other
 	}
-	list = slices.DeleteFunc(list, func(s timedLine) bool {
+	list = slices.DeleteFunc(list, func(s cosignatureLine) bool {
 		return s.seconds+pause < median || s.seconds > median+pause
 	})
 	list = list[max(0, len(list)-hotline.MaxAnchorLines):]
-	slices.SortFunc(list, func(a, b timedLine) int { return cmp.Compare(a.party, b.party) })
+	slices.SortFunc(list, func(a, b cosignatureLine) int { return cmp.Compare(a.party, b.party) })
 	return list
 }
 
