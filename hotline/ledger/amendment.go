@@ -79,11 +79,11 @@ func (r *commandRun) replaceAmendedDuty(d *Duty) {
 	}
 }
 
-// matchesEarlierAddressees reports whether to lists the addressees of our earlier statement what,
+// hasSameAddressees reports whether to lists the addressees of our earlier statement,
 // with or without those that no longer take part at t. A party that has left must not block a
 // follow-up to the others (SPEC §4.4, §4.21).
-func (s *State) matchesEarlierAddressees(to []hotline.Party, what *Known, t hotline.Time) bool {
-	return slices.Equal(to, what.To) || slices.Equal(to, s.filterParticipants(what.To, t))
+func (s *State) hasSameAddressees(to []hotline.Party, earlier *Known, t hotline.Time) bool {
+	return slices.Equal(to, earlier.To) || slices.Equal(to, s.filterParticipants(earlier.To, t))
 }
 
 // referencedStatementAddressees returns the addressees of the statement that a local retraction or

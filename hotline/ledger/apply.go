@@ -24,9 +24,9 @@ type commandRun struct {
 	content  any             // content of the last entry made
 	replays  bool            // set in a replay, which collects entries instead of encoding them
 	made     []expectedEntry // entries made by a replay
-	// given holds the sequence numbers in the replayed entry, because the replay of a partial log
-	// cannot compute those for hidden parties.
-	given []hotline.Sequence
+	// loggedSequences holds the sequence numbers in the replayed entry, because the replay of a
+	// partial log cannot compute those for hidden parties.
+	loggedSequences []hotline.Sequence
 }
 
 // Apply executes one command and returns its entries and effects. It is the only way to change the
@@ -43,22 +43,22 @@ func (s *State) Apply(c *Command) *Result {
 
 func (r *commandRun) apply() {
 	if r.c.Type == Genesis {
-		r.recordRefusal(r.applyGenesis())
+		r.setResultError(r.applyGenesis())
 		return
 	}
 	if r.s.self == "" {
-		r.recordRefusal(hotline.Refuse(hotline.CodeInternal, "the log has no genesis yet"))
+		r.setResultError(hotline.Refuse(hotline.CodeInternal, "the log has no genesis yet"))
 		return
 	}
 	if r.c.Time > hotline.LastTime {
-		r.recordRefusal(hotline.Refuse(hotline.CodeMalformed,
+		r.setResultError(hotline.Refuse(hotline.CodeMalformed,
 			"time %d is after the year 9999: set the clock of this node", r.c.Time))
 		return
 	}
 	r.setTime()
 	r.fireDueClocks()
 	r.s.evictExpired(r.s.time)
-	r.recordRefusal(r.dispatchCommand())
+	r.setResultError(r.dispatchCommand())
 	r.fireDueClocks() // a duty that the command opened may have a rung that is due at once
 }
 
@@ -73,7 +73,7 @@ func (r *commandRun) dispatchCommand() error {
 	case Tick:
 		return nil
 	case Members:
-		return r.applyMembers()
+		return r.applyRaftVoters()
 	case Rules:
 		return r.applyRulesVersion()
 	case Document:
@@ -101,7 +101,7 @@ func (r *commandRun) dispatchCommand() error {
 		"command type %d is unknown to version %d of the rules: update this node", uint64(r.c.Type), r.s.rules)
 }
 
-func (r *commandRun) recordRefusal(err error) {
+func (r *commandRun) setResultError(err error) {
 	if err == nil {
 		return
 	}
@@ -255,7 +255,7 @@ func (r *commandRun) applyGenesis() error {
 	return nil
 }
 
-func (r *commandRun) applyMembers() error {
+func (r *commandRun) applyRaftVoters() error {
 	v := slices.Clone(r.c.Voters)
 	slices.Sort(v)
 	v = slices.Compact(v)

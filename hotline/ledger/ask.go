@@ -118,11 +118,11 @@ func (a *Ask) isRejectOrLineReply() bool {
 	return a.Kind == hotline.KindReject || a.Kind == hotline.KindLineReply
 }
 
-// checkAnswerBacklog applies backpressure to a sender that gives no receipts: it refuses a
-// statement that needs an automatic answer while too many answers to that sender are pending.
+// limitPendingAutomaticAnswers applies backpressure to a sender that gives no receipts: it refuses
+// a statement that needs an automatic answer while too many answers to that sender are pending.
 // Nothing is logged, and a replay skips this check (SPEC §6.8).
-func (r *commandRun) checkAnswerBacklog(h *hotline.Header, reject error) error {
-	if r.replays || !h.Kind.Rules().Rejects || reject == nil && h.Kind != hotline.KindLineTest {
+func (r *commandRun) limitPendingAutomaticAnswers(h *hotline.Header, rejectReason error) error {
+	if r.replays || !h.Kind.Rules().Rejects || rejectReason == nil && h.Kind != hotline.KindLineTest {
 		return nil
 	}
 	if n := r.s.openAnswers[h.From]; n >= hotline.MaxGroupAnswers {
@@ -211,7 +211,7 @@ func (s *State) countFreeOutboxSlots(key outboxLimitKey) int {
 	case pair == nil:
 		return key.limit
 	case key.answers:
-		return pair.answerSlotsLeft()
+		return pair.outboxRoomForAnswers()
 	}
 	return pair.outboxSlotsLeft(key.limit)
 }
@@ -256,7 +256,7 @@ func (r *commandRun) requestAutomaticAlert(d *Duty, index uint64) {
 }
 
 // handleGroupStatement checks a statement signed by our group against the Ask that requested it.
-func (r *commandRun) handleGroupStatement(st *hotline.Statement) (func(uint64), error) {
+func (r *commandRun) handleGroupStatement(st *hotline.Statement) (stateUpdateFunc, error) {
 	s, h := r.s, &st.Header
 	switch h.Kind {
 	case hotline.KindService, hotline.KindPassedOn:
@@ -314,7 +314,7 @@ func (r *commandRun) markAskAnswered(a *Ask, st *hotline.Statement, index uint64
 // handleLocalUnreadableNotice handles our notice that the body of a peer's statement cannot be
 // decrypted. Only the leader can detect this, so there is no ask. The notice must refer to a
 // statement that we accepted from its addressee.
-func (r *commandRun) handleLocalUnreadableNotice(st *hotline.Statement) (func(uint64), error) {
+func (r *commandRun) handleLocalUnreadableNotice(st *hotline.Statement) (stateUpdateFunc, error) {
 	s, h := r.s, &st.Header
 	key := askKey{h.Cause - 1, h.Kind}
 	if a := s.asks[key]; a != nil && a.Until >= r.t {

@@ -25,7 +25,7 @@ func (c *Case) notifiableAssessments() []Naming {
 }
 
 // findNotifiableAssessment returns the case's assessment with this id.
-func (c *Case) findNotifiableAssessment(assessment hotline.ID) Naming {
+func (c *Case) findNotifiableAssessment(assessment hotline.ID) (namedParties Naming) {
 	for _, n := range c.Earlier {
 		if n.Assessment == assessment {
 			return n
@@ -55,7 +55,7 @@ func (c *Case) findAlertDuty(assessment hotline.ID) *Duty {
 // still waiting for an alert then, the verdict must be BELOW-THRESHOLD, which ends the duty to
 // alert where every party can see it (SPEC §6.9). Under suite 2 an assessment may also name further
 // parties.
-func (r *commandRun) handleLocalAssessment(st *hotline.Statement, k *Case) (func(uint64), error) {
+func (r *commandRun) handleLocalAssessment(st *hotline.Statement, k *Case) (stateUpdateFunc, error) {
 	s, h := r.s, &st.Header
 	switch {
 	case k.ID.Party != s.self:

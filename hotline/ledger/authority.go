@@ -137,8 +137,8 @@ type Own struct {
 }
 
 // ReadOwn decodes the leaf of a local statement.
-func ReadOwn(raw []byte) (*Own, error) {
-	e, content, err := hotline.DecodeEntry(raw)
+func ReadOwn(sentEntry []byte) (*Own, error) {
+	e, content, err := hotline.DecodeEntry(sentEntry)
 	if err != nil {
 		return nil, err
 	}
@@ -154,8 +154,8 @@ func ReadOwn(raw []byte) (*Own, error) {
 }
 
 // OwnOf builds an Own from one of our statements and its log entry.
-func OwnOf(st *hotline.Statement, e *hotline.Entry, sent *hotline.Sent) *Own {
-	return &Own{st, hotline.MustMarshal(hotline.SenderEntryOf(e, sent))}
+func OwnOf(localStatement *hotline.Statement, e *hotline.Entry, sent *hotline.Sent) *Own {
+	return &Own{localStatement, hotline.MustMarshal(hotline.SenderEntryOf(e, sent))}
 }
 
 // OwnFrom turns a function that reads raw log entries into one that reads our statements, as Verify

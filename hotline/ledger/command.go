@@ -84,10 +84,10 @@ type parts struct {
 // TakeParts copies the cached parsed parts from another command with the same bytes.
 func (c *Command) TakeParts(same *Command) { c.parts = same.parts }
 
-// TakeStatement caches st as the command's parsed statement, unless their bytes differ.
-func (c *Command) TakeStatement(st *hotline.Statement) {
-	if bytes.Equal(st.Raw, c.Statement) {
-		c.parts.statement = st
+// TakeStatement caches parsed as the command's statement, unless their bytes differ.
+func (c *Command) TakeStatement(parsed *hotline.Statement) {
+	if bytes.Equal(parsed.Raw, c.Statement) {
+		c.parts.statement = parsed
 	}
 }
 

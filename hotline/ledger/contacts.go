@@ -13,7 +13,7 @@ type partyState struct {
 	Confirmed hotline.Time // when the contact data was last checked, according to our directory
 }
 
-func (h *partyState) dutyOwner() dutyOwner { return dutyOwner{"~", &h.NextClock, &h.Duties} }
+func (h *partyState) dutyList() dutyList { return dutyList{"~", &h.NextClock, &h.Duties} }
 
 // PartyDuties returns the open duties of this party that concern no peer and no case.
 func (s *State) PartyDuties() []*Duty { return slices.Clone(s.partyDuties.Duties) }
@@ -27,10 +27,10 @@ func (s *State) House() []*Duty { return s.PartyDuties() }
 // before it opened.
 func (r *commandRun) scheduleContactCheck() {
 	s := r.s
-	knows := func(c *hotline.SignedConvention) bool {
+	matches := func(c *hotline.SignedConvention) bool {
 		return c.Terms.Contacts != 0 && !c.Observes(s.self) && !c.Advises(s.self)
 	}
-	c, at := r.findConventionVersion(knows)
+	c, at := r.currentOrFutureConvention(matches)
 	d := s.Directory(s.self)
 	if c == nil || d == nil {
 		return
@@ -43,7 +43,7 @@ func (r *commandRun) scheduleContactCheck() {
 	}
 	from, term := at, hotline.Time(c.Terms.Contacts)
 	if s.partyDuties.Confirmed = d.Confirmed; d.Confirmed != 0 {
-		from = max(d.Confirmed, s.conditionStartTime(at, knows)-term)
+		from = max(d.Confirmed, s.conventionMatchesSince(at, matches)-term)
 	}
 	targets := s.officersToPage(hotline.Authority)
 	rungs := []hotline.Rung{{Permille: 900, Office: "contacts", Targets: targets},

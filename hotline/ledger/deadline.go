@@ -90,24 +90,25 @@ func (c *clockRef) isPending() bool {
 	return !c.duty.done && c.duty.Next < len(c.duty.Clocks) && c.duty.Clocks[c.duty.Next].Number == c.number
 }
 
-// dutyOwner is the case, line or party that holds a list of duties and numbers their timers.
-type dutyOwner struct {
+// dutyList refers to the duties of one case, line or party, and to the counter that numbers their
+// timers.
+type dutyList struct {
 	key    string
 	next   *uint64
 	duties *[]*Duty
 }
 
-func (c *Case) dutyOwner() dutyOwner { return dutyOwner{c.ID.Key(), &c.NextClock, &c.Duties} }
-func (p *Pair) dutyOwner() dutyOwner { return dutyOwner{"~" + string(p.Peer), &p.NextClock, &p.Duties} }
+func (c *Case) dutyList() dutyList { return dutyList{c.ID.Key(), &c.NextClock, &c.Duties} }
+func (p *Pair) dutyList() dutyList { return dutyList{"~" + string(p.Peer), &p.NextClock, &p.Duties} }
 
-func (s *State) dutyOwnerOf(d *Duty) dutyOwner {
+func (s *State) dutyListContaining(d *Duty) dutyList {
 	if d.Case == nil && d.Peer == "" {
-		return s.partyDuties.dutyOwner()
+		return s.partyDuties.dutyList()
 	}
 	if d.Case != nil {
-		return s.cases[d.Case.Key()].dutyOwner()
+		return s.cases[d.Case.Key()].dutyList()
 	}
-	return s.pairs[d.Peer].dutyOwner()
+	return s.pairs[d.Peer].dutyList()
 }
 
 // openDutyWithLadder opens a duty that escalates along its ladder.
@@ -119,9 +120,9 @@ func (s *State) openDuty(d *Duty, rungs []hotline.Rung) {
 		return
 	}
 	s.addRungClocks(d, rungs, 0)
-	o := s.dutyOwnerOf(d)
+	o := s.dutyListContaining(d)
 	*o.duties = append(*o.duties, d)
-	s.scheduleAndCountDuty(d, o.key)
+	s.registerOpenDuty(d, o.key)
 	s.recordDutyChange(d, DutyOpened)
 }
 
@@ -129,7 +130,7 @@ func (s *State) openDuty(d *Duty, rungs []hotline.Rung) {
 // due before the duty opened, so that no reminder is in the past. Only the deadline may be in the
 // past (for an alert limited by AlertCap), and then fires at once.
 func (s *State) addRungClocks(d *Duty, rungs []hotline.Rung, after hotline.Time) {
-	o := s.dutyOwnerOf(d)
+	o := s.dutyListContaining(d)
 	term := d.Deadline - d.Opened
 	for _, r := range rungs {
 		due := d.Opened + hotline.Time(int64(term)*int64(r.Permille)/hotline.Deadline)
@@ -147,9 +148,9 @@ func (s *State) addRungClocks(d *Duty, rungs []hotline.Rung, after hotline.Time)
 	}
 }
 
-// scheduleAndCountDuty pushes a duty's clocks onto the timer heap and updates the counters of open
+// registerOpenDuty pushes a duty's clocks onto the timer heap and updates the counters of open
 // duties.
-func (s *State) scheduleAndCountDuty(d *Duty, key string) {
+func (s *State) registerOpenDuty(d *Duty, dutyListKey string) {
 	if d.Class == hotline.DutyAcknowledge {
 		s.unacknowledged[d.Peer]++
 	}
@@ -157,20 +158,22 @@ func (s *State) scheduleAndCountDuty(d *Duty, key string) {
 		// Snapshots do not store the link from a page to its duty, so restore it here.
 		p.duty = d
 	}
-	s.pushClocksOntoHeap(d, key)
+	s.pushClocksOntoHeap(d, dutyListKey)
 }
 
 // cancelObsoleteDuty drops an obsolete duty and the group statements still requested for it. It
 // queues the case for expiry again, because no further statement may arrive to do so.
 func (s *State) cancelObsoleteDuty(d *Duty) {
-	s.endDutyAndAsks(d, DutyDropped)
+	s.endDutyAndEscalation(d, DutyDropped)
 	if d.Case != nil {
 		s.expiring = append(s.expiring, expiringCase{d.Case.Key(), s.time + settledMemory})
 	}
 }
 
-func (s *State) endDutyAndAsks(d *Duty, how TurnType) {
-	s.endDuty(d, how)
+// endDutyAndEscalation ends a duty and drops the pending request for the automatic alert or the
+// escalation that its deadline caused.
+func (s *State) endDutyAndEscalation(d *Duty, change TurnType) {
+	s.endDuty(d, change)
 	switch d.Class {
 	case hotline.DutyAlert:
 		s.dropAsksAbout(hotline.KindAutomaticAlert, d.Subject)
@@ -186,15 +189,15 @@ func (s *State) dropEscalation(d *Duty) {
 }
 
 // endDuty ends a duty and stops its timers and pages.
-func (s *State) endDuty(d *Duty, how TurnType) {
+func (s *State) endDuty(d *Duty, change TurnType) {
 	d.done = true
 	if d.Class == hotline.DutyAcknowledge {
 		s.unacknowledged[d.Peer]--
 	}
 	s.stopPaging(d)
-	o := s.dutyOwnerOf(d)
+	o := s.dutyListContaining(d)
 	*o.duties = slices.DeleteFunc(*o.duties, func(x *Duty) bool { return x == d })
-	s.recordDutyChange(d, how)
+	s.recordDutyChange(d, change)
 }
 
 // findDuty returns the open duty of a class for a subject and peer, or nil.
@@ -238,19 +241,19 @@ func (s *State) OpenDuties() []*Duty {
 // highest rung of each duty pages.
 func (r *commandRun) fireDueClocks() {
 	s := r.s
-	pages := map[*Duty]int{}
+	pageEffectIndex := map[*Duty]int{}
 	for {
 		due, ok := s.NextDeadline()
 		if !ok || due > r.t {
 			break
 		}
 		ref := heap.Pop(&s.heap).(clockRef)
-		r.fireNextClock(ref.duty, pages)
+		r.fireNextClock(ref.duty, pageEffectIndex)
 	}
 	r.endObsoleteDuties()
 }
 
-func (r *commandRun) fireNextClock(d *Duty, pages map[*Duty]int) {
+func (r *commandRun) fireNextClock(d *Duty, pageEffectIndex map[*Duty]int) {
 	if r.s.isEndedByAmendment(d) {
 		r.replaceAmendedDuty(d)
 		return
@@ -279,10 +282,10 @@ func (r *commandRun) fireNextClock(d *Duty, pages map[*Duty]int) {
 			Status: d.Status,
 			Time:   c.Due, Deadline: d.Deadline, Case: d.Case, Duty: d.Class, Overdue: d.Overdue,
 			Office: c.Office, Targets: c.Targets, Seat: d.Seat}
-		if i, ok := pages[d]; ok {
+		if i, ok := pageEffectIndex[d]; ok {
 			r.res.Effects[i] = page
 		} else {
-			pages[d] = len(r.res.Effects)
+			pageEffectIndex[d] = len(r.res.Effects)
 			r.addEffect(page)
 		}
 		r.s.startPaging(d, scope, page)
@@ -290,7 +293,7 @@ func (r *commandRun) fireNextClock(d *Duty, pages map[*Duty]int) {
 	if overdue {
 		r.s.recordOverdueDuty(d, c.Due, index)
 	}
-	if d.isAbandonedByPeer() {
+	if d.timedOutAwaitingPeer() {
 		r.s.markCaseChanged(r.s.caseByID(d.Case), r.t)
 	}
 	if d.Class.Recurs() || overdue {

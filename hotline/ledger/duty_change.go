@@ -35,9 +35,9 @@ const (
 func (r *Replay) DutyChanges() []DutyChange { return r.changes }
 
 // recordDutyChange notes a change of a duty, for Replay.DutyChanges to report.
-func (s *State) recordDutyChange(d *Duty, what TurnType) {
+func (s *State) recordDutyChange(d *Duty, change TurnType) {
 	if s.changes != nil {
-		*s.changes = append(*s.changes, DutyChange{Duty: d, What: what, Entry: s.size - 1, Time: s.time,
+		*s.changes = append(*s.changes, DutyChange{Duty: d, What: change, Entry: s.size - 1, Time: s.time,
 			Unseen: dutyAwaitsPeer(d) && !s.KeepsLog(d.Peer)})
 	}
 }

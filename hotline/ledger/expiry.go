@@ -33,7 +33,7 @@ func newExpiringIDSet(list ...recent) recents {
 	return r
 }
 
-func (r *recents) find(id hotline.ID, t hotline.Time) (uint64, bool) {
+func (r *recents) find(id hotline.ID, t hotline.Time) (entryIndex uint64, ok bool) {
 	k, ok := r.at[id]
 	return k.index, ok && k.until >= t
 }
@@ -119,12 +119,12 @@ func (s *State) evictExpired(t hotline.Time) {
 // peer owes does so only until its last rung, so that a peer that never closes its cases cannot
 // exhaust our memory.
 func (c *Case) hasDutyBlockingExpiry() bool {
-	return slices.ContainsFunc(c.Duties, func(d *Duty) bool { return !d.isAbandonedByPeer() })
+	return slices.ContainsFunc(c.Duties, func(d *Duty) bool { return !d.timedOutAwaitingPeer() })
 }
 
-// isAbandonedByPeer reports whether the peer owes a report or an answer and all the duty's clocks
-// have fired.
-func (d *Duty) isAbandonedByPeer() bool {
+// timedOutAwaitingPeer reports whether the peer owes a report or an answer and all the duty's
+// clocks have fired.
+func (d *Duty) timedOutAwaitingPeer() bool {
 	return d.Class.AwaitsReport() && d.Next == len(d.Clocks)
 }
 
@@ -153,7 +153,7 @@ func (p *Pair) hasStatementInTransit(c *Case) bool {
 // kept the case alive.
 func (s *State) isCaseExpired(c *Case, t hotline.Time) bool {
 	open := slices.ContainsFunc(c.Duties, func(d *Duty) bool {
-		return !d.isAbandonedByPeer() && !s.mayBeDoneByHiddenEntry(d, t)
+		return !d.timedOutAwaitingPeer() && !s.mayBeDoneByHiddenEntry(d, t)
 	})
 	return !open && c.Touched+settledMemory < t && !s.hasStatementInTransit(c) &&
 		(!s.part.filtersByParty() || s.caseGone)
@@ -171,7 +171,7 @@ func (s *State) isCaseSettledWithPeer(c *Case, p hotline.Party, t hotline.Time) 
 	for _, d := range c.Duties {
 		switch {
 		case d.Peer != p:
-		case !d.isAbandonedByPeer():
+		case !d.timedOutAwaitingPeer():
 			return false
 		case d.Next > 0:
 			last = max(last, d.Clocks[d.Next-1].Due)
@@ -203,12 +203,12 @@ func excludePairStatements(known []Known, self, p hotline.Party) []Known {
 	return left
 }
 
-// dropAbandonedDuties drops the reports and answers that p still owes in a case after all their
+// dropTimedOutDuties drops the reports and answers that p still owes in a case after all their
 // timers have fired, and stops their pages. It also forgets our overdue duties towards p.
-func (s *State) dropAbandonedDuties(c *Case, p hotline.Party) {
+func (s *State) dropTimedOutDuties(c *Case, p hotline.Party) {
 	c.Late = slices.DeleteFunc(c.Late, func(l Late) bool { return l.Peer == p })
 	c.Duties = slices.DeleteFunc(c.Duties, func(d *Duty) bool {
-		if d.Peer != p || !d.isAbandonedByPeer() {
+		if d.Peer != p || !d.timedOutAwaitingPeer() {
 			return false
 		}
 		d.done = true

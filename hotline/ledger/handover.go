@@ -20,8 +20,8 @@ type Post struct {
 // Posts returns the officer on duty in each role for which a handover was recorded.
 func (s *State) Posts() []Post { return slices.Clone(s.posts) }
 
-// handleLocalHandover puts the second author on duty in each role that both authors have.
-func (r *commandRun) handleLocalHandover(st *hotline.Statement) func(uint64) {
+// handleLocalShiftHandover puts the second author on duty in each role that both authors have.
+func (r *commandRun) handleLocalShiftHandover(st *hotline.Statement) stateUpdateFunc {
 	s, h := r.s, &st.Header
 	d := s.Directory(s.self)
 	return func(index uint64) {
@@ -65,7 +65,7 @@ func (r *commandRun) checkPeerDispute(h *hotline.Header, k *Case) error {
 // handleSuspension suspends or resumes a party's participation in a case or on a line. Our
 // statement must change the state. A peer's may repeat the current state, because two of them can
 // arrive out of order.
-func (r *commandRun) handleSuspension(st *hotline.Statement, k *Case) (func(uint64), error) {
+func (r *commandRun) handleSuspension(st *hotline.Statement, k *Case) (stateUpdateFunc, error) {
 	s, h := r.s, &st.Header
 	suspends := h.Disposition == hotline.Suspended
 	if h.From == s.self {

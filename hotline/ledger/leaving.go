@@ -40,10 +40,10 @@ func conventionOverlapEnd(c *hotline.SignedConvention) hotline.Time {
 }
 
 // StillGives returns an error if the sender has left or become an observer, so that its statement
-// must no longer be accepted at t (SPEC §5.1 rules 9 and 11). logged is the time of the sender's
-// entry. Apply does not call StillGives, because such a refusal makes no entry and existing logs
-// must replay unchanged.
-func (s *State) StillGives(h *hotline.Header, logged, t hotline.Time) error {
+// must no longer be accepted at t (SPEC §5.1 rules 9 and 11). senderLoggedAt is the time of the
+// sender's entry. Apply does not call StillGives, because such a refusal makes no entry and
+// existing logs must replay unchanged.
+func (s *State) StillGives(h *hotline.Header, senderLoggedAt, t hotline.Time) error {
 	c := s.Left(h.From, t)
 	if c == nil {
 		c = s.conventionWhereConditionEnded(t,
@@ -58,7 +58,7 @@ func (s *State) StillGives(h *hotline.Header, logged, t hotline.Time) error {
 	case t >= conventionOverlapEnd(c):
 		return hotline.Refuse(hotline.CodeConvention,
 			"%s has left with version %d of the convention, and the overlap is over", h.From, c.Version)
-	case logged >= c.ValidFrom && h.Kind.Rules().OpensAck:
+	case senderLoggedAt >= c.ValidFrom && h.Kind.Rules().OpensAck:
 		return hotline.Refuse(hotline.CodeConvention,
 			"%s has left with version %d of the convention: a new %s of %s can no longer be acknowledged",
 			h.From, c.Version, h.Kind, h.From)

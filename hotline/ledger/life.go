@@ -54,21 +54,22 @@ func (l *Life) Marks() []string {
 	return list
 }
 
-// Life returns the progress of the case between the alerting party, teller, and the alerted party,
-// told. One of them must be our party. Only the statements in the case are considered.
-func (s *State) Life(k *Case, teller, told hotline.Party) Life {
-	l := Life{Inquiry: k.hasOpenRequest(teller, told) || k.hasOpenRequest(told, teller),
-		Disputed: k.hasSentKind(told, teller, hotline.KindDispute) || k.hasSentKind(teller, told, hotline.KindDispute)}
-	l.Suspended = k.isSuspendedTowards(teller, told) || k.isSuspendedTowards(told, teller)
-	peer := told
+// Life returns the progress of the case between the alerting party, sender, and the alerted party,
+// addressee. One of them must be our party. Only the statements in the case are considered.
+func (s *State) Life(k *Case, sender, addressee hotline.Party) Life {
+	l := Life{Inquiry: k.hasOpenRequest(sender, addressee) || k.hasOpenRequest(addressee, sender),
+		Disputed: k.hasSentKind(addressee, sender, hotline.KindDispute) ||
+			k.hasSentKind(sender, addressee, hotline.KindDispute)}
+	l.Suspended = k.isSuspendedTowards(sender, addressee) || k.isSuspendedTowards(addressee, sender)
+	peer := addressee
 	if peer == s.self {
-		peer = teller
+		peer = sender
 	}
 	if p := s.pairs[peer]; p != nil {
 		l.Suspended = l.Suspended || p.SuspendedHere || p.SuspendedThere
 	}
 	for _, t := range k.Told {
-		if t.Party != told || t.Stage != ToldUndelivered && t.Stage != ToldRejected {
+		if t.Party != addressee || t.Stage != ToldUndelivered && t.Stage != ToldRejected {
 			continue
 		}
 		if x := k.findStatement(t.Statement); x != nil {
@@ -76,36 +77,37 @@ func (s *State) Life(k *Case, teller, told hotline.Party) Life {
 			l.Rejected = l.Rejected || t.Stage == ToldRejected && isAlert(x.Kind)
 		}
 	}
-	alert := k.unretractedAlert(teller, told)
+	alert := k.unretractedAlert(sender, addressee)
 	l.Retracted = alert == nil && slices.ContainsFunc(k.Known, func(x Known) bool {
-		return isAlert(x.Kind) && x.From == teller && slices.Contains(x.To, told)
+		return isAlert(x.Kind) && x.From == sender && slices.Contains(x.To, addressee)
 	})
 	if alert != nil {
-		l.Stage = s.lifeStage(k, alert, told, l.Inquiry)
+		l.Stage = s.lifeStage(k, alert, addressee, l.Inquiry)
 	}
 	return l
 }
 
 // lifeStage returns the stage after an alert. The case is closed when an officer of the alerted
 // party has acknowledged the final report and no request is open.
-func (s *State) lifeStage(k *Case, alert *Known, told hotline.Party, inquiry bool) LifeStage {
-	teller := alert.From
-	if final := k.newestStatement(teller, told, hotline.KindFinal); final != nil {
-		switch x := k.newestStatement(teller, told, hotline.KindSupplement); {
+func (s *State) lifeStage(k *Case, alert *Known, addressee hotline.Party, hasOpenRequest bool) LifeStage {
+	sender := alert.From
+	if final := k.newestStatement(sender, addressee, hotline.KindFinal); final != nil {
+		switch x := k.newestStatement(sender, addressee, hotline.KindSupplement); {
 		case x != nil && x.Index > final.Index:
 			return LifeSupplemented // a later supplement opens the case again
-		case !inquiry && k.isAcknowledgedBy(told, final.ID):
+		case !hasOpenRequest && k.isAcknowledgedBy(addressee, final.ID):
 			return LifeClosed
 		}
 		return LifeFinal
 	}
 	switch {
-	case k.hasSentKind(teller, told, hotline.KindSupplement):
+	case k.hasSentKind(sender, addressee, hotline.KindSupplement):
 		return LifeSupplemented
-	case k.isAcknowledgedBy(told, alert.ID):
+	case k.isAcknowledgedBy(addressee, alert.ID):
 		return LifeAcknowledged
-	case told == s.self || slices.ContainsFunc(k.Told, func(t Told) bool {
-		return t.Party == told && t.Statement == alert.ID && (t.Stage == ToldReceived || t.Stage == ToldAcknowledged)
+	case addressee == s.self || slices.ContainsFunc(k.Told, func(t Told) bool {
+		return t.Party == addressee && t.Statement == alert.ID &&
+			(t.Stage == ToldReceived || t.Stage == ToldAcknowledged)
 	}):
 		return LifeReceived
 	}

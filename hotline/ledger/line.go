@@ -23,27 +23,27 @@ func (r *commandRun) scheduleLineTest(pair *Pair) {
 }
 
 // conventionRequiringLineTests returns the current or next convention version that requires tests
-// of the line to p and whose terms satisfy has, and the time from which it applies. It returns nil
-// if there is none.
+// of the line to p and whose terms satisfy termsMatch, and the time from which it applies. It
+// returns nil if there is none.
 func (r *commandRun) conventionRequiringLineTests(p hotline.Party,
-	has func(*hotline.Terms) bool) (*hotline.SignedConvention, hotline.Time) {
-	return r.findConventionVersion(func(c *hotline.SignedConvention) bool {
-		return r.s.requiresLineTests(c, p) && has(&c.Terms)
+	termsMatch func(*hotline.Terms) bool) (version *hotline.SignedConvention, appliesFrom hotline.Time) {
+	return r.currentOrFutureConvention(func(c *hotline.SignedConvention) bool {
+		return r.s.requiresLineTests(c, p) && termsMatch(&c.Terms)
 	})
 }
 
-// findConventionVersion returns the convention version in force if it satisfies the predicate, or
-// else the first future version that does, or nil. It also returns the time from which that version
-// applies. An amendment's duties can thus be scheduled when it is logged, and start when it comes
-// into force.
-func (r *commandRun) findConventionVersion(
-	knows func(*hotline.SignedConvention) bool) (*hotline.SignedConvention, hotline.Time) {
-	if c := r.s.Convention(r.t); knows(c) {
+// currentOrFutureConvention returns the convention version in force if it satisfies the predicate,
+// or else the first future version that does, or nil. It also returns the time from which that
+// version applies. An amendment's duties can thus be scheduled when it is logged, and start when it
+// comes into force.
+func (r *commandRun) currentOrFutureConvention(
+	matches func(*hotline.SignedConvention) bool) (version *hotline.SignedConvention, appliesFrom hotline.Time) {
+	if c := r.s.Convention(r.t); matches(c) {
 		return c, r.t
 	}
 	for _, later := range r.s.conventions {
 		if at := later.ValidFrom; at > r.t {
-			if c := r.s.Convention(at); knows(c) {
+			if c := r.s.Convention(at); matches(c) {
 				return c, at
 			}
 		}
@@ -51,16 +51,16 @@ func (r *commandRun) findConventionVersion(
 	return nil, 0
 }
 
-// conditionStartTime returns the time since which every convention version, up to the one in
+// conventionMatchesSince returns the time since which every convention version, up to the one in
 // force at t, has satisfied the predicate. 0 means since the beginning of the log.
-func (s *State) conditionStartTime(t hotline.Time,
-	knows func(*hotline.SignedConvention) bool) (since hotline.Time) {
+func (s *State) conventionMatchesSince(t hotline.Time,
+	matches func(*hotline.SignedConvention) bool) (since hotline.Time) {
 	i := int(s.Convention(t).Version) - 1
-	for i > 0 && knows(s.conventions[i]) {
+	for i > 0 && matches(s.conventions[i]) {
 		since = s.conventions[i].ValidFrom
 		i--
 	}
-	if knows(s.conventions[i]) {
+	if matches(s.conventions[i]) {
 		return 0
 	}
 	return since
@@ -206,7 +206,7 @@ func (s *State) requiresLineTests(c *hotline.SignedConvention, p hotline.Party) 
 		!c.Reserves(s.self, hotline.ReserveLineTest) && !c.Reserves(p, hotline.ReserveLineTest)
 }
 
-func (r *commandRun) handlePeerLineReply(st *hotline.Statement) (func(uint64), error) {
+func (r *commandRun) handlePeerLineReply(st *hotline.Statement) (stateUpdateFunc, error) {
 	s, h := r.s, &st.Header
 	d := findDuty(s.Duties(nil, h.From), hotline.DutyLineReply, *h.Re, h.From)
 	if d == nil {

@@ -52,7 +52,7 @@ func checkConfirmation(h *hotline.Header, k *Case) error {
 
 // handleLateExplanation handles our explanation of a missed deadline to the party to which the duty
 // was owed. It may repeat an earlier reason, but not contradict it (SPEC §4.43).
-func (r *commandRun) handleLateExplanation(st *hotline.Statement) (func(uint64), error) {
+func (r *commandRun) handleLateExplanation(st *hotline.Statement) (stateUpdateFunc, error) {
 	h := &st.Header
 	l := r.s.findOverdueDuty(h, r.t)
 	switch {

@@ -77,7 +77,7 @@ func (s *State) findOverdueDuty(h *hotline.Header, t hotline.Time) *Late {
 }
 
 // handleLocalLateReason handles an operator's reason for a duty that was overdue.
-func (r *commandRun) handleLocalLateReason(st *hotline.Statement) (func(uint64), error) {
+func (r *commandRun) handleLocalLateReason(st *hotline.Statement) (stateUpdateFunc, error) {
 	h := &st.Header
 	l := r.s.findOverdueDuty(h, r.t)
 	switch {

@@ -6,9 +6,13 @@ import (
 	"example.org/hotline/hotline"
 )
 
+// stateUpdateFunc makes the changes to the state that a checked statement causes. It is called once
+// the statement is logged at entryIndex.
+type stateUpdateFunc func(entryIndex uint64)
+
 // checkLocalStatement checks a local statement. It returns a function that updates the state once
 // the entry is logged.
-func (r *commandRun) checkLocalStatement(st *hotline.Statement) (func(index uint64), error) {
+func (r *commandRun) checkLocalStatement(st *hotline.Statement) (stateUpdateFunc, error) {
 	h := &st.Header
 	if h.Case == nil {
 		return r.dispatchLocalStatement(nil, st)
@@ -28,7 +32,7 @@ func (r *commandRun) checkLocalStatement(st *hotline.Statement) (func(index uint
 		for _, p := range lapsed {
 			before, said := k.Known[:len(k.Known)-1], k.Known[len(k.Known)-1]
 			k.Known = append(excludePairStatements(before, r.s.self, p), said)
-			r.s.dropAbandonedDuties(k, p)
+			r.s.dropTimedOutDuties(k, p)
 		}
 		if then != nil {
 			then(index)
@@ -39,7 +43,7 @@ func (r *commandRun) checkLocalStatement(st *hotline.Statement) (func(index uint
 // dispatchLocalStatement dispatches a local statement to the handler for its kind; k is nil if it
 // has no case. A kind without a handler needs only the stateless rules in package hotline: it is
 // delivered, and acknowledged if those rules say so.
-func (r *commandRun) dispatchLocalStatement(k *Case, st *hotline.Statement) (func(index uint64), error) {
+func (r *commandRun) dispatchLocalStatement(k *Case, st *hotline.Statement) (stateUpdateFunc, error) {
 	h := &st.Header
 	if h.Case == nil && h.Kind.Rules().Opens && len(r.s.cases) >= hotline.MaxOpenCases {
 		return nil, hotline.Refuse(hotline.CodeBusy, "%d cases are open", len(r.s.cases))
@@ -72,7 +76,7 @@ func (r *commandRun) dispatchLocalStatement(k *Case, st *hotline.Statement) (fun
 		if k != nil {
 			return r.assignCaseToSeat(st, k)
 		}
-		return r.handleLocalHandover(st), nil
+		return r.handleLocalShiftHandover(st), nil
 	case hotline.KindLateReason:
 		return r.handleLocalLateReason(st)
 	case hotline.KindExplanation:
@@ -88,7 +92,7 @@ func (r *commandRun) dispatchLocalStatement(k *Case, st *hotline.Statement) (fun
 }
 
 // handleLocalDetection opens a case: it fixes T0 and opens the duty to assess.
-func (r *commandRun) handleLocalDetection(st *hotline.Statement) func(uint64) {
+func (r *commandRun) handleLocalDetection(st *hotline.Statement) stateUpdateFunc {
 	s, h := r.s, &st.Header
 	return func(uint64) {
 		s.openDutyWithLadder(&Duty{Class: hotline.DutyAssess, Subject: st.ID, Case: st.InCase(), Status: h.Status,
@@ -100,13 +104,13 @@ func (r *commandRun) handleLocalDetection(st *hotline.Statement) func(uint64) {
 // withdrawDuty ends a duty that no longer needs to be done, and its pages. The duty does not count
 // as done.
 func (r *commandRun) withdrawDuty(d *Duty) {
-	r.s.endDutyAndAsks(d, DutyWithdrawn)
+	r.s.endDutyAndEscalation(d, DutyWithdrawn)
 	r.addEffect(Effect{Type: Stop, ID: d.Subject, Peer: d.Peer, Duty: d.Class, Seat: d.Seat, Case: d.Case, Time: r.t})
 }
 
 // handleLocalAlert handles our alert. The duty to alert ends when every party named in the
 // assessment has been alerted.
-func (r *commandRun) handleLocalAlert(st *hotline.Statement, k *Case) (func(uint64), error) {
+func (r *commandRun) handleLocalAlert(st *hotline.Statement, k *Case) (stateUpdateFunc, error) {
 	s, h := r.s, &st.Header
 	terms := &s.Convention(r.t).Terms
 	alone := len(h.Authors) == 1 && h.Status == hotline.Actual
@@ -128,13 +132,13 @@ func (r *commandRun) handleLocalAlert(st *hotline.Statement, k *Case) (func(uint
 	}, nil
 }
 
-func (r *commandRun) handleLocalRatification(st *hotline.Statement, k *Case) (func(uint64), error) {
+func (r *commandRun) handleLocalRatification(st *hotline.Statement, k *Case) (stateUpdateFunc, error) {
 	h := &st.Header
 	alert := k.findStatement(*h.Re)
 	if alert == nil || findDuty(k.Duties, hotline.DutyRatify, *h.Re, "") == nil {
 		return nil, hotline.Refuse(hotline.CodeNotOwed, "no alert with this id waits for a ratification")
 	}
-	if !r.s.matchesEarlierAddressees(h.To, alert, r.t) {
+	if !r.s.hasSameAddressees(h.To, alert, r.t) {
 		return nil, hotline.Refuse(hotline.CodeWrongAddressee, "a ratification goes to the addressees of its alert: %v",
 			r.s.filterParticipants(alert.To, r.t))
 	}
@@ -178,7 +182,7 @@ func checkPeerRatification(d *hotline.SignedDirectory, h *hotline.Header, k *Cas
 
 // handleLocalAcknowledgement handles our acknowledgement, which discharges the duty that a peer's
 // statement opened.
-func (r *commandRun) handleLocalAcknowledgement(st *hotline.Statement) (func(uint64), error) {
+func (r *commandRun) handleLocalAcknowledgement(st *hotline.Statement) (stateUpdateFunc, error) {
 	h := &st.Header
 	if len(h.To) != 1 {
 		return nil, hotline.Refuse(hotline.CodeWrongAddressee,
@@ -225,7 +229,7 @@ func (r *commandRun) dischargeDuty(d *Duty) {
 		Case: d.Case, Time: r.t})
 }
 
-func (r *commandRun) handleLocalLadder(st *hotline.Statement) (func(uint64), error) {
+func (r *commandRun) handleLocalLadder(st *hotline.Statement) (stateUpdateFunc, error) {
 	body, err := st.OpenBody()
 	if err != nil {
 		return nil, err

@@ -27,7 +27,7 @@ type pageState struct {
 	duty *Duty
 }
 
-func (p *pageState) hasRoutes() bool { return len(p.Routes) > 0 }
+func (p *pageState) isIntentLogged() bool { return len(p.Routes) > 0 }
 
 // PagingStage is the step that the leader must take next for a page.
 type PagingStage uint8
@@ -71,7 +71,7 @@ func (p *pageState) nextPagingStep(s *State, t hotline.Time) Paging {
 	switch {
 	case p.duty == nil:
 		x.Stage = PageBreak
-	case !p.hasRoutes():
+	case !p.isIntentLogged():
 		x.Stage = PageIntend
 	case !p.Ended:
 		_, n := p.duty.lastRepeatedPage(t)
@@ -108,7 +108,7 @@ func (s *State) stopPaging(d *Duty) {
 		return
 	}
 	p.duty = nil
-	if !p.hasRoutes() || p.Ended {
+	if !p.isIntentLogged() || p.Ended {
 		delete(s.pagings, index)
 	}
 }
@@ -139,10 +139,10 @@ func (r *commandRun) recordPageIntent(p *pageState, x *hotline.Page) error {
 	switch {
 	case p.duty == nil:
 		return hotline.Refuse(hotline.CodeNotOwed, "the page for entry %d is no longer needed", x.Due)
-	case p.hasRoutes() && (!p.Ended || x.Repeat <= p.Repeat):
+	case p.isIntentLogged() && (!p.Ended || x.Repeat <= p.Repeat):
 		return hotline.Refuse(hotline.CodeDuplicate, "the intent for page %d of entry %d is already recorded",
 			p.Repeat, x.Due)
-	case !p.hasRoutes() && x.Repeat != 0:
+	case !p.isIntentLogged() && x.Repeat != 0:
 		return hotline.Refuse(hotline.CodeReference, "the first alarm is not recorded: it comes before a repetition")
 	}
 	targets, ok := r.s.targetsForPageRepeat(p, x.Repeat, r.t)
@@ -175,7 +175,7 @@ func (s *State) targetsForPageRepeat(p *pageState, repeat uint64, t hotline.Time
 
 func (r *commandRun) recordPageResult(p *pageState, x *hotline.Page) error {
 	switch {
-	case !p.hasRoutes() || x.Repeat != p.Repeat:
+	case !p.isIntentLogged() || x.Repeat != p.Repeat:
 		return hotline.Refuse(hotline.CodeReference, "page %d of entry %d has no recorded intent", x.Repeat, x.Due)
 	case p.Ended:
 		return hotline.Refuse(hotline.CodeDuplicate, "the result of page %d of entry %d is already recorded",

@@ -49,17 +49,17 @@ func (s *State) isDutyVisible(d *Duty) bool {
 	return d.Peer == "" || s.isPartyVisible(d.Peer) && (d.Case != nil || !s.part.filtersByCase())
 }
 
-// sequenceNumberForReplay returns the sequence number of our statement to p in a replay. next is
-// the number computed from the visible entries, and given is the number in the log. given wins only
-// where hidden entries may have used up sequence numbers.
-func (s *State) sequenceNumberForReplay(p hotline.Party, next, given uint64) uint64 {
+// sequenceNumberForReplay returns the sequence number of our statement to p in a replay. computed
+// is the number that follows from the visible entries, and logged is the number in the log. logged
+// wins only where hidden entries may have used up sequence numbers.
+func (s *State) sequenceNumberForReplay(p hotline.Party, computed, logged uint64) uint64 {
 	switch {
 	case !s.isPartyVisible(p):
-		return given
+		return logged
 	case s.part.filtersByCase():
-		return max(next, given)
+		return max(computed, logged)
 	}
-	return next
+	return computed
 }
 
 // replayPartialLogEntry replays one entry of a projection.
@@ -73,7 +73,7 @@ func (r *Replay) replayPartialLogEntry(index uint64, e *hotline.Entry, content a
 	if err := r.checkClocksFired(index, e.Time); err != nil {
 		return err
 	}
-	c, given := commandForEntry(e, content)
+	c, loggedSequences := commandForEntry(e, content)
 	if verify != nil {
 		if err := verify(c); err != nil {
 			return &Difference{Index: index, Text: err.Error()}
@@ -83,7 +83,7 @@ func (r *Replay) replayPartialLogEntry(index uint64, e *hotline.Entry, content a
 		return r.replayOutOfCaseReject(index, e, content, c)
 	}
 	forget := r.inferHiddenState(e, content)
-	err := r.applyCommand(c, given)
+	err := r.applyCommand(c, loggedSequences)
 	forget()
 	if err != nil {
 		return &Difference{Index: index, Text: err.Error()}
@@ -269,32 +269,33 @@ func (r *Replay) inferStateForPeerStatement(e *hotline.Entry, st *hotline.Statem
 		forget = r.inferCaseState(e, st, code)
 	}
 	if r.s.part.filtersByCase() {
-		elsewhere, more := r.inferStatementInHiddenCase(st, code, e.Time), forget
+		elsewhere, more := r.stubHiddenLocalStatement(st, code, e.Time), forget
 		forget = func() { elsewhere(); more() }
 	}
 	return forget
 }
 
-// inferStatementInHiddenCase lets a peer's statement refer to a local statement in another, hidden
+// stubHiddenLocalStatement lets a peer's statement refer to a local statement in another, hidden
 // case, if the entry shows that it exists. Such a reference changes nothing in the visible case.
-func (r *Replay) inferStatementInHiddenCase(st *hotline.Statement, code hotline.Code, t hotline.Time) (forget func()) {
-	h := &st.Header
+func (r *Replay) stubHiddenLocalStatement(peerStatement *hotline.Statement, rejectCode hotline.Code,
+	t hotline.Time) (removeStub func()) {
+	h := &peerStatement.Header
 	switch {
 	case h.Re == nil || r.s.findDelivery(h.From, *h.Re) != nil,
 		h.Kind != hotline.KindAcknowledgement && h.Kind != hotline.KindReject && h.Kind != hotline.KindEscalation &&
 			h.Kind != hotline.KindUnreadable,
-		code != "" && code != hotline.CodeStatus && code != hotline.CodeCase:
+		rejectCode != "" && rejectCode != hotline.CodeStatus && rejectCode != hotline.CodeCase:
 		return func() {}
 	}
-	if k := r.s.caseByID(st.InCase()); k != nil && !r.s.isCaseExpired(k, t) && k.findStatement(*h.Re) != nil &&
-		h.Kind != hotline.KindAcknowledgement {
+	if k := r.s.caseByID(peerStatement.InCase()); k != nil && !r.s.isCaseExpired(k, t) &&
+		k.findStatement(*h.Re) != nil && h.Kind != hotline.KindAcknowledgement {
 		return func() {}
 	}
 	o := &Sent{ID: *h.Re, Kind: hotline.KindText, Status: h.Status, Case: &hotline.CaseID{}}
-	if body, err := st.OpenBody(); err == nil && h.Kind == hotline.KindReject {
+	if body, err := peerStatement.OpenBody(); err == nil && h.Kind == hotline.KindReject {
 		o.Sequence = body.(*hotline.Reject).Sequence
 	}
-	if code == hotline.CodeStatus {
+	if rejectCode == hotline.CodeStatus {
 		o.Status = 0
 	}
 	pair := r.s.getOrCreatePair(h.From)

@@ -39,7 +39,7 @@ func (r *commandRun) applyPeerStatement() error {
 		return err
 	}
 	then, reject := r.checkPeerStatement(st, sender)
-	if err := r.checkAnswerBacklog(&st.Header, reject); err != nil {
+	if err := r.limitPendingAutomaticAnswers(&st.Header, reject); err != nil {
 		return err
 	}
 	marks := sender.Sent.Marks | r.computeTimeMarks(st.Header.Issued, sender.Time)
@@ -73,7 +73,7 @@ func (r *commandRun) applyPeerStatement() error {
 
 // checkSender checks the conditions under which a peer's statement may use up its sequence number.
 // It returns the generation of the sender's log.
-func (s *State) checkSender(st *hotline.Statement, sender *hotline.SenderEntry) (uint64, error) {
+func (s *State) checkSender(st *hotline.Statement, sender *hotline.SenderEntry) (generation uint64, err error) {
 	h := &st.Header
 	if err := s.checkAddressedToUs(st); err != nil {
 		return 0, err
@@ -173,7 +173,7 @@ func (w *Window) markUsed(generation, n uint64) {
 // checkPeerStatement decides whether to accept a verified statement. Convention version and keys
 // are judged as of the sender's entry, by its time and the documents in force there, so a later
 // change cannot invalidate a statement in flight (SPEC §3.5).
-func (r *commandRun) checkPeerStatement(st *hotline.Statement, sender *hotline.SenderEntry) (func(uint64), error) {
+func (r *commandRun) checkPeerStatement(st *hotline.Statement, sender *hotline.SenderEntry) (stateUpdateFunc, error) {
 	s, h := r.s, &st.Header
 	d := s.DirectoryNumber(h.From, sender.Sent.Directory)
 	if h.Directory > d.Number {
@@ -220,7 +220,7 @@ func (r *commandRun) checkPeerStatement(st *hotline.Statement, sender *hotline.S
 	}
 	return func(index uint64) {
 		if lapsed {
-			s.dropAbandonedDuties(k, h.From)
+			s.dropTimedOutDuties(k, h.From)
 		}
 		if st.InCase() != nil {
 			r.addPeerStatement(st, k, index)
@@ -358,7 +358,7 @@ func (r *commandRun) openAcknowledgeDuties(st *hotline.Statement) {
 // dispatchPeerStatement dispatches a peer's statement to the handler for its kind. It returns a
 // function that updates the state once the entry is logged.
 func (r *commandRun) dispatchPeerStatement(st *hotline.Statement, k *Case,
-	d *hotline.SignedDirectory) (func(uint64), error) {
+	d *hotline.SignedDirectory) (stateUpdateFunc, error) {
 	h := &st.Header
 	switch h.Kind {
 	case hotline.KindAcknowledgement:
@@ -470,7 +470,7 @@ func (r *commandRun) checkAutomaticAlert(st *hotline.Statement, d *hotline.Signe
 // handlePeerAcknowledgement handles a peer's acknowledgement of a local statement. It may arrive
 // before the receipt, which then opens no duty.
 func (r *commandRun) handlePeerAcknowledgement(st *hotline.Statement, k *Case,
-	d *hotline.SignedDirectory) (func(uint64), error) {
+	d *hotline.SignedDirectory) (stateUpdateFunc, error) {
 	s, h := r.s, &st.Header
 	o := s.findDelivery(h.From, *h.Re)
 	switch {
@@ -513,7 +513,7 @@ func (r *commandRun) handlePeerAcknowledgement(st *hotline.Statement, k *Case,
 
 // handlePeerRejection handles a peer's reject: the peer verified a local statement but does not
 // accept it. Its delivery ends.
-func (r *commandRun) handlePeerRejection(st *hotline.Statement) (func(uint64), error) {
+func (r *commandRun) handlePeerRejection(st *hotline.Statement) (stateUpdateFunc, error) {
 	o, err := r.s.findRejectedDelivery(st)
 	if err != nil {
 		return nil, err
@@ -618,8 +618,8 @@ func scopeWithPeer(self, peer hotline.Party, in *hotline.CaseID) hotline.Scope {
 }
 
 // markDelivered records that our statement reached an addressee, and starts waiting for the
-// acknowledgement. term is the precedence that determines the deadline.
-func (r *commandRun) markDelivered(o *Sent, to hotline.Party, stage TellStage, term hotline.Precedence) {
+// acknowledgement. ackDeadlineBy is the precedence that determines the deadline.
+func (r *commandRun) markDelivered(o *Sent, to hotline.Party, stage TellStage, ackDeadlineBy hotline.Precedence) {
 	s := r.s
 	o.Receipted = true
 	k := s.caseByID(o.Case)
@@ -629,7 +629,7 @@ func (r *commandRun) markDelivered(o *Sent, to hotline.Party, stage TellStage, t
 	if !o.Kind.Rules().OpensAck || o.Acknowledged {
 		r.removeAnsweredFromOutbox(to, o)
 	} else {
-		wait := hotline.Time(s.Convention(r.t).Terms.Acknowledge.At(term))
+		wait := hotline.Time(s.Convention(r.t).Terms.Acknowledge.At(ackDeadlineBy))
 		for _, seat := range (o.Seats &^ o.AckedBy).Each() {
 			s.openDutyWithLadder(&Duty{Class: hotline.DutyAwait, Subject: o.ID, Peer: to, Case: o.Case,
 				Status: o.Status, Precedence: o.Precedence, Opened: r.t, Deadline: r.t + wait, Seat: seat})

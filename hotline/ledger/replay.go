@@ -110,7 +110,7 @@ func (r *Replay) replayFullLogEntry(index uint64, e *hotline.Entry, content any,
 			return err
 		}
 	}
-	c, given := commandForEntry(e, content)
+	c, loggedSequences := commandForEntry(e, content)
 	if c.Type != Tick && verify != nil {
 		if err := verify(c); err != nil {
 			return &Difference{Index: index, Text: err.Error()}
@@ -122,7 +122,7 @@ func (r *Replay) replayFullLogEntry(index uint64, e *hotline.Entry, content any,
 		r.clock, r.readings = nil, nil
 		r.s.size-- // the clock entry was already counted, and the command will make it again
 	}
-	if err := r.applyCommand(c, given); err != nil {
+	if err := r.applyCommand(c, loggedSequences); err != nil {
 		return &Difference{Index: index, Text: err.Error()}
 	}
 	if clock != nil {
@@ -156,9 +156,9 @@ func (r *Replay) flushClockEntry(index uint64) error {
 	return nil
 }
 
-func (r *Replay) applyCommand(c *Command, given []hotline.Sequence) error {
+func (r *Replay) applyCommand(c *Command, loggedSequences []hotline.Sequence) error {
 	run := r.newCommandRun(c)
-	run.given = given
+	run.loggedSequences = loggedSequences
 	run.apply()
 	r.queueExpectedEntries(run)
 	if run.res.Code != "" {

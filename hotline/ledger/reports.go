@@ -23,19 +23,19 @@ func (x *reportDuties) allClasses() []hotline.Duty {
 // reportDirection is one direction of reporting within a case, from the alerting party to the
 // alerted one.
 type reportDirection struct {
-	k            *Case
-	teller, told hotline.Party
-	peer         hotline.Party // whichever of the two parties is not ours
+	k                 *Case
+	sender, addressee hotline.Party
+	peer              hotline.Party // whichever of the two parties is not ours
 	reportDuties
 }
 
-func (s *State) outgoingReportDirection(k *Case, told hotline.Party) reportDirection {
-	return reportDirection{k, s.self, told, told,
+func (s *State) outgoingReportDirection(k *Case, addressee hotline.Party) reportDirection {
+	return reportDirection{k, s.self, addressee, addressee,
 		reportDuties{hotline.DutySupplement, hotline.DutyProgress, hotline.DutyFinal}}
 }
 
-func (s *State) incomingReportDirection(k *Case, teller hotline.Party) reportDirection {
-	return reportDirection{k, teller, s.self, teller,
+func (s *State) incomingReportDirection(k *Case, sender hotline.Party) reportDirection {
+	return reportDirection{k, sender, s.self, sender,
 		reportDuties{hotline.DutyAwaitSupplement, hotline.DutyAwaitProgress, hotline.DutyAwaitFinal}}
 }
 
@@ -43,12 +43,12 @@ func (s *State) incomingReportDirection(k *Case, teller hotline.Party) reportDir
 // deadlines, and a TEST needs no reports.
 func (r *commandRun) openReportDuties(b reportDirection, st *hotline.Statement) {
 	h := &st.Header
-	if h.Status == hotline.Test || b.k.isRetracted(b.teller, st.ID) ||
-		b.k.hasSentKind(b.teller, b.told, hotline.KindFinal) {
+	if h.Status == hotline.Test || b.k.isRetracted(b.sender, st.ID) ||
+		b.k.hasSentKind(b.sender, b.addressee, hotline.KindFinal) {
 		return
 	}
 	terms := &r.s.Convention(r.t).Terms
-	if !b.k.hasSentKind(b.teller, b.told, hotline.KindSupplement) {
+	if !b.k.hasSentKind(b.sender, b.addressee, hotline.KindSupplement) {
 		r.openReportDuty(b, b.supplement, st, terms.Supplement)
 	}
 	r.openReportDuty(b, b.progress, st, terms.Progress.At(h.Precedence))
@@ -77,8 +77,8 @@ func (r *commandRun) dischargeReportDuties(b reportDirection, st *hotline.Statem
 	case hotline.KindSupplement:
 		r.dischargeDutyOfClass(b, b.supplement)
 	}
-	alert := b.k.unretractedAlert(b.teller, b.told)
-	if alert == nil || b.k.Status == hotline.Test || b.k.hasSentKind(b.teller, b.told, hotline.KindFinal) {
+	alert := b.k.unretractedAlert(b.sender, b.addressee)
+	if alert == nil || b.k.Status == hotline.Test || b.k.hasSentKind(b.sender, b.addressee, hotline.KindFinal) {
 		return
 	}
 	r.dischargeDutyOfClass(b, b.progress)
@@ -103,7 +103,7 @@ func findDutyByClass(duties []*Duty, class hotline.Duty, peer hotline.Party) *Du
 
 // handleLocalReport handles a local supplement, progress report or final report. It goes to alerted
 // parties only.
-func (r *commandRun) handleLocalReport(st *hotline.Statement, k *Case) (func(uint64), error) {
+func (r *commandRun) handleLocalReport(st *hotline.Statement, k *Case) (stateUpdateFunc, error) {
 	s := r.s
 	for _, p := range st.Header.To {
 		if s.isPartyVisible(p) && k.unretractedAlert(s.self, p) == nil {
@@ -118,21 +118,21 @@ func (r *commandRun) handleLocalReport(st *hotline.Statement, k *Case) (func(uin
 }
 
 // handlePeerAlert starts timing the reports that a peer owes after its alert.
-func (r *commandRun) handlePeerAlert(st *hotline.Statement) func(uint64) {
+func (r *commandRun) handlePeerAlert(st *hotline.Statement) stateUpdateFunc {
 	return func(uint64) {
 		r.openReportDuties(r.s.incomingReportDirection(r.s.caseByID(st.InCase()), st.Header.From), st)
 	}
 }
 
 // handlePeerReport handles a peer's report. It may arrive before the alert.
-func (r *commandRun) handlePeerReport(st *hotline.Statement) func(uint64) {
+func (r *commandRun) handlePeerReport(st *hotline.Statement) stateUpdateFunc {
 	return func(uint64) {
 		r.dischargeReportDuties(r.s.incomingReportDirection(r.s.caseByID(st.InCase()), st.Header.From), st)
 	}
 }
 
 // handleLocalRetraction handles our retraction of a statement, which must go to all its addressees.
-func (r *commandRun) handleLocalRetraction(st *hotline.Statement, k *Case) (func(uint64), error) {
+func (r *commandRun) handleLocalRetraction(st *hotline.Statement, k *Case) (stateUpdateFunc, error) {
 	s, h := r.s, &st.Header
 	what := k.findStatement(*h.Re)
 	switch {
@@ -141,7 +141,7 @@ func (r *commandRun) handleLocalRetraction(st *hotline.Statement, k *Case) (func
 			"%s is no statement of this party in this case that can be retracted", h.Re.Short())
 	case k.isRetracted(s.self, *h.Re):
 		return nil, hotline.Refuse(hotline.CodeDuplicate, "statement %s is already retracted", h.Re.Short())
-	case !s.matchesEarlierAddressees(h.To, what, r.t):
+	case !s.hasSameAddressees(h.To, what, r.t):
 		return nil, hotline.Refuse(hotline.CodeWrongAddressee,
 			"a retraction goes to the addressees of the retracted statement: %v", s.filterParticipants(what.To, r.t))
 	}
@@ -159,16 +159,16 @@ func (r *commandRun) handleLocalRetraction(st *hotline.Statement, k *Case) (func
 
 // endDutiesOfRetracted ends the duties that a retracted statement opened, on either side. by is the
 // retraction.
-func (r *commandRun) endDutiesOfRetracted(b reportDirection, what *Known, by *hotline.Statement) {
-	if isAlert(what.Kind) {
-		r.endReportDutiesOfAlert(b, what, by)
+func (r *commandRun) endDutiesOfRetracted(b reportDirection, retracted *Known, retraction *hotline.Statement) {
+	if isAlert(retracted.Kind) {
+		r.endReportDutiesOfAlert(b, retracted, retraction)
 	}
-	if a := answerRules[what.Kind]; a != nil {
+	if a := answerRules[retracted.Kind]; a != nil {
 		class := a.await
-		if b.told == r.s.self {
+		if b.addressee == r.s.self {
 			class = a.owe
 		}
-		if d := b.k.findAnswerDuty(class, b.peer, what.ID); d != nil {
+		if d := b.k.findAnswerDuty(class, b.peer, retracted.ID); d != nil {
 			r.withdrawDuty(d)
 		}
 	}
@@ -177,8 +177,8 @@ func (r *commandRun) endDutiesOfRetracted(b reportDirection, what *Known, by *ho
 // endReportDutiesOfAlert ends the duties to report that a retracted alert opened. If a less urgent
 // alert remains, they continue for that alert, and progress reports follow its interval, if it has
 // one.
-func (r *commandRun) endReportDutiesOfAlert(b reportDirection, what *Known, by *hotline.Statement) {
-	stands := b.k.unretractedAlert(b.teller, b.told)
+func (r *commandRun) endReportDutiesOfAlert(b reportDirection, retracted *Known, retraction *hotline.Statement) {
+	stands := b.k.unretractedAlert(b.sender, b.addressee)
 	if stands == nil {
 		for _, class := range b.allClasses() {
 			if d := findDutyByClass(b.k.Duties, class, b.peer); d != nil {
@@ -187,8 +187,8 @@ func (r *commandRun) endReportDutiesOfAlert(b reportDirection, what *Known, by *
 		}
 		return
 	}
-	if stands.Precedence <= what.Precedence || b.k.Status == hotline.Test ||
-		b.k.hasSentKind(b.teller, b.told, hotline.KindFinal) {
+	if stands.Precedence <= retracted.Precedence || b.k.Status == hotline.Test ||
+		b.k.hasSentKind(b.sender, b.addressee, hotline.KindFinal) {
 		return
 	}
 	term := r.s.Convention(r.t).Terms.Progress.At(stands.Precedence)
@@ -198,12 +198,12 @@ func (r *commandRun) endReportDutiesOfAlert(b reportDirection, what *Known, by *
 		}
 		r.withdrawDuty(d)
 	}
-	r.openReportDuty(b, b.progress, by, term)
+	r.openReportDuty(b, b.progress, retraction, term)
 }
 
 // handlePeerRetraction handles a peer's retraction. It may arrive before the retracted statement,
 // which then opens only the duty to acknowledge.
-func (r *commandRun) handlePeerRetraction(st *hotline.Statement) func(uint64) {
+func (r *commandRun) handlePeerRetraction(st *hotline.Statement) stateUpdateFunc {
 	return func(uint64) {
 		k := r.s.caseByID(st.InCase())
 		if what := k.findStatement(*st.Header.Re); what != nil && what.From == st.Header.From {
@@ -215,21 +215,21 @@ func (r *commandRun) handlePeerRetraction(st *hotline.Statement) func(uint64) {
 func isAlert(k hotline.Kind) bool { return k == hotline.KindAlert || k == hotline.KindAutomaticAlert }
 
 // hasUnretractedAlert reports whether a party has an alert in the case without a retraction.
-func (c *Case) hasUnretractedAlert(teller hotline.Party) bool {
-	back := c.retractedIDs(teller)
+func (c *Case) hasUnretractedAlert(sender hotline.Party) bool {
+	back := c.retractedIDs(sender)
 	return slices.ContainsFunc(c.Known, func(x Known) bool {
-		return isAlert(x.Kind) && x.From == teller && !back[x.ID]
+		return isAlert(x.Kind) && x.From == sender && !back[x.ID]
 	})
 }
 
 // unretractedAlert returns the most urgent alert from one party to another without a retraction, or
 // nil.
-func (c *Case) unretractedAlert(teller, told hotline.Party) *Known {
+func (c *Case) unretractedAlert(sender, addressee hotline.Party) *Known {
 	var found *Known
-	back := c.retractedIDs(teller)
+	back := c.retractedIDs(sender)
 	for i := range c.Known {
 		x := &c.Known[i]
-		if isAlert(x.Kind) && x.From == teller && x.isAddressedTo(told) && !back[x.ID] &&
+		if isAlert(x.Kind) && x.From == sender && x.isAddressedTo(addressee) && !back[x.ID] &&
 			(found == nil || x.Precedence < found.Precedence) { // a lower number is more urgent
 			found = x
 		}
@@ -238,20 +238,20 @@ func (c *Case) unretractedAlert(teller, told hotline.Party) *Known {
 }
 
 // hasSentKind reports whether a party sent another a statement of a kind and did not retract it.
-func (c *Case) hasSentKind(teller, told hotline.Party, kind hotline.Kind) bool {
-	return c.newestStatement(teller, told, kind) != nil
+func (c *Case) hasSentKind(sender, addressee hotline.Party, kind hotline.Kind) bool {
+	return c.newestStatement(sender, addressee, kind) != nil
 }
 
 // newestStatement returns the newest unretracted statement of a kind from the alerting party,
-// teller, to the alerted party, told, or nil. A report counts only while its alert is not retracted
-// (SPEC §6.9).
-func (c *Case) newestStatement(teller, told hotline.Party, kind hotline.Kind) *Known {
-	back, since := c.retractedIDs(teller), 0
+// sender, to the alerted party, addressee, or nil. A report counts only while its alert is not
+// retracted (SPEC §6.9).
+func (c *Case) newestStatement(sender, addressee hotline.Party, kind hotline.Kind) *Known {
+	back, since := c.retractedIDs(sender), 0
 	if kind == hotline.KindSupplement || kind == hotline.KindProgress || kind == hotline.KindFinal {
-		since = c.indexAfterLastRetraction(teller, told)
+		since = c.indexAfterLastRetraction(sender, addressee)
 	}
 	for i := len(c.Known) - 1; i >= since; i-- {
-		if x := &c.Known[i]; x.Kind == kind && x.From == teller && x.isAddressedTo(told) && !back[x.ID] {
+		if x := &c.Known[i]; x.Kind == kind && x.From == sender && x.isAddressedTo(addressee) && !back[x.ID] {
 			return x
 		}
 	}
@@ -259,17 +259,18 @@ func (c *Case) newestStatement(teller, told hotline.Party, kind hotline.Kind) *K
 }
 
 // indexAfterLastRetraction returns the index in c.Known after the last retraction that left party
-// told without any alert from party teller, or 0. A retraction may have arrived before its alert.
-func (c *Case) indexAfterLastRetraction(teller, told hotline.Party) (since int) {
+// addressee without any alert from party sender, or 0. A retraction may have arrived before its
+// alert.
+func (c *Case) indexAfterLastRetraction(sender, addressee hotline.Party) (since int) {
 	alerts, standing, back := map[hotline.ID]bool{}, map[hotline.ID]bool{}, map[hotline.ID]bool{}
 	for i := range c.Known {
-		if x := &c.Known[i]; isAlert(x.Kind) && x.From == teller && x.isAddressedTo(told) {
+		if x := &c.Known[i]; isAlert(x.Kind) && x.From == sender && x.isAddressedTo(addressee) {
 			alerts[x.ID] = true
 		}
 	}
 	for i := range c.Known {
 		switch x := &c.Known[i]; {
-		case x.From != teller:
+		case x.From != sender:
 		case alerts[x.ID] && !back[x.ID]:
 			standing[x.ID] = true
 		case x.Kind == hotline.KindRetract && alerts[x.Re]:

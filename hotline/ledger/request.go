@@ -73,7 +73,7 @@ func (c *Case) findRequest(st *hotline.Statement, asker, asked hotline.Party) (*
 }
 
 // handlePeerRequest opens the duty to answer a peer's request.
-func (r *commandRun) handlePeerRequest(st *hotline.Statement) func(uint64) {
+func (r *commandRun) handlePeerRequest(st *hotline.Statement) stateUpdateFunc {
 	return func(uint64) {
 		h, k := &st.Header, r.s.caseByID(st.InCase())
 		if !k.isRetracted(h.From, st.ID) {
@@ -83,7 +83,7 @@ func (r *commandRun) handlePeerRequest(st *hotline.Statement) func(uint64) {
 }
 
 // handleLocalAnswer handles our interim or final answer to a peer's request.
-func (r *commandRun) handleLocalAnswer(st *hotline.Statement, k *Case) (func(uint64), error) {
+func (r *commandRun) handleLocalAnswer(st *hotline.Statement, k *Case) (stateUpdateFunc, error) {
 	s, h := r.s, &st.Header
 	if len(h.To) != 1 {
 		return nil, hotline.Refuse(hotline.CodeWrongAddressee,
@@ -115,7 +115,7 @@ func (r *commandRun) handleLocalAnswer(st *hotline.Statement, k *Case) (func(uin
 
 // handlePeerAnswer handles a peer's answer to our request. Answers may arrive in any order, so an
 // interim answer that comes after the final one opens no duty.
-func (r *commandRun) handlePeerAnswer(st *hotline.Statement, k *Case) (func(uint64), error) {
+func (r *commandRun) handlePeerAnswer(st *hotline.Statement, k *Case) (stateUpdateFunc, error) {
 	s, h := r.s, &st.Header
 	if k == nil {
 		return nil, hotline.Refuse(hotline.CodeReference, "the case has no request with this id")
@@ -158,10 +158,10 @@ func (r *commandRun) startAnswerTimer(o *Sent, peer hotline.Party) {
 
 // handleLocalAssistanceDelivered handles the local statement that help was delivered; the request
 // must have been approved.
-func (r *commandRun) handleLocalAssistanceDelivered(st *hotline.Statement, k *Case) (func(uint64), error) {
+func (r *commandRun) handleLocalAssistanceDelivered(st *hotline.Statement, k *Case) (stateUpdateFunc, error) {
 	h := &st.Header
 	for _, p := range h.To {
-		if r.s.isPartyVisible(p) && !k.isRequestApproved(r.s.self, p, *h.Re) {
+		if r.s.isPartyVisible(p) && !k.hasGrantedAssistance(r.s.self, p, *h.Re) {
 			return nil, hotline.Refuse(hotline.CodeNotOwed, "no assistance request %s of %s was approved",
 				h.Re.Short(), p)
 		}
@@ -169,7 +169,7 @@ func (r *commandRun) handleLocalAssistanceDelivered(st *hotline.Statement, k *Ca
 	return nil, nil
 }
 
-func (c *Case) isRequestApproved(asked, asker hotline.Party, request hotline.ID) bool {
+func (c *Case) hasGrantedAssistance(asked, asker hotline.Party, request hotline.ID) bool {
 	back := c.retractedIDs(asked)
 	return slices.ContainsFunc(c.Known, func(x Known) bool {
 		return x.Kind == hotline.KindAssistanceResponse && x.From == asked && x.isAddressedTo(asker) &&

@@ -90,7 +90,7 @@ func (s *State) rungsForDuty(d *Duty) []hotline.Rung {
 }
 
 // assignCaseToSeat passes a case to a seat, or back to the party as a whole.
-func (r *commandRun) assignCaseToSeat(st *hotline.Statement, k *Case) (func(uint64), error) {
+func (r *commandRun) assignCaseToSeat(st *hotline.Statement, k *Case) (stateUpdateFunc, error) {
 	seat := st.Header.Seats.AsOne()
 	if k.Seat == seat {
 		return nil, hotline.Refuse(hotline.CodeNotOwed, "case %s is already with %s", k.ID, seat.InWords())
@@ -128,7 +128,7 @@ func (s *State) rescheduleDutyRungs(d *Duty, t hotline.Time) {
 		s.scheduleReachedRungNow(d, rungs, t)
 	}
 	s.addRungClocks(d, rungs, t)
-	s.pushClocksOntoHeap(d, s.dutyOwnerOf(d).key)
+	s.pushClocksOntoHeap(d, s.dutyListContaining(d).key)
 }
 
 // scheduleReachedRungNow pages the officers of a duty's new ladder at once. It adds a timer at t
@@ -153,7 +153,7 @@ func (s *State) scheduleReachedRungNow(d *Duty, rungs []hotline.Rung, t hotline.
 	if now.Permille = d.elapsedPermille(t); now.Permille == hotline.Deadline {
 		now.Permille++ // the missed deadline is already logged and must not be logged twice
 	}
-	next := s.dutyOwnerOf(d).next
+	next := s.dutyListContaining(d).next
 	*next++
 	now.Number = *next
 	d.Clocks = append(d.Clocks, now)
@@ -170,9 +170,9 @@ func (d *Duty) elapsedPermille(t hotline.Time) uint64 {
 
 // pushClocksOntoHeap pushes a duty's remaining clocks onto the timer heap. The clocks they replace
 // have different numbers, so NextDeadline discards those as stale.
-func (s *State) pushClocksOntoHeap(d *Duty, key string) {
+func (s *State) pushClocksOntoHeap(d *Duty, dutyListKey string) {
 	for _, c := range d.Clocks[d.Next:] {
-		heap.Push(&s.heap, clockRef{due: c.Due, owner: key, number: c.Number, duty: d})
+		heap.Push(&s.heap, clockRef{due: c.Due, owner: dutyListKey, number: c.Number, duty: d})
 	}
 }
 

@@ -178,11 +178,11 @@ func (im *snapshot) toState() (*State, error) {
 		c := im.Cases[i].Case
 		s.addCase(&c)
 		for _, d := range c.Duties {
-			s.scheduleAndCountDuty(d, c.dutyOwner().key)
+			s.registerOpenDuty(d, c.dutyList().key)
 		}
 	}
 	for _, d := range s.partyDuties.Duties {
-		s.scheduleAndCountDuty(d, s.partyDuties.dutyOwner().key)
+		s.registerOpenDuty(d, s.partyDuties.dutyList().key)
 	}
 	slices.SortStableFunc(im.Asks, func(a, b *Ask) int { return cmp.Compare(a.Until, b.Until) })
 	for _, a := range im.Asks {
@@ -207,7 +207,7 @@ func (s *State) restorePair(im *pairSnapshot) {
 	}
 	s.pairs[p.Peer] = &p
 	for _, d := range p.Duties {
-		s.scheduleAndCountDuty(d, p.dutyOwner().key)
+		s.registerOpenDuty(d, p.dutyList().key)
 	}
 }
 

@@ -133,7 +133,7 @@ func (r *commandRun) checkOutbox(h *hotline.Header) error {
 		}
 		limit := outboxLimit(h.Precedence)
 		switch {
-		case isAutomaticAnswer(h.Kind) && pair.answerSlotsLeft() <= 0:
+		case isAutomaticAnswer(h.Kind) && pair.outboxRoomForAnswers() <= 0:
 			return hotline.Refuse(hotline.CodeBusy, "%d answers of the group wait for a receipt of %s",
 				hotline.AnswerPlaces, p)
 		case pair.outboxSlotsLeft(limit) > 0:
@@ -177,9 +177,9 @@ func isAutomaticAnswer(k hotline.Kind) bool {
 		k == hotline.KindUnreadable
 }
 
-// answerSlotsLeft returns how many more automatic answers fit in the outbox. They have a separate
-// limit so that they cannot crowd out statements that we owe the peer.
-func (p *Pair) answerSlotsLeft() int {
+// outboxRoomForAnswers returns how many more automatic answers fit in the outbox. They have a
+// separate limit so that they cannot crowd out statements that we owe the peer.
+func (p *Pair) outboxRoomForAnswers() int {
 	room := hotline.AnswerPlaces - len(p.Sent)
 	if room > 0 {
 		return room
@@ -213,8 +213,8 @@ func (r *commandRun) buildSentContent(st *hotline.Statement) *hotline.Sent {
 		Anchor: r.acceptAnchorIfValid()}
 	for i, p := range h.To {
 		n := s.getOrCreatePair(p).NextOut
-		if i < len(r.given) {
-			n = s.sequenceNumberForReplay(p, n, r.given[i].N)
+		if i < len(r.loggedSequences) {
+			n = s.sequenceNumberForReplay(p, n, r.loggedSequences[i].N)
 		}
 		sent.Sequences = append(sent.Sequences, hotline.Sequence{To: p, N: n})
 	}

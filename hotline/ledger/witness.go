@@ -27,15 +27,15 @@ func (c *Cosigned) isNewerThan(than *Cosigned) bool {
 	return c.Generation > than.Generation || c.Generation == than.Generation && c.Size > than.Size
 }
 
-// Cosigned returns the newest checkpoint of p's log that we have cosigned.
-func (s *State) Cosigned(p hotline.Party) Cosigned {
-	known := s.witnessed[p]
+// Cosigned returns the newest checkpoint of logOwner's log that we have cosigned.
+func (s *State) Cosigned(logOwner hotline.Party) Cosigned {
+	known := s.witnessed[logOwner]
 	for i := range s.working.Cosigned {
-		if w := &s.working.Cosigned[i]; w.Party == p && !known.isNewerThan(w) {
+		if w := &s.working.Cosigned[i]; w.Party == logOwner && !known.isNewerThan(w) {
 			known = *w
 		}
 	}
-	known.Party = p
+	known.Party = logOwner
 	return known
 }
 

@@ -38,12 +38,12 @@ func (d *DraftItem) Expired(t hotline.Time) bool { return d.Since < t-window }
 func (s *State) Triage() []hotline.Hit { return slices.Clone(s.working.Hits) }
 
 // InTriage reports whether a hit of this key waits for an operator.
-func (s *State) InTriage(key string) bool {
-	return slices.ContainsFunc(s.working.Hits, func(h hotline.Hit) bool { return h.Key == key })
+func (s *State) InTriage(hitKey string) bool {
+	return slices.ContainsFunc(s.working.Hits, func(h hotline.Hit) bool { return h.Key == hitKey })
 }
 
 // Deprecated: use InTriage.
-func (s *State) Waits(key string) bool { return s.InTriage(key) }
+func (s *State) Waits(hitKey string) bool { return s.InTriage(hitKey) }
 
 // Lost returns how many hits were refused because the triage queue was full.
 func (s *State) Lost() uint64 { return s.working.Lost }
