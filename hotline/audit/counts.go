@@ -59,7 +59,7 @@ const (
 var ReviewDuties = tally.ReviewDuties
 
 // Articles returns the default articles: one for each of ReviewDuties, named after the duty.
-func Articles() []Article { return tally.Articles() }
+func Articles() []Article { return tally.OneArticlePerDuty() }
 
 // Statistics counts the observations, statements, duties and line tests of the report.
 func (r *Report) Statistics() (*Statistics, error) {
@@ -75,8 +75,8 @@ func (r *Report) Review(articles []Article, from, until hotline.Time) (*Review, 
 }
 
 // WriteText writes the statistics as text tables.
-func (s *Statistics) WriteText(w io.Writer, how Text) error {
-	return render.WriteStatistics((*tally.Statistics)(s), w, how)
+func (s *Statistics) WriteText(w io.Writer, options Text) error {
+	return render.WriteStatistics((*tally.Statistics)(s), w, options)
 }
 
 // WriteJSON writes the statistics as one JSON object.
@@ -85,8 +85,8 @@ func (s *Statistics) WriteJSON(w io.Writer) error {
 }
 
 // WriteText writes the review as text, with one table for each article.
-func (s *Review) WriteText(w io.Writer, how Text) error {
-	return render.WriteReview((*tally.Review)(s), w, how)
+func (s *Review) WriteText(w io.Writer, options Text) error {
+	return render.WriteReview((*tally.Review)(s), w, options)
 }
 
 // WriteJSON writes the review as one JSON object.

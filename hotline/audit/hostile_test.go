@@ -45,7 +45,7 @@ func FuzzBundle(f *testing.F) {
 			if err != nil {
 				break
 			}
-			if err := export.NewBundleRecord(l).Write(&again); err != nil {
+			if err := export.NewBundleFileLeaf(l).Write(&again); err != nil {
 				t.Fatal(err)
 			}
 		}

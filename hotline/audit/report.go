@@ -84,8 +84,9 @@ func (r *Report) Disclose(dirs, files []string) error {
 
 // Questions counts the positions on each question, in order of closing time, from the disclosure
 // files given. unread lists the questions that cannot be counted because their body is sealed.
-func (r *Report) Questions(files []string) (counts []*hotline.Count, unread []*hotline.Statement, err error) {
-	return r.asJudgeReport().CountDisclosedQuestions(files)
+func (r *Report) Questions(disclosureFiles []string) (counts []*hotline.Count,
+	unread []*hotline.Statement, err error) {
+	return r.asJudgeReport().CountDisclosedQuestions(disclosureFiles)
 }
 
 // Record summarizes a party's conduct in a period, as evidence for a question about its missed

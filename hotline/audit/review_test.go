@@ -179,10 +179,10 @@ func TestReviewOfARunningPeriod(t *testing.T) {
 	t.Parallel()
 	dirs, w := reviewStory(t)
 	from, until := w.now-24*60*minute, w.now+24*60*minute
-	if got := render.DescribeCoverage(&reviewOf(t, from, until, dirs...).Parties[0]); !strings.HasPrefix(got, "every entry until") {
+	if got := render.DescribeLogCoverage(&reviewOf(t, from, until, dirs...).Parties[0]); !strings.HasPrefix(got, "every entry until") {
 		t.Errorf("a full export: %s", got)
 	}
-	if got := render.DescribeCoverage(&reviewOf(t, from, until, w.at("XA").pair("XB")).Parties[0]); !strings.HasPrefix(got, "a part") {
+	if got := render.DescribeLogCoverage(&reviewOf(t, from, until, w.at("XA").pair("XB")).Parties[0]); !strings.HasPrefix(got, "a part") {
 		t.Errorf("a pair export: %s", got)
 	}
 }

@@ -393,7 +393,7 @@ func hideIn(t testing.TB, dir string, index uint64) string {
 		if l.Index == index {
 			l = export.Leaf{Hash: tlog.LeafHash(l.Raw)}
 		}
-		return export.NewBundleRecord(l).Write(&b)
+		return export.NewBundleFileLeaf(l).Write(&b)
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -9,20 +9,20 @@ import (
 )
 
 // Text holds the options of text output: All includes routine events, Colour is for terminals.
-type Text = render.Text
+type Text = render.TextOptions
 
 // Tables lists the tables that Report.WriteCSV can write.
 var Tables = render.Tables
 
 // WriteText writes the whole report as text.
-func (r *Report) WriteText(w io.Writer, how Text) error {
-	return render.WriteTextReport(r.asJudgeReport(), w, how)
+func (r *Report) WriteText(w io.Writer, options Text) error {
+	return render.WriteTextReport(r.asJudgeReport(), w, options)
 }
 
 // WriteVerdicts writes the verdicts on duties as text. If keep is not nil, it selects the verdicts.
-// Line timers that never expired are left out unless how.All is set.
-func (r *Report) WriteVerdicts(w io.Writer, how Text, keep func(*Verdict) bool) error {
-	return render.WriteVerdicts(r.asJudgeReport(), w, how, keep)
+// Line timers that never expired are left out unless options.All is set.
+func (r *Report) WriteVerdicts(w io.Writer, options Text, keep func(*Verdict) bool) error {
+	return render.WriteVerdicts(r.asJudgeReport(), w, options, keep)
 }
 
 // WriteVerdictsJSON writes the report's fields and its verdicts as one JSON object. If keep is not
@@ -37,8 +37,8 @@ func (r *Report) WriteJSON(w io.Writer) error {
 }
 
 // WriteCross writes the exchanges and gaps as text.
-func (r *Report) WriteCross(w io.Writer, how Text) error {
-	return render.WriteCrossCheck(r.asJudgeReport(), w, how)
+func (r *Report) WriteCross(w io.Writer, options Text) error {
+	return render.WriteCrossCheck(r.asJudgeReport(), w, options)
 }
 
 // WriteCrossJSON writes the report's fields and its gaps as one JSON object.
@@ -52,8 +52,8 @@ func (r *Report) WriteProtocol(w io.Writer) error {
 }
 
 // WriteCSV writes one of Tables as CSV (RFC 4180), with cells that look like formulas escaped.
-func (r *Report) WriteCSV(w io.Writer, what string) error {
-	return render.WriteCSV(r.asJudgeReport(), w, what)
+func (r *Report) WriteCSV(w io.Writer, tableName string) error {
+	return render.WriteCSV(r.asJudgeReport(), w, tableName)
 }
 
 // WritePage writes the report as one self-contained HTML file. After an error nothing is written.

@@ -79,27 +79,28 @@ func Check(ctx context.Context, dir string, opt judge.Options) (sum *Dossier, er
 // compareWithRebuiltDossier compares a stored dossier with one rebuilt from its exports and bodies.
 // It returns the names of the text files that differ only in wording, or an error that names the
 // first file whose facts differ.
-func compareWithRebuiltDossier(dir, again string, stored, now map[string]string) (reworded string, err error) {
-	for _, name := range slices.Sorted(maps.Keys(now)) {
-		if stored[name] == "" {
-			return "", export.Unusable(dir, name, "is missing: the exports and bodies of this dossier make it")
+func compareWithRebuiltDossier(storedDir, rebuiltDir string,
+	storedHashes, rebuiltHashes map[string]string) (rewordedFiles string, err error) {
+	for _, name := range slices.Sorted(maps.Keys(rebuiltHashes)) {
+		if storedHashes[name] == "" {
+			return "", export.Unusable(storedDir, name, "is missing: the exports and bodies of this dossier make it")
 		}
 	}
 	var texts []string
-	for _, name := range slices.Sorted(maps.Keys(stored)) {
+	for _, name := range slices.Sorted(maps.Keys(storedHashes)) {
 		switch {
-		case now[name] == "":
-			return "", export.Unusable(dir, name,
+		case rebuiltHashes[name] == "":
+			return "", export.Unusable(storedDir, name,
 				"does not follow from the exports and bodies of this dossier: remove it")
-		case stored[name] == now[name]:
+		case storedHashes[name] == rebuiltHashes[name]:
 		case name == export.FileChronology || name == export.FileVerdicts:
-			if err := compareJSONRows(filepath.Join(dir, name), filepath.Join(again, name)); err != nil {
-				return "", export.Unusable(dir, name, "%v", err)
+			if err := compareJSONRows(filepath.Join(storedDir, name), filepath.Join(rebuiltDir, name)); err != nil {
+				return "", export.Unusable(storedDir, name, "%v", err)
 			}
 		case path.Ext(name) == ".txt":
 			texts = append(texts, name)
 		default:
-			return "", export.Unusable(dir, name, "does not belong to a dossier of these exports and bodies")
+			return "", export.Unusable(storedDir, name, "does not belong to a dossier of these exports and bodies")
 		}
 	}
 	return strings.Join(texts, " "), nil

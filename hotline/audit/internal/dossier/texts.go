@@ -109,7 +109,7 @@ func (d *builder) writeChronology(w io.Writer) error {
 		if err != nil {
 			return err
 		}
-		render.WriteEvent(b, &e.Event, render.Text{All: true})
+		render.WriteEvent(b, &e.Event, render.TextOptions{All: true})
 		fmt.Fprintf(b, "      provable: %s\n", e.Provable.Words())
 	}
 	return b.Flush()

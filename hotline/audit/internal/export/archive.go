@@ -40,7 +40,7 @@ func OpenArchives(dirs map[hotline.Party][]string) (map[hotline.Party]*Archive, 
 func (a *Archive) readDir(dir string) error {
 	for number := 1; number <= hotline.MaxArchive; number++ {
 		name := fmt.Sprintf("%08d", number)
-		err := a.readFile(filepath.Join(dir, name))
+		err := a.addStatementFile(filepath.Join(dir, name))
 		if errors.Is(err, fs.ErrNotExist) && number > 1 {
 			return nil
 		}
@@ -51,8 +51,8 @@ func (a *Archive) readDir(dir string) error {
 	return nil
 }
 
-// readFile adds the statement in one archive file.
-func (a *Archive) readFile(path string) error {
+// addStatementFile adds the statement in one archive file.
+func (a *Archive) addStatementFile(path string) error {
 	f, err := os.Open(path)
 	if err != nil {
 		return err

@@ -39,23 +39,23 @@ func BundleHeader(h Head) []byte {
 	return hotline.MustMarshal(parts)
 }
 
-// bundleRecord is one leaf. Bytes is the entry if Shown, otherwise the hash of the leaf.
-type bundleRecord struct {
+// bundleFileLeaf is the record of one leaf. Bytes is the entry if Shown, otherwise the leaf's hash.
+type bundleFileLeaf struct {
 	_     struct{} `cbor:",toarray"`
 	Shown bool
 	Bytes []byte
 }
 
-// NewBundleRecord returns the record of a leaf.
-func NewBundleRecord(l Leaf) bundleRecord {
+// NewBundleFileLeaf returns the record of a leaf.
+func NewBundleFileLeaf(l Leaf) bundleFileLeaf {
 	if l.Raw != nil {
-		return bundleRecord{Shown: true, Bytes: l.Raw}
+		return bundleFileLeaf{Shown: true, Bytes: l.Raw}
 	}
-	return bundleRecord{Bytes: l.Hash[:]}
+	return bundleFileLeaf{Bytes: l.Hash[:]}
 }
 
 // Write writes the record of a leaf.
-func (rec bundleRecord) Write(w io.Writer) error {
+func (rec bundleFileLeaf) Write(w io.Writer) error {
 	return WriteLengthPrefixed(w, hotline.MustMarshal(rec))
 }
 
@@ -120,7 +120,7 @@ func (b *bundleReader) ReadLeaf(index uint64) (Leaf, error) {
 	return l, nil
 }
 
-func decodeRecord(raw []byte) (rec bundleRecord, err error) {
+func decodeRecord(raw []byte) (rec bundleFileLeaf, err error) {
 	if err := hotline.Unmarshal(raw, &rec, maxRecord); err != nil {
 		return rec, err
 	}
@@ -212,7 +212,7 @@ func writeBundleFile(name string, x *Dir, h Head, shows filter) (err error) {
 		if e != nil && !shows(e, content) {
 			l.Raw = nil
 		}
-		return NewBundleRecord(l).Write(w)
+		return NewBundleFileLeaf(l).Write(w)
 	})
 	if err != nil {
 		return err

@@ -83,10 +83,10 @@ func LeavesFileName(h *Head) string {
 	return dirTiles
 }
 
-// MustIncludeEntry reports whether an export with head h has to show the entries exchanged with the
-// given party in the given case. inCase is "" for entries outside any case.
-func MustIncludeEntry(h *Head, with hotline.Party, inCase string) bool {
-	return (h.With == "" || h.With == with) && (h.Case == "" || h.Case == inCase)
+// ScopeCovers reports whether an export with head h has to show the entries exchanged with the
+// given party in the given case. caseKey is "" for entries outside any case.
+func ScopeCovers(h *Head, peer hotline.Party, caseKey string) bool {
+	return (h.With == "" || h.With == peer) && (h.Case == "" || h.Case == caseKey)
 }
 
 // Encode returns the canonical bytes of export.json.
@@ -303,7 +303,7 @@ func (all Set) Close() {
 func (all Set) CoversEntry(p hotline.Party, generation, index uint64, with hotline.Party, inCase string) bool {
 	return slices.ContainsFunc(all, func(x *Dir) bool {
 		return x.Head.Party == p && x.Head.Generation == generation && index < x.Head.Size &&
-			MustIncludeEntry(&x.Head, with, inCase)
+			ScopeCovers(&x.Head, with, inCase)
 	})
 }
 

@@ -29,7 +29,7 @@ type chronology struct {
 	docs       *documents
 	self       hotline.Party
 	generation uint64
-	others     showsFunc // tells which entries the other parties' exports show
+	isExported entryExportedFunc // tells which entries the other parties' exports show
 	events     *spill.Spool[Event]
 	rows       *spill.Spool[Statement]
 	open       map[deliveryKey]*openDelivery
@@ -38,9 +38,9 @@ type chronology struct {
 	lines      lineTestTracker
 }
 
-// showsFunc reports whether the audit has an export that must show an entry of p's log; see
+// entryExportedFunc reports whether the audit has an export that must show an entry of p's log; see
 // export.Set.CoversEntry.
-type showsFunc func(p hotline.Party, generation, index uint64, with hotline.Party, inCase string) bool
+type entryExportedFunc func(p hotline.Party, generation, index uint64, with hotline.Party, inCase string) bool
 
 // deliveryKey identifies the delivery of one statement to one addressee.
 type deliveryKey struct {
@@ -57,31 +57,32 @@ type openDelivery struct {
 	seats hotline.Seats
 }
 
-func newChronology(c *documents, h *export.Head, tmp string, others showsFunc) *chronology {
-	return &chronology{docs: c, self: h.Party, generation: h.Generation, others: others,
+func newChronology(docs *documents, h *export.Head, tempDir string, isExported entryExportedFunc) *chronology {
+	return &chronology{docs: docs, self: h.Party, generation: h.Generation, isExported: isExported,
 		open:      map[deliveryKey]*openDelivery{},
 		rungCount: map[RungCount]uint64{},
-		events:    spill.NewSpool[Event](tmp, "events"), rows: spill.NewSpool[Statement](tmp, "statements"),
-		ladder: rungTracker{open: map[uint64]*Rung{}, rungs: spill.NewSpool[Rung](tmp, "rungs")},
-		lines:  lineTestTracker{open: map[hotline.ID]*openTest{}, tests: spill.NewSpool[LineTest](tmp, "tests")}}
+		events:    spill.NewSpool[Event](tempDir, "events"), rows: spill.NewSpool[Statement](tempDir, "statements"),
+		ladder: rungTracker{open: map[uint64]*Rung{}, rungs: spill.NewSpool[Rung](tempDir, "rungs")},
+		lines:  lineTestTracker{open: map[hotline.ID]*openTest{}, tests: spill.NewSpool[LineTest](tempDir, "tests")}}
 }
 
 // processEntry records the chronology's event for one entry. If the entry's signatures are not
-// verified, the event says so. told means that another export of this log has produced the event
-// already; then only the progress of statements is updated.
-func (t *chronology) processEntry(it *item, status hotline.Status, verified, told bool) error {
+// verified, the event says so. eventExists means that another export of this log has produced the
+// event already; then only the progress of statements is updated.
+func (t *chronology) processEntry(it *item, status hotline.Status,
+	signaturesValid, eventExists bool) error {
 	e := t.newEvent(it, status)
-	if !verified && e.Type != "" && holdsSignature(it.content) {
+	if !signaturesValid && e.Type != "" && holdsSignature(it.content) {
 		e.Passage = nil
 		e.Text += "; not verified: the signatures within do not hold, or their keys are not known here"
 	}
-	if err := t.trackDelivery(it, verified); err != nil || told {
+	if err := t.trackDelivery(it, signaturesValid); err != nil || eventExists {
 		return err
 	}
 	if err := t.ladder.processEntry(it, &e); err != nil {
 		return err
 	}
-	if _, received := it.content.(*hotline.Received); verified || !received {
+	if _, received := it.content.(*hotline.Received); signaturesValid || !received {
 		if err := t.lines.processEntry(it, &e); err != nil {
 			return err
 		}

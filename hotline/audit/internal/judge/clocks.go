@@ -50,19 +50,20 @@ func (j *logAudit) recordNewestProvenPeerEntry(own uint64, f timedEntry) {
 }
 
 // checkWitnessSelfContradiction reports a witness that contradicts itself: it dated a cosignature
-// before one of its own entries (word), although the cosigned log already held the proof of that
-// entry. index and k describe the last cosigned entry, whose party is blamed too only if that entry
-// is dated well after the witness's.
-func (j *logAudit) checkWitnessSelfContradiction(word timedEntry, index uint64, k leafInfo, s cosignature) bool {
+// before one of its own entries (witnessEntry), although the cosigned log already held the proof of
+// that entry. lastIndex and lastLeaf describe the last cosigned entry, whose party is blamed too
+// only if that entry is dated well after the witness's.
+func (j *logAudit) checkWitnessSelfContradiction(witnessEntry timedEntry, lastIndex uint64,
+	lastLeaf leafInfo, s cosignature) (contradicts bool) {
 	end := s.time + wholeSecond
-	if !isMisorderedBeyondSkew(end, word.time) {
+	if !isMisorderedBeyondSkew(end, witnessEntry.time) {
 		return false
 	}
-	j.queueClockConflict(TimeContradiction, s.by, word.entry, "",
+	j.queueClockConflict(TimeContradiction, s.by, witnessEntry.entry, "",
 		"%s cosigned the log of %s at %s, and that log held by then this entry of %s, at %s, %s later: both times are its own word",
-		s.by, j.Party, human.Time(s.time), s.by, human.Time(word.time), human.Duration(word.time-end))
-	if isMisorderedBeyondSkew(word.time, k.time) {
-		j.checkCosignatureTime(index, k, s)
+		s.by, j.Party, human.Time(s.time), s.by, human.Time(witnessEntry.time), human.Duration(witnessEntry.time-end))
+	if isMisorderedBeyondSkew(witnessEntry.time, lastLeaf.time) {
+		j.checkCosignatureTime(lastIndex, lastLeaf, s)
 	}
 	return true
 }
@@ -148,17 +149,18 @@ func (c *crossCheck) entryProvenBy(p *proof) (f timedEntry, err error) {
 	return f, nil
 }
 
-// setBoundFromCosignature sets an upper time bound in export number n. A cosignature that
+// setBoundFromCosignature sets an upper time bound in cosignedExport. A cosignature that
 // contradicts the witness's own proven entry sets none, and the witness is blamed. One
 // that is only dated before the last entry that it covers conflicts with the cosigned log.
-func (c *crossCheck) setBoundFromCosignature(n int, proven map[hotline.Party]timedEntry, e treeCosignature) error {
-	j := c.logs[n]
+func (c *crossCheck) setBoundFromCosignature(cosignedExport int,
+	latestProven map[hotline.Party]timedEntry, e treeCosignature) error {
+	j := c.logs[cosignedExport]
 	k, err := j.leaves.At(e.index)
-	if err != nil || j.checkWitnessSelfContradiction(proven[e.by], e.index, k, e.cosignature) {
+	if err != nil || j.checkWitnessSelfContradiction(latestProven[e.by], e.index, k, e.cosignature) {
 		return err // the cosignature is discredited, so it gives no time bound
 	}
 	j.checkCosignatureTime(e.index, k, e.cosignature)
-	return c.bounds.addUpperBound(n, e.index, e.by, e.time+wholeSecond)
+	return c.bounds.addUpperBound(cosignedExport, e.index, e.by, e.time+wholeSecond)
 }
 
 // queueClockConflict queues an observation about two clocks. It is reported after forks, because

@@ -112,7 +112,7 @@ func (j *logAudit) collectCrossLogProofs(it *item) error {
 			j.checkTimeOrder(p.Statement, timedEntry{f.proof.Party, f.proof.Index, f.proof.Time},
 				timedEntry{j.Party, p.Stated, f.sentTime})
 		}
-		if err := j.collectTenderFromOtherTree(it); err != nil {
+		if err := j.collectTenderFromFork(it); err != nil {
 			return err
 		}
 	}
@@ -149,10 +149,10 @@ func (j *logAudit) proofInEntry(it *item) proof {
 	return p
 }
 
-// collectTenderFromOtherTree records evidence that this party tendered a statement from a tree
+// collectTenderFromFork records evidence that this party tendered a statement from a tree
 // other than the one in its export. Any of its log keys may have signed, since keys rotate; an
 // unsigned tender proves nothing.
-func (j *logAudit) collectTenderFromOtherTree(it *item) error {
+func (j *logAudit) collectTenderFromFork(it *item) error {
 	f, t, self := &it.facts, it.entry.Parts.Tender, j.Party
 	if t.Party != self || t.Generation != j.Generation || t.Index != f.proof.Of.Index ||
 		f.tendered == (tlog.Hash{}) {
@@ -203,10 +203,10 @@ type crossCheck struct {
 	unchecked map[uncheckedSignatureGroup]uint64
 	forks     map[logPair]*forkEvidence
 	bounds    *timeBounds
-	unreached *spill.Sorter[heldProof] // proofs of indexes that no export reaches
+	unreached *spill.Sorter[proofInExport] // proofs of indexes that no export reaches
 	// heads holds the log heads that statements name but that do not match the export, and the
 	// signatures that may confirm those heads.
-	heads   *spill.Sorter[heldProof]
+	heads   *spill.Sorter[proofInExport]
 	closed  map[logKey]*closedGeneration
 	forked  map[logKey]uint64 // lowest index at which two trees of a log differ
 	order   orderEvidence
@@ -302,44 +302,44 @@ func (c *crossCheck) checkAllLogs() error {
 	return nil
 }
 
-func (c *crossCheck) checkProof(holder int, p *proof) error {
+func (c *crossCheck) checkProof(holderExport int, p *proof) error {
 	if p.Kind == answerProof {
-		c.markAcknowledgedAtSender(c.logs[holder].Party, p)
+		c.markAcknowledgedAtSender(c.logs[holderExport].Party, p)
 		return nil
 	}
-	if err := c.setLowerTimeBound(holder, p); err != nil {
+	if err := c.setLowerTimeBound(holderExport, p); err != nil {
 		return err
 	}
-	if err := c.recordTender(holder, p); err != nil {
+	if err := c.recordTender(holderExport, p); err != nil {
 		return err
 	}
-	c.checkAgainstGenerationEnd(holder, p)
+	c.checkAgainstGenerationEnd(holderExport, p)
 	found, seen := false, false
-	for n, of := range c.logs {
+	for signerExport, of := range c.logs {
 		if of.logKey != p.signerLog() {
 			continue
 		}
 		found = true
 		if p.Index >= of.leaves.Size {
-			if err := c.recordProofBeyondExport(holder, p); err != nil {
+			if err := c.recordProofBeyondExport(holderExport, p); err != nil {
 				return err
 			}
 			continue
 		}
 		seen = true
-		if err := c.compareProofWithSignerLog(holder, n, p); err != nil {
+		if err := c.compareProofWithSignerLog(holderExport, signerExport, p); err != nil {
 			return err
 		}
 	}
 	if !found {
-		c.unchecked[uncheckedSignatureGroup{p.Party, p.Generation, c.logs[holder].Party}]++
+		c.unchecked[uncheckedSignatureGroup{p.Party, p.Generation, c.logs[holderExport].Party}]++
 	}
 	if !seen {
 		if found {
-			c.order.recordSignatureBeyondEnd(holder, p)
-			c.checkHeadPredatesEntry(holder, p)
+			c.order.recordSignatureBeyondEnd(holderExport, p)
+			c.checkHeadPredatesEntry(holderExport, p)
 		}
-		return c.recordUnexportedProof(holder, p)
+		return c.recordUnexportedProof(holderExport, p)
 	}
 	return nil
 }
@@ -354,25 +354,25 @@ func (c *crossCheck) markAcknowledgedAtSender(by hotline.Party, p *proof) {
 	}
 }
 
-// compareProofWithSignerLog compares a signature found in export number holder with export number
-// n, which shows the signer's log.
-func (c *crossCheck) compareProofWithSignerLog(holder, n int, p *proof) error {
-	of, self := c.logs[n], c.logs[holder].Party
+// compareProofWithSignerLog compares a signature found in holderExport with
+// signerExport, which shows the signer's log. Both are indexes into c.logs.
+func (c *crossCheck) compareProofWithSignerLog(holderExport, signerExport int, p *proof) error {
+	of, self := c.logs[signerExport], c.logs[holderExport].Party
 	k, err := of.leaves.At(p.Index)
 	if err != nil {
 		return err
 	}
 	if k.root == p.Root {
-		c.order.recordLargestProvenTree(holder, n, p)
-		if err := c.setUpperTimeBound(holder, n, p, k); err != nil {
+		c.order.recordLargestProvenTree(holderExport, signerExport, p)
+		if err := c.setUpperTimeBound(holderExport, signerExport, p, k); err != nil {
 			return err
 		}
 	}
 	switch {
 	case p.isCheckpoint():
-		return c.checkHeadAgainstExport(holder, n, p, k)
+		return c.checkHeadAgainstExport(holderExport, signerExport, p, k)
 	case p.Kind == anchorProof && k.root != p.Root:
-		return c.recordFork(holder, n, p)
+		return c.recordFork(holderExport, signerExport, p)
 	case p.Kind == anchorProof:
 		return nil
 	}
@@ -388,17 +388,17 @@ func (c *crossCheck) compareProofWithSignerLog(holder, n int, p *proof) error {
 			return err
 		}
 	}
-	if k.leaf == p.Leaf && !k.shown && export.MustIncludeEntry(&of.export.Head, self, p.Case) {
+	if k.leaf == p.Leaf && !k.shown && export.ScopeCovers(&of.export.Head, self, p.Case) {
 		of.addObservation(NewObservation(NotShown, p.Party, p.Index,
 			"%s shows statement %s in this place as a hash: the export must show it in full, because it concerns the export's subject (entry %d of %s proves it)",
 			p.Party, p.Statement.Short(), p.Own, self))
 	}
 	if k.root != p.Root {
-		if err := c.recordFork(holder, n, p); err != nil {
+		if err := c.recordFork(holderExport, signerExport, p); err != nil {
 			return err
 		}
 	}
-	c.reportReceiptInUnopenedCase(of, self, p)
+	c.reportMissingCaseOpening(of, self, p)
 	if p.Kind == tenderProof && k.leaf == p.Leaf {
 		of.chronology.markReceived(p.Statement, self, p.OwnTime, p.Rejected)
 	}

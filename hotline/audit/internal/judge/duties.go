@@ -61,9 +61,9 @@ func (d *dutyRow) sortKey() uint64 {
 
 func compareDutyRows(a, b *dutyRow) int { return cmp.Compare(a.sortKey(), b.sortKey()) }
 
-// processEntry applies one entry and the duty changes that it caused. verified means that the
-// entry's signatures are valid.
-func (d *dutyTracker) processEntry(it *item, verified bool, changes []ledger.DutyChange) error {
+// processEntry applies one entry and the duty changes that it caused. signaturesValid means that
+// the entry's signatures are valid.
+func (d *dutyTracker) processEntry(it *item, signaturesValid bool, changes []ledger.DutyChange) error {
 	if due, ok := it.content.(*hotline.Due); ok && due.Overdue {
 		if err := d.recordOverdue(it, due); err != nil {
 			return err
@@ -74,7 +74,7 @@ func (d *dutyTracker) processEntry(it *item, verified bool, changes []ledger.Dut
 			return err
 		}
 	}
-	if st := it.facts.st; st != nil && verified {
+	if st := it.facts.st; st != nil && signaturesValid {
 		return d.recordStatement(it, st)
 	}
 	return nil
@@ -192,11 +192,12 @@ func (d *dutyTracker) canExportHideDutyEnd(class hotline.Duty) bool {
 	return d.head.With != "" && (class == hotline.DutyAssess || class == hotline.DutyAlert)
 }
 
-// finish writes the duties that are open at the end of the log.
-func (d *dutyTracker) finish(stopped bool) error {
+// finishOpenDuties writes the duties that are open at the end of the log. If the replay stopped
+// early, they are not judged.
+func (d *dutyTracker) finishOpenDuties(replayStopped bool) error {
 	for _, v := range d.open {
 		switch {
-		case stopped:
+		case replayStopped:
 			v.Outcome = Unjudged
 		case d.canExportHideDutyEnd(v.Class):
 			v.Outcome = Hidden
@@ -278,7 +279,7 @@ type overdueEntry struct {
 
 func dutyKeyOf(v *Verdict) dutyKey {
 	key := dutyKey{party: v.Party, peer: v.Peer, class: DebtorDutyClass(v), subject: v.Subject, seat: v.Seat}
-	if verdictRoleOfDuty(v.Class) == Clock {
+	if owedAwaitedOrTimed(v.Class) == Clock {
 		key.clock = v.OpenedBy
 	}
 	return key
@@ -302,12 +303,12 @@ func (v *Verdict) outcomeRank() int {
 // attachWaitingPartyView adds the waiting party's view of a duty to the duty itself. It returns
 // false if no other log holds the duty.
 func attachWaitingPartyView(v *Verdict, same []*Verdict) bool {
-	if verdictRoleOfDuty(v.Class) != Provisional {
+	if owedAwaitedOrTimed(v.Class) != Provisional {
 		return false
 	}
 	var owed *Verdict
 	for _, o := range same {
-		if verdictRoleOfDuty(o.Class) == Owed && (owed == nil || owed.outcomeRank() < o.outcomeRank()) {
+		if owedAwaitedOrTimed(o.Class) == Owed && (owed == nil || owed.outcomeRank() < o.outcomeRank()) {
 			owed = o
 		}
 	}

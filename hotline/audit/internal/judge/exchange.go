@@ -135,7 +135,7 @@ func compareByStatementID(a, b *exchangeSide) int {
 }
 
 // recordExchangedStatement records this log's side of a statement exchanged with another party.
-func (j *logAudit) recordExchangedStatement(it *item, verified bool) error {
+func (j *logAudit) recordExchangedStatement(it *item, signaturesValid bool) error {
 	f, self := &it.facts, j.Party
 	s := exchangeSide{Generation: j.Generation, Entry: it.Index, Time: it.entry.Time}
 	if f.st != nil {
@@ -150,7 +150,7 @@ func (j *logAudit) recordExchangedStatement(it *item, verified bool) error {
 		}
 		return nil
 	}
-	if !verified || f.place == nil {
+	if !signaturesValid || f.place == nil {
 		return nil
 	}
 	s.At = signedIndex{f.place.generation, f.place.index, f.place.leaf}
@@ -265,9 +265,9 @@ func (x *exchangeCheck) checkStatement(key exchangeKey, e *bothSides) error {
 	}
 	switch {
 	case e.sent != nil && e.received == nil && e.receipted == nil:
-		return x.addGap(way, key, e, GapStatement, x.explainGapWithoutSignature(key.to, key.from, e.sent), "", e.sent)
+		return x.addGap(way, key, e, GapStatement, x.explainUnprovenMissingEntry(key.to, key.from, e.sent), "", e.sent)
 	case e.received != nil && e.received.Code == "" && e.sent != nil && e.receipted == nil:
-		return x.addGap(way, key, e, GapReceipt, x.explainGapWithoutSignature(key.from, key.to, e.received),
+		return x.addGap(way, key, e, GapReceipt, x.explainUnprovenMissingEntry(key.from, key.to, e.received),
 			"", e.received)
 	}
 	return nil
@@ -361,19 +361,19 @@ func (j *logAudit) lookUpSignedEntry(other hotline.Party, inCase string, at sign
 		return LeftOut, TenderNotInLog, nil
 	case k.shown:
 		return "", "", nil
-	case export.MustIncludeEntry(&j.export.Head, other, inCase):
+	case export.ScopeCovers(&j.export.Head, other, inCase):
 		return LeftOut, NotShown, nil
 	}
 	return Unshown, "", nil
 }
 
-// explainGapWithoutSignature returns why p's exports lack an entry for a statement that the other
+// explainUnprovenMissingEntry returns why p's exports lack an entry for a statement that the other
 // party's log shows, when p has signed no tender or receipt for it.
-func (x *exchangeCheck) explainGapWithoutSignature(p, other hotline.Party, s *exchangeSide) GapState {
+func (x *exchangeCheck) explainUnprovenMissingEntry(p, other hotline.Party, s *exchangeSide) GapState {
 	state := Unshown
 	for _, j := range x.logs {
 		switch h := &j.export.Head; {
-		case h.Party != p || !export.MustIncludeEntry(h, other, s.Case):
+		case h.Party != p || !export.ScopeCovers(h, other, s.Case):
 		case j.log.Last > s.Time:
 			return NoProof
 		default:

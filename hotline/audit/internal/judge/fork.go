@@ -17,7 +17,7 @@ import (
 
 // logPair holds the numbers of two exports: one that contains signatures, and one of the log that
 // those signatures are about.
-type logPair struct{ holder, of int }
+type logPair struct{ holderExport, signerExport int }
 
 // forkEvidence summarizes the signatures that contradict an export's tree: the one with the lowest
 // index, and their number.
@@ -27,18 +27,18 @@ type forkEvidence struct {
 }
 
 // recordFork records a signature that does not fit the tree in the signer's export.
-func (c *crossCheck) recordFork(holder, of int, p *proof) error {
-	f := c.forks[logPair{holder, of}]
+func (c *crossCheck) recordFork(holderExport, signerExport int, p *proof) error {
+	f := c.forks[logPair{holderExport, signerExport}]
 	if f == nil {
 		f = &forkEvidence{least: *p}
-		c.forks[logPair{holder, of}] = f
+		c.forks[logPair{holderExport, signerExport}] = f
 	}
 	if p.Index < f.least.Index {
 		f.least = *p
 	}
 	f.count++
 	c.markForked(p.signerLog(), p.Index)
-	return c.heads.Add(&heldProof{uint64(holder), *p})
+	return c.heads.Add(&proofInExport{uint64(holderExport), *p})
 }
 
 // markForked records the lowest index at or before which two trees of a log differ.
@@ -51,9 +51,9 @@ func (c *crossCheck) markForked(log logKey, at uint64) {
 // reportForks adds one observation for each pair of logs in which the first holds signatures that
 // contradict the tree of the second.
 func (c *crossCheck) reportForks() error {
-	for holder, by := range c.logs {
-		for n, of := range c.logs {
-			f := c.forks[logPair{holder, n}]
+	for holderExport, by := range c.logs {
+		for signerExport, of := range c.logs {
+			f := c.forks[logPair{holderExport, signerExport}]
 			if f == nil {
 				continue
 			}

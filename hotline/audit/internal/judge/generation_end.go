@@ -81,7 +81,7 @@ func (f *closedGeneration) recordContradiction(at uint64, text string) {
 
 // checkAgainstGenerationEnd checks that a signature over a closed generation of a log is consistent
 // with the final head that the party declared for that generation.
-func (c *crossCheck) checkAgainstGenerationEnd(holder int, p *proof) {
+func (c *crossCheck) checkAgainstGenerationEnd(holderExport int, p *proof) {
 	f := c.closed[p.signerLog()]
 	if f == nil || p.Kind == headProof || p.Index+1 < f.size {
 		return
@@ -89,7 +89,7 @@ func (c *crossCheck) checkAgainstGenerationEnd(holder int, p *proof) {
 	f.shown = true
 	if at := p.Index + 1; at > f.size || p.Root != f.root {
 		f.recordContradiction(p.Index, fmt.Sprintf("it signed another head of size %d (%s)", at,
-			c.describeSignature(&heldProof{uint64(holder), *p})))
+			c.describeSignature(&proofInExport{uint64(holderExport), *p})))
 	}
 }
 

@@ -36,8 +36,8 @@ func (j *logAudit) collectHeadCitedByStatement(it *item) error {
 
 // compareHeads orders heads by log, size and root. Among equal heads, one signed by the log's key
 // sorts before the statements that name it.
-func compareHeads(a, b *heldProof) int {
-	word := func(p *heldProof) int {
+func compareHeads(a, b *proofInExport) int {
+	word := func(p *proofInExport) int {
 		if p.Kind == headProof {
 			return 1
 		}
@@ -49,15 +49,15 @@ func compareHeads(a, b *heldProof) int {
 }
 
 // checkHeadAgainstExport compares a head that a statement names, or that a witness cosigned, with
-// export number n of that log. k is the export's last leaf under the head.
-func (c *crossCheck) checkHeadAgainstExport(holder, n int, p *proof, k leafInfo) error {
-	of, by := c.logs[n], c.logs[holder]
+// signerExport, an export of that log. lastLeaf is the export's last leaf under the head.
+func (c *crossCheck) checkHeadAgainstExport(holderExport, signerExport int, p *proof, lastLeaf leafInfo) error {
+	of, by := c.logs[signerExport], c.logs[holderExport]
 	switch {
-	case k.root != p.Root && p.Kind == witnessProof:
-		return c.recordFork(holder, n, p)
-	case k.root != p.Root:
-		return c.heads.Add(&heldProof{uint64(holder), *p})
-	case !k.shown || k.unproven || p.OwnUnproven || !isMisorderedBeyondSkew(p.OwnTime, k.time):
+	case lastLeaf.root != p.Root && p.Kind == witnessProof:
+		return c.recordFork(holderExport, signerExport, p)
+	case lastLeaf.root != p.Root:
+		return c.heads.Add(&proofInExport{uint64(holderExport), *p})
+	case !lastLeaf.shown || lastLeaf.unproven || p.OwnUnproven || !isMisorderedBeyondSkew(p.OwnTime, lastLeaf.time):
 		return nil
 	}
 	party, entry, what := p.By, p.Stated, "statement "+p.Statement.Short()
@@ -66,8 +66,8 @@ func (c *crossCheck) checkHeadAgainstExport(holder, n int, p *proof, k leafInfo)
 	}
 	by.queueClockConflict(BackDated, party, entry, of.Party,
 		"%s was logged by %s at %s, but names a checkpoint of %s whose last entry, %d, is of %s, %s later: %s",
-		what, party, human.Time(p.OwnTime), of.Party, p.Index, human.Time(k.time),
-		human.Duration(k.time-p.OwnTime),
+		what, party, human.Time(p.OwnTime), of.Party, p.Index, human.Time(lastLeaf.time),
+		human.Duration(lastLeaf.time-p.OwnTime),
 		oneIsFalse)
 	return nil
 }
@@ -75,19 +75,19 @@ func (c *crossCheck) checkHeadAgainstExport(holder, n int, p *proof, k leafInfo)
 // recordProofBeyondExport handles a proof for an index beyond the end of an export, which usually
 // only means that the export is old. The exception is a head named by a statement in that same log:
 // it is false if it reaches the statement's own index, because the log was shorter then.
-func (c *crossCheck) recordProofBeyondExport(holder int, p *proof) error {
+func (c *crossCheck) recordProofBeyondExport(holderExport int, p *proof) error {
 	c.unchecked[uncheckedSignatureGroup{party: p.Party}]++
-	if own := p.signerLog() == c.logs[holder].logKey; p.Kind == headProof && !(own && p.Index >= p.Own) {
+	if own := p.signerLog() == c.logs[holderExport].logKey; p.Kind == headProof && !(own && p.Index >= p.Own) {
 		return nil
 	}
-	return c.heads.Add(&heldProof{uint64(holder), *p})
+	return c.heads.Add(&proofInExport{uint64(holderExport), *p})
 }
 
 // reportImpossibleHeads decides for each head that does not fit its log whether the statement's
 // sender is to blame, or the log has forked.
 func (c *crossCheck) reportImpossibleHeads() error {
 	passed := map[logKey]uint64{}
-	var signed *heldProof // the log key's signature for the current head, if any
+	var signed *proofInExport // the log key's signature for the current head, if any
 	for p, err := range c.heads.All() {
 		if err != nil {
 			return err
@@ -122,7 +122,7 @@ func (c *crossCheck) reportImpossibleHeads() error {
 // reportStatementCitingLaterHead reports a fork: a log shows a statement at an index inside a
 // signed head of that log which the statement itself names. The signed tree is older than the
 // statement, so it cannot contain the statement.
-func (c *crossCheck) reportStatementCitingLaterHead(signed, p *heldProof) {
+func (c *crossCheck) reportStatementCitingLaterHead(signed, p *proofInExport) {
 	c.forked[p.signerLog()] = min(p.Own, p.Index)
 	c.logs[p.Holder].addObservation(NewObservation(Fork, p.Party, p.Own,
 		"%s signed a tree of size %d (%s), and shows here, before its end, statement %s, which names it: these are two histories",

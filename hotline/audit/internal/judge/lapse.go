@@ -26,7 +26,7 @@ var lapseCodes = map[hotline.Duty]Code{
 
 // trackMissedDeadlines reports missed deadlines, and later adds to each observation when the duty
 // was done and the signed reason.
-func (j *logAudit) trackMissedDeadlines(it *item, verified bool) {
+func (j *logAudit) trackMissedDeadlines(it *item, signaturesValid bool) {
 	if due, ok := it.content.(*hotline.Due); ok && due.Overdue {
 		j.overdues.add(due, it.Index, export.CaseKey(it.entry.Scope.Case))
 	}
@@ -41,11 +41,11 @@ func (j *logAudit) trackMissedDeadlines(it *item, verified bool) {
 			j.lapses[dutyID{due.Duty, due.Subject, due.Peer, due.Seat}] = n
 		}
 	}
-	if st := it.facts.st; verified && st != nil && st.Header.From == j.Party &&
+	if st := it.facts.st; signaturesValid && st != nil && st.Header.From == j.Party &&
 		explainsLateness(st.Header.Kind) {
 		j.addLateReason(st.Header.Cause-1, st.Header.Reason, it.Index)
 	}
-	if j.stopped {
+	if j.replayStopped {
 		return
 	}
 	for _, t := range j.replay.DutyChanges() {
@@ -114,7 +114,7 @@ func (j *logAudit) describeMissedDeadline(e *hotline.Entry, due *hotline.Due) st
 func (j *logAudit) annotateStillOverdueDuties() {
 	for key, n := range j.lapses {
 		switch {
-		case j.stopped:
+		case j.replayStopped:
 			j.observations[n].Text += "; whether it was done later was not judged"
 		case j.export.Head.With != "" && key.peer == "":
 			j.observations[n].Text += "; that it was done later is not shown"

@@ -71,13 +71,13 @@ type logAudit struct {
 	// party's signed reason.
 	reasoned map[uint64]bool
 	overdues overdueDuties
-	// stopped is set once the replay has found a difference between the log and the ledger's
+	// replayStopped is set once the replay has found a difference between the log and the ledger's
 	// decision.
-	stopped bool
+	replayStopped bool
 	// a case of this party that its log uses but never opens; zero if none
-	unopened    hotline.CaseID
-	countInputs []countInput
-	asked       map[hotline.ID]bool // ids of the questions whose positions are counted
+	caseWithoutOpening hotline.CaseID
+	countInputs        []countInput
+	asked              map[hotline.ID]bool // ids of the questions whose positions are counted
 	// known caches the signing keys that the ledger's state has confirmed. Each new document clears
 	// it.
 	known     map[author]bool
@@ -100,7 +100,7 @@ type dutyID struct {
 	seat    hotline.Seats // the seat that owes the duty or is awaited, or 0 for the whole party
 }
 
-func newLogAudit(x *export.Dir, r *Report, rows *dutyRows, others showsFunc) *logAudit {
+func newLogAudit(x *export.Dir, r *Report, rows *dutyRows, isExported entryExportedFunc) *logAudit {
 	h, tmp := &x.Head, r.streams.Dir
 	j := &logAudit{
 		logKey: logKey{h.Party, h.Generation}, report: r, export: x,
@@ -124,7 +124,7 @@ func newLogAudit(x *export.Dir, r *Report, rows *dutyRows, others showsFunc) *lo
 	}
 	j.preverifier = &preverifier{generation: h.Generation, convention: x.Convention, keyring: newKeyring(),
 		sent: sentCache{at: map[uint64]*sentEntry{}}, reread: j.rereadEntry}
-	j.chronology = newChronology(j.docs, h, tmp, others)
+	j.chronology = newChronology(j.docs, h, tmp, isExported)
 	return j
 }
 
@@ -159,7 +159,7 @@ func (j *logAudit) auditSingleLog(ctx context.Context, workers int, progress fun
 	if err := j.verifyCheckpoint(); err != nil {
 		return err
 	}
-	if !j.stopped {
+	if !j.replayStopped {
 		if err := j.replay.End(); err != nil {
 			j.reportReplayMismatch(j.export.Head.Size-1, err, nil)
 		}
@@ -221,30 +221,30 @@ func (j *logAudit) processLeaf(it *item) error {
 	}
 	j.log.First, j.log.Last = cmp.Or(j.log.First, it.entry.Time), it.entry.Time
 	j.addConcernedParties(it)
-	j.recordUnopenedCase(it)
-	verified := j.replayEntry(it)
+	j.recordCaseWithoutOpening(it)
+	signaturesValid := j.replayEntry(it)
 	if d, ok := it.content.(*hotline.Document); ok {
 		j.addDocument(it.Index, d)
 	}
-	if verified {
+	if signaturesValid {
 		if err := j.collectCrossCheckInputs(it); err != nil {
 			return err
 		}
 	}
-	j.trackMissedDeadlines(it, verified)
-	if err := j.trackDuties(it, verified); err != nil {
+	j.trackMissedDeadlines(it, signaturesValid)
+	if err := j.trackDuties(it, signaturesValid); err != nil {
 		return err
 	}
 	if j.sides != nil {
-		if err := j.recordExchangedStatement(it, verified); err != nil {
+		if err := j.recordExchangedStatement(it, signaturesValid); err != nil {
 			return err
 		}
 	}
-	told, err := j.isInEarlierExport(it.Index, k)
+	eventExists, err := j.isInEarlierExport(it.Index, k)
 	if err != nil {
 		return err
 	}
-	return j.chronology.processEntry(it, j.statusOfEntry(it), verified, told)
+	return j.chronology.processEntry(it, j.statusOfEntry(it), signaturesValid, eventExists)
 }
 
 // addLeaf appends the leaf to the Merkle tree and stores its leafInfo.
@@ -274,7 +274,7 @@ func (j *logAudit) addConcernedParties(it *item) {
 // has stopped; otherwise the replay reports it.
 func (j *logAudit) addDocument(index uint64, d *hotline.Document) {
 	clear(j.known)
-	if err := j.docs.add(d.Raw); err != nil && j.stopped {
+	if err := j.docs.add(d.Raw); err != nil && j.replayStopped {
 		j.addObservation(NewObservation(SignatureInvalid, j.Party, index,
 			"the document does not prove itself: %v", err))
 	}
@@ -320,7 +320,7 @@ func (j *logAudit) isTimeUnproven(it *item) bool {
 	case *hotline.Brought:
 		return isTimeUnproven(c.Marks)
 	}
-	return j.stopped || it.Index > 0 && j.replay.State().AtLimit(it.entry.Time)
+	return j.replayStopped || it.Index > 0 && j.replay.State().AtLimit(it.entry.Time)
 }
 
 // statusOfEntry returns the status of the statement, duty or case that an entry concerns, or 0.
@@ -329,7 +329,7 @@ func (j *logAudit) statusOfEntry(it *item) hotline.Status {
 		j.statuses.add(st.ID, st.Header.Status)
 		return st.Header.Status
 	}
-	if s := j.statuses.statusOfReferencedEntry(it); s != 0 || j.stopped {
+	if s := j.statuses.statusOfReferencedEntry(it); s != 0 || j.replayStopped {
 		return s
 	}
 	if in := it.entry.Scope.Case; in != nil {
@@ -344,7 +344,7 @@ func (j *logAudit) skipHiddenEntry(index uint64) error {
 	if index == 0 {
 		return export.Unusable(j.export.Path, export.LeavesFileName(&j.export.Head), "the genesis is not shown")
 	}
-	if j.stopped {
+	if j.replayStopped {
 		return nil
 	}
 	if err := j.replay.Skip(index + 1); err != nil {
@@ -370,33 +370,32 @@ func (j *logAudit) checkGenesis(it *item) error {
 
 // replayEntry feeds the entry to the ledger and compares the decision. Once the replay has stopped
 // it only checks signatures. It reports whether they are valid.
-func (j *logAudit) replayEntry(it *item) bool {
-	if j.stopped {
+func (j *logAudit) replayEntry(it *item) (signaturesValid bool) {
+	if j.replayStopped {
 		return j.verifySignaturesOnly(it)
 	}
 	if j.checkSequenceGap(it) {
 		return j.verifySignaturesOnly(it)
 	}
 	var refused error
-	verified := false
 	err := j.replay.Feed(it.Index, it.entry, it.content, func(c *ledger.Command) error {
 		if it.facts.st != nil {
 			c.TakeStatement(it.facts.st)
 		}
-		verified = it.facts.verified && j.ledgerAcceptsPreverifiedKeys(&it.facts)
-		if verified {
+		signaturesValid = it.facts.verified && j.ledgerAcceptsPreverifiedKeys(&it.facts)
+		if signaturesValid {
 			return nil
 		}
 		refused = j.replay.State().Verify(c, j.preverifier.sentEntryLookup(it.Index))
-		verified = refused == nil
+		signaturesValid = refused == nil
 		return refused
 	})
 	if err != nil {
 		j.reportReplayMismatch(it.Index, err, refused)
-		return verified || (refused == nil && j.verifySignaturesOnly(it))
+		return signaturesValid || (refused == nil && j.verifySignaturesOnly(it))
 	}
 	j.log.Decided++
-	return verified
+	return signaturesValid
 }
 
 func (j *logAudit) verifySignaturesOnly(it *item) bool {
@@ -438,7 +437,7 @@ func (j *logAudit) ledgerAcceptsPreverifiedKeys(f *facts) bool {
 
 // checkSequenceGap reports a gap in the sequence numbers of a pair export, which means that it
 // hides a statement that it has to show.
-func (j *logAudit) checkSequenceGap(it *item) bool {
+func (j *logAudit) checkSequenceGap(it *item) (gapFound bool) {
 	sent, ok := it.content.(*hotline.Sent)
 	if !ok || j.export.Head.Kind != export.Pair {
 		return false
@@ -498,8 +497,8 @@ func (j *logAudit) reportReplayMismatch(index uint64, err, refused error) {
 }
 
 func (j *logAudit) stopReplay(index uint64) {
-	if !j.stopped {
-		j.stopped = true
+	if !j.replayStopped {
+		j.replayStopped = true
 		j.addCaveat(Undecided, "the decisions of %s after entry %d were not made again: after a difference there is nothing to compare with; signatures, tree and proofs were checked",
 			j.Party, index)
 	}
@@ -517,16 +516,16 @@ func (j *logAudit) addObservation(o Observation) {
 
 // trackDuties passes the entry to the duty tracker, with the ledger's duty changes unless the
 // replay has stopped.
-func (j *logAudit) trackDuties(it *item, verified bool) error {
-	if j.stopped {
-		return j.duties.processEntry(it, verified, nil)
+func (j *logAudit) trackDuties(it *item, signaturesValid bool) error {
+	if j.replayStopped {
+		return j.duties.processEntry(it, signaturesValid, nil)
 	}
-	return j.duties.processEntry(it, verified, j.replay.DutyChanges())
+	return j.duties.processEntry(it, signaturesValid, j.replay.DutyChanges())
 }
 
 func (j *logAudit) finish() error {
 	j.annotateStillOverdueDuties()
-	if err := j.duties.finish(j.stopped); err != nil {
+	if err := j.duties.finishOpenDuties(j.replayStopped); err != nil {
 		return err
 	}
 	j.log.Rungs = j.chronology.rungCounts()

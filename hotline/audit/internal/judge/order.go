@@ -19,9 +19,9 @@ type orderEvidence struct {
 	known map[logPair]*proof
 	// placed holds, for each export and other log, the export's first proof of an index beyond the
 	// end of that log's exports.
-	placed map[placedKey]*heldProof
+	placed map[placedKey]*proofInExport
 	// the entry with the latest time in the exports of a log, or nil
-	newest map[logKey]*heldProof
+	newest map[logKey]*proofInExport
 }
 
 type placedKey struct {
@@ -30,25 +30,25 @@ type placedKey struct {
 }
 
 func newOrderEvidence() orderEvidence {
-	return orderEvidence{known: map[logPair]*proof{}, placed: map[placedKey]*heldProof{},
-		newest: map[logKey]*heldProof{}}
+	return orderEvidence{known: map[logPair]*proof{}, placed: map[placedKey]*proofInExport{},
+		newest: map[logKey]*proofInExport{}}
 }
 
-// recordLargestProvenTree remembers the largest tree of export number n that export number holder
+// recordLargestProvenTree remembers the largest tree of signerExport that holderExport
 // proves or names correctly.
-func (o *orderEvidence) recordLargestProvenTree(holder, n int, p *proof) {
-	if k := o.known[logPair{holder, n}]; k == nil || p.Index > k.Index {
+func (o *orderEvidence) recordLargestProvenTree(holderExport, signerExport int, p *proof) {
+	if k := o.known[logPair{holderExport, signerExport}]; k == nil || p.Index > k.Index {
 		known := *p
-		o.known[logPair{holder, n}] = &known
+		o.known[logPair{holderExport, signerExport}] = &known
 	}
 }
 
 // recordSignatureBeyondEnd records the first signature for an index that no export of its log
 // reaches.
-func (o *orderEvidence) recordSignatureBeyondEnd(holder int, p *proof) {
-	key := placedKey{holder, p.signerLog()}
+func (o *orderEvidence) recordSignatureBeyondEnd(holderExport int, p *proof) {
+	key := placedKey{holderExport, p.signerLog()}
 	if x := o.placed[key]; p.Kind != headProof && (x == nil || p.Own < x.Own) {
-		o.placed[key] = &heldProof{uint64(holder), *p}
+		o.placed[key] = &proofInExport{uint64(holderExport), *p}
 	}
 }
 
@@ -70,8 +70,9 @@ func (c *crossCheck) reportEntriesAfterLaterSignatures() {
 	}
 }
 
-// latestEntryAsProof returns the entry with the latest time in the exports of a log, or nil.
-func (c *crossCheck) latestEntryAsProof(log logKey) *heldProof {
+// newestExportedEntry returns the entry with the latest time in the exports of a log, in the form
+// of a proof, or nil.
+func (c *crossCheck) newestExportedEntry(log logKey) *proofInExport {
 	newest, known := c.order.newest[log]
 	if known {
 		return newest
@@ -81,7 +82,7 @@ func (c *crossCheck) latestEntryAsProof(log logKey) *heldProof {
 			continue
 		}
 		if newest == nil || j.latest.time > newest.Time {
-			newest = &heldProof{uint64(n), proof{Kind: shownEntry, Own: j.latest.entry, Party: log.Party,
+			newest = &proofInExport{uint64(n), proof{Kind: shownEntry, Own: j.latest.entry, Party: log.Party,
 				Generation: log.Generation, Index: j.latest.entry, Time: j.latest.time}}
 		}
 	}
@@ -92,8 +93,8 @@ func (c *crossCheck) latestEntryAsProof(log logKey) *heldProof {
 // checkHeadPredatesEntry reports a clock conflict if a tree of another log was held or cosigned
 // well before the time of an entry inside it. Proofs with a proven time of their own are left to
 // checkUnexportedProofs.
-func (c *crossCheck) checkHeadPredatesEntry(holder int, p *proof) {
-	newest, by := c.latestEntryAsProof(p.signerLog()), c.logs[holder]
+func (c *crossCheck) checkHeadPredatesEntry(holderExport int, p *proof) {
+	newest, by := c.newestExportedEntry(p.signerLog()), c.logs[holderExport]
 	if newest == nil || p.Kind == headProof || p.isTenderOrReceipt() && !p.Unproven {
 		return
 	}

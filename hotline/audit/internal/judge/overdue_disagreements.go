@@ -97,10 +97,10 @@ func (c *crossCheck) reportOverdueDisagreements() {
 func (c *crossCheck) debtorLogCoversDeadline(w awaitedDuty, by hotline.Party) bool {
 	past := false
 	for _, j := range c.logs {
-		if j.Party != w.peer || !export.MustIncludeEntry(&j.export.Head, by, w.inCase) {
+		if j.Party != w.peer || !export.ScopeCovers(&j.export.Head, by, w.inCase) {
 			continue
 		}
-		if j.stopped || j.overdues.more > 0 {
+		if j.replayStopped || j.overdues.more > 0 {
 			return false
 		}
 		past = past || j.log.Last > w.due+maxSkew

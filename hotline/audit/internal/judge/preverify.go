@@ -67,9 +67,9 @@ func newKeyring() *keyring {
 	return &keyring{keys: map[keys.ID]keys.Public{}, logs: map[hotline.Party][]numberedKey{}}
 }
 
-// add caches the keys of a directory, and ignores any other document.
-func (r *keyring) add(raw []byte) {
-	st, err := hotline.Parse(raw)
+// addDirectoryKeys caches the keys of a directory, and ignores any other document.
+func (r *keyring) addDirectoryKeys(document []byte) {
+	st, err := hotline.Parse(document)
 	if err != nil || st.Header.Kind != hotline.KindDirectory {
 		return
 	}
@@ -193,7 +193,7 @@ func (x *preverifier) cacheKeysAndSentEntries(l export.Leaf) {
 	case mayBeEntryType(l.Raw, hotline.EntryDocument):
 		if _, content, err := hotline.DecodeEntry(l.Raw); err == nil {
 			if d, ok := content.(*hotline.Document); ok {
-				x.keyring.add(d.Raw)
+				x.keyring.addDirectoryKeys(d.Raw)
 			}
 		}
 	}
@@ -213,14 +213,14 @@ func (x *preverifier) loadSentEntry(index uint64) (*sentEntry, error) {
 }
 
 // sentEntryLookup returns the function with which the ledger looks up sent entries while it judges
-// the given entry. The function refuses that index and later ones, although workers may already
-// have cached them.
-func (x *preverifier) sentEntryLookup(entry uint64) func(index uint64) (*ledger.Own, error) {
-	return func(index uint64) (*ledger.Own, error) {
-		if index >= entry {
-			return nil, hotline.Refuse(hotline.CodeReceipt, "entry %d does not stand before it", index)
+// the entry at beforeIndex. The function refuses that index and later ones, although workers may
+// already have cached them.
+func (x *preverifier) sentEntryLookup(beforeIndex uint64) func(sentIndex uint64) (*ledger.Own, error) {
+	return func(sentIndex uint64) (*ledger.Own, error) {
+		if sentIndex >= beforeIndex {
+			return nil, hotline.Refuse(hotline.CodeReceipt, "entry %d does not stand before it", sentIndex)
 		}
-		o, err := x.loadSentEntry(index)
+		o, err := x.loadSentEntry(sentIndex)
 		if err != nil {
 			return nil, err
 		}

@@ -14,8 +14,8 @@ import (
 // decides, since it holds the receiver's signatures for the later times. The receiver's log counts
 // only if the sender's log was not given. An act of another party counts only with a verified
 // signature.
-func (t *chronology) trackDelivery(it *item, verified bool) error {
-	if _, own := it.content.(*hotline.Sent); !own && !verified {
+func (t *chronology) trackDelivery(it *item, signaturesValid bool) error {
+	if _, own := it.content.(*hotline.Sent); !own && !signaturesValid {
 		return nil
 	}
 	switch c := it.content.(type) {
@@ -24,7 +24,7 @@ func (t *chronology) trackDelivery(it *item, verified bool) error {
 	case *hotline.Received:
 		return t.trackReceived(it, c)
 	case *hotline.Brought:
-		return t.trackEnvelopeStatement(it)
+		return t.recordEnvelopeDelivery(it)
 	case *hotline.Receipted:
 		if r := it.facts.proof; r != nil {
 			return t.updateOpenDelivery(deliveryKey{r.Statement, r.Party},
@@ -59,7 +59,7 @@ func (t *chronology) trackReceived(it *item, c *hotline.Received) error {
 		return nil
 	}
 	h := &f.st.Header
-	if !t.others(h.From, f.proof.Generation, f.proof.Index, t.self, export.CaseKey(f.st.InCase())) {
+	if !t.isExported(h.From, f.proof.Generation, f.proof.Index, t.self, export.CaseKey(f.st.InCase())) {
 		w := newOpenDelivery(f.st, t.self, f.sender.Sent.SequenceFor(t.self), f.proof.Generation, f.proof.Index)
 		w.Tendered, w.Received, w.Rejected = f.sender.Time, it.entry.Time, c.Code
 		if err := t.addOpenDelivery(w); err != nil {
@@ -81,8 +81,8 @@ func (t *chronology) trackReceived(it *item, c *hotline.Received) error {
 	return nil
 }
 
-// trackEnvelopeStatement notes a statement of a party without a log, which tenders nothing.
-func (t *chronology) trackEnvelopeStatement(it *item) error {
+// recordEnvelopeDelivery notes a statement of a party without a log, which tenders nothing.
+func (t *chronology) recordEnvelopeDelivery(it *item) error {
 	st := it.facts.st
 	if st == nil {
 		return nil
@@ -125,7 +125,7 @@ func (t *chronology) addOpenDelivery(w *openDelivery) error {
 	if len(t.open) >= maxOpenRows {
 		rows := t.listOpenDeliveries()
 		for _, old := range rows[:len(rows)/2] {
-			if err := t.closeDelivery(old); err != nil {
+			if err := t.spillDelivery(old); err != nil {
 				return err
 			}
 		}
@@ -143,12 +143,13 @@ func (t *chronology) updateOpenDelivery(key deliveryKey, change func(*openDelive
 	}
 	change(w)
 	if w.Rejected != "" || (w.Received != 0 && (w.Acknowledged != 0 || !w.kind.Rules().OpensAck)) {
-		return t.closeDelivery(w)
+		return t.spillDelivery(w)
 	}
 	return nil
 }
 
-func (t *chronology) closeDelivery(w *openDelivery) error {
+// spillDelivery stops tracking a delivery and moves its row to the report's temporary file.
+func (t *chronology) spillDelivery(w *openDelivery) error {
 	delete(t.open, deliveryKey{w.id, w.To})
 	return t.rows.Add(&w.Statement)
 }
@@ -163,7 +164,7 @@ func (t *chronology) listOpenDeliveries() []*openDelivery {
 // finish writes out everything that is still open. No entry may be processed afterwards.
 func (t *chronology) finish() error {
 	for _, w := range t.listOpenDeliveries() {
-		if err := t.closeDelivery(w); err != nil {
+		if err := t.spillDelivery(w); err != nil {
 			return err
 		}
 	}

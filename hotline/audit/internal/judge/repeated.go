@@ -33,11 +33,11 @@ type repetition struct {
 
 // recordTender remembers the log index that a tender signs, so that a statement tendered from two
 // indexes can be found. It ignores other proofs.
-func (c *crossCheck) recordTender(holder int, p *proof) error {
+func (c *crossCheck) recordTender(holderExport int, p *proof) error {
 	if p.Kind != tenderProof {
 		return nil
 	}
-	return c.tenders.Add(&tenderedAt{p.signerLog(), p.Statement, p.Index, uint64(holder), p.Own})
+	return c.tenders.Add(&tenderedAt{p.signerLog(), p.Statement, p.Index, uint64(holderExport), p.Own})
 }
 
 // reportRepeatedTenders reports a party that tendered one statement from two indexes of its log

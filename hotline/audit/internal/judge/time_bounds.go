@@ -53,22 +53,22 @@ func (w *timeBounds) internParty(p hotline.Party) uint32 {
 	return n
 }
 
-// addLowerBound records that an entry of export number n holds a signature made at t, and so cannot
-// be older.
-func (w *timeBounds) addLowerBound(n int, index uint64, by hotline.Party, t hotline.Time) error {
-	return w.tables[n].Update(index, func(b *leafBounds) {
-		if t > b.after || t == b.after && by < w.names[b.afterBy] {
-			b.after, b.afterBy = t, w.internParty(by)
+// addLowerBound records that an entry of the given export holds a signature made at t, and so
+// cannot be older.
+func (w *timeBounds) addLowerBound(exportNumber int, entryIndex uint64, signer hotline.Party, t hotline.Time) error {
+	return w.tables[exportNumber].Update(entryIndex, func(b *leafBounds) {
+		if t > b.after || t == b.after && signer < w.names[b.afterBy] {
+			b.after, b.afterBy = t, w.internParty(signer)
 		}
 	})
 }
 
-// addUpperBound records that a signature made at t covers an entry of export number n, so the entry
-// cannot be newer.
-func (w *timeBounds) addUpperBound(n int, index uint64, by hotline.Party, t hotline.Time) error {
-	return w.tables[n].Update(index, func(b *leafBounds) {
-		if b.before == 0 || t < b.before || t == b.before && by < w.names[b.beforeBy] {
-			b.before, b.beforeBy = t, w.internParty(by)
+// addUpperBound records that a signature made at t covers an entry of the given export, so the
+// entry cannot be newer.
+func (w *timeBounds) addUpperBound(exportNumber int, entryIndex uint64, signer hotline.Party, t hotline.Time) error {
+	return w.tables[exportNumber].Update(entryIndex, func(b *leafBounds) {
+		if b.before == 0 || t < b.before || t == b.before && signer < w.names[b.beforeBy] {
+			b.before, b.beforeBy = t, w.internParty(signer)
 		}
 	})
 }
@@ -92,34 +92,34 @@ func (w *timeBounds) close() {
 // setLowerTimeBound sets a lower time bound: an entry cannot be older than the tender, receipt or
 // anchor in it. A receipt also sets an upper bound for the statement that it covers, if the tender
 // belongs to this log.
-func (c *crossCheck) setLowerTimeBound(holder int, p *proof) error {
+func (c *crossCheck) setLowerTimeBound(holderExport int, p *proof) error {
 	by := p.Party
 	if p.Kind == anchorProof {
 		by = p.By
 	}
-	if p.isCheckpoint() || p.Unproven || by == c.logs[holder].Party {
+	if p.isCheckpoint() || p.Unproven || by == c.logs[holderExport].Party {
 		return nil
 	}
 	if p.isTenderOrReceipt() {
-		c.logs[holder].recordNewestProvenPeerEntry(p.Own, timedEntry{by, p.Index, p.Time})
+		c.logs[holderExport].recordNewestProvenPeerEntry(p.Own, timedEntry{by, p.Index, p.Time})
 	}
-	if err := c.bounds.addLowerBound(holder, p.Own, by, p.Time); err != nil || p.Kind != receiptProof {
+	if err := c.bounds.addLowerBound(holderExport, p.Own, by, p.Time); err != nil || p.Kind != receiptProof {
 		return err
 	}
-	k, err := c.logs[holder].leaves.At(p.Stated)
+	k, err := c.logs[holderExport].leaves.At(p.Stated)
 	if err != nil || k.root != p.Tendered {
 		return err
 	}
-	return c.bounds.addUpperBound(holder, p.Stated, p.Party, p.Time)
+	return c.bounds.addUpperBound(holderExport, p.Stated, p.Party, p.Time)
 }
 
-// setUpperTimeBound bounds the time of the entry that a proof covers in export number n: that entry
-// existed when the proof was logged in the other export. k is the covered entry's leaf.
-func (c *crossCheck) setUpperTimeBound(holder, n int, p *proof, k leafInfo) error {
-	of, self := c.logs[n].Party, c.logs[holder].Party
-	if p.isCheckpoint() && k.shown && !k.unproven && of != self {
-		c.logs[holder].recordNewestProvenPeerEntry(p.Own, timedEntry{of, p.Index, k.time})
-		if err := c.bounds.addLowerBound(holder, p.Own, of, k.time); err != nil {
+// setUpperTimeBound bounds the time of the entry that a proof covers in signerExport: that entry
+// existed when the proof was logged in holderExport. leaf describes the covered entry.
+func (c *crossCheck) setUpperTimeBound(holderExport, signerExport int, p *proof, leaf leafInfo) error {
+	of, self := c.logs[signerExport].Party, c.logs[holderExport].Party
+	if p.isCheckpoint() && leaf.shown && !leaf.unproven && of != self {
+		c.logs[holderExport].recordNewestProvenPeerEntry(p.Own, timedEntry{of, p.Index, leaf.time})
+		if err := c.bounds.addLowerBound(holderExport, p.Own, of, leaf.time); err != nil {
 			return err
 		}
 	}
@@ -129,16 +129,16 @@ func (c *crossCheck) setUpperTimeBound(holder, n int, p *proof, k leafInfo) erro
 		by = p.By
 	case anchorProof:
 		by, t, unproven = p.By, p.Time+wholeSecond, false
-		if s := (cosignature{p.By, p.Time}); isCosignatureTooEarly(k, s) &&
-			c.logs[n].deferEarlyCosignature(treeCosignature{p.Index, s}) {
+		if s := (cosignature{p.By, p.Time}); isCosignatureTooEarly(leaf, s) &&
+			c.logs[signerExport].deferEarlyCosignature(treeCosignature{p.Index, s}) {
 			return nil // cosignatures that are too early are judged after all proofs
 		}
-		c.logs[n].checkCosignatureTime(p.Index, k, cosignature{p.By, p.Time})
+		c.logs[signerExport].checkCosignatureTime(p.Index, leaf, cosignature{p.By, p.Time})
 	}
 	if unproven || by == of {
 		return nil
 	}
-	return c.bounds.addUpperBound(n, p.Index, by, t)
+	return c.bounds.addUpperBound(signerExport, p.Index, by, t)
 }
 
 // setBoundsFromCosignatures sets upper time bounds from each export's cosigned checkpoint.

@@ -9,13 +9,13 @@ import (
 	"example.org/hotline/hotline/audit/internal/human"
 )
 
-// heldProof is a proof together with the number of the export in which it was found.
-type heldProof struct {
+// proofInExport is a proof together with the number of the export in which it was found.
+type proofInExport struct {
 	Holder uint64
 	proof
 }
 
-func compareBySignedIndex(a, b *heldProof) int {
+func compareBySignedIndex(a, b *proofInExport) int {
 	return cmp.Or(compareLogKeys(a.signerLog(), b.signerLog()), cmp.Compare(a.Index, b.Index),
 		cmp.Compare(a.Holder, b.Holder), cmp.Compare(a.Own, b.Own))
 }
@@ -23,30 +23,30 @@ func compareBySignedIndex(a, b *heldProof) int {
 // recordUnexportedProof stores a proof for an index that no export reaches, to compare it with
 // other signatures later. A head named in a statement is ignored, because the log's key has not
 // signed it.
-func (c *crossCheck) recordUnexportedProof(holder int, p *proof) error {
+func (c *crossCheck) recordUnexportedProof(holderExport int, p *proof) error {
 	if p.Kind == headProof {
 		return nil
 	}
-	return c.unreached.Add(&heldProof{uint64(holder), *p})
+	return c.unreached.Add(&proofInExport{uint64(holderExport), *p})
 }
 
 // unexportedProofScan holds the evidence about one log while checkUnexportedProofs goes through its
 // indexes in order.
 type unexportedProofScan struct {
-	last, newest *heldProof // the previous proof, and the earlier proof with the latest time
+	last, newest *proofInExport // the previous proof, and the earlier proof with the latest time
 	forks, back  contradiction
 }
 
 // contradiction holds the first two signatures of a party that contradict each other, and the
 // number of such pairs.
 type contradiction struct {
-	a, b  heldProof
+	a, b  proofInExport
 	count uint64
 }
 
-func (f *contradiction) addSignaturePair(a, b *heldProof) {
+func (f *contradiction) addConflictingProofs(earlier, later *proofInExport) {
 	if f.count++; f.count == 1 {
-		f.a, f.b = *a, *b
+		f.a, f.b = *earlier, *later
 	}
 }
 
@@ -65,17 +65,17 @@ func (c *crossCheck) checkUnexportedProofs() error {
 			log = unexportedProofScan{}
 		}
 		if log.last == nil {
-			log.newest = c.latestEntryAsProof(p.signerLog())
+			log.newest = c.newestExportedEntry(p.signerLog())
 		}
 		log.compareProofWithEarlierOnes(&p)
 	}
 	return c.reportUnexportedConflicts(&log)
 }
 
-func (l *unexportedProofScan) compareProofWithEarlierOnes(p *heldProof) {
+func (l *unexportedProofScan) compareProofWithEarlierOnes(p *proofInExport) {
 	if x := l.last; x != nil && x.Index == p.Index &&
 		(x.Root != p.Root || x.isTenderOrReceipt() && p.isTenderOrReceipt() && x.Leaf != p.Leaf) {
-		l.forks.addSignaturePair(x, p)
+		l.forks.addConflictingProofs(x, p)
 	}
 	l.last = p
 	if !p.isTenderOrReceipt() || p.Unproven {
@@ -85,7 +85,7 @@ func (l *unexportedProofScan) compareProofWithEarlierOnes(p *heldProof) {
 	case x == nil || p.Time >= x.Time:
 		l.newest = p
 	case x.Index < p.Index && isMisorderedBeyondSkew(p.Time, x.Time):
-		l.back.addSignaturePair(x, p)
+		l.back.addConflictingProofs(x, p)
 	}
 }
 
@@ -111,7 +111,7 @@ func (c *crossCheck) reportUnexportedConflicts(l *unexportedProofScan) (err erro
 
 // writeForkProofBeyondExports writes a fork proof from two signatures for different trees of the
 // same size, which no export reaches.
-func (c *crossCheck) writeForkProofBeyondExports(a, b *heldProof) (name string, err error) {
+func (c *crossCheck) writeForkProofBeyondExports(a, b *proofInExport) (name string, err error) {
 	if c.proofs == "" {
 		return "", nil
 	}
@@ -137,7 +137,7 @@ func (c *crossCheck) addObservation(o Observation) {
 }
 
 // describeSignature says in which log and entry a signature was found.
-func (c *crossCheck) describeSignature(p *heldProof) string {
+func (c *crossCheck) describeSignature(p *proofInExport) string {
 	if p.Kind == shownEntry {
 		return "this one is in the log that it shows"
 	}
@@ -150,7 +150,7 @@ func (c *crossCheck) describeSignature(p *heldProof) string {
 // was not in force (SPEC §3.5). Both ledgers judge the key by the peer's directory and the time of
 // the peer's entry, so an honest peer would have refused the statement.
 func (j *logAudit) checkKeyInForce(it *item, c *hotline.Received) {
-	if j.stopped || c.Code != hotline.CodeRevoked && c.Code != hotline.CodeExpired {
+	if j.replayStopped || c.Code != hotline.CodeRevoked && c.Code != hotline.CodeExpired {
 		return
 	}
 	f := &it.facts
@@ -175,29 +175,30 @@ func (j *logAudit) nameOfAuthorNotInForce(f *facts) string {
 	return "an officer"
 }
 
-// recordUnopenedCase remembers a case of this party that a statement refers to but the log never
-// opened. Partial exports are skipped, because they may hide the opening entry.
-func (j *logAudit) recordUnopenedCase(it *item) {
+// recordCaseWithoutOpening remembers a case of this party that a statement refers to but the log
+// never opened. Partial exports are skipped, because they may hide the opening entry.
+func (j *logAudit) recordCaseWithoutOpening(it *item) {
 	st := it.facts.st
 	if st == nil || st.Header.Case == nil || st.Header.Case.Party != j.Party ||
 		j.export.Head.Kind != export.Full ||
-		j.stopped {
+		j.replayStopped {
 		return
 	}
 	if rec, ok := it.content.(*hotline.Received); ok && rec.Code != "" {
 		return
 	}
 	if in := *st.Header.Case; j.replay.State().Case(in) == nil {
-		j.unopened = in
+		j.caseWithoutOpening = in
 	}
 }
 
-// reportReceiptInUnopenedCase reports a party that receipted a statement in its own case although
+// reportMissingCaseOpening reports a party that receipted a statement in its own case although
 // its log never opens the case.
-func (c *crossCheck) reportReceiptInUnopenedCase(of *logAudit, self hotline.Party, p *proof) {
-	if p.Kind == receiptProof && of.unopened.Party != "" && p.Case == of.unopened.Key() {
-		of.addObservation(NewObservation(OpeningNotInLog, p.Party, p.Index,
+func (c *crossCheck) reportMissingCaseOpening(signerLog *logAudit, holder hotline.Party, p *proof) {
+	if p.Kind == receiptProof && signerLog.caseWithoutOpening.Party != "" &&
+		p.Case == signerLog.caseWithoutOpening.Key() {
+		signerLog.addObservation(NewObservation(OpeningNotInLog, p.Party, p.Index,
 			"%s signed that it received %s %s in case %s, which it opened; no entry before opens that case (the signature is in entry %d of %s)",
-			p.Party, p.What, p.Statement.Short(), of.unopened, p.Own, self))
+			p.Party, p.What, p.Statement.Short(), signerLog.caseWithoutOpening, p.Own, holder))
 	}
 }

@@ -137,7 +137,7 @@ func (r *Report) Verdicts() iter.Seq2[Verdict, error] {
 
 // setDerivedFields sets the fields that follow from the stored ones.
 func (v *Verdict) setDerivedFields() {
-	v.Duty, v.Role, v.Section = DebtorDutyClass(v).String(), verdictRoleOfDuty(v.Class), "6.3"
+	v.Duty, v.Role, v.Section = DebtorDutyClass(v).String(), owedAwaitedOrTimed(v.Class), "6.3"
 	if !v.Subject.IsZero() {
 		v.Statement = v.Subject.String()
 	}
@@ -150,7 +150,7 @@ func (v *Verdict) setDerivedFields() {
 	v.Text = v.describe()
 }
 
-func verdictRoleOfDuty(d hotline.Duty) Role {
+func owedAwaitedOrTimed(d hotline.Duty) Role {
 	switch {
 	case d.Owned():
 		return Owed

@@ -19,8 +19,8 @@ var Tables = []string{"statements", "chronology", "verdicts", "observations"}
 // WriteCSV writes one of Tables as CSV (RFC 4180) with a header line. Times are UTC, RFC 3339 with
 // milliseconds; a value that the exports do not show is empty. A cell that a spreadsheet could read
 // as a formula begins with an apostrophe.
-func WriteCSV(r *judge.Report, w io.Writer, what string) error {
-	switch what {
+func WriteCSV(r *judge.Report, w io.Writer, tableName string) error {
+	switch tableName {
 	case "statements":
 		return writeCSVTable(w, "id,kind,status,precedence,case,from,to,sequence,generation,tendered_as,tendered,received,acknowledged,rejected",
 			r.Statements(), statementCells)
@@ -40,7 +40,7 @@ func WriteCSV(r *judge.Report, w io.Writer, what string) error {
 				}
 			}, observationCells)
 	}
-	return fmt.Errorf("there is no table %q: choose one of %s", what, strings.Join(Tables, ", "))
+	return fmt.Errorf("there is no table %q: choose one of %s", tableName, strings.Join(Tables, ", "))
 }
 
 func writeCSVTable[T any](w io.Writer, head string, all iter.Seq2[T, error], cells func(*T) []string) error {

@@ -9,7 +9,7 @@ import (
 )
 
 // WriteCrossCheck writes the exchanges and gaps as text.
-func WriteCrossCheck(r *judge.Report, w io.Writer, how Text) error {
+func WriteCrossCheck(r *judge.Report, w io.Writer, options TextOptions) error {
 	b := bufio.NewWriter(w)
 	lead, err := writeHeadline(r, b)
 	if err != nil {
@@ -40,7 +40,7 @@ func WriteCrossCheck(r *judge.Report, w io.Writer, how Text) error {
 	if err := writeGaps(r, b); err != nil {
 		return err
 	}
-	writeObservations(r, b, lead, how)
+	writeObservations(r, b, lead, options)
 	writeCaveats(r, b)
 	return b.Flush()
 }

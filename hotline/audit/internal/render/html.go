@@ -50,7 +50,7 @@ type htmlReport struct {
 	BrokenMore  uint64
 	Warnings    []warningRow
 	Lapses      []lapseRow
-	Questions   []latenessDoubt
+	Questions   []unprovenTiming
 	Requests    *tally.Requests // Requests is nil if no party made a request.
 	GroupsMore  uint64          // number of summary rows that are omitted
 	Cases       []*caseTable

@@ -194,21 +194,21 @@ func (p *htmlReport) addStatement(c *caseTable, s *judge.Statement) {
 }
 
 // addMissedDeadline adds a late duty of the case at its deadline.
-func (c *caseTable) addMissedDeadline(v *judge.Verdict, words translator) {
+func (c *caseTable) addMissedDeadline(v *judge.Verdict, tr translator) {
 	if !v.Overdue || v.Role == judge.Clock {
 		return
 	}
-	duty, party := words.renderCode("duty", v.Duty), v.Party
+	duty, party := tr.renderCode("duty", v.Duty), v.Party
 	var text template.HTML
 	switch {
 	case v.Role == judge.Provisional:
-		party, text = v.Log, words.translateAuditText("in-vain", "party", v.Party, "duty", duty)
+		party, text = v.Log, tr.translateAuditText("in-vain", "party", v.Party, "duty", duty)
 	case v.Outcome == judge.DoneLate:
-		text = words.translateAuditText("late-by", "span", words.renderDuration(v.Late), "duty", duty)
+		text = tr.translateAuditText("late-by", "span", tr.renderDuration(v.Late), "duty", duty)
 	case v.Outcome == judge.NotDone:
-		text = words.translateAuditText("undone", "duty", duty)
+		text = tr.translateAuditText("undone", "duty", duty)
 	default:
-		text = words.translateAuditText("overdue", "duty", duty, "outcome", words.renderCode("outcome", v.Outcome))
+		text = tr.translateAuditText("overdue", "duty", duty, "outcome", tr.renderCode("outcome", v.Outcome))
 	}
 	row := c.addRow(v.Due, party)
 	if row == nil {
@@ -218,7 +218,7 @@ func (c *caseTable) addMissedDeadline(v *judge.Verdict, words translator) {
 	c.addLineToPartyCell(row, party, text)
 	if v.Reason != "" {
 		c.addLineToPartyCell(row, party,
-			words.translateAuditText("reason", "reason", words.renderCode("reason", v.Reason)))
+			tr.translateAuditText("reason", "reason", tr.renderCode("reason", v.Reason)))
 	}
 }
 

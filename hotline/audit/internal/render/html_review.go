@@ -29,16 +29,16 @@ func WriteHTMLReview(s *tally.Review, w io.Writer, language codebook.Language) e
 	return words.executeTemplate(w, reviewSource, &htmlReview{s, language, language.Direction(), words.book.Notice()})
 }
 
-// HasCustomArticles reports whether the review groups duties by articles from the auditor's file,
+// UsesArticlesFile reports whether the review groups duties by articles from the auditor's file,
 // instead of the default of one article per duty.
-func (s *htmlReview) HasCustomArticles() bool {
-	return slices.ContainsFunc(s.Articles, func(a tally.ArticleReview) bool { return !tally.IsSingleDuty(&a) })
+func (s *htmlReview) UsesArticlesFile() bool {
+	return slices.ContainsFunc(s.Articles, func(a tally.ArticleReview) bool { return !tally.IsNamedAfterDuty(&a) })
 }
 
 // articleHeading returns the name of an article.
 func (w translator) articleHeading(a tally.ArticleReview) template.HTML {
 	switch {
-	case tally.IsSingleDuty(&a):
+	case tally.IsNamedAfterDuty(&a):
 		return escapeCodebookText(codebook.Sentence(w.book.Word("duty", a.Name)))
 	case a.Name == "":
 		return w.translateAuditText("review-rest")

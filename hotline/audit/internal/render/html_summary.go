@@ -39,8 +39,8 @@ type lapseRow struct {
 // maxReasons limits the reasons for lateness in one row.
 const maxReasons = 3
 
-// latenessDoubt is a question about lateness that the signatures do not answer.
-type latenessDoubt struct {
+// unprovenTiming is a question about lateness that the signatures do not answer.
+type unprovenTiming struct {
 	Text       string // a key in the codebook's group "audit"
 	Status     string
 	Party, Log hotline.Party
@@ -62,7 +62,7 @@ const (
 type summary struct {
 	warned    tally.Groups[warningRow]
 	late      tally.Groups[lapseRow]
-	questions tally.Groups[latenessDoubt]
+	questions tally.Groups[unprovenTiming]
 	more      uint64 // events dropped because a table was full
 }
 
@@ -117,7 +117,7 @@ func (p *htmlReport) fillSummary() error {
 }
 
 func (s *summary) addWarning(w *judge.Statement) {
-	g, _ := s.warned.Get(warningRow{Status: w.Status, From: w.From, To: w.To})
+	g, _ := s.warned.GetOrAdd(warningRow{Status: w.Status, From: w.From, To: w.To})
 	if g == nil {
 		s.more++
 		return
@@ -142,19 +142,19 @@ func (s *summary) addVerdict(v *judge.Verdict) {
 		return
 	case v.Role == judge.Provisional:
 		if v.Overdue {
-			s.countLatenessDoubt(oneSided, v, v.Log)
+			s.countUnprovenTiming(oneSided, v, v.Log)
 		}
 		return
 	case !v.Overdue && v.Awaited != nil && v.Awaited.Overdue:
-		s.countLatenessDoubt(disputed, v, v.Awaited.Party)
+		s.countUnprovenTiming(disputed, v, v.Awaited.Party)
 	case v.Outcome == judge.InTime && (v.Provable == nil || v.Provable.Before == 0 || v.Provable.Before > v.Due):
-		s.countLatenessDoubt(ownWord, v, v.Log)
+		s.countUnprovenTiming(ownWord, v, v.Log)
 	}
 	column := tally.ColumnOf(v)
 	if !column.Missed() && column != tally.ColumnInTime {
 		return
 	}
-	g, _ := s.late.Get(lapseRow{Status: v.Status, Party: v.Party, Duty: v.Duty})
+	g, _ := s.late.GetOrAdd(lapseRow{Status: v.Status, Party: v.Party, Duty: v.Duty})
 	if g == nil {
 		s.more++
 		return
@@ -173,8 +173,8 @@ func (s *summary) addVerdict(v *judge.Verdict) {
 	}
 }
 
-func (s *summary) countLatenessDoubt(text string, v *judge.Verdict, log hotline.Party) {
-	if g, _ := s.questions.Get(latenessDoubt{Text: text, Status: v.Status, Party: v.Party, Log: log,
+func (s *summary) countUnprovenTiming(codebookKey string, v *judge.Verdict, logOwner hotline.Party) {
+	if g, _ := s.questions.GetOrAdd(unprovenTiming{Text: codebookKey, Status: v.Status, Party: v.Party, Log: logOwner,
 		Duty: v.Duty}); g != nil {
 		g.Count++
 	} else {
@@ -194,7 +194,7 @@ func (s *summary) storeSortedRowsInReport(p *htmlReport) {
 			cmp.Compare(a.Duty, b.Duty))
 	})
 	p.Lapses = slices.DeleteFunc(p.Lapses, func(l lapseRow) bool { return l.Missed == 0 })
-	p.Questions = s.questions.Sorted(func(a, b latenessDoubt) int {
+	p.Questions = s.questions.Sorted(func(a, b unprovenTiming) int {
 		return cmp.Or(tally.CompareStatus(a.Status, b.Status), cmp.Compare(a.Text, b.Text),
 			cmp.Compare(a.Party, b.Party),
 			cmp.Compare(a.Log, b.Log), cmp.Compare(a.Duty, b.Duty))
@@ -253,7 +253,7 @@ func (p *htmlReport) fillLineTestTable() error {
 		if err != nil {
 			return err
 		}
-		g, _ := lines.Get(lineOutage{From: t.From, To: t.To})
+		g, _ := lines.GetOrAdd(lineOutage{From: t.From, To: t.To})
 		if g == nil {
 			p.GroupsMore++
 			continue

@@ -120,7 +120,7 @@ func (c *caseTable) addDuty(v *judge.Verdict) {
 }
 
 // drawTimeline lays out the timeline. The rows must be sorted and numbered.
-func (c *caseTable) drawTimeline(words translator) *timeline {
+func (c *caseTable) drawTimeline(tr translator) *timeline {
 	acts := slices.DeleteFunc(slices.Clone(c.Rows), func(r *caseRow) bool {
 		return r.Number == 0 || !slices.Contains(c.Lanes, r.by)
 	})
@@ -160,20 +160,20 @@ func (c *caseTable) drawTimeline(words translator) *timeline {
 		d.Acts = append(d.Acts, act)
 	}
 	for _, v := range c.duties {
-		d.Duties = append(d.Duties, drawDutyBar(&v, scale, words))
+		d.Duties = append(d.Duties, drawDutyBar(&v, scale, tr))
 	}
 	d.Ticks = scale.axisLabels(times)
 	return d
 }
 
-func drawDutyBar(v *judge.Verdict, scale timeScale, words translator) drawnDuty {
-	d := drawnDuty{Party: v.Party, Duty: v.Duty, Class: "open", Result: words.translateCode("outcome", v.Outcome),
+func drawDutyBar(v *judge.Verdict, scale timeScale, tr translator) drawnDuty {
+	d := drawnDuty{Party: v.Party, Duty: v.Duty, Class: "open", Result: tr.translateCode("outcome", v.Outcome),
 		Opened: scale.positionOf(v.Opened), Due: scale.positionOf(v.Due), Ended: scale.positionOf(v.Ended)}
 	switch {
 	case v.Overdue:
 		d.Class, d.Until, d.Late = "bad", d.Due, cmp.Or(d.Ended, "100%")
 		if v.Late != 0 {
-			d.Result = words.joinAsList(words.renderCode("outcome", v.Outcome), words.renderDuration(v.Late))
+			d.Result = tr.joinAsList(tr.renderCode("outcome", v.Outcome), tr.renderDuration(v.Late))
 		}
 	case v.Outcome == judge.InTime:
 		d.Class, d.Until = "good", d.Ended

@@ -21,7 +21,7 @@ func (w translator) templateFuncs() template.FuncMap {
 		"text": formatValueTruncated, "id": shortID, "instant": formatRFC3339,
 		"date": human.Day, "clock": timeOfDay, "fixed": w.book.Fixed,
 		"label": w.book.Label, "plain": w.renderCode,
-		"reached": w.renderAlertShareAndDelay, "notice": escapeCodebookText, "question": w.renderLatenessDoubt,
+		"reached": w.renderAlertShareAndDelay, "notice": escapeCodebookText, "question": w.renderUnprovenTiming,
 		"limit": func(l caveatRow) template.HTML {
 			return w.translateText("limit", string(l.Question), "parties", w.renderParties(l.Parties))
 		},
@@ -53,7 +53,7 @@ func (w translator) renderAlertShareAndDelay(count, total uint64, longest hotlin
 	return w.translateAuditText("share", "count", count, "total", total) + " " + within
 }
 
-func (w translator) renderLatenessDoubt(q latenessDoubt) template.HTML {
+func (w translator) renderUnprovenTiming(q unprovenTiming) template.HTML {
 	return w.translateAuditText(q.Text, "party", q.Party, "log", q.Log, "duty", w.renderCode("duty", q.Duty),
 		"count", q.Count)
 }

@@ -18,7 +18,7 @@ const requestColumns = "request,requests,done,not_found,not_our_network,leads_on
 const requestsTitle = "Requests, as the parties claim"
 
 // writeRequests writes the table of requests, or nothing if r is nil.
-func writeRequests(b *bufio.Writer, r *tally.Requests, how Text) {
+func writeRequests(b *bufio.Writer, r *tally.Requests, options TextOptions) {
 	if r == nil {
 		return
 	}
@@ -26,7 +26,7 @@ func writeRequests(b *bufio.Writer, r *tally.Requests, how Text) {
 		"status\tparty\tasked by\trequest\tcount\tdone\tnot found\tnot ours\tleads on\trefused\t"+
 			"no outcome\twithdrawn\tended\tcontinues\tdone, but continues", r.Counts,
 		func(g *tally.RequestCount) string {
-			return fmt.Sprintf("%s\t%s\t%s\t%s", how.statusCell(g.Status), g.Party, g.Asker,
+			return fmt.Sprintf("%s\t%s\t%s\t%s", options.statusCell(g.Status), g.Party, g.Asker,
 				strings.Join(requestCells(g), "\t"))
 		})
 	fmt.Fprintf(b, "  %s\n  The last three columns are what the party that asked says of the traffic.\n", r.Note)

@@ -16,20 +16,20 @@ import (
 )
 
 // WriteReview writes the review as text, with one table for each article.
-func WriteReview(s *tally.Review, w io.Writer, how Text) error {
+func WriteReview(s *tally.Review, w io.Writer, options TextOptions) error {
 	b := bufio.NewWriter(w)
 	fmt.Fprintf(b, "%s\n\nConvention %s. Duties with a deadline from %s until before %s, both at 00:00 UTC.\n"+
 		"A delay counts whole, also beyond the period. No text, case, statement or person is named.\n",
 		Disclaimer, s.Convention, s.From, s.To)
 	writeTable(b, "Logs", "party\tshown", s.Parties, func(c *tally.Coverage) string {
-		return fmt.Sprintf("%s\t%s", c.Party, DescribeCoverage(c))
+		return fmt.Sprintf("%s\t%s", c.Party, DescribeLogCoverage(c))
 	})
 	for i := range s.Articles {
 		a := &s.Articles[i]
 		if len(a.Counts) == 0 {
 			fmt.Fprintf(b, "\n%s\n", articleTitle(a))
 		} else {
-			writeArticleTable(a, b, how)
+			writeArticleTable(a, b, options)
 		}
 		if len(a.Idle) > 0 {
 			fmt.Fprintf(b, "  nothing was due: %s\n", joinParties(a.Idle))
@@ -42,22 +42,23 @@ func WriteReview(s *tally.Review, w io.Writer, how Text) error {
 		fmt.Fprintf(b, "\n%d more duties are not counted above: a review has at most %d rows\n",
 			s.More, tally.MaxDirections)
 	}
-	writeRequests(b, s.Requests, how)
+	writeRequests(b, s.Requests, options)
 	return b.Flush()
 }
 
-func writeArticleTable(a *tally.ArticleReview, b *bufio.Writer, how Text) {
+func writeArticleTable(a *tally.ArticleReview, b *bufio.Writer, options TextOptions) {
 	writeTable(b, articleTitle(a),
 		"status\tduty\tparty\tto\tduties\tin time\tlate\tnot done\tother outcomes\tdelay\treasons",
 		a.Counts, func(g *tally.ReviewCount) string {
-			return strings.Join([]string{how.statusCell(g.Status), g.Duty, debtorCell(g), cmp.Or(string(g.Peer), "-"),
+			return strings.Join([]string{options.statusCell(g.Status), g.Duty, debtorCell(g),
+				cmp.Or(string(g.Peer), "-"),
 				formatCount(g.Owed), onTimeCell(g), formatCount(g.Late),
 				formatCount(g.NotDone), otherOutcomesCell(g), delayCell(g), reasonsCell(g)}, "\t")
 		})
 	for i := range a.Counts {
 		if g := &a.Counts[i]; g.Differs > 0 {
 			fmt.Fprintf(b, "  %s%s of %s to %s: %d of the %d above late only by the log of the other side\n",
-				how.statusPrefix(g.Status), g.Duty, g.Party, g.Peer, g.Differs, g.Owed)
+				options.statusPrefix(g.Status), g.Duty, g.Party, g.Peer, g.Differs, g.Owed)
 		}
 	}
 }
@@ -70,8 +71,8 @@ func articleTitle(a *tally.ArticleReview) string {
 	return printableOneLine(a.Name)
 }
 
-// DescribeCoverage returns the shown part of a log for display.
-func DescribeCoverage(c *tally.Coverage) string {
+// DescribeLogCoverage returns the shown part of a log for display.
+func DescribeLogCoverage(c *tally.Coverage) string {
 	text := map[tally.Extent]string{tally.ShownWhole: "every entry of the period", tally.ShownPart: "a part",
 		tally.ShownNothing: "nothing: only logs of other parties tell of it"}[c.Shown]
 	if c.SoFar {

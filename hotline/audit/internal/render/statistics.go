@@ -19,7 +19,7 @@ func WriteCountsJSON[T tally.Statistics | tally.Review](s *T, w io.Writer) error
 }
 
 // WriteStatistics writes the statistics as text, as tables.
-func WriteStatistics(s *tally.Statistics, w io.Writer, how Text) error {
+func WriteStatistics(s *tally.Statistics, w io.Writer, options TextOptions) error {
 	b := bufio.NewWriter(w)
 	fmt.Fprintf(b, "%s\n\nFigures of %s to %s (UTC). No text, case, statement or person is named; of fewer than %d that were done\nno delay and no share is told, of fewer than %d no 95th percentile.\n", Disclaimer, s.From, s.To, tally.MinSample, tally.MinTail)
 	writeTable(b, "Logs", "party\tgeneration\tkind\tentries\tshown\tindependent witnesses", s.Logs,
@@ -29,26 +29,26 @@ func WriteStatistics(s *tally.Statistics, w io.Writer, how Text) error {
 		})
 	writeTable(b, "Observations", "status\tparty\tclass\tcode\tcount", s.Observations,
 		func(o *tally.ObservationCount) string {
-			return fmt.Sprintf("%s\t%s\t%s\t%s\t%d", how.statusCell(o.Status), JoinWithOr(o.Party, o.Other, " or "),
+			return fmt.Sprintf("%s\t%s\t%s\t%s\t%d", options.statusCell(o.Status), JoinWithOr(o.Party, o.Other, " or "),
 				o.Class, o.Code, o.Count)
 		})
 	writeTable(b, "Statements, once for each addressee",
 		"status\tfrom\tkind\tprecedence\tcount\treceived\tnot accepted",
 		s.Statements, func(c *tally.StatementCount) string {
-			return fmt.Sprintf("%s\t%s\t%s\t%s\t%d\t%d\t%d", how.statusCell(c.Status), c.From, c.Kind, c.Precedence,
+			return fmt.Sprintf("%s\t%s\t%s\t%s\t%d\t%d\t%d", options.statusCell(c.Status), c.From, c.Kind, c.Precedence,
 				c.Count, c.Received, c.Rejected)
 		})
 	writeTable(b, "Duties", "status\tparty\tduty\tprecedence\tcount\tin time\tlate\tnot done\trunning\tother\ton time\tmedian\t95 %",
 		s.Duties, func(d *tally.DutyCount) string {
-			return fmt.Sprintf("%s\t%s\t%s\t%s\t%d\t%d\t%d\t%d\t%d\t%d\t%s", how.statusCell(d.Status), d.Party,
+			return fmt.Sprintf("%s\t%s\t%s\t%s\t%d\t%d\t%d\t%d\t%d\t%d\t%s", options.statusCell(d.Status), d.Party,
 				d.Name(), d.Precedence, d.Count, d.InTime, d.Late,
 				d.NotDone, d.Running, d.Other, shareAndDelayCells(d.Figures))
 		})
-	writeRequests(b, s.Requests, how)
+	writeRequests(b, s.Requests, options)
 	writeTable(b, "Line tests, by the log of the sender",
 		"status\tfrom\tto\ttests\tanswered\tmissed\tmost missed in a row\tavailability", s.Lines,
 		func(l *tally.LineCount) string {
-			return fmt.Sprintf("%s\t%s\t%s\t%d\t%d\t%d\t%d\t%s", how.statusCell(l.Status), l.From, l.To, l.Tests,
+			return fmt.Sprintf("%s\t%s\t%s\t%d\t%d\t%d\t%d\t%s", options.statusCell(l.Status), l.From, l.To, l.Tests,
 				l.Answered, l.Missed, l.MostInRow, l.Words())
 		})
 	if s.More > 0 {
@@ -59,7 +59,7 @@ func WriteStatistics(s *tally.Statistics, w io.Writer, how Text) error {
 }
 
 // statusCell returns the symbol and name of a status, such as ACTUAL, for a table cell, or "-".
-func (t Text) statusCell(status string) string {
+func (t TextOptions) statusCell(status string) string {
 	if m := t.statusPrefix(status); m != "" {
 		return strings.TrimSpace(m)
 	}

@@ -43,14 +43,14 @@ func JoinWithOr(party, other hotline.Party, or string) string {
 // Disclaimer is the sentence in every report that says what an audit does not establish.
 const Disclaimer = "This shows whether agreed procedure was followed. It attributes nothing and is no legal determination."
 
-// Text holds the options of a text report.
-type Text struct {
+// TextOptions holds the options of a text report.
+type TextOptions struct {
 	All    bool // also print routine entries: line tests, clocks and membership
 	Colour bool // Colour prints the sign of each status in its colour, for a terminal.
 }
 
 // statusPrefix returns the sign and the word of a status for the beginning of a line, or "".
-func (t Text) statusPrefix(status string) string {
+func (t TextOptions) statusPrefix(status string) string {
 	s := hotline.StatusByName(status)
 	if s == 0 {
 		return ""
@@ -63,7 +63,7 @@ func (t Text) statusPrefix(status string) string {
 }
 
 // WriteTextReport writes the whole report as text.
-func WriteTextReport(r *judge.Report, w io.Writer, how Text) error {
+func WriteTextReport(r *judge.Report, w io.Writer, options TextOptions) error {
 	b := bufio.NewWriter(w)
 	lead, err := writeHeadline(r, b)
 	if err != nil {
@@ -75,8 +75,8 @@ func WriteTextReport(r *judge.Report, w io.Writer, how Text) error {
 		fmt.Fprintf(b, "\nConvention %s: this id is what the logs say of themselves.\nCompare it with one known from elsewhere, or give that with --convention.\n", r.Convention)
 	}
 	writeAuditedLogSummaries(r, b)
-	writeFloods(r, b, how)
-	writeObservations(r, b, lead, how)
+	writeFloods(r, b, options)
+	writeObservations(r, b, lead, options)
 	writeOverdueDisagreements(r, b)
 	writeCaveats(r, b)
 	fmt.Fprintf(b, "\nStatements between parties (times are UTC; each comes from the log of the acting party)\n")
@@ -84,8 +84,8 @@ func WriteTextReport(r *judge.Report, w io.Writer, how Text) error {
 		if err != nil {
 			return err
 		}
-		if how.All || (s.Kind != hotline.KindLineTest.String() && s.Kind != hotline.KindLineReply.String()) {
-			writeStatement(b, &s, how)
+		if options.All || (s.Kind != hotline.KindLineTest.String() && s.Kind != hotline.KindLineReply.String()) {
+			writeStatement(b, &s, options)
 		}
 	}
 	fmt.Fprintf(b, "\nChronology (UTC)\n")
@@ -93,16 +93,16 @@ func WriteTextReport(r *judge.Report, w io.Writer, how Text) error {
 		if err != nil {
 			return err
 		}
-		WriteEvent(b, &e, how)
+		WriteEvent(b, &e, options)
 	}
 	return b.Flush()
 }
 
-// WriteEvent writes one line of the chronology. It skips routine events unless how.All is set.
-func WriteEvent(w io.Writer, e *judge.Event, how Text) {
-	if how.All || !e.Routine {
+// WriteEvent writes one line of the chronology. It skips routine events unless options.All is set.
+func WriteEvent(w io.Writer, e *judge.Event, options TextOptions) {
+	if options.All || !e.Routine {
 		fmt.Fprintf(w, "  %s  %-8s %6d  %s%s\n", human.Time(e.Time), e.Party, e.Entry,
-			how.statusPrefix(e.Status), e.Text)
+			options.statusPrefix(e.Status), e.Text)
 	}
 }
 
@@ -135,7 +135,7 @@ func writeAuditedLogSummaries(r *judge.Report, b *bufio.Writer) {
 	}
 }
 
-func writeObservations(r *judge.Report, b *bufio.Writer, lead *headline, how Text) {
+func writeObservations(r *judge.Report, b *bufio.Writer, lead *headline, options TextOptions) {
 	if r.ExitCode() == judge.ExitClean && len(lead.alleged) > 0 {
 		fmt.Fprintf(b, "\nNo log given here calls its own party late. hotline-audit verdicts lists the duties that others waited for.\n")
 		return
@@ -146,20 +146,20 @@ func writeObservations(r *judge.Report, b *bufio.Writer, lead *headline, how Tex
 	}
 	fmt.Fprintf(b, "\nObservations\n")
 	for i := range r.Observations {
-		writeObservation(&r.Observations[i], b, how)
+		writeObservation(&r.Observations[i], b, options)
 	}
 	if r.MoreProtocol+r.MoreTerms > 0 {
 		fmt.Fprintf(b, "  and %d more of class protocol, %d of class terms\n", r.MoreProtocol, r.MoreTerms)
 	}
 }
 
-func writeObservation(o *judge.Observation, w io.Writer, how Text) {
+func writeObservation(o *judge.Observation, w io.Writer, options TextOptions) {
 	parties := string(o.Party)
 	if o.Other != "" {
 		parties = JoinWithOr(o.Party, o.Other, " or ") + ", " + parties
 	}
 	fmt.Fprintf(w, "  %s %s (SPEC §%s), %s entry %d: %s%s\n", o.Class, o.Code, o.Section, parties,
-		o.Entry, how.statusPrefix(o.Status), o.Text)
+		o.Entry, options.statusPrefix(o.Status), o.Text)
 	if o.Proof != "" {
 		fmt.Fprintf(w, "      proof for others: %s (hotline-audit proof)\n", o.Proof)
 	}
@@ -172,7 +172,7 @@ func WriteProtocolObservations(r *judge.Report, w io.Writer) error {
 	for i := range r.Observations {
 		if o := &r.Observations[i]; o.Class == judge.Protocol {
 			fmt.Fprint(b, title)
-			writeObservation(o, b, Text{})
+			writeObservation(o, b, TextOptions{})
 			title = ""
 		}
 	}
@@ -190,13 +190,13 @@ func writeOverdueDisagreements(r *judge.Report, b *bufio.Writer) {
 	}
 }
 
-func writeStatement(b *bufio.Writer, s *judge.Statement, how Text) {
+func writeStatement(b *bufio.Writer, s *judge.Statement, options TextOptions) {
 	number, began := fmt.Sprintf(", %d", s.Sequence), "tendered"
 	if s.Generation == 0 {
 		// The sender keeps no log, so its statements have no sequence number and no tender.
 		number, began = "", "issued"
 	}
-	fmt.Fprintf(b, "  %s to %s%s: %s%s %s %s, %s %s", s.From, s.To, number, how.statusPrefix(s.Status),
+	fmt.Fprintf(b, "  %s to %s%s: %s%s %s %s, %s %s", s.From, s.To, number, options.statusPrefix(s.Status),
 		s.Precedence, s.Kind, s.ID[:12], began, human.Time(s.Tendered))
 	switch {
 	case s.Rejected != "":
@@ -221,7 +221,7 @@ func WriteDossierObservations(r *judge.Report, w io.Writer) error {
 		return err
 	}
 	writeAuditedLogSummaries(r, b)
-	writeObservations(r, b, lead, Text{})
+	writeObservations(r, b, lead, TextOptions{})
 	writeOverdueDisagreements(r, b)
 	writeCaveats(r, b)
 	return b.Flush()

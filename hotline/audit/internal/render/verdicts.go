@@ -20,24 +20,24 @@ func describeFlood(f *judge.Flood) string {
 		human.Time(f.Began), end)
 }
 
-func writeFloods(r *judge.Report, w io.Writer, how Text) {
+func writeFloods(r *judge.Report, w io.Writer, options TextOptions) {
 	if len(r.Floods) > 0 {
 		fmt.Fprintf(w, "\nFloods (SPEC §10.6; a flood changes no verdict)\n")
 	}
 	for _, f := range r.Floods {
 		fmt.Fprintf(w, "  %s: %s%s\n      deadlines that %s missed meanwhile: %d, of them not owed to %s: %d\n",
-			f.Party, how.statusPrefix(f.Status), describeFlood(&f), f.Party, f.Missed, f.From, f.Others)
+			f.Party, options.statusPrefix(f.Status), describeFlood(&f), f.Party, f.Missed, f.From, f.Others)
 	}
 }
 
 // WriteVerdicts writes the verdicts that keep accepts, and the floods, as text. A nil keep accepts
 // all.
-func WriteVerdicts(r *judge.Report, w io.Writer, how Text, keep func(*judge.Verdict) bool) error {
+func WriteVerdicts(r *judge.Report, w io.Writer, options TextOptions, keep func(*judge.Verdict) bool) error {
 	b := bufio.NewWriter(w)
-	if err := writeVerdictList(r, b, how, Filter(r.VerdictsWithFloods(), keep)); err != nil {
+	if err := writeVerdictList(r, b, options, Filter(r.VerdictsWithFloods(), keep)); err != nil {
 		return err
 	}
-	writeFloods(r, b, how)
+	writeFloods(r, b, options)
 	return b.Flush()
 }
 
@@ -45,15 +45,16 @@ func WriteVerdicts(r *judge.Report, w io.Writer, how Text, keep func(*judge.Verd
 // releases check dossiers too, byte for byte.
 func WriteDossierVerdicts(r *judge.Report, w io.Writer, keep func(*judge.Verdict) bool) error {
 	b := bufio.NewWriter(w)
-	if err := writeVerdictList(r, b, Text{All: true}, Filter(r.Verdicts(), keep)); err != nil {
+	if err := writeVerdictList(r, b, TextOptions{All: true}, Filter(r.Verdicts(), keep)); err != nil {
 		return err
 	}
 	return b.Flush()
 }
 
 // writeVerdictList writes duties one by one, then the totals and the caveats. Routine duties are
-// only counted, unless how.All is set.
-func writeVerdictList(r *judge.Report, b *bufio.Writer, how Text, list iter.Seq2[judge.Verdict, error]) error {
+// only counted, unless options.All is set.
+func writeVerdictList(r *judge.Report, b *bufio.Writer, options TextOptions,
+	list iter.Seq2[judge.Verdict, error]) error {
 	fmt.Fprintln(b, Disclaimer)
 	fmt.Fprintf(b, "\nDuties in the order of their deadlines (SPEC §6.3; times are UTC, by the log that is named; a provable interval rests on signatures of other parties, SPEC §7.10)\n")
 	shown, routine := 0, 0
@@ -61,11 +62,11 @@ func writeVerdictList(r *judge.Report, b *bufio.Writer, how Text, list iter.Seq2
 		switch {
 		case err != nil:
 			return err
-		case !how.All && v.Routine():
+		case !options.All && v.Routine():
 			routine++
 		default:
 			shown++
-			writeVerdict(b, &v, how)
+			writeVerdict(b, &v, options)
 		}
 	}
 	if shown == 0 {
@@ -74,13 +75,14 @@ func writeVerdictList(r *judge.Report, b *bufio.Writer, how Text, list iter.Seq2
 	if routine > 0 {
 		fmt.Fprintf(b, "  and %d clocks of the line, which --all shows\n", routine)
 	}
-	writeIntervalSummary(r, b)
+	writeTimeBoundsSummary(r, b)
 	writeCaveats(r, b)
 	return nil
 }
 
-func writeVerdict(b *bufio.Writer, v *judge.Verdict, how Text) {
-	fmt.Fprintf(b, "  %s: %s%s%s\n", v.Party, how.statusPrefix(v.Status), appendSpaceIfNonEmpty(v.Precedence), v.Text)
+func writeVerdict(b *bufio.Writer, v *judge.Verdict, options TextOptions) {
+	fmt.Fprintf(b, "  %s: %s%s%s\n", v.Party, options.statusPrefix(v.Status),
+		appendSpaceIfNonEmpty(v.Precedence), v.Text)
 	if v.Case != "" {
 		fmt.Fprintf(b, "      case %s\n", v.Case)
 	}
@@ -160,7 +162,7 @@ func describeWaitingPartyView(a *judge.Awaited) string {
 	return DescribeOutcome(&v)
 }
 
-func writeIntervalSummary(r *judge.Report, b *bufio.Writer) {
+func writeTimeBoundsSummary(r *judge.Report, b *bufio.Writer) {
 	w := &r.Provable
 	fmt.Fprintf(b, "\nNotifications: %d", w.Notifications)
 	if n := w.Bounded(); n > 0 {

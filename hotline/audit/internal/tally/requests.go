@@ -50,10 +50,10 @@ func (g *RequestCount) Numbers() []uint64 {
 		g.Ended, g.Continues, g.Disputed}
 }
 
-// CountRequests counts the requests of inquiries issued in [from, until), in at most limit rows. It
-// returns nil if there are none.
-func CountRequests(r *judge.Report, from, until hotline.Time, limit uint64) (*Requests, error) {
-	out, groups := &Requests{Note: ClaimsNote}, Groups[RequestCount]{limit: limit}
+// CountRequests counts the requests of inquiries issued in [from, until), in at most maxRows rows.
+// It returns nil if there are none.
+func CountRequests(r *judge.Report, from, until hotline.Time, maxRows uint64) (*Requests, error) {
+	out, groups := &Requests{Note: ClaimsNote}, Groups[RequestCount]{limit: maxRows}
 	for s, err := range r.RequestStates() {
 		if err != nil {
 			return nil, err
@@ -62,7 +62,7 @@ func CountRequests(r *judge.Report, from, until hotline.Time, limit uint64) (*Re
 			continue
 		}
 		key := RequestCount{Status: s.Status.String(), Party: s.Asked, Asker: s.Asker, Request: s.Request.String()}
-		if g, _ := groups.Get(key); g != nil {
+		if g, _ := groups.GetOrAdd(key); g != nil {
 			g.add(&s)
 		} else {
 			out.More++
@@ -104,8 +104,8 @@ func (r *Requests) ByStatus() []StatusPart[RequestCount] {
 	return SplitByStatus(r.Counts[:min(len(r.Counts), MaxTableRows)], func(g *RequestCount) string { return g.Status })
 }
 
-// Left returns the number of requests that the HTML report omits.
-func (r *Requests) Left() uint64 {
+// OmittedRequests returns the number of requests that the HTML report omits.
+func (r *Requests) OmittedRequests() uint64 {
 	n := r.More
 	for _, g := range r.Counts[min(len(r.Counts), MaxTableRows):] {
 		n += g.Count
@@ -117,7 +117,7 @@ func (r *Requests) Left() uint64 {
 // its conduct that comes with a question (SPEC §4.36).
 func CountRequestsToParty(r *judge.Report, p hotline.Party,
 	from, until hotline.Time) ([]hotline.RequestCountRow, error) {
-	// There are at most 72 combinations of request, result and confirmation, so Groups.Get never
+	// There are at most 72 combinations of request, result and confirmation, so GetOrAdd never
 	// returns nil here.
 	var groups Groups[hotline.RequestCountRow]
 	for s, err := range r.RequestStates() {
@@ -125,7 +125,8 @@ func CountRequestsToParty(r *judge.Report, p hotline.Party,
 			return nil, err
 		}
 		if s.Asked == p && s.Status == hotline.Actual && !s.Withdrawn && s.Issued >= from && s.Issued < until {
-			g, _ := groups.Get(hotline.RequestCountRow{Request: s.Request, Result: s.Result, Confirms: s.Confirms})
+			g, _ := groups.GetOrAdd(hotline.RequestCountRow{Request: s.Request, Result: s.Result,
+				Confirms: s.Confirms})
 			g.Count++
 		}
 	}

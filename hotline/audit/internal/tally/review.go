@@ -28,8 +28,8 @@ var ReviewDuties = func() (list []hotline.Duty) {
 	return list
 }()
 
-// Articles returns one article for each duty, with the name that SPEC §6.3 gives the duty.
-func Articles() (list []Article) {
+// OneArticlePerDuty returns one article for each duty, with the name that SPEC §6.3 gives the duty.
+func OneArticlePerDuty() (list []Article) {
 	for _, d := range ReviewDuties {
 		list = append(list, Article{d.String(), []hotline.Duty{d}})
 	}
@@ -192,7 +192,7 @@ func (c *reviewCounter) add(v *judge.Verdict) error {
 		// the tester runs this timer, but the other party owes the reply
 		key.party, key.peer = v.Peer, v.Party
 	}
-	g, n := c.keys.Get(key)
+	g, n := c.keys.GetOrAdd(key)
 	if g == nil {
 		c.review.More++
 		return nil
@@ -208,8 +208,8 @@ func (c *reviewCounter) add(v *judge.Verdict) error {
 	return nil
 }
 
-// add counts a duty. whole means that the log shows every entry of the period.
-func (g *ReviewCount) add(v *judge.Verdict, whole bool) {
+// add counts a duty. logCoversPeriod means that the log shows every entry of the period.
+func (g *ReviewCount) add(v *judge.Verdict, logCoversPeriod bool) {
 	g.Owed++
 	column := ColumnOf(v)
 	cells := [...]*uint64{ColumnInTime: &g.InTime, columnLate: &g.Late, ColumnNotDone: &g.NotDone,
@@ -222,7 +222,7 @@ func (g *ReviewCount) add(v *judge.Verdict, whole bool) {
 			g.Reasons = map[hotline.Code]uint64{}
 		}
 		g.Reasons[v.Reason]++
-	case v.Role == judge.Owed && whole:
+	case v.Role == judge.Owed && logCoversPeriod:
 		g.NoReason++
 	}
 	if !v.Overdue && v.Awaited != nil && v.Awaited.Differs {

@@ -41,12 +41,12 @@ func CompareBool(a, b bool) int {
 	return 1
 }
 
-// IsSingleDuty reports whether the article is a single duty under the duty's own name.
-func IsSingleDuty(a *ArticleReview) bool { return len(a.Duties) == 1 && a.Name == a.Duties[0] }
+// IsNamedAfterDuty reports whether the article is a single duty under the duty's own name.
+func IsNamedAfterDuty(a *ArticleReview) bool { return len(a.Duties) == 1 && a.Name == a.Duties[0] }
 
 // Mixed reports whether the article's table needs a column for the duty, because the article is not
 // one duty under its own name.
-func (a ArticleReview) Mixed() bool { return !IsSingleDuty(&a) }
+func (a ArticleReview) Mixed() bool { return !IsNamedAfterDuty(&a) }
 
 // ByStatus returns the rows of an article, with a table for each status. If there are too many for
 // the HTML report, those with a late duty come first.

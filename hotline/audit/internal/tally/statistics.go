@@ -147,7 +147,7 @@ func countObservations(r *judge.Report) []ObservationCount {
 	groups := Groups[ObservationCount]{}
 	for i := range r.Observations {
 		o := &r.Observations[i]
-		if g, _ := groups.Get(ObservationCount{Party: o.Party, Other: o.Other, Class: o.Class,
+		if g, _ := groups.GetOrAdd(ObservationCount{Party: o.Party, Other: o.Other, Class: o.Class,
 			Code: o.Code, Status: o.Status}); g != nil {
 			g.Count++
 		}
@@ -164,7 +164,7 @@ func countStatements(r *judge.Report, s *Statistics) error {
 		if err != nil {
 			return err
 		}
-		g, _ := groups.Get(StatementCount{From: v.From, Kind: v.Kind, Status: v.Status, Precedence: v.Precedence})
+		g, _ := groups.GetOrAdd(StatementCount{From: v.From, Kind: v.Kind, Status: v.Status, Precedence: v.Precedence})
 		if g == nil {
 			s.More++
 			continue
@@ -195,7 +195,7 @@ func countDuties(r *judge.Report, s *Statistics) error {
 		if v.Role == judge.Clock {
 			continue // timers are no duties of officers; line tests have their own table
 		}
-		g, n := groups.Get(DutyCount{Party: v.Party, Duty: v.Duty, Role: v.Role, Status: v.Status,
+		g, n := groups.GetOrAdd(DutyCount{Party: v.Party, Duty: v.Duty, Role: v.Role, Status: v.Status,
 			Precedence: v.Precedence})
 		if g == nil {
 			s.More++
@@ -237,7 +237,7 @@ func countLineTests(r *judge.Report, s *Statistics) error {
 		if err != nil {
 			return err
 		}
-		g, _ := groups.Get(LineCount{From: v.From, To: v.To, Status: v.Status})
+		g, _ := groups.GetOrAdd(LineCount{From: v.From, To: v.To, Status: v.Status})
 		if g == nil {
 			s.More++
 			continue
@@ -271,9 +271,9 @@ type Groups[T comparable] struct {
 	limit uint64
 }
 
-// Get returns the row for key and its position, adding it if needed. The row is nil if the limit is
-// reached.
-func (g *Groups[T]) Get(key T) (*T, uint64) {
+// GetOrAdd returns the row for key and its position, adding a copy of key as a new row if needed.
+// The row is nil if the limit is reached.
+func (g *Groups[T]) GetOrAdd(key T) (row *T, position uint64) {
 	if n, ok := g.at[key]; ok {
 		return g.list[n], n
 	}
