@@ -30,7 +30,7 @@ func (s *session) writeInExportFormat(ctx context.Context, v *desk.ShowView, st 
 		fmt.Fprintf(s.err, "hotline: %s retracted this in %s: import this version to end the detection\n",
 			v.Item.From, r.ID.Short())
 	}
-	for _, text := range indicators.Untyped(slices.Concat(report.Indicators, report.Networks)) {
+	for _, text := range indicators.WithUnrecognisedType(slices.Concat(report.Indicators, report.Networks)) {
 		fmt.Fprintf(s.err, "hotline: tools will see only text, and detect nothing, for %q\n", text)
 	}
 	for _, text := range report.Withheld() {

@@ -76,7 +76,7 @@ func (a *app) newOfficerInToken(dir, name, place string, alg keys.Algorithm, exi
 	defer clear(pin)
 	var key keys.Signer
 	if existing {
-		key, err = ceremony.AdoptInToken(place, pin)
+		key, err = ceremony.OpenExistingTokenKey(place, pin)
 	} else if key, err = ceremony.CreateInToken(place, alg, pin); errors.Is(err, token.ErrExists) {
 		err = fmt.Errorf("%w, or use this key with --existing", err)
 	}

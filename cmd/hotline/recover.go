@@ -127,7 +127,7 @@ func (s *session) reportLostEntries(ctx context.Context, p *prompter, r *recover
 	own, c := s.Directory(), s.Convention()
 	loss := r.String()
 	if own.Generation > r.Generation {
-		loss = r.Loss(own.Closed.Size)
+		loss = r.DescribeLostEntries(own.Closed.Size)
 	}
 	text := fmt.Sprintf("%s lost the disks of all its nodes: %s. Generation %d is in force, and knows none of the earlier "+
 		"cases. Please send again what we have not acknowledged, or still have to answer, and do so outside our old cases.",

@@ -34,8 +34,8 @@ func newKeyDestroyCmd(a *app) *cobra.Command {
 			return nil, newUsageError("%q is no number of a directory: write it like 1", args[0])
 		}
 		if *finish {
-			return c.FinishDestruction(number)
+			return c.DeleteSealingKeyCopies(number)
 		}
-		return c.DestroyKey(number)
+		return c.OrderSealingKeyDestroyed(number)
 	})
 }

@@ -25,7 +25,7 @@ func printPeerNetworkCounts(out io.Writer, cfg *config.Config, parties []hotline
 		return err
 	}
 	peers := slices.DeleteFunc(slices.Clone(parties), func(p hotline.Party) bool { return p == self })
-	for _, line := range append(lists.Report(peers), lists.Warnings(territory)...) {
+	for _, line := range append(lists.DescribeNetworkLists(peers), lists.Warnings(territory)...) {
 		fmt.Fprintln(out, line)
 	}
 	return nil

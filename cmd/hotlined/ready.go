@@ -55,10 +55,10 @@ func fetchReadiness(ctx context.Context, path string) (*ready.Report, error) {
 	}
 	f := ready.NotRunning.Finding(fmt.Sprintf("%s cannot be asked: %v", cfg.Node, err))
 	f.About = []string{cfg.Node}
-	if r, _ := recovery.In(cfg.Data); r.Unfinished() {
-		// The error of recovery.In is ignored: the node reports an unreadable record when it
-		// starts.
-		f = ready.Recovering.Finding(r.State())
+	if r, _ := recovery.ReadFromDataDir(cfg.Data); r.Unfinished() {
+		// The error of recovery.ReadFromDataDir is ignored: the node reports an unreadable record
+		// when it starts.
+		f = ready.Recovering.Finding(r.DescribeProgress())
 	}
 	return &ready.Report{Party: hotline.Party(cfg.Party), Node: cfg.Node, Findings: []ready.Finding{f}}, nil
 }

@@ -102,7 +102,7 @@ func newRecoverCmd(path *string) *cobra.Command {
 }
 
 func (j *recoverJob) acceptDefaultLadder(out io.Writer) error {
-	r, err := recovery.In(j.cfg.Data)
+	r, err := recovery.ReadFromDataDir(j.cfg.Data)
 	switch {
 	case err != nil:
 		return err
@@ -116,7 +116,7 @@ func (j *recoverJob) acceptDefaultLadder(out io.Writer) error {
 func (j *recoverJob) run(ctx context.Context, progress io.Writer) (*recoverResult, error) {
 	r := &recoverResult{Stage: recovery.Opened}
 	var err error
-	if r.Record, err = recovery.In(j.cfg.Data); err != nil {
+	if r.Record, err = recovery.ReadFromDataDir(j.cfg.Data); err != nil {
 		return nil, err
 	}
 	running := askRunningNode(ctx, j.cfg.Data, http.MethodGet, "/ready", nil, new(ready.Report)) == nil

@@ -29,7 +29,7 @@ import (
 // stage reached and the recovery record, which is nil at stage Joining.
 func Recover(ctx context.Context, cfg *config.Config, o recovery.Order,
 	passphrase []byte) (recovery.Stage, *recovery.Record, error) {
-	record, err := recovery.In(cfg.Data)
+	record, err := recovery.ReadFromDataDir(cfg.Data)
 	if err != nil {
 		return "", nil, err
 	}
@@ -124,7 +124,7 @@ func (r *recoverer) importDocuments(paths ...string) (err error) {
 // prepareNodeToJoin prepares an empty node to join the group of the node that has already
 // recovered.
 func (r *recoverer) prepareNodeToJoin(documents []string) error {
-	if err := requireEmptyDir(r.cfg.Data); err != nil && !recovery.Joins(r.cfg.Data) {
+	if err := requireEmptyDir(r.cfg.Data); err != nil && !recovery.IsMarkedToJoin(r.cfg.Data) {
 		return err
 	}
 	if err := r.importDocuments(documents...); err != nil {
@@ -199,9 +199,9 @@ func (r *recoverer) initFromBackup(dir string, documents []string) error {
 		return err
 	}
 	m := b.manifest
-	if r.record != nil && m.Generation == r.record.Generation && m.Size < r.record.Kept() {
+	if r.record != nil && m.Generation == r.record.Generation && m.Size < r.record.EntriesInBackup() {
 		return fmt.Errorf("%s holds %d entries, but this recovery began with a backup of %d: leave out --from",
-			dir, m.Size, r.record.Kept())
+			dir, m.Size, r.record.EntriesInBackup())
 	}
 	s, err := ledger.RestoreState(b.state)
 	if err != nil {

@@ -45,10 +45,10 @@ func Open(home string, now time.Time) (*Deck, error) {
 // card. Without args it returns all cards.
 func (d *Deck) Pick(args []string) ([]Card, error) {
 	if len(args) == 0 {
-		cards := []Card{d.textDutyCard()}
+		cards := []Card{d.plainTextDutyCard()}
 		for _, p := range d.Docs.Parties() {
 			if c := d.conventionInForce(); p != d.Self && c.Member(p) != nil && !c.Observes(p) && !c.Advises(p) {
-				cards = append(cards, d.textOutageCard(p))
+				cards = append(cards, d.plainTextOutageCard(p))
 			}
 		}
 		return cards, nil
@@ -56,7 +56,7 @@ func (d *Deck) Pick(args []string) ([]Card, error) {
 	p := hotline.Party(args[0])
 	switch {
 	case args[0] == "duty":
-		return []Card{d.textDutyCard()}, nil
+		return []Card{d.plainTextDutyCard()}, nil
 	case p == d.Self || d.Docs.Directory(p) == nil || d.conventionInForce().Member(p) == nil:
 		return nil, officer.Refuse(hotline.CodeNotFound, "see hotline documents",
 			"%q is neither duty nor another party of the convention", args[0])
@@ -64,7 +64,7 @@ func (d *Deck) Pick(args []string) ([]Card, error) {
 		return nil, officer.Refuse(hotline.CodeObserver, "nothing is sent to it",
 			"%s only observes: there is nothing to do without a line to it", p)
 	}
-	return []Card{d.textOutageCard(p)}, nil
+	return []Card{d.plainTextOutageCard(p)}, nil
 }
 
 // conventionInForce returns the version of the convention that is in force when the cards are

@@ -65,7 +65,7 @@ func TestOutageCardNamesWhomToCall(t *testing.T) {
 		Contact{Party: "XA", Office: "technician", Number: "+00 0 0001", Tried: at(199)},
 		Contact{Party: "XB", Office: "director", Number: "+00 0 0101", Hours: "07 to 19 UTC", Tried: at(3)},
 		Contact{Party: "XB", Office: "embassy", Number: "+00 0 0102", Tried: time.Time{}})
-	text := strings.Join(d.textOutageCard("XB").Lines, "\n")
+	text := strings.Join(d.plainTextOutageCard("XB").Lines, "\n")
 	want := `   [ ] duty desk: +00 0 0100
    [ ] director: +00 0 0101, 07 to 19 UTC
        LAST TRIED 2026-01-04: try it today.
@@ -79,7 +79,7 @@ func TestOutageCardNamesWhomToCall(t *testing.T) {
 	if !strings.Contains(text, want) || !strings.HasSuffix(text, "   [ ] technician: +00 0 0001") {
 		t.Errorf("the card is\n%s", text)
 	}
-	if text := strings.Join(deckOf(t).textOutageCard("XB").Lines, "\n"); !strings.Contains(text, "NO NUMBER of XB is in contacts.toml") {
+	if text := strings.Join(deckOf(t).plainTextOutageCard("XB").Lines, "\n"); !strings.Contains(text, "NO NUMBER of XB is in contacts.toml") {
 		t.Errorf("without numbers the card is\n%s", text)
 	}
 }

@@ -16,7 +16,7 @@ func (d *Deck) headerLines(title string) []string {
 			d.conventionInForce().Version), ""}
 }
 
-func (d *Deck) textDutyCard() Card {
+func (d *Deck) plainTextDutyCard() Card {
 	title := fmt.Sprintf("DUTY CARD of %s: it rings", d.Self)
 	t := d.terms()
 	lines := append(d.headerLines(title),
@@ -58,7 +58,7 @@ func (d *Deck) textDutyCard() Card {
 	return Card{Title: title, Lines: append(lines, d.phoneNumberLines(d.Self)...)}
 }
 
-func (d *Deck) textOutageCard(p hotline.Party) Card {
+func (d *Deck) plainTextOutageCard(p hotline.Party) Card {
 	title := fmt.Sprintf("OUTAGE CARD of %s for %s: the line is dead", d.Self, p)
 	lines := append(d.headerLines(title),
 		"1. WHAT IS DEAD? Ours: call our own house below. Theirs, or the way between: 2.",
@@ -148,8 +148,8 @@ func (d *Deck) staleNumberWarning(c Contact) string {
 	return ""
 }
 
-// speakers lists the officers who may speak for a party in one role.
-type speakers struct {
+// officersInRole lists the officers who may speak for a party in one role.
+type officersInRole struct {
 	role  hotline.Role
 	names []string
 	more  int // number of officers omitted from the list of names
@@ -159,9 +159,9 @@ type speakers struct {
 // directory allows.
 const maxNames = 6
 
-// authorisedOfficers returns the officers authorised to speak for a party, by role, from its
+// officersSpeakingFor returns the officers authorised to speak for a party, by role, from its
 // verified directory. An officer who has only one seat is labelled with it.
-func (d *Deck) authorisedOfficers(p hotline.Party, word func(hotline.Seats) string) (list []speakers) {
+func (d *Deck) officersSpeakingFor(p hotline.Party, seatLabel func(hotline.Seats) string) (list []officersInRole) {
 	directory := d.Docs.Directory(p)
 	for _, role := range []hotline.Role{hotline.Liaison, hotline.Releaser, hotline.Authority} {
 		var names []string
@@ -170,13 +170,13 @@ func (d *Deck) authorisedOfficers(p hotline.Party, word func(hotline.Seats) stri
 			if o.Has(role) && o.InForce(d.Now) {
 				name := o.Name
 				if o.Seat != 0 {
-					name += " (" + word(o.Seat) + ")"
+					name += " (" + seatLabel(o.Seat) + ")"
 				}
 				names = append(names, name)
 			}
 		}
 		if n := min(len(names), maxNames); n > 0 {
-			list = append(list, speakers{role, names[:n], len(names) - n})
+			list = append(list, officersInRole{role, names[:n], len(names) - n})
 		}
 	}
 	return list
@@ -187,7 +187,7 @@ func (d *Deck) officerLines(p hotline.Party) []string {
 	directory := d.Docs.Directory(p)
 	list := []string{fmt.Sprintf("   Who may speak for %s, by its directory %d (contacts confirmed %s):",
 		p, directory.Number, view.Clock(directory.Confirmed))}
-	for _, v := range d.authorisedOfficers(p, hotline.Seats.String) {
+	for _, v := range d.officersSpeakingFor(p, hotline.Seats.String) {
 		if v.more > 0 {
 			v.names = append(v.names, fmt.Sprintf("and %d more", v.more))
 		}
@@ -196,17 +196,17 @@ func (d *Deck) officerLines(p hotline.Party) []string {
 	return list
 }
 
-// wrapLine wraps a line at spaces to the width of a card. in is the indentation of continuation
-// lines.
-func wrapLine(line, in string) []string {
+// wrapLine wraps a line at spaces to the width of a card. indent is the indentation of
+// continuation lines.
+func wrapLine(line, indent string) []string {
 	var list []string
 	for view.Width(line) > cardWidth {
 		at := strings.LastIndexByte(view.Cut(line, cardWidth), ' ')
-		if at <= len(in) {
+		if at <= len(indent) {
 			break // The line has no space at which it could be broken.
 		}
 		list = append(list, line[:at])
-		line = in + line[at+1:]
+		line = indent + line[at+1:]
 	}
 	return append(list, line)
 }

@@ -136,7 +136,7 @@ func (d *Deck) printedOutageCard(b *codebook.Book, p hotline.Party) *printedCard
 		People: []partyContacts{d.contactsOf(b, p), d.contactsOf(b, d.Self)},
 	}
 	seat := func(seat hotline.Seats) string { return b.Word(codebook.Seats, seat.String()) }
-	for _, v := range d.authorisedOfficers(p, seat) {
+	for _, v := range d.officersSpeakingFor(p, seat) {
 		if v.more > 0 {
 			v.names = append(v.names, fmt.Sprintf("+%d", v.more))
 		}

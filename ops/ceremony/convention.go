@@ -226,7 +226,7 @@ func (d *ConventionDraft) Check() error {
 		if len(s.Signature) == 0 {
 			continue
 		}
-		if _, err := d.signWithOneKey(storedSigner{s}); err != nil {
+		if _, err := d.signWithOneKey(fixedSignatureSigner{s}); err != nil {
 			return err
 		}
 	}
@@ -245,7 +245,7 @@ func (d *ConventionDraft) Finish(before *hotline.SignedConvention) (*hotline.Sig
 		if len(s.Signature) == 0 {
 			return nil, hotline.Refuse(hotline.CodeMissingAuthor, "the signature of %s is missing", s.Party)
 		}
-		signers[i] = storedSigner{s}
+		signers[i] = fixedSignatureSigner{s}
 	}
 	h, err := d.statementHeader()
 	if err != nil {
@@ -290,12 +290,12 @@ func InspectConvention(raw []byte) (d *ConventionDraft, strangers int, err error
 	return d, strangers, nil
 }
 
-// storedSigner is a keys.Signer that returns a signature made earlier.
-type storedSigner struct{ ConventionSigner }
+// fixedSignatureSigner is a keys.Signer that returns a signature made earlier.
+type fixedSignatureSigner struct{ ConventionSigner }
 
-func (g storedSigner) Public() keys.Public { return g.Root }
+func (g fixedSignatureSigner) Public() keys.Public { return g.Root }
 
-func (g storedSigner) Sign(msg []byte) ([]byte, error) {
+func (g fixedSignatureSigner) Sign(msg []byte) ([]byte, error) {
 	if err := g.Root.Verify(msg, g.Signature); err != nil {
 		return nil, hotline.Refuse(hotline.CodeBadSignature,
 			"the signature of %s does not fit: the draft was changed after %s signed it", g.Party, g.Party)

@@ -69,17 +69,17 @@ const officerTerm = 5 * 365 * 24 * time.Hour
 
 // LoadPage reads a Page from strict TOML. Relative paths in it are resolved against the file's
 // directory.
-func LoadPage(path string) (*Page, error) {
-	text, err := ReadFile(path, MaxPage)
+func LoadPage(partyFilePath string) (*Page, error) {
+	text, err := ReadFile(partyFilePath, MaxPage)
 	if err != nil {
 		return nil, err
 	}
 	p := new(Page)
 	if _, err := strict.Read(text, MaxPage, p); err != nil {
-		return nil, hotline.Refuse(hotline.CodeDocument, "%s: %v", path, err)
+		return nil, hotline.Refuse(hotline.CodeDocument, "%s: %v", partyFilePath, err)
 	}
 	p.Party = strict.Party(p.Party)
-	base := filepath.Dir(path)
+	base := filepath.Dir(partyFilePath)
 	p.Group = strict.Path(base, p.Group)
 	for i := range p.Nodes {
 		p.Nodes[i] = strict.Path(base, p.Nodes[i])
@@ -91,7 +91,7 @@ func LoadPage(path string) (*Page, error) {
 }
 
 // SetConfirmed sets Confirmed from a text for ParseTime. An empty text changes nothing.
-func (p *Page) SetConfirmed(text string) error { return setOptionalTime(&p.Confirmed, text) }
+func (p *Page) SetConfirmed(timeText string) error { return setOptionalTime(&p.Confirmed, timeText) }
 
 // setOptionalTime sets target from a text for ParseTime, unless the text is empty.
 func setOptionalTime(target *time.Time, text string) error {
@@ -106,7 +106,9 @@ func setOptionalTime(target *time.Time, text string) error {
 }
 
 // SetUTCOffset sets UTCOffset from a text such as "2h" or "-5h30m".
-func (p *Page) SetUTCOffset(text string) error { return p.UTCOffset.UnmarshalText([]byte(text)) }
+func (p *Page) SetUTCOffset(durationText string) error {
+	return p.UTCOffset.UnmarshalText([]byte(durationText))
+}
 
 // parseClosedLogHead parses SIZE:ROOT into d.Closed. An empty text changes nothing.
 func parseClosedLogHead(d *hotline.Directory, text string) error {
@@ -124,9 +126,9 @@ func parseClosedLogHead(d *hotline.Directory, text string) error {
 	return nil
 }
 
-// parsePrefixHashes parses the salted hashes of network prefixes into d.Prefixes.
-func parsePrefixHashes(d *hotline.Directory, texts []string) error {
-	for _, text := range texts {
+// parseNetworkHashes parses the salted hashes of network prefixes into d.Prefixes.
+func parseNetworkHashes(d *hotline.Directory, hexHashes []string) error {
+	for _, text := range hexHashes {
 		id, err := ParseID(text)
 		if err != nil {
 			return err
@@ -136,23 +138,24 @@ func parsePrefixHashes(d *hotline.Directory, texts []string) error {
 	return nil
 }
 
-// DraftDirectory builds the directory that p describes: it loads the public key files, sorts the
-// entries and checks every rule that a single directory can break. now is the default issue time
-// and the default start of officers' validity.
-func DraftDirectory(p *Page, now hotline.Time) (*hotline.Directory, error) {
-	d := &hotline.Directory{Party: hotline.Party(p.Party), Number: p.Number, Generation: max(p.Generation, 1),
-		Issued: cmp.Or(fromStdTime(p.Issued), now), UTCOffset: int64(p.UTCOffset), Confirmed: fromStdTime(p.Confirmed)}
-	if err := parseClosedLogHead(d, p.Closed); err != nil {
+// DraftDirectory builds the directory that partyFile describes: it loads the public key files,
+// sorts the entries and checks every rule that a single directory can break. now is the default
+// issue time and the default start of officers' validity.
+func DraftDirectory(partyFile *Page, now hotline.Time) (*hotline.Directory, error) {
+	d := &hotline.Directory{Party: hotline.Party(partyFile.Party), Number: partyFile.Number,
+		Generation: max(partyFile.Generation, 1), Issued: cmp.Or(fromStdTime(partyFile.Issued), now),
+		UTCOffset: int64(partyFile.UTCOffset), Confirmed: fromStdTime(partyFile.Confirmed)}
+	if err := parseClosedLogHead(d, partyFile.Closed); err != nil {
 		return nil, err
 	}
-	if p.Post != "" {
-		d.Post, d.Generation = p.Post, p.Generation
+	if partyFile.Post != "" {
+		d.Post, d.Generation = partyFile.Post, partyFile.Generation
 	}
 	proved := possessionByKey{}
-	if err := proved.loadGroupKeys(d, p.Group); err != nil {
+	if err := proved.loadGroupKeys(d, partyFile.Group); err != nil {
 		return nil, err
 	}
-	for _, file := range p.Nodes {
+	for _, file := range partyFile.Nodes {
 		k, err := LoadPublicKey(file, keys.PurposeTLS)
 		if err != nil {
 			return nil, err
@@ -160,7 +163,7 @@ func DraftDirectory(p *Page, now hotline.Time) (*hotline.Directory, error) {
 		proved[k.Signing] = k.Possession
 		d.Nodes = append(d.Nodes, hotline.Node{Name: k.Name, Addr: k.Address, Key: k.Signing})
 	}
-	for _, o := range p.Officers {
+	for _, o := range partyFile.Officers {
 		officer, proof, err := o.loadOfficer(now)
 		if err != nil {
 			return nil, err
@@ -168,7 +171,7 @@ func DraftDirectory(p *Page, now hotline.Time) (*hotline.Directory, error) {
 		proved[officer.Key] = proof
 		d.Officers = append(d.Officers, officer)
 	}
-	if err := parsePrefixHashes(d, p.Prefixes); err != nil {
+	if err := parseNetworkHashes(d, partyFile.Prefixes); err != nil {
 		return nil, err
 	}
 	slices.SortFunc(d.Nodes, func(a, b hotline.Node) int { return cmp.Compare(a.Name, b.Name) })
@@ -298,7 +301,7 @@ func parseRoles(officer string, names []string) ([]hotline.Role, error) {
 // Warning describes a problem that does not prevent signing d, with a hint on fixing it, or returns
 // "". A seat without a liaison is only a warning, because the stolen key of the only liaison must
 // be revocable at once (SPEC §6.15 rule 9).
-func Warning(d *hotline.Directory) string {
+func Warning(d *hotline.Directory) (vacantSeatWarning string) {
 	seats := d.VacantSeats(d.Issued)
 	switch seats {
 	case 0:
@@ -402,7 +405,9 @@ func EncodeDirectory(d *hotline.Directory) ([]byte, error) {
 
 // DirectoryContent returns the text of EncodeDirectory for readers: without the instructions at its
 // head and without the proofs.
-func DirectoryContent(d *hotline.Directory) ([]byte, error) { return encodeDirectory("", d, nil) }
+func DirectoryContent(d *hotline.Directory) (readableTOML []byte, err error) {
+	return encodeDirectory("", d, nil)
+}
 
 // InspectDirectory returns a signed directory without verification, for people to read.
 func InspectDirectory(raw []byte) (*hotline.Directory, error) {
@@ -519,7 +524,7 @@ func ParseDirectoryDraft(text []byte) (*hotline.Directory, error) {
 		}
 		d.Officers = append(d.Officers, officer)
 	}
-	if err := parsePrefixHashes(d, t.Prefixes); err != nil {
+	if err := parseNetworkHashes(d, t.Prefixes); err != nil {
 		return nil, err
 	}
 	proved.appendProofsToDirectory(d)

@@ -425,7 +425,7 @@ func (d *Documents) Of(p hotline.Party) []*hotline.SignedDirectory {
 }
 
 // Newest returns the number of the newest directory of p, 0 for none.
-func (d *Documents) Newest(p hotline.Party) uint64 {
+func (d *Documents) Newest(p hotline.Party) (directoryNumber uint64) {
 	if d.unread != nil {
 		if list := d.unread.files[p]; len(list) > 0 {
 			return list[len(list)-1].Number

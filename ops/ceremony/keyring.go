@@ -169,10 +169,10 @@ func (r *Keyring) Key(purpose string, id keys.ID) (keys.Key, error) {
 	return f.open()
 }
 
-// IDs returns the IDs of all keys with a purpose. If fresh is set, it first scans for new key
+// IDs returns the IDs of all keys with a purpose. If rescan is set, it first scans for new key
 // files.
-func (r *Keyring) IDs(purpose string, fresh bool) (ids []keys.ID) {
-	if fresh {
+func (r *Keyring) IDs(purpose string, rescan bool) (ids []keys.ID) {
+	if rescan {
 		r.scanForNewKeys()
 	}
 	r.mu.Lock()
@@ -271,7 +271,7 @@ func (r *Keyring) Add(from *Keyring, want func(purpose string, id keys.ID) bool)
 
 // copyKeyFrom copies one key from another keyring and returns the new file, or "" if r already has
 // the key.
-func (r *Keyring) copyKeyFrom(from *Keyring, purpose string, id keys.ID) (string, error) {
+func (r *Keyring) copyKeyFrom(from *Keyring, purpose string, id keys.ID) (newKeyPath string, err error) {
 	for _, held := range r.cachedKeyFiles(purpose, id) {
 		// Skip the slow trial decryption for a file that we already have byte for byte.
 		same := func(k *keyFile) bool { return bytes.Equal(k.data, held.data) }

@@ -66,13 +66,13 @@ var defaultAmend = hotline.Share{Num: 2, Den: 3}
 
 // Begin sets the time from which the version is valid, if the proposal names none: version 1 begins
 // now, an amendment after hotline.AmendmentLead, and no sooner than the version before.
-func (p *Proposal) Begin(before *hotline.SignedConvention, now hotline.Time) {
+func (p *Proposal) Begin(previousVersion *hotline.SignedConvention, now hotline.Time) {
 	switch {
 	case p.ValidFrom != 0:
-	case before == nil:
+	case previousVersion == nil:
 		p.ValidFrom = now
 	default:
-		p.ValidFrom = max(now+hotline.Time(hotline.AmendmentLead.Milliseconds()), before.ValidFrom)
+		p.ValidFrom = max(now+hotline.Time(hotline.AmendmentLead.Milliseconds()), previousVersion.ValidFrom)
 	}
 }
 

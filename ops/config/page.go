@@ -64,9 +64,9 @@ func checkNamedTOMLTables[T any](sort string, most int, list []T, check func(*T)
 	return ""
 }
 
-// check returns the first error in the channel's settings, or "". hasOfficers says whether any
-// officer has an address on the channel.
-func (p *Page) check(hasOfficers bool) string {
+// check returns the first error in the channel's settings, or "". hasOfficerAddresses says whether
+// any officer has an address on the channel.
+func (p *Page) check(hasOfficerAddresses bool) (problem string) {
 	switch {
 	case !pageName.MatchString(p.Name):
 		return fmt.Sprintf("name: %q is no name of a channel: write 2 to 32 lower-case letters, digits and hyphens, beginning with a letter", p.Name)
@@ -94,13 +94,13 @@ func (p *Page) check(hasOfficers bool) string {
 		return fmt.Sprintf("facility: %d is no facility of syslog: write 1 to %d, %d is log alert",
 			p.Facility, MaxFacility, DefaultFacility)
 	case p.Kind == "http":
-		return cmp.Or(p.checkURL(), p.checkHTTP(hasOfficers))
+		return cmp.Or(p.checkURL(), p.checkHTTP(hasOfficerAddresses))
 	case p.Secret == "" && slices.Contains(keys, "secret"):
 		return "secret: missing: a webhook is signed, name file:PATH or credential:NAME"
 	case p.Kind == "alertmanager" && strings.ContainsRune(p.URL, '?'):
 		return "url: of alertmanager ends with its path: /api/v2/alerts is put behind it"
 	case slices.Contains(keys, "to"):
-		return cmp.Or(p.checkRecipientCount(hasOfficers), p.checkMail(), p.checkServerAndTLS(tls...))
+		return cmp.Or(p.checkRecipientCount(hasOfficerAddresses), p.checkMail(), p.checkServerAndTLS(tls...))
 	case slices.Contains(keys, "server"):
 		return p.checkServerAndTLS(tls...)
 	case slices.Contains(keys, "url"):
@@ -129,8 +129,8 @@ func isFileOrCredentialRef(s string) bool {
 	return (kind == "file" && rest != "") || (kind == "credential" && rest != "" && !strings.ContainsAny(rest, `/\`) && rest != "." && rest != "..")
 }
 
-func (p *Page) checkRecipientCount(hasOfficers bool) string {
-	if len(p.To) == 0 && !hasOfficers || len(p.To) > MaxPageTo {
+func (p *Page) checkRecipientCount(hasOfficerAddresses bool) string {
+	if len(p.To) == 0 && !hasOfficerAddresses || len(p.To) > MaxPageTo {
 		return fmt.Sprintf("to: %d addresses: write 1 to %d, or give each [[officer]] an address on this channel",
 			len(p.To), MaxPageTo)
 	}
@@ -142,7 +142,7 @@ func (p *Page) requestTemplate() (*request.Template, error) {
 		request.Template{Method: p.Method, URL: p.URL, Headers: p.Headers, Body: p.Body, Expect: p.Expect})
 }
 
-func (p *Page) checkHTTP(hasOfficers bool) string {
+func (p *Page) checkHTTP(hasOfficerAddresses bool) string {
 	t, err := p.requestTemplate()
 	if err != nil {
 		return err.Error()
@@ -164,7 +164,7 @@ func (p *Page) checkHTTP(hasOfficers bool) string {
 			return fmt.Sprintf("to: address %d: %v", i+1, err)
 		}
 	}
-	return p.checkRecipientCount(hasOfficers || !t.Uses("address"))
+	return p.checkRecipientCount(hasOfficerAddresses || !t.Uses("address"))
 }
 
 func (p *Page) checkMail() string {
@@ -240,13 +240,13 @@ func (p *Page) checkArgv() string {
 	return ""
 }
 
-// Settle validates a page channel that is configured outside a node's configuration file, and
-// resolves its relative paths against the directory base.
-func (p *Page) Settle(base string) error {
+// ValidateAndResolvePaths validates a page channel that is configured outside a node's
+// configuration file, and resolves its relative paths against baseDir.
+func (p *Page) ValidateAndResolvePaths(baseDir string) error {
 	if fault := p.check(false); fault != "" {
 		return errors.New(fault)
 	}
-	p.resolvePaths(base)
+	p.resolvePaths(baseDir)
 	return nil
 }
 

@@ -64,7 +64,7 @@ func (s *Sensor) Options() (sensor.Options, error) {
 	return o, o.Settle()
 }
 
-func (s *Sensor) check() string {
+func (s *Sensor) check() (problem string) {
 	switch {
 	case !pageName.MatchString(s.Name):
 		return fmt.Sprintf("name: %q is no name of a sensor: write 2 to 32 lower-case letters, digits and hyphens, beginning with a letter", s.Name)
@@ -82,12 +82,12 @@ func (s *Sensor) check() string {
 	return ""
 }
 
-func checkSensors(c *Config) string {
+func checkSensors(c *Config) (problem string) {
 	return checkNamedTOMLTables("sensor", MaxSensors, c.Sensors,
 		func(s *Sensor) (name, fault string) { return s.Name, s.check() })
 }
 
-func checkPrefixes(c *Config) string {
+func checkTerritoryPrefixes(c *Config) (problem string) {
 	if _, err := sensor.NewPrefixes(c.Territory.Prefixes); err != nil {
 		return err.Error()
 	}

@@ -279,7 +279,7 @@ func (s *Script) Announce() string {
 		strings.TrimSpace(s.Scenario) + "\n\n" + announced + hex.EncodeToString(s.Digest[:])
 }
 
-// Announces reports whether text is the announcement of this script.
-func (s *Script) Announces(text string) bool {
-	return strings.HasSuffix(text, "\n"+announced+hex.EncodeToString(s.Digest[:]))
+// Announces reports whether statementText is the announcement of this script.
+func (s *Script) Announces(statementText string) (isAnnouncement bool) {
+	return strings.HasSuffix(statementText, "\n"+announced+hex.EncodeToString(s.Digest[:]))
 }

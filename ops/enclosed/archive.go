@@ -26,7 +26,7 @@ const zipMagic = "PK\x03\x04"
 
 // scanArchive searches b for envelopes if it is an archive or another binary container, and reports
 // whether it is one.
-func (s *envelopeFinder) scanArchive(b []byte, at partPath) bool {
+func (s *envelopeFinder) scanArchive(b []byte, at partPath) (isArchive bool) {
 	has := func(offset int, magic string) bool {
 		return len(b) >= offset && bytes.HasPrefix(b[offset:], []byte(magic))
 	}
@@ -58,7 +58,7 @@ func (s *envelopeFinder) scanArchive(b []byte, at partPath) bool {
 // scanUnsupportedArchive reports an archive that cannot be opened, and scans its raw bytes. Such
 // formats mostly store an envelope uncompressed, so this may still rescue an urgent one, though it
 // cannot be sure to find all.
-func (s *envelopeFinder) scanUnsupportedArchive(b []byte, at partPath) bool {
+func (s *envelopeFinder) scanUnsupportedArchive(b []byte, at partPath) (isUnsupportedArchive bool) {
 	for _, format := range unsupported {
 		if bytes.HasPrefix(b, []byte(format.magic)) {
 			s.addFault(at, "hotline cannot open %s archives: unpack it, and read its files", format.name)

@@ -31,7 +31,7 @@ const (
 //
 // The CMS libraries for Go parse BER recursively and without a depth limit, so one mail could
 // overflow the stack of a node. Finding the content takes only a flat pass.
-func (s *envelopeFinder) scanCMS(b []byte, at partPath) bool {
+func (s *envelopeFinder) scanCMS(b []byte, at partPath) (isCMS bool) {
 	outer, _, rest := nextBERElement(b)
 	tag, oid, rest := nextBERElement(rest)
 	if outer != tagSequence || tag != tagOID {

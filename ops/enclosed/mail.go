@@ -21,7 +21,7 @@ const maxHeader = 1 << 20 // size limit of a mail header, in bytes
 var mboxStart = regexp.MustCompile(`\AFrom [^\n]*\n[!-9;-~]+:`)
 
 // scanMail searches b for envelopes if it is a mail or an mbox file, and reports whether it is one.
-func (s *envelopeFinder) scanMail(b []byte, at partPath) bool {
+func (s *envelopeFinder) scanMail(b []byte, at partPath) (isMail bool) {
 	b = trimBOMAndNewlines(b)
 	if mboxStart.Match(b) {
 		s.scanMbox(b, at)
@@ -132,7 +132,7 @@ func (s *envelopeFinder) scanMultipart(body []byte, boundary string, at partPath
 }
 
 // describeMail names a mail by its sender and subject, and the files attached to it.
-func describeMail(raw []byte, others []string) string {
+func describeMail(raw []byte, attachmentNames []string) (senderAndSubject string) {
 	if raw = trimBOMAndNewlines(raw); mboxStart.Match(raw) {
 		_, raw, _ = bytes.Cut(raw, []byte("\n"))
 	}
@@ -143,8 +143,8 @@ func describeMail(raw []byte, others []string) string {
 	from, _ := h.Text("From") // the sender stays undecoded if the charset is unknown
 	subject, _ := h.Text("Subject")
 	text := fmt.Sprintf("the mail from %.80q, %.80q", from, subject)
-	if len(others) > 0 {
-		text += ", but " + strings.Join(others[:min(len(others), 4)], ", ")
+	if len(attachmentNames) > 0 {
+		text += ", but " + strings.Join(attachmentNames[:min(len(attachmentNames), 4)], ", ")
 	}
 	return text
 }

@@ -67,14 +67,14 @@ func MergeCase(id string, reports []Report, modified time.Time) (*FeedEvent, err
 var precedenceWords = []string{"routine", "priority", "immediate", "flash"}
 
 // mergeLabels combines the labels of a case's reports. It uses the reports that are not retracted
-// if inForce is set, and the retracted ones otherwise.
-func mergeLabels(reports []Report, inForce bool) (labels []string) {
+// if fromUnretracted is set, and the retracted ones otherwise.
+func mergeLabels(reports []Report, fromUnretracted bool) (labels []string) {
 	var names []string
 	byName, highest := map[string][]string{}, -1
 	for _, ofFirstParty := range []bool{false, true} {
 		for i := range reports {
 			r := &reports[i]
-			if r.Retracted.IsZero() != inForce || (r.Party == reports[0].Party) != ofFirstParty {
+			if r.Retracted.IsZero() != fromUnretracted || (r.Party == reports[0].Party) != ofFirstParty {
 				continue
 			}
 			highest = max(highest, slices.Index(precedenceWords, r.valueOfLabel("precedence")))

@@ -59,7 +59,7 @@ func (p *Paste) Read(text string) error {
 	for i := start; i < len(lines); i++ {
 		var wrong *PasteError
 		switch line := lines[i]; {
-		case !strings.ContainsFunc(line, isContentRune), strings.HasPrefix(strings.TrimSpace(line), "#"):
+		case !strings.ContainsFunc(line, isNotTableFiller), strings.HasPrefix(strings.TrimSpace(line), "#"):
 		case table != nil:
 			wrong = p.readRecord(table, line)
 		default:
@@ -78,9 +78,9 @@ func (p *Paste) Read(text string) error {
 var invisible = strings.NewReplacer("\u200b", "", "\u200e", "", "\u200f", "", "\u2060", "", "\u2066", "",
 	"\u2067", "", "\u2068", "", "\u2069", "", "\ufeff", "", "\u00ad", "")
 
-// isContentRune is false for the spaces and punctuation that make up an empty table row or a
+// isNotTableFiller is false for the spaces and punctuation that make up an empty table row or a
 // horizontal rule.
-func isContentRune(r rune) bool { return !strings.ContainsRune(" \t,;|\"-+=:\x1a", r) }
+func isNotTableFiller(r rune) bool { return !strings.ContainsRune(" \t,;|\"-+=:\x1a", r) }
 
 var (
 	forward   = regexp.MustCompile(`[-=–—]*>+|[→⇒⟶➔➜]|(?i)\bto\b`)

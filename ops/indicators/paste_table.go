@@ -81,7 +81,7 @@ type table struct {
 
 // findTable returns the table whose header comes before the first address of a text, and the
 // index of the line after the header. Lines above the header are titles.
-func findTable(lines []string) (*table, int) {
+func findTable(lines []string) (found *table, firstRowIndex int) {
 	for i, line := range lines {
 		if ReplaceAddresses(line, "", func(netip.Addr) bool { return true }) != line {
 			break

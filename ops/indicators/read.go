@@ -202,13 +202,13 @@ func firstValidTime(texts ...looseString) time.Time {
 	return time.Time{}
 }
 
-// collectListElements calls take on every element of a JSON list and reports whether take accepted
+// collectListElements calls accept on every element of a JSON list and reports whether it accepted
 // any. If so, each rejected element is recorded as a problem.
-func (c *recordCollector) collectListElements(list []json.RawMessage, what string,
-	take func(json.RawMessage) bool) bool {
+func (c *recordCollector) collectListElements(list []json.RawMessage, elementNameForError string,
+	accept func(json.RawMessage) bool) (anyAccepted bool) {
 	var refused []int
 	for i, raw := range list {
-		if !take(raw) {
+		if !accept(raw) {
 			refused = append(refused, i)
 		}
 	}
@@ -216,7 +216,8 @@ func (c *recordCollector) collectListElements(list []json.RawMessage, what strin
 		return false
 	}
 	for _, i := range refused {
-		c.addProblem("element %d of a list is no %s%s", i+1, what, mentionedAddressesSuffix(string(list[i])))
+		c.addProblem("element %d of a list is no %s%s", i+1, elementNameForError,
+			mentionedAddressesSuffix(string(list[i])))
 	}
 	return true
 }

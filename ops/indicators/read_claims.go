@@ -61,8 +61,8 @@ type endpoint struct {
 	void     string // the reason to ignore this endpoint, if any
 }
 
-// provenance is the metadata that a part of a report inherits from the parts that contain it.
-type provenance struct {
+// reportMetadata is what a part of a report inherits from the parts that contain it.
+type reportMetadata struct {
 	report         string // identifies the report within the file
 	title, author  string
 	tlp            hotline.TLP
@@ -74,14 +74,14 @@ type provenance struct {
 }
 
 // setSeenTime sets the time of the activity, unless at is zero.
-func (o *provenance) setSeenTime(at time.Time) {
+func (o *reportMetadata) setSeenTime(at time.Time) {
 	if !at.IsZero() {
 		o.at, o.seen = at, true
 	}
 }
 
 // setEditedTime sets the time of the last edit, unless a time of the activity is known.
-func (o *provenance) setEditedTime(at time.Time) {
+func (o *reportMetadata) setEditedTime(at time.Time) {
 	if !at.IsZero() && !o.seen {
 		o.at = at
 	}
@@ -89,7 +89,7 @@ func (o *provenance) setEditedTime(at time.Time) {
 
 // trafficRecord holds addresses that belong together: each source goes with each target.
 type trafficRecord struct {
-	provenance
+	reportMetadata
 	ends       []endpoint
 	ports      []uint16
 	sourcePort uint16
@@ -242,7 +242,7 @@ func (c *recordCollector) classifyRecordAddresses(k *trafficRecord) {
 		}
 	}
 	for _, e := range sources {
-		c.addFindingsForSource(k, e, to)
+		c.addFindingPerTarget(k, e, to)
 	}
 	for _, e := range alone {
 		switch {
@@ -251,15 +251,15 @@ func (c *recordCollector) classifyRecordAddresses(k *trafficRecord) {
 		case e.unmarked:
 			c.skipAddress(k, e, whyUnmarked)
 		default:
-			c.addFindingsForSource(&trafficRecord{provenance: k.provenance}, e, nil)
+			c.addFindingPerTarget(&trafficRecord{reportMetadata: k.reportMetadata}, e, nil)
 		}
 	}
 }
 
-// addFindingsForSource adds the findings of one source.
-func (c *recordCollector) addFindingsForSource(k *trafficRecord, from endpoint, targets []endpoint) {
-	if !from.net.IsSingleIP() {
-		c.skipAddress(k, from, whyNetwork)
+// addFindingPerTarget adds a Finding for each target and port of one source.
+func (c *recordCollector) addFindingPerTarget(k *trafficRecord, source endpoint, targets []endpoint) {
+	if !source.net.IsSingleIP() {
+		c.skipAddress(k, source, whyNetwork)
 		return
 	}
 	ports := k.ports
@@ -274,11 +274,11 @@ func (c *recordCollector) addFindingsForSource(k *trafficRecord, from endpoint, 
 	}
 	for _, to := range targets {
 		f := Finding{
-			At: k.at, Seen: k.seen, Until: k.until, From: from.net.Addr(), FromPort: from.port, Traffic: k.traffic,
+			At: k.at, Seen: k.seen, Until: k.until, From: source.net.Addr(), FromPort: source.port, Traffic: k.traffic,
 			Protocol: cmp.Or(k.protocol, "UNKNOWN"), Title: k.title, Author: k.author,
-			Label: formatTLP(stricterTLP(c.labels[from.net], to.tlp)), UnknownMarking: k.unknownMarking,
+			Label: formatTLP(stricterTLP(c.labels[source.net], to.tlp)), UnknownMarking: k.unknownMarking,
 		}
-		if to.net != from.net {
+		if to.net != source.net {
 			f.To = to.net.Addr()
 		}
 		if f.To.IsValid() {

@@ -90,7 +90,7 @@ func (p *mispPart) reasonToIgnore() string {
 
 // mispGroup is an object with its attributes, or an attribute that belongs to no object.
 type mispGroup struct {
-	provenance
+	reportMetadata
 	// event is the enclosing MISP event, or nil unless the file holds the whole event.
 	event      *mispPart
 	object     *mispPart // the enclosing MISP object; nil for a standalone attribute
@@ -132,9 +132,9 @@ func (r *mispReader) collectFromJSON(raw json.RawMessage, depth int) bool {
 	case p.Type != "" && p.Value != "" && !strings.HasSuffix(p.Type.lower(), "-addr"):
 		// The part is a MISP attribute. STIX addresses also have a type and a value, but their
 		// types end in "-addr".
-		r.addAttribute(r.provenanceOf(p), nil, p)
+		r.addAttribute(r.inheritedMetadata(p), nil, p)
 	case p.Name != "" && p.Info == "" && p.Attributes != nil:
-		r.addObject(r.provenanceOf(p), nil, p)
+		r.addObject(r.inheritedMetadata(p), nil, p)
 	case p.Events != nil:
 		return r.collectFromJSONList(p.Events, depth) || len(p.Events) == 0
 	case p.Attributes == nil && p.Objects == nil:
@@ -153,7 +153,7 @@ func (r *mispReader) collectFromJSON(raw json.RawMessage, depth int) bool {
 
 // collectFromJSONList stores the MISP data among the elements of a JSON list, and reports whether
 // there was any. If so, it records the other elements as problems.
-func (r *mispReader) collectFromJSONList(list []json.RawMessage, depth int) bool {
+func (r *mispReader) collectFromJSONList(list []json.RawMessage, depth int) (foundMISPData bool) {
 	return r.collectListElements(list, "MISP event, object or attribute", func(raw json.RawMessage) bool {
 		return r.collectFromJSON(raw, depth+1)
 	})
@@ -171,8 +171,8 @@ func (c *recordCollector) decodeMISPParts(what string, list []json.RawMessage) (
 	return parts
 }
 
-func eventProvenance(e *mispPart) provenance {
-	return provenance{
+func eventMetadata(e *mispPart) reportMetadata {
+	return reportMetadata{
 		report: fmt.Sprintf("%.200s", cmp.Or(e.UUID, e.ID, e.Info)),
 		title:  string(e.Info), author: string(e.Author),
 		tlp: strictestTLP(append(e.tags(), string(e.Info))...), void: e.reasonToIgnore(),
@@ -180,19 +180,19 @@ func eventProvenance(e *mispPart) provenance {
 	}
 }
 
-// provenanceOf returns the provenance of an object or attribute that a search found.
-func (r *mispReader) provenanceOf(p *mispPart) provenance {
+// inheritedMetadata returns the metadata of an object or attribute that a search found.
+func (r *mispReader) inheritedMetadata(p *mispPart) reportMetadata {
 	for _, e := range r.decodeMISPParts("an event", p.Events) {
-		return eventProvenance(e)
+		return eventMetadata(e)
 	}
-	return provenance{report: string(p.EventID)}
+	return reportMetadata{report: string(p.EventID)}
 }
 
 func (r *mispReader) addEvent(e *mispPart) {
 	if at := firstValidTime(e.Timestamp); e.UUID != "" && at.After(r.newest[e.UUID]) {
 		r.newest[e.UUID] = at
 	}
-	o := eventProvenance(e)
+	o := eventMetadata(e)
 	proposals := e.Proposals
 	for _, a := range r.decodeMISPParts("an attribute", e.Attributes) {
 		r.addAttribute(o, e, a)
@@ -207,7 +207,7 @@ func (r *mispReader) addEvent(e *mispPart) {
 	}
 }
 
-func (r *mispReader) addObject(o provenance, event, p *mispPart) {
+func (r *mispReader) addObject(o reportMetadata, event, p *mispPart) {
 	r.groups = append(r.groups, &mispGroup{o, event, p, r.decodeMISPParts("an attribute", p.Attributes)})
 	for _, ref := range p.References {
 		if slices.Contains(harms, ref.Type.lower()) {
@@ -220,8 +220,8 @@ func (r *mispReader) addObject(o provenance, event, p *mispPart) {
 
 // addAttribute adds an attribute outside an object. A search lists the attributes of an object one
 // by one; they are put together again, or the target of a connection would look like an attacker.
-func (r *mispReader) addAttribute(o provenance, event, a *mispPart) {
-	g := &mispGroup{provenance: o, event: event}
+func (r *mispReader) addAttribute(o reportMetadata, event, a *mispPart) {
+	g := &mispGroup{reportMetadata: o, event: event}
 	if a.ObjectID != "" && a.ObjectID != "0" && o.void != whyProposed {
 		key := [2]looseString{looseString(o.report), a.ObjectID}
 		if known := r.found[key]; known != nil && known.event == event {
@@ -250,7 +250,7 @@ func (r *mispReader) buildTrafficRecords() {
 
 // toTrafficRecord interprets the attributes of a group by their relations.
 func (g *mispGroup) toTrafficRecord(c *recordCollector, victims map[looseString]bool) trafficRecord {
-	k, object := trafficRecord{provenance: g.provenance}, cmp.Or(g.object, new(mispPart))
+	k, object := trafficRecord{reportMetadata: g.reportMetadata}, cmp.Or(g.object, new(mispPart))
 	k.tlp, k.void = stricterTLP(k.tlp, strictestTLP(append(object.tags(), string(object.Comment))...)),
 		cmp.Or(k.void, object.reasonToIgnore())
 	k.setEditedTime(firstValidTime(object.Timestamp))

@@ -11,9 +11,9 @@ import (
 
 // addIndicator adds a traffic record for each way in which the pattern of an indicator can match.
 func (r *stixReader) addIndicator(o *inputObject) {
-	from, text := r.provenanceOf(o, 0), string(o.Pattern)
+	from, text := r.inheritedMetadata(o, 0), string(o.Pattern)
 	if language := o.PatternType.lower(); language != "" && language != "stix" {
-		r.addTrafficRecord(trafficRecord{provenance: from, ends: addressesInText(text)})
+		r.addTrafficRecord(trafficRecord{reportMetadata: from, ends: addressesInText(text)})
 		return
 	}
 	tree, err := stixpattern.Parse(text)
@@ -165,8 +165,8 @@ func (x *patternExpander) crossProduct(left, right []conjunction) (all []conjunc
 	return all, nil
 }
 
-func (r *stixReader) recordFromConjunction(t conjunction, from provenance) trafficRecord {
-	k := trafficRecord{provenance: from}
+func (r *stixReader) recordFromConjunction(t conjunction, from reportMetadata) trafficRecord {
+	k := trafficRecord{reportMetadata: from}
 	roles := map[property]role{propertyAddress: roleListed, propertyHost: roleListed,
 		propertySource: roleSource, propertyDestination: roleDestination}
 	if t.hasProperty(propertyDestination) && !t.hasProperty(propertySource) {

@@ -77,7 +77,7 @@ type inputObject struct {
 	tlp     hotline.TLP
 	unknown bool // a marking of the object or of a parent is not defined
 	parents []*inputObject
-	origin  *provenance
+	origin  *reportMetadata
 }
 
 // knownMarkings are the definitions that producers refer to without including them: TLP 1.0 as STIX
@@ -209,7 +209,7 @@ func (r *stixReader) buildTrafficRecords() {
 		case "network-traffic":
 			r.addTraffic(o)
 		case "ipv4-addr", "ipv6-addr", "domain-name", "url", "hostname", "x-opencti-hostname":
-			k := trafficRecord{provenance: r.provenanceOf(o, 0), weak: true,
+			k := trafficRecord{reportMetadata: r.inheritedMetadata(o, 0), weak: true,
 				ends: []endpoint{r.endpointOfObservable(o, roleListed)}}
 			k.ends[0].unmarked = o.lacksIDSFlag(false)
 			r.addTrafficRecord(k)
@@ -220,7 +220,7 @@ func (r *stixReader) buildTrafficRecords() {
 			r.Other++
 		}
 		if o.mentioned != nil {
-			r.addTrafficRecord(trafficRecord{provenance: r.provenanceOf(o, 0), ends: o.mentioned})
+			r.addTrafficRecord(trafficRecord{reportMetadata: r.inheritedMetadata(o, 0), ends: o.mentioned})
 		}
 	}
 }
@@ -334,16 +334,16 @@ func (r *stixReader) findVictims() {
 	}
 }
 
-// provenanceOf returns what an object says about itself, completed from the objects that contain
-// it.
-func (r *stixReader) provenanceOf(o *inputObject, depth int) provenance {
+// inheritedMetadata returns what an object says about itself, completed from the objects that
+// contain it.
+func (r *stixReader) inheritedMetadata(o *inputObject, depth int) reportMetadata {
 	if o.origin != nil {
 		return *o.origin
 	}
-	from := provenance{at: r.edited}
+	from := reportMetadata{at: r.edited}
 	o.origin = &from // setting the origin first breaks any cycle of references
 	for i := 0; i < len(o.parents) && depth < maxNesting; i++ {
-		parent := r.provenanceOf(o.parents[i], depth+1)
+		parent := r.inheritedMetadata(o.parents[i], depth+1)
 		// An indicator has its own life cycle; an observable shares that of its container.
 		if o.Type == "indicator" && parent.void != whyExercise {
 			parent.void = ""
@@ -381,12 +381,12 @@ func (r *stixReader) provenanceOf(o *inputObject, depth int) provenance {
 // lacksIDSFlag reports whether the observable comes from a MISP attribute without the to_ids flag.
 // MISP's converter writes those as observed data, and flagged ones as indicators. Traffic between
 // two hosts counts as flagged unless a label says otherwise.
-func (o *inputObject) lacksIDSFlag(traffic bool) bool {
+func (o *inputObject) lacksIDSFlag(isTrafficBetweenHosts bool) bool {
 	marked := func(p *inputObject) bool {
 		if flag, ok := p.misp["to_ids"]; ok {
 			return flag == "true"
 		}
-		return p.misp["type"] == "" && (traffic || p.misp["name"] == "")
+		return p.misp["type"] == "" && (isTrafficBetweenHosts || p.misp["name"] == "")
 	}
 	observed := false
 	for _, p := range o.parents {
@@ -414,7 +414,7 @@ func (r *stixReader) endpointOfObservable(o *inputObject, part role) endpoint {
 }
 
 func (r *stixReader) addTraffic(o *inputObject) {
-	k := trafficRecord{provenance: r.provenanceOf(o, 0), traffic: true}
+	k := trafficRecord{reportMetadata: r.inheritedMetadata(o, 0), traffic: true}
 	k.addPort(string(o.Port))
 	k.sourcePort = parsePortOrZero(string(o.SourcePort))
 	for _, p := range o.Protocols {
@@ -437,7 +437,7 @@ func (r *stixReader) addTraffic(o *inputObject) {
 
 // addWrappedMISP reads a MISP object or attribute inside STIX. The converter omits a false to_ids.
 func (r *stixReader) addWrappedMISP(o *inputObject) {
-	g := mispGroup{provenance: r.provenanceOf(o, 0), object: &mispPart{Name: cmp.Or(o.MISPName, o.Name)}}
+	g := mispGroup{reportMetadata: r.inheritedMetadata(o, 0), object: &mispPart{Name: cmp.Or(o.MISPName, o.Name)}}
 	g.attributes = r.decodeMISPParts("an attribute", slices.Concat(o.MISPAttributes, o.Attributes))
 	if value := cmp.Or(o.MISPValue, o.Value); value != "" {
 		g.attributes = append(g.attributes, &mispPart{

@@ -219,8 +219,8 @@ func parseObservable(v, label string, defanged bool) (observable, bool) {
 const domainType = "domain-name"
 
 // parseHost returns an address or a domain in canonical form with its STIX type, or "". A name that
-// could be a file name is rejected unless isHost is set.
-func parseHost(v string, isHost bool) (host, kind string) {
+// could be a file name is rejected unless allowFileLikeName is set.
+func parseHost(v string, allowFileLikeName bool) (host, stixType string) {
 	v, rooted := strings.CutSuffix(v, ".")
 	if a, err := netip.ParseAddr(strings.Trim(v, "[]")); err == nil && a.Zone() == "" {
 		return a.Unmap().String(), stixAddressType(a.Unmap())
@@ -234,7 +234,7 @@ func parseHost(v string, isHost bool) (host, kind string) {
 		return "", ""
 	}
 	suffix, _ := publicsuffix.PublicSuffix(host)
-	if slices.Contains(ambiguousTLDs, suffix) && !isHost && !rooted && !strings.HasPrefix(host, "www.") {
+	if slices.Contains(ambiguousTLDs, suffix) && !allowFileLikeName && !rooted && !strings.HasPrefix(host, "www.") {
 		return "", ""
 	}
 	return host, domainType
@@ -314,8 +314,9 @@ func stixAddressType(a netip.Addr) string {
 	return "ipv6-addr"
 }
 
-// Untyped returns the indicators that an export holds as plain text, which no tool detects.
-func Untyped(indicators []string) []string {
+// WithUnrecognisedType returns the indicators that an export holds as plain text, which no tool
+// detects.
+func WithUnrecognisedType(indicators []string) []string {
 	return slices.DeleteFunc(slices.Clone(indicators), func(text string) bool {
 		return parseObservables(text)[0].pattern != ""
 	})

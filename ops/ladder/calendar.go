@@ -98,8 +98,9 @@ func (c *rotaCalendar) officerMask(names []string) (bits uint64) {
 // toUTCMinute converts a local time of day to UTC minutes. Around a daylight saving change a local
 // time may be skipped or repeated. Within the calendar's range such a time is refused, since two
 // officers would disagree about when the watch changes.
-func (c *rotaCalendar) toUTCMinute(path string, day time.Time, minute int, told map[string]bool) int64 {
-	wall := day.Add(time.Duration(minute) * time.Minute)
+func (c *rotaCalendar) toUTCMinute(keyPath string, day time.Time, minuteOfDay int,
+	reportedKeyPaths map[string]bool) int64 {
+	wall := day.Add(time.Duration(minuteOfDay) * time.Minute)
 	var found []int64
 	for _, near := range []time.Duration{-26 * time.Hour, 26 * time.Hour} {
 		// Try the zone's offsets of a day earlier and a day later, which differ around a daylight
@@ -117,16 +118,16 @@ func (c *rotaCalendar) toUTCMinute(path string, day time.Time, minute int, told 
 	// change.
 	_, offset := wall.Add(-26 * time.Hour).In(c.zone).Zone()
 	t := wall.Add(-time.Duration(offset)*time.Second).Unix() / 60
-	if minute%(24*60) == 0 {
+	if minuteOfDay%(24*60) == 0 {
 		return t
 	}
-	if t >= c.from && t <= c.until && !told[path] {
-		told[path] = true
+	if t >= c.from && t <= c.until && !reportedKeyPaths[keyPath] {
+		reportedKeyPaths[keyPath] = true
 		what := "does not exist"
 		if len(found) > 1 {
 			what = "comes twice"
 		}
-		c.r.Fault(path, "%s %s in %s, where the clocks are changed: let the watch change at another hour",
+		c.r.Fault(keyPath, "%s %s in %s, where the clocks are changed: let the watch change at another hour",
 			wall.Format("2006-01-02 15:04"), what, c.x.Zone)
 	}
 	return t
@@ -160,10 +161,10 @@ func (c *rotaCalendar) checkCoverage(slots []slot) bool {
 	return true
 }
 
-func (c *rotaCalendar) reportOnCallGap(before int, slots []slot, from, until int64) {
+func (c *rotaCalendar) reportOnCallGap(previousSlotIndex int, slots []slot, from, until int64) {
 	path := c.path
-	if before >= 0 {
-		path = fmt.Sprintf("%s.shift[%d]", c.path, slots[before].shift)
+	if previousSlotIndex >= 0 {
+		path = fmt.Sprintf("%s.shift[%d]", c.path, slots[previousSlotIndex].shift)
 	}
 	c.r.Fault(path, "rota %s: no officer is on call from %s to %s", c.x.Name, c.formatMinute(from),
 		c.formatMinute(until))

@@ -27,9 +27,9 @@ var (
 // weekdays lists the day names that a shift in a ladder file may use.
 var weekdays = []string{"mon", "tue", "wed", "thu", "fri", "sat", "sun"}
 
-// checkTablesSeparately validates each table of the file on its own, before the ladder is
+// checkEachTOMLTable validates each table of the file on its own, before the ladder is
 // assembled.
-func (r *ladderReader) checkTablesSeparately() {
+func (r *ladderReader) checkEachTOMLTable() {
 	r.checkChannels()
 	r.checkOfficers()
 	r.checkRotaPeriod()

@@ -39,7 +39,7 @@ func Compile(text []byte, in Setting) (*hotline.Ladder, error) {
 		return nil, r.Err() // officers cannot be checked without the party's code
 	}
 	r.markEndedSubstitutions(in.Now)
-	r.checkTablesSeparately()
+	r.checkEachTOMLTable()
 	l := &hotline.Ladder{Number: r.Number}
 	l.Owing = r.parseRungs("owing", r.Owing, r.Term.Owing, Owing())
 	l.Receiving = r.parseRungs("receiving", r.Receiving, r.Term.Receiving, Receiving())
@@ -142,8 +142,8 @@ func (r *ladderReader) checkAgainstDirectory(l *hotline.Ladder, in Setting) {
 
 // checkFirstRungAuthorised records an error if at any time no officer on the first rung has the
 // role and seat for the duty: the page would wake only people who may not act.
-func (r *ladderReader) checkFirstRungAuthorised(l *hotline.Ladder, d *hotline.Directory, side string, rung hotline.Rung,
-	kind hotline.Kind, seat hotline.Seats, verb string) {
+func (r *ladderReader) checkFirstRungAuthorised(l *hotline.Ladder, d *hotline.Directory, rungListKey string,
+	rung hotline.Rung, kind hotline.Kind, seat hotline.Seats, actionForError string) {
 	roles := kind.Rules().Authors[0]
 	able := func(t hotline.Time) bool {
 		return slices.ContainsFunc(l.OnCall(rung.Targets, t), func(name string) bool {
@@ -162,7 +162,8 @@ func (r *ladderReader) checkFirstRungAuthorised(l *hotline.Ladder, d *hotline.Di
 			if seat != 0 {
 				needs += " in " + seat.InWords()
 			}
-			r.Fault(side+"[0].targets", "%s rung 1: no officer on it may %s%s: that needs %s", side, verb, when, needs)
+			r.Fault(rungListKey+"[0].targets", "%s rung 1: no officer on it may %s%s: that needs %s",
+				rungListKey, actionForError, when, needs)
 			return
 		}
 	}
@@ -171,7 +172,7 @@ func (r *ladderReader) checkFirstRungAuthorised(l *hotline.Ladder, d *hotline.Di
 // checkRungsAddOfficers records an error if a rung up to the deadline pages nobody new. Two cases
 // are allowed: after the deadline a rung may page the same officers another way, and during a
 // handover, when both shifts are on call, there may be nobody left to add.
-func (r *ladderReader) checkRungsAddOfficers(l *hotline.Ladder, side string, rungs []hotline.Rung) {
+func (r *ladderReader) checkRungsAddOfficers(l *hotline.Ladder, rungListKey string, rungs []hotline.Rung) {
 	var handover time.Duration
 	for _, x := range r.Rotas {
 		d, _ := parseDuration(x.Overlap) // the overlap was validated earlier
@@ -190,9 +191,9 @@ func (r *ladderReader) checkRungsAddOfficers(l *hotline.Ladder, side string, run
 				since = t
 			}
 			if same(t) && (len(r.Rotas) == 0 || times[j+1]-since > hotline.Time(handover.Milliseconds())) {
-				r.Fault(fmt.Sprintf("%s[%d].targets", side, i),
+				r.Fault(fmt.Sprintf("%s[%d].targets", rungListKey, i),
 					"%s rung %d: %s wakes only officers of the rung before: name a further officer%s",
-					side, i+1, rungMessageSubject(l, since), r.rungRemovalHint(side, rungs, i))
+					rungListKey, i+1, rungErrorPrefix(l, since), r.rungRemovalHint(rungListKey, rungs, i))
 				break
 			}
 		}
@@ -201,7 +202,7 @@ func (r *ladderReader) checkRungsAddOfficers(l *hotline.Ladder, side string, run
 
 // rungRemovalHint says how to correct rung i, which adds nobody, without a further officer, or
 // returns "". The first rung and the one at the deadline cannot be removed.
-func (r *ladderReader) rungRemovalHint(side string, rungs []hotline.Rung, i int) string {
+func (r *ladderReader) rungRemovalHint(rungListKey string, rungs []hotline.Rung, i int) string {
 	if rungs[i].Permille == hotline.Deadline {
 		i--
 	}
@@ -210,15 +211,15 @@ func (r *ladderReader) rungRemovalHint(side string, rungs []hotline.Rung, i int)
 		return ""
 	case i == 0:
 		return ", or take one of them off rung 1"
-	case r.Has(fmt.Sprintf("%s[%d].delay", side, i)):
+	case r.Has(fmt.Sprintf("%s[%d].delay", rungListKey, i)):
 		return fmt.Sprintf(", or remove rung %d and add its delay to the next", i+1)
 	}
 	return fmt.Sprintf(", or remove rung %d", i+1)
 }
 
-// rungMessageSubject returns the opening words of an error message, with the time if the ladder has
+// rungErrorPrefix returns the opening words of an error message, with the time if the ladder has
 // rotas.
-func rungMessageSubject(l *hotline.Ladder, t hotline.Time) string {
+func rungErrorPrefix(l *hotline.Ladder, t hotline.Time) string {
 	if len(l.Rotas) == 0 {
 		return "it"
 	}

@@ -42,7 +42,7 @@ func (t substitutionTime) inZone(zone *time.Location) time.Time {
 		t.at.Nanosecond(), zone)
 }
 
-func (r *ladderReader) checkSubstitution(x *rotaFile, path string, c *coverFile) {
+func (r *ladderReader) checkSubstitution(x *rotaFile, path string, c *substitutionFile) {
 	if c.over {
 		return
 	}
@@ -63,9 +63,9 @@ func (r *ladderReader) checkSubstitution(x *rotaFile, path string, c *coverFile)
 	}
 }
 
-// cover is a temporary substitution of one officer by another, with its times in minutes.
-type cover struct {
-	*coverFile
+// substitution is a temporary replacement of one officer by another, with its times in minutes.
+type substitution struct {
+	*substitutionFile
 	path          string
 	from, until   int64
 	used, faulted bool
@@ -74,23 +74,23 @@ type cover struct {
 // applySubstitutions returns the slots with all substitutions applied. Concurrent ones apply
 // together, so their order in the file does not matter.
 func (c *rotaCalendar) applySubstitutions(slots []slot) (out []slot) {
-	covers := c.unexpiredSubstitutions()
+	substitutions := c.unexpiredSubstitutions()
 	for _, s := range slots {
 		cuts := []int64{s.from, s.until}
-		for _, x := range covers {
+		for _, x := range substitutions {
 			cuts = append(cuts, min(max(x.from, s.from), s.until), min(max(x.until, s.from), s.until))
 		}
 		slices.Sort(cuts)
 		cuts = slices.Compact(cuts)
 		for i, from := range cuts[:len(cuts)-1] {
-			active := slices.DeleteFunc(slices.Clone(covers),
-				func(x *cover) bool { return from < x.from || from >= x.until })
+			active := slices.DeleteFunc(slices.Clone(substitutions),
+				func(x *substitution) bool { return from < x.from || from >= x.until })
 			part := slot{from: from, until: cuts[i+1], shift: s.shift}
 			part.people = c.officersOnCall(part, active)
 			out = append(out, part)
 		}
 	}
-	for _, x := range covers {
+	for _, x := range substitutions {
 		if !x.used {
 			c.reportSubstitutionError(x, "",
 				"the cover changes nothing: %s has no watch then in the time that is written out", x.Absent)
@@ -100,7 +100,7 @@ func (c *rotaCalendar) applySubstitutions(slots []slot) (out []slot) {
 }
 
 // unexpiredSubstitutions returns the rota's covers that are not over.
-func (c *rotaCalendar) unexpiredSubstitutions() (list []*cover) {
+func (c *rotaCalendar) unexpiredSubstitutions() (list []*substitution) {
 	told := map[string]bool{}
 	minute := func(path string, t substitutionTime) int64 {
 		if t.zoned {
@@ -111,7 +111,7 @@ func (c *rotaCalendar) unexpiredSubstitutions() (list []*cover) {
 	}
 	for j := range c.x.Covers {
 		if x, path := &c.x.Covers[j], fmt.Sprintf("%s.cover[%d]", c.path, j); !x.over {
-			list = append(list, &cover{coverFile: x, path: path, from: minute(path+".from", x.From),
+			list = append(list, &substitution{substitutionFile: x, path: path, from: minute(path+".from", x.From),
 				until: minute(path+".until", x.Until)})
 		}
 	}
@@ -119,7 +119,7 @@ func (c *rotaCalendar) unexpiredSubstitutions() (list []*cover) {
 }
 
 // reportSubstitutionError records an error about a cover, unless it already has one.
-func (c *rotaCalendar) reportSubstitutionError(x *cover, key, format string, args ...any) {
+func (c *rotaCalendar) reportSubstitutionError(x *substitution, key, format string, args ...any) {
 	if !x.faulted {
 		x.faulted = true
 		c.r.Fault(x.path+key, format, args...)
@@ -128,32 +128,32 @@ func (c *rotaCalendar) reportSubstitutionError(x *cover, key, format string, arg
 
 // officersOnCall returns who is on call in a part of a shift during which the active covers do not
 // change.
-func (c *rotaCalendar) officersOnCall(s slot, active []*cover) (people uint64) {
-	var last []*cover // for each absent officer, the cover that names the final stand-in
+func (c *rotaCalendar) officersOnCall(s slot, active []*substitution) (officerBits uint64) {
+	var last []*substitution // for each absent officer, the cover that names the final stand-in
 	for _, name := range c.x.Shifts[s.shift].Officers {
 		if x := c.lastSubstitutionInChain(name, s, active); x != nil {
 			last = append(last, x)
 		} else {
-			people |= c.officerMask([]string{name})
+			officerBits |= c.officerMask([]string{name})
 		}
 	}
 	for _, x := range last {
 		by := c.officerMask([]string{x.By})
-		if people&by != 0 {
+		if officerBits&by != 0 {
 			c.reportSubstitutionError(x, ".by", "%s is already in the shift of %s that begins on %s", x.By, x.Absent,
 				c.formatMinute(s.from))
 		}
-		people |= by
+		officerBits |= by
 	}
-	return people
+	return officerBits
 }
 
 // lastSubstitutionInChain follows the chain of covers from an officer to whoever takes the watch,
 // and returns the last cover, or nil if the officer is present. A substitute who is also absent
 // passes the watch on; one who only swaps shifts keeps it.
-func (c *rotaCalendar) lastSubstitutionInChain(name string, s slot, active []*cover) (last *cover) {
+func (c *rotaCalendar) lastSubstitutionInChain(name string, s slot, active []*substitution) (last *substitution) {
 	for range len(active) + 1 {
-		var next *cover
+		var next *substitution
 		for _, x := range active {
 			if x.Absent != name {
 				continue
@@ -181,13 +181,13 @@ func (c *rotaCalendar) lastSubstitutionInChain(name string, s slot, active []*co
 
 // isInSubstitutionCycle reports whether an officer has shifts, and the active covers lead back to
 // that officer.
-func (c *rotaCalendar) isInSubstitutionCycle(name string, active []*cover) bool {
+func (c *rotaCalendar) isInSubstitutionCycle(name string, active []*substitution) bool {
 	if !slices.ContainsFunc(c.x.Shifts, func(s shiftFile) bool { return slices.Contains(s.Officers, name) }) {
 		return false
 	}
 	at := name
 	for range active {
-		i := slices.IndexFunc(active, func(x *cover) bool { return x.Absent == at })
+		i := slices.IndexFunc(active, func(x *substitution) bool { return x.Absent == at })
 		if i < 0 {
 			return false
 		}

@@ -56,9 +56,9 @@ type rotaFile struct {
 	Overlap string `toml:"overlap"`
 	Weeks   int64  `toml:"weeks"` // length of the rota's cycle in weeks; defaults to 1
 	// the Monday of week 1; only for a cycle of several weeks
-	Begins toml.LocalDate `toml:"begins"`
-	Shifts []shiftFile    `toml:"shift"`
-	Covers []coverFile    `toml:"cover"`
+	Begins toml.LocalDate     `toml:"begins"`
+	Shifts []shiftFile        `toml:"shift"`
+	Covers []substitutionFile `toml:"cover"`
 }
 
 type shiftFile struct {
@@ -71,8 +71,8 @@ type shiftFile struct {
 	Officers []string `toml:"officers"`
 }
 
-// coverFile replaces one officer by another for a time.
-type coverFile struct {
+// substitutionFile replaces one officer by another for a time.
+type substitutionFile struct {
 	Absent string           `toml:"absent"`
 	By     string           `toml:"by"`
 	From   substitutionTime `toml:"from"`

@@ -102,7 +102,7 @@ func (s *rungList) parseRung(i int, before []hotline.Rung) hotline.Rung {
 			out.Permille, before[i-1].Permille)
 	}
 	s.checkTargets(i)
-	out.Repeat = s.repeatPermille(i)
+	out.Repeat = s.parseRepeatInterval(i)
 	return out
 }
 
@@ -182,23 +182,24 @@ func (s *rungList) checkTargets(i int) {
 	}
 }
 
-func (s *rungList) repeatPermille(i int) uint64 {
-	in := &s.in[i]
-	if !s.r.Has(s.fieldPath(i, "repeat")) {
+func (s *rungList) parseRepeatInterval(rungIndex int) (permilleOfTimeLimit uint64) {
+	in := &s.in[rungIndex]
+	if !s.r.Has(s.fieldPath(rungIndex, "repeat")) {
 		return 0
 	}
 	d, err := parseDuration(in.Repeat)
 	permille := math.Round(float64(d) * hotline.Deadline / float64(max(s.term, 1)))
 	switch {
 	case err != nil || in.Repeat == "":
-		s.reportError(i, "repeat", "repeat %q is no length of time, as 60s", in.Repeat)
+		s.reportError(rungIndex, "repeat", "repeat %q is no length of time, as 60s", in.Repeat)
 	case d < hotline.MinRepeatPause:
-		s.reportError(i, "repeat", "repeat %s is shorter than %s: people could not answer between", formatDuration(d),
-			hotline.MinRepeatPause)
+		s.reportError(rungIndex, "repeat", "repeat %s is shorter than %s: people could not answer between",
+			formatDuration(d), hotline.MinRepeatPause)
 	case s.term == 0:
-		s.reportMissingTimeLimit(i, "repeat")
+		s.reportMissingTimeLimit(rungIndex, "repeat")
 	case permille < hotline.MinRepeat || permille > hotline.MaxPermille:
-		s.reportError(i, "repeat", "repeat %s is not between a hundredth of the term of %s and ten times as much",
+		s.reportError(rungIndex, "repeat",
+			"repeat %s is not between a hundredth of the term of %s and ten times as much",
 			formatDuration(d), formatDuration(s.term))
 	default:
 		return uint64(permille)

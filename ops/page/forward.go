@@ -31,7 +31,7 @@ func NewForwarder(c *config.Page) (func(context.Context, *Item) error, error) {
 		return nil, err
 	}
 	f, ok := channel.(interface {
-		forward(context.Context, *Item) error
+		sendItem(context.Context, *Item) error
 	})
 	if !ok {
 		return nil, fmt.Errorf("a channel of kind %s only sends pages", c.Kind)
@@ -39,27 +39,27 @@ func NewForwarder(c *config.Page) (func(context.Context, *Item) error, error) {
 	return func(ctx context.Context, it *Item) error {
 		ctx, cancel := context.WithTimeout(ctx, c.AttemptTimeout())
 		defer cancel()
-		return f.forward(ctx, it)
+		return f.sendItem(ctx, it)
 	}, nil
 }
 
-func (w *webhook) forward(ctx context.Context, it *Item) error {
-	return w.post(ctx, it.ID, time.Now(), it.JSON)
+func (w *webhook) sendItem(ctx context.Context, item *Item) error {
+	return w.post(ctx, item.ID, time.Now(), item.JSON)
 }
 
-func (m *mailer) forward(ctx context.Context, it *Item) error {
+func (m *mailer) sendItem(ctx context.Context, item *Item) error {
 	// The default is UTF-8 in quoted-printable, which needs no extension of the server.
-	msg, err := m.newMessage(it.Subject, m.to)
+	msg, err := m.newMessage(item.Subject, m.to)
 	if err != nil {
 		return err
 	}
 	msg.SetDate()
-	msg.SetMessageIDWithValue(it.ID + "@" + m.domain)
-	if it.Thread != "" {
-		msg.SetGenHeader(mail.HeaderInReplyTo, "<"+it.Thread+"@"+m.domain+">")
-		msg.SetGenHeader(mail.HeaderReferences, "<"+it.Thread+"@"+m.domain+">")
+	msg.SetMessageIDWithValue(item.ID + "@" + m.domain)
+	if item.Thread != "" {
+		msg.SetGenHeader(mail.HeaderInReplyTo, "<"+item.Thread+"@"+m.domain+">")
+		msg.SetGenHeader(mail.HeaderReferences, "<"+item.Thread+"@"+m.domain+">")
 	}
 	msg.SetGenHeader("Auto-Submitted", "auto-generated")
-	msg.SetBodyString(mail.TypeTextPlain, it.Text)
+	msg.SetBodyString(mail.TypeTextPlain, item.Text)
 	return m.connectAndSubmit(ctx, msg)
 }

@@ -40,13 +40,13 @@ func OpenFor(list []config.Page, officers []config.Officer) (*Pager, error) {
 
 // Unseen returns a warning, with a hint, for each channel that depends on settings outside this
 // configuration.
-func Unseen(list []config.Page) []string {
+func Unseen(channels []config.Page) (externalSettingWarnings []string) {
 	var all []string
-	for i := range list {
-		if list[i].Kind == "alertmanager" {
+	for i := range channels {
+		if channels[i].Kind == "alertmanager" {
 			all = append(all, fmt.Sprintf("page channel %s: the routes of Alertmanager cannot be seen from here; by its defaults a page waits up to 5 minutes, "+
 				"and rings again after 4 hours: set the route of the runbook (Wake people), and try it with an EXERCISE",
-				list[i].Name))
+				channels[i].Name))
 		}
 	}
 	return all

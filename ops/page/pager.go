@@ -58,8 +58,8 @@ func (p *Pager) Names() []string {
 
 // Lasting reports whether the named channel keeps a page open until an Over notice, and how often
 // an open page must be resent. See Channel.
-func (p *Pager) Lasting(name string) (lasting bool, again time.Duration) {
-	if l := p.findChannel(name); l != nil {
+func (p *Pager) Lasting(channelName string) (lasting bool, again time.Duration) {
+	if l := p.findChannel(channelName); l != nil {
 		return l.channel.Lasting()
 	}
 	return false, 0
@@ -88,21 +88,21 @@ func (p *Pager) Last() []Attempt {
 
 // Deliver tries the channels in the given order until one has delivered the notice, and returns the
 // name of that channel. After a round without success it pauses and tries all channels again, up to
-// maxRounds rounds. It calls tried after each attempt.
+// maxRounds rounds. It calls onAttempt after each attempt.
 // Deliver returns "" if every round failed or ctx ended. It gives up after the first round if none
-// of the channels exists on this node and has an address for a target. Closing enough, which may be
-// nil, ends it after the current round.
-func (p *Pager) Deliver(ctx context.Context, enough <-chan struct{}, n Notice, order []string,
-	tried func(Attempt)) string {
+// of the channels exists on this node and has an address for a target. Closing stopRetrying, which
+// may be nil, ends it after the current round.
+func (p *Pager) Deliver(ctx context.Context, stopRetrying <-chan struct{}, n Notice, channelNames []string,
+	onAttempt func(Attempt)) (deliveringChannel string) {
 	wait := initialBackoff
 	for round := 1; ; round++ {
 		usable := false
-		for _, name := range order {
+		for _, name := range channelNames {
 			if ctx.Err() != nil {
 				return ""
 			}
 			a := p.Try(ctx, n, name)
-			tried(a)
+			onAttempt(a)
 			if a.Result == hotline.PageTaken {
 				return name
 			}
@@ -113,7 +113,7 @@ func (p *Pager) Deliver(ctx context.Context, enough <-chan struct{}, n Notice, o
 		}
 		select {
 		case <-time.After(wait):
-		case <-enough:
+		case <-stopRetrying:
 			return ""
 		case <-ctx.Done():
 			return ""
@@ -139,18 +139,18 @@ func (p *Pager) Try(ctx context.Context, n Notice, name string) Attempt {
 		a.Result, a.Err = hotline.PageCancelled, ctx.Err()
 		return a
 	}
-	leave := l.acquireSlot(ctx, n.Precedence == hotline.Flash)
+	releaseSlot := l.acquireSlot(ctx, n.Precedence == hotline.Flash)
 	switch {
-	case leave == nil && ctx.Err() != nil:
+	case releaseSlot == nil && ctx.Err() != nil:
 		a.Result, a.Err = hotline.PageCancelled, ctx.Err()
 		return a
-	case leave == nil:
+	case releaseSlot == nil:
 		a.Result, a.Err = hotline.PageBusy, errBusy
 	default:
 		a.At = time.Now()
 		n.At = a.At
 		n.Overdue = n.Overdue || (n.Event == Due || n.Event == Telephone) && !n.Due.IsZero() && !n.Due.After(n.At)
-		a.Err = p.send(ctx, l, &n, leave)
+		a.Err = p.send(ctx, l, &n, releaseSlot)
 		a.Result = resultFromError(ctx, a.Err)
 		a.Err = truncateError(a.Err)
 	}
@@ -165,7 +165,7 @@ func (p *Pager) Try(ctx context.Context, n Notice, name string) Attempt {
 
 // acquireSlot acquires a slot of the channel and returns the function that releases it, or nil on
 // timeout.
-func (l *channelState) acquireSlot(ctx context.Context, flash bool) (leave func()) {
+func (l *channelState) acquireSlot(ctx context.Context, flash bool) (releaseSlot func()) {
 	reserved := l.flash
 	if !flash {
 		reserved = nil // Only FLASH may use the reserved slots: select never picks a nil channel.
@@ -184,11 +184,11 @@ func (l *channelState) acquireSlot(ctx context.Context, flash bool) (leave func(
 // send hands the notice to the channel and waits for its timeout plus resultGrace, since a channel
 // may still report success if only the end of the exchange was missing. The slot is released only
 // when the channel really returns, so hung attempts cannot pile up.
-func (p *Pager) send(ctx context.Context, l *channelState, n *Notice, leave func()) error {
+func (p *Pager) send(ctx context.Context, l *channelState, n *Notice, releaseSlot func()) error {
 	ctx, cancel := context.WithTimeout(ctx, l.timeout)
 	answer := make(chan error, 1)
 	p.wg.Go(func() {
-		defer leave()
+		defer releaseSlot()
 		defer cancel()
 		answer <- l.channel.Send(ctx, n)
 	})

@@ -15,16 +15,16 @@ import (
 type Post struct{ mailer *mailer }
 
 // NewPost returns a Post for a channel of kind smtp.
-func NewPost(c *config.Page) (*Post, error) {
-	trust, err := loadCertPool(c.CA)
+func NewPost(smtpChannel *config.Page) (fileMailer *Post, err error) {
+	trust, err := loadCertPool(smtpChannel.CA)
 	if err != nil {
 		return nil, err
 	}
-	own := *c
+	own := *smtpChannel
 	own.To = nil
 	channel, err := newMailer(&own, trust)
 	if err != nil {
-		return nil, fmt.Errorf("page channel %s: %w", c.Name, err)
+		return nil, fmt.Errorf("page channel %s: %w", smtpChannel.Name, err)
 	}
 	return &Post{channel.(*mailer)}, nil
 }

@@ -24,9 +24,9 @@ func (h *Head) Older(than *Head) bool {
 	return h.Generation < than.Generation || h.Generation == than.Generation && h.Size < than.Size
 }
 
-// Fits reports whether the directory d closes the previous generation of the log without dropping
-// or contradicting h. It is true for a head of any other generation.
-func (h *Head) Fits(d *hotline.Directory) bool {
+// ConsistentWithClosing reports whether the directory d closes the previous generation of the log
+// without dropping or contradicting h. It is true for a head of any other generation.
+func (h *Head) ConsistentWithClosing(d *hotline.Directory) bool {
 	if d.Closed == nil || h.Generation != d.Generation-1 {
 		return true
 	}

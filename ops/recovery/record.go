@@ -101,31 +101,31 @@ func Read(path string) (*Record, error) {
 	return r, nil
 }
 
-// In returns the record in a data directory, or nil if there is none.
-func In(data string) (*Record, error) {
-	r, err := Read(filepath.Join(data, File))
+// ReadFromDataDir returns the record in a data directory, or nil if there is none.
+func ReadFromDataDir(dataDir string) (*Record, error) {
+	r, err := Read(filepath.Join(dataDir, File))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
 	return r, err
 }
 
-// Prepared reports whether a data directory comes from a recovery or a restore, and so must not be
-// replaced by an empty one.
-func Prepared(data string) bool {
+// IsRecoveredOrRestored reports whether a data directory comes from a recovery or a restore, and so
+// must not be replaced by an empty one.
+func IsRecoveredOrRestored(dataDir string) bool {
 	for _, name := range []string{File, RestoredFile} {
-		if _, err := os.Stat(filepath.Join(data, name)); err == nil {
+		if _, err := os.Stat(filepath.Join(dataDir, name)); err == nil {
 			return true
 		}
 	}
-	return Joins(data)
+	return IsMarkedToJoin(dataDir)
 }
 
-// Joins reports whether a data directory holds nothing but an empty "raft" directory. That tells
-// the node to wait until an existing group adds it, instead of founding a group.
-func Joins(data string) bool {
-	top, _ := os.ReadDir(data)
-	below, err := os.ReadDir(filepath.Join(data, "raft"))
+// IsMarkedToJoin reports whether a data directory holds nothing but an empty "raft" directory. That
+// tells the node to wait until an existing group adds it, instead of founding a group.
+func IsMarkedToJoin(dataDir string) bool {
+	top, _ := os.ReadDir(dataDir)
+	below, err := os.ReadDir(filepath.Join(dataDir, "raft"))
 	return err == nil && len(below) == 0 && len(top) == 1
 }
 
@@ -162,8 +162,8 @@ func (r *Record) Last() (last *Head) {
 	return last
 }
 
-// Kept returns the number of entries of the lost generation that the backup holds.
-func (r *Record) Kept() uint64 {
+// EntriesInBackup returns the number of entries of the lost generation that the backup holds.
+func (r *Record) EntriesInBackup() uint64 {
 	if r.Backup == nil || r.Backup.Generation != r.Generation {
 		return 0
 	}
@@ -180,7 +180,7 @@ func (r *Record) Superseded(d *hotline.Directory) bool {
 // Next returns the stage that follows from the record and the party's newest directory.
 func (r *Record) Next(d *hotline.Directory) Stage {
 	last := r.Last()
-	fits := !slices.ContainsFunc(r.Proven(), func(h *Head) bool { return !h.Fits(d) })
+	fits := !slices.ContainsFunc(r.Proven(), func(h *Head) bool { return !h.ConsistentWithClosing(d) })
 	switch {
 	case d.Generation > r.Generation && last != nil && fits:
 		// The root key has signed the new generation, which also confirms the absence of any party
@@ -190,25 +190,27 @@ func (r *Record) Next(d *hotline.Directory) Stage {
 		return Waiting
 	case last == nil:
 		return Opened // an empty log cannot contradict any head that a party holds
-	case d.Generation == r.Generation && last.Size == r.Kept() && fits && !r.Diverges:
+	case d.Generation == r.Generation && last.Size == r.EntriesInBackup() && fits && !r.Diverges:
 		return Resumed
 	}
 	return NeedsRoot
 }
 
-// Loss describes which entries were lost from a generation of the given size.
-func (r *Record) Loss(size uint64) string {
-	if size <= r.Kept() {
-		return fmt.Sprintf("the backup holds all %d entries of generation %d that are proven", r.Kept(), r.Generation)
+// DescribeLostEntries describes which entries were lost from a generation of the given size.
+func (r *Record) DescribeLostEntries(generationSize uint64) string {
+	if generationSize <= r.EntriesInBackup() {
+		return fmt.Sprintf("the backup holds all %d entries of generation %d that are proven",
+			r.EntriesInBackup(), r.Generation)
 	}
-	return fmt.Sprintf("entries %d to %d of generation %d are lost", r.Kept(), size-1, r.Generation)
+	return fmt.Sprintf("entries %d to %d of generation %d are lost",
+		r.EntriesInBackup(), generationSize-1, r.Generation)
 }
 
 // String summarises which entries were lost, and which parties have not answered.
 func (r *Record) String() string {
 	text := fmt.Sprintf("no entry of generation %d is proven", r.Generation)
 	if last := r.Last(); last != nil {
-		text = r.Loss(last.Size)
+		text = r.DescribeLostEntries(last.Size)
 	}
 	if r.Diverges {
 		text += ", and a party holds a head that does not match the backup"
@@ -219,8 +221,9 @@ func (r *Record) String() string {
 	return text
 }
 
-// State describes an unfinished recovery and what it waits for, as the text of a readiness finding.
-func (r *Record) State() string {
+// DescribeProgress describes an unfinished recovery and what it waits for, as the text of a
+// readiness finding.
+func (r *Record) DescribeProgress() string {
 	waits := "the root key must close the generation"
 	if len(r.Absent) > 0 {
 		waits = "it waits for them, or for the root key to confirm their absence"

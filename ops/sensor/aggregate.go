@@ -46,17 +46,17 @@ type event struct {
 
 // openHit is a hit that is still collecting events.
 type openHit struct {
-	id      groupID
-	room    *quota
-	hit     hotline.Hit
-	anchor  time.Time
-	lines   int
-	from    map[netip.Addr]struct{}
-	to      map[netip.Addr]struct{}
-	ports   map[uint16]struct{}
-	hints   map[netip.Addr]string // the country that the feed gives for each address
-	remarks remark
-	sample  trafficSample
+	id     groupID
+	room   *quota
+	hit    hotline.Hit
+	anchor time.Time
+	lines  int
+	from   map[netip.Addr]struct{}
+	to     map[netip.Addr]struct{}
+	ports  map[uint16]struct{}
+	hints  map[netip.Addr]string // the country that the feed gives for each address
+	notes  noteFlags
+	sample trafficSample
 
 	// The remaining fields are used only when tailing a feed.
 	base    [3]uint   // numbers of sources, targets and ports that were seen before a restart
@@ -127,9 +127,9 @@ func (g *aggregator) addObservation(o *observation) {
 func (e *event) addObservation(o *observation) {
 	e.lines++
 	if o.listed {
-		e.lists = appendRuleSignature(e.lists, o.signature, &e.remarks)
+		e.lists = appendRuleSignature(e.lists, o.signature, &e.notes)
 	} else {
-		e.signatures = appendRuleSignature(e.signatures, o.signature, &e.remarks)
+		e.signatures = appendRuleSignature(e.signatures, o.signature, &e.notes)
 	}
 }
 
@@ -137,26 +137,26 @@ func (e *event) addObservation(o *observation) {
 // disagree, their order does not matter: a rule that names attacker and target beats one that does
 // not, a rule about behaviour beats an address list, and an attack beats every other nature.
 func (e *event) mergeSamePacket(o *observation) {
-	e.remarks |= o.remarks &^ (remarkRoles | natureRemarks[o.nature])
+	e.notes |= o.notes &^ (noteRoles | natureNotes[o.nature])
 	switch {
-	case e.remarks&remarkOpposed != 0:
+	case e.notes&noteOpposed != 0:
 	case o.named && !e.named:
 		e.from, e.sourcePort, e.to, e.port, e.named = o.from, o.sourcePort, o.to, o.port, true
-		e.remarks &^= remarkRoles
+		e.notes &^= noteRoles
 	case o.named && (o.from != e.from || o.to != e.to):
 		e.from, e.sourcePort, e.to, e.port, e.named = e.sender, e.fromPort, e.addressee, e.destPort, false
-		e.remarks |= remarkOpposed | remarkRoles
+		e.notes |= noteOpposed | noteRoles
 	}
 	if e.listed && !o.listed {
 		e.family, e.listed = o.family, false
-		e.setNatureAndRemark(o.nature)
+		e.setNatureAndNote(o.nature)
 	} else if o.listed == e.listed && o.nature == hotline.HitAttack {
-		e.setNatureAndRemark(o.nature)
+		e.setNatureAndNote(o.nature)
 	}
 }
 
-func (e *event) setNatureAndRemark(n hotline.HitNature) {
-	e.remarks = e.remarks&^natureRemarks[e.nature] | natureRemarks[n]
+func (e *event) setNatureAndNote(n hotline.HitNature) {
+	e.notes = e.notes&^natureNotes[e.nature] | natureNotes[n]
 	e.nature = n
 }
 
@@ -253,19 +253,19 @@ func (g *aggregator) addToHit(a *openHit, e *event) {
 		signatures = e.lists
 	}
 	for _, text := range signatures {
-		h.Signatures = appendRuleSignature(h.Signatures, text, &a.remarks)
+		h.Signatures = appendRuleSignature(h.Signatures, text, &a.notes)
 	}
 	if e.flow != 0 {
 		h.Flows = appendUnique(h.Flows, e.flow, hotline.MaxHitFlows)
 	}
-	a.remarks |= e.remarks
+	a.notes |= e.notes
 	a.sample.addEvent(e)
 	h.From = a.addAddress(h.From, a.from, e.from, e.hint[0])
 	if e.to.IsValid() {
 		h.To = a.addAddress(h.To, a.to, e.to, e.hint[1])
 	}
 	if e.port != 0 && !addToBoundedSet(a.ports, e.port, a.room) {
-		a.remarks |= remarkInexact
+		a.notes |= noteInexact
 	}
 }
 
@@ -276,7 +276,7 @@ func (a *openHit) addAddress(list []string, set map[netip.Addr]struct{}, addr ne
 		return list
 	}
 	if !addToBoundedSet(set, addr, a.room) {
-		a.remarks |= remarkInexact
+		a.notes |= noteInexact
 	}
 	if len(list) >= hotline.MaxHitAddresses {
 		return list
@@ -292,7 +292,7 @@ func (a *openHit) addAddress(list []string, set map[netip.Addr]struct{}, addr ne
 
 // addToBoundedSet adds a value to a set. It returns false if the set is full or the quota is used
 // up.
-func addToBoundedSet[T comparable](set map[T]struct{}, value T, r *quota) bool {
+func addToBoundedSet[T comparable](set map[T]struct{}, value T, r *quota) (isInSet bool) {
 	if _, known := set[value]; known {
 		return true
 	}
@@ -354,7 +354,7 @@ func (g *aggregator) buildHit(a *openHit) hotline.Hit {
 		slices.Clone(h.Flows)
 	sources, targets, ports := a.distinctCounts()
 	h.FromTotal, h.ToTotal, h.PortTotal = max(sources, uint(len(h.From))), max(targets, uint(len(h.To))), ports
-	if h.Port = 0; h.PortTotal == 1 && len(a.ports) == 1 && a.remarks&remarkInexact == 0 {
+	if h.Port = 0; h.PortTotal == 1 && len(a.ports) == 1 && a.notes&noteInexact == 0 {
 		for port := range a.ports {
 			h.Port = port
 		}
@@ -364,21 +364,21 @@ func (g *aggregator) buildHit(a *openHit) hotline.Hit {
 	} else {
 		h.Hint = g.opt.Countries.countryHint(&h, a.hints)
 	}
-	for _, r := range remarkTexts {
-		if a.remarks&r.flag != 0 && len(h.Notes) < hotline.MaxHitNotes {
+	for _, r := range noteTexts {
+		if a.notes&r.flag != 0 && len(h.Notes) < hotline.MaxHitNotes {
 			h.Notes = append(h.Notes, r.text)
 		}
 	}
-	addSeverityNote(&h, a.remarks)
+	addSeverityNote(&h, a.notes)
 	addTrafficToNotes(&h, a.sample.toTraffic(&h))
 	return h
 }
 
 // appendRuleSignature appends the signature of a rule to a hit's list, unless it is there already.
-// If the list is full, it adds a remark that says so.
-func appendRuleSignature(list []string, text string, remarks *remark) []string {
+// If the list is full, it adds a note flag that says so.
+func appendRuleSignature(list []string, text string, notes *noteFlags) []string {
 	if len(list) >= hotline.MaxHitSignatures && !slices.Contains(list, text) {
-		*remarks |= remarkSignatures
+		*notes |= noteSignatures
 	}
 	return appendUnique(list, text, hotline.MaxHitSignatures)
 }

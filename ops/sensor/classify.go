@@ -13,28 +13,28 @@ const (
 	severityNote = "reported severity: "
 )
 
-// severities lists each severity's remark and word, the highest first. Suricata's severities 1 to 3
-// are indexes into this list.
+// severities lists each severity's note flag and word, the highest first. Suricata's severities 1
+// to 3 are indexes into this list.
 var severities = []struct {
-	flag remark
+	flag noteFlags
 	word string
-}{{remarkCritical, "critical"}, {remarkHigh, "high"}, {remarkMedium, "medium"}, {remarkLow, "low"}}
+}{{noteCritical, "critical"}, {noteHigh, "high"}, {noteMedium, "medium"}, {noteLow, "low"}}
 
-// severityByWord returns the remark for a severity that a feed names, or 0.
-func severityByWord(word string) remark {
+// severityFlagByName returns the note flag for a severity that a feed names, or 0.
+func severityFlagByName(name string) noteFlags {
 	for _, s := range severities {
-		if strings.EqualFold(word, s.word) {
+		if strings.EqualFold(name, s.word) {
 			return s.flag
 		}
 	}
 	return 0
 }
 
-// remarkForSeverity returns the remark for the member alert.severity. An unusable value gives none:
-// it is no reason to lose the alert.
-func remarkForSeverity(m *jsonMember) remark {
+// severityFlagFromJSON returns the note flag for the member alert.severity. An unusable value gives
+// none: it is no reason to lose the alert.
+func severityFlagFromJSON(severity *jsonMember) noteFlags {
 	var r memberReader
-	n := int(r.uintValue(m, 255))
+	n := int(r.uintValue(severity, 255))
 	if r.err != nil || n == 0 {
 		return 0
 	}
@@ -42,9 +42,9 @@ func remarkForSeverity(m *jsonMember) remark {
 }
 
 // addSeverityNote notes the highest severity among the rules of a hit, if there is room.
-func addSeverityNote(h *hotline.Hit, remarks remark) {
+func addSeverityNote(h *hotline.Hit, notes noteFlags) {
 	for _, s := range severities {
-		if remarks&s.flag != 0 && len(h.Notes) < hotline.MaxHitNotes-3 {
+		if notes&s.flag != 0 && len(h.Notes) < hotline.MaxHitNotes-3 {
 			// The last three notes are kept free for the observed traffic.
 			h.Notes = append(h.Notes, severityNote+s.word)
 			return

@@ -101,18 +101,18 @@ const maxWrappers = 2
 // parseMembers parses the members of an event, unwrapping it if a log shipper has wrapped it: AWS
 // Network Firewall in the object "event", Logstash in the string "message", Elastic in
 // "event.original", Docker in "log", journalctl in "MESSAGE".
-func (d *eveDecoder) parseMembers(raw []byte, envelopes int) error {
+func (d *eveDecoder) parseMembers(raw []byte, maxWrappers int) error {
 	if err := d.scan.read(raw, d.fields); err != nil {
 		return fmt.Errorf("not an EVE object: %w", err)
 	}
-	if k := d.line.eventType.kind; envelopes == 0 || k != 0 && k != 'n' {
+	if k := d.line.eventType.kind; maxWrappers == 0 || k != 0 && k != 'n' {
 		return nil
 	}
 	inside, err := d.unwrapShippedEvent()
 	if err != nil || inside == nil {
 		return err
 	}
-	return d.parseMembers(inside, envelopes-1)
+	return d.parseMembers(inside, maxWrappers-1)
 }
 
 // dockerPiece is the size in bytes at which Docker splits a line. Only the last piece ends in a
@@ -235,7 +235,7 @@ func (d *eveDecoder) parseAlert(o *observation) error {
 		return err
 	}
 	if action == "blocked" {
-		o.remarks |= remarkBlocked
+		o.notes |= noteBlocked
 	}
 	if !matched.counts {
 		return errNothing
@@ -247,7 +247,7 @@ func (d *eveDecoder) parseAlert(o *observation) error {
 	case matched.reflects && !o.named && o.protocol == "UDP" && d.opt.isReflectorPort(o.fromPort):
 		o.nature = hotline.HitReflector
 	}
-	o.remarks |= natureRemarks[o.nature] | remarkForSeverity(&a.severity)
+	o.notes |= natureNotes[o.nature] | severityFlagFromJSON(&a.severity)
 	return nil
 }
 
@@ -264,7 +264,7 @@ func (o *observation) setAttackerAndTarget(a *eveAlert) error {
 		return err
 	}
 	if a.source.kind != '{' || a.target.kind != '{' {
-		o.remarks |= remarkRoles
+		o.notes |= noteRoles
 		return nil
 	}
 	if o.from, err = parseAddress("alert.source.ip", from); err != nil {
@@ -307,7 +307,7 @@ func (d *eveDecoder) classifyRule(a *eveAlert, r *memberReader) rule {
 	}
 	m := rule{signature: signature, family: ruleFamily(signature, category),
 		counts:   d.opt.allowsRule(signature, category),
-		listed:   hasWordPrefix(signature, d.opt.Lists) || hasWordPrefix(category, d.opt.Lists),
+		listed:   startsWithAnyPhrase(signature, d.opt.Lists) || startsWithAnyPhrase(category, d.opt.Lists),
 		reflects: containsAnyFold(signature, "amplif", "reflect", "monlist"), called: containsAnyFold(signature, "sinkhole")}
 	if !nameless {
 		if len(d.rules) == maxCached {

@@ -143,7 +143,7 @@ func (f *Feed) saveFirstPosition(now time.Time) error {
 	if !f.saved.equal(tailState{}) {
 		return nil
 	}
-	if err := f.tail.startFresh(now); err != nil {
+	if err := f.tail.startWithoutSavedPosition(now); err != nil {
 		return err
 	}
 	err := f.saveState(now)
@@ -158,7 +158,7 @@ func (f *Feed) updateStats() {
 	f.stats.Events += uint64(r.Events)
 	f.stats.Skipped += uint64(r.Skipped)
 	f.stats.Broken += uint64(r.Broken)
-	f.stats.Gaps += uint64(f.tail.takeGapCount())
+	f.stats.Gaps += uint64(f.tail.takeLineLossCount())
 	if n := len(r.Problems); n > 0 {
 		f.stats.Problem = r.Problems[n-1].Text
 	}
@@ -228,13 +228,13 @@ func (f *Feed) Stats() Stats { return f.stats }
 // evictHits evicts hits from a full quota and reports whether a slot is now free. Among hits that
 // ring it evicts the one idle for longest. The other hits are all evicted, because a followed feed
 // only reports their number. A one-off read evicts nothing and refuses new hits.
-func (g *aggregator) evictHits(r *quota) bool {
+func (g *aggregator) evictHits(full *quota) (slotIsFree bool) {
 	if !g.follow {
 		return false
 	}
-	if r == &g.quotas[1] {
+	if full == &g.quotas[1] {
 		g.all = slices.DeleteFunc(g.all, func(a *openHit) bool {
-			if a.room != r {
+			if a.room != full {
 				return false
 			}
 			g.countExcludedHit(a)
@@ -245,7 +245,7 @@ func (g *aggregator) evictHits(r *quota) bool {
 	}
 	oldest := -1
 	for i, a := range g.all {
-		if a.room == r && (oldest < 0 || a.touched.Before(g.all[oldest].touched)) {
+		if a.room == full && (oldest < 0 || a.touched.Before(g.all[oldest].touched)) {
 			oldest = i
 		}
 	}
@@ -299,7 +299,7 @@ type savedHit struct {
 	Lines   int         `json:"lines"`
 	Totals  [3]uint     `json:"totals"`
 	Ports   []uint16    `json:"ports"` // null if there are no ports, or too many to save
-	Remarks remark      `json:"remarks"`
+	Remarks noteFlags   `json:"remarks"`
 	Hit     hotline.Hit `json:"hit"`
 	Rows    []string    `json:"rows,omitempty"`
 }
@@ -318,7 +318,7 @@ func (f *Feed) saveState(now time.Time) error {
 		sources, targets, portCount := a.distinctCounts()
 		st.Hits = append(st.Hits, savedHit{groupID: a.id, Anchor: a.anchor, Touched: a.touched, Told: a.told,
 			Dirty: a.dirty, Lines: a.lines, Totals: [3]uint{sources, targets, portCount}, Ports: ports,
-			Remarks: a.remarks, Hit: a.hit, Rows: a.sample.formatRows()})
+			Remarks: a.notes, Hit: a.hit, Rows: a.sample.formatRows()})
 	}
 	data, err := json.Marshal(&st)
 	if err != nil {
@@ -380,7 +380,7 @@ func (g *aggregator) restoreHit(s *savedHit) error {
 	a := &openHit{
 		id:     s.groupID,
 		anchor: s.Anchor, touched: s.Touched, told: s.Told, dirty: s.Dirty, lines: s.Lines, base: s.Totals,
-		remarks: s.Remarks, hit: s.Hit,
+		notes: s.Remarks, hit: s.Hit,
 		from: make(map[netip.Addr]struct{}), to: make(map[netip.Addr]struct{}), ports: make(map[uint16]struct{}),
 	}
 	a.room = g.quotaForGroup(&a.id)
@@ -400,7 +400,7 @@ func (g *aggregator) restoreHit(s *savedHit) error {
 		addToBoundedSet(a.ports, port, a.room)
 	}
 	if s.Totals[0] > uint(len(a.from)) || s.Totals[1] > uint(len(a.to)) || s.Totals[2] > uint(len(a.ports)) {
-		a.remarks |= remarkInexact
+		a.notes |= noteInexact
 	}
 	if h := g.buildHit(a); h.Source != g.source || h.Validate() != nil {
 		return fmt.Errorf("hit %.12s is not one of this feed", s.Hit.Key)

@@ -57,7 +57,7 @@ type fileTailer struct {
 	// left is set once the sensor seems to have moved on: path names another non-empty file, and
 	// the last read of the open file found nothing.
 	left  bool
-	gaps  int  // possible losses of lines since the last call of takeGapCount
+	gaps  int  // possible losses of lines since the last call of takeLineLossCount
 	alone bool // the file was matched by a glob, so rotation neither renames nor copies it
 }
 
@@ -176,9 +176,10 @@ func (t *fileTailer) newestRotatedFiles() ([]changedFile, error) {
 	return files[max(0, len(files)-maxRotatedFiles):], err
 }
 
-// startFresh opens the file for the first time, and sets the time after which rotated files count
-// as unread: just before the last change of this file, or now if the file does not exist yet.
-func (t *fileTailer) startFresh(now time.Time) error {
+// startWithoutSavedPosition opens the file for the first time, and sets the time after which
+// rotated files count as unread: just before the last change of this file, or now if the file does
+// not exist yet.
+func (t *fileTailer) startWithoutSavedPosition(now time.Time) error {
 	since := now
 	switch err := t.openFile(t.path, nil); {
 	case err == nil:
@@ -230,7 +231,7 @@ func (t *fileTailer) openFile(name string, p *Position) error {
 
 func (t *fileTailer) positions() tailState { return tailState{Position: t.position()} }
 
-func (t *fileTailer) takeGapCount() int {
+func (t *fileTailer) takeLineLossCount() int {
 	n := t.gaps
 	t.gaps = 0
 	return n
@@ -256,10 +257,10 @@ func (t *fileTailer) position() Position {
 	return p
 }
 
-// read calls take for each new line, reading about most bytes, and moves on to the next file at the
+// read calls take for each new line, reading about maxBytes, and moves on to the next file at the
 // end of a rotated one. more reports whether more lines may be ready. A missing file is not an
 // error, because the sensor may not have started yet.
-func (t *fileTailer) read(most int64, take func(line []byte, long bool)) (more bool, err error) {
+func (t *fileTailer) read(maxBytes int64, take func(line []byte, tooLong bool)) (more bool, err error) {
 	if t.file == nil {
 		if err := t.openFile(t.path, nil); errors.Is(err, fs.ErrNotExist) {
 			return false, nil
@@ -280,7 +281,7 @@ func (t *fileTailer) read(most int64, take func(line []byte, long bool)) (more b
 		t.head, t.tail = head, tail
 	}
 	began := t.at
-	for t.at-began < most {
+	for t.at-began < maxBytes {
 		n, err := t.file.ReadAt(t.buf, t.at)
 		if err != nil && !errors.Is(err, io.EOF) {
 			return false, fmt.Errorf("sensor feed: %w", err)
@@ -290,14 +291,14 @@ func (t *fileTailer) read(most int64, take func(line []byte, long bool)) (more b
 		}
 	}
 	if t.at > began {
-		return t.at-began >= most, nil
+		return t.at-began >= maxBytes, nil
 	}
 	return t.switchToNextFile(take)
 }
 
 // emitLines calls take for each complete line in b, and advances the read position past them. It
 // reports whether the position moved.
-func (t *fileTailer) emitLines(b []byte, take func([]byte, bool)) bool {
+func (t *fileTailer) emitLines(b []byte, take func(line []byte, tooLong bool)) (advanced bool) {
 	last := bytes.LastIndexByte(b, '\n')
 	if last < 0 {
 		if len(b) < len(t.buf) {
@@ -331,7 +332,7 @@ func (t *fileTailer) advancePosition(b []byte) {
 // elsewhere: the current path has content, or a newer rotated file exists. Another thread may still
 // be writing here, so it reads once more and only then takes the modification time; an older time
 // would make the finished file look unread.
-func (t *fileTailer) switchToNextFile(take func([]byte, bool)) (more bool, err error) {
+func (t *fileTailer) switchToNextFile(take func(line []byte, tooLong bool)) (more bool, err error) {
 	live, err := os.Stat(t.path)
 	if err == nil && os.SameFile(live, t.info) {
 		return false, nil

@@ -32,11 +32,11 @@ func isGlobPattern(path string) bool {
 // tailer reads the lines appended to one file (fileTailer) or to all files that match a pattern
 // (globTailer).
 type tailer interface {
-	startFresh(now time.Time) error
-	read(most int64, take func(line []byte, long bool)) (more bool, err error)
+	startWithoutSavedPosition(now time.Time) error
+	read(maxBytes int64, take func(line []byte, tooLong bool)) (more bool, err error)
 	positions() tailState
 	resume(p tailState) error
-	takeGapCount() int // number of gaps since the last call
+	takeLineLossCount() int // times that lines may have been lost since the last call
 	isOpen() bool
 	close()
 }
@@ -83,9 +83,9 @@ func newThreadFilesTailer(path string) *globTailer {
 	return p
 }
 
-// startFresh selects the files that a new feed reads: those modified within freshFor, or else the
-// newest one.
-func (p *globTailer) startFresh(now time.Time) error {
+// startWithoutSavedPosition selects the files that a new feed reads: those modified within
+// freshFor, or else the newest one.
+func (p *globTailer) startWithoutSavedPosition(now time.Time) error {
 	if !p.since.IsZero() {
 		return nil
 	}
@@ -124,7 +124,7 @@ func (p *globTailer) filesChangedSince(after time.Time) (found []changedFile, er
 
 // read calls take for each new line of every matching file, including files that have just
 // appeared. Beyond MaxFiles files it stops following the least recently modified one.
-func (p *globTailer) read(most int64, take func(line []byte, long bool)) (more bool, err error) {
+func (p *globTailer) read(maxBytes int64, take func(line []byte, tooLong bool)) (more bool, err error) {
 	found, err := p.filesChangedSince(p.since)
 	if err != nil {
 		return false, err
@@ -136,7 +136,7 @@ func (p *globTailer) read(most int64, take func(line []byte, long bool)) (more b
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(p.files)) {
-		again, failed := p.files[name].read(most/int64(len(p.files))+1, take)
+		again, failed := p.files[name].read(maxBytes/int64(len(p.files))+1, take)
 		more, err = more || again, errors.Join(err, failed)
 		if _, gone := os.Stat(name); !again && errors.Is(gone, fs.ErrNotExist) {
 			p.files[name].close() // the sensor removed the finished file
@@ -195,9 +195,9 @@ func (p *globTailer) resume(old tailState) error {
 	return nil
 }
 
-func (p *globTailer) takeGapCount() (n int) {
+func (p *globTailer) takeLineLossCount() (n int) {
 	for _, f := range p.files {
-		n += f.takeGapCount()
+		n += f.takeLineLossCount()
 	}
 	return n
 }

@@ -31,7 +31,7 @@ type groupID struct {
 	Known bool `json:"known"`
 }
 
-// groupForEvent returns the group of an event, and adds remarks about the limits of the event.
+// groupForEvent returns the group of an event, and adds note flags about the limits of the event.
 func (g *aggregator) groupForEvent(e *event) groupID {
 	id := groupID{
 		Sensor: e.sensor, Protocol: e.protocol, From: e.from, Named: e.named, Evidence: hotline.HitObserved,
@@ -58,9 +58,9 @@ func (g *aggregator) groupForEvent(e *event) groupID {
 			// different key.
 			id.Family = "listed" + e.label
 		}
-		e.remarks |= remarkListed
+		e.notes |= noteListed
 	case len(e.lists) > 0:
-		e.remarks |= remarkAlsoListed
+		e.notes |= noteAlsoListed
 	}
 	g.setDirection(e, &id)
 	g.groupByParty(e, &id)
@@ -81,16 +81,16 @@ func (g *aggregator) setDirection(e *event, id *groupID) {
 		id.Direction = hotline.HitForeign
 	}
 	if g.territory.Len() == 0 {
-		e.remarks |= remarkNoTerritory
+		e.notes |= noteNoTerritory
 	}
 	if from == sideUnknown && !isPublicAddress(e.from) {
-		e.remarks |= remarkPrivateFrom
+		e.notes |= notePrivateFrom
 	}
 	switch {
 	case !e.to.IsValid():
-		e.remarks |= remarkNobody
+		e.notes |= noteNobody
 	case to == sideUnknown && !isPublicAddress(e.to):
-		e.remarks |= remarkPrivateTo
+		e.notes |= notePrivateTo
 	}
 }
 

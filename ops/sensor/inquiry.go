@@ -89,11 +89,11 @@ func copyInquiryTraffic(h *hotline.Hit, t hotline.Traffic) {
 	addTrafficToNotes(h, t)
 }
 
-// addressesBySide holds distinct addresses or networks, split by whether they overlap the
+// addressesByTerritory holds distinct addresses or networks, split by whether they overlap the
 // territory.
-type addressesBySide struct{ own, other []string }
+type addressesByTerritory struct{ own, other []string }
 
-func (s *addressesBySide) add(text string, own bool) {
+func (s *addressesByTerritory) add(text string, own bool) {
 	list := &s.other
 	if own {
 		list = &s.own
@@ -102,8 +102,8 @@ func (s *addressesBySide) add(text string, own bool) {
 }
 
 // inquiryAddresses returns the single addresses and the wider networks of an inquiry.
-func inquiryAddresses(q *hotline.Inquiry, texts []string, t hotline.Traffic,
-	territory *Prefixes) (hosts, wide addressesBySide) {
+func inquiryAddresses(q *hotline.Inquiry, indicatorTexts []string, t hotline.Traffic,
+	territory *Prefixes) (singleAddresses, widerNetworks addressesByTerritory) {
 	var networks []netip.Prefix
 	for _, text := range q.Networks {
 		if p, err := netip.ParsePrefix(text); err == nil {
@@ -115,14 +115,14 @@ func inquiryAddresses(q *hotline.Inquiry, texts []string, t hotline.Traffic,
 			networks = append(networks, netip.PrefixFrom(addr, addr.BitLen()))
 		}
 	}
-	for _, p := range append(networks, indicators.Networks(texts)...) {
+	for _, p := range append(networks, indicators.Networks(indicatorTexts)...) {
 		if p.IsSingleIP() {
-			hosts.add(p.Addr().Unmap().String(), territory.Contains(p.Addr()))
+			singleAddresses.add(p.Addr().Unmap().String(), territory.Contains(p.Addr()))
 		} else {
-			wide.add(p.String(), territory.overlaps(p))
+			widerNetworks.add(p.String(), territory.overlaps(p))
 		}
 	}
-	return hosts, wide
+	return singleAddresses, widerNetworks
 }
 
 // abbreviateList returns as many networks as fit into a note, with the number of the others.

@@ -102,7 +102,7 @@ func (d *intelMQDecoder) decode(raw []byte) (*observation, error) {
 	}
 	if stamp == "" {
 		stamp = observed
-		o.remarks |= remarkReported
+		o.notes |= noteReported
 	}
 	if err := o.setTime(stamp, d.opt.Zone); err != nil {
 		return nil, err
@@ -113,7 +113,7 @@ func (d *intelMQDecoder) decode(raw []byte) (*observation, error) {
 	if to == "" && isDoSVictim(kind, identifier) {
 		// Shadowserver reports the attacked host as the source, and the attacker nowhere.
 		o.from, o.to, o.port = netip.IPv4Unspecified(), o.from, 0
-		o.remarks |= remarkNoAttacker
+		o.notes |= noteNoAttacker
 	}
 	identifier = sanitizeForDisplay(identifier, hotline.MaxHitName)
 	return o, o.setSignatureAndNature(d.opt, sanitizeForDisplay(kind, hotline.MaxHitName), identifier, identifier)
@@ -177,6 +177,6 @@ func (o *observation) setSignatureAndNature(opt *Options, kind, identifier, deta
 		o.nature = hotline.HitOther
 	}
 	o.listed = is(listedTypes)
-	o.remarks |= natureRemarks[o.nature]
+	o.notes |= natureNotes[o.nature]
 	return nil
 }

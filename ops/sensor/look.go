@@ -16,12 +16,12 @@ const lookAt = 8 << 20
 
 // Look reads the newest lines of a feed without following the feed, and returns a summary for
 // people, such as "412 alerts since 2026-11-20 09:15 UTC, 3 hits left your territory".
-func Look(c FeedConfig) (string, error) {
-	if err := c.Options.Settle(); err != nil {
+func Look(feed FeedConfig) (feedSummary string, err error) {
+	if err := feed.Options.Settle(); err != nil {
 		return "", err
 	}
-	newest := newGlobTailer(c.Path)
-	if threads := newThreadFilesTailer(c.Path); threads != nil {
+	newest := newGlobTailer(feed.Path)
+	if threads := newThreadFilesTailer(feed.Path); threads != nil {
 		newest = threads
 	}
 	found, err := newest.filesChangedSince(time.Time{})
@@ -29,13 +29,13 @@ func Look(c FeedConfig) (string, error) {
 		return "", err
 	}
 	if len(found) == 0 {
-		return "", fmt.Errorf("no file is there: start the sensor, or correct file = %q", c.Path)
+		return "", fmt.Errorf("no file is there: start the sensor, or correct file = %q", feed.Path)
 	}
-	r, err := readNewestLines(found[len(found)-1].name, &c)
+	r, err := readNewestLines(found[len(found)-1].name, &feed)
 	if err != nil {
 		return "", err
 	}
-	return r.summary(&c.Options), nil
+	return r.summary(&feed.Options), nil
 }
 
 func readNewestLines(name string, c *FeedConfig) (r Report, err error) {

@@ -157,7 +157,7 @@ const receivedMark = "# sent by "
 
 // KeepNetworks stores the networks that a party has sent in dir, in the format that OpenParties
 // reads. If it stores nothing, as when a technician's own list is in the way, left says why.
-func KeepNetworks(dir string, p hotline.Party, sent string, list hotline.NetworkText) (left string, err error) {
+func KeepNetworks(dir string, p hotline.Party, sentAt string, list hotline.NetworkText) (left string, err error) {
 	if !isCountryCode(string(p)) {
 		return "only a party with a code of two letters can have a list", nil
 	}
@@ -169,6 +169,6 @@ func KeepNetworks(dir string, p hotline.Party, sent string, list hotline.Network
 	if err == nil && !bytes.HasPrefix(before, []byte(receivedMark)) {
 		return name + " is a list of your own: move the file away to take theirs", nil
 	}
-	text := fmt.Sprintf("%s%s %s: hotline networks fetch replaces this file\n%s", receivedMark, p, sent, list)
+	text := fmt.Sprintf("%s%s %s: hotline networks fetch replaces this file\n%s", receivedMark, p, sentAt, list)
 	return "", keys.Replace(name, []byte(text), 0o644)
 }

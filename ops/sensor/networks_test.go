@@ -54,7 +54,7 @@ func TestReportShowsGapsInTheLists(t *testing.T) {
 	}
 	want := []string{"networks of XA: 2", "networks of XC: 0 (its file lists none", "networks of XD: 0 (no file",
 		"networks of XZ: 1 (not a party", `networks: skipped "XB.txt"`, `networks: skipped "XD.csv"`}
-	if got := p.Report([]hotline.Party{"XA", "XC", "XD"}); !slices.EqualFunc(got, want, strings.HasPrefix) {
+	if got := p.DescribeNetworkLists([]hotline.Party{"XA", "XC", "XD"}); !slices.EqualFunc(got, want, strings.HasPrefix) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

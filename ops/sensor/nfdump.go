@@ -44,7 +44,7 @@ func (d *flowDecoder) decode(raw []byte) (*observation, error) {
 	}
 	o := &d.seen
 	*o = observation{sensor: d.g.opt.Sensor, fromPort: rec.fromPort, port: rec.toPort,
-		sourcePort: rec.fromPort, remarks: remarkFlows}
+		sourcePort: rec.fromPort, notes: noteFlows}
 	if o.from, err = parseAddress("source address", rec.from); err != nil {
 		return nil, err
 	}
@@ -88,7 +88,7 @@ func (o *observation) markAmplifiedReply() {
 	o.nature, o.measure, o.protocol = hotline.HitReflector, measureSources, "UDP"
 	o.family = "large answers"
 	o.signature = "large answers from UDP port " + strconv.Itoa(int(o.fromPort))
-	o.remarks |= remarkReflector
+	o.notes |= noteReflector
 }
 
 // parseRecord reads the fields of one record. nfdump 1.6 calls the time t_first, and writes its
@@ -152,7 +152,7 @@ func (o *observation) setFlowTime(first, received string, zone *time.Location) e
 	for _, moved := range []time.Time{at.Add(wrap), at.Add(-wrap)} {
 		if got.Sub(at).Abs() > wrap/2 && got.Sub(moved).Abs() < 24*time.Hour && moved.UnixMilli() > 0 {
 			o.at = moved
-			o.remarks |= remarkShifted
+			o.notes |= noteShifted
 		}
 	}
 	return nil

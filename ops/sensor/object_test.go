@@ -207,7 +207,7 @@ func agree(t *testing.T, raw []byte, o *observation, m, alert map[string]any) {
 	}
 	_, source := alert["source"].(map[string]any)
 	_, target := alert["target"].(map[string]any)
-	if o.signature != want || o.named != (source && target) || (o.remarks&remarkBlocked != 0) != (alert["action"] == "blocked") {
+	if o.signature != want || o.named != (source && target) || (o.notes&noteBlocked != 0) != (alert["action"] == "blocked") {
 		t.Fatalf("%q: alert: %+v, want signature %q", raw, o, want)
 	}
 }

@@ -11,78 +11,78 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// remark is a bit set of caveats about a hit. Each becomes one note for the operator.
-type remark uint
+// noteFlags is a bit set of caveats about a hit. Each becomes one note for the operator.
+type noteFlags uint
 
 const (
-	remarkReflector remark = 1 << iota
-	remarkInfected
-	remarkExposure
-	remarkOther
-	remarkRoles
-	remarkOpposed
-	remarkFlows
-	remarkNoTerritory
-	remarkPrivateFrom
-	remarkPrivateTo
-	remarkNobody
-	remarkNoAttacker
-	remarkListed
-	remarkAlsoListed
-	remarkNoOffset
-	remarkZone
-	remarkReported
-	remarkShifted
-	remarkBlocked
-	remarkInexact
-	remarkUndated
-	remarkMarking
-	remarkSignatures
-	remarkHigh // remarkHigh to remarkCritical give the severity of the rules that matched.
-	remarkMedium
-	remarkLow
-	remarkCritical
-	remarkNoSeconds
+	noteReflector noteFlags = 1 << iota
+	noteInfected
+	noteExposure
+	noteOther
+	noteRoles
+	noteOpposed
+	noteFlows
+	noteNoTerritory
+	notePrivateFrom
+	notePrivateTo
+	noteNobody
+	noteNoAttacker
+	noteListed
+	noteAlsoListed
+	noteNoOffset
+	noteZone
+	noteReported
+	noteShifted
+	noteBlocked
+	noteInexact
+	noteUndated
+	noteMarking
+	noteSignatures
+	noteHigh // noteHigh to noteCritical give the severity of the rules that matched.
+	noteMedium
+	noteLow
+	noteCritical
+	noteNoSeconds
 )
 
 // NoteUnknownMarking is the note of a hit whose report may be more restricted than its label says.
 const NoteUnknownMarking = "the report refers to a marking that it does not define: ask its author before you share it"
 
-// remarkTexts lists the notes by importance. A hit gets the first hotline.MaxHitNotes that apply.
-var remarkTexts = []struct {
-	flag remark
+// noteTexts lists the notes by importance. A hit gets the first hotline.MaxHitNotes that apply.
+var noteTexts = []struct {
+	flag noteFlags
 	text string
 }{
-	{remarkMarking, NoteUnknownMarking},
-	{remarkReflector, "abused reflectors: these services answered requests with a forged sender; the attacker is not known"},
-	{remarkInfected, "an infected host called its controller or a sinkhole: the called address is not attacked"},
-	{remarkExposure, "an exposure notice: a service could be abused; no abuse is reported"},
-	{remarkOther, "reported misuse that is no attack by this source"},
-	{remarkRoles, "direction unconfirmed: the sensor names the sender of the packet, not the attacker"},
-	{remarkOpposed, "two rules name opposite attackers for one packet: sender and addressee of the packet are given instead"},
-	{remarkFlows, "flow records show connections and answers, not their content"},
-	{remarkNoTerritory, "no territory is configured: the direction cannot be told"},
-	{remarkPrivateFrom, "the source is a private address: only the declared location of the sensor tells its side of the border"},
-	{remarkPrivateTo, "a destination is a private address: only the declared location of the sensor tells its side of the border"},
-	{remarkNobody, "the report names no destination"},
-	{remarkNoAttacker, "the report names no attacker: 0.0.0.0 stands for an unknown address"},
-	{remarkListed, "only address lists name this source: no rule saw an attack"},
-	{remarkAlsoListed, "the source also stands on an address list, which alone shows no attack"},
-	{remarkNoOffset, "the sensor wrote times without an offset: they are read as UTC"},
-	{remarkZone, "the sensor wrote times without an offset: they are read in the zone that was given for its machine"},
-	{remarkNoSeconds, "the times have no seconds, as after saving by a spreadsheet: the original file has them"},
-	{remarkReported, "the report gives no time of the attack: this is the time of the observation"},
-	{remarkUndated, "the report gives no time at all: this is the day on which it was read"},
-	{remarkShifted, "the exporter's times were wrong by 2^32 ms: they are corrected by the times of the collector"},
-	{remarkBlocked, "the sensor reports that it blocked at least one of these packets"},
-	{remarkSignatures, "more rules or reports matched than are listed: the feed has all of them"},
-	{remarkInexact, "totals are lower bounds: more addresses or ports took part"},
+	{noteMarking, NoteUnknownMarking},
+	{noteReflector, "abused reflectors: these services answered requests with a forged sender; the attacker is not known"},
+	{noteInfected, "an infected host called its controller or a sinkhole: the called address is not attacked"},
+	{noteExposure, "an exposure notice: a service could be abused; no abuse is reported"},
+	{noteOther, "reported misuse that is no attack by this source"},
+	{noteRoles, "direction unconfirmed: the sensor names the sender of the packet, not the attacker"},
+	{noteOpposed, "two rules name opposite attackers for one packet: sender and addressee of the packet are given instead"},
+	{noteFlows, "flow records show connections and answers, not their content"},
+	{noteNoTerritory, "no territory is configured: the direction cannot be told"},
+	{notePrivateFrom, "the source is a private address: only the declared location of the sensor tells its side of the border"},
+	{notePrivateTo, "a destination is a private address: only the declared location of the sensor tells its side of the border"},
+	{noteNobody, "the report names no destination"},
+	{noteNoAttacker, "the report names no attacker: 0.0.0.0 stands for an unknown address"},
+	{noteListed, "only address lists name this source: no rule saw an attack"},
+	{noteAlsoListed, "the source also stands on an address list, which alone shows no attack"},
+	{noteNoOffset, "the sensor wrote times without an offset: they are read as UTC"},
+	{noteZone, "the sensor wrote times without an offset: they are read in the zone that was given for its machine"},
+	{noteNoSeconds, "the times have no seconds, as after saving by a spreadsheet: the original file has them"},
+	{noteReported, "the report gives no time of the attack: this is the time of the observation"},
+	{noteUndated, "the report gives no time at all: this is the day on which it was read"},
+	{noteShifted, "the exporter's times were wrong by 2^32 ms: they are corrected by the times of the collector"},
+	{noteBlocked, "the sensor reports that it blocked at least one of these packets"},
+	{noteSignatures, "more rules or reports matched than are listed: the feed has all of them"},
+	{noteInexact, "totals are lower bounds: more addresses or ports took part"},
 }
 
-// natureRemarks are the remarks for hits that are no attacks.
-var natureRemarks = map[hotline.HitNature]remark{
-	hotline.HitReflector: remarkReflector, hotline.HitInfected: remarkInfected, hotline.HitExposure: remarkExposure,
-	hotline.HitOther: remarkOther,
+// natureNotes are the note flags for hits that are no attacks.
+var natureNotes = map[hotline.HitNature]noteFlags{
+	hotline.HitReflector: noteReflector, hotline.HitInfected: noteInfected, hotline.HitExposure: noteExposure,
+	hotline.HitOther: noteOther,
 }
 
 // observation is one validated line or record, in a form common to all sensors. A missing address
@@ -107,7 +107,7 @@ type observation struct {
 	family     string
 	label      string    // TLP label of a report
 	hint       [2]string // countries of the source and the target, as the feed reports them
-	remarks    remark
+	notes      noteFlags
 }
 
 // measure selects what is counted against a threshold to make a hit.
@@ -120,17 +120,17 @@ const (
 	measureParty                  // counts a party's events against Options.PartyThreshold
 )
 
-// hasWordPrefix reports whether text starts with one of the entries as whole words, ignoring case
-// and repeated spaces.
-func hasWordPrefix(text string, lists []string) bool {
+// startsWithAnyPhrase reports whether text starts with one of the phrases as whole words, ignoring
+// case and repeated spaces.
+func startsWithAnyPhrase(text string, phrases []string) bool {
 	if strings.Contains(text, "  ") {
 		text = strings.Join(strings.Fields(text), " ")
 	}
-	for _, name := range lists {
-		if len(text) < len(name) || !strings.EqualFold(text[:len(name)], name) {
+	for _, phrase := range phrases {
+		if len(text) < len(phrase) || !strings.EqualFold(text[:len(phrase)], phrase) {
 			continue
 		}
-		if len(text) == len(name) || text[len(name)] == ' ' {
+		if len(text) == len(phrase) || text[len(phrase)] == ' ' {
 			return true
 		}
 	}

@@ -45,8 +45,8 @@ const (
 )
 
 // PlaceByName parses the configuration value "", "inside" or "outside".
-func PlaceByName(word string) (Place, bool) {
-	i := slices.Index([]string{"", "inside", "outside"}, word)
+func PlaceByName(insideOrOutside string) (privateAddresses Place, ok bool) {
+	i := slices.Index([]string{"", "inside", "outside"}, insideOrOutside)
 	return Place(max(i, 0)), i >= 0
 }
 
@@ -213,10 +213,11 @@ func (o *Options) Rings(h *hotline.Hit) bool {
 
 // allowsRule reports whether Signatures and Ignore let a rule's events through.
 func (o *Options) allowsRule(signature, category string) bool {
-	if hasWordPrefix(signature, o.Ignore) || hasWordPrefix(category, o.Ignore) {
+	if startsWithAnyPhrase(signature, o.Ignore) || startsWithAnyPhrase(category, o.Ignore) {
 		return false
 	}
-	return len(o.Signatures) == 0 || hasWordPrefix(signature, o.Signatures) || hasWordPrefix(category, o.Signatures)
+	return len(o.Signatures) == 0 || startsWithAnyPhrase(signature, o.Signatures) ||
+		startsWithAnyPhrase(category, o.Signatures)
 }
 
 func (o *Options) isReflectorPort(port uint16) bool { return slices.Contains(o.ReflectorPorts, port) }

@@ -77,9 +77,9 @@ func OpenParties(dir string, self hotline.Party) (*Parties, error) {
 	return p, failed
 }
 
-// Report returns lines for a technician: the number of networks of each party that has a file or
-// is among peers, and the files that were skipped.
-func (p *Parties) Report(peers []hotline.Party) (lines []string) {
+// DescribeNetworkLists returns lines for a technician: the number of networks of each party that
+// has a file or is among peers, and the files that were skipped.
+func (p *Parties) DescribeNetworkLists(peers []hotline.Party) (lines []string) {
 	all := slices.AppendSeq(slices.Clone(peers), maps.Keys(p.counts))
 	slices.Sort(all)
 	for _, party := range slices.Compact(all) {

@@ -243,10 +243,10 @@ func (r *Report) addRecord(line int, raw []byte, long bool, d decoder, g *aggreg
 	switch {
 	case err == nil:
 		r.Events++
-		if o.remarks&(remarkNoOffset|remarkZone) != 0 {
+		if o.notes&(noteNoOffset|noteZone) != 0 {
 			r.NoOffset++
 		}
-		if o.remarks&remarkNoSeconds != 0 {
+		if o.notes&noteNoSeconds != 0 {
 			r.NoSeconds++
 		}
 		g.addObservation(o)
@@ -338,9 +338,9 @@ func parseTime(text string, zone *time.Location) (at time.Time, offset bool, err
 func (o *observation) setTime(text string, zone *time.Location) (err error) {
 	offset := false
 	if o.at, offset, err = parseTime(text, zone); err == nil && !offset {
-		o.remarks |= remarkNoOffset
+		o.notes |= noteNoOffset
 		if zone != time.UTC {
-			o.remarks ^= remarkNoOffset | remarkZone
+			o.notes ^= noteNoOffset | noteZone
 		}
 	}
 	return err

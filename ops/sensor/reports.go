@@ -90,9 +90,9 @@ func (r *Report) addSkippedNetwork(g *aggregator, network netip.Prefix, reason, 
 }
 
 // reportTitle puts the TLP label before the title, where truncation cannot remove it.
-func reportTitle(label, title string) string {
+func reportTitle(tlpLabel, title string) string {
 	title = cmp.Or(collapseWhitespace(title), "report without a title")
-	return sanitizeForDisplay(strings.TrimSpace(label+" "+title), hotline.MaxHitText)
+	return sanitizeForDisplay(strings.TrimSpace(tlpLabel+" "+title), hotline.MaxHitText)
 }
 
 // collapseWhitespace returns the beginning of a text with single spaces in place of all white
@@ -122,12 +122,12 @@ func findingToObservation(f *indicators.Finding, opt *Options, now time.Time) *o
 	case f.At.UnixMilli() <= 0 || f.At.Year() > 9999:
 		// The key of a hit depends on its time: reading the file again today must not ring again.
 		o.at = now.UTC().Truncate(24 * time.Hour)
-		o.remarks |= remarkUndated
+		o.notes |= noteUndated
 	case !f.Seen:
-		o.remarks |= remarkReported
+		o.notes |= noteReported
 	}
 	if f.UnknownMarking {
-		o.remarks |= remarkMarking
+		o.notes |= noteMarking
 	}
 	return o
 }

@@ -30,7 +30,7 @@ type sampleRow struct {
 // addEvent counts an event. An event whose time is only that of its report gives no row: with a
 // wrong time, a provider would find the wrong subscriber.
 func (s *trafficSample) addEvent(e *event) {
-	if e.remarks&(remarkUndated|remarkReported) != 0 {
+	if e.notes&(noteUndated|noteReported) != 0 {
 		return
 	}
 	at := hotline.Time(e.at.UnixMilli())
@@ -175,8 +175,8 @@ func (s *trafficSample) parseAndInsertRows(lines []string) error {
 	return nil
 }
 
-// addTrafficToNotes puts rows into a hit's notes. If the remarks leave no room for them, the
-// remarks stay, since they say how far the hit can be trusted, and the hit still lists its
+// addTrafficToNotes puts rows into a hit's notes. If the note flags leave no room for them, the
+// note flags stay, since they say how far the hit can be trusted, and the hit still lists its
 // addresses.
 func addTrafficToNotes(h *hotline.Hit, t hotline.Traffic) {
 	if err := h.SetTraffic(t); err != nil && len(h.Notes) < hotline.MaxHitNotes {

@@ -94,7 +94,7 @@ func (d *shadowserverDecoder) decode(raw []byte) (*observation, error) {
 	if err := o.setCellTime(d.cellText("timestamp"), time.UTC, d.date); err != nil {
 		return nil, err
 	}
-	o.remarks &^= remarkNoOffset // Shadowserver's times are defined to be in UTC.
+	o.notes &^= noteNoOffset // Shadowserver's times are defined to be in UTC.
 	err := o.readEndpoints(d.tableReader, []string{"src_ip", "ip"}, []string{"src_port", "port"}, []string{"dst_ip"},
 		[]string{"dst_port"})
 	if err != nil {
@@ -109,10 +109,10 @@ func (d *shadowserverDecoder) decode(raw []byte) (*observation, error) {
 	}
 	if strings.Contains(report, "ddos_amp") {
 		o.from, o.to, o.port, o.sourcePort = netip.IPv4Unspecified(), o.from, 0, 0
-		o.remarks |= remarkNoAttacker
+		o.notes |= noteNoAttacker
 	}
 	o.setProtocol(d.cellText("protocol"))
-	o.remarks |= severityByWord(d.cellText("severity"))
+	o.notes |= severityFlagByName(d.cellText("severity"))
 	detail := strings.TrimSpace(report + " " + sanitizeForDisplay(d.cellText("infection", "tag"), hotline.MaxHitName))
 	return o, o.setSignatureAndNature(d.opt, shadowserverIncidentType(report), report, detail)
 }

@@ -253,10 +253,10 @@ func (o *observation) setCellTime(text string, zone *time.Location, near time.Ti
 }
 
 // setUnzonedTime sets the observation's time to the wall-clock reading of at, interpreted in zone.
-// exact is false if the time had no seconds.
-func (o *observation) setUnzonedTime(at time.Time, zone *time.Location, exact bool) error {
-	if !exact {
-		o.remarks |= remarkNoSeconds
+// hasSeconds is false if the time had no seconds.
+func (o *observation) setUnzonedTime(at time.Time, zone *time.Location, hasSeconds bool) error {
+	if !hasSeconds {
+		o.notes |= noteNoSeconds
 	}
 	return o.setTime(at.Format("2006-01-02T15:04:05.999"), zone)
 }

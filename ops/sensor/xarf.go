@@ -60,7 +60,7 @@ func (d *xarfDecoder) decode(raw []byte) (*observation, error) {
 		return nil, errNothing
 	}
 	o := &d.seen
-	*o = observation{named: true, sensor: cmp.Or(d.opt.Sensor, d.reporterName()), label: label, remarks: severity}
+	*o = observation{named: true, sensor: cmp.Or(d.opt.Sensor, d.reporterName()), label: label, notes: severity}
 	err = o.readEndpoints(d.tableReader, []string{"source_identifier"}, []string{"source_port"},
 		[]string{"destination_ip"}, []string{"destination_port"})
 	if err == nil && !o.from.IsValid() {
@@ -89,7 +89,7 @@ func isNonAddressSource(source string) bool {
 
 // readTags returns the incident type, TLP label and severity from an XARF report's tags, in the
 // form that Hotline writes them. It returns errNothing for an exercise or a test.
-func (d *xarfDecoder) readTags() (incident, label string, severity remark, err error) {
+func (d *xarfDecoder) readTags() (incidentType, tlpLabel string, severity noteFlags, err error) {
 	var tags []string
 	if m := d.members["tags"]; m.kind != 0 && json.Unmarshal(m.raw, &tags) != nil {
 		return "", "", 0, errors.New("tags is not a list of strings")
@@ -100,15 +100,15 @@ func (d *xarfDecoder) readTags() (incident, label string, severity remark, err e
 		case name == "status" && (value == "exercise" || value == "test"):
 			return "", "", 0, errNothing
 		case name == "rsit" && value != "undetermined" && slices.Contains(hotline.FactCodes["incident"], value):
-			incident = value
+			incidentType = value
 		case name == "severity":
-			severity = severityByWord(value)
+			severity = severityFlagByName(value)
 		case slices.Contains(tlpLabels[:strictest], strings.ToUpper(tag)):
-			label = strings.ToUpper(tag)
-			strictest = slices.Index(tlpLabels, label)
+			tlpLabel = strings.ToUpper(tag)
+			strictest = slices.Index(tlpLabels, tlpLabel)
 		}
 	}
-	return incident, label, severity, nil
+	return incidentType, tlpLabel, severity, nil
 }
 
 // tlpLabels lists the labels of the Traffic Light Protocol, the strictest first.

@@ -72,7 +72,7 @@ func (d *zeekDecoder) decode(raw []byte) (*observation, error) {
 			return o, o.setSignatureAndNature(d.opt, n.incident, note, note)
 		}
 	}
-	o.remarks |= remarkRoles
+	o.notes |= noteRoles
 	err = o.setSignatureAndNature(d.opt, "ids-alert", note, note)
 	o.family = note
 	return o, err

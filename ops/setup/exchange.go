@@ -46,7 +46,7 @@ func (c *Ceremony) importPeerPublicFolders() error {
 			}
 			taken += n
 		}
-		if err := c.importProgramVersion(from); err != nil {
+		if err := c.importPeerBuildInfo(from); err != nil {
 			return err
 		}
 		c.People.Tell("    %s: %d new or changed file(s)", from, taken)
@@ -60,7 +60,7 @@ func (c *Ceremony) importPeerPublicFolders() error {
 	}
 	for _, r := range roots {
 		c.People.Tell("    root key of %s: %s", r.Name, r.Fingerprint())
-		c.printPartyProgramVersion(r.Name)
+		c.printPeerBuildInfo(r.Name)
 	}
 	return nil
 }
@@ -77,9 +77,10 @@ func (c *Ceremony) loadDocuments() (err error) {
 	return err
 }
 
-// importMatchingFiles calls take for each file in dir that matches pattern, and returns the number
-// of changes.
-func importMatchingFiles(dir, pattern string, take func(path string) (int, error)) (taken int, err error) {
+// importMatchingFiles calls importFile for each file in dir that matches pattern, and returns the
+// number of changes.
+func importMatchingFiles(dir, pattern string,
+	importFile func(path string) (int, error)) (filesImported int, err error) {
 	files, err := fs.Glob(os.DirFS(dir), pattern)
 	if err != nil {
 		return 0, err
@@ -93,16 +94,16 @@ func importMatchingFiles(dir, pattern string, take func(path string) (int, error
 			// some systems write a hidden file next to every file on a USB stick
 			continue
 		}
-		n, err := take(filepath.Join(dir, file))
+		n, err := importFile(filepath.Join(dir, file))
 		if err != nil {
-			return taken, err
+			return filesImported, err
 		}
-		taken += n
+		filesImported += n
 	}
-	return taken, nil
+	return filesImported, nil
 }
 
-func (c *Ceremony) importDocument(path string) (int, error) {
+func (c *Ceremony) importDocument(path string) (filesImported int, err error) {
 	raw, err := ceremony.ReadFile(path, hotline.MaxDocument)
 	if err != nil {
 		return 0, err
@@ -124,7 +125,7 @@ func (c *Ceremony) importDocument(path string) (int, error) {
 
 // importRootKey stores the root key of another party after two people have compared the
 // fingerprint.
-func (c *Ceremony) importRootKey(path string) (int, error) {
+func (c *Ceremony) importRootKey(path string) (filesImported int, err error) {
 	k, err := ceremony.LoadPublicKey(path, keys.PurposeRoot)
 	if errors.Is(err, keys.ErrPurpose) { // Skip public key files that hold no root key.
 		return 0, nil
@@ -149,7 +150,7 @@ func (c *Ceremony) importRootKey(path string) (int, error) {
 
 // importDraft imports a draft of the convention's next version, or the signatures that our copy
 // lacks. A draft may have any name, but only DraftFile must be one.
-func (c *Ceremony) importDraft(path string) (int, error) {
+func (c *Ceremony) importDraft(path string) (filesImported int, err error) {
 	theirs, err := loadDraft(path)
 	if err != nil && filepath.Base(path) != DraftFile {
 		c.People.Tell("    WARNING: not read as a draft of the convention: %s", hotline.Printable(err.Error()))
@@ -193,8 +194,8 @@ func (c *Ceremony) holdsSignedConvention(d *ceremony.ConventionDraft) bool {
 }
 
 // mergeDraft adds the signatures of another copy to a draft.
-func mergeDraft(own string, ours *ceremony.ConventionDraft, path string,
-	theirs *ceremony.ConventionDraft) (int, error) {
+func mergeDraft(ourPath string, ours *ceremony.ConventionDraft, theirPath string,
+	theirs *ceremony.ConventionDraft) (filesUpdated int, err error) {
 	a, errA := ours.Hash()
 	b, errB := theirs.Hash()
 	if err := errors.Join(errA, errB); err != nil {
@@ -202,7 +203,7 @@ func mergeDraft(own string, ours *ceremony.ConventionDraft, path string,
 	}
 	if a != b {
 		return 0, hotline.Refuse(hotline.CodeDocument,
-			"%s and %s differ: agree on one of them, and remove the other in its party's folder", own, path)
+			"%s and %s differ: agree on one of them, and remove the other in its party's folder", ourPath, theirPath)
 	}
 	added := 0
 	for i := range ours.Signers {
@@ -216,9 +217,9 @@ func mergeDraft(own string, ours *ceremony.ConventionDraft, path string,
 		return 0, nil
 	}
 	if err := ours.Check(); err != nil {
-		return 0, fmt.Errorf("%s: %w", path, err)
+		return 0, fmt.Errorf("%s: %w", theirPath, err)
 	}
-	return 1, ours.Save(own, ceremony.ReplaceDraft)
+	return 1, ours.Save(ourPath, ceremony.ReplaceDraft)
 }
 
 func loadDraft(path string) (*ceremony.ConventionDraft, error) {

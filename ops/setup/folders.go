@@ -84,8 +84,8 @@ func (c *Ceremony) writeFolders() error {
 	return nil
 }
 
-func (c *Ceremony) writeNodeFolder(public string) error {
-	node, err := ceremony.LoadPublicKey(public, keys.PurposeTLS)
+func (c *Ceremony) writeNodeFolder(publicKeyPath string) error {
+	node, err := ceremony.LoadPublicKey(publicKeyPath, keys.PurposeTLS)
 	if err != nil {
 		return err
 	}
@@ -187,13 +187,13 @@ type profileText struct {
 	SendTo map[string]string `toml:"send_to,omitempty" comment:"Where envelopes for parties with nodes go."`
 }
 
-func (c *Ceremony) writeOfficerHome(public string) error {
-	name := roleNameFromPath(public)
+func (c *Ceremony) writeOfficerHome(publicKeyPath string) error {
+	name := roleNameFromPath(publicKeyPath)
 	dir := c.pathInFolder(name)
 	settings := profileText{Party: string(c.party), Officer: name, Passphrase: cmp.Or(c.Given.Source, "prompt"),
 		Documents: documentsDir, Convention: c.docs.Convention().ID.String()}
 	var err error
-	if settings.Key, err = keyFileOrTokenAddress(public); err != nil {
+	if settings.Key, err = keyFileOrTokenAddress(publicKeyPath); err != nil {
 		return err
 	}
 	if settings.Prefixes, err = c.readPartyNetworks(); err != nil {
@@ -242,8 +242,8 @@ func WriteTokenAddress(dir, name, address string) error {
 
 // keyFileOrTokenAddress returns the key setting for an officer's profile: a token address, or a
 // file in the officer's home.
-func keyFileOrTokenAddress(public string) (string, error) {
-	base, file := strings.TrimSuffix(public, ceremony.PublicExt), roleNameFromPath(public)+ceremony.KeyExt
+func keyFileOrTokenAddress(publicKeyPath string) (string, error) {
+	base, file := strings.TrimSuffix(publicKeyPath, ceremony.PublicExt), roleNameFromPath(publicKeyPath)+ceremony.KeyExt
 	if there, err := exists(base + ceremony.KeyExt); err != nil || there {
 		return file, err
 	}

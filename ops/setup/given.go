@@ -22,13 +22,13 @@ import (
 // for a step that the run does not reach is saved, or becomes part of the next command.
 
 // optionConflictError returns the error for an option that contradicts what is settled in a file.
-func optionConflictError(option, file, next string) error {
-	return officer.Refuse(hotline.CodeDocument, "leave the option out; "+next,
+func optionConflictError(option, file, hint string) error {
+	return officer.Refuse(hotline.CodeDocument, "leave the option out; "+hint,
 		"%s differs from %s, which setup does not overwrite", option, file)
 }
 
-// checkGivenMembers refuses nodes, officers and an address for envelopes that party.toml lacks.
-func (c *Ceremony) checkGivenMembers() error {
+// checkFlagsMatchParty refuses nodes, officers and an address for envelopes that party.toml lacks.
+func (c *Ceremony) checkFlagsMatchParty() error {
 	page, path := c.directoryFile, c.pathInFolder(PageFile)
 	const edit = "to change the party, edit that file, raise its number if it is signed, and run setup again"
 	if post := c.Given.Post; post != "" && !sameAnswer(post, page.Post) {
@@ -135,9 +135,9 @@ func (c *Ceremony) checkGivenConvention(v *hotline.Convention) error {
 	return nil
 }
 
-// checkSendToOptions refuses addresses for envelopes that the officers' settings lack.
-func (c *Ceremony) checkSendToOptions(given map[string]string) error {
-	for party, address := range given {
+// checkEnvelopeAddressFlags refuses addresses for envelopes that the officers' settings lack.
+func (c *Ceremony) checkEnvelopeAddressFlags(addressByParty map[string]string) error {
+	for party, address := range addressByParty {
 		for _, o := range c.directoryFile.Officers {
 			home := c.pathInFolder(roleNameFromPath(o.Key))
 			if settings, _, err := officer.Load(home); err != nil || !sameAnswer(address, settings.SendTo[party]) {

@@ -68,10 +68,10 @@ func (c *Ceremony) chooseNodeTemplate(r Replacement) (*nodeTemplate, error) {
 }
 
 // readNodeTemplate reads a node's folder or configuration file.
-func (c *Ceremony) readNodeTemplate(place string) (*nodeTemplate, error) {
-	m := &nodeTemplate{file: place}
-	if info, err := os.Stat(place); err == nil && info.IsDir() {
-		m.file = filepath.Join(place, ConfigFile)
+func (c *Ceremony) readNodeTemplate(folderOrConfigPath string) (*nodeTemplate, error) {
+	m := &nodeTemplate{file: folderOrConfigPath}
+	if info, err := os.Stat(folderOrConfigPath); err == nil && info.IsDir() {
+		m.file = filepath.Join(folderOrConfigPath, ConfigFile)
 	}
 	cfg, text, err := readNodeConfig(m.file)
 	if err != nil {

@@ -103,7 +103,7 @@ func (c *Ceremony) runDirectoryChange(j job) (*Changed, error) {
 	if err != nil && !errors.Is(err, errNoChange) {
 		return nil, err
 	}
-	if err := errors.Join(c.writeProgramVersion(), c.writeFolders()); err != nil {
+	if err := errors.Join(c.writeBuildInfo(), c.writeFolders()); err != nil {
 		return nil, err
 	}
 	if err := ceremony.ReplaceDraft(c.pathInFolder(ChecklistFile), []byte(c.checklistText())); err != nil {
@@ -254,11 +254,12 @@ func (c *Ceremony) writePartyFile() error {
 
 // keyPathForTOML returns the path of a public key file as party.toml should name it. For a copy
 // that restorePublicFiles made, that is the original path.
-func (c *Ceremony) keyPathForTOML(file string, usual func(name string) string) string {
-	if name := roleNameFromPath(file); c.away[name] && filepath.Dir(file) == c.pathInFolder(listedDir) {
-		return filepath.ToSlash(usual(name))
+func (c *Ceremony) keyPathForTOML(publicKeyPath string, originalPathOf func(name string) string) string {
+	name := roleNameFromPath(publicKeyPath)
+	if c.away[name] && filepath.Dir(publicKeyPath) == c.pathInFolder(listedDir) {
+		return filepath.ToSlash(originalPathOf(name))
 	}
-	return c.relativePath(file)
+	return c.relativePath(publicKeyPath)
 }
 
 // relativePath returns a path from the party's folder, so that the folder can move. An absolute

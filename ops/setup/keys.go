@@ -34,7 +34,7 @@ func (c *Ceremony) makeRootAndGroupKeys() error {
 			return err
 		}
 	} else if c.Given.Spare != "" {
-		if err := c.ensureSpareKey(); err != nil {
+		if err := c.ensureRootKeyBackup(); err != nil {
 			return err
 		}
 	}
@@ -51,7 +51,7 @@ func (c *Ceremony) makeRootAndGroupKeys() error {
 	if err := c.writePublicKeyFile(string(c.party)+ceremony.PublicExt, root); err != nil {
 		return err
 	}
-	return c.writeProgramVersion()
+	return c.writeBuildInfo()
 }
 
 func (c *Ceremony) initParty() error {
@@ -68,7 +68,7 @@ func (c *Ceremony) initParty() error {
 		if c.Given.Spare != "" {
 			return errNoSpare
 		}
-		return c.initRootKeyInToken(party, groupPass)
+		return c.initTokenAndGroupKeys(party, groupPass)
 	}
 	if made := c.pathInFolder(ceremony.RootKeyFile); c.rootKeyPath() != made {
 		c.People.Tell("    WARNING: a new root key is made in %s. Move it to %s before the next run.", made,
@@ -86,11 +86,12 @@ func (c *Ceremony) initParty() error {
 	if c.root, err = keys.Load(c.pathInFolder(ceremony.RootKeyFile), keys.PurposeRoot, pass); err != nil {
 		return err
 	}
-	return c.makeSpareKey(c.pathInFolder(ceremony.RootKeyFile), pass)
+	return c.backUpRootKey(c.pathInFolder(ceremony.RootKeyFile), pass)
 }
 
-// initRootKeyInToken makes the root key in a token, or takes the key that is there.
-func (c *Ceremony) initRootKeyInToken(party hotline.Party, groupPass []byte) error {
+// initTokenAndGroupKeys makes the root key in a token, or takes the key that is there, and writes
+// the group's key files.
+func (c *Ceremony) initTokenAndGroupKeys(party hotline.Party, groupKeysPassphrase []byte) error {
 	c.People.Tell("    The root key is in the token %s. One of you keeps the token, the other its PIN. If it is lost, an amendment of the convention names a new root key.", c.Given.RootKey)
 	pin, err := c.People.Secret("PIN of the token", false)
 	if err != nil {
@@ -99,12 +100,12 @@ func (c *Ceremony) initRootKeyInToken(party hotline.Party, groupPass []byte) err
 	defer clear(pin)
 	c.root, err = ceremony.CreateInToken(c.Given.RootKey, 0, pin)
 	if errors.Is(err, token.ErrExists) {
-		c.root, err = ceremony.AdoptInToken(c.Given.RootKey, pin)
+		c.root, err = ceremony.OpenExistingTokenKey(c.Given.RootKey, pin)
 	}
 	if err != nil {
 		return err
 	}
-	_, _, err = ceremony.InitGroup(c.Dir, party, c.root.Public(), groupPass, c.Cost)
+	_, _, err = ceremony.InitGroup(c.Dir, party, c.root.Public(), groupKeysPassphrase, c.Cost)
 	return err
 }
 
@@ -223,10 +224,10 @@ func (c *Ceremony) makeOfficersAndNodes() error {
 	if err := c.makeKeysForNewEntries(); err != nil {
 		return err
 	}
-	if err := c.checkGivenMembers(); err != nil {
+	if err := c.checkFlagsMatchParty(); err != nil {
 		return err
 	}
-	return c.printPartyFile()
+	return c.printOfficersAndNodes()
 }
 
 // makePartyFile generates the keys of the first officers and nodes, and writes party.toml.
@@ -245,8 +246,8 @@ func (c *Ceremony) makePartyFile(path string) error {
 	return writeTOML(path, pageHead, page, ceremony.WriteDraft)
 }
 
-// printPartyFile prints the officers and nodes in party.toml.
-func (c *Ceremony) printPartyFile() error {
+// printOfficersAndNodes prints the officers and nodes in party.toml.
+func (c *Ceremony) printOfficersAndNodes() error {
 	for _, o := range c.directoryFile.Officers {
 		c.People.Tell("    officer %s: %s", roleNameFromPath(o.Key), strings.Join(o.Roles, ", "))
 	}

@@ -43,7 +43,7 @@ func (c *Ceremony) AddOfficer(given, public string) (*Changed, error) {
 		}
 		o := c.findOfficer(name)
 		if o == nil {
-			if err := c.checkHomeIsFree(name, public); err != nil {
+			if err := c.refuseKeyOverwrite(name, public); err != nil {
 				return err
 			}
 			c.directoryFile.Officers = append(c.directoryFile.Officers, ceremony.PageOfficer{Roles: roles, Seat: seat})
@@ -67,7 +67,7 @@ func (c *Ceremony) AddOfficer(given, public string) (*Changed, error) {
 		return nil, err
 	}
 	r.Next = append(r.Next, c.homeHandoverInstructions(name)...)
-	if c.directoryFile.Post == "" && !c.isOnlyReaderOrReporter(name) {
+	if c.directoryFile.Post == "" && !c.cannotAnswerPages(name) {
 		r.Next = append(r.Next, Step{Text: "If the party has a ladder of its own, " + name +
 			" is paged only once it names them. An authority adds the name, and runs:",
 			Command: "hotline ladder submit FILE"})
@@ -75,15 +75,16 @@ func (c *Ceremony) AddOfficer(given, public string) (*Changed, error) {
 	return r, nil
 }
 
-// checkHomeIsFree refuses to generate a key in an officer's home that already has one: only a
+// refuseKeyOverwrite refuses to generate a key in an officer's home that already has one: only a
 // person knows whether the same officer is returning, or the name passes to someone else.
-func (c *Ceremony) checkHomeIsFree(name, public string) error {
-	file := c.pathInFolder(officerPublicKeyPath(name))
-	if there, err := exists(file); err != nil || !there || public != "" {
+func (c *Ceremony) refuseKeyOverwrite(officerName, publicKeyPath string) error {
+	file := c.pathInFolder(officerPublicKeyPath(officerName))
+	if there, err := exists(file); err != nil || !there || publicKeyPath != "" {
 		return err
 	}
 	return officer.Refuse(hotline.CodeDuplicate, "to list that key again, add --public "+strict.Shell(file)+
-		"; for a new key, move the folder away first", "%s holds a key of %s already", c.pathInFolder(name), name)
+		"; for a new key, move the folder away first", "%s holds a key of %s already",
+		c.pathInFolder(officerName), officerName)
 }
 
 // RemoveOfficers takes officers out of the directory.
@@ -232,27 +233,27 @@ func (c *Ceremony) rejectIfUnchanged() error {
 
 // assignNewKey gives an officer in c.directoryFile a new key, from the given public file or freshly
 // generated.
-func (c *Ceremony) assignNewKey(o *ceremony.PageOfficer, name, public string) error {
+func (c *Ceremony) assignNewKey(o *ceremony.PageOfficer, name, publicKeyPath string) error {
 	dir := c.pathInFolder(pendingDir, fmt.Sprint(c.directoryFile.Number))
-	if public != "" {
+	if publicKeyPath != "" {
 		dir = filepath.Join(dir, "brought")
 	}
 	o.Key = filepath.Join(dir, name+ceremony.PublicExt)
-	if public != "" {
-		return c.importOfficerKey(public, name, o.Key)
+	if publicKeyPath != "" {
+		return c.importOfficerKey(publicKeyPath, name, o.Key)
 	}
 	return c.makeOfficerKey(dir, name)
 }
 
-func (c *Ceremony) importOfficerKey(from, name, to string) error {
-	k, err := ceremony.LoadPublicKey(from, keys.PurposeOfficer)
+func (c *Ceremony) importOfficerKey(sourcePath, officerName, destPath string) error {
+	k, err := ceremony.LoadPublicKey(sourcePath, keys.PurposeOfficer)
 	if err != nil {
 		return err
 	}
-	if k.Name != name {
-		return hotline.Refuse(hotline.CodeDocument, "%s holds the key of %s, not of %s", from, k.Name, name)
+	if k.Name != officerName {
+		return hotline.Refuse(hotline.CodeDocument, "%s holds the key of %s, not of %s", sourcePath, k.Name, officerName)
 	}
-	return savePublicKey(k, to, 0o700, ceremony.ReplaceDraft)
+	return savePublicKey(k, destPath, 0o700, ceremony.ReplaceDraft)
 }
 
 // installPendingOfficerKeys moves the new keys of the signed directory to their officers' homes.
@@ -280,12 +281,12 @@ func (c *Ceremony) installPendingOfficerKeys() error {
 
 // copyKeyToHome copies an officer's key files to their home. A key that the officer has made has
 // only its public file here.
-func (c *Ceremony) copyKeyToHome(from, name string) error {
+func (c *Ceremony) copyKeyToHome(sourceDir, name string) error {
 	home := c.pathInFolder(name)
 	if err := os.MkdirAll(home, 0o700); err != nil {
 		return err
 	}
-	public, err := os.ReadFile(filepath.Join(from, name+ceremony.PublicExt))
+	public, err := os.ReadFile(filepath.Join(sourceDir, name+ceremony.PublicExt))
 	if err != nil {
 		return err
 	}
@@ -293,11 +294,12 @@ func (c *Ceremony) copyKeyToHome(from, name string) error {
 	if old, err := os.ReadFile(publicFile); err == nil && string(old) == string(public) {
 		return nil
 	}
-	private, err := os.ReadFile(filepath.Join(from, name+ceremony.KeyExt))
+	private, err := os.ReadFile(filepath.Join(sourceDir, name+ceremony.KeyExt))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	if err := errors.Join(c.archiveKey(keyFile, private), c.archiveKey(publicFile, public)); err != nil {
+	if err := errors.Join(c.archiveKeyIfDifferent(keyFile, private),
+		c.archiveKeyIfDifferent(publicFile, public)); err != nil {
 		return err
 	}
 	if private != nil {
@@ -308,19 +310,20 @@ func (c *Ceremony) copyKeyToHome(from, name string) error {
 	return ceremony.ReplaceDraft(publicFile, public)
 }
 
-// archiveKey moves a key file to replacedDir, unless its content already equals next. The old key
-// is kept because it is in force until the new directory is imported, which may never happen.
-func (c *Ceremony) archiveKey(file string, next []byte) error {
-	old, err := os.ReadFile(file)
-	if errors.Is(err, fs.ErrNotExist) || err == nil && string(old) == string(next) {
+// archiveKeyIfDifferent moves a key file to replacedDir, unless its content already equals
+// newContent. The old key is kept because it is in force until the new directory is imported, which
+// may never happen.
+func (c *Ceremony) archiveKeyIfDifferent(keyPath string, newContent []byte) error {
+	old, err := os.ReadFile(keyPath)
+	if errors.Is(err, fs.ErrNotExist) || err == nil && string(old) == string(newContent) {
 		return nil
 	}
 	dir := c.pathInFolder(replacedDir, fmt.Sprint(c.directoryFile.Number))
 	if err := errors.Join(err, os.MkdirAll(dir, 0o700)); err != nil {
 		return err
 	}
-	c.People.Tell("    The earlier %s is kept in %s. Delete it after the import.", filepath.Base(file), dir)
-	return os.Rename(file, filepath.Join(dir, filepath.Base(file)))
+	c.People.Tell("    The earlier %s is kept in %s. Delete it after the import.", filepath.Base(keyPath), dir)
+	return os.Rename(keyPath, filepath.Join(dir, filepath.Base(keyPath)))
 }
 
 // homeHandoverInstructions returns the instruction to hand an officer their home folder, if it is
@@ -341,10 +344,10 @@ func (c *Ceremony) homeHandoverInstructions(name string) []Step {
 	return []Step{{Text: text + " The officer tries it:", Command: "hotline --home " + name + " " + verb}}
 }
 
-// isOnlyReaderOrReporter reports whether an officer in c.directoryFile has only the roles of a
+// cannotAnswerPages reports whether an officer in c.directoryFile has only the roles of a
 // reader or a reporter, and so cannot answer a page.
-func (c *Ceremony) isOnlyReaderOrReporter(name string) bool {
-	o := c.findOfficer(name)
+func (c *Ceremony) cannotAnswerPages(officerName string) bool {
+	o := c.findOfficer(officerName)
 	return o != nil && !slices.ContainsFunc(o.Roles, func(role string) bool {
 		return hotline.Role(role) != hotline.Reporter && hotline.Role(role).Ceiling() == 0
 	})

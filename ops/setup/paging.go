@@ -96,7 +96,7 @@ func (c *Ceremony) askEnvelopeDestinations() error {
 	}) {
 		c.People.Tell("    The officers' settings stay as they are: [send_to] in %s says where envelopes go",
 			officer.SettingsFile)
-		return c.checkSendToOptions(given)
+		return c.checkEnvelopeAddressFlags(given)
 	}
 	c.sendTo = map[string]string{}
 	for _, m := range c.docs.Convention().Parties {

@@ -115,7 +115,7 @@ func (c *Ceremony) confirmAbsentParties(absent, confirmed []hotline.Party) error
 // moveRecoveredData moves a data directory that was recovered in a node's folder to the service's
 // location. The service would otherwise start with an empty log.
 func moveRecoveredData(from, to string) error {
-	if from = filepath.Clean(from); from == to || !recovery.Prepared(from) {
+	if from = filepath.Clean(from); from == to || !recovery.IsRecoveredOrRestored(from) {
 		return nil
 	}
 	if list, _ := os.ReadDir(to); len(list) > 0 {

@@ -59,7 +59,7 @@ func (c *Ceremony) replaceNodeInDraft(r Replacement) error {
 		return err
 	}
 	name := c.unusedNodeName()
-	if err := c.makeUnlistedNode(name, addr); err != nil {
+	if err := c.ensureNewNodeKeys(name, addr); err != nil {
 		return err
 	}
 	if err := c.inheritConfig(model, name, addr); err != nil {
@@ -164,9 +164,9 @@ func (c *Ceremony) unusedNodeName() string {
 	return fmt.Sprintf("%s-%d", c.party, highest+1)
 }
 
-// makeUnlistedNode is makeNode for a node that no directory lists yet. An earlier run may have made
-// its keys with another address.
-func (c *Ceremony) makeUnlistedNode(name string, addr netip.AddrPort) error {
+// ensureNewNodeKeys is makeNode for a node that no directory lists yet. An earlier run may have
+// made its keys with another address.
+func (c *Ceremony) ensureNewNodeKeys(name string, addr netip.AddrPort) error {
 	if err := c.makeNode(name, addr.String()); err != nil {
 		return err
 	}

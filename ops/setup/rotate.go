@@ -135,7 +135,7 @@ func (c *Ceremony) retiredKeys() (list []retiredKey) {
 
 // findRetiredKey returns the retired sealing key of the directory with this number. If there is
 // none, the error lists the keys that can be destroyed.
-func (c *Ceremony) findRetiredKey(number uint64) (retiredKey, error) {
+func (c *Ceremony) findRetiredKey(directoryNumber uint64) (retiredKey, error) {
 	newest := c.ourDirectory()
 	if !newest.KeepsLog() {
 		return retiredKey{}, officer.Refuse(hotline.CodeDocument,
@@ -147,7 +147,7 @@ func (c *Ceremony) findRetiredKey(number uint64) (retiredKey, error) {
 		if k.id == newest.Sealing.ID() {
 			continue
 		}
-		if k.first <= number && number <= k.last {
+		if k.first <= directoryNumber && directoryNumber <= k.last {
 			return k, nil
 		}
 		if !newest.Destroys(k.id) {
@@ -159,16 +159,16 @@ func (c *Ceremony) findRetiredKey(number uint64) (retiredKey, error) {
 		next = "replace the key first with hotline key rotate"
 	}
 	return retiredKey{}, officer.Refuse(hotline.CodeDocument, next, "directory %d of %s names no retired sealing key",
-		number, c.party)
+		directoryNumber, c.party)
 }
 
-// DestroyKey signs a directory that orders the retired sealing key of an earlier directory
-// destroyed. The copies in the party's folder stay until FinishDestruction, because the group may
-// refuse the order.
-func (c *Ceremony) DestroyKey(number uint64) (*Changed, error) {
-	name := fmt.Sprintf("hotline key destroy %d", number)
+// OrderSealingKeyDestroyed signs a directory that orders the retired sealing key of an earlier
+// directory destroyed. The copies in the party's folder stay until DeleteSealingKeyCopies, because
+// the group may refuse the order.
+func (c *Ceremony) OrderSealingKeyDestroyed(directoryNumber uint64) (*Changed, error) {
+	name := fmt.Sprintf("hotline key destroy %d", directoryNumber)
 	r, err := c.runDirectoryChange(job{name: name, edit: func() error {
-		k, err := c.findRetiredKey(number)
+		k, err := c.findRetiredKey(directoryNumber)
 		if err != nil {
 			return err
 		}
@@ -190,12 +190,12 @@ func (c *Ceremony) DestroyKey(number uint64) (*Changed, error) {
 	return r, nil
 }
 
-// FinishDestruction removes a key that is ordered destroyed from the party's folder.
-func (c *Ceremony) FinishDestruction(number uint64) (*Changed, error) {
+// DeleteSealingKeyCopies removes a key that is ordered destroyed from the party's folder.
+func (c *Ceremony) DeleteSealingKeyCopies(directoryNumber uint64) (*Changed, error) {
 	if err := c.openPartyFolder(); err != nil {
 		return nil, err
 	}
-	k, err := c.findRetiredKey(number)
+	k, err := c.findRetiredKey(directoryNumber)
 	if err != nil {
 		return nil, err
 	}

@@ -38,25 +38,25 @@ func TestFoldersHoldRetiredKeysUntilDestroyed(t *testing.T) {
 		t.Fatalf("%d directories after two rotations", len(own))
 	}
 	holds("XA-1/keys", own...)
-	if _, err := c.DestroyKey(3); err == nil {
+	if _, err := c.OrderSealingKeyDestroyed(3); err == nil {
 		t.Error("the key in force is ordered destroyed")
 	}
-	if _, err := c.FinishDestruction(1); err == nil {
+	if _, err := c.DeleteSealingKeyCopies(1); err == nil {
 		t.Error("a key is removed without an order")
 	}
 	for range 2 {
-		if r := doJob(t, a, time.Now(), func(c *Ceremony) (*Changed, error) { return c.DestroyKey(1) }); r.Number != 4 ||
+		if r := doJob(t, a, time.Now(), func(c *Ceremony) (*Changed, error) { return c.OrderSealingKeyDestroyed(1) }); r.Number != 4 ||
 			len(r.Changes) != 1 {
 			t.Errorf("directory %d with changes %q", r.Number, r.Changes)
 		}
 	}
 	unsure, people := heard(t, a, Answers{})
-	if _, err := unsure.FinishDestruction(1); err == nil ||
+	if _, err := unsure.DeleteSealingKeyCopies(1); err == nil ||
 		!strings.Contains(strings.Join(people.told, " "), "takes for granted that the import of directory 4") {
 		t.Errorf("after %q and a no: %v", people.told, err)
 	}
 	holds("group", own...)
-	doJob(t, a, time.Now(), func(c *Ceremony) (*Changed, error) { return c.FinishDestruction(1) })
+	doJob(t, a, time.Now(), func(c *Ceremony) (*Changed, error) { return c.DeleteSealingKeyCopies(1) })
 	holds("group", own[1:]...)
 	holds("XA-1/keys", own[1:]...)
 

@@ -149,9 +149,9 @@ func (c *Ceremony) Run(ctx context.Context) (*Result, error) {
 		}
 		c.Dir = strict.Party(c.Given.Party)
 	}
-	if party := c.partyAwaitingSpareKey(); party != "" {
+	if party := c.partyAwaitingKeyBackup(); party != "" {
 		r.Party, r.Next = string(party), "Return each copy of the root key to its safe."
-		return r, c.ensureSpareKey()
+		return r, c.ensureRootKeyBackup()
 	}
 	steps := []struct {
 		title string

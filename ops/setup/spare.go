@@ -19,9 +19,9 @@ const spareDir = "spare"
 
 var errNoSpare = errors.New("--spare: a key in a token cannot be copied; see RUNBOOK, Root key")
 
-// partyAwaitingSpareKey returns the party if its setup is complete, and the spare copy is all
+// partyAwaitingKeyBackup returns the party if its setup is complete, and the spare copy is all
 // that this run has to do. Otherwise it returns "", and the steps of the run report any fault.
-func (c *Ceremony) partyAwaitingSpareKey() hotline.Party {
+func (c *Ceremony) partyAwaitingKeyBackup() hotline.Party {
 	g := c.Given
 	others := slices.Concat(g.From, g.Nodes, g.Networks, g.Officers, g.Advisers, g.Wake, g.WakeSet, g.SendTo)
 	if g.Spare == "" || !g.NoStart || len(others) > 0 || g.Party+g.Post+g.Name+g.Profile != "" || g.Suite != 0 {
@@ -38,8 +38,8 @@ func (c *Ceremony) partyAwaitingSpareKey() hotline.Party {
 	return probe.party
 }
 
-// ensureSpareKey makes or tests the spare copy of a root key that an earlier run made.
-func (c *Ceremony) ensureSpareKey() error {
+// ensureRootKeyBackup makes or tests the spare copy of a root key that an earlier run made.
+func (c *Ceremony) ensureRootKeyBackup() error {
 	if token.IsAddress(c.Given.RootKey) {
 		return errNoSpare
 	}
@@ -48,20 +48,20 @@ func (c *Ceremony) ensureSpareKey() error {
 		return err
 	}
 	defer clear(pass)
-	return c.makeSpareKey(c.rootKeyPath(), pass)
+	return c.backUpRootKey(c.rootKeyPath(), pass)
 }
 
-// makeSpareKey copies the root key to the spare folder unless it is already there, then tests the
+// backUpRootKey copies the root key to the spare folder unless it is already there, then tests the
 // copy by reading, decrypting and signing with it.
-func (c *Ceremony) makeSpareKey(original string, pass []byte) error {
+func (c *Ceremony) backUpRootKey(rootKeyPath string, pass []byte) error {
 	dir := cmp.Or(c.Given.Spare, c.pathInFolder(spareDir))
 	spare := filepath.Join(dir, ceremony.RootKeyFile)
 	a, errSpare := os.Stat(spare)
-	if b, err := os.Stat(original); errSpare == nil && err == nil && os.SameFile(a, b) {
+	if b, err := os.Stat(rootKeyPath); errSpare == nil && err == nil && os.SameFile(a, b) {
 		return fmt.Errorf("--spare: %s is the root key itself: name a folder on another medium", spare)
 	}
 	if errSpare != nil {
-		file, err := ceremony.ReadFile(original, keys.MaxFile)
+		file, err := ceremony.ReadFile(rootKeyPath, keys.MaxFile)
 		if err != nil {
 			return fmt.Errorf("no spare copy can be made: %w; name the root key with --root-key", err)
 		}
@@ -69,7 +69,7 @@ func (c *Ceremony) makeSpareKey(original string, pass []byte) error {
 			return fmt.Errorf("the spare copy cannot be written: %w; name another folder with --spare", err)
 		}
 	}
-	if err := c.testSpareKey(spare, pass); err != nil {
+	if err := c.testRootKeyBackup(spare, pass); err != nil {
 		return fmt.Errorf("the spare copy fails its test: %w; check the passphrase, or make a new copy "+
 			"in an empty folder with --spare", err)
 	}
@@ -80,7 +80,7 @@ func (c *Ceremony) makeSpareKey(original string, pass []byte) error {
 	return nil
 }
 
-func (c *Ceremony) testSpareKey(path string, pass []byte) error {
+func (c *Ceremony) testRootKeyBackup(path string, pass []byte) error {
 	root, err := ceremony.LoadPublicKey(c.pathInFolder("root"+ceremony.PublicExt), keys.PurposeRoot)
 	if err != nil {
 		return err

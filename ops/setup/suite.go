@@ -23,7 +23,7 @@ func (c *Ceremony) chooseSuite(others []*ceremony.PublicKey) uint64 {
 	common := uint64(hotline.MaxSuite)
 	var limits []string
 	for _, other := range others {
-		v, _, err := readProgramVersion(c.versionFilePath(other.Name))
+		v, _, err := readBuildInfo(c.peerBuildInfoPath(other.Name))
 		switch {
 		case err != nil:
 			common = min(common, unstatedSuite)

@@ -21,15 +21,15 @@ const (
 	maxVersionFile = 4 << 10
 )
 
-// version is the content of versionFile. Later programs may add fields.
-type version struct {
+// buildInfo is the content of versionFile. Later programs may add fields.
+type buildInfo struct {
 	Party hotline.Party `json:"party"`
 	hotline.Build
 	Suite uint64 `json:"suite"` // the newest suite that the program supports
 }
 
-func (c *Ceremony) writeProgramVersion() error {
-	text, err := json.MarshalIndent(version{c.party, hotline.ThisBuild(), hotline.MaxSuite}, "", "  ")
+func (c *Ceremony) writeBuildInfo() error {
+	text, err := json.MarshalIndent(buildInfo{c.party, hotline.ThisBuild(), hotline.MaxSuite}, "", "  ")
 	if err != nil {
 		return err
 	}
@@ -40,26 +40,26 @@ func (c *Ceremony) writeProgramVersion() error {
 	return ceremony.ReplaceDraft(path, text)
 }
 
-func readProgramVersion(path string) (*version, []byte, error) {
-	text, err := ceremony.ReadFile(path, maxVersionFile)
+func readBuildInfo(jsonPath string) (info *buildInfo, fileContent []byte, err error) {
+	text, err := ceremony.ReadFile(jsonPath, maxVersionFile)
 	if err != nil {
 		return nil, nil, err
 	}
-	v := new(version)
+	v := new(buildInfo)
 	if err := json.Unmarshal(text, v); err != nil || !v.Party.Valid() || v.Suite == 0 {
-		return nil, nil, fmt.Errorf("%s names no party and suite", path)
+		return nil, nil, fmt.Errorf("%s names no party and suite", jsonPath)
 	}
 	return v, text, nil
 }
 
-func (c *Ceremony) versionFilePath(p string) string {
-	return c.pathInFolder(listedDir, p+"-"+versionFile)
+func (c *Ceremony) peerBuildInfoPath(party string) string {
+	return c.pathInFolder(listedDir, party+"-"+versionFile)
 }
 
-// importProgramVersion copies the version file from another party's public folder. A bad one does
+// importPeerBuildInfo copies the version file from another party's public folder. A bad one does
 // not stop the ceremony.
-func (c *Ceremony) importProgramVersion(from string) error {
-	v, text, err := readProgramVersion(filepath.Join(from, versionFile))
+func (c *Ceremony) importPeerBuildInfo(peerPublicDir string) error {
+	v, text, err := readBuildInfo(filepath.Join(peerPublicDir, versionFile))
 	if err != nil {
 		if !errors.Is(err, fs.ErrNotExist) {
 			c.People.Tell("    WARNING: %s: skipped", hotline.Printable(err.Error()))
@@ -69,12 +69,12 @@ func (c *Ceremony) importProgramVersion(from string) error {
 	if err := os.MkdirAll(c.pathInFolder(listedDir), 0o755); err != nil {
 		return err
 	}
-	return ceremony.ReplaceDraft(c.versionFilePath(string(v.Party)), text)
+	return ceremony.ReplaceDraft(c.peerBuildInfoPath(string(v.Party)), text)
 }
 
-// printPartyProgramVersion shows which program another party uses.
-func (c *Ceremony) printPartyProgramVersion(party string) {
-	v, _, err := readProgramVersion(c.versionFilePath(party))
+// printPeerBuildInfo shows which program another party uses.
+func (c *Ceremony) printPeerBuildInfo(party string) {
+	v, _, err := readBuildInfo(c.peerBuildInfoPath(party))
 	if err != nil {
 		c.People.Tell("    program of %s: not known; its own public folder says it, unless the program is older", party)
 		return

@@ -17,9 +17,10 @@ var (
 	dateKinds  = []unstable.Kind{unstable.LocalDate, unstable.LocalTime, unstable.LocalDateTime, unstable.DateTime}
 )
 
-// normalizeValues rewrites the TOML text before decoding: times become UTC, so that they mean the
-// same on every machine, and quoted integers are unquoted. A duration without a unit is an error.
-func (f *File) normalizeValues(text []byte, into reflect.Type) []byte {
+// rewriteTimesAndIntegers rewrites the TOML text before decoding: times become UTC, so that they
+// mean the same on every machine, and quoted integers are unquoted. A duration without a unit is an
+// error.
+func (f *File) rewriteTimesAndIntegers(tomlText []byte, into reflect.Type) (rewrittenTOML []byte) {
 	var edits []value
 	for path, v := range f.values {
 		t := fieldTypeAt(into, path)
@@ -52,9 +53,10 @@ func (f *File) normalizeValues(text []byte, into reflect.Type) []byte {
 	// Apply the edits from the end of the text, so that earlier offsets stay valid.
 	slices.SortFunc(edits, func(a, b value) int { return int(b.raw.Offset) - int(a.raw.Offset) })
 	for _, v := range edits {
-		text = slices.Replace(slices.Clone(text), int(v.raw.Offset), int(v.raw.Offset+v.raw.Length), []byte(v.text)...)
+		tomlText = slices.Replace(slices.Clone(tomlText), int(v.raw.Offset), int(v.raw.Offset+v.raw.Length),
+			[]byte(v.text)...)
 	}
-	return text
+	return tomlText
 }
 
 // wholeNumber matches an integer without separators, which are ambiguous: 1.000 may be one or a

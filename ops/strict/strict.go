@@ -71,16 +71,16 @@ var (
 	strayRest   = regexp.MustCompile(`^expected newline but got U\+\w+ '(.+)'$`)
 )
 
-// Read decodes a TOML text into a struct. most limits its size in bytes. An unknown key is an
+// Read decodes a TOML text into a struct. maxBytes limits its size. An unknown key is an
 // error, since it may be a misspelt one. The error is of type Faults.
-func Read(text []byte, most int, into any) (*File, error) {
-	return ReadWith(text, most, into, func(string) string { return "remove it or correct its name" })
+func Read(text []byte, maxBytes int, into any) (*File, error) {
+	return ReadWith(text, maxBytes, into, func(string) string { return "remove it or correct its name" })
 }
 
 // ReadWith is Read with a function that returns the advice for an unknown key.
-func ReadWith(text []byte, most int, into any, advise func(key string) string) (*File, error) {
-	if len(text) > most {
-		return nil, Faults{{1, fmt.Sprintf("the file is larger than %d bytes", most)}}
+func ReadWith(text []byte, maxBytes int, into any, unknownKeyHint func(key string) string) (*File, error) {
+	if len(text) > maxBytes {
+		return nil, Faults{{1, fmt.Sprintf("the file is larger than %d bytes", maxBytes)}}
 	}
 	text, err := Text(text)
 	if err == nil {
@@ -92,14 +92,14 @@ func ReadWith(text []byte, most int, into any, advise func(key string) string) (
 	f := &File{values: map[string]value{}}
 	broken := f.recordKeyLines(text)
 	if broken == nil {
-		text = f.normalizeValues(text, reflect.TypeOf(into))
+		text = f.rewriteTimesAndIntegers(text, reflect.TypeOf(into))
 		if !f.Sound() {
 			return nil, f.Err()
 		}
 	}
 	d := toml.NewDecoder(bytes.NewReader(text))
 	d.DisallowUnknownFields()
-	if err := tomlErrorToFaults(d.Decode(into), advise); err != nil {
+	if err := tomlErrorToFaults(d.Decode(into), unknownKeyHint); err != nil {
 		return nil, err
 	}
 	if broken != nil {
@@ -109,7 +109,7 @@ func ReadWith(text []byte, most int, into any, advise func(key string) string) (
 }
 
 // tomlErrorToFaults converts a TOML decoder error to Faults.
-func tomlErrorToFaults(err error, advise func(key string) string) error {
+func tomlErrorToFaults(err error, unknownKeyHint func(key string) string) error {
 	var unknown *toml.StrictMissingError
 	var broken *toml.DecodeError
 	switch {
@@ -118,7 +118,7 @@ func tomlErrorToFaults(err error, advise func(key string) string) error {
 		for i := range unknown.Errors {
 			line, _ := unknown.Errors[i].Position()
 			key := strings.Join(unknown.Errors[i].Key(), ".")
-			all = append(all, Fault{line, fmt.Sprintf("unknown key %q: %s", key, advise(key))})
+			all = append(all, Fault{line, fmt.Sprintf("unknown key %q: %s", key, unknownKeyHint(key))})
 		}
 		return all
 	case errors.As(err, &broken):
@@ -244,9 +244,9 @@ func (f *File) Has(path string) bool {
 	return ok
 }
 
-// Zoned reports whether the time at a path has an offset from UTC.
-func (f *File) Zoned(path string) bool {
-	_, zoned, _ := Time(f.values[strings.ToLower(path)].text)
+// Zoned reports whether the time at a key path has an offset from UTC.
+func (f *File) Zoned(timeKeyPath string) (hasUTCOffset bool) {
+	_, zoned, _ := Time(f.values[strings.ToLower(timeKeyPath)].text)
 	return zoned
 }
 

@@ -12,8 +12,8 @@ import (
 
 // Text returns a text as UTF-8 with plain line ends and without a byte order mark. The error is
 // Faults, for a text in an unknown encoding.
-func Text(b []byte) ([]byte, error) {
-	b, err := toUTF8(b)
+func Text(fileContent []byte) (normalizedUTF8 []byte, err error) {
+	b, err := toUTF8(fileContent)
 	if err != nil {
 		return nil, err
 	}

@@ -15,7 +15,7 @@ import (
 
 // Bare trims text, converts inner spaces to ASCII and normalises it to Unicode NFC, so that strings
 // that look the same compare equal.
-func Bare(text string) string {
+func Bare(text string) (trimmedNFC string) {
 	return strings.TrimSpace(norm.NFC.String(strings.Map(func(r rune) rune {
 		switch {
 		case !isUnusualSpace(r):

@@ -111,7 +111,7 @@ func (t *targetConfig) validateAndResolve(home string) error {
 	case (t.Dir != "") != (t.Kind == kindFeed):
 		return errors.New("dir: a target of kind misp needs it, and no other has it")
 	case t.Kind != kindFeed:
-		return t.Settle(home)
+		return t.ValidateAndResolvePaths(home)
 	case !reflect.DeepEqual(t.Page, config.Page{Name: t.Name, Kind: t.Kind}):
 		return errors.New("a target of kind misp has only the keys name, kind, tlp, dir and since")
 	}

@@ -60,7 +60,7 @@ func (g *Guard) LoadRecoveryState(data string) error {
 		return fmt.Errorf("mark of a restored node: %w", err)
 	}
 	g.Restored, g.waiting = err == nil, err == nil
-	g.Recovery, err = recovery.In(data)
+	g.Recovery, err = recovery.ReadFromDataDir(data)
 	return err
 }
 
@@ -74,7 +74,7 @@ type provenHead struct {
 // the error has CodeBusy and the caller should retry.
 func (g *Guard) MaySign() error {
 	if g.Recovery.Unfinished() {
-		return hotline.Refuse(hotline.CodeBehind, "%s", g.Recovery.State())
+		return hotline.Refuse(hotline.CodeBehind, "%s", g.Recovery.DescribeProgress())
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -206,7 +206,7 @@ func (g *Guard) CheckPreviousGenerationHeads() error {
 	defer g.mu.Unlock()
 	for _, p := range slices.Sorted(maps.Keys(g.newest)) {
 		h := g.newest[p]
-		if d != nil && !h.Fits(&d.Directory) {
+		if d != nil && !h.ConsistentWithClosing(&d.Directory) {
 			return fmt.Errorf("generation %d was closed at %d entries, but %s holds a signed head of %d and refuses generation %d",
 				h.Generation, d.Closed.Size, p, h.Size, d.Generation)
 		}

@@ -20,7 +20,7 @@ func (g *Guard) AddPeerAnswers(r *recovery.Record) {
 			r.Heads[p] = &h.Head
 		}
 		r.Generation = max(r.Generation, h.Generation)
-		if h.Generation == r.Generation && h.Size <= r.Kept() {
+		if h.Generation == r.Generation && h.Size <= r.EntriesInBackup() {
 			root, err := g.Store.RootAt(h.Size)
 			r.Diverges = r.Diverges || err == nil && !slices.Equal(root[:], h.Root)
 		}

@@ -159,30 +159,30 @@ func (p *parser) parseList(op Op, keyword string, operand func() *Node) *Node {
 
 // parseExpression parses comparisons (inside square brackets) or observations (outside). AND binds
 // tighter than OR, and OR tighter than FOLLOWEDBY.
-func (p *parser) parseExpression(inside bool, depth int) *Node {
+func (p *parser) parseExpression(inSquareBrackets bool, depth int) *Node {
 	if depth > maxDepth {
 		p.fail(fmt.Sprintf("at most %d nested brackets", maxDepth))
 		return nil
 	}
 	and := Sequence
-	if inside {
+	if inSquareBrackets {
 		and = And
 	}
-	operand := func() *Node { return p.parseOperand(inside, depth) }
+	operand := func() *Node { return p.parseOperand(inSquareBrackets, depth) }
 	all := func() *Node { return p.parseList(and, "AND", operand) }
 	oneOf := func() *Node { return p.parseList(Or, "OR", all) }
-	if inside {
+	if inSquareBrackets {
 		return oneOf()
 	}
 	return p.parseList(Sequence, "FOLLOWEDBY", oneOf)
 }
 
-func (p *parser) parseOperand(inside bool, depth int) (n *Node) {
+func (p *parser) parseOperand(inSquareBrackets bool, depth int) (n *Node) {
 	switch {
 	case p.accept("("):
-		n = p.parseExpression(inside, depth+1)
+		n = p.parseExpression(inSquareBrackets, depth+1)
 		p.expect(")")
-	case inside:
+	case inSquareBrackets:
 		return p.parseComparison()
 	case p.accept("["):
 		n = p.parseExpression(true, depth+1)
@@ -190,7 +190,7 @@ func (p *parser) parseOperand(inside bool, depth int) (n *Node) {
 	default:
 		n = p.parseExpression(true, depth+1)
 	}
-	for !inside && p.parseQualifier() {
+	for !inSquareBrackets && p.parseQualifier() {
 	}
 	return n
 }
@@ -251,16 +251,16 @@ func (p *parser) parseComparison() *Node {
 
 func (p *parser) parsePath() string {
 	var b strings.Builder
-	b.WriteString(p.takeToken("an object type"))
+	b.WriteString(p.takeWordOrString("an object type"))
 	p.expect(":")
-	b.WriteString(":" + p.takeToken("a property"))
+	b.WriteString(":" + p.takeWordOrString("a property"))
 	for {
 		switch {
 		case p.accept("."):
-			b.WriteString("." + p.takeToken("a property"))
+			b.WriteString("." + p.takeWordOrString("a property"))
 		case p.accept("["):
 			if !p.accept("*") {
-				p.takeToken("an index")
+				p.takeWordOrString("an index")
 			}
 			p.expect("]")
 		default:
@@ -271,17 +271,17 @@ func (p *parser) parsePath() string {
 
 func (p *parser) parseLiteral() string {
 	bare := p.kind == word
-	text := p.takeToken("a value")
+	text := p.takeWordOrString("a value")
 	if bare && p.accept(".") {
-		text += "." + p.takeToken("a fraction")
+		text += "." + p.takeWordOrString("a fraction")
 	}
 	return text
 }
 
-// takeToken consumes a word or a string.
-func (p *parser) takeToken(want string) string {
+// takeWordOrString consumes a word or a string.
+func (p *parser) takeWordOrString(expectedForError string) (tokenText string) {
 	if p.kind != word && p.kind != quoted {
-		p.fail(want)
+		p.fail(expectedForError)
 	}
 	text := p.token
 	p.nextToken()
