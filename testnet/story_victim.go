@@ -64,7 +64,7 @@ func (o *Officer) submitForm(ctx context.Context, kind hotline.Kind, about strin
 	}
 	defer s.Close()
 	f := officer.FormOf(kind)
-	if a, err = s.Composer().Propose(ctx, f, about, a); err != nil {
+	if a, err = s.Composer().FillDefaultAnswers(ctx, f, about, a); err != nil {
 		return nil, err
 	}
 	m, err := s.Composer().Fill(ctx, f, about, a)

@@ -56,7 +56,7 @@ func newAckCmd(a *app) *cobra.Command {
 		if from != "" {
 			return s.acknowledgeAll(ctx, hotline.Party(from), &note)
 		}
-		v, err := s.Reader().Overview(ctx)
+		v, err := s.Reader().StatusWithAllDuties(ctx)
 		if err != nil {
 			return err
 		}
@@ -87,7 +87,7 @@ func (s *session) acknowledgeAll(ctx context.Context, from hotline.Party, note *
 		p.Line(s.formatAcknowledgedCount(r, ids))
 		return err
 	}
-	result := map[string]any{"from": string(from), "statements": view.Plain(ids)}
+	result := map[string]any{"from": string(from), "statements": view.JSONValue(ids)}
 	return s.printJSONOrSheet(result, func(p *terminal.Sheet) { p.Line(s.formatAcknowledgedCount(r, ids)) })
 }
 
@@ -123,9 +123,9 @@ func (s *session) acknowledge(ctx context.Context, id string, note *hotline.Note
 		return err
 	}
 	result := sentStatementJSON(sent)
-	result["acknowledged"] = map[string]any{"id": st.ID.String(), "kind": view.Plain(h.Kind),
-		"from": string(h.From), "status": view.Plain(h.Status),
-		"precedence": view.Plain(h.Precedence), "words": s.newPrinter(s.out).Formatter().FirstWords(body)}
+	result["acknowledged"] = map[string]any{"id": st.ID.String(), "kind": view.JSONValue(h.Kind),
+		"from": string(h.From), "status": view.JSONValue(h.Status),
+		"precedence": view.JSONValue(h.Precedence), "words": s.newPrinter(s.out).Formatter().FirstWords(body)}
 	return s.printJSONOrSheet(result, func(p *terminal.Sheet) {
 		p.WriteSent(sent)
 		p.Line("  "+p.Say("acknowledged"), p.Title(h, body))

@@ -75,11 +75,11 @@ func TestOperatorChoosesBetweenTwoClaims(t *testing.T) {
 		return send(&desk.Reply{Status: &desk.StatusView{Party: "XA"}})
 	}), "XC", "XD")
 	form := officer.FormOf(hotline.KindInquiry)
-	if _, err := s.Composer().Propose(t.Context(), form, hit.Key, officer.Answers{}); err == nil ||
+	if _, err := s.Composer().FillDefaultAnswers(t.Context(), form, hit.Key, officer.Answers{}); err == nil ||
 		!strings.Contains(err.Error(), "XB,XC list the network of these attacks as theirs") {
 		t.Errorf("%v", err)
 	}
-	a, err := s.Composer().Propose(t.Context(), form, hit.Key, officer.Answers{"to": {"XC"}})
+	a, err := s.Composer().FillDefaultAnswers(t.Context(), form, hit.Key, officer.Answers{"to": {"XC"}})
 	if err != nil || a.Text("to") != "XC" || a.Text("network") != "203.0.113.7/32" {
 		t.Errorf("%v, %v", a, err)
 	}

@@ -43,7 +43,7 @@ func newBackupCmd(a *app) *cobra.Command {
 		if err != nil && *files {
 			return fmt.Errorf("%s is whole, but without files: %w", args[0], err)
 		}
-		told := map[string]any{"dir": args[0], "size": b.Size, "root": view.Plain(b.Root), "files": len(kept),
+		told := map[string]any{"dir": args[0], "size": b.Size, "root": view.JSONValue(b.Root), "files": len(kept),
 			"reused": previous.reused}
 		return s.printJSONOrText(told, func(w io.Writer) {
 			fmt.Fprintf(w, "%s holds %d entries of %s and the state behind them, root %s\n", args[0],

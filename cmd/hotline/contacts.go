@@ -55,7 +55,7 @@ func newContactsFetchCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return s.printJSONOrText(map[string]any{"contacts": view.Plain(found)}, func(w io.Writer) {
+		return s.printJSONOrText(map[string]any{"contacts": view.JSONValue(found)}, func(w io.Writer) {
 			for _, c := range list {
 				fmt.Fprintln(w, c.Party, c.Line())
 			}

@@ -363,7 +363,7 @@ func TestOnlyTheLedgerSettlesWhatMayBeDone(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	raw, err := s.Signer().Compose(t.Context(), m)
+	raw, err := s.Signer().PrepareAndSign(t.Context(), m)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -594,7 +594,7 @@ func TestComposedStatementsAreWhatTheySay(t *testing.T) {
 	s := sessionAt(t, hostFunc(func(_ context.Context, _ *desk.Request, send func(*desk.Reply) error) error {
 		return send(&desk.Reply{Status: &desk.StatusView{Party: "XA", Peers: []desk.PeerView{{Party: "XB", Head: head}}}})
 	}))
-	raw, err := s.Signer().Compose(t.Context(), &officer.Message{Kind: hotline.KindText, Status: hotline.Test, Precedence: hotline.Routine,
+	raw, err := s.Signer().PrepareAndSign(t.Context(), &officer.Message{Kind: hotline.KindText, Status: hotline.Test, Precedence: hotline.Routine,
 		To: []hotline.Party{"XB"}, Body: &hotline.Note{Text: "hello"}})
 	if err != nil {
 		t.Fatal(err)
@@ -621,7 +621,7 @@ func TestComposedStatementsAreWhatTheySay(t *testing.T) {
 	if _, _, err := st.OpenSealed(hotlinetest.NewParty("XC", "seat").Sealing); err == nil {
 		t.Error("a third party reads it")
 	}
-	if _, err := s.Signer().Compose(t.Context(), &officer.Message{Kind: hotline.KindText, Status: hotline.Test, Precedence: hotline.Routine,
+	if _, err := s.Signer().PrepareAndSign(t.Context(), &officer.Message{Kind: hotline.KindText, Status: hotline.Test, Precedence: hotline.Routine,
 		To: []hotline.Party{"XC"}, Body: &hotline.Note{Text: "hello"}}); hotline.CodeOf(err) == "" ||
 		officer.Explain(err).Code != string(hotline.CodeWrongAddressee) {
 		t.Errorf("to a party without a directory: %v", err)

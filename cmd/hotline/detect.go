@@ -203,9 +203,10 @@ func (s *session) importSensorFile(ctx context.Context, path string, how *sensor
 		err = s.printJSONOrText(map[string]any{
 			"lines": report.Lines, "alerts": report.Events, "merged": report.Merged, "skipped": report.Skipped,
 			"broken": report.Broken, "refused": report.Refused, "below": report.Below,
-			"hits": view.Plain(report.Hits), "queued": len(queued), "left_out": len(report.Hits) - len(list),
-			"no_offset": report.NoOffset, "zone": how.opt.Zone.String(), "problems": view.Plain(report.Problems),
-			"receipts": view.Plain(receipts), "omitted": view.Plain(report.Omitted), "no_seconds": report.NoSeconds,
+			"hits": view.JSONValue(report.Hits), "queued": len(queued), "left_out": len(report.Hits) - len(list),
+			"no_offset": report.NoOffset, "zone": how.opt.Zone.String(), "problems": view.JSONValue(report.Problems),
+			"receipts": view.JSONValue(receipts), "omitted": view.JSONValue(report.Omitted),
+			"no_seconds": report.NoSeconds,
 		}, nil)
 	} else {
 		writeSensorReport(s.newPrinter(s.out), &report, how, list, queued, receipts)

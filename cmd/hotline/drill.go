@@ -71,7 +71,7 @@ func newDrillCheckCmd(a *app) *cobra.Command {
 			}
 			view := map[string]any{"name": s.Name, "lead": s.Lead, "with": s.With,
 				"digest": fmt.Sprintf("%x", s.Digest), "lasts_ms": int64(s.Lasts),
-				"steps": view.Plain(s.Steps), "expect": view.Plain(s.Expect), "pass": view.Plain(s.Pass)}
+				"steps": view.JSONValue(s.Steps), "expect": view.JSONValue(s.Expect), "pass": view.JSONValue(s.Pass)}
 			return a.printJSONOrSheet(view, func(p *terminal.Sheet) { a.writeScript(p, s) })
 		},
 	}
@@ -224,7 +224,7 @@ func newDrillEvaluateCmd(a *app) *cobra.Command {
 
 // showEvaluation prints an evaluation. It returns an error unless every expectation is met.
 func (s *session) showEvaluation(v *drill.Evaluation) error {
-	err := s.printJSONOrSheet(view.Plain(v), func(p *terminal.Sheet) { writeEvaluation(p, v) })
+	err := s.printJSONOrSheet(view.JSONValue(v), func(p *terminal.Sheet) { writeEvaluation(p, v) })
 	if err == nil && !v.AllMet {
 		err = officer.Refuse(codeNotMet, "read the evaluation, and talk about it with the others",
 			"%d of %d expectations are met", v.OnTime, v.Judged)

@@ -29,7 +29,7 @@ func (s *session) findAnnouncement(ctx context.Context, x *drill.Script) (*drill
 	gone := map[hotline.ID]hotline.Kind{} // statements that were later retracted or disputed
 	var found desk.InboxItem
 	var n *drillAnnouncement
-	err := s.Connection().Search(ctx, func(it *desk.InboxItem) (more bool, err error) {
+	err := s.Connection().ForEachStatement(ctx, func(it *desk.InboxItem) (more bool, err error) {
 		if it.Re != nil && it.Code == "" && (it.Kind == hotline.KindRetract || it.Kind == hotline.KindDispute) &&
 			gone[it.ID] != hotline.KindRetract && gone[*it.Re] != hotline.KindRetract {
 			gone[*it.Re] = it.Kind
@@ -143,7 +143,7 @@ func (o *drillRecord) readNewStatements(ctx context.Context) error {
 
 // unreadStatements returns the exercise statements not read yet, oldest first.
 func (o *drillRecord) unreadStatements(ctx context.Context) (list []desk.InboxItem, err error) {
-	err = o.Connection().Search(ctx, func(it *desk.InboxItem) (more bool, err error) {
+	err = o.Connection().ForEachStatement(ctx, func(it *desk.InboxItem) (more bool, err error) {
 		if it.Index <= max(o.walked, o.since) {
 			return false, nil
 		}

@@ -53,7 +53,7 @@ func newEnvelopeWriteCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return s.printJSONOrSheet(view.Plain(list), func(p *terminal.Sheet) { p.WriteOutgoing(to, list, s.Time()) })
+		return s.printJSONOrSheet(view.JSONValue(list), func(p *terminal.Sheet) { p.WriteOutgoing(to, list, s.Time()) })
 	})
 	return cmd
 }
@@ -81,7 +81,7 @@ func newEnvelopeReadCmd(a *app) *cobra.Command {
 		if len(list) == 0 {
 			return err
 		}
-		view := map[string]any{"envelopes": view.Plain(list), "answers": append([]string{}, files...)}
+		view := map[string]any{"envelopes": view.JSONValue(list), "answers": append([]string{}, files...)}
 		return errors.Join(s.printJSONOrSheet(view, func(p *terminal.Sheet) {
 			p.WriteIncoming(list, files)
 			if s.Profile().Offline() {
@@ -162,7 +162,7 @@ func newEnvelopeStatusCmd(a *app) *cobra.Command {
 					return err
 				}
 				all = append(all, map[string]any{"party": peers[i].Party, "link": peers[i].Link,
-					"waiting": view.Plain(list)})
+					"waiting": view.JSONValue(list)})
 				p.WriteOutgoing(peers[i].Party, list, s.Time())
 			}
 			return s.printJSONOrText(all, func(w io.Writer) { fmt.Fprint(w, text.String()) })

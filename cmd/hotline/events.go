@@ -40,7 +40,7 @@ func newEventsCmd(a *app) *cobra.Command {
 				return nil // an interrupt is the usual end
 			case err != nil:
 			case s.json:
-				err = json.NewEncoder(s.out).Encode(view.Plain(e))
+				err = json.NewEncoder(s.out).Encode(view.JSONValue(e))
 			default:
 				_, err = fmt.Fprintf(s.out, "%s  %s\n", view.OneLine(e.Cursor), p.EventLine(&e))
 			}

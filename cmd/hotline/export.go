@@ -65,8 +65,8 @@ func newExportCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		told := map[string]any{"dir": args[0], "size": c.Size, "root": view.Plain(c.Root),
-			"pair": pair, "case": inCase, "cosigned": view.Plain(by),
+		told := map[string]any{"dir": args[0], "size": c.Size, "root": view.JSONValue(c.Root),
+			"pair": pair, "case": inCase, "cosigned": view.JSONValue(by),
 			"reused": previous.reused}
 		return s.printJSONOrText(told, func(w io.Writer) {
 			fmt.Fprintf(w, "%s holds %d entries of %s, root %s\n", args[0], c.Size, c.Origin,

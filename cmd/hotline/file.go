@@ -23,7 +23,7 @@ func newFileListCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return s.printJSONOrSheet(map[string]any{"files": view.Plain(files)}, func(p *terminal.Sheet) {
+		return s.printJSONOrSheet(map[string]any{"files": view.JSONValue(files)}, func(p *terminal.Sheet) {
 			for i := range files {
 				fmt.Fprintln(p, p.FileLine(&files[i]))
 			}
@@ -54,7 +54,7 @@ func newFileSaveCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return s.printJSONOrSheet(view.Plain(f), func(p *terminal.Sheet) {
+		return s.printJSONOrSheet(view.JSONValue(f), func(p *terminal.Sheet) {
 			fmt.Fprintln(p, p.Say("file-saved", "file", p.Isolate(f.Path), "size", view.Bytes(f.Size),
 				"party", p.Isolate(string(f.From)), "id", f.Statement.Short()))
 		})

@@ -107,7 +107,7 @@ func TestFloodIsOneRow(t *testing.T) {
 	f.mu.Lock()
 	f.old = true
 	f.mu.Unlock()
-	v, err := s.Reader().Overview(t.Context())
+	v, err := s.Reader().StatusWithAllDuties(t.Context())
 	if err != nil || v.Rows.Rows[1].Duty.Peer != "XC" && v.Rows.Rows[0].Duty.Peer != "XC" || v.Rows.More == 0 {
 		t.Errorf("an older node: %+v, %v", v, err)
 	}

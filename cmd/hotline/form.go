@@ -161,7 +161,7 @@ func (s *session) sendOrPrompt(ctx context.Context, f *officer.Form, about strin
 
 // sendForm makes the statement of a form, signs and sends it.
 func (s *session) sendForm(ctx context.Context, f *officer.Form, about string, given officer.Answers) error {
-	given, err := s.Composer().Propose(ctx, f, about, given)
+	given, err := s.Composer().FillDefaultAnswers(ctx, f, about, given)
 	if err != nil {
 		return err
 	}
@@ -197,7 +197,7 @@ func (s *session) sendForm(ctx context.Context, f *officer.Form, about string, g
 	if assumed {
 		fmt.Fprintln(s.err, "hotline: no --state was given, so the facts say ongoing: give --state")
 	}
-	writeWrappedText(p, s.Reader().Overtaken(ctx, p.Book, &h))
+	writeWrappedText(p, s.Reader().AutomaticAlertWarning(ctx, p.Book, &h))
 	return nil
 }
 

@@ -58,7 +58,7 @@ func (s *session) writeStatementForReview(ctx context.Context, p *terminal.Sheet
 	hit *hotline.Hit) {
 	st := u.Whole()
 	fmt.Fprintln(p)
-	p.WritePrepared(s.Documents, st, u.AddTo)
+	p.WritePrepared(s.Documents, st, u.AddReviewRows)
 	p.WriteMeaning(&st.Header, u.Body, nil)
 	s.writeAudienceAndCautions(ctx, p, &st.Header, hit)
 }
@@ -162,7 +162,7 @@ func (s *session) promptQuestion(p *terminal.Sheet, q *officer.Question) ([]stri
 	fmt.Fprintln(p, p.Text(q.Label))
 	for i, c := range q.Choices {
 		if q.Name == "always" {
-			c.Words = view.InstrumentText(p.Book, &s.Convention().Convention, c.Answer)
+			c.Words = view.TranslateDecisionText(p.Book, &s.Convention().Convention, c.Answer)
 		}
 		fmt.Fprintf(p, "  %2d  %s\n", i+1, choiceLabel(p, c))
 	}
@@ -265,7 +265,7 @@ func parseAnswer(q *officer.Question, line string) (list []string, wrong string)
 // promptDecisionQuestions asks the convention's decision questions.
 func (s *session) promptDecisionQuestions(p *terminal.Sheet, q *officer.Question) (list []string, err error) {
 	for i, text := range q.Asks {
-		text = view.InstrumentText(p.Book, &s.Convention().Convention, text)
+		text = view.TranslateDecisionText(p.Book, &s.Convention().Convention, text)
 		for {
 			answer, err := s.promptLine(fmt.Sprintf("%d. %s %s ", i+1, p.Isolate(text), p.Text("terminal.yes-no")))
 			if err != nil {

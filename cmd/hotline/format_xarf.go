@@ -18,7 +18,7 @@ type abuseOptions struct{ reporter, source string }
 
 // writeAbuseReports prints an XARF report for each source that a statement has observed.
 func (s *session) writeAbuseReports(r *indicators.Report, o abuseOptions) error {
-	if err := officer.CheckForProvider(r); err != nil {
+	if err := officer.CheckShareableWithISP(r); err != nil {
 		return err
 	}
 	if r.Reporter = cmp.Or(o.reporter, s.Settings.Reporter); r.Reporter == "" {

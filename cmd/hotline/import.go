@@ -72,7 +72,7 @@ type importResult struct {
 // publishDocuments submits documents to the group. It continues after a failure, and returns the
 // first error.
 func (s *session) publishDocuments(ctx context.Context, list []ceremony.Gathered, lockOut bool) error {
-	known, err := s.Connection().Published(ctx)
+	known, err := s.Connection().FetchGroupDocuments(ctx)
 	if err != nil {
 		return err
 	}

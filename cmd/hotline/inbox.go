@@ -74,7 +74,7 @@ func newInboxCmd(a *app) *cobra.Command {
 		}
 		s.markRetracted(ctx, pointersToInboxItems(items)...)
 		s.Reader().AddTitles(ctx, pointersToInboxItems(items)...)
-		return s.printJSONOrSheet(view.Plain(result), func(p *terminal.Sheet) {
+		return s.printJSONOrSheet(view.JSONValue(result), func(p *terminal.Sheet) {
 			for _, line := range lines {
 				p.Line(line)
 			}

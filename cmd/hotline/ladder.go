@@ -142,7 +142,7 @@ func newLadderCheckCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return a.printJSONOrText(view.Plain(l), func(w io.Writer) {
+		return a.printJSONOrText(view.JSONValue(l), func(w io.Writer) {
 			writeLadder(w, l, *watches)
 			if in.Directory == nil {
 				fmt.Fprintln(w, "officers and terms were not checked: there are no settings here")
@@ -230,14 +230,14 @@ func (a *app) parseTime(text string) (hotline.Time, error) {
 
 func (a *app) showLadder(l *hotline.Ladder, terms *hotline.Terms, at string, watches bool) error {
 	if at == "" {
-		return a.printJSONOrText(view.Plain(l), func(w io.Writer) { writeLadder(w, l, watches) })
+		return a.printJSONOrText(view.JSONValue(l), func(w io.Writer) { writeLadder(w, l, watches) })
 	}
 	t, err := a.parseTime(at)
 	if err != nil {
 		return err
 	}
 	climbs := ladder.Preview(l, terms, t)
-	return a.printJSONOrText(view.Plain(climbs), func(w io.Writer) {
+	return a.printJSONOrText(view.JSONValue(climbs), func(w io.Writer) {
 		fmt.Fprintf(w, "duties that open at %s and stay undone\n", view.Clock(t))
 		for i := range climbs {
 			writeEscalationSteps(w, &climbs[i])

@@ -49,7 +49,7 @@ func newLineCmd(a *app) *cobra.Command {
 			if lines.Paths, err = s.Client.Paths(ctx, desk.PathsRequest{Party: only}); err != nil {
 				return err
 			}
-			return s.printJSONOrSheet(view.Plain(&lines), func(p *terminal.Sheet) { p.WriteLines(&lines) })
+			return s.printJSONOrSheet(view.JSONValue(&lines), func(p *terminal.Sheet) { p.WriteLines(&lines) })
 		}),
 	}
 	cmd.Flags().BoolVar(&test, "test", false, "send a TEST to PARTY and wait for its receipt")

@@ -91,7 +91,7 @@ func newNetworksFetchCmd(a *app) *cobra.Command {
 				return err
 			}
 		}
-		return s.printJSONOrText(map[string]any{"networks": view.Plain(found)}, func(w io.Writer) {
+		return s.printJSONOrText(map[string]any{"networks": view.JSONValue(found)}, func(w io.Writer) {
 			for _, p := range slices.Sorted(maps.Keys(found)) {
 				fmt.Fprintf(w, "%s  sent %s, networks: %d\n", p, view.Clock(found[p].Sent),
 					strings.Count(string(found[p].Networks), "\n"))

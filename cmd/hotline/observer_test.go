@@ -101,7 +101,7 @@ func TestWhatIsSaidLikeAStatementGoesToWhoCanBeTold(t *testing.T) {
 		{[]hotline.Party{"XA", "XC", "XD"}, []hotline.Party{"XA"}}, // XD is no party
 		{[]hotline.Party{"XC", "XD"}, []hotline.Party{"XC", "XD"}},
 	} {
-		if got := s.Profile().Reachable(v.said); !slices.Equal(got, v.want) {
+		if got := s.Profile().FilterAddressable(v.said); !slices.Equal(got, v.want) {
 			t.Errorf("what went to %v goes to %v, want %v", v.said, got, v.want)
 		}
 	}

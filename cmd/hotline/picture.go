@@ -28,7 +28,7 @@ func newPictureCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return s.printJSONOrSheet(map[string]any{"picture": view.PlainBody(of)},
+		return s.printJSONOrSheet(map[string]any{"picture": view.BodyJSONValue(of)},
 			func(p *terminal.Sheet) { p.WriteBody(of) })
 	})
 	return cmd
@@ -75,7 +75,7 @@ func newPictureShowCmd(a *app, week *string) *cobra.Command {
 		for i := range list {
 			result := map[string]any{"party": list[i].Party, "sent": int64(list[i].Sent), "picture": nil}
 			if list[i].Picture != nil {
-				result["picture"] = view.PlainBody(list[i].Picture)
+				result["picture"] = view.BodyJSONValue(list[i].Picture)
 			}
 			if why := list[i].Unreadable; why != "" {
 				result["unreadable"] = why

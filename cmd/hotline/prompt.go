@@ -69,8 +69,8 @@ const maxAnswer = 4096
 func (s *session) writeAudienceAndCautions(ctx context.Context, p *terminal.Sheet, h *hotline.Header,
 	hit *hotline.Hit) {
 	r := s.Reader()
-	writeWrappedText(p, r.Readers(ctx, p.Book, h)...)
-	writeWrappedText(p, r.Overtaken(ctx, p.Book, h), r.WiderLabelWarning(ctx, p.Book, h, hit),
+	writeWrappedText(p, r.DescribeWhoCanRead(ctx, p.Book, h)...)
+	writeWrappedText(p, r.AutomaticAlertWarning(ctx, p.Book, h), r.WiderLabelWarning(ctx, p.Book, h, hit),
 		r.NoVoteWarning(ctx, p.Book, h), r.UnassessedAddresseeWarning(ctx, p.Book, h),
 		officer.SingleSignerWarning(p.Book, h))
 }

@@ -102,7 +102,7 @@ func (s *session) writeProofFiles(v *desk.ProofView, log *officer.VerifiedLog, f
 		return err
 	}
 	told := map[string]any{"origin": head.Origin, "index": v.Index, "size": head.Size,
-		"leaf": hex.EncodeToString(leaf[:]), "witnesses": view.Plain(log.Witnesses), "proof": string(v.Proof)}
+		"leaf": hex.EncodeToString(leaf[:]), "witnesses": view.JSONValue(log.Witnesses), "proof": string(v.Proof)}
 	return s.printJSONOrText(told, func(io.Writer) {
 		p := s.newPrinter(words)
 		p.Line(p.Say("proven", "index", strconv.FormatUint(v.Index, 10), "log", head.Origin, "size",

@@ -37,11 +37,11 @@ func newQuestionCmd(a *app, ask *cobra.Command) *cobra.Command {
 		if *disclose != "" {
 			return s.writeQuestionDisclosure(ctx, count, *disclose)
 		}
-		view := map[string]any{"header": view.Plain(st.Header), "body": view.PlainBody(asks),
-			"signatures": s.Profile().Proof(st), "count": count}
+		view := map[string]any{"header": view.JSONValue(st.Header), "body": view.BodyJSONValue(asks),
+			"signatures": s.Profile().SignatureStatus(st), "count": count}
 		return s.printJSONOrSheet(view, func(p *terminal.Sheet) {
 			p.WriteStatement(s.Documents, st, asks)
-			p.WriteProof(s.Profile().Proof(st))
+			p.WriteProof(s.Profile().SignatureStatus(st))
 			p.WriteCount(count, s.Time())
 			p.WriteMeaning(&st.Header, asks, nil)
 		})

@@ -175,7 +175,7 @@ func newRecoverExportCmd(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return a.printJSONOrTextf(map[string]any{"dir": args[1], "size": c.Size, "root": view.Plain(c.Root)},
+			return a.printJSONOrTextf(map[string]any{"dir": args[1], "size": c.Size, "root": view.JSONValue(c.Root)},
 				"%s holds %d entries of %s, root %s\n", args[1], c.Size, c.Origin,
 				hotline.ID(c.Root).Short())
 		},

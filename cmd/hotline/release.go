@@ -134,7 +134,7 @@ func (s *session) listDrafts(ctx context.Context) error {
 	for i := range list {
 		d := &list[i]
 		result = append(result, map[string]any{"id": d.Statement.ID.String(), "since": int64(d.Since),
-			"header":    view.Plain(d.Statement.Header),
+			"header":    view.JSONValue(d.Statement.Header),
 			"waits_for": s.Profile().Author(english, s.Party(), d.Next()),
 			"expired":   d.Expired(s.Time())})
 	}
@@ -144,7 +144,7 @@ func (s *session) listDrafts(ctx context.Context) error {
 			d := &list[i]
 			p.Line(p.DraftLine(&d.Statement.Header, d.Statement.ID, d.Since,
 				s.Profile().Author(english, s.Party(), d.Next())))
-			writeWrappedText(p, s.Reader().Overtaken(ctx, p.Book, &d.Statement.Header))
+			writeWrappedText(p, s.Reader().AutomaticAlertWarning(ctx, p.Book, &d.Statement.Header))
 		}
 		p.Line(p.Say("drafts", "count", strconv.Itoa(len(list))))
 		p.WriteNotice()

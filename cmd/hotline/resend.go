@@ -20,7 +20,7 @@ func newResendCmd(a *app) *cobra.Command {
 		for _, arg := range args {
 			codes = append(codes, strings.Fields(strings.ToUpper(strings.ReplaceAll(arg, ",", " ")))...)
 		}
-		sent, err := s.Signer().Resend(ctx, partyCodes(codes))
+		sent, err := s.Signer().ResendContactsAndNetworks(ctx, partyCodes(codes))
 		if err != nil {
 			return err
 		}

@@ -23,8 +23,8 @@ func newRetryCmd(a *app) *cobra.Command {
 }
 
 func (s *session) resubmitPending(ctx context.Context) error {
-	places, tried, failed := s.Signer().Retry(ctx)
-	err := s.printJSONOrText(view.Plain(places), func(w io.Writer) {
+	places, tried, failed := s.Signer().ResubmitPending(ctx)
+	err := s.printJSONOrText(view.JSONValue(places), func(w io.Writer) {
 		for _, v := range places {
 			if v.Index == 0 {
 				fmt.Fprintf(w, "%s is a draft: hotline release lists the drafts that wait\n", v.ID)

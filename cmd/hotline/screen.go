@@ -244,7 +244,7 @@ func (s *screen) handleAlarmKey(ctx context.Context, key string) {
 			return
 		}
 		h := m.Header()
-		if first := s.Reader().Reported(ctx, &h, m.Body); first != nil {
+		if first := s.Reader().CheckNotAlreadyReported(ctx, &h, m.Body); first != nil {
 			s.lastResult, _, _ = officer.Explain(first).In(s.readerCodebook())
 		}
 		s.showForSigning(ctx, m)
@@ -270,7 +270,7 @@ func (s *screen) handleAlarmKey(ctx context.Context, key string) {
 // showForSigning shows a message for the officer's signature.
 func (s *screen) showForSigning(ctx context.Context, m *officer.Message) {
 	h := m.Header()
-	s.panel, s.pending, s.readers = panelSign, m, s.Reader().Readers(ctx, s.readerCodebook(), &h)
+	s.panel, s.pending, s.readers = panelSign, m, s.Reader().DescribeWhoCanRead(ctx, s.readerCodebook(), &h)
 }
 
 // handleSignKey handles a key on the signing panel: Enter signs and sends, any other key goes back.

@@ -44,7 +44,7 @@ func (s *screen) openDraft(ctx context.Context) {
 	var out strings.Builder
 	p := s.newPrinter(&out)
 	s.writeDraftForReview(ctx, p, d)
-	if first := s.Reader().Reported(ctx, &d.Statement.Header, d.Body); first != nil {
+	if first := s.Reader().CheckNotAlreadyReported(ctx, &d.Statement.Header, d.Body); first != nil {
 		text, _, _ := officer.Explain(first).In(p.Book)
 		writeWrappedText(p, text)
 	}

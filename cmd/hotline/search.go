@@ -47,7 +47,7 @@ func newSearchCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return s.printJSONOrSheet(view.Plain(found), func(p *terminal.Sheet) { s.writeSearchResults(p, found) })
+		return s.printJSONOrSheet(view.JSONValue(found), func(p *terminal.Sheet) { s.writeSearchResults(p, found) })
 	})
 	return cmd
 }

@@ -72,7 +72,7 @@ func (s *session) signAndSend(ctx context.Context, m *officer.Message) error {
 // must confirm again.
 func (s *session) confirmDuplicateReport(ctx context.Context, h *hotline.Header, body hotline.Body, hit *hotline.Hit,
 	asks bool) error {
-	first := s.Reader().Reported(ctx, h, body)
+	first := s.Reader().CheckNotAlreadyReported(ctx, h, body)
 	if first == nil {
 		return nil
 	}
@@ -113,7 +113,7 @@ func (s *session) showSentStatements(x *view.Sent) error {
 		requests = s.fetchInquiryProgress(x.Statement)
 	}
 	if requests != nil {
-		result["requests"] = view.Plain(requests)
+		result["requests"] = view.JSONValue(requests)
 	}
 	return s.printJSONOrText(result, func(w io.Writer) {
 		p := s.newPrinter(w)
@@ -130,9 +130,9 @@ func sentStatementJSON(x *view.Sent) map[string]any {
 	if x.Place == nil {
 		return map[string]any{"draft": x.Statement.ID.String(), "waits_for": x.WaitsFor.Name}
 	}
-	result := view.Plain(x.Place).(map[string]any)
+	result := view.JSONValue(x.Place).(map[string]any)
 	if x.Kept {
-		result["files"] = view.Plain(x.Files)
+		result["files"] = view.JSONValue(x.Files)
 	}
 	return result
 }

@@ -107,37 +107,38 @@ func (s *session) showStatement(v *desk.ShowView, st *hotline.Statement) error {
 	if err != nil {
 		return err
 	}
-	result := map[string]any{"item": view.Plain(v.Item), "header": view.Plain(st.Header),
-		"signatures": s.Profile().Proof(st), "scope": view.Plain(v.Scope), "marks": uint64(v.Marks),
-		"tender": view.Plain(v.Tender), "receipts": view.Plain(v.Receipts), "body": view.PlainBody(body),
-		"unreadable": v.Unreadable, "raw": view.Plain(st.Raw),
-		"case": view.Plain(v.Case), "late": view.Plain(v.Late)}
+	result := map[string]any{"item": view.JSONValue(v.Item), "header": view.JSONValue(st.Header),
+		"signatures": s.Profile().SignatureStatus(st), "scope": view.JSONValue(v.Scope), "marks": uint64(v.Marks),
+		"tender": view.JSONValue(v.Tender), "receipts": view.JSONValue(v.Receipts), "body": view.BodyJSONValue(body),
+		"unreadable": v.Unreadable, "raw": view.JSONValue(st.Raw),
+		"case": view.JSONValue(v.Case), "late": view.JSONValue(v.Late)}
 	if len(v.Handed) > 0 {
-		result["handed"] = view.Plain(v.Handed)
+		result["handed"] = view.JSONValue(v.Handed)
 	}
 	if v.Brought != "" {
 		result["brought"] = v.Brought
 	}
 	if len(v.PassedOn) > 0 {
-		result["passed_on"] = view.Plain(v.PassedOn)
+		result["passed_on"] = view.JSONValue(v.PassedOn)
 	}
 	if a, ok := body.(*hotline.Admission); ok {
 		proofs := map[string]string{}
 		for _, e := range a.Excerpts {
 			if in, err := hotline.Parse(e.Statement); err == nil {
-				proofs[in.ID.String()] = s.Profile().Proof(in)
+				proofs[in.ID.String()] = s.Profile().SignatureStatus(in)
 			}
 		}
 		result["excerpt_signatures"] = proofs
 	}
 	if in := st.Carried(); in != nil {
-		header := view.Plain(in.Header).(map[string]any)
+		header := view.JSONValue(in.Header).(map[string]any)
 		delete(header, "disposition") // an assessment has no disposition
-		result["carries"] = map[string]any{"id": in.ID.String(), "header": header, "signatures": s.Profile().Proof(in)}
+		result["carries"] = map[string]any{"id": in.ID.String(), "header": header,
+			"signatures": s.Profile().SignatureStatus(in)}
 	}
 	requests := s.fetchInquiryProgress(st)
 	if requests != nil {
-		result["requests"] = view.Plain(requests)
+		result["requests"] = view.JSONValue(requests)
 	}
 	return s.printJSONOrText(result, func(w io.Writer) {
 		s.newPrinter(w).WriteEntry(s.Documents, v, st, body)
@@ -165,7 +166,7 @@ func (s *session) writeDisclosure(v *desk.ShowView, st *hotline.Statement, path 
 	}
 	result, what := map[string]any{"disclosed": sealed.ID.String(), "file": path}, "the text of %s %s"
 	if parts := d.Withheld(); parts != nil {
-		result["withheld"], what = view.Plain(parts), "%s %s without its "+audit.JoinParts(parts)
+		result["withheld"], what = view.JSONValue(parts), "%s %s without its "+audit.JoinParts(parts)
 	}
 	return s.printJSONOrTextf(result,
 		"%s holds "+what+"; hotline show --disclosed %s checks it\n", path,
@@ -193,10 +194,10 @@ func (a *app) checkDisclosure(path, documents string) error {
 		}
 		proof = view.Verified
 	}
-	result := map[string]any{"header": view.Plain(st.Header), "id": st.ID.String(),
-		"body": view.PlainBody(body), "signatures": proof, "commitment": "verified"}
+	result := map[string]any{"header": view.JSONValue(st.Header), "id": st.ID.String(),
+		"body": view.BodyJSONValue(body), "signatures": proof, "commitment": "verified"}
 	if parts := d.Withheld(); parts != nil {
-		result["withheld"] = view.Plain(parts)
+		result["withheld"] = view.JSONValue(parts)
 	}
 	return a.printJSONOrSheet(result, func(p *terminal.Sheet) {
 		p.WriteStatement(s.Documents, st, body)

@@ -15,7 +15,7 @@ func newStatusCmd(a *app) *cobra.Command {
 		Short: "Show the node that answers, its group, the lines to other parties, and the open duties",
 		Args:  cobra.NoArgs,
 		RunE: a.withSession(func(ctx context.Context, s *session, _ []string) error {
-			v, err := s.Reader().Overview(ctx)
+			v, err := s.Reader().StatusWithAllDuties(ctx)
 			if err != nil {
 				return err
 			}
@@ -28,7 +28,7 @@ func newStatusCmd(a *app) *cobra.Command {
 			}
 			v.Findings, v.Programs = report.Findings, report.Programs
 			v.Suite = s.Convention().Suite
-			return s.printJSONOrSheet(view.Plain(v), func(p *terminal.Sheet) { p.WriteStatus(v) })
+			return s.printJSONOrSheet(view.JSONValue(v), func(p *terminal.Sheet) { p.WriteStatus(v) })
 		}),
 	}
 }

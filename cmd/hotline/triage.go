@@ -29,11 +29,11 @@ func newTriageCmd(a *app) *cobra.Command {
 				return err
 			}
 			hits = officer.FilterHits(hits, match)
-			asked, drafts := s.Reader().Asked(ctx, hits), map[string]string{}
+			asked, drafts := s.Reader().DraftInquiriesAbout(ctx, hits), map[string]string{}
 			for key, d := range asked {
 				drafts[key] = d.Statement.ID.String()
 			}
-			return s.printJSONOrSheet(map[string]any{"hits": view.Plain(hits), "lost": lost, "asked": drafts},
+			return s.printJSONOrSheet(map[string]any{"hits": view.JSONValue(hits), "lost": lost, "asked": drafts},
 				func(p *terminal.Sheet) {
 					for i := range hits {
 						p.Line(p.Isolate(hits[i].Key[:12]), p.Isolate(view.Clock(hotline.Time(hits[i].Last))),

@@ -45,7 +45,7 @@ func newWarnCmd(a *app) *cobra.Command {
 		return normalizeAndCheckIDs(cmd, args)
 	}
 	run := a.withSession(func(ctx context.Context, s *session, args []string) error {
-		if err := s.Signer().SettleWarnings(ctx); err != nil {
+		if err := s.Signer().ResubmitPendingWarnings(ctx); err != nil {
 			return err
 		}
 		plan := s.promptWarning
@@ -81,7 +81,7 @@ func (s *session) planWarning(ctx context.Context, about string, given officer.A
 	p := s.newPrinter(s.err)
 	var claims []string
 	if given.Text("to") == "" && len(w.Done) == 0 {
-		claims = w.Claims(p.Book)
+		claims = w.DescribeTargetOwners(p.Book)
 	}
 	switch err := w.Err(); {
 	case err != nil && w.Victims != nil && len(w.Victims.Proposed) == 0:
@@ -141,7 +141,7 @@ func (s *session) promptWarning(ctx context.Context, about string, given officer
 		for _, q := range ask {
 			if q.Name == "to" && w.Victims != nil {
 				fmt.Fprintln(p)
-				writeWrappedText(p, w.Claims(p.Book)...)
+				writeWrappedText(p, w.DescribeTargetOwners(p.Book)...)
 			}
 			if len(q.Asks) > 0 {
 				fmt.Fprintf(p, "\n%s\n", p.Text(q.Label))

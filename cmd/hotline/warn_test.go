@@ -88,7 +88,7 @@ func breakAt(s *officer.Session, submission int, taken bool) *officer.Session {
 }
 
 func runWarning(ctx context.Context, s *officer.Session, given officer.Answers) (*officer.Warning, error) {
-	if err := s.Signer().SettleWarnings(ctx); err != nil {
+	if err := s.Signer().ResubmitPendingWarnings(ctx); err != nil {
 		return nil, err
 	}
 	w, err := s.Composer().PlanWarning(ctx, "", given)

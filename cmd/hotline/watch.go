@@ -130,7 +130,7 @@ func (w *watch) handleEvent(ctx context.Context, e *desk.Event) {
 	w.lost = nil
 	folded := w.isFloodEvent(e)
 	if w.json {
-		if err := json.NewEncoder(w.out).Encode(view.Plain(e)); err != nil {
+		if err := json.NewEncoder(w.out).Encode(view.JSONValue(e)); err != nil {
 			// print one JSON event per line
 			w.printLine("%v", err)
 		}
@@ -184,7 +184,7 @@ func isRoutineEvent(e *desk.Event) bool {
 // refreshWaiting fetches the statements that await acknowledgement and the drafts that await
 // release.
 func (w *watch) refreshWaiting(ctx context.Context) {
-	v, err := w.Reader().Overview(ctx)
+	v, err := w.Reader().StatusWithAllDuties(ctx)
 	if err != nil {
 		w.printError("no-status", err)
 		return

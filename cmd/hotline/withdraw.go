@@ -24,7 +24,7 @@ func newWithdrawCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		id, err := s.Signer().Withdraw(ctx, args[0])
+		id, err := s.Signer().WithdrawDraft(ctx, args[0])
 		if err != nil {
 			return err
 		}
@@ -32,7 +32,7 @@ func newWithdrawCmd(a *app) *cobra.Command {
 			overtaken := ""
 			for i := range drafts {
 				if st := drafts[i].Statement; st.ID == id {
-					overtaken = s.Reader().Overtaken(ctx, p.Book, &st.Header)
+					overtaken = s.Reader().AutomaticAlertWarning(ctx, p.Book, &st.Header)
 				}
 			}
 			if overtaken == "" {

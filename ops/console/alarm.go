@@ -122,7 +122,7 @@ func (r *request) newAlarmCard(i *conventionDesk, t task) alarmCard {
 // FLASH of an exercise.
 func (c alarmCard) Tone() string {
 	switch {
-	case c.Ring() == view.RingFlash:
+	case c.AlarmIntensity() == view.RingFlash:
 		return "danger"
 	case c.Precedence <= hotline.Immediate:
 		return "next"

@@ -225,7 +225,7 @@ func (r *request) owedStatementName(d *desk.DutyView) string {
 // statement fulfils. The earliest deadline comes first.
 func (r *request) mergeOwedStatements(c *view.CaseSummary, side view.Side) (list []debt) {
 	for _, d := range c.Owed {
-		if view.SideOf(d.Class) != side {
+		if view.WhoOwes(d.Class) != side {
 			continue
 		}
 		what := r.owedStatementName(&d)
@@ -315,7 +315,7 @@ func (r *request) newObservationSummary(i *conventionDesk, e *view.Entry) *obser
 		label := e.Header.Status.String() + " " + cmp.Or(e.Header.TLP, hotline.TLPAmber).String()
 		s.Copy = label + "\n" + strings.Join(lines, "\n")
 	}
-	if e.Header.Kind == hotline.KindDetection || i.Reader().Proof(e.Statement) != view.Verified {
+	if e.Header.Kind == hotline.KindDetection || i.Reader().SignatureStatus(e.Statement) != view.Verified {
 		return s // A detection or an unverified statement cannot be exported.
 	}
 	formats := []string{indicators.MISP, indicators.STIX}

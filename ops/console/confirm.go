@@ -187,15 +187,15 @@ func (r *request) newConfirmationPage(s *confirmation, button signButton) *confi
 	if s.draft != nil {
 		fields.AddStatement(s.in.Documents, st, body)
 	} else {
-		s.fresh.AddTo(fields, s.in.Documents)
+		s.fresh.AddReviewRows(fields, s.in.Documents)
 	}
 	ctx, h, reader := r.Context(), &st.Header, s.in.Reader()
-	l := r.newStatementLayout(r.Book, h, body, fields.AddMeaning(h, body, nil).Rows, s.in.Party())
+	l := r.newStatementLayout(r.Book, h, body, fields.AddDisclaimers(h, body, nil).Rows, s.in.Party())
 	d := &confirmationPage{
 		signButton: button, Says: s.Says, Letter: l, Answers: r.repliedToExcerpt(s.in, h),
 		InCase:  r.linkToCase(s.in, h, s.in.readCaseSubject(ctx, h)),
-		Readers: r.capitalizeAndShortenTimes(reader.Readers(ctx, r.Book, h)),
-		Cautions: r.capitalizeAndShortenTimes(append(l.Remarks, reader.Overtaken(ctx, r.Book, h),
+		Readers: r.capitalizeAndShortenTimes(reader.DescribeWhoCanRead(ctx, r.Book, h)),
+		Cautions: r.capitalizeAndShortenTimes(append(l.Remarks, reader.AutomaticAlertWarning(ctx, r.Book, h),
 			reader.WiderLabelWarning(ctx, r.Book, h, s.hit), reader.NoVoteWarning(ctx, r.Book, h))),
 	}
 	if d.Draft = s.draft; d.Draft != nil {
@@ -264,7 +264,7 @@ func (s *confirmation) send(ctx context.Context, now time.Time) (*view.Sent, err
 	}
 	if st, body := s.statementAsSigned(); !s.told {
 		s.told = true
-		if first := s.in.Reader().Reported(ctx, &st.Header, body); first != nil {
+		if first := s.in.Reader().CheckNotAlreadyReported(ctx, &st.Header, body); first != nil {
 			return nil, first
 		}
 	}

@@ -243,7 +243,7 @@ func (i *conventionDesk) refresh(ctx context.Context) {
 }
 
 func (i *conventionDesk) fetchStatus(ctx context.Context, next *snapshot) error {
-	status, err := i.Reader().Overview(ctx)
+	status, err := i.Reader().StatusWithAllDuties(ctx)
 	if err != nil {
 		return err
 	}
@@ -298,7 +298,7 @@ func (i *conventionDesk) fetchSlowDetails(ctx context.Context, p *snapshot) slow
 			b.Failed = append(b.Failed, err)
 		}
 		b.Hits = selectTopHits(hits)
-		b.Asked = i.Reader().Asked(ctx, b.Hits)
+		b.Asked = i.Reader().DraftInquiriesAbout(ctx, b.Hits)
 	}
 	if !i.counted.Swap(true) {
 		var err error

@@ -17,7 +17,7 @@ func withdrawDraft(r *request, i *conventionDesk) (*response, error) {
 	if err != nil {
 		return nil, err
 	}
-	id, err := i.Signer().Withdraw(r.Context(), r.PathValue("id"))
+	id, err := i.Signer().WithdrawDraft(r.Context(), r.PathValue("id"))
 	if err != nil {
 		return nil, err
 	}
@@ -107,7 +107,7 @@ func (r *request) describeMisdirectedDraft(i *conventionDesk, d *view.Draft) str
 	if !ok || !hotline.TrafficOf(detection).HasTargets() {
 		return ""
 	}
-	victims, err := i.Reader().Victims(ctx, hotline.TrafficOf(detection), detection.Hit)
+	victims, err := i.Reader().GroupTrafficByVictim(ctx, hotline.TrafficOf(detection), detection.Hit)
 	if err != nil {
 		return r.translate("owners-unknown")
 	}

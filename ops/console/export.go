@@ -49,7 +49,7 @@ func downloadExport(r *request, i *conventionDesk) (*response, error) {
 
 // encodeXARF returns a report as a file for a provider, or the reason why there can be none.
 func (i *conventionDesk) encodeXARF(report *indicators.Report) ([]byte, error) {
-	if err := officer.CheckForProvider(report); err != nil {
+	if err := officer.CheckShareableWithISP(report); err != nil {
 		return nil, err
 	}
 	if report.Reporter = i.Settings.Reporter; report.Reporter == "" {

@@ -75,7 +75,7 @@ func (r *request) newField(i *conventionDesk, q *officer.Question, answer []stri
 		x.Shape = "answers"
 		answer = slices.Concat(answer, make([]string, len(q.Asks)))
 		for n, text := range q.Asks {
-			x.Asks = append(x.Asks, asked{view.InstrumentText(r.Book, &i.Convention().Convention, text),
+			x.Asks = append(x.Asks, asked{view.TranslateDecisionText(r.Book, &i.Convention().Convention, text),
 				r.listOptions(i, q, answer[n:n+1]), answer[n] == ""})
 		}
 	case q.Choices != nil:
@@ -172,7 +172,7 @@ func (r *request) listOptions(i *conventionDesk, q *officer.Question, answer []s
 		case c.Words != "":
 			o.Text = c.Answer + ": " + r.Isolate(c.Words)
 		case q.Name == "always":
-			o.Text = codebook.Sentence(view.InstrumentText(r.Book, &i.Convention().Convention, c.Answer))
+			o.Text = codebook.Sentence(view.TranslateDecisionText(r.Book, &i.Convention().Convention, c.Answer))
 		case parties:
 			o.Text = r.formatter().PartyName(hotline.Party(c.Answer))
 		}

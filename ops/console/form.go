@@ -131,7 +131,7 @@ func (d *formPage) addPreview(r *request, i *conventionDesk, answers officer.Ans
 	if u == nil {
 		return nil
 	}
-	rows := u.AddTo(newLocalTimeFields(codebook.Open(d.Preview.Language)), i.Documents).Rows
+	rows := u.AddReviewRows(newLocalTimeFields(codebook.Open(d.Preview.Language)), i.Documents).Rows
 	return r.renderPreview(&d.Preview, &u.Whole().Header, u.Body, rows)
 }
 

@@ -69,7 +69,7 @@ func TestOwnSeatRingsFirst(t *testing.T) {
 			Self: &hotline.Officer{Seat: hotline.Technical, Roles: []hotline.Role{hotline.Liaison}}}
 		i := newConventionDesk(s, func() {})
 		i.Load().snapshot = snapshot{Agenda: &view.Agenda{Alarms: []view.Task{{DutyView: d,
-			OtherSeat: s.Profile().OthersOwe(&d) > 0}}}}
+			OtherSeat: s.Profile().OwnSeatFirstRank(&d) > 0}}}}
 		c.current = append(c.current, i)
 	}
 	if a := c.alarms(); len(a) != 2 || a[0].Seat != hotline.Technical {

@@ -74,7 +74,7 @@ type arrival struct {
 
 // fileProgress returns the state of the file that a body names, or nil.
 func (r *request) fileProgress(i *conventionDesk, body hotline.Body) *arrival {
-	f := i.Reader().Arrived(r.Context(), body)
+	f := i.Reader().AttachmentProgress(r.Context(), body)
 	if f == nil {
 		return nil
 	}
@@ -105,7 +105,7 @@ func statementView(r *request, i *conventionDesk) (*response, error) {
 		}
 		f.Open = r.now() < count.Closes && i.Profile().MaySign(officer.FormOf(hotline.KindPosition))
 	}
-	fields := newLocalTimeFields(r.Book).AddEntry(i.Documents, v, st, body).AddMeaning(&st.Header, body, v)
+	fields := newLocalTimeFields(r.Book).AddEntry(i.Documents, v, st, body).AddDisclaimers(&st.Header, body, v)
 	if count != nil {
 		fields.AddCount(count, r.now())
 	}
@@ -113,12 +113,12 @@ func statementView(r *request, i *conventionDesk) (*response, error) {
 		return nil, err
 	} else if fields.AddRequests(requests); requests != nil && requests.Next != nil {
 		if form := officer.FormOf(requests.Next.Form); form != nil && i.Profile().MaySign(form) {
-			f.Next, f.NextText = requests.Next, fields.StepText(requests.Next)
+			f.Next, f.NextText = requests.Next, fields.NextActionText(requests.Next)
 		}
 	}
 	f.Letter = newStatementCard(st.ID, &st.Header, body, fields)
 	f.Letter.Retracted = v.Item.Retracted != nil
-	if proof := i.Profile().Proof(st); proof != view.Verified {
+	if proof := i.Profile().SignatureStatus(st); proof != view.Verified {
 		f.Unproven = proof
 	}
 	f.Case = st.InCase()
@@ -139,9 +139,10 @@ func draftView(r *request, i *conventionDesk, id string, missing error) (*respon
 	f := &statementPage{Instrument: i.Name, Draft: d, WaitsFor: i.Profile().Author(r.Book, i.Party(), d.Next()),
 		Mine:   d.Next() == i.Self.Key.ID(),
 		Author: slices.Contains(d.Statement.Header.Authors, i.Self.Key.ID())}
-	f.File, f.Overtaken = r.fileProgress(i, d.Body), i.Reader().Overtaken(r.Context(), r.Book, &d.Statement.Header)
+	f.File, f.Overtaken = r.fileProgress(i, d.Body), i.Reader().AutomaticAlertWarning(r.Context(), r.Book,
+		&d.Statement.Header)
 	f.Letter = newStatementCard(d.Statement.ID, &d.Statement.Header, d.Body,
-		newLocalTimeFields(r.Book).AddStatement(i.Documents, d.Statement, d.Body).AddMeaning(&d.Statement.Header,
+		newLocalTimeFields(r.Book).AddStatement(i.Documents, d.Statement, d.Body).AddDisclaimers(&d.Statement.Header,
 			d.Body, nil))
 	f.Case = d.Statement.Header.Case
 	return f.buildResponse(r, i, d.Body), nil

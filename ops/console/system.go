@@ -74,7 +74,7 @@ func (p *snapshot) findings() (list []ready.Finding) {
 func (r *request) newGroupStatus(i *conventionDesk, p *snapshot) groupStatus {
 	g := groupStatus{Instrument: i.Name, StatusView: p.Status, Share: i.Profile().HasPicture(), documents: i.Documents,
 		Lines: view.GroupLines(p.Status.Peers)}
-	g.Spokes = layOutPeerDiagram(view.SpreadLines(g.Lines, maxSpokes))
+	g.Spokes = layOutPeerDiagram(view.SplitLineGroups(g.Lines, maxSpokes))
 	for _, f := range p.findings() {
 		g.Findings = append(g.Findings, finding{f, r.First(codebook.Key("finding."+f.Code), "finding.alarm")})
 	}
@@ -101,7 +101,7 @@ func (g groupStatus) Post(p hotline.Party) string {
 
 // WaitsSince returns the time since which the oldest statement to a party waits; 0 means none does.
 func (g groupStatus) WaitsSince(p hotline.Party) hotline.Time {
-	_, oldest := view.Waiting(g.StatusView, p)
+	_, oldest := view.CountUnacknowledgedBy(g.StatusView, p)
 	return oldest
 }
 

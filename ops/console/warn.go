@@ -130,7 +130,7 @@ func submitWarning(r *request) (*response, error) {
 	if review, err := r.saveForm(u, officer.WarningFields()); !review {
 		return redirect(u.Place()), err
 	}
-	if err := i.Signer().SettleWarnings(r.Context()); err != nil {
+	if err := i.Signer().ResubmitPendingWarnings(r.Context()); err != nil {
 		return r.renderWarning(i, u, true, err)
 	}
 	w, failure := r.planWarningFromForm(i, u)
@@ -245,7 +245,7 @@ func (r *request) renderWarning(i *conventionDesk, u *unsentForm, tried bool, st
 		return nil, cmp.Or(stopped, error(failure))
 	}
 	d := &warnPage{commonFormData: r.newCommonFormData(u), Desks: r.console.conventionsOpenToWarnings(),
-		Claims: w.Claims(r.Book), Traffic: view.NewTrafficTable(w.Traffic, maxFormRows, r.now())}
+		Claims: w.DescribeTargetOwners(r.Book), Traffic: view.NewTrafficTable(w.Traffic, maxFormRows, r.now())}
 	if w.Hit != nil {
 		d.Hit = r.newHitRow(w.Hit)
 	}

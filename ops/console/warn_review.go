@@ -44,7 +44,7 @@ type consequences struct {
 
 func (r *request) listConsequences(w *officer.Warning) *consequences {
 	p, c := r.formatter(), new(consequences)
-	unattended, outcome := w.Unattended(p), w.Outcome(p)
+	unattended, outcome := w.DescribeAutomaticDisclosure(p), w.Outcome(p)
 	for _, text := range w.Consequences(p) {
 		if outcome == nil || slices.Contains(outcome, text) {
 			c.Outcome = append(c.Outcome, consequence{r.shortenTimes(text), text == unattended})
@@ -122,7 +122,8 @@ type addressedAlert struct {
 func (r *request) newWarningReview(s *confirmation, button signButton) *warningReviewPage {
 	w, p := s.warning, r.formatter()
 	d := &warningReviewPage{signButton: button, Back: w.form.Place(),
-		Act: r.translateFormText("warn-sign-below"), Follows: r.listConsequences(w.Warning), Claims: w.Claims(r.Book),
+		Act: r.translateFormText("warn-sign-below"), Follows: r.listConsequences(w.Warning),
+		Claims:   w.DescribeTargetOwners(r.Book),
 		Cautions: r.capitalizeAndShortenTimes(s.in.Reader().Cautions(r.Context(), p, w.Warning))}
 	d.Misdirected = r.describeWrongAddressee(w.Warning)
 	var to []hotline.Party
@@ -137,7 +138,7 @@ func (r *request) newWarningReview(s *confirmation, button signButton) *warningR
 		}
 		if c := &s.in.Convention().Convention; d.Decisions == nil && len(h.Answers) == len(c.Questions) {
 			for k, yes := range h.Answers {
-				d.Decisions = append(d.Decisions, view.Row{Name: view.InstrumentText(r.Book, c, c.Questions[k]),
+				d.Decisions = append(d.Decisions, view.Row{Name: view.TranslateDecisionText(r.Book, c, c.Questions[k]),
 					Value: r.Say(map[bool]string{true: "yes", false: "no"}[yes])})
 			}
 		}
@@ -167,7 +168,7 @@ func signWarning(r *request, s *confirmation) (*response, error) {
 		return r.renderWarning(i, w.form, true,
 			officer.Say(hotline.CodeStale, "", "sheet-old", "span", view.FormatDuration(confirmationLifetime)))
 	}
-	if err := i.Signer().SettleWarnings(r.Context()); err != nil {
+	if err := i.Signer().ResubmitPendingWarnings(r.Context()); err != nil {
 		return r.renderWarning(i, w.form, true, err)
 	}
 	sent, err := i.Signer().Warn(r.Context(), w.Warning)

@@ -19,15 +19,15 @@ const codeWithheld hotline.Code = "withheld"
 var withholdWords = []string{"observations", "text", "nothing"}
 
 // ParseWithheld reads the names of the parts of a body that are to be withheld, or "nothing".
-func ParseWithheld(words []string) (parts []hotline.BodyPart, err error) {
-	for _, word := range words {
+func ParseWithheld(partNames []string) (parts []hotline.BodyPart, err error) {
+	for _, word := range partNames {
 		n, err := codeForWord("withhold", word, withholdWords)
 		if err != nil {
 			return nil, err
 		}
 		part := hotline.BodyPartByName(withholdWords[n-1])
-		if part == 0 && len(words) > 1 {
-			return nil, invalidChoiceError("withhold", strings.Join(words, ","), withholdWords)
+		if part == 0 && len(partNames) > 1 {
+			return nil, invalidChoiceError("withhold", strings.Join(partNames, ","), withholdWords)
 		}
 		if part != 0 {
 			parts = append(parts, part)
@@ -139,10 +139,10 @@ type sealedStatement struct {
 }
 
 // sealedStatementsInCase returns the sealed statements in the same case as a given one, oldest
-// first. passed holds, by statement, the excerpts that earlier admissions showed the adviser.
-func (s *Reader) sealedStatementsInCase(ctx context.Context, of *hotline.ID,
-	adviser hotline.Party) (list []sealedStatement, passed map[hotline.ID][]hotline.Excerpt, err error) {
-	v, _, err := s.conn.Find(ctx, of.String())
+// first. alreadyShown holds, by statement, the excerpts that earlier admissions showed the adviser.
+func (s *Reader) sealedStatementsInCase(ctx context.Context, statementID *hotline.ID,
+	adviser hotline.Party) (list []sealedStatement, alreadyShown map[hotline.ID][]hotline.Excerpt, err error) {
+	v, _, err := s.conn.Find(ctx, statementID.String())
 	if err != nil {
 		return nil, nil, err
 	}
@@ -151,7 +151,7 @@ func (s *Reader) sealedStatementsInCase(ctx context.Context, of *hotline.ID,
 		return nil, nil, err
 	}
 	items = slices.DeleteFunc(items, func(it desk.InboxItem) bool { return it.Code != "" })
-	passed = map[hotline.ID][]hotline.Excerpt{}
+	alreadyShown = map[hotline.ID][]hotline.Excerpt{}
 	for _, it := range slices.Backward(items) {
 		v, st, err := s.conn.Find(ctx, it.ID.String())
 		if err != nil {
@@ -162,7 +162,7 @@ func (s *Reader) sealedStatementsInCase(ctx context.Context, of *hotline.ID,
 		if a, ok := body.(*hotline.Admission); ok && a.Adviser == adviser {
 			for _, e := range a.Excerpts {
 				if in, err := hotline.Parse(e.Statement); err == nil {
-					passed[in.ID] = append(passed[in.ID], e)
+					alreadyShown[in.ID] = append(alreadyShown[in.ID], e)
 				}
 			}
 		}
@@ -175,5 +175,5 @@ func (s *Reader) sealedStatementsInCase(ctx context.Context, of *hotline.ID,
 		}
 		list = append(list, x)
 	}
-	return list, passed, nil
+	return list, alreadyShown, nil
 }

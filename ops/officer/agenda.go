@@ -14,9 +14,9 @@ import (
 // delay an alarm. The next call fetches more.
 const maxAgendaReads = 16
 
-// Agenda sorts the open duties of an Overview, and the waiting drafts, by who must act next. It
-// reuses the statements in the previous agenda last, which may be nil. A task whose statement
-// cannot be read stays on the agenda.
+// Agenda sorts the open duties from StatusWithAllDuties, and the waiting drafts, by who must act
+// next. It reuses the statements in the previous agenda last, which may be nil. A task whose
+// statement cannot be read stays on the agenda.
 func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *view.Agenda) *view.Agenda {
 	a := &view.Agenda{More: view.DutyRows(status).More}
 	waiting, _ := view.WaitingRows(status)
@@ -25,7 +25,7 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *view
 	}
 	for _, row := range view.DutyRows(status).Rows {
 		switch class := row.Duty.Class; {
-		case class == hotline.DutyAcknowledge || view.SideOf(class) == view.Line:
+		case class == hotline.DutyAcknowledge || view.WhoOwes(class) == view.Line:
 		case s.maySignFormFor(class):
 			a.Tasks = append(a.Tasks, s.newTask(&row))
 		default:
@@ -53,7 +53,7 @@ func (s *Profile) MayAcknowledge(seats hotline.Seats) bool {
 
 func (s *Profile) newTask(row *desk.DutyRow) view.Task {
 	d := &row.Duty
-	t := view.Task{DutyView: *d, Count: row.Count, Late: row.Overdue, OtherSeat: s.OthersOwe(d) > 0}
+	t := view.Task{DutyView: *d, Count: row.Count, Late: row.Overdue, OtherSeat: s.OwnSeatFirstRank(d) > 0}
 	switch mine := d.Class == hotline.DutyAcknowledge && s.MayAcknowledge(d.Seat); {
 	case mine && row.Count > 1:
 		t.Action = view.AcknowledgeAll

@@ -39,12 +39,12 @@ var (
 	verdictWords    = []string{"notifiable", "below-threshold"}
 )
 
-// codeForWord returns the 1-based position of word in words, ignoring case. name is the field to
-// blame in the error.
-func codeForWord(name, word string, words []string) (uint8, error) {
-	i := slices.IndexFunc(words, func(w string) bool { return strings.EqualFold(w, strings.TrimSpace(word)) })
+// codeForWord returns the 1-based position of word in codeNames, ignoring case. name is the field
+// to blame in the error.
+func codeForWord(name, word string, codeNames []string) (uint8, error) {
+	i := slices.IndexFunc(codeNames, func(w string) bool { return strings.EqualFold(w, strings.TrimSpace(word)) })
 	if i < 0 {
-		return 0, invalidChoiceError(name, word, words)
+		return 0, invalidChoiceError(name, word, codeNames)
 	}
 	return uint8(i + 1), nil
 }
@@ -64,12 +64,12 @@ func ParsePrecedence(word string) (hotline.Precedence, error) {
 
 // parseCodeInto parses the named answer as one of words and stores its code in to. A missing answer
 // changes nothing.
-func parseCodeInto[T ~uint8 | ~uint64](a Answers, name string, words []string, to *T) error {
+func parseCodeInto[T ~uint8 | ~uint64](a Answers, name string, codeNames []string, to *T) error {
 	given := a.Text(name)
 	if given == "" {
 		return nil
 	}
-	n, err := codeForWord(name, given, words)
+	n, err := codeForWord(name, given, codeNames)
 	*to = T(n)
 	return err
 }
@@ -301,4 +301,6 @@ func replaceWordsWithCodes(object map[string]any) error {
 }
 
 // Typed returns the text that an officer has typed into a form, with the line ends of the protocol.
-func Typed(text string) string { return strings.TrimSpace(strings.ReplaceAll(text, "\r\n", "\n")) }
+func Typed(formInput string) string {
+	return strings.TrimSpace(strings.ReplaceAll(formInput, "\r\n", "\n"))
+}

@@ -131,7 +131,7 @@ func TestOfficersWithoutNodesWorkOffline(t *testing.T) {
 	}
 	liaison.Now = then
 	v, st, body, err := liaison.Reader().Read(ctx, alert.Statement.ID.String())
-	if err != nil || FactsOf(body) == nil || liaison.Profile().Proof(st) != Verified {
+	if err != nil || FactsOf(body) == nil || liaison.Profile().SignatureStatus(st) != Verified {
 		t.Fatalf("%+v, %v", body, err)
 	}
 	m, err := liaison.Composer().Acknowledge(v, st, &hotline.Note{})

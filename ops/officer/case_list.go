@@ -63,7 +63,7 @@ func (s *Profile) ListCases(c *Cases, f CaseFilter, duties []desk.DutyView, limi
 func dutiesByCase(duties []desk.DutyView) map[hotline.CaseID][]desk.DutyView {
 	owed := map[hotline.CaseID][]desk.DutyView{}
 	for _, d := range duties {
-		if d.Case != nil && view.SideOf(d.Class) != view.Line {
+		if d.Case != nil && view.WhoOwes(d.Class) != view.Line {
 			owed[*d.Case] = append(owed[*d.Case], d)
 		}
 	}

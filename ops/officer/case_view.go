@@ -204,7 +204,7 @@ func (s *Reader) countQuestionsIn(ctx context.Context, page *view.Conversation,
 	for _, e := range all {
 		if k := e.Header.Kind; k == hotline.KindQuestion || k == hotline.KindAcknowledgement ||
 			k == hotline.KindTally || TakesSides(k) {
-			said = append(said, s.Said(e.Record, e.Statement, e.Body))
+			said = append(said, s.WithLogIndexes(e.Record, e.Statement, e.Body))
 		}
 	}
 	var counted []*hotline.Statement

@@ -68,7 +68,7 @@ type CaseEntry struct {
 }
 
 // insertEntry adds a statement to a list in the order of the log, and reports whether it was new.
-func insertEntry(list *[]CaseEntry, it *desk.InboxItem) bool {
+func insertEntry(list *[]CaseEntry, it *desk.InboxItem) (isNew bool) {
 	n, found := slices.BinarySearchFunc(*list, it.Index,
 		func(e CaseEntry, index uint64) int { return cmp.Compare(e.Index, index) })
 	if found {
@@ -92,7 +92,7 @@ func (c *Cases) Read(ctx context.Context, s *Session) (done bool, err error) {
 	c.mu.Lock()
 	from, until := c.from, c.until
 	c.mu.Unlock()
-	top, err := c.indexRange(ctx, s.Connection(), 0, until)
+	top, err := c.indexStatementsBackwards(ctx, s.Connection(), 0, until)
 	if err != nil {
 		return false, err
 	}
@@ -102,7 +102,7 @@ func (c *Cases) Read(ctx context.Context, s *Session) (done bool, err error) {
 	if from == 0 || c.statementCount() >= maxCaseEntries {
 		return true, nil
 	}
-	rest, err := c.indexRange(ctx, s.Connection(), from, from-1)
+	rest, err := c.indexStatementsBackwards(ctx, s.Connection(), from, from-1)
 	return err == nil && rest.from == 0, err
 }
 
@@ -111,7 +111,7 @@ func (c *Cases) indexNewStatements(ctx context.Context, conn *Connection) error 
 	c.mu.Lock()
 	until := c.until
 	c.mu.Unlock()
-	_, err := c.indexRange(ctx, conn, 0, until)
+	_, err := c.indexStatementsBackwards(ctx, conn, 0, until)
 	return err
 }
 
@@ -149,13 +149,14 @@ const newStatementsPage = 8
 // logRange is a range of log indexes.
 type logRange struct{ from, until uint64 }
 
-// indexRange indexes statements backwards, from log index before (0 for the end of the log) until
-// it passes index down. If down is 0, it reads one page.
-func (c *Cases) indexRange(ctx context.Context, conn *Connection, before, down uint64) (logRange, error) {
+// indexStatementsBackwards indexes statements backwards, from log index before (0 for the end of
+// the log) until it passes index downTo. If downTo is 0, it reads one page.
+func (c *Cases) indexStatementsBackwards(ctx context.Context, conn *Connection, before,
+	downTo uint64) (logRange, error) {
 	read := logRange{from: before, until: before}
 	for {
 		r := &desk.InboxRequest{Limit: hotline.MaxDeskInbox, Before: read.from, NoLineTests: true}
-		if read.from == 0 && down > 0 {
+		if read.from == 0 && downTo > 0 {
 			r.Limit = newStatementsPage
 		}
 		v, err := conn.fetchInboxPage(ctx, r)
@@ -172,10 +173,10 @@ func (c *Cases) indexRange(ctx context.Context, conn *Connection, before, down u
 			read.from = 0
 		}
 		c.indexStatements(v.Items)
-		if read.from <= down || down == 0 {
+		if read.from <= downTo || downTo == 0 {
 			c.mu.Lock()
 			defer c.mu.Unlock()
-			if down == 0 && c.until != 0 && read.from > c.until {
+			if downTo == 0 && c.until != 0 && read.from > c.until {
 				// A concurrent first read ended lower in the log, so recording this range would
 				// leave a gap.
 				return read, nil

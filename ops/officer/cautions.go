@@ -11,9 +11,9 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// Readers returns the sentences that tell an officer, before signing, who may be able to read a
-// statement's content, and when.
-func (s *Reader) Readers(ctx context.Context, b *codebook.Book, h *hotline.Header) []string {
+// DescribeWhoCanRead returns the sentences that tell an officer, before signing, who may be able to
+// read a statement's content, and when.
+func (s *Reader) DescribeWhoCanRead(ctx context.Context, b *codebook.Book, h *hotline.Header) []string {
 	rules := h.Kind.Rules()
 	if !rules.Sealed {
 		return []string{b.Text("write.readers-unsealed")}
@@ -97,9 +97,9 @@ func (s *Profile) alertDeadline(p hotline.Precedence, opened hotline.Time) hotli
 	return min(s.Time()+hotline.Time(terms.Alert.At(p)), opened+hotline.Time(terms.AlertCap))
 }
 
-// Overtaken returns a sentence if h is an alert and our group has already sent an automatic alert
-// in its case, or if that cannot be checked. Otherwise it returns "".
-func (s *Reader) Overtaken(ctx context.Context, b *codebook.Book, h *hotline.Header) string {
+// AutomaticAlertWarning returns a sentence if h is an alert and our group has already sent an
+// automatic alert in its case, or if that cannot be checked. Otherwise it returns "".
+func (s *Reader) AutomaticAlertWarning(ctx context.Context, b *codebook.Book, h *hotline.Header) string {
 	if h.Kind != hotline.KindAlert || h.Case == nil {
 		return ""
 	}

@@ -23,11 +23,11 @@ type Composer struct {
 	reader *Reader
 	record func(ctx context.Context, of hotline.Party, from, until hotline.Time) (*hotline.Record, error)
 
-	pinnedHit *hotline.Hit // see WithHit
+	fallbackHit *hotline.Hit // see WithHit
 }
 
 // Check refuses answers that could never make a valid statement. It needs neither key nor network.
-func (f *Form) Check(about string, a Answers) error {
+func (f *Form) Check(subjectID string, a Answers) error {
 	a, err := a.normalized()
 	if err != nil {
 		return err
@@ -37,11 +37,11 @@ func (f *Form) Check(about string, a Answers) error {
 	}
 	a = f.withImpliedAnswers(a)
 	switch {
-	case f.Kind == hotline.KindDetection && about == "" && a.Text("text") == "" && a.Text("observation") == "":
+	case f.Kind == hotline.KindDetection && subjectID == "" && a.Text("text") == "" && a.Text("observation") == "":
 		return SayWrong("", "no-observation")
-	case f.Kind == hotline.KindInquiry && about+a.Text("onward") != "" && a.Text("to") == "":
-		// Propose will take the addressee from the hit or from our reply, so a missing one is no
-		// error yet.
+	case f.Kind == hotline.KindInquiry && subjectID+a.Text("onward") != "" && a.Text("to") == "":
+		// FillDefaultAnswers will take the addressee from the hit or from our reply, so a missing
+		// one is no error yet.
 		return f.fillRequests(new(Message), a)
 	}
 	if f.Kind == hotline.KindHandover && (a.Text("case") == "") != (a.Text("seat") == "") {
@@ -95,18 +95,19 @@ func (f *Form) newMessage() *Message {
 	return &Message{Kind: f.Kind, Status: hotline.Actual, Precedence: hotline.Priority}
 }
 
-// Fill makes the message of a form. about names the statement, case or hit that the form is about.
-func (s *Composer) Fill(ctx context.Context, f *Form, about string, a Answers) (*Message, error) {
+// Fill makes the message of a form. subjectID names the statement, case or hit that the form is
+// about.
+func (s *Composer) Fill(ctx context.Context, f *Form, subjectID string, a Answers) (*Message, error) {
 	a, err := a.normalized()
 	if err != nil {
 		return nil, err
 	}
-	if err := cmp.Or(f.Check(about, a), s.checkSuiteAllowsRequests(f, a)); err != nil {
+	if err := cmp.Or(f.Check(subjectID, a), s.checkSuiteAllowsRequests(f, a)); err != nil {
 		return nil, err
 	}
 	f, a = f.explanationFormIfRequested(a), f.withImpliedAnswers(a)
 	m := f.newMessage()
-	subject, err := s.inheritFromSubject(ctx, f, m, about)
+	subject, err := s.inheritFromSubject(ctx, f, m, subjectID)
 	if err != nil {
 		return nil, err
 	}
@@ -141,12 +142,12 @@ func (s *Composer) Fill(ctx context.Context, f *Form, about string, a Answers) (
 			return nil, err
 		}
 	}
-	return s.fillBody(ctx, f, m, about, a, subject)
+	return s.fillBody(ctx, f, m, subjectID, a, subject)
 }
 
 // fillBody adds the body to a message whose header is complete. subject is the body of the
 // statement that the form refers to, or is nil.
-func (s *Composer) fillBody(ctx context.Context, f *Form, m *Message, about string, a Answers,
+func (s *Composer) fillBody(ctx context.Context, f *Form, m *Message, subjectID string, a Answers,
 	subject hotline.Body) (*Message, error) {
 	record, err := s.reader.readCaseTraffic(ctx, m)
 	if err != nil {
@@ -171,7 +172,7 @@ func (s *Composer) fillBody(ctx context.Context, f *Form, m *Message, about stri
 		}
 	}
 	m.noteOmittedAddresses()
-	if err := s.attachObservations(ctx, f, m, about, a, record, subject); err != nil {
+	if err := s.attachObservations(ctx, f, m, subjectID, a, record, subject); err != nil {
 		return nil, err
 	}
 	if err := s.completeInquiryOrReply(ctx, m, a); err != nil {
@@ -232,36 +233,37 @@ func (f *Form) findInvalidAnswer(a Answers, subject hotline.Body, broken error) 
 
 // inheritFromSubject copies case, status, precedence and addressees from the form's subject into m,
 // and returns the subject's body.
-func (s *Composer) inheritFromSubject(ctx context.Context, f *Form, m *Message, name string) (hotline.Body, error) {
+func (s *Composer) inheritFromSubject(ctx context.Context, f *Form, m *Message,
+	subjectID string) (hotline.Body, error) {
 	switch {
 	case f.Kind == hotline.KindDetection:
 		m.Precedence = hotline.Immediate
-		if name == "" {
+		if subjectID == "" {
 			return nil, nil
 		}
 		var err error
-		if m.Hit, err = s.reader.Hit(ctx, name); isNotFound(err) {
-			if other := s.adoptInquiry(ctx, m, name); !isNotFound(other) {
+		if m.Hit, err = s.reader.Hit(ctx, subjectID); isNotFound(err) {
+			if other := s.adoptInquiry(ctx, m, subjectID); !isNotFound(other) {
 				err = other
-			} else if first := s.reader.checkHitNotAdopted(ctx, name); first != nil {
+			} else if first := s.reader.checkHitNotAdopted(ctx, subjectID); first != nil {
 				err = first
-			} else if s.isPinnedHit(name) {
-				kept := *s.pinnedHit
+			} else if s.matchesFallbackHit(subjectID) {
+				kept := *s.fallbackHit
 				m.Hit, err = &kept, nil
-				s.reader.applyAdoptedHitLabels(ctx, m.Hit)
+				s.reader.inheritTLPFromDetections(ctx, m.Hit)
 			}
 		} else if err == nil {
-			s.reader.applyAdoptedHitLabels(ctx, m.Hit)
+			s.reader.inheritTLPFromDetections(ctx, m.Hit)
 		}
 		return nil, err
-	case f.Kind == hotline.KindInquiry && name != "":
+	case f.Kind == hotline.KindInquiry && subjectID != "":
 		var err error
-		if m.Hit, err = s.reader.Hit(ctx, name); isNotFound(err) {
-			return nil, nil // not a hit, so name refers to a statement
+		if m.Hit, err = s.reader.Hit(ctx, subjectID); isNotFound(err) {
+			return nil, nil // not a hit, so subjectID refers to a statement
 		}
 		return nil, err
 	case f.Kind == hotline.KindAssessment:
-		_, in, err := s.reader.FindCase(ctx, name)
+		_, in, err := s.reader.FindCase(ctx, subjectID)
 		if err != nil {
 			return nil, err
 		}
@@ -273,16 +275,17 @@ func (s *Composer) inheritFromSubject(ctx context.Context, f *Form, m *Message, 
 			in, &in.ID, s.Time()
 		return nil, nil
 	case f.To == Assessed:
-		return s.inheritFromAssessment(ctx, m, name)
+		return s.inheritFromAssessment(ctx, m, subjectID)
 	case f.About == "":
 		return nil, nil
 	}
-	return s.inheritFromStatement(ctx, f, m, name)
+	return s.inheritFromStatement(ctx, f, m, subjectID)
 }
 
 // inheritFromStatement is inheritFromSubject for a form whose subject is one statement.
-func (s *Composer) inheritFromStatement(ctx context.Context, f *Form, m *Message, name string) (hotline.Body, error) {
-	v, st, body, err := s.reader.Read(ctx, stripPartyPrefix(name))
+func (s *Composer) inheritFromStatement(ctx context.Context, f *Form, m *Message,
+	statementID string) (subjectBody hotline.Body, err error) {
+	v, st, body, err := s.reader.Read(ctx, stripPartyPrefix(statementID))
 	if err == nil && slices.Contains(reportKinds, f.Kind) && st.InCase() != nil &&
 		(st.Header.From != s.Party() || len(st.Header.To) == 0) {
 		// The officer named the case by a statement that is not ours or has no addressees. Take the
@@ -311,7 +314,7 @@ func (s *Composer) inheritFromStatement(ctx context.Context, f *Form, m *Message
 	}
 	switch f.To {
 	case Same:
-		m.To = s.Reachable(h.To)
+		m.To = s.FilterAddressable(h.To)
 	case Sender:
 		m.To = []hotline.Party{h.From}
 	case Everyone:
@@ -319,7 +322,7 @@ func (s *Composer) inheritFromStatement(ctx context.Context, f *Form, m *Message
 			return nil, Say(hotline.CodeReference, "hotline question list lists the questions",
 				"no-question", "id", st.ID.Short(), "kind", h.Kind)
 		}
-		m.To = s.Reachable(slices.DeleteFunc(append(slices.Clone(h.To), h.From),
+		m.To = s.FilterAddressable(slices.DeleteFunc(append(slices.Clone(h.To), h.From),
 			func(p hotline.Party) bool { return p == s.Party() || s.Convention().Advises(p) }))
 		if f.Kind == hotline.KindPosition && h.Digest != nil && h.From != s.Party() {
 			// A position on a question to all goes to the asker alone (SPEC §4.46).

@@ -23,8 +23,8 @@ import (
 type Connection struct {
 	client *desk.Client
 	warn   warner
-	// planned holds unsigned statements that lookups treat as if they were logged; see planned.go.
-	planned []plannedStatement
+	// dryRun holds unsigned statements that lookups treat as if they were logged; see dry_run.go.
+	dryRun []dryRunStatement
 }
 
 // sendRequest sends a request to the group and returns the part of the reply that pick names.
@@ -130,13 +130,13 @@ func (s *Connection) downloadFile(ctx context.Context, to *os.File, f *hotline.S
 }
 
 // downloadPieces writes the pieces of a sealed file, and reports whether they have its hash. With
-// verify the node first reads its file again.
+// nodeRereads the node first reads its file again.
 func (s *Connection) downloadPieces(ctx context.Context, to *os.File, f *hotline.SealedFile,
-	verify bool) (same bool, err error) {
+	nodeRereads bool) (hashMatches bool, err error) {
 	h := sha256.New()
 	for held := uint64(0); held < f.Size; {
 		r, err := s.client.Do(ctx,
-			&desk.Request{Piece: &desk.PieceRequest{Name: f.Hash, From: held, Verify: verify && held == 0}})
+			&desk.Request{Piece: &desk.PieceRequest{Name: f.Hash, From: held, Verify: nodeRereads && held == 0}})
 		if err != nil {
 			return false, err
 		}
@@ -197,17 +197,17 @@ func (s *Connection) fetchInboxPage(ctx context.Context, r *desk.InboxRequest) (
 	return v, err
 }
 
-// Search calls visit for the newest statements of the log, the newest first, until visit returns
-// false.
-func (s *Connection) Search(ctx context.Context, visit func(*desk.InboxItem) (more bool, err error)) error {
+// ForEachStatement calls visit for the newest statements of the log, the newest first, until visit
+// returns false.
+func (s *Connection) ForEachStatement(ctx context.Context, visit func(*desk.InboxItem) (more bool, err error)) error {
 	return s.scanLog(ctx, desk.InboxRequest{}, visit)
 }
 
-// scanLog is Search restricted by a request's filter. visit must check the filter again,
+// scanLog is ForEachStatement restricted by a request's filter. visit must check the filter again,
 // because older nodes ignore it.
 func (s *Connection) scanLog(ctx context.Context, r desk.InboxRequest,
 	visit func(*desk.InboxItem) (more bool, err error)) error {
-	if more, err := s.searchPlannedStatements(&r, visit); !more {
+	if more, err := s.searchDryRunStatements(&r, visit); !more {
 		return err
 	}
 	r.Limit = cmp.Or(r.Limit, hotline.MaxDeskInbox) // size of the first page
@@ -244,7 +244,7 @@ func (s *Connection) Find(ctx context.Context, id string) (*desk.ShowView, *hotl
 	if err := CheckID(id); err != nil {
 		return nil, nil, err
 	}
-	if p := s.findPlannedStatement(id); p != nil {
+	if p := s.findDryRunStatement(id); p != nil {
 		return &desk.ShowView{Item: p.item}, p.statement, nil
 	}
 	v, err := sendRequest(ctx, s, &desk.Request{Show: &desk.ShowRequest{ID: id}},
@@ -323,8 +323,9 @@ func (s *Connection) streamDocuments(ctx context.Context, req *desk.DocumentsReq
 	})
 }
 
-// Published returns the documents that the group holds. The group forgets its oldest directories.
-func (s *Connection) Published(ctx context.Context) (list [][]byte, err error) {
+// FetchGroupDocuments returns the documents that the group holds. The group forgets its oldest
+// directories.
+func (s *Connection) FetchGroupDocuments(ctx context.Context) (list [][]byte, err error) {
 	err = s.streamDocuments(ctx, &desk.DocumentsRequest{}, func(raw []byte) error {
 		if len(list) == ceremony.MaxDocumentFiles {
 			return badAnswer("too many documents")

@@ -79,7 +79,7 @@ func (s *Reader) CountQuestion(ctx context.Context,
 	if err != nil {
 		return nil, nil, nil, nil, err
 	}
-	count, err := s.Count(ctx, st, asks, about)
+	count, err := s.CountPositions(ctx, st, asks, about)
 	return v, st, asks, count, err
 }
 
@@ -109,21 +109,21 @@ func (s *Reader) NoVoteWarning(ctx context.Context, b *codebook.Book, h *hotline
 // retractions do.
 func TakesSides(k hotline.Kind) bool { return k.IsPosition() || k == hotline.KindRetract }
 
-// Count counts the positions on a question. about holds the ids of the related statements that
-// hotline.CountPositions needs.
-func (s *Reader) Count(ctx context.Context, st *hotline.Statement, asks *hotline.Question,
-	about []hotline.ID) (*hotline.Count, error) {
+// CountPositions counts the positions on a question. relatedIDs holds the ids of the related
+// statements that hotline.CountPositions needs.
+func (s *Reader) CountPositions(ctx context.Context, question *hotline.Statement, questionBody *hotline.Question,
+	relatedIDs []hotline.ID) (*hotline.Count, error) {
 	var said []hotline.Said
-	for _, id := range about {
+	for _, id := range relatedIDs {
 		v, x, body, err := s.Read(ctx, id.String())
 		if x == nil {
 			return nil, err
 		}
-		if v.Item.Code == "" || id == st.ID {
-			said = append(said, s.Said(v, x, body))
+		if v.Item.Code == "" || id == question.ID {
+			said = append(said, s.WithLogIndexes(v, x, body))
 		}
 	}
-	return s.CountSaid(st, asks, said)
+	return s.CountSaid(question, questionBody, said)
 }
 
 // CountSaid counts the positions on a question among statements of its case. It leaves out those
@@ -149,9 +149,9 @@ func (s *Profile) CountSaid(st *hotline.Statement, asks *hotline.Question,
 	return hotline.CountPositions(st, asks, &s.Documents.Conventions[i].Convention, said), nil
 }
 
-// Said pairs a statement with its index in each party's log, for counting positions. The tender
-// gives the index in the sender's log, and the receipts give those in the receivers' logs.
-func (s *Profile) Said(v *desk.ShowView, st *hotline.Statement, body hotline.Body) hotline.Said {
+// WithLogIndexes pairs a statement with its index in each party's log, for counting positions. The
+// tender gives the index in the sender's log, and the receipts give those in the receivers' logs.
+func (s *Profile) WithLogIndexes(v *desk.ShowView, st *hotline.Statement, body hotline.Body) hotline.Said {
 	x := hotline.Said{Statement: st, Body: body, AtSender: v.Item.Direction != desk.Received}
 	if v.Tender != nil {
 		x.Generation, x.Index = v.Tender.Generation, v.Tender.Index

@@ -195,10 +195,10 @@ func scanEnvelopeFiles(paths []string) (list []*envelopeSource, err error) {
 }
 
 // scanEnvelopeFile returns the envelopes in a file, and the errors from reading it. A file with
-// neither is an error only if it was expected to hold an envelope, because a memory stick holds
+// neither is an error only if mustHoldEnvelope is set, because a memory stick holds
 // other files too.
-func scanEnvelopeFile(path string, expected bool) (list []*envelopeSource) {
-	if info, err := os.Stat(path); err == nil && !expected {
+func scanEnvelopeFile(path string, mustHoldEnvelope bool) (list []*envelopeSource) {
+	if info, err := os.Stat(path); err == nil && !mustHoldEnvelope {
 		switch {
 		case info.IsDir():
 			return []*envelopeSource{{path: path, skipped: true,
@@ -212,7 +212,7 @@ func scanEnvelopeFile(path string, expected bool) (list []*envelopeSource) {
 	}
 	c := enclosed.Read(path)
 	if c.None != nil {
-		return []*envelopeSource{{path: path, skipped: !expected, err: c.None}}
+		return []*envelopeSource{{path: path, skipped: !mustHoldEnvelope, err: c.None}}
 	}
 	for i, raw := range c.Envelopes {
 		f := &envelopeSource{path: path, at: i}

@@ -33,17 +33,18 @@ func (s *Courier) writeSealedFile(ctx context.Context, id hotline.ID, dir string
 }
 
 // BackUpFiles copies the group's sealed files into dir, from which hotline envelope read can
-// restore them. left lists those that the group holds only in part. If keep is false nothing is
-// written, and left lists all.
-func (s *Courier) BackUpFiles(ctx context.Context, dir string, keep bool) (kept, left []desk.FileView, err error) {
-	return s.BackUpNewFiles(ctx, dir, "", keep)
+// restore them. notCopied lists those that the group holds only in part. If copyFiles is false
+// nothing is written, and notCopied lists all.
+func (s *Courier) BackUpFiles(ctx context.Context, dir string,
+	copyFiles bool) (copied, notCopied []desk.FileView, err error) {
+	return s.BackUpNewFiles(ctx, dir, "", copyFiles)
 }
 
-// BackUpNewFiles is BackUpFiles, but fetches no file that the directory previous holds undamaged.
-func (s *Courier) BackUpNewFiles(ctx context.Context, dir, previous string,
-	keep bool) (kept, left []desk.FileView, err error) {
+// BackUpNewFiles is BackUpFiles, but fetches no file that previousDir holds undamaged.
+func (s *Courier) BackUpNewFiles(ctx context.Context, dir, previousDir string,
+	copyFiles bool) (copied, notCopied []desk.FileView, err error) {
 	list, err := s.conn.Files(ctx)
-	if err != nil || !keep {
+	if err != nil || !copyFiles {
 		return nil, list, err
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
@@ -51,17 +52,17 @@ func (s *Courier) BackUpNewFiles(ctx context.Context, dir, previous string,
 	}
 	for _, f := range list {
 		if !f.Whole {
-			left = append(left, f)
+			notCopied = append(notCopied, f)
 			continue
 		}
-		if previous == "" || !reuseSealedFile(f.Sealed, previous, dir) {
+		if previousDir == "" || !reuseSealedFile(f.Sealed, previousDir, dir) {
 			if _, err := s.downloadSealedFile(ctx, &hotline.SealedFile{Hash: f.Sealed, Size: f.Total}, dir); err != nil {
-				return kept, left, err
+				return copied, notCopied, err
 			}
 		}
-		kept = append(kept, f)
+		copied = append(copied, f)
 	}
-	return kept, left, nil
+	return copied, notCopied, nil
 }
 
 // reuseSealedFile links or copies a sealed file from one directory to another if it has the hash,

@@ -15,13 +15,13 @@ import (
 )
 
 // Deprecated: Use [Composer.Choices].
-func (s *Session) Choices(f *Form, given Answers) []Question {
-	return s.Composer().Choices(f, given)
+func (s *Session) Choices(f *Form, answers Answers) []Question {
+	return s.Composer().Choices(f, answers)
 }
 
 // Deprecated: Use [Composer.CheckChoices].
-func (s *Session) CheckChoices(f *Form, given Answers) error {
-	return s.Composer().CheckChoices(f, given)
+func (s *Session) CheckChoices(f *Form, answers Answers) error {
+	return s.Composer().CheckChoices(f, answers)
 }
 
 // Deprecated: Use [Signer.SendContacts].
@@ -46,10 +46,10 @@ func (s *Session) CountQuestion(ctx context.Context,
 	return s.Reader().CountQuestion(ctx, id)
 }
 
-// Deprecated: Use [Reader.Count].
+// Deprecated: Use [Reader.CountPositions].
 func (s *Session) Count(ctx context.Context, st *hotline.Statement, asks *hotline.Question,
 	about []hotline.ID) (*hotline.Count, error) {
-	return s.Reader().Count(ctx, st, asks, about)
+	return s.Reader().CountPositions(ctx, st, asks, about)
 }
 
 // Deprecated: Use [Profile.CountSaid].
@@ -58,9 +58,9 @@ func (s *Session) CountSaid(st *hotline.Statement, asks *hotline.Question,
 	return s.Profile().CountSaid(st, asks, said)
 }
 
-// Deprecated: Use [Profile.Said].
+// Deprecated: Use [Profile.WithLogIndexes].
 func (s *Session) Said(v *desk.ShowView, st *hotline.Statement, body hotline.Body) hotline.Said {
-	return s.Profile().Said(v, st, body)
+	return s.Profile().WithLogIndexes(v, st, body)
 }
 
 // Deprecated: Use [Profile.OnCall].
@@ -91,8 +91,8 @@ func (s *Session) ReadEnvelopes(ctx context.Context, paths []string,
 }
 
 // Deprecated: Use [Courier.BackUpFiles].
-func (s *Session) BackUpFiles(ctx context.Context, dir string, keep bool) (kept, left []desk.FileView, err error) {
-	return s.Courier().BackUpFiles(ctx, dir, keep)
+func (s *Session) BackUpFiles(ctx context.Context, dir string, copyFiles bool) (kept, left []desk.FileView, err error) {
+	return s.Courier().BackUpFiles(ctx, dir, copyFiles)
 }
 
 // Deprecated: Use [Courier.SendFile].
@@ -110,9 +110,9 @@ func (s *Session) SaveFile(ctx context.Context, id, path string) (*SavedFile, er
 	return s.Courier().SaveFile(ctx, id, path)
 }
 
-// Deprecated: Use [Reader.Arrived].
+// Deprecated: Use [Reader.AttachmentProgress].
 func (s *Session) Arrived(ctx context.Context, body hotline.Body) *desk.FileView {
-	return s.Reader().Arrived(ctx, body)
+	return s.Reader().AttachmentProgress(ctx, body)
 }
 
 // Deprecated: Use [Reader.AwaitFile].
@@ -121,8 +121,8 @@ func (s *Session) AwaitFile(ctx context.Context, id string) error {
 }
 
 // Deprecated: Use [Composer.Fill].
-func (s *Session) Fill(ctx context.Context, f *Form, about string, a Answers) (*Message, error) {
-	return s.Composer().Fill(ctx, f, about, a)
+func (s *Session) Fill(ctx context.Context, f *Form, subjectID string, a Answers) (*Message, error) {
+	return s.Composer().Fill(ctx, f, subjectID, a)
 }
 
 // Deprecated: Use [Composer.Acknowledge].
@@ -160,9 +160,9 @@ func (s *Session) Inbox(ctx context.Context, limit, before uint64) (*desk.InboxV
 	return s.Connection().Inbox(ctx, limit, before)
 }
 
-// Deprecated: Use [Connection.Search].
+// Deprecated: Use [Connection.ForEachStatement].
 func (s *Session) Search(ctx context.Context, visit func(*desk.InboxItem) (more bool, err error)) error {
-	return s.Connection().Search(ctx, visit)
+	return s.Connection().ForEachStatement(ctx, visit)
 }
 
 // Deprecated: Use [Reader.Waiting].
@@ -180,9 +180,9 @@ func (s *Session) OwnSeatFirst(list []desk.DutyView) {
 	s.Profile().OwnSeatFirst(list)
 }
 
-// Deprecated: Use [Profile.OthersOwe].
+// Deprecated: Use [Profile.OwnSeatFirstRank].
 func (s *Session) OthersOwe(d *desk.DutyView) int {
-	return s.Profile().OthersOwe(d)
+	return s.Profile().OwnSeatFirstRank(d)
 }
 
 // Deprecated: Use [Reader.UrgentFirst].
@@ -221,8 +221,8 @@ func (s *Session) MaySign(f *Form) bool {
 }
 
 // Deprecated: Use [Composer.Guide].
-func (s *Session) Guide(ctx context.Context, f *Form, about string, given Answers) (*Guide, error) {
-	return s.Composer().Guide(ctx, f, about, given)
+func (s *Session) Guide(ctx context.Context, f *Form, subjectID string, answers Answers) (*Guide, error) {
+	return s.Composer().Guide(ctx, f, subjectID, answers)
 }
 
 // Deprecated: Use [Profile.Successors].
@@ -230,9 +230,9 @@ func (s *Session) Successors() []Choice {
 	return s.Profile().Successors()
 }
 
-// Deprecated: Use [Composer.Propose].
-func (s *Session) Propose(ctx context.Context, f *Form, about string, given Answers) (Answers, error) {
-	return s.Composer().Propose(ctx, f, about, given)
+// Deprecated: Use [Composer.FillDefaultAnswers].
+func (s *Session) Propose(ctx context.Context, f *Form, subjectID string, answers Answers) (Answers, error) {
+	return s.Composer().FillDefaultAnswers(ctx, f, subjectID, answers)
 }
 
 // Deprecated: Use [Profile.Adoptable].
@@ -240,9 +240,9 @@ func (s *Session) Adoptable(st *hotline.Statement) bool {
 	return s.Profile().Adoptable(st)
 }
 
-// Deprecated: Use [Reader.Asked].
+// Deprecated: Use [Reader.DraftInquiriesAbout].
 func (s *Session) Asked(ctx context.Context, hits []hotline.Hit) map[string]*view.Draft {
-	return s.Reader().Asked(ctx, hits)
+	return s.Reader().DraftInquiriesAbout(ctx, hits)
 }
 
 // Deprecated: Use [Connection.List].
@@ -261,13 +261,13 @@ func (s *Session) CountersignAll(d *view.Draft) (signed [][]byte, err error) {
 }
 
 // Deprecated: Use [Signer.SendAll].
-func (s *Session) SendAll(ctx context.Context, signed [][]byte, hit string) (first *view.Sent, err error) {
-	return s.Signer().SendAll(ctx, signed, hit)
+func (s *Session) SendAll(ctx context.Context, signed [][]byte, adoptedHitKey string) (first *view.Sent, err error) {
+	return s.Signer().SendAll(ctx, signed, adoptedHitKey)
 }
 
-// Deprecated: Use [Signer.Compose].
+// Deprecated: Use [Signer.PrepareAndSign].
 func (s *Session) Compose(ctx context.Context, m *Message) ([]byte, error) {
-	return s.Signer().Compose(ctx, m)
+	return s.Signer().PrepareAndSign(ctx, m)
 }
 
 // Deprecated: Use [Signer.Deliver].
@@ -285,9 +285,9 @@ func (s *Session) Prepare(ctx context.Context, m *Message) (*Unsigned, error) {
 	return s.Composer().Prepare(ctx, m)
 }
 
-// Deprecated: Use [Profile.Reachable].
+// Deprecated: Use [Profile.FilterAddressable].
 func (s *Session) Reachable(to []hotline.Party) []hotline.Party {
-	return s.Profile().Reachable(to)
+	return s.Profile().FilterAddressable(to)
 }
 
 // Deprecated: Use [Signer.SendNetworks].
@@ -326,14 +326,14 @@ func (s *Session) Pictures(ctx context.Context, week hotline.Time) ([]view.Party
 	return s.Reader().Pictures(ctx, week)
 }
 
-// Deprecated: Use [Reader.Reported].
+// Deprecated: Use [Reader.CheckNotAlreadyReported].
 func (s *Session) Reported(ctx context.Context, h *hotline.Header, body hotline.Body) error {
-	return s.Reader().Reported(ctx, h, body)
+	return s.Reader().CheckNotAlreadyReported(ctx, h, body)
 }
 
-// Deprecated: Use [Connection.Published].
+// Deprecated: Use [Connection.FetchGroupDocuments].
 func (s *Session) Published(ctx context.Context) (list [][]byte, err error) {
-	return s.Connection().Published(ctx)
+	return s.Connection().FetchGroupDocuments(ctx)
 }
 
 // Deprecated: Use [Profile.AuthorName].
@@ -341,9 +341,9 @@ func (s *Session) AuthorName(st *hotline.Statement) string {
 	return s.Profile().AuthorName(st)
 }
 
-// Deprecated: Use [Profile.Proof].
+// Deprecated: Use [Profile.SignatureStatus].
 func (s *Session) Proof(st *hotline.Statement) string {
-	return s.Profile().Proof(st)
+	return s.Profile().SignatureStatus(st)
 }
 
 // Deprecated: Use [Reader.Subjects].
@@ -352,13 +352,13 @@ func (s *Session) Subjects(ctx context.Context, f *Form) ([]Subject, error) {
 }
 
 // Deprecated: Use [Signer.Send].
-func (s *Session) Send(ctx context.Context, raw []byte, hit string) (*view.Sent, error) {
-	return s.Signer().Send(ctx, raw, hit)
+func (s *Session) Send(ctx context.Context, raw []byte, adoptedHitKey string) (*view.Sent, error) {
+	return s.Signer().Send(ctx, raw, adoptedHitKey)
 }
 
-// Deprecated: Use [Signer.Retry].
+// Deprecated: Use [Signer.ResubmitPending].
 func (s *Session) Retry(ctx context.Context) (places []*desk.SubmitView, tried int, err error) {
-	return s.Signer().Retry(ctx)
+	return s.Signer().ResubmitPending(ctx)
 }
 
 // Deprecated: Use [Reader.Drafts].
@@ -371,9 +371,9 @@ func (s *Session) StoredDrafts(ctx context.Context) (list []view.Draft, bad []*B
 	return s.Reader().StoredDrafts(ctx)
 }
 
-// Deprecated: Use [Signer.Withdraw].
+// Deprecated: Use [Signer.WithdrawDraft].
 func (s *Session) Withdraw(ctx context.Context, id string) (first hotline.ID, err error) {
-	return s.Signer().Withdraw(ctx, id)
+	return s.Signer().WithdrawDraft(ctx, id)
 }
 
 // Deprecated: Use [Reader.Draft].
@@ -527,8 +527,8 @@ func OneLine(s string) string { return view.OneLine(s) }
 // OpenBody has moved.
 //
 // Deprecated: Use [view.OpenBody].
-func OpenBody(st *hotline.Statement, opened, blind []byte) (hotline.Body, error) {
-	return view.OpenBody(st, opened, blind)
+func OpenBody(st *hotline.Statement, plaintext, salt []byte) (hotline.Body, error) {
+	return view.OpenBody(st, plaintext, salt)
 }
 
 // OpenWork has moved.
@@ -538,18 +538,18 @@ func OpenWork(b *codebook.Book, v *desk.StatusView) string { return view.OpenWor
 
 // Plain has moved.
 //
-// Deprecated: Use [view.Plain].
-func Plain(v any) any { return view.Plain(v) }
+// Deprecated: Use [view.JSONValue].
+func Plain(v any) any { return view.JSONValue(v) }
 
 // PlainBody has moved.
 //
-// Deprecated: Use [view.PlainBody].
-func PlainBody(b hotline.Body) any { return view.PlainBody(b) }
+// Deprecated: Use [view.BodyJSONValue].
+func PlainBody(b hotline.Body) any { return view.BodyJSONValue(b) }
 
 // SideOf has moved.
 //
-// Deprecated: Use [view.SideOf].
-func SideOf(d hotline.Duty) Side { return view.SideOf(d) }
+// Deprecated: Use [view.WhoOwes].
+func SideOf(d hotline.Duty) Side { return view.WhoOwes(d) }
 
 // Span has moved.
 //
@@ -563,9 +563,9 @@ func TextOf(b hotline.Body) string { return view.TextOf(b) }
 
 // Waiting has moved.
 //
-// Deprecated: Use [view.Waiting].
+// Deprecated: Use [view.CountUnacknowledgedBy].
 func Waiting(v *desk.StatusView, p hotline.Party) (count uint64, oldest hotline.Time) {
-	return view.Waiting(v, p)
+	return view.CountUnacknowledgedBy(v, p)
 }
 
 // Width has moved.

@@ -98,7 +98,7 @@ func (l *deskLog) fill(t *testing.T, k hotline.Kind, about string, a Answers) *M
 // log signs and logs a message.
 func (l *deskLog) log(t *testing.T, m *Message) *hotline.Statement {
 	t.Helper()
-	raw, err := l.Signer().Compose(t.Context(), m)
+	raw, err := l.Signer().PrepareAndSign(t.Context(), m)
 	if err == nil && m.Cosigner != nil {
 		raw, err = hotline.Countersign(raw, l.xa.Officer("R1"))
 	}
@@ -132,7 +132,7 @@ func TestEveryKindNamesItsReaders(t *testing.T) {
 			h.To = toXB
 			want[0] = "Officers of XB can read the content when it arrives. It leaves as soon as you sign"
 		}
-		got := strings.Join(l.Reader().Readers(t.Context(), english, &h), " ")
+		got := strings.Join(l.Reader().DescribeWhoCanRead(t.Context(), english, &h), " ")
 		for _, part := range want {
 			if !strings.Contains(got, part) {
 				t.Errorf("%s: no %q in %q", r.Name, part, got)
@@ -157,7 +157,7 @@ func TestSignerLearnsThatTheLineIsDown(t *testing.T) {
 		l.peers = []desk.PeerView{{Party: "XB", Link: c.link}, {Party: "XC", Link: desk.LinkDown}}
 		h := l.xa.Header(hotline.KindAlert, l.Time())
 		h.To, h.Precedence = toXB, c.precedence
-		got := strings.Join(l.Reader().Readers(t.Context(), english, &h), " ")
+		got := strings.Join(l.Reader().DescribeWhoCanRead(t.Context(), english, &h), " ")
 		if strings.Contains(got, "telephone XB") != c.want || strings.Contains(got, "XC") {
 			t.Errorf("%s, line %s: %s", c.precedence, c.link, got)
 		}
@@ -181,7 +181,7 @@ func TestAssessmentNamesItsLaterReaders(t *testing.T) {
 	} {
 		terms.Automatic = c.automatic
 		st := l.xa.Assessment(now, l.add(l.xa.Detection(c.opened)), toXB)
-		if got := l.Reader().Readers(t.Context(), english, &st.Header)[0]; !strings.Contains(got, c.want) {
+		if got := l.Reader().DescribeWhoCanRead(t.Context(), english, &st.Header)[0]; !strings.Contains(got, c.want) {
 			t.Errorf("got %q, want %q", got, c.want)
 		}
 	}

@@ -36,10 +36,10 @@ func (m *Message) Header() hotline.Header {
 		Disposition: m.Disposition, Seats: m.Seats, Requests: m.Requests, Outcomes: m.Outcomes, Confirms: m.Confirms}
 }
 
-// Reported returns a failure that names an earlier statement or draft about the same event, or nil.
-// Only status ACTUAL counts. Errors in reading the log are ignored, so that they never block a
-// warning.
-func (s *Reader) Reported(ctx context.Context, h *hotline.Header, body hotline.Body) error {
+// CheckNotAlreadyReported returns a failure that names an earlier statement or draft about the same
+// event, or nil. Only status ACTUAL counts. Errors in reading the log are ignored, so that they
+// never block a warning.
+func (s *Reader) CheckNotAlreadyReported(ctx context.Context, h *hotline.Header, body hotline.Body) error {
 	if h.Status != hotline.Actual || !slices.Contains(reports, h.Kind) {
 		return nil
 	}
@@ -58,8 +58,8 @@ func (s *Reader) Reported(ctx context.Context, h *hotline.Header, body hotline.B
 	return s.checkNotRecentlyReported(ctx, h.Kind, same)
 }
 
-func alreadyReportedError(next string, k hotline.Kind, id hotline.ID, t hotline.Time) error {
-	return Say(CodeRepeated, next, "reported-already", "kind", k, "id", id.Short(), "time", view.Clock(t))
+func alreadyReportedError(hint string, k hotline.Kind, id hotline.ID, t hotline.Time) error {
+	return Say(CodeRepeated, hint, "reported-already", "kind", k, "id", id.Short(), "time", view.Clock(t))
 }
 
 // audiencesOverlap reports whether two statements have the same status and seats, and either have

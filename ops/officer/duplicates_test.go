@@ -23,7 +23,7 @@ func TestSecondReportNamesTheFirst(t *testing.T) {
 	told := func(what string, s *Session, m *Message, want bool) {
 		t.Helper()
 		h := m.Header()
-		if err := s.Reader().Reported(ctx, &h, m.Body); (err != nil) != want || want && Explain(err).Code != string(CodeRepeated) {
+		if err := s.Reader().CheckNotAlreadyReported(ctx, &h, m.Body); (err != nil) != want || want && Explain(err).Code != string(CodeRepeated) {
 			t.Errorf("%s: %v, want a failure: %t", what, err, want)
 		}
 	}

@@ -65,32 +65,32 @@ func (f *Failure) Write(w io.Writer, asJSON bool) {
 	io.WriteString(w, hotline.ErrorLine("hotline", f.Error()))
 }
 
-// Refuse returns a failure for a well-formed request that is not allowed. next is the hint. The
+// Refuse returns a failure for a well-formed request that is not allowed. hint says what to do. The
 // text is English only; see Say.
-func Refuse(code hotline.Code, next, format string, args ...any) error {
-	return &Failure{Code: string(code), Text: fmt.Sprintf(format, args...), Next: next}
+func Refuse(code hotline.Code, hint, format string, args ...any) error {
+	return &Failure{Code: string(code), Text: fmt.Sprintf(format, args...), Next: hint}
 }
 
-// Say is like Refuse, but its text is failure.NAME in the codebook, so it can be translated. args
-// alternate between placeholder names and values. A value that is a codebook.Key, a list of keys or
-// a kind is translated too.
-func Say(code hotline.Code, next, name string, args ...any) error {
-	f := &Failure{Code: string(code), Next: next, name: name, args: args}
+// Say is like Refuse, but its text is "failure." + textKey in the codebook, so it can be
+// translated. args alternate between placeholder names and values. A value that is a codebook.Key,
+// a list of keys or a kind is translated too.
+func Say(code hotline.Code, hint, textKey string, args ...any) error {
+	f := &Failure{Code: string(code), Next: hint, name: textKey, args: args}
 	f.Text = f.localize(codebook.Open(codebook.English))
 	return f
 }
 
 // SayWrong is like Wrong, but takes its text from the codebook as Say does.
-func SayWrong(field, name string, args ...any) error {
-	f := &Failure{Effect: Invalid, Field: field, Code: CodeUsage, name: name, args: args}
+func SayWrong(formField, textKey string, args ...any) error {
+	f := &Failure{Effect: Invalid, Field: formField, Code: CodeUsage, name: textKey, args: args}
 	f.Text = f.localize(codebook.Open(codebook.English))
 	return f
 }
 
 // withHint returns err as a failure whose hint is next.
-func withHint(err error, next string) error {
+func withHint(err error, hint string) error {
 	f := *Explain(err)
-	f.Next = next
+	f.Next = hint
 	return &f
 }
 

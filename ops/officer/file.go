@@ -164,9 +164,9 @@ func (s *Reader) findAttachedFile(ctx context.Context, id string) (*hotline.Stat
 	return st, e.File, nil
 }
 
-// Arrived returns how much of the file attached to a body has reached our group, or nil if none is
-// attached.
-func (s *Reader) Arrived(ctx context.Context, body hotline.Body) *desk.FileView {
+// AttachmentProgress returns how much of the file attached to a body has reached our group, or nil
+// if none is attached.
+func (s *Reader) AttachmentProgress(ctx context.Context, body hotline.Body) *desk.FileView {
 	e, ok := body.(*hotline.Evidence)
 	if !ok || e.File == nil || e.File.Sealed == nil {
 		return nil

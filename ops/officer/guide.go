@@ -45,39 +45,39 @@ type Guide struct {
 	onward Answers // default answers for an inquiry that forwards a received one; otherwise nil
 }
 
-// Guide returns the questions of a form, with defaults taken from its subject. about names a
-// statement, case or hit, or is "". For a form that needs no subject, about names the statement to
-// reply to. The answers given so far narrow the choices of other questions.
-func (s *Composer) Guide(ctx context.Context, f *Form, about string, given Answers) (*Guide, error) {
+// Guide returns the questions of a form, with defaults taken from its subject. subjectID names a
+// statement, case or hit, or is "". For a form that needs no subject, subjectID names the statement
+// to reply to. The answers given so far narrow the choices of other questions.
+func (s *Composer) Guide(ctx context.Context, f *Form, subjectID string, answers Answers) (*Guide, error) {
 	g := &Guide{Form: f, Message: f.newMessage()}
-	subject, err := s.inheritFromSubject(ctx, f.explanationFormIfRequested(given), g.Message, about)
+	subject, err := s.inheritFromSubject(ctx, f.explanationFormIfRequested(answers), g.Message, subjectID)
 	if err != nil {
 		return nil, err
 	}
-	if err := s.loadSubject(ctx, g, about); err != nil {
+	if err := s.loadSubject(ctx, g, subjectID); err != nil {
 		return nil, err
 	}
-	if err := s.loadForwardingDefaults(ctx, g, given); err != nil {
+	if err := s.loadForwardingDefaults(ctx, g, answers); err != nil {
 		return nil, err
 	}
 	// The default status and TLP label come from the statement that is being answered.
 	if g.About == "" && g.Subject != nil {
 		g.Message.Re, g.Message.Case = &g.Subject.ID, g.Subject.InCase()
 	}
-	_ = s.resolveReferences(ctx, g.Message, given) // Fill refuses a wrong id, and names the cause
+	_ = s.resolveReferences(ctx, g.Message, answers) // Fill refuses a wrong id, and names the cause
 	if err := s.inheritLabel(ctx, g.Message); err != nil {
 		return nil, err
 	}
-	s.buildQuestions(g, subject, given)
+	s.buildQuestions(g, subject, answers)
 	return g, nil
 }
 
 // buildQuestions sets g.Questions. The defaults for the coded facts come from subject.
-func (s *Composer) buildQuestions(g *Guide, subject hotline.Body, given Answers) {
-	usual := s.defaultAnswers(g, subject, given)
+func (s *Composer) buildQuestions(g *Guide, subject hotline.Body, answers Answers) {
+	usual := s.defaultAnswers(g, subject, answers)
 	maps.Copy(usual, g.onward)
-	if list, _ := given.parseOutcomes(); len(list) > 0 {
-		usual["disposition"] = []string{defaultDisposition(list)}
+	if list, _ := answers.parseOutcomes(); len(list) > 0 {
+		usual["disposition"] = []string{interimOrFinal(list)}
 	}
 	for _, field := range g.Fields() {
 		if g.Kind == hotline.KindInquiry && field.Name == "text" {
@@ -93,9 +93,9 @@ func (s *Composer) buildQuestions(g *Guide, subject hotline.Body, given Answers)
 			q.Usual = []string{field.Default}
 		}
 		if isRequestField(g.Kind, q.Name) {
-			s.setRequestChoices(g, &q, given)
+			s.setRequestChoices(g, &q, answers)
 		} else {
-			s.setChoices(g, &q, given)
+			s.setChoices(g, &q, answers)
 		}
 		if q.Must && len(q.Choices) == 1 {
 			q.Usual = []string{q.Choices[0].Answer}
@@ -118,15 +118,15 @@ func questionLabel(k hotline.Kind, name string) codebook.Key {
 }
 
 // loadSubject reads the statement that a form is about.
-func (s *Composer) loadSubject(ctx context.Context, g *Guide, about string) (err error) {
+func (s *Composer) loadSubject(ctx context.Context, g *Guide, subjectID string) (err error) {
 	id := ""
 	switch {
-	case g.Kind == hotline.KindDetection, g.Message.Hit != nil, about == "":
+	case g.Kind == hotline.KindDetection, g.Message.Hit != nil, subjectID == "":
 		return nil
 	case g.Message.Re != nil:
 		id = g.Message.Re.String()
 	default:
-		id = stripPartyPrefix(about)
+		id = stripPartyPrefix(subjectID)
 	}
 	_, g.Subject, g.Body, err = s.reader.Read(ctx, id)
 	if g.Subject == nil {
@@ -136,7 +136,7 @@ func (s *Composer) loadSubject(ctx context.Context, g *Guide, about string) (err
 }
 
 // defaultAnswers returns the proposed answers of a form, by name.
-func (s *Composer) defaultAnswers(g *Guide, subject hotline.Body, given Answers) Answers {
+func (s *Composer) defaultAnswers(g *Guide, subject hotline.Body, answers Answers) Answers {
 	m, a := g.Message, Answers{}
 	a["status"], a["precedence"] = []string{m.Status.String()}, []string{m.Precedence.String()}
 	if m.TLP != 0 {
@@ -161,7 +161,7 @@ func (s *Composer) defaultAnswers(g *Guide, subject hotline.Body, given Answers)
 		a.addIncidentDefaults(f)
 	}
 	if g.Kind == hotline.KindFinal {
-		a.adjustFinalReportDefaults(given)
+		a.adjustFinalReportDefaults(answers)
 	}
 	if note, ok := subject.(*hotline.Assessment); ok {
 		// The assessment's note was written for the parties to notify, so it is the default text.
@@ -172,7 +172,7 @@ func (s *Composer) defaultAnswers(g *Guide, subject hotline.Body, given Answers)
 		a.addClassificationDefaults(d.Hit)
 	}
 	if h := m.Hit; h != nil && g.Kind == hotline.KindInquiry {
-		a.addInquiryDefaults(h, given.Text("language"))
+		a.addInquiryDefaults(h, answers.Text("language"))
 		a.addClassificationDefaults(h)
 	}
 	return a
@@ -196,10 +196,10 @@ func (a Answers) addFactDefaults(f *hotline.Facts) {
 
 // adjustFinalReportDefaults removes the defaults that would mean something else in a final report:
 // the state "ongoing", and the initial measures, which would read as measures against a recurrence.
-func (a Answers) adjustFinalReportDefaults(given Answers) {
+func (a Answers) adjustFinalReportDefaults(answers Answers) {
 	delete(a, "measures")
 	states := codeWords["state"]
-	if given.Text("ended") != "" {
+	if answers.Text("ended") != "" {
 		a["state"] = []string{states[stateEnded-1]}
 	} else if a.Text("state") == states[stateOngoing-1] {
 		delete(a, "state")
@@ -227,11 +227,11 @@ var times = []string{"detected", "began", "ended", "begins", "until", "wanted", 
 	"preserved-until"}
 
 // setChoices sets the choices and the limits of a question.
-func (s *Composer) setChoices(g *Guide, q *Question, given Answers) {
+func (s *Composer) setChoices(g *Guide, q *Question, answers Answers) {
 	rules := g.Kind.Rules()
-	below := strings.EqualFold(given.Text("verdict"), verdictWords[hotline.BelowThreshold-1])
+	below := strings.EqualFold(answers.Text("verdict"), verdictWords[hotline.BelowThreshold-1])
 	q.Must, q.Time = needsAnswer(g.Kind, q.Name), slices.Contains(times, q.Name)
-	q.Must = q.Must && (q.Name != "text" || !g.canCodesReplaceText(given))
+	q.Must = q.Must && (q.Name != "text" || !g.canCodesReplaceText(answers))
 	switch q.Name {
 	case "to", "notify":
 		q.Choices = s.addresseeChoices(g.Kind)
@@ -257,7 +257,7 @@ func (s *Composer) setChoices(g *Guide, q *Question, given Answers) {
 	case "precedence":
 		q.Choices = codeChoices("precedence", precedenceWords)
 	case "case", "seat":
-		s.setSeatChoices(g, q, given)
+		s.setSeatChoices(g, q, answers)
 	case "tlp":
 		for _, word := range g.Message.allowedTLPLabels() {
 			q.Choices = append(q.Choices,
@@ -265,14 +265,14 @@ func (s *Composer) setChoices(g *Guide, q *Question, given Answers) {
 					strings.ToLower(strings.ReplaceAll(word, "+", "-")))})
 		}
 	case "releaser":
-		q.Choices, q.Must = s.releaserChoices(rules), !s.oneSignerSuffices(g, given)
+		q.Choices, q.Must = s.releaserChoices(rules), !s.oneSignerSuffices(g, answers)
 	case "reason":
 		q.Choices = codeChoices("reason", reasonChoices(g.Kind))
 	case "disposition":
 		q.Choices = codeChoices("disposition", dispositionChoices(rules))
 	case "verdict":
 		q.Choices = codeChoices("verdict", verdictWords)
-		if s.isNotifiableByAnswers(given) {
+		if s.isNotifiableByAnswers(answers) {
 			q.Choices = q.Choices[:1]
 		}
 	case "answer":
@@ -296,7 +296,7 @@ func (s *Composer) setChoices(g *Guide, q *Question, given Answers) {
 		}
 	default:
 		if words := codeWords[q.Name]; words != nil {
-			q.Choices = codeChoices(codebookGroup(q.Name), dropContradictoryCodes(q.Name, words, given))
+			q.Choices = codeChoices(codebookGroup(q.Name), dropContradictoryCodes(q.Name, words, answers))
 		}
 		if g.Kind == hotline.KindAssessment && slices.Contains(factsOfVerdict, q.Name) {
 			q.Must = !below
@@ -309,20 +309,20 @@ func (s *Composer) setChoices(g *Guide, q *Question, given Answers) {
 
 // setSeatChoices sets the choices of a seat. Without seats (before suite 2) a handover can pass
 // only the whole desk, not a case.
-func (s *Composer) setSeatChoices(g *Guide, q *Question, given Answers) {
+func (s *Composer) setSeatChoices(g *Guide, q *Question, answers Answers) {
 	passes := g.Kind == hotline.KindHandover
 	switch {
 	case s.Convention().Suite < hotline.Suite2 && (passes || q.Name == "seat"):
 		q.Choices = []Choice{}
 	case q.Name == "seat":
-		q.Choices, q.Must = codeChoices("seat", seatWords), passes && given.Text("case") != ""
+		q.Choices, q.Must = codeChoices("seat", seatWords), passes && answers.Text("case") != ""
 	}
 }
 
 // codeChoices returns a choice for each word, labelled with the word's text in a codebook group.
-func codeChoices(group string, words []string) []Choice {
+func codeChoices(group string, codeNames []string) []Choice {
 	list := []Choice{}
-	for _, word := range words {
+	for _, word := range codeNames {
 		list = append(list, Choice{Answer: word, Text: codebook.Key(group + "." + strings.ToLower(word))})
 	}
 	return list
@@ -338,19 +338,19 @@ func codebookGroup(name string) string {
 
 // dropContradictoryCodes leaves out the codes that contradict the other answers: an accident has no
 // actor, and is neither a crime nor terrorism.
-func dropContradictoryCodes(name string, words []string, given Answers) []string {
-	if given.Text("nature") != "accident" {
-		return words
+func dropContradictoryCodes(name string, codeNames []string, answers Answers) []string {
+	if answers.Text("nature") != "accident" {
+		return codeNames
 	}
 	switch name {
 	case "actor":
-		return words[:1]
+		return codeNames[:1]
 	case "category":
-		return slices.DeleteFunc(slices.Clone(words), func(w string) bool {
+		return slices.DeleteFunc(slices.Clone(codeNames), func(w string) bool {
 			return w == "terrorist-use" || w == "cybercrime"
 		})
 	}
-	return words
+	return codeNames
 }
 
 // isNotifiableByAnswers reports whether the answers make a case notifiable by the convention, with
@@ -367,10 +367,10 @@ func (s *Composer) isNotifiableByAnswers(a Answers) bool {
 }
 
 // oneSignerSuffices reports whether one officer suffices for the statement as answered so far.
-func (s *Composer) oneSignerSuffices(g *Guide, given Answers) bool {
+func (s *Composer) oneSignerSuffices(g *Guide, answers Answers) bool {
 	m := *g.Message
-	if parseCodeInto(given, "status", statusWords, &m.Status) != nil ||
-		parseCodeInto(given, "precedence", precedenceWords, &m.Precedence) != nil {
+	if parseCodeInto(answers, "status", statusWords, &m.Status) != nil ||
+		parseCodeInto(answers, "precedence", precedenceWords, &m.Precedence) != nil {
 		return false
 	}
 	return s.checkCosignerNamed(&m) == nil

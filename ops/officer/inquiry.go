@@ -15,37 +15,40 @@ import (
 	"example.org/hotline/ops/sensor"
 )
 
-// Propose fills in defaults for the missing answers of three forms: an inquiry about a sensor hit,
-// an inquiry that forwards another, and a confirmation. For other forms it returns given unchanged.
-func (s *Composer) Propose(ctx context.Context, f *Form, about string, given Answers) (Answers, error) {
-	if err := s.checkSuiteAllowsRequests(f, given); err != nil {
+// FillDefaultAnswers fills in defaults for the missing answers of three forms: an inquiry about a
+// sensor hit, an inquiry that forwards another, and a confirmation. For other forms it returns
+// answers unchanged.
+func (s *Composer) FillDefaultAnswers(ctx context.Context, f *Form, subjectID string,
+	answers Answers) (Answers, error) {
+	if err := s.checkSuiteAllowsRequests(f, answers); err != nil {
 		return nil, err
 	}
 	switch {
-	case given.Text("traffic") != "" && about+given.Text("re") != "":
-		return s.addConfirmationDefaults(ctx, cmp.Or(about, given.Text("re")), given)
-	case f.Kind == hotline.KindInquiry && given.Text("onward") != "":
-		return s.answersWithDefaults(ctx, f, about, given)
-	case f.Kind != hotline.KindInquiry || about == "":
-		return given, nil
+	case answers.Text("traffic") != "" && subjectID+answers.Text("re") != "":
+		return s.addConfirmationDefaults(ctx, cmp.Or(subjectID, answers.Text("re")), answers)
+	case f.Kind == hotline.KindInquiry && answers.Text("onward") != "":
+		return s.answersWithDefaults(ctx, f, subjectID, answers)
+	case f.Kind != hotline.KindInquiry || subjectID == "":
+		return answers, nil
 	}
-	h, err := s.reader.Hit(ctx, about)
+	h, err := s.reader.Hit(ctx, subjectID)
 	if err != nil {
 		return nil, err
 	}
-	if d := s.reader.Asked(ctx, []hotline.Hit{*h})[h.Key]; d != nil {
+	if d := s.reader.DraftInquiriesAbout(ctx, []hotline.Hit{*h})[h.Key]; d != nil {
 		return nil, Say(hotline.CodeDuplicate, "hotline withdraw "+d.Statement.ID.Short()+" takes the question back",
 			"asked-already", "id", d.Statement.ID.Short())
 	}
-	if from := h.SeenFrom(); len(from) > 1 && given.Text("to") == "" {
+	if from := h.SeenFrom(); len(from) > 1 && answers.Text("to") == "" {
 		return nil, SayWrong("to", "claimed", "parties", view.JoinParties(from))
 	}
-	return s.answersWithDefaults(ctx, f, about, given)
+	return s.answersWithDefaults(ctx, f, subjectID, answers)
 }
 
 // answersWithDefaults returns the given answers, with the default for each unanswered question.
-func (s *Composer) answersWithDefaults(ctx context.Context, f *Form, about string, given Answers) (Answers, error) {
-	g, err := s.Guide(ctx, f, about, given)
+func (s *Composer) answersWithDefaults(ctx context.Context, f *Form, subjectID string,
+	answers Answers) (Answers, error) {
+	g, err := s.Guide(ctx, f, subjectID, answers)
 	if err != nil {
 		return nil, err
 	}
@@ -53,7 +56,7 @@ func (s *Composer) answersWithDefaults(ctx context.Context, f *Form, about strin
 	for _, q := range g.Questions {
 		all[q.Name] = q.Usual
 	}
-	maps.Copy(all, given)
+	maps.Copy(all, answers)
 	return all, nil
 }
 
@@ -63,7 +66,7 @@ func (a Answers) addInquiryDefaults(h *hotline.Hit, language string) {
 	if from := h.SeenFrom(); len(from) == 1 {
 		a["to"] = []string{string(from[0])}
 	}
-	a["indicator"], a["network"] = append(redactedRuleTexts(h), hitCountOf(h).String()), hostPrefixes(h.From)
+	a["indicator"], a["network"] = append(redactedRuleTexts(h), eventCountOf(h).String()), hostPrefixes(h.From)
 	b := codebookFor(language)
 	traffic := h.Protocol
 	if h.Port != 0 {
@@ -92,8 +95,8 @@ func hostPrefixes(list []string) (networks []string) {
 }
 
 // adoptInquiry bases a detection on another party's inquiry, whose status and TLP label it takes.
-func (s *Composer) adoptInquiry(ctx context.Context, m *Message, name string) error {
-	v, st, body, err := s.reader.Read(ctx, name)
+func (s *Composer) adoptInquiry(ctx context.Context, m *Message, inquiryID string) error {
+	v, st, body, err := s.reader.Read(ctx, inquiryID)
 	if st == nil {
 		return err
 	}
@@ -125,23 +128,23 @@ func draftAsksAboutHit(d *view.Draft, h *hotline.Hit) bool {
 		containsAll(q.Networks, hostPrefixes(h.From))
 }
 
-// Asked returns the draft inquiries about the given hits, by hit key. Such a hit stays in triage
-// until its inquiry is released.
-func (s *Reader) Asked(ctx context.Context, hits []hotline.Hit) map[string]*view.Draft {
-	asked := map[string]*view.Draft{}
+// DraftInquiriesAbout returns the draft inquiries about the given hits, by hit key. Such a hit
+// stays in triage until its inquiry is released.
+func (s *Reader) DraftInquiriesAbout(ctx context.Context, hits []hotline.Hit) (byHitKey map[string]*view.Draft) {
+	byHitKey = map[string]*view.Draft{}
 	if !slices.ContainsFunc(hits, func(h hotline.Hit) bool { return len(h.SeenFrom()) > 0 }) {
-		return asked
+		return byHitKey
 	}
 	drafts, err := s.Drafts(ctx)
 	s.warn(err)
 	for i := range hits {
 		for j := range drafts {
 			if draftAsksAboutHit(&drafts[j], &hits[i]) {
-				asked[hits[i].Key] = &drafts[j]
+				byHitKey[hits[i].Key] = &drafts[j]
 			}
 		}
 	}
-	return asked
+	return byHitKey
 }
 
 // dismissInquiredHits removes from triage the hits that a released inquiry asks about.

@@ -42,12 +42,12 @@ func (s *Reader) Requests(ctx context.Context, st *hotline.Statement) (*view.Req
 // inquiryProgress returns how far each party that we asked has answered an inquiry's requests. For
 // a received inquiry it returns only our own progress.
 func (s *Reader) inquiryProgress(ctx context.Context, v *desk.ShowView,
-	inquiry *hotline.Statement) ([]view.Standing, error) {
+	inquiry *hotline.Statement) ([]view.ReplyState, error) {
 	asked := inquiry.Header.To
 	if inquiry.Header.From != s.Party() {
 		asked = []hotline.Party{s.Party()}
 	}
-	list := make([]view.Standing, len(asked))
+	list := make([]view.ReplyState, len(asked))
 	for i, p := range asked {
 		list[i].Party = p
 		for _, r := range inquiry.Header.Requests {
@@ -69,15 +69,15 @@ func (s *Reader) inquiryProgress(ctx context.Context, v *desk.ShowView,
 			return nil, err
 		}
 		for i := range list {
-			applyReplyToStanding(&list[i], st, body)
+			updateReplyState(&list[i], st, body)
 		}
 	}
 	return list, nil
 }
 
-// applyReplyToStanding updates a party's progress on an inquiry with the next reply or confirmation
+// updateReplyState updates a party's progress on an inquiry with the next reply or confirmation
 // (SPEC §6.17 rules 2 and 5).
-func applyReplyToStanding(x *view.Standing, st *hotline.Statement, body hotline.Body) {
+func updateReplyState(x *view.ReplyState, st *hotline.Statement, body hotline.Body) {
 	h := &st.Header
 	if h.Confirms != 0 && h.To[0] == x.Party {
 		x.Traffic = h.Confirms
@@ -96,19 +96,19 @@ func applyReplyToStanding(x *view.Standing, st *hotline.Statement, body hotline.
 	if slices.Contains(h.Answered(), hotline.RequestPreserve) {
 		x.Preserved = r.Preserved
 	}
-	if r.LeadsTo != "" || !x.Has(hotline.ResultLeadsOn) {
+	if r.LeadsTo != "" || !x.AnyRequestHasResult(hotline.ResultLeadsOn) {
 		x.LeadsTo = r.LeadsTo
 	}
 	if r.Ground != 0 {
 		x.Ground = groundWords[r.Ground-1]
-	} else if !x.Has(hotline.ResultRefused) {
+	} else if !x.AnyRequestHasResult(hotline.ResultRefused) {
 		x.Ground = ""
 	}
 }
 
 // nextStepAsAsker returns the next step for our own inquiry: pass a result back, confirm, or wait.
 func (s *Reader) nextStepAsAsker(ctx context.Context, inquiry *hotline.Statement,
-	list []view.Standing) (*view.Step, error) {
+	list []view.ReplyState) (*view.Step, error) {
 	if h := &inquiry.Header; h.Case == nil && h.Re != nil {
 		v, first, err := s.conn.Find(ctx, h.Re.String())
 		if err != nil && !isSingleStatementError(err) {
@@ -138,8 +138,8 @@ func (s *Reader) nextStepAsAsker(ctx context.Context, inquiry *hotline.Statement
 
 // stepIfReplyOutstanding returns the next step "wait" for the first party that has not sent a final
 // reply, or nil if all have.
-func stepIfReplyOutstanding(inquiry hotline.ID, list []view.Standing) *view.Step {
-	i := slices.IndexFunc(list, func(x view.Standing) bool { return !x.Final })
+func stepIfReplyOutstanding(inquiry hotline.ID, list []view.ReplyState) *view.Step {
+	i := slices.IndexFunc(list, func(x view.ReplyState) bool { return !x.Final })
 	if i < 0 {
 		return nil
 	}
@@ -148,7 +148,7 @@ func stepIfReplyOutstanding(inquiry hotline.ID, list []view.Standing) *view.Step
 
 // nextStepAsAddressee returns the next step for a received inquiry: reply, ask further, wait, or
 // pass the further party's result back.
-func (s *Reader) nextStepAsAddressee(ctx context.Context, v *desk.ShowView, ours *view.Standing) (*view.Step, error) {
+func (s *Reader) nextStepAsAddressee(ctx context.Context, v *desk.ShowView, ours *view.ReplyState) (*view.Step, error) {
 	id := v.Item.ID
 	next, inquiry, err := s.findForwardedInquiry(ctx, &v.Item)
 	switch {
@@ -167,7 +167,7 @@ func (s *Reader) nextStepAsAddressee(ctx context.Context, v *desk.ShowView, ours
 		return nil, nil
 	}
 	command := replyCommand(id, ours)
-	if ours.Has(hotline.ResultLeadsOn) {
+	if ours.AnyRequestHasResult(hotline.ResultLeadsOn) {
 		// The trail leads to a state that we cannot ask, so our reply is the last one.
 		command += " --disposition final"
 	}
@@ -196,32 +196,32 @@ func (s *Reader) findForwardedInquiry(ctx context.Context,
 // nextStepAfterForwarding returns the next step after we have forwarded an inquiry. Once the
 // further party has sent its final reply, its results replace our "leads on" in the reply to the
 // original inquiry.
-func nextStepAfterForwarding(first hotline.ID, ours *view.Standing, next hotline.ID,
-	further []view.Standing) *view.Step {
-	if step := stepIfReplyOutstanding(next, further); step != nil || ours.Final {
+func nextStepAfterForwarding(receivedInquiry hotline.ID, ourReply *view.ReplyState, forwardedInquiry hotline.ID,
+	theirReplies []view.ReplyState) *view.Step {
+	if step := stepIfReplyOutstanding(forwardedInquiry, theirReplies); step != nil || ourReply.Final {
 		return step
 	}
-	merged := further[0]
-	merged.Outcomes = slices.Clone(ours.Outcomes)
+	merged := theirReplies[0]
+	merged.Outcomes = slices.Clone(ourReply.Outcomes)
 	for i, o := range merged.Outcomes {
-		n := slices.IndexFunc(further[0].Outcomes, func(x view.Outcome) bool { return x.Request == o.Request })
+		n := slices.IndexFunc(theirReplies[0].Outcomes, func(x view.Outcome) bool { return x.Request == o.Request })
 		switch {
 		case n >= 0 && (o.Result == 0 || o.Result == hotline.ResultLeadsOn):
-			merged.Outcomes[i] = further[0].Outcomes[n]
+			merged.Outcomes[i] = theirReplies[0].Outcomes[n]
 		case o.Request == hotline.RequestPreserve && o.Result == hotline.ResultDone:
-			merged.Preserved = ours.Preserved
+			merged.Preserved = ourReply.Preserved
 		case o.Result == hotline.ResultRefused:
-			merged.Ground = ours.Ground
+			merged.Ground = ourReply.Ground
 		case o.Result == hotline.ResultLeadsOn:
-			merged.LeadsTo = ours.LeadsTo
+			merged.LeadsTo = ourReply.LeadsTo
 		}
 	}
-	return &view.Step{Do: "pass-back", Party: merged.Party, Form: hotline.KindReply, About: first,
-		Command: replyCommand(first, &merged) + " --disposition final"}
+	return &view.Step{Do: "pass-back", Party: merged.Party, Form: hotline.KindReply, About: receivedInquiry,
+		Command: replyCommand(receivedInquiry, &merged) + " --disposition final"}
 }
 
 // replyCommand returns the hotline reply command line that reports the outcomes in x.
-func replyCommand(inquiry hotline.ID, x *view.Standing) string {
+func replyCommand(inquiry hotline.ID, x *view.ReplyState) string {
 	var b strings.Builder
 	b.WriteString("hotline reply " + inquiry.Short())
 	for _, o := range x.Outcomes {
@@ -234,10 +234,10 @@ func replyCommand(inquiry hotline.ID, x *view.Standing) string {
 			b.WriteString(" --preserved-until " + view.Clock(x.Preserved))
 		}
 	}
-	if x.Has(hotline.ResultLeadsOn) {
+	if x.AnyRequestHasResult(hotline.ResultLeadsOn) {
 		b.WriteString(" --leads-to " + string(x.LeadsTo))
 	}
-	if x.Has(hotline.ResultRefused) {
+	if x.AnyRequestHasResult(hotline.ResultRefused) {
 		b.WriteString(" --ground " + x.Ground)
 	}
 	return b.String()

@@ -12,25 +12,25 @@ import (
 	"example.org/hotline/crypto/token"
 )
 
-// Homes returns the directories with the settings of an officer: home itself, and each directory in
-// it with settings of its own: one for each convention of the officer's party.
-func Homes(home string) ([]string, error) {
-	entries, err := os.ReadDir(home)
+// Homes returns the directories with the settings of an officer: rootDir itself, and each directory
+// in it with settings of its own: one for each convention of the officer's party.
+func Homes(rootDir string) ([]string, error) {
+	entries, err := os.ReadDir(rootDir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
 	var list []string
 	for _, e := range entries {
-		dir := home
+		dir := rootDir
 		if e.Name() != SettingsFile {
-			dir = filepath.Join(home, e.Name())
+			dir = filepath.Join(rootDir, e.Name())
 		}
 		if _, err := os.Stat(filepath.Join(dir, SettingsFile)); err == nil {
 			list = append(list, dir)
 		}
 	}
 	if len(list) == 0 {
-		list = append(list, home) // so that Load reports the missing settings
+		list = append(list, rootDir) // so that Load reports the missing settings
 	}
 	return list, nil
 }

@@ -30,9 +30,9 @@ func (l sourceLabels) recordHitLabel(h *hotline.Hit) {
 	}
 }
 
-// tightenLabel adds a note to the hit of an imported report if another report gives one of its
+// applyStrictestTLP adds a note to the hit of an imported report if another report gives one of its
 // sources a stricter TLP label. The hit's case then takes that label.
-func (l sourceLabels) tightenLabel(h *hotline.Hit) {
+func (l sourceLabels) applyStrictestTLP(h *hotline.Hit) {
 	if !isImportedReport(h) {
 		return
 	}
@@ -59,13 +59,13 @@ func applyStrictestLabels(hits []hotline.Hit) {
 		labels.recordHitLabel(&hits[i])
 	}
 	for i := range hits {
-		labels.tightenLabel(&hits[i])
+		labels.applyStrictestTLP(&hits[i])
 	}
 }
 
-// applyAdoptedHitLabels tightens the TLP label of an imported hit if a recent detection adopted a
-// hit with the same source and a stricter label.
-func (s *Reader) applyAdoptedHitLabels(ctx context.Context, h *hotline.Hit) {
+// inheritTLPFromDetections tightens the TLP label of an imported hit if a recent detection adopted
+// a hit with the same source and a stricter label.
+func (s *Reader) inheritTLPFromDetections(ctx context.Context, h *hotline.Hit) {
 	if !isImportedReport(h) {
 		return
 	}
@@ -78,7 +78,7 @@ func (s *Reader) applyAdoptedHitLabels(ctx context.Context, h *hotline.Hit) {
 		}
 		return false
 	})
-	labels.tightenLabel(h)
+	labels.applyStrictestTLP(h)
 }
 
 // allowedTLPLabels returns the labels that an officer may give a message, the strictest first. The

@@ -106,15 +106,15 @@ func (s *Signer) CountersignAll(d *view.Draft) (signed [][]byte, err error) {
 }
 
 // SendAll sends signed statements in order. It is idempotent: after an error, call it again or use
-// Retry.
-func (s *Signer) SendAll(ctx context.Context, signed [][]byte, hit string) (first *view.Sent, err error) {
+// ResubmitPending.
+func (s *Signer) SendAll(ctx context.Context, signed [][]byte, adoptedHitKey string) (first *view.Sent, err error) {
 	if len(signed) > 1 {
 		if err := s.storeAllPending(signed); err != nil {
 			return nil, err
 		}
 	}
 	for i, raw := range signed {
-		sent, err := s.Send(ctx, raw, hit)
+		sent, err := s.Send(ctx, raw, adoptedHitKey)
 		if err != nil {
 			return nil, s.explainPartialSend(signed, i, err)
 		}

@@ -45,8 +45,8 @@ func (s *Composer) readInquiryToForward(ctx context.Context, id string) (*inquir
 // loadForwardingDefaults sets g's defaults if the form forwards a received inquiry. That inquiry is
 // named by the field "onward", or else is the one to which our reply, the form's subject, gave the
 // result "leads on".
-func (s *Composer) loadForwardingDefaults(ctx context.Context, g *Guide, given Answers) (err error) {
-	id := given.Text("onward")
+func (s *Composer) loadForwardingDefaults(ctx context.Context, g *Guide, answers Answers) (err error) {
+	id := answers.Text("onward")
 	if st := g.Subject; id == "" && st != nil && st.Header.From == s.Party() &&
 		hasOutcomeWithResult(st.Header.Outcomes, hotline.ResultLeadsOn) {
 		id = st.Header.Re.String()
@@ -61,7 +61,7 @@ func (s *Composer) loadForwardingDefaults(ctx context.Context, g *Guide, given A
 	// Clear the subject, or the form would default to the victim's case and party.
 	g.Subject, g.Body = nil, nil
 	g.Message.Re, g.Message.Case, g.Message.Status = &o.st.ID, nil, o.st.Header.Status
-	g.onward, err = s.forwardingDefaults(ctx, o, given.Text("language"))
+	g.onward, err = s.forwardingDefaults(ctx, o, answers.Text("language"))
 	return err
 }
 

@@ -9,9 +9,9 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// Overview returns the group's status with all open duties in Rows. Similar duties share a row, and
-// those of this officer's seat come first.
-func (s *Reader) Overview(ctx context.Context) (*desk.StatusView, error) {
+// StatusWithAllDuties returns the group's status with all open duties in Rows. Similar duties share
+// a row, and those of this officer's seat come first.
+func (s *Reader) StatusWithAllDuties(ctx context.Context) (*desk.StatusView, error) {
 	v, err := s.conn.Status(ctx)
 	if err != nil {
 		return nil, err
@@ -21,7 +21,7 @@ func (s *Reader) Overview(ctx context.Context) (*desk.StatusView, error) {
 	}
 	s.OwnSeatFirst(v.Duties)
 	slices.SortStableFunc(v.Rows.Rows, func(a, b desk.DutyRow) int {
-		return cmp.Compare(s.OthersOwe(&a.Duty), s.OthersOwe(&b.Duty))
+		return cmp.Compare(s.OwnSeatFirstRank(&a.Duty), s.OwnSeatFirstRank(&b.Duty))
 	})
 	return v, nil
 }
@@ -29,7 +29,7 @@ func (s *Reader) Overview(ctx context.Context) (*desk.StatusView, error) {
 // InboxRows orders a page of the inbox for display. Statements that wait for an acknowledgement
 // come first; at most limit of them are added to the page. Many similar ones share a row.
 func (s *Reader) InboxRows(ctx context.Context, page []desk.InboxItem, limit uint64) ([]view.InboxRow, error) {
-	v, err := s.Overview(ctx)
+	v, err := s.StatusWithAllDuties(ctx)
 	if err != nil {
 		return nil, err
 	}

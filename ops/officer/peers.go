@@ -66,8 +66,8 @@ func (s *Profile) Peers(c *Cases, status *desk.StatusView) []view.Peer {
 				!slices.ContainsFunc(f.texts, func(e CaseEntry) bool { return e.ID == d.Subject }) {
 				continue
 			}
-			x.Unread = x.Unread || view.SideOf(d.Class) == view.Ours
-			x.Awaited = x.Awaited || view.SideOf(d.Class) == view.Theirs
+			x.Unread = x.Unread || view.WhoOwes(d.Class) == view.Ours
+			x.Awaited = x.Awaited || view.WhoOwes(d.Class) == view.Theirs
 		}
 	}
 	return list

@@ -89,15 +89,15 @@ func (s *Reader) readLoggedHitSummaries(ctx context.Context,
 				assessed[*st.InCase()] = b.Facts.Sectors
 			}
 		case *hotline.Detection:
-			x := hitSummary{hitCount: hitCount{count: 1, first: st.Header.Detected}}
+			x := hitSummary{eventCount: eventCount{count: 1, first: st.Header.Detected}}
 			if b.Hit != nil {
 				x = summarizeHit(b.Hit)
 			}
 			x.sectors = assessed[*st.InCase()]
 			detected = append(detected, x)
 		case *hotline.Inquiry:
-			if t, ok := hitCountInInquiry(b); ok {
-				asked = append(asked, hitSummary{hitCount: t, sources: b.Networks})
+			if t, ok := eventCountInInquiry(b); ok {
+				asked = append(asked, hitSummary{eventCount: t, sources: b.Networks})
 			}
 		}
 		return true, nil

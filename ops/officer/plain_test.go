@@ -22,7 +22,7 @@ func TestAbsentCodesAreNamed(t *testing.T) {
 		{hotline.Header{Kind: hotline.KindAssessment, Precedence: hotline.Flash, Status: hotline.Actual, Verdict: hotline.Notifiable},
 			[]string{"tlp", "disposition"}},
 	} {
-		if got := view.Plain(c.header).(map[string]any)["absent"]; !reflect.DeepEqual(got, c.want) {
+		if got := view.JSONValue(c.header).(map[string]any)["absent"]; !reflect.DeepEqual(got, c.want) {
 			t.Errorf("%v lacks %v, want %v", c.header.Kind, got, c.want)
 		}
 	}

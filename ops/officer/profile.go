@@ -78,12 +78,14 @@ func (s *Profile) WaitingIn(v *desk.StatusView) []desk.DutyView {
 // OwnSeatFirst sorts to the end of list the acknowledgements that are owed by a seat that this
 // officer does not hold.
 func (s *Profile) OwnSeatFirst(list []desk.DutyView) {
-	slices.SortStableFunc(list, func(a, b desk.DutyView) int { return cmp.Compare(s.OthersOwe(&a), s.OthersOwe(&b)) })
+	slices.SortStableFunc(list, func(a, b desk.DutyView) int {
+		return cmp.Compare(s.OwnSeatFirstRank(&a), s.OwnSeatFirstRank(&b))
+	})
 }
 
-// OthersOwe returns 1 if d is an acknowledgement owed by a seat that this officer does not hold,
-// and otherwise 0. It serves as a sort key.
-func (s *Profile) OthersOwe(d *desk.DutyView) int {
+// OwnSeatFirstRank returns 1 if d is an acknowledgement owed by a seat that this officer does not
+// hold, and otherwise 0. It serves as a sort key.
+func (s *Profile) OwnSeatFirstRank(d *desk.DutyView) (rank int) {
 	if d.Class == hotline.DutyAcknowledge && d.Seat != 0 && s.Self.Among(d.Seat) == 0 {
 		return 1
 	}
@@ -137,10 +139,10 @@ func (s *Profile) Adoptable(st *hotline.Statement) bool {
 		s.MaySign(FormOf(hotline.KindDetection))
 }
 
-// Reachable filters a list of addressees to those that can still be addressed: current members that
-// are not observers (SPEC §6.3 rule 12). If none is left, it returns the whole list, and Prepare
-// then refuses it with the cause.
-func (s *Profile) Reachable(to []hotline.Party) []hotline.Party {
+// FilterAddressable filters a list of addressees to those that can still be addressed: current
+// members that are not observers (SPEC §6.3 rule 12). If none is left, it returns the whole list,
+// and Prepare then refuses it with the cause.
+func (s *Profile) FilterAddressable(to []hotline.Party) []hotline.Party {
 	c := s.Convention()
 	left := slices.DeleteFunc(slices.Clone(to), func(p hotline.Party) bool { return !c.May(p, hotline.ActSpeak) })
 	if len(left) == 0 {
@@ -191,8 +193,8 @@ func (s *Profile) OfficerName(of hotline.Party, key keys.ID) string {
 	return string(of)
 }
 
-// Proof returns view.Verified, or why the signatures of a statement are invalid.
-func (s *Profile) Proof(st *hotline.Statement) string {
+// SignatureStatus returns view.Verified, or why the signatures of a statement are invalid.
+func (s *Profile) SignatureStatus(st *hotline.Statement) string {
 	return signers.VerificationText(s.Documents, st)
 }
 

@@ -91,7 +91,7 @@ func (s *Session) wasDocumentAccepted(ctx context.Context, raw []byte, lost erro
 	if code := hotline.CodeOf(lost); code != hotline.CodeUnknown && code != hotline.CodeDenied {
 		return false
 	}
-	list, err := s.Connection().Published(ctx)
+	list, err := s.Connection().FetchGroupDocuments(ctx)
 	if hotline.CodeOf(err) == hotline.CodeDenied {
 		// Our key was accepted a moment ago, so its denial now shows that the submitted directory
 		// took effect.

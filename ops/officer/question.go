@@ -122,19 +122,19 @@ func parseFraction(text string) (s hotline.Share, err error) {
 }
 
 // describeFile returns the name, the hash and the size of a file on this machine.
-func describeFile(answer, path string) (*hotline.File, error) {
+func describeFile(formField, path string) (*hotline.File, error) {
 	f, err := openRegularFile(path)
 	if err != nil {
-		return nil, SayWrong(answer, "no-file", "file", path)
+		return nil, SayWrong(formField, "no-file", "file", path)
 	}
 	defer f.Close()
 	h := sha256.New()
 	size, err := io.Copy(h, io.LimitReader(f, hotline.MaxFile+1))
 	switch {
 	case err != nil:
-		return nil, SayWrong(answer, "no-file", "file", path)
+		return nil, SayWrong(formField, "no-file", "file", path)
 	case size == 0 || size > hotline.MaxFile:
-		return nil, SayWrong(answer, "file-size", "file", path, "most", view.Bytes(hotline.MaxFile))
+		return nil, SayWrong(formField, "file-size", "file", path, "most", view.Bytes(hotline.MaxFile))
 	}
 	return &hotline.File{Name: sanitizeFileName(path), Hash: hotline.ID(h.Sum(nil)), Size: uint64(size)}, nil
 }

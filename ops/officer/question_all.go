@@ -89,7 +89,7 @@ func (s *Composer) countAndAddressTally(ctx context.Context, m *Message) error {
 			"time", view.Clock(n.Closes))
 	}
 	m.Re, m.digest, m.Body = nil, st.Header.Digest, n.Tally()
-	m.To = slices.DeleteFunc(s.Reachable(n.Asked),
+	m.To = slices.DeleteFunc(s.FilterAddressable(n.Asked),
 		func(p hotline.Party) bool { return s.Documents.Directory(p) == nil })
 	return nil
 }

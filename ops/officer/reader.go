@@ -82,12 +82,12 @@ func (s *Reader) Read(ctx context.Context, id string) (*desk.ShowView, *hotline.
 	if err != nil {
 		return nil, nil, nil, err
 	}
-	if p := s.conn.findPlannedStatement(id); p != nil {
+	if p := s.conn.findDryRunStatement(id); p != nil {
 		return v, st, p.body, nil
 	}
 	body, err := view.OpenBody(st, v.Body, v.Blind)
 	options.RememberFromQuestion(st, body)
-	if _, ok := body.(*hotline.Position); ok && st.Header.Re != nil && options.ForQuestion(st.Header.Re) == nil {
+	if _, ok := body.(*hotline.Position); ok && st.Header.Re != nil && options.CachedChoices(st.Header.Re) == nil {
 		if of, asked, err := s.conn.Find(ctx, st.Header.Re.String()); err == nil {
 			// If the question cannot be opened, the position is shown with only the option's
 			// number.
@@ -181,21 +181,21 @@ func (s *Reader) Hit(ctx context.Context, prefix string) (*hotline.Hit, error) {
 		func(h *hotline.Hit) string { return h.Key })
 }
 
-// findByPrefix returns the single element whose key starts with prefix. next is the hint if there
-// is none or several.
-func findByPrefix[E any](list []E, prefix, next string, key func(*E) string) (*E, error) {
+// findByPrefix returns the single element whose key starts with prefix. errorHint goes into the
+// error if there is none or several.
+func findByPrefix[E any](list []E, prefix, errorHint string, key func(*E) string) (*E, error) {
 	var found *E
 	for i := range list {
 		if !strings.HasPrefix(key(&list[i]), prefix) {
 			continue
 		}
 		if found != nil {
-			return nil, Say(hotline.CodeReference, next, "several-keys", "id", prefix)
+			return nil, Say(hotline.CodeReference, errorHint, "several-keys", "id", prefix)
 		}
 		found = &list[i]
 	}
 	if found == nil {
-		return nil, Say(hotline.CodeNotFound, next, "no-such-key", "id", prefix)
+		return nil, Say(hotline.CodeNotFound, errorHint, "no-such-key", "id", prefix)
 	}
 	return found, nil
 }
@@ -212,8 +212,8 @@ func stripPartyPrefix(name string) string {
 
 // PlainID normalises a typed id or PARTY/ID: it removes spaces and a trailing ellipsis, and
 // lowercases the digits.
-func PlainID(text string) string {
-	s := strings.ReplaceAll(strict.Bare(text), " ", "")
+func PlainID(typedID string) string {
+	s := strings.ReplaceAll(strict.Bare(typedID), " ", "")
 	s = strings.TrimRight(s, "….")
 	party, id, ok := strings.Cut(s, "/")
 	if !ok {

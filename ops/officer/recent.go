@@ -14,14 +14,14 @@ import (
 // newest first. Once take returns true, statements that the same party signed earlier are skipped.
 // Signing time decides, because an envelope can deliver an old statement late.
 func (s *Reader) forEachRecent(ctx context.Context, k hotline.Kind, since hotline.Time,
-	take func(it *desk.InboxItem, body hotline.Body) (replaces bool)) error {
+	take func(it *desk.InboxItem, body hotline.Body) (supersedesOlder bool)) error {
 	return s.forEachRecentReportingSkips(ctx, k, since, func(*desk.InboxItem, error) {}, take)
 }
 
 // forEachRecentReportingSkips is like forEachRecent, but also calls skip for each statement that
 // was rejected or cannot be read.
 func (s *Reader) forEachRecentReportingSkips(ctx context.Context, k hotline.Kind, since hotline.Time,
-	skip func(it *desk.InboxItem, why error), take func(it *desk.InboxItem, body hotline.Body) (replaces bool),
+	skip func(it *desk.InboxItem, why error), take func(it *desk.InboxItem, body hotline.Body) (supersedesOlder bool),
 ) error {
 	// per party, the signing time of the newest statement taken
 	signed := map[hotline.Party]hotline.Time{}

@@ -54,9 +54,10 @@ func redactedRuleTexts(h *hotline.Hit) []string {
 }
 
 // redactOtherTargets removes other parties' target addresses from all fields of a body that has no
-// observations yet, and returns the addresses that it found. chosen is set if the officer wrote the
-// body for just these readers.
-func (r *targetRouter) redactOtherTargets(b hotline.Body, readers []hotline.Party, chosen bool) []string {
+// observations yet, and returns the addresses that it found. allowOursAndUnclaimed is set if the
+// officer wrote the body for just these readers.
+func (r *targetRouter) redactOtherTargets(b hotline.Body, readers []hotline.Party,
+	allowOursAndUnclaimed bool) (removed []string) {
 	x := new(redactor)
 	for _, row := range slices.Concat(r.traffic.Rows, r.record.traffic.Rows) {
 		x.sources = append(x.sources, parseAddrOrZero(row.Source))
@@ -65,7 +66,7 @@ func (r *targetRouter) redactOtherTargets(b hotline.Body, readers []hotline.Part
 		h := r.record.hit
 		controller := h != nil && h.Nature == hotline.HitInfected && slices.Contains(h.To, addr.String())
 		if !controller && !r.isSoleOwner(addr, r.self) &&
-			(len(readers) > 1 || !r.mayReadTarget(readers[0], addr, chosen)) {
+			(len(readers) > 1 || !r.mayReadTarget(readers[0], addr, allowOursAndUnclaimed)) {
 			x.hide = append(x.hide, addr)
 		}
 	}

@@ -16,7 +16,7 @@ import (
 // Report prepares an inquiry, or a statement with facts, for export to another tool. It refuses a
 // statement that does not verify or that our group rejected. It sets v.Item.Retracted.
 func (s *Reader) Report(ctx context.Context, v *desk.ShowView, st *hotline.Statement) (*indicators.Report, error) {
-	if proof := s.Proof(st); proof != view.Verified {
+	if proof := s.SignatureStatus(st); proof != view.Verified {
 		return nil, Say(hotline.CodeBadSignature, "settle that first: hotline show "+st.ID.Short(),
 			"unproven", "why", proof)
 	}
@@ -56,9 +56,9 @@ func ReportOf(st *hotline.Statement, body hotline.Body) *indicators.Report {
 	return r
 }
 
-// CheckForProvider refuses to send an abuse report to a network provider if the report is
+// CheckShareableWithISP refuses to send an abuse report to a network provider if the report is
 // retracted, its TLP label forbids that, or it has no source address.
-func CheckForProvider(r *indicators.Report) error {
+func CheckShareableWithISP(r *indicators.Report) error {
 	switch {
 	case !r.Retracted.IsZero():
 		return Say(hotline.CodeReference, "tell the provider, if it has a report already",

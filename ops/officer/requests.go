@@ -81,8 +81,8 @@ func (a Answers) withDefault(name, value string) Answers {
 }
 
 // codeForAbbreviatedWord is codeForWord for a word that may be one of shortWords.
-func codeForAbbreviatedWord(name, word string, words []string) (uint8, error) {
-	return codeForWord(name, cmp.Or(shortWords[strings.ToLower(strings.TrimSpace(word))], word), words)
+func codeForAbbreviatedWord(name, word string, codeNames []string) (uint8, error) {
+	return codeForWord(name, cmp.Or(shortWords[strings.ToLower(strings.TrimSpace(word))], word), codeNames)
 }
 
 // parseRequests returns the requests in the field "request", sorted.
@@ -163,11 +163,11 @@ func hasLogsPreservedOutcome(list []hotline.Outcome) bool {
 	return slices.Contains(list, hotline.Outcome{Request: hotline.RequestPreserve, Result: hotline.ResultDone})
 }
 
-// defaultDisposition returns "interim" if an outcome says that the trail leads on to a further
+// interimOrFinal returns "interim" if an outcome says that the trail leads on to a further
 // party, and otherwise "final". An interim reply keeps the inquiry open, so that the further
 // party's result can be passed back.
-func defaultDisposition(list []hotline.Outcome) string {
-	if hasOutcomeWithResult(list, hotline.ResultLeadsOn) {
+func interimOrFinal(outcomes []hotline.Outcome) string {
+	if hasOutcomeWithResult(outcomes, hotline.ResultLeadsOn) {
 		return "interim"
 	}
 	return "final"
@@ -183,7 +183,7 @@ func (f *Form) withImpliedAnswers(a Answers) Answers {
 	}
 	b := codebookFor(a.Text("language"))
 	if m.Confirms == 0 {
-		a = a.withDefault("disposition", defaultDisposition(m.Outcomes))
+		a = a.withDefault("disposition", interimOrFinal(m.Outcomes))
 	}
 	if a.Text("text") != "" || a.Text("body") != "" {
 		return a
@@ -293,9 +293,9 @@ func (s *Composer) addReplyDetails(m *Message, words *hotline.Words, a Answers) 
 }
 
 // addConfirmationDefaults adds the inquiry and the asked party to the answers of a confirmation.
-// about names our inquiry, or a reply to it.
-func (s *Composer) addConfirmationDefaults(ctx context.Context, about string, a Answers) (Answers, error) {
-	_, st, err := s.conn.Find(ctx, stripPartyPrefix(about))
+// subjectID names our inquiry, or a reply to it.
+func (s *Composer) addConfirmationDefaults(ctx context.Context, subjectID string, a Answers) (Answers, error) {
+	_, st, err := s.conn.Find(ctx, stripPartyPrefix(subjectID))
 	if err != nil {
 		return nil, err
 	}
@@ -321,12 +321,12 @@ func (s *Profile) isOwnInquiry(st *hotline.Statement) bool {
 
 // setRequestChoices sets the choices of a question of requestFields. A question that does not apply
 // gets an empty list of choices, which removes it.
-func (s *Composer) setRequestChoices(g *Guide, q *Question, given Answers) {
+func (s *Composer) setRequestChoices(g *Guide, q *Question, answers Answers) {
 	var requests []hotline.Request
 	if g.Subject != nil {
 		requests = g.Subject.Header.Requests
 	}
-	outcomes, _ := given.parseOutcomes()
+	outcomes, _ := answers.parseOutcomes()
 	request, forOne := strings.CutPrefix(q.Name, outcomePrefix)
 	applies := true
 	q.Time = slices.Contains(times, q.Name)
@@ -343,7 +343,7 @@ func (s *Composer) setRequestChoices(g *Guide, q *Question, given Answers) {
 	case q.Name == "outcome":
 		applies = false
 	case forOne:
-		listed, _ := Answers{"outcome": given["outcome"]}.parseOutcomes()
+		listed, _ := Answers{"outcome": answers["outcome"]}.parseOutcomes()
 		q.Choices = codeChoices("result", resultWords)
 		applies = slices.ContainsFunc(requests, func(r hotline.Request) bool { return r.String() == request }) &&
 			!slices.ContainsFunc(listed, func(o hotline.Outcome) bool { return o.Request.String() == request })
@@ -360,9 +360,9 @@ func (s *Composer) setRequestChoices(g *Guide, q *Question, given Answers) {
 
 // canCodesReplaceText reports whether the codes of a statement can replace its text; see
 // withImpliedAnswers.
-func (g *Guide) canCodesReplaceText(given Answers) bool {
-	outcomes, _ := given.parseOutcomes()
-	return g.Kind == hotline.KindReply && len(outcomes) > 0 || given.Text("traffic") != ""
+func (g *Guide) canCodesReplaceText(answers Answers) bool {
+	outcomes, _ := answers.parseOutcomes()
+	return g.Kind == hotline.KindReply && len(outcomes) > 0 || answers.Text("traffic") != ""
 }
 
 // explanationForm replaces the late-reason form if the officer wants to tell the other party. An

@@ -7,9 +7,9 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// Resend sends our newest lists of contacts and networks again, to the given parties. It reads the
-// lists from the log, so it works on any liaison's machine.
-func (s *Signer) Resend(ctx context.Context, to []hotline.Party) (*view.Sent, error) {
+// ResendContactsAndNetworks sends our newest lists of contacts and networks again, to the given
+// parties. It reads the lists from the log, so it works on any liaison's machine.
+func (s *Signer) ResendContactsAndNetworks(ctx context.Context, to []hotline.Party) (*view.Sent, error) {
 	if !s.Self.Has(hotline.Liaison, hotline.Authority) {
 		// Only these roles may both read and sign lists of contacts and of networks.
 		return nil, Say(hotline.CodeRole, "hotline documents lists the roles", "resend-role")

@@ -70,7 +70,7 @@ func (s *Composer) Review(ctx context.Context, from hotline.Party, note *hotline
 	var duties []desk.DutyView
 	seen := map[hotline.ID]bool{} // a statement to two seats has two duties
 	for _, row := range waiting.Rows {
-		if d := row.Duty; s.OthersOwe(&d) == 0 && !seen[d.Subject] {
+		if d := row.Duty; s.OwnSeatFirstRank(&d) == 0 && !seen[d.Subject] {
 			seen[d.Subject], duties = true, append(duties, d)
 		}
 	}

@@ -138,10 +138,11 @@ func (x *Searcher) indexOlderPage(ctx context.Context, s *Session) error {
 }
 
 // trimAndSave keeps the index within its size limit, and saves it once the number of unsaved
-// records reaches worth. A search works without the cache, so a failure to save is only a warning.
-func (x *Searcher) trimAndSave(s *Session, added, worth int) {
-	x.full = added > 0 && x.index.Trim() || x.full
-	if x.unsaved += added; x.key == nil || x.unsaved < worth {
+// records reaches saveThreshold. A search works without the cache, so a failure to save is only a
+// warning.
+func (x *Searcher) trimAndSave(s *Session, newRecords, saveThreshold int) {
+	x.full = newRecords > 0 && x.index.DropOldestOverLimit() || x.full
+	if x.unsaved += newRecords; x.key == nil || x.unsaved < saveThreshold {
 		return
 	}
 	x.unsaved = 0

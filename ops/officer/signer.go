@@ -27,28 +27,28 @@ type Signer struct {
 	courier  *Courier
 }
 
-// Send submits a fully signed statement, or leaves a draft for the next author. hit, unless "", is
-// the key of the sensor hit that the statement is about, which then leaves triage.
-func (s *Signer) Send(ctx context.Context, raw []byte, hit string) (*view.Sent, error) {
+// Send submits a fully signed statement, or leaves a draft for the next author. adoptedHitKey,
+// unless "", is the key of the sensor hit that the statement is about, which then leaves triage.
+func (s *Signer) Send(ctx context.Context, raw []byte, adoptedHitKey string) (*view.Sent, error) {
 	st, err := hotline.Parse(raw)
 	if err != nil {
 		return nil, err
 	}
-	if hit != "" && st.Header.Kind != hotline.KindDetection {
+	if adoptedHitKey != "" && st.Header.Kind != hotline.KindDetection {
 		// The group removes the hit by itself only for a detection (SPEC §12 rule 11).
 		sent, err := s.Send(ctx, raw, "")
 		if err == nil && st.Complete() {
 			// a draft may never be released: until then the hit waits in triage
-			s.conn.dismissHit(ctx, hit)
+			s.conn.dismissHit(ctx, adoptedHitKey)
 		}
 		return sent, err
 	}
 	if !st.Complete() {
-		_, err := s.storeAndSubmit(ctx, st, "")
+		_, err := s.savePendingAndSubmit(ctx, st, "")
 		return &view.Sent{Statement: st, WaitsFor: s.Directory().Officer(st.Header.Authors[st.Signed])}, err
 	}
 	sent := &view.Sent{Statement: st}
-	if sent.Place, err = s.storeAndSubmit(ctx, st, hit); err == nil && s.Offline() {
+	if sent.Place, err = s.savePendingAndSubmit(ctx, st, adoptedHitKey); err == nil && s.Offline() {
 		sent.Kept = true
 		sent.Files, err = s.courier.writeToOutbox(ctx, st)
 	}
@@ -78,10 +78,11 @@ func (s *Signer) listPendingFiles() (paths []string, err error) {
 	return paths, nil
 }
 
-// storeAndSubmit stores the submission on disk until its outcome is known, so that a retry sends
-// the same statement.
-func (s *Signer) storeAndSubmit(ctx context.Context, st *hotline.Statement, hit string) (*desk.SubmitView, error) {
-	req := &desk.SubmitRequest{Statement: st.Raw, Adopts: hit}
+// savePendingAndSubmit stores the submission on disk until its outcome is known, so that a retry
+// sends the same statement.
+func (s *Signer) savePendingAndSubmit(ctx context.Context, st *hotline.Statement,
+	adoptedHitKey string) (*desk.SubmitView, error) {
+	req := &desk.SubmitRequest{Statement: st.Raw, Adopts: adoptedHitKey}
 	path, err := s.storePending(st, req)
 	if errors.Is(err, fs.ErrExist) {
 		return s.resubmit(ctx, path)
@@ -128,19 +129,19 @@ func readPendingStatement(path string) (*hotline.Statement, error) {
 	return hotline.Parse(req.Statement)
 }
 
-// sendPending submits the request stored at path, and removes the file once the outcome is known.
-// If it was sent before, the ledger may already hold it, so a busy or unreachable node leaves the
-// outcome unknown.
-func (s *Signer) sendPending(ctx context.Context, path string, req *desk.SubmitRequest,
-	before bool) (*desk.SubmitView, error) {
+// sendPending submits the request stored in pendingFile, and removes the file once the outcome is
+// known. If it was sent before, the ledger may already hold it, so a busy or unreachable node
+// leaves the outcome unknown.
+func (s *Signer) sendPending(ctx context.Context, pendingFile string, req *desk.SubmitRequest,
+	sentBefore bool) (*desk.SubmitView, error) {
 	place, err := s.conn.sendSubmission(ctx, req)
-	if err != nil && before && !desk.Decided(err) && hotline.CodeOf(err) != hotline.CodeUnknown {
+	if err != nil && sentBefore && !desk.Decided(err) && hotline.CodeOf(err) != hotline.CodeUnknown {
 		err = hotline.Refuse(hotline.CodeUnknown, "%s", view.OneLine(err.Error()))
 	}
 	if hotline.CodeOf(err) == hotline.CodeUnknown {
 		return nil, err
 	}
-	if left := os.Remove(path); left != nil {
+	if left := os.Remove(pendingFile); left != nil {
 		s.warn(fmt.Errorf("%w; remove the file by hand", left))
 	}
 	if err != nil {
@@ -149,9 +150,9 @@ func (s *Signer) sendPending(ctx context.Context, path string, req *desk.SubmitR
 	return place, nil
 }
 
-// Retry resubmits each statement whose outcome is unknown. It returns the log positions now known
-// and the number of statements tried.
-func (s *Signer) Retry(ctx context.Context) (places []*desk.SubmitView, tried int, err error) {
+// ResubmitPending resubmits each statement whose outcome is unknown. It returns the log positions
+// now known and the number of statements tried.
+func (s *Signer) ResubmitPending(ctx context.Context) (logPositions []*desk.SubmitView, statementsTried int, err error) {
 	paths, err := s.listPendingFiles()
 	if err != nil {
 		return nil, 0, err
@@ -170,7 +171,7 @@ func (s *Signer) Retry(ctx context.Context) (places []*desk.SubmitView, tried in
 	for _, path := range append(opening, others...) {
 		switch v, err := s.resubmit(ctx, path); {
 		case err == nil:
-			places = append(places, v)
+			logPositions = append(logPositions, v)
 		case hotline.CodeOf(err) == hotline.CodeUnknown:
 			// Put an unknown outcome first, because the first failure decides the exit code.
 			failed = errors.Join(fmt.Errorf("%s: %w", filepath.Base(path), err), failed)
@@ -178,24 +179,24 @@ func (s *Signer) Retry(ctx context.Context) (places []*desk.SubmitView, tried in
 			failed = errors.Join(failed, fmt.Errorf("%s: %w", filepath.Base(path), err))
 		}
 	}
-	return places, len(paths), failed
+	return logPositions, len(paths), failed
 }
 
-// Withdraw removes a draft, and its copies for further addressees, from the group, and returns its
-// id. Either officer of the draft may do so.
-func (s *Signer) Withdraw(ctx context.Context, id string) (first hotline.ID, err error) {
-	d, err := s.reader.findDraft(ctx, id)
+// WithdrawDraft removes a draft, and its copies for further addressees, from the group, and returns
+// its id. Either officer of the draft may do so.
+func (s *Signer) WithdrawDraft(ctx context.Context, draftID string) (withdrawn hotline.ID, err error) {
+	d, err := s.reader.findDraft(ctx, draftID)
 	var bad *BadDraft
 	if errors.As(err, &bad) {
 		d, err = &view.Draft{Statement: &hotline.Statement{ID: bad.ID}}, nil
 	}
 	if err != nil {
-		return first, err
+		return withdrawn, err
 	}
 	for _, part := range append([]*view.Draft{d}, d.Further...) {
 		if _, err := s.conn.client.Do(ctx,
 			&desk.Request{Withdraw: &desk.WithdrawRequest{ID: part.Statement.ID}}); err != nil {
-			return first, err
+			return withdrawn, err
 		}
 	}
 	return d.Statement.ID, nil
@@ -220,9 +221,9 @@ func (s *Signer) Release(ctx context.Context, d *view.Draft) (*view.Sent, error)
 	return sent, err
 }
 
-// Compose prepares and signs a message to at most MaxAddressees parties. The result is a draft if
-// the message names a cosigner.
-func (s *Signer) Compose(ctx context.Context, m *Message) ([]byte, error) {
+// PrepareAndSign prepares and signs a message to at most MaxAddressees parties. The result is a
+// draft if the message names a cosigner.
+func (s *Signer) PrepareAndSign(ctx context.Context, m *Message) (signed []byte, err error) {
 	if err := s.courier.SendFile(ctx, m); err != nil {
 		return nil, err
 	}

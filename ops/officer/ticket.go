@@ -25,7 +25,7 @@ func (s *Signer) DetectOnce(ctx context.Context, m *Message, ticket string) (*vi
 		return nil, Wrong("key", "%s", Explain(err).Text)
 	}
 	keyed.Body = &d
-	raw, err := s.Compose(ctx, &keyed)
+	raw, err := s.PrepareAndSign(ctx, &keyed)
 	if err != nil {
 		return nil, err
 	}

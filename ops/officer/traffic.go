@@ -181,14 +181,14 @@ type targetRouter struct {
 	record *caseTraffic
 	// the observations that the message could hold, before filtering by reader
 	traffic hotline.Traffic
-	// chosen is set if the officer entered the observations for these readers, or if we are the
-	// victim. A reader may then also see targets that no party claims, and our own.
-	chosen bool
+	// allowOursAndUnclaimed is set if the officer entered the observations for these readers, or if
+	// we are the victim. A reader may then also see targets that no party claims, and our own.
+	allowOursAndUnclaimed bool
 }
 
 // attachObservations sets the observations of a filled message. A target address may go only to the
 // party that owns it, so a message for several victims is either split or holds no targets.
-func (s *Composer) attachObservations(ctx context.Context, f *Form, m *Message, about string, a Answers,
+func (s *Composer) attachObservations(ctx context.Context, f *Form, m *Message, subjectID string, a Answers,
 	record *caseTraffic, subject hotline.Body) error {
 	if !hasTrafficField(m.Kind) {
 		return nil
@@ -207,12 +207,12 @@ func (s *Composer) attachObservations(ctx context.Context, f *Form, m *Message, 
 	perVictim := m.Kind == hotline.KindAssessment || m.Kind == hotline.KindAlert
 	// With more than one victim, an address that no party claims may belong to another victim.
 	soleVictim := a.Text("target") == "" && !record.notifiesOtherParties(readers) && (!perVictim || len(readers) == 1)
-	r.chosen = r.chosen && soleVictim
+	r.allowOursAndUnclaimed = r.allowOursAndUnclaimed && soleVictim
 	t := r.trafficForReaders(readers)
 	m.addWithheldTargetsRemarks(r, t)
 	if len(readers) > 1 && t.HasTargets() {
 		if m.Kind == hotline.KindAlert || perVictim && s.Convention().Suite >= hotline.Suite2 {
-			if err := s.splitByVictim(ctx, f, m, about, a, r, readers); err != nil {
+			if err := s.splitByVictim(ctx, f, m, subjectID, a, r, readers); err != nil {
 				return err
 			}
 		} else {
@@ -252,7 +252,7 @@ func (s *Composer) collectObservations(r *targetRouter, m *Message, a Answers, s
 		p.Traffic = hotline.TrafficOf(m.Body)
 		given = len(p.Traffic.Rows) > 0 || a.Text("body") != ""
 	}
-	r.traffic, r.chosen = p.Traffic, given
+	r.traffic, r.allowOursAndUnclaimed = p.Traffic, given
 	switch {
 	case m.Kind == hotline.KindDetection && len(r.traffic.Rows) > 0:
 		// A detection's own observations take the place of its hit's, so they must include those.
@@ -261,7 +261,7 @@ func (s *Composer) collectObservations(r *targetRouter, m *Message, a Answers, s
 		r.traffic = m.asked
 	case given, m.Kind == hotline.KindDetection:
 	case m.Kind == hotline.KindInquiry && m.Hit != nil:
-		r.traffic, r.chosen = r.record.traffic, m.Hit.Direction == hotline.HitInbound
+		r.traffic, r.allowOursAndUnclaimed = r.record.traffic, m.Hit.Direction == hotline.HitInbound
 	case m.Kind == hotline.KindAssessment && len(m.Notify) > 0:
 		r.traffic = r.record.traffic
 	case m.Kind == hotline.KindAlert:
@@ -274,15 +274,15 @@ func (s *Composer) collectObservations(r *targetRouter, m *Message, a Answers, s
 
 // trafficForAlert returns the observations for an alert: those of each addressee's own assessment.
 // An assessment for several parties has no targets, so the detection supplies them.
-func (c *caseTraffic) trafficForAlert(to []hotline.Party, retarget bool) (t hotline.Traffic) {
+func (c *caseTraffic) trafficForAlert(to []hotline.Party, addDetectionTargets bool) (t hotline.Traffic) {
 	for _, p := range to {
 		own, rows := c.newestAssessmentNaming([]hotline.Party{p}), c.traffic
 		if own != nil {
 			rows = hotline.TrafficOf(own.body)
 			shared := len(own.notify) > 1 && (len(rows.Rows) > 0 || rows.Omitted > 0)
-			if retarget && rows.HasTargets() {
+			if addDetectionTargets && rows.HasTargets() {
 				rows = mergeTrafficSamples(rows, c.traffic)
-			} else if (shared || retarget) && c.traffic.HasTargets() {
+			} else if (shared || addDetectionTargets) && c.traffic.HasTargets() {
 				rows = c.traffic
 			}
 		}
@@ -343,20 +343,22 @@ func (s *Composer) loadTargetOwners(ctx context.Context, r *targetRouter, m *Mes
 }
 
 // mayReadTarget reports whether a target may go to p, if p is the only reader.
-func (r *targetRouter) mayReadTarget(p hotline.Party, target netip.Addr, chosen bool) bool {
+func (r *targetRouter) mayReadTarget(p hotline.Party, target netip.Addr, allowOursAndUnclaimed bool) bool {
 	owners := r.ownersOf(target)
-	return r.isSoleOwner(target, p) || chosen && (len(owners) == 0 || slices.Contains(owners, r.self))
+	return r.isSoleOwner(target, p) || allowOursAndUnclaimed && (len(owners) == 0 || slices.Contains(owners, r.self))
 }
 
 // trafficForReaders returns the observations whose target at least one of the readers may see.
 func (r *targetRouter) trafficForReaders(readers []hotline.Party) hotline.Traffic {
 	return filterTrafficByTarget(r.traffic, func(target netip.Addr) bool {
-		return slices.ContainsFunc(readers, func(p hotline.Party) bool { return r.mayReadTarget(p, target, r.chosen) })
+		return slices.ContainsFunc(readers, func(p hotline.Party) bool {
+			return r.mayReadTarget(p, target, r.allowOursAndUnclaimed)
+		})
 	})
 }
 
 // splitByVictim fills the form again for each victim, and once for all other readers.
-func (s *Composer) splitByVictim(ctx context.Context, f *Form, m *Message, about string, a Answers, r *targetRouter,
+func (s *Composer) splitByVictim(ctx context.Context, f *Form, m *Message, subjectID string, a Answers, r *targetRouter,
 	readers []hotline.Party) error {
 	var groups [][]hotline.Party
 	var others []hotline.Party
@@ -377,7 +379,7 @@ func (s *Composer) splitByVictim(ctx context.Context, f *Form, m *Message, about
 	for _, group := range groups {
 		own := maps.Clone(a)
 		own[name], own["observation"] = hotline.Strings(group), []string{noRows}
-		part, err := s.Fill(ctx, f, about, own)
+		part, err := s.Fill(ctx, f, subjectID, own)
 		if err != nil {
 			return err
 		}

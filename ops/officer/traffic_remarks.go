@@ -100,9 +100,9 @@ func (m *Message) addHiddenTargetsRemark(hidden []string) {
 	}
 }
 
-// AddTo adds the statement to a review, with its remarks. A statement that was split by victim is
-// shown once for each.
-func (u *Unsigned) AddTo(f *view.Fields, docs *ceremony.Documents) *view.Fields {
+// AddReviewRows adds the statement to a review, with its remarks. A statement that was split by
+// victim is shown once for each.
+func (u *Unsigned) AddReviewRows(f *view.Fields, docs *ceremony.Documents) *view.Fields {
 	if u.message == nil || len(u.message.victimBodies) == 0 {
 		f.AddStatement(docs, u.Whole(), u.Body)
 	} else {

@@ -38,16 +38,17 @@ type UnassignedRow struct {
 	Claimants []hotline.Party
 }
 
-// Victims splits observations by the parties' lists of networks. hit is the hit that they come
-// from, or nil: the targets of an adopted inquiry are the asker's.
-func (s *Reader) Victims(ctx context.Context, t hotline.Traffic, hit *hotline.Hit) (*Victims, error) {
+// GroupTrafficByVictim splits observations by the parties' lists of networks. sourceHit is the hit
+// that they come from, or nil: the targets of an adopted inquiry are the asker's.
+func (s *Reader) GroupTrafficByVictim(ctx context.Context, observations hotline.Traffic,
+	sourceHit *hotline.Hit) (*Victims, error) {
 	c, err := s.readAddressOwners(ctx)
 	if err != nil {
 		return nil, err
 	}
-	c.assignInquiryTargets(hit, t)
+	c.assignInquiryTargets(sourceHit, observations)
 	v, parties := new(Victims), map[hotline.Party]bool{}
-	for _, row := range t.Rows {
+	for _, row := range observations.Rows {
 		switch owners := c.ownersOf(parseAddrOrZero(row.Target)); {
 		case row.Target == "":
 		case len(owners) == 1 && owners[0] != s.Party():
@@ -57,7 +58,7 @@ func (s *Reader) Victims(ctx context.Context, t hotline.Traffic, hit *hotline.Hi
 		}
 	}
 	for _, p := range slices.Sorted(maps.Keys(parties)) {
-		v.Proposed = append(v.Proposed, Victim{p, filterTrafficByTarget(t, func(target netip.Addr) bool {
+		v.Proposed = append(v.Proposed, Victim{p, filterTrafficByTarget(observations, func(target netip.Addr) bool {
 			return c.isSoleOwner(target, p)
 		})})
 	}

@@ -109,35 +109,37 @@ func (w *Warning) Err() error {
 }
 
 // PlanWarning returns what remains to be signed to warn others of a hit, an inquiry or a case, or
-// of the officer's own observation if about is "". It signs nothing. Call it again with each new
+// of the officer's own observation if sourceID is "". It signs nothing. Call it again with each new
 // answer. If an answer is refused, the plan still has the questions that were reached.
 //
-// After an interruption, call [Signer.SettleWarnings] first.
-func (s *Composer) PlanWarning(ctx context.Context, about string, given Answers) (*Warning, error) {
-	return s.planWarning(ctx, about, &warningPlanner{given: given})
+// After an interruption, call [Signer.ResubmitPendingWarnings] first.
+func (s *Composer) PlanWarning(ctx context.Context, sourceID string, answers Answers) (*Warning, error) {
+	return s.planWarning(ctx, sourceID, &warningPlanner{given: answers})
 }
 
 // ProposeWarning is like PlanWarning, for a form that shows all questions at once. Since the
 // officer sees every default there, it also proposes neutral coded facts, such as "not assessed",
-// and onDuty as the releaser.
-func (s *Composer) ProposeWarning(ctx context.Context, about string, given Answers, onDuty string) (*Warning, error) {
-	given = maps.Clone(given)
-	if s.isNotifiableByAnswers(given) {
+// and defaultReleaser as the releaser.
+func (s *Composer) ProposeWarning(ctx context.Context, sourceID string, answers Answers,
+	defaultReleaser string) (*Warning, error) {
+	answers = maps.Clone(answers)
+	if s.isNotifiableByAnswers(answers) {
 		// The convention requires notification, so drop any verdict left over from earlier answers:
 		// the form no longer shows that field.
-		delete(given, "verdict")
+		delete(answers, "verdict")
 	}
-	return s.planWarning(ctx, about, &warningPlanner{given: given, proposes: true, onDuty: onDuty})
+	return s.planWarning(ctx, sourceID, &warningPlanner{given: answers, proposes: true,
+		defaultReleaser: defaultReleaser})
 }
 
-func (s *Composer) planWarning(ctx context.Context, about string, p *warningPlanner) (*Warning, error) {
-	p.Composer = s.copyForPlanning()
+func (s *Composer) planWarning(ctx context.Context, sourceID string, p *warningPlanner) (*Warning, error) {
+	p.Composer = s.copyForDryRun()
 	p.w = &Warning{composer: p.Composer, proposed: p.proposes}
 	if !s.MaySign(FormOf(hotline.KindAssessment)) {
 		return p.w, Say(hotline.CodeRole, "hotline documents lists the names", "not-operator", "officer", s.Self.Name)
 	}
 	var err error
-	if p.w.source, err = s.findWarningSource(ctx, about, p.given); err != nil {
+	if p.w.source, err = s.findWarningSource(ctx, sourceID, p.given); err != nil {
 		return p.w, err
 	}
 	p.w.Case, p.w.Done = p.w.source.in, p.w.source.done
@@ -161,8 +163,8 @@ type warningPlanner struct {
 	w     *Warning
 	given Answers
 
-	proposes bool   // set by ProposeWarning
-	onDuty   string // the releaser to propose, or ""
+	proposes        bool   // set by ProposeWarning
+	defaultReleaser string // the releaser to propose, or ""
 
 	to       []hotline.Party
 	targets  []string // the targets that the officer assigns to the one addressee
@@ -170,13 +172,13 @@ type warningPlanner struct {
 }
 
 // addQuestion adds a question to the plan, unless an earlier form has added it. An unanswered
-// question also goes into Missing if always is set, or if it is required and has no default.
-func (p *warningPlanner) addQuestion(q Question, always bool) {
+// question also goes into Missing if requireAnswer is set, or if it is required and has no default.
+func (p *warningPlanner) addQuestion(q Question, requireAnswer bool) {
 	if slices.ContainsFunc(p.w.Questions, func(have Question) bool { return have.Name == q.Name }) {
 		return
 	}
 	_, answered := p.given[q.Name]
-	if !answered && (always || q.Must && len(q.Usual) == 0) {
+	if !answered && (requireAnswer || q.Must && len(q.Usual) == 0) {
 		p.w.Missing = append(p.w.Missing, q)
 	}
 	p.w.Questions = append(p.w.Questions, q)
@@ -234,11 +236,11 @@ func (p *warningPlanner) questionsForForm(ctx context.Context, f *Form, a Answer
 }
 
 // addStep fills a form and adds its statements to the plan, unless a required answer is missing.
-func (p *warningPlanner) addStep(ctx context.Context, f *Form, about string, a Answers) error {
+func (p *warningPlanner) addStep(ctx context.Context, f *Form, subjectID string, a Answers) error {
 	if p.w.Err() != nil {
 		return nil
 	}
-	m, err := p.Fill(ctx, f, about, a)
+	m, err := p.Fill(ctx, f, subjectID, a)
 	if err != nil {
 		return err
 	}
@@ -247,7 +249,7 @@ func (p *warningPlanner) addStep(ctx context.Context, f *Form, about string, a A
 		return err
 	}
 	for _, part := range append([]*Unsigned{u}, u.Further...) {
-		st, err := p.conn.addPlannedStatement(part)
+		st, err := p.conn.addDryRunStatement(part)
 		if err != nil {
 			return err
 		}
@@ -348,7 +350,7 @@ func (p *warningPlanner) proposeParties(ctx context.Context) (list []hotline.Par
 	if !traffic.HasTargets() {
 		return list, nil
 	}
-	if p.w.Victims, err = p.reader.Victims(ctx, traffic, d.Hit); err != nil {
+	if p.w.Victims, err = p.reader.GroupTrafficByVictim(ctx, traffic, d.Hit); err != nil {
 		return nil, err
 	}
 	for _, v := range p.w.Victims.Proposed {
@@ -359,7 +361,7 @@ func (p *warningPlanner) proposeParties(ctx context.Context) (list []hotline.Par
 		p.w.noLists = len(lists) == 0
 		return nil, err
 	}
-	return p.Reachable(list), nil
+	return p.FilterAddressable(list), nil
 }
 
 // unlistedTargets returns the targets that no party lists.
@@ -517,8 +519,8 @@ func (p *warningPlanner) planAlert(ctx context.Context) error {
 		case "releaser": // Sending without a second officer is never the default.
 			if q.Must = q.Must || len(q.Choices) > 0; len(q.Choices) == 1 {
 				q.Usual = []string{q.Choices[0].Answer}
-			} else if slices.Contains(q.Choices, Choice{Answer: p.onDuty}) {
-				q.Usual = []string{p.onDuty}
+			} else if slices.Contains(q.Choices, Choice{Answer: p.defaultReleaser}) {
+				q.Usual = []string{p.defaultReleaser}
 			}
 		case "text":
 			if q.Label = "write.warn-ask-text"; p.assessed {
@@ -544,9 +546,9 @@ func subtractParties(list []hotline.Party, others ...[]hotline.Party) []hotline.
 	return slices.DeleteFunc(slices.Clone(list), func(p hotline.Party) bool { return slices.Contains(all, p) })
 }
 
-// Claims returns sentences that tell the officer, who chooses the addressees, which party's list of
-// networks contains each target.
-func (w *Warning) Claims(b *codebook.Book) (list []string) {
+// DescribeTargetOwners returns sentences that tell the officer, who chooses the addressees, which
+// party's list of networks contains each target.
+func (w *Warning) DescribeTargetOwners(b *codebook.Book) (list []string) {
 	if w.Victims == nil {
 		return nil
 	}

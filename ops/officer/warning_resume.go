@@ -32,15 +32,15 @@ type warningSource struct {
 
 // findWarningSource finds the case, if any, that was already opened for the hit, inquiry or
 // observation, and reads which steps are done.
-func (s *Composer) findWarningSource(ctx context.Context, about string, given Answers) (*warningSource, error) {
-	src := &warningSource{about: about, given: given, status: hotline.Actual}
+func (s *Composer) findWarningSource(ctx context.Context, sourceID string, answers Answers) (*warningSource, error) {
+	src := &warningSource{about: sourceID, given: answers, status: hotline.Actual}
 	var id hotline.ID
 	var err error
-	if about == "" {
-		src.path = s.savedDetectionIDPath(given)
+	if sourceID == "" {
+		src.path = s.savedDetectionIDPath(answers)
 		id, err = s.readSavedDetectionID(ctx, src.path)
 	} else {
-		id, src.named, err = s.findCaseDetection(ctx, about)
+		id, src.named, err = s.findCaseDetection(ctx, sourceID)
 	}
 	if err != nil || id.IsZero() {
 		return src, err
@@ -51,9 +51,9 @@ func (s *Composer) findWarningSource(ctx context.Context, about string, given An
 // savedDetectionIDPath returns the path of the file that remembers the case opened for an officer's
 // own observation. The log cannot tell a repeated command from a new event, because an undated
 // observation gets the time of each attempt.
-func (s *Composer) savedDetectionIDPath(given Answers) string {
-	seen := []string{strings.Join(given["observation"], "\n"), given.Text("text"), given.Text("detected"),
-		strings.ToUpper(given.Text("status"))}
+func (s *Composer) savedDetectionIDPath(answers Answers) string {
+	seen := []string{strings.Join(answers["observation"], "\n"), answers.Text("text"), answers.Text("detected"),
+		strings.ToUpper(answers.Text("status"))}
 	name := hotline.ID(sha256.Sum256(hotline.MustMarshal(seen)))
 	return filepath.Join(s.Settings.Home, actsDir, name.String())
 }
@@ -72,32 +72,34 @@ func (s *Composer) readSavedDetectionID(ctx context.Context, path string) (none 
 }
 
 // findCaseDetection returns the detection of the case that a hit, an inquiry or a statement belongs
-// to. It is zero for a hit or an inquiry that no one has adopted. named is set for a statement of
-// the case.
-func (s *Composer) findCaseDetection(ctx context.Context, about string) (id hotline.ID, named bool, err error) {
-	since, key := s.Time()-repeatSpan, about
-	_, noHit := s.reader.Hit(ctx, stripPartyPrefix(about))
+// to. It is zero for a hit or an inquiry that no one has adopted. sourceInCase is set for a
+// statement of the case.
+func (s *Composer) findCaseDetection(ctx context.Context,
+	sourceID string) (detection hotline.ID, sourceInCase bool, err error) {
+	since, key := s.Time()-repeatSpan, sourceID
+	_, noHit := s.reader.Hit(ctx, stripPartyPrefix(sourceID))
 	if !isNotFound(noHit) {
-		return id, false, noHit // a hit leaves triage when it is adopted
+		return detection, false, noHit // a hit leaves triage when it is adopted
 	}
-	v, st, err := s.conn.Find(ctx, stripPartyPrefix(about))
+	v, st, err := s.conn.Find(ctx, stripPartyPrefix(sourceID))
 	switch {
 	case isNotFound(err):
 	case err != nil:
-		return id, false, err
+		return detection, false, err
 	case s.Adoptable(st):
 		nowhere, err := sensor.NewPrefixes(nil)
 		if err != nil {
-			return id, false, err
+			return detection, false, err
 		}
 		key = sensor.FromInquiry(st.Header.From, st.ID, v.Item.Time, new(hotline.Inquiry), nowhere).Key
 		since, noHit = v.Item.Time, nil
 	case st.InCase() != nil && st.InCase().Party == s.Party():
 		return st.InCase().ID, true, nil
 	default:
-		return id, false, notAdoptableError(st)
+		return detection, false, notAdoptableError(st)
 	}
-	// Unlike Reported, this search fails if it cannot read: a miss would open a second case.
+	// Unlike CheckNotAlreadyReported, this search fails if it cannot read: a miss would open a
+	// second case.
 	err = s.conn.scanLog(ctx, desk.InboxRequest{Kinds: []hotline.Kind{hotline.KindDetection}, Since: since},
 		func(it *desk.InboxItem) (bool, error) {
 			if it.Kind != hotline.KindDetection || it.From != s.Party() {
@@ -105,29 +107,29 @@ func (s *Composer) findCaseDetection(ctx context.Context, about string) (id hotl
 			}
 			_, _, body, err := s.reader.Read(ctx, it.ID.String())
 			if d, ok := body.(*hotline.Detection); ok && d.Hit != nil && strings.HasPrefix(d.Hit.Key, key) {
-				id, noHit = it.ID, nil
+				detection, noHit = it.ID, nil
 			}
 			if err != nil && !isSingleStatementError(err) {
 				return false, err
 			}
-			return id.IsZero() && it.Time >= since, nil
+			return detection.IsZero() && it.Time >= since, nil
 		})
-	if err == nil && !s.isPinnedHit(about) {
+	if err == nil && !s.matchesFallbackHit(sourceID) {
 		err = noHit
 	}
-	return id, false, err
+	return detection, false, err
 }
 
 // WithHit returns a composer that can still adopt h after a colleague has dismissed it. If a
 // colleague has adopted it instead, a warning goes on in that case.
 func (s *Composer) WithHit(h *hotline.Hit) *Composer {
 	c := *s
-	c.pinnedHit = h
+	c.fallbackHit = h
 	return &c
 }
 
-func (s *Composer) isPinnedHit(prefix string) bool {
-	return s.pinnedHit != nil && strings.HasPrefix(s.pinnedHit.Key, prefix)
+func (s *Composer) matchesFallbackHit(keyPrefix string) bool {
+	return s.fallbackHit != nil && strings.HasPrefix(s.fallbackHit.Key, keyPrefix)
 }
 
 // readWarningProgress reads our statements and drafts in the case of a detection.
@@ -247,16 +249,17 @@ func (src *warningSource) answersFromAssessment(c *hotline.SignedConvention) Ans
 	return a
 }
 
-// SettleWarnings submits again the detections, assessments and alerts whose outcome is unknown, so
-// that a plan rests on what the log holds. A statement that the group refuses is only reported.
-func (s *Signer) SettleWarnings(ctx context.Context) error {
+// ResubmitPendingWarnings submits again the detections, assessments and alerts whose outcome is
+// unknown, so that a plan rests on what the log holds. A statement that the group refuses is only
+// reported.
+func (s *Signer) ResubmitPendingWarnings(ctx context.Context) error {
 	pending, err := s.listPendingFiles()
 	if err != nil {
 		return err
 	}
 	paths := map[hotline.Kind][]string{}
 	for _, path := range pending {
-		// Retry reports a damaged file. Here it must not hold up a warning.
+		// ResubmitPending reports a damaged file. Here it must not hold up a warning.
 		if st, err := readPendingStatement(path); err == nil {
 			paths[st.Header.Kind] = append(paths[st.Header.Kind], path)
 		}

@@ -13,18 +13,18 @@ import (
 // Consequences returns what happens when the officer signs a warning, in the order of time: each
 // signature, who reads what, and what follows without a person.
 func (w *Warning) Consequences(p *view.Formatter) (list []string) {
-	list, _ = w.consequences(p)
+	list, _ = w.describeConsequences(p)
 	return list
 }
 
 // Outcome returns those sentences of Consequences that say who is warned, and by whom.
 func (w *Warning) Outcome(p *view.Formatter) []string {
-	_, outcome := w.consequences(p)
+	_, outcome := w.describeConsequences(p)
 	return outcome
 }
 
-func (w *Warning) consequences(p *view.Formatter) (list, outcome []string) {
-	say := func(text codebook.Key, args ...string) { list = append(list, p.Text(text, args...)) }
+func (w *Warning) describeConsequences(p *view.Formatter) (all, whoIsWarned []string) {
+	say := func(text codebook.Key, args ...string) { all = append(all, p.Text(text, args...)) }
 	for _, u := range w.unsigned {
 		h := &u.Whole().Header
 		to := joinPartyNames(p, h.To)
@@ -41,24 +41,24 @@ func (w *Warning) consequences(p *view.Formatter) (list, outcome []string) {
 			say("write.warn-sends", "parties", to)
 		}
 		if h.Kind == hotline.KindAlert || h.Verdict == hotline.BelowThreshold {
-			outcome = append(outcome, list[len(list)-1])
+			whoIsWarned = append(whoIsWarned, all[len(all)-1])
 		}
 		if term := w.composer.Convention().Terms.Acknowledge.At(h.Precedence); h.Kind == hotline.KindAlert && term > 0 {
 			say("write.warn-acknowledge", "parties", to, "length", p.Length(time.Duration(term)*time.Millisecond))
 		}
 	}
-	if text := w.Unattended(p); text != "" {
-		list, outcome = append(list, text), append(outcome, text)
+	if text := w.DescribeAutomaticDisclosure(p); text != "" {
+		all, whoIsWarned = append(all, text), append(whoIsWarned, text)
 	}
 	if n := len(w.Steps); n > 0 {
 		say("write.readers-own", "tlp", w.Steps[n-1].Statement.Header.TLP.String())
 	}
-	return list, outcome
+	return all, whoIsWarned
 }
 
-// Unattended returns the sentence of Consequences that says how the assessment can reach other
-// parties without a further signature, or "".
-func (w *Warning) Unattended(p *view.Formatter) string {
+// DescribeAutomaticDisclosure returns the sentence of Consequences that says how the assessment can
+// reach other parties without a further signature, or "".
+func (w *Warning) DescribeAutomaticDisclosure(p *view.Formatter) string {
 	var parties []hotline.Party
 	for _, step := range w.Steps {
 		parties = append(parties, step.Statement.Header.Notify...)
@@ -104,17 +104,17 @@ func (s *Reader) Cautions(ctx context.Context, p *view.Formatter, w *Warning) (l
 		add(p.Cautions(m.Hit, typed)...)
 		for _, r := range m.remarks {
 			if r.name != "rows-listed" || !w.proposed {
-				// Skip the remark on listed targets in a form, which shows Claims next to the
-				// addressees.
+				// Skip the remark on listed targets in a form, which shows DescribeTargetOwners
+				// next to the addressees.
 				add(p.Say(r.name, r.args...))
 			}
 		}
 		add(planned.WiderLabelWarning(ctx, p.Book, h, m.Hit))
 		if w.source.in != nil {
-			add(s.Overtaken(ctx, p.Book, h))
+			add(s.AutomaticAlertWarning(ctx, p.Book, h))
 		}
 		add(planned.UnassessedAddresseeWarning(ctx, p.Book, h), s.lineDownWarning(ctx, p.Book, h))
-		if first := s.Reported(ctx, &u.Header, u.Body); first != nil {
+		if first := s.CheckNotAlreadyReported(ctx, &u.Header, u.Body); first != nil {
 			text, _, _ := Explain(first).In(p.Book)
 			add(text)
 		}

@@ -136,7 +136,9 @@ func (p *Sheet) columnWidth(group string, most int) int {
 }
 
 // Column pads text to the width of the longest text in a codebook group.
-func (p *Sheet) Column(group, text string) string { return Pad(text, p.columnWidth(group, 16)) }
+func (p *Sheet) Column(codebookGroup, textToPad string) string {
+	return Pad(textToPad, p.columnWidth(codebookGroup, 16))
+}
 
 // headerColumns returns a statement's precedence, status and kind as aligned columns.
 func (p *Sheet) headerColumns(precedence hotline.Precedence, s hotline.Status, k hotline.Kind) string {
@@ -186,11 +188,11 @@ func (p *Sheet) writeTable(rows [][]string) {
 func Pad(s string, n int) string { return s + strings.Repeat(" ", max(0, n-view.Width(s))) }
 
 // Short truncates a line to the terminal's width, less indent.
-func (p *Sheet) Short(line string, indent int) string {
-	if p.Columns == 0 || view.Width(line) <= p.Columns-indent {
-		return line
+func (p *Sheet) Short(lineToTruncate string, indent int) string {
+	if p.Columns == 0 || view.Width(lineToTruncate) <= p.Columns-indent {
+		return lineToTruncate
 	}
-	return view.Cut(line, max(minValueWidth, p.Columns-indent-1)) + "…"
+	return view.Cut(lineToTruncate, max(minValueWidth, p.Columns-indent-1)) + "…"
 }
 
 // Hour returns the local time of day on a terminal, and otherwise the full time in UTC.

@@ -52,7 +52,7 @@ func (p *Sheet) WriteEntry(docs *ceremony.Documents, v *desk.ShowView, st *hotli
 
 // WriteMeaning prints the closing remarks on what a statement does not imply. v may be nil.
 func (p *Sheet) WriteMeaning(h *hotline.Header, body hotline.Body, v *desk.ShowView) {
-	rows := p.newFields().AddMeaning(h, body, v).Rows
+	rows := p.newFields().AddDisclaimers(h, body, v).Rows
 	last := len(rows)
 	if p.Language() != codebook.English {
 		// Hold back the last row, the remark on translated codes, so that it ends the output.
@@ -110,8 +110,8 @@ func (p *Sheet) WriteBody(b hotline.Body) {
 }
 
 // WriteProof prints whether the signatures are valid.
-func (p *Sheet) WriteProof(proof string) {
-	p.WriteRows(p.newFields().AddProof(proof).Rows...)
+func (p *Sheet) WriteProof(verificationResult string) {
+	p.WriteRows(p.newFields().AddProof(verificationResult).Rows...)
 }
 
 // WriteCase prints the stage and the overdue duties of a case.

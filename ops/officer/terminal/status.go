@@ -85,7 +85,7 @@ func (p *Sheet) writePeersAndDuties(v *desk.StatusView) {
 	for i := range v.Peers {
 		l := &v.Peers[i]
 		if l.Link == desk.LinkNone {
-			count, since := view.Waiting(v, l.Party)
+			count, since := view.CountUnacknowledgedBy(v, l.Party)
 			line := p.Say("line-none", "party", Pad(string(l.Party), 8), "count", decimal(max(count, l.Outbox)))
 			if since != 0 {
 				line += "; " + p.Say("line-oldest") + " " + p.Clock(since)
@@ -125,7 +125,8 @@ func (p *Sheet) WriteLines(v *view.Lines) {
 		}
 		rows = append(rows, []string{string(l.Party), p.Word(codebook.Links, string(l.Link)),
 			view.Clock(l.Asked), view.Clock(l.Tested), trip, view.Clock(l.Heard),
-			decimal(l.Missed), describeManualTest(l.There), describeManualTest(l.Here), view.Clock(l.Confirmed)})
+			decimal(l.Missed), describeLastTestAcknowledgement(l.There),
+			describeLastTestAcknowledgement(l.Here), view.Clock(l.Confirmed)})
 	}
 	p.writeTable(rows)
 	for i := range v.Lines {
@@ -239,8 +240,9 @@ func (p *Sheet) WriteWitnesses(v *desk.CosignedView, total, parties uint64, now 
 	}
 }
 
-// describeManualTest returns which officer last ran a manual test and when, or "-".
-func describeManualTest(m desk.ManView) string {
+// describeLastTestAcknowledgement returns which officer last acknowledged a TEST statement and
+// when, or "-".
+func describeLastTestAcknowledgement(m desk.ManView) string {
 	if m.At == 0 {
 		return "-"
 	}

@@ -51,8 +51,8 @@ const (
 	RingChime Ring = "chime" // softly, every ten minutes
 )
 
-// Ring returns how insistently a task rings if it is an alarm.
-func (t *Task) Ring() Ring {
+// AlarmIntensity returns how insistently a task rings if it is an alarm.
+func (t *Task) AlarmIntensity() Ring {
 	switch {
 	case t.Status == hotline.Actual && t.Precedence == hotline.Flash:
 		return RingFlash

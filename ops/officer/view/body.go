@@ -24,10 +24,10 @@ func (b *CarriedBody) Validate() error {
 }
 
 // OpenBody returns the body of a statement, checked against the hash that its author signed. For a
-// sealed body, opened and blind are the plaintext and the salt that our group decrypted. Without
+// sealed body, plaintext and salt are what our group decrypted. Without
 // them the result is nil, and the body of an automatic alert has no facts.
-func OpenBody(st *hotline.Statement, opened, blind []byte) (hotline.Body, error) {
-	shown := len(blind) == len([32]byte{})
+func OpenBody(st *hotline.Statement, plaintext, salt []byte) (hotline.Body, error) {
+	shown := len(salt) == len([32]byte{})
 	carries := st.Header.Kind == hotline.KindAutomaticAlert
 	switch {
 	case !st.Header.Kind.Rules().Sealed && (!carries || !shown):
@@ -35,13 +35,13 @@ func OpenBody(st *hotline.Statement, opened, blind []byte) (hotline.Body, error)
 	case !shown:
 		return nil, nil
 	case !carries:
-		return st.Disclose([32]byte(blind), opened)
+		return st.Disclose([32]byte(salt), plaintext)
 	}
 	alert, err := st.OpenBody()
 	if err != nil {
 		return nil, err
 	}
-	assessment, err := st.Carried().Disclose([32]byte(blind), opened)
+	assessment, err := st.Carried().Disclose([32]byte(salt), plaintext)
 	if err != nil {
 		return nil, err
 	}

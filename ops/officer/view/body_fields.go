@@ -15,7 +15,7 @@ import (
 // AddContent adds the body of a statement. A position shows the words of the chosen option.
 func (p *Fields) AddContent(h *hotline.Header, body hotline.Body) *Fields {
 	if x, ok := body.(*hotline.Position); ok {
-		if list := options.ForQuestion(h.Re); x.Choice > 0 && int(x.Choice) <= len(list) {
+		if list := options.CachedChoices(h.Re); x.Choice > 0 && int(x.Choice) <= len(list) {
 			p.addLabelledRow("choice", strconv.Itoa(int(x.Choice))+": "+p.Isolate(OneLine(list[x.Choice-1])))
 			rest := *x
 			rest.Choice = 0
@@ -63,7 +63,7 @@ func (p *Fields) addStruct(v reflect.Value, language string) {
 		}
 		value := x.Interface()
 		if texts, ok := value.([]string); ok && name == "indicators" {
-			if texts = untypedIndicators(v, texts); len(texts) == 0 {
+			if texts = dropDuplicatesOfTyped(v, texts); len(texts) == 0 {
 				continue
 			}
 			value = texts
@@ -120,9 +120,9 @@ func (p *Fields) addValue(name, language string, value any) {
 	case []hotline.Rota:
 		p.addUntranslatedValue(name, joinLines(v, formatRota))
 	case []hotline.Reach:
-		p.addUntranslatedValue(name, joinLines(v, formatReach))
+		p.addUntranslatedValue(name, joinLines(v, formatOfficerChannels))
 	case []string:
-		p.addQuote(name, p.Label(name), joinStrings(name, v))
+		p.addQuote(name, p.Label(name), joinFieldValues(name, v))
 	case string:
 		if name == "office" {
 			p.addLabelledRow(name, p.Word(codebook.Offices, v))
@@ -133,7 +133,7 @@ func (p *Fields) addValue(name, language string, value any) {
 		}
 		p.addFreeText(name, language, v)
 	default:
-		p.addUntranslatedValue(name, fmt.Sprint(Plain(v)))
+		p.addUntranslatedValue(name, fmt.Sprint(JSONValue(v)))
 	}
 }
 
@@ -156,21 +156,23 @@ func formatRota(r hotline.Rota) string {
 	return fmt.Sprintf("%s (%s): %s", r.Name, r.Zone, strings.Join(r.People, " "))
 }
 
-func formatReach(c hotline.Reach) string { return c.Officer + ": " + strings.Join(c.Channels, " ") }
+func formatOfficerChannels(contact hotline.Reach) string {
+	return contact.Officer + ": " + strings.Join(contact.Channels, " ")
+}
 
-// joinStrings puts questions and options on a line each, and identifiers on one line.
-func joinStrings(name string, list []string) string {
-	switch name {
+// joinFieldValues puts questions and options on a line each, and identifiers on one line.
+func joinFieldValues(fieldName string, values []string) string {
+	switch fieldName {
 	case "questions":
-		return strings.Join(list, "\n")
+		return strings.Join(values, "\n")
 	case "options":
 		var lines []string
-		for i, o := range list {
+		for i, o := range values {
 			lines = append(lines, fmt.Sprintf("%d  %s", i+1, strings.ReplaceAll(o, "\n", " ")))
 		}
 		return strings.Join(lines, "\n")
 	}
-	return strings.Join(list, ", ")
+	return strings.Join(values, ", ")
 }
 
 // codeText returns the text of a coded field. Codes count from 1.

@@ -72,9 +72,8 @@ func (p *Fields) formatChoice(b *hotline.Position) string {
 	return p.Say("position", "choice", strconv.Itoa(int(b.Choice)), "confidence", confidence)
 }
 
-// formatPosition returns a position with its reasons, its proof, and why it does not count. open
-// tells whether the question is still open.
-func (p *Fields) formatPosition(x *hotline.Stand, open bool) string {
+// formatPosition returns a position with its reasons, its proof, and why it does not count.
+func (p *Fields) formatPosition(x *hotline.Stand, questionOpen bool) string {
 	text := ""
 	if b := x.Position; b != nil {
 		text = p.formatChoice(b) + "\n"
@@ -85,7 +84,7 @@ func (p *Fields) formatPosition(x *hotline.Stand, open bool) string {
 	if x.First != nil {
 		text += p.Say("position-proof", "party", string(x.First.Party), "time", p.Clock(x.First.Time))
 	}
-	if x.State == hotline.StandLate && open {
+	if x.State == hotline.StandLate && questionOpen {
 		text += "\n" + p.Say("position-waits")
 	} else if why, ok := uncountedTexts[x.State]; ok {
 		text += "\n" + p.Say(why)

@@ -20,8 +20,8 @@ const (
 	Line               // nobody must act: the groups test the line automatically
 )
 
-// SideOf returns the side of a duty.
-func SideOf(d hotline.Duty) Side {
+// WhoOwes returns the side that owes a duty.
+func WhoOwes(d hotline.Duty) Side {
 	switch {
 	case d == hotline.DutyDeliver, d == hotline.DutyAwait, d.AwaitsReport():
 		return Theirs
@@ -32,9 +32,9 @@ func SideOf(d hotline.Duty) Side {
 	return Ours
 }
 
-// Waiting returns how many of our statements to a party still await delivery by envelope or an
-// acknowledgement, and the time of the oldest.
-func Waiting(v *desk.StatusView, p hotline.Party) (count uint64, oldest hotline.Time) {
+// CountUnacknowledgedBy returns how many of our statements to a party still await delivery by
+// envelope or an acknowledgement, and the time of the oldest.
+func CountUnacknowledgedBy(v *desk.StatusView, p hotline.Party) (count uint64, oldest hotline.Time) {
 	for _, row := range DutyRows(v).Rows {
 		if d := &row.Duty; d.Peer == p && (d.Class == hotline.DutyDeliver || d.Class == hotline.DutyAwait) {
 			if count == 0 || d.Opened < oldest {
@@ -46,8 +46,9 @@ func Waiting(v *desk.StatusView, p hotline.Party) (count uint64, oldest hotline.
 	return count, oldest
 }
 
-// WaitingRows returns the rows of an Overview whose statements wait for an acknowledgement, and the
-// number of these statements. The seat of a row holds all seats that still have to answer.
+// WaitingRows returns the rows from StatusWithAllDuties whose statements wait for an
+// acknowledgement, and the number of these statements. The seat of a row holds all seats that still
+// have to answer.
 func WaitingRows(v *desk.StatusView) (rows []desk.DutyRow, count uint64) {
 	for _, row := range DutyRows(v).Rows {
 		if row.Duty.Class != hotline.DutyAcknowledge {
@@ -63,7 +64,7 @@ func WaitingRows(v *desk.StatusView) (rows []desk.DutyRow, count uint64) {
 	return rows, count
 }
 
-// DutyRows returns the rows of an Overview, or a row for each duty of a plain status.
+// DutyRows returns the rows from StatusWithAllDuties, or a row for each duty of a plain status.
 func DutyRows(v *desk.StatusView) *desk.DutiesView {
 	if v.Rows != nil {
 		return v.Rows
@@ -85,7 +86,7 @@ func OpenWork(b *codebook.Book, v *desk.StatusView) string {
 		heading := map[Side]codebook.Key{Ours: "console.we-owe", Theirs: "console.owed-to-us"}[side]
 		for i := range v.Duties {
 			d := &v.Duties[i]
-			if SideOf(d.Class) != side {
+			if WhoOwes(d.Class) != side {
 				continue
 			}
 			parts := []string{b.Status(d.Status), b.Precedence(d.Precedence), b.Duty(d.Class),

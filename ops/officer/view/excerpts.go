@@ -53,8 +53,9 @@ func openExcerptsForJSON(a *hotline.Admission) []any {
 			list = append(list, map[string]any{"unreadable": err.Error()})
 			continue
 		}
-		list = append(list, map[string]any{"id": st.ID.String(), "header": Plain(st.Header), "body": PlainBody(body),
-			"withheld": Plain(e.Withheld())})
+		list = append(list, map[string]any{"id": st.ID.String(), "header": JSONValue(st.Header),
+			"body":     BodyJSONValue(body),
+			"withheld": JSONValue(e.Withheld())})
 	}
 	return list
 }

@@ -35,7 +35,7 @@ func (p *Fields) addQuote(label, name, text string) {
 }
 
 // addRemark appends a remark from the codebook that is not part of the statement.
-func (p *Fields) addRemark(name string) { p.addRow("", "", p.Fixed(name)) }
+func (p *Fields) addRemark(textKey string) { p.addRow("", "", p.Fixed(textKey)) }
 
 // Row is a labelled value in the reader's language. A row with only a Value is a remark on what a
 // statement does not imply.
@@ -143,7 +143,7 @@ func alwaysNotifiableText(b *codebook.Book, docs *ceremony.Documents, h *hotline
 	if docs != nil {
 		for _, c := range docs.Conventions {
 			if c.Version == h.ConventionVersion && h.Always <= uint64(len(c.Always)) {
-				return InstrumentText(b, &c.Convention, c.Always[h.Always-1])
+				return TranslateDecisionText(b, &c.Convention, c.Always[h.Always-1])
 			}
 		}
 	}
@@ -319,9 +319,9 @@ func (p *Fields) formatOverdue(l *desk.LateView) string {
 	return strings.Join(parts, ", ")
 }
 
-// AddMeaning adds remarks about the limits of a statement's meaning. v is nil where
+// AddDisclaimers adds remarks about the limits of a statement's meaning. v is nil where
 // only the statement is known.
-func (p *Fields) AddMeaning(h *hotline.Header, body hotline.Body, v *desk.ShowView) *Fields {
+func (p *Fields) AddDisclaimers(h *hotline.Header, body hotline.Body, v *desk.ShowView) *Fields {
 	if text := p.untypedIndicatorsWarning(body); text != "" && v == nil {
 		// Warn about unrecognised indicators only before signing, while the author can still
 		// correct them.

@@ -164,18 +164,18 @@ func (p *Formatter) incidentName(f *hotline.Facts) string {
 }
 
 // Part returns the size of an attached file, or how much of it has arrived if it is incomplete.
-func (p *Formatter) Part(f *desk.FileView) string {
-	if f.Whole {
-		return Bytes(f.Size)
+func (p *Formatter) Part(download *desk.FileView) string {
+	if download.Whole {
+		return Bytes(download.Size)
 	}
-	return p.Say("arrived", "part", Bytes(f.Held), "whole", Bytes(f.Total))
+	return p.Say("arrived", "part", Bytes(download.Held), "whole", Bytes(download.Total))
 }
 
 // SeenLines returns a line for each count in a party's weekly picture, and one for the natures of
 // event that have no count.
-func (p *Formatter) SeenLines(list []hotline.SeenCount) (lines []string) {
+func (p *Formatter) SeenLines(weeklyEventCounts []hotline.SeenCount) (lines []string) {
 	rest := "seen-few"
-	for _, x := range list {
+	for _, x := range weeklyEventCounts {
 		sector := p.Say("seen-mixed")
 		if x.Sector != 0 {
 			sector = p.Fact("sector", int(x.Sector))

@@ -33,7 +33,7 @@ func (p *Formatter) Headline(h *hotline.Header, body hotline.Body, reader hotlin
 		lead = p.Text("console.from", "kind", kind, "party", from)
 	}
 	if f := FactsOf(body); f != nil {
-		lead += cmp.Or(colons[p.Language()], ": ") + p.Event(f, warns && slices.Contains(h.To, reader))
+		lead += cmp.Or(colons[p.Language()], ": ") + p.DescribeEvent(f, warns && slices.Contains(h.To, reader))
 	}
 	return codebook.Sentence(lead)
 }
@@ -48,9 +48,9 @@ func (p *Formatter) KindName(k hotline.Kind) string {
 
 var colons = map[codebook.Language]string{codebook.Chinese: "：", codebook.French: "\u00a0: "}
 
-// Event names the event that facts describe, such as "phishing (finance), ended". yours says that
-// the reader's party is the one affected.
-func (p *Formatter) Event(f *hotline.Facts, yours bool) string {
+// DescribeEvent names the event that facts describe, such as "phishing (finance), ended".
+// readerIsVictim says that the reader's party is the one affected.
+func (p *Formatter) DescribeEvent(f *hotline.Facts, readerIsVictim bool) string {
 	nature := factCodeName("nature", int(f.Nature))
 	what := p.Fact("nature", int(f.Nature))
 	if nature == "not-assessed" {
@@ -63,7 +63,7 @@ func (p *Formatter) Event(f *hotline.Facts, yours bool) string {
 	}
 	sectors := p.Sentences("sector", f.Sectors)
 	switch {
-	case yours && len(sectors) == 1 && nature == "attack":
+	case readerIsVictim && len(sectors) == 1 && nature == "attack":
 		what = p.Text("console.headline-your-sector", "what", what, "sector", sectors[0])
 	case len(sectors) > 3:
 		what += " (" + p.List(sectors[:3]) + "…)"

@@ -34,15 +34,15 @@ func (p *Formatter) Sentences(group string, codes []uint16) (list []string) {
 	return list
 }
 
-// untypedIndicators returns the free-text indicators of a body, without those that are also among
-// its typed indicators.
-func untypedIndicators(v reflect.Value, texts []string) []string {
-	field := v.FieldByName("Typed")
+// dropDuplicatesOfTyped returns the free-text indicators of a body, without those that are also
+// among its typed indicators.
+func dropDuplicatesOfTyped(body reflect.Value, freeText []string) []string {
+	field := body.FieldByName("Typed")
 	if !field.IsValid() {
-		return texts
+		return freeText
 	}
 	typed, _ := field.Interface().([]hotline.Indicator)
-	return slices.DeleteFunc(slices.Clone(texts), func(text string) bool {
+	return slices.DeleteFunc(slices.Clone(freeText), func(text string) bool {
 		return slices.ContainsFunc(typed, func(i hotline.Indicator) bool { return i.Value == text })
 	})
 }

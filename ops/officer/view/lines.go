@@ -24,19 +24,19 @@ func GroupLines(peers []desk.PeerView) []LineGroup {
 	return slices.DeleteFunc(groups, func(g LineGroup) bool { return len(g.Parties) == 0 })
 }
 
-// SpreadLines splits groups of lines into single parties, the worst first, until there are limit
-// groups. A drawing can then name each faulty line and bundle the healthy ones.
-func SpreadLines(groups []LineGroup, limit int) (spread []LineGroup) {
-	room := limit - len(groups)
+// SplitLineGroups splits groups of lines into single parties, the worst first, until there are
+// maxGroups groups. A drawing can then name each faulty line and bundle the healthy ones.
+func SplitLineGroups(groups []LineGroup, maxGroups int) (split []LineGroup) {
+	room := maxGroups - len(groups)
 	for _, g := range groups {
 		if len(g.Parties)-1 > room {
-			spread = append(spread, g)
+			split = append(split, g)
 			continue
 		}
 		room -= len(g.Parties) - 1
 		for i := range g.Parties {
-			spread = append(spread, LineGroup{g.Link, g.Parties[i : i+1]})
+			split = append(split, LineGroup{g.Link, g.Parties[i : i+1]})
 		}
 	}
-	return spread
+	return split
 }

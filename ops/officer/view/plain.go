@@ -9,15 +9,15 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Plain converts a protocol value to maps, lists, numbers and strings for JSON output. Ids and
+// JSONValue converts a protocol value to maps, lists, numbers and strings for JSON output. Ids and
 // bytes become hexadecimal, codes become their names, and times stay Unix milliseconds. A field's
 // key is its json tag, or its name in snake case.
 //
 // An unset code prints as, for example, "verdict(0)", which programs may rely on. The key "absent"
 // lists such fields.
-func Plain(v any) any { return plainValue(reflect.ValueOf(v)) }
+func JSONValue(v any) any { return jsonValue(reflect.ValueOf(v)) }
 
-func plainValue(v reflect.Value) any {
+func jsonValue(v reflect.Value) any {
 	if !v.IsValid() {
 		return nil
 	}
@@ -26,13 +26,13 @@ func plainValue(v reflect.Value) any {
 	}
 	switch v.Kind() {
 	case reflect.Pointer, reflect.Interface:
-		return plainValue(v.Elem())
+		return jsonValue(v.Elem())
 	case reflect.Struct:
 		return plainStruct(v)
 	case reflect.Map:
 		out := map[string]any{}
 		for _, k := range v.MapKeys() {
-			out[fmt.Sprint(plainValue(k))] = plainValue(v.MapIndex(k))
+			out[fmt.Sprint(jsonValue(k))] = jsonValue(v.MapIndex(k))
 		}
 		return out
 	case reflect.Slice, reflect.Array:
@@ -41,7 +41,7 @@ func plainValue(v reflect.Value) any {
 		}
 		out := make([]any, v.Len())
 		for i := range out {
-			out[i] = plainValue(v.Index(i))
+			out[i] = jsonValue(v.Index(i))
 		}
 		return out
 	}
@@ -85,7 +85,7 @@ func plainStruct(v reflect.Value) any {
 		if name == "" {
 			name = snakeCase(f.Name)
 		}
-		out[name] = plainValue(value)
+		out[name] = jsonValue(value)
 		if text, ok := out[name].(string); ok && value.IsZero() && strings.HasSuffix(text, "(0)") {
 			absent = append(absent, name)
 		}
@@ -109,9 +109,9 @@ func snakeCase(name string) string {
 	return b.String()
 }
 
-// PlainBody returns a body as Plain does, with the words of coded facts.
-func PlainBody(b hotline.Body) any {
-	m, ok := Plain(withoutTraffic(b)).(map[string]any)
+// BodyJSONValue returns a body as JSONValue does, with the words of coded facts.
+func BodyJSONValue(b hotline.Body) any {
+	m, ok := JSONValue(withoutTraffic(b)).(map[string]any)
 	if !ok {
 		return nil
 	}
@@ -120,7 +120,7 @@ func PlainBody(b hotline.Body) any {
 	}
 	if t := TrafficOf(b); len(t.Rows) > 0 || t.Omitted > 0 {
 		// JSON shows observations under this key, whichever way the suite encodes them.
-		m["observations"] = Plain(t)
+		m["observations"] = JSONValue(t)
 	}
 	if r, ok := b.(*hotline.Reply); ok && r.Ground != 0 {
 		m["ground"] = hotline.FactCodes["ground"][r.Ground-1]
@@ -135,7 +135,7 @@ func PlainBody(b hotline.Body) any {
 
 // factsAsWordMap returns coded facts by their words.
 func factsAsWordMap(f *hotline.Facts) map[string]any {
-	out := Plain(f).(map[string]any)
+	out := JSONValue(f).(map[string]any)
 	for name, n := range map[string]uint8{"nature": f.Nature, "category": f.Category, "relation": f.Relation,
 		"actor": f.Actor, "state": f.State} {
 		out[name] = factCodeName(name, int(n))

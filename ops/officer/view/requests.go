@@ -10,14 +10,14 @@ import (
 
 // Requests holds the progress of the requests in an inquiry. Each result is a party's own claim.
 type Requests struct {
-	Inquiry hotline.ID `json:"inquiry"`
-	Parties []Standing `json:"parties"`
-	Next    *Step      `json:"next,omitempty"` // nil if nothing is left for our party to do
+	Inquiry hotline.ID   `json:"inquiry"`
+	Parties []ReplyState `json:"parties"`
+	Next    *Step        `json:"next,omitempty"` // nil if nothing is left for our party to do
 }
 
-// Standing is the progress of the requests to one party: the outcomes that it has reported, and
+// ReplyState is the progress of the requests to one party: the outcomes that it has reported, and
 // whether the asking party has confirmed that the traffic ended.
-type Standing struct {
+type ReplyState struct {
 	Party     hotline.Party        `json:"party"`
 	Outcomes  []Outcome            `json:"outcomes"`
 	Reply     *hotline.ID          `json:"reply,omitempty"` // the final reply, or else the newest
@@ -34,8 +34,8 @@ type Outcome struct {
 	Result  hotline.Result  `json:"result,omitempty"`
 }
 
-// Has reports whether any request has the result r.
-func (x *Standing) Has(r hotline.Result) bool {
+// AnyRequestHasResult reports whether any request has the result r.
+func (x *ReplyState) AnyRequestHasResult(r hotline.Result) bool {
 	return slices.ContainsFunc(x.Outcomes, func(o Outcome) bool { return o.Result == r })
 }
 
@@ -118,13 +118,15 @@ func (p *Fields) AddRequests(r *Requests) *Fields {
 		p.addLabelledRow("standing", strings.Join(lines, "\n"))
 	}
 	if r.Next != nil {
-		p.addLabelledRow("next-step", p.StepText(r.Next))
+		p.addLabelledRow("next-step", p.NextActionText(r.Next))
 	}
 	return p
 }
 
-// StepText returns the next step as a sentence.
-func (p *Formatter) StepText(s *Step) string { return p.Say("step-"+s.Do, "party", string(s.Party)) }
+// NextActionText returns the next step as a sentence.
+func (p *Formatter) NextActionText(s *Step) string {
+	return p.Say("step-"+s.Do, "party", string(s.Party))
+}
 
 // CodesAsText returns outcomes and a confirmation in words. It is the text of a statement to which
 // the officer added no words.

@@ -56,7 +56,7 @@ func (p *Formatter) MatchHeading(m *Match) string {
 	case m.Title != "":
 		return m.Title
 	case m.Event != nil:
-		return codebook.Sentence(p.Event(m.Event, false))
+		return codebook.Sentence(p.DescribeEvent(m.Event, false))
 	case m.Opening != "" && m.Kind != hotline.KindInquiry:
 		// An inquiry's first words make a poor heading, because they are the same in every inquiry.
 		return m.Opening

@@ -33,9 +33,9 @@ func (webhook) prepare() error             { return nil }
 func (webhook) accepts(*client.Event) bool { return true }
 
 func (w webhook) deliver(ctx context.Context, it *item) error {
-	post := map[string]any{"event": view.Plain(it.event)}
+	post := map[string]any{"event": view.JSONValue(it.event)}
 	if st := it.statement; st != nil {
-		post["header"], post["body"] = view.Plain(st.Header), view.PlainBody(st.Body)
+		post["header"], post["body"] = view.JSONValue(st.Header), view.BodyJSONValue(st.Body)
 	} else {
 		post["unreadable"] = it.unreadable
 	}

@@ -245,7 +245,7 @@ func (a *archive) buildStatus(who *desk.Officer) (*desk.Reply, error) {
 	for _, p := range a.docs.Parties() {
 		if p != a.Party {
 			v.Peers = append(v.Peers,
-				desk.PeerView{Party: p, Link: desk.LinkNone, Outbox: uint64(len(a.unacknowledgedByParty(p))),
+				desk.PeerView{Party: p, Link: desk.LinkNone, Outbox: uint64(len(a.awaitingAcknowledgementFrom(p))),
 					Directory: a.docs.Directory(p).Number})
 		}
 	}

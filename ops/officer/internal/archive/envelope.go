@@ -11,25 +11,25 @@ import (
 
 // This file writes and reads the envelopes of a party without a log (SPEC §5.5, §9.7).
 
-// unacknowledgedByParty returns the numbers of our statements that an envelope may still carry to a
-// party: no person there has acknowledged them, and they are not stale.
-func (a *archive) unacknowledgedByParty(p hotline.Party) (numbers []int) {
+// awaitingAcknowledgementFrom returns the numbers of our statements that an envelope may still
+// carry to a party: no person there has acknowledged them, and they are not stale.
+func (a *archive) awaitingAcknowledgementFrom(addressee hotline.Party) (archiveNumbers []int) {
 	oldest := a.Now() - hotline.Time(hotline.SettledMemory.Milliseconds())
 	for i := range a.list {
 		h := &a.list[i].st.Header
-		if done, _ := a.isAcknowledgedBy(p, a.list[i].st); h.From == a.Party && slices.Contains(h.To, p) &&
-			h.Issued > oldest && !done {
-			numbers = append(numbers, i+1)
+		if done, _ := a.isAcknowledgedBy(addressee, a.list[i].st); h.From == a.Party &&
+			slices.Contains(h.To, addressee) && h.Issued > oldest && !done {
+			archiveNumbers = append(archiveNumbers, i+1)
 		}
 	}
-	return numbers
+	return archiveNumbers
 }
 
 func (a *archive) sendEnvelopes(r *desk.OutgoingRequest, send func(*desk.Reply) error) error {
 	if r.To == a.Party || a.docs.Directory(r.To) == nil {
 		return hotline.Refuse(hotline.CodeWrongAddressee, "%s is no other party with a directory", r.To)
 	}
-	numbers := a.unacknowledgedByParty(r.To)
+	numbers := a.awaitingAcknowledgementFrom(r.To)
 	if r.ID != "" {
 		number, err := a.findByIDPrefix(r.ID)
 		if err != nil {

@@ -30,8 +30,8 @@ func RememberFromQuestion(st *hotline.Statement, body hotline.Body) {
 	by[st.ID] = asks.Options
 }
 
-// ForQuestion returns the options of a question, or nil.
-func ForQuestion(question *hotline.ID) []string {
+// CachedChoices returns the options of a question, or nil.
+func CachedChoices(question *hotline.ID) []string {
 	if question == nil {
 		return nil
 	}

@@ -26,8 +26,9 @@ type Index struct {
 	Before uint64
 }
 
-// Trim drops the oldest records until the index fits its limit, and reports whether it had to.
-func (x *Index) Trim() bool {
+// DropOldestOverLimit drops the oldest records until the index fits its limit, and reports whether
+// it had to.
+func (x *Index) DropOldestOverLimit() (dropped bool) {
 	size := 0
 	for i := range x.Records {
 		if size += x.Records[i].estimateMemory(); size > maxBytes {
