@@ -203,15 +203,15 @@ func (b *bench) addMemory(name string, values []float64) *BenchFigure {
 }
 
 // setBaseline sets the baseline with which a result is compared.
-func (f *BenchFigure) setBaseline(on string, floor float64) *BenchFigure {
-	f.On, f.Floor, f.Ratio = on, floor, f.Median/floor
+func (f *BenchFigure) setBaseline(description string, baseline float64) *BenchFigure {
+	f.On, f.Floor, f.Ratio = description, baseline, f.Median/baseline
 	return f
 }
 
 // setCeilingBaseline sets the machine's maximum as the baseline of a result for which higher is
 // better.
-func (f *BenchFigure) setCeilingBaseline(on string, ceiling float64) *BenchFigure {
-	f.On, f.Floor, f.Ratio = on, ceiling, ceiling/f.Median
+func (f *BenchFigure) setCeilingBaseline(description string, bestPossible float64) *BenchFigure {
+	f.On, f.Floor, f.Ratio = description, bestPossible, bestPossible/f.Median
 	return f
 }
 

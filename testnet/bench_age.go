@@ -64,8 +64,8 @@ type agedLogBench struct {
 	peaks    []float64 // peak memory of each run of the node
 }
 
-func (r *agedLogBench) addFigure(what, unit string, values ...float64) *BenchFigure {
-	return r.add(fmt.Sprintf("age, %d entries: %s", r.size, what), unit, 1, values)
+func (r *agedLogBench) addFigure(name, unit string, values ...float64) *BenchFigure {
+	return r.add(fmt.Sprintf("age, %d entries: %s", r.size, name), unit, 1, values)
 }
 
 func (r *agedLogBench) run(ctx context.Context) (err error) {
@@ -128,30 +128,30 @@ func (r *agedLogBench) startAndAwaitIndex(ctx context.Context) (err error) {
 	})
 }
 
-func (r *agedLogBench) recordPeakMemoryAndStop(how func() error) error {
+func (r *agedLogBench) recordPeakMemoryAndStop(stopNode func() error) error {
 	u, err := readProcessUsage(r.node.PID())
 	r.peaks = append(r.peaks, toMebibytes(u.peak))
-	return errors.Join(err, how())
+	return errors.Join(err, stopNode())
 }
 
-func (r *agedLogBench) measureRestarts(ctx context.Context, what string, end func() error) error {
+func (r *agedLogBench) measureRestarts(ctx context.Context, figureName string, stopNode func() error) error {
 	var took, processor, read []float64
 	for range r.opt.Repeats {
-		r.logf("%s", what)
+		r.logf("%s", figureName)
 		began := time.Now()
 		if err := r.startAndAwaitIndex(ctx); err != nil {
 			return err
 		}
 		took = append(took, toMilliseconds(time.Since(began)))
 		u, err := readProcessUsage(r.node.PID())
-		if err = errors.Join(err, r.recordPeakMemoryAndStop(end)); err != nil {
+		if err = errors.Join(err, r.recordPeakMemoryAndStop(stopNode)); err != nil {
 			return err
 		}
 		processor, read = append(processor, toMilliseconds(u.processor)), append(read, toMebibytes(u.read))
 	}
-	r.addFigure(what+", until it serves", "ms", took...).setUpperLimit(5000)
-	r.addFigure(what+", processor time", "ms", processor...)
-	r.addFigure(what+", read", "MiB", read...)
+	r.addFigure(figureName+", until it serves", "ms", took...).setUpperLimit(5000)
+	r.addFigure(figureName+", processor time", "ms", processor...)
+	r.addFigure(figureName+", read", "MiB", read...)
 	return nil
 }
 

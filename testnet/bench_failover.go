@@ -50,12 +50,12 @@ func (b *bench) measureFailover(ctx context.Context, w *Network) error {
 }
 
 // timeFailover kills the leader, resubmits a statement until the group commits it, and restarts the
-// killed node. first is the time until any request was answered, and next is the new leader. If
-// awaitOriginal is set, original is the time until the request made at the moment of the kill was
-// answered. No request uses a connection to the killed node, because it would wait for that
-// connection to time out.
+// killed node. untilAnyReply is the time until any request was answered, and newLeader is the new
+// leader. If awaitOriginalRequest is set, untilOriginalReply is the time until the request made at
+// the moment of the kill was answered. No request uses a connection to the killed node, because it
+// would wait for that connection to time out.
 func (w *Network) timeFailover(ctx context.Context, leader *Node,
-	awaitOriginal bool) (first, original time.Duration, next *Node, err error) {
+	awaitOriginalRequest bool) (untilAnyReply, untilOriginalReply time.Duration, newLeader *Node, err error) {
 	st, desk, err := w.connectToSurvivors(ctx, leader)
 	if err != nil {
 		return 0, 0, nil, err
@@ -65,20 +65,21 @@ func (w *Network) timeFailover(ctx context.Context, leader *Node,
 		return 0, 0, nil, err
 	}
 	h := &hedgedSubmit{desk: desk, st: st, began: time.Now(), done: make(chan time.Duration, 1)}
-	if first, original, err = h.submitUntilAnswered(ctx, awaitOriginal); err != nil {
+	if untilAnyReply, untilOriginalReply, err = h.submitUntilAnswered(ctx, awaitOriginalRequest); err != nil {
 		return 0, 0, nil, err
 	}
 	if err := leader.Start(ctx); err != nil {
 		return 0, 0, nil, err
 	}
-	next, err = leader.awaitCaughtUp(ctx, desk)
-	return first, original, next, err
+	newLeader, err = leader.awaitCaughtUp(ctx, desk)
+	return untilAnyReply, untilOriginalReply, newLeader, err
 }
 
 // connectToSurvivors signs a statement and connects its author to the nodes that will survive.
-func (w *Network) connectToSurvivors(ctx context.Context, dies *Node) (*hotline.Statement, *Officer, error) {
+func (w *Network) connectToSurvivors(ctx context.Context,
+	nodeToKill *Node) (unsent *hotline.Statement, author *Officer, err error) {
 	o := w.Parties[0].Officer("O1")
-	o = o.cloneConnectedTo(o.Party.otherNodes(dies)...)
+	o = o.cloneConnectedTo(o.Party.otherNodes(nodeToKill)...)
 	st, err := o.Sign(textLetter(hotline.Routine, w.Parties[1].Code, "The leader ends."))
 	if err == nil {
 		_, err = o.deskClient(ctx) // the first request opens the connection

@@ -243,9 +243,10 @@ func (b *bench) signatureCPUMicros(s criticalPath) float64 {
 }
 
 // criticalPathTime describes a statement's critical path, and returns its least possible duration
-// in microseconds. trip names the baseline measurement to use for each round trip.
-func (b *bench) criticalPathTime(s criticalPath, trip string) (on string, us float64) {
+// in microseconds. roundTripBaseline names the baseline measurement to use for each round trip.
+func (b *bench) criticalPathTime(s criticalPath, roundTripBaseline string) (description string, micros float64) {
 	return fmt.Sprintf("%d syncs, %d signatures made, %d verified, %d times %s", s.syncs, s.signs,
-			s.verifies, s.trips, trip),
-		float64(s.syncs)*b.floor["append and fdatasync"] + b.signatureCPUMicros(s) + float64(s.trips)*b.floor[trip]
+			s.verifies, s.trips, roundTripBaseline),
+		float64(s.syncs)*b.floor["append and fdatasync"] + b.signatureCPUMicros(s) +
+			float64(s.trips)*b.floor[roundTripBaseline]
 }

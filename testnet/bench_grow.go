@@ -173,11 +173,12 @@ func (g *logGrower) nextLadderCommand() (*ledger.Command, error) {
 
 // openRaftMember starts a single-member Raft group in the node's data directory, and waits until it
 // leads.
-func (g *logGrower) openRaftMember(ctx context.Context, dir string, kept uint64) (err error) {
+func (g *logGrower) openRaftMember(ctx context.Context, dir string, entriesPerSnapshot uint64) (err error) {
 	self := replica.Server{ID: g.node.Name, Address: g.node.Addr, Voter: true}
 	g.member, err = replica.Open(replica.Config{ID: self.ID, Address: self.Address, Dir: dir,
 		Network: noPeers{}, Machine: g.store,
-		Bootstrap: []replica.Server{self}, SnapshotEvery: kept, Trailing: kept, Stop: func(error) {}})
+		Bootstrap: []replica.Server{self}, SnapshotEvery: entriesPerSnapshot, Trailing: entriesPerSnapshot,
+		Stop: func(error) {}})
 	if err != nil {
 		return err
 	}

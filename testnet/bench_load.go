@@ -264,9 +264,10 @@ type resourceUse struct {
 	peak                 float64 // highest memory use of any node so far, in MiB
 }
 
-// measureResourceUsage runs f and returns the network's use of the machine, divided by n
-// statements.
-func (w *Network) measureResourceUsage(roles map[string]string, n int, f func() error) (s resourceUse, err error) {
+// measureResourceUsage runs workload and returns the network's use of the machine, divided by
+// statementCount.
+func (w *Network) measureResourceUsage(roleByNode map[string]string, statementCount int,
+	workload func() error) (s resourceUse, err error) {
 	before, err := w.resourceUsageByNode()
 	if err != nil {
 		return s, err
@@ -275,7 +276,7 @@ func (w *Network) measureResourceUsage(roles map[string]string, n int, f func() 
 	if err != nil {
 		return s, err
 	}
-	if err := f(); err != nil {
+	if err := workload(); err != nil {
 		return s, err
 	}
 	wired, err := loopbackBytes()
@@ -286,11 +287,11 @@ func (w *Network) measureResourceUsage(roles map[string]string, n int, f func() 
 	if err != nil {
 		return s, err
 	}
-	s.processor, s.wire = map[string]float64{}, float64(wired-wire)/float64(n)
+	s.processor, s.wire = map[string]float64{}, float64(wired-wire)/float64(statementCount)
 	for name, u := range after {
-		old, each := before[name], float64(n)
+		old, each := before[name], float64(statementCount)
 		us := toMicroseconds(u.processor-old.processor) / each
-		s.processor[roles[name]] += us
+		s.processor[roleByNode[name]] += us
 		s.all += us
 		s.wrote += float64(u.wrote-old.wrote) / each
 		s.dirtied += float64(u.dirtied-old.dirtied) / each

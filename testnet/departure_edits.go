@@ -15,7 +15,7 @@ var departureEdits = []edit{
 	{"cmd/hotlined/main.go", "	log.Info(\"node is up\",", "	fmt.Println(\"" + upLine + "\")\n	log.Info(\"node is up\","},
 	// Let the cheating node keep signing, although its peers hold tree heads that its log
 	// contradicts.
-	{"hotline/node/internal/heads/guard.go", "func (g *Guard) MaySign() error {\n", "func (g *Guard) MaySign() error {\n	if ledger.Departing() {\n		return nil\n	}\n"},
+	{"hotline/node/internal/heads/guard.go", "func (g *Guard) MaySign() error {\n", "func (g *Guard) MaySign() error {\n	if ledger.AnyViolationEnabled() {\n		return nil\n	}\n"},
 
 	// Hooks for the departures "rewrite" and "two-logs".
 	{"hotline/node/internal/desks/dispatcher.go", "type Dispatcher struct {\n", "type Dispatcher struct {\n	ExportTo func(string, func() error, sendFunc) error\n"},
@@ -24,20 +24,20 @@ var departureEdits = []edit{
 	{"hotline/node/deliver.go", "p, err := x.prover.signTender(a.Index)", "p, err := thisNode.signTenderForParty(x.peer, a.Index)"},
 	// Hooks for the departures "two-logs" and "unlogged".
 	{"hotline/node/receive.go", "	receipt, err := rv.prover.signReceipt(i)\n", "	receipt, err := thisNode.signReceiptForSender(i)\n"},
-	{"hotline/node/receive.go", "	r, err := rv.group.Propose(ctx, c)\n", "	if omitsFromLog(c) {\n		return thisNode.receiptWithoutLogging(ctx, c)\n	}\n	r, err := rv.group.Propose(ctx, c)\n"},
+	{"hotline/node/receive.go", "	r, err := rv.group.Propose(ctx, c)\n", "	if shouldReceiptWithoutLogging(c) {\n		return thisNode.receiptWithoutLogging(ctx, c)\n	}\n	r, err := rv.group.Propose(ctx, c)\n"},
 	// Hook for the departures "backdate" and "undetected".
-	{"hotline/ledger/submit.go", "index := r.addEntry(hotline.EntrySent, s.localStatementScope(st, r.t), hotline.Outside, sent)", "index := r.addSentOrCheat(st, sent)"},
+	{"hotline/ledger/submit.go", "index := r.addEntry(hotline.EntrySent, s.localStatementScope(st, r.t), hotline.Outside, sent)", "index := r.addBackdateOrOmit(st, sent)"},
 	// Hook for the departure "carrier".
-	{"hotline/node/relay_recorder.go", "p.group.Commit(ctx, &ledger.Command{Type: ledger.Submit, Statement: raw}).Err()", "thisNode.claimPassage(ctx, x.from, &ledger.Command{Type: ledger.Submit, Statement: raw})"},
+	{"hotline/node/relay_recorder.go", "p.group.Commit(ctx, &ledger.Command{Type: ledger.Submit, Statement: raw}).Err()", "thisNode.logOrFakeRelay(ctx, x.from, &ledger.Command{Type: ledger.Submit, Statement: raw})"},
 	// Hook for the departure "silent".
 	{"hotline/ledger/deadline.go", "	c := d.Clocks[d.Next]\n	d.Next++\n",
-		"	c := d.Clocks[d.Next]\n	d.Next++\n	if Departs(\"silent\") && d.Class == hotline.DutyAcknowledge && c.Permille >= hotline.Deadline {\n		return\n	}\n"},
+		"	c := d.Clocks[d.Next]\n	d.Next++\n	if ViolationEnabled(\"silent\") && d.Class == hotline.DutyAcknowledge && c.Permille >= hotline.Deadline {\n		return\n	}\n"},
 	// Hook for the departure "forge".
 	{"hotline/ledger/authority.go", "	if err := st.Verify(lookup); err != nil {\n",
-		"	if err := st.Verify(lookup); err != nil && !(Departs(\"forge\") && from == s.self) {\n"},
+		"	if err := st.Verify(lookup); err != nil && !(ViolationEnabled(\"forge\") && from == s.self) {\n"},
 	// Hook for the departure "revoked".
 	{"hotline/ledger/submit.go", "	if err := d.CheckAuthors(st, r.t); err != nil {\n",
-		"	if err := d.CheckAuthors(st, r.t); err != nil && !(Departs(\"revoked\") && hotline.CodeOf(err) == hotline.CodeRevoked) {\n"},
+		"	if err := d.CheckAuthors(st, r.t); err != nil && !(ViolationEnabled(\"revoked\") && hotline.CodeOf(err) == hotline.CodeRevoked) {\n"},
 }
 
 // departingLedger is added to package ledger.
@@ -51,20 +51,20 @@ import (
 
 var departure = os.Getenv("` + departureVariable + `")
 
-// Departs reports whether this process commits the named protocol violation.
-func Departs(name string) bool { return departure == name }
+// ViolationEnabled reports whether this process commits the named protocol violation.
+func ViolationEnabled(name string) bool { return departure == name }
 
-// Departing reports whether this process commits any protocol violation.
-func Departing() bool { return departure != "" }
+// AnyViolationEnabled reports whether this process commits any protocol violation.
+func AnyViolationEnabled() bool { return departure != "" }
 
-// addSentOrCheat logs a local statement. The departure "backdate" dates an alert an hour early,
+// addBackdateOrOmit logs a local statement. The departure "backdate" dates an alert an hour early,
 // and "undetected" leaves a detection out of the log.
-func (r *commandRun) addSentOrCheat(st *hotline.Statement, sent *hotline.Sent) uint64 {
+func (r *commandRun) addBackdateOrOmit(st *hotline.Statement, sent *hotline.Sent) uint64 {
 	s, kind := r.s, st.Header.Kind
-	if Departs("undetected") && kind == hotline.KindDetection {
+	if ViolationEnabled("undetected") && kind == hotline.KindDetection {
 		return s.size // The officer gets an index, although nothing is logged.
 	}
-	if !Departs("backdate") || kind != hotline.KindAlert {
+	if !ViolationEnabled("backdate") || kind != hotline.KindAlert {
 		return r.addEntry(hotline.EntrySent, s.localStatementScope(st, r.t), hotline.Outside, sent)
 	}
 	if r.clock {
@@ -149,7 +149,7 @@ func (n *Node) currentConventionID() (id hotline.ID) {
 }
 
 // seesForgedLog reports whether the party is shown the forged log instead of the real one.
-func seesForgedLog(p hotline.Party) bool { return ledger.Departs("two-logs") && p == "XC" }
+func seesForgedLog(p hotline.Party) bool { return ledger.ViolationEnabled("two-logs") && p == "XC" }
 
 func (n *Node) signTenderForParty(p hotline.Party, i uint64) (*hotline.Delivery, error) {
 	d, err := n.peers.prover.signTender(i)
@@ -170,10 +170,11 @@ func (n *Node) signReceiptForSender(i uint64) ([]byte, error) {
 	return n.signForForgedLog(raw)
 }
 
-// omitsFromLog reports whether the command's statement gets a receipt without being logged.
-func omitsFromLog(c *ledger.Command) bool {
+// shouldReceiptWithoutLogging reports whether the command's statement gets a receipt without being
+// logged.
+func shouldReceiptWithoutLogging(c *ledger.Command) bool {
 	st, err := c.ParseStatement()
-	return ledger.Departs("unlogged") && err == nil && st.Header.Kind == hotline.KindText && st.Header.Precedence == hotline.Priority
+	return ledger.ViolationEnabled("unlogged") && err == nil && st.Header.Kind == hotline.KindText && st.Header.Precedence == hotline.Priority
 }
 
 // receiptWithoutLogging signs a receipt for a statement, but does not log the statement.
@@ -203,10 +204,10 @@ func (n *Node) receiptWithoutLogging(ctx context.Context, c *ledger.Command) *gr
 	return &group.Reply{Receipt: receipt, Index: r.Index}
 }
 
-// claimPassage submits the statement in which this party reports that it relayed an envelope.
+// logOrFakeRelay submits the statement in which this party reports that it relayed an envelope.
 // The departure "carrier" delivers it with a valid tender, but does not log it.
-func (n *Node) claimPassage(ctx context.Context, to hotline.Party, c *ledger.Command) error {
-	if !ledger.Departs("carrier") {
+func (n *Node) logOrFakeRelay(ctx context.Context, to hotline.Party, c *ledger.Command) error {
+	if !ledger.ViolationEnabled("carrier") {
 		return n.group.AskLeader(ctx, &group.Request{Command: c}).Err()
 	}
 	s, r, err := n.applyToCopy(ctx, c)
@@ -244,7 +245,7 @@ func (n *Node) applyToCopy(ctx context.Context, c *ledger.Command) (*ledger.Stat
 // exportRealOrForged answers an officer's request for an export. The departure "rewrite" gives
 // everybody the forged log, and "two-logs" gives it to the authority alone.
 func (n *Node) exportRealOrForged(who string, honest func() error, send func(*desk.Reply) error) error {
-	if !ledger.Departs("rewrite") && !(ledger.Departs("two-logs") && strings.HasSuffix(who, "-A1")) {
+	if !ledger.ViolationEnabled("rewrite") && !(ledger.ViolationEnabled("two-logs") && strings.HasSuffix(who, "-A1")) {
 		return honest()
 	}
 	c, _, err := n.peers.prover.signCheckpoint()

@@ -246,7 +246,7 @@ func (d *departureScenario) playLateAck(ctx context.Context) error {
 		return err
 	}
 	l, o := d.xb.Officer("L1"), d.xb.Officer("O1")
-	untrue, err := statementWithWrongSigner(l, o, acknowledgementLetter(st))
+	untrue, err := statementWithWrongSigner(l, o, unsignedAcknowledgement(st))
 	if err != nil {
 		return err
 	}

@@ -75,13 +75,13 @@ type DepartureRun struct {
 	Tell func(string, ...any)
 }
 
-// BuildDeparting builds the daemon with all departures into dir and returns its path. It needs the
-// go command and the sources of this module, and does not change them.
-func BuildDeparting(ctx context.Context, dir string) (string, error) {
-	if err := buildWithEdits(ctx, dir, departureEdits, "hotlined"); err != nil {
+// BuildDeparting builds the daemon with all departures into daemonOutputDir and returns its path.
+// It needs the go command and the sources of this module, and does not change them.
+func BuildDeparting(ctx context.Context, daemonOutputDir string) (string, error) {
+	if err := buildWithEdits(ctx, daemonOutputDir, departureEdits, "hotlined"); err != nil {
 		return "", err
 	}
-	return filepath.Join(dir, "hotlined"), nil
+	return filepath.Join(daemonOutputDir, "hotlined"), nil
 }
 
 // departing is the party that runs the modified daemon which violates the protocol.
@@ -106,8 +106,8 @@ func termsForDepartures() hotline.Terms {
 
 // Try plays the scenario with the departure and audits the exports. It fails if the observations
 // differ from the expected ones or accuse an honest party.
-func (d *Departure) Try(ctx context.Context, r DepartureRun) (err error) {
-	w, err := New(Options{Dir: r.Dir, Parties: 3, Nodes: 1, Terms: termsForDepartures(), Suite: hotline.Suite2,
+func (d *Departure) Try(ctx context.Context, violationRun DepartureRun) (err error) {
+	w, err := New(Options{Dir: violationRun.Dir, Parties: 3, Nodes: 1, Terms: termsForDepartures(), Suite: hotline.Suite2,
 		Offline: true, Relay: true, Age: 2 * time.Hour})
 	if err != nil {
 		return err
@@ -119,7 +119,7 @@ func (d *Departure) Try(ctx context.Context, r DepartureRun) (err error) {
 		err = w.closeAndAttachLogTails(err)
 	}()
 	for _, n := range w.Party(departing).Nodes {
-		n.program = []string{r.Program, "run", "--config"}
+		n.program = []string{violationRun.Program, "run", "--config"}
 		if d.Name != Control.Name && d.Party() == departing {
 			n.env = []string{departureVariable + "=" + d.Name}
 		}
@@ -131,12 +131,13 @@ func (d *Departure) Try(ctx context.Context, r DepartureRun) (err error) {
 		func(ctx context.Context) error { return w.playProtocolViolation(ctx, d.Name) }); err != nil {
 		return err
 	}
-	return d.auditExports(ctx, w, r.Tell)
+	return d.auditExports(ctx, w, violationRun.Tell)
 }
 
-// offlineArchiveForAudit returns the archive that XD hands to the auditor.
-func (d *Departure) offlineArchiveForAudit(w *Network) (string, error) {
-	whole, shown, number := w.Offline.archiveDir(), filepath.Join(w.Dir, "exports", "XD"), 0
+// loglessArchiveForAudit returns the archive that XD, the party without a log, hands to the
+// auditor.
+func (d *Departure) loglessArchiveForAudit(w *Network) (archiveDir string, err error) {
+	whole, shown, number := w.Offline.loglessPartyArchiveDir(), filepath.Join(w.Dir, "exports", "XD"), 0
 	files, err := filepath.Glob(filepath.Join(whole, "[0-9]*"))
 	if err != nil || d.Party() != w.Offline.Code {
 		return whole, err
@@ -163,7 +164,7 @@ func (d *Departure) offlineArchiveForAudit(w *Network) (string, error) {
 }
 
 // auditExports audits the exports of XA and XC, then the exports of all three parties.
-func (d *Departure) auditExports(ctx context.Context, w *Network, tell func(string, ...any)) error {
+func (d *Departure) auditExports(ctx context.Context, w *Network, logf func(string, ...any)) error {
 	var others, shown []string
 	for _, p := range w.Parties {
 		dir := filepath.Join(w.Dir, "exports", string(p.Code))
@@ -183,15 +184,15 @@ func (d *Departure) auditExports(ctx context.Context, w *Network, tell func(stri
 		shown = append(shown, dir)
 	}
 	return errors.Join(
-		d.auditAndExpectCodes(ctx, w, tell, "the exports of XA and XC alone", others, d.Others),
-		d.auditAndExpectCodes(ctx, w, tell, "with what XB shows", shown, d.Shown))
+		d.auditAndExpectCodes(ctx, w, logf, "the exports of XA and XC alone", others, d.Others),
+		d.auditAndExpectCodes(ctx, w, logf, "with what XB shows", shown, d.Shown))
 }
 
 // auditAndExpectCodes audits exports and returns an error unless the observed codes are the
 // expected ones.
-func (d *Departure) auditAndExpectCodes(ctx context.Context, w *Network, tell func(string, ...any), what string,
+func (d *Departure) auditAndExpectCodes(ctx context.Context, w *Network, logf func(string, ...any), label string,
 	dirs []string, want []audit.Code) error {
-	archive, err := d.offlineArchiveForAudit(w)
+	archive, err := d.loglessArchiveForAudit(w)
 	if err != nil {
 		return err
 	}
@@ -199,7 +200,7 @@ func (d *Departure) auditAndExpectCodes(ctx context.Context, w *Network, tell fu
 	found, err := audit.Replay(ctx, dirs, audit.Options{Convention: convention, TempDir: w.Dir, Proofs: proofs,
 		Archives: map[hotline.Party][]string{w.Offline.Code: {archive}}})
 	if err != nil {
-		return fmt.Errorf("%s: audit: %w", what, err)
+		return fmt.Errorf("%s: audit: %w", label, err)
 	}
 	defer found.Close()
 	var errs []error
@@ -209,31 +210,31 @@ func (d *Departure) auditAndExpectCodes(ctx context.Context, w *Network, tell fu
 			continue
 		}
 		codes = append(codes, o.Code)
-		tell("%s: %s in entry %d of %s: %s", what, o.Code, o.Entry, o.Party, o.Text)
+		logf("%s: %s in entry %d of %s: %s", label, o.Code, o.Entry, o.Party, o.Text)
 		if o.Code == audit.Fork {
 			p, err := audit.ReadForkProof(filepath.Join(proofs, o.Proof), convention)
 			if err != nil || p.Party != o.Party {
-				errs = append(errs, fmt.Errorf("%s: the proof of %s to anybody else: %+v, %w", what, o.Code, p, err))
+				errs = append(errs, fmt.Errorf("%s: the proof of %s to anybody else: %+v, %w", label, o.Code, p, err))
 				continue
 			}
-			tell("    proven to anybody by %s: %s signed heads of size %d and %d that are not of one log",
+			logf("    proven to anybody by %s: %s signed heads of size %d and %d that are not of one log",
 				o.Proof, p.Party, p.Older.Size, p.Newer.Size)
 		}
 		if o.Party != d.Party() && o.Other != d.Party() {
 			errs = append(errs, fmt.Errorf("%s: %s is observed of %s, which kept to the protocol: %s",
-				what, o.Code, o.Party, o.Text))
+				label, o.Code, o.Party, o.Text))
 		}
 	}
 	for _, code := range want {
 		if !slices.Contains(codes, code) {
-			errs = append(errs, fmt.Errorf("%s: %s is not observed, but %v", what, code, codes))
+			errs = append(errs, fmt.Errorf("%s: %s is not observed, but %v", label, code, codes))
 		}
 	}
 	if d.Name == Control.Name && len(codes) > 0 {
-		errs = append(errs, fmt.Errorf("%s: %v is observed, though nobody departs", what, codes))
+		errs = append(errs, fmt.Errorf("%s: %v is observed, though nobody departs", label, codes))
 	}
 	if len(codes) == 0 {
-		tell("%s: no rule and no proof is seen to be broken", what)
+		logf("%s: no rule and no proof is seen to be broken", label)
 	}
 	return errors.Join(errs...)
 }

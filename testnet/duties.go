@@ -75,11 +75,11 @@ func (b *DutyBook) applyEntry(e *Logged) error {
 	case *hotline.Document:
 		return b.applyDocument(c.Raw)
 	case *hotline.Sent:
-		b.recordStatement(e.Statement)
+		b.indexHeaderAndCase(e.Statement)
 		return b.applyLocalStatement(e.Statement)
 	case *hotline.Received:
 		if c.Code == "" {
-			b.recordStatement(e.Statement)
+			b.indexHeaderAndCase(e.Statement)
 			b.applyReceivedStatement(e.Statement)
 		}
 	case *hotline.Receipted:
@@ -107,30 +107,30 @@ func (b *DutyBook) applyDocument(raw []byte) error {
 
 // terms returns the terms in force.
 func (b *DutyBook) terms() *hotline.Terms {
-	in := b.conventions[0]
+	inForce := b.conventions[0]
 	for _, v := range b.conventions {
 		if v.ValidFrom <= b.End {
-			in = v
+			inForce = v
 		}
 	}
-	return &in.Terms
+	return &inForce.Terms
 }
 
-func (b *DutyBook) recordStatement(st *hotline.Statement) {
+func (b *DutyBook) indexHeaderAndCase(st *hotline.Statement) {
 	b.known[st.ID] = &st.Header
-	if in := st.InCase(); in != nil && b.cases[*in] == nil {
-		b.cases[*in] = &caseHistory{opened: b.End}
+	if caseID := st.InCase(); caseID != nil && b.cases[*caseID] == nil {
+		b.cases[*caseID] = &caseHistory{opened: b.End}
 	}
 }
 
-func (b *DutyBook) openDuty(class hotline.Duty, subject hotline.ID, peer hotline.Party, in *hotline.CaseID,
+func (b *DutyBook) openDuty(class hotline.Duty, subject hotline.ID, peer hotline.Party, caseID *hotline.CaseID,
 	term int64, rungs []uint64) {
-	b.openDutyUntil(class, subject, peer, in, b.End+hotline.Time(term), rungs)
+	b.openDutyUntil(class, subject, peer, caseID, b.End+hotline.Time(term), rungs)
 }
 
-func (b *DutyBook) openDutyUntil(class hotline.Duty, subject hotline.ID, peer hotline.Party, in *hotline.CaseID,
+func (b *DutyBook) openDutyUntil(class hotline.Duty, subject hotline.ID, peer hotline.Party, caseID *hotline.CaseID,
 	deadline hotline.Time, rungs []uint64) {
-	o := &Owed{Class: class, Subject: subject, Peer: peer, Case: in, Opened: b.End, Deadline: deadline, rungs: rungs}
+	o := &Owed{Class: class, Subject: subject, Peer: peer, Case: caseID, Opened: b.End, Deadline: deadline, rungs: rungs}
 	b.All, b.open = append(b.All, o), append(b.open, o)
 }
 
@@ -149,10 +149,11 @@ func (b *DutyBook) closeDuty(class hotline.Duty, subject hotline.ID, peer hotlin
 	b.closeDuties(func(o *Owed) bool { return o.Class == class && o.Subject == subject && o.Peer == peer })
 }
 
-// rungsFromDeadline returns the rungs at and after the deadline. Only those apply to a party that
-// waits for another, since it gets no earlier reminder.
-func rungsFromDeadline(rungs []uint64) []uint64 {
-	return slices.DeleteFunc(slices.Clone(rungs), func(permille uint64) bool { return permille < hotline.Deadline })
+// dropRungsBeforeDeadline returns the rungs at and after the deadline. Only those apply to a party
+// that waits for another, since it gets no earlier reminder.
+func dropRungsBeforeDeadline(rungsPermille []uint64) []uint64 {
+	return slices.DeleteFunc(slices.Clone(rungsPermille),
+		func(permille uint64) bool { return permille < hotline.Deadline })
 }
 
 func isAlert(k hotline.Kind) bool { return k == hotline.KindAlert || k == hotline.KindAutomaticAlert }
@@ -163,33 +164,33 @@ func isReport(k hotline.Kind) bool {
 
 // applyLocalStatement updates the duties for a statement of this party.
 func (b *DutyBook) applyLocalStatement(st *hotline.Statement) error {
-	h, in, terms := &st.Header, st.InCase(), b.terms()
+	h, caseID, terms := &st.Header, st.InCase(), b.terms()
 	for _, p := range h.To {
 		if h.Kind.Rules().Undeliver {
-			b.openDuty(hotline.DutyDeliver, st.ID, p, in, terms.NonDelivery.At(h.Precedence),
+			b.openDuty(hotline.DutyDeliver, st.ID, p, caseID, terms.NonDelivery.At(h.Precedence),
 				[]uint64{hotline.Deadline})
 		}
 	}
 	switch {
 	case h.Kind == hotline.KindDetection:
-		b.openDuty(hotline.DutyAssess, st.ID, "", in, terms.Assess, b.owing)
+		b.openDuty(hotline.DutyAssess, st.ID, "", caseID, terms.Assess, b.owing)
 	case h.Kind == hotline.KindAssessment:
-		b.applyAssessment(st, in)
+		b.applyAssessment(st, caseID)
 	case isAlert(h.Kind):
-		b.applyAlert(st, in)
+		b.applyAlert(st, caseID)
 	case h.Kind == hotline.KindRatification:
 		b.closeDuty(hotline.DutyRatify, *h.Re, "")
 	case h.Kind == hotline.KindAcknowledgement:
 		b.closeDuty(hotline.DutyAcknowledge, *h.Re, h.To[0])
 	case isReport(h.Kind):
 		for _, p := range h.To {
-			b.applyReport(st, in, b.self, p)
+			b.applyReport(st, caseID, b.self, p)
 		}
-		b.cases[*in].told = append(b.cases[*in].told, h)
+		b.cases[*caseID].told = append(b.cases[*caseID].told, h)
 	case h.Kind == hotline.KindReply || h.Kind == hotline.KindAssistanceResponse:
-		b.applyAnswer(st, in, h.To[0], b.known[*h.Re], 0, b.owing)
+		b.applyAnswer(st, caseID, h.To[0], b.known[*h.Re], 0, b.owing)
 	case h.Kind == hotline.KindRetract:
-		b.retracted[*in] = true
+		b.retracted[*caseID] = true
 	case h.Kind == hotline.KindLadder:
 		return b.applyLadder(st)
 	}
@@ -211,18 +212,18 @@ func (b *DutyBook) applyLadder(st *hotline.Statement) error {
 	return nil
 }
 
-func (b *DutyBook) applyAssessment(st *hotline.Statement, in *hotline.CaseID) {
-	h, k, terms := &st.Header, b.cases[*in], b.terms()
-	b.closeDuty(hotline.DutyAssess, in.ID, "")
+func (b *DutyBook) applyAssessment(st *hotline.Statement, caseID *hotline.CaseID) {
+	h, k, terms := &st.Header, b.cases[*caseID], b.terms()
+	b.closeDuty(hotline.DutyAssess, caseID.ID, "")
 	if h.Verdict == hotline.Notifiable {
 		k.naming = append(k.naming, &pendingAlerts{st.ID, slices.Clone(h.Notify)})
 		deadline := min(b.End+hotline.Time(terms.Alert.At(h.Precedence)), k.opened+hotline.Time(terms.AlertCap))
-		b.openDutyUntil(hotline.DutyAlert, st.ID, "", in, deadline, b.owing)
+		b.openDutyUntil(hotline.DutyAlert, st.ID, "", caseID, deadline, b.owing)
 	}
 }
 
-func (b *DutyBook) applyAlert(st *hotline.Statement, in *hotline.CaseID) {
-	h, k := &st.Header, b.cases[*in]
+func (b *DutyBook) applyAlert(st *hotline.Statement, caseID *hotline.CaseID) {
+	h, k := &st.Header, b.cases[*caseID]
 	for _, n := range k.naming {
 		n.untold = slices.DeleteFunc(n.untold, func(p hotline.Party) bool { return slices.Contains(h.To, p) })
 		if len(n.untold) == 0 {
@@ -230,28 +231,29 @@ func (b *DutyBook) applyAlert(st *hotline.Statement, in *hotline.CaseID) {
 		}
 	}
 	for _, p := range h.To {
-		b.openReportDuties(st, in, b.self, p)
+		b.openReportDuties(st, caseID, b.self, p)
 	}
 	k.told = append(k.told, h)
 	if h.Kind == hotline.KindAlert && h.Status == hotline.Actual && len(h.Authors) == 1 {
-		b.openDuty(hotline.DutyRatify, st.ID, "", in, b.terms().Ratify, b.owing)
+		b.openDuty(hotline.DutyRatify, st.ID, "", caseID, b.terms().Ratify, b.owing)
 	}
 }
 
 // dutyAsSeenByUs returns a duty's class, rungs and other party as seen from this party's side. The
 // waiting party's duty class is six higher than the owing party's.
 func (b *DutyBook) dutyAsSeenByUs(owed hotline.Duty,
-	teller, told hotline.Party) (hotline.Duty, []uint64, hotline.Party) {
-	if teller == b.self {
-		return owed, b.owing, told
+	reporter, recipient hotline.Party) (class hotline.Duty, rungsPermille []uint64, peer hotline.Party) {
+	if reporter == b.self {
+		return owed, b.owing, recipient
 	}
-	return owed + away, rungsFromDeadline(b.receiving), teller
+	return owed + awaitOffset, dropRungsBeforeDeadline(b.receiving), reporter
 }
 
 // headersSentFromTo returns the headers of one party's statements of a kind to another in a case.
-func (k *caseHistory) headersSentFromTo(teller, told hotline.Party, is func(hotline.Kind) bool) []*hotline.Header {
+func (k *caseHistory) headersSentFromTo(reporter, recipient hotline.Party,
+	is func(hotline.Kind) bool) []*hotline.Header {
 	return slices.DeleteFunc(slices.Clone(k.told), func(h *hotline.Header) bool {
-		return h.From != teller || !slices.Contains(h.To, told) || !is(h.Kind)
+		return h.From != reporter || !slices.Contains(h.To, recipient) || !is(h.Kind)
 	})
 }
 
@@ -261,52 +263,53 @@ func kindMatcher(kind hotline.Kind) func(hotline.Kind) bool {
 
 // openReportDuties starts the timers for the reports that follow an alert. Running timers are not
 // reset.
-func (b *DutyBook) openReportDuties(st *hotline.Statement, in *hotline.CaseID, teller, told hotline.Party) {
-	k, terms := b.cases[*in], b.terms()
-	if st.Header.Status == hotline.Test || len(k.headersSentFromTo(teller, told, kindMatcher(hotline.KindFinal))) > 0 {
+func (b *DutyBook) openReportDuties(st *hotline.Statement, caseID *hotline.CaseID, reporter, recipient hotline.Party) {
+	k, terms := b.cases[*caseID], b.terms()
+	if st.Header.Status == hotline.Test ||
+		len(k.headersSentFromTo(reporter, recipient, kindMatcher(hotline.KindFinal))) > 0 {
 		return
 	}
-	if len(k.headersSentFromTo(teller, told, kindMatcher(hotline.KindSupplement))) == 0 {
-		b.openReportDuty(hotline.DutySupplement, st, in, teller, told, terms.Supplement)
+	if len(k.headersSentFromTo(reporter, recipient, kindMatcher(hotline.KindSupplement))) == 0 {
+		b.openReportDuty(hotline.DutySupplement, st, caseID, reporter, recipient, terms.Supplement)
 	}
-	b.openReportDuty(hotline.DutyProgress, st, in, teller, told, terms.Progress.At(st.Header.Precedence))
-	b.openReportDuty(hotline.DutyFinal, st, in, teller, told, terms.Final)
+	b.openReportDuty(hotline.DutyProgress, st, caseID, reporter, recipient, terms.Progress.At(st.Header.Precedence))
+	b.openReportDuty(hotline.DutyFinal, st, caseID, reporter, recipient, terms.Final)
 }
 
-func (b *DutyBook) openReportDuty(owed hotline.Duty, st *hotline.Statement, in *hotline.CaseID,
-	teller, told hotline.Party, term int64) {
-	class, rungs, peer := b.dutyAsSeenByUs(owed, teller, told)
-	runs := func(o *Owed) bool { return o.Class == class && o.Peer == peer && o.Case != nil && *o.Case == *in }
+func (b *DutyBook) openReportDuty(owed hotline.Duty, st *hotline.Statement, caseID *hotline.CaseID,
+	reporter, recipient hotline.Party, term int64) {
+	class, rungs, peer := b.dutyAsSeenByUs(owed, reporter, recipient)
+	runs := func(o *Owed) bool { return o.Class == class && o.Peer == peer && o.Case != nil && *o.Case == *caseID }
 	if term > 0 && !slices.ContainsFunc(b.open, runs) {
-		b.openDuty(class, st.ID, peer, in, term, rungs)
+		b.openDuty(class, st.ID, peer, caseID, term, rungs)
 	}
 }
 
-func (b *DutyBook) closeReportDuty(owed hotline.Duty, in *hotline.CaseID, teller, told hotline.Party) {
-	class, _, peer := b.dutyAsSeenByUs(owed, teller, told)
-	b.closeDuties(func(o *Owed) bool { return o.Class == class && o.Peer == peer && o.Case != nil && *o.Case == *in })
+func (b *DutyBook) closeReportDuty(owed hotline.Duty, caseID *hotline.CaseID, reporter, recipient hotline.Party) {
+	class, _, peer := b.dutyAsSeenByUs(owed, reporter, recipient)
+	b.closeDuties(func(o *Owed) bool { return o.Class == class && o.Peer == peer && o.Case != nil && *o.Case == *caseID })
 }
 
 // applyReport updates the duties for a supplement, a progress report or a final report.
-func (b *DutyBook) applyReport(st *hotline.Statement, in *hotline.CaseID, teller, told hotline.Party) {
-	k := b.cases[*in]
+func (b *DutyBook) applyReport(st *hotline.Statement, caseID *hotline.CaseID, reporter, recipient hotline.Party) {
+	k := b.cases[*caseID]
 	switch st.Header.Kind {
 	case hotline.KindFinal:
 		for owed := hotline.DutySupplement; owed <= hotline.DutyFinal; owed++ {
-			b.closeReportDuty(owed, in, teller, told)
+			b.closeReportDuty(owed, caseID, reporter, recipient)
 		}
 		return
 	case hotline.KindSupplement:
-		b.closeReportDuty(hotline.DutySupplement, in, teller, told)
+		b.closeReportDuty(hotline.DutySupplement, caseID, reporter, recipient)
 	}
-	alerts := k.headersSentFromTo(teller, told, isAlert)
+	alerts := k.headersSentFromTo(reporter, recipient, isAlert)
 	if len(alerts) == 0 || st.Header.Status == hotline.Test ||
-		len(k.headersSentFromTo(teller, told, kindMatcher(hotline.KindFinal))) > 0 {
+		len(k.headersSentFromTo(reporter, recipient, kindMatcher(hotline.KindFinal))) > 0 {
 		return
 	}
 	urgent := slices.MinFunc(alerts, func(a, b *hotline.Header) int { return int(a.Precedence) - int(b.Precedence) })
-	b.closeReportDuty(hotline.DutyProgress, in, teller, told)
-	b.openReportDuty(hotline.DutyProgress, st, in, teller, told, b.terms().Progress.At(urgent.Precedence))
+	b.closeReportDuty(hotline.DutyProgress, caseID, reporter, recipient)
+	b.openReportDuty(hotline.DutyProgress, st, caseID, reporter, recipient, b.terms().Progress.At(urgent.Precedence))
 }
 
 // dutyOpenedByRequest returns the duty that a request opens for the asked party, and its time
@@ -325,12 +328,12 @@ func (b *DutyBook) dutyOpenedByRequest(h *hotline.Header) (hotline.Duty, int64) 
 	return 0, 0
 }
 
-// applyAnswer updates the duties for an answer to a request. away is 0 in the answering party's
-// log; in the asking party's log it is the offset that turns a duty's class into the class of
-// waiting for it.
-func (b *DutyBook) applyAnswer(st *hotline.Statement, in *hotline.CaseID, peer hotline.Party,
-	request *hotline.Header, away hotline.Duty, rungs []uint64) {
-	h, k := &st.Header, b.cases[*in]
+// applyAnswer updates the duties for an answer to a request. classOffset is 0 in the answering
+// party's log; in the asking party's log it is the offset that turns a duty's class into the class
+// of waiting for it.
+func (b *DutyBook) applyAnswer(answer *hotline.Statement, caseID *hotline.CaseID, peer hotline.Party,
+	request *hotline.Header, classOffset hotline.Duty, rungsPermille []uint64) {
+	h, k := &answer.Header, b.cases[*caseID]
 	owed, term := b.dutyOpenedByRequest(request)
 	concluded := slices.ContainsFunc(k.answers, func(x *hotline.Header) bool {
 		return x.From == h.From && *x.Re == *h.Re && slices.Equal(x.To, h.To) && x.Disposition.Concludes()
@@ -342,43 +345,43 @@ func (b *DutyBook) applyAnswer(st *hotline.Statement, in *hotline.CaseID, peer h
 	b.closeDuties(func(o *Owed) bool {
 		// The duty was opened either by the request itself or by an interim answer to the request.
 		by := b.known[o.Subject]
-		return o.Class == owed+away && o.Peer == peer &&
+		return o.Class == owed+classOffset && o.Peer == peer &&
 			(o.Subject == *h.Re || by != nil && by.Re != nil && *by.Re == *h.Re)
 	})
 	if !h.Disposition.Concludes() && !concluded && term > 0 {
-		b.openDuty(owed+away, st.ID, peer, in, term, rungs)
+		b.openDuty(owed+classOffset, answer.ID, peer, caseID, term, rungsPermille)
 	}
 }
 
-// away is the offset from the class of an owed duty to the class of the other party's duty to wait
-// for it.
-const away = hotline.DutyAwaitSupplement - hotline.DutySupplement
+// awaitOffset is the offset from the class of an owed duty to the class of the other party's duty
+// to wait for it.
+const awaitOffset = hotline.DutyAwaitSupplement - hotline.DutySupplement
 
 // applyReceivedStatement updates the duties for an accepted statement of another party.
 func (b *DutyBook) applyReceivedStatement(st *hotline.Statement) {
-	h, in := &st.Header, st.InCase()
+	h, caseID := &st.Header, st.InCase()
 	if h.Kind.Rules().OpensAck {
-		b.openDuty(hotline.DutyAcknowledge, st.ID, h.From, in, b.terms().Acknowledge.At(h.Precedence), b.receiving)
+		b.openDuty(hotline.DutyAcknowledge, st.ID, h.From, caseID, b.terms().Acknowledge.At(h.Precedence), b.receiving)
 	}
 	switch {
 	case isAlert(h.Kind):
-		b.openReportDuties(st, in, h.From, b.self)
-		b.cases[*in].told = append(b.cases[*in].told, h)
+		b.openReportDuties(st, caseID, h.From, b.self)
+		b.cases[*caseID].told = append(b.cases[*caseID].told, h)
 	case isReport(h.Kind):
-		b.applyReport(st, in, h.From, b.self)
-		b.cases[*in].told = append(b.cases[*in].told, h)
+		b.applyReport(st, caseID, h.From, b.self)
+		b.cases[*caseID].told = append(b.cases[*caseID].told, h)
 	case h.Kind == hotline.KindReply || h.Kind == hotline.KindAssistanceResponse:
-		b.applyAnswer(st, in, h.From, b.known[*h.Re], away, rungsFromDeadline(b.receiving))
+		b.applyAnswer(st, caseID, h.From, b.known[*h.Re], awaitOffset, dropRungsBeforeDeadline(b.receiving))
 	case h.Kind == hotline.KindAcknowledgement:
 		b.acknowledged[addresseeCopy{*h.Re, h.From}] = true
 		b.closeDuty(hotline.DutyAwait, *h.Re, h.From)
 	case h.Kind == hotline.KindReject:
 		b.closeDuty(hotline.DutyDeliver, *h.Re, h.From)
 	case h.Kind == hotline.KindRetract:
-		b.retracted[*in] = true
+		b.retracted[*caseID] = true
 	default:
 		if owed, term := b.dutyOpenedByRequest(h); owed > 0 && term > 0 {
-			b.openDuty(owed, st.ID, h.From, in, term, b.owing)
+			b.openDuty(owed, st.ID, h.From, caseID, term, b.owing)
 		}
 	}
 }
@@ -389,16 +392,17 @@ func (b *DutyBook) applyReceipt(h *hotline.Header, id hotline.ID, from hotline.P
 	if h == nil {
 		return
 	}
-	in := h.Case
-	if in == nil && h.Kind.Rules().Opens {
-		in = &hotline.CaseID{Party: b.self, ID: id}
+	caseID := h.Case
+	if caseID == nil && h.Kind.Rules().Opens {
+		caseID = &hotline.CaseID{Party: b.self, ID: id}
 	}
 	if h.Kind.Rules().OpensAck && !b.acknowledged[addresseeCopy{id, from}] {
-		b.openDuty(hotline.DutyAwait, id, from, in, b.terms().Acknowledge.At(h.Precedence), rungsFromDeadline(b.receiving))
+		b.openDuty(hotline.DutyAwait, id, from, caseID, b.terms().Acknowledge.At(h.Precedence),
+			dropRungsBeforeDeadline(b.receiving))
 	}
-	answered := in != nil &&
-		slices.ContainsFunc(b.cases[*in].answers, func(x *hotline.Header) bool { return x.From == from && *x.Re == id })
+	answered := caseID != nil &&
+		slices.ContainsFunc(b.cases[*caseID].answers, func(x *hotline.Header) bool { return x.From == from && *x.Re == id })
 	if owed, term := b.dutyOpenedByRequest(h); owed > 0 && term > 0 && !answered {
-		b.openDuty(owed+away, id, from, in, term, rungsFromDeadline(b.receiving))
+		b.openDuty(owed+awaitOffset, id, from, caseID, term, dropRungsBeforeDeadline(b.receiving))
 	}
 }

@@ -248,11 +248,12 @@ func dataFileKind(path string) string {
 // observeDamagedNode starts a corrupted node and classifies its behaviour: it either exits with a
 // reason, or runs and serves only correct data. In the second case only its log output tells a
 // repaired flip from one in bytes that were never read.
-func (f *bitFlipTrial) observeDamagedNode(ctx context.Context, n *Node, logged int64) (string, error) {
+func (f *bitFlipTrial) observeDamagedNode(ctx context.Context, n *Node,
+	outputOffset int64) (outcome string, err error) {
 	if err := n.Start(ctx); err != nil {
-		said, err := n.readOutputFrom(logged)
-		if err == nil && (strings.TrimSpace(said) == "" || strings.Contains(said, "goroutine ")) {
-			err = fmt.Errorf("it ends by a panic, or does not say why:\n%s", said)
+		output, err := n.readOutputFrom(outputOffset)
+		if err == nil && (strings.TrimSpace(output) == "" || strings.Contains(output, "goroutine ")) {
+			err = fmt.Errorf("it ends by a panic, or does not say why:\n%s", output)
 		}
 		return "ends and says why", err
 	}
@@ -261,7 +262,7 @@ func (f *bitFlipTrial) observeDamagedNode(ctx context.Context, n *Node, logged i
 		// Send a text, so that the log grows while the damaged node runs.
 		return "", err
 	}
-	err := pollUntil(ctx, n.Name+" has caught up or ended", func() error {
+	err = pollUntil(ctx, n.Name+" has caught up or ended", func() error {
 		select {
 		case <-ends:
 			return nil
@@ -279,19 +280,19 @@ func (f *bitFlipTrial) observeDamagedNode(ctx context.Context, n *Node, logged i
 		case <-time.After(waitLimit):
 		}
 	}
-	said, readErr := n.readOutputFrom(logged)
+	output, readErr := n.readOutputFrom(outputOffset)
 	select {
 	case <-ends:
-		if !strings.Contains(said, "must stop") || strings.Contains(said, "goroutine ") {
+		if !strings.Contains(output, "must stop") || strings.Contains(output, "goroutine ") {
 			return "", errors.Join(fmt.Errorf("it ended without a reason: %s", n.Tail()), readErr)
 		}
 		return "stops and says why", readErr
 	default:
 	}
 	if err = errors.Join(err, readErr); err != nil {
-		return "", fmt.Errorf("%w; it says:\n%s", err, said)
+		return "", fmt.Errorf("%w; it says:\n%s", err, output)
 	}
-	for _, line := range strings.Split(said, "\n") {
+	for _, line := range strings.Split(output, "\n") {
 		if strings.Contains(line, "damage") || strings.Contains(line, "corrupt") ||
 			strings.Contains(line, "made again") || strings.Contains(line, "cut back") {
 			return "runs on and says what it repaired", nil

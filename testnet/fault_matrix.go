@@ -55,19 +55,19 @@ var faultKinds = []faultKind{
 		func(context.Context, *faultTrial, *Node) error { return nil }},
 	{"freeze", func(_ context.Context, _ *faultTrial, n *Node) error { return n.Freeze() },
 		func(_ context.Context, _ *faultTrial, n *Node) error { return n.Thaw() }},
-	{"mute", func(_ context.Context, x *faultTrial, n *Node) error { x.isolateNode(n, true); return nil },
+	{"mute", func(_ context.Context, x *faultTrial, n *Node) error { x.dropPacketsOneWay(n, true); return nil },
 		func(_ context.Context, x *faultTrial, _ *Node) error { x.w.Mend(); return nil }},
-	{"deafen", func(_ context.Context, x *faultTrial, n *Node) error { x.isolateNode(n, false); return nil },
+	{"deafen", func(_ context.Context, x *faultTrial, n *Node) error { x.dropPacketsOneWay(n, false); return nil },
 		func(_ context.Context, x *faultTrial, _ *Node) error { x.w.Mend(); return nil }},
 }
 
-// isolateNode cuts a node off in one direction: it drops either the node's outgoing packets or its
-// incoming ones.
-func (x *faultTrial) isolateNode(n *Node, outgoing bool) {
+// dropPacketsOneWay cuts a node off in one direction: it drops either the node's outgoing packets
+// or its incoming ones.
+func (x *faultTrial) dropPacketsOneWay(n *Node, outgoingNotIncoming bool) {
 	for _, other := range x.w.nodes() {
 		switch {
 		case other == n:
-		case outgoing:
+		case outgoingNotIncoming:
 			x.w.Cut(n, other)
 		default:
 			x.w.Cut(other, n)
@@ -233,7 +233,7 @@ func (m *matrixCase) acknowledge(ctx context.Context) error {
 		return err
 	}
 	l := m.xb.Officer("L1")
-	ack, err := l.Sign(acknowledgementLetter(m.alert))
+	ack, err := l.Sign(unsignedAcknowledgement(m.alert))
 	if err != nil {
 		return err
 	}

@@ -16,9 +16,9 @@ import (
 // repository.
 const releasedCommit = "fc86785"
 
-// checkReleasedSources returns an error unless the repository's history holds the sources of the
-// released version.
-func checkReleasedSources() error { return checkCommitExists(releasedCommit) }
+// checkReleaseCommitExists returns an error unless the repository's history holds the sources of
+// the released version.
+func checkReleaseCommitExists() error { return checkCommitExists(releasedCommit) }
 
 func checkCommitExists(commit string) error {
 	ctx := context.Background()

@@ -45,7 +45,7 @@ var Faults = []Fault{
 	{Name: "failover", Promise: "a group whose leader dies commits again; how soon is measured",
 		Rounds: 30, direct: true, tune: useDefaultTiming, run: testFailover},
 	{Name: "upgrade", Promise: "a group changes from the released version to this one and back, node by node under traffic, and loses no alert",
-		Rounds: 1, Needs: checkReleasedSources, direct: true, run: testRollingUpgrade},
+		Rounds: 1, Needs: checkReleaseCommitExists, direct: true, run: testRollingUpgrade},
 }
 
 // FaultRun holds the settings of one trial.
@@ -230,21 +230,21 @@ func (n *Node) fetchStatus(ctx context.Context) (*desk.StatusView, error) {
 
 // pollUntil polls ask until it returns nil, for at most waitLimit. Polling is needed because some
 // changes, such as a line coming up, produce no event.
-func pollUntil(ctx context.Context, what string, ask func() error) error {
-	return pollEvery(ctx, 50*time.Millisecond, what, ask)
+func pollUntil(ctx context.Context, description string, check func() error) error {
+	return pollEvery(ctx, 50*time.Millisecond, description, check)
 }
 
 // pollEvery is like pollUntil with a given interval.
-func pollEvery(ctx context.Context, pause time.Duration, what string, ask func() error) error {
+func pollEvery(ctx context.Context, pause time.Duration, description string, check func() error) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, waitLimit, errors.New("the time is over"))
 	defer cancel()
 	for {
-		err := ask()
+		err := check()
 		if err == nil {
 			return nil
 		}
 		if !sleep.For(ctx, pause) {
-			return fmt.Errorf("waiting until %s: %w: %w", what, err, context.Cause(ctx))
+			return fmt.Errorf("waiting until %s: %w: %w", description, err, context.Cause(ctx))
 		}
 	}
 }
@@ -407,7 +407,7 @@ func (x *faultTrial) checkAlertCounts(l Logs) error {
 }
 
 // printSummary prints the counts and times that the trial measured.
-func (x *faultTrial) printSummary(l Logs, again int) {
+func (x *faultTrial) printSummary(l Logs, refetchedReceipts int) {
 	due := 0
 	for _, log := range l {
 		for _, e := range log {
@@ -417,7 +417,7 @@ func (x *faultTrial) printSummary(l Logs, again int) {
 		}
 	}
 	x.Tell("%d rounds: %d alerts, each stored and receipted once; %d receipts asked for again, the same to the byte; %d clocks fired once and not early; logs of %d and %d entries agree on all nodes and with the auditor",
-		x.Rounds, len(x.alerts), again, due, len(l[x.xa.Code]), len(l[x.xb.Code]))
+		x.Rounds, len(x.alerts), refetchedReceipts, due, len(l[x.xa.Code]), len(l[x.xb.Code]))
 	x.Tell("well again after a fault: %s; %s", formatPercentiles(x.took), formatCountOverLimit(x.took, healthyWithin))
 }
 

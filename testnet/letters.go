@@ -34,7 +34,7 @@ func alertLetter(detection, assessment *hotline.Statement, releaser *Officer, fa
 		With: releaser, Body: &hotline.Alert{Facts: facts, Language: "en", Text: text}}
 }
 
-func acknowledgementLetter(st *hotline.Statement) Letter {
-	return Letter{Kind: hotline.KindAcknowledgement, Precedence: st.Header.Precedence,
-		To: []hotline.Party{st.Header.From}, Case: st.InCase(), Re: &st.ID, Body: &hotline.Note{}}
+func unsignedAcknowledgement(received *hotline.Statement) Letter {
+	return Letter{Kind: hotline.KindAcknowledgement, Precedence: received.Header.Precedence,
+		To: []hotline.Party{received.Header.From}, Case: received.InCase(), Re: &received.ID, Body: &hotline.Note{}}
 }

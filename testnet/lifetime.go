@@ -44,8 +44,8 @@ var lifetimeJobs = []lifetimeJob{
 	{"flood", "1,400 FLASH alerts hide no true FLASH of a third party", (*lifetimeScenario).playFlood},
 }
 
-// Jobs returns a line for each job, with its name.
-func (*Lifetime) Jobs() string {
+// JobsHelpText returns a line for each job, with its name.
+func (*Lifetime) JobsHelpText() string {
 	var b strings.Builder
 	for _, j := range lifetimeJobs {
 		fmt.Fprintf(&b, "  %-9s %s\n", j.name, j.what)
@@ -158,11 +158,11 @@ func (l *lifetimeScenario) close() error {
 	return errors.Join(errs...)
 }
 
-func (l *lifetimeScenario) playRunbookJob(name, what string, play func(*lifetimeScenario)) {
+func (l *lifetimeScenario) playRunbookJob(name, description string, play func(*lifetimeScenario)) {
 	if l.failed() {
 		return
 	}
-	l.printHeading(name, what)
+	l.printHeading(name, description)
 	play(l)
 	l.awaitAllReady()
 	l.exchangeFlashWarnings()
@@ -184,9 +184,9 @@ func (l *lifetimeScenario) writeFile(name, text string) {
 	l.failOnError(os.WriteFile(l.path(name), []byte(text), 0o600))
 }
 
-func (l *lifetimeScenario) printHeading(name, what string) {
+func (l *lifetimeScenario) printHeading(name, description string) {
 	if !l.failed() {
-		fmt.Fprintf(io.MultiWriter(l.out, l.transcript), "%s: %s\n", name, what)
+		fmt.Fprintf(io.MultiWriter(l.out, l.transcript), "%s: %s\n", name, description)
 	}
 }
 
@@ -200,9 +200,9 @@ func (l *lifetimeScenario) printStep(format string, args ...any) {
 
 // awaitCondition polls ask until it returns nil, and fails the run if that takes longer than
 // waitLimit.
-func (l *lifetimeScenario) awaitCondition(what string, ask func() error) {
+func (l *lifetimeScenario) awaitCondition(description string, check func() error) {
 	if !l.failed() {
-		l.failOnError(pollEvery(l.ctx, 200*time.Millisecond, what, ask))
+		l.failOnError(pollEvery(l.ctx, 200*time.Millisecond, description, check))
 	}
 }
 
@@ -240,8 +240,8 @@ func (l *lifetimeScenario) installParties() {
 	l.printStep("hotline setup has made XA, XB and XC")
 	l.xa = []string{"XA-1", "XA-2", "XA-3"}
 	for _, party := range []string{"XA", "XB", "XC"} {
-		l.moveHomeToDesk(party + "-O1")
-		l.moveHomeToDesk(party + "-R1")
+		l.installOfficerFolder(party + "-O1")
+		l.installOfficerFolder(party + "-R1")
 	}
 	for _, node := range l.nodes() {
 		l.moveNodeFolderToMachine(node)
@@ -293,7 +293,7 @@ func (l *lifetimeScenario) auditAllLogs() {
 		return
 	}
 	l.failOnError(forEachConcurrently(l.ctx, len(logs), len(logs), func(_ context.Context, i int) error {
-		c := &programCall{life: l, where: "auditor", program: node,
+		c := &programCall{life: l, machine: "auditor", program: node,
 			args: []string{filepath.Join(verifier, "verify.mjs"), "export", logs[i]}}
 		_, err := c.run()
 		return err

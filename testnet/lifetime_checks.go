@@ -98,9 +98,9 @@ func (l *lifetimeScenario) sendFlashWarning(from, to string) warning {
 }
 
 // awaitStatementAtDesk waits until a desk shows a statement with the given words.
-func (l *lifetimeScenario) awaitStatementAtDesk(officer, id string, words ...string) {
+func (l *lifetimeScenario) awaitStatementAtDesk(officer, id string, wantText ...string) {
 	l.awaitCondition(officer+" sees a statement", func() error {
-		return l.command(officer, "hotline show", id).runAndCheck(true, words...)
+		return l.command(officer, "hotline show", id).runAndCheck(true, wantText...)
 	})
 }
 
@@ -142,13 +142,13 @@ func (l *lifetimeScenario) readinessReport(node string) (ready.Report, error) {
 }
 
 // awaitFinding waits until a node has a finding whose text has all the words.
-func (l *lifetimeScenario) awaitFinding(node string, code ready.Code, words ...string) {
+func (l *lifetimeScenario) awaitFinding(node string, code ready.Code, wantText ...string) {
 	var found ready.Finding
-	l.awaitCondition(fmt.Sprintf("%s finds %s %q", node, code, words), func() error {
+	l.awaitCondition(fmt.Sprintf("%s finds %s %q", node, code, wantText), func() error {
 		r, err := l.readinessReport(node)
 		for _, found = range r.Findings {
 			if found.Code == code &&
-				!slices.ContainsFunc(words, func(w string) bool { return !strings.Contains(found.Text, w) }) {
+				!slices.ContainsFunc(wantText, func(w string) bool { return !strings.Contains(found.Text, w) }) {
 				return nil
 			}
 		}

@@ -37,7 +37,7 @@ func officerHome(name string) string    { return filepath.Join("desks", name) }
 // programCall is one call of a program.
 type programCall struct {
 	life    *lifetimeScenario
-	where   string
+	machine string
 	line    string // the command line as the run prints it
 	program string
 	args    []string
@@ -47,34 +47,34 @@ type programCall struct {
 
 // command builds the command for a line, adding the flags that select its location and answer its
 // prompts.
-func (l *lifetimeScenario) command(where, line string, more ...string) *programCall {
+func (l *lifetimeScenario) command(machine, line string, extraArgs ...string) *programCall {
 	words := strings.Fields(line)
-	c := &programCall{life: l, where: where, line: line, program: l.path("bin", words[0]),
-		args: append(words[1:], more...)}
+	c := &programCall{life: l, machine: machine, line: line, program: l.path("bin", words[0]),
+		args: append(words[1:], extraArgs...)}
 	switch {
-	case where == safe:
+	case machine == safe:
 		c.args = append(c.args, "--yes", "--passphrase", "file:"+l.path("passphrase"), "--kdf", "testnet")
-	case officerName.MatchString(where) && !slices.Contains(words, "--home"):
-		c.args = append(c.args, "--home", officerHome(where))
-	case nodeName.MatchString(where) && words[0] == "hotlined" && !slices.Contains(words, "--config"):
-		c.args = append(c.args, "--config", nodeConfigPath(where))
+	case officerName.MatchString(machine) && !slices.Contains(words, "--home"):
+		c.args = append(c.args, "--home", officerHome(machine))
+	case nodeName.MatchString(machine) && words[0] == "hotlined" && !slices.Contains(words, "--config"):
+		c.args = append(c.args, "--config", nodeConfigPath(machine))
 	}
 	return c
 }
 
 // runbookCommand builds the command for a line of ops/RUNBOOK.md; a test keeps the two in sync.
-// examples holds pairs: a word of the line, and its replacement in this run.
-func (l *lifetimeScenario) runbookCommand(where, line string, examples ...string) *programCall {
+// oldNewPairs holds pairs: a word of the line, and its replacement in this run.
+func (l *lifetimeScenario) runbookCommand(machine, line string, oldNewPairs ...string) *programCall {
 	words := strings.Fields(strings.TrimPrefix(line, "sudo "))
-	for i := 0; i < len(examples); i += 2 {
-		at := slices.Index(words, examples[i])
+	for i := 0; i < len(oldNewPairs); i += 2 {
+		at := slices.Index(words, oldNewPairs[i])
 		if at < 0 {
-			l.fail(fmt.Errorf("%s: there is no word %s", line, examples[i]))
+			l.fail(fmt.Errorf("%s: there is no word %s", line, oldNewPairs[i]))
 			break
 		}
-		words[at] = examples[i+1]
+		words[at] = oldNewPairs[i+1]
 	}
-	return l.command(where, strings.Join(words, " "))
+	return l.command(machine, strings.Join(words, " "))
 }
 
 // withArgs appends arguments to the command.
@@ -98,7 +98,7 @@ func (c *programCall) run() (commandOutput, error) {
 		lifelineVariable+"="+l.daemons.listener.Addr().String())
 	err := cmd.Run()
 	out := commandOutput{stdout.String(), stderr.String()}
-	typed := fmt.Sprintf("%s$ %s %s", c.where, filepath.Base(c.program), strings.Join(c.args, " "))
+	typed := fmt.Sprintf("%s$ %s %s", c.machine, filepath.Base(c.program), strings.Join(c.args, " "))
 	if cmd.ProcessState != nil {
 		fmt.Fprintf(l.transcript, "%s %s\n%s", time.Now().UTC().Format("15:04:05.000"), typed, out)
 	}
@@ -108,46 +108,46 @@ func (c *programCall) run() (commandOutput, error) {
 	return out, err
 }
 
-// runAndCheck runs the command. It returns an error unless the command succeeds (if ok is set) or
-// fails (if not), and prints all the words.
-func (c *programCall) runAndCheck(ok bool, words ...string) error {
+// runAndCheck runs the command. It returns an error unless the command succeeds (if wantSuccess is
+// set) or fails (if not), and prints every string in wantOutput.
+func (c *programCall) runAndCheck(wantSuccess bool, wantOutput ...string) error {
 	out, err := c.run()
 	switch {
-	case err != nil && (ok || !errors.As(err, new(*exec.ExitError))):
+	case err != nil && (wantSuccess || !errors.As(err, new(*exec.ExitError))):
 		return err
-	case err == nil && !ok:
-		return fmt.Errorf("%s$ %s: must fail, but says:\n%.4000s", c.where, c.line, out)
+	case err == nil && !wantSuccess:
+		return fmt.Errorf("%s$ %s: must fail, but says:\n%.4000s", c.machine, c.line, out)
 	}
 	text := strings.Join(strings.Fields(out.String()), " ")
-	for _, w := range words {
+	for _, w := range wantOutput {
 		if !strings.Contains(text, w) {
-			return fmt.Errorf("%s$ %s: does not say %q:\n%.4000s", c.where, c.line, w, out)
+			return fmt.Errorf("%s$ %s: does not say %q:\n%.4000s", c.machine, c.line, w, out)
 		}
 	}
 	return nil
 }
 
-// expectSuccess runs a step that must exit with 0 and print the words.
-func (c *programCall) expectSuccess(words ...string) {
-	c.runWithoutPrinting(words...)
-	c.life.printStep("%s$ %s", c.where, c.line)
+// expectSuccess runs a step that must exit with 0 and print every string in wantOutput.
+func (c *programCall) expectSuccess(wantOutput ...string) {
+	c.runWithoutPrinting(wantOutput...)
+	c.life.printStep("%s$ %s", c.machine, c.line)
 }
 
 // retryUntilSuccess retries a step until it succeeds, as the runbook says to.
-func (c *programCall) retryUntilSuccess(words ...string) {
-	c.life.awaitCondition("a command succeeds", func() error { return c.runAndCheck(true, words...) })
-	c.life.printStep("%s$ %s", c.where, c.line)
+func (c *programCall) retryUntilSuccess(wantOutput ...string) {
+	c.life.awaitCondition("a command succeeds", func() error { return c.runAndCheck(true, wantOutput...) })
+	c.life.printStep("%s$ %s", c.machine, c.line)
 }
 
-// expectFailure runs a step that must fail and print the given reason.
-func (c *programCall) expectFailure(why string) {
-	c.life.failOnError(c.runAndCheck(false, why))
-	c.life.printStep("%s$ %s: stops with %q", c.where, c.line, why)
+// expectFailure runs a step that must fail and print wantOutput.
+func (c *programCall) expectFailure(wantOutput string) {
+	c.life.failOnError(c.runAndCheck(false, wantOutput))
+	c.life.printStep("%s$ %s: stops with %q", c.machine, c.line, wantOutput)
 }
 
 // runWithoutPrinting runs a supporting command, which is not printed as a step.
-func (c *programCall) runWithoutPrinting(words ...string) {
-	c.life.failOnError(c.runAndCheck(true, words...))
+func (c *programCall) runWithoutPrinting(wantOutput ...string) {
+	c.life.failOnError(c.runAndCheck(true, wantOutput...))
 }
 
 // runForJSON returns the JSON that a command prints, whatever its exit code.
@@ -163,8 +163,8 @@ func runForJSON[T any](c *programCall) (v T, err error) {
 func (l *lifetimeScenario) nodes() []string { return append(slices.Clone(l.xa), "XB-1", "XC-1") }
 
 // otherNodes returns XA's nodes except the named one, oldest first.
-func (l *lifetimeScenario) otherNodes(but string) []string {
-	return slices.DeleteFunc(slices.Clone(l.xa), func(n string) bool { return n == but })
+func (l *lifetimeScenario) otherNodes(except string) []string {
+	return slices.DeleteFunc(slices.Clone(l.xa), func(n string) bool { return n == except })
 }
 
 // moveNodeFolderToMachine moves a node's folder from its party's folder to its machine.
@@ -172,10 +172,11 @@ func (l *lifetimeScenario) moveNodeFolderToMachine(node string) {
 	l.failOnError(os.Rename(l.path(partyOfName(node), node), l.path(nodeFolder(node))))
 }
 
-// moveHomeToDesk moves an officer's folder from the party's folder to the desk, and keeps no copy.
-func (l *lifetimeScenario) moveHomeToDesk(name string) {
-	l.failOnError(os.RemoveAll(l.path(officerHome(name))))
-	l.failOnError(os.Rename(l.path(partyOfName(name), name), l.path(officerHome(name))))
+// installOfficerFolder moves an officer's folder from the party's folder to the desk, and keeps no
+// copy.
+func (l *lifetimeScenario) installOfficerFolder(officer string) {
+	l.failOnError(os.RemoveAll(l.path(officerHome(officer))))
+	l.failOnError(os.Rename(l.path(partyOfName(officer), officer), l.path(officerHome(officer))))
 }
 
 func (l *lifetimeScenario) startNode(node string) {
@@ -200,7 +201,7 @@ func (l *lifetimeScenario) failOnDaemonExit(node string) {
 
 // advanceDirectoryNumber records that a job has signed XA's next directory, and returns the path of
 // its file.
-func (l *lifetimeScenario) advanceDirectoryNumber() string {
+func (l *lifetimeScenario) advanceDirectoryNumber() (directoryFile string) {
 	l.directory++
 	return l.newestDirectory()
 }
@@ -211,8 +212,8 @@ func (l *lifetimeScenario) newestDirectory() string {
 
 // importDirectory runs the runbook's "Change the directory" with XA's next directory. It needs no
 // officer.
-func (l *lifetimeScenario) importDirectory(words ...string) {
+func (l *lifetimeScenario) importDirectory(wantOutput ...string) {
 	l.runbookCommand(l.xa[0], "sudo hotlined import directory-XA-2.cbor", "directory-XA-2.cbor",
 		l.advanceDirectoryNumber()).
-		expectSuccess(append(words, "published")...)
+		expectSuccess(append(wantOutput, "published")...)
 }

@@ -81,9 +81,9 @@ func init() {
 // daemonMonitor holds a control connection from each daemon. Daemons are started detached, so this
 // is how a run notices that one has exited, and how a daemon exits when the run is killed.
 type daemonMonitor struct {
-	listener net.Listener
-	unasked  func(node string) // called when a daemon exits unexpectedly
-	wg       sync.WaitGroup
+	listener         net.Listener
+	onUnexpectedExit func(node string)
+	wg               sync.WaitGroup
 
 	mu      sync.Mutex
 	running map[string]*daemonConn
@@ -97,12 +97,12 @@ type daemonConn struct {
 	mayEnd bool // whether the daemon's exit is expected; guarded by daemonMonitor.mu
 }
 
-func newDaemonMonitor(unasked func(node string)) (*daemonMonitor, error) {
+func newDaemonMonitor(onUnexpectedExit func(node string)) (*daemonMonitor, error) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return nil, err
 	}
-	s := &daemonMonitor{listener: listener, unasked: unasked, running: map[string]*daemonConn{}}
+	s := &daemonMonitor{listener: listener, onUnexpectedExit: onUnexpectedExit, running: map[string]*daemonConn{}}
 	s.wg.Go(func() {
 		for {
 			c, err := listener.Accept()
@@ -139,7 +139,7 @@ func (s *daemonMonitor) serve(c net.Conn) {
 	s.mu.Unlock()
 	close(d.ended)
 	if !expected {
-		s.unasked(node)
+		s.onUnexpectedExit(node)
 	}
 }
 

@@ -24,7 +24,7 @@ const (
 // playFlood plays the runbook's section "A party floods us". XC floods XA, and XB sends a genuine
 // FLASH meanwhile.
 func (l *lifetimeScenario) playFlood() {
-	operator, releaser := l.loadOfficer("XC-O1"), l.loadOfficer("XC-R1")
+	operator, releaser := l.openOfficerSession("XC-O1"), l.openOfficerSession("XC-R1")
 	defer operator.close()
 	defer releaser.close()
 	if l.failed() {
@@ -65,9 +65,9 @@ func (l *lifetimeScenario) playFlood() {
 	l.printStep("the flood has paged XA-O1 %d times", pages)
 }
 
-// loadOfficer returns an officer whose key a script uses, with one connection for all
+// openOfficerSession returns an officer whose key a script uses, with one connection for all
 // statements.
-func (l *lifetimeScenario) loadOfficer(name string) *Officer {
+func (l *lifetimeScenario) openOfficerSession(name string) *Officer {
 	o := &Officer{Name: name, Party: &Party{Code: hotline.Party(partyOfName(name))}}
 	s, err := officer.Open(l.ctx, officer.Options{Home: l.path(officerHome(name)), Now: time.Now})
 	if err != nil {

@@ -75,7 +75,7 @@ func (l *lifetimeScenario) addOfficerWithClockAhead() {
 	add.ahead = ahead
 	add.expectSuccess("clock says " + time.Now().Add(ahead).UTC().Format(time.DateOnly))
 	l.importDirectory()
-	l.moveHomeToDesk("XA-T1")
+	l.installOfficerFolder("XA-T1")
 	for _, name := range []string{"XA-T1", "XA-R1"} {
 		l.command(name, "hotline status").retryUntilSuccess()
 	}
@@ -85,7 +85,7 @@ func (l *lifetimeScenario) addAndRemoveOfficer() {
 	l.runbookCommand(safe, "hotline officer add XA-L2=liaison --dir XA", "XA-L2=liaison",
 		"XA-L2=operator,liaison").expectSuccess()
 	l.importDirectory()
-	l.moveHomeToDesk("XA-L2")
+	l.installOfficerFolder("XA-L2")
 	l.runbookCommand("XA-L2", "hotline --home XA-L2 status", "XA-L2", officerHome("XA-L2")).retryUntilSuccess()
 	l.setLadder("XA-L2")
 	l.playFlashWarning("XA-L2")
@@ -97,7 +97,7 @@ func (l *lifetimeScenario) addAndRemoveOfficer() {
 	l.awaitFinding(l.xa[0], ready.KeySuspended, "XA-L2")
 	l.runbookCommand(safe, "hotline officer renew XA-L2 --new-key --dir XA").expectSuccess()
 	l.importDirectory()
-	l.moveHomeToDesk("XA-L2")
+	l.installOfficerFolder("XA-L2")
 	l.playFlashWarning("XA-L2")
 
 	l.command(safe, "hotline officer remove XA-L2 XA-O1 XA-R1 --dir XA").expectFailure("leaves no officer able to act")

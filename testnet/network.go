@@ -162,9 +162,9 @@ func New(opt Options) (*Network, error) {
 
 // nodeProgram returns the program that runs a node: the given one, or else this executable with the
 // argument "node".
-func nodeProgram(given []string) ([]string, error) {
-	if len(given) > 0 {
-		return given, nil
+func nodeProgram(configured []string) ([]string, error) {
+	if len(configured) > 0 {
+		return configured, nil
 	}
 	self, err := os.Executable()
 	if err != nil {
@@ -204,22 +204,22 @@ func (w *Network) makeParties(opt Options) error {
 	if err := w.writeSensorFiles(); err != nil {
 		return err
 	}
-	return w.signAndWriteSettings(opt.Terms, opt.Suite, now()-hotline.Time(cmp.Or(opt.Age, backdated).Milliseconds()))
+	return w.writeDocumentsAndConfigs(opt.Terms, opt.Suite, now()-hotline.Time(cmp.Or(opt.Age, backdated).Milliseconds()))
 }
 
-func ensureEmptyDir(dir string) (string, error) {
-	dir, err := filepath.Abs(dir)
+func ensureEmptyDir(dir string) (absDir string, err error) {
+	absDir, err = filepath.Abs(dir)
 	if err != nil {
 		return "", err
 	}
-	if err := os.MkdirAll(dir, 0o700); err != nil {
+	if err := os.MkdirAll(absDir, 0o700); err != nil {
 		return "", err
 	}
-	list, err := os.ReadDir(dir)
+	list, err := os.ReadDir(absDir)
 	if err == nil && len(list) > 0 {
-		err = fmt.Errorf("%s is not empty: name a directory that is, or that does not exist", dir)
+		err = fmt.Errorf("%s is not empty: name a directory that is, or that does not exist", absDir)
 	}
-	return dir, err
+	return absDir, err
 }
 
 // Nodes use ports below the range that systems give to other sockets (32768 and up on Linux, 49152
@@ -329,9 +329,9 @@ func (w *Network) allParties() []*Party {
 	return append(slices.Clone(w.Parties), w.Offline)
 }
 
-// signAndWriteSettings creates the convention and each party's directory, signed and valid from the
-// given time, and writes the settings of nodes and officers.
-func (w *Network) signAndWriteSettings(terms hotline.Terms, suite uint64, at hotline.Time) error {
+// writeDocumentsAndConfigs creates the convention and each party's directory, signed and valid from
+// the given time, and writes the settings of nodes and officers.
+func (w *Network) writeDocumentsAndConfigs(terms hotline.Terms, suite uint64, validFrom hotline.Time) error {
 	c := hotline.Convention{Name: "Convention on early warning, test network", Overlap: time.Hour.Milliseconds(),
 		Amend: hotline.Share{Num: 2, Den: 3}, Terms: terms, Suite: suite, Witnesses: 7,
 		Questions: DemoQuestions(), Always: []string{"health", "nuclear"}}
@@ -341,7 +341,7 @@ func (w *Network) signAndWriteSettings(terms hotline.Terms, suite uint64, at hot
 	for _, p := range w.allParties() {
 		c.Parties = append(c.Parties, hotline.Member{Party: p.Code, Root: p.root.Public()})
 	}
-	if err := w.signDocuments(c, at); err != nil {
+	if err := w.signDocuments(c, validFrom); err != nil {
 		return err
 	}
 	for _, p := range w.allParties() {
@@ -383,8 +383,8 @@ func (w *Network) signDocuments(c hotline.Convention, at hotline.Time) error {
 }
 
 // directoryDraft returns the party's directory with this number as an unsigned draft.
-func (p *Party) directoryDraft(number uint64) *ceremony.Page {
-	draft := &ceremony.Page{Party: string(p.Code), Number: number, Group: filepath.Join(p.dir, ceremony.GroupDir)}
+func (p *Party) directoryDraft(number uint64) (draft *ceremony.Page) {
+	draft = &ceremony.Page{Party: string(p.Code), Number: number, Group: filepath.Join(p.dir, ceremony.GroupDir)}
 	if len(p.Nodes) == 0 {
 		draft.Post = "embassy of " + string(p.Code)
 	}
@@ -399,9 +399,9 @@ func (p *Party) directoryDraft(number uint64) *ceremony.Page {
 	return draft
 }
 
-// archiveDir returns the directory in which the officers of a party without a log keep their
-// statements.
-func (p *Party) archiveDir() string { return filepath.Join(p.dir, "archive") }
+// loglessPartyArchiveDir returns the directory in which the officers of a party without a log keep
+// their statements.
+func (p *Party) loglessPartyArchiveDir() string { return filepath.Join(p.dir, "archive") }
 
 // signDirectory signs a draft directory with the party's root key, and adds it to the network's
 // documents.
@@ -458,7 +458,7 @@ func (w *Network) writeSettings(p *Party) error {
 			Convention: w.Documents.Convention().ID.String(), Prefixes: p.territory}
 		if p == w.Offline {
 			profile.Sealing, profile.SealedPass, profile.Archive = filepath.Join(p.dir, ceremony.GroupDir,
-				"sealing"+ceremony.KeyExt), profile.Passphrase, p.archiveDir()
+				"sealing"+ceremony.KeyExt), profile.Passphrase, p.loglessPartyArchiveDir()
 		}
 		if err := writeTOML(filepath.Join(o.Home, "profile.toml"), profile); err != nil {
 			return err

@@ -287,7 +287,7 @@ func (o *Officer) Release(ctx context.Context, id hotline.ID) (*hotline.Statemen
 // Acknowledge signs and submits the officer's acknowledgement of a statement.
 func (o *Officer) Acknowledge(ctx context.Context,
 	st *hotline.Statement) (*hotline.Statement, *desk.SubmitView, error) {
-	return o.Say(ctx, acknowledgementLetter(st))
+	return o.Say(ctx, unsignedAcknowledgement(st))
 }
 
 // Watch holds every event that one officer has received since its beginning. It is for networks
@@ -358,10 +358,10 @@ const waitLimit = 60 * time.Second
 
 // Wait returns the first matching event since the watch began. If none comes within waitLimit, the
 // error names the awaited event.
-func (w *Watch) Wait(ctx context.Context, what string, fits func(*desk.Event) bool) (*desk.Event, error) {
+func (w *Watch) Wait(ctx context.Context, description string, matches func(*desk.Event) bool) (*desk.Event, error) {
 	limit := time.After(waitLimit)
 	for i := 0; ; {
-		e, next, grown := w.firstMatchFrom(i, fits)
+		e, next, grown := w.firstMatchFrom(i, matches)
 		if e != nil {
 			return e, nil
 		}
@@ -369,9 +369,9 @@ func (w *Watch) Wait(ctx context.Context, what string, fits func(*desk.Event) bo
 		select {
 		case <-grown:
 		case <-ctx.Done():
-			return nil, fmt.Errorf("%s: waiting until %s: %w", w.officer.Name, what, context.Cause(ctx))
+			return nil, fmt.Errorf("%s: waiting until %s: %w", w.officer.Name, description, context.Cause(ctx))
 		case <-limit:
-			return nil, fmt.Errorf("%s: waited %v until %s, in vain", w.officer.Name, waitLimit, what)
+			return nil, fmt.Errorf("%s: waited %v until %s, in vain", w.officer.Name, waitLimit, description)
 		}
 	}
 }
@@ -405,8 +405,8 @@ func (w *Network) Ready(ctx context.Context) error {
 }
 
 // awaitStatus polls the party's status, as its auditor, until check returns nil.
-func (p *Party) awaitStatus(ctx context.Context, what string, check func(*desk.StatusView) error) error {
-	return pollUntil(ctx, what, func() error {
+func (p *Party) awaitStatus(ctx context.Context, description string, check func(*desk.StatusView) error) error {
+	return pollUntil(ctx, description, func() error {
 		s, err := p.Officer("U1").Status(ctx)
 		if err != nil {
 			return err

@@ -51,8 +51,9 @@ func (o *Officer) Read(view *desk.ShowView, st *hotline.Statement) (string, erro
 
 // deliveryStatus returns one of our statements as the group shows it, and its delivery status for
 // the first addressee.
-func (o *Officer) deliveryStatus(ctx context.Context, id hotline.ID) (*desk.ShowView, string, error) {
-	view, _, err := o.Show(ctx, id)
+func (o *Officer) deliveryStatus(ctx context.Context,
+	id hotline.ID) (view *desk.ShowView, partyAndStage string, err error) {
+	view, _, err = o.Show(ctx, id)
 	if err != nil {
 		return nil, "", err
 	}

@@ -110,11 +110,11 @@ func (p *Partner) rootKeyFingerprint(party *setup.Ceremony) string {
 }
 
 // runNode runs the node and the officer of the partner.
-func (p *Partner) runNode(ctx context.Context, dir, code string) (err error) {
+func (p *Partner) runNode(ctx context.Context, partyDir, partyCode string) (err error) {
 	if ctx.Err() != nil {
 		return nil
 	}
-	cfg, err := config.Load(filepath.Join(dir, code+"-1", setup.ConfigFile))
+	cfg, err := config.Load(filepath.Join(partyDir, partyCode+"-1", setup.ConfigFile))
 	if err != nil {
 		return err
 	}
@@ -122,7 +122,7 @@ func (p *Partner) runNode(ctx context.Context, dir, code string) (err error) {
 	if err != nil {
 		return err
 	}
-	log, err := os.Create(filepath.Join(dir, "log.txt"))
+	log, err := os.Create(filepath.Join(partyDir, "log.txt"))
 	if err != nil {
 		return err
 	}
@@ -136,7 +136,7 @@ func (p *Partner) runNode(ctx context.Context, dir, code string) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, n.Close()) }()
-	s, err := officer.Open(ctx, officer.Options{Home: filepath.Join(dir, code+"-O1"), Now: time.Now})
+	s, err := officer.Open(ctx, officer.Options{Home: filepath.Join(partyDir, partyCode+"-O1"), Now: time.Now})
 	if err != nil {
 		return err
 	}
@@ -144,7 +144,7 @@ func (p *Partner) runNode(ctx context.Context, dir, code string) (err error) {
 	for sleep.For(ctx, partnerPause) {
 		if err := p.acknowledgeAll(ctx, s); err != nil && ctx.Err() == nil {
 			// The error is only reported, because the next poll tries again.
-			p.Tell("%s: %v", code, err)
+			p.Tell("%s: %v", partyCode, err)
 		}
 	}
 	if cause := context.Cause(ctx); !errors.Is(cause, context.Canceled) {

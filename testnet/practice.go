@@ -124,7 +124,7 @@ var practiceAttacks = []struct {
 
 // submitPracticeHits puts a hit for each of practiceAttacks into XA's triage, and returns the key
 // of the first.
-func (s *demoScenario) submitPracticeHits(ctx context.Context) (key string, err error) {
+func (s *demoScenario) submitPracticeHits(ctx context.Context) (firstHitKey string, err error) {
 	const line = `{"timestamp":%q,"flow_id":%d,"event_type":"alert","src_ip":%[3]q,"src_port":%[4]d,"dest_ip":%[5]q,` +
 		`"dest_port":%[6]d,"proto":"TCP","alert":{"signature":%[7]q,"category":%[8]q,` +
 		`"source":{"ip":%[3]q,"port":%[4]d},"target":{"ip":%[5]q,"port":%[6]d}}}` + "\n"

@@ -132,16 +132,15 @@ type ObservationLine struct {
 	Text  string        `json:"text"`
 }
 
-// Export writes a full export of the party's log to the new directory dir and returns its entries.
-// The node of the party's auditor gives the log.
-func (p *Party) Export(ctx context.Context, dir string) ([][]byte, error) {
-	return p.exportLogAs(ctx, p.Officer("U1"), dir)
+// Export writes a full export of the party's log to the new directory outDir and returns its
+// entries. The node of the party's auditor gives the log.
+func (p *Party) Export(ctx context.Context, outDir string) ([][]byte, error) {
+	return p.exportLogAs(ctx, p.Officer("U1"), outDir)
 }
 
-func (p *Party) exportLogAs(ctx context.Context, auditor *Officer, dir string) ([][]byte, error) {
-	var entries [][]byte
+func (p *Party) exportLogAs(ctx context.Context, auditor *Officer, outDir string) (entries [][]byte, err error) {
 	var checkpoint, cosigned []byte
-	err := auditor.Stream(ctx, &desk.Request{Export: &desk.ExportRequest{}}, func(r *desk.Reply) error {
+	err = auditor.Stream(ctx, &desk.Request{Export: &desk.ExportRequest{}}, func(r *desk.Reply) error {
 		if r.Export == nil || r.Export.From != uint64(len(entries)) {
 			return fmt.Errorf("%w: an export that does not follow on", desk.ErrAnswer)
 		}
@@ -164,10 +163,10 @@ func (p *Party) exportLogAs(ctx context.Context, auditor *Officer, dir string) (
 	if err := store.Append(entries...); err != nil {
 		return nil, fmt.Errorf("export of %s: %w", p.Code, err)
 	}
-	if err := os.MkdirAll(filepath.Dir(dir), 0o700); err != nil {
+	if err := os.MkdirAll(filepath.Dir(outDir), 0o700); err != nil {
 		return nil, err
 	}
-	return entries, audit.WriteFull(dir, store, checkpoint, cosigned)
+	return entries, audit.WriteFull(outDir, store, checkpoint, cosigned)
 }
 
 // exportAndReport exports and audits all logs, and fills the report.

@@ -47,17 +47,17 @@ type demoScenario struct {
 // warning with a timely answer, one without an answer, one that no officer releases, a line test,
 // and an audit of all logs. The first part needs Options.Sensor and suite 3. Run fails if any fact
 // differs from the story, including the auditor's observations, or if a process ends.
-func (w *Network) Run(ctx context.Context, how Story) (report *Report, err error) {
+func (w *Network) Run(ctx context.Context, story Story) (report *Report, err error) {
 	err = w.runWhileNodesUp(ctx, func(ctx context.Context) (err error) {
-		report, err = w.playStory(ctx, how)
+		report, err = w.playStory(ctx, story)
 		return err
 	})
 	return report, err
 }
 
-func (w *Network) playStory(ctx context.Context, how Story) (*Report, error) {
+func (w *Network) playStory(ctx context.Context, story Story) (*Report, error) {
 	c := w.Documents.Convention()
-	s := &demoScenario{Story: how, w: w, xa: w.Parties[0], xb: w.Parties[1],
+	s := &demoScenario{Story: story, w: w, xa: w.Parties[0], xb: w.Parties[1],
 		report: &Report{Dir: w.Dir, Convention: c.ID.String(), Terms: c.Terms.Profile}}
 	for _, place := range []struct {
 		watch **Watch
@@ -191,8 +191,8 @@ func formatInterval(from, at hotline.Time) string {
 	return (time.Duration(at-from) * time.Millisecond).String()
 }
 
-// openFeed opens the sensor's feed.
-func (s *demoScenario) openFeed() (io.ReadCloser, error) {
+// openSensorEvents opens the sensor's feed.
+func (s *demoScenario) openSensorEvents() (io.ReadCloser, error) {
 	if s.Detections == "" {
 		return io.NopCloser(bytes.NewReader(sampleFeedWithRecentTimes(time.Now()))), nil
 	}
@@ -224,7 +224,7 @@ const maxTriage = 256
 // submitFeedHits reads the sensor's feed and submits its hits for triage. It returns the outbound
 // ones, strongest evidence first.
 func (s *demoScenario) submitFeedHits(ctx context.Context) ([]hotline.Hit, error) {
-	in, err := s.openFeed()
+	in, err := s.openSensorEvents()
 	if err != nil {
 		return nil, fmt.Errorf("sensor feed: %w", err)
 	}

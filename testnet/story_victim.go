@@ -56,7 +56,7 @@ func (o *Officer) openSession(ctx context.Context) (*officer.Session, error) {
 }
 
 // submitForm fills a form about a hit or a statement, signs it and sends it.
-func (o *Officer) submitForm(ctx context.Context, kind hotline.Kind, about string,
+func (o *Officer) submitForm(ctx context.Context, kind hotline.Kind, subjectID string,
 	a officer.Answers) (*view.Sent, error) {
 	s, err := o.openSession(ctx)
 	if err != nil {
@@ -64,10 +64,10 @@ func (o *Officer) submitForm(ctx context.Context, kind hotline.Kind, about strin
 	}
 	defer s.Close()
 	f := officer.FormOf(kind)
-	if a, err = s.Composer().FillDefaultAnswers(ctx, f, about, a); err != nil {
+	if a, err = s.Composer().FillDefaultAnswers(ctx, f, subjectID, a); err != nil {
 		return nil, err
 	}
-	m, err := s.Composer().Fill(ctx, f, about, a)
+	m, err := s.Composer().Fill(ctx, f, subjectID, a)
 	if err != nil {
 		return nil, err
 	}

@@ -43,7 +43,7 @@ func newReviewCmd(code *int) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			articles, err := flags.readArticles()
+			articles, err := flags.readConventionArticles()
 			if err != nil {
 				return err
 			}
@@ -109,9 +109,9 @@ func (f *reviewFlags) parsePeriod() (from, until hotline.Time, err error) {
 // maxArticlesFile limits the size of the file given with --articles, in bytes.
 const maxArticlesFile = 1 << 16
 
-// readArticles reads the file given with --articles, which groups duties by the convention's
-// articles. Without the flag, each duty is its own article.
-func (f *reviewFlags) readArticles() ([]audit.Article, error) {
+// readConventionArticles reads the file given with --articles, which groups duties by the
+// convention's articles. Without the flag, each duty is its own article.
+func (f *reviewFlags) readConventionArticles() (dutiesByArticle []audit.Article, err error) {
 	if f.articles == "" {
 		return audit.Articles(), nil
 	}

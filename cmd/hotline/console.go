@@ -80,7 +80,7 @@ func newConsoleCmd(a *app) *cobra.Command {
 
 // printConsoleAccess prints how to open the console, and returns the file or address for the
 // browser.
-func (a *app) printConsoleAccess(c *console.Console) (string, error) {
+func (a *app) printConsoleAccess(c *console.Console) (pathOrURL string, err error) {
 	b := a.readerCodebook()
 	if !c.ByAddress {
 		return c.Entry(), a.printJSONOrText(map[string]string{"entry": c.Entry()}, func(w io.Writer) {

@@ -202,21 +202,21 @@ type draftView struct {
 	Missing  []string `json:"missing"`
 }
 
-func (a *app) showConventionDraft(d *ceremony.ConventionDraft, path, document string) error {
+func (a *app) showConventionDraft(d *ceremony.ConventionDraft, draftPath, signedPath string) error {
 	hash, err := d.Hash()
 	if err != nil {
 		return err
 	}
-	v := draftView{Draft: path, Document: document, Version: d.Convention.Version, Hash: hash.String(),
+	v := draftView{Draft: draftPath, Document: signedPath, Version: d.Convention.Version, Hash: hash.String(),
 		From: int64(d.Convention.ValidFrom), Missing: d.WaitsFor()}
 	return a.printJSONOrText(v, func(w io.Writer) {
 		fmt.Fprintf(w, "version %d, hash of the content %s\nvalid from %s\n", v.Version, v.Hash,
 			view.Clock(d.Convention.ValidFrom))
-		if document != "" {
-			fmt.Fprintf(w, "every party has signed: %s\n", document)
+		if signedPath != "" {
+			fmt.Fprintf(w, "every party has signed: %s\n", signedPath)
 			return
 		}
-		fmt.Fprintf(w, "%s waits for the signature of %s\n", path, strings.Join(v.Missing, ", "))
+		fmt.Fprintf(w, "%s waits for the signature of %s\n", draftPath, strings.Join(v.Missing, ", "))
 	})
 }
 
@@ -260,13 +260,13 @@ func (f *finishFlags) writeDocument(d *ceremony.ConventionDraft, draft string) (
 	return storeDocument(c.Raw, f.out, draft)
 }
 
-// storeDocument writes a signed document to out, or beside its draft if out is empty. It returns
-// the document's path.
-func storeDocument(raw []byte, out, draft string) (string, error) {
-	if out == "" {
-		return ceremony.StoreDocument(filepath.Dir(draft), raw)
+// storeDocument writes a signed document to outPath, or beside its draft if outPath is empty. It
+// returns the document's path.
+func storeDocument(raw []byte, outPath, draftPath string) (writtenPath string, err error) {
+	if outPath == "" {
+		return ceremony.StoreDocument(filepath.Dir(draftPath), raw)
 	}
-	return out, ceremony.WriteDocument(out, raw)
+	return outPath, ceremony.WriteDocument(outPath, raw)
 }
 
 func newConventionSignCmd(a *app) *cobra.Command {

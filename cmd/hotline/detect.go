@@ -83,8 +83,8 @@ func newDetectCmd(a *app) *cobra.Command {
 }
 
 // submitDetectionOnce enters a detection, unless one with the same key is in the log.
-func (s *session) submitDetectionOnce(ctx context.Context, key string, given officer.Answers) error {
-	m, err := s.Composer().Fill(ctx, officer.FormOf(hotline.KindDetection), "", given)
+func (s *session) submitDetectionOnce(ctx context.Context, key string, answers officer.Answers) error {
+	m, err := s.Composer().Fill(ctx, officer.FormOf(hotline.KindDetection), "", answers)
 	if err != nil {
 		return err
 	}
@@ -167,7 +167,7 @@ func (f *sensorFileFlags) validate() error {
 }
 
 // importSensorFile reads a sensor's file and queues its hits.
-func (s *session) importSensorFile(ctx context.Context, path string, how *sensorFileFlags) error {
+func (s *session) importSensorFile(ctx context.Context, path string, flags *sensorFileFlags) error {
 	territory, err := sensor.NewPrefixes(s.Settings.Prefixes)
 	if err != nil {
 		return err
@@ -184,13 +184,13 @@ func (s *session) importSensorFile(ctx context.Context, path string, how *sensor
 	// Without a memory limit, the garbage collector lets the heap grow to twice the size of the
 	// hits.
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(feedMemoryTarget))
-	report, err := sensor.Read(how.from, in, territory, how.opt)
+	report, err := sensor.Read(flags.from, in, territory, flags.opt)
 	if err != nil {
 		return err
 	}
 	var list []hotline.Hit
 	for _, h := range report.Hits {
-		if how.shouldQueue(&h) {
+		if flags.shouldQueue(&h) {
 			list = append(list, h)
 		}
 	}
@@ -204,15 +204,15 @@ func (s *session) importSensorFile(ctx context.Context, path string, how *sensor
 			"lines": report.Lines, "alerts": report.Events, "merged": report.Merged, "skipped": report.Skipped,
 			"broken": report.Broken, "refused": report.Refused, "below": report.Below,
 			"hits": view.JSONValue(report.Hits), "queued": len(queued), "left_out": len(report.Hits) - len(list),
-			"no_offset": report.NoOffset, "zone": how.opt.Zone.String(), "problems": view.JSONValue(report.Problems),
+			"no_offset": report.NoOffset, "zone": flags.opt.Zone.String(), "problems": view.JSONValue(report.Problems),
 			"receipts": view.JSONValue(receipts), "omitted": view.JSONValue(report.Omitted),
 			"no_seconds": report.NoSeconds,
 		}, nil)
 	} else {
-		writeSensorReport(s.newPrinter(s.out), &report, how, list, queued, receipts)
+		writeSensorReport(s.newPrinter(s.out), &report, flags, list, queued, receipts)
 	}
 	if sendErr == nil && err == nil {
-		return checkSensorFileReadable(&report, how.from)
+		return checkSensorFileReadable(&report, flags.from)
 	}
 	return errors.Join(sendErr, err)
 }
@@ -234,7 +234,7 @@ func checkSensorFileReadable(r *sensor.Report, kind string) error {
 		"%d of %d lines cannot be read as %s%s", r.Broken, r.Lines, kind, cause)
 }
 
-func writeSensorReport(p *terminal.Sheet, r *sensor.Report, how *sensorFileFlags, list []hotline.Hit,
+func writeSensorReport(p *terminal.Sheet, r *sensor.Report, flags *sensorFileFlags, list []hotline.Hit,
 	queued []string, receipts []client.Receipt) {
 	for i := range list {
 		key, mark := list[i].Key, "NOT QUEUED"
@@ -243,7 +243,7 @@ func writeSensorReport(p *terminal.Sheet, r *sensor.Report, how *sensorFileFlags
 		}
 		p.Line(key[:12], mark, p.Formatter().HitLine(&list[i]))
 	}
-	writeUnqueuedHits(p, r.Hits, how)
+	writeUnqueuedHits(p, r.Hits, flags)
 	printOmittedAddresses(p, r.Omitted)
 	for _, broken := range r.Problems {
 		if broken.Line > 0 { // errors in a report's sections have no line number
@@ -253,7 +253,7 @@ func writeSensorReport(p *terminal.Sheet, r *sensor.Report, how *sensorFileFlags
 	}
 	if r.NoOffset > 0 {
 		fmt.Fprintf(p, "times without an offset: %d, read in %s: choose another with --zone\n",
-			r.NoOffset, describeTimeZone(how.opt.Zone))
+			r.NoOffset, describeTimeZone(flags.opt.Zone))
 	}
 	if r.NoSeconds > 0 {
 		fmt.Fprintf(p, "times without seconds: %d, as a spreadsheet saves them: "+
@@ -261,7 +261,7 @@ func writeSensorReport(p *terminal.Sheet, r *sensor.Report, how *sensorFileFlags
 	}
 	switch {
 	case r.Lines > 0:
-	case how.from == sensor.SourceSTIX || how.from == sensor.SourceMISP:
+	case flags.from == sensor.SourceSTIX || flags.from == sensor.SourceMISP:
 		fmt.Fprintln(p, "the report is valid and names no address")
 	default:
 		fmt.Fprintln(p, "the feed is empty: look whether its export failed")
@@ -281,11 +281,11 @@ func writeSensorReport(p *terminal.Sheet, r *sensor.Report, how *sensorFileFlags
 const omittedShown = 40
 
 // writeUnqueuedHits names the hits that do not go into the queue, each with its reason.
-func writeUnqueuedHits(p *terminal.Sheet, hits []hotline.Hit, how *sensorFileFlags) {
-	hits = slices.DeleteFunc(slices.Clone(hits), func(h hotline.Hit) bool { return how.shouldQueue(&h) })
+func writeUnqueuedHits(p *terminal.Sheet, hits []hotline.Hit, flags *sensorFileFlags) {
+	hits = slices.DeleteFunc(slices.Clone(hits), func(h hotline.Hit) bool { return flags.shouldQueue(&h) })
 	for _, h := range hits[:min(len(hits), omittedShown)] {
 		reason := "it did not leave your territory"
-		if !how.shouldQueue(&hotline.Hit{Direction: hotline.HitOutbound, Nature: h.Nature}) {
+		if !flags.shouldQueue(&hotline.Hit{Direction: hotline.HitOutbound, Nature: h.Nature}) {
 			reason = "--nature does not name " + h.Nature.String()
 		}
 		p.Line("left out ("+reason+")", p.Formatter().HitLine(&h))

@@ -78,22 +78,22 @@ func newExportCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-// exportLog fetches the log into a temporary directory next to dir, verifies it, and writes it to
-// dir. If write is not nil, it is called to extract a part of the log instead. by names the
-// witnesses that have cosigned the log.
-func (s *session) exportLog(ctx context.Context, dir string, previous *previousLog,
-	write func(full, dir string) error,
-) (c tlog.Checkpoint, by *desk.CosignedView, err error) {
-	if _, err := os.Lstat(dir); err == nil {
-		return c, nil, &os.PathError{Op: "create", Path: dir, Err: os.ErrExist}
+// exportLog fetches the log into a temporary directory next to outDir, verifies it, and writes it
+// to outDir. If extractPart is not nil, it is called to extract a part of the log instead.
+// cosigners names the witnesses that have cosigned the log.
+func (s *session) exportLog(ctx context.Context, outDir string, previous *previousLog,
+	extractPart func(fullLogDir, outDir string) error,
+) (c tlog.Checkpoint, cosigners *desk.CosignedView, err error) {
+	if _, err := os.Lstat(outDir); err == nil {
+		return c, nil, &os.PathError{Op: "create", Path: outDir, Err: os.ErrExist}
 	}
-	tmp, err := makeSiblingTempDir(dir)
+	tmp, err := makeSiblingTempDir(outDir)
 	if err != nil {
 		return c, nil, err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(tmp)) }()
-	full := filepath.Join(tmp, "full")
-	tiles := tlog.NewArchiveWriter(full)
+	fullLogDir := filepath.Join(tmp, "full")
+	tiles := tlog.NewArchiveWriter(fullLogDir)
 	if err := previous.copyEntries(ctx, s, tiles); err != nil {
 		return c, nil, err
 	}
@@ -101,7 +101,7 @@ func (s *session) exportLog(ctx context.Context, dir string, previous *previousL
 	if err != nil {
 		return c, nil, err
 	}
-	c, by = log.Checkpoint, log.View
+	c, cosigners = log.Checkpoint, log.View
 	own := s.Directory()
 	head := audit.Head{Format: audit.FormatVersion, Kind: audit.Full, Party: own.Party,
 		Generation: own.Generation, Convention: s.Convention().ID.String(), Size: c.Size}
@@ -114,14 +114,14 @@ func (s *session) exportLog(ctx context.Context, dir string, previous *previousL
 		if len(data) == 0 {
 			continue
 		}
-		if err := keys.Write(filepath.Join(full, name), data); err != nil {
+		if err := keys.Write(filepath.Join(fullLogDir, name), data); err != nil {
 			return c, nil, err
 		}
 	}
-	if write != nil {
-		return c, by, write(full, dir)
+	if extractPart != nil {
+		return c, cosigners, extractPart(fullLogDir, outDir)
 	}
-	return c, by, os.Rename(full, dir)
+	return c, cosigners, os.Rename(fullLogDir, outDir)
 }
 
 // makeSiblingTempDir makes a temporary directory beside dir, and dir's parents if they are missing.

@@ -73,30 +73,30 @@ func newFormCmd(a *app, verb string, f *officer.Form) *cobra.Command {
 		cmd.Flags().StringVar(&file, "file", "", "the body as JSON")
 		cmd.Long += "\n\n--file holds the whole body as JSON, as hotline show --json prints it; then no other flag may set a part of the body."
 	}
-	var given officer.Answers
+	var answers officer.Answers
 	cmd.PreRunE = func(cmd *cobra.Command, args []string) error {
-		given = answersFromFlags(cmd)
+		answers = answersFromFlags(cmd)
 		for _, name := range []string{"attached", "named"} {
 			// Refuse an empty file name, as from an unset shell variable, or the evidence would be
 			// sent without its file.
-			if list, set := given[name]; set && list[0] == "" {
+			if list, set := answers[name]; set && list[0] == "" {
 				return newUsageError("--%s names no file", name)
 			}
 		}
-		if v := given.Text("verdict"); below && v != "" && !strings.EqualFold(v, "below-threshold") {
+		if v := answers.Text("verdict"); below && v != "" && !strings.EqualFold(v, "below-threshold") {
 			return newUsageError("--below contradicts --verdict %s", v)
 		} else if below {
-			given["verdict"] = []string{"below-threshold"}
+			answers["verdict"] = []string{"below-threshold"}
 		}
 		for _, x := range f.Fields() {
-			if file != "" && x.Body && given.Text(x.Name) != "" {
+			if file != "" && x.Body && answers.Text(x.Name) != "" {
 				return newUsageError("--file holds the whole body: leave out --%s and every other flag of the body", x.Name)
 			}
 		}
 		return normalizeAndCheckIDs(cmd, args)
 	}
 	run := a.withSession(func(ctx context.Context, s *session, args []string) error {
-		return s.sendOrPrompt(ctx, f, strings.Join(args, ""), given, file == "" && a.isInteractive())
+		return s.sendOrPrompt(ctx, f, strings.Join(args, ""), answers, file == "" && a.isInteractive())
 	})
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if file != "" {
@@ -104,11 +104,11 @@ func newFormCmd(a *app, verb string, f *officer.Form) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			given["body"] = []string{string(text)}
+			answers["body"] = []string{string(text)}
 		}
-		err := f.Check(strings.Join(args, ""), given) // Validate before asking for a passphrase.
-		if a.isInteractive() && file == "" && (err == nil || isMissingAnswer(err, given)) {
-			err = a.checkChoices(f, given)
+		err := f.Check(strings.Join(args, ""), answers) // Validate before asking for a passphrase.
+		if a.isInteractive() && file == "" && (err == nil || isMissingAnswer(err, answers)) {
+			err = a.checkChoices(f, answers)
 		}
 		if err != nil {
 			return addFileToError(file, err)
@@ -145,31 +145,32 @@ func (a *app) addSubjectArg(cmd *cobra.Command, f *officer.Form) {
 	}
 }
 
-// sendOrPrompt sends a form with the given answers. If asks is set, it prompts for missing ones.
-func (s *session) sendOrPrompt(ctx context.Context, f *officer.Form, about string, given officer.Answers,
-	asks bool) error {
-	if asks && (about == "" && f.About != "" && f.Kind != hotline.KindDetection ||
-		isMissingAnswer(f.Check(about, given), given)) {
-		return s.promptForm(ctx, f, about, given)
+// sendOrPrompt sends a form with the given answers. If mayPrompt is set, it prompts for missing
+// ones.
+func (s *session) sendOrPrompt(ctx context.Context, f *officer.Form, subjectID string, answers officer.Answers,
+	mayPrompt bool) error {
+	if mayPrompt && (subjectID == "" && f.About != "" && f.Kind != hotline.KindDetection ||
+		isMissingAnswer(f.Check(subjectID, answers), answers)) {
+		return s.promptForm(ctx, f, subjectID, answers)
 	}
-	err := s.sendForm(ctx, f, about, given)
-	if asks && isMissingAnswer(err, given) {
-		return s.promptForm(ctx, f, about, given)
+	err := s.sendForm(ctx, f, subjectID, answers)
+	if mayPrompt && isMissingAnswer(err, answers) {
+		return s.promptForm(ctx, f, subjectID, answers)
 	}
 	return err
 }
 
 // sendForm makes the statement of a form, signs and sends it.
-func (s *session) sendForm(ctx context.Context, f *officer.Form, about string, given officer.Answers) error {
-	given, err := s.Composer().FillDefaultAnswers(ctx, f, about, given)
+func (s *session) sendForm(ctx context.Context, f *officer.Form, subjectID string, answers officer.Answers) error {
+	answers, err := s.Composer().FillDefaultAnswers(ctx, f, subjectID, answers)
 	if err != nil {
 		return err
 	}
-	m, err := s.Composer().Fill(ctx, f, about, given)
-	assumed := f.Kind == hotline.KindAssessment && given.Text("state") == ""
-	if !s.isInteractive() && mayAssumeOngoingState(f, given, err) {
-		given["state"], assumed = []string{"ongoing"}, true
-		m, err = s.Composer().Fill(ctx, f, about, given)
+	m, err := s.Composer().Fill(ctx, f, subjectID, answers)
+	assumed := f.Kind == hotline.KindAssessment && answers.Text("state") == ""
+	if !s.isInteractive() && mayAssumeOngoingState(f, answers, err) {
+		answers["state"], assumed = []string{"ongoing"}, true
+		m, err = s.Composer().Fill(ctx, f, subjectID, answers)
 	}
 	if err != nil {
 		return err
@@ -222,39 +223,39 @@ func (s *session) confirmAndSendRisky(ctx context.Context, m *officer.Message) e
 // mayAssumeOngoingState reports whether err is only about a missing --state, in a command for
 // which earlier releases assumed "ongoing". Scripts rely on that default, so they get a warning
 // instead of a refusal.
-func mayAssumeOngoingState(f *officer.Form, given officer.Answers, err error) bool {
+func mayAssumeOngoingState(f *officer.Form, answers officer.Answers, err error) bool {
 	var wrong *officer.Failure
-	if !errors.As(err, &wrong) || wrong.Field != "state" || given.Text("state") != "" {
+	if !errors.As(err, &wrong) || wrong.Field != "state" || answers.Text("state") != "" {
 		return false
 	}
 	switch f.Kind {
 	case hotline.KindThirdPartyReport:
 		return true
 	case hotline.KindInformation, hotline.KindEvidence:
-		return given.Text("nature")+given.Text("category")+given.Text("relation") != ""
+		return answers.Text("nature")+answers.Text("category")+answers.Text("relation") != ""
 	}
 	return false
 }
 
 // isMissingAnswer reports whether err is about a missing answer, which an officer at a terminal can
 // be prompted for.
-func isMissingAnswer(err error, given officer.Answers) bool {
+func isMissingAnswer(err error, answers officer.Answers) bool {
 	var f *officer.Failure
 	if !errors.As(err, &f) {
 		return false
 	}
-	return f.Effect == officer.Invalid && given.Text(f.Field) == "" ||
-		f.Code == string(hotline.CodeMissingAuthor) && given.Text("releaser") == ""
+	return f.Effect == officer.Invalid && answers.Text(f.Field) == "" ||
+		f.Code == string(hotline.CodeMissingAuthor) && answers.Text("releaser") == ""
 }
 
 // checkChoices refuses answers that the local convention and directories rule out, such as an
 // unknown party.
-func (a *app) checkChoices(f *officer.Form, given officer.Answers) error {
+func (a *app) checkChoices(f *officer.Form, answers officer.Answers) error {
 	s, err := officer.Local(a.home, a.now)
 	if err != nil {
 		return err
 	}
-	return s.Composer().CheckChoices(f, given)
+	return s.Composer().CheckChoices(f, answers)
 }
 
 // addFieldFlags adds a flag for each answer of a form.
@@ -281,19 +282,19 @@ func addFieldFlags(cmd *cobra.Command, fields []officer.Field) {
 
 // answersFromFlags returns the flags that were given.
 func answersFromFlags(cmd *cobra.Command) officer.Answers {
-	given := officer.Answers{}
+	answers := officer.Answers{}
 	cmd.Flags().Visit(func(f *pflag.Flag) {
 		if list, ok := f.Value.(pflag.SliceValue); ok {
-			given[f.Name] = list.GetSlice()
+			answers[f.Name] = list.GetSlice()
 		} else if f.Value.Type() == "bool" {
-			given[f.Name] = []string{map[string]string{"true": "yes", "false": "no"}[f.Value.String()]}
+			answers[f.Name] = []string{map[string]string{"true": "yes", "false": "no"}[f.Value.String()]}
 		} else {
-			given[f.Name] = []string{f.Value.String()}
+			answers[f.Name] = []string{f.Value.String()}
 		}
 	})
 	// readObservationsFile has already copied the file's text to --observation.
-	delete(given, rowsFileFlag)
-	return given
+	delete(answers, rowsFileFlag)
+	return answers
 }
 
 // maxBodyFile limits the size of a file that holds a statement's body.

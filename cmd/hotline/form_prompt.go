@@ -22,17 +22,17 @@ const maxMenuItems = 15
 
 // promptForm prompts for the missing answers of a form, shows the whole statement, and signs and
 // sends it once the officer agrees.
-func (s *session) promptForm(ctx context.Context, f *officer.Form, about string, given officer.Answers) error {
+func (s *session) promptForm(ctx context.Context, f *officer.Form, subjectID string, answers officer.Answers) error {
 	p := s.newPrinter(s.err)
-	if f.About != "" && about == "" {
+	if f.About != "" && subjectID == "" {
 		var err error
-		if about, err = s.promptSubject(ctx, p, f); err != nil {
+		if subjectID, err = s.promptSubject(ctx, p, f); err != nil {
 			return err
 		}
 	}
-	options := maps.Clone(given)
-	for more := false; ; {
-		u, hit, err := s.promptAnswers(ctx, p, f, about, options, given, more)
+	flagAnswers := maps.Clone(answers)
+	for askOptional := false; ; {
+		u, hit, err := s.promptAnswers(ctx, p, f, subjectID, flagAnswers, answers, askOptional)
 		if err != nil {
 			return err
 		}
@@ -42,7 +42,7 @@ func (s *session) promptForm(ctx context.Context, f *officer.Form, about string,
 		if err != nil {
 			return err
 		}
-		if more = answer == "+"; more {
+		if askOptional = answer == "+"; askOptional {
 			continue
 		}
 		if err := requireYes(answer); err != nil {
@@ -83,30 +83,30 @@ func (s *session) sendConfirmedStatement(ctx context.Context, u *officer.Unsigne
 	return s.showSentStatements(sent)
 }
 
-// promptAnswers prompts until the answers make a valid statement. If more is set, it also asks the
-// optional questions. options holds the answers from the command line; given holds those and the
-// ones typed at prompts.
-func (s *session) promptAnswers(ctx context.Context, p *terminal.Sheet, f *officer.Form, about string,
-	options, given officer.Answers, more bool) (*officer.Unsigned, *hotline.Hit, error) {
+// promptAnswers prompts until the answers make a valid statement. If askOptional is set, it also
+// asks the optional questions. flagAnswers holds the answers from the command line; allAnswers
+// holds those and the ones typed at prompts.
+func (s *session) promptAnswers(ctx context.Context, p *terminal.Sheet, f *officer.Form, subjectID string,
+	flagAnswers, allAnswers officer.Answers, askOptional bool) (*officer.Unsigned, *hotline.Hit, error) {
 	asked, refused := map[string]bool{}, ""
 	for {
-		g, err := s.Composer().Guide(ctx, f, about, given)
+		g, err := s.Composer().Guide(ctx, f, subjectID, allAnswers)
 		if err != nil {
 			return nil, nil, err
 		}
 		i := slices.IndexFunc(g.Questions, func(q officer.Question) bool {
-			_, known := given[q.Name]
-			return q.Name == refused || !asked[q.Name] && (more || !known && isAlwaysAsked(g, &q))
+			_, known := allAnswers[q.Name]
+			return q.Name == refused || !asked[q.Name] && (askOptional || !known && isAlwaysAsked(g, &q))
 		})
 		if i >= 0 {
 			q := &g.Questions[i]
 			asked[q.Name], refused = true, ""
-			if given[q.Name], err = s.promptQuestion(p, q); err != nil {
+			if allAnswers[q.Name], err = s.promptQuestion(p, q); err != nil {
 				return nil, nil, err
 			}
 			continue
 		}
-		u, hit, err := s.buildStatement(ctx, g, about, options, given)
+		u, hit, err := s.buildStatement(ctx, g, subjectID, flagAnswers, allAnswers)
 		var wrong *officer.Failure
 		if !errors.As(err, &wrong) ||
 			!slices.ContainsFunc(g.Questions, func(q officer.Question) bool { return q.Name == wrong.Field }) {
@@ -118,20 +118,20 @@ func (s *session) promptAnswers(ctx context.Context, p *terminal.Sheet, f *offic
 }
 
 // buildStatement builds the statement from the answers, using the default for each unanswered
-// question. It passes on options for which the form has no question, so that they are used or
+// question. It passes on flags for which the form has no question, so that they are used or
 // refused, never dropped.
-func (s *session) buildStatement(ctx context.Context, g *officer.Guide, about string,
-	options, given officer.Answers) (*officer.Unsigned, *hotline.Hit, error) {
-	all := officer.Answers{}
-	maps.Copy(all, options)
+func (s *session) buildStatement(ctx context.Context, g *officer.Guide, subjectID string,
+	flagAnswers, allAnswers officer.Answers) (*officer.Unsigned, *hotline.Hit, error) {
+	merged := officer.Answers{}
+	maps.Copy(merged, flagAnswers)
 	for _, q := range g.Questions {
-		if list, ok := given[q.Name]; ok {
-			all[q.Name] = list
+		if list, ok := allAnswers[q.Name]; ok {
+			merged[q.Name] = list
 		} else if len(q.Usual) > 0 {
-			all[q.Name] = q.Usual
+			merged[q.Name] = q.Usual
 		}
 	}
-	m, err := s.Composer().Fill(ctx, g.Form, about, all)
+	m, err := s.Composer().Fill(ctx, g.Form, subjectID, merged)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -318,30 +318,31 @@ func (s *session) promptSubject(ctx context.Context, p *terminal.Sheet, f *offic
 
 // pickSubjectOrHit is pickSubjectFromMenu with the waiting hits added to the menu. If the menu is
 // empty, it returns "" without asking.
-func (s *session) pickSubjectOrHit(ctx context.Context, p *terminal.Sheet, own string,
-	ids, lines []string) (string, error) {
+func (s *session) pickSubjectOrHit(ctx context.Context, p *terminal.Sheet, noSubjectLabel string,
+	ids, labels []string) (subjectID string, err error) {
 	hits, _, err := s.Reader().Hits(ctx)
 	if err != nil {
 		return "", err
 	}
 	for i := range hits {
-		ids, lines = append(ids, hits[i].Key), append(lines, p.Formatter().HitLine(&hits[i]))
+		ids, labels = append(ids, hits[i].Key), append(labels, p.Formatter().HitLine(&hits[i]))
 	}
 	if len(ids) == 0 {
 		return "", nil
 	}
-	return s.pickSubjectFromMenu(p, own, ids, lines)
+	return s.pickSubjectFromMenu(p, noSubjectLabel, ids, labels)
 }
 
-// pickSubjectFromMenu returns the id that the officer chooses from a menu or types. If own is not
-// "", the menu has an entry 0 with that label, for which the result is "".
-func (s *session) pickSubjectFromMenu(p *terminal.Sheet, own string, ids, lines []string) (string, error) {
+// pickSubjectFromMenu returns the id that the officer chooses from a menu or types. If
+// noSubjectLabel is not "", the menu has an entry 0 with that label, for which the result is "".
+func (s *session) pickSubjectFromMenu(p *terminal.Sheet, noSubjectLabel string,
+	ids, labels []string) (subjectID string, err error) {
 	for {
-		i, typed, err := s.pickFromMenu(p, p.Text("write.subject"), own, lines)
+		i, typed, err := s.pickFromMenu(p, p.Text("write.subject"), noSubjectLabel, labels)
 		if err != nil || i >= 0 {
 			return append(ids, "")[max(i, 0)], err
 		}
-		if typed == "0" && own != "" {
+		if typed == "0" && noSubjectLabel != "" {
 			return "", nil
 		}
 		if id := officer.PlainID(typed); officer.CheckID(id) == nil {
@@ -352,25 +353,25 @@ func (s *session) pickSubjectFromMenu(p *terminal.Sheet, own string, ids, lines 
 
 // pickFromMenu shows a numbered menu and returns the index of the choice; an empty answer selects
 // the first. For anything but a number on the menu it returns -1 and the answer.
-func (s *session) pickFromMenu(p *terminal.Sheet, title, hint string, lines []string) (int, string, error) {
+func (s *session) pickFromMenu(p *terminal.Sheet, title, hint string,
+	lines []string) (index int, typedText string, err error) {
 	fmt.Fprintln(p, title)
-	typed := "+"
-	for shown := 0; typed == "+"; {
+	typedText = "+"
+	for shown := 0; typedText == "+"; {
 		for end := min(len(lines), shown+maxMenuItems); shown < end; shown++ {
 			fmt.Fprintf(p, "  %2d  %s\n", shown+1, p.Short(lines[shown], 6))
 		}
 		if rest := len(lines) - shown; rest > 0 {
 			fmt.Fprintln(p, p.Text("terminal.further", "count", strconv.Itoa(rest)))
 		}
-		var err error
-		if typed, err = s.promptLine(hint + "[1] > "); err != nil {
+		if typedText, err = s.promptLine(hint + "[1] > "); err != nil {
 			return -1, "", err
 		}
 	}
-	if n, err := strconv.Atoi(cmp.Or(typed, "1")); err == nil && n >= 1 && n <= len(lines) {
+	if n, err := strconv.Atoi(cmp.Or(typedText, "1")); err == nil && n >= 1 && n <= len(lines) {
 		return n - 1, "", nil
 	}
-	return -1, typed, nil
+	return -1, typedText, nil
 }
 
 // chooseForm asks which kind of statement the officer wants to send.

@@ -71,8 +71,8 @@ type importResult struct {
 
 // publishDocuments submits documents to the group. It continues after a failure, and returns the
 // first error.
-func (s *session) publishDocuments(ctx context.Context, list []ceremony.Gathered, lockOut bool) error {
-	known, err := s.Connection().FetchGroupDocuments(ctx)
+func (s *session) publishDocuments(ctx context.Context, list []ceremony.Gathered, allowLockOut bool) error {
+	alreadyPublished, err := s.Connection().FetchGroupDocuments(ctx)
 	if err != nil {
 		return err
 	}
@@ -80,7 +80,7 @@ func (s *session) publishDocuments(ctx context.Context, list []ceremony.Gathered
 	for _, f := range list {
 		r, err := importResult{File: f.Path}, f.Err
 		if err == nil {
-			if err = s.publishDocument(ctx, f.Statement.Raw, known, lockOut, &r); err != nil {
+			if err = s.publishDocument(ctx, f.Statement.Raw, alreadyPublished, allowLockOut, &r); err != nil {
 				err = fmt.Errorf("%s: %w", f.Path, err)
 			}
 		}
@@ -99,16 +99,17 @@ func (s *session) publishDocuments(ctx context.Context, list []ceremony.Gathered
 	return cmp.Or(s.printJSONOrText(results, func(w io.Writer) { printImportResults(w, results) }), failed)
 }
 
-func (s *session) publishDocument(ctx context.Context, raw []byte, known [][]byte, lockOut bool, r *importResult) (err error) {
+func (s *session) publishDocument(ctx context.Context, raw []byte, alreadyPublished [][]byte, allowLockOut bool,
+	r *importResult) (err error) {
 	if r.Document, err = ceremony.DocumentName(raw); err != nil {
 		return err
 	}
-	if slices.ContainsFunc(known, func(have []byte) bool { return bytes.Equal(have, raw) }) {
+	if slices.ContainsFunc(alreadyPublished, func(have []byte) bool { return bytes.Equal(have, raw) }) {
 		r.Outcome = "known already"
 		return s.StorePublishedDocument(raw)
 	}
 	r.Outcome = "published"
-	r.preview, err = s.Import(ctx, raw, lockOut)
+	r.preview, err = s.Import(ctx, raw, allowLockOut)
 	return err
 }
 

@@ -33,7 +33,7 @@ func (a *app) configureSetupJobCmd(cmd *cobra.Command,
 		if c.Cost, err = cost(); err != nil {
 			return err
 		}
-		if c.Given.Source, err = a.givenPassphraseSource(cmd); err != nil {
+		if c.Given.Source, err = a.passphraseFlagValue(cmd); err != nil {
 			return err
 		}
 		result, err := do(c, args)

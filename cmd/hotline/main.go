@@ -135,7 +135,7 @@ func installArgumentChecks(cmd *cobra.Command) {
 			if err := check(cmd, args); err != nil {
 				return newUsageError("%v", err)
 			}
-			return normalizeFlags(cmd, os.Stdin, os.Stderr)
+			return normalizeFlagValues(cmd, os.Stdin, os.Stderr)
 		}
 	}
 	for _, child := range cmd.Commands() {

@@ -59,16 +59,16 @@ func flagNormalizer(option string) func(string) (string, error) {
 	return nil
 }
 
-// normalizeFlags normalises the value of every flag that is set. "--text -" is read from in. For
-// each time without a zone, it writes the assumed zone to notes.
-func normalizeFlags(cmd *cobra.Command, in io.Reader, notes io.Writer) error {
-	all := []error{readObservationsFile(cmd, in)}
+// normalizeFlagValues normalises the value of every flag that is set. "--text -" is read from
+// stdin. For each time without a zone, it writes the assumed zone to warnings.
+func normalizeFlagValues(cmd *cobra.Command, stdin io.Reader, warnings io.Writer) error {
+	all := []error{readObservationsFile(cmd, stdin)}
 	cmd.Flags().Visit(func(f *pflag.Flag) {
-		read := flagNormalizer(f.Name)
-		if read == nil || f.Name == "from" && cmd.Name() == "detect" {
+		canonicalize := flagNormalizer(f.Name)
+		if canonicalize == nil || f.Name == "from" && cmd.Name() == "detect" {
 			return
 		}
-		if err := normalizeFlag(f, read, in, notes); err != nil {
+		if err := normalizeFlagValue(f, canonicalize, stdin, warnings); err != nil {
 			all = append(all, fmt.Errorf("--%s: %w", f.Name, err))
 		}
 	})
@@ -78,33 +78,34 @@ func normalizeFlags(cmd *cobra.Command, in io.Reader, notes io.Writer) error {
 	return nil
 }
 
-func normalizeFlag(f *pflag.Flag, read func(string) (string, error), in io.Reader, notes io.Writer) error {
+func normalizeFlagValue(f *pflag.Flag, canonicalize func(string) (string, error), stdin io.Reader,
+	warnings io.Writer) error {
 	if list, ok := f.Value.(pflag.SliceValue); ok {
 		texts := list.GetSlice()
 		for i := range texts {
 			var err error
-			if texts[i], err = read(texts[i]); err != nil {
+			if texts[i], err = canonicalize(texts[i]); err != nil {
 				return err
 			}
 		}
 		return list.Replace(texts)
 	}
-	given := f.Value.String()
-	if given == "" {
+	raw := f.Value.String()
+	if raw == "" {
 		return nil
 	}
 	if f.Name == "text" {
 		var err error
-		if given, err = readTextFlag(given, in); err != nil {
+		if raw, err = readTextFlag(raw, stdin); err != nil {
 			return err
 		}
 	}
-	text, err := read(given)
+	text, err := canonicalize(raw)
 	if err != nil {
 		return err
 	}
-	if _, zoned, err := strict.Time(given); err == nil && !zoned && strings.HasSuffix(text, "Z") {
-		fmt.Fprintf(notes, "--%s %s names no zone: taken as UTC, %s\n", f.Name, given, text)
+	if _, zoned, err := strict.Time(raw); err == nil && !zoned && strings.HasSuffix(text, "Z") {
+		fmt.Fprintf(warnings, "--%s %s names no zone: taken as UTC, %s\n", f.Name, raw, text)
 	}
 	if v, ok := f.Value.(*singleValue); ok {
 		return v.Value.Set(text)
@@ -145,16 +146,16 @@ func rejectRepeatedFlags(cmd *cobra.Command) {
 }
 
 // readTextFlag returns the words of --text, or the standard input for -.
-func readTextFlag(given string, in io.Reader) (string, error) {
-	if path, ok := strings.CutPrefix(given, "@"); ok {
+func readTextFlag(flagValue string, stdin io.Reader) (string, error) {
+	if path, ok := strings.CutPrefix(flagValue, "@"); ok {
 		if _, err := os.Stat(path); err == nil {
-			return "", fmt.Errorf("%q would be sent as it stands: write --text - and give the file as standard input", given)
+			return "", fmt.Errorf("%q would be sent as it stands: write --text - and give the file as standard input", flagValue)
 		}
 	}
-	if given != "-" {
-		return given, nil
+	if flagValue != "-" {
+		return flagValue, nil
 	}
-	b, err := io.ReadAll(io.LimitReader(in, hotline.MaxStatement+1))
+	b, err := io.ReadAll(io.LimitReader(stdin, hotline.MaxStatement+1))
 	if err != nil {
 		return "", fmt.Errorf("standard input: %w", err)
 	}

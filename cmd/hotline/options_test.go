@@ -30,7 +30,7 @@ func TestOptionsReadValuesAsPeopleTypeThem(t *testing.T) {
 			t.Fatal(err)
 		}
 		var notes bytes.Buffer
-		if err := normalizeFlags(cmd, strings.NewReader("from the pipe\r\n"), &notes); err != nil {
+		if err := normalizeFlagValues(cmd, strings.NewReader("from the pipe\r\n"), &notes); err != nil {
 			t.Errorf("--%s %q: %v", c.option, c.given, err)
 		}
 		if got := cmd.Flags().Lookup(c.option).Value.String(); got != c.want {
@@ -45,7 +45,7 @@ func TestOptionsReadValuesAsPeopleTypeThem(t *testing.T) {
 	if err := list.Flags().Set("to", "xb, xc"); err != nil {
 		t.Fatal(err)
 	}
-	if err := normalizeFlags(list, nil, nil); err != nil || strings.Join(*to, " ") != "XB XC" {
+	if err := normalizeFlagValues(list, nil, nil); err != nil || strings.Join(*to, " ") != "XB XC" {
 		t.Errorf("--to is %q, %v", *to, err)
 	}
 }
@@ -57,7 +57,7 @@ func TestFileNameIsNotSentAsWords(t *testing.T) {
 	if err := cmd.Flags().Set("text", "@options.go"); err != nil {
 		t.Fatal(err)
 	}
-	if err := normalizeFlags(cmd, nil, nil); err == nil ||
+	if err := normalizeFlagValues(cmd, nil, nil); err == nil ||
 		!strings.Contains(err.Error(), "write --text - and give the file as standard input") {
 		t.Error(err)
 	}

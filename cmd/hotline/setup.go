@@ -80,7 +80,7 @@ func newSetupCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		if given.Source, err = a.givenPassphraseSource(cmd); err != nil {
+		if given.Source, err = a.passphraseFlagValue(cmd); err != nil {
 			return err
 		}
 		ctx, stop := interruptibleContext(cmd)
@@ -109,9 +109,9 @@ func interruptibleContext(cmd *cobra.Command) (context.Context, context.CancelFu
 	return signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM)
 }
 
-// givenPassphraseSource returns the value of --passphrase, or "" if the flag was not given. It
+// passphraseFlagValue returns the value of --passphrase, or "" if the flag was not given. It
 // makes a path absolute, because the settings are later read from another working directory.
-func (a *app) givenPassphraseSource(cmd *cobra.Command) (string, error) {
+func (a *app) passphraseFlagValue(cmd *cobra.Command) (sourceSpec string, err error) {
 	if !cmd.Flags().Changed("passphrase") {
 		return "", nil
 	}

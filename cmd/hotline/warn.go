@@ -39,9 +39,9 @@ func newWarnCmd(a *app) *cobra.Command {
 	addFieldFlags(cmd, officer.WarningFields())
 	yes := cmd.Flags().Bool("yes", false, "ask nothing")
 	cmd.ValidArgsFunction = a.newIDCompleter(subjectCompleter(officer.FormOf(hotline.KindDetection)))
-	var given officer.Answers
+	var answers officer.Answers
 	cmd.PreRunE = func(cmd *cobra.Command, args []string) error {
-		given = answersFromFlags(cmd)
+		answers = answersFromFlags(cmd)
 		return normalizeAndCheckIDs(cmd, args)
 	}
 	run := a.withSession(func(ctx context.Context, s *session, args []string) error {
@@ -52,7 +52,7 @@ func newWarnCmd(a *app) *cobra.Command {
 		if *yes {
 			plan = s.planWarning
 		}
-		w, err := plan(ctx, strings.Join(args, ""), given)
+		w, err := plan(ctx, strings.Join(args, ""), answers)
 		if err != nil {
 			return err
 		}
@@ -73,14 +73,15 @@ func newWarnCmd(a *app) *cobra.Command {
 
 // planWarning plans a warning from the given answers, without prompting, and prints the statements
 // to be signed.
-func (s *session) planWarning(ctx context.Context, about string, given officer.Answers) (*officer.Warning, error) {
-	w, err := s.Composer().PlanWarning(ctx, about, given)
+func (s *session) planWarning(ctx context.Context, subjectID string,
+	answers officer.Answers) (*officer.Warning, error) {
+	w, err := s.Composer().PlanWarning(ctx, subjectID, answers)
 	if err != nil {
 		return nil, err
 	}
 	p := s.newPrinter(s.err)
 	var claims []string
-	if given.Text("to") == "" && len(w.Done) == 0 {
+	if answers.Text("to") == "" && len(w.Done) == 0 {
 		claims = w.DescribeTargetOwners(p.Book)
 	}
 	switch err := w.Err(); {
@@ -100,16 +101,17 @@ func (s *session) planWarning(ctx context.Context, about string, given officer.A
 }
 
 // promptWarning asks for the missing answers of a warning, and returns it once the officer agrees.
-func (s *session) promptWarning(ctx context.Context, about string, given officer.Answers) (*officer.Warning, error) {
+func (s *session) promptWarning(ctx context.Context, subjectID string,
+	answers officer.Answers) (*officer.Warning, error) {
 	p := s.newPrinter(s.err)
-	if about == "" && given.Text("text") == "" && given.Text("observation") == "" {
+	if subjectID == "" && answers.Text("text") == "" && answers.Text("observation") == "" {
 		var err error
-		if about, err = s.promptWarningSubject(ctx, p); err != nil {
+		if subjectID, err = s.promptWarningSubject(ctx, p); err != nil {
 			return nil, err
 		}
 	}
 	for resumed := false; ; {
-		w, err := s.Composer().PlanWarning(ctx, about, given)
+		w, err := s.Composer().PlanWarning(ctx, subjectID, answers)
 		if !resumed && len(w.Done) > 0 && len(w.Missing)+len(w.Steps) > 0 {
 			resumed = true
 			writeWrappedText(p, p.Text("write.warn-resumes", "id", w.Case.ID.Short()))
@@ -134,7 +136,7 @@ func (s *session) promptWarning(ctx context.Context, about string, given officer
 			if answer != "+" {
 				return w, requireYes(answer)
 			}
-			if ask, err = s.promptAnswersToChange(p, w, given); err != nil {
+			if ask, err = s.promptAnswersToChange(p, w, answers); err != nil {
 				return nil, err
 			}
 		}
@@ -146,7 +148,7 @@ func (s *session) promptWarning(ctx context.Context, about string, given officer
 			if len(q.Asks) > 0 {
 				fmt.Fprintf(p, "\n%s\n", p.Text(q.Label))
 			}
-			if given[q.Name], err = s.promptQuestion(p, &q); err != nil {
+			if answers[q.Name], err = s.promptQuestion(p, &q); err != nil {
 				return nil, err
 			}
 		}
@@ -169,7 +171,7 @@ func questionForError(w *officer.Warning, err error) []officer.Question {
 // promptAnswersToChange asks which answers the officer wants to change or add. The first menu has
 // the main questions and one entry for each topic of the others.
 func (s *session) promptAnswersToChange(p *terminal.Sheet, w *officer.Warning,
-	given officer.Answers) (list []officer.Question, err error) {
+	answers officer.Answers) (list []officer.Question, err error) {
 	var names []string
 	for topics := []codebook.Key{""}; len(topics) > 0; topics = topics[1:] {
 		chosen, err := s.promptQuestion(p, newChangeAnswersMenu(w.Questions, topics[0]))
@@ -184,7 +186,7 @@ func (s *session) promptAnswersToChange(p *terminal.Sheet, w *officer.Warning,
 		names = append(names, chosen...)
 	}
 	for _, x := range w.Questions {
-		if old := given[x.Name]; len(old) > 0 {
+		if old := answers[x.Name]; len(old) > 0 {
 			x.Usual = old
 		}
 		if slices.Contains(names, x.Name) {

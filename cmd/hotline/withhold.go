@@ -9,25 +9,25 @@ import (
 
 // withholdFlags holds the flags that leave parts of a body out of a disclosure.
 type withholdFlags struct {
-	words   []string
-	despite bool
-	parts   []hotline.BodyPart // set by parse
+	partNames []string
+	despite   bool
+	parts     []hotline.BodyPart // set by parse
 }
 
 func (w *withholdFlags) register(cmd *cobra.Command) {
-	cmd.Flags().StringSliceVar(&w.words, "withhold", nil, "with --disclose: leave out observations, text, or both")
+	cmd.Flags().StringSliceVar(&w.partNames, "withhold", nil, "with --disclose: leave out observations, text, or both")
 	cmd.Flags().BoolVar(&w.despite, "despite-addresses", false,
 		"with --withhold observations: disclose a text although it seems to hold an address")
 }
 
-func (w *withholdFlags) parse(discloses bool) (err error) {
+func (w *withholdFlags) parse(hasDiscloseFlag bool) (err error) {
 	switch {
-	case w.words != nil && len(w.words) == 0:
+	case w.partNames != nil && len(w.partNames) == 0:
 		// The flag was given an empty value, as from an unset shell variable.
 		return newUsageError("--withhold names no part: write observations, text, or both")
-	case w.words != nil && !discloses, w.despite && w.words == nil:
+	case w.partNames != nil && !hasDiscloseFlag, w.despite && w.partNames == nil:
 		return newUsageError("--withhold needs --disclose FILE, and --despite-addresses needs --withhold")
 	}
-	w.parts, err = officer.ParseWithheld(w.words)
+	w.parts, err = officer.ParseWithheld(w.partNames)
 	return err
 }

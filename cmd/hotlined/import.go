@@ -58,8 +58,8 @@ func newImportCmd(path *string) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		route := fmt.Sprintf("/import?lock-out=%t&dry-run=%t", *lockOut, *dryRun)
-		results, err := importDocuments(c.Context(), cfg, route, args)
+		requestURI := fmt.Sprintf("/import?lock-out=%t&dry-run=%t", *lockOut, *dryRun)
+		results, err := importDocuments(c.Context(), cfg, requestURI, args)
 		if len(results) == 0 {
 			return err
 		}
@@ -76,10 +76,10 @@ func newImportCmd(path *string) *cobra.Command {
 
 // importDocuments submits documents in the order that the ledger needs. It continues after a
 // refusal.
-func importDocuments(ctx context.Context, cfg *config.Config, route string,
-	paths []string) (results []importResult, err error) {
+func importDocuments(ctx context.Context, cfg *config.Config, requestURI string,
+	documentPaths []string) (results []importResult, err error) {
 	var list []ceremony.Gathered
-	for _, path := range paths {
+	for _, path := range documentPaths {
 		found, err := ceremony.GatherDocuments(path)
 		if err != nil {
 			return nil, err
@@ -97,7 +97,7 @@ func importDocuments(ctx context.Context, cfg *config.Config, route string,
 	})
 	for _, f := range list {
 		var r importResult
-		err := askRunningNode(ctx, cfg.Data, http.MethodPost, route, bytes.NewReader(f.Statement.Raw), &r)
+		err := askRunningNode(ctx, cfg.Data, http.MethodPost, requestURI, bytes.NewReader(f.Statement.Raw), &r)
 		if errors.Is(err, errNotRunning) {
 			err = fmt.Errorf("%s: %w: start it; if it needs these documents to start, copy them to %s",
 				cfg.Node, err, cfg.Documents)

@@ -108,7 +108,7 @@ func checkConfig(ctx context.Context, out io.Writer, path string) error {
 	if err != nil {
 		return err
 	}
-	borrowed, err := useLocalCredentialFiles(cfg, path)
+	borrowed, err := redirectCredentialsToFiles(cfg, path)
 	if err != nil {
 		return err
 	}
@@ -316,9 +316,9 @@ const fatalLogTimeout = time.Second
 
 // exitFatal logs the reason and ends the process without cleaning up. The cause may be a stalled
 // disk, which could block a clean stop and even the log message, so a timer forces the exit.
-func exitFatal(log *slog.Logger, why error, exit func(code int)) {
+func exitFatal(log *slog.Logger, cause error, exit func(code int)) {
 	time.AfterFunc(fatalLogTimeout, func() { exit(exitStopped) })
-	log.Error("the process must stop", "why", why)
+	log.Error("the process must stop", "why", cause)
 	exit(exitStopped)
 }
 

@@ -76,10 +76,10 @@ func isFileMissing(path string) bool {
 	return errors.Is(err, fs.ErrNotExist)
 }
 
-// useLocalCredentialFiles redirects each credential:NAME in the configuration to the file NAME in
-// the configuration's folder, where the systemd unit also finds it. It returns those files. Under
-// systemd it changes nothing.
-func useLocalCredentialFiles(cfg *config.Config, path string) (files []string, err error) {
+// redirectCredentialsToFiles redirects each credential:NAME in the configuration to the file NAME
+// in the configuration's folder, where the systemd unit also finds it. It returns those files.
+// Under systemd it changes nothing.
+func redirectCredentialsToFiles(cfg *config.Config, configPath string) (secretPaths []string, err error) {
 	if os.Getenv("CREDENTIALS_DIRECTORY") != "" {
 		return nil, nil
 	}
@@ -92,7 +92,7 @@ func useLocalCredentialFiles(cfg *config.Config, path string) (files []string, e
 		if !ok {
 			continue
 		}
-		file, err := filepath.Abs(filepath.Join(filepath.Dir(path), name))
+		file, err := filepath.Abs(filepath.Join(filepath.Dir(configPath), name))
 		if err != nil {
 			return nil, err
 		}
@@ -101,11 +101,11 @@ func useLocalCredentialFiles(cfg *config.Config, path string) (files []string, e
 				"put the secret there with mode 600, or set CREDENTIALS_DIRECTORY", *source, file)
 		}
 		*source = "file:" + file
-		if !slices.Contains(files, file) {
-			files = append(files, file)
+		if !slices.Contains(secretPaths, file) {
+			secretPaths = append(secretPaths, file)
 		}
 	}
-	return files, nil
+	return secretPaths, nil
 }
 
 // serviceUser returns the user that the systemd unit runs as. It returns false unless the

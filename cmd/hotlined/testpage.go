@@ -29,7 +29,7 @@ func newTestPageCmd(path *string) *cobra.Command {
 			}
 			// the test opens no key, so the passphrase's credential need not exist
 			cfg.Keys.Passphrase = ""
-			if _, err := useLocalCredentialFiles(cfg, file); err != nil {
+			if _, err := redirectCredentialsToFiles(cfg, file); err != nil {
 				return err
 			}
 			err = sendTestPages(c.Context(), c.OutOrStdout(), cfg, names)

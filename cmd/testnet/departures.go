@@ -24,9 +24,9 @@ func newDeparturesCmd() *cobra.Command {
 		Args:  cobra.ArbitraryArgs,
 		Long: "departures builds a daemon that departs from the protocol in one of the ways below (it needs the go command and runs in a checkout),\n" +
 			"has XB run it through one day with XA, XC, and XD, which keeps no log, and audits what XA and XC hold, and then also what XB shows. The same day of the same\n" +
-			"daemon without a departure is the control. Exit code 0 only if each is shown, the control is clean, and nobody else is accused.\n\n" + listDepartures(),
+			"daemon without a departure is the control. Exit code 0 only if each is shown, the control is clean, and nobody else is accused.\n\n" + listProtocolViolations(),
 		RunE: func(c *cobra.Command, names []string) error {
-			return runDepartures(c.Context(), c.OutOrStdout(), dir, names)
+			return runProtocolViolations(c.Context(), c.OutOrStdout(), dir, names)
 		},
 	}
 	cmd.Flags().StringVar(&dir, "dir", "",
@@ -34,7 +34,7 @@ func newDeparturesCmd() *cobra.Command {
 	return cmd
 }
 
-func listDepartures() string {
+func listProtocolViolations() string {
 	var b strings.Builder
 	for _, d := range testnet.Departures {
 		fmt.Fprintf(&b, "  %-10s %s %s\n", d.Name, d.Party(), d.Did)
@@ -42,7 +42,7 @@ func listDepartures() string {
 	return b.String()
 }
 
-func runDepartures(ctx context.Context, out io.Writer, dir string, names []string) (err error) {
+func runProtocolViolations(ctx context.Context, out io.Writer, dir string, names []string) (err error) {
 	for _, name := range names {
 		if !slices.ContainsFunc(testnet.Departures, func(x testnet.Departure) bool { return x.Name == name }) {
 			return fmt.Errorf("%s: no such departure; testnet departures --help lists them", name)
@@ -65,14 +65,14 @@ func runDepartures(ctx context.Context, out io.Writer, dir string, names []strin
 	var errs []error
 	for _, x := range append([]testnet.Departure{testnet.Control}, testnet.Departures...) {
 		if x.Name == testnet.Control.Name || len(names) == 0 || slices.Contains(names, x.Name) {
-			errs = append(errs, runDeparture(ctx, out, &x, program, dir))
+			errs = append(errs, runProtocolViolation(ctx, out, &x, program, dir))
 		}
 	}
 	return asRunFailure(errors.Join(errs...))
 }
 
-// runDeparture runs one departure and prints the result.
-func runDeparture(ctx context.Context, out io.Writer, x *testnet.Departure, program, dir string) error {
+// runProtocolViolation runs one departure and prints the result.
+func runProtocolViolation(ctx context.Context, out io.Writer, x *testnet.Departure, program, dir string) error {
 	fmt.Fprintf(out, "%s: %s %s\n", x.Name, x.Party(), x.Did)
 	begin := time.Now()
 	err := x.Try(ctx, testnet.DepartureRun{Dir: filepath.Join(dir, x.Name), Program: program,

@@ -116,9 +116,9 @@ type upCommand struct {
 
 func (u *upCommand) run(ctx context.Context, out, errOut io.Writer) error {
 	begin := time.Now()
-	people := out
+	textOut := out
 	if u.json {
-		people = errOut
+		textOut = errOut
 	}
 	if u.detections != "" {
 		if _, err := os.Stat(u.detections); err != nil {
@@ -129,8 +129,8 @@ func (u *upCommand) run(ctx context.Context, out, errOut io.Writer) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(people, "all files of this network are in %s\n", w.Dir)
-	err = u.runNetwork(ctx, w, begin, out, people)
+	fmt.Fprintf(textOut, "all files of this network are in %s\n", w.Dir)
+	err = u.runNetwork(ctx, w, begin, out, textOut)
 	interrupted := err != nil && ctx.Err() != nil
 	switch {
 	case interrupted:
@@ -143,7 +143,7 @@ func (u *upCommand) run(ctx context.Context, out, errOut io.Writer) error {
 	closed := w.Close()
 	remove := u.once && !u.keep && closed == nil && (err == nil || interrupted)
 	if err = errors.Join(err, closed); !remove {
-		fmt.Fprintf(people, "\nThe network has ended. Its keys, documents and logs are left in %s\nTo remove them: rm -r %s\n",
+		fmt.Fprintf(textOut, "\nThe network has ended. Its keys, documents and logs are left in %s\nTo remove them: rm -r %s\n",
 			w.Dir, w.Dir)
 	} else {
 		err = errors.Join(err, os.RemoveAll(w.Dir))
@@ -177,7 +177,8 @@ func (u *upCommand) newNetwork() (*testnet.Network, error) {
 }
 
 // runNetwork starts the network, plays the demonstration, and serves desks until Ctrl-C.
-func (u *upCommand) runNetwork(ctx context.Context, w *testnet.Network, begin time.Time, out, people io.Writer) error {
+func (u *upCommand) runNetwork(ctx context.Context, w *testnet.Network, begin time.Time,
+	jsonOut, textOut io.Writer) error {
 	if err := w.Start(ctx); err != nil {
 		return err
 	}
@@ -185,34 +186,34 @@ func (u *upCommand) runNetwork(ctx context.Context, w *testnet.Network, begin ti
 		return err
 	}
 	report, err := w.Run(ctx,
-		testnet.Story{Detections: u.detections, Begin: begin, Tell: func(s testnet.Step) { u.printStep(people, s) }})
+		testnet.Story{Detections: u.detections, Begin: begin, Tell: func(s testnet.Step) { u.printStep(textOut, s) }})
 	if err != nil {
 		return err
 	}
-	if err := u.printResult(out, people, report); err != nil || u.once {
+	if err := u.printResult(jsonOut, textOut, report); err != nil || u.once {
 		return err
 	}
-	fmt.Fprintln(people)
-	if err := w.PreparePractice(ctx, begin, func(s testnet.Step) { u.printStep(people, s) }); err != nil {
+	fmt.Fprintln(textOut)
+	if err := w.PreparePractice(ctx, begin, func(s testnet.Step) { u.printStep(textOut, s) }); err != nil {
 		return err
 	}
-	return u.serveDesks(ctx, w, people)
+	return u.serveDesks(ctx, w, textOut)
 }
 
 // printResult prints the report of the demonstration, as JSON or as a summary with the sensor hits
 // and the elapsed time.
-func (u *upCommand) printResult(out, people io.Writer, r *testnet.Report) error {
+func (u *upCommand) printResult(jsonOut, textOut io.Writer, r *testnet.Report) error {
 	if u.json {
-		return printJSON(out, r)
+		return printJSON(jsonOut, r)
 	}
 	if u.verbose || u.detections != "" {
-		fmt.Fprintf(people, "\nhits that left XA's territory (a hit is a machine's remark, never a finding):\n")
+		fmt.Fprintf(textOut, "\nhits that left XA's territory (a hit is a machine's remark, never a finding):\n")
 		for _, h := range r.Hits {
-			fmt.Fprintf(people, "  %s\n    flows %s; rules: %s\n", h.Conclusion, strings.Trim(fmt.Sprint(h.Flows), "[]"),
+			fmt.Fprintf(textOut, "  %s\n    flows %s; rules: %s\n", h.Conclusion, strings.Trim(fmt.Sprint(h.Flows), "[]"),
 				strings.Join(h.Signatures, "; "))
 		}
 	}
-	fmt.Fprintf(people, "\nThe story took %.1f s; --verbose adds facts and proofs.\n"+
+	fmt.Fprintf(textOut, "\nThe story took %.1f s; --verbose adds facts and proofs.\n"+
 		"It shows whether agreed procedure was followed. It attributes nothing, and is no legal determination.\n",
 		float64(r.Elapsed)/1000)
 	return nil

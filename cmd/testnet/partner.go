@@ -23,13 +23,13 @@ func newPartnerCmd() *cobra.Command {
 	}
 }
 
-func runPartner(ctx context.Context, out io.Writer, public string) (err error) {
+func runPartner(ctx context.Context, out io.Writer, userPublicDir string) (err error) {
 	dir, err := os.MkdirTemp("", "hotline-partner-")
 	if err != nil {
 		return runFailure{err}
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	p := testnet.Partner{Dir: dir, Public: public,
+	p := testnet.Partner{Dir: dir, Public: userPublicDir,
 		Tell: func(format string, args ...any) { fmt.Fprintf(out, format+"\n", args...) }}
 	return asRunFailure(p.Run(ctx))
 }

@@ -163,9 +163,9 @@ var headers = map[string]string{
 	"Cache-Control":                "no-store",
 }
 
-// writeRefusal answers with the codebook text failure.NAME as plain text.
-func (d *authenticator) writeRefusal(w http.ResponseWriter, r *http.Request, status int, name string) {
-	http.Error(w, codebook.Sentence(d.book(r).Text(codebook.Key("failure."+name))), status)
+// writeRefusal answers with the codebook text "failure."+failureKey as plain text.
+func (d *authenticator) writeRefusal(w http.ResponseWriter, r *http.Request, status int, failureKey string) {
+	http.Error(w, codebook.Sentence(d.book(r).Text(codebook.Key("failure."+failureKey))), status)
 }
 
 func secretsEqual(a, b string) bool {

@@ -221,11 +221,11 @@ func (r *request) owedStatementName(d *desk.DutyView) string {
 	return codebook.Sentence(name) + r.formatter().SeatSuffix(d.Seat)
 }
 
-// mergeOwedStatements merges the duties of our side or the other side that the same kind of
+// groupDutiesByKind groups the duties of our side or the other side that the same kind of
 // statement fulfils. The earliest deadline comes first.
-func (r *request) mergeOwedStatements(c *view.CaseSummary, side view.Side) (list []debt) {
+func (r *request) groupDutiesByKind(c *view.CaseSummary, owedBy view.Side) (list []debt) {
 	for _, d := range c.Owed {
-		if view.WhoOwes(d.Class) != side {
+		if view.WhoOwes(d.Class) != owedBy {
 			continue
 		}
 		what := r.owedStatementName(&d)
@@ -246,7 +246,7 @@ func (r *request) mergeOwedStatements(c *view.CaseSummary, side view.Side) (list
 
 // owedStatements returns the statements that each side still owes in a case.
 func (r *request) owedStatements(c *view.CaseSummary) (ours, theirs []debt) {
-	return r.mergeOwedStatements(c, view.Ours), r.mergeOwedStatements(c, view.Theirs)
+	return r.groupDutiesByKind(c, view.Ours), r.groupDutiesByKind(c, view.Theirs)
 }
 
 // addMarksAndMissedDeadlines adds the marks of the case, such as DISPUTED, and its missed

@@ -85,10 +85,10 @@ func (l *confirmations) find(key string) (*confirmation, error) {
 	return nil, officer.Say(hotline.CodeStale, "", "sheet-gone")
 }
 
-// redirectToConfirmation prepares a message and redirects to its confirmation page. says describes
-// the act in one sentence. after, if not nil, runs once when the statement is sent.
-func (r *request) redirectToConfirmation(i *conventionDesk, m *officer.Message, says string,
-	after func()) (*response, error) {
+// redirectToConfirmation prepares a message and redirects to its confirmation page. summary
+// describes the act in one sentence. onSent, if not nil, runs once when the statement is sent.
+func (r *request) redirectToConfirmation(i *conventionDesk, m *officer.Message, summary string,
+	onSent func()) (*response, error) {
 	if err := i.Courier().SendFile(r.Context(), m); err != nil {
 		return nil, err
 	}
@@ -96,7 +96,7 @@ func (r *request) redirectToConfirmation(i *conventionDesk, m *officer.Message, 
 	if err != nil {
 		return nil, err
 	}
-	return r.redirectToSheet(&confirmation{in: i, Says: says, fresh: u, after: after, hit: m.Hit}), nil
+	return r.redirectToSheet(&confirmation{in: i, Says: summary, fresh: u, after: onSent, hit: m.Hit}), nil
 }
 
 // redirectToSheet stores a confirmation and redirects to its page.
@@ -127,10 +127,11 @@ func confirmationView(r *request) (*response, error) {
 	return renderConfirmation(r, s, nil), nil
 }
 
-// finish records that everything is signed, and redirects to the page that shows the result.
-func (s *confirmation) finish(path string) *response {
-	s.outcome.Store(&path)
-	return redirect(path)
+// markSignedAndRedirect records that everything is signed, and redirects to the page that shows the
+// result.
+func (s *confirmation) markSignedAndRedirect(resultURL string) *response {
+	s.outcome.Store(&resultURL)
+	return redirect(resultURL)
 }
 
 // signButton is the data of the template "sign", the button that ends every confirmation page.
@@ -241,14 +242,14 @@ func handleSignAndSend(r *request) (*response, error) {
 			return renderConfirmation(r, s, officer.Explain(err)), nil
 		}
 		s.in.refreshAfterSigning(r.Context())
-		return s.finish("/"), nil
+		return s.markSignedAndRedirect("/"), nil
 	}
 	sent, err := s.send(r.Context(), r.console.Now())
 	if err != nil {
 		return renderConfirmation(r, s, officer.Explain(err)), nil
 	}
 	s.in.refreshAfterSigning(r.Context())
-	return s.finish(pathAfterSigning(r.Context(), s.in, sent.Statement)), nil
+	return s.markSignedAndRedirect(pathAfterSigning(r.Context(), s.in, sent.Statement)), nil
 }
 
 // send signs and sends the statement. If the same event was already reported, the first call

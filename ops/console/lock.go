@@ -48,7 +48,7 @@ func (l *idleLock) unlockForConvention(instrument string) {
 	l.used, l.open[instrument] = l.now(), true
 }
 
-func (l *idleLock) close() {
+func (l *idleLock) lockAllConventions() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	clear(l.open)

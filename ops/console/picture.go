@@ -51,7 +51,7 @@ func pictureView(r *request) (*response, error) {
 			continue
 		}
 		shared := sharedPicture{Instrument: i.Name, Share: i.Profile().MayShare()}
-		if list, err := i.fetchPictures(r.Context(), week); err != nil {
+		if list, err := i.fetchWeeklyIncidentCounts(r.Context(), week); err != nil {
 			shared.Failure = officer.Explain(err)
 		} else {
 			shared.Rows = pictureRows(r.formatter(), list)
@@ -61,13 +61,14 @@ func pictureView(r *request) (*response, error) {
 	return &response{Name: "picture", Title: r.translate("picture"), Data: p}, nil
 }
 
-// fetchPictures asks the group for the pictures of a week. It does not wait for a group that is
-// known to be silent.
-func (i *conventionDesk) fetchPictures(ctx context.Context, week hotline.Time) ([]view.PartyPicture, error) {
+// fetchWeeklyIncidentCounts asks the group for each party's picture (its shared incident counts) of
+// a week. It does not wait for a group that is known to be silent.
+func (i *conventionDesk) fetchWeeklyIncidentCounts(ctx context.Context,
+	weekStart hotline.Time) ([]view.PartyPicture, error) {
 	if lost := i.currentSnapshot().Lost; lost != nil {
 		return nil, lost
 	}
-	return i.Reader().Pictures(ctx, week)
+	return i.Reader().Pictures(ctx, weekStart)
 }
 
 // pictureRows returns a row for each party, and the sum of all.

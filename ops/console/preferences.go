@@ -19,7 +19,7 @@ func handleSetLanguage(r *request) (*response, error) {
 
 // handleLock makes the next signature ask for the passphrase.
 func handleLock(r *request) (*response, error) {
-	r.console.lock.close()
+	r.console.lock.lockAllConventions()
 	return redirect(returnPath(r)), nil
 }
 

@@ -67,8 +67,9 @@ func searchView(r *request) (*response, error) {
 }
 
 // addMatches searches the log of one convention, and returns its total number of matches.
-func (page *searchPage) addMatches(r *request, i *conventionDesk, text string, skip int) (int, error) {
-	query, err := i.Profile().ParseQuery(r.Book, text)
+func (page *searchPage) addMatches(r *request, i *conventionDesk, queryText string,
+	skip int) (totalMatches int, err error) {
+	query, err := i.Profile().ParseQuery(r.Book, queryText)
 	if err != nil {
 		return 0, err
 	}

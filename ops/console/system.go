@@ -91,16 +91,17 @@ func (g groupStatus) IsSilent(node string) bool {
 	})
 }
 
-// Post returns the address for the envelopes of a party without nodes, or "".
-func (g groupStatus) Post(p hotline.Party) string {
+// EnvelopeAddress returns the address for the envelopes of a party without nodes, or "".
+func (g groupStatus) EnvelopeAddress(p hotline.Party) string {
 	if d := g.documents.Directory(p); d != nil {
 		return d.Post
 	}
 	return ""
 }
 
-// WaitsSince returns the time since which the oldest statement to a party waits; 0 means none does.
-func (g groupStatus) WaitsSince(p hotline.Party) hotline.Time {
+// OldestUndeliveredTime returns the time since which the oldest statement to a party waits; 0 means
+// none does.
+func (g groupStatus) OldestUndeliveredTime(p hotline.Party) hotline.Time {
 	_, oldest := view.CountUnacknowledgedBy(g.StatusView, p)
 	return oldest
 }

@@ -127,13 +127,13 @@ func assetPaths(extension string) ([]string, error) {
 	return append([]string{first}, slices.DeleteFunc(names, func(name string) bool { return name == first })...), err
 }
 
-// newTrafficTable lays out at most limit observations of a body or of a [hotline.Traffic].
-func newTrafficTable(of any, limit int, now hotline.Time) view.TrafficTable {
-	t, _ := of.(hotline.Traffic)
-	if body, ok := of.(hotline.Body); ok {
+// newTrafficTable lays out at most maxRows observations of a body or of a [hotline.Traffic].
+func newTrafficTable(bodyOrTraffic any, maxRows int, now hotline.Time) view.TrafficTable {
+	t, _ := bodyOrTraffic.(hotline.Traffic)
+	if body, ok := bodyOrTraffic.(hotline.Body); ok {
 		t = view.TrafficOf(body)
 	}
-	return view.NewTrafficTable(t, limit, now)
+	return view.NewTrafficTable(t, maxRows, now)
 }
 
 // hasIPv6 reports whether a table has an IPv6 address, which is too long for a column.

@@ -237,12 +237,13 @@ func (i *conventionDesk) releaserOnDuty() string {
 	return ""
 }
 
-// renderWarning shows the form of a warning. If tried is set, the officer has asked for the review
-// or has signed, and the form marks the fields at fault. stopped is why signing failed, or nil.
-func (r *request) renderWarning(i *conventionDesk, u *unsentForm, tried bool, stopped error) (*response, error) {
+// renderWarning shows the form of a warning. If submitted is set, the officer has asked for the
+// review or has signed, and the form marks the fields at fault. signErr is why signing failed, or
+// nil.
+func (r *request) renderWarning(i *conventionDesk, u *unsentForm, submitted bool, signErr error) (*response, error) {
 	w, failure := r.planWarningFromForm(i, u)
 	if len(w.Questions) == 0 && failure != nil {
-		return nil, cmp.Or(stopped, error(failure))
+		return nil, cmp.Or(signErr, error(failure))
 	}
 	d := &warnPage{commonFormData: r.newCommonFormData(u), Desks: r.console.conventionsOpenToWarnings(),
 		Claims: w.DescribeTargetOwners(r.Book), Traffic: view.NewTrafficTable(w.Traffic, maxFormRows, r.now())}
@@ -264,12 +265,12 @@ func (r *request) renderWarning(i *conventionDesk, u *unsentForm, tried bool, st
 	}
 	d.addFields(r, i, w)
 	v := &response{Name: "warn", Title: r.translate("nav-warn"), Data: d}
-	d.showFailureAtField(failure, tried)
-	if tried {
+	d.showFailureAtField(failure, submitted)
+	if submitted {
 		v.Status = http.StatusUnprocessableEntity
 	}
-	if stopped != nil {
-		d.Failure = officer.Explain(stopped)
+	if signErr != nil {
+		d.Failure = officer.Explain(signErr)
 	}
 	if failure != nil {
 		return v, nil
@@ -374,8 +375,8 @@ func (r *request) newWarningField(i *conventionDesk, w *officer.Warning, q offic
 
 // showFailureAtField shows a refused answer at its field. Missing answers are marked only after an
 // attempt.
-func (d *warnPage) showFailureAtField(failure *officer.Failure, tried bool) {
-	if tried {
+func (d *warnPage) showFailureAtField(failure *officer.Failure, submitted bool) {
+	if submitted {
 		markInvalidFields(d.fields, cmp.Or(failure, new(officer.Failure)))
 	}
 	if failure == nil {

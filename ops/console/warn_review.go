@@ -175,7 +175,7 @@ func signWarning(r *request, s *confirmation) (*response, error) {
 	i.refreshAfterSigning(r.Context())
 	if err == nil {
 		r.console.deleteForm(w.form)
-		return s.finish(i.casePath(*w.Case)), nil
+		return s.markSignedAndRedirect(i.casePath(*w.Case)), nil
 	}
 	if len(sent) > 0 && w.form.warningSourceID() == "" {
 		// Store the form under its new case. Otherwise a retry with changed words would open a

@@ -100,7 +100,7 @@ func formView(r *request) (*response, error) {
 		return nil, err
 	}
 	if f.About != "" && u.About == "" && (f.Kind != hotline.KindDetection || !r.URL.Query().Has("about")) {
-		return subjectsView(r, i, f)
+		return subjectPickerView(r, i, f)
 	}
 	return r.renderForm(i, f, cmp.Or(r.console.unsent.find(u), u), nil)
 }
@@ -125,7 +125,7 @@ type subject struct {
 // duty, and the statements whose first words are read.
 const maxSubjects = 20
 
-func subjectsView(r *request, i *conventionDesk, f *officer.Form) (*response, error) {
+func subjectPickerView(r *request, i *conventionDesk, f *officer.Form) (*response, error) {
 	d, p := &subjects{Instrument: i.Name, Form: f}, r.formatter()
 	v := &response{Name: "subjects", Title: r.kindName(f.Kind), Data: d}
 	if f.Kind == hotline.KindDetection {

@@ -48,16 +48,16 @@ type reply struct {
 	Error string          `json:"error"`
 }
 
-// Missing returns the reason why Start cannot work with the driver in dir, or nil.
-func Missing(dir string) error {
+// Missing returns the reason why Start cannot work with the driver in playwrightDir, or nil.
+func Missing(playwrightDir string) error {
 	if _, err := findChromium(); err != nil {
 		return err
 	}
 	if _, err := exec.LookPath("node"); err != nil {
 		return err
 	}
-	if _, err := os.Stat(filepath.Join(dir, "node_modules", "playwright-core")); err != nil {
-		return fmt.Errorf("%w: run npm ci in %s", err, dir)
+	if _, err := os.Stat(filepath.Join(playwrightDir, "node_modules", "playwright-core")); err != nil {
+		return fmt.Errorf("%w: run npm ci in %s", err, playwrightDir)
 	}
 	return nil
 }
@@ -190,8 +190,8 @@ type Page struct {
 }
 
 // Open opens a page, first closing any page of the same name.
-func (b *Browser) Open(name string, l Look) (*Page, error) {
-	return &Page{name, b}, b.sendRequest(name, "open", l, nil)
+func (b *Browser) Open(tabName string, urlAndDisplay Look) (*Page, error) {
+	return &Page{tabName, b}, b.sendRequest(tabName, "open", urlAndDisplay, nil)
 }
 
 // Close closes the page, if it is open.
@@ -254,7 +254,9 @@ func (p *Page) Eval(expression string, value any) error {
 func (p *Page) Size(width, height int) error { return p.sendRequest("size", []int{width, height}, nil) }
 
 // Light selects the light colour scheme, or the dark one.
-func (p *Page) Light(on bool) error { return p.sendRequest("light", on, nil) }
+func (p *Page) Light(lightColorScheme bool) error {
+	return p.sendRequest("light", lightColorScheme, nil)
+}
 
 // Shot writes a screenshot of the whole page to a PNG file.
 func (p *Page) Shot(path string) error {

@@ -72,7 +72,7 @@ func TestFeed(t *testing.T) {
 	path := filepath.Join(f.dir, indicators.CaseUUID(alert.event.Case.Key())+".json")
 	deliver := func(items ...*item) []byte {
 		t.Helper()
-		if err := f.prepare(); err != nil {
+		if err := f.initStorage(); err != nil {
 			t.Fatal(err)
 		}
 		for _, it := range items {
@@ -114,7 +114,7 @@ func TestFeed(t *testing.T) {
 // case.
 func feedOf(t *testing.T, label hotline.TLP) (*feed, func() string) {
 	f := &feed{dir: t.TempDir(), cases: t.TempDir(), ceiling: tlpCeiling{label}}
-	if err := f.prepare(); err != nil {
+	if err := f.initStorage(); err != nil {
 		t.Fatal(err)
 	}
 	return f, func() string {

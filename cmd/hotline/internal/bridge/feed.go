@@ -59,7 +59,7 @@ func (f *feed) accepts(e *client.Event) bool {
 		(e.Kind.Rules().Class == hotline.ByOfficers || e.Kind == hotline.KindAutomaticAlert)
 }
 
-func (f *feed) prepare() error {
+func (f *feed) initStorage() error {
 	if err := errors.Join(makeDir(f.cases, 0o700), makeDir(f.dir, 0o750)); err != nil {
 		return err
 	}

@@ -29,7 +29,7 @@ type webhook struct {
 	send func(context.Context, *page.Item) error
 }
 
-func (webhook) prepare() error             { return nil }
+func (webhook) initStorage() error         { return nil }
 func (webhook) accepts(*client.Event) bool { return true }
 
 func (w webhook) deliver(ctx context.Context, it *item) error {
@@ -53,7 +53,7 @@ type ticketMailer struct {
 	language string
 }
 
-func (q *ticketMailer) prepare() error { return makeDir(q.threads, 0o700) }
+func (q *ticketMailer) initStorage() error { return makeDir(q.threads, 0o700) }
 
 // accepts leaves out routine statements outside any case, which would only clutter a ticket queue.
 func (q *ticketMailer) accepts(e *client.Event) bool {

@@ -27,8 +27,9 @@ const (
 
 // A sink is where a target's statements go.
 type sink interface {
-	// prepare runs before the first delivery, and again after a failure.
-	prepare() error
+	// initStorage creates the sink's folders and restores its files. It runs before the first
+	// delivery, and again after a failure.
+	initStorage() error
 	// accepts reports whether the sink has a use for the statement of an event.
 	accepts(*client.Event) bool
 	// deliver returns nil once the statement is safe at the target. It may get one twice.
@@ -93,7 +94,7 @@ func (t *target) deliverAll(ctx context.Context,
 	if err != nil {
 		return err
 	}
-	if err := t.sink.prepare(); err != nil {
+	if err := t.sink.initStorage(); err != nil {
 		return err
 	}
 	handle := func(events iter.Seq2[client.Event, error]) error {
