@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -147,13 +148,23 @@ func (w *network) write(name string, raw []byte) {
 
 var portsTaken atomic.Uint32
 
+// ownPortBlock reserves 300 ports for this process by holding the first, as package testnet does.
+var ownPortBlock = sync.OnceValues(func() (first int, held *net.UDPConn) {
+	for i := 0; i < 40 && held == nil; i++ {
+		first = 20000 + (os.Getpid()+i)%40*300
+		held, _ = net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1), Port: first})
+	}
+	return first, held
+})
+
 // freeAddr returns a free UDP address on loopback. The port is below the ephemeral range, so a
 // restarted node finds it free again. It comes from a block reserved for this process, because it
 // is bound only later.
 func freeAddr(t *testing.T) string {
 	t.Helper()
+	first, _ := ownPortBlock()
 	for range 300 {
-		port := 20000 + os.Getpid()%40*300 + int(portsTaken.Add(1)%300)
+		port := first + int(portsTaken.Add(1)%300)
 		if c, err := net.ListenUDP("udp", &net.UDPAddr{Port: port}); err == nil {
 			defer c.Close()
 			return fmt.Sprintf("127.0.0.1:%d", port)
