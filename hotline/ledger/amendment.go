@@ -15,16 +15,16 @@ func (s *State) isParticipant(p hotline.Party, t hotline.Time) bool {
 	return s.Convention(t).May(p, hotline.ActSpeak)
 }
 
-// dutyAwaitsPeer reports whether a duty only times something that the peer must do.
-func dutyAwaitsPeer(d *Duty) bool { return d.Class == hotline.DutyDeliver || d.Class.Provisional() }
+// isOwedByPeer reports whether a duty only times something that the peer must do.
+func isOwedByPeer(d *Duty) bool { return d.Class == hotline.DutyDeliver || d.Class.Provisional() }
 
-// hasLostCounterpart reports whether the other side of a duty is gone under the convention in force
+// hasOtherPartyLeft reports whether the other side of a duty is gone under the convention in force
 // at t: there is no party left to owe it to, or to expect the awaited statement from.
-func (s *State) hasLostCounterpart(d *Duty, t hotline.Time) bool {
+func (s *State) hasOtherPartyLeft(d *Duty, t hotline.Time) bool {
 	switch {
 	case d.Class == hotline.DutyAlert:
 		k := s.caseByID(d.Case)
-		return k != nil && len(s.filterParticipants(k.findNotifiableAssessment(d.Subject).Untold, t)) == 0
+		return k != nil && len(s.filterParticipatingParties(k.findNotifiableAssessment(d.Subject).Untold, t)) == 0
 	case d.Class == hotline.DutyRatify:
 		alert := s.caseByID(d.Case).findStatement(d.Subject)
 		return alert != nil &&
@@ -51,21 +51,22 @@ func (s *State) isEndedByAmendment(d *Duty) bool {
 	case hotline.DutyContacts:
 		return c.Terms.Contacts == 0 || c.Observes(s.self)
 	case hotline.DutyAlert:
-		return d.Overdue && s.hasLostCounterpart(d, clock.Due)
+		return d.Overdue && s.hasOtherPartyLeft(d, clock.Due)
 	case hotline.DutyAcknowledge:
 		// Rungs before the deadline still fire, to wake the officers who must read the statement.
-		return clock.Permille >= hotline.Deadline && s.hasLostCounterpart(d, clock.Due)
+		return clock.Permille >= hotline.Deadline && s.hasOtherPartyLeft(d, clock.Due)
 	}
-	if dutyAwaitsPeer(d) { // keep waiting until the deadline, so that a missing answer is recorded
+	if isOwedByPeer(d) { // keep waiting until the deadline, so that a missing answer is recorded
 		return (d.Overdue || d.Class.Provisional() && !s.isParticipant(s.self, clock.Due)) &&
-			s.hasLostCounterpart(d, clock.Due)
+			s.hasOtherPartyLeft(d, clock.Due)
 	}
-	return s.hasLostCounterpart(d, clock.Due)
+	return s.hasOtherPartyLeft(d, clock.Due)
 }
 
-// replaceAmendedDuty drops a duty that an amendment ended and opens its replacement under the new
-// version of the convention. Like isEndedByAmendment, it may depend only on the clock's due time.
-func (r *commandRun) replaceAmendedDuty(d *Duty) {
+// reopenDutyAfterAmendment drops a duty that an amendment ended and opens its replacement under the
+// new version of the convention. Like isEndedByAmendment, it may depend only on the clock's due
+// time.
+func (r *commandRun) reopenDutyAfterAmendment(d *Duty) {
 	then := &commandRun{s: r.s, c: r.c, t: d.Clocks[d.Next].Due, res: r.res}
 	r.advanceTimeWithoutEntry(then.t)
 	r.s.cancelObsoleteDuty(d)
@@ -75,15 +76,16 @@ func (r *commandRun) replaceAmendedDuty(d *Duty) {
 	case hotline.DutyWatchTest:
 		then.scheduleWatchTest(r.s.pairs[d.Peer])
 	case hotline.DutyContacts:
-		then.scheduleContactCheck()
+		then.openContactTestDuty()
 	}
 }
 
-// hasSameAddressees reports whether to lists the addressees of our earlier statement,
-// with or without those that no longer take part at t. A party that has left must not block a
-// follow-up to the others (SPEC §4.4, §4.21).
-func (s *State) hasSameAddressees(to []hotline.Party, earlier *Known, t hotline.Time) bool {
-	return slices.Equal(to, earlier.To) || slices.Equal(to, s.filterParticipants(earlier.To, t))
+// hasSameAddressees reports whether to lists the addressees of our earlier statement, with or
+// without those that no longer take part. A party that has left must not block a follow-up to the
+// others (SPEC §4.4, §4.21).
+func (s *State) hasSameAddressees(to []hotline.Party, earlierStatement *Known, now hotline.Time) bool {
+	return slices.Equal(to, earlierStatement.To) ||
+		slices.Equal(to, s.filterParticipatingParties(earlierStatement.To, now))
 }
 
 // referencedStatementAddressees returns the addressees of the statement that a local retraction or
@@ -110,7 +112,7 @@ func (r *commandRun) endObsoleteDuties() {
 	s.amendedTo = c.Version
 	r.advanceTimeWithoutEntry(min(r.t, c.ValidFrom))
 	for _, d := range s.OpenDuties() {
-		if d.Next == len(d.Clocks) && s.hasLostCounterpart(d, r.t) {
+		if d.Next == len(d.Clocks) && s.hasOtherPartyLeft(d, r.t) {
 			s.cancelObsoleteDuty(d)
 		}
 	}

@@ -69,13 +69,13 @@ func (r *commandRun) dispatchCommand() error {
 	case Receive:
 		return r.applyPeerStatement()
 	case Receipt:
-		return r.applyReceipt()
+		return r.applyPeerReceipt()
 	case Tick:
 		return nil
 	case Members:
-		return r.applyRaftVoters()
+		return r.logVoterChange()
 	case Rules:
-		return r.applyRulesVersion()
+		return r.upgradeLedgerRules()
 	case Document:
 		return r.applyDocument()
 	case Paged:
@@ -85,13 +85,13 @@ func (r *commandRun) dispatchCommand() error {
 	case Bring:
 		return r.applyLoglessPartyStatement()
 	case Hand:
-		return r.recordEnvelopeDispatch()
+		return r.recordEnvelopeSent()
 	case Hit:
 		return r.queueHitForTriage()
 	case Dismiss:
 		return r.applyDismissal()
 	case Draft:
-		return r.applyDraft()
+		return r.storeDraft()
 	case Cosign:
 		return r.storeCheckpointToCosign()
 	case Suspend:
@@ -221,9 +221,9 @@ func (r *commandRun) deriveSalt(index uint64) (salt [16]byte) {
 	return salt
 }
 
-// setResultEntry stores the newest entry in the result, with the tree's root and inclusion path at
-// exactly this size, as needed for a tender or receipt.
-func (r *commandRun) setResultEntry(id hotline.ID, index uint64) {
+// storeEntryInResult stores the newest entry in the result, with the tree's root and inclusion path
+// at exactly this size, as needed for a tender or receipt.
+func (r *commandRun) storeEntryInResult(id hotline.ID, index uint64) {
 	entry := r.newest
 	r.res.ID, r.res.Index, r.res.Placed = id, index, true
 	r.res.Entry, r.res.Content = &entry, r.content
@@ -255,7 +255,7 @@ func (r *commandRun) applyGenesis() error {
 	return nil
 }
 
-func (r *commandRun) applyRaftVoters() error {
+func (r *commandRun) logVoterChange() error {
 	v := slices.Clone(r.c.Voters)
 	slices.Sort(v)
 	v = slices.Compact(v)
@@ -271,7 +271,7 @@ func (r *commandRun) applyRaftVoters() error {
 	return nil
 }
 
-func (r *commandRun) applyRulesVersion() error {
+func (r *commandRun) upgradeLedgerRules() error {
 	if r.c.Rules <= r.s.rules || r.c.Rules > RulesVersion {
 		return hotline.Refuse(hotline.CodeOldNumber,
 			"version %d of the rules cannot follow version %d, or is newer than version %d of this program",

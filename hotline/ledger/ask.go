@@ -36,7 +36,7 @@ type askKey struct {
 	kind  hotline.Kind
 }
 
-func compareAsks(a, b *Ask) int {
+func compareSigningRequests(a, b *Ask) int {
 	return cmp.Or(cmp.Compare(a.Cause, b.Cause), cmp.Compare(a.Kind, b.Kind))
 }
 
@@ -45,9 +45,9 @@ func (r *commandRun) requestGroupStatement(a *Ask) {
 	if a.Kind == hotline.KindLineTest || a.Kind == hotline.KindWatchTest {
 		r.closeSupersededTestAsk(a)
 	}
-	r.s.addAsk(a)
+	r.s.addSigningRequest(a)
 	now := a.clone()
-	now.To = r.s.askAddressees(a, r.t)
+	now.To = r.s.signingRequestAddressees(a, r.t)
 	r.addEffect(Effect{Type: Compose, Kind: a.Kind, ID: a.Re, Index: a.Cause, Case: a.Case, Time: r.t,
 		Precedence: a.Precedence, Status: a.Status, Ask: now})
 }
@@ -65,16 +65,16 @@ func (r *commandRun) closeSupersededTestAsk(next *Ask) {
 	s := r.s
 	for key, a := range s.openAsks {
 		if a.Kind == next.Kind && a.To[0] == next.To[0] {
-			s.closeAsk(a)
+			s.closeSigningRequest(a)
 			a.Until = r.t + window
 			s.closedAsks = append(s.closedAsks, key)
 		}
 	}
 }
 
-// addAsk and closeAsk are the only functions that change the set of open requests for a group
-// statement.
-func (s *State) addAsk(a *Ask) {
+// addSigningRequest and closeSigningRequest are the only functions that change the set of open
+// requests for a group statement.
+func (s *State) addSigningRequest(a *Ask) {
 	key := askKey{a.Cause, a.Kind}
 	s.asks[key] = a
 	if a.Until == 0 && s.openAsks[key] == nil {
@@ -85,7 +85,7 @@ func (s *State) addAsk(a *Ask) {
 	}
 }
 
-func (s *State) closeAsk(a *Ask) {
+func (s *State) closeSigningRequest(a *Ask) {
 	key := askKey{a.Cause, a.Kind}
 	if s.openAsks[key] == nil {
 		return
@@ -96,20 +96,20 @@ func (s *State) closeAsk(a *Ask) {
 	}
 }
 
-// dropAsks forgets the open requests for a group statement that match the predicate.
-func (s *State) dropAsks(over func(*Ask) bool) {
+// dropSigningRequests forgets the open requests for a group statement that match the predicate.
+func (s *State) dropSigningRequests(matches func(*Ask) bool) {
 	for key, a := range s.openAsks {
-		if over(a) {
-			s.closeAsk(a)
+		if matches(a) {
+			s.closeSigningRequest(a)
 			delete(s.asks, key)
 		}
 	}
 }
 
-// dropAsksAbout forgets the open requests for a group statement of a kind that refer to the given
-// statement.
-func (s *State) dropAsksAbout(kind hotline.Kind, re hotline.ID) {
-	s.dropAsks(func(a *Ask) bool { return a.Kind == kind && a.Re == re })
+// dropSigningRequestsAbout forgets the open requests for a group statement of a kind that refer to
+// the given statement.
+func (s *State) dropSigningRequestsAbout(kind hotline.Kind, re hotline.ID) {
+	s.dropSigningRequests(func(a *Ask) bool { return a.Kind == kind && a.Re == re })
 }
 
 // isRejectOrLineReply reports whether the ask is a direct response to a peer's statement. The peer
@@ -137,7 +137,7 @@ func (r *commandRun) limitPendingAutomaticAnswers(h *hotline.Header, rejectReaso
 func (s *State) Asks(t hotline.Time) []*Ask {
 	room := map[outboxLimitKey]int{}
 	var now []*Ask
-	for _, a := range slices.SortedFunc(maps.Values(s.openAsks), compareAsks) {
+	for _, a := range slices.SortedFunc(maps.Values(s.openAsks), compareSigningRequests) {
 		if c := s.askWithCurrentAddressees(a, t); c != nil && s.reserveOutboxSlots(room, c) {
 			now = append(now, c)
 		}
@@ -163,8 +163,8 @@ func (s *State) Ask(cause uint64, kind hotline.Kind, t hotline.Time) *Ask {
 // left or become an observer (SPEC §6.8).
 func (s *State) askWithCurrentAddressees(a *Ask, t hotline.Time) *Ask {
 	now := a.clone()
-	now.To = s.askAddressees(a, t)
-	gone := len(s.filterParticipants(now.To, t)) < len(now.To)
+	now.To = s.signingRequestAddressees(a, t)
+	gone := len(s.filterParticipatingParties(now.To, t)) < len(now.To)
 	if s.Convention(t).Observes(s.self) || gone || len(a.To) > 0 && len(now.To) == 0 {
 		return nil
 	}
@@ -179,27 +179,27 @@ type outboxLimitKey struct {
 	answers bool
 }
 
-// reserveOutboxSlots takes outbox slots for an ask from room, the count of free slots, and reports
-// whether there were enough.
-func (s *State) reserveOutboxSlots(room map[outboxLimitKey]int, a *Ask) bool {
-	if a.Kind == hotline.KindAutomaticAlert {
+// reserveOutboxSlots takes the outbox slots for a statement from freeSlots, and reports whether
+// there were enough.
+func (s *State) reserveOutboxSlots(freeSlots map[outboxLimitKey]int, toSign *Ask) bool {
+	if toSign.Kind == hotline.KindAutomaticAlert {
 		return true
 	}
-	for _, p := range a.To {
-		keys := []outboxLimitKey{{p, outboxLimit(a.Precedence), false}}
-		if isAutomaticAnswer(a.Kind) {
+	for _, p := range toSign.To {
+		keys := []outboxLimitKey{{p, outboxLimit(toSign.Precedence), false}}
+		if isGroupResponseKind(toSign.Kind) {
 			keys = append(keys, outboxLimitKey{p, hotline.AnswerPlaces, true})
 		}
 		for _, key := range keys {
-			if _, ok := room[key]; !ok {
-				room[key] = s.countFreeOutboxSlots(key)
+			if _, ok := freeSlots[key]; !ok {
+				freeSlots[key] = s.countFreeOutboxSlots(key)
 			}
-			if room[key] <= 0 {
+			if freeSlots[key] <= 0 {
 				return false
 			}
 		}
 		for _, key := range keys {
-			room[key]--
+			freeSlots[key]--
 		}
 	}
 	return true
@@ -216,19 +216,19 @@ func (s *State) countFreeOutboxSlots(key outboxLimitKey) int {
 	return pair.outboxSlotsLeft(key.limit)
 }
 
-// askAddressees returns the addressees of an ask at t. An automatic alert is meant for every party
-// not yet alerted, but goes only to those that take part at t: a party that has left does not block
-// it, and one that came back gets it (SPEC §4.8, §6.8).
-func (s *State) askAddressees(a *Ask, t hotline.Time) []hotline.Party {
+// signingRequestAddressees returns the addressees at t of a statement that the group must sign. An
+// automatic alert is meant for every party not yet alerted, but goes only to those that take part
+// at t: a party that has left does not block it, and one that came back gets it (SPEC §4.8, §6.8).
+func (s *State) signingRequestAddressees(a *Ask, t hotline.Time) []hotline.Party {
 	if a.Kind == hotline.KindAutomaticAlert {
-		return s.filterParticipants(a.To, t)
+		return s.filterParticipatingParties(a.To, t)
 	}
 	return a.To
 }
 
-// filterParticipants filters list to the parties that take part at t. It returns none if this party
-// itself does not (SPEC §6.3 rule 12).
-func (s *State) filterParticipants(list []hotline.Party, t hotline.Time) []hotline.Party {
+// filterParticipatingParties filters list to the parties that take part at t. It returns none if
+// this party itself does not (SPEC §6.3 rule 12).
+func (s *State) filterParticipatingParties(list []hotline.Party, t hotline.Time) []hotline.Party {
 	if !s.isParticipant(s.self, t) {
 		return nil
 	}
@@ -238,7 +238,7 @@ func (s *State) filterParticipants(list []hotline.Party, t hotline.Time) []hotli
 // requestAutomaticAlert requests an automatic alert when a case that an officer signed as
 // NOTIFIABLE misses its deadline to alert. If the terms or a reservation rule out automatic alerts,
 // only the missed deadline is recorded.
-func (r *commandRun) requestAutomaticAlert(d *Duty, index uint64) {
+func (r *commandRun) requestAutomaticAlert(d *Duty, causeIndex uint64) {
 	s := r.s
 	k := s.caseByID(d.Case)
 	c := s.Convention(r.t)
@@ -246,10 +246,11 @@ func (r *commandRun) requestAutomaticAlert(d *Duty, index uint64) {
 		return
 	}
 	n := k.findNotifiableAssessment(d.Subject)
-	a := &Ask{Kind: hotline.KindAutomaticAlert, Cause: index, Case: d.Case, Re: d.Subject, To: slices.Clone(n.Untold),
-		Status: d.Status, Precedence: d.Precedence, Due: d.Deadline, Source: n.AssessedAt}
-	if len(s.askAddressees(a, r.t)) == 0 {
-		s.addAsk(a) // keep the request open: a party that left may rejoin while the duty lasts
+	a := &Ask{Kind: hotline.KindAutomaticAlert, Cause: causeIndex, Case: d.Case, Re: d.Subject,
+		To: slices.Clone(n.Untold), Status: d.Status, Precedence: d.Precedence,
+		Due: d.Deadline, Source: n.AssessedAt}
+	if len(s.signingRequestAddressees(a, r.t)) == 0 {
+		s.addSigningRequest(a) // keep the request open: a party that left may rejoin while the duty lasts
 		return
 	}
 	r.requestGroupStatement(a)
@@ -270,7 +271,7 @@ func (r *commandRun) handleGroupStatement(st *hotline.Statement) (stateUpdateFun
 		return nil, hotline.Refuse(hotline.CodeNotOwed, "entry %d asks for no %s", h.Cause-1, h.Kind)
 	case a.Answered != 0:
 		return nil, hotline.Refuse(hotline.CodeDuplicate, "entry %d already holds this statement", a.Answered-1)
-	case !slices.Equal(s.askAddressees(a, r.t), h.To) || a.Status != h.Status || a.Precedence != h.Precedence ||
+	case !slices.Equal(s.signingRequestAddressees(a, r.t), h.To) || a.Status != h.Status || a.Precedence != h.Precedence ||
 		a.Reason != h.Reason || a.Seat != h.Seats:
 		return nil, hotline.Refuse(hotline.CodeHeader, "the %s differs from the one that entry %d asks for",
 			h.Kind, a.Cause)
@@ -284,13 +285,13 @@ func (r *commandRun) handleGroupStatement(st *hotline.Statement) (stateUpdateFun
 			return nil, err
 		}
 	}
-	return func(index uint64) { r.markAskAnswered(a, st, index) }, nil
+	return func(index uint64) { r.markSigningRequestDone(a, st, index) }, nil
 }
 
-func (r *commandRun) markAskAnswered(a *Ask, st *hotline.Statement, index uint64) {
+func (r *commandRun) markSigningRequestDone(a *Ask, st *hotline.Statement, index uint64) {
 	s := r.s
 	key := askKey{a.Cause, a.Kind}
-	s.closeAsk(a)
+	s.closeSigningRequest(a)
 	if a.Until != 0 { // a newer request superseded this one, so it is already queued for expiry
 		s.closedAsks = slices.DeleteFunc(s.closedAsks, func(k askKey) bool { return k == key })
 	}
@@ -299,7 +300,7 @@ func (r *commandRun) markAskAnswered(a *Ask, st *hotline.Statement, index uint64
 	switch a.Kind {
 	case hotline.KindAutomaticAlert:
 		if k := s.caseByID(a.Case); k != nil {
-			r.markAlerted(k, st)
+			r.markAddresseesAlerted(k, st)
 		}
 	case hotline.KindLineTest:
 		peer := a.To[0]
@@ -337,9 +338,10 @@ func (r *commandRun) handleLocalUnreadableNotice(st *hotline.Statement) (stateUp
 			h.Cause-1, h.To[0])
 	}
 	return func(at uint64) {
-		// An expired notice about the same entry may still be queued for eviction.
+		// closedAsks may still hold this key from an earlier, expired notice of the same unreadable
+		// body. Remove it, so that the key is queued for expiry only once.
 		s.closedAsks = slices.DeleteFunc(s.closedAsks, func(k askKey) bool { return k == key })
-		s.addAsk(&Ask{Kind: h.Kind, Cause: h.Cause - 1, To: h.To, Answered: at + 1, Until: r.t + window})
+		s.addSigningRequest(&Ask{Kind: h.Kind, Cause: h.Cause - 1, To: h.To, Answered: at + 1, Until: r.t + window})
 		s.closedAsks = append(s.closedAsks, key)
 	}, nil
 }

@@ -25,16 +25,17 @@ func (c *Case) notifiableAssessments() []Naming {
 }
 
 // findNotifiableAssessment returns the case's assessment with this id.
-func (c *Case) findNotifiableAssessment(assessment hotline.ID) (namedParties Naming) {
+func (c *Case) findNotifiableAssessment(id hotline.ID) (assessment Naming) {
 	for _, n := range c.Earlier {
-		if n.Assessment == assessment {
+		if n.Assessment == id {
 			return n
 		}
 	}
 	return Naming{c.Assessment, c.AssessedAt, c.Untold}
 }
 
-// setPartiesToAlert replaces the parties still to alert for element i of c.notifiableAssessments().
+// setPartiesToAlert sets which parties must still be alerted for one assessment. i is its position
+// in c.notifiableAssessments().
 func (c *Case) setPartiesToAlert(i int, untold []hotline.Party) {
 	if i < len(c.Earlier) {
 		c.Earlier[i].Untold = untold
@@ -102,7 +103,7 @@ func (r *commandRun) handleLocalAssessment(st *hotline.Statement, k *Case) (stat
 // checkAssessmentAllowed refuses an assessment that the stage of its case does not permit.
 func (s *State) checkAssessmentAllowed(k *Case, h *hotline.Header) error {
 	further := s.mayAddPartiesToNotify(k, h)
-	named := s.partiesAlreadyNamed(k, h)
+	named := s.partiesAlertedOrPending(k, h)
 	if further && len(named) == 0 {
 		return nil
 	}
@@ -130,9 +131,9 @@ func (s *State) mayAddPartiesToNotify(k *Case, h *hotline.Header) bool {
 		s.conventions[h.ConventionVersion-1].Suite >= hotline.Suite2
 }
 
-// partiesAlreadyNamed returns those parties of an assessment that were already alerted in the case
-// or are waiting for an alert. A projection considers only the visible parties.
-func (s *State) partiesAlreadyNamed(k *Case, h *hotline.Header) (list []hotline.Party) {
+// partiesAlertedOrPending returns those parties of an assessment that were already alerted in the
+// case or are waiting for an alert. A projection considers only the visible parties.
+func (s *State) partiesAlertedOrPending(k *Case, h *hotline.Header) (list []hotline.Party) {
 	for _, p := range h.Notify {
 		waits := slices.ContainsFunc(k.notifiableAssessments(), func(n Naming) bool {
 			return slices.Contains(n.Untold, p) && k.findAlertDuty(n.Assessment) != nil
@@ -147,7 +148,7 @@ func (s *State) partiesAlreadyNamed(k *Case, h *hotline.Header) (list []hotline.
 // namesOnlyNewParties reports whether an assessment is allowed to add parties to notify, and names
 // none that is already alerted or waiting for an alert.
 func (s *State) namesOnlyNewParties(k *Case, h *hotline.Header) bool {
-	return s.mayAddPartiesToNotify(k, h) && len(s.partiesAlreadyNamed(k, h)) == 0
+	return s.mayAddPartiesToNotify(k, h) && len(s.partiesAlertedOrPending(k, h)) == 0
 }
 
 // endAlertDuties ends every duty to alert in a case that was assessed as below the threshold.
@@ -191,9 +192,9 @@ func (s *State) checkVerdictAgainstAnswers(h *hotline.Header) error {
 	return nil
 }
 
-// markAlerted removes the addressees of our alert from the lists of those still to alert,
+// markAddresseesAlerted removes the addressees of our alert from the lists of those still to alert,
 // discharges each duty to alert that is now complete, and opens the duties to report.
-func (r *commandRun) markAlerted(k *Case, alert *hotline.Statement) {
+func (r *commandRun) markAddresseesAlerted(k *Case, alert *hotline.Statement) {
 	to := alert.Header.To
 	k.Stage = Tendered
 	for i, n := range k.notifiableAssessments() {
@@ -203,7 +204,7 @@ func (r *commandRun) markAlerted(k *Case, alert *hotline.Statement) {
 	}
 	k.Earlier = slices.DeleteFunc(k.Earlier, func(n Naming) bool { return k.findAlertDuty(n.Assessment) == nil })
 	for _, p := range to {
-		r.openReportDuties(r.s.outgoingReportDirection(k, p), alert)
+		r.openReportDuties(r.s.reportsOwedTo(k, p), alert)
 	}
 }
 
@@ -212,14 +213,14 @@ func (r *commandRun) markAlerted(k *Case, alert *hotline.Statement) {
 func (r *commandRun) dischargeIfAllAlerted(k *Case, n Naming) {
 	left := n.Untold
 	if d := k.findAlertDuty(n.Assessment); d != nil && d.Overdue {
-		left = r.s.filterParticipants(left, r.t)
+		left = r.s.filterParticipatingParties(left, r.t)
 	}
 	if len(left) > 0 {
 		r.updateAutomaticAlertAddressees(n)
 		return
 	}
 	r.findAndDischargeDuty(hotline.DutyAlert, k.Duties, n.Assessment, "")
-	r.s.dropAsksAbout(hotline.KindAutomaticAlert, n.Assessment)
+	r.s.dropSigningRequestsAbout(hotline.KindAutomaticAlert, n.Assessment)
 }
 
 // updateAutomaticAlertAddressees removes alerted parties from an automatic alert that is still to

@@ -26,7 +26,7 @@ func (s *State) checkConventionVersion(v, inForce uint64, t hotline.Time) error 
 		return hotline.Refuse(hotline.CodeConvention, "version %d of the convention is unknown here", inForce)
 	}
 	c := s.conventions[inForce-1]
-	if v == inForce || (v == inForce-1 && t < conventionOverlapEnd(c)) {
+	if v == inForce || (v == inForce-1 && t < previousVersionExpiry(c)) {
 		return nil
 	}
 	return hotline.Refuse(hotline.CodeConvention,
@@ -153,7 +153,8 @@ func ReadOwn(sentEntry []byte) (*Own, error) {
 	return OwnOf(st, e, sent), nil
 }
 
-// OwnOf builds an Own from one of our statements and its log entry.
+// OwnOf pairs one of our statements with its encoded sender entry, which is needed to verify a
+// receipt for it.
 func OwnOf(localStatement *hotline.Statement, e *hotline.Entry, sent *hotline.Sent) *Own {
 	return &Own{localStatement, hotline.MustMarshal(hotline.SenderEntryOf(e, sent))}
 }
@@ -170,7 +171,7 @@ func OwnFrom(entry func(index uint64) ([]byte, error)) func(uint64) (*Own, error
 	}
 }
 
-func (s *State) verifyReceipt(c *Command, own func(uint64) (*Own, error)) error {
+func (s *State) verifyReceipt(c *Command, sentStatementAt func(index uint64) (*Own, error)) error {
 	rc, err := c.parseReceipt()
 	if err != nil {
 		return err
@@ -178,7 +179,7 @@ func (s *State) verifyReceipt(c *Command, own func(uint64) (*Own, error)) error 
 	if rc.Of == nil {
 		return hotline.Refuse(hotline.CodeReceipt, "the receipt names no entry of the sender: it is a tender")
 	}
-	o, err := own(rc.Of.Index)
+	o, err := sentStatementAt(rc.Of.Index)
 	if err != nil {
 		return hotline.Refuse(hotline.CodeReceipt, "our entry %d: %v", rc.Of.Index, err)
 	}

@@ -50,12 +50,12 @@ func (r *commandRun) applyLoglessPartyStatement() error {
 	b := &hotline.Brought{Statement: st.Raw, By: r.c.By, Directory: judgedBy.Sent.Directory,
 		Convention: judgedBy.Sent.Convention,
 		// envelopes take hours, so only a time in the future counts as skew
-		Marks: r.computeTimeMarks(max(h.Issued, r.t), r.t)}
+		Marks: r.timeWarningMarks(max(h.Issued, r.t), r.t)}
 	if err := b.Validate(); err != nil {
 		return err
 	}
 	index := r.addEntry(hotline.EntryBrought, hotline.ReceivedScope(s.self, st), hotline.Outside, b)
-	r.setResultEntry(st.ID, index)
+	r.storeEntryInResult(st.ID, index)
 	pair.Seen.add(st.ID, index, r.t, max(r.t, h.Issued)+settledMemory)
 	then(index)
 	r.addEffect(Effect{Type: Received, Peer: h.From, ID: st.ID, Kind: h.Kind, Index: index,
@@ -79,9 +79,9 @@ func (s *State) checkLoglessPartyStatement(st *hotline.Statement) error {
 	return s.checkAddressedToUs(st)
 }
 
-// recordEnvelopeDispatch records that a local statement was dispatched to a party without a log.
+// recordEnvelopeSent records that a local statement was dispatched to a party without a log.
 // This entry substitutes for the receipt.
-func (r *commandRun) recordEnvelopeDispatch() error {
+func (r *commandRun) recordEnvelopeSent() error {
 	s, x := r.s, r.c.Handed
 	if x == nil {
 		return hotline.Refuse(hotline.CodeMalformed, "the command names no statement")

@@ -81,10 +81,11 @@ type parts struct {
 	receipt   *hotline.Receipt
 }
 
-// TakeParts copies the cached parsed parts from another command with the same bytes.
+// TakeParts reuses what another command with the same bytes has already parsed, such as its
+// statement, so that c need not parse it again.
 func (c *Command) TakeParts(same *Command) { c.parts = same.parts }
 
-// TakeStatement caches parsed as the command's statement, unless their bytes differ.
+// TakeStatement caches parsed as the result of ParseStatement, if parsed.Raw equals c.Statement.
 func (c *Command) TakeStatement(parsed *hotline.Statement) {
 	if bytes.Equal(parsed.Raw, c.Statement) {
 		c.parts.statement = parsed

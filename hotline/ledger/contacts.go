@@ -21,11 +21,11 @@ func (s *State) PartyDuties() []*Duty { return slices.Clone(s.partyDuties.Duties
 // Deprecated: use PartyDuties.
 func (s *State) House() []*Duty { return s.PartyDuties() }
 
-// scheduleContactCheck opens the duty to test all our contact points again. Its term starts at the
+// openContactTestDuty opens the duty to test all our contact points again. Its term starts at the
 // last check recorded in our directory or, without one, when the convention began to require
 // checks. The duty is never overdue before the convention requires it, and gets no reminders dated
 // before it opened.
-func (r *commandRun) scheduleContactCheck() {
+func (r *commandRun) openContactTestDuty() {
 	s := r.s
 	matches := func(c *hotline.SignedConvention) bool {
 		return c.Terms.Contacts != 0 && !c.Observes(s.self) && !c.Advises(s.self)

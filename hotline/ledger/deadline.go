@@ -76,7 +76,7 @@ func (h *clockHeap) Pop() any {
 func (s *State) NextDeadline() (hotline.Time, bool) {
 	for s.heap.Len() > 0 {
 		top := s.heap[0]
-		if top.isPending() {
+		if top.isNextToFire() {
 			return top.due, true
 		}
 		heap.Pop(&s.heap)
@@ -84,9 +84,9 @@ func (s *State) NextDeadline() (hotline.Time, bool) {
 	return 0, false
 }
 
-// isPending reports whether c is the next clock to fire for a duty that is still open. Stale clocks
-// stay in the heap and are discarded when they reach the top.
-func (c *clockRef) isPending() bool {
+// isNextToFire reports whether c is the next clock to fire for a duty that is still open. Stale
+// clocks stay in the heap and are discarded when they reach the top.
+func (c *clockRef) isNextToFire() bool {
 	return !c.duty.done && c.duty.Next < len(c.duty.Clocks) && c.duty.Clocks[c.duty.Next].Number == c.number
 }
 
@@ -176,20 +176,22 @@ func (s *State) endDutyAndEscalation(d *Duty, change TurnType) {
 	s.endDuty(d, change)
 	switch d.Class {
 	case hotline.DutyAlert:
-		s.dropAsksAbout(hotline.KindAutomaticAlert, d.Subject)
+		s.dropSigningRequestsAbout(hotline.KindAutomaticAlert, d.Subject)
 	case hotline.DutyAcknowledge:
-		s.dropEscalation(d)
+		s.cancelEscalationStatement(d)
 	}
 }
 
-// dropEscalation forgets the pending request for an escalation, which would tell a peer that our
-// acknowledgement is overdue.
-func (s *State) dropEscalation(d *Duty) {
-	s.dropAsks(func(a *Ask) bool { return a.Kind == hotline.KindEscalation && a.Re == d.Subject && a.Seat == d.Seat })
+// cancelEscalationStatement forgets the pending request for an escalation, which would tell a peer
+// that our acknowledgement is overdue.
+func (s *State) cancelEscalationStatement(d *Duty) {
+	s.dropSigningRequests(func(a *Ask) bool {
+		return a.Kind == hotline.KindEscalation && a.Re == d.Subject && a.Seat == d.Seat
+	})
 }
 
 // endDuty ends a duty and stops its timers and pages.
-func (s *State) endDuty(d *Duty, change TurnType) {
+func (s *State) endDuty(d *Duty, reason TurnType) {
 	d.done = true
 	if d.Class == hotline.DutyAcknowledge {
 		s.unacknowledged[d.Peer]--
@@ -197,7 +199,7 @@ func (s *State) endDuty(d *Duty, change TurnType) {
 	s.stopPaging(d)
 	o := s.dutyListContaining(d)
 	*o.duties = slices.DeleteFunc(*o.duties, func(x *Duty) bool { return x == d })
-	s.recordDutyChange(d, change)
+	s.recordDutyChange(d, reason)
 }
 
 // findDuty returns the open duty of a class for a subject and peer, or nil.
@@ -253,9 +255,9 @@ func (r *commandRun) fireDueClocks() {
 	r.endObsoleteDuties()
 }
 
-func (r *commandRun) fireNextClock(d *Duty, pageEffectIndex map[*Duty]int) {
+func (r *commandRun) fireNextClock(d *Duty, pagePositionInEffects map[*Duty]int) {
 	if r.s.isEndedByAmendment(d) {
-		r.replaceAmendedDuty(d)
+		r.reopenDutyAfterAmendment(d)
 		return
 	}
 	c := d.Clocks[d.Next]
@@ -264,7 +266,7 @@ func (r *commandRun) fireNextClock(d *Duty, pageEffectIndex map[*Duty]int) {
 	// A party without a log is never overdue, because we cannot know when our envelope reached it.
 	overdue := deadline && !(d.Class.Provisional() && !r.s.KeepsLog(d.Peer))
 	d.Overdue = d.Overdue || overdue
-	last := deadline && dutyAwaitsPeer(d) && r.s.hasLostCounterpart(d, c.Due)
+	last := deadline && isOwedByPeer(d) && r.s.hasOtherPartyLeft(d, c.Due)
 	if last { // the peer is gone and cannot answer, so page nobody
 		c.Targets = nil
 	}
@@ -282,10 +284,10 @@ func (r *commandRun) fireNextClock(d *Duty, pageEffectIndex map[*Duty]int) {
 			Status: d.Status,
 			Time:   c.Due, Deadline: d.Deadline, Case: d.Case, Duty: d.Class, Overdue: d.Overdue,
 			Office: c.Office, Targets: c.Targets, Seat: d.Seat}
-		if i, ok := pageEffectIndex[d]; ok {
+		if i, ok := pagePositionInEffects[d]; ok {
 			r.res.Effects[i] = page
 		} else {
-			pageEffectIndex[d] = len(r.res.Effects)
+			pagePositionInEffects[d] = len(r.res.Effects)
 			r.addEffect(page)
 		}
 		r.s.startPaging(d, scope, page)
@@ -363,8 +365,8 @@ func (s *State) caseByID(id *hotline.CaseID) *Case {
 }
 
 // deadlineOnlyLadder returns a ladder with the deadline as its only rung.
-func deadlineOnlyLadder(office string, targets []string) []hotline.Rung {
-	return []hotline.Rung{{Permille: hotline.Deadline, Office: office, Targets: targets}}
+func deadlineOnlyLadder(officeTitle string, officersToPage []string) []hotline.Rung {
+	return []hotline.Rung{{Permille: hotline.Deadline, Office: officeTitle, Targets: officersToPage}}
 }
 
 // defaultLadder returns the ladder that applies until an authority sets one: fixed rungs (SPEC

@@ -47,9 +47,9 @@ func (r *commandRun) applyConvention() error {
 	r.addEntry(hotline.EntryDocument, hotline.Common(), hotline.Outside, &hotline.Document{Raw: r.c.Document})
 	s.addConvention(c)
 	for _, p := range s.Peers() {
-		r.scheduleMissingTests(s.getOrCreatePair(p))
+		r.ensureTestsScheduled(s.getOrCreatePair(p))
 	}
-	r.scheduleContactCheck()
+	r.openContactTestDuty()
 	r.addEffect(Effect{Type: Published, Kind: hotline.KindConvention, Sequence: c.Version, Time: r.t})
 	return nil
 }
@@ -75,17 +75,17 @@ func (r *commandRun) applyDirectory() error {
 	r.addEntry(hotline.EntryDocument, hotline.Common(), hotline.Outside, &hotline.Document{Raw: r.c.Document})
 	vacant := s.vacantSeats()
 	s.addDirectory(d)
-	r.reassignVacantSeats(s.vacantSeats() &^ vacant)
+	r.reassignVacantSeatDuties(s.vacantSeats() &^ vacant)
 	if d.Party != s.self {
 		p := s.getOrCreatePair(d.Party)
 		p.Paced = max(p.Paced, r.t) + directoryPace
-		r.scheduleMissingTests(p)
+		r.ensureTestsScheduled(p)
 	} else {
 		s.pruneSuspensions()
 		for _, p := range s.Peers() {
-			r.scheduleMissingTests(s.getOrCreatePair(p))
+			r.ensureTestsScheduled(s.getOrCreatePair(p))
 		}
-		r.scheduleContactCheck()
+		r.openContactTestDuty()
 	}
 	r.addEffect(Effect{Type: Published, Kind: hotline.KindDirectory, Peer: d.Party, Sequence: d.Number, Time: r.t})
 	return nil
@@ -123,24 +123,24 @@ func (s *State) TakesDirectory(d *hotline.SignedDirectory, t hotline.Time) error
 			"too many directories of %s at once: the ledger takes one more every %v (§5.3)", d.Party,
 			hotline.DirectoryPace)
 	}
-	if err := s.checkGenerationEnd(newest, d); err != nil {
+	if err := s.checkDeclaredFinalHead(newest, d); err != nil {
 		return err
 	}
 	return s.checkNoKeyReuse(&d.Directory)
 }
 
-// checkGenerationEnd checks the final head that a directory declares for a closed log generation
-// against the previous directory and the heads that we hold proof of. This keeps a root key from
-// cutting off entries for which others hold signatures (SPEC §7.5).
-func (s *State) checkGenerationEnd(before, d *hotline.SignedDirectory) error {
-	if before == nil || d.Number < before.Number || d.Closed == nil {
+// checkDeclaredFinalHead checks the final head that a directory declares for a closed log
+// generation against the previous directory and the heads that we hold proof of. This keeps a root
+// key from cutting off entries for which others hold signatures (SPEC §7.5).
+func (s *State) checkDeclaredFinalHead(previous, d *hotline.SignedDirectory) error {
+	if previous == nil || d.Number < previous.Number || d.Closed == nil {
 		return nil
 	}
-	if d.Generation == before.Generation {
-		if *d.Closed != *before.Closed {
+	if d.Generation == previous.Generation {
+		if *d.Closed != *previous.Closed {
 			return hotline.Refuse(hotline.CodeDocument,
 				"directory %d of %s names another last head of generation %d than directory %d",
-				d.Number, d.Party, d.Generation-1, before.Number)
+				d.Number, d.Party, d.Generation-1, previous.Number)
 		}
 		return nil
 	}

@@ -38,7 +38,7 @@ func (r *Replay) DutyChanges() []DutyChange { return r.changes }
 func (s *State) recordDutyChange(d *Duty, change TurnType) {
 	if s.changes != nil {
 		*s.changes = append(*s.changes, DutyChange{Duty: d, What: change, Entry: s.size - 1, Time: s.time,
-			Unseen: dutyAwaitsPeer(d) && !s.KeepsLog(d.Peer)})
+			Unseen: isOwedByPeer(d) && !s.KeepsLog(d.Peer)})
 	}
 }
 

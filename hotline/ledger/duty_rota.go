@@ -13,8 +13,8 @@ import (
 
 // newClock returns the clock for one rung of a duty, with its officers resolved. If the duty opened
 // after its deadline, the page is not repeated.
-func (s *State) newClock(d *Duty, rung hotline.Rung, due hotline.Time, number uint64) Rung {
-	c := Rung{Due: due, Number: number, Permille: rung.Permille, Office: rung.Office}
+func (s *State) newClock(d *Duty, rung hotline.Rung, due hotline.Time, clockNumber uint64) Rung {
+	c := Rung{Due: due, Number: clockNumber, Permille: rung.Permille, Office: rung.Office}
 	if c.Targets = s.ladderForDuty(d).OnCall(rung.Targets, due); !slices.Equal(c.Targets, rung.Targets) {
 		c.Posts = rung.Targets
 	}

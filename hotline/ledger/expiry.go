@@ -33,25 +33,25 @@ func newExpiringIDSet(list ...recent) recents {
 	return r
 }
 
-func (r *recents) find(id hotline.ID, t hotline.Time) (entryIndex uint64, ok bool) {
+func (r *recents) find(id hotline.ID, now hotline.Time) (entryIndex uint64, ok bool) {
 	k, ok := r.at[id]
-	return k.index, ok && k.until >= t
+	return k.index, ok && k.until >= now
 }
 
-// add remembers an id that is unknown at t.
-func (r *recents) add(id hotline.ID, index uint64, t, until hotline.Time) {
+// add remembers id until the given time. It does nothing if id is still remembered at now.
+func (r *recents) add(id hotline.ID, entryIndex uint64, now, until hotline.Time) {
 	switch k, ok := r.at[id]; {
-	case ok && k.until >= t:
+	case ok && k.until >= now:
 		return
 	case ok:
 		r.queue = slices.DeleteFunc(r.queue, func(x recent) bool { return x.ID == id })
 	}
-	r.at[id] = recentEntry{index, until}
+	r.at[id] = recentEntry{entryIndex, until}
 	i := len(r.queue)
 	for i > 0 && r.queue[i-1].Until > until {
 		i--
 	}
-	r.queue = slices.Insert(r.queue, i, recent{id, index, until})
+	r.queue = slices.Insert(r.queue, i, recent{id, entryIndex, until})
 }
 
 func (r *recents) evictExpired(t hotline.Time) {
@@ -187,16 +187,16 @@ func (s *State) isPeerCaseExpired(c *Case, p hotline.Party, t hotline.Time) bool
 	return c.ID.Party != s.self && s.isCaseSettledWithPeer(c, p, t)
 }
 
-// excludePairStatements returns the statements of a case without those exchanged between self and
-// p. One of ours stays in the list for its other addressees, marked as expired for p.
-func excludePairStatements(known []Known, self, p hotline.Party) []Known {
-	left := make([]Known, 0, len(known))
-	for _, x := range known {
+// withoutPeerStatements returns the statements of a case without those exchanged between self and
+// peer. One of ours stays in the list for its other addressees, marked as expired for peer.
+func withoutPeerStatements(caseStatements []Known, self, peer hotline.Party) []Known {
+	left := make([]Known, 0, len(caseStatements))
+	for _, x := range caseStatements {
 		switch {
-		case x.From == p:
+		case x.From == peer:
 			continue
-		case x.From == self && x.isAddressedTo(p):
-			x.Past = append(slices.Clone(x.Past), p)
+		case x.From == self && x.isAddressedTo(peer):
+			x.Past = append(slices.Clone(x.Past), peer)
 		}
 		left = append(left, x)
 	}

@@ -73,6 +73,6 @@ func (s *State) FillAnswers(p hotline.Party, n int) {
 	for i := range n {
 		a := &Ask{Kind: hotline.KindReject, Cause: 1<<20 + uint64(i), Re: hotline.ID{5, byte(i), byte(i >> 8)}, To: []hotline.Party{p},
 			Status: hotline.Actual, Precedence: hotline.Routine, Reason: hotline.CodeBusy, Sequence: 1}
-		s.addAsk(a)
+		s.addSigningRequest(a)
 	}
 }

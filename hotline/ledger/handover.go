@@ -39,7 +39,8 @@ func (r *commandRun) handleLocalShiftHandover(st *hotline.Statement) stateUpdate
 	}
 }
 
-// checkLocalDispute checks that we object to a statement of the dispute's addressee.
+// checkLocalDispute checks that our dispute has one addressee, and that this party sent the
+// disputed statement.
 func checkLocalDispute(h *hotline.Header, k *Case) error {
 	if len(h.To) != 1 {
 		return hotline.Refuse(hotline.CodeWrongAddressee,

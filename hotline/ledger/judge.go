@@ -64,7 +64,8 @@ func (j *Judge) needsEvictedDirectory(e *hotline.Entry, content any) bool {
 		st, err := hotline.Parse(c.Statement)
 		return err == nil && older(st.Header.From, c.Directory)
 	case *hotline.Receipted:
-		// A receipt names no directory, so its time determines which directory it needs.
+		// A receipt names no directory, so it needs the one that its signer had at the receipt's
+		// time. That may be older than all that we remember.
 		rc := e.Parts.Receipt
 		list := j.s.directories[rc.Party]
 		return len(list) == hotline.DirectoryMemory && rc.Time < list[0].Issued

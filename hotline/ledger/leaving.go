@@ -32,10 +32,10 @@ func (s *State) conventionWhereConditionEnded(t hotline.Time,
 // overlap is over.
 func (s *State) LineClosed(p hotline.Party, t hotline.Time) bool {
 	c := s.Left(p, t)
-	return c != nil && t >= conventionOverlapEnd(c)
+	return c != nil && t >= previousVersionExpiry(c)
 }
 
-func conventionOverlapEnd(c *hotline.SignedConvention) hotline.Time {
+func previousVersionExpiry(c *hotline.SignedConvention) hotline.Time {
 	return c.ValidFrom + hotline.Time(c.Overlap)
 }
 
@@ -48,14 +48,14 @@ func (s *State) StillGives(h *hotline.Header, senderLoggedAt, t hotline.Time) er
 	if c == nil {
 		c = s.conventionWhereConditionEnded(t,
 			func(c *hotline.SignedConvention) bool { return c.May(h.From, hotline.ActSpeak) })
-		if c != nil && t >= conventionOverlapEnd(c) {
+		if c != nil && t >= previousVersionExpiry(c) {
 			return hotline.Refuse(hotline.CodeObserver,
 				"%s only observes since version %d of the convention, and the overlap is over", h.From, c.Version)
 		}
 		return nil
 	}
 	switch {
-	case t >= conventionOverlapEnd(c):
+	case t >= previousVersionExpiry(c):
 		return hotline.Refuse(hotline.CodeConvention,
 			"%s has left with version %d of the convention, and the overlap is over", h.From, c.Version)
 	case senderLoggedAt >= c.ValidFrom && h.Kind.Rules().OpensAck:

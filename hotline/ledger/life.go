@@ -82,14 +82,14 @@ func (s *State) Life(k *Case, sender, addressee hotline.Party) Life {
 		return isAlert(x.Kind) && x.From == sender && slices.Contains(x.To, addressee)
 	})
 	if alert != nil {
-		l.Stage = s.lifeStage(k, alert, addressee, l.Inquiry)
+		l.Stage = s.caseStageForAddressee(k, alert, addressee, l.Inquiry)
 	}
 	return l
 }
 
-// lifeStage returns the stage after an alert. The case is closed when an officer of the alerted
-// party has acknowledged the final report and no request is open.
-func (s *State) lifeStage(k *Case, alert *Known, addressee hotline.Party, hasOpenRequest bool) LifeStage {
+// caseStageForAddressee returns the stage after an alert. The case is closed when an officer of the
+// alerted party has acknowledged the final report and no request is open.
+func (s *State) caseStageForAddressee(k *Case, alert *Known, addressee hotline.Party, hasOpenRequest bool) LifeStage {
 	sender := alert.From
 	if final := k.newestStatement(sender, addressee, hotline.KindFinal); final != nil {
 		switch x := k.newestStatement(sender, addressee, hotline.KindSupplement); {

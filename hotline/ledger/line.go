@@ -52,10 +52,10 @@ func (r *commandRun) currentOrFutureConvention(
 }
 
 // conventionMatchesSince returns the time since which every convention version, up to the one in
-// force at t, has satisfied the predicate. 0 means since the beginning of the log.
-func (s *State) conventionMatchesSince(t hotline.Time,
+// force at now, has satisfied the predicate. 0 means since the beginning of the log.
+func (s *State) conventionMatchesSince(now hotline.Time,
 	matches func(*hotline.SignedConvention) bool) (since hotline.Time) {
-	i := int(s.Convention(t).Version) - 1
+	i := int(s.Convention(now).Version) - 1
 	for i > 0 && matches(s.conventions[i]) {
 		since = s.conventions[i].ValidFrom
 		i--
@@ -85,9 +85,9 @@ func (p *Pair) dutyOfClass(class hotline.Duty) *Duty {
 	return findDutyByClass(p.Duties, class, p.Peer)
 }
 
-// scheduleMissingTests opens any missing test duties of a line. The line alarm needs our directory,
+// ensureTestsScheduled opens any missing test duties of a line. The line alarm needs our directory,
 // which names whom to page. An active alarm stops if the newest convention no longer has one.
-func (r *commandRun) scheduleMissingTests(pair *Pair) {
+func (r *commandRun) ensureTestsScheduled(pair *Pair) {
 	s := r.s
 	r.scheduleLineTest(pair)
 	r.scheduleWatchTest(pair)

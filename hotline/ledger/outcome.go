@@ -6,18 +6,18 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// checkOutcomes compares the outcomes in a reply with the actions that its inquiry requested. A
-// final reply needs an outcome for each; an interim reply may leave some open (SPEC §6.17).
-func checkOutcomes(h *hotline.Header, request *Known) error {
-	answered := h.Answered()
+// checkReplyOutcomes compares the outcomes in a reply with the actions that its inquiry requested.
+// A final reply needs an outcome for each; an interim reply may leave some open (SPEC §6.17).
+func checkReplyOutcomes(reply *hotline.Header, inquiry *Known) error {
+	answered := reply.Answered()
 	for _, r := range answered {
-		if !slices.Contains(request.Requests, r) {
+		if !slices.Contains(inquiry.Requests, r) {
 			return hotline.Refuse(hotline.CodeAnswers, "statement %s does not request %s: leave that outcome out",
-				h.Re.Short(), r)
+				reply.Re.Short(), r)
 		}
 	}
-	for _, r := range request.Requests {
-		if h.Disposition.Concludes() && !slices.Contains(answered, r) {
+	for _, r := range inquiry.Requests {
+		if reply.Disposition.Concludes() && !slices.Contains(answered, r) {
 			return hotline.Refuse(hotline.CodeAnswers,
 				"the final reply has no outcome for the request %s: add one, or send an interim reply", r)
 		}
@@ -25,10 +25,10 @@ func checkOutcomes(h *hotline.Header, request *Known) error {
 	return nil
 }
 
-// checkConfirmation accepts a confirmation only from the party that sent the inquiry, and only
-// after a reply. It then cannot overtake the inquiry, so both ledgers reach the same decision. k is
-// nil for an unknown case.
-func checkConfirmation(h *hotline.Header, k *Case) error {
+// checkInquiryConfirmation accepts a confirmation only from the party that sent the inquiry, and
+// only after a reply. It then cannot overtake the inquiry, so both ledgers reach the same decision.
+// k is nil for an unknown case.
+func checkInquiryConfirmation(h *hotline.Header, k *Case) error {
 	if h.Confirms == 0 {
 		return nil
 	}
@@ -50,9 +50,9 @@ func checkConfirmation(h *hotline.Header, k *Case) error {
 	return nil
 }
 
-// handleLateExplanation handles our explanation of a missed deadline to the party to which the duty
-// was owed. It may repeat an earlier reason, but not contradict it (SPEC §4.43).
-func (r *commandRun) handleLateExplanation(st *hotline.Statement) (stateUpdateFunc, error) {
+// handleOverdueExplanation handles our explanation of a missed deadline to the party to which the
+// duty was owed. It may repeat an earlier reason, but not contradict it (SPEC §4.43).
+func (r *commandRun) handleOverdueExplanation(st *hotline.Statement) (stateUpdateFunc, error) {
 	h := &st.Header
 	l := r.s.findOverdueDuty(h, r.t)
 	switch {

@@ -25,16 +25,16 @@ func (s *State) recordOverdueDuty(d *Duty, due hotline.Time, entry uint64) {
 	if !d.Class.Owned() {
 		return
 	}
-	list := s.overdueDuties(d.Case, d.Peer)
+	list := s.mutableOverdueList(d.Case, d.Peer)
 	if len(*list) >= hotline.MaxLate {
 		*list = slices.Delete(*list, 0, 1)
 	}
 	*list = append(*list, Late{Class: d.Class, Subject: d.Subject, Peer: d.Peer, Due: due, Entry: entry, Seat: d.Seat})
 }
 
-// overdueDuties returns the list of overdue duties of a case or, without a case, of the line to a
-// peer.
-func (s *State) overdueDuties(c *hotline.CaseID, peer hotline.Party) *[]Late {
+// mutableOverdueList returns the list of overdue duties of a case or, without a case, of the line
+// to a peer.
+func (s *State) mutableOverdueList(c *hotline.CaseID, peer hotline.Party) *[]Late {
 	if c != nil {
 		return &s.cases[c.Key()].Late
 	}
@@ -46,7 +46,7 @@ func (s *State) markOverdueDutyDone(d *Duty, at hotline.Time) {
 	if !d.Class.Owned() {
 		return
 	}
-	list := *s.overdueDuties(d.Case, d.Peer)
+	list := *s.mutableOverdueList(d.Case, d.Peer)
 	for i := range list {
 		if list[i].Class == d.Class && list[i].Subject == d.Subject && list[i].Peer == d.Peer &&
 			list[i].Seat == d.Seat && list[i].Done == 0 {

@@ -31,7 +31,7 @@ func (r *commandRun) checkLocalStatement(st *hotline.Statement) (stateUpdateFunc
 	return func(index uint64) {
 		for _, p := range lapsed {
 			before, said := k.Known[:len(k.Known)-1], k.Known[len(k.Known)-1]
-			k.Known = append(excludePairStatements(before, r.s.self, p), said)
+			k.Known = append(withoutPeerStatements(before, r.s.self, p), said)
 			r.s.dropTimedOutDuties(k, p)
 		}
 		if then != nil {
@@ -80,9 +80,9 @@ func (r *commandRun) dispatchLocalStatement(k *Case, st *hotline.Statement) (sta
 	case hotline.KindLateReason:
 		return r.handleLocalLateReason(st)
 	case hotline.KindExplanation:
-		return r.handleLateExplanation(st)
+		return r.handleOverdueExplanation(st)
 	case hotline.KindInformation:
-		return nil, checkConfirmation(h, k)
+		return nil, checkInquiryConfirmation(h, k)
 	case hotline.KindDispute:
 		return nil, checkLocalDispute(h, k)
 	case hotline.KindSuspension:
@@ -122,7 +122,7 @@ func (r *commandRun) handleLocalAlert(st *hotline.Statement, k *Case) (stateUpda
 		return nil, hotline.Refuse(hotline.CodeMissingAuthor, "an ACTUAL alert needs two officers by the terms")
 	}
 	return func(uint64) {
-		r.markAlerted(k, st)
+		r.markAddresseesAlerted(k, st)
 		if alone {
 			id := k.ID
 			s.openDutyWithLadder(&Duty{Class: hotline.DutyRatify, Subject: st.ID, Case: &id, Status: h.Status,
@@ -140,7 +140,7 @@ func (r *commandRun) handleLocalRatification(st *hotline.Statement, k *Case) (st
 	}
 	if !r.s.hasSameAddressees(h.To, alert, r.t) {
 		return nil, hotline.Refuse(hotline.CodeWrongAddressee, "a ratification goes to the addressees of its alert: %v",
-			r.s.filterParticipants(alert.To, r.t))
+			r.s.filterParticipatingParties(alert.To, r.t))
 	}
 	if err := checkRatifier(r.s.Directory(r.s.self), h, alert); err != nil {
 		return nil, err
@@ -205,7 +205,7 @@ func (r *commandRun) handleLocalAcknowledgement(st *hotline.Statement) (stateUpd
 	return func(uint64) {
 		for _, d := range done {
 			r.dischargeDuty(d)
-			r.s.dropEscalation(d)
+			r.s.cancelEscalationStatement(d)
 		}
 		if h.Status == hotline.Test {
 			r.s.getOrCreatePair(h.To[0]).Here.recordTestAcknowledgement(r.s.Directory(r.s.self), st, r.t)

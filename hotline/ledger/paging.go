@@ -149,7 +149,7 @@ func (r *commandRun) recordPageIntent(p *pageState, x *hotline.Page) error {
 	switch {
 	case !ok:
 		return hotline.Refuse(hotline.CodeNotOwed, "page %d for entry %d is not due", x.Repeat, x.Due)
-	case len(targets) > 0 && !routesMatchTargets(x.Routes, targets):
+	case len(targets) > 0 && !routesMatchOfficers(x.Routes, targets):
 		return hotline.Refuse(hotline.CodeHeader, "the routes must reach each of %v exactly once", targets)
 	}
 	r.addEntry(hotline.EntryPage, p.Scope, hotline.Outside, x)
@@ -199,13 +199,13 @@ func (r *commandRun) recordPageResult(p *pageState, x *hotline.Page) error {
 	return nil
 }
 
-// routesMatchTargets reports whether the routes name each target once, and no other.
-func routesMatchTargets(routes []hotline.PageRoute, targets []string) bool {
+// routesMatchOfficers reports whether the routes name each target once, and no other.
+func routesMatchOfficers(routes []hotline.PageRoute, officers []string) bool {
 	var named []string
 	for i := range routes {
 		named = append(named, routes[i].Targets...)
 	}
-	want := slices.Clone(targets)
+	want := slices.Clone(officers)
 	slices.Sort(named)
 	slices.Sort(want)
 	return slices.Equal(named, want)

@@ -36,7 +36,8 @@ type Part struct {
 // filtersByParty reports whether entries of other parties are hidden.
 func (p *Part) filtersByParty() bool { return p != nil && p.Parties != nil }
 
-// filtersByCase reports whether other cases and the lines are hidden.
+// filtersByCase reports whether the part shows only one case, and so hides other cases and entries
+// without a case, such as line tests.
 func (p *Part) filtersByCase() bool { return p != nil && p.Case != nil }
 
 // isPartyVisible reports whether the replayed part shows statements to p.
@@ -44,7 +45,8 @@ func (s *State) isPartyVisible(p hotline.Party) bool {
 	return !s.part.filtersByParty() || s.part.Parties[p]
 }
 
-// isDutyVisible reports whether the replayed part shows later changes of a duty.
+// isDutyVisible reports whether the entries that change or end a duty are in the replayed part of
+// the log.
 func (s *State) isDutyVisible(d *Duty) bool {
 	return d.Peer == "" || s.isPartyVisible(d.Peer) && (d.Case != nil || !s.part.filtersByCase())
 }
@@ -70,7 +72,7 @@ func (r *Replay) replayPartialLogEntry(index uint64, e *hotline.Entry, content a
 	case *hotline.Due:
 		return r.replayDueEntry(index, e, x)
 	}
-	if err := r.checkClocksFired(index, e.Time); err != nil {
+	if err := r.requireDueClocksFired(index, e.Time); err != nil {
 		return err
 	}
 	c, loggedSequences := commandForEntry(e, content)
@@ -82,9 +84,9 @@ func (r *Replay) replayPartialLogEntry(index uint64, e *hotline.Entry, content a
 	if r.isOutsideCase(&e.Scope) {
 		return r.replayOutOfCaseReject(index, e, content, c)
 	}
-	forget := r.inferHiddenState(e, content)
+	undo := r.inferHiddenState(e, content)
 	err := r.applyCommand(c, loggedSequences)
-	forget()
+	undo()
 	if err != nil {
 		return &Difference{Index: index, Text: err.Error()}
 	}
@@ -159,7 +161,7 @@ func (r *Replay) replayDueEntry(index uint64, e *hotline.Entry, due *hotline.Due
 			!r.s.mayBeDoneByHiddenEntry(r.s.heap[0].duty, next) && !r.s.isEndedByAmendment(r.s.heap[0].duty) {
 			return &Difference{Index: index, Text: "no clock of what is shown is due here in this order"}
 		}
-		run.replaceAmendedDuty(r.s.heap[0].duty)
+		run.reopenDutyAfterAmendment(r.s.heap[0].duty)
 	}
 	ref := heap.Pop(&r.s.heap).(clockRef)
 	run.fireNextClock(ref.duty, map[*Duty]int{})
@@ -175,9 +177,9 @@ func (c *clockRef) matchesDueEntry(due *hotline.Due) bool {
 		c.due == due.Due && d.Clocks[d.Next].Permille == due.Permille
 }
 
-// checkClocksFired checks that every clock due by t, the time of an externally caused entry, has
-// fired (SPEC §6.1).
-func (r *Replay) checkClocksFired(index uint64, t hotline.Time) error {
+// requireDueClocksFired checks that every clock due by t, the time of an externally caused entry,
+// has fired (SPEC §6.1).
+func (r *Replay) requireDueClocksFired(index uint64, t hotline.Time) error {
 	for {
 		next, ok := r.s.NextDeadline()
 		if !ok || next > t {
@@ -188,7 +190,7 @@ func (r *Replay) checkClocksFired(index uint64, t hotline.Time) error {
 			return &Difference{Index: index, Missing: hotline.EntryDue,
 				Text: fmt.Sprintf("the clock of the duty %s that was due at %d did not fire before it", d.Class, next)}
 		}
-		r.newCommandRun(&Command{Type: Tick, Time: t}).replaceAmendedDuty(d)
+		r.newCommandRun(&Command{Type: Tick, Time: t}).reopenDutyAfterAmendment(d)
 	}
 }
 
@@ -214,7 +216,7 @@ func (s *State) onlyHiddenPartiesToAlert(k *Case, d *Duty, t hotline.Time) bool 
 	untold := k.findNotifiableAssessment(d.Subject).Untold
 	left := untold
 	if d.Overdue {
-		left = s.filterParticipants(left, t)
+		left = s.filterParticipatingParties(left, t)
 	}
 	return len(untold) > 0 && !slices.ContainsFunc(left, s.isPartyVisible)
 }
@@ -235,8 +237,8 @@ func (r *Replay) isOwedToHiddenParties(e *hotline.Entry, due *hotline.Due) bool 
 
 // inferHiddenState applies the state changes that hidden entries must have made before this entry.
 // The returned function undoes those that hold only for this entry.
-func (r *Replay) inferHiddenState(e *hotline.Entry, content any) (forget func()) {
-	forget = func() {}
+func (r *Replay) inferHiddenState(e *hotline.Entry, content any) (undo func()) {
+	undo = func() {}
 	switch x := content.(type) {
 	case *hotline.Sent:
 		if st, err := hotline.Parse(x.Statement); err == nil && r.s.part.filtersByParty() {
@@ -244,35 +246,35 @@ func (r *Replay) inferHiddenState(e *hotline.Entry, content any) (forget func())
 		}
 	case *hotline.Brought:
 		if st, err := hotline.Parse(x.Statement); err == nil {
-			forget = r.inferStateForPeerStatement(e, st, "") // it is logged only if it was accepted
+			undo = r.inferStateForPeerStatement(e, st, "") // it is logged only if it was accepted
 		}
 	case *hotline.Received:
 		st, err := hotline.Parse(x.Statement)
 		if err != nil {
-			return forget
+			return undo
 		}
 		r.s.atBound = x.Code == hotline.CodeBusy
-		forget = r.inferStateForPeerStatement(e, st, x.Code)
+		undo = r.inferStateForPeerStatement(e, st, x.Code)
 		if r.s.part.filtersByCase() {
 			r.inferUsedSequences(st, e.Parts.Sender)
 		}
 	}
-	return forget
+	return undo
 }
 
 // inferStateForPeerStatement infers the hidden state for a peer's statement that was logged with
 // this code.
 func (r *Replay) inferStateForPeerStatement(e *hotline.Entry, st *hotline.Statement,
-	code hotline.Code) (forget func()) {
-	forget = func() {}
+	code hotline.Code) (undo func()) {
+	undo = func() {}
 	if st.InCase() != nil && r.s.part.filtersByParty() {
-		forget = r.inferCaseState(e, st, code)
+		undo = r.inferCaseState(e, st, code)
 	}
 	if r.s.part.filtersByCase() {
-		elsewhere, more := r.stubHiddenLocalStatement(st, code, e.Time), forget
-		forget = func() { elsewhere(); more() }
+		elsewhere, more := r.stubHiddenLocalStatement(st, code, e.Time), undo
+		undo = func() { elsewhere(); more() }
 	}
-	return forget
+	return undo
 }
 
 // stubHiddenLocalStatement lets a peer's statement refer to a local statement in another, hidden
@@ -307,10 +309,11 @@ func (r *Replay) stubHiddenLocalStatement(peerStatement *hotline.Statement, reje
 // from the code with which the statement was logged. Only the case's status, its parties and the
 // limit on open cases need inferring: if the case may have been forgotten, its part between the two
 // parties has expired, and all else is decided the same either way.
-func (r *Replay) inferCaseState(e *hotline.Entry, st *hotline.Statement, code hotline.Code) (forget func()) {
+func (r *Replay) inferCaseState(e *hotline.Entry, st *hotline.Statement, rejectCode hotline.Code) (undo func()) {
 	s, h, in := r.s, &st.Header, st.InCase()
-	s.caseGone = code == hotline.CodeCase || code == hotline.CodeBusy && (in.Party == h.From || s.admitsUsAsAdviser(h))
-	if code == hotline.CodeCase {
+	s.caseGone = rejectCode == hotline.CodeCase ||
+		rejectCode == hotline.CodeBusy && (in.Party == h.From || s.admitsUsAsAdviser(h))
+	if rejectCode == hotline.CodeCase {
 		return func() {}
 	}
 	before := s.caseByID(in)
@@ -318,16 +321,17 @@ func (r *Replay) inferCaseState(e *hotline.Entry, st *hotline.Statement, code ho
 	if before != nil {
 		was.Status, was.Parties = before.Status, slices.Clone(before.Parties)
 	}
-	r.inferHiddenCase(e, st, code)
+	r.inferHiddenCase(e, st, rejectCode)
 	if k := s.caseByID(in); k != nil && s.isPeerCaseExpired(k, h.From, e.Time) &&
-		(k.Status == h.Status) != (code != hotline.CodeStatus) {
-		k.Status = inferCaseStatus(h, code) // the party that opened the case has reopened it
+		(k.Status == h.Status) != (rejectCode != hotline.CodeStatus) {
+		k.Status = inferCaseStatus(h, rejectCode) // the party that opened the case has reopened it
 	}
 	return func() {
 		switch {
-		case code == "":
+		case rejectCode == "":
 		case before == nil:
-			// the statement was rejected, so the inferred case may never have existed
+			// The case was only assumed in order to replay this statement. As the statement was
+			// rejected, the case may never have existed.
 			s.dropCases(in.Key())
 		default:
 			before.Status, before.Parties = was.Status, was.Parties
@@ -337,8 +341,8 @@ func (r *Replay) inferCaseState(e *hotline.Entry, st *hotline.Statement, code ho
 
 // inferCaseStatus infers the status of a case from a statement in it that was accepted, or rejected
 // with CodeStatus.
-func inferCaseStatus(h *hotline.Header, code hotline.Code) hotline.Status {
-	if code == hotline.CodeStatus {
+func inferCaseStatus(h *hotline.Header, rejectCode hotline.Code) hotline.Status {
+	if rejectCode == hotline.CodeStatus {
 		return hotline.Actual + hotline.Exercise - min(h.Status, hotline.Exercise)
 	}
 	return h.Status
@@ -387,7 +391,7 @@ func (r *Replay) inferStateForSent(e *hotline.Entry, st *hotline.Statement) {
 		k.Stage = NotifiableCase
 	}
 	if a := s.asks[askKey{h.Cause - 1, h.Kind}]; a != nil && h.Kind == hotline.KindAutomaticAlert &&
-		r.omitsOnlyHiddenParties(s.askAddressees(a, e.Time), h.To) {
+		r.omitsOnlyHiddenParties(s.signingRequestAddressees(a, e.Time), h.To) {
 		a.To = slices.Clone(h.To)
 	}
 }
@@ -406,38 +410,38 @@ func (r *Replay) omitsOnlyHiddenParties(asked, to []hotline.Party) bool {
 // inferHiddenCase opens a case, or adds the sender to it, as a hidden statement must have done,
 // since the entry's code shows that the case was found. If the code is CodeStatus, the case gets a
 // different status from the statement.
-func (r *Replay) inferHiddenCase(e *hotline.Entry, st *hotline.Statement, code hotline.Code) {
+func (r *Replay) inferHiddenCase(e *hotline.Entry, st *hotline.Statement, rejectCode hotline.Code) {
 	s, h, in := r.s, &st.Header, st.InCase()
 	if k := s.caseByID(in); k != nil {
 		k.addParties(h.From)
 		return
 	}
-	if in.Party == s.self && h.From == s.self && code == "" {
+	if in.Party == s.self && h.From == s.self && rejectCode == "" {
 		// A detection would be visible in the projection, so a hidden request must have opened this
 		// case. Statements that need a detection stay refused.
 		s.addCase(&Case{ID: *in, Status: h.Status, Precedence: h.Precedence, Stage: Opened, Opened: e.Time,
 			Touched: e.Time, Parties: []hotline.Party{s.self}})
 		return
 	}
-	if in.Party == h.From && code != hotline.CodeStatus {
+	if in.Party == h.From && rejectCode != hotline.CodeStatus {
 		return // the statement itself opens the case
 	}
 	stage := Concerned
 	if in.Party == s.self {
 		stage = Opened
 	}
-	s.addCase(&Case{ID: *in, Status: inferCaseStatus(h, code), Precedence: h.Precedence, Stage: stage, Opened: e.Time,
-		Touched: e.Time, Parties: []hotline.Party{h.From}})
+	s.addCase(&Case{ID: *in, Status: inferCaseStatus(h, rejectCode), Precedence: h.Precedence, Stage: stage,
+		Opened: e.Time, Touched: e.Time, Parties: []hotline.Party{h.From}})
 }
 
 // copyClockNumber copies the clock number from the logged entry into the expected content. It
 // cannot be recomputed, because hidden clocks of the case are numbered too.
-func copyClockNumber(want *hotline.Entry, content any, e *hotline.Entry) any {
-	due, ok := content.(*hotline.Due)
+func copyClockNumber(want *hotline.Entry, wantContent any, logged *hotline.Entry) (updatedContent any) {
+	due, ok := wantContent.(*hotline.Due)
 	var given hotline.Due
-	if !ok || e.Type != hotline.EntryDue || want.Scope.Class != hotline.ScopeCase ||
-		hotline.Unmarshal(e.Content, &given, hotline.MaxEntry) != nil {
-		return content
+	if !ok || logged.Type != hotline.EntryDue || want.Scope.Class != hotline.ScopeCase ||
+		hotline.Unmarshal(logged.Content, &given, hotline.MaxEntry) != nil {
+		return wantContent
 	}
 	same := *due
 	same.Clock = given.Clock

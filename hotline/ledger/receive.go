@@ -42,7 +42,7 @@ func (r *commandRun) applyPeerStatement() error {
 	if err := r.limitPendingAutomaticAnswers(&st.Header, reject); err != nil {
 		return err
 	}
-	marks := sender.Sent.Marks | r.computeTimeMarks(st.Header.Issued, sender.Time)
+	marks := sender.Sent.Marks | r.timeWarningMarks(st.Header.Issued, sender.Time)
 	if reject == nil && hasRevokedAuthor(st, s.Directory(from)) {
 		marks |= hotline.MarkRevokedSince
 	}
@@ -50,7 +50,7 @@ func (r *commandRun) applyPeerStatement() error {
 	index := r.addEntry(hotline.EntryReceived, hotline.ReceivedScope(s.self, st), hotline.Outside, &hotline.Received{
 		Statement: st.Raw, Sender: r.c.Sender, Tender: r.c.Tender, Code: code, Marks: marks,
 		Voters: uint64(len(s.voters))})
-	r.setResultEntry(st.ID, index)
+	r.storeEntryInResult(st.ID, index)
 	pair.In.markUsed(generation, n)
 	if t, err := r.c.ParseTender(); err == nil {
 		// a malformed tender is skipped here; Verify refuses it
@@ -134,33 +134,33 @@ func (s *State) toleratesSequenceGaps() bool { return s.generation > 1 && s.rule
 // log. It exceeds a full outbox, so that urgent statements can overtake all others.
 const maxAbove = 2 * hotline.MaxOutbox
 
-// checkSequence refuses a sequence number that was already used. Unless anyGap is set, it also
+// checkSequence refuses a sequence number that was already used. Unless allowAnyGap is set, it also
 // refuses one that is more than MaxSequenceGap above the watermark.
-func (w *Window) checkSequence(generation, n uint64, anyGap bool) error {
+func (w *Window) checkSequence(generation, sequence uint64, allowAnyGap bool) error {
 	switch {
 	case generation < w.Generation:
 		return hotline.Refuse(hotline.CodeOldNumber, "generation %d of the sender's log is closed: use the newest one",
 			generation)
 	case generation > w.Generation:
-		if !anyGap && n > hotline.MaxSequenceGap {
+		if !allowAnyGap && sequence > hotline.MaxSequenceGap {
 			return hotline.Refuse(hotline.CodeBusy,
-				"sequence %d is too far above 0: deliver earlier statements first", n)
+				"sequence %d is too far above 0: deliver earlier statements first", sequence)
 		}
 		return nil
-	case n <= w.Watermark || w.Above[n]:
-		return hotline.Refuse(hotline.CodeDuplicate, "sequence %d is already used", n)
-	case !anyGap && n > w.Watermark+hotline.MaxSequenceGap:
+	case sequence <= w.Watermark || w.Above[sequence]:
+		return hotline.Refuse(hotline.CodeDuplicate, "sequence %d is already used", sequence)
+	case !allowAnyGap && sequence > w.Watermark+hotline.MaxSequenceGap:
 		return hotline.Refuse(hotline.CodeBusy, "sequence %d is too far above %d: deliver earlier statements first",
-			n, w.Watermark)
+			sequence, w.Watermark)
 	}
 	return nil
 }
 
-func (w *Window) markUsed(generation, n uint64) {
+func (w *Window) markUsed(generation, sequence uint64) {
 	if generation > w.Generation {
 		w.Generation, w.Watermark, w.Above = generation, 0, map[uint64]bool{}
 	}
-	w.Above[n] = true
+	w.Above[sequence] = true
 	if len(w.Above) > maxAbove { // stop waiting for the lowest missing numbers
 		w.Watermark = slices.Min(slices.Collect(maps.Keys(w.Above))) - 1
 	}
@@ -209,7 +209,7 @@ func (r *commandRun) checkPeerStatement(st *hotline.Statement, sender *hotline.S
 	lapsed := k != nil && s.isPeerCaseExpired(k, h.From, r.t)
 	var known []Known
 	if lapsed {
-		known, k.Known = k.Known, excludePairStatements(k.Known, s.self, h.From)
+		known, k.Known = k.Known, withoutPeerStatements(k.Known, s.self, h.From)
 	}
 	then, err := r.dispatchPeerStatement(st, k, d)
 	if err != nil {
@@ -277,13 +277,13 @@ func (s *State) caseOfPeerStatement(st *hotline.Statement, t hotline.Time) (*Cas
 	return s.caseForStatement(in, h, t)
 }
 
-// hasReachedLimit reports whether n has reached a limit. A projection cannot count hidden items, so
-// it goes by the replayed entry instead.
-func (s *State) hasReachedLimit(n, bound int) bool {
+// hasReachedLimit reports whether count has reached a limit. A projection cannot count hidden
+// items, so it goes by the replayed entry instead.
+func (s *State) hasReachedLimit(count, limit int) bool {
 	if s.part != nil {
 		return s.atBound
 	}
-	return n >= bound
+	return count >= limit
 }
 
 // checkUnacknowledgedLimit refuses a statement if too many from the same sender are waiting for an
@@ -329,7 +329,7 @@ func (s *State) dropCases(keys ...string) {
 		delete(s.cases, key)
 	}
 	if len(over) > 0 && s.part == nil { // a partial replay cannot be sure that the case expired
-		s.dropAsks(func(a *Ask) bool { return a.Case != nil && over[*a.Case] })
+		s.dropSigningRequests(func(a *Ask) bool { return a.Case != nil && over[*a.Case] })
 	}
 }
 
@@ -378,7 +378,7 @@ func (r *commandRun) dispatchPeerStatement(st *hotline.Statement, k *Case,
 	case hotline.KindReply, hotline.KindAssistanceResponse:
 		return r.handlePeerAnswer(st, k)
 	case hotline.KindInformation:
-		return nil, checkConfirmation(h, k)
+		return nil, checkInquiryConfirmation(h, k)
 	case hotline.KindDispute:
 		return nil, r.checkPeerDispute(h, k)
 	case hotline.KindSuspension:
@@ -523,8 +523,8 @@ func (r *commandRun) handlePeerRejection(st *hotline.Statement) (stateUpdateFunc
 
 // findRejectedDelivery returns the delivery that a peer's reject refers to. The sequence number
 // must match, so that a reject of another copy cannot end a delivery in progress.
-func (s *State) findRejectedDelivery(st *hotline.Statement) (*Sent, error) {
-	h := &st.Header
+func (s *State) findRejectedDelivery(reject *hotline.Statement) (*Sent, error) {
+	h := &reject.Header
 	o := s.findDelivery(h.From, *h.Re)
 	if o == nil || o.Receipted {
 		return nil, hotline.Refuse(hotline.CodeReference, "no statement with this id waits for a receipt of %s", h.From)
@@ -533,7 +533,7 @@ func (s *State) findRejectedDelivery(st *hotline.Statement) (*Sent, error) {
 		return nil, hotline.Refuse(hotline.CodeStatus, "a reject of status %s cannot end a statement of status %s",
 			h.Status, o.Status)
 	}
-	body, err := st.OpenBody()
+	body, err := reject.OpenBody()
 	if err != nil {
 		return nil, err
 	}
@@ -545,26 +545,27 @@ func (s *State) findRejectedDelivery(st *hotline.Statement) (*Sent, error) {
 }
 
 // endRejectedDelivery ends the delivery of a local statement that a peer rejected.
-func (r *commandRun) endRejectedDelivery(h *hotline.Header, o *Sent) {
+func (r *commandRun) endRejectedDelivery(reject *hotline.Header, delivery *Sent) {
 	s := r.s
-	delete(s.pairs[h.From].Sent, *h.Re)
-	r.findAndDischargeDuty(hotline.DutyDeliver, s.Duties(o.Case, h.From), *h.Re, h.From)
-	if k := s.caseByID(o.Case); k != nil {
-		k.setDeliveryStage(h.From, *h.Re, ToldRejected)
+	delete(s.pairs[reject.From].Sent, *reject.Re)
+	r.findAndDischargeDuty(hotline.DutyDeliver, s.Duties(delivery.Case, reject.From), *reject.Re, reject.From)
+	if k := s.caseByID(delivery.Case); k != nil {
+		k.setDeliveryStage(reject.From, *reject.Re, ToldRejected)
 		// Even a reject that names no case can settle the case of the rejected statement, so
 		// reschedule its expiry.
 		s.markCaseChanged(k, r.t)
 	}
-	r.addEffect(Effect{Type: Settled, Peer: h.From, ID: *h.Re, Kind: o.Kind, Sequence: o.Sequence,
-		Text: string(h.Reason)})
-	r.addEffect(Effect{Type: Page, Peer: h.From, ID: *h.Re, Precedence: o.Precedence, Status: o.Status,
-		Time: r.t, Case: o.Case,
+	r.addEffect(Effect{Type: Settled, Peer: reject.From, ID: *reject.Re, Kind: delivery.Kind,
+		Sequence: delivery.Sequence, Text: string(reject.Reason)})
+	r.addEffect(Effect{Type: Page, Peer: reject.From, ID: *reject.Re, Precedence: delivery.Precedence,
+		Status: delivery.Status, Time: r.t, Case: delivery.Case,
 		Duty: hotline.DutyDeliver, Office: "operator", Targets: s.officersToPage(hotline.Operator),
-		Text: "rejected: " + string(h.Reason)})
+		Text: "rejected: " + string(reject.Reason)})
 }
 
 // requestRejectStatement asks the group to sign a reject. A reject is never rejected.
-func (r *commandRun) requestRejectStatement(st *hotline.Statement, n, index uint64, code hotline.Code, why error) {
+func (r *commandRun) requestRejectStatement(st *hotline.Statement, sequence, causeIndex uint64,
+	code hotline.Code, why error) {
 	h := &st.Header
 	r.res.Reject, r.res.Text = code, why.Error()
 	if !h.Kind.Rules().Rejects {
@@ -578,13 +579,14 @@ func (r *commandRun) requestRejectStatement(st *hotline.Statement, n, index uint
 			c = h.Case
 		}
 	}
-	r.requestGroupStatement(&Ask{Kind: hotline.KindReject, Cause: index, Case: c, Re: st.ID,
-		To: []hotline.Party{h.From}, Status: h.Status, Precedence: h.Precedence, Due: r.t, Reason: code, Sequence: n})
+	r.requestGroupStatement(&Ask{Kind: hotline.KindReject, Cause: causeIndex, Case: c, Re: st.ID,
+		To: []hotline.Party{h.From}, Status: h.Status, Precedence: h.Precedence, Due: r.t, Reason: code,
+		Sequence: sequence})
 }
 
-// applyReceipt handles a peer's receipt of a local statement (SPEC §8.3). It ends the delivery and
-// starts waiting for an acknowledgement.
-func (r *commandRun) applyReceipt() error {
+// applyPeerReceipt handles a peer's receipt of a local statement (SPEC §8.3). It ends the delivery
+// and starts waiting for an acknowledgement.
+func (r *commandRun) applyPeerReceipt() error {
 	s := r.s
 	rc, err := r.c.parseReceipt()
 	if err != nil {
@@ -618,24 +620,25 @@ func scopeWithPeer(self, peer hotline.Party, in *hotline.CaseID) hotline.Scope {
 }
 
 // markDelivered records that our statement reached an addressee, and starts waiting for the
-// acknowledgement. ackDeadlineBy is the precedence that determines the deadline.
-func (r *commandRun) markDelivered(o *Sent, to hotline.Party, stage TellStage, ackDeadlineBy hotline.Precedence) {
+// acknowledgement. ackPrecedence is the precedence that determines the deadline.
+func (r *commandRun) markDelivered(delivery *Sent, to hotline.Party, stage TellStage,
+	ackPrecedence hotline.Precedence) {
 	s := r.s
-	o.Receipted = true
-	k := s.caseByID(o.Case)
-	if k != nil && !o.Acknowledged {
-		k.setDeliveryStage(to, o.ID, stage)
+	delivery.Receipted = true
+	k := s.caseByID(delivery.Case)
+	if k != nil && !delivery.Acknowledged {
+		k.setDeliveryStage(to, delivery.ID, stage)
 	}
-	if !o.Kind.Rules().OpensAck || o.Acknowledged {
-		r.removeAnsweredFromOutbox(to, o)
+	if !delivery.Kind.Rules().OpensAck || delivery.Acknowledged {
+		r.removeAnsweredFromOutbox(to, delivery)
 	} else {
-		wait := hotline.Time(s.Convention(r.t).Terms.Acknowledge.At(ackDeadlineBy))
-		for _, seat := range (o.Seats &^ o.AckedBy).Each() {
-			s.openDutyWithLadder(&Duty{Class: hotline.DutyAwait, Subject: o.ID, Peer: to, Case: o.Case,
-				Status: o.Status, Precedence: o.Precedence, Opened: r.t, Deadline: r.t + wait, Seat: seat})
+		wait := hotline.Time(s.Convention(r.t).Terms.Acknowledge.At(ackPrecedence))
+		for _, seat := range (delivery.Seats &^ delivery.AckedBy).Each() {
+			s.openDutyWithLadder(&Duty{Class: hotline.DutyAwait, Subject: delivery.ID, Peer: to, Case: delivery.Case,
+				Status: delivery.Status, Precedence: delivery.Precedence, Opened: r.t, Deadline: r.t + wait, Seat: seat})
 		}
 	}
-	r.startAnswerTimer(o, to)
+	r.startAnswerTimer(delivery, to)
 	if k != nil {
 		s.markCaseChanged(k, r.t)
 	}

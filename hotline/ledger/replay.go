@@ -98,7 +98,7 @@ func (r *Replay) replayFullLogEntry(index uint64, e *hotline.Entry, content any,
 	if c, ok := content.(*hotline.Clock); ok {
 		// A clock entry precedes the first entry of its command, or is the only one that the
 		// command made.
-		if err := r.flushClockEntry(index); err != nil {
+		if err := r.replayHeldClockEntry(index); err != nil {
 			return err
 		}
 		r.clock, r.readings = e, c.Readings
@@ -106,7 +106,7 @@ func (r *Replay) replayFullLogEntry(index uint64, e *hotline.Entry, content any,
 		return nil
 	}
 	if r.clock != nil && r.clock.Time != e.Time {
-		if err := r.flushClockEntry(index); err != nil {
+		if err := r.replayHeldClockEntry(index); err != nil {
 			return err
 		}
 	}
@@ -133,9 +133,9 @@ func (r *Replay) replayFullLogEntry(index uint64, e *hotline.Entry, content any,
 	return r.matchNextEntry(index, e)
 }
 
-// flushClockEntry replays a held-back clock entry, just before index, whose command made no other
-// entry.
-func (r *Replay) flushClockEntry(index uint64) error {
+// replayHeldClockEntry replays a held-back clock entry, just before index, whose command made no
+// other entry.
+func (r *Replay) replayHeldClockEntry(index uint64) error {
 	clock := r.clock
 	if clock == nil {
 		return nil
@@ -177,7 +177,8 @@ func (r *Replay) newCommandRun(c *Command) *commandRun {
 		made: r.space[:0]}
 }
 
-// queueExpectedEntries queues the entries of a run to be matched against the log.
+// queueExpectedEntries queues the entries that a replayed command produced, to be matched against
+// the log.
 func (r *Replay) queueExpectedEntries(run *commandRun) {
 	r.pending, r.space = run.made, run.made
 	r.effects = run.res.Effects
@@ -229,19 +230,19 @@ func (r *Replay) End() error {
 		return &Difference{Index: r.s.size - uint64(len(r.pending)), Missing: r.pending[0].entry.Type,
 			Text: "the log ends before an entry that its last command makes"}
 	}
-	return r.flushClockEntry(r.s.size)
+	return r.replayHeldClockEntry(r.s.size)
 }
 
 // commandForEntry reconstructs the command that caused an entry. For a local statement it also
 // returns the sequence numbers.
-func commandForEntry(e *hotline.Entry, content any) (*Command, []hotline.Sequence) {
+func commandForEntry(e *hotline.Entry, entryContent any) (_ *Command, sentSequences []hotline.Sequence) {
 	c := &Command{Time: e.Time}
 	unproven := func(m hotline.Marks) {
 		if m&hotline.MarkTimeUnproven != 0 {
 			c.Time++ // exceed the cap on time, so that the replay sets the same mark
 		}
 	}
-	switch x := content.(type) {
+	switch x := entryContent.(type) {
 	case *hotline.Genesis:
 		c.Type, c.Genesis = Genesis, x
 	case *hotline.Sent:

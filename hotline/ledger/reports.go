@@ -16,32 +16,32 @@ type reportDuties struct {
 	supplement, progress, final hotline.Duty
 }
 
-func (x *reportDuties) allClasses() []hotline.Duty {
+func (x *reportDuties) asSlice() []hotline.Duty {
 	return []hotline.Duty{x.supplement, x.progress, x.final}
 }
 
-// reportDirection is one direction of reporting within a case, from the alerting party to the
+// reportObligation is one direction of reporting within a case, from the alerting party to the
 // alerted one.
-type reportDirection struct {
+type reportObligation struct {
 	k                 *Case
 	sender, addressee hotline.Party
 	peer              hotline.Party // whichever of the two parties is not ours
 	reportDuties
 }
 
-func (s *State) outgoingReportDirection(k *Case, addressee hotline.Party) reportDirection {
-	return reportDirection{k, s.self, addressee, addressee,
+func (s *State) reportsOwedTo(k *Case, addressee hotline.Party) reportObligation {
+	return reportObligation{k, s.self, addressee, addressee,
 		reportDuties{hotline.DutySupplement, hotline.DutyProgress, hotline.DutyFinal}}
 }
 
-func (s *State) incomingReportDirection(k *Case, sender hotline.Party) reportDirection {
-	return reportDirection{k, sender, s.self, sender,
+func (s *State) reportsOwedBy(k *Case, sender hotline.Party) reportObligation {
+	return reportObligation{k, sender, s.self, sender,
 		reportDuties{hotline.DutyAwaitSupplement, hotline.DutyAwaitProgress, hotline.DutyAwaitFinal}}
 }
 
 // openReportDuties opens the duties to report after an alert. A second alert does not move open
 // deadlines, and a TEST needs no reports.
-func (r *commandRun) openReportDuties(b reportDirection, st *hotline.Statement) {
+func (r *commandRun) openReportDuties(b reportObligation, st *hotline.Statement) {
 	h := &st.Header
 	if h.Status == hotline.Test || b.k.isRetracted(b.sender, st.ID) ||
 		b.k.hasSentKind(b.sender, b.addressee, hotline.KindFinal) {
@@ -55,22 +55,23 @@ func (r *commandRun) openReportDuties(b reportDirection, st *hotline.Statement) 
 	r.openReportDuty(b, b.final, st, terms.Final)
 }
 
-func (r *commandRun) openReportDuty(b reportDirection, class hotline.Duty, by *hotline.Statement, term int64) {
-	if term == 0 || findDutyByClass(b.k.Duties, class, b.peer) != nil {
+func (r *commandRun) openReportDuty(b reportObligation, class hotline.Duty, cause *hotline.Statement,
+	termMillis int64) {
+	if termMillis == 0 || findDutyByClass(b.k.Duties, class, b.peer) != nil {
 		return
 	}
 	id := b.k.ID
-	r.s.openDutyWithLadder(&Duty{Class: class, Subject: by.ID, Peer: b.peer, Case: &id, Status: b.k.Status,
-		Precedence: by.Header.Precedence,
-		Opened:     r.t, Deadline: r.t + hotline.Time(term)})
+	r.s.openDutyWithLadder(&Duty{Class: class, Subject: cause.ID, Peer: b.peer, Case: &id, Status: b.k.Status,
+		Precedence: cause.Header.Precedence,
+		Opened:     r.t, Deadline: r.t + hotline.Time(termMillis)})
 }
 
 // dischargeReportDuties discharges the duties that a report fulfils. Until the final report, each
 // supplement or progress report starts the deadline for the next progress report.
-func (r *commandRun) dischargeReportDuties(b reportDirection, st *hotline.Statement) {
+func (r *commandRun) dischargeReportDuties(b reportObligation, st *hotline.Statement) {
 	switch st.Header.Kind {
 	case hotline.KindFinal:
-		for _, class := range b.allClasses() {
+		for _, class := range b.asSlice() {
 			r.dischargeDutyOfClass(b, class)
 		}
 		return
@@ -85,7 +86,7 @@ func (r *commandRun) dischargeReportDuties(b reportDirection, st *hotline.Statem
 	r.openReportDuty(b, b.progress, st, r.s.Convention(r.t).Terms.Progress.At(alert.Precedence))
 }
 
-func (r *commandRun) dischargeDutyOfClass(b reportDirection, class hotline.Duty) {
+func (r *commandRun) dischargeDutyOfClass(b reportObligation, class hotline.Duty) {
 	if d := findDutyByClass(b.k.Duties, class, b.peer); d != nil {
 		r.dischargeDuty(d)
 	}
@@ -112,7 +113,7 @@ func (r *commandRun) handleLocalReport(st *hotline.Statement, k *Case) (stateUpd
 	}
 	return func(uint64) {
 		for _, p := range st.Header.To {
-			r.dischargeReportDuties(s.outgoingReportDirection(k, p), st)
+			r.dischargeReportDuties(s.reportsOwedTo(k, p), st)
 		}
 	}, nil
 }
@@ -120,14 +121,14 @@ func (r *commandRun) handleLocalReport(st *hotline.Statement, k *Case) (stateUpd
 // handlePeerAlert starts timing the reports that a peer owes after its alert.
 func (r *commandRun) handlePeerAlert(st *hotline.Statement) stateUpdateFunc {
 	return func(uint64) {
-		r.openReportDuties(r.s.incomingReportDirection(r.s.caseByID(st.InCase()), st.Header.From), st)
+		r.openReportDuties(r.s.reportsOwedBy(r.s.caseByID(st.InCase()), st.Header.From), st)
 	}
 }
 
 // handlePeerReport handles a peer's report. It may arrive before the alert.
 func (r *commandRun) handlePeerReport(st *hotline.Statement) stateUpdateFunc {
 	return func(uint64) {
-		r.dischargeReportDuties(r.s.incomingReportDirection(r.s.caseByID(st.InCase()), st.Header.From), st)
+		r.dischargeReportDuties(r.s.reportsOwedBy(r.s.caseByID(st.InCase()), st.Header.From), st)
 	}
 }
 
@@ -143,12 +144,13 @@ func (r *commandRun) handleLocalRetraction(st *hotline.Statement, k *Case) (stat
 		return nil, hotline.Refuse(hotline.CodeDuplicate, "statement %s is already retracted", h.Re.Short())
 	case !s.hasSameAddressees(h.To, what, r.t):
 		return nil, hotline.Refuse(hotline.CodeWrongAddressee,
-			"a retraction goes to the addressees of the retracted statement: %v", s.filterParticipants(what.To, r.t))
+			"a retraction goes to the addressees of the retracted statement: %v",
+			s.filterParticipatingParties(what.To, r.t))
 	}
 	back := *what
 	return func(uint64) {
 		for _, p := range back.To { // all addressees, even those that have left or become observers
-			r.endDutiesOfRetracted(s.outgoingReportDirection(k, p), &back, st)
+			r.endDutiesOfRetracted(s.reportsOwedTo(k, p), &back, st)
 		}
 		if isAlert(back.Kind) && k.Stage == Tendered && !k.hasUnretractedAlert(s.self) &&
 			findDutyByClass(k.Duties, hotline.DutyAlert, "") == nil {
@@ -159,7 +161,7 @@ func (r *commandRun) handleLocalRetraction(st *hotline.Statement, k *Case) (stat
 
 // endDutiesOfRetracted ends the duties that a retracted statement opened, on either side. by is the
 // retraction.
-func (r *commandRun) endDutiesOfRetracted(b reportDirection, retracted *Known, retraction *hotline.Statement) {
+func (r *commandRun) endDutiesOfRetracted(b reportObligation, retracted *Known, retraction *hotline.Statement) {
 	if isAlert(retracted.Kind) {
 		r.endReportDutiesOfAlert(b, retracted, retraction)
 	}
@@ -177,10 +179,10 @@ func (r *commandRun) endDutiesOfRetracted(b reportDirection, retracted *Known, r
 // endReportDutiesOfAlert ends the duties to report that a retracted alert opened. If a less urgent
 // alert remains, they continue for that alert, and progress reports follow its interval, if it has
 // one.
-func (r *commandRun) endReportDutiesOfAlert(b reportDirection, retracted *Known, retraction *hotline.Statement) {
+func (r *commandRun) endReportDutiesOfAlert(b reportObligation, retracted *Known, retraction *hotline.Statement) {
 	stands := b.k.unretractedAlert(b.sender, b.addressee)
 	if stands == nil {
-		for _, class := range b.allClasses() {
+		for _, class := range b.asSlice() {
 			if d := findDutyByClass(b.k.Duties, class, b.peer); d != nil {
 				r.withdrawDuty(d)
 			}
@@ -207,7 +209,7 @@ func (r *commandRun) handlePeerRetraction(st *hotline.Statement) stateUpdateFunc
 	return func(uint64) {
 		k := r.s.caseByID(st.InCase())
 		if what := k.findStatement(*st.Header.Re); what != nil && what.From == st.Header.From {
-			r.endDutiesOfRetracted(r.s.incomingReportDirection(k, st.Header.From), what, st)
+			r.endDutiesOfRetracted(r.s.reportsOwedBy(k, st.Header.From), what, st)
 		}
 	}
 }
@@ -274,7 +276,7 @@ func (c *Case) indexAfterLastRetraction(sender, addressee hotline.Party) (since 
 		case alerts[x.ID] && !back[x.ID]:
 			standing[x.ID] = true
 		case x.Kind == hotline.KindRetract && alerts[x.Re]:
-			// A retraction counts regardless of its addressees.
+			// A retraction withdraws the alert even if it is not addressed to this addressee.
 			back[x.Re] = true
 			delete(standing, x.Re)
 			if len(standing) == 0 {

@@ -14,7 +14,8 @@ type answerRule struct {
 	term       func(*hotline.Terms, hotline.Precedence) int64
 }
 
-// answerRules holds the rule of each kind of request.
+// answerRules gives, for each kind of request, the kind that answers it, the duties of both sides,
+// and the time allowed.
 var answerRules = map[hotline.Kind]*answerRule{
 	hotline.KindInquiry: {hotline.KindReply, hotline.DutyReply, hotline.DutyAwaitReply,
 		func(t *hotline.Terms, p hotline.Precedence) int64 { return t.Reply.At(p) }},
@@ -25,15 +26,16 @@ var answerRules = map[hotline.Kind]*answerRule{
 }
 
 // openAnswerDuty opens the duty to answer a request, or reopens it with a new term after an interim
-// answer. by is the id of the request or interim answer. Requests with status TEST open no duty.
-func (r *commandRun) openAnswerDuty(k *Case, kind hotline.Kind, class hotline.Duty, peer hotline.Party,
-	by hotline.ID, p hotline.Precedence) {
-	term := answerRules[kind].term(&r.s.Convention(r.t).Terms, p)
+// answer. causeID is the id of the request or interim answer. Requests with status TEST open no
+// duty.
+func (r *commandRun) openAnswerDuty(k *Case, requestKind hotline.Kind, class hotline.Duty, peer hotline.Party,
+	causeID hotline.ID, p hotline.Precedence) {
+	term := answerRules[requestKind].term(&r.s.Convention(r.t).Terms, p)
 	if term == 0 || k.Status == hotline.Test {
 		return
 	}
 	id := k.ID
-	r.s.openDutyWithLadder(&Duty{Class: class, Subject: by, Peer: peer, Case: &id, Status: k.Status, Precedence: p,
+	r.s.openDutyWithLadder(&Duty{Class: class, Subject: causeID, Peer: peer, Case: &id, Status: k.Status, Precedence: p,
 		Opened: r.t, Deadline: r.t + hotline.Time(term)})
 }
 
@@ -61,13 +63,13 @@ func (c *Case) hasFinalAnswer(asked, asker hotline.Party, request *Known) bool {
 }
 
 // findRequest returns the request that an answer refers to.
-func (c *Case) findRequest(st *hotline.Statement, asker, asked hotline.Party) (*Known, error) {
-	x := c.findStatement(*st.Header.Re)
-	if x == nil || answerRules[x.Kind] == nil || answerRules[x.Kind].by != st.Header.Kind ||
+func (c *Case) findRequest(answer *hotline.Statement, asker, asked hotline.Party) (request *Known, err error) {
+	x := c.findStatement(*answer.Header.Re)
+	if x == nil || answerRules[x.Kind] == nil || answerRules[x.Kind].by != answer.Header.Kind ||
 		x.From != asker || !x.isAddressedTo(asked) {
 		return nil, hotline.Refuse(hotline.CodeReference,
-			"statement %s is no request of %s to %s, or needs another answer than %s", st.Header.Re.Short(),
-			asker, asked, st.Header.Kind)
+			"statement %s is no request of %s to %s, or needs another answer than %s", answer.Header.Re.Short(),
+			asker, asked, answer.Header.Kind)
 	}
 	return x, nil
 }
@@ -99,7 +101,7 @@ func (r *commandRun) handleLocalAnswer(st *hotline.Statement, k *Case) (stateUpd
 	case k.hasFinalAnswer(s.self, asker, x):
 		return nil, hotline.Refuse(hotline.CodeNotOwed, "statement %s already has its last answer", h.Re.Short())
 	}
-	if err := checkOutcomes(h, x); err != nil {
+	if err := checkReplyOutcomes(h, x); err != nil {
 		return nil, err
 	}
 	kind, p := x.Kind, x.Precedence
@@ -124,7 +126,7 @@ func (r *commandRun) handlePeerAnswer(st *hotline.Statement, k *Case) (stateUpda
 	if err != nil {
 		return nil, err
 	}
-	if err := checkOutcomes(h, x); err != nil {
+	if err := checkReplyOutcomes(h, x); err != nil {
 		return nil, err
 	}
 	kind, p, done := x.Kind, x.Precedence, k.hasFinalAnswer(h.From, s.self, x) || k.isRetracted(s.self, x.ID)

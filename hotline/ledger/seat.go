@@ -105,9 +105,9 @@ func (r *commandRun) assignCaseToSeat(st *hotline.Statement, k *Case) (stateUpda
 	}, nil
 }
 
-// reassignVacantSeats moves the open duties of seats that have just become vacant to the party as a
-// whole.
-func (r *commandRun) reassignVacantSeats(vacant hotline.Seats) {
+// reassignVacantSeatDuties moves the open duties of seats that have just become vacant to the party
+// as a whole.
+func (r *commandRun) reassignVacantSeatDuties(vacant hotline.Seats) {
 	for _, d := range r.s.OpenDuties() {
 		if r.s.responsibleSeat(d)&vacant != 0 {
 			r.s.rescheduleDutyRungs(d, r.t)
@@ -150,7 +150,7 @@ func (s *State) scheduleReachedRungNow(d *Duty, rungs []hotline.Rung, t hotline.
 		last.Posts = now.Posts
 		return
 	}
-	if now.Permille = d.elapsedPermille(t); now.Permille == hotline.Deadline {
+	if now.Permille = d.elapsedTermPermille(t); now.Permille == hotline.Deadline {
 		now.Permille++ // the missed deadline is already logged and must not be logged twice
 	}
 	next := s.dutyListContaining(d).next
@@ -159,8 +159,8 @@ func (s *State) scheduleReachedRungNow(d *Duty, rungs []hotline.Rung, t hotline.
 	d.Clocks = append(d.Clocks, now)
 }
 
-// elapsedPermille returns the elapsed part of the duty's term at t, in thousandths.
-func (d *Duty) elapsedPermille(t hotline.Time) uint64 {
+// elapsedTermPermille returns the elapsed part of the duty's term at t, in thousandths.
+func (d *Duty) elapsedTermPermille(t hotline.Time) uint64 {
 	term := d.Deadline - d.Opened
 	if term <= 0 {
 		return hotline.MaxPermille

@@ -105,7 +105,7 @@ func (s *State) toSnapshot() *snapshot {
 	for _, k := range slices.Sorted(maps.Keys(s.cases)) {
 		im.Cases = append(im.Cases, caseSnapshot{*s.cases[k]})
 	}
-	im.Asks = slices.SortedFunc(maps.Values(s.asks), compareAsks)
+	im.Asks = slices.SortedFunc(maps.Values(s.asks), compareSigningRequests)
 	for _, i := range slices.Sorted(maps.Keys(s.pagings)) {
 		im.Pagings = append(im.Pagings, s.pagings[i])
 	}
@@ -187,7 +187,7 @@ func (im *snapshot) toState() (*State, error) {
 	slices.SortStableFunc(im.Asks, func(a, b *Ask) int { return cmp.Compare(a.Until, b.Until) })
 	for _, a := range im.Asks {
 		key := askKey{a.Cause, a.Kind}
-		s.addAsk(a)
+		s.addSigningRequest(a)
 		if a.Until != 0 {
 			s.closedAsks = append(s.closedAsks, key)
 		}
@@ -224,7 +224,8 @@ func (s *State) restoreDocuments(im *snapshot) error {
 	for _, raw := range im.Directories {
 		var d *hotline.SignedDirectory
 		var err error
-		// A directory was verified under the convention of its time.
+		// The directory may date from an older version of the convention, so try each version,
+		// newest first.
 		for _, c := range slices.Backward(s.conventions) {
 			if d, err = hotline.RereadDirectory(raw, c); err == nil {
 				break

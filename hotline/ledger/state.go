@@ -30,7 +30,7 @@ const RulesVersion = 1
 const rulesLateStart = 2
 
 // RulesFor returns the version of the ledger's rules with which a log of this generation begins.
-func RulesFor(generation uint64) uint64 {
+func RulesFor(generation uint64) (rulesVersion uint64) {
 	if generation > 1 {
 		return rulesLateStart
 	}
@@ -39,7 +39,7 @@ func RulesFor(generation uint64) uint64 {
 
 // State is the state of one party's ledger. It is not safe for concurrent use.
 type State struct {
-	// Identity and position of the log.
+	// Whose log this is, under which convention and rules, and how many entries it has.
 	self           hotline.Party
 	generation     uint64
 	convention     hotline.ID // the convention's id, fixed by the genesis entry
@@ -49,7 +49,7 @@ type State struct {
 	tree           *tlog.Frontier // right edge of the Merkle tree; nil in a replay
 	voters         []string
 
-	// Time (SPEC §6.1).
+	// The times that limit the next entry's time (SPEC §6.1).
 	time   hotline.Time // time of the newest entry
 	backed hotline.Time // last time that a quorum of the nodes' clocks confirmed
 	// time of the newest change that made no entry; later entries cannot be earlier
@@ -57,7 +57,7 @@ type State struct {
 
 	// Documents in force.
 	conventions []*hotline.SignedConvention // all convention versions, from version 1 on
-	// newest convention version whose obsolete duties have been ended
+	// newest convention version for which we have ended the duties that it made obsolete
 	amendedTo       uint64
 	directories     map[hotline.Party][]*hotline.SignedDirectory
 	keyUses         map[keys.ID]hotline.KeyUse
@@ -75,7 +75,7 @@ type State struct {
 	expiring    []expiringCase        // cases to forget, in order of expiry
 	ownRecent   recents               // ids of local statements, to detect duplicates
 
-	// Statements that the group is asked to sign.
+	// Statements that the ledger asks our group to compose and sign without an officer.
 	asks       map[askKey]*Ask
 	closedAsks []askKey // answered or superseded requests to sign, in order of expiry
 
@@ -87,7 +87,7 @@ type State struct {
 
 	working Working
 
-	// Derived from the fields above, for speed.
+	// Indexes and counts over the duties, cases and signing requests above, kept for speed.
 	heap           clockHeap             // timers of the open duties
 	openCases      map[hotline.Party]int // number of cases, by the opening party
 	unacknowledged map[hotline.Party]int // open duties to acknowledge, by peer
@@ -131,7 +131,8 @@ type Pair struct {
 	// Seen remembers the peer's accepted statements that belong to no case, to resolve references
 	// and detect duplicates.
 	Seen recents
-	// Done remembers our fully answered statements without a case, to resolve late references.
+	// Done remembers our statements without a case that have left the outbox, because the peer may
+	// still refer to them.
 	Done      recents
 	Duties    []*Duty
 	Missed    uint64       // number of consecutive unanswered line tests
@@ -176,7 +177,7 @@ type Sent struct {
 
 func compareBySequence(a, b *Sent) int { return cmp.Compare(a.Sequence, b.Sequence) }
 
-// Urgency returns the statement's sort key.
+// Urgency returns the key that orders statements for delivery: by status, precedence and age.
 func (o *Sent) Urgency() hotline.Urgency {
 	return hotline.Urgency{Status: o.Status, Precedence: o.Precedence, Since: o.Time}
 }
@@ -192,7 +193,7 @@ type Window struct {
 // Stage is the progress of a case (SPEC §6.9).
 type Stage uint8
 
-// The stages of a case. Life holds the progress towards one addressee.
+// The stages of a case as a whole. The type Life gives its stage for a single addressee.
 const (
 	Detected       Stage = 1
 	BelowThreshold Stage = 2
@@ -365,7 +366,7 @@ func (s *State) Peers() []hotline.Party {
 	return list
 }
 
-// Pair returns the line to p, or nil if there is none.
+// Pair returns the ledger's state of our exchange with party p, or nil if there is none.
 func (s *State) Pair(p hotline.Party) *Pair { return s.pairs[p] }
 
 // Cases returns the remembered cases, sorted by opening time and name.

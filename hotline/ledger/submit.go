@@ -31,7 +31,7 @@ func (r *commandRun) applyLocalStatement() error {
 	// A statement of the group is signed outside Apply, so it counts as external input, like an
 	// officer's.
 	index := r.addEntry(hotline.EntrySent, s.localStatementScope(st, r.t), hotline.Outside, sent)
-	r.setResultEntry(st.ID, index)
+	r.storeEntryInResult(st.ID, index)
 	s.ownRecent.add(st.ID, index, r.t, max(r.t, st.Header.Issued)+window)
 	s.dropDraft(st.ID)
 	s.dropHit(r.c.Key)
@@ -133,7 +133,7 @@ func (r *commandRun) checkOutbox(h *hotline.Header) error {
 		}
 		limit := outboxLimit(h.Precedence)
 		switch {
-		case isAutomaticAnswer(h.Kind) && pair.outboxRoomForAnswers() <= 0:
+		case isGroupResponseKind(h.Kind) && pair.outboxRoomForAnswers() <= 0:
 			return hotline.Refuse(hotline.CodeBusy, "%d answers of the group wait for a receipt of %s",
 				hotline.AnswerPlaces, p)
 		case pair.outboxSlotsLeft(limit) > 0:
@@ -170,9 +170,9 @@ func (p *Pair) outboxSlotsLeft(limit int) int {
 	return min(limit-p.countUnreceipted(), hotline.MaxAwaiting-len(p.Sent))
 }
 
-// isAutomaticAnswer reports whether the group sends this kind only in response to the addressee,
+// isGroupResponseKind reports whether the group sends this kind only in response to the addressee,
 // which therefore controls how many there are (SPEC §6.8). Such statements are never acknowledged.
-func isAutomaticAnswer(k hotline.Kind) bool {
+func isGroupResponseKind(k hotline.Kind) bool {
 	return k == hotline.KindReject || k == hotline.KindLineReply || k == hotline.KindEscalation ||
 		k == hotline.KindUnreadable
 }
@@ -186,7 +186,7 @@ func (p *Pair) outboxRoomForAnswers() int {
 	}
 	room = hotline.AnswerPlaces
 	for _, o := range p.Sent {
-		if isAutomaticAnswer(o.Kind) {
+		if isGroupResponseKind(o.Kind) {
 			room--
 		}
 	}
@@ -209,7 +209,7 @@ func (p *Pair) countUnreceipted() (n int) {
 func (r *commandRun) buildSentContent(st *hotline.Statement) *hotline.Sent {
 	s, h := r.s, &st.Header
 	sent := &hotline.Sent{Directory: s.Directory(s.self).Number, Convention: s.Convention(r.t).Version,
-		Voters: uint64(len(s.voters)), Statement: st.Raw, Marks: r.computeTimeMarks(h.Issued, r.t),
+		Voters: uint64(len(s.voters)), Statement: st.Raw, Marks: r.timeWarningMarks(h.Issued, r.t),
 		Anchor: r.acceptAnchorIfValid()}
 	for i, p := range h.To {
 		n := s.getOrCreatePair(p).NextOut
@@ -221,7 +221,7 @@ func (r *commandRun) buildSentContent(st *hotline.Statement) *hotline.Sent {
 	return sent
 }
 
-func (r *commandRun) computeTimeMarks(issued, logged hotline.Time) (m hotline.Marks) {
+func (r *commandRun) timeWarningMarks(issued, logged hotline.Time) (m hotline.Marks) {
 	skew := hotline.Time(hotline.SkewMark.Milliseconds())
 	if r.unproven {
 		m |= hotline.MarkTimeUnproven

@@ -28,15 +28,15 @@ func (s *State) Submitted(id hotline.ID) bool {
 
 // Authorities returns the authorities in our current directory. It includes suspended ones, who
 // must be told in case the suspension is an abuse.
-func (s *State) Authorities() (names []string) {
+func (s *State) Authorities() (officerNames []string) {
 	if d := s.Directory(s.self); d != nil {
 		for i := range d.Officers {
 			if o := &d.Officers[i]; o.Revoked == 0 && o.Has(hotline.Authority) {
-				names = append(names, o.Name)
+				officerNames = append(officerNames, o.Name)
 			}
 		}
 	}
-	return names
+	return officerNames
 }
 
 // canOfficerAct reports whether an officer's key is in force and not suspended.

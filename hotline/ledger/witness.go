@@ -78,20 +78,21 @@ func (s *State) witnessIntervalElapsed(t hotline.Time) bool {
 }
 
 // checkpointToCosign returns the checkpoint that a peer asks to have cosigned.
-func (c *Command) checkpointToCosign() (x *tlog.Extension, head Cosigned, err error) {
-	if x, err = tlog.ParseExtension(c.Extension); err != nil {
+func (c *Command) checkpointToCosign() (request *tlog.Extension, head Cosigned, err error) {
+	if request, err = tlog.ParseExtension(c.Extension); err != nil {
 		return nil, head, hotline.Refuse(hotline.CodeMalformed, "%v", err)
 	}
-	w := hotline.WitnessedHead{Party: c.Peer, Checkpoint: x.Note}
+	w := hotline.WitnessedHead{Party: c.Peer, Checkpoint: request.Note}
 	generation, claimed, err := w.Head()
 	if err != nil {
 		return nil, head, err
 	}
-	if x.Old > claimed.Size {
+	if request.Old > claimed.Size {
 		return nil, head, hotline.Refuse(hotline.CodeMalformed,
-			"the old size %d is greater than the size %d of the checkpoint", x.Old, claimed.Size)
+			"the old size %d is greater than the size %d of the checkpoint", request.Old, claimed.Size)
 	}
-	return x, Cosigned{Party: c.Peer, Generation: generation, Size: claimed.Size, Root: claimed.Root, Note: x.Note}, nil
+	return request, Cosigned{Party: c.Peer, Generation: generation, Size: claimed.Size, Root: claimed.Root,
+		Note: request.Note}, nil
 }
 
 // MayCosign returns an error if we must not cosign the checkpoint in a cosign command. It does not

@@ -132,9 +132,9 @@ func (w *Working) countHitsFrom(reporter string) (n int) {
 	return n
 }
 
-// applyDraft keeps a statement that lacks a signature. A copy with more signatures replaces one
+// storeDraft keeps a statement that lacks a signature. A copy with more signatures replaces one
 // with fewer.
-func (r *commandRun) applyDraft() error {
+func (r *commandRun) storeDraft() error {
 	st, err := r.c.ParseStatement()
 	if err != nil {
 		return err
