@@ -278,7 +278,7 @@ func TestCaseExportRefuses(t *testing.T) {
 	h := x.Head
 	h.Kind, h.Case = Case, alert.InCase().Key()
 	shows := export.CaseFilter(*alert.InCase())
-	if err := export.WritePartial(x, out, h, func(e *hotline.Entry, c any) bool {
+	if err := export.WriteFilteredExport(x, out, h, func(e *hotline.Entry, c any) bool {
 		text := export.StatementOf(c)
 		return shows(e, c) || text != nil && text.ID == st.ID
 	}); err != nil {

@@ -12,7 +12,7 @@ type Head = export.Head
 // Kind says which part of a log an export shows.
 type Kind = export.Kind
 
-// Source is a log that can write its tiles, such as *tlog.Store.
+// Source is a log that can copy its tile files into an export, such as *tlog.Store.
 type Source = export.Source
 
 // Disclosure is the file that reveals one sealed body to a third person (SPEC §3.6).
@@ -46,25 +46,27 @@ var ErrUnusable = export.ErrUnusable
 // both checkpoints belong to src. cosigned is the same or an earlier checkpoint with cosignatures,
 // or nil.
 func WriteFull(dir string, src Source, checkpoint, cosigned []byte) error {
-	return export.WriteFull(dir, src, checkpoint, cosigned)
+	return export.WriteFullExport(dir, src, checkpoint, cosigned)
 }
 
-// WriteFromBackup writes a full export of the log in a backup to the new directory dir. note is the
-// backup's signed checkpoint. The entries must match the checkpoint's root hash; its signature is
-// verified only by an audit.
-func WriteFromBackup(dir, backup string, note []byte) (tlog.Checkpoint, error) {
-	return export.WriteFromBackup(dir, backup, note)
+// WriteFromBackup writes a full export of the log in backupDir to the new directory dir. The
+// entries must match the root hash of the backup's signedCheckpoint; its signature is verified only
+// by an audit.
+func WriteFromBackup(dir, backupDir string, signedCheckpoint []byte) (tlog.Checkpoint, error) {
+	return export.WriteExportFromBackup(dir, backupDir, signedCheckpoint)
 }
 
 // WritePair copies the full export in fullDir to the new directory outDir, as a pair export for one
 // other party. Every entry that does not concern that party is replaced by its hash (SPEC §7.6).
 func WritePair(fullDir, outDir string, with hotline.Party) error {
-	return export.WritePair(fullDir, outDir, with)
+	return export.WritePairExport(fullDir, outDir, with)
 }
 
 // WriteCase copies the export in dir to the new directory outDir, replacing every entry that does
 // not concern the case by its hash (SPEC §7.6). It refuses an export without any entry of the case.
-func WriteCase(dir, outDir string, id hotline.CaseID) error { return export.WriteCase(dir, outDir, id) }
+func WriteCase(dir, outDir string, id hotline.CaseID) error {
+	return export.WriteCaseExport(dir, outDir, id)
+}
 
 // FindCase returns the one case in the exports whose ID or PARTY/ID begins with name. At least
 // hotline.MinIDDigits digits of the ID are needed.

@@ -99,7 +99,7 @@ func (r *Report) Record(p hotline.Party, from, until hotline.Time) (*hotline.Rec
 			return nil, err
 		}
 		done := v.Outcome == InTime || v.Outcome == DoneLate
-		duty := judge.DebtorDutyClass(&v)
+		duty := judge.OwedDutyClass(&v)
 		if v.Party != p || v.Status != hotline.Actual.String() || v.Due < from || v.Due >= until ||
 			!done && !v.Overdue || !duty.Recorded() {
 			continue

@@ -341,7 +341,7 @@ func audited(t testing.TB, dirs ...string) *Report {
 func observationCodes(r *Report) []string {
 	list := []string{}
 	for _, o := range r.Observations {
-		list = append(list, fmt.Sprintf("%s@%s", o.Code, render.JoinWithOr(o.Party, o.Other, "|")))
+		list = append(list, fmt.Sprintf("%s@%s", o.Code, render.FormatEitherParty(o.Party, o.Other, "|")))
 	}
 	return list
 }

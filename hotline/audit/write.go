@@ -41,7 +41,8 @@ func (r *Report) WriteCross(w io.Writer, options Text) error {
 	return render.WriteCrossCheck(r.asJudgeReport(), w, options)
 }
 
-// WriteCrossJSON writes the report's fields and its gaps as one JSON object.
+// WriteCrossJSON writes the cross-check of the logs as one JSON object: the fields of the report,
+// and each Gap (a statement or receipt that only one side shows).
 func (r *Report) WriteCrossJSON(w io.Writer) error {
 	return render.WriteCrossCheckJSON(r.asJudgeReport(), w)
 }

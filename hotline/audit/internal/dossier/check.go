@@ -30,7 +30,7 @@ const maxManifest = 64 << 20
 func Check(ctx context.Context, dir string, opt judge.Options) (sum *Dossier, err error) {
 	root, err := os.OpenRoot(dir)
 	if err != nil {
-		return nil, export.Unusable(dir, "", "%v", err)
+		return nil, export.UnusableErrorf(dir, "", "%v", err)
 	}
 	defer root.Close()
 	// The dossier is opened as an export.Dir only to use its safe reading of untrusted files.
@@ -41,10 +41,10 @@ func Check(ctx context.Context, dir string, opt judge.Options) (sum *Dossier, er
 	}
 	found, err := export.BuildManifest(root)
 	if err != nil {
-		return nil, export.Unusable(dir, export.FileManifest, "%v", err)
+		return nil, export.UnusableErrorf(dir, export.FileManifest, "%v", err)
 	}
 	if name := export.FirstDifferingFile(string(said), string(found)); name != "" {
-		return nil, export.Unusable(dir, name, "does not match %s: it was changed, added or removed",
+		return nil, export.UnusableErrorf(dir, name, "does not match %s: it was changed, added or removed",
 			export.FileManifest)
 	}
 	id, exports, bodies, err := export.ReadDossierInputs(dir, root)
@@ -83,24 +83,24 @@ func compareWithRebuiltDossier(storedDir, rebuiltDir string,
 	storedHashes, rebuiltHashes map[string]string) (rewordedFiles string, err error) {
 	for _, name := range slices.Sorted(maps.Keys(rebuiltHashes)) {
 		if storedHashes[name] == "" {
-			return "", export.Unusable(storedDir, name, "is missing: the exports and bodies of this dossier make it")
+			return "", export.UnusableErrorf(storedDir, name, "is missing: the exports and bodies of this dossier make it")
 		}
 	}
 	var texts []string
 	for _, name := range slices.Sorted(maps.Keys(storedHashes)) {
 		switch {
 		case rebuiltHashes[name] == "":
-			return "", export.Unusable(storedDir, name,
+			return "", export.UnusableErrorf(storedDir, name,
 				"does not follow from the exports and bodies of this dossier: remove it")
 		case storedHashes[name] == rebuiltHashes[name]:
 		case name == export.FileChronology || name == export.FileVerdicts:
 			if err := compareJSONRows(filepath.Join(storedDir, name), filepath.Join(rebuiltDir, name)); err != nil {
-				return "", export.Unusable(storedDir, name, "%v", err)
+				return "", export.UnusableErrorf(storedDir, name, "%v", err)
 			}
 		case path.Ext(name) == ".txt":
 			texts = append(texts, name)
 		default:
-			return "", export.Unusable(storedDir, name, "does not belong to a dossier of these exports and bodies")
+			return "", export.UnusableErrorf(storedDir, name, "does not belong to a dossier of these exports and bodies")
 		}
 	}
 	return strings.Join(texts, " "), nil
@@ -111,21 +111,21 @@ func compareWithRebuiltDossier(storedDir, rebuiltDir string,
 var laterFields = []string{"carries"}
 
 // compareJSONRows compares two JSON files row by row, ignoring the human-readable "text" field.
-func compareJSONRows(stored, made string) error {
-	given, err := os.Stat(stored)
+func compareJSONRows(storedPath, regeneratedPath string) error {
+	given, err := os.Stat(storedPath)
 	if err != nil {
 		return err
 	}
-	own, err := os.Stat(made)
+	own, err := os.Stat(regeneratedPath)
 	if err != nil {
 		return err
 	}
 	if given.Size() > 4*own.Size() {
 		return fmt.Errorf("it has %d bytes, and the exports make %d", given.Size(), own.Size())
 	}
-	a, stopA := iter.Pull2(readCaseJSONRows(stored))
+	a, stopA := iter.Pull2(readCaseJSONRows(storedPath))
 	defer stopA()
-	b, stopB := iter.Pull2(readCaseJSONRows(made))
+	b, stopB := iter.Pull2(readCaseJSONRows(regeneratedPath))
 	defer stopB()
 	for n := 1; ; n++ {
 		x, err, more := a()

@@ -41,7 +41,7 @@ func (d *builder) caseEvents() iter.Seq2[ProvableEvent, error] {
 			}
 			p := ProvableEvent{Event: e}
 			if err == nil {
-				p.Provable, err = d.report.IntervalOrNil(e.Party, e.Generation, e.Entry)
+				p.Provable, err = d.report.TimeBoundsOrNil(e.Party, e.Generation, e.Entry)
 			}
 			if !yield(p, err) || err != nil {
 				return

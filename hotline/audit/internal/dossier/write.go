@@ -88,7 +88,8 @@ type builder struct {
 	officers   export.OfficerNames
 	sum        Dossier
 
-	// hexadecimal SHA-256 of each form of FileQuestions that an earlier release would write
+	// SHA-256, in hexadecimal, of each variant of the file FileQuestions that an earlier release
+	// would have written
 	earlierCounts []string
 }
 
@@ -144,7 +145,7 @@ func (d *builder) writeCaseExports(ctx context.Context, dirs []string) error {
 	for i, x := range given {
 		x.BeforeEachLeaf(func() error { progress(); return ctx.Err() })
 		to := filepath.Join(base, fmt.Sprintf("made-%d", i))
-		if err := x.WriteCase(to, d.id); err != nil {
+		if err := x.WriteCaseExport(to, d.id); err != nil {
 			return err
 		}
 		made, err := export.HashExport(to)
@@ -207,17 +208,17 @@ func (d *builder) readDisclosures(files []string) error {
 			return err
 		}
 		if given, err = given.Without(d.opt.Withhold, d.opt.DespiteAddresses); err != nil {
-			return export.Unusable(name, "", "%v", err)
+			return export.UnusableErrorf(name, "", "%v", err)
 		}
 		// Parse the reduced disclosure again, so that the dossier's texts show no more than its
 		// file does.
 		_, _, says, err := export.ParseDisclosure(given.Encode())
 		if err != nil {
-			return export.Unusable(name, "", "%v", err)
+			return export.UnusableErrorf(name, "", "%v", err)
 		}
 		i := slices.IndexFunc(d.statements, func(x *hotline.Statement) bool { return x.ID == st.ID })
 		if i < 0 {
-			return export.Unusable(name, "", "statement %s is none of case %s by these exports", st.ID.Short(), d.id)
+			return export.UnusableErrorf(name, "", "statement %s is none of case %s by these exports", st.ID.Short(), d.id)
 		}
 		// Use the statement as it was logged: its ID does not cover the signatures, so those in the
 		// disclosure file could differ.

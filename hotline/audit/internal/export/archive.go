@@ -45,7 +45,7 @@ func (a *Archive) readDir(dir string) error {
 			return nil
 		}
 		if err != nil {
-			return Unusable(dir, name, "%v", err)
+			return UnusableErrorf(dir, name, "%v", err)
 		}
 	}
 	return nil

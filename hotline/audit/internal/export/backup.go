@@ -10,16 +10,16 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// WriteFromBackup writes a full export of the log in a backup to the new directory dir. note is the
-// backup's signed checkpoint. The entries must match the checkpoint's root hash; its signature is
-// verified only by an audit.
-func WriteFromBackup(dir, backup string, note []byte) (c tlog.Checkpoint, err error) {
-	if c, err = tlog.ClaimedCheckpoint(note); err != nil {
-		return c, fmt.Errorf("%s: %w", backup, err)
+// WriteExportFromBackup writes a full export of the log in backupDir to the new directory dir. The
+// entries must match the root hash of the backup's signedCheckpoint; its signature is verified only
+// by an audit.
+func WriteExportFromBackup(dir, backupDir string, signedCheckpoint []byte) (c tlog.Checkpoint, err error) {
+	if c, err = tlog.ClaimedCheckpoint(signedCheckpoint); err != nil {
+		return c, fmt.Errorf("%s: %w", backupDir, err)
 	}
-	archive, err := tlog.OpenArchive(os.DirFS(backup), c.Size)
+	archive, err := tlog.OpenArchive(os.DirFS(backupDir), c.Size)
 	if err != nil {
-		return c, fmt.Errorf("%s: %w", backup, err)
+		return c, fmt.Errorf("%s: %w", backupDir, err)
 	}
 	parent := filepath.Dir(filepath.Clean(dir))
 	if err := os.MkdirAll(parent, 0o700); err != nil {
@@ -40,12 +40,12 @@ func WriteFromBackup(dir, backup string, note []byte) (c tlog.Checkpoint, err er
 			err = store.Append(raw)
 		}
 		if err != nil {
-			return c, fmt.Errorf("%s: %w", backup, err)
+			return c, fmt.Errorf("%s: %w", backupDir, err)
 		}
 	}
 	if store.Root() != c.Root {
 		return c, hotline.Refuse(hotline.CodeMalformed,
-			"the entries in %s do not have the root of its checkpoint", backup)
+			"the entries in %s do not have the root of its checkpoint", backupDir)
 	}
-	return c, WriteFull(dir, store, note, nil)
+	return c, WriteFullExport(dir, store, signedCheckpoint, nil)
 }

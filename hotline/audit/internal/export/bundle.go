@@ -54,7 +54,7 @@ func NewBundleFileLeaf(l Leaf) bundleFileLeaf {
 	return bundleFileLeaf{Bytes: l.Hash[:]}
 }
 
-// Write writes the record of a leaf.
+// Write encodes the leaf as CBOR and writes it to w, prefixed with its length.
 func (rec bundleFileLeaf) Write(w io.Writer) error {
 	return WriteLengthPrefixed(w, hotline.MustMarshal(rec))
 }
@@ -108,7 +108,7 @@ func (b *bundleReader) ReadLeaf(index uint64) (Leaf, error) {
 	if err != nil {
 		return l, err
 	}
-	rec, err := decodeRecord(raw)
+	rec, err := decodeBundleFileLeaf(raw)
 	if err != nil {
 		return l, err
 	}
@@ -120,7 +120,7 @@ func (b *bundleReader) ReadLeaf(index uint64) (Leaf, error) {
 	return l, nil
 }
 
-func decodeRecord(raw []byte) (rec bundleFileLeaf, err error) {
+func decodeBundleFileLeaf(raw []byte) (rec bundleFileLeaf, err error) {
 	if err := hotline.Unmarshal(raw, &rec, maxRecord); err != nil {
 		return rec, err
 	}
@@ -153,22 +153,22 @@ func (b *bundleFile) Each(fn func(Leaf) error) error {
 	name := LeavesFileName(&b.x.Head)
 	h, err := r.ReadRecord()
 	if err != nil {
-		return Unusable(b.x.Path, name, "header: %v", err)
+		return UnusableErrorf(b.x.Path, name, "header: %v", err)
 	}
 	if !bytes.Equal(h, BundleHeader(b.x.Head)) {
-		return Unusable(b.x.Path, name, "its header is of another export than %s", FileHead)
+		return UnusableErrorf(b.x.Path, name, "its header is of another export than %s", FileHead)
 	}
 	for index := range size {
 		l, err := r.ReadLeaf(index)
 		if err != nil {
-			return Unusable(b.x.Path, name, "leaf %d: %v", index, err)
+			return UnusableErrorf(b.x.Path, name, "leaf %d: %v", index, err)
 		}
 		if err := fn(l); err != nil {
 			return err
 		}
 	}
 	if _, err := r.ReadRecord(); err != io.EOF {
-		return Unusable(b.x.Path, name, "bytes after the last leaf")
+		return UnusableErrorf(b.x.Path, name, "bytes after the last leaf")
 	}
 	return nil
 }
@@ -187,11 +187,11 @@ func (b *bundleFile) close() { b.f.Close() }
 // that the source shows, in order.
 type filter func(*hotline.Entry, any) bool
 
-// WritePartial writes a pair or case export of x, with head h, to the new directory outDir. Entries
-// that the filter rejects, and those that x already hides, appear only as hashes.
-func WritePartial(x *Dir, outDir string, h Head, shows filter) error {
+// WriteFilteredExport writes a pair or case export of x, with head h, to the new directory outDir.
+// Entries that the filter rejects, and those that x already hides, appear only as hashes.
+func WriteFilteredExport(x *Dir, outDir string, h Head, showEntry filter) error {
 	return CreateDir("export", outDir, func(tmp string) error {
-		if err := writeBundleFile(filepath.Join(tmp, LeavesFileName(&h)), x, h, shows); err != nil {
+		if err := writeBundleFile(filepath.Join(tmp, LeavesFileName(&h)), x, h, showEntry); err != nil {
 			return err
 		}
 		return writeMetadata(tmp, h, x.Checkpoint, x.Cosigned)
@@ -232,12 +232,12 @@ func (x *Dir) scanLeavesAndCheckRoot(look func(l Leaf, e *hotline.Entry, content
 		}
 		e, content, err := hotline.DecodeEntry(l.Raw)
 		if err != nil {
-			return Unusable(x.Path, "", "entry %d: %v", l.Index, err)
+			return UnusableErrorf(x.Path, "", "entry %d: %v", l.Index, err)
 		}
 		return look(l, e, content)
 	})
 	if err == nil && tree.Root() != x.Claimed.Root {
-		err = Unusable(x.Path, FileCheckpoint, "the entries do not lead to its root")
+		err = UnusableErrorf(x.Path, FileCheckpoint, "the entries do not lead to its root")
 	}
 	return err
 }

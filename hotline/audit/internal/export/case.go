@@ -9,11 +9,11 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// WriteCase writes the case export of case id (SPEC §7.6) from the export in dir to the new
+// WriteCaseExport writes the case export of case id (SPEC §7.6) from the export in dir to the new
 // directory outDir: all common entries, all entries of the case, and rejects of its statements
 // outside the case. Hidden entries stay hidden. An export without any entry of the case is refused.
-// WriteCase reads the export twice and holds the ids of the case's statements in memory.
-func WriteCase(dir, outDir string, id hotline.CaseID) error {
+// WriteCaseExport reads the export twice and holds the ids of the case's statements in memory.
+func WriteCaseExport(dir, outDir string, id hotline.CaseID) error {
 	x, err := Open(dir)
 	if err != nil {
 		return err
@@ -30,18 +30,18 @@ func WriteCase(dir, outDir string, id hotline.CaseID) error {
 	if !found {
 		return fmt.Errorf("export: %s shows nothing of case %s: name a case that is in it", dir, id)
 	}
-	return x.WriteCase(outDir, id)
+	return x.WriteCaseExport(outDir, id)
 }
 
-// WriteCase writes the case export in a single pass, even if x has no entry of the case. It fails
-// if x is the export of another case.
-func (x *Dir) WriteCase(outDir string, id hotline.CaseID) error {
+// WriteCaseExport writes the case export in a single pass, even if x has no entry of the case. It
+// fails if x is the export of another case.
+func (x *Dir) WriteCaseExport(outDir string, id hotline.CaseID) error {
 	h := x.Head
 	if h.Case != "" && h.Case != id.Key() {
 		return fmt.Errorf("export: %s is of case %s, not of %s", x.Path, AbbreviateCaseKey(h.Case), id)
 	}
 	h.Kind, h.Case = Case, id.Key()
-	return WritePartial(x, outDir, h, CaseFilter(id))
+	return WriteFilteredExport(x, outDir, h, CaseFilter(id))
 }
 
 // CaseFilter returns the filter that selects the entries of a case export (SPEC §7.6 rule 8).

@@ -42,14 +42,15 @@ func (d *Disclosure) asExcerpt() *hotline.Excerpt {
 func (d *Disclosure) Withheld() []hotline.BodyPart { return d.asExcerpt().Withheld() }
 
 // Without returns the disclosure without the given parts of the body. If the observations are
-// withheld but the remaining text seems to hold a network address, it fails unless despiteAddresses
-// is set.
-func (d *Disclosure) Without(parts []hotline.BodyPart, despiteAddresses bool) (*Disclosure, error) {
-	e, err := d.asExcerpt().Without(parts...)
+// withheld but the remaining text seems to hold a network address, it fails unless
+// allowAddressInText is set.
+func (d *Disclosure) Without(withheld []hotline.BodyPart, allowAddressInText bool) (*Disclosure, error) {
+	e, err := d.asExcerpt().Without(withheld...)
 	if err != nil {
 		return nil, fmt.Errorf("%w: leave it sealed, or withhold nothing", err)
 	}
-	if address := e.Address(); address != "" && !despiteAddresses && slices.Contains(parts, hotline.PartObservations) {
+	if address := e.Address(); address != "" && !allowAddressInText &&
+		slices.Contains(withheld, hotline.PartObservations) {
 		return nil, fmt.Errorf("the text holds %q, which looks like an address: "+
 			"give --withhold observations,text, or --despite-addresses if it may be seen", address)
 	}
@@ -68,10 +69,10 @@ func JoinParts(parts []hotline.BodyPart) string {
 	return strings.Join(names, " and ")
 }
 
-// Disclose returns the disclosure of a statement. The caller must have checked that blind and body
-// fit its commitment.
-func Disclose(statement, blind, body []byte) *Disclosure {
-	return &Disclosure{Format: formatWhole, Statement: statement, Blind: blind, Body: body}
+// Disclose returns the disclosure of a statement. The caller must have checked that commitmentSalt
+// and body fit its commitment.
+func Disclose(statement, commitmentSalt, body []byte) *Disclosure {
+	return &Disclosure{Format: formatWhole, Statement: statement, Blind: commitmentSalt, Body: body}
 }
 
 // Encode returns the content of the disclosure file.
@@ -79,7 +80,7 @@ func (d *Disclosure) Encode() []byte { return IndentedJSON(d) }
 
 // ParseDisclosure reads the file of a disclosed body and returns the statement and its body. It
 // checks the commitment, not the statement's signatures. The errors have the codes of SPEC §10.1.
-func ParseDisclosure(b []byte) (d *Disclosure, st *hotline.Statement, says hotline.Body, err error) {
+func ParseDisclosure(b []byte) (d *Disclosure, st *hotline.Statement, body hotline.Body, err error) {
 	d = &Disclosure{}
 	in := json.NewDecoder(bytes.NewReader(b))
 	in.DisallowUnknownFields()
@@ -89,21 +90,21 @@ func ParseDisclosure(b []byte) (d *Disclosure, st *hotline.Statement, says hotli
 		return nil, nil, nil, hotline.Refuse(hotline.CodeMalformed,
 			"no disclosed statement; get the file again from its author")
 	}
-	if st, says, err = d.asExcerpt().Open(); st == nil {
+	if st, body, err = d.asExcerpt().Open(); st == nil {
 		return nil, nil, nil, err
 	}
-	return d, st, says, err
+	return d, st, body, err
 }
 
 // ReadDisclosure reads and parses a disclosure file. Every error wraps ErrUnusable.
 func ReadDisclosure(name string) (*Disclosure, *hotline.Statement, hotline.Body, error) {
 	b, err := ReadLimited(name, MaxDisclosure)
 	if err != nil {
-		return nil, nil, nil, Unusable(name, "", "%v", err)
+		return nil, nil, nil, UnusableErrorf(name, "", "%v", err)
 	}
 	d, st, says, err := ParseDisclosure(b)
 	if err != nil {
-		return nil, nil, nil, Unusable(name, "", "%v", err)
+		return nil, nil, nil, UnusableErrorf(name, "", "%v", err)
 	}
 	return d, st, says, nil
 }

@@ -112,7 +112,7 @@ func ParseManifest(manifest string) map[string]string {
 func ReadDossierInputs(dir string, root *os.Root) (id hotline.CaseID, exports, bodies []string, err error) {
 	list, err := fs.ReadDir(root.FS(), DirExports)
 	if err != nil || len(list) == 0 || len(list) > MaxLogs {
-		return id, nil, nil, Unusable(dir, DirExports, "holds no exports, or more than %d", MaxLogs)
+		return id, nil, nil, UnusableErrorf(dir, DirExports, "holds no exports, or more than %d", MaxLogs)
 	}
 	for _, e := range list {
 		exports = append(exports, filepath.Join(dir, DirExports, e.Name()))
@@ -123,7 +123,7 @@ func ReadDossierInputs(dir string, root *os.Root) (id hotline.CaseID, exports, b
 	}
 	defer x.Close()
 	if id, err = ParseCase(x.Head.Case); err != nil {
-		return id, nil, nil, Unusable(x.Path, FileHead, "a dossier holds case exports alone")
+		return id, nil, nil, UnusableErrorf(x.Path, FileHead, "a dossier holds case exports alone")
 	}
 	given, err := fs.Glob(root.FS(), DirBodies+"/*.json")
 	for _, name := range given {
@@ -143,7 +143,7 @@ func ExpandDossiers(dirs []string) (exports, bodies []string, err error) {
 		}
 		root, err := os.OpenRoot(dir)
 		if err != nil {
-			return nil, nil, Unusable(dir, "", "%v", err)
+			return nil, nil, UnusableErrorf(dir, "", "%v", err)
 		}
 		_, its, shown, err := ReadDossierInputs(dir, root)
 		_ = root.Close() // nothing was written, so a close error does not matter

@@ -40,14 +40,14 @@ const (
 // damaged, or not proven by the checkpoint. The text names the file.
 var ErrUnusable = errors.New("unusable export")
 
-// Unusable returns an error that wraps ErrUnusable. Its text may quote untrusted names and appears
-// on terminals, so it has one line and no control characters.
-func Unusable(dir, file, format string, args ...any) error {
+// UnusableErrorf returns an error that wraps ErrUnusable. Its text may quote untrusted names and
+// appears on terminals, so it has one line and no control characters.
+func UnusableErrorf(dir, file, format string, args ...any) error {
 	text := hotline.Printable(filepath.Join(dir, file) + ": " + fmt.Sprintf(format, args...))
 	return fmt.Errorf("%w: %s", ErrUnusable, strings.ReplaceAll(text, "\n", "⟨U+000A⟩"))
 }
 
-// Kind says which part of a log an export shows.
+// Kind is the type of an export: a whole log, the entries between two parties, or one case.
 type Kind string
 
 // The kinds of export (SPEC §7.6).
@@ -73,8 +73,8 @@ type Head struct {
 }
 
 // LeavesFileName returns the name of the file or directory with the leaves.
-func LeavesFileName(h *Head) string {
-	switch h.Kind {
+func LeavesFileName(exportHead *Head) string {
+	switch exportHead.Kind {
 	case Pair:
 		return FilePair
 	case Case:
@@ -147,13 +147,13 @@ type Source interface {
 	Export(w func(path string, data []byte) error, size uint64) error
 }
 
-// WriteFull writes a full export of the log to the new directory dir: the tiles up to the
+// WriteFullExport writes a full export of the log to the new directory dir: the tiles up to the
 // checkpoint's size, the unchanged checkpoint, and export.json. The directory appears only when it
 // is complete, and only its owner can read the files.
 //
 // The caller must make sure that checkpoint and cosigned belong to src. cosigned is the same or an
 // earlier checkpoint with cosignatures, or nil.
-func WriteFull(dir string, src Source, checkpoint, cosigned []byte) error {
+func WriteFullExport(dir string, src Source, checkpoint, cosigned []byte) error {
 	c, err := tlog.ClaimedCheckpoint(checkpoint)
 	if err != nil {
 		return fmt.Errorf("export: checkpoint: %w", err)
@@ -220,16 +220,16 @@ func WriteFile(dir, name string, data []byte) error {
 	return os.WriteFile(full, data, 0o600)
 }
 
-// CreateDir creates dir atomically: it fills a temporary sibling directory and renames it. product,
-// such as "export" or "dossier", is the prefix of its errors.
-func CreateDir(product, dir string, fill func(tmp string) error) (err error) {
+// CreateDir creates dir atomically: it fills a temporary sibling directory and renames it. Its
+// errors begin with errorPrefix, such as "export" or "dossier".
+func CreateDir(errorPrefix, dir string, fill func(tmp string) error) (err error) {
 	dir = filepath.Clean(dir)
 	if _, err := os.Lstat(dir); err == nil {
-		return fmt.Errorf("%s: %s exists already; name a directory that does not", product, dir)
+		return fmt.Errorf("%s: %s exists already; name a directory that does not", errorPrefix, dir)
 	}
 	tmp, err := os.MkdirTemp(filepath.Dir(dir), "."+filepath.Base(dir)+"-")
 	if err != nil {
-		return fmt.Errorf("%s: %w", product, err)
+		return fmt.Errorf("%s: %w", errorPrefix, err)
 	}
 	defer func() {
 		if err != nil {
@@ -239,10 +239,10 @@ func CreateDir(product, dir string, fill func(tmp string) error) (err error) {
 	// Clean the path, so that it is a prefix of the paths that filepath.Join builds from it.
 	tmp = filepath.Clean(tmp)
 	if err := fill(tmp); err != nil {
-		return fmt.Errorf("%s: %w", product, err)
+		return fmt.Errorf("%s: %w", errorPrefix, err)
 	}
 	if err := os.Rename(tmp, dir); err != nil {
-		return fmt.Errorf("%s: %w", product, err)
+		return fmt.Errorf("%s: %w", errorPrefix, err)
 	}
 	return nil
 }
@@ -264,7 +264,7 @@ type Dir struct {
 func Open(dir string) (*Dir, error) {
 	root, err := os.OpenRoot(dir)
 	if err != nil {
-		return nil, Unusable(dir, "", "%v", err)
+		return nil, UnusableErrorf(dir, "", "%v", err)
 	}
 	x := &Dir{Path: dir, Root: root}
 	if err := x.loadMetadata(); err != nil {
@@ -298,12 +298,12 @@ func (all Set) Close() {
 	}
 }
 
-// CoversEntry reports whether some export of p's log reaches the given index and must show the
-// entries exchanged with the given party in the given case.
-func (all Set) CoversEntry(p hotline.Party, generation, index uint64, with hotline.Party, inCase string) bool {
+// CoversEntry reports whether some export of logOwner's log reaches the given index and must show
+// the entries exchanged with the given party in the given case.
+func (all Set) CoversEntry(logOwner hotline.Party, generation, index uint64, peer hotline.Party, caseKey string) bool {
 	return slices.ContainsFunc(all, func(x *Dir) bool {
-		return x.Head.Party == p && x.Head.Generation == generation && index < x.Head.Size &&
-			ScopeCovers(&x.Head, with, inCase)
+		return x.Head.Party == logOwner && x.Head.Generation == generation && index < x.Head.Size &&
+			ScopeCovers(&x.Head, peer, caseKey)
 	})
 }
 
@@ -313,18 +313,18 @@ func (x *Dir) loadMetadata() error {
 		return err
 	}
 	if x.Head, err = ParseHead(b); err != nil {
-		return Unusable(x.Path, FileHead, "%v", err)
+		return UnusableErrorf(x.Path, FileHead, "%v", err)
 	}
 	x.Convention, _ = ParseID(x.Head.Convention)
 	if x.Checkpoint, err = x.ReadFile(FileCheckpoint, tlog.MaxCheckpoint); err != nil {
 		return err
 	}
 	if x.Claimed, err = tlog.ClaimedCheckpoint(x.Checkpoint); err != nil {
-		return Unusable(x.Path, FileCheckpoint, "%v", err)
+		return UnusableErrorf(x.Path, FileCheckpoint, "%v", err)
 	}
 	if want := tlog.Origin(string(x.Head.Party), x.Head.Generation); x.Claimed.Origin != want ||
 		x.Claimed.Size != x.Head.Size {
-		return Unusable(x.Path, FileCheckpoint, "is of %s at size %d, but %s says %s at size %d",
+		return UnusableErrorf(x.Path, FileCheckpoint, "is of %s at size %d, but %s says %s at size %d",
 			x.Claimed.Origin, x.Claimed.Size, FileHead, want, x.Head.Size)
 	}
 	if err := x.checkFileNames(); err != nil {
@@ -347,12 +347,12 @@ func (x *Dir) loadMetadata() error {
 func (x *Dir) checkFileNames() error {
 	list, err := fs.ReadDir(x.Root.FS(), ".")
 	if err != nil {
-		return Unusable(x.Path, "", "%v", err)
+		return UnusableErrorf(x.Path, "", "%v", err)
 	}
 	data := LeavesFileName(&x.Head)
 	for _, e := range list {
 		if n := e.Name(); n != FileHead && n != FileCheckpoint && n != FileCosigned && n != data {
-			return Unusable(x.Path, n, "does not belong to a %s export; remove it", x.Head.Kind)
+			return UnusableErrorf(x.Path, n, "does not belong to a %s export; remove it", x.Head.Kind)
 		}
 	}
 	return nil
@@ -367,10 +367,10 @@ func (x *Dir) ReadFile(name string, limit int) ([]byte, error) {
 	defer f.Close()
 	b, err := io.ReadAll(io.LimitReader(f, int64(limit)+1))
 	if err != nil {
-		return nil, Unusable(x.Path, name, "%v", err)
+		return nil, UnusableErrorf(x.Path, name, "%v", err)
 	}
 	if len(b) > limit {
-		return nil, Unusable(x.Path, name, "is longer than %d bytes", limit)
+		return nil, UnusableErrorf(x.Path, name, "is longer than %d bytes", limit)
 	}
 	return b, nil
 }
@@ -379,14 +379,14 @@ func (x *Dir) ReadFile(name string, limit int) ([]byte, error) {
 func (x *Dir) openFile(name string) (*os.File, error) {
 	info, err := x.Root.Lstat(path.Clean(name))
 	if err != nil {
-		return nil, Unusable(x.Path, name, "%v", err)
+		return nil, UnusableErrorf(x.Path, name, "%v", err)
 	}
 	if !info.Mode().IsRegular() {
-		return nil, Unusable(x.Path, name, "is not a regular file")
+		return nil, UnusableErrorf(x.Path, name, "is not a regular file")
 	}
 	f, err := x.Root.Open(name)
 	if err != nil {
-		return nil, Unusable(x.Path, name, "%v", err)
+		return nil, UnusableErrorf(x.Path, name, "%v", err)
 	}
 	return f, nil
 }

@@ -22,7 +22,7 @@ func (x *Dir) signedCheckpoints() (list []signedTree, err error) {
 	if x.Cosigned != nil {
 		c, err := tlog.ClaimedCheckpoint(x.Cosigned)
 		if err != nil {
-			return nil, Unusable(x.Path, FileCosigned, "%v", err)
+			return nil, UnusableErrorf(x.Path, FileCosigned, "%v", err)
 		}
 		list = append(list, signedTree{c.Size, c.Root, x.Cosigned})
 	}
@@ -79,15 +79,16 @@ func (x *Dir) InclusionProofs(want func(*hotline.Entry) bool,
 			p.Path = append(p.Path, nodes[r].Root())
 		}
 		if err := tlog.VerifyInclusion(t.size, l.Index, tlog.LeafHash(l.Raw), p.Path, t.root); err != nil {
-			return Unusable(x.Path, "", "entry %d: %v", l.Index, err)
+			return UnusableErrorf(x.Path, "", "entry %d: %v", l.Index, err)
 		}
 		return put(l.Index, l.Raw, p)
 	})
 }
 
-// hashSubtrees computes the root of each leaf range in nodes, in one pass over the export.
-func (x *Dir) hashSubtrees(nodes map[[2]uint64]*tlog.Frontier) error {
-	order := slices.SortedFunc(maps.Keys(nodes), func(a, b [2]uint64) int { return cmp.Compare(a[0], b[0]) })
+// hashSubtrees appends the leaves of each range [start, end) to its frontier in byLeafRange, in one
+// pass over the export.
+func (x *Dir) hashSubtrees(byLeafRange map[[2]uint64]*tlog.Frontier) error {
+	order := slices.SortedFunc(maps.Keys(byLeafRange), func(a, b [2]uint64) int { return cmp.Compare(a[0], b[0]) })
 	var open [][2]uint64
 	return x.Reader.Each(func(l Leaf) error {
 		for len(order) > 0 && order[0][0] == l.Index {
@@ -97,7 +98,7 @@ func (x *Dir) hashSubtrees(nodes map[[2]uint64]*tlog.Frontier) error {
 			return nil
 		}
 		for _, r := range open {
-			nodes[r].Append(l.Sum())
+			byLeafRange[r].Append(l.Sum())
 		}
 		open = slices.DeleteFunc(open, func(r [2]uint64) bool { return r[1] == l.Index+1 })
 		return nil

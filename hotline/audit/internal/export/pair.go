@@ -7,23 +7,23 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// WritePair writes a pair export for one other party (SPEC §7.6), from the full export in fullDir
-// to the new directory outDir. It shows the common entries, the entries between the two parties,
-// and the local entries of each case that concerns the other party. Every other leaf is a hash.
-// WritePair reads the full export twice and keeps the names of those cases in memory.
-func WritePair(fullDir, outDir string, with hotline.Party) error {
+// WritePairExport writes a pair export for one other party (SPEC §7.6), from the full export in
+// fullDir to the new directory outDir. It shows the common entries, the entries between the two
+// parties, and the local entries of each case that concerns the other party. Every other leaf is a
+// hash. WritePairExport reads the full export twice and keeps the names of those cases in memory.
+func WritePairExport(fullDir, outDir string, peer hotline.Party) error {
 	x, err := Open(fullDir)
 	if err != nil {
 		return err
 	}
 	defer x.Close()
 	h := x.Head
-	if h.Kind != Full || !with.Valid() || with == h.Party {
+	if h.Kind != Full || !peer.Valid() || peer == h.Party {
 		return fmt.Errorf("export: a pair export is made of a full export of %s and another party", h.Party)
 	}
 	cases := caseSet{}
 	err = x.scanLeavesAndCheckRoot(func(_ Leaf, e *hotline.Entry, _ any) error {
-		if e != nil && e.Scope.Case != nil && slices.Contains(e.Scope.Parties, with) {
+		if e != nil && e.Scope.Case != nil && slices.Contains(e.Scope.Parties, peer) {
 			cases[e.Scope.Case.Key()] = true
 		}
 		return nil
@@ -31,9 +31,9 @@ func WritePair(fullDir, outDir string, with hotline.Party) error {
 	if err != nil {
 		return err
 	}
-	h.Kind, h.With = Pair, with
-	return WritePartial(x, outDir, h, func(e *hotline.Entry, _ any) bool {
-		return cases.includesScope(&e.Scope, h.Party, with)
+	h.Kind, h.With = Pair, peer
+	return WriteFilteredExport(x, outDir, h, func(e *hotline.Entry, _ any) bool {
+		return cases.includesScope(&e.Scope, h.Party, peer)
 	})
 }
 

@@ -64,10 +64,10 @@ func openTiles(x *Dir) (LeafReader, error) {
 	t := &tileReader{x: x}
 	var err error
 	if t.all, err = tlog.OpenArchive(x.Root.FS(), x.Head.Size); err != nil {
-		return nil, Unusable(x.Path, "", "%v", err)
+		return nil, UnusableErrorf(x.Path, "", "%v", err)
 	}
 	if t.some, err = tlog.OpenArchive(x.Root.FS(), x.Head.Size); err != nil {
-		return nil, Unusable(x.Path, "", "%v", err)
+		return nil, UnusableErrorf(x.Path, "", "%v", err)
 	}
 	return t, nil
 }
@@ -76,7 +76,7 @@ func (t *tileReader) Each(fn func(Leaf) error) error {
 	index := uint64(0)
 	for l, err := range t.all.Leaves(0, t.x.Head.Size) {
 		if err != nil {
-			return Unusable(t.x.Path, "", "%v", err)
+			return UnusableErrorf(t.x.Path, "", "%v", err)
 		}
 		if err := fn(Leaf{Index: index, Raw: l.Entry, Hash: l.Hash}); err != nil {
 			return err

@@ -28,10 +28,10 @@ func (p OfficerNames) addOfficersFromDirectoryEntry(content any) {
 	}
 }
 
-// ScanStatements passes each statement of an export, except those in the common scope, to the
-// callback. For an automatic alert it also passes the embedded assessment, with the alert as its
-// carrier. On the way it learns the officers' names from the export's directories.
-func (p OfficerNames) ScanStatements(x *Dir, take func(st, carrier *hotline.Statement)) error {
+// ScanStatements passes each statement of an export, except those in the common scope, to visit.
+// For an automatic alert it also passes the embedded assessment, with the alert as enclosingAlert.
+// On the way it learns the officers' names from the export's directories.
+func (p OfficerNames) ScanStatements(x *Dir, visit func(st, enclosingAlert *hotline.Statement)) error {
 	return x.Reader.Each(func(l Leaf) error {
 		if l.Raw == nil {
 			return nil
@@ -48,9 +48,9 @@ func (p OfficerNames) ScanStatements(x *Dir, take func(st, carrier *hotline.Stat
 		if st == nil {
 			return nil
 		}
-		take(st, nil)
+		visit(st, nil)
 		if in := st.Carried(); in != nil {
-			take(in, st)
+			visit(in, st)
 		}
 		return nil
 	})

@@ -7,8 +7,8 @@ import (
 
 // checkStatementInArchive reports a statement of a party without a log that is missing from that
 // party's archive (SPEC §5.5 rule 9). A statement newer than the archive only causes a caveat.
-func (j *logAudit) checkStatementInArchive(it *item) {
-	st := it.facts.st
+func (j *logAudit) checkStatementInArchive(it *decodedLeaf) {
+	st := it.preverified.st
 	if _, ok := it.content.(*hotline.Brought); !ok || st == nil {
 		return
 	}

@@ -13,7 +13,8 @@ type Caveat struct {
 	Party    hotline.Party
 }
 
-// CaveatKind names a text in the codebook's group "limit".
+// CaveatKind identifies something that the audit could not judge. It is the key of a text in the
+// codebook's group "limit".
 type CaveatKind string
 
 const (
@@ -26,13 +27,14 @@ const (
 	unjudgedSignatures CaveatKind = "signatures"
 )
 
-// addCaveat records a caveat about a party, and its English text in NotJudged.
+// addCaveat records something that the audit could not judge about a party, both as a Caveat and as
+// English text in Report.NotJudged.
 func (r *Report) addCaveat(q CaveatKind, about hotline.Party, format string, args ...any) {
 	r.NotJudged = append(r.NotJudged, fmt.Sprintf(format, args...))
 	r.limits = append(r.limits, Caveat{q, about})
 }
 
-// addCaveat records a caveat about this log, with its English text.
+// addCaveat records something that the audit could not judge about this log.
 func (j *logAudit) addCaveat(q CaveatKind, format string, args ...any) {
 	j.report.addCaveat(q, j.Party, format, args...)
 }

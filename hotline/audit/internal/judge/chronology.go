@@ -67,16 +67,16 @@ func newChronology(docs *documents, h *export.Head, tempDir string, isExported e
 }
 
 // processEntry records the chronology's event for one entry. If the entry's signatures are not
-// verified, the event says so. eventExists means that another export of this log has produced the
-// event already; then only the progress of statements is updated.
-func (t *chronology) processEntry(it *item, status hotline.Status,
-	signaturesValid, eventExists bool) error {
+// verified, the event says so. alreadyInChronology means that another export of this log has
+// produced the event already; then only the progress of statements is updated.
+func (t *chronology) processEntry(it *decodedLeaf, status hotline.Status,
+	signaturesValid, alreadyInChronology bool) error {
 	e := t.newEvent(it, status)
 	if !signaturesValid && e.Type != "" && holdsSignature(it.content) {
 		e.Passage = nil
 		e.Text += "; not verified: the signatures within do not hold, or their keys are not known here"
 	}
-	if err := t.trackDelivery(it, signaturesValid); err != nil || eventExists {
+	if err := t.trackDelivery(it, signaturesValid); err != nil || alreadyInChronology {
 		return err
 	}
 	if err := t.ladder.processEntry(it, &e); err != nil {
@@ -91,7 +91,7 @@ func (t *chronology) processEntry(it *item, status hotline.Status,
 }
 
 // newEvent returns the event of an entry, as if its signatures were valid.
-func (t *chronology) newEvent(it *item, status hotline.Status) Event {
+func (t *chronology) newEvent(it *decodedLeaf, status hotline.Status) Event {
 	e := Event{Time: it.entry.Time, Party: t.self, Generation: t.generation, Entry: it.Index,
 		Case: export.CaseKey(it.entry.Scope.Case)}
 	if status != 0 {
@@ -110,11 +110,11 @@ func (t *chronology) newEvent(it *item, status hotline.Status) Event {
 	case *hotline.RulesVersion:
 		e.Type, e.Text = "rules", fmt.Sprintf("%s: rules version %d is in force", t.self, c.Version)
 	case *hotline.Sent:
-		t.describeSent(&e, it, c)
+		t.fillSentEvent(&e, it, c)
 	case *hotline.Received:
-		t.describeReceived(&e, it, c)
+		t.fillReceivedEvent(&e, it, c)
 	case *hotline.Receipted:
-		t.describeReceipted(&e, it)
+		t.fillReceiptedEvent(&e, it)
 	case *hotline.Brought:
 		t.describeEnvelopeStatement(&e, it, c)
 	case *hotline.Handed:
@@ -133,8 +133,8 @@ func (t *chronology) newEvent(it *item, status hotline.Status) Event {
 }
 
 // holdsSignature reports whether an entry holds a signature that the audit verifies.
-func holdsSignature(content any) bool {
-	switch content.(type) {
+func holdsSignature(entryContent any) bool {
+	switch entryContent.(type) {
 	case *hotline.Sent, *hotline.Received, *hotline.Receipted, *hotline.Witnessed, *hotline.Brought:
 		return true
 	}
@@ -168,9 +168,9 @@ func statementTitle(st *hotline.Statement) string {
 	return text + requestTitleSuffix(h)
 }
 
-// seatSuffix returns the seats that a statement names, as the end of a sentence, or "" if it
+// formatNamedSeats returns the seats that a statement names, as the end of a sentence, or "" if it
 // concerns the party as a whole.
-func seatSuffix(h *hotline.Header) string {
+func formatNamedSeats(h *hotline.Header) string {
 	switch {
 	case h.Seats == 0:
 		return ""
@@ -180,9 +180,9 @@ func seatSuffix(h *hotline.Header) string {
 	return " for " + h.Seats.InWords()
 }
 
-func (t *chronology) describeSent(e *Event, it *item, c *hotline.Sent) {
+func (t *chronology) fillSentEvent(e *Event, it *decodedLeaf, c *hotline.Sent) {
 	e.Type = "sent"
-	st := it.facts.st
+	st := it.preverified.st
 	if st == nil {
 		e.Text = fmt.Sprintf("%s logs a statement that cannot be read", t.self)
 		return
@@ -202,7 +202,7 @@ func (t *chronology) describeSent(e *Event, it *item, c *hotline.Sent) {
 		}
 	case hotline.KindAcknowledgement:
 		e.Text = fmt.Sprintf("%s acknowledges statement %s of %s%s: this person has it, which means neither agreement nor admission",
-			who, h.Re.Short(), partyList(h.To), seatSuffix(h))
+			who, h.Re.Short(), partyList(h.To), formatNamedSeats(h))
 	case hotline.KindHandover:
 		e.Text = fmt.Sprintf("%s: the desk passes from the first of them to the second", who)
 		if h.Case != nil {
@@ -226,31 +226,31 @@ func (t *chronology) describeSent(e *Event, it *item, c *hotline.Sent) {
 			}
 			e.Text += " is tendered to " + strings.Join(to, ", ")
 		}
-		e.Text += seatSuffix(h)
+		e.Text += formatNamedSeats(h)
 	}
 	if len(h.To) == 1 {
 		e.Peer = h.To[0]
 	}
 }
 
-func (t *chronology) describeReceived(e *Event, it *item, c *hotline.Received) {
+func (t *chronology) fillReceivedEvent(e *Event, it *decodedLeaf, c *hotline.Received) {
 	e.Type = "received"
-	st := it.facts.st
-	if st == nil || it.facts.sender == nil {
+	st := it.preverified.st
+	if st == nil || it.preverified.sender == nil {
 		e.Text = fmt.Sprintf("%s logs a received statement that cannot be read", t.self)
 		return
 	}
 	h := &st.Header
 	e.Statement, e.Kind, e.Routine, e.Peer = st.ID.String(), h.Kind.String(), isLineTest(h.Kind), h.From
 	e.Text = fmt.Sprintf("%s receives %s of %s, tendered at %s, sequence %d%s", t.self, statementTitle(st), h.From,
-		human.Time(it.facts.sender.Time), it.facts.sender.Sent.SequenceFor(t.self), seatSuffix(h))
+		human.Time(it.preverified.sender.Time), it.preverified.sender.Sent.SequenceFor(t.self), formatNamedSeats(h))
 	switch {
 	case c.Code != "":
 		e.Type = "rejected"
 		e.Text = fmt.Sprintf("%s verifies but does not accept %s of %s: %s", t.self, statementTitle(st), h.From, c.Code)
 	case h.Kind == hotline.KindAcknowledgement:
 		e.Text = fmt.Sprintf("%s holds the acknowledgement of statement %s by %s%s", t.self, h.Re.Short(),
-			t.signerNames(st), seatSuffix(h))
+			t.signerNames(st), formatNamedSeats(h))
 	case h.Kind == hotline.KindPassedOn:
 		if body, err := st.OpenBody(); err == nil {
 			p := body.(*hotline.PassedOn)
@@ -272,9 +272,9 @@ func (t *chronology) describeReceived(e *Event, it *item, c *hotline.Received) {
 
 // describeEnvelopeStatement describes a statement that arrived by envelope from a party without a
 // log. The time of issue comes from the officer's machine, the time of arrival from this log.
-func (t *chronology) describeEnvelopeStatement(e *Event, it *item, c *hotline.Brought) {
+func (t *chronology) describeEnvelopeStatement(e *Event, it *decodedLeaf, c *hotline.Brought) {
 	e.Type = "brought"
-	st := it.facts.st
+	st := it.preverified.st
 	if st == nil {
 		e.Text = fmt.Sprintf("%s logs a brought statement that cannot be read", t.self)
 		return
@@ -282,19 +282,19 @@ func (t *chronology) describeEnvelopeStatement(e *Event, it *item, c *hotline.Br
 	h := &st.Header
 	e.Statement, e.Kind, e.Peer = st.ID.String(), h.Kind.String(), h.From
 	e.Text = fmt.Sprintf("%s gets %s of %s, issued at %s, by %s%s", t.self, statementTitle(st), h.From,
-		human.Time(h.Issued), c.By, seatSuffix(h))
+		human.Time(h.Issued), c.By, formatNamedSeats(h))
 	if h.Kind == hotline.KindAcknowledgement {
 		e.Text = fmt.Sprintf("%s gets the acknowledgement of statement %s by %s%s, issued at %s, by %s",
-			t.self, h.Re.Short(), t.signerNames(st), seatSuffix(h), human.Time(h.Issued), c.By)
+			t.self, h.Re.Short(), t.signerNames(st), formatNamedSeats(h), human.Time(h.Issued), c.By)
 	}
 	if isTimeUnproven(c.Marks) {
 		e.Text += "; no majority of clocks backed the time"
 	}
 }
 
-func (t *chronology) describeReceipted(e *Event, it *item) {
+func (t *chronology) fillReceiptedEvent(e *Event, it *decodedLeaf) {
 	e.Type, e.Text = "receipted", fmt.Sprintf("%s logs a receipt that cannot be read", t.self)
-	r := it.facts.proof
+	r := it.preverified.proof
 	if r == nil {
 		return
 	}
@@ -312,11 +312,11 @@ func (t *chronology) describeDueEntry(e *Event, d *hotline.Due) {
 		e.Statement = d.Subject.String()
 	}
 	if len(d.Targets) > 0 {
-		t.countClimbedRung(d)
+		t.countReachedRung(d)
 	}
 	subject, due := d.Subject.Short(), human.Time(d.Due)
 	switch {
-	case t.describeRecurringDuty(e, d):
+	case t.fillRecurringDutyEvent(e, d):
 	case d.Overdue && d.Duty == hotline.DutyDeliver:
 		e.Type = "undelivered"
 		e.Text = fmt.Sprintf("%s holds no receipt of %s for statement %s by %s: the other channel is to be used",
@@ -345,9 +345,9 @@ func (t *chronology) describeDueEntry(e *Event, d *hotline.Due) {
 	}
 }
 
-// describeRecurringDuty describes a timer of the line or of the contact data, which no statement
+// fillRecurringDutyEvent describes a timer of the line or of the contact data, which no statement
 // opened. It returns false for other duties.
-func (t *chronology) describeRecurringDuty(e *Event, d *hotline.Due) bool {
+func (t *chronology) fillRecurringDutyEvent(e *Event, d *hotline.Due) (isRecurring bool) {
 	due := human.Time(d.Due)
 	switch d.Duty {
 	case hotline.DutyLineTest:
@@ -376,7 +376,7 @@ func (t *chronology) describeRecurringDuty(e *Event, d *hotline.Due) bool {
 	return true
 }
 
-func (t *chronology) countClimbedRung(d *hotline.Due) {
+func (t *chronology) countReachedRung(d *hotline.Due) {
 	k := RungCount{Duty: d.Duty.String(), Office: d.Office}
 	if _, ok := t.rungCount[k]; !ok && len(t.rungCount) >= maxRungs {
 		k.Office = "others"

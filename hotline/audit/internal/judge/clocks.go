@@ -33,7 +33,7 @@ const oneIsFalse = "one of these two times is false, and nothing here shows whic
 // that provably preceded it. The text is the same whichever log finds it.
 func (j *logAudit) checkTimeOrder(id hotline.ID, later, earlier timedEntry) {
 	if isMisorderedBeyondSkew(later.time, earlier.time) {
-		j.queueClockConflict(TimeContradiction, later.party, later.entry, earlier.party,
+		j.deferClockSkewObservation(TimeContradiction, later.party, later.entry, earlier.party,
 			"statement %s: entry %d of %s, at %s, follows entry %d of %s, at %s, and bears a time %s before it: %s",
 			id.Short(), later.entry, later.party, human.Time(later.time), earlier.entry, earlier.party,
 			human.Time(earlier.time), human.Duration(earlier.time-later.time), oneIsFalse)
@@ -59,16 +59,16 @@ func (j *logAudit) checkWitnessSelfContradiction(witnessEntry timedEntry, lastIn
 	if !isMisorderedBeyondSkew(end, witnessEntry.time) {
 		return false
 	}
-	j.queueClockConflict(TimeContradiction, s.by, witnessEntry.entry, "",
+	j.deferClockSkewObservation(TimeContradiction, s.by, witnessEntry.entry, "",
 		"%s cosigned the log of %s at %s, and that log held by then this entry of %s, at %s, %s later: both times are its own word",
 		s.by, j.Party, human.Time(s.time), s.by, human.Time(witnessEntry.time), human.Duration(witnessEntry.time-end))
 	if isMisorderedBeyondSkew(witnessEntry.time, lastLeaf.time) {
-		j.checkCosignatureTime(lastIndex, lastLeaf, s)
+		j.reportBackdatedCosignature(lastIndex, lastLeaf, s)
 	}
 	return true
 }
 
-// treeCosignature is a cosignature with the extent of the tree that it signs.
+// treeCosignature is a cosignature with the index of the last entry that it covers.
 type treeCosignature struct {
 	index uint64 // last entry that the cosignature covers
 	cosignature
@@ -80,10 +80,10 @@ func isCosignatureTooEarly(k leafInfo, s cosignature) bool {
 	return k.shown && !k.unproven && isMisorderedBeyondSkew(s.time+wholeSecond, k.time)
 }
 
-// deferEarlyCosignature queues an anchor's cosignature that is dated before the last entry it
+// queueBackdatedCosignature queues an anchor's cosignature that is dated before the last entry it
 // covers, to be checked after all logs were read. It returns false if the queue is full; the caller
 // then blames both the log and the witness.
-func (j *logAudit) deferEarlyCosignature(e treeCosignature) bool {
+func (j *logAudit) queueBackdatedCosignature(e treeCosignature) (queued bool) {
 	if !j.earlyCosignatures[e] && len(j.earlyCosignatures) >= MaxObservations {
 		return false
 	}
@@ -135,7 +135,7 @@ func (c *crossCheck) entryProvenBy(p *proof) (f timedEntry, err error) {
 		return timedEntry{p.Party, p.Index, p.Time}, nil
 	}
 	for _, j := range c.logs {
-		if !p.isCheckpoint() || j.logKey != p.signerLog() || p.Index >= j.leaves.Size {
+		if !p.isCheckpoint() || j.logID != p.signerLogID() || p.Index >= j.leaves.Size {
 			continue
 		}
 		k, err := j.leaves.At(p.Index)
@@ -159,13 +159,13 @@ func (c *crossCheck) setBoundFromCosignature(cosignedExport int,
 	if err != nil || j.checkWitnessSelfContradiction(latestProven[e.by], e.index, k, e.cosignature) {
 		return err // the cosignature is discredited, so it gives no time bound
 	}
-	j.checkCosignatureTime(e.index, k, e.cosignature)
+	j.reportBackdatedCosignature(e.index, k, e.cosignature)
 	return c.bounds.addUpperBound(cosignedExport, e.index, e.by, e.time+wholeSecond)
 }
 
-// queueClockConflict queues an observation about two clocks. It is reported after forks, because
-// a peer with a wrong clock causes one per statement, and those must not crowd out a fork.
-func (j *logAudit) queueClockConflict(code Code, party hotline.Party, entry uint64, other hotline.Party,
+// deferClockSkewObservation queues an observation about two clocks. It is reported after forks,
+// because a peer with a wrong clock causes one per statement, and those must not crowd out a fork.
+func (j *logAudit) deferClockSkewObservation(code Code, party hotline.Party, entry uint64, other hotline.Party,
 	format string, args ...any) {
 	o := NewObservation(code, party, entry, format, args...)
 	if other != party {

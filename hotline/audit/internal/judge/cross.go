@@ -33,7 +33,8 @@ type proof struct {
 	OwnUnproven, Unproven bool
 	// By is the sender of the statement that names a head, or the witness of an anchor.
 	By hotline.Party
-	// Stated is the index of the statement's entry in its sender's log.
+	// Stated is the index, in its sender's log, of the statement that was receipted or that names
+	// the head.
 	Stated   uint64
 	Tendered tlog.Hash     // receipts only: root signed by the tender that the receipt covers
 	What     hotline.Kind  // receipts only: kind of the statement
@@ -60,7 +61,7 @@ const (
 	shownEntry proofKind = 7
 )
 
-func (p *proof) signerLog() logKey { return logKey{p.Party, p.Generation} }
+func (p *proof) signerLogID() logID { return logID{p.Party, p.Generation} }
 
 // isCheckpoint reports whether the proof is a checkpoint, either named in a statement or cosigned.
 func (p *proof) isCheckpoint() bool { return p.Kind == headProof || p.Kind == witnessProof }
@@ -71,8 +72,8 @@ func (p *proof) isTenderOrReceipt() bool { return p.Kind == tenderProof || p.Kin
 
 // collectCrossLogProofs extracts the signatures over other logs from a verified entry, and checks
 // their times against the entry's.
-func (j *logAudit) collectCrossLogProofs(it *item) error {
-	f := &it.facts
+func (j *logAudit) collectCrossLogProofs(it *decodedLeaf) error {
+	f := &it.preverified
 	if f.place == nil {
 		switch c := it.content.(type) {
 		// Retry the verification of the tender or receipt: the worker may have run before the sent
@@ -96,7 +97,7 @@ func (j *logAudit) collectCrossLogProofs(it *item) error {
 	if err := j.collectHeadCitedByStatement(it); err != nil {
 		return err
 	}
-	if err := j.collectAnchor(it); err != nil {
+	if err := j.recordAnchorCosignatures(it); err != nil {
 		return err
 	}
 	if f.place == nil {
@@ -124,8 +125,8 @@ func (j *logAudit) collectCrossLogProofs(it *item) error {
 }
 
 // proofInEntry returns the proof in a received or receipted entry.
-func (j *logAudit) proofInEntry(it *item) proof {
-	f := &it.facts
+func (j *logAudit) proofInEntry(it *decodedLeaf) proof {
+	f := &it.preverified
 	p := proof{Own: it.Index, OwnTime: it.entry.Time, Statement: f.proof.Statement, Party: f.place.party,
 		Generation: f.place.generation, Index: f.place.index, Time: f.place.time, Leaf: f.place.leaf,
 		Root: f.place.root}
@@ -152,8 +153,8 @@ func (j *logAudit) proofInEntry(it *item) proof {
 // collectTenderFromFork records evidence that this party tendered a statement from a tree
 // other than the one in its export. Any of its log keys may have signed, since keys rotate; an
 // unsigned tender proves nothing.
-func (j *logAudit) collectTenderFromFork(it *item) error {
-	f, t, self := &it.facts, it.entry.Parts.Tender, j.Party
+func (j *logAudit) collectTenderFromFork(it *decodedLeaf) error {
+	f, t, self := &it.preverified, it.entry.Parts.Tender, j.Party
 	if t.Party != self || t.Generation != j.Generation || t.Index != f.proof.Of.Index ||
 		f.tendered == (tlog.Hash{}) {
 		return nil
@@ -176,8 +177,8 @@ func (j *logAudit) collectTenderFromFork(it *item) error {
 
 // collectAcknowledgement records an acknowledgement sent by this party, to complete the statement's
 // row in the sender's chronology.
-func (j *logAudit) collectAcknowledgement(it *item) error {
-	st := it.facts.st
+func (j *logAudit) collectAcknowledgement(it *decodedLeaf) error {
+	st := it.preverified.st
 	if _, ok := it.content.(*hotline.Sent); !ok || st == nil || st.Header.Kind != hotline.KindAcknowledgement {
 		return nil
 	}
@@ -199,28 +200,28 @@ type crossCheck struct {
 	report *Report
 	// limits the observations about logs without an export
 	limiter observationLimiter
-	// counts the signatures that no export could confirm
-	unchecked map[uncheckedSignatureGroup]uint64
+	// counts the signatures whose signed entry lies in none of the given exports
+	unchecked map[uncheckedSignaturesKey]uint64
 	forks     map[logPair]*forkEvidence
 	bounds    *timeBounds
 	unreached *spill.Sorter[proofInExport] // proofs of indexes that no export reaches
 	// heads holds the log heads that statements name but that do not match the export, and the
 	// signatures that may confirm those heads.
 	heads   *spill.Sorter[proofInExport]
-	closed  map[logKey]*closedGeneration
-	forked  map[logKey]uint64 // lowest index at which two trees of a log differ
-	order   orderEvidence
+	closed  map[logID]*closedGeneration
+	forked  map[logID]uint64 // lowest index at which two trees of a log differ
+	order   entryOrderEvidence
 	tenders *spill.Sorter[tenderedAt]
 	proofs  string // directory for proofs of forks, or "" to write none
 }
 
-// newCrossCheck returns a crossCheck that writes fork proofs to the directory proofs.
-func newCrossCheck(r *Report, proofs string) *crossCheck {
-	return &crossCheck{report: r, unchecked: map[uncheckedSignatureGroup]uint64{}, forks: map[logPair]*forkEvidence{},
-		closed: map[logKey]*closedGeneration{}, forked: map[logKey]uint64{}, order: newOrderEvidence(),
+// newCrossCheck returns a crossCheck that writes fork proofs to forkProofDir.
+func newCrossCheck(r *Report, forkProofDir string) *crossCheck {
+	return &crossCheck{report: r, unchecked: map[uncheckedSignaturesKey]uint64{}, forks: map[logPair]*forkEvidence{},
+		closed: map[logID]*closedGeneration{}, forked: map[logID]uint64{}, order: newEntryOrderEvidence(),
 		unreached: spill.NewSorter(r.streams.Dir, "unseen", compareBySignedIndex),
 		heads:     spill.NewSorter(r.streams.Dir, "heads", compareHeads),
-		tenders:   spill.NewSorter(r.streams.Dir, "tenders", compareTenders), proofs: proofs}
+		tenders:   spill.NewSorter(r.streams.Dir, "tenders", compareTenders), proofs: forkProofDir}
 }
 
 func (c *crossCheck) close() {
@@ -229,9 +230,9 @@ func (c *crossCheck) close() {
 	}
 }
 
-// uncheckedSignatureGroup groups the signatures that could not be compared with their log, for one
+// uncheckedSignaturesKey groups the signatures that could not be compared with their log, for one
 // caveat per group.
-type uncheckedSignatureGroup struct {
+type uncheckedSignaturesKey struct {
 	party      hotline.Party
 	generation uint64
 	// holder is the party in whose log the signatures were found. It is "" if the signed indexes
@@ -239,21 +240,22 @@ type uncheckedSignatureGroup struct {
 	holder hotline.Party
 }
 
-// addCaveat reports that n signatures could not be compared with their log.
-func (m uncheckedSignatureGroup) addCaveat(r *Report, n uint64) {
+// addCaveat reports how many signatures could not be compared with their log.
+func (m uncheckedSignaturesKey) addCaveat(r *Report, signatureCount uint64) {
 	if m.holder == "" {
-		r.addCaveat(endsEarly, m.party, "%d places in the log of %s lie beyond the end of its export", n, m.party)
+		r.addCaveat(endsEarly, m.party, "%d places in the log of %s lie beyond the end of its export",
+			signatureCount, m.party)
 		return
 	}
 	r.addCaveat(notGiven, m.party,
 		"the log of %s (generation %d) was not given: %d signatures of it in the log of %s were verified by themselves, not against it",
-		m.party, m.generation, n, m.holder)
+		m.party, m.generation, signatureCount, m.holder)
 }
 
 // checkAllLogs compares the signatures found in every log with the logs that they are about, and
 // reports the conflicts.
 func (c *crossCheck) checkAllLogs() error {
-	c.collectGenerationEnds()
+	c.compareDeclaredFinalHeads()
 	for n, j := range c.logs {
 		for p, err := range j.proofs.All() {
 			if err != nil {
@@ -273,10 +275,10 @@ func (c *crossCheck) checkAllLogs() error {
 	if err := c.compareExportsOfSameLog(); err != nil {
 		return err
 	}
-	if err := c.bounds.finish(); err != nil {
+	if err := c.bounds.propagate(); err != nil {
 		return err
 	}
-	if err := c.checkUnexportedProofs(); err != nil {
+	if err := c.checkProofsBeyondExports(); err != nil {
 		return err
 	}
 	c.reportEntriesAfterLaterSignatures()
@@ -288,10 +290,10 @@ func (c *crossCheck) checkAllLogs() error {
 	if err := c.reportGenerationEndConflicts(); err != nil {
 		return err
 	}
-	if err := c.reportImpossibleHeads(); err != nil {
+	if err := c.reportMismatchedHeads(); err != nil {
 		return err
 	}
-	if err := c.reportRepeatedTenders(); err != nil {
+	if err := c.reportStatementsLoggedTwice(); err != nil {
 		return err
 	}
 	c.reportClockConflicts()
@@ -316,7 +318,7 @@ func (c *crossCheck) checkProof(holderExport int, p *proof) error {
 	c.checkAgainstGenerationEnd(holderExport, p)
 	found, seen := false, false
 	for signerExport, of := range c.logs {
-		if of.logKey != p.signerLog() {
+		if of.logID != p.signerLogID() {
 			continue
 		}
 		found = true
@@ -332,14 +334,14 @@ func (c *crossCheck) checkProof(holderExport int, p *proof) error {
 		}
 	}
 	if !found {
-		c.unchecked[uncheckedSignatureGroup{p.Party, p.Generation, c.logs[holderExport].Party}]++
+		c.unchecked[uncheckedSignaturesKey{p.Party, p.Generation, c.logs[holderExport].Party}]++
 	}
 	if !seen {
 		if found {
 			c.order.recordSignatureBeyondEnd(holderExport, p)
 			c.checkHeadPredatesEntry(holderExport, p)
 		}
-		return c.recordUnexportedProof(holderExport, p)
+		return c.recordProofBeyondExports(holderExport, p)
 	}
 	return nil
 }
@@ -406,16 +408,16 @@ func (c *crossCheck) compareProofWithSignerLog(holderExport, signerExport int, p
 }
 
 // checkSequenceReuse reports two statements with the same sequence number.
-func (c *crossCheck) checkSequenceReuse(of *logAudit, self hotline.Party, p *proof) error {
-	s := of.sequences[self]
-	if p.Kind != tenderProof || s == nil || p.Sequence == 0 || p.Sequence > s.Size {
+func (c *crossCheck) checkSequenceReuse(senderLog *logAudit, receiver hotline.Party, tender *proof) error {
+	s := senderLog.sequences[receiver]
+	if tender.Kind != tenderProof || s == nil || tender.Sequence == 0 || tender.Sequence > s.Size {
 		return nil
 	}
-	here, err := s.At(p.Sequence - 1)
-	if err == nil && here.id != p.Statement {
-		of.addObservation(NewObservation(SequenceReused, p.Party, here.index,
+	here, err := s.At(tender.Sequence - 1)
+	if err == nil && here.id != tender.Statement {
+		senderLog.addObservation(NewObservation(SequenceReused, tender.Party, here.index,
 			"sequence %d to %s is statement %s here, and statement %s by the tender in entry %d of %s",
-			p.Sequence, self, here.id.Short(), p.Statement.Short(), p.Own, self))
+			tender.Sequence, receiver, here.id.Short(), tender.Statement.Short(), tender.Own, receiver))
 	}
 	return err
 }

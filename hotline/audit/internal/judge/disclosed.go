@@ -59,7 +59,7 @@ func (r *Report) AddDisclosedBodies(dirs, files []string) error {
 		s := given[id]
 		in := s.st.InCase()
 		if !found[id] || in == nil {
-			return export.Unusable(name, "", "statement %s is of no case in these exports", id.Short())
+			return export.UnusableErrorf(name, "", "statement %s is of no case in these exports", id.Short())
 		}
 		s.Statement, s.Kind, s.Party, s.Signers = id.String(), s.st.Header.Kind.String(),
 			s.st.Header.From, officers.Signers(s.st)

@@ -19,13 +19,13 @@ type documents struct {
 	directories map[hotline.Party][]*hotline.SignedDirectory
 	// closings holds the final head declared for each closed generation, and at most one more that
 	// contradicts it.
-	closings     map[logKey][]generationEnd
+	closings     map[logID][]generationEnd
 	moreClosings uint64 // closing heads dropped because of maxClosings
 }
 
 func newDocuments(self hotline.Party) *documents {
 	return &documents{self: self, directories: map[hotline.Party][]*hotline.SignedDirectory{},
-		closings: map[logKey][]generationEnd{}}
+		closings: map[logID][]generationEnd{}}
 }
 
 // add verifies a convention or directory against the root keys and stores it. An invalid document
@@ -105,7 +105,7 @@ func (c *documents) signerKeyFinder(p hotline.Party) func(keys.ID) (keys.Public,
 // verifyEntrySignatures checks the signatures of one entry against the proven documents alone,
 // without the ledger's decisions. CodeNeed means that the log lacks a directory that the entry
 // names.
-func (c *documents) verifyEntrySignatures(x *preverifier, it *item) error {
+func (c *documents) verifyEntrySignatures(x *preverifier, it *decodedLeaf) error {
 	switch content := it.content.(type) {
 	case *hotline.Sent:
 		st, err := hotline.Parse(content.Statement)
@@ -204,7 +204,7 @@ func (c *documents) verifyStatement(st *hotline.Statement) error {
 	return inner.Verify(c.signerKeyFinder(st.Header.From))
 }
 
-func (c *documents) verifyReceipted(x *preverifier, it *item, content *hotline.Receipted) error {
+func (c *documents) verifyReceipted(x *preverifier, it *decodedLeaf, content *hotline.Receipted) error {
 	r := it.entry.Parts.Receipt
 	if r.Of == nil {
 		return hotline.Refuse(hotline.CodeReceipt, "a tender where a receipt belongs")

@@ -42,7 +42,8 @@ const (
 	// rowReason holds a party's signed reason for a late duty, in Reason and ReasonEntry. Log and
 	// Said identify the entry that declared the duty overdue.
 	rowReason dutyRowKind = 1
-	// rowNotification holds an alert: Subject is its ID, and Notification describes it.
+	// rowNotification marks a row about an alert. The row's Subject is the alert's ID, and its
+	// Notification says where and when the alert was logged.
 	rowNotification dutyRowKind = 2
 	// rowExplanation holds the Reason that Party sent to the owner of Log for being late with a
 	// duty, which Class and Subject identify.
@@ -63,7 +64,7 @@ func compareDutyRows(a, b *dutyRow) int { return cmp.Compare(a.sortKey(), b.sort
 
 // processEntry applies one entry and the duty changes that it caused. signaturesValid means that
 // the entry's signatures are valid.
-func (d *dutyTracker) processEntry(it *item, signaturesValid bool, changes []ledger.DutyChange) error {
+func (d *dutyTracker) processEntry(it *decodedLeaf, signaturesValid bool, changes []ledger.DutyChange) error {
 	if due, ok := it.content.(*hotline.Due); ok && due.Overdue {
 		if err := d.recordOverdue(it, due); err != nil {
 			return err
@@ -74,14 +75,15 @@ func (d *dutyTracker) processEntry(it *item, signaturesValid bool, changes []led
 			return err
 		}
 	}
-	if st := it.facts.st; st != nil && signaturesValid {
+	if st := it.preverified.st; st != nil && signaturesValid {
 		return d.recordStatement(it, st)
 	}
 	return nil
 }
 
-// recordStatement records the reason for a late duty, or a notification.
-func (d *dutyTracker) recordStatement(it *item, st *hotline.Statement) error {
+// recordStatement adds a row for the verdicts if st is an alert or explains why a duty was late. It
+// ignores other statements.
+func (d *dutyTracker) recordStatement(it *decodedLeaf, st *hotline.Statement) error {
 	h, own := &st.Header, st.Header.From == d.head.Party
 	row := dutyRow{Verdict: Verdict{Log: d.head.Party, Generation: d.head.Generation, Subject: st.ID}}
 	received, _ := it.content.(*hotline.Received)
@@ -96,8 +98,8 @@ func (d *dutyTracker) recordStatement(it *item, st *hotline.Statement) error {
 	case own && alert:
 		row.RowKind, row.Notification = rowNotification,
 			&Notification{Party: h.From, Generation: d.head.Generation, Entry: it.Index, Time: it.entry.Time}
-	case alert && received != nil && received.Code == "" && it.facts.place != nil:
-		at := it.facts.place
+	case alert && received != nil && received.Code == "" && it.preverified.place != nil:
+		at := it.preverified.place
 		row.RowKind, row.Notification = rowNotification,
 			&Notification{Party: at.party, Generation: at.generation, Entry: at.index, Time: at.time}
 	default:
@@ -113,7 +115,7 @@ func (d *dutyTracker) recordStatement(it *item, st *hotline.Statement) error {
 
 // recordOverdue records the entry that calls a duty overdue. In a partial export the opening entry
 // may be hidden.
-func (d *dutyTracker) recordOverdue(it *item, due *hotline.Due) error {
+func (d *dutyTracker) recordOverdue(it *decodedLeaf, due *hotline.Due) error {
 	v := d.open[dutyID{due.Duty, due.Subject, due.Peer, due.Seat}]
 	if v != nil {
 		v.Overdue, v.Said = true, it.Index
@@ -128,7 +130,7 @@ func (d *dutyTracker) recordOverdue(it *item, due *hotline.Due) error {
 	return d.storeVerdict(v)
 }
 
-func (d *dutyTracker) applyDutyChange(it *item, t *ledger.DutyChange) error {
+func (d *dutyTracker) applyDutyChange(it *decodedLeaf, t *ledger.DutyChange) error {
 	key := dutyID{t.Duty.Class, t.Duty.Subject, t.Duty.Peer, t.Duty.Seat}
 	if t.Unseen {
 		return nil
@@ -167,7 +169,7 @@ func (d *dutyTracker) newVerdict(t *ledger.DutyChange) *Verdict {
 }
 
 // outcomeOfEndedDuty returns the outcome of a duty that this entry ended.
-func (d *dutyTracker) outcomeOfEndedDuty(it *item, t *ledger.DutyChange) Outcome {
+func (d *dutyTracker) outcomeOfEndedDuty(it *decodedLeaf, t *ledger.DutyChange) Outcome {
 	class, lineAlarm := t.Duty.Class, t.Duty.Class == hotline.DutyLineAnswered || t.Duty.Class == hotline.DutyLineHeard
 	_, received := it.content.(*hotline.Received)
 	switch {
@@ -192,9 +194,9 @@ func (d *dutyTracker) canExportHideDutyEnd(class hotline.Duty) bool {
 	return d.head.With != "" && (class == hotline.DutyAssess || class == hotline.DutyAlert)
 }
 
-// finishOpenDuties writes the duties that are open at the end of the log. If the replay stopped
-// early, they are not judged.
-func (d *dutyTracker) finishOpenDuties(replayStopped bool) error {
+// writeOpenDutyVerdicts writes the duties that are open at the end of the log. If the replay
+// stopped early, they are not judged.
+func (d *dutyTracker) writeOpenDutyVerdicts(replayStopped bool) error {
 	for _, v := range d.open {
 		switch {
 		case replayStopped:
@@ -252,7 +254,7 @@ func mergeDutyRows(rows []*dutyRow) (list []*Verdict, alerts map[hotline.ID]*Not
 		}
 		// An explanation sent to the waiting party is matched by duty, because it cannot name an
 		// entry of that party's log.
-		if reason := told[dutyKey{party: v.Party, peer: v.Log, class: DebtorDutyClass(v),
+		if reason := told[dutyKey{party: v.Party, peer: v.Log, class: OwedDutyClass(v),
 			subject: v.Subject}]; reason != nil {
 			v.Reason, v.ReasonEntry = reason.Reason, reason.ReasonEntry
 		}
@@ -278,7 +280,7 @@ type overdueEntry struct {
 }
 
 func dutyKeyOf(v *Verdict) dutyKey {
-	key := dutyKey{party: v.Party, peer: v.Peer, class: DebtorDutyClass(v), subject: v.Subject, seat: v.Seat}
+	key := dutyKey{party: v.Party, peer: v.Peer, class: OwedDutyClass(v), subject: v.Subject, seat: v.Seat}
 	if owedAwaitedOrTimed(v.Class) == Clock {
 		key.clock = v.OpenedBy
 	}
@@ -335,7 +337,7 @@ func (r *Report) ComputeVerdicts() error {
 	}
 	settled := spill.NewSorter(r.streams.Dir, "verdicts", CompareVerdicts)
 	waits := spill.NewSorter(r.streams.Dir, "waits", compareByBacklogThenTime)
-	for same, err := range r.duties.Groups() {
+	for same, err := range r.duties.EqualRuns() {
 		if err != nil {
 			return err
 		}
@@ -343,11 +345,11 @@ func (r *Report) ComputeVerdicts() error {
 		if err := addAckBacklogChanges(waits, list); err != nil {
 			return err
 		}
-		if err := r.addAlertIntervals(alerts); err != nil {
+		if err := r.setAlertTimeBounds(alerts); err != nil {
 			return err
 		}
 		for _, v := range list {
-			if err := r.addProvableIntervals(v, alerts); err != nil {
+			if err := r.setProvableTimeBounds(v, alerts); err != nil {
 				return err
 			}
 			if err := settled.Add(v); err != nil {
@@ -359,11 +361,11 @@ func (r *Report) ComputeVerdicts() error {
 	return r.findFloods(waits)
 }
 
-// addProvableIntervals sets the provable intervals of the entry that fulfilled a duty, and of the
+// setProvableTimeBounds sets the provable intervals of the entry that fulfilled a duty, and of the
 // alert that the duty demands or follows.
-func (r *Report) addProvableIntervals(v *Verdict, alerts map[hotline.ID]*Notification) (err error) {
+func (r *Report) setProvableTimeBounds(v *Verdict, alerts map[hotline.ID]*Notification) (err error) {
 	if v.Entry != 0 {
-		if v.Provable, err = r.IntervalOrNil(v.Log, v.Generation, v.Entry); err != nil {
+		if v.Provable, err = r.TimeBoundsOrNil(v.Log, v.Generation, v.Entry); err != nil {
 			return err
 		}
 	}

@@ -135,8 +135,8 @@ func compareByStatementID(a, b *exchangeSide) int {
 }
 
 // recordExchangedStatement records this log's side of a statement exchanged with another party.
-func (j *logAudit) recordExchangedStatement(it *item, signaturesValid bool) error {
-	f, self := &it.facts, j.Party
+func (j *logAudit) recordExchangedStatement(it *decodedLeaf, signaturesValid bool) error {
+	f, self := &it.preverified, j.Party
 	s := exchangeSide{Generation: j.Generation, Entry: it.Index, Time: it.entry.Time}
 	if f.st != nil {
 		s.Statement, s.Kind, s.Case = f.st.ID, f.st.Header.Kind, export.CaseKey(f.st.InCase())
@@ -165,9 +165,9 @@ func (j *logAudit) recordExchangedStatement(it *item, signaturesValid bool) erro
 	return j.sides.Add(&s)
 }
 
-// bothSides holds the entries about one statement to one addressee; each is nil if no export shows
-// it.
-type bothSides struct {
+// senderReceiverEntries holds the entries about one statement to one addressee; each is nil if no
+// export shows it.
+type senderReceiverEntries struct {
 	sent, received, receipted *exchangeSide
 	kind                      hotline.Kind
 	// the case as PARTY/ID, or "" if there is none or it is not shown
@@ -182,13 +182,13 @@ type exchangeKey struct {
 // exchangeCheck compares the two sides of every statement.
 type exchangeCheck struct {
 	*crossCheck
-	ways map[[2]hotline.Party]*Exchange
+	totalsByDirection map[[2]hotline.Party]*Exchange
 }
 
 func (c *crossCheck) compareExchanges(sides *spill.Sorter[exchangeSide]) error {
-	x := &exchangeCheck{crossCheck: c, ways: map[[2]hotline.Party]*Exchange{}}
+	x := &exchangeCheck{crossCheck: c, totalsByDirection: map[[2]hotline.Party]*Exchange{}}
 	c.report.gaps = spill.NewSorter(c.report.streams.Dir, "gaps", compareGaps)
-	for same, err := range sides.Groups() {
+	for same, err := range sides.EqualRuns() {
 		if err != nil {
 			return err
 		}
@@ -199,8 +199,8 @@ func (c *crossCheck) compareExchanges(sides *spill.Sorter[exchangeSide]) error {
 			}
 		}
 	}
-	for _, way := range x.ways {
-		c.report.Exchanges = append(c.report.Exchanges, *way)
+	for _, totals := range x.totalsByDirection {
+		c.report.Exchanges = append(c.report.Exchanges, *totals)
 	}
 	slices.SortFunc(c.report.Exchanges, func(a, b Exchange) int {
 		return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To))
@@ -210,13 +210,13 @@ func (c *crossCheck) compareExchanges(sides *spill.Sorter[exchangeSide]) error {
 
 // pairSentAndReceived groups the sides by statement and addressee. If several exports show the
 // same entry, the first wins.
-func pairSentAndReceived(rows []*exchangeSide) (order []exchangeKey, both map[exchangeKey]*bothSides) {
-	both = map[exchangeKey]*bothSides{}
+func pairSentAndReceived(rows []*exchangeSide) (order []exchangeKey, both map[exchangeKey]*senderReceiverEntries) {
+	both = map[exchangeKey]*senderReceiverEntries{}
 	for _, s := range rows {
 		key := exchangeKey{s.Statement, s.From, s.To}
 		e := both[key]
 		if e == nil {
-			e = &bothSides{}
+			e = &senderReceiverEntries{}
 			both[key], order = e, append(order, key)
 		}
 		e.kind, e.inCase = cmp.Or(e.kind, s.Kind), cmp.Or(e.inCase, s.Case)
@@ -229,11 +229,11 @@ func pairSentAndReceived(rows []*exchangeSide) (order []exchangeKey, both map[ex
 	return order, both
 }
 
-// exchangeBetween returns the Exchange between two parties, or nil unless the logs of both were
+// getOrCreateTotals returns the Exchange between two parties, or nil unless the logs of both were
 // given.
-func (x *exchangeCheck) exchangeBetween(from, to hotline.Party) *Exchange {
+func (x *exchangeCheck) getOrCreateTotals(from, to hotline.Party) *Exchange {
 	key := [2]hotline.Party{from, to}
-	if w := x.ways[key]; w != nil {
+	if w := x.totalsByDirection[key]; w != nil {
 		return w
 	}
 	given := func(p hotline.Party) bool {
@@ -242,39 +242,39 @@ func (x *exchangeCheck) exchangeBetween(from, to hotline.Party) *Exchange {
 	if !given(from) || !given(to) {
 		return nil
 	}
-	x.ways[key] = &Exchange{From: from, To: to}
-	return x.ways[key]
+	x.totalsByDirection[key] = &Exchange{From: from, To: to}
+	return x.totalsByDirection[key]
 }
 
-func (x *exchangeCheck) checkStatement(key exchangeKey, e *bothSides) error {
-	way := x.exchangeBetween(key.from, key.to)
-	if way == nil {
+func (x *exchangeCheck) checkStatement(key exchangeKey, e *senderReceiverEntries) error {
+	totals := x.getOrCreateTotals(key.from, key.to)
+	if totals == nil {
 		return nil
 	}
 	if e.sent != nil {
-		way.Sent++
+		totals.Sent++
 		if e.received != nil {
-			way.SentFound++
+			totals.SentFound++
 		}
 	}
-	if err := x.checkTender(key, e, way); err != nil {
+	if err := x.checkTender(key, e, totals); err != nil {
 		return err
 	}
-	if err := x.checkReceipt(key, e, way); err != nil {
+	if err := x.checkReceipt(key, e, totals); err != nil {
 		return err
 	}
 	switch {
 	case e.sent != nil && e.received == nil && e.receipted == nil:
-		return x.addGap(way, key, e, GapStatement, x.explainUnprovenMissingEntry(key.to, key.from, e.sent), "", e.sent)
+		return x.addGap(totals, key, e, GapStatement, x.explainUnprovenMissingEntry(key.to, key.from, e.sent), "", e.sent)
 	case e.received != nil && e.received.Code == "" && e.sent != nil && e.receipted == nil:
-		return x.addGap(way, key, e, GapReceipt, x.explainUnprovenMissingEntry(key.from, key.to, e.received),
+		return x.addGap(totals, key, e, GapReceipt, x.explainUnprovenMissingEntry(key.from, key.to, e.received),
 			"", e.received)
 	}
 	return nil
 }
 
 // checkTender looks up a received statement in the log of its sender.
-func (x *exchangeCheck) checkTender(key exchangeKey, e *bothSides, way *Exchange) error {
+func (x *exchangeCheck) checkTender(key exchangeKey, e *senderReceiverEntries, totals *Exchange) error {
 	if e.received == nil {
 		return nil
 	}
@@ -285,12 +285,12 @@ func (x *exchangeCheck) checkTender(key exchangeKey, e *bothSides, way *Exchange
 	found := uint64(0)
 	if state == "" {
 		found = 1
-	} else if err := x.addGap(way, key, e, GapTender, state, code, e.received); err != nil {
+	} else if err := x.addGap(totals, key, e, GapTender, state, code, e.received); err != nil {
 		return err
 	}
-	way.Tendered++
-	way.TenderedFound += found
-	back := x.exchangeBetween(key.to, key.from)
+	totals.Tendered++
+	totals.TenderedFound += found
+	back := x.getOrCreateTotals(key.to, key.from)
 	switch e.kind {
 	case hotline.KindAcknowledgement:
 		back.Acknowledged++
@@ -303,11 +303,11 @@ func (x *exchangeCheck) checkTender(key exchangeKey, e *bothSides, way *Exchange
 }
 
 // checkReceipt looks up a receipted statement in the log of the receipt's signer.
-func (x *exchangeCheck) checkReceipt(key exchangeKey, e *bothSides, way *Exchange) error {
+func (x *exchangeCheck) checkReceipt(key exchangeKey, e *senderReceiverEntries, totals *Exchange) error {
 	if e.receipted == nil {
 		return nil
 	}
-	way.Receipted++
+	totals.Receipted++
 	state, code, err := x.findSignedEntry(key.to, key.from, e.inCase, e.receipted.At)
 	if code == TenderNotInLog {
 		code = ReceiptNotInLog
@@ -316,34 +316,35 @@ func (x *exchangeCheck) checkReceipt(key exchangeKey, e *bothSides, way *Exchang
 	case err != nil:
 		return err
 	case state != "":
-		return x.addGap(way, key, e, GapStatement, state, code, e.receipted)
+		return x.addGap(totals, key, e, GapStatement, state, code, e.receipted)
 	}
-	way.ReceiptedFound++
+	totals.ReceiptedFound++
 	if e.sent != nil && e.received == nil {
-		way.SentFound++ // the log holds the statement, although its signatures are invalid
+		totals.SentFound++ // the log holds the statement, although its signatures are invalid
 	}
 	return nil
 }
 
-// findSignedEntry searches p's exports for an entry that p signed in a tender or receipt. If none
-// shows it, it returns the reason and the code of the observation; otherwise both are empty.
-func (x *exchangeCheck) findSignedEntry(p, other hotline.Party, inCase string,
-	at signedIndex) (best GapState, code Code, err error) {
+// findSignedEntry searches signer's exports for an entry that signer signed in a tender or receipt.
+// If none shows it, it returns the reason and the code of the observation; otherwise both are
+// empty.
+func (x *exchangeCheck) findSignedEntry(signer, peer hotline.Party, caseKey string,
+	at signedIndex) (whyMissing GapState, code Code, err error) {
 	rank := []GapState{Unshown, NotYet, "", LeftOut}
-	best = Unshown // the result if only another generation of the log was exported
+	whyMissing = Unshown // the result if only another generation of the log was exported
 	for _, j := range x.logs {
-		if j.Party != p || j.Generation != at.Generation {
+		if j.Party != signer || j.Generation != at.Generation {
 			continue
 		}
-		state, why, err := j.lookUpSignedEntry(other, inCase, at)
+		state, why, err := j.lookUpSignedEntry(peer, caseKey, at)
 		if err != nil {
 			return "", "", err
 		}
-		if slices.Index(rank, state) > slices.Index(rank, best) {
-			best, code = state, why
+		if slices.Index(rank, state) > slices.Index(rank, whyMissing) {
+			whyMissing, code = state, why
 		}
 	}
-	return best, code, nil
+	return whyMissing, code, nil
 }
 
 // lookUpSignedEntry returns why this export does not show an entry that its party signed, and the
@@ -383,20 +384,21 @@ func (x *exchangeCheck) explainUnprovenMissingEntry(p, other hotline.Party, s *e
 	return state
 }
 
-// addGap adds a gap. s is the entry of the side that shows the statement.
-func (x *exchangeCheck) addGap(way *Exchange, key exchangeKey, e *bothSides, what GapWhat, state GapState,
-	code Code, s *exchangeSide) error {
+// addGap records a statement or receipt that only one side shows. visibleSide is the entry of that
+// side.
+func (x *exchangeCheck) addGap(totals *Exchange, key exchangeKey, e *senderReceiverEntries, what GapWhat,
+	state GapState, code Code, visibleSide *exchangeSide) error {
 	g := &Gap{From: key.from, To: key.to, Statement: key.statement.String(), What: what, State: state,
-		Holder: key.from, Generation: s.Generation,
-		Entry: s.Entry, Missing: key.to, Code: code, Section: "8.3"}
+		Holder: key.from, Generation: visibleSide.Generation,
+		Entry: visibleSide.Entry, Missing: key.to, Code: code, Section: "8.3"}
 	if e.kind != 0 {
 		g.Kind = e.kind.String()
 	}
 	if what != GapStatement {
 		g.Holder, g.Missing = key.to, key.from
 	}
-	if what != GapReceipt && s.Role != sentSide {
-		g.MissingGeneration, g.Place = s.At.Generation, s.At.Index
+	if what != GapReceipt && visibleSide.Role != sentSide {
+		g.MissingGeneration, g.Place = visibleSide.At.Generation, visibleSide.At.Index
 	}
 	if what == GapTender {
 		g.Section = "8.2"
@@ -404,13 +406,14 @@ func (x *exchangeCheck) addGap(way *Exchange, key exchangeKey, e *bothSides, wha
 	if code != "" {
 		g.Section = codeInfo[code].Section
 	}
-	*map[GapState]*uint64{LeftOut: &way.LeftOut, NotYet: &way.NotYet, Unshown: &way.NotShown,
-		NoProof: &way.NoProof}[state]++
+	*map[GapState]*uint64{LeftOut: &totals.LeftOut, NotYet: &totals.NotYet, Unshown: &totals.NotShown,
+		NoProof: &totals.NoProof}[state]++
 	g.Text = g.describe()
 	return x.report.gaps.Add(g)
 }
 
-// describe explains the gap and the signature that proves it, in English.
+// describe says in English which side's log lacks the statement or receipt, and which signature
+// proves that it exists.
 func (g *Gap) describe() string {
 	proof := fmt.Sprintf("entry %d of %s holds it", g.Entry, g.Holder)
 	switch {
@@ -439,6 +442,7 @@ func (g *Gap) describe() string {
 	return proof + fmt.Sprintf("; no signature of %s shows that it arrived", g.Missing)
 }
 
+// compareGaps orders gaps by direction, then by their position in the log that shows the statement.
 func compareGaps(a, b *Gap) int {
 	return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To),
 		cmp.Compare(a.Holder, b.Holder),

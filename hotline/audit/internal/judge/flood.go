@@ -85,11 +85,11 @@ func addAckBacklogChanges(edges *spill.Sorter[ackBacklogChange], list []*Verdict
 }
 
 // findFloods fills Report.Floods, and counts the deadlines missed during each flood.
-func (r *Report) findFloods(edges *spill.Sorter[ackBacklogChange]) error {
+func (r *Report) findFloods(backlogChanges *spill.Sorter[ackBacklogChange]) error {
 	var before ackBacklogChange
 	var waiting int64
 	var open *Flood
-	for e, err := range edges.All() {
+	for e, err := range backlogChanges.All() {
 		if err != nil {
 			return err
 		}
@@ -149,9 +149,9 @@ func (r *Report) findFloodAtDeadline(v *Verdict) (found *Flood) {
 	return found
 }
 
-// VerdictsWithFloods is Verdicts with Verdict.Flood set. Dossiers must not use it, because their
-// files are compared with those that earlier versions wrote.
-func (r *Report) VerdictsWithFloods() iter.Seq2[Verdict, error] {
+// VerdictsAnnotatedWithFloods is Verdicts with Verdict.Flood set. Dossiers must not use it, because
+// their files are compared with those that earlier versions wrote.
+func (r *Report) VerdictsAnnotatedWithFloods() iter.Seq2[Verdict, error] {
 	return func(yield func(Verdict, error) bool) {
 		for v, err := range r.Verdicts() {
 			if v.Flood = r.findFloodAtDeadline(&v); !yield(v, err) {

@@ -37,12 +37,12 @@ func (c *crossCheck) recordFork(holderExport, signerExport int, p *proof) error 
 		f.least = *p
 	}
 	f.count++
-	c.markForked(p.signerLog(), p.Index)
+	c.markForked(p.signerLogID(), p.Index)
 	return c.heads.Add(&proofInExport{uint64(holderExport), *p})
 }
 
 // markForked records the lowest index at or before which two trees of a log differ.
-func (c *crossCheck) markForked(log logKey, at uint64) {
+func (c *crossCheck) markForked(log logID, at uint64) {
 	if least, ok := c.forked[log]; !ok || at < least {
 		c.forked[log] = at
 	}
@@ -77,7 +77,7 @@ func (c *crossCheck) reportForks() error {
 func (c *crossCheck) compareExportsOfSameLog() error {
 	for a, x := range c.logs {
 		for _, y := range c.logs[a+1:] {
-			if x.logKey != y.logKey {
+			if x.logID != y.logID {
 				continue
 			}
 			size := min(x.leaves.Size, y.leaves.Size)
@@ -92,8 +92,8 @@ func (c *crossCheck) compareExportsOfSameLog() error {
 			if k.root == l.root {
 				continue
 			}
-			c.bounds.forked[y.logKey] = true
-			c.markForked(y.logKey, 0)
+			c.bounds.forked[y.logID] = true
+			c.markForked(y.logID, 0)
 			o := NewObservation(Fork, y.Party, size-1,
 				"%s and %s are of one log and differ at size %d or before: %s signed both",
 				x.export.Path, y.export.Path, size, y.Party)
@@ -158,26 +158,27 @@ func anchorInEntry(e *hotline.Entry, content any) []byte {
 	return nil
 }
 
-// writeForkProof writes a file that proves that a signed head, found in the second export,
-// contradicts the first export (SPEC §7.11). It returns the file's name, or "" if proofs are
-// switched off or none can be built; the report then says why.
-func (c *crossCheck) writeForkProof(of, by *logAudit, head hotline.SignedHead, size uint64) (name string, err error) {
+// writeForkProof writes a file that proves that a signed head, found in headHolder, contradicts
+// forkedLog (SPEC §7.11). It returns the file's name, or "" if proofs are switched off or none can
+// be built; the report then says why.
+func (c *crossCheck) writeForkProof(forkedLog, headHolder *logAudit, head hotline.SignedHead,
+	headSize uint64) (fileName string, err error) {
 	if c.proofs == "" {
 		return "", nil
 	}
-	path, err := of.consistencyPath(size)
+	path, err := forkedLog.consistencyPath(headSize)
 	if err != nil {
 		return "", err
 	}
-	return c.writeConflictingHeadsProof(of.logKey, size, of, by,
-		hotline.SignedHead{Note: of.export.Checkpoint},
+	return c.writeConflictingHeadsProof(forkedLog.logID, headSize, forkedLog, headHolder,
+		hotline.SignedHead{Note: forkedLog.export.Checkpoint},
 		head, path)
 }
 
 // writeConflictingHeadsProof writes a file that proves that two signed heads of one log contradict
 // each other. size is that of the smaller head, and one and two are the exports in which the heads
 // were found.
-func (c *crossCheck) writeConflictingHeadsProof(log logKey, size uint64, one, two *logAudit, a, b hotline.SignedHead,
+func (c *crossCheck) writeConflictingHeadsProof(log logID, size uint64, one, two *logAudit, a, b hotline.SignedHead,
 	path []tlog.Hash) (name string, err error) {
 	directories := one.docs.directories[log.Party]
 	if two != one {

@@ -38,23 +38,23 @@ type ForkedHead struct {
 	Time      hotline.Time `json:"time,omitempty"` // time of the signed head, in Unix milliseconds
 }
 
-// ReadForkProof checks the proof in a file. pin is the convention's id from a source that the
-// reader trusts; with a zero pin the file's own id counts. The error names the file and the reason
-// why the file proves nothing.
-func ReadForkProof(name string, pin hotline.ID) (*ForkProof, error) {
-	raw, err := export.ReadLimited(name, hotline.MaxForkProof)
+// ReadForkProof checks the proof in a file. conventionID comes from a source that the reader
+// trusts; if it is zero, the file's own id counts. The error names the file and the reason why the
+// file proves nothing.
+func ReadForkProof(path string, conventionID hotline.ID) (*ForkProof, error) {
+	raw, err := export.ReadLimited(path, hotline.MaxForkProof)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", name, err)
+		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	p, err := hotline.ParseForkProof(raw)
 	if err != nil {
-		return nil, fmt.Errorf("%s proves nothing: %w", name, err)
+		return nil, fmt.Errorf("%s proves nothing: %w", path, err)
 	}
-	f, err := p.Check(pin)
+	f, err := p.Check(conventionID)
 	if err != nil {
-		return nil, fmt.Errorf("%s proves nothing: %w", name, err)
+		return nil, fmt.Errorf("%s proves nothing: %w", path, err)
 	}
-	return &ForkProof{File: name, Convention: f.Convention.ID.String(), Pinned: !pin.IsZero(),
+	return &ForkProof{File: path, Convention: f.Convention.ID.String(), Pinned: !conventionID.IsZero(),
 		Version: f.Convention.Version,
 		Party:   f.Party, Generation: f.Generation, Older: newForkedHead(&f.Older), Newer: newForkedHead(&f.Newer),
 		Held: fmt.Sprintf("%x", f.Held)}, nil

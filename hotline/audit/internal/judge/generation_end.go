@@ -25,7 +25,7 @@ func (c *documents) recordGenerationEnd(d *hotline.SignedDirectory) {
 	if d.Closed == nil {
 		return
 	}
-	log := logKey{d.Party, d.Generation - 1}
+	log := logID{d.Party, d.Generation - 1}
 	list, x := c.closings[log], generationEnd{d.Closed.Size, tlog.Hash(d.Closed.Root), d.Number, c.self}
 	switch {
 	case len(list) == 0 && len(c.closings) >= maxClosings:
@@ -51,8 +51,9 @@ type closedGeneration struct {
 	count uint64
 }
 
-// collectGenerationEnds gathers the closing heads of all logs and compares them.
-func (c *crossCheck) collectGenerationEnds() {
+// compareDeclaredFinalHeads gathers the final head that directories declare for each closed log
+// generation, and records a contradiction if two declarations differ.
+func (c *crossCheck) compareDeclaredFinalHeads() {
 	for _, j := range c.logs {
 		for log, list := range j.docs.closings {
 			for i := range list {
@@ -73,23 +74,23 @@ func (c *crossCheck) collectGenerationEnds() {
 	}
 }
 
-func (f *closedGeneration) recordContradiction(at uint64, text string) {
-	if f.count++; f.text == "" || at < f.at {
-		f.at, f.text = at, text
+func (f *closedGeneration) recordContradiction(index uint64, description string) {
+	if f.count++; f.text == "" || index < f.at {
+		f.at, f.text = index, description
 	}
 }
 
 // checkAgainstGenerationEnd checks that a signature over a closed generation of a log is consistent
 // with the final head that the party declared for that generation.
 func (c *crossCheck) checkAgainstGenerationEnd(holderExport int, p *proof) {
-	f := c.closed[p.signerLog()]
+	f := c.closed[p.signerLogID()]
 	if f == nil || p.Kind == headProof || p.Index+1 < f.size {
 		return
 	}
 	f.shown = true
 	if at := p.Index + 1; at > f.size || p.Root != f.root {
 		f.recordContradiction(p.Index, fmt.Sprintf("it signed another head of size %d (%s)", at,
-			c.describeSignature(&proofInExport{uint64(holderExport), *p})))
+			c.describeProofLocation(&proofInExport{uint64(holderExport), *p})))
 	}
 }
 
@@ -97,7 +98,7 @@ func (c *crossCheck) checkAgainstGenerationEnd(holderExport int, p *proof) {
 // adds an observation for each contradiction.
 func (c *crossCheck) reportGenerationEndConflicts() error {
 	for _, j := range c.logs {
-		f := c.closed[j.logKey]
+		f := c.closed[j.logID]
 		if f == nil || j.leaves.Size < f.size {
 			continue
 		}
@@ -134,7 +135,7 @@ func (c *crossCheck) reportGenerationEndConflicts() error {
 }
 
 // longestExportSize returns the size of the longest export of a log.
-func (c *crossCheck) longestExportSize(log logKey) (size uint64) {
+func (c *crossCheck) longestExportSize(log logID) (size uint64) {
 	for _, j := range c.exportsOfLog(log) {
 		size = max(size, j.leaves.Size)
 	}

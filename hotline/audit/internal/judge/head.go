@@ -13,8 +13,8 @@ import (
 // are known.
 
 // collectHeadCitedByStatement records the head that a statement names.
-func (j *logAudit) collectHeadCitedByStatement(it *item) error {
-	f := &it.facts
+func (j *logAudit) collectHeadCitedByStatement(it *decodedLeaf) error {
+	f := &it.preverified
 	if f.st == nil || f.st.Header.Peer == nil || f.st.Header.Peer.Size == 0 {
 		return nil
 	}
@@ -43,7 +43,7 @@ func compareHeads(a, b *proofInExport) int {
 		}
 		return 0
 	}
-	return cmp.Or(compareLogKeys(a.signerLog(), b.signerLog()), cmp.Compare(a.Index, b.Index),
+	return cmp.Or(compareLogIDs(a.signerLogID(), b.signerLogID()), cmp.Compare(a.Index, b.Index),
 		bytes.Compare(a.Root[:], b.Root[:]), cmp.Compare(word(a), word(b)), cmp.Compare(a.Holder, b.Holder),
 		cmp.Compare(a.Own, b.Own))
 }
@@ -64,7 +64,7 @@ func (c *crossCheck) checkHeadAgainstExport(holderExport, signerExport int, p *p
 	if p.Kind == witnessProof {
 		party, entry, what = by.Party, p.Own, "the cosigned checkpoint"
 	}
-	by.queueClockConflict(BackDated, party, entry, of.Party,
+	by.deferClockSkewObservation(BackDated, party, entry, of.Party,
 		"%s was logged by %s at %s, but names a checkpoint of %s whose last entry, %d, is of %s, %s later: %s",
 		what, party, human.Time(p.OwnTime), of.Party, p.Index, human.Time(lastLeaf.time),
 		human.Duration(lastLeaf.time-p.OwnTime),
@@ -76,26 +76,27 @@ func (c *crossCheck) checkHeadAgainstExport(holderExport, signerExport int, p *p
 // only means that the export is old. The exception is a head named by a statement in that same log:
 // it is false if it reaches the statement's own index, because the log was shorter then.
 func (c *crossCheck) recordProofBeyondExport(holderExport int, p *proof) error {
-	c.unchecked[uncheckedSignatureGroup{party: p.Party}]++
-	if own := p.signerLog() == c.logs[holderExport].logKey; p.Kind == headProof && !(own && p.Index >= p.Own) {
+	c.unchecked[uncheckedSignaturesKey{party: p.Party}]++
+	if own := p.signerLogID() == c.logs[holderExport].logID; p.Kind == headProof && !(own && p.Index >= p.Own) {
 		return nil
 	}
 	return c.heads.Add(&proofInExport{uint64(holderExport), *p})
 }
 
-// reportImpossibleHeads decides for each head that does not fit its log whether the statement's
+// reportMismatchedHeads decides for each head that does not fit its log whether the statement's
 // sender is to blame, or the log has forked.
-func (c *crossCheck) reportImpossibleHeads() error {
-	passed := map[logKey]uint64{}
+func (c *crossCheck) reportMismatchedHeads() error {
+	passed := map[logID]uint64{}
 	var signed *proofInExport // the log key's signature for the current head, if any
 	for p, err := range c.heads.All() {
 		if err != nil {
 			return err
 		}
-		if signed != nil && (signed.signerLog() != p.signerLog() || signed.Index != p.Index || signed.Root != p.Root) {
+		if signed != nil && (signed.signerLogID() != p.signerLogID() || signed.Index != p.Index ||
+			signed.Root != p.Root) {
 			signed = nil
 		}
-		key := p.signerLog()
+		key := p.signerLogID()
 		at, forked := c.forked[key]
 		switch {
 		case p.Kind != headProof:
@@ -123,8 +124,8 @@ func (c *crossCheck) reportImpossibleHeads() error {
 // signed head of that log which the statement itself names. The signed tree is older than the
 // statement, so it cannot contain the statement.
 func (c *crossCheck) reportStatementCitingLaterHead(signed, p *proofInExport) {
-	c.forked[p.signerLog()] = min(p.Own, p.Index)
+	c.forked[p.signerLogID()] = min(p.Own, p.Index)
 	c.logs[p.Holder].addObservation(NewObservation(Fork, p.Party, p.Own,
 		"%s signed a tree of size %d (%s), and shows here, before its end, statement %s, which names it: these are two histories",
-		p.Party, p.Index+1, c.describeSignature(signed), p.Statement.Short()))
+		p.Party, p.Index+1, c.describeProofLocation(signed), p.Statement.Short()))
 }

@@ -40,9 +40,9 @@ type Shown struct {
 // CheckInclusion verifies a tlog-proof for an entry or, with a nil entry, for its leaf hash. The
 // caller must have verified the documents: the newest convention, and directories of the log's
 // party and of its witnesses. Every error names the reason why the proof fails.
-func CheckInclusion(file, entry []byte, leaf hotline.ID, c *hotline.SignedConvention,
-	pages []*hotline.SignedDirectory) (*Inclusion, error) {
-	p, err := tlog.ParseProof(file)
+func CheckInclusion(tlogProof, entry []byte, leafHash hotline.ID, c *hotline.SignedConvention,
+	directories []*hotline.SignedDirectory) (*Inclusion, error) {
+	p, err := tlog.ParseProof(tlogProof)
 	if err != nil {
 		return nil, err
 	}
@@ -50,7 +50,7 @@ func CheckInclusion(file, entry []byte, leaf hotline.ID, c *hotline.SignedConven
 	if err != nil {
 		return nil, err
 	}
-	x := &Inclusion{Index: p.Index, Leaf: leaf, Parties: len(c.Parties), Witnesses: []Witness{}, shown: entry != nil}
+	x := &Inclusion{Index: p.Index, Leaf: leafHash, Parties: len(c.Parties), Witnesses: []Witness{}, shown: entry != nil}
 	var ok bool
 	if x.Party, x.Generation, ok = hotline.SplitOrigin(claimed.Origin); !ok {
 		return nil, fmt.Errorf("%w: %q is no log of a party", tlog.ErrCheckpoint, claimed.Origin)
@@ -62,12 +62,12 @@ func CheckInclusion(file, entry []byte, leaf hotline.ID, c *hotline.SignedConven
 			return nil, err
 		}
 	}
-	head, err := x.verifyWithLogKeys(p, claimed.Origin, pages)
+	head, err := x.verifyWithLogKeys(p, claimed.Origin, directories)
 	if err != nil {
 		return nil, err
 	}
 	x.Size = head.Size
-	by, others, err := hotline.CosignedBy(p.Checkpoint, head, pages)
+	by, others, err := hotline.CosignedBy(p.Checkpoint, head, directories)
 	if err != nil {
 		return nil, err
 	}
@@ -98,7 +98,7 @@ func (x *Inclusion) verifyWithLogKeys(p *tlog.Proof, origin string,
 }
 
 // readEntry reads the entry and returns the parties that it concerns (SPEC §7.8 rule 8).
-func (x *Inclusion) readEntry(entry []byte) ([]hotline.Party, error) {
+func (x *Inclusion) readEntry(entry []byte) (concerned []hotline.Party, err error) {
 	e, st, err := hotline.StatementIn(entry)
 	switch {
 	case hotline.CodeOf(err) == hotline.CodeNotFound:

@@ -49,7 +49,8 @@ func (i Interval) Contradiction() (d time.Duration, ok bool) {
 
 func millisToDuration(t hotline.Time) time.Duration { return time.Duration(t) * time.Millisecond }
 
-// intersect returns the intersection of two true intervals of one entry.
+// intersect combines two intervals that were proven for the same entry: it keeps the later lower
+// bound and the earlier upper bound.
 func (i Interval) intersect(o Interval) Interval {
 	if o.After > i.After || o.After == i.After && o.AfterBy < i.AfterBy {
 		i.After, i.AfterBy = o.After, o.AfterBy
@@ -67,7 +68,7 @@ var errNoInterval = errors.New("no provable interval")
 // or that a temporary file cannot be read.
 func (r *Report) Interval(party hotline.Party, generation, entry uint64) (Interval, error) {
 	var found Interval
-	key := logKey{party, generation}
+	key := logID{party, generation}
 	if r.bounds == nil || len(r.bounds.logs[key]) == 0 {
 		return found, fmt.Errorf("%w: no log of %s (generation %d) was given", errNoInterval, party, generation)
 	}

@@ -73,7 +73,7 @@ type rungTracker struct {
 }
 
 // processEntry opens a rung for a due entry, and adds the results of later pages to it.
-func (c *rungTracker) processEntry(it *item, e *Event) error {
+func (c *rungTracker) processEntry(it *decodedLeaf, e *Event) error {
 	switch x := it.content.(type) {
 	case *hotline.Due:
 		if len(x.Targets) == 0 {
@@ -140,8 +140,8 @@ type openTest struct {
 }
 
 // processEntry opens a test when it is sent, and finishes it at its reply or timeout.
-func (l *lineTestTracker) processEntry(it *item, e *Event) error {
-	st := it.facts.st
+func (l *lineTestTracker) processEntry(it *decodedLeaf, e *Event) error {
+	st := it.preverified.st
 	switch x := it.content.(type) {
 	case *hotline.Sent:
 		if st == nil || st.Header.Kind != hotline.KindLineTest || len(st.Header.To) == 0 {
@@ -169,13 +169,13 @@ func (l *lineTestTracker) processEntry(it *item, e *Event) error {
 
 // finishTest applies a last change to an open line test, and moves it to the report's temporary
 // file.
-func (l *lineTestTracker) finishTest(id hotline.ID, change func(*openTest)) error {
+func (l *lineTestTracker) finishTest(id hotline.ID, lastUpdate func(*openTest)) error {
 	t := l.open[id]
 	if t == nil {
 		return nil
 	}
 	delete(l.open, id)
-	change(t)
+	lastUpdate(t)
 	return l.tests.Add(&t.LineTest)
 }
 

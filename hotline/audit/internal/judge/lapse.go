@@ -26,7 +26,7 @@ var lapseCodes = map[hotline.Duty]Code{
 
 // trackMissedDeadlines reports missed deadlines, and later adds to each observation when the duty
 // was done and the signed reason.
-func (j *logAudit) trackMissedDeadlines(it *item, signaturesValid bool) {
+func (j *logAudit) trackMissedDeadlines(it *decodedLeaf, signaturesValid bool) {
 	if due, ok := it.content.(*hotline.Due); ok && due.Overdue {
 		j.overdues.add(due, it.Index, export.CaseKey(it.entry.Scope.Case))
 	}
@@ -41,7 +41,7 @@ func (j *logAudit) trackMissedDeadlines(it *item, signaturesValid bool) {
 			j.lapses[dutyID{due.Duty, due.Subject, due.Peer, due.Seat}] = n
 		}
 	}
-	if st := it.facts.st; signaturesValid && st != nil && st.Header.From == j.Party &&
+	if st := it.preverified.st; signaturesValid && st != nil && st.Header.From == j.Party &&
 		explainsLateness(st.Header.Kind) {
 		j.addLateReason(st.Header.Cause-1, st.Header.Reason, it.Index)
 	}

@@ -43,26 +43,26 @@ func encodeLeafInfo(b []byte, k *leafInfo) {
 	}
 }
 
-func decodeLeafInfo(b []byte, k *leafInfo) {
-	*k = leafInfo{leaf: tlog.Hash(b[:32]), root: tlog.Hash(b[32:64]),
+func decodeLeafInfo(b []byte, dst *leafInfo) {
+	*dst = leafInfo{leaf: tlog.Hash(b[:32]), root: tlog.Hash(b[32:64]),
 		time:   hotline.Time(binary.BigEndian.Uint64(b[64:])),
 		offset: int64(binary.BigEndian.Uint64(b[72:])), shown: b[80]&flagShown != 0, unproven: b[80]&flagUnproven != 0}
 }
 
-// sequenceHolder identifies the sent statement that has one sequence number, by its ID and log
+// sentStatementRef identifies the sent statement that has one sequence number, by its ID and log
 // index.
-type sequenceHolder struct {
+type sentStatementRef struct {
 	id    hotline.ID
 	index uint64
 }
 
 // newSequenceArray returns an empty array for the statements sent to one peer. Sequence number n is
 // stored at index n-1.
-func newSequenceArray(dir string) *spill.Array[sequenceHolder] {
-	return spill.NewArray(dir, "sequences", 0, 32+8, func(b []byte, s *sequenceHolder) {
+func newSequenceArray(dir string) *spill.Array[sentStatementRef] {
+	return spill.NewArray(dir, "sequences", 0, 32+8, func(b []byte, s *sentStatementRef) {
 		copy(b, s.id[:])
 		binary.BigEndian.PutUint64(b[32:], s.index)
-	}, func(b []byte, s *sequenceHolder) {
-		*s = sequenceHolder{hotline.ID(b[:32]), binary.BigEndian.Uint64(b[32:])}
+	}, func(b []byte, s *sentStatementRef) {
+		*s = sentStatementRef{hotline.ID(b[:32]), binary.BigEndian.Uint64(b[32:])}
 	})
 }

@@ -35,7 +35,7 @@ func partialExportScope(h *export.Head) *ledger.Part {
 // logAudit is the state of the audit of one export. One goroutine uses it; the verifying workers
 // call only rereadEntry.
 type logAudit struct {
-	logKey
+	logID
 	report      *Report
 	export      *export.Dir
 	preverifier *preverifier
@@ -44,7 +44,7 @@ type logAudit struct {
 	tree        tlog.Frontier
 
 	leaves     *spill.Array[leafInfo]
-	sequences  map[hotline.Party]*spill.Array[sequenceHolder]
+	sequences  map[hotline.Party]*spill.Array[sentStatementRef]
 	proofs     *spill.Spool[proof]
 	chronology *chronology
 	duties     *dutyTracker
@@ -103,11 +103,11 @@ type dutyID struct {
 func newLogAudit(x *export.Dir, r *Report, rows *dutyRows, isExported entryExportedFunc) *logAudit {
 	h, tmp := &x.Head, r.streams.Dir
 	j := &logAudit{
-		logKey: logKey{h.Party, h.Generation}, report: r, export: x,
+		logID: logID{h.Party, h.Generation}, report: r, export: x,
 		replay:    ledger.NewReplay(partialExportScope(h)),
 		docs:      newDocuments(h.Party),
 		leaves:    newLeafInfoArray(tmp),
-		sequences: map[hotline.Party]*spill.Array[sequenceHolder]{},
+		sequences: map[hotline.Party]*spill.Array[sentStatementRef]{},
 		proofs:    spill.NewSpool[proof](tmp, "proofs"),
 		duties:    &dutyTracker{head: h, rows: rows, open: map[dutyID]*Verdict{}},
 		log: Log{Dir: x.Path, Kind: h.Kind, Party: h.Party, With: h.With, Case: h.Case,
@@ -149,7 +149,7 @@ func (j *logAudit) rereadEntry(index uint64) ([]byte, error) {
 
 // auditSingleLog judges the log alone, before it is compared with others.
 func (j *logAudit) auditSingleLog(ctx context.Context, workers int, progress func()) error {
-	err := runPipeline(ctx, j.export.Reader, j.preverifier, workers, func(it *item) error {
+	err := runPipeline(ctx, j.export.Reader, j.preverifier, workers, func(it *decodedLeaf) error {
 		progress()
 		return j.processLeaf(it)
 	})
@@ -176,30 +176,30 @@ func (j *logAudit) verifyCheckpoint() error {
 	x := j.export
 	d := j.docs.newestDirectory(x.Head.Party)
 	if d == nil {
-		return export.Unusable(x.Path, export.FileCheckpoint,
+		return export.UnusableErrorf(x.Path, export.FileCheckpoint,
 			"cannot be verified: the log holds no directory of %s proven by a convention", x.Head.Party)
 	}
 	c, err := tlog.ParseCheckpoint(x.Checkpoint, x.Claimed.Origin, d.Log)
 	if err != nil {
-		return export.Unusable(x.Path, export.FileCheckpoint, "%v", err)
+		return export.UnusableErrorf(x.Path, export.FileCheckpoint, "%v", err)
 	}
 	if id := j.docs.conventions[0].ID; id != x.Convention {
-		return export.Unusable(x.Path, export.FileHead, "names convention %s; the log holds %s", x.Convention, id)
+		return export.UnusableErrorf(x.Path, export.FileHead, "names convention %s; the log holds %s", x.Convention, id)
 	}
 	if c.Root != j.tree.Root() || c.Size != j.tree.Size {
-		return export.Unusable(x.Path, export.FileCheckpoint,
+		return export.UnusableErrorf(x.Path, export.FileCheckpoint,
 			"the entries do not lead to its root: one of the files was changed")
 	}
 	j.log.Root = hex.EncodeToString(c.Root[:])
 	if err := j.verifyCosignedCheckpoint(); err != nil {
 		return err
 	}
-	j.addWitnessCaveats()
+	j.addUnwitnessedCaveats()
 	return nil
 }
 
 // processLeaf judges one leaf. A fault of the log becomes an observation; an error stops the audit.
-func (j *logAudit) processLeaf(it *item) error {
+func (j *logAudit) processLeaf(it *decodedLeaf) error {
 	k, err := j.addLeaf(it)
 	if err != nil {
 		return err
@@ -248,7 +248,7 @@ func (j *logAudit) processLeaf(it *item) error {
 }
 
 // addLeaf appends the leaf to the Merkle tree and stores its leafInfo.
-func (j *logAudit) addLeaf(it *item) (leafInfo, error) {
+func (j *logAudit) addLeaf(it *decodedLeaf) (leafInfo, error) {
 	j.tree.Append(it.Hash)
 	k := leafInfo{leaf: it.Hash, root: j.tree.Root(), offset: it.Offset, shown: it.Raw != nil}
 	if it.entry != nil {
@@ -261,11 +261,11 @@ func (j *logAudit) addLeaf(it *item) (leafInfo, error) {
 }
 
 // addConcernedParties adds the parties of an entry to the parties that a case export concerns.
-func (j *logAudit) addConcernedParties(it *item) {
+func (j *logAudit) addConcernedParties(it *decodedLeaf) {
 	if j.export.Head.Kind != export.Case || it.entry.Scope.Case == nil {
 		return
 	}
-	for _, p := range concernedParties(it.entry, it.facts.st) {
+	for _, p := range concernedParties(it.entry, it.preverified.st) {
 		j.concerned[p] = true
 	}
 }
@@ -282,7 +282,7 @@ func (j *logAudit) addDocument(index uint64, d *hotline.Document) {
 
 // collectCrossCheckInputs records the facts of a verified entry for the comparison with other logs
 // and archives, and for the counts of questions.
-func (j *logAudit) collectCrossCheckInputs(it *item) error {
+func (j *logAudit) collectCrossCheckInputs(it *decodedLeaf) error {
 	if err := j.indexStatementBySequenceNumber(it); err != nil {
 		return err
 	}
@@ -311,7 +311,7 @@ func (j *logAudit) isInEarlierExport(index uint64, k leafInfo) (bool, error) {
 // isTimeUnproven reports whether an entry's time was not backed by a quorum of clocks. Entries with
 // marks say so themselves. Any other entry is unproven if its time is the latest that the ledger
 // permitted (SPEC §6.1), or if the replay has stopped and that limit is unknown.
-func (j *logAudit) isTimeUnproven(it *item) bool {
+func (j *logAudit) isTimeUnproven(it *decodedLeaf) bool {
 	switch c := it.content.(type) {
 	case *hotline.Sent:
 		return isTimeUnproven(c.Marks)
@@ -324,8 +324,8 @@ func (j *logAudit) isTimeUnproven(it *item) bool {
 }
 
 // statusOfEntry returns the status of the statement, duty or case that an entry concerns, or 0.
-func (j *logAudit) statusOfEntry(it *item) hotline.Status {
-	if st := it.facts.st; st != nil {
+func (j *logAudit) statusOfEntry(it *decodedLeaf) hotline.Status {
+	if st := it.preverified.st; st != nil {
 		j.statuses.add(st.ID, st.Header.Status)
 		return st.Header.Status
 	}
@@ -342,7 +342,7 @@ func (j *logAudit) statusOfEntry(it *item) hotline.Status {
 
 func (j *logAudit) skipHiddenEntry(index uint64) error {
 	if index == 0 {
-		return export.Unusable(j.export.Path, export.LeavesFileName(&j.export.Head), "the genesis is not shown")
+		return export.UnusableErrorf(j.export.Path, export.LeavesFileName(&j.export.Head), "the genesis is not shown")
 	}
 	if j.replayStopped {
 		return nil
@@ -354,14 +354,14 @@ func (j *logAudit) skipHiddenEntry(index uint64) error {
 	return nil
 }
 
-func (j *logAudit) checkGenesis(it *item) error {
+func (j *logAudit) checkGenesis(it *decodedLeaf) error {
 	g, ok := it.content.(*hotline.Genesis)
 	h := j.export.Head
 	if !ok {
-		return export.Unusable(j.export.Path, "", "entry 0 is no genesis")
+		return export.UnusableErrorf(j.export.Path, "", "entry 0 is no genesis")
 	}
 	if g.Party != h.Party || g.Generation != h.Generation || g.Convention != j.export.Convention {
-		return export.Unusable(j.export.Path, export.FileHead,
+		return export.UnusableErrorf(j.export.Path, export.FileHead,
 			"names %s, generation %d, convention %s; the genesis %s, %d, %s",
 			h.Party, h.Generation, h.Convention, g.Party, g.Generation, g.Convention)
 	}
@@ -370,7 +370,7 @@ func (j *logAudit) checkGenesis(it *item) error {
 
 // replayEntry feeds the entry to the ledger and compares the decision. Once the replay has stopped
 // it only checks signatures. It reports whether they are valid.
-func (j *logAudit) replayEntry(it *item) (signaturesValid bool) {
+func (j *logAudit) replayEntry(it *decodedLeaf) (signaturesValid bool) {
 	if j.replayStopped {
 		return j.verifySignaturesOnly(it)
 	}
@@ -379,10 +379,10 @@ func (j *logAudit) replayEntry(it *item) (signaturesValid bool) {
 	}
 	var refused error
 	err := j.replay.Feed(it.Index, it.entry, it.content, func(c *ledger.Command) error {
-		if it.facts.st != nil {
-			c.TakeStatement(it.facts.st)
+		if it.preverified.st != nil {
+			c.TakeStatement(it.preverified.st)
 		}
-		signaturesValid = it.facts.verified && j.ledgerAcceptsPreverifiedKeys(&it.facts)
+		signaturesValid = it.preverified.verified && j.ledgerAcceptsPreverifiedKeys(&it.preverified)
 		if signaturesValid {
 			return nil
 		}
@@ -398,7 +398,7 @@ func (j *logAudit) replayEntry(it *item) (signaturesValid bool) {
 	return signaturesValid
 }
 
-func (j *logAudit) verifySignaturesOnly(it *item) bool {
+func (j *logAudit) verifySignaturesOnly(it *decodedLeaf) (signaturesValid bool) {
 	err := j.docs.verifyEntrySignatures(j.preverifier, it)
 	if err == nil {
 		return true
@@ -411,7 +411,7 @@ func (j *logAudit) verifySignaturesOnly(it *item) bool {
 
 // ledgerAcceptsPreverifiedKeys reports whether the ledger's state accepts the keys with which a
 // worker verified the entry.
-func (j *logAudit) ledgerAcceptsPreverifiedKeys(f *facts) bool {
+func (j *logAudit) ledgerAcceptsPreverifiedKeys(f *preverification) bool {
 	s := j.replay.State()
 	if f.st != nil {
 		for _, id := range f.st.Header.Authors[:f.st.Signed] {
@@ -437,7 +437,7 @@ func (j *logAudit) ledgerAcceptsPreverifiedKeys(f *facts) bool {
 
 // checkSequenceGap reports a gap in the sequence numbers of a pair export, which means that it
 // hides a statement that it has to show.
-func (j *logAudit) checkSequenceGap(it *item) (gapFound bool) {
+func (j *logAudit) checkSequenceGap(it *decodedLeaf) (gapFound bool) {
 	sent, ok := it.content.(*hotline.Sent)
 	if !ok || j.export.Head.Kind != export.Pair {
 		return false
@@ -458,9 +458,9 @@ func (j *logAudit) checkSequenceGap(it *item) (gapFound bool) {
 
 // indexStatementBySequenceNumber stores which statement has each sequence number. It ignores
 // addressees outside the convention, so that a hostile log cannot make us open any number of files.
-func (j *logAudit) indexStatementBySequenceNumber(it *item) error {
+func (j *logAudit) indexStatementBySequenceNumber(it *decodedLeaf) error {
 	sent, ok := it.content.(*hotline.Sent)
-	if !ok || it.facts.st == nil {
+	if !ok || it.preverified.st == nil {
 		return nil
 	}
 	for _, q := range sent.Sequences {
@@ -475,7 +475,7 @@ func (j *logAudit) indexStatementBySequenceNumber(it *item) error {
 		if q.N != s.Size+1 {
 			continue
 		}
-		if err := s.Add(sequenceHolder{it.facts.st.ID, it.Index}); err != nil {
+		if err := s.Add(sentStatementRef{it.preverified.st.ID, it.Index}); err != nil {
 			return err
 		}
 	}
@@ -516,7 +516,7 @@ func (j *logAudit) addObservation(o Observation) {
 
 // trackDuties passes the entry to the duty tracker, with the ledger's duty changes unless the
 // replay has stopped.
-func (j *logAudit) trackDuties(it *item, signaturesValid bool) error {
+func (j *logAudit) trackDuties(it *decodedLeaf, signaturesValid bool) error {
 	if j.replayStopped {
 		return j.duties.processEntry(it, signaturesValid, nil)
 	}
@@ -525,14 +525,14 @@ func (j *logAudit) trackDuties(it *item, signaturesValid bool) error {
 
 func (j *logAudit) finish() error {
 	j.annotateStillOverdueDuties()
-	if err := j.duties.finishOpenDuties(j.replayStopped); err != nil {
+	if err := j.duties.writeOpenDutyVerdicts(j.replayStopped); err != nil {
 		return err
 	}
 	j.log.Rungs = j.chronology.rungCounts()
 	switch h := &j.export.Head; {
 	case h.Kind == export.Case:
 		j.addCaveat(showsPart, "%s shows the %d entries of %d that concern case %s%s: other cases and the lines are not shown, and neither is whether an entry of this case is hidden among them from which nothing shown had to follow",
-			h.Party, j.log.Shown, j.log.Size, export.AbbreviateCaseKey(h.Case), formatAndParty(h.With))
+			h.Party, j.log.Shown, j.log.Size, export.AbbreviateCaseKey(h.Case), andPeerSuffix(h.With))
 	case h.Kind == export.Pair:
 		j.addCaveat(showsPart, "%s shows %s the %d entries of %d that concern both: entries of other parties are not shown, and neither is whether one that concerns both is hidden among them",
 			j.Party, j.export.Head.With, j.log.Shown, j.log.Size)
@@ -540,12 +540,12 @@ func (j *logAudit) finish() error {
 	return nil
 }
 
-// formatAndParty returns " and PARTY", or "" for no party.
-func formatAndParty(with hotline.Party) string {
-	if with == "" {
+// andPeerSuffix returns " and PARTY", or "" for no party.
+func andPeerSuffix(peer hotline.Party) string {
+	if peer == "" {
 		return ""
 	}
-	return " and " + string(with)
+	return " and " + string(peer)
 }
 
 // close closes the temporary files. Files of the report stay readable.

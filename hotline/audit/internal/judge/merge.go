@@ -10,9 +10,9 @@ import (
 )
 
 // exportsOfLog returns the exports read so far that show one log.
-func (c *crossCheck) exportsOfLog(log logKey) (list []*logAudit) {
+func (c *crossCheck) exportsOfLog(log logID) (list []*logAudit) {
 	for _, j := range c.logs {
-		if j.logKey == log {
+		if j.logID == log {
 			list = append(list, j)
 		}
 	}
@@ -52,7 +52,7 @@ func (r *Report) mergeStatements(logs []*logAudit) error {
 	}
 	inOrder := spill.NewSorter(r.streams.Dir, "told-once",
 		func(a, b *numberedRow) int { return cmp.Compare(a.Place, b.Place) })
-	for same, err := range rows.Groups() {
+	for same, err := range rows.EqualRuns() {
 		if err != nil {
 			return err
 		}

@@ -25,7 +25,8 @@ type Notification struct {
 	Provable *Interval `json:"provable,omitempty"`
 }
 
-// Widths summarizes how tightly other parties' signatures prove the times of alerts.
+// Widths summarizes the lengths of the time intervals within which other parties' signatures prove
+// that alerts were logged.
 type Widths struct {
 	Notifications uint64 `json:"notifications"`
 	// counts notifications that lack a signed time bound at either end
@@ -36,19 +37,20 @@ type Widths struct {
 	Median hotline.Time `json:"median,omitempty"`
 }
 
-// Bounded returns the number of intervals with a width.
+// Bounded returns the number of alerts whose time has both a lower and an upper bound, in the right
+// order.
 func (w *Widths) Bounded() uint64 { return w.Notifications - w.Unbounded - w.Contradicting }
 
-// countIntervalWidths counts the notifications of all logs, each once. It sorts the widths in
+// summarizeAlertTimeBounds counts the notifications of all logs, each once. It sorts the widths in
 // temporary files to find the median: the least width that at least half of them do not exceed.
-func (r *Report) countIntervalWidths(notifications *spill.Sorter[dutyRow]) (w Widths, err error) {
+func (r *Report) summarizeAlertTimeBounds(notifications *spill.Sorter[dutyRow]) (w Widths, err error) {
 	widths := spill.NewSorter(r.streams.Dir, "widths", func(a, b *hotline.Time) int { return cmp.Compare(*a, *b) })
-	for same, err := range notifications.Groups() {
+	for same, err := range notifications.EqualRuns() {
 		if err != nil {
 			return w, err
 		}
 		_, alerts := mergeDutyRows(same)
-		if err := r.addAlertIntervals(alerts); err != nil {
+		if err := r.setAlertTimeBounds(alerts); err != nil {
 			return w, err
 		}
 		for _, a := range alerts {
@@ -74,19 +76,19 @@ func (r *Report) countIntervalWidths(notifications *spill.Sorter[dutyRow]) (w Wi
 	return w, err
 }
 
-// addAlertIntervals sets the provable intervals of notifications.
-func (r *Report) addAlertIntervals(alerts map[hotline.ID]*Notification) (err error) {
+// setAlertTimeBounds sets the provable intervals of notifications.
+func (r *Report) setAlertTimeBounds(alerts map[hotline.ID]*Notification) (err error) {
 	for _, a := range alerts {
-		if a.Provable, err = r.IntervalOrNil(a.Party, a.Generation, a.Entry); err != nil {
+		if a.Provable, err = r.TimeBoundsOrNil(a.Party, a.Generation, a.Entry); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// IntervalOrNil returns the interval of an entry, or nil if its log was not given up to that entry
-// or has two histories.
-func (r *Report) IntervalOrNil(party hotline.Party, generation, entry uint64) (*Interval, error) {
+// TimeBoundsOrNil returns the interval of an entry, or nil if its log was not given up to that
+// entry or has two histories.
+func (r *Report) TimeBoundsOrNil(party hotline.Party, generation, entry uint64) (*Interval, error) {
 	i, err := r.Interval(party, generation, entry)
 	if errors.Is(err, errNoInterval) {
 		return nil, nil

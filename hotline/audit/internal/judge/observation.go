@@ -127,7 +127,8 @@ type Observation struct {
 // MaxObservations is reached.
 const maxKinds = 1 << 12
 
-// observationKind is a kind of observation: a code with its parties.
+// observationKind groups the findings of an audit that have the same code and concern the same
+// parties.
 type observationKind struct {
 	code         Code
 	party, other hotline.Party
@@ -156,9 +157,9 @@ func (l *observationLimiter) allow(o *Observation) bool {
 	return true
 }
 
-// SelectObservations returns at most limit observations, in the order of the list. The first of
-// each kind has priority, then class protocol.
-func SelectObservations(list []Observation, limit int) []Observation {
+// MostImportantObservations returns at most limit observations, in the order of the list. The first
+// of each kind has priority, then class protocol.
+func MostImportantObservations(list []Observation, limit int) []Observation {
 	rank, named := make([]int, len(list)), map[observationKind]bool{}
 	for i := range list {
 		key := observationKind{list[i].Code, list[i].Party, list[i].Other}

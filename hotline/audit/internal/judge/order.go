@@ -11,9 +11,9 @@ import (
 // XA for an index beyond the end of XA's export. Then XA's entry is newer than that signature but
 // has a lower index, so XA has two histories (SPEC §10.2 rule 5).
 
-// orderEvidence collects what reportEntriesAfterLaterSignatures needs to find an entry that is
+// entryOrderEvidence collects what reportEntriesAfterLaterSignatures needs to find an entry that is
 // newer than its party's signature for a higher index.
-type orderEvidence struct {
+type entryOrderEvidence struct {
 	// known holds, for each pair of exports, the first one's proof of the largest tree of the
 	// second.
 	known map[logPair]*proof
@@ -21,22 +21,22 @@ type orderEvidence struct {
 	// end of that log's exports.
 	placed map[placedKey]*proofInExport
 	// the entry with the latest time in the exports of a log, or nil
-	newest map[logKey]*proofInExport
+	newest map[logID]*proofInExport
 }
 
 type placedKey struct {
 	holder int
-	log    logKey
+	log    logID
 }
 
-func newOrderEvidence() orderEvidence {
-	return orderEvidence{known: map[logPair]*proof{}, placed: map[placedKey]*proofInExport{},
-		newest: map[logKey]*proofInExport{}}
+func newEntryOrderEvidence() entryOrderEvidence {
+	return entryOrderEvidence{known: map[logPair]*proof{}, placed: map[placedKey]*proofInExport{},
+		newest: map[logID]*proofInExport{}}
 }
 
-// recordLargestProvenTree remembers the largest tree of signerExport that holderExport
-// proves or names correctly.
-func (o *orderEvidence) recordLargestProvenTree(holderExport, signerExport int, p *proof) {
+// recordLargestProvenTree keeps p, whose root matches the log in signerExport, if it covers more of
+// that log than any other proof found so far in holderExport.
+func (o *entryOrderEvidence) recordLargestProvenTree(holderExport, signerExport int, p *proof) {
 	if k := o.known[logPair{holderExport, signerExport}]; k == nil || p.Index > k.Index {
 		known := *p
 		o.known[logPair{holderExport, signerExport}] = &known
@@ -45,8 +45,8 @@ func (o *orderEvidence) recordLargestProvenTree(holderExport, signerExport int, 
 
 // recordSignatureBeyondEnd records the first signature for an index that no export of its log
 // reaches.
-func (o *orderEvidence) recordSignatureBeyondEnd(holderExport int, p *proof) {
-	key := placedKey{holderExport, p.signerLog()}
+func (o *entryOrderEvidence) recordSignatureBeyondEnd(holderExport int, p *proof) {
+	key := placedKey{holderExport, p.signerLogID()}
 	if x := o.placed[key]; p.Kind != headProof && (x == nil || p.Own < x.Own) {
 		o.placed[key] = &proofInExport{uint64(holderExport), *p}
 	}
@@ -56,7 +56,7 @@ func (o *orderEvidence) recordSignatureBeyondEnd(holderExport int, p *proof) {
 // for a higher index. It skips logs that are already known to have forked.
 func (c *crossCheck) reportEntriesAfterLaterSignatures() {
 	for n, of := range c.logs {
-		log := of.logKey
+		log := of.logID
 		for holder, by := range c.logs {
 			p, k := c.order.placed[placedKey{holder, log}], c.order.known[logPair{n, holder}]
 			if _, told := c.forked[log]; told || p == nil || k == nil || k.Index < p.Own {
@@ -65,20 +65,20 @@ func (c *crossCheck) reportEntriesAfterLaterSignatures() {
 			c.markForked(log, k.Own)
 			of.addObservation(NewObservation(Fork, log.Party, k.Own,
 				"%s signed a tree of size %d (%s), and shows here, before its end, an entry that rests on the log of %s up to entry %d, which has that signature in it: these are two histories",
-				log.Party, p.Index+1, c.describeSignature(p), by.Party, k.Index))
+				log.Party, p.Index+1, c.describeProofLocation(p), by.Party, k.Index))
 		}
 	}
 }
 
 // newestExportedEntry returns the entry with the latest time in the exports of a log, in the form
 // of a proof, or nil.
-func (c *crossCheck) newestExportedEntry(log logKey) *proofInExport {
+func (c *crossCheck) newestExportedEntry(log logID) *proofInExport {
 	newest, known := c.order.newest[log]
 	if known {
 		return newest
 	}
 	for n, j := range c.logs {
-		if j.logKey != log || j.latest.time == 0 {
+		if j.logID != log || j.latest.time == 0 {
 			continue
 		}
 		if newest == nil || j.latest.time > newest.Time {
@@ -92,9 +92,9 @@ func (c *crossCheck) newestExportedEntry(log logKey) *proofInExport {
 
 // checkHeadPredatesEntry reports a clock conflict if a tree of another log was held or cosigned
 // well before the time of an entry inside it. Proofs with a proven time of their own are left to
-// checkUnexportedProofs.
+// checkProofsBeyondExports.
 func (c *crossCheck) checkHeadPredatesEntry(holderExport int, p *proof) {
-	newest, by := c.newestExportedEntry(p.signerLog()), c.logs[holderExport]
+	newest, by := c.newestExportedEntry(p.signerLogID()), c.logs[holderExport]
 	if newest == nil || p.Kind == headProof || p.isTenderOrReceipt() && !p.Unproven {
 		return
 	}
@@ -109,7 +109,7 @@ func (c *crossCheck) checkHeadPredatesEntry(holderExport int, p *proof) {
 	if unproven || !isMisorderedBeyondSkew(t, newest.Time) {
 		return
 	}
-	by.queueClockConflict(TimeContradiction, party, entry, other,
+	by.deferClockSkewObservation(TimeContradiction, party, entry, other,
 		"%s has a tree of %d entries of %s, of which entry %d, at %s, is one by the log that %s shows, %s later: %s",
 		what, p.Index+1, p.Party, newest.Index, human.Time(newest.Time), p.Party,
 		human.Duration(newest.Time-t), oneIsFalse)

@@ -56,7 +56,7 @@ type awaitedDuty struct {
 	inCase string
 }
 
-// add records a due entry that calls a duty overdue.
+// add records an entry of type Due that declares a duty overdue.
 func (o *overdueDuties) add(due *hotline.Due, entry uint64, inCase string) {
 	key := dutyID{due.Duty, due.Subject, due.Peer, due.Seat}
 	owed := awaits[due.Duty]
@@ -81,7 +81,7 @@ func (c *crossCheck) reportOverdueDisagreements() {
 					View{Party: j.Party, Entry: w.entry, Of: w.peer, Duty: w.duty.String(),
 						Statement: w.subject.String(), Due: w.due,
 						Text: fmt.Sprintf("%s waited in vain for %s to %s by %s, by its own log; the log of %s does not call it overdue",
-							j.Party, w.debtorName(), describeDuty(w.duty, w.subject),
+							j.Party, w.owingPartyName(), describeDuty(w.duty, w.subject),
 							human.Time(w.due), w.peer)})
 			}
 		}
@@ -118,17 +118,17 @@ func (c *crossCheck) debtorAdmitsOverdue(w awaitedDuty, by hotline.Party) bool {
 	return false
 }
 
-// debtorName names the party, and if need be its seat, that owes the awaited duty.
-func (w *awaitedDuty) debtorName() string {
+// owingPartyName names the party, and if need be its seat, that owes the awaited duty.
+func (w *awaitedDuty) owingPartyName() string {
 	return formatSeat("the %s seat of ", w.seat) + string(w.peer)
 }
 
 // formatSeat formats a seat's name, or returns "" for the party as a whole.
-func formatSeat(format string, seat hotline.Seats) string {
+func formatSeat(printfFormat string, seat hotline.Seats) string {
 	if seat == 0 {
 		return ""
 	}
-	return fmt.Sprintf(format, seat)
+	return fmt.Sprintf(printfFormat, seat)
 }
 
 // describeDuty says in English what a duty demands.
@@ -144,6 +144,6 @@ func describeDuty(d hotline.Duty, subject hotline.ID) string {
 	}[d], subject.Short())
 }
 
-// DebtorDutyClass returns the class of a duty as its debtor sees it, even if v is the waiting
+// OwedDutyClass returns the class of a duty as its debtor sees it, even if v is the waiting
 // party's view.
-func DebtorDutyClass(v *Verdict) hotline.Duty { return cmp.Or(awaits[v.Class], v.Class) }
+func OwedDutyClass(v *Verdict) hotline.Duty { return cmp.Or(awaits[v.Class], v.Class) }

@@ -16,16 +16,16 @@ const (
 
 // batch is a run of leaves that one worker examines.
 type batch struct {
-	items []item
+	items []decodedLeaf
 	bytes int
-	done  chan struct{} // closed after the last item is examined
+	done  chan struct{} // closed after the last leaf is examined
 }
 
 // runPipeline reads an export's leaves, verifies their signatures on several workers, and passes
 // them to the callback in log order, on the caller's goroutine. It returns after all its goroutines
 // have ended.
 func runPipeline(ctx context.Context, src export.LeafReader, x *preverifier, workers int,
-	take func(*item) error) error {
+	consume func(*decodedLeaf) error) error {
 	ctx, cancel := context.WithCancel(ctx)
 	work := make(chan *batch)
 	order := make(chan *batch, workers*inFlight)
@@ -48,7 +48,7 @@ func runPipeline(ctx context.Context, src export.LeafReader, x *preverifier, wor
 			return ctx.Err()
 		}
 		for i := range b.items {
-			if err := take(&b.items[i]); err != nil {
+			if err := consume(&b.items[i]); err != nil {
 				return err
 			}
 		}
@@ -68,7 +68,8 @@ func preverifyBatches(ctx context.Context, x *preverifier, work <-chan *batch) {
 	}
 }
 
-func readLeafBatches(ctx context.Context, src export.LeafReader, x *preverifier, work, order chan<- *batch) error {
+func readLeafBatches(ctx context.Context, src export.LeafReader, x *preverifier,
+	toWorkers, toConsumer chan<- *batch) error {
 	var b *batch
 	flush := func() error {
 		if b == nil {
@@ -76,7 +77,7 @@ func readLeafBatches(ctx context.Context, src export.LeafReader, x *preverifier,
 		}
 		full := b
 		b = nil
-		for _, to := range []chan<- *batch{order, work} {
+		for _, to := range []chan<- *batch{toConsumer, toWorkers} {
 			select {
 			case to <- full:
 			case <-ctx.Done():
@@ -88,9 +89,9 @@ func readLeafBatches(ctx context.Context, src export.LeafReader, x *preverifier,
 	err := src.Each(func(l export.Leaf) error {
 		x.cacheKeysAndSentEntries(l)
 		if b == nil {
-			b = &batch{done: make(chan struct{}), items: make([]item, 0, batchEntries)}
+			b = &batch{done: make(chan struct{}), items: make([]decodedLeaf, 0, batchEntries)}
 		}
-		b.items = append(b.items, item{Leaf: l})
+		b.items = append(b.items, decodedLeaf{Leaf: l})
 		b.bytes += len(l.Raw)
 		if len(b.items) < batchEntries && b.bytes < batchBytes {
 			return nil
@@ -104,13 +105,13 @@ func readLeafBatches(ctx context.Context, src export.LeafReader, x *preverifier,
 }
 
 // ReplaySequentially replays one export without reading ahead, so that the ledger verifies every
-// signature itself. Tests compare its result with that of the concurrent pipeline. proofs counts
-// the signatures over other logs that it found.
-func ReplaySequentially(x *export.Dir, tmp string) (log Log, proofs uint64, err error) {
-	j := newLogAudit(x, NewReport(Streams{Dir: tmp}), newDutyRows(tmp), export.Set{}.CoversEntry)
+// signature itself. Tests compare its result with that of the concurrent pipeline.
+// foreignSignatures counts the signatures over other logs that it found.
+func ReplaySequentially(x *export.Dir, tempDir string) (log Log, foreignSignatures uint64, err error) {
+	j := newLogAudit(x, NewReport(Streams{Dir: tempDir}), newDutyRows(tempDir), export.Set{}.CoversEntry)
 	defer j.close()
 	err = x.Reader.Each(func(l export.Leaf) error {
-		it := &item{Leaf: l}
+		it := &decodedLeaf{Leaf: l}
 		j.preverifier.preverify(it)
 		return j.processLeaf(it)
 	})

@@ -16,19 +16,20 @@ const (
 	maxSentBytes = 8 << 20 // limits the cache of sent entries, which later receipts refer to
 )
 
-// item is one leaf on its way through the pipeline.
-type item struct {
+// decodedLeaf is one leaf of an export. A worker decodes it and checks its signatures before the
+// replay takes it in log order.
+type decodedLeaf struct {
 	export.Leaf
-	entry   *hotline.Entry
-	content any
-	err     error // err is set if the entry cannot be decoded.
-	facts   facts
+	entry       *hotline.Entry
+	content     any
+	err         error // err is set if the entry cannot be decoded.
+	preverified preverification
 }
 
-// facts holds what workers can find out about an entry without the ledger's state. A key's ID is
-// its hash, so they can verify a signature before the state confirms the key. The state is
-// consulted later, in log order, so the result equals that of a sequential run.
-type facts struct {
+// preverification holds what workers can find out about an entry without the ledger's state. A
+// key's ID is its hash, so they can verify a signature before the state confirms the key. The state
+// is consulted later, in log order, so the result equals that of a sequential run.
+type preverification struct {
 	st     *hotline.Statement // the statement in a sent, received or brought entry
 	sender *hotline.SenderEntry
 	proof  *hotline.Receipt // the tender of a received entry, or the receipt of a receipted one
@@ -37,7 +38,7 @@ type facts struct {
 	sentTime hotline.Time       // receipted entries only: when the statement was sent
 	own      *hotline.Statement // receipted entries only: the statement that was sent
 	log      keys.Public        // log key under which the proof verifies
-	// receipted entries only: root of our tree according to the tender
+	// receipted entries only: root of the audited log's tree according to the tender
 	tendered tlog.Hash
 	verified bool // all signatures are valid; the state has yet to confirm the keys
 }
@@ -55,16 +56,16 @@ type signedLeaf struct {
 type keyring struct {
 	mu   sync.RWMutex
 	keys map[keys.ID]keys.Public
-	logs map[hotline.Party][]numberedKey
+	logs map[hotline.Party][]directoryLogKey
 }
 
-type numberedKey struct {
+type directoryLogKey struct {
 	number uint64
 	key    keys.Public
 }
 
 func newKeyring() *keyring {
-	return &keyring{keys: map[keys.ID]keys.Public{}, logs: map[hotline.Party][]numberedKey{}}
+	return &keyring{keys: map[keys.ID]keys.Public{}, logs: map[hotline.Party][]directoryLogKey{}}
 }
 
 // addDirectoryKeys caches the keys of a directory, and ignores any other document.
@@ -88,7 +89,7 @@ func (r *keyring) addDirectoryKeys(document []byte) {
 	for _, o := range d.Officers {
 		r.keys[o.Key.ID()] = o.Key
 	}
-	list := append(r.logs[d.Party], numberedKey{d.Number, d.Log})
+	list := append(r.logs[d.Party], directoryLogKey{d.Number, d.Log})
 	if len(list) > hotline.DirectoryMemory {
 		list = list[1:]
 	}
@@ -104,7 +105,7 @@ func (r *keyring) find(id keys.ID) (keys.Public, bool) {
 
 // logKeys returns the log keys of p in the order in which they were read. The slice is never
 // changed.
-func (r *keyring) logKeys(p hotline.Party) []numberedKey {
+func (r *keyring) logKeys(p hotline.Party) []directoryLogKey {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	return r.logs[p]
@@ -122,7 +123,8 @@ type sentEntry struct {
 	bad     error // set if the entry holds no valid statement
 }
 
-func (o *sentEntry) decode() *sentEntry {
+// decodeOnce parses the entry on the first call, and returns o.
+func (o *sentEntry) decodeOnce() *sentEntry {
 	o.once.Do(func() {
 		if o.entry, o.content, o.err = hotline.DecodeEntry(o.raw); o.err != nil {
 			o.bad = o.err
@@ -174,7 +176,7 @@ type preverifier struct {
 	convention hotline.ID
 	keyring    *keyring
 	sent       sentCache
-	// reads a sent entry that was evicted from the cache
+	// reread loads a sent entry from the export again after the cache has evicted it.
 	reread func(index uint64) ([]byte, error)
 }
 
@@ -209,15 +211,15 @@ func (x *preverifier) loadSentEntry(index uint64) (*sentEntry, error) {
 		}
 		o = &sentEntry{raw: raw}
 	}
-	return o, o.decode().bad
+	return o, o.decodeOnce().bad
 }
 
 // sentEntryLookup returns the function with which the ledger looks up sent entries while it judges
-// the entry at beforeIndex. The function refuses that index and later ones, although workers may
+// the entry at currentIndex. The function refuses that index and later ones, although workers may
 // already have cached them.
-func (x *preverifier) sentEntryLookup(beforeIndex uint64) func(sentIndex uint64) (*ledger.Own, error) {
+func (x *preverifier) sentEntryLookup(currentIndex uint64) func(sentIndex uint64) (*ledger.Own, error) {
 	return func(sentIndex uint64) (*ledger.Own, error) {
-		if sentIndex >= beforeIndex {
+		if sentIndex >= currentIndex {
 			return nil, hotline.Refuse(hotline.CodeReceipt, "entry %d does not stand before it", sentIndex)
 		}
 		o, err := x.loadSentEntry(sentIndex)
@@ -228,9 +230,9 @@ func (x *preverifier) sentEntryLookup(beforeIndex uint64) func(sentIndex uint64)
 	}
 }
 
-// preverify decodes an item and fills in its facts. It reports no failure, because the replay
-// verifies every unverified item again and reports it then.
-func (x *preverifier) preverify(it *item) {
+// preverify decodes a leaf and fills in its preverification. It reports no failure, because the
+// replay verifies every unverified leaf again and reports it then.
+func (x *preverifier) preverify(it *decodedLeaf) {
 	if it.Raw == nil {
 		return
 	}
@@ -240,21 +242,21 @@ func (x *preverifier) preverify(it *item) {
 		if o == nil {
 			o = &sentEntry{raw: it.Raw} // the sent entry was evicted from the cache
 		}
-		o.decode()
-		it.entry, it.content, it.err, it.facts.st = o.entry, o.content, o.err, o.st
-		it.facts.verified = x.verifyStatement(o.st) && len(o.content.(*hotline.Sent).Anchor) == 0
+		o.decodeOnce()
+		it.entry, it.content, it.err, it.preverified.st = o.entry, o.content, o.err, o.st
+		it.preverified.verified = x.verifyStatement(o.st) && len(o.content.(*hotline.Sent).Anchor) == 0
 		return
 	}
 	it.entry, it.content, it.err = hotline.DecodeEntry(it.Raw)
 	switch c := it.content.(type) {
 	case *hotline.Received:
-		x.preverifyReceived(&it.facts, it.entry, c)
+		x.preverifyReceived(&it.preverified, it.entry, c)
 	case *hotline.Brought:
 		if st, err := hotline.Parse(c.Statement); err == nil {
-			it.facts.st, it.facts.verified = st, x.verifyStatement(st)
+			it.preverified.st, it.preverified.verified = st, x.verifyStatement(st)
 		}
 	case *hotline.Receipted:
-		x.preverifyReceipted(&it.facts, it.Index, it.entry, c)
+		x.preverifyReceipted(&it.preverified, it.Index, it.entry, c)
 	}
 }
 
@@ -264,7 +266,7 @@ func (x *preverifier) verifyStatement(st *hotline.Statement) bool {
 	return st != nil && st.Header.Kind != hotline.KindAutomaticAlert && st.Verify(x.keyring.find) == nil
 }
 
-func (x *preverifier) preverifyReceived(f *facts, e *hotline.Entry, c *hotline.Received) {
+func (x *preverifier) preverifyReceived(f *preverification, e *hotline.Entry, c *hotline.Received) {
 	var err error
 	f.sender, f.proof = e.Parts.Sender, e.Parts.Tender
 	if f.st, err = hotline.Parse(c.Statement); err != nil {
@@ -278,7 +280,7 @@ func (x *preverifier) preverifyReceived(f *facts, e *hotline.Entry, c *hotline.R
 		x.verifyStatement(f.st) && len(f.sender.Sent.Anchor) == 0
 }
 
-func (x *preverifier) preverifyReceipted(f *facts, index uint64, e *hotline.Entry, c *hotline.Receipted) {
+func (x *preverifier) preverifyReceipted(f *preverification, index uint64, e *hotline.Entry, c *hotline.Receipted) {
 	f.proof = e.Parts.Receipt
 	if f.proof.Of == nil || f.proof.Of.Index >= index {
 		return
@@ -301,18 +303,20 @@ func (x *preverifier) preverifyReceipted(f *facts, index uint64, e *hotline.Entr
 // verifyProof reports whether one of the listed log keys signed the tender or receipt for this
 // leaf, and stores that key in f.log. It tries only keys of the directory with the given number; 0
 // means all directories, newest first.
-func (x *preverifier) verifyProof(f *facts, leaf tlog.Hash, list []numberedKey, number uint64) bool {
+func (x *preverifier) verifyProof(f *preverification, leaf tlog.Hash, logKeys []directoryLogKey,
+	directoryNumber uint64) bool {
 	root, err := f.proof.Root(leaf)
 	if err != nil {
 		return false
 	}
 	f.place = &signedLeaf{f.proof.Party, f.proof.Generation, f.proof.Index, f.proof.Time, leaf, root}
-	for i := len(list) - 1; i >= 0; i-- {
-		if number != 0 && list[i].number != number || number == 0 && i < len(list)-1 && list[i].key == list[i+1].key {
+	for i := len(logKeys) - 1; i >= 0; i-- {
+		if directoryNumber != 0 && logKeys[i].number != directoryNumber ||
+			directoryNumber == 0 && i < len(logKeys)-1 && logKeys[i].key == logKeys[i+1].key {
 			continue
 		}
-		if f.proof.VerifyRoot(root, x.convention, list[i].key) == nil {
-			f.log = list[i].key
+		if f.proof.VerifyRoot(root, x.convention, logKeys[i].key) == nil {
+			f.log = logKeys[i].key
 			return true
 		}
 	}

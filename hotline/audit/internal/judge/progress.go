@@ -14,19 +14,19 @@ import (
 // decides, since it holds the receiver's signatures for the later times. The receiver's log counts
 // only if the sender's log was not given. An act of another party counts only with a verified
 // signature.
-func (t *chronology) trackDelivery(it *item, signaturesValid bool) error {
+func (t *chronology) trackDelivery(it *decodedLeaf, signaturesValid bool) error {
 	if _, own := it.content.(*hotline.Sent); !own && !signaturesValid {
 		return nil
 	}
 	switch c := it.content.(type) {
 	case *hotline.Sent:
-		return t.trackSent(it, c)
+		return t.openDeliveriesForSent(it, c)
 	case *hotline.Received:
-		return t.trackReceived(it, c)
+		return t.updateDeliveriesForReceived(it, c)
 	case *hotline.Brought:
 		return t.recordEnvelopeDelivery(it)
 	case *hotline.Receipted:
-		if r := it.facts.proof; r != nil {
+		if r := it.preverified.proof; r != nil {
 			return t.updateOpenDelivery(deliveryKey{r.Statement, r.Party},
 				func(w *openDelivery) { w.Received = r.Time })
 		}
@@ -34,8 +34,8 @@ func (t *chronology) trackDelivery(it *item, signaturesValid bool) error {
 	return nil
 }
 
-func (t *chronology) trackSent(it *item, c *hotline.Sent) error {
-	st := it.facts.st
+func (t *chronology) openDeliveriesForSent(it *decodedLeaf, c *hotline.Sent) error {
+	st := it.preverified.st
 	if st == nil || st.Header.From != t.self {
 		return nil
 	}
@@ -53,8 +53,8 @@ func (t *chronology) trackSent(it *item, c *hotline.Sent) error {
 	return nil
 }
 
-func (t *chronology) trackReceived(it *item, c *hotline.Received) error {
-	f := &it.facts
+func (t *chronology) updateDeliveriesForReceived(it *decodedLeaf, c *hotline.Received) error {
+	f := &it.preverified
 	if f.st == nil || f.sender == nil || f.proof == nil {
 		return nil
 	}
@@ -82,8 +82,8 @@ func (t *chronology) trackReceived(it *item, c *hotline.Received) error {
 }
 
 // recordEnvelopeDelivery notes a statement of a party without a log, which tenders nothing.
-func (t *chronology) recordEnvelopeDelivery(it *item) error {
-	st := it.facts.st
+func (t *chronology) recordEnvelopeDelivery(it *decodedLeaf) error {
+	st := it.preverified.st
 	if st == nil {
 		return nil
 	}
@@ -101,12 +101,13 @@ func (t *chronology) recordEnvelopeDelivery(it *item) error {
 	})
 }
 
-func newOpenDelivery(st *hotline.Statement, to hotline.Party, sequence, generation, index uint64) *openDelivery {
+func newOpenDelivery(st *hotline.Statement, to hotline.Party,
+	sequence, senderGeneration, senderIndex uint64) *openDelivery {
 	h := &st.Header
 	return &openDelivery{id: st.ID, kind: h.Kind, seats: h.Seats,
 		Statement: Statement{ID: st.ID.String(), Kind: h.Kind.String(), Status: h.Status.String(),
 			Precedence: h.Precedence.String(), From: h.From, To: to, Sequence: sequence,
-			Generation: generation, TenderedAs: index, Case: export.CaseKey(st.InCase())}}
+			Generation: senderGeneration, TenderedAs: senderIndex, Case: export.CaseKey(st.InCase())}}
 }
 
 // acknowledge records an acknowledgement by some seats. The statement counts as acknowledged once
@@ -161,8 +162,8 @@ func (t *chronology) listOpenDeliveries() []*openDelivery {
 	})
 }
 
-// finish writes out everything that is still open. No entry may be processed afterwards.
-func (t *chronology) finish() error {
+// flush writes out everything that is still open. No entry may be processed afterwards.
+func (t *chronology) flush() error {
 	for _, w := range t.listOpenDeliveries() {
 		if err := t.spillDelivery(w); err != nil {
 			return err
@@ -189,10 +190,10 @@ func (s *statusCache) add(id hotline.ID, status hotline.Status) {
 
 // statusOfReferencedEntry returns the status, such as ACTUAL, of the statement or duty to which a
 // receipt, due or page entry refers, or 0 if it is unknown.
-func (s *statusCache) statusOfReferencedEntry(it *item) hotline.Status {
+func (s *statusCache) statusOfReferencedEntry(it *decodedLeaf) hotline.Status {
 	switch c := it.content.(type) {
 	case *hotline.Receipted:
-		if r := it.facts.proof; r != nil {
+		if r := it.preverified.proof; r != nil {
 			return cmp.Or(s.statements[r.Statement], s.older[r.Statement])
 		}
 	case *hotline.Page:
@@ -216,7 +217,8 @@ func (t *chronology) markReceived(id hotline.ID, to hotline.Party, at hotline.Ti
 	}
 }
 
-// markAcknowledged completes a statement with an acknowledgement from the receiver's log.
+// markAcknowledged adds an acknowledgement, found in the receiver's log, to the report's row for
+// that statement.
 func (t *chronology) markAcknowledged(id hotline.ID, to hotline.Party, by hotline.Seats, at hotline.Time) {
 	if w := t.open[deliveryKey{id, to}]; w != nil && w.Received != 0 && w.Rejected == "" && w.Acknowledged == 0 {
 		w.acknowledge(by, at)

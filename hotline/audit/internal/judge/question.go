@@ -25,8 +25,8 @@ type countInput struct {
 
 // collectStatementForQuestionCount records the statement in a verified entry if it affects the
 // count of a question.
-func (j *logAudit) collectStatementForQuestionCount(it *item) {
-	v := countInput{st: it.facts.st, generation: j.Generation, index: it.Index}
+func (j *logAudit) collectStatementForQuestionCount(it *decodedLeaf) {
+	v := countInput{st: it.preverified.st, generation: j.Generation, index: it.Index}
 	here := &hotline.Sighting{Party: j.Party, Generation: j.Generation, Index: it.Index,
 		Time: it.entry.Time}
 	switch c := it.content.(type) {
@@ -37,10 +37,10 @@ func (j *logAudit) collectStatementForQuestionCount(it *item) {
 		if c.Code != "" {
 			return
 		}
-		v.generation, v.index, v.seen = it.facts.proof.Generation, it.facts.proof.Index, here
+		v.generation, v.index, v.seen = it.preverified.proof.Generation, it.preverified.proof.Index, here
 	case *hotline.Receipted:
-		r := it.facts.proof
-		v.st, v.index, v.seen = it.facts.own, c.Index,
+		r := it.preverified.proof
+		v.st, v.index, v.seen = it.preverified.own, c.Index,
 			&hotline.Sighting{Party: r.Party, Generation: r.Generation, Index: r.Index, Time: r.Time}
 	default:
 		return
@@ -101,10 +101,10 @@ func CountPositionsIgnoringUndisclosed(question *hotline.Statement, asks *hotlin
 }
 
 // CountQuestions counts the positions on each question whose body is disclosed, in order of closing
-// time. unread lists the other questions. Only entries and receipts with valid signatures count
-// (SPEC §6.14).
+// time. undisclosed lists the other questions. Only entries and receipts with valid signatures
+// count (SPEC §6.14).
 func (r *Report) CountQuestions(shown map[hotline.ID]hotline.Body,
-	count CountFunc) (counts []*hotline.Count, unread []*hotline.Statement) {
+	count CountFunc) (counts []*hotline.Count, undisclosed []*hotline.Statement) {
 	said := map[hotline.ID]*hotline.Said{}
 	var order []hotline.ID
 	for _, v := range r.countInputs {
@@ -138,33 +138,33 @@ func (r *Report) CountQuestions(shown map[hotline.ID]hotline.Body,
 		})
 		asks, ok := said[id].Body.(*hotline.Question)
 		if !ok || n < 0 {
-			if st.Header.Digest == nil || !slices.ContainsFunc(unread, st.SameQuestion) {
-				unread = append(unread, st)
+			if st.Header.Digest == nil || !slices.ContainsFunc(undisclosed, st.SameQuestion) {
+				undisclosed = append(undisclosed, st)
 			}
 			continue
 		}
 		if st.Header.Digest != nil {
-			counted, unread = append(counted, st), slices.DeleteFunc(unread, st.SameQuestion)
+			counted, undisclosed = append(counted, st), slices.DeleteFunc(undisclosed, st.SameQuestion)
 		}
 		counts = append(counts, count(st, asks, &r.conventions[n].Convention, cases[*st.InCase()]))
 	}
 	slices.SortStableFunc(counts, func(a, b *hotline.Count) int { return cmp.Compare(a.Closes, b.Closes) })
-	return counts, unread
+	return counts, undisclosed
 }
 
 // CountDisclosedQuestions returns the counts of the questions in the exports, by closing time.
-// files hold disclosed bodies, as `hotline show --disclose` writes them. unread lists the questions
-// without a disclosed body: nothing can be counted there.
-func (r *Report) CountDisclosedQuestions(files []string) (counts []*hotline.Count,
-	unread []*hotline.Statement, err error) {
+// disclosureFiles hold disclosed bodies, as `hotline show --disclose` writes them. undisclosed
+// lists the questions without a disclosed body: nothing can be counted there.
+func (r *Report) CountDisclosedQuestions(disclosureFiles []string) (counts []*hotline.Count,
+	undisclosed []*hotline.Statement, err error) {
 	given := map[hotline.ID]hotline.Body{}
-	for _, name := range files {
+	for _, name := range disclosureFiles {
 		_, st, body, err := export.ReadDisclosure(name)
 		if err != nil {
 			return nil, nil, err
 		}
 		given[st.ID] = body
 	}
-	counts, unread = r.CountQuestions(given, hotline.CountPositions)
-	return counts, unread, nil
+	counts, undisclosed = r.CountQuestions(given, hotline.CountPositions)
+	return counts, undisclosed, nil
 }

@@ -12,7 +12,7 @@ import (
 // tenderedAt records the log index that a party signed in its tender of a statement, and where the
 // tender was found.
 type tenderedAt struct {
-	logKey
+	logID
 	Statement     hotline.ID
 	Index, Holder uint64
 	Own           uint64 // index of the receiver's entry that contains the tender
@@ -21,7 +21,7 @@ type tenderedAt struct {
 // compareTenders groups the tenders of one statement from one log, whoever holds them: a sender may
 // have tendered different indexes to different addressees.
 func compareTenders(a, b *tenderedAt) int {
-	return cmp.Or(bytes.Compare(a.Statement[:], b.Statement[:]), compareLogKeys(a.logKey, b.logKey))
+	return cmp.Or(bytes.Compare(a.Statement[:], b.Statement[:]), compareLogIDs(a.logID, b.logID))
 }
 
 // repetition holds the first two tenders of one statement from different indexes of a log, and the
@@ -37,14 +37,14 @@ func (c *crossCheck) recordTender(holderExport int, p *proof) error {
 	if p.Kind != tenderProof {
 		return nil
 	}
-	return c.tenders.Add(&tenderedAt{p.signerLog(), p.Statement, p.Index, uint64(holderExport), p.Own})
+	return c.tenders.Add(&tenderedAt{p.signerLogID(), p.Statement, p.Index, uint64(holderExport), p.Own})
 }
 
-// reportRepeatedTenders reports a party that tendered one statement from two indexes of its log
-// (SPEC §6.6).
-func (c *crossCheck) reportRepeatedTenders() error {
-	found := map[logKey]*repetition{}
-	for same, err := range c.tenders.Groups() {
+// reportStatementsLoggedTwice reports a party that tendered one statement from two indexes of its
+// log (SPEC §6.6).
+func (c *crossCheck) reportStatementsLoggedTwice() error {
+	found := map[logID]*repetition{}
+	for same, err := range c.tenders.EqualRuns() {
 		if err != nil {
 			return err
 		}
@@ -52,15 +52,15 @@ func (c *crossCheck) reportRepeatedTenders() error {
 			if x.Index == same[0].Index {
 				continue
 			}
-			f := found[x.logKey]
+			f := found[x.logID]
 			if f == nil {
 				f = &repetition{one: *same[0], two: *x}
-				found[x.logKey] = f
+				found[x.logID] = f
 			}
 			f.count++
 		}
 	}
-	for _, log := range slices.SortedFunc(maps.Keys(found), compareLogKeys) {
+	for _, log := range slices.SortedFunc(maps.Keys(found), compareLogIDs) {
 		f := found[log]
 		one, two := f.one, f.two
 		if one.Index > two.Index {

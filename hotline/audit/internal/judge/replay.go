@@ -82,19 +82,19 @@ func Replay(ctx context.Context, dirs []string, opt Options) (*Report, error) {
 }
 
 // checkSameConvention refuses exports of different conventions, and one export given twice.
-func checkSameConvention(open export.Set, pin hotline.ID) error {
-	for i, x := range open {
-		if !pin.IsZero() && x.Convention != pin {
-			return export.Unusable(x.Path, export.FileHead, "is of convention %s, not of %s which was demanded",
-				x.Convention, pin)
+func checkSameConvention(exports export.Set, wantConvention hotline.ID) error {
+	for i, x := range exports {
+		if !wantConvention.IsZero() && x.Convention != wantConvention {
+			return export.UnusableErrorf(x.Path, export.FileHead, "is of convention %s, not of %s which was demanded",
+				x.Convention, wantConvention)
 		}
-		if x.Convention != open[0].Convention {
-			return export.Unusable(x.Path, export.FileHead, "is of another convention than %s: audit them apart",
-				open[0].Path)
+		if x.Convention != exports[0].Convention {
+			return export.UnusableErrorf(x.Path, export.FileHead, "is of another convention than %s: audit them apart",
+				exports[0].Path)
 		}
-		for _, y := range open[:i] {
+		for _, y := range exports[:i] {
 			if filepath.Clean(x.Path) == filepath.Clean(y.Path) {
-				return export.Unusable(x.Path, "", "was given twice")
+				return export.UnusableErrorf(x.Path, "", "was given twice")
 			}
 		}
 	}
@@ -121,7 +121,7 @@ func (r *Report) judgeExports(ctx context.Context, open export.Set, opt Options)
 	}
 	for _, x := range open {
 		j := newLogAudit(x, r, rows, open.CoversEntry)
-		j.sides, j.archives, j.earlier = sides, archives, cross.exportsOfLog(j.logKey)
+		j.sides, j.archives, j.earlier = sides, archives, cross.exportsOfLog(j.logID)
 		cross.logs = append(cross.logs, j)
 		if err := j.auditSingleLog(ctx, workers, progress); err != nil {
 			return err
@@ -144,13 +144,13 @@ func (r *Report) judgeExports(ctx context.Context, open export.Set, opt Options)
 		return err
 	}
 	r.sortFindings()
-	r.Provable, err = r.countIntervalWidths(rows.notifications)
+	r.Provable, err = r.summarizeAlertTimeBounds(rows.notifications)
 	return err
 }
 
 // addLogFindings adds the findings of one log to the report.
 func (r *Report) addLogFindings(j *logAudit) error {
-	if err := j.chronology.finish(); err != nil {
+	if err := j.chronology.flush(); err != nil {
 		return err
 	}
 	r.streams.Events = append(r.streams.Events, j.chronology.events)
@@ -169,7 +169,7 @@ func (r *Report) addLogFindings(j *logAudit) error {
 }
 
 // NewProgressCallback returns a function to call for each leaf read. It drives Options.Progress.
-func NewProgressCallback(all export.Set, opt *Options) func() {
+func NewProgressCallback(all export.Set, opt *Options) (onLeafRead func()) {
 	total, done := uint64(0), uint64(0)
 	for _, x := range all {
 		total += x.Head.Size

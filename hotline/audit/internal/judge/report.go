@@ -25,8 +25,8 @@ type Report struct {
 	Logs []Log `json:"logs"`
 	// Observations are sorted by party, entry and code.
 	Observations []Observation `json:"observations"`
-	// MoreProtocol and MoreTerms count the observations that are not listed because of
-	// MaxObservations.
+	// MoreProtocol and MoreTerms count the observations beyond MaxObservations, which are not
+	// listed: those of class Protocol, and those of class Terms (the terms of the convention).
 	MoreProtocol uint64 `json:"more_protocol,omitempty"`
 	MoreTerms    uint64 `json:"more_terms,omitempty"`
 	// duties that the logs of both sides judge differently
@@ -83,7 +83,7 @@ func (r *Report) TimeSpan() (first, last hotline.Time) {
 // ConventionVersions returns the longest chain of convention versions found in any one log.
 func (r *Report) ConventionVersions() []*hotline.SignedConvention { return r.conventions }
 
-// AllCaveats returns the structured form of NotJudged.
+// AllCaveats returns what the audit could not judge. NotJudged holds the same as English text.
 func (r *Report) AllCaveats() []Caveat { return r.limits }
 
 // DisclosedBodiesOfCase returns the bodies of a case that were added with AddDisclosedBodies.
@@ -160,7 +160,8 @@ type Event struct {
 	Verdict hotline.Verdict `json:"-"` // the verdict, if the statement is an assessment
 }
 
-// Passage names a statement that a third party relayed between two others.
+// Passage records that a third party relayed a statement between two others: which one, to whom and
+// when.
 type Passage struct {
 	Statement string        `json:"statement"` // the statement's id, in hexadecimal
 	To        hotline.Party `json:"to"`
@@ -236,7 +237,8 @@ func (r *Report) ExitCode() int {
 // sortFindings sorts observations and caveats, and drops duplicates. Replay has sorted the logs.
 func (r *Report) sortFindings() {
 	slices.SortStableFunc(r.Observations, func(a, b Observation) int {
-		// Compare Other and Text too, so that duplicates from two logs become adjacent.
+		// Two logs can yield the same observation. Sort by the other party and the text too, so
+		// that such duplicates become adjacent and Compact removes them.
 		return cmp.Or(cmp.Compare(a.Party, b.Party), cmp.Compare(a.Entry, b.Entry), cmp.Compare(a.Code, b.Code),
 			cmp.Compare(a.Other, b.Other), cmp.Compare(a.Text, b.Text))
 	})

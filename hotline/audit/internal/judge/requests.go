@@ -47,8 +47,8 @@ func compareRequestRowsByCase(a, b *requestRow) int { return bytes.Compare(a.Cas
 // collectRequestStatement records the statement in a verified entry if it makes, answers, confirms
 // or retracts requests. It skips pairs of parties whose replies this export may hide, because their
 // requests would seem unanswered.
-func (j *logAudit) collectRequestStatement(it *item) error {
-	st, head := it.facts.st, &j.export.Head
+func (j *logAudit) collectRequestStatement(it *decodedLeaf) error {
+	st, head := it.preverified.st, &j.export.Head
 	if st == nil || st.InCase() == nil || j.report.claims == nil {
 		return nil
 	}
@@ -89,7 +89,7 @@ func (j *logAudit) collectRequestStatement(it *item) error {
 // RequestStates yields each request that the exports show, once, however many logs hold it.
 func (r *Report) RequestStates() iter.Seq2[RequestState, error] {
 	return func(yield func(RequestState, error) bool) {
-		for rows, err := range r.claims.Groups() {
+		for rows, err := range r.claims.EqualRuns() {
 			if err != nil {
 				yield(RequestState{}, err)
 				return

@@ -15,30 +15,30 @@ import (
 // was logged (SPEC §7.10). Only signatures of other parties count.
 type timeBounds struct {
 	// logs holds each log's tables of time bounds, one for each of its exports, in the order given.
-	logs   map[logKey][]*spill.Array[leafBounds]
+	logs   map[logID][]*spill.Array[leafBounds]
 	tables []*spill.Array[leafBounds] // time bounds of the leaves, one table per export
-	forked map[logKey]bool            // logs with two histories in the exports
+	forked map[logID]bool             // logs with two histories in the exports
 	names  []hotline.Party            // signers by number; number 0 is no signer
 	number map[hotline.Party]uint32
 }
 
-// logKey identifies a log. A party begins a new generation when it closes its old log.
-type logKey struct {
+// logID identifies a log. A party begins a new generation when it closes its old log.
+type logID struct {
 	Party      hotline.Party
 	Generation uint64
 }
 
-func compareLogKeys(a, b logKey) int {
+func compareLogIDs(a, b logID) int {
 	return cmp.Or(cmp.Compare(a.Party, b.Party), cmp.Compare(a.Generation, b.Generation))
 }
 
 func newTimeBounds(dir string, logs []*logAudit) *timeBounds {
-	w := &timeBounds{logs: map[logKey][]*spill.Array[leafBounds]{}, forked: map[logKey]bool{},
+	w := &timeBounds{logs: map[logID][]*spill.Array[leafBounds]{}, forked: map[logID]bool{},
 		names:  []hotline.Party{""},
 		number: map[hotline.Party]uint32{}}
 	for _, j := range logs {
 		t := newLeafBoundsArray(dir, j.leaves.Size)
-		w.tables, w.logs[j.logKey] = append(w.tables, t), append(w.logs[j.logKey], t)
+		w.tables, w.logs[j.logID] = append(w.tables, t), append(w.logs[j.logID], t)
 	}
 	return w
 }
@@ -73,8 +73,8 @@ func (w *timeBounds) addUpperBound(exportNumber int, entryIndex uint64, signer h
 	})
 }
 
-// finish propagates each bound to all the entries that it applies to.
-func (w *timeBounds) finish() error {
+// propagate extends each bound to all the entries that it applies to.
+func (w *timeBounds) propagate() error {
 	for _, t := range w.tables {
 		if err := propagateBounds(t); err != nil {
 			return err
@@ -130,10 +130,10 @@ func (c *crossCheck) setUpperTimeBound(holderExport, signerExport int, p *proof,
 	case anchorProof:
 		by, t, unproven = p.By, p.Time+wholeSecond, false
 		if s := (cosignature{p.By, p.Time}); isCosignatureTooEarly(leaf, s) &&
-			c.logs[signerExport].deferEarlyCosignature(treeCosignature{p.Index, s}) {
+			c.logs[signerExport].queueBackdatedCosignature(treeCosignature{p.Index, s}) {
 			return nil // cosignatures that are too early are judged after all proofs
 		}
-		c.logs[signerExport].checkCosignatureTime(p.Index, leaf, cosignature{p.By, p.Time})
+		c.logs[signerExport].reportBackdatedCosignature(p.Index, leaf, cosignature{p.By, p.Time})
 	}
 	if unproven || by == of {
 		return nil
@@ -180,21 +180,22 @@ func (c *documents) witnessPartiesAndTimes(found []tlog.Cosignature) (list []cos
 	return list
 }
 
-// checkCosignatureTime reports a cosignature that is older than the last entry under it by more
-// than clocks may differ.
-func (j *logAudit) checkCosignatureTime(index uint64, k leafInfo, s cosignature) {
+// reportBackdatedCosignature reports a cosignature that is older than the last entry under it by
+// more than clocks may differ.
+func (j *logAudit) reportBackdatedCosignature(index uint64, lastCovered leafInfo, s cosignature) {
 	end := s.time + wholeSecond
-	if isCosignatureTooEarly(k, s) {
-		j.queueClockConflict(TimeContradiction, j.Party, index, s.by,
+	if isCosignatureTooEarly(lastCovered, s) {
+		j.deferClockSkewObservation(TimeContradiction, j.Party, index, s.by,
 			"%s cosigned the log of %s at %s, %s before the time of the last entry that it covers, %s: %s",
-			s.by, j.Party, human.Time(s.time), human.Duration(k.time-end),
-			human.Time(k.time), oneIsFalse)
+			s.by, j.Party, human.Time(s.time), human.Duration(lastCovered.time-end),
+			human.Time(lastCovered.time), oneIsFalse)
 	}
 }
 
-// collectAnchor records a proof for each cosignature in the anchor of a sent or received statement.
-func (j *logAudit) collectAnchor(it *item) error {
-	f := &it.facts
+// recordAnchorCosignatures records a proof for each cosignature in the anchor of a sent or received
+// statement.
+func (j *logAudit) recordAnchorCosignatures(it *decodedLeaf) error {
+	f := &it.preverified
 	if f.st == nil {
 		return nil
 	}
@@ -227,7 +228,7 @@ func (j *logAudit) collectAnchor(it *item) error {
 		if !p.OwnUnproven && isMisorderedBeyondSkew(p.OwnTime, p.Time) {
 			// Blame only the sender: whether or not the witness's time is right, the sender's
 			// ledger had to leave out an anchor from the future (SPEC §7.13 rule 3).
-			j.queueClockConflict(BackDated, from, index, "",
+			j.deferClockSkewObservation(BackDated, from, index, "",
 				"statement %s was logged at %s, but stands on a cosignature of %s of %s, which a ledger that keeps the rules leaves out",
 				f.st.ID.Short(), human.Time(p.OwnTime), s.by, human.Time(p.Time))
 		}

@@ -13,10 +13,11 @@ import (
 func TestTimeBoundsMatchAPlainSearch(t *testing.T) {
 	t.Parallel()
 	const size = 7*spill.BlockRecords*spill.MaxBlocks + 13
-	w := &timeBounds{names: []hotline.Party{""}, number: map[hotline.Party]uint32{}, logs: map[logKey][]*spill.Array[leafBounds]{}}
+	w := &timeBounds{names: []hotline.Party{""}, number: map[hotline.Party]uint32{},
+		logs: map[logID][]*spill.Array[leafBounds]{}}
 	defer w.close()
 	table := newLeafBoundsArray(t.TempDir(), size)
-	key := logKey{"XA", 1}
+	key := logID{"XA", 1}
 	w.tables, w.logs[key] = append(w.tables, table), append(w.logs[key], table)
 	random := rand.New(rand.NewPCG(1, 2))
 	var known, seen [size]Interval
@@ -34,7 +35,7 @@ func TestTimeBoundsMatchAPlainSearch(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if err := w.finish(); err != nil {
+	if err := w.propagate(); err != nil {
 		t.Fatal(err)
 	}
 	r := &Report{bounds: w}

@@ -16,23 +16,23 @@ type proofInExport struct {
 }
 
 func compareBySignedIndex(a, b *proofInExport) int {
-	return cmp.Or(compareLogKeys(a.signerLog(), b.signerLog()), cmp.Compare(a.Index, b.Index),
+	return cmp.Or(compareLogIDs(a.signerLogID(), b.signerLogID()), cmp.Compare(a.Index, b.Index),
 		cmp.Compare(a.Holder, b.Holder), cmp.Compare(a.Own, b.Own))
 }
 
-// recordUnexportedProof stores a proof for an index that no export reaches, to compare it with
+// recordProofBeyondExports stores a proof for an index that no export reaches, to compare it with
 // other signatures later. A head named in a statement is ignored, because the log's key has not
 // signed it.
-func (c *crossCheck) recordUnexportedProof(holderExport int, p *proof) error {
+func (c *crossCheck) recordProofBeyondExports(holderExport int, p *proof) error {
 	if p.Kind == headProof {
 		return nil
 	}
 	return c.unreached.Add(&proofInExport{uint64(holderExport), *p})
 }
 
-// unexportedProofScan holds the evidence about one log while checkUnexportedProofs goes through its
-// indexes in order.
-type unexportedProofScan struct {
+// beyondExportsScan holds the evidence about one log while checkProofsBeyondExports goes through
+// its indexes in order.
+type beyondExportsScan struct {
 	last, newest *proofInExport // the previous proof, and the earlier proof with the latest time
 	forks, back  contradiction
 }
@@ -44,35 +44,36 @@ type contradiction struct {
 	count uint64
 }
 
-func (f *contradiction) addConflictingProofs(earlier, later *proofInExport) {
+func (f *contradiction) addConflictingProofs(first, second *proofInExport) {
 	if f.count++; f.count == 1 {
-		f.a, f.b = *earlier, *later
+		f.a, f.b = *first, *second
 	}
 }
 
-// checkUnexportedProofs compares the signed indexes that no export reaches with each other and with
-// earlier shown entries. Each size has one tree (SPEC §7.5), and time never goes back (SPEC §6.1).
-func (c *crossCheck) checkUnexportedProofs() error {
-	var log unexportedProofScan
+// checkProofsBeyondExports compares the signed indexes that no export reaches with each other and
+// with earlier shown entries. Each size has one tree (SPEC §7.5), and time never goes back
+// (SPEC §6.1).
+func (c *crossCheck) checkProofsBeyondExports() error {
+	var log beyondExportsScan
 	for p, err := range c.unreached.All() {
 		if err != nil {
 			return err
 		}
-		if log.last != nil && log.last.signerLog() != p.signerLog() {
-			if err := c.reportUnexportedConflicts(&log); err != nil {
+		if log.last != nil && log.last.signerLogID() != p.signerLogID() {
+			if err := c.reportConflictsBeyondExports(&log); err != nil {
 				return err
 			}
-			log = unexportedProofScan{}
+			log = beyondExportsScan{}
 		}
 		if log.last == nil {
-			log.newest = c.newestExportedEntry(p.signerLog())
+			log.newest = c.newestExportedEntry(p.signerLogID())
 		}
 		log.compareProofWithEarlierOnes(&p)
 	}
-	return c.reportUnexportedConflicts(&log)
+	return c.reportConflictsBeyondExports(&log)
 }
 
-func (l *unexportedProofScan) compareProofWithEarlierOnes(p *proofInExport) {
+func (l *beyondExportsScan) compareProofWithEarlierOnes(p *proofInExport) {
 	if x := l.last; x != nil && x.Index == p.Index &&
 		(x.Root != p.Root || x.isTenderOrReceipt() && p.isTenderOrReceipt() && x.Leaf != p.Leaf) {
 		l.forks.addConflictingProofs(x, p)
@@ -89,12 +90,12 @@ func (l *unexportedProofScan) compareProofWithEarlierOnes(p *proofInExport) {
 	}
 }
 
-func (c *crossCheck) reportUnexportedConflicts(l *unexportedProofScan) (err error) {
+func (c *crossCheck) reportConflictsBeyondExports(l *beyondExportsScan) (err error) {
 	if f := &l.forks; f.count > 0 {
-		c.markForked(f.b.signerLog(), f.b.Index)
+		c.markForked(f.b.signerLogID(), f.b.Index)
 		o := NewObservation(Fork, f.b.Party, f.b.Index,
 			"%s signed two trees of size %d (%s and %s; %d such in all)",
-			f.b.Party, f.b.Index+1, c.describeSignature(&f.a), c.describeSignature(&f.b), f.count)
+			f.b.Party, f.b.Index+1, c.describeProofLocation(&f.a), c.describeProofLocation(&f.b), f.count)
 		if o.Proof, err = c.writeForkProofBeyondExports(&f.a, &f.b); err != nil {
 			return err
 		}
@@ -104,7 +105,7 @@ func (c *crossCheck) reportUnexportedConflicts(l *unexportedProofScan) (err erro
 		c.addObservation(NewObservation(TimeContradiction, f.b.Party, f.b.Index,
 			"%s signed that this entry is of %s, and that entry %d before it is of %s, %s later (%s and %s; %d such in all)",
 			f.b.Party, human.Time(f.b.Time), f.a.Index, human.Time(f.a.Time), human.Duration(f.a.Time-f.b.Time),
-			c.describeSignature(&f.b), c.describeSignature(&f.a), f.count))
+			c.describeProofLocation(&f.b), c.describeProofLocation(&f.a), f.count))
 	}
 	return nil
 }
@@ -124,7 +125,7 @@ func (c *crossCheck) writeForkProofBeyondExports(a, b *proofInExport) (name stri
 	if err != nil {
 		return "", fmt.Errorf("entry %d of %s: %w", b.Own, two.export.Path, err)
 	}
-	return c.writeConflictingHeadsProof(a.signerLog(), a.Index+1, one, two, first, second, nil)
+	return c.writeConflictingHeadsProof(a.signerLogID(), a.Index+1, one, two, first, second, nil)
 }
 
 // addObservation adds an observation that belongs to no single export.
@@ -136,8 +137,8 @@ func (c *crossCheck) addObservation(o Observation) {
 	c.report.Observations = append(c.report.Observations, o)
 }
 
-// describeSignature says in which log and entry a signature was found.
-func (c *crossCheck) describeSignature(p *proofInExport) string {
+// describeProofLocation says in which log and entry a signature was found.
+func (c *crossCheck) describeProofLocation(p *proofInExport) string {
 	if p.Kind == shownEntry {
 		return "this one is in the log that it shows"
 	}
@@ -149,11 +150,11 @@ func (c *crossCheck) describeSignature(p *proofInExport) string {
 // checkKeyInForce reports a peer that logged and tendered a statement under an officer's key that
 // was not in force (SPEC §3.5). Both ledgers judge the key by the peer's directory and the time of
 // the peer's entry, so an honest peer would have refused the statement.
-func (j *logAudit) checkKeyInForce(it *item, c *hotline.Received) {
+func (j *logAudit) checkKeyInForce(it *decodedLeaf, c *hotline.Received) {
 	if j.replayStopped || c.Code != hotline.CodeRevoked && c.Code != hotline.CodeExpired {
 		return
 	}
-	f := &it.facts
+	f := &it.preverified
 	h, number := &f.st.Header, f.sender.Sent.Directory
 	j.addObservation(NewObservation(KeyNotInForce, h.From, f.place.index,
 		"statement %s, logged at %s, bears the signature of %s, and directory %d of %s says that the key is not in force (%s; the tender is in entry %d of %s)",
@@ -163,7 +164,7 @@ func (j *logAudit) checkKeyInForce(it *item, c *hotline.Received) {
 
 // nameOfAuthorNotInForce returns the role name of a statement's first author whose key was not in
 // force at the time of the sender's entry.
-func (j *logAudit) nameOfAuthorNotInForce(f *facts) string {
+func (j *logAudit) nameOfAuthorNotInForce(f *preverification) string {
 	t := f.sender.Time
 	if d := j.docs.directoryByNumber(f.st.Header.From, f.sender.Sent.Directory); d != nil {
 		for _, id := range f.st.Header.Authors {
@@ -177,8 +178,8 @@ func (j *logAudit) nameOfAuthorNotInForce(f *facts) string {
 
 // recordCaseWithoutOpening remembers a case of this party that a statement refers to but the log
 // never opened. Partial exports are skipped, because they may hide the opening entry.
-func (j *logAudit) recordCaseWithoutOpening(it *item) {
-	st := it.facts.st
+func (j *logAudit) recordCaseWithoutOpening(it *decodedLeaf) {
+	st := it.preverified.st
 	if st == nil || st.Header.Case == nil || st.Header.Case.Party != j.Party ||
 		j.export.Head.Kind != export.Full ||
 		j.replayStopped {
@@ -194,11 +195,11 @@ func (j *logAudit) recordCaseWithoutOpening(it *item) {
 
 // reportMissingCaseOpening reports a party that receipted a statement in its own case although
 // its log never opens the case.
-func (c *crossCheck) reportMissingCaseOpening(signerLog *logAudit, holder hotline.Party, p *proof) {
-	if p.Kind == receiptProof && signerLog.caseWithoutOpening.Party != "" &&
-		p.Case == signerLog.caseWithoutOpening.Key() {
-		signerLog.addObservation(NewObservation(OpeningNotInLog, p.Party, p.Index,
+func (c *crossCheck) reportMissingCaseOpening(signerLogID *logAudit, holder hotline.Party, p *proof) {
+	if p.Kind == receiptProof && signerLogID.caseWithoutOpening.Party != "" &&
+		p.Case == signerLogID.caseWithoutOpening.Key() {
+		signerLogID.addObservation(NewObservation(OpeningNotInLog, p.Party, p.Index,
 			"%s signed that it received %s %s in case %s, which it opened; no entry before opens that case (the signature is in entry %d of %s)",
-			p.Party, p.What, p.Statement.Short(), signerLog.caseWithoutOpening, p.Own, holder))
+			p.Party, p.What, p.Statement.Short(), signerLogID.caseWithoutOpening, p.Own, holder))
 	}
 }

@@ -58,11 +58,12 @@ type Verdict struct {
 	Notification *Notification `json:"notification,omitempty"`
 	// view of the waiting party; absent if its log was not given
 	Awaited *Awaited `json:"awaited,omitempty"`
-	// the flood during which the deadline was missed; set only for WriteVerdictsJSON
+	// the burst of statements awaiting acknowledgement during which the deadline was missed; set
+	// only for WriteVerdictsJSON
 	Flood *Flood `json:"flood,omitempty"`
 	Text  string `json:"text"` // English description of the duty
 
-	// Class and Subject are the typed forms of Duty and Statement.
+	// Class and Subject hold the values that Duty and Statement give as strings.
 	Class   hotline.Duty `json:"-"`
 	Subject hotline.ID   `json:"-"`
 }
@@ -135,9 +136,10 @@ func (r *Report) Verdicts() iter.Seq2[Verdict, error] {
 	}
 }
 
-// setDerivedFields sets the fields that follow from the stored ones.
+// setDerivedFields fills in the fields for display, such as Duty, Role and Statement, from Class,
+// Subject and the other fields that the temporary file stores.
 func (v *Verdict) setDerivedFields() {
-	v.Duty, v.Role, v.Section = DebtorDutyClass(v).String(), owedAwaitedOrTimed(v.Class), "6.3"
+	v.Duty, v.Role, v.Section = OwedDutyClass(v).String(), owedAwaitedOrTimed(v.Class), "6.3"
 	if !v.Subject.IsZero() {
 		v.Statement = v.Subject.String()
 	}

@@ -25,28 +25,28 @@ func (j *logAudit) verifyCosignedCheckpoint() error {
 		}
 	}
 	if err != nil {
-		return export.Unusable(x.Path, export.FileCosigned, "%v", err)
+		return export.UnusableErrorf(x.Path, export.FileCosigned, "%v", err)
 	}
 	if c.Size == 0 || c.Size > j.tree.Size {
-		return export.Unusable(x.Path, export.FileCosigned, "is of size %d, the export of %d", c.Size, j.tree.Size)
+		return export.UnusableErrorf(x.Path, export.FileCosigned, "is of size %d, the export of %d", c.Size, j.tree.Size)
 	}
 	k, err := j.leaves.At(c.Size - 1)
 	if err != nil {
 		return err
 	}
 	if k.root != c.Root {
-		return export.Unusable(x.Path, export.FileCosigned,
+		return export.UnusableErrorf(x.Path, export.FileCosigned,
 			"the first %d entries do not lead to its root: its log key has signed two histories", c.Size)
 	}
 	directories := j.peerDirectories()
 	both, others, err := hotline.CosignedBy(x.Cosigned, c, directories)
 	if err != nil {
-		return export.Unusable(x.Path, export.FileCosigned, "%v", err)
+		return export.UnusableErrorf(x.Path, export.FileCosigned, "%v", err)
 	}
 	// A cosignature gives a time bound even if only one of the witness's two keys signed.
 	found, _, err := tlog.VerifyCosignatures(x.Cosigned, c, uniqueWitnessKeys(directories))
 	if err != nil {
-		return export.Unusable(x.Path, export.FileCosigned, "%v", err)
+		return export.UnusableErrorf(x.Path, export.FileCosigned, "%v", err)
 	}
 	if others > 0 {
 		j.addCaveat(unjudgedSignatures,
@@ -101,8 +101,8 @@ func (c *documents) newestConvention() *hotline.SignedConvention {
 	return c.conventions[len(c.conventions)-1]
 }
 
-// addWitnessCaveats records which part of the log no independent witness has cosigned.
-func (j *logAudit) addWitnessCaveats() {
+// addUnwitnessedCaveats records which part of the log no independent witness has cosigned.
+func (j *logAudit) addUnwitnessedCaveats() {
 	independent := slices.ContainsFunc(j.log.Witnesses, func(w Witness) bool { return w.Independent })
 	switch {
 	case len(j.docs.newestConvention().Parties) == 2:
@@ -121,7 +121,7 @@ func (j *logAudit) addWitnessCaveats() {
 
 // collectWitnessedHeads records as proofs the checkpoints of other logs that an entry lists as
 // cosigned.
-func (j *logAudit) collectWitnessedHeads(it *item, w *hotline.Witnessed) error {
+func (j *logAudit) collectWitnessedHeads(it *decodedLeaf, w *hotline.Witnessed) error {
 	for i := range w.Heads {
 		generation, c, err := w.Heads[i].Head()
 		if err != nil {

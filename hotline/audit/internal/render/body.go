@@ -87,7 +87,7 @@ func formatValue(book *codebook.Book, name string, value any) string {
 	case *hotline.File:
 		return fmt.Sprintf("%s, SHA-256 %s, %d bytes, %s", v.Name, v.Hash, v.Size, v.TLP)
 	case *hotline.Record:
-		return formatDutyRecord(v)
+		return formatDutyHistory(v)
 	}
 	text, err := json.Marshal(value)
 	if err != nil {
@@ -112,9 +112,9 @@ func formatExcerpts(list []hotline.Excerpt) string {
 	return strings.Join(lines, "\n")
 }
 
-// formatDutyRecord formats the record of a party's duties that comes with a question: one line for
+// formatDutyHistory formats the record of a party's duties that comes with a question: one line for
 // the period, and one for each duty.
-func formatDutyRecord(r *hotline.Record) string {
+func formatDutyHistory(r *hotline.Record) string {
 	lines := []string{human.Time(r.From) + " to " + human.Time(r.Until)}
 	for i := range r.Duties {
 		d := &r.Duties[i]
@@ -138,7 +138,7 @@ func formatDutyRecord(r *hotline.Record) string {
 
 // BodyText returns the text of a statement's body for display: the statement and its signers, then
 // one line for each field.
-func BodyText(p export.OfficerNames, st *hotline.Statement, says hotline.Body) string {
+func BodyText(p export.OfficerNames, st *hotline.Statement, body hotline.Body) string {
 	h := &st.Header
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s %s\nof %s (%s, %s), signed by %s\n\n", h.Kind, st.ID, h.From, h.Status,
@@ -148,7 +148,7 @@ func BodyText(p export.OfficerNames, st *hotline.Statement, says hotline.Body) s
 			in.ID, p.Signers(in))
 		return b.String()
 	}
-	for _, f := range Fields(says) {
+	for _, f := range Fields(body) {
 		fmt.Fprintf(&b, "%s: %s\n", f.Name, strings.ReplaceAll(hotline.Printable(f.Value), "\n", "\n  "))
 	}
 	return b.String()

@@ -59,7 +59,7 @@ func (h *headline) sentences(b *codebook.Book) []string {
 	}
 	add := func(key codebook.Key, counts map[string]uint64) {
 		var parts []string
-		for _, status := range slices.SortedFunc(maps.Keys(counts), tally.CompareStatus) {
+		for _, status := range slices.SortedFunc(maps.Keys(counts), tally.CompareActualFirst) {
 			mark := translator{b}.statusBadge(status)
 			name := strings.TrimSpace(b.Isolate(mark.Sign) + " " + mark.Word)
 			if mark.Sign == "" {

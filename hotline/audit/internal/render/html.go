@@ -87,7 +87,7 @@ func WriteHTMLReport(r *judge.Report, w io.Writer, language codebook.Language) e
 	p.fillViolations()
 	p.Notes = r.NotJudged[:min(len(r.NotJudged), maxPageNotes)]
 	p.NotesMore = len(r.NotJudged) - len(p.Notes)
-	for _, fill := range []func() error{p.fillCases, p.fillSummary, p.fillRequests, p.fillRungs, p.fillLineTestTable} {
+	for _, fill := range []func() error{p.fillCases, p.fillSummary, p.fillRequests, p.loadReachedRungs, p.fillLineTestTable} {
 		if err := fill(); err != nil {
 			return err
 		}
@@ -118,12 +118,13 @@ func (p *htmlReport) fillViolations() {
 			all = append(all, p.Observations[i])
 		}
 	}
-	p.Broken = judge.SelectObservations(all, MaxPageBroken)
+	p.Broken = judge.MostImportantObservations(all, MaxPageBroken)
 	p.BrokenMore = uint64(len(all)-len(p.Broken)) + p.MoreProtocol
 }
 
-// fillRungs lists the escalation steps that were reached, up to MaxPageRungs, and counts the rest.
-func (p *htmlReport) fillRungs() error {
+// loadReachedRungs lists the escalation steps that were reached, up to MaxPageRungs, and counts the
+// rest.
+func (p *htmlReport) loadReachedRungs() error {
 	for w, err := range p.ReachedRungs() {
 		switch {
 		case err != nil:
@@ -140,7 +141,7 @@ func (p *htmlReport) fillRungs() error {
 // statusMark is the sign, word and colour class of a status.
 type statusMark struct{ Sign, Word, Class string }
 
-// The template calls these methods to get a separate table for each status.
+// The template calls these methods to get separate tables for ACTUAL, EXERCISE and TEST.
 
 func (p *htmlReport) WarningsByStatus() []tally.StatusPart[warningRow] {
 	return tally.SplitByStatus(p.Warnings, func(w *warningRow) string { return w.Status })

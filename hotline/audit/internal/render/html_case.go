@@ -66,20 +66,20 @@ type caseRow struct {
 	said  map[hotline.Party][]template.HTML
 }
 
-// fillCases chooses the shown cases and collects their acts.
+// fillCases chooses the cases that the report shows, and fills the table of each with its events.
 func (p *htmlReport) fillCases() error {
 	known, beyond, err := p.collectCases()
 	if err != nil {
 		return err
 	}
 	slices.SortFunc(known, func(a, b *caseTable) int {
-		return cmp.Or(tally.CompareStatus(a.Status, b.Status), -tally.CompareBool(a.Overdue, b.Overdue),
+		return cmp.Or(tally.CompareActualFirst(a.Status, b.Status), -tally.CompareBool(a.Overdue, b.Overdue),
 			cmp.Compare(a.First, b.First), cmp.Compare(a.Name, b.Name))
 	})
 	p.Cases = known[:min(len(known), MaxPageCases)]
 	p.CasesMore = uint64(len(known)-len(p.Cases)) + beyond
 	slices.SortFunc(p.Cases, func(a, b *caseTable) int {
-		return cmp.Or(tally.CompareStatus(a.Status, b.Status), cmp.Compare(a.First, b.First),
+		return cmp.Or(tally.CompareActualFirst(a.Status, b.Status), cmp.Compare(a.First, b.First),
 			cmp.Compare(a.Name, b.Name))
 	})
 	shown := map[string]*caseTable{}
@@ -117,7 +117,7 @@ func (p *htmlReport) fillCases() error {
 
 // collectCases returns a table for each case in the chronology, up to maxKnownCases, and the number
 // of entries in further cases.
-func (p *htmlReport) collectCases() (list []*caseTable, beyond uint64, err error) {
+func (p *htmlReport) collectCases() (list []*caseTable, omittedEntries uint64, err error) {
 	at := map[string]*caseTable{}
 	p.passed = map[passageKey]*judge.Event{}
 	for e, err := range p.Chronology() {
@@ -133,7 +133,7 @@ func (p *htmlReport) collectCases() (list []*caseTable, beyond uint64, err error
 		c := at[e.Case]
 		if c == nil {
 			if len(at) >= maxKnownCases {
-				beyond++
+				omittedEntries++
 				continue
 			}
 			c = &caseTable{Name: e.Case, First: e.Time}
@@ -144,7 +144,7 @@ func (p *htmlReport) collectCases() (list []*caseTable, beyond uint64, err error
 		c.Overdue = c.Overdue || e.Type == "overdue"
 		c.Last = e.Time
 	}
-	return list, beyond, nil
+	return list, omittedEntries, nil
 }
 
 var (
@@ -185,11 +185,11 @@ func (p *htmlReport) addStatement(c *caseTable, s *judge.Statement) {
 		c.addLineToPartyCell(row, s.To, p.tr.translateAuditText("unreceived"))
 	default:
 		c.addLineToPartyCell(row, s.To,
-			p.tr.translateAuditText("got", "span", p.tr.renderMaxDuration(s.Received-s.Tendered)))
+			p.tr.translateAuditText("got", "span", p.tr.renderDurationRoundedUp(s.Received-s.Tendered)))
 	}
 	if s.Acknowledged != 0 {
 		c.addLineToPartyCell(row, s.To,
-			p.tr.translateAuditText("had", "span", p.tr.renderMaxDuration(s.Acknowledged-s.Tendered)))
+			p.tr.translateAuditText("had", "span", p.tr.renderDurationRoundedUp(s.Acknowledged-s.Tendered)))
 	}
 }
 
@@ -250,7 +250,8 @@ func (c *caseTable) addLineToPartyCell(row *caseRow, party hotline.Party, line t
 	row.said[party] = append(row.said[party], line)
 }
 
-// recordProvenTimeSpan records how tightly other parties' signatures bound the time of a row.
+// recordProvenTimeSpan records the length of the interval within which other parties' signatures
+// prove that the entry of a table row was logged.
 func (p *htmlReport) recordProvenTimeSpan(c *caseTable, row *caseRow, party hotline.Party, generation, entry uint64) {
 	if row == nil {
 		return

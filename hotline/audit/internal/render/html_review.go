@@ -29,13 +29,13 @@ func WriteHTMLReview(s *tally.Review, w io.Writer, language codebook.Language) e
 	return words.executeTemplate(w, reviewSource, &htmlReview{s, language, language.Direction(), words.book.Notice()})
 }
 
-// UsesArticlesFile reports whether the review groups duties by articles from the auditor's file,
+// HasCustomArticles reports whether the review groups duties by articles from the auditor's file,
 // instead of the default of one article per duty.
-func (s *htmlReview) UsesArticlesFile() bool {
+func (s *htmlReview) HasCustomArticles() bool {
 	return slices.ContainsFunc(s.Articles, func(a tally.ArticleReview) bool { return !tally.IsNamedAfterDuty(&a) })
 }
 
-// articleHeading returns the name of an article.
+// articleHeading returns the heading for one article of the convention in a review.
 func (w translator) articleHeading(a tally.ArticleReview) template.HTML {
 	switch {
 	case tally.IsNamedAfterDuty(&a):
@@ -58,8 +58,9 @@ func (w translator) renderDelays(g *tally.ReviewCount) template.HTML {
 		w.renderDuration(g.LongestDelay))
 }
 
-// renderReasons renders each signed reason for a missed deadline, with how often it was given.
-func (w translator) renderReasons(g *tally.ReviewCount) template.HTML {
+// renderLatenessReasons renders each signed reason for a missed deadline, with how often it was
+// given.
+func (w translator) renderLatenessReasons(g *tally.ReviewCount) template.HTML {
 	var list []rendered
 	for _, code := range slices.Sorted(maps.Keys(g.Reasons)) {
 		list = append(list, w.labelWithCount(w.renderCode("reason", code), g.Reasons[code]))
@@ -73,7 +74,7 @@ func (w translator) renderReasons(g *tally.ReviewCount) template.HTML {
 // renderOutcomes renders the count of each outcome that has no column of its own in the review.
 func (w translator) renderOutcomes(g *tally.ReviewCount) template.HTML {
 	var list []rendered
-	for _, p := range outcomesWithoutColumn(g) {
+	for _, p := range undecidedDutyCounts(g) {
 		list = append(list, w.labelWithCount(w.renderCode("outcome", p.word), p.count))
 	}
 	return w.joinOrDash(list)

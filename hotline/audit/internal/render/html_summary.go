@@ -39,7 +39,8 @@ type lapseRow struct {
 // maxReasons limits the reasons for lateness in one row.
 const maxReasons = 3
 
-// unprovenTiming is a question about lateness that the signatures do not answer.
+// unprovenTiming counts duties for which the signatures do not settle whether they were done in
+// time.
 type unprovenTiming struct {
 	Text       string // a key in the codebook's group "audit"
 	Status     string
@@ -116,23 +117,23 @@ func (p *htmlReport) fillSummary() error {
 	return nil
 }
 
-func (s *summary) addWarning(w *judge.Statement) {
-	g, _ := s.warned.GetOrAdd(warningRow{Status: w.Status, From: w.From, To: w.To})
+func (s *summary) addWarning(sentWarning *judge.Statement) {
+	g, _ := s.warned.GetOrAdd(warningRow{Status: sentWarning.Status, From: sentWarning.From, To: sentWarning.To})
 	if g == nil {
 		s.more++
 		return
 	}
 	g.Count++
-	if g.First == 0 || w.Tendered < g.First {
-		g.First = w.Tendered
+	if g.First == 0 || sentWarning.Tendered < g.First {
+		g.First = sentWarning.Tendered
 	}
-	if w.Received != 0 && w.Rejected == "" {
+	if sentWarning.Received != 0 && sentWarning.Rejected == "" {
 		g.Arrived++
-		g.LongestWay = max(g.LongestWay, w.Received-w.Tendered)
+		g.LongestWay = max(g.LongestWay, sentWarning.Received-sentWarning.Tendered)
 	}
-	if w.Acknowledged != 0 {
+	if sentWarning.Acknowledged != 0 {
 		g.Had++
-		g.LongestWait = max(g.LongestWait, w.Acknowledged-w.Tendered)
+		g.LongestWait = max(g.LongestWait, sentWarning.Acknowledged-sentWarning.Tendered)
 	}
 }
 
@@ -185,17 +186,17 @@ func (s *summary) countUnprovenTiming(codebookKey string, v *judge.Verdict, logO
 // storeSortedRowsInReport sorts the summary's rows and stores them in the HTML report.
 func (s *summary) storeSortedRowsInReport(p *htmlReport) {
 	p.Warnings = s.warned.Sorted(func(a, b warningRow) int {
-		return cmp.Or(tally.CompareStatus(a.Status, b.Status), cmp.Compare(a.First, b.First),
+		return cmp.Or(tally.CompareActualFirst(a.Status, b.Status), cmp.Compare(a.First, b.First),
 			cmp.Compare(a.From, b.From),
 			cmp.Compare(a.To, b.To))
 	})
 	p.Lapses = s.late.Sorted(func(a, b lapseRow) int {
-		return cmp.Or(tally.CompareStatus(a.Status, b.Status), cmp.Compare(a.Party, b.Party),
+		return cmp.Or(tally.CompareActualFirst(a.Status, b.Status), cmp.Compare(a.Party, b.Party),
 			cmp.Compare(a.Duty, b.Duty))
 	})
 	p.Lapses = slices.DeleteFunc(p.Lapses, func(l lapseRow) bool { return l.Missed == 0 })
 	p.Questions = s.questions.Sorted(func(a, b unprovenTiming) int {
-		return cmp.Or(tally.CompareStatus(a.Status, b.Status), cmp.Compare(a.Text, b.Text),
+		return cmp.Or(tally.CompareActualFirst(a.Status, b.Status), cmp.Compare(a.Text, b.Text),
 			cmp.Compare(a.Party, b.Party),
 			cmp.Compare(a.Log, b.Log), cmp.Compare(a.Duty, b.Duty))
 	})
@@ -204,8 +205,8 @@ func (s *summary) storeSortedRowsInReport(p *htmlReport) {
 }
 
 // truncateList cuts a list down to the given length, and returns how many values it dropped.
-func truncateList[T any](list *[]T, most int) uint64 {
-	n := min(len(*list), most)
+func truncateList[T any](list *[]T, limit int) (dropped uint64) {
+	n := min(len(*list), limit)
 	more := uint64(len(*list) - n)
 	*list = (*list)[:n]
 	return more

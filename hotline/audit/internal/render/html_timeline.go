@@ -75,16 +75,16 @@ type percent string
 // the logarithm of their interval, because one case has intervals of milliseconds and of weeks.
 type timeScale map[hotline.Time]float64
 
-// newTimeScale assigns a horizontal position to each of the sorted times. The times in marked get
-// enough room for a numbered mark.
-func newTimeScale(times, marked []hotline.Time) timeScale {
+// newTimeScale assigns a horizontal position to each of the sorted times. The times in
+// numberedTimes get enough room for a numbered mark.
+func newTimeScale(times, numberedTimes []hotline.Time) timeScale {
 	// free is the first position at which the next numbered mark does not overlap the previous one.
 	scale, width, free := timeScale{}, 0.0, 0.0
 	for i, t := range times {
 		if i > 0 {
 			width += 0.1 + math.Log10(1+float64(t-times[i-1])/1000)
 		}
-		if slices.Contains(marked, t) {
+		if slices.Contains(numberedTimes, t) {
 			width = max(width, free)
 			free = width + 0.8
 		}

@@ -17,7 +17,7 @@ type translator struct{ book *codebook.Book }
 func (w translator) templateFuncs() template.FuncMap {
 	return template.FuncMap{
 		"say": w.translateAuditText, "word": w.translateCode, "mark": w.statusBadge, "span": w.renderDuration,
-		"bound": w.renderMaxDuration, "list": w.renderPartyList,
+		"bound": w.renderDurationRoundedUp, "list": w.renderPartyList,
 		"text": formatValueTruncated, "id": shortID, "instant": formatRFC3339,
 		"date": human.Day, "clock": timeOfDay, "fixed": w.book.Fixed,
 		"label": w.book.Label, "plain": w.renderCode,
@@ -25,7 +25,7 @@ func (w translator) templateFuncs() template.FuncMap {
 		"limit": func(l caveatRow) template.HTML {
 			return w.translateText("limit", string(l.Question), "parties", w.renderParties(l.Parties))
 		},
-		"heading": w.articleHeading, "delays": w.renderDelays, "grounds": w.renderReasons, "outcomes": w.renderOutcomes,
+		"heading": w.articleHeading, "delays": w.renderDelays, "grounds": w.renderLatenessReasons, "outcomes": w.renderOutcomes,
 		"fields":        func(s judge.DisclosedBody) []Field { return disclosedFields(w.book, &s) },
 		"requestBadges": requestBadges,
 		"add":           func(a uint64, b int) uint64 { return a + uint64(b) },
@@ -46,7 +46,7 @@ func (w translator) renderAlertShareAndDelay(count, total uint64, longest hotlin
 	if count == 0 {
 		return w.translateText("say", "no")
 	}
-	within := w.translateAuditText("within", "span", w.renderMaxDuration(longest))
+	within := w.translateAuditText("within", "span", w.renderDurationRoundedUp(longest))
 	if total == 1 {
 		return within
 	}
@@ -106,8 +106,8 @@ func (w translator) renderDuration(t hotline.Time) rendered {
 	return rendered(noIsolates.Replace(w.book.Length(time.Duration(t) * time.Millisecond)))
 }
 
-// renderMaxDuration formats an upper bound on a duration, rounded up to whole seconds.
-func (w translator) renderMaxDuration(t hotline.Time) rendered {
+// renderDurationRoundedUp formats an upper bound on a duration, rounded up to whole seconds.
+func (w translator) renderDurationRoundedUp(t hotline.Time) rendered {
 	return w.renderDuration((max(t, 1) + 999) / 1000 * 1000)
 }
 

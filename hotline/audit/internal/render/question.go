@@ -24,18 +24,18 @@ var standTexts = map[hotline.StandState]string{
 }
 
 // WriteQuestions prints counts as text, and the questions that cannot be counted.
-func WriteQuestions(w io.Writer, counts []*hotline.Count, unread []*hotline.Statement) error {
+func WriteQuestions(w io.Writer, counts []*hotline.Count, undisclosed []*hotline.Statement) error {
 	b := bufio.NewWriter(w)
 	fmt.Fprintln(b, Disclaimer)
 	fmt.Fprintln(b, "These are positions of parties. Silence is no consent.")
 	for _, n := range counts {
 		writeQuestionResult(b, n)
 	}
-	for _, st := range unread {
+	for _, st := range undisclosed {
 		fmt.Fprintf(b, "\nQuestion %s of %s cannot be counted: its body is not disclosed. hotline show %s --disclose FILE writes the body.\n",
 			st.ID.Short(), st.Header.From, st.ID.Short())
 	}
-	if len(counts)+len(unread) == 0 {
+	if len(counts)+len(undisclosed) == 0 {
 		fmt.Fprintln(b, "\nThese exports show no question.")
 	}
 	return b.Flush()
@@ -112,12 +112,12 @@ func joinParties(list []hotline.Party) string {
 
 // WriteQuestionsJSON prints counts as one JSON object, with the ids of the questions that cannot be
 // counted.
-func WriteQuestionsJSON(w io.Writer, counts []*hotline.Count, unread []*hotline.Statement) error {
+func WriteQuestionsJSON(w io.Writer, counts []*hotline.Count, undisclosed []*hotline.Statement) error {
 	out := struct {
 		Questions []*hotline.Count `json:"questions"`
 		Unread    []string         `json:"unread"`
 	}{append([]*hotline.Count{}, counts...), []string{}}
-	for _, st := range unread {
+	for _, st := range undisclosed {
 		out.Unread = append(out.Unread, st.ID.String())
 	}
 	return json.NewEncoder(w).Encode(out)

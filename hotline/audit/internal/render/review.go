@@ -50,10 +50,10 @@ func writeArticleTable(a *tally.ArticleReview, b *bufio.Writer, options TextOpti
 	writeTable(b, articleTitle(a),
 		"status\tduty\tparty\tto\tduties\tin time\tlate\tnot done\tother outcomes\tdelay\treasons",
 		a.Counts, func(g *tally.ReviewCount) string {
-			return strings.Join([]string{options.statusCell(g.Status), g.Duty, debtorCell(g),
+			return strings.Join([]string{options.statusCell(g.Status), g.Duty, owingPartyCell(g),
 				cmp.Or(string(g.Peer), "-"),
 				formatCount(g.Owed), onTimeCell(g), formatCount(g.Late),
-				formatCount(g.NotDone), otherOutcomesCell(g), delayCell(g), reasonsCell(g)}, "\t")
+				formatCount(g.NotDone), undecidedDutiesCell(g), latenessCell(g), reasonsCell(g)}, "\t")
 		})
 	for i := range a.Counts {
 		if g := &a.Counts[i]; g.Differs > 0 {
@@ -86,19 +86,20 @@ func DescribeLogCoverage(c *tally.Coverage) string {
 	return text
 }
 
-// debtorCell names the party that owes a row's duties, and whose log shows them if that is another
-// party's.
-func debtorCell(g *tally.ReviewCount) string {
+// owingPartyCell names the party that owes a row's duties, and whose log shows them if that is
+// another party's.
+func owingPartyCell(g *tally.ReviewCount) string {
 	if g.Log == g.Party {
 		return string(g.Party)
 	}
 	return fmt.Sprintf("%s (log of %s)", g.Party, g.Log)
 }
 
-// otherOutcomesCell lists the count of each outcome that has no column of its own, or returns "-".
-func otherOutcomesCell(g *tally.ReviewCount) string {
+// undecidedDutiesCell lists the count of each outcome that has no column of its own, or returns
+// "-".
+func undecidedDutiesCell(g *tally.ReviewCount) string {
 	var list []string
-	for _, part := range outcomesWithoutColumn(g) {
+	for _, part := range undecidedDutyCounts(g) {
 		list = append(list, fmt.Sprintf("%d %s", part.count, part.word))
 	}
 	return cmp.Or(strings.Join(list, ", "), "-")
@@ -110,8 +111,8 @@ type outcomeCount struct {
 	count uint64
 }
 
-// outcomesWithoutColumn returns the outcomes for which a table has no column of its own.
-func outcomesWithoutColumn(g *tally.ReviewCount) []outcomeCount {
+// undecidedDutyCounts returns the outcomes for which a table has no column of its own.
+func undecidedDutyCounts(g *tally.ReviewCount) []outcomeCount {
 	return slices.DeleteFunc([]outcomeCount{{judge.Running, g.Running}, {judge.Lifted, g.Cancelled},
 		{judge.Hidden, g.NotShown}},
 		func(p outcomeCount) bool { return p.count == 0 })
@@ -126,8 +127,8 @@ func onTimeCell(g *tally.ReviewCount) string {
 	return fmt.Sprintf("%d (%s)", g.InTime, human.Permille(*g.OnTimePermille))
 }
 
-// delayCell returns the median and the longest delay.
-func delayCell(g *tally.ReviewCount) string {
+// latenessCell returns the median and the longest delay.
+func latenessCell(g *tally.ReviewCount) string {
 	switch {
 	case g.LongestDelay == 0:
 		return "-"

@@ -29,7 +29,7 @@ func WriteStatistics(s *tally.Statistics, w io.Writer, options TextOptions) erro
 		})
 	writeTable(b, "Observations", "status\tparty\tclass\tcode\tcount", s.Observations,
 		func(o *tally.ObservationCount) string {
-			return fmt.Sprintf("%s\t%s\t%s\t%s\t%d", options.statusCell(o.Status), JoinWithOr(o.Party, o.Other, " or "),
+			return fmt.Sprintf("%s\t%s\t%s\t%s\t%d", options.statusCell(o.Status), FormatEitherParty(o.Party, o.Other, " or "),
 				o.Class, o.Code, o.Count)
 		})
 	writeTable(b, "Statements, once for each addressee",

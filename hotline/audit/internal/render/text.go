@@ -32,12 +32,13 @@ func describeWitnesses(l *judge.Log) string {
 	return fmt.Sprintf("the first %d entries cosigned by %s", l.Cosigned, strings.Join(list, ", "))
 }
 
-// JoinWithOr names one party or, if other is set, both, separated by the given word for "or".
-func JoinWithOr(party, other hotline.Party, or string) string {
+// FormatEitherParty names one party or, if other is set, both, separated by the given word for
+// "or".
+func FormatEitherParty(party, other hotline.Party, translatedOr string) string {
 	if other == "" {
 		return string(party)
 	}
-	return string(party) + or + string(other)
+	return string(party) + translatedOr + string(other)
 }
 
 // Disclaimer is the sentence in every report that says what an audit does not establish.
@@ -75,7 +76,7 @@ func WriteTextReport(r *judge.Report, w io.Writer, options TextOptions) error {
 		fmt.Fprintf(b, "\nConvention %s: this id is what the logs say of themselves.\nCompare it with one known from elsewhere, or give that with --convention.\n", r.Convention)
 	}
 	writeAuditedLogSummaries(r, b)
-	writeFloods(r, b, options)
+	writeStatementFloods(r, b, options)
 	writeObservations(r, b, lead, options)
 	writeOverdueDisagreements(r, b)
 	writeCaveats(r, b)
@@ -135,8 +136,8 @@ func writeAuditedLogSummaries(r *judge.Report, b *bufio.Writer) {
 	}
 }
 
-func writeObservations(r *judge.Report, b *bufio.Writer, lead *headline, options TextOptions) {
-	if r.ExitCode() == judge.ExitClean && len(lead.alleged) > 0 {
+func writeObservations(r *judge.Report, b *bufio.Writer, totals *headline, options TextOptions) {
+	if r.ExitCode() == judge.ExitClean && len(totals.alleged) > 0 {
 		fmt.Fprintf(b, "\nNo log given here calls its own party late. hotline-audit verdicts lists the duties that others waited for.\n")
 		return
 	}
@@ -156,7 +157,7 @@ func writeObservations(r *judge.Report, b *bufio.Writer, lead *headline, options
 func writeObservation(o *judge.Observation, w io.Writer, options TextOptions) {
 	parties := string(o.Party)
 	if o.Other != "" {
-		parties = JoinWithOr(o.Party, o.Other, " or ") + ", " + parties
+		parties = FormatEitherParty(o.Party, o.Other, " or ") + ", " + parties
 	}
 	fmt.Fprintf(w, "  %s %s (SPEC §%s), %s entry %d: %s%s\n", o.Class, o.Code, o.Section, parties,
 		o.Entry, options.statusPrefix(o.Status), o.Text)

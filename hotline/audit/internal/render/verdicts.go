@@ -20,7 +20,7 @@ func describeFlood(f *judge.Flood) string {
 		human.Time(f.Began), end)
 }
 
-func writeFloods(r *judge.Report, w io.Writer, options TextOptions) {
+func writeStatementFloods(r *judge.Report, w io.Writer, options TextOptions) {
 	if len(r.Floods) > 0 {
 		fmt.Fprintf(w, "\nFloods (SPEC §10.6; a flood changes no verdict)\n")
 	}
@@ -34,10 +34,10 @@ func writeFloods(r *judge.Report, w io.Writer, options TextOptions) {
 // all.
 func WriteVerdicts(r *judge.Report, w io.Writer, options TextOptions, keep func(*judge.Verdict) bool) error {
 	b := bufio.NewWriter(w)
-	if err := writeVerdictList(r, b, options, Filter(r.VerdictsWithFloods(), keep)); err != nil {
+	if err := writeVerdictList(r, b, options, Filter(r.VerdictsAnnotatedWithFloods(), keep)); err != nil {
 		return err
 	}
-	writeFloods(r, b, options)
+	writeStatementFloods(r, b, options)
 	return b.Flush()
 }
 
@@ -181,7 +181,7 @@ func writeTimeBoundsSummary(r *judge.Report, b *bufio.Writer) {
 // duties that keep accepts; a nil keep accepts all.
 func WriteVerdictsJSON(r *judge.Report, w io.Writer, keep func(*judge.Verdict) bool) error {
 	return writeReportAsJSONObject(r, w, func(b *bufio.Writer) error {
-		return writeJSONArray(b, "verdicts", Filter(r.VerdictsWithFloods(), keep))
+		return writeJSONArray(b, "verdicts", Filter(r.VerdictsAnnotatedWithFloods(), keep))
 	})
 }
 

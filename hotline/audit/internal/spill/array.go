@@ -55,7 +55,7 @@ func (a *Array[T]) Add(v T) error {
 	return a.Update(index, func(r *T) { *r = v })
 }
 
-// At returns record index.
+// At returns the record at index.
 func (a *Array[T]) At(index uint64) (v T, err error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -66,8 +66,8 @@ func (a *Array[T]) At(index uint64) (v T, err error) {
 	return b.records[index-b.first], nil
 }
 
-// Update calls set with a pointer to record index and keeps the changes.
-func (a *Array[T]) Update(index uint64, set func(*T)) error {
+// Update calls modify with a pointer to the record at index, and keeps the changes.
+func (a *Array[T]) Update(index uint64, modify func(*T)) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	b, err := a.findBlock(index)
@@ -75,7 +75,7 @@ func (a *Array[T]) Update(index uint64, set func(*T)) error {
 		return err
 	}
 	b.changed = true
-	set(&b.records[index-b.first])
+	modify(&b.records[index-b.first])
 	return nil
 }
 

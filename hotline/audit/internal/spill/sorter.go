@@ -90,8 +90,8 @@ func (s *Sorter[T]) All() iter.Seq2[T, error] {
 	return Merge(append(sources, s.iterateInMemory()), s.compare)
 }
 
-// Groups yields the values in order, with equal values together.
-func (s *Sorter[T]) Groups() iter.Seq2[[]*T, error] {
+// EqualRuns yields the values in order, with equal values together.
+func (s *Sorter[T]) EqualRuns() iter.Seq2[[]*T, error] {
 	return func(yield func([]*T, error) bool) {
 		var group []*T
 		for v, err := range s.All() {

@@ -8,7 +8,8 @@ import (
 	"example.org/hotline/hotline/audit/internal/judge"
 )
 
-// ClaimsNote is the disclaimer that is printed with every count of requests.
+// ClaimsNote warns that nobody has verified the outcomes. It is printed with every count of
+// requests.
 const ClaimsNote = "Outcomes and confirmations are claims of the parties. Nobody has checked them."
 
 // Requests counts what inquiries requested, and what the parties claim came of it (SPEC §6.17).
@@ -36,7 +37,8 @@ type RequestCount struct {
 	NoOutcome uint64 `json:"no_outcome"`
 	// Withdrawn counts the requests that were retracted before they had an outcome.
 	Withdrawn uint64 `json:"withdrawn"`
-	// Ended and the fields below count the asker's confirmations, whatever the request's result.
+	// Ended and Continues count the requests after which the asking party reported that the traffic
+	// ended or continues, whatever outcome the asked party gave.
 	Ended     uint64 `json:"traffic_ended"`
 	Continues uint64 `json:"traffic_continues"`
 	// Disputed counts requests to stop traffic that the asked party calls done, while the asker
@@ -73,7 +75,7 @@ func CountRequests(r *judge.Report, from, until hotline.Time, maxRows uint64) (*
 	}
 	order := hotline.FactCodes["request"]
 	out.Counts = groups.Sorted(func(a, b RequestCount) int {
-		return cmp.Or(CompareStatus(a.Status, b.Status), cmp.Compare(a.Party, b.Party), cmp.Compare(a.Asker, b.Asker),
+		return cmp.Or(CompareActualFirst(a.Status, b.Status), cmp.Compare(a.Party, b.Party), cmp.Compare(a.Asker, b.Asker),
 			cmp.Compare(slices.Index(order, a.Request), slices.Index(order, b.Request)))
 	})
 	return out, nil

@@ -65,7 +65,7 @@ type Coverage struct {
 	SoFar bool `json:"so_far,omitempty"`
 }
 
-// Extent is the shown part of a party's log.
+// Extent says how much of a party's log the exports show for the period of a review.
 type Extent string
 
 const (
@@ -107,10 +107,11 @@ type ReviewCount struct {
 	Running   uint64 `json:"running"`   // duties whose deadline lies after the end of the log
 	Cancelled uint64 `json:"cancelled"` // duties withdrawn or no longer owed before their deadline
 	NotShown  uint64 `json:"not_shown"` // duties whose outcome the exports do not show
-	// Differs counts the owed duties that only the other side's log calls late.
+	// Differs counts the duties that the waiting party's log calls late, but the owing party's log
+	// does not.
 	Differs uint64 `json:"differs"`
 
-	// thousandths of the decided duties that were done in time
+	// duties done in time, in thousandths of those done in time, done late or not done
 	OnTimePermille *uint64 `json:"on_time_permille,omitempty"`
 	// Delays beyond the deadline in milliseconds, of the duties that were done late: the median by
 	// nearest rank, and the longest.
@@ -148,7 +149,7 @@ func NewReview(r *judge.Report, articles []Article, from, until hotline.Time) (*
 	c := &reviewCounter{from: from, until: until, keys: Groups[reviewKey]{limit: MaxDirections},
 		delays: newDelays(r.TempDir()), whole: map[hotline.Party]bool{},
 		review: &Review{Convention: r.Convention, Pinned: r.Pinned, From: human.Day(from), To: human.Day(until),
-			Parties: coverageByParty(r, from, until), Articles: []ArticleReview{}}}
+			Parties: logCoverageByParty(r, from, until), Articles: []ArticleReview{}}}
 	for _, p := range c.review.Parties {
 		c.whole[p.Party] = p.Shown == ShownWhole
 	}
@@ -184,12 +185,12 @@ func dutiesWithoutArticle(articles []Article) []hotline.Duty {
 
 // add counts a duty, unless it is outside the period or not one of ReviewDuties.
 func (c *reviewCounter) add(v *judge.Verdict) error {
-	if v.Due < c.from || v.Due >= c.until || !slices.Contains(ReviewDuties, judge.DebtorDutyClass(v)) {
+	if v.Due < c.from || v.Due >= c.until || !slices.Contains(ReviewDuties, judge.OwedDutyClass(v)) {
 		return nil
 	}
-	key := reviewKey{judge.DebtorDutyClass(v), v.Status, v.Party, v.Peer, v.Log}
+	key := reviewKey{judge.OwedDutyClass(v), v.Status, v.Party, v.Peer, v.Log}
 	if v.Class == hotline.DutyLineReply {
-		// the tester runs this timer, but the other party owes the reply
+		// the party that sent the line test times this duty, but its peer owes the reply
 		key.party, key.peer = v.Peer, v.Party
 	}
 	g, n := c.keys.GetOrAdd(key)
@@ -248,7 +249,7 @@ func (c *reviewCounter) buildArticleReview(a Article, parties []Coverage) Articl
 		out.Counts, counted[g.Party] = append(out.Counts, *g), true
 	}
 	slices.SortFunc(out.Counts, func(a, b ReviewCount) int {
-		return cmp.Or(CompareStatus(a.Status, b.Status),
+		return cmp.Or(CompareActualFirst(a.Status, b.Status),
 			cmp.Compare(slices.Index(out.Duties, a.Duty), slices.Index(out.Duties, b.Duty)),
 			cmp.Compare(a.Party, b.Party), cmp.Compare(a.Peer, b.Peer),
 			cmp.Compare(a.Log, b.Log))
@@ -269,9 +270,9 @@ func (c *reviewCounter) buildArticleReview(a Article, parties []Coverage) Articl
 	return out
 }
 
-// coverageByParty returns the parties that the convention names in a period, each with the shown
+// logCoverageByParty returns the parties that the convention names in a period, each with the shown
 // part of its log.
-func coverageByParty(r *judge.Report, from, until hotline.Time) (list []Coverage) {
+func logCoverageByParty(r *judge.Report, from, until hotline.Time) (list []Coverage) {
 	var parties []hotline.Party
 	conventions := r.ConventionVersions()
 	for i, c := range conventions {

@@ -62,7 +62,7 @@ func (a ArticleReview) ByStatus() []statusPart[ReviewCount] {
 	return SplitByStatus(rows, func(g *ReviewCount) string { return g.Status })
 }
 
-// Left returns the number of the article's rows that the HTML report omits.
+// Left returns how many rows of Counts the HTML report omits because its table is full.
 func (a ArticleReview) Left() int { return max(0, len(a.Counts)-MaxTableRows) }
 
 // Percent formats the share of duties done in time as a percentage, or returns "" if there is none.

@@ -28,7 +28,7 @@ type Statistics struct {
 	More uint64 `json:"more,omitempty"`
 }
 
-// Limits on published statistics.
+// The maximum size of published statistics, and the minimum samples that hide single delays.
 const (
 	MaxGroups = 1 << 13 // most rows in one table; a row has one party, kind, status and precedence
 	// completed duties needed to publish a median and a share; fewer would reveal single delays
@@ -90,7 +90,8 @@ type DutyCount struct {
 	Figures *Figures `json:"figures,omitempty"`
 }
 
-// Figures hold the times from the opening of duties until they were done.
+// Figures summarize how long duties took from opening until done: a count, the share done in time,
+// and percentiles.
 type Figures struct {
 	Done uint64 `json:"done"` // number of duties in these figures
 	// share of duties done in time among all done or overdue ones
@@ -132,7 +133,7 @@ func NewStatistics(r *judge.Report) (s *Statistics, err error) {
 	}
 	first, last := r.TimeSpan()
 	s.From, s.To = human.Day(first), human.Day(last)
-	for _, count := range []func(*judge.Report, *Statistics) error{countStatements, countDuties, countLineTests} {
+	for _, count := range []func(*judge.Report, *Statistics) error{countStatements, countDuties, addLineTestCounts} {
 		if err := count(r, s); err != nil {
 			return nil, err
 		}
@@ -154,7 +155,7 @@ func countObservations(r *judge.Report) []ObservationCount {
 	}
 	return groups.Sorted(func(a, b ObservationCount) int {
 		return cmp.Or(cmp.Compare(a.Party, b.Party), cmp.Compare(a.Other, b.Other), cmp.Compare(a.Code, b.Code),
-			CompareStatus(a.Status, b.Status))
+			CompareActualFirst(a.Status, b.Status))
 	})
 }
 
@@ -178,7 +179,7 @@ func countStatements(r *judge.Report, s *Statistics) error {
 		}
 	}
 	s.Statements = groups.Sorted(func(a, b StatementCount) int {
-		return cmp.Or(CompareStatus(a.Status, b.Status), cmp.Compare(a.From, b.From),
+		return cmp.Or(CompareActualFirst(a.Status, b.Status), cmp.Compare(a.From, b.From),
 			strings.Compare(a.Kind, b.Kind),
 			comparePrecedence(a.Precedence, b.Precedence))
 	})
@@ -217,7 +218,7 @@ func countDuties(r *judge.Report, s *Statistics) error {
 		}
 	})
 	s.Duties = groups.Sorted(func(a, b DutyCount) int {
-		return cmp.Or(CompareStatus(a.Status, b.Status), cmp.Compare(a.Party, b.Party),
+		return cmp.Or(CompareActualFirst(a.Status, b.Status), cmp.Compare(a.Party, b.Party),
 			strings.Compare(a.Duty, b.Duty),
 			cmp.Compare(a.Role, b.Role), comparePrecedence(a.Precedence, b.Precedence))
 	})
@@ -231,7 +232,7 @@ func (g *DutyCount) add(v *judge.Verdict) {
 	*cells[ColumnOf(v)]++
 }
 
-func countLineTests(r *judge.Report, s *Statistics) error {
+func addLineTestCounts(r *judge.Report, s *Statistics) error {
 	groups := Groups[LineCount]{}
 	for v, err := range r.LineTests() {
 		if err != nil {
@@ -258,7 +259,7 @@ func countLineTests(r *judge.Report, s *Statistics) error {
 	}
 	s.Lines = groups.Sorted(func(a, b LineCount) int {
 		return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To),
-			CompareStatus(a.Status, b.Status))
+			CompareActualFirst(a.Status, b.Status))
 	})
 	return nil
 }
@@ -299,8 +300,8 @@ func (g *Groups[T]) Sorted(compare func(a, b T) int) []T {
 	return list
 }
 
-// CompareStatus puts ACTUAL first, then EXERCISE, then TEST, then no status.
-func CompareStatus(a, b string) int {
+// CompareActualFirst puts ACTUAL first, then EXERCISE, then TEST, then no status.
+func CompareActualFirst(a, b string) int {
 	return cmp.Compare(hotline.StatusByName(a)-1, hotline.StatusByName(b)-1)
 }
 
