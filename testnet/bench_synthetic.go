@@ -228,7 +228,7 @@ func (w *Network) writeAgedLog(ctx context.Context, size uint64, addRound func(*
 		return nil, err
 	}
 	began := time.Now()
-	if err := n.withStore(func(s *store.Store) error { return s.IndexContext(ctx) }); err != nil {
+	if err := n.withStore(func(s *store.Store) error { return s.BuildIndex(ctx) }); err != nil {
 		return nil, err
 	}
 	result.oldest, result.indexing = g.last, time.Since(began)

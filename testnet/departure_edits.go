@@ -237,9 +237,9 @@ func (n *Node) applyToCopy(ctx context.Context, c *ledger.Command) (*ledger.Stat
 	if err != nil {
 		return nil, nil, err
 	}
-	n.group.Stamp(ctx, c)
+	n.group.SetSeedAndTime(ctx, c)
 	r := s.Apply(c)
-	return s, r, group.ResultError(r)
+	return s, r, group.RefusalFromResult(r)
 }
 
 // exportRealOrForged answers an officer's request for an export. The departure "rewrite" gives

@@ -105,18 +105,18 @@ func (h *commandHandler) propose(ctx context.Context, c *ledger.Command) *group.
 		t.Sequences = sent.Sequences
 	}
 	if r.Existing {
-		h.completeDuplicateReply(t)
+		h.fillReplyToRetry(t)
 	}
 	return t
 }
 
-// completeDuplicateReply completes the reply to a repeated submission with the time and sequence
+// fillReplyToRetry completes the reply to a repeated submission with the time and sequence
 // numbers of the logged statement, so that a retry gets the same reply as the first attempt.
-func (h *commandHandler) completeDuplicateReply(t *group.Reply) {
+func (h *commandHandler) fillReplyToRetry(reply *group.Reply) {
 	// If this node's log is incomplete, the reply holds only the index.
-	e, content, err := logscan.ReadEntry(h.store, t.Index)
+	e, content, err := logscan.ReadEntry(h.store, reply.Index)
 	if sent, ok := content.(*hotline.Sent); err == nil && ok {
-		t.Time, t.Sequences = e.Time, sent.Sequences
+		reply.Time, reply.Sequences = e.Time, sent.Sequences
 	}
 }
 
@@ -137,7 +137,7 @@ func (h *commandHandler) checkAndAnchorCommand(c *ledger.Command) error {
 
 // verify refuses a command with a bad signature or document before it costs the group a commit.
 func (h *commandHandler) verify(c *ledger.Command) error {
-	if err := h.checkSuspended(c); err != nil {
+	if err := h.checkAuthorsNotSuspended(c); err != nil {
 		return err
 	}
 	if c.Type != ledger.Document {
@@ -146,9 +146,10 @@ func (h *commandHandler) verify(c *ledger.Command) error {
 	return h.docs.ValidateDocument(c.Document)
 }
 
-// checkSuspended refuses a statement or draft whose author has a suspended key. Suspensions are
-// working state (SPEC §12.1) and are enforced outside Apply, so they never affect a replay.
-func (h *commandHandler) checkSuspended(c *ledger.Command) error {
+// checkAuthorsNotSuspended refuses a statement or draft whose author has a suspended key.
+// Suspensions are working state (SPEC §12.1) and are enforced outside Apply, so they never affect a
+// replay.
+func (h *commandHandler) checkAuthorsNotSuspended(c *ledger.Command) error {
 	barred := h.roster.Get().Suspended
 	if len(barred) == 0 || c.Type != ledger.Submit && c.Type != ledger.Draft {
 		return nil

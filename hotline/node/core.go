@@ -87,7 +87,7 @@ func (n *Node) replicaConfig(bootstrap bool) replica.Config {
 func (n *Node) fetchHistoryFlushStoreLoop(ctx context.Context) {
 	for ; ctx.Err() == nil; sleep.Second(ctx) {
 		err := n.group.FetchHistory(ctx)
-		n.heads.LogSigningChanges()
+		n.heads.LogMaySignChanges()
 		if err := errors.Join(err, n.store.Flush()); err != nil {
 			n.fatal(err)
 		}

@@ -84,8 +84,8 @@ type attemptKey struct {
 	path int
 }
 
-// startTerm creates the senders for a term as leader.
-func (dl *deliverer) startTerm(ctx context.Context) *senders {
+// startLeaderTerm creates the senders for a term as leader.
+func (dl *deliverer) startLeaderTerm(ctx context.Context) *senders {
 	s := &senders{deliverer: dl, all: map[hotline.Party]*sender{}}
 	s.ctx, s.cancel = context.WithCancel(ctx)
 	dl.current.Store(s)
@@ -169,7 +169,7 @@ func (s *senders) addDelivery(e *ledger.Effect) {
 	signalWithoutBlocking(x.wake) // the next attempt may be due earlier now
 }
 
-func (s *senders) removeDelivery(e *ledger.Effect) {
+func (s *senders) removeSettledFromOutbox(e *ledger.Effect) {
 	if x := s.senderFor(e.Peer); x != nil {
 		x.mu.Lock()
 		x.outbox.Settle(e.ID)
@@ -264,7 +264,7 @@ func (x *sender) attemptDelivery(a link.Attempt) {
 		return // an earlier attempt is still running; the outbox retries if that one fails
 	}
 	out, leader := x.sendStatement(a)
-	x.recordLineTest(a, out)
+	x.countLineTestOutcome(a, out)
 	x.mu.Lock()
 	if x.sending[key]--; x.sending[key] == 0 {
 		delete(x.sending, key)
@@ -325,9 +325,9 @@ func (x *sender) sendStatement(a link.Attempt) (out link.Outcome, leader string)
 	return out, leader
 }
 
-// recordLineTest counts the outcome of an attempt for the peer's node, if the statement is a line
-// test.
-func (x *sender) recordLineTest(a link.Attempt, out link.Outcome) {
+// countLineTestOutcome counts the outcome of an attempt for the peer's node, if the statement is a
+// line test.
+func (x *sender) countLineTestOutcome(a link.Attempt, out link.Outcome) {
 	if a.Turn == 0 {
 		return
 	}

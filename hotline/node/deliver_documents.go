@@ -20,7 +20,7 @@ const documentsInterval = 2 * time.Second
 // sendNeededDocuments sends the documents that the peer says it lacks. It sends nothing and returns
 // false while another call is running and for documentsInterval afterwards, so a peer cannot demand
 // all documents with every statement.
-func (x *sender) sendNeededDocuments(path int, need *link.Need) bool {
+func (x *sender) sendNeededDocuments(nodeIndex int, need *link.Need) (attempted bool) {
 	x.mu.Lock()
 	due := !x.sendingDocuments && time.Since(x.documentsSent) >= documentsInterval
 	x.sendingDocuments = x.sendingDocuments || due
@@ -33,9 +33,9 @@ func (x *sender) sendNeededDocuments(path int, need *link.Need) bool {
 		x.sendingDocuments, x.documentsSent = false, time.Now()
 		x.mu.Unlock()
 	}()
-	for _, raw := range documents.NewerThan(x.store, need.Convention, need.Directory) {
-		a, by, err := x.line.AskAny(x.pool.ctx, x.peer, path, false, &link.Question{Document: raw})
-		path = by
+	for _, raw := range documents.EncodedNewerThan(x.store, need.Convention, need.Directory) {
+		a, by, err := x.line.AskAny(x.pool.ctx, x.peer, nodeIndex, false, &link.Question{Document: raw})
+		nodeIndex = by
 		if err != nil || a.Code != "" {
 			x.log.Warn("peer did not accept a document that it needs", "peer", x.peer, "why",
 				describeFailedAnswer(a, err))
@@ -147,9 +147,10 @@ func (x *sender) trackAmendmentRefusal(raw []byte, a *link.Answer) {
 	}
 }
 
-// refusedAmendmentAlarm returns an alarm text that names the peers that refuse the newest version
-// of the convention, or "". Only the leader offers documents, so followers always return "".
-func (dl *deliverer) refusedAmendmentAlarm() (alarmText string) {
+// peersRefuseAmendmentAlarm returns an alarm text that names the peers that refuse the newest
+// version of the convention, or "". Only the leader offers documents, so followers always return
+// "".
+func (dl *deliverer) peersRefuseAmendmentAlarm() (alarmText string) {
 	c := dl.newestConvention()
 	if c == nil {
 		return ""

@@ -42,7 +42,7 @@ func (ev *envelopes) serveOutgoingEnvelopes(ctx context.Context, who *desk.Offic
 		return err
 	}
 	if r.Left {
-		return ev.RecordHandover(ctx, r.To, &list[0], who.Name)
+		return ev.RecordEnvelopeExport(ctx, r.To, &list[0], who.Name)
 	}
 	for i := range list {
 		v := &desk.OutgoingView{Statement: envelopeItemForStatement(&list[i]), Tendered: list[i].Time}
@@ -58,20 +58,22 @@ func (ev *envelopes) serveOutgoingEnvelopes(ctx context.Context, who *desk.Offic
 	return nil
 }
 
-// RecordHandover logs that an envelope has left for a party without a log. It does nothing for a
-// party with a log, whose receipt proves the arrival.
-func (ev *envelopes) RecordHandover(ctx context.Context, to hotline.Party, o *ledger.Sent, by string) error {
+// RecordEnvelopeExport logs that an envelope has left for a party without a log. It does nothing
+// for a party with a log, whose receipt proves the arrival.
+func (ev *envelopes) RecordEnvelopeExport(ctx context.Context, to hotline.Party, sent *ledger.Sent,
+	exporterName string) error {
 	waits := false
 	ev.store.View(func(s *ledger.State) {
-		waits = !s.KeepsLog(to) && slices.ContainsFunc(s.Outbox(to), func(x *ledger.Sent) bool { return x.ID == o.ID })
+		waits = !s.KeepsLog(to) &&
+			slices.ContainsFunc(s.Outbox(to), func(x *ledger.Sent) bool { return x.ID == sent.ID })
 	})
 	if !waits {
 		return nil
 	}
-	handed := &hotline.Handed{Statement: o.ID, Index: o.Index, To: to, By: by}
+	handed := &hotline.Handed{Statement: sent.ID, Index: sent.Index, To: to, By: exporterName}
 	t := ev.group.Commit(ctx, &ledger.Command{Type: ledger.Hand, Handed: handed})
 	if t.Code == hotline.CodeDuplicate {
-		// A concurrent call has already recorded the handover.
+		// A concurrent call has already logged that this envelope has left.
 		return nil
 	}
 	return t.Err()
@@ -120,10 +122,10 @@ func (ev *envelopes) findSentByPrefix(to hotline.Party, digits string) (o ledger
 	return ledger.Sent{ID: st.ID, Kind: h.Kind, Status: h.Status, Precedence: h.Precedence, Index: i, Time: e.Time}, nil
 }
 
-// Seal encrypts our statement at entry i for a party. If documents is set, the envelope includes
-// the convention and directory that the entry refers to.
-func (ev *envelopes) Seal(to hotline.Party, i uint64, documents bool) ([]byte, error) {
-	p, err := ev.prover.signTender(i)
+// Seal encrypts our statement at entryIndex for a party. If includeDocuments is set, the envelope
+// includes the convention and directory that the entry refers to.
+func (ev *envelopes) Seal(to hotline.Party, entryIndex uint64, includeDocuments bool) ([]byte, error) {
+	p, err := ev.prover.signTender(entryIndex)
 	if err != nil {
 		return nil, err
 	}
@@ -140,7 +142,7 @@ func (ev *envelopes) Seal(to hotline.Party, i uint64, documents bool) ([]byte, e
 	var directory *hotline.SignedDirectory
 	ev.store.View(func(s *ledger.State) {
 		head.Convention, directory = s.ConventionID(), s.Directory(to)
-		if !documents {
+		if !includeDocuments {
 			return
 		}
 		if v := sender.Sent.Convention; v > 1 {
@@ -153,10 +155,10 @@ func (ev *envelopes) Seal(to hotline.Party, i uint64, documents bool) ([]byte, e
 	return hotline.SealEnvelope(head, content, directory.Sealing)
 }
 
-// Import commits the documents, receipts and statement in an envelope. by names the officer who
-// brought it, or this node if the gateway did.
-func (ev *envelopes) Import(ctx context.Context, by string, raw []byte) (*desk.IncomingView, error) {
-	from, c, err := ev.decrypt(raw)
+// Import commits the documents, receipts and statement in an envelope. importerName is the officer
+// who brought it, or this node if the gateway did.
+func (ev *envelopes) Import(ctx context.Context, importerName string, envelope []byte) (*desk.IncomingView, error) {
+	from, c, err := ev.decrypt(envelope)
 	if err != nil {
 		return nil, err
 	}
@@ -169,7 +171,7 @@ func (ev *envelopes) Import(ctx context.Context, by string, raw []byte) (*desk.I
 	case c.Delivery != nil:
 		v.Statement, v.Receipt, err = ev.importDelivery(ctx, from, c.Delivery)
 	case len(c.Statement) > 0:
-		v.Statement, err = ev.importFromPartyWithoutLog(ctx, by, c.Statement)
+		v.Statement, err = ev.importFromPartyWithoutLog(ctx, importerName, c.Statement)
 	}
 	return v, err
 }
@@ -234,7 +236,7 @@ func (ev *envelopes) importDocuments(ctx context.Context, from hotline.Party, li
 	for _, raw := range list {
 		st, err := hotline.Parse(raw)
 		if err == nil {
-			ev.store.View(func(s *ledger.State) { err = documents.RefuseKnownDocument(s, st) })
+			ev.store.View(func(s *ledger.State) { err = documents.RefuseDuplicateDocument(s, st) })
 			if err != nil {
 				continue
 			}

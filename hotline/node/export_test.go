@@ -253,7 +253,7 @@ func (n *Node) OpenGateway(c config.Envelopes) (look func(context.Context) []str
 
 // Relayed handles a peer's answer to our statement, brought back by a third party.
 func (n *Node) Relayed(ctx context.Context, to hotline.Party, id hotline.ID, by hotline.Party, envelope []byte) {
-	n.peers.relay.acceptReceipt(ctx, lateStatement{addressedID: addressedID{to, id}}, by, envelope)
+	n.peers.relay.acceptReceipt(ctx, unreceiptedStatement{addressedID: addressedID{to, id}}, by, envelope)
 }
 
 // ReadClocks replaces the machine's wall and monotonic clocks.

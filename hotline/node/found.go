@@ -51,20 +51,20 @@ func hasRaftState(cfg *config.Config) (bool, error) {
 // mayBootstrap reports whether this start may bootstrap the Raft group, and returns an error if it
 // would have to but may not. The mark means that no start has completed; if Raft state exists
 // nevertheless, Raft ignores the bootstrap.
-func mayBootstrap(cfg *config.Config, restart bool, nodes int) (bool, error) {
+func mayBootstrap(cfg *config.Config, raftStateExists bool, groupSize int) (bool, error) {
 	_, err := os.Stat(filepath.Join(cfg.Data, foundMark))
 	switch {
 	case cfg.Group.Join:
 		return false, nil
 	case err == nil:
 		return true, nil
-	case restart:
+	case raftStateExists:
 		return false, nil
-	case nodes == 1:
+	case groupSize == 1:
 		return true, nil
 	}
 	return false, fmt.Errorf("data directory %s is empty and the group has %d nodes: if the group is new, start each of them once with hotline node start NODE --new-group, or run hotlined found; "+
-		"a node that lost its disk returns under a new name with join = true", cfg.Data, nodes)
+		"a node that lost its disk returns under a new name with join = true", cfg.Data, groupSize)
 }
 
 // writeBootstrapMarker creates the file that allows founding the group, so that the next start may

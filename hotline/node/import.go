@@ -22,7 +22,7 @@ var ErrKnown = errors.New("the document is known already")
 func (n *Node) Preview(ctx context.Context, raw []byte) (*ready.Preview, error) {
 	_ = n.catchUpWithLeader(ctx) // without a leader, fall back on this node's state
 	if st, err := hotline.Parse(raw); err == nil {
-		if n.store.View(func(s *ledger.State) { err = documents.RefuseKnownDocument(s, st) }); err != nil {
+		if n.store.View(func(s *ledger.State) { err = documents.RefuseDuplicateDocument(s, st) }); err != nil {
 			return nil, ErrKnown
 		}
 	}
@@ -44,19 +44,19 @@ func (n *Node) catchUpWithLeader(ctx context.Context) error {
 }
 
 // Import publishes a convention or directory in the group's log. The root key's signature on it is
-// the only authority needed, so this works even when no officer can sign. With lockOut, our own
-// directory is accepted even if it leaves no officer able to act.
-func (n *Node) Import(ctx context.Context, raw []byte, lockOut bool) error {
-	a := &group.Request{Command: &ledger.Command{Type: ledger.Document, Document: raw}}
-	if err := n.local.checker.CheckLockOut(raw); err != nil {
+// the only authority needed, so this works even when no officer can sign. With allowLockOut, our
+// own directory is accepted even if it leaves no officer able to act.
+func (n *Node) Import(ctx context.Context, document []byte, allowLockOut bool) error {
+	a := &group.Request{Command: &ledger.Command{Type: ledger.Document, Document: document}}
+	if err := n.local.checker.CheckLockOut(document); err != nil {
 		// The leader checks for a lock-out too, but not if it runs an older release.
-		if !lockOut {
+		if !allowLockOut {
 			return err
 		}
 		n.log.Warn("a directory that locks every officer out is handed in on purpose")
 		a.LockOut = true
 	}
-	if err := n.local.checker.CheckNodesSupportSuite(raw); err != nil {
+	if err := n.local.checker.CheckNodesSupportSuite(document); err != nil {
 		return err // a leader of an older release would refuse without naming the nodes
 	}
 	t := n.group.AskLeader(ctx, a)

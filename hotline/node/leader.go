@@ -52,7 +52,7 @@ func (l *leader) run(ctx context.Context) {
 	for leads := false; ctx.Err() == nil; {
 		termCtx, cancel := context.WithCancel(ctx)
 		if leads {
-			term.Go(func() { l.runTerm(ctx, termCtx) })
+			term.Go(func() { l.runLeaderTerm(ctx, termCtx) })
 		}
 		select {
 		case leads = <-changes:
@@ -72,17 +72,18 @@ func (l *leader) enqueueEffects(list []ledger.Effect) {
 	}
 }
 
-// runTerm does the work of one term, and returns when ctx ends and all its goroutines have stopped.
-func (l *leader) runTerm(nodeCtx, ctx context.Context) {
+// runLeaderTerm does the work of one term, and returns when termCtx ends and all its goroutines
+// have stopped.
+func (l *leader) runLeaderTerm(nodeCtx, termCtx context.Context) {
 	l.resetEffectQueue()
 	defer l.group.Leading.Store(false)
-	l.group.ResetClockState()
+	l.group.ForgetClockDisagreements()
 	defer l.group.CaughtUp.Close()
-	if !l.catchUpAndBootstrapLedger(ctx) {
+	if !l.catchUpAndBootstrapLedger(termCtx) {
 		return
 	}
 	l.group.LeaderReady.Open()
-	senders, queue := l.deliverer.startTerm(nodeCtx), newComposeQueue(ctx, l.log, l.compose)
+	senders, queue := l.deliverer.startLeaderTerm(nodeCtx), newComposeQueue(termCtx, l.log, l.compose)
 	tick := make(chan struct{}, 1)
 	var wg sync.WaitGroup
 	defer func() { // runs once the term has ended
@@ -93,12 +94,12 @@ func (l *leader) runTerm(nodeCtx, ctx context.Context) {
 		queue.stop()
 		wg.Wait()
 	}()
-	l.resumeOpenWork(senders, queue)
-	wg.Go(func() { l.deadlineLoop(ctx, tick) })
+	l.resumeDeliveriesAndDuties(senders, queue)
+	wg.Go(func() { l.deadlineLoop(termCtx, tick) })
 	for _, task := range l.tasks {
-		wg.Go(func() { task(ctx) })
+		wg.Go(func() { task(termCtx) })
 	}
-	l.effectLoop(ctx, senders, queue, tick)
+	l.effectLoop(termCtx, senders, queue, tick)
 }
 
 // effectLoop starts the work for each effect until ctx ends. It signals tick afterwards, because
@@ -113,11 +114,11 @@ func (l *leader) effectLoop(ctx context.Context, senders *senders, queue *compos
 		case list := <-l.effects:
 			l.dispatchEffects(senders, queue, list)
 		case <-l.overflow:
-			l.resumeOpenWork(senders, queue)
+			l.resumeDeliveriesAndDuties(senders, queue)
 		case <-asks.C:
 			l.queueGroupStatements(queue)
 			if senders.full.Swap(false) {
-				l.dispatchEffects(senders, queue, l.pendingDeliveries())
+				l.dispatchEffects(senders, queue, l.effectsForUnreceipted())
 			}
 			continue
 		}
@@ -263,7 +264,7 @@ func (l *leader) dispatchEffects(s *senders, x *composeQueue, list []ledger.Effe
 		case ledger.Deliver:
 			s.addDelivery(e)
 		case ledger.Settled:
-			s.removeDelivery(e)
+			s.removeSettledFromOutbox(e)
 		case ledger.Compose:
 			x.addIfNotPending(e.Ask)
 		case ledger.Published:
@@ -276,10 +277,10 @@ func (l *leader) dispatchEffects(s *senders, x *composeQueue, list []ledger.Effe
 	}
 }
 
-// resumeOpenWork starts all open work of the state: statements of the group that are due,
-// statements without a receipt, and the highest rung that each open duty has reached. After a
+// resumeDeliveriesAndDuties starts all open work of the state: statements of the group that are
+// due, statements without a receipt, and the highest rung that each open duty has reached. After a
 // change of leader a page may come twice, but is never lost.
-func (l *leader) resumeOpenWork(s *senders, x *composeQueue) {
+func (l *leader) resumeDeliveriesAndDuties(s *senders, x *composeQueue) {
 	var open []ledger.Effect
 	l.store.View(func(st *ledger.State) {
 		for _, d := range st.OpenDuties() {
@@ -294,13 +295,14 @@ func (l *leader) resumeOpenWork(s *senders, x *composeQueue) {
 	})
 	// dispatchEffects takes the store's read lock, so calling it inside View could deadlock with
 	// Apply.
-	l.dispatchEffects(s, x, append(open, l.pendingDeliveries()...))
+	l.dispatchEffects(s, x, append(open, l.effectsForUnreceipted()...))
 	l.queueGroupStatements(x)
 	s.reconfigureAndOfferDocuments()
 }
 
-// pendingDeliveries returns a Deliver effect for each of our statements that has no receipt yet.
-func (l *leader) pendingDeliveries() (list []ledger.Effect) {
+// effectsForUnreceipted returns a Deliver effect for each of our statements that has no receipt
+// yet.
+func (l *leader) effectsForUnreceipted() (list []ledger.Effect) {
 	l.store.View(func(st *ledger.State) {
 		for _, p := range st.Peers() {
 			if !st.KeepsLog(p) {

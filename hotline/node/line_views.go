@@ -10,9 +10,9 @@ import (
 	"example.org/hotline/hotline/node/internal/witness"
 )
 
-// lineStatus returns the state of the connections to each peer. While we cannot accept statements,
-// working connections are reported as silent.
-func (n *Node) lineStatus() []link.PeerStatus {
+// peerLineStatuses returns the state of the connections to each peer. While we cannot accept
+// statements, working connections are reported as silent.
+func (n *Node) peerLineStatuses() []link.PeerStatus {
 	lines := n.peers.line.Status()
 	if n.canAcceptStatements() {
 		return lines

@@ -158,8 +158,9 @@ func fillLineTestResults(pair *ledger.Pair, v *desk.PeerView) {
 // lineCollector computes the metrics of lines and contact data on each scrape.
 type lineCollector struct {
 	party string
-	// read returns the peers, and when our own contact data were last confirmed.
-	read func() (peers []desk.PeerView, confirmed hotline.Time)
+	// read returns the state of the line to each peer, and the time at which our directory last
+	// confirmed our contact data.
+	read func() (peers []desk.PeerView, contactsConfirmedAt hotline.Time)
 }
 
 func newLineMetricDesc(name, help string, labels ...string) *prometheus.Desc {

@@ -169,7 +169,7 @@ func (n *Node) joinGroup(bootstrap bool) error {
 			return fmt.Errorf("data directory: %w", err)
 		}
 	}
-	if err := n.group.Join(n.store, n.replicaConfig(bootstrap)); err != nil {
+	if err := n.group.StartRaft(n.store, n.replicaConfig(bootstrap)); err != nil {
 		return err
 	}
 	if err := removeBootstrapMarker(n.cfg); err != nil {

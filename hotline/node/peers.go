@@ -99,17 +99,17 @@ func (n *Node) openGateway(c config.Envelopes) (*gateway.Gateway, error) {
 
 // lineMetricsSnapshot returns the state of the line to each peer, and the time when our contact
 // data were last confirmed.
-func (n *Node) lineMetricsSnapshot() (peers []desk.PeerView, confirmed hotline.Time) {
-	lines := n.lineStatus()
+func (n *Node) lineMetricsSnapshot() (peers []desk.PeerView, contactsConfirmedAt hotline.Time) {
+	lines := n.peerLineStatuses()
 	n.store.View(func(s *ledger.State) {
 		for _, p := range lines {
 			peers = append(peers, n.peers.lines.peerView(s, p))
 		}
 		if d := s.Directory(s.Self()); d != nil {
-			confirmed = d.Confirmed
+			contactsConfirmedAt = d.Confirmed
 		}
 	})
-	return peers, confirmed
+	return peers, contactsConfirmedAt
 }
 
 // CountFiles counts the sealed files in a node's data directory, and their bytes.

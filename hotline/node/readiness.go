@@ -29,8 +29,8 @@ func (n *Node) readinessReport() ready.Node {
 			r.Failing = append(r.Failing, a.Channel)
 		}
 	}
-	n.addPagingGaps(&r)
-	// Unlike lineStatus, this does not blame the lines for a fault of this node.
+	n.addPoorlyReachedOfficers(&r)
+	// Unlike peerLineStatuses, this does not blame the lines for a fault of this node.
 	lines := n.peers.line.Status()
 	n.store.View(func(s *ledger.State) {
 		r.Size = s.Size()
@@ -44,9 +44,9 @@ func (n *Node) readinessReport() ready.Node {
 	return r
 }
 
-// addPagingGaps adds the officers whom this node's channels reach badly or not at all to r, which
-// must already list the channels and those that fail.
-func (n *Node) addPagingGaps(r *ready.Node) {
+// addPoorlyReachedOfficers adds the officers whom this node's channels reach badly or not at all to
+// r, which must already list the channels and those that fail.
+func (n *Node) addPoorlyReachedOfficers(r *ready.Node) {
 	if len(r.Channels) == 0 {
 		return
 	}
@@ -109,23 +109,23 @@ func (n *Node) componentFindings() (list []ready.Finding) {
 	if n.opt.ConfigChanged != nil && n.opt.ConfigChanged() {
 		add(ready.ConfigChanged, "the configuration file has changed, but the node still runs with the old settings")
 	}
-	add(ready.LadderLost, errorText(n.heads.CheckLadderRestored()))
+	add(ready.LadderLost, errorText(n.heads.CheckLostLaddersReplaced()))
 	add(ready.ClosedEarly, errorText(n.heads.CheckPreviousGenerationHeads()))
 	add(ready.PeerLostLog, n.peers.deliverer.pendingRedeliveryAlarms()...)
 	add(ready.SendAgain, n.peers.deliverer.refusedRedeliveryAlarms()...)
 	add(ready.WrongKeys, errorText(n.checkHoldsGroupKeys()))
 	add(ready.RetiredKeyMissing, n.keys.DescribeMissingRetiredKeys())
-	add(ready.KeyNotDestroyed, n.rotation.DestructionAlarm())
+	add(ready.KeyNotDestroyed, n.rotation.UndestroyedKeyAlarm())
 	if jump, _ := n.clock.HeldJump(); jump != 0 {
 		add(ready.ClockJumped, fmt.Sprintf("the machine's clock has jumped by %v, and the node keeps its earlier time",
 			jump.Round(time.Second)))
 	}
-	if n.group.TimeUnproven() {
+	if n.group.LacksClockQuorum() {
 		add(ready.ClockWrong, "time is not proven: no majority of the group's clocks agrees with this node's, and deadlines wait")
 	}
 	add(ready.BadDocument, errorText(n.docs.Folder.Fault()))
-	add(ready.BadDocument, n.roster.Cache.WriteFailure(), n.refusedDirectoryAlarm())
-	add(ready.AmendmentWaits, n.local.checker.BlockedAmendmentAlarm(), n.peers.deliverer.refusedAmendmentAlarm())
+	add(ready.BadDocument, n.roster.Cache.LastWriteError(), n.refusedDirectoryAlarm())
+	add(ready.AmendmentWaits, n.local.checker.BlockedAmendmentAlarm(), n.peers.deliverer.peersRefuseAmendmentAlarm())
 	if n.group.Leading.Load() { // only the leader collects cosignatures
 		add(ready.NotWitnessed, n.local.cosigned.MissingCosignatureAlarm())
 	}
@@ -202,9 +202,9 @@ func (n *Node) SilentNodes() (list []string) {
 	return list
 }
 
-// confirmClockJump accepts a jump of the system clock, which the node has ignored so far, if the
-// clocks of the group's other nodes and of the peers agree with it.
-func (n *Node) confirmClockJump() {
+// acceptConfirmedClockJump accepts a jump of the system clock, which the node has ignored so far,
+// if the clocks of the group's other nodes and of the peers agree with it.
+func (n *Node) acceptConfirmedClockJump() {
 	jump, age := n.clock.HeldJump()
 	if jump == 0 {
 		return

@@ -32,30 +32,30 @@ type receiver struct {
 }
 
 // handleDelivery passes a peer's statement to the leader and returns the answer for the peer.
-// Refusals are counted under source, which is the connected party or "envelope": an envelope does
-// not authenticate its sender.
-func (rv *receiver) handleDelivery(ctx context.Context, from hotline.Party, source string,
+// Refusals are counted under metricLabel, which is the connected party or "envelope": an envelope
+// does not authenticate its sender.
+func (rv *receiver) handleDelivery(ctx context.Context, from hotline.Party, metricLabel string,
 	d *link.Delivery) *link.Answer {
 	c := newReceiveCommand(d)
 	st, err := c.ParseStatement()
 	if err != nil {
-		return rv.refuseDelivery(source, err)
+		return rv.refuseDelivery(metricLabel, err)
 	}
 	if st.Header.From != from {
-		return rv.refuseDelivery(source,
+		return rv.refuseDelivery(metricLabel,
 			hotline.Refuse(hotline.CodeWrongSender, "a statement of %s came by the line of %s", st.Header.From, from))
 	}
 	t := rv.answerIdenticalDeliveryLocally(st.ID, d)
 	if t == nil {
 		if err := rv.refuseDepartedSender(&st.Header, c); err != nil {
-			return rv.refuseDelivery(source, err)
+			return rv.refuseDelivery(metricLabel, err)
 		}
 		t = rv.group.AskLeader(ctx, &group.Request{Deliver: d, From: from, Parsed: c})
 	}
 	if t.Code != "" && t.Code != hotline.CodeNeed && !group.IsTransient(t.Err()) {
-		return rv.refuseDelivery(source, t.Err())
+		return rv.refuseDelivery(metricLabel, t.Err())
 	}
-	a := rv.answerForPeer(from, t)
+	a := rv.convertReplyForPeer(from, t)
 	a.Leader, _ = rv.group.Leader()
 	return a
 }
@@ -81,13 +81,14 @@ func (rv *receiver) refuseDelivery(source string, err error) *link.Answer {
 	}
 	rv.refused.WithLabelValues(source, string(t.Code)).Inc()
 	rv.log.Log(context.Background(), level, "statement refused", "from", source, "code", t.Code, "why", t.Text)
-	t = redactForPeer(t)
+	t = redactInternalErrors(t)
 	return &link.Answer{Code: t.Code, Text: t.Text, Time: rv.now()}
 }
 
-// redactForPeer hides from a reply what another party must not learn: that our log was rolled back
-// (SPEC §7.5 rule 8), and the details of internal errors. The peer keeps its statement and retries.
-func redactForPeer(t *group.Reply) *group.Reply {
+// redactInternalErrors hides from a reply what another party must not learn: that our log was
+// rolled back (SPEC §7.5 rule 8), and the details of internal errors. The peer keeps its statement
+// and retries.
+func redactInternalErrors(t *group.Reply) *group.Reply {
 	switch t.Code {
 	case hotline.CodeBehind:
 		return &group.Reply{Code: hotline.CodeBusy, Text: "this party writes no entries at present: ask again"}
@@ -97,9 +98,9 @@ func redactForPeer(t *group.Reply) *group.Reply {
 	return t
 }
 
-// answerForPeer turns a reply of our group into the answer for a peer.
-func (rv *receiver) answerForPeer(from hotline.Party, t *group.Reply) *link.Answer {
-	t = redactForPeer(t)
+// convertReplyForPeer turns a reply of our group into the answer for a peer.
+func (rv *receiver) convertReplyForPeer(from hotline.Party, t *group.Reply) *link.Answer {
+	t = redactInternalErrors(t)
 	a := &link.Answer{Code: t.Code, Text: t.Text, Receipt: t.Receipt, Time: rv.now()}
 	if t.Code == hotline.CodeNeed {
 		a.Need = newDocumentRequest(rv.store, from, t)
@@ -109,13 +110,13 @@ func (rv *receiver) answerForPeer(from hotline.Party, t *group.Reply) *link.Answ
 
 // newDocumentRequest tells a peer which convention version and which of its directories we have, so
 // that it sends the later ones.
-func newDocumentRequest(st *store.Store, from hotline.Party, t *group.Reply) *link.Need {
+func newDocumentRequest(st *store.Store, peerToAsk hotline.Party, t *group.Reply) *link.Need {
 	need := &link.Need{}
 	st.View(func(s *ledger.State) {
 		need.Convention = uint64(len(s.Conventions()))
 		if t.NeedDirectory > 0 {
 			need.Directory = t.NeedDirectory - 1
-		} else if d := s.Directory(from); d != nil {
+		} else if d := s.Directory(peerToAsk); d != nil {
 			need.Directory = d.Number
 		}
 	})
@@ -265,5 +266,5 @@ func (rv *receiver) acceptDocument(ctx context.Context, from hotline.Party, raw 
 		rv.refused.WithLabelValues(string(from), string(t.Code)).Inc()
 		rv.log.Warn("document refused", "from", from, "code", t.Code, "why", t.Text)
 	}
-	return rv.answerForPeer(from, t)
+	return rv.convertReplyForPeer(from, t)
 }

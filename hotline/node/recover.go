@@ -213,7 +213,7 @@ func (r *recoverer) initFromBackup(dir string, documents []string) error {
 	record := r.newRecoveryRecord()
 	record.Generation = m.Generation
 	record.Backup = &recovery.Head{Generation: m.Generation, Size: m.Size, Root: m.Root[:], Checkpoint: note}
-	record.Ladders, record.Open = heads.CustomLadders(s), describeOpenDuties(s)
+	record.Ladders, record.Open = heads.NonDefaultLadders(s), describeOpenDuties(s)
 	for _, x := range s.Suspensions() {
 		record.Suspended = append(record.Suspended, x.Officer)
 	}
@@ -314,7 +314,7 @@ func (r *recoverer) collectHeadsFromPeers(ctx context.Context, wait time.Duratio
 	waiting, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
 	for n.group.AwaitLog(waiting); ; sleep.For(waiting, 100*time.Millisecond) {
-		if n.heads.AddPeerAnswers(r.record); waiting.Err() != nil || !slices.ContainsFunc(r.record.Absent, mayAnswer) {
+		if n.heads.CopyPeerHeadsTo(r.record); waiting.Err() != nil || !slices.ContainsFunc(r.record.Absent, mayAnswer) {
 			break
 		}
 	}

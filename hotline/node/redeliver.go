@@ -34,16 +34,16 @@ type redelivery struct {
 	// directory, as it can by envelope. The receipted statement must then be redelivered too.
 	lateReceipt atomic.Bool
 
-	mu      sync.Mutex
-	opened  *hotline.SignedDirectory // first directory of the peer's new generation
-	waiting int
-	refused []hotline.ID
+	mu                sync.Mutex
+	firstOfGeneration *hotline.SignedDirectory // first directory of the peer's new generation
+	waiting           int
+	refused           []hotline.ID
 }
 
-func (r *redelivery) setProgress(opened *hotline.SignedDirectory, waiting int, refused []hotline.ID) {
+func (r *redelivery) setProgress(firstOfGeneration *hotline.SignedDirectory, statementsLeft int, refused []hotline.ID) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.opened, r.waiting, r.refused = opened, waiting, refused
+	r.firstOfGeneration, r.waiting, r.refused = firstOfGeneration, statementsLeft, refused
 }
 
 func (x *sender) redeliver() {
@@ -54,17 +54,17 @@ func (x *sender) redeliver() {
 		case <-x.pool.ctx.Done():
 			return
 		}
-		var opened *hotline.SignedDirectory
+		var firstOfGeneration *hotline.SignedDirectory
 		var list []ledger.Sent
 		late := x.redelivery.lateReceipt.Swap(false)
 		x.store.View(func(s *ledger.State) {
 			if d := s.Directory(x.peer); d != nil && (d.Generation > done || late) {
-				opened, list = statementsToRedeliver(s, d)
+				firstOfGeneration, list = statementsToRedeliver(s, d)
 			}
 		})
-		if opened != nil {
-			x.redeliverAll(opened, list)
-			done = opened.Generation
+		if firstOfGeneration != nil {
+			x.redeliverAll(firstOfGeneration, list)
+			done = firstOfGeneration.Generation
 		}
 	}
 }
@@ -73,46 +73,47 @@ func (x *sender) redeliver() {
 // unacknowledged statements, most urgent first. The ledger does not record which generation
 // receipted them.
 func statementsToRedeliver(s *ledger.State,
-	newest *hotline.SignedDirectory) (firstOfGeneration *hotline.SignedDirectory, list []ledger.Sent) {
-	all := s.Directories(newest.Party)
+	peerDirectory *hotline.SignedDirectory) (firstOfGeneration *hotline.SignedDirectory, unacknowledged []ledger.Sent) {
+	all := s.Directories(peerDirectory.Party)
 	firstOfGeneration = all[slices.IndexFunc(all,
-		func(d *hotline.SignedDirectory) bool { return d.Generation == newest.Generation })]
-	if pair := s.Pair(newest.Party); pair != nil {
+		func(d *hotline.SignedDirectory) bool { return d.Generation == peerDirectory.Generation })]
+	if pair := s.Pair(peerDirectory.Party); pair != nil {
 		for _, o := range pair.Sent {
 			if o.Receipted && !o.Acknowledged {
-				list = append(list, *o)
+				unacknowledged = append(unacknowledged, *o)
 			}
 		}
 	}
-	slices.SortFunc(list, func(a, b ledger.Sent) int {
+	slices.SortFunc(unacknowledged, func(a, b ledger.Sent) int {
 		return cmp.Or(a.Urgency().Compare(b.Urgency()), cmp.Compare(a.Sequence, b.Sequence))
 	})
-	return firstOfGeneration, list
+	return firstOfGeneration, unacknowledged
 }
 
 // redeliverAll retries until the peer has receipted or refused every statement, or our term ends.
-func (x *sender) redeliverAll(opened *hotline.SignedDirectory, list []ledger.Sent) {
+func (x *sender) redeliverAll(firstOfGeneration *hotline.SignedDirectory, list []ledger.Sent) {
 	if len(list) > 0 {
 		x.log.Info("a peer's log is of a later generation; unacknowledged statements are delivered again",
 			"peer", x.peer,
-			"generation", opened.Generation, "closed_at", opened.Closed.Size, "statements", len(list))
+			"generation", firstOfGeneration.Generation, "closed_at", firstOfGeneration.Closed.Size,
+			"statements", len(list))
 	}
 	var refused []hotline.ID
 	for {
-		x.redelivery.setProgress(opened, len(list), refused)
+		x.redelivery.setProgress(firstOfGeneration, len(list), refused)
 		reachable := true
 		list = slices.DeleteFunc(list, func(o ledger.Sent) bool {
 			if !reachable {
 				return false
 			}
-			out := x.redeliverStatement(&o, opened.Generation)
+			out := x.redeliverStatement(&o, firstOfGeneration.Generation)
 			if out == link.Refused {
 				refused = append(refused, o.ID)
 			}
 			reachable = out != link.Failed
 			return out == link.Receipted || out == link.Refused
 		})
-		x.redelivery.setProgress(opened, len(list), refused)
+		x.redelivery.setProgress(firstOfGeneration, len(list), refused)
 		if len(list) == 0 || !sleep.For(x.pool.ctx, redeliverPause) {
 			return
 		}
@@ -147,28 +148,29 @@ func (x *sender) redeliverStatement(o *ledger.Sent, generation uint64) link.Outc
 
 // forEachRedelivery calls f for each peer that has lost its log. It does nothing unless this node
 // leads.
-func (dl *deliverer) forEachRedelivery(f func(opened *hotline.SignedDirectory, waiting int, refused []hotline.ID)) {
+func (dl *deliverer) forEachRedelivery(f func(firstOfGeneration *hotline.SignedDirectory, waiting int,
+	refused []hotline.ID)) {
 	for _, x := range dl.currentSenders() {
 		r := &x.redelivery
 		r.mu.Lock()
-		opened, waiting, refused := r.opened, r.waiting, slices.Clone(r.refused)
+		firstOfGeneration, waiting, refused := r.firstOfGeneration, r.waiting, slices.Clone(r.refused)
 		r.mu.Unlock()
-		if opened != nil {
-			f(opened, waiting, refused)
+		if firstOfGeneration != nil {
+			f(firstOfGeneration, waiting, refused)
 		}
 	}
 }
 
-func describeLogLoss(opened *hotline.SignedDirectory) string {
+func describeLogLoss(firstOfGeneration *hotline.SignedDirectory) string {
 	return fmt.Sprintf("%s lost its log, and closed generation %d at %d entries",
-		opened.Party, opened.Generation-1, opened.Closed.Size)
+		firstOfGeneration.Party, firstOfGeneration.Generation-1, firstOfGeneration.Closed.Size)
 }
 
 func (dl *deliverer) pendingRedeliveryAlarms() (list []string) {
-	dl.forEachRedelivery(func(opened *hotline.SignedDirectory, waiting int, _ []hotline.ID) {
-		if waiting > 0 && dl.now() < opened.Issued+group.Millis(lossWindow) {
+	dl.forEachRedelivery(func(firstOfGeneration *hotline.SignedDirectory, waiting int, _ []hotline.ID) {
+		if waiting > 0 && dl.now() < firstOfGeneration.Issued+group.Millis(lossWindow) {
 			list = append(list, fmt.Sprintf("%s; unacknowledged statements that are being delivered again: %d",
-				describeLogLoss(opened), waiting))
+				describeLogLoss(firstOfGeneration), waiting))
 		}
 	})
 	return list
@@ -178,14 +180,15 @@ func (dl *deliverer) pendingRedeliveryAlarms() (list []string) {
 const maxSendAgain = 16
 
 func (dl *deliverer) refusedRedeliveryAlarms() (list []string) {
-	dl.forEachRedelivery(func(opened *hotline.SignedDirectory, _ int, refused []hotline.ID) {
+	dl.forEachRedelivery(func(firstOfGeneration *hotline.SignedDirectory, _ int, refused []hotline.ID) {
 		var ids []string
 		dl.store.View(func(s *ledger.State) {
 			for _, id := range refused {
 				// The peer refused the statement and so can never acknowledge it. The finding
 				// therefore expires after lossWindow.
-				o := s.Pair(opened.Party).Sent[id]
-				if o != nil && !o.Acknowledged && dl.now() < max(opened.Issued, o.Time)+group.Millis(lossWindow) {
+				o := s.Pair(firstOfGeneration.Party).Sent[id]
+				if o != nil && !o.Acknowledged && dl.now() < max(firstOfGeneration.Issued,
+					o.Time)+group.Millis(lossWindow) {
 					ids = append(ids, id.Short())
 				}
 			}
@@ -195,7 +198,7 @@ func (dl *deliverer) refusedRedeliveryAlarms() (list []string) {
 		}
 		if len(ids) > 0 {
 			list = append(list, fmt.Sprintf("%s; it no longer has, and does not take again: %s",
-				describeLogLoss(opened), strings.Join(ids, ", ")))
+				describeLogLoss(firstOfGeneration), strings.Join(ids, ", ")))
 		}
 	})
 	return list

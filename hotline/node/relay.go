@@ -95,9 +95,9 @@ func (rl *relay) awaitTickOrFlash(ctx context.Context) bool {
 	return ctx.Err() == nil
 }
 
-// lateStatement is a statement whose receipt is overdue by the convention's NextPath timeout, or a
-// FLASH whose line is down.
-type lateStatement struct {
+// unreceiptedStatement is a statement whose receipt is overdue by the convention's NextPath
+// timeout, or a FLASH whose line is down.
+type unreceiptedStatement struct {
 	addressedID
 	hotline.Urgency
 	index uint64
@@ -107,7 +107,7 @@ type lateStatement struct {
 // statementsDueForRelay returns the statements that are due for relaying, most urgent first. A
 // relaying party learns who writes to whom, so only a FLASH is relayed early, and only if its line
 // is known to be down.
-func (rl *relay) statementsDueForRelay() (list []lateStatement) {
+func (rl *relay) statementsDueForRelay() (list []unreceiptedStatement) {
 	now := rl.now()
 	rl.store.View(func(s *ledger.State) {
 		c := s.Convention(now)
@@ -118,12 +118,13 @@ func (rl *relay) statementsDueForRelay() (list []lateStatement) {
 			for _, o := range s.Outbox(p) {
 				wait := hotline.Time(c.Terms.NextPath[o.Precedence-1])
 				if !o.Kind.ByLineAlone() && (now >= o.Time+wait || o.Precedence == hotline.Flash && rl.line.Down(p)) {
-					list = append(list, lateStatement{addressedID{p, o.ID}, o.Urgency(), o.Index, max(wait, 1000)})
+					list = append(list, unreceiptedStatement{addressedID{p, o.ID}, o.Urgency(), o.Index,
+						max(wait, 1000)})
 				}
 			}
 		}
 	})
-	slices.SortStableFunc(list, func(a, b lateStatement) int { return a.Urgency.Compare(b.Urgency) })
+	slices.SortStableFunc(list, func(a, b unreceiptedStatement) int { return a.Urgency.Compare(b.Urgency) })
 	return list
 }
 
@@ -137,18 +138,18 @@ const (
 // sendViaThirdParties asks third parties in turn to forward a statement, until one returns the
 // receipt. Each attempt starts after the parties that the previous one asked, and skips those that
 // we are not connected to.
-func (rl *relay) sendViaThirdParties(ctx context.Context, o lateStatement, attempt int) {
+func (rl *relay) sendViaThirdParties(ctx context.Context, o unreceiptedStatement, attempt int) {
 	raw, err := rl.envelopes.Seal(o.to, o.index, false)
 	if err != nil || len(raw) > link.MaxEnvelope { // too large to relay; wait for the direct line
 		return
 	}
 	q := &link.Question{Envelope: raw}
-	if conventionSupportsKind(rl.store, rl.now(), hotline.KindPassedOn) && !rl.isAdvisoryParty(rl.party) {
+	if conventionSupportsKind(rl.store, rl.now(), hotline.KindPassedOn) && !rl.isAdviserInConvention(rl.party) {
 		q.Statement = &o.id
 	}
 	var others []hotline.Party
 	for _, p := range rl.roster.Get().Peers {
-		if p.Party != o.to && !rl.isAdvisoryParty(p.Party) {
+		if p.Party != o.to && !rl.isAdviserInConvention(p.Party) {
 			others = append(others, p.Party)
 		}
 	}
@@ -176,17 +177,18 @@ func (rl *relay) sendViaThirdParties(ctx context.Context, o lateStatement, attem
 
 // forwardingTimeout returns how long to wait for a third party to relay a statement. Envelopes are
 // large, so the time to transfer them over a narrow line is added only if the direct line is down.
-func (rl *relay) forwardingTimeout(by, to hotline.Party) time.Duration {
+func (rl *relay) forwardingTimeout(relayingParty, to hotline.Party) time.Duration {
 	if !rl.line.Down(to) {
 		return relayTimeout
 	}
-	needs, _ := rl.line.TransferTime(by, 2*link.MaxEnvelope)
+	needs, _ := rl.line.TransferTime(relayingParty, 2*link.MaxEnvelope)
 	return relayTimeout + needs
 }
 
-// isAdvisoryParty reports whether the convention lists p as an adviser. An adviser must not learn
-// who writes to whom, so we never ask it to relay, and never tell it that we relayed an envelope.
-func (rl *relay) isAdvisoryParty(p hotline.Party) (is bool) {
+// isAdviserInConvention reports whether the convention lists p as an adviser. An adviser must not
+// learn who writes to whom, so we never ask it to relay, and never tell it that we relayed an
+// envelope.
+func (rl *relay) isAdviserInConvention(p hotline.Party) (is bool) {
 	rl.store.View(func(s *ledger.State) {
 		c := s.Convention(rl.now())
 		is = c != nil && c.Advises(p)
@@ -206,7 +208,8 @@ func conventionSupportsKind(st *store.Store, t hotline.Time, k hotline.Kind) (ha
 
 // acceptReceipt imports the envelope that a third party returned, and reports whether it held a
 // valid receipt for the statement.
-func (rl *relay) acceptReceipt(ctx context.Context, o lateStatement, by hotline.Party, envelope []byte) bool {
+func (rl *relay) acceptReceipt(ctx context.Context, o unreceiptedStatement, relayingParty hotline.Party,
+	envelope []byte) (valid bool) {
 	from, c, err := rl.envelopes.decrypt(envelope)
 	if err == nil {
 		err = hotline.Refuse(hotline.CodeReceipt, "the envelope holds no receipt of %s for this statement", o.to)
@@ -217,11 +220,11 @@ func (rl *relay) acceptReceipt(ctx context.Context, o lateStatement, by hotline.
 		}
 	}
 	if err != nil {
-		rl.log.Warn("the relayed answer is not a valid receipt", "peer", o.to, "by", by, "id",
+		rl.log.Warn("the relayed answer is not a valid receipt", "peer", o.to, "by", relayingParty, "id",
 			o.id.Short(), "why", err)
 		return false
 	}
-	rl.log.Info("a receipt came through another party", "peer", o.to, "by", by, "id", o.id.Short())
+	rl.log.Info("a receipt came through another party", "peer", o.to, "by", relayingParty, "id", o.id.Short())
 	return true
 }
 
@@ -229,7 +232,7 @@ func (rl *relay) acceptReceipt(ctx context.Context, o lateStatement, by hotline.
 // implements link.Carrier.
 func (rl *relay) Carry(ctx context.Context, from hotline.Party, q *link.Question) *link.Answer {
 	answer := func(err error) *link.Answer {
-		t := redactForPeer(group.Refusal(err))
+		t := redactInternalErrors(group.Refusal(err))
 		rl.refused.WithLabelValues(string(from), string(t.Code)).Inc()
 		return &link.Answer{Code: t.Code, Text: t.Text}
 	}
@@ -259,7 +262,7 @@ func (rl *relay) Carry(ctx context.Context, from hotline.Party, q *link.Question
 	}
 	rl.log.Info("an envelope was passed on", "from", from, "to", h.To, "code", code)
 	if q.Statement != nil && conventionSupportsKind(rl.store, rl.now(), hotline.KindPassedOn) {
-		rl.recorder.enqueueConfirmation(relayedEnvelope{from,
+		rl.recorder.enqueueRelayReport(relayedEnvelope{from,
 			hotline.PassedOn{To: h.To, Statement: *q.Statement, Envelope: sha256.Sum256(q.Envelope), Code: code}})
 	}
 	if err != nil || a.Code == hotline.CodeNeed {

@@ -32,9 +32,9 @@ type relayRecorder struct {
 // more go unconfirmed.
 const confirmationQueueSize = 256
 
-// enqueueConfirmation queues the confirmation of a relayed envelope, unless the queue is full
+// enqueueRelayReport queues the report that we relayed an envelope, unless the queue is full
 // or the envelope's sender exceeds the rate limit.
-func (p *relayRecorder) enqueueConfirmation(x relayedEnvelope) {
+func (p *relayRecorder) enqueueRelayReport(x relayedEnvelope) {
 	if !p.rate.allow(x.from) {
 		return
 	}

@@ -116,9 +116,9 @@ type openedBackup struct {
 	state    []byte
 }
 
-// openBackup verifies a backup. open decrypts the sealed triage queue and drafts.
+// openBackup verifies a backup. decryptWorkingState decrypts the sealed triage queue and drafts.
 func openBackup(dir string, docs *ceremony.Documents, own *hotline.SignedDirectory,
-	open func([]byte) ([]byte, error)) (*openedBackup, error) {
+	decryptWorkingState func([]byte) ([]byte, error)) (*openedBackup, error) {
 	raw, err := ceremony.ReadFile(filepath.Join(dir, hotline.BackupManifest), hotline.MaxBackupManifest)
 	if err != nil {
 		return nil, err
@@ -147,7 +147,7 @@ func openBackup(dir string, docs *ceremony.Documents, own *hotline.SignedDirecto
 	if c != b.manifest.Checkpoint() {
 		return nil, fmt.Errorf("%s: size or root differs from the manifest", hotline.BackupCheckpoint)
 	}
-	if err := b.loadAndVerifyState(dir, open); err != nil {
+	if err := b.loadAndVerifyState(dir, decryptWorkingState); err != nil {
 		return nil, fmt.Errorf("%s: %w", hotline.BackupState, err)
 	}
 	if _, err := ceremony.LoadDocuments(filepath.Join(dir, hotline.BackupDocuments), convention); err != nil {

@@ -111,12 +111,12 @@ func (n *Node) applyRoster() {
 
 // Hello answers a peer's greeting. It refuses a peer with another convention.
 func (n *Node) Hello(from hotline.Party, _ string, h *link.Hello) *link.Answer {
-	return n.heads.Hello(from, h)
+	return n.heads.AnswerHello(from, h)
 }
 
 // Greeting returns this node's hello for a new connection.
 func (n *Node) Greeting(ctx context.Context, to hotline.Party) *link.Hello {
-	return n.heads.Greeting(ctx, to)
+	return n.heads.NewHello(ctx, to)
 }
 
 // Document accepts a document from a peer. It implements link.Host.

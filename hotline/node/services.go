@@ -28,7 +28,7 @@ type localServices struct {
 	// opened early, so that the node fails to start if a channel's secret is missing
 	channels  *page.Pager
 	pager     *pager.Pager
-	sensors   sensors.Follower
+	sensors   sensors.Tailer
 	witness   witness.Witness
 	collector witness.Collector
 	cosigned  witness.HeadCache
@@ -56,7 +56,7 @@ func (n *Node) openServices() error {
 	if err := n.openWitnessServices(); err != nil {
 		return err
 	}
-	n.local.sensors = sensors.Follower{Config: n.cfg, Store: n.store, Log: n.log, Now: n.opt.Now,
+	n.local.sensors = sensors.Tailer{Config: n.cfg, Store: n.store, Log: n.log, Now: n.opt.Now,
 		Commit: n.commitViaLeader,
 		Lines:  m.sensorLines, Hits: m.sensorHits, Gaps: m.sensorGaps}
 	if err := n.local.sensors.Start(n.startGoroutine); err != nil {
@@ -81,7 +81,7 @@ func (n *Node) startServices() {
 			if newlySilent {
 				n.alertDesksToSilentNodes()
 			}
-			n.confirmClockJump()
+			n.acceptConfirmedClockJump()
 		})
 	})
 }
@@ -102,7 +102,7 @@ func (n *Node) openWitnessServices() error {
 	n.local.witness.LoadSavedForks(n.cfg.Data)
 	n.local.collector = witness.Collector{Store: n.store, Log: n.log, Now: n.now,
 		Sign: n.peers.prover.signCheckpoint, Line: n.peers.line, Roster: n.roster,
-		RecordHeads: n.local.witness.RecordHeads, Answers: n.metrics.cosignatures}
+		CommitCosignedHeads: n.local.witness.CommitCosignedHeads, Answers: n.metrics.cosignatures}
 	n.local.cosigned = witness.HeadCache{Context: n.ctx, Store: n.store, Log: n.log, Now: n.now,
 		Collector: &n.local.collector, Group: n.group, Keys: n.keys, Docs: n.docs}
 	return n.local.collector.LoadSavedCheckpoint(n.cfg.Data)
@@ -116,7 +116,7 @@ func (n *Node) initDesks() {
 		Submitter: &desks.Submitter{Party: n.docs.Party, Node: n.cfg.Node, Store: n.store, Now: n.now, Group: n.group,
 			MaySign: n.heads.MaySign, ServiceKey: n.keys.ServiceKey, Refused: n.metrics.refused, Log: n.log},
 		Status: &desks.Status{Party: n.docs.Party, Node: n.cfg.Node, Store: n.store, Now: n.now,
-			Member: n.group.Member, Ready: n.Ready, Cosigned: n.local.cosigned.CosignersView, Lines: n.lineStatus,
+			Member: n.group.Member, Ready: n.Ready, Cosigned: n.local.cosigned.CosignersView, Lines: n.peerLineStatuses,
 			PeerView: n.peers.lines.peerView, Roster: n.roster, Endpoint: n.peers.endpoint},
 		Admin: &desks.Admin{Import: n.Import, Commit: n.commitViaLeader, CatchUp: n.catchUpWithLeader,
 			Reports: n.local.poller.Reports},
@@ -149,7 +149,7 @@ func (n *Node) Checkpoint(ctx context.Context, from hotline.Party, raw []byte) *
 	if err != nil {
 		t = group.Refusal(err)
 	}
-	a := n.peers.receiver.answerForPeer(from, t)
+	a := n.peers.receiver.convertReplyForPeer(from, t)
 	a.Cosignature = lines
 	n.metrics.witnessed.WithLabelValues(string(from), cmp.Or(string(a.Code), "done")).Inc()
 	switch a.Code {
@@ -168,4 +168,4 @@ func LookAtSensors(cfg *config.Config) (map[string]string, error) {
 }
 
 // CheckSensors reports whether the configured sensors' files and tables can be opened.
-func CheckSensors(cfg *config.Config) error { return sensors.CheckFilesOpen(cfg) }
+func CheckSensors(cfg *config.Config) error { return sensors.CheckFilesReadable(cfg) }

@@ -18,7 +18,7 @@ type warningLimiter struct {
 }
 
 // allow reports whether to log a warning about this source now.
-func (r *warningLimiter) allow(from string, now hotline.Time) bool {
+func (r *warningLimiter) allow(from string, now hotline.Time) (shouldLog bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if last, ok := r.last[from]; ok && now >= last && now < last+warningInterval {

@@ -17,12 +17,12 @@ type Preview struct {
 	LocksOut bool `json:"locks_out"`
 }
 
-// Preview returns the changes and findings that would result if next replaced our current
+// Preview returns the changes and findings that would result if proposed replaced our current
 // directory, which may be nil.
-func (f Facts) Preview(next *hotline.Directory) Preview {
-	p := Preview{Changes: diffDirectories(f.Directory, next), Findings: []Finding{},
-		LocksOut: f.locksOutAllOfficers(next)}
-	f.Directory, f.Nodes = next, nil
+func (f Facts) Preview(proposed *hotline.Directory) Preview {
+	p := Preview{Changes: diffDirectories(f.Directory, proposed), Findings: []Finding{},
+		LocksOut: f.locksOutAllOfficers(proposed)}
+	f.Directory, f.Nodes = proposed, nil
 	for _, found := range Check(&f).Findings {
 		if !slices.Contains(aboutOthers, found.Code) {
 			p.Findings = append(p.Findings, found)
@@ -67,7 +67,8 @@ func (p Preview) String() string {
 	for _, f := range p.Findings {
 		fmt.Fprintf(&b, "    afterwards, %s: %s\n", f.Severity, printableSingleLine(f.Text))
 		if f.Code == LadderStale {
-			// a stale ladder is the only finding that another directory cannot fix
+			// Only a new ladder can replace officers who are on the ladder but can no longer act.
+			// Editing the directory fixes every other finding.
 			fmt.Fprintf(&b, "      fix: %s\n", printableSingleLine(f.Fix))
 		}
 	}

@@ -30,7 +30,7 @@ func (c *readinessChecker) checkGroupHealth() {
 		default:
 			builds = append(builds, n.Name+" runs "+n.Build.String())
 			c.checkNode(n)
-			c.checkPageAddresses(n)
+			c.checkOfficerAddresses(n)
 			if len(n.Channels) == 0 {
 				mute = append(mute, n.Name)
 			}
@@ -119,8 +119,8 @@ func (c *readinessChecker) checkNode(n *Node) {
 	}
 }
 
-// checkPageAddresses reports the officers on a ladder whose address a node lacks.
-func (c *readinessChecker) checkPageAddresses(n *Node) {
+// checkOfficerAddresses reports the officers on a ladder whose address a node lacks.
+func (c *readinessChecker) checkOfficerAddresses(n *Node) {
 	if names := c.officersOnLadders(n.Unreachable); len(names) > 0 {
 		f := c.addFinding(NoAddress, append([]string{n.Name}, names...),
 			"the ladder names %s, whom no page channel of %s can reach", joinNames(names), n.Name)

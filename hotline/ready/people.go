@@ -8,17 +8,17 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// job is something that a party must always have officers for.
-type job struct {
-	act  hotline.Act // member types without this permission do not need the job
+// officerTask is something that a party must always have officers for.
+type officerTask struct {
+	act  hotline.Act // member types without this permission do not need the task
 	what string
-	// signers lists the allowed roles for each signature that the job needs. Each must come from a
+	// signers lists the allowed roles for each signature that the task needs. Each must come from a
 	// different officer.
 	signers  [][]hotline.Role
 	severity Severity
 }
 
-var jobs = []job{
+var officerTasks = []officerTask{
 	{hotline.ActSpeak, "acknowledge a warning (liaison)", hotline.KindAcknowledgement.Rules().Authors, Broken},
 	{hotline.ActAlert, "report an attack (operator)", hotline.KindDetection.Rules().Authors, Broken},
 	{hotline.ActAlert, "release an alert (a releaser, and a second officer)", hotline.KindAlert.Rules().Authors,
@@ -26,37 +26,39 @@ var jobs = []job{
 	{hotline.ActAlert, "set the ladder or ratify an alert (authority)", hotline.KindLadder.Rules().Authors, Degraded},
 }
 
-// advise is the only job that an adviser must have officers for.
-var advise = job{hotline.ActInform, "give a finding (authority)", hotline.KindFinding.Rules().Authors, Degraded}
+// adviserTask, giving a finding, is the only task that an advisory party must have officers for.
+var adviserTask = officerTask{hotline.ActInform, "give a finding (authority)", hotline.KindFinding.Rules().Authors, Degraded}
 
 // isOfficerActive reports whether an officer can work at t. Nodes disconnect a key as soon as a
 // directory revokes it, whatever the date of the revocation.
 func isOfficerActive(o *hotline.Officer, t hotline.Time) bool { return o.Revoked == 0 && o.InForce(t) }
 
 // hasEnoughSigners reports whether each required signature can come from a different officer who is
-// active at t. taken holds the indexes of the officers already chosen.
-func hasEnoughSigners(officers []hotline.Officer, signers [][]hotline.Role, t hotline.Time, taken ...int) bool {
-	if len(signers) == 0 {
+// active at t. usedOfficers holds the indexes of the officers already chosen.
+func hasEnoughSigners(officers []hotline.Officer, rolesPerSignature [][]hotline.Role, t hotline.Time,
+	usedOfficers ...int) bool {
+	if len(rolesPerSignature) == 0 {
 		return true
 	}
 	for i := range officers {
-		if o := &officers[i]; isOfficerActive(o, t) && o.Has(signers[0]...) && !slices.Contains(taken, i) &&
-			hasEnoughSigners(officers, signers[1:], t, append(taken, i)...) {
+		if o := &officers[i]; isOfficerActive(o, t) && o.Has(rolesPerSignature[0]...) &&
+			!slices.Contains(usedOfficers, i) &&
+			hasEnoughSigners(officers, rolesPerSignature[1:], t, append(usedOfficers, i)...) {
 			return true
 		}
 	}
 	return false
 }
 
-// tasksLackingOfficers returns the jobs for which our party lacks officers at t.
-func (c *readinessChecker) tasksLackingOfficers(t hotline.Time) (list []job) {
+// tasksLackingOfficers returns the tasks for which our party lacks officers at t.
+func (c *readinessChecker) tasksLackingOfficers(t hotline.Time) (list []officerTask) {
 	if c.Convention.Advises(c.Directory.Party) {
-		if !hasEnoughSigners(c.Directory.Officers, advise.signers, t) {
-			return []job{advise}
+		if !hasEnoughSigners(c.Directory.Officers, adviserTask.signers, t) {
+			return []officerTask{adviserTask}
 		}
 		return nil
 	}
-	for _, j := range jobs {
+	for _, j := range officerTasks {
 		if c.Convention.May(c.Directory.Party, j.act) && !hasEnoughSigners(c.Directory.Officers, j.signers, t) {
 			list = append(list, j)
 		}
@@ -182,7 +184,7 @@ func (c *readinessChecker) checkOtherPartiesStaffing() {
 			c.Convention.Advises(c.Directory.Party) {
 			continue
 		}
-		if d != c.Directory && !hasEnoughSigners(d.Officers, jobs[0].signers, c.Now) {
+		if d != c.Directory && !hasEnoughSigners(d.Officers, officerTasks[0].signers, c.Now) {
 			deaf = append(deaf, string(d.Party))
 		}
 		if term > 0 && cmp.Or(d.Confirmed, d.Issued)+term <= c.Now {

@@ -51,7 +51,7 @@ func (f Finding) String() string {
 // Report is the result of a readiness check.
 type Report struct {
 	Party hotline.Party `cbor:"1,keyasint" json:"party"`
-	// the node that answered
+	// the node that ran the check and wrote this report
 	Node     string    `cbor:"2,keyasint,omitempty" json:"node,omitempty"`
 	Ready    bool      `cbor:"3,keyasint" json:"ready"`
 	Findings []Finding `cbor:"4,keyasint" json:"findings"` // the problems found, worst first
@@ -137,7 +137,7 @@ type Node struct {
 	Ahead time.Duration `json:"-"`
 }
 
-// Line is a line to a peer that cannot carry statements at present.
+// Line describes a broken line: one that cannot carry statements to a peer at present.
 type Line struct {
 	Party hotline.Party `json:"party"`
 	State string        `json:"state"` // state of the line: "down" or "silent"

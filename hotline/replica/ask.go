@@ -194,7 +194,8 @@ func (m *Member) askSelf(ctx context.Context, kind byte, request []byte) ([]byte
 	defer context.AfterFunc(m.ctx, cancel)()
 	response := m.cfg.Serve(ctx, m.cfg.ID, bytes.Clone(request))
 	if len(response) > MaxResponse {
-		// The outcome is unknown rather than refused, because Serve has run.
+		// The handler has already carried out the request, so this is no refusal: the caller only
+		// cannot learn the outcome.
 		return nil, fmt.Errorf("%w: %w: answer of %d bytes, at most %d", ErrUnknown, ErrTooLarge,
 			len(response), MaxResponse)
 	}

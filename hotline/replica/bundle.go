@@ -40,7 +40,7 @@ var errBundle = errors.New("malformed bundle of commands")
 func encodeBundle(list []*proposal) []byte {
 	size := 0
 	for _, p := range list {
-		size += bundledSize(p)
+		size += sizeWithinBundle(p)
 	}
 	b := make([]byte, 0, size)
 	for _, p := range list {
@@ -50,8 +50,8 @@ func encodeBundle(list []*proposal) []byte {
 	return b
 }
 
-// bundledSize returns the bytes that a command takes up in a bundle.
-func bundledSize(p *proposal) int { return 4 + len(p.command) }
+// sizeWithinBundle returns the bytes that a command takes up in a bundle.
+func sizeWithinBundle(p *proposal) int { return 4 + len(p.command) }
 
 // decodeBundle splits an encoded bundle into its commands, which share the bundle's memory.
 func decodeBundle(b []byte) (list [][]byte, err error) {
@@ -101,7 +101,7 @@ type proposalQueue struct {
 
 // put adds a proposal. If an entry is in flight it returns nil. Otherwise it returns the proposals
 // for the next entry, including p, and the caller must send them.
-func (w *proposalQueue) put(p *proposal) (sendNow []*proposal) {
+func (w *proposalQueue) put(p *proposal) (callerMustSend []*proposal) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.list = append(w.list, p)
@@ -127,9 +127,9 @@ func (w *proposalQueue) nextBatch() []*proposal {
 // takeBatch removes and returns as many of the oldest proposals as fit into one log entry, at least
 // one. The caller holds the queue's mutex.
 func (w *proposalQueue) takeBatch() []*proposal {
-	n, size := 1, bundledSize(w.list[0])
-	for n < min(len(w.list), maxBundle) && size+bundledSize(w.list[n]) <= maxBundleBytes {
-		size += bundledSize(w.list[n])
+	n, size := 1, sizeWithinBundle(w.list[0])
+	for n < min(len(w.list), maxBundle) && size+sizeWithinBundle(w.list[n]) <= maxBundleBytes {
+		size += sizeWithinBundle(w.list[n])
 		n++
 	}
 	list := slices.Clone(w.list[:n])

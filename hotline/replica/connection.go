@@ -12,7 +12,8 @@ import (
 // The interfaces in this file are the part of QUIC that a member uses. The seeded search implements
 // them in memory, where it can lose or repeat a single message.
 
-// connector is a Network that returns its connections as interfaces.
+// connector is like Network, but returns the connection interface instead of *quic.Conn, so that
+// tests can replace QUIC.
 type connector interface {
 	dial(ctx context.Context, member, addr string) (connection, error)
 	accept(ctx context.Context) (conn connection, member string, err error)

@@ -46,7 +46,8 @@ type serialTransport struct {
 	once          sync.Once
 }
 
-// newSerialTransport returns the transport. The caller must run passIncomingToRaft until Close.
+// newSerialTransport wraps inner so that Raft handles all incoming messages in its main loop, one
+// at a time. The caller must run passIncomingToRaft until Close.
 func newSerialTransport(inner *raft.NetworkTransport, m *Member, log raft.LogStore) *serialTransport {
 	t := &serialTransport{NetworkTransport: inner, messages: make(chan raft.RPC), answered: make(chan raft.RPC, 1),
 		raft:    m.raftIfStarted,
@@ -191,7 +192,7 @@ func (t *serialTransport) verifyRefusedEntryChecksums(m *raft.AppendEntriesReque
 // returns the Raft instance, or nil if the transport closes first. A call in the first fifth of an
 // interval does not wait: Raft pauses at least that long between heartbeats, so the call is late
 // for the tick that just passed.
-func (t *serialTransport) awaitHeartbeatTick() *raft.Raft {
+func (t *serialTransport) awaitHeartbeatTick() (raftUnlessClosed *raft.Raft) {
 	now := time.Now()
 	if late := now.Sub(now.Truncate(t.beat)); late >= t.beat/5 {
 		timer := time.NewTimer(t.beat - late)

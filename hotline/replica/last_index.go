@@ -46,9 +46,9 @@ func (t *lastIndexFile) set(last uint64) error {
 	return err
 }
 
-// lowerAndSync stores and syncs a lower last index, before the log is cut.
-func (t *lastIndexFile) lowerAndSync(last uint64) error {
-	return errors.Join(t.set(last), t.f.Sync())
+// decreaseAndSync stores and syncs a lower last index, before the log is cut.
+func (t *lastIndexFile) decreaseAndSync(newLastIndex uint64) error {
+	return errors.Join(t.set(newLastIndex), t.f.Sync())
 }
 
 // checkLogReaches returns an error if the log ends before the recorded index. A missing record is

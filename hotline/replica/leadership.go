@@ -13,7 +13,7 @@ func (m *Member) leadershipLoop(notify <-chan bool, moved <-chan raft.Observatio
 	for {
 		select {
 		case leading := <-notify:
-			m.publishLeadership(leading)
+			m.notifyLeadershipWatchers(leading)
 		case <-moved:
 			m.mu.Lock()
 			m.signalLeaderChange()
@@ -24,8 +24,8 @@ func (m *Member) leadershipLoop(notify <-chan bool, moved <-chan raft.Observatio
 	}
 }
 
-// publishLeadership tells every watcher whether this member is the leader.
-func (m *Member) publishLeadership(leading bool) {
+// notifyLeadershipWatchers tells every watcher whether this member is the leader.
+func (m *Member) notifyLeadershipWatchers(leading bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.leading = leading && m.failure == nil

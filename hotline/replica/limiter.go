@@ -14,8 +14,8 @@ type concurrencyLimiter struct {
 	limit   int64
 }
 
-func newConcurrencyLimiter(inside, waiting int64) *concurrencyLimiter {
-	return &concurrencyLimiter{slots: semaphore.NewWeighted(inside), limit: inside + waiting}
+func newConcurrencyLimiter(maxRunning, maxWaiting int64) *concurrencyLimiter {
+	return &concurrencyLimiter{slots: semaphore.NewWeighted(maxRunning), limit: maxRunning + maxWaiting}
 }
 
 // acquireSlot returns nil when the caller is admitted, and the caller must call releaseSlot.

@@ -54,7 +54,7 @@ const (
 func entryChecksum(l *raft.Log) []byte {
 	h := sha256.New()
 	domain, form := sealDomain, []byte(nil)
-	if isBundle(l) {
+	if isCommandBundle(l) {
 		domain, form = bundleDomain, []byte{bundleForm}
 	}
 	b := append(make([]byte, 0, len(bundleDomain)+8+8+1+8), domain...)
@@ -67,14 +67,15 @@ func entryChecksum(l *raft.Log) []byte {
 	return h.Sum(form)
 }
 
-// isBundle reports whether an entry holds several commands, whether or not it has its checksum yet.
-func isBundle(l *raft.Log) bool {
+// isCommandBundle reports whether an entry holds several commands, whether or not it has its
+// checksum yet.
+func isCommandBundle(l *raft.Log) bool {
 	return len(l.Extensions)%sha256.Size == 1 && l.Extensions[0] == bundleForm
 }
 
-// lacksChecksum reports whether an entry still lacks its leader's hash.
+// lacksChecksum reports whether an entry still lacks the checksum that the leader computes for it.
 func lacksChecksum(l *raft.Log) bool {
-	return len(l.Extensions) == 0 || len(l.Extensions) == 1 && isBundle(l)
+	return len(l.Extensions) == 0 || len(l.Extensions) == 1 && isCommandBundle(l)
 }
 
 // verifyChecksum returns an error unless an entry matches the checksum that the leader computed for
@@ -280,7 +281,7 @@ func (s *checksummedLog) DeleteRange(low, high uint64) error {
 			if low > first {
 				rest = low - 1
 			}
-			if err := s.tail.lowerAndSync(rest); err != nil {
+			if err := s.tail.decreaseAndSync(rest); err != nil {
 				return err
 			}
 			// Deleting the whole log does not count as a truncation, because a snapshot replaces
@@ -303,7 +304,7 @@ func (s *checksummedLog) lockAndWrite(operation string, write func() error) erro
 // writeWithWatchdogLocked runs a write to disk under the watchdog, and stops the member if the
 // write fails. The caller holds the write lock.
 func (s *checksummedLog) writeWithWatchdogLocked(operation string, write func() error) error {
-	err := s.stopper.runWithTimeout(operation, s.timeout, func() error { return catchPanic(write) })
+	err := s.stopper.stopIfWriteStalls(operation, s.timeout, func() error { return catchPanic(write) })
 	if err != nil && !errors.Is(err, types.ErrClosed) {
 		err = fmt.Errorf("%s failed, check the disk of this node: %w", operation, err)
 		s.stopper.trip(err)

@@ -89,7 +89,7 @@ func commandsInEntry(l *raft.Log) ([][]byte, error) {
 	if err := verifyChecksum(l); err != nil {
 		return nil, fmt.Errorf("%w; %s", err, rebuildAdvice)
 	}
-	if !isBundle(l) {
+	if !isCommandBundle(l) {
 		return [][]byte{l.Data}, nil
 	}
 	list, err := decodeBundle(l.Data)

@@ -184,7 +184,7 @@ func (m *Member) start() error {
 	if err != nil {
 		return err
 	}
-	if err := removeSupersededLog(log, snapshots); err != nil {
+	if err := removeLogBehindSnapshot(log, snapshots); err != nil {
 		return err
 	}
 	// The log syncs only the content of its files. Their directory entries must also be durable
@@ -301,10 +301,10 @@ func (m *Member) hasStoredRaftState(logs raft.LogStore, stable raft.StableStore,
 	return false, stable.SetUint64(keyTerm, 0)
 }
 
-// removeSupersededLog removes a log that ends before the newest snapshot, or contradicts it. Such a
-// log remains if the process ended while it installed the leader's snapshot, and the leader's next
-// entries could not follow it.
-func removeSupersededLog(log *checksummedLog, snapshots *snapshotStore) error {
+// removeLogBehindSnapshot removes a log that ends before the newest snapshot, or contradicts it.
+// Such a log remains if the process ended while it installed the leader's snapshot, and the
+// leader's next entries could not follow it.
+func removeLogBehindSnapshot(log *checksummedLog, snapshots *snapshotStore) error {
 	list, err := snapshots.List()
 	if err != nil || len(list) == 0 {
 		return err
@@ -359,7 +359,7 @@ func (m *Member) fail(err error) {
 	opened := m.opened
 	m.mu.Unlock()
 	m.cancel()
-	m.publishLeadership(false)
+	m.notifyLeadershipWatchers(false)
 	if opened {
 		go m.cfg.Stop(err) // call Stop in a goroutine, because it may call Close
 	}
@@ -412,7 +412,7 @@ func (m *Member) shutdown() error {
 	// Raft's goroutines may be blocked on another member; closing the streams unblocks them.
 	m.cancel()
 	_ = m.layer.Close()
-	defer m.publishLeadership(false)
+	defer m.notifyLeadershipWatchers(false)
 	stopped := returnsWithin(stopWait, func() { m.stopRaft(stopping) })
 	close(m.quit)
 	if !stopped {
@@ -425,9 +425,9 @@ func (m *Member) shutdown() error {
 	return m.closeFiles()
 }
 
-func (m *Member) stopRaft(stopping raft.Future) {
-	if stopping != nil {
-		_ = stopping.Error() // Raft's shutdown never fails, and closes the transport
+func (m *Member) stopRaft(shutdown raft.Future) {
+	if shutdown != nil {
+		_ = shutdown.Error() // Raft's shutdown never fails, and closes the transport
 	} else if m.trans != nil {
 		_ = m.trans.Close()
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// statusTimeout is the timeout of a request for another member's progress.
+// statusTimeout is the timeout of a request for another member's replication status.
 const statusTimeout = 5 * time.Second
 
 // maxChanges limits the queued membership changes.
@@ -66,7 +66,7 @@ func (m *Member) AddNonvoter(ctx context.Context, id, address string) error {
 	if id == "" || address == "" {
 		return errors.New("a new member needs an id and an address")
 	}
-	return m.changeMembers(ctx, func(all []Server) (submission, error) {
+	return m.changeMembers(ctx, func(all []Server) (membershipChange, error) {
 		known := false
 		for _, s := range all {
 			known = known || s.ID == id
@@ -88,7 +88,7 @@ func (m *Member) AddNonvoter(ctx context.Context, id, address string) error {
 // fault tolerance. Only the leader can promote. The other errors are those of Propose, ErrNotMember
 // and ErrUnreachable.
 func (m *Member) Promote(ctx context.Context, id string) error {
-	return m.changeMembers(ctx, func(all []Server) (submission, error) {
+	return m.changeMembers(ctx, func(all []Server) (membershipChange, error) {
 		i := slices.IndexFunc(all, func(s Server) bool { return s.ID == id })
 		if i < 0 {
 			return nil, fmt.Errorf("%w: %s", ErrNotMember, id)
@@ -109,7 +109,7 @@ func (m *Member) Promote(ctx context.Context, id string) error {
 func (m *Member) checkCaughtUp(ctx context.Context, s Server) error {
 	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
-	p, err := m.fetchProgress(ctx, s.ID, s.Address)
+	p, err := m.fetchStatus(ctx, s.ID, s.Address)
 	if err != nil {
 		return err
 	}
@@ -130,7 +130,7 @@ func (m *Member) checkCaughtUp(ctx context.Context, s Server) error {
 // removed member and must never use its id again. Only the leader can remove. The other errors are
 // those of Propose.
 func (m *Member) Remove(ctx context.Context, id string) error {
-	return m.changeMembers(ctx, func(all []Server) (submission, error) {
+	return m.changeMembers(ctx, func(all []Server) (membershipChange, error) {
 		voters := 0
 		for _, s := range all {
 			if s.Voter && s.ID != id {
@@ -146,20 +146,20 @@ func (m *Member) Remove(ctx context.Context, id string) error {
 	})
 }
 
-// submission submits one membership change to Raft.
-type submission func(wait time.Duration) raft.Future
+// membershipChange submits one change of the members to Raft.
+type membershipChange func(wait time.Duration) raft.Future
 
 // changeMembers commits one membership change. Changes are serialized, so prepare sees the current
 // members and can validate its change. Raft validates too, but its refusal cannot be told from an
 // unknown outcome.
-func (m *Member) changeMembers(ctx context.Context, prepare func(all []Server) (submission, error)) error {
+func (m *Member) changeMembers(ctx context.Context, prepare func(all []Server) (membershipChange, error)) error {
 	if m.isStopped() {
 		return ErrStopped
 	}
 	if err := m.changing.acquireSlot(ctx); err != nil {
 		return err
 	}
-	var submit submission
+	var submit membershipChange
 	all, err := m.Members()
 	if !m.IsLeader() {
 		err = ErrNotLeader

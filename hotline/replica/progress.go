@@ -22,27 +22,28 @@ const (
 	applyPause = time.Millisecond
 )
 
-// fetchProgress returns another member's progress. The errors are those of AskMember, without
-// ErrUnknown.
-func (m *Member) fetchProgress(ctx context.Context, id, address string) (progress, error) {
+// fetchStatus returns another member's replication status. The errors are those of AskMember,
+// without ErrUnknown.
+func (m *Member) fetchStatus(ctx context.Context, id, address string) (replicationStatus, error) {
 	answer, err := m.roundTrip(ctx, id, address, kindStatus, nil)
 	if errors.Is(err, ErrUnknown) {
 		// A status request changes nothing, so its outcome is never reported as unknown.
-		return progress{}, fmt.Errorf("%w: %s did not say how far it is: %v", ErrUnreachable, id, err)
+		return replicationStatus{}, fmt.Errorf("%w: %s did not say how far it is: %v", ErrUnreachable, id, err)
 	}
 	if err != nil {
-		return progress{}, err
+		return replicationStatus{}, err
 	}
-	return parseProgress(answer)
+	return parseReplicationStatus(answer)
 }
 
-// Answers probes another member, and returns nil if that member answers.
+// Answers checks that another member is reachable. It returns nil for any valid reply to a status
+// request, even if that member lags behind.
 func (m *Member) Answers(ctx context.Context, memberToProbe string) error {
 	address, err := m.addressOf(memberToProbe)
 	if err != nil {
 		return err
 	}
-	_, err = m.fetchProgress(ctx, memberToProbe, address)
+	_, err = m.fetchStatus(ctx, memberToProbe, address)
 	return err
 }
 
@@ -91,13 +92,13 @@ func (m *Member) CatchUp(ctx context.Context) error {
 // catchUpWith waits until this member's Machine has applied every entry that the leader had
 // applied. It returns false if the leader does not answer or is replaced.
 func (m *Member) catchUpWith(ctx context.Context, leader string) bool {
-	said, err := m.fetchLeaderProgress(ctx, leader)
+	leaderStatus, err := m.fetchLeaderStatus(ctx, leader)
 	if err != nil {
 		return false
 	}
 	look := time.NewTicker(applyPause)
 	defer look.Stop()
-	for m.appliedIndex() < said.applied {
+	for m.appliedIndex() < leaderStatus.applied {
 		select {
 		case <-look.C:
 		case <-ctx.Done():
@@ -107,41 +108,41 @@ func (m *Member) catchUpWith(ctx context.Context, leader string) bool {
 	// A leader of an earlier version answers without confirming that it leads, so check what we
 	// can.
 	var l raft.Log
-	err = m.log.readVerified(said.applied, &l)
-	return said.term >= m.raft.CurrentTerm() &&
-		(errors.Is(err, raft.ErrLogNotFound) || err == nil && l.Term == said.term)
+	err = m.log.readVerified(leaderStatus.applied, &l)
+	return leaderStatus.term >= m.raft.CurrentTerm() &&
+		(errors.Is(err, raft.ErrLogNotFound) || err == nil && l.Term == leaderStatus.term)
 }
 
-// fetchLeaderProgress returns the leader's progress, after the leader has confirmed that it covers
-// every command answered so far.
-func (m *Member) fetchLeaderProgress(ctx context.Context, leader string) (progress, error) {
+// fetchLeaderStatus returns the leader's replication status, after the leader has confirmed that it
+// covers every command answered so far.
+func (m *Member) fetchLeaderStatus(ctx context.Context, leader string) (replicationStatus, error) {
 	term := m.raft.CurrentTerm()
 	if leader == m.cfg.ID {
-		return m.progressIfStillLeader(ctx, leader, term)
+		return m.statusIfStillLeader(ctx, leader, term)
 	}
 	address, err := m.addressOf(leader)
 	if err != nil {
-		return progress{}, err
+		return replicationStatus{}, err
 	}
 	answer, err := m.roundTrip(ctx, leader, address, kindStatus, binary.BigEndian.AppendUint64(nil, term))
 	if err != nil {
-		return progress{}, err
+		return replicationStatus{}, err
 	}
-	said, err := parseProgress(answer)
+	leaderStatus, err := parseReplicationStatus(answer)
 	if err == nil {
-		m.passCommitIndexToRaft(leader, said)
+		m.passCommitIndexToRaft(leader, leaderStatus)
 	}
-	return said, err
+	return leaderStatus, err
 }
 
-// progressIfStillLeader returns this member's progress for a reader that is in the given term. It
-// returns ErrNotLeader unless this member has applied every command that any member answered before
-// the reader asked. That takes a leader that has applied an entry of its own term, and so those of
-// all earlier terms, and that has no successor yet.
-func (m *Member) progressIfStillLeader(ctx context.Context, reader string, term uint64) (progress, error) {
-	changed, leads, p := m.nextLeaderChange(), m.IsLeader(), m.localProgress()
+// statusIfStillLeader returns this member's replication status for a reader that is in the given
+// term. It returns ErrNotLeader unless this member has applied every command that any member
+// answered before the reader asked. That takes a leader that has applied an entry of its own term,
+// and so those of all earlier terms, and that has no successor yet.
+func (m *Member) statusIfStillLeader(ctx context.Context, reader string, term uint64) (replicationStatus, error) {
+	changed, leads, p := m.nextLeaderChange(), m.IsLeader(), m.localStatus()
 	if !leads || p.term != term || !m.hasEntry(p.applied, term) || !m.quorumIsInTerm(ctx, term, reader, changed) {
-		return progress{}, ErrNotLeader
+		return replicationStatus{}, ErrNotLeader
 	}
 	return p, nil
 }
@@ -167,7 +168,7 @@ func (m *Member) quorumIsInTerm(ctx context.Context, term uint64, reader string,
 	inTerm := make(chan bool, len(others))
 	for _, s := range others {
 		wg.Go(func() {
-			p, err := m.fetchProgress(ctx, s.ID, s.Address)
+			p, err := m.fetchStatus(ctx, s.ID, s.Address)
 			inTerm <- err == nil && p.term == term
 		})
 	}
@@ -187,8 +188,8 @@ func (m *Member) quorumIsInTerm(ctx context.Context, term uint64, reader string,
 // passCommitIndexToRaft tells Raft that the entries which the leader has applied are committed,
 // without waiting for the leader's next message. It does so only if our log has the last of them,
 // in the leader's term, and the leader has not changed.
-func (m *Member) passCommitIndexToRaft(leader string, said progress) {
-	if !m.hasEntry(said.applied, said.term) {
+func (m *Member) passCommitIndexToRaft(leader string, leaderStatus replicationStatus) {
+	if !m.hasEntry(leaderStatus.applied, leaderStatus.term) {
 		return
 	}
 	if now, known := m.Leader(); !known || now != leader {
@@ -196,7 +197,8 @@ func (m *Member) passCommitIndexToRaft(leader string, said progress) {
 	}
 	m.trans.tryPassToRaft(&raft.AppendEntriesRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax,
 		ID: []byte(leader), Addr: []byte(leader)},
-		Term: said.term, PrevLogEntry: said.applied, PrevLogTerm: said.term, LeaderCommitIndex: said.applied})
+		Term: leaderStatus.term, PrevLogEntry: leaderStatus.applied, PrevLogTerm: leaderStatus.term,
+		LeaderCommitIndex: leaderStatus.applied})
 }
 
 // hasEntry reports whether this member's log has an entry with this index and term. By Raft's log

@@ -66,7 +66,7 @@ func (m *Member) enqueueAndWait(ctx context.Context, command []byte) (any, error
 		// If the decision has arrived by the time the wait ends, return the decision.
 		return d.result, d.err
 	default:
-		return nil, m.unknownOutcomeError(ctx)
+		return nil, m.raftUnansweredError(ctx)
 	}
 }
 
@@ -84,8 +84,8 @@ func (m *Member) admitRequestUnlessStopped() bool {
 	return true
 }
 
-// unknownOutcomeError returns the error for a request that Raft has not answered.
-func (m *Member) unknownOutcomeError(ctx context.Context) error {
+// raftUnansweredError returns the error for a request that Raft has not answered.
+func (m *Member) raftUnansweredError(ctx context.Context) error {
 	if err := ctx.Err(); err != nil {
 		return fmt.Errorf("%w: %w", ErrUnknown, err)
 	}
@@ -129,9 +129,10 @@ func (m *Member) Barrier(ctx context.Context) error {
 // submitAndWait submits a request to Raft and waits for the answer until ctx ends. A Raft future
 // cannot be cancelled, so a separate goroutine waits for it. Raft resolves every future while it
 // runs, at the latest when leadership is lost.
-func (m *Member) submitAndWait(ctx context.Context, release func(), submit func(wait time.Duration) raft.Future) error {
+func (m *Member) submitAndWait(ctx context.Context, releaseSlot func(),
+	submit func(wait time.Duration) raft.Future) error {
 	if !m.admitRequestUnlessStopped() {
-		release()
+		releaseSlot()
 		return ErrStopped
 	}
 	wait := enqueueWait
@@ -142,7 +143,7 @@ func (m *Member) submitAndWait(ctx context.Context, release func(), submit func(
 	go func() {
 		defer m.undecided.Done()
 		err := submit(wait).Error()
-		release() // before the answer, so that the caller's next request finds the slot free
+		releaseSlot() // before the answer, so that the caller's next request finds the slot free
 		m.failIfTransferStuck(err)
 		answered <- err
 	}()
@@ -157,7 +158,7 @@ func (m *Member) submitAndWait(ctx context.Context, release func(), submit func(
 		// If Raft's answer has arrived by the time the wait ends, return the answer.
 		return classifyProposalError(err)
 	default:
-		return m.unknownOutcomeError(ctx)
+		return m.raftUnansweredError(ctx)
 	}
 }
 

@@ -131,7 +131,7 @@ func (m *Member) serveRequest(s stream, from string, kind byte) {
 
 func (m *Member) handleRequest(ctx context.Context, s stream, from string, kind byte) (byte, []byte) {
 	if kind == kindStatus {
-		return m.handleProgressRequest(ctx, s, from)
+		return m.handleStatusRequest(ctx, s, from)
 	}
 	if m.cfg.Serve == nil || m.isStopped() {
 		return answerStopped, nil
@@ -160,27 +160,27 @@ func (m *Member) handleRequest(ctx context.Context, s stream, from string, kind 
 	return answerOK, response
 }
 
-// handleProgressRequest answers a request for this member's progress. A request from CatchUp holds
-// the sender's term, and only a leader that can confirm its progress answers it.
-func (m *Member) handleProgressRequest(ctx context.Context, s stream, from string) (byte, []byte) {
+// handleStatusRequest answers a request for this member's replication status. A request from
+// CatchUp holds the sender's term, and only a leader that can confirm its status answers it.
+func (m *Member) handleStatusRequest(ctx context.Context, s stream, from string) (answerCode byte, payload []byte) {
 	var term [8]byte
 	_ = s.SetReadDeadline(time.Now().Add(headerTimeout))
 	switch _, err := io.ReadFull(s, term[:]); {
 	case errors.Is(err, io.EOF):
-		return answerOK, m.localProgress().appendEncoded(nil)
+		return answerOK, m.localStatus().appendEncoded(nil)
 	case err != nil: // the sender aborted the request
 		return answerStopped, nil
 	}
-	p, err := m.progressIfStillLeader(ctx, from, binary.BigEndian.Uint64(term[:]))
+	p, err := m.statusIfStillLeader(ctx, from, binary.BigEndian.Uint64(term[:]))
 	if err != nil {
 		return answerFollower, nil
 	}
 	return answerOK, p.appendEncoded(nil)
 }
 
-// progress is the answer to kindStatus: a member's term and applied index, and the reason, if any,
-// why it is unfit to vote.
-type progress struct {
+// replicationStatus is the answer to kindStatus: a member's term and applied index, and the reason,
+// if any, why it is unfit to vote.
+type replicationStatus struct {
 	term    uint64
 	applied uint64
 	unfit   string // the error text from CaughtUp, truncated
@@ -188,23 +188,23 @@ type progress struct {
 
 const maxUnfit = 256
 
-var errProgress = errors.New("malformed status of a member")
+var errMalformedStatus = errors.New("malformed status of a member")
 
-func (p progress) appendEncoded(b []byte) []byte {
+func (p replicationStatus) appendEncoded(b []byte) []byte {
 	b = binary.BigEndian.AppendUint64(b, p.term)
 	b = binary.BigEndian.AppendUint64(b, p.applied)
 	return append(b, p.unfit...)
 }
 
-func parseProgress(b []byte) (progress, error) {
+func parseReplicationStatus(b []byte) (replicationStatus, error) {
 	if len(b) < 16 || len(b) > 16+maxUnfit {
-		return progress{}, errProgress
+		return replicationStatus{}, errMalformedStatus
 	}
-	return progress{binary.BigEndian.Uint64(b), binary.BigEndian.Uint64(b[8:]), string(b[16:])}, nil
+	return replicationStatus{binary.BigEndian.Uint64(b), binary.BigEndian.Uint64(b[8:]), string(b[16:])}, nil
 }
 
-func (m *Member) localProgress() progress {
-	p := progress{term: m.raft.CurrentTerm(), applied: m.appliedIndex()}
+func (m *Member) localStatus() replicationStatus {
+	p := replicationStatus{term: m.raft.CurrentTerm(), applied: m.appliedIndex()}
 	if m.cfg.CaughtUp != nil {
 		if err := m.cfg.CaughtUp(); err != nil {
 			p.unfit = err.Error()

@@ -71,9 +71,9 @@ type frameWriter struct {
 	buf  []byte
 }
 
-func newFrameWriter(w io.Writer, first hashChain) (*frameWriter, error) {
-	_, err := w.Write(first[:])
-	return &frameWriter{w: w, link: first, buf: make([]byte, 0, maxFrame)}, err
+func newFrameWriter(w io.Writer, initialHash hashChain) (*frameWriter, error) {
+	_, err := w.Write(initialHash[:])
+	return &frameWriter{w: w, link: initialHash, buf: make([]byte, 0, maxFrame)}, err
 }
 
 func (f *frameWriter) Write(p []byte) (int, error) {
@@ -303,9 +303,9 @@ func (s *snapshotStore) failOnDamagedSnapshot(id string, why error) error {
 }
 
 // checkMetadata returns an error unless a snapshot's metadata, name and content belong together.
-func checkMetadata(id string, meta *raft.SnapshotMeta, first hashChain) error {
+func checkMetadata(id string, meta *raft.SnapshotMeta, initialHash hashChain) error {
 	if meta.ID != id || meta.Version != raft.SnapshotVersionMax ||
-		first != hashSnapshotMeta(meta.Index, meta.Term, meta.Configuration, meta.ConfigurationIndex) {
+		initialHash != hashSnapshotMeta(meta.Index, meta.Term, meta.Configuration, meta.ConfigurationIndex) {
 		return fmt.Errorf("%w: its metadata is not that of its state", errSnapshot)
 	}
 	return nil

@@ -227,7 +227,7 @@ func TestSealBindsEveryField(t *testing.T) {
 		"data":  func(l *raft.Log) { l.Data = append(l.Data, 0) },
 		"hash":  func(l *raft.Log) { l.Extensions = l.Extensions[:31] },
 		"form": func(l *raft.Log) {
-			if isBundle(l) {
+			if isCommandBundle(l) {
 				l.Extensions = l.Extensions[1:]
 			} else {
 				l.Extensions = append([]byte{bundleForm}, l.Extensions...)

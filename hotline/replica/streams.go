@@ -19,7 +19,7 @@ const (
 	kindRaft    byte = 1 // the stream carries Raft's own protocol until it is closed
 	kindRequest byte = 2 // the stream carries one request for this member
 	kindLeader  byte = 3 // The stream carries one request for the leader. Other members refuse it.
-	kindStatus  byte = 4 // the stream asks for this member's progress
+	kindStatus  byte = 4 // the stream asks for this member's replication status
 )
 
 const (

@@ -26,10 +26,10 @@ func (s *memberStopper) abort(err error) {
 	runtime.Goexit()
 }
 
-// runWithTimeout runs one disk write, and stops the member if the write exceeds the timeout; the
+// stopIfWriteStalls runs one disk write, and stops the member if the write exceeds the timeout; the
 // write itself cannot be interrupted. Otherwise a leader with a stalled disk would lead forever,
 // since its heartbeats continue.
-func (s *memberStopper) runWithTimeout(operation string, timeout time.Duration, write func() error) error {
+func (s *memberStopper) stopIfWriteStalls(operation string, timeout time.Duration, write func() error) error {
 	p := &watchdog{left: watchParts, part: timeout / watchParts, onStall: func() {
 		s.trip(fmt.Errorf("%w: %s took longer than %v, check the disk of this node", errStalled, operation, timeout))
 	}}

@@ -27,7 +27,7 @@ func (s *Store) applyCommands(commands []replica.Command) (results []any, effect
 	defer s.mu.Unlock()
 	first := s.state.Size()
 	for _, raw := range commands {
-		c := s.proposals.removeByEncoding(raw.Data)
+		c := s.proposals.takeCommand(raw.Data)
 		verified := c != nil
 		if !verified {
 			var err error
@@ -83,16 +83,16 @@ const maxBacklog = 256 << 20
 // writeEntries appends entries to the files, or to the backlog while history is being fetched.
 // After a restart the files may be ahead of the state, which came from a snapshot, and are then
 // truncated first. mu is held.
-func (s *Store) writeEntries(first uint64, entries [][]byte, placed []row) error {
-	if s.Size() > first && !s.behind {
-		if err := s.files.Truncate(first); err != nil {
+func (s *Store) writeEntries(firstIndex uint64, entries [][]byte, indexRows []row) error {
+	if s.Size() > firstIndex && !s.behind {
+		if err := s.files.Truncate(firstIndex); err != nil {
 			return err
 		}
 	}
 	if len(entries) == 0 {
 		return nil
 	}
-	if s.behind || s.Size() < first {
+	if s.behind || s.Size() < firstIndex {
 		if err := s.beginHistoryFetch(); err != nil {
 			return err
 		}
@@ -114,7 +114,7 @@ func (s *Store) writeEntries(first uint64, entries [][]byte, placed []row) error
 	if err := s.endHistoryFetch(); err != nil {
 		return err
 	}
-	return s.index.add(first, uint64(len(entries)), placed)
+	return s.index.add(firstIndex, uint64(len(entries)), indexRows)
 }
 
 // Snapshot implements replica.Machine. It syncs the files first, so that after a power cut they

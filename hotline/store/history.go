@@ -101,11 +101,11 @@ func (s *Store) Flush() error {
 
 // Index indexes the entries that Apply has not: those from before startup, and fetched history. It
 // blocks Apply for only one batch at a time. After an error the process must stop.
-func (s *Store) Index() error { return s.IndexContext(context.Background()) }
+func (s *Store) Index() error { return s.BuildIndex(context.Background()) }
 
-// IndexContext is like Index, but returns nil early when ctx ends, since indexing a long log takes
+// BuildIndex is like Index, but returns nil early when ctx ends, since indexing a long log takes
 // minutes.
-func (s *Store) IndexContext(ctx context.Context) (err error) {
+func (s *Store) BuildIndex(ctx context.Context) (err error) {
 	for more := true; more && err == nil && ctx.Err() == nil; {
 		if err = s.index.repairAndCompact(); err == nil {
 			more, err = s.indexNextBatch()
@@ -170,8 +170,8 @@ func (s *Store) NewestOfKinds(kinds []hotline.Kind, onlyInCases bool,
 
 // NewestInCase is like NewestOfKinds for the statements of one case. The caller must check each
 // statement, because the list may also hold those of a case whose id begins alike.
-func (s *Store) NewestInCase(id hotline.ID, before uint64) (list []uint64, nextBefore uint64, err error) {
-	return s.findNewestByIndexKeys(map[hotline.ID]bool{caseKey(id): true}, before)
+func (s *Store) NewestInCase(caseID hotline.ID, beforeIndex uint64) (entryIndexes []uint64, nextBefore uint64, err error) {
+	return s.findNewestByIndexKeys(map[hotline.ID]bool{indexKeyForCase(caseID): true}, beforeIndex)
 }
 
 func (s *Store) findNewestByIndexKeys(keys map[hotline.ID]bool,

@@ -123,11 +123,11 @@ func kindKey(k hotline.Kind, inCase bool) (key hotline.ID) {
 	return key
 }
 
-// caseKey returns the key of all statements of a case. It has room for only the beginning of the
-// case's id, so two cases may share a key.
-func caseKey(id hotline.ID) (key hotline.ID) {
+// indexKeyForCase returns the key of all statements of a case. It has room for only the beginning
+// of the case's id, so two cases may share a key.
+func indexKeyForCase(caseID hotline.ID) (key hotline.ID) {
 	key[kindPrefix] = 2
-	copy(key[kindPrefix+1:], id[:])
+	copy(key[kindPrefix+1:], caseID[:])
 	return key
 }
 
@@ -135,14 +135,15 @@ func caseKey(id hotline.ID) (key hotline.ID) {
 // before it.
 var leastID = hotline.ID{kindPrefix - 1: 1}
 
-// rowsForStatement returns the rows of a statement at an entry.
-func rowsForStatement(st *hotline.Statement, at uint64) []row {
-	rows := []row{{st.ID, at}, {kindKey(st.Header.Kind, st.InCase() != nil), at}}
+// rowsForStatement returns the index rows that point to the statement at entryIndex: one for each
+// key by which it can be looked up, such as its id, kind and case.
+func rowsForStatement(st *hotline.Statement, entryIndex uint64) []row {
+	rows := []row{{st.ID, entryIndex}, {kindKey(st.Header.Kind, st.InCase() != nil), entryIndex}}
 	if in := st.InCase(); in != nil {
-		rows = append(rows, row{caseKey(in.ID), at})
+		rows = append(rows, row{indexKeyForCase(in.ID), entryIndex})
 	}
 	if in := st.Carried(); in != nil {
-		rows = append(rows, row{in.ID, at})
+		rows = append(rows, row{in.ID, entryIndex})
 	}
 	return rows
 }
@@ -157,17 +158,17 @@ func rowsForEntries(first uint64, entries [][]byte) (rows []row) {
 	return rows
 }
 
-// add indexes count entries, starting at first, whose rows are given in log order. Entries after a
-// gap are skipped; Store.Index adds them later.
-func (x *index) add(first, count uint64, rows []row) error {
+// add indexes entryCount entries, starting at firstEntry, whose rows are given in log order.
+// Entries after a gap are skipped; Store.Index adds them later.
+func (x *index) add(firstEntry, entryCount uint64, rows []row) error {
 	x.mu.Lock()
-	if first <= x.next {
+	if firstEntry <= x.next {
 		for _, r := range rows {
 			if r.at >= x.next {
 				x.addToMemory(r)
 			}
 		}
-		x.next = max(x.next, first+count)
+		x.next = max(x.next, firstEntry+entryCount)
 	}
 	full := len(x.fresh) >= maxFresh
 	x.mu.Unlock()

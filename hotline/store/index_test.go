@@ -199,7 +199,7 @@ func TestCaseIsListedAfterAnUpgrade(t *testing.T) {
 
 	// The released program keeps index.db. Later ones wrote segments without the keys of cases.
 	rows := slices.DeleteFunc(rowsForEntries(0, j.Entries), func(r row) bool {
-		return r.key == caseKey(detection.ID)
+		return r.key == indexKeyForCase(detection.ID)
 	})
 	x := opened(t, dir, size)
 	must(t, x.add(0, size, rows), x.close(), os.WriteFile(filepath.Join(dir, "index.db"), []byte("old"), 0o600))

@@ -22,13 +22,13 @@ type Number struct {
 
 // OpenNumber reads a number from its file. A file that is absent or cannot be read counts as 0.
 func OpenNumber(progressFile string) *Number {
-	n, _, _ := openNumberFile(progressFile)
+	n, _, _ := openProgressCounter(progressFile)
 	return n
 }
 
-// openNumberFile is like OpenNumber, but also reports whether the file exists, and any error in
-// reading it.
-func openNumberFile(path string) (n *Number, exists bool, err error) {
+// openProgressCounter is like OpenNumber, but also reports whether the file exists, and any error
+// in reading it.
+func openProgressCounter(path string) (n *Number, exists bool, err error) {
 	n = &Number{path: path}
 	b, err := os.ReadFile(path)
 	if err != nil {

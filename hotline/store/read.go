@@ -14,7 +14,7 @@ import (
 func (s *Store) Entries(from, to uint64) iter.Seq2[[]byte, error] {
 	entries := s.files.Entries(from, min(to, s.Size()))
 	return func(yield func([]byte, error) bool) {
-		entries(func(raw []byte, err error) bool { return yield(raw, s.signalIfCorrupt(err)) })
+		entries(func(raw []byte, err error) bool { return yield(raw, s.requestScrubIfCorrupt(err)) })
 	}
 }
 
@@ -24,14 +24,14 @@ func (s *Store) Entry(i uint64) ([]byte, error) {
 		return nil, hotline.Refuse(hotline.CodeNotFound, "entry %d is not on this node", i)
 	}
 	raw, err := s.files.Entry(i)
-	return raw, s.signalIfCorrupt(err)
+	return raw, s.requestScrubIfCorrupt(err)
 }
 
-// Suspect receives a value after a read found wrong content in the files. Only Scrub can tell
-// whether they are damaged, because a truncation under a reader looks the same.
-func (s *Store) Suspect() <-chan struct{} { return s.suspect }
+// DamageSuspected receives a value after a read found wrong content in the files. Only Scrub can
+// tell whether they are damaged, because a truncation under a reader looks the same.
+func (s *Store) DamageSuspected() <-chan struct{} { return s.suspect }
 
-func (s *Store) signalIfCorrupt(err error) error {
+func (s *Store) requestScrubIfCorrupt(err error) error {
 	if errors.Is(err, tlog.ErrCorrupt) {
 		select {
 		case s.suspect <- struct{}{}:
@@ -102,7 +102,7 @@ func (s *Store) Leaf(i uint64) (*Leaf, error) {
 		return nil, err
 	}
 	l := &Leaf{Carried: new(ledger.Command)}
-	if a := s.Recent(i); a != nil && a.holdsStatement(i) && bytes.Equal(raw, a.entryAt(i)) {
+	if a := s.Recent(i); a != nil && a.isStatementEntry(i) && bytes.Equal(raw, a.entryAt(i)) {
 		l.Entry, l.Content, l.Carried, l.Path = a.Result.Entry, a.Result.Content, a.Command, a.Result.Path
 	} else {
 		if l.Entry, l.Content, err = hotline.DecodeEntry(raw); err != nil {
@@ -168,7 +168,7 @@ func (s *Store) Accepted(i uint64) (*hotline.Statement, error) {
 	none := hotline.Refuse(hotline.CodeNotFound, "entry %d is no accepted statement of a peer", i)
 	if a := s.Recent(i); a != nil {
 		if a.Command.Type != ledger.Receive && a.Command.Type != ledger.Bring || a.Result.Reject != "" ||
-			!a.holdsStatement(i) {
+			!a.isStatementEntry(i) {
 			return nil, none
 		}
 		// Parsing costs nothing here, because Apply has already parsed the statement and cached the

@@ -38,7 +38,8 @@ const (
 	maxRecentBytes = 4 << 20
 )
 
-// add appends a command. After a gap, the earlier commands are dropped.
+// add appends a command. If its first log index does not follow the previous command's entries, the
+// earlier commands are dropped.
 func (x *recentCommands) add(a *Applied) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -88,19 +89,19 @@ func (a *Applied) sizeInBytes() int {
 	return n
 }
 
-// holdsStatement reports whether the entry at index holds the command's statement. A command may
+// isStatementEntry reports whether the entry at index holds the command's statement. A command may
 // make other entries too, such as due entries.
-func (a *Applied) holdsStatement(index uint64) bool {
+func (a *Applied) isStatementEntry(index uint64) bool {
 	return a.Result.Placed && a.Result.Index == index
 }
 
 func (a *Applied) entryAt(index uint64) []byte { return a.Result.Entries[index-a.Result.First] }
 
-func (a *Applied) localStatementAt(index uint64) (*ledger.Own, error) {
+func (a *Applied) localStatementAt(entryIndex uint64) (*ledger.Own, error) {
 	sent, ok := a.Result.Content.(*hotline.Sent)
-	if !ok || !a.holdsStatement(index) {
+	if !ok || !a.isStatementEntry(entryIndex) {
 		// The entry holds no local statement, so let ledger.ReadOwn produce the error.
-		return ledger.ReadOwn(a.entryAt(index))
+		return ledger.ReadOwn(a.entryAt(entryIndex))
 	}
 	a.once.Do(func() {
 		var st *hotline.Statement
@@ -113,9 +114,9 @@ func (a *Applied) localStatementAt(index uint64) (*ledger.Own, error) {
 	return a.own, a.err
 }
 
-// proposals holds the commands that this node has proposed and not yet applied, keyed by their
+// proposalCache holds the commands that this node has proposed and not yet applied, keyed by their
 // bytes, so that Apply need not parse or verify them again.
-type proposals struct {
+type proposalCache struct {
 	mu  sync.Mutex
 	all map[string]*ledger.Command
 }
@@ -126,8 +127,8 @@ func (s *Store) Expect(raw []byte, parsedToCache *ledger.Command) (done func()) 
 	return s.proposals.register(raw, parsedToCache)
 }
 
-func (p *proposals) register(raw []byte, c *ledger.Command) (done func()) {
-	key := string(raw)
+func (p *proposalCache) register(encoded []byte, c *ledger.Command) (evict func()) {
+	key := string(encoded)
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.all == nil {
@@ -141,11 +142,11 @@ func (p *proposals) register(raw []byte, c *ledger.Command) (done func()) {
 	}
 }
 
-// removeByEncoding removes and returns the proposed command with exactly these bytes, or nil.
-func (p *proposals) removeByEncoding(raw []byte) *ledger.Command {
+// takeCommand removes and returns the proposed command with exactly these bytes, or nil.
+func (p *proposalCache) takeCommand(encoded []byte) *ledger.Command {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	c := p.all[string(raw)]
-	delete(p.all, string(raw))
+	c := p.all[string(encoded)]
+	delete(p.all, string(encoded))
 	return c
 }

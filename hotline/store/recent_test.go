@@ -60,18 +60,18 @@ func TestRecentsAreBoundedAndWithoutGaps(t *testing.T) {
 // this node proposed come back, and only once.
 func TestProposalsAreKnownByTheirBytes(t *testing.T) {
 	t.Parallel()
-	var p proposals
+	var p proposalCache
 	c := &ledger.Command{}
 	done := p.register([]byte("proposed"), c)
-	if p.removeByEncoding([]byte("another")) != nil {
+	if p.takeCommand([]byte("another")) != nil {
 		t.Error("other bytes were taken for the proposed ones")
 	}
-	if p.removeByEncoding([]byte("proposed")) != c || p.removeByEncoding([]byte("proposed")) != nil {
+	if p.takeCommand([]byte("proposed")) != c || p.takeCommand([]byte("proposed")) != nil {
 		t.Error("the proposal was not known once")
 	}
 	done()
 	p.register([]byte("given up"), c)()
-	if p.removeByEncoding([]byte("given up")) != nil {
+	if p.takeCommand([]byte("given up")) != nil {
 		t.Error("a proposal is known whose proposer has gone")
 	}
 }

@@ -19,7 +19,7 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// row maps a key to an entry. The key is the id of a statement, a kindKey or a caseKey.
+// row maps a key to an entry. The key is the id of a statement, a kindKey or an indexKeyForCase.
 type row struct {
 	key hotline.ID
 	at  uint64
@@ -86,14 +86,14 @@ func (s *segment) rowChecksum(i int, b []byte) uint32 {
 	return crc32.Update(uint32(s.from*31+s.to)+uint32(i), castagnoli, b[:rowData])
 }
 
-// decodeRow verifies and decodes row i from b. err is the error of reading b; like a wrong
-// checksum, it is reported as damage to the segment.
-func (s *segment) decodeRow(i int, b []byte, err error) (row, error) {
-	if err == nil && binary.BigEndian.Uint32(b[rowData:]) != s.rowChecksum(i, b) {
-		err = fmt.Errorf("row %d has a wrong checksum", i)
+// decodeRow verifies and decodes row i from b. Like a wrong checksum, readErr is reported as damage
+// to the segment.
+func (s *segment) decodeRow(i int, b []byte, readErr error) (row, error) {
+	if readErr == nil && binary.BigEndian.Uint32(b[rowData:]) != s.rowChecksum(i, b) {
+		readErr = fmt.Errorf("row %d has a wrong checksum", i)
 	}
-	if err != nil {
-		return row{}, &damageError{s, err}
+	if readErr != nil {
+		return row{}, &damageError{s, readErr}
 	}
 	return row{hotline.ID(b[:keySize]), binary.BigEndian.Uint64(b[keySize:])}, nil
 }
@@ -104,15 +104,15 @@ func (s *segment) readRow(i int) (row, error) {
 	return s.decodeRow(i, b, err)
 }
 
-// walkRows calls visit for the rows from pivot upwards (step 1), or for those below pivot downwards
-// (step -1), until visit returns false.
-func (s *segment) walkRows(pivot row, step int, visit func(row) bool) (err error) {
+// walkRows calls visit for the rows from start upwards (direction 1), or for those below start
+// downwards (direction -1), until visit returns false.
+func (s *segment) walkRows(start row, direction int, visit func(row) bool) (err error) {
 	i := sort.Search(s.rows, func(i int) bool {
 		r, failed := s.readRow(i)
 		err = cmp.Or(err, failed)
-		return err != nil || compareRows(r, pivot) >= 0
+		return err != nil || compareRows(r, start) >= 0
 	})
-	for i += min(step, 0); err == nil && 0 <= i && i < s.rows; i += step {
+	for i += min(direction, 0); err == nil && 0 <= i && i < s.rows; i += direction {
 		var r row
 		if r, err = s.readRow(i); err == nil && !visit(r) {
 			break

@@ -67,7 +67,7 @@ type Store struct {
 	// These fields need no lock.
 	synced    atomic.Uint64 // size of the files at the last sync
 	recents   recentCommands
-	proposals proposals
+	proposals proposalCache
 	// verifier built from the state's documents; nil when outdated
 	judge atomic.Pointer[ledger.Judge]
 }
@@ -81,7 +81,7 @@ func Open(dir string, log *slog.Logger, emit func([]ledger.Effect), restored fun
 	}
 	s := &Store{Files: files, files: files, emit: emit, restored: restored, before: files.Size(),
 		suspect: make(chan struct{}, 1), grown: make(chan struct{}), state: ledger.New()}
-	if s.checked, s.marked, err = openNumberFile(filepath.Join(dir, "fetching")); err != nil {
+	if s.checked, s.marked, err = openProgressCounter(filepath.Join(dir, "fetching")); err != nil {
 		return nil, errors.Join(fmt.Errorf("mark of fetched history: %w", err), files.Close())
 	}
 	if s.index, err = openIndex(dir, s.before, log); err != nil {

@@ -31,9 +31,9 @@ type Composer struct {
 
 // Compose builds, signs and submits the group's statement of the given kind that a log entry has
 // caused, if the ledger still asks for it.
-func (c *Composer) Compose(ctx context.Context, entry uint64, kind hotline.Kind) {
+func (c *Composer) Compose(ctx context.Context, causeIndex uint64, kind hotline.Kind) {
 	var a *ledger.Ask
-	c.Store.View(func(s *ledger.State) { a = s.Ask(entry, kind, c.Now()) })
+	c.Store.View(func(s *ledger.State) { a = s.Ask(causeIndex, kind, c.Now()) })
 	if a == nil {
 		return // the statement exists, an officer has made it obsolete, or the outbox is full
 	}

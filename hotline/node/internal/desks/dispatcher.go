@@ -36,10 +36,10 @@ type Dispatcher struct {
 	open connLimiter
 }
 
-// Envelopes are the handlers for statements that officers carry by hand.
+// Envelopes holds the functions that export and import envelopes for officers to carry by hand.
 type Envelopes struct {
 	Outgoing func(context.Context, *desk.Officer, *desk.OutgoingRequest, sendFunc) error
-	Incoming func(ctx context.Context, by string, envelope []byte) (*desk.IncomingView, error)
+	Incoming func(ctx context.Context, importerName string, envelope []byte) (*desk.IncomingView, error)
 }
 
 // Handle answers a request. It logs a fault of this node, because the desk is only told to look at

@@ -35,8 +35,8 @@ func (c cursor) String() string {
 	return fmt.Sprintf("%s.%d.%d.%s", c.party, c.generation, c.index, c.hash)
 }
 
-// withEntryPosition returns the cursor of an entry in the same log.
-func (c cursor) withEntryPosition(index uint64, entry []byte) cursor {
+// pointingAtEntry returns the cursor of an entry in the same log.
+func (c cursor) pointingAtEntry(index uint64, entry []byte) cursor {
 	leaf := tlog.LeafHash(entry)
 	return cursor{c.party, c.generation, index, fmt.Sprintf("%x", leaf[:4])}
 }
@@ -82,7 +82,7 @@ func (ev *Events) listEvents(ctx context.Context, who *desk.Officer, r *desk.Eve
 			if err != nil {
 				return err
 			}
-			v.Next = log.withEntryPosition(next, raw).String()
+			v.Next = log.pointingAtEntry(next, raw).String()
 			if e != nil {
 				e.Index, e.Cursor = next, v.Next
 				v.Events = append(v.Events, *e)
@@ -100,22 +100,22 @@ func (ev *Events) listEvents(ctx context.Context, who *desk.Officer, r *desk.Eve
 // indexAfterCursor returns the index of the first entry after a cursor. This node cannot read
 // earlier generations of the log, so a cursor from one yields index 0, whose event announces the
 // new generation.
-func (ev *Events) indexAfterCursor(log cursor, text string) (uint64, error) {
-	if text == "" {
+func (ev *Events) indexAfterCursor(ourLog cursor, clientCursor string) (uint64, error) {
+	if clientCursor == "" {
 		return 0, nil
 	}
-	c, err := parseCursor(text)
+	c, err := parseCursor(clientCursor)
 	switch {
 	case err != nil:
 		return 0, err
-	case c.party != log.party:
+	case c.party != ourLog.party:
 		return 0, hotline.Refuse(hotline.CodeInconsistent, "the cursor %s is of %s, and this is the log of %s",
-			c, c.party, log.party)
-	case c.generation < log.generation:
+			c, c.party, ourLog.party)
+	case c.generation < ourLog.generation:
 		return 0, nil
-	case c.generation == log.generation && c.index < ev.Store.Size():
+	case c.generation == ourLog.generation && c.index < ev.Store.Size():
 		raw, err := ev.Store.Entry(c.index)
-		if err != nil || log.withEntryPosition(c.index, raw) == c {
+		if err != nil || ourLog.pointingAtEntry(c.index, raw) == c {
 			return c.index + 1, err
 		}
 	}

@@ -98,21 +98,23 @@ func kindsMatchingRequest(r *desk.InboxRequest) (kinds []hotline.Kind) {
 // inboxTimeout is how long Inbox searches before it sends a partial list.
 const inboxTimeout = hotline.DeskExchange / 4
 
-// laterEntries yields the log entries after a statement, in which its answers are searched.
-type laterEntries = iter.Seq2[*hotline.Entry, any]
+// entriesAfterStatement yields the log entries after a statement, in which its answers are
+// searched.
+type entriesAfterStatement = iter.Seq2[*hotline.Entry, any]
 
-func (rd *Reader) buildInboxItem(later laterEntries, i uint64, st *hotline.Statement, e *hotline.Entry,
-	content any) desk.InboxItem {
+func (rd *Reader) buildInboxItem(later entriesAfterStatement, entryIndex uint64, st *hotline.Statement,
+	e *hotline.Entry,
+	entryContent any) desk.InboxItem {
 	h := &st.Header
-	it := desk.InboxItem{Index: i, Time: e.Time, ID: st.ID, Kind: h.Kind, From: h.From, To: h.To,
+	it := desk.InboxItem{Index: entryIndex, Time: e.Time, ID: st.ID, Kind: h.Kind, From: h.From, To: h.To,
 		Case: st.InCase(), Re: h.Re,
 		Precedence: h.Precedence, Status: h.Status, Direction: desk.Kept, Verdict: h.Verdict, Seats: h.Seats}
 	needsAck, defaultStage := false, desk.StageReceived
 	rd.Store.View(func(s *ledger.State) {
-		if i >= s.Size() {
+		if entryIndex >= s.Size() {
 			defaultStage = desk.StageTendered
 		}
-		switch c := content.(type) {
+		switch c := entryContent.(type) {
 		case *hotline.Received:
 			it.Direction, it.Code = desk.Received, c.Code
 		case *hotline.Brought:
@@ -123,7 +125,7 @@ func (rd *Reader) buildInboxItem(later laterEntries, i uint64, st *hotline.State
 			}
 		}
 		if needsAck = it.Direction == desk.Received && it.Code == "" && h.Kind.Rules().OpensAck; needsAck {
-			it.Ack = acknowledgementView(s, i, st, rd.Now())
+			it.Ack = acknowledgementView(s, entryIndex, st, rd.Now())
 		}
 	})
 	if needsAck && it.Ack == nil && hasAcknowledgement(later, st) {
@@ -131,7 +133,7 @@ func (rd *Reader) buildInboxItem(later laterEntries, i uint64, st *hotline.State
 	}
 	if slices.ContainsFunc(it.Addressees, func(a desk.AddresseeView) bool { return a.Stage == "" }) {
 		// This reads from disk, so it must run outside Store.View, which holds a lock.
-		fillMissingDeliveryStages(later, i, st, it.Addressees, defaultStage)
+		fillMissingDeliveryStages(later, entryIndex, st, it.Addressees, defaultStage)
 	}
 	return it
 }
@@ -163,7 +165,7 @@ func acknowledgementView(s *ledger.State, i uint64, st *hotline.Statement, t hot
 }
 
 // hasAcknowledgement searches later entries for our acknowledgement of st.
-func hasAcknowledgement(later laterEntries, st *hotline.Statement) bool {
+func hasAcknowledgement(later entriesAfterStatement, st *hotline.Statement) bool {
 	for _, content := range later {
 		sent, ok := content.(*hotline.Sent)
 		if !ok {
@@ -207,7 +209,8 @@ func addresseeViews(s *ledger.State, st *hotline.Statement, sent *hotline.Sent) 
 // fillMissingDeliveryStages sets the delivery stage of each addressee in list that has none, by
 // searching later entries for its final answer to the statement at entryIndex. Without an answer,
 // the stage is defaultStage.
-func fillMissingDeliveryStages(later laterEntries, entryIndex uint64, st *hotline.Statement, list []desk.AddresseeView,
+func fillMissingDeliveryStages(later entriesAfterStatement, entryIndex uint64, st *hotline.Statement,
+	list []desk.AddresseeView,
 	defaultStage desk.Stage) {
 	stages := map[hotline.Party]desk.Stage{}
 	for _, content := range later {

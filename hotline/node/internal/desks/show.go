@@ -215,16 +215,17 @@ func overdueDutyViews(s *ledger.State, st *hotline.Statement) (views []desk.Late
 	return views
 }
 
-// addDeliveryEvidence adds to v the evidence of delivery for entry i: tender, receipts, handovers
-// and relays.
-func (rd *Reader) addDeliveryEvidence(later laterEntries, i uint64, content any, v *desk.ShowView) {
-	switch c := content.(type) {
+// addDeliveryEvidence adds to v the evidence that the statement at entryIndex was delivered:
+// tender, receipts, exported envelopes and relays.
+func (rd *Reader) addDeliveryEvidence(later entriesAfterStatement, entryIndex uint64, entryContent any,
+	v *desk.ShowView) {
+	switch c := entryContent.(type) {
 	case *hotline.Received:
 		v.Marks = c.Marks
 		if t, err := hotline.ParseReceipt(c.Tender); err == nil {
 			v.Tender = &t.Claims
 		}
-		if raw, err := rd.Receipt(i); err == nil {
+		if raw, err := rd.Receipt(entryIndex); err == nil {
 			if rc, err := hotline.ParseReceipt(raw); err == nil {
 				v.Receipts = append(v.Receipts, rc.Claims)
 			}
@@ -236,23 +237,25 @@ func (rd *Reader) addDeliveryEvidence(later laterEntries, i uint64, content any,
 		if len(c.Sequences) == 0 {
 			return
 		}
-		if d, err := rd.Tender(i); err == nil {
+		if d, err := rd.Tender(entryIndex); err == nil {
 			if t, err := hotline.ParseReceipt(d.Tender); err == nil {
 				v.Tender = &t.Claims
 			}
 		}
 		var last hotline.Time
-		v.Receipts, last = rd.findReceipts(later, i, v.Item.ID, c)
-		v.Handed = rd.findHandovers(later, i, c)
+		v.Receipts, last = rd.findReceipts(later, entryIndex, v.Item.ID, c)
+		v.Handed = rd.findEnvelopeExports(later, entryIndex, c)
 		if rd.RecordsRelays() && !v.Item.Kind.ByLineAlone() && rd.mayHaveBeenRelayed(&v.Item, len(v.Receipts), last) {
-			v.PassedOn = findRelayReports(logscan.StatementsOfKindAfter(rd.Store, hotline.KindPassedOn, i), v.Item.ID)
+			v.PassedOn = findRelayReports(logscan.StatementsOfKindAfter(rd.Store, hotline.KindPassedOn,
+				entryIndex), v.Item.ID)
 		}
 	}
 }
 
-// findHandovers reports who exported the envelope of our statement at entry i, and when, for each
-// addressee that keeps no log.
-func (rd *Reader) findHandovers(later laterEntries, i uint64, sent *hotline.Sent) (list []desk.HandedView) {
+// findEnvelopeExports reports who exported the envelope of our statement at entryIndex, and when,
+// for each addressee that keeps no log.
+func (rd *Reader) findEnvelopeExports(later entriesAfterStatement, entryIndex uint64,
+	sent *hotline.Sent) (list []desk.HandedView) {
 	want := 0
 	rd.Store.View(func(s *ledger.State) {
 		for _, q := range sent.Sequences {
@@ -265,7 +268,7 @@ func (rd *Reader) findHandovers(later laterEntries, i uint64, sent *hotline.Sent
 		return nil
 	}
 	for e, content := range later {
-		if h, ok := content.(*hotline.Handed); ok && h.Index == i {
+		if h, ok := content.(*hotline.Handed); ok && h.Index == entryIndex {
 			list = append(list, desk.HandedView{Party: h.To, At: e.Time, By: h.By})
 		}
 		if len(list) == want {
@@ -275,11 +278,11 @@ func (rd *Reader) findHandovers(later laterEntries, i uint64, sent *hotline.Sent
 	return list
 }
 
-// findReceipts searches the entries after entry i for the peers' receipts of our statement, and
+// findReceipts searches the entries after entryIndex for the peers' receipts of our statement, and
 // returns them with the time of the last one. It does not search for receipts that are still
 // outstanding.
-func (rd *Reader) findReceipts(later laterEntries, i uint64, id hotline.ID,
-	sent *hotline.Sent) (list []hotline.Claims, last hotline.Time) {
+func (rd *Reader) findReceipts(later entriesAfterStatement, entryIndex uint64, id hotline.ID,
+	sent *hotline.Sent) (receipts []hotline.Claims, lastReceiptAt hotline.Time) {
 	want := 0
 	rd.Store.View(func(s *ledger.State) {
 		for _, q := range sent.Sequences {
@@ -292,16 +295,16 @@ func (rd *Reader) findReceipts(later laterEntries, i uint64, id hotline.ID,
 		return nil, 0
 	}
 	for e, content := range later {
-		if rc, ok := content.(*hotline.Receipted); ok && rc.Index == i {
+		if rc, ok := content.(*hotline.Receipted); ok && rc.Index == entryIndex {
 			if p, err := hotline.ParseReceipt(rc.Receipt); err == nil {
-				list, last = append(list, p.Claims), e.Time
+				receipts, lastReceiptAt = append(receipts, p.Claims), e.Time
 			}
 		}
-		if len(list) == want {
+		if len(receipts) == want {
 			break
 		}
 	}
-	return list, last
+	return receipts, lastReceiptAt
 }
 
 // mayHaveBeenRelayed reports whether our statement waited for a receipt long enough that we may
@@ -317,7 +320,7 @@ func (rd *Reader) mayHaveBeenRelayed(it *desk.InboxItem, receipts int, last hotl
 
 // findRelayReports finds, among entries, other parties' reports that they relayed our statement
 // with this id.
-func findRelayReports(entries laterEntries, id hotline.ID) (list []desk.PassedOnView) {
+func findRelayReports(entries entriesAfterStatement, id hotline.ID) (list []desk.PassedOnView) {
 	for _, content := range entries {
 		c, ok := content.(*hotline.Received)
 		if !ok || c.Code != "" {

@@ -63,13 +63,13 @@ type suspendedKeys struct {
 }
 
 // SuspendedKeyIDs returns the ids of the keys that are suspended while the directory with this
-// number is in force. It merges the ledger's suspensions in list with the cached ones, because a
+// number is in force. It merges the ledger's suspensions with the cached ones, because a
 // ledger that is still replaying may lack some.
-func (c *Cache) SuspendedKeyIDs(directory uint64, list []ledger.Suspension) (ids []string) {
-	if directory <= c.suspended.Directory {
+func (c *Cache) SuspendedKeyIDs(directoryInForce uint64, inLedger []ledger.Suspension) (ids []string) {
+	if directoryInForce <= c.suspended.Directory {
 		ids = slices.Clone(c.suspended.Keys)
 	}
-	for _, x := range list {
+	for _, x := range inLedger {
 		ids = append(ids, x.Key.String())
 	}
 	slices.Sort(ids)
@@ -84,8 +84,8 @@ func (c *Cache) MarkChanged() {
 	}
 }
 
-// WriteFailure says why the cache could not be written, or returns "".
-func (c *Cache) WriteFailure() string {
+// LastWriteError says why the cache could not be written, or returns "".
+func (c *Cache) LastWriteError() string {
 	if text := c.writeErr.Load(); text != nil {
 		return *text
 	}

@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/ops/ceremony"
 )
 
-// View combines the documents folder with the ledger.
+// View looks up conventions and directories in two sources: the documents folder and the ledger.
 type View struct {
 	Party  hotline.Party // our party
 	Folder *ceremony.Documents
@@ -128,7 +128,7 @@ func (v *View) ValidateDocument(raw []byte) (err error) {
 	var versions []*hotline.SignedConvention
 	v.Store.View(func(s *ledger.State) {
 		versions = s.Conventions()
-		err = RefuseKnownDocument(s, st)
+		err = RefuseDuplicateDocument(s, st)
 	})
 	if err != nil {
 		return err
@@ -154,9 +154,9 @@ func (v *View) ValidateDocument(raw []byte) (err error) {
 	return err
 }
 
-// RefuseKnownDocument returns an error if the ledger already holds this exact convention or
+// RefuseDuplicateDocument returns an error if the ledger already holds this exact convention or
 // directory.
-func RefuseKnownDocument(s *ledger.State, st *hotline.Statement) error {
+func RefuseDuplicateDocument(s *ledger.State, st *hotline.Statement) error {
 	switch st.Header.Kind {
 	case hotline.KindConvention:
 		for _, c := range s.Conventions() {
@@ -174,18 +174,18 @@ func RefuseKnownDocument(s *ledger.State, st *hotline.Statement) error {
 	return nil
 }
 
-// NewerThan returns the versions of the convention and our directories that come after the given
-// numbers, in an order that a peer can accept.
-func NewerThan(st *store.Store, convention, directory uint64) [][]byte {
+// EncodedNewerThan returns the versions of the convention and our directories that come after the
+// given numbers, in an order that a peer can accept.
+func EncodedNewerThan(st *store.Store, conventionVersion, ourDirectoryNumber uint64) (encodedDocuments [][]byte) {
 	var list [][]byte
 	st.View(func(s *ledger.State) {
 		for _, c := range s.Conventions() {
-			if c.Version > convention {
+			if c.Version > conventionVersion {
 				list = append(list, c.Raw)
 			}
 		}
 		for _, d := range s.Directories(s.Self()) {
-			if d.Number > directory {
+			if d.Number > ourDirectoryNumber {
 				list = append(list, d.Raw)
 			}
 		}

@@ -30,24 +30,24 @@ func (s *Store) Run(ctx context.Context) {
 
 // startDownloads starts one goroutine for each party whose files are missing, so an unresponsive
 // party delays only its own files. It returns when to check again.
-func (s *Store) startDownloads(ctx context.Context, wg *sync.WaitGroup) (next hotline.Time) {
+func (s *Store) startDownloads(ctx context.Context, wg *sync.WaitGroup) (checkAgainAt hotline.Time) {
 	if !s.Enabled() {
 		return s.Now() + group.Millis(sweepInterval)
 	}
 	if !s.refreshFileIndex(ctx) {
 		return 0
 	}
-	missing, next := s.missingFiles()
+	missing, checkAgainAt := s.missingFiles()
 	for by, list := range missing {
-		next = 0
+		checkAgainAt = 0
 		if s.index.tryClaimDownloadSlot(by) {
 			wg.Go(func() {
 				defer s.index.releaseDownloadSlot(by)
-				s.downloadAuthorFiles(ctx, list)
+				s.downloadSmallestFirst(ctx, list)
 			})
 		}
 	}
-	return next
+	return checkAgainAt
 }
 
 // missingFiles returns the files to download now, by author, and the time when the next retry is
@@ -79,14 +79,14 @@ const (
 	badFileDelay = 10 * time.Minute
 )
 
-// downloadAuthorFiles downloads one author's files, smallest first, for at most timeSlice.
-func (s *Store) downloadAuthorFiles(ctx context.Context, list []fileRef) {
+// downloadSmallestFirst downloads one author's files, smallest first, for at most timeSlice.
+func (s *Store) downloadSmallestFirst(ctx context.Context, filesOfOneAuthor []fileRef) {
 	ctx, cancel := context.WithTimeout(ctx, timeSlice)
 	defer cancel()
-	slices.SortStableFunc(list, func(a, b fileRef) int { return cmp.Compare(a.file.Size, b.file.Size) })
-	for i := range list {
-		if pause := s.downloadFile(ctx, &list[i]); pause > 0 && ctx.Err() == nil {
-			s.index.setRetryTime(list[i].fileHash(), s.Now()+group.Millis(pause))
+	slices.SortStableFunc(filesOfOneAuthor, func(a, b fileRef) int { return cmp.Compare(a.file.Size, b.file.Size) })
+	for i := range filesOfOneAuthor {
+		if pause := s.downloadFile(ctx, &filesOfOneAuthor[i]); pause > 0 && ctx.Err() == nil {
+			s.index.setRetryTime(filesOfOneAuthor[i].fileHash(), s.Now()+group.Millis(pause))
 		}
 	}
 }

@@ -102,7 +102,7 @@ func (s *Store) Upload(ctx context.Context, r *desk.KeepRequest, send func(*desk
 	switch {
 	case !s.Enabled():
 		return hotline.Refuse(hotline.CodeUnknownKind, "files need a convention of suite %d", hotline.Suite2)
-	case r.From == 0 && s.ownFilesSize()+r.Size > hotline.FilesOfOne:
+	case r.From == 0 && s.ourPartyFilesSize()+r.Size > hotline.FilesOfOne:
 		return hotline.Refuse(hotline.CodeTooLarge,
 			"the files of %s fill their %d MiB: have a technician remove old ones, or name the file without attaching it",
 			s.Party, hotline.FilesOfOne>>20)
@@ -128,9 +128,9 @@ func (s *Store) Upload(ctx context.Context, r *desk.KeepRequest, send func(*desk
 	return send(&desk.Reply{Keep: &desk.KeepView{Held: held[(len(held)-1)/2]}})
 }
 
-// ownFilesSize returns the total size of our party's files, including uploads that no statement
-// refers to yet.
-func (s *Store) ownFilesSize() (bytes uint64) {
+// ourPartyFilesSize returns the total size of our party's files, including uploads that no
+// statement refers to yet.
+func (s *Store) ourPartyFilesSize() (bytes uint64) {
 	for _, f := range s.orphanedFiles() {
 		bytes += f.Size
 	}

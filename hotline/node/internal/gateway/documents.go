@@ -55,7 +55,7 @@ func documentsNeededBy(s *ledger.State, to hotline.Party) (list []outgoingDocume
 	return list
 }
 
-func (g *Gateway) loadSentDocuments() error {
+func (g *Gateway) loadSentDocumentList() error {
 	text, err := os.ReadFile(filepath.Join(g.Settings.Dir, sentDocumentsFile))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -68,7 +68,7 @@ func (g *Gateway) loadSentDocuments() error {
 // by mail or through the directory "out".
 func (g *Gateway) sendNewDocuments(ctx context.Context) (err error) {
 	var list []outgoingDocument
-	for _, p := range g.servedParties() {
+	for _, p := range g.configuredPeers() {
 		g.Store.View(func(s *ledger.State) {
 			if !s.KeepsLog(p) {
 				list = append(list, documentsNeededBy(s, p)...)

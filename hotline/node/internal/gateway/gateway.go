@@ -48,8 +48,8 @@ type Envelopes interface {
 	Pending(to hotline.Party) ([]ledger.Sent, error)
 	// Seal returns the envelope for our statement at a log index.
 	Seal(to hotline.Party, index uint64, withDocuments bool) ([]byte, error)
-	// RecordHandover logs that an envelope has left for a party without a log.
-	RecordHandover(ctx context.Context, to hotline.Party, o *ledger.Sent, by string) error
+	// RecordEnvelopeExport logs that an envelope has left for a party without a log.
+	RecordEnvelopeExport(ctx context.Context, to hotline.Party, sent *ledger.Sent, exporterName string) error
 }
 
 // Config holds what a Gateway needs.
@@ -115,7 +115,7 @@ func Open(cfg Config) (*Gateway, error) {
 			return nil, fmt.Errorf("directory of envelopes: %w", err)
 		}
 	}
-	return g, g.loadSentDocuments()
+	return g, g.loadSentDocumentList()
 }
 
 // Run polls until ctx ends.
@@ -127,13 +127,13 @@ func (g *Gateway) Run(ctx context.Context) {
 	}
 }
 
-// Poll imports the envelopes that have arrived and sends those that are due. more reports whether
+// Poll imports the envelopes that have arrived and sends those that are due. It reports whether
 // work is left for the next poll.
-func (g *Gateway) Poll(ctx context.Context) (more bool) {
+func (g *Gateway) Poll(ctx context.Context) (workLeft bool) {
 	var errs []error
 	for _, d := range g.sources {
 		left, err := g.importNextFiles(ctx, d)
-		more = more || left
+		workLeft = workLeft || left
 		errs = append(errs, err, d.stuckFilesError(g.Now()))
 	}
 	left, err := g.sendDueEnvelopes(ctx)
@@ -144,7 +144,7 @@ func (g *Gateway) Poll(ctx context.Context) (more bool) {
 	if err != nil {
 		g.fault = "gateway: " + strings.ReplaceAll(err.Error(), "\n", "; ")
 	}
-	return more || left
+	return workLeft || left
 }
 
 // Alarms returns what failed in the last poll, if anything. g may be nil.
@@ -170,7 +170,7 @@ func (g *Gateway) importNextFiles(ctx context.Context, d *fileTracker) (more boo
 	receipts := map[hotline.Party][][]byte{}
 	for _, a := range list {
 		failures := append(g.importFile(ctx, a.content.Envelopes, receipts), a.content.Faults...)
-		a.err = mostRelevantError(failures, a.content.None)
+		a.err = preferRetryableError(failures, a.content.None)
 	}
 	var unanswered error
 	for from, list := range receipts {
@@ -185,7 +185,7 @@ func (g *Gateway) importNextFiles(ctx context.Context, d *fileTracker) (more boo
 			g.Log.Warn("a file is not taken", "file", filepath.Join(d.dir, a.name), "why", a.err)
 		}
 	}
-	return more, errors.Join(err, unanswered, d.saveProcessedList())
+	return more, errors.Join(err, unanswered, d.saveProcessedFileKeys())
 }
 
 // importFile imports the envelopes in one file and returns the failures. An envelope that we sent
@@ -218,11 +218,11 @@ func (g *Gateway) importFile(ctx context.Context, envelopes [][]byte,
 	return failures
 }
 
-// mostRelevantError picks the failure that decides what happens to a file, preferring one that a
-// retry may fix. If there are no failures, it returns the error passed as its last argument.
-func mostRelevantError(failures []error, none error) error {
+// preferRetryableError picks the failure that decides what happens to a file, preferring one that a
+// retry may fix. If there are no failures, it returns ifEmpty.
+func preferRetryableError(failures []error, ifEmpty error) error {
 	if len(failures) == 0 {
-		return none
+		return ifEmpty
 	}
 	err := failures[max(0, slices.IndexFunc(failures, func(err error) bool { return !isPermanentFailure(err) }))]
 	if len(failures) > 1 {
@@ -271,8 +271,8 @@ func (g *Gateway) writeReceipts(to hotline.Party, receipts [][]byte) error {
 	return nil
 }
 
-// pendingStatement is a statement that awaits a party's receipt, or its handover to a party without
-// a log.
+// pendingStatement is a statement that awaits a party's receipt, or the export of its envelope to a
+// party without a log.
 type pendingStatement struct {
 	*ledger.Sent
 	addressedID
@@ -314,14 +314,14 @@ func (g *Gateway) sendDueEnvelopes(ctx context.Context) (more bool, err error) {
 			failed = err
 		}
 	}
-	return more, errors.Join(full, failed, g.recordHandovers(ctx, list))
+	return more, errors.Join(full, failed, g.recordEnvelopeExports(ctx, list))
 }
 
-// pendingStatements returns the statements that await a receipt or handover, for all parties, most
+// pendingStatements returns the statements that await a receipt or export, for all parties, most
 // urgent first. It also forgets the send times of statements that no longer wait.
 func (g *Gateway) pendingStatements() (list []pendingStatement, err error) {
 	written := map[addressedID]hotline.Time{}
-	for _, p := range g.servedParties() {
+	for _, p := range g.configuredPeers() {
 		noLog := false
 		g.Store.View(func(s *ledger.State) { noLog = !s.KeepsLog(p) })
 		waiting, err := g.Envelopes.Pending(p)
@@ -352,9 +352,9 @@ func (g *Gateway) isDueToSend(x *pendingStatement) bool {
 	return !x.Receipted && now >= due && again
 }
 
-// recordHandovers logs which envelopes have left for parties without a log. If the group cannot
-// commit that now, a later poll retries.
-func (g *Gateway) recordHandovers(ctx context.Context, list []pendingStatement) error {
+// recordEnvelopeExports logs which envelopes have left for parties without a log. If the group
+// cannot commit that now, a later poll retries.
+func (g *Gateway) recordEnvelopeExports(ctx context.Context, list []pendingStatement) error {
 	for i := range list {
 		x := &list[i]
 		if _, written := g.written[x.addressedID]; !x.noLog || x.Receipted || !written {
@@ -364,7 +364,7 @@ func (g *Gateway) recordHandovers(ctx context.Context, list []pendingStatement) 
 		if _, err := os.Lstat(g.outgoingFilePath(x.to, head.FileOf(x.ID.Short(), nil))); err == nil {
 			continue // the external program has not collected the file yet
 		}
-		if err := g.Envelopes.RecordHandover(ctx, x.to, x.Sent, g.Node); err != nil {
+		if err := g.Envelopes.RecordEnvelopeExport(ctx, x.to, x.Sent, g.Node); err != nil {
 			return err
 		}
 	}
@@ -375,8 +375,8 @@ func (g *Gateway) outboxFullError() error {
 	return fmt.Errorf("%s holds %d files: the gateway must take them away", g.out, maxFiles)
 }
 
-// servedParties returns the parties that this gateway is configured to serve.
-func (g *Gateway) servedParties() (list []hotline.Party) {
+// configuredPeers returns the parties that this gateway is configured to serve.
+func (g *Gateway) configuredPeers() (list []hotline.Party) {
 	g.Store.View(func(s *ledger.State) {
 		for _, p := range s.Peers() {
 			if len(g.Settings.Parties) == 0 || slices.Contains(g.Settings.Parties, string(p)) {

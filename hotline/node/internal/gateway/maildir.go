@@ -51,8 +51,8 @@ func (m mailName) folderAndUniqueName() string {
 	return filepath.Join(filepath.Dir(filepath.Dir(string(m))), unique)
 }
 
-// isArchived reports whether the mail is deleted, or in a folder other than the inbox.
-func (m mailName) isArchived() bool {
+// isTrashedOrMoved reports whether the mail is deleted, or in a folder other than the inbox.
+func (m mailName) isTrashedOrMoved() bool {
 	_, flags := m.uniqueNameAndFlags()
 	return strings.HasPrefix(string(m), ".") || strings.Contains(flags, flagTrashed)
 }
@@ -60,11 +60,11 @@ func (m mailName) isArchived() bool {
 // isUnread reports whether the mail is in the inbox and no person has opened it.
 func (m mailName) isUnread() bool {
 	_, flags := m.uniqueNameAndFlags()
-	return !m.isArchived() && !strings.Contains(flags, flagSeen)
+	return !m.isTrashedOrMoved() && !strings.Contains(flags, flagSeen)
 }
 
 // list returns the mails that no person has opened, and those that the node has not processed.
-func (m *maildir) list() (list []droppedFile, err error) {
+func (m *maildir) list() (list []inboundFile, err error) {
 	loadErr := m.loadProcessedList()
 	names, err := m.listMailFiles()
 	present := make(map[string]bool, len(names))
@@ -77,7 +77,7 @@ func (m *maildir) list() (list []droppedFile, err error) {
 		if err != nil { // the mail was just renamed; the next poll finds it
 			continue
 		}
-		list = append(list, droppedFile{key: key, name: string(name), info: info})
+		list = append(list, inboundFile{key: key, name: string(name), info: info})
 		if m.done[key] {
 			delete(m.done, key)
 			m.dirty = true
@@ -93,14 +93,14 @@ func (m *maildir) list() (list []droppedFile, err error) {
 // skipOldMail marks old, opened mails as done and removes them from the list: the ledger has
 // forgotten the statements that they could answer. Age is measured against the newest mail, because
 // the mail server's clock may differ from ours.
-func (m *maildir) skipOldMail(list []droppedFile) []droppedFile {
+func (m *maildir) skipOldMail(list []inboundFile) []inboundFile {
 	var newest time.Time
 	for _, f := range list {
 		if t := f.info.ModTime(); t.After(newest) {
 			newest = t
 		}
 	}
-	return slices.DeleteFunc(list, func(f droppedFile) bool {
+	return slices.DeleteFunc(list, func(f inboundFile) bool {
 		old := !mailName(f.name).isUnread() && newest.Sub(f.info.ModTime()) > hotline.SettledMemory
 		if old {
 			m.addToProcessedList(f.key)
@@ -138,7 +138,7 @@ func (m *maildir) listMailFiles() (names []mailName, failed error) {
 	return names, failed
 }
 
-func (m *maildir) markImported(f droppedFile) error {
+func (m *maildir) markImported(f inboundFile) error {
 	if name := mailName(f.name); name.isUnread() {
 		if _, err := m.setSeenFlag(name, true); err != nil {
 			return err
@@ -156,12 +156,12 @@ func (m *maildir) stopTrackingIfRead(a *fileImport) bool {
 	if name.isUnread() {
 		return false
 	}
-	if a.alarmed || a.content.None != nil || name.isArchived() {
+	if a.alarmed || a.content.None != nil || name.isTrashedOrMoved() {
 		m.addToProcessedList(a.key)
 		return true
 	}
 	if renamed, err := m.setSeenFlag(name, false); err == nil {
-		// on failure the alarm is still raised
+		// If the mail cannot be marked unread, its failed import still raises the alarm.
 		a.name = renamed
 	}
 	return false
@@ -198,7 +198,7 @@ func (m *maildir) loadProcessedList() error {
 	return err
 }
 
-func (m *maildir) saveProcessedList() error {
+func (m *maildir) saveProcessedFileKeys() error {
 	if !m.dirty {
 		return nil
 	}

@@ -21,18 +21,18 @@ import (
 // Maildir.
 type dropBox interface {
 	// list returns the files that may hold envelopes not yet imported.
-	list() ([]droppedFile, error)
+	list() ([]inboundFile, error)
 	// markImported removes a file from future lists once its envelopes are in the log.
-	markImported(f droppedFile) error
+	markImported(f inboundFile) error
 	// stopTrackingIfRead reports whether a file that failed to import needs neither a retry nor
 	// an alarm. If so, it removes the file from future lists.
 	stopTrackingIfRead(a *fileImport) bool
-	// saveProcessedList persists the changes made by markImported and stopTrackingIfRead.
-	saveProcessedList() error
+	// saveProcessedFileKeys persists the changes made by markImported and stopTrackingIfRead.
+	saveProcessedFileKeys() error
 }
 
-// droppedFile is a file found in a dropBox.
-type droppedFile struct {
+// inboundFile is a file found in a dropBox.
+type inboundFile struct {
 	key      string // stays the same when a mail program renames the file
 	name     string // file name relative to the drop box directory
 	info     fs.FileInfo
@@ -42,7 +42,7 @@ type droppedFile struct {
 // inboundDir is the dropBox for the directory "in", which an external program fills.
 type inboundDir string
 
-func (d inboundDir) list() (list []droppedFile, err error) {
+func (d inboundDir) list() (list []inboundFile, err error) {
 	files, err := os.ReadDir(string(d))
 	for _, f := range files {
 		name := f.Name()
@@ -53,7 +53,7 @@ func (d inboundDir) list() (list []droppedFile, err error) {
 		if err != nil { // the file was just removed
 			continue
 		}
-		file := droppedFile{key: name, name: name, info: info}
+		file := inboundFile{key: name, name: name, info: info}
 		if !strings.EqualFold(filepath.Ext(name), hotline.EnvelopeSuffix) {
 			// Not an alarm yet: the external program may be about to rename the file.
 			file.misnamed = fmt.Errorf("the name does not end with %s: rename the file", hotline.EnvelopeSuffix)
@@ -63,11 +63,11 @@ func (d inboundDir) list() (list []droppedFile, err error) {
 	return list, err
 }
 
-func (d inboundDir) markImported(f droppedFile) error {
+func (d inboundDir) markImported(f inboundFile) error {
 	return os.Remove(filepath.Join(string(d), f.name))
 }
 func (inboundDir) stopTrackingIfRead(*fileImport) bool { return false }
-func (inboundDir) saveProcessedList() error            { return nil }
+func (inboundDir) saveProcessedFileKeys() error        { return nil }
 
 // fileTracker schedules the import of the files in a dropBox. A file that fails stays there without
 // blocking the others, and is retried when it changes or with exponential backoff.
@@ -82,7 +82,7 @@ type fileTracker struct {
 
 // fileImport is the import state of one file.
 type fileImport struct {
-	droppedFile // the file as it was listed before being read
+	inboundFile // the file as it was listed before being read
 	content     enclosed.Content
 	err         error // nil if the file was imported
 	since, next time.Time
@@ -121,12 +121,12 @@ func (d *fileTracker) filesDueForImport(now time.Time) (list []*fileImport, err 
 	for _, f := range files {
 		a := d.stuck[f.key]
 		if a == nil || a.info.Size() != f.info.Size() || !a.info.ModTime().Equal(f.info.ModTime()) {
-			list = append(list, &fileImport{droppedFile: f, since: now})
+			list = append(list, &fileImport{inboundFile: f, since: now})
 			continue
 		}
 		there[f.key] = a
 		if a.name != f.name || !now.Before(a.next) {
-			a.droppedFile = f
+			a.inboundFile = f
 			if now.Before(a.next) {
 				a.next = now
 			}
@@ -143,10 +143,10 @@ func (d *fileTracker) filesDueForImport(now time.Time) (list []*fileImport, err 
 
 // recordResult marks a file as imported, or schedules its retry. It reports whether the caller
 // should log the failure, which happens once per file.
-func (d *fileTracker) recordResult(a *fileImport, now time.Time) (report bool) {
+func (d *fileTracker) recordResult(a *fileImport, now time.Time) (shouldLog bool) {
 	defer func() { a.content = enclosed.Content{} }()
 	if a.err == nil {
-		a.err = d.markImported(a.droppedFile)
+		a.err = d.markImported(a.inboundFile)
 	}
 	if a.err == nil || isPermanentFailure(a.err) && d.stopTrackingIfRead(a) {
 		delete(d.stuck, a.key)
@@ -160,9 +160,9 @@ func (d *fileTracker) recordResult(a *fileImport, now time.Time) (report bool) {
 	}
 	a.next = now.Add(wait)
 	d.stuck[a.key] = a
-	report = !a.logged && waited >= gracePeriod
-	a.logged = a.logged || report
-	return report
+	shouldLog = !a.logged && waited >= gracePeriod
+	a.logged = a.logged || shouldLog
+	return shouldLog
 }
 
 // maxReasons limits how many files an alarm names.

@@ -33,8 +33,8 @@ const (
 	clockCacheTime = 250 * time.Millisecond
 )
 
-// Stamp gives a command a random seed, the leader's time and, if needed, clock readings.
-func (g *Group) Stamp(ctx context.Context, c *ledger.Command) {
+// SetSeedAndTime gives a command a random seed, the leader's time and, if needed, clock readings.
+func (g *Group) SetSeedAndTime(ctx context.Context, c *ledger.Command) {
 	c.Seed, c.Readings, c.Time = Random(32), nil, g.cfg.Now()
 	var voters []string
 	g.store.View(func(s *ledger.State) {
@@ -119,7 +119,7 @@ func (g *Group) recordWhetherTimeConfirmed(c *ledger.Command, r *ledger.Result) 
 	case r.Time < c.Time:
 		g.ReportNoClockQuorum(c)
 	case len(c.Readings) > 0:
-		g.ResetClockState()
+		g.ForgetClockDisagreements()
 	}
 }
 
@@ -135,14 +135,14 @@ func (g *Group) ReportNoClockQuorum(c *ledger.Command) {
 	}
 }
 
-// ResetClockState forgets earlier disagreements between the clocks.
-func (g *Group) ResetClockState() {
+// ForgetClockDisagreements forgets earlier disagreements between the clocks.
+func (g *Group) ForgetClockDisagreements() {
 	g.clocks.outvoted.Store(false)
 	g.clocks.unproven.Store(false)
 }
 
-// TimeUnproven reports whether this node leads and no quorum of clocks confirms its time.
-func (g *Group) TimeUnproven() bool { return g.Leading.Load() && g.clocks.unproven.Load() }
+// LacksClockQuorum reports whether this node leads and no quorum of clocks confirms its time.
+func (g *Group) LacksClockQuorum() bool { return g.Leading.Load() && g.clocks.unproven.Load() }
 
 // IsClockWrong reports whether a quorum of clocks answered and disagreed with this node's.
 func (g *Group) IsClockWrong() bool { return g.clocks.outvoted.Load() }

@@ -28,11 +28,12 @@ type Config struct {
 	Answer func(context.Context, *Request) *Reply
 	// Prepare checks and completes a command before the leader proposes it.
 	Prepare func(*ledger.Command) error
-	// CountUnproven counts a command whose time no quorum of clocks confirmed.
+	// CountUnproven increments the metric of commands whose time no quorum of clocks confirmed.
 	CountUnproven func()
 }
 
-// Group is this node's membership in its Raft group. Before Join only the gates and Leading work.
+// Group is this node's membership in its Raft group. Before StartRaft only the gates and Leading
+// work.
 type Group struct {
 	*replica.Member
 	// Leading is true from the start of a term as leader to its end.
@@ -52,8 +53,8 @@ func New(cfg Config) *Group {
 	return &Group{cfg: cfg, clocks: clocks{lock: make(chan struct{}, 1)}}
 }
 
-// Join starts Raft with s as its state machine.
-func (g *Group) Join(s *store.Store, c replica.Config) (err error) {
+// StartRaft starts Raft with s as its state machine.
+func (g *Group) StartRaft(s *store.Store, c replica.Config) (err error) {
 	g.store, c.ID, c.Machine, c.CaughtUp = s, g.cfg.Self, s, s.Complete
 	c.Serve = func(ctx context.Context, _ string, request []byte) []byte {
 		a := new(Request)
@@ -148,7 +149,7 @@ func (g *Group) Propose(ctx context.Context, c *ledger.Command) (*ledger.Result,
 	}
 	ctx, cancel := context.WithTimeout(ctx, hotline.GroupExchange)
 	defer cancel()
-	g.Stamp(ctx, c)
+	g.SetSeedAndTime(ctx, c)
 	b, err := hotline.Marshal(c)
 	if err != nil {
 		return nil, err
@@ -178,7 +179,7 @@ func (g *Group) ProposeWithRetry(ctx context.Context, c *ledger.Command) error {
 	for {
 		r, err := g.Propose(ctx, c)
 		if err == nil {
-			return ResultError(r)
+			return RefusalFromResult(r)
 		}
 		if !IsTransient(err) || !sleep.For(ctx, RetryPause) {
 			return err
@@ -191,7 +192,7 @@ func (g *Group) ProposeWithRetry(ctx context.Context, c *ledger.Command) error {
 func (g *Group) ProposeAllowingDuplicate(ctx context.Context, c *ledger.Command) error {
 	r, err := g.Propose(ctx, c)
 	if err == nil {
-		err = ResultError(r)
+		err = RefusalFromResult(r)
 	}
 	if c := hotline.CodeOf(err); c == hotline.CodeDuplicate || c == hotline.CodeOldNumber {
 		return nil

@@ -16,7 +16,7 @@ const awaitLogTimeout = 3 * time.Second
 // AwaitLog waits until this node holds all entries that its group had at the time of the call, and
 // returns false after awaitLogTimeout. It asks the leader for the size, because a local log that is
 // stale or still replaying looks complete.
-func (g *Group) AwaitLog(ctx context.Context) bool {
+func (g *Group) AwaitLog(ctx context.Context) (caughtUp bool) {
 	ctx, cancel := context.WithTimeout(ctx, awaitLogTimeout)
 	defer cancel()
 	if !g.cfg.Started(ctx) {
@@ -55,7 +55,7 @@ func (g *Group) FetchHistory(ctx context.Context) error {
 	for ctx.Err() == nil {
 		from, to, behind := g.store.Missing()
 		if !behind {
-			return g.store.IndexContext(ctx)
+			return g.store.BuildIndex(ctx)
 		}
 		if entries := g.fetchEntries(ctx, &EntryRange{from, to}); entries == nil {
 			sleep.For(ctx, RetryPause)

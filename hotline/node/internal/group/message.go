@@ -18,7 +18,7 @@ type Request struct {
 	// a command to propose; the leader adds time, seed and clock readings
 	Command *ledger.Command `cbor:"1,keyasint,omitempty"`
 	Deliver *link.Delivery  `cbor:"2,keyasint,omitempty"`
-	// From is the peer that sent Deliver.
+	// From is the party that sent the statement in the Deliver field.
 	From hotline.Party `cbor:"3,keyasint,omitempty"`
 	// asks for the node's time; the reply repeats this nonce
 	Clock   []byte      `cbor:"4,keyasint,omitempty"`
@@ -116,8 +116,8 @@ func IsTransient(err error) bool {
 	return false
 }
 
-// ResultError returns the refusal in a result, or nil.
-func ResultError(r *ledger.Result) error {
+// RefusalFromResult returns the refusal in a result, or nil.
+func RefusalFromResult(r *ledger.Result) error {
 	if r.Code == "" {
 		return nil
 	}

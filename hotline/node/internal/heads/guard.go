@@ -52,15 +52,15 @@ type Guard struct {
 }
 
 // LoadRecoveryState reads from the data directory whether the node was restored or is recovering.
-func (g *Guard) LoadRecoveryState(data string) error {
-	g.data, g.markPath, g.nonce = data, filepath.Join(data, recovery.RestoredFile), [16]byte(group.Random(16))
+func (g *Guard) LoadRecoveryState(dataDir string) error {
+	g.data, g.markPath, g.nonce = dataDir, filepath.Join(dataDir, recovery.RestoredFile), [16]byte(group.Random(16))
 	g.newest, g.answered = map[hotline.Party]*provenHead{}, map[hotline.Party]bool{}
 	_, err := os.Stat(g.markPath)
 	if err != nil && !os.IsNotExist(err) {
 		return fmt.Errorf("mark of a restored node: %w", err)
 	}
 	g.Restored, g.waiting = err == nil, err == nil
-	g.Recovery, err = recovery.ReadFromDataDir(data)
+	g.Recovery, err = recovery.ReadFromDataDir(dataDir)
 	return err
 }
 
@@ -171,9 +171,9 @@ func (g *Guard) resumeSigningIfReady() {
 // arrive while the log is still replaying.
 const logDelay = 5 * time.Second
 
-// LogSigningChanges logs when a node with a complete log has been unable to sign for a while, and
+// LogMaySignChanges logs when a node with a complete log has been unable to sign for a while, and
 // when it can sign again. Call it regularly.
-func (g *Guard) LogSigningChanges() {
+func (g *Guard) LogMaySignChanges() {
 	err := g.MaySign()
 	if g.Store.Complete() != nil || hotline.CodeOf(err) == hotline.CodeBusy {
 		err = nil // still catching up, which is not worth logging

@@ -13,13 +13,13 @@ import (
 	"example.org/hotline/ops/recovery"
 )
 
-// Hello answers a peer's greeting. It refuses a peer with another convention, since the peer
+// AnswerHello answers a peer's greeting. It refuses a peer with another convention, since the peer
 // belongs to another network.
-func (g *Guard) Hello(from hotline.Party, h *link.Hello) *link.Answer {
-	if h.Convention != g.conventionID() {
+func (g *Guard) AnswerHello(from hotline.Party, received *link.Hello) *link.Answer {
+	if received.Convention != g.conventionID() {
 		return &link.Answer{Code: hotline.CodeConvention, Text: "the peer has another convention"}
 	}
-	g.recordOwnHeadFromHello(from, h)
+	g.recordOwnHeadFromHello(from, received)
 	var held link.Hello
 	g.addPeerHeadToHello(from, &held)
 	return &link.Answer{Time: g.Now(), Head: held.Head}
@@ -31,9 +31,9 @@ func (g *Guard) conventionID() (id hotline.ID) {
 	return cmp.Or(id, g.Docs.Folder.Conventions[0].ID)
 }
 
-// Greeting returns this node's hello for a new connection. Until the ledger holds documents, the
+// NewHello returns this node's hello for a new connection. Until the ledger holds documents, the
 // hello names those of the documents folder.
-func (g *Guard) Greeting(ctx context.Context, to hotline.Party) *link.Hello {
+func (g *Guard) NewHello(ctx context.Context, to hotline.Party) *link.Hello {
 	h := &link.Hello{Nonce: g.nonce, Convention: g.conventionID(), Directory: g.Docs.OwnDirectory().Number,
 		ConventionVersion: uint64(cmp.Or(len(g.Docs.ConventionsInLedger()), len(g.Docs.Folder.Conventions)))}
 	complete := g.Group.AwaitLog(ctx)
@@ -139,13 +139,14 @@ func verifyCheckpoint(p hotline.Party, note []byte,
 	return 0, c, err
 }
 
-func verifyHead(raw []byte, leaf tlog.Hash, convention hotline.ID, log []keys.Public) (root tlog.Hash, err error) {
-	rc, err := hotline.ParseReceipt(raw)
+func verifyHead(signedHead []byte, leaf tlog.Hash, convention hotline.ID,
+	logKeys []keys.Public) (root tlog.Hash, err error) {
+	rc, err := hotline.ParseReceipt(signedHead)
 	if err != nil {
 		return root, err
 	}
 	err = hotline.Refuse(hotline.CodeUnknownKey, "no log key of %s is known", rc.Party)
-	for _, key := range log {
+	for _, key := range logKeys {
 		if root, err = rc.Verify(leaf, convention, key); err == nil {
 			return root, nil
 		}

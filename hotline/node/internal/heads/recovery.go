@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/ops/recovery"
 )
 
-// AddPeerAnswers adds the peers' answers to a recovery record.
-func (g *Guard) AddPeerAnswers(r *recovery.Record) {
+// CopyPeerHeadsTo adds the peers' answers to a recovery record.
+func (g *Guard) CopyPeerHeadsTo(r *recovery.Record) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for p, h := range g.newest {
@@ -33,15 +33,15 @@ func (g *Guard) AddPeerAnswers(r *recovery.Record) {
 	r.Absent = slices.DeleteFunc(r.Absent, func(p hotline.Party) bool { return g.answered[p] })
 }
 
-// CheckLadderRestored returns an error if an escalation ladder was lost with the log and no
+// CheckLostLaddersReplaced returns an error if an escalation ladder was lost with the log and no
 // authority has set it again.
-func (g *Guard) CheckLadderRestored() error {
+func (g *Guard) CheckLostLaddersReplaced() error {
 	r := g.Recovery
 	if r == nil || r.Unfinished() {
 		return nil
 	}
 	var set []recovery.Ladder
-	g.Store.View(func(s *ledger.State) { set = CustomLadders(s) })
+	g.Store.View(func(s *ledger.State) { set = NonDefaultLadders(s) })
 	for _, l := range r.Ladders {
 		if !slices.ContainsFunc(set, func(x recovery.Ladder) bool { return x.Seat == l.Seat }) {
 			return errors.New("the ladder was lost with the log, and only the default one is in force")
@@ -55,8 +55,8 @@ func (g *Guard) CheckLadderRestored() error {
 	return nil
 }
 
-// CustomLadders returns the ladders that an authority has set.
-func CustomLadders(s *ledger.State) (list []recovery.Ladder) {
+// NonDefaultLadders returns the ladders that an authority has set.
+func NonDefaultLadders(s *ledger.State) (list []recovery.Ladder) {
 	for _, seat := range []hotline.Seats{0, hotline.Diplomatic, hotline.Technical} {
 		if l := s.LadderOf(seat); l.Number > 0 && (seat == 0 || l != s.Ladder()) {
 			list = append(list, recovery.Ladder{Seat: seat, Body: hotline.MustMarshal(l)})

@@ -45,13 +45,13 @@ const scrubBatch = 256
 // damage, until ctx ends.
 func (sc *Scrubber) Run(ctx context.Context) {
 	p := cmp.Or(sc.Pace, &defaultPace)
-	suspect := sc.sleepUnlessSuspect(ctx, p.After)
+	suspect := sc.sleepUntilDamageSuspected(ctx, p.After)
 	for ctx.Err() == nil {
 		due := hotline.Time(sc.LastPass.Load()) + group.Millis(p.Every)
 		if wait := due - sc.Now(); !suspect && wait > 0 && wait <= group.Millis(p.Every) {
 			// Sleep until the next pass is due. A wait longer than the interval means that the
 			// clock was set back, and then the pass starts at once.
-			suspect = sc.sleepUnlessSuspect(ctx, time.Duration(wait)*time.Millisecond)
+			suspect = sc.sleepUntilDamageSuspected(ctx, time.Duration(wait)*time.Millisecond)
 			continue
 		}
 		suspect = false
@@ -64,11 +64,12 @@ func (sc *Scrubber) Run(ctx context.Context) {
 	}
 }
 
-// sleepUnlessSuspect waits for d, but returns true as soon as a reader meets damage. A leader that
-// cannot read a statement cannot deliver it, and must not keep leading until the next daily pass.
-func (sc *Scrubber) sleepUnlessSuspect(ctx context.Context, d time.Duration) bool {
+// sleepUntilDamageSuspected waits for d, but returns true as soon as a reader meets damage. A
+// leader that cannot read a statement cannot deliver it, and must not keep leading until the next
+// daily pass.
+func (sc *Scrubber) sleepUntilDamageSuspected(ctx context.Context, d time.Duration) (damageSuspected bool) {
 	select {
-	case <-sc.Store.Suspect():
+	case <-sc.Store.DamageSuspected():
 		sc.Log.Warn("a ledger file seems damaged: reading all of them again")
 		return true
 	case <-time.After(d):

@@ -50,8 +50,8 @@ func (r *Rotation) destroyKeys() {
 	r.pending.Store(&text)
 }
 
-// DestructionAlarm says why a key that is ordered destroyed is still here, or returns "".
-func (r *Rotation) DestructionAlarm() string {
+// UndestroyedKeyAlarm says why a key that is ordered destroyed is still here, or returns "".
+func (r *Rotation) UndestroyedKeyAlarm() string {
 	if text := r.pending.Load(); text != nil {
 		return *text
 	}

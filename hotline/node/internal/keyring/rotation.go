@@ -30,11 +30,12 @@ type Rotation struct {
 	Group *group.Group
 	Log   *slog.Logger
 	Now   func() hotline.Time
-	// Lines and LinkState tell whether a peer can reach us without envelopes.
+	// Lines lists the connections to each peer, and LinkState judges whether a peer's line is up. A
+	// peer whose line is not up may still send envelopes sealed to an old key.
 	Lines     func() []link.PeerStatus
 	LinkState func(*ledger.State, link.PeerStatus) desk.LinkState
 
-	pending atomic.Pointer[string] // why a key ordered destroyed still exists; see DestructionAlarm
+	pending atomic.Pointer[string] // the text of UndestroyedKeyAlarm
 }
 
 // CheckNewDirectory refuses a new directory of ours that names keys which a node lacks, or that

@@ -81,7 +81,7 @@ func TestCursorAgreesWithTheStore(t *testing.T) {
 		if !reflect.DeepEqual(got, want) {
 			t.Errorf("got %d texts after entry 101, want these %d in order", len(got), len(want))
 		}
-		if err := s.IndexContext(t.Context()); err != nil {
+		if err := s.BuildIndex(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 	}

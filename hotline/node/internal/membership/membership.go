@@ -51,7 +51,8 @@ func (m *Manager) Run(ctx context.Context) {
 	}
 }
 
-// handOverPause keeps unfit nodes from passing leadership around endlessly.
+// handOverPause keeps leadership from circling endlessly when no node is fit to lead, for example
+// because each has an incomplete log or a wrong clock.
 const handOverPause = 30 * time.Second
 
 // whyUnfitToLead says why another node should lead, or returns "".

@@ -39,11 +39,11 @@ func (m *Manager) FollowNodeChanges(ctx context.Context) {
 			t.readmitDepartedVotersForQuorum(ctx, members)
 		}
 		t.recalled = slices.DeleteFunc(t.recalled, func(x hotline.Node) bool { return !isVoter(members, x.Name) })
-		guests := slices.Clone(t.recalled)
+		unlisted := slices.Clone(t.recalled)
 		if t.learned != nil && t.learned.Number > m.Docs.NewestOwnDirectory().Number {
-			guests = append(guests, t.learned.Nodes...)
+			unlisted = append(unlisted, t.learned.Nodes...)
 		}
-		m.Roster.AdmitUnlistedNodes(guests)
+		m.Roster.AdmitUnlistedNodes(unlisted)
 		t.snapshotIfNodesChanged(ctx)
 	}
 }
@@ -174,7 +174,7 @@ func (m *Manager) offerDirectory(ctx context.Context, peer hotline.Party, d *hot
 		return false // no need to log: the readiness check reports a line that is down
 	}
 	if a.Need != nil {
-		for _, raw := range documents.NewerThan(m.Store, a.Need.Convention, a.Need.Directory) {
+		for _, raw := range documents.EncodedNewerThan(m.Store, a.Need.Convention, a.Need.Directory) {
 			if _, path, err = m.Line.AskAny(ctx, peer, path, false, &link.Question{Document: raw}); err != nil {
 				break
 			}

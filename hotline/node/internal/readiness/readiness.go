@@ -33,7 +33,8 @@ type Checker struct {
 	Page   func(context.Context, []ready.Finding) (accepted bool)
 
 	lists contactAndNetworkLists
-	// heldBack is the newest amendment that CheckNodesSupportSuite refused, or nil.
+	// heldBack is the newest amendment that was refused because some of our nodes do not support
+	// its cryptographic suite yet, or nil.
 	heldBack atomic.Pointer[hotline.SignedConvention]
 }
 
@@ -58,7 +59,7 @@ func (ch *Checker) collectFacts() *ready.Facts {
 	slices.SortFunc(f.Nodes, compareNodesByName)
 	ch.Store.View(func(s *ledger.State) {
 		f.Voters, f.LogTime, f.Ladders = s.Voters(), s.Time(), s.Ladders()
-		f.Suspended = suspensionFacts(s)
+		f.Suspended = officerKeySuspensions(s)
 		f.Waiting = countUnacknowledged(s)
 		f.Joined = ch.lists.newPartiesLackingOurLists(s, f.Now)
 		if c := s.Convention(f.Now); c != nil {
@@ -113,7 +114,7 @@ func countUnacknowledged(s *ledger.State) map[hotline.Party]int {
 	return counts
 }
 
-func suspensionFacts(s *ledger.State) (list []ready.Suspension) {
+func officerKeySuspensions(s *ledger.State) (list []ready.Suspension) {
 	for _, x := range s.Suspensions() {
 		list = append(list, ready.Suspension(x))
 	}
@@ -135,7 +136,7 @@ func (ch *Checker) PreviewDirectory(raw []byte) *ready.Preview {
 			f.Directory = &d.Directory
 		}
 		if next.Party == s.Self() {
-			f.Ladders, f.Suspended = s.Ladders(), suspensionFacts(s)
+			f.Ladders, f.Suspended = s.Ladders(), officerKeySuspensions(s)
 		}
 	})
 	if f.Directory != nil && next.Number <= f.Directory.Number {

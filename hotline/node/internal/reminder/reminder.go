@@ -56,12 +56,12 @@ func findingKey(f *ready.Finding) string {
 // DueFindings takes the current findings and returns those to name in a page now, or nil if no page
 // is due. A page names every finding that has lasted long enough, so that their later reminders
 // coincide.
-func (s *Schedule) DueFindings(findings []ready.Finding, now time.Time) (lasting []ready.Finding) {
+func (s *Schedule) DueFindings(current []ready.Finding, now time.Time) (toPage []ready.Finding) {
 	if s.known == nil {
 		s.known = map[string]*history{}
 	}
 	due, gap := false, usualGap
-	for _, f := range findings {
+	for _, f := range current {
 		h := cmp.Or(s.known[findingKey(&f)], &history{})
 		s.known[findingKey(&f)] = h
 		if h.seen = now; h.since.IsZero() {
@@ -70,7 +70,7 @@ func (s *Schedule) DueFindings(findings []ready.Finding, now time.Time) (lasting
 		if now.Sub(h.since) < pace[f.Severity].patience {
 			continue
 		}
-		lasting = append(lasting, f)
+		toPage = append(toPage, f)
 		if !now.Before(h.next) {
 			if due = true; f.Severity == ready.Broken && !slices.Contains(s.broken, f.Code) {
 				gap = urgentGap
@@ -87,13 +87,13 @@ func (s *Schedule) DueFindings(findings []ready.Finding, now time.Time) (lasting
 	if !due || now.Sub(s.last) < gap {
 		return nil
 	}
-	return lasting
+	return toPage
 }
 
 // RecordAttempt records an attempt to page the findings that DueFindings has just returned. If no
 // channel accepted the page, they stay due.
-func (s *Schedule) RecordAttempt(findings []ready.Finding, taken bool, now time.Time) {
-	if s.last = now; !taken {
+func (s *Schedule) RecordAttempt(findings []ready.Finding, channelAccepted bool, now time.Time) {
+	if s.last = now; !channelAccepted {
 		return
 	}
 	s.broken = nil

@@ -28,9 +28,9 @@ type Tracker struct {
 	current  atomic.Pointer[Roster]
 
 	// held during a rebuild, so that an older roster never replaces a newer one
-	mu     sync.Mutex
-	listed *Roster        // the current roster without the nodes added by AdmitUnlistedNodes
-	guests []hotline.Node // nodes of our group that the documents in force do not list
+	mu       sync.Mutex
+	listed   *Roster        // the current roster without the nodes added by AdmitUnlistedNodes
+	unlisted []hotline.Node // nodes of our group that the documents in force do not list
 }
 
 // InstallInitialRoster puts the roster of the documents folder in force.
@@ -48,11 +48,11 @@ func (t *Tracker) Get() *Roster { return t.current.Load() }
 // admitted.
 func (t *Tracker) installRoster(r *Roster) {
 	t.listed = r
-	if len(t.guests) > 0 {
+	if len(t.unlisted) > 0 {
 		with := *r
 		with.Nodes, with.callers = maps.Clone(r.Nodes), maps.Clone(r.callers)
 		with.callers[replica.ALPN] = maps.Clone(r.callers[replica.ALPN])
-		with.setOwnNodeAddressesAndKeys(t.guests)
+		with.setOwnNodeAddressesAndKeys(t.unlisted)
 		r = &with
 	}
 	t.current.Store(r)
@@ -60,11 +60,11 @@ func (t *Tracker) installRoster(r *Roster) {
 
 // AdmitUnlistedNodes admits nodes to the group's protocol although the documents in force do not
 // list them.
-func (t *Tracker) AdmitUnlistedNodes(guests []hotline.Node) {
+func (t *Tracker) AdmitUnlistedNodes(unlisted []hotline.Node) {
 	t.mu.Lock()
-	same := slices.Equal(guests, t.guests)
+	same := slices.Equal(unlisted, t.unlisted)
 	if !same {
-		t.guests = guests
+		t.unlisted = unlisted
 		t.installRoster(t.listed)
 	}
 	t.mu.Unlock()
@@ -105,18 +105,18 @@ func (t *Tracker) HasNode(match func(hotline.Node) bool) bool {
 	return slices.ContainsFunc(r.Peers, func(p link.Peer) bool { return slices.ContainsFunc(p.Nodes, match) })
 }
 
-// partiesWithoutLine returns the parties to which we have no line at t (SPEC §5.1 rule 11): those
-// that have left, or all of them once we have left.
-func partiesWithoutLine(s *ledger.State, t hotline.Time) (closed []hotline.Party) {
+// partiesClosedByDeparture returns the parties to which we have no line at t (SPEC §5.1 rule 11):
+// those that have left, or all of them once we have left.
+func partiesClosedByDeparture(s *ledger.State, t hotline.Time) (parties []hotline.Party) {
 	gone := s.LineClosed(s.Self(), t)
 	for _, c := range s.Conventions() {
 		for _, m := range c.Parties {
-			if m.Party != s.Self() && !slices.Contains(closed, m.Party) && (gone || s.LineClosed(m.Party, t)) {
-				closed = append(closed, m.Party)
+			if m.Party != s.Self() && !slices.Contains(parties, m.Party) && (gone || s.LineClosed(m.Party, t)) {
+				parties = append(parties, m.Party)
 			}
 		}
 	}
-	return closed
+	return parties
 }
 
 // Run updates the roster when the line to a party that has left the convention must close. No
@@ -124,7 +124,7 @@ func partiesWithoutLine(s *ledger.State, t hotline.Time) (closed []hotline.Party
 func (t *Tracker) Run(ctx context.Context) {
 	for ; ctx.Err() == nil; sleep.Second(ctx) {
 		var closed []hotline.Party
-		t.Docs.Store.View(func(s *ledger.State) { closed = partiesWithoutLine(s, t.Docs.Now()) })
+		t.Docs.Store.View(func(s *ledger.State) { closed = partiesClosedByDeparture(s, t.Docs.Now()) })
 		if !slices.Equal(closed, t.Get().closed) {
 			t.RebuildRoster()
 		}
@@ -142,7 +142,7 @@ func (t *Tracker) rebuildFromLedger() bool {
 	var number, generation uint64 // both are 0 while the ledger has no directory of ours
 	t.Docs.Store.View(func(s *ledger.State) {
 		list, generation, closed = documents.NewestDirectoriesInLedger(s), s.Generation(),
-			partiesWithoutLine(s, t.Docs.Now())
+			partiesClosedByDeparture(s, t.Docs.Now())
 		if d := s.Directory(s.Self()); d != nil {
 			number, suspended = d.Number, t.Cache.SuspendedKeyIDs(d.Number, s.Suspensions())
 		}

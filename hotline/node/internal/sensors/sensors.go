@@ -25,8 +25,8 @@ import (
 	"example.org/hotline/ops/sensor"
 )
 
-// Follower tails the files of all configured sensors.
-type Follower struct {
+// Tailer follows the files of all configured sensors.
+type Tailer struct {
 	Config *config.Config
 	Store  *store.Store
 	Log    *slog.Logger
@@ -61,15 +61,15 @@ const brokenAlarmTime = time.Hour
 
 // updateAlarm raises the feed's alarm if its file is unreadable or missing, or recently had lines
 // that cannot be parsed, and clears it otherwise.
-func (f *sensorFile) updateAlarm(now time.Time, broken uint64, example string, failed error) {
-	if broken > 0 {
+func (f *sensorFile) updateAlarm(now time.Time, badLineCount uint64, badLineExample string, readErr error) {
+	if badLineCount > 0 {
 		f.since, f.broken = now,
-			fmt.Sprintf("sensor %s: %d lines cannot be read, as: %s", f.name, f.counted.Broken, example)
+			fmt.Sprintf("sensor %s: %d lines cannot be read, as: %s", f.name, f.counted.Broken, badLineExample)
 	}
 	text := ""
 	switch {
-	case failed != nil:
-		text = fmt.Sprintf("sensor %s: %s", f.name, strings.ReplaceAll(failed.Error(), "\n", "; "))
+	case readErr != nil:
+		text = fmt.Sprintf("sensor %s: %s", f.name, strings.ReplaceAll(readErr.Error(), "\n", "; "))
 	case !f.file.Living():
 		text = "sensor " + f.name + " has no file: start the sensor, or correct its file in hotlined.toml"
 	case now.Sub(f.since) < brokenAlarmTime:
@@ -79,16 +79,16 @@ func (f *sensorFile) updateAlarm(now time.Time, broken uint64, example string, f
 }
 
 // Alarms describes each sensor file and lookup table that currently cannot be read.
-func (fl *Follower) Alarms() (list []string) {
-	if fl.tables != nil {
-		list = append(list, strings.ReplaceAll(fl.tables.Error(), "\n", "; ")+"; then restart the node")
+func (tl *Tailer) Alarms() (readFailures []string) {
+	if tl.tables != nil {
+		readFailures = append(readFailures, strings.ReplaceAll(tl.tables.Error(), "\n", "; ")+"; then restart the node")
 	}
-	for _, f := range fl.files {
+	for _, f := range tl.files {
 		if text := f.alarm.Load(); text != nil && *text != "" {
-			list = append(list, *text)
+			readFailures = append(readFailures, *text)
 		}
 	}
-	return list
+	return readFailures
 }
 
 // openIPLookupTables opens the tables that map IP addresses to countries and to parties. An
@@ -137,44 +137,44 @@ func openSensorFiles(cfg *config.Config) (list []*sensorFile, offsetErrs []error
 }
 
 // Start opens the sensors' files, and uses spawn to run one goroutine for each.
-func (fl *Follower) Start(spawn func(func(context.Context))) error {
-	list, lost, tables, err := openSensorFiles(fl.Config)
+func (tl *Tailer) Start(spawn func(func(context.Context))) error {
+	list, lost, tables, err := openSensorFiles(tl.Config)
 	if err != nil {
 		return err
 	}
-	if fl.tables = tables; tables != nil {
-		fl.Log.Error("hits come without some hints", "why", tables)
+	if tl.tables = tables; tables != nil {
+		tl.Log.Error("hits come without some hints", "why", tables)
 	}
 	for _, err := range lost {
-		fl.Log.Error("the saved offset in a sensor's file is lost", "why", err)
+		tl.Log.Error("the saved offset in a sensor's file is lost", "why", err)
 	}
-	if len(list) > 0 && len(fl.Config.Territory.Prefixes) == 0 {
-		fl.Log.Warn("no territory prefixes are configured: the direction of a hit is unknown")
+	if len(list) > 0 && len(tl.Config.Territory.Prefixes) == 0 {
+		tl.Log.Warn("no territory prefixes are configured: the direction of a hit is unknown")
 	}
-	fl.files = list
+	tl.files = list
 	for _, f := range list {
-		spawn(func(ctx context.Context) { fl.followLoop(ctx, f) })
+		spawn(func(ctx context.Context) { tl.tailLoop(ctx, f) })
 	}
 	return nil
 }
 
-// followLoop tails one sensor's file and submits its hits until ctx ends.
-func (fl *Follower) followLoop(ctx context.Context, f *sensorFile) {
+// tailLoop tails one sensor's file and submits its hits until ctx ends.
+func (tl *Tailer) tailLoop(ctx context.Context, f *sensorFile) {
 	defer func() {
-		if err := f.file.Close(fl.Now()); err != nil {
-			fl.Log.Error("the offset in a sensor's file was not saved: reading will resume at the last saved one",
+		if err := f.file.Close(tl.Now()); err != nil {
+			tl.Log.Error("the offset in a sensor's file was not saved: reading will resume at the last saved one",
 				"sensor", f.name, "why", err)
 		}
 	}()
 	for ctx.Err() == nil {
-		hits, more, err := f.file.Poll(fl.Now())
-		fl.updateMetrics(f, err)
-		f.logIfNewError(fl.Log, "a sensor's file cannot be read", err)
-		if !fl.submitHits(ctx, f, hits) {
+		hits, more, err := f.file.Poll(tl.Now())
+		tl.updateMetrics(f, err)
+		f.logIfNewError(tl.Log, "a sensor's file cannot be read", err)
+		if !tl.submitHits(ctx, f, hits) {
 			return
 		}
-		if failed := f.file.Commit(fl.Now()); failed != nil {
-			f.logIfNewError(fl.Log, "the offset in a sensor's file cannot be saved", failed)
+		if failed := f.file.Commit(tl.Now()); failed != nil {
+			f.logIfNewError(tl.Log, "the offset in a sensor's file cannot be saved", failed)
 			err = failed
 		}
 		switch {
@@ -200,20 +200,20 @@ func (f *sensorFile) logIfNewError(logger *slog.Logger, what string, err error) 
 
 // submitHits adds hits to the triage queue, retrying until the group has committed all of them. It
 // returns false if ctx ends first.
-func (fl *Follower) submitHits(ctx context.Context, f *sensorFile, hits []hotline.Hit) bool {
+func (tl *Tailer) submitHits(ctx context.Context, f *sensorFile, hits []hotline.Hit) (finished bool) {
 	for i := 0; i < len(hits) && ctx.Err() == nil; {
-		err := fl.submitHit(ctx, &hits[i])
+		err := tl.submitHit(ctx, &hits[i])
 		switch hotline.CodeOf(err) {
 		case "":
-			fl.Hits.WithLabelValues(f.name, "taken").Inc()
+			tl.Hits.WithLabelValues(f.name, "taken").Inc()
 			i++
 		case hotline.CodeMalformed, hotline.CodeTooLarge:
 			// Skip the hit: a retry would fail too, and would block the hits behind it.
-			fl.Log.Error("a sensor's hit is refused", "sensor", f.name, "key", hits[i].Key, "why", err)
-			fl.Hits.WithLabelValues(f.name, "refused").Inc()
+			tl.Log.Error("a sensor's hit is refused", "sensor", f.name, "key", hits[i].Key, "why", err)
+			tl.Hits.WithLabelValues(f.name, "refused").Inc()
 			i++
 		default:
-			f.logIfNewError(fl.Log, "a sensor's hits wait: the group does not take them", err)
+			f.logIfNewError(tl.Log, "a sensor's hits wait: the group does not take them", err)
 			sleep.For(ctx, sensorRetry)
 		}
 	}
@@ -222,36 +222,36 @@ func (fl *Follower) submitHits(ctx context.Context, f *sensorFile, hits []hotlin
 
 // submitHit adds one hit to the triage queue. If the queue is full it fails without asking the
 // leader, because the ledger would count the hit as lost although we will retry it.
-func (fl *Follower) submitHit(ctx context.Context, h *hotline.Hit) error {
+func (tl *Tailer) submitHit(ctx context.Context, h *hotline.Hit) error {
 	var full bool
-	fl.Store.View(func(s *ledger.State) { full = len(s.Triage()) >= hotline.MaxTriage && !s.InTriage(h.Key) })
+	tl.Store.View(func(s *ledger.State) { full = len(s.Triage()) >= hotline.MaxTriage && !s.InTriage(h.Key) })
 	if full {
 		return hotline.Refuse(hotline.CodeBusy, "%d hits wait in triage; adopt or dismiss some", hotline.MaxTriage)
 	}
-	return fl.Commit(ctx, &ledger.Command{Type: ledger.Hit, Hit: h})
+	return tl.Commit(ctx, &ledger.Command{Type: ledger.Hit, Hit: h})
 }
 
 // updateMetrics updates the feed's metrics and alarm after a read, and logs lost or unparsable
 // lines.
-func (fl *Follower) updateMetrics(f *sensorFile, failed error) {
+func (tl *Tailer) updateMetrics(f *sensorFile, failed error) {
 	now, old := f.file.Stats(), f.counted
 	for what, grown := range map[string]uint64{"alert": now.Events - old.Events, "skipped": now.Skipped - old.Skipped,
 		"broken": now.Broken - old.Broken} {
-		fl.Lines.WithLabelValues(f.name, what).Add(float64(grown))
+		tl.Lines.WithLabelValues(f.name, what).Add(float64(grown))
 	}
-	fl.Hits.WithLabelValues(f.name, "left-out").Add(float64(now.LeftOut - old.LeftOut))
-	fl.Gaps.WithLabelValues(f.name).Add(float64(now.Gaps - old.Gaps))
+	tl.Hits.WithLabelValues(f.name, "left-out").Add(float64(now.LeftOut - old.LeftOut))
+	tl.Gaps.WithLabelValues(f.name).Add(float64(now.Gaps - old.Gaps))
 	if now.Gaps > old.Gaps {
-		fl.Log.Error("lines of a sensor may be lost: its file was rotated away and the rotated file was not found",
+		tl.Log.Error("lines of a sensor may be lost: its file was rotated away and the rotated file was not found",
 			"sensor", f.name)
 	}
 	if now.Broken > old.Broken {
-		fl.Log.Warn("a sensor's lines cannot be used", "sensor", f.name, "lines", now.Broken-old.Broken,
+		tl.Log.Warn("a sensor's lines cannot be used", "sensor", f.name, "lines", now.Broken-old.Broken,
 			"last", now.Problem)
 	}
 	broken := now.Broken - old.Broken
 	f.counted = now
-	f.updateAlarm(fl.Now(), broken, now.Problem, failed)
+	f.updateAlarm(tl.Now(), broken, now.Problem, failed)
 }
 
 // DescribeRecentSensorOutput describes the newest lines of each sensor's file, by sensor name. If a
@@ -277,9 +277,9 @@ func DescribeRecentSensorOutput(cfg *config.Config) (map[string]string, error) {
 	return found, nil
 }
 
-// CheckFilesOpen opens and closes the configured sensors' files and lookup tables, and returns
+// CheckFilesReadable opens and closes the configured sensors' files and lookup tables, and returns
 // every error.
-func CheckFilesOpen(cfg *config.Config) error {
+func CheckFilesReadable(cfg *config.Config) error {
 	list, lost, tables, err := openSensorFiles(cfg)
 	for _, f := range list {
 		f.file.Discard()

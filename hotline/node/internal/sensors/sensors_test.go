@@ -21,7 +21,7 @@ func TestMalformedHitIsSkipped(t *testing.T) {
 	}
 	defer s.Close()
 	var submitted []string
-	fl := &Follower{Store: s, Log: slog.New(slog.DiscardHandler),
+	fl := &Tailer{Store: s, Log: slog.New(slog.DiscardHandler),
 		Hits: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "hits"}, []string{"sensor", "outcome"}),
 		Commit: func(_ context.Context, c *ledger.Command) error {
 			if submitted = append(submitted, c.Hit.Key); len(submitted) == 1 {

@@ -51,8 +51,8 @@ type Collector struct {
 	Line   *link.Line
 	Roster *roster.Tracker
 	// logs the peers' checkpoints that we cosigned; called whenever the log grows
-	RecordHeads func(context.Context)
-	Answers     *prometheus.CounterVec
+	CommitCosignedHeads func(context.Context)
+	Answers             *prometheus.CounterVec
 
 	path string
 
@@ -101,7 +101,7 @@ func (co *Collector) saveCheckpointIfBetter(note []byte, size uint64, count, mis
 }
 
 // Newest returns the newest cosigned checkpoint that this node has collected, or nil.
-func (co *Collector) Newest() []byte {
+func (co *Collector) Newest() (cosignedCheckpoint []byte) {
 	co.mu.Lock()
 	defer co.mu.Unlock()
 	return bytes.Clone(co.note)
@@ -139,7 +139,7 @@ func (co *Collector) Run(ctx context.Context) {
 	for ctx.Err() == nil {
 		grown := co.Store.Grown()
 		made := co.startCosigningRound(a)
-		co.RecordHeads(ctx)
+		co.CommitCosignedHeads(ctx)
 		if made {
 			co.askWitnesses(ctx, a.round, a.old)
 			sleep.For(ctx, checkpointPause)
@@ -158,19 +158,20 @@ func (co *Collector) Run(ctx context.Context) {
 
 // startCosigningRound signs a new checkpoint for the witnesses if an entry since the last
 // checkpoint needs one. It reports whether it did.
-func (co *Collector) startCosigningRound(a *witnessSchedule) bool {
+func (co *Collector) startCosigningRound(schedule *witnessSchedule) (started bool) {
 	var needed uint64
 	co.Store.View(func(s *ledger.State) { needed = s.CheckpointSize() })
-	if needed <= a.covered {
+	if needed <= schedule.covered {
 		return false
 	}
 	c, note, err := co.Sign()
 	if err != nil {
 		return false
 	}
-	a.round, a.covered, a.wait = &cosigningRound{checkpoint: c, note: note, lines: map[hotline.Party][]byte{},
+	schedule.round, schedule.covered, schedule.wait = &cosigningRound{checkpoint: c, note: note,
+		lines:   map[hotline.Party][]byte{},
 		refused: map[hotline.Party]bool{}}, needed, checkpointRetry
-	a.retry, a.refresh = time.Now().Add(a.wait), time.Now().Add(hotline.AnchorRefresh)
+	schedule.retry, schedule.refresh = time.Now().Add(schedule.wait), time.Now().Add(hotline.AnchorRefresh)
 	co.markCheckpointMadeNow()
 	return true
 }
@@ -243,8 +244,8 @@ func (co *Collector) roundTimeout(witnesses []hotline.Party) time.Duration {
 }
 
 // askWitnesses concurrently asks every witness that has not cosigned the round's checkpoint, and
-// saves the result. It updates old, the log size that each witness last cosigned.
-func (co *Collector) askWitnesses(ctx context.Context, r *cosigningRound, old map[hotline.Party]uint64) {
+// saves the result. It updates cosignedSizes, the log size that each witness last cosigned.
+func (co *Collector) askWitnesses(ctx context.Context, r *cosigningRound, cosignedSizes map[hotline.Party]uint64) {
 	list := co.assignedWitnesses()
 	ctx, cancel := context.WithTimeout(ctx, co.roundTimeout(list))
 	defer cancel()
@@ -254,7 +255,7 @@ func (co *Collector) askWitnesses(ctx context.Context, r *cosigningRound, old ma
 	maps.DeleteFunc(r.lines, func(p hotline.Party, _ []byte) bool { return !slices.Contains(list, p) })
 	for _, p := range list {
 		mu.Lock()
-		from, done := old[p], r.lines[p] != nil || r.refused[p]
+		from, done := cosignedSizes[p], r.lines[p] != nil || r.refused[p]
 		mu.Unlock()
 		if done {
 			continue
@@ -263,7 +264,7 @@ func (co *Collector) askWitnesses(ctx context.Context, r *cosigningRound, old ma
 			lines, last, refused := co.askWitness(ctx, p, r, from)
 			mu.Lock()
 			defer mu.Unlock()
-			old[p] = last
+			cosignedSizes[p] = last
 			if lines != nil {
 				r.lines[p] = lines
 			}
@@ -288,23 +289,23 @@ func (co *Collector) askWitnesses(ctx context.Context, r *cosigningRound, old ma
 	}
 }
 
-// askWitness tries one witness's nodes until one cosigns. last is the log size that the witness has
-// cosigned. refused means that a retry for this checkpoint is pointless.
+// askWitness tries one witness's nodes until one cosigns. cosignedSize is the log size that the
+// witness has cosigned. refused means that a retry for this checkpoint is pointless.
 func (co *Collector) askWitness(ctx context.Context, p hotline.Party, r *cosigningRound,
-	old uint64) (lines []byte, last uint64, refused bool) {
+	oldSize uint64) (cosignature []byte, cosignedSize uint64, refused bool) {
 	path := 0 // index of the witness's node to try first
 	for range len(co.Roster.Get().NodesOf(p)) + 2 {
-		x := &tlog.Extension{Old: old, Note: r.note}
-		if old > r.checkpoint.Size {
+		x := &tlog.Extension{Old: oldSize, Note: r.note}
+		if oldSize > r.checkpoint.Size {
 			co.Log.Error("a witness has cosigned entries of this log that this node lacks", "witness",
-				p, "cosigned", old, "here", r.checkpoint.Size)
-			return nil, old, true
+				p, "cosigned", oldSize, "here", r.checkpoint.Size)
+			return nil, oldSize, true
 		}
-		if old > 0 && old < r.checkpoint.Size {
+		if oldSize > 0 && oldSize < r.checkpoint.Size {
 			var err error
-			if x.Proof, err = co.Store.Consistency(old, r.checkpoint.Size); err != nil {
+			if x.Proof, err = co.Store.Consistency(oldSize, r.checkpoint.Size); err != nil {
 				co.Log.Error("the log cannot be proven from its files", "why", err)
-				return nil, old, false
+				return nil, oldSize, false
 			}
 		}
 		a, by, err := co.Line.AskAny(ctx, p, path, false, &link.Question{Checkpoint: x.Encode()})
@@ -316,21 +317,21 @@ func (co *Collector) askWitness(ctx context.Context, p hotline.Party, r *cosigni
 		case "":
 			if err := co.verifyCosignature(p, r, a.Cosignature); err != nil {
 				co.Log.Warn("the answer of a witness holds no valid cosignature", "witness", p, "why", err)
-				return nil, old, true
+				return nil, oldSize, true
 			}
 			return a.Cosignature, r.checkpoint.Size, false
 		case hotline.CodeConflict:
-			if path, old = by, 0; a.Head != nil && a.Head.Origin == r.checkpoint.Origin {
-				old = a.Head.Size
+			if path, oldSize = by, 0; a.Head != nil && a.Head.Origin == r.checkpoint.Origin {
+				oldSize = a.Head.Size
 			}
 		case hotline.CodeInconsistent, hotline.CodeMalformed:
 			co.Log.Error("a witness refuses a checkpoint of this log", "witness", p, "code", a.Code, "why", a.Text)
-			return nil, old, true
+			return nil, oldSize, true
 		default:
 			path = by + 1
 		}
 	}
-	return nil, old, false
+	return nil, oldSize, false
 }
 
 // verifyCosignature checks that lines holds exactly one valid signature by each of the witness's

@@ -31,19 +31,19 @@ const (
 // maxForks limits how many forks are saved; the first few are evidence enough.
 const maxForks = 16
 
-// listForks returns the names of the saved forks that have a file with this suffix.
-func (w *Witness) listForks(suffix string) (names []string) {
-	names, _ = fs.Glob(os.DirFS(w.dir), "*"+suffix) // Glob fails only for a bad pattern
+// listForks returns the names of the saved forks that have a file with this extension.
+func (w *Witness) listForks(fileExtension string) (names []string) {
+	names, _ = fs.Glob(os.DirFS(w.dir), "*"+fileExtension) // Glob fails only for a bad pattern
 	for i := range names {
-		names[i] = strings.TrimSuffix(names[i], suffix)
+		names[i] = strings.TrimSuffix(names[i], fileExtension)
 	}
 	return names
 }
 
 // SaveFork saves a peer's checkpoint that contradicts the one we cosigned, together with that one.
 // The peer's log key has signed both.
-func (w *Witness) SaveFork(from hotline.Party, raw []byte, why string) {
-	w.Log.Error("a peer shows a history of its log that contradicts the one cosigned here", "peer", from, "why", why)
+func (w *Witness) SaveFork(from hotline.Party, checkpoint []byte, contradiction string) {
+	w.Log.Error("a peer shows a history of its log that contradicts the one cosigned here", "peer", from, "why", contradiction)
 	var known ledger.Cosigned
 	var conventions []*hotline.SignedConvention
 	var directories []*hotline.SignedDirectory
@@ -52,17 +52,17 @@ func (w *Witness) SaveFork(from hotline.Party, raw []byte, why string) {
 	})
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	sum := sha256.Sum256(raw)
+	sum := sha256.Sum256(checkpoint)
 	name := fmt.Sprintf("%s-%x", from, sum[:8])
 	if len(w.forks) >= maxForks || slices.Contains(w.forks, name) {
 		return
 	}
-	proof, unproven := buildForkProof(conventions, directories, &known, raw)
+	proof, unproven := buildForkProof(conventions, directories, &known, checkpoint)
 	err := os.MkdirAll(w.dir, 0o700)
 	for _, f := range []struct {
 		suffix string
 		b      []byte
-	}{{proofSuffix, proof}, {cosignedSuffix, known.Note}, {refusedSuffix, raw}} {
+	}{{proofSuffix, proof}, {cosignedSuffix, known.Note}, {refusedSuffix, checkpoint}} {
 		if err == nil && len(f.b) > 0 {
 			err = os.WriteFile(filepath.Join(w.dir, name+f.suffix), f.b, 0o600)
 		}

@@ -113,9 +113,9 @@ func (w *Witness) Cosign(ctx context.Context, from hotline.Party, raw []byte) (l
 	return lines, nil
 }
 
-// RecordHeads appends an entry to our log that lists the peers' checkpoints we have cosigned, if
-// such an entry is due.
-func (w *Witness) RecordHeads(ctx context.Context) {
+// CommitCosignedHeads appends an entry to our log that lists the peers' checkpoints we have
+// cosigned, if such an entry is due.
+func (w *Witness) CommitCosignedHeads(ctx context.Context) {
 	var heads *hotline.Witnessed
 	w.Store.View(func(s *ledger.State) { heads = s.ToWitness(max(w.Now(), s.Time())) })
 	if heads == nil || w.MaySign() != nil {
